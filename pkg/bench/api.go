@@ -129,8 +129,7 @@ func (r *rig) measureAPIRow(ctx context.Context, backends []backend, row apiRow)
 		return err != nil
 	})
 	for round := range r.o.rounds {
-		for i := range backends {
-			b := backends[(i+round)%len(backends)]
+		for _, b := range orderOfRound(backends, round) {
 			s, err := r.measureAPI(ctx, b, row)
 			if err != nil {
 				return result, fmt.Errorf("%s over %s: %w", row.name, b.name, err)

@@ -64,8 +64,7 @@ func (r *rig) measureRow(ctx context.Context, row row) Result {
 		servers = append(servers, &server{name: originName, Addr: r.origin})
 	}
 	for round := range r.o.rounds {
-		for i := range servers {
-			s := servers[(i+round)%len(servers)]
+		for _, s := range orderOfRound(servers, round) {
 			if ctx.Err() != nil || result.failed(s.name) {
 				continue
 			}
@@ -81,6 +80,20 @@ func (r *rig) measureRow(ctx context.Context, row row) Result {
 	}
 	result.judge()
 	return result
+}
+
+// orderOfRound rotates the servers and reverses every second round. Rotation alone would give each server the same
+// predecessor in all rounds.
+func orderOfRound[T any](servers []T, round int) []T {
+	if len(servers) == 0 {
+		return nil
+	}
+	first := round / 2 % len(servers)
+	order := slices.Concat(servers[first:], servers[:first])
+	if round%2 == 1 {
+		slices.Reverse(order)
+	}
+	return order
 }
 
 // prepare fills a server's cache until two consecutive passes over the row's targets are all hits.
@@ -215,8 +228,7 @@ func (r *rig) measure(ctx context.Context, s *server, row row) (sample, error) {
 }
 
 // hitsPerAllowedMiss returns the number of hits that excuse one miss. A memcached timeout counts as a miss,
-// and timeouts
-// happen occasionally on a shared core.
+// and timeouts happen occasionally on a shared core.
 func hitsPerAllowedMiss(s *server) int64 {
 	if s.Memcached {
 		return 1000
