@@ -28,13 +28,30 @@ type serverFlags struct {
 // passwordEnv is the environment variable that is read if no password file is given.
 const passwordEnv = "ORIGIN_DSN_PASSWORD"
 
+const defaultConnections = 16
+
 func (s *serverFlags) add(f *pflag.FlagSet) {
 	f.StringVar(&s.dsn, "dsn", "", "MySQL or MariaDB server with Ensembl's databases: user@tcp(host:3306)/, "+
 		"user@unix(/socket)/ or mysql://user@host:3306/")
 	f.StringVar(&s.passwordFile, "dsn-password-file", "", "file with the password for --dsn (default: $"+passwordEnv+
 		", if set)")
 	f.IntVar(&s.release, "release", 0, "Ensembl release to serve from --dsn (default: the newest)")
-	f.IntVar(&s.connections, "dsn-connections", 16, "maximum number of connections to the database server")
+	f.IntVar(&s.connections, "dsn-connections", defaultConnections, "maximum number of connections to the database server")
+}
+
+// check rejects flags that have no effect without --dsn.
+func (s *serverFlags) check() error {
+	const message = "%[1]s requires --dsn; add --dsn or remove %[1]s"
+	switch {
+	case s.dsn != "":
+	case s.release != 0:
+		return cli.Usagef(message, "--release")
+	case s.connections != defaultConnections:
+		return cli.Usagef(message, "--dsn-connections")
+	case s.passwordFile != "":
+		return cli.Usagef(message, "--dsn-password-file")
+	}
+	return nil
 }
 
 // password returns the password for --dsn. The DSN must not contain it, because every user of the machine can read a
@@ -63,7 +80,7 @@ type genome struct {
 
 // openGenome opens the genome file or the database server. If neither is given, it writes the sample genome to a
 // temporary folder.
-func (cfg serveConfig) openGenome(ctx context.Context, logger *slog.Logger) (_ *genome, err error) {
+func (cfg sourceFlags) openGenome(ctx context.Context, logger *slog.Logger) (_ *genome, err error) {
 	reload := make(chan struct{}, 1)
 	g := &genome{hangup: make(chan os.Signal, 1)}
 	c := genomedb.FollowConfig{

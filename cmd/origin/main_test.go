@@ -123,6 +123,7 @@ func requestScript(ts *testscript.TestScript, method, status, target string, bod
 		name, value, _ := strings.Cut(f, ": ")
 		req.Header.Set(name, value)
 	}
+	req.Host = req.Header.Get("Host")
 	res, err := http.DefaultClient.Do(req)
 	ts.Check(err)
 	defer res.Body.Close()

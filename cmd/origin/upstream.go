@@ -24,7 +24,7 @@ const releaseEvery = time.Minute
 // openUpstream returns a handler that forwards to the API at raw, and a function that keeps the catalogue's release in
 // step with that API.
 func openUpstream(
-	raw string, logger *slog.Logger, metrics *observe.Metrics,
+	raw string, logger *slog.Logger, metrics *observe.Metrics, labels map[string]string,
 ) (http.Handler, func(context.Context, *origin.Handler) error, error) {
 	base, err := url.Parse(raw)
 	if err != nil || base.Scheme != "http" && base.Scheme != "https" || base.Host == "" || base.RawQuery != "" {
@@ -44,7 +44,7 @@ func openUpstream(
 	}
 	transport := upstream.New(upstream.Config{Catalogue: ix, Prefix: base.Path, Logger: logger})
 	metrics.Gauge("mirrornet_upstream_paused_until_seconds",
-		"Unix time until which requests to the upstream server are paused after it refused some; 0 if not paused.", nil,
+		"Unix time until which requests to the upstream server are paused after it refused some; 0 if not paused.", labels,
 		func() float64 {
 			if until := transport.PausedUntil(); !until.IsZero() {
 				return float64(until.Unix())

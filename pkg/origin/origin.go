@@ -32,6 +32,9 @@ type Config struct {
 	Genome *genomedb.Registry
 	// Upstream, if set, handles every path except the origin's own routes.
 	Upstream http.Handler
+	// Hosts holds the handlers of other databases by hostname, in lower case and without a port. They get all public
+	// requests for their hostname, including health checks.
+	Hosts map[string]*Handler
 	// Ready is the readiness check behind /-/healthz and /readyz. If nil, the genome's database is pinged.
 	Ready func(context.Context) error
 
@@ -190,7 +193,12 @@ func (h *Handler) Catalogue() *apispec.Catalogue { return h.state.Load().catalog
 func (h *Handler) OpenAPI() []byte { return h.state.Load().openapi }
 
 // Stop makes the readiness check fail. The handler continues to serve requests.
-func (h *Handler) Stop() { h.stopping.Store(true) }
+func (h *Handler) Stop() {
+	h.stopping.Store(true)
+	for _, other := range h.cfg.Hosts {
+		other.Stop()
+	}
+}
 
 // defaultSite is the default of Config.Site. The request's Host header is not trusted.
 const defaultSite = "https://rest.ensembl.org/"

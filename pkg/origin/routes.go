@@ -15,6 +15,7 @@ import (
 )
 
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	h = h.forHost(r.Host)
 	h.state.Load().markData(w.Header()) // also on errors and the origin's own routes
 	h.router.ServeHTTP(w, r)
 }
@@ -54,7 +55,7 @@ func (h *Handler) Admin(hosts ...string) http.Handler {
 		writeJSON(w, r, http.StatusOK, map[string]string{"state": "alive"})
 	})
 	r.Get("/readyz", h.serveReady)
-	r.Get("/status.json", h.serveStatus)
+	r.Get("/status.json", h.serveAdminStatus)
 	r.HandleFunc("/debug/pprof/profile", pprof.Profile)
 	r.HandleFunc("/debug/pprof/*", pprof.Index)
 	if h.cfg.Metrics != nil {

@@ -1,0 +1,105 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"mirrornet/pkg/cli"
+	"mirrornet/pkg/origin"
+)
+
+// sourceList collects the sources of a command line. Each --host starts a new one.
+type sourceList struct {
+	complete []sourceFlags
+	current  sourceFlags // the flags write here
+	defaults sourceFlags
+}
+
+var hostname = regexp.MustCompile(`^[a-z0-9_-]+(\.[a-z0-9_-]+)*$`)
+
+func (l *sourceList) add(f *pflag.FlagSet) {
+	l.current.add(f)
+	l.defaults = l.current
+	f.Func("host", "comma-separated `hostnames` that get the source named after this flag; repeatable", l.startHost)
+}
+
+func (l *sourceList) startHost(names string) error {
+	if !reflect.DeepEqual(l.current, l.defaults) {
+		l.complete = append(l.complete, l.current)
+	}
+	l.current = l.defaults
+	for name := range strings.SplitSeq(names, ",") {
+		name = strings.ToLower(strings.TrimSuffix(strings.TrimSpace(name), "."))
+		if !hostname.MatchString(name) {
+			return fmt.Errorf("%q is not a hostname; write one like grch37.example.org, without a scheme or port", name)
+		}
+		if slices.ContainsFunc(l.all(), func(s sourceFlags) bool { return slices.Contains(s.hosts, name) }) {
+			return fmt.Errorf("%s is named twice; give each hostname one source", name)
+		}
+		l.current.hosts = append(l.current.hosts, name)
+	}
+	l.current.site = "https://" + l.current.hosts[0]
+	return nil
+}
+
+// all returns the sources. The first one also serves every hostname that has no source.
+func (l *sourceList) all() []sourceFlags { return append(slices.Clone(l.complete), l.current) }
+
+func (l *sourceList) check() error {
+	for _, s := range l.all() {
+		switch {
+		case s.places() == 0 && len(s.hosts) > 0:
+			return cli.Usagef("--host %s has no source; write --db, --dsn or --upstream after it", s.hosts[0])
+		case s.places() == 0 && len(l.complete) > 0:
+			return cli.Usagef("the flags before the first --host have no source; " +
+				"add --db, --dsn or --upstream, or move flags such as --site after their --host")
+		}
+		if err := s.check(); err != nil {
+			return s.withHost(err)
+		}
+	}
+	return nil
+}
+
+// open opens all sources. The handler of the first passes requests on to the others by hostname. The caller closes the
+// sources, even after an error.
+func (l *sourceList) open(ctx context.Context, common origin.Config) ([]*source, error) {
+	var opened []*source
+	byHost := map[string]*origin.Handler{}
+	for i, flags := range slices.Backward(l.all()) {
+		s := &source{config: common}
+		opened = slices.Insert(opened, 0, s)
+		if len(l.complete) > 0 {
+			s.labels = map[string]string{"host": strings.Join(flags.hosts, ",")}
+		}
+		if len(flags.hosts) > 0 {
+			s.config.Logger = common.Logger.With("host", flags.hosts[0])
+		}
+		if i == 0 {
+			s.config.Hosts = byHost
+		}
+		if err := s.open(ctx, flags); err != nil {
+			return opened, flags.withHost(err)
+		}
+		if i > 0 {
+			for _, name := range flags.hosts {
+				byHost[name] = s.handler
+			}
+		}
+	}
+	return opened, nil
+}
+
+// withHost adds the source's hostname to an error.
+func (cfg sourceFlags) withHost(err error) error {
+	if len(cfg.hosts) == 0 {
+		return err
+	}
+	return fmt.Errorf("--host %s: %w", cfg.hosts[0], err)
+}

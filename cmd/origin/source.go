@@ -1,0 +1,146 @@
+package main
+
+import (
+	"context"
+	"net/url"
+	"runtime"
+	"slices"
+
+	"github.com/spf13/pflag"
+
+	"mirrornet/pkg/cli"
+	"mirrornet/pkg/ensembl/all"
+	"mirrornet/pkg/genomedb/scores"
+	"mirrornet/pkg/origin"
+)
+
+// sourceFlags are the flags that describe one source of data.
+type sourceFlags struct {
+	hosts         []string
+	site          string
+	db, upstream  string
+	server        serverFlags
+	vep           vepFlags
+	scores        string
+	variantFiles  []string
+	referenceSets string
+}
+
+func (cfg *sourceFlags) add(f *pflag.FlagSet) {
+	f.StringVar(&cfg.db, "db", "", "genome file (default: a sample genome with invented sequences)")
+	cfg.server.add(f)
+	f.StringVar(&cfg.upstream, "upstream", "", "URL of another server of the same API to forward requests to")
+	cfg.vep.add(f)
+	f.StringVar(&cfg.scores, "scores", "",
+		"YAML file that lists score tables, such as CADD or SpliceAI; each name becomes a /vep parameter")
+	f.StringArrayVar(&cfg.variantFiles, "variant-files", nil,
+		"JSON `file` that lists VCF files for LD, haplotypes and GA4GH, like Ensembl's vcf_config.json; repeatable")
+	f.StringVar(&cfg.referenceSets, "ga4gh-references", "",
+		"JSON `file` that lists GA4GH reference sets, like Ensembl's ga_references.json")
+	f.StringVar(&cfg.site, "site", "https://rest.ensembl.org",
+		"public URL of the API, used in the examples on the documentation pages")
+}
+
+// places counts how many of --db, --dsn and --upstream are given.
+func (cfg sourceFlags) places() (n int) {
+	for _, place := range []string{cfg.db, cfg.server.dsn, cfg.upstream} {
+		if place != "" {
+			n++
+		}
+	}
+	return n
+}
+
+func (cfg sourceFlags) check() error {
+	if cfg.places() > 1 {
+		return cli.Usagef("--db, --dsn and --upstream exclude each other; give only one, or one for each --host")
+	}
+	if err := cfg.server.check(); err != nil {
+		return err
+	}
+	if err := cfg.vep.check(cfg.upstream); err != nil {
+		return err
+	}
+	if cfg.scores != "" && cfg.upstream != "" {
+		return cli.Usagef("--scores and --upstream exclude each other: the upstream server handles /vep")
+	}
+	if len(cfg.variantFiles) > 0 && cfg.upstream != "" {
+		return cli.Usagef("--variant-files and --upstream exclude each other: the upstream server reads its own files")
+	}
+	if cfg.referenceSets != "" && cfg.upstream != "" {
+		return cli.Usagef("--ga4gh-references and --upstream exclude each other: the upstream server handles /ga4gh")
+	}
+	if u, err := url.Parse(cfg.site); err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" ||
+		u.RawQuery != "" || u.Fragment != "" {
+		return cli.Configf("--site %q is not a base URL; write one like https://rest.example.org", cfg.site)
+	}
+	return nil
+}
+
+// A source is an open genome or upstream server with its handler.
+type source struct {
+	config  origin.Config
+	labels  map[string]string // tell its metrics from those of other sources
+	handler *origin.Handler
+	// follow switches the handler to each new release until ctx ends.
+	follow  func(ctx context.Context, h *origin.Handler) error
+	closers []func()
+}
+
+func (s *source) open(ctx context.Context, cfg sourceFlags) (err error) {
+	s.config.Modules, s.config.Site = all.Modules(), cfg.site
+	if cfg.upstream == "" {
+		err = s.openData(ctx, cfg)
+	} else {
+		s.config.Upstream, s.follow, err = openUpstream(cfg.upstream, s.config.Logger, s.config.Metrics, s.labels)
+	}
+	if err == nil {
+		s.handler, err = origin.New(s.config)
+	}
+	return err
+}
+
+// openData opens the databases and data files.
+func (s *source) openData(ctx context.Context, cfg sourceFlags) error {
+	hc := &s.config
+	genome, err := cfg.openGenome(ctx, hc.Logger)
+	if err != nil {
+		return err
+	}
+	s.closers = append(s.closers, func() { genome.Close() })
+	hc.Genome = genome.Current()
+	if hc.VEPCache, err = cfg.vep.open(hc.Genome, hc.Logger); err != nil {
+		return err
+	}
+	if hc.VariantFiles, err = genome.openVariantFiles(ctx, cfg.variantFiles); err != nil {
+		return err
+	}
+	s.closers = append(s.closers, func() { hc.VariantFiles.Close() })
+	if hc.ReferenceSets, err = genome.readReferenceSets(ctx, cfg.referenceSets); err != nil {
+		return err
+	}
+	if cfg.scores != "" {
+		sources, err := openScores(cfg.scores, hc.Genome)
+		if err != nil {
+			return err
+		}
+		s.closers = append(s.closers, func() { scores.Close(sources) })
+		if hc.Modules, err = all.WithScores(sources); err != nil {
+			return cli.Configf("--scores: %s: %w", cfg.scores, err)
+		}
+	}
+	if cfg.server.dsn != "" { // workers mostly wait for the database server
+		hc.Workers = max(2*cfg.server.connections, 4*runtime.GOMAXPROCS(0))
+	}
+	s.follow = func(ctx context.Context, h *origin.Handler) error {
+		genome.Switch = h.Switch
+		return genome.Run(ctx)
+	}
+	return nil
+}
+
+func (s *source) close() {
+	for _, f := range slices.Backward(s.closers) {
+		f()
+	}
+}
