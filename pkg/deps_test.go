@@ -23,6 +23,7 @@ internal/signature:
 internal/ttlmap:
 ratelimit:
 spool:
+sockets: github.com/coreos/go-systemd/v22
 writefile:
 textfile: golang.org/x/text
 keyfile: textfile

@@ -20,6 +20,7 @@ import (
 	"mirrornet/pkg/live"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/region"
+	"mirrornet/pkg/sockets"
 	"mirrornet/pkg/status"
 )
 
@@ -32,6 +33,7 @@ type node struct {
 	metrics   *observe.Metrics
 	transport http.RoundTripper // to origins and other edges
 	report    *reporter
+	sockets   sockets.Set
 
 	regions *region.Watcher
 	maps    *announce.Follower // region files plus announced regions
