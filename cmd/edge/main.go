@@ -31,12 +31,15 @@ func run(args []string, stdout, stderr io.Writer) int {
 }
 
 func serveCommand() *cobra.Command {
-	c := &cobra.Command{Use: "serve", Short: "Run a node", Args: cli.NoArgs,
+	c := &cobra.Command{Use: "serve", Short: "Run a node", Args: cli.NoArgs, PreRun: settings.UseLocalFile,
 		Long: `Run a node of the mirror network.
 
 Each setting in edge.yaml is also a flag and an environment variable. A flag
 overrides the variable, and the variable overrides the file. Separate list items
-with commas. Required settings: node, region, regions, listen.http and origins.
+with commas. Without --config and --origins, ./edge.yaml is read.
+
+With only --origins, a single edge serves port 8080 on all interfaces. A node of
+a network also needs node, region, regions and listen.http; see edge init.
 
 SIGHUP reloads the region files, the certificate and the keys. SIGINT or SIGTERM
 starts a graceful shutdown. A second signal exits immediately.`}

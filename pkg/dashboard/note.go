@@ -31,6 +31,9 @@ type noteLink struct{ URL, Text string }
 // noteFor returns the note for the page at path. endpoint is an ID from the catalogue, or "". Links use only URLs of
 // the region map, never text from the request.
 func noteFor(r *http.Request, v *status.Visit, path, endpoint string) note {
+	if regions := v.Report.Regions; len(regions) == 1 && regions[0].URL == "" { // a single edge offers no choice
+		return note{}
+	}
 	d := &v.Decision
 	n := note{Here: string(v.Report.Region)}
 	chosen := display.FindRegion(v.Report.Regions, v.Chosen)

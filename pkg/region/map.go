@@ -80,5 +80,5 @@ func (m *Map) Network() Network { return m.network }
 // Revision returns 12 hex digits of a hash of the canonical form. Maps with equal revisions are equal.
 func (m *Map) Revision() string { return m.revision }
 
-// CanonicalURL returns the canonical base URL to use in links.
-func (m *Map) CanonicalURL() string { return m.network.Canonical[0] }
+// CanonicalURL returns the canonical base URL to use in links. It is empty for a [Standalone] map.
+func (m *Map) CanonicalURL() string { return cmp.Or(m.network.Canonical...) }

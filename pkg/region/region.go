@@ -53,7 +53,7 @@ type Region struct {
 	Title    string    // display name; defaults to Name
 	URL      string    // base URL without a path: "https://asia.ensembl.org"
 	Host     string    // URL's host in lower case, including any port
-	Location geo.Point // always valid
+	Location geo.Point // valid, except in a Standalone map
 	Country  string    // country of Location; "" if unknown
 	Serves   Rules     // clients assigned to this region
 	Avoid    Rules     // clients that are never sent to this region
@@ -66,7 +66,7 @@ type Region struct {
 
 // Network holds the network-wide settings of network.yaml.
 type Network struct {
-	Canonical []string // base URLs that every region serves; never empty; links use the first
+	Canonical []string // base URLs that every region serves; empty only in a Standalone map; links use the first
 	Home      Name     // region for clients whose location is unknown
 	// Navigation is the action for a page load on a canonical hostname: "redirect" (default) or "serve".
 	Navigation string

@@ -85,6 +85,9 @@ func (w *Watcher) RefusedCount() uint64 { return w.count.Load() }
 // Reload reads the folder now, and parses it if its content changed. An error is of type [Problems] and leaves
 // the Map unchanged.
 func (w *Watcher) Reload() error {
+	if w.cfg.Dir == "" { // see Fixed
+		return nil
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	files := read(w.cfg.Dir)
@@ -133,6 +136,10 @@ func (w *Watcher) warn(unread Problems) {
 
 // Run keeps the Map up to date until ctx is done. It returns nil.
 func (w *Watcher) Run(ctx context.Context) error {
+	if w.cfg.Dir == "" { // see Fixed
+		<-ctx.Done()
+		return nil
+	}
 	events, err := fsnotify.NewWatcher()
 	if err != nil {
 		w.cfg.Logger.Warn("cannot watch the regions folder; polling it instead", "every", w.cfg.Every, "error", err)

@@ -13,6 +13,7 @@ const form = $('request');
 
 if (form) {
   const data = JSON.parse($('data').textContent);
+  data.base ||= location.origin; // an edge without region files has no URL of its own
   const endpoint = data.endpoint;
   const fields = new Map(endpoint.fields.map((f) => [f.key, f]));
   // Look elements up by ID, because a field named "elements" would shadow the form's property.

@@ -46,6 +46,11 @@ type RoundTrips struct {
 
 // Parse returns the regions and the merged round-trip times.
 func (s Map) Parse() (*region.Map, *rtt.Map, error) {
+	for name := range s.Regions {
+		if m := region.Standalone(name); m.Revision() == s.Revision { // no region file can describe it
+			return m, nil, nil
+		}
+	}
 	network, err := region.ParseNetwork("network.yaml", []byte(s.Network))
 	if err != nil {
 		return nil, nil, err

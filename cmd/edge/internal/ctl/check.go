@@ -19,7 +19,7 @@ checks that edge serve runs at start-up.
 
 With --regions and without --config, only the region files are validated. Use
 this in the CI of a configuration repository.`,
-		Args: cli.NoArgs}
+		Args: cli.NoArgs, PreRun: settings.UseLocalFile}
 	read := settings.AddFlags(c)
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		if dir := c.Flags().Lookup("regions"); dir.Changed && !c.Flags().Changed("config") {
@@ -43,8 +43,12 @@ this in the CI of a configuration repository.`,
 		for _, text := range append(cfg.Warnings(m, os.Environ(), time.Now()), cfg.GeoWarnings(time.Now())...) {
 			warnings += "\nwarning: " + text
 		}
-		_, err = fmt.Fprintf(c.OutOrStdout(), "good: node %s in region %s, %d regions, revision %s\nlisten: %s%s%s\n",
-			cfg.Node, cfg.Region, len(m.Regions()), m.Revision(), cfg.Listeners(), settings.UnreadFiles(m),
+		regions := fmt.Sprintf("%d regions, revision %s", len(m.Regions()), m.Revision())
+		if cfg.Regions == "" {
+			regions = "a single edge without region files"
+		}
+		_, err = fmt.Fprintf(c.OutOrStdout(), "good: node %s in region %s, %s\nlisten: %s%s%s\n",
+			cfg.Node, cfg.Region, regions, cfg.Listeners(), settings.UnreadFiles(m),
 			warnings+cfg.FailoverAdvice(m))
 		return err
 	}

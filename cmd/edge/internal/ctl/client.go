@@ -83,7 +83,7 @@ type client struct {
 }
 
 // defaultAdmin is the admin address used when there is no configuration. The examples of edge.yaml use it too.
-const defaultAdmin = "127.0.0.1:9080"
+const defaultAdmin = settings.DefaultAdmin
 
 func (a *client) given(flag string) bool { return a.command.Flags().Changed(flag) }
 

@@ -57,6 +57,8 @@ func regionsTable(t *tabwriter.Writer, r adminapi.Status) {
 		from, why := "file", g.Why
 		if g.Announced {
 			from = "announced"
+		} else if g.URL == "" {
+			g.URL, from = "any", "default"
 		}
 		if d := drained["region "+string(g.Name)]; d != "" {
 			if strings.HasPrefix(d, why) { // why only repeats the end of the drain

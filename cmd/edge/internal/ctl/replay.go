@@ -98,7 +98,7 @@ func (a *client) currentMap(c *cobra.Command) (*region.Map, *rtt.Map, error) {
 	}
 	cfg, err := a.config()
 	if cfg.Regions == "" {
-		return nil, nil, err
+		return region.Standalone(cfg.Region), nil, err
 	}
 	fmt.Fprintf(c.ErrOrStderr(), "edge: no running node found; comparing with %s, without round trips\n", cfg.Regions)
 	m, err := region.Load(cfg.Regions)

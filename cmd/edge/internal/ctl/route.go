@@ -87,7 +87,7 @@ func (a *client) loadFiles() (*region.Map, settings.Config, *geoip.Locator, erro
 	if err != nil {
 		return nil, c, nil, err
 	}
-	m, err := region.Load(c.Regions)
+	m, err := c.LoadRegions()
 	if err != nil {
 		return nil, c, nil, cli.Problems{err.Error()}
 	}

@@ -91,6 +91,10 @@ func settingError(field string, err error) error {
 }
 
 func (n *node) openRegions() (err error) {
+	if n.config.Regions == "" {
+		n.regions = region.Fixed(region.Standalone(n.config.Region))
+		return nil
+	}
 	n.regions, err = region.NewWatcher(region.Config{Dir: n.config.Regions, Logger: n.logger, OnChange: n.filesChanged})
 	if err != nil {
 		return cli.Problems{err.Error()}

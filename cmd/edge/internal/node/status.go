@@ -65,6 +65,9 @@ func (n *reporter) adminStatus() any {
 
 // warnings returns the warnings about the GeoIP databases in use.
 func (n *reporter) warnings() []string {
+	if n.config.Regions == "" { // a single edge has no choice of region
+		return nil
+	}
 	return settings.GeoWarnings(n.geo.Info(), n.geo.ASNInfo(), time.Now())
 }
 

@@ -42,15 +42,13 @@ func (c Config) checkFiles() (m *region.Map, problems cli.Problems) {
 			problems = append(problems, c.blame(field+": "+err.Error()))
 		}
 	}
-	if c.Regions != "" {
-		var err error
-		if m, err = region.Load(c.Regions); err != nil {
-			problems = append(problems, err.Error())
-		} else if _, ok := m.Region(c.Region); !ok && c.Region.Valid() {
-			problems = append(problems, MissingRegion(c, m)...)
-		}
+	m, err := c.LoadRegions()
+	if err != nil {
+		problems = append(problems, err.Error())
+	} else if _, ok := m.Region(c.Region); !ok && c.Region.Valid() {
+		problems = append(problems, MissingRegion(c, m)...)
 	}
-	_, err := geoip.Open(geoip.Config{Database: c.GeoDatabase, ASN: c.ASNDatabase})
+	_, err = geoip.Open(geoip.Config{Database: c.GeoDatabase, ASN: c.ASNDatabase})
 	report("geo", err)
 	keys, err := ReadKeys(c.GossipKeyFile)
 	if err == nil {

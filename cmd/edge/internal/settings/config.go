@@ -85,6 +85,8 @@ func Read(file string, lookupEnv func(string) (string, bool), flags map[string]s
 			}
 		}
 	}
+	_, adminFlag := flags["admin-listen"]
+	s.setStandaloneDefaults(file != "" || adminFlag || variables["admin.listen"] != "")
 	c, wrong := s.parse()
 	c.File, c.variables = file, variables
 	if len(problems) > 0 { // unparsed settings would be reported as missing

@@ -19,6 +19,9 @@ func GeoWarnings(places, asns geoip.Info, now time.Time) (list []string) {
 
 // GeoWarnings opens the configured GeoIP databases and returns their warnings.
 func (c Config) GeoWarnings(now time.Time) []string {
+	if c.Regions == "" { // a single edge has no choice of region
+		return nil
+	}
 	l, err := geoip.Open(geoip.Config{Database: c.GeoDatabase, ASN: c.ASNDatabase})
 	if err != nil {
 		return nil // Check reports this error

@@ -41,7 +41,7 @@ func (s *document) parse() (Config, cli.Problems) {
 	}
 	for _, f := range []struct{ path, value, example string }{{"node", s.Node, "asia-1"}, {"region", s.Region, "asia"},
 		{"regions", s.Regions, "./regions"}, {"listen.http", s.Listen.HTTP, "0.0.0.0:8080"}} {
-		if f.value == "" {
+		if f.value == "" && !s.standalone() {
 			report(f.path, "is required; write one like %s", f.example)
 		}
 	}

@@ -1,0 +1,80 @@
+package settings
+
+import (
+	"cmp"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"mirrornet/pkg/region"
+)
+
+// The defaults of an edge without region files. edge init proposes them too.
+const (
+	DefaultRegion = "local"
+	DefaultHTTP   = ":8080"
+	DefaultAdmin  = "127.0.0.1:9080"
+	DefaultFile   = "edge.yaml"
+)
+
+// maxNodeName is the length limit that gossip sets for node names.
+const maxNodeName = 64
+
+// DefaultNode returns this machine's hostname as a node name.
+func DefaultNode() string {
+	host, _ := os.Hostname()
+	return NodeName(host)
+}
+
+// NodeName converts a hostname to a node name. The result starts with a letter, so it is a token in Cache-Status.
+func NodeName(hostname string) string {
+	words := strings.FieldsFunc(strings.ToLower(hostname), func(r rune) bool {
+		return (r < 'a' || r > 'z') && (r < '0' || r > '9') && r != '.' && r != '_'
+	})
+	name := strings.Trim(strings.Join(words, "-"), "-._")
+	if name == "" || name[0] < 'a' {
+		name = "edge-" + name
+	}
+	return strings.TrimRight(name[:min(len(name), maxNodeName)], "-._")
+}
+
+// standalone reports whether the node can run without region files. Gossip and DNS need the regions' URLs.
+func (s *document) standalone() bool {
+	return s.Regions == "" && s.Gossip.Listen == "" && len(s.Gossip.Join) == 0 && s.Listen.DNS.Listen == ""
+}
+
+// setStandaloneDefaults fills in the settings that only a network requires. adminChosen means that an empty
+// admin.listen may be deliberate.
+func (s *document) setStandaloneDefaults(adminChosen bool) {
+	if !s.standalone() {
+		return
+	}
+	// An edge on another port may be the machine's second one, so it leaves the default admin port to the first.
+	if s.Listen.HTTP == "" && len(s.Origins) > 0 && !adminChosen {
+		s.Admin.Listen = DefaultAdmin
+	}
+	s.Node = cmp.Or(s.Node, DefaultNode())
+	s.Region = cmp.Or(s.Region, DefaultRegion)
+	s.Listen.HTTP = cmp.Or(s.Listen.HTTP, DefaultHTTP)
+}
+
+// LoadRegions reads the region files. Without a regions folder, it returns the map of a single edge.
+func (c Config) LoadRegions() (*region.Map, error) {
+	if c.Regions == "" {
+		return region.Standalone(c.Region), nil
+	}
+	return region.Load(c.Regions)
+}
+
+// UseLocalFile is a PreRun function for a command with the flags of [AddFlags]. If neither a settings file nor origins
+// are given, it selects edge.yaml in the working directory.
+func UseLocalFile(c *cobra.Command, _ []string) {
+	file := c.Flags().Lookup("config")
+	if file.Changed || file.Value.String() != "" || c.Flags().Changed("origins") || os.Getenv("EDGE_ORIGINS") != "" {
+		return
+	}
+	if _, err := os.Stat(DefaultFile); err == nil {
+		_ = file.Value.Set(DefaultFile) // a string flag accepts every value
+	}
+}
