@@ -41,11 +41,12 @@ with commas. Without --config and --origins, ./edge.yaml is read.
 With only --origins, a single edge serves port 8080 on all interfaces. A node of
 a network also needs node, region, regions and listen.http; see edge init.
 
-SIGHUP reloads the region files, the certificate and the keys. SIGINT or SIGTERM
-starts a graceful shutdown. A second signal exits immediately.`}
+SIGHUP reloads edge.yaml, the region files, the certificate and the keys. SIGINT
+or SIGTERM starts a graceful shutdown. A second signal exits immediately.`}
 	read := settings.AddFlags(c)
 	debug := c.Flags().Bool("debug", false, "log debug messages")
 	c.RunE = func(c *cobra.Command, _ []string) error {
+		node.CatchHangups()
 		cfg, m, err := settings.Check(read)
 		if err != nil {
 			return err

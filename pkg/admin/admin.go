@@ -44,6 +44,8 @@ type Config struct {
 	Map      func() any                           // at /map
 	Drains   *drain.Drains                        // at /drains
 	Extra    map[string]func(*http.Request) error // further POST actions, by path
+	// ReloadReport, if not nil, replaces Reload. Its result is the body of a successful response.
+	ReloadReport func() (any, error)
 }
 
 // New returns the admin listener's handler.
@@ -94,7 +96,9 @@ func New(c Config) http.Handler {
 	if c.Events != nil {
 		get("/-/events", c.Events.ServeHTTP)
 	}
-	if c.Reload != nil {
+	if c.ReloadReport != nil {
+		r.Post("/reload", c.reloadAndReport)
+	} else if c.Reload != nil {
 		r.Post("/reload", func(w http.ResponseWriter, _ *http.Request) { writeResult(w, c.Reload()) })
 	}
 	if c.Drains != nil {
@@ -109,6 +113,15 @@ func New(c Config) http.Handler {
 	get("/debug/pprof/trace", pprof.Trace)
 	get("/debug/pprof/*", pprof.Index)
 	return r
+}
+
+func (c Config) reloadAndReport(w http.ResponseWriter, _ *http.Request) {
+	report, err := c.ReloadReport()
+	if err != nil {
+		writeResult(w, err)
+		return
+	}
+	writeJSON(w, http.StatusOK, report)
 }
 
 func writeResult(w http.ResponseWriter, err error) {

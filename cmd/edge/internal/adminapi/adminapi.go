@@ -17,6 +17,13 @@ type Status struct {
 	Keys          []KeyHolder      `json:"keys"`
 }
 
+// Reload is the response of a successful POST /reload. Its lists hold paths of settings, such as cache.memory.
+type Reload struct {
+	OK           bool     `json:"ok"`
+	Applied      []string `json:"applied"` // nil if the node's version does not reload settings
+	NeedsRestart []string `json:"needs_restart,omitempty"`
+}
+
 // NodeInfo is the statement that a node gossips about itself: its public addresses and the fingerprints of its gossip
 // keys. The key that it encrypts with comes first.
 type NodeInfo struct {

@@ -7,6 +7,6 @@ import "github.com/spf13/cobra"
 func Commands() []*cobra.Command {
 	return []*cobra.Command{
 		checkCommand(), routeCommand(), membersCommand(), regionsCommand(), keysCommand(),
-		drainCommand(), resumeCommand(), healthcheckCommand(),
+		drainCommand(), resumeCommand(), reloadCommand(), healthcheckCommand(),
 	}
 }

@@ -129,8 +129,9 @@ func adminServer(n *node) *http.Server {
 	handler := admin.New(admin.Config{
 		Hosts: []string{host}, Token: n.config.Token, GuardReads: n.config.GuardReads,
 		Ready: n.report.ready, Warnings: n.report.warnings, Status: n.report.adminStatus, Metrics: n.metrics.Handler(),
-		Explain: n.edge.ServeExplanation, Map: n.report.shareMap, Reload: n.reload, Drains: n.drains,
-		Network: n.report.operatorsPage, Assets: n.pages.Assets(), Events: n.live.OperatorEvents(),
+		Explain: n.edge.ServeExplanation, Map: n.report.shareMap, Drains: n.drains,
+		ReloadReport: func() (any, error) { return n.reload() },
+		Network:      n.report.operatorsPage, Assets: n.pages.Assets(), Events: n.live.OperatorEvents(),
 	})
 	return &http.Server{Handler: handler, ReadHeaderTimeout: 10 * time.Second, MaxHeaderBytes: 64 << 10}
 }

@@ -33,6 +33,7 @@ type node struct {
 	metrics   *observe.Metrics
 	transport http.RoundTripper // to origins and other edges
 	report    *reporter
+	reloads   reloads
 	sockets   sockets.Set
 
 	regions *region.Watcher

@@ -1,18 +1,82 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
 	"os/signal"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
+	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/cmd/edge/internal/settings"
 )
 
-// reload re-reads region files, keys and the certificate.
-func (n *node) reload() error {
+// reloads holds the results of a node's reloads.
+type reloads struct {
+	running  sync.Mutex                      // held during a reload
+	config   atomic.Pointer[settings.Config] // the last valid settings; nil before the first reload
+	rejected atomic.Pointer[error]           // nil unless the last reload rejected the settings
+}
+
+// current returns the last valid settings. Only the reloadable ones are in effect; n.config has the others.
+func (n *node) current() *settings.Config { return cmp.Or(n.reloads.config.Load(), &n.config) }
+
+// reload re-reads edge.yaml and the other files, and logs the result. An error in edge.yaml does not hold back a
+// renewed certificate or a new key.
+func (n *node) reload() (adminapi.Reload, error) {
+	n.reloads.running.Lock()
+	defer n.reloads.running.Unlock()
+	result, err := n.reloadSettings()
+	if err = errors.Join(err, n.reloadFiles()); err != nil {
+		n.logger.Error("reload failed; keeping the previous version of the invalid files", "error", err)
+	}
+	n.live.Notice()
+	return result, err
+}
+
+// reloadSettings applies all reloadable settings of edge.yaml or, after an error, keeps all previous ones.
+func (n *node) reloadSettings() (adminapi.Reload, error) {
+	next, err := n.config.Reread()
+	if err == nil {
+		err = applySettings(next, n.reloadSteps())
+	}
+	if err != nil {
+		n.reloads.rejected.Store(&err)
+		return adminapi.Reload{}, err
+	}
+	applied, _ := n.current().Changes(next)
+	_, restart := n.config.Changes(next)
+	applied = slices.DeleteFunc(applied, func(path string) bool { return slices.Contains(restart, path) })
+	n.reloads.config.Store(&next)
+	n.reloads.rejected.Store(nil)
+	n.logger.Info("reloaded the settings", "applied", strings.Join(applied, ", "))
+	for _, path := range restart {
+		n.logger.Warn("a changed setting needs a restart", "setting", path)
+	}
+	return adminapi.Reload{OK: true, Applied: append([]string{}, applied...), NeedsRestart: restart}, nil
+}
+
+// reloadWarnings returns the differences between edge.yaml, as last reloaded, and the settings in effect.
+func (n *reporter) reloadWarnings() (list []string) {
+	if err := n.reloads.rejected.Load(); err != nil {
+		list = append(list, "the last reload failed, so the previous settings stay in use: "+
+			strings.ReplaceAll((*err).Error(), "\n", "; "))
+	}
+	_, restart := n.config.Changes(*n.current())
+	for _, path := range restart {
+		list = append(list, path+": the setting has changed; restart the node to apply it")
+	}
+	return list
+}
+
+// reloadFiles re-reads region files, keys and the certificate.
+func (n *node) reloadFiles() error {
 	err := n.regions.Reload()
 	if n.cert != nil {
 		err = errors.Join(err, n.cert.Reload(time.Now()))
@@ -32,16 +96,18 @@ func (n *node) reload() error {
 	return err
 }
 
+// hangups holds a SIGHUP until the node can reload.
+var hangups = make(chan os.Signal, 1)
+
+// CatchHangups keeps SIGHUP from ending the process. Call it before the settings are read. A signal that arrives during
+// start-up causes a reload once the node runs.
+func CatchHangups() { signal.Notify(hangups, syscall.SIGHUP) }
+
 func (n *node) reloadOnHangup(ctx context.Context) error {
-	hup := make(chan os.Signal, 1)
-	signal.Notify(hup, syscall.SIGHUP)
-	defer signal.Stop(hup)
 	for {
 		select {
-		case <-hup:
-			if err := n.reload(); err != nil {
-				n.logger.Error("reload failed; keeping the previous version of the invalid files", "error", err)
-			}
+		case <-hangups:
+			n.reload() // logs its result
 		case <-ctx.Done():
 			return nil
 		}

@@ -3,6 +3,7 @@ package node
 import (
 	"encoding/json"
 	"errors"
+	"slices"
 	"time"
 
 	"mirrornet/pkg/drain"
@@ -32,7 +33,7 @@ type adminStatus struct {
 	ASNs     geoip.Info            `json:"geo_asn"`
 	Health   []health.TargetStatus `json:"health"`
 	Gossip   []gossip.Node         `json:"gossip"`
-	Warnings []string              `json:"warnings,omitempty"` // about the GeoIP databases in use
+	Warnings []string              `json:"warnings,omitempty"`
 	gossipStatus
 	Lane      laneStats             `json:"lane"`
 	Memory    *store.MemoryStats    `json:"memory,omitempty"`
@@ -63,8 +64,11 @@ func (n *reporter) adminStatus() any {
 	return d
 }
 
-// warnings returns the warnings about the GeoIP databases in use.
-func (n *reporter) warnings() []string {
+// warnings returns the conditions that need an operator's attention.
+func (n *reporter) warnings() []string { return slices.Concat(n.geoWarnings(), n.reloadWarnings()) }
+
+// geoWarnings returns the warnings about the GeoIP databases in use.
+func (n *reporter) geoWarnings() []string {
 	if n.config.Regions == "" { // a single edge has no choice of region
 		return nil
 	}

@@ -50,6 +50,8 @@ type Config struct {
 
 	File      string            // path of edge.yaml, if any
 	variables map[string]string // maps a setting's path to the environment variable that set it
+	values    map[string]string // each setting as written, by path
+	reread    func() (Config, error)
 }
 
 // Read merges the defaults, the file, the environment and the flags, in rising order of precedence. The file name may
@@ -88,7 +90,8 @@ func Read(file string, lookupEnv func(string) (string, bool), flags map[string]s
 	_, adminFlag := flags["admin-listen"]
 	s.setStandaloneDefaults(file != "" || adminFlag || variables["admin.listen"] != "")
 	c, wrong := s.parse()
-	c.File, c.variables = file, variables
+	c.File, c.variables, c.values = file, variables, s.values()
+	c.reread = func() (Config, error) { return Read(file, lookupEnv, flags) }
 	if len(problems) > 0 { // unparsed settings would be reported as missing
 		return c, problems
 	}

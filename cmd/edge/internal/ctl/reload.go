@@ -1,0 +1,42 @@
+package ctl
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/spf13/cobra"
+
+	"mirrornet/cmd/edge/internal/adminapi"
+	"mirrornet/pkg/cli"
+)
+
+func reloadCommand() *cobra.Command {
+	c := &cobra.Command{Use: "reload", Short: "Reload the settings of a running node", Args: cli.NoArgs,
+		Long: `Make a running node reload edge.yaml, the region files, the certificate and the
+keys, as SIGHUP does. Print the applied settings and those that need a restart.
+
+If edge.yaml is invalid, the node keeps all its settings and the command fails.`}
+	a := newClient(c)
+	c.RunE = func(c *cobra.Command, _ []string) error {
+		var r adminapi.Reload
+		if err := a.change(c, http.MethodPost, "/reload", nil, &r); err != nil {
+			return err
+		}
+		return a.print(c.OutOrStdout(), r, func(t *tabwriter.Writer) {
+			switch {
+			case r.Applied == nil:
+				fmt.Fprintln(t, "reloaded; this node's version reads edge.yaml only at start-up")
+			case len(r.Applied) == 0:
+				fmt.Fprintln(t, "reloaded; no setting to apply")
+			default:
+				fmt.Fprintln(t, "reloaded; applied:", strings.Join(r.Applied, ", "))
+			}
+			if len(r.NeedsRestart) > 0 {
+				fmt.Fprintln(t, "needs a restart:", strings.Join(r.NeedsRestart, ", "))
+			}
+		})
+	}
+	return c
+}

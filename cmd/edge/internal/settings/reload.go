@@ -1,0 +1,56 @@
+package settings
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// reloadable lists the settings and sections that a running node can apply. All others need a restart.
+var reloadable = []string{
+	"origins", "timeouts", "trusted_proxies", "listen.dns.limit",
+	"cache.memory", "cache.max_object", "cache.ignore_query",
+}
+
+// Reloadable reports whether a running node can apply a change of the setting.
+func Reloadable(path string) bool {
+	return slices.ContainsFunc(reloadable, func(p string) bool { return path == p || strings.HasPrefix(path, p+".") })
+}
+
+// Reread reads edge.yaml again, with the same flags and variables. It returns c if there is no file, or if the file is
+// a pipe, which can be read only once.
+func (c Config) Reread() (Config, error) {
+	if info, err := os.Stat(c.File); c.File == "" || err == nil && !info.Mode().IsRegular() {
+		return c, nil
+	}
+	return c.reread()
+}
+
+// Changes returns the sorted paths of the settings that differ in next, divided by whether they need a restart.
+func (c Config) Changes(next Config) (reload, restart []string) {
+	for _, path := range slices.Sorted(maps.Keys(next.values)) {
+		switch {
+		case path == "admin.token_file" && c.Token != next.Token,
+			path == "cache.memory" && (c.Memory == 0) != (next.Memory == 0): // it would add or remove a tier
+			restart = append(restart, path)
+		case c.values[path] == next.values[path]:
+		case Reloadable(path):
+			reload = append(reload, path)
+		default:
+			restart = append(restart, path)
+		}
+	}
+	return reload, restart
+}
+
+// values returns a comparable form of each setting, by path.
+func (s *document) values() map[string]string {
+	values := map[string]string{}
+	for _, f := range s.all() {
+		values[f.path] = fmt.Sprintf("%q", reflect.ValueOf(f.value).Elem())
+	}
+	return values
+}
