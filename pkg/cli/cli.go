@@ -1,5 +1,5 @@
 // Package cli holds the conventions that the edge and origin commands share: exit codes, the errors that select them,
-// and the version command.
+// the version command and man pages.
 package cli
 
 import (
@@ -81,6 +81,7 @@ func NewRoot(name, summary, version string) *cobra.Command {
 			return err
 		},
 	})
+	root.AddCommand(manCommand())
 	return root
 }
 
