@@ -106,7 +106,7 @@ func (cr *clientResolver) at(peer netip.AddrPort) (client netip.Addr) {
 	if a := normalizeAddr(peer.Addr()); !cr.isProxy(a) {
 		return a
 	}
-	return cr.of(&http.Request{RemoteAddr: peer.String(), Header: http.Header{}})
+	return netip.Addr{} // the proxy names no client
 }
 
 func normalizeAddr(a netip.Addr) netip.Addr { return a.Unmap().WithZone("") }

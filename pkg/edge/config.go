@@ -103,7 +103,8 @@ type Config struct {
 	Complete func(status.Report) status.Report
 
 	Metrics   *observe.Metrics
-	AccessLog *slog.Logger // nil disables the access log
+	Access    *observe.AccessLog // may be nil
+	AccessLog *slog.Logger       // if not nil, gets a record for each request; Access is faster
 	Logger    *slog.Logger
 	Transport http.RoundTripper // defaults to fetch.NewTransport
 	// Timeout is the response header timeout for all sources together. The default is 30 s.

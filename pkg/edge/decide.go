@@ -72,7 +72,7 @@ func (dp *dispatcher) route(r *http.Request, x *exchange) {
 	d, o := &x.decision, &x.outcome
 	o.Country, o.Action, o.Region, o.Nearest, o.Why = x.place.Country, string(d.Action), string(d.Region),
 		string(d.Nearest), d.Why()
-	if dp.AccessLog != nil { // only the log needs the text
+	if dp.logsRequests() { // only the log needs the text
 		o.Reason = d.Reason()
 	}
 	if d.Action != route.Redirect { // a redirect has no Server-Timing

@@ -78,7 +78,7 @@ type aliasMetrics struct {
 // Lane returns the configuration of the fast path below net/http. Its Table is nil if the fast path is off.
 func (e *Edge) Lane() lane.Config {
 	return lane.Config{Table: e.aliases.table, Generation: &e.aliases.generation, Class: e.aliases.class,
-		Hit: e.aliases.countHit, Closing: e.Closing, Now: e.aliases.now}
+		Hit: e.aliases.countHit, Log: e.aliases.logHit, Closing: e.Closing, Now: e.aliases.now}
 }
 
 // Relocated discards the routing decisions cached for connections. Call it after the GeoIP database changes.
@@ -227,7 +227,7 @@ func plainField(name, value string) bool {
 func (al *aliases) metrics(o observe.Outcome, status int) (*aliasMetrics, int64) {
 	o.Tier, o.Status = "lane", status
 	m, size := &aliasMetrics{series: al.Metrics.Series(o)}, int64(unsafe.Sizeof(aliasMetrics{}))
-	if al.AccessLog != nil {
+	if al.logsRequests() {
 		m.outcome = &o
 		size += int64(unsafe.Sizeof(o)) + int64(len(o.Target)+len(o.Host)+len(o.Reason))
 	}

@@ -37,12 +37,17 @@ func newLaneEdge(t *testing.T, change ...func(*edge.Config)) *laneEdge {
 	t.Helper()
 	s := newEdge(t, append([]func(*edge.Config){func(c *edge.Config) { c.Aliases = lane.NewTable(1 << 20) }},
 		change...)...)
+	return serveLane(t, s, s.edge.Lane())
+}
+
+func serveLane(t *testing.T, s *setup, c lane.Config) *laneEdge {
+	t.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	server := &http.Server{Handler: s.edge}
-	l, err := lane.Wrap(ln, server, s.edge.Lane())
+	l, err := lane.Wrap(ln, server, c)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -85,7 +85,7 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 			o.Target = r.URL.RequestURI()
 		}
 		x.meter.ResponseWriter = w
-		defer dp.end(x)
+		defer dp.end(r, x)
 		defer dp.recoverPanic(x, r)
 		if (r.Method == http.MethodGet || r.Method == http.MethodHead) && x.hops == 0 && !isNodePath(r.URL.Path) {
 			if dp.choose(&x.meter, r, x) {
@@ -101,7 +101,7 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 }
 
 // end counts and logs the response, even if it was aborted.
-func (dp *dispatcher) end(x *exchange) {
+func (dp *dispatcher) end(r *http.Request, x *exchange) {
 	o := &x.outcome
 	o.Duration, o.Status, o.Bytes = dp.Now().Sub(x.start), x.meter.status, x.meter.bytes
 	if x.series == nil {
@@ -111,8 +111,8 @@ func (dp *dispatcher) end(x *exchange) {
 	if o.Action != "self" && x.hop.Node != "" {
 		dp.topology.CountForwarded(x.snapshot, x.hop.Node)
 	}
-	if dp.AccessLog != nil {
-		observe.LogAccess(dp.AccessLog, *o)
+	if dp.logsRequests() {
+		dp.logRequest(r, x)
 	}
 	if o.Action == string(route.Redirect) && x.series != nil { // no other goroutine holds x
 		*x = exchange{}

@@ -25,6 +25,8 @@ type Config struct {
 	// counts the body bytes that were sent. target is set only for an alias with Alike, and is valid only during the
 	// call.
 	Hit func(client netip.AddrPort, a *Alias, target []byte, bytes int64)
+	// Log, if not nil, is called before Hit, under the same rules. head holds the request line and the headers.
+	Log func(client netip.AddrPort, a *Alias, head []byte, bytes int64)
 	// Closing, if not nil, is called before a connection is closed.
 	Closing func(*net.TCPConn)
 	// Now is called once for all requests of one read. The default is time.Now. Connection deadlines always use

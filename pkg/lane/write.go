@@ -15,6 +15,7 @@ const (
 // responseBatch buffers responses for one write. A connection returns it to the pool before waiting.
 type responseBatch struct {
 	request head[[]byte]
+	raw     []byte // the text of request
 	key     []byte
 	out     []byte
 	hits    [32]hit
@@ -25,6 +26,7 @@ type responseBatch struct {
 
 type hit struct {
 	alias  *Alias
+	head   []byte // of the request
 	target []byte // set for a redirect alias
 	length int    // body length
 	end    int    // offset of the response's end in the batch
@@ -69,6 +71,7 @@ func (c *conn) serveHits(fd uintptr, b []byte, now time.Time) (used int, rest ve
 			rest = leave
 			break
 		}
+		s.raw = b[used : used+n]
 		used += n
 		if err = c.add(fd, s, a, body, at); err != nil {
 			break
@@ -77,7 +80,7 @@ func (c *conn) serveHits(fd uintptr, b []byte, now time.Time) (used int, rest ve
 	if err == nil {
 		err = c.send(fd, s, nil)
 	}
-	s.request = head[[]byte]{} // it points into net/http's buffer
+	s.request, s.raw = head[[]byte]{}, nil // they point into net/http's buffer
 	c.l.buffers.Put(s)
 	return used, rest, err
 }
@@ -109,7 +112,7 @@ func (c *conn) add(fd uintptr, s *responseBatch, a *Alias, body []byte, at time.
 		s.out = append(s.out, body...)
 		body = nil
 	}
-	s.hits[s.count] = hit{a, target, length, len(s.out) + len(body)}
+	s.hits[s.count] = hit{a, s.raw, target, length, len(s.out) + len(body)}
 	s.count++
 	if body == nil && len(s.out) < flushBytes && s.count < len(s.hits) {
 		return nil
@@ -130,8 +133,12 @@ func (c *conn) send(fd uintptr, s *responseBatch, body []byte) error {
 	}
 	for i := range s.hits[:s.count] {
 		h := &s.hits[i]
-		c.l.Hit(c.client, h.alias, h.target, int64(min(h.length, max(0, n-h.end+h.length))))
-		h.alias, h.target = nil, nil
+		sent := int64(min(h.length, max(0, n-h.end+h.length)))
+		if c.l.Log != nil {
+			c.l.Log(c.client, h.alias, h.head, sent)
+		}
+		c.l.Hit(c.client, h.alias, h.target, sent)
+		*h = hit{}
 	}
 	s.out, s.count = s.out[:0], 0
 	return err

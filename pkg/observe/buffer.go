@@ -2,6 +2,7 @@ package observe
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"log/slog"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -21,6 +23,8 @@ const (
 	flushEvery = 200 * time.Millisecond
 	// closeTime is the timeout for the final flush.
 	closeTime = time.Second
+	// pipeBuf is the largest write to a pipe that Linux never mixes with the writes of another process.
+	pipeBuf = 4096
 )
 
 // errSlow is the reason for a gap if the queue overflowed without a write error.
@@ -36,18 +40,23 @@ type lineQueue struct {
 	w        io.Writer
 	terminal bool            // lines are text, not JSON
 	onOutage func(err error) // if not nil, called by Run once per outage
+	gapLog   *slog.Logger    // if not nil, gaps are reported there instead of in w
+	stream   bool            // w is a pipe or a socket
+	losses   *losses
 	wake     chan struct{}
 
-	mu      sync.Mutex
-	queue   []byte // whole lines
-	gap     gap    // the current outage, if any
-	dropped uint64
+	mu    sync.Mutex
+	queue []byte // whole lines
+	gap   gap    // the current outage, if any
 
 	// The fields below belong to the writing goroutine.
 	chunk []byte // lines being written
 	sent  int    // bytes of chunk that were written
 	size  int64  // size of the log file after a failed write
 }
+
+// losses counts dropped lines and failed writes.
+type losses struct{ lines, writes atomic.Uint64 }
 
 // gap is a period in which the log could not be written.
 type gap struct {
@@ -65,12 +74,12 @@ func (g *gap) begin(reason error) {
 
 // NewBuffer returns a Buffer that writes to w. Each Write must be one complete line, as with slog's handlers.
 func NewBuffer(w io.Writer) *Buffer {
-	b := &Buffer{&lineQueue{w: w, wake: make(chan struct{}, 1)}}
+	b := &Buffer{&lineQueue{w: w, losses: new(losses), wake: make(chan struct{}, 1)}}
 	if f, ok := w.(*os.File); ok {
 		if endsWithinLine(f) {
 			b.queue = append(b.queue, '\n')
 		}
-		b.w = appending(f)
+		b.w, b.stream = appending(f), isStream(f)
 	}
 	return b
 }
@@ -83,7 +92,7 @@ func (b *Buffer) Write(p []byte) (int, error) {
 	case b.gap.lines > 0 || before+len(p) > maxQueue: // keep dropping until recovery, so the gap is contiguous
 		b.gap.begin(errSlow)
 		b.gap.lines++
-		b.dropped++
+		b.losses.lines.Add(1)
 	default:
 		b.queue = append(b.queue, p...)
 	}
@@ -111,11 +120,7 @@ func (p prompt) Write(line []byte) (int, error) {
 }
 
 // Dropped returns the number of dropped lines.
-func (b *Buffer) Dropped() uint64 {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.dropped
-}
+func (b *Buffer) Dropped() uint64 { return b.losses.lines.Load() }
 
 // Run writes queued lines until ctx is done, and then flushes for at most a second. It does not return write errors.
 func (b *Buffer) Run(ctx context.Context) error {
@@ -161,6 +166,7 @@ func (b *Buffer) write(ctx context.Context) {
 		case <-b.wake:
 		case <-ctx.Done():
 			b.flush()
+			b.abandon()
 			return
 		}
 		b.flush()
@@ -174,9 +180,10 @@ func (b *Buffer) flush() {
 			// The log was truncated, so write the partial line again from its start.
 			b.sent = bytes.LastIndexByte(b.chunk[:b.sent], '\n') + 1
 		}
-		n, err := b.w.Write(b.chunk[b.sent:])
+		n, err := b.w.Write(b.piece())
 		b.sent += n
 		if err != nil {
+			b.losses.writes.Add(1)
 			b.size = fileSize(b.w)
 			b.mu.Lock()
 			b.gap.begin(err)
@@ -186,23 +193,53 @@ func (b *Buffer) flush() {
 	}
 }
 
+// piece returns the lines for the next write. During a restart, two processes may share a stream.
+func (b *Buffer) piece() []byte {
+	rest := b.chunk[b.sent:]
+	if !b.stream || len(rest) <= pipeBuf {
+		return rest
+	}
+	if end := max(bytes.LastIndexByte(rest[:pipeBuf], '\n'), bytes.IndexByte(rest, '\n')); end >= 0 {
+		return rest[:end+1]
+	}
+	return rest
+}
+
+// abandon counts the lines that the final flush could not write, and reports them to gapLog.
+func (b *Buffer) abandon() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.gapLog == nil || b.gap.reason == nil {
+		return
+	}
+	n := bytes.Count(b.chunk[b.sent:], []byte("\n")) + bytes.Count(b.queue, []byte("\n"))
+	b.losses.lines.Add(uint64(n))
+	b.gap.lines += n
+	b.reportGap()
+}
+
 // next moves the queue to b.chunk and reports whether there is anything to write.
 func (b *Buffer) next() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.gap.reason != nil {
-		b.queue = append(b.queue, b.gapLine()...)
-		b.gap = gap{}
+		b.reportGap()
 	}
 	b.chunk, b.sent, b.queue = b.queue, 0, b.chunk[:0]
 	return len(b.chunk) > 0
 }
 
-func (b *Buffer) gapLine() []byte {
+// reportGap ends the current gap with a warning. The caller holds b.mu.
+func (b *Buffer) reportGap() {
 	var line bytes.Buffer
-	slog.New(newHandler(&line, b.terminal, slog.LevelInfo)).Warn("the log could not be written for a while",
+	cmp.Or(b.gapLog, NewLogger(&line, b.terminal, slog.LevelInfo)).Warn("the log could not be written for a while",
 		"since", b.gap.since, "reason", b.gap.reason.Error(), "lines_dropped", b.gap.lines)
-	return line.Bytes()
+	b.queue, b.gap = append(b.queue, line.Bytes()...), gap{}
+}
+
+func isStream(f *os.File) bool {
+	info, err := f.Stat()
+	return err == nil && info.Mode()&(os.ModeNamedPipe|os.ModeSocket) != 0
 }
 
 // fileSize returns the size of w if it is a regular file, and 0 otherwise.

@@ -30,11 +30,14 @@ func newHandler(w io.Writer, terminal bool, level slog.Level) slog.Handler {
 type Logs struct {
 	Events   *slog.Logger // event log
 	Requests *slog.Logger // access log, one JSON line per request
+	Access   *AccessLog   // access log with a choice of file and format; off until it is configured
 
 	events, requests *Buffer // identical if both logs go to the same file or pipe
 	stop             context.CancelFunc
 	running          sync.WaitGroup
 }
+
+const outageMessage = "the access log cannot be written; lines are dropped once the queue is full"
 
 // OpenLogs starts writing both logs. terminal must be true if events is a terminal. OpenLogs makes the process ignore
 // SIGPIPE, so a closed pipe is only a write error.
@@ -47,10 +50,11 @@ func OpenLogs(events, requests io.Writer, terminal bool, level slog.Level) *Logs
 	if !sameOutput(events, requests) {
 		l.requests = NewBuffer(requests)
 		l.requests.onOutage = func(err error) {
-			l.Events.Error("the access log cannot be written; lines are dropped once the queue is full", "error", err)
+			l.Events.Error(outageMessage, "error", err)
 		}
 	}
 	l.Requests = NewLogger(l.requests, false, slog.LevelInfo)
+	l.Access = &AccessLog{events: l.Events, standard: l.requests}
 	ctx, stop := context.WithCancel(context.Background())
 	l.stop = stop
 	l.running.Go(func() { l.requests.Run(ctx) })
@@ -60,24 +64,33 @@ func OpenLogs(events, requests io.Writer, terminal bool, level slog.Level) *Logs
 	return l
 }
 
-// Close flushes the queued lines. It returns within a second, even if the output is blocked.
+// Close flushes the queued lines. It waits at most a second for a blocked output.
 func (l *Logs) Close() {
+	l.Access.close() // first, because it may log an event
 	l.stop()
 	l.running.Wait()
 }
 
-// Publish registers the counters of dropped lines with m.
+// Publish registers the counters of dropped lines and failed writes with m.
 func (l *Logs) Publish(m *Metrics) {
 	if l.events == nil { // not made by OpenLogs
 		return
 	}
-	const name, help = "mirrornet_log_lines_dropped_total", "Log lines dropped because the output was too slow or failed."
 	if l.requests == l.events {
-		m.Counter(name, help, map[string]string{"log": "all"}, func() float64 { return float64(l.events.Dropped()) })
+		publishLosses(m, "all", l.events.losses, &l.Access.losses)
 		return
 	}
-	m.Counter(name, help, map[string]string{"log": "events"}, func() float64 { return float64(l.events.Dropped()) })
-	m.Counter(name, help, map[string]string{"log": "requests"}, func() float64 { return float64(l.requests.Dropped()) })
+	publishLosses(m, "events", l.events.losses, new(losses))
+	publishLosses(m, "requests", l.requests.losses, &l.Access.losses)
+}
+
+// publishLosses registers the sum of a log's losses in a standard stream and in files.
+func publishLosses(m *Metrics, log string, standard, files *losses) {
+	labels := map[string]string{"log": log}
+	m.Counter("mirrornet_log_lines_dropped_total", "Log lines dropped because the output was too slow or failed.",
+		labels, func() float64 { return float64(standard.lines.Load() + files.lines.Load()) })
+	m.Counter("mirrornet_log_write_errors_total", "Failed writes to a log. They are retried.",
+		labels, func() float64 { return float64(standard.writes.Load() + files.writes.Load()) })
 }
 
 // PrintError writes a command's final message. It waits at most a second, because w may be a blocked pipe.

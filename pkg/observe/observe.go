@@ -3,14 +3,14 @@
 //
 // # Decisions
 //
-// A request's goroutine only formats and queues its access log line ([Buffer]). A blocked log loadedfore drops lines
+// A request's goroutine only formats and queues its access log line ([Buffer]). A blocked log therefore drops lines
 // instead of delaying requests.
 //
 // Requests about the node itself (action self) are counted but excluded from histograms. Probes, polls and long event
 // streams would distort client latency.
 //
 // The last-minute figures on pages are differences between samples of existing counters ([Metrics.Sample]), so they add
-// no cost per request. Outcome.Why appears only loaded, because as a Prometheus label it would multiply the series.
+// no cost per request. Outcome.Why appears only there, because as a Prometheus label it would multiply the series.
 package observe
 
 import (
@@ -48,6 +48,11 @@ type Outcome struct {
 	Cache    string // hit or the RFC 9211 fwd token; "" if the cache was not consulted
 	Tier     string // lane, memory, memcached; "" unless stored
 	Source   string // upstream of a forwarded request
+
+	// The fields below appear only in the access log.
+	Protocol, Referer, UserAgent string
+	Peer                         netip.Addr // the connection's address; the combined format uses it if Client is unknown
+	Forwarded                    bool       // another edge sent the request
 }
 
 // Metrics counts outcomes. It is safe for concurrent use.
@@ -232,5 +237,8 @@ func LogAccess(l *slog.Logger, o Outcome) {
 	add("cache", o.Cache)
 	add("tier", o.Tier)
 	add("source", o.Source)
+	add("protocol", o.Protocol)
+	add("referer", o.Referer)
+	add("user_agent", o.UserAgent)
 	l.LogAttrs(context.Background(), slog.LevelInfo, "request", attrs...)
 }

@@ -95,6 +95,10 @@ func (l *Log) parseCombined(m [][]byte) (Entry, bool) {
 	if err != nil {
 		return l.skip(&l.Other, "the time is invalid: "+err.Error())
 	}
+	if before, _, _ := bytes.Cut(m[0], []byte(`"`)); bytes.Contains(before, []byte(" - mirrornet-edge [")) {
+		l.Forwarded++ // the user is observe.EdgeUser
+		return Entry{}, false
+	}
 	client = client.Unmap()
 	if rest := quoted.FindAllSubmatch(m[3], 3); len(rest) == 3 && l.trusted(client) {
 		client = l.forwardedFor(client, string(rest[2][1]))

@@ -29,7 +29,7 @@ type node struct {
 	config    settings.Config
 	version   string
 	logger    *slog.Logger
-	accessLog *slog.Logger // nil if disabled
+	accessLog *observe.AccessLog
 	metrics   *observe.Metrics
 	transport http.RoundTripper // to origins and other edges
 	report    *reporter
@@ -53,15 +53,13 @@ type node struct {
 // newNode creates the parts of a node in dependency order. A configuration error is of type [cli.Problems].
 func newNode(c settings.Config, version string, logs *observe.Logs) (*node, error) {
 	n := &node{
-		config: c, version: version, logger: logs.Events,
+		config: c, version: version, logger: logs.Events, accessLog: logs.Access,
 		metrics:   observe.NewMetrics(c.Node, string(c.Region)),
 		transport: fetch.NewTransportWithin(c.Roots, c.Timeouts.Connect),
 	}
 	n.report = &reporter{node: n}
-	if c.AccessLog {
-		n.accessLog = logs.Requests
-	}
 	for _, open := range []func() error{
+		n.openAccessLog,
 		n.openRegions,
 		n.openAnnouncements,
 		n.openGeoIP,
@@ -196,7 +194,7 @@ func (n *node) openEdge() (err error) {
 		Store: n.cache.store, Aliases: n.cache.aliases, AliasHeads: n.cache.memory == nil,
 		Home: n.pages.Explorer, Network: n.pages.Network, Assets: n.pages.Assets(),
 		Events: n.live.Events(), Complete: n.live.Complete,
-		Metrics: n.metrics, Logger: n.logger, AccessLog: n.accessLog,
+		Metrics: n.metrics, Logger: n.logger, Access: n.accessLog,
 	}
 	if n.cache.memcached != nil {
 		cfg.Copies = n.cache.memcached

@@ -77,7 +77,7 @@ func (n *reporter) reloadWarnings() (list []string) {
 
 // reloadFiles re-reads region files, keys and the certificate.
 func (n *node) reloadFiles() error {
-	err := n.regions.Reload()
+	err := errors.Join(n.setAccessLog(n.config), n.regions.Reload())
 	if n.cert != nil {
 		err = errors.Join(err, n.cert.Reload(time.Now()))
 	}

@@ -61,6 +61,7 @@ func (c Config) checkFiles() (m *region.Map, problems cli.Problems) {
 		_, err := store.NewMemcached(store.MemcachedConfig{Servers: c.Memcached})
 		report("cache.memcached", err)
 	}
+	report("access_log_file", c.checkAccessLog())
 	report("state", checkState(c.Node, c.State))
 	if c.Gossip.IsValid() && c.Node != "" && c.Region.Valid() && (len(keys) > 0 || c.Gossip.Addr().IsLoopback()) {
 		err := gossip.Check(gossip.Config{Node: c.Node, Region: c.Region, Advertise: c.Advertise, Listen: c.Gossip,

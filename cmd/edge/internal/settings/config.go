@@ -13,6 +13,7 @@ import (
 
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/observe"
 	"mirrornet/pkg/region"
 )
 
@@ -46,6 +47,8 @@ type Config struct {
 	OriginKeyFile   string
 	TrustedProxies  []netip.Prefix
 	AccessLog       bool
+	AccessLogFile   string // empty means standard output
+	AccessLogFormat observe.Format
 	Timeouts        Timeouts
 
 	File      string            // path of edge.yaml, if any

@@ -50,9 +50,11 @@ type document struct {
 		Label     string   `yaml:"label"`
 		Allow     []string `yaml:"allow"`
 	} `yaml:"gossip"`
-	TrustedProxies []string        `yaml:"trusted_proxies"`
-	AccessLog      bool            `yaml:"access_log"`
-	Timeouts       timeoutSettings `yaml:"timeouts"`
+	TrustedProxies  []string        `yaml:"trusted_proxies"`
+	AccessLog       bool            `yaml:"access_log"`
+	AccessLogFile   string          `yaml:"access_log_file"`
+	AccessLogFormat string          `yaml:"access_log_format"`
+	Timeouts        timeoutSettings `yaml:"timeouts"`
 }
 
 // A setting describes one field of a document. Its path in edge.yaml (cache.memory) determines its flag
@@ -102,6 +104,8 @@ func (s *document) all() []setting {
 		{"gossip.allow", &s.Gossip.Allow, false, "networks to accept gossip from, including this node's; default all"},
 		{"trusted_proxies", &s.TrustedProxies, false, "networks whose X-Forwarded-For header is trusted"},
 		{"access_log", &s.AccessLog, false, "log every request"},
+		{"access_log_file", &s.AccessLogFile, true, "file of the access log, reopened on SIGHUP; default standard output"},
+		{"access_log_format", &s.AccessLogFormat, false, "format of the access log: json (default) or combined"},
 	}, append(s.Timeouts.all(), s.Listen.DNS.all()...)...)
 }
 

@@ -62,6 +62,7 @@ func (s *document) parse() (Config, cli.Problems) {
 	s.gossip(&c, report)
 	s.advertise(&c, report)
 	s.admin(&c, report)
+	s.accessLog(&c, report)
 	for _, clash := range s.clashes() {
 		report(clash.field, "%s is taken by %s; give each listener a port of its own", clash.address, clash.other)
 	}

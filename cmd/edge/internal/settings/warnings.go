@@ -20,6 +20,9 @@ import (
 // Warnings returns the likely mistakes in a valid configuration.
 func (c Config) Warnings(m *region.Map, environ []string, now time.Time) []string {
 	list := unknownVariables(environ)
+	if c.AccessLogFile != "" && !c.AccessLog {
+		list = append(list, "access_log_file: no request is logged while access_log is off; write access_log: true")
+	}
 	if err := writable(c.State); err != nil {
 		list = append(list, fmt.Sprintf("state: %v; drains and the last catalogue cannot be kept there", err))
 	}
