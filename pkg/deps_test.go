@@ -30,6 +30,9 @@ keyfile: textfile
 rendezvous: github.com/cespare/xxhash/v2
 vouch: internal/signature
 observe: github.com/prometheus/client_golang
+tracing: textfile go.opentelemetry.io/otel/attribute go.opentelemetry.io/otel/codes
+	go.opentelemetry.io/otel/propagation go.opentelemetry.io/otel/trace
+tracing/otlp: observe textfile tracing go.opentelemetry.io google.golang.org/protobuf
 cli: observe github.com/spf13 golang.org/x/term
 apispec:
 snippet: apispec
@@ -52,11 +55,11 @@ cachekey: apispec
 store/...: rendezvous github.com/bradfitz/gomemcache github.com/maypok86/otter/v2 github.com/sony/gobreaker/v2
 	github.com/klauspost/compress
 respond: rfc9111 store apispec github.com/klauspost/compress github.com/andybalholm/brotli
-fetch: vouch internal/signature
+fetch: tracing vouch internal/signature
 lane:
 internal/fanout: store
-internal/httpcache: apispec collapse fetch internal/fanout internal/ttlmap respond rfc9111 store
-upstream: apispec cachekey fetch internal/httpcache rfc9111 store respond golang.org/x/time
+internal/httpcache: tracing apispec collapse fetch internal/fanout internal/ttlmap respond rfc9111 store
+upstream: tracing apispec cachekey fetch internal/httpcache rfc9111 store respond golang.org/x/time
 
 status: apispec region
 live: status
@@ -65,7 +68,7 @@ dashboard/...: apispec geo region snippet status
 edge/internal/catalogue: apispec cachekey fetch status writefile
 edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status
 edge: edge/internal/... apispec cachekey fetch geo health internal/fanout internal/httpcache internal/ttlmap lane
-	observe region respond rfc9111 route rtt status store vouch github.com/go-chi/chi/v5
+	observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
 
 genome:
 cigar:
@@ -80,7 +83,7 @@ ensembl/...: apispec genome effect hgvs linkage phylo spdi genomedb/...
 origin/internal/render: apispec ensembl github.com/go-json-experiment/json
 origin/internal/describe: apispec ensembl origin/internal/render snippet
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
-	observe ratelimit spool textfile vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync
+	observe ratelimit spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync
 
 cmd/edge/internal/adminapi:
 cmd/edge/internal/edgetest:

@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
 	"mirrornet/pkg/store"
+	"mirrornet/pkg/tracing"
 	"mirrornet/pkg/vouch"
 )
 
@@ -104,6 +105,7 @@ type Config struct {
 
 	Metrics   *observe.Metrics
 	Access    *observe.AccessLog // may be nil
+	Tracer    *tracing.Tracer    // nil disables tracing
 	AccessLog *slog.Logger       // if not nil, gets a record for each request; Access is faster
 	Logger    *slog.Logger
 	Transport http.RoundTripper // defaults to fetch.NewTransport

@@ -19,6 +19,7 @@ import (
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"
+	"mirrornet/pkg/tracing"
 )
 
 // dispatcher accepts a request, identifies its client and decides which region serves it.
@@ -60,6 +61,7 @@ type exchange struct {
 	outcome    observe.Outcome
 	series     *observe.Series  // looked up by end if nil
 	page       http.HandlerFunc // replaces a 404 from the API; may be nil
+	span       *tracing.Span    // nil if the request is not traced
 	meter      meter
 }
 
@@ -87,6 +89,7 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 		x.meter.ResponseWriter = w
 		defer dp.end(r, x)
 		defer dp.recoverPanic(x, r)
+		dp.startSpan(r, x)
 		if (r.Method == http.MethodGet || r.Method == http.MethodHead) && x.hops == 0 && !isNodePath(r.URL.Path) {
 			if dp.choose(&x.meter, r, x) {
 				return
@@ -96,7 +99,7 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 				return
 			}
 		}
-		next.ServeHTTP(&x.meter, r.WithContext(context.WithValue(r.Context(), exchangeKey{}, x)))
+		next.ServeHTTP(&x.meter, r.WithContext(context.WithValue(x.span.Context(r.Context()), exchangeKey{}, x)))
 	})
 }
 
@@ -108,6 +111,7 @@ func (dp *dispatcher) end(r *http.Request, x *exchange) {
 		x.series = dp.Metrics.Series(*o)
 	}
 	x.series.Add(o.Duration, o.Bytes)
+	x.endSpan()
 	if o.Action != "self" && x.hop.Node != "" {
 		dp.topology.CountForwarded(x.snapshot, x.hop.Node)
 	}
@@ -125,6 +129,9 @@ func (dp *dispatcher) recoverPanic(x *exchange, r *http.Request) {
 	v := recover()
 	if v == nil {
 		return
+	}
+	if r.Context().Err() == nil {
+		x.span.Fail("aborted")
 	}
 	if v == http.ErrAbortHandler {
 		panic(v)

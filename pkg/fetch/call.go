@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirrornet/pkg/tracing"
 	"mirrornet/pkg/vouch"
 )
 
@@ -170,7 +171,7 @@ func (k *call) send() (got outcome, err error) {
 	if up := k.try.source.Up; up != nil && k.req.Repeatable {
 		stop = context.AfterFunc(up, func() { cancel(errUnreachable) })
 	}
-	resp, err := k.transport.RoundTrip(k.out)
+	resp, err := tracing.RoundTrip(k.transport, k.out, string(k.try.source.Kind), errorType)
 	stop()
 	timer := k.timer.end()
 	got.alive = k.timer.alive.Load()

@@ -21,6 +21,7 @@ import (
 	"mirrornet/pkg/genomedb/vcf"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/origin/internal/describe"
+	"mirrornet/pkg/tracing"
 )
 
 // Config configures a [Handler].
@@ -72,6 +73,7 @@ type Config struct {
 	Logger  *slog.Logger     // optional
 	Access  *slog.Logger     // access log; optional
 	Metrics *observe.Metrics // optional
+	Tracer  *tracing.Tracer  // optional
 }
 
 func (cfg *Config) setDefaults() {

@@ -71,9 +71,11 @@ func (h *Handler) serveAPI(w http.ResponseWriter, r *http.Request) {
 	defer s.leave()
 	req, methods, ok := s.index.Resolve(r.Method, r.URL.EscapedPath(), r.URL.RawQuery, r.Header)
 	rec := &recorder{ResponseWriter: w}
+	r, span := h.startSpan(r)
 	id := ""
 	if ok {
 		id = req.Endpoint.ID
+		span.SetRoute(req.Endpoint.Path)
 	}
 	if r.UserAgent() == probeAgent {
 		rec.Header().Set("Mirror-Catalogue", s.hash)
@@ -88,6 +90,7 @@ func (h *Handler) serveAPI(w http.ResponseWriter, r *http.Request) {
 			rec.status = http.StatusInternalServerError
 		}
 		h.observe(rec, r, id, start)
+		endSpan(span, rec)
 	}()
 
 	if !h.limiter.admit(rec, r) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/tracing"
 )
 
 // send sends a request within the rate limit. It retries after a refusal if the pause is short, and otherwise
@@ -27,7 +28,7 @@ func (t *Transport) send(ctx context.Context, q *call) (*http.Response, error) {
 		if q.Body != nil {
 			r.Body, r.ContentLength = io.NopCloser(bytes.NewReader(q.Body)), int64(len(q.Body))
 		}
-		resp, err := t.base.RoundTrip(r)
+		resp, err := tracing.RoundTrip(t.base, r, "upstream", nil)
 		if err != nil {
 			if trial {
 				t.pacer.settle(nil)

@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/internal/ttlmap"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
+	"mirrornet/pkg/tracing"
 )
 
 // MaxBody is the size of the largest body that is stored.
@@ -102,6 +103,7 @@ func (c *Cache) Get(ctx context.Context, p *Request) (Result, error) {
 	if s.fresh() {
 		return Result{Response: s.hit("")}, nil
 	}
+	p.span = tracing.FromContext(ctx)
 	p.Backend.Prepare()
 	if f := c.staleHit(p, s); f != nil {
 		return Result{Response: f}, nil

@@ -97,7 +97,9 @@ func (c *Cache) recheckLater(p *Request) {
 		}
 		if s := c.storage.lookUp(ctx, p); s.found() {
 			st := p.Backend.OriginStage()
-			c.share(ctx, &st, s)
+			span := p.span.Child("revalidate")
+			defer span.End()
+			c.share(span.Context(ctx), &st, s)
 		}
 	})
 }

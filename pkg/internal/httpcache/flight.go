@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
+	"mirrornet/pkg/tracing"
 )
 
 const (
@@ -51,6 +52,7 @@ func (c *Cache) join(ctx context.Context, st *Stage, s lookup, alone bool) (Resu
 		}
 		if collapsed {
 			cfg.Metrics.Collapsed()
+			tracing.FromContext(ctx).Collapsed(f.leader)
 		}
 		if f.Stream == nil {
 			return Result{f, collapsed, nil}, nil
@@ -131,6 +133,7 @@ func (c *Cache) flight(st *Stage, s lookup) func(context.Context, func(*Response
 		if err != nil {
 			return nil, err
 		}
+		f.leader = tracing.FromContext(ctx)
 		if f.Rest != nil && ctx.Err() != nil { // no client is left to close it
 			f.discard()
 			return nil, context.Cause(ctx)

@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
+	"mirrornet/pkg/tracing"
 )
 
 // DefaultStaleIfError applies to responses without a stale-if-error directive. RFC 9111 §4.2.4 lets a
@@ -54,6 +55,7 @@ type Request struct {
 	invalidated time.Time       // older responses are invalid, even if a tier failed to delete them
 	parts       *store.Response // an incomplete response stored under the key
 	fallback    lookup          // for [Request.Fallback]
+	span        *tracing.Span   // the parent of background work; may be nil
 }
 
 // Backend connects a Request to its sources. A fresh hit calls none of its methods.

@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/internal/fanout"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
+	"mirrornet/pkg/tracing"
 )
 
 // Response is a stored or fetched response. Collapsed requests share it, so callers must not modify it.
@@ -38,8 +39,9 @@ type Response struct {
 	replaces   bool // the stored response must be deleted even if this one is not storable
 	lastResort bool // too stale to use unless every origin fails
 	vary       []string
-	variant    string    // rfc9111.VaryKey of the request that was sent
-	in         *download // feeds Stream; owned by the flight
+	variant    string        // rfc9111.VaryKey of the request that was sent
+	in         *download     // feeds Stream; owned by the flight
+	leader     *tracing.Span // of the request that started the flight; may be nil
 }
 
 // Result is one request's view of a Response.

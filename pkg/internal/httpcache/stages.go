@@ -113,6 +113,9 @@ func (c *Cache) revalidateInBackground(p *Request, s lookup) {
 	}
 	started := c.Background(func(ctx context.Context) {
 		defer c.revalidating.Delete(p.Key)
+		span := p.span.Child("revalidate")
+		defer span.End()
+		ctx = span.Context(ctx)
 		for _, st := range p.Backend.Stages(true) {
 			// Stages after the origins have nothing better than the stored response.
 			if f, err := c.share(ctx, &st, s); err == nil && !f.lastResort || st.Kind == Origins {
