@@ -94,7 +94,7 @@ cmd/edge: cmd/edge/internal/... github.com/spf13
 cmd/origin: github.com/spf13 golang.org/x/sync
 
 ensembl/goldentest: apispec ensembl genomedb/... origin
-demo: apispec region status github.com/maxmind/mmdbwriter
+demo/...: apispec region status github.com/maxmind/mmdbwriter
 bench: genomedb/mariadbtest genomedb/load/loadbench
 bench/vep: apispec effect ensembl ensembl/vep genome genomedb genomedb/sample
 conformance:

@@ -9,40 +9,37 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"io"
-	"net"
-	"net/http"
 	"os"
-	"os/exec"
 	"os/signal"
 	"path/filepath"
-	"strings"
 	"syscall"
-	"time"
+
+	"mirrornet/pkg/demo/loopback"
 )
 
 func main() {
-	d := demo{out: os.Stdout}
-	flag.StringVar(&d.bin, "bin", "bin", "folder of the programs edge and origin")
-	flag.StringVar(&d.dir, "dir", "run", "folder to write to")
-	flag.StringVar(&d.regions, "regions", "regions", "folder of the region files to copy")
-	flag.StringVar(&d.upstream, "upstream", "", "URL of an API to serve instead of the sample genome")
-	flag.IntVar(&d.offset, "offset", 0, "added to every port, to run beside another network")
-	flag.StringVar(&d.db, "db", "", "database file, made by origin load, to serve instead of the sample genome")
+	c := loopback.Config{Out: os.Stdout, Make: true}
+	bin := flag.String("bin", "bin", "folder of the programs edge and origin")
+	flag.StringVar(&c.Dir, "dir", "run", "folder to write to")
+	flag.StringVar(&c.Regions, "regions", "regions", "folder of the region files to copy")
+	flag.StringVar(&c.Upstream, "upstream", "", "URL of an API to serve instead of the sample genome")
+	flag.IntVar(&c.Offset, "offset", 0, "added to every port, to run beside another network")
+	flag.StringVar(&c.DB, "db", "", "database file, made by origin load, to serve instead of the sample genome")
 	flag.Usage = func() {
 		fmt.Fprintln(flag.CommandLine.Output(),
 			"usage: demo [flags]              the whole network\n       demo [flags] edge REGION  one more edge")
 		flag.PrintDefaults()
 	}
 	flag.Parse()
+	c.Edge, c.Origin = filepath.Join(*bin, "edge"), filepath.Join(*bin, "origin")
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	var err error
 	switch args := flag.Args(); {
 	case len(args) == 0:
-		err = d.network(ctx)
+		err = loopback.Run(ctx, c)
 	case len(args) == 2 && args[0] == "edge":
-		err = d.oneEdge(ctx, args[1])
+		err = loopback.RunEdge(ctx, c, args[1])
 	default:
 		flag.Usage()
 		os.Exit(2)
@@ -51,274 +48,4 @@ func main() {
 		fmt.Fprintln(os.Stderr, "demo:", err)
 		os.Exit(1)
 	}
-}
-
-// demo holds the settings and processes of one run.
-type demo struct {
-	bin, dir, regions, upstream, db string
-	offset                          int
-	out                             io.Writer
-	processes                       processes
-}
-
-func (d *demo) origin() string { return fmt.Sprintf("127.0.0.1:%d", 8000+d.offset) }
-
-// builtinRegions returns the regions that always run. Each has the hostname REGION.localhost.
-func (d *demo) builtinRegions() []place {
-	return []place{{"europe", 8081 + d.offset}, {"asia", 8082 + d.offset}, {"useast", 8083 + d.offset}}
-}
-
-// place is where a region's edge listens on loopback.
-type place struct {
-	region string
-	port   int
-}
-
-func (p place) http() string   { return fmt.Sprintf("127.0.0.1:%d", p.port) }
-func (p place) admin() string  { return fmt.Sprintf("127.0.0.1:%d", p.port+1000) }
-func (p place) gossip() string { return fmt.Sprintf("127.0.0.1:%d", p.port-140) }
-func (p place) dns() string    { return fmt.Sprintf("127.0.0.1:%d", p.port+1400) }
-func (p place) url() string    { return fmt.Sprintf("http://%s.localhost:%d", p.region, p.port) }
-
-// network runs everything until ctx ends.
-func (d *demo) network(ctx context.Context) error {
-	for _, addr := range d.addresses() {
-		l, err := net.Listen("tcp", addr)
-		if err != nil {
-			return fmt.Errorf("%s is taken: %v\nEnd the program that listens there, perhaps an earlier make run, "+
-				"or add a number to all ports:\n  make run OFFSET=%d",
-				addr, err, d.offset+20000)
-		}
-		l.Close()
-	}
-	if err := d.writeRegions(); err != nil {
-		return err
-	}
-	if err := writeGeo(filepath.Join(d.dir, "demo-city.mmdb")); err != nil {
-		return err
-	}
-	defer d.processes.end()
-	if err := d.startOrigin(); err != nil {
-		return err
-	}
-	if err := d.waitFor(ctx, "http://"+d.origin()+"/-/healthz", 60*time.Second, is200); err != nil {
-		return err
-	}
-	for _, p := range d.builtinRegions() {
-		if err := d.startEdge(p); err != nil {
-			return err
-		}
-	}
-	for _, p := range d.builtinRegions() {
-		// Wait until each edge sees all three regions serving and has the endpoint catalogue.
-		if err := d.waitFor(ctx, "http://"+p.http()+"/-/status.json", 30*time.Second, d.complete); err != nil {
-			return err
-		}
-	}
-	d.printOverview()
-	if err := d.show(ctx); err != nil {
-		fmt.Fprintf(d.out, "\nThe network runs, but a request of this demo failed: %v\n", err)
-	}
-	fmt.Fprintln(d.out, "\nready")
-	return d.processes.wait(ctx, func(p *process) {
-		fmt.Fprintf(d.out, "%s ended (%v); start it again with: %s\n", p.name, p.err, p.restart)
-	})
-}
-
-// oneEdge runs the edge of one region, until ctx ends.
-func (d *demo) oneEdge(ctx context.Context, region string) error {
-	p, err := d.placeOf(region)
-	if err != nil {
-		return err
-	}
-	if _, err := os.Stat(filepath.Join(d.dir, "demo-city.mmdb")); err != nil {
-		return errors.New("the network is not running; start it with make run")
-	}
-	defer d.processes.end()
-	if err := d.startEdge(p); err != nil {
-		return err
-	}
-	if err := d.waitFor(ctx, "http://"+p.http()+"/-/healthz", 30*time.Second, is200); err != nil {
-		return err
-	}
-	d.printProcesses([]place{p})
-	fmt.Fprintln(d.out, "ready")
-	ctx, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
-	d.processes.wait(ctx, func(q *process) {
-		if q.name == "edge "+region {
-			stop(fmt.Errorf("%s ended (%v); its log is %s", q.name, q.err, q.log))
-		}
-	})
-	return context.Cause(ctx)
-}
-
-func (d *demo) addresses() []string {
-	list := []string{d.origin()}
-	for _, p := range d.builtinRegions() {
-		list = append(list, p.http(), p.admin(), p.gossip(), p.dns())
-	}
-	return list
-}
-
-func (d *demo) startOrigin() error {
-	args := []string{"serve", "--listen", d.origin(), "--site", fmt.Sprintf("http://127.0.0.1:%d", 8081+d.offset)}
-	switch {
-	case d.upstream != "":
-		args = append(args, "--upstream", d.upstream)
-	case d.db != "":
-		args = append(args, "--db", d.db)
-	}
-	program := filepath.Join(d.bin, "origin")
-	return d.processes.start(&process{
-		name: "origin", log: d.log("origin"), restart: program + " " + strings.Join(args, " "),
-	}, program, args...)
-}
-
-// startEdge starts the edge of a region, and its memcached unless that runs
-// already.
-func (d *demo) startEdge(p place) error {
-	socket, err := d.startMemcached(p.region)
-	if err != nil {
-		return err
-	}
-	file, err := d.writeEdge(p, socket)
-	if err != nil {
-		return err
-	}
-	return d.processes.start(&process{
-		name: "edge " + p.region, log: d.log("edge-" + p.region), restart: d.edgeCommand(p.region),
-	},
-		filepath.Join(d.bin, "edge"), "serve", "--config", file)
-}
-
-// edgeCommand returns the command that restarts a region's edge.
-func (d *demo) edgeCommand(region string) string {
-	if d.offset == 0 {
-		return "make edge REGION=" + region
-	}
-	return fmt.Sprintf("bin/demo -offset %d edge %s", d.offset, region)
-}
-
-func (d *demo) startMemcached(region string) (socket string, err error) {
-	program, err := exec.LookPath("memcached")
-	if err != nil {
-		return "", nil // printOverview reports this
-	}
-	if socket, err = d.socket(region); err != nil {
-		return "", err
-	}
-	if c, err := net.Dial("unix", socket); err == nil {
-		c.Close()
-		return socket, nil
-	}
-	os.Remove(socket)
-	args := []string{"-s", socket, "-m", "64", "-t", "2"}
-	if os.Geteuid() == 0 {
-		args = append(args, "-u", "root")
-	}
-	p := &process{
-		name: "memcached " + region, log: d.log("memcached-" + region), restart: program + " " + strings.Join(args, " "),
-	}
-	return socket, d.processes.start(p, program, args...)
-}
-
-// socket returns the socket path of a region's memcached. A socket path is limited to 107 bytes, so a long path is
-// replaced by one in the temporary folder.
-func (d *demo) socket(region string) (string, error) {
-	dir, err := filepath.Abs(d.dir)
-	if err != nil {
-		return "", err
-	}
-	s := filepath.Join(dir, "memcached-"+region+".sock")
-	if len(s) <= 107 {
-		return s, nil
-	}
-	short := filepath.Join(os.TempDir(), fmt.Sprintf("mirrornet-%d", os.Getuid()))
-	if err := os.MkdirAll(short, 0o700); err != nil {
-		return "", err
-	}
-	return filepath.Join(short, "memcached-"+region+".sock"), nil
-}
-
-func (d *demo) log(name string) string { return filepath.Join(d.dir, "log", name+".log") }
-
-// printProcesses lists the started processes with their addresses.
-func (d *demo) printProcesses(edges []place) {
-	fmt.Fprintf(d.out, "\n%-18s %-30s %-24s %s\n", "", "URL", "ADMIN", "PID")
-	for _, p := range d.processes.list() {
-		url, admin := "", ""
-		if p.name == "origin" {
-			url = "http://" + d.origin()
-		}
-		for _, e := range edges {
-			if p.name == "edge "+e.region {
-				url, admin = e.url(), "http://"+e.admin()
-			}
-		}
-		fmt.Fprintf(d.out, "%-18s %-30s %-24s %d\n", p.name, url, admin, p.pid())
-	}
-}
-
-// printOverview prints the running processes and commands to try.
-func (d *demo) printOverview() {
-	d.printProcesses(d.builtinRegions())
-	if _, err := exec.LookPath("memcached"); err != nil {
-		fmt.Fprintln(d.out, "\nmemcached is not installed: each edge caches in memory only.")
-	}
-	fmt.Fprintf(d.out, `
-Canonical name: http://rest.localhost:%[3]d (on any edge's port). Set X-Forwarded-For to simulate a client's location.
-Region files: %[1]s (they are watched). Logs: %[2]s. Map: http://europe.localhost:%[3]d/network
-
-Explain a client's route, and look it up by DNS (192.0.2.%[7]d stands for asia):
-  %[4]s route %[8]s --admin %[5]s
-  dig @127.0.0.1 -p %[6]d rest.localhost +subnet=133.39.1.0/24
-`, filepath.Join(d.dir, "regions"), filepath.Join(d.dir, "log"), d.builtinRegions()[0].port,
-		filepath.Join(d.bin, "edge"), d.builtinRegions()[0].admin(),
-		d.builtinRegions()[0].port+1400, d.builtinRegions()[1].port%100, japan)
-}
-
-// waitFor polls url until good returns true.
-func (d *demo) waitFor(ctx context.Context, url string, limit time.Duration, good func(*http.Response) bool) error {
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-	tick := time.NewTicker(50 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-		if err != nil {
-			return err
-		}
-		if resp, err := http.DefaultClient.Do(req); err == nil {
-			ok := good(resp)
-			resp.Body.Close()
-			if ok {
-				return nil
-			}
-		}
-		if p := d.processes.ended(); p != nil {
-			return fmt.Errorf("%s ended (%v):\n%s", p.name, p.err, tail(p.log))
-		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			if errors.Is(ctx.Err(), context.Canceled) {
-				return ctx.Err()
-			}
-			return fmt.Errorf("%s was not ready after %s; look at %s", url, limit, filepath.Join(d.dir, "log"))
-		}
-	}
-}
-
-func is200(r *http.Response) bool { return r.StatusCode == http.StatusOK }
-
-func tail(file string) string {
-	b, err := os.ReadFile(file)
-	if err != nil {
-		return err.Error()
-	}
-	if len(b) > 2000 {
-		b = b[len(b)-2000:]
-	}
-	return string(b)
 }

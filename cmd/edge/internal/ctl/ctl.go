@@ -6,7 +6,7 @@ import "github.com/spf13/cobra"
 // Commands returns the subcommands that this package adds to edge.
 func Commands() []*cobra.Command {
 	return []*cobra.Command{
-		checkCommand(), routeCommand(), membersCommand(), regionsCommand(), keysCommand(),
+		initCommand(), demoCommand(), checkCommand(), routeCommand(), membersCommand(), regionsCommand(), keysCommand(),
 		drainCommand(), resumeCommand(), reloadCommand(), healthcheckCommand(),
 	}
 }

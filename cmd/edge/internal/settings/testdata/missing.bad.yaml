@@ -1,1 +1,2 @@
 access_log: true
+gossip: {listen: 127.0.0.1:7946}

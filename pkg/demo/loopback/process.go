@@ -1,4 +1,4 @@
-package main
+package loopback
 
 import (
 	"context"
@@ -17,8 +17,9 @@ const endTime = 10 * time.Second
 // process is one program that the demo started.
 type process struct {
 	name    string
-	log     string // file that receives its output
-	restart string // command that restarts it
+	log     string   // file that receives its output
+	restart string   // command that restarts it
+	env     []string // nil inherits the environment
 	cmd     *exec.Cmd
 	done    chan struct{} // closed on exit
 	err     error         // exit status; valid after done is closed
@@ -43,7 +44,7 @@ func (ps *processes) start(p *process, program string, args ...string) error {
 	}
 	defer log.Close()
 	p.cmd = exec.Command(program, args...)
-	p.cmd.Stdout, p.cmd.Stderr = log, log
+	p.cmd.Stdout, p.cmd.Stderr, p.cmd.Env = log, log, p.env
 	p.cmd.SysProcAttr = attributes() // the demo handles Ctrl-C, and stops its children in order
 	if err := p.cmd.Start(); err != nil {
 		return err

@@ -1,4 +1,4 @@
-package main
+package loopback
 
 import (
 	"encoding/json"
@@ -19,7 +19,7 @@ import (
 
 var urlLine = regexp.MustCompile(`(?m)^url:.*$`)
 
-const networkFile = `# make run rewrites this file at each start, and moves added region files to earlier-regions.
+const networkFile = `# The demo rewrites this file at each start, and moves added region files to earlier-regions.
 canonical: [http://rest.localhost:%d]
 home: europe
 routing: {navigation: redirect, api: serve}
@@ -27,8 +27,8 @@ routing: {navigation: redirect, api: serve}
 
 // writeRegions copies the region files, with addresses on loopback.
 func (d *demo) writeRegions() error {
-	dir := filepath.Join(d.dir, "regions")
-	for _, sub := range []string{dir, filepath.Join(d.dir, "log")} {
+	dir := filepath.Join(d.Dir, "regions")
+	for _, sub := range []string{dir, filepath.Join(d.Dir, "log")} {
 		if err := os.MkdirAll(sub, 0o755); err != nil {
 			return err
 		}
@@ -37,7 +37,7 @@ func (d *demo) writeRegions() error {
 		return err
 	}
 	for _, p := range d.builtinRegions() {
-		text, err := os.ReadFile(filepath.Join(d.regions, p.region+".yaml"))
+		text, err := d.regionFile(p.region + ".yaml")
 		if err != nil {
 			return err
 		}
@@ -62,7 +62,7 @@ func (d *demo) setAside(dir string) error {
 		if own || name == "" || e.IsDir() {
 			continue
 		}
-		aside := filepath.Join(d.dir, "earlier-regions")
+		aside := filepath.Join(d.Dir, "earlier-regions")
 		if err := os.MkdirAll(aside, 0o755); err != nil {
 			return err
 		}
@@ -70,7 +70,7 @@ func (d *demo) setAside(dir string) error {
 		if err := os.Rename(from, to); err != nil {
 			return err
 		}
-		fmt.Fprintf(d.out,
+		fmt.Fprintf(d.Out,
 			"Region %s from an earlier run has no running edge, so its file was moved. To restore it:\n  mv %s %s && %s\n",
 			name, to, from, d.edgeCommand(name))
 	}
@@ -93,7 +93,7 @@ func (d *demo) placeOf(name string) (place, error) {
 			return p, nil
 		}
 	}
-	dir := filepath.Join(d.dir, "regions")
+	dir := filepath.Join(d.Dir, "regions")
 	m, err := region.Load(dir)
 	if err != nil {
 		return place{}, err
@@ -114,7 +114,7 @@ func (d *demo) placeOf(name string) (place, error) {
 	return place{name, port}, nil
 }
 
-const edgeFile = `# Written by make run.
+const edgeFile = `# Written by the demo.
 node: %[1]s-1
 region: %[1]s
 regions: ./regions
@@ -146,7 +146,7 @@ func (d *demo) writeEdge(p place, socket string) (string, error) {
 			join += o.gossip()
 		}
 	}
-	file := filepath.Join(d.dir, "edge-"+p.region+".yaml")
+	file := filepath.Join(d.Dir, "edge-"+p.region+".yaml")
 	return file, replace(file, fmt.Appendf(nil, edgeFile, p.region, p.http(), p.admin(), d.origin(), memcached,
 		p.gossip(), join, p.dns(), p.port%100))
 }

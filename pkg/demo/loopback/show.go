@@ -1,4 +1,4 @@
-package main
+package loopback
 
 import (
 	"context"
@@ -34,7 +34,7 @@ func (d *demo) show(ctx context.Context) error {
 	if first.StatusCode != http.StatusOK {
 		return fmt.Errorf("%s%s returned %s; the origin's log is %s", asia.url(), target, first.Status, d.log("origin"))
 	}
-	fmt.Fprintf(d.out, "\n$ curl -si '%s%s'\n", asia.url(), target)
+	fmt.Fprintf(d.Out, "\n$ curl -si '%s%s'\n", asia.url(), target)
 	d.line(first, "Cache-Status", "the first time: fetched from the origin")
 	second, err := d.waitForHit(ctx, asia, target)
 	if err != nil {
@@ -52,21 +52,21 @@ func (d *demo) show(ctx context.Context) error {
 		return fmt.Errorf("a browser in Japan was sent to %q instead of %s (%s); the log is %s",
 			page.Header.Get("Location"), want, page.Status, d.log("edge-europe"))
 	}
-	fmt.Fprintf(d.out, "\n$ curl -si -H '%s' http://%s/\n", strings.Join(fields, "' -H '"), europe.http())
+	fmt.Fprintf(d.Out, "\n$ curl -si -H '%s' http://%s/\n", strings.Join(fields, "' -H '"), europe.http())
 	d.line(page, "Location", "a browser in Japan is sent to asia")
 
 	if first.Header.Get("Ensembl-Data") == "sample" {
-		fmt.Fprintln(d.out,
+		fmt.Fprintln(d.Out,
 			"\nThe data is a sample: real gene names and ids with made-up sequences, positions and structures.")
-		fmt.Fprintln(d.out,
-			"For real data: make run DB=FILE (made by bin/origin load), or make run UPSTREAM=https://rest.ensembl.org")
+		fmt.Fprintf(d.Out, "For real data: %s (made by %s load), or %s\n",
+			d.runCommand("db", "FILE"), shellWord(d.Origin), d.runCommand("upstream", "https://rest.ensembl.org"))
 	}
 	return nil
 }
 
 // line prints one response header with an explanation.
 func (d *demo) line(r *http.Response, field, meaning string) {
-	fmt.Fprintf(d.out, "%s: %s\n    %s\n", field, strings.Join(r.Header.Values(field), ", "), meaning)
+	fmt.Fprintf(d.Out, "%s: %s\n    %s\n", field, strings.Join(r.Header.Values(field), ", "), meaning)
 }
 
 // example finds a lookup that succeeds on the origin's data.

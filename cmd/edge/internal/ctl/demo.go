@@ -1,0 +1,70 @@
+package ctl
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"syscall"
+
+	"github.com/spf13/cobra"
+
+	"mirrornet/pkg/cli"
+	"mirrornet/pkg/demo/loopback"
+)
+
+func demoCommand() *cobra.Command {
+	c := &cobra.Command{Use: "demo", Short: "Run a network of three regions on this machine", Args: cli.NoArgs,
+		Long: `Run an origin and edges for Europe, Asia and the eastern US on loopback, and show
+a cache miss, a cache hit and a redirect. Ctrl-C stops all processes.
+
+The program origin must be in the same folder as edge, or in PATH. If memcached
+is installed, each edge gets one.`}
+	var cfg loopback.Config
+	f := c.Flags()
+	f.StringVar(&cfg.Dir, "dir", loopback.DefaultDir, "folder for the demo's settings, region files and logs")
+	f.IntVar(&cfg.Offset, "offset", 0, "number to add to every port")
+	f.StringVar(&cfg.DB, "db", "", "genome file, made by origin load, to serve instead of the sample genome")
+	f.StringVar(&cfg.Upstream, "upstream", "", "URL of an API to serve instead of the sample genome")
+	region := f.String("region", "", "add this region's edge to a running demo; its file is DIR/regions/REGION.yaml")
+	c.RunE = func(c *cobra.Command, _ []string) (err error) {
+		switch {
+		case cfg.DB != "" && cfg.Upstream != "":
+			return cli.Usagef("--db and --upstream exclude each other; give only one")
+		case cfg.Offset < 0 || cfg.Offset > loopback.MaxOffset:
+			return cli.Usagef("--offset %d: write a number from 0 to %d", cfg.Offset, loopback.MaxOffset)
+		}
+		if cfg.Edge, cfg.Origin, err = findPrograms(); err != nil {
+			return err
+		}
+		cfg.Out = c.OutOrStdout()
+		ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt, syscall.SIGTERM)
+		defer stop()
+		if *region != "" {
+			err = loopback.RunEdge(ctx, cfg, *region)
+		} else {
+			err = loopback.Run(ctx, cfg)
+		}
+		if ctx.Err() != nil {
+			return nil
+		}
+		return err
+	}
+	return c
+}
+
+// findPrograms returns the paths of this program and of origin. An origin in the same folder comes first, because it
+// most likely has the same version.
+func findPrograms() (edge, origin string, err error) {
+	if edge, err = os.Executable(); err != nil {
+		return "", "", err
+	}
+	for _, name := range []string{filepath.Join(filepath.Dir(edge), "origin"), "origin"} {
+		if origin, err = exec.LookPath(name); err == nil {
+			return edge, origin, nil
+		}
+	}
+	return "", "", fmt.Errorf("the demo needs the program origin; put it into %s or into a folder of PATH\n"+
+		"To cache a running API without it: edge serve --origins URL", filepath.Dir(edge))
+}
