@@ -22,6 +22,7 @@ import (
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/sockets"
 	"mirrornet/pkg/status"
+	"mirrornet/pkg/tracing"
 )
 
 // node holds the parts of a running edge.
@@ -33,8 +34,11 @@ type node struct {
 	metrics   *observe.Metrics
 	transport http.RoundTripper // to origins and other edges
 	report    *reporter
-	reloads   reloads
-	sockets   sockets.Set
+
+	tracer      *tracing.Tracer // nil if tracing is off
+	stopTracing func()
+	reloads     reloads
+	sockets     sockets.Set
 
 	regions *region.Watcher
 	maps    *announce.Follower // region files plus announced regions
@@ -70,6 +74,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (*node, erro
 		n.openGossip,
 		n.openDrains,
 		n.openDashboard,
+		n.openTracing,
 		n.openEdge,
 	} {
 		if err := open(); err != nil {
@@ -193,7 +198,7 @@ func (n *node) openEdge() (err error) {
 		Maps: n.maps, Members: n, Drains: n.drained, Announced: n.announced, Health: n.health,
 		Store: n.cache.store, Aliases: n.cache.aliases, AliasHeads: n.cache.memory == nil,
 		Home: n.pages.Explorer, Network: n.pages.Network, Assets: n.pages.Assets(),
-		Events: n.live.Events(), Complete: n.live.Complete,
+		Events: n.live.Events(), Complete: n.live.Complete, Tracer: n.tracer,
 		Metrics: n.metrics, Logger: n.logger, Access: n.accessLog,
 	}
 	if n.cache.memcached != nil {

@@ -21,6 +21,7 @@ func Run(ctx context.Context, c settings.Config, version string, logs *observe.L
 	if err != nil {
 		return err
 	}
+	defer n.stopTracing()
 	if err := n.claimName(ctx); err != nil {
 		return err
 	}

@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/region"
+	"mirrornet/pkg/tracing"
 )
 
 // Config is the parsed configuration of a node. docs/deploy.md describes each setting.
@@ -50,6 +51,7 @@ type Config struct {
 	AccessLogFile   string // empty means standard output
 	AccessLogFormat observe.Format
 	Timeouts        Timeouts
+	Tracing         tracing.Settings
 
 	File      string            // path of edge.yaml, if any
 	variables map[string]string // maps a setting's path to the environment variable that set it

@@ -55,6 +55,7 @@ type document struct {
 	AccessLogFile   string          `yaml:"access_log_file"`
 	AccessLogFormat string          `yaml:"access_log_format"`
 	Timeouts        timeoutSettings `yaml:"timeouts"`
+	Tracing         tracingSettings `yaml:"tracing"`
 }
 
 // A setting describes one field of a document. Its path in edge.yaml (cache.memory) determines its flag
@@ -103,6 +104,10 @@ func (s *document) all() []setting {
 		{"gossip.label", &s.Gossip.Label, false, "name of the network, the same on all nodes; default mirrornet"},
 		{"gossip.allow", &s.Gossip.Allow, false, "networks to accept gossip from, including this node's; default all"},
 		{"trusted_proxies", &s.TrustedProxies, false, "networks whose X-Forwarded-For header is trusted"},
+		{"tracing.endpoint", &s.Tracing.Endpoint, false, "URL of an OTLP/HTTP receiver for traces; empty disables tracing"},
+		{"tracing.sample_ratio", &s.Tracing.SampleRatio, false, "share of requests to trace, from 0 to 1; default 0.01"},
+		{"tracing.headers_file", &s.Tracing.HeadersFile, true, "file with headers for the receiver, one per line"},
+		{"tracing.trusted", &s.Tracing.Trusted, false, "networks of clients whose traces are continued"},
 		{"access_log", &s.AccessLog, false, "log every request"},
 		{"access_log_file", &s.AccessLogFile, true, "file of the access log, reopened on SIGHUP; default standard output"},
 		{"access_log_format", &s.AccessLogFormat, false, "format of the access log: json (default) or combined"},

@@ -53,6 +53,7 @@ func (s *document) parse() (Config, cli.Problems) {
 	s.https(&c, report)
 	s.dns(&c, report)
 	s.timeouts(&c, report)
+	c.Tracing = s.Tracing.parse(report)
 	if s.Region != "" && !c.Region.Valid() {
 		report("region", "%q cannot name a region; write a lower-case name like asia", s.Region)
 	}
