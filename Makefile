@@ -6,7 +6,7 @@ GOFLAGS_BUILD = -trimpath -ldflags "-X main.version=$(VERSION)"
 FUZZTIME ?= 10s
 GO_NEEDED = $(shell sed -n 's/^go //p' go.mod)
 
-.PHONY: help go-version build bin/demo run edge test quick test-all check tools formatted compiled lint vet staticcheck compat conformance keys bench bench-origin bench-vep screenshots e2e-world fuzz cover clean
+.PHONY: help go-version build package install uninstall prove-package bin/demo run edge test quick test-all check tools formatted compiled lint vet staticcheck compat conformance keys bench bench-origin bench-vep screenshots e2e-world fuzz cover clean
 
 help: ## print this list
 	@grep -E '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9-]+):.*## /\1\t/' | awk -F'\t' '{printf "  make %-13s %s\n", $$1, $$2}'
@@ -32,6 +32,20 @@ run: bin/demo ## a whole network on loopback: an origin, three edges, gossip, me
 edge: bin/demo ## join the edge of one more region to make run (REGION=africa, described in run/regions/africa.yaml)
 	@test -n "$(REGION)" || { echo 'name a region: make edge REGION=africa'; exit 2; }
 	@exec bin/demo $(if $(OFFSET),-offset $(OFFSET)) edge '$(REGION)'
+
+package: go-version ## a .deb, a tar archive and checksums in dist/ (GOARCH=arm64: for another architecture)
+	@deploy/package/build.sh
+
+# sudo usually removes Go from PATH. The programs of an earlier make build are then installed.
+PROGRAMS = bin
+install: $(shell test -x bin/edge && ! command -v go >/dev/null || echo build) ## programs, man pages, completions, settings and units (PREFIX=/usr/local, DESTDIR)
+	@stage=$$(mktemp -d) && trap 'rm -rf "$$stage"' EXIT && deploy/package/stage.sh '$(PROGRAMS)' "$$stage" && sh "$$stage/install.sh"
+
+uninstall: ## remove what make install wrote, except the settings
+	@deploy/package/install.sh uninstall
+
+prove-package: ## install, restart, upgrade and remove the packages on a minimal Debian with systemd; as root
+	@deploy/package/prove.sh
 
 test: go-version ## formatting, vet, staticcheck and a quick case of everything, in 5 minutes the first time, then 2; on Debian and Ubuntu it installs what is missing
 	@$(MAKE) --no-print-directory -j3 tools formatted compiled
@@ -120,5 +134,5 @@ fuzz: ## each fuzz target for FUZZTIME (default 10s)
 cover: ## statement coverage, by package
 	go test -cover ./...
 
-clean: ## remove what make run and make build wrote
-	rm -rf bin run
+clean: ## remove what make run, make build and make package wrote
+	rm -rf bin dist run

@@ -20,6 +20,10 @@ func run(args []string, stdout, stderr io.Writer) int {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
 	context.AfterFunc(ctx, stop) // a second signal kills the process
+	if os.Getenv("NOTIFY_SOCKET") != "" {
+		// "systemctl reload" must not end an origin that has no database to reload.
+		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
+	}
 	root := cli.NewRoot("origin", "Serve the Ensembl REST API as the origin of a mirror network", version)
 	root.AddCommand(serveCommand(), loadCommand(), endpointsCommand(), openapiCommand(), healthcheckCommand())
 	return cli.Run(ctx, root, args, stdout, stderr)

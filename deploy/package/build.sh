@@ -1,0 +1,58 @@
+#!/bin/bash
+# Builds the Linux packages and their checksums. docs/deploy.md lists the variables.
+set -euo pipefail
+umask 022
+cd "$(dirname "$0")/../.."
+here=$PWD/deploy/package
+
+die() { echo "$*" >&2; exit 1; }
+
+goarch=$(go env GOARCH)
+unset GOOS GOARCH # nfpm and the generator of the man pages run on this machine
+case $goarch in
+  amd64 | arm64 | riscv64 | s390x | loong64) PACKAGE_ARCH=$goarch ;;
+  ppc64le) PACKAGE_ARCH=ppc64el ;;
+  *) die "GOARCH=$goarch: write amd64, arm64, loong64, ppc64le, riscv64 or s390x" ;;
+esac
+PACKAGE_VERSION=${PACKAGE_VERSION:-$("$here/version.sh")}
+[[ $PACKAGE_VERSION =~ ^[0-9][A-Za-z0-9.+~]*(-[A-Za-z0-9.+~]+)?$ ]] ||
+  die "PACKAGE_VERSION=$PACKAGE_VERSION: write a Debian version such as 1.2.3"
+formats=${FORMATS:-tar deb}
+for format in $formats; do
+  [[ $format == tar || $format == deb ]] || die "FORMATS=$formats: write tar, deb or both"
+done
+: "${PACKAGE_MAINTAINER:=mirrornet maintainers <root@localhost>}"
+: "${SOURCE_DATE_EPOCH:=$(git log -1 --no-show-signature --format=%ct 2>/dev/null || date +%s)}"
+export PACKAGE_ARCH PACKAGE_VERSION PACKAGE_MAINTAINER SOURCE_DATE_EPOCH CGO_ENABLED=0
+
+mkdir -p "${DIST:=dist}"
+dist=$(cd "$DIST" && pwd)
+name=mirrornet_${PACKAGE_VERSION}_$PACKAGE_ARCH
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+compile() { go build -trimpath -ldflags "-w -X main.version=$PACKAGE_VERSION" -o "$1/" ./cmd/edge ./cmd/origin; }
+
+write_tar() {
+  "$(command -v gtar || echo tar)" -c -C "$work" --sort=name --owner=root:0 --group=root:0 \
+    --mtime="@$SOURCE_DATE_EPOCH" mirrornet | gzip -n >"$work/$name.tar.gz"
+}
+
+write_deb() (
+  nfpm=$(go tool -n nfpm)
+  cd "$work/mirrornet"
+  cp -R "$here/debian" .
+  mv share/zsh/site-functions share/zsh/vendor-completions # Debian's zsh reads site-functions only in /usr/local
+  "$nfpm" package --config "$here/nfpm.yaml" --target "$work/$name.deb" >/dev/null
+)
+
+compile "$work/native"
+"$here/stage.sh" "$work/native" "$work/mirrornet"
+[ "$(go env GOOS)/$(go env GOARCH)" = "linux/$goarch" ] || GOOS=linux GOARCH=$goarch compile "$work/mirrornet/bin"
+[[ $formats != *tar* ]] || write_tar
+[[ $formats != *deb* ]] || write_deb
+
+rm -f "$dist"/mirrornet_*_"$PACKAGE_ARCH".{deb,tar.gz} # so that a wildcard matches one version
+mv "$work/$name".* "$dist"
+(cd "$dist" && sha256sum mirrornet_* >SHA256SUMS)
+ls "$DIST/$name".* "$DIST/SHA256SUMS"

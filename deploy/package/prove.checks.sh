@@ -1,0 +1,182 @@
+# The checks of prove.sh, which runs this file in new namespaces.
+set -uo pipefail
+: "${system:?run prove.sh}" "${work:?run prove.sh}"
+passed=0 failed=0 port=8080 init=
+settings=/etc/mirrornet/edge.yaml
+
+# check TEXT COMMAND… prints PASS, or FAIL with the command's output.
+check() {
+  local text=$1; shift
+  if "$@" >"$work/output" 2>&1; then
+    passed=$((passed + 1)); printf '%4ds  PASS  %s\n' $SECONDS "$text"
+  else
+    failed=$((failed + 1)); printf '%4ds  FAIL  %s\n' $SECONDS "$text"; tail -15 "$work/output"; return 1
+  fi
+}
+
+eventually() {
+  local end=$((SECONDS + 60))
+  until "$@"; do [ $SECONDS -lt $end ] || return 1; sleep 0.3; done
+}
+
+# run COMMANDS runs shell commands in the Debian system, before or after it boots.
+run() {
+  local enter=(chroot "$system")
+  [ -z "$init" ] || enter=(nsenter --all --target "$init")
+  "${enter[@]}" env -i PATH=/usr/local/bin:/usr/sbin:/usr/bin DEBIAN_FRONTEND=noninteractive \
+    sh -ec "cd /srv; $1" </dev/null
+}
+step() { check "$1" run "$1"; }
+not() { ! "$@"; }
+
+get() { curl -sSf --noproxy '*' --max-time 30 "$@"; }
+lookup() { get -i "http://127.0.0.1:$port/lookup/id/ENSG00000157764" | grep -zP '(?s)Cache-Status.*"BRAF"'; }
+loaded_data() { get -i "http://127.0.0.1:$port/info/species" | grep -zv 'Ensembl-Data: sample'; }
+pid_of() { run "systemctl show --property=MainPID --value $1"; }
+listeners_are() { ss -Hltun | awk '{print $5}' | sort | xargs | tee /dev/stderr | grep -xF "$1"; }
+
+# under_requests COMMANDS runs the commands while a client sends lookups, each on a new connection.
+under_requests() {
+  touch "$work/sending"
+  while [ -e "$work/sending" ]; do
+    get -H 'Connection: close' -o /dev/null -w '%{http_code}\n' --rate 200/s \
+      "http://127.0.0.1:$port/lookup/id/ENSG00000157764#[1-200]"
+  done >"$work/statuses" 2>&1 &
+  local client=$!
+  eventually test -s "$work/statuses"
+  step "$1"
+  rm "$work/sending"; wait $client
+  check "all $(grep -cx '...' "$work/statuses") requests in that time got 200" not grep -vx 200 "$work/statuses"
+}
+
+without_systemd() {
+  step 'cd dist && sha256sum -c SHA256SUMS'
+  step 'dpkg -i dist/*.deb' || exit 1
+  local program command
+  for program in origin edge; do
+    command=$(sed -n 's/^ExecStart=//p' "$system/usr/lib/systemd/system/$program.service")
+    run ". /etc/mirrornet/origin.env; echo \$\$ >$program.pid
+      exec setpriv --reuid mirrornet-$program --regid mirrornet-$program --init-groups $command" >"$work/log" 2>&1 &
+  done
+  check "without systemd, the units' commands serve a lookup" eventually lookup
+  run 'kill $(cat edge.pid origin.pid)'
+  wait
+}
+
+booted() {
+  init=$(pgrep --parent "$1" --exact systemd) && run 'systemctl is-active multi-user.target'
+}
+
+boot() {
+  mount -t tmpfs tmpfs /run && mount -t tmpfs tmpfs /sys/fs/cgroup && mount -t cgroup2 cgroup2 /sys/fs/cgroup || exit 1
+  SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 systemd-nspawn --boot --directory "$system" --register=no --keep-unit \
+    --link-journal=no --resolv-conf=off --console=read-only >"$work/log" 2>&1 &
+  check "$(run 'systemctl --version' | sed 1!d) boots" eventually booted $! || { tail -20 "$work/log"; exit 1; }
+  check "the units start at boot" eventually lookup
+  step 'dpkg --purge mirrornet; test ! -e /var/lib/mirrornet; test ! -e /etc/mirrornet'
+}
+
+first_installation() {
+  step 'apt-get install -y ./dist/mirrornet_*.deb'
+  check "the edge serves a lookup" lookup
+  check "all listeners are on loopback" listeners_are '127.0.0.1:8000 127.0.0.1:8080 127.0.0.1:9080'
+  step 'systemctl status edge.socket edge origin'
+  step 'journalctl -u edge -u origin'
+  step 'edge members'
+  local program
+  for program in edge origin; do
+    check "$program has its own user and a system call filter" run "cd /proc/$(pid_of $program)
+      grep \"^Uid:.\$(id -u mirrornet-$program)\" status; grep ^Seccomp:.2 status"
+    step "systemd-analyze security --threshold=20 $program.service"
+  done
+}
+
+logged() { lookup && run 'grep ENSG00000157764 /var/log/mirrornet/access.log'; }
+
+reloads() {
+  local before
+  before=$(pid_of 'edge origin')
+  step 'systemctl reload origin'
+  run "sed -i 's/^#access_log/access_log/' $settings"
+  step 'systemctl reload edge'
+  check "the reload opens the access log" eventually logged
+  run "echo 'mistake: 1' >>$settings"
+  check "a reload with invalid settings fails" not run 'systemctl reload edge'
+  step 'logrotate --force /etc/logrotate.d/mirrornet; test -s /var/log/mirrornet/access.log.1'
+  check "the edge writes a new access log" eventually logged
+  run "sed -i /^mistake/d $settings"
+  check "both processes are still the same" test "$before" = "$(pid_of 'edge origin')"
+}
+
+restarts() {
+  under_requests 'for _ in $(seq 10); do systemctl restart edge; done'
+  step 'systemctl kill --kill-who=main --signal=KILL edge'
+  check "after a crash, a request waits for the new process" lookup
+  run "mkdir /etc/systemd/system/edge.socket.d; sed -i s/127.0.0.1:8080/0.0.0.0:80/ $settings"
+  sed -n '/^\[Socket\]/,/^```/{/^```/!p}' docs/deploy.md >"$system/etc/systemd/system/edge.socket.d/listen.conf"
+  step 'systemctl daemon-reload && systemctl restart edge.socket edge'
+  port=80
+  check "the edge serves port 80" lookup
+  step 'systemctl stop edge.socket edge'
+  check "only the origin listens" listeners_are 127.0.0.1:8000
+  step 'systemctl start edge'
+}
+
+kept() { run 'sha256sum -c kept.sums'; }
+
+upgrade() {
+  step 'runuser -u mirrornet-origin -- origin load --from /srv/dumps --db /var/lib/mirrornet/origin/ensembl.sqlite'
+  run 'sha256sum /etc/mirrornet/* /var/lib/mirrornet/origin/*.sqlite /var/log/mirrornet/*.1 >kept.sums'
+  under_requests 'apt-get install -y ./new/mirrornet_*.deb'
+  local program
+  for program in edge origin; do
+    check "the new $program is running" run "test /proc/$(pid_of $program)/exe -ef /usr/bin/$program"
+  done
+  check "the upgrade keeps settings and data" kept
+  run "sed -i 's/^#ORIGIN/ORIGIN/' /etc/mirrornet/origin.env; sed -i /origin.env/d kept.sums"
+  step 'systemctl restart origin'
+  check "the edge serves the loaded genome" eventually loaded_data
+}
+
+removal() {
+  step 'apt-get remove -y mirrornet'
+  check "no listener is left" listeners_are ''
+  check "the removal keeps settings and data" kept
+  step 'ls /var/lib/mirrornet/edge/*; dpkg -i dist/*.deb'
+  check "a new installation uses them" eventually loaded_data
+  step 'systemctl disable --now origin'
+  check "an upgrade does not start a disabled origin" run 'dpkg -i new/*.deb; ! systemctl is-active origin'
+  step 'apt-get purge -y mirrornet'
+  check "the purge leaves only the genome file" run 'test -s /var/lib/mirrornet/origin/ensembl.sqlite
+    ! find /etc /usr /var/log /var/lib/mirrornet/edge -name "*mirrornet*" -o -name edge -o -name edge.service | grep .'
+}
+
+archive() {
+  run 'rm -r /etc/systemd/system/edge.socket.d; userdel mirrornet-edge; userdel mirrornet-origin'
+  port=8080
+  step 'tar -xf dist/mirrornet_*.tar.gz && mirrornet/install.sh'
+  step 'systemctl enable --now origin edge'
+  check "the archive's edge serves a lookup" eventually lookup
+  under_requests 'mirrornet/install.sh; systemctl kill --kill-who=main --signal=USR2 edge
+    until [ /proc/$(systemctl show -P MainPID edge)/exe -ef /usr/local/bin/edge ]; do sleep 0.2; done'
+  step 'systemctl stop edge.socket edge' # the upstream server is down
+  step 'echo ORIGIN_FLAGS=--upstream=http://127.0.0.1:8080 >/etc/mirrornet/origin.env; systemctl restart origin'
+  step 'systemctl reload origin; sleep 1; systemctl is-active origin'
+  step 'systemctl start edge.socket'
+  step 'mirrornet/install.sh uninstall'
+  check "no listener is left" listeners_are ''
+  step "test -e $settings; ! find /usr/local -type f | grep ."
+}
+
+ip link set lo up
+without_systemd
+boot
+first_installation
+reloads
+restarts
+upgrade
+removal
+archive
+[ $failed = 0 ] || run 'journalctl --no-pager --lines 300 -u edge -u origin'
+echo "$passed passed, $failed failed"
+[ $failed = 0 ]

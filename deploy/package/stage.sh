@@ -1,0 +1,31 @@
+#!/bin/sh
+# stage.sh PROGRAMS FOLDER fills FOLDER with the files of the .deb, the tar archive and make install.
+# PROGRAMS is a folder with edge and origin, built for this machine.
+set -eu
+umask 022
+here=$(cd "$(dirname "$0")" && pwd)
+root=$here/../..
+programs=$(cd "$1" && pwd)
+mkdir -p "$2"
+cd "$2"
+
+mkdir -p bin lib/systemd/system lib/sysusers.d share/mirrornet/examples share/doc/mirrornet \
+  share/bash-completion/completions share/zsh/site-functions share/fish/vendor_completions.d
+for program in edge origin; do
+  cp "$programs/$program" bin
+  "$programs/$program" man share/man/man1
+  "$programs/$program" completion bash >share/bash-completion/completions/$program
+  "$programs/$program" completion zsh >share/zsh/site-functions/_$program
+  "$programs/$program" completion fish >share/fish/vendor_completions.d/$program.fish
+done
+gzip -9n share/man/man1/*.1
+
+cp -R "$here/etc" "$here/install.sh" .
+cp "$here"/systemd/*.service "$here"/systemd/*.socket lib/systemd/system
+cp "$here/systemd/sysusers.conf" lib/sysusers.d/mirrornet.conf
+cp -R "$root/regions" share/mirrornet/examples
+cp -R "$root/deploy/monitoring" share/mirrornet
+find share/mirrornet -name '*test*' -prune -exec rm -r {} +
+cp -R "$root/README.md" "$root/docs" share/doc/mirrornet
+cp "$root/LICENSE" share/doc/mirrornet/copyright
+chmod -R u=rwX,go=rX . # the clone may have any umask

@@ -1,0 +1,128 @@
+package mirrortest
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// packageScript runs a script in dir, with $root set to the repository. It skips the test if a program is missing.
+func packageScript(t *testing.T, dir, programs, script string) {
+	t.Helper()
+	for program := range strings.FieldsSeq(programs) {
+		if _, err := exec.LookPath(program); err != nil {
+			t.Skipf("%s is not installed", program)
+		}
+	}
+	const functions = `not() { ! "$@"; }; silent() { out=$("$@" 2>&1) && test -z "$out"; }; `
+	cmd := exec.Command("bash", "-exc", functions+script)
+	cmd.Dir = dir
+	cmd.Env = append(cmd.Environ(), "root="+Root(t), "MAKEFLAGS=", "LC_ALL=C.UTF-8")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out[max(0, len(out)-4000):])
+	}
+}
+
+// packageChecks run in order, beside the unpacked archive in mirrornet/ and its installation in prefix/.
+var packageChecks = []struct{ name, programs, script string }{
+	{"content", "", `
+		test "$(prefix/bin/edge version; prefix/bin/origin version)" = $'edge 1.2.3\norigin 1.2.3'
+		tar -tvf dist/*.tar.gz | not grep -vE '^(.rwxr-xr-x|-rw-r--r--) root/root '
+		cd prefix/share
+		ls doc/mirrornet/{copyright,docs/deploy.md} mirrornet/monitoring/*.json
+		ls zsh/site-functions/_{edge,origin} fish/vendor_completions.d/{edge,origin}.fish
+		for program in edge origin; do . bash-completion/completions/$program; complete -p $program; done`},
+	{"settings", "", `
+		cp -R prefix/etc/mirrornet settings
+		prefix/bin/edge check --config settings/edge.yaml --state state >checked
+		grep -F "$(sed -n s/^ListenStream=//p prefix/lib/systemd/system/edge.socket)" checked
+		sed -i -E 's/^#([a-z])/\1/; s|/var/log/mirrornet|.|' settings/edge.yaml
+		cp -R prefix/share/mirrornet/examples/regions settings
+		head -c 32 /dev/urandom | base64 >settings/gossip.key
+		prefix/bin/edge check --config settings/edge.yaml --state state`},
+	{"man pages have every word of the help", "groff", `
+		words() { grep -oE '[[:alnum:]_]+' | sort -u; }
+		for command in edge 'edge serve' 'edge keys' 'edge regions add' 'origin serve' 'origin load'; do
+			zcat prefix/share/man/man1/${command// /-}.1.gz >page
+			silent groff -man -Kutf8 -Tutf8 -wmac -z page
+			groff -man -Kutf8 -Tutf8 -P-cbou page | words >rendered
+			prefix/bin/$command --help >help
+			{ sed '/^Usage:/,$d' help; grep -oE -- '--[a-z-]+' help; } | words | not grep -vxFf rendered
+		done`},
+	{"units", "systemd-analyze", `
+		systemd-analyze verify --man=no prefix/lib/systemd/system/* 2>warnings || { cat warnings; false; }
+		not grep -E '(edge|origin)\.s' warnings
+		for unit in prefix/lib/systemd/system/*.service; do
+			systemd-analyze security --offline=true --threshold=20 $unit
+		done`},
+	{"upgrade and removal", "", `
+		export DESTDIR="$PWD/a root" PREFIX=/usr
+		touch mirrornet/share/obsolete
+		mirrornet/install.sh
+		echo '# edited' >>'a root/etc/mirrornet/edge.yaml'
+		touch 'a root/usr/bin/other'
+		make -C "$root" --assume-old=build install PROGRAMS="$PWD/prefix/bin"
+		test ! -e 'a root/usr/share/obsolete'
+		cmp 'a root/usr/lib/systemd/system/edge.service' "$root/deploy/package/systemd/edge.service"
+		make -C "$root" uninstall
+		test "$(find 'a root/usr' -type f)" = 'a root/usr/bin/other'
+		grep edited 'a root/etc/mirrornet/edge.yaml'`},
+	{"invalid variables", "", `
+		PREFIX=relative mirrornet/install.sh 2>&1 | grep 'PREFIX=relative: write an absolute path'
+		PREFIX=$PWD/absent mirrornet/install.sh uninstall 2>&1 | grep 'is not installed'
+		for variable in GOARCH=mips PACKAGE_VERSION=v1 FORMATS=zip; do
+			make -C "$root" package PACKAGE_VERSION=1 $variable 2>&1 | grep "$variable: write"
+		done`},
+	{"versions rise", "git", `
+		git init -q clone; cd clone
+		git config user.name test; git config user.email test@example.org
+		commit() { echo >>file; git add file; git commit -qm change; }
+		previous=0
+		for change in commit commit 'git tag v1.0.0-rc1' commit 'git tag v1.0.0' 'rm file' commit; do
+			$change
+			version=$("$root/deploy/package/version.sh")
+			dpkg --validate-version $version
+			dpkg --compare-versions $previous lt $version
+			previous=$version
+		done`},
+}
+
+// TestPackage checks the archive. The .deb has the same files, but compiling nfpm is slow: make prove-package checks it.
+func TestPackage(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds both programs")
+	}
+	dir := t.TempDir()
+	packageScript(t, dir, "make dpkg", `
+		umask 077
+		make -C "$root" package FORMATS=tar PACKAGE_VERSION=1.2.3 DIST="$PWD/dist"
+		(cd dist && sha256sum -c SHA256SUMS)
+		tar -xpf dist/mirrornet_1.2.3_*.tar.gz
+		PREFIX=$PWD/prefix mirrornet/install.sh`)
+	for _, c := range packageChecks {
+		t.Run(c.name, func(t *testing.T) { packageScript(t, dir, c.programs, c.script) })
+	}
+}
+
+// TestPackageProofHasDocumentedCommands checks that make prove-package runs the commands that need root and systemd.
+func TestPackageProofHasDocumentedCommands(t *testing.T) {
+	proof, err := os.ReadFile(filepath.Join(Root(t), "deploy/package/prove.checks.sh"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, section, _ := strings.Cut(pages(t, Root(t))["docs/deploy.md"], "\n## Install\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	pattern := regexp.MustCompile("`(apt-get|cd|journalctl|mirrornet/install.sh|runuser|systemctl|tar) [^`]+`")
+	commands := pattern.FindAllString(section, -1)
+	if len(commands) < 10 {
+		t.Fatalf("the section Install has %d commands, want at least 10", len(commands))
+	}
+	for _, command := range commands {
+		if !strings.Contains(string(proof), strings.Trim(command, "`")) {
+			t.Errorf("prove.checks.sh does not run %s", command)
+		}
+	}
+}
