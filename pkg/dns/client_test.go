@@ -336,7 +336,8 @@ func TestListenFails(t *testing.T) {
 func BenchmarkAnswer(b *testing.B) {
 	w, _, _ := readWorld(b, world)
 	s := newTestServer(w)
-	s.Locator, s.limit = nil, newLimiter(1_000_000, noon)
+	s.Locator = nil
+	s.limit.Store(newLimiter(1_000_000, noon))
 	for _, text := range []string{"rest.example.org A", "rest.example.org A cookie subnet=133.39.1.0/24",
 		"x.rest.example.org A edns"} {
 		p := pack1(b, text, 1)

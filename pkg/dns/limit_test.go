@@ -137,7 +137,7 @@ func TestLimiterConcurrent(t *testing.T) {
 func TestLimited(t *testing.T) {
 	w, _, _ := readWorld(t, "up europe\naddr europe 198.51.100.1\n")
 	s := newTestServer(w)
-	s.limit = newLimiter(10, noon)
+	s.limit.Store(newLimiter(10, noon))
 	from := netip.MustParseAddr("192.0.2.1")
 	wk := s.worker(&s.counts[0])
 	whole, cut, none := 0, 0, 0
@@ -222,7 +222,7 @@ func TestAmplification(t *testing.T) {
 func TestDroppedQueryAllocations(t *testing.T) {
 	w, _, _ := readWorld(t, world)
 	s := newTestServer(w)
-	s.limit = newLimiter(1, noon)
+	s.limit.Store(newLimiter(1, noon))
 	wk, from := s.worker(&s.counts[0]), netip.MustParseAddr("192.0.2.1")
 	p := pack1(t, "rest.example.org A cookie subnet=133.39.1.0/24", 0)
 	for range 3 { // use up the burst

@@ -71,7 +71,7 @@ const readBuffer = 1 << 20
 type Server struct {
 	Config
 	cookies cookies
-	limit   *limiter
+	limit   atomic.Pointer[limiter]
 	current atomic.Pointer[snapshot]
 
 	udp         *net.UDPConn
@@ -109,8 +109,8 @@ func New(c Config) (*Server, error) {
 func newServer(c Config) *Server {
 	var secret [16]byte
 	rand.Read(secret[:]) // does not fail
-	s := &Server{Config: c, cookies: newCookies(secret), limit: newLimiter(c.Limit, time.Now()),
-		counts: make([]counts, runtime.GOMAXPROCS(0)+1)}
+	s := &Server{Config: c, cookies: newCookies(secret), counts: make([]counts, runtime.GOMAXPROCS(0)+1)}
+	s.SetLimit(c.Limit)
 	s.clients.open = map[netip.Addr]int{}
 	s.Refresh()
 	return s
@@ -138,6 +138,10 @@ func (s *Server) listen() error {
 		}
 	}
 }
+
+// SetLimit replaces [Config.Limit] and resets the counts of all networks. If perSecond is not positive, there is no
+// limit.
+func (s *Server) SetLimit(perSecond int) { s.limit.Store(newLimiter(perSecond, time.Now())) }
 
 // Addr returns the listening address.
 func (s *Server) Addr() netip.AddrPort {

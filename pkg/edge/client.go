@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/go-chi/chi/v5/middleware"
 )
@@ -12,19 +13,26 @@ import (
 // clientResolver finds a request's client address. Only trusted proxies may name another client.
 type clientResolver struct {
 	*Config
-	middleware func(http.Handler) http.Handler
+	middleware atomic.Pointer[func(http.Handler) http.Handler]
 }
 
 func newClientResolver(c *Config) *clientResolver {
-	proxies := c.TrustedProxies
-	if len(proxies) == 0 {
-		return &clientResolver{c, middleware.ClientIPFromRemoteAddr}
+	cr := &clientResolver{Config: c}
+	cr.trust(c.TrustedProxies)
+	return cr
+}
+
+// trust sets the proxies that forwardedFor skips.
+func (cr *clientResolver) trust(proxies []netip.Prefix) {
+	resolve := middleware.ClientIPFromRemoteAddr
+	if len(proxies) > 0 {
+		trusted := make([]string, len(proxies))
+		for i, p := range proxies {
+			trusted[i] = p.String()
+		}
+		resolve = middleware.ClientIPFromXFF(trusted...)
 	}
-	trusted := make([]string, len(proxies))
-	for i, p := range proxies {
-		trusted[i] = p.String()
-	}
-	return &clientResolver{c, middleware.ClientIPFromXFF(trusted...)}
+	cr.middleware.Store(&resolve)
 }
 
 // trusts reports whether the peer is a trusted proxy.
@@ -34,7 +42,7 @@ func (cr *clientResolver) trusts(remoteAddr string) bool {
 }
 
 func (cr *clientResolver) isProxy(peer netip.Addr) bool {
-	return slices.ContainsFunc(cr.TrustedProxies, func(p netip.Prefix) bool { return p.Contains(peer) })
+	return slices.ContainsFunc(cr.settings().TrustedProxies, func(p netip.Prefix) bool { return p.Contains(peer) })
 }
 
 // Client returns the client's address: from X-Forwarded-For if the peer is a trusted proxy, or else the peer's own.
@@ -58,7 +66,7 @@ func (cr *clientResolver) of(r *http.Request) (client netip.Addr) {
 
 // forwardedFor walks X-Forwarded-For from the right and returns the first address that is not a trusted proxy.
 func (cr *clientResolver) forwardedFor(r *http.Request) (client netip.Addr) {
-	cr.middleware(http.HandlerFunc(func(_ http.ResponseWriter,
+	(*cr.middleware.Load())(http.HandlerFunc(func(_ http.ResponseWriter,
 		r *http.Request) {
 		client = middleware.GetClientIPAddr(r.Context())
 	})).ServeHTTP(nil, r)

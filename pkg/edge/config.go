@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
+	"sync/atomic"
 	"time"
 
 	"mirrornet/pkg/edge/internal/catalogue"
@@ -45,6 +46,9 @@ type (
 	Copies = catalogue.Copies
 )
 
+// OriginOptions are the optional settings of one origin: Host, HealthPath and Timeout.
+type OriginOptions = topology.OriginOptions
+
 // Mode selects how cache keys are built.
 type Mode string
 
@@ -59,6 +63,12 @@ type Config struct {
 	Region  region.Name
 	Version string
 	Origins []*url.URL // in order of preference
+	// OriginOptions holds the options of the origin with the same index. It may be shorter than Origins.
+	OriginOptions []OriginOptions
+	// IgnoreQuery lists the query parameters to remove from API requests. A final "*" matches any suffix.
+	IgnoreQuery []string
+	// MaxObject is the size of the largest body that is stored. The default and maximum is [store.MaxBody].
+	MaxObject int64
 	// TrustedProxies may name the client in X-Forwarded-For.
 	TrustedProxies []netip.Prefix
 	// Addresses are this node's public addresses. Keys, if not nil, returns the fingerprints of its gossip keys,
@@ -108,7 +118,7 @@ type Config struct {
 	Tracer    *tracing.Tracer    // nil disables tracing
 	AccessLog *slog.Logger       // if not nil, gets a record for each request; Access is faster
 	Logger    *slog.Logger
-	Transport http.RoundTripper // defaults to fetch.NewTransport
+	Transport http.RoundTripper // defaults to a fetch.Pool
 	// Timeout is the response header timeout for all sources together. The default is 30 s.
 	Timeout time.Duration
 	// UnsafeTimeout replaces Timeout for a request that must not be repeated. The default is the greater of Timeout and
@@ -118,13 +128,16 @@ type Config struct {
 	// Timeout.
 	BodyTimeout time.Duration
 	Now         func() time.Time // defaults to time.Now
+
+	reconfigured *atomic.Pointer[Settings] // holds nil until [Edge.Reconfigure] is called
 }
 
 func (c *Config) setDefaults() {
 	c.Catalogue = cmp.Or(c.Catalogue, Auto)
-	c.Timeout = cmp.Or(c.Timeout, 30*time.Second)
-	c.BodyTimeout = cmp.Or(c.BodyTimeout, c.Timeout)
-	c.UnsafeTimeout = cmp.Or(c.UnsafeTimeout, max(c.Timeout, 60*time.Second))
+	c.reconfigured = new(atomic.Pointer[Settings])
+	s := c.settings()
+	s.setDefaults()
+	c.Timeout, c.UnsafeTimeout, c.BodyTimeout = s.Timeout, s.UnsafeTimeout, s.BodyTimeout
 	if c.Now == nil {
 		c.Now = time.Now
 	}
@@ -140,7 +153,9 @@ func (c *Config) limitsClients() bool {
 // settings through these functions and keep no copy.
 
 func (c *Config) topologySettings() topology.Settings {
-	return topology.Settings{Node: c.Node, Region: c.Region, Origins: c.Origins, Addresses: c.Addresses, Keys: c.Keys,
+	s := c.settings()
+	return topology.Settings{Node: c.Node, Region: c.Region, Origins: s.Origins, OriginOptions: s.OriginOptions,
+		Addresses: c.Addresses, Keys: c.Keys,
 		Maps: c.Maps, Members: c.Members, Health: c.Health, Statements: c.Statements, Drains: c.Drains,
 		Metrics: c.Metrics, Logger: c.Logger, Now: c.Now}
 }
@@ -150,6 +165,7 @@ func (c *Config) catalogueSettings() catalogue.Settings {
 }
 
 func (c *Config) cacheSettings() httpcache.Settings {
+	s := c.settings()
 	return httpcache.Settings{Store: c.Store, Now: c.Now, Logger: c.Logger, Metrics: c.Metrics,
-		Timeout: c.Timeout, BodyTimeout: c.BodyTimeout}
+		Timeout: s.Timeout, BodyTimeout: s.BodyTimeout, MaxObject: s.MaxObject}
 }

@@ -47,7 +47,7 @@ func New(c Config) (*Edge, error) {
 		return nil, errors.New("edge: node and region are required")
 	}
 	if len(c.Origins) == 0 {
-		return nil, errors.New("edge: origins is empty; name at least one")
+		return nil, errNoOrigins
 	}
 	e := &Edge{Config: c}
 	e.clients = newClientResolver(&e.Config)
@@ -145,7 +145,7 @@ func (e *Edge) inBackground(f func(context.Context)) bool {
 		return false
 	}
 	e.refreshing.Go(func() {
-		ctx, cancel := context.WithTimeout(ctx, e.Timeout)
+		ctx, cancel := context.WithTimeout(ctx, e.settings().Timeout)
 		defer cancel()
 		f(ctx)
 	})

@@ -19,6 +19,7 @@ func (pl *planner) invalidate(ctx context.Context, r *http.Request, resp *http.R
 	keys := pl.plainKeys(pl.plainTarget(r)) // the raw target, which url.URL may spell differently
 	for _, target := range rfc9111.InvalidatedTargets(base, resp.Header) {
 		if u, err := url.Parse(target); err == nil {
+			u.RawQuery = cachekey.WithoutParams(u.RawQuery, pl.settings().IgnoreQuery, pl.Catalogue != None)
 			keys = append(keys, pl.keysOf(&http.Request{Method: http.MethodGet, Host: r.Host,
 				URL: base.ResolveReference(u), Header: http.Header{}})...)
 		}

@@ -121,7 +121,7 @@ func (al *aliases) key(r *http.Request, x *exchange, p *plan, f *httpcache.Respo
 		return nil
 	case !al.AliasHeads && !table.Fits(int64(f.Entry.Body.Len())):
 		return nil
-	case x.decision.Action != route.Serve, x.steering.present(), x.query != r.URL.RawQuery, x.hops > 0:
+	case x.decision.Action != route.Serve, x.steering.present(), x.query != r.URL.RawQuery, x.ignored, x.hops > 0:
 		return nil
 	}
 	vary, any := rfc9111.VaryFields(f.Entry.Header)

@@ -14,6 +14,7 @@ import (
 // proxy forwards the request to the chosen region, nearest node first. If that fails and the request can be sent
 // again, this region serves it and names itself in Mirror-Region.
 func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, x *exchange) {
+	r = srv.planner.withoutIgnored(r, x)
 	sources := x.snapshot.NodeSources(x.decision.Region)
 	header := srv.planner.forwardedHeader(r, x)
 	// Dropping credentials would change the request. Cookies count as credentials only without a catalogue.

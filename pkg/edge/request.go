@@ -48,6 +48,7 @@ type exchange struct {
 	client     netip.Addr
 	place      geo.Place
 	query      string // without steering parameters
+	ignored    bool   // parameters of Config.IgnoreQuery were removed
 	steering   steering
 	chosen     region.Name // from the routing cookie
 	hops       int         // number of edges that forwarded the request

@@ -21,7 +21,7 @@ func adaptHeader(a *fetch.Answer, now time.Time) {
 		return
 	}
 	h := a.Response.Header
-	respond.LocalURLs(h, a.Source.URL)
+	respond.LocalURLsOfHost(h, a.Source.URL, a.Source.Host)
 	h.Del("Alt-Svc") // it describes the origin, not this node (RFC 7838)
 	if strings.Contains(h.Get("Retry-After"), ".") {
 		// Ensembl sends 40.0. RFC 9110 §10.2.3 only allows integers, and many clients reject anything else.
@@ -46,13 +46,20 @@ func (rs *responder) localCookies(r *http.Request, cookies []string) (local []st
 			name, domain, _ := strings.Cut(part, "=")
 			domain = strings.TrimPrefix(strings.Trim(domain, " \t"), ".")
 			return strings.EqualFold(strings.Trim(name, " \t"), "domain") && domain != "" && !covers(domain, client) &&
-				slices.ContainsFunc(rs.Origins, func(o *url.URL) bool { return covers(domain, o.Hostname()) })
+				coversOrigin(domain, rs.settings())
 		})
 		if len(kept) < strings.Count(cookie, ";") {
 			local[i], changed = strings.Join(parts[:1+len(kept)], ";"), true
 		}
 	}
 	return local, changed
+}
+
+// coversOrigin reports whether domain covers the host in an origin's URL or Host header.
+func coversOrigin(domain string, s Settings) bool {
+	covered := func(u *url.URL) bool { return covers(domain, u.Hostname()) }
+	return slices.ContainsFunc(s.Origins, covered) ||
+		slices.ContainsFunc(s.OriginOptions, func(o OriginOptions) bool { return covered(&url.URL{Host: o.Host}) })
 }
 
 // covers reports whether host is domain or one of its subdomains.

@@ -22,6 +22,7 @@ type apiServer struct {
 // serve handles an API request in this region: plan it, get the response from the cache and write it.
 func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 	x := exchangeOf(r)
+	r = srv.planner.withoutIgnored(r, x)
 	p := srv.planner.plan(r, x)
 	if p.Endpoint != nil {
 		x.outcome.Endpoint = p.Endpoint.ID

@@ -56,7 +56,7 @@ func (c *Client) prepare(ctx context.Context, t *try, req Request, body *body) *
 			}
 		})
 	}
-	k.ctx = httptrace.WithClientTrace(ctx, k.trace())
+	k.ctx = httptrace.WithClientTrace(withServerName(ctx, t.source), k.trace())
 	src := t.source
 	target := strings.ReplaceAll(req.Target, "#", "%23") // a request target has no fragment, so # is data
 	out, err := http.NewRequestWithContext(k.ctx, req.Method, src.URL.Scheme+"://"+src.URL.Host+src.URL.EscapedPath()+

@@ -25,10 +25,10 @@ func (c *Client) Do(ctx context.Context, sources []Source, req Request) (*Answer
 	}
 	w.sources, w.trial = c.silent.order(sources, req.Repeatable && w.body.replayable(), w.began)
 	w.results = make(chan result, len(sources))
-	w.limit, w.total = c.timeout, req.Total
+	w.limit, w.total = time.Duration(c.timeout.Load()), req.Total
 	switch {
 	case !req.Repeatable:
-		w.limit = c.unsafeTimeout
+		w.limit = time.Duration(c.unsafeTimeout.Load())
 	case req.Wait > 0:
 		w.limit = req.Wait
 	case w.total == 0:
@@ -149,6 +149,9 @@ func (w *walk) run() (*Answer, error) {
 // start tries the next source. It returns false if no time is left.
 func (w *walk) start() bool {
 	t := &try{source: w.sources[len(w.tries)], began: time.Now(), at: w.now(), wait: w.limit}
+	if t.source.Timeout > 0 {
+		t.wait = min(t.wait, t.source.Timeout)
+	}
 	if left := w.total - t.began.Sub(w.began); w.total > 0 && left <= t.wait {
 		t.wait, t.last = left, true
 	}
@@ -296,7 +299,8 @@ func (w *walk) take(r result) (*Answer, error) {
 	if r.err != nil {
 		w.fail.cause = r.err
 		w.fail.Unusable = w.fail.Unusable || !unanswered(r.err)
-		w.fail.Late = w.over || !w.req.Repeatable && (errors.Is(r.err, errHeaderTimeout) || errors.Is(r.err, errNoLife))
+		timedOut := errors.Is(r.err, errHeaderTimeout) || errors.Is(r.err, errNoLife)
+		w.fail.Late = w.over || timedOut && (!w.req.Repeatable || r.wait == r.source.Timeout)
 		if w.fail.Unsafe = !w.req.Repeatable && r.sent; w.fail.Unsafe || !w.body.rewind(r.sent) {
 			return nil, w.fail
 		}

@@ -21,6 +21,7 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
+	"sync/atomic"
 	"time"
 
 	"mirrornet/pkg/vouch"
@@ -47,6 +48,10 @@ type Source struct {
 	// Host is sent as the Host header. The default is the URL's authority: an origin never gets the client's
 	// Host.
 	Host string
+	// HostIsServerName uses Host for SNI and to verify the certificate. The transport must be a [Pool], or wrap one.
+	HostIsServerName bool
+	// Timeout, if not zero, shortens the response header timeout for this source.
+	Timeout time.Duration
 	// Life is the timeout for the first sign of life: a response header or an interim response. After that,
 	// [Request.Wait] applies. Zero disables this timeout.
 	Life time.Duration
@@ -128,7 +133,7 @@ func (e *Error) Unwrap() error { return e.cause }
 type Config struct {
 	// Node names this node in CDN-Loop.
 	Node string
-	// Transport sends requests. The default is [NewTransport].
+	// Transport sends requests. The default is a [Pool].
 	Transport http.RoundTripper
 	// HeaderTimeout is the response header timeout of a repeatable request, for all sources together. The
 	// default is 30 s.
@@ -154,8 +159,8 @@ type Client struct {
 	transport     http.RoundTripper
 	node          string
 	loop          string
-	timeout       time.Duration
-	unsafeTimeout time.Duration
+	timeout       atomic.Int64 // a time.Duration
+	unsafeTimeout atomic.Int64 // a time.Duration
 	hopKeys       func() *HopKeys
 	vouch         func() *vouch.Keys
 	now           func() time.Time
@@ -167,7 +172,7 @@ type Client struct {
 // New makes a Client.
 func New(c Config) *Client {
 	if c.Transport == nil {
-		c.Transport = NewTransport(nil)
+		c.Transport = NewPool(nil, ConnectTimeout)
 	}
 	if c.HeaderTimeout == 0 {
 		c.HeaderTimeout = 30 * time.Second
@@ -187,7 +192,14 @@ func New(c Config) *Client {
 	if c.ClientKeys == nil {
 		c.ClientKeys = func() *vouch.Keys { return nil }
 	}
-	return &Client{transport: c.Transport, node: c.Node, loop: loopMember(c.Node), timeout: c.HeaderTimeout,
-		unsafeTimeout: c.UnsafeTimeout,
-		hopKeys:       c.HopKeys, vouch: c.ClientKeys, now: c.Now, report: c.Report, hedge: c.Hedged}
+	client := &Client{transport: c.Transport, node: c.Node, loop: loopMember(c.Node),
+		hopKeys: c.HopKeys, vouch: c.ClientKeys, now: c.Now, report: c.Report, hedge: c.Hedged}
+	client.SetTimeouts(c.HeaderTimeout, c.UnsafeTimeout)
+	return client
+}
+
+// SetTimeouts replaces [Config.HeaderTimeout] and [Config.UnsafeTimeout] for later requests. Both must be positive.
+func (c *Client) SetTimeouts(header, unsafe time.Duration) {
+	c.timeout.Store(int64(header))
+	c.unsafeTimeout.Store(int64(unsafe))
 }

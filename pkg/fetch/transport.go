@@ -10,7 +10,7 @@ import (
 // ConnectTimeout is the default connect timeout. It allows for a lost SYN, which is resent after a second.
 const ConnectTimeout = 3 * time.Second
 
-// NewTransport returns the default transport of a [Client]. It ignores proxy environment variables and uses
+// NewTransport returns a transport for a [Client]. It ignores proxy environment variables and uses
 // HTTP/2 where HTTPS offers it. roots are the trusted CAs; nil means the system's.
 func NewTransport(roots *x509.CertPool) *http.Transport {
 	return NewTransportWithin(roots, ConnectTimeout)

@@ -78,7 +78,7 @@ type Table struct {
 	seed  maphash.Seed
 	index []atomic.Pointer[entry] // hash chains; the length is a power of two
 	seen  []atomic.Uint32         // recent key hashes; see Again
-	limit int64
+	limit atomic.Int64
 
 	bytes, evictions atomic.Int64
 	count            atomic.Int64
@@ -110,13 +110,18 @@ func (a *Alias) size() int64 {
 func NewTable(limit int64) *Table {
 	slots := 1 << bits.Len64(uint64(max(0, limit))>>11) // one slot per 1 to 2 kB
 	t := &Table{seed: maphash.MakeSeed(), index: make([]atomic.Pointer[entry], slots),
-		seen: make([]atomic.Uint32, 2*slots), limit: limit}
+		seen: make([]atomic.Uint32, 2*slots)}
+	t.limit.Store(limit)
 	t.bytes.Store(int64(16 * slots))
 	return t
 }
 
+// Resize changes the limit, which the next Put enforces. The index keeps its size, so Resize caps the limit at four to
+// eight times the original one. Lookups would otherwise become slow.
+func (t *Table) Resize(limit int64) { t.limit.Store(min(limit, int64(len(t.index))<<13)) }
+
 // Fits reports whether an alias of the given size is small enough to store.
-func (t *Table) Fits(bytes int64) bool { return bytes <= t.limit/8 }
+func (t *Table) Fits(bytes int64) bool { return bytes <= t.limit.Load()/8 }
 
 // Len returns the number of aliases.
 func (t *Table) Len() int { return int(t.count.Load()) }
@@ -190,7 +195,7 @@ func (t *Table) Put(a *Alias) {
 			break
 		}
 	}
-	for t.hand != nil && t.bytes.Load()+e.size > t.limit {
+	for t.hand != nil && t.bytes.Load()+e.size > t.limit.Load() {
 		if t.hand.used.Swap(false) {
 			t.hand = t.hand.ring
 			continue

@@ -1,6 +1,7 @@
 package respond
 
 import (
+	"cmp"
 	"net/http"
 	"net/netip"
 	"net/url"
@@ -13,8 +14,12 @@ import (
 //
 // A URL of the same scheme, host and port (RFC 9110 §4.3.1) below the path of base
 // becomes a path on this server. Every other URL keeps its meaning.
-func LocalURLs(h http.Header, base *url.URL) {
-	s := rewriter{base, strings.TrimRight(base.EscapedPath(), "/")}
+func LocalURLs(h http.Header, base *url.URL) { LocalURLsOfHost(h, base, "") }
+
+// LocalURLsOfHost is [LocalURLs] for a request that was sent with the Host header host. URLs with that host point to
+// the upstream server too. An empty host means that of base.
+func LocalURLsOfHost(h http.Header, base *url.URL, host string) {
+	s := rewriter{base, cmp.Or(host, base.Host), strings.TrimRight(base.EscapedPath(), "/")}
 	for _, f := range [...]struct {
 		name    string
 		rewrite func(string) string
@@ -34,6 +39,7 @@ func LocalURLs(h http.Header, base *url.URL) {
 // rewriter maps URLs below a base URL to local paths.
 type rewriter struct {
 	base   *url.URL
+	host   string // the Host header of the request
 	prefix string // path of base without a trailing slash
 }
 
@@ -49,7 +55,7 @@ func (s rewriter) reference(ref string) string {
 	local, below := strings.CutPrefix(path, s.prefix)
 	if !below || local != "" && !strings.ContainsRune("/?#", rune(local[0])) || leavesPath(local) {
 		if authority == "" {
-			return s.base.Scheme + "://" + s.base.Host + path
+			return s.base.Scheme + "://" + s.host + path
 		}
 		return ref
 	}
@@ -77,7 +83,7 @@ func splitReference(ref string) (scheme, authority, path string) {
 	return scheme, rest, ""
 }
 
-// sameOrigin reports whether scheme, host and port match base. An empty scheme matches.
+// sameOrigin reports whether scheme, host and port match base or the Host header. An empty scheme matches.
 func (s rewriter) sameOrigin(scheme, authority string) bool {
 	if scheme == "" {
 		scheme = s.base.Scheme
@@ -86,6 +92,10 @@ func (s rewriter) sameOrigin(scheme, authority string) bool {
 		return false
 	}
 	other := url.URL{Scheme: strings.ToLower(scheme), Host: authority[strings.LastIndexByte(authority, '@')+1:]}
+	named := url.URL{Scheme: s.base.Scheme, Host: s.host}
+	if sameHost(other.Hostname(), named.Hostname()) { // some servers combine the Host header with their own port
+		return portOf(&other) == portOf(&named) || portOf(&other) == portOf(s.base)
+	}
 	return portOf(&other) == portOf(s.base) && sameHost(other.Hostname(), s.base.Hostname())
 }
 

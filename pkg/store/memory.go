@@ -31,7 +31,7 @@ type MemoryConfig struct {
 // which holds no pointers for the garbage collector to follow.
 type Memory struct {
 	cache   *otter.Cache[Key, string]
-	limit   int // maximum size of one record
+	limit   atomic.Int64 // maximum size of one record
 	now     func() time.Time
 	set     func() time.Duration // MemoryConfig.ClockSet
 	scratch sync.Pool            // *[]byte buffers for record headers
@@ -65,8 +65,7 @@ func NewMemory(c MemoryConfig) *Memory {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
-	m := &Memory{limit: int(min(c.Bytes/4, math.MaxInt32)), now: c.Now, set: c.ClockSet,
-		backlog: make(chan pending, backlogEntries)}
+	m := &Memory{now: c.Now, set: c.ClockSet, backlog: make(chan pending, backlogEntries)}
 	m.scratch.New = func() any { return new([]byte) }
 	m.cache = otter.Must(&otter.Options[Key, string]{
 		MaximumWeight: uint64(c.Bytes),
@@ -79,7 +78,14 @@ func NewMemory(c MemoryConfig) *Memory {
 			}
 		},
 	})
+	m.Resize(c.Bytes)
 	return m
+}
+
+// Resize replaces [MemoryConfig.Bytes] with a positive value, and evicts the records that no longer fit.
+func (m *Memory) Resize(bytes int64) {
+	m.limit.Store(min(bytes/4, math.MaxInt32))
+	m.cache.SetMaximum(uint64(bytes))
 }
 
 // Get implements [Store].
@@ -156,7 +162,7 @@ func (m *Memory) Put(_ context.Context, r *Response, keep time.Duration) {
 	}
 	coding, body := r.Body.storedForm(r.Header)
 	record := m.record(p, coding, body)
-	if allocated(len(record))+entryBytes > m.limit || r.Body.Len() > MaxBody {
+	if allocated(len(record))+entryBytes > int(m.limit.Load()) || r.Body.Len() > MaxBody {
 		m.refused.Add(1)
 		m.cache.Invalidate(KeyOf(r.Key)) // the previous version is outdated
 		return
@@ -192,7 +198,7 @@ type pending struct {
 // postpone reports whether r should be compressed in the background. If so, it reserves room in the backlog.
 func (m *Memory) postpone(r *Response) bool {
 	n := int64(r.Body.Len())
-	if r.Body.lazy == nil || n < backlogFrom || n > MaxBody || n+64<<10 > int64(m.limit) || alreadyCompressed(r.Header) {
+	if r.Body.lazy == nil || n < backlogFrom || n > MaxBody || n+64<<10 > m.limit.Load() || alreadyCompressed(r.Header) {
 		return false
 	}
 	m.mu.Lock()

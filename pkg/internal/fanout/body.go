@@ -28,7 +28,8 @@ var (
 // read it, each at its own speed.
 type Body struct {
 	Length int64 // Content-Length, or -1
-	single bool  // only one reader is allowed: an event stream, or Length exceeds MaxBuffered
+	single bool  // only one reader is allowed: an event stream, or Length exceeds limit
+	limit  int64 // a longer body is windowed
 
 	mu       sync.Mutex // guards the fields below
 	budget   *Budget    // nil means unlimited
@@ -51,8 +52,12 @@ type Body struct {
 }
 
 // New returns an empty Body. length is -1 if unknown.
-func New(length int64) *Body {
-	return &Body{Length: length, single: length > MaxBuffered, windowed: length > MaxBuffered}
+func New(length int64) *Body { return NewLimited(length, MaxBuffered) }
+
+// NewLimited is like [New] with a lower limit than [MaxBuffered]. A body of up to [SmallBody] bytes is exempt.
+func NewLimited(length, limit int64) *Body {
+	limit = max(limit, SmallBody)
+	return &Body{Length: length, limit: limit, single: length > limit, windowed: length > limit}
 }
 
 // Admit reserves memory for the body, or makes it windowed if the budget is exhausted. Set events for an event
@@ -123,7 +128,7 @@ func (b *Body) Grow(n int) {
 	last := &b.chunks[len(b.chunks)-1]
 	*last = (*last)[:len(*last)+n]
 	b.end += int64(n)
-	b.windowed = b.windowed || b.end > MaxBuffered
+	b.windowed = b.windowed || b.end > b.limit
 	b.notify()
 }
 
@@ -233,7 +238,7 @@ func (b *Body) UnstoredReason() string {
 	switch {
 	case b.refused:
 		return "memory"
-	case b.Length > MaxBuffered || b.end > MaxBuffered:
+	case b.Length > b.limit || b.end > b.limit:
 		return "length"
 	}
 	return ""

@@ -17,7 +17,7 @@ import (
 	"mirrornet/pkg/tracing"
 )
 
-// MaxBody is the size of the largest body that is stored.
+// MaxBody is the size of the largest body that can be stored.
 const MaxBody = fanout.MaxBuffered
 
 // Errors of [Cache.Get], in addition to those of [Backend.Do].
@@ -40,6 +40,8 @@ type Settings struct {
 	Timeout time.Duration
 	// BodyTimeout limits each read of a streamed body.
 	BodyTimeout time.Duration
+	// MaxObject, if positive, lowers [MaxBody].
+	MaxObject int64
 }
 
 // Config configures a [Cache].
@@ -176,6 +178,17 @@ func (c *Cache) Invalidate(ctx context.Context, key string) {
 	c.storage.invalidations.add(key, cfg.Now()) // first, so that a running fetch cannot store its response afterwards
 	cfg.Store.Delete(ctx, key)
 }
+
+// maxObject returns the size of the largest body that is stored.
+func (c *Config) maxObject() int64 {
+	if limit := c.Settings().MaxObject; limit > 0 {
+		return min(limit, MaxBody)
+	}
+	return MaxBody
+}
+
+// fits reports whether body is short enough to store.
+func (c *Config) fits(body store.Body) bool { return int64(body.Len()) <= c.maxObject() }
 
 // ClientLimited reports whether status is a rate limit response that applies to one client only.
 func (c *Config) ClientLimited(status int) bool {

@@ -103,7 +103,7 @@ func (c *Cache) pump(ctx context.Context, p *Request, f *Response) {
 		if !b.Windowed() {
 			continue
 		}
-		if !noted && b.Size() > MaxBody {
+		if !noted && b.Size() > c.maxObject() {
 			noted = true
 			c.unshared.Put(p.collapseKey(), unshared{long: true}, cfg.Now().Add(unsharedFor), cfg.Now())
 		}

@@ -140,10 +140,11 @@ func (c *Cache) flight(st *Stage, s lookup) func(context.Context, func(*Response
 		}
 		if !c.AlwaysCollapse && !f.shared && !f.FromStore && !f.common && !c.ClientLimited(f.FwdStatus) {
 			now := cfg.Now()
-			c.unshared.Put(p.collapseKey(), unshared{f.Stream != nil && f.Stream.Length > MaxBody}, now.Add(unsharedFor), now)
+			long := f.Stream != nil && f.Stream.Length > c.maxObject()
+			c.unshared.Put(p.collapseKey(), unshared{long}, now.Add(unsharedFor), now)
 		}
 		if f.in == nil {
-			f.Stored = f.storable && c.storage.isCurrent(p)
+			f.Stored = f.storable && c.fits(f.Entry.Body) && c.storage.isCurrent(p)
 			c.keep(ctx, p, f, f.Entry.Body)
 			return f, nil
 		}

@@ -34,7 +34,7 @@ func (l *loader) newResponse(p *Request, s lookup, a *fetch.Answer) *Response {
 	} else if b, ok := a.Response.Body.(*Buffered); ok {
 		body, f.Rest, f.common = b.Body, b.Rest, f.common && b.Rest == nil
 	} else {
-		f.Stream = fanout.New(a.Response.ContentLength)
+		f.Stream = fanout.NewLimited(a.Response.ContentLength, l.maxObject())
 	}
 	if len(cookies) > 0 && !rfc9111.StatesLifetime(rfc9111.Response{Status: got.Status, Header: header,
 		ResponseTime: now}) {
@@ -88,7 +88,7 @@ func DefaultFreshness(endpoint *apispec.Endpoint, resp *http.Response) bool {
 // checkStorable sets f.storable, or puts the reason against storing into f.Detail.
 func (l *loader) checkStorable(p *Request, s lookup, f *Response, got rfc9111.Response) {
 	switch {
-	case f.Rest != nil, f.Stream != nil && f.Stream.Length > MaxBody:
+	case f.Rest != nil, f.Stream != nil && f.Stream.Length > l.maxObject():
 		f.Detail = "too long to store"
 	case f.FwdStatus >= 500 && (s.response != nil || s.variants || p.Endpoint != nil):
 		f.Detail = "an error does not replace an answer"

@@ -104,6 +104,10 @@ func (db *storage) put(ctx context.Context, p *Request, f *Response, resp *store
 		}
 		resp.Key = variantKey(variants, f.variant)
 	}
+	if !db.fits(resp.Body) {
+		cfg.Store.Delete(ctx, resp.Key) // the previous version is outdated
+		return
+	}
 	cfg.Store.Put(ctx, resp, keep)
 }
 
@@ -115,7 +119,7 @@ func (db *storage) putResponse(ctx context.Context, p *Request, got rfc9111.Resp
 	f.vary, _ = rfc9111.VaryFields(got.Header)
 	f.variant = rfc9111.VaryKey(f.vary, p.ClientHeader)
 	f.Reuse = rfc9111.Evaluate(p.rules(), got, p.Policy, db.Settings().Now())
-	if f.Stored = p.version == db.invalidations.of(p.Key); f.Stored {
+	if f.Stored = p.version == db.invalidations.of(p.Key) && db.fits(body); f.Stored {
 		resp := *f.Entry // put may change the key
 		db.put(ctx, p, f, &resp)
 	}

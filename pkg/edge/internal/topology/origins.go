@@ -2,6 +2,7 @@ package topology
 
 import (
 	"context"
+	"maps"
 	"net/url"
 	"slices"
 	"sync"
@@ -36,10 +37,10 @@ func ClassID(base *url.URL, class string) string { return OriginID(base) + " " +
 // originTargets returns the probes of the origins. Results of real requests count for each origin's first target.
 func (tr *Tracker) originTargets() (targets []health.Target) {
 	cfg := tr.Settings()
-	canaries := tr.Canaries()
-	for _, o := range cfg.Origins {
-		t := health.Target{ID: OriginID(o), Kind: health.Origin, AlwaysTry: len(cfg.Origins) == 1, Every: originEvery,
-			URL: o.String()}
+	for _, o := range cfg.origins() {
+		canaries := o.canaries(tr.Canaries())
+		t := health.Target{ID: OriginID(o.name()), Kind: health.Origin, AlwaysTry: len(cfg.Origins) == 1,
+			Every: originEvery, URL: o.base.String(), Host: o.Host}
 		if len(canaries) == 0 {
 			t.ConnectOnly = true
 			targets = append(targets, t)
@@ -48,7 +49,7 @@ func (tr *Tracker) originTargets() (targets []health.Target) {
 		t.URL += canaries[0].Target
 		targets = append(targets, t)
 		for _, c := range canaries[1:] {
-			t.ID, t.URL, t.Every = ClassID(o, c.Class), o.String()+c.Target, classEvery
+			t.ID, t.URL, t.Every = ClassID(o.name(), c.Class), o.base.String()+c.Target, classEvery
 			targets = append(targets, t)
 		}
 	}
@@ -58,25 +59,24 @@ func (tr *Tracker) originTargets() (targets []health.Target) {
 // observeOrigins records each origin's state and the classes that no origin serves. It reports whether all origins are
 // unreachable by the damped state, which isolation depends on.
 func (tr *Tracker) observeOrigins(w *Snapshot, view *health.View) (unreached bool) {
-	cfg := tr.Settings()
-	canaries := tr.Canaries()
+	origins, canaries := tr.Settings().origins(), tr.Canaries()
 	var all []health.TargetStatus // for every origin and class
-	for _, o := range cfg.Origins {
+	for _, o := range origins {
 		all = append(all, classStatus(view, o, canaries)...)
 	}
 	losers := map[string]int{}
-	for _, o := range cfg.Origins {
-		t := view.Status[OriginID(o)]
-		s := originState{source: fetch.Source{Kind: fetch.Origin, Name: o.String(), URL: o}, state: fetchState(t),
-			busy: t.TimedOut && (t.OneByOne || tr.OriginWorks(o.String())) ||
+	for _, o := range origins {
+		t := view.Status[OriginID(o.name())]
+		s := originState{source: o.source(), state: fetchState(t),
+			busy: t.TimedOut && (t.OneByOne || tr.OriginWorks(o.name().String())) ||
 				!t.Failed.IsZero() && t.LastOK.After(t.Failed)}
 		for i, c := range classStatus(view, o, canaries) {
 			if c.Answers() {
 				s.state = health.Serving
 			}
-			if classLost(c, all) && canaries[i].Class != "" {
-				s.lost = append(s.lost, canaries[i].Class)
-				losers[canaries[i].Class]++
+			if class := o.canaries(canaries)[i].Class; class != "" && classLost(c, all) {
+				s.lost = append(s.lost, class)
+				losers[class]++
 			}
 		}
 		w.origins = append(w.origins, s)
@@ -84,14 +84,14 @@ func (tr *Tracker) observeOrigins(w *Snapshot, view *health.View) (unreached boo
 	w.Down = !slices.ContainsFunc(w.origins, func(o originState) bool { return o.state != health.Unreachable })
 	if !w.Down {
 		for class, n := range losers {
-			if n == len(cfg.Origins) {
+			if n == len(origins) {
 				w.LostClasses = append(w.LostClasses, class)
 			}
 		}
 		slices.Sort(w.LostClasses)
 	}
-	return !slices.ContainsFunc(cfg.Origins, func(o *url.URL) bool {
-		return view.Status[OriginID(o)].State != health.Unreachable ||
+	return !slices.ContainsFunc(origins, func(o origin) bool {
+		return view.Status[OriginID(o.name())].State != health.Unreachable ||
 			slices.ContainsFunc(classStatus(view, o, canaries), func(c health.TargetStatus) bool {
 				return c.State == health.Serving
 			})
@@ -108,12 +108,13 @@ func fetchState(t health.TargetStatus) health.State {
 }
 
 // classStatus returns the status of each canary at one origin.
-func classStatus(view *health.View, origin *url.URL, canaries []apispec.Canary) []health.TargetStatus {
+func classStatus(view *health.View, o origin, catalogue []apispec.Canary) []health.TargetStatus {
+	canaries := o.canaries(catalogue)
 	list := make([]health.TargetStatus, len(canaries))
 	for i, c := range canaries {
-		id := ClassID(origin, c.Class)
+		id := ClassID(o.name(), c.Class)
 		if i == 0 {
-			id = OriginID(origin)
+			id = OriginID(o.name())
 		}
 		list[i] = view.Status[id]
 	}
@@ -193,6 +194,9 @@ type cancellable struct {
 func (o *originContexts) mark(w *Snapshot) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	maps.DeleteFunc(o.up, func(name string, _ cancellable) bool { // a removed origin finishes its requests
+		return !slices.ContainsFunc(w.origins, func(s originState) bool { return s.source.Name == name })
+	})
 	others := w.OtherRegionHasOrigin("") || !w.Down && !w.Busy
 	for i := range w.origins {
 		s := &w.origins[i]

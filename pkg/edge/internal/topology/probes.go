@@ -87,7 +87,7 @@ func (w *Snapshot) CatalogueTag() string {
 // fromOrigins returns the first non-empty value of field among the responding origins.
 func (w *Snapshot) fromOrigins(field func(health.TargetStatus) string) string {
 	for _, o := range w.origins {
-		if t := w.health.Status[OriginID(o.source.URL)]; t.Answers() && field(t) != "" {
+		if t := w.health.Status["origin "+o.source.Name]; t.Answers() && field(t) != "" {
 			return field(t)
 		}
 	}

@@ -79,6 +79,8 @@ type Settings struct {
 	Metrics    *observe.Metrics
 	Logger     *slog.Logger
 	Now        func() time.Time
+
+	OriginOptions []OriginOptions // by index in Origins; may be shorter
 }
 
 // Config configures a [Tracker].

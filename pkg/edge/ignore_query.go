@@ -1,0 +1,26 @@
+package edge
+
+import (
+	"net/http"
+	"strings"
+
+	"mirrornet/pkg/cachekey"
+)
+
+// withoutIgnored returns r without the parameters of [Config.IgnoreQuery]. The cache key and the request to the source
+// both derive from the result. A parameter that is not in the key therefore cannot influence a stored response, even
+// during a reload.
+func (pl *planner) withoutIgnored(r *http.Request, x *exchange) *http.Request {
+	patterns, semicolons := pl.settings().IgnoreQuery, pl.Catalogue != None
+	query := cachekey.WithoutParams(r.URL.RawQuery, patterns, semicolons)
+	if query == r.URL.RawQuery {
+		return r
+	}
+	x.query, x.ignored = cachekey.WithoutParams(x.query, patterns, semicolons), true
+	u, stripped := *r.URL, *r
+	u.RawQuery, stripped.URL = query, &u
+	if stripped.RequestURI, _, _ = strings.Cut(r.RequestURI, "?"); query != "" {
+		stripped.RequestURI += "?" + query
+	}
+	return &stripped
+}

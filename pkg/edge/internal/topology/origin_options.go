@@ -1,0 +1,58 @@
+package topology
+
+import (
+	"net/url"
+	"time"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/fetch"
+)
+
+// OriginOptions are the optional settings of one origin.
+type OriginOptions struct {
+	// Host replaces the URL's authority in the Host header and as the TLS server name.
+	Host string
+	// HealthPath is probed instead of the catalogue's canaries. It is appended to the origin's URL.
+	HealthPath string
+	// Timeout shortens the response header timeout for this origin.
+	Timeout time.Duration
+}
+
+// origin is an origin's URL with its options.
+type origin struct {
+	base *url.URL
+	OriginOptions
+}
+
+func (s Settings) origins() []origin {
+	list := make([]origin, len(s.Origins))
+	for i, base := range s.Origins {
+		list[i].base = base
+		if i < len(s.OriginOptions) {
+			list[i].OriginOptions = s.OriginOptions[i]
+		}
+	}
+	return list
+}
+
+// name identifies the origin in health checks, logs and metrics. Virtual hosts at one address are different origins.
+func (o origin) name() *url.URL {
+	u := *o.base
+	if o.Host != "" {
+		u.Fragment = "host=" + o.Host
+	}
+	return &u
+}
+
+func (o origin) source() fetch.Source {
+	return fetch.Source{Kind: fetch.Origin, Name: o.name().String(), URL: o.base, Host: o.Host, HostIsServerName: true,
+		Timeout: o.Timeout}
+}
+
+// canaries returns the origin's probes, given those of the catalogue.
+func (o origin) canaries(catalogue []apispec.Canary) []apispec.Canary {
+	if o.HealthPath != "" {
+		return []apispec.Canary{{Target: o.HealthPath}}
+	}
+	return catalogue
+}

@@ -1,0 +1,56 @@
+package edge
+
+import (
+	"cmp"
+	"errors"
+	"net/netip"
+	"net/url"
+	"time"
+)
+
+// Settings are the fields of [Config] that [Edge.Reconfigure] replaces. They have the same meanings and defaults.
+type Settings struct {
+	Origins        []*url.URL
+	OriginOptions  []OriginOptions
+	TrustedProxies []netip.Prefix
+	IgnoreQuery    []string
+	MaxObject      int64
+
+	Timeout, UnsafeTimeout, BodyTimeout time.Duration
+}
+
+var errNoOrigins = errors.New("edge: origins is empty; name at least one")
+
+func (s *Settings) setDefaults() {
+	s.Timeout = cmp.Or(s.Timeout, 30*time.Second)
+	s.BodyTimeout = cmp.Or(s.BodyTimeout, s.Timeout)
+	s.UnsafeTimeout = cmp.Or(s.UnsafeTimeout, max(s.Timeout, 60*time.Second))
+}
+
+// Reconfigure replaces the settings while the Edge serves. Requests in flight finish at their origins, and stored
+// responses stay. The corresponding fields of Config are no longer used.
+//
+// Calls must not overlap, and the caller must not modify the slices afterwards. The only error is an empty s.Origins.
+func (e *Edge) Reconfigure(s Settings) error {
+	if len(s.Origins) == 0 {
+		return errNoOrigins
+	}
+	s.setDefaults()
+	e.clients.trust(s.TrustedProxies)
+	e.fetcher.SetTimeouts(s.Timeout, s.UnsafeTimeout)
+	e.reconfigured.Store(&s)
+	e.Refresh()
+	e.aliases.invalidate()
+	e.catalogue.PollNow()
+	return nil
+}
+
+// settings returns the settings in effect.
+func (c *Config) settings() Settings {
+	if s := c.reconfigured.Load(); s != nil {
+		return *s
+	}
+	return Settings{Origins: c.Origins, OriginOptions: c.OriginOptions, TrustedProxies: c.TrustedProxies,
+		IgnoreQuery: c.IgnoreQuery, MaxObject: c.MaxObject,
+		Timeout: c.Timeout, UnsafeTimeout: c.UnsafeTimeout, BodyTimeout: c.BodyTimeout}
+}

@@ -1,0 +1,64 @@
+package fetch
+
+import (
+	"context"
+	"crypto/x509"
+	"net/http"
+	"net/url"
+	"sync"
+	"time"
+)
+
+// Pool is the default transport of a [Client]. It implements [Source.HostIsServerName].
+// Different server names never share a connection. A Pool is safe for concurrent use.
+type Pool struct {
+	roots *x509.CertPool
+
+	mu         sync.Mutex // guards the fields below
+	connect    time.Duration
+	transports map[string]*http.Transport // by server name; "" uses each URL's host
+}
+
+// NewPool returns a Pool. Its arguments are those of [NewTransportWithin].
+func NewPool(roots *x509.CertPool, connect time.Duration) *Pool {
+	return &Pool{roots: roots, connect: connect, transports: map[string]*http.Transport{}}
+}
+
+// SetConnectTimeout changes the timeout for later requests. Existing connections finish their requests, and close after
+// their idle timeout.
+func (p *Pool) SetConnectTimeout(connect time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if connect != p.connect {
+		p.connect = connect
+		clear(p.transports)
+	}
+}
+
+// RoundTrip implements [http.RoundTripper].
+func (p *Pool) RoundTrip(r *http.Request) (*http.Response, error) {
+	name, _ := r.Context().Value(serverNameKey{}).(string)
+	return p.transport(name).RoundTrip(r)
+}
+
+func (p *Pool) transport(serverName string) *http.Transport {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	t := p.transports[serverName]
+	if t == nil {
+		t = NewTransportWithin(p.roots, p.connect)
+		t.TLSClientConfig.ServerName = serverName
+		p.transports[serverName] = t
+	}
+	return t
+}
+
+type serverNameKey struct{}
+
+// withServerName passes the source's TLS server name to a Pool.
+func withServerName(ctx context.Context, s Source) context.Context {
+	if !s.HostIsServerName || s.Host == "" || s.URL.Scheme != "https" {
+		return ctx
+	}
+	return context.WithValue(ctx, serverNameKey{}, (&url.URL{Host: s.Host}).Hostname())
+}
