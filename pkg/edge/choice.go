@@ -130,6 +130,7 @@ func (dp *dispatcher) choose(w http.ResponseWriter, r *http.Request, x *exchange
 			wish == string(dp.Region)) {
 			base, rest = near.URL, withParam(rest, chosenParam, wish)
 		}
+	case chooses && x.snapshot.Map.CanonicalURL() == "": // a single edge has no other host to pass the choice to
 	case chooses:
 		setChoiceCookie(h, region.Name(wish), shownMaxAge)
 		base, rest = x.snapshot.Map.CanonicalURL(), withParam(rest, chooseParam, wish)

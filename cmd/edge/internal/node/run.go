@@ -48,7 +48,9 @@ func (n *node) start(t *tasks, l *listeners) (shutdown func()) {
 	t.start("regions", n.regions.Run)
 	t.start("announcements", n.maps.Run)
 	t.start("drains", n.drains.Run)
-	t.start("geoip", n.geo.Run)
+	if c := n.config; c.Regions != "" || c.GeoDatabase != "" || c.ASNDatabase != "" { // a single edge needs no database
+		t.start("geoip", n.geo.Run)
+	}
 	if n.cache.memcached != nil {
 		t.start("memcached", n.cache.memcached.Run)
 	}
