@@ -26,6 +26,7 @@ type conn struct {
 	*net.TCPConn // embedded so that net/http finds ReadFrom (sendfile) and CloseWrite
 	l            *Listener
 	client       netip.AddrPort
+	proxied      proxiedConn // nil for a direct connection
 	phase        phase
 
 	// The fields below are used only in Read and the ConnState hook, which net/http serializes.
@@ -89,6 +90,7 @@ func (c *conn) Read(p []byte) (int, error) {
 	}
 	c.between = false
 	if c.full == 0 { // the connection's first Read
+		c.identify()
 		if c.full = len(p); len(p) < minBuffer {
 			c.full = -1
 		}
@@ -227,7 +229,7 @@ func (c *conn) Close() error {
 		return nil
 	}
 	c.l.forget(c)
-	if c.l.Closing != nil {
+	if c.l.Closing != nil && c.proxied == nil {
 		c.l.Closing(c.TCPConn)
 	}
 	return c.TCPConn.Close()

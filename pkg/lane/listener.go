@@ -27,15 +27,15 @@ type Config struct {
 	Hit func(client netip.AddrPort, a *Alias, target []byte, bytes int64)
 	// Log, if not nil, is called before Hit, under the same rules. head holds the request line and the headers.
 	Log func(client netip.AddrPort, a *Alias, head []byte, bytes int64)
-	// Closing, if not nil, is called before a connection is closed.
+	// Closing, if not nil, is called before a connection is closed, unless its socket leads to a proxy.
 	Closing func(*net.TCPConn)
 	// Now is called once for all requests of one read. The default is time.Now. Connection deadlines always use
 	// time.Now.
 	Now func() time.Time
 }
 
-// Listener accepts connections whose hits are served by the lane. Connections other than *net.TCPConn pass through
-// unchanged.
+// Listener accepts connections whose hits are served by the lane. Connections other than *net.TCPConn and those of
+// package proxied pass through unchanged.
 type Listener struct {
 	net.Listener
 	Config
@@ -99,14 +99,13 @@ func (l *Listener) Accept() (net.Conn, error) {
 		return nil, err
 	}
 	tcp, ok := nc.(*net.TCPConn)
-	if !ok {
+	proxied, _ := nc.(proxiedConn)
+	if proxied != nil {
+		tcp = proxied.Socket()
+	} else if !ok {
 		return nc, nil
 	}
-	c := &conn{TCPConn: tcp, l: l}
-	if a, ok := tcp.RemoteAddr().(*net.TCPAddr); ok {
-		p := a.AddrPort()
-		c.client = netip.AddrPortFrom(p.Addr().Unmap(), p.Port())
-	}
+	c := &conn{TCPConn: tcp, l: l, proxied: proxied}
 	l.mu.Lock()
 	l.conns[c] = struct{}{}
 	l.mu.Unlock()
