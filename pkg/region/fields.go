@@ -48,6 +48,8 @@ func regionFields() []field {
 			choices: []string{string(Serving), string(Canary), string(Draining), string(Retired)},
 			help:    "canary takes a share of the clients, draining takes no new clients, and retired only keeps the name."},
 		{key: "share", form: percent, help: "Percentage of its clients that a canary region serves. Required for canary."},
+		{key: "http_url", form: baseURL, help: "URL for plain HTTP clients if url is https, with the same hostname.",
+			fallback: "all clients get url"},
 	}
 }
 

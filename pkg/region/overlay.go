@@ -215,6 +215,11 @@ func dropForbidden(r *Region, allowed Announced) (notes []string) {
 	if len(r.Serves.ASNs) == 0 {
 		r.Serves.ASNs = nil
 	}
+	if r.HTTPURL != "" && !allowed.AllowsURL(r.HTTPURL) {
+		notes = append(notes, fmt.Sprintf("http_url %s is ignored: announced.urls in network.yaml does not match it",
+			r.HTTPURL))
+		r.HTTPURL = ""
+	}
 	if r.Parent != "" {
 		notes = append(notes, fmt.Sprintf("parent %s is ignored: an announcement cannot set a parent", r.Parent))
 		r.Parent = ""
@@ -340,6 +345,10 @@ func smaller(a, b float64) bool { return a > 0 && (b == 0 || a < b) }
 
 // differingFields returns the keys in which two versions of a region differ.
 func differingFields(a, b Region) (keys []string) {
+	if a.HTTPURL != b.HTTPURL {
+		keys = append(keys, "http_url")
+		a.HTTPURL = b.HTTPURL // both texts must have the same lines
+	}
 	x, y := strings.Split(a.Text(), "\n"), strings.Split(b.Text(), "\n")
 	for i := range x {
 		if key, _, _ := strings.Cut(x[i], ":"); x[i] != y[i] {

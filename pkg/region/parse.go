@@ -36,7 +36,7 @@ func ParseNetwork(file string, data []byte) (Network, error) {
 }
 
 func parseRegion(name Name, file string, data []byte) (parsed[Region], Problems) {
-	d := newDoc(file, data)
+	d := newDoc(file, uncommentHTTPURL(data))
 	r := Region{Name: name, Title: string(name), State: Serving}
 	if !name.Valid() {
 		d.add(pos{}, fmt.Sprintf("%q cannot name a region", name),
@@ -59,6 +59,7 @@ func parseRegion(name Name, file string, data []byte) (parsed[Region], Problems)
 	} else {
 		d.missing("url", "url: https://"+string(name)+".example.org")
 	}
+	r.HTTPURL = d.httpURL(f["http_url"], r.URL)
 	if n := f["location"]; n != nil {
 		r.Location, r.Country = d.location(n)
 	} else {

@@ -62,6 +62,7 @@ type Region struct {
 	Parent   Name      // region to try before the origin; optional
 	State    State     // defaults to Serving
 	Share    int       // percent of the clients in state Canary; no effect in other states
+	HTTPURL  string    // base URL for plain HTTP clients if URL is https; optional
 }
 
 // Network holds the network-wide settings of network.yaml.
@@ -112,6 +113,9 @@ func (r Region) Text() string {
 	fmt.Fprintf(&b, "capacity: {soft_rps: %s, hard_rps: %s}\n", number(r.SoftRPS), number(r.HardRPS))
 	fmt.Fprintf(&b, "parent: %s\nstate: %s\nshare: %d\n", quote(string(r.Parent)),
 		quote(string(cmp.Or(r.State, Serving))), r.Share)
+	if r.HTTPURL != "" {
+		fmt.Fprintf(&b, "%s %s\n", httpURLComment, quote(r.HTTPURL))
+	}
 	return b.String()
 }
 

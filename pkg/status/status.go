@@ -129,6 +129,8 @@ type Region struct {
 	Announced bool `json:"announced,omitempty"`
 	// Drained states when an operator's drain ends. It is empty if there is no drain.
 	Drained string `json:"drained,omitempty"`
+	// HTTPURL is the URL for plain HTTP clients, if the region has one beside an https URL.
+	HTTPURL string `json:"http_url,omitempty"`
 }
 
 // Location is a point in degrees, and its country.

@@ -24,7 +24,7 @@ import (
 type regionDraft struct {
 	title, url, lat, lon, country, parent, state, soft, hard string
 	continents, countries, networks, asns                    []string
-	share                                                    string
+	share, httpURL                                           string
 }
 
 func addCommand() *cobra.Command {
@@ -39,6 +39,7 @@ before writing, and never replaces an existing file.`,
 		"path of edge.yaml, used to find the regions folder (EDGE_CONFIG)")
 	dir := f.String("regions", "", "folder of the region files (default: regions in edge.yaml)")
 	f.StringVar(&a.url, "url", "", "public URL of the region, like https://africa.example.org (required)")
+	f.StringVar(&a.httpURL, "http-url", "", "URL for plain HTTP clients if --url is https, like http://africa.example.org")
 	f.StringVar(&a.title, "title", "", "display name, like Africa (Cape Town)")
 	f.StringVar(&a.lat, "lat", "", "latitude of the servers in degrees, north positive (required)")
 	f.StringVar(&a.lon, "lon", "", "longitude of the servers in degrees, east positive (required)")
@@ -143,6 +144,9 @@ func (a *regionDraft) text() string {
 	}
 	if a.url != "" {
 		line("url", scalar(a.url))
+	}
+	if a.httpURL != "" {
+		line("http_url", scalar(a.httpURL))
 	}
 	line("location", flow(given("lat", a.lat), given("lon", a.lon), given("country", a.country)))
 	line("serves", flow(list("continents", a.continents), list("countries", a.countries), list("networks", a.networks),
