@@ -48,7 +48,7 @@ func TestLaneAccessLogDoesNotAllocate(t *testing.T) {
 	for _, f := range []observe.Format{observe.JSON, observe.Combined} {
 		logs.Access.Configure(observe.AccessConfig{Enabled: true, Format: f})
 		peer := netip.MustParseAddrPort("127.0.0.1:1")
-		if n := testing.AllocsPerRun(1000, func() { log(peer, a, head, 1) }); n > 0 && !raceFactor {
+		if n := testing.AllocsPerRun(1000, func() { log(peer, a, head, 1) }); n > 0 && raceFactor == 1 {
 			t.Errorf("%s: %v allocations", f, n)
 		}
 	}
