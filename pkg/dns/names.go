@@ -168,9 +168,9 @@ func (s *snapshot) compileChallenges(servers []string) {
 		return
 	}
 	for wire, n := range maps.Clone(s.names) {
-		challenge := "\x0f_acme-challenge" + wire
+		challenge := challengeLabel + wire
 		target := strings.TrimSuffix(challenge, "\x00") + servers[i]
-		if (n.kind == shared || n.kind == own) && len(target) <= maxName && s.names[challenge] == nil {
+		if n.public() && len(target) <= maxName && s.names[challenge] == nil {
 			s.names[challenge] = &node{zone: n.zone, kind: alias, target: textName(target)}
 		}
 	}

@@ -84,6 +84,9 @@ func (w *worker) resolve(r *response, from netip.Addr) {
 			lower[i] = c + 'a' - 'A'
 		}
 	}
+	if w.resolveChallenge(r, lower) {
+		return
+	}
 	n := s.names[string(lower)]
 	if n == nil {
 		z := s.zoneOf(string(lower), q.labels)

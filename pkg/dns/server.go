@@ -58,6 +58,9 @@ type Config struct {
 	Settle time.Duration
 	// Idle is how long a TCP connection may be without a query; 0: 10 s.
 	Idle time.Duration
+	// Challenges, if not nil, returns the TXT values of pending ACME challenges, by the hostname under validation. Run
+	// calls it ten times a second.
+	Challenges func() map[string][]string
 }
 
 // refreshEvery is the interval at which the server polls the network state. A poll takes microseconds unless the state
@@ -73,6 +76,8 @@ type Server struct {
 	cookies cookies
 	limit   atomic.Pointer[limiter]
 	current atomic.Pointer[snapshot]
+	// challenges is keyed by the record's name in lower-case wire form. It is nil until the server responds to queries.
+	challenges atomic.Pointer[map[string]challenge]
 
 	udp         *net.UDPConn
 	tcp         *net.TCPListener
@@ -182,6 +187,7 @@ func (s *Server) Run(ctx context.Context) error {
 	}
 	wg.Go(s.serveTCP)
 	for ctx.Err() == nil {
+		s.refreshChallenges()
 		select {
 		case <-tick.C:
 			s.Refresh()

@@ -1,0 +1,101 @@
+package acme
+
+import (
+	"cmp"
+	"crypto/tls"
+	"encoding/json"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"sync/atomic"
+	"time"
+
+	"mirrornet/pkg/writefile"
+)
+
+// saveRetry is the wait after a failed write.
+const saveRetry = 5 * time.Second
+
+// disk keeps each record in a file. Each CA has its own folder, so a staging certificate never counts as a real one.
+// Only warning is safe for concurrent use.
+type disk struct {
+	dir     string
+	logger  *slog.Logger
+	saved   map[string]record // by ID
+	failed  time.Time
+	warning atomic.Pointer[string]
+}
+
+func newDisk(c Config) *disk {
+	return &disk{dir: filepath.Join(c.Dir, digest(c.Directory)), logger: c.Logger}
+}
+
+func (d *disk) path(r record) string { return filepath.Join(d.dir, r.Kind+"-"+r.Name+".json") }
+
+// load reads this CA's records into s and returns the certificates of other CAs. It skips damaged files, because a
+// peer or the CA can replace them.
+func (d *disk) load(s *records) map[string]*tls.Certificate {
+	others := map[string]*tls.Certificate{}
+	root := filepath.Dir(d.dir)
+	files, _ := fs.Glob(os.DirFS(root), "*/*.json") // the pattern is valid
+	for _, file := range files {
+		file = filepath.Join(root, file)
+		data, readErr := os.ReadFile(file)
+		r, err := decodeRecord(data)
+		switch old := others[r.Name]; {
+		case err != nil:
+			d.logger.Warn("acme: ignored an unreadable file", "file", file, "error", cmp.Or(readErr, err))
+		case filepath.Dir(file) == d.dir:
+			s.merge(r)
+		case r.pair != nil && (old == nil || r.pair.Leaf.NotAfter.After(old.Leaf.NotAfter)):
+			others[r.Name] = r.pair
+		}
+	}
+	d.saved = s.all()
+	return others
+}
+
+// save brings the files up to date. Unless force is set, it does nothing for a while after a failure.
+func (d *disk) save(s *records, force bool) {
+	if !force && time.Since(d.failed) < saveRetry {
+		return
+	}
+	current := s.all()
+	for id, r := range d.saved {
+		if _, ok := current[id]; !ok {
+			_ = os.Remove(d.path(r)) // the next start tries again
+			delete(d.saved, id)
+		}
+	}
+	var failure error
+	for id, r := range current {
+		if d.saved[id].Version == r.Version {
+			continue
+		}
+		if err := d.write(r); err != nil {
+			failure = err
+		} else {
+			d.saved[id] = r
+		}
+	}
+	if failure == nil {
+		d.warning.Store(nil)
+		return
+	}
+	d.failed = time.Now()
+	if d.warning.Swap(new("cannot save certificates, so a restart would lose them: "+failure.Error())) == nil {
+		d.logger.Error("acme: cannot save certificates; serving them from memory", "error", failure)
+	}
+}
+
+func (d *disk) write(r record) error {
+	data, err := json.Marshal(r)
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(d.dir, 0o700); err != nil {
+		return err
+	}
+	return writefile.Replace(d.path(r), data, 0o600)
+}

@@ -1,0 +1,21 @@
+// Package acme obtains and renews the certificates of a network of nodes from an ACME certificate authority (CA).
+//
+// A [Manager] holds records: certificates, failed orders and the account (records.go). It copies newer records from
+// its peers (peers.go) and saves them (disk.go). When a certificate is due, one node orders it (order.go, issuer.go).
+// The network's own name servers respond to the DNS-01 challenge (challenge.go).
+//
+// # Decisions
+//
+// Each hostname has its own certificate, so a name that fails validation does not affect the others.
+//
+// Nodes share certificates, retry times and the account. CAs limit duplicate certificates and failed validations, and
+// some accept an external account binding only once.
+//
+// There is no leader. A node marks itself as ordering, then queries every peer, and gives way if a peer has the mark
+// too. The mark disappears with a dead node. Each side of a partition may order: a duplicate is better than an expiry.
+//
+// certmagic handles accounts, orders and renewal information. Its certificate cache is not used, because it expects
+// storage that all nodes can read and lock at any time.
+//
+// Memory holds the current records and the disk holds a copy, so a full disk never causes a repeated order.
+package acme

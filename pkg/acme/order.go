@@ -1,0 +1,145 @@
+package acme
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"strings"
+	"time"
+)
+
+const (
+	orderTimeout = 3 * time.Minute
+	// adviceEvery is the interval between requests for renewal information (RFC 9773).
+	adviceEvery = 6 * time.Hour
+	// maxMessage limits the stored error message of a failed order.
+	maxMessage = 1000
+)
+
+var errBusy = errors.New("another node is ordering")
+
+// An orderer decides when this node orders a certificate.
+type orderer struct {
+	*Manager
+	issuer      *issuer
+	silentSince time.Time // since when a peer has not responded; zero if all respond
+	advised     time.Time
+	advice      map[int64]time.Time // the CA's suggested renewal times, by certificate version
+}
+
+func newOrderer(m *Manager) *orderer {
+	return &orderer{Manager: m, issuer: newIssuer(m.config, m.records)}
+}
+
+// step orders the due certificates until one order fails.
+func (o *orderer) step(ctx context.Context) {
+	if o.config.Settled != nil && !o.config.Settled() {
+		return
+	}
+	if o.due(time.Now()) == "" {
+		o.silentSince = time.Time{}
+		o.refreshAdvice(ctx)
+		return
+	}
+	// All nodes find a certificate due at once. About one of them tries in each second, so that they rarely collide.
+	// Chance also moves a retry away from a node that cannot reach the CA.
+	if rand.N(1+len(o.config.Network.Statements(topicIndex))*int(time.Second/pollEvery)) != 0 {
+		return
+	}
+	o.ordering.Store(true)
+	defer o.ordering.Store(false)
+	if !o.exclusive(ctx) {
+		return
+	}
+	for name := o.due(time.Now()); name != "" && o.order(ctx, name); {
+		name = o.due(time.Now())
+	}
+}
+
+// due returns the hostname that has waited longest for an order, or "". A failed name therefore goes last.
+func (o *orderer) due(now time.Time) (first string) {
+	earliest := now
+	for _, name := range o.config.Names() {
+		current := o.records.get(kindCertificate, name)
+		at := current.Due
+		if advised, ok := o.advice[current.Version]; ok && advised.Before(at) {
+			at = advised
+		}
+		if retry := o.records.failure(name).Due; retry.After(at) {
+			at = retry
+		}
+		if at.Before(earliest) {
+			first, earliest = name, at
+		}
+	}
+	return first
+}
+
+// exclusive pulls the records of all peers and reports whether this node may order.
+func (o *orderer) exclusive(ctx context.Context) bool {
+	err := errors.Join(eachPeer(o.config.Network.Peers(), func(peer string) error {
+		ordering, err := o.pull(ctx, peer)
+		if ordering {
+			return errBusy
+		}
+		return err
+	})...)
+	if err == nil || errors.Is(err, errBusy) {
+		o.silentSince = time.Time{}
+		return err == nil
+	}
+	if o.silentSince.IsZero() {
+		o.silentSince = time.Now()
+	}
+	return time.Since(o.silentSince) > peerTimeout
+}
+
+// order obtains a certificate or records the failure. It reports whether it succeeded.
+func (o *orderer) order(ctx context.Context, name string) bool {
+	limited, cancel := context.WithTimeout(ctx, orderTimeout)
+	defer cancel()
+	r, err := o.issuer.issue(limited, name)
+	if err == nil {
+		err = o.records.put(r)
+	}
+	if err == nil {
+		o.config.Logger.Info("acme: obtained a certificate", "name", name, "until", r.pair.Leaf.NotAfter, "renewal", r.Due)
+	} else if ctx.Err() == nil {
+		failure := o.records.failure(name).failedAgain(err, time.Now())
+		err = errors.Join(err, o.records.put(failure))
+		o.config.Logger.Error("acme: cannot obtain a certificate", "name", name, "retry", failure.Due, "error", err)
+	}
+	return err == nil
+}
+
+// failedAgain adds a failed order to r. Refusals are retried slowly, because Let's Encrypt allows five failed
+// validations of a name per hour. Other errors, such as an unreachable CA, count against no limit.
+func (r record) failedAgain(err error, now time.Time) record {
+	if _, refused := errors.AsType[refusal](err); refused {
+		r.Due = now.Add(min(time.Minute<<(2*min(uint(r.Refusals), 3)), time.Hour))
+		r.Refusals++
+	} else {
+		r.Due = now.Add(min(5*time.Second<<min(uint(r.Errors), 7), 10*time.Minute))
+		r.Errors++
+	}
+	text := strings.Join(strings.Fields(err.Error()), " ")
+	r.Text = strings.ToValidUTF8(text[:min(len(text), maxMessage)], "")
+	return r
+}
+
+// refreshAdvice requests the CA's renewal times. A CA moves them forward if it must revoke certificates.
+func (o *orderer) refreshAdvice(ctx context.Context) {
+	if time.Since(o.advised) < adviceEvery {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	o.advised, o.advice = time.Now(), map[int64]time.Time{}
+	for _, name := range o.config.Names() {
+		if r := o.records.get(kindCertificate, name); r.pair != nil {
+			if at, ok := o.issuer.renewalTime(ctx, r.pair); ok {
+				o.advice[r.Version] = at
+			}
+		}
+	}
+}

@@ -1,0 +1,135 @@
+package acme
+
+import (
+	"crypto/sha256"
+	"crypto/tls"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"regexp"
+	"sync"
+	"time"
+)
+
+const (
+	kindCertificate = "certificate"
+	kindFailure     = "failure"
+	kindAccount     = "account"
+)
+
+// keepFor is how long an expired certificate or an abandoned order is remembered.
+const keepFor = 30 * 24 * time.Hour
+
+// A record is the unit that nodes share and save. For each kind and name, the highest version wins.
+type record struct {
+	Kind    string `json:"kind"`
+	Name    string `json:"name"`
+	Version int64  `json:"version"`
+	// Text is a certificate's chain and key in PEM, or a failure's message.
+	Text string `json:"text,omitempty"`
+	// Due is the time of the next order.
+	Due time.Time `json:"due,omitzero"`
+	// Files holds an account's data, by certmagic's storage key.
+	Files map[string][]byte `json:"files,omitempty"`
+	// Replaces is the version of the certificate that a failed order should have replaced.
+	Replaces int64 `json:"replaces,omitempty"`
+	// Errors and Refusals count the failed orders since then. See [record.failedAgain].
+	Errors   int `json:"errors,omitempty"`
+	Refusals int `json:"refusals,omitempty"`
+
+	pair *tls.Certificate // parsed from Text
+}
+
+// digest returns a hash that is short enough for a gossip topic.
+func digest(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return hex.EncodeToString(sum[:12])
+}
+
+func recordID(kind, name string) string { return digest(kind + " " + name) }
+
+// plainName matches the names that are safe as part of a file name.
+var plainName = regexp.MustCompile(`^[^/\\\x00]+$`)
+
+func decodeRecord(data []byte) (r record, err error) {
+	if err = json.Unmarshal(data, &r); err == nil {
+		err = r.parse()
+	}
+	return r, err
+}
+
+// parse validates r and parses its certificate.
+func (r *record) parse() error {
+	if !plainName.MatchString(r.Kind) || !plainName.MatchString(r.Name) {
+		return fmt.Errorf("invalid kind %q or name %q", r.Kind, r.Name)
+	}
+	if r.Kind != kindCertificate {
+		return nil
+	}
+	pair, err := tls.X509KeyPair([]byte(r.Text), []byte(r.Text))
+	if err != nil {
+		return err
+	}
+	r.pair = &pair
+	return pair.Leaf.VerifyHostname(r.Name)
+}
+
+// records is a node's set of records. It is safe for concurrent use.
+type records struct {
+	mu   sync.RWMutex
+	byID map[string]record
+}
+
+// get returns the zero record if there is no such record.
+func (s *records) get(kind, name string) record { return s.find(recordID(kind, name)) }
+
+func (s *records) find(id string) record {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.byID[id]
+}
+
+func (s *records) all() map[string]record {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return maps.Clone(s.byID)
+}
+
+// failure returns the record of the failed orders since the name's latest certificate. If no order has failed, its Text
+// is empty.
+func (s *records) failure(name string) record {
+	current := s.get(kindCertificate, name).Version
+	if r := s.get(kindFailure, name); r.Text != "" && r.Replaces == current {
+		return r
+	}
+	return record{Kind: kindFailure, Name: name, Replaces: current}
+}
+
+// put stores r as the latest version, even if this node's clock is behind the previous writer's.
+func (s *records) put(r record) error {
+	if err := r.parse(); err != nil {
+		return err
+	}
+	r.Version = max(time.Now().UnixNano(), s.get(r.Kind, r.Name).Version+1)
+	s.merge(r)
+	return nil
+}
+
+// merge stores a parsed record if it is newer than the current one.
+func (s *records) merge(r record) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if id := recordID(r.Kind, r.Name); r.Version > s.byID[id].Version {
+		s.byID[id] = r
+	}
+}
+
+// expire removes the records of hostnames that are long out of use.
+func (s *records) expire(now time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	maps.DeleteFunc(s.byID, func(_ string, r record) bool {
+		return r.pair != nil && now.Sub(r.pair.Leaf.NotAfter) > keepFor || r.Kind == kindFailure && now.Sub(r.Due) > keepFor
+	})
+}
