@@ -48,6 +48,7 @@ health: region rendezvous
 rtt: region
 route: geo region
 replay: route geo region textfile
+acme: writefile github.com/caddyserver/certmagic github.com/mholt/acmez/v3 go.uber.org/zap
 dns: route region geo github.com/miekg/dns
 
 rfc9111: github.com/dunglas/httpsfv

@@ -64,6 +64,7 @@ func New(c Config) (*Manager, error) {
 
 // Run orders, shares and saves certificates until ctx is done.
 func (m *Manager) Run(ctx context.Context) error {
+	_ = m.config.Challenges.publish("", "") // a crash may have left a challenge; the next order replaces it too
 	var wg sync.WaitGroup
 	for _, step := range []func(context.Context){
 		newOrderer(m).step,

@@ -113,7 +113,7 @@ func (o *orderer) order(ctx context.Context, name string) bool {
 }
 
 // failedAgain adds a failed order to r. Refusals are retried slowly, because Let's Encrypt allows five failed
-// validations of a name per hour. Other errors, such as an unreachable CA, count against no limit.
+// validations of a name per hour. Other errors, such as an unreachable CA, are retried sooner.
 func (r record) failedAgain(err error, now time.Time) record {
 	if _, refused := errors.AsType[refusal](err); refused {
 		r.Due = now.Add(min(time.Minute<<(2*min(uint(r.Refusals), 3)), time.Hour))

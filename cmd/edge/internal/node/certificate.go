@@ -3,7 +3,6 @@ package node
 import (
 	"context"
 	"crypto/tls"
-	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -17,7 +16,7 @@ import (
 // certificateEvery is how often the certificate's files are polled.
 const certificateEvery = 2 * time.Second
 
-// certificate is the HTTPS listener's certificate. It is reloaded when its files change. If the new files are invalid,
+// certificate is the one in listen.https.cert_file. It is reloaded when its files change. If the new files are invalid,
 // the current certificate stays in use.
 type certificate struct {
 	certFile, keyFile string
@@ -112,13 +111,3 @@ func (c *certificate) Run(ctx context.Context) error {
 
 // until returns the expiry time of the current certificate.
 func (c *certificate) until() time.Time { return c.current.Load().Leaf.NotAfter }
-
-// tls returns a TLS configuration that always uses the current certificate.
-func (c *certificate) tls() *tls.Config {
-	return &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
-		if pair := c.current.Load(); pair != nil {
-			return pair, nil
-		}
-		return nil, errors.New("no certificate")
-	}}
-}

@@ -21,7 +21,8 @@ func openDNS(n *node) (*dns.Server, error) {
 		settle = dnsSettle
 	}
 	s, err := dns.New(dns.Config{Listen: c.Listen, Node: n.config.Node, Names: c.Names, TTL: c.TTL, Limit: c.Limit,
-		Settle: settle, Network: dnsNetwork{n}, Locator: n.geo, Logger: n.logger})
+		Settle: settle, Network: dnsNetwork{n}, Locator: n.geo, Logger: n.logger,
+		Challenges: n.challenges.Pending})
 	switch {
 	case errors.Is(err, syscall.EACCES):
 		return nil,
@@ -33,6 +34,7 @@ func openDNS(n *node) (*dns.Server, error) {
 		return nil, fmt.Errorf("listen.dns.listen: %w", err)
 	}
 	s.Publish(n.metrics)
+	n.nameServer.Store(s)
 	return s, nil
 }
 

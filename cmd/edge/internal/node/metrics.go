@@ -46,8 +46,7 @@ func (n *reporter) registerMetrics() {
 		return float64(len(n.drains.List()))
 	})
 	if n.cert != nil {
-		m.Gauge("mirrornet_certificate_end_seconds", "Unix time at which the HTTPS certificate expires.", nil,
-			func() float64 { return float64(n.cert.until().Unix()) })
+		n.cert.registerMetrics(m)
 	}
 	n.registerGeoMetrics(m)
 	n.registerLoadMetrics(m)

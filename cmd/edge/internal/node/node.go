@@ -6,11 +6,14 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
+	"sync/atomic"
 
 	"mirrornet/cmd/edge/internal/settings"
+	"mirrornet/pkg/acme"
 	"mirrornet/pkg/announce"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/dashboard"
+	"mirrornet/pkg/dns"
 	"mirrornet/pkg/drain"
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/fetch"
@@ -46,12 +49,15 @@ type node struct {
 	keys    keyring
 	cache   tiers
 	pages   *dashboard.Pages
-	cert    *certificate // nil without HTTPS
+	cert    *certificates // nil without HTTPS
 	health  *health.Health
 	gossip  *gossip.Gossip // nil for a standalone node
 	drains  *drain.Drains
 	live    *live.Hub
 	edge    *edge.Edge
+
+	challenges *acme.Challenges
+	nameServer atomic.Pointer[dns.Server] // nil unless the DNS listener is open
 }
 
 // newNode creates the parts of a node in dependency order. A configuration error is of type [cli.Problems].
@@ -135,13 +141,6 @@ func (n *node) openKeys() error {
 func (n *node) openCache() (err error) {
 	n.cache, err = openTiers(n.config, n.logger)
 	return settingError("cache.memcached", err)
-}
-
-func (n *node) openTLS() (err error) {
-	if n.config.HTTPS != "" {
-		n.cert, err = openCertificate(n.config.CertFile, n.config.CertKeyFile, n.logger)
-	}
-	return settingError("listen.https.cert_file", err)
 }
 
 func (n *node) openHealth() error {

@@ -27,6 +27,7 @@ type Config struct {
 	HTTPS           string // listen address; empty disables HTTPS
 	CertFile        string
 	CertKeyFile     string
+	ACME            ACME
 	Roots           *x509.CertPool // nil means the system's certificate authorities
 	DNS             DNS
 	Addresses       []netip.Addr

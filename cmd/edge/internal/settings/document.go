@@ -17,9 +17,10 @@ type document struct {
 	Listen  struct {
 		HTTP  string `yaml:"http"`
 		HTTPS struct {
-			Listen   string `yaml:"listen"`
-			CertFile string `yaml:"cert_file"`
-			KeyFile  string `yaml:"key_file"`
+			Listen   string       `yaml:"listen"`
+			CertFile string       `yaml:"cert_file"`
+			KeyFile  string       `yaml:"key_file"`
+			ACME     acmeSettings `yaml:"acme"`
 		} `yaml:"https"`
 		DNS dnsSettings `yaml:"dns"`
 	} `yaml:"listen"`
@@ -78,6 +79,13 @@ func (s *document) all() []setting {
 		{"listen.https.cert_file", &s.Listen.HTTPS.CertFile, true,
 			"PEM file with the certificate and its chain, reloaded when it changes"},
 		{"listen.https.key_file", &s.Listen.HTTPS.KeyFile, true, "PEM file with the certificate's private key"},
+		{"listen.https.acme.email", &s.Listen.HTTPS.ACME.Email, false,
+			"contact address for the certificate authority; enables automatic certificates and accepts its terms"},
+		{"listen.https.acme.directory", &s.Listen.HTTPS.ACME.Directory, false, "ACME directory URL; default Let's Encrypt"},
+		{"listen.https.acme.ca_file", &s.Listen.HTTPS.ACME.CAFile, true,
+			"PEM file with extra certificate authorities for HTTPS to the ACME directory"},
+		{"listen.https.acme.eab_key_id", &s.Listen.HTTPS.ACME.EABKeyID, false, "key ID for external account binding"},
+		{"listen.https.acme.eab_key_file", &s.Listen.HTTPS.ACME.EABKeyFile, true, "file with that binding's HMAC key"},
 		{"admin.listen", &s.Admin.Listen, false, "address of the admin listener; empty disables it"},
 		{"admin.token_file", &s.Admin.TokenFile, true,
 			"file with the admin token; required unless the admin listener is on loopback"},

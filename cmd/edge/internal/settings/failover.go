@@ -24,7 +24,7 @@ func (c Config) FailoverAdvice(m *region.Map) string {
 		}
 	}
 	if len(regional) < 2 {
-		return ""
+		return c.acmeAdvice(m, regional)
 	}
 	text := "\nregional names: a hostname fails while its region is down; for failover, " +
 		"enable the name server (listen.dns), see docs/dns.md"
@@ -36,8 +36,8 @@ func (c Config) FailoverAdvice(m *region.Map) string {
 				"write this node's own address or hostname"
 		}
 	}
-	if c.HTTPS == "" {
-		return text
+	if c.HTTPS == "" || c.ACME.Enabled() {
+		return text + c.acmeAdvice(m, regional)
 	}
 	pair, err := LoadCertificate(c.CertFile, c.CertKeyFile)
 	if err != nil {

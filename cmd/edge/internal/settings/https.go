@@ -13,6 +13,7 @@ import (
 
 // https parses the settings for the HTTPS listener and for HTTPS between edges into c.
 func (s *document) https(c *Config, report reportFunc) {
+	s.acme(c, report)
 	h := s.Listen.HTTPS
 	c.HTTPS, c.CertFile, c.CertKeyFile = h.Listen, h.CertFile, h.KeyFile
 	if h.Listen != "" {
@@ -20,6 +21,7 @@ func (s *document) https(c *Config, report reportFunc) {
 			report("listen.https.listen", "%q is not an address with a port; write one like 0.0.0.0:8443", h.Listen)
 		}
 		switch {
+		case c.ACME.Enabled() && h.CertFile == "" && h.KeyFile == "":
 		case h.CertFile == "":
 			report("listen.https.cert_file",
 				"is required with listen.https.listen; write the path of a PEM file with the certificate and its chain")
@@ -51,6 +53,9 @@ func (c Config) httpsText() string {
 	if pair, err := LoadCertificate(c.CertFile, c.CertKeyFile); err == nil {
 		text += " (certificate until " + pair.Leaf.NotAfter.UTC().Format(time.DateOnly) + ")"
 	}
+	if c.ACME.Enabled() {
+		text += " (certificates from " + c.ACME.Directory + ")"
+	}
 	return text
 }
 
@@ -66,7 +71,7 @@ func LoadRoots(file string) (*x509.CertPool, error) {
 	}
 	if !pool.AppendCertsFromPEM(text) {
 		return nil, fmt.Errorf("%s contains no PEM certificate; write the certificate of the authority that signed the "+
-			"edges' certificates", file)
+			"servers' certificates", file)
 	}
 	return pool, nil
 }

@@ -31,6 +31,7 @@ func (c Config) Warnings(m *region.Map, environ []string, now time.Time) []strin
 		list = append(list, "admin.guard_reads: not set, so anyone who reaches admin.listen "+c.Admin+
 			" reads addresses, metrics and profiles without the token; write true")
 	}
+	list = append(list, c.acmeWarnings(m)...)
 	return append(list, c.certificateWarnings(m, now)...)
 }
 
@@ -105,7 +106,7 @@ func (c Config) certificateWarnings(m *region.Map, now time.Time) (list []string
 	var missing []string
 	for _, base := range bases {
 		u, err := url.Parse(base)
-		if err != nil || u.Scheme != "https" {
+		if err != nil || u.Scheme != "https" || c.ACME.Enabled() && slices.Contains(c.CertificateNames(m), publicName(base)) {
 			continue
 		}
 		if name := u.Hostname(); pair.Leaf.VerifyHostname(name) != nil && !slices.Contains(missing, name) {
