@@ -128,7 +128,7 @@ func (dp *dispatcher) choose(w http.ResponseWriter, r *http.Request, x *exchange
 		// Redirect even if this region was chosen, so that browsers without cookies stay here.
 		if near, ok := x.snapshot.Map.Region(x.decision.Nearest); ok && (near.Name != dp.Region ||
 			wish == string(dp.Region)) {
-			base, rest = near.URL, withParam(rest, chosenParam, wish)
+			base, rest = near.URLFor(x.scheme), withParam(rest, chosenParam, wish)
 		}
 	case chooses && x.snapshot.Map.CanonicalURL() == "": // a single edge has no other host to pass the choice to
 	case chooses:

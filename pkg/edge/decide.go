@@ -4,7 +4,6 @@ import (
 	"io"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"mirrornet/pkg/apispec"
@@ -83,7 +82,8 @@ func (dp *dispatcher) route(r *http.Request, x *exchange) {
 // redirect sends a browser to the chosen region's hostname with an uncacheable 307.
 func (dp *dispatcher) redirect(w http.ResponseWriter, r *http.Request, x *exchange) {
 	const before = "Your nearest mirror is "
-	base, query := strings.TrimSuffix(x.decision.URL, "/"), dp.redirectQuery(r, x)
+	to, _ := x.snapshot.Map.Region(x.decision.Region)
+	base, query := to.URLFor(x.scheme), dp.redirectQuery(r, x)
 	text := before + base + r.URL.EscapedPath() + "\n"
 	if query != "" {
 		text = before + base + r.URL.EscapedPath() + "?" + query + "\n"

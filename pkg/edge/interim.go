@@ -36,6 +36,7 @@ func (i *interim) send(status int, h http.Header) {
 	clear(out)
 	maps.Copy(out, h)
 	rfc9111.RemoveHopByHop(out)
+	out.Del("Alt-Svc") // it describes the source
 	i.w.WriteHeader(status)
 	clear(out)
 	maps.Copy(out, final)

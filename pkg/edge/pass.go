@@ -62,7 +62,7 @@ func passReason(r *http.Request, p *plan) string {
 func (srv *apiServer) passRequest(r *http.Request, p *plan) fetch.Request {
 	req := fetch.Request{Method: p.Method, Target: p.Target, Header: withTrailers(r, p.PassHeader()),
 		ContentLength: p.length, Repeatable: p.repeatable, Interim: p.Interim,
-		Client: p.Client, Proto: srv.planner.scheme(r)}
+		Client: p.Client, Proto: exchangeOf(r).scheme}
 	if !isRead(r) {
 		req.Header = respond.SourceTags(req.Header)
 	}

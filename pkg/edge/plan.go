@@ -139,7 +139,7 @@ func (pl *planner) plainKey(r *http.Request, query string) string {
 		u.RawQuery, stripped.URL = query, &u
 		r = &stripped
 	}
-	return pl.scheme(r) + " " + pl.plainTarget(r) + pl.websiteKey(r)
+	return exchangeOf(r).scheme + " " + pl.plainTarget(r) + pl.websiteKey(r)
 }
 
 // plainTarget returns the host and target part of an RFC 9111 key.
@@ -166,17 +166,6 @@ func (pl *planner) target(r *http.Request, query string) string {
 		path += "?" + query
 	}
 	return path
-}
-
-// scheme returns the scheme that the client used.
-func (pl *planner) scheme(r *http.Request) string {
-	if proto := exchangeOf(r).hop.Proto; proto != "" {
-		return proto
-	}
-	if r.TLS != nil || r.Header.Get("X-Forwarded-Proto") == "https" && pl.clients.trusts(r.RemoteAddr) {
-		return "https"
-	}
-	return "http"
 }
 
 // asSent returns a plan that forwards the client's original request instead of the canonical one.

@@ -27,7 +27,7 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, x *exchange)
 	defer interim.end()
 	req := fetch.Request{Method: r.Method, Target: srv.planner.target(r, x.query),
 		Header: withTrailers(r, fetch.WithoutCredentials(header, sources)), ContentLength: r.ContentLength,
-		Client: x.client, Proto: srv.planner.scheme(r), Repeatable: isRead(r) || srv.planner.isSafePost(r)}
+		Client: x.client, Proto: x.scheme, Repeatable: isRead(r) || srv.planner.isSafePost(r)}
 	if r.ProtoAtLeast(1, 1) {
 		req.Interim = interim.send
 	}
@@ -66,6 +66,7 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, x *exchange)
 	if !srv.planner.isSafePost(r) {
 		srv.planner.invalidate(r.Context(), r, a.Response) // does nothing for a safe method
 	}
+	adaptHeader(a, srv.Now())
 	srv.responder.relay(w, r, x, a, "bypass", nil)
 }
 

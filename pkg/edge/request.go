@@ -46,6 +46,7 @@ type exchange struct {
 	version    uint64
 	snapshot   *topology.Snapshot
 	client     netip.Addr
+	scheme     string // the client's: http or https
 	place      geo.Place
 	query      string // without steering parameters
 	ignored    bool   // parameters of Config.IgnoreQuery were removed
@@ -81,6 +82,7 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 		x.generation, x.start, x.snapshot = dp.aliases.generation.Load(), dp.Now(), dp.topology.Snapshot()
 		x.client, x.hops = dp.clients.of(r), fetch.Hops(r.Header)
 		dp.verifyHop(r, x)
+		x.scheme = dp.clients.scheme(r, x.hop.Proto)
 		x.steering, x.query = dp.steer(r)
 		o := &x.outcome
 		o.Start, o.Client, o.Method, o.Host, o.Target, o.Action = x.start, x.client, r.Method, r.Host, r.RequestURI, "self"

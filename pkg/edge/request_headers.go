@@ -55,7 +55,7 @@ func (pl *planner) forwardedHeader(r *http.Request, x *exchange) http.Header {
 	if x.client.IsValid() {
 		h.Set("X-Forwarded-For", x.client.String())
 	}
-	h.Set("X-Forwarded-Proto", pl.scheme(r))
+	h.Set("X-Forwarded-Proto", exchangeOf(r).scheme)
 	h.Add("Via", via(r, pl.Node))
 	if !pl.hasPage(r.URL.Path) { // another region needs the cookies to render a page
 		dropOwnCookies(h)

@@ -167,7 +167,7 @@ func (rs *responder) setMirrorHeaders(h http.Header, r *http.Request, x *exchang
 		h["Mirror-Nearest"] = []string{string(d.Nearest)}
 	}
 	if near, ok := x.snapshot.Map.Region(d.Nearest); ok && d.Nearest != d.Region {
-		location := near.URL + r.URL.EscapedPath()
+		location := near.URLFor(x.scheme) + r.URL.EscapedPath()
 		if x.query != "" {
 			location += "?" + linkSafe.Replace(x.query)
 		}

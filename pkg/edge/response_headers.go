@@ -17,12 +17,12 @@ import (
 // adaptHeader rewrites an origin's response header for this node's clients. now is the arrival time. Other edges have
 // already done this.
 func adaptHeader(a *fetch.Answer, now time.Time) {
+	a.Response.Header.Del("Alt-Svc") // it describes the source, not this node (RFC 7838)
 	if a.Source.Kind.Edge() {
 		return
 	}
 	h := a.Response.Header
 	respond.LocalURLsOfHost(h, a.Source.URL, a.Source.Host)
-	h.Del("Alt-Svc") // it describes the origin, not this node (RFC 7838)
 	if strings.Contains(h.Get("Retry-After"), ".") {
 		// Ensembl sends 40.0. RFC 9110 §10.2.3 only allows integers, and many clients reject anything else.
 		if delay, ok := rfc9111.RetryAfter(h, now); ok {

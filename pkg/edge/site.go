@@ -122,6 +122,7 @@ func (st *site) visit(r *http.Request) status.Visit {
 	v := st.edge.Visit(x.client)
 	v.Canonical = x.decision.HostKind == region.Canonical
 	v.Chosen = x.chosen
+	v.Report.Regions = linksFor(x.scheme, v.Report.Regions)
 	return v
 }
 

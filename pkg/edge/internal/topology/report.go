@@ -36,7 +36,7 @@ func (w *Snapshot) Describe(s *status.Report, announced map[region.Name]bool) {
 			Location: Location(r.Location, r.Country), State: state, Why: st.Why, Nodes: st.Nodes,
 			RTT:   Milliseconds(w.RTT[r.Name]),
 			Votes: describeVotes(w.votes[r.Name]), Without: st.Without, NoIPv4: st.NoV4, NoIPv6: st.NoV6,
-			Announced: announced[r.Name], Drained: st.Draining})
+			Announced: announced[r.Name], Drained: st.Draining, HTTPURL: r.HTTPURL})
 	}
 	for _, m := range w.members {
 		t, v := w.health.Status[NodeID(m.Node)], w.verdicts[m.Node]
