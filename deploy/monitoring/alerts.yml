@@ -1,0 +1,149 @@
+# docs/operate.md explains what to do for each alert.
+groups:
+  - name: mirrornet
+    rules:
+      - alert: MirrornetTargetDown
+        expr: up{job=~"mirrornet-(edge|origin)"} == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Prometheus cannot scrape {{ $labels.instance }}."
+
+      - alert: MirrornetNoEdges
+        expr: absent(up{job="mirrornet-edge"} == 1)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus can scrape no edge."
+
+      - alert: MirrornetRegionNotServing
+        expr: avg by (of) (mirrornet_region_serving) <= 0.5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Region {{ $labels.of }} takes no clients."
+
+      - alert: MirrornetRegionFlapping
+        expr: max by (of) (increase(mirrornet_region_changes_total[30m])) > 5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Region {{ $labels.of }} keeps failing and recovering."
+
+      - alert: MirrornetNodeIsolated
+        expr: mirrornet_isolated == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} reaches no origin and no other region."
+
+      - alert: MirrornetServerErrors
+        expr: |
+          (sum by (region) (rate(mirrornet_requests_total{job="mirrornet-edge", action!="self", status="5xx"}[5m])) > 0.1)
+            / sum by (region) (rate(mirrornet_requests_total{job="mirrornet-edge", action!="self"}[5m])) > 0.05
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Over 5% of the requests to region {{ $labels.region }} fail."
+
+      - alert: MirrornetSlowHits
+        expr: |
+          histogram_quantile(0.9,
+            sum by (instance, le) (rate(mirrornet_request_duration_seconds_bucket{cache="hit"}[5m]))) > 0.5
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Cache hits on {{ $labels.instance }} are slow."
+
+      - alert: MirrornetOriginFailing
+        expr: |
+          sum by (region, source) (rate(mirrornet_fetches_total{kind="origin", result=~"error|5xx"}[5m]))
+            / sum by (region, source) (rate(mirrornet_fetches_total{kind="origin"}[5m])) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Fetches from {{ $labels.source }} fail in region {{ $labels.region }}."
+
+      - alert: MirrornetEndpointsUnavailable
+        expr: max by (of) (mirrornet_region_lost_classes) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The origins of region {{ $labels.of }} fail for some endpoints."
+
+      - alert: MirrornetOverloaded
+        expr: mirrornet_load_over == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The region of {{ $labels.instance }} is above hard_rps."
+
+      - alert: MirrornetMemcachedFailing
+        expr: sum by (instance) (rate(mirrornet_store_errors_total{tier="memcached"}[5m])) > 0.02
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Memcached operations fail on {{ $labels.instance }}."
+
+      - alert: MirrornetCertificateExpiring
+        expr: (mirrornet_certificate_end_seconds > 0) - time() < 7 * 86400
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "A certificate of {{ $labels.instance }} expires within 7 days."
+
+      - alert: MirrornetCertificateMissing
+        expr: mirrornet_certificate_end_seconds == 0
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has no certificate."
+
+      - alert: MirrornetRegionFilesRejected
+        expr: increase(mirrornet_region_sets_refused_total[1h]) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} rejected a change of the region files."
+
+      - alert: MirrornetClockSkew
+        expr: sum by (instance) (rate(mirrornet_hops_total{result="clock"}[5m])) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clocks of {{ $labels.instance }} and another edge differ."
+
+      - alert: MirrornetGeoIPOutdated
+        expr: mirrornet_geo_warnings > 0
+        for: 60m
+        labels: {severity: warning}
+        annotations:
+          summary: "The GeoIP database of {{ $labels.instance }} is missing or outdated."
+
+      - alert: MirrornetUpstreamPaused
+        expr: mirrornet_upstream_paused_until_seconds > time()
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The upstream server refuses requests from {{ $labels.instance }}."
+
+      - alert: MirrornetFileDescriptors
+        expr: process_open_fds{job=~"mirrornet-(edge|origin)"} / process_max_fds > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses over 80% of its file descriptors."
+
+      - alert: MirrornetLogLinesDropped
+        expr: sum by (instance) (rate(mirrornet_log_lines_dropped_total[5m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} drops log lines."
+
+      - alert: MirrornetSpansDropped
+        expr: sum by (instance) (rate(mirrornet_trace_spans_total{result="failed"}[5m])) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot send its traces."

@@ -1,0 +1,314 @@
+# Run with: promtool test rules alerts_test.yml
+# Each case checks that the alert waits, then fires, and ignores healthy series. Samples are a minute apart.
+rule_files: [alerts.yml]
+tests:
+  - interval: 1m
+    input_series:
+      - series: up{instance="a", job="mirrornet-edge"}
+        values: 0+0x90
+      - series: up{instance="b", job="mirrornet-edge"}
+        values: 1+0x90
+    alert_rule_test:
+      - {alertname: MirrornetTargetDown, eval_time: 1m}
+      - alertname: MirrornetTargetDown
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, job: mirrornet-edge}
+            exp_annotations: {summary: "Prometheus cannot scrape a."}
+
+  - interval: 1m
+    input_series:
+      - series: up{job="mirrornet-edge"}
+        values: 0+0x10 1+0x80
+    alert_rule_test:
+      - {alertname: MirrornetNoEdges, eval_time: 1m}
+      - alertname: MirrornetNoEdges
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations: {summary: "Prometheus can scrape no edge."}
+      - {alertname: MirrornetNoEdges, eval_time: 15m}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_region_serving{instance="a", of="asia"}
+        values: 0+0x90
+      - series: mirrornet_region_serving{instance="b", of="asia"}
+        values: 0+0x90
+      - series: mirrornet_region_serving{instance="c", of="asia"}
+        values: 1+0x90
+      - series: mirrornet_region_serving{instance="a", of="europe"}
+        values: 0+0x90
+      - series: mirrornet_region_serving{instance="b", of="europe"}
+        values: 1+0x90
+      - series: mirrornet_region_serving{instance="c", of="europe"}
+        values: 1+0x90
+    alert_rule_test:
+      - {alertname: MirrornetRegionNotServing, eval_time: 4m}
+      - alertname: MirrornetRegionNotServing
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, of: asia}
+            exp_annotations: {summary: "Region asia takes no clients."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_region_changes_total{of="asia"}
+        values: 0+10x90
+      - series: mirrornet_region_changes_total{of="europe"}
+        values: 0 1 2+0x88
+    alert_rule_test:
+      - {alertname: MirrornetRegionFlapping, eval_time: 4m}
+      - alertname: MirrornetRegionFlapping
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, of: asia}
+            exp_annotations: {summary: "Region asia keeps failing and recovering."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_isolated{instance="a"}
+        values: 1+0x90
+      - series: mirrornet_isolated{instance="b"}
+        values: 0+0x90
+    alert_rule_test:
+      - {alertname: MirrornetNodeIsolated, eval_time: 1m}
+      - alertname: MirrornetNodeIsolated
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "a reaches no origin and no other region."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="asia", action="serve", status="5xx"}
+        values: 0+60x90
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="asia", action="serve", status="2xx"}
+        values: 0+600x90
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="europe", action="self", status="5xx"}
+        values: 0+600x90
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="europe", action="serve", status="5xx"}
+        values: 0+20x90
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="europe", action="serve", status="2xx"}
+        values: 0+600x90
+      - series: mirrornet_requests_total{job="mirrornet-edge", region="idle", action="serve", status="5xx"}
+        values: 0+1x90
+    alert_rule_test:
+      - {alertname: MirrornetServerErrors, eval_time: 4m}
+      - alertname: MirrornetServerErrors
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: critical, region: asia}
+            exp_annotations: {summary: "Over 5% of the requests to region asia fail."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_request_duration_seconds_bucket{instance="a", cache="hit", le="0.5"}
+        values: 0+80x90
+      - series: mirrornet_request_duration_seconds_bucket{instance="a", cache="hit", le="1"}
+        values: 0+100x90
+      - series: mirrornet_request_duration_seconds_bucket{instance="a", cache="hit", le="+Inf"}
+        values: 0+100x90
+      - series: mirrornet_request_duration_seconds_bucket{instance="b", cache="hit", le="0.5"}
+        values: 0+95x90
+      - series: mirrornet_request_duration_seconds_bucket{instance="b", cache="hit", le="1"}
+        values: 0+100x90
+      - series: mirrornet_request_duration_seconds_bucket{instance="b", cache="hit", le="+Inf"}
+        values: 0+100x90
+    alert_rule_test:
+      - {alertname: MirrornetSlowHits, eval_time: 14m}
+      - alertname: MirrornetSlowHits
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "Cache hits on a are slow."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_fetches_total{region="asia", kind="origin", source="a", result="error"}
+        values: 0+60x90
+      - series: mirrornet_fetches_total{region="asia", kind="origin", source="a", result="2xx"}
+        values: 0+60x90
+      - series: mirrornet_fetches_total{region="asia", kind="origin", source="b", result="4xx"}
+        values: 0+60x90
+    alert_rule_test:
+      - {alertname: MirrornetOriginFailing, eval_time: 9m}
+      - alertname: MirrornetOriginFailing
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {severity: warning, region: asia, source: a}
+            exp_annotations: {summary: "Fetches from a fail in region asia."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_region_lost_classes{of="asia"}
+        values: 2+0x90
+      - series: mirrornet_region_lost_classes{of="europe"}
+        values: 0+0x90
+    alert_rule_test:
+      - {alertname: MirrornetEndpointsUnavailable, eval_time: 4m}
+      - alertname: MirrornetEndpointsUnavailable
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, of: asia}
+            exp_annotations: {summary: "The origins of region asia fail for some endpoints."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_load_over{instance="a"}
+        values: 1+0x90
+      - series: mirrornet_load_over{instance="b"}
+        values: 0+0x90
+    alert_rule_test:
+      - {alertname: MirrornetOverloaded, eval_time: 1m}
+      - alertname: MirrornetOverloaded
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "The region of a is above hard_rps."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_store_errors_total{instance="a", tier="memcached"}
+        values: 0+12x90
+      - series: mirrornet_store_errors_total{instance="b", tier="memcached"}
+        values: 0 1+0x89
+    alert_rule_test:
+      - {alertname: MirrornetMemcachedFailing, eval_time: 9m}
+      - alertname: MirrornetMemcachedFailing
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "Memcached operations fail on a."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_certificate_end_seconds{instance="a"}
+        values: 500000+0x90
+      - series: mirrornet_certificate_end_seconds{instance="b"}
+        values: 700000+0x90
+      - series: mirrornet_certificate_end_seconds{instance="c"}
+        values: 0+0x90
+    alert_rule_test:
+      - {alertname: MirrornetCertificateExpiring, eval_time: 14m}
+      - alertname: MirrornetCertificateExpiring
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "A certificate of a expires within 7 days."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_certificate_end_seconds{instance="a"}
+        values: 0+0x90
+      - series: mirrornet_certificate_end_seconds{instance="b"}
+        values: 700000+0x90
+    alert_rule_test:
+      - {alertname: MirrornetCertificateMissing, eval_time: 14m}
+      - alertname: MirrornetCertificateMissing
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "a has no certificate."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_region_sets_refused_total{instance="a"}
+        values: 0 1+0x89
+      - series: mirrornet_region_sets_refused_total{instance="b"}
+        values: 3+0x90
+    alert_rule_test:
+      - {alertname: MirrornetRegionFilesRejected, eval_time: 0m}
+      - alertname: MirrornetRegionFilesRejected
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a rejected a change of the region files."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_hops_total{instance="a", result="clock"}
+        values: 0+5x90
+      - series: mirrornet_hops_total{instance="b", result="believed"}
+        values: 0+5x90
+    alert_rule_test:
+      - {alertname: MirrornetClockSkew, eval_time: 9m}
+      - alertname: MirrornetClockSkew
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "The clocks of a and another edge differ."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_geo_warnings{instance="a"}
+        values: 1+0x90
+      - series: mirrornet_geo_warnings{instance="b"}
+        values: 0+0x90
+    alert_rule_test:
+      - {alertname: MirrornetGeoIPOutdated, eval_time: 59m}
+      - alertname: MirrornetGeoIPOutdated
+        eval_time: 63m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "The GeoIP database of a is missing or outdated."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_upstream_paused_until_seconds{instance="a"}
+        values: 9000+0x90
+      - series: mirrornet_upstream_paused_until_seconds{instance="b"}
+        values: 0+0x90
+    alert_rule_test:
+      - {alertname: MirrornetUpstreamPaused, eval_time: 4m}
+      - alertname: MirrornetUpstreamPaused
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "The upstream server refuses requests from a."}
+
+  - interval: 1m
+    input_series:
+      - series: process_open_fds{instance="a", job="mirrornet-edge"}
+        values: 900+0x90
+      - series: process_open_fds{instance="b", job="mirrornet-edge"}
+        values: 700+0x90
+      - series: process_max_fds{instance="a", job="mirrornet-edge"}
+        values: 1000+0x90
+      - series: process_max_fds{instance="b", job="mirrornet-edge"}
+        values: 1000+0x90
+    alert_rule_test:
+      - {alertname: MirrornetFileDescriptors, eval_time: 4m}
+      - alertname: MirrornetFileDescriptors
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, job: mirrornet-edge}
+            exp_annotations: {summary: "a uses over 80% of its file descriptors."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_log_lines_dropped_total{instance="a"}
+        values: 0+9x90
+      - series: mirrornet_log_lines_dropped_total{instance="b"}
+        values: 9+0x90
+    alert_rule_test:
+      - {alertname: MirrornetLogLinesDropped, eval_time: 4m}
+      - alertname: MirrornetLogLinesDropped
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a drops log lines."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_trace_spans_total{instance="a", result="failed"}
+        values: 0+9x90
+      - series: mirrornet_trace_spans_total{instance="b", result="failed"}
+        values: 9+0x90
+    alert_rule_test:
+      - {alertname: MirrornetSpansDropped, eval_time: 14m}
+      - alertname: MirrornetSpansDropped
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a cannot send its traces."}
