@@ -22,9 +22,8 @@ type tiers struct {
 
 func openTiers(c settings.Config, logger *slog.Logger) (t tiers, err error) {
 	if c.Memory > 0 {
-		// The lane gets a quarter of the memory for its ready-made responses.
-		t.aliases = lane.NewTable(c.Memory / 4)
-		t.memory = store.NewMemory(store.MemoryConfig{Bytes: c.Memory - c.Memory/4})
+		t.aliases = lane.NewTable(laneShare(c.Memory))
+		t.memory = store.NewMemory(store.MemoryConfig{Bytes: c.Memory - laneShare(c.Memory)})
 		t.store = t.memory
 	} else {
 		t.aliases = lane.NewTable(headBytes)
@@ -40,4 +39,13 @@ func openTiers(c settings.Config, logger *slog.Logger) (t tiers, err error) {
 		t.store = store.NewTiered(t.memory, t.memcached)
 	}
 	return t, nil
+}
+
+// laneShare returns the part of cache.memory that holds the lane's ready-made responses.
+func laneShare(memory int64) int64 { return memory / 4 }
+
+// resize applies a new cache.memory. The memory tier must exist.
+func (t tiers) resize(memory int64) {
+	t.aliases.Resize(laneShare(memory))
+	t.memory.Resize(memory - laneShare(memory))
 }

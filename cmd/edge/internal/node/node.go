@@ -35,7 +35,7 @@ type node struct {
 	logger    *slog.Logger
 	accessLog *observe.AccessLog
 	metrics   *observe.Metrics
-	transport http.RoundTripper // to origins and other edges
+	transport *fetch.Pool // to origins and other edges
 	report    *reporter
 
 	tracer      *tracing.Tracer // nil if tracing is off
@@ -65,7 +65,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (*node, erro
 	n := &node{
 		config: c, version: version, logger: logs.Events, accessLog: logs.Access,
 		metrics:   observe.NewMetrics(c.Node, string(c.Region)),
-		transport: fetch.NewTransportWithin(c.Roots, c.Timeouts.Connect),
+		transport: fetch.NewPool(c.Roots, c.Timeouts.Connect),
 	}
 	n.report = &reporter{node: n}
 	for _, open := range []func() error{
@@ -191,7 +191,8 @@ func (n *node) openEdge() (err error) {
 	c := n.config
 	cfg := edge.Config{
 		Node: c.Node, Region: c.Region, Version: n.version, Addresses: c.Addresses, State: c.State,
-		Origins: c.Origins, Catalogue: c.Catalogue, Transport: n.transport,
+		IgnoreQuery: c.IgnoreQuery, MaxObject: c.MaxObject,
+		Origins: c.Origins, OriginOptions: c.OriginOptions, Catalogue: c.Catalogue, Transport: n.transport,
 		Timeout: c.Timeouts.Answer, UnsafeTimeout: c.Timeouts.UnsafeAnswer, BodyTimeout: c.Timeouts.Body,
 		TrustedProxies: c.TrustedProxies, PrivateClients: privateNetwork(c.Advertise), Locator: n.geo,
 		Maps: n.maps, Members: n, Drains: n.drained, Announced: n.announced, Health: n.health,

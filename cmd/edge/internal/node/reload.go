@@ -21,6 +21,7 @@ import (
 type reloads struct {
 	running  sync.Mutex                      // held during a reload
 	config   atomic.Pointer[settings.Config] // the last valid settings; nil before the first reload
+	restart  atomic.Pointer[[]string]        // the changed settings that need a restart
 	rejected atomic.Pointer[error]           // nil unless the last reload rejected the settings
 }
 
@@ -43,6 +44,10 @@ func (n *node) reload() (adminapi.Reload, error) {
 // reloadSettings applies all reloadable settings of edge.yaml or, after an error, keeps all previous ones.
 func (n *node) reloadSettings() (adminapi.Reload, error) {
 	next, err := n.config.Reread()
+	_, restart := n.config.Changes(next)
+	if slices.Contains(restart, "cache.memory") {
+		next = next.KeepMemory(*n.current())
+	}
 	if err == nil {
 		err = applySettings(next, n.reloadSteps())
 	}
@@ -51,8 +56,7 @@ func (n *node) reloadSettings() (adminapi.Reload, error) {
 		return adminapi.Reload{}, err
 	}
 	applied, _ := n.current().Changes(next)
-	_, restart := n.config.Changes(next)
-	applied = slices.DeleteFunc(applied, func(path string) bool { return slices.Contains(restart, path) })
+	n.reloads.restart.Store(&restart)
 	n.reloads.config.Store(&next)
 	n.reloads.rejected.Store(nil)
 	n.logger.Info("reloaded the settings", "applied", strings.Join(applied, ", "))
@@ -68,9 +72,10 @@ func (n *reporter) reloadWarnings() (list []string) {
 		list = append(list, "the last reload failed, so the previous settings stay in use: "+
 			strings.ReplaceAll((*err).Error(), "\n", "; "))
 	}
-	_, restart := n.config.Changes(*n.current())
-	for _, path := range restart {
-		list = append(list, path+": the setting has changed; restart the node to apply it")
+	if restart := n.reloads.restart.Load(); restart != nil {
+		for _, path := range *restart {
+			list = append(list, path+": the setting has changed; restart the node to apply it")
+		}
 	}
 	return list
 }

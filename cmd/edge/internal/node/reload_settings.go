@@ -1,6 +1,11 @@
 package node
 
-import "mirrornet/cmd/edge/internal/settings"
+import (
+	"os"
+
+	"mirrornet/cmd/edge/internal/settings"
+	"mirrornet/pkg/edge"
+)
 
 // A reloadStep prepares one part of the node for new settings. It does all work that can fail, and changes nothing.
 type reloadStep func(next settings.Config) (change, error)
@@ -10,7 +15,7 @@ type change struct{ apply, abandon func() }
 
 // reloadSteps lists the steps in the order in which their changes are applied.
 func (n *node) reloadSteps() []reloadStep {
-	return []reloadStep{}
+	return []reloadStep{n.reloadMemory, n.reloadDNS, n.reloadEdge}
 }
 
 // applySettings applies the changes of all steps. If one step fails, it applies no change.
@@ -33,4 +38,37 @@ func applySettings(next settings.Config, steps []reloadStep) (err error) {
 		}
 	}
 	return err
+}
+
+func (n *node) reloadMemory(next settings.Config) (change, error) {
+	if next.Memory == n.current().Memory {
+		return change{}, nil
+	}
+	return change{apply: func() {
+		n.cache.resize(next.Memory)
+		limitMemory(MemoryLimit(next.Memory, os.Getenv))
+	}}, nil
+}
+
+func (n *node) reloadDNS(next settings.Config) (change, error) {
+	server := n.nameServer.Load()
+	if server == nil || next.DNS.Limit == n.current().DNS.Limit {
+		return change{}, nil
+	}
+	return change{apply: func() { server.SetLimit(next.DNS.Limit) }}, nil
+}
+
+// reloadEdge is the last step, because it invalidates the lane's aliases.
+func (n *node) reloadEdge(next settings.Config) (change, error) {
+	if changed, _ := n.current().Changes(next); len(changed) == 0 {
+		return change{}, nil
+	}
+	return change{apply: func() {
+		n.transport.SetConnectTimeout(next.Timeouts.Connect)
+		_ = n.edge.Reconfigure(edge.Settings{ // cannot fail: valid settings have an origin
+			Origins: next.Origins, OriginOptions: next.OriginOptions, TrustedProxies: next.TrustedProxies,
+			IgnoreQuery: next.IgnoreQuery, MaxObject: next.MaxObject,
+			Timeout: next.Timeouts.Answer, UnsafeTimeout: next.Timeouts.UnsafeAnswer, BodyTimeout: next.Timeouts.Body,
+		})
+	}}, nil
 }

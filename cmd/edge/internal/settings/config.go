@@ -35,8 +35,11 @@ type Config struct {
 	GuardReads      bool
 	Advertise       string
 	Origins         []*url.URL
+	OriginOptions   []edge.OriginOptions // by index in Origins
 	Catalogue       edge.Mode
 	Memory          int64 // bytes; 0 disables the memory tier
+	MaxObject       int64 // bytes; 0 means the default
+	IgnoreQuery     []string
 	Memcached       []string
 	GeoDatabase     string
 	ASNDatabase     string

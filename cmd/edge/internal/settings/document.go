@@ -29,15 +29,17 @@ type document struct {
 		TokenFile  string `yaml:"token_file"`
 		GuardReads bool   `yaml:"guard_reads"`
 	} `yaml:"admin"`
-	Advertise       string   `yaml:"advertise"`
-	AdvertiseCAFile string   `yaml:"advertise_ca_file"`
-	Addresses       []string `yaml:"addresses"`
-	Origins         []string `yaml:"origins"`
-	OriginKeyFile   string   `yaml:"origin_key_file"`
-	Catalogue       string   `yaml:"catalogue"`
+	Advertise       string     `yaml:"advertise"`
+	AdvertiseCAFile string     `yaml:"advertise_ca_file"`
+	Addresses       []string   `yaml:"addresses"`
+	Origins         originList `yaml:"origins"`
+	OriginKeyFile   string     `yaml:"origin_key_file"`
+	Catalogue       string     `yaml:"catalogue"`
 	Cache           struct {
-		Memory    string   `yaml:"memory"`
-		Memcached []string `yaml:"memcached"`
+		Memory      string   `yaml:"memory"`
+		Memcached   []string `yaml:"memcached"`
+		MaxObject   string   `yaml:"max_object"`
+		IgnoreQuery []string `yaml:"ignore_query"`
 	} `yaml:"cache"`
 	Geo struct {
 		Database    string `yaml:"database"`
@@ -95,13 +97,16 @@ func (s *document) all() []setting {
 		{"advertise_ca_file", &s.AdvertiseCAFile, true,
 			"PEM file with extra certificate authorities for HTTPS to edges and origins"},
 		{"addresses", &s.Addresses, false, "public IP addresses of this node, for DNS responses"},
-		{"origins", &s.Origins, false, "URLs of the origins, in order of preference"},
+		{"origins", (*[]string)(&s.Origins), false,
+			"URLs of the origins, in order of preference; options: URL#host=H#path_prefix=/P#health_path=/P#timeout=5s"},
 		{"origin_key_file", &s.OriginKeyFile, true,
 			"file with the keys of origin serve --edge-key-file; lets origins limit each client instead of this node"},
 		{"catalogue", &s.Catalogue, false,
 			"auto (default) derives cache keys from the origin's endpoint catalogue; none caches any HTTP API"},
 		{"cache.memory", &s.Cache.Memory, false, "size of the in-memory cache; default 256MiB, 0 disables it"},
 		{"cache.memcached", &s.Cache.Memcached, false, "memcached servers, each host:port or a Unix socket path"},
+		{"cache.max_object", &s.Cache.MaxObject, false, "size of the largest body to store; default and maximum 16MiB"},
+		{"cache.ignore_query", &s.Cache.IgnoreQuery, false, "query parameters to remove from requests, like fbclid,utm_*"},
 		{"geo.database", &s.Geo.Database, true, "GeoIP City or Country database, for locating clients"},
 		{"geo.asn_database", &s.Geo.ASNDatabase, true, "GeoIP ASN database, for asns rules in region files"},
 		{"gossip.listen", &s.Gossip.Listen, false, "address of the gossip listener; empty runs the node standalone"},

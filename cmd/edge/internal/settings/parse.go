@@ -59,6 +59,7 @@ func (s *document) parse() (Config, cli.Problems) {
 	}
 	s.origins(&c, report)
 	s.cache(&c, report)
+	s.cacheRules(&c, report)
 	c.TrustedProxies = parsePrefixes("trusted_proxies", s.TrustedProxies, report)
 	s.gossip(&c, report)
 	s.advertise(&c, report)
@@ -68,23 +69,6 @@ func (s *document) parse() (Config, cli.Problems) {
 		report(clash.field, "%s is taken by %s; give each listener a port of its own", clash.address, clash.other)
 	}
 	return c, problems
-}
-
-func (s *document) origins(c *Config, report reportFunc) {
-	if len(s.Origins) == 0 {
-		report("origins", "is required; write at least one URL, like [http://127.0.0.1:8000]")
-	}
-	for i, o := range s.Origins {
-		u, err := httpURL(o)
-		if err != nil {
-			report(fmt.Sprintf("origins[%d]", i), "%v", err)
-			continue
-		}
-		c.Origins = append(c.Origins, u)
-	}
-	if c.Catalogue != edge.Auto && c.Catalogue != edge.None {
-		report("catalogue", "%q; write auto or none", s.Catalogue)
-	}
 }
 
 func (s *document) cache(c *Config, report reportFunc) {

@@ -46,6 +46,13 @@ func (c Config) Changes(next Config) (reload, restart []string) {
 	return reload, restart
 }
 
+// KeepMemory returns c with the cache.memory of previous.
+func (c Config) KeepMemory(previous Config) Config {
+	c.values = maps.Clone(c.values)
+	c.Memory, c.values["cache.memory"] = previous.Memory, previous.values["cache.memory"]
+	return c
+}
+
 // values returns a comparable form of each setting, by path.
 func (s *document) values() map[string]string {
 	values := map[string]string{}

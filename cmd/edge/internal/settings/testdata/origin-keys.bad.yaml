@@ -1,0 +1,8 @@
+node: asia-1
+region: asia
+regions: ./regions
+listen: {http: 127.0.0.1:8080}
+origins:
+  - {url: http://a, health: /ping}
+  - {url: [http://a]}
+  - [http://a]
