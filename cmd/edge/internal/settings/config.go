@@ -50,6 +50,8 @@ type Config struct {
 	Join            []string
 	GossipKeyFile   string
 	OriginKeyFile   string
+	HTTP3           HTTP3
+	ProxyProtocol   []netip.Prefix
 	TrustedProxies  []netip.Prefix
 	AccessLog       bool
 	AccessLogFile   string // empty means standard output

@@ -23,6 +23,10 @@ type document struct {
 			ACME     acmeSettings `yaml:"acme"`
 		} `yaml:"https"`
 		DNS dnsSettings `yaml:"dns"`
+
+		HTTP3         string   `yaml:"http3"`
+		HTTP3Port     string   `yaml:"http3_port"`
+		ProxyProtocol []string `yaml:"proxy_protocol"`
 	} `yaml:"listen"`
 	Admin struct {
 		Listen     string `yaml:"listen"`
@@ -88,6 +92,9 @@ func (s *document) all() []setting {
 			"PEM file with extra certificate authorities for HTTPS to the ACME directory"},
 		{"listen.https.acme.eab_key_id", &s.Listen.HTTPS.ACME.EABKeyID, false, "key ID for external account binding"},
 		{"listen.https.acme.eab_key_file", &s.Listen.HTTPS.ACME.EABKeyFile, true, "file with that binding's HMAC key"},
+		{"listen.http3", &s.Listen.HTTP3, false, "serve HTTP/3 on the HTTPS port: auto (default), true or false"},
+		{"listen.http3_port", &s.Listen.HTTP3Port, false, "public UDP port of HTTP/3; default the public HTTPS port"},
+		{"listen.proxy_protocol", &s.Listen.ProxyProtocol, false, "networks whose PROXY protocol header is trusted"},
 		{"admin.listen", &s.Admin.Listen, false, "address of the admin listener; empty disables it"},
 		{"admin.token_file", &s.Admin.TokenFile, true,
 			"file with the admin token; required unless the admin listener is on loopback"},

@@ -52,6 +52,7 @@ func (s *document) parse() (Config, cli.Problems) {
 	}
 	s.https(&c, report)
 	s.dns(&c, report)
+	s.protocols(&c, report)
 	s.timeouts(&c, report)
 	c.Tracing = s.Tracing.parse(report)
 	if s.Region != "" && !c.Region.Valid() {
