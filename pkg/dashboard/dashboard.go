@@ -34,6 +34,7 @@ import (
 	"mirrornet/pkg/dashboard/internal/display"
 	"mirrornet/pkg/dashboard/internal/explorer"
 	"mirrornet/pkg/dashboard/internal/network"
+	"mirrornet/pkg/history"
 	"mirrornet/pkg/status"
 )
 
@@ -47,6 +48,7 @@ type Pages struct {
 	zippers           sync.Pool     // *gzip.Writer
 	slots             chan struct{} // semaphore that limits concurrent renders
 	explorerPage      explorer.Page
+	history           *history.Store // nil hides the graphs
 }
 
 // New parses the embedded templates and compresses the assets. An error means a bug in this package.
@@ -80,6 +82,9 @@ func (p *Pages) parse(page string) (*template.Template, error) {
 	}
 	return t.New("page").Parse(page)
 }
+
+// ShowHistory adds graphs of s to the network page. Call it before the first page is served.
+func (p *Pages) ShowHistory(s *history.Store) { p.history = s }
 
 // Assets returns the handler for URLs under [AssetPath].
 func (p *Pages) Assets() http.Handler { return p.assets }

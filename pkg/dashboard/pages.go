@@ -39,6 +39,9 @@ func (p *Pages) Operators(w http.ResponseWriter, r *http.Request, v status.Visit
 
 func (p *Pages) serveNetwork(w http.ResponseWriter, r *http.Request, v status.Visit, o *status.Operators) {
 	view := network.NewView(r.URL.Query(), &v, o)
+	if p.history != nil {
+		view.History = p.history.Report
+	}
 	l := layout{Title: "Network", Base: view.Base, Page: "network", Alone: o != nil, Sample: isSample(&v),
 		Report:   &v.Report,
 		Problems: problems(&v), View: view}

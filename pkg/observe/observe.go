@@ -83,7 +83,7 @@ func NewMetrics(node, region string) *Metrics {
 		[]string{"endpoint", "cache", "tier"})
 	m.duration = prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: "mirrornet_request_duration_seconds",
 		Help:    "Time from the request header to the end of the response. Excludes requests about this node.",
-		Buckets: []float64{.0001, .0002, .0005, .001, .002, .005, .01, .02, .05, .1, .2, .5, 1, 2, 5, 10}},
+		Buckets: durationBounds[:]},
 		[]string{"cache"})
 	m.bytes = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "mirrornet_response_bytes_total",
 		Help: "Body bytes sent."}, []string{"cache"})

@@ -32,6 +32,7 @@ type windows struct {
 type sample struct {
 	Window
 	durations buckets
+	errors    uint64 // Requests with status 5xx
 }
 
 // buckets is a cumulative histogram.
@@ -65,6 +66,9 @@ func (m *Metrics) sample(now time.Time) sample {
 		}
 		n := c.count.Load()
 		s.Requests += n
+		if c.of.class == 5 {
+			s.errors += n
+		}
 		if c.of.why != "" {
 			s.Reasons[c.of.why] += n
 		}

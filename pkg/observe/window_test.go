@@ -83,3 +83,15 @@ func TestQuantile(t *testing.T) {
 		}
 	})
 }
+
+func TestTotals(t *testing.T) {
+	m := NewMetrics("asia-1", "asia")
+	m.Request(Outcome{Action: "serve", Cache: "hit", Tier: "lane", Status: 200})
+	m.Request(Outcome{Action: "serve", Cache: "miss", Status: 504, Duration: time.Minute})
+	m.Request(Outcome{Action: "redirect", Status: 307, Duration: time.Millisecond})
+	m.Request(Outcome{Action: "self", Status: 503})
+	want := Totals{Requests: 3, API: 2, Hits: 1, Errors: 1, Durations: Durations{0: 1, 3: 1, 16: 1}}
+	if got := m.Totals(); got != want {
+		t.Errorf("%+v", got)
+	}
+}

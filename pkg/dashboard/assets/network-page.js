@@ -70,6 +70,7 @@ function merge(page) {
     if (order && to.localName === 'tbody') sort(to, order);
     morph(from, to);
   }
+  dispatchEvent(new Event('refreshed'));
 }
 
 // morph updates from to match to. It reuses elements, so focus, selection and scroll position survive.

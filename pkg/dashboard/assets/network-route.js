@@ -8,7 +8,7 @@ const map = document.getElementById('map');
 form.addEventListener('submit', (event) => {
   event.preventDefault();
   const fields = [...new FormData(form)]
-    .filter(([, value]) => value.trim())
+    .filter(([name, value]) => name !== 'range' && value.trim())
     .map(([name, value]) => [name, value.trim()]);
   if (!fields.some(([name]) => name !== 'region')) {
     fail('Enter an IP address or choose a country.');
@@ -27,6 +27,8 @@ country.addEventListener('change', () => {
 });
 
 async function testRoute(fields) {
+  const range = new URLSearchParams(location.search).get('range');
+  if (range) fields.push(['range', range]);
   if (!(await show(`${location.pathname}?${new URLSearchParams(fields)}`, {push: true}))) return;
   const error = document.getElementById('ask-error').textContent;
   addr.toggleAttribute('aria-invalid', false);

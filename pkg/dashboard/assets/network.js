@@ -1,5 +1,6 @@
 // Entry point of the network page. The server renders the HTML; updates fetch the same page again.
 import './base.js';
+import './network-graphs.js';
 import {follow} from './network-live.js';
 import {refresh, show} from './network-page.js';
 import './network-route.js';
@@ -8,13 +9,13 @@ if (document.getElementById('drain')) import('./network-operate.js');
 
 follow(refresh);
 
-// Select a region without a reload.
+// Select a region or a range without a reload.
 document.addEventListener('click', (event) => {
-  const link = event.target.closest('a[data-select]');
+  const link = event.target.closest('a[data-select], a[data-show]');
   if (!link || event.button || event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) return;
   event.preventDefault();
   const href = link.getAttribute('href');
-  show(href, {push: true, focus: 'detail-title'});
+  show(href, {push: true, focus: link.dataset.select && 'detail-title'});
 });
 
 addEventListener('popstate', () => show(location.href));

@@ -1,4 +1,4 @@
-// Package network builds the network page: the map, the tables of regions and nodes, and the operators'
+// Package network builds the network page: the map, the graphs, the tables of regions and nodes, and the operators'
 // controls.
 //
 // # Decisions
@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/dashboard/internal/display"
+	"mirrornet/pkg/history"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
 )
@@ -42,6 +43,7 @@ type View struct {
 	Asked    routeQuery
 	Events   []status.Event
 	Ops      *operators
+	History  func(rangeName string) *history.Report // nil hides the graphs
 
 	visit *status.Visit
 	nodes map[region.Name][]*status.Node // see nodesByRegion
@@ -55,6 +57,11 @@ func NewView(q url.Values, v *status.Visit, o *status.Operators) *View {
 	if name := region.Name(q.Get("region")); name != "" {
 		if n.Missing = display.FindRegion(v.Report.Regions, name).Name == ""; !n.Missing {
 			n.Selected = name
+		}
+	}
+	for _, r := range history.Ranges() {
+		if r.Name == q.Get("range") {
+			n.query.Set("range", r.Name)
 		}
 	}
 	n.Asked = newRouteQuery(v.Asked)
