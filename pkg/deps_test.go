@@ -64,8 +64,9 @@ upstream: tracing apispec cachekey fetch internal/httpcache rfc9111 store respon
 
 status: apispec region
 live: status
+history: observe region writefile
 admin: drain github.com/go-chi/chi/v5
-dashboard/...: apispec geo region snippet status
+dashboard/...: apispec geo history region snippet status
 edge/internal/catalogue: apispec cachekey fetch status writefile
 edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status
 edge: edge/internal/... apispec cachekey fetch geo health internal/fanout internal/httpcache internal/ttlmap lane

@@ -40,6 +40,7 @@ type Config struct {
 	Network  http.HandlerFunc                     // at /network; / redirects there
 	Assets   http.Handler                         // under /-/assets/
 	Events   http.Handler                         // at /-/events
+	History  http.Handler                         // at /-/history.json
 	Reload   func() error                         // at POST /reload: re-reads the region files
 	Map      func() any                           // at /map
 	Drains   *drain.Drains                        // at /drains
@@ -92,6 +93,9 @@ func New(c Config) http.Handler {
 	}
 	if c.Assets != nil {
 		get("/-/assets/*", c.Assets.ServeHTTP)
+	}
+	if c.History != nil {
+		get("/-/history.json", c.History.ServeHTTP)
 	}
 	if c.Events != nil {
 		get("/-/events", c.Events.ServeHTTP)

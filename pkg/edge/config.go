@@ -110,6 +110,8 @@ type Config struct {
 	Assets  http.Handler
 	// Events, if not nil, serves the event stream at /-/events.
 	Events http.Handler
+	// History, if not nil, serves /-/history.json, and /-/status.json?samples for other nodes.
+	History http.Handler
 	// Complete, if not nil, adds statistics and events to a status report.
 	Complete func(status.Report) status.Report
 

@@ -23,6 +23,9 @@ func (e *Edge) routes() http.Handler {
 	if e.Config.Events != nil {
 		r.Handle("/-/events", e.Config.Events)
 	}
+	if e.Config.History != nil {
+		r.HandleFunc("/-/history.json", own.history)
+	}
 	if e.Config.Assets != nil {
 		r.Handle("/-/assets/*", e.Config.Assets)
 	}

@@ -52,12 +52,21 @@ func (st *site) catalogue(w http.ResponseWriter, r *http.Request) {
 
 // status serves /-/status.json. Other nodes add ?own to get only this node's entry.
 func (st *site) status(w http.ResponseWriter, r *http.Request) {
+	if st.History != nil && r.URL.Query().Has("samples") {
+		st.history(w, r)
+		return
+	}
 	s := st.edge.fullStatus()
 	if r.URL.Query().Has("own") {
 		s.Nodes = slices.DeleteFunc(s.Nodes, func(n status.Node) bool { return !n.Self })
 		s.Regions, s.Nearest, s.Events = []status.Region{}, nil, nil
 	}
 	writeJSON(w, r, http.StatusOK, s)
+}
+
+func (st *site) history(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Access-Control-Allow-Origin", "*")
+	st.History.ServeHTTP(w, r)
 }
 
 // directory lists the mirrors for programs that pick one themselves. The best one for the client comes first.

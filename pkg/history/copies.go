@@ -47,7 +47,7 @@ func (s *Store) merge(from io.Reader) error {
 	defer func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.prune(now - sampleEvery.Milliseconds())
+		s.prune(now)
 	}()
 	lines := bufio.NewScanner(io.LimitReader(from, maxCopy))
 	lines.Buffer(nil, maxLine)

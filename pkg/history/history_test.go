@@ -128,11 +128,11 @@ func TestMemoryIsBounded(t *testing.T) {
 		if err := s.merge(strings.NewReader(many.String())); err != nil || len(s.runs) != maxRuns {
 			t.Errorf("%d runs, %v", len(s.runs), err)
 		}
-		for range 26 * 60 {
-			time.Sleep(time.Minute)
+		for range 26 * 12 {
+			time.Sleep(5 * time.Minute)
 			s.record(time.Now().UnixMilli())
 		}
-		if len(s.runs) != 1 || s.runs[s.own].size() != 5+60+72+72 || s.Report("").Range != "6h" {
+		if len(s.runs) != 1 || s.runs[s.own].size() != 2+13+73+73 || s.Report("").Range != "6h" {
 			t.Errorf("%d runs, %d samples, range %s", len(s.runs), s.runs[s.own].size(), s.Report("").Range)
 		}
 	})

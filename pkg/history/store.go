@@ -14,7 +14,7 @@ import (
 	"mirrornet/pkg/region"
 )
 
-// Beyond these limits, the runs that ended first are dropped. A node has 264 samples of about 100 bytes.
+// Beyond these limits, the runs that ended first are dropped. A node has 268 samples of about 100 bytes.
 const (
 	maxSamples = 100_000
 	maxRuns    = 4096
@@ -110,12 +110,13 @@ func (s *Store) run(id runID) *run {
 	return s.runs[id]
 }
 
-// prune removes expired samples and enforces the limits. The caller holds s.mu.
+// prune removes expired samples and enforces the limits. It spares one more step, because reports lag behind the clock.
+// The caller holds s.mu.
 func (s *Store) prune(now int64) {
 	total := 0
 	for id, r := range s.runs {
 		for i, list := range r.Samples {
-			if rest := after(list, now-ranges[i].Length.Milliseconds()); len(rest) < len(list) {
+			if rest := after(list, now-(ranges[i].Length+sampleEvery).Milliseconds()); len(rest) < len(list) {
 				r.Samples[i] = append([]sample(nil), rest...)
 			}
 		}

@@ -3,6 +3,7 @@ package observe
 import (
 	"fmt"
 	"log/slog"
+	"os"
 	"sync"
 	"sync/atomic"
 )
@@ -23,7 +24,7 @@ type AccessLog struct {
 	losses   losses         // of all files so far
 	writers  sync.WaitGroup // one for each file that is not flushed yet
 
-	configuring sync.Mutex   // serializes Configure
+	configuring sync.Mutex   // serializes use
 	mu          sync.RWMutex // guards the fields below; never held during I/O
 	config      AccessConfig
 	file        *logFile // nil if lines go to standard
@@ -54,20 +55,36 @@ func (a *AccessLog) Log(o *Outcome) {
 // Configure applies c. It always opens the file again, which completes a rotation. After an error, the previous
 // configuration and the open file stay in use.
 func (a *AccessLog) Configure(c AccessConfig) error {
-	if !c.Format.Valid() {
-		return fmt.Errorf("%q is not a log format; write json or combined", c.Format)
+	apply, _, err := a.Prepare(c)
+	if err == nil {
+		apply()
 	}
+	return err
+}
+
+// Prepare does the part of [AccessLog.Configure] that can fail. Unless it fails, call either apply or abandon.
+func (a *AccessLog) Prepare(c AccessConfig) (apply, abandon func(), err error) {
+	if !c.Format.Valid() {
+		return nil, nil, fmt.Errorf("%q is not a log format; write json or combined", c.Format)
+	}
+	var f *os.File
+	if c.Enabled && c.File != "" {
+		if f, err = openLog(c.File); err != nil {
+			return nil, nil, err
+		}
+	}
+	return func() { a.use(c, f) }, func() { f.Close() }, nil
+}
+
+// use switches to c. f is its open file, or nil.
+func (a *AccessLog) use(c AccessConfig, f *os.File) {
 	a.configuring.Lock()
 	defer a.configuring.Unlock()
 	var next *logFile
-	if c.Enabled && c.File != "" {
-		f, err := openLog(c.File)
-		if err != nil {
-			return err
-		}
+	if f != nil {
 		if c == a.config { // keep the queue, so that lines held back by a full disk reach the new file
 			a.file.replace(f)
-			return nil
+			return
 		}
 		next = a.startFile(f)
 	}
@@ -79,11 +96,10 @@ func (a *AccessLog) Configure(c AccessConfig) error {
 	if previous != nil {
 		previous.stop()
 	}
-	return nil
 }
 
 // close turns the log off and flushes its file for at most a second.
 func (a *AccessLog) close() {
-	a.Configure(AccessConfig{}) // cannot fail
+	a.use(AccessConfig{}, nil)
 	a.writers.Wait()
 }

@@ -22,6 +22,7 @@ func TestBrowser(t *testing.T) {
 		for _, v := range []view{desk, phone} {
 			for _, s := range []step{{"requests", testRequests}, {"example", testExample},
 				{"stable buttons", testStableButtons}, {"consequences", testConsequences}, {"compare", testCompare},
+				{"graphs", testGraphs},
 				{"search", testSearch}, {"permalink", testPermalink}, {"no script", testNoScript}} {
 				t.Run(v.name+"/"+s.name, func(t *testing.T) {
 					t.Parallel()

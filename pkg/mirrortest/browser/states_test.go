@@ -74,7 +74,7 @@ var states = []state{
 		press(`#code [data-tab="python"]`))},
 	{name: "explorer-canonical", reach: at(func(c *chromium) string { return c.canonical(europe, "/?redirect=no") })},
 	{name: "network", reach: at(on(europe, "/network"), live)},
-	{name: "network-region", reach: at(on(europe, "/network?region=asia"), live)},
+	{name: "network-region", reach: at(on(europe, "/network?region=asia"), live, press(".graph .reader"))},
 	{name: "network-question", reach: at(on(europe, "/network?addr="+tokyo), live)},
 	{name: "network-question-error", reach: at(on(europe, "/network?addr=nonsense"), live)},
 	{name: "network-polling", reach: at(on(europe, "/network"), live, func(p *page) {

@@ -9,15 +9,20 @@ func (n *node) openAccessLog() error { return n.setAccessLog(n.config) }
 
 // setAccessLog applies the access log settings of c and opens the file again.
 func (n *node) setAccessLog(c settings.Config) error {
+	return applySettings(c, []reloadStep{n.prepareAccessLog})
+}
+
+func (n *node) prepareAccessLog(next settings.Config) (change, error) {
 	if n.accessLog == nil { // the logs were not made by observe.OpenLogs
-		return nil
+		return change{}, nil
 	}
-	was := n.accessLog.Enabled()
-	err := n.accessLog.Configure(observe.AccessConfig{
-		Enabled: c.AccessLog, File: c.AccessLogFile, Format: c.AccessLogFormat,
+	turnsOn := next.AccessLog && !n.accessLog.Enabled()
+	apply, abandon, err := n.accessLog.Prepare(observe.AccessConfig{
+		Enabled: next.AccessLog, File: next.AccessLogFile, Format: next.AccessLogFormat,
 	})
-	if n.edge != nil && !was && n.accessLog.Enabled() {
-		n.edge.Relocated() // ends the lane's aliases, which were recorded without the log's fields
-	}
-	return settingError("access_log_file", err)
+	return change{abandon: abandon, apply: func() {
+		if apply(); turnsOn && n.edge != nil {
+			n.edge.Relocated() // ends the lane's aliases, which were recorded without the log's fields
+		}
+	}}, settingError("access_log_file", err)
 }

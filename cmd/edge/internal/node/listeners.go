@@ -132,6 +132,7 @@ func adminServer(n *node) *http.Server {
 		Explain: n.edge.ServeExplanation, Map: n.report.shareMap, Drains: n.drains,
 		ReloadReport: func() (any, error) { return n.reload() },
 		Network:      n.report.operatorsPage, Assets: n.pages.Assets(), Events: n.live.OperatorEvents(),
+		History: n.history,
 	})
 	return &http.Server{Handler: handler, ReadHeaderTimeout: 10 * time.Second, MaxHeaderBytes: 64 << 10}
 }

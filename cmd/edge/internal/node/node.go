@@ -20,6 +20,7 @@ import (
 	"mirrornet/pkg/geoip"
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/health"
+	"mirrornet/pkg/history"
 	"mirrornet/pkg/live"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/region"
@@ -53,6 +54,7 @@ type node struct {
 	health  *health.Health
 	gossip  *gossip.Gossip // nil for a standalone node
 	drains  *drain.Drains
+	history *history.Store
 	live    *live.Hub
 	edge    *edge.Edge
 
@@ -80,6 +82,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (*node, erro
 		n.openGossip,
 		n.openDrains,
 		n.openDashboard,
+		n.openHistory,
 		n.openTracing,
 		n.openEdge,
 	} {
@@ -198,7 +201,7 @@ func (n *node) openEdge() (err error) {
 		Maps: n.maps, Members: n, Drains: n.drained, Announced: n.announced, Health: n.health,
 		Store: n.cache.store, Aliases: n.cache.aliases, AliasHeads: n.cache.memory == nil,
 		Home: n.pages.Explorer, Network: n.pages.Network, Assets: n.pages.Assets(),
-		Events: n.live.Events(), Complete: n.live.Complete, Tracer: n.tracer,
+		Events: n.live.Events(), Complete: n.live.Complete, History: n.history, Tracer: n.tracer,
 		Metrics: n.metrics, Logger: n.logger, Access: n.accessLog,
 	}
 	if n.cache.memcached != nil {

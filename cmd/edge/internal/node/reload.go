@@ -80,9 +80,9 @@ func (n *reporter) reloadWarnings() (list []string) {
 	return list
 }
 
-// reloadFiles re-reads region files, keys and the certificate.
+// reloadFiles reopens the access log and re-reads region files, keys and the certificate.
 func (n *node) reloadFiles() error {
-	err := errors.Join(n.setAccessLog(n.config), n.regions.Reload())
+	err := errors.Join(n.setAccessLog(*n.current()), n.regions.Reload())
 	if n.cert != nil {
 		err = errors.Join(err, n.cert.Reload(time.Now()))
 	}

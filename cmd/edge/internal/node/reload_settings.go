@@ -15,7 +15,7 @@ type change struct{ apply, abandon func() }
 
 // reloadSteps lists the steps in the order in which their changes are applied.
 func (n *node) reloadSteps() []reloadStep {
-	return []reloadStep{n.reloadMemory, n.reloadDNS, n.reloadEdge}
+	return []reloadStep{n.prepareAccessLog, n.reloadMemory, n.reloadDNS, n.reloadEdge}
 }
 
 // applySettings applies the changes of all steps. If one step fails, it applies no change.

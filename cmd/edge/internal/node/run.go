@@ -63,6 +63,7 @@ func (n *node) start(t *tasks, l *listeners) (shutdown func()) {
 	t.start("health", n.health.Run)
 	t.start("edge", n.edge.Run)
 	t.start("reload", n.reloadOnHangup)
+	t.start("history", n.history.Run)
 	events := t.start("events", n.live.Run)
 	var membership task
 	if n.gossip != nil {
