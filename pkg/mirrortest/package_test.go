@@ -48,7 +48,7 @@ var packageChecks = []struct{ name, programs, script string }{
 		for command in edge 'edge serve' 'edge keys' 'edge regions add' 'origin serve' 'origin load'; do
 			zcat prefix/share/man/man1/${command// /-}.1.gz >page
 			silent groff -man -Kutf8 -Tutf8 -wmac -z page
-			groff -man -Kutf8 -Tutf8 -P-cbou page | words >rendered
+			groff -man -Kutf8 -Tutf8 -rHY=0 -rLL=2000n -P-cbou page | words >rendered
 			prefix/bin/$command --help >help
 			{ sed '/^Usage:/,$d' help; grep -oE -- '--[a-z-]+' help; } | words | not grep -vxFf rendered
 		done`},
@@ -115,7 +115,7 @@ func TestPackageProofHasDocumentedCommands(t *testing.T) {
 	}
 	_, section, _ := strings.Cut(pages(t, Root(t))["docs/deploy.md"], "\n## Install\n")
 	section, _, _ = strings.Cut(section, "\n## ")
-	pattern := regexp.MustCompile("`(apt-get|cd|journalctl|mirrornet/install.sh|runuser|systemctl|tar) [^`]+`")
+	pattern := regexp.MustCompile("`(apt-get|cd|journalctl|mirrornet/install.sh|runuser|systemctl|tar -xf) [^`]+`")
 	commands := pattern.FindAllString(section, -1)
 	if len(commands) < 10 {
 		t.Fatalf("the section Install has %d commands, want at least 10", len(commands))
