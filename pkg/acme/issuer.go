@@ -18,6 +18,12 @@ import (
 // A refusal is a failure that may count against the CA's limits.
 type refusal struct{ error }
 
+// An authority issues certificates and suggests when to renew them.
+type authority interface {
+	issue(ctx context.Context, name string) (record, error)
+	renewalTime(ctx context.Context, pair *tls.Certificate) (time.Time, bool)
+}
+
 // An issuer places one order at a time. It is also certmagic's DNS-01 solver.
 type issuer struct {
 	ca         *certmagic.ACMEIssuer
@@ -55,7 +61,12 @@ func (i *issuer) issue(ctx context.Context, name string) (record, error) {
 		}
 		return record{}, err
 	}
-	r := record{Kind: kindCertificate, Name: name, Text: string(issued.Certificate) + "\n" + string(key)}
+	return certificateRecord(name, issued.Certificate, key)
+}
+
+// certificateRecord validates a new certificate and sets its renewal time.
+func certificateRecord(name string, chain, key []byte) (record, error) {
+	r := record{Kind: kindCertificate, Name: name, Text: string(chain) + "\n" + string(key)}
 	if err := r.parse(); err != nil {
 		return record{}, refusal{err}
 	}

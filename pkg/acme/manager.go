@@ -44,6 +44,7 @@ type Manager struct {
 	config   Config
 	records  *records
 	disk     *disk
+	issuer   authority
 	previous map[string]*tls.Certificate // from other CAs, by hostname; read-only
 	ordering atomic.Bool
 }
@@ -58,6 +59,7 @@ func New(c Config) (*Manager, error) {
 		c.Network = standalone{}
 	}
 	m := &Manager{config: c, records: &records{byID: map[string]record{}}, disk: newDisk(c)}
+	m.issuer = newIssuer(c, m.records)
 	m.previous = m.disk.load(m.records)
 	return m, nil
 }
@@ -67,7 +69,7 @@ func (m *Manager) Run(ctx context.Context) error {
 	_ = m.config.Challenges.publish("", "") // a crash may have left a challenge; the next order replaces it too
 	var wg sync.WaitGroup
 	for _, step := range []func(context.Context){
-		newOrderer(m).step,
+		(&orderer{Manager: m}).step,
 		(&replicator{Manager: m}).step,
 		func(context.Context) { m.records.expire(time.Now()); m.disk.save(m.records, false) },
 	} {

@@ -21,14 +21,9 @@ var errBusy = errors.New("another node is ordering")
 // An orderer decides when this node orders a certificate.
 type orderer struct {
 	*Manager
-	issuer      *issuer
 	silentSince time.Time // since when a peer has not responded; zero if all respond
 	advised     time.Time
 	advice      map[int64]time.Time // the CA's suggested renewal times, by certificate version
-}
-
-func newOrderer(m *Manager) *orderer {
-	return &orderer{Manager: m, issuer: newIssuer(m.config, m.records)}
 }
 
 // step orders the due certificates until one order fails.

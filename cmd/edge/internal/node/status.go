@@ -65,7 +65,9 @@ func (n *reporter) adminStatus() any {
 }
 
 // warnings returns the conditions that need an operator's attention.
-func (n *reporter) warnings() []string { return slices.Concat(n.geoWarnings(), n.reloadWarnings()) }
+func (n *reporter) warnings() []string {
+	return slices.Concat(n.geoWarnings(), n.reloadWarnings(), n.certificateWarnings())
+}
 
 // geoWarnings returns the warnings about the GeoIP databases in use.
 func (n *reporter) geoWarnings() []string {

@@ -105,6 +105,13 @@ func (c *certificates) status() (s acme.Status) {
 	return s
 }
 
+func (n *reporter) certificateWarnings() []string {
+	if n.cert == nil {
+		return nil
+	}
+	return n.cert.status().Warnings
+}
+
 func (c *certificates) registerMetrics(m *observe.Metrics) {
 	m.Gauge("mirrornet_certificate_end_seconds", "Unix time at which the first HTTPS certificate expires; 0 without one.",
 		nil, func() float64 { return float64(max(0, c.status().Expiry.Unix())) })
