@@ -1,63 +1,75 @@
-// Package sockets keeps a server's listening sockets open across restarts.
-//
-// A [Set] uses the sockets that the process inherited, and binds the others.
 package sockets
 
 import (
 	"fmt"
+	"log/slog"
 	"net"
 	"net/netip"
 	"os"
 	"slices"
 	"sync"
 	"syscall"
-
-	"github.com/coreos/go-systemd/v22/activation"
 )
 
 // Set holds the listening sockets of a process. The zero value has no inherited sockets.
 type Set struct {
+	predecessor *predecessor // nil unless HandOver started this process
+
 	mu     sync.Mutex
 	unused []socket // inherited and not yet requested
 	used   []socket
 }
 
+// A socket is one member of a Set. A successor receives the exported fields.
 type socket struct {
-	conn interface { // *net.TCPListener or *net.UDPConn
+	Requested string // the argument of Listen or ListenPacket, whose port may be 0
+	Activated bool   // systemd holds the socket too
+
+	bound net.Addr
+	conn  interface { // *net.TCPListener or *net.UDPConn
 		syscall.Conn
 		Close() error
 	}
-	address net.Addr
 }
 
-// Inherit adds the sockets that systemd passed to this process.
-func (s *Set) Inherit() error {
-	for i, f := range activation.Files(true) {
-		if err := s.add(f); err != nil {
-			return fmt.Errorf("inherited file descriptor %d: %w", 3+i, err)
+// Inherit adds the sockets that systemd or a predecessor passed to this process. It must precede the other methods.
+func (s *Set) Inherit() (err error) {
+	if s.predecessor, err = findPredecessor(); err != nil {
+		return err
+	}
+	if s.predecessor == nil {
+		return s.inheritFromSystemd()
+	}
+	for i, k := range s.predecessor.Sockets {
+		if err := s.add(k, os.NewFile(uintptr(linkFD+1+i), k.Requested)); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
 // add takes over an inherited socket and closes f.
-func (s *Set) add(f *os.File) error {
+func (s *Set) add(k socket, f *os.File) error {
 	defer f.Close()
 	if l, err := net.FileListener(f); err == nil {
 		if tcp, ok := l.(*net.TCPListener); ok {
-			s.unused = append(s.unused, socket{conn: tcp, address: l.Addr()})
-			return nil
+			k.conn, k.bound = tcp, tcp.Addr()
+		} else {
+			l.Close()
 		}
-		l.Close()
-	}
-	if c, err := net.FilePacketConn(f); err == nil {
+	} else if c, err := net.FilePacketConn(f); err == nil {
 		if udp, ok := c.(*net.UDPConn); ok {
-			s.unused = append(s.unused, socket{conn: udp, address: c.LocalAddr()})
-			return nil
+			k.conn, k.bound = udp, udp.LocalAddr()
+		} else {
+			c.Close()
 		}
-		c.Close()
 	}
-	return fmt.Errorf("%s is not a TCP or UDP socket; write a port in ListenStream= or ListenDatagram=", f.Name())
+	if k.conn == nil {
+		return fmt.Errorf("the inherited socket %s is neither TCP nor UDP; "+
+			"write a port in ListenStream= or ListenDatagram=", f.Name())
+	}
+	s.unused = append(s.unused, k)
+	return nil
 }
 
 // Listen returns the inherited TCP socket that is bound to address, or binds a new one. The result is a
@@ -65,14 +77,14 @@ func (s *Set) add(f *os.File) error {
 func (s *Set) Listen(address string) (net.Listener, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if found, ok := s.take("tcp", address); ok {
-		return found.conn.(net.Listener), nil
+	if k, ok := s.take("tcp", address); ok {
+		return k.conn.(net.Listener), nil
 	}
 	l, err := net.Listen("tcp", address)
 	if err != nil {
-		return nil, err
+		return nil, s.explain(err, "tcp", address)
 	}
-	s.used = append(s.used, socket{conn: l.(*net.TCPListener), address: l.Addr()})
+	s.used = append(s.used, socket{Requested: address, conn: l.(*net.TCPListener), bound: l.Addr()})
 	return l, nil
 }
 
@@ -80,27 +92,80 @@ func (s *Set) Listen(address string) (net.Listener, error) {
 func (s *Set) ListenPacket(address string) (net.PacketConn, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if found, ok := s.take("udp", address); ok {
-		return found.conn.(net.PacketConn), nil
+	if k, ok := s.take("udp", address); ok {
+		return k.conn.(net.PacketConn), nil
 	}
 	c, err := net.ListenPacket("udp", address)
 	if err != nil {
-		return nil, err
+		return nil, s.explain(err, "udp", address)
 	}
-	s.used = append(s.used, socket{conn: c.(*net.UDPConn), address: c.LocalAddr()})
+	s.used = append(s.used, socket{Requested: address, conn: c.(*net.UDPConn), bound: c.LocalAddr()})
 	return c, nil
+}
+
+// ListenBoth returns a TCP and a UDP socket on one port.
+func (s *Set) ListenBoth(address string) (*net.TCPListener, *net.UDPConn, error) {
+	host, port, _ := net.SplitHostPort(address)
+	for tries := 0; ; tries++ {
+		udp, err := s.ListenPacket(address)
+		if err != nil {
+			return nil, nil, err
+		}
+		tcp, err := s.Listen(net.JoinHostPort(host, portOf(udp.LocalAddr().String())))
+		if err == nil {
+			return tcp.(*net.TCPListener), udp.(*net.UDPConn), nil
+		}
+		udp.Close()
+		if port != "0" || tries == 20 { // a free UDP port may be taken for TCP
+			return nil, nil, err
+		}
+	}
 }
 
 // take marks the inherited socket for an address as used and returns it.
 func (s *Set) take(network, address string) (socket, bool) {
-	for i, candidate := range s.unused {
-		if candidate.address.Network() == network && sameAddress(candidate.address.String(), address) {
-			s.unused = slices.Delete(s.unused, i, i+1)
-			s.used = append(s.used, candidate)
-			return candidate, true
+	for i, k := range s.unused {
+		if k.bound.Network() == network && (k.Requested == address || sameAddress(k.bound.String(), address)) {
+			k.Requested = address
+			s.unused, s.used = slices.Delete(s.unused, i, i+1), append(s.used, k)
+			return k, true
 		}
 	}
 	return socket{}, false
+}
+
+// explain adds a remedy to a bind error if an inherited socket occupies the port.
+func (s *Set) explain(err error, network, address string) error {
+	for _, k := range s.unused {
+		switch {
+		case k.bound.Network() != network || portOf(k.bound.String()) != portOf(address):
+		case k.Activated:
+			return fmt.Errorf("%w; systemd listens on %s, so write the same address here and in the socket unit", err, k.bound)
+		default:
+			return fmt.Errorf("%w; the running process listens on %s, so stop it to make this change", err, k.bound)
+		}
+	}
+	return err
+}
+
+// CloseUnused closes the inherited sockets that were not requested.
+func (s *Set) CloseUnused(logger *slog.Logger) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, k := range s.unused {
+		if k.Activated {
+			logger.Warn("no setting uses this socket from systemd, so its clients get no response; "+
+				"write the same addresses in the settings and in the socket unit",
+				"network", k.bound.Network(), "address", k.bound.String())
+		}
+		k.conn.Close()
+	}
+	s.unused = nil
+}
+
+func portOf(address string) string {
+	_, port, _ := net.SplitHostPort(address)
+	return port
 }
 
 // sameAddress reports whether a bound address is the wanted one. An empty host, 0.0.0.0 and [::] are equal.

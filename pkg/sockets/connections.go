@@ -1,0 +1,134 @@
+package sockets
+
+import (
+	"context"
+	"net"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	pollEvery = 10 * time.Millisecond
+	// ExitGrace is the grace time for a process that must exit before its successor starts.
+	ExitGrace = time.Second
+)
+
+// Connections ends the connections of HTTP servers without losing a request. The zero value is ready to use.
+//
+// A process calls EndKeepAlive, closes its listeners, waits for Serve to return and calls Drain.
+type Connections struct {
+	all     sync.Map // net.Conn → *connection
+	closing atomic.Bool
+}
+
+type connection struct {
+	net.Conn
+	state   atomic.Int32  // http.ConnState
+	changes atomic.Uint64 // of state
+	http2   atomic.Pointer[http2Conn]
+
+	// Only closeIdle uses these fields, so that a request does not read the clock.
+	seen     uint64
+	lastBusy time.Time
+}
+
+// busy reports whether a request is in flight. A connection that responds below net/http has a Responding method.
+func (c *connection) busy() bool {
+	below, ok := c.Conn.(interface{ Responding() bool })
+	return http.ConnState(c.state.Load()) == http.StateActive || ok && below.Responding()
+}
+
+// Track wraps the Handler and ConnState of a server that is not serving yet.
+func (cs *Connections) Track(s *http.Server) {
+	handler, hook := s.Handler, s.ConnState
+	s.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if cs.closing.Load() && r.ProtoMajor == 1 {
+			w.Header().Set("Connection", "close")
+		}
+		handler.ServeHTTP(w, r)
+	})
+	s.ConnState = func(c net.Conn, state http.ConnState) {
+		if h2, ok := c.(*http2Conn); ok {
+			c = h2.Conn
+		}
+		cs.record(c, state)
+		if hook != nil {
+			hook(c, state)
+		}
+	}
+}
+
+func (cs *Connections) record(c net.Conn, state http.ConnState) {
+	switch state {
+	case http.StateNew:
+		cs.all.Store(c, &connection{Conn: c})
+	case http.StateClosed, http.StateHijacked:
+		cs.all.Delete(c)
+	default:
+		if known, ok := cs.all.Load(c); ok {
+			known.(*connection).state.Store(int32(state))
+			known.(*connection).changes.Add(1)
+		}
+	}
+}
+
+func (cs *Connections) each(yield func(*connection) bool) {
+	cs.all.Range(func(_, c any) bool { return yield(c.(*connection)) })
+}
+
+// EndKeepAlive adds "Connection: close" to the responses to all later HTTP/1 requests.
+func (cs *Connections) EndKeepAlive() { cs.closing.Store(true) }
+
+// DrainExisting is like Drain, but it runs while the servers still accept clients, and waits only for the connections
+// that are open now. Downloads and idle connections then do not prolong the time in which no process accepts clients.
+func (cs *Connections) DrainExisting(ctx context.Context, grace time.Duration) error {
+	existing := map[*connection]bool{}
+	for c := range cs.each {
+		existing[c] = true
+	}
+	return cs.drain(ctx, grace, func(c *connection) bool { return existing[c] })
+}
+
+// Drain sends GOAWAY to HTTP/2 clients, and closes each connection that stays idle for the grace time. It returns when
+// no connection is left or ctx ends.
+func (cs *Connections) Drain(ctx context.Context, grace time.Duration) error {
+	return cs.drain(ctx, grace, func(*connection) bool { return true })
+}
+
+func (cs *Connections) drain(ctx context.Context, grace time.Duration, selected func(*connection) bool) error {
+	tick := time.NewTicker(pollEvery)
+	defer tick.Stop()
+	for {
+		open, now := false, time.Now()
+		for c := range cs.each {
+			if !selected(c) {
+				continue
+			}
+			open = true
+			if h2 := c.http2.Swap(nil); h2 != nil {
+				go h2.announceShutdown() // a write can block until the connection closes
+			}
+			c.closeIdle(now, grace)
+		}
+		if !open {
+			return nil
+		}
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// closeIdle closes the connection if it was idle in all calls during the grace time.
+func (c *connection) closeIdle(now time.Time, grace time.Duration) {
+	if changes := c.changes.Load(); c.busy() || changes != c.seen || c.lastBusy.IsZero() {
+		c.seen, c.lastBusy = changes, now
+	} else if now.Sub(c.lastBusy) >= grace {
+		c.lastBusy = now
+		go c.Close() // TLS writes an alert, which can block
+	}
+}

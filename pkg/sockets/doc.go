@@ -1,0 +1,16 @@
+// Package sockets keeps a server's listening sockets open across restarts.
+//
+// A [Set] uses the sockets that the process inherited from systemd or from its predecessor, and binds the others.
+// [Set.HandOver] starts a successor. [Connections] moves an HTTP server's clients to it.
+//
+// # Decisions
+//
+// Processes share one socket instead of binding two with SO_REUSEPORT, because Linux resets the queued connections of a
+// socket that closes.
+//
+// The handover does not use cloudflare/tableflip. That library refuses a restart while an earlier process still
+// finishes a download, and it does not return the new process's error message.
+//
+// http.Server.Shutdown alone loses requests. It closes a busy client's connection between two requests, and it drops
+// requests that it reads after the shutdown began.
+package sockets

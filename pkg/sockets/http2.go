@@ -1,0 +1,98 @@
+package sockets
+
+import (
+	"context"
+	"crypto/tls"
+	"net/http"
+	"sync"
+
+	"golang.org/x/net/http2"
+)
+
+// shutdownNotice is a GOAWAY frame with the highest stream ID and NO_ERROR. The client opens no further streams, and
+// those on their way are still served (RFC 9113 §6.8). Go's own GOAWAY would discard them.
+var shutdownNotice = []byte{0, 0, 8, byte(http2.FrameGoAway), 0, 0, 0, 0, 0, 0x7f, 0xff, 0xff, 0xff, 0, 0, 0, 0}
+
+// TrackHTTP2 lets Drain send GOAWAY on the connections of a tracked server. The server's TLSConfig must be set.
+func (cs *Connections) TrackHTTP2(s *http.Server) error {
+	server := new(http2.Server)
+	if err := http2.ConfigureServer(s, server); err != nil {
+		return err
+	}
+	s.TLSNextProto[http2.NextProtoTLS] = func(s *http.Server, c *tls.Conn, h http.Handler) {
+		wrapped := &http2Conn{Conn: c}
+		if known, ok := cs.all.Load(c); ok {
+			known.(*connection).http2.Store(wrapped)
+		}
+		options := &http2.ServeConnOpts{BaseConfig: s, Handler: h}
+		if base, ok := h.(interface{ BaseContext() context.Context }); ok {
+			options.Context = base.BaseContext()
+		}
+		server.ServeConn(wrapped, options)
+	}
+	return nil
+}
+
+// http2Conn can insert shutdownNotice between the frames that a server writes.
+type http2Conn struct {
+	*tls.Conn
+
+	mu      sync.Mutex
+	frames  framePosition
+	pending bool // the notice is due
+}
+
+func (c *http2Conn) Write(p []byte) (int, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	n, err := c.Conn.Write(p)
+	c.frames.advance(p[:n])
+	c.writeNotice()
+	return n, err
+}
+
+func (c *http2Conn) announceShutdown() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.pending = true
+	c.writeNotice()
+}
+
+func (c *http2Conn) writeNotice() {
+	if c.pending && c.frames.allowsNotice() {
+		c.pending = false
+		_, _ = c.Conn.Write(shutdownNotice) // the server's next write gets the same error
+	}
+}
+
+// framePosition follows the frame boundaries in a server's output.
+type framePosition struct {
+	header    [9]byte
+	filled    int  // bytes in header
+	payload   int  // bytes left of the current frame
+	responded bool // some clients fail if GOAWAY precedes their first request
+	inHeaders bool // only CONTINUATION may follow
+	goneAway  bool // a later GOAWAY must not raise the stream ID
+}
+
+func (f *framePosition) advance(p []byte) {
+	for len(p) > 0 {
+		skipped := min(f.payload, len(p))
+		copied := copy(f.header[f.filled:], p[skipped:])
+		f.payload, f.filled, p = f.payload-skipped, f.filled+copied, p[skipped+copied:]
+		if f.filled < len(f.header) {
+			return
+		}
+		f.filled, f.payload = 0, int(f.header[0])<<16|int(f.header[1])<<8|int(f.header[2])
+		switch http2.FrameType(f.header[3]) {
+		case http2.FrameHeaders, http2.FramePushPromise, http2.FrameContinuation:
+			f.responded, f.inHeaders = true, !http2.Flags(f.header[4]).Has(http2.FlagHeadersEndHeaders)
+		case http2.FrameGoAway:
+			f.goneAway = true
+		}
+	}
+}
+
+func (f *framePosition) allowsNotice() bool {
+	return f.responded && f.filled == 0 && f.payload == 0 && !f.inHeaders && !f.goneAway
+}
