@@ -143,7 +143,7 @@ func serve(ctx context.Context, cfg serveConfig) (err error) {
 func (cfg serveConfig) listenAndServe(ctx context.Context, sources []*source, logger *slog.Logger) error {
 	h := sources[0].handler
 	s, err := origin.Listen(origin.ServeConfig{Listen: cfg.listen, Admin: cfg.admin, Handler: h, Logger: logger,
-		Notice: cfg.notice, Drain: cfg.drain})
+		Notice: cfg.notice, Drain: cfg.drain, Systemd: true})
 	if err != nil {
 		return fmt.Errorf("%w; choose another address or stop the process that uses it", err)
 	}

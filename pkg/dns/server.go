@@ -1,6 +1,7 @@
 package dns
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -8,6 +9,7 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
+	"os"
 	"runtime"
 	"runtime/debug"
 	"sync"
@@ -17,6 +19,7 @@ import (
 	"mirrornet/pkg/geo"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"
+	"mirrornet/pkg/sockets"
 )
 
 // Network provides a node's view of the network. Its methods may be called at any time, and their results must not be
@@ -61,11 +64,16 @@ type Config struct {
 	// Challenges, if not nil, returns the TXT values of pending ACME challenges, by the hostname under validation. Run
 	// calls it ten times a second.
 	Challenges func() map[string][]string
+	// Sockets optionally supplies the sockets for Listen.
+	Sockets *sockets.Set
 }
 
 // refreshEvery is the interval at which the server polls the network state. A poll takes microseconds unless the state
 // changed.
 const refreshEvery = 100 * time.Millisecond
+
+// closeGrace is how long open TCP connections are served during shutdown.
+const closeGrace = time.Second
 
 // readBuffer is the size of the UDP socket buffer, which absorbs bursts.
 const readBuffer = 1 << 20
@@ -122,26 +130,15 @@ func newServer(c Config) *Server {
 }
 
 // listen opens both sockets on one port.
-func (s *Server) listen() error {
-	wanted, err := net.ResolveUDPAddr("udp", s.Listen)
-	if err != nil {
+func (s *Server) listen() (err error) {
+	if s.tcp, s.udp, err = cmp.Or(s.Sockets, new(sockets.Set)).ListenBoth(s.Listen); err != nil {
 		return err
 	}
-	// A free UDP port may be taken for TCP, so retry.
-	for tries := 0; ; tries++ {
-		if s.udp, err = listenUDP(wanted); err != nil {
-			return err
-		}
-		_ = s.udp.SetReadBuffer(readBuffer) // best effort
-		at := s.udp.LocalAddr().(*net.UDPAddr)
-		if s.tcp, err = net.ListenTCP("tcp", &net.TCPAddr{IP: wanted.IP, Port: at.Port, Zone: wanted.Zone}); err == nil {
-			return nil
-		}
-		s.udp.Close()
-		if wanted.Port != 0 || tries == 20 {
-			return err
-		}
+	_ = s.udp.SetReadBuffer(readBuffer) // best effort
+	if err = requestDestinations(s.udp); err != nil {
+		s.Close()
 	}
+	return err
 }
 
 // SetLimit replaces [Config.Limit] and resets the counts of all networks. If perSecond is not positive, there is no
@@ -170,7 +167,7 @@ func (s *Server) Refresh() {
 	}
 }
 
-// Run serves until ctx ends. It then closes the sockets, waits for the last response and returns nil.
+// Run serves until ctx ends. It then waits for the last response, closes the sockets and returns nil.
 func (s *Server) Run(ctx context.Context) error {
 	tick := time.NewTicker(refreshEvery)
 	defer tick.Stop()
@@ -194,8 +191,11 @@ func (s *Server) Run(ctx context.Context) error {
 		case <-ctx.Done():
 		}
 	}
-	s.Close()
+	s.udp.SetReadDeadline(time.Now()) // Close would drop the responses to queries that were read
+	s.tcp.Close()
+	defer time.AfterFunc(closeGrace, s.Close).Stop()
 	wg.Wait()
+	s.Close()
 	return nil
 }
 
@@ -210,10 +210,10 @@ func (s *Server) settled() bool {
 	return true
 }
 
-// backOff sleeps after a socket error and reports whether to continue. All errors but a closed socket are treated as
+// backOff sleeps after a socket error and reports whether to continue. All errors but those of a shutdown count as
 // temporary. failures counts consecutive errors.
 func (s *Server) backOff(err error, failures int) bool {
-	if errors.Is(err, net.ErrClosed) {
+	if errors.Is(err, net.ErrClosed) || errors.Is(err, os.ErrDeadlineExceeded) {
 		return false
 	}
 	if failures == 1 || failures%1000 == 0 {

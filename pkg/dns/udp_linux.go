@@ -1,7 +1,7 @@
 package dns
 
 import (
-	"context"
+	"errors"
 	"net"
 	"syscall"
 	"unsafe"
@@ -10,29 +10,23 @@ import (
 // controlLen holds one control message of either family.
 const controlLen = 64
 
-// listenUDP opens the socket. For a wildcard address it requests each packet's destination address, because resolvers
-// drop responses from any other source.
-func listenUDP(a *net.UDPAddr) (*net.UDPConn, error) {
-	lc := net.ListenConfig{Control: func(_, _ string, c syscall.RawConn) (err error) {
-		if a.IP != nil && !a.IP.IsUnspecified() {
-			return nil
-		}
-		cerr := c.Control(func(fd uintptr) {
-			// A dual-stack socket reports IPv4 addresses in IPv6 form.
-			if err = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_IPV6, syscall.IPV6_RECVPKTINFO, 1); err != nil {
-				err = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_IP, syscall.IP_PKTINFO, 1)
-			}
-		})
-		if cerr != nil {
-			return cerr
-		}
-		return err
-	}}
-	c, err := lc.ListenPacket(context.Background(), "udp", a.String())
-	if err != nil {
-		return nil, err
+// requestDestinations makes a wildcard socket report each packet's destination address, because resolvers drop
+// responses from any other source.
+func requestDestinations(c *net.UDPConn) error {
+	if !c.LocalAddr().(*net.UDPAddr).IP.IsUnspecified() {
+		return nil
 	}
-	return c.(*net.UDPConn), nil
+	raw, err := c.SyscallConn()
+	if err != nil {
+		return err
+	}
+	closed := raw.Control(func(fd uintptr) {
+		// A dual-stack socket reports IPv4 addresses in IPv6 form.
+		if err = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_IPV6, syscall.IPV6_RECVPKTINFO, 1); err != nil {
+			err = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_IP, syscall.IP_PKTINFO, 1)
+		}
+	})
+	return errors.Join(closed, err)
 }
 
 // replyControl converts a query's control message in place for the response: the source is the query's destination, and

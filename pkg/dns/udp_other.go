@@ -7,8 +7,8 @@ import "net"
 // controlLen is 0 because control messages are used only on Linux.
 const controlLen = 0
 
-// listenUDP opens the socket. On a machine with several addresses, a must name one, because routing picks the source
-// address of responses.
-func listenUDP(a *net.UDPAddr) (*net.UDPConn, error) { return net.ListenUDP("udp", a) }
+// requestDestinations does nothing. On a machine with several addresses, the socket must be bound to one, because
+// routing picks the source address of responses.
+func requestDestinations(*net.UDPConn) error { return nil }
 
 func replyControl([]byte) []byte { return nil }

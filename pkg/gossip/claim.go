@@ -52,6 +52,9 @@ func (g *Gossip) Claim(ctx context.Context) error {
 		defer close(joined)
 		var wg sync.WaitGroup
 		defer wg.Wait()
+		for _, a := range g.conf.Known {
+			wg.Go(func() { _ = g.joinAddr(a) })
+		}
 		for _, text := range g.conf.Join {
 			host, port, _ := splitJoin(text) // validated by New
 			s := &seed{text: text, host: host, port: port}

@@ -75,7 +75,7 @@ func TestClaimWithLoss(t *testing.T) {
 		tune:      quick,
 		claimWait: 200 * time.Millisecond,
 		carrier: func(at netip.AddrPort, lines *lineLog) (carrier, error) {
-			c, err := bind(at, lines)
+			c, err := new(Config).bind(at, lines)
 			return &lossy{carrier: c, to: first.Addr().String()}, err
 		},
 	})

@@ -14,6 +14,7 @@ import (
 
 	"mirrornet/pkg/gossip/internal/statements"
 	"mirrornet/pkg/region"
+	"mirrornet/pkg/sockets"
 )
 
 // maxLabel leaves room in a packet for the longest statement.
@@ -47,6 +48,10 @@ type Config struct {
 	// Join lists the nodes to join through, as host or host:port. It may include this node, so that all nodes can share
 	// one list. If it is empty, the node waits for others to join it.
 	Join []string
+	// Known lists further nodes that Claim joins once, such as the peers before a restart.
+	Known []netip.AddrPort
+	// Sockets optionally supplies the sockets for Listen.
+	Sockets *sockets.Set
 	// Keys have 16, 24 or 32 bytes. The first key encrypts, and all keys decrypt. Gossip without keys is plaintext and
 	// is allowed only on loopback.
 	Keys [][]byte

@@ -89,7 +89,7 @@ func New(c Config) (*Gossip, error) {
 		}
 	}
 	if c.carrier == nil {
-		c.carrier = bind
+		c.carrier = c.bind
 	}
 	sockets, err := c.carrier(c.Listen, lines)
 	if err != nil {
@@ -193,6 +193,9 @@ func (g *Gossip) Nodes() []Node {
 
 // Update announces this node's metadata. Call it after Revision or Digest changes. It does not block.
 func (g *Gossip) Update() { signal(g.update) }
+
+// KeepMembership makes Run end without announcing a departure. Call it if another process continues as this node.
+func (g *Gossip) KeepMembership() { g.silent.Store(true) }
 
 // Run joins the network, retrying as needed, and takes part until ctx ends. It then announces its departure for at most
 // 2 s and releases the resources of New. It may be called once, and returns nil.

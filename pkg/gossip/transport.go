@@ -1,13 +1,17 @@
 package gossip
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
 	"net/netip"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/memberlist"
+
+	"mirrornet/pkg/sockets"
 )
 
 // dialTimeout limits one dial, so that a join address that drops packets causes little delay.
@@ -21,43 +25,56 @@ type carrier interface {
 	abandon() // replaces Shutdown if memberlist never started
 }
 
-// transport is memberlist's socket transport with cancellable outgoing streams, so that a hanging join does not delay
-// shutdown.
+// transport carries gossip over TCP and UDP. Unlike memberlist's own transport, it can use inherited sockets. Its
+// outgoing streams are cancellable, so that a hanging join does not delay shutdown.
 type transport struct {
-	*memberlist.NetTransport
+	tcp    *net.TCPListener
+	udp    *net.UDPConn
 	listen netip.Addr
+	lines  *lineLog
 	ctx    context.Context // ends dials and streams
 	end    context.CancelFunc
+
+	packets   chan *memberlist.Packet
+	streams   chan net.Conn
+	closed    chan struct{}
+	closeOnce sync.Once
+	receivers sync.WaitGroup
 }
 
-func newTransport(listen netip.Addr, c *memberlist.NetTransportConfig) (*transport, error) {
-	nt, err := memberlist.NewNetTransport(c)
+// bind opens TCP and UDP on one port.
+func (c *Config) bind(listen netip.AddrPort, lines *lineLog) (carrier, error) {
+	tcp, udp, err := cmp.Or(c.Sockets, new(sockets.Set)).ListenBoth(listen.String())
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("gossip: listen on %v: %w", listen, err)
 	}
-	ctx, end := context.WithCancel(context.Background())
-	return &transport{nt, listen, ctx, end}, nil
+	_ = udp.SetReadBuffer(readBuffer) // best effort
+	t := &transport{tcp: tcp, udp: udp, listen: listen.Addr(), lines: lines,
+		packets: make(chan *memberlist.Packet), streams: make(chan net.Conn), closed: make(chan struct{})}
+	t.ctx, t.end = context.WithCancel(context.Background())
+	t.receivers.Go(t.receivePackets)
+	t.receivers.Go(t.acceptStreams)
+	return t, nil
 }
 
-// bind opens TCP and UDP on one port. For port 0 it retries, because a free TCP port may be taken for UDP.
-func bind(listen netip.AddrPort, lines *lineLog) (carrier, error) {
-	tries := 1
-	if listen.Port() == 0 {
-		tries = 10
+func (t *transport) GetAutoBindPort() int { return t.tcp.Addr().(*net.TCPAddr).Port }
+
+// FinalAdvertiseAddr returns the address that New has chosen.
+func (t *transport) FinalAdvertiseAddr(ip string, port int) (net.IP, int, error) {
+	a, err := netip.ParseAddr(ip)
+	return a.Unmap().AsSlice(), port, err
+}
+
+func (t *transport) WriteTo(b []byte, addr string) (time.Time, error) {
+	to, err := net.ResolveUDPAddr("udp", addr)
+	if err == nil {
+		_, err = t.udp.WriteTo(b, to)
 	}
-	var err error
-	for range tries {
-		var t *transport
-		t, err = newTransport(listen.Addr(), &memberlist.NetTransportConfig{
-			BindAddrs: []string{listen.Addr().String()},
-			BindPort:  int(listen.Port()),
-			Logger:    lines.logger(),
-		})
-		if err == nil {
-			return t, nil
-		}
-	}
-	return nil, fmt.Errorf("gossip: listen on %v: %w", listen, err)
+	return time.Now(), err
+}
+
+func (t *transport) WriteToAddress(b []byte, a memberlist.Address) (time.Time, error) {
+	return t.WriteTo(b, a.Addr)
 }
 
 func (t *transport) DialTimeout(addr string, timeout time.Duration) (net.Conn, error) {
@@ -99,25 +116,13 @@ func (t *transport) cut() { t.end() }
 
 func (t *transport) Shutdown() error {
 	t.cut()
-	return t.NetTransport.Shutdown()
+	t.closeOnce.Do(func() { close(t.closed) })
+	t.tcp.Close()
+	t.udp.Close()
+	t.receivers.Wait()
+	return nil
 }
 
-// abandon shuts down a transport that memberlist does not read. It drains the listeners, which would otherwise block.
-func (t *transport) abandon() {
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		t.Shutdown()
-	}()
-	for {
-		select {
-		case <-t.PacketCh():
-		case c := <-t.StreamCh():
-			c.Close()
-		case <-done:
-			return
-		}
-	}
-}
+func (t *transport) abandon() { t.Shutdown() }
 
 var _ carrier = (*transport)(nil)

@@ -9,6 +9,8 @@ import (
 	"net/http"
 	"net/netip"
 	"time"
+
+	"mirrornet/pkg/sockets"
 )
 
 // ServeConfig configures a [Server].
@@ -23,6 +25,8 @@ type ServeConfig struct {
 	Notice time.Duration
 	// Drain limits the wait for requests in flight at shutdown. The default is 10 s.
 	Drain time.Duration
+	// Systemd enables socket activation and readiness notification.
+	Systemd bool
 }
 
 // Server is an HTTP server with open listeners. It allows 10 s and 64 KiB for a request header, 30 s for a request, 60
@@ -33,6 +37,8 @@ type Server struct {
 	admin        net.Listener // may be nil
 	publicServer *http.Server
 	adminServer  *http.Server
+	sockets      sockets.Set
+	connections  sockets.Connections // tracked only with socket activation
 }
 
 // Listen opens the listeners, so that Addr works before Run. Run closes them.
@@ -47,18 +53,27 @@ func Listen(cfg ServeConfig) (*Server, error) {
 		cfg.Drain = 10 * time.Second
 	}
 	s := &Server{cfg: cfg}
+	if cfg.Systemd {
+		if err := s.sockets.Inherit(); err != nil {
+			return nil, fmt.Errorf("origin: %w", err)
+		}
+	}
 	var err error
-	if s.public, err = net.Listen("tcp", cfg.Listen); err != nil {
+	if s.public, err = s.sockets.Listen(cfg.Listen); err != nil {
 		return nil, fmt.Errorf("origin: listening on %q: %w", cfg.Listen, err)
 	}
 	s.publicServer = s.server(cfg.Handler)
 	if cfg.Admin != "" {
-		if s.admin, err = net.Listen("tcp", cfg.Admin); err != nil {
+		if s.admin, err = s.sockets.Listen(cfg.Admin); err != nil {
 			s.public.Close()
 			return nil, fmt.Errorf("origin: listening on %q for operators: %w", cfg.Admin, err)
 		}
 		host, _, _ := net.SplitHostPort(cfg.Admin)
 		s.adminServer = s.server(cfg.Handler.Admin(host))
+	}
+	s.sockets.CloseUnused(cfg.Logger)
+	if s.sockets.Activated() {
+		s.connections.Track(s.publicServer)
 	}
 	return s, nil
 }
@@ -98,18 +113,30 @@ func addrOf(l net.Listener) netip.AddrPort {
 func (s *Server) Run(ctx context.Context) error {
 	failed := make(chan error, 2)
 	running := 1
-	go func() { failed <- s.publicServer.Serve(s.public) }()
+	served := make(chan struct{})
+	go func() {
+		defer close(served)
+		failed <- s.publicServer.Serve(s.public)
+	}()
 	if s.adminServer != nil {
 		running++
 		go func() { failed <- s.adminServer.Serve(s.admin) }()
 	}
 	s.cfg.Logger.Info("serving", "addr", s.Addr().String(), "release", s.cfg.Handler.Catalogue().Release)
+	if s.cfg.Systemd {
+		if err := s.sockets.Ready(); err != nil {
+			s.cfg.Logger.Error("cannot report readiness", "error", err)
+		}
+	}
 
 	var first error
 	select {
 	case first = <-failed:
 		running--
 	case <-ctx.Done():
+		if s.cfg.Systemd {
+			s.sockets.Stopping()
+		}
 		s.cfg.Handler.Stop()
 		s.cfg.Logger.Info("stopping", "notice", s.cfg.Notice, "drain", s.cfg.Drain)
 		if s.cfg.Notice > 0 {
@@ -118,12 +145,19 @@ func (s *Server) Run(ctx context.Context) error {
 	}
 	drain, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.cfg.Drain)
 	defer cancel()
+	if s.sockets.Activated() { // stop reports a timeout
+		s.connections.EndKeepAlive()
+		_ = s.connections.DrainExisting(drain, sockets.ExitGrace)
+		s.public.Close()
+		<-served
+		_ = s.connections.Drain(drain, sockets.ExitGrace)
+	}
 	errs := []error{first, s.stop(drain, s.publicServer)}
 	if s.adminServer != nil { // last, so that operators can watch the drain
 		errs = append(errs, s.stop(drain, s.adminServer))
 	}
 	for range running {
-		if err := <-failed; !errors.Is(err, http.ErrServerClosed) {
+		if err := <-failed; !errors.Is(err, http.ErrServerClosed) && !errors.Is(err, net.ErrClosed) {
 			errs = append(errs, err)
 		}
 	}

@@ -29,13 +29,17 @@ type connection struct {
 	changes atomic.Uint64 // of state
 	http2   atomic.Pointer[http2Conn]
 
-	// Only closeIdle uses these fields, so that a request does not read the clock.
-	seen     uint64
-	lastBusy time.Time
+	// Only drain uses these fields, so that a request does not read the clock.
+	seen      uint64
+	lastBusy  time.Time
+	announced bool
 }
 
 // busy reports whether a request is in flight. A connection that responds below net/http has a Responding method.
 func (c *connection) busy() bool {
+	if h2 := c.http2.Load(); h2 != nil && h2.writing.Load() {
+		return true
+	}
 	below, ok := c.Conn.(interface{ Responding() bool })
 	return http.ConnState(c.state.Load()) == http.StateActive || ok && below.Responding()
 }
@@ -107,7 +111,8 @@ func (cs *Connections) drain(ctx context.Context, grace time.Duration, selected 
 				continue
 			}
 			open = true
-			if h2 := c.http2.Swap(nil); h2 != nil {
+			if h2 := c.http2.Load(); h2 != nil && !c.announced {
+				c.announced = true
 				go h2.announceShutdown() // a write can block until the connection closes
 			}
 			c.closeIdle(now, grace)

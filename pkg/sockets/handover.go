@@ -38,25 +38,17 @@ const StartTimeout = time.Minute
 // firstParent is the process that started this one. Init adopts an orphan later.
 var firstParent = os.Getppid()
 
-// A Successor is a new process that serves on the sockets of this one.
-type Successor struct {
-	PID  int
-	link net.Conn
-}
-
-// Release ends the successor's [Set.WaitForRelease]. Call it after giving up whatever two processes cannot share.
-func (s *Successor) Release() { s.link.Close() }
-
 // HandOver runs this process's command line again, passes it the sockets and state, and waits until it is ready. Both
 // processes then accept clients. After an error, the new process is gone and the sockets work as before.
-func (s *Set) HandOver(ctx context.Context, state []byte) (*Successor, error) {
+func (s *Set) HandOver(ctx context.Context, state []byte) (pid int, err error) {
 	if err := s.checkSupervisor(); err != nil {
-		return nil, err
+		return 0, err
 	}
 	cmd, link, passed, err := s.startSuccessor()
 	if err != nil {
-		return nil, fmt.Errorf("cannot start the new process: %w", err)
+		return 0, fmt.Errorf("cannot start the new process: %w", err)
 	}
+	defer link.Close()
 	ctx, cancel := context.WithTimeoutCause(ctx, StartTimeout, fmt.Errorf("it was not ready after %s", StartTimeout))
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { link.SetDeadline(time.Now()) })()
@@ -65,20 +57,19 @@ func (s *Set) HandOver(ctx context.Context, state []byte) (*Successor, error) {
 	if json.NewDecoder(link).Decode(&r) == nil && r.Error == "" {
 		if err = notify("MAINPID=" + strconv.Itoa(cmd.Process.Pid)); err == nil {
 			go cmd.Wait() // the successor may exit first
-			return &Successor{cmd.Process.Pid, link}, nil
+			return cmd.Process.Pid, nil
 		}
 		r.Error = "systemd cannot be notified: " + err.Error()
 	}
 	cmd.Process.Kill()
 	cmd.Wait()
-	link.Close()
 	switch {
 	case r.Error != "":
-		return nil, fmt.Errorf("the new process failed: %s", r.Error)
+		return 0, fmt.Errorf("the new process failed: %s", r.Error)
 	case ctx.Err() != nil:
-		return nil, fmt.Errorf("the new process was killed: %w", context.Cause(ctx))
+		return 0, fmt.Errorf("the new process was killed: %w", context.Cause(ctx))
 	}
-	return nil, fmt.Errorf("the new process of %s ended with %s; see the log", cmd.Path, cmd.ProcessState)
+	return 0, fmt.Errorf("the new process of %s ended with %s; see the log", cmd.Path, cmd.ProcessState)
 }
 
 // checkSupervisor returns an error if the exit of this process would end its successor too.

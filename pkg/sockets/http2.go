@@ -1,10 +1,13 @@
 package sockets
 
+//lint:file-ignore SA1019 net/http serves HTTP/2 only on a bare *tls.Conn, which cannot insert a frame.
+
 import (
 	"context"
 	"crypto/tls"
 	"net/http"
 	"sync"
+	"sync/atomic"
 
 	"golang.org/x/net/http2"
 )
@@ -36,6 +39,7 @@ func (cs *Connections) TrackHTTP2(s *http.Server) error {
 // http2Conn can insert shutdownNotice between the frames that a server writes.
 type http2Conn struct {
 	*tls.Conn
+	writing atomic.Bool // the server reports StateIdle before it flushes a response
 
 	mu      sync.Mutex
 	frames  framePosition
@@ -45,6 +49,8 @@ type http2Conn struct {
 func (c *http2Conn) Write(p []byte) (int, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.writing.Store(true)
+	defer c.writing.Store(false)
 	n, err := c.Conn.Write(p)
 	c.frames.advance(p[:n])
 	c.writeNotice()

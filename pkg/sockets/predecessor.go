@@ -1,10 +1,8 @@
 package sockets
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"net"
 	"os"
 	"sync"
@@ -13,8 +11,7 @@ import (
 // predecessor is the process that started this one with HandOver.
 type predecessor struct {
 	offer
-	link     net.Conn
-	released chan struct{}
+	link net.Conn
 }
 
 // findPredecessor returns nil if this process has no predecessor.
@@ -25,22 +22,20 @@ var findPredecessor = sync.OnceValues(func() (p *predecessor, err error) {
 	os.Unsetenv(handoverVariable)
 	f := os.NewFile(linkFD, "handover")
 	defer f.Close()
-	p = &predecessor{released: make(chan struct{})}
+	p = new(predecessor)
 	if p.link, err = net.FileConn(f); err == nil {
 		err = json.NewDecoder(p.link).Decode(&p.offer)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s is set, but no process hands over its sockets: %w", handoverVariable, err)
 	}
-	go func() {
-		defer close(p.released)
-		defer p.link.Close()
-		_, _ = io.Copy(io.Discard, p.link)
-	}()
 	return p, nil
 })
 
-func (p *predecessor) ready() error { return json.NewEncoder(p.link).Encode(result{}) }
+func (p *predecessor) ready() error {
+	defer p.link.Close()
+	return json.NewEncoder(p.link).Encode(result{})
+}
 
 // Predecessor returns the state that was passed to [Set.HandOver], and whether that method started this process.
 func (s *Set) Predecessor() (state []byte, ok bool) {
@@ -48,16 +43,6 @@ func (s *Set) Predecessor() (state []byte, ok bool) {
 		return nil, false
 	}
 	return s.predecessor.State, true
-}
-
-// WaitForRelease waits until the predecessor, if any, calls [Successor.Release] or exits, or until ctx ends.
-func (s *Set) WaitForRelease(ctx context.Context) {
-	if s.predecessor != nil {
-		select {
-		case <-s.predecessor.released:
-		case <-ctx.Done():
-		}
-	}
 }
 
 // ReportFailure tells the predecessor, if any, why this process cannot start. It does nothing if err is nil.
