@@ -58,7 +58,7 @@ nodes. Then give --gossip-join.`,
 			err = s.collect(&prompter{bufio.NewScanner(in), c.ErrOrStderr()})
 		}
 		if err != nil {
-			return cli.Usagef("%w\nNothing was written.", err)
+			return cli.Usagef("%w; nothing was written", err)
 		}
 		return s.write(c.OutOrStdout())
 	}

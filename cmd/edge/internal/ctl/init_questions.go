@@ -89,7 +89,7 @@ func (s *setup) regionQuestions() []question {
 			prompt: "Latitude, north positive", preset: when(located, fmt.Sprintf("%.2f", centre.Lat()))},
 		{flag: "lon", help: "longitude of the servers, east positive (default: the country's centre)", required: true,
 			prompt: "Longitude, east positive", preset: when(located, fmt.Sprintf("%.2f", centre.Lon()))},
-		{flag: "canonical", help: "URL that all regions serve (default: the host rest in the domain of --url)",
+		{flag: "canonical", help: "URL that all regions serve, with a hostname of its own, like https://rest.example.org",
 			prompt: "URL that all regions serve", preset: canonicalFor(v["url"]), required: true,
 			unused: when(s.network != nil, "the existing network.yaml sets the canonical URLs")},
 	} {

@@ -40,7 +40,9 @@ func regionsCommand() *cobra.Command {
 		}{r.Revision, r.Regions, r.Nodes, r.Announcements, r.Drains, r.Problems, countries}
 		return a.print(c.OutOrStdout(), v, func(t *tabwriter.Writer) {
 			regionsTable(t, r)
-			countrySummary(t, countries)
+			if len(r.Regions) != 1 || r.Regions[0].URL != "" { // a single edge serves every country
+				countrySummary(t, countries)
+			}
 		})
 	}
 	c.AddCommand(schemaCommand(), addCommand(), replayCommand(), countriesCommand())

@@ -1,0 +1,171 @@
+package mirrortest
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+)
+
+// folderBin names the folder of the programs. It is set only inside the namespaces.
+const folderBin = "MIRRORNET_FOLDER_BIN"
+
+// TestEmptyFolder runs the blocks of docs/ that are marked empty-folder, as written. They use the default ports, so
+// the test runs itself again in a network namespace.
+func TestEmptyFolder(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds and starts programs")
+	}
+	root, bin := Root(t), os.Getenv(folderBin)
+	if bin == "" {
+		rerunIsolated(t, root)
+		return
+	}
+	t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
+	t.Setenv("no_proxy", "*")
+	texts, count := pages(t, root), 0
+	for _, page := range []string{"docs/deploy.md", "docs/api-modules.md"} {
+		list := blocks(page, texts[page])
+		for i, b := range list {
+			if b.language != "sh empty-folder" {
+				continue
+			}
+			count++
+			t.Run(fmt.Sprint(filepath.Base(page), "-", b.line), func(t *testing.T) {
+				f := folder{t, t.TempDir(), bin}
+				if i > 0 && list[i-1].language == "go empty-folder" {
+					f.prepareProgram(root, list[i-1].text)
+				}
+				f.runBlock(b.text, list[i+1].text)
+				if strings.Contains(b.text, "edge serve --origins") {
+					f.checkSingleEdge()
+				}
+			})
+		}
+	}
+	if count < 4 {
+		t.Errorf("found %d blocks, want at least 4", count)
+	}
+	t.Run("demo refusals", func(t *testing.T) {
+		f := folder{t, t.TempDir(), bin}
+		f.expect(`cp "$(command -v edge)" . && ! PATH= ./edge demo && test ! -e edge-demo`, "needs the program origin")
+		f.expect("mkdir -p regions && touch regions/a.yaml && ! edge demo --dir .", "files that the demo did not write")
+	})
+}
+
+func rerunIsolated(t *testing.T, root string) {
+	isolated := func(args ...string) *exec.Cmd {
+		return exec.Command("unshare", append([]string{"--map-root-user", "--net", "--uts", "sh", "-ec",
+			`ip link set lo up; hostname Web-1.Example.ORG; exec "$@"`, "sh"}, args...)...)
+	}
+	if out, err := isolated("true").CombinedOutput(); err != nil {
+		t.Skipf("needs Linux namespaces, unshare and ip: %v %s", err, out)
+	}
+	bin := t.TempDir()
+	Build(t, root, bin)
+	cmd := isolated(os.Args[0], "-test.run=^TestEmptyFolder$", "-test.v")
+	cmd.Env = append(os.Environ(), folderBin+"="+bin)
+	out, err := cmd.CombinedOutput()
+	t.Logf("%s", out)
+	if err != nil {
+		t.Error(err)
+	}
+}
+
+// A folder is a working directory outside the repository.
+type folder struct {
+	*testing.T
+	dir, bin string
+}
+
+func (f folder) command(script string, args ...string) *exec.Cmd {
+	cmd := exec.Command("bash", append([]string{"-eo", "pipefail", "-c", script, "bash"}, args...)...)
+	cmd.Dir = f.dir
+	return cmd
+}
+
+func (f folder) run(script string, args ...string) {
+	f.Helper()
+	if out, err := f.command(script, args...).CombinedOutput(); err != nil {
+		f.Fatalf("%s: %v\n%s", script, err, out)
+	}
+}
+
+// prepareProgram writes main.go, and commits the working tree to a new repository at $REPOSITORY.
+func (f folder) prepareProgram(root, source string) {
+	repository := f.TempDir()
+	f.Setenv("REPOSITORY", "file://"+repository)
+	f.run(`printf %s "$3" >main.go; git init --bare "$2"; cd "$1"; export GIT_DIR="$2" GIT_WORK_TREE=.
+		git add go.mod go.sum pkg
+		git -c user.name=test -c user.email=test@example.org commit --no-gpg-sign -m snapshot`, root, repository, source)
+}
+
+// runBlock runs the commands up to the last server once. It repeats the rest until their output matches.
+func (f folder) runBlock(text, want string) {
+	parts := strings.Split(text, " &\n")
+	for _, part := range parts[:len(parts)-1] {
+		last := strings.LastIndex(part, "\n") + 1
+		f.run(part[:last])
+		f.serve(part[last:])
+	}
+	f.expect(parts[len(parts)-1], want)
+}
+
+// serve runs a server until the test ends. Its PATH holds only the project's programs, and so no memcached.
+func (f folder) serve(line string) {
+	var out lockedBuffer
+	cmd := f.command(`PATH="$1"; exec `+line, f.bin)
+	cmd.Stdout, cmd.Stderr = &out, &out
+	if err := cmd.Start(); err != nil {
+		f.Fatal(err)
+	}
+	f.Cleanup(func() {
+		cmd.Process.Signal(syscall.SIGTERM)
+		if err := cmd.Wait(); f.Failed() || cmd.ProcessState.ExitCode() > 0 {
+			f.Errorf("%s: %v\n%s", line, err, out.String())
+		}
+	})
+}
+
+// expect repeats a script until it succeeds and prints each line of want, up to any "…".
+func (f folder) expect(script, want string) {
+	f.Helper()
+	Within(f.T, 2*time.Minute, script, func() error {
+		out, err := f.command(script).CombinedOutput()
+		for line := range strings.Lines(want) {
+			if line, _, _ = strings.Cut(strings.TrimSpace(line), "…"); !strings.Contains(string(out), line) {
+				return fmt.Errorf("the output has no %q:\n%s", line, out)
+			}
+		}
+		return err
+	})
+}
+
+// checkSingleEdge uses an edge without region files under a hostname that it does not know.
+func (f folder) checkSingleEdge() {
+	const browser = `curl -si -H 'Host: Cache.Example.COM.:81' -H 'Accept: text/html' -H 'Sec-Fetch-Mode: navigate' `
+	for path, want := range map[string]string{
+		"/?redirect=force":             "200 OK\nServed by web-1.example.org (local)",
+		"/network?country=JP":          "200 OK\n</html>",
+		"/network?mirror-region=local": "Location: /network",
+		"/.well-known/mirrors.json":    `"nearest": "local"`,
+	} {
+		f.expect(browser+"-L --max-redirs 1 'http://127.0.0.2:8080"+path+"'", want)
+	}
+	f.expect("edge healthcheck; edge members", "web-1.example.org")
+	f.expect("edge route 192.0.2.1 --navigate -o json", `"action": "serve"`)
+}
+
+func TestDemoEmbedsTheRegionFiles(t *testing.T) {
+	for _, name := range []string{"regions/asia.yaml", "regions/europe.yaml", "regions/useast.yaml"} {
+		want, _ := os.ReadFile(filepath.Join(Root(t), name))
+		got, err := os.ReadFile(filepath.Join(Root(t), "pkg/demo/loopback", name))
+		if err != nil || string(got) != string(want) {
+			t.Errorf("copy %s to pkg/demo/loopback/regions (%v)", name, err)
+		}
+	}
+}
