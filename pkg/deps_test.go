@@ -45,6 +45,8 @@ drain: writefile
 gossip/internal/statements:
 gossip: gossip/internal/statements region keyfile github.com/hashicorp/memberlist github.com/hashicorp/serf
 health: region rendezvous
+h3: github.com/quic-go/quic-go
+proxied: github.com/pires/go-proxyproto
 rtt: region
 route: geo region
 replay: route geo region textfile

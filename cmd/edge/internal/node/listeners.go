@@ -23,6 +23,7 @@ const shutdownTimeout = 30 * time.Second
 // listeners holds a node's sockets and servers. A disabled listener is nil.
 type listeners struct {
 	http, https, admin *httpListener
+	http3              *http3Listener
 	dns                *dns.Server
 	lane               *lane.Listener     // serves cache hits in front of http
 	public             []*watchedListener // the sockets of http and https
@@ -48,6 +49,9 @@ func (l *listeners) open(n *node) (err error) {
 			return fmt.Errorf("listen.https.listen: %w", err)
 		}
 		l.https.server.TLSConfig = n.cert.tls()
+		if l.http3, err = openHTTP3(n, l.https); err != nil {
+			return err
+		}
 	}
 	if c.DNS.Listen != "" {
 		if l.dns, err = openDNS(n); err != nil {
@@ -71,7 +75,7 @@ func (l *listeners) openPublic(n *node, address string) (*httpListener, error) {
 	}
 	watched := &watchedListener{Listener: socket, logger: n.logger}
 	l.public = append(l.public, watched)
-	return &httpListener{watched, publicServer(n)}, nil
+	return &httpListener{withProxyProtocol(n, watched), publicServer(n)}, nil
 }
 
 // serve starts a task for each listener.
@@ -81,6 +85,9 @@ func (l *listeners) serve(t *tasks, n *node) {
 		t.start("listen.https", func(context.Context) error {
 			return ignoreClosed(l.https.server.ServeTLS(rtt.Listen(l.https.socket, n.edge.Closing), "", ""))
 		})
+	}
+	if l.http3 != nil {
+		l.http3.serve(t)
 	}
 	if l.dns != nil {
 		t.start("listen.dns", l.dns.Run)
@@ -96,6 +103,9 @@ func (l *listeners) shutdown() error {
 	ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
 	defer cancel()
 	var https errgroup.Group
+	if l.http3 != nil {
+		https.Go(l.http3.shutdown)
+	}
 	if l.https != nil {
 		https.Go(func() error {
 			defer l.https.server.Close()
@@ -118,6 +128,9 @@ func (l *listeners) close() {
 		if h != nil {
 			h.socket.Close()
 		}
+	}
+	if l.http3 != nil {
+		l.http3.socket.Close()
 	}
 	if l.dns != nil {
 		l.dns.Close()
