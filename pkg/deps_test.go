@@ -23,7 +23,7 @@ internal/signature:
 internal/ttlmap:
 ratelimit:
 spool:
-sockets: github.com/coreos/go-systemd/v22
+sockets: github.com/coreos/go-systemd/v22 golang.org/x/net/http2
 writefile:
 textfile: golang.org/x/text
 keyfile: textfile
@@ -43,7 +43,7 @@ region: geo textfile writefile go.yaml.in/yaml/v4 github.com/fsnotify/fsnotify
 announce: region
 drain: writefile
 gossip/internal/statements:
-gossip: gossip/internal/statements region keyfile github.com/hashicorp/memberlist github.com/hashicorp/serf
+gossip: gossip/internal/statements region keyfile sockets github.com/hashicorp/memberlist github.com/hashicorp/serf
 health: region rendezvous
 h3: github.com/quic-go/quic-go
 proxied: github.com/pires/go-proxyproto
@@ -51,7 +51,7 @@ rtt: region
 route: geo region
 replay: route geo region textfile
 acme: writefile github.com/caddyserver/certmagic github.com/mholt/acmez/v3 go.uber.org/zap
-dns: route region geo github.com/miekg/dns
+dns: sockets route region geo github.com/miekg/dns
 
 rfc9111: github.com/dunglas/httpsfv
 cachekey: apispec
@@ -87,7 +87,7 @@ ensembl/...: apispec genome effect hgvs linkage phylo spdi genomedb/...
 origin/internal/render: apispec ensembl github.com/go-json-experiment/json
 origin/internal/describe: apispec ensembl origin/internal/render snippet
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
-	observe ratelimit spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync
+	observe ratelimit sockets spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync
 
 cmd/edge/internal/adminapi:
 cmd/edge/internal/edgetest:

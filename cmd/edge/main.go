@@ -17,6 +17,7 @@ import (
 	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/observe"
+	"mirrornet/pkg/sockets"
 )
 
 var version = "dev" // set by the linker
@@ -42,10 +43,12 @@ With only --origins, a single edge serves port 8080 on all interfaces. A node of
 a network also needs node, region, regions and listen.http; see edge init.
 
 SIGHUP reloads edge.yaml, the region files, the certificate and the keys. SIGINT
-or SIGTERM starts a graceful shutdown. A second signal exits immediately.`}
+or SIGTERM starts a graceful shutdown. A second signal exits immediately.
+SIGUSR2 hands the sockets to a new process; see edge restart.`}
 	read := settings.AddFlags(c)
 	debug := c.Flags().Bool("debug", false, "log debug messages")
-	c.RunE = func(c *cobra.Command, _ []string) error {
+	c.RunE = func(c *cobra.Command, _ []string) (err error) {
+		defer func() { sockets.ReportFailure(err) }()
 		node.CatchHangups()
 		cfg, m, err := settings.Check(read)
 		if err != nil {

@@ -217,11 +217,14 @@ func (c *conn) alias(key []byte, now time.Time) *Alias {
 		c.class, c.generation, c.ok = c.l.Class(c.client)
 		c.classified = true
 	}
-	if !c.ok || c.generation != generation {
+	if !c.ok || c.generation != generation || c.l.bypassed.Load() {
 		return nil
 	}
 	return c.l.Table.Get(key, c.class, generation, now)
 }
+
+// Responding reports whether the lane is writing a response. net/http considers such a connection idle.
+func (c *conn) Responding() bool { return c.phase.is(responding) }
 
 // Close closes the connection. If the lane is writing a response, the connection closes after it.
 func (c *conn) Close() error {

@@ -41,6 +41,7 @@ type Listener struct {
 	Config
 	head, idle, write time.Duration // the server's timeouts; 0: no timeout
 	buffers           sync.Pool     // *responseBatch
+	bypassed          atomic.Bool
 	draining          atomic.Bool
 	left              chan struct{} // signaled when a connection leaves the lane while draining
 
@@ -111,6 +112,9 @@ func (l *Listener) Accept() (net.Conn, error) {
 	l.mu.Unlock()
 	return c, nil
 }
+
+// Bypass passes all later requests to net/http, whose handler can then add "Connection: close". It closes nothing.
+func (l *Listener) Bypass() { l.bypassed.Store(true) }
 
 // Drain stops the lane and waits for its responses in progress. If ctx is done first, Drain closes their connections
 // and returns ctx.Err(). It does not wait for requests that net/http is handling.

@@ -2,6 +2,7 @@ package loopback
 
 import (
 	"context"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -27,6 +28,15 @@ type process struct {
 
 func (p *process) pid() int { return p.cmd.Process.Pid }
 
+// signal sends s to the process and its successors, unless all have exited.
+func (p *process) signal(s syscall.Signal) {
+	select {
+	case <-p.done:
+	default:
+		syscall.Kill(-p.pid(), s)
+	}
+}
+
 // processes holds the started processes in start order.
 type processes struct {
 	mu   sync.Mutex // guards all
@@ -42,11 +52,12 @@ func (ps *processes) start(p *process, program string, args ...string) error {
 	if err != nil {
 		return err
 	}
-	defer log.Close()
 	p.cmd = exec.Command(program, args...)
-	p.cmd.Stdout, p.cmd.Stderr, p.cmd.Env = log, log, p.env
+	// Stderr is a pipe, so that Wait also waits for the process that "edge restart" starts.
+	p.cmd.Stdout, p.cmd.Stderr, p.cmd.Env = log, io.MultiWriter(log), p.env
 	p.cmd.SysProcAttr = attributes() // the demo handles Ctrl-C, and stops its children in order
 	if err := p.cmd.Start(); err != nil {
+		log.Close()
 		return err
 	}
 	p.done = make(chan struct{})
@@ -60,6 +71,7 @@ func (ps *processes) start(p *process, program string, args ...string) error {
 		if p.err = p.cmd.Wait(); p.err == nil {
 			p.err = errEnded
 		}
+		log.Close()
 		close(p.done)
 		ps.dead <- p
 	}()
@@ -102,12 +114,12 @@ func (ps *processes) end() {
 	slices.Reverse(all)
 	var wg sync.WaitGroup
 	stop := func(p *process) {
-		p.cmd.Process.Signal(syscall.SIGTERM)
-		p.cmd.Process.Signal(syscall.SIGCONT) // a stopped process cannot handle SIGTERM
+		p.signal(syscall.SIGTERM)
+		p.signal(syscall.SIGCONT) // a stopped process cannot handle SIGTERM
 		select {
 		case <-p.done:
 		case <-time.After(endTime):
-			p.cmd.Process.Kill()
+			p.signal(syscall.SIGKILL)
 			<-p.done
 		}
 	}

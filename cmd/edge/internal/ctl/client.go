@@ -34,8 +34,11 @@ func send(ctx context.Context, method, admin, path, token string, body []byte, v
 		admin = "http://" + admin
 	}
 	admin = strings.TrimSuffix(admin, "/")
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
+	if _, limited := ctx.Deadline(); !limited {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, requestTimeout)
+		defer cancel()
+	}
 	req, err := http.NewRequestWithContext(ctx, method, admin+path, bytes.NewReader(body))
 	if err != nil {
 		return cli.Usagef("%w", err)

@@ -17,11 +17,11 @@ const dnsSettle = 5 * time.Second
 // openDNS opens the DNS listener. The server responds once its Run method is called.
 func openDNS(n *node) (*dns.Server, error) {
 	c, settle := n.config.DNS, time.Duration(0)
-	if n.gossip != nil {
+	if n.gossip != nil && n.restarts.inherited == nil { // after a handover, warmUp has waited already
 		settle = dnsSettle
 	}
 	s, err := dns.New(dns.Config{Listen: c.Listen, Node: n.config.Node, Names: c.Names, TTL: c.TTL, Limit: c.Limit,
-		Settle: settle, Network: dnsNetwork{n}, Locator: n.geo, Logger: n.logger,
+		Settle: settle, Sockets: &n.sockets, Network: dnsNetwork{n}, Locator: n.geo, Logger: n.logger,
 		Challenges: n.challenges.Pending})
 	switch {
 	case errors.Is(err, syscall.EACCES):

@@ -15,24 +15,24 @@ import (
 	"mirrornet/pkg/dns"
 	"mirrornet/pkg/lane"
 	"mirrornet/pkg/rtt"
+	"mirrornet/pkg/sockets"
 )
-
-// shutdownTimeout limits the wait for requests in flight when the node stops.
-const shutdownTimeout = 30 * time.Second
 
 // listeners holds a node's sockets and servers. A disabled listener is nil.
 type listeners struct {
 	http, https, admin *httpListener
 	http3              *http3Listener
 	dns                *dns.Server
-	lane               *lane.Listener     // serves cache hits in front of http
-	public             []*watchedListener // the sockets of http and https
+	lane               *lane.Listener      // serves cache hits in front of http
+	public             []*watchedListener  // the sockets of http and https
+	connections        sockets.Connections // of http, https and admin
 }
 
 // An httpListener is an HTTP server with its socket.
 type httpListener struct {
 	socket net.Listener
 	server *http.Server
+	task   task // accepts connections
 }
 
 // open binds all configured addresses. The caller must call close, even after an error.
@@ -49,6 +49,9 @@ func (l *listeners) open(n *node) (err error) {
 			return fmt.Errorf("listen.https.listen: %w", err)
 		}
 		l.https.server.TLSConfig = n.cert.tls()
+		if err := l.connections.TrackHTTP2(l.https.server); err != nil {
+			return fmt.Errorf("listen.https: %w", err)
+		}
 		if l.http3, err = openHTTP3(n, l.https); err != nil {
 			return err
 		}
@@ -59,30 +62,35 @@ func (l *listeners) open(n *node) (err error) {
 		}
 	}
 	if c.Admin != "" {
-		socket, err := net.Listen("tcp", c.Admin)
+		socket, err := n.sockets.Listen(c.Admin)
 		if err != nil {
 			return fmt.Errorf("admin.listen: %w", err)
 		}
-		l.admin = &httpListener{socket, adminServer(n)}
+		l.admin = l.track(socket, adminServer(n))
 	}
 	return nil
 }
 
 func (l *listeners) openPublic(n *node, address string) (*httpListener, error) {
-	socket, err := net.Listen("tcp", address)
+	socket, err := n.sockets.Listen(address)
 	if err != nil {
 		return nil, err
 	}
 	watched := &watchedListener{Listener: socket, logger: n.logger}
 	l.public = append(l.public, watched)
-	return &httpListener{withProxyProtocol(n, watched), publicServer(n)}, nil
+	return l.track(withProxyProtocol(n, watched), publicServer(n)), nil
+}
+
+func (l *listeners) track(socket net.Listener, server *http.Server) *httpListener {
+	l.connections.Track(server)
+	return &httpListener{socket: socket, server: server}
 }
 
 // serve starts a task for each listener.
 func (l *listeners) serve(t *tasks, n *node) {
-	t.start("listen.http", func(context.Context) error { return ignoreClosed(l.http.server.Serve(l.lane)) })
+	l.http.task = t.start("listen.http", func(context.Context) error { return ignoreClosed(l.http.server.Serve(l.lane)) })
 	if l.https != nil {
-		t.start("listen.https", func(context.Context) error {
+		l.https.task = t.start("listen.https", func(context.Context) error {
 			return ignoreClosed(l.https.server.ServeTLS(rtt.Listen(l.https.socket, n.edge.Closing), "", ""))
 		})
 	}
@@ -90,18 +98,18 @@ func (l *listeners) serve(t *tasks, n *node) {
 		l.http3.serve(t)
 	}
 	if l.dns != nil {
-		t.start("listen.dns", l.dns.Run)
+		t.startExclusive("listen.dns", l.dns.Run)
 	}
 	if l.admin != nil {
-		t.start("admin.listen", func(context.Context) error { return ignoreClosed(l.admin.server.Serve(l.admin.socket)) })
+		l.admin.task = t.start("admin.listen", func(context.Context) error {
+			return ignoreClosed(l.admin.server.Serve(l.admin.socket))
+		})
 	}
 }
 
 // shutdown stops the HTTP servers and waits for public requests in flight. The DNS server keeps running until its task
 // is cancelled, because clients of other regions use it too.
-func (l *listeners) shutdown() error {
-	ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
-	defer cancel()
+func (l *listeners) shutdown(ctx context.Context) error {
 	var https errgroup.Group
 	if l.http3 != nil {
 		https.Go(l.http3.shutdown)
@@ -146,6 +154,7 @@ func adminServer(n *node) *http.Server {
 		ReloadReport: func() (any, error) { return n.reload() },
 		Network:      n.report.operatorsPage, Assets: n.pages.Assets(), Events: n.live.OperatorEvents(),
 		History: n.history,
+		Extra:   map[string]func(*http.Request) error{"/restart": n.restarts.request},
 	})
 	return &http.Server{Handler: handler, ReadHeaderTimeout: 10 * time.Second, MaxHeaderBytes: 64 << 10}
 }
@@ -167,7 +176,7 @@ func publicServer(n *node) *http.Server {
 }
 
 func ignoreClosed(err error) error {
-	if errors.Is(err, http.ErrServerClosed) {
+	if errors.Is(err, http.ErrServerClosed) || errors.Is(err, net.ErrClosed) {
 		return nil
 	}
 	return err

@@ -43,6 +43,7 @@ type node struct {
 	stopTracing func()
 	reloads     reloads
 	sockets     sockets.Set
+	restarts    restarts
 
 	regions *region.Watcher
 	maps    *announce.Follower // region files plus announced regions
@@ -71,6 +72,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (*node, erro
 	}
 	n.report = &reporter{node: n}
 	for _, open := range []func() error{
+		n.openSockets,
 		n.openAccessLog,
 		n.openRegions,
 		n.openAnnouncements,
@@ -159,6 +161,7 @@ func (n *node) openGossip() (err error) {
 	n.gossip, err = gossip.New(gossip.Config{
 		Node: c.Node, Region: c.Region, Advertise: c.Advertise, Logger: n.logger,
 		Listen: c.Gossip, AdvertiseAddr: c.GossipAdvertise, Join: c.Join,
+		Sockets: &n.sockets, Known: n.restarts.knownPeers(),
 		Keys: *n.keys.gossip.Load(), Label: c.Label, Allowed: c.Allow,
 		Revision:    func() string { return n.maps.Map().Revision() },
 		Digest:      n.maps.Digest,

@@ -14,7 +14,7 @@ import (
 )
 
 // Run starts a node and serves until ctx is done, SIGINT or SIGTERM arrives, or a part fails. It then shuts the node
-// down gracefully.
+// down gracefully. It also returns after it has handed its sockets to a new process.
 func Run(ctx context.Context, c settings.Config, version string, logs *observe.Logs) error {
 	limitMemory(MemoryLimit(c.Memory, os.Getenv))
 	n, err := newNode(c, version, logs)
@@ -30,24 +30,30 @@ func Run(ctx context.Context, c settings.Config, version string, logs *observe.L
 	if err := l.open(n); err != nil {
 		return err
 	}
+	n.sockets.CloseUnused(n.logger)
 
 	ctx, restoreSignals := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
 	t := newTasks()
-	shutdown := n.start(t, &l)
-	select {
-	case <-ctx.Done():
-	case <-t.failed:
-	}
+	leave := n.start(t, &l)
+	replaced := serveUntilReplaced(ctx, n, t, &l)
 	restoreSignals() // a second signal kills the process
-	shutdown()
+	if replaced {
+		err = stopAfterHandover(n, t, &l)
+	} else {
+		leave()
+		err = stopServing(n, &l)
+	}
+	if err != nil {
+		n.logger.Warn("aborted requests in flight", "error", err)
+	}
 	return t.stop()
 }
 
-// start runs every part in the background. It returns a function that takes the node out of service.
-func (n *node) start(t *tasks, l *listeners) (shutdown func()) {
+// start runs every part in the background. It returns a function that takes the node out of the network.
+func (n *node) start(t *tasks, l *listeners) (leave func()) {
 	t.start("regions", n.regions.Run)
-	t.start("announcements", n.maps.Run)
-	t.start("drains", n.drains.Run)
+	t.startExclusive("announcements", n.maps.Run)
+	t.startExclusive("drains", n.drains.Run)
 	if c := n.config; c.Regions != "" || c.GeoDatabase != "" || c.ASNDatabase != "" { // a single edge needs no database
 		t.start("geoip", n.geo.Run)
 	}
@@ -58,31 +64,30 @@ func (n *node) start(t *tasks, l *listeners) (shutdown func()) {
 		t.start("memory tier", n.cache.memory.Run)
 	}
 	if n.cert != nil {
-		t.start("certificate", n.cert.Run)
+		t.startExclusive("certificate", n.cert.Run)
 	}
+	n.refresh() // the first probes must include the nodes that claimName found
 	t.start("health", n.health.Run)
 	t.start("edge", n.edge.Run)
 	t.start("reload", n.reloadOnHangup)
-	t.start("history", n.history.Run)
-	events := t.start("events", n.live.Run)
+	t.startExclusive("history", n.history.Run)
+	events := t.startExclusive("events", n.live.Run)
 	var membership task
 	if n.gossip != nil {
-		membership = t.start("gossip", n.gossip.Run)
+		membership = t.startExclusive("gossip", n.gossip.Run)
 	}
+	warmUp(n)
 	l.serve(t, n)
 	n.logServing(l)
 
 	return func() {
 		n.logger.Info("stopping", "node", n.config.Node)
+		n.sockets.Stopping()
 		n.edge.Drain()
-		events.cancel()      // dashboards reconnect to another node
-		if n.gossip != nil { // the clients of a standalone node cannot move, so it does not wait for them
+		events.cancel() // dashboards reconnect to another node
+		if n.gossip != nil {
 			membership.cancel()
 			<-membership.done
-			waitForQuiet(context.Background(), l.public...)
-		}
-		if err := l.shutdown(); err != nil {
-			n.logger.Warn("aborted requests in flight", "error", err)
 		}
 	}
 }

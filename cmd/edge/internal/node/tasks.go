@@ -9,9 +9,10 @@ import (
 
 // tasks runs the background loops of a node. A failure does not cancel the other tasks, so that shutdown stays orderly.
 type tasks struct {
-	group  *errgroup.Group
-	failed <-chan struct{} // closed when a task returns an error
-	all    []task
+	group     *errgroup.Group
+	failed    <-chan struct{} // closed when a task returns an error
+	all       []task
+	exclusive []task
 }
 
 // A task is one background loop.
@@ -38,6 +39,19 @@ func (t *tasks) start(name string, run func(context.Context) error) task {
 		return nil
 	})
 	return started
+}
+
+// startExclusive starts a task that acts for the whole node, so that it must end when a new process takes over.
+func (t *tasks) startExclusive(name string, run func(context.Context) error) task {
+	started := t.start(name, run)
+	t.exclusive = append(t.exclusive, started)
+	return started
+}
+
+func (t *tasks) cancelExclusive() {
+	for _, task := range t.exclusive {
+		task.cancel()
+	}
 }
 
 // stop cancels all tasks, waits for them, and returns the first error.

@@ -1,0 +1,157 @@
+package node
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/netip"
+	"os"
+	"os/signal"
+	"slices"
+	"syscall"
+	"time"
+
+	"mirrornet/pkg/drain"
+	"mirrornet/pkg/edge"
+	"mirrornet/pkg/gossip"
+	"mirrornet/pkg/health"
+)
+
+const (
+	handoverWarmUp  = 3 * time.Second // the old process serves meanwhile
+	activatedWarmUp = time.Second     // clients wait meanwhile
+	maxKnownPeers   = 8               // one responding peer supplies the whole network
+)
+
+// handoverState is passed to the next process, which may be another version.
+type handoverState struct {
+	Peers    []netip.AddrPort // the first node of a network may have no join address
+	Drains   []drain.Drain
+	Revision string // of the region map, with announced regions
+}
+
+// restarts holds a node's part in handovers.
+type restarts struct {
+	inherited *handoverState  // nil without a predecessor
+	requests  chan chan error // each receives the result of one restart
+}
+
+func (n *node) openSockets() error {
+	n.restarts.requests = make(chan chan error)
+	if err := n.sockets.Inherit(); err != nil {
+		return err
+	}
+	if state, ok := n.sockets.Predecessor(); ok {
+		return json.Unmarshal(state, &n.restarts.inherited)
+	}
+	return nil
+}
+
+func (r *restarts) knownPeers() []netip.AddrPort {
+	if r.inherited == nil {
+		return nil
+	}
+	return r.inherited.Peers
+}
+
+// request restarts the node for a client of the admin listener.
+func (r *restarts) request(*http.Request) error {
+	result := make(chan error, 1)
+	select {
+	case r.requests <- result:
+		return <-result
+	case <-time.After(time.Second):
+		return errors.New("the node is already restarting or stopping")
+	}
+}
+
+// livePeers returns the gossip addresses of some other nodes.
+func livePeers(g *gossip.Gossip) (peers []netip.AddrPort) {
+	if g == nil {
+		return nil
+	}
+	for _, m := range g.Nodes() {
+		if !m.Self && m.State == gossip.Alive && len(peers) < maxKnownPeers {
+			peers = append(peers, m.Addr)
+		}
+	}
+	return peers
+}
+
+// warmUp delays serving on inherited sockets until the node can route and cache as its predecessor did.
+func warmUp(n *node) {
+	limit, old := activatedWarmUp, n.restarts.inherited
+	if old != nil {
+		limit = handoverWarmUp
+		if len(livePeers(n.gossip)) == 0 { // otherwise gossip has supplied the drains
+			n.drains.Adopt(old.Drains)
+		}
+	} else if !n.sockets.Activated() {
+		return
+	}
+	for end := time.Now().Add(limit); !isWarm(n) && time.Now().Before(end); {
+		time.Sleep(10 * time.Millisecond)
+	}
+	n.refresh()
+}
+
+func isWarm(n *node) bool {
+	if old := n.restarts.inherited; old != nil && old.Revision != n.maps.Map().Revision() {
+		return false
+	}
+	if n.config.Catalogue != edge.None && n.edge.Status().Catalogue == nil {
+		return false
+	}
+	view := n.health.View()
+	// An origin needs no verdict, because requests try it anyway. This node cannot respond to its own probes yet.
+	return !slices.ContainsFunc(n.edge.Targets(), func(t health.Target) bool {
+		s, probed := view.Status[t.ID]
+		return t.Kind == health.Edge && t.Region != n.config.Region && (!probed || s.State == health.Unknown)
+	})
+}
+
+// serveUntilReplaced reports readiness and handles restart requests. It returns true once a new process has taken over
+// the listeners, and false if ctx ends or a task fails.
+func serveUntilReplaced(ctx context.Context, n *node, t *tasks, l *listeners) bool {
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, syscall.SIGUSR2)
+	defer signal.Stop(signals)
+	if err := n.sockets.Ready(); err != nil {
+		n.logger.Error("cannot report readiness", "error", err)
+	}
+	for {
+		result := make(chan error, 1)
+		select {
+		case <-ctx.Done():
+			return false
+		case <-t.failed:
+			return false
+		case <-signals:
+		case result = <-n.restarts.requests:
+		}
+		if err := startSuccessor(ctx, n); err != nil {
+			n.logger.Error("restart failed; this process keeps serving", "error", err)
+			result <- fmt.Errorf("the old process keeps serving: %w", err)
+			continue
+		}
+		l.endKeepAlive()
+		l.stopAccepting() // the operator's next command must reach the new process
+		result <- nil
+		return true
+	}
+}
+
+func startSuccessor(ctx context.Context, n *node) error {
+	n.logger.Info("restarting", "node", n.config.Node)
+	state, err := json.Marshal(handoverState{livePeers(n.gossip), n.drains.List(), n.maps.Map().Revision()})
+	if err != nil {
+		return err
+	}
+	pid, err := n.sockets.HandOver(ctx, state)
+	if err == nil {
+		n.logger.Info("restarted; the old process finishes its requests", "pid", pid, "old_pid", os.Getpid())
+	}
+	return err
+}

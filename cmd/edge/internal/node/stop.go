@@ -1,0 +1,76 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"mirrornet/pkg/sockets"
+)
+
+const (
+	shutdownTimeout = 30 * time.Second // for requests in flight when the node stops
+	handoverTimeout = 15 * time.Minute // for requests in flight while a new process serves
+	handoverGrace   = 10 * time.Second // for the next request on an open connection
+)
+
+// stopAfterHandover finishes the requests of a process that has a successor. Other nodes see no change.
+func stopAfterHandover(n *node, t *tasks, l *listeners) error {
+	if n.gossip != nil {
+		n.gossip.KeepMembership()
+	}
+	t.cancelExclusive()
+	n.edge.EndStreams()
+	ctx, cancel := context.WithTimeout(context.Background(), handoverTimeout)
+	defer cancel()
+	return errors.Join(l.connections.Drain(ctx, handoverGrace), l.shutdown(ctx))
+}
+
+// stopServing finishes the requests of a node that has left the network.
+func stopServing(n *node, l *listeners) error {
+	activated := n.sockets.Activated()
+	switch {
+	case n.gossip == nil: // the clients of a standalone node cannot move
+	case activated:
+		time.Sleep(quietTime) // later clients wait for the next process
+	default:
+		waitForQuiet(context.Background(), l.public...)
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
+	defer cancel()
+	if activated { // shutdown reports a timeout
+		n.edge.EndStreams()
+		l.endKeepAlive()
+		_ = l.connections.DrainExisting(ctx, sockets.ExitGrace)
+		l.stopAccepting()
+		// A download may have used up ctx, and the clients that were just accepted still need time.
+		ctx, cancel = context.WithTimeout(context.Background(), lastRequestsTimeout(ctx))
+		defer cancel()
+		_ = l.connections.Drain(ctx, sockets.ExitGrace)
+	}
+	return l.shutdown(ctx)
+}
+
+// lastRequestsTimeout returns the time that ctx has left, but at least two seconds.
+func lastRequestsTimeout(ctx context.Context) time.Duration {
+	end, _ := ctx.Deadline()
+	return max(time.Until(end), 2*time.Second)
+}
+
+func (l *listeners) endKeepAlive() {
+	l.lane.Bypass()
+	l.connections.EndKeepAlive()
+}
+
+// stopAccepting closes this process's HTTP sockets. When it returns, l.connections has every accepted connection.
+func (l *listeners) stopAccepting() {
+	if l.http3 != nil {
+		l.http3.task.cancel()
+	}
+	for _, h := range []*httpListener{l.http, l.https, l.admin} {
+		if h != nil {
+			h.socket.Close()
+			<-h.task.done
+		}
+	}
+}
