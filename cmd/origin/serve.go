@@ -25,6 +25,7 @@ type serveConfig struct {
 	sources        sourceList
 	limits         ensembl.Limits
 	rate           limitFlags
+	tracing        tracingFlags
 	gff3Source     string
 	notice, drain  time.Duration
 	access, debug  bool
@@ -75,6 +76,7 @@ func (cfg *serveConfig) addFlags(f *pflag.FlagSet) {
 	f.IntVar(&cfg.limits.PostSequence, "max-post-sequence", 50, "maximum number of items in a POST to /sequence")
 	f.IntVar(&cfg.limits.PostVEP, "max-post-vep", 200, "maximum number of items in a POST to /vep")
 	cfg.rate.add(f)
+	cfg.tracing.add(f)
 	f.StringVar(&cfg.gff3Source, "gff3-source", ".", "GFF3 source column for features whose source is unknown")
 	f.DurationVar(&cfg.notice, "notice", 0, "at shutdown, how long to report not ready before refusing connections")
 	f.DurationVar(&cfg.drain, "drain", 10*time.Second, "at shutdown, how long to wait for requests in flight")
@@ -129,6 +131,11 @@ func serve(ctx context.Context, cfg serveConfig) (err error) {
 	if hc.Rate, err = cfg.rate.config(logger); err != nil {
 		return err
 	}
+	stopTracing, err := cfg.tracing.start(&hc)
+	if err != nil {
+		return err
+	}
+	defer stopTracing()
 	sources, err := cfg.sources.open(ctx, hc)
 	for _, s := range sources {
 		defer s.close()
