@@ -66,6 +66,7 @@ type fleet struct {
 	origin  *url.URL
 	join    []string
 	keyFile string // gossip key file, if any
+	label   string // gossip label
 	nodes   []*testNode
 	ports   int // tried so far
 }
@@ -126,6 +127,7 @@ func (f *fleet) start(t *testing.T, name region.Name, files map[string]string) *
 		Gossip:         netip.MustParseAddrPort(gossip),
 		Join:           slices.Clone(f.join),
 		GossipKeyFile:  f.keyFile,
+		Label:          f.label,
 		TrustedProxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")},
 	}
 	r.config.Advertise = "http://" + r.config.HTTP
