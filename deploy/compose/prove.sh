@@ -2,10 +2,11 @@
 # Proves compose.yaml on a real Docker Engine, without a registry: builds the shipped Dockerfiles, brings the
 # network up, sends requests to its published ports, and injects faults.
 #
-#   sudo ./prove.sh                  needs: docker.io docker-compose (or compose v2) debootstrap python3 curl npm, and Go
-#   PROVE_BASES=DIR sudo -E ./prove.sh   keeps the base system there between runs
-#   PROVE_SECONDS=480                time limit of the run
-#   PROVE_LOGS=DIR                       keeps what the services logged there
+#   sudo ./prove.sh                  lists the Debian packages that it lacks; it also needs Go and the git history
+#   PROVE_BASES=DIR                  keeps the base system and Go's build cache there between runs (use sudo -E)
+#   PROVE_SECONDS=1500               time limit of the run
+#   PROVE_PARTS='faults upgrade features'   the parts to run
+#   PROVE_LOGS=DIR                   keeps what the services logged there
 #   PROVE_DUMPS=DIR                  Ensembl dumps for compose.db.yaml; default: those in shared/ beside the repository
 #
 # The engine runs in namespaces of its own (mounts, processes, network), with its data in a temporary folder:
@@ -44,11 +45,12 @@ within() {
 prepare() {
   [ "$(id -u)" = 0 ] || die "must run as root: sudo $0"
   local missing=()
-  for tool in dockerd containerd docker debootstrap unshare setpriv ip iptables python3 curl npm go; do
+  for tool in dockerd containerd docker debootstrap unshare setpriv ip iptables python3 curl npm go git openssl \
+    pebble gtlsclient; do
     command -v $tool >/dev/null || missing+=("$tool")
   done
   docker compose version >/dev/null 2>&1 || command -v docker-compose >/dev/null || missing+=(docker-compose)
-  [ ${#missing[@]} = 0 ] || die "not installed: ${missing[*]} (Debian: apt-get install docker.io docker-compose debootstrap iproute2 iptables python3 curl npm; Go: go.dev)"
+  [ ${#missing[@]} = 0 ] || die "not installed: ${missing[*]} (Debian: apt-get install docker.io docker-compose debootstrap iproute2 iptables python3 curl npm git openssl pebble ngtcp2-client; Go: go.dev)"
 
   # A copy of exactly what git would give, so that the proof leaves nothing in the tree.
   mkdir -p "$work/src"
@@ -65,7 +67,12 @@ prepare() {
   (cd "$work" && npm pack --silent "@ip-location-db/$name@$version" >/dev/null) || die "npm pack failed"
   mv "$work/ip-location-db-$name-$version.tgz" "$work/npm/@ip-location-db/$name/-/$name-$version.tgz"
 
-  local bases=${PROVE_BASES:-$work}
+  say "programs: the released version, and a build cache for the images"
+  mkdir "$work/released"
+  git -C "$root" archive "$(cat "$root/pkg/mirrortest/compat/released.txt")" | tar -x -C "$work/released"
+  compile "$work/released" released
+  compile "$work/src" dev
+
   if [ ! -e "$bases/$suite-curl.tar" ]; then
     say "base system: debootstrap $suite"
     debootstrap --variant=minbase --include=ca-certificates,curl,memcached "$suite" "$work/base" "${DEBIAN_MIRROR:-http://deb.debian.org/debian}" \
@@ -75,6 +82,11 @@ prepare() {
   else
     mkdir -p "$work/base" && tar -x -C "$work/base" -f "$bases/$suite-curl.tar"
   fi
+}
+
+compile() { # FOLDER VERSION, with the flags of the Dockerfiles
+  GOCACHE=$bases/go-build CGO_ENABLED=0 GOFLAGS=-trimpath \
+    go build -C "$1" -ldflags="-s -w -X main.version=$2" -o bin/ ./cmd/edge ./cmd/origin || die "$2 does not compile"
 }
 
 cleanup() {
@@ -95,14 +107,15 @@ outside() {
   work=$(mktemp -d /tmp/mirrornet-prove.XXXXXX) cgroup=mirrornet-prove-$$ inner=
   trap cleanup EXIT
   trap 'say interrupted; exit 130' INT TERM HUP
+  bases=$(realpath -m "${PROVE_BASES:-$work}")
   prepare
-  export work cgroup began_at=$SECONDS
+  export work bases cgroup began_at=$SECONDS
   GOROOT=$(go env GOROOT) GOMODCACHE=$(go env GOMODCACHE)
   export GOROOT GOMODCACHE
   setpriv --pdeathsig KILL unshare --mount --net --pid --fork --kill-child --mount-proc --propagation private \
     bash "$here/prove.sh" --inside &
   inner=$!
-  local limit=${PROVE_SECONDS:-480} status=0
+  local limit=${PROVE_SECONDS:-1500} status=0
   while kill -0 $inner 2>/dev/null; do
     [ $SECONDS -lt "$limit" ] || die "not done after $limit s"
     sleep 1
@@ -143,11 +156,12 @@ docker_answers() { docker info >/dev/null 2>&1; }
 
 make_bases() {
   # One base system stands in for both images; Go comes from this machine as it would lie in the official image.
-  mkdir -p "$work/base/usr/local/go"
+  mkdir -p "$work/base/usr/local/go" "$work/base/root/.cache/go-build"
+  mount --bind "$bases/go-build" "$work/base/root/.cache/go-build"
   mount --bind "$GOROOT" "$work/base/usr/local/go"
   tar -c -C "$work/base" . | docker import -c 'ENV PATH=/usr/local/go/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin' \
     -c 'ENV GOTOOLCHAIN=local' - $go_image >/dev/null
-  umount "$work/base/usr/local/go"
+  umount "$work/base/usr/local/go" "$work/base/root/.cache/go-build"
   tar -c -C "$work/base" . | docker import - $memcached_image >/dev/null
   pass "base images $go_image and $memcached_image are there"
 
@@ -191,6 +205,19 @@ inside() {
   start_engine
   make_bases
   build
+  local part
+  for part in ${PROVE_PARTS:-faults upgrade features}; do
+    case $part in
+      faults) faults ;;
+      upgrade) rolling_upgrade ;;
+      features) features ;;
+      *) die "PROVE_PARTS: $part is no part; write faults, upgrade or features" ;;
+    esac
+  done
+}
+
+faults() {
+  cd "$work/src/deploy/compose"
   "${compose[@]}" up -d >"$work/up.log" 2>&1 || { tail -20 "$work/up.log"; die "compose up failed"; }
   # shellcheck disable=SC2086  # a list of words
   check "two origins, three edges and three memcacheds are healthy" within 120 healthy $all
@@ -222,7 +249,7 @@ report() {
 }
 
 case ${1:-} in
-  --inside) . "$here/prove.checks.sh"; inside ;;
+  --inside) for file in checks upgrade features; do . "$here/prove.$file.sh"; done; inside ;;
   '') outside ;;
   *) sed -n '2,14s/^# \{0,1\}//p' "$0"; exit 2 ;;
 esac
