@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -344,6 +345,9 @@ func TestSettingsAreDocumented(t *testing.T) {
 	for _, f := range new(document).all() {
 		if !strings.Contains(string(page), "\n| `"+f.path+"` |") {
 			t.Errorf("the table in docs/deploy.md has no row for %s", f.path)
+		}
+		if regexp.MustCompile("\n[|] `"+f.path+"` .*[|] yes [|]\n").Match(page) != Reloadable(f.path) {
+			t.Errorf("the reload column in docs/deploy.md is wrong for %s", f.path)
 		}
 	}
 }
