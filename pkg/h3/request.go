@@ -29,11 +29,11 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusContinue)
 	}
 	adapted := *r
-	b := &body{Reader: r.Body, request: r, trailer: r.Trailer}
+	b := &body{Reader: r.Body, request: r, trailer: r.Trailer, stream: http.NewResponseController(w)}
 	adapted.Body = b
 	// quic-go reports an unknown length for every request without Content-Length. A GET with a body is not cacheable.
 	if r.ContentLength < 0 && r.Method != http.MethodPost && r.Method != http.MethodPut && r.Method != http.MethodPatch {
-		switch err := b.peek(http.NewResponseController(w)); err {
+		switch err := b.peek(); err {
 		case nil:
 		case io.EOF:
 			adapted.Body, adapted.ContentLength = http.NoBody, 0
@@ -49,6 +49,7 @@ type body struct {
 	io.Reader
 	request *http.Request
 	trailer http.Header
+	stream  *http.ResponseController
 }
 
 func (b *body) Read(p []byte) (int, error) {
@@ -60,12 +61,13 @@ func (b *body) Read(p []byte) (int, error) {
 	return n, err
 }
 
-func (b *body) Close() error { return b.request.Body.Close() }
+// Close interrupts reads. quic-go's Close would send H3_REQUEST_CANCELLED, and the client might discard the response.
+func (b *body) Close() error { return b.stream.SetReadDeadline(time.Now()) }
 
 // peek waits for the first byte without consuming it. If the body is empty, it returns io.EOF.
-func (b *body) peek(stream *http.ResponseController) error {
-	stream.SetReadDeadline(time.Now().Add(bodyStartTimeout))
-	defer stream.SetReadDeadline(time.Time{})
+func (b *body) peek() error {
+	b.stream.SetReadDeadline(time.Now().Add(bodyStartTimeout))
+	defer b.stream.SetReadDeadline(time.Time{})
 	first := make([]byte, 1)
 	if _, err := io.ReadFull(b.Reader, first); err != nil {
 		return err

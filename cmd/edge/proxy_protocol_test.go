@@ -1,0 +1,129 @@
+package main
+
+import (
+	"crypto/tls"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/netip"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"mirrornet/cmd/edge/internal/edgetest"
+)
+
+// startBalancer runs nginx, which connects to target from 127.0.0.2 with the PROXY protocol.
+func startBalancer(t *testing.T, listen, target string) {
+	const module = "/usr/lib/nginx/modules/ngx_stream_module.so"
+	if _, err := os.Stat(module); err != nil {
+		t.Skip("libnginx-mod-stream is not installed")
+	}
+	dir := t.TempDir()
+	edgetest.WriteFile(t, filepath.Join(dir, "conf"), fmt.Appendf(nil, `load_module %s;
+		daemon off; master_process off; pid pid; events {}
+		stream { server { listen %s; proxy_pass %s; proxy_bind 127.0.0.2; proxy_protocol on; } }`, module, listen, target))
+	nginx := exec.CommandContext(t.Context(), "/usr/sbin/nginx", "-p", dir, "-c", "conf", "-e", "stderr")
+	nginx.Stderr = t.Output()
+	if err := nginx.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { nginx.Wait() })
+	waitUntilTrue(t, "nginx listens", func() bool {
+		c, err := net.Dial("tcp", listen)
+		return err == nil && c.Close() == nil
+	})
+}
+
+func waitUntilTrue(t *testing.T, name string, condition func() bool) {
+	t.Helper()
+	for tick, end := time.Tick(10*time.Millisecond), time.Now().Add(30*time.Second); !condition(); {
+		if (<-tick).After(end) {
+			t.Fatal("timeout: " + name)
+		}
+	}
+}
+
+func clientAt(address string, trust *tls.Config) *http.Transport {
+	dialer := &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(address)}}
+	return &http.Transport{DialContext: dialer.DialContext, TLSClientConfig: trust.Clone(), ForceAttemptHTTP2: true,
+		DisableKeepAlives: true}
+}
+
+// balancedNetwork starts asia behind nginx, and europe, which serves 127.0.0.9. It returns asia and nginx's addresses.
+func balancedNetwork(t *testing.T) (asia served, front map[string]string, trust *tls.Config) {
+	c, trust := protocolConfig(t)
+	edgetest.WriteFile(t, filepath.Join(c.Regions, "europe.yaml"), []byte("url: https://europe.test\n"+
+		"http_url: http://europe.test\nlocation: {lat: 52, lon: 0}\nserves: {networks: [127.0.0.9/32]}\n"))
+	c.HTTPS, c.ProxyProtocol = "127.0.0.1:0", []netip.Prefix{netip.MustParsePrefix("127.0.0.2/32")}
+	var ports fleet
+	run := func() served {
+		c.HTTP, c.Gossip = ports.free(t), netip.MustParseAddrPort(ports.free(t))
+		c.Advertise = "http://" + c.HTTP
+		return start(t, c)
+	}
+	asia = run()
+	c.Node, c.Region, c.Join = "europe-1", "europe", []string{c.Gossip.String()}
+	run()
+	front = map[string]string{"http": ports.free(t), "https": ports.free(t)}
+	startBalancer(t, front["http"], asia.http)
+	startBalancer(t, front["https"], asia.https)
+	return asia, front, trust
+}
+
+func TestClientAddressAndSchemeBehindNginx(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: starts nginx and two nodes")
+	}
+	asia, front, trust := balancedNetwork(t)
+	european, asian := clientAt("127.0.0.9", trust), clientAt("127.0.0.8", trust)
+	for scheme, address := range front {
+		base, europe := scheme+"://"+address, scheme+"://europe.test"
+		waitUntilTrue(t, "redirect to "+europe, func() bool {
+			resp, _ := getVia(t, european, base+"/r", "Host", "rest.test", "Sec-Fetch-Mode", "navigate", "Accept", "text/html")
+			return resp.Header.Get("Location") == europe+"/r"
+		})
+		if resp, _ := getVia(t, european, base+"/a"); !strings.Contains(resp.Header.Get("Link"), europe) {
+			t.Errorf("%s: Link %s", scheme, resp.Header.Get("Link"))
+		}
+		for path, want := range map[string]string{"/-/route": `"127.0.0.9"`, "/-/network": europe,
+			"/.well-known/mirrors.json": `"http://europe.test"`} {
+			if _, body := getVia(t, european, base+path); !strings.Contains(body, want) {
+				t.Errorf("%s lacks %s", base+path, want)
+			}
+		}
+	}
+	for nearest, client := range map[string]*http.Transport{"europe": european, "asia": asian} {
+		client.DisableKeepAlives = false
+		waitUntilTrue(t, "lane hit for "+nearest, func() bool {
+			resp, _ := getVia(t, client, "http://"+front["http"]+"/a")
+			return strings.HasSuffix(resp.Header.Get("Server-Timing"), "lane") && resp.Header.Get("Mirror-Nearest") == nearest
+		})
+		client.CloseIdleConnections()
+	}
+
+	balancer := clientAt("127.0.0.2", trust)
+	for scheme, address := range map[string]string{"http": asia.http, "https": asia.https} {
+		slow, err := balancer.DialContext(t.Context(), "tcp", address)
+		if err != nil {
+			t.Fatal(err)
+		}
+		io.WriteString(slow, "PROXY TCP4 ")
+		if _, body := getVia(t, balancer, scheme+"://"+address+"/-/route"); !strings.Contains(body, `"127.0.0.2"`) {
+			t.Errorf("probe without a header: %q", body)
+		}
+		io.WriteString(slow, "192.0.2.1 192.0.2.2 1 2\r\n")
+		if scheme == "https" {
+			slow = tls.Client(slow, &tls.Config{RootCAs: trust.RootCAs, ServerName: "127.0.0.1"})
+		}
+		io.WriteString(slow, "GET /-/route HTTP/1.0\r\n\r\n")
+		if response, err := io.ReadAll(slow); !strings.Contains(string(response), "192.0.2.1") {
+			t.Errorf("slow sender: %q, %v", response, err)
+		}
+		slow.Close()
+	}
+}
