@@ -1,0 +1,181 @@
+package main
+
+import (
+	"crypto/tls"
+	"encoding/json"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/miekg/dns"
+
+	"mirrornet/cmd/edge/internal/edgetest"
+	"mirrornet/cmd/edge/internal/settings"
+	"mirrornet/pkg/edge"
+	"mirrornet/pkg/region"
+)
+
+// acmeNode prepares a node with a name server and automatic certificates. It does not start the node.
+func acmeNode(t *testing.T, f *fleet, ca *pebble, name region.Name) *testNode {
+	gossip, listen := f.free(t), f.free(t)
+	n := &testNode{t: t, log: &lockedBuffer{}, config: settings.Config{
+		Node: string(name) + "-1", Region: name, Regions: t.TempDir(), State: t.TempDir(),
+		HTTP: listen, Advertise: "http://" + listen, HTTPS: f.free(t), Admin: f.free(t), ACME: ca.account,
+		DNS:       settings.DNS{Listen: f.free(t), Names: []string{"ns.example.test"}},
+		Addresses: []netip.Addr{netip.MustParseAddr("127.0.0.1")},
+		Origins:   []*url.URL{f.origin}, Catalogue: edge.None, Memory: 8 << 20,
+		Gossip: netip.MustParseAddrPort(gossip), Join: slices.Clone(f.join), GossipKeyFile: filepath.Join(t.TempDir(), "key"),
+	}}
+	f.join = append(f.join, gossip)
+	edgetest.WriteFile(t, n.config.GossipKeyFile, []byte("MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=\n"))
+	n.write("network.yaml", networkFile)
+	n.write("europe.yaml", europeFile)
+	n.write("asia.yaml", asiaFile)
+	return n
+}
+
+// shows waits until a page of the admin listener contains want.
+func (r *testNode) shows(path, want string) {
+	r.t.Helper()
+	r.within(time.Minute, path, func() error { return contains(r.get(r.config.Admin, path), want) })
+}
+
+// makeDue checks the renewal time of a stopped node's saved certificate and moves it to now.
+func makeDue(t *testing.T, n *testNode, host string) {
+	t.Helper()
+	files, _ := filepath.Glob(filepath.Join(n.config.State, "acme/*/certificate-"+host+".*"))
+	if len(files) != 1 {
+		t.Fatalf("saved certificates of %s: %v", host, files)
+	}
+	data, _ := os.ReadFile(files[0])
+	var saved struct{ Due time.Time }
+	if err := json.Unmarshal(data, &saved); err != nil || time.Until(saved.Due).Round(30*time.Minute) != 2*time.Hour {
+		t.Fatalf("a certificate for 3 hours is due at %s: %v", saved.Due, err)
+	}
+	text := strings.Replace(string(data), saved.Due.Format(time.RFC3339Nano), time.Now().Format(time.RFC3339), 1)
+	edgetest.WriteFile(t, files[0], []byte(text))
+}
+
+func TestACMENetwork(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: orders certificates from pebble")
+	}
+	f := newFleet(t)
+	ca := startPebble(t, f)
+	europe, asia, africa := acmeNode(t, f, ca, "europe"), acmeNode(t, f, ca, "asia"), acmeNode(t, f, ca, "africa")
+	ca.nameServers.Store(&[]string{europe.config.DNS.Listen, asia.config.DNS.Listen})
+
+	t.Log("nodes that start together order each certificate once")
+	europe.run()
+	asia.run()
+	for _, host := range []string{"rest", "europe", "ASIA"} {
+		if ca.serves(europe, host, "") != ca.serves(asia, host, "") {
+			t.Errorf("the nodes have different certificates for %s", host)
+		}
+	}
+	ca.wantIssued(3)
+
+	t.Log("a region without a name server is announced later")
+	africa.config.DNS = settings.DNS{}
+	africa.write("africa.yaml", africaFile)
+	africa.run()
+	ca.serves(europe, "africa", "")
+	old := ca.serves(africa, "asia", "")
+	ca.wantIssued(4)
+
+	t.Log("that region renews the certificate of a stopped region, with the shared account")
+	stopAll(asia, africa)
+	ca.nameServers.Store(&[]string{europe.config.DNS.Listen})
+	makeDue(t, africa, "asia")
+	africa.config.ACME.KeyID = "" // pebble would refuse a new account
+	africa.run()
+	renewed := ca.serves(europe, "asia", old)
+	ca.wantIssued(5)
+
+	t.Log("the stopped region returns while the authority is down")
+	ca.stop()
+	asia.run()
+	if got := ca.serves(asia, "asia", old); got != renewed {
+		t.Errorf("serial number %s, want %s", got, renewed)
+	}
+	stopAll(europe, asia, africa)
+}
+
+func stopAll(nodes ...*testNode) {
+	var wg sync.WaitGroup
+	for _, n := range nodes {
+		wg.Go(n.stop)
+	}
+	wg.Wait()
+}
+
+func TestACMEStandalone(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: orders certificates from pebble")
+	}
+	f := newFleet(t)
+	ca := startPebble(t, f)
+	n := acmeNode(t, f, ca, "europe")
+	n.config.Gossip = netip.AddrPort{}
+	ca.nameServers.Store(&[]string{n.config.DNS.Listen})
+
+	t.Log("the first hostname fails validation, and nothing can be saved")
+	ca.undelegated.Store(new("europe.example.test"))
+	obstacle := filepath.Join(n.config.State, "acme")
+	edgetest.WriteFile(t, obstacle, nil)
+	n.run()
+	ca.serves(n, "rest", "")
+	ca.serves(n, "asia", "")
+	n.shows("/readyz?verbose", "europe.example.test has no certificate yet; next order at")
+	n.shows("/readyz?verbose", "cannot save certificates")
+	n.shows("/metrics", "mirrornet_certificates_missing 1")
+	caa, err := dns.Exchange(new(dns.Msg).SetQuestion("rEsT.example.test.", dns.TypeCAA), n.config.DNS.Listen)
+	if err != nil || caa.Rcode != dns.RcodeSuccess || !caa.Authoritative || len(caa.Answer) != 0 {
+		t.Errorf("CAA: %v, %v", caa, err)
+	}
+
+	t.Log("a reload retries the order")
+	ca.undelegated.Store(nil)
+	os.Remove(obstacle)
+	resp, err := http.Post("http://"+n.config.Admin+"/reload", "", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	resp.Body.Close()
+	ca.serves(n, "europe", "")
+	ca.wantIssued(3)
+	if leaf := withoutSNI(t, n).PeerCertificates[0]; leaf.VerifyHostname("europe.example.test") != nil {
+		t.Errorf("without SNI: %v", leaf.DNSNames)
+	}
+
+	t.Log("the node restarts while the authority is down, with a certificate file for other names")
+	n.stop()
+	ca.stop()
+	cert, key := edgetest.NewAuthority(t).Pair(time.Now().Add(time.Hour))
+	n.config.CertFile = filepath.Join(t.TempDir(), "pair.pem")
+	n.config.CertKeyFile = n.config.CertFile
+	edgetest.WriteFile(t, n.config.CertFile, append(cert, key...))
+	n.run()
+	ca.serves(n, "rest", "")
+	n.shows("/metrics", "mirrornet_certificate_warnings 0")
+	if leaf := withoutSNI(t, n).PeerCertificates[0]; leaf.VerifyHostname("127.0.0.1") != nil {
+		t.Errorf("without SNI, with a file: %v", leaf.DNSNames)
+	}
+}
+
+func withoutSNI(t *testing.T, n *testNode) tls.ConnectionState {
+	t.Helper()
+	conn, err := tls.Dial("tcp", n.config.HTTPS, &tls.Config{InsecureSkipVerify: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	return conn.ConnectionState()
+}

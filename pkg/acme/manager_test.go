@@ -1,0 +1,156 @@
+package acme
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+)
+
+func TestManyNodesOrderOnce(t *testing.T) {
+	simulate(t, func(s *simulation) {
+		for i := range 12 {
+			s.start(fmt.Sprint(i), nil)
+		}
+		s.after(30*time.Second, 2)
+		s.after(2*lifetime/3, 4)
+	})
+}
+
+func TestTakeover(t *testing.T) {
+	simulate(t, func(s *simulation) {
+		first := s.start("first", func(n *testNode) { n.delay = time.Hour })
+		time.Sleep(time.Second)
+		s.start("second", nil)
+		time.Sleep(time.Minute)
+		s.wantOrders(1)
+		first.stop()
+		s.after(10*time.Second, 3)
+	})
+}
+
+func TestUnreadablePeerOnlyDelaysOrders(t *testing.T) {
+	simulate(t, func(s *simulation) {
+		s.start("first", nil)
+		s.after(10*time.Second, 2)
+		s.start("rotating", func(n *testNode) { n.keys = append(n.keys, []byte("next")) })
+		s.after(time.Second, 2)
+		s.start("stranger", func(n *testNode) { n.keys = [][]byte{[]byte("other")} })
+		time.Sleep(peerTimeout)
+		s.wantOrders(2)
+		s.after(time.Minute, 4)
+	})
+}
+
+func TestNodesShareRetryTimes(t *testing.T) {
+	simulate(t, func(s *simulation) {
+		for i := range 3 {
+			s.start(fmt.Sprint(i), func(n *testNode) { n.err = refusal{errors.New("NXDOMAIN")} })
+		}
+		time.Sleep(3 * time.Minute)
+		s.wantOrders(4) // each name at once and after a minute
+	})
+}
+
+func TestRetryDelays(t *testing.T) {
+	for err, want := range map[error]string{
+		refusal{errBusy}: "[1m0s 4m0s 16m0s 1h0m0s 1h0m0s 1h0m0s 1h0m0s 1h0m0s 1h0m0s]",
+		errBusy:          "[5s 10s 20s 40s 1m20s 2m40s 5m20s 10m0s 10m0s]",
+	} {
+		var r record
+		var delays []time.Duration
+		for now := time.Now(); len(delays) < 9; {
+			r = r.failedAgain(err, now)
+			delays = append(delays, r.Due.Sub(now))
+		}
+		if got := fmt.Sprint(delays); got != want {
+			t.Errorf("%T: got %s, want %s", err, got, want)
+		}
+	}
+}
+
+func TestSuggestedRenewal(t *testing.T) {
+	simulate(t, func(s *simulation) {
+		s.start("a", func(n *testNode) { n.advice = time.Now().Add(20 * time.Second) })
+		s.after(10*time.Second, 2)
+		s.after(time.Minute, 4)
+	})
+}
+
+func TestRestart(t *testing.T) {
+	simulate(t, func(s *simulation) {
+		first := s.start("a", nil)
+		s.after(10*time.Second, 2)
+		sealed := first.manager.Respond(topicRecord + recordID(kindCertificate, "a.test"))
+		if sealed == nil || bytes.Contains(sealed, []byte("PRIVATE")) {
+			s.t.Errorf("the record is not sealed: %q", sealed)
+		}
+		first.stop()
+		file := filepath.Join(first.manager.disk.dir, "certificate-a.test.json")
+		if info, err := os.Stat(file); err != nil || info.Mode().Perm() != 0o600 {
+			s.t.Fatal(info, err)
+		}
+		os.Truncate(file, 100)
+		second := s.start("a", func(n *testNode) { n.config.Dir = first.config.Dir })
+		s.after(10*time.Second, 3) // only the damaged file is replaced
+		second.stop()
+		s.start("a", func(n *testNode) { n.config.Dir, n.config.Directory = first.config.Dir, "https://127.0.0.1/other" })
+		s.after(time.Millisecond, 4) // the previous CA's certificates are in use
+		s.after(10*time.Second, 5)
+	})
+}
+
+func TestChallengeWaitsForNameServers(t *testing.T) {
+	for _, test := range []struct {
+		name string
+		lags []time.Duration
+		took time.Duration
+		want error
+	}{
+		{"no server", nil, 0, errNoNameServer},
+		{"slow server", []time.Duration{0, 9 * time.Second}, 9 * time.Second, nil},
+		{"server without the name", []time.Duration{0, time.Hour}, peerTimeout, errNotServed},
+	} {
+		simulate(t, func(s *simulation) {
+			begin := time.Now()
+			for _, lag := range test.lags {
+				s.start(lag.String(), func(n *testNode) {
+					n.config.Challenges = NewChallenges(n, func() map[string][]string {
+						if time.Since(begin) < lag {
+							return nil
+						}
+						return n.config.Challenges.Pending()
+					})
+				})
+			}
+			c := s.start("ordering", nil).config.Challenges
+			c.publish("a.test", "value")
+			err := c.wait(context.Background(), "a.test", "value")
+			if took := time.Since(begin); !errors.Is(err, test.want) || took < test.took || took > test.took+3*time.Second {
+				s.t.Errorf("%s: %v after %s", test.name, err, took)
+			}
+		})
+	}
+}
+
+func FuzzRecord(f *testing.F) {
+	f.Add([]byte(`{"kind":"failure","name":"a.test","errors":-1}`))
+	f.Add([]byte(`{"kind":"../account","name":"shared"}`))
+	f.Add([]byte(`{"kind":"certificate","name":"a.test","text":""}`))
+	f.Fuzz(func(t *testing.T, data []byte) {
+		r, err := decodeRecord(data)
+		if err != nil {
+			return
+		}
+		if path := (&disk{dir: "state"}).path(r); filepath.Dir(path) != "state" {
+			t.Errorf("the record would be saved as %s", path)
+		}
+		if now := time.Now(); !r.failedAgain(errBusy, now).Due.After(now) {
+			t.Error("the retry has no delay")
+		}
+	})
+}
