@@ -63,8 +63,9 @@ func (n *node) start(t *tasks, l *listeners) (leave func()) {
 	if n.cache.memory != nil {
 		t.start("memory tier", n.cache.memory.Run)
 	}
+	stopOrders := func() {}
 	if n.cert != nil {
-		t.startExclusive("certificate", n.cert.Run)
+		stopOrders = t.startExclusive("certificate", n.cert.Run).cancel
 	}
 	n.refresh() // the first probes must include the nodes that claimName found
 	t.start("health", n.health.Run)
@@ -84,6 +85,7 @@ func (n *node) start(t *tasks, l *listeners) (leave func()) {
 		n.logger.Info("stopping", "node", n.config.Node)
 		n.sockets.Stopping()
 		n.edge.Drain()
+		stopOrders()    // a node that has left cannot coordinate its certificate orders
 		events.cancel() // dashboards reconnect to another node
 		if n.gossip != nil {
 			membership.cancel()
