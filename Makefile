@@ -6,7 +6,7 @@ GOFLAGS_BUILD = -trimpath -ldflags "-X main.version=$(VERSION)"
 FUZZTIME ?= 10s
 GO_NEEDED = $(shell sed -n 's/^go //p' go.mod)
 
-.PHONY: help go-version build package install uninstall prove-package bin/demo run edge test quick test-all check tools formatted compiled lint vet staticcheck compat conformance keys bench bench-origin bench-vep screenshots e2e-world fuzz cover clean
+.PHONY: help go-version build package install uninstall prove-package bin/demo run edge test quick test-all check tools formatted compiled lint vet staticcheck compat conformance keys restarts bench bench-origin bench-vep screenshots e2e-world fuzz cover clean
 
 help: ## print this list
 	@grep -E '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9-]+):.*## /\1\t/' | awk -F'\t' '{printf "  make %-13s %s\n", $$1, $$2}'
@@ -102,6 +102,9 @@ pkg/conformance/node_modules: pkg/conformance/package-lock.json
 
 conformance: build pkg/conformance/node_modules ## the public HTTP cache tests against bin/edge, with memcached and without (SUITE=FOLDER: a newer copy of them)
 	go run ./pkg/conformance -write -v $(if $(SUITE),-suite '$(SUITE)')
+
+restarts: ## 20 restarts of a node under 1,000 requests a second, by handover and by socket activation
+	go test ./cmd/edge -run TestRestartUnderLoad -count 1 -v -restarts 20
 
 PAIRS ?= 1000000
 keys: ## PAIRS (default a million) cases of equal and unequal requests through an edge, with the origin as oracle

@@ -1,0 +1,89 @@
+package main
+
+import (
+	"bufio"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/quic-go/quic-go/http3"
+)
+
+func (r *restartRig) restartCommand(wantCode int, want string) {
+	r.t.Helper()
+	var out strings.Builder
+	code := run([]string{"restart", "--admin", r.config.Admin}, &out, &out)
+	if code != wantCode || !strings.Contains(out.String(), want) {
+		r.t.Fatalf("exit code %d, want %d and %q:\n%s", code, wantCode, want, &out)
+	}
+	r.check(r.http1Sender("GET", false, false)())
+}
+
+func TestFailedRestartKeepsServing(t *testing.T) {
+	r := newRestartRig(t, false)
+	good, err := os.ReadFile(r.file)
+	r.check(err)
+	for want, text := range map[string]string{
+		"orgins":                 strings.Replace(string(good), "origins", "orgins", 1),
+		"address already in use": strings.Replace(string(good), r.https, r.europe.config.HTTP, 1),
+	} {
+		r.check(os.WriteFile(r.file, []byte(text), 0o644))
+		r.restartCommand(1, want)
+	}
+	r.check(os.WriteFile(r.file, good, 0o644))
+	for want, text := range map[string]string{"exec format error": "cut off", "exit status 3": "#!/bin/sh\nexit 3\n"} {
+		r.check(os.Remove(r.program))
+		r.check(os.WriteFile(r.program, []byte(text), 0o755))
+		r.restartCommand(1, want)
+	}
+	r.installProgram()
+	r.restartCommand(0, "restarted")
+}
+
+func TestHandoverKeepsClientsAndState(t *testing.T) {
+	r := newRestartRig(t, false)
+	first := r.pid
+	r.command("drain", "europe", "--for", "1h", "--why", "new disks")
+	r.within(time.Minute, "the drain spreads", func() error { return contains(r.europe.command("regions"), "new disks") })
+	silent, err := net.Dial("tcp", r.config.HTTP)
+	r.check(err)
+	defer silent.Close()
+	var downloads []*http.Response
+	for _, base := range []string{"http://" + r.config.HTTP, "https://" + r.https} {
+		response, err := r.client(false, true).Get(base + "/download")
+		r.check(err)
+		downloads = append(downloads, response)
+	}
+
+	r.restartCommand(0, "restarted")
+	io.WriteString(silent, "GET /a HTTP/1.1\r\nHost: asia.example.test\r\n\r\n")
+	r.check(expectHello(http.ReadResponse(bufio.NewReader(silent), nil)))
+	http.DefaultClient.CloseIdleConnections()
+	r.check(contains(r.command("members"), "europe-1"))
+	r.check(contains(r.command("regions"), "new disks"))
+
+	r.europe.stop() // now only the handover can supply the drain
+	r.restartCommand(0, "restarted")
+	r.check(contains(r.command("regions"), "new disks"))
+	r.finishDownload()
+	for _, response := range downloads {
+		r.check(expectHello(response, nil))
+	}
+	quic := &http3.Transport{TLSClientConfig: r.tls}
+	defer quic.Close()
+	r.within(time.Minute, "HTTP/3 works", func() error {
+		return expectHello((&http.Client{Transport: quic}).Get("https://" + r.https + "/a"))
+	})
+	r.within(time.Minute, "the first process exits", func() error {
+		if syscall.Kill(first, 0) == nil {
+			return errors.New("it is running")
+		}
+		return nil
+	})
+}
