@@ -1,0 +1,37 @@
+package proxied
+
+import (
+	"net"
+	"net/http"
+	"testing"
+	"time"
+
+	"mirrornet/pkg/lane"
+	"mirrornet/pkg/rtt"
+)
+
+type fixedListener struct {
+	net.Listener
+	conn net.Conn
+}
+
+func (l fixedListener) Accept() (net.Conn, error) { return l.conn, nil }
+
+func TestOnlyDirectConnectionsAreMeasured(t *testing.T) {
+	for trusted, want := range map[string]int{"127.0.0.0/8": 0, "10.0.0.0/8": 2} {
+		_, accepted := connect(t, trusted, time.Minute)
+		socket, measured := fixedListener{conn: accepted}, 0
+		measure := func(*net.TCPConn) { measured++ }
+		plain, err := lane.Wrap(socket, new(http.Server), lane.Config{Table: new(lane.Table), Closing: measure})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, l := range []net.Listener{plain, rtt.Listen(socket, measure)} {
+			c, _ := l.Accept()
+			c.Close()
+		}
+		if measured != want {
+			t.Errorf("trusting %s: %d measurements, want %d", trusted, measured, want)
+		}
+	}
+}
