@@ -127,7 +127,9 @@ func (s *Store) prune(now int64) {
 	if total <= maxSamples && len(s.runs) <= maxRuns {
 		return
 	}
-	for _, r := range slices.SortedFunc(maps.Values(s.runs), func(a, b *run) int { return cmp.Compare(a.end(), b.end()) }) {
+	for _, r := range slices.SortedFunc(maps.Values(s.runs), func(a, b *run) int {
+		return cmp.Compare(a.end(), b.end())
+	}) {
 		if r.runID != s.own && (total > maxSamples || len(s.runs) > maxRuns) {
 			total -= r.size()
 			delete(s.runs, r.runID)

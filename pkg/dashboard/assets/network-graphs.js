@@ -24,14 +24,15 @@ function axis() {
   return {start: +start, step: +step, last: +last, index};
 }
 
-// rows returns the values at a step, highest first: those of the legend's regions, and the highest of the others.
+// rows returns the values at a step, highest first: those of the coloured regions, and the extremes of the grey ones.
 function rows(graph, index) {
   const values = new Map(
     [...graph.querySelectorAll('[data-values]')].map((g) => [g.dataset.key, g.dataset.values.split(',')[index]]),
   );
-  const pens = new Map([...document.querySelectorAll('#pens [data-key]')].map((li) => [li.dataset.key, li]));
+  const pens = new Map([...document.querySelectorAll('#pens li:not(:has(.grey))')].map((li) => [li.dataset.key, li]));
   const byValue = (a, b) => (values.get(b) || -1) - (values.get(a) || -1);
-  const others = [...values.keys()].filter((name) => !pens.has(name)).sort(byValue);
+  const others = [...values.keys()].filter((name) => !pens.has(name) && values.get(name)).sort(byValue);
+  if (graph.id === 'graph-hits') others.reverse(); // a low hit ratio needs attention
   const format = (value) => Number(value).toLocaleString('en', {maximumFractionDigits: 6}) + graph.dataset.unit;
   return [...pens.keys(), ...others.slice(0, maxRows - pens.size)].sort(byValue).map((name) => ({
     name,

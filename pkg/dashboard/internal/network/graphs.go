@@ -28,7 +28,7 @@ type graphs struct {
 	Step, Last      int   // seconds per step; index of the last step
 	Times           [3]string
 	Legend          []graphLink
-	Others, Omitted int // regions that are grey; regions that each graph leaves out
+	Omitted         int // regions that each graph leaves out
 	List            []graph
 
 	skip int // leading steps that are not shown
@@ -62,9 +62,9 @@ type quantity struct {
 
 var quantities = []quantity{
 	{"requests", "Requests per second", "", 1, 1, func(s history.Series) []*float64 { return s.Rate }},
-	{"hits", "Hit ratio", "%", 100, 100, func(s history.Series) []*float64 { return s.HitRatio }},
+	{"hits", "Hit ratio", " %", 100, 100, func(s history.Series) []*float64 { return s.HitRatio }},
 	{"latency", "Response time, p99", " ms", 1, 1, func(s history.Series) []*float64 { return s.P99 }},
-	{"errors", "Errors (5xx)", "%", 100, 1, func(s history.Series) []*float64 { return s.ErrorRatio }},
+	{"errors", "Errors (5xx)", " %", 100, 1, func(s history.Series) []*float64 { return s.ErrorRatio }},
 }
 
 // Graphs draws the Traffic section, if there is a history. The template calls it, so the limit on renders applies.
@@ -113,7 +113,7 @@ func (g *graphs) setTimes(r *history.Report, stretch bool) {
 	}
 }
 
-// assignPens fills the legend with the selected and the busiest regions, and returns their CSS classes.
+// assignPens fills the legend. It returns the CSS classes of the selected and the busiest regions.
 func (v *View) assignPens(g *graphs, regions []history.Series) map[region.Name]string {
 	named := highest(regions, pens, func(s history.Series) (sum float64) {
 		if s.Region == v.Selected {
@@ -134,7 +134,12 @@ func (v *View) assignPens(g *graphs, regions []history.Series) map[region.Name]s
 		g.Legend = append(g.Legend, graphLink{string(s.Region), v.graphURL("region", string(s.Region)),
 			classes[s.Region], s.Region == v.Selected})
 	}
-	g.Others = len(regions) - len(named)
+	for _, s := range regions {
+		if classes[s.Region] == "" {
+			g.Legend = append(g.Legend, graphLink{Text: string(s.Region), URL: v.graphURL("region", string(s.Region)),
+				Class: "grey"})
+		}
+	}
 	return classes
 }
 
@@ -176,7 +181,7 @@ func (g *graphs) draw(q quantity, all []history.Series, classes map[region.Name]
 			out.Lines = append(out.Lines, l)
 		}
 		if last := values[g.Last]; s.Region == selected && last != nil {
-			out.Latest = string(selected) + ": " + significant(*last*q.factor) + q.unit
+			out.Latest = string(selected) + ": " + readable(*last*q.factor) + q.unit
 		}
 	}
 	// Later lines cover earlier ones. Grey lines go first, and the selected region last.
@@ -234,6 +239,14 @@ func significant(f float64) string {
 	}
 	scale := math.Pow(10, max(0, 2-math.Floor(math.Log10(f))))
 	return strconv.FormatFloat(math.Round(f*scale)/scale, 'f', -1, 64)
+}
+
+// readable is like significant, with thousands separators.
+func readable(f float64) string {
+	if f >= 1000 {
+		return rate(f)
+	}
+	return significant(f)
 }
 
 func axisLabel(f float64, unit string) string {

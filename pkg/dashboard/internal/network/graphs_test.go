@@ -29,7 +29,7 @@ func TestGraphsOfManyRegions(t *testing.T) {
 	v := &View{Selected: "r80", query: url.Values{}, History: func(string) *history.Report { return r }}
 	errors := v.Graphs().List[3]
 	if l := errors.Lines; len(l) != maxLines || l[maxLines-1].Region != "r80" || l[maxLines-pens-1].Region != "r99" ||
-		errors.Axis[0] != "60%" || v.Graphs().Others != 94 {
+		errors.Axis[0] != "60 %" || len(v.Graphs().Legend) != 100 {
 		t.Errorf("%+v", errors)
 	}
 }
