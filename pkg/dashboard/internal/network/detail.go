@@ -91,6 +91,8 @@ func (d *detail) facts(r *status.Report) {
 	}
 	if d.Announced {
 		add("Defined", "by its nodes’ announcements (no local region file)")
+	} else if d.URL == "" {
+		add("Defined", "by default (no region files)")
 	} else {
 		add("Defined", "by a region file")
 	}
