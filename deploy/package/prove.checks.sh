@@ -15,7 +15,7 @@ check() {
 }
 
 eventually() {
-  local end=$((SECONDS + 60))
+  local end=$((SECONDS + 30))
   until "$@"; do [ $SECONDS -lt $end ] || return 1; sleep 0.3; done
 }
 
@@ -77,7 +77,7 @@ boot() {
 }
 
 first_installation() {
-  step 'apt-get install -y ./dist/mirrornet_*.deb'
+  step 'apt-get install -y ./dist/mirrornet_*.deb' || exit 1
   check "the edge serves a lookup" lookup
   check "all listeners are on loopback" listeners_are '127.0.0.1:8000 127.0.0.1:8080 127.0.0.1:9080'
   step 'systemctl status edge.socket edge origin'

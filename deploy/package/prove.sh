@@ -25,6 +25,7 @@ prepare() {
     tar -c -C "$system" -f "$base.part" .
     mv "$base.part" "$base"
   fi
+  : >"$system/etc/apt/sources.list" # apt must not try to download recommended packages
   cd "$here/../.."
   if [ -n "${PROVE_PACKAGES:-}" ]; then
     cp -R "$PROVE_PACKAGES"/{dist,new} "$system/srv"
