@@ -21,8 +21,9 @@ import (
 )
 
 func outcome(text string) *Outcome {
-	return &Outcome{Start: time.Date(2026, 3, 1, 9, 5, 7, 0, time.FixedZone("", 9*3600)), Duration: 1500 * time.Microsecond,
-		Client: netip.MustParseAddr("2001:db8::1"), Country: "JP", Method: "GET", Host: "h", Target: "/" + text,
+	return &Outcome{Start: time.Date(2026, 3, 1, 9, 5, 7, 0, time.FixedZone("", 9*3600)),
+		Duration: 1500 * time.Microsecond,
+		Client:   netip.MustParseAddr("2001:db8::1"), Country: "JP", Method: "GET", Host: "h", Target: "/" + text,
 		Endpoint: "e", Action: "serve", Region: "r", Nearest: "n", Reason: "why", Status: 200, Bytes: 12, Cache: "hit",
 		Tier: "lane", Source: "s", Protocol: "HTTP/2.0", UserAgent: text}
 }
