@@ -50,6 +50,7 @@ func TestRestartUnderLoad(t *testing.T) {
 					break
 				}
 				r.waitForNetwork()
+				r.check(r.resolve())
 				r.restart()
 			}
 			stop()

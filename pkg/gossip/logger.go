@@ -54,6 +54,9 @@ func (l *lineLog) Write(p []byte) (int, error) {
 		strings.HasPrefix(line, "Refuting a dead message")) {
 		l.refuted()
 	}
+	if strings.HasPrefix(line, "Refuting an alive message") {
+		level = slog.LevelDebug // normal after a restart; NotifyConflict reports a real rival
+	}
 	if strings.HasSuffix(line, " over TCP but UDP probes failed, network may be misconfigured") {
 		if l.mayAdvise(line) {
 			line += ": let firewalls pass UDP to the gossip ports, and set gossip.advertise to an address at which others " +
