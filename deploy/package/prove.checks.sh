@@ -114,7 +114,8 @@ restarts() {
   check "after a crash, a request waits for the new process" lookup
   run "mkdir /etc/systemd/system/edge.socket.d; sed -i s/127.0.0.1:8080/0.0.0.0:80/ $settings"
   sed -n '/^\[Socket\]/,/^```/{/^```/!p}' docs/deploy.md >"$system/etc/systemd/system/edge.socket.d/listen.conf"
-  step 'systemctl daemon-reload && systemctl restart edge.socket edge'
+  step 'systemctl daemon-reload && systemctl stop edge.socket edge && systemctl start edge'
+  step 'systemctl is-active edge.socket'
   port=80
   check "the edge serves port 80" lookup
   step 'systemctl stop edge.socket edge'
@@ -132,6 +133,8 @@ upgrade() {
   for program in edge origin; do
     check "the new $program is running" run "test /proc/$(pid_of $program)/exe -ef /usr/bin/$program"
   done
+  under_requests 'systemctl restart edge'
+  check "the edge shuts down gracefully after a handover" run '! journalctl -u edge | grep "Killing process"'
   check "the upgrade keeps settings and data" kept
   run "sed -i 's/^#ORIGIN/ORIGIN/' /etc/mirrornet/origin.env; sed -i /origin.env/d kept.sums"
   step 'systemctl restart origin'
