@@ -32,8 +32,8 @@ func TestReplayFolders(t *testing.T) {
 	}
 	out.Reset()
 	stderr.Reset()
-	if code := run([]string{"regions", "replay", "--to", after, "--log", log}, &out, &stderr); code != 78 ||
-		!strings.Contains(stderr.String(), "regions: ") {
+	noNode := []string{"regions", "replay", "--admin-listen=", "--to", after, "--log", log}
+	if code := run(noNode, &out, &stderr); code != 78 || !strings.Contains(stderr.String(), "regions: ") {
 		t.Errorf("without --regions: exit %d\n%s%s", code, &out, &stderr)
 	}
 }

@@ -22,6 +22,7 @@ x-origin: &origin
     - serve
     - --listen=0.0.0.0:8000
     - --tracing-endpoint=http://172.31.84.1:4318
+    - --tracing-trusted=172.31.84.0/24
     - --db=/proof/115.sqlite
     - --host=old.mirror.test
     - --db=/proof/75.sqlite

@@ -93,11 +93,11 @@ groups:
           summary: "A certificate of {{ $labels.instance }} expires within 7 days."
 
       - alert: MirrornetCertificateMissing
-        expr: mirrornet_certificate_end_seconds == 0
+        expr: mirrornet_certificate_end_seconds == 0 or mirrornet_certificates_missing > 0
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has no certificate."
+          summary: "{{ $labels.instance }} lacks a certificate."
 
       - alert: MirrornetRegionFilesRejected
         expr: increase(mirrornet_region_sets_refused_total[1h]) > 0

@@ -203,13 +203,17 @@ tests:
         values: 0+0x90
       - series: mirrornet_certificate_end_seconds{instance="b"}
         values: 700000+0x90
+      - series: mirrornet_certificates_missing{instance="c"}
+        values: 1+0x90
     alert_rule_test:
       - {alertname: MirrornetCertificateMissing, eval_time: 14m}
       - alertname: MirrornetCertificateMissing
         eval_time: 18m
         exp_alerts:
           - exp_labels: {severity: critical, instance: a}
-            exp_annotations: {summary: "a has no certificate."}
+            exp_annotations: {summary: "a lacks a certificate."}
+          - exp_labels: {severity: critical, instance: c}
+            exp_annotations: {summary: "c lacks a certificate."}
 
   - interval: 1m
     input_series:

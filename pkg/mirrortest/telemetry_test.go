@@ -3,6 +3,7 @@ package mirrortest
 import (
 	"crypto/x509"
 	"encoding/pem"
+	"flag"
 	"fmt"
 	"io"
 	"net/http"
@@ -50,25 +51,23 @@ func TestTelemetry(t *testing.T) {
 		}
 	})
 	t.Run("OpenTelemetry Collector", func(t *testing.T) {
-		if _, err := exec.LookPath("otelcol"); err != nil {
-			t.Skip("otelcol is not on PATH; Debian has no package of the OpenTelemetry Collector")
+		if !*withCollector {
+			t.Skip("compiles the Collector's receiver; add -collector to run it")
+		}
+		collector := filepath.Join(t.TempDir(), "collector")
+		if out, err := exec.Command("go", "build", "-C", "collector", "-o", collector).CombinedOutput(); err != nil {
+			t.Fatalf("%v\n%s", err, out)
 		}
 		t.Setenv("OTEL_BSP_SCHEDULE_DELAY", "100")
 		receiver, c := newSpanReceiver(t), newChain(t, bin)
-		c.Process("otelcol", "--config", c.write("otelcol.yaml", collectorConfig, c.addr(chainCollector), receiver.URL))
+		c.Process(collector, c.addr(chainCollector), receiver.URL+"/v1/traces")
 		c.await(chainCollector, "/v1/traces", http.StatusMethodNotAllowed)
 		traceID := c.start("http://" + c.addr(chainCollector))
 		Within(t, time.Minute, "the whole trace", func() error { return receiver.checkTrace(traceID) })
 	})
 }
 
-const collectorConfig = `
-receivers: {otlp: {protocols: {http: {endpoint: %q}}}}
-exporters: {otlphttp: {endpoint: %q, compression: none, headers: {Authorization: Bearer token}}}
-service:
-  telemetry: {metrics: {level: none}}
-  pipelines: {traces: {receivers: [otlp], exporters: [otlphttp]}}
-`
+var withCollector = flag.Bool("collector", false, "also send traces to the OpenTelemetry Collector's receiver")
 
 // The memcached socket does not exist. The setting only makes the edge publish the metrics of that tier.
 const chainEdgeConfig = `

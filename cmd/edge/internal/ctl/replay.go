@@ -97,6 +97,9 @@ func (a *client) currentMap(c *cobra.Command) (*region.Map, *rtt.Map, error) {
 		return nil, nil, err
 	}
 	cfg, err := a.config()
+	if cfg.Regions == "" && cfg.File == "" && len(cfg.Origins) == 0 {
+		return nil, nil, cli.Problems{"regions: no running node found; name the current region files with --regions or --config"}
+	}
 	if cfg.Regions == "" {
 		return region.Standalone(cfg.Region), nil, err
 	}
