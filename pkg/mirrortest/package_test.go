@@ -50,7 +50,7 @@ var packageChecks = []struct{ name, programs, script string }{
 			silent groff -man -Kutf8 -Tutf8 -wmac -z page
 			groff -man -Kutf8 -Tutf8 -rHY=0 -rLL=2000n -P-cbou page | words >rendered
 			prefix/bin/$command --help >help
-			{ sed '/^Usage:/,$d' help; grep -oE -- '--[a-z-]+' help; } | words | not grep -vxFf rendered
+			{ sed '/^Usage:/,$d' help; grep -oE -- '--[a-z0-9-]+' help; } | words | not grep -vxFf rendered
 		done`},
 	{"units", "systemd-analyze", `
 		systemd-analyze verify --man=no prefix/lib/systemd/system/* 2>warnings || { cat warnings; false; }
@@ -90,7 +90,7 @@ var packageChecks = []struct{ name, programs, script string }{
 		done`},
 }
 
-// TestPackage checks the archive. The .deb has the same files, but compiling nfpm is slow: make prove-package checks it.
+// TestPackage checks the archive. make prove-package checks the .deb, because compiling nfpm is slow.
 func TestPackage(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: builds both programs")
