@@ -60,6 +60,7 @@ store/...: rendezvous github.com/bradfitz/gomemcache github.com/maypok86/otter/v
 respond: rfc9111 store apispec github.com/klauspost/compress github.com/andybalholm/brotli
 fetch: tracing vouch internal/signature
 lane:
+lane/h2: lane golang.org/x/net/http2 golang.org/x/net/http/httpguts
 internal/fanout: store
 internal/httpcache: tracing apispec collapse fetch internal/fanout internal/ttlmap respond rfc9111 store
 upstream: tracing apispec cachekey fetch internal/httpcache rfc9111 store respond golang.org/x/time

@@ -54,9 +54,7 @@ func (cs *Connections) Track(s *http.Server) {
 		handler.ServeHTTP(w, r)
 	})
 	s.ConnState = func(c net.Conn, state http.ConnState) {
-		if h2, ok := c.(*http2Conn); ok {
-			c = h2.Conn
-		}
+		c = accepted(c)
 		cs.record(c, state)
 		if hook != nil {
 			hook(c, state)

@@ -5,6 +5,7 @@ package sockets
 import (
 	"context"
 	"crypto/tls"
+	"net"
 	"net/http"
 	"sync"
 	"sync/atomic"
@@ -17,7 +18,8 @@ import (
 var shutdownNotice = []byte{0, 0, 8, byte(http2.FrameGoAway), 0, 0, 0, 0, 0, 0x7f, 0xff, 0xff, 0xff, 0, 0, 0, 0}
 
 // TrackHTTP2 lets Drain send GOAWAY on the connections of a tracked server. The server's TLSConfig must be set.
-func (cs *Connections) TrackHTTP2(s *http.Server) error {
+// Each layer wraps the connections before the server sees them. Its result must have a method Unwrap() net.Conn.
+func (cs *Connections) TrackHTTP2(s *http.Server, layers ...func(net.Conn) net.Conn) error {
 	server := new(http2.Server)
 	if err := http2.ConfigureServer(s, server); err != nil {
 		return err
@@ -31,9 +33,27 @@ func (cs *Connections) TrackHTTP2(s *http.Server) error {
 		if base, ok := h.(interface{ BaseContext() context.Context }); ok {
 			options.Context = base.BaseContext()
 		}
-		server.ServeConn(wrapped, options)
+		var top net.Conn = wrapped
+		for _, layer := range layers {
+			top = layer(top)
+		}
+		server.ServeConn(top, options)
 	}
 	return nil
+}
+
+// accepted removes the wrappers that TrackHTTP2 added to c.
+func accepted(c net.Conn) net.Conn {
+	for inner := c; ; {
+		switch wrapper := inner.(type) {
+		case *http2Conn:
+			return wrapper.Conn
+		case interface{ Unwrap() net.Conn }:
+			inner = wrapper.Unwrap()
+		default:
+			return c
+		}
+	}
 }
 
 // http2Conn can insert shutdownNotice between the frames that a server writes.

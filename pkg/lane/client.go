@@ -1,0 +1,69 @@
+package lane
+
+import (
+	"net"
+	"net/netip"
+	"time"
+)
+
+// Client finds aliases for a TLS connection that speaks another protocol than HTTP/1.1. It is not safe for concurrent
+// use.
+type Client struct{ c conn }
+
+// Client returns the lookup for a connection from addr.
+func (l *Listener) Client(addr net.Addr) *Client {
+	client := &Client{conn{l: l}}
+	if a, ok := addr.(*net.TCPAddr); ok {
+		p := a.AddrPort()
+		client.c.client = netip.AddrPortFrom(p.Addr().Unmap(), p.Port())
+	}
+	return client
+}
+
+// Match is the alias for one request. It points into the head that was passed to Find.
+type Match struct {
+	alias  *Alias
+	target []byte // set for a redirect alias
+	at     time.Time
+}
+
+// Find returns the alias for a complete HTTP/1.1 request head. It ignores aliases with Fetch, which would block the
+// connection's other streams.
+func (client *Client) Find(request []byte, now time.Time) (Match, bool) {
+	c := &client.c
+	s := c.l.buffers.Get().(*responseBatch)
+	defer c.l.buffers.Put(s)
+	if n, v := parse(&s.request, request); v != complete || n != len(request) {
+		return Match{}, false
+	}
+	m := Match{at: now}
+	if c.l.Now != nil {
+		m.at = c.l.Now()
+	}
+	if s.request.cookie == nil {
+		s.key = s.request.appendKey(s.key[:0])
+		m.alias = c.alias(s.key, m.at)
+	}
+	if m.alias == nil && c.l.Table.alike.Load() > 0 {
+		m.alias, m.target = c.redirectAlias(s, m.at), s.request.target
+	}
+	return m, m.alias != nil && m.alias.Fetch == nil
+}
+
+// AppendHead appends the HTTP/1.1 response head to b. The body is read-only and may use the spare capacity of head.
+func (m Match) AppendHead(b []byte) (head, body []byte) {
+	if m.alias.Alike == nil {
+		return m.alias.appendHead(b, m.at), m.alias.Body
+	}
+	b, length := m.alias.appendRedirect(b, m.target)
+	return b[:len(b)-length], b[len(b)-length:]
+}
+
+// Served reports a response to Config.Log and Config.Hit.
+func (client *Client) Served(m Match, request []byte, bytes int64) {
+	c := &client.c
+	if c.l.Log != nil {
+		c.l.Log(c.client, m.alias, request, bytes)
+	}
+	c.l.Hit(c.client, m.alias, m.target, bytes)
+}

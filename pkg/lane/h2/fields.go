@@ -1,0 +1,70 @@
+package h2
+
+import (
+	"strings"
+
+	"golang.org/x/net/http2/hpack"
+)
+
+// keptFields is the largest list that a connection keeps for its next request.
+const keptFields = 128
+
+// fieldBlock decodes the client's field blocks, one frame at a time.
+type fieldBlock struct {
+	decoder *hpack.Decoder
+	list    []hpack.HeaderField // from the current frame
+	size    int                 // of the block so far, as in SETTINGS_MAX_HEADER_LIST_SIZE
+	encoded int                 // bytes of the block so far
+	limit   int
+	broken  bool // decoding failed, which ends the connection
+}
+
+func (b *fieldBlock) init(tableSize uint32, limit int) {
+	b.decoder, b.limit = hpack.NewDecoder(tableSize, b.add), limit
+	b.decoder.SetMaxStringLength(limit)
+}
+
+func (b *fieldBlock) begin() {
+	b.size, b.encoded = 0, 0
+	b.decoder.SetEmitEnabled(true)
+}
+
+func (b *fieldBlock) decode(fragment []byte, last bool) {
+	// A Huffman code has less than four bytes, so no acceptable block is this long.
+	if b.encoded += len(fragment); b.broken || b.encoded > 4*b.limit {
+		b.broken = true
+		return
+	}
+	_, err := b.decoder.Write(fragment)
+	b.broken = err != nil || last && b.decoder.Close() != nil
+}
+
+// add collects a field. One oversized field replaces all fields past the limit, so that the server responds with 431.
+func (b *fieldBlock) add(f hpack.HeaderField) {
+	if b.size += int(f.Size()); b.exceeded() {
+		b.decoder.SetEmitEnabled(false)
+		f = hpack.HeaderField{Name: "x", Value: strings.Repeat("x", b.limit)}
+	}
+	b.list = append(b.list, f)
+}
+
+func (b *fieldBlock) exceeded() bool { return b.size > b.limit }
+
+// appendLiterals encodes the list without a table (RFC 7541 §6.2.2).
+func (b *fieldBlock) appendLiterals(out []byte) []byte {
+	if b.broken {
+		return append(out, 0x80) // index 0 is a decoding error for the server too
+	}
+	for _, f := range b.list {
+		out = appendString(appendString(append(out, 0), f.Name), f.Value)
+	}
+	return out
+}
+
+// discard empties the list.
+func (b *fieldBlock) discard() {
+	clear(b.list)
+	if b.list = b.list[:0]; cap(b.list) > keptFields {
+		b.list = nil
+	}
+}
