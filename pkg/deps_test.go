@@ -104,6 +104,7 @@ bench: genomedb/mariadbtest genomedb/load/loadbench
 bench/vep: apispec effect ensembl ensembl/vep genome genomedb genomedb/sample
 conformance:
 mirrortest/...:
+mirrortest/collector: go.opentelemetry.io/collector
 mirrortest/mysql8: vitess.io/vitess
 `
 
