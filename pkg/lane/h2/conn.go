@@ -36,6 +36,7 @@ type conn struct {
 
 	lastHit    uint32    // highest stream that the layer served
 	lastPassed uint32    // highest stream for which the server received HEADERS
+	doubtful   bool      // the server may have rejected lastPassed without closing it
 	announced  time.Time // of the last placeholder
 }
 
@@ -190,7 +191,7 @@ func (c *conn) announceHits() {
 	b := frame{0, http2.FrameHeaders, endHeaders | endStream, c.lastHit}.appendTo(c.forward.AvailableBuffer())
 	// The reset closes the stream even if the server's rejection has to wait for a slow client.
 	c.forward.Write(appendReset(b, c.lastHit, http2.ErrCodeCancel))
-	c.lastPassed, c.announced = c.lastHit, c.now
+	c.lastPassed, c.doubtful, c.announced = c.lastHit, false, c.now
 }
 
 func (c *conn) widenWindow(increment int64) {

@@ -3,6 +3,7 @@ package h2
 import (
 	"strings"
 
+	"golang.org/x/net/http/httpguts"
 	"golang.org/x/net/http2/hpack"
 )
 
@@ -11,12 +12,14 @@ const keptFields = 128
 
 // fieldBlock decodes the client's field blocks, one frame at a time.
 type fieldBlock struct {
-	decoder *hpack.Decoder
-	list    []hpack.HeaderField // from the current frame
-	size    int                 // of the block so far, as in SETTINGS_MAX_HEADER_LIST_SIZE
-	encoded int                 // bytes of the block so far
-	limit   int
-	broken  bool // decoding failed, which ends the connection
+	decoder   *hpack.Decoder
+	list      []hpack.HeaderField // from the current frame
+	size      int                 // of the block so far, as in SETTINGS_MAX_HEADER_LIST_SIZE
+	encoded   int                 // bytes of the block so far
+	limit     int
+	regular   bool // the pseudo-headers have ended
+	malformed bool // the server will reset the stream (RFC 9113 §8.2.1)
+	broken    bool // decoding failed, which ends the connection
 }
 
 func (b *fieldBlock) init(tableSize uint32, limit int) {
@@ -25,7 +28,7 @@ func (b *fieldBlock) init(tableSize uint32, limit int) {
 }
 
 func (b *fieldBlock) begin() {
-	b.size, b.encoded = 0, 0
+	b.size, b.encoded, b.regular, b.malformed = 0, 0, false, false
 	b.decoder.SetEmitEnabled(true)
 }
 
@@ -41,13 +44,22 @@ func (b *fieldBlock) decode(fragment []byte, last bool) {
 
 // add collects a field. One oversized field replaces all fields past the limit, so that the server responds with 431.
 func (b *fieldBlock) add(f hpack.HeaderField) {
-	if b.size += int(f.Size()); b.exceeded() {
+	b.regular = b.regular || !f.IsPseudo()
+	if !httpguts.ValidHeaderFieldValue(f.Value) || b.regular && !validName(f.Name) {
+		b.malformed = true
+		b.decoder.SetEmitEnabled(false)
+	} else if b.size += int(f.Size()); b.exceeded() {
 		b.decoder.SetEmitEnabled(false)
 		f = hpack.HeaderField{Name: "x", Value: strings.Repeat("x", b.limit)}
 	}
 	b.list = append(b.list, f)
 }
 
+func validName(name string) bool {
+	return httpguts.ValidHeaderFieldName(name) && name == strings.ToLower(name)
+}
+
+func (b *fieldBlock) valid() bool    { return !b.broken && !b.malformed && !b.exceeded() }
 func (b *fieldBlock) exceeded() bool { return b.size > b.limit }
 
 // appendLiterals encodes the list without a table (RFC 7541 §6.2.2).

@@ -37,7 +37,7 @@ func New(srv *http.Server, l *lane.Listener) (*Layer, error) {
 		responseTable: uint32(max(c.MaxEncoderHeaderTableSize, initialTableSize)),
 		idleStep:      cmp.Or(srv.IdleTimeout, srv.ReadTimeout) / idleSteps,
 	}
-	if need := 3 * layer.maxFields; need > layer.maxFrame {
+	if need := 4 * layer.maxFields; need > layer.maxFrame {
 		return nil, fmt.Errorf("h2: decoded headers must fit one frame; "+
 			"lower MaxHeaderBytes or raise HTTP2.MaxReadFrameSize to %d", need)
 	}
@@ -60,7 +60,7 @@ func (l *Layer) Wrap(nc net.Conn) net.Conn {
 	c := &conn{tlsConn: secure, layer: l, client: l.lane.Client(nc.RemoteAddr()), announced: time.Now(),
 		verbatim: len(http2.ClientPreface)}
 	c.fields.init(l.requestTable, l.maxFields)
-	c.out.conn = nc
+	c.out.conn, c.out.writing = nc, make(chan struct{}, 1)
 	c.out.window.granted = initialWindow
 	c.out.settings = settings{window: initialWindow, nextWindow: initialWindow}
 	return c

@@ -22,9 +22,9 @@ var queues = sync.Pool{New: func() any { return new([]byte) }}
 // output merges the layer's frames with the server's.
 type output struct {
 	conn      net.Conn
-	writing   sync.Mutex  // held during writes to conn; taken before mu
-	scheduled atomic.Bool // a goroutine waits to send the queue
-	partial   []byte      // the start of a frame, too short to inspect; guarded by writing
+	writing   chan struct{} // a fair lock, held during writes to conn; taken before mu
+	scheduled atomic.Bool   // a goroutine waits to send the queue
+	partial   []byte        // the start of a frame, too short to inspect; guarded by writing
 
 	mu          sync.Mutex // guards the fields below; never held while blocking
 	queue       *[]byte    // the layer's frames, or nil
@@ -38,7 +38,7 @@ type output struct {
 	separable bool // other frames may follow the current one; false before the first
 
 	lastHit      uint32
-	passed       []uint32 // the latest streams that went to the server
+	passed       []uint32 // the latest streams that went to the server and that it has not reset
 	placeholders []uint32 // streams whose RST_STREAM is yet to be removed, in order
 }
 
@@ -87,26 +87,32 @@ func (o *output) flush() {
 	o.mu.Lock()
 	ready := o.ready()
 	o.mu.Unlock()
-	switch {
-	case !ready: // if there is a queue, write sends it after the current frame
-	case o.writing.TryLock():
-		defer o.writing.Unlock()
-		o.sendQueue()
-	case o.scheduled.CompareAndSwap(false, true):
-		go func() {
-			o.writing.Lock()
-			defer o.writing.Unlock()
-			o.scheduled.Store(false)
-			o.sendQueue()
-		}()
+	if !ready { // if there is a queue, write sends it after the current frame
+		return
 	}
+	select {
+	case o.writing <- struct{}{}:
+		o.sendQueue()
+		<-o.writing
+	default:
+		if o.scheduled.CompareAndSwap(false, true) {
+			go o.flushLater()
+		}
+	}
+}
+
+func (o *output) flushLater() {
+	o.writing <- struct{}{}
+	o.scheduled.Store(false)
+	o.sendQueue()
+	<-o.writing
 }
 
 // write sends the server's bytes and inserts the queue at the first frame boundary. A hit therefore precedes the
 // acknowledgement of any later SETTINGS.
 func (o *output) write(p []byte) (int, error) {
-	o.writing.Lock()
-	defer o.writing.Unlock()
+	o.writing <- struct{}{}
+	defer func() { <-o.writing }()
 	rest := p
 	if o.partial != nil {
 		rest, o.partial = append(o.partial, p...), nil
@@ -190,6 +196,10 @@ func (o *output) nextPiece(p []byte) (piece []byte, used int) {
 		switch f.kind {
 		case http2.FrameData:
 			o.spend(f.length)
+		case http2.FrameRSTStream:
+			if i, ok := slices.BinarySearch(o.passed, f.stream); ok {
+				o.passed = slices.Delete(o.passed, i, i+1)
+			}
 		case http2.FrameGoAway:
 			p = slices.Clone(p)
 			o.goAway(p[used+headerLen:])

@@ -2,10 +2,8 @@ package h2
 
 import (
 	"net/http"
-	"strings"
 	"sync"
 
-	"golang.org/x/net/http/httpguts"
 	"golang.org/x/net/http2"
 	"golang.org/x/net/http2/hpack"
 )
@@ -20,7 +18,7 @@ func (c *conn) headers(f frame, payload []byte) bool {
 	c.decode(f, fragment)
 	var r request
 	isNew := f.stream%2 == 1 && f.stream > max(c.lastHit, c.lastPassed)
-	valid := isNew && !c.decoding && !c.fields.broken && !c.fields.exceeded() && r.parse(c.fields.list)
+	valid := isNew && !c.decoding && c.fields.valid() && r.parse(c.fields.list)
 	dependsOnItself := priority != nil && uint31(priority) == f.stream
 	if valid && c.started && f.flags.Has(endStream) && !dependsOnItself && r.eligible() && c.serve(f.stream, &r) {
 		c.fields.discard()
@@ -30,7 +28,7 @@ func (c *conn) headers(f frame, payload []byte) bool {
 		c.announceHits()
 	}
 	if isNew {
-		c.lastPassed = f.stream
+		c.lastPassed, c.doubtful = f.stream, !valid
 		c.out.addPassed(f.stream)
 	}
 	f.flags &^= http2.FlagHeadersPadded
@@ -74,7 +72,7 @@ func (c *conn) serve(stream uint32, r *request) bool {
 	copy(s.request[len(r.method)+len(" ")+len(r.path):], " HTTP/2.0")
 	c.client.Served(match, s.request, int64(len(body)))
 	c.lastHit = stream
-	if step := c.layer.idleStep; step > 0 && c.now.Sub(c.announced) >= step {
+	if step := c.layer.idleStep; c.doubtful || step > 0 && c.now.Sub(c.announced) >= step {
 		c.announceHits()
 	}
 	return true
@@ -86,21 +84,20 @@ type request struct {
 	headers                         []hpack.HeaderField
 }
 
-// parse reports whether the fields are well-formed (RFC 9113 §8.2.1, §8.3). It accepts a subset of what the server
-// accepts.
+// parse reports whether valid fields form a request (RFC 9113 §8.3). It is stricter than the server.
 func (r *request) parse(fields []hpack.HeaderField) bool {
 	for ; len(fields) > 0; fields = fields[1:] {
 		value := r.pseudoHeader(fields[0].Name)
 		if value == nil {
 			break
 		}
-		if *value != "" || fields[0].Value == "" || !validValue(fields[0].Value) {
+		if *value != "" || fields[0].Value == "" || padded(fields[0].Value) {
 			return false
 		}
 		*value = fields[0].Value
 	}
 	for _, f := range fields {
-		if !httpguts.ValidHeaderFieldName(f.Name) || f.Name != strings.ToLower(f.Name) || !validValue(f.Value) {
+		if f.IsPseudo() || padded(f.Value) {
 			return false
 		}
 	}
@@ -122,10 +119,8 @@ func (r *request) pseudoHeader(name string) *string {
 	return nil
 }
 
-// validValue also rejects surrounding whitespace, which only HTTP/1.1 would remove.
-func validValue(v string) bool {
-	return v == "" || v[0] > ' ' && v[len(v)-1] > ' ' && httpguts.ValidHeaderFieldValue(v)
-}
+// padded reports whether v has surrounding whitespace, which only HTTP/1.1 would remove.
+func padded(v string) bool { return v != "" && (v[0] <= ' ' || v[len(v)-1] <= ' ') }
 
 // eligible reports whether r is a GET or HEAD request that means the same in HTTP/1.1.
 func (r *request) eligible() bool {
