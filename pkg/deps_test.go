@@ -59,7 +59,7 @@ store/...: rendezvous github.com/bradfitz/gomemcache github.com/maypok86/otter/v
 	github.com/klauspost/compress
 respond: rfc9111 store apispec github.com/klauspost/compress github.com/andybalholm/brotli
 fetch: tracing vouch internal/signature
-lane:
+lane: rfc9111
 lane/h2: lane golang.org/x/net/http2 golang.org/x/net/http/httpguts
 internal/fanout: store
 internal/httpcache: tracing apispec collapse fetch internal/fanout internal/ttlmap respond rfc9111 store

@@ -38,19 +38,20 @@ func (al *aliases) logHit(peer netip.AddrPort, a *lane.Alias, head []byte, sent 
 	}
 	o := *template
 	o.Start, o.Client, o.Peer, o.Bytes = al.Now(), al.clients.at(peer), normalizeAddr(peer.Addr()), sent
-	o.Country, o.Protocol = al.Locator.Locate(o.Client).Country, "HTTP/1.1"
-	o.Target, o.Referer, o.UserAgent = loggedFields(head)
+	o.Country = al.Locator.Locate(o.Client).Country
+	o.Target, o.Protocol, o.Referer, o.UserAgent = loggedFields(head)
 	al.Access.Log(&o)
 }
 
 // loggedFields reads a request head that the lane has validated. The results share the memory of head.
-func loggedFields(head []byte) (target, referer, userAgent string) {
+func loggedFields(head []byte) (target, protocol, referer, userAgent string) {
 	text := func(b []byte) string {
 		b = bytes.Trim(b, " \t\r")
 		return unsafe.String(unsafe.SliceData(b), len(b))
 	}
 	line, head, _ := bytes.Cut(head, []byte("\n"))
-	target = text(line[bytes.IndexByte(line, ' '):bytes.LastIndexByte(line, ' ')])
+	last := bytes.LastIndexByte(line, ' ')
+	target, protocol = text(line[bytes.IndexByte(line, ' '):last]), text(line[last:])
 	for len(head) > 0 {
 		switch line, head, _ = bytes.Cut(head, []byte("\n")); {
 		case referer == "" && hasPrefixFold(line, "referer:"):
@@ -59,5 +60,5 @@ func loggedFields(head []byte) (target, referer, userAgent string) {
 			userAgent = text(line[len("user-agent:"):])
 		}
 	}
-	return target, referer, userAgent
+	return target, protocol, referer, userAgent
 }

@@ -37,8 +37,7 @@ type aliases struct {
 }
 
 // writeCounters counts puts and deletes per key. Keys share counters, so a collision ends an alias early but
-// never causes a
-// wrong response.
+// never causes a wrong response.
 type writeCounters struct {
 	seed   maphash.Seed
 	counts [1 << 16]atomic.Uint64
@@ -117,23 +116,32 @@ func (al *aliases) countHit(peer netip.AddrPort, a *lane.Alias, target []byte, s
 func (al *aliases) key(r *http.Request, x *exchange, p *plan, f *httpcache.Response) []byte {
 	table := al.table
 	switch {
-	case table == nil, r.TLS != nil, !f.Hit, f.Reuse.Verdict != rfc9111.Fresh, f.Reuse.TTL < time.Second:
+	case table == nil, !f.Hit, f.Reuse.Verdict != rfc9111.Fresh, f.Reuse.TTL < time.Second:
 		return nil
 	case !al.AliasHeads && !table.Fits(int64(f.Entry.Body.Len())):
 		return nil
 	case x.decision.Action != route.Serve, x.steering.present(), x.query != r.URL.RawQuery, x.ignored, x.hops > 0:
 		return nil
+	case slices.ContainsFunc(r.Header["Cookie"], ownCookie): // the cache saw the request without these cookies
+		return nil
+	case len(r.Header["Range"]) > 0 && (al.AliasHeads || f.Entry.Status != http.StatusOK):
+		return nil
 	}
 	vary, any := rfc9111.VaryFields(f.Entry.Header)
-	if any || slices.ContainsFunc(vary, func(name string) bool { return !lane.Decides(name) }) {
+	if any {
 		return nil
 	}
-	key, ok := lane.AppendKey(make([]byte, 0, 256), r)
-	if !ok || !table.Again(key, x.decision.Way()) {
+	var buffer [512]byte
+	key, ok := lane.AppendSharedKey(buffer[:0], r, vary)
+	if !ok || !table.Again(key, x.decision.Way()) || table.Get(key, x.decision.Way(), x.generation, x.start) != nil &&
+		!al.AliasHeads { // an alias without a body may refer to a response that another node replaced
 		return nil
 	}
-	return key
+	return append([]byte(nil), key...)
 }
+
+// sharesHit reports whether a request with this Cookie value may use an alias that another cookie recorded.
+func sharesHit(cookie []byte) bool { return !bytes.Contains(cookie, []byte(stayCookie)) }
 
 // recorder copies a response for an alias while it is written.
 type recorder struct {
@@ -197,7 +205,7 @@ func (al *aliases) addHit(c *recorder, x *exchange, p *plan, f *httpcache.Respon
 			[]byte("\r\nCache-Status: " + cacheStatus + "; ttl="),
 			[]byte(detail + "\r\nServer-Timing: " + laneTiming + "\r\n\r\n"),
 		},
-		Body: body, Fetch: fetch, Status: c.status,
+		Body: body, Fetch: fetch, Cookie: sharesHit, Status: c.status,
 		At: now, Age: rfc9111.CurrentAge(httpcache.ForRules(f.Entry), now), TTL: f.Reuse.TTL, Until: now.Add(f.Reuse.TTL),
 		Data: t, DataBytes: size,
 	})

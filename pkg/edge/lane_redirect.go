@@ -18,7 +18,7 @@ const redirectAliasTTL = time.Second
 // decision. h and text are the response's header and body. base is the Location without the target.
 func (al *aliases) addRedirect(r *http.Request, x *exchange, h http.Header, text, base string) {
 	table := al.table
-	if table == nil || r.TLS != nil || strings.Contains(r.Header.Get("Cookie"), stayCookie) ||
+	if table == nil || strings.Contains(r.Header.Get("Cookie"), stayCookie) ||
 		r.Method != http.MethodGet || x.hops > 0 || x.steering.present() || x.query != r.URL.RawQuery {
 		return
 	}
@@ -67,7 +67,7 @@ func (al *aliases) addRedirect(r *http.Request, x *exchange, h http.Header, text
 // sharesRedirect reports whether the redirect alias applies to a request. Its target must not be a node path or need
 // escaping, and neither its query nor its cookie may steer.
 func sharesRedirect(target, cookie []byte) bool {
-	if bytes.Contains(cookie, []byte(stayCookie)) {
+	if !sharesHit(cookie) {
 		return false
 	}
 	path, query, asked := bytes.Cut(target, []byte("?"))

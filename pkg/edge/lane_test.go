@@ -161,6 +161,10 @@ func TestLaneMatchesNormalPath(t *testing.T) {
 		{"GET", "/thing/x", []string{"Accept-Encoding: gzip, br", "User-Agent: a", "Accept: application/json"}},
 		{"GET", "/thing/x", []string{"Accept: text/plain"}},
 		{"HEAD", "/thing/x", nil},
+		{"GET", "/thing/x", []string{"Range: bytes=0-1"}},
+		{"GET", "/thing/x", []string{"Range: bytes=1-2", "If-Range: " + tag}},
+		{"GET", "/thing/x", []string{"Range: bytes=1-2", `If-Range: "other"`}},
+		{"GET", "/thing/x", []string{"If-Modified-Since: Mon, 02 Jan 2006 15:04:05 GMT"}},
 		{"GET", "/thing/x", []string{"If-None-Match: " + tag}},
 		{"GET", "/thing/x?callback=f;content-type=text/javascript", []string{"Origin: http://a.test"}},
 	} {
@@ -210,11 +214,11 @@ func TestLaneSkipsClientSpecificRequests(t *testing.T) {
 	c := l.client("127.0.0.1")
 	c.warm("GET", "/thing/x")
 	for _, fields := range [][]string{
-		{"Cookie: redirect_mirror=no"}, {"Authorization: Basic eA=="}, {"Range: bytes=0-1"}, {"Cache-Control: max-age=0"},
+		{"Cookie: redirect_mirror=no"}, {"Authorization: Basic eA=="}, {"X-Api-Key: k"}, {"Cache-Control: max-age=0"},
 		{"Pragma: no-cache"},
 		{"X-Forwarded-For: 133.39.1.1"}, {"X-Forwarded-Proto: https"}, {"Mirror-Avoid: europe"}, {"CDN-Loop: mirrornet"},
 		{"Traceparent: 00-1-1-00"},
-		{"If-Modified-Since: Mon, 02 Jan 2006 15:04:05 GMT"}, {"Accept: application/json", "Accept: text/plain"},
+		{"If-Unmodified-Since: Mon, 02 Jan 2006 15:04:05 GMT"}, {"Accept: application/json", "Accept: text/plain"},
 	} {
 		for range 4 {
 			if a := c.request("GET", "/thing/x", fields...); a.lane {

@@ -6,13 +6,12 @@ import (
 	"time"
 )
 
-// Client finds aliases for a TLS connection that speaks another protocol than HTTP/1.1. It is not safe for concurrent
-// use.
+// Client finds aliases for an HTTP/2 connection over TLS. It is not safe for concurrent use.
 type Client struct{ c conn }
 
 // Client returns the lookup for a connection from addr.
 func (l *Listener) Client(addr net.Addr) *Client {
-	client := &Client{conn{l: l}}
+	client := &Client{conn{l: l, transport: overHTTP2}}
 	if a, ok := addr.(*net.TCPAddr); ok {
 		p := a.AddrPort()
 		client.c.client = netip.AddrPortFrom(p.Addr().Unmap(), p.Port())
@@ -40,12 +39,8 @@ func (client *Client) Find(request []byte, now time.Time) (Match, bool) {
 	if c.l.Now != nil {
 		m.at = c.l.Now()
 	}
-	if s.request.cookie == nil {
-		s.key = s.request.appendKey(s.key[:0])
-		m.alias = c.alias(s.key, m.at)
-	}
-	if m.alias == nil && c.l.Table.alike.Load() > 0 {
-		m.alias, m.target = c.redirectAlias(s, m.at), s.request.target
+	if m.alias = c.find(s, m.at); m.alias != nil && m.alias.Alike != nil {
+		m.target = s.request.target
 	}
 	return m, m.alias != nil && m.alias.Fetch == nil
 }

@@ -1,6 +1,7 @@
 package lane
 
 import (
+	"crypto/tls"
 	"errors"
 	"io"
 	"net"
@@ -28,6 +29,9 @@ type conn struct {
 	client       netip.AddrPort
 	proxied      proxiedConn // nil for a direct connection
 	phase        phase
+	transport    transport
+	tls          *tls.Conn // nil for cleartext
+	socket       *socket   // below tls
 
 	// The fields below are used only in Read and the ConnState hook, which net/http serializes.
 
@@ -86,7 +90,7 @@ func (c *conn) SetReadDeadline(t time.Time) error {
 // buffer is empty and the next byte starts a request.
 func (c *conn) Read(p []byte) (int, error) {
 	if !c.between || c.idle && !c.armed {
-		return c.TCPConn.Read(p)
+		return c.read(p)
 	}
 	c.between = false
 	if c.full == 0 { // the connection's first Read
@@ -97,10 +101,10 @@ func (c *conn) Read(p []byte) (int, error) {
 	}
 	if c.skip > 0 {
 		c.skip--
-		return c.TCPConn.Read(p)
+		return c.read(p)
 	}
 	if len(p) != c.full || !c.phase.move(inHTTP, waiting) {
-		return c.TCPConn.Read(p)
+		return c.read(p)
 	}
 	n, err := c.run(p)
 	if c.misses++; c.ours {
@@ -113,6 +117,14 @@ func (c *conn) Read(p []byte) (int, error) {
 		return 0, io.EOF
 	}
 	return n, err
+}
+
+// read reads cleartext without serving hits.
+func (c *conn) read(p []byte) (int, error) {
+	if c.tls != nil {
+		return c.tls.Read(p)
+	}
+	return c.TCPConn.Read(p)
 }
 
 // run serves hits until other bytes arrive, and returns those bytes in p.
@@ -232,6 +244,13 @@ func (c *conn) Close() error {
 		return nil
 	}
 	c.l.forget(c)
+	if c.tls != nil {
+		return c.tls.Close()
+	}
+	return c.closeSocket()
+}
+
+func (c *conn) closeSocket() error {
 	if c.l.Closing != nil && c.proxied == nil {
 		c.l.Closing(c.TCPConn)
 	}

@@ -1,123 +1,108 @@
 package lane
 
 import (
-	"bytes"
 	"net/http"
 	"strings"
 )
 
-// field classifies a request header.
-type field int8
+// transport is part of the key, because links, Alt-Svc and Via depend on the scheme and the protocol.
+type transport byte
 
-// The deciding headers, in key order.
 const (
-	accept field = iota
-	acceptEncoding
-	acceptLanguage
-	contentType // the Ensembl API negotiates on it, even for GET
-	origin
-	secFetchMode
-	xRequestedWith
-	ifNoneMatch
-	deciding // number of deciding headers
-
-	unknown    field = -1 // leaves the lane
-	harmless   field = -2
-	host       field = -3
-	connection field = -4 // only keep-alive is harmless
-	cookies    field = -5 // leaves the lane unless a redirect alias matches; see Alias.Alike
+	cleartext transport = iota
+	overTLS
+	overHTTP2
 )
 
-// fieldOf classifies a header name for both the parser and AppendKey. A header is harmless only if no step of the
-// request path reads it, under any catalogue. When in doubt, leave a header unknown: that is slower but always correct.
-func fieldOf[T string | []byte](name T) field {
-	var lower [32]byte
-	if len(name) > len(lower) {
-		return unknown
-	}
-	for i := range len(name) {
-		c := name[i]
-		switch {
-		case 'A' <= c && c <= 'Z':
-			c += 'a' - 'A'
-		case 'a' <= c && c <= 'z' || '0' <= c && c <= '9' || c == '-':
-		default:
-			return unknown
-		}
-		lower[i] = c
-	}
-	switch string(lower[:len(name)]) {
-	case "host":
-		return host
-	case "connection":
-		return connection
-	case "accept":
-		return accept
-	case "accept-encoding":
-		return acceptEncoding
-	case "accept-language":
-		return acceptLanguage
-	case "content-type":
-		return contentType
-	case "origin":
-		return origin
-	case "sec-fetch-mode":
-		return secFetchMode
-	case "x-requested-with":
-		return xRequestedWith
-	case "if-none-match":
-		return ifNoneMatch
-	case "cookie":
-		return cookies
-	case "user-agent", "referer", "dnt", "priority", "upgrade-insecure-requests",
-		"sec-fetch-dest", "sec-fetch-site", "sec-fetch-user", "sec-gpc":
-		return harmless
-	default:
-		if bytes.HasPrefix(lower[:], []byte("sec-ch-")) {
-			return harmless
-		}
-		return unknown
-	}
-}
+// skipped is a set of the kinds of headers whose presence is part of the key, but whose values are not.
+type skipped byte
 
-// Decides reports whether all requests with the same key agree on the named header. This includes unknown headers,
-// because a request with one has no key. A response that varies on any other header, or on "*", must not become an
-// alias.
+const (
+	skippedCookie skipped = 1 << iota
+	skippedUnknown
+)
+
+// Decides reports whether all requests with the same key from [AppendKey] agree on the named header. This includes
+// unknown headers, because a request with one has no such key. A response that varies on any other header, or on "*",
+// must not become an alias.
 func Decides(name string) bool {
 	f := fieldOf(name)
 	return f != harmless && f != connection && name != "*"
 }
 
-// AppendKey appends the alias key of r: method, host, target and the exact values of the deciding headers. The lane
-// derives the same key from the raw request. If the lane cannot serve r, AppendKey returns b unchanged and false. r
-// must be unmodified since net/http passed it to the handler.
-func AppendKey(b []byte, r *http.Request) ([]byte, bool) { return appendKey(b, r, r.RequestURI) }
+// AppendKey appends the alias key of r: scheme, protocol, method, host, target and the exact values of the deciding
+// headers. The lane derives the same key from the raw request. If r is not eligible, or has a cookie or an unknown
+// header, AppendKey returns b unchanged and false. r must be unmodified since net/http passed it to the handler.
+func AppendKey(b []byte, r *http.Request) ([]byte, bool) { return appendKey(b, r, r.RequestURI, 0) }
+
+// AppendSharedKey is like [AppendKey] but allows a cookie and unknown headers. Requests that differ only in their
+// values share the key; see Alias.Cookie. vary lists the headers that the response depends on. If requests with the
+// key could differ in one of them, AppendSharedKey returns b unchanged and false.
+func AppendSharedKey(b []byte, r *http.Request, vary []string) ([]byte, bool) {
+	allowed := skippedCookie | skippedUnknown
+	for _, name := range vary {
+		switch f := fieldOf(name); {
+		case !Decides(name):
+			return b, false
+		case f == cookies:
+			allowed &^= skippedCookie
+		case f == unknown:
+			allowed &^= skippedUnknown
+		}
+	}
+	return appendKey(b, r, r.RequestURI, allowed)
+}
 
 // AppendAnyKey is like [AppendKey] but omits the target and allows a Cookie header; see Alias.Alike. The two kinds of
 // key cannot collide, because a target begins with a slash.
-func AppendAnyKey(b []byte, r *http.Request) ([]byte, bool) { return appendKey(b, r, "") }
+func AppendAnyKey(b []byte, r *http.Request) ([]byte, bool) {
+	return appendKey(b, r, "", skippedCookie)
+}
 
-func appendKey(b []byte, r *http.Request, target string) ([]byte, bool) {
-	if r.ProtoMajor != 1 || r.ProtoMinor != 1 || r.TLS != nil || r.ContentLength != 0 || len(r.TransferEncoding) > 0 ||
+func appendKey(b []byte, r *http.Request, target string, allowed skipped) ([]byte, bool) {
+	over, ok := transportOf(r)
+	if !ok || r.ContentLength != 0 || len(r.TransferEncoding) > 0 ||
 		r.Method != http.MethodGet && r.Method != http.MethodHead || r.Host == "" || !strings.HasPrefix(r.RequestURI, "/") {
 		return b, false
 	}
-	q := head[string]{isHead: r.Method == http.MethodHead, host: r.Host, target: target}
+	q := head[string]{transport: over, isHead: r.Method == http.MethodHead, host: r.Host, target: target}
 	for name, values := range r.Header {
 		switch f := fieldOf(name); {
 		case f == harmless:
-		case len(values) != 1 || f == unknown || f == host, f == connection && !keepAlive(values[0]), f == cookies &&
-			target != "":
+		case f == unknown:
+			q.skipped |= skippedUnknown
+		case len(values) != 1:
 			return b, false
+		case f == connection && keepAlive(values[0]):
+		case f == cookies && values[0] != "":
+			q.skipped |= skippedCookie
 		case f >= 0:
 			q.set(f, values[0])
+		default:
+			return b, false
 		}
+	}
+	if q.skipped&^allowed != 0 {
+		return b, false
 	}
 	return q.appendKey(b), true
 }
 
+func transportOf(r *http.Request) (over transport, ok bool) {
+	http11 := r.ProtoMajor == 1 && r.ProtoMinor == 1
+	switch {
+	case r.TLS == nil:
+		return cleartext, http11
+	case http11:
+		return overTLS, true
+	}
+	return overHTTP2, r.ProtoMajor == 2
+}
+
 // head holds the parts of a request that select its alias.
 type head[T string | []byte] struct {
+	transport    transport
+	skipped      skipped
 	isHead       bool // HEAD, not GET
 	host, target T
 	has          uint16 // bit set of the deciding headers present
@@ -136,7 +121,11 @@ func (h *head[T]) appendKey(b []byte) []byte {
 	if h.isHead {
 		method = 'H'
 	}
-	b = append(b, method)
+	present := h.skipped
+	if len(h.target) == 0 {
+		present &^= skippedCookie // Alias.Alike serves requests with and without a cookie
+	}
+	b = append(b, method, '0'+byte(h.transport), '0'+byte(present))
 	b = append(append(b, h.host...), '\n')
 	b = append(append(b, h.target...), '\n')
 	for f := range deciding {

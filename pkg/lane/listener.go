@@ -2,6 +2,7 @@ package lane
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"net"
 	"net/http"
@@ -35,10 +36,11 @@ type Config struct {
 }
 
 // Listener accepts connections whose hits are served by the lane. Connections other than *net.TCPConn and those of
-// package proxied pass through unchanged.
+// package proxied bypass the lane.
 type Listener struct {
 	net.Listener
 	Config
+	https             *http.Server  // nil for cleartext
 	head, idle, write time.Duration // the server's timeouts; 0: no timeout
 	buffers           sync.Pool     // *responseBatch
 	bypassed          atomic.Bool
@@ -51,7 +53,7 @@ type Listener struct {
 
 // Wrap returns a listener for srv.Serve. It copies srv's timeouts, wraps srv.ConnState and registers a shutdown hook.
 // srv must be fully configured and not yet serving. The caller must call [Listener.Drain] after srv.Shutdown or
-// srv.Close. The lane is inactive under ServeTLS or another wrapping listener.
+// srv.Close. The lane is inactive under ServeTLS or another wrapping listener; see [WrapTLS].
 func Wrap(ln net.Listener, srv *http.Server, c Config) (*Listener, error) {
 	if c.Table == nil {
 		return nil, errors.New("lane: Table is required")
@@ -74,7 +76,11 @@ func Wrap(ln net.Listener, srv *http.Server, c Config) (*Listener, error) {
 	l.buffers.New = func() any { return new(responseBatch) }
 	next := srv.ConnState
 	srv.ConnState = func(nc net.Conn, state http.ConnState) {
-		if c, ok := nc.(*conn); ok && c.l == l {
+		c, _ := nc.(*conn)
+		if secure, ok := nc.(*secureConn); ok {
+			c = secure.c
+		}
+		if c != nil && c.l == l {
 			c.stateChanged(state)
 		}
 		if next != nil {
@@ -103,6 +109,8 @@ func (l *Listener) Accept() (net.Conn, error) {
 	proxied, _ := nc.(proxiedConn)
 	if proxied != nil {
 		tcp = proxied.Socket()
+	} else if !ok && l.https != nil {
+		return tls.Server(nc, l.https.TLSConfig), nil
 	} else if !ok {
 		return nc, nil
 	}
@@ -110,6 +118,9 @@ func (l *Listener) Accept() (net.Conn, error) {
 	l.mu.Lock()
 	l.conns[c] = struct{}{}
 	l.mu.Unlock()
+	if l.https != nil {
+		return newSecureConn(c), nil
+	}
 	return c, nil
 }
 

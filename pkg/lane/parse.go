@@ -19,7 +19,7 @@ const (
 //
 // Like net/http, parse checks a line once its LF has arrived. The lane therefore never delays a rejection by net/http.
 func parse(h *head[[]byte], b []byte) (n int, v verdict) {
-	h.has, h.host, h.cookie = 0, nil, nil
+	h.has, h.host, h.cookie, h.skipped = 0, nil, nil, 0
 	end := bytes.IndexByte(b, '\n')
 	if end < 0 {
 		if begins(b, "GET /") || begins(b, "HEAD /") {
@@ -54,15 +54,18 @@ func parse(h *head[[]byte], b []byte) (n int, v verdict) {
 		value = trim(value)
 		switch f := fieldOf(line[:colon]); {
 		case f == harmless:
+		case f == unknown:
+			h.skipped |= skippedUnknown
 		case f == host && h.host == nil && len(value) > 0:
 			h.host = value
 		case f == connection && connections == 0 && keepAlive(value):
 			connections++
 		case f == cookies && h.cookie == nil && len(value) > 0:
 			h.cookie = value
+			h.skipped |= skippedCookie
 		case f >= 0 && h.has&(1<<f) == 0:
 			h.set(f, value)
-		default: // unknown, repeated or malformed
+		default: // excluded, repeated or malformed
 			return 0, leave
 		}
 	}

@@ -8,7 +8,7 @@ import "sync/atomic"
 //	                   ↓ Close
 //	                   lastResponse → inHTTP, where Read returns EOF
 //
-// In all other states, Close moves directly to closed.
+// From inHTTP and waiting, Close moves directly to closed.
 type phase struct{ v atomic.Uint32 }
 
 const (
@@ -17,6 +17,7 @@ const (
 	responding
 	lastResponse
 	closed
+	handedOver // final; the server uses the *tls.Conn directly
 )
 
 func (p *phase) is(v uint32) bool          { return p.v.Load() == v }
@@ -25,7 +26,7 @@ func (p *phase) move(from, to uint32) bool { return p.v.CompareAndSwap(from, to)
 // inLane reports whether the lane controls the connection.
 func (p *phase) inLane() bool {
 	v := p.v.Load()
-	return v != inHTTP && v != closed
+	return v != inHTTP && v != closed && v != handedOver
 }
 
 // close records a call of Close and reports whether the socket can be closed immediately.
@@ -36,7 +37,7 @@ func (p *phase) close() bool {
 			if p.move(responding, lastResponse) {
 				return false
 			}
-		case lastResponse:
+		case lastResponse, handedOver:
 			return false
 		default:
 			if p.move(v, closed) {

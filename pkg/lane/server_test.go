@@ -63,7 +63,7 @@ func (s *site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var b bytes.Buffer
 	for f := range deciding {
 		name := [...]string{"Accept", "Accept-Encoding", "Accept-Language", "Content-Type", "Origin", "Sec-Fetch-Mode",
-			"X-Requested-With", "If-None-Match"}[f]
+			"X-Requested-With", "If-None-Match", "If-Modified-Since", "If-Range", "Range", "Te"}[f]
 		fmt.Fprintf(&b, "%s %q\n", name, r.Header.Values(name))
 	}
 	fmt.Fprintf(&b, "%s %s %q %q\n", r.Host, r.RequestURI, r.Header.Values("Cookie"), r.Header.Values("Range"))

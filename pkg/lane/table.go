@@ -12,7 +12,7 @@ import (
 
 // Alias maps a request key to a serialized response. It must not be modified once it is in a Table.
 type Alias struct {
-	Key        []byte // from AppendKey
+	Key        []byte // from AppendKey or AppendSharedKey
 	Class      uint32 // client class; see [Config]
 	Generation uint64 // read before the handler began its decision
 	// Version is the value of Current before the stored response was looked up. Current increases when that response is
@@ -38,6 +38,9 @@ type Alias struct {
 	Status    int
 	Data      any   // for use by Config.Hit
 	DataBytes int64 // memory used by Data
+	// Cookie reports whether the alias may serve a request with this Cookie value. If Cookie and Alike are nil, the
+	// alias serves no request with a cookie.
+	Cookie func(value []byte) bool
 }
 
 // appendHead appends the response head with the age and TTL at now.
@@ -99,7 +102,7 @@ type entry struct {
 }
 
 // overhead is the size of an entry and an Alias struct, including allocator rounding.
-const overhead = 320
+const overhead = 336
 
 func (a *Alias) size() int64 {
 	return int64(cap(a.Key)+cap(a.Head[0])+cap(a.Head[1])+cap(a.Head[2])+cap(a.Body)) + a.DataBytes + overhead

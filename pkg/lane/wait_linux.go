@@ -1,9 +1,6 @@
 package lane
 
 import (
-	"errors"
-	"io"
-	"net"
 	"os"
 	"syscall"
 	"unsafe"
@@ -33,39 +30,27 @@ func (c *conn) receive() error {
 			c.inq = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, tcpInq, 1) == nil
 		})
 		c.raw, c.step = raw, c.readable
+		if c.tls != nil {
+			c.step = c.readableTLS
+		}
 	}
 	c.err = nil
-	err := c.raw.Read(c.step)
-	if op := (*net.OpError)(nil); errors.As(err, &op) {
-		op.Op = "read" // net/http would send a 400 for any other Op
+	if err := c.raw.Read(c.step); err != nil {
+		return asReadError(err)
 	}
-	if err == nil {
-		err = c.err
-	}
-	return err
+	return c.err
 }
 
 // readable reads until the socket is drained and reports whether receive is done.
 func (c *conn) readable(fd uintptr) bool {
 	for {
-		n, more, errno := c.recv(fd, c.p[c.n:])
-		switch {
-		case errno == syscall.EINTR:
-			continue
-		case errno == syscall.EAGAIN:
-			return false
-		case errno != 0:
-			c.err = &net.OpError{Op: "read", Net: "tcp", Source: c.LocalAddr(), Addr: c.RemoteAddr(),
-				Err: os.NewSyscallError("read", errno)}
+		switch n, drained, err := c.readNow(fd, c.p[c.n:]); {
+		case err != nil && !drained:
+			c.err = err
 			return true
-		case n == 0:
-			c.err = io.EOF
+		case n > 0 && c.received(fd, n):
 			return true
-		}
-		if c.received(fd, n) {
-			return true
-		}
-		if !more {
+		case drained:
 			return false
 		}
 	}

@@ -8,8 +8,8 @@ type platform struct{}
 // receive reads and serves requests. It returns nil once c.received returns true.
 func (c *conn) receive() error {
 	for {
-		n, err := c.TCPConn.Read(c.p[c.n:])
-		if err != nil {
+		n, err := c.read(c.p[c.n:])
+		if n == 0 { // otherwise the next read repeats the error
 			return err
 		}
 		if c.received(0, n) {
@@ -18,5 +18,11 @@ func (c *conn) receive() error {
 	}
 }
 
-// sendNow writes nothing and leaves the response to sendRest.
+// sendNow writes nothing and leaves the response to the blocking write.
 func sendNow(uintptr, []byte, []byte) (int, error) { return 0, nil }
+
+// socketIO is empty on systems that use blocking reads.
+type socketIO struct{}
+
+func (k *socket) init()                       {}
+func (k *socket) write(p []byte) (int, error) { return k.Conn.Write(p) }

@@ -18,6 +18,8 @@ type responseBatch struct {
 	raw     []byte // the text of request
 	key     []byte
 	out     []byte
+	records []byte // encrypted output
+	timed   bool   // the write deadline is set
 	hits    [32]hit
 	count   int
 	pieces  [2][]byte
@@ -47,14 +49,7 @@ func (c *conn) serveHits(fd uintptr, b []byte, now time.Time) (used int, rest ve
 			rest = v
 			break
 		}
-		var a *Alias
-		if s.request.cookie == nil {
-			s.key = s.request.appendKey(s.key[:0])
-			a = c.alias(s.key, at)
-		}
-		if a == nil && c.l.Table.alike.Load() > 0 {
-			a = c.redirectAlias(s, at)
-		}
+		a := c.find(s, at)
 		var body []byte
 		if a != nil {
 			if a.Alike == nil {
@@ -85,8 +80,21 @@ func (c *conn) serveHits(fd uintptr, b []byte, now time.Time) (used int, rest ve
 	return used, rest, err
 }
 
-// redirectAlias returns the redirect alias that matches the request, or nil. It is the only kind of alias that can
-// serve a request with a cookie, because Alike checks the cookie.
+// find returns the alias for s.request, or nil.
+func (c *conn) find(s *responseBatch, now time.Time) *Alias {
+	s.request.transport = c.transport
+	s.key = s.request.appendKey(s.key[:0])
+	a, cookie := c.alias(s.key, now), s.request.cookie
+	if a != nil && (cookie == nil || a.Cookie != nil && a.Cookie(cookie)) {
+		return a
+	}
+	if c.l.Table.alike.Load() == 0 {
+		return nil
+	}
+	return c.redirectAlias(s, now)
+}
+
+// redirectAlias returns the redirect alias that matches the request, or nil.
 func (c *conn) redirectAlias(s *responseBatch, now time.Time) *Alias {
 	target := s.request.target
 	s.request.target = nil
@@ -125,11 +133,16 @@ func (c *conn) send(fd uintptr, s *responseBatch, body []byte) error {
 	if s.count == 0 {
 		return nil
 	}
-	n, err := sendNow(fd, s.out, body)
-	if err == nil && n < len(s.out)+len(body) {
-		var m int64
-		m, err = c.sendRest(s, n, body)
-		n += int(m)
+	var n int
+	var err error
+	if c.tls != nil {
+		n, err = c.writeTLS(fd, s, body)
+	} else {
+		n, err = c.write(fd, s, s.out, body)
+	}
+	if s.timed {
+		s.timed = false
+		c.TCPConn.SetWriteDeadline(time.Time{})
 	}
 	for i := range s.hits[:s.count] {
 		h := &s.hits[i]
@@ -144,19 +157,23 @@ func (c *conn) send(fd uintptr, s *responseBatch, body []byte) error {
 	return err
 }
 
-// sendRest writes the unsent bytes, blocking until the client accepts them.
-func (c *conn) sendRest(s *responseBatch, sent int, body []byte) (int64, error) {
-	if w := c.l.write; w > 0 {
-		c.TCPConn.SetWriteDeadline(time.Now().Add(w))
-		defer c.TCPConn.SetWriteDeadline(time.Time{})
+// write sends head and body to the socket, blocking until the client accepts them.
+func (c *conn) write(fd uintptr, s *responseBatch, head, body []byte) (int, error) {
+	sent, err := sendNow(fd, head, body)
+	if err != nil || sent == len(head)+len(body) {
+		return sent, err
 	}
-	if sent < len(s.out) {
-		s.pieces = [2][]byte{s.out[sent:], body}
+	if c.l.write > 0 && !s.timed {
+		s.timed = true
+		c.TCPConn.SetWriteDeadline(time.Now().Add(c.l.write))
+	}
+	if sent < len(head) {
+		s.pieces = [2][]byte{head[sent:], body}
 	} else {
-		s.pieces = [2][]byte{body[sent-len(s.out):]}
+		s.pieces = [2][]byte{body[sent-len(head):]}
 	}
 	s.buffers = s.pieces[:]
 	n, err := s.buffers.WriteTo(c.TCPConn)
 	s.pieces = [2][]byte{}
-	return n, err
+	return sent + int(n), err
 }

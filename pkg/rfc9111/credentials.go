@@ -18,14 +18,15 @@ var credentialParts = [...]string{
 // CredentialField returns the alphabetically first request header that carries credentials, or "".
 func CredentialField(h http.Header) (found string) {
 	for name, values := range h {
-		if len(values) > 0 && (found == "" || name < found) && isCredential(name) {
+		if len(values) > 0 && (found == "" || name < found) && IsCredential(name) {
 			found = name
 		}
 	}
 	return found
 }
 
-func isCredential(name string) bool {
+// IsCredential reports whether a request header with this name identifies a user.
+func IsCredential(name string) bool {
 	switch name {
 	case "Accept", "Accept-Encoding", "Accept-Language", "Cache-Control", "Host", "User-Agent", "Via": // fast path
 		return false

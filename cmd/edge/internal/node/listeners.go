@@ -14,7 +14,7 @@ import (
 	"mirrornet/pkg/admin"
 	"mirrornet/pkg/dns"
 	"mirrornet/pkg/lane"
-	"mirrornet/pkg/rtt"
+	"mirrornet/pkg/lane/h2"
 	"mirrornet/pkg/sockets"
 )
 
@@ -23,7 +23,7 @@ type listeners struct {
 	http, https, admin *httpListener
 	http3              *http3Listener
 	dns                *dns.Server
-	lane               *lane.Listener      // serves cache hits in front of http
+	lane, secureLane   *lane.Listener      // serve cache hits in front of http and https
 	public             []*watchedListener  // the sockets of http and https
 	connections        sockets.Connections // of http, https and admin
 }
@@ -48,8 +48,7 @@ func (l *listeners) open(n *node) (err error) {
 		if l.https, err = l.openPublic(n, c.HTTPS); err != nil {
 			return fmt.Errorf("listen.https.listen: %w", err)
 		}
-		l.https.server.TLSConfig = n.cert.tls()
-		if err := l.connections.TrackHTTP2(l.https.server); err != nil {
+		if err := l.configureTLS(n); err != nil {
 			return fmt.Errorf("listen.https: %w", err)
 		}
 		if l.http3, err = openHTTP3(n, l.https); err != nil {
@@ -69,6 +68,20 @@ func (l *listeners) open(n *node) (err error) {
 		l.admin = l.track(socket, adminServer(n))
 	}
 	return nil
+}
+
+// configureTLS adds the certificates, HTTP/2 and the lane to l.https.
+func (l *listeners) configureTLS(n *node) (err error) {
+	server := l.https.server
+	server.TLSConfig = n.cert.tls()
+	if l.secureLane, err = lane.WrapTLS(l.https.socket, server, n.edge.Lane()); err != nil {
+		return err
+	}
+	layer, err := h2.New(server, l.secureLane)
+	if err != nil {
+		return err
+	}
+	return l.connections.TrackHTTP2(server, layer.Wrap)
 }
 
 func (l *listeners) openPublic(n *node, address string) (*httpListener, error) {
@@ -91,7 +104,7 @@ func (l *listeners) serve(t *tasks, n *node) {
 	l.http.task = t.start("listen.http", func(context.Context) error { return ignoreClosed(l.http.server.Serve(l.lane)) })
 	if l.https != nil {
 		l.https.task = t.start("listen.https", func(context.Context) error {
-			return ignoreClosed(l.https.server.ServeTLS(rtt.Listen(l.https.socket, n.edge.Closing), "", ""))
+			return ignoreClosed(l.https.server.Serve(l.secureLane))
 		})
 	}
 	if l.http3 != nil {
@@ -117,7 +130,7 @@ func (l *listeners) shutdown(ctx context.Context) error {
 	if l.https != nil {
 		https.Go(func() error {
 			defer l.https.server.Close()
-			return l.https.server.Shutdown(ctx)
+			return errors.Join(l.https.server.Shutdown(ctx), l.secureLane.Drain(ctx))
 		})
 	}
 	err := errors.Join(l.http.server.Shutdown(ctx), l.lane.Drain(ctx), https.Wait())

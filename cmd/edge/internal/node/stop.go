@@ -59,6 +59,9 @@ func lastRequestsTimeout(ctx context.Context) time.Duration {
 
 func (l *listeners) endKeepAlive() {
 	l.lane.Bypass()
+	if l.secureLane != nil {
+		l.secureLane.Bypass()
+	}
 	l.connections.EndKeepAlive()
 }
 
