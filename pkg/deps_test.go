@@ -53,6 +53,7 @@ replay: route geo region textfile
 acme: writefile github.com/caddyserver/certmagic github.com/mholt/acmez/v3 go.uber.org/zap
 dns: sockets route region geo github.com/miekg/dns
 
+purge:
 rfc9111: github.com/dunglas/httpsfv
 cachekey: apispec
 store/...: rendezvous github.com/bradfitz/gomemcache github.com/maypok86/otter/v2 github.com/sony/gobreaker/v2

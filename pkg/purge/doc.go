@@ -1,0 +1,19 @@
+// Package purge invalidates cached responses on all nodes of a network.
+//
+// A purge deletes nothing. It is appended to a [Log], and the cache checks each stored response against the purges
+// that came after the start of its fetch. A [Network] replicates the log, and an [Archive] keeps it across restarts.
+//
+// # Decisions
+//
+// Each process numbers its own purges under a random name. A version vector therefore describes a node's set of
+// purges, and no two clocks are ever compared.
+//
+// A stored response carries a stamp, which is a hash of that vector. A stamp is short and means the same on all nodes.
+// A stamp that a node does not know counts as older than all purges. That can cost a fetch, but never correctness.
+//
+// The log is bounded. A response from before a forgotten purge counts as purged.
+//
+// A node that is cut off keeps serving, because it cannot tell a partition from the death of the others.
+//
+// Messages are signed without a time. A replayed purge has no effect, and a nonce ties each reply to its request.
+package purge

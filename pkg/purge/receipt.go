@@ -1,0 +1,38 @@
+package purge
+
+import "slices"
+
+// State is the result of a purge on one node.
+type State string
+
+const (
+	// Confirmed means that the node has applied the purge.
+	Confirmed State = "confirmed"
+	// Unconfirmed means that the node did not confirm in time. It applies the purge when it is connected again.
+	Unconfirmed State = "unconfirmed"
+	// Unsupported means that the node runs a version that cannot purge.
+	Unsupported State = "unsupported"
+)
+
+// Receipt reports which nodes have applied a purge.
+type Receipt struct {
+	ID     string       `json:"id"`
+	Issuer string       `json:"issuer"` // the node that accepted the purge
+	Nodes  []NodeResult `json:"nodes"`  // sorted by name; includes the issuer
+}
+
+// NodeResult is one node's line in a [Receipt].
+type NodeResult struct {
+	Node   string `json:"node"`
+	Region string `json:"region"`
+	State  State  `json:"state"`
+	// Milliseconds is the time until the issuer had the confirmation or gave up. It includes the way back.
+	Milliseconds float64 `json:"ms"`
+	// Detail is the reason for a missing confirmation, or a warning of a node that confirmed.
+	Detail string `json:"detail,omitempty"`
+}
+
+// Complete reports whether every node has confirmed.
+func (r Receipt) Complete() bool {
+	return !slices.ContainsFunc(r.Nodes, func(n NodeResult) bool { return n.State != Confirmed })
+}
