@@ -101,9 +101,11 @@ cmd/origin: github.com/spf13 golang.org/x/sync
 
 ensembl/goldentest: apispec ensembl genomedb/... origin
 demo/...: apispec region status github.com/maxmind/mmdbwriter
-bench: genomedb/mariadbtest genomedb/load/loadbench
+bench: genomedb/mariadbtest genomedb/load/loadbench bench/selfsigned github.com/klauspost/compress
+	github.com/andybalholm/brotli
+bench/selfsigned:
 bench/vep: apispec effect ensembl ensembl/vep genome genomedb genomedb/sample
-conformance:
+conformance: bench/selfsigned
 mirrortest/...:
 mirrortest/collector: go.opentelemetry.io/collector
 mirrortest/mysql8: vitess.io/vitess
@@ -111,6 +113,7 @@ mirrortest/mysql8: vitess.io/vitess
 
 // sharedLibraries may appear in several rows. Every other library belongs to one row.
 var sharedLibraries = []string{"github.com/go-chi/chi/v5", "go.yaml.in/yaml/v4", "github.com/klauspost/compress",
+	"github.com/andybalholm/brotli",
 	"golang.org/x/net/http2", "golang.org/x/net/http/httpguts",
 	"github.com/spf13", "golang.org/x/sync", "github.com/go-json-experiment/json"}
 

@@ -4,11 +4,12 @@
 // api" measures the origin, and "bench load" the loading of dumps. With -baseline, another version of the edge
 // or the origin takes part in the same run.
 //
-// Each server runs alone on one core. The load generator (wrk, or a built-in one for fixed rates) and the origin
+// Each server runs alone on one core. The load generator (wrk, h2load or a built-in one) and the origin
 // share another. Each round measures every server once, in rotating order. The report shows medians and ranges.
 // The load generator saturates before the fastest servers do, so servers are compared by CPU time per request.
 //
-// Every measurement is verified: hits must not reach the origin, misses must, and bodies must match.
+// Every measurement is verified: hits must not reach the origin, misses must, and bodies must match. Over HTTPS,
+// all servers use one ECDSA P-256 certificate, TLS 1.3, X25519 and AES-128-GCM. Varnish runs behind hitch.
 //
 // All servers use loopback and a temporary directory in memory. They are stopped at exit, on Ctrl-C and after
 // -limit.
@@ -47,6 +48,7 @@ func main() {
 	if len(os.Args) > 1 {
 		commands := map[string]func([]string) error{
 			"origin": originMain, "pace": paceMain, "constant": constantMain, "api": apiMain, "load": loadMain,
+			"handshakes": handshakesMain, floorName: floorMain,
 		}
 		if part := commands[os.Args[1]]; part != nil {
 			if err := part(os.Args[2:]); err != nil {
@@ -64,7 +66,7 @@ func main() {
 	flag.DurationVar(&o.duration, "d", 3*time.Second, "length of one measurement, in whole seconds")
 	flag.IntVar(&o.rounds, "rounds", 5, "measurements of each server in each row")
 	flag.StringVar(&rows, "rows", "", "comma-separated rows to measure; the default is all of\n"+strings.Join(rowNames(),
-		","))
+		",")+"\nthe group "+clientsGroup+" selects 1kB,10kB,304,500,logs,miss and all rows from https on")
 	flag.StringVar(&peers, "peers", "haproxy,nginx,varnish", "servers to compare with; trafficserver is also supported")
 	flag.IntVar(&o.serverCore, "server-core", 0, "core of the server that is measured")
 	flag.IntVar(&o.loadCore, "load-core", 1, "core of the load generator and the origin")
@@ -92,12 +94,12 @@ func words(list string) []string {
 // check validates the options.
 func (o options) check() error {
 	for _, r := range o.rows {
-		if !slices.Contains(rowNames(), r) {
-			return fmt.Errorf("-rows: unknown row %s; choose from %s", r, strings.Join(rowNames(), ", "))
+		if r != clientsGroup && !slices.Contains(rowNames(), r) {
+			return fmt.Errorf("-rows: unknown row %s; choose from %s, %s", r, clientsGroup, strings.Join(rowNames(), ", "))
 		}
 	}
 	for _, p := range o.peers {
-		if _, known := programs()[p]; !known || isEdge(p) || p == constant || p == bare {
+		if !slices.Contains([]string{"haproxy", "nginx", "varnish", "trafficserver"}, p) {
 			return fmt.Errorf("-peers: unknown peer %s; choose from haproxy,nginx,varnish,trafficserver", p)
 		}
 	}
@@ -125,6 +127,9 @@ func bench(ctx context.Context, o options, out io.Writer) error {
 		return err
 	}
 	defer r.close()
+	if err := r.setUpTLS(); err != nil {
+		return err
+	}
 	if err := r.startOrigin(ctx); err != nil {
 		return err
 	}
@@ -133,7 +138,7 @@ func bench(ctx context.Context, o options, out io.Writer) error {
 	fmt.Fprint(out, report.Machine)
 	var failed []string
 	for _, row := range rows() {
-		if len(o.rows) > 0 && !slices.Contains(o.rows, row.name) {
+		if !o.selects(row) {
 			continue
 		}
 		result := r.measureRow(ctx, row)

@@ -20,6 +20,9 @@ func (r *rig) serverNames(row row) (names []string) {
 	if row.kind == redirects {
 		installed = append(r.o.edges(), constant, bare)
 	}
+	if row.kind == budget {
+		installed = append(slices.Clone(installed), floorName)
+	}
 	for _, name := range installed {
 		if isEdge(name) || len(row.only) == 0 || slices.Contains(row.only, name) {
 			names = append(names, name)
@@ -30,7 +33,7 @@ func (r *rig) serverNames(row row) (names []string) {
 
 // measureRow measures a row. Errors are recorded per server in the result.
 func (r *rig) measureRow(ctx context.Context, row row) Result {
-	result := Result{Row: row.name, Title: row.title, Goal: row.goal, kind: row.kind}
+	result := Result{Row: row.name, Title: row.title, Goal: row.goal, Stretch: row.stretch, kind: row.kind}
 	if _, ok := r.versions["memcached"]; !ok && row.setup.Memcached {
 		result.Notes = append(result.Notes, "skipped: memcached is not installed")
 		return result
@@ -45,6 +48,10 @@ func (r *rig) measureRow(ctx context.Context, row row) Result {
 	}
 	var servers []*server
 	for _, name := range r.serverNames(row) {
+		if why := r.unavailable(name, row); why != "" {
+			result.Notes = append(result.Notes, name+" skipped: "+why)
+			continue
+		}
 		s, err := r.startServer(ctx, name, row)
 		defer r.stopServer(s)
 		if err == nil {
@@ -105,6 +112,14 @@ func (r *rig) prepare(ctx context.Context, s *server, row row) error {
 		return r.prepareRedirect(ctx, s, row)
 	}
 	n := max(1, row.keys)
+	if row.client { // the warm-up leaves time to store the responses, and measure checks for hits
+		if s.Range { // a cache need not store a response to a range request
+			if err := fill(ctx, s.Addr, row, n); err != nil {
+				return err
+			}
+		}
+		return s.verifyTargets(ctx, row, n)
+	}
 	if s.Memcached && !isEdge(s.name) {
 		if err := preload(s.Socket, row, n); err != nil {
 			return err
@@ -173,23 +188,13 @@ func (r *rig) used(s *server, f func() error) (used reading, others float64, err
 
 // measure takes one measurement of a server.
 func (r *rig) measure(ctx context.Context, s *server, row row) (sample, error) {
-	first := row.target(0)
-	tagged := ""
-	if row.tagged {
-		tagged = tag(first)
-	}
-	if row.kind != misses && row.kind != redirects {
-		c, err := dial(s.Addr)
-		if err != nil {
-			return sample{}, err
-		}
-		defer c.conn.Close()
-		if err := c.verify(first, tagged, row.size); err != nil {
+	var err error
+	if s.warm.Requests == 0 || row.kind == paced { // a paced row needs the current peak rate
+		if s.warm, err = r.runLoad(ctx, s, row, time.Second); err != nil {
 			return sample{}, err
 		}
 	}
-	warm, err := r.runLoad(ctx, s, row, time.Second) // warms up, and finds the peak rate for paced rows
-	if err != nil {
+	if err := s.verify(ctx, row); err != nil {
 		return sample{}, err
 	}
 	var l load
@@ -200,7 +205,7 @@ func (r *rig) measure(ctx context.Context, s *server, row row) (sample, error) {
 			l, err = r.runLoad(ctx, s, row, r.o.duration)
 			return err
 		}
-		p, err := r.runPace(ctx, s.Addr, row, 0.7*float64(warm.Requests)/warm.Time.Seconds(), r.o.duration)
+		p, err := r.runPace(ctx, s.Addr, row, 0.7*float64(s.warm.Requests)/s.warm.Time.Seconds(), r.o.duration)
 		l, late = p.load, p.Late
 		return err
 	})
@@ -211,7 +216,7 @@ func (r *rig) measure(ctx context.Context, s *server, row row) (sample, error) {
 		return sample{}, fmt.Errorf("%d of %d requests reached the origin: not all were misses", used.fetches, l.Requests)
 	case row.kind == redirects && isEdge(s.name) && used.sent < l.Requests:
 		return sample{}, fmt.Errorf("%d of %d page loads were redirected", used.sent, l.Requests)
-	case row.kind != misses && used.fetches > l.Requests/hitsPerAllowedMiss(s):
+	case row.kind != misses && !row.revalidates && used.fetches > l.Requests/hitsPerAllowedMiss(s):
 		return sample{}, fmt.Errorf("%d of %d requests reached the origin: not all were hits", used.fetches, l.Requests)
 	}
 	if written = folderSize(s.Dir) - written; s.Logs && written < 20*l.Requests {
@@ -224,6 +229,7 @@ func (r *rig) measure(ctx context.Context, s *server, row row) (sample, error) {
 		P99:       micros(l.P99),
 		Late:      micros(late),
 		Others:    others,
+		Fetches:   float64(used.fetches) / float64(l.Requests),
 	}, nil
 }
 
@@ -232,6 +238,9 @@ func (r *rig) measure(ctx context.Context, s *server, row row) (sample, error) {
 func hitsPerAllowedMiss(s *server) int64 {
 	if s.Memcached {
 		return 1000
+	}
+	if s.Stale { // background revalidations
+		return 50
 	}
 	return math.MaxInt64
 }

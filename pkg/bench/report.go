@@ -31,6 +31,8 @@ type Result struct {
 	Ratio      float64 `json:",omitempty"` // described by Measure
 	Measure    string  `json:",omitempty"`
 	Goal       float64 `json:",omitempty"`
+	Stretch    float64 `json:",omitempty"` // a second, higher goal
+	CPURatio   float64 `json:",omitempty"` // CPU time per miss, edge/peer
 	Verdict    string  `json:",omitempty"` // ok or short
 	Baseline   *Change `json:",omitempty"`
 	Notes      []string
@@ -51,6 +53,7 @@ type sample struct {
 	P50, P99  float64
 	Late      float64 `json:",omitempty"` // p99 of the generator's own lateness
 	Others    float64 // share of the server's core that other processes used
+	Fetches   float64 `json:",omitempty"` // requests to the origin per response
 	Bytes     float64 `json:",omitempty"` // memory for each stored response
 	Counted   float64 `json:",omitempty"` // the same, by the server's own count
 	Lost      float64 `json:",omitempty"` // share of stored responses that were evicted
@@ -112,7 +115,7 @@ func (r *Result) failed(name string) bool {
 // judge compares the edge with the baseline and with the best peer. The kind of row determines the measure.
 func (r *Result) judge() {
 	edge := r.server(edgeName)
-	if edge == nil || len(edge.Samples) == 0 {
+	if edge == nil || len(edge.Samples) == 0 || edge.Error != "" {
 		return
 	}
 	r.Baseline = compareVersions(edge, r.server(baselineName), r.kind)
@@ -129,6 +132,12 @@ func (r *Result) judge() {
 	case paced:
 		value = func(s ServerResult) float64 { return s.median(p99).Mid }
 		r.Measure = "p99, edge/peer"
+	case budget:
+		if floor := r.server(floorName); floor != nil && len(floor.Samples) > 0 {
+			r.Measure, r.Best, r.Ratio = "CPU time, edge/bare net/http server", floorName, value(*edge)/value(*floor)
+		}
+		r.verdict(value(*edge) <= r.Goal)
+		return
 	case memory:
 		r.Measure, r.Ratio = "kB for each response in the edge's memory tier", edge.median(countedEach).Mid/1000
 		r.verdict(r.Ratio <= r.Goal)
@@ -156,7 +165,10 @@ func (r *Result) judge() {
 		return
 	}
 	r.Ratio = value(*edge) / value(best)
-	r.verdict(r.Ratio <= r.Goal)
+	if peer := best.median(cpu).Mid; r.kind == misses && peer > 0 {
+		r.CPURatio = edge.median(cpu).Mid / peer
+	}
+	r.verdict(max(r.Ratio, r.CPURatio) <= r.Goal)
 }
 
 func (r *Result) verdict(good bool) {
@@ -184,6 +196,12 @@ func (r Result) peerRatio() string {
 	c := fmt.Sprintf("%.2f", r.Ratio)
 	if r.Best != "" {
 		c += " of " + r.Best
+	}
+	if r.CPURatio > 0 {
+		c += fmt.Sprintf(" (CPU time: %.2f)", r.CPURatio)
+	}
+	if r.kind == budget {
+		return c + fmt.Sprintf(", goal ≤ %.0f µs: %s", r.Goal, r.Verdict)
 	}
 	if r.Goal != 0 {
 		sign := "≤"
@@ -230,6 +248,9 @@ func (r Result) table() [][]string {
 }
 
 func figures(s spread, format func(float64) string) string {
+	if s.High == 0 { // not measured
+		return "–"
+	}
 	if s.Low == s.High {
 		return format(s.Mid)
 	}
@@ -267,6 +288,10 @@ func (r Result) text() string {
 // remarks returns a row's notes and errors.
 func (r Result) remarks() (list []string) {
 	list = append(list, r.Notes...)
+	if edge := r.server(edgeName); r.kind == budget && edge != nil && len(edge.Samples) > 0 {
+		list = append(list, fmt.Sprintf("the edge sent %.1f requests to the origin per 100 responses",
+			edge.median(func(m sample) float64 { return 100 * m.Fetches }).Mid))
+	}
 	for _, s := range r.Servers {
 		if r.kind != memory && s.Server != originName && s.median(func(m sample) float64 { return m.Others }).Mid > 0.1 {
 			list = append(list, "other processes used the server's core: compare again on a quiet machine")
@@ -281,17 +306,6 @@ func (r Result) remarks() (list []string) {
 	return list
 }
 
-// summary returns one line for each row.
-func (r Report) summary() string {
-	var b strings.Builder
-	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	for _, row := range r.Rows {
-		fmt.Fprintf(w, "%s\t%s\t%s\n", row.Row, row.Title, row.conclusion())
-	}
-	w.Flush()
-	return b.String()
-}
-
 func (r Report) markdown() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s, %d rounds of %s, medians and range. \"others\" is the share of the server's core that other "+
@@ -299,10 +313,7 @@ func (r Report) markdown() string {
 	for line := range strings.Lines(r.Machine) {
 		fmt.Fprintf(&b, "- %s", line)
 	}
-	b.WriteString("\n| row | | edge/best peer |\n|---|---|---|\n")
-	for _, row := range r.Rows {
-		fmt.Fprintf(&b, "| %s | %s | %s |\n", row.Row, row.Title, row.conclusion())
-	}
+	b.WriteString("\n" + r.summary())
 	for _, row := range r.Rows {
 		fmt.Fprintf(&b, "\n**%s**: %s. %s: %s\n\n", row.Row, row.Title, capital(row.Measure), row.conclusion())
 		for i, line := range row.table() {

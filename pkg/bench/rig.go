@@ -64,7 +64,7 @@ func newRig(ctx context.Context, o options, out io.Writer) (*rig, error) {
 	}
 	all := programs()
 	var missing []string
-	for _, name := range slices.Concat(o.edges(), []string{"memcached"}, o.peers) {
+	for _, name := range slices.Concat(o.edges(), []string{"memcached", "hitch", "h2load"}, o.peers) {
 		p := all[name]
 		binary := p.binary
 		if isEdge(name) {

@@ -13,6 +13,7 @@ const (
 	paced                 // p99 at a rate below the server's peak
 	memory                // bytes for each stored response
 	redirects             // server CPU time for each redirect, by wrk
+	budget                // server CPU time for each request, with a goal in µs
 )
 
 // row is one line of the comparison.
@@ -27,7 +28,14 @@ type row struct {
 	setup       setup
 	only        []string // peers that support the row; empty: all
 	// goal is the target ratio, or 0. The kind determines its meaning, and whether it is a minimum or a maximum.
-	goal float64
+	goal    float64
+	stretch float64 // a second, higher goal, or 0
+
+	client      bool     // one of clientRows
+	headers     []string // request headers, as "Name: value"
+	revalidates bool     // every request may reach the origin
+	reconnect   bool     // open a TLS connection for each request
+	resume      bool     // resume the TLS session when reconnecting
 }
 
 // setup holds the server settings of a row.
@@ -37,6 +45,10 @@ type setup struct {
 	Memcached bool // memcached is the only store
 	CacheMB   int  // capacity
 	Redirects bool // another region is nearer to every client
+	TLS       bool // clients use HTTPS
+	HTTP2     bool // clients use HTTP/2
+	Range     bool // clients request a range
+	Stale     bool // the stored response is always stale
 }
 
 const zipfKeys = 100_000
@@ -48,7 +60,7 @@ func rows() []row {
 		change(&s)
 		return s
 	}
-	return []row{
+	return append([]row{
 		{name: "1kB", title: "hits, 1 kB, one key", size: 1000, conns: 32, setup: ordinary, goal: 1.2},
 		{name: "10kB", title: "hits, 10 kB, one key", size: 10_000, conns: 32, setup: ordinary, goal: 1.1},
 		{name: "100kB", title: "hits, 100 kB, one key", size: 100_000, conns: 32,
@@ -62,11 +74,11 @@ func rows() []row {
 			setup: with(func(s *setup) { s.Memcached = true }), only: []string{"nginx"}, goal: 0.8},
 		{name: "logs", title: "hits, 1 kB, access logs on", size: 1000, conns: 32, setup: with(func(s *setup) {
 			s.Logs = true
-		})},
+		}), goal: 1.2},
 		{name: "miss", title: "misses, 1 kB, 1 connection", kind: misses, size: 1000, conns: 1, setup: ordinary,
-			only: []string{"nginx"}, goal: 2},
+			only: []string{"nginx"}, goal: 1.2},
 		{name: "miss-4", title: "misses, 1 kB, 4 connections", kind: misses, size: 1000, conns: 4, setup: ordinary,
-			only: []string{"nginx"}, goal: 2},
+			only: []string{"nginx"}, goal: 1.2},
 		{name: "p99", title: "p99 of 1 kB hits at 70 % of the server's own peak", kind: paced, size: 1000, conns: 32,
 			setup: ordinary, goal: 1},
 		{name: "memory", title: "bytes for each stored 1 kB response", kind: memory, size: 1000, conns: 32,
@@ -82,7 +94,7 @@ func rows() []row {
 		{name: "redirect-same", title: "page loads sent to another region, all for one target", kind: redirects, keys: 1,
 			conns: 32,
 			setup: with(func(s *setup) { s.Redirects = true }), only: []string{constant, bare}, goal: 0.9},
-	}
+	}, clientRows()...)
 }
 
 func rowNames() (names []string) {

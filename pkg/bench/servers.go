@@ -37,6 +37,9 @@ func programs() map[string]program {
 		constant:        {start: startConstant},
 		bare:            {start: startConstant},
 		"memcached":     {"memcached", "memcached", []string{"-V"}, nil},
+		"hitch":         {"hitch", "hitch", []string{"--version"}, nil},
+		"h2load":        {"h2load", "nghttp2-client", []string{"--version"}, nil},
+		floorName:       {start: startFloor},
 	}
 }
 
@@ -53,8 +56,10 @@ func versionIn(output string) string {
 
 // server is a running server. The configuration templates use its exported fields, including those of setup.
 type server struct {
-	name string
+	name, row string
 	setup
+	TLSAddr    string
+	Cert       string // PEM file with the certificate and its key
 	Dir        string
 	Addr       string
 	Host, Port string
@@ -73,15 +78,16 @@ type server struct {
 
 	processes []*process
 	pids      []int
+	warm      load     // result of the warm-up
 	folders   []string // directories that count as the server's memory
 }
 
 // startServer starts a server for a row. The caller must call stopServer, even after an error.
 func (r *rig) startServer(ctx context.Context, name string, row row) (*server, error) {
 	s := &server{name: name, setup: row.setup, Node: "bench-1", Region: "bench", Origin: r.origin,
-		Dir: filepath.Join(r.dir, row.name+"-"+name), Root: os.Geteuid() == 0}
+		Dir: filepath.Join(r.dir, row.name+"-"+name), Root: os.Geteuid() == 0, row: row.name, Cert: r.certFile()}
 	err := os.Mkdir(s.Dir, 0o755)
-	addresses := []*string{&s.Addr, &s.Admin}
+	addresses := []*string{&s.Addr, &s.Admin, &s.TLSAddr}
 	if s.Redirects {
 		addresses = append(addresses, &s.Gossip, &s.Join, &s.OtherAddr, &s.OtherAdmin)
 	}
@@ -117,7 +123,13 @@ func (r *rig) startServer(ctx context.Context, name string, row row) (*server, e
 			return s, err
 		}
 	}
-	return s, nil
+	if name == "varnish" && s.TLS {
+		err = s.startHitch(r)
+	}
+	if err == nil && s.TLS {
+		err = waitForListener(ctx, "tcp", s.TLSAddr, s.processes[len(s.processes)-1])
+	}
+	return s, err
 }
 
 // openFileLimit raises the limit of open files if possible, and returns it. nginx keeps its cache files open.
@@ -217,6 +229,9 @@ func startVarnish(ctx context.Context, r *rig, s *server) error {
 		"-s", fmt.Sprintf("malloc,%dm", s.CacheMB), "-p", "thread_pools=1", "-p", "thread_pool_min=200", "-p",
 		"thread_pool_max=2000",
 		"-p", "listen_depth=4096", "-p", "timeout_idle=300"}
+	if s.TLS {
+		args = append(args, "-a", s.varnishSocket()+",PROXY,mode=666", "-p", "feature=+http2")
+	}
 	if !s.Logs { // the shared-memory log has no single switch, so mask every tag
 		doc, err := exec.CommandContext(ctx, "varnishd", "-x", "vsl").Output()
 		if err != nil {

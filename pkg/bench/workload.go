@@ -4,6 +4,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -18,7 +19,12 @@ import (
 
 // runLoad loads a server with a row's requests.
 func (r *rig) runLoad(ctx context.Context, s *server, row row, length time.Duration) (load, error) {
-	if row.tagged { // wrk wrongly waits for a body if a 304 has Content-Length
+	switch {
+	case row.reconnect:
+		return r.runHandshakes(ctx, s, row, length)
+	case s.HTTP2:
+		return r.runH2load(ctx, s, row, length)
+	case row.tagged: // wrk wrongly waits for a body if a 304 has Content-Length
 		p, err := r.runPace(ctx, s.Addr, row, 0, length)
 		return p.load, err
 	}
@@ -51,19 +57,36 @@ func (r *rig) runLoad(ctx context.Context, s *server, row row, length time.Durat
 			return load{}, err
 		}
 		args = append(args, "-s", script, "http://"+s.Addr, "--", s.Addr, r.zipf[row.name])
-	default:
-		args = append(args, "http://"+s.Addr+row.target(0))
-	}
-	ctx, cancel := context.WithTimeoutCause(ctx, length+30*time.Second, errors.New("wrk timed out"))
-	defer cancel()
-	text, err := pinned(ctx, r.o.loadCore, r.wrk, args...).CombinedOutput()
-	if err != nil {
-		if ctx.Err() != nil {
-			err = context.Cause(ctx)
+	case strings.Contains(strings.Join(row.headers, ""), counter):
+		script, err := r.file("numbered.lua")
+		if err != nil {
+			return load{}, err
 		}
-		return load{}, fmt.Errorf("wrk: %w\n%s", err, text)
+		head, tail, _ := strings.Cut(fmt.Sprintf("GET %s HTTP/1.1\r\nHost: %s\r\n%s\r\n\r\n", row.target(0), s.Addr,
+			strings.Join(row.headers, "\r\n")), counter)
+		args = append(args, "-s", script, s.url(), "--", head, tail, fmt.Sprint(rand.Int32()))
+	default:
+		for _, h := range row.headers {
+			args = append(args, "-H", h)
+		}
+		args = append(args, s.url()+row.target(0))
 	}
-	return parseWrk(string(text))
+	text, err := r.generate(ctx, length, r.wrk, args...)
+	if err != nil {
+		return load{}, err
+	}
+	return parseWrk(text)
+}
+
+// generate runs a load generator on the load core and returns its output.
+func (r *rig) generate(ctx context.Context, length time.Duration, program string, args ...string) (string, error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, length+30*time.Second, errors.New("timed out"))
+	defer cancel()
+	text, err := pinned(ctx, r.o.loadCore, program, args...).CombinedOutput()
+	if err != nil {
+		return "", fmt.Errorf("%s: %w\n%s", filepath.Base(program), cmp.Or(context.Cause(ctx), err), text)
+	}
+	return string(text), nil
 }
 
 // file copies an embedded file to the run's directory and returns its path.

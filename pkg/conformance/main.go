@@ -1,5 +1,5 @@
 // Conformance runs the public HTTP cache tests (npm package http-cache-tests) against an edge without a catalogue. It
-// tests three stores: memory, memory over memcached, and memcached only.
+// tests three stores: memory, memory over memcached, and memcached only. It repeats the first over HTTPS with HTTP/2.
 //
 //	go run ./pkg/conformance -edge bin/edge [-suite FOLDER] [-stores LIST] [-write]
 //
@@ -9,6 +9,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -35,8 +36,9 @@ func run(ctx context.Context, args []string) error {
 	edge := flags.String("edge", "bin/edge", "path of the edge binary")
 	home := flags.String("home", "pkg/conformance", "directory with testdata and node_modules")
 	folder := flags.String("suite", "", "directory with another version of the test suite")
-	stores := flags.String("stores", "memory,memcached,memcached-only",
-		"comma-separated stores to test: memory, memcached (below memory), memcached-only")
+	stores := flags.String("stores", "memory,memcached,memcached-only,memory"+http2Suffix,
+		"comma-separated stores to test: memory, memcached (below memory), memcached-only;\n"+
+			"add "+http2Suffix+" to a store for HTTPS with HTTP/2")
 	write := flags.Bool("write", false, "save the results in testdata unless a test regressed")
 	verbose := flags.Bool("v", false, "list the failed tests with their reasons")
 	if err := flags.Parse(args); err != nil {
@@ -48,7 +50,7 @@ func run(ctx context.Context, args []string) error {
 	}
 	defer s.close()
 	names := strings.Split(*stores, ",")
-	ports, err := freePorts(2 * len(names))
+	ports, err := freePorts(3 * len(names))
 	if err != nil {
 		return err
 	}
@@ -56,7 +58,7 @@ func run(ctx context.Context, args []string) error {
 	reports := make([]report, len(names))
 	errs := make([]error, len(names))
 	for i, name := range names {
-		wg.Go(func() { reports[i], errs[i] = measure(ctx, s, *edge, *home, name, [2]int(ports[2*i:])) })
+		wg.Go(func() { reports[i], errs[i] = measure(ctx, s, *edge, *home, name, [3]int(ports[3*i:])) })
 	}
 	wg.Wait()
 	for i, r := range reports {
@@ -65,6 +67,9 @@ func run(ctx context.Context, args []string) error {
 		}
 		fmt.Printf("%-14s required %d/%d optional %d/%d\n", r.name, r.required.passed, r.required.all, r.optional.passed,
 			r.optional.all)
+		for _, line := range r.changed {
+			fmt.Println("    differs from the saved result: " + line)
+		}
 		if *verbose {
 			for _, line := range r.failures {
 				fmt.Println("    " + line)
@@ -76,7 +81,7 @@ func run(ctx context.Context, args []string) error {
 		for _, id := range r.regressed {
 			errs[i] = errors.Join(errs[i], fmt.Errorf("%s: %s regressed: %s", r.name, id, s.failure(id, r.results)))
 		}
-		if *write && errs[i] == nil {
+		if *write && errs[i] == nil && !strings.HasSuffix(r.name, http2Suffix) {
 			errs[i] = r.results.save(resultsFile(*home, names[i]))
 		}
 	}
@@ -89,6 +94,7 @@ type report struct {
 	required, optional score
 	failures           []string // one line per failed required or optional test
 	regressed          []string // IDs of failed tests that pass in testdata
+	changed            []string // one line per test or check whose result differs from testdata
 	results            results
 }
 
@@ -99,9 +105,9 @@ type score struct{ passed, all int }
 const tries = 3
 
 // measure runs the tests against one edge.
-func measure(ctx context.Context, s *suite, edge, home, store string, ports [2]int) (report, error) {
+func measure(ctx context.Context, s *suite, edge, home, store string, ports [3]int) (report, error) {
 	r := report{name: store}
-	before, err := readResults(resultsFile(home, store))
+	before, err := readResults(resultsFile(home, strings.TrimSuffix(store, http2Suffix)))
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return r, err
 	}
@@ -129,6 +135,9 @@ func measure(ctx context.Context, s *suite, edge, home, store string, ports [2]i
 		r.regressed = s.regressions(before, r.results)
 	}
 	for _, t := range s.tests {
+		if now := r.results[t.ID]; s.pinned && now.passed != before[t.ID].passed {
+			r.changed = append(r.changed, t.ID+": "+cmp.Or(now.message, "passes"))
+		}
 		score := &r.required
 		switch t.Kind {
 		case "check":

@@ -7,12 +7,16 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"syscall"
 	"time"
+
+	"mirrornet/pkg/bench/selfsigned"
 )
 
 const (
@@ -24,7 +28,8 @@ const (
 // testbed is the suite's origin, an edge in front of it, and optionally memcached.
 type testbed struct {
 	dir       string
-	edge      string // host:port
+	edge      string           // host:port
+	bridge    *httptest.Server // nil without HTTP/2
 	processes []*exec.Cmd
 }
 
@@ -32,7 +37,7 @@ const edgeFile = `node: conformance
 region: here
 regions: ./regions
 state: ""
-listen: {http: %[1]q}
+listen: {http: %[1]q%[5]s}
 admin: {listen: ""}
 advertise: "http://%[1]s"
 origins: ["http://%[2]s"]
@@ -42,7 +47,7 @@ cache: {memory: %[3]q, memcached: [%[4]s]}
 
 // startTestbed starts the processes on the given ports. The edge listens on loopback. The suite's origin always listens
 // on all addresses.
-func startTestbed(ctx context.Context, s *suite, edge, store string, ports [2]int) (b *testbed, err error) {
+func startTestbed(ctx context.Context, s *suite, edge, store string, ports [3]int) (b *testbed, err error) {
 	b = &testbed{}
 	defer func() {
 		if err != nil {
@@ -63,6 +68,14 @@ func startTestbed(ctx context.Context, s *suite, edge, store string, ports [2]in
 		return b, err
 	}
 
+	ready, https := b.edge, ""
+	store, http2 := strings.CutSuffix(store, http2Suffix)
+	if http2 {
+		ready = "127.0.0.1:" + strconv.Itoa(ports[2])
+		if https, err = b.useHTTP2(ready); err != nil {
+			return b, err
+		}
+	}
 	memory, memcached := "64MiB", ""
 	switch store {
 	case "memory":
@@ -83,7 +96,7 @@ func startTestbed(ctx context.Context, s *suite, edge, store string, ports [2]in
 		return b, fmt.Errorf("unknown store %q; use memory, memcached or memcached-only", store)
 	}
 
-	config := fmt.Sprintf(edgeFile, b.edge, origin, memory, memcached)
+	config := fmt.Sprintf(edgeFile, b.edge, origin, memory, memcached, https)
 	for name, text := range map[string]string{
 		"edge.yaml":            config,
 		"regions/here.yaml":    "title: Here\nurl: http://" + b.edge + "\nlocation: {lat: 52.08, lon: 0.19, country: GB}\n",
@@ -95,7 +108,17 @@ func startTestbed(ctx context.Context, s *suite, edge, store string, ports [2]in
 		}
 	}
 	return b, b.start("edge", exec.CommandContext(ctx, edge, "serve", "--config", filepath.Join(b.dir, "edge.yaml")),
-		"tcp", b.edge)
+		"tcp", ready)
+}
+
+// useHTTP2 starts a bridge to addr, and returns the edge's setting for an HTTPS listener there.
+func (b *testbed) useHTTP2(addr string) (setting string, err error) {
+	cert := filepath.Join(b.dir, "cert.pem")
+	if err := selfsigned.Write(cert); err != nil {
+		return "", err
+	}
+	b.bridge, err = startBridge(addr, cert)
+	return fmt.Sprintf(", https: {listen: %q, cert_file: %q, key_file: %[2]q}", addr, cert), err
 }
 
 // start starts a program and waits until it listens.
@@ -130,6 +153,9 @@ func (b *testbed) stop() {
 		p.Wait()
 		kill.Stop()
 	}
+	if b.bridge != nil {
+		b.bridge.Close()
+	}
 	os.RemoveAll(b.dir)
 }
 
@@ -139,7 +165,11 @@ func (b *testbed) tests(ctx context.Context, s *suite) (results, error) {
 	defer cancel()
 	cli := exec.CommandContext(ctx, "node", "--no-warnings", s.program("cli.mjs"))
 	cli.Dir = s.dir
-	cli.Env = append(os.Environ(), "npm_config_base=http://"+b.edge, "npm_config_id=", "npm_package_config_id=")
+	base := "http://" + b.edge
+	if b.bridge != nil {
+		base = b.bridge.URL
+	}
+	cli.Env = append(os.Environ(), "npm_config_base="+base, "npm_config_id=", "npm_package_config_id=")
 	var errs bytes.Buffer
 	cli.Stderr = &errs
 	out, err := cli.Output()

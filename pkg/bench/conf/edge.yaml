@@ -2,7 +2,7 @@ node: {{.Node}}
 region: {{.Region}}
 regions: ./regions
 state: ""
-listen: {http: {{.Addr}}}
+listen: {http: {{.Addr}}{{if .TLS}}, https: {listen: {{.TLSAddr}}, cert_file: {{.Cert}}, key_file: {{.Cert}}}{{end}}}
 admin: {listen: {{.Admin}}}
 advertise: http://{{.Addr}}
 origins: [http://{{.Origin}}]
