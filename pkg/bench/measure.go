@@ -113,7 +113,7 @@ func (r *rig) prepare(ctx context.Context, s *server, row row) error {
 	}
 	n := max(1, row.keys)
 	if row.client { // the warm-up leaves time to store the responses, and measure checks for hits
-		if s.Range { // a cache need not store a response to a range request
+		if s.Range && s.name != floorName { // a cache need not store a response to a range request
 			if err := fill(ctx, s.Addr, row, n); err != nil {
 				return err
 			}
