@@ -96,8 +96,13 @@ func (b Body) WriteTo(w io.Writer) (int64, error) {
 	return n, err
 }
 
-// Plain returns the content if it is available without decompression.
-func (b Body) Plain() (content []byte, ok bool) { return b.plain, b.plain != nil || b.frame == nil }
+// Plain returns the content if the body is not stored compressed.
+func (b Body) Plain() (content []byte, ok bool) {
+	if b.frame != nil {
+		return nil, false
+	}
+	return b.plain, true
+}
 
 // Zstd returns the content as one zstd frame. ok is false if compression saves too little. Only the first call on a
 // body from [NewBody] compresses.

@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"hash/crc32"
-	"maps"
 	"net/http"
 	"slices"
 	"time"
@@ -76,17 +75,18 @@ func appendHead(b []byte, r *Response, coding byte) []byte {
 	b = binary.AppendVarint(b, int64(r.Status))
 	b = appendTime(b, r.RequestTime)
 	b = appendTime(b, r.ResponseTime)
-	lines := 0
-	for _, values := range r.Header {
-		lines += len(values)
+	lines, names := 0, make([]string, 0, 24)
+	for name, values := range r.Header {
+		lines, names = lines+len(values), append(names, name)
 	}
+	slices.Sort(names)
 	for _, n := range [...]int{lines, len(r.Tags), len(r.Vary)} {
 		b = binary.AppendUvarint(b, uint64(n))
 	}
-	for _, name := range slices.Sorted(maps.Keys(r.Header)) {
-		index := binary.AppendUvarint(nil, fieldNameIndex[name])
+	for _, name := range names {
+		index := fieldNameIndex[name]
 		for _, value := range r.Header[name] {
-			if b = append(b, index...); index[0] == 0 {
+			if b = binary.AppendUvarint(b, index); index == 0 {
 				b = appendString(b, name)
 			}
 			if index, ok := fieldValueIndex[value]; ok {

@@ -36,6 +36,7 @@ type Memory struct {
 	set     func() time.Duration // MemoryConfig.ClockSet
 	scratch sync.Pool            // *[]byte buffers for record headers
 	backlog chan pending         // responses awaiting compression; capacity backlogEntries
+	decoded decodedRecords
 
 	mu           sync.Mutex // guards the fields below
 	running      bool
@@ -118,7 +119,8 @@ var (
 // A record in memory consists of the expiry by m.clock (8 bytes), the clock adjustment in seconds when the response
 // arrived (a varint), and the content. The key is omitted, because its SHA-256 identifies it.
 func (m *Memory) get(_ context.Context, key string) (*Response, time.Duration, Tier, bool) {
-	record, ok := m.cache.GetIfPresent(KeyOf(key))
+	digest := KeyOf(key)
+	record, ok := m.cache.GetIfPresent(digest)
 	if !ok {
 		m.misses.Add(1)
 		return nil, 0, "", false
@@ -133,12 +135,11 @@ func (m *Memory) get(_ context.Context, key string) (*Response, time.Duration, T
 		return nil, 0, "", false
 	}
 	setBefore := time.Duration(in.varint()) * time.Second
-	r, err := in.response()
+	r, err := m.decoded.response(digest, key, in.rest, set-setBefore)
 	if err != nil { // should not happen: Put wrote the record
 		m.misses.Add(1)
 		return nil, 0, "", false
 	}
-	r.Key, r.ClockSet = key, set-setBefore
 	m.hits.Add(1)
 	return r, left, TierMemory, true
 }
