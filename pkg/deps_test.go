@@ -19,6 +19,7 @@ import (
 const policy = `
 collapse:
 internal/logtest:
+internal/rawio:
 internal/signature:
 internal/ttlmap:
 ratelimit:
@@ -59,8 +60,8 @@ cachekey: apispec
 store/...: rendezvous github.com/bradfitz/gomemcache github.com/maypok86/otter/v2 github.com/sony/gobreaker/v2
 	github.com/klauspost/compress
 respond: rfc9111 store apispec github.com/klauspost/compress github.com/andybalholm/brotli
-fetch: tracing vouch internal/signature
-lane: rfc9111
+fetch: internal/rawio tracing vouch internal/signature
+lane: internal/rawio rfc9111
 lane/h2: lane golang.org/x/net/http2 golang.org/x/net/http/httpguts
 internal/fanout: store
 internal/httpcache: tracing apispec collapse fetch internal/fanout internal/ttlmap respond rfc9111 store

@@ -151,9 +151,19 @@ func (g *Group[K, V]) run(ctx context.Context, key K, c *call[V], fn func(contex
 		g.deliver(key, c, v, err, true)
 		c.cancel(context.Canceled)
 	}()
+	growStack(0)
 	v, err = fn(ctx, func(v V) {
 		if !g.deliver(key, c, v, nil, false) {
 			panic("collapse: published twice")
 		}
 	})
+}
+
+// growStack enlarges a new goroutine's stack in one step, while it has few frames to copy. A fetch would otherwise
+// double it several times. The index keeps the compiler from removing the array.
+//
+//go:noinline
+func growStack(i int) byte {
+	var frame [10 << 10]byte
+	return frame[i]
 }

@@ -73,7 +73,7 @@ func (c *Client) prepare(ctx context.Context, t *try, req Request, body *body) *
 	for name, values := range req.Header {
 		out.Header[name] = slices.Clip(values) // Add must not write into the caller's slice
 	}
-	out.Header.Add("CDN-Loop", c.loop)
+	out.Header.Add("Cdn-Loop", c.loop)
 	if _, ok := out.Header["User-Agent"]; !ok {
 		out.Header.Set("User-Agent", "mirrornet")
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"io"
 	"net"
 	"net/netip"
 	"slices"
@@ -11,6 +12,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"mirrornet/pkg/internal/rawio"
 )
 
 const (
@@ -22,6 +25,7 @@ const (
 // connection is a TCP connection to a source.
 type connection struct {
 	net.Conn
+	socket   io.ReadWriter        // reads and writes Conn
 	user     atomic.Pointer[call] // the current request; nil while idle
 	written  atomic.Int64         // bytes written for the current request
 	outdated atomic.Bool          // the hostname no longer resolves to this address
@@ -35,10 +39,12 @@ func (c *connection) begin(k *call) {
 	c.written.Store(0)
 }
 
+func (c *connection) Read(p []byte) (int, error) { return c.socket.Read(p) }
+
 // Write hides the error when the source closes the connection in the middle of a request. The source may have
 // responded early, and net/http would drop that response after a write error.
 func (c *connection) Write(p []byte) (int, error) {
-	n, err := c.Conn.Write(p)
+	n, err := c.socket.Write(p)
 	if c.written.Add(int64(n)) > 0 && (errors.Is(err, syscall.EPIPE) || errors.Is(err, syscall.ECONNRESET)) {
 		return len(p), nil
 	}
@@ -93,7 +99,7 @@ func (d *dialer) DialContext(ctx context.Context, network, address string) (net.
 		if err != nil {
 			return nil, err
 		}
-		return &connection{Conn: under, onClose: func() {}}, nil
+		return &connection{Conn: under, socket: rawio.New(under), onClose: func() {}}, nil
 	}
 	addresses, err := d.lookUp(ctx, host)
 	if err != nil {
@@ -103,7 +109,7 @@ func (d *dialer) DialContext(ctx context.Context, network, address string) (net.
 	if err != nil {
 		return nil, err
 	}
-	c := &connection{Conn: under}
+	c := &connection{Conn: under, socket: rawio.New(under)}
 	c.onClose = func() {
 		d.mu.Lock()
 		defer d.mu.Unlock()

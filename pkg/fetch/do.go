@@ -98,8 +98,7 @@ func (r result) discard() {
 
 func (w *walk) run() (*Answer, error) {
 	defer w.leave()
-	timer := time.NewTimer(time.Hour)
-	defer timer.Stop()
+	var check <-chan time.Time // fires when hedging is considered next
 	for {
 		if w.running == 0 {
 			if w.over || len(w.tries) == len(w.sources) || !w.start() {
@@ -107,7 +106,7 @@ func (w *walk) run() (*Answer, error) {
 			}
 			for w.parallel && len(w.tries) < len(w.sources) && w.start() {
 			}
-			timer.Reset(w.nextCheck())
+			check = w.nextCheck()
 		}
 		select {
 		case r := <-w.results:
@@ -121,14 +120,14 @@ func (w *walk) run() (*Answer, error) {
 				return answer, err
 			}
 			if w.running > 0 && len(w.tries) < len(w.sources) && w.start() {
-				timer.Reset(w.nextCheck())
+				check = w.nextCheck()
 			}
-		case <-timer.C:
+		case <-check:
 			if len(w.tries) == len(w.sources) {
 				continue
 			}
 			if more := w.untilHedge(); more > 0 {
-				timer.Reset(more)
+				check = time.After(more)
 				continue
 			}
 			w.early++
@@ -140,7 +139,7 @@ func (w *walk) run() (*Answer, error) {
 				if hedged && w.hedged == nil {
 					w.hedged = w.tries[len(w.tries)-1]
 				}
-				timer.Reset(w.nextCheck())
+				check = w.nextCheck()
 			}
 		}
 	}
@@ -214,12 +213,12 @@ func (w *walk) mayHedge() bool {
 	return w.req.Repeatable && w.body.replayable() && w.sources[len(w.tries)-1].Kind == Origin
 }
 
-// nextCheck returns the time until hedging is considered next.
-func (w *walk) nextCheck() time.Duration {
-	if !w.mayHedge() {
-		return time.Hour
+// nextCheck returns a channel that fires when hedging is considered next, or nil if there is nothing to hedge.
+func (w *walk) nextCheck() <-chan time.Time {
+	if !w.mayHedge() || w.running == 1 && len(w.results) == 1 {
+		return nil
 	}
-	return w.untilHedge()
+	return time.After(w.untilHedge())
 }
 
 // untilHedge returns how much longer to wait for the latest attempt. Zero means hedge now.

@@ -34,7 +34,9 @@ func (p *latency) add(took time.Duration) {
 	if p.n++; p.n > 32 && p.n%16 != 0 {
 		return // with many samples the percentile changes slowly
 	}
-	sorted := slices.Sorted(slices.Values(p.took[:min(p.n, len(p.took))]))
+	samples := p.took // a copy
+	sorted := samples[:min(p.n, len(samples))]
+	slices.Sort(sorted)
 	p.usual = sorted[len(sorted)*95/100]
 }
 

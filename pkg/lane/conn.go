@@ -30,8 +30,9 @@ type conn struct {
 	proxied      proxiedConn // nil for a direct connection
 	phase        phase
 	transport    transport
-	tls          *tls.Conn // nil for cleartext
-	socket       *socket   // below tls
+	tls          *tls.Conn     // nil for cleartext
+	socket       *socket       // below tls
+	cleartext    io.ReadWriter // nil for TLS
 
 	// The fields below are used only in Read and the ConnState hook, which net/http serializes.
 
@@ -124,8 +125,11 @@ func (c *conn) read(p []byte) (int, error) {
 	if c.tls != nil {
 		return c.tls.Read(p)
 	}
-	return c.TCPConn.Read(p)
+	return c.cleartext.Read(p)
 }
+
+// Write sends net/http's bytes on a cleartext connection.
+func (c *conn) Write(p []byte) (int, error) { return c.cleartext.Write(p) }
 
 // run serves hits until other bytes arrive, and returns those bytes in p.
 func (c *conn) run(p []byte) (int, error) {

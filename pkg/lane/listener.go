@@ -10,6 +10,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"mirrornet/pkg/internal/rawio"
 )
 
 // Config configures [Wrap].
@@ -121,6 +123,7 @@ func (l *Listener) Accept() (net.Conn, error) {
 	if l.https != nil {
 		return newSecureConn(c), nil
 	}
+	c.cleartext = rawio.New(tcp)
 	return c, nil
 }
 

@@ -2,9 +2,9 @@ package respond
 
 import (
 	"crypto/rand"
-	"fmt"
 	"math"
 	"net/http"
+	"strconv"
 	"strings"
 	"time"
 
@@ -21,7 +21,7 @@ const (
 type span struct{ start, length int }
 
 func (s span) contentRange(size int) string {
-	return fmt.Sprintf("bytes %d-%d/%d", s.start, s.start+s.length-1, size)
+	return "bytes " + strconv.Itoa(s.start) + "-" + strconv.Itoa(s.start+s.length-1) + "/" + strconv.Itoa(size)
 }
 
 type rangeResult int

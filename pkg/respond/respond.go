@@ -46,7 +46,7 @@ func Write(w http.ResponseWriter, r *http.Request, s Source, extra http.Header, 
 
 	get := r.Method == http.MethodGet
 	if a.status == http.StatusOK && (get || r.Method == http.MethodHead) {
-		a.h.Set("Accept-Ranges", "bytes")
+		a.h["Accept-Ranges"] = acceptRanges
 		switch a.precondition() {
 		case http.StatusNotModified:
 			return a.notModified()
@@ -65,6 +65,9 @@ func Write(w http.ResponseWriter, r *http.Request, s Source, extra http.Header, 
 	}
 	return a.writeFull()
 }
+
+// acceptRanges is shared by all responses. Appending to it copies it.
+var acceptRanges = []string{"bytes"}
 
 const preconditionFailed = "precondition failed: the resource does not match If-Match or If-Unmodified-Since"
 
@@ -117,8 +120,11 @@ func (a *response) vary(line string) {
 			have = append(slices.Clip(have), name)
 		}
 	}
+	if len(have) > 1 {
+		have = []string{strings.Join(have, ", ")}
+	}
 	if len(have) > 0 {
-		a.h["Vary"] = []string{strings.Join(have, ", ")}
+		a.h["Vary"] = have
 	}
 }
 

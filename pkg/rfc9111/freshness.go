@@ -3,6 +3,7 @@ package rfc9111
 import (
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -80,6 +81,25 @@ func date(resp Response) time.Time {
 // ParseDate parses the three forms of an HTTP-date (RFC 9110 §5.6.7), ignoring case. Unlike [http.ParseTime], it
 // rejects other time zones, one-digit hours and repeated spaces.
 func ParseDate(s string) (time.Time, bool) {
+	if last := lastDate.Load(); last != nil && last.text == s {
+		return last.time, true
+	}
+	t, ok := parseDate(s)
+	if ok {
+		lastDate.Store(&parsedDate{strings.Clone(s), t}) // s may point into a long record
+	}
+	return t, ok
+}
+
+// lastDate is the last valid date. One request needs a date several times, and all responses of one second share it.
+var lastDate atomic.Pointer[parsedDate]
+
+type parsedDate struct {
+	text string
+	time time.Time
+}
+
+func parseDate(s string) (time.Time, bool) {
 	s = strings.Trim(s, " \t")
 	const imf, asctime = "Mon, 02 Jan 2006 15:04:05 GMT", "Mon Jan  2 15:04:05 2006"
 	switch {

@@ -103,12 +103,15 @@ func understood(status int) bool {
 func StoredHeader(resp Response, p Policy) http.Header {
 	drop := append(connectionOptions(resp.Header), parseResponse(resp.Header).hidden...)
 	out := make(http.Header, len(resp.Header))
+	all := make([]string, 0, len(resp.Header)) // one allocation backs the values of most headers
 	for name, values := range resp.Header {
 		canonical := http.CanonicalHeaderKey(name)
 		if neverStored(canonical, p) || slices.Contains(drop, canonical) {
 			continue
 		}
-		out[canonical] = append(out[canonical], values...)
+		start := len(all)
+		all = append(append(all, out[canonical]...), values...)
+		out[canonical] = slices.Clip(all[start:])
 	}
 	return out
 }

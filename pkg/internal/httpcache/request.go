@@ -79,7 +79,8 @@ func (p *Request) rules() rfc9111.Request {
 
 // OnlyIfCached reports whether the client forbids contacting a source.
 func (p *Request) OnlyIfCached(now time.Time) bool {
-	return rfc9111.Evaluate(p.rules(), rfc9111.Response{}, p.Policy, now).OnlyIfCached
+	return len(p.ClientHeader["Cache-Control"]) > 0 &&
+		rfc9111.Evaluate(p.rules(), rfc9111.Response{}, p.Policy, now).OnlyIfCached
 }
 
 // OwnerKey returns the key that selects an owner node. It does not depend on the hostname, so it is the same in all

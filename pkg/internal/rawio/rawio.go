@@ -1,0 +1,20 @@
+// Package rawio reads and writes short messages on a TCP connection without notifying Go's scheduler.
+//
+// The first ordinary system call after an idle moment wakes the runtime's monitor thread. A proxy is idle twice per
+// request, so these wake-ups are a large part of its CPU time. A non-blocking socket does not need the monitor.
+//
+// # Decisions
+//
+// Long buffers use ordinary system calls. A long body comes with long computations, and the monitor preempts those.
+//
+// Builds with the race detector use ordinary system calls, because the detector derives the order of events from them.
+package rawio
+
+import (
+	"io"
+	"net"
+)
+
+// New returns the Read and Write methods to use for c. Their results, errors and deadlines are those of c. If c is not
+// a [*net.TCPConn] on Linux, New returns c.
+func New(c net.Conn) io.ReadWriter { return wrap(c) }
