@@ -98,6 +98,7 @@ func TestClientAddressAndSchemeBehindNginx(t *testing.T) {
 		}
 	}
 	for nearest, client := range map[string]*http.Transport{"europe": european, "asia": asian} {
+		client = client.Clone()
 		client.DisableKeepAlives = false
 		waitUntilTrue(t, "lane hit for "+nearest, func() bool {
 			resp, _ := getVia(t, client, "http://"+front["http"]+"/a")

@@ -37,8 +37,8 @@ type Server struct {
 	admin        net.Listener // may be nil
 	publicServer *http.Server
 	adminServer  *http.Server
-	sockets      sockets.Set
-	connections  sockets.Connections // tracked only with socket activation
+	sockets      *sockets.Set
+	connections  *sockets.Connections // tracked only with socket activation
 }
 
 // Listen opens the listeners, so that Addr works before Run. Run closes them.
@@ -52,7 +52,7 @@ func Listen(cfg ServeConfig) (*Server, error) {
 	if cfg.Drain == 0 {
 		cfg.Drain = 10 * time.Second
 	}
-	s := &Server{cfg: cfg}
+	s := &Server{cfg: cfg, sockets: new(sockets.Set), connections: new(sockets.Connections)}
 	if cfg.Systemd {
 		if err := s.sockets.Inherit(); err != nil {
 			return nil, fmt.Errorf("origin: %w", err)
