@@ -57,6 +57,7 @@ dns: sockets route region geo github.com/miekg/dns
 purge:
 rfc9111: github.com/dunglas/httpsfv
 cachekey: apispec
+internal/elements: apispec
 store/...: rendezvous github.com/bradfitz/gomemcache github.com/maypok86/otter/v2 github.com/sony/gobreaker/v2
 	github.com/klauspost/compress
 respond: rfc9111 store apispec github.com/klauspost/compress github.com/andybalholm/brotli
@@ -90,6 +91,7 @@ ensembl/...: apispec genome effect hgvs linkage phylo spdi genomedb/...
 origin/internal/render: apispec ensembl github.com/go-json-experiment/json
 origin/internal/describe: apispec ensembl origin/internal/render snippet
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
+	internal/elements
 	observe ratelimit sockets spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync
 
 cmd/edge/internal/adminapi:

@@ -141,6 +141,8 @@ type Body struct {
 	MaxItems int     `json:"max_items,omitempty"` // maximum length of ListOf; 0 means no limit
 	// Safe marks a read-only endpoint. Equal bodies get equal responses, so edges may cache them.
 	Safe bool `json:"safe,omitempty"`
+	// Elements, if not nil, lets edges cache each element of the batch separately.
+	Elements *Elements `json:"elements,omitempty"`
 }
 
 // Freshness holds cache lifetimes in seconds. Zero disables the lifetime.
@@ -204,6 +206,7 @@ func (e *Endpoint) Hash() string {
 	if e.Body != nil {
 		b := *e.Body
 		b.Fields = withoutDocs(b.Fields)
+		b.Elements = nil // it changes no response, and edges that ignore it must compute the same keys
 		plain.Body = &b
 	}
 	return hash(&plain)

@@ -55,6 +55,8 @@ type Endpoint struct {
 	// Available, if set, reports whether the origin has the files that the endpoint requires. The Call has no request.
 	// If files are missing, the origin omits the endpoint from the catalogue, and Handle names the flag that adds them.
 	Available func(Call) bool
+	// MaxElements selects the limit of a batch that declares [apispec.Elements]. The default is [Limits.Post].
+	MaxElements func(Limits) int
 }
 
 // Lacks reports whether genome lacks the kind of database that e needs.
@@ -97,6 +99,8 @@ type Call struct {
 	VariantFiles vcf.Collections
 	// ReferenceSets holds the GA4GH reference sets. It may be empty.
 	ReferenceSets refset.Sets
+	// PerElement means that only [Answer.Elements] will be used. The elements are then distinct and not blank.
+	PerElement bool
 }
 
 // Limits restricts the size of one request. WithDefaults replaces zero fields with the limits of rest.ensembl.org.
@@ -145,6 +149,8 @@ type Answer struct {
 	Series *Series
 	// Tags are invalidation tags in addition to the endpoint's.
 	Tags []string
+	// Elements holds the results of a batch separately; see [Call.PerElement]. If it is nil, the batch is not split.
+	Elements Elements
 }
 
 // JSONAppender is a value that encodes itself as JSON. It is faster than encoding/json on hot paths.

@@ -106,9 +106,14 @@ func (d *dispatcher) execute(
 		return m, err
 	}
 	defer t.leave()
+	if err = d.serveElements(ctx, w, r, s, call, &m, t); err != nil || m.begun {
+		return m, err
+	}
 	if m.Answer, err = d.endpoints[t.id].Handle(ctx, call); err != nil {
 		return m, err
 	}
+	m.Elements = nil // it would keep the data in memory while the body is sent
+
 	if req.Unsupported && req.Endpoint.Refuse415 { // as in the Perl server, other errors of a GET come first
 		return m, errUnsupported
 	}

@@ -155,6 +155,9 @@ func Catalogue(cfg Config) (*apispec.Catalogue, error) {
 	for _, m := range cfg.Modules {
 		for _, e := range m.Endpoints {
 			spec := withLimits(e.Spec, cfg.Limits.WithDefaults())
+			if err := declareElements(&spec, &e, &cfg); err != nil {
+				return nil, err
+			}
 			if cfg.Upstream != nil { // the upstream may not support NDJSON
 				spec.Formats = slices.DeleteFunc(slices.Clone(spec.Formats), func(f string) bool { return f == apispec.NDJSON })
 			}

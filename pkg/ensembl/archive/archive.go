@@ -3,6 +3,7 @@ package archive
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"slices"
 	"strings"
 
@@ -68,7 +69,8 @@ var (
 		Aliases: []string{"/archive/id/{rest...}"},
 		Params:  append([]apispec.Param{spec.Rest}, options...),
 		Body: &apispec.Body{ListOf: "id", MaxItems: 1000, Safe: true, Fields: []apispec.Param{
-			{Name: "id", Type: apispec.String, Required: true, Repeated: true, Description: "Stable IDs"}}},
+			{Name: "id", Type: apispec.String, Required: true, Repeated: true, Description: "Stable IDs"}},
+			Elements: &apispec.Elements{Get: getID.ID, Param: "id", Join: apispec.JoinList, Empty: "null"}},
 		Formats: formats, Freshness: spec.PerRelease, Tags: []string{"archive"},
 		Examples: []apispec.Example{{Target: "/archive/id", ContentType: apispec.JSON,
 			Body: `{"id": ["ENSG00000157764", "ENSG00000248378"]}`}},
@@ -117,7 +119,7 @@ func handleGet(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if e := failed[id]; e != nil {
 		return ensembl.Answer{}, e
 	}
-	return ensembl.Answer{Value: encode(records[id]), Tags: tags}, nil
+	return ensembl.Answer{Value: encode(records[id]), Tags: []string{tags[id]}}, nil
 }
 
 func handlePost(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
@@ -135,7 +137,16 @@ func handlePost(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 			out = append(out, encode(r))
 		}
 	}
-	return ensembl.Answer{Value: out, Tags: tags}, nil
+	each := func(_ context.Context, add func(ensembl.Element) error) error {
+		for id, r := range records {
+			a := ensembl.Answer{Value: encode(r), Tags: []string{tags[id]}}
+			if err := add(ensembl.Element{ID: id, Answer: a}); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	return ensembl.Answer{Value: out, Tags: slices.Compact(slices.Sorted(maps.Values(tags))), Elements: each}, nil
 }
 
 // list returns the IDs in a POST body. It skips elements that are not strings or numbers.
@@ -165,10 +176,11 @@ func list(c ensembl.Call) (ids []string, err error) {
 	return ids, nil
 }
 
-// find looks up ids in their species' archives. Each ID ends up in either records or failed.
+// find looks up ids in their species' archives. Each ID ends up in either records or failed. tags holds the
+// species tag of each located ID.
 func find(
 	ctx context.Context, c ensembl.Call, ids []string,
-) (records map[string]*archive.Record, failed map[string]*ensembl.Error, tags []string, err error) {
+) (records map[string]*archive.Record, failed map[string]*ensembl.Error, tags map[string]string, err error) {
 	filter := feature.NewFilter(c.Query.Get("species"), c.Query.Get("db_type"), c.Query.Get("object_type"),
 		c.Query.Has("object_type"))
 	filter.Archived = true
@@ -176,7 +188,7 @@ func find(
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	records, failed = map[string]*archive.Record{}, map[string]*ensembl.Error{}
+	records, failed, tags = map[string]*archive.Record{}, map[string]*ensembl.Error{}, map[string]string{}
 	byDatabase, order := map[*genomedb.Database][]archive.Query{}, []*genomedb.Database{}
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(ids))) {
 		at, ok := located[id]
@@ -201,15 +213,14 @@ func find(
 			return nil, nil, nil, err
 		}
 		for i, q := range queries {
+			tags[q.ID] = "species:" + db.Owner
 			if found[i] != nil {
 				records[q.ID] = found[i]
 			} else {
 				failed[q.ID] = refused[i]
 			}
 		}
-		tags = append(tags, "species:"+db.Owner)
 	}
-	slices.Sort(tags)
 	return records, failed, tags, nil
 }
 

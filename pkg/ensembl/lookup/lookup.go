@@ -95,7 +95,8 @@ var (
 		Params:  []apispec.Param{spec.Rest, dbType, expand, format, mane, objectType, phenotypes, species, utr},
 		Body: &apispec.Body{ListOf: "ids", MaxItems: 1000, Safe: true, Fields: []apispec.Param{
 			{Name: "ids", Type: apispec.String, Required: true, Repeated: true, Description: "Stable IDs"},
-			dbType, expand, format, phenotypes, species, utr}},
+			dbType, expand, format, phenotypes, species, utr},
+			Elements: &apispec.Elements{Get: getID.ID, Param: "id", Join: apispec.JoinObject, Null: true}},
 		Formats: formats, Freshness: spec.PerRelease, Tags: []string{"lookup"},
 		Examples: []apispec.Example{{Target: "/lookup/id", ContentType: apispec.JSON,
 			Body: `{"ids": ["ENSG00000157764", "ENST00000288602"]}`}},
@@ -118,7 +119,8 @@ var (
 		Params:  []apispec.Param{pathSpecies, spec.Rest, expand, format, mane, utr},
 		Body: &apispec.Body{ListOf: "symbols", MaxItems: 1000, Safe: true, Fields: []apispec.Param{
 			{Name: "symbols", Type: apispec.String, Required: true, Repeated: true, Description: "Gene symbols"},
-			expand, format, utr}},
+			expand, format, utr},
+			Elements: &apispec.Elements{Get: getSymbol.ID, Param: "symbol", Join: apispec.JoinObject, Empty: "{}"}},
 		Formats: formats, Freshness: spec.PerRelease, Tags: []string{"lookup", "species:{species}"},
 		Examples: []apispec.Example{{Target: "/lookup/symbol/homo_sapiens", ContentType: apispec.JSON,
 			Body: `{"symbols": ["BRAF"]}`}},
@@ -195,6 +197,5 @@ func (m *module) postID(ctx context.Context, c ensembl.Call) (ensembl.Answer, er
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	return ensembl.Answer{Series: series(c.Genome, ids, found, o, true, func(string, *entry) {}),
-		Tags: feature.Tags(found)}, nil
+	return batchAnswer(series(c.Genome, ids, found, o, true, func(string, *entry) {}), found, false), nil
 }

@@ -80,6 +80,5 @@ func (m *module) postSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer
 		return ensembl.Answer{}, err
 	}
 	named := func(label string, e *entry) { e.ID = found[label].Gene.StableID }
-	return ensembl.Answer{Series: series(c.Genome, labels, found, symbolOptions(c), false, named),
-		Tags: feature.Tags(found)}, nil
+	return batchAnswer(series(c.Genome, labels, found, symbolOptions(c), false, named), found, true), nil
 }

@@ -81,14 +81,14 @@ func Module() ensembl.Module {
 			ensembl.Examples(apispec.FASTA, "/sequence/id/ENST00000314040?type=cdna", "/sequence/id/ENST00000314040?type=cds"),
 			ensembl.Examples(apispec.JSON, "/sequence/id/ENSP00000320396"),
 			ensembl.Examples(SeqXML, "/sequence/id/ENSG00000112699?multiple_sequences=1;type=protein"))},
-		{Spec: postID, Handle: m.postID, Answer: []idValue{},
+		{Spec: postID, Handle: m.postID, MaxElements: maxElements, Answer: []idValue{},
 			Elsewhere: ensembl.Batch("/sequence/id", `{"ids": ["ENSE00001271861", "ENSG00000238438"]}`)},
 		{Spec: getRegion, Handle: m.getRegion, Answer: regionValue{}, Elsewhere: slices.Concat(
 			ensembl.Examples(apispec.Plain, "/sequence/region/human/6:1000000..1000100:1"),
 			ensembl.Examples(apispec.FASTA, "/sequence/region/human/6:1000000..1000100:1?expand_3prime=60;expand_5prime=60",
 				"/sequence/region/human/6:1080164..1080464:-1?mask=soft"),
 			ensembl.Examples(apispec.JSON, "/sequence/region/human/6:1000000..1000100:1"))},
-		{Spec: postRegion, Handle: m.postRegion, Answer: []regionValue{},
+		{Spec: postRegion, Handle: m.postRegion, MaxElements: maxElements, Answer: []regionValue{},
 			Elsewhere: ensembl.Batch("/sequence/region/human", `{"regions": ["6:1000000..1000100:1", "6:1507557..1507851:1"]}`)},
 	}}
 }
@@ -118,7 +118,8 @@ var (
 			objectType, species, start, kind},
 		Body: &apispec.Body{ListOf: "ids", MaxItems: 50, Safe: true, Fields: []apispec.Param{
 			{Name: "ids", Type: apispec.String, Required: true, Repeated: true, Description: "Stable IDs"},
-			end, three, five, mask, maskFeature, start, kind}},
+			end, three, five, mask, maskFeature, start, kind},
+			Elements: &apispec.Elements{Get: getID.ID, Param: "id", Join: apispec.JoinList}},
 		Formats: formats, Refuse415: true, Freshness: spec.PerRelease, Tags: []string{"sequence"},
 		Examples: []apispec.Example{{Target: "/sequence/id", ContentType: apispec.JSON,
 			Body: `{"ids": ["ENSG00000157764", "ENST00000288602"]}`}},
@@ -145,7 +146,8 @@ var (
 		Params:  []apispec.Param{pathSpecies, spec.Rest, system, systemVersion, three, five, layout, mask, maskFeature},
 		Body: &apispec.Body{ListOf: "regions", MaxItems: 50, Safe: true, Fields: []apispec.Param{
 			{Name: "regions", Type: apispec.String, Required: true, Repeated: true, Description: "Regions"},
-			three, five, mask, maskFeature}},
+			three, five, mask, maskFeature},
+			Elements: &apispec.Elements{Get: getRegion.ID, Param: "region", Join: apispec.JoinList}},
 		Formats: formats, Refuse415: true, Freshness: spec.PerRelease, Tags: []string{"sequence", "species:{species}"},
 		Examples: []apispec.Example{{Target: "/sequence/region/human", ContentType: apispec.JSON,
 			Body: `{"regions": ["X:1000000..1000100:1", "7:100000-100100"]}`}},
@@ -204,12 +206,16 @@ func (m *module) postID(ctx context.Context, c ensembl.Call) (ensembl.Answer, er
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	return collect(ctx, c, feature.Tags(found), ids, func(id string) ([]piece, error) {
+	one := func(id string) ([]piece, error) {
 		if found[id] == nil {
 			return nil, nil
 		}
 		return w.object(ctx, id, found[id], transcripts)
-	})
+	}
+	if c.PerElement {
+		return perElement(c, ids, one, func(id string) string { return found[id].Reader.DB.Owner }), nil
+	}
+	return collect(ctx, c, feature.Tags(found), ids, one)
 }
 
 func (m *module) getRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
@@ -246,13 +252,17 @@ func (m *module) postRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer
 	if r != nil {
 		tags = []string{"species:" + r.DB.Owner}
 	}
-	return collect(ctx, c, tags, regions, func(region string) ([]piece, error) {
+	one := func(region string) ([]piece, error) {
 		if refused != nil {
 			return nil, refused
 		}
 		p, err := w.region(ctx, r, region)
 		return []piece{p}, err
-	})
+	}
+	if c.PerElement {
+		return perElement(c, regions, one, func(string) string { return r.DB.Owner }), nil
+	}
+	return collect(ctx, c, tags, regions, one)
 }
 
 // batchError is an element's error that replaces the response of its batch.

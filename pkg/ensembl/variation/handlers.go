@@ -87,10 +87,13 @@ func (m *module) postIDs(ctx context.Context, c ensembl.Call) (ensembl.Answer, e
 		return ensembl.Answer{}, err
 	}
 	var all []entry
-	for _, k := range found {
+	requested := map[string][]string{} // the elements, by variant name
+	for id, k := range found {
+		requested[k.Name] = append(requested[k.Name], id)
 		all = append(all, entry{k.Name, k, nil, k.Unmapped})
 	}
-	for _, k := range wide {
+	for id, k := range wide {
+		requested[k.Name] = append(requested[k.Name], id)
 		all = append(all, entry{k.Name, nil, k, k.Unmapped})
 	}
 	if slices.ContainsFunc(all, func(e entry) bool { return e.unmapped }) {
@@ -98,7 +101,22 @@ func (m *module) postIDs(ctx context.Context, c ensembl.Call) (ensembl.Answer, e
 	}
 	slices.SortFunc(all, func(a, b entry) int { return strings.Compare(a.name, b.name) })
 	all = slices.CompactFunc(all, func(a, b entry) bool { return a.name == b.name })
-	return ensembl.Answer{Series: series(r, all, read(c)), Tags: tags(r)}, nil
+	s := series(r, all, read(c))
+	return ensembl.Answer{Series: s, Tags: tags(r), Elements: perElement(s, requested, tags(r))}, nil
+}
+
+// perElement repeats each variant of s for the elements that name it.
+func perElement(s *ensembl.Series, requested map[string][]string, tags []string) ensembl.Elements {
+	return func(ctx context.Context, add func(ensembl.Element) error) error {
+		return s.Each(ctx, func(name string, value any) error {
+			for _, id := range requested[name] {
+				if err := add(ensembl.Element{ID: id, Answer: ensembl.Answer{Value: value, Tags: tags}}); err != nil {
+					return err
+				}
+			}
+			return nil
+		})
+	}
 }
 
 // entry is a short or structural variant in a batch.

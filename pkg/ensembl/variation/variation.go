@@ -74,7 +74,8 @@ var (
 		Aliases: []string{"/variation/{species}/{rest...}"},
 		Params:  append([]apispec.Param{pathSpecies, spec.Rest}, flags...),
 		Body: &apispec.Body{ListOf: "ids", MaxItems: 1000, Safe: true, Fields: []apispec.Param{
-			{Name: "ids", Type: apispec.String, Required: true, Repeated: true, Description: "Variant IDs"}}},
+			{Name: "ids", Type: apispec.String, Required: true, Repeated: true, Description: "Variant IDs"}},
+			Elements: &apispec.Elements{Get: getID.ID, Param: "id", Join: apispec.JoinObject, NameField: "name", Empty: "{}"}},
 		Formats: formats, Freshness: spec.PerRelease, Tags: []string{"variation", "species:{species}"},
 		Examples: ensembl.Batch("/variation/homo_sapiens", `{"ids": ["rs56116432", "COSM476", "esv1815690"]}`),
 	}

@@ -185,6 +185,9 @@ func (m *module) getID(ctx context.Context, c ensembl.Call) (ensembl.Answer, err
 
 func (m *module) postIDs(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	q, items, err := m.list(ctx, c, "ids")
+	if err == nil && c.PerElement {
+		return ensembl.Answer{Elements: q.perElement(items)}, nil
+	}
 	if err == nil {
 		err = q.names(ctx, items)
 	}

@@ -93,6 +93,7 @@ func Module(sources ...*scores.Source) ensembl.Module {
 		{Spec: getID, Handle: m.getID, Needs: "variation", Answer: []result{},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/vep/human/id/rs2299222", "/vep/human/id/COSM946275")},
 		{Spec: postIDs, Handle: m.postIDs, Lines: m.lines("ids"), Needs: "variation", Answer: []result{},
+			MaxElements: maxElements,
 			Elsewhere: slices.Concat(ensembl.Batch("/vep/homo_sapiens/id", `{"ids": ["rs2299222", "COSM946275"]}`),
 				ensembl.Batch("/vep/homo_sapiens/id?hgvs=1", `{"ids": ["rs142276873"]}`))},
 		{Spec: getHGVS, Handle: m.getHGVS, Answer: []result{},
@@ -162,6 +163,7 @@ var (
 	postIDs = func() apispec.Endpoint {
 		e := post("id", "ids", "Predict variant consequences for multiple variant IDs", "Variant IDs",
 			`{"ids": ["rs56116432", "COSM476"]}`)
+		e.Body.Elements = &apispec.Elements{Get: getID.ID, Param: "id", Join: apispec.JoinList, AnyOption: true}
 		// Each of these sample variants is named after its consequence.
 		e.Examples = append(e.Examples, ensembl.Batch("/vep/homo_sapiens/id?hgvs=1",
 			`{"ids": ["sample_stop_gained", "sample_frameshift_variant", "sample_stop_lost", "sample_start_lost", `+

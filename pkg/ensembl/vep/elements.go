@@ -1,0 +1,37 @@
+package vep
+
+import (
+	"context"
+	"errors"
+
+	"mirrornet/pkg/ensembl"
+)
+
+func maxElements(l ensembl.Limits) int { return l.PostVEP }
+
+// perElement returns the results of each ID separately.
+func (q *query) perElement(names []string) ensembl.Elements {
+	return func(ctx context.Context, add func(ensembl.Element) error) error {
+		found, err := q.lookUpIDs(ctx, names)
+		if err != nil {
+			return err
+		}
+		for _, name := range names {
+			q.all, q.skipped = nil, nil
+			if q.addNamed(stripSpaces(name), found); q.letters > 2*maxAlleleLength {
+				return ensembl.BadRequest("The alleles of this request are too long together")
+			}
+			a, err := q.respond(ctx)
+			if len(q.all) == 0 && len(q.skipped) > 0 && errors.As(err, new(*ensembl.Error)) {
+				continue
+			}
+			if err == nil {
+				err = add(ensembl.Element{ID: name, Answer: a})
+			}
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+}

@@ -1,0 +1,120 @@
+package elements
+
+import (
+	"encoding/binary"
+	"errors"
+	"maps"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Field is the request header by which an edge asks for [MediaType]. A server that does not know it sends the
+// ordinary response.
+const Field = "Mirror-Elements"
+
+// Values of [Field].
+const (
+	Whole  = "whole"  // the client's batch; a server that cannot split it sends the ordinary response
+	Part   = "part"   // a part of the client's batch; a server that cannot split it responds with 204
+	Stored = "stored" // like Part, but an edge sends only the fresh results in its store
+	None   = "none"   // splitting has failed, so another edge need not try it
+)
+
+// MediaType is a sequence of results. A result is a sequence of strings, each preceded by its length as a varint: the
+// ID, the kind, the body, pairs of header name and value, and an empty string. The pairs are the changes to the
+// previous result's header. An empty value removes a header, and a newline separates several values.
+const MediaType = "application/vnd.mirrornet.elements.v1"
+
+const kindGet, kindBatch = "get", "batch"
+
+// maxFields limits the headers of a result.
+const maxFields = 64
+
+// Result is the response for one element.
+type Result struct {
+	ID string
+	// BatchOnly is false if Header and Body are the 200 response to the element's GET request.
+	BatchOnly bool
+	Header    http.Header
+	Body      []byte // JSON; empty if the element has no result
+}
+
+// Encoder builds a body of [MediaType]. The zero value is empty.
+type Encoder struct {
+	Bytes []byte
+	last  http.Header
+}
+
+// Add appends a result. The caller must not modify its Header afterwards.
+func (e *Encoder) Add(r Result) {
+	kind := kindGet
+	if r.BatchOnly {
+		kind = kindBatch
+	}
+	b := put(put(put(e.Bytes, r.ID), kind), r.Body)
+	for name := range e.last {
+		if _, ok := r.Header[name]; !ok {
+			b = put(put(b, name), "")
+		}
+	}
+	for name, values := range r.Header {
+		if !slices.Equal(values, e.last[name]) {
+			b = put(put(b, name), strings.Join(values, "\n"))
+		}
+	}
+	e.Bytes, e.last = put(b, ""), r.Header
+}
+
+func put[T string | []byte](b []byte, s T) []byte {
+	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
+}
+
+// Respond sends the results.
+func (e *Encoder) Respond(w http.ResponseWriter) {
+	w.Header().Set("Cache-Control", "no-store")
+	w.Header().Set("Content-Type", MediaType)
+	w.Header().Set("Content-Length", strconv.Itoa(len(e.Bytes)))
+	w.WriteHeader(http.StatusOK)
+	w.Write(e.Bytes)
+}
+
+// Decline responds that the batch cannot be split.
+func Decline(w http.ResponseWriter) {
+	w.Header().Set("Cache-Control", "no-store")
+	w.WriteHeader(http.StatusNoContent)
+}
+
+var errMalformed = errors.New("elements: malformed list of results")
+
+// Decode parses a body of [MediaType] that has at most limit results. Their bodies point into b.
+func Decode(b []byte, limit int) (results []Result, err error) {
+	next := func() (s []byte) {
+		n, width := binary.Uvarint(b)
+		if width <= 0 || n > uint64(len(b)-width) {
+			err = errMalformed
+			return nil
+		}
+		s, b = b[width:][:n:n], b[width:][n:]
+		return s
+	}
+	header := http.Header{}
+	for len(b) > 0 {
+		id, kind, body := string(next()), string(next()), next()
+		header = maps.Clone(header)
+		for name := next(); len(name) > 0 && len(header) <= maxFields; name = next() {
+			if value := next(); len(value) == 0 {
+				delete(header, string(name))
+			} else {
+				header[string(name)] = strings.Split(string(value), "\n")
+			}
+		}
+		if err != nil || len(results) == limit || len(header) > maxFields ||
+			kind != kindBatch && (kind != kindGet || len(body) == 0) {
+			return nil, errMalformed
+		}
+		results = append(results, Result{id, kind == kindBatch, header, body})
+	}
+	return results, nil
+}

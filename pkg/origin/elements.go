@@ -1,0 +1,155 @@
+package origin
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/origin/internal/render"
+)
+
+// errWhole means that a batch must be handled as a whole.
+var errWhole = ensembl.BadRequest("The batch cannot be split")
+
+// declareElements completes the declaration of a batch's elements. It removes the declaration if an upstream serves
+// the batch, because that server's rules for joining are unknown.
+func declareElements(spec *apispec.Endpoint, e *ensembl.Endpoint, cfg *Config) error {
+	if spec.Body == nil || spec.Body.Elements == nil {
+		return nil
+	}
+	body, rule, limits := *spec.Body, *spec.Body.Elements, cfg.Limits.WithDefaults()
+	if rule.Join != apispec.JoinObject && rule.Join != apispec.JoinList {
+		return fmt.Errorf("origin: endpoint %q: Elements.Join is %q; write object or list", spec.ID, rule.Join)
+	}
+	if rule.Limit = limits.Post; e.MaxElements != nil {
+		rule.Limit = e.MaxElements(limits)
+	}
+	if spec.Body, body.Elements = &body, &rule; cfg.Upstream != nil {
+		body.Elements = nil
+	}
+	return nil
+}
+
+// serveElements sends one result for each element of a batch, if an edge requested that. Unless it sets m.begun or
+// fails, the caller sends the ordinary response.
+func (d *dispatcher) serveElements(
+	ctx context.Context, w http.ResponseWriter, r *http.Request, s *state, call ensembl.Call, m *result, t *permit,
+) error {
+	mode := r.Header.Get(elements.Field)
+	if call.Body == nil || mode != elements.Whole && mode != elements.Part {
+		return nil
+	}
+	out, err := d.encodeElements(ctx, s, call, mode)
+	var refused *ensembl.Error
+	if errors.As(err, &refused) {
+		if m.begun = mode == elements.Part; m.begun {
+			setCommonHeaders(w, s)
+			elements.Decline(w)
+		}
+		return nil
+	}
+	if err == nil {
+		m.reserved, err = d.admission.reserve(ctx, len(out.Bytes))
+	}
+	if m.begun = err == nil; m.begun {
+		t.leave()
+		setCommonHeaders(w, s)
+		out.Respond(deadlineWriter{w, http.NewResponseController(w)})
+	}
+	return err
+}
+
+// encodeElements calls the batch's handler. An [*ensembl.Error] means that the batch cannot be split.
+func (d *dispatcher) encodeElements(
+	ctx context.Context, s *state, call ensembl.Call, mode string,
+) (*elements.Encoder, error) {
+	batch, spec := elements.Split(s.index, call.Request, call.Body), call.Endpoint.Body
+	if batch == nil || checkParams(batch.Request) != nil {
+		return nil, errWhole
+	}
+	list, _ := json.Marshal(batch.IDs) // encoding strings cannot fail
+	call.Request, call.Body, call.PerElement = batch.Request, map[string]json.RawMessage{spec.ListOf: list}, true
+	a, err := d.endpoints[call.Endpoint.ID].Handle(ctx, call)
+	if err != nil {
+		return nil, err
+	}
+	if a.Elements == nil {
+		return nil, errWhole
+	}
+	out := &elementEncoder{state: s, batch: batch, added: map[string]bool{}}
+	if err := a.Elements(ctx, func(e ensembl.Element) error { return out.add(ctx, e) }); err != nil {
+		return nil, err
+	}
+	if rule := spec.Elements; len(out.added) == 0 && mode == elements.Whole && !rule.Null && rule.Empty == "" {
+		return nil, errWhole // the edge needs the error message
+	}
+	for i, id := range batch.IDs {
+		if !out.added[id] {
+			h := out.header(batch.GetRequest(i), ensembl.Answer{}, nil)
+			h.Set("Cache-Control", batch.Get.Freshness.CacheControl(http.StatusNotFound))
+			out.Add(elements.Result{ID: id, BatchOnly: true, Header: h})
+		}
+	}
+	return &out.Encoder, nil
+}
+
+// elementEncoder renders each element as the GET endpoint does.
+type elementEncoder struct {
+	elements.Encoder
+	state *state
+	batch *elements.Batch
+	added map[string]bool
+	body  bytes.Buffer // of the current element
+}
+
+// Write appends to the current element's body.
+func (o *elementEncoder) Write(p []byte) (int, error) {
+	if len(o.Bytes)+o.body.Len()+len(p) > elements.MaxBytes {
+		return 0, errWhole
+	}
+	return o.body.Write(p)
+}
+
+func (o *elementEncoder) add(ctx context.Context, e ensembl.Element) error {
+	i, ok := o.batch.Index(e.ID)
+	if !ok || o.added[e.ID] {
+		return fmt.Errorf("element %q is repeated or not in the batch", e.ID)
+	}
+	o.added[e.ID] = true
+	req := o.batch.GetRequest(i)
+	if err := o.render(ctx, req, e.Answer); err != nil {
+		return err
+	}
+	body := o.body.Bytes()
+	streamed := len(body) > sendFrom && render.Incremental(req.Format, e.Answer) // the GET has another ETag
+	o.Add(elements.Result{ID: e.ID, BatchOnly: e.BatchOnly || streamed, Header: o.header(req, e.Answer, body), Body: body})
+	// If the batch is likely to be too long, stop early, because the work will be repeated.
+	if len(o.Bytes) > sendFrom && len(o.Bytes)/len(o.added) > elements.MaxBytes/len(o.batch.IDs) {
+		return errWhole
+	}
+	return nil
+}
+
+func (o *elementEncoder) render(ctx context.Context, req apispec.Request, a ensembl.Answer) error {
+	o.body.Reset()
+	if a.Stream != nil || render.Incremental(req.Format, a) {
+		return render.Write(ctx, o, req, a)
+	}
+	body, err := render.Body(req, a)
+	if err == nil {
+		_, err = o.Write(body)
+	}
+	return err
+}
+
+func (o *elementEncoder) header(req apispec.Request, a ensembl.Answer, body []byte) http.Header {
+	w := &capture{header: make(http.Header, 12)}
+	setSuccessHeaders(w, o.state, req, a, etag(req.Format, body))
+	return w.header
+}
