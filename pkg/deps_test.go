@@ -73,10 +73,11 @@ live: status
 history: observe region writefile
 admin: drain github.com/go-chi/chi/v5
 dashboard/...: apispec geo history region snippet status
+edge/internal/assemble: apispec cachekey fetch internal/elements internal/httpcache rfc9111 store
 edge/internal/catalogue: apispec cachekey fetch status writefile
 edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status
 edge: edge/internal/... apispec cachekey fetch geo health internal/fanout internal/httpcache internal/ttlmap lane
-	observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
+	internal/elements observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
 
 genome:
 cigar:

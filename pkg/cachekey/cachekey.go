@@ -3,9 +3,8 @@
 //
 // # Decisions
 //
-// The key depends only on the canonical request, and the edge fetches that request. A response matchedfore
-// cannot depend
-// on which equivalent request came first.
+// The key depends only on the canonical request, and the edge fetches that request. A response therefore
+// cannot depend on which equivalent request came first.
 //
 // Anything that the catalogue does not describe is kept as sent: unknown parameters, the order and values of duplicate
 // parameters, and spellings of true ("1", "yes"). A duplicate entry is cheaper than a wrong response. Names are sorted,
@@ -15,9 +14,8 @@
 // duplicate names or invalid Unicode, and targets whose canonical form matches another endpoint. It also covers media
 // types rejected with 415, because the message may quote them.
 //
-// Package apispec normalizes requests for both the key and the origin's handlers. A response matchedfore
-// cannot depend on
-// anything that the key omits.
+// Package apispec normalizes requests for both the key and the origin's handlers. A response therefore
+// cannot depend on anything that the key omits.
 //
 // JSONP with a callback shares the key of JSON. Without a callback it has its own key, because the origin defines that
 // response.
@@ -122,9 +120,18 @@ func (k *Keys) Canonical(r *http.Request, body []byte) (Canonical, bool) {
 	if c.Callback != "" && !apispec.ValidCallback(c.Callback) {
 		return c, true
 	}
-	// Only the last part can contain a space.
-	c.Key = strings.Join([]string{"c1", k.index.Hash(e), method, c.Target, digest, c.Accept}, " ")
+	c.Key = k.key(e, method, c.Target, digest, c.Accept)
 	return c, true
+}
+
+// Get returns the key of a GET request from its [Canonical.Target] and [Canonical.Accept].
+func (k *Keys) Get(e *apispec.Endpoint, target, accept string) string {
+	return k.key(e, http.MethodGet, target, "", accept)
+}
+
+// key joins the parts of a key. Only the last part can contain a space.
+func (k *Keys) key(e *apispec.Endpoint, method, target, digest, accept string) string {
+	return strings.Join([]string{"c1", k.index.Hash(e), method, target, digest, accept}, " ")
 }
 
 // Plain returns the cache key for an API without a catalogue: the lower-case host, then the path and query as sent. It

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"mirrornet/pkg/edge/internal/assemble"
 	"mirrornet/pkg/edge/internal/catalogue"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
@@ -109,7 +110,7 @@ func (e *Edge) buildRequestPath() {
 	e.responder = &responder{Config: c, aliases: e.aliases, bodies: &e.bodies, fixed: newFixedHeaders(*c)}
 	e.responder.stopping, e.responder.stop = context.WithCancel(context.Background())
 	e.planner = &planner{Config: c, clients: e.clients, catalogue: e.catalogue, cache: e.cache,
-		topology: e.topology, fetcher: e.fetcher}
+		topology: e.topology, fetcher: e.fetcher, assembler: &assemble.Assembler{Cache: e.cache, Fetcher: e.fetcher}}
 	e.api = &apiServer{Config: c, planner: e.planner, cache: e.cache, fetcher: e.fetcher,
 		responder: e.responder, aliases: e.aliases}
 	e.dispatcher = &dispatcher{Config: c, clients: e.clients, topology: e.topology, api: e.api,

@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
+	"mirrornet/pkg/edge/internal/assemble"
 	"mirrornet/pkg/edge/internal/catalogue"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
@@ -26,6 +27,7 @@ type planner struct {
 	cache     *httpcache.Cache
 	topology  *topology.Tracker
 	fetcher   *fetch.Client
+	assembler *assemble.Assembler
 }
 
 // plan describes how to serve one API request. An empty Key bypasses the cache.
@@ -35,6 +37,7 @@ type plan struct {
 	planner  *planner
 	incoming *http.Request
 	exchange *exchange
+	batch    *batchPlan // nil unless the elements of a POST may be cached separately
 
 	stream     io.Reader // the body of a request that bypasses the cache
 	length     int64
@@ -54,7 +57,7 @@ func (pl *planner) plan(r *http.Request, x *exchange) *plan {
 		pl.keyByURL(p, r)
 	} else if current := pl.catalogue.Current(); current != nil {
 		p.Release = current.Index.Catalogue().Release
-		pl.keyByCatalogue(p, r, current.Keys)
+		pl.keyByCatalogue(p, r, current)
 	}
 	p.NeedsFullBody = p.callback != "" || r.Method == http.MethodGet && first(p.ClientHeader["Range"]) != ""
 	return p
@@ -64,7 +67,8 @@ func isRead(r *http.Request) bool { return r.Method == http.MethodGet || r.Metho
 
 // keyByCatalogue sets the canonical key and request. Sources receive only the values in the key, so nothing else
 // can influence a stored response.
-func (pl *planner) keyByCatalogue(p *plan, r *http.Request, keys *cachekey.Keys) {
+func (pl *planner) keyByCatalogue(p *plan, r *http.Request, current *catalogue.Version) {
+	keys := current.Keys
 	if endpoint, ok := keys.Streams(r); ok {
 		p.Endpoint, p.repeatable = endpoint, endpoint.Body != nil && endpoint.Body.Safe
 		return
@@ -95,6 +99,7 @@ func (pl *planner) keyByCatalogue(p *plan, r *http.Request, keys *cachekey.Keys)
 	if r.Method == http.MethodPost {
 		p.Body, p.Policy.StoreUnsafe = c.Body, true
 		p.Header.Set("Content-Type", apispec.JSON)
+		p.planBatch(current, c.Request)
 	} else {
 		p.Method = http.MethodGet // HEAD is served from the GET response
 	}

@@ -37,6 +37,9 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 		srv.pass(w, r, x, p, interim)
 		return
 	}
+	if p.batch != nil && srv.serveElements(w, r, x, p, interim) {
+		return
+	}
 	began := srv.Now()
 	x.version = srv.aliases.writes.of(p.Key).Load()
 	res, err := srv.cache.Get(r.Context(), &p.Request)
@@ -51,5 +54,6 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer res.Close()
+	res.Response = p.batch.describe(res.Response)
 	srv.responder.write(w, r, x, p, res)
 }

@@ -130,5 +130,8 @@ func regionStage(r *httpcache.Request, w *topology.Snapshot, class string) (st h
 
 // Do sends a request for the cache.
 func (p *plan) Do(ctx context.Context, sources []fetch.Source, r fetch.Request) (*fetch.Answer, error) {
+	if p.batch != nil {
+		return p.fetchBatch(ctx, sources, r)
+	}
 	return p.planner.fetcher.Do(ctx, sources, r)
 }

@@ -6,7 +6,7 @@ import "github.com/prometheus/client_golang/prometheus"
 type fetching struct {
 	flights, collapsed, unshared prometheus.Counter
 	negatives, resumed, hops     *prometheus.CounterVec
-	unstored, hedged             *prometheus.CounterVec
+	unstored, hedged, elements   *prometheus.CounterVec
 }
 
 func newFetching(reg prometheus.Registerer) fetching {
@@ -32,7 +32,10 @@ func newFetching(reg prometheus.Registerer) fetching {
 	f.hedged = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "mirrornet_hedged_requests_total",
 		Help: "Requests also sent to a second origin, by result: won (the second responded first) or lost."},
 		[]string{"result"})
-	reg.MustRegister(f.hedged, f.flights, f.collapsed, f.unshared, f.negatives, f.resumed, f.hops, f.unstored)
+	f.elements = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "mirrornet_batch_elements_total",
+		Help: "Distinct elements of assembled POST batches, by source: store, peer (another edge), origin or stale."},
+		[]string{"source"})
+	reg.MustRegister(f.hedged, f.elements, f.flights, f.collapsed, f.unshared, f.negatives, f.resumed, f.hops, f.unstored)
 	return f
 }
 
@@ -43,6 +46,13 @@ func (m *Metrics) Hedged(won bool) {
 		result = "won"
 	}
 	m.fetching.hedged.WithLabelValues(result).Inc()
+}
+
+// BatchElements counts the elements of an assembled batch by their source.
+func (m *Metrics) BatchElements(store, peer, origin, stale int) {
+	for source, n := range map[string]int{"store": store, "peer": peer, "origin": origin, "stale": stale} {
+		m.fetching.elements.WithLabelValues(source).Add(float64(n))
+	}
 }
 
 // Flight counts a fetch that requests with the same key can share.

@@ -126,8 +126,12 @@ func (p *Request) Fallback() *Response {
 type Buffered struct {
 	Body store.Body
 	// Rest is the unread remainder of a body longer than MaxBody, or nil. Such a body is neither stored nor shared.
-	Rest   io.ReadCloser
-	reader io.Reader
+	Rest io.ReadCloser
+	// Tags are stored in addition to [Request.Tags].
+	Tags []string
+	// Transient marks a response that waiting requests share but that is not stored.
+	Transient bool
+	reader    io.Reader
 }
 
 // Read decodes Body on first use and continues with Rest.

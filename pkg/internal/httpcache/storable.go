@@ -2,6 +2,7 @@ package httpcache
 
 import (
 	"net/http"
+	"slices"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
@@ -25,6 +26,7 @@ func (l *loader) newResponse(p *Request, s lookup, a *fetch.Answer) *Response {
 		f.RateLimits = fetch.RateLimits(header)
 	}
 	got := rfc9111.Response{Status: f.FwdStatus, Header: header, RequestTime: a.RequestTime, ResponseTime: now}
+	tags, transient := p.Tags, false
 	var body store.Body
 	var cookies []string // set by a 304
 	if f.FwdStatus == http.StatusNotModified && s.response != nil && s.response.Status != 0 {
@@ -33,12 +35,15 @@ func (l *loader) newResponse(p *Request, s lookup, a *fetch.Answer) *Response {
 		body, cookies = s.response.Body, header["Set-Cookie"]
 	} else if b, ok := a.Response.Body.(*Buffered); ok {
 		body, f.Rest, f.common = b.Body, b.Rest, f.common && b.Rest == nil
+		tags, transient = append(slices.Clip(tags), b.Tags...), b.Transient
 	} else {
 		f.Stream = fanout.NewLimited(a.Response.ContentLength, l.maxObject())
 	}
 	if len(cookies) > 0 && !rfc9111.StatesLifetime(rfc9111.Response{Status: got.Status, Header: header,
 		ResponseTime: now}) {
 		f.Detail = "Set-Cookie in a 304 without explicit freshness"
+	} else if transient {
+		f.common = true
 	} else {
 		l.checkStorable(p, s, f, got)
 	}
@@ -50,7 +55,7 @@ func (l *loader) newResponse(p *Request, s lookup, a *fetch.Answer) *Response {
 	}
 	f.vary, _ = rfc9111.VaryFields(got.Header)
 	f.variant = rfc9111.VaryKey(f.vary, p.ClientHeader)
-	f.Entry = &store.Response{Key: p.Key, Status: got.Status, Body: body, Tags: p.Tags,
+	f.Entry = &store.Response{Key: p.Key, Status: got.Status, Body: body, Tags: tags,
 		RequestTime: got.RequestTime, ResponseTime: got.ResponseTime}
 	if !f.storable {
 		f.Entry.Header = l.dropOwnHeaders(f.unstoredHeader(got.Header, cookies))

@@ -203,7 +203,7 @@ func (w *testbed) memoized(modules []ensembl.Module) []ensembl.Module {
 	for _, m := range modules {
 		for i, e := range m.Endpoints {
 			m.Endpoints[i].Handle = func(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
-				if w.bypassMemo.Load() {
+				if w.bypassMemo.Load() || c.PerElement { // Answer.Elements may be called only once
 					return e.Handle(ctx, c)
 				}
 				name := fmt.Sprintf("%s %q %q %s %v %s %q %q", c.Endpoint.ID, c.Path, c.Query, c.Format, c.Unsupported,

@@ -1,0 +1,129 @@
+// Package assemble builds the response to a POST batch from its elements. It reads the store (stored.go), fetches
+// the missing elements (fetch.go) and joins the results (response.go).
+//
+// # Decisions
+//
+// Assembly replaces the fetch of a batch, not its lookup. The cache therefore stores and collapses whole batches as it
+// does other requests, and a repeated batch costs one lookup.
+//
+// An error response to a GET is never used, because it does not tell whether a batch omits the element or fails.
+// Results that only a batch has, such as "unknown", are stored under a second key.
+package assemble
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"mirrornet/pkg/cachekey"
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/httpcache"
+)
+
+// ErrWhole means that the caller must forward the batch as a whole.
+var ErrWhole = errors.New("assemble: the batch cannot be built from its elements")
+
+// Assembler holds the state that all batches share. It is safe for concurrent use.
+type Assembler struct {
+	Cache   *httpcache.Cache
+	Fetcher *fetch.Client
+
+	fetching sync.Map // for each running fetch, a channel that is closed when its results are stored
+}
+
+// Job describes one attempt to get a batch's elements.
+type Job struct {
+	Batch    *elements.Batch
+	Keys     *cachekey.Keys
+	Request  *httpcache.Request // of the whole batch
+	Outgoing fetch.Request      // the request that would fetch the whole batch
+
+	Neighbours    []fetch.Source // only their stores are queried
+	NeighbourWait time.Duration
+	Sources       []fetch.Source // they supply the remaining elements
+	// Whole lets a source send the ordinary response if no element is known.
+	Whole bool
+	// StoredOnly accepts an incomplete result and contacts no other server.
+	StoredOnly bool
+}
+
+// Split counts a batch's distinct elements by their source.
+type Split struct{ Store, Peer, Origin, Stale int }
+
+// Assembly holds the elements of one batch.
+type Assembly struct {
+	Split Split
+	// Other, if not nil, is a source's response that applies to the whole batch. The caller closes its body.
+	Other *fetch.Answer
+
+	*Assembler
+	job      Job
+	slots    []slot        // one for each of Batch.IDs
+	answer   *fetch.Answer // from Job.Sources, or nil; its body is closed
+	began    time.Time
+	deadline time.Time
+	size     atomic.Int64 // of the bodies in slots
+	reserved atomic.Int64 // from the cache's budget
+}
+
+// slot is the state of one element.
+type slot struct {
+	get       httpcache.Request
+	second    *httpcache.Request  // for a result that only a batch has; nil if get was a hit
+	found     *httpcache.Response // a stale response, unless done is set
+	batchOnly bool                // found belongs to second
+	done      bool
+	body      []byte // of found, once it is decoded
+}
+
+// Gather collects the elements. The caller closes the Assembly, even after an error.
+func (as *Assembler) Gather(ctx context.Context, job Job) (*Assembly, error) {
+	a := &Assembly{Assembler: as, job: job, slots: make([]slot, len(job.Batch.IDs)), began: as.Cache.Settings().Now(),
+		deadline: time.Now().Add(job.Outgoing.Total)}
+	if err := a.readStore(ctx); err != nil {
+		return a, err
+	}
+	if !job.StoredOnly && !a.complete() {
+		if err := a.fetchOnce(ctx); err != nil || a.Other != nil {
+			return a, err
+		}
+	}
+	return a, a.decode(a.positions(true))
+}
+
+// Close releases the reserved memory.
+func (a *Assembly) Close() { a.Cache.Budget.Release(a.reserved.Swap(0)) }
+
+// reserve accounts for n bytes of results and for their copy in the response.
+func (a *Assembly) reserve(n int64) bool {
+	if !a.Cache.Budget.Reserve(2*n, a.reserved.Load()/2+n) {
+		return false
+	}
+	a.reserved.Add(2 * n)
+	return true
+}
+
+func (a *Assembly) complete() bool {
+	return a.Split.Store+a.Split.Peer+a.Split.Origin+a.Split.Stale == len(a.slots)
+}
+
+// positions lists the elements that are done, or those that are missing.
+func (a *Assembly) positions(done bool) (list []int) {
+	for i := range a.slots {
+		if a.slots[i].done == done {
+			list = append(list, i)
+		}
+	}
+	return list
+}
+
+// WithMode returns a copy of h in which [elements.Field] is mode.
+func WithMode(h http.Header, mode string) http.Header {
+	h = h.Clone()
+	h.Set(elements.Field, mode)
+	return h
+}

@@ -1,0 +1,196 @@
+package assemble
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"sync"
+	"time"
+
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/httpcache"
+)
+
+// fetchOnce gets the missing elements. If another batch is fetching the same ones, it waits for that batch first.
+func (a *Assembly) fetchOnce(ctx context.Context) error {
+	b, sources := a.job.Batch, a.job.Sources
+	if len(sources) == 0 {
+		return &fetch.Error{}
+	}
+	// Fetches from different sources stay apart, so that two nodes never wait for each other.
+	key := sources[0].Name + " " + b.Request.Target() + " " + string(b.Body(a.positions(false)))
+	finished := make(chan struct{})
+	if other, running := a.fetching.LoadOrStore(key, finished); running {
+		select {
+		case <-other.(chan struct{}):
+		case <-time.After(time.Until(a.deadline) / 2):
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+		if err := a.readStore(ctx); err != nil || a.complete() {
+			return err
+		}
+	} else {
+		defer close(finished)
+		defer a.fetching.Delete(key)
+	}
+	var decoding sync.WaitGroup
+	defer decoding.Wait()
+	known := a.positions(true)
+	decoding.Go(func() { _ = a.decode(known) }) // while the sources work; Gather finds an error again
+	return a.fetchMissing(ctx)
+}
+
+// fetchMissing tries the neighbours, then the sources, then stale responses.
+func (a *Assembly) fetchMissing(ctx context.Context) error {
+	if a.queryNeighbours(ctx); a.complete() || a.job.Request.OriginsDown && a.useStale() {
+		return nil
+	}
+	sources := a.job.Sources
+	err := a.fetchFrom(ctx, sources)
+	failed := err != nil && !errors.Is(err, ErrWhole) || a.Other != nil && httpcache.Unusable(a.Other.Response.StatusCode)
+	if !failed || beforeOrigins(sources[len(sources)-1]) || ctx.Err() != nil || !a.useStale() {
+		return err
+	}
+	if a.Other != nil {
+		a.Other.Response.Body.Close()
+		a.Other = nil
+	}
+	return nil
+}
+
+// beforeOrigins reports whether the origins are tried after s.
+func beforeOrigins(s fetch.Source) bool { return s.Kind == fetch.Sibling || s.Kind == fetch.Parent }
+
+// fetchFrom requests the missing elements. If a response is truncated or incomplete, it tries the next source.
+func (a *Assembly) fetchFrom(ctx context.Context, sources []fetch.Source) error {
+	for len(sources) > 0 {
+		missing, mode := a.positions(false), elements.Part
+		if a.job.Whole && len(missing) == len(a.slots) {
+			mode = elements.Whole
+		}
+		answer, err := a.Fetcher.Do(ctx, sources, a.request(missing, mode))
+		if err != nil {
+			return err
+		}
+		if !hasResults(answer) && (mode == elements.Whole || httpcache.Unusable(answer.Response.StatusCode)) {
+			a.Other = answer
+			return nil
+		}
+		results, err := a.read(answer)
+		if err == nil {
+			err = a.adopt(ctx, answer, results)
+		}
+		if a.complete() || errors.Is(err, ErrWhole) {
+			a.answer = answer
+			return err
+		}
+		for tried := ""; len(sources) > 0 && tried != answer.Source.Name; {
+			tried, sources = sources[0].Name, sources[1:]
+		}
+	}
+	return &fetch.Error{Unusable: true}
+}
+
+// queryNeighbours sends one request to each neighbour at the same time. It ignores failures.
+func (a *Assembly) queryNeighbours(ctx context.Context) {
+	type reply struct {
+		answer  *fetch.Answer
+		results []elements.Result
+	}
+	limited, cancel := context.WithTimeout(ctx, a.job.NeighbourWait)
+	defer cancel()
+	replies, missing := make(chan reply), a.positions(false)
+	for _, n := range a.job.Neighbours {
+		go func() {
+			req := a.request(missing, elements.Stored)
+			req.Header.Set("Cache-Control", "only-if-cached") // for an edge that does not know the mode
+			var r reply
+			if answer, err := a.Fetcher.Do(limited, []fetch.Source{n}, req); err == nil {
+				r.answer = answer
+				r.results, _ = a.read(answer)
+			}
+			replies <- r
+		}()
+	}
+	for range a.job.Neighbours {
+		if r := <-replies; len(r.results) > 0 && a.adopt(ctx, r.answer, r.results) == nil && a.complete() {
+			cancel()
+		}
+	}
+}
+
+// request returns the request for the elements at the given positions.
+func (a *Assembly) request(positions []int, mode string) fetch.Request {
+	req, body := a.job.Outgoing, a.job.Request.Body
+	req.Header, req.Total = WithMode(req.Header, mode), max(1, time.Until(a.deadline))
+	if mode != elements.Whole {
+		req.Target, req.Interim, body = a.job.Batch.Request.Target(), nil, a.job.Batch.Body(positions)
+		for _, name := range httpcache.ConditionalHeaders {
+			req.Header.Del(name)
+		}
+	}
+	req.Body, req.ContentLength = bytes.NewReader(body), int64(len(body))
+	return req
+}
+
+func hasResults(answer *fetch.Answer) bool {
+	return answer.Response.StatusCode == http.StatusOK && answer.Response.Header.Get("Content-Type") == elements.MediaType
+}
+
+// read parses and closes the body of a response.
+func (a *Assembly) read(answer *fetch.Answer) ([]elements.Result, error) {
+	resp := answer.Response
+	defer resp.Body.Close()
+	limit := resp.ContentLength
+	if limit < 0 {
+		limit = elements.MaxBytes
+	}
+	if !hasResults(answer) || limit > elements.MaxBytes || !a.reserve(limit) {
+		return nil, ErrWhole
+	}
+	answer.Within(max(1, time.Until(a.deadline)))
+	body := bytes.NewBuffer(make([]byte, 0, resp.ContentLength+bytes.MinRead))
+	if n, err := body.ReadFrom(io.LimitReader(resp.Body, limit+1)); err != nil {
+		return nil, err
+	} else if n > limit {
+		return nil, ErrWhole
+	}
+	return elements.Decode(body.Bytes(), len(a.slots))
+}
+
+// adopt stores the results for missing elements and fills their slots.
+func (a *Assembly) adopt(ctx context.Context, answer *fetch.Answer, results []elements.Result) error {
+	for _, r := range results {
+		i, ok := a.job.Batch.Index(r.ID)
+		if !ok || a.slots[i].done {
+			continue
+		}
+		s := &a.slots[i]
+		p := &s.get
+		if r.BatchOnly {
+			p = s.second
+		}
+		if date := answer.Response.Header["Date"]; r.Header["Date"] == nil && date != nil {
+			r.Header["Date"] = date
+		}
+		f := a.Cache.Adopt(ctx, p, answer, r.Header, bytes.Clone(r.Body)) // the store must not retain the other results
+		switch {
+		case f == nil: // for example, it is of another release
+			return ErrWhole
+		case !answer.Source.Kind.Edge():
+			s.done = true
+			a.Split.Origin++
+		case f.Reuse.TTL > 0:
+			s.done = true
+			a.Split.Peer++
+		case !f.Reuse.StaleIfError:
+			continue
+		}
+		s.found, s.batchOnly = f, r.BatchOnly
+	}
+	return nil
+}
