@@ -69,6 +69,10 @@ type Config struct {
 	IgnoreQuery []string
 	// MaxObject is the size of the largest body that is stored. The default and maximum is [store.MaxBody].
 	MaxObject int64
+	// ShieldDetour, if positive, sends misses through the region nearest to the origin. It is the round-trip time
+	// that this may add.
+	ShieldDetour time.Duration
+	WarmStart    WarmStart
 	// TrustedProxies may name the client in X-Forwarded-For.
 	TrustedProxies []netip.Prefix
 	// Addresses are this node's public addresses. Keys, if not nil, returns the fingerprints of its gossip keys,
@@ -157,7 +161,7 @@ func (c *Config) limitsClients() bool {
 func (c *Config) topologySettings() topology.Settings {
 	s := c.settings()
 	return topology.Settings{Node: c.Node, Region: c.Region, Origins: s.Origins, OriginOptions: s.OriginOptions,
-		Addresses: c.Addresses, Keys: c.Keys,
+		Addresses: c.Addresses, Keys: c.Keys, ShieldDetour: c.ShieldDetour,
 		Maps: c.Maps, Members: c.Members, Health: c.Health, Statements: c.Statements, Drains: c.Drains,
 		Metrics: c.Metrics, Logger: c.Logger, Now: c.Now}
 }

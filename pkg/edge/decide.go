@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/route"
 )
 
@@ -25,7 +24,7 @@ func (dp *dispatcher) decide(next http.Handler) http.Handler {
 			dp.responder.fail(w, r, &failure{status: http.StatusMethodNotAllowed, message: "TRACE is not supported"})
 			return
 		}
-		if x.hops > fetch.MaxHops {
+		if x.hops > x.maxHops() {
 			x.outcome.Action = "refuse"
 			dp.responder.fail(w, r,
 				&failure{status: http.StatusLoopDetected, message: "this request is looping between mirrors"})

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/assemble"
 	"mirrornet/pkg/edge/internal/catalogue"
 	"mirrornet/pkg/edge/internal/topology"
@@ -27,6 +28,7 @@ type Edge struct {
 	catalogue *catalogue.Keeper
 	cache     *httpcache.Cache
 	bodies    fanout.Budget // memory for bodies in transit
+	warmer    warmer
 
 	// The request path, in call order.
 	handler    http.Handler
@@ -56,7 +58,7 @@ func New(c Config) (*Edge, error) {
 	e.started = e.Now()
 	e.aliases = &aliases{Config: &e.Config, clients: e.clients, table: c.Aliases, now: c.Now}
 	e.aliases.writes.seed = maphash.MakeSeed()
-	e.Store = countingStore{c.Store, &e.aliases.writes}
+	e.Store = countingStore{e.warmer.watchUse(e, c.Store), &e.aliases.writes}
 	e.buildState()
 	e.buildRequestPath()
 	if e.Catalogue != None {
@@ -71,6 +73,11 @@ func (e *Edge) buildState() {
 		Node: e.Node, Transport: e.Transport, HeaderTimeout: e.Timeout, UnsafeTimeout: e.UnsafeTimeout,
 		HopKeys: e.HopKeys, ClientKeys: e.ClientKeys, Now: e.Now, Hedged: e.Metrics.Hedged,
 		Report: func(a fetch.Attempt) { e.topology.Report(a) },
+		Sending: func(kind fetch.Kind, target string) {
+			if kind == fetch.Origin && target != apispec.WellKnown {
+				e.Metrics.OriginRequest()
+			}
+		},
 	})
 	e.catalogue = catalogue.New(catalogue.Config{
 		Settings: e.catalogueSettings, Fetcher: e.fetcher,
@@ -83,6 +90,7 @@ func (e *Edge) buildState() {
 	})
 	e.topology = topology.New(topology.Config{
 		Settings: e.topologySettings, Canaries: e.catalogue.Canaries, OriginWorks: e.fetcher.Works,
+		WarmToken: e.warmer.token,
 		Updated: func(w *topology.Snapshot, rerouted bool) {
 			if rerouted {
 				e.aliases.invalidate()

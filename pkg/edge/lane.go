@@ -15,6 +15,7 @@ import (
 	"unsafe"
 
 	"mirrornet/pkg/edge/internal/topology"
+	"mirrornet/pkg/edge/internal/warm"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/lane"
 	"mirrornet/pkg/observe"
@@ -33,6 +34,7 @@ type aliases struct {
 	// generation is incremented after each change to the region map, health or catalogue.
 	generation atomic.Uint64
 	writes     writeCounters
+	usage      *warm.Usage      // nil without warm starts
 	now        func() time.Time // if nil, the lane uses its own cached time
 }
 
@@ -72,6 +74,7 @@ const laneTiming = `route;dur=0.00, cache;desc="hit";dur=0.00, lane`
 type aliasMetrics struct {
 	series  *observe.Series
 	outcome *observe.Outcome // template for the access log, or nil
+	entry   warm.ID          // zero for a redirect
 }
 
 // Lane returns the configuration of the fast path below net/http. Its Table is nil if the fast path is off.
@@ -99,6 +102,7 @@ func (al *aliases) class(peer netip.AddrPort) (class uint32, generation uint64, 
 // countHit counts and logs a fast-path response.
 func (al *aliases) countHit(peer netip.AddrPort, a *lane.Alias, target []byte, sent int64) {
 	t := a.Data.(*aliasMetrics)
+	al.usage.Touch(t.entry)
 	if al.AccessLog != nil {
 		o := *t.outcome
 		o.Start, o.Client, o.Bytes = al.Now(), al.clients.at(peer), sent
@@ -197,6 +201,7 @@ func (al *aliases) addHit(c *recorder, x *exchange, p *plan, f *httpcache.Respon
 		body, fetch = nil, al.storedBody(f.Entry)
 	}
 	t, size := al.metrics(x.outcome, c.status)
+	t.entry = al.usage.ID(f.Entry.Key)
 	al.table.Put(&lane.Alias{
 		Key: key, Class: x.decision.Way(), Generation: x.generation,
 		Version: x.version, Current: al.writes.of(p.Key),

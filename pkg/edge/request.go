@@ -36,8 +36,8 @@ type dispatcher struct {
 	warned    ttlmap.Map[bool]               // recently logged hop errors
 }
 
-// exchange is the state of one request. The request's goroutine owns it. Background fetches read only snapshot and
-// hops, which begin sets once.
+// exchange is the state of one request. The request's goroutine owns it. Background fetches read only snapshot,
+// hops and lastHop, which begin sets once.
 type exchange struct {
 	start time.Time
 	// generation and version validate a fast-path alias. Each is read before the state that it covers: the
@@ -54,6 +54,7 @@ type exchange struct {
 	chosen     region.Name // from the routing cookie
 	hops       int         // number of edges that forwarded the request
 	hop        fetch.Hop   // the verified Mirror-Hop header, if any
+	lastHop    bool        // the sender uses this node as its shield
 	waits      bool        // the requesting edge expects a 102 before a fetch
 	navigation bool        // see [route.Navigation]
 	decided    bool        // place and decision are set
@@ -82,6 +83,7 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 		x.generation, x.start, x.snapshot = dp.aliases.generation.Load(), dp.Now(), dp.topology.Snapshot()
 		x.client, x.hops = dp.clients.of(r), fetch.Hops(r.Header)
 		dp.verifyHop(r, x)
+		x.lastHop = x.hops > 0 && len(r.Header[fetch.LastHopField]) > 0
 		x.scheme = dp.clients.scheme(r, x.hop.Proto)
 		x.steering, x.query = dp.steer(r)
 		o := &x.outcome

@@ -8,6 +8,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/edge/internal/warm"
 )
 
 // ServeHTTP handles a request on the public listener.
@@ -20,6 +21,9 @@ func (e *Edge) routes() http.Handler {
 	r.HandleFunc("/-/healthz", own.healthz)
 	r.HandleFunc("/-/status.json", own.status)
 	r.HandleFunc("/-/route", e.explain)
+	if e.WarmStart.Time > 0 && e.Statements != nil {
+		r.Handle(warm.Path, &e.warmer.server)
+	}
 	if e.Config.Events != nil {
 		r.Handle("/-/events", e.Config.Events)
 	}

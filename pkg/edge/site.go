@@ -29,7 +29,7 @@ func (st *site) healthz(w http.ResponseWriter, r *http.Request) {
 	snapshot := st.edge.topology.Snapshot()
 	answer, code := snapshot.ProbeAnswer(), http.StatusOK
 	answer.Process = st.process
-	if st.edge.topology.Draining(snapshot) {
+	if answer.Warming = st.edge.Warming(); answer.Warming || st.edge.topology.Draining(snapshot) {
 		answer.State, code = health.Draining, http.StatusServiceUnavailable
 	}
 	writeJSON(w, r, code, answer)

@@ -55,7 +55,7 @@ func (p *plan) BeforeFetch() {
 	}
 }
 
-// Stages lists the sources for a miss: the sibling that owns the key, the parent region and the origins, then
+// Stages lists the sources for a miss: the sibling that owns the key, the parent or shield and the origins, then
 // other regions. If the origins are known to fail, other regions come before them.
 // A request from another edge never goes to a sibling or another region.
 func (p *plan) Stages(shared bool) []httpcache.Stage {
@@ -69,10 +69,8 @@ func (p *plan) Stages(shared bool) []httpcache.Stage {
 				Nodes: []fetch.Source{owner}, Origins: origins.Origins})
 		}
 	}
-	if caches && hops < fetch.MaxHops {
-		if parents := w.Parents(p.OwnerKey()); p.KeepsCredentials(parents...) {
-			origins.Nodes = parents
-		}
+	if caches {
+		origins.Nodes = p.upstreamCaches(class, origins.Origins)
 	}
 	if hops > 0 {
 		return append(list, origins)

@@ -83,6 +83,9 @@ func (c *Client) prepare(ctx context.Context, t *try, req Request, body *body) *
 		out.Header[HopField] = []string{c.hopKeys().Sign(Hop{c.node, req.Client, req.Proto, c.now()},
 			Asked{out.Method, out.URL.RequestURI(), cmp.Or(out.Host, out.URL.Host)})}
 	}
+	if src.Shield {
+		out.Header[LastHopField] = []string{"?1"}
+	}
 	delete(out.Header, vouch.Field)
 	if keys := c.vouch(); keys != nil && src.Kind == Origin {
 		out.Header[vouch.Field] = []string{keys.Sign(req.Client, c.now())}
@@ -172,7 +175,11 @@ func (k *call) send() (got outcome, err error) {
 		stop = context.AfterFunc(up, func() { cancel(errUnreachable) })
 	}
 	resp, err := tracing.RoundTrip(k.transport, k.out, string(k.try.source.Kind), errorType)
-	stop()
+	if stop := stop; k.try.source.Shield {
+		context.AfterFunc(k.ctx, func() { stop() })
+	} else {
+		stop()
+	}
 	timer := k.timer.end()
 	got.alive = k.timer.alive.Load()
 	if err != nil {

@@ -159,6 +159,9 @@ func (w *walk) start() bool {
 	}
 	w.tries = append(w.tries, t)
 	w.running++
+	if w.sending != nil {
+		w.sending(t.source.Kind, w.req.Target)
+	}
 	if t.source.Kind == Origin && w.mayHedge() {
 		t.usual = w.silent.begin(t.source.Name)
 	}

@@ -58,6 +58,8 @@ type Source struct {
 	// Up is cancelled when health checks find the source unreachable. A repeatable request then moves on to the
 	// next source. Up may be nil.
 	Up context.Context
+	// Shield marks a Parent that must fetch from its origins; see [LastHopField]. Up also covers its response body.
+	Shield bool
 }
 
 // Request is the request that each source receives.
@@ -152,6 +154,8 @@ type Config struct {
 	Report func(Attempt)
 	// Hedged, if not nil, is called once per hedged request and learns whether the hedge won. It must not block.
 	Hedged func(won bool)
+	// Sending, if not nil, is called at the start of each attempt. It must not block.
+	Sending func(kind Kind, target string)
 }
 
 // Client sends requests to sources. It is safe for concurrent use.
@@ -166,6 +170,7 @@ type Client struct {
 	now           func() time.Time
 	report        func(Attempt)
 	hedge         func(won bool)
+	sending       func(kind Kind, target string)
 	silent        originTracker
 }
 
@@ -192,11 +197,14 @@ func New(c Config) *Client {
 	if c.ClientKeys == nil {
 		c.ClientKeys = func() *vouch.Keys { return nil }
 	}
-	client := &Client{transport: c.Transport, node: c.Node, loop: loopMember(c.Node),
+	client := &Client{transport: c.Transport, node: c.Node, loop: loopMember(c.Node), sending: c.Sending,
 		hopKeys: c.HopKeys, vouch: c.ClientKeys, now: c.Now, report: c.Report, hedge: c.Hedged}
 	client.SetTimeouts(c.HeaderTimeout, c.UnsafeTimeout)
 	return client
 }
+
+// Transport returns [Config.Transport] or its default.
+func (c *Client) Transport() http.RoundTripper { return c.transport }
 
 // SetTimeouts replaces [Config.HeaderTimeout] and [Config.UnsafeTimeout] for later requests. Both must be positive.
 func (c *Client) SetTimeouts(header, unsafe time.Duration) {

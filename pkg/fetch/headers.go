@@ -13,7 +13,7 @@ import (
 // returns h.
 func WithoutCredentials(h http.Header, sources []Source) http.Header {
 	for _, s := range sources {
-		if s.URL.Scheme != "https" && !isLoopbackURL(s.URL) {
+		if !s.Confidential() {
 			h = h.Clone()
 			h.Del("Authorization")
 			h.Del("Cookie")
@@ -27,6 +27,9 @@ func WithoutCredentials(h http.Header, sources []Source) http.Header {
 func KeepsAuthorization(h http.Header, sources []Source) bool {
 	return h.Get("Authorization") == "" || WithoutCredentials(h, sources).Get("Authorization") != ""
 }
+
+// Confidential reports whether requests to the source are encrypted or stay on this machine.
+func (s Source) Confidential() bool { return s.URL.Scheme == "https" || isLoopbackURL(s.URL) }
 
 func isLoopbackURL(u *url.URL) bool {
 	ip := net.ParseIP(u.Hostname())

@@ -11,6 +11,10 @@ const loopName = "mirrornet"
 // MaxHops is how many of this network's nodes a request may have passed.
 const MaxHops = 2
 
+// LastHopField marks a request that the receiving edge must not send to another edge. Such a request may exceed
+// MaxHops by one. It needs no signature, because it can only prevent forwarding.
+const LastHopField = "Mirror-Last-Hop"
+
 func loopMember(node string) string {
 	if node == "" {
 		return loopName

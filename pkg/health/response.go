@@ -17,6 +17,8 @@ type Answer struct {
 	// Process changes when the node restarts.
 	Process string `json:"process,omitempty"`
 	Release string `json:"release,omitempty"` // release of the origins' data
+	// Warming is true while a starting edge fills its cache. State is then Draining, which all versions understand.
+	Warming bool `json:"warming,omitempty"`
 }
 
 const (

@@ -64,6 +64,7 @@ type Metrics struct {
 	bytes     *prometheus.CounterVec
 	fetches   *prometheus.CounterVec
 	fetching  fetching
+	filling   filling
 	regions   regions
 	series    sync.Map             // labels → *Series
 	durations *prometheus.Registry // holds only duration, for Sample
@@ -93,6 +94,7 @@ func NewMetrics(node, region string) *Metrics {
 	m.durations = prometheus.NewRegistry()
 	m.durations.MustRegister(m.duration)
 	m.fetching = newFetching(reg)
+	m.filling = newFilling(reg)
 	m.regions = newRegions(reg)
 	m.registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return m

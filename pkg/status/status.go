@@ -19,7 +19,8 @@ type Report struct {
 	Started   time.Time   `json:"started"`
 	State     string      `json:"state"` // serving, draining
 	Isolated  bool        `json:"isolated,omitempty"`
-	Revision  string      `json:"revision"` // of the region map
+	Shield    region.Name `json:"shield,omitempty"` // the region that fetches from the origins for this node
+	Revision  string      `json:"revision"`         // of the region map
 	Canonical []string    `json:"canonical"`
 	Home      region.Name `json:"home"`
 	Catalogue *Catalogue  `json:"catalogue,omitempty"`

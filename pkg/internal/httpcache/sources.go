@@ -37,13 +37,21 @@ func (c *Cache) fetchStage(ctx context.Context, st *Stage, s lookup) (*Response,
 // fetchFromOrigins tries the parent region and then the origins. If both fail, it falls back to a stale response.
 func (c *Cache) fetchFromOrigins(ctx context.Context, st *Stage, s lookup) (*Response, error) {
 	var parent *Response
+	wait := st.wait
 	if len(st.Nodes) > 0 {
-		if parent = c.fetchFromCaches(ctx, st, s, st.wait/2); parent != nil && !parent.lastResort {
+		began, limit := time.Now(), wait/2
+		if st.Nodes[0].Shield { // it waits for the origin, so starting again would only delay a slow response
+			limit = wait
+		}
+		if parent = c.fetchFromCaches(ctx, st, s, limit); parent != nil && !parent.lastResort {
 			return parent, nil
+		}
+		if st.Nodes[0].Shield {
+			wait = max(wait-time.Since(began), wait/10)
 		}
 	}
 	p := st.Request
-	f, err := c.loader.load(ctx, st.Origins, p, s, min(cmp.Or(st.timeout(s), st.wait), c.Settings().Timeout))
+	f, err := c.loader.load(ctx, st.Origins, p, s, min(cmp.Or(st.timeout(s), wait), c.Settings().Timeout))
 	switch {
 	case err == nil && usable(f):
 		return c.confirm(ctx, p, s, f, st.Reachable), nil

@@ -30,6 +30,7 @@ type handoverState struct {
 	Peers    []netip.AddrPort // the first node of a network may have no join address
 	Drains   []drain.Drain
 	Revision string // of the region map, with announced regions
+	Cache    *edge.Predecessor
 }
 
 // restarts holds a node's part in handovers.
@@ -145,7 +146,9 @@ func serveUntilReplaced(ctx context.Context, n *node, t *tasks, l *listeners) bo
 
 func startSuccessor(ctx context.Context, n *node) error {
 	n.logger.Info("restarting", "node", n.config.Node)
-	state, err := json.Marshal(handoverState{livePeers(n.gossip), n.drains.List(), n.maps.Map().Revision()})
+	cache, stopOffer := offerCache(n)
+	defer stopOffer()
+	state, err := json.Marshal(handoverState{livePeers(n.gossip), n.drains.List(), n.maps.Map().Revision(), cache})
 	if err != nil {
 		return err
 	}

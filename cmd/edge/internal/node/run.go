@@ -34,7 +34,7 @@ func Run(ctx context.Context, c settings.Config, version string, logs *observe.L
 
 	ctx, restoreSignals := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
 	t := newTasks()
-	leave := n.start(t, &l)
+	leave := n.start(ctx, t, &l)
 	replaced := serveUntilReplaced(ctx, n, t, &l)
 	restoreSignals() // a second signal kills the process
 	if replaced {
@@ -50,7 +50,7 @@ func Run(ctx context.Context, c settings.Config, version string, logs *observe.L
 }
 
 // start runs every part in the background. It returns a function that takes the node out of the network.
-func (n *node) start(t *tasks, l *listeners) (leave func()) {
+func (n *node) start(ctx context.Context, t *tasks, l *listeners) (leave func()) {
 	t.start("regions", n.regions.Run)
 	t.startExclusive("announcements", n.maps.Run)
 	t.startExclusive("drains", n.drains.Run)
@@ -78,7 +78,7 @@ func (n *node) start(t *tasks, l *listeners) (leave func()) {
 		membership = t.startExclusive("gossip", n.gossip.Run)
 	}
 	warmUp(n)
-	l.serve(t, n)
+	serveAndWarmCache(ctx, n, t, l)
 	n.logServing(l)
 
 	return func() {

@@ -78,6 +78,9 @@ func (n *reporter) geoWarnings() []string {
 }
 
 func (n *reporter) ready() error {
+	if n.edge.Warming() {
+		return errors.New("warming the cache")
+	}
 	if s := n.edge.Status(); s.State != "serving" {
 		return errors.New(s.State)
 	}

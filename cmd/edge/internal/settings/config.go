@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"net/url"
 	"os"
+	"time"
 
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/edge"
@@ -40,6 +41,9 @@ type Config struct {
 	Memory          int64 // bytes; 0 disables the memory tier
 	MaxObject       int64 // bytes; 0 means the default
 	IgnoreQuery     []string
+	ShieldDetour    time.Duration // 0 disables shielding
+	WarmTime        time.Duration // 0 disables warm starts
+	WarmBandwidth   int64         // bytes per second
 	Memcached       []string
 	GeoDatabase     string
 	ASNDatabase     string
@@ -71,7 +75,7 @@ type Config struct {
 // An error is of type [cli.Problems]. Even then the Config holds the valid settings, so that checks can continue.
 func Read(file string, lookupEnv func(string) (string, bool), flags map[string]string) (Config, error) {
 	s := document{Catalogue: string(edge.Auto)}
-	s.Cache.Memory, s.Gossip.Label = "256MiB", "mirrornet"
+	s.Cache.Memory, s.Cache.Shield, s.Gossip.Label = "256MiB", true, "mirrornet"
 	var problems cli.Problems
 	variables := map[string]string{}
 	if file != "" {

@@ -44,6 +44,11 @@ type document struct {
 		Memcached   []string `yaml:"memcached"`
 		MaxObject   string   `yaml:"max_object"`
 		IgnoreQuery []string `yaml:"ignore_query"`
+
+		Shield        bool   `yaml:"shield"`
+		ShieldDetour  string `yaml:"shield_detour"`
+		WarmTime      string `yaml:"warm_time"`
+		WarmBandwidth string `yaml:"warm_bandwidth"`
 	} `yaml:"cache"`
 	Geo struct {
 		Database    string `yaml:"database"`
@@ -114,6 +119,10 @@ func (s *document) all() []setting {
 		{"cache.memcached", &s.Cache.Memcached, false, "memcached servers, each host:port or a Unix socket path"},
 		{"cache.max_object", &s.Cache.MaxObject, false, "size of the largest body to store; default and maximum 16MiB"},
 		{"cache.ignore_query", &s.Cache.IgnoreQuery, false, "query parameters to remove from requests, like fbclid,utm_*"},
+		{"cache.shield", &s.Cache.Shield, false, "send misses through the region nearest to the origin; default true"},
+		{"cache.shield_detour", &s.Cache.ShieldDetour, false, "delay that this may add to a miss; default 50ms"},
+		{"cache.warm_time", &s.Cache.WarmTime, false, "time to copy other nodes' entries at start; default 10s, 0 disables it"},
+		{"cache.warm_bandwidth", &s.Cache.WarmBandwidth, false, "bytes per second for copying entries; default 16MiB"},
 		{"geo.database", &s.Geo.Database, true, "GeoIP City or Country database, for locating clients"},
 		{"geo.asn_database", &s.Geo.ASNDatabase, true, "GeoIP ASN database, for asns rules in region files"},
 		{"gossip.listen", &s.Gossip.Listen, false, "address of the gossip listener; empty runs the node standalone"},

@@ -61,6 +61,7 @@ func (s *document) parse() (Config, cli.Problems) {
 	s.origins(&c, report)
 	s.cache(&c, report)
 	s.cacheRules(&c, report)
+	s.cacheNetwork(&c, report)
 	c.TrustedProxies = parsePrefixes("trusted_proxies", s.TrustedProxies, report)
 	s.gossip(&c, report)
 	s.advertise(&c, report)

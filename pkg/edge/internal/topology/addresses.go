@@ -22,6 +22,27 @@ type nodeFacts struct {
 	Addresses []netip.Addr `json:"addresses"`
 	// Keys are the fingerprints of the gossip keys, primary first.
 	Keys []string `json:"keys,omitempty"`
+	// OriginRTT is set if the node can be a shield.
+	OriginRTT time.Duration `json:"origin_rtt,omitempty"`
+	// WarmToken is set if starting nodes may copy the node's cache. It is a secret.
+	WarmToken string `json:"warm_token,omitempty"`
+}
+
+// readFacts returns the facts of each node. It parses only the statements that have changed.
+func (tr *Tracker) readFacts() map[string]nodeFacts {
+	statements := tr.Settings().Statements
+	if statements == nil {
+		return nil
+	}
+	byNode, byText := map[string]nodeFacts{}, map[string]nodeFacts{}
+	for _, s := range statements.Statements(NodeTopic) {
+		facts, parsed := tr.parsedFacts[string(s.Value)]
+		if s.Subject == s.Writer && (parsed || json.Unmarshal(s.Value, &facts) == nil) {
+			byNode[s.Writer], byText[string(s.Value)] = facts, facts
+		}
+	}
+	tr.parsedFacts = byText
+	return byNode
 }
 
 // publishNode publishes this node's facts if they have changed.
@@ -30,7 +51,10 @@ func (tr *Tracker) publishNode() {
 	if cfg.Statements == nil {
 		return
 	}
-	facts := nodeFacts{Addresses: cfg.Addresses}
+	facts := nodeFacts{Addresses: cfg.Addresses, OriginRTT: tr.Snapshot().shield.originRTT}
+	if tr.WarmToken != nil {
+		facts.WarmToken = tr.WarmToken()
+	}
 	if cfg.Keys != nil {
 		facts.Keys = cfg.Keys()
 	}

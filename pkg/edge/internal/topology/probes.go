@@ -34,7 +34,7 @@ func (tr *Tracker) Targets() []health.Target {
 	observed := tr.observed(m, members)
 	var targets []health.Target
 	for _, n := range members {
-		if _, ok := slices.BinarySearch(observed, n.Node); ok {
+		if _, ok := slices.BinarySearch(observed, n.Node); ok || tr.Snapshot().mayShield(n) {
 			targets = append(targets, health.Target{ID: NodeID(n.Node), Kind: health.Edge, Region: n.Region,
 				URL: n.Advertise + HealthPath})
 		}

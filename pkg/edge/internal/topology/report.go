@@ -16,7 +16,7 @@ import (
 func (w *Snapshot) Describe(s *status.Report, announced map[region.Name]bool) {
 	network := w.Map.Network()
 	s.Canonical, s.Home, s.Revision = network.Canonical, network.Home, w.Map.Revision()
-	s.Isolated, s.Nearest = w.Isolated, w.nearest()
+	s.Isolated, s.Nearest, s.Shield = w.Isolated, w.nearest(), w.shield.region
 	for _, r := range w.Map.Regions() {
 		st := w.World.Status[r.Name]
 		state := "serving"

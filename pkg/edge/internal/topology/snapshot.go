@@ -31,6 +31,8 @@ type Snapshot struct {
 	Down         bool                           // every origin is unreachable
 	Busy         bool                           // like Down, but the origins seem busy and have no substitute
 	nearest      func() map[string]region.Name  // by country; computed on first use
+	facts        map[string]nodeFacts           // by node
+	shield       shield
 }
 
 // decidesAs reports whether both snapshots serve the same requests locally and name the same nearest regions.
@@ -50,6 +52,7 @@ func (tr *Tracker) newSnapshot(now time.Time) *Snapshot {
 		servingNodes: map[region.Name][]string{},
 		votes:        map[region.Name]health.Verdict{},
 		health:       view,
+		facts:        tr.readFacts(),
 	}
 	if cfg.Drains != nil {
 		w.drained = cfg.Drains()
@@ -77,6 +80,7 @@ func (tr *Tracker) newSnapshot(now time.Time) *Snapshot {
 	}
 	tr.contexts.mark(w)
 	w.order()
+	tr.observeShield(w, now)
 	tr.observeAddresses(w, view)
 	return w
 }

@@ -81,6 +81,7 @@ type Settings struct {
 	Now        func() time.Time
 
 	OriginOptions []OriginOptions // by index in Origins; may be shorter
+	ShieldDetour  time.Duration
 }
 
 // Config configures a [Tracker].
@@ -92,6 +93,8 @@ type Config struct {
 	OriginWorks func(origin string) bool
 	// Updated is called after each new snapshot is in place. rerouted means that routing decisions may differ.
 	Updated func(w *Snapshot, rerouted bool)
+	// WarmToken, if not nil, returns the token for [Donor], or "".
+	WarmToken func() string
 }
 
 // Tracker builds snapshots and publishes this node's observations. It is safe for concurrent use.
@@ -107,8 +110,10 @@ type Tracker struct {
 	electorate electorate
 	published  []byte // the last NodeTopic statement; used by Run only
 
-	observing sync.Mutex    // guards lost; held while a snapshot is built
-	lost      health.Losses // endpoint classes that no origin of this node serves
+	observing   sync.Mutex    // guards the fields below; held while a snapshot is built
+	lost        health.Losses // endpoint classes that no origin of this node serves
+	shields     shieldState
+	parsedFacts map[string]nodeFacts // by statement value
 }
 
 // New returns a Tracker. It has no snapshot until the first Refresh.

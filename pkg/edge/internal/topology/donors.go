@@ -1,0 +1,46 @@
+package topology
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/health"
+	"mirrornet/pkg/region"
+)
+
+// Donor is a node that offers its cache to starting nodes.
+type Donor struct {
+	fetch.Source
+	Region region.Name
+	Token  string
+}
+
+// Donors returns the siblings, then the parent's nodes, then other nodes by distance. It relies on membership, because
+// a starting node has few probe results.
+func (w *Snapshot) Donors() (donors []Donor) {
+	for _, n := range w.members {
+		token := w.facts[n.Node].WarmToken
+		if n.Self || n.State != "alive" || token == "" || w.verdicts[n.Node].State == health.Unreachable {
+			continue
+		}
+		if s, ok := w.nodeSource(n, fetch.Region); ok {
+			donors = append(donors, Donor{s, n.Region, token})
+		}
+	}
+	self, _ := w.Map.Region(w.Self)
+	distance := func(d Donor) float64 {
+		switch r, known := w.Map.Region(d.Region); {
+		case d.Region == w.Self:
+			return -2
+		case d.Region == self.Parent:
+			return -1
+		case known:
+			return r.Location.DistanceKm(self.Location)
+		}
+		return math.Inf(1)
+	}
+	slices.SortStableFunc(donors, func(a, b Donor) int { return cmp.Compare(distance(a), distance(b)) })
+	return donors
+}

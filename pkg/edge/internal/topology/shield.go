@@ -1,0 +1,165 @@
+package topology
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/health"
+	"mirrornet/pkg/region"
+)
+
+const (
+	// shieldTie is the difference within which two regions count as equally near to the origin.
+	shieldTie = 10 * time.Millisecond
+	// shieldLife and four round trips are the timeout for a shield's first sign of life. TCP and TLS take two of them.
+	shieldLife = 500 * time.Millisecond
+	// probedShields is the number of likely shields that every node probes, however large the network is.
+	probedShields = 3
+)
+
+// shield is a snapshot's view of the region that fetches from the origins for the others.
+type shield struct {
+	region    region.Name             // empty if there is no shield
+	sources   map[string]fetch.Source // its nodes that have an origin, by name
+	originRTT time.Duration           // this node's measurement; 0 if it has no origin or shielding is off
+	likely    []region.Name           // the regions nearest to an origin, reachable or not
+}
+
+// shieldState is what the choice of a shield keeps between snapshots.
+type shieldState struct {
+	rtts map[string]steadyRTT   // by probe target ID
+	up   map[string]cancellable // by probe target ID; ends the requests to a node that becomes unreachable
+}
+
+// observeShield chooses the shield. All nodes apply the same rule to the same published values, so they agree.
+func (tr *Tracker) observeShield(w *Snapshot, now time.Time) {
+	detour, state := tr.Settings().ShieldDetour, &tr.shields
+	if detour <= 0 {
+		return
+	}
+	state.update(w.health, now)
+	origins := w.ReachableOrigins("")
+	if len(origins) == 0 {
+		return
+	}
+	own := state.rtts["origin "+origins[0].Name].value
+	if w.shield.originRTT = own; own == 0 {
+		return
+	}
+	candidates := w.shieldCandidates()
+	for rest := maps.Clone(candidates); len(rest) > 0 && len(w.shield.likely) < probedShields; {
+		next := nearestToOrigin(rest, w.Map.Network().Home)
+		w.shield.likely = append(w.shield.likely, next)
+		delete(rest, next)
+	}
+	maps.DeleteFunc(candidates, func(name region.Name, onward time.Duration) bool {
+		return name != w.Self && !slices.ContainsFunc(w.Nodes[name], func(n Member) bool {
+			return state.rtts[NodeID(n.Node)].value+onward-own <= max(detour, own/4)
+		})
+	})
+	w.shield.region = nearestToOrigin(candidates, w.Map.Network().Home)
+	if w.shield.region != w.Self {
+		w.shield.sources = state.sources(w)
+	}
+}
+
+// shieldCandidates returns the round-trip time to the origin of each region that may be the shield. This node's
+// region always competes, so that its misses never move to a region that is farther from the origin.
+func (w *Snapshot) shieldCandidates() map[region.Name]time.Duration {
+	candidates := map[region.Name]time.Duration{w.Self: w.shield.originRTT}
+	for _, n := range w.members {
+		rtt := w.facts[n.Node].OriginRTT
+		if n.Self || rtt <= 0 || rtt > time.Minute || w.noOrigin(n) || !w.acceptsMisses(n) {
+			continue
+		}
+		candidates[n.Region] = min(rtt, cmp.Or(candidates[n.Region], rtt))
+	}
+	return candidates
+}
+
+// acceptsMisses reports whether a node and its region can take the misses of other regions.
+func (w *Snapshot) acceptsMisses(n Member) bool {
+	r, known := w.Map.Region(n.Region)
+	s := w.Status[n.Region]
+	return known && r.State == region.Serving && r.Parent == "" && s.Draining == "" && !s.Overloaded && s.Spill == 0 &&
+		(slices.Contains(w.servingNodes[n.Region], n.Node) || w.health.Status[NodeID(n.Node)].Back)
+}
+
+// nearestToOrigin picks from a map that is not empty. A tie goes to the home region, then to the first name.
+func nearestToOrigin(rtts map[region.Name]time.Duration, home region.Name) region.Name {
+	best := slices.Min(slices.Collect(maps.Values(rtts)))
+	tied := slices.DeleteFunc(slices.Collect(maps.Keys(rtts)), func(r region.Name) bool {
+		return rtts[r] > best+shieldTie
+	})
+	if slices.Contains(tied, home) {
+		return home
+	}
+	return slices.Min(tied)
+}
+
+// update takes in the latest probe results.
+func (s *shieldState) update(view *health.View, now time.Time) {
+	rtts := make(map[string]steadyRTT, len(view.Status))
+	for id, t := range view.Status {
+		if t.RTT > 0 {
+			rtts[id] = s.rtts[id].next(t.RTT, now)
+		}
+	}
+	s.rtts = rtts
+	maps.DeleteFunc(s.up, func(id string, up cancellable) bool {
+		t, probed := view.Status[id]
+		lost := t.State == health.Unreachable && !t.Back
+		if lost {
+			up.end()
+		}
+		return lost || !probed // a node that has left finishes its requests
+	})
+}
+
+// sources returns the usable nodes of the snapshot's shield.
+func (s *shieldState) sources(w *Snapshot) map[string]fetch.Source {
+	if s.up == nil {
+		s.up = map[string]cancellable{}
+	}
+	sources := map[string]fetch.Source{}
+	for _, n := range w.Nodes[w.shield.region] {
+		source, ok := w.nodeSource(n, fetch.Parent)
+		if !ok || w.noOrigin(n) {
+			continue
+		}
+		id := NodeID(n.Node)
+		up, known := s.up[id]
+		if !known {
+			up.Context, up.end = context.WithCancel(context.Background())
+			s.up[id] = up
+		}
+		source.Shield, source.Up = true, up.Context
+		source.Life = min(RemoteLife, shieldLife+4*w.health.Status[id].RTT)
+		sources[n.Node] = source
+	}
+	return sources
+}
+
+// Shield returns the key's owner in the shield region, for a request that has passed hops edges. ok is false if this
+// node should fetch from the origins itself.
+func (w *Snapshot) Shield(class, key string, hops int) (s fetch.Source, ok bool) {
+	if len(w.shield.sources) == 0 || slices.Contains(w.Status[w.shield.region].Without, class) {
+		return s, false
+	}
+	nodes := w.Nodes[w.shield.region]
+	owner := nodes[ownerAmong(nodes, key)].Node
+	if hops >= fetch.MaxHops && w.facts[owner].OriginRTT == 0 {
+		return s, false // a version without shielding would report a loop
+	}
+	s, ok = w.shield.sources[owner]
+	return s, ok
+}
+
+// mayShield reports whether another node belongs to a likely shield. w may be nil.
+func (w *Snapshot) mayShield(n Member) bool {
+	return w != nil && !n.Self && n.present() && n.Advertise != "" && slices.Contains(w.shield.likely, n.Region)
+}

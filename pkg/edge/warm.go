@@ -1,0 +1,167 @@
+package edge
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"net/http"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"mirrornet/pkg/cachekey"
+	"mirrornet/pkg/edge/internal/topology"
+	"mirrornet/pkg/edge/internal/warm"
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/region"
+	"mirrornet/pkg/store"
+)
+
+const (
+	maxDonors = 3 // nodes that one start tries
+	// bytesPerKey is the cache size for which one key's use is counted, up to maxCountedKeys.
+	bytesPerKey    = 2 << 10
+	maxCountedKeys = 1 << 20
+)
+
+// WarmStart configures how a starting node copies the most used entries of other nodes.
+type WarmStart struct {
+	// Time limits the copying. If it is positive, the node reports that it is not ready until [Edge.WarmUp] returns.
+	// Otherwise the node neither takes nor offers entries.
+	Time      time.Duration
+	Bandwidth int64           // bytes per second, to receive and to send; the default is 16 MiB
+	Bytes     int64           // size of the cache to fill; the default is 192 MiB
+	Keys      func() [][]byte // the current gossip keys; may be nil
+}
+
+// Predecessor locates the cache of the process that this one replaces. See [Edge.OfferCache].
+type Predecessor struct{ URL, Token string }
+
+// warmer holds both sides of warm starts.
+type warmer struct {
+	WarmStart
+	server  warm.Server
+	pending atomic.Bool
+}
+
+// watchUse prepares warm starts, and returns a Store that counts the use of the keys in s.
+func (w *warmer) watchUse(e *Edge, s store.Store) store.Store {
+	if w.WarmStart = e.WarmStart; w.Time <= 0 {
+		return s
+	}
+	w.Bandwidth, w.Bytes = cmp.Or(w.Bandwidth, 16<<20), cmp.Or(w.Bytes, 192<<20)
+	if w.Keys == nil {
+		w.Keys = func() [][]byte { return nil }
+	}
+	e.aliases.usage = warm.NewUsage(int(min(w.Bytes/bytesPerKey, maxCountedKeys)))
+	w.server = warm.Server{Usage: e.aliases.usage, Token: rand.Text(), Keys: w.Keys, Bandwidth: w.Bandwidth, Now: e.Now,
+		Export: func() warm.Export { return e.cache.Export(s) }}
+	w.pending.Store(true)
+	return e.aliases.usage.Watch(s)
+}
+
+// token is empty while the node has nothing to offer, so that nodes that start together do not wait for each other.
+func (w *warmer) token() string {
+	if w.pending.Load() || w.server.Usage.Empty() {
+		return ""
+	}
+	return w.server.Token
+}
+
+// Warming reports whether [Edge.WarmUp] has yet to finish. The Edge serves requests meanwhile.
+func (e *Edge) Warming() bool { return e.warmer.pending.Load() }
+
+// OfferCache returns the handler and the token for a successor's [Predecessor]. If there is nothing to copy, the token
+// is empty.
+func (e *Edge) OfferCache() (h http.Handler, token string) { return &e.warmer.server, e.warmer.token() }
+
+// WarmUp copies the most used entries of the predecessor, else of the siblings, else of the parent or another region.
+// old may be nil. Call it once, after the node has joined the network. A failure only leaves the cache colder.
+func (e *Edge) WarmUp(ctx context.Context, old *Predecessor) {
+	if !e.Warming() {
+		return
+	}
+	defer e.warmer.pending.Store(false)
+	began := time.Now()
+	job := warmJob{edge: e, end: began.Add(e.warmer.Time), room: e.warmer.Bytes}
+	done := false
+	if old != nil {
+		base, err := url.Parse(old.URL)
+		done = err == nil && job.pull(ctx, topology.Donor{Source: fetch.Source{Name: "predecessor", URL: base},
+			Region: e.Region, Token: old.Token})
+	}
+	if !done {
+		donors := e.topology.Snapshot().Donors()
+		for _, d := range donors[:min(len(donors), maxDonors)] {
+			if !done || d.Region == e.Region { // each sibling owns other keys
+				done = job.pull(ctx, d) || done
+			}
+		}
+	}
+	if len(job.from) > 0 {
+		e.Logger.Info("cache warmed", "from", strings.Join(job.from, ","), "entries", job.entries,
+			"bytes", e.warmer.Bytes-job.room, "took", time.Since(began).Round(time.Millisecond))
+	}
+}
+
+// warmJob is the state of one WarmUp.
+type warmJob struct {
+	edge    *Edge
+	end     time.Time
+	room    int64 // bytes
+	entries int
+	from    []string
+}
+
+// pull reports whether the donor sent a complete stream that was not empty.
+func (j *warmJob) pull(ctx context.Context, d topology.Donor) bool {
+	e, w, received := j.edge, &j.edge.warmer, false
+	limits := warm.Limits{Time: time.Until(j.end), Bandwidth: w.Bandwidth, Bytes: j.room}
+	if limits.Time < w.Time/8 || j.room < w.Bytes/8 || ctx.Err() != nil {
+		return false // a short stream would only repeat the hottest entries
+	}
+	localKey := hostRenamer(e.Maps.Map(), d.Region, e.Region)
+	receive := func(entry warm.Entry, size int64, began time.Time) {
+		received, entry.Key = true, localKey(entry.Key)
+		if entry.Withdrawn {
+			e.cache.Invalidate(ctx, entry.Key)
+		} else if e.cache.Import(ctx, entry.Response, began) {
+			w.server.Usage.Add(entry.Key, entry.Uses/2) // halved, so that the ranking follows this node's clients soon
+			j.entries, j.room = j.entries+1, j.room-size
+			e.Metrics.Warmed(size)
+		}
+	}
+	err := warm.Pull{Limits: limits, URL: d.URL.String(), Host: d.Host, Token: d.Token, Keys: w.Keys(), Now: e.Now,
+		Transport: e.fetcher.Transport(), Receive: receive}.Run(ctx)
+	if err != nil && ctx.Err() == nil {
+		e.Logger.Warn("copying a node's cache ended early", "from", d.Name, "error", err)
+	}
+	if received {
+		j.from = append(j.from, d.Name)
+	}
+	return received && err == nil
+}
+
+// hostRenamer returns a function that moves a key from one region's hostname to another's. Origins never see the
+// hostname, so the response is the same.
+func hostRenamer(m *region.Map, from, to region.Name) func(key string) string {
+	source, known := m.Region(from)
+	target, _ := m.Region(to)
+	prefixes := map[string]string{}
+	for _, scheme := range [...]string{"http", "https"} {
+		prefix := func(r region.Region) string {
+			return scheme + " " + cachekey.PlainTarget(hostOf(r.URLFor(scheme)), "/")
+		}
+		if known && from != to {
+			prefixes[prefix(source)] = prefix(target)
+		}
+	}
+	return func(key string) string {
+		end := strings.IndexByte(key, '/') + 1
+		if prefix, ok := prefixes[key[:end]]; ok {
+			return prefix + key[end:]
+		}
+		return key
+	}
+}

@@ -1,0 +1,12 @@
+package store
+
+import "time"
+
+// Marshal encodes a response for another process. It omits ClockSet. A compressed body stays compressed.
+func Marshal(r *Response) []byte { return encode(r, time.Unix(0, 0)) }
+
+// Unmarshal parses the result of [Marshal]. The response shares memory with b.
+func Unmarshal(b []byte) (*Response, error) {
+	r, _, err := decode(b)
+	return r, err
+}
