@@ -1,5 +1,5 @@
 // Package admin serves a node's admin listener: metrics, liveness, readiness, the private status, the network page,
-// drains and profiles. It is separate from the public listener, and [Config.Guard] protects every route.
+// drains, purges and profiles. It is separate from the public listener. [Config.Guard] protects every route.
 package admin
 
 import (
@@ -18,6 +18,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"mirrornet/pkg/drain"
+	"mirrornet/pkg/purge"
 )
 
 // Config configures [New]. A route whose field is nil is not served, unless noted otherwise.
@@ -47,6 +48,8 @@ type Config struct {
 	Extra    map[string]func(*http.Request) error // further POST actions, by path
 	// ReloadReport, if not nil, replaces Reload. Its result is the body of a successful response.
 	ReloadReport func() (any, error)
+	// Purge executes a valid request to POST /purge.
+	Purge func(*http.Request, purge.Request) (purge.Receipt, error)
 }
 
 // New returns the admin listener's handler.
@@ -105,6 +108,9 @@ func New(c Config) http.Handler {
 	} else if c.Reload != nil {
 		r.Post("/reload", func(w http.ResponseWriter, _ *http.Request) { writeResult(w, c.Reload()) })
 	}
+	if c.Purge != nil {
+		r.Post("/purge", c.servePurge)
+	}
 	if c.Drains != nil {
 		addDrainRoutes(r, c.Drains)
 	}
@@ -160,6 +166,8 @@ var (
 	errSite  = errors.New("the admin listener rejects requests from another site")
 	errToken = errors.New("this action requires the header Authorization: Bearer TOKEN, " +
 		"with the token of admin.token_file")
+	errWrongToken = errors.New("the token is not this node's; send the header Authorization: Bearer TOKEN, " +
+		"with the token of admin.token_file")
 	errRead = errors.New("this node requires the header Authorization: Bearer TOKEN, " +
 		"with the token of admin.token_file (admin.guard_reads)")
 	errRemote = errors.New("this action is allowed only from loopback unless admin.token_file is set")
@@ -190,8 +198,11 @@ func (c Config) check(r *http.Request) error {
 		}
 		return nil
 	}
-	if !c.hasBearer(r) {
+	if !strings.HasPrefix(r.Header.Get("Authorization"), "Bearer ") {
 		return errToken
+	}
+	if !c.hasBearer(r) {
+		return errWrongToken
 	}
 	return nil
 }
