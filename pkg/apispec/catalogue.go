@@ -62,6 +62,8 @@ type Catalogue struct {
 	// Data is [SampleData] for invented data and "" for Ensembl's. Every response repeats it in the [DataField] header.
 	Data      string     `json:"data,omitempty"`
 	Endpoints []Endpoint `json:"endpoints"`
+	// Fingerprints change with the data, also within a release. They are not part of cache keys.
+	Fingerprints Fingerprints `json:"fingerprints,omitempty"`
 }
 
 // DataField is the response header that repeats [Catalogue.Data].

@@ -57,6 +57,7 @@ func (pl *planner) plan(r *http.Request, x *exchange) *plan {
 		pl.keyByURL(p, r)
 	} else if current := pl.catalogue.Current(); current != nil {
 		p.Release = current.Index.Catalogue().Release
+		p.Fingerprints = current.Index.Catalogue().Fingerprints
 		pl.keyByCatalogue(p, r, current)
 	}
 	p.NeedsFullBody = p.callback != "" || r.Method == http.MethodGet && first(p.ClientHeader["Range"]) != ""

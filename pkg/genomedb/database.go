@@ -20,6 +20,7 @@ type Database struct {
 	schema     schema
 	expansions expansions
 	meta       map[string][]string
+	content    string // fingerprint of the rows; empty on a database server
 	assembly   string // version of the default coordinate system; core databases only
 }
 

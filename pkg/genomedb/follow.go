@@ -154,9 +154,9 @@ func (f *Follower) open(ctx context.Context) error {
 	return nil
 }
 
-// sameAs reports whether both registries have the same database names and schema versions.
+// sameAs reports whether both registries have databases with the same fingerprints.
 func (r *Registry) sameAs(other *Registry) bool {
 	return slices.EqualFunc(r.databases, other.databases, func(a, b *Database) bool {
-		return a.Name == b.Name && a.SchemaVersion == b.SchemaVersion
+		return a.Fingerprint() == b.Fingerprint()
 	})
 }

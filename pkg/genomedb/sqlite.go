@@ -25,6 +25,7 @@ type file struct {
 	stop   context.CancelFunc // stops openAhead
 	opened chan struct{}      // closed when openAhead has returned
 	info   os.FileInfo
+	path   string
 }
 
 // errReplaced means that the path names another file now. Only existing connections can read the old file.
@@ -77,7 +78,7 @@ func openFile(path string) (*file, error) {
 	n := 8 + 12*runtime.GOMAXPROCS(0)
 	db.SetMaxIdleConns(n)
 	ctx, stop := context.WithCancel(context.Background())
-	f := &file{db: db, stmts: newStatements(db), stop: stop, opened: make(chan struct{}), info: st}
+	f := &file{db: db, stmts: newStatements(db), stop: stop, opened: make(chan struct{}), info: st, path: path}
 	go f.openAhead(ctx, min(n, 128))
 	return f, nil
 }
@@ -111,7 +112,7 @@ func fileDSN(path string) string {
 	return u.String()
 }
 
-func (f *file) list(ctx context.Context, _ *slog.Logger) ([]*Database, error) {
+func (f *file) list(ctx context.Context, logger *slog.Logger) ([]*Database, error) {
 	entries, err := Catalogue(ctx, f.db)
 	if err != nil {
 		return nil, err
@@ -134,7 +135,7 @@ func (f *file) list(ctx context.Context, _ *slog.Logger) ([]*Database, error) {
 		d.schema.tables.Store(&tables)
 		list = append(list, d)
 	}
-	return list, nil
+	return list, f.identify(ctx, list, logger)
 }
 
 func (f *file) open(ctx context.Context, d *Database, table, column, query string) (*sql.Rows, error) {

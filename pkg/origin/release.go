@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/genomedb"
 )
 
@@ -70,6 +71,9 @@ func (h *Handler) buildState(ctx context.Context, release, data string, genome *
 	all := c
 	if genome != nil {
 		c.Data = genome.Data()
+		whole, scopes := genome.Fingerprints()
+		scopes[apispec.AllData] = whole
+		c.Fingerprints = scopes
 		if c, all, err = h.dispatcher.tryExamples(ctx, c, genome); err != nil {
 			return nil, err
 		}

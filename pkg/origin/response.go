@@ -43,6 +43,7 @@ func setSuccessHeaders(w http.ResponseWriter, s *state, req apispec.Request, a e
 	setCommonHeaders(w, s)
 	head.Set("Cache-Control", req.Endpoint.Freshness.CacheControl(http.StatusOK))
 	head.Set("ETag", tag)
+	s.setFingerprint(head, s.scope(req, a.Tags))
 	head.Set("Vary", "Accept, Content-Type")
 	if tags := cacheTags(s, req, a.Tags); tags != "" {
 		head.Set("Cache-Tag", tags)
@@ -83,6 +84,7 @@ func setCommonHeaders(w http.ResponseWriter, s *state) {
 		head.Set("Ensembl-Release", s.catalogue.Release)
 	}
 	s.markData(head)
+	s.setFingerprint(head, apispec.AllData)
 }
 
 // etag returns a strong validator (RFC 9110 §8.8.3) for one representation.
@@ -125,6 +127,11 @@ func cacheTags(s *state, req apispec.Request, more []string) string {
 	}
 	for _, t := range req.Endpoint.Tags {
 		if t, ok := expandTag(req, t); ok && !slices.Contains(tags, t) {
+			tags = append(tags, t)
+		}
+	}
+	for _, t := range s.canonicalTags(req) {
+		if !slices.Contains(tags, t) {
 			tags = append(tags, t)
 		}
 	}

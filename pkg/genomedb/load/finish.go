@@ -34,6 +34,9 @@ func (p *partial) finish(ctx context.Context, loaded []Loaded, note func(format 
 	if err == nil {
 		err = db.analyze(ctx)
 	}
+	if err == nil {
+		err = p.recordFingerprints(ctx, db, loaded)
+	}
 	if err := errors.Join(err, db.close(), ctx.Err()); err != nil {
 		return err
 	}

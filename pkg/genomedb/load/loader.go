@@ -100,7 +100,7 @@ func (l *loader) plan(ctx context.Context, sources []source) error {
 			key := strings.ToLower(t.Name)
 			t.file, t.has = s.tables[key]
 			delete(s.tables, key)
-			t.fingerprint = fingerprint(s, t)
+			t.fingerprint = sourceHash(s, t)
 			t.published = published.MatchString(s.entry.Name)
 			p.tables = append(p.tables, t)
 		}
@@ -152,8 +152,8 @@ func (l *loader) readSchema(ctx context.Context, database string, f file) (dump.
 	return schema, err
 }
 
-// fingerprint hashes a table's definition and file version, to detect changes between runs.
-func fingerprint(s source, t plannedTable) string {
+// sourceHash hashes a table's definition and file version, to detect changes between runs.
+func sourceHash(s source, t plannedTable) string {
 	h := sha256.New()
 	fmt.Fprintln(h, createTable(s.entry.Name, t.Table))
 	fmt.Fprintln(h, createIndexes(s.entry.Name, t.Table))

@@ -47,6 +47,8 @@ type state struct {
 	Pages     uint32       // valid pages of genome.sqlite
 	Finishing bool         // SQLite is modifying genome.sqlite
 	Tables    []tableState // in the order of their pages
+	// Copied holds the recorded fingerprints of the file being extended, by database.
+	Copied map[string]string `json:",omitempty"`
 }
 
 // tableState describes a finished table and its indexes.
@@ -168,6 +170,9 @@ func (p *partial) copyBase(ctx context.Context, base, was string) error {
 	if was != "" {
 		if _, err := genomedb.Catalogue(ctx, db.conn); err != nil {
 			return errors.Join(fmt.Errorf("%s exists and cannot be extended: %w", base, err), db.close())
+		}
+		if err := p.readFingerprints(ctx, db); err != nil {
+			return errors.Join(err, db.close())
 		}
 	}
 	// Any write updates the page count in the header.

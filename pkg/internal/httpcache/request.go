@@ -47,6 +47,8 @@ type Request struct {
 	ShareErrors   bool // collapsed requests share a 5xx or 429 response
 	NeedsFullBody bool // the caller cannot use a stream, as for a range or JSONP
 
+	Fingerprints apispec.Fingerprints // the expected content of Release; empty accepts any
+
 	Backend     Backend
 	OriginsDown bool // every origin is known to be unreachable
 	Overloaded  bool // only the store and siblings may be used
@@ -109,11 +111,12 @@ func (p *Request) KeepsCredentials(sources ...fetch.Source) bool {
 	return len(h["Authorization"]) == len(p.Header["Authorization"]) && len(h["Cookie"]) == len(p.Header["Cookie"])
 }
 
-// otherRelease reports whether a response belongs to a different data release than the catalogue. This happens briefly
-// while origins and nodes switch releases.
+// otherRelease reports whether a response belongs to a different release than the catalogue, or to different content
+// of the same release.
 func (p *Request) otherRelease(h http.Header) bool {
 	release := h.Get("Ensembl-Release")
-	return release != "" && p.Release != "" && release != p.Release && !p.Strict
+	return release != "" && p.Release != "" && !p.Strict &&
+		(release != p.Release || !p.Fingerprints.Match(h.Get(apispec.FingerprintField)))
 }
 
 // collapseKey groups the requests that may wait for each other. Requests with credentials form their own

@@ -23,7 +23,7 @@ import (
 
 const (
 	pollInterval  = 5 * time.Second
-	retryInterval = 500 * time.Millisecond // while there is no catalogue
+	retryInterval = 500 * time.Millisecond // while there is no catalogue, or a rollback is pending
 	minInterval   = 100 * time.Millisecond // between polls triggered by PollNow
 	pollTimeout   = 2 * time.Second
 	fileName      = "catalogue.json" // in the state folder and in memcached
@@ -56,8 +56,9 @@ type Config struct {
 // Keeper holds the current catalogue. It is safe for concurrent use.
 type Keeper struct {
 	Config
-	current atomic.Pointer[Version]
-	wake    chan struct{} // holds one pending PollNow
+	current  atomic.Pointer[Version]
+	wake     chan struct{} // holds one pending PollNow
+	editions editions
 }
 
 // New returns a Keeper without a catalogue.
@@ -108,12 +109,15 @@ func (c *Keeper) Install(text []byte, etag, from string) error {
 	}
 	s := &Version{Index: ix, Keys: cachekey.New(ix), Text: text, Hash: spec.Hash(), etag: etag, from: from,
 		since: cfg.Now(), canaries: spec.Canaries()}
+	if !c.editions.accept(c.current.Load(), s, cfg.Now()) {
+		return errEarlierData
+	}
 	if old := c.current.Load(); old != nil && old.Hash == s.Hash {
 		s.since = old.since
 	} else {
 		defer c.Changed() // after the Store below
 		cfg.Logger.Info("catalogue in use", "hash", s.Hash, "release", spec.Release, "endpoints", len(spec.Endpoints),
-			"from", from)
+			"fingerprint", s.fingerprint(), "from", from)
 	}
 	c.current.Store(s)
 	return nil
@@ -188,7 +192,7 @@ func (c *Keeper) Run(ctx context.Context) {
 		if !c.Poll(ctx, c.Origins()) && c.Current() == nil {
 			c.Poll(ctx, c.Peers())
 		}
-		if c.current.Load() == nil {
+		if c.current.Load() == nil || c.editions.waiting() {
 			timer.Reset(retryInterval)
 		} else {
 			timer.Reset(pollInterval)
@@ -208,7 +212,7 @@ func (c *Keeper) PollNow() {
 func (c *Keeper) Poll(ctx context.Context, sources []fetch.Source) bool {
 	for _, s := range sources {
 		err := c.download(ctx, s)
-		if err == nil {
+		if err == nil || err == errEarlierData {
 			return true
 		}
 		if ctx.Err() != nil {
@@ -235,6 +239,7 @@ func (c *Keeper) download(ctx context.Context, s fetch.Source) error {
 	defer a.Response.Body.Close()
 	switch a.Response.StatusCode {
 	case http.StatusNotModified:
+		c.editions.confirm()
 		return nil
 	case http.StatusOK:
 	default:

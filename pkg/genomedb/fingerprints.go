@@ -1,0 +1,84 @@
+package genomedb
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"os"
+	"slices"
+
+	"mirrornet/pkg/genomedb/fingerprint"
+)
+
+// maxHashedFile is the size up to which Open reads all rows of a file that has no recorded fingerprints.
+const maxHashedFile = 1 << 30
+
+// Fingerprint identifies the database's content. On a database server it covers only the name and the meta table,
+// because a server has no cheap checksum on which its replicas agree.
+func (d *Database) Fingerprint() string {
+	return fingerprint.Of(d.Name, d.Owner, d.Kind, d.content, fmt.Sprintf("%d %q", d.SchemaVersion, d.meta))
+}
+
+// Fingerprints returns a fingerprint of all databases, and one for each species by production name. That of a species
+// covers its databases, its names and the multi-species databases.
+func (r *Registry) Fingerprints() (all string, species map[string]string) {
+	var every, shared []string
+	parts := map[string][]string{}
+	for name, s := range r.byName {
+		parts[s.Name] = append(parts[s.Name], name)
+	}
+	for _, d := range r.databases {
+		value := d.Fingerprint()
+		every = append(every, value)
+		if parts[d.Owner] != nil {
+			parts[d.Owner] = append(parts[d.Owner], value)
+		} else {
+			shared = append(shared, value)
+		}
+	}
+	species = map[string]string{}
+	for name, own := range parts {
+		slices.Sort(own)
+		species[name] = fingerprint.Of(append(own, shared...)...)
+	}
+	return fingerprint.Of(every...), species
+}
+
+// identify sets the content fingerprint of each database.
+func (f *file) identify(ctx context.Context, list []*Database, logger *slog.Logger) error {
+	raw, err := os.Open(f.path)
+	if err != nil {
+		return err
+	}
+	defer raw.Close()
+	if now, err := raw.Stat(); err != nil || !os.SameFile(now, f.info) {
+		return errReplaced
+	}
+	source := fingerprint.File{Conn: f.db, Bytes: raw, Size: f.info.Size()}
+	recorded, err := source.Recorded(ctx)
+	if err != nil {
+		return err
+	}
+	sample := ""
+	for _, d := range list {
+		if d.content = recorded[d.Name]; d.content != "" {
+			continue
+		}
+		reason := "the file was edited, or an earlier version loaded it"
+		if source.Size <= maxHashedFile {
+			if d.content, err = source.Compute(ctx, d.Name); err == nil {
+				continue
+			}
+			reason = err.Error() // the other tables can still be served
+		}
+		if sample == "" {
+			logger.Warn("the data fingerprint covers only samples of the genome file; to record exact ones, "+
+				"load any database into it with origin load", "file", f.path, "reason", reason)
+			if sample, err = source.Sample(); err != nil {
+				return err
+			}
+		}
+		d.content = sample
+	}
+	return ctx.Err()
+}

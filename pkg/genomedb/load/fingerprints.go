@@ -1,0 +1,47 @@
+package load
+
+import (
+	"context"
+	"os"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/fingerprint"
+)
+
+// recordFingerprints stores the fingerprint of each database in the new file. Databases that were copied from the
+// previous file keep their recorded ones.
+func (p *partial) recordFingerprints(ctx context.Context, db *sqlite, loaded []Loaded) error {
+	entries, err := genomedb.Catalogue(ctx, db.conn)
+	if err != nil {
+		return err
+	}
+	var names []string
+	for _, e := range entries {
+		names = append(names, e.Name)
+	}
+	for _, d := range loaded {
+		delete(p.state.Copied, d.Name)
+	}
+	return p.withFile(db, func(f fingerprint.File) error { return f.Record(ctx, names, p.state.Copied) })
+}
+
+// readFingerprints notes the fingerprints in the copy of the previous file. It must precede the first write.
+func (p *partial) readFingerprints(ctx context.Context, db *sqlite) error {
+	return p.withFile(db, func(f fingerprint.File) (err error) {
+		p.state.Copied, err = f.Recorded(ctx)
+		return err
+	})
+}
+
+func (p *partial) withFile(db *sqlite, use func(fingerprint.File) error) error {
+	raw, err := os.Open(p.path("genome.sqlite"))
+	if err != nil {
+		return err
+	}
+	defer raw.Close()
+	info, err := raw.Stat()
+	if err != nil {
+		return err
+	}
+	return use(fingerprint.File{Conn: db.conn, Bytes: raw, Size: info.Size()})
+}
