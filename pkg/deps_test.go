@@ -54,7 +54,7 @@ replay: route geo region textfile
 acme: writefile github.com/caddyserver/certmagic github.com/mholt/acmez/v3 go.uber.org/zap
 dns: sockets route region geo github.com/miekg/dns
 
-purge:
+purge: internal/signature writefile
 rfc9111: github.com/dunglas/httpsfv
 cachekey: apispec
 internal/elements: apispec
@@ -65,7 +65,7 @@ fetch: internal/rawio tracing vouch internal/signature
 lane: internal/rawio rfc9111
 lane/h2: lane golang.org/x/net/http2 golang.org/x/net/http/httpguts
 internal/fanout: store
-internal/httpcache: tracing apispec collapse fetch internal/fanout internal/ttlmap respond rfc9111 store
+internal/httpcache: purge tracing apispec collapse fetch internal/fanout internal/ttlmap respond rfc9111 store
 upstream: tracing apispec cachekey fetch internal/httpcache rfc9111 store respond golang.org/x/time
 
 status: apispec region
@@ -78,7 +78,7 @@ edge/internal/catalogue: apispec cachekey fetch status writefile
 edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status
 edge/internal/warm: internal/signature store golang.org/x/time
 edge: edge/internal/... apispec cachekey fetch geo health internal/fanout internal/httpcache internal/ttlmap lane
-	internal/elements observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
+	purge internal/elements observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
 
 genome:
 cigar:

@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/lane"
 	"mirrornet/pkg/observe"
+	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
 	"mirrornet/pkg/store"
@@ -101,6 +102,8 @@ type Config struct {
 	Announced func() map[region.Name]bool
 	Store     store.Store
 	Copies    Copies // may be nil
+	// Purges replicates purges; the caller runs it. The default keeps them in this process only.
+	Purges *purge.Network
 	// PrivateClients also measures round-trip times of private and loopback addresses.
 	PrivateClients bool
 	// Aliases is the table of the fast path; see [Edge.Lane]. Nil disables the fast path.
@@ -144,6 +147,9 @@ func (c *Config) setDefaults() {
 	s := c.settings()
 	s.setDefaults()
 	c.Timeout, c.UnsafeTimeout, c.BodyTimeout = s.Timeout, s.UnsafeTimeout, s.BodyTimeout
+	if c.Purges == nil {
+		c.Purges = purge.New(purge.Config{Self: purge.Peer{Node: c.Node, Region: string(c.Region)}})
+	}
 	if c.Now == nil {
 		c.Now = time.Now
 	}

@@ -59,6 +59,7 @@ func New(c Config) (*Edge, error) {
 	e.aliases = &aliases{Config: &e.Config, clients: e.clients, table: c.Aliases, now: c.Now}
 	e.aliases.writes.seed = maphash.MakeSeed()
 	e.Store = countingStore{e.warmer.watchUse(e, c.Store), &e.aliases.writes}
+	e.Purges.Log().OnChange(e.aliases.invalidate)
 	e.buildState()
 	e.buildRequestPath()
 	if e.Catalogue != None {
@@ -99,10 +100,11 @@ func (e *Edge) buildState() {
 		},
 	})
 	e.cache = httpcache.New(httpcache.Config{
-		Settings:   e.cacheSettings,
+		Settings: e.cacheSettings, Purges: e.Purges.Log(),
 		Background: e.inBackground, LimitsClients: e.limitsClients, OtherRelease: e.catalogue.PollNow,
 		Budget: &e.bodies, Resumer: e.fetcher, Report: e.topology.Report,
-		OwnHeaders: []string{"Cache-Status", "Via", "Server-Timing", "Mirror-Region", "Mirror-Nearest", "Server"},
+		OwnHeaders: []string{"Cache-Status", "Via", "Server-Timing", "Mirror-Region", "Mirror-Nearest", "Server",
+			httpcache.PurgesField},
 		Adapt: func(r *httpcache.Request, a *fetch.Answer, now time.Time) {
 			adaptHeader(a, now)
 			if a.Response.StatusCode != http.StatusNotModified { // a Vary added here would replace the stored one

@@ -80,7 +80,8 @@ type aliasMetrics struct {
 // Lane returns the configuration of the fast path below net/http. Its Table is nil if the fast path is off.
 func (e *Edge) Lane() lane.Config {
 	return lane.Config{Table: e.aliases.table, Generation: &e.aliases.generation, Class: e.aliases.class,
-		Hit: e.aliases.countHit, Log: e.aliases.logHit, Closing: e.Closing, Now: e.aliases.now}
+		Hit: e.aliases.countHit, Log: e.aliases.logHit, Closing: e.Closing, Now: e.aliases.now,
+		Suspended: e.aliases.catchingUp}
 }
 
 // Relocated discards the routing decisions cached for connections. Call it after the GeoIP database changes.

@@ -23,7 +23,10 @@ const (
 type PublicAddress = topology.PublicAddress
 
 // Refresh takes a new snapshot of the network. Call it when the region map, the members or their health change.
-func (e *Edge) Refresh() { e.topology.Refresh() }
+func (e *Edge) Refresh() {
+	e.observePeers()
+	e.topology.Refresh()
+}
 
 // Drain announces that this node is shutting down, so that other nodes route around it. It keeps serving.
 func (e *Edge) Drain() { e.topology.Drain() }

@@ -85,7 +85,7 @@ func (srv *apiServer) forward(ctx context.Context, x *exchange, p *plan,
 	useRegions := len(regions) > 0 && p.repeatable && x.hops == 0 && req.Body == nil &&
 		fetch.KeepsAuthorization(req.Header, regions) && p.KeepsCredentials(regions...)
 	if useRegions && !p.HasParts() && x.snapshot.RegionsFirst(class) {
-		remote, remoteErr := srv.fetcher.Do(ctx, regions, forRegions(req, regions))
+		remote, remoteErr := srv.fromRegions(ctx, regions, forRegions(req, regions), nil)
 		if remoteErr == nil && remote.Response.StatusCode < 500 {
 			return nil, remote, nil
 		}
@@ -106,7 +106,7 @@ func (srv *apiServer) forward(ctx context.Context, x *exchange, p *plan,
 	}
 	failed := err != nil || httpcache.Unusable(a.Response.StatusCode) && !srv.cache.ClientLimited(a.Response.StatusCode)
 	if failed && useRegions && ctx.Err() == nil {
-		remote, remoteErr := srv.fetcher.Do(ctx, regions, forRegions(req, regions))
+		remote, remoteErr := srv.fromRegions(ctx, regions, forRegions(req, regions), nil)
 		a, err = better(a, err, remote, remoteErr)
 	}
 	return nil, a, err
@@ -153,7 +153,7 @@ func (srv *apiServer) record(r *http.Request, p *plan, a *fetch.Answer) *httpcac
 			RequestTime: a.RequestTime, ResponseTime: srv.Now()}
 		if rfc9111.AnswersGet(targetOf(r), got) {
 			req = &httpcache.Request{Method: http.MethodGet, Header: p.Header, ClientHeader: p.ClientHeader,
-				Policy: p.Policy, ByVary: true, Strict: true}
+				Policy: p.Policy, ByVary: true, Strict: true, Target: p.Target, Since: p.Since}
 			srv.cache.SetKey(req, srv.planner.plainKey(r, p.exchange.query)) // after the POST's own invalidation
 		}
 	}

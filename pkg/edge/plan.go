@@ -50,6 +50,7 @@ func (pl *planner) plan(r *http.Request, x *exchange) *plan {
 	p.Request = httpcache.Request{
 		Method: r.Method, Target: pl.target(r, x.query), Client: x.client, ClientHeader: selectingHeader(r.Header),
 		Policy: rfc9111.Policy{StaleIfError: httpcache.DefaultStaleIfError}, Strict: pl.Catalogue != Auto,
+		Since:   pl.Purges.Log().Position(),
 		Backend: p, OriginsDown: x.snapshot.Down, Overloaded: x.snapshot.Status[pl.Region].Overloaded,
 	}
 	if p.Strict {

@@ -44,7 +44,7 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, x *exchange)
 		req.Repeatable = false
 		req.Body, req.Trailer = requestTrailer(r, r.Body)
 	}
-	a, err := srv.fetcher.Do(r.Context(), sources, req)
+	a, err := srv.fromRegions(r.Context(), sources, req, buffered)
 	interim.end()
 	var fetchErr *fetch.Error
 	switch {

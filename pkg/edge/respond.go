@@ -85,7 +85,10 @@ func (rs *responder) setCacheHeaders(extra http.Header, w http.ResponseWriter, r
 	rs.setMirrorHeaders(extra, r, x)
 	extra["Via"] = rs.via(r)
 	set("Cache-Status", cs.String())
-	if f.FromStore {
+	if f.Purged() { // caches downstream must see it as stale too
+		set("Age", strconv.FormatInt(int64(f.Reuse.Age/time.Second), 10))
+		reportPurges(w, x, string(httpcache.StampOf(f.Entry)))
+	} else if f.FromStore {
 		set("Age", strconv.FormatInt(int64(rfc9111.CurrentAge(httpcache.ForRules(f.Entry), now)/time.Second), 10))
 	}
 	o := &x.outcome

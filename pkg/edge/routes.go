@@ -9,10 +9,17 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/warm"
+	"mirrornet/pkg/purge"
 )
 
 // ServeHTTP handles a request on the public listener.
-func (e *Edge) ServeHTTP(w http.ResponseWriter, r *http.Request) { e.handler.ServeHTTP(w, r) }
+func (e *Edge) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if purge.IsMessage(r) {
+		e.Purges.ServeHTTP(w, r)
+		return
+	}
+	e.handler.ServeHTTP(w, r)
+}
 
 func (e *Edge) routes() http.Handler {
 	api := e.dispatcher.decide(http.HandlerFunc(e.api.serve))

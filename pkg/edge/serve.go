@@ -23,7 +23,9 @@ type apiServer struct {
 func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 	x := exchangeOf(r)
 	r = srv.planner.withoutIgnored(r, x)
+	srv.Purges.Wait(r.Context())
 	p := srv.planner.plan(r, x)
+	reportPurges(w, x, p.Since.History())
 	if p.Endpoint != nil {
 		x.outcome.Endpoint = p.Endpoint.ID
 	}

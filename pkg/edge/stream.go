@@ -56,6 +56,7 @@ func (rs *responder) relay(w http.ResponseWriter, r *http.Request, x *exchange, 
 		return
 	}
 	rfc9111.RemoveHopByHop(resp.Header)
+	delete(resp.Header, httpcache.PurgesField)
 	h := w.Header()
 	for name, v := range resp.Header {
 		h[name] = append(h[name], v...)

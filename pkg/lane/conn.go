@@ -228,6 +228,9 @@ func (c *conn) early() bool {
 
 // alias returns the alias for key, or nil if net/http must handle the request.
 func (c *conn) alias(key []byte, now time.Time) *Alias {
+	if c.l.Suspended != nil && c.l.Suspended(now) {
+		return nil
+	}
 	generation := c.l.Generation.Load()
 	if !c.classified || c.generation != generation {
 		c.class, c.generation, c.ok = c.l.Class(c.client)

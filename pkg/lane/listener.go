@@ -32,6 +32,8 @@ type Config struct {
 	Log func(client netip.AddrPort, a *Alias, head []byte, bytes int64)
 	// Closing, if not nil, is called before a connection is closed, unless its socket leads to a proxy.
 	Closing func(*net.TCPConn)
+	// Suspended, if not nil, is called for each request. If it returns true, net/http handles the request.
+	Suspended func(now time.Time) bool
 	// Now is called once for all requests of one read. The default is time.Now. Connection deadlines always use
 	// time.Now.
 	Now func() time.Time

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"mirrornet/pkg/rendezvous"
@@ -44,6 +45,7 @@ type Memcached struct {
 	now     func() time.Time
 	queue   queue
 
+	suspended atomic.Bool // see SuspendReads
 	counters
 }
 
@@ -104,6 +106,10 @@ func (m *Memcached) Get(ctx context.Context, key string) (*Response, Tier, bool)
 }
 
 func (m *Memcached) get(ctx context.Context, key string) (*Response, time.Duration, Tier, bool) {
+	if m.suspended.Load() && !strings.HasPrefix(key, blobKey("")) {
+		m.misses.Add(1)
+		return nil, 0, "", false
+	}
 	now := m.now()
 	if op := m.queue.find(key); op != nil {
 		if left := op.until.Sub(now); op.response != nil && left > 0 {

@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/fanout"
 	"mirrornet/pkg/internal/ttlmap"
+	"mirrornet/pkg/purge"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/tracing"
@@ -47,6 +48,7 @@ type Settings struct {
 // Config configures a [Cache].
 type Config struct {
 	Settings func() Settings // called at each use
+	Purges   *purge.Log      // may be nil
 	// StaleAfter, if not zero, limits the wait for a fetch when a stale response could be served instead.
 	StaleAfter time.Duration
 	// Background runs a revalidation on another goroutine. It returns false if it declines to.
@@ -93,9 +95,12 @@ func New(config Config) *Cache {
 	return c
 }
 
-// SetKey sets the request's cache key. If the key is invalidated after this call, the response is not stored.
+// SetKey sets the request's cache key. If the key is invalidated or purged after this call, so is the response.
 func (c *Cache) SetKey(p *Request, key string) {
-	p.Key = key
+	p.Key, p.purges = key, c.Purges
+	if p.Since == nil {
+		p.Since = c.Purges.Position()
+	}
 	p.version, p.invalidated = c.storage.invalidations.last(key)
 }
 

@@ -5,6 +5,7 @@
 //
 //	cache.go     serves a hit, fresh or stale
 //	storage.go   reads the store and has package rfc9111 evaluate freshness
+//	purge.go     checks stored responses, and those of other edges, against later purges
 //	stages.go    on a miss, tries each stage: sibling, origins, other regions
 //	flight.go    collapses identical requests into one fetch, called a flight, and stores its response
 //	sources.go   fetches from one stage, falls back to a stale response and checks a 404 (confirm.go)

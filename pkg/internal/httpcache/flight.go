@@ -85,8 +85,9 @@ func (c *Cache) join(ctx context.Context, st *Stage, s lookup, alone bool) (Resu
 
 // flightKey is equal for interchangeable fetches.
 func (c *Cache) flightKey(st *Stage, s lookup) string {
-	// a request never joins a flight from before an invalidation
-	key := st.Request.collapseKey() + "\n" + strconv.FormatUint(c.storage.invalidations.of(st.Request.Key), 10)
+	// a request never joins a flight from before an invalidation or a purge
+	key := st.Request.collapseKey() + "\n" + strconv.FormatUint(c.storage.invalidations.of(st.Request.Key), 10) +
+		" " + string(st.Request.Since.Stamp())
 	switch {
 	case st.Kind == Sibling:
 		key += "\nsibling"
@@ -144,11 +145,11 @@ func (c *Cache) flight(st *Stage, s lookup) func(context.Context, func(*Response
 			c.unshared.Put(p.collapseKey(), unshared{long}, now.Add(unsharedFor), now)
 		}
 		if f.in == nil {
-			f.Stored = f.storable && c.fits(f.Entry.Body) && c.storage.isCurrent(p)
+			f.Stored = f.storable && c.fits(f.Entry.Body) && c.storage.mayStore(p, f)
 			c.keep(ctx, p, f, f.Entry.Body)
 			return f, nil
 		}
-		f.Stored = f.storable && f.Stream.Length >= 0 && !f.Stream.Windowed() && c.storage.isCurrent(p)
+		f.Stored = f.storable && f.Stream.Length >= 0 && !f.Stream.Windowed() && c.storage.mayStore(p, f)
 		publish(f)
 		c.pump(ctx, p, f)
 		return f, nil
@@ -162,7 +163,7 @@ func (c *Cache) keep(ctx context.Context, p *Request, f *Response, body store.Bo
 		if f.shared {
 			c.unshared.Delete(p.collapseKey())
 		}
-		if c.storage.isCurrent(p) {
+		if c.storage.mayStore(p, f) {
 			resp := *f.Entry
 			resp.Body = body
 			c.storage.put(context.WithoutCancel(ctx), p, f, &resp)

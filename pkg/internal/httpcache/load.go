@@ -55,8 +55,9 @@ func (l *loader) load(ctx context.Context, sources []fetch.Source, p *Request, s
 			sources = nil // a 304 to an unconditional request
 		} else if notModified && !validates(resp.Header, s.response) {
 			s, header = lookup{reuse: s.reuse}, p.Header // retry without validators
+		} else if f := l.admitted(p, s, a); f == nil {
+			sources = sourcesAfter(sources, a.Source)
 		} else {
-			f := l.newResponse(p, s, a)
 			if f.Stream == nil {
 				return f, nil
 			}

@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/purge"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/tracing"
@@ -26,6 +27,8 @@ var ConditionalHeaders = [...]string{"If-None-Match", "If-Modified-Since", "If-M
 // Request describes how to look up and fetch one response.
 type Request struct {
 	Key string // set by [Cache.SetKey]
+	// Since is the position of the purge log before any source was contacted. If it is nil, SetKey sets it.
+	Since *purge.Position
 	// ByVary stores variants under the key, selected by Vary. Otherwise the key alone determines the response.
 	ByVary bool
 	// KeyHeaders, if not nil, are the headers that Key covers. A response that varies by another is not stored.
@@ -53,6 +56,7 @@ type Request struct {
 	OriginsDown bool // every origin is known to be unreachable
 	Overloaded  bool // only the store and siblings may be used
 
+	purges      *purge.Log
 	version     uint64          // of the key when the request arrived
 	invalidated time.Time       // older responses are invalid, even if a tier failed to delete them
 	parts       *store.Response // an incomplete response stored under the key

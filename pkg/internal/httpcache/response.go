@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/fanout"
+	"mirrornet/pkg/purge"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/tracing"
@@ -116,7 +117,7 @@ func (p *Request) staleAfterError(s lookup, f *Response, err error) *Response {
 // Fallback returns the stale response to serve if forwarding fails after [ErrPass], or nil.
 // The caller may modify it.
 func (p *Request) Fallback() *Response {
-	if !p.fallback.staleIfError() {
+	if !p.fallback.staleIfError() || p.purged(StampOf(p.fallback.response), p.fallback.response) == purge.Hard {
 		return nil
 	}
 	return p.staleAfterError(p.fallback, nil, nil)

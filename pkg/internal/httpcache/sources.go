@@ -26,7 +26,7 @@ func (c *Cache) fetchStage(ctx context.Context, st *Stage, s lookup) (*Response,
 		}
 	case Regions:
 		f, err := c.loader.load(ctx, st.Nodes, st.Request, lookup{reuse: s.reuse}, st.wait)
-		if err == nil && usable(f) {
+		if err == nil && usable(f) && (!f.lastResort || f.in == nil) {
 			return f, nil
 		}
 		f.discard()
@@ -52,6 +52,7 @@ func (c *Cache) fetchFromOrigins(ctx context.Context, st *Stage, s lookup) (*Res
 	}
 	p := st.Request
 	f, err := c.loader.load(ctx, st.Origins, p, s, min(cmp.Or(st.timeout(s), wait), c.Settings().Timeout))
+	s = p.afterPurges(s, c.Settings().Now)
 	switch {
 	case err == nil && usable(f):
 		return c.confirm(ctx, p, s, f, st.Reachable), nil
@@ -99,6 +100,8 @@ func (p *Request) accepts(s lookup, f *Response) (accepted, lastResort bool) {
 	switch {
 	case !usable(f):
 		return false, false
+	case f.Purged():
+		return false, true
 	case p.Endpoint != nil && s.response != nil && s.response.Status == http.StatusOK &&
 		(f.FwdStatus == http.StatusNotFound || f.FwdStatus == http.StatusBadRequest):
 		return false, false

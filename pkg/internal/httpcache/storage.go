@@ -60,7 +60,7 @@ func (db *storage) lookUp(ctx context.Context, p *Request) (s lookup) {
 	if s.reuse.Verdict == rfc9111.Miss {
 		return lookup{reuse: s.reuse}
 	}
-	if resp.Status == http.StatusPartialContent {
+	if s = p.afterPurges(s, cfg.Now); s.found() && resp.Status == http.StatusPartialContent {
 		s.response, s.parts, s.reuse.Fwd = nil, resp, "partial"
 	}
 	return s
@@ -96,6 +96,7 @@ func (db *storage) put(ctx context.Context, p *Request, f *Response, resp *store
 	if p.ByVary && !rfc9111.StatesLifetime(ForRules(resp)) {
 		resp.Tags = []string{anonymous} // with credentials it would not have been storable
 	}
+	resp.Tags = withStamp(resp.Tags, p.Since.Stamp())
 	if p.ByVary && len(f.vary) > 0 {
 		variants, _, ok := cfg.Store.Get(ctx, p.Key)
 		if !ok || variants.Status != 0 || !slices.Equal(variants.Vary, f.vary) {
@@ -119,7 +120,7 @@ func (db *storage) putResponse(ctx context.Context, p *Request, got rfc9111.Resp
 	f.vary, _ = rfc9111.VaryFields(got.Header)
 	f.variant = rfc9111.VaryKey(f.vary, p.ClientHeader)
 	f.Reuse = rfc9111.Evaluate(p.rules(), got, p.Policy, db.Settings().Now())
-	if f.Stored = p.version == db.invalidations.of(p.Key) && db.fits(body); f.Stored {
+	if f.Stored = db.mayStore(p, f) && db.fits(body); f.Stored {
 		resp := *f.Entry // put may change the key
 		db.put(ctx, p, f, &resp)
 	}
@@ -131,7 +132,7 @@ func (db *storage) updateByHead(ctx context.Context, p *Request, head rfc9111.Re
 	get := *p
 	get.Method = http.MethodGet
 	s := db.lookUp(ctx, &get)
-	if !s.found() || s.response.Status != http.StatusOK {
+	if !s.found() || s.response.Status != http.StatusOK || s.reuse.Detail == softPurge {
 		return
 	}
 	alignETag(s.response, head.Header)

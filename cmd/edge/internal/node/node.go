@@ -44,6 +44,7 @@ type node struct {
 	reloads     reloads
 	sockets     sockets.Set
 	restarts    restarts
+	purgeLog    purgeLog
 
 	regions *region.Watcher
 	maps    *announce.Follower // region files plus announced regions
@@ -86,6 +87,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (*node, erro
 		n.openDashboard,
 		n.openHistory,
 		n.openTracing,
+		n.openPurgeLog,
 		n.openEdge,
 	} {
 		if err := open(); err != nil {
@@ -205,7 +207,7 @@ func (n *node) openEdge() (err error) {
 		Store: n.cache.store, Aliases: n.cache.aliases, AliasHeads: n.cache.memory == nil,
 		Home: n.pages.Explorer, Network: n.pages.Network, Assets: n.pages.Assets(),
 		Events: n.live.Events(), Complete: n.live.Complete, History: n.history, Tracer: n.tracer,
-		Metrics: n.metrics, Logger: n.logger, Access: n.accessLog,
+		Metrics: n.metrics, Logger: n.logger, Access: n.accessLog, Purges: n.purgeLog.network,
 	}
 	if n.cache.memcached != nil {
 		cfg.Copies = n.cache.memcached

@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/health"
+	"mirrornet/pkg/purge"
 )
 
 const (
@@ -30,6 +31,7 @@ type handoverState struct {
 	Peers    []netip.AddrPort // the first node of a network may have no join address
 	Drains   []drain.Drain
 	Revision string // of the region map, with announced regions
+	Purges   *purge.Invitation
 	Cache    *edge.Predecessor
 }
 
@@ -99,6 +101,9 @@ func warmUp(n *node) {
 }
 
 func isWarm(n *node) bool {
+	if n.purgeLog.network.Behind(time.Now()) {
+		return false
+	}
 	if old := n.restarts.inherited; old != nil && old.Revision != n.maps.Map().Revision() {
 		return false
 	}
@@ -148,7 +153,11 @@ func startSuccessor(ctx context.Context, n *node) error {
 	n.logger.Info("restarting", "node", n.config.Node)
 	cache, stopOffer := offerCache(n)
 	defer stopOffer()
-	state, err := json.Marshal(handoverState{livePeers(n.gossip), n.drains.List(), n.maps.Map().Revision(), cache})
+	purges, err := n.purgeLog.relatives.Invite()
+	if err != nil {
+		return err
+	}
+	state, err := json.Marshal(handoverState{livePeers(n.gossip), n.drains.List(), n.maps.Map().Revision(), purges, cache})
 	if err != nil {
 		return err
 	}

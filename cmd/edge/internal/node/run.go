@@ -68,6 +68,7 @@ func (n *node) start(ctx context.Context, t *tasks, l *listeners) (leave func())
 		stopOrders = t.startExclusive("certificate", n.cert.Run).cancel
 	}
 	n.refresh() // the first probes must include the nodes that claimName found
+	n.purgeLog.start(t)
 	t.start("health", n.health.Run)
 	t.start("edge", n.edge.Run)
 	t.start("reload", n.reloadOnHangup)

@@ -1,0 +1,176 @@
+package edge
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/netip"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/cachekey"
+	"mirrornet/pkg/edge/internal/topology"
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/health"
+	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/purge"
+	"mirrornet/pkg/region"
+)
+
+// maxMissingSegments is the largest number of path parameters that may follow a prefix with an alias.
+const maxMissingSegments = 4
+
+// Purge invalidates responses on all nodes and waits for their confirmations, at most [purge.ReceiptTimeout].
+// An invalid request gets a [*purge.RequestError]. After any error, nothing was purged.
+func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error) {
+	if err := r.Validate(); err != nil {
+		return purge.Receipt{}, err
+	}
+	var targets, prefixes []string
+	for i, text := range r.URLs {
+		u, _ := purge.ParseURL(text) // validated above
+		if u.Host != "" && !e.servesHost(u.Hostname()) {
+			return purge.Receipt{}, &purge.RequestError{Field: fmt.Sprintf("urls[%d]", i), Problem: fmt.Sprintf(
+				"%.80q is not a host of this network; write one of its hostnames, or only the path", u.Hostname())}
+		}
+		targets = append(targets, e.planner.storedTargets(u)...)
+	}
+	for _, prefix := range r.Prefixes {
+		prefixes = append(prefixes, e.planner.storedPrefixes(prefix)...)
+	}
+	if len(targets)+len(prefixes) > 0 && e.Catalogue != None && e.catalogue.Current() == nil {
+		return purge.Receipt{}, errors.New("this node has no endpoint catalogue yet, so it cannot resolve URLs or " +
+			"prefixes; purge by tag, or use another node")
+	}
+	r.URLs, r.Prefixes = targets, prefixes
+	return e.Purges.Purge(ctx, r), nil
+}
+
+// servesHost reports whether host names the network or one of its nodes. A node without region files has no list of
+// hostnames and serves them all.
+func (e *Edge) servesHost(host string) bool {
+	m := e.Maps.Map()
+	kind, _ := m.ByHost(host)
+	address, _ := netip.ParseAddr(host)
+	return kind != region.Unknown || host == "localhost" || address.IsLoopback() ||
+		slices.Contains(e.Config.Addresses, address) ||
+		!slices.ContainsFunc(m.Regions(), func(r region.Region) bool { return r.Host != "" }) ||
+		slices.ContainsFunc(e.Members.Members(), func(n Member) bool {
+			u, err := url.Parse(n.Advertise)
+			return err == nil && strings.EqualFold(u.Hostname(), host)
+		})
+}
+
+// storedTargets returns the targets under which responses for u may be stored.
+func (pl *planner) storedTargets(u *url.URL) []string {
+	kept := *u
+	kept.RawQuery = cachekey.WithoutParams(u.RawQuery, pl.settings().IgnoreQuery, pl.Catalogue != None)
+	targets := append(pl.canonicalTargets(&kept), u.RequestURI())
+	if pl.Catalogue != None {
+		_, kept.RawQuery = cutSteering(kept.RawQuery, nil)
+	}
+	return append(targets, kept.RequestURI())
+}
+
+// canonicalTargets returns the catalogue's forms of u, for GET and for POST.
+func (pl *planner) canonicalTargets(u *url.URL) (targets []string) {
+	keys := pl.catalogue.Keys()
+	if pl.Catalogue == None || keys == nil {
+		return nil
+	}
+	for _, method := range [...]string{http.MethodGet, http.MethodPost} {
+		for _, h := range [...]http.Header{{"Content-Type": {apispec.JSON}}, {}} { // not every endpoint accepts JSON
+			if c, ok := keys.Canonical(&http.Request{Method: method, URL: u, Header: h}, []byte("{}")); ok {
+				targets = append(targets, c.Target)
+				break
+			}
+		}
+	}
+	return targets
+}
+
+// storedPrefixes returns prefix and its canonical forms. /lookup/symbol/human/ is stored as
+// /lookup/symbol/homo_sapiens/, for example. The catalogue only resolves whole paths, so the prefix is padded.
+func (pl *planner) storedPrefixes(prefix string) []string {
+	list := []string{prefix}
+	stem := strings.TrimSuffix(prefix, "/")
+	for missing := range maxMissingSegments + 1 {
+		u, err := purge.ParseURL(stem + strings.Repeat("/0", missing))
+		if err != nil {
+			continue
+		}
+		for _, target := range pl.canonicalTargets(u) {
+			if path, ok := strings.CutSuffix(target, strings.Repeat("/0", missing)); ok {
+				list = append(list, path+prefix[len(stem):])
+			}
+		}
+	}
+	return list
+}
+
+// observePeers passes the probe results to the purge network, so that a reconnected node catches up first.
+func (e *Edge) observePeers() {
+	if !e.Purges.HasPeers() {
+		return
+	}
+	view := e.Health.View()
+	for _, m := range e.Members.Members() {
+		if probe, ok := view.Status[topology.NodeID(m.Node)]; ok && !m.Self && m.State != "left" {
+			e.Purges.Observe(purge.Peer{Node: m.Node, Region: string(m.Region), URL: m.Advertise},
+				probe.State == health.Serving)
+		}
+	}
+}
+
+// catchingUp reports whether the fast path must leave requests to the handler, which waits for missed purges.
+func (al *aliases) catchingUp(now time.Time) bool {
+	if al.now != nil {
+		now = time.Now()
+	}
+	return al.Purges.Behind(now)
+}
+
+// reportPurges tells a requesting edge which purges the response takes into account.
+func reportPurges(w http.ResponseWriter, x *exchange, history string) {
+	switch {
+	case x.hops == 0:
+	case history == "":
+		w.Header().Del(httpcache.PurgesField)
+	default:
+		w.Header().Set(httpcache.PurgesField, history)
+	}
+}
+
+// errPurged means that another region sent a response that this node has purged.
+var errPurged = errors.New("edge: the other region has not applied a purge")
+
+// fromRegions sends a request that bypasses this node's cache to other regions. body is its body, if that is buffered.
+func (srv *apiServer) fromRegions(ctx context.Context, regions []fetch.Source, req fetch.Request,
+	body []byte) (*fetch.Answer, error) {
+	a, err := srv.fetcher.Do(ctx, regions, req)
+	if err != nil || !req.Repeatable {
+		return a, err
+	}
+	srv.Purges.Wait(ctx)
+	log, h := srv.Purges.Log(), a.Response.Header
+	stamp := log.Latest(h.Get(httpcache.PurgesField))
+	if stamp == log.Position().Stamp() || h.Get("Cache-Status") == "" { // pages do not come from a cache
+		return a, nil
+	}
+	subject := purge.Subject{Target: req.Target, Body: body, Header: h}
+	if u, err := purge.ParseURL(req.Target); err == nil && srv.planner.catalogue.Keys() != nil {
+		r := &http.Request{Method: req.Method, URL: u, Header: req.Header}
+		if c, ok := srv.planner.catalogue.Keys().Canonical(r, body); ok {
+			subject.Target, subject.Tags = c.Target, c.Tags()
+		}
+	}
+	if log.Check(stamp, subject) != purge.Valid {
+		a.Response.Body.Close()
+		return nil, errPurged
+	}
+	return a, nil
+}

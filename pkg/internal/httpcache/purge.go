@@ -1,0 +1,100 @@
+package httpcache
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/store"
+)
+
+// PurgesField tells another edge which purges a response takes into account. Its value is a [purge.Position.History].
+const PurgesField = "Mirror-Purges"
+
+// stampPrefix marks the last tag of a stored response as its stamp. Versions without purging ignore it.
+const stampPrefix = " "
+
+// StampOf returns the stamp of a stored response.
+func StampOf(r *store.Response) purge.Stamp {
+	if n := len(r.Tags); n > 0 {
+		if stamp, ok := strings.CutPrefix(r.Tags[n-1], stampPrefix); ok {
+			return purge.Stamp(stamp)
+		}
+	}
+	return ""
+}
+
+func withStamp(tags []string, stamp purge.Stamp) []string {
+	if stamp == "" {
+		return tags
+	}
+	return append(slices.Clip(tags), stampPrefix+string(stamp))
+}
+
+// purged returns the effect of the purges after stamp on a response to p.
+func (p *Request) purged(stamp purge.Stamp, r *store.Response) purge.Verdict {
+	if p.purges == nil || stamp == p.purges.Position().Stamp() {
+		return purge.Valid
+	}
+	return p.purges.Check(stamp, purge.Subject{Target: p.Target, Body: p.Body, Tags: r.Tags, Header: r.Header})
+}
+
+// admitted is newResponse for a source that may be another edge, which may be behind this one. It returns nil if the
+// response is purged. A softly purged one is kept as a last resort, unless s has a response.
+func (l *loader) admitted(p *Request, s lookup, a *fetch.Answer) *Response {
+	if p.purges == nil || !a.Source.Kind.Edge() {
+		return l.newResponse(p, s, a)
+	}
+	stamp := p.purges.Latest(a.Response.Header.Get(PurgesField))
+	f := l.newResponse(p, s, a)
+	switch verdict := p.purged(stamp, f.Entry); {
+	case verdict == purge.Valid:
+		return f
+	case verdict == purge.Hard, !f.storable, s.response != nil:
+		return nil
+	}
+	if f.Reuse = p.asStale(f.Entry, f.Reuse, f.Entry.ResponseTime); !f.Reuse.StaleIfError {
+		return nil
+	}
+	f.Entry.Tags = withStamp(f.Entry.Tags, stamp)
+	f.storable, f.FromStore, f.lastResort, f.Detail, f.EarlierHops = false, true, true, softPurge, nil
+	return f
+}
+
+// softPurge is the detail of a softly purged response's Reuse.
+const softPurge = "purged"
+
+// Purged reports whether the response is stale because of a soft purge. Reuse.Age is then past its lifetime.
+func (f *Response) Purged() bool { return f.Reuse.Detail == softPurge }
+
+// asStale evaluates a softly purged response as if it had expired. It must be validated before use.
+func (p *Request) asStale(r *store.Response, actual rfc9111.Reuse, now time.Time) rfc9111.Reuse {
+	reuse := rfc9111.Evaluate(p.rules(), ForRules(r), p.Policy, now.Add(max(0, actual.TTL+time.Second)))
+	reuse.Verdict, reuse.Fwd, reuse.Detail = rfc9111.Validate, "stale", softPurge
+	return reuse
+}
+
+// afterPurges returns what is left of a lookup after the purges so far.
+func (p *Request) afterPurges(s lookup, now func() time.Time) lookup {
+	if !s.found() {
+		return s
+	}
+	switch verdict := p.purged(StampOf(s.response), s.response); {
+	case verdict == purge.Valid:
+	case verdict == purge.Hard, s.response.Status == http.StatusPartialContent:
+		return lookup{}
+	case s.reuse.Detail != softPurge:
+		s.reuse = p.asStale(s.response, s.reuse, now())
+	}
+	return s
+}
+
+// mayStore reports whether a fetched response has been neither invalidated nor purged since the request arrived.
+// A purged one would never be served as fresh, but could replace a newer one.
+func (db *storage) mayStore(p *Request, f *Response) bool {
+	return db.isCurrent(p) && p.purged(p.Since.Stamp(), f.Entry) != purge.Hard
+}

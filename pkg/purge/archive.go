@@ -1,0 +1,208 @@
+package purge
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"math"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// A saved log has two parts, so that most purges rewrite only a short one.
+const (
+	basePart   = "purges-base"
+	recentPart = "purges-recent" // the purges after the base
+	maxRecent  = 64 << 10
+	// baseEvery is the number of refreshes between reads of the base, which memcached may have evicted.
+	baseEvery = 30
+)
+
+// Storage keeps the parts of a saved log. Other processes may write the same parts.
+type Storage interface {
+	// Load returns nil and no error if the part does not exist.
+	Load(ctx context.Context, part string) ([]byte, error)
+	Save(ctx context.Context, part string, data []byte) error
+}
+
+// ArchiveConfig configures an [Archive].
+type ArchiveConfig struct {
+	Log    *Log
+	Folder Storage // usually a [Folder]; may be nil
+	// Cache is the store whose responses outlive the process. It may be nil.
+	Cache Storage
+	// Restored, if not nil, is called once the log in Cache has been read. Until then, its responses are not safe to use.
+	Restored func()
+	Logger   *slog.Logger
+}
+
+// Archive keeps a [Log] across restarts. It is safe for concurrent use.
+type Archive struct {
+	config   ArchiveConfig
+	copies   []*savedLog
+	failures atomic.Uint64
+}
+
+// savedLog is the log in one Storage.
+type savedLog struct {
+	name     string
+	storage  Storage
+	restored func()
+
+	mu        sync.Mutex // guards the fields below
+	loaded    bool
+	recent    []byte // as last read or written
+	base, all version
+	tried     *Position // at the last attempt to save
+	err       error     // of that attempt
+}
+
+// OpenArchive adds the saved purges to the log. If a saved log is damaged, all of this node's responses are purged.
+func OpenArchive(ctx context.Context, c ArchiveConfig) *Archive {
+	a := &Archive{config: c}
+	if c.Folder != nil {
+		a.copies = append(a.copies, &savedLog{name: "state", storage: c.Folder})
+	}
+	if c.Cache != nil {
+		a.copies = append(a.copies, &savedLog{name: "memcached", storage: c.Cache, restored: c.Restored})
+	}
+	for _, s := range a.copies {
+		_ = a.load(ctx, s, true) // Run tries again
+	}
+	return a
+}
+
+// Failures returns the number of failed attempts to save purges.
+func (a *Archive) Failures() uint64 { return a.failures.Load() }
+
+// Run saves new purges and repairs lost copies until ctx ends.
+func (a *Archive) Run(ctx context.Context) error {
+	ticker := time.NewTicker(time.Second)
+	defer ticker.Stop()
+	for i := 1; ctx.Err() == nil; i++ {
+		select {
+		case <-ticker.C:
+		case <-ctx.Done():
+		}
+		for _, s := range a.copies {
+			s.mu.Lock()
+			a.refresh(context.WithoutCancel(ctx), s, i%baseEvery == 0 || ctx.Err() != nil)
+			s.mu.Unlock()
+		}
+	}
+	return nil
+}
+
+// Save writes the current purges. It returns an error if a restart could bring back purged responses.
+func (a *Archive) Save(ctx context.Context) error {
+	ctx = context.WithoutCancel(ctx) // concurrent calls share the result
+	wanted, failed := a.config.Log.Position().version, []error(nil)
+	for _, s := range a.copies {
+		s.mu.Lock()
+		if s.tried == nil || !s.tried.version.covers(wanted) {
+			a.refresh(ctx, s, false)
+		}
+		if s.err != nil {
+			failed = append(failed, fmt.Errorf("%s: %w", s.name, s.err))
+		}
+		s.mu.Unlock()
+	}
+	if len(failed) < len(a.copies) || a.config.Cache == nil {
+		return nil
+	}
+	// An empty part needs no space. It makes the next process distrust the cache.
+	if folder := a.config.Folder; folder != nil && folder.Save(ctx, recentPart, []byte{}) == nil {
+		return nil
+	}
+	return errors.Join(failed...)
+}
+
+// refresh merges the saved log and the current one. The caller holds s.mu.
+func (a *Archive) refresh(ctx context.Context, s *savedLog, withBase bool) {
+	s.tried = a.config.Log.Position()
+	err := a.load(ctx, s, withBase)
+	if s.all.covers(s.tried.version) {
+		s.err = nil
+		return
+	}
+	if err == nil {
+		err = s.write(ctx, a.config.Log)
+	}
+	if err != nil {
+		if a.failures.Add(1); s.err == nil {
+			a.config.Logger.Warn("cannot save the purge log; retrying every second", "in", s.name, "error", err)
+		}
+	}
+	s.err = err
+}
+
+func (a *Archive) load(ctx context.Context, s *savedLog, withBase bool) error {
+	recent, err := s.storage.Load(ctx, recentPart)
+	if err != nil || s.loaded && !withBase && bytes.Equal(recent, s.recent) {
+		return err
+	}
+	base, err := s.storage.Load(ctx, basePart)
+	if err != nil {
+		return err
+	}
+	intact := s.merge(a.config.Log, base, recent)
+	if s.loaded {
+		return nil
+	}
+	if log := a.config.Log; !intact {
+		a.config.Logger.Warn("the saved purge log is incomplete, so this node drops its stored responses", "in", s.name)
+		log.issue(record{Only: log.config.Node, Request: Request{All: true}})
+	}
+	if s.loaded = true; s.restored != nil {
+		s.restored()
+	}
+	return nil
+}
+
+// savedPart is the content of a part.
+type savedPart struct {
+	delta
+	After version `json:"after"` // the base that a recent part needs
+}
+
+// merge adds the parts to log. It reports whether they are a complete log.
+func (s *savedLog) merge(log *Log, base, recent []byte) bool {
+	s.recent, s.base, s.all = recent, version{}, version{}
+	var old, latest savedPart
+	if base != nil && decode(base, &old) == nil {
+		log.merge(&old.delta)
+		s.base = old.Version
+	}
+	if decode(recent, &latest) != nil {
+		return base == nil && recent == nil
+	}
+	log.merge(&latest.delta)
+	if !s.base.covers(latest.After) {
+		return false
+	}
+	s.all = latest.Version
+	return true
+}
+
+func (s *savedLog) write(ctx context.Context, log *Log) error {
+	d, weight := log.since(s.base, math.MaxInt), 0
+	for _, r := range d.Records {
+		weight += r.weight()
+	}
+	if weight > maxRecent {
+		whole := log.since(version{}, math.MaxInt)
+		if err := s.storage.Save(ctx, basePart, encode(savedPart{delta: *whole}, true)); err != nil {
+			return err
+		}
+		s.base, d = whole.Version, &delta{Version: whole.Version}
+	}
+	recent := encode(savedPart{*d, s.base}, true)
+	if err := s.storage.Save(ctx, recentPart, recent); err != nil {
+		return err
+	}
+	s.recent, s.all = recent, d.Version
+	return nil
+}

@@ -1,0 +1,111 @@
+package purge
+
+import (
+	"context"
+	"errors"
+	"math"
+	"syscall"
+	"time"
+)
+
+const (
+	beatTimeout      = 3 * time.Second
+	reconcileTimeout = 15 * time.Second
+	// Limits for the records of a message. Attempts to reach a lost node overlap, so they carry only a few.
+	noRecords  = 0
+	fewRecords = 64 << 10
+	allRecords = math.MaxInt32
+	// maxRounds is enough to learn a node's version, to enter its epoch and to send the missing purges.
+	maxRounds = 3
+)
+
+// beat compares logs with one node, and reconciles them if they differ.
+func (n *Network) beat(ctx context.Context, l *link, lost bool) {
+	limit := noRecords
+	if lost {
+		limit = fewRecords
+	}
+	in, err := n.exchange(ctx, l, message{Limit: limit})
+	if err == nil && in.Stamp != n.log.Position().stamp && l.reconciling.CompareAndSwap(false, true) {
+		n.background(reconcileTimeout, func(ctx context.Context) {
+			defer l.reconciling.Store(false)
+			_, _ = n.exchange(ctx, l, message{Limit: allRecords}) // the next heartbeat tries again
+		})
+	}
+}
+
+// exchange sends the purges that a node seems to lack, and applies those of its reply.
+func (n *Network) exchange(ctx context.Context, l *link, out message) (message, error) {
+	s, _ := n.state(l)
+	own, began := n.log.Position(), time.Now()
+	out.From, out.Stamp = n.config.Self, own.stamp
+	switch {
+	case out.Limit == noRecords:
+	case s.version == nil:
+		out.Delta = &delta{Version: own.version}
+	default:
+		out.Delta = n.log.since(*s.version, out.Limit)
+	}
+	in, err := n.send(ctx, s.peer, out)
+	if err == nil {
+		n.receive(in, own)
+		return in, nil
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if !l.heard.After(began) {
+		l.failed, l.unsupported = true, errors.Is(err, errUnsupported)
+	}
+	if !l.listed && isGone(err) {
+		l.heard = time.Time{}
+	}
+	return in, err
+}
+
+// isGone reports whether err shows that the process has ended.
+func isGone(err error) bool { return errors.Is(err, syscall.ECONNREFUSED) }
+
+// receive applies a request or reply. own supplies the sender's version if the message has only the same stamp.
+func (n *Network) receive(in message, own *Position) {
+	var theirs *version
+	if in.Delta != nil {
+		n.log.merge(in.Delta)
+		theirs = new(in.Delta.Version)
+	} else if in.Stamp == own.stamp {
+		theirs = &own.version
+	}
+	if in.From.Node == n.config.Self.Node {
+		return
+	}
+	n.mu.Lock()
+	l := n.linkLocked(in.From)
+	wasLost := n.lostLocked(l)
+	l.heard, l.failed, l.unsupported = time.Now(), false, false
+	if theirs != nil {
+		l.version = theirs
+	}
+	n.mu.Unlock()
+	if wasLost && (theirs == nil || !n.log.Position().version.covers(*theirs)) {
+		n.catchUpOnce(l)
+	}
+}
+
+// reply handles a request. It registers the sender before it reads the log, so a concurrent purge reaches the sender
+// either in the reply or by a push.
+func (n *Network) reply(ctx context.Context, in message) message {
+	n.receive(in, n.log.Position())
+	own := n.log.Position()
+	out := message{From: n.config.Self, Stamp: own.stamp}
+	if in.Delta != nil {
+		out.Delta = n.log.since(in.Delta.Version, in.Limit)
+	} else if in.Stamp != own.stamp {
+		out.Delta = &delta{Version: own.version}
+	}
+	if in.Confirm {
+		var err error
+		if out.Warning, err = n.commit(ctx); err != nil {
+			out.Failure = err.Error()
+		}
+	}
+	return out
+}

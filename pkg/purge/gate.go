@@ -1,0 +1,116 @@
+package purge
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	// maxPause is the longest time without a tick after which a process still trusts its log.
+	maxPause = time.Second
+	// maxHold is the longest time that a request waits for a catch-up.
+	maxHold = 2 * time.Second
+)
+
+// gate holds requests back while the node catches up.
+type gate struct {
+	// awakeUntil is in Unix nanoseconds, because the monotonic clock stops while a machine is suspended.
+	awakeUntil atomic.Int64
+	waking     sync.Mutex // serializes updates of awakeUntil
+
+	mu     sync.Mutex // guards opened and changes of holds
+	holds  atomic.Int32
+	opened chan struct{} // closed when holds returns to zero
+}
+
+func (g *gate) hold() {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.holds.Add(1) == 1 {
+		g.opened = make(chan struct{})
+	}
+}
+
+func (g *gate) release() {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.holds.Add(-1) == 0 {
+		close(g.opened)
+	}
+}
+
+// Behind reports whether the node must catch up before it uses stored responses. now is the result of time.Now.
+func (n *Network) Behind(now time.Time) bool {
+	return now.UnixNano() > n.gate.awakeUntil.Load() || n.gate.holds.Load() > 0
+}
+
+// Wait returns when the node has caught up after a start, a pause or a reconnection, or after two seconds.
+func (n *Network) Wait(ctx context.Context) {
+	if n.config.Peers == nil || !n.Behind(time.Now()) {
+		return
+	}
+	n.stayAwake()
+	n.gate.mu.Lock()
+	opened := n.gate.opened
+	n.gate.mu.Unlock()
+	if opened == nil {
+		return
+	}
+	select {
+	case <-opened:
+	case <-ctx.Done():
+	case <-time.After(maxHold):
+	}
+}
+
+// stayAwake notes that the process is running. After a start or a pause, it begins a catch-up with all nodes.
+func (n *Network) stayAwake() {
+	if n.config.Peers == nil {
+		return
+	}
+	n.gate.waking.Lock()
+	defer n.gate.waking.Unlock()
+	now := time.Now()
+	if now.UnixNano() > n.gate.awakeUntil.Load() {
+		for _, l := range n.currentLinks() {
+			n.catchUp(l, func() {})
+		}
+	}
+	n.gate.awakeUntil.Store(now.Add(maxPause).UnixNano())
+}
+
+// Observe takes the result of a health probe. If a lost node has become reachable, requests wait for its purges.
+func (n *Network) Observe(p Peer, reachable bool) {
+	n.mu.Lock()
+	l := n.linkLocked(p)
+	returned := reachable && !l.reachable && !l.unsupported && n.lostLocked(l)
+	l.reachable = reachable
+	n.mu.Unlock()
+	if returned {
+		n.catchUpOnce(l)
+	}
+}
+
+func (n *Network) catchUpOnce(l *link) {
+	if l.holding.CompareAndSwap(false, true) {
+		n.catchUp(l, func() { l.holding.Store(false) })
+	}
+}
+
+// catchUp holds requests until one node has sent its purges or has failed to. It then calls done.
+func (n *Network) catchUp(l *link, done func()) {
+	n.gate.hold()
+	started := n.background(maxHold, func(ctx context.Context) {
+		defer n.gate.release()
+		defer done()
+		_, _ = n.exchange(ctx, l, message{Limit: allRecords}) // a node that is cut off keeps serving
+	})
+	if !started {
+		n.gate.release()
+	}
+}
+
+// HasPeers reports whether the node is part of a network.
+func (n *Network) HasPeers() bool { return n.config.Peers != nil }

@@ -1,0 +1,79 @@
+package purge
+
+// kind is the part of a response that a selector refers to.
+type kind uint8
+
+const (
+	everything kind = iota
+	byTag
+	byURL
+	byPrefix   // in a response's selectors, the text is the whole path
+	byElement  // the path of a URL, which matches an element of a batch
+	anySpecies // any species tag, which matches a batch that does not name its species
+)
+
+// selector is one property by which a purge finds responses.
+type selector struct {
+	kind kind
+	text string
+}
+
+// lastPurge holds the steps of the latest purges of a selector. Zero means never.
+type lastPurge struct{ hard, soft uint64 }
+
+// index finds the latest purges of a response, in a time that does not depend on the number of purges.
+type index struct {
+	last    map[selector]lastPurge
+	lengths map[int]int // the number of prefixes of each length
+}
+
+func newIndex() index { return index{map[selector]lastPurge{}, map[int]int{}} }
+
+func (x index) add(r Request, step uint64) {
+	for _, s := range r.selectors() {
+		last, known := x.last[s]
+		if !known && s.kind == byPrefix {
+			x.lengths[len(s.text)]++
+		}
+		if r.Soft {
+			last.soft = step
+		} else {
+			last.hard = step
+		}
+		x.last[s] = last
+	}
+}
+
+// remove deletes the selectors of r that were not purged again after step.
+func (x index) remove(r Request, step uint64) {
+	for _, s := range r.selectors() {
+		if last, known := x.last[s]; !known || max(last.hard, last.soft) > step {
+			continue
+		}
+		delete(x.last, s)
+		if s.kind == byPrefix {
+			if x.lengths[len(s.text)]--; x.lengths[len(s.text)] == 0 {
+				delete(x.lengths, len(s.text))
+			}
+		}
+	}
+}
+
+func (x index) match(selectors []selector) (latest lastPurge) {
+	try := func(s selector) {
+		last := x.last[s]
+		latest = lastPurge{max(latest.hard, last.hard), max(latest.soft, last.soft)}
+	}
+	for _, s := range selectors {
+		if s.kind != byPrefix {
+			try(s)
+			continue
+		}
+		for n := range x.lengths {
+			if n <= len(s.text) {
+				try(selector{byPrefix, s.text[:n]})
+			}
+		}
+	}
+	return latest
+}

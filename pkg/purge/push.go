@@ -1,0 +1,138 @@
+package purge
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+)
+
+const (
+	// ReceiptTimeout is the longest wait for a node's confirmation.
+	ReceiptTimeout = 3 * time.Second
+	// A node that has been silent for longSilence gets only silentTimeout.
+	longSilence   = 10 * time.Second
+	silentTimeout = time.Second
+	// maxPushes limits the concurrent pushes to one node. Further purges share the next push.
+	maxPushes = 16
+)
+
+// Purge applies r on this node, pushes it to all others and waits for their confirmations. r must be valid, and its
+// URLs must have only a path and query. The purge spreads even if ctx ends.
+func (n *Network) Purge(ctx context.Context, r Request) Receipt {
+	began, self := time.Now(), n.config.Self
+	ctx = context.WithoutCancel(ctx)
+	for _, list := range [...]*[]string{&r.URLs, &r.Tags, &r.Prefixes} {
+		*list = slices.Compact(slices.Sorted(slices.Values(*list))) // sorted items compress better
+		for i, item := range *list {
+			(*list)[i] = strings.Clone(item) // the log must not keep the caller's buffer alive
+		}
+	}
+	receipt := Receipt{ID: n.log.issue(record{Request: r}), Issuer: self.Node}
+	own := make(chan NodeResult, 1)
+	go func() {
+		warning, err := n.commit(ctx)
+		own <- resultOf(self, began, warning, err)
+	}()
+	others := n.pushToAll(ctx, began)
+	receipt.Nodes = append(others, <-own)
+	slices.SortFunc(receipt.Nodes, func(a, b NodeResult) int { return strings.Compare(a.Node, b.Node) })
+	for _, result := range receipt.Nodes {
+		if result.State != Confirmed {
+			n.unconfirmed.Add(1)
+		}
+	}
+	return receipt
+}
+
+// commit makes the applied purges hold for the other processes of this node, present and future.
+func (n *Network) commit(ctx context.Context) (warning string, err error) {
+	if n.config.Relatives != nil {
+		err = n.config.Relatives.push(ctx)
+	}
+	if n.config.Archive != nil {
+		if err := n.config.Archive.Save(ctx); err != nil {
+			warning = "applied, but not yet saved for a restart: " + strings.ReplaceAll(err.Error(), "\n", "; ")
+		}
+	}
+	return warning, err
+}
+
+func (n *Network) pushToAll(ctx context.Context, began time.Time) []NodeResult {
+	wanted, links := n.log.Position().version, n.currentLinks()
+	results := make([]NodeResult, len(links))
+	var pushes sync.WaitGroup
+	for i, l := range links {
+		pushes.Go(func() {
+			err := n.push(ctx, l, wanted)
+			if s, _ := n.state(l); s.listed || !isGone(err) {
+				results[i] = resultOf(s.peer, began, s.warning, err)
+			}
+		})
+	}
+	pushes.Wait()
+	return slices.DeleteFunc(results, func(r NodeResult) bool { return r.State == "" })
+}
+
+// push returns nil once the node has confirmed the wanted purges.
+func (n *Network) push(ctx context.Context, l *link, wanted version) (err error) {
+	timeout := ReceiptTimeout
+	before, _ := n.state(l)
+	if before.failed && time.Since(before.heard) > longSilence {
+		timeout = silentTimeout
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	select {
+	case l.pushes <- struct{}{}:
+		defer func() { <-l.pushes }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	for round := 0; ; round++ {
+		if own := n.log.Position().version; own.Epoch != wanted.Epoch {
+			wanted = own
+		}
+		switch s, _ := n.state(l); {
+		case s.confirmed.Epoch == wanted.Epoch && s.confirmed.covers(wanted):
+			return nil
+		case err != nil && (round == maxRounds || ctx.Err() != nil || isGone(err) || s.unsupported):
+			return err
+		case round == maxRounds:
+			return errors.New("the node is still catching up")
+		}
+		err = n.requestConfirmation(ctx, l)
+	}
+}
+
+func (n *Network) requestConfirmation(ctx context.Context, l *link) error {
+	in, err := n.exchange(ctx, l, message{Limit: allRecords, Confirm: true})
+	if err != nil {
+		return err
+	}
+	if in.Failure != "" {
+		return errors.New(in.Failure)
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if in.Delta != nil && !l.confirmed.covers(in.Delta.Version) {
+		l.confirmed, l.warning = in.Delta.Version, in.Warning
+	}
+	return nil
+}
+
+func resultOf(p Peer, began time.Time, warning string, err error) NodeResult {
+	r := NodeResult{Node: p.Node, Region: p.Region, State: Confirmed, Detail: warning,
+		Milliseconds: float64(time.Since(began).Microseconds()) / 1000}
+	switch {
+	case errors.Is(err, errUnsupported):
+		r.State, r.Detail = Unsupported, err.Error()
+	case errors.Is(err, context.DeadlineExceeded):
+		r.State, r.Detail = Unconfirmed, "no response in time"
+	case err != nil:
+		r.State, r.Detail = Unconfirmed, err.Error()
+	}
+	return r
+}

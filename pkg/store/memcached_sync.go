@@ -1,0 +1,34 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+)
+
+// LoadBlob is like [Memcached.GetBlob], but distinguishes three failures. It returns nil for a missing blob, an empty
+// slice for a damaged one, and an error if the server does not respond. It is not counted in Stats.
+func (m *Memcached) LoadBlob(ctx context.Context, name string) ([]byte, error) {
+	r, _, err := m.read(ctx, blobKey(name))
+	damage := []error{errTorn, errKey, errForeign, errVersion, errChecksum, errLengths, errBody}
+	if slices.ContainsFunc(damage, func(kind error) bool { return errors.Is(err, kind) }) {
+		return []byte{}, nil
+	}
+	if err != nil || r == nil {
+		return nil, err
+	}
+	return r.Body.Identity()
+}
+
+// SaveBlob is like [Memcached.PutBlob], but waits for the server.
+func (m *Memcached) SaveBlob(ctx context.Context, name string, data []byte) error {
+	r := &Response{Key: blobKey(name), Body: NewBody(data)}
+	return m.write(ctx, &operation{key: r.Key, response: r, until: m.now().Add(365 * 24 * time.Hour)})
+}
+
+// SuspendReads makes Get miss until resume is called. Blobs can still be read.
+func (m *Memcached) SuspendReads() (resume func()) {
+	m.suspended.Store(true)
+	return func() { m.suspended.Store(false) }
+}
