@@ -22,11 +22,13 @@ import (
 
 const recordTable = "mirrornet.fingerprints"
 
+// DropSQL removes the record. It must run before [File.Record].
+const DropSQL = `DROP TABLE IF EXISTS "` + recordTable + `"`
+
 // Conn is a *sql.DB or *sql.Conn.
 type Conn interface {
 	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
 	QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row
-	ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
 	BeginTx(ctx context.Context, opts *sql.TxOptions) (*sql.Tx, error)
 }
 
@@ -48,11 +50,13 @@ func Of(parts ...string) string {
 
 func format(sum hash.Hash) string { return hex.EncodeToString(sum.Sum(nil)[:8]) }
 
-// version returns the change counter and the schema cookie that the file will have after some more transactions.
+// version returns the change counter and the schema cookie that the file will have after some more transactions
+// that each change the schema once.
 func (f File) version(transactions uint32) (string, error) {
 	var header [44]byte
 	_, err := f.Bytes.ReadAt(header[:], 0)
-	return fmt.Sprint(binary.BigEndian.Uint32(header[24:])+transactions, binary.BigEndian.Uint32(header[40:])), err
+	return fmt.Sprint(binary.BigEndian.Uint32(header[24:])+transactions,
+		binary.BigEndian.Uint32(header[40:])+transactions), err
 }
 
 // Recorded returns the recorded fingerprints by database name. The map is empty if the file has no valid record.
@@ -82,7 +86,7 @@ func (f File) Recorded(ctx context.Context) (map[string]string, error) {
 }
 
 // Record stores the fingerprints of the named databases. It computes those that known lacks. It must be the last write
-// to the file.
+// to the file and the only one of its connection, because SQLite counts one change for each exclusive lock.
 func (f File) Record(ctx context.Context, names []string, known map[string]string) (err error) {
 	values := make([]string, len(names))
 	for i, name := range names {
@@ -91,10 +95,6 @@ func (f File) Record(ctx context.Context, names []string, known map[string]strin
 				return err
 			}
 		}
-	}
-	if _, err := f.Conn.ExecContext(ctx, `CREATE TABLE IF NOT EXISTS "`+recordTable+
-		`" (name TEXT NOT NULL, fingerprint TEXT NOT NULL, version TEXT NOT NULL)`); err != nil {
-		return err
 	}
 	version, err := f.version(1)
 	if err != nil {
@@ -105,7 +105,8 @@ func (f File) Record(ctx context.Context, names []string, known map[string]strin
 		return err
 	}
 	defer tx.Rollback()
-	if _, err := tx.ExecContext(ctx, `DELETE FROM "`+recordTable+`"`); err != nil {
+	if _, err := tx.ExecContext(ctx, `CREATE TABLE "`+recordTable+
+		`" (name TEXT NOT NULL, fingerprint TEXT NOT NULL, version TEXT NOT NULL)`); err != nil {
 		return err
 	}
 	for i, name := range names {

@@ -2,6 +2,7 @@ package load
 
 import (
 	"context"
+	"errors"
 	"os"
 
 	"mirrornet/pkg/genomedb"
@@ -10,7 +11,12 @@ import (
 
 // recordFingerprints stores the fingerprint of each database in the new file. Databases that were copied from the
 // previous file keep their recorded ones.
-func (p *partial) recordFingerprints(ctx context.Context, db *sqlite, loaded []Loaded) error {
+func (p *partial) recordFingerprints(ctx context.Context, loaded []Loaded) (err error) {
+	db, err := openSQLite(ctx, p.path("genome.sqlite"), "journal_mode(DELETE)", "synchronous(FULL)")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, db.close()) }()
 	entries, err := genomedb.Catalogue(ctx, db.conn)
 	if err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/fingerprint"
 )
 
 // finish adds the tables to SQLite's schema and renames the file to the target. It calls note for each replaced
@@ -32,12 +33,15 @@ func (p *partial) finish(ctx context.Context, loaded []Loaded, note func(format 
 		err = db.adopt(ctx, p.state.Tables, loaded, note)
 	}
 	if err == nil {
-		err = db.analyze(ctx)
+		err = db.exec(ctx, fingerprint.DropSQL)
 	}
 	if err == nil {
-		err = p.recordFingerprints(ctx, db, loaded)
+		err = db.analyze(ctx)
 	}
 	if err := errors.Join(err, db.close(), ctx.Err()); err != nil {
+		return err
+	}
+	if err := p.recordFingerprints(ctx, loaded); err != nil {
 		return err
 	}
 	if err := replace(p.path("genome.sqlite"), p.target); err != nil {
