@@ -6,6 +6,7 @@ import {refresh, show} from './network-page.js';
 import './network-route.js';
 
 if (document.getElementById('drain')) import('./network-operate.js');
+if (document.getElementById('purge')) import('./network-purge.js');
 
 follow(refresh);
 

@@ -7,6 +7,6 @@ import "github.com/spf13/cobra"
 func Commands() []*cobra.Command {
 	return []*cobra.Command{
 		initCommand(), demoCommand(), checkCommand(), routeCommand(), membersCommand(), regionsCommand(), keysCommand(),
-		drainCommand(), resumeCommand(), reloadCommand(), restartCommand(), healthcheckCommand(),
+		drainCommand(), resumeCommand(), purgeCommand(), reloadCommand(), restartCommand(), healthcheckCommand(),
 	}
 }

@@ -1,0 +1,74 @@
+package ctl
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"mirrornet/pkg/cli"
+	"mirrornet/pkg/purge"
+)
+
+// purgeTimeout covers the upload of a long list and the node's wait for confirmations.
+const purgeTimeout = 30 * time.Second
+
+func purgeCommand() *cobra.Command {
+	c := &cobra.Command{
+		Use:   "purge (--url URL... | --tag TAG... | --prefix PATH... | --all)",
+		Short: "Remove responses from the caches of all nodes",
+		Long: `Remove responses from the caches of all nodes, and print each node's confirmation.
+
+If a node does not confirm, the exit status is 1. The purge stays in force,
+and a disconnected node applies it when it reconnects.`,
+		Example: `  edge purge --url /lookup/id/ENSG00000157764
+  edge purge --tag species:homo_sapiens species:mus_musculus --soft
+  edge purge --urls-from changed.txt`,
+		Args: cobra.ArbitraryArgs,
+	}
+	a := newClient(c)
+	var flags purgeFlags
+	flags.add(c.Flags())
+	c.RunE = func(c *cobra.Command, args []string) error {
+		if err := a.check(); err != nil {
+			return err
+		}
+		request, err := flags.request(args, c.InOrStdin())
+		if err != nil {
+			return cli.Usagef("%w", err)
+		}
+		ctx, cancel := context.WithTimeout(c.Context(), purgeTimeout)
+		defer cancel()
+		c.SetContext(ctx)
+		var receipt purge.Receipt
+		if err := a.change(c, http.MethodPost, "/purge", request, &receipt); err != nil {
+			return flags.locate(err)
+		}
+		if len(receipt.Nodes) == 0 {
+			return errors.New("the response is not a receipt; name a node's admin listener with --admin")
+		}
+		if err := a.print(c.OutOrStdout(), receipt, func(t *tabwriter.Writer) { printReceipt(t, receipt) }); err != nil {
+			return err
+		}
+		if missing := receipt.Missing(); len(missing) > 0 {
+			return fmt.Errorf("%s did not confirm the purge and may still serve the old responses",
+				strings.Join(missing, ", "))
+		}
+		return nil
+	}
+	return c
+}
+
+func printReceipt(t *tabwriter.Writer, r purge.Receipt) {
+	fmt.Fprintln(t, "NODE\tREGION\tSTATE\tTIME\tDETAIL")
+	for _, n := range r.Nodes {
+		fmt.Fprintf(t, "%s\t%s\t%s\t%.1f ms\t%s\n", n.Node, n.Region, n.State, n.Milliseconds, cmp.Or(n.Detail, "-"))
+	}
+	fmt.Fprintf(t, "Confirmed by %d of %d nodes (purge %s).\n", len(r.Nodes)-len(r.Missing()), len(r.Nodes), r.ID)
+}

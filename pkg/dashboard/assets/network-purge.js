@@ -1,0 +1,58 @@
+// The purge dialog on the admin listener.
+import {change} from './network-admin.js';
+
+const dialog = document.getElementById('purge');
+const part = (name) => document.getElementById(`purge-${name}`);
+const signs = {confirmed: 'serving', unconfirmed: 'unreachable', unsupported: 'suspect'}; // classes of .state
+
+part('open').addEventListener('click', () => {
+  showKind();
+  dialog.showModal();
+});
+part('close').addEventListener('click', () => dialog.close());
+part('kind').addEventListener('change', showKind);
+
+function showKind() {
+  const {value, text, dataset} = part('kind').selectedOptions[0];
+  const all = value === 'all';
+  part('items').parentElement.hidden = part('items').disabled = all;
+  part('items').labels[0].textContent = `${text}, one per line`;
+  part('items').placeholder = dataset.example ?? '';
+  part('warning').hidden = !all;
+  part('do').textContent = all ? 'Purge everything' : 'Purge';
+  part('error').textContent = '';
+}
+
+dialog.querySelector('form').addEventListener('submit', async (event) => {
+  event.preventDefault();
+  const kind = part('kind').value;
+  const lines = part('items').value.split('\n');
+  const items = lines.map((line, i) => ({text: line.trim(), line: i + 1})).filter(({text}) => text);
+  const request = {[kind]: kind === 'all' || items.map(({text}) => text), soft: part('soft').checked};
+  part('receipt').hidden = true;
+  const receipt = await change(dialog, 'POST', '/purge', request);
+  if (receipt) showReceipt(receipt);
+  else part('error').textContent = part('error').textContent.replace(/^\w+\[(\d+)]/, (_, i) => `Line ${items[i].line}`);
+});
+
+function showReceipt({id, nodes}) {
+  const missing = nodes.filter(({state}) => state !== 'confirmed');
+  const confirmed = nodes.filter(({state}) => state === 'confirmed');
+  const advice = missing.length ? ' The others may still serve the old responses.' : '';
+  part('summary').textContent = `Confirmed by ${confirmed.length} of ${nodes.length} nodes.${advice}`;
+  part('summary').classList.toggle('warn', missing.length > 0);
+  part('id').textContent = `Purge ${id}`;
+  part('nodes').replaceChildren(...[...missing, ...confirmed].map(row));
+  part('receipt').hidden = false;
+  part('summary').focus();
+}
+
+function row({node, state, ms, detail}) {
+  const tr = part('row').content.firstElementChild.cloneNode(true);
+  tr.cells[0].textContent = node;
+  tr.querySelector('.state').textContent = state;
+  tr.querySelector('.state').classList.add(signs[state]);
+  tr.querySelector('small').textContent = detail ?? '';
+  tr.cells[2].textContent = `${ms.toFixed(1)} ms`;
+  return tr;
+}
