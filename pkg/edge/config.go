@@ -74,6 +74,8 @@ type Config struct {
 	// that this may add.
 	ShieldDetour time.Duration
 	WarmStart    WarmStart
+	// PurgeFrom lists the networks that may send PURGE if Catalogue is None. If it is empty, PURGE goes to the origin.
+	PurgeFrom []netip.Prefix
 	// TrustedProxies may name the client in X-Forwarded-For.
 	TrustedProxies []netip.Prefix
 	// Addresses are this node's public addresses. Keys, if not nil, returns the fingerprints of its gossip keys,

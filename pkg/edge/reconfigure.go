@@ -13,6 +13,7 @@ type Settings struct {
 	Origins        []*url.URL
 	OriginOptions  []OriginOptions
 	TrustedProxies []netip.Prefix
+	PurgeFrom      []netip.Prefix
 	IgnoreQuery    []string
 	MaxObject      int64
 
@@ -51,6 +52,6 @@ func (c *Config) settings() Settings {
 		return *s
 	}
 	return Settings{Origins: c.Origins, OriginOptions: c.OriginOptions, TrustedProxies: c.TrustedProxies,
-		IgnoreQuery: c.IgnoreQuery, MaxObject: c.MaxObject,
+		IgnoreQuery: c.IgnoreQuery, MaxObject: c.MaxObject, PurgeFrom: c.PurgeFrom,
 		Timeout: c.Timeout, UnsafeTimeout: c.UnsafeTimeout, BodyTimeout: c.BodyTimeout}
 }

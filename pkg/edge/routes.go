@@ -54,6 +54,10 @@ func (e *Edge) routes() http.Handler {
 	r.Handle("/*", api)
 	r.MethodNotAllowed(api.ServeHTTP) // the origin decides about methods that chi does not know
 	all := http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
+		if e.handlesPurge(q) {
+			e.servePurgeMethod(w, q)
+			return
+		}
 		if ownPath(q.URL.Path) {
 			r.ServeHTTP(w, q)
 			return

@@ -166,8 +166,8 @@ func adminServer(n *node) *http.Server {
 		Explain: n.edge.ServeExplanation, Map: n.report.shareMap, Drains: n.drains,
 		ReloadReport: func() (any, error) { return n.reload() },
 		Network:      n.report.operatorsPage, Assets: n.pages.Assets(), Events: n.live.OperatorEvents(),
-		History: n.history,
-		Extra:   map[string]func(*http.Request) error{"/restart": n.restarts.request},
+		History: n.history, Purge: n.adminPurge,
+		Extra: map[string]func(*http.Request) error{"/restart": n.restarts.request},
 	})
 	return &http.Server{Handler: handler, ReadHeaderTimeout: 10 * time.Second, MaxHeaderBytes: 64 << 10}
 }

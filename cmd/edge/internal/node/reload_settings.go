@@ -67,7 +67,7 @@ func (n *node) reloadEdge(next settings.Config) (change, error) {
 		n.transport.SetConnectTimeout(next.Timeouts.Connect)
 		_ = n.edge.Reconfigure(edge.Settings{ // cannot fail: valid settings have an origin
 			Origins: next.Origins, OriginOptions: next.OriginOptions, TrustedProxies: next.TrustedProxies,
-			IgnoreQuery: next.IgnoreQuery, MaxObject: next.MaxObject,
+			IgnoreQuery: next.IgnoreQuery, MaxObject: next.MaxObject, PurgeFrom: next.PurgeFrom,
 			Timeout: next.Timeouts.Answer, UnsafeTimeout: next.Timeouts.UnsafeAnswer, BodyTimeout: next.Timeouts.Body,
 		})
 	}}, nil

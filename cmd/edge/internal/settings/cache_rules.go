@@ -4,16 +4,21 @@ import (
 	"fmt"
 	"strings"
 
+	"mirrornet/pkg/edge"
 	"mirrornet/pkg/store"
 )
 
-// cacheRules parses cache.max_object and cache.ignore_query into c.
+// cacheRules parses cache.max_object, cache.ignore_query and cache.purge_from into c.
 func (s *document) cacheRules(c *Config, report reportFunc) {
 	if text := s.Cache.MaxObject; text != "" {
 		var err error
 		if c.MaxObject, err = parseSize(text); err != nil || c.MaxObject < 1<<10 || c.MaxObject > store.MaxBody {
 			report("cache.max_object", "%q is not a size between 1KiB and %dMiB; write one like 4MiB", text, store.MaxBody>>20)
 		}
+	}
+	c.PurgeFrom = parsePrefixes("cache.purge_from", s.Cache.PurgeFrom, report)
+	if len(c.PurgeFrom) > 0 && c.Catalogue != edge.None {
+		report("cache.purge_from", "requires catalogue: none; remove it and use edge purge, or POST /purge on admin.listen")
 	}
 	c.IgnoreQuery = s.Cache.IgnoreQuery
 	for i, pattern := range c.IgnoreQuery {

@@ -56,6 +56,7 @@ type Config struct {
 	OriginKeyFile   string
 	HTTP3           HTTP3
 	ProxyProtocol   []netip.Prefix
+	PurgeFrom       []netip.Prefix
 	TrustedProxies  []netip.Prefix
 	AccessLog       bool
 	AccessLogFile   string // empty means standard output

@@ -44,6 +44,7 @@ type document struct {
 		Memcached   []string `yaml:"memcached"`
 		MaxObject   string   `yaml:"max_object"`
 		IgnoreQuery []string `yaml:"ignore_query"`
+		PurgeFrom   []string `yaml:"purge_from"`
 
 		Shield        bool   `yaml:"shield"`
 		ShieldDetour  string `yaml:"shield_detour"`
@@ -119,6 +120,7 @@ func (s *document) all() []setting {
 		{"cache.memcached", &s.Cache.Memcached, false, "memcached servers, each host:port or a Unix socket path"},
 		{"cache.max_object", &s.Cache.MaxObject, false, "size of the largest body to store; default and maximum 16MiB"},
 		{"cache.ignore_query", &s.Cache.IgnoreQuery, false, "query parameters to remove from requests, like fbclid,utm_*"},
+		{"cache.purge_from", &s.Cache.PurgeFrom, false, "networks that may send PURGE requests, with catalogue none"},
 		{"cache.shield", &s.Cache.Shield, false, "send misses through the region nearest to the origin; default true"},
 		{"cache.shield_detour", &s.Cache.ShieldDetour, false, "delay that this may add to a miss; default 50ms"},
 		{"cache.warm_time", &s.Cache.WarmTime, false, "time to copy other nodes' entries at start; default 10s, 0 disables it"},

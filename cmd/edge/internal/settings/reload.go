@@ -13,7 +13,7 @@ import (
 var reloadable = []string{
 	"access_log", "access_log_file", "access_log_format",
 	"origins", "timeouts", "trusted_proxies", "listen.dns.limit",
-	"cache.memory", "cache.max_object", "cache.ignore_query",
+	"cache.memory", "cache.max_object", "cache.ignore_query", "cache.purge_from",
 }
 
 // Reloadable reports whether a running node can apply a change of the setting.

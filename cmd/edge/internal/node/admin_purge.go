@@ -1,0 +1,16 @@
+package node
+
+import (
+	"net/http"
+
+	"mirrornet/pkg/purge"
+)
+
+// adminPurge executes and logs a purge from the admin listener.
+func (n *node) adminPurge(r *http.Request, request purge.Request) (purge.Receipt, error) {
+	receipt, err := n.edge.Purge(r.Context(), request)
+	if err == nil {
+		purge.Audit(n.logger, r.RemoteAddr, "admin", request, receipt)
+	}
+	return receipt, err
+}
