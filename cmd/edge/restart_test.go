@@ -68,8 +68,12 @@ func TestHandoverKeepsClientsAndState(t *testing.T) {
 	r.check(contains(r.command("members"), "europe-1"))
 	r.check(contains(r.command("regions"), "new disks"))
 
-	r.europe.stop() // now only the handover can supply the drain
+	r.europe.stop() // now only the handover can supply the drain and the cache
+	r.check(contains(r.get(r.config.HTTP, "/kept"), "hello"))
 	r.restartCommand(0, "restarted")
+	kept, err := r.client(false, false).Get("http://" + r.config.HTTP + "/kept")
+	r.check(expectHello(kept, err))
+	r.check(contains(kept.Header.Get("Cache-Status"), "asia-1; hit"))
 	r.check(contains(r.command("regions"), "new disks"))
 	r.finishDownload()
 	for _, response := range downloads {

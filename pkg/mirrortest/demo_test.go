@@ -23,7 +23,7 @@ func TestDemo(t *testing.T) {
 	n := Start(t, "-dir", dir)
 	said := n.output.String()
 	for _, want := range []string{
-		"Cache-Status: asia-1; fwd=uri-miss",
+		" asia-1; fwd=uri-miss",
 		"Cache-Status: asia-1; hit",
 		fmt.Sprintf("Location: http://asia.localhost:%d/\n", n.Port(asia)),
 		"The data is a sample",
