@@ -62,7 +62,7 @@ func (s *sink) Write(b []byte) (int, error) { return len(b), nil }
 
 func (s *sink) WriteHeader(int) {}
 
-func benchEdge(b *testing.B, change ...func(*edge.Config)) *setup {
+func benchEdge(b testing.TB, change ...func(*edge.Config)) *setup {
 	origin := cannedOrigin(b)
 	all := append([]func(*edge.Config){func(c *edge.Config) {
 		c.Catalogue, c.TrustedProxies = edge.None, []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"mirrornet/pkg/edge/internal/topology"
@@ -26,6 +27,9 @@ type responder struct {
 	stop     context.CancelFunc
 }
 
+// extraHeaders holds empty maps for setCacheHeaders.
+var extraHeaders = sync.Pool{New: func() any { return http.Header{} }}
+
 // write sends a response from the cache.
 func (rs *responder) write(w http.ResponseWriter, r *http.Request, x *exchange, p *plan, res httpcache.Result) {
 	f := res.Response
@@ -33,7 +37,9 @@ func (rs *responder) write(w http.ResponseWriter, r *http.Request, x *exchange, 
 		return
 	}
 	now := rs.Now()
-	extra := make(http.Header, 12)
+	extra := extraHeaders.Get().(http.Header)
+	defer extraHeaders.Put(extra)
+	defer clear(extra)
 	rs.setCacheHeaders(extra, w, r, x, res, now)
 	if f.Stream != nil {
 		rs.stream(w, r, res, extra)
