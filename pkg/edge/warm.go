@@ -23,6 +23,8 @@ const (
 	// bytesPerKey is the cache size for which one key's use is counted, up to maxCountedKeys.
 	bytesPerKey    = 2 << 10
 	maxCountedKeys = 1 << 20
+	// localBandwidth keeps a handover short, because both processes share the gossip socket until it ends.
+	localBandwidth = 1 << 40
 )
 
 // WarmStart configures how a starting node copies the most used entries of other nodes.
@@ -52,7 +54,7 @@ func (w *warmer) watchUse(e *Edge, s store.Store) store.Store {
 	}
 	w.Bandwidth, w.Bytes = cmp.Or(w.Bandwidth, 16<<20), cmp.Or(w.Bytes, 192<<20)
 	if w.Keys == nil {
-		w.Keys = func() [][]byte { return nil }
+		w.Keys = noKeys
 	}
 	e.aliases.usage = warm.NewUsage(int(min(w.Bytes/bytesPerKey, maxCountedKeys)))
 	w.server = warm.Server{Usage: e.aliases.usage, Token: rand.Text(), Keys: w.Keys, Bandwidth: w.Bandwidth, Now: e.Now,
@@ -74,7 +76,14 @@ func (e *Edge) Warming() bool { return e.warmer.pending.Load() }
 
 // OfferCache returns the handler and the token for a successor's [Predecessor]. If there is nothing to copy, the token
 // is empty.
-func (e *Edge) OfferCache() (h http.Handler, token string) { return &e.warmer.server, e.warmer.token() }
+func (e *Edge) OfferCache() (h http.Handler, token string) {
+	s := &e.warmer.server
+	return &warm.Server{Usage: s.Usage, Token: s.Token, Keys: noKeys, Bandwidth: localBandwidth, Now: s.Now,
+		Export: s.Export}, e.warmer.token()
+}
+
+// noKeys replaces the gossip keys in a handover, where the key file may have changed. The token suffices on loopback.
+func noKeys() [][]byte { return nil }
 
 // WarmUp copies the most used entries of the predecessor, else of the siblings, else of the parent or another region.
 // old may be nil. Call it once, after the node has joined the network. A failure only leaves the cache colder.
@@ -89,13 +98,13 @@ func (e *Edge) WarmUp(ctx context.Context, old *Predecessor) {
 	if old != nil {
 		base, err := url.Parse(old.URL)
 		done = err == nil && job.pull(ctx, topology.Donor{Source: fetch.Source{Name: "predecessor", URL: base},
-			Region: e.Region, Token: old.Token})
+			Region: e.Region, Token: old.Token}, localBandwidth, noKeys())
 	}
 	if !done {
 		donors := e.topology.Snapshot().Donors()
 		for _, d := range donors[:min(len(donors), maxDonors)] {
 			if !done || d.Region == e.Region { // each sibling owns other keys
-				done = job.pull(ctx, d) || done
+				done = job.pull(ctx, d, e.warmer.Bandwidth, e.warmer.Keys()) || done
 			}
 		}
 	}
@@ -115,9 +124,9 @@ type warmJob struct {
 }
 
 // pull reports whether the donor sent a complete stream that was not empty.
-func (j *warmJob) pull(ctx context.Context, d topology.Donor) bool {
+func (j *warmJob) pull(ctx context.Context, d topology.Donor, bandwidth int64, keys [][]byte) bool {
 	e, w, received := j.edge, &j.edge.warmer, false
-	limits := warm.Limits{Time: time.Until(j.end), Bandwidth: w.Bandwidth, Bytes: j.room}
+	limits := warm.Limits{Time: time.Until(j.end), Bandwidth: bandwidth, Bytes: j.room}
 	if limits.Time < w.Time/8 || j.room < w.Bytes/8 || ctx.Err() != nil {
 		return false // a short stream would only repeat the hottest entries
 	}
@@ -132,7 +141,7 @@ func (j *warmJob) pull(ctx context.Context, d topology.Donor) bool {
 			e.Metrics.Warmed(size)
 		}
 	}
-	err := warm.Pull{Limits: limits, URL: d.URL.String(), Host: d.Host, Token: d.Token, Keys: w.Keys(), Now: e.Now,
+	err := warm.Pull{Limits: limits, URL: d.URL.String(), Host: d.Host, Token: d.Token, Keys: keys, Now: e.Now,
 		Transport: e.fetcher.Transport(), Receive: receive}.Run(ctx)
 	if err != nil && ctx.Err() == nil {
 		e.Logger.Warn("copying a node's cache ended early", "from", d.Name, "error", err)
