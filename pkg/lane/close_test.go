@@ -80,7 +80,7 @@ func (s *server) busy(t *testing.T, n int) (list []*client) {
 	s.warm(t, "/a")
 	for i := range n {
 		c := s.dial(t)
-		c.SetReadBuffer(32 << 10)
+		c.tcp.SetReadBuffer(32 << 10)
 		c.get("/a")
 		if i%2 == 1 { // idle, not new, to net/http
 			c.get("/a", "Cookie: a=b")
@@ -180,7 +180,7 @@ func TestSlowReader(t *testing.T) {
 	for range stuck {
 		select {
 		case n := <-cut:
-			if took := time.Since(start); took < timeout || n <= 0 {
+			if took := time.Since(start); took < timeout || n <= 0 && !s.secure {
 				t.Errorf("given up after %v and %d bytes", took, n)
 			}
 		case <-time.After(testTimeout):

@@ -102,7 +102,7 @@ func TestSizes(t *testing.T) {
 		s.hits.Store(0)
 		c := s.dial(t)
 		const n = 50
-		go io.WriteString(c.TCPConn, strings.Repeat(get(target), n))
+		go io.WriteString(c.stream, strings.Repeat(get(target), n))
 		for range n {
 			if _, got := c.answer("GET"); got != want {
 				t.Fatalf("%s: %d bytes, want %d", target, len(got), len(want))

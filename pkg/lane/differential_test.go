@@ -25,22 +25,23 @@ func (s *server) exchange(t testing.TB, pieces ...string) (got []byte, reset boo
 	}
 	defer nc.Close()
 	nc.SetDeadline(time.Now().Add(testTimeout))
+	stream := s.stream(t, nc)
 	done := make(chan error, 1)
 	var b bytes.Buffer
 	go func() {
-		_, err := io.Copy(&b, nc)
+		_, err := io.Copy(&b, stream)
 		done <- err
 	}()
 	var werr error
 	for i, p := range pieces {
-		if _, werr = io.WriteString(nc, p); werr != nil {
+		if _, werr = io.WriteString(stream, p); werr != nil {
 			break
 		}
 		if i < len(pieces)-1 {
 			s.taken(nc.LocalAddr().String())
 		}
 	}
-	nc.(*net.TCPConn).CloseWrite()
+	stream.CloseWrite()
 	err = <-done
 	if e, ok := err.(net.Error); ok && e.Timeout() {
 		t.Fatalf("no EOF after %q: %q", pieces, b.String())

@@ -1,6 +1,6 @@
-// Package lane is a fast path that serves cache hits below an unmodified net/http. It works on cleartext HTTP/1.1 over
-// TCP. If a request matches one that was served before, the lane writes the response from inside the connection's Read.
-// All other requests reach net/http byte for byte.
+// Package lane is a fast path that serves cache hits below an unmodified net/http. It works on HTTP/1.1 over TCP
+// ([Wrap]) and TLS ([WrapTLS]); package h2 adds HTTP/2. If a request matches one that was served before, the lane
+// writes the response from inside the connection's Read. All other requests reach net/http byte for byte.
 //
 // The lane only repeats decisions that the handler made. The handler puts an [Alias] into the [Table], consisting of a
 // request key ([AppendKey]) and the response bytes. An alias is valid for one class of clients and one generation,
@@ -9,11 +9,15 @@
 // # Eligible requests
 //
 // The lane serves HTTP/1.1 GET and HEAD requests in origin-form that have one Host and fit net/http's 4 kB read buffer.
-// Every header line must be "name: value" followed by CRLF. fieldOf sorts headers into three kinds:
+// Every header line must be "name: value" followed by CRLF. fieldOf sorts headers into four kinds:
 //   - Deciding headers are part of the key, with their exact value. They must not be repeated.
 //   - Harmless headers are skipped. A response that varies on one (RFC 9111 §4.1) must not become an alias; see
 //     [Decides].
-//   - Any other header, or any Connection other than keep-alive, sends the request to net/http.
+//   - Excluded headers, or any Connection other than keep-alive, send the request to net/http. They include
+//     credentials, cache directives, trace context and the headers of proxies.
+//   - For Cookie and for unknown headers, only their presence is part of the key; see [AppendSharedKey].
+//
+// The key also holds the scheme and the protocol, so an alias crosses neither.
 //
 // # Interaction with net/http
 //
@@ -29,6 +33,7 @@
 //   - After StateIdle there is exactly one SetReadDeadline before the wait for the next request, and one more before
 //     the head is read.
 //   - Timeouts, EOF and net.OpErrors with Op "read" do not cause a 400.
+//   - A ConnectionState method is called before the first deadline is set, and its result becomes Request.TLS.
 //
 // There is one known difference from plain net/http. After a POST, net/http tolerates empty lines before the next
 // request. Requests served by the lane do not end this tolerance, which RFC 9112 §2.2 recommends anyway.
@@ -47,5 +52,6 @@
 // Close lets a response in progress finish, because net/http considers the connection idle and Shutdown may close it at
 // any time. To abort such responses after Server.Close, call [Listener.Drain] with a canceled context.
 //
-// If-None-Match is a deciding header. A 304 has its own alias, so the lane never compares entity tags.
+// If-None-Match and Range are deciding headers. A 304 or 206 has its own alias, so the lane never compares entity tags
+// or cuts a body.
 package lane

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +12,7 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"slices"
 	"sort"
 	"strconv"
 	"strings"
@@ -66,7 +68,11 @@ func (s *site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			"X-Requested-With", "If-None-Match", "If-Modified-Since", "If-Range", "Range", "Te"}[f]
 		fmt.Fprintf(&b, "%s %q\n", name, r.Header.Values(name))
 	}
-	fmt.Fprintf(&b, "%s %s %q %q\n", r.Host, r.RequestURI, r.Header.Values("Cookie"), r.Header.Values("Range"))
+	fmt.Fprintln(&b, r.Host, r.RequestURI, r.Proto, r.TLS != nil, r.Header.Get("Cookie") != "", steers(r),
+		r.Header["X-Api-Key"])
+	for _, name := range varyOf(r) {
+		fmt.Fprintf(&b, "%q\n", r.Header.Values(name))
+	}
 	if n, err := strconv.Atoi(strings.TrimPrefix(r.URL.Path, "/size/")); err == nil && n <= 4<<20 {
 		b.Write(bytes.Repeat([]byte("0123456789abcdef"), n/16))
 	}
@@ -119,15 +125,29 @@ func (s *site) redirect(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// varyOf returns the headers that the response echoes: X-A for /shared/X-A, and Cookie outside /shared/.
+func varyOf(r *http.Request) []string {
+	if name, ok := strings.CutPrefix(r.URL.Path, "/shared/"); ok {
+		return strings.Fields(name)
+	}
+	return []string{"Cookie"}
+}
+
+func steers(r *http.Request) bool {
+	return slices.ContainsFunc(r.Header["Cookie"], func(c string) bool { return strings.Contains(c, "own") })
+}
+
 func (s *site) leave(r *http.Request, status int, h http.Header, body []byte) {
-	key, ok := AppendKey(nil, r)
-	if !ok {
+	key, ok := AppendSharedKey(nil, r, varyOf(r))
+	if !ok || steers(r) {
 		return
 	}
 	if r.Method == http.MethodHead {
 		body = nil
 	}
-	s.table.Put(newAlias(key, s.generation.Load(), status, h, body))
+	a := newAlias(key, s.generation.Load(), status, h, body)
+	a.Cookie = func(value []byte) bool { return !bytes.Contains(value, []byte("own")) }
+	s.table.Put(a)
 }
 
 // long stores a response with a long body under /long.
@@ -135,6 +155,9 @@ func (s *server) long(n int) string {
 	body := bytes.Repeat([]byte("0123456789abcdef"), n/16)
 	h := http.Header{"Age": {"7"}, "Cache-Status": {"test; hit; ttl=93"}, "Content-Length": {strconv.Itoa(len(body))}}
 	r := &http.Request{Method: "GET", Host: "test", RequestURI: "/long", ProtoMajor: 1, ProtoMinor: 1}
+	if s.secure {
+		r.TLS = new(tls.ConnectionState)
+	}
 	key, _ := AppendKey(nil, r)
 	s.table.Put(newAlias(key, s.generation.Load(), 200, h, body))
 	return string(body)
@@ -167,15 +190,17 @@ func newAlias(key []byte, generation uint64, status int, h http.Header, body []b
 // server is a site behind a lane, or behind net/http alone.
 type server struct {
 	*site
-	http *http.Server
-	lane *Listener
-	addr string
-	hits atomic.Int64
-	sent atomic.Int64 // body bytes reported to Hit
-	done chan struct{}
+	http   *http.Server
+	lane   *Listener
+	addr   string
+	secure bool
+	hits   atomic.Int64
+	sent   atomic.Int64 // body bytes reported to Hit
+	done   chan struct{}
 }
 
-// serve starts a server; setup may change the server and the lane's Config.
+// serve starts a server; setup may change the server and the lane's Config. If the test's name contains
+// OverTLS, the server and its clients use TLS.
 func serve(t testing.TB, withLane bool, setup func(*http.Server, *Config)) *server {
 	t.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
@@ -187,15 +212,21 @@ func serve(t testing.TB, withLane bool, setup func(*http.Server, *Config)) *serv
 	s.http = &http.Server{Handler: s.site, ErrorLog: log.New(io.Discard, "", 0)}
 	c := Config{Table: NewTable(64 << 20), Generation: new(atomic.Uint64), Now: func() time.Time { return epoch },
 		Hit: func(_ netip.AddrPort, _ *Alias, _ []byte, n int64) { s.hits.Add(1); s.sent.Add(n) }}
+	wrap := Wrap
+	if s.secure = strings.Contains(t.Name(), "OverTLS"); s.secure {
+		wrap, s.http.TLSConfig = WrapTLS, serverTLS()
+	}
 	if setup != nil {
 		setup(s.http, &c)
 	}
 	if withLane {
 		s.table, s.generation = c.Table, c.Generation
-		if s.lane, err = Wrap(ln, s.http, c); err != nil {
+		if s.lane, err = wrap(ln, s.http, c); err != nil {
 			t.Fatal(err)
 		}
 		ln = s.lane
+	} else if s.secure {
+		ln = tls.NewListener(ln, s.http.TLSConfig)
 	}
 	go func() {
 		defer close(s.done)
@@ -226,7 +257,8 @@ func (s *server) dial(t testing.TB) *client {
 	}
 	t.Cleanup(func() { nc.Close() })
 	nc.SetDeadline(time.Now().Add(testTimeout))
-	return newClient(t, nc.(*net.TCPConn))
+	stream := s.stream(t, nc)
+	return &client{stream, nc.(*net.TCPConn), t, bufio.NewReader(stream)}
 }
 
 // until polls.
@@ -248,16 +280,15 @@ func get(target string, fields ...string) string {
 
 // client is a connection with a buffered reader.
 type client struct {
-	*net.TCPConn
-	t testing.TB
-	r *bufio.Reader
+	stream
+	tcp *net.TCPConn
+	t   testing.TB
+	r   *bufio.Reader
 }
-
-func newClient(t testing.TB, nc *net.TCPConn) *client { return &client{nc, t, bufio.NewReader(nc)} }
 
 func (c *client) send(b string) {
 	c.t.Helper()
-	if _, err := io.WriteString(c.TCPConn, b); err != nil {
+	if _, err := io.WriteString(c.stream, b); err != nil {
 		c.t.Fatal(err)
 	}
 }

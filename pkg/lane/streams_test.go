@@ -85,5 +85,26 @@ func streams() []string {
 		"GET /" + strings.Repeat("t", 6000), get("/a", strings.TrimSuffix(strings.Repeat("DNT: 1\r\n", 600), "\r\n")) + a,
 		strings.Repeat(a, 200), strings.Repeat(a+get("/b", "Cookie: c=d"), 30), strings.Repeat(head, 130),
 	}
+	return append(list, sharedStreams()...)
+}
+
+// sharedStreams are pairs of requests that differ in cookies or unknown headers.
+func sharedStreams() (list []string) {
+	for _, target := range []string{"/shared/", "/shared/Cookie", "/shared/x-id"} {
+		for _, pair := range [][2]string{
+			{"Cookie: a=1", "Cookie: a=2"}, {"Cookie: a=1", "Cookie: own"}, {"Cookie: a=1", "Cookie: a=1\r\nCookie: own"},
+			{"X-Id: 1", "x-id: 2"}, {"X-Other: 1", "X-Id: 3\r\nX-Id: 4"},
+		} {
+			list = append(list, get(target, pair[0])+get(target, pair[1])+get(target))
+		}
+	}
+	hit := get("/shared/", "X-Id: 1")
+	for _, line := range []string{
+		"X-Api-Key: 1", "Content-Length: 5", "content-length: 0", "Transfer-Encoding: chunked", "Transfer_Encoding: chunked",
+		"X-Id : 1", "X-Id: 1\nContent-Length: 5", "X-Id: 1\rContent-Length: 5", " Content-Length: 5", "X-Id: \x00",
+		"Trailer: Content-Length", "Expect: x", "Connection: X-Id", "TE: trailers", "Cookie:", "Range: bytes=1-2",
+	} {
+		list = append(list, hit+get("/shared/", "X-Id: 1", line)+"0\r\n\r\n"+hit)
+	}
 	return list
 }

@@ -321,7 +321,7 @@ func TestNoAlloc(t *testing.T) {
 		exchange := func() {
 			c.Write(request)
 			for n := 0; n < length; {
-				m, err := c.TCPConn.Read(buf[n:])
+				m, err := c.stream.Read(buf[n:])
 				if err != nil {
 					t.Fatal(err)
 				}

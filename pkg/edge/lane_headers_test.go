@@ -1,0 +1,76 @@
+package edge_test
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"mirrornet/pkg/edge"
+)
+
+// Each # becomes a number that differs in each request.
+var clientHeaders = map[string]string{
+	"curl": "User-Agent: curl/7.88.1|Accept: */*|Content-type:application/json",
+	"requests": "User-Agent: python-requests/2.32.3|Accept-Encoding: gzip, deflate, br|Accept: */*|" +
+		"Connection: keep-alive|Content-Type: application/json|X-Request-Id: #",
+	"httr": "User-Agent: libcurl/7.88.1 r-curl/5.0.0 httr/1.4.7|Accept-Encoding: deflate, gzip, br, zstd|" +
+		"Accept: application/json, text/xml, application/xml, */*|Content-Type: application/json",
+	"Chromium": `Connection: keep-alive|sec-ch-ua-platform: "Linux"|User-Agent: Mozilla/5.0 Chrome/140.0.0.0|` +
+		`sec-ch-ua: "Chromium";v="140"|sec-ch-ua-mobile: ?0|Accept: */*|Origin: https://a.test|` +
+		"Sec-Fetch-Site: cross-site|Sec-Fetch-Mode: cors|Sec-Fetch-Dest: empty|Sec-Fetch-Storage-Access: active|" +
+		"Referer: https://a.test/#|Accept-Encoding: gzip, deflate, br, zstd|Accept-Language: en-US,en;q=0.9|Cookie: _ga=#",
+	"Firefox": "User-Agent: Mozilla/5.0 Firefox/140.0|Accept: */*|Accept-Language: en-US,en;q=0.5|" +
+		"Accept-Encoding: gzip, deflate, br, zstd|Alt-Used: europe.test|Connection: keep-alive|Cookie: theme=dark; id=#|" +
+		"Sec-Fetch-Dest: empty|Sec-Fetch-Mode: cors|Sec-Fetch-Site: same-origin|Priority: u=4|TE: trailers",
+}
+
+func TestLaneServesRealClients(t *testing.T) {
+	l := newLaneEdge(t)
+	for name, lines := range clientHeaders {
+		var a answer
+		for i := 0; i < 50 && !a.lane; i++ {
+			a = l.client("127.0.0.1").request("GET", "/thing/x",
+				strings.Split(strings.ReplaceAll(lines, "#", fmt.Sprint(i)), "|")...)
+		}
+		if !a.lane || a.status != http.StatusOK {
+			t.Errorf("%s: status %d, lane %t", name, a.status, a.lane)
+		}
+	}
+}
+
+// After requests with the first header, one with the second must not use an alias.
+func TestLaneKeepsClientsApart(t *testing.T) {
+	const fresh, heuristic = "Cache-Control: max-age=60", "Last-Modified: Mon, 02 Jan 2006 15:04:05 GMT"
+	for _, k := range []struct{ lifetime, vary, first, second string }{
+		{fresh, "Cookie", "Cookie: id=1", "Cookie: id=2"},
+		{fresh, "Cookie", "Cookie: mirror_note=a", "Cookie: id=2"},
+		{fresh, "Cookie", "X-Id: 1", "X-Id: 1\r\nCookie: id=2"},
+		{fresh, "x-variant", "X-Variant: 1", "X-Variant: 2"},
+		{fresh, "X-Variant", "X-Id: 1", "X-Variant: 2"},
+		{fresh, "Accept", "Cookie: id=1", "Cookie: id=1; redirect_mirror=to-asia"},
+		{fresh, "Accept", "X-Id: 1", "X-Forwarded-For: 133.39.1.1"},
+		{fresh, "Accept", "X-Id: 1", "Traceparent: 00-1-1-00"},
+		{fresh, "Accept", "X-Id: 1", "Mirror-Prefer: europe"},
+		{fresh, "Accept", "Range: bytes=0-1", "Range: bytes=0-2"},
+		{heuristic, "Accept", "X-Id: 1", "X-Session-Id: 2"},
+		{heuristic, "Accept", "DNT: 1", "Cookie: id=2"},
+		{heuristic, "Accept", "Cookie: mirror_note=a", "Cookie: id=2"},
+	} {
+		l := newLaneEdge(t, func(c *edge.Config) { c.Catalogue = edge.None })
+		l.origin.set(func(w http.ResponseWriter, r *http.Request) {
+			name, value, _ := strings.Cut(k.lifetime, ": ")
+			w.Header().Set(name, value)
+			w.Header().Set("Vary", k.vary)
+			fmt.Fprint(w, "text")
+		})
+		c := l.client("127.0.0.1")
+		c.request("GET", "/x")
+		for range 4 {
+			c.request("GET", "/x", k.first)
+		}
+		if l.client("127.0.0.1").request("GET", "/x", k.second).lane {
+			t.Errorf("%+v: served by the lane", k)
+		}
+	}
+}

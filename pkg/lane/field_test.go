@@ -1,0 +1,69 @@
+package lane
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// headerUse matches a header lookup by name, any string that looks like a header name with a hyphen, and the methods of
+// http.Request that read a skipped header.
+var headerUse = regexp.MustCompile(`(?:(?:Header|\bh)\.(?:Get|Values)\()"([\w-]+)"|(?:Get\(|Values\(|\[)"([A-Z][\w-]*)"|` +
+	`"([A-Z][A-Za-z]*(?:-[A-Z]\w*)+)"|\.(UserAgent|Referer|Cookies?|CookiesNamed)\(`)
+
+var projectImport = regexp.MustCompile(`"mirrornet/(pkg/[\w/]+)"`)
+
+// responseHeaders are never read from a request.
+var responseHeaders = strings.Fields(`RESP`)
+
+// reviewedUses are the uses of skipped request headers that cannot change the response to a hit.
+var reviewedUses = map[string][]string{
+	// USES
+}
+
+// The lane skips harmless and unknown headers and the values of cookies. Code that starts to read one must be reviewed.
+func TestRequestPathReadsKnownHeaders(t *testing.T) {
+	packages, known := []string{"cmd/edge/internal/node", "pkg/edge"}, 0
+	for i := 0; i < len(packages); i++ {
+		files, _ := filepath.Glob("../../" + packages[i] + "/*.go")
+		for _, file := range slices.DeleteFunc(files, func(f string) bool { return strings.HasSuffix(f, "_test.go") }) {
+			source, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, m := range projectImport.FindAllStringSubmatch(string(source), -1) {
+				if i > 0 && !slices.Contains(packages, m[1]) { // the node's other imports do not handle API requests
+					packages = append(packages, m[1])
+				}
+			}
+			for _, name := range usedHeaders(string(source)) {
+				if f := fieldOf(name); f != unknown && f != harmless && f != cookies {
+					known++
+				} else if !slices.Contains(responseHeaders, name) && !slices.Contains(reviewedUses[name], packages[i]) {
+					t.Errorf("%s uses %s, which the lane skips; add it to fieldOf, responseHeaders or reviewedUses", file, name)
+				}
+			}
+		}
+	}
+	if known < 50 {
+		t.Errorf("found only %d uses of known headers in %q", known, packages)
+	}
+}
+
+func usedHeaders(source string) (names []string) {
+	methods := strings.NewReplacer("UserAgent", "User-Agent", "CookiesNamed", "Cookie", "Cookies", "Cookie")
+	for _, m := range headerUse.FindAllStringSubmatch(source, -1) {
+		names = append(names, m[1]+m[2]+m[3]+methods.Replace(m[4]))
+	}
+	return names
+}
+
+func TestParseDoesNotAllocate(t *testing.T) {
+	request, h := []byte(get("/a", "Cookie: a=b", "X-Request-Id: 7")), new(head[[]byte])
+	if n := testing.AllocsPerRun(10, func() { parse(h, request) }); n > 0 && !raceEnabled {
+		t.Errorf("%v allocations", n)
+	}
+}
