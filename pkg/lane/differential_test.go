@@ -125,7 +125,8 @@ func TestDifferential(t *testing.T) {
 
 func TestEverySplit(t *testing.T) {
 	p := newPair(t)
-	for i, s := range streams() {
+	all := streams()
+	for i, s := range all[:len(all)-len(sharedStreams())] { // TestRandom splits the others
 		if len(s) > 250 || testing.Short() && i%10 != 0 {
 			continue
 		}

@@ -11,21 +11,33 @@ import (
 
 // headerUse matches a header lookup by name, any string that looks like a header name with a hyphen, and the methods of
 // http.Request that read a skipped header.
-var headerUse = regexp.MustCompile(`(?:(?:Header|\bh)\.(?:Get|Values)\()"([\w-]+)"|(?:Get\(|Values\(|\[)"([A-Z][\w-]*)"|` +
+var headerUse = regexp.MustCompile(`(?:Header|\bh)\.(?:Get|Values)\("([\w-]+)"|(?:Get\(|Values\(|\[)"([A-Z][\w-]*)"|` +
 	`"([A-Z][A-Za-z]*(?:-[A-Z]\w*)+)"|\.(UserAgent|Referer|Cookies?|CookiesNamed)\(`)
 
 var projectImport = regexp.MustCompile(`"mirrornet/(pkg/[\w/]+)"`)
 
 // responseHeaders are never read from a request.
-var responseHeaders = strings.Fields(`RESP`)
+var responseHeaders = strings.Fields(`Accept-Ranges Age Alt-Svc Cache-Status Cache-Tag Cdn-Cache-Control Date ETag Etag
+	Ensembl-Data Ensembl-Release Expires Last-Modified Link Location Referrer-Policy Repr-Digest Retry-After Server-Timing
+	Surrogate-Control Timing-Allow-Origin Vary X-Content-Type-Options X-Frame-Options X-Rate-Limit X-Ratelimit X-Runtime`)
 
 // reviewedUses are the uses of skipped request headers that cannot change the response to a hit.
 var reviewedUses = map[string][]string{
-	// USES
+	"Accept-Charset": {"pkg/rfc9111"},                                    // only if Vary names it
+	"Cookie":         {"pkg/edge", "pkg/internal/httpcache", "pkg/lane"}, // its presence, and Alias.Cookie
+
+	// For logs, traces and the node's own requests.
+	"Referer":    {"pkg/edge"},
+	"User-Agent": {"pkg/edge", "pkg/edge/internal/warm", "pkg/fetch", "pkg/health", "pkg/rfc9111", "pkg/tracing"},
+
+	// Removed from forwarded requests.
+	"X-Http-Method-Override": {"pkg/edge"}, "X-Original-Url": {"pkg/edge"}, "X-Real-Ip": {"pkg/edge"},
+	"X-Rewrite-Url": {"pkg/edge"},
 }
 
 // The lane skips harmless and unknown headers and the values of cookies. Code that starts to read one must be reviewed.
 func TestRequestPathReadsKnownHeaders(t *testing.T) {
+	t.Parallel()
 	packages, known := []string{"cmd/edge/internal/node", "pkg/edge"}, 0
 	for i := 0; i < len(packages); i++ {
 		files, _ := filepath.Glob("../../" + packages[i] + "/*.go")

@@ -63,11 +63,12 @@ func dialTCP(t *testing.T, addr string) *client { return (&server{addr: addr}).d
 
 // The cleartext tests also pass over TLS; see serve.
 func TestOverTLS(t *testing.T) {
-	t.Run("Differential", TestDifferential)
+	t.Parallel()
 	t.Run("DrainTimeout", TestDrainTimeout)
 	if testing.Short() {
 		return
 	}
+	t.Run("Differential", TestDifferential)
 	t.Run("Random", TestRandom)
 	t.Run("ShutdownFinishesResponses", TestShutdownFinishesResponses)
 	t.Run("SlowReader", TestSlowReader)

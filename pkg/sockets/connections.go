@@ -102,7 +102,7 @@ func (cs *Connections) Drain(ctx context.Context, grace time.Duration) error {
 func (cs *Connections) drain(ctx context.Context, grace time.Duration, selected func(*connection) bool) error {
 	tick := time.NewTicker(pollEvery)
 	defer tick.Stop()
-	for {
+	for confirming := false; ; {
 		open, now := false, time.Now()
 		for c := range cs.each {
 			if !selected(c) {
@@ -115,8 +115,12 @@ func (cs *Connections) drain(ctx context.Context, grace time.Duration, selected 
 			}
 			c.closeIdle(now, grace)
 		}
-		if !open {
+		if !open && confirming {
 			return nil
+		}
+		// One pass can miss a connection that replaces another, as after a TLS handshake that selects HTTP/2.
+		if confirming = !open; confirming {
+			continue
 		}
 		select {
 		case <-tick.C:
