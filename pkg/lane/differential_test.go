@@ -69,7 +69,7 @@ func (s *server) taken(client string) {
 		return
 	}
 	for range 300 {
-		taken := s.lane.each(func(c *conn) bool { return c.client.String() == client && unread(c.TCPConn) == 0 })
+		taken := s.lane.each(func(c *conn) bool { return c.RemoteAddr().String() == client && unread(c.TCPConn) == 0 })
 		if taken {
 			return
 		}

@@ -19,7 +19,8 @@ var projectImport = regexp.MustCompile(`"mirrornet/(pkg/[\w/]+)"`)
 // responseHeaders are never read from a request.
 var responseHeaders = strings.Fields(`Accept-Ranges Age Alt-Svc Cache-Status Cache-Tag Cdn-Cache-Control Date ETag Etag
 	Ensembl-Data Ensembl-Release Expires Last-Modified Link Location Referrer-Policy Repr-Digest Retry-After Server-Timing
-	Surrogate-Control Timing-Allow-Origin Vary X-Content-Type-Options X-Frame-Options X-Rate-Limit X-Ratelimit X-Runtime`)
+	Surrogate-Control Timing-Allow-Origin Vary X-Content-Type-Options X-Frame-Options X-Rate-Limit X-Ratelimit X-Runtime
+	Ensembl-Fingerprint`)
 
 // reviewedUses are the uses of skipped request headers that cannot change the response to a hit.
 var reviewedUses = map[string][]string{
@@ -37,6 +38,9 @@ var reviewedUses = map[string][]string{
 
 // The lane skips harmless and unknown headers and the values of cookies. Code that starts to read one must be reviewed.
 func TestRequestPathReadsKnownHeaders(t *testing.T) {
+	if raceEnabled {
+		t.Skip("reads only source files")
+	}
 	t.Parallel()
 	packages, known := []string{"cmd/edge/internal/node", "pkg/edge"}, 0
 	for i := 0; i < len(packages); i++ {
