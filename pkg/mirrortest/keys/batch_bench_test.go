@@ -1,0 +1,68 @@
+package keys
+
+import (
+	"bytes"
+	"io"
+	"math/rand/v2"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/origin"
+)
+
+// BenchmarkBatch compares 1,000 IDs, of which the edge has 950, with the other 50 alone. It reports median times over
+// loopback for each added round-trip time to the origin. "unsplit" is the same batch, forwarded and stored whole.
+func BenchmarkBatch(b *testing.B) {
+	g := sampleGenome(b)
+	h, ids := newBatchOrigin(b, origin.Config{Genome: g}), stableIDs(b, g, 1000)
+	rand.New(rand.NewPCG(1, 1)).Shuffle(len(ids), func(i, j int) { ids[i], ids[j] = ids[j], ids[i] })
+	for _, rtt := range []time.Duration{0, 20 * time.Millisecond, 80 * time.Millisecond} {
+		b.Run("rtt="+rtt.String(), func(b *testing.B) {
+			n, times := newBatchNetwork(b, h), map[string][]float64{}
+			n.replaceOrigin(func(w http.ResponseWriter, r *http.Request) {
+				time.Sleep(rtt)
+				h.ServeHTTP(w, r)
+			})
+			measure := func(name, target string, ids []string, sizes ...int) {
+				times[name] = append(times[name], n.timed(target, idList(ids...), sizes).Seconds()*1000)
+			}
+			for b.Loop() {
+				n.start(nil, "europe")
+				measure("950-cold", lookupID, ids[50:], 950)
+				measure("1000", lookupID, ids, 50)
+				measure("repeated", lookupID, ids)
+				n.start(nil, "europe")
+				measure("unsplit", lookupID+"?undeclared=1", ids, 1000)
+				measure("50-alone", lookupID, ids[:50], 50)
+			}
+			median := func(name string) float64 { return slices.Sorted(slices.Values(times[name]))[len(times[name])/2] }
+			for name := range times {
+				b.ReportMetric(median(name), "ms/"+name)
+			}
+			b.ReportMetric(median("1000")/median("50-alone"), "ratio")
+			b.ReportMetric(0, "ns/op")
+		})
+	}
+}
+
+// timed returns the duration of a POST to the first edge. It checks the body and the sizes of the origin's requests.
+func (n *batchNetwork) timed(target, text string, sizes []int) time.Duration {
+	want := call(n.origin, target, text).body.Bytes()
+	r, _ := http.NewRequest(http.MethodPost, n.urls[0]+target, strings.NewReader(text))
+	r.Header = http.Header{"Content-Type": {apispec.JSON}, "Accept-Encoding": {"identity"}}
+	got, began := bytes.NewBuffer(make([]byte, 0, 2*len(want))), time.Now()
+	resp, err := http.DefaultClient.Do(r)
+	must(n.t, err)
+	defer resp.Body.Close()
+	_, err = io.Copy(got, resp.Body)
+	took := time.Since(began)
+	must(n.t, err)
+	if seen := n.seen(); !bytes.Equal(got.Bytes(), want) || !slices.Equal(seen, sizes) {
+		n.t.Fatalf("origin requests %v, want %v; body %.200s, want %.200s", seen, sizes, got, want)
+	}
+	return took
+}

@@ -1,0 +1,180 @@
+package keys
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/origin"
+	"mirrornet/pkg/store"
+	"mirrornet/pkg/store/storetest"
+)
+
+const lookupID = "/lookup/id"
+
+func TestBatch(t *testing.T) {
+	g := sampleGenome(t)
+	h, ids := newBatchOrigin(t, origin.Config{Genome: g, Limits: ensembl.Limits{PostSequence: 30}}), stableIDs(t, g, 1000)
+	for name, check := range map[string]func(*batchNetwork, []string){
+		"950 of 1000": batchMostlyKnown, "GET": batchSharesWithGET, "whole": batchStaysWhole, "expiry": batchExpires,
+		"old origin": batchOfOldOrigin, "failures": batchFailures, "concurrent": batchCollapses,
+		"neighbours": batchUsesNeighbours, "memcached": batchInMemcached, "upstream": batchOfUpstream,
+		"release": batchDuringRelease, "long": batchTooLong,
+	} {
+		t.Run(name, func(t *testing.T) { check(newBatchNetwork(t, h).start(nil, "europe"), ids) })
+	}
+}
+
+func batchMostlyKnown(n *batchNetwork, ids []string) {
+	n.expect(lookupID, idList(ids[50:]...), "0 store + 0 peer + 950 origin", 950)
+	n.expect(lookupID, idList(ids...), "950 store + 0 peer + 50 origin", 50)
+	n.expect(lookupID, idList(ids...), "; hit")
+	metrics := call(n.edges[0].Metrics.Handler(), "/metrics", "").body.String()
+	for _, want := range []string{`source="store"} 950`, `source="origin"} 1000`} { // the repeated batch adds nothing
+		if !strings.Contains(metrics, want) {
+			n.t.Errorf("the metrics lack %s", want)
+		}
+	}
+}
+
+func batchSharesWithGET(n *batchNetwork, _ []string) {
+	for _, c := range []struct{ path, list, a, b string }{
+		{lookupID, "ids", "ENSG00000157764", "ENST00000288602"},
+		{"/lookup/symbol/human", "symbols", "BRAF", "brca2"},
+		{"/archive/id", "id", "ENST00000288602", "ENSG00000157764.13"},
+		{"/sequence/id", "ids", "ENSP00000288602", "ENST00000288602"},
+		{"/sequence/region/human", "regions", "7:100-200", "X:1000..1100:-1"},
+		{"/variation/human", "ids", "rs56116432", "COSM476"},
+		{"/vep/human/id", "ids", "rs56116432", "COSM476"},
+	} {
+		n.expect(c.path+"/"+c.a, "", "stored", 0)
+		n.expect(c.path, fmt.Sprintf(`{%q:[%q,"unknown",%q,%[2]q]}`, c.list, c.b, c.a), "fwd=partial", 2)
+		n.expect(c.path+"/"+c.b, "", "; hit")
+		n.expect(c.path, fmt.Sprintf(`{%q:["unknown",%q]}`, c.list, c.b), "; hit")
+		n.expect(c.path+"/unknown", "", "uri-miss", 0)
+	}
+	n.expect(lookupID, `{"ids":["ENSG00000157764"],"expand":true}`, "1 origin", 1)
+	n.expect(lookupID+"/ENSG00000157764?expand=1", "", "; hit")
+}
+
+func batchStaysWhole(n *batchNetwork, ids []string) {
+	const target = "/sequence/id?end=10"
+	n.expect(target, idList(ids[:30]...), "30 origin", 30)
+	n.expect(target, idList(slices.Repeat(ids[:1], 31)...), "fwd-status=400", 31)
+	n.expect(target, idList("unknown"), "fwd-status=404", 1)
+	n.expect(target, idList(ids[0], ""), "uri-miss", 2)
+	n.expect(target, `{"ids":[`, "fwd=method", 0)
+	n.expect(target, `{"ids":"x"}`, "fwd-status=400", 0)
+	for _, fields := range [][]string{{"Accept", "text/x-fasta"}, {"Accept", "text/xml"}, {"Cache-Control", "no-cache"}} {
+		n.compare(0, target, idList(ids[:2]...), fields...)
+		if seen := n.seen(); !slices.Equal(seen, []int{2}) {
+			n.t.Errorf("%v: origin requests %v, want one for both elements", fields, seen)
+		}
+	}
+}
+
+func batchTooLong(n *batchNetwork, _ []string) {
+	if testing.Short() {
+		n.t.Skip("long: transfers 40 MB")
+	}
+	const target = "/sequence/region/human"
+	list := `{"regions":["X:1-100"`
+	n.expect(target, list+"]}", "1 origin", 1)
+	for i := range 10 {
+		list += fmt.Sprintf(`,"X:%d-900000"`, i+1)
+	}
+	n.expect(target, list+"]}", "uri-miss", 10, 11)
+	n.expect(target, `{"regions":["X:1-900000"`+strings.Repeat(`,"X:1-900000"`, 10)+"]}", "uri-miss", 11, 11)
+}
+
+func batchExpires(n *batchNetwork, ids []string) {
+	n.expect(lookupID, idList(ids[0], "unknown"), "2 origin", 2)
+	n.ahead.Add(int64(20 * time.Hour))
+	n.expect(lookupID, idList(ids[0], "unknown"), "; hit")
+	n.expect(lookupID, idList(ids[0], ids[1], "unknown"), "1 store + 0 peer + 2 origin", 2)
+	n.ahead.Add(int64(5 * time.Hour))
+	n.expect(lookupID, idList(ids[0], ids[1], "unknown"), "ttl=-") // it expired with its oldest element
+	n.expect(lookupID, idList(ids[:2]...), "1 store + 0 peer + 1 origin", 1)
+}
+
+func batchOfOldOrigin(n *batchNetwork, ids []string) {
+	n.replaceOrigin(func(w http.ResponseWriter, r *http.Request) {
+		r.Header.Del(elements.Field)
+		n.origin.ServeHTTP(w, r)
+	})
+	n.expect(lookupID, idList(ids[:2]...), "stored", 2)
+	n.expect(lookupID+"/"+ids[0], "", "stored", 0)
+	n.expect(lookupID, idList(ids[:3]...), "stored", 2, 3)
+}
+
+func batchOfUpstream(n *batchNetwork, ids []string) {
+	n = newBatchNetwork(n.t, newBatchOrigin(n.t, origin.Config{Upstream: n.origin})).start(nil, "europe")
+	n.expect(lookupID+"/"+ids[0], "", "stored", 0)
+	n.expect(lookupID, idList(ids[:3]...), "stored", 3)
+}
+
+func batchDuringRelease(n *batchNetwork, ids []string) {
+	n.expect(lookupID, idList(ids[0]), "1 origin", 1)
+	defer n.origin.SetRelease(n.origin.Catalogue().Release)
+	must(n.t, n.origin.SetRelease("999"))
+	n.expect(lookupID, idList(ids[:3]...), "another release", 2, 3)
+	n.expect(lookupID+"/"+ids[1], "", "another release", 0)
+}
+
+func batchFailures(n *batchNetwork, ids []string) {
+	n.expect(lookupID, idList(ids[:3]...), "3 origin", 3)
+	n.ahead.Add(int64(72 * time.Hour))
+	for _, c := range []struct{ sent, want int }{{503, 503}, {429, 429}, {200, 502}} {
+		n.replaceOrigin(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Type", elements.MediaType)
+			w.WriteHeader(c.sent)
+			fmt.Fprint(w, "truncated")
+		})
+		n.expect(lookupID, idList(ids[:2]...), "+ 2 stale", 2)
+		if got := call(n.edges[0], lookupID, idList(ids[:4]...)); got.status != c.want {
+			n.t.Errorf("origin status %d and a missing element: status %d, want %d", c.sent, got.status, c.want)
+		}
+	}
+	n.replaceOrigin(nil)
+	n.expect(lookupID, idList(ids[:2]...), "2 origin", 2)
+}
+
+func batchCollapses(n *batchNetwork, ids []string) {
+	n.start(nil, "europe", "europe", "europe")
+	var wg sync.WaitGroup
+	for i := range 12 {
+		wg.Go(func() { n.compare(i%3, lookupID, idList(ids[:40]...)) })
+	}
+	wg.Wait()
+	if seen := n.seen(); !slices.Equal(seen, []int{40}) {
+		n.t.Errorf("origin requests %v, want one", seen)
+	}
+}
+
+func batchUsesNeighbours(n *batchNetwork, ids []string) {
+	n.start(nil, "europe", "europe", "europe", "near", "far")
+	for i, id := range ids[:12] {
+		n.compare(i%3, lookupID+"/"+id, "")
+	}
+	n.compare(3, lookupID, idList(ids[12:20]...))
+	n.compare(4, lookupID, idList(ids[20:23]...)) // too far away to be queried
+	n.expect(lookupID, idList(ids[:25]...), "+ 5 origin", 5)
+}
+
+func batchInMemcached(n *batchNetwork, ids []string) {
+	if testing.Short() {
+		n.t.Skip("long: starts memcached")
+	}
+	daemon := storetest.Memcached(n.t)
+	m, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{daemon.Socket}, Timeout: 10 * time.Second})
+	must(n.t, err)
+	batchMostlyKnown(n.start(m, "europe"), ids)
+	daemon.Kill()
+	n.expect(lookupID, idList(ids...), "1000 origin", 1000)
+}
