@@ -73,7 +73,7 @@ live: status
 history: observe region writefile
 admin: drain purge textfile github.com/go-chi/chi/v5
 dashboard/...: apispec geo history region snippet status
-edge/internal/assemble: apispec cachekey fetch internal/elements internal/httpcache rfc9111 store
+edge/internal/assemble: apispec cachekey fetch internal/elements internal/httpcache purge rfc9111 store
 edge/internal/catalogue: apispec cachekey fetch status writefile
 edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status
 edge/internal/warm: internal/signature store golang.org/x/time

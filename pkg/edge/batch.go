@@ -155,7 +155,8 @@ func (srv *apiServer) serveElements(w http.ResponseWriter, r *http.Request, x *e
 		p.noteSplit(a.Split)
 		f := p.batch.describe(&httpcache.Response{Fwd: "uri-miss"})
 		x.outcome.Cache = cmp.Or(f.Fwd, "hit")
-		w.Header().Set("Cache-Status", rfc9111.CacheStatus{Cache: srv.Node, Hit: f.Hit, Fwd: f.Fwd, Detail: f.Detail}.String())
+		w.Header().Set("Cache-Status", rfc9111.CacheStatus{Cache: srv.Node, Hit: f.Hit, Fwd: f.Fwd,
+			Detail: f.Detail}.String())
 		w.Header()["Via"] = srv.responder.via(r)
 		a.Respond(w)
 	}

@@ -14,6 +14,7 @@
 //	download.go  reads the rest of a long body while clients stream it
 //
 // partial.go and recorder.go store responses to requests that the caller forwards itself.
+// elements.go reads and stores the elements of a batch.
 //
 // # Decisions
 //

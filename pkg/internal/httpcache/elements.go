@@ -17,12 +17,15 @@ func (c *Cache) Peek(ctx context.Context, p *Request) *Response {
 }
 
 // Adopt stores a 200 response to p that arrived inside another response. It takes ownership of header and body.
-// It returns nil if the response is not storable.
+// It returns nil if the response is not storable or is purged. A softly purged one is returned as stale.
 func (c *Cache) Adopt(ctx context.Context, p *Request, outer *fetch.Answer, header http.Header, body []byte) *Response {
 	a := *outer
 	a.Response = &http.Response{StatusCode: http.StatusOK, Header: header, Body: &Buffered{Body: store.NewBody(body)}}
-	f := c.loader.newResponse(p, lookup{}, &a)
-	if !f.storable {
+	if history := outer.Response.Header[PurgesField]; history != nil {
+		header[PurgesField] = history
+	}
+	f := c.loader.admitted(p, lookup{}, &a)
+	if f == nil || !f.storable && !f.Purged() {
 		return nil
 	}
 	c.keep(ctx, p, f, f.Entry.Body)

@@ -40,7 +40,11 @@ func (p *Request) purged(stamp purge.Stamp, r *store.Response) purge.Verdict {
 	if p.purges == nil || stamp == p.purges.Position().Stamp() {
 		return purge.Valid
 	}
-	return p.purges.Check(stamp, purge.Subject{Target: p.Target, Body: p.Body, Tags: r.Tags, Header: r.Header})
+	verdict := p.purges.Check(stamp, purge.Subject{Target: p.Target, Body: p.Body, Tags: r.Tags, Header: r.Header})
+	if p.InBatch != nil {
+		verdict = max(verdict, p.purges.Check(stamp, *p.InBatch))
+	}
+	return verdict
 }
 
 // admitted is newResponse for a source that may be another edge, which may be behind this one. It returns nil if the

@@ -29,6 +29,8 @@ type Request struct {
 	Key string // set by [Cache.SetKey]
 	// Since is the position of the purge log before any source was contacted. If it is nil, SetKey sets it.
 	Since *purge.Position
+	// InBatch, if not nil, describes the request as an element of a batch. Purges that match it apply too.
+	InBatch *purge.Subject
 	// ByVary stores variants under the key, selected by Vary. Otherwise the key alone determines the response.
 	ByVary bool
 	// KeyHeaders, if not nil, are the headers that Key covers. A response that varies by another is not stored.

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -28,7 +29,11 @@ func BenchmarkBatch(b *testing.B) {
 				h.ServeHTTP(w, r)
 			})
 			measure := func(name, target string, ids []string, sizes ...int) {
-				times[name] = append(times[name], n.timed(target, idList(ids...), sizes).Seconds()*1000)
+				wall, cpu := n.timed(target, idList(ids...), sizes)
+				times[name] = append(times[name], wall.Seconds()*1000)
+				if rtt == 0 {
+					times[name+"-cpu"] = append(times[name+"-cpu"], cpu.Seconds()*1000)
+				}
 			}
 			for b.Loop() {
 				n.start(nil, "europe")
@@ -50,19 +55,27 @@ func BenchmarkBatch(b *testing.B) {
 }
 
 // timed returns the duration of a POST to the first edge. It checks the body and the sizes of the origin's requests.
-func (n *batchNetwork) timed(target, text string, sizes []int) time.Duration {
+func (n *batchNetwork) timed(target, text string, sizes []int) (wall, cpu time.Duration) {
 	want := call(n.origin, target, text).body.Bytes()
 	r, _ := http.NewRequest(http.MethodPost, n.urls[0]+target, strings.NewReader(text))
 	r.Header = http.Header{"Content-Type": {apispec.JSON}, "Accept-Encoding": {"identity"}}
 	got, began := bytes.NewBuffer(make([]byte, 0, 2*len(want))), time.Now()
+	cpu = -processTime(n.t)
 	resp, err := http.DefaultClient.Do(r)
 	must(n.t, err)
 	defer resp.Body.Close()
 	_, err = io.Copy(got, resp.Body)
-	took := time.Since(began)
+	wall, cpu = time.Since(began), cpu+processTime(n.t)
 	must(n.t, err)
 	if seen := n.seen(); !bytes.Equal(got.Bytes(), want) || !slices.Equal(seen, sizes) {
 		n.t.Fatalf("origin requests %v, want %v; body %.200s, want %.200s", seen, sizes, got, want)
 	}
-	return took
+	return wall, cpu
+}
+
+// processTime returns the CPU time of client, edge and origin together.
+func processTime(t testing.TB) time.Duration {
+	var u syscall.Rusage
+	must(t, syscall.Getrusage(syscall.RUSAGE_SELF, &u))
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }

@@ -194,7 +194,8 @@ func (n *batchNetwork) compare(node int, target, text string, fields ...string) 
 		n.t.Errorf("%s %.600s (%s):\nedge   %d %.600s\norigin %d %.600s", target, text, status, got.status, &got.body,
 			want.status, &want.body)
 	}
-	for _, name := range []string{"Content-Type", "Cache-Control", "Ensembl-Release", "Ensembl-Data", "Etag", "Cache-Tag"} {
+	for _, name := range []string{"Content-Type", "Cache-Control", "Ensembl-Release", "Ensembl-Data", "Etag",
+		"Cache-Tag"} {
 		g, w := got.header.Get(name), want.header.Get(name)
 		if g != w && (text == "" || name != "Cache-Tag" && !strings.HasPrefix(w, "W/")) {
 			n.t.Errorf("%s %.600s (%s): %s is %q, want %q", target, text, status, name, g, w)

@@ -79,11 +79,13 @@ func TestBatchProperty(t *testing.T) {
 const batchRound = 10
 
 func (k batchKind) round(n *batchNetwork, r *rand.Rand) (reused int) {
-	pool := []string{pick(r, []string{"unknown", "a/b", "a b", "<é\u2028\">", "x.json", "%41", "pmid", "0", "X:1-99999999"})}
+	pool := []string{pick(r, []string{"unknown", "a/b", "a b", "<é\u2028\">", "x.json", "%41", "pmid", "0",
+		"X:1-99999999"})}
 	for range 6 {
 		pool = append(pool, pick(r, k.elements))
 	}
-	pool = append(pool, pick(r, []string{strings.ToLower(pool[1]), strings.ToUpper(pool[1]), pool[1] + " ", pool[1] + ".1"}))
+	pool = append(pool, pick(r, []string{strings.ToLower(pool[1]), strings.ToUpper(pool[1]), pool[1] + " ",
+		pool[1] + ".1"}))
 	var options []string
 	for range r.IntN(3) {
 		options = append(options, pick(r, strings.Fields(k.options)))

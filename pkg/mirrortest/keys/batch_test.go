@@ -12,6 +12,8 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/origin"
+	"mirrornet/pkg/purge"
+	"mirrornet/pkg/region"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/store/storetest"
 )
@@ -25,7 +27,7 @@ func TestBatch(t *testing.T) {
 		"950 of 1000": batchMostlyKnown, "GET": batchSharesWithGET, "whole": batchStaysWhole, "expiry": batchExpires,
 		"old origin": batchOfOldOrigin, "failures": batchFailures, "concurrent": batchCollapses,
 		"neighbours": batchUsesNeighbours, "memcached": batchInMemcached, "upstream": batchOfUpstream,
-		"release": batchDuringRelease, "long": batchTooLong,
+		"release": batchDuringRelease, "long": batchTooLong, "purge": batchPurged,
 	} {
 		t.Run(name, func(t *testing.T) { check(newBatchNetwork(t, h).start(nil, "europe"), ids) })
 	}
@@ -177,4 +179,34 @@ func batchInMemcached(n *batchNetwork, ids []string) {
 	batchMostlyKnown(n.start(m, "europe"), ids)
 	daemon.Kill()
 	n.expect(lookupID, idList(ids...), "1000 origin", 1000)
+}
+
+func batchPurged(n *batchNetwork, _ []string) {
+	const gene, symbols = "ENSG00000157764", "/lookup/symbol/human"
+	ids := idList(gene, "ENST00000288602", "unknown")
+	for _, regions := range [][]region.Name{{"europe"}, {"europe", "europe"}} {
+		n.start(nil, regions...) // without gossip, the sibling misses the purges
+		for _, c := range []struct {
+			target, text string
+			purge        purge.Request
+			fetched      int
+		}{
+			{lookupID, ids, purge.Request{Tags: []string{"id:" + gene}}, 1},
+			{lookupID, ids, purge.Request{Tags: []string{"id:" + gene}, Soft: true}, 1},
+			{lookupID, ids, purge.Request{URLs: []string{"/lookup/" + gene}}, 1},
+			{lookupID, ids, purge.Request{URLs: []string{"/lookup/id/unknown"}}, 1},
+			{lookupID, ids, purge.Request{URLs: []string{lookupID}}, 3},
+			{lookupID, ids, purge.Request{Tags: []string{"species:homo_sapiens"}}, 3},
+			{symbols, `{"symbols":["BRAF","BRCA2"]}`, purge.Request{Tags: []string{"id:" + gene}}, 1},
+			{"/variation/human", idList("rs699", "COSM476"), purge.Request{Tags: []string{"id:rs699"}}, 1},
+		} {
+			for node := range regions {
+				n.compare(node, c.target, c.text)
+			}
+			_, err := n.edges[0].Purge(n.t.Context(), c.purge)
+			must(n.t, err)
+			n.expect(c.target, c.text, fmt.Sprintf("+ %d origin", c.fetched), c.fetched)
+			n.expect(c.target, c.text, "; hit")
+		}
+	}
 }

@@ -39,6 +39,7 @@ func (a *Assembly) Join() (*fetch.Answer, error) {
 	h.Set("Etag", etag(body))
 	tags, ids := a.tags()
 	h.Set("Cache-Tag", strings.Join(tags, ", "))
+	h.Set(httpcache.PurgesField, a.job.Request.Since.History()) // each element has been checked
 	h.Del("Age")
 	if age := a.age(); age >= time.Second {
 		h.Set("Age", seconds(age))

@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/cachekey"
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/purge"
 	"mirrornet/pkg/rfc9111"
 )
 
@@ -46,12 +47,15 @@ func (a *Assembly) readStore(ctx context.Context) error {
 func (a *Assembly) lookUp(ctx context.Context, i int) int64 {
 	s, b, whole := &a.slots[i], a.job.Batch, a.job.Request
 	s.get = httpcache.Request{Method: http.MethodGet, Target: b.Targets[i], Endpoint: b.Get, Release: whole.Release,
-		ClientHeader: whole.ClientHeader, Policy: whole.Policy,
-		Tags: cachekey.Canonical{Request: b.GetRequest(i), Endpoint: b.Get}.Tags()}
+		ClientHeader: whole.ClientHeader, Policy: whole.Policy, Since: whole.Since,
+		InBatch: &purge.Subject{Target: whole.Target, Tags: []string{"id:" + b.IDs[i]}},
+		Tags:    cachekey.Canonical{Request: b.GetRequest(i), Endpoint: b.Get}.Tags()}
 	a.Cache.SetKey(&s.get, a.job.Keys.Get(b.Get, b.Targets[i], apispec.JSON))
 	s.found = nil
 	if s.offer(a.Cache.Peek(ctx, &s.get), false); !s.done {
 		s.second = new(s.get)
+		s.second.InBatch = new(*s.get.InBatch)
+		s.second.InBatch.Body = []byte("{}") // a purge of any species applies, because it may have gained the element
 		a.Cache.SetKey(s.second, a.job.Keys.Get(b.Get, b.Targets[i], secondType))
 		s.offer(a.Cache.Peek(ctx, s.second), true)
 	}
