@@ -117,6 +117,7 @@ func (c *client) receive() {
 	for {
 		c.paused.Wait()
 		f, err := frames.ReadFrame()
+		clockSteps.Load()
 		if err != nil {
 			c.Closed = true
 			return

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -171,7 +172,11 @@ func TestGoAwayOnShutdown(t *testing.T) {
 	})
 }
 
+// clockSteps orders a test's reads before the frames that timers cause. Sleep alone does not, for the race detector.
+var clockSteps atomic.Int64
+
 func elapse(d time.Duration) {
+	clockSteps.Add(1)
 	time.Sleep(d)
 	synctest.Wait()
 }
