@@ -22,8 +22,8 @@ field() { get "$1" "$2" -o /dev/null -D - "${@:4}" | tr -d '\r' | sed -n "s/^$3:
 pings() { [ "$(get "$1" /info/ping | tr -d ' \n')" = '{"ping":1}' ]; }
 status_is() { [ "$(get "$1" "$2" -o /dev/null -w '%{http_code}' "${@:4}")" = "$3" ]; }              # REGION PATH STATUS
 contains() { [[ $1 == *"$2"* ]]; }
-says() { # REGION PATH WORD: 200, with WORD in Cache-Status
-  local head; head=$(get "$1" "$2" -o /dev/null -D -) && [[ $head == HTTP/1.1\ 200* ]] && grep -qi "^cache-status: .*$3" <<<"$head"
+says() { # REGION PATH WORD: 200, with WORD in the region's own Cache-Status, which is the last
+  local head; head=$(get "$1" "$2" -o /dev/null -D -) && [[ $head == HTTP/1.1\ 200* ]] && contains "$(grep -i '^cache-status: ' <<<"$head" | tail -1)" "$3"
 }
 # next sets path to an uncached interval.
 next() { fresh=$((fresh + 1)) path=/sequence/region/human/7:$((20000 + fresh))..$((20059 + fresh)); }
@@ -136,7 +136,7 @@ kill_and_ask() {
   docker start "$(container edge-asia)" "$(container origin-1)" >/dev/null
   check "started again, both are healthy (edge-asia, origin-1 had $before, have $(addresses))" within 60 healthy edge-asia origin-1
   check "and asia is back in use" within 20 serving_is europe "asia europe useast"
-  check "its memcached still had the lookup" says asia "$lookup" '; hit'
+  check "it has the lookup again, from its memcached or its warm start" says asia "$lookup" '; hit'
   back_in_gossip
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/purge"
 )
 
 // join starts a node after the others have published their state. It returns how long the warm start took.
@@ -152,4 +153,24 @@ func TestLaneHitsCountForWarmStart(t *testing.T) {
 			t.Errorf("%s: status %d, want %d", target, got, want)
 		}
 	}
+}
+
+func TestWarmStartDoesNotRevivePurgedEntries(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newLineNetwork(t, nil, "asia-1")
+		donor := n.nodes["asia-1"].edge
+		n.change = func(c *edge.Config) { c.Purges = donor.Purges } // as after the new node has caught up
+		want := map[string]bool{"/thing/before": false, "/thing/after": false, "/thing/kept": true}
+		for target := range want {
+			n.get("asia-1", target)
+		}
+		donor.Purge(t.Context(), purge.Request{URLs: []string{"/thing/before"}})
+		n.join("asia-2")
+		donor.Purge(t.Context(), purge.Request{URLs: []string{"/thing/after"}})
+		for target, stored := range want {
+			if n.holds("asia-2", target) != stored {
+				t.Errorf("%s: stored is %t", target, !stored)
+			}
+		}
+	})
 }

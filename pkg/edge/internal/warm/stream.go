@@ -57,7 +57,8 @@ func (f *framer) nextNonce() []byte {
 
 func (f *framer) seal(content []byte) []byte {
 	length := len(content) + f.aead.Overhead()
-	return f.aead.Seal(binary.BigEndian.AppendUint32(make([]byte, 0, 4+length), uint32(length)), f.nextNonce(), content, nil)
+	return f.aead.Seal(binary.BigEndian.AppendUint32(make([]byte, 0, 4+length), uint32(length)), f.nextNonce(), content,
+		nil)
 }
 
 // open reads a frame and returns its content.
