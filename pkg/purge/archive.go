@@ -16,7 +16,9 @@ import (
 const (
 	basePart   = "purges-base"
 	recentPart = "purges-recent" // the purges after the base
-	maxRecent  = 64 << 10
+	// unsavedPart exists in the folder while purges are saved nowhere. It is empty, so it fits on a full disk.
+	unsavedPart = "purges-unsaved"
+	maxRecent   = 64 << 10
 	// baseEvery is the number of refreshes between reads of the base, which memcached may have evicted.
 	baseEvery = 30
 )
@@ -25,6 +27,7 @@ const (
 type Storage interface {
 	// Load returns nil and no error if the part does not exist.
 	Load(ctx context.Context, part string) ([]byte, error)
+	// Save replaces a part. In a folder, nil data removes it.
 	Save(ctx context.Context, part string, data []byte) error
 }
 
@@ -44,6 +47,9 @@ type Archive struct {
 	config   ArchiveConfig
 	copies   []*savedLog
 	failures atomic.Uint64
+
+	mu      sync.Mutex // guards unsaved and its part
+	unsaved *Position  // nil without the part
 }
 
 // savedLog is the log in one Storage.
@@ -70,9 +76,40 @@ func OpenArchive(ctx context.Context, c ArchiveConfig) *Archive {
 		a.copies = append(a.copies, &savedLog{name: "memcached", storage: c.Cache, restored: c.Restored})
 	}
 	for _, s := range a.copies {
-		_ = a.load(ctx, s, true) // Run tries again
+		// Run tries again. Until then, Restored protects only against the purges in the cache's log.
+		if err := a.load(ctx, s, true); err != nil && s.name == "state" && c.Cache != nil {
+			a.dropResponses(s.name)
+		}
+	}
+	if c.Folder != nil {
+		if mark, err := c.Folder.Load(ctx, unsavedPart); err == nil && mark != nil {
+			a.dropResponses("state")
+			a.unsaved = c.Log.Position()
+		}
 	}
 	return a
+}
+
+func (a *Archive) dropResponses(where string) {
+	a.config.Logger.Warn("the saved purge log is incomplete, so this node drops its stored responses", "in", where)
+	a.config.Log.issue(record{Only: a.config.Log.config.Node, Request: Request{All: true}})
+}
+
+// markUnsaved makes the next process distrust the cache.
+func (a *Archive) markUnsaved(ctx context.Context) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.config.Folder != nil && a.config.Folder.Save(ctx, unsavedPart, []byte{}) == nil {
+		a.unsaved = a.config.Log.Position()
+	}
+}
+
+func (a *Archive) markSaved(ctx context.Context, saved version) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.unsaved != nil && saved.covers(a.unsaved.version) && a.config.Folder.Save(ctx, unsavedPart, nil) == nil {
+		a.unsaved = nil
+	}
 }
 
 // Failures returns the number of failed attempts to save purges.
@@ -96,7 +133,7 @@ func (a *Archive) Run(ctx context.Context) error {
 	return nil
 }
 
-// Save writes the current purges. It returns an error if a restart could bring back purged responses.
+// Save writes the current purges. It returns an error if every storage fails.
 func (a *Archive) Save(ctx context.Context) error {
 	ctx = context.WithoutCancel(ctx) // concurrent calls share the result
 	wanted, failed := a.config.Log.Position().version, []error(nil)
@@ -110,18 +147,16 @@ func (a *Archive) Save(ctx context.Context) error {
 		}
 		s.mu.Unlock()
 	}
-	if len(failed) < len(a.copies) || a.config.Cache == nil {
+	if len(failed) < len(a.copies) || len(failed) == 0 {
 		return nil
 	}
-	// An empty part needs no space. It makes the next process distrust the cache.
-	if folder := a.config.Folder; folder != nil && folder.Save(ctx, recentPart, []byte{}) == nil {
-		return nil
-	}
+	a.markUnsaved(ctx)
 	return errors.Join(failed...)
 }
 
 // refresh merges the saved log and the current one. The caller holds s.mu.
 func (a *Archive) refresh(ctx context.Context, s *savedLog, withBase bool) {
+	defer func() { a.markSaved(ctx, s.all) }()
 	s.tried = a.config.Log.Position()
 	err := a.load(ctx, s, withBase)
 	if s.all.covers(s.tried.version) {
@@ -152,9 +187,8 @@ func (a *Archive) load(ctx context.Context, s *savedLog, withBase bool) error {
 	if s.loaded {
 		return nil
 	}
-	if log := a.config.Log; !intact {
-		a.config.Logger.Warn("the saved purge log is incomplete, so this node drops its stored responses", "in", s.name)
-		log.issue(record{Only: log.config.Node, Request: Request{All: true}})
+	if !intact {
+		a.dropResponses(s.name)
 	}
 	if s.loaded = true; s.restored != nil {
 		s.restored()

@@ -25,8 +25,11 @@ func (f Folder) Load(_ context.Context, part string) ([]byte, error) {
 	return data, err
 }
 
-// Save implements [Storage]. Emptying a part works on a full disk.
+// Save implements [Storage]. An empty part needs no free block.
 func (f Folder) Save(_ context.Context, part string, data []byte) error {
+	if data == nil {
+		return os.RemoveAll(f.path(part))
+	}
 	if len(data) == 0 {
 		return os.WriteFile(f.path(part), nil, 0o600)
 	}

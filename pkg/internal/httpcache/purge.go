@@ -77,6 +77,9 @@ func (f *Response) Purged() bool { return f.Reuse.Detail == softPurge }
 
 // asStale evaluates a softly purged response as if it had expired. It must be validated before use.
 func (p *Request) asStale(r *store.Response, actual rfc9111.Reuse, now time.Time) rfc9111.Reuse {
+	if stored := r.ResponseTime.Add(r.ClockSet); now.Before(stored) { // by a node whose clock is ahead
+		now = stored
+	}
 	reuse := rfc9111.Evaluate(p.rules(), ForRules(r), p.Policy, now.Add(max(0, actual.TTL+time.Second)))
 	reuse.Verdict, reuse.Fwd, reuse.Detail = rfc9111.Validate, "stale", softPurge
 	return reuse

@@ -1,0 +1,251 @@
+package edge_test
+
+import (
+	"flag"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net/http"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/edge"
+	"mirrornet/pkg/purge"
+)
+
+var purgeSteps = flag.Int("purge-steps", 6000, "steps of TestNoResponseOutlivesItsPurge")
+
+const (
+	modelKeys     = 8
+	modelLifetime = 100_000 // in seconds; only a purge makes a response stale
+	stepsPerSeed  = 1000
+)
+
+// floors has the oldest version of each key that a node may serve at all, and as fresh.
+type floors [modelKeys]struct{ served, fresh int }
+
+func (f *floors) raise(to floors) {
+	for k := range f {
+		f[k].served, f[k].fresh = max(f[k].served, to[k].served), max(f[k].fresh, to[k].fresh)
+	}
+}
+
+// purgeModel is one map of versions. The origin increments a key's version before each purge of it.
+type purgeModel struct {
+	purgeRig
+	random  *rand.Rand
+	clients sync.WaitGroup
+
+	state    sync.Mutex // guards the fields below
+	versions [modelKeys]int
+	applied  [4]floors // what each node's process has confirmed or caught up with
+	saved    [4]floors // what it has confirmed without a warning
+	counts   map[string]int
+}
+
+func TestNoResponseOutlivesItsPurge(t *testing.T) {
+	steps, counts := *purgeSteps, map[string]int{}
+	if testing.Short() {
+		steps = stepsPerSeed
+	}
+	for seed := uint64(0); int(seed)*stepsPerSeed < steps && !t.Failed(); seed++ {
+		synctest.Test(t, func(t *testing.T) {
+			m := &purgeModel{random: rand.New(rand.NewPCG(seed, 1)), counts: counts}
+			m.t, m.origin, m.mode = t, m.serveVersion, [...]edge.Mode{edge.Auto, edge.None}[seed%2]
+			m.limits = [...]purge.LogConfig{{}, {Bytes: 700}, {Issuers: 6}}[seed%3]
+			m.start(seed)
+			for i := 0; i < stepsPerSeed && !t.Failed(); i++ {
+				m.step()
+			}
+			if m.clients.Wait(); t.Failed() {
+				t.Logf("seed %d", seed)
+			}
+		})
+	}
+	t.Logf("%d steps: %v", steps, counts)
+	if !t.Failed() && (counts["hit"] < steps/10 || counts["confirmed"] < steps/10) {
+		t.Error("too few hits or confirmations to prove anything")
+	}
+}
+
+// serveVersion responds with the version at the start of the request. Key 0 is slow, and key 1 does not exist.
+func (m *purgeModel) serveVersion(w http.ResponseWriter, r *http.Request) {
+	body, _ := io.ReadAll(r.Body)
+	_, name, _ := strings.Cut(r.URL.Path+string(body), "k")
+	key := int(name[0] - '0')
+	m.state.Lock()
+	version := strconv.Itoa(m.versions[key])
+	m.state.Unlock()
+	h := w.Header()
+	h.Set("Cache-Control", fmt.Sprint("max-age=", modelLifetime))
+	h.Set("ETag", strconv.Quote(version))
+	h.Set("Vary", "Accept")
+	if key == 0 {
+		time.Sleep(600 * time.Millisecond)
+	}
+	if r.Header.Get("If-None-Match") == h.Get("ETag") {
+		w.WriteHeader(http.StatusNotModified)
+		return
+	}
+	h.Set("Content-Length", strconv.Itoa(len(version)))
+	h.Set("Surrogate-Key", fmt.Sprint("things group", key%4))
+	if r.Method == http.MethodGet {
+		h.Set("Cache-Tag", fmt.Sprint("thing, id:k", key))
+	}
+	if key == 1 {
+		w.WriteHeader(http.StatusNotFound)
+	}
+	io.WriteString(w, version)
+}
+
+func (m *purgeModel) step() {
+	i := m.random.IntN(len(m.nodes))
+	switch n, dice := m.nodes[i], m.random.IntN(100); {
+	case dice < 78:
+		m.fetch(i)
+	case dice < 88:
+		m.purge(i)
+	case dice < 90:
+		m.crash(i)
+	case dice < 93:
+		n.side.Store(m.random.Int32N(2))
+	case dice < 96:
+		n.noOrigin.Store(m.random.IntN(3) == 0)
+	case dice < 98:
+		n.memcached.broken.Store(m.random.IntN(3) == 0)
+	case dice < 99:
+		m.nodes[2].disk.broken.Store(m.random.IntN(2) == 0)
+	default:
+		m.heal()
+	}
+	time.Sleep(time.Duration(m.random.IntN(40_000)) * time.Microsecond)
+}
+
+func (m *purgeModel) fetch(i int) {
+	key, p := m.random.IntN(modelKeys), m.nodes[i].process.Load()
+	target, body, accept := fmt.Sprint("/thing/k", key), "", apispec.JSON
+	switch m.random.IntN(8) {
+	case 0:
+		accept = apispec.Plain
+	case 1:
+		target = fmt.Sprint("/thing/%6B", key)
+	case 2:
+		target, body = "/thing", fmt.Sprintf(`{"ids":["k%d"]}`, key)
+	}
+	m.state.Lock()
+	floor := m.applied[i][key]
+	m.state.Unlock()
+	m.clients.Go(func() {
+		w := p.request(target, body, "Accept", accept)
+		if w.Code >= 500 || p.alive.Err() != nil {
+			return
+		}
+		version, err := strconv.Atoi(w.Body.String())
+		age, _ := strconv.Atoi(w.Header().Get("Age"))
+		if err != nil || version < floor.served || version < floor.fresh && age < modelLifetime {
+			m.t.Errorf("stale: %s served version %s of %s%s below %+v: %v", p.Node, w.Body, target, body, floor, w.Header())
+		}
+		m.state.Lock()
+		defer m.state.Unlock()
+		switch {
+		case age >= modelLifetime:
+			m.counts["served as stale"]++
+		case strings.Contains(w.Header().Get("Cache-Status"), "; hit"):
+			m.counts["hit"]++
+		default:
+			m.counts["fetched"]++
+		}
+	})
+}
+
+func (m *purgeModel) purge(i int) {
+	key, r := m.random.IntN(modelKeys), purge.Request{Soft: m.random.IntN(2) == 0}
+	keys := []int{key}
+	switch dice := m.random.IntN(41); dice / 10 {
+	case 0:
+		r.URLs = []string{fmt.Sprint("http://rest.test/thing/k", key)}
+	case 1:
+		r.Tags = []string{fmt.Sprint("id:k", key)}
+	case 2:
+		r.Prefixes = []string{fmt.Sprint("/thing/k", key)}
+	case 3:
+		r.Tags, keys = []string{fmt.Sprint("group", key%4)}, []int{key % 4, key%4 + 4}
+	default:
+		r.All, keys = true, m.random.Perm(modelKeys)
+	}
+	var after floors
+	m.state.Lock()
+	defer m.state.Unlock()
+	for _, k := range keys {
+		m.versions[k] += min(1, m.random.IntN(4)) // an unchanged version leads to a 304
+		if after[k].fresh = m.versions[k]; !r.Soft {
+			after[k].served = m.versions[k]
+		}
+	}
+	var before []*purgeProcess
+	for _, n := range m.nodes {
+		before = append(before, n.process.Load())
+	}
+	m.clients.Go(func() {
+		receipt, err := before[i].Purge(m.t.Context(), r)
+		if err != nil {
+			m.t.Error(err)
+		}
+		m.state.Lock()
+		defer m.state.Unlock()
+		for _, result := range receipt.Nodes {
+			m.counts[string(result.State)]++
+			for j, p := range before {
+				if p.Node == result.Node && result.State == purge.Confirmed && p.alive.Err() == nil {
+					if m.applied[j].raise(after); result.Detail == "" {
+						m.saved[j].raise(after)
+					}
+				}
+			}
+		}
+	})
+}
+
+// crash restarts a node. From its first request, it must honour its saved purges and those of the nodes it reaches.
+func (m *purgeModel) crash(i int) {
+	n := m.nodes[i]
+	if i != 0 { // only the first node's disk always has the log
+		n.memcached.broken.Store(false)
+	}
+	m.state.Lock()
+	m.counts["restarts"]++
+	m.applied[i] = m.saved[i]
+	for j, other := range m.nodes {
+		if other.side.Load() == n.side.Load() {
+			m.applied[i].raise(m.applied[j])
+		}
+	}
+	m.restart(n)
+	m.state.Unlock()
+	for range 4 {
+		m.fetch(i)
+	}
+	time.Sleep(2 * maxWireDelay) // the network stays as it is during the catch-up
+}
+
+// heal ends the partition. After one heartbeat, every node must honour every purge, even if its issuer has died.
+func (m *purgeModel) heal() {
+	var all floors
+	m.state.Lock()
+	for i, n := range m.nodes {
+		n.side.Store(0)
+		all.raise(m.applied[i])
+	}
+	m.state.Unlock()
+	time.Sleep(time.Second + 8*maxWireDelay)
+	m.state.Lock()
+	defer m.state.Unlock()
+	for i := range m.nodes {
+		m.applied[i].raise(all)
+	}
+}

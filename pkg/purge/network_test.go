@@ -1,0 +1,163 @@
+package purge_test
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"mirrornet/pkg/purge"
+)
+
+const oneWay = 100 * time.Millisecond
+
+// wires connects nodes in a synctest bubble. A missing node never responds.
+type wires struct {
+	nodes map[string]http.Handler
+	cut   atomic.Bool
+	bytes atomic.Int64
+}
+
+func newWires() *wires { return &wires{nodes: map[string]http.Handler{}} }
+
+func (w *wires) RoundTrip(r *http.Request) (*http.Response, error) {
+	to := w.nodes[r.URL.Host]
+	if to == nil || w.cut.Load() {
+		<-r.Context().Done()
+		return nil, r.Context().Err()
+	}
+	w.bytes.Add(r.ContentLength)
+	reply := httptest.NewRecorder()
+	time.Sleep(oneWay)
+	to.ServeHTTP(reply, r)
+	time.Sleep(oneWay)
+	return reply.Result(), nil
+}
+
+func peer(name string) purge.Peer { return purge.Peer{Node: name, URL: "http://" + name} }
+
+func (w *wires) add(name, key string, others ...string) *purge.Network {
+	var keys [][]byte
+	for k := range strings.FieldsSeq(key) {
+		keys = append(keys, []byte(k))
+	}
+	var peers []purge.Peer
+	for _, other := range others {
+		peers = append(peers, peer(other))
+	}
+	n := purge.New(purge.Config{Self: peer(name), Transport: w, Log: purge.NewLog(purge.LogConfig{Bytes: 500_000}),
+		Keys: func() [][]byte { return keys }, Peers: func() []purge.Peer { return peers }})
+	w.nodes[name] = n
+	return n
+}
+
+func run(t *testing.T, nodes ...*purge.Network) {
+	var running sync.WaitGroup
+	for _, n := range nodes {
+		running.Go(func() { n.Run(t.Context()) })
+	}
+	t.Cleanup(running.Wait)
+	time.Sleep(time.Second)
+}
+
+func TestReceipt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWires()
+		a := w.add("a", "old new", "b", "c", "d", "e", "f", "g")
+		w.add("b", "new old")
+		foreign, keyless := w.add("c", "foreign"), w.add("d", "")
+		w.nodes["e"] = http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})
+		w.nodes["f"] = w.nodes["b"]
+		run(t, a, w.add("h", "old", "a")) // gossip has not yet reported h
+		r := a.Purge(t.Context(), tags("x"))
+		for i, want := range []string{"confirmed", "confirmed", "unconfirmed the signature", "unconfirmed the signature",
+			"unsupported", "unconfirmed node b responded", "unconfirmed no response", "confirmed"} {
+			if got := string(r.Nodes[i].State) + " " + r.Nodes[i].Detail; !strings.HasPrefix(got, want) {
+				t.Errorf("node %s: got %q, want %q", r.Nodes[i].Node, got, want)
+			}
+		}
+		expect(t, foreign, "", "x", purge.Valid)
+		expect(t, keyless, "", "x", purge.Valid)
+	})
+}
+
+func TestPurgeArrivesAfterOneWayDelay(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWires()
+		a, b := w.add("a", "key", "b"), w.add("b", "key", "a")
+		run(t, a, b)
+		receipt := make(chan purge.Receipt)
+		go func() { receipt <- a.Purge(t.Context(), manyTags(10_000)) }()
+		time.Sleep(oneWay + time.Millisecond)
+		expect(t, b, "", "id:9999", purge.Hard)
+		if r := <-receipt; !r.Complete() || r.Nodes[1].Milliseconds != 200 || w.bytes.Load() > 40_000 {
+			t.Errorf("%+v after %d bytes", r, w.bytes.Load())
+		}
+	})
+}
+
+func TestRequestsWaitForMissedPurges(t *testing.T) {
+	for _, event := range []string{"pause", "reconnection", "long absence"} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWires()
+			a, b := w.add("a", "key", "b"), w.add("b", "key", "a")
+			if b.Wait(t.Context()); event != "pause" {
+				run(t, b)
+			}
+			w.cut.Store(true)
+			a.Purge(t.Context(), tags("x"))
+			unpurged := purge.Valid
+			if event == "long absence" {
+				unpurged = purge.Hard
+				a.Purge(t.Context(), manyTags(7000))
+				a.Purge(t.Context(), manyTags(7000))
+			}
+			if b.Behind(time.Now()) != (event == "pause") {
+				t.Errorf("%s: only a paused node holds requests while it is cut off", event)
+			}
+			if w.cut.Store(false); event != "pause" {
+				b.Observe(peer("a"), true)
+			}
+			b.Wait(t.Context())
+			expect(t, b, "", "x", purge.Hard)
+			expect(t, b, "", "other", unpurged)
+			run(t, a)
+		})
+	}
+}
+
+func TestOverlappingProcessesSharePurges(t *testing.T) {
+	var processes []*purge.Network
+	var relatives []*purge.Relatives
+	for i := range 3 {
+		log := purge.NewLog(purge.LogConfig{})
+		r := purge.NewRelatives(log)
+		defer r.Close()
+		if i > 0 {
+			invitation, err := relatives[i-1].Invite()
+			if err == nil {
+				err = r.Join(t.Context(), invitation)
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		processes, relatives = append(processes, purge.New(purge.Config{Log: log, Relatives: r})), append(relatives, r)
+		for _, issuer := range processes {
+			before := log.Position().Stamp()
+			issuer.Purge(t.Context(), tags("x"))
+			for _, p := range processes {
+				expect(t, p, before, "x", purge.Hard)
+				expect(t, p, issuer.Log().Position().Stamp(), "x", purge.Valid)
+			}
+		}
+	}
+	relatives[0].Close()
+	if r := processes[2].Purge(t.Context(), tags("y")); !r.Complete() {
+		t.Errorf("after the first process has exited: %+v", r)
+	}
+}
