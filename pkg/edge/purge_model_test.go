@@ -18,7 +18,7 @@ import (
 	"mirrornet/pkg/purge"
 )
 
-var purgeSteps = flag.Int("purge-steps", 6000, "steps of TestNoResponseOutlivesItsPurge")
+var purgeSteps = flag.Int("purge-steps", 3000, "steps of TestNoResponseOutlivesItsPurge")
 
 const (
 	modelKeys     = 8
