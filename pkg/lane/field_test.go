@@ -31,9 +31,11 @@ var reviewedUses = map[string][]string{
 	"Referer":    {"pkg/edge"},
 	"User-Agent": {"pkg/edge", "pkg/edge/internal/warm", "pkg/fetch", "pkg/health", "pkg/rfc9111", "pkg/tracing"},
 
+	// Read for purges, which never use the lane.
+	"Soft-Purge": {"pkg/edge"}, "Fastly-Soft-Purge": {"pkg/edge"}, "X-Real-Ip": {"pkg/edge", "pkg/purge"},
+
 	// Removed from forwarded requests.
-	"X-Http-Method-Override": {"pkg/edge"}, "X-Original-Url": {"pkg/edge"}, "X-Real-Ip": {"pkg/edge"},
-	"X-Rewrite-Url": {"pkg/edge"},
+	"X-Http-Method-Override": {"pkg/edge"}, "X-Original-Url": {"pkg/edge"}, "X-Rewrite-Url": {"pkg/edge"},
 }
 
 // The lane skips harmless and unknown headers and the values of cookies. Code that starts to read one must be reviewed.
