@@ -140,7 +140,7 @@ func TestHeaders(t *testing.T) {
 		"Ensembl-Data":                "", // set only for the sample genome
 		"Access-Control-Allow-Origin": "*",
 		"X-Content-Type-Options":      "nosniff",
-		"Cache-Tag":                   "all_things__really, release:115, thing:a%20b, kind:x",
+		"Cache-Tag":                   "all_things__really, release:115, thing:a%20b, kind:x, id:a%20b",
 	}
 	got := map[string]string{}
 	for k := range want {

@@ -43,7 +43,7 @@ func TestBrowser(t *testing.T) {
 	for _, v := range []view{desk, phone} {
 		for _, s := range []step{{"places", testPlaces}, {"note", testNote}, {"choice", testChoice},
 			{"copied", testCopied}, {"keyboard", testKeyboard}, {"network", testNetwork}, {"hidden", testHidden},
-			{"admin", testAdmin},
+			{"admin", testAdmin}, {"purge", testPurge},
 			{"loading", testLoading}, {"killed", testKilled}} {
 			t.Run(v.name+"/"+s.name, func(t *testing.T) { s.test(t, c, v) })
 		}

@@ -90,6 +90,7 @@ var states = []state{
 	{name: "documentation-unknown", reach: at(on(europe, "/documentation/info/no_such")),
 		faults: []string{"status of 404"}},
 	{name: "operators", reach: at(func(c *chromium) string { return c.admin(europe, "/network") }, live)},
+	{name: "operators-purge", reach: at(func(c *chromium) string { return c.admin(europe, "/network") }, live, purgeTag)},
 	{name: "operators-drain", reach: at(func(c *chromium) string { return c.admin(europe, "/network") }, live,
 		press(`#regions [data-drain="asia"]`), func(p *page) {
 			p.until("the dialog opens", `document.querySelector('dialog#drain').open`)

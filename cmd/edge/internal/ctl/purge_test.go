@@ -1,0 +1,59 @@
+package ctl
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"mirrornet/pkg/admin"
+	"mirrornet/pkg/purge"
+)
+
+func TestPurgeCommand(t *testing.T) {
+	// The receipt repeats the request. The node does not confirm a purge of everything.
+	node := httptest.NewServer(admin.New(admin.Config{
+		Purge: func(_ *http.Request, r purge.Request) (purge.Receipt, error) {
+			result := purge.NodeResult{Node: "asia-1", Region: "asia", State: purge.Confirmed, Milliseconds: 2}
+			if r.All {
+				result.State = purge.Unconfirmed
+			}
+			return purge.Receipt{ID: fmt.Sprint(r.URLs, r.Tags, r.Prefixes, r.Soft), Nodes: []purge.NodeResult{result}}, nil
+		}}))
+	defer node.Close()
+	for _, tt := range []struct{ args, stdin, out, err string }{
+		{"--tag a b --soft", "", "[] [a b] [] true", "<nil>"},
+		{"--url /a,b --prefix /c -o json", "", `"id": "[/a,b] [] [/c] false"`, "<nil>"},
+		{"--tags-from -", "\ufeff# changed\r\n a\u00a0\r\n\r\n\"b\"\rc", "[a b c]", "<nil>"},
+		{"--tags-from -", "\xff\xfea\x00\n\x00b\x00", "[a b]", "<nil>"},
+		{"--all", "", "asia-1  asia    unconfirmed  2.0 ms", "asia-1 did not confirm"},
+		{"", "", "", "nothing to purge"},
+		{"--tag=", "", "", "--tag: the tag is empty"},
+		{"--all lookup", "", "", `"lookup" needs a flag`},
+		{"--urls-from -", "/a\n\nb\n", "", `standard input:3: "b" is not a URL`},
+		{"--urls-from -", "/a /b", "", "line 1 contains a space"},
+		{"--tags-from -", "\n", "", "the list is empty"},
+		{"--tags-from -", strings.Repeat("a\n", 1e6), "", "limit of 50000 items"},
+	} {
+		c, out := purgeCommand(), new(strings.Builder)
+		c.SilenceErrors, c.SilenceUsage = true, true
+		c.SetArgs(append(strings.Fields(tt.args), "--admin", node.URL))
+		c.SetIn(strings.NewReader(tt.stdin))
+		c.SetOut(out)
+		if err := c.Execute(); !strings.Contains(out.String(), tt.out) || !strings.Contains(fmt.Sprint(err), tt.err) {
+			t.Errorf("%s: got %q, %v; want %q, %s", tt.args, out, err, tt.out, tt.err)
+		}
+	}
+}
+
+func FuzzPurgeList(f *testing.F) {
+	f.Add("# comment\r\n'a'\n\"\n")
+	f.Fuzz(func(t *testing.T, text string) {
+		var l purgeList
+		err := l.read("-", strings.NewReader(text))
+		if words := strings.Fields(strings.Join(l.items, " ")); err == nil && len(words) != len(l.places) {
+			t.Errorf("items %q at %q", l.items, l.places)
+		}
+	})
+}

@@ -1,0 +1,43 @@
+package browser
+
+import (
+	"strings"
+	"testing"
+)
+
+// purgeTag opens the purge dialog, purges a tag that no response has, and waits for the receipt.
+func purgeTag(p *page) {
+	p.poll("the dialog opens", func() bool { // its script loads after the page
+		p.click("#purge-open")
+		return eval[bool](p, `document.querySelector('dialog#purge').open`)
+	})
+	p.choose("#purge-kind", "tags")
+	p.fill("#purge-items", "species:danio_rerio")
+	p.click("#purge-do")
+	p.shows("#purge-nodes", "europe-1")
+}
+
+// testPurge checks a refusal and a purge. The input and the receipt must survive a live update.
+func testPurge(t *testing.T, c *chromium, v view) {
+	const target = "/info/rest?content-type=application/json"
+	p := c.open(t, v, "")
+	p.expect("status of 400")
+	p.visit(c.admin(europe, "/network"))
+	purgeTag(p)
+	p.choose("#purge-kind", "urls")
+	p.fill("#purge-items", "https://other.example/info/rest")
+	p.click("#purge-do")
+	p.shows("#purge-error", `Line 1: "other.example" is not a host of this network`)
+	c.n.Get(europe, target)
+	p.fill("#purge-items", target)
+	p.click("#purge-do")
+	p.shows("#purge-summary", "Confirmed by 3 of 3 nodes.")
+	p.until("the receipt is shown", `!document.querySelector('#purge-receipt').hidden`)
+	if got := c.n.Get(europe, target).CacheStatus(); !strings.Contains(got, "miss") {
+		t.Errorf("after the purge: %s", got)
+	}
+	seen := p.text("#seen")
+	p.poll("the page updates", func() bool { return p.text("#seen") != seen })
+	p.until("the dialog is unchanged", `document.querySelector('#purge-nodes').checkVisibility() &&
+		document.querySelector('#purge-items').value === `+quote(target))
+}
