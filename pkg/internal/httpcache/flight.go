@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/collapse"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/rfc9111"
@@ -85,9 +86,9 @@ func (c *Cache) join(ctx context.Context, st *Stage, s lookup, alone bool) (Resu
 
 // flightKey is equal for interchangeable fetches.
 func (c *Cache) flightKey(st *Stage, s lookup) string {
-	// a request never joins a flight from before an invalidation or a purge
+	// a request never joins a flight from before an invalidation, a purge or a change of data
 	key := st.Request.collapseKey() + "\n" + strconv.FormatUint(c.storage.invalidations.of(st.Request.Key), 10) +
-		" " + string(st.Request.Since.Stamp())
+		" " + string(st.Request.Since.Stamp()) + " " + st.Request.Fingerprints[apispec.AllData]
 	switch {
 	case st.Kind == Sibling:
 		key += "\nsibling"

@@ -40,6 +40,7 @@ func (a *Assembly) Join() (*fetch.Answer, error) {
 	tags, ids := a.tags()
 	h.Set("Cache-Tag", strings.Join(tags, ", "))
 	h.Set(httpcache.PurgesField, a.job.Request.Since.History()) // each element has been checked
+	a.setFingerprint(h)
 	h.Del("Age")
 	if age := a.age(); age >= time.Second {
 		h.Set("Age", seconds(age))
@@ -48,6 +49,21 @@ func (a *Assembly) Join() (*fetch.Answer, error) {
 	out.Response = &http.Response{StatusCode: http.StatusOK, Header: h, ContentLength: int64(len(body)),
 		Body: &httpcache.Buffered{Body: store.NewBody(body), Tags: ids, Transient: a.Split.Stale > 0}}
 	return &out, nil
+}
+
+// setFingerprint widens the first element's fingerprint in h to cover all elements. If one belongs to other data than
+// the catalogue, it removes the fingerprint, so that the batch is not stored.
+func (a *Assembly) setFingerprint(h http.Header) {
+	current, first := a.job.Request.Fingerprints, h.Get(apispec.FingerprintField)
+	for i := range a.slots {
+		switch field := a.slots[i].found.Entry.Header.Get(apispec.FingerprintField); {
+		case !current.Match(field):
+			h.Del(apispec.FingerprintField)
+			return
+		case field != first:
+			h.Set(apispec.FingerprintField, current.Field(apispec.AllData))
+		}
+	}
 }
 
 // etag returns the validator that the origin computes for a JSON body.

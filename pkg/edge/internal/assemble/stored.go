@@ -47,7 +47,7 @@ func (a *Assembly) readStore(ctx context.Context) error {
 func (a *Assembly) lookUp(ctx context.Context, i int) int64 {
 	s, b, whole := &a.slots[i], a.job.Batch, a.job.Request
 	s.get = httpcache.Request{Method: http.MethodGet, Target: b.Targets[i], Endpoint: b.Get, Release: whole.Release,
-		ClientHeader: whole.ClientHeader, Policy: whole.Policy, Since: whole.Since,
+		ClientHeader: whole.ClientHeader, Policy: whole.Policy, Since: whole.Since, Fingerprints: whole.Fingerprints,
 		InBatch: &purge.Subject{Target: whole.Target, Tags: []string{"id:" + b.IDs[i]}},
 		Tags:    cachekey.Canonical{Request: b.GetRequest(i), Endpoint: b.Get}.Tags()}
 	a.Cache.SetKey(&s.get, a.job.Keys.Get(b.Get, b.Targets[i], apispec.JSON))
