@@ -21,6 +21,8 @@ const (
 	maxRecent   = 64 << 10
 	// baseEvery is the number of refreshes between reads of the base, which memcached may have evicted.
 	baseEvery = 30
+	// openAttempts allows for memcached's short timeout on a busy machine.
+	openAttempts = 3
 )
 
 // Storage keeps the parts of a saved log. Other processes may write the same parts.
@@ -76,8 +78,12 @@ func OpenArchive(ctx context.Context, c ArchiveConfig) *Archive {
 		a.copies = append(a.copies, &savedLog{name: "memcached", storage: c.Cache, restored: c.Restored})
 	}
 	for _, s := range a.copies {
+		err := a.load(ctx, s, true)
+		for i := 1; i < openAttempts && err != nil; i++ {
+			err = a.load(ctx, s, true)
+		}
 		// Run tries again. Until then, Restored protects only against the purges in the cache's log.
-		if err := a.load(ctx, s, true); err != nil && s.name == "state" && c.Cache != nil {
+		if err != nil && s.name == "state" && c.Cache != nil {
 			a.dropResponses(s.name)
 		}
 	}

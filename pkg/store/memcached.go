@@ -106,16 +106,16 @@ func (m *Memcached) Get(ctx context.Context, key string) (*Response, Tier, bool)
 }
 
 func (m *Memcached) get(ctx context.Context, key string) (*Response, time.Duration, Tier, bool) {
-	if m.suspended.Load() && !strings.HasPrefix(key, blobKey("")) {
-		m.misses.Add(1)
-		return nil, 0, "", false
-	}
 	now := m.now()
 	if op := m.queue.find(key); op != nil {
 		if left := op.until.Sub(now); op.response != nil && left > 0 {
 			m.hits.Add(1)
 			return op.response, left, TierMemcached, true
 		}
+		m.misses.Add(1)
+		return nil, 0, "", false
+	}
+	if m.suspended.Load() && !strings.HasPrefix(key, blobKey("")) {
 		m.misses.Add(1)
 		return nil, 0, "", false
 	}

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// LoadBlob is like [Memcached.GetBlob], but distinguishes three failures. It returns nil for a missing blob, an empty
+// LoadBlob is like [Memcached.GetBlob], but tells failures apart. It returns nil for a missing blob, an empty
 // slice for a damaged one, and an error if the server does not respond. It is not counted in Stats.
 func (m *Memcached) LoadBlob(ctx context.Context, name string) ([]byte, error) {
 	r, _, err := m.read(ctx, blobKey(name))
@@ -27,7 +27,7 @@ func (m *Memcached) SaveBlob(ctx context.Context, name string, data []byte) erro
 	return m.write(ctx, &operation{key: r.Key, response: r, until: m.now().Add(365 * 24 * time.Hour)})
 }
 
-// SuspendReads makes Get miss until resume is called. Blobs can still be read.
+// SuspendReads makes Get miss until resume is called. Blobs and queued writes can still be read.
 func (m *Memcached) SuspendReads() (resume func()) {
 	m.suspended.Store(true)
 	return func() { m.suspended.Store(false) }
