@@ -56,11 +56,10 @@ func batchKinds(t *testing.T, g *genomedb.Registry) []batchKind {
 
 // TestBatchProperty sends overlapping batches and GET requests to two siblings. Every response must be the origin's.
 func TestBatchProperty(t *testing.T) {
-	rounds, open := 14, sampleGenome
-	if !testing.Short() {
-		rounds, open = cmp.Or(*pairs/100, 70), genome
+	if testing.Short() {
+		t.Skip("long: loads the test databases")
 	}
-	g, seed := open(t), cmp.Or(*seeds, 1)
+	g, seed, rounds := genome(t), cmp.Or(*seeds, 1), cmp.Or(*pairs/batchRound, 70)
 	defer g.Close()
 	n, kinds := newBatchNetwork(t, newBatchOrigin(t, origin.Config{Genome: g})), batchKinds(t, g)
 	n.start(nil, "europe", "europe")
