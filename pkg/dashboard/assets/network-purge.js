@@ -5,6 +5,7 @@ const dialog = document.getElementById('purge');
 const part = (name) => document.getElementById(`purge-${name}`);
 const signs = {confirmed: 'serving', unconfirmed: 'unreachable', unsupported: 'suspect'}; // classes of .state
 
+part('open').disabled = false;
 part('open').addEventListener('click', () => {
   showKind();
   dialog.showModal();

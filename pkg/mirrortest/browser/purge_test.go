@@ -7,10 +7,8 @@ import (
 
 // purgeTag opens the purge dialog, purges a tag that no response has, and waits for the receipt.
 func purgeTag(p *page) {
-	p.poll("the dialog opens", func() bool { // its script loads after the page
-		p.click("#purge-open")
-		return eval[bool](p, `document.querySelector('dialog#purge').open`)
-	})
+	p.until("the script has loaded", `!document.querySelector('#purge-open').disabled`)
+	p.click("#purge-open")
 	p.choose("#purge-kind", "tags")
 	p.fill("#purge-items", "species:danio_rerio")
 	p.click("#purge-do")
@@ -36,8 +34,8 @@ func testPurge(t *testing.T, c *chromium, v view) {
 	if got := c.n.Get(europe, target).CacheStatus(); !strings.Contains(got, "miss") {
 		t.Errorf("after the purge: %s", got)
 	}
-	seen := p.text("#seen")
-	p.poll("the page updates", func() bool { return p.text("#seen") != seen })
+	const seen = `document.querySelector('#seen').textContent`
+	p.until("the page updates", seen+" !== "+quote(eval[string](p, seen)))
 	p.until("the dialog is unchanged", `document.querySelector('#purge-nodes').checkVisibility() &&
 		document.querySelector('#purge-items').value === `+quote(target))
 }
