@@ -9,15 +9,18 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"sync"
 	"text/tabwriter"
 	"time"
 )
 
 // figures holds the results of all rounds of a scenario.
 type figures struct {
-	name     string
-	rounds   int
-	outs     []outcome
+	name   string
+	rounds int
+	outs   []outcome
+
+	mu       sync.Mutex // guards the fields below during a round
 	measured []measure
 	failures []string // requirements that were not met
 }
@@ -30,11 +33,15 @@ type measure struct {
 }
 
 func (f *figures) fail(format string, args ...any) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	f.failures = append(f.failures, fmt.Sprintf(format, args...))
 }
 
 // add adds a value to the measure of that name.
 func (f *figures) add(what string, limit, value time.Duration) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	for i := range f.measured {
 		if f.measured[i].what == what {
 			f.measured[i].values = append(f.measured[i].values, value)
@@ -149,6 +156,9 @@ func examples(outs []outcome, is func(outcome) bool, n int) string {
 func short(d time.Duration) string {
 	if d == never {
 		return "never"
+	}
+	if d < 10*time.Second {
+		return fmt.Sprintf("%dms", d.Milliseconds())
 	}
 	return fmt.Sprintf("%.2fs", d.Seconds())
 }

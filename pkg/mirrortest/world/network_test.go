@@ -3,11 +3,12 @@
 package world
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/base64"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -16,6 +17,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -31,6 +33,8 @@ type host struct {
 	*endpoint
 	ns     *namespace
 	region string // set for nodes only
+
+	memcached *process
 
 	mu   sync.Mutex // guards edge
 	edge *process   // the edge or the origin
@@ -49,7 +53,25 @@ type World struct {
 	added   *host  // oceania's node, not running at first
 	keys    string // content of all key files
 	token   string // the admin token
-	local   *http.Client
+	setup   setup
+	stamper stamper
+	// These clients connect from inside a node's namespace. forLane's connections carry only what the lane can serve.
+	local, patient, forLane *http.Client
+}
+
+// A setup is a scenario's variation of the nodes.
+type setup struct {
+	stamped   bool // the nodes reach the origins through the stamper
+	oneOrigin bool
+	noMemory  []string                 // nodes that store only in memcached
+	skews     map[string]time.Duration // of the wall clock, by node
+}
+
+func (w *World) usedOrigins() []*host {
+	if w.setup.oneOrigin {
+		return w.origins[:1]
+	}
+	return w.origins
 }
 
 // process is a program that was started in a namespace.
@@ -66,9 +88,9 @@ func (p *process) kill(s syscall.Signal) {
 
 // newWorld creates the namespaces, starts all programs and waits until every node sees all nodes serving. Everything
 // stops when the test ends.
-func newWorld(t testing.TB) *World {
+func newWorld(t testing.TB, s setup) *World {
 	t.Helper()
-	w := &World{t: t, dir: *dir, bin: t.TempDir(), keys: newKey() + "\n", token: newKey()}
+	w := &World{t: t, setup: s, dir: *dir, bin: t.TempDir(), keys: newKey() + "\n", token: newKey()}
 	if w.dir == "" {
 		w.dir = t.TempDir()
 	}
@@ -113,10 +135,7 @@ func newWorld(t testing.TB) *World {
 	}
 	w.fw = newForwarder(ends)
 	t.Cleanup(w.fw.end)
-	w.local = &http.Client{
-		Timeout: 2 * time.Second, Transport: &http.Transport{DialContext: w.dialLocal, MaxIdleConnsPerHost: 4},
-	}
-	t.Cleanup(w.local.CloseIdleConnections)
+	w.local, w.patient, w.forLane = w.localClient(2*time.Second), w.localClient(2*hold), w.localClient(2*hold)
 	t.Cleanup(w.end)
 	w.start()
 	return w
@@ -137,6 +156,12 @@ func newKey() string {
 	return base64.StdEncoding.EncodeToString(key)
 }
 
+func (w *World) localClient(timeout time.Duration) *http.Client {
+	c := &http.Client{Timeout: timeout, Transport: &http.Transport{DialContext: w.dialLocal, MaxIdleConnsPerHost: 16}}
+	w.t.Cleanup(c.CloseIdleConnections)
+	return c
+}
+
 // dialLocal connects to a node by name from inside its namespace, bypassing delays and faults.
 func (w *World) dialLocal(ctx context.Context, network, addr string) (net.Conn, error) {
 	name, port, err := net.SplitHostPort(addr)
@@ -153,13 +178,14 @@ func (w *World) dialLocal(ctx context.Context, network, addr string) (net.Conn, 
 
 func (w *World) startOrigin(i int) {
 	w.t.Helper()
-	w.run(w.origins[i], "origin", filepath.Join(w.bin, "origin"), "serve", "--listen", origins[i].addr+":8000")
+	w.run(w.origins[i], "origin", filepath.Join(w.bin, "origin"), "serve", "--listen", origins[i].addr+originPort)
 }
 
 func (w *World) start() {
 	w.t.Helper()
 	for i := range w.origins {
 		w.startOrigin(i)
+		w.startStamper(i)
 	}
 	for _, h := range w.nodes {
 		w.write(h, sites)
@@ -169,7 +195,7 @@ func (w *World) start() {
 		w.within(60*time.Second, o.name+" answers", func() error {
 			ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 			defer cancel()
-			c, err := o.ns.dial(ctx, "tcp", o.addr.String()+":8000")
+			c, err := o.ns.dial(ctx, "tcp", o.addr.String()+originPort)
 			if err == nil {
 				c.Close()
 			}
@@ -236,24 +262,35 @@ func (w *World) report(h *host) (r status.Report, err error) {
 
 // ask GETs JSON from a node's admin listener.
 func (w *World) ask(h *host, path string, v any) error {
-	req, err := http.NewRequest(http.MethodGet, "http://"+h.name+":9080"+path, nil)
+	body, _, err := localRequest(w.local, h, adminURL+path, http.Header{}, nil)
 	if err != nil {
 		return err
-	}
-	req.Host = "127.0.0.1:9080" // the listener rejects other hosts
-	resp, err := w.local.Do(req)
-	if err != nil {
-		return err
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if err == nil && resp.StatusCode != http.StatusOK {
-		err = errors.New(resp.Status)
-	}
-	if err != nil {
-		return fmt.Errorf("%s%s: %w", h.name, path, err)
 	}
 	return json.Unmarshal(body, v)
+}
+
+const adminURL = "http://127.0.0.1:9080"
+
+// localRequest sends a request to a node, whatever the URL's hostname is. With a body, the method is POST.
+func localRequest(c *http.Client, h *host, url string, header http.Header, body []byte) ([]byte, http.Header, error) {
+	req, err := http.NewRequest(http.MethodGet, url, bytes.NewReader(body))
+	if err != nil {
+		return nil, nil, err
+	}
+	if body != nil {
+		req.Method = http.MethodPost
+	}
+	req.Header, req.URL.Host = header, net.JoinHostPort(h.name, cmp.Or(req.URL.Port(), "80"))
+	resp, err := c.Do(req)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer resp.Body.Close()
+	body, err = io.ReadAll(resp.Body)
+	if err == nil && resp.StatusCode != http.StatusOK {
+		err = fmt.Errorf("%s: %s: %.200s", req.URL, resp.Status, body)
+	}
+	return body, resp.Header, err
 }
 
 func (w *World) at(h *host, name string) string { return filepath.Join(w.dir, h.name, name) }
@@ -268,7 +305,7 @@ advertise: http://%[3]s
 addresses: [%[3]s]
 origins: [%[4]s]
 catalogue: auto
-cache: {memory: 32MiB, memcached: [./memcached.sock]}
+cache: {memory: %[6]s, memcached: [./memcached.sock]}
 geo: {database: ./city.mmdb}
 gossip: {listen: %[3]s:7946, join: [%[5]s], key_file: ./gossip.keys}
 access_log: true
@@ -285,15 +322,21 @@ func (w *World) write(h *host, known []site) {
 	for _, s := range sites {
 		join = append(join, s.nodes[0]+":7946")
 	}
-	list := w.origins
-	if oneWay(h.endpoint, list[0].endpoint) > oneWay(h.endpoint, list[1].endpoint) {
+	list, port, memory := w.usedOrigins(), originPort, "32MiB"
+	if w.setup.stamped {
+		port = stamperPort
+	}
+	if slices.Contains(w.setup.noMemory, h.name) {
+		memory = "0"
+	}
+	if len(list) > 1 && oneWay(h.endpoint, list[0].endpoint) > oneWay(h.endpoint, list[1].endpoint) {
 		list = []*host{list[1], list[0]}
 	}
 	for _, o := range list {
-		from = append(from, "http://"+o.addr.String()+":8000")
+		from = append(from, "http://"+o.addr.String()+port)
 	}
 	w.put(h, "edge.yaml", fmt.Sprintf(edgeFile, h.name, h.region, h.addr, strings.Join(from, ", "),
-		strings.Join(join, ", ")))
+		strings.Join(join, ", "), memory))
 	w.put(h, "gossip.keys", w.keys)
 	w.put(h, "token", w.token+"\n")
 	w.put(h, "city.mmdb", string(geoDatabase(w.t, homes)))

@@ -45,12 +45,13 @@ func (w *World) run(h *host, name, program string, args ...string) *process {
 
 func (w *World) memcached(h *host) {
 	w.t.Helper()
-	w.run(h, "memcached", "memcached", "-s", w.at(h, "memcached.sock"), "-m", "32", "-t", "1", "-u", "root")
+	h.memcached = w.run(h, "memcached", "memcached", "-s", w.at(h, "memcached.sock"),
+		"-m", "32", "-t", "1", "-u", "root")
 }
 
 func (w *World) startEdge(h *host) {
 	w.t.Helper()
-	w.run(h, "edge", filepath.Join(w.bin, "edge"), "serve", "--config", w.at(h, "edge.yaml"))
+	w.run(h, "edge", w.edgeProgram(w.setup.skews[h.name]), "serve", "--config", w.at(h, "edge.yaml"))
 }
 
 // command runs an edge command on a node, and returns its output.

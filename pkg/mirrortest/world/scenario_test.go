@@ -15,6 +15,7 @@ type scenario struct {
 	name   string
 	rounds int
 	run    func(*round)
+	setup  setup
 }
 
 // A round is one run of a scenario under client traffic.
@@ -34,24 +35,36 @@ const (
 	heal     = 2 * time.Minute // allows for flap damping, which lasts a minute after a fault
 )
 
+// allTiers makes the samples of some nodes come from memcached.
+var allTiers = setup{stamped: true, noMemory: []string{"asia-2", "africa-2", "useast-2"}}
+
 var scenarios = []scenario{
-	{"node killed", 20, nodeKilled},
-	{"region killed", 20, regionKilled},
-	{"regional name", 2, regionalName},
-	{"region isolated", 3, regionIsolated},
-	{"half-partition", 3, halfPartition},
-	{"one link cut", 3, oneLinkCut},
-	{"one-way loss", 3, oneWayLoss},
-	{"slow region", 3, slowRegion},
-	{"flapping link", 3, flappingLink},
-	{"origins unreachable", 3, originsUnreachable},
-	{"origin hangs", 3, originHangs},
-	{"name taken", 3, nameTaken},
-	{"rolling restart", 3, rollingRestart},
-	{"region added", 20, regionAdded},
-	{"region drained", 3, regionDrained},
-	{"GeoIP swapped", 3, geoSwapped},
-	{"keys rotated", 3, keysRotated},
+	{"node killed", 20, nodeKilled, setup{}},
+	{"region killed", 20, regionKilled, setup{}},
+	{"regional name", 2, regionalName, setup{}},
+	{"region isolated", 3, regionIsolated, setup{}},
+	{"half-partition", 3, halfPartition, setup{}},
+	{"one link cut", 3, oneLinkCut, setup{}},
+	{"one-way loss", 3, oneWayLoss, setup{}},
+	{"slow region", 3, slowRegion, setup{}},
+	{"flapping link", 3, flappingLink, setup{}},
+	{"origins unreachable", 3, originsUnreachable, setup{}},
+	{"origin hangs", 3, originHangs, setup{}},
+	{"name taken", 3, nameTaken, setup{}},
+	{"rolling restart", 3, rollingRestart, setup{}},
+	{"region added", 20, regionAdded, setup{}},
+	{"region drained", 3, regionDrained, setup{}},
+	{"GeoIP swapped", 3, geoSwapped, setup{}},
+	{"keys rotated", 3, keysRotated, setup{}},
+	{"purge in a partition", 2, purgeInPartition, allTiers},
+	{"purge, node killed", 1, purgeWithNodeKilled, allTiers},
+	{"purge, issuer killed", 1, purgeWithIssuerKilled, allTiers},
+	{"purge, memcached stopped", 1, purgeWithMemcachedStopped, allTiers},
+	{"purge, clocks apart", 1, purgeWithSkewedClocks, setup{stamped: true, noMemory: allTiers.noMemory, skews: skews}},
+	{"purge, 5% loss", 1, purgeWithLoss, allTiers},
+	{"purge speed", 1, purgeSpeed, allTiers},
+	{"ask once, one origin", 1, askOnce, setup{stamped: true, oneOrigin: true}},
+	{"ask once, two origins", 1, askOnce, setup{stamped: true}},
 }
 
 // in returns the nodes of the given regions.
@@ -139,14 +152,16 @@ func (r *round) recover(mend func()) {
 
 // restartEdges resets all edges between rounds. Otherwise flap damping would exclude a repeatedly failing node for
 // minutes.
-func (w *World) restartEdges() {
+func (w *World) restartEdges(s setup) {
 	w.t.Helper()
 	var wg sync.WaitGroup
 	for _, h := range w.nodes {
 		wg.Go(func() { h.process().kill(syscall.SIGKILL) })
 	}
 	wg.Wait()
+	w.setup = s
 	for _, h := range w.nodes {
+		w.write(h, sites)
 		w.startEdge(h)
 	}
 	w.settled(heal)
@@ -230,6 +245,18 @@ func (r *round) noFailures(what string, outs []outcome, is func(outcome) bool) {
 }
 
 func anybody(outcome) bool { return true }
+
+func (r *round) failf(format string, args ...any) {
+	r.f.fail("round %d: %s", r.n+1, fmt.Sprintf(format, args...))
+}
+
+// allowed returns a time limit, extended without -strict.
+func allowed(limit time.Duration) time.Duration {
+	if *strict {
+		return limit
+	}
+	return patience * limit
+}
 
 func (r *round) logf(format string, args ...any) {
 	r.World.t.Logf("%s %d: %s", r.f.name, r.n+1, fmt.Sprintf(format, args...))

@@ -5,7 +5,7 @@
 // distance.
 //
 //	make e2e-world                                            all scenarios
-//	go test ./pkg/mirrortest/world                            two of them, one round each
+//	go test ./pkg/mirrortest/world                            three of them, one round each
 //	go test ./pkg/mirrortest/world -v -scenarios 'GeoIP.*' -rounds 1
 //
 // # Decisions
@@ -16,6 +16,8 @@
 // The forwarder runs in the test's process, so a function call controls it.
 //
 // Routing decisions are sampled from inside each node's namespace, so the figures exclude the delay of the sampling.
+//
+// Purges are judged by a version that a proxy on the origin's host writes into the body, and by the test's own clock.
 package world
 
 import (
@@ -25,6 +27,8 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"runtime"
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -33,7 +37,7 @@ import (
 )
 
 var (
-	which = flag.String("scenarios", "node killed|region killed",
+	which = flag.String("scenarios", "node killed|region killed|purge in a partition",
 		"regular expression of the scenarios to run; .* for all")
 	rounds = flag.Int("rounds", 1, "rounds of each scenario; 0: the scenario's full number")
 	dir    = flag.String("dir", "", "folder that keeps the nodes' files and logs; default: a temporary folder")
@@ -65,16 +69,21 @@ func TestWorld(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	chosen := slices.DeleteFunc(slices.Clone(scenarios), func(s scenario) bool { return !want.MatchString(s.name) })
+	if len(chosen) == 0 {
+		t.Fatalf("no scenario is called %s", *which)
+	}
 	raisePriority(t)
 	begin := time.Now()
-	w := newWorld(t)
+	w := newWorld(t, chosen[0].setup)
 	t.Logf("%d nodes serve after %s", len(w.nodes), short(time.Since(begin)))
 	clients := w.startTraffic()
 	t.Cleanup(clients.end) // before the edges end
 	var all []*figures
 	defer func() { w.printResults(t, all, begin) }() // also after a fatal error, for the scenarios that finished
-	for _, s := range scenarios {
-		if !want.MatchString(s.name) {
+	for _, s := range chosen {
+		if s.setup.skews != nil && runtime.GOARCH != "amd64" {
+			t.Logf("%s: skipped, because shifting a clock needs amd64", s.name)
 			continue
 		}
 		n := s.rounds
@@ -88,7 +97,7 @@ func TestWorld(t *testing.T) {
 				break
 			}
 			if i > 0 || len(all) > 1 {
-				w.restartEdges()
+				w.restartEdges(s.setup)
 			}
 			clients.expecting(func(h home) []string { return nearest(h, sites)[:1] })
 			wait(2 * time.Second) // let the caches warm up
@@ -104,9 +113,6 @@ func TestWorld(t *testing.T) {
 				t.Logf("%s, some that %s:%s", s.name, what, examples(f.outs, is, 5))
 			}
 		}
-	}
-	if len(all) == 0 {
-		t.Fatalf("no scenario is called %s", *which)
 	}
 }
 
