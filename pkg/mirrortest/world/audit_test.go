@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	sampleEvery = 25 * time.Millisecond
+	sampleEvery = 40 * time.Millisecond
 	catchUp     = 2 * time.Second // limit for a missed purge to reach a node that has a working link
 )
 

@@ -28,6 +28,7 @@ import (
 	"os"
 	"regexp"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"strconv"
 	"testing"
@@ -44,13 +45,17 @@ var (
 	strict = flag.Bool("strict", false, "enforce the exact time limits; without it they are tripled, for busy machines")
 )
 
+// All packets pass through this process. If the programs could starve it, their retries would only add to its queue.
+const forwarderNice, programNice = -20, -10
+
 // raisePriority schedules this process and its children before other work. Nodes that get no CPU time look like a
 // network failure.
 func raisePriority(t *testing.T) {
+	debug.SetGCPercent(800) // collections delay packets
 	threads, err := os.ReadDir("/proc/self/task")
 	for _, d := range threads {
 		if id, perr := strconv.Atoi(d.Name()); perr == nil {
-			err = errors.Join(err, unix.Setpriority(unix.PRIO_PROCESS, id, -10))
+			err = errors.Join(err, unix.Setpriority(unix.PRIO_PROCESS, id, forwarderNice))
 		}
 	}
 	if err != nil {
@@ -102,8 +107,7 @@ func TestWorld(t *testing.T) {
 			clients.expecting(func(h home) []string { return nearest(h, sites)[:1] })
 			wait(2 * time.Second) // let the caches warm up
 			r := &round{World: w, t: clients, f: f, n: i, begin: time.Now()}
-			s.run(r)
-			r.collect()
+			r.play(s)
 		}
 		f.settle(*strict)
 		t.Logf("%s: %d rounds, %d requests, %d failed, after %s", s.name, f.rounds, len(f.outs), count(f.outs, failed),
@@ -114,6 +118,17 @@ func TestWorld(t *testing.T) {
 			}
 		}
 	}
+}
+
+// play runs the round. A fatal error also counts as a failure in the table.
+func (r *round) play(s scenario) {
+	defer func() {
+		if r.World.t.Failed() {
+			r.failf("ended early")
+		}
+	}()
+	s.run(r)
+	r.collect()
 }
 
 // printResults prints the table and fails t for each scenario that missed a limit.
