@@ -3,6 +3,7 @@ package purge
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -62,7 +63,8 @@ type savedLog struct {
 
 	mu        sync.Mutex // guards the fields below
 	loaded    bool
-	recent    []byte // as last read or written
+	recent    []byte            // as last read or written
+	baseSum   [sha256.Size]byte // of the base as last read or written
 	base, all version
 	tried     *Position // at the last attempt to save
 	err       error     // of that attempt
@@ -189,6 +191,11 @@ func (a *Archive) load(ctx context.Context, s *savedLog, withBase bool) error {
 	if err != nil {
 		return err
 	}
+	sum := sha256.Sum256(base)
+	if s.loaded && sum == s.baseSum && bytes.Equal(recent, s.recent) {
+		return nil
+	}
+	s.baseSum = sum
 	intact := s.merge(a.config.Log, base, recent)
 	if s.loaded {
 		return nil
@@ -233,11 +240,12 @@ func (s *savedLog) write(ctx context.Context, log *Log) error {
 		weight += r.weight()
 	}
 	if weight > maxRecent {
-		whole := log.since(version{}, math.MaxInt)
-		if err := s.storage.Save(ctx, basePart, encode(savedPart{delta: *whole}, true)); err != nil {
+		whole := &savedPart{delta: *log.since(version{}, math.MaxInt)}
+		base := encodeDelta(whole, &whole.delta, true)
+		if err := s.storage.Save(ctx, basePart, base); err != nil {
 			return err
 		}
-		s.base, d = whole.Version, &delta{Version: whole.Version}
+		s.base, s.baseSum, d = whole.Version, sha256.Sum256(base), &delta{Version: whole.Version}
 	}
 	recent := encode(savedPart{*d, s.base}, true)
 	if err := s.storage.Save(ctx, recentPart, recent); err != nil {

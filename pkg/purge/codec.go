@@ -5,6 +5,7 @@ import (
 	"compress/gzip"
 	"encoding/json"
 	"io"
+	"slices"
 	"sync"
 )
 
@@ -13,6 +14,8 @@ const (
 	maxEncoded = 64 << 20
 	// compressAbove is about one packet. On a quiet connection, each doubling of a long message costs a round trip.
 	compressAbove = 1200
+	// largeRecord is the weight above which a record keeps its compressed form.
+	largeRecord = 16 << 10
 )
 
 var compressors = sync.Pool{New: func() any {
@@ -22,17 +25,51 @@ var compressors = sync.Pool{New: func() any {
 
 // encode returns v as JSON. The result is compressed if it is long, or if gzip's checksum is wanted.
 func encode(v any, checksum bool) []byte {
+	text := marshal(v)
+	if !checksum && len(text) <= compressAbove {
+		return text
+	}
+	return appendCompressed(nil, text)
+}
+
+// encodeDelta is encode for a v that points to d, which may be nil. It reuses the compressed form of large records,
+// because gzip reads concatenated streams as one. No other goroutine may use d meanwhile.
+func encodeDelta(v any, d *delta, checksum bool) (data []byte) {
+	if d == nil || !slices.ContainsFunc(d.Records, func(r *record) bool { return r.compressed != nil }) {
+		return encode(v, checksum)
+	}
+	const list = `"records":[` // cannot occur inside a JSON string
+	records := d.Records
+	d.Records = []*record{nil}
+	head, tail, _ := bytes.Cut(marshal(v), []byte(list+"null"))
+	d.Records = records
+	text := append(slices.Clone(head), list...)
+	for i, r := range records {
+		if i > 0 {
+			text = append(text, ',')
+		}
+		if r.compressed == nil {
+			text = append(text, marshal(r)...)
+		} else {
+			data, text = append(appendCompressed(data, text), r.compressed()...), text[:0]
+		}
+	}
+	return appendCompressed(data, append(text, tail...))
+}
+
+func marshal(v any) []byte {
 	text, err := json.Marshal(v)
 	if err != nil { // all callers pass encodable types
 		panic(err)
 	}
-	if !checksum && len(text) <= compressAbove {
-		return text
-	}
-	var b bytes.Buffer
+	return text
+}
+
+func appendCompressed(data, text []byte) []byte {
+	b := bytes.NewBuffer(data)
 	w := compressors.Get().(*gzip.Writer)
 	defer compressors.Put(w)
-	w.Reset(&b)
+	w.Reset(b)
 	w.Write(text)
 	w.Close()
 	return b.Bytes()

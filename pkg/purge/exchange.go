@@ -11,6 +11,8 @@ import (
 const (
 	beatTimeout      = 3 * time.Second
 	reconcileTimeout = 15 * time.Second
+	// pushTime is the time left to the issuer for delivering a large purge.
+	pushTime = 750 * time.Millisecond
 	// Limits for the records of a message. Attempts to reach a lost node overlap, so they carry only a few.
 	noRecords  = 0
 	fewRecords = 64 << 10
@@ -29,8 +31,30 @@ func (n *Network) beat(ctx context.Context, l *link, lost bool) {
 	if err == nil && in.Stamp != n.log.Position().stamp && l.reconciling.CompareAndSwap(false, true) {
 		n.background(reconcileTimeout, func(ctx context.Context) {
 			defer l.reconciling.Store(false)
-			_, _ = n.exchange(ctx, l, message{Limit: allRecords}) // the next heartbeat tries again
+			n.reconcile(ctx, l)
 		})
+	}
+}
+
+// reconcile exchanges small purges at once. A large one is usually still on its way from the issuer, and copies from
+// all other nodes would delay it. After an error, the next heartbeat tries again.
+func (n *Network) reconcile(ctx context.Context, l *link) {
+	own := n.log.Position().version
+	first, err := n.exchange(ctx, l, message{Limit: fewRecords})
+	done := func(in message, err error) bool {
+		return err != nil || in.Delta == nil ||
+			in.Delta.Version.covers(own) && n.log.Position().version.covers(first.Delta.Version)
+	}
+	if done(first, err) {
+		return
+	}
+	select {
+	case <-ctx.Done():
+		return
+	case <-time.After(pushTime):
+	}
+	if !done(n.exchange(ctx, l, message{Limit: fewRecords})) {
+		_, _ = n.exchange(ctx, l, message{Limit: allRecords})
 	}
 }
 

@@ -27,6 +27,8 @@ type record struct {
 	Number uint64 `json:"number"`
 	Only   string `json:"only,omitempty"` // if set, the purge has no effect on other nodes
 	Request
+
+	compressed func() []byte // nil unless the record is large
 }
 
 // weight is the record's share of [LogConfig.Bytes].
@@ -143,6 +145,9 @@ func (l *Log) appendOwn(r *record) {
 }
 
 func (l *Log) append(r *record) {
+	if r.weight() > largeRecord {
+		r.compressed = sync.OnceValue(func() []byte { return encode(r, true) })
+	}
 	l.advance(r.Issuer, r.Number)
 	a := applied{r, l.step, l.digest.stamp()}
 	l.records, l.steps[a.stamp] = append(l.records, a), a.step

@@ -161,3 +161,20 @@ func TestOverlappingProcessesSharePurges(t *testing.T) {
 		t.Errorf("after the first process has exited: %+v", r)
 	}
 }
+
+func TestHeartbeatsLeaveALargePurgeToItsIssuerAtFirst(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWires()
+		a, b, c := w.add("a", "key", "b"), w.add("b", "key", "a", "c"), w.add("c", "key", "b")
+		run(t, a, b, c)
+		time.Sleep(time.Second - 2*oneWay) // b has the purge just before the next heartbeat
+		a.Purge(t.Context(), manyTags(5000))
+		a.Purge(t.Context(), tags(`"records":[null]`))
+		time.Sleep(5 * oneWay)
+		expect(t, c, "", "id:1", purge.Valid)
+		time.Sleep(2 * time.Second)
+		expect(t, c, "", "id:1", purge.Hard)
+		expect(t, c, "", `"records":[null]`, purge.Hard)
+		expect(t, c, "", "other", purge.Valid)
+	})
+}

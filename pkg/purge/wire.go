@@ -122,7 +122,7 @@ func summary(body []byte) string { return fmt.Sprintf("%d %x", len(body), sha256
 
 // seal returns the body for m and sets its headers. The signature is valid only for the given role.
 func seal(keys signature.Keys, h http.Header, m message, role string) []byte {
-	body := encode(m, false)
+	body := encodeDelta(m, m.Delta, false)
 	value := summary(body)
 	if len(keys) > 0 {
 		value = keys.Sign([]byte(value), role)
