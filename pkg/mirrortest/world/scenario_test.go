@@ -145,7 +145,7 @@ func (r *round) recover(mend func()) {
 	mend()
 	// Any region is acceptable during recovery.
 	r.t.expecting(func(h home) []string { return nearest(h, withOceania()) })
-	if *strict && r.n == 0 {
+	if *strict && *recovery && r.n == 0 {
 		r.f.add("all serving again", 0, r.settled(heal))
 	}
 }

@@ -40,9 +40,10 @@ import (
 var (
 	which = flag.String("scenarios", "node killed|region killed|purge in a partition",
 		"regular expression of the scenarios to run; .* for all")
-	rounds = flag.Int("rounds", 1, "rounds of each scenario; 0: the scenario's full number")
-	dir    = flag.String("dir", "", "folder that keeps the nodes' files and logs; default: a temporary folder")
-	strict = flag.Bool("strict", false, "enforce the exact time limits; without it they are tripled, for busy machines")
+	rounds   = flag.Int("rounds", 1, "rounds of each scenario; 0: the scenario's full number")
+	dir      = flag.String("dir", "", "folder that keeps the nodes' files and logs; default: a temporary folder")
+	strict   = flag.Bool("strict", false, "enforce the exact time limits; without it they are tripled, for busy machines")
+	recovery = flag.Bool("recovery", true, "with -strict, wait until all nodes serve again; about a minute per scenario")
 )
 
 // All packets pass through this process. If the programs could starve it, their retries would only add to its queue.
