@@ -21,8 +21,8 @@ type Log struct {
 	line    int // current line number, from 1
 
 	// These counters grow as Entries is consumed. Read counts the lines that became entries. Forwarded counts requests
-	// from another edge. Other counts lines that are not requests or have no client. Broken counts lines that are
-	// invalid JSON or too long.
+	// from another edge. Other counts lines that are not routed requests or have no client. Broken counts lines that
+	// are invalid JSON or too long.
 	Read, Forwarded, Other, Broken int
 
 	Unread Unread // the first line that could not be parsed

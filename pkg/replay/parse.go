@@ -43,6 +43,7 @@ func (l *Log) parseJSON(line []byte) (Entry, bool) {
 		Client  string `json:"client"`
 		Status  int    `json:"status"`
 		Reason  string `json:"reason"`
+		Target  string `json:"target"`
 		Wrapped string `json:"log"` // the original line, in Docker's json-file format
 	}
 	err := json.Unmarshal(line, &record)
@@ -58,6 +59,8 @@ func (l *Log) parseJSON(line []byte) (Entry, bool) {
 	client, _ := netip.ParseAddr(record.Client)
 	at, _ := time.Parse(time.RFC3339Nano, record.Time)
 	switch {
+	case unrouted(record.Target):
+		return l.skip(&l.Other, "")
 	case err != nil || record.Message != "request" || record.Status == 0 || !client.IsValid():
 		reason := "the JSON is not a request from an edge's access log"
 		if record.Message != "" && record.Message != "request" {
@@ -70,6 +73,12 @@ func (l *Log) parseJSON(line []byte) (Entry, bool) {
 	}
 	l.Read++
 	return Entry{At: at, Client: client, Requests: 1}, true
+}
+
+// unrouted reports whether a node serves the target itself, wherever the client is. Health probes are an example.
+func unrouted(target string) bool {
+	path, _, _ := strings.Cut(target, "?")
+	return strings.HasPrefix(path, "/-/") && path != "/-/" && path != "/-/network"
 }
 
 // combined matches the common and combined log formats, after an optional prefix. It captures the client, the time and
@@ -95,7 +104,11 @@ func (l *Log) parseCombined(m [][]byte) (Entry, bool) {
 	if err != nil {
 		return l.skip(&l.Other, "the time is invalid: "+err.Error())
 	}
-	if before, _, _ := bytes.Cut(m[0], []byte(`"`)); bytes.Contains(before, []byte(" - mirrornet-edge [")) {
+	before, request, _ := bytes.Cut(m[0], []byte(`"`))
+	if words := bytes.SplitN(request, []byte(" "), 3); len(words) == 3 && unrouted(string(words[1])) {
+		return l.skip(&l.Other, "")
+	}
+	if bytes.Contains(before, []byte(" - mirrornet-edge [")) {
 		l.Forwarded++ // the user is observe.EdgeUser
 		return Entry{}, false
 	}

@@ -313,3 +313,15 @@ func BenchmarkReplay(b *testing.B) {
 		Replay(c, ReadLog(bytes.NewReader(text)).Entries())
 	}
 }
+
+func TestProbesAreLeftOut(t *testing.T) {
+	for target, want := range map[string]int{
+		"/-/healthz": 0, "/-/status.json?own&samples=0": 0, "/-/network?range=1h": 2, "/-/": 2, "/a?b=/-/healthz": 2,
+	} {
+		l := ReadLog(strings.NewReader(`{"msg":"request","client":"192.0.2.1","status":200,"target":"` + target + "\"}\n" +
+			`192.0.2.1 - - [18/Dec/2026:02:23:13 +0000] "GET ` + target + ` HTTP/1.1" 200 1`))
+		if got := slices.Collect(l.Entries()); len(got) != want || l.Other != 2-want || l.Unread.Reason != "" {
+			t.Errorf("%s: %d entries, want %d; %+v", target, len(got), want, l)
+		}
+	}
+}
