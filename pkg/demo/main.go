@@ -12,7 +12,6 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
-	"syscall"
 
 	"mirrornet/pkg/demo/loopback"
 )
@@ -32,7 +31,7 @@ func main() {
 	}
 	flag.Parse()
 	c.Edge, c.Origin = filepath.Join(*bin, "edge"), filepath.Join(*bin, "origin")
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	ctx, stop := signal.NotifyContext(context.Background(), loopback.StopSignals()...)
 	defer stop()
 	var err error
 	switch args := flag.Args(); {

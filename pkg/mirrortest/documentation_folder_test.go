@@ -54,7 +54,34 @@ func TestEmptyFolder(t *testing.T) {
 		f := folder{t, t.TempDir(), bin}
 		f.expect(`cp "$(command -v edge)" . && ! PATH= ./edge demo && test ! -e edge-demo`, "needs the program origin")
 		f.expect("mkdir -p regions && touch regions/a.yaml && ! edge demo --dir .", "files that the demo did not write")
+		f.expect("! edge demo --region asia --db a.sqlite", "remove --db")
+		f.run("! edge demo --db first; ! edge demo --db second 2>error; grep second error; ! grep first error")
 	})
+	t.Run("demo with a genome file that lacks the example gene", func(t *testing.T) {
+		f := folder{t, t.TempDir(), bin}
+		f.run(`origin load --from "$1/pkg/origin/testdata/dump" --db genome.sqlite`, root)
+		f.serve("edge demo --db genome.sqlite >output")
+		f.expect("cat output", "/info/species\nasia-1; hit\nready")
+	})
+	t.Run("demo options", func(t *testing.T) { folder{t, t.TempDir(), bin}.checkDemoOptions() })
+}
+
+// checkDemoOptions adds a region to a demo with an upstream. It then restarts that edge and closes its terminal.
+func (f folder) checkDemoOptions() {
+	const lookup = "/lookup/id/ENSG00000157764"
+	f.serve("origin serve")
+	f.expect("curl -s http://127.0.0.1:8000"+lookup, "BRAF")
+	f.serve("edge demo --offset 20000 --upstream http://127.0.0.1:8000")
+	f.expect("curl -s http://asia.localhost:28082"+lookup, "BRAF")
+	f.expect("! edge demo --region asia --offset 20000", "asia is already running")
+	f.expect("! edge demo --region asia --offset 30000", "no demo runs with offset 30000")
+	f.run(`echo '{title: Africa, url: "http://africa.localhost:28084", location: {lat: -34, lon: 18, country: ZA}}' \
+		>edge-demo/regions/africa.yaml`)
+	f.serve("/usr/bin/env --default-signal=HUP edge demo --region africa --offset 20000 $(echo $$ >pid)")
+	f.expect("curl -si http://africa.localhost:28084"+lookup, "africa-1\nBRAF")
+	f.expect("edge restart --admin 127.0.0.1:29084", "restarted")
+	f.run("kill -HUP $(cat pid)")
+	f.expect("! curl -s http://127.0.0.1:29084/livez", "")
 }
 
 func rerunIsolated(t *testing.T, root string) {

@@ -8,9 +8,11 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/signal"
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 )
 
 // DefaultDir is the folder of "edge demo". It is not "run", which is a system folder if the working directory is /.
@@ -37,6 +39,15 @@ type Config struct {
 type demo struct {
 	Config
 	processes processes
+}
+
+// StopSignals returns the signals that should end a demo. SIGHUP is one, except under nohup. Otherwise a closed
+// terminal would leave a restarted edge running, because that process is not the demo's child.
+func StopSignals() []os.Signal {
+	if signal.Ignored(syscall.SIGHUP) {
+		return []os.Signal{os.Interrupt, syscall.SIGTERM}
+	}
+	return []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP}
 }
 
 // Run runs the network until ctx ends, and then stops its processes.

@@ -9,11 +9,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 )
 
-func (d *demo) origin() string { return fmt.Sprintf("127.0.0.1:%d", 8000+d.Offset) }
+func (d *demo) originPlace() place { return place{"origin", 8000 + d.Offset} }
+func (d *demo) origin() string     { return d.originPlace().http() }
 
 // builtinRegions returns the regions that always run. Each has the hostname REGION.localhost.
 func (d *demo) builtinRegions() []place {
@@ -35,13 +37,11 @@ func (p place) url() string    { return fmt.Sprintf("http://%s.localhost:%d", p.
 // network runs everything until ctx ends.
 func (d *demo) network(ctx context.Context) error {
 	for _, addr := range d.addresses() {
-		l, err := net.Listen("tcp", addr)
-		if err != nil {
+		if err := checkFree(addr); err != nil {
 			return fmt.Errorf("%s is taken: %v\nEnd the program that listens there, perhaps an earlier demo, "+
 				"or add a number to all ports:\n  %s",
 				addr, err, d.runCommand("offset", strconv.Itoa((d.Offset+20000)%50000)))
 		}
-		l.Close()
 	}
 	if err := d.checkFolder(); err != nil {
 		return err
@@ -89,6 +89,13 @@ func (d *demo) oneEdge(ctx context.Context, region string) error {
 	if _, err := os.Stat(filepath.Join(d.Dir, geoFile)); err != nil {
 		return errors.New("the network is not running; start it with " + d.startCommand())
 	}
+	if !slices.ContainsFunc(d.addresses(), func(addr string) bool { return checkFree(addr) != nil }) {
+		return fmt.Errorf("no demo runs with offset %d; give the running demo's offset, or start one with %s",
+			d.Offset, d.startCommand())
+	}
+	if err := checkFree(p.http()); err != nil { // the other process would pass the health check
+		return fmt.Errorf("the edge of %s is already running, or another program has its port: %w", region, err)
+	}
 	defer d.processes.end()
 	if err := d.startEdge(p); err != nil {
 		return err
@@ -106,6 +113,15 @@ func (d *demo) oneEdge(ctx context.Context, region string) error {
 		}
 	})
 	return context.Cause(ctx)
+}
+
+// checkFree returns an error if a TCP address cannot be bound.
+func checkFree(addr string) error {
+	l, err := net.Listen("tcp", addr)
+	if err != nil {
+		return err
+	}
+	return l.Close()
 }
 
 func (d *demo) addresses() []string {
@@ -244,7 +260,7 @@ func (d *demo) waitFor(ctx context.Context, url string, limit time.Duration, goo
 			}
 		}
 		if p := d.processes.ended(); p != nil {
-			return fmt.Errorf("%s ended (%v):\n%s", p.name, p.err, tail(p.log))
+			return fmt.Errorf("%s ended (%v):\n%s", p.name, p.err, p.tail())
 		}
 		select {
 		case <-tick.C:
@@ -259,12 +275,13 @@ func (d *demo) waitFor(ctx context.Context, url string, limit time.Duration, goo
 
 func is200(r *http.Response) bool { return r.StatusCode == http.StatusOK }
 
-func tail(file string) string {
-	b, err := os.ReadFile(file)
+// tail returns the end of the process's output.
+func (p *process) tail() string {
+	b, err := os.ReadFile(p.log)
 	if err != nil {
 		return err.Error()
 	}
-	if len(b) > 2000 {
+	if b = b[min(int(p.earlier), len(b)):]; len(b) > 2000 {
 		b = b[len(b)-2000:]
 	}
 	return string(b)

@@ -19,6 +19,7 @@ const endTime = 10 * time.Second
 type process struct {
 	name    string
 	log     string   // file that receives its output
+	earlier int64    // bytes of log that earlier runs wrote
 	restart string   // command that restarts it
 	env     []string // nil inherits the environment
 	cmd     *exec.Cmd
@@ -52,6 +53,7 @@ func (ps *processes) start(p *process, program string, args ...string) error {
 	if err != nil {
 		return err
 	}
+	p.earlier, _ = log.Seek(0, io.SeekEnd) // 0 after an error
 	p.cmd = exec.Command(program, args...)
 	// Stderr is a pipe, so that Wait also waits for the process that "edge restart" starts.
 	p.cmd.Stdout, p.cmd.Stderr, p.cmd.Env = log, io.MultiWriter(log), p.env

@@ -92,12 +92,18 @@ func (d *demo) example(ctx context.Context) (string, error) {
 	}
 	for _, path := range []string{"/lookup/id/{id}", "/info/species"} {
 		for _, e := range c.Endpoints {
-			if e.Method == http.MethodGet && e.Path == path && len(e.Examples) > 0 {
+			if e.Method == http.MethodGet && e.Path == path && len(e.Examples) > 0 && d.originHas(ctx, e.Examples[0].Target) {
 				return e.Examples[0].Target, nil
 			}
 		}
 	}
 	return "/info/ping", nil
+}
+
+// originHas reports whether the origin serves target. A genome file may lack the gene of an example.
+func (d *demo) originHas(ctx context.Context, target string) bool {
+	r, err := d.ask(ctx, d.originPlace(), target)
+	return err == nil && is200(r)
 }
 
 // waitForHit repeats a request until it is a hit. An edge stores a response only after sending it.

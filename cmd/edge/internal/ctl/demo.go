@@ -6,7 +6,6 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -32,6 +31,8 @@ is installed, each edge gets one.`}
 		switch {
 		case cfg.DB != "" && cfg.Upstream != "":
 			return cli.Usagef("--db and --upstream exclude each other; give only one")
+		case *region != "" && cfg.DB+cfg.Upstream != "":
+			return cli.Usagef("--region uses the running demo's origin; remove --db and --upstream")
 		case cfg.Offset < 0 || cfg.Offset > loopback.MaxOffset:
 			return cli.Usagef("--offset %d: write a number from 0 to %d", cfg.Offset, loopback.MaxOffset)
 		}
@@ -39,7 +40,7 @@ is installed, each edge gets one.`}
 			return err
 		}
 		cfg.Out = c.OutOrStdout()
-		ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt, syscall.SIGTERM)
+		ctx, stop := signal.NotifyContext(c.Context(), loopback.StopSignals()...)
 		defer stop()
 		if *region != "" {
 			err = loopback.RunEdge(ctx, cfg, *region)
