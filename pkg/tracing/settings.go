@@ -64,13 +64,15 @@ func ReadHeaders(path string) (http.Header, error) {
 		return nil, err
 	}
 	h := http.Header{}
-	for i, line := range strings.Split(string(text), "\n") {
+	for i, line := range lineEnd.Split(string(text), -1) {
 		if line = strings.TrimSpace(line); line != "" && line[0] != '#' && !AddHeader(h, line) {
 			return nil, fmt.Errorf("%s:%d is not a header; write one like Authorization: Bearer TOKEN", path, i+1)
 		}
 	}
 	return h, nil
 }
+
+var lineEnd = regexp.MustCompile(`\r*\n|\r`)
 
 var headerLine = regexp.MustCompile(`^ *([\w.-]+) *:([\t -~]*)$`)
 

@@ -54,6 +54,10 @@ func (s *document) acme(c *Config, report reportFunc) {
 			report("listen.https.acme.ca_file", "%v", err)
 		}
 	}
+	if s.standalone() {
+		report("regions", "is required with listen.https.acme, because the region files name the hostnames; "+
+			"write them with edge init")
+	}
 	if s.State == "" {
 		report("state", "is required with listen.https.acme, to keep certificates across restarts; "+
 			"write a folder like ./state")

@@ -77,10 +77,14 @@ func (s *document) origins(c *Config, report reportFunc) {
 				report(field, "%v", err)
 			}
 		}
-		if options.Timeout > c.Timeouts.Answer {
-			report(field, "timeout %s exceeds timeouts.answer (%s), which covers all origins; raise timeouts.answer",
-				options.Timeout, c.Timeouts.Answer)
+		checkLimit := func(setting string, limit time.Duration) {
+			if options.Timeout > limit {
+				report(field, "timeout %[1]s exceeds %[2]s (%[3]s), which limits all origins; "+
+					"write at most %[3]s, or set %[2]s to %[1]s", options.Timeout, setting, limit)
+			}
 		}
+		checkLimit("timeouts.answer", c.Timeouts.Answer)
+		checkLimit("timeouts.unsafe_answer", c.Timeouts.UnsafeAnswer)
 		c.Origins, c.OriginOptions = append(c.Origins, base), append(c.OriginOptions, options)
 	}
 	if c.Catalogue != edge.Auto && c.Catalogue != edge.None {

@@ -34,7 +34,7 @@ func (c Config) Reread() (Config, error) {
 func (c Config) Changes(next Config) (reload, restart []string) {
 	for _, path := range slices.Sorted(maps.Keys(next.values)) {
 		switch {
-		case path == "admin.token_file" && c.Token != next.Token,
+		case c.contentDiffers(next, path),
 			path == "cache.memory" && (c.Memory == 0) != (next.Memory == 0): // it would add or remove a tier
 			restart = append(restart, path)
 		case c.values[path] == next.values[path]:
@@ -45,6 +45,23 @@ func (c Config) Changes(next Config) (reload, restart []string) {
 		}
 	}
 	return reload, restart
+}
+
+// contentDiffers reports whether a setting names a file that is used only at start-up, and its content differs in next.
+func (c Config) contentDiffers(next Config, path string) bool {
+	switch path {
+	case "admin.token_file":
+		return c.Token != next.Token
+	case "advertise_ca_file":
+		return !c.Roots.Equal(next.Roots)
+	case "listen.https.acme.ca_file":
+		return !c.ACME.Roots.Equal(next.ACME.Roots)
+	case "listen.https.acme.eab_key_file":
+		return c.ACME.MACKey != next.ACME.MACKey
+	case "tracing.headers_file":
+		return !maps.EqualFunc(c.Tracing.Headers, next.Tracing.Headers, slices.Equal)
+	}
+	return false
 }
 
 // KeepMemory returns c with the cache.memory of previous.

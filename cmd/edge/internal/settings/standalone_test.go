@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -30,5 +31,13 @@ func TestStandaloneListeners(t *testing.T) {
 		if err != nil || c.HTTP != test.http || c.Admin != test.admin {
 			t.Errorf("%+v: http %q, admin %q, %v", test, c.HTTP, c.Admin, err)
 		}
+	}
+}
+
+func TestACMENeedsRegionFiles(t *testing.T) {
+	_, err := Read("", func(string) (string, bool) { return "", false },
+		map[string]string{"origins": "http://127.0.0.1:8000", "listen-https-acme-email": "ops@example.test"})
+	if !strings.Contains(fmt.Sprint(err), "regions: is required with listen.https.acme") {
+		t.Errorf("the error does not name regions: %v", err)
 	}
 }

@@ -2,8 +2,11 @@ package settings
 
 import (
 	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
+
+	"mirrornet/cmd/edge/internal/edgetest"
 )
 
 func TestTracingErrorsNameTheSetting(t *testing.T) {
@@ -15,5 +18,15 @@ func TestTracingErrorsNameTheSetting(t *testing.T) {
 		if !strings.Contains(fmt.Sprint(err), "tracing."+field+": ") {
 			t.Errorf("no error for tracing.%s: %v", field, err)
 		}
+	}
+}
+
+func TestTracingHeadersWithAnyLineEnd(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "headers")
+	edgetest.WriteFile(t, file, []byte("A: 1\rB: 2\r\nC: 3\n"))
+	c, err := Read("", func(string) (string, bool) { return "", false },
+		map[string]string{"origins": "http://127.0.0.1:8000", "tracing-headers-file": file})
+	if got := fmt.Sprint(c.Tracing.Headers); got != "map[A:[1] B:[2] C:[3]]" {
+		t.Errorf("got %s, %v", got, err)
 	}
 }
