@@ -2,8 +2,11 @@ package main
 
 import (
 	"crypto/tls"
+	"crypto/x509"
 	"encoding/json"
+	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"net/netip"
 	"net/url"
 	"os"
@@ -178,4 +181,36 @@ func withoutSNI(t *testing.T, n *testNode) tls.ConnectionState {
 	}
 	defer conn.Close()
 	return conn.ConnectionState()
+}
+
+// A request in flight keeps the node running, and the directory never responds.
+func TestStoppingNodeAbandonsItsOrder(t *testing.T) {
+	var events lockedBuffer
+	stall := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/dir" || r.URL.Path == "/slow" {
+			fmt.Fprintln(&events, "started", r.URL.Path)
+			select {
+			case <-r.Context().Done():
+				fmt.Fprintln(&events, "abandoned", r.URL.Path)
+			case <-t.Context().Done():
+			}
+		}
+	})
+	directory, origin := httptest.NewTLSServer(stall), httptest.NewServer(stall)
+	t.Cleanup(directory.Close)
+	t.Cleanup(origin.Close)
+	account := settings.ACME{Directory: directory.URL + "/dir", Email: "ops@example.test", Roots: x509.NewCertPool()}
+	account.Roots.AddCert(directory.Certificate())
+	n := acmeNode(t, &fleet{origin: mustParse(t, origin.URL)}, &pebble{account: account}, "europe")
+	n.config.Gossip = netip.AddrPort{}
+	await := func(event string) {
+		n.within(20*time.Second, event, func() error { return contains(events.String(), event) })
+	}
+	n.run()
+	go http.Post("http://"+n.config.HTTP+"/slow", "", nil)
+	await("started /dir")
+	await("started /slow")
+	go n.stop()
+	await("abandoned /dir")
+	n.shows("/livez", "ok")
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -42,6 +43,7 @@ func TestFailedRestartKeepsServing(t *testing.T) {
 		r.check(os.WriteFile(r.program, []byte(text), 0o755))
 		r.restartCommand(1, want)
 	}
+	r.command("drain", "europe", "--for", "1h", "--why", "new disks")
 	r.installProgram()
 	r.restartCommand(0, "restarted")
 }
@@ -89,5 +91,27 @@ func TestHandoverKeepsClientsAndState(t *testing.T) {
 			return errors.New("it is running")
 		}
 		return nil
+	})
+}
+
+func TestChangesDuringHandoverAreNotLost(t *testing.T) {
+	r := newRestartRig(t, false)
+	program, err := os.Readlink(r.program)
+	r.check(err)
+	gate := r.program + ".gate" // the new process starts when this pipe gets a line
+	r.check(errors.Join(syscall.Mkfifo(gate, 0o600), os.Remove(r.program)))
+	r.check(os.WriteFile(r.program, fmt.Appendf(nil, "#!/bin/sh\nread line <%q\nexec %q \"$@\"\n", gate, program), 0o755))
+	r.check(syscall.Kill(r.pid, syscall.SIGUSR2))
+	r.within(time.Minute, "the handover starts", func() error { return contains(r.log.String(), "restarting") })
+
+	var out strings.Builder
+	run([]string{"drain", "europe", "--for", "1h", "--why", "new disks", "--admin", r.config.Admin}, &out, &out)
+	r.check(contains(out.String(), "the node is restarting"))
+	r.command("reload")
+	r.check(os.WriteFile(gate, []byte("\n"), 0))
+	r.followHandover()
+	r.within(time.Minute, "both processes reload", func() error {
+		_, rest, _ := strings.Cut(r.log.String(), "reloaded the settings")
+		return contains(rest, "reloaded the settings")
 	})
 }

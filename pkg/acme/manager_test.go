@@ -104,6 +104,17 @@ func TestRestart(t *testing.T) {
 	})
 }
 
+func TestSuccessorUsesLastCertificatesOfPredecessor(t *testing.T) {
+	simulate(t, func(s *simulation) {
+		old, handover := s.start("old", func(n *testNode) { n.config.Network = nil }), time.Now().Add(5*time.Second)
+		s.start("new", func(n *testNode) {
+			n.config.Dir, n.config.Network = old.config.Dir, nil
+			n.config.Settled = func() bool { return time.Now().After(handover) }
+		})
+		s.after(10*time.Second, 2)
+	})
+}
+
 func TestChallengeWaitsForNameServers(t *testing.T) {
 	for _, test := range []struct {
 		name string

@@ -3,6 +3,7 @@ package acme
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"math/rand/v2"
 	"strings"
 	"time"
@@ -22,6 +23,7 @@ var errBusy = errors.New("another node is ordering")
 type orderer struct {
 	*Manager
 	silentSince time.Time // since when a peer has not responded; zero if all respond
+	reloaded    bool      // the saved records were read again after start-up
 	advised     time.Time
 	advice      map[int64]time.Time // the CA's suggested renewal times, by certificate version
 }
@@ -30,6 +32,10 @@ type orderer struct {
 func (o *orderer) step(ctx context.Context) {
 	if o.config.Settled != nil && !o.config.Settled() {
 		return
+	}
+	if !o.reloaded { // during a handover, the previous process saves records after New has read them
+		o.reloaded = true
+		(&disk{dir: o.disk.dir, logger: slog.New(slog.DiscardHandler)}).load(o.records)
 	}
 	if o.due(time.Now()) == "" {
 		o.silentSince = time.Time{}

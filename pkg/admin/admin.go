@@ -48,6 +48,8 @@ type Config struct {
 	Extra    map[string]func(*http.Request) error // further POST actions, by path
 	// ReloadReport, if not nil, replaces Reload. Its result is the body of a successful response.
 	ReloadReport func() (any, error)
+	// DrainsFrozen, if not nil, is called before a drain is changed. An error refuses the change with status 503.
+	DrainsFrozen func() error
 	// Purge executes a valid request to POST /purge.
 	Purge func(*http.Request, purge.Request) (purge.Receipt, error)
 }
@@ -112,7 +114,7 @@ func New(c Config) http.Handler {
 		r.Post("/purge", c.servePurge)
 	}
 	if c.Drains != nil {
-		addDrainRoutes(r, c.Drains)
+		addDrainRoutes(r.With(c.refuseFrozenDrains), c.Drains)
 	}
 	for path, act := range c.Extra {
 		r.Post(path, func(w http.ResponseWriter, q *http.Request) { writeResult(w, act(q)) })
@@ -123,6 +125,18 @@ func New(c Config) http.Handler {
 	get("/debug/pprof/trace", pprof.Trace)
 	get("/debug/pprof/*", pprof.Index)
 	return r
+}
+
+func (c Config) refuseFrozenDrains(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if c.DrainsFrozen != nil && r.Method != http.MethodGet && r.Method != http.MethodHead {
+			if err := c.DrainsFrozen(); err != nil {
+				writeError(w, http.StatusServiceUnavailable, err)
+				return
+			}
+		}
+		next.ServeHTTP(w, r)
+	})
 }
 
 func (c Config) reloadAndReport(w http.ResponseWriter, _ *http.Request) {

@@ -35,6 +35,9 @@ func (n *node) openACME() (*acme.Manager, error) {
 		Names: n.certificateNames, Challenges: n.challenges, Network: network,
 		Keys: func() [][]byte { return *n.keys.gossip.Load() },
 		Settled: func() bool {
+			if !n.restarts.inCharge() { // both processes would order, and the old name server lacks the challenge
+				return false
+			}
 			age := time.Since(started)
 			return network == nil || age > joinTimeout || age > dnsSettle && (len(c.Join) == 0 || len(network.Peers()) > 0)
 		},

@@ -166,7 +166,7 @@ func adminServer(n *node) *http.Server {
 		Explain: n.edge.ServeExplanation, Map: n.report.shareMap, Drains: n.drains,
 		ReloadReport: func() (any, error) { return n.reload() },
 		Network:      n.report.operatorsPage, Assets: n.pages.Assets(), Events: n.live.OperatorEvents(),
-		History: n.history, Purge: n.adminPurge,
+		History: n.history, Purge: n.adminPurge, DrainsFrozen: n.restarts.drainsFrozen,
 		Extra: map[string]func(*http.Request) error{"/restart": n.restarts.request},
 	})
 	return &http.Server{Handler: handler, ReadHeaderTimeout: 10 * time.Second, MaxHeaderBytes: 64 << 10}

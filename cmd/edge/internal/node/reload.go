@@ -20,6 +20,7 @@ import (
 // reloads holds the results of a node's reloads.
 type reloads struct {
 	running  sync.Mutex                      // held during a reload
+	count    atomic.Uint64                   // of started reloads
 	config   atomic.Pointer[settings.Config] // the last valid settings; nil before the first reload
 	restart  atomic.Pointer[[]string]        // the changed settings that need a restart
 	rejected atomic.Pointer[error]           // nil unless the last reload rejected the settings
@@ -31,6 +32,7 @@ func (n *node) current() *settings.Config { return cmp.Or(n.reloads.config.Load(
 // reload re-reads edge.yaml and the other files, and logs the result. An error in edge.yaml does not hold back a
 // renewed certificate or a new key.
 func (n *node) reload() (adminapi.Reload, error) {
+	n.reloads.count.Add(1)
 	n.reloads.running.Lock()
 	defer n.reloads.running.Unlock()
 	result, err := n.reloadSettings()

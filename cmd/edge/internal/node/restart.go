@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/signal"
 	"slices"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -23,6 +24,7 @@ import (
 const (
 	handoverWarmUp  = 3 * time.Second // the old process serves meanwhile
 	activatedWarmUp = time.Second     // clients wait meanwhile
+	handoverOverlap = 2 * time.Second // for the old process to end its exclusive tasks
 	maxKnownPeers   = 8               // one responding peer supplies the whole network
 )
 
@@ -37,8 +39,24 @@ type handoverState struct {
 
 // restarts holds a node's part in handovers.
 type restarts struct {
-	inherited *handoverState  // nil without a predecessor
-	requests  chan chan error // each receives the result of one restart
+	inherited *handoverState            // nil without a predecessor
+	requests  chan chan error           // each receives the result of one restart
+	ready     atomic.Pointer[time.Time] // when this process reported readiness; nil before
+	passing   atomic.Bool               // a successor is starting or has taken over
+}
+
+// inCharge reports whether the predecessor, if any, has had time to stop acting for the node.
+func (r *restarts) inCharge() bool {
+	ready := r.ready.Load()
+	return r.inherited == nil || ready != nil && time.Since(*ready) > handoverOverlap
+}
+
+// drainsFrozen returns an error once the drains are copied for a successor, which would miss a later change.
+func (r *restarts) drainsFrozen() error {
+	if r.passing.Load() {
+		return errors.New("the node is restarting; try again in a few seconds")
+	}
+	return nil
 }
 
 func (n *node) openSockets() error {
@@ -127,6 +145,7 @@ func serveUntilReplaced(ctx context.Context, n *node, t *tasks, l *listeners) bo
 	if err := n.sockets.Ready(); err != nil {
 		n.logger.Error("cannot report readiness", "error", err)
 	}
+	n.restarts.ready.Store(new(time.Now()))
 	for {
 		result := make(chan error, 1)
 		select {
@@ -137,7 +156,9 @@ func serveUntilReplaced(ctx context.Context, n *node, t *tasks, l *listeners) bo
 		case <-signals:
 		case result = <-n.restarts.requests:
 		}
+		n.restarts.passing.Store(true)
 		if err := startSuccessor(ctx, n); err != nil {
+			n.restarts.passing.Store(false)
 			n.logger.Error("restart failed; this process keeps serving", "error", err)
 			result <- fmt.Errorf("the old process keeps serving: %w", err)
 			continue
@@ -150,6 +171,7 @@ func serveUntilReplaced(ctx context.Context, n *node, t *tasks, l *listeners) bo
 }
 
 func startSuccessor(ctx context.Context, n *node) error {
+	reloads := n.reloads.count.Load()
 	n.logger.Info("restarting", "node", n.config.Node)
 	cache, stopOffer := offerCache(n)
 	defer stopOffer()
@@ -164,6 +186,9 @@ func startSuccessor(ctx context.Context, n *node) error {
 	pid, err := n.sockets.HandOver(ctx, state)
 	if err == nil {
 		n.logger.Info("restarted; the old process finishes its requests", "pid", pid, "old_pid", os.Getpid())
+		if n.reloads.count.Load() != reloads { // the successor may have read the files, or opened the log, before that
+			_ = syscall.Kill(pid, syscall.SIGHUP) // fails only if it has exited
+		}
 	}
 	return err
 }

@@ -1,0 +1,20 @@
+package node
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func TestSuccessorTakesChargeAfterOverlap(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := restarts{inherited: &handoverState{}}
+		starting := r.inCharge()
+		r.ready.Store(new(time.Now()))
+		overlapping := r.inCharge()
+		time.Sleep(2 * handoverOverlap)
+		if starting || overlapping || !r.inCharge() {
+			t.Errorf("in charge while starting: %t, during the overlap: %t, later: %t", starting, overlapping, r.inCharge())
+		}
+	})
+}
