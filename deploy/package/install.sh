@@ -57,7 +57,7 @@ install_files() {
 
 uninstall_files() {
   [ -f "$manifest" ] || die "mirrornet is not installed in $target; give the PREFIX and DESTDIR of the installation"
-  if live; then systemctl disable --now edge.socket edge.service origin.service; fi
+  if live; then systemctl disable --now edge.socket edge.service origin.socket origin.service; fi
   remove_listed <"$manifest"
   rm "$manifest"
   find "$target/share/mirrornet" "$target/share/doc/mirrornet" -type d -empty -delete

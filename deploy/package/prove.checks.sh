@@ -35,12 +35,13 @@ loaded_data() { get -i "http://127.0.0.1:$port/info/species" | grep -zv 'Ensembl
 pid_of() { run "systemctl show --property=MainPID --value $1"; }
 listeners_are() { ss -Hltun | awk '{print $5}' | sort | xargs | tee /dev/stderr | grep -xF "$1"; }
 
-# under_requests COMMANDS runs the commands while a client sends lookups, each on a new connection.
+# under_requests COMMANDS runs the commands while a client requests new sequence intervals. Each
+# request has its own connection and is a cache miss.
 under_requests() {
   touch "$work/sending"
   while [ -e "$work/sending" ]; do
     get -H 'Connection: close' -o /dev/null -w '%{http_code}\n' --rate 200/s \
-      "http://127.0.0.1:$port/lookup/id/ENSG00000157764#[1-200]"
+      "http://127.0.0.1:$port/sequence/region/human/7:$((1 + RANDOM))..33[100-299]"
   done >"$work/statuses" 2>&1 &
   local client=$!
   eventually test -s "$work/statuses"
@@ -108,8 +109,51 @@ reloads() {
   check "both processes are still the same" test "$before" = "$(pid_of 'edge origin')"
 }
 
+secure_lookup() {
+  get --cacert "$system/srv/pebble.pem" https://127.0.0.1:15000/roots/0 >"$work/root.pem" &&
+    get -i --cacert "$work/root.pem" --resolve europe.example.test:443:127.0.0.1 \
+      https://europe.example.test/lookup/id/ENSG00000157764 | grep -ziP '(?s)alt-svc: h3.*"BRAF"'
+}
+
+# all_listeners runs gossip, DNS, ACME and HTTP/3 under the unit's restrictions. The CA is a local pebble.
+all_listeners() {
+  openssl req -x509 -newkey rsa:2048 -noenc -subj /CN=pebble -addext subjectAltName=IP:127.0.0.1 \
+    -keyout "$work/pebble.key" -out "$system/srv/pebble.pem" 2>/dev/null
+  cat >"$work/pebble.json" <<END
+{"pebble": {"listenAddress": "127.0.0.1:14000", "managementListenAddress": "127.0.0.1:15000",
+  "certificate": "$system/srv/pebble.pem", "privateKey": "$work/pebble.key"}}
+END
+  PEBBLE_VA_NOSLEEP=1 pebble -config "$work/pebble.json" -dnsserver 127.0.0.1:53 >"$work/pebble.log" 2>&1 &
+  local pebble=$!
+  check "edge init writes a region and a key" run "cp $settings saved.yaml
+    edge init --dir net --origins http://127.0.0.1:8000 --node europe-1 --region europe --country GB \
+      --url https://europe.example.test --canonical https://rest.example.test --gossip-listen 127.0.0.1:7946
+    chown -R mirrornet-edge net pebble.pem"
+  cat >"$system$settings" <<END
+node: europe-1
+region: europe
+regions: /srv/net/regions
+state: /var/lib/mirrornet/edge
+origins: [http://127.0.0.1:8000]
+addresses: [127.0.0.1]
+admin: {listen: 127.0.0.1:9080}
+gossip: {listen: 127.0.0.1:7946, key_file: /srv/net/gossip.key}
+listen:
+  http: 127.0.0.1:8080
+  dns: {listen: 127.0.0.1:53, names: [ns.example.test]}
+  https: {acme: {email: ops@example.test, directory: "https://127.0.0.1:14000/dir", ca_file: /srv/pebble.pem}}
+END
+  step 'edge restart'
+  check "the new process binds ports 53 and 443, and obtains a certificate" eventually secure_lookup
+  step 'edge restart'
+  check "the certificate survives a handover" secure_lookup
+  kill $pebble
+  run "cp saved.yaml $settings; systemctl restart edge"
+}
+
 restarts() {
   under_requests 'for _ in $(seq 10); do systemctl restart edge; done'
+  under_requests 'for _ in $(seq 3); do systemctl restart origin; done'
   step 'systemctl kill --kill-who=main --signal=KILL edge'
   check "after a crash, a request waits for the new process" lookup
   run "mkdir /etc/systemd/system/edge.socket.d; sed -i s/127.0.0.1:8080/0.0.0.0:80/ $settings"
@@ -147,8 +191,9 @@ removal() {
   check "the removal keeps settings and data" kept
   step 'ls /var/lib/mirrornet/edge/*; dpkg -i dist/*.deb'
   check "a new installation uses them" eventually loaded_data
-  step 'systemctl disable --now origin'
-  check "an upgrade does not start a disabled origin" run 'dpkg -i new/*.deb; ! systemctl is-active origin'
+  step 'systemctl disable --now origin.socket origin'
+  check "an upgrade does not start a disabled origin" run 'dpkg -i new/*.deb
+    ! systemctl is-active origin.socket origin'
   step 'apt-get purge -y mirrornet'
   check "the purge leaves only the genome file" run 'test -s /var/lib/mirrornet/origin/ensembl.sqlite
     ! find /etc /usr /var/log /var/lib/mirrornet/edge -name "*mirrornet*" -o -name edge -o -name edge.service | grep .'
@@ -176,6 +221,7 @@ without_systemd
 boot
 first_installation
 reloads
+all_listeners
 restarts
 upgrade
 removal

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Proves the packages on a minimal Debian with a real systemd. It runs the commands of "Install" in docs/deploy.md.
 #
-#   make prove-package    as root; needs debootstrap, systemd-container, iproute2, curl and Go
+#   make prove-package    as root; needs debootstrap, systemd-container, iproute2, curl, openssl, pebble and Go
 #   PROVE_BASES=DIR       keeps the base system there between runs
 #   PROVE_PACKAGES=DIR    uses the packages in DIR/dist and the later version in DIR/new, and builds nothing
 #   PROVE_SECONDS=600     time limit of the checks
@@ -47,8 +47,9 @@ cleanup() {
 }
 
 [ "$(id -u)" = 0 ] || die "must run as root"
-for tool in debootstrap systemd-nspawn ip curl; do
-  command -v $tool >/dev/null || die "$tool is missing: apt-get install debootstrap systemd-container iproute2 curl"
+for tool in debootstrap systemd-nspawn ip curl openssl pebble; do
+  command -v $tool >/dev/null ||
+    die "$tool is missing: apt-get install debootstrap systemd-container iproute2 curl openssl pebble"
 done
 cgroup=$(findmnt -fn -t cgroup2 -o TARGET) || die "cgroup v2 is not mounted"
 cgroup+=$(sed -n 's/^0:://p' /proc/self/cgroup)/mirrornet-package-$$
