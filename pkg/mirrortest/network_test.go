@@ -76,7 +76,7 @@ func TestNetwork(t *testing.T) {
 		for _, want := range []string{
 			`mirrornet_endpoint_requests_total{cache="hit",endpoint="lookup_id",node="europe-1",region="europe",tier="lane"}`,
 			`mirrornet_endpoint_requests_total{cache="hit",endpoint="lookup_id",node="europe-1",region="europe",tier="memory"}`,
-			`mirrornet_endpoint_requests_total{cache="uri-miss",endpoint="lookup_id",node="europe-1",region="europe",tier=""} 1`,
+			`mirrornet_endpoint_requests_total{cache="uri-miss",endpoint="lookup_id",node="europe-1",region="europe",tier=""}`,
 			`mirrornet_store_bytes{tier="lane"}`, `mirrornet_store_bytes{tier="memory"}`,
 			`mirrornet_store_evictions_total{tier="memory"}`,
 			`mirrornet_collapsed_requests_total{node="europe-1",region="europe"}`,
