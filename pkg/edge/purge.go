@@ -52,14 +52,14 @@ func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error
 
 // servesHost reports whether host names the network or one of its nodes. A node without region files has no list of
 // hostnames and serves them all.
-func (e *Edge) servesHost(host string) bool {
-	m := e.Maps.Map()
+func (c *Config) servesHost(host string) bool {
+	m := c.Maps.Map()
 	kind, _ := m.ByHost(host)
 	address, _ := netip.ParseAddr(host)
 	return kind != region.Unknown || host == "localhost" || address.IsLoopback() ||
-		slices.Contains(e.Config.Addresses, address) ||
+		slices.Contains(c.Addresses, address) ||
 		!slices.ContainsFunc(m.Regions(), func(r region.Region) bool { return r.Host != "" }) ||
-		slices.ContainsFunc(e.Members.Members(), func(n Member) bool {
+		slices.ContainsFunc(c.Members.Members(), func(n Member) bool {
 			u, err := url.Parse(n.Advertise)
 			return err == nil && strings.EqualFold(u.Hostname(), host)
 		})
@@ -93,8 +93,8 @@ func (pl *planner) canonicalTargets(u *url.URL) (targets []string) {
 	return targets
 }
 
-// storedPrefixes returns prefix and its canonical forms. /lookup/symbol/human/ is stored as
-// /lookup/symbol/homo_sapiens/, for example. The catalogue only resolves whole paths, so the prefix is padded.
+// storedPrefixes returns prefix and its canonical forms. /alignment/block/region/ is stored as
+// /alignment/region/, for example. The catalogue only resolves whole paths, so the prefix is padded.
 func (pl *planner) storedPrefixes(prefix string) []string {
 	list := []string{prefix}
 	stem := strings.TrimSuffix(prefix, "/")
@@ -113,14 +113,14 @@ func (pl *planner) storedPrefixes(prefix string) []string {
 }
 
 // observePeers passes the probe results to the purge network, so that a reconnected node catches up first.
-func (e *Edge) observePeers() {
-	if !e.Purges.HasPeers() {
+func (c *Config) observePeers() {
+	if !c.Purges.HasPeers() {
 		return
 	}
-	view := e.Health.View()
-	for _, m := range e.Members.Members() {
+	view := c.Health.View()
+	for _, m := range c.Members.Members() {
 		if probe, ok := view.Status[topology.NodeID(m.Node)]; ok && !m.Self && m.State != "left" {
-			e.Purges.Observe(purge.Peer{Node: m.Node, Region: string(m.Region), URL: m.Advertise},
+			c.Purges.Observe(purge.Peer{Node: m.Node, Region: string(m.Region), URL: m.Advertise},
 				probe.State == health.Serving)
 		}
 	}

@@ -1,6 +1,7 @@
 package edge_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -104,4 +105,22 @@ func TestSiblingsShareResponsesAfterAPurge(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestPrefixOfAnAliasPath(t *testing.T) {
+	catalogue := testCatalogue()
+	catalogue.Endpoints[0].Aliases = []string{"/item/{id}"}
+	text, err := json.Marshal(catalogue)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := newEdge(t, func(c *edge.Config) { c.Copies = savedCatalogue(text) })
+	s.request("GET", "/item/xy", "")
+	for prefix, want := range map[string]int{"/item/": 1, "/item": 1, "/item/x": 1, "/item/z": 0} {
+		before := s.origin.total()
+		mustPurge(t, s.edge, purge.Request{Prefixes: []string{prefix}})
+		if s.request("GET", "/item/xy", ""); s.origin.total()-before != want {
+			t.Errorf("%s: want %d fetches", prefix, want)
+		}
+	}
 }
