@@ -153,7 +153,9 @@ func (n *batchNetwork) start(shared store.Store, regions ...region.Name) *batchN
 		nodes.members[i].Self = true
 		must(n.t, os.WriteFile(filepath.Join(state, "catalogue.json"), catalogue, 0o600))
 		if own == nil {
-			own = store.NewMemory(store.MemoryConfig{})
+			memory := store.NewMemory(store.MemoryConfig{})
+			go memory.Run(n.t.Context())
+			own = memory
 		}
 		e, err := edge.New(edge.Config{Node: self.Node, Region: self.Region, Origins: []*url.URL{n.url},
 			Maps: nodes, Members: nodes, Health: nodes, Locator: nodes, State: state, Store: own, Now: n.now,
