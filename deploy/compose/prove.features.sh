@@ -17,6 +17,7 @@ features() {
   check "with all features on, europe and useast are healthy" within 60 healthy edge-europe edge-useast
   certificates
   observability
+  check "edge purge is confirmed by all nodes" shows useast-1 edge asia purge --url /info/data
   reloading
   [ $failed = 0 ] || "${compose[@]}" logs --tail 30 edge-europe edge-useast
   "${compose[@]}" down -v >/dev/null 2>&1
