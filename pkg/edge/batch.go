@@ -84,9 +84,12 @@ func (p *plan) fetchBatch(ctx context.Context, sources []fetch.Source, r fetch.R
 
 func (p *plan) joinBatch(ctx context.Context, job assemble.Job) (*fetch.Answer, error) {
 	a, err := p.planner.assembler.Gather(ctx, job)
+	if err != nil {
+		return nil, err
+	}
 	defer a.Close()
-	if err != nil || a.Other != nil {
-		return a.Other, err
+	if a.Other != nil {
+		return a.Other, nil
 	}
 	answer, err := a.Join()
 	if err == nil {
@@ -136,8 +139,9 @@ func (srv *apiServer) serveElements(w http.ResponseWriter, r *http.Request, x *e
 	var a *assemble.Assembly
 	err := assemble.ErrWhole
 	if job.StoredOnly = mode == elements.Stored; ok {
-		a, err = srv.planner.assembler.Gather(r.Context(), job)
-		defer a.Close()
+		if a, err = srv.planner.assembler.Gather(r.Context(), job); err == nil {
+			defer a.Close()
+		}
 	}
 	if errors.Is(err, assemble.ErrWhole) && mode == elements.Whole {
 		p.batch.whole.Store(true)

@@ -80,19 +80,27 @@ type slot struct {
 	body      []byte // of found, once it is decoded
 }
 
-// Gather collects the elements. The caller closes the Assembly, even after an error.
+// Gather collects the elements. Unless it fails, the caller closes the Assembly.
 func (as *Assembler) Gather(ctx context.Context, job Job) (*Assembly, error) {
 	a := &Assembly{Assembler: as, job: job, slots: make([]slot, len(job.Batch.IDs)), began: as.Cache.Settings().Now(),
 		deadline: time.Now().Add(job.Outgoing.Total)}
-	if err := a.readStore(ctx); err != nil {
-		return a, err
+	if err := a.gather(ctx); err != nil {
+		a.Close()
+		return nil, err
 	}
-	if !job.StoredOnly && !a.complete() {
+	return a, nil
+}
+
+func (a *Assembly) gather(ctx context.Context) error {
+	if err := a.readStore(ctx); err != nil {
+		return err
+	}
+	if !a.job.StoredOnly && !a.complete() {
 		if err := a.fetchOnce(ctx); err != nil || a.Other != nil {
-			return a, err
+			return err
 		}
 	}
-	return a, a.decode(a.positions(true))
+	return a.decode(a.positions(true))
 }
 
 // Close releases the reserved memory.
