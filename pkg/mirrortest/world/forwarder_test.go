@@ -65,6 +65,7 @@ type forwarder struct {
 	wg      sync.WaitGroup
 
 	carried, dropped atomic.Int64
+	lateness         atomic.Int64 // the longest that a packet was overdue, in nanoseconds; shows a lack of CPU time
 }
 
 // packet is a packet in flight.
@@ -215,6 +216,9 @@ func (f *forwarder) deliver() {
 		if p.to != nil {
 			p.to.wire.Write(p.data) // a write to a stopped host may fail
 			f.carried.Add(1)
+			if late := int64(-wait); late > f.lateness.Load() {
+				f.lateness.Store(late)
+			}
 			continue
 		}
 		timer.Reset(wait)

@@ -42,7 +42,7 @@ func originHangs(r *round) {
 		short(longest), short(slowest.begin.Sub(broken)), slowest.err, slowest.lost)
 	r.f.add("longest request", answerWithin, longest)
 	if answered < len(outs)/2 {
-		r.f.fail("round %d: %d of %d requests were served from cache, want more than half", r.n+1, answered, len(outs))
+		r.failf("%d of %d requests were served from cache, want more than half", answered, len(outs))
 	}
 	r.recover(func() {
 		hung.Signal(syscall.SIGCONT)
@@ -71,12 +71,12 @@ func nameTaken(r *round) {
 	case <-p.done:
 		r.f.add("refused after", 2*hold, time.Since(begin))
 	case <-time.After(patience * 2 * hold):
-		r.f.fail("round %d: a second %s started beside the first", r.n+1, first.name)
+		r.failf("a second %s started beside the first", first.name)
 		p.kill(syscall.SIGKILL)
 	}
 	if said := string(r.logTail(second, 2000)); !strings.Contains(said, first.addr.String()) ||
 		!strings.Contains(said, second.addr.String()) {
-		r.f.fail("round %d: the refusal does not name both addresses: %s", r.n+1, said)
+		r.failf("the refusal does not name both addresses: %s", said)
 	}
 	r.noFailures("clients failed", r.collect(), anybody)
 

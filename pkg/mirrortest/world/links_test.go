@@ -31,7 +31,7 @@ func regionIsolated(r *round) {
 		return nil
 	})
 	if err != nil {
-		r.f.fail("round %d: %v", r.n+1, err)
+		r.failf("%v", err)
 	}
 	r.f.add("isolation known", 0, isolated)
 	wait(hold - time.Since(broken))
@@ -40,7 +40,7 @@ func regionIsolated(r *round) {
 	r.f.add("last named", failover, named)
 	for _, d := range inner() {
 		if d.isolated && d.action != "serve" {
-			r.f.fail("round %d: %s was isolated, and would %s a client of %s to %s", r.n+1, d.node, d.action, d.client, d.region)
+			r.failf("%s was isolated, and would %s a client of %s to %s", d.node, d.action, d.client, d.region)
 		}
 	}
 	r.recoveryTime(r.collect(), anybody, broken)
@@ -164,7 +164,7 @@ func (r *round) steady(since time.Time) {
 	r.logf("changes within a minute: %d at most of one node (%s of %s); %d of one origin (%s of %s)",
 		most, c.node, c.target, ofOrigins, o.node, o.target)
 	if most > 1 {
-		r.f.fail("round %d: %d changes of %s within a minute, in the log of %s", r.n+1, most, c.target, c.node)
+		r.failf("%d changes of %s within a minute, in the log of %s", most, c.target, c.node)
 	}
 }
 
@@ -177,10 +177,10 @@ func (r *round) undisturbedBut(d time.Duration, fails func(outcome) bool) {
 	wait(d)
 	outs := r.collect()
 	if n := count(outs, fails); n > 0 {
-		r.f.fail("round %d: clients failed: %d of %d requests:%s", r.n+1, n, len(outs), examples(outs, fails, 3))
+		r.failf("clients failed: %d of %d requests:%s", n, len(outs), examples(outs, fails, 3))
 	}
 	if n := count(outs, wrong); n > 0 {
-		r.f.fail("round %d: %d of %d requests to another region:%s", r.n+1, n, len(outs), examples(outs, wrong, 3))
+		r.failf("%d of %d requests to another region:%s", n, len(outs), examples(outs, wrong, 3))
 	}
 }
 
@@ -195,7 +195,7 @@ func originsUnreachable(r *round) {
 	outs := r.collect()
 	r.f.add("failed until", failover, recoveryTime(outs, broken, failed))
 	if n := count(outs, wrong); n > 0 {
-		r.f.fail("round %d: %d of %d requests to another region:%s", r.n+1, n, len(outs), examples(outs, wrong, 3))
+		r.failf("%d of %d requests to another region:%s", n, len(outs), examples(outs, wrong, 3))
 	}
 	r.recover(mend)
 }

@@ -32,7 +32,7 @@ func newNamespace(name string) (*namespace, error) {
 	ready := make(chan error)
 	go func() {
 		runtime.LockOSThread()                                          // never unlocked, so the thread exits with this goroutine
-		unix.Setpriority(unix.PRIO_PROCESS, unix.Gettid(), programNice) // raisePriority reports a refusal
+		unix.Setpriority(unix.PRIO_PROCESS, unix.Gettid(), programNice) // best effort
 		err := n.enter()
 		ready <- err
 		if err != nil {

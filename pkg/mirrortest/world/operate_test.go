@@ -24,11 +24,11 @@ func rollingRestart(r *round) {
 		select {
 		case <-p.done:
 		case <-time.After(20 * time.Second):
-			r.f.fail("round %d: %s did not end within 20 s of SIGTERM", r.n+1, h.name)
+			r.failf("%s did not end within 20 s of SIGTERM", h.name)
 			p.kill(syscall.SIGKILL)
 		}
 		if p.err != nil {
-			r.f.fail("round %d: %s ended with %v", r.n+1, h.name, p.err)
+			r.failf("%s ended with %v", h.name, p.err)
 		}
 		r.f.add("to end", 0, time.Since(begin))
 		r.startEdge(h)
@@ -79,7 +79,7 @@ func geoSwapped(r *round) {
 		put(strings.Repeat("this is no database\n", 100))
 		wait(hold)
 		if err := named(); err != nil {
-			r.f.fail("round %d: a broken database changed something: %v", r.n+1, err)
+			r.failf("a broken database changed something: %v", err)
 		}
 		put(text)
 	}
@@ -129,11 +129,11 @@ func keysRotated(r *round) {
 		for _, h := range r.nodes {
 			s, err := r.report(h)
 			if err != nil {
-				r.f.fail("round %d: %v", r.n+1, err)
+				r.failf("%v", err)
 			}
 			for _, n := range s.Nodes {
 				if n.Membership != "alive" && string(n.Region) != oceania.region {
-					r.f.fail("round %d: %s calls %s %s", r.n+1, h.name, n.Name, n.Membership)
+					r.failf("%s calls %s %s", h.name, n.Name, n.Membership)
 				}
 			}
 		}

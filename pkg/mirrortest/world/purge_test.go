@@ -215,6 +215,7 @@ func (r *round) timePurge(what string, limit time.Duration, issuer *host, k *key
 	for len(request.Tags) < tags {
 		request.Tags = append(request.Tags, fmt.Sprintf("id:ENSG%011d", rand.IntN(300_000)))
 	}
+	r.fw.lateness.Store(0)
 	version, begin := k.document.version.Add(1), time.Now()
 	var purging sync.WaitGroup
 	purging.Go(func() {
@@ -239,7 +240,7 @@ func (r *round) timePurge(what string, limit time.Duration, issuer *host, k *key
 	last := slices.Max(effective)
 	r.f.add(what+": effective", limit, last)
 	if last > limit {
-		r.logf("%s from %s: effective on %s after %s", what, issuer.name, r.nodes[slices.Index(effective, last)].name,
-			short(last))
+		r.logf("%s from %s: effective on %s after %s; the forwarder was up to %s late", what, issuer.name,
+			r.nodes[slices.Index(effective, last)].name, short(last), short(time.Duration(r.fw.lateness.Load())))
 	}
 }

@@ -55,7 +55,7 @@ func regionAdded(r *round) {
 	r.f.add("last named since TERM", failover, named)
 	r.noFailures("clients failed", r.collect(), anybody)
 	if err := os.RemoveAll(r.World.at(r.added, "state")); err != nil {
-		r.f.fail("round %d: %v", r.n+1, err)
+		r.failf("%v", err)
 	}
 }
 
@@ -71,7 +71,7 @@ func regionDrained(r *round) {
 	begin := time.Now()
 	r.t.expecting(either(victim))
 	if _, err := r.command(by, "drain", victim, "--for", "10m", "--why", "a trial"); err != nil {
-		r.f.fail("round %d: %v", r.n+1, err)
+		r.failf("%v", err)
 	}
 	said := time.Now()
 	r.wait(hold)
@@ -85,12 +85,12 @@ func regionDrained(r *round) {
 	resumed := r.watch(r.nodes, its)
 	begin = time.Now()
 	if _, err := r.command(by, "resume", victim); err != nil {
-		r.f.fail("round %d: %v", r.n+1, err)
+		r.failf("%v", err)
 	}
 	r.wait(hold / 2)
 	recoveryTime, others := firstAll(resumed(), r.except(victim), victim, begin)
 	if len(others) > 0 {
-		r.f.fail("round %d: not every node routes to %s within %s of resume", r.n+1, victim, hold/2)
+		r.failf("not every node routes to %s within %s of resume", victim, hold/2)
 	}
 	r.f.add("named again", visible, recoveryTime)
 	r.noFailures("clients failed", r.collect(), anybody)

@@ -233,14 +233,14 @@ func (r *round) recoveryTime(outs []outcome, is func(outcome) bool, broken time.
 			examples(outs, func(o outcome) bool { return is(o) && o.err != nil && o.begin.Sub(broken) > failover }, 3))
 	}
 	if alone == never {
-		r.f.fail("round %d: clients still failed %s after the break", r.n+1, hold)
+		r.failf("clients still failed %s after the break", hold)
 	}
 }
 
 // noFailures checks that no matching request failed.
 func (r *round) noFailures(what string, outs []outcome, is func(outcome) bool) {
 	if n := count(outs, and(is, failed)); n > 0 {
-		r.f.fail("round %d: %s: %d of %d requests:%s", r.n+1, what, n, count(outs, is), examples(outs, and(is, failed), 3))
+		r.failf("%s: %d of %d requests:%s", what, n, count(outs, is), examples(outs, and(is, failed), 3))
 	}
 }
 

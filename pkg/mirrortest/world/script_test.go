@@ -71,10 +71,10 @@ func regionalName(r *round) {
 	r.logf("%s, last named after %s, by %s: of %d scripts, %d had to ask again, and %d failed",
 		victim, short(named), by, scripts, again, len(lost))
 	if len(lost) > 0 {
-		r.f.fail("round %d: %d of %d scripts failed: %v", r.n+1, len(lost), scripts, lost[0])
+		r.failf("%d of %d scripts failed: %v", len(lost), scripts, lost[0])
 	}
 	if again == 0 {
-		r.f.fail("round %d: no script met the loss of %s", r.n+1, victim)
+		r.failf("no script met the loss of %s", victim)
 	}
 	r.recover(mend)
 }

@@ -47,13 +47,17 @@ func askOnce(r *round) {
 		})
 	}
 	var counted [2]int64
+	var wrong []string
 	for _, k := range keys {
 		for i := range used {
 			counted[i] += k.fetches[i].Load()
 			if n := k.fetches[i].Load(); n != 1 {
-				r.failf("%s got %d requests for %s", origins[i].name, n, k.target)
+				wrong = append(wrong, fmt.Sprintf("%s got %d requests for %s", origins[i].name, n, k.target))
 			}
 		}
+	}
+	if len(wrong) > 0 {
+		r.failf("%d counts are not 1: %s", len(wrong), wrong[0])
 	}
 	reported := metric() - before
 	r.logf("%d keys on %d nodes: the origins counted %v requests, and the metric %d",
