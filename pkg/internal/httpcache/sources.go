@@ -38,7 +38,7 @@ func (c *Cache) fetchStage(ctx context.Context, st *Stage, s lookup) (*Response,
 func (c *Cache) fetchFromOrigins(ctx context.Context, st *Stage, s lookup) (*Response, error) {
 	var parent *Response
 	wait := st.wait
-	if len(st.Nodes) > 0 {
+	if len(st.Nodes) > 0 && !st.shieldOutdated() {
 		began, limit := time.Now(), wait/2
 		if st.Nodes[0].Shield { // it waits for the origin, so starting again would only delay a slow response
 			limit = wait
@@ -70,6 +70,13 @@ func (c *Cache) fetchFromOrigins(ctx context.Context, st *Stage, s lookup) (*Res
 		return nil, &fetch.Error{} // the timeout was shortened, so report an outage rather than a timeout
 	}
 	return f, err
+}
+
+// shieldOutdated reports whether all origins have become unreachable since the stage chose a shield. The stage for
+// other regions includes the shield's region, so trying it here too would only delay the error.
+func (st *Stage) shieldOutdated() bool {
+	return st.Nodes[0].Shield && len(st.Reachable) > 0 &&
+		!slices.ContainsFunc(st.Reachable, func(s fetch.Source) bool { return s.Up == nil || s.Up.Err() == nil })
 }
 
 // fetchFromCaches returns the response of a sibling or parent, or nil if it is not acceptable. If a long body
