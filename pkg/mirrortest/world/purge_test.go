@@ -26,7 +26,8 @@ func purgeInPartition(r *round) {
 		for _, h := range side {
 			r.within(heal, "the partition is noticed", func() error { return r.reaches(h, sides[1-i], false) })
 			// This also shows that the samples detect an old response.
-			if s := r.sample(h, audits[1-i].document.keys[1], false); s.version != 1 {
+			if s := r.sample(h, audits[1-i].document.keys[1], false); s.version != 1 &&
+				!slices.Contains(r.setup.noMemory, h.name) { // a slow memcached counts as a miss
 				r.failf("a node that is cut off does not serve its stored response: %+v", s)
 			}
 		}
