@@ -4,6 +4,7 @@ package world
 
 import (
 	"fmt"
+	"net/http"
 	"os"
 	"strings"
 	"syscall"
@@ -27,11 +28,8 @@ func regionAdded(r *round) {
 	decisions := r.watch(r.nodes, its)
 	r.startEdge(r.added)
 	begin := time.Now()
-	serving := begin.Add(r.within(heal, "the new node says that it serves", func() error {
-		s, err := r.report(r.added)
-		if err == nil && s.State != "serving" {
-			err = fmt.Errorf("%s", s.State)
-		}
+	serving := begin.Add(r.within(heal, "the new node is ready", func() error {
+		_, _, err := localRequest(r.local, r.added, adminURL+"/readyz", http.Header{}, nil) // includes the warm start
 		return err
 	}))
 	r.wait(hold / 2)
