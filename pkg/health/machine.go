@@ -41,6 +41,7 @@ type sample struct {
 	outcome   outcome
 	request   bool   // a client request, not a probe; its outcome is never drains
 	restarted bool   // a success from a new process
+	warming   bool   // drains, because the node is starting
 	err       string // why it failed
 }
 
@@ -93,6 +94,9 @@ func (m *machine) step(s sample, now time.Time) bool {
 		m.bad, m.good, m.badRequests = 0, 0, 0
 		m.err = ""
 		m.enter(Draining, now)
+		if s.warming { // like any new node, it serves after its first success
+			m.good = m.m - 1
+		}
 	case s.outcome == succeeded && s.request:
 		m.requestSuccess(now)
 	case s.outcome == succeeded:

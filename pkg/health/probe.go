@@ -201,7 +201,7 @@ func (h *Health) get(ctx context.Context, c client, t Target) (result, error) {
 		}
 		return r, nil
 	case resp.StatusCode == http.StatusServiceUnavailable && ReadAnswer(body).State == Draining:
-		return result{sample: sample{outcome: drains}}, nil
+		return result{sample: sample{outcome: drains, warming: ReadAnswer(body).Warming}}, nil
 	}
 	return result{}, errors.New(strings.TrimSpace(fmt.Sprintf("status %d %s", resp.StatusCode,
 		http.StatusText(resp.StatusCode))))
