@@ -3,6 +3,7 @@ package rfc9111
 import (
 	"iter"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 )
@@ -234,6 +235,10 @@ func (r *responseDirectives) add(d directive) {
 		if !ok || d.arg == malformed {
 			*unqualified = true
 			return
+		}
+		if slices.Contains(fields, "Vary") { // without Vary, one client's variant would look valid for all clients
+			*unqualified, r.noCache = true, true // noCache also covers a response that is already stored
+			fields = slices.DeleteFunc(fields, func(name string) bool { return name == "Vary" })
 		}
 		r.hidden = append(r.hidden, fields...)
 	}
