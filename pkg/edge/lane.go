@@ -131,6 +131,8 @@ func (al *aliases) key(r *http.Request, x *exchange, p *plan, f *httpcache.Respo
 		return nil
 	case len(r.Header["Range"]) > 0 && (al.AliasHeads || f.Entry.Status != http.StatusOK):
 		return nil
+	case al.AliasHeads && r.ProtoMajor == 2 && needsBody(r): // the lane reads no stored body for HTTP/2
+		return nil
 	}
 	vary, any := rfc9111.VaryFields(f.Entry.Header)
 	if any {
@@ -145,12 +147,18 @@ func (al *aliases) key(r *http.Request, x *exchange, p *plan, f *httpcache.Respo
 	return append([]byte(nil), key...)
 }
 
+// needsBody reports whether r is a GET that cannot get a 304.
+func needsBody(r *http.Request) bool {
+	return r.Method == http.MethodGet && r.Header["If-None-Match"] == nil && r.Header["If-Modified-Since"] == nil
+}
+
 // sharesHit reports whether a request with this Cookie value may use an alias that another cookie recorded.
 func sharesHit(cookie []byte) bool { return !bytes.Contains(cookie, []byte(stayCookie)) }
 
 // recorder copies a response for an alias while it is written.
 type recorder struct {
 	http.ResponseWriter
+	http2  bool
 	head   http.Header
 	status int
 	body   []byte
@@ -177,6 +185,9 @@ func (al *aliases) addHit(c *recorder, x *exchange, p *plan, f *httpcache.Respon
 	if !ok || len(c.head["Cache-Status"]) != 1 || len(c.head["Set-Cookie"]) > 0 {
 		return
 	}
+	if len(c.head["Age"]) == 0 { // a 416 has no age, but an alias would add one
+		return
+	}
 	detail = strings.TrimLeft(detail, "0123456789")
 	head := append(make([]byte, 0, 1024), "HTTP/1.1 "+strconv.Itoa(c.status)+" "+http.StatusText(c.status)+"\r\n"...)
 	for _, name := range slices.Sorted(maps.Keys(c.head)) {
@@ -200,6 +211,8 @@ func (al *aliases) addHit(c *recorder, x *exchange, p *plan, f *httpcache.Respon
 			return // the sent body differs from the stored one
 		}
 		body, fetch = nil, al.storedBody(f.Entry)
+	} else if c.http2 && len(body) > lane.MaxHTTP2Body { // the alias only prevents further recordings
+		body, fetch = nil, func() ([]byte, bool) { return nil, false }
 	}
 	t, size := al.metrics(x.outcome, c.status)
 	t.entry = al.usage.ID(f.Entry.Key)

@@ -1,12 +1,17 @@
 package edge_test
 
 import (
+	"crypto/tls"
 	"fmt"
+	"net"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/lane"
 )
 
 // Each # becomes a number that differs in each request.
@@ -46,6 +51,10 @@ func TestLaneKeepsClientsApart(t *testing.T) {
 		{fresh, "Cookie", "Cookie: id=1", "Cookie: id=2"},
 		{fresh, "Cookie", "Cookie: mirror_note=a", "Cookie: id=2"},
 		{fresh, "Cookie", "X-Id: 1", "X-Id: 1\r\nCookie: id=2"},
+		{fresh + `, private="Vary"`, "Cookie", "Cookie: id=1", "Cookie: id=2"},
+		{fresh + `, no-cache="X-A, vary"`, "X-Variant", "X-Variant: 1", "X-Variant: 2"},
+		{fresh, "X_Variant", "X-Id: 1", "X_Variant: 2"},
+		{fresh, "Accept", "Range: bytes=9-", "Range: bytes=9-"}, // a 416
 		{fresh, "x-variant", "X-Variant: 1", "X-Variant: 2"},
 		{fresh, "X-Variant", "X-Id: 1", "X-Variant: 2"},
 		{fresh, "Accept", "Cookie: id=1", "Cookie: id=1; redirect_mirror=to-asia"},
@@ -71,6 +80,39 @@ func TestLaneKeepsClientsApart(t *testing.T) {
 		}
 		if l.client("127.0.0.1").request("GET", "/x", k.second).lane {
 			t.Errorf("%+v: served by the lane", k)
+		}
+	}
+}
+
+func TestHTTP2KeepsNoUnusableBodies(t *testing.T) {
+	for _, k := range []struct {
+		headsOnly        bool
+		method, encoding string
+		aliases          int
+		usable           bool
+	}{
+		{false, "GET", "identity", 1, false},
+		{false, "GET", "gzip", 1, true},
+		{true, "GET", "identity", 0, false},
+		{true, "HEAD", "identity", 1, true},
+	} {
+		table := lane.NewTable(2 << 20)
+		s := newEdge(t, func(c *edge.Config) { c.Aliases, c.AliasHeads = table, k.headsOnly })
+		s.origin.set(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Content-Type", "application/json")
+			fmt.Fprintf(w, `"%s"`, strings.Repeat("a", lane.MaxHTTP2Body))
+		})
+		for _, method := range []string{"GET", k.method, k.method, k.method, k.method} {
+			r := httptest.NewRequest(method, "/thing/x", nil)
+			r.Host, r.TLS, r.ProtoMajor, r.ProtoMinor = "europe.test", new(tls.ConnectionState), 2, 0
+			r.Header.Set("Accept-Encoding", k.encoding)
+			s.edge.ServeHTTP(httptest.NewRecorder(), r)
+		}
+		l, _ := lane.Wrap(nil, new(http.Server), s.edge.Lane())
+		_, usable := l.Client(&net.TCPAddr{IP: net.IPv4(192, 0, 2, 1)}).Find(fmt.Appendf(nil, // httptest's client address
+			"%s /thing/x HTTP/1.1\r\nHost: europe.test\r\nAccept-Encoding: %s\r\n\r\n", k.method, k.encoding), time.Now())
+		if table.Len() != k.aliases || table.Bytes() > lane.MaxHTTP2Body || usable != k.usable {
+			t.Errorf("%+v: %d aliases in %d bytes, usable %t", k, table.Len(), table.Bytes(), usable)
 		}
 	}
 }

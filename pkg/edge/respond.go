@@ -55,7 +55,7 @@ func (rs *responder) write(w http.ResponseWriter, r *http.Request, x *exchange, 
 		key = nil
 	} else if key != nil {
 		defer rs.bodies.Release(n)
-		record = &recorder{ResponseWriter: w}
+		record = &recorder{ResponseWriter: w, http2: r.ProtoMajor == 2}
 		w = record
 	}
 	src := respond.Source{Status: f.Entry.Status, Header: f.Entry.Header, Body: f.Entry.Body}

@@ -6,6 +6,10 @@ import (
 	"time"
 )
 
+// MaxHTTP2Body is the longest body that the lane sends over HTTP/2. The server interleaves longer ones with other
+// streams, and a reset ends them.
+const MaxHTTP2Body = 128 << 10
+
 // Client finds aliases for an HTTP/2 connection over TLS. It is not safe for concurrent use.
 type Client struct{ c conn }
 
@@ -26,8 +30,8 @@ type Match struct {
 	at     time.Time
 }
 
-// Find returns the alias for a complete HTTP/1.1 request head. It ignores aliases with Fetch, which would block the
-// connection's other streams.
+// Find returns the alias for a complete HTTP/1.1 request head. It ignores aliases with Fetch or a long body, which
+// would block the connection's other streams.
 func (client *Client) Find(request []byte, now time.Time) (Match, bool) {
 	c := &client.c
 	s := c.l.buffers.Get().(*responseBatch)
@@ -42,7 +46,7 @@ func (client *Client) Find(request []byte, now time.Time) (Match, bool) {
 	if m.alias = c.find(s, m.at); m.alias != nil && m.alias.Alike != nil {
 		m.target = s.request.target
 	}
-	return m, m.alias != nil && m.alias.Fetch == nil
+	return m, m.alias != nil && m.alias.Fetch == nil && len(m.alias.Body) <= MaxHTTP2Body
 }
 
 // AppendHead appends the HTTP/1.1 response head to b. The body is read-only and may use the spare capacity of head.

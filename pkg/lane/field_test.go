@@ -1,6 +1,7 @@
 package lane
 
 import (
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -83,5 +84,19 @@ func TestParseDoesNotAllocate(t *testing.T) {
 	request, h := []byte(get("/a", "Cookie: a=b", "X-Request-Id: 7")), new(head[[]byte])
 	if n := testing.AllocsPerRun(10, func() { parse(h, request) }); n > 0 && !raceEnabled {
 		t.Errorf("%v allocations", n)
+	}
+}
+
+// A caller of AppendKey may record its complete 200 response without looking at these headers.
+func TestOnlySharedKeysAllowFurtherHeaders(t *testing.T) {
+	for _, name := range []string{"Range", "If-Range", "If-Modified-Since", "Cookie", "X-Id"} {
+		r := httptest.NewRequest("GET", "/a", nil)
+		r.Header.Set(name, "1")
+		_, exact := AppendKey(nil, r)
+		_, anyTarget := AppendAnyKey(nil, r)
+		_, shared := AppendSharedKey(nil, r, nil)
+		if exact || anyTarget != (name == "Cookie") || !shared {
+			t.Errorf("%s: AppendKey %t, AppendAnyKey %t, AppendSharedKey %t", name, exact, anyTarget, shared)
+		}
 	}
 }

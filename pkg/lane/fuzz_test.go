@@ -63,7 +63,7 @@ func FuzzKey(f *testing.F) {
 		if read := len(b) - rest.Len() - br.Buffered(); read != n {
 			t.Fatalf("%q: head of %d bytes, net/http read %d", b, n, read)
 		}
-		if key, ok := AppendKey([]byte("x"), r); ok != (h.skipped == 0) ||
+		if key, ok := AppendKey([]byte("x"), r); ok != (h.skipped == 0 && !hasRangeOrDate(r.Header)) ||
 			ok && string(key) != "x"+string(h.appendKey(nil)) {
 			t.Fatalf("%q: key %q, AppendKey %q %v", b, h.appendKey(nil), key, ok)
 		}
@@ -71,7 +71,7 @@ func FuzzKey(f *testing.F) {
 			t.Fatalf("%q: key %q, AppendSharedKey %q %v", b, h.appendKey(nil), key, ok)
 		}
 		h.target = nil
-		if key, ok := AppendAnyKey(nil, r); ok != (h.skipped&skippedUnknown == 0) ||
+		if key, ok := AppendAnyKey(nil, r); ok != (h.skipped&skippedUnknown == 0 && !hasRangeOrDate(r.Header)) ||
 			ok && string(key) != string(h.appendKey(nil)) || r.Header.Get("Cookie") != string(h.cookie) {
 			t.Fatalf("%q: key %q with cookie %q, AppendAnyKey %q %v", b, h.appendKey(nil), h.cookie, key, ok)
 		}

@@ -31,13 +31,23 @@ func Decides(name string) bool {
 }
 
 // AppendKey appends the alias key of r: scheme, protocol, method, host, target and the exact values of the deciding
-// headers. The lane derives the same key from the raw request. If r is not eligible, or has a cookie or an unknown
-// header, AppendKey returns b unchanged and false. r must be unmodified since net/http passed it to the handler.
-func AppendKey(b []byte, r *http.Request) ([]byte, bool) { return appendKey(b, r, r.RequestURI, 0) }
+// headers. The lane derives the same key from the raw request. If r is not eligible, AppendKey returns b unchanged and
+// false. It does the same if r has a cookie, an unknown header, Range, If-Range or If-Modified-Since, so the caller
+// need not handle those. r must be unmodified since net/http passed it to the handler.
+func AppendKey(b []byte, r *http.Request) ([]byte, bool) {
+	if hasRangeOrDate(r.Header) {
+		return b, false
+	}
+	return appendKey(b, r, r.RequestURI, 0)
+}
 
-// AppendSharedKey is like [AppendKey] but allows a cookie and unknown headers. Requests that differ only in their
-// values share the key; see Alias.Cookie. vary lists the headers that the response depends on. If requests with the
-// key could differ in one of them, AppendSharedKey returns b unchanged and false.
+func hasRangeOrDate(h http.Header) bool {
+	return h["Range"] != nil || h["If-Range"] != nil || h["If-Modified-Since"] != nil
+}
+
+// AppendSharedKey is like [AppendKey] but allows every eligible request. Requests that differ only in the values of a
+// cookie or of unknown headers share the key; see Alias.Cookie. vary lists the headers that the response depends on. If
+// requests with the key could differ in one of them, AppendSharedKey returns b unchanged and false.
 func AppendSharedKey(b []byte, r *http.Request, vary []string) ([]byte, bool) {
 	allowed := skippedCookie | skippedUnknown
 	for _, name := range vary {
@@ -56,6 +66,9 @@ func AppendSharedKey(b []byte, r *http.Request, vary []string) ([]byte, bool) {
 // AppendAnyKey is like [AppendKey] but omits the target and allows a Cookie header; see Alias.Alike. The two kinds of
 // key cannot collide, because a target begins with a slash.
 func AppendAnyKey(b []byte, r *http.Request) ([]byte, bool) {
+	if hasRangeOrDate(r.Header) {
+		return b, false
+	}
 	return appendKey(b, r, "", skippedCookie)
 }
 

@@ -1,6 +1,7 @@
 package lane
 
 import (
+	"io"
 	"net"
 	"sync"
 )
@@ -9,6 +10,7 @@ import (
 type socket struct {
 	net.Conn  // c.TCPConn
 	c         *conn
+	raw       io.ReadWriter
 	handshake sync.Once
 
 	// The lane changes these fields only while it responds. Nothing else writes to the connection in that phase.
@@ -29,7 +31,7 @@ func (k *socket) Write(p []byte) (int, error) {
 		k.batch.records = append(k.batch.records, p...)
 		return len(p), nil
 	}
-	return k.write(p)
+	return k.raw.Write(p)
 }
 
 // writeTLS encrypts and sends s.out followed by body. crypto/tls alone would make a system call for each record. The

@@ -11,34 +11,10 @@ import (
 // errDrained interrupts a TLS read. crypto/tls keeps a partial record after a temporary error.
 var errDrained net.Error = syscall.EAGAIN
 
-// socketIO reads and writes with raw system calls, which do not involve the scheduler.
+// socketIO is the state of readableTLS. While polling is true, the lane holds fd, and Read does not wait.
 type socketIO struct {
-	raw     syscall.RawConn
-	in, out transfer
-
-	// While polling is true, the lane holds the descriptor fd, and Read does not wait.
 	polling, drained bool
 	fd               uintptr
-}
-
-// transfer is the state of one Read or Write. A closure would allocate it for each call.
-type transfer struct {
-	step func(fd uintptr) (done bool)
-	p    []byte
-	n    int
-	err  error
-}
-
-func (k *socket) init() {
-	k.raw, _ = k.c.TCPConn.SyscallConn() // fails only for a nil connection
-	k.in.step = func(fd uintptr) bool {
-		k.in.n, _, k.in.err = k.c.readNow(fd, k.in.p)
-		return k.in.err != errDrained
-	}
-	k.out.step = func(fd uintptr) bool {
-		k.out.n, k.out.err = sendNow(fd, k.out.p, nil)
-		return true
-	}
 }
 
 func (k *socket) Read(p []byte) (n int, err error) {
@@ -51,25 +27,7 @@ func (k *socket) Read(p []byte) (n int, err error) {
 		n, k.drained, err = k.c.readNow(k.fd, p)
 		return n, err
 	}
-	k.in.p = p
-	err = k.raw.Read(k.in.step)
-	if k.in.p = nil; err != nil {
-		return 0, asReadError(err)
-	}
-	return k.in.n, k.in.err
-}
-
-func (k *socket) write(p []byte) (int, error) {
-	if len(p) == 0 {
-		return 0, nil
-	}
-	k.out.p, k.out.n = p, 0
-	_ = k.raw.Write(k.out.step) // after an error, the Write below fails too
-	if k.out.p = nil; k.out.n == len(p) {
-		return len(p), nil
-	}
-	n, err := k.Conn.Write(p[k.out.n:])
-	return k.out.n + n, err
+	return k.raw.Read(p)
 }
 
 // readableTLS is like readable for decrypted bytes.

@@ -7,6 +7,8 @@ import (
 	"net"
 	"net/http"
 	"time"
+
+	"mirrornet/pkg/internal/rawio"
 )
 
 // WrapTLS is like [Wrap] for HTTPS. The listener terminates TLS with srv.TLSConfig, so pass it to srv.Serve, not to
@@ -33,8 +35,7 @@ type secureConn struct {
 }
 
 func newSecureConn(c *conn) *secureConn {
-	c.transport, c.socket = overTLS, &socket{Conn: c.TCPConn, c: c}
-	c.socket.init()
+	c.transport, c.socket = overTLS, &socket{Conn: c.TCPConn, c: c, raw: rawio.NewBelowTLS(c.TCPConn)}
 	c.tls = tls.Server(c.socket, c.l.https.TLSConfig)
 	return &secureConn{c.tls, c}
 }

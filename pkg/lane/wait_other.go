@@ -23,6 +23,3 @@ func sendNow(uintptr, []byte, []byte) (int, error) { return 0, nil }
 
 // socketIO is empty on systems that use blocking reads.
 type socketIO struct{}
-
-func (k *socket) init()                       {}
-func (k *socket) write(p []byte) (int, error) { return k.Conn.Write(p) }

@@ -12,9 +12,17 @@ package rawio
 
 import (
 	"io"
+	"math"
 	"net"
 )
 
+// maxShort is New's longest buffer for a raw system call. It is the size of net/http's buffers.
+const maxShort = 4 << 10
+
 // New returns the Read and Write methods to use for c. Their results, errors and deadlines are those of c. If c is not
 // a [*net.TCPConn] on Linux, New returns c.
-func New(c net.Conn) io.ReadWriter { return wrap(c) }
+func New(c net.Conn) io.ReadWriter { return wrap(c, maxShort) }
+
+// NewBelowTLS is like [New] but ignores the length of buffers. crypto/tls reads even a short record into a long buffer,
+// and one record can hold many short responses.
+func NewBelowTLS(c net.Conn) io.ReadWriter { return wrap(c, math.MaxInt) }

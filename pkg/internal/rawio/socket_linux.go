@@ -1,4 +1,4 @@
-//go:build !race && !386
+//go:build !race && !386 && !386
 
 package rawio
 
@@ -12,12 +12,10 @@ import (
 	"unsafe"
 )
 
-// maxShort is the longest buffer for a raw system call. It is the size of net/http's buffers.
-const maxShort = 4 << 10
-
 type socket struct {
 	conn    *net.TCPConn
 	raw     syscall.RawConn
+	limit   int // longest buffer for a raw system call
 	in, out transfer
 }
 
@@ -31,7 +29,7 @@ type transfer struct {
 	errno syscall.Errno
 }
 
-func wrap(c net.Conn) io.ReadWriter {
+func wrap(c net.Conn, limit int) io.ReadWriter {
 	tcp, ok := c.(*net.TCPConn)
 	if !ok {
 		return c
@@ -40,13 +38,13 @@ func wrap(c net.Conn) io.ReadWriter {
 	if err != nil {
 		return c
 	}
-	s := &socket{conn: tcp, raw: raw}
+	s := &socket{conn: tcp, raw: raw, limit: limit}
 	s.in.step, s.out.step = s.in.receive, s.out.send
 	return s
 }
 
 func (s *socket) Read(p []byte) (int, error) {
-	if len(p) == 0 || len(p) > maxShort {
+	if len(p) == 0 || len(p) > s.limit {
 		return s.conn.Read(p)
 	}
 	n, err := s.run("read", &s.in, s.raw.Read, p)
@@ -57,7 +55,7 @@ func (s *socket) Read(p []byte) (int, error) {
 }
 
 func (s *socket) Write(p []byte) (int, error) {
-	if len(p) == 0 || len(p) > maxShort {
+	if len(p) == 0 || len(p) > s.limit {
 		return s.conn.Write(p)
 	}
 	return s.run("write", &s.out, s.raw.Write, p)

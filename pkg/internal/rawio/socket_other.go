@@ -1,4 +1,4 @@
-//go:build !linux || race || 386
+//go:build !linux || race || 386 || 386
 
 package rawio
 
@@ -7,4 +7,4 @@ import (
 	"net"
 )
 
-func wrap(c net.Conn) io.ReadWriter { return c }
+func wrap(c net.Conn, _ int) io.ReadWriter { return c }

@@ -7,9 +7,6 @@ import (
 	"golang.org/x/net/http2/hpack"
 )
 
-// maxBody is the longest body of a hit. The server interleaves longer ones with other streams, and a reset ends them.
-const maxBody = 128 << 10
-
 // staticNames maps the names in HPACK's static table to an index.
 var staticNames = func() map[string]int {
 	names := map[string]int{}
