@@ -14,8 +14,8 @@ import (
 // minBuffer is the smallest Read buffer that the lane accepts as net/http's request buffer.
 const minBuffer = 512
 
-// missLimit is the number of consecutive misses after which a connection bypasses the lane for as many requests. A
-// lookup costs a tenth of what a hit saves, and some clients never hit, for example because they send credentials.
+// missLimit is the number of consecutive misses after which a connection bypasses the lane for about as many requests.
+// A lookup costs a tenth of what a hit saves, and some clients never hit, for example because they send credentials.
 const missLimit = 32
 
 // peeked is the number of bytes that net/http peeks before it reads a subsequent request. If the stream ends earlier,
@@ -112,7 +112,7 @@ func (c *conn) Read(p []byte) (int, error) {
 		c.misses = 0
 	}
 	if c.misses >= missLimit {
-		c.skip = missLimit
+		c.skip = missLimit - c.misses%5 // a fixed interval could always meet the same request of a client's loop
 	}
 	if !c.leaveLane() {
 		return 0, io.EOF

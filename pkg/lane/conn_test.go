@@ -193,3 +193,22 @@ func TestBackoffAfterMisses(t *testing.T) {
 		t.Error("the lane did not resume serving hits")
 	}
 }
+
+func TestBackoffEndsForAClientThatLoops(t *testing.T) {
+	s := serve(t, true, func(*http.Server, *Config) {})
+	for phase := range 3 {
+		c := s.dial(t)
+		for range missLimit + phase {
+			c.get("/own")
+		}
+		hits := s.hits.Load()
+		for range 3 * missLimit {
+			c.get("/a")
+			c.get("/own")
+			c.get("/own")
+		}
+		if s.hits.Load() == hits {
+			t.Errorf("phase %d: the lane did not resume serving hits", phase)
+		}
+	}
+}
