@@ -69,7 +69,7 @@ func (e *Edge) Status() status.Report {
 	w := e.topology.Snapshot()
 	s := status.Report{Node: e.Node, Region: e.Region, Version: e.Version, Time: e.Now().UTC(),
 		Started: e.started.UTC(), State: "serving", Catalogue: e.catalogue.Current().Summary()}
-	if e.topology.Draining(w) {
+	if e.topology.Draining(w) || e.Warming() { // as /-/healthz tells the other nodes
 		s.State = string(health.Draining)
 	}
 	var announced map[region.Name]bool
