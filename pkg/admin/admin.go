@@ -105,6 +105,17 @@ func New(c Config) http.Handler {
 	if c.Events != nil {
 		get("/-/events", c.Events.ServeHTTP)
 	}
+	c.addActions(r)
+	get("/debug/pprof/cmdline", pprof.Cmdline)
+	get("/debug/pprof/profile", pprof.Profile)
+	get("/debug/pprof/symbol", pprof.Symbol)
+	get("/debug/pprof/trace", pprof.Trace)
+	get("/debug/pprof/*", pprof.Index)
+	return r
+}
+
+// addActions adds the routes that change something.
+func (c Config) addActions(r chi.Router) {
 	if c.ReloadReport != nil {
 		r.Post("/reload", c.reloadAndReport)
 	} else if c.Reload != nil {
@@ -119,12 +130,6 @@ func New(c Config) http.Handler {
 	for path, act := range c.Extra {
 		r.Post(path, func(w http.ResponseWriter, q *http.Request) { writeResult(w, act(q)) })
 	}
-	get("/debug/pprof/cmdline", pprof.Cmdline)
-	get("/debug/pprof/profile", pprof.Profile)
-	get("/debug/pprof/symbol", pprof.Symbol)
-	get("/debug/pprof/trace", pprof.Trace)
-	get("/debug/pprof/*", pprof.Index)
-	return r
 }
 
 func (c Config) refuseFrozenDrains(next http.Handler) http.Handler {

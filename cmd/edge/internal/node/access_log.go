@@ -5,14 +5,14 @@ import (
 	"mirrornet/pkg/observe"
 )
 
-func (n *node) openAccessLog() error { return n.setAccessLog(n.config) }
+func (n *reloader) openAccessLog() error { return n.setAccessLog(n.config) }
 
 // setAccessLog applies the access log settings of c and opens the file again.
-func (n *node) setAccessLog(c settings.Config) error {
+func (n *reloader) setAccessLog(c settings.Config) error {
 	return applySettings(c, []reloadStep{n.prepareAccessLog})
 }
 
-func (n *node) prepareAccessLog(next settings.Config) (change, error) {
+func (n *reloader) prepareAccessLog(next settings.Config) (change, error) {
 	if n.accessLog == nil { // the logs were not made by observe.OpenLogs
 		return change{}, nil
 	}

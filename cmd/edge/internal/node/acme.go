@@ -14,8 +14,11 @@ import (
 // the certificates.
 const joinTimeout = 30 * time.Second
 
+// acmeNode connects package acme to a node's name server, regions and gossip.
+type acmeNode struct{ *node }
+
 // openChallenges lets this node's name server take part in any node's orders.
-func (n *node) openChallenges() {
+func (n acmeNode) openChallenges() {
 	var served func() map[string][]string
 	if n.config.DNS.Listen != "" {
 		served = func() map[string][]string {
@@ -28,7 +31,7 @@ func (n *node) openChallenges() {
 	n.challenges = acme.NewChallenges(n.acmeNetwork(), served)
 }
 
-func (n *node) openACME() (*acme.Manager, error) {
+func (n acmeNode) openACME() (*acme.Manager, error) {
 	c, network, started := n.config, n.acmeNetwork(), time.Now()
 	return acme.New(acme.Config{
 		Account: acme.Account(c.ACME), Dir: filepath.Join(c.State, "acme"), Logger: n.logger,
@@ -46,7 +49,7 @@ func (n *node) openACME() (*acme.Manager, error) {
 
 // certificateNames returns the hostnames to keep certificates for. An announced region leaves the map when it is down.
 // Its name needs a certificate for as long as the name server resolves it.
-func (n *node) certificateNames() []string {
+func (n acmeNode) certificateNames() []string {
 	var resolved []string
 	if s := n.nameServer.Load(); s != nil {
 		resolved = s.Hostnames()
@@ -55,7 +58,7 @@ func (n *node) certificateNames() []string {
 }
 
 // handleACMEQuery responds to a gossip query about challenges or certificates. It returns nil for other topics.
-func (n *node) handleACMEQuery(topic string) []byte {
+func (n acmeNode) handleACMEQuery(topic string) []byte {
 	if response := n.challenges.Respond(topic); response != nil || n.cert == nil || n.cert.managed == nil {
 		return response
 	}
@@ -63,11 +66,11 @@ func (n *node) handleACMEQuery(topic string) []byte {
 }
 
 // acmeNetwork returns nil for a standalone node.
-func (n *node) acmeNetwork() acme.Network {
+func (n acmeNode) acmeNetwork() acme.Network {
 	if !n.config.Gossip.IsValid() {
 		return nil
 	}
-	return acmeGossip{n}
+	return acmeGossip{n.node}
 }
 
 // acmeGossip adapts gossip for package acme.

@@ -68,7 +68,7 @@ func (n *node) handleQuery(topic string) []byte {
 	if text := n.maps.Text(); topic == topicRegion && text != "" {
 		return []byte(text)
 	}
-	return n.handleACMEQuery(topic)
+	return acmeNode{n}.handleACMEQuery(topic)
 }
 
 // announced returns the regions that are known only from announcements.

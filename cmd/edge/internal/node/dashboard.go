@@ -36,7 +36,7 @@ func (n *reporter) figures(ctx context.Context) status.Figures {
 	})
 	if n.cache.memory != nil {
 		s := n.cache.memory.Stats()
-		f.Memory = &status.CacheSize{Bytes: s.Bytes + n.cache.aliases.Bytes(), Limit: n.current().Memory,
+		f.Memory = &status.CacheSize{Bytes: s.Bytes + n.cache.aliases.Bytes(), Limit: n.reloader.current().Memory,
 			Entries: int64(s.Entries)}
 	}
 	if n.cache.memcached != nil {

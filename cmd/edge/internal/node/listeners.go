@@ -164,7 +164,7 @@ func adminServer(n *node) *http.Server {
 		Hosts: []string{host}, Token: n.config.Token, GuardReads: n.config.GuardReads,
 		Ready: n.report.ready, Warnings: n.report.warnings, Status: n.report.adminStatus, Metrics: n.metrics.Handler(),
 		Explain: n.edge.ServeExplanation, Map: n.report.shareMap, Drains: n.drains,
-		ReloadReport: func() (any, error) { return n.reload() },
+		ReloadReport: func() (any, error) { return n.reloader.reload() },
 		Network:      n.report.operatorsPage, Assets: n.pages.Assets(), Events: n.live.OperatorEvents(),
 		History: n.history, Purge: n.adminPurge, DrainsFrozen: n.restarts.drainsFrozen,
 		Extra: map[string]func(*http.Request) error{"/restart": n.restarts.request},

@@ -58,7 +58,7 @@ func (n *reporter) registerGeoMetrics(m *observe.Metrics) {
 		"Number of warnings about missing or outdated GeoIP databases; /readyz?verbose lists them.", nil,
 		func() float64 { return float64(len(n.geoWarnings())) })
 	n.metrics.Gauge("mirrornet_settings_warnings", "Changed settings that need a restart, plus 1 after a failed reload.",
-		nil, func() float64 { return float64(len(n.reloadWarnings())) })
+		nil, func() float64 { return float64(len(n.reloader.warnings())) })
 	for kind, info := range map[string]func() geoip.Info{"place": n.geo.Info, "asn": n.geo.ASNInfo} {
 		if info().Path == "" {
 			continue

@@ -41,7 +41,7 @@ type node struct {
 
 	tracer      *tracing.Tracer // nil if tracing is off
 	stopTracing func()
-	reloads     reloads
+	reloader    *reloader
 	sockets     sockets.Set
 	restarts    restarts
 	purgeLog    purgeLog
@@ -71,10 +71,10 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (*node, erro
 		metrics:   observe.NewMetrics(c.Node, string(c.Region)),
 		transport: fetch.NewPool(c.Roots, c.Timeouts.Connect),
 	}
-	n.report = &reporter{node: n}
+	n.report, n.reloader = &reporter{node: n}, &reloader{node: n}
 	for _, open := range []func() error{
 		n.openSockets,
-		n.openAccessLog,
+		n.reloader.openAccessLog,
 		n.openRegions,
 		n.openAnnouncements,
 		n.openGeoIP,

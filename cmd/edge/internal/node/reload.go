@@ -17,24 +17,25 @@ import (
 	"mirrornet/cmd/edge/internal/settings"
 )
 
-// reloads holds the results of a node's reloads.
-type reloads struct {
+// A reloader applies changed settings and files to a running node.
+type reloader struct {
+	*node
 	running  sync.Mutex                      // held during a reload
 	count    atomic.Uint64                   // of started reloads
-	config   atomic.Pointer[settings.Config] // the last valid settings; nil before the first reload
+	latest   atomic.Pointer[settings.Config] // the last valid settings; nil before the first reload
 	restart  atomic.Pointer[[]string]        // the changed settings that need a restart
 	rejected atomic.Pointer[error]           // nil unless the last reload rejected the settings
 }
 
 // current returns the last valid settings. Only the reloadable ones are in effect; n.config has the others.
-func (n *node) current() *settings.Config { return cmp.Or(n.reloads.config.Load(), &n.config) }
+func (n *reloader) current() *settings.Config { return cmp.Or(n.latest.Load(), &n.config) }
 
 // reload re-reads edge.yaml and the other files, and logs the result. An error in edge.yaml does not hold back a
 // renewed certificate or a new key.
-func (n *node) reload() (adminapi.Reload, error) {
-	n.reloads.count.Add(1)
-	n.reloads.running.Lock()
-	defer n.reloads.running.Unlock()
+func (n *reloader) reload() (adminapi.Reload, error) {
+	n.count.Add(1)
+	n.running.Lock()
+	defer n.running.Unlock()
 	result, err := n.reloadSettings()
 	if err = errors.Join(err, n.reloadFiles()); err != nil {
 		n.logger.Error("reload failed; keeping the previous version of the invalid files", "error", err)
@@ -44,7 +45,7 @@ func (n *node) reload() (adminapi.Reload, error) {
 }
 
 // reloadSettings applies all reloadable settings of edge.yaml or, after an error, keeps all previous ones.
-func (n *node) reloadSettings() (adminapi.Reload, error) {
+func (n *reloader) reloadSettings() (adminapi.Reload, error) {
 	next, err := n.config.Reread()
 	_, restart := n.config.Changes(next)
 	if slices.Contains(restart, "cache.memory") {
@@ -54,13 +55,13 @@ func (n *node) reloadSettings() (adminapi.Reload, error) {
 		err = applySettings(next, n.reloadSteps())
 	}
 	if err != nil {
-		n.reloads.rejected.Store(&err)
+		n.rejected.Store(&err)
 		return adminapi.Reload{}, err
 	}
 	applied, _ := n.current().Changes(next)
-	n.reloads.restart.Store(&restart)
-	n.reloads.config.Store(&next)
-	n.reloads.rejected.Store(nil)
+	n.restart.Store(&restart)
+	n.latest.Store(&next)
+	n.rejected.Store(nil)
 	n.logger.Info("reloaded the settings", "applied", strings.Join(applied, ", "))
 	for _, path := range restart {
 		n.logger.Warn("a changed setting needs a restart", "setting", path)
@@ -68,13 +69,13 @@ func (n *node) reloadSettings() (adminapi.Reload, error) {
 	return adminapi.Reload{OK: true, Applied: append([]string{}, applied...), NeedsRestart: restart}, nil
 }
 
-// reloadWarnings returns the differences between edge.yaml, as last reloaded, and the settings in effect.
-func (n *reporter) reloadWarnings() (list []string) {
-	if err := n.reloads.rejected.Load(); err != nil {
+// warnings returns the differences between edge.yaml, as last reloaded, and the settings in effect.
+func (n *reloader) warnings() (list []string) {
+	if err := n.rejected.Load(); err != nil {
 		list = append(list, "the last reload failed, so the previous settings stay in use: "+
 			strings.ReplaceAll((*err).Error(), "\n", "; "))
 	}
-	if restart := n.reloads.restart.Load(); restart != nil {
+	if restart := n.restart.Load(); restart != nil {
 		for _, path := range *restart {
 			list = append(list, path+": the setting has changed; restart the node to apply it")
 		}
@@ -83,7 +84,7 @@ func (n *reporter) reloadWarnings() (list []string) {
 }
 
 // reloadFiles reopens the access log and re-reads region files, keys and the certificate.
-func (n *node) reloadFiles() error {
+func (n *reloader) reloadFiles() error {
 	err := errors.Join(n.setAccessLog(*n.current()), n.regions.Reload())
 	if n.cert != nil {
 		err = errors.Join(err, n.cert.Reload(time.Now()))
@@ -110,7 +111,7 @@ var hangups = make(chan os.Signal, 1)
 // start-up causes a reload once the node runs.
 func CatchHangups() { signal.Notify(hangups, syscall.SIGHUP) }
 
-func (n *node) reloadOnHangup(ctx context.Context) error {
+func (n *reloader) reloadOnHangup(ctx context.Context) error {
 	for {
 		select {
 		case <-hangups:

@@ -14,7 +14,7 @@ type reloadStep func(next settings.Config) (change, error)
 type change struct{ apply, abandon func() }
 
 // reloadSteps lists the steps in the order in which their changes are applied.
-func (n *node) reloadSteps() []reloadStep {
+func (n *reloader) reloadSteps() []reloadStep {
 	return []reloadStep{n.prepareAccessLog, n.reloadMemory, n.reloadDNS, n.reloadEdge}
 }
 
@@ -40,7 +40,7 @@ func applySettings(next settings.Config, steps []reloadStep) (err error) {
 	return err
 }
 
-func (n *node) reloadMemory(next settings.Config) (change, error) {
+func (n *reloader) reloadMemory(next settings.Config) (change, error) {
 	if next.Memory == n.current().Memory {
 		return change{}, nil
 	}
@@ -50,7 +50,7 @@ func (n *node) reloadMemory(next settings.Config) (change, error) {
 	}}, nil
 }
 
-func (n *node) reloadDNS(next settings.Config) (change, error) {
+func (n *reloader) reloadDNS(next settings.Config) (change, error) {
 	server := n.nameServer.Load()
 	if server == nil || next.DNS.Limit == n.current().DNS.Limit {
 		return change{}, nil
@@ -59,7 +59,7 @@ func (n *node) reloadDNS(next settings.Config) (change, error) {
 }
 
 // reloadEdge is the last step, because it invalidates the lane's aliases.
-func (n *node) reloadEdge(next settings.Config) (change, error) {
+func (n *reloader) reloadEdge(next settings.Config) (change, error) {
 	if changed, _ := n.current().Changes(next); len(changed) == 0 {
 		return change{}, nil
 	}

@@ -171,7 +171,7 @@ func serveUntilReplaced(ctx context.Context, n *node, t *tasks, l *listeners) bo
 }
 
 func startSuccessor(ctx context.Context, n *node) error {
-	reloads := n.reloads.count.Load()
+	reloads := n.reloader.count.Load()
 	n.logger.Info("restarting", "node", n.config.Node)
 	cache, stopOffer := offerCache(n)
 	defer stopOffer()
@@ -186,7 +186,7 @@ func startSuccessor(ctx context.Context, n *node) error {
 	pid, err := n.sockets.HandOver(ctx, state)
 	if err == nil {
 		n.logger.Info("restarted; the old process finishes its requests", "pid", pid, "old_pid", os.Getpid())
-		if n.reloads.count.Load() != reloads { // the successor may have read the files, or opened the log, before that
+		if n.reloader.count.Load() != reloads { // the successor may have read the files, or opened the log, before that
 			_ = syscall.Kill(pid, syscall.SIGHUP) // fails only if it has exited
 		}
 	}

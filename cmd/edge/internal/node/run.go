@@ -71,7 +71,7 @@ func (n *node) start(ctx context.Context, t *tasks, l *listeners) (leave func())
 	n.purgeLog.start(t)
 	t.start("health", n.health.Run)
 	t.start("edge", n.edge.Run)
-	t.start("reload", n.reloadOnHangup)
+	t.start("reload", n.reloader.reloadOnHangup)
 	t.startExclusive("history", n.history.Run)
 	events := t.startExclusive("events", n.live.Run)
 	var membership task

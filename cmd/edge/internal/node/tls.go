@@ -19,14 +19,14 @@ type certificates struct {
 }
 
 func (n *node) openTLS() (err error) {
-	c := n.config
-	n.openChallenges()
+	c, ordering := n.config, acmeNode{n}
+	ordering.openChallenges()
 	if c.HTTPS == "" {
 		return nil
 	}
-	n.cert = &certificates{names: n.certificateNames}
+	n.cert = &certificates{names: ordering.certificateNames}
 	if c.ACME.Enabled() {
-		if n.cert.managed, err = n.openACME(); err != nil || c.CertFile == "" {
+		if n.cert.managed, err = ordering.openACME(); err != nil || c.CertFile == "" {
 			return settingError("listen.https.acme", err)
 		}
 	}
