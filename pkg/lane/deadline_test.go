@@ -90,7 +90,7 @@ func TestDeadlines(t *testing.T) {
 		{"header handed over after the first deadline", both, func(c *client) {
 			c.get("/a")
 			c.quiet(head + 2*tick)
-			c.send("GET /a HTTP/1.1\r\nHost: test\r\nCookie: a=b\r\n")
+			c.send("GET /a HTTP/1.1\r\nHost: test\r\nAuthorization: a\r\n")
 			c.quiet(tick)
 			c.send("\r\n")
 			c.answer("GET")
@@ -99,7 +99,7 @@ func TestDeadlines(t *testing.T) {
 			c.get("/a")
 			c.quiet(head + tick)
 			start := time.Now()
-			c.send("GET /a HTTP/1.1\r\nHost: test\r\nCookie: a=b\r\n")
+			c.send("GET /a HTTP/1.1\r\nHost: test\r\nAuthorization: a\r\n")
 			c.ended()
 			if took := time.Since(start); took < head-tick || took > head+2*tick {
 				c.t.Errorf("ended after %v, want %v", took, head)
@@ -109,7 +109,7 @@ func TestDeadlines(t *testing.T) {
 			c.get("/a")
 			c.send("GET /a HTTP/1.1\r\nHost: test\r\n")
 			c.quiet(2 * tick)
-			c.send("Cookie: a=b\r\nX-")
+			c.send("Authorization: a\r\nX-")
 			c.quiet(tick / 2)
 			c.send("Y: z\r\n\r\n")
 			c.answer("GET")
@@ -174,7 +174,7 @@ func TestDeadlines(t *testing.T) {
 					if strings.Contains(k.name, "nothing") || strings.Contains(k.name, "first head") {
 						t.Skip("of new connections only")
 					}
-					c.get("/a", "Cookie: a=b")
+					c.get("/a", "Authorization: a")
 					until(t, "back in the lane", func() bool { c.get("/a"); return s.hits.Load() > 0 })
 				}
 				k.run(c)
