@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/mariadbtest"
 )
 
@@ -116,5 +117,33 @@ func TestServeDSN(t *testing.T) {
 		} else if time.Now().After(end) {
 			t.Fatalf("after SIGHUP: release %s, %s", r.Header.Get("Ensembl-Release"), body)
 		}
+	}
+}
+
+func TestFingerprintsOfDSN(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: starts a database server")
+	}
+	s := mariadbtest.Start(t)
+	after := func(statements string) [3]string {
+		if err := s.Exec(t.Context(), "", statements); err != nil {
+			t.Fatal(err)
+		}
+		r, err := genomedb.Open(t.Context(), genomedb.Config{DSN: s.DSN()})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer r.Close()
+		all, species := r.Fingerprints()
+		return [3]string{all, species["homo_sapiens"], species["mus_musculus"]}
+	}
+	human := fmt.Sprintf(release, 115)
+	first := after(human + strings.NewReplacer("homo_sapiens", "mus_musculus", "human", "mouse").Replace(human))
+	if again := after("DO 1"); again != first {
+		t.Errorf("without a change: %v, then %v", first, again)
+	}
+	got := after("INSERT INTO mus_musculus_core_115_38.meta VALUES (4, NULL, 'edited', '1')")
+	if got[0] == first[0] || got[1] != first[1] || got[2] == first[2] {
+		t.Errorf("after a new meta row of the mouse: %v; before it: %v", got, first)
 	}
 }

@@ -5,9 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"net/netip"
 	"net/url"
-	"slices"
 	"strings"
 	"time"
 
@@ -18,7 +16,6 @@ import (
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/purge"
-	"mirrornet/pkg/region"
 )
 
 // maxMissingSegments is the largest number of path parameters that may follow a prefix with an alias.
@@ -33,9 +30,8 @@ func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error
 	var targets, prefixes []string
 	for i, text := range r.URLs {
 		u, _ := purge.ParseURL(text) // validated above
-		if u.Host != "" && !e.servesHost(u.Hostname()) {
-			return purge.Receipt{}, &purge.RequestError{Field: fmt.Sprintf("urls[%d]", i), Problem: fmt.Sprintf(
-				"%.80q is not a host of this network; write one of its hostnames, or only the path", u.Hostname())}
+		if problem := e.hostProblem(u.Hostname()); problem != "" {
+			return purge.Receipt{}, &purge.RequestError{Field: fmt.Sprintf("urls[%d]", i), Problem: problem}
 		}
 		targets = append(targets, e.planner.storedTargets(u)...)
 	}
@@ -48,21 +44,6 @@ func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error
 	}
 	r.URLs, r.Prefixes = targets, prefixes
 	return e.Purges.Purge(ctx, r), nil
-}
-
-// servesHost reports whether host names the network or one of its nodes. A node without region files has no list of
-// hostnames and serves them all.
-func (c *Config) servesHost(host string) bool {
-	m := c.Maps.Map()
-	kind, _ := m.ByHost(host)
-	address, _ := netip.ParseAddr(host)
-	return kind != region.Unknown || host == "localhost" || address.IsLoopback() ||
-		slices.Contains(c.Addresses, address) ||
-		!slices.ContainsFunc(m.Regions(), func(r region.Region) bool { return r.Host != "" }) ||
-		slices.ContainsFunc(c.Members.Members(), func(n Member) bool {
-			u, err := url.Parse(n.Advertise)
-			return err == nil && strings.EqualFold(u.Hostname(), host)
-		})
 }
 
 // storedTargets returns the targets under which responses for u may be stored.

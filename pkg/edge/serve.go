@@ -17,12 +17,14 @@ type apiServer struct {
 	fetcher   *fetch.Client
 	responder *responder
 	aliases   *aliases
+	hosts     seenHosts
 }
 
 // serve handles an API request in this region: plan it, get the response from the cache and write it.
 func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 	x := exchangeOf(r)
 	r = srv.planner.withoutIgnored(r, x)
+	srv.hosts.add(r.Host)
 	srv.Purges.Wait(r.Context())
 	p := srv.planner.plan(r, x)
 	reportPurges(w, x, p.Since.History())

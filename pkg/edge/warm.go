@@ -103,7 +103,7 @@ func (e *Edge) WarmUp(ctx context.Context, old *Predecessor) {
 	if !done {
 		donors := e.topology.Snapshot().Donors()
 		for _, d := range donors[:min(len(donors), maxDonors)] {
-			if !done || d.Region == e.Region { // each sibling owns other keys
+			if (!done || d.Region == e.Region) && job.hasPurgesOf(ctx, d) { // each sibling owns other keys
 				done = job.pull(ctx, d, e.warmer.Bandwidth, e.warmer.Keys()) || done
 			}
 		}
@@ -121,6 +121,20 @@ type warmJob struct {
 	room    int64 // bytes
 	entries int
 	from    []string
+}
+
+// hasPurgesOf gets a donor's purges. Its entries include purged ones, which would look fresh without them.
+func (j *warmJob) hasPurgesOf(ctx context.Context, d topology.Donor) bool {
+	if ctx.Err() != nil || time.Until(j.end) < j.edge.warmer.Time/8 {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Until(j.end)/3)
+	defer cancel()
+	err := j.edge.Purges.CatchUpWith(ctx, d.Name)
+	if err != nil {
+		j.edge.Logger.Warn("cannot get a node's purges, so its cache is not copied", "from", d.Name, "error", err)
+	}
+	return err == nil
 }
 
 // pull reports whether the donor sent a complete stream that was not empty.

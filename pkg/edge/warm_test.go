@@ -174,3 +174,17 @@ func TestWarmStartDoesNotRevivePurgedEntries(t *testing.T) {
 		}
 	})
 }
+
+func TestWarmStartNeedsTheDonorsPurges(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newLineNetwork(t, nil, "asia-1")
+		n.get("asia-1", "/thing/a")
+		mustPurge(t, n.nodes["asia-1"].edge, purge.Request{All: true})
+		n.change = func(c *edge.Config) { // without keys, every exchange of purges fails
+			c.Purges = purge.New(purge.Config{Peers: func() []purge.Peer { return []purge.Peer{{Node: "asia-1"}} }})
+		}
+		if n.join("asia-2"); n.holds("asia-2", "/thing/a") {
+			t.Error("the new node serves a purged response")
+		}
+	})
+}

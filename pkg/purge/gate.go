@@ -73,9 +73,12 @@ func (n *Network) stayAwake() {
 	n.gate.waking.Lock()
 	defer n.gate.waking.Unlock()
 	now := time.Now()
-	if now.UnixNano() > n.gate.awakeUntil.Load() {
+	if until := n.gate.awakeUntil.Load(); now.UnixNano() > until {
 		for _, l := range n.currentLinks() {
-			n.catchUp(l, func() {})
+			// A node that was lost before the pause would only make requests wait for a timeout.
+			if s, _ := n.state(l); !s.failed || s.heard.After(time.Unix(0, until).Add(-maxPause-beatTimeout)) {
+				n.catchUp(l, func() {})
+			}
 		}
 	}
 	n.gate.awakeUntil.Store(now.Add(maxPause).UnixNano())
@@ -110,6 +113,19 @@ func (n *Network) catchUp(l *link, done func()) {
 	if !started {
 		n.gate.release()
 	}
+}
+
+// CatchUpWith returns nil once the log has the purges of the named node. Entries that are copied from that node
+// cannot be checked earlier. It ignores a name that is not a peer.
+func (n *Network) CatchUpWith(ctx context.Context, node string) error {
+	for _, l := range n.currentLinks() {
+		s, lost := n.state(l)
+		if s.peer.Node == node && (lost || s.version == nil || !n.log.Position().version.covers(*s.version)) {
+			_, err := n.exchange(ctx, l, message{Limit: allRecords})
+			return err
+		}
+	}
+	return nil
 }
 
 // HasPeers reports whether the node is part of a network.

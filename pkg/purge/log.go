@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 )
 
 // LogConfig configures a [Log].
@@ -42,6 +43,7 @@ type applied struct {
 	*record
 	step  uint64
 	stamp Stamp // of the log after the record
+	at    time.Time
 }
 
 // Log holds the recent purges. It is safe for concurrent use.
@@ -149,7 +151,7 @@ func (l *Log) append(r *record) {
 		r.compressed = sync.OnceValue(func() []byte { return encode(r, true) })
 	}
 	l.advance(r.Issuer, r.Number)
-	a := applied{r, l.step, l.digest.stamp()}
+	a := applied{r, l.step, l.digest.stamp(), time.Now()}
 	l.records, l.steps[a.stamp] = append(l.records, a), a.step
 	if r.Only == "" || r.Only == l.config.Node {
 		l.index.add(r.Request, a.step)
@@ -206,7 +208,11 @@ func (l *Log) publish() {
 		l.enterEpoch(l.version.Epoch + 1)
 	}
 	p := &Position{stamp: l.digest.stamp(), version: version{l.version.Epoch, maps.Clone(l.version.Counts)}}
-	p.history = string(p.stamp)
+	p.history, p.group, p.at = string(p.stamp), p.stamp, time.Now()
+	if n := len(l.records) - busyPurges; n >= 0 && p.at.Sub(l.records[n].at) < busyPeriod {
+		p.group = l.Position().group
+	}
+	p.halfFull = l.stats.Bytes > l.config.Bytes/2
 	for back := 1; back < len(l.records); back *= 4 {
 		p.history += " " + string(l.records[len(l.records)-1-back].stamp)
 	}

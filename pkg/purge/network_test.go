@@ -178,3 +178,54 @@ func TestHeartbeatsLeaveALargePurgeToItsIssuerAtFirst(t *testing.T) {
 		expect(t, c, "", "other", purge.Valid)
 	})
 }
+
+func TestDeadNodeDoesNotProlongAPause(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWires()
+		a := w.add("a", "key", "b", "dead")
+		w.add("b", "key")
+		a.Wait(t.Context())
+		time.Sleep(5 * time.Second) // without Run, this is a pause
+		began := time.Now()
+		if a.Wait(t.Context()); time.Since(began) != 2*oneWay {
+			t.Errorf("waited %v, want one round trip to b", time.Since(began))
+		}
+		run(t, a)
+	})
+}
+
+func TestCatchUpWith(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWires()
+		w.add("a", "key").Purge(t.Context(), tags("x"))
+		w.add("c", "foreign")
+		b := w.add("b", "key", "a", "c")
+		if good, bad := b.CatchUpWith(t.Context(), "a"), b.CatchUpWith(t.Context(), "c"); good != nil || bad == nil {
+			t.Errorf("got %v from a and %v from c", good, bad)
+		}
+		expect(t, b, "", "x", purge.Hard)
+	})
+}
+
+func TestKeylessNodeTrustsOnlyDirectLocalMessages(t *testing.T) {
+	for name, change := range map[string]func(*http.Request){
+		"direct":   func(*http.Request) {},
+		"remote":   func(r *http.Request) { r.RemoteAddr = "192.0.2.1:5" },
+		"proxy":    func(r *http.Request) { r.Header.Set("Via", "1.1 proxy") },
+		"HTTP/1.0": func(r *http.Request) { r.ProtoMinor = 0 },
+		"web page": func(r *http.Request) { r.Header.Set("Origin", "http://page.test") },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWires()
+			a, b := w.add("a", "", "b"), w.add("b", "")
+			w.nodes["b"] = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				r.RemoteAddr = "127.0.0.1:5"
+				change(r)
+				b.ServeHTTP(w, r)
+			})
+			if err := a.CatchUpWith(t.Context(), "b"); (err == nil) != (name == "direct") {
+				t.Errorf("%s: got %v", name, err)
+			}
+		})
+	}
+}

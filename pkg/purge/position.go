@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"strconv"
+	"time"
 )
 
 // A Stamp identifies a set of purges. The empty Stamp is the empty set.
@@ -50,9 +51,12 @@ func (d digest) stamp() Stamp {
 
 // Position is the state of a [Log] at one moment. It is immutable. A nil Position precedes all purges.
 type Position struct {
-	stamp   Stamp
-	history string
-	version version
+	stamp    Stamp
+	history  string
+	version  version
+	group    Stamp
+	at       time.Time
+	halfFull bool
 }
 
 // Stamp returns the stamp for a response whose fetch starts at p.

@@ -68,10 +68,11 @@ func (n *Network) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Write(seal(keys, w.Header(), n.reply(r.Context(), in), "reply "+in.Nonce))
 }
 
-// isLocal reports whether r comes from this machine, and not through a proxy.
+// isLocal reports whether r comes from this machine, and neither through a proxy nor from a web page.
+// A proxy that adds no header may still show by its HTTP/1.0.
 func isLocal(r *http.Request) bool {
 	peer, err := netip.ParseAddrPort(r.RemoteAddr)
-	return err == nil && peer.Addr().Unmap().IsLoopback() &&
+	return err == nil && peer.Addr().Unmap().IsLoopback() && r.ProtoAtLeast(1, 1) && r.Header.Get("Origin") == "" &&
 		r.Header.Get("X-Forwarded-For")+r.Header.Get("X-Real-Ip")+r.Header.Get("Forwarded")+r.Header.Get("Via") == ""
 }
 

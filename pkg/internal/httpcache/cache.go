@@ -108,6 +108,7 @@ func (c *Cache) SetKey(p *Request, key string) {
 func (c *Cache) Get(ctx context.Context, p *Request) (Result, error) {
 	s := c.storage.lookUp(ctx, p)
 	if s.fresh() {
+		c.storage.renewStamp(ctx, p, s)
 		return Result{Response: s.hit("")}, nil
 	}
 	p.span = tracing.FromContext(ctx)

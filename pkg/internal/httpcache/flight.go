@@ -8,6 +8,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/collapse"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/purge"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/tracing"
@@ -43,6 +44,11 @@ func (c *Cache) join(ctx context.Context, st *Stage, s lookup, alone bool) (Resu
 		f, collapsed, err = c.flights.Share(ctx, key, c.flight(st, s))
 		if err != nil {
 			return Result{}, err
+		}
+		if f.since != st.Request.Since.Stamp() && p.purged(f.since, f.Entry) != purge.Valid {
+			st = st.atCurrentPosition()
+			s, key = p.afterPurges(s, cfg.Now), key+"\nafter "+string(st.Request.Since.Stamp())
+			continue
 		}
 		if p.ByVary && collapsed && rfc9111.VaryKey(f.vary, p.ClientHeader) != f.variant {
 			key += "\n" + rfc9111.VaryKey(f.vary, p.ClientHeader) // each variant gets its own flight
@@ -86,9 +92,9 @@ func (c *Cache) join(ctx context.Context, st *Stage, s lookup, alone bool) (Resu
 
 // flightKey is equal for interchangeable fetches.
 func (c *Cache) flightKey(st *Stage, s lookup) string {
-	// a request never joins a flight from before an invalidation, a purge or a change of data
+	// a request never joins a flight from before an invalidation or a change of data; join checks for purges
 	key := st.Request.collapseKey() + "\n" + strconv.FormatUint(c.storage.invalidations.of(st.Request.Key), 10) +
-		" " + string(st.Request.Since.Stamp()) + " " + st.Request.Fingerprints[apispec.AllData]
+		" " + st.Request.Since.Group() + " " + st.Request.Fingerprints[apispec.AllData]
 	switch {
 	case st.Kind == Sibling:
 		key += "\nsibling"
@@ -122,7 +128,7 @@ func (c *Cache) flight(st *Stage, s lookup) func(context.Context, func(*Response
 		if !s.found() && c.storage.writes.of(p.Key) != s.writes { // another flight stored a response after the lookup
 			if again := c.storage.lookUp(ctx, p); again.fresh() {
 				hit := p.staleResponse(again, nil, "")
-				hit.Hit, hit.Fwd = true, ""
+				hit.Hit, hit.Fwd, hit.since = true, "", p.Since.Stamp()
 				return hit, nil
 			}
 		}
@@ -135,7 +141,7 @@ func (c *Cache) flight(st *Stage, s lookup) func(context.Context, func(*Response
 		if err != nil {
 			return nil, err
 		}
-		f.leader = tracing.FromContext(ctx)
+		f.leader, f.since = tracing.FromContext(ctx), p.Since.Stamp()
 		if f.Rest != nil && ctx.Err() != nil { // no client is left to close it
 			f.discard()
 			return nil, context.Cause(ctx)

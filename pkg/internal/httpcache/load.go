@@ -51,6 +51,8 @@ func (l *loader) load(ctx context.Context, sources []fetch.Source, p *Request, s
 			sources = sourcesAfter(sources, a.Source)
 		} else if uncompressed, retry := l.withoutTransform(header, resp); retry {
 			header = uncompressed
+		} else if validating, retry := p.pastOriginCache(header, s, a); retry {
+			header = validating
 		} else if notModified && s.response == nil {
 			sources = nil // a 304 to an unconditional request
 		} else if notModified && !validates(resp.Header, s.response) {

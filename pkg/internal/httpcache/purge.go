@@ -1,8 +1,10 @@
 package httpcache
 
 import (
+	"context"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -104,4 +106,52 @@ func (p *Request) afterPurges(s lookup, now func() time.Time) lookup {
 // A purged one would never be served as fresh, but could replace a newer one.
 func (db *storage) mayStore(p *Request, f *Response) bool {
 	return db.isCurrent(p) && p.purged(p.Since.Stamp(), f.Entry) != purge.Hard
+}
+
+// renewStamp keeps a fresh hit from being dropped when the log forgets unrelated purges. It skips catalogue endpoints,
+// because a GET does not check the purges that apply to its entry as an element of a batch.
+func (db *storage) renewStamp(ctx context.Context, p *Request, s lookup) {
+	old := StampOf(s.response)
+	if !p.ByVary || !p.purges.Expiring(old) || !db.isCurrent(p) || db.writes.of(p.Key) != s.writes {
+		return
+	}
+	db.writes.add(p.Key, time.Time{}) // concurrent hits need not write too
+	r := *s.response
+	if old != "" {
+		r.Tags = r.Tags[:len(r.Tags)-1]
+	}
+	r.Tags = withStamp(r.Tags, p.Since.Stamp())
+	db.Settings().Store.Put(context.WithoutCancel(ctx), &r, s.reuse.TTL+keepStale)
+}
+
+// pastOriginCache reports whether an origin's own cache has supplied a response that is older than a matching purge.
+// If so, it returns the header for one retry. The result of that retry is accepted, because many caches ignore
+// no-cache, and refusing them would turn a purge into an outage.
+func (p *Request) pastOriginCache(sent http.Header, s lookup, a *fetch.Answer) (http.Header, bool) {
+	h := a.Response.Header
+	if len(h["Age"]) == 0 || p.purges == nil || a.Source.Kind.Edge() ||
+		slices.Contains(sent["Cache-Control"], "no-cache") ||
+		h[PurgesField] != nil { // an assembled batch, whose elements have been checked
+		return nil, false
+	}
+	seconds, err := strconv.ParseUint(h.Get("Age"), 10, 32)
+	r := &store.Response{Tags: p.Tags, Header: h}
+	if a.Response.StatusCode == http.StatusNotModified && s.found() {
+		r = s.response
+	}
+	// Two more seconds cover the rounding of Age and the time in transit.
+	if err != nil || p.purged(p.purges.StampAgo(time.Duration(seconds+2)*time.Second), r) == purge.Valid {
+		return nil, false
+	}
+	sent = sent.Clone()
+	sent.Add("Cache-Control", "no-cache")
+	return sent, true
+}
+
+// atCurrentPosition returns a copy of st for a fetch that starts now. All requests that have waited for a purged
+// response can share that fetch. The caller must check its lookup again.
+func (st *Stage) atCurrentPosition() *Stage {
+	next, p := *st, *st.Request
+	p.Since, next.Request = p.purges.Position(), &p
+	return &next
 }

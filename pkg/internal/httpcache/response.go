@@ -42,6 +42,7 @@ type Response struct {
 	vary       []string
 	variant    string        // rfc9111.VaryKey of the request that was sent
 	in         *download     // feeds Stream; owned by the flight
+	since      purge.Stamp   // of the request that started the flight
 	leader     *tracing.Span // of the request that started the flight; may be nil
 }
 
