@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"strconv"
+	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
@@ -44,6 +45,10 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	h.Set("Cache-Status", rfc9111.CacheStatus{Cache: rs.Node, Fwd: fwd, Detail: "failed"}.String())
 	if f.retryAfter > 0 {
 		h.Set("Retry-After", strconv.Itoa(f.retryAfter))
+	}
+	if f.status == http.StatusRequestTimeout && r.ProtoMajor == 1 {
+		h.Set("Connection", "close") // the rest of the body must not be read as a request
+		http.NewResponseController(w).SetReadDeadline(time.Now().Add(abortLinger))
 	}
 	x.outcome.Cache = "uri-miss"
 	body, _ := json.Marshal(map[string]string{"error": f.message})

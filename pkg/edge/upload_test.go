@@ -100,8 +100,11 @@ func TestBodyTimeout(t *testing.T) {
 	c, in := dialServer(t, f.nodes["europe-1"])
 	fmt.Fprint(c, "POST /thing HTTP/1.1\r\nHost: europe.test\r\nContent-Length: 7\r\n\r\ncont")
 	resp, err := http.ReadResponse(in, &http.Request{Method: "POST"})
-	if err != nil || resp.StatusCode != http.StatusRequestTimeout {
-		t.Errorf("%v %v", resp, err)
+	if err != nil || resp.StatusCode != http.StatusRequestTimeout || !resp.Close {
+		t.Fatalf("%v %v", resp, err)
+	}
+	if _, err := io.Copy(io.Discard, in); err != nil {
+		t.Errorf("the edge kept the connection open: %v", err)
 	}
 }
 
