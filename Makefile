@@ -60,13 +60,14 @@ compiled: # compiles all packages and tests once, for lint and quick
 # Left out: packages without short tests, and the API modules, which pkg/ensembl/all covers.
 NOT_QUICK = pkg/(mirrortest/(browser|clients|compat)|genomedb/load/loadbench|ensembl/[a-z0-9]+)$$
 
-quick:
-	go test -short -vet=off -p 4 ./pkg/ensembl/all $$(go list ./... | grep -vE '$(NOT_QUICK)')
+quick: # fewer garbage collections speed up the linker and the tests
+	GOGC=300 go test -short -vet=off -p 4 ./pkg/ensembl/all $$(go list ./... | grep -vE '$(NOT_QUICK)')
 
 # These tests mostly run SQL, other programs or one goroutine. The race detector would make them several times slower.
 WITHOUT_RACE = cmd/origin|pkg/(mirrortest|ensembl/|genomedb/(load|sample|track|regulation|assembly|variation|phenotype|metadata|scan|xref|archive|annotation/database)|dashboard/internal|route|phylo|conformance|snippet|bench)
 
-test-all: go-version tools ## every test whole, with the race detector, browsers, databases and the released version; CI runs test and this
+test-all: go-version ## every test whole, with the race detector, browsers, databases and the released version; CI runs test and this
+	@./.ci/tools all
 	go test -race -vet=off -timeout 20m $$(go list ./... | grep -vE '$(WITHOUT_RACE)')
 	$(AS_QUICK) go test -vet=off -timeout 20m $$(go list ./... | grep -E '$(WITHOUT_RACE)' | grep -v mirrortest/world)
 	$(AS_QUICK) go test -vet=off ./pkg/mirrortest/world # alone, because CPU load looks like a network failure to its 22 processes
@@ -134,7 +135,7 @@ screenshots: ## each page and state, light and dark, wide and narrow, as picture
 	@rm -rf run/screenshots
 	go test ./pkg/mirrortest/browser -run TestScreenshots -count=1 -screenshots $(CURDIR)/run/screenshots
 
-e2e-world: ## five regions, two origins, six clients in network namespaces, with injected failures; as root, 40 minutes (SCENARIOS='GeoIP.*' ROUNDS=1: a short run)
+e2e-world: ## five regions, two origins, six clients in network namespaces, with injected failures; as root, 45 minutes (SCENARIOS='GeoIP.*' ROUNDS=1: a short run)
 	go test ./pkg/mirrortest/world -run TestWorld -count=1 -timeout 2h -v -strict -scenarios '$(or $(SCENARIOS),.*)' -rounds $(or $(ROUNDS),0)
 
 fuzz: ## each fuzz target for FUZZTIME (default 10s)

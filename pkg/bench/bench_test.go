@@ -272,6 +272,9 @@ func TestGenerator(t *testing.T) {
 
 // Every configuration is accepted by the program that it is for.
 func TestConfigurations(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: starts the peers")
+	}
 	for _, change := range []setup{{}, {Large: true, Logs: true}, {Memcached: true}, {Redirects: true}} {
 		change.CacheMB = 64
 		dir := t.TempDir()

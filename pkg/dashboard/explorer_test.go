@@ -40,6 +40,9 @@ func pages(t testing.TB) *Pages {
 
 // The list links to every endpoint. Each endpoint's page is small and shows its whole catalogue entry.
 func TestEveryEndpoint(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: renders every endpoint")
+	}
 	v, p := full(), pages(t)
 	v.Catalogue = catalogue(t)
 	list, w := renderExplorer(t, p, v, "", "Accept-Encoding", "gzip")

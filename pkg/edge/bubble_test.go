@@ -109,6 +109,9 @@ func TestLeaderLeavesWhileAnotherWaits(t *testing.T) {
 
 // Each case is a sequence of origin errors after a 200 was stored.
 func TestNotFoundNeedsConfirmation(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: runs many networks")
+	}
 	const hour = time.Hour // stale, but within stale-if-error
 	for name, steps := range map[string][]struct {
 		wait time.Duration

@@ -14,6 +14,9 @@ import (
 
 // Concurrent long downloads use at most the budget plus two small buffers per client.
 func TestLongResponsesShareOneBudget(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: transfers large responses")
+	}
 	const clients, size, limit = 60, 3 << 20, store.FetchBytes
 	for name, tt := range map[string]struct {
 		declared     bool

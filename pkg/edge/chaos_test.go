@@ -76,6 +76,9 @@ func TestColdKeyWithoutMemcached(t *testing.T) {
 
 // Every response is correct while memcached is stopped, killed and restarted during a burst.
 func TestBurstWhileMemcachedFails(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: sends a burst of requests")
+	}
 	for name, memory := range map[string]bool{"below memory": true, "alone": false} {
 		t.Run(name, func(t *testing.T) {
 			d := storetest.Memcached(t)

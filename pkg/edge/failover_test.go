@@ -141,6 +141,9 @@ func TestPartition(t *testing.T) {
 
 // A flapping link changes a node's routing at most once a minute.
 func TestFlappingLink(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: simulates many link changes")
+	}
 	for _, half := range []time.Duration{time.Second, 3 * time.Second, 8 * time.Second, 20 * time.Second,
 		45 * time.Second} {
 		synctest.Test(t, func(t *testing.T) {

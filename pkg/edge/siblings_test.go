@@ -139,6 +139,9 @@ func TestSiblingDies(t *testing.T) {
 
 // A silent sibling is abandoned after a second and reported. A sibling that sends 102 is waited for.
 func TestSiblingIsSilent(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: waits for a timeout")
+	}
 	// 102 is sent even if the signature is invalid
 	keys := map[string]*fetch.HopKeys{"asia-1": gossipKeys(t, "a"), "asia-2": gossipKeys(t, "b")}
 	f := newFleet(t, testMap(t), []string{"asia-1", "asia-2"}, func(node string, c *edge.Config) {

@@ -63,6 +63,9 @@ func TestResponseDuringUpload(t *testing.T) {
 
 // The body timeout applies to neither the response nor the next request.
 func TestBodyTimeoutEndsWithTheBody(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: waits for a slow origin")
+	}
 	f := newFleet(t, testMap(t), []string{"europe-1", "asia-1"}, func(_ string, c *edge.Config) {
 		c.BodyTimeout = 200 * time.Millisecond
 	})

@@ -264,6 +264,9 @@ func TestLiveNodeKeepsItsName(t *testing.T) {
 // memberlist v0.7.0 loses the second of two quick updates if messages of the same length arrive before the next gossip
 // round. See Decisions.
 func TestUpdatesAreNotLost(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: gossips many updates")
+	}
 	tune := func(interval time.Duration) func(*Config) {
 		return func(c *Config) {
 			c.tune = func(m *memberlist.Config) {
@@ -305,6 +308,9 @@ func TestUpdatesAreNotLost(t *testing.T) {
 
 // With production settings, an update or a departure reaches all nodes within 2 s.
 func TestRealSettings(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: uses the real intervals")
+	}
 	real := func(c *Config) { c.tune, c.joinMin, c.joinMax = nil, 0, 0 }
 	a := start(t, "a", real)
 	b := start(t, "b", real, a)

@@ -206,6 +206,9 @@ func TestIntervalCountsFromProbeStart(t *testing.T) {
 }
 
 func TestSlowTargetsDoNotDelayOthers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: probes many targets")
+	}
 	var targets []Target
 	for i := range maxProbes - 1 {
 		targets = append(targets, edge(fmt.Sprintf("slow%d", i)))

@@ -219,6 +219,9 @@ func TestBytesMatchHeap(t *testing.T) {
 
 // A response is sent completely even if its alias is evicted, replaced or invalidated during the write.
 func TestEvictionDuringWrite(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: transfers large responses")
+	}
 	s := serve(t, true, func(_ *http.Server, c *Config) { c.Table = NewTable(256 << 10) })
 	_, want := s.warm(t, "/size/16000")
 	var stop atomic.Bool

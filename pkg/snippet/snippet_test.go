@@ -46,6 +46,9 @@ var (
 
 // Each program sends exactly the request that it was generated from.
 func TestPrograms(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: runs a program in each language")
+	}
 	type received struct{ method, target, accept, contentType, body string }
 	requested := make(chan received, 8)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -99,8 +102,7 @@ func TestPrograms(t *testing.T) {
 		}
 		for name, r := range requests {
 			again := strings.Contains(l.Text, "«again»")
-			if testing.Short() && name != "POST JSON again" && (again || name != "POST JSON") || r.Again != "" && !again ||
-				name == "GET JSON hung" && !waits {
+			if r.Again != "" && !again || name == "GET JSON hung" && !waits {
 				continue
 			}
 			t.Run(l.ID+" "+name, func(t *testing.T) {

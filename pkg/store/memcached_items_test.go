@@ -153,6 +153,9 @@ func TestEvictedChunk(t *testing.T) {
 
 // Under memory pressure, a record is either complete or missing.
 func TestEvictionUnderPressure(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: fills the store")
+	}
 	d := storetest.Memcached(t, "-m", "24")
 	m := memcachedOn(t, store.MemcachedConfig{Servers: []string{d.Socket}}, false)
 	var all []*store.Response

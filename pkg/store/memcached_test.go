@@ -228,6 +228,9 @@ func TestTooLargeReplaces(t *testing.T) {
 
 // While memcached hangs, writes beyond the queue's limit are dropped without blocking.
 func TestQueueIsBounded(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: fills the write queue")
+	}
 	d := storetest.Memcached(t)
 	m := memcachedOn(t, store.MemcachedConfig{Servers: []string{d.Socket}}, true)
 	eventually(t, "running", func() bool {

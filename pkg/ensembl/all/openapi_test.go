@@ -181,6 +181,9 @@ func (a *answers) check(t *testing.T, e *apispec.Endpoint, status int, body []by
 
 // The schemas accept the responses to all examples and the recorded responses, and reject an invalid one.
 func TestOpenAPIAnswers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: validates a response of every endpoint")
+	}
 	h, _ := served(t)
 	a := newAnswers(t, h.OpenAPI())
 	c := h.Catalogue()

@@ -154,10 +154,10 @@ func checkFile(t *testing.T, db string) {
 
 // TestResumeAfterChange changes the input between two runs. The affected tables are reloaded and reported.
 func TestResumeAfterChange(t *testing.T) {
-	rows := 3000
 	if testing.Short() {
-		rows = 500
+		t.Skip("long: loads many times")
 	}
+	const rows = 3000
 	for name, tt := range map[string]struct {
 		change  func(from, db string) error
 		config  func(*load.Config)

@@ -149,6 +149,9 @@ func sorted(m map[string][2]int) []string {
 
 // The origin must be deterministic: without the memo, it gives the same response again.
 func TestOracle(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: checks the oracle of TestKeys")
+	}
 	w := newTestbed(t)
 	v := newValues(t, w)
 	for i := range uint64(500) {
