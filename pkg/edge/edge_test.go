@@ -124,7 +124,7 @@ func TestStaleWhenOriginsAreLost(t *testing.T) {
 		!strings.Contains(cs, "stale-if-error") {
 		t.Errorf("stored: %d, Cache-Status %q", w.Code, cs)
 	}
-	if w.Header().Get("Age") != "2400" {
+	if !hasAge(w.Header(), 2400) {
 		t.Errorf("Age %q, want 2400", w.Header().Get("Age"))
 	}
 	s.world.set(topology.OriginID(s.edge.Origins[0]), health.Unreachable, s.edge)

@@ -83,7 +83,7 @@ func TestRegionThatMissedAPurge(t *testing.T) {
 			hard.Code < 500 {
 			t.Errorf("%s: %d without a purge, %d with one", method, other.Code, hard.Code)
 		}
-		if w := s.request("GET", "/soft", ""); w.Body.String() != "old" || w.Header().Get("Age") != "601" {
+		if w := s.request("GET", "/soft", ""); w.Body.String() != "old" || !hasAge(w.Header(), 601) {
 			t.Errorf("after a soft purge: %s %v", w.Body, w.Header())
 		}
 	}

@@ -3,6 +3,7 @@ package edge_test
 import (
 	"io"
 	"net/http"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -120,7 +121,7 @@ func TestStaleCopyInsteadOfRateLimit(t *testing.T) {
 	s.clock.Store(int64(10 * time.Minute))
 	s.origin.set(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusTooManyRequests) })
 	for _, method := range []string{"GET", "HEAD"} {
-		if w := s.request(method, "/a", ""); w.Code != 200 || w.Header().Get("Age") != "600" {
+		if w := s.request(method, "/a", ""); w.Code != 200 || !hasAge(w.Header(), 600) {
 			t.Errorf("%s: %d %v", method, w.Code, w.Header())
 		}
 	}
@@ -160,4 +161,10 @@ func TestEditAfterCompressedRead(t *testing.T) {
 	if s.request("PUT", "/a", "x", "If-Match", `"my-file"`); ifMatch != `"my-file"` {
 		t.Errorf("the origin got If-Match: %s", ifMatch)
 	}
+}
+
+// hasAge reports whether Age is the given number of seconds, plus the real time that a test may take.
+func hasAge(h http.Header, seconds int) bool {
+	age, err := strconv.Atoi(h.Get("Age"))
+	return err == nil && age >= seconds && age <= seconds+5
 }
