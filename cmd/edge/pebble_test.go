@@ -34,7 +34,7 @@ type pebble struct {
 
 func startPebble(t *testing.T, f *fleet) *pebble {
 	if _, err := exec.LookPath("pebble"); err != nil {
-		t.Skip("pebble is not installed")
+		t.Skip("pebble is not installed; run .ci/tools all")
 	}
 	listen, management, dir := f.free(t), f.free(t), t.TempDir()
 	p := &pebble{t: t, roots: x509.NewCertPool(), account: settings.ACME{

@@ -21,7 +21,7 @@ import (
 func startBalancer(t *testing.T, listen, target string) {
 	const module = "/usr/lib/nginx/modules/ngx_stream_module.so"
 	if _, err := os.Stat(module); err != nil {
-		t.Skip("libnginx-mod-stream is not installed")
+		t.Skip("libnginx-mod-stream is not installed; run .ci/tools all")
 	}
 	dir := t.TempDir()
 	edgetest.WriteFile(t, filepath.Join(dir, "conf"), fmt.Appendf(nil, `load_module %s;

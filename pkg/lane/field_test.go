@@ -42,7 +42,7 @@ var reviewedUses = map[string][]string{
 // The lane skips harmless and unknown headers and the values of cookies. Code that starts to read one must be reviewed.
 func TestRequestPathReadsKnownHeaders(t *testing.T) {
 	if raceEnabled {
-		t.Skip("reads only source files")
+		t.Skip("reads only source files; run it without -race")
 	}
 	t.Parallel()
 	packages, known := []string{"cmd/edge/internal/node", "pkg/edge"}, 0

@@ -30,7 +30,7 @@ func monitoringFile(t *testing.T, name string) string {
 func promtool(t *testing.T, input string, args ...string) {
 	t.Helper()
 	if _, err := exec.LookPath("promtool"); err != nil {
-		t.Skip("promtool is not installed")
+		t.Skip("promtool is not installed; run .ci/tools all")
 	}
 	cmd := exec.Command("promtool", args...)
 	cmd.Dir, cmd.Stdin = filepath.Join(Root(t), "deploy/monitoring"), strings.NewReader(input)
@@ -113,7 +113,7 @@ func TestMonitoringFilesPassPromtool(t *testing.T) {
 // checkMonitoring lets Prometheus scrape the programs with the example configuration, and runs all queries.
 func (c chain) checkMonitoring(t *testing.T) {
 	if _, err := exec.LookPath("prometheus"); err != nil {
-		t.Skip("prometheus is not installed")
+		t.Skip("prometheus is not installed; run .ci/tools all")
 	}
 	c = chain{&Network{Dir: c.Dir, t: t, offset: c.offset}}
 	c.write("alerts.yml", "%s", monitoringFile(t, "alerts.yml"))

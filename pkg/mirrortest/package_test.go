@@ -14,7 +14,7 @@ func packageScript(t *testing.T, dir, programs, script string) {
 	t.Helper()
 	for program := range strings.FieldsSeq(programs) {
 		if _, err := exec.LookPath(program); err != nil {
-			t.Skipf("%s is not installed", program)
+			t.Skipf("%s is not installed; run .ci/tools all", program)
 		}
 	}
 	const functions = `not() { ! "$@"; }; silent() { out=$("$@" 2>&1) && test -z "$out"; }; `
