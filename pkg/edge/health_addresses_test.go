@@ -88,3 +88,20 @@ func TestFamilies(t *testing.T) {
 		t.Errorf("its own: %v", got)
 	}
 }
+
+func TestAddressThatFailsBeforeItsNode(t *testing.T) {
+	s, b := fiveRegions(t)
+	s.edge.Config.Addresses = []netip.Addr{netip.MustParseAddr("193.62.2.1")}
+	if err := b.Share(topology.NodeTopic, "asia-1", []byte(`{"addresses":["193.62.2.7"]}`)); err != nil {
+		t.Fatal(err)
+	}
+	failed := time.Now().Add(time.Hour)
+	s.setHealth(topology.AddressID("asia-1", netip.MustParseAddr("193.62.2.7")),
+		health.TargetStatus{State: health.Unreachable, Since: failed, LastOK: time.Now()})
+	for offset, want := range map[time.Duration]bool{-time.Second: false, time.Second: true} {
+		s.setHealth(topology.NodeID("asia-1"), health.TargetStatus{State: health.Serving, LastOK: failed.Add(offset)})
+		if got := s.regionStatus("asia").NoV4; got != want {
+			t.Errorf("the node responded %s after its address failed: NoV4 is %t", offset, got)
+		}
+	}
+}

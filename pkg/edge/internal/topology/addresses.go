@@ -178,10 +178,16 @@ func family(a netip.Addr) int {
 	return 6
 }
 
+// failsAlone reports whether an address is unreachable although its node has responded since. When a link breaks,
+// either probe may notice first. Only the votes of all nodes may move clients in that case.
+func failsAlone(address, node health.TargetStatus) bool {
+	return address.State == health.Unreachable && node.LastOK.After(address.Since)
+}
+
 // observeAddresses determines the addresses and IP families by which each region is reachable.
 //
-// A failed address probe counts only under three conditions. This node can use the family. It reaches the other
-// node itself. One of that node's addresses has responded before, which shows that they are routable from here.
+// A failed address probe counts only under three conditions. This node can use the family. It has reached the other
+// node itself since then. One of that node's addresses has responded before, so they are routable from here.
 func (tr *Tracker) observeAddresses(w *Snapshot, view *health.View) {
 	stated := tr.publishedAddresses()
 	if len(stated) == 0 {
@@ -211,7 +217,7 @@ func (tr *Tracker) observeAddresses(w *Snapshot, view *health.View) {
 		})
 		for _, a := range list {
 			reached := n.Self || w.own[n.Node] != health.Serving || !has[family(a)] || !answered ||
-				view.Status[AddressID(n.Node, a)].State != health.Unreachable
+				!failsAlone(view.Status[AddressID(n.Node, a)], view.Status[NodeID(n.Node)])
 			w.Addresses[n.Region] = append(w.Addresses[n.Region], PublicAddress{a, serving && reached})
 			if serving {
 				if known[n.Region] == nil {
