@@ -197,3 +197,24 @@ func (f *fleet) markDown(lost *url.URL) {
 		n.edge.Refresh()
 	}
 }
+
+func TestMissWhileOriginsAreLostOneByOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newLineNetwork(t, func(c *edge.Config) {
+			if c.ShieldDetour = 0; c.Region == "asia" {
+				c.Origins = []*url.URL{{Scheme: "http", Host: "first"}, {Scheme: "http", Host: "second"}}
+			}
+		}, "europe-1", "asia-1")
+		hang := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
+		n.handlers.Store("first", hang)
+		n.handlers.Store("second", hang)
+		n.probe("asia-1", "origin http://first", health.Unreachable, 200)
+		const noticed = 100 * time.Millisecond
+		time.AfterFunc(noticed, func() { n.probe("asia-1", "origin http://second", health.Unreachable, 200) })
+		began := time.Now()
+		n.get("asia-1", "/thing/a")
+		if took := time.Since(began) - n.latency; took > noticed || n.fetchers() != "europe" {
+			t.Errorf("another region responded after %s, want %s", took, noticed)
+		}
+	})
+}

@@ -1,6 +1,7 @@
 package topology
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"net/url"
@@ -178,12 +179,14 @@ func (w *Snapshot) ReachableOrigins(class string) []fetch.Source {
 }
 
 // originContexts cancels pending requests to an origin as soon as it becomes unreachable, so that they move on
-// to another
-// source.
+// to another source.
 type originContexts struct {
 	mu sync.Mutex // guards up
 	up map[string]cancellable
 }
+
+// anyOrigin names the context that ends with the last origin.
+const anyOrigin = ""
 
 type cancellable struct {
 	context.Context
@@ -191,29 +194,35 @@ type cancellable struct {
 }
 
 // mark sets Source.Up for the origins of a new snapshot. A busy origin is not cancelled if no other source exists.
+// An origin that is already lost remains a last resort until all are lost, when other regions are the better choice.
 func (o *originContexts) mark(w *Snapshot) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	maps.DeleteFunc(o.up, func(name string, _ cancellable) bool { // a removed origin finishes its requests
-		return !slices.ContainsFunc(w.origins, func(s originState) bool { return s.source.Name == name })
+		return name != anyOrigin && !slices.ContainsFunc(w.origins, func(s originState) bool { return s.source.Name == name })
 	})
 	others := w.OtherRegionHasOrigin("") || !w.Down && !w.Busy
-	for i := range w.origins {
-		s := &w.origins[i]
-		up, known := o.up[s.source.Name]
-		switch lost := s.state == health.Unreachable && (others || !s.busy); {
-		case lost && known:
-			up.end()
-			delete(o.up, s.source.Name)
-		case !lost && !known:
-			if o.up == nil {
-				o.up = map[string]cancellable{}
-			}
-			up.Context, up.end = context.WithCancel(context.Background())
-			o.up[s.source.Name] = up
-			s.source.Up = up.Context
-		case !lost:
-			s.source.Up = up.Context
-		}
+	usable := func(s originState) bool { return s.state != health.Unreachable || !others && s.busy }
+	last := o.track(anyOrigin, slices.ContainsFunc(w.origins, usable))
+	for i, s := range w.origins {
+		w.origins[i].source.Up = cmp.Or(o.track(s.source.Name, usable(s)), last)
 	}
+}
+
+// track returns the context of a usable origin. For a lost one, it ends the context and returns nil.
+func (o *originContexts) track(name string, usable bool) context.Context {
+	up, known := o.up[name]
+	switch {
+	case !usable && known:
+		up.end()
+		delete(o.up, name)
+		return nil
+	case usable && !known:
+		if o.up == nil {
+			o.up = map[string]cancellable{}
+		}
+		up.Context, up.end = context.WithCancel(context.Background())
+		o.up[name] = up
+	}
+	return up.Context
 }
