@@ -56,8 +56,8 @@ dns: sockets route region geo github.com/miekg/dns
 
 purge: internal/signature writefile
 rfc9111: github.com/dunglas/httpsfv
-cachekey: apispec
-internal/elements: apispec
+cachekey: apispec github.com/go-json-experiment/json
+internal/elements: apispec github.com/go-json-experiment/json
 store/...: rendezvous github.com/bradfitz/gomemcache github.com/maypok86/otter/v2 github.com/sony/gobreaker/v2
 	github.com/klauspost/compress
 respond: rfc9111 store apispec github.com/klauspost/compress github.com/andybalholm/brotli
@@ -73,7 +73,7 @@ live: status
 history: observe region writefile
 admin: drain purge textfile github.com/go-chi/chi/v5
 dashboard/...: apispec geo history region snippet status
-edge/internal/assemble: apispec cachekey fetch internal/elements internal/httpcache purge rfc9111 store
+edge/internal/assemble: apispec cachekey fetch internal/elements internal/httpcache rfc9111 store
 edge/internal/catalogue: apispec cachekey fetch status writefile
 edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status
 edge/internal/warm: internal/signature store golang.org/x/time

@@ -15,6 +15,7 @@ type Index struct {
 	catalogue *Catalogue
 	root      node
 	hashes    map[*Endpoint]string
+	literals  map[string]bool // the fixed segments of all paths
 }
 
 // node is one level of the path tree. Literal segments win over parameters.
@@ -35,7 +36,7 @@ func NewIndex(c *Catalogue) (*Index, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
 	}
-	ix := &Index{catalogue: c, hashes: map[*Endpoint]string{}}
+	ix := &Index{catalogue: c, hashes: map[*Endpoint]string{}, literals: map[string]bool{}}
 	for i := range c.Endpoints {
 		e := &c.Endpoints[i]
 		ix.hashes[e] = e.Hash()
@@ -68,6 +69,7 @@ func (ix *Index) insert(e *Endpoint, pattern string) error {
 			names, n = append(names, name), *next
 			continue
 		}
+		ix.literals[seg] = true
 		if n.literal == nil {
 			n.literal = map[string]*node{}
 		}
@@ -92,6 +94,9 @@ func (ix *Index) Catalogue() *Catalogue { return ix.catalogue }
 // Hash combines the endpoint's hash with the catalogue's Release and Data. Cache keys include it, so responses from
 // different releases or data never share a key.
 func (ix *Index) Hash(e *Endpoint) string { return ix.hashes[e] }
+
+// IsLiteral reports whether a decoded segment is a fixed part of any path. Match treats all other segments alike.
+func (ix *Index) IsLiteral(segment string) bool { return ix.literals[segment] }
 
 // Match returns the endpoint for a method and an escaped path, with the decoded path parameters. HEAD matches GET. If
 // only the method is wrong, methods lists the allowed ones.

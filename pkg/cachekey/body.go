@@ -3,124 +3,114 @@ package cachekey
 import (
 	"bytes"
 	"encoding/json"
+	"io"
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/go-json-experiment/json/jsontext"
 )
+
+// maxDepth limits the nesting of a body, because each object copies its content once.
+const maxDepth = 32
 
 // canonicalJSON re-encodes a JSON object with sorted names and no whitespace. It preserves number literals and array
 // order. It returns false if body is not an object or if parsers could disagree on it, because of invalid Unicode or
 // names that differ only in case.
 func canonicalJSON(body []byte) ([]byte, bool) {
-	if !utf8.Valid(body) || !json.Valid(body) || !distinctNames(body) {
+	d := jsontext.NewDecoder(bytes.NewBuffer(body))
+	if d.PeekKind() != '{' {
 		return nil, false
 	}
-	dec := json.NewDecoder(bytes.NewReader(body))
-	dec.UseNumber()
-	var v any
-	if err := dec.Decode(&v); err != nil {
+	out, ok := appendObject(make([]byte, 0, len(body)), d)
+	if _, err := d.ReadToken(); !ok || err != io.EOF {
 		return nil, false
 	}
-	if _, ok := v.(map[string]any); !ok {
-		return nil, false
-	}
-	return appendJSON(nil, v)
+	return out, true
 }
 
-func appendJSON(b []byte, v any) ([]byte, bool) {
-	ok := true
-	switch v := v.(type) {
-	case nil:
-		return append(b, "null"...), true
-	case bool:
-		if v {
-			return append(b, "true"...), true
-		}
-		return append(b, "false"...), true
-	case json.Number:
-		return append(b, v...), true
-	case string:
-		return appendText(b, v)
-	case []any:
-		b = append(b, '[')
-		for i, x := range v {
-			if i > 0 {
-				b = append(b, ',')
-			}
-			if b, ok = appendJSON(b, x); !ok {
-				return nil, false
-			}
-		}
-		return append(b, ']'), true
-	case map[string]any:
-		names := make([]string, 0, len(v))
-		for n := range v {
-			names = append(names, n)
-		}
-		slices.Sort(names)
-		b = append(b, '{')
-		for i, n := range names {
-			if i > 0 {
-				b = append(b, ',')
-			}
-			if b, ok = appendText(b, n); !ok {
-				return nil, false
-			}
-			b = append(b, ':')
-			if b, ok = appendJSON(b, v[n]); !ok {
-				return nil, false
-			}
-		}
-		return append(b, '}'), true
+func appendValue(b []byte, d *jsontext.Decoder) ([]byte, bool) {
+	switch d.PeekKind() {
+	case '{':
+		return appendObject(b, d)
+	case '[':
+		return appendArray(b, d)
 	}
-	return nil, false
+	raw, err := d.ReadValue()
+	if err != nil || !slices.ContainsFunc(raw, mayChange) {
+		return append(b, raw...), err == nil
+	}
+	text, _ := jsontext.AppendUnquote(nil, raw) // the decoder has validated it
+	return appendText(b, string(text))
 }
 
-// appendText appends s as a JSON string. It rejects U+FFFD, because the decoder maps all lone surrogates to it while
-// other parsers distinguish them.
+// mayChange reports whether appendText may spell a string differently because of c.
+func mayChange(c byte) bool {
+	return c >= utf8.RuneSelf || c == '\\' || c == '<' || c == '>' || c == '&'
+}
+
+// readBracket consumes the bracket that PeekKind has found.
+func readBracket(d *jsontext.Decoder) bool {
+	_, err := d.ReadToken()
+	return err == nil && d.StackDepth() <= maxDepth
+}
+
+func appendArray(b []byte, d *jsontext.Decoder) ([]byte, bool) {
+	b, ok := append(b, '['), readBracket(d)
+	for n := 0; ok && d.PeekKind() != ']'; n++ {
+		if n > 0 {
+			b = append(b, ',')
+		}
+		b, ok = appendValue(b, d)
+	}
+	return append(b, ']'), ok && readBracket(d)
+}
+
+// member is a name and its canonical value.
+type member struct {
+	name  string
+	value []byte
+}
+
+func appendObject(b []byte, d *jsontext.Decoder) ([]byte, bool) {
+	members, ok := readMembers(d)
+	slices.SortFunc(members, func(x, y member) int { return strings.Compare(x.name, y.name) })
+	b = append(b, '{')
+	for i := 0; ok && i < len(members); i++ {
+		if i > 0 {
+			b = append(b, ',')
+		}
+		b, ok = appendText(b, members[i].name)
+		b = append(append(b, ':'), members[i].value...)
+	}
+	return append(b, '}'), ok
+}
+
+// readMembers reads an object whose names are distinct, ignoring case.
+func readMembers(d *jsontext.Decoder) (members []member, ok bool) {
+	seen := map[string]bool{}
+	for ok = readBracket(d); ok && d.PeekKind() != '}'; {
+		token, err := d.ReadToken()
+		if err != nil {
+			return nil, false
+		}
+		m := member{name: token.String()}
+		folded := strings.ToLower(strings.ToUpper(m.name))
+		if seen[folded] {
+			return nil, false
+		}
+		m.value, ok = appendValue(nil, d)
+		members, seen[folded] = append(members, m), true
+	}
+	return members, ok && readBracket(d)
+}
+
+// appendText appends s as a JSON string. It rejects U+FFFD, because some parsers map all lone surrogates to it while
+// others distinguish them.
 func appendText(b []byte, s string) ([]byte, bool) {
 	if strings.ContainsRune(s, utf8.RuneError) {
 		return nil, false
 	}
 	text, err := json.Marshal(s)
 	return append(b, text...), err == nil
-}
-
-// distinctNames reports whether the names in each object are distinct, ignoring case. body must be valid JSON.
-func distinctNames(body []byte) bool {
-	dec := json.NewDecoder(bytes.NewReader(body))
-	dec.UseNumber()
-	type level struct {
-		names map[string]bool // nil in an array
-		value bool            // the next token of an object is a value
-	}
-	var open []level
-	for {
-		t, err := dec.Token()
-		if err != nil {
-			return true // end of input
-		}
-		top := len(open) - 1
-		if d, ok := t.(json.Delim); ok && (d == ']' || d == '}') {
-			open = open[:top]
-			continue
-		}
-		if top >= 0 && open[top].names != nil {
-			if name, ok := t.(string); ok && !open[top].value {
-				folded := strings.ToLower(strings.ToUpper(name))
-				if open[top].names[folded] {
-					return false
-				}
-				open[top].names[folded], open[top].value = true, true
-				continue
-			}
-			open[top].value = false
-		}
-		switch t {
-		case json.Delim('{'):
-			open = append(open, level{names: map[string]bool{}})
-		case json.Delim('['):
-			open = append(open, level{})
-		}
-	}
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"reflect"
+	"strings"
 	"testing"
 )
 
@@ -17,6 +18,8 @@ func TestCanonicalJSON(t *testing.T) {
 		{`{"ids":["b","A"]}`, []string{`{"ids":["b","A"]}`}},                   // the order of a batch is kept
 		{`{"ids":["A","A"]}`, []string{`{"ids":["A","A"]}`}},                   // and so are duplicates
 		{`{"n":1.0}`, []string{`{"n":1.0}`}}, {`{"n":1}`, []string{`{"n":1}`}}, // numbers keep their spelling
+		{`{"a":["\u003c","é/"]}`, []string{`{"a":["<","\u00e9\/"]}`}},
+		{"", []string{`{"a":[1,]}`, `{"a":1,}`, strings.Repeat(`{"a":`, maxDepth) + "[]" + strings.Repeat("}", maxDepth)}},
 		{`{"n":"1"}`, []string{`{"n":"1"}`}},
 		{`{"a":{"b":[],"c":{}}}`, []string{`{"a":{"c":{},"b":[]}}`}},
 		{"", []string{``, ` `, `[]`, `null`, `"x"`, `{`, `{}x`, `{} {}`, `{"a":1,"a":1}`, `{"a":1,"A":2}`,

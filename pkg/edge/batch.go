@@ -3,7 +3,6 @@ package edge
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -49,12 +48,11 @@ func (p *plan) planBatch(current *catalogue.Version, req apispec.Request) {
 // batchJob returns the job that gets the elements from sources. ok is false if the batch cannot be split.
 func (p *plan) batchJob(sources []fetch.Source, out fetch.Request) (job assemble.Job, ok bool) {
 	b, x := p.batch, p.exchange
-	var body map[string]json.RawMessage
-	if b.whole.Load() || json.Unmarshal(p.Body, &body) != nil {
+	if b.whole.Load() {
 		return job, false
 	}
-	job = assemble.Job{Batch: elements.Split(b.catalogue.Index, b.request, body), Keys: b.catalogue.Keys,
-		Request: &p.Request, Outgoing: out, Sources: sources}
+	job = assemble.Job{Batch: elements.Split(b.catalogue.Index, b.request, elements.Fields(p.Body)),
+		Keys: b.catalogue.Keys, Request: &p.Request, Outgoing: out, Sources: sources}
 	// A sibling that owns the batch queries the neighbours itself.
 	if len(sources) > 0 && sources[0].Kind != fetch.Sibling && x.hops < fetch.MaxHops && p.AcceptsCaches() &&
 		!b.queried.Swap(true) {

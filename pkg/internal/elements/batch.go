@@ -15,6 +15,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 
 	"mirrornet/pkg/apispec"
 )
@@ -36,6 +37,7 @@ type Batch struct {
 	rule  *apispec.Elements
 	order []int // for each element as sent, its index in IDs
 	index map[string]int
+	byID  func() []int // the positions in IDs, sorted by ID
 }
 
 // Declared reports whether the request's endpoint and format allow splitting.
@@ -72,32 +74,46 @@ func Split(ix *apispec.Index, req apispec.Request, body map[string]json.RawMessa
 	if b.Get == nil || !b.readOptions(ix, req, body) || !b.readIDs(body[req.Endpoint.Body.ListOf]) {
 		return nil
 	}
-	base := b.Request.TargetPath()
-	query := b.Request.Target()[len(base):]
-	b.Targets = make([]string, len(b.IDs))
-	for i, id := range b.IDs {
-		if isPlain(id) {
-			b.Targets[i] = base + "/" + id + query
-		} else {
-			b.Targets[i] = b.GetRequest(i).Target()
-		}
-		// An element may equal a literal segment of another endpoint's path.
-		if e, _, _ := ix.Match(http.MethodGet, strings.TrimSuffix(b.Targets[i], query)); e != b.Get {
-			return nil
-		}
+	if !b.setTargets(ix) {
+		return nil
 	}
+	b.byID = sync.OnceValue(func() []int { return sortedPositions(b.IDs) })
 	return b
 }
 
-// isPlain reports whether s needs no escaping in a path or in JSON.
-func isPlain(s string) bool {
-	for _, c := range []byte(s) {
-		if !('0' <= c && c <= '9' || 'A' <= c && c <= 'Z' || 'a' <= c && c <= 'z' || c == '_' || c == '-') {
+// setTargets reports whether each target leads to b.Get. An element may equal a segment of another endpoint's path.
+func (b *Batch) setTargets(ix *apispec.Index) bool {
+	base := b.Request.TargetPath()
+	query := b.Request.Target()[len(base):]
+	b.Targets = make([]string, len(b.IDs))
+	checked := false // one ordinary element stands for all
+	for i, id := range b.IDs {
+		if !isPlain(id) || ix.IsLiteral(id) {
+			b.Targets[i] = b.GetRequest(i).Target()
+		} else if b.Targets[i] = base + "/" + id + query; checked {
+			continue
+		} else {
+			checked = true
+		}
+		if e, _, _ := ix.Match(http.MethodGet, strings.TrimSuffix(b.Targets[i], query)); e != b.Get {
 			return false
 		}
 	}
 	return true
 }
+
+// isPlain reports whether s needs no escaping in a path or in JSON. It accepts a dot before a digit, as in a version.
+func isPlain(s string) bool {
+	for i, c := range []byte(s) {
+		if !(isDigit(c) || 'A' <= c && c <= 'Z' || 'a' <= c && c <= 'z' || c == '_' || c == '-' ||
+			c == '.' && i+1 < len(s) && isDigit(s[i+1])) {
+			return false
+		}
+	}
+	return true
+}
+
+func isDigit(c byte) bool { return '0' <= c && c <= '9' }
 
 // readOptions sets b.Request. It rejects undeclared options, and options that both the body and the query set.
 func (b *Batch) readOptions(ix *apispec.Index, req apispec.Request, body map[string]json.RawMessage) bool {
@@ -149,10 +165,7 @@ func scalar(raw json.RawMessage) (text string, ok bool) {
 
 // readIDs reads the list. It rejects blank elements and "0", which each endpoint treats in its own way.
 func (b *Batch) readIDs(raw json.RawMessage) bool {
-	var sent []string
-	if len(raw) > (b.rule.Limit+1)*maxID || json.Unmarshal(raw, &sent) != nil || len(sent) > b.rule.Limit {
-		return false
-	}
+	sent := readStrings(raw, b.rule.Limit)
 	b.index, b.order, b.IDs = make(map[string]int, len(sent)), make([]int, len(sent)), sent[:0]
 	for at, id := range sent {
 		if strings.TrimSpace(id) == "" || id == "0" || len(id) > maxID {

@@ -46,31 +46,51 @@ func (b *Batch) appendList(body []byte, results [][]byte) []byte {
 	return body
 }
 
-func (b *Batch) appendObject(body []byte, results [][]byte) (_ []byte, ok bool) {
-	type member struct {
-		name  string
-		value []byte
+// PrepareJoin does the part of Join that needs no results. Calling it is optional.
+func (b *Batch) PrepareJoin() {
+	if b.rule.Join == apispec.JoinObject && b.rule.NameField == "" {
+		b.byID()
 	}
-	members := make([]member, 0, len(results))
+}
+
+func sortedPositions(names []string) []int {
+	order := make([]int, len(names))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortFunc(order, func(i, j int) int { return strings.Compare(names[i], names[j]) })
+	return order
+}
+
+// memberNames returns the name of each result in the joined object, and the positions sorted by name.
+func (b *Batch) memberNames(results [][]byte) (names []string, order []int, ok bool) {
+	if b.rule.NameField == "" {
+		return b.IDs, b.byID(), true
+	}
+	names = slices.Clone(b.IDs)
 	for i, value := range results {
-		name := b.IDs[i]
-		switch {
-		case len(value) == 0 && !b.rule.Null:
-			continue
-		case len(value) == 0:
-			value = []byte("null")
-		case b.rule.NameField != "":
-			if name, ok = stringField(value, b.rule.NameField); !ok {
-				return nil, false
+		if len(value) > 0 {
+			if names[i], ok = stringField(value, b.rule.NameField); !ok {
+				return nil, nil, false
 			}
 		}
-		members = append(members, member{name, value})
 	}
-	slices.SortFunc(members, func(x, y member) int { return strings.Compare(x.name, y.name) })
-	for _, m := range slices.CompactFunc(members, func(x, y member) bool { return x.name == y.name }) {
-		body = append(append(appendString(append(body, ','), m.name), ':'), m.value...)
+	return names, sortedPositions(names), true
+}
+
+func (b *Batch) appendObject(body []byte, results [][]byte) ([]byte, bool) {
+	names, order, ok := b.memberNames(results)
+	last := -1
+	for _, i := range order {
+		value := results[i]
+		if len(value) == 0 && b.rule.Null {
+			value = []byte("null")
+		}
+		if len(value) > 0 && (last < 0 || names[i] != names[last]) {
+			body, last = append(append(appendString(append(body, ','), names[i]), ':'), value...), i
+		}
 	}
-	return body, true
+	return body, ok
 }
 
 // stringField returns a field of a JSON object. It does not read beyond that field.

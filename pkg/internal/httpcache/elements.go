@@ -5,16 +5,36 @@ import (
 	"net/http"
 
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/purge"
 	"mirrornet/pkg/store"
 )
 
+// InBatch describes an element of a batch for purges.
+type InBatch struct {
+	Target     string // of the batch
+	ID         string
+	AnySpecies bool // a purge of any species applies
+}
+
+func (b InBatch) subject() purge.Subject {
+	s := purge.Subject{Target: b.Target, Tags: []string{"id:" + b.ID}}
+	if b.AnySpecies {
+		s.Body = []byte("{}") // a batch that names no species
+	}
+	return s
+}
+
 // Peek returns the stored response, fresh or stale, or nil. It never fetches.
 func (c *Cache) Peek(ctx context.Context, p *Request) *Response {
-	if s := c.storage.lookUp(ctx, p); s.found() {
+	s := c.storage.lookUp(ctx, p)
+	if p.writes = s.writes; s.found() {
 		return s.hit("")
 	}
 	return nil
 }
+
+// StoredSincePeek reports whether a fetch may have stored a response to p since the last Peek.
+func (c *Cache) StoredSincePeek(p *Request) bool { return c.storage.writes.of(p.Key) != p.writes }
 
 // Adopt stores a 200 response to p that arrived inside another response. It takes ownership of header and body.
 // It returns nil if the response is not storable or is purged. A softly purged one is returned as stale.

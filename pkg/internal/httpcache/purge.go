@@ -43,8 +43,8 @@ func (p *Request) purged(stamp purge.Stamp, r *store.Response) purge.Verdict {
 		return purge.Valid
 	}
 	verdict := p.purges.Check(stamp, purge.Subject{Target: p.Target, Body: p.Body, Tags: r.Tags, Header: r.Header})
-	if p.InBatch != nil {
-		verdict = max(verdict, p.purges.Check(stamp, *p.InBatch))
+	if p.InBatch.ID != "" {
+		verdict = max(verdict, p.purges.Check(stamp, p.InBatch.subject()))
 	}
 	return verdict
 }

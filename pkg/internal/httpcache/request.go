@@ -29,8 +29,8 @@ type Request struct {
 	Key string // set by [Cache.SetKey]
 	// Since is the position of the purge log before any source was contacted. If it is nil, SetKey sets it.
 	Since *purge.Position
-	// InBatch, if not nil, describes the request as an element of a batch. Purges that match it apply too.
-	InBatch *purge.Subject
+	// InBatch, if not zero, describes the request as an element of a batch. Purges that match it apply too.
+	InBatch InBatch
 	// ByVary stores variants under the key, selected by Vary. Otherwise the key alone determines the response.
 	ByVary bool
 	// KeyHeaders, if not nil, are the headers that Key covers. A response that varies by another is not stored.
@@ -60,6 +60,7 @@ type Request struct {
 
 	purges      *purge.Log
 	version     uint64          // of the key when the request arrived
+	writes      uint64          // of the key before [Cache.Peek]
 	invalidated time.Time       // older responses are invalid, even if a tier failed to delete them
 	parts       *store.Response // an incomplete response stored under the key
 	fallback    lookup          // for [Request.Fallback]

@@ -27,7 +27,8 @@ func TestBatch(t *testing.T) {
 		"950 of 1000": batchMostlyKnown, "GET": batchSharesWithGET, "whole": batchStaysWhole, "expiry": batchExpires,
 		"old origin": batchOfOldOrigin, "failures": batchFailures, "concurrent": batchCollapses,
 		"neighbours": batchUsesNeighbours, "memcached": batchInMemcached, "upstream": batchOfUpstream,
-		"release": batchDuringRelease, "long": batchTooLong, "purge": batchPurged,
+		"release": batchDuringRelease, "long": batchTooLong, "purge": batchPurged, "overlap": batchesOverlap,
+		"failed overlap": batchAfterFailedOverlap,
 	} {
 		t.Run(name, func(t *testing.T) { check(newBatchNetwork(t, h).start(nil, "europe"), ids) })
 	}
@@ -156,6 +157,43 @@ func batchCollapses(n *batchNetwork, ids []string) {
 	wg.Wait()
 	if seen := n.seen(); !slices.Equal(seen, []int{40}) {
 		n.t.Errorf("origin requests %v, want one", seen)
+	}
+}
+
+func batchesOverlap(n *batchNetwork, ids []string) {
+	var wg sync.WaitGroup
+	for i := range 16 {
+		wg.Go(func() { n.compare(0, lookupID, idList(ids[4*i:][:40]...)) })
+	}
+	wg.Wait()
+	seen, sum := n.seen(), 0
+	for _, size := range seen {
+		sum += size
+	}
+	if sum != 100 || len(seen) > 16 {
+		n.t.Errorf("origin requests %v, want each of 100 elements once", seen)
+	}
+}
+
+// The first batch fails while the second one relies on it for five elements.
+func batchAfterFailedOverlap(n *batchNetwork, ids []string) {
+	var second sync.WaitGroup
+	n.replaceOrigin(func(w http.ResponseWriter, _ *http.Request) {
+		arrived := make(chan struct{})
+		n.replaceOrigin(func(w http.ResponseWriter, r *http.Request) {
+			n.replaceOrigin(nil)
+			close(arrived)
+			n.origin.ServeHTTP(w, r)
+		})
+		second.Go(func() { n.compare(0, lookupID, idList(ids[5:13]...)) })
+		<-arrived
+		w.WriteHeader(http.StatusTooManyRequests)
+	})
+	first := call(n.edges[0], lookupID, idList(ids[:10]...))
+	seen := n.seen() // its lock orders second.Go before Wait
+	second.Wait()
+	if seen = append(seen, n.seen()...); first.status != 429 || !slices.Equal(seen, []int{10, 3, 5}) {
+		n.t.Errorf("first status %d, origin requests %v", first.status, seen)
 	}
 }
 

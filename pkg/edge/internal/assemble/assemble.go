@@ -1,5 +1,5 @@
 // Package assemble builds the response to a POST batch from its elements. It reads the store (stored.go), fetches
-// the missing elements (fetch.go) and joins the results (response.go).
+// the missing elements (claims.go, fetch.go) and joins the results (response.go).
 //
 // # Decisions
 //
@@ -32,7 +32,7 @@ type Assembler struct {
 	Cache   *httpcache.Cache
 	Fetcher *fetch.Client
 
-	fetching sync.Map // for each running fetch, a channel that is closed when its results are stored
+	claims claims
 }
 
 // Job describes one attempt to get a batch's elements.
@@ -64,21 +64,32 @@ type Assembly struct {
 	job      Job
 	slots    []slot        // one for each of Batch.IDs
 	answer   *fetch.Answer // from Job.Sources, or nil; its body is closed
+	summary  summary       // of the slots that are prepared
 	began    time.Time
 	deadline time.Time
 	size     atomic.Int64 // of the bodies in slots
 	reserved atomic.Int64 // from the cache's budget
 }
 
-// slot is the state of one element.
+// slot holds one element.
 type slot struct {
-	get       httpcache.Request
-	second    *httpcache.Request  // for a result that only a batch has; nil if get was a hit
-	found     *httpcache.Response // a stale response, unless done is set
-	batchOnly bool                // found belongs to second
-	done      bool
-	body      []byte // of found, once it is decoded
+	// get and second are the requests under which a fetched result is stored. Both are nil after a hit.
+	// second is for a result that only a batch has.
+	get, second *httpcache.Request
+	found       *httpcache.Response // a stale response, unless the state is done
+	batchOnly   bool                // found belongs to second
+	state       state
+	prepared    bool
+	body        []byte // of found, once the slot is prepared
 }
+
+type state uint8
+
+const (
+	missing state = iota
+	awaited       // another batch is fetching the element
+	done
+)
 
 // Gather collects the elements. Unless it fails, the caller closes the Assembly.
 func (as *Assembler) Gather(ctx context.Context, job Job) (*Assembly, error) {
@@ -92,15 +103,22 @@ func (as *Assembler) Gather(ctx context.Context, job Job) (*Assembly, error) {
 }
 
 func (a *Assembly) gather(ctx context.Context) error {
-	if err := a.readStore(ctx); err != nil {
+	if err := a.readStore(ctx, a.positions(missing)); err != nil {
 		return err
 	}
 	if !a.job.StoredOnly && !a.complete() {
-		if err := a.fetchOnce(ctx); err != nil || a.Other != nil {
+		var preparing sync.WaitGroup
+		known := a.positions(done)
+		preparing.Go(func() { // while the sources work
+			_ = a.prepare(known) // the second call finds an error again
+			a.job.Batch.PrepareJoin()
+		})
+		err := a.fetchOnce(ctx)
+		if preparing.Wait(); err != nil || a.Other != nil {
 			return err
 		}
 	}
-	return a.decode(a.positions(true))
+	return a.prepare(a.positions(done))
 }
 
 // Close releases the reserved memory.
@@ -115,14 +133,12 @@ func (a *Assembly) reserve(n int64) bool {
 	return true
 }
 
-func (a *Assembly) complete() bool {
-	return a.Split.Store+a.Split.Peer+a.Split.Origin+a.Split.Stale == len(a.slots)
-}
+func (a *Assembly) complete() bool { return len(a.positions(missing)) == 0 }
 
-// positions lists the elements that are done, or those that are missing.
-func (a *Assembly) positions(done bool) (list []int) {
+// positions lists the elements that are in a state.
+func (a *Assembly) positions(s state) (list []int) {
 	for i := range a.slots {
-		if a.slots[i].done == done {
+		if a.slots[i].state == s {
 			list = append(list, i)
 		}
 	}

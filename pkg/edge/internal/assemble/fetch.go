@@ -6,43 +6,12 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"sync"
 	"time"
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/httpcache"
 )
-
-// fetchOnce gets the missing elements. If another batch is fetching the same ones, it waits for that batch first.
-func (a *Assembly) fetchOnce(ctx context.Context) error {
-	b, sources := a.job.Batch, a.job.Sources
-	if len(sources) == 0 {
-		return &fetch.Error{}
-	}
-	// Fetches from different sources stay apart, so that two nodes never wait for each other.
-	key := sources[0].Name + " " + b.Request.Target() + " " + string(b.Body(a.positions(false)))
-	finished := make(chan struct{})
-	if other, running := a.fetching.LoadOrStore(key, finished); running {
-		select {
-		case <-other.(chan struct{}):
-		case <-time.After(time.Until(a.deadline) / 2):
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		}
-		if err := a.readStore(ctx); err != nil || a.complete() {
-			return err
-		}
-	} else {
-		defer close(finished)
-		defer a.fetching.Delete(key)
-	}
-	var decoding sync.WaitGroup
-	defer decoding.Wait()
-	known := a.positions(true)
-	decoding.Go(func() { _ = a.decode(known) }) // while the sources work; Gather finds an error again
-	return a.fetchMissing(ctx)
-}
 
 // fetchMissing tries the neighbours, then the sources, then stale responses.
 func (a *Assembly) fetchMissing(ctx context.Context) error {
@@ -68,11 +37,11 @@ func beforeOrigins(s fetch.Source) bool { return s.Kind == fetch.Sibling || s.Ki
 // fetchFrom requests the missing elements. If a response is truncated or incomplete, it tries the next source.
 func (a *Assembly) fetchFrom(ctx context.Context, sources []fetch.Source) error {
 	for len(sources) > 0 {
-		missing, mode := a.positions(false), elements.Part
-		if a.job.Whole && len(missing) == len(a.slots) {
+		wanted, mode := a.positions(missing), elements.Part
+		if a.job.Whole && len(wanted) == len(a.slots) {
 			mode = elements.Whole
 		}
-		answer, err := a.Fetcher.Do(ctx, sources, a.request(missing, mode))
+		answer, err := a.Fetcher.Do(ctx, sources, a.request(wanted, mode))
 		if err != nil {
 			return err
 		}
@@ -103,10 +72,10 @@ func (a *Assembly) queryNeighbours(ctx context.Context) {
 	}
 	limited, cancel := context.WithTimeout(ctx, a.job.NeighbourWait)
 	defer cancel()
-	replies, missing := make(chan reply), a.positions(false)
+	replies, wanted := make(chan reply), a.positions(missing)
 	for _, n := range a.job.Neighbours {
 		go func() {
-			req := a.request(missing, elements.Stored)
+			req := a.request(wanted, elements.Stored)
 			req.Header.Set("Cache-Control", "only-if-cached") // for an edge that does not know the mode
 			var r reply
 			if answer, err := a.Fetcher.Do(limited, []fetch.Source{n}, req); err == nil {
@@ -166,11 +135,11 @@ func (a *Assembly) read(answer *fetch.Answer) ([]elements.Result, error) {
 func (a *Assembly) adopt(ctx context.Context, answer *fetch.Answer, results []elements.Result) error {
 	for _, r := range results {
 		i, ok := a.job.Batch.Index(r.ID)
-		if !ok || a.slots[i].done {
+		if !ok || a.slots[i].state != missing {
 			continue
 		}
 		s := &a.slots[i]
-		p := &s.get
+		p := s.get
 		if r.BatchOnly {
 			p = s.second
 		}
@@ -184,10 +153,10 @@ func (a *Assembly) adopt(ctx context.Context, answer *fetch.Answer, results []el
 		case f == nil: // for example, it is of another release
 			return ErrWhole
 		case !answer.Source.Kind.Edge():
-			s.done = true
+			s.state = done
 			a.Split.Origin++
 		case f.Reuse.TTL > 0:
-			s.done = true
+			s.state = done
 			a.Split.Peer++
 		case !f.Reuse.StaleIfError:
 			continue

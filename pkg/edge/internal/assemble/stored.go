@@ -10,7 +10,6 @@ import (
 	"mirrornet/pkg/cachekey"
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/httpcache"
-	"mirrornet/pkg/purge"
 	"mirrornet/pkg/rfc9111"
 )
 
@@ -20,43 +19,52 @@ const readers = 32
 // secondType distinguishes the second key of an element. No request has it as its canonical Accept.
 const secondType = apispec.JSON + ";batch"
 
-// readStore looks up the missing elements.
-func (a *Assembly) readStore(ctx context.Context) error {
-	missing := a.positions(false)
+// readStore looks up the elements at the given positions.
+func (a *Assembly) readStore(ctx context.Context, positions []int) error {
 	var next atomic.Int64
-	var tooLong atomic.Bool
 	var wg sync.WaitGroup
-	for range min(readers, len(missing)) {
+	before := a.size.Load()
+	for range min(readers, len(positions)) {
 		wg.Go(func() {
-			for n := int(next.Add(1)); n <= len(missing) && !tooLong.Load(); n = int(next.Add(1)) {
-				if size := a.lookUp(ctx, missing[n-1]); a.size.Add(size) > elements.MaxBytes || size > 0 && !a.reserve(size) {
-					tooLong.Store(true)
+			p := a.newRequest() // reused, so that a hit allocates no request
+			for n := int(next.Add(1)); n <= len(positions); n = int(next.Add(1)) {
+				if a.size.Add(a.lookUp(ctx, p, positions[n-1])) > elements.MaxBytes {
+					return
 				}
 			}
 		})
 	}
 	wg.Wait()
-	if tooLong.Load() {
+	if size := a.size.Load(); size > elements.MaxBytes || size > before && !a.reserve(size-before) {
 		return ErrWhole
 	}
-	a.Split.Store += len(missing) - len(a.positions(false))
+	for _, i := range positions {
+		if a.slots[i].state == done {
+			a.Split.Store++
+		}
+	}
 	return nil
 }
 
-// lookUp fills slot i from the store and returns the length of the body.
-func (a *Assembly) lookUp(ctx context.Context, i int) int64 {
-	s, b, whole := &a.slots[i], a.job.Batch, a.job.Request
-	s.get = httpcache.Request{Method: http.MethodGet, Target: b.Targets[i], Endpoint: b.Get, Release: whole.Release,
+// newRequest returns the part of a GET request that all elements share.
+func (a *Assembly) newRequest() *httpcache.Request {
+	whole := a.job.Request
+	return &httpcache.Request{Method: http.MethodGet, Endpoint: a.job.Batch.Get, Release: whole.Release,
 		ClientHeader: whole.ClientHeader, Policy: whole.Policy, Since: whole.Since, Fingerprints: whole.Fingerprints,
-		InBatch: &purge.Subject{Target: whole.Target, Tags: []string{"id:" + b.IDs[i]}},
-		Tags:    cachekey.Canonical{Request: b.GetRequest(i), Endpoint: b.Get}.Tags()}
-	a.Cache.SetKey(&s.get, a.job.Keys.Get(b.Get, b.Targets[i], apispec.JSON))
-	s.found = nil
-	if s.offer(a.Cache.Peek(ctx, &s.get), false); !s.done {
-		s.second = new(s.get)
-		s.second.InBatch = new(*s.get.InBatch)
-		s.second.InBatch.Body = []byte("{}") // a purge of any species applies, because it may have gained the element
-		a.Cache.SetKey(s.second, a.job.Keys.Get(b.Get, b.Targets[i], secondType))
+		InBatch: httpcache.InBatch{Target: whole.Target}}
+}
+
+// lookUp fills slot i from the store and returns the length of the body. It overwrites the element's part of p.
+func (a *Assembly) lookUp(ctx context.Context, p *httpcache.Request, i int) int64 {
+	s, b := &a.slots[i], a.job.Batch
+	s.found, p.Target, p.InBatch.ID = nil, b.Targets[i], b.IDs[i]
+	a.Cache.SetKey(p, a.job.Keys.Get(b.Get, p.Target, apispec.JSON))
+	if s.offer(a.Cache.Peek(ctx, p), false); s.state != done {
+		s.get = new(*p)
+		s.get.Tags = cachekey.Canonical{Request: b.GetRequest(i), Endpoint: b.Get}.Tags()
+		s.second = new(*s.get)
+		s.second.InBatch.AnySpecies = true // any species may have gained the element
+		a.Cache.SetKey(s.second, a.job.Keys.Get(b.Get, p.Target, secondType))
 		s.offer(a.Cache.Peek(ctx, s.second), true)
 	}
 	if s.found == nil {
@@ -70,36 +78,25 @@ func (s *slot) offer(f *httpcache.Response, batchOnly bool) {
 	if f == nil || f.Entry.Status != http.StatusOK {
 		return
 	}
-	if s.done = f.Reuse.Verdict == rfc9111.Fresh; s.done || s.found == nil && f.Reuse.StaleIfError {
+	if f.Reuse.Verdict == rfc9111.Fresh {
+		s.state = done
+	}
+	if s.state == done || s.found == nil && f.Reuse.StaleIfError {
 		s.found, s.batchOnly = f, batchOnly
 	}
 }
 
 // useStale completes the batch with stale responses, if every missing element has one.
 func (a *Assembly) useStale() bool {
-	missing := a.positions(false)
-	for _, i := range missing {
+	wanted := a.positions(missing)
+	for _, i := range wanted {
 		if a.slots[i].found == nil {
 			return false
 		}
 	}
-	for _, i := range missing {
-		a.slots[i].done = true
+	for _, i := range wanted {
+		a.slots[i].state = done
 	}
-	a.Split.Stale += len(missing)
+	a.Split.Stale += len(wanted)
 	return true
-}
-
-// decode decompresses the bodies at the given positions.
-func (a *Assembly) decode(positions []int) error {
-	for _, i := range positions {
-		if s := &a.slots[i]; s.body == nil {
-			body, err := s.found.Entry.Body.Identity()
-			if err != nil {
-				return ErrWhole
-			}
-			s.body = body
-		}
-	}
-	return nil
 }
