@@ -202,7 +202,8 @@ func TestBackoffEndsForAClientThatLoops(t *testing.T) {
 			c.get("/own")
 		}
 		hits := s.hits.Load()
-		for range 3 * missLimit {
+		// An attempt moves to the next request if net/http has read ahead, so the number of attempts varies.
+		for n := 0; n < 30*missLimit && s.hits.Load() == hits; n++ {
 			c.get("/a")
 			c.get("/own")
 			c.get("/own")
