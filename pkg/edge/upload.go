@@ -3,6 +3,7 @@ package edge
 import (
 	"io"
 	"net/http"
+	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -41,8 +42,9 @@ func (dp *dispatcher) uploads(next http.Handler) http.Handler {
 		q.Body = u
 		next.ServeHTTP(w, &q)
 		cut = false
-		if r.ProtoMajor == 1 {
-			u.linger()
+		if r.ProtoMajor == 1 && !u.linger(r.Header.Get("Expect") != "") {
+			u.conn.SetReadDeadline(time.Now())
+			closeAfterResponse(w)
 		}
 	})
 }
@@ -50,11 +52,12 @@ func (dp *dispatcher) uploads(next http.Handler) http.Handler {
 // upload is a request body with a read timeout.
 type upload struct {
 	io.ReadCloser
-	conn  *http.ResponseController
-	wait  time.Duration // per read; zero means no timeout
-	until time.Time     // the current deadline; used by Read only
-	begun atomic.Bool
-	ended atomic.Bool
+	conn     *http.ResponseController
+	wait     time.Duration // per read; zero means no timeout
+	until    time.Time     // the current deadline; used by Read only
+	begun    atomic.Bool
+	ended    atomic.Bool
+	complete atomic.Bool // it ended without an error
 }
 
 // Read extends the deadline while data arrives. It clears the deadline at the end, because the response may take
@@ -66,24 +69,41 @@ func (u *upload) Read(p []byte) (int, error) {
 		u.conn.SetReadDeadline(u.until)
 	}
 	n, err := u.ReadCloser.Read(p)
+	if err == io.EOF {
+		u.complete.Store(true)
+	}
 	if err != nil && !u.ended.Swap(true) && u.wait > 0 {
 		u.conn.SetReadDeadline(time.Time{})
 	}
 	return n, err
 }
 
-// linger drains the body after the response. It skips an unread body, because the client may be waiting for 100
-// Continue.
-func (u *upload) linger() {
-	if !u.begun.Load() || u.ended.Load() || u.conn.Flush() != nil {
-		return
+// linger drains the body after the response, and reports whether the connection can carry another request. In full
+// duplex mode, net/http drops a connection whose body ends after the handler has returned.
+func (u *upload) linger(expectsContinue bool) bool {
+	if u.ended.Load() {
+		return u.complete.Load()
 	}
+	if expectsContinue && !u.begun.Load() || u.conn.Flush() != nil {
+		return false
+	}
+	defer u.conn.SetReadDeadline(time.Time{})
 	piece := make([]byte, 32<<10)
 	for end := time.Now().Add(lingerTime); time.Now().Before(end); {
 		u.conn.SetReadDeadline(time.Now().Add(lingerPiece))
 		if _, err := u.ReadCloser.Read(piece); err != nil {
-			break
+			return err == io.EOF
 		}
 	}
-	u.conn.SetReadDeadline(time.Time{})
+	return false
+}
+
+// closeAfterResponse keeps the rest of a broken body from being read as a request. Once the header is sent, an
+// exceeded MaxBytesReader is the only way to make net/http finish the response and then close the connection.
+func closeAfterResponse(w http.ResponseWriter) {
+	if wrapper, ok := w.(interface{ Unwrap() http.ResponseWriter }); ok {
+		closeAfterResponse(wrapper.Unwrap())
+		return
+	}
+	io.Copy(io.Discard, http.MaxBytesReader(w, io.NopCloser(strings.NewReader("-")), 0))
 }

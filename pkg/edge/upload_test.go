@@ -2,6 +2,7 @@ package edge_test
 
 import (
 	"bufio"
+	"bytes"
 	"fmt"
 	"io"
 	"net"
@@ -135,6 +136,36 @@ func TestUnsafeRequestWithoutResponse(t *testing.T) {
 		w := s.request(tt.method, "/other", "", "Content-Type", "text/plain")
 		if retry := w.Header().Get("Retry-After") != ""; w.Code != tt.want || retry != tt.retry {
 			t.Errorf("%s: %d, Retry-After %q: %s", tt.name, w.Code, w.Header().Get("Retry-After"), w.Body)
+		}
+	}
+}
+
+// The edge responds to these requests without reading their bodies.
+func TestUnreadBodyKeepsTheConnectionUsable(t *testing.T) {
+	f := newFleet(t, testMap(t), []string{"europe-1"}, func(string, *edge.Config) {})
+	c, in := dialServer(t, f.nodes["europe-1"])
+	for i := range 50 {
+		body := []string{"Content-Length: 2\r\n\r\nab", "Transfer-Encoding: chunked\r\n\r\n2\r\nab\r\n0\r\n\r\n"}[i%2]
+		fmt.Fprint(c, "GET /-/healthz HTTP/1.1\r\nHost: europe.test\r\n"+body)
+		resp, err := http.ReadResponse(in, nil)
+		if err != nil {
+			t.Fatalf("request %d: %v", i+1, err)
+		}
+		io.Copy(io.Discard, resp.Body)
+	}
+}
+
+func TestUnfinishedBodyClosesTheConnection(t *testing.T) {
+	const broken = "Transfer-Encoding: chunked\r\n\r\nzz\r\nGET /-/healthz HTTP/1.1\r\nHost: europe.test\r\n\r\n"
+	f := newFleet(t, testMap(t), []string{"europe-1"}, func(string, *edge.Config) {})
+	for _, c := range [][2]string{
+		{"GET /-/healthz", broken}, {"PUT /other", broken},
+		{"GET /-/healthz", "Expect: 100-continue\r\nContent-Length: 2\r\n\r\n"},
+	} {
+		conn, in := dialServer(t, f.nodes["europe-1"])
+		fmt.Fprintf(conn, "%s HTTP/1.1\r\nHost: europe.test\r\n%s", c[0], c[1])
+		if text, err := io.ReadAll(in); err != nil || bytes.Count(text, []byte("HTTP/1.1 ")) != 1 {
+			t.Errorf("%q: want one response and the end, got %v\n%s", c, err, text)
 		}
 	}
 }
