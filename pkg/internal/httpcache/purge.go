@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/fanout"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
@@ -108,16 +109,27 @@ func (db *storage) mayStore(p *Request, f *Response) bool {
 	return db.isCurrent(p) && p.purged(p.Since.Stamp(), f.Entry) != purge.Hard
 }
 
-// renewStamp keeps a fresh hit from being dropped when the log forgets unrelated purges. It skips catalogue endpoints,
-// because a GET does not check the purges that apply to its entry as an element of a batch.
+// minSlowCheck is the length of a request body from which a check against the purge log slows a hit.
+const minSlowCheck = 256
+
+// needsNewStamp reports whether a fresh hit is worth storing again. That keeps it from being dropped when the log
+// forgets unrelated purges, and saves a batch from checking each element on every hit. A GET of a catalogue endpoint
+// keeps its stamp, because it does not check the purges that apply to its entry as an element of a batch.
+func (p *Request) needsNewStamp(r *store.Response) bool {
+	if len(p.Body) >= minSlowCheck && r.Body.Len() <= fanout.SmallBody {
+		return StampOf(r) != p.Since.Stamp()
+	}
+	return p.ByVary && p.purges.Expiring(StampOf(r))
+}
+
+// renewStamp records that a fresh hit has survived all purges so far.
 func (db *storage) renewStamp(ctx context.Context, p *Request, s lookup) {
-	old := StampOf(s.response)
-	if !p.ByVary || !p.purges.Expiring(old) || !db.isCurrent(p) || db.writes.of(p.Key) != s.writes {
+	if !p.needsNewStamp(s.response) || !db.isCurrent(p) || db.writes.of(p.Key) != s.writes {
 		return
 	}
 	db.writes.add(p.Key, time.Time{}) // concurrent hits need not write too
 	r := *s.response
-	if old != "" {
+	if StampOf(&r) != "" {
 		r.Tags = r.Tags[:len(r.Tags)-1]
 	}
 	r.Tags = withStamp(r.Tags, p.Since.Stamp())
