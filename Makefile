@@ -6,7 +6,7 @@ GOFLAGS_BUILD = -trimpath -ldflags "-X main.version=$(VERSION)"
 FUZZTIME ?= 10s
 GO_NEEDED = $(shell sed -n 's/^go //p' go.mod)
 
-.PHONY: help go-version build package install uninstall prove-package bin/demo run edge test quick test-all check tools formatted compiled lint vet staticcheck compat conformance keys restarts bench bench-origin bench-vep bench-batch bench-warm screenshots e2e-world fuzz cover clean
+.PHONY: help go-version build package install uninstall prove-package bin/demo run edge test quick test-all check tools formatted compiled lint vet staticcheck compat conformance keys restarts bench bench-origin bench-vep bench-batch bench-purge bench-warm screenshots e2e-world fuzz cover clean
 
 help: ## print this list
 	@grep -E '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9-]+):.*## /\1\t/' | awk -F'\t' '{printf "  make %-13s %s\n", $$1, $$2}'
@@ -129,7 +129,10 @@ bench-warm: build ## hit ratio of a node in its first minute, with and without a
 	@exec bin/bench-warm $(BENCH)
 
 bench-batch: ## 1,000 IDs of which the edge has 950, beside the other 50 alone, with 0, 20 and 80 ms to the origin
-	@go test ./pkg/mirrortest/keys -run '^$$' -bench Batch -benchtime 15x
+	@go test ./pkg/mirrortest/keys -run '^$$' -bench Batch -benchtime 31x
+
+bench-purge: ## a hit after 10,000 unrelated purges, beside a hit without purges
+	@go test ./pkg/mirrortest/keys -run '^$$' -bench HitAfterPurges -benchtime 3s
 
 screenshots: ## each page and state, light and dark, wide and narrow, as pictures in run/screenshots
 	@rm -rf run/screenshots

@@ -57,7 +57,7 @@ dns: sockets route region geo github.com/miekg/dns
 purge: internal/signature writefile
 rfc9111: github.com/dunglas/httpsfv
 cachekey: apispec github.com/go-json-experiment/json
-internal/elements: apispec github.com/go-json-experiment/json
+internal/elements: apispec respond store github.com/go-json-experiment/json
 store/...: rendezvous github.com/bradfitz/gomemcache github.com/maypok86/otter/v2 github.com/sony/gobreaker/v2
 	github.com/klauspost/compress
 respond: rfc9111 store apispec github.com/klauspost/compress github.com/andybalholm/brotli
@@ -114,6 +114,7 @@ bench/vep: apispec effect ensembl ensembl/vep genome genomedb genomedb/sample
 conformance: bench/selfsigned
 mirrortest/...:
 mirrortest/collector: go.opentelemetry.io/collector
+mirrortest/stableids: genomedb
 mirrortest/mysql8: vitess.io/vitess
 `
 

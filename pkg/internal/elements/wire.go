@@ -3,11 +3,15 @@ package elements
 import (
 	"encoding/binary"
 	"errors"
+	"io"
 	"maps"
 	"net/http"
 	"slices"
 	"strconv"
 	"strings"
+
+	"mirrornet/pkg/respond"
+	"mirrornet/pkg/store"
 )
 
 // Field is the request header by which an edge asks for [MediaType]. A server that does not know it sends the
@@ -71,13 +75,38 @@ func put[T string | []byte](b []byte, s T) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }
 
-// Respond sends the results.
+// minCompressed is the length from which compression can save round trips between continents.
+const minCompressed = 4 << 10
+
+// Respond sends the results. If it compresses them, [Field] in the response is their original length.
 func (e *Encoder) Respond(w http.ResponseWriter) {
-	w.Header().Set("Cache-Control", "no-store")
-	w.Header().Set("Content-Type", MediaType)
-	w.Header().Set("Content-Length", strconv.Itoa(len(e.Bytes)))
+	h, body := w.Header(), e.Bytes
+	if len(body) >= minCompressed {
+		if frame, ok := store.NewBody(body).Zstd(); ok {
+			h.Set(Field, strconv.Itoa(len(body)))
+			h.Set("Content-Encoding", "zstd")
+			body = frame
+		}
+	}
+	h.Set("Cache-Control", "no-store")
+	h.Set("Content-Type", MediaType)
+	h.Set("Content-Length", strconv.Itoa(len(body)))
 	w.WriteHeader(http.StatusOK)
-	w.Write(e.Bytes)
+	w.Write(body)
+}
+
+// Content returns the decompressed body of a response from Respond, and its stated length or -1.
+func Content(resp *http.Response) (body io.Reader, length int64) {
+	decoded, ok := respond.Decode(resp.Header.Get("Content-Encoding"), resp.Body)
+	if !ok {
+		return resp.Body, resp.ContentLength
+	}
+	length, err := strconv.ParseInt(resp.Header.Get(Field), 10, 64)
+	resp.Header.Del("Content-Encoding")
+	if resp.Header.Del(Field); err != nil || length < 0 {
+		length = -1
+	}
+	return decoded, length
 }
 
 // Decline responds that the batch cannot be split.

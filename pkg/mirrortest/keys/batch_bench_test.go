@@ -6,12 +6,14 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/mirrortest/stableids"
 	"mirrornet/pkg/origin"
 )
 
@@ -19,7 +21,7 @@ import (
 // loopback for each added round-trip time to the origin. "unsplit" is the same batch, forwarded and stored whole.
 func BenchmarkBatch(b *testing.B) {
 	g := sampleGenome(b)
-	h, ids := newBatchOrigin(b, origin.Config{Genome: g}), stableIDs(b, g, 1000)
+	h, ids := newBatchOrigin(b, origin.Config{Genome: g}), stableids.First(b, g, 1000)
 	rand.New(rand.NewPCG(1, 1)).Shuffle(len(ids), func(i, j int) { ids[i], ids[j] = ids[j], ids[i] })
 	for _, rtt := range []time.Duration{0, 20 * time.Millisecond, 80 * time.Millisecond} {
 		b.Run("rtt="+rtt.String(), func(b *testing.B) {
@@ -44,11 +46,10 @@ func BenchmarkBatch(b *testing.B) {
 				measure("unsplit", lookupID+"?undeclared=1", ids, 1000)
 				measure("50-alone", lookupID, ids[:50], 50)
 			}
-			median := func(name string) float64 { return slices.Sorted(slices.Values(times[name]))[len(times[name])/2] }
 			for name := range times {
-				b.ReportMetric(median(name), "ms/"+name)
+				b.ReportMetric(median(times[name]), "ms/"+name)
 			}
-			b.ReportMetric(median("1000")/median("50-alone"), "ratio")
+			b.ReportMetric(median(times["1000"])/median(times["50-alone"]), "ratio")
 			b.ReportMetric(0, "ns/op")
 		})
 	}
@@ -79,3 +80,37 @@ func processTime(t testing.TB) time.Duration {
 	must(t, syscall.Getrusage(syscall.RUSAGE_SELF, &u))
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
+
+// BenchmarkHitAfterPurges compares hits on an edge that has applied 10,000 unrelated purges since it stored the
+// response with hits on an edge without purges. The edges take turns. It reports median times without the network.
+func BenchmarkHitAfterPurges(b *testing.B) {
+	g := sampleGenome(b)
+	h, ids := newBatchOrigin(b, origin.Config{Genome: g}), stableids.First(b, g, 1000)
+	for _, c := range []struct{ name, target, text string }{
+		{"GET", lookupID + "/" + ids[0], ""}, {"POST", lookupID, idList(ids...)},
+	} {
+		b.Run(c.name, func(b *testing.B) {
+			var networks [2]*batchNetwork
+			for i := range networks {
+				networks[i] = newBatchNetwork(b, h).start(nil, "europe")
+				networks[i].compare(0, c.target, c.text)
+			}
+			for i := range 10_000 {
+				networks[1].purgeTags("other:" + strconv.Itoa(i))
+			}
+			var times [2][]float64
+			for b.Loop() {
+				i, began := rand.N(2), time.Now()
+				call(networks[i].edges[0], c.target, c.text)
+				times[i] = append(times[i], time.Since(began).Seconds()*1e6)
+			}
+			networks[1].expect(c.target, c.text, "; hit")
+			b.ReportMetric(median(times[0]), "µs/without")
+			b.ReportMetric(median(times[1]), "µs/with")
+			b.ReportMetric(median(times[1])/median(times[0]), "ratio")
+			b.ReportMetric(0, "ns/op")
+		})
+	}
+}
+
+func median(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }

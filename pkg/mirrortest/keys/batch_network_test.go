@@ -24,6 +24,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/health"
+	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/region"
@@ -197,7 +198,7 @@ func (n *batchNetwork) compare(node int, target, text string, fields ...string) 
 			want.status, &want.body)
 	}
 	for _, name := range []string{"Content-Type", "Cache-Control", "Ensembl-Release", "Ensembl-Data", "Etag",
-		"Cache-Tag"} {
+		"Cache-Tag", "Content-Encoding", elements.Field} {
 		g, w := got.header.Get(name), want.header.Get(name)
 		if g != w && (text == "" || name != "Cache-Tag" && !strings.HasPrefix(w, "W/")) {
 			n.t.Errorf("%s %.600s (%s): %s is %q, want %q", target, text, status, name, g, w)
@@ -214,20 +215,4 @@ func (n *batchNetwork) expect(target, text, status string, sizes ...int) {
 	if seen := n.seen(); !strings.Contains(got, status) || !slices.Equal(seen, sizes) {
 		n.t.Errorf("%s %.200s: Cache-Status %q, origin requests %v; want %q, %v", target, text, got, seen, status, sizes)
 	}
-}
-
-// stableIDs returns distinct IDs, first without and then with their versions.
-func stableIDs(t testing.TB, g *genomedb.Registry, count int) (ids []string) {
-	for _, column := range []string{"stable_id", "stable_id || '.' || version"} {
-		for _, table := range []string{"gene", "transcript", "translation", "exon"} {
-			for _, species := range g.Species() {
-				db, _ := species.Database("core")
-				ids = append(ids, read(t, db, "SELECT DISTINCT "+column+" FROM {"+table+"} ORDER BY 1")...)
-			}
-		}
-	}
-	if len(ids) < count {
-		t.Fatalf("the genome has %d IDs, want %d", len(ids), count)
-	}
-	return ids[:count]
 }

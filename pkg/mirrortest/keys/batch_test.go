@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/mirrortest/stableids"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
@@ -22,13 +23,14 @@ const lookupID = "/lookup/id"
 
 func TestBatch(t *testing.T) {
 	g := sampleGenome(t)
-	h, ids := newBatchOrigin(t, origin.Config{Genome: g, Limits: ensembl.Limits{PostSequence: 30}}), stableIDs(t, g, 1000)
+	h, ids := newBatchOrigin(t, origin.Config{Genome: g, Limits: ensembl.Limits{PostSequence: 30}}), stableids.First(t, g, 1000)
 	for name, check := range map[string]func(*batchNetwork, []string){
 		"950 of 1000": batchMostlyKnown, "GET": batchSharesWithGET, "whole": batchStaysWhole, "expiry": batchExpires,
 		"old origin": batchOfOldOrigin, "failures": batchFailures, "concurrent": batchCollapses,
 		"neighbours": batchUsesNeighbours, "memcached": batchInMemcached, "upstream": batchOfUpstream,
 		"release": batchDuringRelease, "long": batchTooLong, "purge": batchPurged, "overlap": batchesOverlap,
-		"failed overlap": batchAfterFailedOverlap,
+		"failed overlap": batchAfterFailedOverlap, "unrelated purge": batchAfterUnrelatedPurge,
+		"compression": batchIsCompressed,
 	} {
 		t.Run(name, func(t *testing.T) { check(newBatchNetwork(t, h).start(nil, "europe"), ids) })
 	}
@@ -43,6 +45,14 @@ func batchMostlyKnown(n *batchNetwork, ids []string) {
 		if !strings.Contains(metrics, want) {
 			n.t.Errorf("the metrics lack %s", want)
 		}
+	}
+}
+
+func batchIsCompressed(n *batchNetwork, ids []string) {
+	text := idList(ids[:100]...)
+	results := call(n.origin, lookupID, text, elements.Field, elements.Part)
+	if got, plain := results.body.Len(), call(n.origin, lookupID, text).body.Len(); got > plain/2 {
+		n.t.Errorf("the results take %d bytes, and the ordinary response %d", got, plain)
 	}
 }
 
@@ -247,4 +257,24 @@ func batchPurged(n *batchNetwork, _ []string) {
 			n.expect(c.target, c.text, "; hit")
 		}
 	}
+}
+
+func batchAfterUnrelatedPurge(n *batchNetwork, ids []string) {
+	memory, text := store.NewMemory(store.MemoryConfig{}), idList(ids[:40]...)
+	n.start(memory, "europe").expect(lookupID, text, "40 origin", 40)
+	n.purgeTags("other")
+	before := memory.Stats().Stores
+	for range 3 {
+		n.expect(lookupID, text, "; hit")
+	}
+	if writes := memory.Stats().Stores - before; writes != 1 {
+		n.t.Errorf("three hits renewed the stamp %d times, want once", writes)
+	}
+	n.purgeTags("id:" + ids[7])
+	n.expect(lookupID, text, "39 store", 1)
+}
+
+func (n *batchNetwork) purgeTags(tags ...string) {
+	_, err := n.edges[0].Purge(n.t.Context(), purge.Request{Tags: tags})
+	must(n.t, err)
 }

@@ -114,16 +114,17 @@ func hasResults(answer *fetch.Answer) bool {
 func (a *Assembly) read(answer *fetch.Answer) ([]elements.Result, error) {
 	resp := answer.Response
 	defer resp.Body.Close()
-	limit := resp.ContentLength
+	answer.Within(max(1, time.Until(a.deadline)))
+	content, length := elements.Content(resp)
+	limit := length
 	if limit < 0 {
 		limit = elements.MaxBytes
 	}
 	if !hasResults(answer) || limit > elements.MaxBytes || !a.reserve(limit) {
 		return nil, ErrWhole
 	}
-	answer.Within(max(1, time.Until(a.deadline)))
-	body := bytes.NewBuffer(make([]byte, 0, resp.ContentLength+bytes.MinRead))
-	if n, err := body.ReadFrom(io.LimitReader(resp.Body, limit+1)); err != nil {
+	body := bytes.NewBuffer(make([]byte, 0, length+bytes.MinRead))
+	if n, err := body.ReadFrom(io.LimitReader(content, limit+1)); err != nil {
 		return nil, err
 	} else if n > limit {
 		return nil, ErrWhole
