@@ -12,7 +12,7 @@ const (
 
 // cacheNetwork parses the settings for using the caches of other nodes.
 func (s *document) cacheNetwork(c *Config, report reportFunc) {
-	detour, err := time.ParseDuration(cmp.Or(s.Cache.ShieldDetour, "50ms"))
+	detour, err := time.ParseDuration(cmp.Or(s.Cache.ShieldDetour, "400ms"))
 	if err != nil || detour < time.Millisecond || detour > 10*time.Second {
 		report("cache.shield_detour", "%q is not a duration between 1ms and 10s; write one like 50ms", s.Cache.ShieldDetour)
 	} else if s.Cache.Shield {

@@ -122,7 +122,7 @@ func (s *document) all() []setting {
 		{"cache.ignore_query", &s.Cache.IgnoreQuery, false, "query parameters to remove from requests, like fbclid,utm_*"},
 		{"cache.purge_from", &s.Cache.PurgeFrom, false, "networks that may send PURGE requests, with catalogue none"},
 		{"cache.shield", &s.Cache.Shield, false, "send misses through the region nearest to the origin; default true"},
-		{"cache.shield_detour", &s.Cache.ShieldDetour, false, "delay that this may add to a miss; default 50ms"},
+		{"cache.shield_detour", &s.Cache.ShieldDetour, false, "delay that this may add to a miss; default 400ms"},
 		{"cache.warm_time", &s.Cache.WarmTime, false, "time to copy other nodes' entries at start; default 10s, 0 disables it"},
 		{"cache.warm_bandwidth", &s.Cache.WarmBandwidth, false, "bytes per second for copying entries; default 16MiB"},
 		{"geo.database", &s.Geo.Database, true, "GeoIP City or Country database, for locating clients"},
