@@ -63,6 +63,7 @@ type World struct {
 type setup struct {
 	stamped   bool // the nodes reach the origins through the stamper
 	oneOrigin bool
+	detour    string                   // cache.shield_detour; empty for the default
 	noMemory  []string                 // nodes that store only in memcached
 	skews     map[string]time.Duration // of the wall clock, by node
 }
@@ -305,7 +306,7 @@ advertise: http://%[3]s
 addresses: [%[3]s]
 origins: [%[4]s]
 catalogue: auto
-cache: {memory: %[6]s, memcached: [./memcached.sock]}
+cache: {memory: %[6]s, memcached: [./memcached.sock], shield_detour: %[7]q}
 geo: {database: ./city.mmdb}
 gossip: {listen: %[3]s:7946, join: [%[5]s], key_file: ./gossip.keys}
 access_log: true
@@ -336,7 +337,7 @@ func (w *World) write(h *host, known []site) {
 		from = append(from, "http://"+o.addr.String()+port)
 	}
 	w.put(h, "edge.yaml", fmt.Sprintf(edgeFile, h.name, h.region, h.addr, strings.Join(from, ", "),
-		strings.Join(join, ", "), memory))
+		strings.Join(join, ", "), memory, w.setup.detour))
 	w.put(h, "gossip.keys", w.keys)
 	w.put(h, "token", w.token+"\n")
 	w.put(h, "city.mmdb", string(geoDatabase(w.t, homes)))

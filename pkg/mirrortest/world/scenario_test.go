@@ -65,6 +65,8 @@ var scenarios = []scenario{
 	{"purge speed", 1, purgeSpeed, allTiers},
 	{"ask once, one origin", 1, askOnce, setup{stamped: true, oneOrigin: true}},
 	{"ask once, two origins", 1, askOnce, setup{stamped: true}},
+	{"ask once, two shields", 1, askOnce, setup{stamped: true, detour: "50ms"}},
+	{"batch", 1, batchMostlyCached, setup{stamped: true}},
 }
 
 // in returns the nodes of the given regions.

@@ -11,12 +11,8 @@ import (
 	"time"
 )
 
-// askOnce requests new keys on all nodes at once. Each origin in use must get one request per key.
-func askOnce(r *round) {
-	// The metric also counts the clients' misses, so they must stop.
-	r.t.hits.Store(true)
-	defer r.t.hits.Store(false)
-	used := len(r.usedOrigins())
+// awaitShields waits until every node's shield is beside one of the first used origins.
+func (r *round) awaitShields(used int) {
 	r.f.add("shields chosen", 0, r.within(time.Minute, "every node has a shield beside an origin", func() error {
 		for _, h := range r.nodes {
 			report, err := r.report(h)
@@ -26,6 +22,18 @@ func askOnce(r *round) {
 		}
 		return nil
 	}))
+}
+
+// askOnce requests new keys on all nodes at once. Each shield must send one request per key.
+func askOnce(r *round) {
+	// The metric also counts the clients' misses, so they must stop.
+	r.t.hits.Store(true)
+	defer r.t.hits.Store(false)
+	want := [2]int64{1, 0} // requests per key, by origin
+	if r.setup.detour != "" {
+		want[1] = 1
+	}
+	r.awaitShields(int(want[0] + want[1]))
 	wait(2 * time.Duration(len(targets)) * pace)
 	r.t.ended(time.Now())
 	metric := func() (sum int64) {
@@ -49,19 +57,19 @@ func askOnce(r *round) {
 	var counted [2]int64
 	var wrong []string
 	for _, k := range keys {
-		for i := range used {
+		for i := range want {
 			counted[i] += k.fetches[i].Load()
-			if n := k.fetches[i].Load(); n != 1 {
+			if n := k.fetches[i].Load(); n != want[i] {
 				wrong = append(wrong, fmt.Sprintf("%s got %d requests for %s", origins[i].name, n, k.target))
 			}
 		}
 	}
 	if len(wrong) > 0 {
-		r.failf("%d counts are not 1: %s", len(wrong), wrong[0])
+		r.failf("%d counts are wrong: %s", len(wrong), wrong[0])
 	}
 	reported := metric() - before
 	r.logf("%d keys on %d nodes: the origins counted %v requests, and the metric %d",
-		len(keys), len(r.nodes), counted[:used], reported)
+		len(keys), len(r.nodes), counted, reported)
 	if reported != counted[0]+counted[1] {
 		r.failf("mirrornet_origin_requests_total grew by %d, but the origins counted %v", reported, counted)
 	}

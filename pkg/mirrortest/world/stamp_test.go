@@ -53,8 +53,9 @@ type stamped struct {
 // A stamper is a proxy on each origin's host. It counts the requests for keys, and writes the document's current
 // version into the origin's responses. It shares no code with the edges.
 type stamper struct {
-	last atomic.Int64
-	keys sync.Map // *key by "START-END"
+	last     atomic.Int64
+	batchIDs atomic.Int64 // the number of IDs in POST requests
+	keys     sync.Map     // *key by "START-END"
 }
 
 // newDocument returns a document with version 1.
@@ -95,6 +96,7 @@ func (w *World) startStamper(origin int) {
 		Rewrite: func(r *httputil.ProxyRequest) {
 			r.SetURL(&url.URL{Scheme: "http", Host: h.addr.String() + originPort})
 			r.Out.URL.RawQuery = r.In.URL.RawQuery
+			w.stamper.countIDs(r.Out)
 			if k := w.stamper.keyOf(r.In.URL); k != nil {
 				k.fetches[origin].Add(1)
 				for _, name := range []string{"Accept-Encoding", "If-None-Match", "If-Modified-Since"} {
@@ -109,6 +111,17 @@ func (w *World) startStamper(origin int) {
 		server.Close()
 		transport.CloseIdleConnections()
 	})
+}
+
+func (s *stamper) countIDs(r *http.Request) {
+	if r.Body == nil {
+		return
+	}
+	var batch struct{ IDs []string }
+	text, _ := io.ReadAll(r.Body)
+	if r.Body = io.NopCloser(bytes.NewReader(text)); json.Unmarshal(text, &batch) == nil {
+		s.batchIDs.Add(int64(len(batch.IDs)))
+	}
 }
 
 func (s *stamper) stamp(resp *http.Response) error {
