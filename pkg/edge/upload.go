@@ -3,9 +3,10 @@ package edge
 import (
 	"io"
 	"net/http"
-	"strings"
 	"sync/atomic"
 	"time"
+
+	"mirrornet/pkg/respond"
 )
 
 const (
@@ -44,7 +45,7 @@ func (dp *dispatcher) uploads(next http.Handler) http.Handler {
 		cut = false
 		if r.ProtoMajor == 1 && !u.linger(r.Header.Get("Expect") != "") {
 			u.conn.SetReadDeadline(time.Now())
-			closeAfterResponse(w)
+			respond.CloseAfter(w)
 		}
 	})
 }
@@ -96,14 +97,4 @@ func (u *upload) linger(expectsContinue bool) bool {
 		}
 	}
 	return false
-}
-
-// closeAfterResponse keeps the rest of a broken body from being read as a request. Once the header is sent, an
-// exceeded MaxBytesReader is the only way to make net/http finish the response and then close the connection.
-func closeAfterResponse(w http.ResponseWriter) {
-	if wrapper, ok := w.(interface{ Unwrap() http.ResponseWriter }); ok {
-		closeAfterResponse(wrapper.Unwrap())
-		return
-	}
-	io.Copy(io.Discard, http.MaxBytesReader(w, io.NopCloser(strings.NewReader("-")), 0))
 }

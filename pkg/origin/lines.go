@@ -40,7 +40,11 @@ func (d *dispatcher) serveLines(
 	defer cancel(nil)
 	from := &bodyReader{Reader: r.Body, c: c}
 	in := spool.New(from, &d.spooled)
-	m.after = func() { from.linger(in.Released()) }
+	m.after = func() {
+		if from.linger(in.Released()); from.err != io.EOF {
+			respond.CloseAfter(w)
+		}
+	}
 	defer func() {
 		select {
 		case <-in.Released():
