@@ -66,6 +66,8 @@ type exchange struct {
 	page       http.HandlerFunc // replaces a 404 from the API; may be nil
 	span       *tracing.Span    // nil if the request is not traced
 	meter      meter
+
+	triedShield atomic.Bool // set by fetches on other goroutines
 }
 
 type exchangeKey struct{}

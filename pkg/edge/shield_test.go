@@ -151,6 +151,25 @@ func TestFailingShieldFailsNoRequest(t *testing.T) {
 	}
 }
 
+func TestRegionsAfterAFailedShieldAreTriedTogether(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newLineNetwork(t, nil, "europe-1", "useast-1", "asia-1")
+		n.placeOrigins(1)
+		const delay = 200 * time.Millisecond
+		for _, host := range []string{"europe-1", "useast-1"} {
+			n.handlers.Store(host, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+				<-time.After(delay)
+				w.WriteHeader(503)
+			}))
+		}
+		n.handlers.Delete("origin")
+		began := time.Now()
+		if w := n.request("asia-1", "GET", "/thing/a", ""); w.Code != 503 || time.Since(began) != 2*delay {
+			t.Errorf("status %d after %s, want 503 after %s", w.Code, time.Since(began), 2*delay)
+		}
+	})
+}
+
 func TestSlowOriginBehindShieldGetsOneRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newLineNetwork(t, nil, "europe-1", "useast-1")

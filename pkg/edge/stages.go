@@ -128,6 +128,10 @@ func regionStage(r *httpcache.Request, w *topology.Snapshot, class string) (st h
 
 // Do sends a request for the cache.
 func (p *plan) Do(ctx context.Context, sources []fetch.Source, r fetch.Request) (*fetch.Answer, error) {
+	if len(sources) > 0 && sources[0].Shield {
+		p.exchange.triedShield.Store(true)
+	}
+	r.RegionFailed = p.exchange.triedShield.Load() // other regions follow the shield only if it has failed
 	if p.batch != nil {
 		return p.fetchBatch(ctx, sources, r)
 	}

@@ -24,6 +24,7 @@ func (c *Client) Do(ctx context.Context, sources []Source, req Request) (*Answer
 		return nil, fmt.Errorf("%w: %w", ErrRequestBody, err)
 	}
 	w.sources, w.trial = c.silent.order(sources, req.Repeatable && w.body.replayable(), w.began)
+	w.parallel = req.RegionFailed && len(sources) > 0 && w.mayRunParallel(sources[0])
 	w.results = make(chan result, len(sources))
 	w.limit, w.total = time.Duration(c.timeout.Load()), req.Total
 	switch {
@@ -210,6 +211,10 @@ func (w *walk) leave() {
 	}
 }
 
+func (w *walk) mayRunParallel(s Source) bool {
+	return s.Kind == Region && w.req.Repeatable && w.body.replayable()
+}
+
 // mayHedge reports whether the latest attempt may be hedged. Requests to edges are not hedged, because an edge
 // reports progress itself; see [Source.Life].
 func (w *walk) mayHedge() bool {
@@ -287,7 +292,7 @@ func (w *walk) take(r result) (*Answer, error) {
 	if crowded {
 		r.err = fmt.Errorf("%w: %w", errBusy, r.err)
 	}
-	w.parallel = w.parallel || r.source.Kind == Region && w.req.Repeatable && w.body.replayable()
+	w.parallel = w.parallel || w.mayRunParallel(r.source)
 	a := Attempt{Source: r.source, Err: r.err, Duration: r.took}
 	if r.resp != nil {
 		a.Status = r.resp.StatusCode

@@ -86,6 +86,8 @@ type Request struct {
 	Wait time.Duration
 	// Total is the response header timeout for all sources together. Zero means no timeout.
 	Total time.Duration
+	// RegionFailed means that another region has already failed this request, so all regions are tried in parallel.
+	RegionFailed bool
 	// Interim, if not nil, is called for 1xx responses on another goroutine. It is not called for 100 and 101,
 	// nor for the 102 by which an edge signals progress.
 	Interim func(status int, h http.Header)
