@@ -11,8 +11,10 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
+	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -29,8 +31,9 @@ import (
 // laneEdge is an edge with a listener and the lane in front of it.
 type laneEdge struct {
 	*setup
-	t    *testing.T
-	addr string
+	t      *testing.T
+	addr   string
+	states *sync.Map // http.ConnState by client address
 }
 
 func newLaneEdge(t *testing.T, change ...func(*edge.Config)) *laneEdge {
@@ -46,7 +49,9 @@ func serveLane(t *testing.T, s *setup, c lane.Config) *laneEdge {
 	if err != nil {
 		t.Fatal(err)
 	}
-	server := &http.Server{Handler: s.edge}
+	states := new(sync.Map)
+	server := &http.Server{Handler: s.edge,
+		ConnState: func(c net.Conn, state http.ConnState) { states.Store(c.RemoteAddr().String(), state) }}
 	l, err := lane.Wrap(ln, server, c)
 	if err != nil {
 		t.Fatal(err)
@@ -64,7 +69,7 @@ func serveLane(t *testing.T, s *setup, c lane.Config) *laneEdge {
 		}
 		<-done
 	})
-	return &laneEdge{s, t, ln.Addr().String()}
+	return &laneEdge{s, t, ln.Addr().String(), states}
 }
 
 // answer is a received response and the path that served it.
@@ -94,9 +99,20 @@ func (l *laneEdge) client(from string) *client {
 	return &client{l, conn, bufio.NewReader(conn)}
 }
 
+// awaitIdle waits until net/http has finished the last request. It would keep a request that arrived sooner.
+func (c *client) awaitIdle() {
+	for end := time.Now().Add(5 * time.Second); time.Now().Before(end); runtime.Gosched() {
+		if state, _ := c.l.states.Load(c.conn.LocalAddr().String()); state != http.StateActive {
+			return
+		}
+	}
+	c.l.t.Fatal("net/http does not finish the last request")
+}
+
 // request sends a request with these field lines.
 func (c *client) request(method, target string, fields ...string) answer {
 	c.l.t.Helper()
+	c.awaitIdle()
 	before := c.l.laneHits()
 	if !slices.ContainsFunc(fields, func(f string) bool { return strings.HasPrefix(f, "Host:") }) {
 		fields = append([]string{"Host: europe.test"}, fields...)
@@ -134,8 +150,7 @@ func (l *laneEdge) laneHits() (lines string) {
 	return lines
 }
 
-// warm repeats a request until the lane serves it. It returns the last normal response and the lane's first. The
-// count varies, because net/http keeps a request that arrives before it finishes the previous one.
+// warm repeats a request until the lane serves it. It returns the last normal response and the lane's first.
 func (c *client) warm(method, target string, fields ...string) (ordinary, repeated answer) {
 	c.l.t.Helper()
 	for range 50 {
