@@ -1,0 +1,121 @@
+package gff
+
+// Annotation is the gene set of one file. Every gene has a transcript, and every transcript has an exon.
+type Annotation struct {
+	Format    string // GFF3 or GTF
+	Header    Header
+	Sequences []*Sequence // all that the file names, in the order of their first mention
+	Genes     []*Gene     // sorted by Sequence.Index, then by start
+	Inferred  []Finding   // what the file left out or had wrong, and the reader supplied
+	Skipped   []Finding   // rows that became no part of a gene
+	FASTALine int         // the line where sequences begin inside the file, or 0
+}
+
+// Header is what the file says about the genome. Unknown fields are empty.
+type Header struct {
+	Species      string // scientific or common name
+	TaxonID      int
+	Assembly     string // GRCh38
+	AssemblyName string // GRCh38.p14
+	Accession    string // GCA_000001405.29
+	AssemblyDate string // 2013-12
+	GeneSetDate  string
+	Prokaryote   bool // the file comes from a program or archive that annotates only bacteria and archaea
+}
+
+// Sequence is a chromosome, scaffold or contig as the annotation describes it.
+type Sequence struct {
+	Index       int // in Annotation.Sequences
+	Name        string
+	Aliases     []string // from Alias, chromosome and Name of its region row
+	Length      int      // declared length, or 0
+	Kind        string   // chromosome or scaffold, or "" if the file does not tell
+	Location    string   // mitochondrion, chloroplast, plastid or plasmid, as NCBI's genome attribute, or ""
+	Circular    bool
+	GeneticCode int // the commonest transl_table of its CDS rows, or 0
+	Line        int // of its length, or else of its first mention
+}
+
+// Segment is a stretch of a sequence: 1-based and inclusive, with Start <= End. On a circular sequence, positions may
+// lie past the end.
+type Segment struct {
+	Start, End uint32
+	Strand     int8 // 1 or -1
+}
+
+// Len returns the number of bases.
+func (s Segment) Len() int { return int(s.End) - int(s.Start) + 1 }
+
+// ID identifies a feature. Name has no type prefix, such as "gene:" or "rna-", and no version.
+type ID struct {
+	Name    string
+	Version int32 // 0 if there is none
+}
+
+// Xref is a reference to another database, such as GeneID:945803.
+type Xref struct {
+	Database, Accession string
+}
+
+// Gene is a gene. Its segment spans its transcripts.
+type Gene struct {
+	Segment
+	ID          ID       // unique among the genes, ignoring case
+	OtherIDs    []string // further identifiers in the file: the ID attribute as written, locus_tag
+	Symbol      string
+	Synonyms    []string
+	Description string
+	Biotype     string // as Ensembl names it
+	Source      string
+	LogicName   string
+	Xrefs       []Xref
+	Sequence    *Sequence
+	Transcripts []*Transcript
+	Line        int
+}
+
+// Transcript is a transcript. Its segment spans its exons.
+type Transcript struct {
+	Segment
+	ID           ID // unique among the transcripts, ignoring case
+	OtherIDs     []string
+	Name         string
+	Biotype      string
+	Source       string
+	Tags         []string // as Ensembl's GTF spells them: Ensembl_canonical, MANE_Select, basic, cds_start_NF …
+	SupportLevel string   // transcript_support_level
+	Xrefs        []Xref
+	Exons        []Exon // from 5' to 3'; they overlap or leave a tiny gap where the ribosome slips
+	CDS          *CDS   // nil for a non-coding transcript
+	Line         int
+}
+
+// Exon is an exon of one transcript.
+type Exon struct {
+	Segment
+	ID ID // empty if the file has none
+}
+
+// CDS is the coding part of a transcript.
+type CDS struct {
+	ID          ID // of the protein; unique among the proteins, ignoring case
+	OtherIDs    []string
+	Xrefs       []Xref
+	Start, End  int  // in the spliced transcript, 1-based and inclusive, with the stop codon if the file has it
+	Phase       int8 // bases before the first whole codon, as in column 8
+	GeneticCode int  // transl_table, or 0
+	Recodings   []Recoding
+}
+
+// Recoding is a codon that is not read as the genetic code says, such as selenocysteine.
+type Recoding struct {
+	Position int  // of the codon's first base in the spliced transcript, 1-based
+	Residue  byte // one-letter code; '*' for a stop
+}
+
+// Finding counts the cases of one kind, for the load's report.
+type Finding struct {
+	What      string // reads well after the count: "transcripts for CDS rows without one"
+	Count     int
+	FirstLine int
+}
