@@ -6,7 +6,7 @@ GOFLAGS_BUILD = -trimpath -ldflags "-X main.version=$(VERSION)"
 FUZZTIME ?= 10s
 GO_NEEDED = $(shell sed -n 's/^go //p' go.mod)
 
-.PHONY: help go-version build package install uninstall prove-package bin/demo run edge test quick test-all check tools formatted compiled lint vet staticcheck compat conformance keys restarts bench bench-origin bench-vep bench-batch bench-purge bench-warm screenshots e2e-world fuzz cover clean
+.PHONY: help go-version build package install uninstall prove-package bin/demo run edge test quick test-all check tools formatted compiled lint vet staticcheck compat conformance keys restarts bench bench-origin bench-genome bench-vep bench-batch bench-purge bench-warm screenshots e2e-world fuzz cover clean
 
 help: ## print this list
 	@grep -E '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9-]+):.*## /\1\t/' | awk -F'\t' '{printf "  make %-13s %s\n", $$1, $$2}'
@@ -119,6 +119,11 @@ bench-origin: build ## the origin over SQLite and MariaDB, on one core (BENCH='-
 	@go build -o bin/bench ./pkg/bench
 	@bin/bench api $(BENCH)
 	@echo; $(if $(BENCH),true,bin/bench load) # beside mariadb-import
+	@echo; $(if $(BENCH),true,go run ./pkg/bench/genome) # beside gffread
+
+bench-genome: build ## the last part of bench-origin: loading GFF3 and GTF beside gffread (BENCH='-transcripts 20000': a short run; BENCH=-h: all flags)
+	@go build -o bin/bench-genome ./pkg/bench/genome
+	@exec bin/bench-genome $(BENCH)
 
 bench-vep: build ## consequences of variants: the engine, through HTTP, bcftools csq and SnpEff (BENCH='-rounds 1 -variants 10000 -terms': list where they disagree)
 	@go build -o bin/bench-vep ./pkg/bench/vep

@@ -109,6 +109,7 @@ demo/...: apispec region status github.com/maxmind/mmdbwriter
 bench: genomedb/mariadbtest genomedb/load/loadbench bench/selfsigned github.com/klauspost/compress
 	github.com/andybalholm/brotli
 bench/selfsigned:
+bench/genome:
 bench/warm:
 bench/vep: apispec effect ensembl ensembl/vep genome genomedb genomedb/sample
 conformance: bench/selfsigned

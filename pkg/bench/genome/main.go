@@ -1,0 +1,158 @@
+//go:build linux
+
+// Command genome compares "origin load --annotation" with "gffread -w -y" on real and generated genomes ("make
+// bench-genome", which is part of "make bench-origin").
+//
+// Both programs read the same uncompressed files, because gffread reads no compressed FASTA. Neither finds an index or
+// the output of an earlier round. They run alternately, and the fastest round of each counts.
+package main
+
+import (
+	"compress/gzip"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"strings"
+	"syscall"
+)
+
+// options are the flags.
+type options struct {
+	origin, from, keep  string
+	rows                string
+	transcripts, rounds int
+}
+
+// input names the files of one genome.
+type input struct{ name, annotation, fasta string }
+
+// realAnnotations names the annotation file in each folder of -from.
+var realAnnotations = map[string]string{"yeast": "ensembl115.gtf.gz", "human-chr22": "ensembl111.gtf.gz"}
+
+func main() {
+	var o options
+	flag.StringVar(&o.origin, "origin", "bin/origin", "path of the origin binary")
+	flag.StringVar(&o.from, "from", "../shared/genomes", "folder of the real genomes; a missing one is skipped")
+	flag.StringVar(&o.keep, "keep", "", "keep the input files in this `folder`, and reuse those that it has")
+	flag.StringVar(&o.rows, "rows", "yeast,human-chr22,generated", "comma-separated genomes to measure")
+	flag.IntVar(&o.transcripts, "transcripts", 500_000,
+		"transcripts of the generated genome; each takes 6,000 bases and about 20 kB of disk space")
+	flag.IntVar(&o.rounds, "rounds", 3, "runs of each program on each genome")
+	flag.Parse()
+
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+
+	if err := bench(ctx, o, os.Stdout); err != nil {
+		fmt.Fprintln(os.Stderr, "bench-genome:", err)
+		os.Exit(1)
+	}
+}
+
+func bench(ctx context.Context, o options, out io.Writer) error {
+	if o.transcripts < 1 || o.rounds < 1 {
+		return errors.New("-transcripts and -rounds must be at least 1")
+	}
+	if _, err := exec.LookPath("gffread"); err != nil {
+		return fmt.Errorf("%w (Debian, Ubuntu: apt-get install gffread)", err)
+	}
+
+	dir := o.keep
+	if dir == "" {
+		temporary, err := os.MkdirTemp("", "bench-genome")
+		if err != nil {
+			return err
+		}
+		defer os.RemoveAll(temporary)
+		dir = temporary
+	}
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return err
+	}
+
+	for row := range strings.SplitSeq(o.rows, ",") {
+		in, err := prepare(ctx, o, row, dir)
+		if errors.Is(err, fs.ErrNotExist) {
+			fmt.Fprintf(out, "%s is skipped: %v\n\n", row, err)
+			continue
+		}
+		if err != nil {
+			return err
+		}
+
+		if err := compare(ctx, o, in, out); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// prepare writes the uncompressed files of a row to dir.
+func prepare(ctx context.Context, o options, row, dir string) (input, error) {
+	if row == "generated" {
+		base := filepath.Join(dir, fmt.Sprint("generated-", o.transcripts))
+		name := fmt.Sprintf("%d transcripts on %d Mb", o.transcripts, o.transcripts*basesPerTranscript/1e6)
+		in := input{name, base + ".gff3", base + ".fa"}
+		if exists(in.annotation) && exists(in.fasta) {
+			return in, nil
+		}
+
+		return in, create(in.annotation, func(gff io.Writer) error {
+			return create(in.fasta, func(fasta io.Writer) error { return generate(ctx, gff, fasta, o.transcripts) })
+		})
+	}
+
+	annotation, known := realAnnotations[row]
+	if !known {
+		return input{}, fmt.Errorf("-rows %q: write yeast, human-chr22 or generated", row)
+	}
+
+	in := input{row, filepath.Join(dir, row+".gtf"), filepath.Join(dir, row+".fa")}
+	if err := gunzip(filepath.Join(o.from, row, annotation), in.annotation); err != nil {
+		return in, err
+	}
+	return in, gunzip(filepath.Join(o.from, row, "genome.fa.gz"), in.fasta)
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}
+
+// create gives a file its name only when it is complete, so that a later run can reuse it.
+func create(path string, write func(io.Writer) error) error {
+	f, err := os.Create(path + ".part")
+	if err != nil {
+		return err
+	}
+	defer os.Remove(f.Name())
+
+	if err := errors.Join(write(f), f.Close()); err != nil {
+		return err
+	}
+	return os.Rename(f.Name(), path)
+}
+
+func gunzip(from, to string) error {
+	f, err := os.Open(from)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+
+	text, err := gzip.NewReader(f)
+	if err != nil {
+		return fmt.Errorf("%s: %w", from, err)
+	}
+	return create(to, func(w io.Writer) error {
+		_, err := io.Copy(w, text)
+		return err
+	})
+}
