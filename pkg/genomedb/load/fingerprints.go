@@ -3,6 +3,7 @@ package load
 import (
 	"context"
 	"errors"
+	"maps"
 	"os"
 
 	"mirrornet/pkg/genomedb"
@@ -25,10 +26,17 @@ func (p *partial) recordFingerprints(ctx context.Context, loaded []Loaded) (err 
 	for _, e := range entries {
 		names = append(names, e.Name)
 	}
+
+	known := map[string]string{}
+	maps.Copy(known, p.state.Copied)
 	for _, d := range loaded {
-		delete(p.state.Copied, d.Name)
+		delete(known, d.Name)
 	}
-	return p.withFile(db, func(f fingerprint.File) error { return f.Record(ctx, names, p.state.Copied) })
+	for name, rows := range p.generated {
+		known[name] = fingerprint.Of(string(rows.Sum(nil)))
+	}
+
+	return p.withFile(db, func(f fingerprint.File) error { return f.Record(ctx, names, known) })
 }
 
 // readFingerprints notes the fingerprints in the copy of the previous file. It must precede the first write.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash"
 	"io"
 	"os"
 	"path/filepath"
@@ -35,6 +36,8 @@ type partial struct {
 	spent  []string // loaded downloads, removed after the next save
 	// adopted is true if SQLite's schema already lists all tables.
 	adopted bool
+	// generated hashes the rows of generated databases, by name, while they are written.
+	generated map[string]hash.Hash
 }
 
 // layout is the version of state.json and of the loader's output.
@@ -77,7 +80,7 @@ type object struct {
 const pageSize = 4096
 
 func openPartial(target string) (*partial, error) {
-	p := &partial{target: target, dir: target + ".partial"}
+	p := &partial{target: target, dir: target + ".partial", generated: map[string]hash.Hash{}}
 	if err := os.MkdirAll(p.dir, 0o755); err != nil {
 		return nil, err
 	}

@@ -27,6 +27,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/coreschema"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/load/dump"
 )
@@ -36,9 +37,6 @@ const Release = 115
 
 // seed determines the content of the sample.
 const seed = 20261124
-
-//go:embed core.sql
-var coreSchema string
 
 //go:embed stable_ids.sql
 var stableIDsSchema string
@@ -73,7 +71,7 @@ func Write(ctx context.Context, file string) (err error) {
 	}
 	var cores []*annotator
 	for i, sp := range []species{human(), mouse()} {
-		core, err := newRows("core.sql", coreSchema)
+		core, err := newRows("core.sql", coreschema.SQL)
 		if err != nil {
 			return err
 		}
@@ -226,4 +224,4 @@ func (r *rows) write(ctx context.Context, w *load.Writer, e genomedb.Entry) erro
 }
 
 // CoreSchema returns the SQL schema of the core tables that the API queries.
-func CoreSchema() string { return coreSchema }
+func CoreSchema() string { return coreschema.SQL }

@@ -1,0 +1,112 @@
+// Package generate describes tables whose rows come from Go code instead of a dump.
+package generate
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"unsafe"
+
+	"mirrornet/pkg/genomedb/load/dump"
+)
+
+// Table is a table and the source of its rows.
+type Table struct {
+	Definition *dump.Table
+	// Columns names the values of [Rows.Add]. An AUTO_INCREMENT column that is left out counts from 1. Other columns
+	// get their defaults.
+	Columns []string
+	// Fill adds the rows. It is nil for an empty table.
+	Fill func(*Rows) error
+	// Unsorted is true if the primary key is one integer, and the rows are not in its order.
+	Unsorted bool
+}
+
+// Each calls write with every complete row. The row is valid during the call.
+func (t Table) Each(write func([]dump.Value) error) error {
+	if t.Fill == nil {
+		return nil
+	}
+
+	columns := t.Definition.Columns
+	rows := &Rows{write: write, row: t.Definition.Defaults()}
+	rows.counter = slices.IndexFunc(columns, func(c dump.Column) bool { return c.Auto })
+
+	for _, name := range t.Columns {
+		position := slices.IndexFunc(columns, func(c dump.Column) bool { return c.Name == name })
+		if position < 0 {
+			return fmt.Errorf("table %s has no column %s", t.Definition.Name, name)
+		}
+		rows.positions = append(rows.positions, position)
+	}
+
+	err := t.Fill(rows)
+	return cmp.Or(err, rows.err)
+}
+
+// Rows receives the rows of one table. After an error it discards them.
+type Rows struct {
+	write     func([]dump.Value) error
+	row       []dump.Value
+	positions []int // in row, of each value of Add
+	counter   int   // position of the AUTO_INCREMENT column, or -1
+	count     int
+	err       error
+}
+
+// Add adds a row and returns its number, from 1.
+func (r *Rows) Add(values ...dump.Value) int {
+	r.count++
+	if r.err != nil {
+		return r.count
+	}
+
+	if r.counter >= 0 {
+		r.row[r.counter] = Int(r.count)
+	}
+	for i, position := range r.positions {
+		r.row[position] = values[i]
+	}
+
+	r.err = r.write(r.row)
+	return r.count
+}
+
+// Err returns the first error of Add. A Fill that reads a file checks it to stop early.
+func (r *Rows) Err() error { return r.err }
+
+type integer interface {
+	~int | ~int8 | ~int32 | ~int64 | ~uint32
+}
+
+// Int returns an integer value.
+func Int[T integer](n T) dump.Value { return dump.Value{Kind: dump.IsInt, Int: int64(n)} }
+
+// IntOrNull returns NULL for 0.
+func IntOrNull[T integer](n T) dump.Value {
+	if n == 0 {
+		return dump.Value{}
+	}
+	return Int(n)
+}
+
+// Bool returns 1 or 0.
+func Bool(b bool) dump.Value {
+	if b {
+		return Int(1)
+	}
+	return Int(0)
+}
+
+// Text returns a text value. It shares the string's bytes, which writers only read.
+func Text(s string) dump.Value {
+	return dump.Value{Kind: dump.IsText, Data: unsafe.Slice(unsafe.StringData(s), len(s))}
+}
+
+// TextOrNull returns NULL for "".
+func TextOrNull(s string) dump.Value {
+	if s == "" {
+		return dump.Value{}
+	}
+	return Text(s)
+}
