@@ -106,3 +106,19 @@ func TestWrap(t *testing.T) {
 		}
 	}
 }
+
+func TestStop(t *testing.T) {
+	for _, c := range []struct {
+		table int
+		codon string
+		want  bool
+	}{
+		{1, "uga", true}, {1, "TGG", false}, {1, "TA", false}, {2, "TGA", false}, {2, "AGA", true},
+		{27, "TGA", true}, {27, "TAA", false}, {28, "TAG", true}, {31, "TAA", true}, {31, "TGA", false},
+	} {
+		table, _ := Codons(c.table)
+		if table.Stop(c.codon) != c.want {
+			t.Errorf("table %d: Stop(%s) is %t", c.table, c.codon, !c.want)
+		}
+	}
+}

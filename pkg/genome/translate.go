@@ -90,6 +90,18 @@ func (t *CodonTable) Start(codon string) bool {
 	return len(codon) == 3 && strings.Contains(t.starts, codon)
 }
 
+// finalStops holds, by table, the codons that are a stop at the end of a coding sequence and a residue elsewhere.
+var finalStops = map[int]string{27: "TGA", 28: "TAA TAG TGA", 31: "TAA TAG"}
+
+// Stop reports whether codon is a stop codon if it stands last in a coding sequence.
+func (t *CodonTable) Stop(codon string) bool {
+	codon = strings.ReplaceAll(strings.ToUpper(codon), "U", "T")
+	if len(codon) != 3 {
+		return false
+	}
+	return t.Codon(codon[0], codon[1], codon[2]) == '*' || strings.Contains(finalStops[t.ID], codon)
+}
+
 // Translate translates a coding sequence from its first base. It writes '*' for a stop, '-' for a gap, B, Z or J for
 // the IUPAC pairs, and X for other ambiguous codons. Two trailing bases are translated if they determine the amino
 // acid.

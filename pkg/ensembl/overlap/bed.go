@@ -37,7 +37,7 @@ func writeBED(ctx context.Context, w io.Writer, q *query, all []featureGroup) er
 			b = append(b, '\t')
 			b = strconv.AppendInt(b, p.Start-1, 10)
 			b = append(b, '\t')
-			b = strconv.AppendInt(b, p.End, 10)
+			b = strconv.AppendInt(b, p.unrolled(p.End), 10)
 			b = append(b, '\t')
 			b = append(b, f.Label()...)
 			b = append(b, "\t1000\t"...)
@@ -57,4 +57,12 @@ func writeBED(ctx context.Context, w io.Writer, q *query, all []featureGroup) er
 		}
 	}
 	return nil
+}
+
+// unrolled counts a position of the feature past the end of a circular sequence, if it lies after the origin.
+func (p *Place) unrolled(position int64) int64 {
+	if position < p.Start {
+		return position + p.Circle
+	}
+	return position
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"strconv"
 
+	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/track"
 )
 
@@ -19,12 +20,25 @@ func exons(ctx context.Context, q *query) ([]Feature, error) {
 	var out []Feature
 	err := q.structures(ctx, func(t *track.Track, x track.On[*track.Transcript], s *track.Structure) {
 		for i, e := range t.Exons(x, s) {
-			if touches(e.Start, e.End, q.Slice.Start, q.Slice.End) {
+			if q.hasExon(e.Located) {
 				out = append(out, &exon{q.at(e.Located), e.Feature, int64(i + 1), x.Feature})
 			}
 		}
 	})
 	return out, err
+}
+
+// hasExon reports whether an exon overlaps the query's slice. Either may cross the origin of a circular sequence.
+func (q *query) hasExon(at assembly.Located) bool {
+	exon := assembly.Slice{On: q.Slice.On, Start: at.Start, End: at.End}
+	for _, e := range exon.Parts() {
+		for _, s := range q.Slice.Parts() {
+			if touches(e.Start, e.End, s.Start, s.End) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // touches reports whether an exon overlaps a slice. As in the Perl server, an exon that starts at the slice's last base

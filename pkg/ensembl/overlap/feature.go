@@ -29,7 +29,7 @@ type Place struct {
 	Start, End int64 // on the sequence
 	Strand     int   // relative to the requested slice
 	Reading    int   // strand of that slice
-	// Circle is the length of a circular sequence if the feature spans its origin. GFF3 adds it to End.
+	// Circle is the length of a circular sequence if the feature spans its origin. GFF3 and BED add it to End.
 	Circle int64
 }
 

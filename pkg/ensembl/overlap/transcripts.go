@@ -104,13 +104,13 @@ func (t *transcript) Fields(f *Fields) {
 
 // appendColumns appends the BED columns for exons and the CDS, and UCSC's extra columns.
 func (t *transcript) appendColumns(b []byte) []byte {
-	first := t.place.Start - 1
+	first, unrolled := t.place.Start-1, t.place.unrolled
 	from, to := first, first
 	fiveEnd, threeEnd := "none", "none"
 	if len(t.coding) > 0 {
-		from, to = t.coding[0].Start-1, t.coding[0].End
+		from, to = unrolled(t.coding[0].Start)-1, unrolled(t.coding[0].End)
 		for _, c := range t.coding {
-			from, to = min(from, c.Start-1), max(to, c.End)
+			from, to = min(from, unrolled(c.Start)-1), max(to, unrolled(c.End))
 		}
 		fiveEnd, threeEnd = "cmpl", "cmpl"
 		// As in the Perl server, a single incomplete end is always reported as the 5' end.
@@ -124,7 +124,11 @@ func (t *transcript) appendColumns(b []byte) []byte {
 			fiveEnd, threeEnd = threeEnd, fiveEnd
 		}
 	}
+
 	exons := slices.Clone(t.exons)
+	for i, e := range exons {
+		exons[i].Start, exons[i].End = unrolled(e.Start), unrolled(e.End)
+	}
 	slices.SortStableFunc(exons, func(x, y track.On[*track.Exon]) int { return cmp.Compare(x.Start, y.Start) })
 	var lengths, starts, frames []byte
 	// As in the Perl server, the exon's sequence coordinates are compared with the CDS's slice coordinates.

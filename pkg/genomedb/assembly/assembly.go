@@ -17,6 +17,8 @@ type Sequence struct {
 	Name   string
 	Length int64
 	System *CoordSystem
+
+	circular bool
 }
 
 // Assembly is the assembly of one database. It is safe for concurrent use.
@@ -79,6 +81,7 @@ func New(ctx context.Context, db *genomedb.Database) (*Assembly, error) {
 			return nil, fmt.Errorf("assembly of %s: %w", db.Name, err)
 		}
 	}
+	a.index.circular = a.circular
 	systems.readMappings()
 	return a, nil
 }

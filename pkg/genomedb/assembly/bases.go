@@ -20,6 +20,10 @@ type Layout struct {
 // Layout projects a slice onto the sequence level.
 func (a *Assembly) Layout(ctx context.Context, s Slice) (*Layout, error) {
 	s.Strand = 1
+	if s.Wraps() {
+		s.Start, s.End = 1, s.On.Length
+	}
+
 	bottom := a.SequenceLevel()
 	if bottom == nil {
 		return nil, fmt.Errorf("assembly of %s: no coord_system has the attrib sequence_level", a.db.Name)
@@ -37,6 +41,16 @@ func (l *Layout) Bases(ctx context.Context, s Slice) ([]byte, error) {
 	if s.Length() <= 0 {
 		return nil, nil
 	}
+	if s.Wraps() {
+		parts := s.Parts()
+		first, err := l.Bases(ctx, parts[0])
+		if err != nil {
+			return nil, err
+		}
+		second, err := l.Bases(ctx, parts[1])
+		return append(first, second...), err
+	}
+
 	out := bytes.Repeat([]byte{'N'}, int(s.Length()))
 	for _, seg := range l.segments {
 		start := max(l.slice.Start+seg.Start-1, s.Start)

@@ -11,8 +11,9 @@ import (
 
 // sequenceIndex finds sequences by ID or name, and caches them.
 type sequenceIndex struct {
-	db      *genomedb.Database
-	systems *coordSystems
+	db       *genomedb.Database
+	systems  *coordSystems
+	circular map[int64]bool // by seq_region_id
 
 	mu        sync.Mutex // guards the fields below
 	sequences map[int64]*Sequence
@@ -59,6 +60,7 @@ func (ix *sequenceIndex) remember(s *Sequence) *Sequence {
 	if len(ix.sequences) >= maxSequences {
 		clear(ix.sequences)
 	}
+	s.circular = ix.circular[s.ID]
 	ix.sequences[s.ID] = s
 	return s
 }

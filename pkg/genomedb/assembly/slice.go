@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// Slice is a 1-based, closed interval on a sequence. It may extend past the sequence's ends.
+// Slice is a 1-based, closed interval on a sequence. It may extend past the sequence's ends, or cross the
+// origin of a circular sequence (see [Slice.Wraps]).
 type Slice struct {
 	On         *Sequence
 	Start, End int64
@@ -14,7 +15,12 @@ type Slice struct {
 }
 
 // Length returns the number of bases. It is 0 for the point between two bases.
-func (s Slice) Length() int64 { return s.End - s.Start + 1 }
+func (s Slice) Length() int64 {
+	if s.Wraps() {
+		s = s.unrolled()
+	}
+	return s.End - s.Start + 1
+}
 
 // Forward reports whether the slice is on the forward strand.
 func (s Slice) Forward() bool { return s.Strand == 1 }
@@ -25,8 +31,14 @@ func (s Slice) Name() string {
 		strconv.FormatInt(s.Start, 10), strconv.FormatInt(s.End, 10), strconv.Itoa(s.Strand)}, ":")
 }
 
-// Expand extends the 5' and 3' ends. Negative values shrink the slice. If the result is empty, ok is false.
+// Expand extends the 5' and 3' ends. Negative values shrink the slice. If the result is empty, ok is false. It is
+// also false if the ends of a slice that wraps would meet.
 func (s Slice) Expand(five, three float64) (out Slice, ok bool) {
+	if s.Wraps() {
+		out, ok = s.unrolled().Expand(five, three)
+		return out.rolled(), ok && out.Length() < s.On.Length
+	}
+
 	if !s.Forward() {
 		five, three = three, five
 	}
@@ -40,6 +52,11 @@ func (s Slice) Sub(start, end int64) (out Slice, ok bool) {
 	if start < 1 || end < start || end > s.Length() {
 		return Slice{}, false
 	}
+	if s.Wraps() {
+		out, ok = s.unrolled().Sub(start, end)
+		return out.rolled(), ok
+	}
+
 	if s.Forward() {
 		s.Start, s.End = s.Start+start-1, s.Start+end-1
 	} else {
@@ -54,6 +71,16 @@ type Span struct{ Start, End int64 }
 
 // Within converts an interval from sequence coordinates to slice coordinates.
 func (s Slice) Within(start, end int64) Span {
+	if s.Wraps() {
+		switch {
+		case start > end+1: // the interval wraps too
+			end += s.On.Length
+		case end < s.Start: // it lies after the origin
+			start, end = start+s.On.Length, end+s.On.Length
+		}
+		s = s.unrolled()
+	}
+
 	if s.Forward() {
 		return Span{start - s.Start + 1, end - s.Start + 1}
 	}

@@ -18,8 +18,14 @@ type block struct {
 func (t *Transcript) blocks() (out []block) {
 	edits := t.rnaEdits()
 	end, shift := int64(0), int64(0)
+
+	var parts []assembly.Slice
 	for _, x := range t.Exons {
-		at, start := x.At, end+1
+		parts = append(parts, x.At.Parts()...)
+	}
+
+	for _, at := range parts {
+		start := end + 1
 		end += at.Length()
 		// take maps the next n bases of the exon.
 		take := func(n int64) {

@@ -71,19 +71,42 @@ type Translation struct {
 	Attributes  []Attribute
 }
 
-// GenomicStart and GenomicEnd return the translation's lowest and highest genomic position.
+// GenomicStart and GenomicEnd return the translation's lowest and highest genomic position. Across the origin of a
+// circular sequence, the start is greater than the end.
 func (t *Translation) GenomicStart() int64 {
-	if t.First.At.Forward() {
-		return t.First.At.Start + t.Start - 1
-	}
-	return t.Last.At.End - t.End + 1
+	start, _ := t.bounds()
+	return start
 }
 
 func (t *Translation) GenomicEnd() int64 {
-	if t.Last.At.Forward() {
-		return t.Last.At.Start + t.End - 1
+	_, end := t.bounds()
+	return end
+}
+
+func (t *Translation) bounds() (start, end int64) {
+	first, last := t.First.position(t.Start), t.Last.position(t.End)
+
+	switch {
+	case t.First.At.Strand != t.Last.At.Strand:
+		ends := []int64{first, t.First.position(t.First.At.Length()), t.Last.position(1), last}
+		return slices.Min(ends), slices.Max(ends)
+	case t.First.At.Forward():
+		return first, last
 	}
-	return t.First.At.End - t.Start + 1
+	return last, first
+}
+
+// position returns the genomic position of the exon's n-th base.
+func (x *Exon) position(n int64) int64 {
+	base, inside := x.At.Sub(n, n)
+
+	switch {
+	case inside:
+		return base.Start
+	case x.At.Forward():
+		return x.At.Start + n - 1
+	}
+	return x.At.End - n + 1
 }
 
 // Has reports whether an attribute with the code exists.
@@ -106,11 +129,19 @@ func (t *Transcript) Introns() []assembly.Slice {
 	var out []assembly.Slice
 	for i := 1; i < len(t.Exons); i++ {
 		a, b := t.Exons[i-1].At, t.Exons[i].At
-		if !t.At.Forward() {
+		descending := !a.Forward()
+		if a.Strand != b.Strand {
+			descending = a.Start > b.Start
+		}
+		if descending {
 			a, b = b, a
 		}
+
 		intron := t.At
 		intron.Start, intron.End = a.End+1, b.Start-1
+		if intron.Wraps() && intron.Length() > t.At.Length() { // the exons overlap
+			intron.End = a.End
+		}
 		out = append(out, intron)
 	}
 	return out

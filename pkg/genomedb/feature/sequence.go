@@ -35,7 +35,7 @@ func (r *Reader) Sequences(ctx context.Context, within assembly.Slice) (*Sequenc
 		return nil, err
 	}
 	return r.SequencesOf(func(ctx context.Context, at assembly.Slice) ([]byte, error) {
-		if at.On.ID != within.On.ID || at.Start < within.Start || at.End > within.End {
+		if at.On.ID != within.On.ID || at.Wraps() || at.Start < within.Start || at.End > within.End {
 			return r.Assembly.Bases(ctx, at)
 		}
 		return layout.Bases(ctx, at)
@@ -57,16 +57,17 @@ func (s *Sequences) Spliced(ctx context.Context, t *Transcript, softMask bool) (
 		if err != nil {
 			return nil, err
 		}
-		if softMask {
-			maskUTR(t, x, seq)
-		}
 		out = append(out, seq...)
+	}
+
+	if softMask {
+		maskUTR(t, out)
 	}
 	return apply(out, t.rnaEdits()), nil
 }
 
-// maskUTR converts an exon's non-coding bases to lower case.
-func maskUTR(t *Transcript, x *Exon, seq []byte) {
+// maskUTR converts the non-coding bases of the unedited cDNA to lower case.
+func maskUTR(t *Transcript, seq []byte) {
 	if t.Predicted {
 		return
 	}
@@ -74,12 +75,11 @@ func maskUTR(t *Transcript, x *Exon, seq []byte) {
 		copy(seq, bytes.ToLower(seq))
 		return
 	}
-	from, to := t.Translation.GenomicStart(), t.Translation.GenomicEnd()
+
+	p := t.Translation
+	from, to := t.before(p.First)+p.Start, t.before(p.Last)+p.End
 	for i := range seq {
-		at := x.At.Start + int64(i)
-		if !x.At.Forward() {
-			at = x.At.End - int64(i)
-		}
+		at := int64(i + 1)
 		if at < from || at > to {
 			seq[i] = lower(seq[i])
 		}
@@ -139,7 +139,7 @@ func translate(table *genome.CodonTable, mrna []byte) []byte {
 	if len(out) == 0 {
 		return nil
 	}
-	if out[len(out)-1] == '*' {
+	if table.Stop(string(mrna[len(mrna)-3:])) {
 		out = out[:len(out)-1]
 	}
 	if len(out) > 0 && out[0] != 'M' && table.Start(string(mrna[:3])) {
@@ -190,7 +190,7 @@ func (s *Sequences) ProteinLength(ctx context.Context, t *Transcript, p *Transla
 		}
 		codon = append(codon, seq...)
 	}
-	if len(codon) == 3 && string(s.codons(t).Translate(codon)) == "*" {
+	if s.codons(t).Stop(string(codon)) {
 		n--
 	}
 	return n, true, nil

@@ -157,21 +157,25 @@ func (t *Track) Coding(x On[*Transcript], s *Structure) []Part {
 		if len(out) == 0 && e.Feature.ID != l.first {
 			continue
 		}
+
+		exon := assembly.Slice{On: t.Slice.On, Start: e.Start, End: e.End, Strand: e.Strand}
+		if !t.Slice.Forward() {
+			exon.Strand = -e.Strand
+		}
+
 		five, three := int64(0), int64(0) // bases cut off in reading direction
 		if e.Feature.ID == l.first {
-			if l.start < 1 || l.start > e.End-e.Start+1 {
+			if l.start < 1 || l.start > exon.Length() {
 				return nil
 			}
 			five = l.start - 1
 		}
 		if e.Feature.ID == l.last {
-			three = e.End - e.Start + 1 - l.end
+			three = exon.Length() - l.end
 		}
-		if e.Strand == 1 != t.Slice.Forward() {
-			five, three = three, five
-		}
-		out = append(out, Part{assembly.Located{Start: e.Start + five, End: e.End - three, Strand: e.Strand},
-			e.Feature.Phase})
+
+		coding, _ := exon.Expand(float64(-five), float64(-three))
+		out = append(out, Part{assembly.Located{Start: coding.Start, End: coding.End, Strand: e.Strand}, e.Feature.Phase})
 		if e.Feature.ID == l.last {
 			break
 		}
