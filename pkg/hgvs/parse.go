@@ -23,8 +23,8 @@ func errorf(format string, args ...any) error { return &Error{fmt.Sprintf(format
 func Parse(text string) (Name, error) {
 	n := Name{Text: text}
 	reference, rest, ok := strings.Cut(strings.Join(strings.Fields(text), ""), ":")
-	if i := strings.IndexByte(reference, '('); i > 0 {
-		reference = reference[:i]
+	if i := strings.LastIndexByte(reference, '('); i > 0 && strings.HasSuffix(reference, ")") {
+		reference = reference[:i] // drop the gene of NM_004333.6(BRAF), but keep yeast's tP(UGG)A_tRNA whole
 	}
 	if i := strings.Index(rest, "(p."); i > 0 && strings.HasSuffix(rest, ")") {
 		rest = rest[:i] // drop the predicted protein change

@@ -32,6 +32,10 @@ func (q *annotator) describeVariant(ctx context.Context, v *variant, all []*cons
 		a.Severe = terms.Worst().String()
 	}
 	q.extras(v, &q.genome, a)
+
+	if a.Warnings, err = q.warnings(ctx, v, max(q.upstream, q.downstream)); err != nil {
+		return err
+	}
 	a.Known, err = q.knownVariants(ctx, v)
 	return err
 }

@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/genome"
 	"mirrornet/pkg/genomedb/annotation"
+	"mirrornet/pkg/genomedb/annotation/database"
 	"mirrornet/pkg/hgvs"
 )
 
@@ -61,6 +62,10 @@ func (q *query) notation(ctx context.Context, text string) ([]*variant, error) {
 		return []*variant{q.named(text, on.Name, 1, found)}, nil
 	}
 	transcripts, err := q.transcripts.Named(ctx, name.Reference)
+	var omitted *database.Omitted
+	if errors.As(err, &omitted) {
+		return nil, &hgvs.Error{Sentence: omitted.Error()}
+	}
 	if err != nil {
 		return nil, err
 	}

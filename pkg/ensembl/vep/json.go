@@ -108,6 +108,7 @@ func (a *result) appendHead(b []byte) []byte {
 	}
 	f.text(`,"ambiguity":`, a.Ambiguity)
 	f.int(`,"minimised":`, a.Minimised)
+	f.texts(`,"warnings":`, a.Warnings)
 	if len(a.Known) > 0 {
 		f.other(`,"colocated_variants":`, a.Known)
 	}

@@ -147,13 +147,10 @@ func (r *recoder) read(ctx context.Context, e input, found idLookup) error {
 		r.addNamed(e.text, found)
 		return nil
 	case byHGVS:
-		err := r.notations(ctx, []string{e.text})
-		if len(r.all) > 0 && onTranscriptOrProtein.MatchString(e.text) && !accession.MatchString(e.text) {
-			reference, _, _ := strings.Cut(e.text, ":")
-			r.skipped = append(r.skipped, "Possible invalid use of gene or protein identifier '"+reference+
-				"' as HGVS reference; "+e.text+" may resolve to multiple genomic locations")
+		if err := r.notations(ctx, []string{e.text}); err != nil {
+			return err
 		}
-		return err
+		return r.warnOfGeneName(ctx, e.text)
 	case byRegion:
 		// Limit the length, because every notation would repeat the bases.
 		m := region.FindStringSubmatch(e.text)
@@ -165,4 +162,30 @@ func (r *recoder) read(ctx context.Context, e input, found idLookup) error {
 		}
 	}
 	return r.lines(ctx, []string{e.text})
+}
+
+// warnOfGeneName adds a warning if the reference of a resolved HGVS name is not the ID of a transcript or protein.
+func (r *recoder) warnOfGeneName(ctx context.Context, text string) error {
+	if len(r.all) == 0 || !onTranscriptOrProtein.MatchString(text) || accession.MatchString(text) {
+		return nil
+	}
+
+	reference, _, _ := strings.Cut(text, ":")
+	transcripts, err := r.transcripts.Named(ctx, reference)
+	if err != nil {
+		return err
+	}
+
+	is := func(id string, version int) bool {
+		return strings.EqualFold(reference, id) || strings.EqualFold(reference, id+"."+strconv.Itoa(version))
+	}
+	for _, t := range transcripts {
+		if is(t.ID, t.Version) || is(t.ProteinID, t.ProteinVersion) {
+			return nil
+		}
+	}
+
+	r.skipped = append(r.skipped, "Possible invalid use of gene or protein identifier '"+reference+
+		"' as HGVS reference; "+text+" may resolve to multiple genomic locations")
+	return nil
 }

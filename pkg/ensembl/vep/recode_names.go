@@ -150,6 +150,13 @@ func (r *recoder) transcriptNames(ctx context.Context, v *variant, genome *windo
 	if err != nil {
 		return err
 	}
+
+	warnings, err := r.warnings(ctx, v, 0)
+	if err != nil {
+		return err
+	}
+	r.skipped = append(r.skipped, warnings...)
+
 	all := slices.SortedStableFunc(slices.Values(found), func(a, b *annotation.Transcript) int {
 		return cmp.Compare(a.ID, b.ID)
 	})

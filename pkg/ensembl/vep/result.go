@@ -24,6 +24,7 @@ type result struct {
 	VCF         any                 `json:"vcf_string,omitempty"` // a string, or a list for several alleles
 	Ambiguity   string              `json:"ambiguity,omitempty"`
 	Minimised   int                 `json:"minimised,omitempty"`
+	Warnings    []string            `json:"warnings,omitempty"` // nearby transcripts that cannot be modelled
 	Known       []colocated         `json:"colocated_variants,omitempty"`
 	Transcripts []*transcriptResult `json:"transcript_consequences,omitempty"`
 	Regulatory  []*regulatoryResult `json:"regulatory_feature_consequences,omitempty"`

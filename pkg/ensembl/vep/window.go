@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"mirrornet/pkg/genomedb/annotation"
+	"mirrornet/pkg/genomedb/annotation/database"
 )
 
 // window implements [effect.Bases]. It loads pieces of a sequence on demand.
@@ -42,6 +43,12 @@ type neighbours struct {
 	sequence  string
 	low, high int
 	list      []*annotation.Transcript
+	omitted   []*database.Omitted
+}
+
+// covers reports whether n includes an interval. n may be nil.
+func (n *neighbours) covers(sequence string, low, high int) bool {
+	return n != nil && n.sequence == sequence && low >= n.low && high <= n.high
 }
 
 // neighbourBits aligns the intervals of neighbours to multiples of 1<<neighbourBits.
@@ -59,13 +66,17 @@ func (q *annotator) transcriptsOn(ctx context.Context, sequence string, low, hig
 		return q.source.Transcripts(ctx, sequence, low, high)
 	}
 	n := q.recent.transcripts.Load()
-	if n == nil || n.sequence != sequence || low < n.low || high > n.high {
+	if !n.covers(sequence, low, high) {
 		n = &neighbours{sequence: sequence, low: max(low>>neighbourBits<<neighbourBits, 1),
 			high: (high>>neighbourBits + 1) << neighbourBits}
 		list, err := q.source.Transcripts(ctx, sequence, n.low, n.high)
 		if err != nil {
 			return nil, err
 		}
+		if n.omitted, err = q.omitted(ctx, sequence, n.low, n.high); err != nil {
+			return nil, err
+		}
+
 		n.list = slices.Clone(list)
 		slices.SortStableFunc(n.list, func(a, b *annotation.Transcript) int { return strings.Compare(a.ID, b.ID) })
 		q.recent.transcripts.Store(n)

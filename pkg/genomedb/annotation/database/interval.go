@@ -59,6 +59,8 @@ func (p place) compare(q place) int {
 type features[T any] struct {
 	list   []T
 	places []place // parallel to list
+
+	omitted []*Omitted // transcripts that list lacks
 }
 
 func (f *features[T]) add(x T, at place) { f.list, f.places = append(f.list, x), append(f.places, at) }
@@ -70,10 +72,9 @@ func (f *features[T]) Swap(i, j int) {
 	f.places[i], f.places[j] = f.places[j], f.places[i]
 }
 
-// touching returns the features of kind k that overlap start to end. On a cache miss, load returns an interval's
-// features and their size in bytes.
+// touching returns the features of kind k that overlap start to end.
 func touching[T any](ctx context.Context, s *shared, db *genomedb.Database, k kind, sequence string, start, end int,
-	load func(ctx context.Context, at assembly.Slice) (*features[T], int64, error)) ([]T, error) {
+	load loadFunc[T]) ([]T, error) {
 	if db == nil {
 		return nil, nil
 	}
@@ -86,18 +87,11 @@ func touching[T any](ctx context.Context, s *shared, db *genomedb.Database, k ki
 	first := (from - 1) >> bits[k]
 	for n := first; n<<bits[k] < to; n++ {
 		at := interval(on, k, n)
-		part, err := s.parts.Get(ctx, key{db: db, kind: k, sequence: on.ID, number: n},
-			func(ctx context.Context) (any, int64, error) {
-				f, size, err := load(ctx, at)
-				if err == nil {
-					sort.Sort(f)
-				}
-				return f, size, err
-			})
+		f, err := featuresOf(ctx, s, db, k, on, n, load)
 		if err != nil {
 			return nil, err
 		}
-		f := part.(*features[T])
+
 		for i, p := range f.places {
 			// A feature that starts before this interval was found in the previous one.
 			if p.touches(from, to) && (n == first || int64(p.start) >= at.Start) {
@@ -109,6 +103,26 @@ func touching[T any](ctx context.Context, s *shared, db *genomedb.Database, k ki
 		}
 	}
 	return found.list, nil
+}
+
+// loadFunc reads an interval's features. It also returns their size in bytes.
+type loadFunc[T any] = func(ctx context.Context, at assembly.Slice) (*features[T], int64, error)
+
+// featuresOf returns the features of the n-th interval of a sequence. It calls load on a cache miss.
+func featuresOf[T any](ctx context.Context, s *shared, db *genomedb.Database, k kind, on *assembly.Sequence, n int64,
+	load loadFunc[T]) (*features[T], error) {
+	part, err := s.parts.Get(ctx, key{db: db, kind: k, sequence: on.ID, number: n},
+		func(ctx context.Context) (any, int64, error) {
+			f, size, err := load(ctx, interval(on, k, n))
+			if err == nil {
+				sort.Sort(f)
+			}
+			return f, size, err
+		})
+	if err != nil {
+		return nil, err
+	}
+	return part.(*features[T]), nil
 }
 
 // interval returns the n-th interval of a sequence, counting from 0.

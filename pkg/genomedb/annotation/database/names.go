@@ -68,12 +68,27 @@ func (s *shared) named(ctx context.Context, db *genomedb.Database, name string) 
 			list = append(list, annotation.Placed{Sequence: n.sequence, Key: len(list), Transcript: t})
 		}
 	}
+	if len(list) == 0 && err == nil {
+		return nil, s.whyMissing(ctx, db, n)
+	}
+
 	if len(list) > 1 {
 		slices.SortStableFunc(list, func(a, b annotation.Placed) int {
 			return slices.Compare(rank(a.Transcript), rank(b.Transcript))
 		})
 	}
 	return list, err
+}
+
+// whyMissing returns an [*Omitted] if one of the transcripts cannot be modelled.
+func (s *shared) whyMissing(ctx context.Context, db *genomedb.Database, n placed) error {
+	omitted, err := s.omitted(ctx, db, transcripts, n.sequence, int(n.start), int(n.end))
+	for _, o := range omitted {
+		if slices.Contains(n.ids, o.ID) {
+			return o
+		}
+	}
+	return err
 }
 
 var (
@@ -172,10 +187,12 @@ func placeAll(all ...*feature.Transcript) (n placed) {
 		if t == nil || n.sequence != "" && n.sequence != t.At.On.Name {
 			continue
 		}
+
+		at := t.At.Parts()[0] // one side of the origin is enough to find it
 		if n.sequence == "" {
-			n.sequence, n.start, n.end = t.At.On.Name, t.At.Start, t.At.End
+			n.sequence, n.start, n.end = at.On.Name, at.Start, at.End
 		}
-		n.start, n.end = min(n.start, t.At.Start), max(n.end, t.At.End)
+		n.start, n.end = min(n.start, at.Start), max(n.end, at.End)
 		n.ids = append(n.ids, t.StableID, t.Name) // some RefSeq transcripts use their display name as ID
 	}
 	return n

@@ -3,6 +3,7 @@ package database
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -46,13 +47,16 @@ func oneByName(list []*annotation.Transcript) []*annotation.Transcript {
 
 func (s *shared) transcripts(ctx context.Context, db *genomedb.Database, k kind, sequence string, start,
 	end int) ([]*annotation.Transcript, error) {
-	return touching(ctx, s, db, k, sequence, start, end,
-		func(ctx context.Context, at assembly.Slice) (*features[*annotation.Transcript], int64, error) {
-			if k == merged {
-				return s.marked(ctx, db, at)
-			}
-			return s.loadTranscripts(ctx, db, at)
-		})
+	return touching(ctx, s, db, k, sequence, start, end, s.transcriptLoader(db, k))
+}
+
+func (s *shared) transcriptLoader(db *genomedb.Database, k kind) loadFunc[*annotation.Transcript] {
+	return func(ctx context.Context, at assembly.Slice) (*features[*annotation.Transcript], int64, error) {
+		if k == merged {
+			return s.marked(ctx, db, at)
+		}
+		return s.loadTranscripts(ctx, db, at)
+	}
 }
 
 // marked loads transcripts and sets their Collection.
@@ -87,6 +91,7 @@ type loader struct {
 	// found holds the transcripts by primary key.
 	found        map[int64]*annotation.Transcript
 	translations map[int64]*annotation.Transcript
+	unmodelled   []*Omitted
 }
 
 // text interns a string.
@@ -139,6 +144,8 @@ func (s *shared) loadTranscripts(ctx context.Context, db *genomedb.Database,
 			return nil, 0, err
 		}
 	}
+
+	f.omitted = l.unmodelled
 	return f, l.size(), nil
 }
 
@@ -174,14 +181,19 @@ func (l *loader) transcript(ctx context.Context, g *gene, t *feature.Transcript)
 	for _, a := range t.Attributes {
 		out.Attributes = append(out.Attributes, annotation.Attribute{Code: l.text(a.Code), Value: l.text(a.Value)})
 	}
+
+	reason := obstacle(g, t)
+	if reason != "" {
+		l.omit(g, t, reason)
+		return nil, nil
+	}
+
 	e, err := l.prepare(ctx, g, t)
 	if err != nil {
 		return nil, err
 	}
 	if out.Prepared, err = effect.Prepare(e); err != nil {
-		if l.skipped != nil {
-			l.skipped(fmt.Errorf("%s: %w", l.DB.Name, err))
-		}
+		l.omit(g, t, cmp.Or(errors.Unwrap(err), err).Error())
 		return nil, nil
 	}
 	if e.Protein != "" && l.known != nil {
@@ -197,10 +209,7 @@ func (l *loader) prepare(ctx context.Context, g *gene, t *feature.Transcript) (*
 		GeneticCode: l.assembly.CodonTable(t.At.On),
 	}
 	for _, x := range t.Exons {
-		at, ok := g.place.CarryPart(x.At.Start, x.At.End, x.At.Strand)
-		if !ok || x.At.On != t.At.On { // trans-spliced
-			return out, nil
-		}
+		at, _ := g.place.CarryPart(x.At.Start, x.At.End, x.At.Strand) // checked by obstacle
 		out.Exons = append(out.Exons, effect.Range{Start: int(at.Start), End: int(at.End)})
 		out.Strand = at.Strand
 	}
