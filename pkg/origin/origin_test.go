@@ -20,7 +20,8 @@ import (
 )
 
 func TestResponses(t *testing.T) {
-	h := newHandler(t, func(c *Config) { c.Timeout = time.Millisecond })
+	patient := newHandler(t, func(*Config) {})
+	impatient := newHandler(t, func(c *Config) { c.Timeout = time.Millisecond })
 	const text = "; charset=UTF-8"
 	for _, tc := range []struct {
 		name, method, target, body string
@@ -89,6 +90,11 @@ func TestResponses(t *testing.T) {
 		{"index for programs", "GET", "/", "", nil, 200, apispec.JSON, `"release":"115"`},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
+			h := patient
+			if tc.target == "/slow" {
+				h = impatient
+			}
+
 			w := request(h, tc.method, tc.target, tc.body, tc.fields...)
 			got := []any{w.Code, w.Header().Get("Content-Type")}
 			if diff := cmp.Diff([]any{tc.status, tc.contentType}, got); diff != "" {
