@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"time"
 
@@ -56,8 +57,9 @@ func openUpstream(
 		tick := time.NewTicker(releaseEvery)
 		defer tick.Stop()
 		for {
-			if release, data := upstreamRelease(ctx, transport, base); release != "" {
-				if err := h.SetSource(release, data); err != nil {
+			release, data, others := upstreamRelease(ctx, transport, base)
+			if release != "" {
+				if err := h.SetReleases(release, data, others); err != nil {
 					return err
 				}
 			}
@@ -72,24 +74,36 @@ func openUpstream(
 }
 
 // upstreamRelease returns the upstream server's release and its Ensembl-Data header, which marks sample data. If the
-// request fails, release is empty.
-func upstreamRelease(ctx context.Context, t *upstream.Transport, base *url.URL) (release, data string) {
+// request fails, release is empty. others lists the further releases that its responses may name.
+func upstreamRelease(ctx context.Context, t *upstream.Transport, base *url.URL) (release, data string, others []string) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, base.Scheme+"://"+base.Host+"/info/data", nil)
 	if err != nil {
-		return "", ""
+		return "", "", nil
 	}
 	req.Header.Set("Accept", apispec.JSON)
 	resp, err := t.RoundTrip(req)
 	if err != nil {
-		return "", ""
+		return "", "", nil
 	}
 	defer resp.Body.Close()
 	var body struct{ Releases []int }
 	if resp.StatusCode != http.StatusOK || json.NewDecoder(io.LimitReader(resp.Body, 1<<20)).Decode(&body) != nil ||
 		len(body.Releases) == 0 {
-		return "", ""
+		return "", "", nil
 	}
-	return strconv.Itoa(body.Releases[len(body.Releases)-1]), resp.Header.Get(apispec.DataField)
+
+	release, data = resp.Header.Get(apispec.ReleaseField), resp.Header.Get(apispec.DataField)
+	if release == "" { // Ensembl's own server
+		return strconv.Itoa(body.Releases[len(body.Releases)-1]), data, nil
+	}
+
+	others = []string{apispec.NoRelease} // /info/data may omit it
+	for _, number := range body.Releases {
+		if number > 0 {
+			others = append(others, strconv.Itoa(number))
+		}
+	}
+	return release, data, slices.DeleteFunc(others, func(other string) bool { return other == release })
 }

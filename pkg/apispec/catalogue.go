@@ -58,13 +58,21 @@ const (
 type Catalogue struct {
 	Title   string `json:"title"`
 	Version string `json:"version"` // API version, as in /info/rest
-	Release string `json:"release"` // data release
-	// Data is [SampleData] for invented data and "" for Ensembl's. Every response repeats it in the [DataField] header.
+	Release string `json:"release"` // main data release
+	// Data is [SampleData] for invented data and "" for Ensembl's. Responses with such data repeat it in [DataField].
 	Data      string     `json:"data,omitempty"`
 	Endpoints []Endpoint `json:"endpoints"`
 	// Fingerprints change with the data, also within a release. They are not part of cache keys.
 	Fingerprints Fingerprints `json:"fingerprints,omitempty"`
+	// OtherReleases lists the releases of species that differ from Release. They are not part of cache keys.
+	OtherReleases []string `json:"other_releases,omitempty"`
 }
+
+// ReleaseField is the response header that names [Catalogue.Release] or one of [Catalogue.OtherReleases].
+const ReleaseField = "Ensembl-Release"
+
+// NoRelease is the release of a genome that has no release number.
+const NoRelease = "none"
 
 // DataField is the response header that repeats [Catalogue.Data].
 const DataField = "Ensembl-Data"

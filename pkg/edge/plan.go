@@ -58,6 +58,7 @@ func (pl *planner) plan(r *http.Request, x *exchange) *plan {
 		pl.keyByURL(p, r)
 	} else if current := pl.catalogue.Current(); current != nil {
 		p.Release = current.Index.Catalogue().Release
+		p.OtherReleases = current.Index.Catalogue().OtherReleases
 		p.Fingerprints = current.Index.Catalogue().Fingerprints
 		pl.keyByCatalogue(p, r, current)
 	}

@@ -22,8 +22,16 @@ import (
 	"mirrornet/pkg/genomedb/vcf"
 )
 
-// Version is the REST API version that the modules implement. /info/rest reports it.
+// Version is the REST API version that the modules implement for data up to release 115.
 const Version = "15.11"
+
+// VersionFor returns the REST API version for a result of [genomedb.Database.SoftwareRelease].
+func VersionFor(softwareRelease int) string {
+	if softwareRelease >= 116 {
+		return "15.12"
+	}
+	return Version
+}
 
 // Module is a set of endpoints that belong together.
 type Module struct {

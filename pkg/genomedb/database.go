@@ -22,6 +22,9 @@ type Database struct {
 	meta       map[string][]string
 	content    string // fingerprint of the rows; empty on a database server
 	assembly   string // version of the default coordinate system; core databases only
+	release    int    // the number under ReleaseKey, or 0
+	position   int    // in the order of first loads; 0 if unknown
+	dumpFiles  string // a JSON list of SourceFile; empty if unknown
 }
 
 // Query runs a query. Table names are written in braces, as in {gene}. Values are int64, float64, string, []byte (BLOB

@@ -20,7 +20,8 @@ func (d *Database) Fingerprint() string {
 }
 
 // Fingerprints returns a fingerprint of all databases, and one for each species by production name. That of a species
-// covers its databases, its names and the multi-species databases.
+// covers its databases, its names and the multi-species databases. For a genome from annotation files, it also covers
+// which species precede it in the search order, because they may take its IDs.
 func (r *Registry) Fingerprints() (all string, species map[string]string) {
 	var every, shared []string
 	parts := map[string][]string{}
@@ -36,6 +37,16 @@ func (r *Registry) Fingerprints() (all string, species map[string]string) {
 			shared = append(shared, value)
 		}
 	}
+
+	earlier := ""
+	for _, s := range r.searchOrder {
+		if s.Core().FromAnnotation() {
+			parts[s.Name] = append(parts[s.Name], earlier)
+			every = append(every, earlier)
+		}
+		earlier = fingerprint.Of(earlier, s.Name)
+	}
+
 	species = map[string]string{}
 	for name, own := range parts {
 		slices.Sort(own)
@@ -43,6 +54,9 @@ func (r *Registry) Fingerprints() (all string, species map[string]string) {
 	}
 	return fingerprint.Of(every...), species
 }
+
+// FingerprintsCoverRows reports whether a change of a row changes the fingerprints. On a database server it does not.
+func (r *Registry) FingerprintsCoverRows() bool { return r.mainDatabase().content != "" }
 
 // identify sets the content fingerprint of each database.
 func (f *file) identify(ctx context.Context, list []*Database, logger *slog.Logger) error {

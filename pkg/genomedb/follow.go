@@ -121,7 +121,7 @@ func (f *Follower) check(ctx context.Context, forced bool) {
 	}
 	if err != nil && ctx.Err() == nil {
 		f.logger.Error("the new release is not used, the previous one is still served; replace the file, or send SIGHUP "+
-			"to retry", "release", f.current.Release(), "err", err)
+			"to retry", "release", f.current.ReleaseName(), "err", err)
 	}
 }
 
@@ -131,14 +131,14 @@ func (f *Follower) open(ctx context.Context) error {
 		return err
 	}
 	if f.SQLite == "" && next.sameAs(f.current) {
-		f.logger.Info("the server has no other release", "release", f.current.Release())
+		f.logger.Info("the server has no other release", "release", f.current.ReleaseName())
 		return next.Close()
 	}
 	unused, err := f.Switch(ctx, next)
 	if err != nil {
 		return errors.Join(err, next.Close())
 	}
-	f.logger.Info("switched to a new release", "release", next.Release(), "former", f.current.Release(), "species",
+	f.logger.Info("switched to a new release", "release", next.ReleaseName(), "former", f.current.ReleaseName(), "species",
 		len(next.species), "databases", len(next.databases))
 	old := f.current
 	f.current = next

@@ -22,6 +22,9 @@ func (d *Database) readMeta(ctx context.Context) error {
 			d.meta[k] = append(d.meta[k], v)
 			return err
 		})
+	if err == nil {
+		err = d.readRelease()
+	}
 	if err != nil || d.Kind != "core" || d.Owner == ancestral {
 		return err
 	}

@@ -29,14 +29,16 @@ type Config struct {
 	Logger *slog.Logger
 }
 
-// Registry holds the species and databases of one release. It is immutable and
+// Registry holds the species and databases of one file or server. It is immutable and
 // safe for concurrent use until Close.
 type Registry struct {
 	engine    engine
 	species   []*Species
 	byName    map[string]*Species
 	databases []*Database
-	release   int
+
+	searchOrder []*Species
+	main        *Database // has the main release; nil without databases
 }
 
 // Open opens the databases. The caller closes the Registry.
@@ -83,9 +85,6 @@ func (r *Registry) Resolve(alias string) (*Species, bool) {
 	s, ok := r.byName[fold(alias)]
 	return s, ok
 }
-
-// Release returns the Ensembl release, which is the highest schema_version of all databases.
-func (r *Registry) Release() int { return r.release }
 
 // DataKey is the meta key that marks a database whose content is not
 // Ensembl's. The sample genome has it with the value "sample".
@@ -165,11 +164,11 @@ func (r *Registry) read(ctx context.Context, logger *slog.Logger) error {
 			return fmt.Errorf("%s and %s are both the %s database of %s: load them again", other.Name, d.Name, d.Kind, d.Owner)
 		}
 		r.databases = append(r.databases, d)
-		r.release = max(r.release, d.SchemaVersion)
 	}
 	if err := r.readSpecies(ctx, logger); err != nil {
 		return err
 	}
-	logger.Debug("genome databases open", "species", len(r.species), "databases", len(r.databases), "release", r.release)
+	logger.Debug("genome databases open", "species", len(r.species), "databases", len(r.databases),
+		"release", r.ReleaseName())
 	return nil
 }

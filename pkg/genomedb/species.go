@@ -23,7 +23,7 @@ type Species struct {
 	StrainCollection string
 	Division         string   // EnsemblVertebrates
 	URL              string   // the species' name in URLs: Homo_sapiens
-	Release          int      // schema version of the core database
+	Release          int      // release of the core database; 0 if it has no number
 	Aliases          []string // lower case, sorted, without Name
 	Groups           []string // kinds of database present, core first
 
@@ -35,6 +35,9 @@ func (s *Species) Database(kind string) (*Database, bool) {
 	d, ok := s.databases[strings.ToLower(kind)]
 	return d, ok
 }
+
+// Core returns the species' core database.
+func (s *Species) Core() *Database { return s.databases["core"] }
 
 // fold normalizes a name for comparison.
 func fold(name string) string { return strings.ToLower(name) }
@@ -80,6 +83,7 @@ func (r *Registry) readSpecies(ctx context.Context, logger *slog.Logger) error {
 		slices.Sort(s.Aliases)
 		s.Aliases = slices.Compact(s.Aliases)
 	}
+	r.rankSpecies()
 	r.indexNames(logger)
 	return nil
 }
@@ -99,7 +103,7 @@ func newSpecies(core *Database) *Species {
 		StrainCollection: core.MetaFirst("species.strain_collection"),
 		Division:         cmp.Or(core.MetaFirst("species.division"), "EnsemblVertebrates"),
 		URL:              core.MetaFirst("species.url"),
-		Release:          core.SchemaVersion,
+		Release:          core.Release(),
 		databases:        map[string]*Database{},
 	}
 	for _, a := range core.Meta("species.alias") {
@@ -139,7 +143,7 @@ func (r *Registry) comparaAliases(ctx context.Context) error {
 }
 
 // indexNames builds byName. In a conflict, production names win over aliases, and aliases win over other names. Among
-// equals, the first species by name wins.
+// equals, the first species by name wins. A genome from annotation files gets only the aliases that are left.
 func (r *Registry) indexNames(logger *slog.Logger) {
 	by := map[string]*Species{}
 	for _, s := range r.species {
@@ -158,10 +162,16 @@ func (r *Registry) indexNames(logger *slog.Logger) {
 			}
 		}
 	}
-	for _, s := range r.species {
-		add(s, s.Aliases...)
+
+	for _, s := range r.searchOrder {
+		if !s.Core().FromAnnotation() {
+			add(s, s.Aliases...)
+		}
 	}
-	for _, s := range r.species {
+	for _, s := range r.searchOrder {
+		if s.Core().FromAnnotation() {
+			add(s, s.Aliases...)
+		}
 		add(s, s.ScientificName, s.TaxonID)
 	}
 	r.byName = by

@@ -16,6 +16,8 @@ import (
 	"time"
 
 	_ "modernc.org/sqlite" // the driver "sqlite"
+
+	"mirrornet/pkg/genomedb/internal/loadlog"
 )
 
 // file is the engine for an SQLite file.
@@ -134,6 +136,12 @@ func (f *file) list(ctx context.Context, logger *slog.Logger) ([]*Database, erro
 		tables := all[e.Name]
 		d.schema.tables.Store(&tables)
 		list = append(list, d)
+	}
+
+	if all[loadlog.Prefix][loadlog.Table] != nil {
+		if err := f.readLoads(ctx, list); err != nil {
+			return nil, err
+		}
 	}
 	return list, f.identify(ctx, list, logger)
 }

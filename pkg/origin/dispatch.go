@@ -114,6 +114,11 @@ func (d *dispatcher) execute(
 	}
 	m.Elements = nil // it would keep the data in memory while the body is sent
 
+	if req.Format == apispec.HTML { // only a page of the sample shows its banner
+		req.Data = s.label(req, m.Tags).data
+		call.Request.Data = req.Data
+	}
+
 	if req.Unsupported && req.Endpoint.Refuse415 { // as in the Perl server, other errors of a GET come first
 		return m, errUnsupported
 	}
@@ -202,5 +207,5 @@ func (d *dispatcher) fail(w http.ResponseWriter, r *http.Request, s *state, req 
 		writeBatchError(w, r, s, req, e)
 		return
 	}
-	writeError(w, r, s, format, e)
+	writeLabelledError(w, r, s, s.label(req, nil), format, e)
 }

@@ -78,7 +78,7 @@ func (d *dispatcher) serveLines(
 		in.Close()
 		q.running.Wait()
 	}()
-	out := &lineWriter{w: w, r: r, s: s, m: m, in: in, c: c}
+	out := &lineWriter{label: s.label(call.Request, nil), w: w, r: r, s: s, m: m, in: in, c: c}
 	return out.copy(q)
 }
 
@@ -137,6 +137,7 @@ type lineWriter struct {
 	w     http.ResponseWriter
 	r     *http.Request
 	s     *state
+	label label
 	m     *result
 	in    *spool.Spool
 	c     *http.ResponseController
@@ -194,6 +195,7 @@ func (l *lineWriter) begin() {
 	l.m.begun = true
 	head := l.w.Header()
 	setCommonHeaders(l.w, l.s)
+	l.label.set(head)
 	head.Set("Cache-Control", "no-store")
 	head.Set("Vary", "Accept, Content-Type")
 	head.Set("Content-Type", apispec.NDJSON)

@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"runtime"
 	"slices"
-	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -40,7 +39,7 @@ type Config struct {
 	Ready func(context.Context) error
 
 	Title   string // default "Ensembl REST API"
-	Version string // API version; default ensembl.Version
+	Version string // API version; the default suits the release of Genome
 	// Release is the data release. The default is that of Genome. See [Handler.SetRelease].
 	Release string
 	Limits  ensembl.Limits
@@ -97,7 +96,7 @@ func (cfg *Config) setDefaults() {
 	}
 	cfg.Limits = cfg.Limits.WithDefaults()
 	if cfg.Release == "" && cfg.Genome != nil {
-		cfg.Release = strconv.Itoa(cfg.Genome.Release())
+		cfg.Release = cfg.Genome.ReleaseName()
 	}
 }
 
@@ -134,7 +133,7 @@ func New(cfg Config) (*Handler, error) {
 		return nil, err
 	}
 	h.counts.init(c.Endpoints)
-	s, err := h.buildState(context.Background(), cfg.Release, "", cfg.Genome)
+	s, err := h.buildState(context.Background(), cfg.Release, "", nil, cfg.Genome)
 	if err != nil {
 		return nil, err
 	}

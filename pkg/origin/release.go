@@ -5,9 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"strconv"
+	"slices"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 )
 
@@ -19,7 +20,7 @@ import (
 func (h *Handler) Switch(ctx context.Context, genome *genomedb.Registry) (unused <-chan struct{}, err error) {
 	h.switching.Lock()
 	defer h.switching.Unlock()
-	s, err := h.buildState(ctx, strconv.Itoa(genome.Release()), "", genome)
+	s, err := h.buildState(ctx, genome.ReleaseName(), "", nil, genome)
 	if err != nil {
 		return nil, err
 	}
@@ -43,34 +44,44 @@ func (h *Handler) SetRelease(release string) error { return h.SetSource(release,
 
 // SetSource is like SetRelease, for an upstream that may serve the sample genome. data is the value of the upstream's
 // [apispec.DataField] header.
-func (h *Handler) SetSource(release, data string) error {
+func (h *Handler) SetSource(release, data string) error { return h.SetReleases(release, data, nil) }
+
+// SetReleases is like SetSource, for an upstream whose species may have other releases than the main one.
+func (h *Handler) SetReleases(release, data string, others []string) error {
 	h.switching.Lock()
 	defer h.switching.Unlock()
 	old := h.state.Load()
 	if old.genome != nil {
-		data = old.catalogue.Data
+		data, others = old.catalogue.Data, old.catalogue.OtherReleases
 	}
-	if old.catalogue.Release == release && old.catalogue.Data == data {
+	if old.catalogue.Release == release && old.catalogue.Data == data && slices.Equal(old.catalogue.OtherReleases, others) {
 		return nil
 	}
-	s, err := h.buildState(context.Background(), release, data, old.genome)
+	s, err := h.buildState(context.Background(), release, data, others, old.genome)
 	if err == nil {
 		h.publish(s)
 	}
 	return err
 }
 
-func (h *Handler) buildState(ctx context.Context, release, data string, genome *genomedb.Registry) (*state, error) {
+func (h *Handler) buildState(
+	ctx context.Context, release, data string, others []string, genome *genomedb.Registry,
+) (*state, error) {
 	cfg := h.cfg
 	cfg.Release = release
+	if cfg.Version == "" && genome != nil {
+		cfg.Version = ensembl.VersionFor(genome.SoftwareRelease())
+	}
+
 	c, err := Catalogue(cfg)
 	if err != nil {
 		return nil, err
 	}
-	c.Data = data
+	c.Data, c.OtherReleases = data, others
 	all := c
 	if genome != nil {
 		c.Data = genome.Data()
+		c.OtherReleases = otherReleases(c, genome)
 		whole, scopes := genome.Fingerprints()
 		scopes[apispec.AllData] = whole
 		c.Fingerprints = scopes

@@ -24,6 +24,7 @@ import (
 func writeBatchError(w http.ResponseWriter, r *http.Request, s *state, req apispec.Request, e *ensembl.Error) {
 	body, _ := render.Body(req, ensembl.Answer{Value: render.ErrorBody{Error: e.Message}}) // encoding a string cannot fail
 	setCommonHeaders(w, s)
+	s.label(req, nil).set(w.Header())
 	w.Header().Set("Vary", "Accept, Content-Type")
 	w.Header().Set("Content-Type", render.ContentType(req.Format))
 	write(w, r, e.Status, body)
@@ -43,6 +44,7 @@ func setSuccessHeaders(w http.ResponseWriter, s *state, req apispec.Request, a e
 	setCommonHeaders(w, s)
 	head.Set("Cache-Control", req.Endpoint.Freshness.CacheControl(http.StatusOK))
 	head.Set("ETag", tag)
+	s.label(req, a.Tags).set(head)
 	s.setFingerprint(head, s.scope(req, a.Tags))
 	head.Set("Vary", "Accept, Content-Type")
 	if tags := cacheTags(s, req, a.Tags); tags != "" {
@@ -56,13 +58,19 @@ func setSuccessHeaders(w http.ResponseWriter, s *state, req apispec.Request, a e
 
 // writeError writes an error response in the given format.
 func writeError(w http.ResponseWriter, r *http.Request, s *state, format string, e *ensembl.Error) {
+	writeLabelledError(w, r, s, s.mainLabel(), format, e)
+}
+
+// writeLabelledError is writeError for a request that may name a species.
+func writeLabelledError(w http.ResponseWriter, r *http.Request, s *state, l label, format string, e *ensembl.Error) {
 	head := w.Header()
 	setCommonHeaders(w, s)
+	l.set(head)
 	head.Set("Vary", "Accept, Content-Type")
 	if head.Get("Cache-Control") == "" {
 		head.Set("Cache-Control", "no-store")
 	}
-	body, format := render.Error(format, s.catalogue.Data, e)
+	body, format := render.Error(format, l.data, e)
 	if format == apispec.HTML {
 		head.Set("Content-Security-Policy", render.PagePolicy)
 	}
@@ -80,10 +88,7 @@ func setCommonHeaders(w http.ResponseWriter, s *state) {
 	head.Set("Access-Control-Allow-Origin", "*")
 	head.Set("Access-Control-Expose-Headers", exposedHeaders)
 	head.Set("X-Content-Type-Options", "nosniff")
-	if s.catalogue.Release != "" {
-		head.Set("Ensembl-Release", s.catalogue.Release)
-	}
-	s.markData(head)
+	s.mainLabel().set(head)
 	s.setFingerprint(head, apispec.AllData)
 }
 
@@ -122,8 +127,11 @@ func etagMatches(lines []string, tag string) bool {
 // refers to an absent parameter.
 func cacheTags(s *state, req apispec.Request, more []string) string {
 	tags := slices.Clone(more)
-	if s.catalogue.Release != "" {
-		tags = append(tags, "release:"+s.catalogue.Release)
+	for _, l := range s.labels(req, more) {
+		tag := "release:" + l.release
+		if l.release != "" && !slices.Contains(tags, tag) {
+			tags = append(tags, tag)
+		}
 	}
 	for _, t := range req.Endpoint.Tags {
 		if t, ok := expandTag(req, t); ok && !slices.Contains(tags, t) {

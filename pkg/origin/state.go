@@ -44,11 +44,7 @@ func newState(c, all *apispec.Catalogue, modules []ensembl.Module, genome *genom
 
 // markData sets the header that marks sample data, or removes it for real data.
 func (s *state) markData(h http.Header) {
-	if s.catalogue.Data == "" {
-		h.Del(apispec.DataField)
-		return
-	}
-	h.Set(apispec.DataField, s.catalogue.Data)
+	label{data: s.catalogue.Data}.set(h)
 }
 
 // use returns the current state. The caller must call leave on it.

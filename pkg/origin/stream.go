@@ -148,12 +148,18 @@ func (d *delivery) end() error {
 	return nil
 }
 
-// tag returns a weak ETag for a streamed response: a hash of the data's edition, the build and the request.
+// tag returns a weak ETag for a streamed response: a hash of the data's fingerprint, the build and the request.
 func (d *delivery) tag() string {
 	sum := sha256.New()
 	req := d.call.Request
 	body, _ := json.Marshal(d.call.Body) // the body was parsed from JSON
-	for _, part := range []string{d.s.hash, d.s.genome.Edition(), build(), d.cfg.GFF3Source, req.Endpoint.ID,
+
+	data := d.s.catalogue.Fingerprints[d.s.scope(req, d.m.Tags)]
+	if !d.s.genome.FingerprintsCoverRows() {
+		data += d.s.genome.Edition()
+	}
+
+	for _, part := range []string{d.s.index.Hash(req.Endpoint), data, build(), d.cfg.GFF3Source, req.Endpoint.ID,
 		req.Format, req.Callback, req.Target(), string(body)} {
 		sum.Write([]byte(part))
 		sum.Write([]byte{0})

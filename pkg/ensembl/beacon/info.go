@@ -81,7 +81,7 @@ func describe(_ context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	beacon := identityOf(assembly)
 	return ensembl.Answer{Value: beaconInfo{
 		beaconInfoMeta{newMeta(assembly, "info"), "Human variant data from the Ensembl database",
-			core.MetaFirst("schema_version"), beacon.website},
+			core.ReleaseName(), beacon.website},
 		beaconService{beacon.id, "EBI - Ensembl " + assembly, apiVersion, "prod", beacon.api, organization},
 	}}, nil
 }

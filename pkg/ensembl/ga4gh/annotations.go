@@ -138,7 +138,7 @@ func (s *annotationSearch) add(ctx context.Context, sites []*variation.Site) err
 }
 
 func (s *annotationSearch) annotation(v *variation.Site, effects []gaTranscriptEffect) gaAnnotation {
-	a := gaAnnotation{VariantID: s.core.DB.MetaFirst("schema_version") + ":" + v.Name, SetID: releaseID(s.core.DB),
+	a := gaAnnotation{VariantID: s.core.DB.ReleaseName() + ":" + v.Name, SetID: releaseID(s.core.DB),
 		Created: orNull(s.variants.DB.MetaFirst("tv.timestamp")), Effects: effects, Info: map[string]any{}}
 	if v.MinorAllele != nil {
 		a.Info["1KG_minor_allele"], a.Info["1KG_minor_allele_frequency"] = v.MinorAllele, v.Frequency

@@ -10,7 +10,7 @@ import (
 
 // releaseID returns the ID of the databases' feature set, variant set and annotation set, like Ensembl.115.GRCh38.
 func releaseID(core *genomedb.Database) string {
-	return databaseID + "." + core.MetaFirst("schema_version") + "." + core.MetaFirst("assembly.default")
+	return databaseID + "." + core.ReleaseName() + "." + core.MetaFirst("assembly.default")
 }
 
 func namesRelease(core *genomedb.Database, id string) bool {

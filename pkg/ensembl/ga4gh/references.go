@@ -78,7 +78,7 @@ type gaReferencePage struct {
 }
 
 func newReference(core *genomedb.Database, assembly string, s *refset.Sequence) gaReference {
-	release := core.MetaFirst("schema_version")
+	release := fmt.Sprint(core.SoftwareRelease())
 	if strings.Contains(assembly, "GRCh37") { // release 75 was the last one on this assembly
 		release, assembly = "75", strings.Replace(assembly, ".p13", "", 1)+".75"
 	}

@@ -2,6 +2,7 @@ package info
 
 import (
 	"context"
+	"slices"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
@@ -23,7 +24,9 @@ func assembly() []ensembl.Endpoint {
 			"Get a species' assembly with its top-level sequences and karyotype", assemblyInfo, whole{},
 			func(e *apispec.Endpoint) {
 				e.Formats = assemblyFormats
-				e.Params = options
+				e.Params = append(slices.Clone(options), apispec.Param{Name: "sources", In: apispec.InQuery,
+					Type: apispec.Boolean, Default: "0",
+					Description: "Include the files from which the species was loaded, with their checksums"})
 				ofSpecies(e)
 				e.Examples = append(example("/info/assembly/homo_sapiens", "/info/assembly/homo_sapiens?bands=1"),
 					apispec.Example{Target: "/info/assembly/human", ContentType: apispec.XML})
@@ -81,6 +84,8 @@ type whole struct {
 	GoldenPath     any        `json:"golden_path"` // a number, or null
 	Karyotype      []string   `json:"karyotype"`
 	TopLevel       []topLevel `json:"top_level_region"`
+
+	Sources []genomedb.SourceFile `json:"sources,omitzero"`
 }
 
 func assemblyInfo(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
@@ -116,13 +121,36 @@ func assemblyInfo(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if length != "" {
 		goldenPath = numberOrText(length)
 	}
+
+	var sources []genomedb.SourceFile
+	if c.Query.Bool("sources") {
+		if sources, err = sourceFiles(s); err != nil {
+			return ensembl.Answer{}, err
+		}
+	}
+
 	meta := func(key string) *string { return orNil(core.MetaFirst(key)) }
 	return tagged(s, whole{
 		Name: meta("assembly.name"), Date: meta("assembly.date"), Accession: meta("assembly.accession"),
 		Started: meta("genebuild.start_date"), Method: meta("genebuild.method"),
 		InitialRelease: meta("genebuild.initial_release_date"), LastUpdate: meta("genebuild.last_geneset_update"),
 		Default: orNil(s.Assembly), Versions: versions, GoldenPath: goldenPath, Karyotype: names, TopLevel: top,
+		Sources: sources,
 	}), nil
+}
+
+// sourceFiles lists the files behind all databases of a species.
+func sourceFiles(s *genomedb.Species) ([]genomedb.SourceFile, error) {
+	all := []genomedb.SourceFile{}
+	for _, kind := range s.Groups {
+		db, _ := s.Database(kind)
+		files, err := db.Sources()
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, files...)
+	}
+	return all, nil
 }
 
 // topLevels returns the top-level sequences of the reference assembly. chromosome holds the IDs of the karyotype.

@@ -100,8 +100,8 @@ type biotype struct {
 // biotypeDB returns the database that defines biotypes for all species. That is the human one, as in the Perl server,
 // or else the first that has the table.
 func biotypeDB(r *genomedb.Registry) (*genomedb.Database, bool) {
-	list := r.Species()
-	if s, ok := r.Resolve("homo_sapiens"); ok {
+	list := r.SearchOrder()
+	if s, ok := r.Resolve("homo_sapiens"); ok && !s.Core().FromAnnotation() {
 		list = append([]*genomedb.Species{s}, list...)
 	}
 	for _, s := range list {

@@ -68,12 +68,13 @@ func service() []ensembl.Endpoint {
 				e.Examples = example("/info/ping")
 			}),
 		get("info_rest", "/info/rest", "Get the REST API version",
-			func(context.Context, ensembl.Call) (ensembl.Answer, error) {
-				return ensembl.Answer{Value: map[string]string{"release": ensembl.Version}}, nil
+			func(_ context.Context, c ensembl.Call) (ensembl.Answer, error) {
+				version := ensembl.VersionFor(c.Genome.SoftwareRelease())
+				return ensembl.Answer{Value: map[string]string{"release": version}}, nil
 			}, map[string]string{}, func(e *apispec.Endpoint) { e.Examples = example("/info/rest") }),
 		get("info_software", "/info/software", "Get the Ensembl software version",
 			func(_ context.Context, c ensembl.Call) (ensembl.Answer, error) {
-				return ensembl.Answer{Value: map[string]int{"release": c.Genome.Release()}}, nil
+				return ensembl.Answer{Value: map[string]int{"release": c.Genome.SoftwareRelease()}}, nil
 			}, map[string]int{}, func(e *apispec.Endpoint) { e.Examples = example("/info/software") }),
 		get("info_data", "/info/data", "List the available data releases", releases, map[string][]int{},
 			func(e *apispec.Endpoint) {
@@ -90,9 +91,14 @@ func ping(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	return ensembl.Answer{}, &ensembl.Error{Status: 410, Message: "Database is unavailable"}
 }
 
+// releases lists the species' releases. Clients read the first, so an added genome comes last, and one without a
+// number is listed only if it is the first.
 func releases(_ context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	list, seen := []int{}, map[int]bool{}
-	for _, s := range c.Genome.Species() {
+	for _, s := range c.Genome.SearchOrder() {
+		if s.Core().ReleaseName() == genomedb.NoRelease && len(list) > 0 {
+			continue
+		}
 		if !seen[s.Release] {
 			seen[s.Release] = true
 			list = append(list, s.Release)

@@ -36,6 +36,7 @@ type entry struct {
 	Canonical      string  `json:"canonical_transcript,omitempty"`
 	IsCanonical    *int    `json:"is_canonical,omitempty"`
 	GencodePrimary *int    `json:"gencode_primary,omitempty"`
+	CanonExtended  *int    `json:"ens_canon_extended,omitempty"`
 
 	Phenotypes  []variation.Phenotype `json:"phenotypes,omitzero"`
 	Transcript  []*entry              `json:"Transcript,omitzero"`
@@ -45,11 +46,15 @@ type entry struct {
 	MANE        []*entry              `json:"MANE,omitzero"`
 }
 
+// canonExtendedSince is the release that added ens_canon_extended, with REST 15.12.
+const canonExtendedSince = 116
+
 // describer builds the entries of one object and its children.
 type describer struct {
 	options
 	at        feature.Location
 	sequences *feature.Sequences
+	software  int // the release whose fields the entries have
 }
 
 // describe builds the entries for ids. failed holds the error for each object that cannot be described.
@@ -108,7 +113,7 @@ func expanded(
 func describeOne(
 	ctx context.Context, id string, object *feature.Object, transcripts map[int64][]*feature.Transcript, o options,
 ) (*entry, error) {
-	d := describer{options: o, at: object.Location}
+	d := describer{options: o, at: object.Location, software: object.Reader.DB.SoftwareRelease()}
 	prepare := func(within assembly.Slice) (err error) {
 		if d.expand || object.Protein != nil && d.full {
 			d.sequences, err = object.Reader.Sequences(ctx, within)
@@ -198,6 +203,10 @@ func (d *describer) transcript(id, kind string, t *feature.Transcript) *entry {
 		e.Biotype, e.Source, e.LogicName, e.Parent = t.Biotype, t.Source, t.Logic, t.Gene
 		e.IsCanonical, e.Length, e.GencodePrimary =
 			number(t.Canonical), &length, number(feature.Has(t.Attributes, "gencode_primary"))
+
+		if d.software >= canonExtendedSince {
+			e.CanonExtended = number(feature.Has(t.Attributes, "ens_canon_extended"))
+		}
 	}
 	return e
 }

@@ -119,7 +119,21 @@ func (m *module) scoresFor(c ensembl.Call, species, assembly string) (list []req
 		}
 		list = append(list, requestedScores{s, batch.Option(c, s.Name)})
 	}
-	for _, name := range scores.Known() {
+
+	known := scores.Known()
+	s, loaded := c.Genome.Resolve(species)
+	if loaded && s.Core().SoftwareRelease() >= 116 { // REST 15.12
+		known = append(slices.Clone(known), "ProtVar")
+
+		for _, name := range []string{"gnomAD_SV", "ClinVar_SV"} {
+			configured := slices.ContainsFunc(list, func(s requestedScores) bool { return s.Name == name })
+			if batch.Flag(c, name) && !configured {
+				return nil, ensembl.BadRequest("This server cannot match structural variants with %s. Remove that parameter", name)
+			}
+		}
+	}
+
+	for _, name := range known {
 		if batch.Flag(c, name) && !slices.ContainsFunc(m.scores, func(s *scores.Source) bool { return s.Name == name }) {
 			return nil, ensembl.BadRequest("This server has no score files for %s. Its operator can add them: origin "+
 				"serve --scores FILE", name)

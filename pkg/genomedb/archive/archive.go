@@ -182,7 +182,7 @@ func (h *history) versioned(id, version, kind string) *Record {
 // currentRecord returns a record for an ID in the current release.
 func (h *history) currentRecord(id, kind string) *Record {
 	db := h.reader.DB
-	return &Record{StableID: id, Type: kind, Release: db.MetaFirst("schema_version"),
+	return &Record{StableID: id, Type: kind, Release: db.ReleaseName(),
 		Assembly: db.MetaFirst("assembly.default"), database: db.Name}
 }
 

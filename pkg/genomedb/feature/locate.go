@@ -82,14 +82,19 @@ func locate(ctx context.Context, reg *genomedb.Registry, ids []string, f Filter)
 	if f.Kind == "" {
 		f.Kind = "core"
 	}
-	all := reg.Species()
+	all := reg.SearchOrder()
 	if species != nil {
 		all = []*genomedb.Species{species}
 	}
+
+	unloaded := map[string]Location{}
 	for _, s := range all {
 		db, ok := s.Database(f.Kind)
 		if !ok {
 			continue
+		}
+		if db.FromAnnotation() {
+			setAsideUnloaded(reg, out, unloaded)
 		}
 		for _, stems := range []bool{false, true} {
 			if err := searchDatabase(ctx, db, s.Name, missing(ids, out), f, stems, out); err != nil {
@@ -97,7 +102,24 @@ func locate(ctx context.Context, reg *genomedb.Registry, ids []string, f Filter)
 			}
 		}
 	}
+
+	for id, l := range unloaded {
+		if _, found := out[id]; !found {
+			out[id] = l
+		}
+	}
 	return out, nil
+}
+
+// setAsideUnloaded moves the locations in species that are not loaded. The stable_ids database lists all of Ensembl's
+// species, and a genome from annotation files may hold their IDs under another name.
+func setAsideUnloaded(reg *genomedb.Registry, located, unloaded map[string]Location) {
+	for id, l := range located {
+		if _, loaded := reg.Resolve(l.Species); !loaded {
+			unloaded[id] = l
+			delete(located, id)
+		}
+	}
 }
 
 func missing(ids []string, out map[string]Location) (rest []string) {

@@ -247,8 +247,9 @@ func assemble(dir, base, parent string, files []file, want selection, read func(
 	} else {
 		s.schemas = []file{byName[schema]}
 	}
-	if name := strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(schema), ".gz"), ".sql"); name != base &&
-		published.MatchString(name) && published.MatchString(base) {
+
+	name := strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(schema), ".gz"), ".sql")
+	if published.MatchString(name) && published.MatchString(base) && listedName(name) != listedName(base) {
 		return s, false, fmt.Errorf("%s holds the schema of %s: name the folder after its database", dir, name)
 	}
 	for name, sums := range byName {

@@ -65,6 +65,11 @@ func (s *sqlite) adopt(ctx context.Context, tables []tableState, loaded []Loaded
 	if err := s.dropReplaced(ctx, loaded, note); err != nil {
 		return err
 	}
+	for _, d := range loaded {
+		if err := s.recordLoad(ctx, d.Name, tables); err != nil {
+			return err
+		}
+	}
 	if err := s.exec(ctx, "PRAGMA writable_schema = ON"); err != nil {
 		return err
 	}

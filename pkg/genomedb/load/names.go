@@ -17,6 +17,12 @@ func databaseName(folder string) string {
 		"_").Replace(strings.ToLower(copySuffix.ReplaceAllString(strings.TrimSpace(folder), "")))
 }
 
+// threeNumbers matches the end of a name with an Ensembl Genomes release, an Ensembl release and an assembly version.
+var threeNumbers = regexp.MustCompile(`_\d+(_\d+_[0-9a-z]+)$`)
+
+// listedName returns a database's name as Ensembl's species list may give it: …_core_116_4 for …_core_63_116_4.
+func listedName(database string) string { return threeNumbers.ReplaceAllString(database, "$1") }
+
 // renamed finds files that may hold a table although their names are not TABLE.txt or TABLE.txt.gz, such as
 // gene.txt(1).gz, gene (1).txt.gz, gene.txt.gz.txt and gene.txt.bz2.
 func renamed(files []string, table string) (found []string) {

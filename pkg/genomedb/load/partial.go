@@ -64,7 +64,8 @@ type tableState struct {
 	Ignored     int64    `json:",omitempty"`
 	Notes       []string `json:",omitempty"`
 	Objects     []object
-	Meta        map[string][]string `json:",omitempty"` // meta table only: the values that the loader needs
+	Meta        map[string][]string  `json:",omitempty"` // meta table only: the values that the loader needs
+	Source      *genomedb.SourceFile `json:",omitempty"` // its file in a dump
 }
 
 // object is a row of SQLite's schema.

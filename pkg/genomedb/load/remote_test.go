@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -109,7 +110,9 @@ func TestSite(t *testing.T) {
 				return
 			}
 			mustLoad(t, local)
-			if contents(t, local.DB) != contents(t, c.DB) {
+
+			sourceURL := regexp.MustCompile(`\\?"url\\?":[^,]*,`) // only downloads have one
+			if contents(t, local.DB) != sourceURL.ReplaceAllString(contents(t, c.DB), "") {
 				t.Error("the contents differ from those of the folder's load")
 			}
 		})

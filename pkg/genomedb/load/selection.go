@@ -72,7 +72,10 @@ func (s selection) matches(d source) bool {
 		(s.release == 0 || d.release == 0 || d.release == s.release || d.genomes == s.release)
 }
 
-func isOf(d source, species string) bool { return d.entry.Owner == species }
+// isOf reports whether species is the database's owner, or its own name.
+func isOf(d source, species string) bool {
+	return d.entry.Owner == species || listedName(d.entry.Name) == listedName(species)
+}
 
 // missing returns a selected species that has no dump, or "".
 func (s selection) missing(found []source) string {

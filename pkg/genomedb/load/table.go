@@ -27,6 +27,15 @@ func (l *loader) table(ctx context.Context, database string, t plannedTable) (ta
 		}
 		t.file.path = path
 	}
+
+	if t.has {
+		source, err := describeTableFile(ctx, database, t.file)
+		if err != nil {
+			return state, err
+		}
+		state.Source = source
+	}
+
 	before, notes, text := l.done, len(l.notes), l.text
 	err := l.build(ctx, &state, t, false)
 	if errors.Is(err, errUnsorted) {

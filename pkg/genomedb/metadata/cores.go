@@ -25,7 +25,7 @@ func (c cores) list(ctx context.Context) (*release, error) {
 		r.genomesVersion = &version
 	}
 	ancestors, _ := c.Database("ancestral")
-	for _, s := range c.Species() {
+	for _, s := range c.SearchOrder() {
 		if core, _ := s.Database("core"); core != ancestors {
 			byName[s.Name] = fromMeta(s, core)
 			r.genomes = append(r.genomes, byName[s.Name])
@@ -136,16 +136,21 @@ func (c cores) measure(ctx context.Context, g *Genome) error {
 func (c cores) withSequence(ctx context.Context, from, to string) (func(*Genome) bool, error) {
 	has := map[string]bool{}
 	for _, s := range c.Species() {
-		core, _ := s.Database("core")
-		var found int
-		err := scanOptional(ctx, core, &found, `SELECT 1 FROM {seq_region} WHERE name BETWEEN ? AND ?
-			UNION SELECT 1 FROM {seq_region_synonym} WHERE synonym BETWEEN ? AND ?`, from, to, from, to)
+		found, err := hasSequence(ctx, s.Core(), from, to)
 		if err != nil {
 			return nil, err
 		}
-		has[s.Name] = found == 1
+		has[s.Name] = found
 	}
 	return func(g *Genome) bool { return has[g.Name] }, nil
+}
+
+// hasSequence reports whether a sequence has a name or synonym between from and to.
+func hasSequence(ctx context.Context, core *genomedb.Database, from, to string) (bool, error) {
+	var found int
+	err := scanOptional(ctx, core, &found, `SELECT 1 FROM {seq_region} WHERE name BETWEEN ? AND ?
+		UNION SELECT 1 FROM {seq_region_synonym} WHERE synonym BETWEEN ? AND ?`, from, to, from, to)
+	return found == 1, err
 }
 
 // scanOptional reads one value. If the row or a table is missing, it leaves field unchanged.

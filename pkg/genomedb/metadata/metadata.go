@@ -109,7 +109,7 @@ type Reader struct {
 func Open(ctx context.Context, registry *genomedb.Registry) (r *Reader, err error) {
 	r = &Reader{registry: registry, source: cores{registry}}
 	if db, ok := registry.Database("metadata"); ok && db.HasTable("data_release") {
-		r.source = database{db, registry.Release()}
+		r.source = extended{database{db, registry.Release()}, cores{registry}}
 	}
 	r.release, err = cached(ctx, registry, "genomes", func(ctx context.Context) (*release, int, error) {
 		list, err := r.source.list(ctx)

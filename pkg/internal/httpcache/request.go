@@ -52,7 +52,8 @@ type Request struct {
 	ShareErrors   bool // collapsed requests share a 5xx or 429 response
 	NeedsFullBody bool // the caller cannot use a stream, as for a range or JSONP
 
-	Fingerprints apispec.Fingerprints // the expected content of Release; empty accepts any
+	Fingerprints  apispec.Fingerprints // the expected content of Release; empty accepts any
+	OtherReleases []string             // of single species; as good as Release
 
 	Backend     Backend
 	OriginsDown bool // every origin is known to be unreachable
@@ -121,9 +122,13 @@ func (p *Request) KeepsCredentials(sources ...fetch.Source) bool {
 // otherRelease reports whether a response belongs to a different release than the catalogue, or to different content
 // of the same release.
 func (p *Request) otherRelease(h http.Header) bool {
-	release := h.Get("Ensembl-Release")
-	return release != "" && p.Release != "" && !p.Strict &&
-		(release != p.Release || !p.Fingerprints.Match(h.Get(apispec.FingerprintField)))
+	release := h.Get(apispec.ReleaseField)
+	if release == "" || p.Release == "" || p.Strict {
+		return false
+	}
+
+	served := release == p.Release || slices.Contains(p.OtherReleases, release)
+	return !served || !p.Fingerprints.Match(h.Get(apispec.FingerprintField))
 }
 
 // collapseKey groups the requests that may wait for each other. Requests with credentials form their own

@@ -32,7 +32,9 @@ func (a *Assembly) Join() (*fetch.Answer, error) {
 	if a.answer != nil { // it has the rate limits and the earlier hops
 		out, h = *a.answer, a.answer.Response.Header
 	}
+	h.Del(apispec.DataField) // the elements decide
 	maps.Copy(h, a.slots[0].found.Entry.Header.Clone())
+	a.summary.setRelease(h)
 	h.Set("Cache-Control", a.job.Request.Endpoint.Freshness.CacheControl(http.StatusOK))
 	h.Set("Content-Length", strconv.Itoa(len(body)))
 	h.Set("Date", a.began.UTC().Format(http.TimeFormat))

@@ -1,6 +1,8 @@
 package assemble
 
 import (
+	"cmp"
+	"net/http"
 	"strings"
 	"time"
 
@@ -9,9 +11,10 @@ import (
 
 // summary collects what the joined response's header says about the elements.
 type summary struct {
-	age         time.Duration // at which the batch expires together with its first result
-	fingerprint string        // covers all elements
-	otherData   bool          // an element does not match the catalogue, so the batch must not be stored
+	age           time.Duration // at which the batch expires together with its first result
+	fingerprint   string        // covers all elements
+	otherData     bool          // an element does not match the catalogue, so the batch must not be stored
+	release, data string        // Ensembl-Release and Ensembl-Data of the elements that were found
 	// The "id:" tags are too many for a header, so they are separate. They omit the elements themselves, which a purge
 	// finds in the request.
 	tags, ids []string
@@ -32,6 +35,7 @@ func (a *Assembly) prepare(positions []int) error {
 		}
 		s.body, s.prepared = body, true
 		a.summary.addAge(s, lifetime)
+		a.summary.addRelease(s, a.job.Request.Release)
 		a.summary.addFingerprint(s.found.Entry.Header.Get(apispec.FingerprintField), a.job.Request.Fingerprints)
 		a.summary.addTags(s.found.Entry.Header.Get("Cache-Tag"), a.job.Batch.IDs[i])
 	}
@@ -42,6 +46,36 @@ func (a *Assembly) prepare(positions []int) error {
 func (m *summary) addAge(s *slot, lifetime time.Duration) {
 	if m.age = max(m.age, s.found.Reuse.Age); len(s.body) > 0 || s.found.Reuse.TTL <= 0 {
 		m.age = max(m.age, lifetime-s.found.Reuse.TTL)
+	}
+}
+
+// addRelease follows the origin's rule: elements of different releases share the main release, and one element of the
+// sample marks the whole batch. Unknown elements do not count.
+func (m *summary) addRelease(s *slot, main string) {
+	if len(s.body) == 0 {
+		return
+	}
+
+	h := s.found.Entry.Header
+	m.data = cmp.Or(m.data, h.Get(apispec.DataField))
+
+	release := h.Get(apispec.ReleaseField)
+	if m.release != "" && m.release != release {
+		release = main
+	}
+	m.release = release
+}
+
+// setRelease replaces the first element's release and sample mark in h.
+func (m *summary) setRelease(h http.Header) {
+	if m.release == "" {
+		return
+	}
+
+	h.Set(apispec.ReleaseField, m.release)
+	h.Del(apispec.DataField)
+	if m.data != "" {
+		h.Set(apispec.DataField, m.data)
 	}
 }
 

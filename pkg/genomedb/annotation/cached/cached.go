@@ -58,7 +58,9 @@ func (f *Folders) Fit(reg *genomedb.Registry) (used []vepcache.Info, others []er
 			others = append(others, err)
 			continue
 		}
-		if rank[c], _ = strconv.Atoi(i.Release); i.Release == strconv.Itoa(core.SchemaVersion) {
+
+		rank[c], _ = strconv.Atoi(i.Release)
+		if i.Release == core.ReleaseName() {
 			rank[c] = 1 << 30
 		}
 	}

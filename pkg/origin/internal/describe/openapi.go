@@ -52,7 +52,7 @@ func OpenAPI(c *apispec.Catalogue, modules []ensembl.Module) ([]byte, error) {
 		}
 	}
 	info := obj{"title": c.Title, "version": c.Version}
-	if c.Release != "" {
+	if c.Release != "" && c.Release != apispec.NoRelease {
 		info["summary"] = "Ensembl release " + c.Release
 	}
 	if c.Data == apispec.SampleData {

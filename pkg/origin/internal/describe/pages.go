@@ -126,7 +126,11 @@ type homeEndpoint struct{ Page, Method, Path, Summary string }
 
 // HomePage returns the page that lists all endpoints.
 func HomePage(c *apispec.Catalogue) []byte {
-	p := homePage{Title: c.Title, Summary: "Version " + c.Version + ", release " + c.Release, Data: c.Data}
+	p := homePage{Title: c.Title, Summary: "Version " + c.Version, Data: c.Data}
+	if c.Release != apispec.NoRelease {
+		p.Summary += ", release " + c.Release
+	}
+
 	at := map[string]int{}
 	for i := range c.Endpoints {
 		e := &c.Endpoints[i]

@@ -1,0 +1,64 @@
+package load
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"io"
+	"net/url"
+	"os"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/loadlog"
+)
+
+// describeTableFile computes the checksum of a table's file.
+func describeTableFile(ctx context.Context, database string, f file) (*genomedb.SourceFile, error) {
+	opened, err := os.Open(f.path)
+	if err != nil {
+		return nil, err
+	}
+	defer opened.Close()
+
+	stop := context.AfterFunc(ctx, func() { opened.Close() })
+	defer stop()
+
+	sum := sha256.New()
+	size, err := io.Copy(sum, opened)
+	if ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	source := &genomedb.SourceFile{Role: "table", Name: database + "/" + f.name, Bytes: size,
+		SHA256: hex.EncodeToString(sum.Sum(nil))}
+	if f.from != nil { // the API publishes the URL, so it loses its password and query
+		source.URL = (&url.URL{Scheme: f.from.Scheme, Host: f.from.Host, Path: f.from.Path}).String()
+	}
+	return source, nil
+}
+
+// recordLoad adds a database and the files of its tables to the record of loads.
+func (s *sqlite) recordLoad(ctx context.Context, database string, tables []tableState) error {
+	sources := []genomedb.SourceFile{}
+	for _, t := range tables {
+		if t.Database == database && t.Source != nil {
+			sources = append(sources, *t.Source)
+		}
+	}
+	slices.SortFunc(sources, func(a, b genomedb.SourceFile) int { return strings.Compare(a.Name, b.Name) })
+
+	list, err := json.Marshal(sources)
+	if err != nil {
+		return err
+	}
+	if err := s.exec(ctx, loadlog.CreateSQL); err != nil {
+		return err
+	}
+	return s.exec(ctx, loadlog.RecordSQL, database, string(list))
+}
