@@ -1,0 +1,260 @@
+package gff
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// assemble turns the drafts into genes.
+func (r *reader) assemble(ctx context.Context) error {
+	for _, draft := range r.transcripts {
+		r.link(draft)
+	}
+
+	for _, draft := range r.transcripts {
+		r.prune(draft)
+	}
+
+	for _, scope := range r.scopes {
+		scope.close()
+	}
+
+	for i, draft := range r.transcripts {
+		if i%checkInterval == 0 && ctx.Err() != nil {
+			return ctx.Err()
+		}
+
+		if err := r.build(draft); err != nil {
+			name := cmp.Or(draft.ID.Name, draft.gene.ID.Name, "the transcript")
+			return r.errorAt(draft.Line, fmt.Errorf("%s: %w", name, err))
+		}
+
+		// The drafts give way to the result, so that the two are never whole in memory together.
+		r.transcripts[i], draft.gene.transcript = nil, nil
+	}
+
+	for _, gene := range r.genes {
+		r.finishGene(gene)
+	}
+
+	count := len(r.transcripts)
+	r.genes, r.transcripts = nil, nil
+	r.nameFeatures(count)
+
+	slices.SortFunc(r.result.Genes, func(a, b *Gene) int {
+		return cmp.Or(a.Sequence.Index-b.Sequence.Index, cmp.Compare(a.Start, b.Start), a.Line-b.Line)
+	})
+
+	return nil
+}
+
+// close sets the sequence's genetic code and frees the names.
+func (s *scope) close() {
+	most := 0
+
+	for code, count := range s.geneticCodes {
+		commoner := count > most || (count == most && code < s.GeneticCode)
+		if code != 0 && commoner {
+			s.GeneticCode, most = code, count
+		}
+	}
+
+	*s = scope{Sequence: s.Sequence}
+}
+
+// link settles the gene of a transcript, now that all rows are known.
+func (r *reader) link(draft *transcriptDraft) {
+	if !draft.hasParts && (draft.typ == nil || draft.typ.kind == kindUnknown) {
+		what := "groups of intron or codon rows without a transcript"
+		if draft.typ != nil {
+			what = draft.typ.skipped
+		}
+
+		r.skipped.add(what, draft.Line)
+		draft.dropped = true
+
+		return
+	}
+
+	scope := draft.scope
+
+	if draft.typ == nil && draft.byParent {
+		parent := scope.genes[draft.key]
+		written := unescape([]byte(draft.key))
+
+		if parent != nil && parent.typ != nil {
+			draft.gene = parent
+		} else if draft.ID.Name == "" {
+			draft.ID = parseID(withoutType(written), 0)
+			draft.OtherIDs = otherIDs(draft.OtherIDs, draft.ID, written)
+		}
+	}
+
+	if draft.gene.typ == nil {
+		// The parent may be a gene whose row came later under another name, or a transcript.
+		gene, parent := scope.genes[draft.gene.key], scope.transcripts[draft.gene.key]
+
+		if gene != nil && gene.typ != nil {
+			draft.gene = gene
+		} else if parent != nil && parent.typ != nil && parent.typ.kind != kindUnknown {
+			draft.gene = parent.gene
+		}
+	}
+
+	gene := draft.gene
+
+	if draft.typ != nil {
+		gene.declared++
+		gene.transcript = draft
+	}
+
+	if draft.precursor {
+		gene.precursor = draft.Segment
+	}
+}
+
+// prune drops a draft that is a part of another transcript.
+func (r *reader) prune(draft *transcriptDraft) {
+	if draft.dropped {
+		return
+	}
+
+	gene := draft.gene
+
+	if draft.typ != nil {
+		isMicroRNA := cmp.Or(draft.Biotype, draft.typ.biotype) == "miRNA"
+		if isMicroRNA && !draft.precursor && gene.precursor.contains(draft.Segment) {
+			r.skipped.add("mature microRNAs, whose precursor is the transcript", draft.Line)
+			draft.dropped = true
+		}
+
+		return
+	}
+
+	// Parts that name only the gene belong to its one transcript.
+	if draft.ID.Name != "" || gene.declared != 1 {
+		return
+	}
+
+	sibling := gene.transcript
+	if len(draft.proteins) > 0 && (len(sibling.proteins) > 0 || !sibling.mayCode()) {
+		return
+	}
+
+	for _, p := range unpackParts(nil, draft.parts) {
+		if !sibling.contains(p.Segment) {
+			return
+		}
+	}
+
+	sibling.parts = append(sibling.parts, draft.parts...)
+	sibling.proteins = append(sibling.proteins, draft.proteins...)
+	sibling.transSpliced = sibling.transSpliced || draft.transSpliced
+	sibling.hasParts = true
+	draft.dropped = true
+}
+
+// build adds the transcripts of a draft to its gene.
+func (r *reader) build(draft *transcriptDraft) error {
+	if draft.dropped {
+		return nil
+	}
+
+	if err := r.splicer.load(draft, r.inferred); err != nil {
+		return err
+	}
+
+	products := r.splicer.products()
+	template := *draft.Transcript
+
+	for i, product := range products {
+		transcript := draft.Transcript
+
+		if i > 0 {
+			transcript = new(template)
+			transcript.OtherIDs = nil
+			r.inferred.add("transcripts for further proteins of one parent", draft.Line)
+		} else if draft.typ == nil {
+			r.inferred.add("transcripts for exon or CDS rows without one", draft.Line)
+		}
+
+		if err := r.buildTranscript(draft, transcript, product); err != nil {
+			return err
+		}
+
+		draft.gene.Transcripts = append(draft.gene.Transcripts, transcript)
+	}
+
+	return nil
+}
+
+func (r *reader) buildTranscript(draft *transcriptDraft, transcript *Transcript, product product) error {
+	gene, protein := draft.gene, product.protein
+	pseudo := gene.pseudo || draft.pseudo || (protein != nil && protein.pseudo)
+
+	// A pseudogene codes only if its protein is published. Bakta publishes all.
+	coding := protein != nil && (!pseudo || protein.ID.Name != "" || r.bakta)
+
+	pieces, err := r.splicer.splice(transcript, product, coding)
+	if err != nil {
+		return err
+	}
+
+	if coding {
+		if err := r.placeCDS(transcript, protein, pieces); err != nil {
+			return err
+		}
+	} else if protein != nil {
+		r.skipped.add("CDS of pseudogenes", draft.Line)
+	}
+
+	if transcript.Biotype == "" {
+		transcript.Biotype = transcriptBiotype(cmp.Or(draft.typ, gene.typ, &rowType{}), gene.Biotype, coding, pseudo)
+	}
+
+	transcript.Biotype = receptorBiotype(transcript.Biotype, gene.Symbol)
+
+	return nil
+}
+
+// finishGene derives from the transcripts what the gene lacks, and adds it to the result.
+func (r *reader) finishGene(gene *geneDraft) {
+	if len(gene.Transcripts) == 0 {
+		if gene.typ == nil {
+			return
+		}
+
+		span := Segment{gene.Start, gene.End, cmp.Or(gene.Strand, 1)}
+		gene.Transcripts = []*Transcript{{
+			Segment: span,
+			Biotype: transcriptBiotype(gene.typ, gene.Biotype, false, gene.pseudo),
+			Source:  gene.Source,
+			Exons:   []Exon{{Segment: span}},
+			Line:    gene.Line,
+		}}
+		r.inferred.add("non-coding transcripts of one exon for genes without any", gene.Line)
+	}
+
+	if gene.typ == nil {
+		r.inferred.add("genes for transcripts without one", gene.Line)
+	}
+
+	first := gene.Transcripts[0]
+	gene.Segment = first.Segment
+	biotype := first.Biotype
+
+	for _, transcript := range gene.Transcripts {
+		gene.extend(transcript.Segment)
+
+		if transcript.Biotype == proteinCoding {
+			biotype = proteinCoding
+		}
+	}
+
+	gene.Biotype = receptorBiotype(cmp.Or(gene.Biotype, biotype), gene.Symbol)
+	gene.Description = strings.TrimSpace(gene.Description)
+	r.result.Genes = append(r.result.Genes, gene.Gene)
+}

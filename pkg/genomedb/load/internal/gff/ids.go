@@ -1,0 +1,243 @@
+package gff
+
+import (
+	"iter"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+const parSuffix = "_PAR_Y"
+
+var (
+	ensemblPrefixes = []string{"gene:", "transcript:", "CDS:"}
+	typePrefixes    = []string{"gene:", "transcript:", "cds:", "mrna:", "gene-", "rna-", "cds-", "id-"}
+)
+
+// stableName chooses a feature's name from an attribute such as gene_id, and from its ID attribute.
+func stableName(stable, written string) string {
+	isStandIn := strings.HasPrefix(stable, "unassigned_transcript") || strings.HasPrefix(stable, "unknown_transcript")
+
+	// GENCODE's GFF3 marks the copy on Y only in the ID.
+	if stable == "" || isStandIn || strings.HasSuffix(written, parSuffix) {
+		stable = written
+	}
+
+	stable = withoutType(stable)
+
+	// A submitter's own name has the form gnl|centre|name.
+	if strings.HasPrefix(stable, "gnl|") {
+		return stable[strings.LastIndexByte(stable, '|')+1:]
+	}
+
+	return stable
+}
+
+// withoutType removes a prefix such as "gene:", unless only a number would remain.
+func withoutType(name string) string {
+	for _, prefix := range typePrefixes {
+		size := len(prefix)
+		hasPrefix := len(name) > size && name[size-1] == prefix[size-1] && strings.EqualFold(name[:size], prefix)
+
+		if hasPrefix && number(name[size:]) == 0 {
+			return name[size:]
+		}
+	}
+
+	return name
+}
+
+// parseID splits the version from an accession of Ensembl or RefSeq. Other names keep their dot, as it counts isoforms.
+func parseID(name string, version uint32) ID {
+	accession, suffix, dotted := strings.Cut(name, ".")
+
+	if dotted && isAccession(accession) {
+		// GENCODE appends _PAR_Y, and on GRCh37 the version of the mapping.
+		digits, mapping, _ := strings.Cut(strings.TrimSuffix(suffix, parSuffix), "_")
+
+		if number(digits) > 0 && (mapping == "" || number(mapping) > 0) {
+			name, version = accession, number(digits)
+
+			if strings.HasSuffix(suffix, parSuffix) {
+				name += parSuffix
+			}
+		}
+	}
+
+	return ID{name, int32(min(version, math.MaxInt32))}
+}
+
+// parseProteinID also knows the protein accessions of INSDC: three capitals and five or seven digits.
+func parseProteinID(name string, version uint32) ID {
+	accession, suffix, _ := strings.Cut(name, ".")
+	letters, digits := cutDigits(accession)
+
+	isINSDC := len(letters) == 3 && (digits == 5 || digits == 7) &&
+		!strings.ContainsFunc(letters, func(c rune) bool { return c < 'A' || c > 'Z' })
+	if isINSDC && number(suffix) > 0 {
+		return parseID(accession, number(suffix))
+	}
+
+	return parseID(name, version)
+}
+
+func isAccession(name string) bool {
+	letters, digits := cutDigits(name)
+
+	switch letters {
+	case "NM_", "NR_", "NP_", "XM_", "XR_", "XP_", "YP_", "WP_", "AP_", "ZP_":
+		return digits >= 6
+	default:
+		return strings.HasPrefix(letters, "ENS") && digits >= 10
+	}
+}
+
+// cutDigits returns a name without its final digits, and their number.
+func cutDigits(name string) (string, int) {
+	end := len(name)
+	for end > 0 && name[end-1] >= '0' && name[end-1] <= '9' {
+		end--
+	}
+
+	return name[:end], len(name) - end
+}
+
+// isSpelled reports whether text is the ID, with or without its version and Ensembl's prefix.
+func (id ID) isSpelled(text string) bool {
+	if text == id.Name {
+		return true
+	}
+
+	for _, prefix := range ensemblPrefixes {
+		text = strings.TrimPrefix(text, prefix)
+	}
+
+	suffix, hasName := strings.CutPrefix(text, id.Name)
+	isVersion := id.Version > 0 && strings.HasPrefix(suffix, ".") && number(suffix[1:]) == uint32(id.Version)
+
+	return hasName && (suffix == "" || isVersion)
+}
+
+// otherIDs appends the spellings that say more than the ID.
+func otherIDs(others []string, id ID, spellings ...string) []string {
+	for _, spelling := range spellings {
+		if spelling != "" && !id.isSpelled(spelling) && !slices.Contains(others, spelling) {
+			others = append(others, spelling)
+		}
+	}
+
+	return others
+}
+
+// named is the identity of a gene, transcript or protein.
+type named struct {
+	id       *ID
+	others   *[]string
+	fallback string // the name for a feature without one
+	sequence *Sequence
+	line     int
+}
+
+// nameFeatures gives every gene, transcript and protein an ID of its own.
+func (r *reader) nameFeatures(transcripts int) {
+	genes := r.result.Genes
+
+	r.makeUnique("genes", len(genes), func(yield func(named) bool) {
+		for _, gene := range genes {
+			if !yield(named{&gene.ID, &gene.OtherIDs, gene.fallbackName(), gene.Sequence, gene.Line}) {
+				return
+			}
+		}
+	})
+
+	r.makeUnique("transcripts", transcripts, func(yield func(named) bool) {
+		for _, gene := range genes {
+			for _, t := range gene.Transcripts {
+				if !yield(named{&t.ID, &t.OtherIDs, gene.ID.Name, gene.Sequence, t.Line}) {
+					return
+				}
+			}
+		}
+	})
+
+	r.makeUnique("proteins", transcripts, func(yield func(named) bool) {
+		for _, gene := range genes {
+			for _, t := range gene.Transcripts {
+				if t.CDS != nil && !yield(named{&t.CDS.ID, &t.CDS.OtherIDs, t.ID.Name, gene.Sequence, t.Line}) {
+					return
+				}
+			}
+		}
+	})
+}
+
+func (g *Gene) fallbackName() string {
+	if g.ID.Name != "" {
+		return ""
+	}
+
+	first := g.Transcripts[0]
+	for _, name := range []string{first.ID.Name, g.Symbol, first.Name} {
+		if name != "" {
+			return name
+		}
+	}
+
+	return g.Sequence.Name + "_" + strconv.Itoa(int(g.Start))
+}
+
+// makeUnique leaves a name to the first feature that has it. Later ones get a suffix that makes no name of the file.
+func (r *reader) makeUnique(plural string, count int, features iter.Seq[named]) {
+	taken := make(map[string]struct{}, count)
+	claim := func(name string) bool {
+		before := len(taken)
+		taken[strings.ToUpper(name)] = struct{}{}
+
+		return len(taken) > before
+	}
+
+	// Y waits, so that X keeps the names of the pseudoautosomal regions.
+	var waiting, repeated []named
+
+	for feature := range features {
+		if feature.id.Name == "" || feature.sequence.isY() {
+			waiting = append(waiting, feature)
+		} else if !claim(feature.id.Name) {
+			repeated = append(repeated, feature)
+		}
+	}
+
+	for _, feature := range waiting {
+		if feature.id.Name == "" {
+			feature.id.Name = feature.fallback
+			*feature.others = otherIDs(nil, *feature.id, *feature.others...)
+		}
+
+		if !claim(feature.id.Name) {
+			repeated = append(repeated, feature)
+		}
+	}
+
+	copies := map[string]int{}
+
+	for _, feature := range repeated {
+		base := feature.id.Name
+		folded := strings.ToUpper(base)
+
+		name := base
+		if feature.sequence.isY() && strings.HasPrefix(base, "ENS") {
+			name += parSuffix
+		}
+
+		for !claim(name) {
+			copies[folded]++
+			name = base + "_" + strconv.Itoa(copies[folded]+1)
+		}
+
+		feature.id.Name = name
+		r.inferred.add("IDs with a suffix such as _2, for "+plural+" that share an ID", feature.line)
+	}
+}
+
+func (s *Sequence) isY() bool { return s.Name == "Y" || s.Name == "chrY" }

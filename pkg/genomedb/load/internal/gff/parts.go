@@ -1,0 +1,244 @@
+package gff
+
+import (
+	"cmp"
+	"errors"
+	"math"
+	"slices"
+)
+
+// splicer makes the exons of one transcript after another. It reuses its slices.
+type splicer struct {
+	draft    *transcriptDraft
+	inferred findings
+
+	all    []part
+	parts  [kindTranscript + 1][]part // by kind
+	strand int8
+
+	single    [1]product
+	blocks    []part
+	pieces    []part
+	exons     []part
+	exonNames [1024]string // recent names by position, since the transcripts of a gene share exons
+}
+
+// product is a protein with its CDS rows. The protein of a non-coding transcript is nil.
+type product struct {
+	protein *proteinDraft
+	rows    []part
+}
+
+// load unpacks the parts of a draft, and settles their strands.
+func (s *splicer) load(draft *transcriptDraft, inferred findings) error {
+	s.draft, s.inferred = draft, inferred
+	s.all = s.all[:0]
+
+	if draft.typ != nil {
+		s.all = append(s.all, part{Segment: draft.Segment, kind: kindTranscript})
+	}
+
+	s.all = unpackParts(s.all, draft.parts)
+
+	if err := s.chooseStrand(); err != nil {
+		return err
+	}
+
+	s.unwrap()
+
+	for k := range s.parts {
+		s.parts[k] = s.parts[k][:0]
+	}
+
+	for _, p := range s.all {
+		p.Strand = cmp.Or(p.Strand, s.strand)
+		s.parts[p.kind] = append(s.parts[p.kind], p)
+	}
+
+	if !draft.hasParts {
+		s.parts[kindExon] = append(s.parts[kindExon], s.parts[kindTranscript]...)
+		s.infer("sets of exons for transcripts without exon or CDS rows")
+	}
+
+	return nil
+}
+
+func (s *splicer) infer(what string) { s.inferred.add(what, s.draft.Line) }
+
+func (s *splicer) chooseStrand() error {
+	s.strand = 0
+
+	for _, p := range s.all {
+		if p.kind <= kindUTR && p.Strand != 0 {
+			s.strand = p.Strand
+			return nil
+		}
+	}
+
+	s.strand = cmp.Or(s.draft.Strand, s.draft.gene.Strand)
+	if s.strand != 0 {
+		return nil
+	}
+
+	if len(s.draft.proteins) > 0 {
+		return errors.New("the CDS has no strand: write + or - in column 7")
+	}
+
+	s.strand = 1
+	s.infer("forward strands for non-coding transcripts without a strand")
+
+	return nil
+}
+
+// unwrap moves parts past the end of a circle, if the file cuts their transcript in two at the origin.
+func (s *splicer) unwrap() {
+	sequence := s.draft.scope
+	if !sequence.Circular || sequence.Length > math.MaxInt32 || s.draft.transSpliced {
+		return
+	}
+
+	length := uint32(sequence.Length)
+
+	var before, after part
+
+	for _, p := range s.all {
+		switch {
+		case p.kind > kindCDS && p.kind != kindStopCodon && s.draft.hasParts:
+		case p.End == length && p.Start > 1:
+			before = p
+		case p.Start == 1 && p.End < length:
+			after = p
+		}
+	}
+
+	if after.End == 0 || after.End >= before.Start {
+		return
+	}
+
+	middle := (after.End + before.Start) / 2
+
+	for i := range s.all {
+		if s.all[i].End <= middle {
+			s.all[i].Start += length
+			s.all[i].End += length
+		}
+	}
+}
+
+// products groups the CDS rows by protein. It returns at least one product.
+func (s *splicer) products() []product {
+	proteins, rows := s.draft.proteins, s.parts[kindCDS]
+
+	if len(proteins) == 0 {
+		s.single[0] = product{}
+		return s.single[:]
+	}
+
+	byID := s.idsNameProteins()
+
+	if len(proteins) == 1 && !byID {
+		s.single[0] = product{&proteins[0], rows}
+		return s.single[:]
+	}
+
+	var products []product
+	indexes := map[[2]string]int{}
+
+	for _, row := range rows {
+		protein := proteins[row.protein]
+
+		// Only the first rows can lack a key. They belong to the protein that is named next.
+		if protein.key == "" && len(proteins) > 1 && !byID {
+			protein = proteins[1]
+		}
+
+		name := [2]string{protein.key}
+		if byID {
+			name[1] = cmp.Or(string(row.name), protein.rowID)
+		}
+
+		index, known := indexes[name]
+		if !known {
+			index = len(products)
+			indexes[name] = index
+
+			protein.CDS = new(*protein.CDS)
+			if byID && len(row.name) > 0 {
+				protein.OtherIDs = []string{unescape(row.name)}
+			}
+
+			products = append(products, product{protein: new(protein)})
+		}
+
+		product := &products[index]
+		product.rows = append(product.rows, row)
+		product.protein.openStart = product.protein.openStart || protein.openStart
+		product.protein.openEnd = product.protein.openEnd || protein.openEnd
+	}
+
+	return products
+}
+
+// idsNameProteins reports whether CDS rows with different IDs are different proteins. GFF3 says so, but many programs
+// number the pieces of one CDS. So the IDs count only in an operon, or where the rows cannot be one CDS.
+func (s *splicer) idsNameProteins() bool {
+	rows := s.parts[kindCDS]
+	if !slices.ContainsFunc(rows, func(p part) bool { return len(p.name) > 0 }) {
+		return false
+	}
+
+	if s.draft.typ != nil && s.draft.typ.name == "operon" {
+		return true
+	}
+
+	s.pieces = sortParts(append(s.pieces[:0], rows...))
+	if firstOverlap(s.pieces) > 0 {
+		return true
+	}
+
+	// Isoforms share some rows. Rows that are all repeated are one CDS.
+	sharesRows := len(rows)%len(s.pieces) != 0
+	firstHasPieces := slices.ContainsFunc(rows[1:], func(p part) bool {
+		return len(p.name) == 0 && p.Segment != rows[0].Segment
+	})
+
+	return sharesRows && firstHasPieces
+}
+
+// maxSlip is the largest overlap of two CDS rows that counts as a frameshift without the file's saying so.
+const maxSlip = 5
+
+// firstOverlap returns the index of the first sorted part that overlaps the one before by more than a slip, or 0.
+func firstOverlap(parts []part) int {
+	for i := 1; i < len(parts); i++ {
+		if int(parts[i-1].End)-int(parts[i].Start) >= maxSlip || parts[i].End <= parts[i-1].End {
+			return i
+		}
+	}
+
+	return 0
+}
+
+// sortParts sorts by position, and removes repeated rows.
+func sortParts(parts []part) []part {
+	if len(parts) > 1 && parts[0].Start > parts[len(parts)-1].Start {
+		slices.Reverse(parts)
+	}
+
+	for i := 1; i < len(parts); i++ {
+		if parts[i-1].Start >= parts[i].Start {
+			slices.SortStableFunc(parts, comparePositions)
+			return slices.CompactFunc(parts, func(a, b part) bool { return a.Segment == b.Segment })
+		}
+	}
+
+	return parts
+}
+
+func comparePositions(a, b part) int {
+	if a.Start != b.Start {
+		return cmp.Compare(a.Start, b.Start)
+	}
+
+	return cmp.Compare(a.End, b.End)
+}

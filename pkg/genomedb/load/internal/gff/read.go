@@ -1,0 +1,247 @@
+// Package gff reads the gene models of a GFF3 or GTF file.
+//
+// Reading has two steps, because rows come in any order. The first files each row under the gene or transcript that it
+// names. The second links transcripts to genes, supplies what the file left out, and places each CDS in its transcript.
+package gff
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+)
+
+const (
+	bufferSize    = 256 << 10
+	maxLineLength = 64 << 20
+	checkInterval = 4096 // lines or transcripts between two looks at the context
+)
+
+// reader holds the state of one call of Read.
+type reader struct {
+	name   string
+	result *Annotation
+
+	line         int
+	unterminated bool // the current line ends the file without a line break
+	row          row
+
+	scopes      map[string]*scope
+	scope       *scope // of the latest row
+	genes       []*geneDraft
+	transcripts []*transcriptDraft
+	log         partLog
+	splicer     splicer
+
+	types    map[string]*rowType
+	words    map[string]string
+	tagLists map[string][]string
+
+	bakta          bool
+	namesParents   bool
+	geneticCode    int             // from a comment, for the rows after it
+	codingSources  map[string]bool // column 2 of the CDS rows
+	hasStartCodons bool
+	hasStopCodons  bool
+	inferred       findings
+	skipped        findings
+}
+
+// Read reads an annotation from UTF-8 text, up to the sequences that may follow it. Errors call the file name.
+func Read(ctx context.Context, r io.Reader, name string) (*Annotation, error) {
+	state := &reader{
+		name:          name,
+		result:        &Annotation{},
+		scopes:        map[string]*scope{},
+		codingSources: map[string]bool{},
+		row:           row{attributes: attributes{names: map[string]*attributeName{}}},
+		types:         map[string]*rowType{},
+		words:         map[string]string{},
+		tagLists:      map[string][]string{},
+		inferred:      findings{},
+		skipped:       findings{},
+	}
+
+	if err := state.readLines(ctx, r); err != nil {
+		return nil, err
+	}
+
+	if err := state.assemble(ctx); err != nil {
+		return nil, err
+	}
+
+	result := state.result
+	result.Format = cmp.Or(result.Format, "GFF3")
+	result.Inferred = state.inferred.list()
+	result.Skipped = state.skipped.list()
+
+	if len(result.Genes) == 0 {
+		return nil, state.noGenes()
+	}
+
+	return result, nil
+}
+
+func (r *reader) readLines(ctx context.Context, input io.Reader) error {
+	lines := bufio.NewScanner(input)
+	lines.Buffer(make([]byte, bufferSize), maxLineLength)
+	lines.Split(r.splitLine)
+
+	for r.result.FASTALine == 0 && lines.Scan() {
+		if r.line%checkInterval == 0 && ctx.Err() != nil {
+			return ctx.Err()
+		}
+
+		// A failed read cuts a line short. The failure is the cause to report.
+		if r.unterminated && lines.Err() != nil {
+			break
+		}
+
+		r.line++
+
+		if err := r.readLine(lines.Bytes()); err != nil {
+			return r.errorAt(r.line, err)
+		}
+	}
+
+	r.log.flush()
+
+	err := lines.Err()
+	if errors.Is(err, bufio.ErrTooLong) {
+		err = errors.New("the line is longer than 64 MiB: give a GFF3 or GTF file, with one feature a line")
+	}
+
+	if err != nil {
+		return r.errorAt(r.line+1, err)
+	}
+
+	return nil
+}
+
+// splitLine is a bufio.SplitFunc for lines that end in LF, CRLF or CR.
+func (r *reader) splitLine(data []byte, atEOF bool) (int, []byte, error) {
+	end := indexLineBreak(data)
+
+	switch {
+	case end < 0 && atEOF && len(data) > 0:
+		r.unterminated = true
+		return len(data), data, nil
+	case end < 0:
+		return 0, nil, nil
+	case data[end] == '\r' && end+1 == len(data) && !atEOF:
+		return 0, nil, nil
+	case bytes.HasPrefix(data[end:], []byte("\r\n")):
+		return end + 2, data[:end], nil
+	default:
+		return end + 1, data[:end], nil
+	}
+}
+
+// indexLineBreak searches in windows, so that a file without LF is not searched to the buffer's end for every line.
+func indexLineBreak(data []byte) int {
+	const windowSize = 1024
+
+	for offset := 0; offset < len(data); offset += windowSize {
+		window := data[offset:min(offset+windowSize, len(data))]
+
+		feed := bytes.IndexByte(window, '\n')
+		if feed >= 0 {
+			window = window[:feed]
+		}
+
+		carriageReturn := bytes.IndexByte(window, '\r')
+		if carriageReturn >= 0 {
+			return offset + carriageReturn
+		}
+
+		if feed >= 0 {
+			return offset + feed
+		}
+	}
+
+	return -1
+}
+
+func (r *reader) readLine(line []byte) error {
+	// Files that were joined keep their byte order marks.
+	line = bytes.TrimPrefix(line, []byte("\uFEFF"))
+	text := bytes.TrimLeft(line, " \t\"\x1a")
+
+	switch {
+	case len(text) == 0:
+		return nil
+	case text[0] == '#':
+		return r.readComment(text)
+	case text[0] == '>':
+		r.result.FASTALine = r.line
+		return nil
+	case bytes.HasPrefix(text, []byte("track ")), bytes.HasPrefix(text, []byte("browser ")):
+		return nil
+	default:
+		return r.readRow(line)
+	}
+}
+
+func (r *reader) errorAt(line int, err error) error {
+	return fmt.Errorf("%s, line %d: %w", r.name, line, err)
+}
+
+func (r *reader) noGenes() error {
+	const advice = "give a GFF3 or GTF file with rows of type gene, mRNA, exon or CDS"
+
+	switch {
+	case len(r.result.Skipped) > 0:
+		commonest := slices.MaxFunc(r.result.Skipped, func(a, b Finding) int { return a.Count - b.Count })
+		return fmt.Errorf("%s has no genes, but %d %s: %s", r.name, commonest.Count, commonest.What, advice)
+	case r.result.FASTALine > 0:
+		return r.errorAt(r.result.FASTALine, errors.New("FASTA sequences begin before any gene: "+advice))
+	default:
+		return fmt.Errorf("%s has no genes: %s", r.name, advice)
+	}
+}
+
+// word returns one shared string for a value that many rows repeat.
+func (r *reader) word(value []byte) string {
+	if len(value) == 0 {
+		return ""
+	}
+
+	word, known := r.words[string(value)]
+	if !known {
+		word = unescape(value)
+		r.words[string(value)] = word
+	}
+
+	return word
+}
+
+// findings counts cases by their description.
+type findings map[string]*Finding
+
+func (f findings) add(what string, line int) {
+	finding := f[what]
+	if finding == nil {
+		finding = &Finding{What: what, FirstLine: line}
+		f[what] = finding
+	}
+
+	finding.Count++
+	finding.FirstLine = min(finding.FirstLine, line)
+}
+
+func (f findings) list() []Finding {
+	var list []Finding
+	for _, finding := range f {
+		list = append(list, *finding)
+	}
+
+	slices.SortFunc(list, func(a, b Finding) int {
+		return cmp.Or(a.FirstLine-b.FirstLine, cmp.Compare(a.What, b.What))
+	})
+
+	return list
+}
