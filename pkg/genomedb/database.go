@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+
+	"mirrornet/pkg/genomedb/internal/linked"
 )
 
 // Database is one Ensembl database. It is immutable and safe for concurrent
@@ -25,6 +27,8 @@ type Database struct {
 	release    int    // the number under ReleaseKey, or 0
 	position   int    // in the order of first loads; 0 if unknown
 	dumpFiles  string // a JSON list of SourceFile; empty if unknown
+	vcfName    string // see VariantFile
+	vcf        *linked.File
 }
 
 // Query runs a query. Table names are written in braces, as in {gene}. Values are int64, float64, string, []byte (BLOB

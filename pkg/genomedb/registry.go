@@ -67,11 +67,25 @@ func Open(ctx context.Context, c Config) (*Registry, error) {
 	if err := r.read(ctx, logger); err != nil {
 		return nil, errors.Join(fmt.Errorf("genomedb: %s: %w", place, err), r.Close())
 	}
+
+	for _, d := range r.databases {
+		if err := d.openVariantFile(ctx, c.SQLite); err != nil {
+			return nil, errors.Join(fmt.Errorf("genomedb: %s: %w", place, err), r.Close())
+		}
+	}
 	return r, nil
 }
 
 // Close ends all queries and closes the file or the connections.
-func (r *Registry) Close() error { return r.engine.close() }
+func (r *Registry) Close() error {
+	err := r.engine.close()
+	for _, d := range r.databases {
+		if d.vcf != nil {
+			err = errors.Join(err, d.vcf.Close())
+		}
+	}
+	return err
+}
 
 // Ping checks that the databases can be queried.
 func (r *Registry) Ping(ctx context.Context) error { return r.engine.ping(ctx) }

@@ -6,6 +6,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/annotation/database"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/track"
@@ -88,6 +89,7 @@ type query struct {
 	Slice   assembly.Slice
 	finder  *feature.Finder
 	tracks  *track.Cache
+	genes   *database.Cache
 }
 
 // GFF3 reports whether the response format is GFF3, in which some features have different fields.

@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
+	"mirrornet/pkg/genomedb/annotation/database"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/variation"
 )
@@ -55,6 +56,7 @@ type protein struct {
 	transcript *feature.Transcript
 	*feature.Translation
 
+	genes     *database.Cache
 	sequences *feature.Sequences // loaded by prepare
 	domains   int                // how often domains were listed
 }
@@ -84,7 +86,8 @@ func (m *module) getTranslation(ctx context.Context, c ensembl.Call) (ensembl.An
 		return ensembl.Answer{}, e
 	}
 	o := found[id]
-	p := &protein{Call: c, object: o, transcript: o.Protein.Transcript, Translation: o.Protein.Translation}
+	p := &protein{Call: c, object: o, transcript: o.Protein.Transcript, Translation: o.Protein.Translation,
+		genes: &m.genes}
 	kinds := c.Query.All("feature")
 	if len(kinds) == 0 {
 		kinds = []string{"protein_feature"}
@@ -193,9 +196,9 @@ func codingExons(_ context.Context, p *protein) ([]residueFeature, error) {
 func effects(somatic bool) onProtein {
 	return func(ctx context.Context, p *protein) ([]residueFeature, error) {
 		s, _ := p.Genome.Resolve(p.object.Species)
-		r := variationOf(s, p.object.Reader.Assembly)
+		r, err := variationOf(ctx, p.genes, p.Genome, s, p.object.Reader.Assembly)
 		if r == nil {
-			return nil, nil
+			return nil, err
 		}
 		terms, err := consequences(ctx, p.Call)
 		if err != nil {

@@ -5,20 +5,22 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/annotation/database"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/variation"
 )
 
 // variationOf returns a reader for the species' variation database, or nil.
-func variationOf(s *genomedb.Species, a *assembly.Assembly) *variation.Reader {
+func variationOf(ctx context.Context, genes *database.Cache, reg *genomedb.Registry, s *genomedb.Species,
+	a *assembly.Assembly) (*variation.Reader, error) {
 	if s == nil {
-		return nil
+		return nil, nil
 	}
 	db, ok := s.Database("variation")
 	if !ok {
-		return nil
+		return nil, nil
 	}
-	return &variation.Reader{DB: db, Assembly: a}
+	return genes.Variants(ctx, reg, db, a)
 }
 
 // consequences resolves the so_term parameters.
@@ -43,9 +45,9 @@ type variant struct {
 // variants returns the source of somatic or germline variants.
 func variants(somatic bool) source {
 	return func(ctx context.Context, q *query) (features, error) {
-		r := variationOf(q.Species, q.Core.Assembly)
+		r, err := variationOf(ctx, q.genes, q.Genome, q.Species, q.Core.Assembly)
 		if r == nil {
-			return nil, nil
+			return nil, err
 		}
 		filter := variation.Filter{Somatic: somatic}
 		if name := q.Query.Get("variant_set"); name != "" && name != "0" && !somatic {
@@ -58,7 +60,6 @@ func variants(somatic bool) source {
 			}
 			filter.Set = &set
 		}
-		var err error
 		if filter.Terms, err = consequences(ctx, q.Call); err != nil {
 			return nil, err
 		}
@@ -93,10 +94,10 @@ type structural struct {
 
 // structurals returns the source of somatic or germline structural variants.
 func structurals(somatic bool) source {
-	return func(_ context.Context, q *query) (features, error) {
-		r := variationOf(q.Species, q.Core.Assembly)
+	return func(ctx context.Context, q *query) (features, error) {
+		r, err := variationOf(ctx, q.genes, q.Genome, q.Species, q.Core.Assembly)
 		if r == nil {
-			return nil, nil
+			return nil, err
 		}
 		return func(ctx context.Context, yield func(Feature) error) error {
 			return r.EachStructural(ctx, q.Slice, somatic, func(v *variation.Structural) error {

@@ -6,6 +6,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
+	"mirrornet/pkg/genomedb/annotation/database"
 	"mirrornet/pkg/genomedb/assembly"
 	model "mirrornet/pkg/genomedb/variation"
 )
@@ -36,7 +37,7 @@ var (
 
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
-	m := &module{}
+	m := &module{genes: database.Cache{Memory: database.DefaultMemory / 4}}
 	return ensembl.Module{Name: "variation", Endpoints: []ensembl.Endpoint{
 		{Spec: getID, Handle: m.getID, Needs: "variation", Answer: ensembl.Either{variant{}, structural{}},
 			Elsewhere: ensembl.Examples(apispec.JSON,
@@ -96,7 +97,10 @@ func cited(by, description, example string) apispec.Endpoint {
 }
 
 // module holds the caches that the handlers share.
-type module struct{ assemblies assembly.Cache }
+type module struct {
+	assemblies assembly.Cache
+	genes      database.Cache // for the consequences of variants from a VCF file
+}
 
 // open finds the variation database of the path's species.
 func (m *module) open(ctx context.Context, c ensembl.Call) (*model.Reader, error) {
@@ -116,7 +120,10 @@ func (m *module) open(ctx context.Context, c ensembl.Call) (*model.Reader, error
 	}
 	core, _ := s.Database("core")
 	a, err := m.assemblies.Of(ctx, c.Genome, core)
-	return &model.Reader{DB: db, Assembly: a}, err
+	if err != nil {
+		return nil, err
+	}
+	return m.genes.Variants(ctx, c.Genome, db, a)
 }
 
 func tags(r *model.Reader) []string { return []string{"species:" + r.DB.Owner} }

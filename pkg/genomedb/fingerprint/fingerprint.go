@@ -124,8 +124,10 @@ func (f File) Compute(ctx context.Context, database string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
+	// The path of a VCF file is not content: servers with the same data keep it in different folders.
 	rows, err := f.Conn.QueryContext(ctx, `SELECT name, sql, rootpage FROM sqlite_schema
-		WHERE type = 'table' AND instr(name, ?) = 1 ORDER BY name`, database+".")
+		WHERE type = 'table' AND instr(name, ?) = 1 AND name <> ? ORDER BY name`, database+".", database+".vcf_path")
 	if err != nil {
 		return "", err
 	}

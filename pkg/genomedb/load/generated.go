@@ -28,7 +28,9 @@ func (l *loader) generate(ctx context.Context, database string, t generate.Table
 		if err := b.add(row); err != nil {
 			return err
 		}
-		content.Write(b.record)
+		if !t.Local {
+			content.Write(b.record)
+		}
 
 		if state.Rows%rowsPerCheck != 0 {
 			return nil

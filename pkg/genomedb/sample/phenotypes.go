@@ -1,13 +1,9 @@
 package sample
 
 import (
-	_ "embed"
 	"fmt"
 	"slices"
 )
-
-//go:embed phenotypes.sql
-var phenotypeSchema string
 
 // phenotypeTerms lists phenotype ontology terms as accession, name and parent. Parents come first.
 var phenotypeTerms = [][3]string{

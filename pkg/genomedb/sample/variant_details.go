@@ -1,14 +1,10 @@
 package sample
 
 import (
-	_ "embed"
 	"encoding/binary"
 	"fmt"
 	"strings"
 )
-
-//go:embed known.sql
-var knownSchema string
 
 // documented maps generated variant names to the names used in the API documentation.
 var documented = map[string]string{

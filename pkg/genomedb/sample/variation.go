@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"compress/gzip"
 	"crypto/md5"
-	_ "embed"
 	"encoding/binary"
 	"fmt"
 	"slices"
@@ -12,10 +11,8 @@ import (
 
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/genome"
+	"mirrornet/pkg/genomedb/internal/variationschema"
 )
-
-//go:embed variation.sql
-var variationSchema string
 
 // placed is a gene on its chromosome, with the stable IDs of its transcripts.
 type placed struct {
@@ -55,7 +52,7 @@ type variations struct {
 
 // variations makes the species' variation database.
 func (a *annotator) variations() (*rows, error) {
-	r, err := newRows("variation.sql", variationSchema+knownSchema+phenotypeSchema)
+	r, err := newRows("variation.sql", variationschema.SQL)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,6 @@
 // Package variation reads an Ensembl variation database. It finds variants and structural variants by slice or
 // by name ([Reader.Named]), and reads their locations, alleles, genotypes, frequencies and effects on
-// transcripts.
+// transcripts. If the species was loaded with a VCF file, the variants come from that file.
 //
 // # Decisions
 //

@@ -73,6 +73,10 @@ const knownColumns = `SELECT v.variation_id, COALESCE(v.name, ''), v.somatic, v.
 // spaces. The result is keyed by requested name and omits unknown names. It includes variants that failed
 // Ensembl's checks.
 func (r *Reader) Named(ctx context.Context, names []string) (map[string]*Known, error) {
+	if r.fromFile() {
+		return r.file().named(ctx, names, ShortSites)
+	}
+
 	asked := newNameSet(names, r.DB.Owner)
 	byID := map[int64]*Known{}
 	keep := func(k *Known) { byID[k.ID] = k }
@@ -149,6 +153,10 @@ func (r *Reader) formerNames(ctx context.Context, asked nameSet, ids map[string]
 
 // WithIDs reads variants by database ID. It skips unknown IDs.
 func (r *Reader) WithIDs(ctx context.Context, ids []int64) ([]*Known, error) {
+	if r.fromFile() {
+		return r.file().withIDs(ctx, ids)
+	}
+
 	byID := map[int64]*Known{}
 	err := eachKnown(ctx, r.DB, "WHERE v.variation_id IN (%s)", ids, func(k *Known) { byID[k.ID] = k })
 	if err == nil {

@@ -13,6 +13,8 @@ import (
 type Reader struct {
 	DB       *genomedb.Database
 	Assembly *assembly.Assembly // of the species' core database
+	// Transcripts gives consequences to the variants of a VCF file. If it is nil, they have none.
+	Transcripts Transcripts
 }
 
 // Set finds a variant set by short name and reports whether it exists.

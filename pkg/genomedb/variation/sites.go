@@ -52,6 +52,10 @@ var siteQueries = map[SiteKind]scan.Query{
 // EachSites calls use with batches of the germline variants on a slice that passed Ensembl's checks. It omits probes.
 // No query is open during a call.
 func (r *Reader) EachSites(ctx context.Context, s assembly.Slice, kind SiteKind, use func([]*Site) error) error {
+	if r.fromFile() {
+		return r.file().eachSites(ctx, s, kind, use)
+	}
+
 	places, err := r.Assembly.Places(ctx, s, r.DB, string(kind)+"_feature")
 	if err != nil {
 		return err
@@ -79,6 +83,10 @@ func (r *Reader) EachSites(ctx context.Context, s assembly.Slice, kind SiteKind,
 
 // Displayed returns the locations of a variant that Ensembl displays. Most variants that failed its checks have none.
 func (r *Reader) Displayed(ctx context.Context, k *Known) ([]Mapping, error) {
+	if r.fromFile() && len(k.Failed) == 0 {
+		return slices.Clone(k.Mappings), nil
+	}
+
 	shown := map[int64]bool{}
 	err := r.DB.Each(ctx, `SELECT f.variation_feature_id FROM {variation} v
 		JOIN {variation_feature} f ON f.variation_id = v.variation_id

@@ -42,6 +42,10 @@ const structuralColumns = `SELECT v.structural_variation_id, COALESCE(v.variatio
 // NamedStructural is like Named for structural variants. It does not find variants that are only supporting
 // evidence.
 func (r *Reader) NamedStructural(ctx context.Context, names []string) (map[string]*KnownStructural, error) {
+	if r.fromFile() {
+		return r.file().namedStructural(ctx, names)
+	}
+
 	asked := newNameSet(names, r.DB.Owner)
 	out, all := map[string]*KnownStructural{}, map[int64]*KnownStructural{}
 	err := eachStructural(ctx, r.DB, "WHERE v.variation_name IN (%s) AND v.is_evidence = 0", asked.keys,

@@ -25,6 +25,10 @@ type Allele struct {
 // Effects returns the effects of variants on a transcript. If somatic is true, somatic mutations are included
 // and come first.
 func (r *Reader) Effects(ctx context.Context, transcript string, somatic bool, terms Terms) ([]*Effect, error) {
+	if r.fromFile() && r.Transcripts != nil {
+		return r.file().effects(ctx, r.Assembly, transcript, terms)
+	}
+
 	if !r.DB.HasTable("transcript_variation") {
 		return nil, nil
 	}

@@ -46,6 +46,10 @@ func (r *Reader) Variants(ctx context.Context, s assembly.Slice, f Filter) (list
 // Ensembl's checks are omitted unless the filter names their set. As on the reference server, strands are
 // relative to the sequence, not to the slice.
 func (r *Reader) EachVariant(ctx context.Context, s assembly.Slice, f Filter, each func(*Variant) error) error {
+	if r.fromFile() {
+		return r.file().eachVariant(ctx, s, f, each)
+	}
+
 	places, err := r.Assembly.Places(ctx, s, r.DB, "variation_feature")
 	if err != nil {
 		return err
@@ -179,6 +183,10 @@ func (r *Reader) Structural(ctx context.Context, s assembly.Slice, somatic bool)
 // evidence and variants that failed Ensembl's checks are omitted. Probes are included only if somatic is true.
 func (r *Reader) EachStructural(ctx context.Context, s assembly.Slice, somatic bool,
 	each func(*Structural) error) error {
+	if r.fromFile() && !somatic {
+		return r.file().eachStructural(ctx, s, each)
+	}
+
 	places, err := r.Assembly.Places(ctx, s, r.DB, "structural_variation_feature")
 	if err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/internal/vcfstore"
 	"mirrornet/pkg/genomedb/memory"
 	"mirrornet/pkg/genomedb/regulation"
 )
@@ -59,6 +60,13 @@ func (c *Cache) Source(ctx context.Context, reg *genomedb.Registry, species *gen
 	s, err := c.open(ctx, reg, species)
 	if err != nil {
 		return nil, err
+	}
+
+	// A lost VCF file fails every request at its start, whatever the cache still holds.
+	if vcfstore.Holds(s.known) {
+		if err := vcfstore.Of(s.known, s.assembly).Check(ctx); err != nil {
+			return nil, err
+		}
 	}
 	return &Source{s, of}, nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/internal/vcfstore"
 )
 
 // Known implements [annotation.Source].
@@ -37,6 +38,10 @@ type variant struct {
 // loadKnown loads the known variants that overlap an interval. It queries further tables only for the few variants
 // whose evidence flags point to them.
 func (s *shared) loadKnown(ctx context.Context, at assembly.Slice) (*features[*annotation.Known], int64, error) {
+	if vcfstore.Holds(s.known) {
+		return s.loadFromVCF(ctx, at)
+	}
+
 	longest, err := s.longestKnown(ctx, at)
 	if err != nil {
 		return nil, 0, err

@@ -20,6 +20,8 @@ type Table struct {
 	Fill func(*Rows) error
 	// Unsorted is true if the primary key is one integer, and the rows are not in its order.
 	Unsorted bool
+	// Local is true if the rows differ between servers with the same data. They do not enter the fingerprint.
+	Local bool
 }
 
 // Each calls write with every complete row. The row is valid during the call.

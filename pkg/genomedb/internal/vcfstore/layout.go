@@ -1,0 +1,56 @@
+// Package vcfstore finds the known variants of a species that was loaded with a VCF file.
+//
+// # Layout
+//
+// The sorted records are divided into chunks: runs of lines on one sequence. The table vcf_chunk has each chunk's
+// interval and checksum, and either its place in a bgzip file or its text. The table vcf_name leads from the hash of
+// an ID to the chunks that may hold it.
+//
+// # Decisions
+//
+// A tabix index is not used. The loader reads every record anyway, and chunks give what that index lacks: checksums,
+// the ends of variants that have only SVLEN, and one way to read files of any compression and order.
+package vcfstore
+
+import (
+	"crypto/sha256"
+	_ "embed"
+	"encoding/binary"
+	"strings"
+)
+
+// Format is the version of the layout.
+const Format = 1
+
+// Schema defines the tables.
+//
+//go:embed tables.sql
+var Schema string
+
+const (
+	// ChunkLines is the most lines that a chunk has.
+	ChunkLines = 256
+	// MaxChunk is the highest chunk ID, and a mask for that ID in a name key.
+	MaxChunk = 1<<28 - 1
+)
+
+// NameKey returns the row of vcf_name for an ID in a chunk. The upper 35 bits are a hash that ignores case.
+func NameKey(name string, chunk int64) int64 {
+	sum := sha256.Sum256([]byte(strings.ToLower(name)))
+	hash := int64(binary.BigEndian.Uint64(sum[:]) >> 1)
+
+	return hash&^MaxChunk | chunk
+}
+
+// widths lists the results of Width for SQL.
+const widths = `(VALUES (1<<12), (1<<16), (1<<20), (1<<24), (1<<28), (1<<32), (1<<36))`
+
+// Width rounds up the length of a chunk's interval. Each width is searched apart, so that one long variant does not
+// widen every search.
+func Width(length int64) int64 {
+	width := int64(1 << 12)
+	for width < length {
+		width <<= 4
+	}
+	return width
+}

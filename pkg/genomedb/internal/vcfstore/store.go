@@ -1,0 +1,229 @@
+package vcfstore
+
+import (
+	"bytes"
+	"cmp"
+	"compress/flate"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/internal/linked"
+	"mirrornet/pkg/genomedb/vcf"
+)
+
+// Store reads the variants of one species. It is safe for concurrent use.
+type Store struct {
+	Name string // of the VCF file
+
+	db       *genomedb.Database
+	assembly *assembly.Assembly
+	file     *linked.File // nil if the chunks hold their text
+}
+
+// Holds reports whether db was loaded from a VCF file. db may be nil.
+func Holds(db *genomedb.Database) bool {
+	if db == nil {
+		return false
+	}
+	name, _ := db.VariantFile()
+	return name != ""
+}
+
+// Of returns the store of a database for which [Holds] is true.
+func Of(db *genomedb.Database, a *assembly.Assembly) *Store {
+	name, file := db.VariantFile()
+	return &Store{Name: name, db: db, assembly: a, file: file}
+}
+
+// Description describes a file as a source of variants.
+func Description(name string) string { return "Variants from " + name }
+
+// Check fails if the VCF file is missing or changed.
+func (s *Store) Check(ctx context.Context) error {
+	if s.file == nil {
+		return nil
+	}
+	if err := s.file.Check(ctx); err != nil {
+		return cmp.Or(ctx.Err(), s.unusable(err))
+	}
+	return nil
+}
+
+// unusable explains an error of the file to API users, who are not shown its path.
+func (s *Store) unusable(err error) error {
+	reason := "it is damaged or unreadable"
+	if errors.Is(err, linked.ErrMissing) || errors.Is(err, linked.ErrChanged) {
+		reason = err.Error()
+	}
+
+	message := fmt.Sprintf("The variants of %s are read from %s, and %s. The operator of this server can restore "+
+		"the file or load the species again", s.db.Owner, s.Name, reason)
+	return fmt.Errorf("%w (%w)", &genomedb.Refusal{Status: http.StatusServiceUnavailable, Message: message}, err)
+}
+
+// Each calls each for the variants that touch an interval, ordered by start. An insertion touches both flanking
+// bases. No query is open during a call.
+func (s *Store) Each(ctx context.Context, on *assembly.Sequence, start, end int64, each func(*Variant) error) error {
+	chunks, err := s.chunks(ctx, `SELECT c.chunk_id FROM `+widths+` w CROSS JOIN {vcf_chunk} c
+		WHERE c.seq_region_id = ? AND c.width = w.column1 AND c.first_base BETWEEN ? - w.column1 AND ?
+		AND c.last_base >= ?`, on.ID, start, end, start)
+	if err != nil {
+		return err
+	}
+
+	// An indel starts one base after its record, so the next chunk may have a variant that precedes it.
+	var waiting []*Variant
+	for i, chunk := range chunks {
+		all, err := s.read(ctx, chunk)
+		if err != nil {
+			return err
+		}
+
+		for j := range all {
+			v := &all[j]
+			if min(v.Start, v.End) <= end && max(v.Start, v.End) >= start {
+				waiting = append(waiting, v)
+			}
+		}
+		slices.SortStableFunc(waiting, func(a, b *Variant) int { return cmp.Compare(a.Start, b.Start) })
+
+		isLast := i == len(chunks)-1
+		for len(waiting) > 0 && (isLast || waiting[0].Start < waiting[len(waiting)-1].Start) {
+			if err := each(waiting[0]); err != nil {
+				return err
+			}
+			waiting = waiting[1:]
+		}
+	}
+	return nil
+}
+
+// maxPlaces limits the records that share an ID. Some files have a constant in that column.
+const maxPlaces = 1000
+
+// Named returns the variants that have a name or synonym, ignoring case.
+func (s *Store) Named(ctx context.Context, name string) (found []Variant, err error) {
+	chunks, err := s.chunks(ctx, `SELECT name_key & ? FROM {vcf_name} WHERE name_key BETWEEN ? AND ? LIMIT ?`,
+		MaxChunk, NameKey(name, 0), NameKey(name, MaxChunk), 2*maxPlaces)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, chunk := range chunks {
+		all, err := s.read(ctx, chunk)
+		if err != nil {
+			return nil, err
+		}
+
+		for _, v := range all {
+			if slices.ContainsFunc(v.Names, func(n string) bool { return strings.EqualFold(n, name) }) {
+				found = append(found, v)
+			}
+		}
+		if len(found) > maxPlaces {
+			return nil, genomedb.Refuse("More than %d variants have the ID '%s'. Request them by location", maxPlaces, name)
+		}
+	}
+	return found, nil
+}
+
+// chunkVariants is the most variants that a chunk has.
+const chunkVariants = 2 * ChunkLines
+
+// WithIDs returns the variants for IDs that this store has given out.
+func (s *Store) WithIDs(ctx context.Context, ids []int64) (found []Variant, err error) {
+	var all []Variant
+	current := int64(0)
+
+	for _, id := range ids {
+		if id/chunkVariants != current {
+			current = id / chunkVariants
+			if all, err = s.read(ctx, current); err != nil {
+				return nil, err
+			}
+		}
+
+		i := slices.IndexFunc(all, func(v Variant) bool { return v.ID == id })
+		if i >= 0 {
+			found = append(found, all[i])
+		}
+	}
+	return found, nil
+}
+
+// chunks returns the sorted chunk IDs that a query selects.
+func (s *Store) chunks(ctx context.Context, query string, args ...any) (ids []int64, err error) {
+	if err := s.Check(ctx); err != nil {
+		return nil, err
+	}
+
+	err = s.db.Each(ctx, query, args, func(scan func(...any) error) error {
+		var id int64
+		err := scan(&id)
+		ids = append(ids, id)
+		return err
+	})
+	slices.Sort(ids)
+	return ids, err
+}
+
+// read returns the variants of a chunk.
+func (s *Store) read(ctx context.Context, chunk int64) ([]Variant, error) {
+	var sequence int64
+	var part linked.Part
+	var deflated []byte
+	err := s.db.QueryRow(ctx, `SELECT seq_region_id, file_offset, bytes, crc, deflated FROM {vcf_chunk}
+		WHERE chunk_id = ?`, chunk).Scan(&sequence, &part.Offset, &part.Length, &part.CRC, &deflated)
+	if err != nil {
+		return nil, err
+	}
+
+	on, err := s.assembly.Sequence(ctx, sequence)
+	if err != nil {
+		return nil, err
+	}
+	text, err := s.text(ctx, part, deflated)
+	if err != nil {
+		return nil, err
+	}
+
+	all := make([]Variant, 0, ChunkLines)
+	var record vcf.Record
+	for line := range bytes.Lines(text) {
+		if err := record.Parse(bytes.TrimRight(line, "\r\n")); err != nil {
+			return nil, err
+		}
+		if all, err = Append(all, &record, on); err != nil {
+			return nil, err
+		}
+	}
+
+	for i := range all {
+		all[i].ID = chunk*chunkVariants + int64(i)
+	}
+	return all, nil
+}
+
+func (s *Store) text(ctx context.Context, part linked.Part, deflated []byte) ([]byte, error) {
+	if s.file == nil {
+		text := make([]byte, part.Length)
+		_, err := io.ReadFull(flate.NewReader(bytes.NewReader(deflated)), text)
+		return text, err
+	}
+
+	if err := s.Check(ctx); err != nil {
+		return nil, err
+	}
+	text, err := s.file.Read(part)
+	if err != nil {
+		return nil, s.unusable(err)
+	}
+	return text, nil
+}

@@ -1,0 +1,130 @@
+package vcfscan
+
+import (
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"mirrornet/pkg/genomedb/internal/variationschema"
+	"mirrornet/pkg/genomedb/internal/vcfstore"
+	"mirrornet/pkg/genomedb/load/dump"
+	"mirrornet/pkg/genomedb/load/internal/generate"
+)
+
+// Database describes the variation database to make.
+type Database struct {
+	GenomeFile    string
+	SchemaVersion int
+	Release       string // the value of the meta key mirrornet.release
+}
+
+// Tables returns all tables of a variation database. Those of Ensembl's schema are empty, except meta and source.
+func (x *Index) Tables(d Database) (tables []generate.Table, err error) {
+	schema, err := dump.ParseSchema("variation.sql", strings.NewReader(variationschema.SQL+vcfstore.Schema))
+	if err != nil {
+		return nil, err
+	}
+
+	filled := map[string]generate.Table{
+		"meta":      metaTable(d),
+		"source":    x.sourceTable(),
+		"vcf_file":  x.fileTable(),
+		"vcf_path":  x.pathTable(d.GenomeFile),
+		"vcf_chunk": x.chunkTable(),
+		"vcf_name":  x.nameTable(),
+	}
+	for i, definition := range schema.Tables {
+		t := filled[definition.Name]
+		t.Definition = &schema.Tables[i]
+		tables = append(tables, t)
+	}
+	return tables, nil
+}
+
+func table(columns string, fill func(*generate.Rows) error) generate.Table {
+	return generate.Table{Columns: strings.Fields(columns), Fill: fill}
+}
+
+func metaTable(d Database) generate.Table {
+	return table("meta_key meta_value", func(rows *generate.Rows) error {
+		rows.Add(generate.Text("schema_type"), generate.Text("variation"))
+		rows.Add(generate.Text("schema_version"), generate.Text(strconv.Itoa(d.SchemaVersion)))
+		rows.Add(generate.Text("mirrornet.release"), generate.Text(d.Release))
+		return nil
+	})
+}
+
+func (x *Index) sourceTable() generate.Table {
+	var kinds []string
+	if x.Short > 0 {
+		kinds = append(kinds, "variation")
+	}
+	if x.Structural > 0 {
+		kinds = append(kinds, "structural_variation")
+	}
+
+	return table("name description data_types", func(rows *generate.Rows) error {
+		name := filepath.Base(x.path)
+		rows.Add(generate.Text(name), generate.Text(vcfstore.Description(name)), generate.Text(strings.Join(kinds, ",")))
+		return nil
+	})
+}
+
+func (x *Index) fileTable() generate.Table {
+	return table("format name in_place bytes digest", func(rows *generate.Rows) error {
+		rows.Add(generate.Int(vcfstore.Format), generate.Text(filepath.Base(x.path)), generate.Bool(x.Copied == ""),
+			generate.Int(x.identity.Bytes), generate.Text(x.identity.Digest))
+		return nil
+	})
+}
+
+func (x *Index) pathTable(genomeFile string) generate.Table {
+	t := table("relative_path absolute_path", func(rows *generate.Rows) error {
+		if x.Copied != "" {
+			return nil
+		}
+
+		absolute, err := filepath.Abs(x.path)
+		if err != nil {
+			return err
+		}
+		dir, err := filepath.Abs(filepath.Dir(genomeFile))
+		if err != nil {
+			return err
+		}
+
+		relative, err := filepath.Rel(dir, absolute)
+		rows.Add(generate.Text(relative), generate.Text(absolute))
+		return err
+	})
+
+	t.Local = true
+	return t
+}
+
+func (x *Index) chunkTable() generate.Table {
+	const columns = "chunk_id seq_region_id width first_base last_base file_offset bytes crc deflated"
+
+	return table(columns, func(rows *generate.Rows) error {
+		return x.eachChunk(func(c chunkRow, deflated []byte) error {
+			var text dump.Value
+			if len(deflated) > 0 {
+				text = dump.Value{Kind: dump.IsBlob, Data: deflated}
+			}
+
+			rows.Add(generate.Int(c.ID), generate.Int(c.Sequence), generate.Int(vcfstore.Width(c.Last-c.First)),
+				generate.Int(c.First), generate.Int(c.Last),
+				generate.Int(c.Offset), generate.Int(c.Bytes), generate.Int(c.CRC), text)
+			return rows.Err()
+		})
+	})
+}
+
+func (x *Index) nameTable() generate.Table {
+	return table("name_key", func(rows *generate.Rows) error {
+		return x.eachNameKey(func(key int64) error {
+			rows.Add(generate.Int(key))
+			return rows.Err()
+		})
+	})
+}
