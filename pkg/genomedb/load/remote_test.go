@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -110,9 +109,7 @@ func TestSite(t *testing.T) {
 				return
 			}
 			mustLoad(t, local)
-
-			sourceURL := regexp.MustCompile(`\\?"url\\?":[^,]*,`) // only downloads have one
-			if contents(t, local.DB) != sourceURL.ReplaceAllString(contents(t, c.DB), "") {
+			if contents(t, local.DB) != contents(t, c.DB) {
 				t.Error("the contents differ from those of the folder's load")
 			}
 		})

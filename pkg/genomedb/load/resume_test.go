@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -78,8 +79,11 @@ func contents(t *testing.T, db string) string {
 	if err := rows.Err(); err != nil {
 		t.Fatal(err)
 	}
-	return b.String()
+	return sourceURL.ReplaceAllString(b.String(), "")
 }
+
+// sourceURL matches the URL of a source file, which only a download has.
+var sourceURL = regexp.MustCompile(`\\?"url\\?":[^,]*,`)
 
 // dumpOf is a dump of tables a, b, c … of many rows each.
 func dumpOf(t *testing.T, tables int, rows int) string {
