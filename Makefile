@@ -94,7 +94,7 @@ vet:
 staticcheck:
 	go tool staticcheck ./...
 
-compat: ## this version against the released one: Go names, commands, flags, settings, fields, stored data
+compat: ## this version against each released one: Go names, commands, flags, settings, fields, stored data
 	go test -count=1 ./pkg/mirrortest/compat
 
 pkg/conformance/node_modules: pkg/conformance/package-lock.json

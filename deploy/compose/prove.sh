@@ -69,7 +69,7 @@ prepare() {
 
   say "programs: the released version, and a build cache for the images"
   mkdir "$work/released"
-  git -C "$root" archive "$(cat "$root/pkg/mirrortest/compat/released.txt")" | tar -x -C "$work/released"
+  git -C "$root" archive "$(head -n 1 "$root/pkg/mirrortest/compat/released.txt")" | tar -x -C "$work/released"
   compile "$work/released" released
   compile "$work/src" dev
 

@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"go/types"
 	"maps"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -15,18 +16,18 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-// testHelpers are the packages that only tests and benchmarks import. The compatibility promise excludes them.
-var testHelpers = []string{
-	"pkg/bench", "pkg/conformance", "pkg/demo", "pkg/mirrortest",
-	"pkg/ensembl/goldentest", "pkg/genomedb/load/loadbench", "pkg/genomedb/mariadbtest", "pkg/store/storetest",
-}
-
 // TestExportedNames checks that a program written against the released packages still compiles.
 func TestExportedNames(t *testing.T) {
-	before, now := versions(t)
-	for _, problem := range broken(exported(t, before.source), exported(t, now.source)) {
-		t.Error(problem)
-	}
+	var today map[string]*types.Package
+
+	eachRelease(t, func(t *testing.T, before, now version) {
+		if today == nil {
+			today = exported(t, now.source)
+		}
+		for _, problem := range broken(exported(t, before.source), today) {
+			t.Error(problem)
+		}
+	})
 }
 
 // broken lists the incompatible changes between two versions of packages.
@@ -51,7 +52,10 @@ func broken(old, new map[string]*types.Package) (problems []string) {
 func exported(t *testing.T, source string) map[string]*types.Package {
 	t.Helper()
 	mode := packages.NeedName | packages.NeedTypes | packages.NeedImports | packages.NeedDeps
-	loaded, err := packages.Load(&packages.Config{Mode: mode, Dir: source}, "./pkg/...")
+	config := &packages.Config{Mode: mode, Dir: source,
+		BuildFlags: []string{"-trimpath"}, Env: append(os.Environ(), "CGO_ENABLED=0")} // shares the compiled packages
+
+	loaded, err := packages.Load(config, "./pkg/...")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,8 +65,7 @@ func exported(t *testing.T, source string) map[string]*types.Package {
 			t.Fatalf("%s: %v", p.PkgPath, e)
 		}
 		path := strings.TrimPrefix(p.PkgPath, "mirrornet/")
-		helper := slices.ContainsFunc(testHelpers, func(h string) bool { return path == h || strings.HasPrefix(path, h+"/") })
-		if p.Types != nil && p.Name != "main" && !helper && !strings.Contains(path+"/", "/internal/") {
+		if p.Types != nil && p.Name != "main" && !strings.Contains(path+"/", "/internal/") {
 			all[p.PkgPath] = p.Types
 		}
 	}

@@ -23,7 +23,8 @@ var (
 
 // examples holds a valid value for each flag type.
 var examples = map[string]string{"string": "x", "strings": "x", "stringArray": "x", "int": "1", "duration": "1s",
-	"uint": "1", "float": "1"}
+	"uint": "1", "float": "1", "file": "x", "hostnames": "x.test", "path": "/x", "tag": "x", "share": "1",
+	"URL": "http://127.0.0.1:1/x", "networks": "127.0.0.0/8"}
 
 // commands reads all commands of a program from its help texts.
 func commands(t *testing.T, program string, words ...string) []command {
@@ -60,8 +61,9 @@ func commands(t *testing.T, program string, words ...string) []command {
 }
 
 // TestCommands checks that every released command and flag is still accepted.
-func TestCommands(t *testing.T) {
-	before, now := versions(t)
+func TestCommands(t *testing.T) { eachRelease(t, compareCommands) }
+
+func compareCommands(t *testing.T, before, now version) {
 	for _, p := range []struct{ name, before, now string }{{"edge", before.edge, now.edge},
 		{"origin", before.origin, now.origin}} {
 		list := commands(t, p.before)

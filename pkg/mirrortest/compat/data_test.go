@@ -132,8 +132,9 @@ func (m *machine) get(url string) (header http.Header, body string) {
 
 // TestStoredData starts this version on what the released version left behind: genome file, edge.yaml, region
 // files, state folder, drains and memcached entries.
-func TestStoredData(t *testing.T) {
-	before, now := versions(t)
+func TestStoredData(t *testing.T) { eachRelease(t, compareStoredData) }
+
+func compareStoredData(t *testing.T, before, now version) {
 	m := newMachine(t, before)
 	const lookup, sequence = "/lookup/id/ENSG00000157764", "/sequence/id/ENSG00000157764"
 

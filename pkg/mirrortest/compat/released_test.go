@@ -1,5 +1,5 @@
-// Package compat_test compares this version with the released one. Programs, commands, settings and stored data that
-// work there must work here. released.txt names the released commit.
+// Package compat_test compares this version with each released one. Programs, commands, settings and stored data that
+// work there must work here. released.txt lists the released commits, oldest first.
 package compat_test
 
 import (
@@ -16,25 +16,25 @@ import (
 )
 
 //go:embed released.txt
-var releasedCommit string
+var releasedCommits string
 
 // version is a source tree with the programs built from it.
 type version struct {
+	commit       string // abbreviated; empty for this version
 	source       string
 	edge, origin string // the programs
 	sample       string // writes a genome file; of the released version alone
 }
 
-// program that writes a genome file; released version only
-var released = sync.OnceValues(func() (version, error) {
-	commit := strings.TrimSpace(releasedCommit)
+// released builds a released commit, unless the user's cache folder holds it.
+func released(commit string) (version, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		cache = os.TempDir()
 	}
 	home := filepath.Join(cache, "mirrornet-released", commit)
 	v := version{source: home, edge: filepath.Join(home, "bin", "edge"), origin: filepath.Join(home, "bin", "origin"),
-		sample: filepath.Join(home, "bin", "sample")}
+		commit: commit[:7], sample: filepath.Join(home, "bin", "sample")}
 	if _, err := os.Stat(home); err == nil {
 		return v, nil
 	} else if !errors.Is(err, fs.ErrNotExist) {
@@ -67,7 +67,7 @@ var released = sync.OnceValues(func() (version, error) {
 		}
 	}
 	return v, nil
-})
+}
 
 // writeSample is a program of the released version: it writes the sample genome into the file that it is given.
 const writeSample = `package main
@@ -151,19 +151,25 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// versions returns the released version and this one.
-func versions(t *testing.T) (before, now version) {
+// eachRelease compares this version with each released one, in a subtest.
+func eachRelease(t *testing.T, compare func(t *testing.T, before, now version)) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("long: builds the released version; run by make compat")
+		t.Skip("long: builds the released versions; run by make compat")
 	}
-	before, err := released()
+
+	now, err := current()
 	if err != nil {
 		t.Fatal(err)
 	}
-	now, err = current()
-	if err != nil {
-		t.Fatal(err)
+
+	for commit := range strings.FieldsSeq(releasedCommits) {
+		t.Run(commit[:7], func(t *testing.T) {
+			before, err := released(commit)
+			if err != nil {
+				t.Fatal(err)
+			}
+			compare(t, before, now)
+		})
 	}
-	return before, now
 }

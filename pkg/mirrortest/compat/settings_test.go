@@ -16,7 +16,7 @@ import (
 	"time"
 )
 
-// releasedSettings are all settings of the released edge.yaml, by their variables, with valid values.
+// releasedSettings are all settings of the released versions, by their variables, with valid values.
 // DIR stands for the test's folder.
 var releasedSettings = map[string]string{
 	"EDGE_NODE": "asia-1", "EDGE_REGION": "asia", "EDGE_REGIONS": "DIR/regions", "EDGE_STATE": "DIR/state",
@@ -32,11 +32,26 @@ var releasedSettings = map[string]string{
 	"EDGE_GOSSIP_JOIN":     "127.0.0.1:17947",
 	"EDGE_GOSSIP_KEY_FILE": "DIR/gossip.key", "EDGE_GOSSIP_LABEL": "mirrornet", "EDGE_GOSSIP_ALLOW": "127.0.0.0/8",
 	"EDGE_TRUSTED_PROXIES": "127.0.0.0/8", "EDGE_ACCESS_LOG": "true",
+
+	"EDGE_ACCESS_LOG_FILE": "DIR/access.log", "EDGE_ACCESS_LOG_FORMAT": "combined", "EDGE_ADMIN_GUARD_READS": "true",
+	"EDGE_CACHE_IGNORE_QUERY": "utm_*", "EDGE_CACHE_MAX_OBJECT": "8MiB", "EDGE_CACHE_PURGE_FROM": "",
+	"EDGE_CACHE_SHIELD": "true", "EDGE_CACHE_SHIELD_DETOUR": "300ms", "EDGE_CACHE_WARM_BANDWIDTH": "8MiB",
+	"EDGE_CACHE_WARM_TIME": "5s", "EDGE_LISTEN_HTTP3": "true", "EDGE_LISTEN_HTTP3_PORT": "443",
+	"EDGE_LISTEN_HTTPS_ACME_CA_FILE": "", "EDGE_LISTEN_HTTPS_ACME_DIRECTORY": "", "EDGE_LISTEN_HTTPS_ACME_EMAIL": "",
+	"EDGE_LISTEN_HTTPS_ACME_EAB_KEY_FILE": "", "EDGE_LISTEN_HTTPS_ACME_EAB_KEY_ID": "",
+	"EDGE_LISTEN_PROXY_PROTOCOL": "127.0.0.0/8", "EDGE_TIMEOUTS_ANSWER": "20s", "EDGE_TIMEOUTS_BODY": "20s",
+	"EDGE_TIMEOUTS_CONNECT": "2s", "EDGE_TIMEOUTS_UNSAFE_ANSWER": "40s", "EDGE_TRACING_HEADERS_FILE": "DIR/headers",
+	"EDGE_TRACING_ENDPOINT": "http://127.0.0.1:14318", "EDGE_TRACING_SAMPLE_RATIO": "0.5",
+	"EDGE_TRACING_TRUSTED": "127.0.0.0/8",
 }
 
+// settingCounts is the number of settings of each released commit. testdata has an edge.yaml for each.
+var settingCounts = map[string]int{"7a028b2": 32, "fe82b11": 58}
+
 // TestSettings checks that every released setting is accepted as a flag, as a variable and in edge.yaml.
-func TestSettings(t *testing.T) {
-	before, now := versions(t)
+func TestSettings(t *testing.T) { eachRelease(t, compareSettings) }
+
+func compareSettings(t *testing.T, before, now version) {
 	var known []string
 	for _, c := range commands(t, before.edge, "serve") {
 		known = append(known, c.env...)
@@ -55,8 +70,9 @@ func TestSettings(t *testing.T) {
 		names = append(names, name)
 		values[name] = strings.ReplaceAll(value, "DIR", dir)
 	}
-	if len(names) != len(releasedSettings) {
-		t.Fatalf("the released version names %d settings in its help text, want %d", len(names), len(releasedSettings))
+	if len(names) != settingCounts[before.commit] {
+		t.Fatalf("the released version names %d settings in its help text, want %d", len(names),
+			settingCounts[before.commit])
 	}
 	var flags, variables []string
 	for _, name := range names {
@@ -65,7 +81,7 @@ func TestSettings(t *testing.T) {
 		variables = append(variables, name+"="+values[name])
 	}
 	file := filepath.Join(dir, "edge.yaml")
-	text, err := os.ReadFile("testdata/edge.yaml")
+	text, err := os.ReadFile(filepath.Join("testdata", "edge-"+before.commit+".yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,6 +137,7 @@ func settingsFolder(t *testing.T, source string) string {
 		"cert.pem":   pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert}),
 		"key.pem":    pem.EncodeToMemory(&pem.Block{Type: "EC PRIVATE KEY", Bytes: private}),
 		"gossip.key": []byte("ESovTppOyqmrtlpCOVxlNLiShXVV7QhQO6ZiLCWV7tc=\n"),
+		"headers":    []byte("X-Team: genomes\n"),
 		"token":      []byte("a long text of a test\n"),
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), content, 0o600); err != nil {
