@@ -88,7 +88,7 @@ phylo:
 spdi:
 effect: genome hgvs
 genomedb/...: cigar collapse genome effect linkage phylo textfile writefile github.com/biogo/hts go.yaml.in/yaml/v4
-	modernc.org/sqlite github.com/go-sql-driver/mysql github.com/go-json-experiment/json
+	modernc.org/sqlite github.com/go-sql-driver/mysql github.com/go-json-experiment/json github.com/klauspost/compress
 ensembl/...: apispec genome effect hgvs linkage phylo spdi genomedb/...
 origin/internal/render: apispec ensembl github.com/go-json-experiment/json
 origin/internal/describe: apispec ensembl origin/internal/render snippet

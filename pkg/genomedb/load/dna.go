@@ -22,6 +22,10 @@ func createDNA(database string) string {
 		genomedb.Physical(database, "dna"), quote(genomedb.DNAPlace))
 }
 
+func appendDNARecord(to []byte, sequenceID int64, piece []byte) []byte {
+	return btree.AppendRecord(to, []dump.Value{{}, {Kind: dump.IsInt, Int: sequenceID}, {Kind: dump.IsText, Data: piece}})
+}
+
 // addDNA adds a sequence, piece by piece.
 func (b *builder) addDNA(values []dump.Value) error {
 	id, sequence := values[0].Int, values[1].Data
@@ -34,8 +38,7 @@ func (b *builder) addDNA(values []dump.Value) error {
 	for at := 0; at == 0 || at < len(sequence); at += genomedb.DNAPiece {
 		piece := sequence[at:min(at+genomedb.DNAPiece, len(sequence))]
 		rowid := genomedb.DNAPlaceOf(id, int64(at))
-		b.record = btree.AppendRecord(b.record[:0], []dump.Value{{}, {Kind: dump.IsInt, Int: id},
-			{Kind: dump.IsText, Data: piece}})
+		b.record = appendDNARecord(b.record[:0], id, piece)
 		var err error
 		if b.sorter != nil {
 			b.key = btree.AppendRowid(b.key[:0], rowid)

@@ -2,12 +2,13 @@ package load
 
 import (
 	"bufio"
-	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"strings"
+
+	"github.com/klauspost/compress/gzip"
 
 	"mirrornet/pkg/genomedb/load/dump"
 	"mirrornet/pkg/genomedb/load/site"
@@ -45,10 +46,15 @@ func openFile(f file) (*dumpReader, error) {
 
 func (r *dumpReader) Read(p []byte) (int, error) {
 	n, err := r.Reader.Read(p)
+	return n, explainCut(err)
+}
+
+// explainCut replaces the error of a compressed file that ends early.
+func explainCut(err error) error {
 	if errors.Is(err, io.ErrUnexpectedEOF) {
-		err = errors.New("the file is cut off: fetch it again")
+		return errors.New("the file is cut off: fetch it again")
 	}
-	return n, err
+	return err
 }
 
 // maxGzipLayers limits nested compression.

@@ -156,6 +156,32 @@ func (p *partial) begin(ctx context.Context, base string, planned int, keep func
 	return why, p.save()
 }
 
+// holdsDumps reports whether the folder has tables of dumps that a later load would resume from.
+func (p *partial) holdsDumps() bool {
+	var earlier state
+	text, err := os.ReadFile(p.path("state.json"))
+	if err != nil || json.Unmarshal(text, &earlier) != nil {
+		return false
+	}
+	return len(earlier.Tables) > 0 && earlier.Tables[0].Fingerprint != "" // generated tables have none
+}
+
+// startAnew is like begin, but resumes nothing.
+func (p *partial) startAnew(ctx context.Context, base string) error {
+	if err := os.RemoveAll(p.path("state.json")); err != nil {
+		return err
+	}
+
+	_, err := p.begin(ctx, base, 0, nil)
+	return err
+}
+
+// discard is like close, but keeps no work.
+func (p *partial) discard() error {
+	p.state = state{}
+	return p.close()
+}
+
 func (p *partial) copyBase(ctx context.Context, base, was string) error {
 	f, err := os.Create(p.path("genome.sqlite"))
 	if err != nil {

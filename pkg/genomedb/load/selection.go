@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"mirrornet/pkg/genomedb/load/internal/organism"
 )
 
 // selection selects the databases to load.
@@ -13,29 +15,11 @@ type selection struct {
 	release int
 }
 
-// commonNames maps the common names of popular species to production names. A database's own aliases are not available
-// before it is loaded.
-var commonNames = map[string]string{
-	"human": "homo_sapiens", "mouse": "mus_musculus", "rat": "rattus_norvegicus", "zebrafish": "danio_rerio",
-	"chicken": "gallus_gallus",
-	"pig":     "sus_scrofa", "cow": "bos_taurus", "sheep": "ovis_aries_rambouillet", "dog": "canis_lupus_familiaris",
-	"cat":   "felis_catus",
-	"horse": "equus_caballus", "rabbit": "oryctolagus_cuniculus", "chimpanzee": "pan_troglodytes",
-	"macaque": "macaca_mulatta",
-	"frog":    "xenopus_tropicalis", "fruitfly": "drosophila_melanogaster", "worm": "caenorhabditis_elegans",
-	"yeast":       "saccharomyces_cerevisiae",
-	"thale cress": "arabidopsis_thaliana", "rice": "oryza_sativa", "turkey": "meleagris_gallopavo",
-	"zebra finch": "taeniopygia_guttata",
-}
-
 func newSelection(c Config) (selection, error) {
 	s := selection{release: c.Release}
 	for _, name := range c.Species {
-		name = databaseName(name)
-		if scientific, ok := commonNames[strings.ReplaceAll(name, "_", " ")]; ok {
-			name = scientific
-		}
-		s.species = append(s.species, name)
+		// A database's own aliases are not available before it is loaded.
+		s.species = append(s.species, organism.ProductionName(databaseName(name)))
 	}
 	for _, kind := range c.Kinds {
 		kind = databaseName(kind)

@@ -156,21 +156,29 @@ func (t *tree) finish() (uint32, error) {
 	return number, err
 }
 
+// localSize returns how many bytes of a payload stay in its cell.
+func (f *File) localSize(size int, table bool) int {
+	most := f.usable - 35
+	if !table {
+		most = (f.usable-12)*64/255 - 23
+	}
+	if size <= most {
+		return size
+	}
+
+	least := (f.usable-12)*32/255 - 23
+	fillingPages := least + (size-least)%(f.usable-4)
+	if fillingPages <= most {
+		return fillingPages
+	}
+	return least
+}
+
 // payload appends the local part of data to a cell and writes the rest to overflow pages.
 func (t *tree) payload(cell, data []byte) ([]byte, error) {
-	u := t.file.usable
-	most := u - 35
-	if !t.table {
-		most = (u-12)*64/255 - 23
-	}
-	if len(data) <= most {
-		return append(cell, data...), nil
-	}
-	local := (u-12)*32/255 - 23
-	if k := local + (len(data)-local)%(u-4); k <= most {
-		local = k
-	}
+	local := t.file.localSize(len(data), t.table)
 	cell = append(cell, data[:local]...)
+
 	first := true
 	for rest := data[local:]; len(rest) > 0; {
 		page, number, err := t.file.page()
@@ -181,7 +189,7 @@ func (t *tree) payload(cell, data []byte) ([]byte, error) {
 			cell = binary.BigEndian.AppendUint32(cell, number)
 			first = false
 		}
-		n := copy(page[4:u], rest)
+		n := copy(page[4:t.file.usable], rest)
 		if rest = rest[n:]; len(rest) > 0 {
 			binary.BigEndian.PutUint32(page, t.file.upcoming(number))
 		}

@@ -1,0 +1,113 @@
+package main
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"mirrornet/pkg/cli"
+	"mirrornet/pkg/genomedb/load"
+)
+
+// genomeFlags are the flags of origin load that describe an annotated genome.
+type genomeFlags struct {
+	config       load.GenomeConfig
+	geneticCodes []string
+	own          *pflag.FlagSet
+}
+
+func (g *genomeFlags) register(all *pflag.FlagSet) {
+	flags := pflag.NewFlagSet("genome", pflag.ContinueOnError)
+	c := &g.config
+
+	flags.StringVar(&c.Annotation, "annotation", "", "GFF3 or GTF file of one species")
+	flags.StringVar(&c.FASTA, "fasta", "", "the genome's sequences, unless the annotation has a ##FASTA section")
+	flags.StringVar(&c.Assembly, "assembly", "", "name of the annotation's assembly, such as GRCh38")
+	flags.StringVar(&c.Proteins, "proteins", "", "FASTA file of the publisher's proteins, to check the translations")
+	flags.StringVar(&c.Xrefs, "xrefs", "", "table of cross-references, like xref.tsv.gz on Ensembl's site")
+	flags.StringVar(&c.Variants, "variants", "", "VCF file of known variants")
+	flags.StringSliceVar(&g.geneticCodes, "genetic-code", nil,
+		"NCBI's genetic code where the files imply none, such as 6; SEQUENCE=N sets that of one sequence")
+	flags.BoolVar(&c.AllowMissingSequences, "allow-missing-sequences", false,
+		"leave out the genes on sequences that the FASTA file lacks, instead of failing")
+
+	g.own = flags
+	all.AddFlagSet(flags)
+}
+
+// given reports whether the command loads a genome instead of dumps.
+func (g *genomeFlags) given() bool { return g.config.Annotation != "" }
+
+// checkApart refuses a mix of the flags for dumps and those for a genome.
+func (g *genomeFlags) checkApart(all *pflag.FlagSet) error {
+	var forGenome, forDumps string
+	all.Visit(func(f *pflag.Flag) {
+		switch {
+		case g.own.Lookup(f.Name) != nil && forGenome == "":
+			forGenome = f.Name
+		case f.Name == "from" || f.Name == "kinds" || f.Name == "allow-missing-tables":
+			forDumps = f.Name
+		}
+	})
+
+	if forGenome != "" && forDumps != "" {
+		return cli.Usagef("--%s is for an annotated genome and --%s for dumps: load one after the other", forGenome,
+			forDumps)
+	}
+	return nil
+}
+
+// complete returns the configuration, with the flags that loads of dumps share.
+func (g *genomeFlags) complete(shared load.Config) (load.GenomeConfig, error) {
+	c := g.config
+	c.DB, c.Replace, c.Release = shared.DB, shared.Replace, shared.Release
+
+	c.Species = strings.Join(shared.Species, ",")
+	if len(shared.Species) > 1 {
+		return c, cli.Usagef("--species %q: an annotation has one species, such as homo_sapiens", c.Species)
+	}
+
+	c.GeneticCodes = map[string]int{}
+	for _, text := range g.geneticCodes {
+		equals := strings.LastIndexByte(text, '=')
+		code, err := strconv.Atoi(strings.TrimSpace(text[equals+1:]))
+
+		switch {
+		case err != nil || code < 1:
+			return c, cli.Usagef("--genetic-code %q: write NCBI's number, such as 11, or a sequence and its number, "+
+				"such as MT=2", text)
+		case equals < 0:
+			c.GeneticCode = code
+		default:
+			c.GeneticCodes[strings.TrimSpace(text[:equals])] = code
+		}
+	}
+	return c, nil
+}
+
+// load loads the genome, and prints its progress and its report.
+func (g *genomeFlags) load(c *cobra.Command, shared load.Config, output string) error {
+	config, err := g.complete(shared)
+	if err != nil {
+		return err
+	}
+
+	tuneLoadMemory()
+	p := newProgress(c.ErrOrStderr())
+	config.Progress = p.show
+
+	report, err := load.Genome(c.Context(), config)
+	p.end()
+	if err != nil {
+		return fmt.Errorf("nothing was loaded, %s is unchanged: %w", config.DB, err)
+	}
+
+	for _, note := range report.Notes {
+		fmt.Fprintln(c.ErrOrStderr(), "note:", note)
+	}
+	return printGenomeReport(c.OutOrStdout(), output, report, time.Since(p.start))
+}

@@ -1,0 +1,93 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"sync"
+	"time"
+
+	"mirrornet/pkg/cli"
+	"mirrornet/pkg/genomedb/load"
+)
+
+// progress prints the progress of a load. On a terminal it redraws one line. Otherwise it prints a line for each
+// database, and one every ten seconds.
+type progress struct {
+	mu       sync.Mutex // downloads report retries concurrently
+	w        io.Writer
+	redraw   bool
+	drawn    bool
+	database string
+	start    time.Time
+	shown    time.Time
+}
+
+func newProgress(w io.Writer) *progress {
+	return &progress{w: w, redraw: cli.IsTerminal(w), start: time.Now()}
+}
+
+func (p *progress) show(now load.Progress) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	at := time.Now()
+	every := 10 * time.Second
+	if p.redraw {
+		every = time.Second / 10
+	}
+	if at.Sub(p.shown) < every && (p.redraw || now.Database == p.database) {
+		return
+	}
+	p.shown, p.database = at, now.Database
+	line := progressLine(now, at.Sub(p.start))
+	if p.redraw {
+		fmt.Fprintf(p.w, "\r\x1b[K%s", line)
+		p.drawn = true
+	} else {
+		fmt.Fprintln(p.w, line)
+	}
+}
+
+// progressLine formats the percentage, the speed and the estimated time left.
+func progressLine(now load.Progress, took time.Duration) string {
+	percent := int64(100)
+	if now.BytesTotal > 0 {
+		percent = 100 * now.BytesDone / now.BytesTotal
+	}
+	line := fmt.Sprintf("%3d %%", percent)
+	if done := now.BytesDone - now.BytesResumed; done > 0 && took > time.Second/2 {
+		rate := float64(done) / took.Seconds()
+		left := time.Duration(float64(now.BytesTotal-now.BytesDone) / rate * float64(time.Second))
+		line += fmt.Sprintf("  %.1f MB/s  %v left", rate/1e6, left.Round(time.Second))
+	}
+	if now.Database != "" {
+		line += "  " + now.Database
+	}
+	if now.Table != "" {
+		line += "." + now.Table
+	}
+	if now.Rows > 0 {
+		line += fmt.Sprintf("  %d rows", now.Rows)
+	}
+	if now.Doing != "" {
+		line += "  " + now.Doing
+	}
+	return line
+}
+
+// printLine prints a message on its own line.
+func (p *progress) printLine(format string, args ...any) {
+	p.end()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	fmt.Fprintf(p.w, format+"\n", args...)
+}
+
+// end erases the progress line.
+func (p *progress) end() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.drawn {
+		fmt.Fprint(p.w, "\r\x1b[K")
+		p.drawn = false
+	}
+}

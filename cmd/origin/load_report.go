@@ -1,0 +1,85 @@
+package main
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"mirrornet/pkg/genomedb/load"
+)
+
+// printGenomeReport prints what the load of an annotation did.
+func printGenomeReport(w io.Writer, output string, r load.GenomeReport, took time.Duration) error {
+	if output == "json" {
+		return json.NewEncoder(w).Encode(struct {
+			load.GenomeReport
+			Seconds float64 `json:"seconds"`
+		}{r, took.Seconds()})
+	}
+
+	var text reportText
+	fmt.Fprintf(&text, "Loaded %s, assembly %s, from %s in %v\n", r.Species, r.Assembly, r.Format,
+		took.Round(time.Second/100))
+	text.count(r.Sequences, fmt.Sprintf("sequences of %d bases", r.Bases))
+	text.count(r.Genes, "genes")
+	text.count(r.Transcripts, "transcripts")
+	text.count(r.Proteins, "proteins")
+	text.list(r.InnerStops, "proteins with inner stops")
+	if r.Xrefs > 0 {
+		text.count(r.Xrefs, "cross-references from the table")
+	}
+
+	text.heading("Genes by biotype")
+	commonestFirst := func(a, b string) int { return cmp.Or(r.Biotypes[b]-r.Biotypes[a], cmp.Compare(a, b)) }
+	for _, biotype := range slices.SortedFunc(maps.Keys(r.Biotypes), commonestFirst) {
+		text.count(r.Biotypes[biotype], biotype)
+	}
+
+	text.findings("Inferred", r.Inferred)
+	text.findings("Skipped", r.Skipped)
+
+	if r.Published != nil {
+		text.heading("Proteins against the publisher's")
+		text.count(r.Published.Equal, "equal")
+		text.list(r.Published.Edited, "equal after edits of single residues")
+		text.list(r.Published.Different, "different, and served as the genome encodes them")
+		text.list(r.Published.Absent, "only in the annotation")
+		text.count(r.Published.Unknown, "only in the publisher's file")
+	}
+
+	_, err := io.WriteString(w, text.String())
+	return err
+}
+
+// reportText is a report of counts under headings.
+type reportText struct{ strings.Builder }
+
+func (t *reportText) heading(title string) { fmt.Fprintf(t, "\n%s\n", title) }
+
+func (t *reportText) count(n int, what string) { fmt.Fprintf(t, "%9d  %s\n", n, what) }
+
+// list counts IDs and shows the first of them.
+func (t *reportText) list(ids []string, what string) {
+	const shown = 8
+	if len(ids) > 0 {
+		what += ": " + strings.Join(ids[:min(len(ids), shown)], ", ")
+	}
+	if len(ids) > shown {
+		what += " … (--output json lists all)"
+	}
+	t.count(len(ids), what)
+}
+
+func (t *reportText) findings(title string, findings []load.Finding) {
+	if len(findings) > 0 {
+		t.heading(title)
+	}
+	for _, f := range findings {
+		t.count(f.Count, fmt.Sprintf("%s (first in line %d)", f.What, f.FirstLine))
+	}
+}

@@ -1,0 +1,237 @@
+package load
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync/atomic"
+
+	"mirrornet/pkg/genome"
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/load/internal/coredb"
+	"mirrornet/pkg/genomedb/load/internal/geneset"
+	"mirrornet/pkg/genomedb/load/internal/gff"
+	"mirrornet/pkg/genomedb/load/internal/organism"
+)
+
+// GenomeConfig configures [Genome]. Each input file may be plain, gzip or bgzip.
+type GenomeConfig struct {
+	// DB is the SQLite file to create or extend. An earlier genome of the same species is replaced.
+	DB string
+	// Replace starts from an empty file even if DB exists.
+	Replace bool
+
+	// Annotation is a GFF3 or GTF file.
+	Annotation string
+	// FASTA holds the genome's sequences. It may be empty if they follow the annotation in its file.
+	FASTA string
+	// Proteins is an optional FASTA file of the publisher's proteins, against which each translation is checked.
+	Proteins string
+	// Xrefs is an optional table of cross-references, like xref.tsv on Ensembl's site.
+	Xrefs string
+	// Variants is an optional VCF file of known variants.
+	Variants string
+	// URLs maps the paths of downloaded files to their origins, which the API reports.
+	URLs map[string]string
+
+	// Species and Assembly name the genome. They may be empty if the files name them.
+	Species, Assembly string
+	// Accession, CommonName and TaxonID are optional. They override what the files say.
+	Accession, CommonName string
+	TaxonID               int
+	// Release is the Ensembl release of the annotation, or 0.
+	Release int
+
+	// GeneticCode is NCBI's number of the code of sequences for which the files imply none. The default is 1.
+	GeneticCode int
+	// GeneticCodes sets the codes of single sequences by name, whatever the files say.
+	GeneticCodes map[string]int
+	// AllowMissingSequences leaves out the genes on sequences that the FASTA file lacks.
+	AllowMissingSequences bool
+
+	// Progress, if not nil, is called periodically from Genome's goroutine.
+	Progress func(Progress)
+}
+
+// Genome loads an annotation and its sequences into c.DB as the core database of one species. If it fails or ctx is
+// done, c.DB is unchanged. Processes that have c.DB open keep reading the old file.
+func Genome(ctx context.Context, c GenomeConfig) (report GenomeReport, err error) {
+	if err := c.check(); err != nil {
+		return report, err
+	}
+
+	g := &genomeLoader{loader: newLoader(Config{Progress: c.Progress}), config: c}
+	if err := g.measureInputs(); err != nil {
+		return report, err
+	}
+
+	g.partial, err = openPartial(c.DB)
+	if err != nil {
+		return report, err
+	}
+	if g.partial.holdsDumps() {
+		return report, errors.Join(fmt.Errorf("%s holds an unfinished load of dumps: finish that load, or remove the "+
+			"folder", g.partial.dir), g.partial.lock.Close())
+	}
+	defer func() { err = errors.Join(err, g.partial.discard()) }()
+
+	if err := g.run(ctx); err != nil {
+		return report, err
+	}
+	return g.report(), nil
+}
+
+func (c GenomeConfig) check() error {
+	if c.Annotation == "" || c.DB == "" {
+		return errors.New("both Annotation (a GFF3 or GTF file) and DB (the file to make) are needed")
+	}
+	if _, err := identity(c.DB); err != nil {
+		return err
+	}
+
+	for _, code := range append(slices.Sorted(maps.Values(c.GeneticCodes)), c.GeneticCode) {
+		if _, known := genome.Codons(code); !known {
+			return fmt.Errorf("there is no genetic code %d: give --genetic-code one of NCBI's numbers, such as 1 "+
+				"(standard), 2 (vertebrate mitochondria) or 11 (bacteria)", code)
+		}
+	}
+	return organism.CheckNames(c.Species, c.Assembly)
+}
+
+// genomeLoader holds the state of one call of Genome.
+type genomeLoader struct {
+	*loader
+	config    GenomeConfig
+	bytesRead atomic.Int64 // of all input files
+
+	annotation *gff.Annotation
+	dna        *storedDNA
+	core       coredb.Database
+	comparison *geneset.Comparison // nil without the publisher's proteins
+}
+
+func (g *genomeLoader) run(ctx context.Context) error {
+	base := g.config.DB
+	if g.config.Replace {
+		base = ""
+	}
+	if err := g.partial.startAnew(ctx, base); err != nil {
+		return err
+	}
+
+	if err := g.readAnnotationAndDNA(ctx); err != nil {
+		return err
+	}
+	if err := g.buildGeneSet(ctx); err != nil {
+		return err
+	}
+	if err := g.compareProteins(ctx); err != nil {
+		return err
+	}
+
+	species := g.core.Identity.Name
+	core := genomedb.Entry{Name: species + "_core", Owner: species, Kind: "core", SchemaVersion: coredb.SchemaVersion}
+	if err := g.writeCore(ctx, core.Name); err != nil {
+		return err
+	}
+
+	g.step("the schema and statistics")
+	return g.partial.finish(ctx, []Loaded{{Entry: core}}, g.note)
+}
+
+// step reports what the load is doing, and how much of the input it has read.
+func (g *genomeLoader) step(doing string) {
+	g.done = g.bytesRead.Load()
+	g.progress.Table, g.progress.Doing = "", doing
+	g.reportProgress(0, g.done)
+}
+
+func (g *genomeLoader) buildGeneSet(ctx context.Context) (err error) {
+	c := g.config
+	g.core.Header, g.core.Release = g.annotation.Header, c.Release
+
+	g.core.Identity, err = organism.Identify(organism.Clues{
+		Species:    c.Species,
+		CommonName: c.CommonName,
+		Assembly:   c.Assembly,
+		Accession:  c.Accession,
+		TaxonID:    c.TaxonID,
+		Annotation: g.annotation.Header,
+		FASTA:      g.dna.sequences[0].Header,
+		Paths:      []string{c.Annotation, c.FASTA},
+	})
+	if err != nil {
+		return err
+	}
+
+	g.step("translating")
+	g.core.Set, err = geneset.Build(ctx, geneset.Config{
+		Annotation:     g.annotation,
+		AnnotationFile: c.Annotation,
+		Sequences:      g.dna.sequences,
+		FASTAFile:      cmp.Or(c.FASTA, c.Annotation),
+		DNA:            g.dna,
+		Identity:       g.core.Identity,
+		GeneticCode:    c.GeneticCode,
+		GeneticCodes:   c.GeneticCodes,
+		SkipUnplaced:   c.AllowMissingSequences,
+	})
+	return err
+}
+
+func (g *genomeLoader) compareProteins(ctx context.Context) error {
+	if g.config.Proteins == "" {
+		return nil
+	}
+	g.step("comparing proteins")
+
+	proteins, err := g.open(ctx, "proteins", g.config.Proteins)
+	if err != nil {
+		return err
+	}
+	defer proteins.Close()
+
+	g.comparison, err = g.core.Set.Compare(proteins, g.config.Proteins)
+	if err != nil {
+		return err
+	}
+	return g.recordSource(proteins)
+}
+
+func (g *genomeLoader) writeCore(ctx context.Context, database string) error {
+	g.step("")
+	g.partial.state.Tables = append(g.partial.state.Tables, g.dna.table(database))
+
+	tables, meta, err := g.core.Tables()
+	if err != nil {
+		return err
+	}
+
+	var xrefs *input
+	if g.config.Xrefs != "" {
+		xrefs, err = g.open(ctx, "xrefs", g.config.Xrefs)
+		if err != nil {
+			return err
+		}
+		defer xrefs.Close()
+		g.core.XrefTable, g.core.XrefFile = xrefs, g.config.Xrefs
+	}
+
+	for _, table := range tables {
+		if err := g.generate(ctx, database, table); err != nil {
+			return err
+		}
+	}
+
+	if xrefs != nil {
+		if err := g.recordSource(xrefs); err != nil {
+			return err
+		}
+	}
+
+	// The checksums of the sources are rows of meta. Through them, the DNA enters the fingerprint.
+	return g.generate(ctx, database, meta)
+}

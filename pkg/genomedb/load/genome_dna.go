@@ -1,0 +1,158 @@
+package load
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/load/btree"
+	"mirrornet/pkg/genomedb/load/internal/fastatext"
+	"mirrornet/pkg/genomedb/load/internal/geneset"
+)
+
+// storedDNA is the dna table of a genome. Its bases are read back from the new file, so no chromosome is held in memory.
+type storedDNA struct {
+	sequences []*geneset.Sequence
+	root      uint32
+	rows      *btree.Reader
+	recent    [256]storedPiece // enough for the longest gene
+}
+
+type storedPiece struct {
+	place  int64
+	record []byte
+}
+
+// storeDNA writes the sequences of a FASTA file, which begin at a line, as the dna table.
+func (g *genomeLoader) storeDNA(ctx context.Context, path string, line int) error {
+	file, err := g.open(ctx, "fasta", path)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+
+	w := dnaWriter{
+		path:     path,
+		fasta:    fastatext.NewReader(file, path, fastatext.DNA),
+		tree:     g.partial.file.Table(),
+		progress: func() { g.step("reading the sequences") },
+	}
+	w.fasta.SkipTo(line)
+
+	dna := new(storedDNA)
+	if dna.sequences, err = w.writeAll(); err != nil {
+		return err
+	}
+	if dna.root, err = w.tree.Finish(); err != nil {
+		return err
+	}
+	if dna.rows, err = g.partial.file.Reader(dna.root); err != nil {
+		return err
+	}
+
+	g.dna = dna
+	return g.recordSource(file)
+}
+
+// dnaWriter copies the sequences of a FASTA file into a table, piece by piece.
+type dnaWriter struct {
+	path     string
+	fasta    *fastatext.Reader
+	tree     *btree.Table
+	progress func()
+	piece    [genomedb.DNAPiece]byte
+	record   []byte
+}
+
+func (w *dnaWriter) writeAll() ([]*geneset.Sequence, error) {
+	var sequences []*geneset.Sequence
+	for {
+		header, err := w.fasta.Next()
+		switch {
+		case errors.Is(err, io.EOF) && len(sequences) == 0:
+			return nil, fmt.Errorf("%s has no sequence: give --fasta the genome's FASTA file", w.path)
+		case errors.Is(err, io.EOF):
+			return sequences, nil
+		case err != nil:
+			return nil, err
+		}
+
+		sequence := &geneset.Sequence{Header: header, ID: len(sequences) + 1}
+		if err := w.write(sequence); err != nil {
+			return nil, err
+		}
+
+		if sequence.Length == 0 || sequence.Length > math.MaxInt32 {
+			return nil, fmt.Errorf("%s:%d: the sequence %q has %d bases, and must have 1 to %d: remove or split it", w.path,
+				header.Line, header.Name, sequence.Length, math.MaxInt32)
+		}
+		sequences = append(sequences, sequence)
+	}
+}
+
+func (w *dnaWriter) write(sequence *geneset.Sequence) error {
+	id := int64(sequence.ID)
+	for {
+		n, err := w.fasta.Read(w.piece[:])
+		if err != nil && !errors.Is(err, io.EOF) {
+			return err
+		}
+		if n == 0 {
+			return nil
+		}
+
+		w.record = appendDNARecord(w.record[:0], id, w.piece[:n])
+		if err := w.tree.Add(genomedb.DNAPlaceOf(id, int64(sequence.Length)), w.record); err != nil {
+			return err
+		}
+
+		sequence.Length += n
+		w.progress()
+	}
+}
+
+// table names the table. The database's name may depend on the FASTA file, so it comes late.
+func (d *storedDNA) table(database string) tableState {
+	return tableState{Database: database, Table: "dna", Rows: int64(len(d.sequences)),
+		Objects: []object{{"table", database + ".dna", d.root, createDNA(database)}}}
+}
+
+// AppendBases implements [geneset.DNA].
+func (d *storedDNA) AppendBases(to []byte, sequenceID, start, end int) ([]byte, error) {
+	if start < 1 || end > d.sequences[sequenceID-1].Length {
+		return nil, fmt.Errorf("%d-%d lies outside the sequence %q", start, end, d.sequences[sequenceID-1].Name)
+	}
+
+	for offset := start - 1; offset < end; {
+		piece, err := d.piece(genomedb.DNAPlaceOf(int64(sequenceID), int64(offset)))
+		if err != nil {
+			return nil, err
+		}
+
+		piece = piece[offset%genomedb.DNAPiece:]
+		piece = piece[:min(len(piece), end-offset)]
+		to = append(to, piece...)
+		offset += len(piece)
+	}
+	return to, nil
+}
+
+func (d *storedDNA) piece(place int64) ([]byte, error) {
+	cached := &d.recent[place%int64(len(d.recent))]
+	if cached.place != place {
+		record, err := d.rows.AppendRecord(cached.record[:0], place)
+		if err != nil {
+			return nil, err
+		}
+		*cached = storedPiece{place, record}
+	}
+
+	// The bases are the end of the record.
+	id := genomedb.DNAOwner(place)
+	before := int(place-genomedb.DNAPlaceOf(id, 0)) * genomedb.DNAPiece
+	length := min(d.sequences[id-1].Length-before, genomedb.DNAPiece)
+	return cached.record[len(cached.record)-length:], nil
+}

@@ -1,0 +1,168 @@
+package load
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"hash"
+	"io"
+	"os"
+	"path/filepath"
+	"sync/atomic"
+	"time"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/load/internal/gff"
+)
+
+// measureInputs checks that the input files exist, and adds up their sizes.
+func (g *genomeLoader) measureInputs() error {
+	c := g.config
+	target, _ := os.Stat(c.DB) // nil for a new file
+
+	for _, path := range []string{c.Annotation, c.FASTA, c.Proteins, c.Xrefs, c.Variants} {
+		if path == "" {
+			continue
+		}
+
+		info, err := os.Stat(path)
+		switch {
+		case errors.Is(err, os.ErrNotExist):
+			return fmt.Errorf("there is no file %s", path)
+		case err != nil:
+			return err
+		case info.IsDir():
+			return fmt.Errorf("%s is a folder: name the file in it", path)
+		case os.SameFile(info, target):
+			return fmt.Errorf("%s is both an input and the genome file: give --db another name", path)
+		}
+		g.progress.BytesTotal += info.Size()
+	}
+	return nil
+}
+
+// readAnnotationAndDNA reads the two main files at the same time.
+func (g *genomeLoader) readAnnotationAndDNA(ctx context.Context) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+
+	annotation, err := g.open(ctx, "annotation", g.config.Annotation)
+	if err != nil {
+		return err
+	}
+	defer annotation.Close()
+
+	parsed := make(chan struct{})
+	go func() {
+		defer close(parsed)
+
+		var err error
+		g.annotation, err = gff.Read(ctx, annotation, g.config.Annotation)
+		if err != nil {
+			cancel(err)
+		}
+	}()
+
+	if g.config.FASTA != "" {
+		if err := g.storeDNA(ctx, g.config.FASTA, 1); err != nil {
+			cancel(err)
+		}
+	}
+
+	g.waitFor(parsed, "reading the annotation")
+	if err := context.Cause(ctx); err != nil {
+		return err
+	}
+	if err := g.recordSource(annotation); err != nil {
+		return err
+	}
+
+	switch {
+	case g.config.FASTA != "":
+		return nil
+	case g.annotation.FASTALine == 0:
+		return fmt.Errorf("%s has no ##FASTA section: name the genome's sequences with --fasta FILE", g.config.Annotation)
+	}
+	return g.storeDNA(ctx, g.config.Annotation, g.annotation.FASTALine)
+}
+
+// waitFor reports progress until done is closed.
+func (g *genomeLoader) waitFor(done <-chan struct{}, doing string) {
+	ticks := time.Tick(time.Second / 10)
+	for {
+		select {
+		case <-done:
+			return
+		case <-ticks:
+			g.step(doing)
+		}
+	}
+}
+
+// input is the decompressed text of an input file.
+type input struct {
+	ctx  context.Context
+	role string
+	text io.Reader
+	raw  *hashedFile
+}
+
+// hashedFile computes a file's checksum while it is read.
+type hashedFile struct {
+	file  *os.File
+	sum   hash.Hash
+	size  int64
+	total *atomic.Int64
+}
+
+func (f *hashedFile) Read(p []byte) (int, error) {
+	n, err := f.file.Read(p)
+	f.sum.Write(p[:n])
+	f.size += int64(n)
+	f.total.Add(int64(n))
+	return n, err
+}
+
+func (g *genomeLoader) open(ctx context.Context, role, path string) (*input, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+
+	raw := &hashedFile{file: file, sum: sha256.New(), total: &g.bytesRead}
+	text, err := decoded(raw)
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("%s:1: %w", path, explainCut(err)), file.Close())
+	}
+	return &input{ctx: ctx, role: role, text: text, raw: raw}, nil
+}
+
+func (in *input) Read(p []byte) (int, error) {
+	if err := in.ctx.Err(); err != nil {
+		return 0, err
+	}
+
+	n, err := in.text.Read(p)
+	return n, explainCut(err)
+}
+
+func (in *input) Close() error { return in.raw.file.Close() }
+
+// recordSource reads the rest of a file, and lists it among the genome's sources.
+func (g *genomeLoader) recordSource(in *input) error {
+	path := in.raw.file.Name()
+	if _, err := io.Copy(io.Discard, in); err != nil {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+
+	g.core.Sources = append(g.core.Sources, genomedb.SourceFile{
+		Role:   in.role,
+		Name:   filepath.Base(path),
+		URL:    g.config.URLs[path],
+		Bytes:  in.raw.size,
+		SHA256: hex.EncodeToString(in.raw.sum.Sum(nil)),
+	})
+	return nil
+}

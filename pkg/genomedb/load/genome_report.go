@@ -1,0 +1,105 @@
+package load
+
+import (
+	"fmt"
+	"slices"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/load/internal/gff"
+)
+
+// GenomeReport tells what [Genome] did.
+type GenomeReport struct {
+	Species  string                `json:"species"`
+	Assembly string                `json:"assembly"`
+	Release  int                   `json:"release,omitempty"`
+	Format   string                `json:"format"` // GFF3 or GTF
+	Sources  []genomedb.SourceFile `json:"sources"`
+
+	Sequences   int            `json:"sequences"`
+	Bases       int64          `json:"bases"`
+	Genes       int            `json:"genes"`
+	Biotypes    map[string]int `json:"genes_by_biotype"`
+	Transcripts int            `json:"transcripts"`
+	Proteins    int            `json:"proteins"`
+	Xrefs       int            `json:"xref_rows,omitempty"` // loaded rows of GenomeConfig.Xrefs
+
+	Inferred   []Finding     `json:"inferred"`
+	Skipped    []Finding     `json:"skipped"`
+	InnerStops []string      `json:"proteins_with_inner_stops"`
+	Published  *ProteinCheck `json:"published_proteins,omitempty"` // nil without GenomeConfig.Proteins
+	Notes      []string      `json:"notes"`
+}
+
+// Finding counts the cases of one kind in an annotation.
+type Finding struct {
+	What      string `json:"what"`
+	Count     int    `json:"count"`
+	FirstLine int    `json:"first_line"`
+}
+
+// ProteinCheck is the result of comparing the proteins with the publisher's. The lists hold protein IDs.
+type ProteinCheck struct {
+	Equal     int      `json:"equal"`
+	Edited    []string `json:"edited"`    // equal after single residues were replaced
+	Different []string `json:"different"` // served as the genome encodes them
+	Absent    []string `json:"absent"`    // from the publisher's file
+	Unknown   int      `json:"unknown"`   // the publisher's proteins that the annotation lacks
+}
+
+func (g *genomeLoader) report() GenomeReport {
+	set := g.core.Set
+	r := GenomeReport{
+		Species:    g.core.Identity.Name,
+		Assembly:   g.core.Identity.Assembly,
+		Release:    g.config.Release,
+		Format:     g.annotation.Format,
+		Sources:    g.core.Sources,
+		Sequences:  len(set.Sequences),
+		Biotypes:   map[string]int{},
+		Proteins:   set.Proteins,
+		Xrefs:      g.core.XrefRows,
+		Inferred:   findings(set.Inferred),
+		Skipped:    findings(set.Skipped),
+		InnerStops: set.InnerStops(),
+		Published:  (*ProteinCheck)(g.comparison),
+	}
+
+	for _, sequence := range set.Sequences {
+		r.Bases += int64(sequence.Length)
+	}
+	for _, gene := range set.Genes {
+		r.Genes++
+		r.Biotypes[gene.Biotype]++
+		r.Transcripts += len(gene.Transcripts)
+	}
+
+	r.Notes = append(g.doubts(r), slices.Concat(set.Notes, g.notes)...)
+	return r
+}
+
+// doubts returns the signs that the files do not belong together.
+func (g *genomeLoader) doubts(r GenomeReport) []string {
+	doubts := []string{}
+
+	if r.Proteins == 0 {
+		doubts = append(doubts, "the annotation has no CDS, so no variant will have a coding consequence")
+	}
+	if 4*len(r.InnerStops) > r.Proteins {
+		doubts = append(doubts, fmt.Sprintf("%d of %d proteins have inner stops: the FASTA file is probably of another "+
+			"assembly, or the species needs --genetic-code", len(r.InnerStops), r.Proteins))
+	}
+	if g.core.UnknownXrefRows > 0 {
+		doubts = append(doubts, fmt.Sprintf("%s: skipped %d rows whose stable ID is not in the annotation",
+			g.config.Xrefs, g.core.UnknownXrefRows))
+	}
+	return doubts
+}
+
+func findings(from []gff.Finding) []Finding {
+	converted := make([]Finding, len(from))
+	for i, f := range from {
+		converted[i] = Finding(f)
+	}
+	return converted
+}

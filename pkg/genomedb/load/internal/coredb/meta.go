@@ -1,0 +1,59 @@
+package coredb
+
+import (
+	"cmp"
+	"encoding/json"
+	"strconv"
+	"strings"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/load/dump"
+	"mirrornet/pkg/genomedb/load/internal/generate"
+)
+
+// fillMeta leaves out species.division. /info/species lists only the default division unless it is asked for another,
+// and a user expects to find a loaded genome there.
+func (d *Database) fillMeta(rows *generate.Rows) error {
+	rows.Add(dump.Value{}, text("schema_type"), text("core"))
+	rows.Add(dump.Value{}, text("schema_version"), text(strconv.Itoa(SchemaVersion)))
+
+	add := func(key, value string) {
+		if value != "" {
+			rows.Add(number(1), text(key), text(value))
+		}
+	}
+
+	id := d.Identity
+	add("species.production_name", id.Name)
+	add("species.scientific_name", id.ScientificName)
+	add("species.display_name", id.ScientificName)
+	add("species.common_name", id.CommonName)
+	add("species.alias", id.CommonName)
+	add("species.url", strings.ReplaceAll(id.ScientificName, " ", "_"))
+	add("species.taxonomy_id", digits(id.TaxonID))
+
+	add("assembly.default", id.Assembly)
+	add("assembly.name", id.AssemblyName)
+	add("assembly.accession", id.Accession)
+	add("assembly.date", d.Header.AssemblyDate)
+	add("genebuild.method", "import")
+	add("genebuild.last_geneset_update", d.Header.GeneSetDate)
+
+	add(genomedb.ReleaseKey, cmp.Or(digits(d.Release), genomedb.NoRelease))
+	for _, source := range d.Sources {
+		encoded, err := json.Marshal(source)
+		if err != nil {
+			return err
+		}
+		add(genomedb.SourceKey, string(encoded))
+	}
+	return nil
+}
+
+// digits returns "" for 0.
+func digits(n int) string {
+	if n == 0 {
+		return ""
+	}
+	return strconv.Itoa(n)
+}

@@ -1,0 +1,73 @@
+package coredb
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/genomedb/load/internal/geneset"
+	"mirrornet/pkg/genomedb/load/internal/gff"
+)
+
+// ensemblNames maps the names of databases in annotation files to those in Ensembl's API.
+var ensemblNames = map[string]string{
+	"GeneID": "EntrezGene", "NCBI gene (formerly Entrezgene)": "EntrezGene",
+	"UniProtKB/Swiss-Prot": "Uniprot/SWISSPROT", "UniProtKB/TrEMBL": "Uniprot/SPTREMBL",
+	"HGNC Symbol": "HGNC", "MGI Symbol": "MGI", "RGD Symbol": "RGD", "VGNC Symbol": "VGNC",
+	"MIM": "MIM_GENE", "ZFIN": "ZFIN_ID", "NCBI_GP": "protein_id",
+}
+
+// displayNames are the titles of the databases whose name is not one.
+var displayNames = map[string]string{
+	"EntrezGene": "NCBI gene", "Uniprot/SWISSPROT": "UniProtKB/Swiss-Prot", "Uniprot/SPTREMBL": "UniProtKB/TrEMBL",
+	"HGNC": "HGNC Symbol", "MGI": "MGI Symbol", "gene_name": "Gene name", "transcript_name": "Transcript name",
+}
+
+// refSeqDatabases maps the prefix of a RefSeq accession to its database in Ensembl's API.
+var refSeqDatabases = map[string]string{
+	"NM": "RefSeq_mRNA", "XM": "RefSeq_mRNA_predicted", "NR": "RefSeq_ncRNA", "XR": "RefSeq_ncRNA_predicted",
+	"NP": "RefSeq_peptide", "YP": "RefSeq_peptide", "WP": "RefSeq_peptide", "XP": "RefSeq_peptide_predicted",
+}
+
+// namingAuthorities are the databases that assign the gene symbols of a species.
+var namingAuthorities = []string{"HGNC", "MGI", "RGD", "VGNC", "ZFIN_ID", "Xenbase", "SGD"}
+
+// asEnsemblNamesIt converts a cross-reference of the annotation. symbol is that of its gene, or "".
+func asEnsemblNamesIt(x gff.Xref, symbol string) reference {
+	r := reference{database: cmp.Or(ensemblNames[x.Database], x.Database), accession: x.Accession}
+
+	prefixed := slices.Contains([]string{"HGNC", "MGI", "VGNC", "GO", "SO"}, r.database)
+	if prefixed && !strings.Contains(r.accession, ":") {
+		r.accession = r.database + ":" + r.accession
+	}
+	r.label = r.accession
+
+	prefix, _, _ := strings.Cut(r.accession, "_")
+	switch {
+	case refSeqDatabases[prefix] != "":
+		r.database, r.accession = refSeqDatabases[prefix], geneset.Unversioned(r.accession)
+	case r.database == "CCDS":
+		r.accession = geneset.Unversioned(r.accession)
+	case r.database == "EntrezGene" || slices.Contains(namingAuthorities, r.database):
+		r.label = cmp.Or(symbol, r.label)
+	}
+	return r
+}
+
+// symbolOf returns the entry that gives a gene its name.
+func symbolOf(g *gff.Gene) reference {
+	symbol := cmp.Or(g.Symbol, g.ID.Name)
+
+	// Ensembl's descriptions end like "[Source:HGNC Symbol;Acc:HGNC:1097]".
+	description, source, _ := strings.Cut(g.Description, " [Source:")
+	database, accession, _ := strings.Cut(strings.TrimSuffix(source, "]"), ";Acc:")
+
+	for _, x := range append([]gff.Xref{{Database: database, Accession: accession}}, g.Xrefs...) {
+		entry := asEnsemblNamesIt(x, symbol)
+		if slices.Contains(namingAuthorities, entry.database) {
+			entry.description = description
+			return entry
+		}
+	}
+	return reference{database: "gene_name", accession: g.ID.Name, label: symbol, description: description}
+}

@@ -1,0 +1,175 @@
+package coredb
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/genomedb/load/internal/generate"
+	"mirrornet/pkg/genomedb/load/internal/gff"
+)
+
+// objectKind is the type of a feature that has cross-references.
+type objectKind int8
+
+const (
+	geneKind objectKind = iota
+	transcriptKind
+	translationKind
+)
+
+func (k objectKind) String() string { return [...]string{"Gene", "Transcript", "Translation"}[k] }
+
+// object is a row of gene, transcript or translation.
+type object struct {
+	kind objectKind
+	id   int32
+}
+
+// reference is an entry of another database.
+type reference struct {
+	database, accession, label, description, infoType string
+}
+
+// link is a row of object_xref, with the percentages of identity_xref or zeros.
+type link struct {
+	object
+	xref                          int32
+	ensemblIdentity, xrefIdentity int8
+}
+
+// references collects what the xref table's rows are linked to while it is written.
+type references struct {
+	rows      *generate.Rows
+	databases numbering
+	written   map[referenceKey]int32
+	links     []link
+}
+
+type referenceKey struct {
+	database         int
+	accession, label string
+}
+
+// write returns the row number of an entry, and adds the row if it is new.
+func (r *references) write(x reference) int32 {
+	key := referenceKey{r.databases.id(x.database), x.accession, x.label}
+	id := r.written[key]
+	if id == 0 {
+		id = r.writeNew(x)
+		key.accession, key.label = strings.Clone(x.accession), strings.Clone(x.label) // frees the table's line
+		r.written[key] = id
+	}
+	return id
+}
+
+func (r *references) writeNew(x reference) int32 {
+	return int32(r.rows.Add(number(r.databases.id(x.database)), text(x.accession), text(x.label),
+		generate.TextOrNull(x.description), text(cmp.Or(x.infoType, "DIRECT"))))
+}
+
+func (r *references) link(to object, xref int32) {
+	r.links = append(r.links, link{object: to, xref: xref})
+}
+
+func (d *Database) xrefTables() []content {
+	return []content{
+		{"xref", "external_db_id dbprimary_acc display_label description info_type", d.fillXrefs},
+		{"object_xref", "ensembl_object_type ensembl_id xref_id", d.fillLinks},
+		{"identity_xref", "object_xref_id ensembl_identity xref_identity", d.fillIdentities},
+		{"external_synonym", "xref_id synonym", d.fillSynonyms},
+	}
+}
+
+func (d *Database) fillXrefs(rows *generate.Rows) error {
+	r := &d.references
+	r.rows, r.written = rows, map[referenceKey]int32{}
+	defer func() { r.written = nil }()
+
+	if d.XrefTable != nil { // first, because its entries have descriptions
+		if err := d.readXrefTable(); err != nil {
+			return err
+		}
+	}
+
+	for i := range d.genes {
+		d.writeGeneXrefs(&d.genes[i])
+	}
+
+	for i := range d.transcripts {
+		t := &d.transcripts[i]
+		if t.Name != "" {
+			t.display = r.writeNew(reference{database: "transcript_name", accession: t.Name, label: t.Name})
+			r.link(object{transcriptKind, t.id}, t.display)
+		}
+
+		r.linkAll(object{transcriptKind, t.id}, t.Xrefs, t.gene.Symbol)
+		if t.CDS != nil {
+			r.linkAll(object{translationKind, t.translation}, t.CDS.Xrefs, t.gene.Symbol)
+		}
+	}
+	return nil
+}
+
+func (d *Database) writeGeneXrefs(g *gene) {
+	r := &d.references
+
+	named := g.Symbol != "" || len(g.Synonyms) > 0
+	if named && g.display == 0 {
+		g.display = r.write(symbolOf(g.Gene))
+		r.link(object{geneKind, g.id}, g.display)
+	}
+
+	r.linkAll(object{geneKind, g.id}, g.Xrefs, g.Symbol)
+}
+
+func (r *references) linkAll(to object, xrefs []gff.Xref, symbol string) {
+	for _, x := range xrefs {
+		r.link(to, r.write(asEnsemblNamesIt(x, symbol)))
+	}
+}
+
+func (d *Database) fillLinks(rows *generate.Rows) error {
+	r := &d.references
+	order := func(a, b link) int {
+		return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.id, b.id), cmp.Compare(a.xref, b.xref))
+	}
+
+	slices.SortFunc(r.links, func(a, b link) int { return cmp.Or(order(a, b), cmp.Compare(b.xrefIdentity, a.xrefIdentity)) })
+	r.links = slices.CompactFunc(r.links, func(a, b link) bool { return order(a, b) == 0 })
+
+	for _, l := range r.links {
+		rows.Add(text(l.kind.String()), number(l.id), number(l.xref))
+	}
+	return nil
+}
+
+func (d *Database) fillIdentities(rows *generate.Rows) error {
+	for i, l := range d.references.links {
+		if l.ensemblIdentity != 0 || l.xrefIdentity != 0 {
+			rows.Add(number(i+1), number(l.ensemblIdentity), number(l.xrefIdentity))
+		}
+	}
+
+	d.references.links = nil
+	return nil
+}
+
+func (d *Database) fillSynonyms(rows *generate.Rows) error {
+	type row struct {
+		xref    int32
+		synonym string
+	}
+	written := map[row]bool{}
+
+	for _, g := range d.genes {
+		for _, synonym := range g.Synonyms {
+			key := row{g.display, strings.ToLower(synonym)}
+			if !written[key] {
+				written[key] = true
+				rows.Add(number(g.display), text(synonym))
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,106 @@
+package geneset
+
+import (
+	"bytes"
+	"iter"
+
+	"mirrornet/pkg/genome"
+	"mirrornet/pkg/genomedb/load/internal/gff"
+)
+
+// genomicParts yields the segments of the genome that hold the bases from start to end of a spliced transcript.
+func genomicParts(t *gff.Transcript, start, end int) iter.Seq[gff.Segment] {
+	return func(yield func(gff.Segment) bool) {
+		before := 0
+		for _, exon := range t.Exons {
+			head := max(start-1-before, 0)
+			before += exon.Len()
+			tail := max(before-end, 0)
+			if head+tail >= exon.Len() {
+				continue
+			}
+
+			if exon.Strand < 0 {
+				head, tail = tail, head
+			}
+			if !yield(gff.Segment{Start: exon.Start + uint32(head), End: exon.End - uint32(tail), Strand: exon.Strand}) {
+				return
+			}
+		}
+	}
+}
+
+func splicedLength(t *gff.Transcript) int {
+	length := 0
+	for _, exon := range t.Exons {
+		length += exon.Len()
+	}
+	return length
+}
+
+// MissingBases returns how many bases the first codon of a coding sequence lacks.
+func MissingBases(cds *gff.CDS) int { return (3 - int(cds.Phase)) % 3 }
+
+// splicer reads the sequences of transcripts. After an error they are empty.
+type splicer struct {
+	dna   DNA
+	bases []byte
+	err   error
+}
+
+// appendSpliced appends the bases from start to end of a spliced transcript.
+func (s *splicer) appendSpliced(to []byte, sequence *Sequence, t *gff.Transcript, start, end int) []byte {
+	for part := range genomicParts(t, start, end) {
+		to = s.appendSegment(to, sequence, part)
+	}
+	return to
+}
+
+// appendSegment appends the bases of a segment. Past the end of the sequence, it continues at the origin.
+func (s *splicer) appendSegment(to []byte, sequence *Sequence, segment gff.Segment) []byte {
+	before := len(to)
+	start := sequence.position(int(segment.Start))
+
+	for rest := min(segment.Len(), sequence.Length); rest > 0 && s.err == nil; start = 1 {
+		n := min(rest, sequence.Length-start+1)
+		to, s.err = s.dna.AppendBases(to, sequence.ID, start, start+n-1)
+		rest -= n
+	}
+	if s.err != nil {
+		return nil
+	}
+
+	if segment.Strand < 0 {
+		copy(to[before:], genome.ReverseComplement(to[before:]))
+	}
+	return to
+}
+
+// protein is a translation as the API serves it without edits. A partial first codon is padded with N, a start codon
+// is read as M, and a final stop is dropped.
+type protein struct {
+	residues []byte
+	bases    []byte // the padded coding sequence; valid until the next translation
+	hasStart bool
+	hasStop  bool
+}
+
+func (s *splicer) translate(sequence *Sequence, t *gff.Transcript, code *genome.CodonTable) protein {
+	s.bases = append(s.bases[:0], "NN"[:MissingBases(t.CDS)]...)
+	s.bases = s.appendSpliced(s.bases, sequence, t, t.CDS.Start, t.CDS.End)
+
+	p := protein{bases: s.bases}
+	p.residues, p.hasStop = bytes.CutSuffix(code.Translate(p.bases[:len(p.bases)/3*3]), []byte("*"))
+
+	p.hasStart = len(p.residues) > 0 && code.Start(p.codon(0))
+	if p.hasStart {
+		p.residues[0] = 'M'
+	}
+	return p
+}
+
+func (p protein) codon(i int) string { return string(p.bases[3*i : 3*i+3]) }
+
+func (p protein) whole() bool { return p.hasStart && p.hasStop && countStops(p.residues) == 0 }
+
+func countStops(residues []byte) int { return bytes.Count(residues, []byte("*")) }

@@ -1,0 +1,146 @@
+// Package organism works out which species and assembly a genome's files describe.
+package organism
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"mirrornet/pkg/genomedb/load/internal/fastatext"
+	"mirrornet/pkg/genomedb/load/internal/gff"
+)
+
+// Clues is what the user and the files say about a genome. The user's word wins.
+type Clues struct {
+	Species, CommonName string
+	Assembly, Accession string
+	TaxonID             int
+
+	Annotation gff.Header
+	FASTA      fastatext.Header // of the first sequence
+	Paths      []string
+}
+
+// Identity names a genome. Only Name, ScientificName, Assembly and AssemblyName are always known.
+type Identity struct {
+	Name              string // homo_sapiens
+	ScientificName    string
+	CommonName        string
+	TaxonID           int
+	Assembly          string // GRCh38
+	AssemblyName      string // GRCh38.p14
+	Accession         string
+	Prokaryote        bool
+	MitochondrialCode int
+}
+
+var (
+	// ensemblFile matches Homo_sapiens.GRCh38.115.gtf.gz and Homo_sapiens.GRCh38.dna.toplevel.fa.gz.
+	ensemblFile = regexp.MustCompile(`^([A-Z][a-z]+(?:_[a-z0-9]+)+)\.(.+?)\.(?:\d{2,3}[._][a-z]|dna(?:_[sr]m)?\.)`)
+	// ncbiFile matches GCF_000005845.2_ASM584v2_genomic.gff.gz.
+	ncbiFile = regexp.MustCompile(`^(GC[AF]_\d{9}\.\d+)_(.+)_genomic\.`)
+
+	separators    = regexp.MustCompile(`[\s\pZ_.,()/-]+`)
+	validSpecies  = regexp.MustCompile(`^[a-z][a-z0-9_]{0,199}$`)
+	validAssembly = regexp.MustCompile(`^[\w.+-]{1,200}$`)
+)
+
+// CheckNames returns an error if a species or an assembly cannot stand in a URL. Either may be empty.
+func CheckNames(species, assembly string) error {
+	name := speciesName(species)
+	reserved := name == "multi" || name == "ancestral_sequences"
+
+	switch {
+	case reserved:
+		return fmt.Errorf("the species name %q is reserved: give --species another one", species)
+	case species != "" && !validSpecies.MatchString(name):
+		return fmt.Errorf("the species is %q: give --species a name that begins with a letter and has only a to z, "+
+			"digits and _, such as homo_sapiens", species)
+	case assembly != "" && !validAssembly.MatchString(assemblyName(assembly)):
+		return fmt.Errorf("the assembly is %q: give --assembly a name of letters, digits and . _ - +, such as GRCh38",
+			assembly)
+	}
+	return nil
+}
+
+func speciesName(text string) string {
+	name := separators.ReplaceAllString(strings.ToLower(text), "_")
+	return ProductionName(strings.Trim(name, "_"))
+}
+
+func assemblyName(text string) string { return strings.Join(strings.Fields(text), "_") }
+
+// Identify names a genome. It fails if nothing tells the species or the assembly.
+func Identify(c Clues) (Identity, error) {
+	fileNames := readFileNames(c.Paths)
+	filesAssembly := cmp.Or(c.Annotation.Assembly, c.FASTA.Assembly(), fileNames.Assembly)
+	filesSpecies := cmp.Or(c.Annotation.Species, fileNames.Species)
+
+	id := Identity{
+		Name:       speciesName(cmp.Or(c.Species, filesSpecies)),
+		CommonName: c.CommonName,
+		TaxonID:    cmp.Or(c.TaxonID, c.Annotation.TaxonID),
+		Assembly:   assemblyName(cmp.Or(c.Assembly, filesAssembly)),
+		Accession:  cmp.Or(c.Accession, c.Annotation.Accession, fileNames.Accession),
+	}
+
+	known := recognize(id.Name, id.TaxonID, id.Assembly, filesAssembly)
+	id.Name = cmp.Or(id.Name, known.name, speciesName(c.FASTA.Organism()))
+	if err := id.check(); err != nil {
+		return Identity{}, err
+	}
+
+	id.ScientificName = strings.ToUpper(id.Name[:1]) + strings.ReplaceAll(id.Name[1:], "_", " ")
+	id.AssemblyName = id.Assembly
+	if strings.HasPrefix(c.Annotation.AssemblyName, id.Assembly) {
+		id.AssemblyName = c.Annotation.AssemblyName
+	}
+
+	id.MitochondrialCode = known.mitochondrialCode
+	id.Prokaryote = c.Annotation.Prokaryote || known.name == "escherichia_coli"
+
+	// A second genome of a species must not take the first one's aliases.
+	if id.Name == known.name {
+		id.CommonName = cmp.Or(known.common, id.CommonName)
+		id.TaxonID = cmp.Or(id.TaxonID, cmp.Or(known.taxa...))
+	}
+	return id, nil
+}
+
+func (id Identity) check() error {
+	var missing, flags []string
+	if id.Name == "" {
+		missing = append(missing, "species")
+		flags = append(flags, "--species NAME")
+	}
+	if id.Assembly == "" {
+		missing = append(missing, "assembly")
+		flags = append(flags, "--assembly NAME")
+	}
+
+	if len(missing) > 0 {
+		return fmt.Errorf("the files do not name the %s: add %s", strings.Join(missing, " or the "),
+			strings.Join(flags, " "))
+	}
+	return CheckNames(id.Name, id.Assembly)
+}
+
+// readFileNames returns what the names of Ensembl's and NCBI's files tell.
+func readFileNames(paths []string) gff.Header {
+	for _, path := range paths {
+		name := filepath.Base(path)
+
+		ensembl := ensemblFile.FindStringSubmatch(name)
+		if ensembl != nil {
+			return gff.Header{Species: ensembl[1], Assembly: ensembl[2]}
+		}
+
+		ncbi := ncbiFile.FindStringSubmatch(name)
+		if ncbi != nil {
+			return gff.Header{Accession: ncbi[1], Assembly: ncbi[2]}
+		}
+	}
+	return gff.Header{}
+}
