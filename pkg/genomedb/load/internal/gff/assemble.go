@@ -1,9 +1,11 @@
 package gff
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -81,6 +83,10 @@ func (r *reader) link(draft *transcriptDraft) {
 
 	scope := draft.scope
 
+	if draft.typ == nil {
+		draft.replacePrefixless()
+	}
+
 	if draft.typ == nil && draft.byParent {
 		parent := scope.genes[draft.key]
 		written := unescape([]byte(draft.key))
@@ -106,13 +112,35 @@ func (r *reader) link(draft *transcriptDraft) {
 
 	gene := draft.gene
 
-	if draft.typ != nil {
+	if draft.typ != nil || draft.ID.Name != "" {
 		gene.declared++
 		gene.transcript = draft
 	}
 
 	if draft.precursor {
 		gene.precursor = draft.Segment
+	}
+}
+
+var brakerPrefix = regexp.MustCompile(`^(file_\d+_)+`)
+
+// replacePrefixless mends BRAKER 2, whose parts name file_1_g1.t1 while the transcript's row says g1.t1.
+func (d *transcriptDraft) replacePrefixless() {
+	prefix := brakerPrefix.FindString(d.key)
+
+	declared := d.scope.transcripts[d.key[len(prefix):]]
+	if prefix == "" || declared == nil || declared.typ == nil || declared.hasParts {
+		return
+	}
+
+	declared.dropped = true
+	d.typ, d.Segment = declared.typ, declared.Segment
+	d.OtherIDs = otherIDs(d.OtherIDs, d.ID, declared.ID.Name)
+
+	gene := d.scope.genes[strings.TrimPrefix(d.gene.key, prefix)]
+	if gene != nil {
+		gene.OtherIDs = otherIDs(gene.OtherIDs, gene.ID, d.gene.ID.Name)
+		d.gene = gene
 	}
 }
 
@@ -140,12 +168,21 @@ func (r *reader) prune(draft *transcriptDraft) {
 	}
 
 	sibling := gene.transcript
-	if len(draft.proteins) > 0 && (len(sibling.proteins) > 0 || !sibling.mayCode()) {
+
+	// Prokka names both the gene and its mRNA as parents.
+	if bytes.Equal(draft.parts, sibling.parts) && !sibling.dropped {
+		draft.dropped = true
+		return
+	}
+
+	takesCDS := len(sibling.proteins) == 0 && sibling.mayCode()
+
+	if sibling.dropped || (len(draft.proteins) > 0 && !takesCDS) {
 		return
 	}
 
 	for _, p := range unpackParts(nil, draft.parts) {
-		if !sibling.contains(p.Segment) {
+		if sibling.typ != nil && !sibling.contains(p.Segment) {
 			return
 		}
 	}
@@ -185,6 +222,10 @@ func (r *reader) build(draft *transcriptDraft) error {
 			return err
 		}
 
+		if draft.typ != nil && (template.Start < transcript.Start || template.End > transcript.End) {
+			r.inferred.add("shorter spans for transcripts that reach beyond their exons", draft.Line)
+		}
+
 		draft.gene.Transcripts = append(draft.gene.Transcripts, transcript)
 	}
 
@@ -193,6 +234,7 @@ func (r *reader) build(draft *transcriptDraft) error {
 
 func (r *reader) buildTranscript(draft *transcriptDraft, transcript *Transcript, product product) error {
 	gene, protein := draft.gene, product.protein
+	typ := cmp.Or(draft.typ, gene.typ, &rowType{})
 	pseudo := gene.pseudo || draft.pseudo || (protein != nil && protein.pseudo)
 
 	// A pseudogene codes only if its protein is published. Bakta publishes all.
@@ -211,8 +253,12 @@ func (r *reader) buildTranscript(draft *transcriptDraft, transcript *Transcript,
 		r.skipped.add("CDS of pseudogenes", draft.Line)
 	}
 
+	if protein == nil && !pseudo && cmp.Or(transcript.Biotype, typ.biotype) == proteinCoding {
+		r.skipped.add("proteins of coding transcripts without CDS rows", draft.Line)
+	}
+
 	if transcript.Biotype == "" {
-		transcript.Biotype = transcriptBiotype(cmp.Or(draft.typ, gene.typ, &rowType{}), gene.Biotype, coding, pseudo)
+		transcript.Biotype = transcriptBiotype(typ, gene.Biotype, coding, pseudo)
 	}
 
 	transcript.Biotype = receptorBiotype(transcript.Biotype, gene.Symbol)

@@ -83,7 +83,7 @@ var spellings = map[string]key{
 	"gene_source": keyGeneSource, "transcript_source": keyTranscriptSource,
 	"description": keyDescription, "product": keyProduct,
 	"logic_name": keyLogicName, "transcript_support_level": keySupportLevel,
-	"rank": keyRank, "part": keyRank, "exon_number": keyExonNumber,
+	"rank": keyRank, "part": keyRank, "exon_number": keyExonNumber, "exonnumber": keyExonNumber,
 	"pseudo": keyPseudo, "pseudogene": keyPseudo,
 	"partial": keyPartial, "start_range": keyStartRange, "end_range": keyEndRange,
 	"exception": keyException, "transl_table": keyTranslTable, "transl_except": keyTranslExcept,
@@ -150,6 +150,7 @@ func (a *attributes) list(k key) iter.Seq[[]byte] {
 func (a *attributes) parse(column []byte) error {
 	a.present = 0
 	previous := &a.start
+	hasSemicolons := bytes.IndexByte(column, ';') >= 0
 
 	for rest := column; len(rest) > 0; {
 		name := a.nameAfter(previous, rest)
@@ -158,7 +159,20 @@ func (a *attributes) parse(column []byte) error {
 			continue
 		}
 
-		value, after, closed := cutValue(rest[len(name.prefix):], name.equals)
+		text := rest[len(name.prefix):]
+		value, after, closed := cutValue(text, name.equals)
+
+		// Without semicolons, a blank ends a value that has no quotes.
+		if !hasSemicolons && !name.equals && !bytes.HasPrefix(bytes.TrimSpace(text), []byte(`"`)) {
+			value, after = cutByte(value, ' ')
+		}
+
+		// AGAT writes several values as tag "a" "b".
+		for closed && !name.equals && bytes.HasPrefix(after, []byte(` "`)) {
+			a.set(name.key, value)
+			value, after, closed = cutValue(after, false)
+		}
+
 		if !closed {
 			return fmt.Errorf("the quote in %.60q is not closed: complete the row, or fetch the file again", rest)
 		}

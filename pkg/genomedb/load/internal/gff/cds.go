@@ -96,7 +96,8 @@ func (r *reader) placeCDS(transcript *Transcript, protein *proteinDraft, pieces 
 func (r *reader) tagOpenEnds(transcript *Transcript, protein *proteinDraft) {
 	parts := &r.splicer.parts
 
-	predicted := strings.EqualFold(transcript.Source, "AUGUSTUS") || strings.HasPrefix(transcript.Source, "GeneMark.hmm")
+	predicted := strings.EqualFold(transcript.Source, "AUGUSTUS") ||
+		strings.HasPrefix(transcript.Source, "GeneMark.hmm")
 	endUnnamed := protein.partial && !protein.openStart && !protein.openEnd && r.result.Format == "GTF"
 
 	lacksStart := len(parts[kindStartCodon]) == 0 && (endUnnamed || (predicted && r.hasStartCodons))

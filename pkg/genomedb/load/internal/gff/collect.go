@@ -7,7 +7,7 @@ import (
 	"math"
 )
 
-var errCutRow = errors.New("the file ends inside this row, which names no known parent: " +
+var errCutRow = errors.New("the file seems to be cut off in this row: " +
 	"fetch the file again, or end the row with a line break if it is whole")
 
 func (r *reader) enterScope(column []byte) {
@@ -60,6 +60,12 @@ func (r *reader) collect() error {
 		}
 
 		row.End += uint32(length)
+	}
+
+	isCutTranscript := r.unterminated && r.namesParents && row.typ.name == "mrna" &&
+		r.scope.transcripts[string(row.get(keyID, keyTranscriptID, keyBare))] == nil
+	if isCutTranscript {
+		return errCutRow
 	}
 
 	switch role {
@@ -130,6 +136,8 @@ func (r *reader) collectGene() {
 		return
 	}
 
+	gene.hasLocus = true
+
 	other := r.scope.genes[string(locus)]
 	if other == nil || other.typ == nil {
 		r.scope.genes[share(locus, gene.key)] = gene
@@ -153,7 +161,10 @@ func (r *reader) geneNamed(name []byte) *geneDraft {
 	gene := r.scope.genes[string(name)]
 
 	if gene == nil && last != nil && last.contains(row.Segment) {
-		namesNoOther := name == nil || (!last.hasChildren && last.Segment == row.Segment && !row.has(keyParent))
+		fillsGene := !last.hasChildren && last.Segment == row.Segment
+		addsLocusTag := !last.hasLocus && row.get(keyParent, keyGeneID) == nil
+
+		namesNoOther := name == nil || (fillsGene && addsLocusTag)
 		if namesNoOther {
 			gene = last
 		}
@@ -206,6 +217,10 @@ func (r *reader) collectTranscript(role kind) {
 		}
 	}
 
+	if draft == nil && role == kindTranscript && parent == nil {
+		draft = r.adoptOrphans(name)
+	}
+
 	if draft == nil {
 		draft = r.newTranscript(name)
 	}
@@ -235,154 +250,15 @@ func (r *reader) collectTranscript(role kind) {
 	}
 }
 
-func (r *reader) collectPart() error {
-	row := &r.row
-
-	switch {
-	case row.has(keyParent):
-		// Some programs do not escape the commas in an ID.
-		parents := row.get(keyParent)
-		if bytes.IndexByte(parents, ',') < 0 || r.scope.transcripts[string(parents)] != nil {
-			return r.addPartTo(parents)
-		}
-
-		for parent := range row.list(keyParent) {
-			if err := r.addPartTo(parent); err != nil {
-				return err
-			}
-		}
-
+// adoptOrphans gives a transcript's name to the earlier exon and UTR rows that named only its locus. It may return nil.
+func (r *reader) adoptOrphans(name []byte) *transcriptDraft {
+	draft := r.scope.loci[string(r.row.get(keyGeneID, keyLocusTag))]
+	if name == nil || draft == nil || draft.typ != nil || len(draft.proteins) > 0 {
 		return nil
-	case row.has(keyTranscriptID) && !bytes.HasPrefix(row.get(keyTranscriptID), []byte("unknown_transcript")):
-		return r.addPartTo(row.get(keyTranscriptID))
-	case r.unterminated && r.namesParents:
-		return errCutRow
-	default:
-		return r.addPart(r.ownerOfOrphan())
-	}
-}
-
-// addPartTo adds the current row to the transcript of the given name, whose own row may come later or never.
-func (r *reader) addPartTo(name []byte) error {
-	row := &r.row
-	r.namesParents = true
-
-	draft := r.scope.transcripts[string(name)]
-	gene := row.get(keyGeneID)
-
-	// In GTF, the two IDs together name a transcript.
-	if draft != nil && gene != nil && !row.has(keyParent) && draft.gene.key != string(gene) {
-		if draft.hasParts && r.scope.genes[string(gene)] != draft.gene {
-			name = fmt.Appendf(nil, "%s\t%s", name, gene)
-			draft = r.scope.transcripts[string(name)]
-		} else if !draft.hasParts && !draft.namesGene {
-			draft.gene = r.geneNamed(gene)
-		}
 	}
 
-	if draft != nil {
-		return r.addPart(draft)
-	}
-
-	if r.unterminated && row.has(keyParent) && r.scope.genes[string(name)] == nil && len(r.transcripts) > 0 {
-		return errCutRow
-	}
-
-	last := r.scope.lastTranscript
-	if last != nil && last.key == "" && !last.hasParts && last.contains(row.Segment) {
-		last.key = string(name)
-		last.ID = parseID(withoutType(unescape(name)), 0)
-		r.scope.transcripts[last.key] = last
-
-		return r.addPart(last)
-	}
-
-	draft = r.newTranscript(name)
-	r.describeTranscriptByPart(draft)
-
-	gene = row.get(keyGeneID, keyLocusTag)
-	if gene == nil || (row.has(keyParent) && r.scope.genes[draft.key] != nil) {
-		gene = name
-	}
-
-	draft.gene = r.geneNamed(gene)
-
-	return r.addPart(draft)
-}
-
-// ownerOfOrphan finds the transcript of a part that names none: by its locus, else by the rows before it.
-func (r *reader) ownerOfOrphan() *transcriptDraft {
-	row, scope := &r.row, r.scope
-
-	locus := row.get(keyGeneID, keyLocusTag, keyBare)
-	group := locus
-
-	if row.has(keyBare) && scope.transcripts[string(locus)] != nil {
-		return scope.transcripts[string(locus)]
-	}
-
-	if locus == nil {
-		last := scope.lastTranscript
-		if last != nil && last.contains(row.Segment) && (row.typ.kind != kindCDS || last.mayCode()) {
-			return last
-		}
-
-		group = row.get(keyID, keyProteinID, keyName, keyGeneName)
-	}
-
-	draft := scope.loci[string(group)]
-	if draft != nil {
-		return draft
-	}
-
-	draft = r.newTranscript(nil)
-	r.describeTranscriptByPart(draft)
-	draft.gene = r.geneNamed(locus)
-
-	if group != nil {
-		scope.loci[string(group)] = draft
-	}
-
-	if draft.gene == scope.lastGene {
-		draft.Segment = draft.gene.Segment
-		scope.lastTranscript = draft
-	}
+	draft.key = string(name)
+	r.scope.transcripts[draft.key] = draft
 
 	return draft
-}
-
-func (d *transcriptDraft) mayCode() bool {
-	return d.typ == nil || d.typ.biotype == "" || d.typ.biotype == proteinCoding
-}
-
-func (r *reader) addPart(draft *transcriptDraft) error {
-	row := &r.row
-
-	p := part{
-		Segment: row.Segment,
-		kind:    row.typ.kind,
-		phase:   row.phase,
-		ranked:  row.has(keyRank),
-		rank:    number(row.get(keyRank, keyExonNumber)),
-	}
-
-	switch p.kind {
-	case kindExon:
-		p.name = row.get(keyExonID, keyID)
-		p.version = number(row.get(keyExonVersion, keyVersion))
-	case kindCDS:
-		if err := r.describeProtein(draft, &p); err != nil {
-			return err
-		}
-	case kindStartCodon:
-		r.hasStartCodons = true
-	case kindStopCodon:
-		r.hasStopCodons = true
-	}
-
-	draft.hasParts = draft.hasParts || p.kind <= kindUTR
-	draft.transSpliced = draft.transSpliced || row.isTransSpliced()
-	r.log.add(draft, &p)
-
-	return nil
 }

@@ -158,7 +158,14 @@ func (r *reader) describeProtein(draft *transcriptDraft, p *part) error {
 	name := row.get(keyProteinID, keyLocusTag)
 
 	count := len(draft.proteins)
-	if count == 0 || (name != nil && draft.proteins[count-1].key != string(name)) {
+	isNew := count == 0 || (name != nil && draft.proteins[count-1].key != string(name))
+
+	if isNew && count > 0 && draft.key == "" && p.rank > 1 && p.rank == uint32(draft.proteins[count-1].rank)+1 {
+		isNew = false
+		r.inferred.add("CDS rows joined to the row before by their exon number, despite another protein_id", r.line)
+	}
+
+	if isNew {
 		protein, err := r.newProtein(string(name))
 		if err != nil {
 			return err
@@ -170,6 +177,7 @@ func (r *reader) describeProtein(draft *transcriptDraft, p *part) error {
 
 	p.protein = uint32(len(draft.proteins) - 1)
 	protein := &draft.proteins[p.protein]
+	protein.rank = uint16(p.rank)
 
 	if !row.has(keyProteinID) && protein.rowID != string(row.get(keyID)) {
 		p.name = row.get(keyID)

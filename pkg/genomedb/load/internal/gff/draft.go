@@ -21,8 +21,9 @@ type geneDraft struct {
 	key         string
 	pseudo      bool
 	hasChildren bool
+	hasLocus    bool             // its row has a gene_id or locus_tag
 	precursor   Segment          // of a microRNA
-	declared    int32            // the number of its transcripts that have a row
+	declared    int32            // the number of its transcripts that have a row or a name
 	transcript  *transcriptDraft // one of those
 }
 
@@ -51,6 +52,7 @@ type proteinDraft struct {
 	key        string // rows with different keys make different proteins
 	rowID      string // the ID attribute of the first row, if there is no protein_id
 	exceptions string // transl_except
+	rank       uint16 // of the latest row
 	pseudo     bool
 	partial    bool
 	slips      bool // the file says that the CDS is irregular
@@ -63,7 +65,7 @@ type part struct {
 	Segment
 	kind    kind
 	phase   int8
-	ranked  bool   // rank surely counts from the 5' end, as exon_number does not
+	ranked  bool   // rank surely counts from the 5' end
 	rank    uint32 // or 0
 	version uint32 // of an exon
 	protein uint32 // of a CDS row: its index in the draft's proteins
@@ -88,8 +90,13 @@ func (l *partLog) add(owner *transcriptDraft, p *part) {
 		flags |= 1 << 7
 	}
 
+	detail := p.version
+	if p.kind == kindCDS {
+		detail = p.protein
+	}
+
 	packed := append(l.buffer, flags)
-	for _, value := range [...]uint32{p.Start, p.End - p.Start, p.rank, p.version, p.protein, uint32(len(p.name))} {
+	for _, value := range [...]uint32{p.Start, p.End - p.Start, p.rank, detail, uint32(len(p.name))} {
 		packed = binary.AppendUvarint(packed, uint64(value))
 	}
 
@@ -121,7 +128,13 @@ func unpackParts(parts []part, packed []byte) []part {
 		p.Strand = int8(flags>>3&3) - 1
 		p.Start = next()
 		p.End = p.Start + next()
-		p.rank, p.version, p.protein = next(), next(), next()
+		p.rank = next()
+
+		if p.kind == kindCDS {
+			p.protein = next()
+		} else {
+			p.version = next()
+		}
 
 		length := next()
 		p.name, packed = packed[:length], packed[length:]

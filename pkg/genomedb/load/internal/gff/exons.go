@@ -39,6 +39,7 @@ func (s *splicer) splice(transcript *Transcript, product product, coding bool) (
 
 		if transSpliced {
 			transcript.addTag(tagTransSpliced)
+			s.infer("orders of exons taken from the rows, for transcripts that are trans-spliced or on both strands")
 		}
 	case slices.ContainsFunc(s.pieces, onOtherStrand):
 		err = errors.New("the CDS and the exons lie on different strands: write the same strand in column 7")
@@ -187,7 +188,8 @@ func (s *splicer) isIntron(from, to uint32) bool {
 		return exon.Start <= to && to <= exon.End && exon.first() != to
 	})
 
-	return len(s.exons) == 0 || (ends && !inside)
+	// Without exon rows, a distant stop codon may be that of another protein.
+	return (len(s.exons) == 0 && len(s.draft.proteins) == 1) || (ends && !inside)
 }
 
 // spliceByPosition joins exons in their order on the strand.
@@ -279,7 +281,9 @@ func (s *splicer) cutIntrons(strand int8) {
 	s.pieces = s.pieces[:0]
 
 	for _, block := range s.blocks[first : last+1] {
-		piece := part{Segment: Segment{max(block.Start, whole.Start), min(block.End, whole.End), strand}, phase: noPhase}
+		inside := Segment{max(block.Start, whole.Start), min(block.End, whole.End), strand}
+
+		piece := part{Segment: inside, phase: noPhase}
 		if piece.first() == whole.first() {
 			piece.phase = whole.phase
 		}

@@ -142,8 +142,9 @@ type named struct {
 // nameFeatures gives every gene, transcript and protein an ID of its own.
 func (r *reader) nameFeatures(transcripts int) {
 	genes := r.result.Genes
+	taken := make(map[string]struct{}, transcripts)
 
-	r.makeUnique("genes", len(genes), func(yield func(named) bool) {
+	r.makeUnique("genes", taken, func(yield func(named) bool) {
 		for _, gene := range genes {
 			if !yield(named{&gene.ID, &gene.OtherIDs, gene.fallbackName(), gene.Sequence, gene.Line}) {
 				return
@@ -151,7 +152,7 @@ func (r *reader) nameFeatures(transcripts int) {
 		}
 	})
 
-	r.makeUnique("transcripts", transcripts, func(yield func(named) bool) {
+	r.makeUnique("transcripts", taken, func(yield func(named) bool) {
 		for _, gene := range genes {
 			for _, t := range gene.Transcripts {
 				if !yield(named{&t.ID, &t.OtherIDs, gene.ID.Name, gene.Sequence, t.Line}) {
@@ -161,7 +162,7 @@ func (r *reader) nameFeatures(transcripts int) {
 		}
 	})
 
-	r.makeUnique("proteins", transcripts, func(yield func(named) bool) {
+	r.makeUnique("proteins", taken, func(yield func(named) bool) {
 		for _, gene := range genes {
 			for _, t := range gene.Transcripts {
 				if t.CDS != nil && !yield(named{&t.CDS.ID, &t.CDS.OtherIDs, t.ID.Name, gene.Sequence, t.Line}) {
@@ -188,8 +189,9 @@ func (g *Gene) fallbackName() string {
 }
 
 // makeUnique leaves a name to the first feature that has it. Later ones get a suffix that makes no name of the file.
-func (r *reader) makeUnique(plural string, count int, features iter.Seq[named]) {
-	taken := make(map[string]struct{}, count)
+func (r *reader) makeUnique(plural string, taken map[string]struct{}, features iter.Seq[named]) {
+	clear(taken)
+
 	claim := func(name string) bool {
 		before := len(taken)
 		taken[strings.ToUpper(name)] = struct{}{}

@@ -82,7 +82,7 @@ type Transcript struct {
 	Name         string
 	Biotype      string
 	Source       string
-	Tags         []string // as Ensembl's GTF spells them: Ensembl_canonical, MANE_Select, basic, cds_start_NF …
+	Tags         []string // as Ensembl's GTF spells them, such as MANE_Select; transcripts share the slice
 	SupportLevel string   // transcript_support_level
 	Xrefs        []Xref
 	Exons        []Exon // from 5' to 3'; they overlap or leave a tiny gap where the ribosome slips

@@ -169,11 +169,21 @@ func indexLineBreak(data []byte) int {
 func (r *reader) readLine(line []byte) error {
 	// Files that were joined keep their byte order marks.
 	line = bytes.TrimPrefix(line, []byte("\uFEFF"))
+
+	// Text from a web page has no-break spaces.
+	if bytes.Contains(line, []byte("\u00A0")) {
+		line = bytes.ReplaceAll(line, []byte("\u00A0"), []byte(" "))
+	}
+
 	text := bytes.TrimLeft(line, " \t\"\x1a")
 
 	switch {
 	case len(text) == 0:
 		return nil
+	case bytes.IndexByte(text, 0) >= 0:
+		return errors.New("the line has a NUL byte, as binary data does: give a GFF3 or GTF file as plain text")
+	case bytes.IndexByte(text, '\x1b') >= 0:
+		return errors.New("the line has a terminal's colour codes: write the file without them")
 	case text[0] == '#':
 		return r.readComment(text)
 	case text[0] == '>':

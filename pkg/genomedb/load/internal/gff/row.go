@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"regexp"
 	"strconv"
 	"unicode/utf8"
 )
@@ -49,11 +50,24 @@ func (r *reader) readRow(line []byte) error {
 		return nil
 	}
 
+	row.typ = r.typeOf(row.columns[columnType])
+
+	// In a slice of a genome, rows may begin before the first base. No transcript depends on these.
+	start := row.columns[columnStart]
+	beginsEarly := string(start) == "0" || (bytes.HasPrefix(start, []byte("-")) && number(start[1:]) > 0)
+
+	if beginsEarly && row.typ.kind == kindGene {
+		row.columns[columnStart] = []byte("1")
+		r.inferred.add("starts for genes that begin before their sequence", r.line)
+	} else if beginsEarly && row.typ.kind > kindGene {
+		r.skipped.add(row.typ.skipped, r.line)
+		return nil
+	}
+
 	if err := row.parseColumns(); err != nil {
 		return err
 	}
 
-	row.typ = r.typeOf(row.columns[columnType])
 	r.enterScope(row.columns[columnSequence])
 
 	if row.typ.kind == kindUnrelated {
@@ -99,6 +113,9 @@ func (row *row) split(line []byte) int {
 	return columnCount
 }
 
+// sourceWithBlank matches RefSeq's sources of two words.
+var sourceWithBlank = regexp.MustCompile(`^(Protein Homology|Curated Genomic)\S*`)
+
 // splitAtBlanks splits a line whose tabs an editor has turned into spaces.
 func (row *row) splitAtBlanks(line []byte) int {
 	clear(row.columns[:])
@@ -112,6 +129,10 @@ func (row *row) splitAtBlanks(line []byte) int {
 		end := bytes.IndexAny(line, " \t")
 		if end < 0 || i == columnAttributes {
 			end = len(line)
+		}
+
+		if i == columnSource {
+			end = max(end, len(sourceWithBlank.Find(line)))
 		}
 
 		row.columns[i] = cell(line[:end])
@@ -209,8 +230,6 @@ func number[T string | []byte](text T) uint32 {
 
 func columnError(line []byte, count int) error {
 	switch {
-	case bytes.IndexByte(line, 0) >= 0:
-		return errors.New("this is binary data: give a GFF3 or GTF file")
 	case bytes.HasPrefix(line, []byte("LOCUS ")), bytes.HasPrefix(line, []byte("ID   ")):
 		return errors.New("this is a GenBank or EMBL flat file: give the annotation as GFF3 or GTF")
 	case bytes.HasPrefix(line, []byte("<")):

@@ -147,7 +147,7 @@ func transcriptBiotype(typ *rowType, geneBiotype string, coding, pseudo bool) st
 	}
 }
 
-// receptorBiotype tells the gene segments of T-cell receptors from those of immunoglobulins. NCBI has one term for both.
+// receptorBiotype tells the gene segments of T-cell receptors from those of immunoglobulins. NCBI does not.
 func receptorBiotype(biotype, symbol string) string {
 	segment, isSegment := strings.CutPrefix(biotype, "IG_")
 	if isSegment && strings.HasPrefix(strings.ToUpper(symbol), "TR") {
