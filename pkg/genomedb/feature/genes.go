@@ -17,6 +17,10 @@ const geneJoins = ` LEFT JOIN {analysis} a ON a.analysis_id = g.analysis_id
 // GenesByID finds current genes by stable ID, with or without a version. The result is keyed by the requested IDs and
 // omits unknown ones.
 func (r *Reader) GenesByID(ctx context.Context, ids []string) (map[string]*Gene, error) {
+	return byIDOrAlias(ctx, r.DB, "Gene", ids, r.genesByStableID)
+}
+
+func (r *Reader) genesByStableID(ctx context.Context, ids []string) (map[string]*Gene, error) {
 	found, at := map[string][]*Gene{}, places{}
 	err := eachID(ctx, r.DB, geneColumns+"FROM {gene} g"+geneJoins+
 		"WHERE g.stable_id IN (%s) AND g.is_current = 1 ORDER BY g.gene_id",

@@ -96,10 +96,8 @@ func locate(ctx context.Context, reg *genomedb.Registry, ids []string, f Filter)
 		if db.FromAnnotation() {
 			setAsideUnloaded(reg, out, unloaded)
 		}
-		for _, stems := range []bool{false, true} {
-			if err := searchDatabase(ctx, db, s.Name, missing(ids, out), f, stems, out); err != nil {
-				return nil, err
-			}
+		if err := searchStableIDs(ctx, db, ids, f, db.FromAnnotation(), out); err != nil {
+			return nil, err
 		}
 	}
 
@@ -122,7 +120,7 @@ func setAsideUnloaded(reg *genomedb.Registry, located, unloaded map[string]Locat
 	}
 }
 
-func missing(ids []string, out map[string]Location) (rest []string) {
+func missing[T any](ids []string, out map[string]T) (rest []string) {
 	for _, id := range ids {
 		if _, ok := out[id]; !ok {
 			rest = append(rest, id)
@@ -172,6 +170,23 @@ func searchIndex(ctx context.Context, index *genomedb.Database, text string, ids
 		}
 	}
 	return nil
+}
+
+// searchStableIDs locates those IDs that out lacks in one database: as they are, then as aliases if these count, and
+// then without their versions.
+func searchStableIDs(ctx context.Context, db *genomedb.Database, ids []string, f Filter, aliases bool,
+	out map[string]Location) error {
+	if err := searchDatabase(ctx, db, db.Owner, missing(ids, out), f, false, out); err != nil {
+		return err
+	}
+
+	if aliases {
+		if err := searchAliases(ctx, db, ids, f, out); err != nil {
+			return err
+		}
+	}
+
+	return searchDatabase(ctx, db, db.Owner, missing(ids, out), f, true, out)
 }
 
 // searchDatabase looks up IDs in one database. If stems is true, it strips their versions first.

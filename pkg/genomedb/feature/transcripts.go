@@ -17,6 +17,10 @@ const transcriptJoins = ` LEFT JOIN {analysis} a ON a.analysis_id = t.analysis_i
 // TranscriptsByID loads current transcripts with their exons, translations and attributes. The result is keyed by the
 // requested stable IDs, which may have versions.
 func (r *Reader) TranscriptsByID(ctx context.Context, ids []string) (map[string]*Transcript, error) {
+	return byIDOrAlias(ctx, r.DB, "Transcript", ids, r.transcriptsByStableID)
+}
+
+func (r *Reader) transcriptsByStableID(ctx context.Context, ids []string) (map[string]*Transcript, error) {
 	found, all, at := map[string][]*Transcript{}, []*Transcript{}, places{}
 	err := eachID(ctx, r.DB, transcriptColumns+"FROM {transcript} t"+transcriptJoins+
 		"WHERE t.stable_id IN (%s) AND t.is_current = 1 ORDER BY t.transcript_id", candidates(ids),
@@ -61,6 +65,10 @@ type Protein struct {
 // ProteinsByID finds translations of current transcripts. The result is keyed by the requested stable IDs, which may
 // have versions.
 func (r *Reader) ProteinsByID(ctx context.Context, ids []string) (map[string]Protein, error) {
+	return byIDOrAlias(ctx, r.DB, "Translation", ids, r.proteinsByStableID)
+}
+
+func (r *Reader) proteinsByStableID(ctx context.Context, ids []string) (map[string]Protein, error) {
 	byTranscript, all, at := map[int64]*Transcript{}, []*Transcript{}, places{}
 	want := candidates(ids)
 	err := eachID(ctx, r.DB, transcriptColumns+

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/idalias"
 )
 
 // Object is a row that can have entries.
@@ -44,6 +45,19 @@ func Has(kind string) bool {
 
 // Find finds a current object by stable ID, with or without version.
 func (r Reader) Find(ctx context.Context, kind, id string) (o Object, ok bool, err error) {
+	o, ok, err = r.findByStableID(ctx, kind, id)
+	if ok || err != nil {
+		return o, ok, err
+	}
+
+	stableIDs, err := idalias.Resolve(ctx, r.DB, kinds[strings.ToLower(kind)].stored, []string{id})
+	if len(stableIDs) == 0 {
+		return o, false, err
+	}
+	return r.findByStableID(ctx, kind, stableIDs[id])
+}
+
+func (r Reader) findByStableID(ctx context.Context, kind, id string) (o Object, ok bool, err error) {
 	k := kinds[strings.ToLower(kind)]
 	if !r.DB.HasColumn(k.table, "stable_id") || !r.DB.HasTable("object_xref") {
 		return Object{}, false, genomedb.Refuse("The %s database of species '%s' has no %s", r.DB.Kind, r.DB.Owner, kind)

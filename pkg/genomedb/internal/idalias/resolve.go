@@ -1,0 +1,47 @@
+// Package idalias resolves the further IDs of features, which a core database may list in the table stable_id_alias.
+// Ensembl's own databases have no such table.
+package idalias
+
+import (
+	"context"
+	"strings"
+
+	"mirrornet/pkg/genomedb"
+)
+
+// typePrefixes may precede any stable ID, so the table needs no rows for IDs such as gene:ENSG00000157764.
+var typePrefixes = map[string]string{"Gene": "gene:", "Transcript": "transcript:", "Translation": "cds:"}
+
+// Resolve maps each alias among ids to a stable ID, which the caller must still look up. objectType is Gene, Transcript
+// or Translation. Of several features with one alias, that with the first stable ID counts.
+func Resolve(ctx context.Context, db *genomedb.Database, objectType string, ids []string) (map[string]string, error) {
+	prefix, hasAliases := typePrefixes[objectType]
+	if !hasAliases || len(ids) == 0 || !db.HasTable("stable_id_alias") {
+		return nil, nil
+	}
+
+	listed := map[string]string{}
+	const query = `SELECT alias, stable_id FROM {stable_id_alias} WHERE object_type = ? AND alias IN (%s)
+		ORDER BY stable_id DESC`
+	err := genomedb.EachOf(ctx, db, query, []any{objectType}, ids, func(scan func(...any) error) error {
+		var alias, stable string
+		err := scan(&alias, &stable)
+		listed[strings.ToLower(alias)] = stable
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	resolved := map[string]string{}
+	for _, id := range ids {
+		folded := strings.ToLower(id)
+		switch {
+		case listed[folded] != "":
+			resolved[id] = listed[folded]
+		case strings.HasPrefix(folded, prefix):
+			resolved[id] = id[len(prefix):]
+		}
+	}
+	return resolved, nil
+}
