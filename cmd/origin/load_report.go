@@ -52,6 +52,10 @@ func printGenomeReport(w io.Writer, output string, r load.GenomeReport, took tim
 		text.count(r.Published.Unknown, "only in the publisher's file")
 	}
 
+	if r.Variants != nil {
+		text.variants(*r.Variants)
+	}
+
 	_, err := io.WriteString(w, text.String())
 	return err
 }
@@ -82,4 +86,25 @@ func (t *reportText) findings(title string, findings []load.Finding) {
 	for _, f := range findings {
 		t.count(f.Count, fmt.Sprintf("%s (first in line %d)", f.What, f.FirstLine))
 	}
+}
+
+func (t *reportText) variants(v load.VariantReport) {
+	if v.InPlace {
+		t.heading("Variants, read in place: keep the VCF file")
+	} else {
+		t.heading("Variants, copied into the genome file")
+	}
+
+	some := func(n int64, what string) {
+		if n > 0 {
+			t.count(int(n), what)
+		}
+	}
+	some(v.Short, "short variants")
+	some(v.Structural, "structural variants")
+	some(v.Unnamed, "without an ID, named by position and alleles")
+	some(v.Failed, "failed a filter")
+	some(v.WrongRef, "with a REF that differs from the genome")
+	some(v.WithoutAlt, "records skipped: no alternative allele")
+	some(v.OtherSequences, "records skipped: on sequences that the genome lacks")
 }

@@ -70,6 +70,9 @@ func (s *sqlite) adopt(ctx context.Context, tables []tableState, loaded []Loaded
 			return err
 		}
 	}
+	if err := s.dropOutdatedVariants(ctx, loaded, note); err != nil {
+		return err
+	}
 	if err := s.exec(ctx, "PRAGMA writable_schema = ON"); err != nil {
 		return err
 	}

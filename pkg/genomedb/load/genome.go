@@ -111,6 +111,7 @@ type genomeLoader struct {
 	dna        *storedDNA
 	core       coredb.Database
 	comparison *geneset.Comparison // nil without the publisher's proteins
+	variants   *VariantReport      // nil without a VCF file
 }
 
 func (g *genomeLoader) run(ctx context.Context) error {
@@ -132,6 +133,11 @@ func (g *genomeLoader) run(ctx context.Context) error {
 		return err
 	}
 
+	variation, err := g.writeVariants(ctx)
+	if err != nil {
+		return err
+	}
+
 	species := g.core.Identity.Name
 	core := genomedb.Entry{Name: species + "_core", Owner: species, Kind: "core", SchemaVersion: coredb.SchemaVersion}
 	if err := g.writeCore(ctx, core.Name); err != nil {
@@ -139,7 +145,7 @@ func (g *genomeLoader) run(ctx context.Context) error {
 	}
 
 	g.step("the schema and statistics")
-	return g.partial.finish(ctx, []Loaded{{Entry: core}}, g.note)
+	return g.partial.finish(ctx, append([]Loaded{{Entry: core}}, variation...), g.note)
 }
 
 // step reports what the load is doing, and how much of the input it has read.

@@ -23,6 +23,7 @@ type GenomeReport struct {
 	Transcripts int            `json:"transcripts"`
 	Proteins    int            `json:"proteins"`
 	Xrefs       int            `json:"xref_rows,omitempty"` // loaded rows of GenomeConfig.Xrefs
+	Variants    *VariantReport `json:"variants,omitempty"`  // nil without GenomeConfig.Variants
 
 	Inferred   []Finding     `json:"inferred"`
 	Skipped    []Finding     `json:"skipped"`
@@ -59,6 +60,7 @@ func (g *genomeLoader) report() GenomeReport {
 		Biotypes:   map[string]int{},
 		Proteins:   set.Proteins,
 		Xrefs:      g.core.XrefRows,
+		Variants:   g.variants,
 		Inferred:   findings(set.Inferred),
 		Skipped:    findings(set.Skipped),
 		InnerStops: set.InnerStops(),

@@ -101,6 +101,18 @@ func (x nameIndex) find(name string) *Sequence {
 	return x.similar[plainName(name)]
 }
 
+// addSynonyms adds the names that the annotation gives the sequences.
+func (x nameIndex) addSynonyms(sequences []*Sequence) {
+	for _, sequence := range sequences {
+		for _, name := range sequence.Synonyms {
+			x.exact[strings.ToLower(name)] = sequence
+		}
+	}
+}
+
+// Find returns the sequence for any spelling of its name or for a synonym, or nil.
+func (s *Set) Find(name string) *Sequence { return s.names.find(name) }
+
 // match finds the sequence that the annotation describes. An alias counts only with the right length, because NCBI
 // gives a scaffold the name of its chromosome.
 func (x nameIndex) match(annotated *gff.Sequence) *Sequence {

@@ -60,6 +60,7 @@ type Set struct {
 	innerStops map[*gff.Transcript]int
 
 	annotationFile, fastaFile string
+	names                     nameIndex
 	splicer                   splicer
 }
 
@@ -84,6 +85,8 @@ func Build(ctx context.Context, c Config) (*Set, error) {
 		return nil, err
 	}
 	s.describeSequences()
+	s.names = names
+	names.addSynonyms(s.Sequences)
 
 	if err := s.chooseCodes(c, names); err != nil {
 		return nil, err

@@ -1,0 +1,157 @@
+package load
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strconv"
+	"strings"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/load/internal/coredb"
+	"mirrornet/pkg/genomedb/load/internal/geneset"
+	"mirrornet/pkg/genomedb/load/internal/vcfscan"
+)
+
+// VariantReport counts what a VCF file holds.
+type VariantReport struct {
+	Short          int64 `json:"short"`
+	Structural     int64 `json:"structural"`
+	Unnamed        int64 `json:"without_id"`
+	Failed         int64 `json:"failed_filter"`
+	WrongRef       int64 `json:"wrong_ref"`
+	WithoutAlt     int64 `json:"skipped_without_alt"`
+	OtherSequences int64 `json:"skipped_on_other_sequences"`
+	// InPlace is true if the origin reads the VCF file, and false if the genome file has a copy.
+	InPlace bool `json:"read_in_place"`
+}
+
+// writeVariants writes the variation database, if there is a VCF file. It precedes the core database, which lists the
+// file among its sources.
+func (g *genomeLoader) writeVariants(ctx context.Context) (loaded []Loaded, err error) {
+	if g.config.Variants == "" {
+		return nil, nil
+	}
+
+	g.step("reading the variants")
+	index, err := vcfscan.Scan(ctx, vcfscan.Config{
+		Path:     g.config.Variants,
+		Genome:   &variantGenome{set: g.core.Set, dna: g.dna},
+		TempDir:  g.partial.dir,
+		Progress: func(records, fileBytes int64) { g.reportProgress(records, g.done+fileBytes) },
+	})
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, index.Close()) }()
+
+	if err := g.recordVariantSource(ctx); err != nil {
+		return nil, err
+	}
+	g.reportVariants(index.Summary)
+
+	database := vcfscan.Database{GenomeFile: g.config.DB, SchemaVersion: coredb.SchemaVersion,
+		Release: genomedb.NoRelease}
+	if g.config.Release != 0 {
+		database.Release = strconv.Itoa(g.config.Release)
+	}
+	tables, err := index.Tables(database)
+	if err != nil {
+		return nil, err
+	}
+
+	g.step("")
+	species := g.core.Identity.Name
+	entry := genomedb.Entry{Name: species + "_variation", Owner: species, Kind: "variation",
+		SchemaVersion: coredb.SchemaVersion}
+	for _, table := range tables {
+		if err := g.generate(ctx, entry.Name, table); err != nil {
+			return nil, err
+		}
+	}
+	return []Loaded{{Entry: entry}}, nil
+}
+
+func (g *genomeLoader) recordVariantSource(ctx context.Context) error {
+	g.step("the checksum of the variants")
+
+	file, err := g.open(ctx, "variants", g.config.Variants)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+
+	file.text = file.raw // the scan has checked the compression
+	return g.recordSource(file)
+}
+
+func (g *genomeLoader) reportVariants(s vcfscan.Summary) {
+	g.variants = &VariantReport{Short: s.Short, Structural: s.Structural, Unnamed: s.Unnamed, Failed: s.Failed,
+		WrongRef: s.WrongRef, WithoutAlt: s.WithoutAlt, OtherSequences: s.OtherSequences, InPlace: s.Copied == ""}
+
+	path := g.config.Variants
+	if s.Copied != "" {
+		g.note("%s: copied into the genome file, because %s", path, s.Copied)
+	}
+	if s.OtherSequences > 0 {
+		g.note("%s: skipped %d records on sequences that the genome lacks, such as %s", path, s.OtherSequences,
+			strings.Join(s.OtherNames, ", "))
+	}
+	if s.WrongRef > 0 {
+		g.note("%s: REF differs from the genome in %d records: %s", path, s.WrongRef, s.FirstWrongRef)
+	}
+}
+
+// variantGenome implements [vcfscan.Genome].
+type variantGenome struct {
+	set   *geneset.Set
+	dna   geneset.DNA
+	bases []byte
+}
+
+func (v *variantGenome) Find(name string) *assembly.Sequence {
+	found := v.set.Find(name)
+	if found == nil {
+		return nil
+	}
+	return &assembly.Sequence{ID: int64(found.ID), Name: found.Name, Length: int64(found.Length)}
+}
+
+func (v *variantGenome) Names() (names []string) {
+	for _, sequence := range v.set.Sequences {
+		names = append(names, sequence.Name)
+	}
+	return names
+}
+
+func (v *variantGenome) Bases(on *assembly.Sequence, start, end int64) (_ []byte, err error) {
+	v.bases, err = v.dna.AppendBases(v.bases[:0], int(on.ID), int(start), int(end))
+	return v.bases, err
+}
+
+// dropOutdatedVariants drops the variants from a VCF file of each species that gets a new core database and no new
+// variants. They refer to the sequences of the old core database.
+func (s *sqlite) dropOutdatedVariants(ctx context.Context, loaded []Loaded, note func(string, ...any)) error {
+	entries, err := genomedb.Catalogue(ctx, s.conn)
+	if err != nil {
+		return err
+	}
+	fromVCF, err := s.texts(ctx, `SELECT name FROM sqlite_schema WHERE name GLOB '*.vcf_file'`)
+	if err != nil {
+		return err
+	}
+
+	for _, e := range entries {
+		newCore := slices.ContainsFunc(loaded, func(d Loaded) bool { return d.Kind == "core" && d.Owner == e.Owner })
+		if !newCore || !slices.Contains(fromVCF, e.Name+".vcf_file") {
+			continue
+		}
+
+		note("removed the variants of the earlier genome of %s; to keep them, load it with --variants", e.Owner)
+		if err := s.drop(ctx, e.Name); err != nil {
+			return err
+		}
+	}
+	return nil
+}
