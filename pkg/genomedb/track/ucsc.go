@@ -8,9 +8,13 @@ import (
 	"mirrornet/pkg/genomedb"
 )
 
-// UCSC returns the UCSC name of the slice's sequence.
+// UCSC returns the UCSC name of the slice's sequence. A genome from an annotation file keeps its FASTA's names.
 func (t *Track) UCSC(ctx context.Context) (string, error) {
 	on := t.Slice.On
+	if t.DB.FromAnnotation() {
+		return on.Name, nil
+	}
+
 	dbs := t.Words.external["ucsc"]
 	if len(dbs) == 0 {
 		return "", genomedb.Refuse("This database has no UCSC sequence names")

@@ -48,7 +48,7 @@ func (s *Set) translateAll(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		s.setProtein(t, served.residues, intended)
+		s.setProtein(t, served, intended)
 
 		if len(intended) == 0 || countStops(intended) > 0 { // the reading frame is in doubt, and so are its ends
 			continue
@@ -131,11 +131,16 @@ func (s *Set) firstResidue(sequence *Sequence, t *gff.Transcript, code *genome.C
 }
 
 // setProtein records the edits that turn the served residues into the intended ones, which have the same length.
-func (s *Set) setProtein(t *gff.Transcript, served, intended []byte) {
+func (s *Set) setProtein(t *gff.Transcript, served protein, intended []byte) {
 	delete(s.Edits, t)
 	delete(s.innerStops, t)
 
-	edits := differences(served, intended)
+	edits := differences(served.residues, intended)
+
+	// VEP translates single codons, so it needs an edit to read a start codon such as GTG as methionine.
+	if served.otherStart && intended[0] == 'M' && !hasTag(t, startNotFound) {
+		edits = slices.Insert(edits, 0, Edit{Position: 1, Residue: 'M'})
+	}
 	if len(edits) > 0 {
 		s.Edits[t] = edits
 	}

@@ -98,7 +98,7 @@ func (s *Set) compareOne(t located, published []byte, result *Comparison) {
 		result.Equal++
 	case len(published) == len(current) && scattered(differences(current, published), len(current)):
 		result.Edited = append(result.Edited, t.CDS.ID.Name)
-		s.setProtein(t.Transcript, served.residues, published)
+		s.setProtein(t.Transcript, served, published)
 	default:
 		result.Different = append(result.Different, t.CDS.ID.Name)
 	}

@@ -83,6 +83,8 @@ type protein struct {
 	bases    []byte // the padded coding sequence; valid until the next translation
 	hasStart bool
 	hasStop  bool
+
+	otherStart bool // elsewhere, the start codon is not a methionine
 }
 
 func (s *splicer) translate(sequence *Sequence, t *gff.Transcript, code *genome.CodonTable) protein {
@@ -90,10 +92,17 @@ func (s *splicer) translate(sequence *Sequence, t *gff.Transcript, code *genome.
 	s.bases = s.appendSpliced(s.bases, sequence, t, t.CDS.Start, t.CDS.End)
 
 	p := protein{bases: s.bases}
-	p.residues, p.hasStop = bytes.CutSuffix(code.Translate(p.bases[:len(p.bases)/3*3]), []byte("*"))
+	p.residues = code.Translate(p.bases[:len(p.bases)/3*3])
+
+	last := len(p.residues) - 1
+	p.hasStop = last >= 0 && code.Stop(p.codon(last))
+	if p.hasStop {
+		p.residues = p.residues[:last]
+	}
 
 	p.hasStart = len(p.residues) > 0 && code.Start(p.codon(0))
 	if p.hasStart {
+		p.otherStart = p.residues[0] != 'M'
 		p.residues[0] = 'M'
 	}
 	return p
