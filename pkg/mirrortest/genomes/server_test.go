@@ -1,0 +1,166 @@
+package genomes
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/json"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"mirrornet/pkg/ensembl/all"
+	"mirrornet/pkg/ensembl/goldentest"
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/origin"
+)
+
+// Every genome is loaded under these names.
+const species, assembly = "test_species", "Test1"
+
+// server is an origin with one genome.
+type server struct{ *httptest.Server }
+
+// serve loads a genome and serves it until t ends.
+func serve(t *testing.T, annotation, fasta string) server {
+	t.Helper()
+
+	config := load.GenomeConfig{
+		DB: filepath.Join(t.TempDir(), "genome.sqlite"), Annotation: annotation, FASTA: fasta,
+		Species: species, Assembly: assembly, Release: 115,
+	}
+	if _, err := load.Genome(t.Context(), config); err != nil {
+		t.Fatal(err)
+	}
+
+	registry, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: config.DB})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { registry.Close() })
+
+	handler, err := origin.New(origin.Config{Modules: all.Modules(), Genome: registry})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := httptest.NewServer(handler)
+	t.Cleanup(s.Close)
+	return server{s}
+}
+
+// serveReal serves an annotation of the reference data with the genome beside it.
+func serveReal(t *testing.T, annotation string) server {
+	t.Helper()
+	t.Parallel()
+
+	file := realFile(t, annotation)
+	return serve(t, file, filepath.Join(filepath.Dir(file), "genome.fa.gz"))
+}
+
+// realFile returns the path of a file of the real genomes.
+func realFile(t *testing.T, name string) string {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("long: loads a real genome")
+	}
+
+	folder := filepath.Join(goldentest.Shared(t), "genomes")
+	if _, err := os.Stat(folder); err != nil {
+		t.Skipf("the real genomes are missing: %v", err)
+	}
+	return filepath.Join(folder, name)
+}
+
+// readReal returns the unpacked text of a file of the real genomes.
+func readReal(t *testing.T, name string) string {
+	t.Helper()
+
+	packed, err := os.ReadFile(realFile(t, name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	reader, err := gzip.NewReader(bytes.NewReader(packed))
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := io.ReadAll(reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// send returns the status and body of a response.
+func (s server) send(t *testing.T, method, target string, body []byte) (int, []byte) {
+	t.Helper()
+
+	request, err := http.NewRequestWithContext(t.Context(), method, s.URL+target, bytes.NewReader(body))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !request.URL.Query().Has("content-type") {
+		request.Header.Set("Content-Type", "application/json")
+	}
+	request.Header.Set("Accept-Encoding", "identity")
+
+	response, err := s.Client().Do(request)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer response.Body.Close()
+
+	text, err := io.ReadAll(response.Body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return response.StatusCode, text
+}
+
+// call decodes a response, which must have status 200.
+func call[T any](t *testing.T, s server, method, target string, body []byte) (value T) {
+	t.Helper()
+
+	status, text := s.send(t, method, target, body)
+	if status != http.StatusOK {
+		t.Fatalf("%s %s: %d %.300s", method, target, status, text)
+	}
+	if err := json.Unmarshal(text, &value); err != nil {
+		t.Fatalf("%s %s: %v", method, target, err)
+	}
+	return value
+}
+
+func get[T any](t *testing.T, s server, target string) T {
+	t.Helper()
+	return call[T](t, s, http.MethodGet, target, nil)
+}
+
+// post sends a batch, whose elements stand in the named field.
+func post[T any](t *testing.T, s server, target, field string, elements []string) T {
+	t.Helper()
+
+	body, err := json.Marshal(map[string][]string{field: elements})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return call[T](t, s, http.MethodPost, target, body)
+}
+
+// expect checks the status of a response to GET, and that its body contains each of the parts.
+func (s server) expect(t *testing.T, target string, want int, parts ...string) {
+	t.Helper()
+
+	status, text := s.send(t, http.MethodGet, target, nil)
+	if status != want {
+		t.Errorf("%s: %d %.300s; want status %d", target, status, text, want)
+		return
+	}
+	for _, part := range parts {
+		if !bytes.Contains(text, []byte(part)) {
+			t.Errorf("%s: no %s in %.900s", target, part, text)
+		}
+	}
+}
