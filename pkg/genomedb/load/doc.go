@@ -1,8 +1,12 @@
-// Package load builds the SQLite file for package genomedb from Ensembl's database dumps.
+// Package load builds the SQLite file for package genomedb from Ensembl's database dumps, or from an annotation and
+// its sequences.
 //
 // [Run] finds the dumps below a folder or URL and builds the file in the folder FILE.partial. When all tables are
 // loaded, it renames the file to FILE. A broken dump or an interruption leaves FILE unchanged, and the next Run resumes
 // after the last finished table. A [Writer] builds a file from generated rows.
+//
+// [Genome] loads a GFF3 or GTF file into the same folder, and does not resume. Below internal, gff and fastatext read
+// the files, organism names the genome, geneset fits the genes to the sequences, and coredb makes the rows.
 //
 // # Decisions
 //

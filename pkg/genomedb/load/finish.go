@@ -90,6 +90,10 @@ func (s *sqlite) adopt(ctx context.Context, tables []tableState, loaded []Loaded
 			return err
 		}
 	}
+	if err := s.checkUnmixed(ctx); err != nil {
+		return err
+	}
+
 	var cookie int
 	if err := s.conn.QueryRowContext(ctx, "PRAGMA schema_version").Scan(&cookie); err != nil {
 		return err
@@ -101,6 +105,20 @@ func (s *sqlite) adopt(ctx context.Context, tables []tableState, loaded []Loaded
 		return err
 	}
 	return s.exec(ctx, "PRAGMA writable_schema = RESET") // reloads the schema
+}
+
+// checkUnmixed refuses a species with a core database from an annotation, which alone has stable_id_alias, and another
+// database from a dump. The dump's rows refer to the sequence numbers of Ensembl's own core database.
+func (s *sqlite) checkUnmixed(ctx context.Context) error {
+	const catalogue = `"` + genomedb.CatalogueTable + `"`
+	mixed, err := s.texts(ctx, `SELECT other.name FROM `+catalogue+` core JOIN `+catalogue+` other USING (owner)
+		WHERE other.name <> core.name AND core.name || '.stable_id_alias' IN (SELECT name FROM sqlite_schema)`)
+	if err != nil || len(mixed) == 0 {
+		return err
+	}
+
+	return fmt.Errorf("the dump %s fits only Ensembl's own core database, not a genome from an annotation file: give "+
+		"that genome another --species, or use another --db", mixed[0])
 }
 
 // dropReplaced drops existing databases that have the name, or the owner and kind, of a loaded one.
