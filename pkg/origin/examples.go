@@ -7,6 +7,7 @@ import (
 	"encoding/xml"
 	"errors"
 	"io"
+	"iter"
 	"mime"
 	"net/http"
 	"slices"
@@ -18,6 +19,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/origin/internal/describe"
+	"mirrornet/pkg/origin/internal/examples"
 )
 
 const (
@@ -50,14 +52,14 @@ func (d *dispatcher) tryExamples(
 		for _, e := range m.Endpoints {
 			elsewhere[e.Spec.ID] = e.Elsewhere
 			unserved[e.Spec.ID] = d.lacksData(ctx, &e, genome)
-			for _, x := range slices.Concat(e.Spec.Examples, e.Elsewhere) { // examples do not queue behind clients
-				s.canaries[x.Target] = true
-			}
 			for _, target := range e.Spec.Canaries {
 				s.canaries[target] = true
 			}
 		}
 	}
+
+	values := sync.OnceValue(func() []examples.Values { return d.exampleValues(ctx, s) })
+
 	var wg sync.WaitGroup
 	running := make(chan struct{}, examplesInParallel)
 	for i := range c.Endpoints {
@@ -65,7 +67,7 @@ func (d *dispatcher) tryExamples(
 		wg.Go(func() {
 			defer func() { <-running }()
 			e := &c.Endpoints[i]
-			d.selectExamples(ctx, s, e, elsewhere[e.ID])
+			d.selectExamples(ctx, s, e, fallbacksOf(e.ID, elsewhere[e.ID], values))
 			e.Canaries = d.tryCanaries(ctx, s, e)
 		})
 	}
@@ -77,6 +79,36 @@ func (d *dispatcher) tryExamples(
 	return &served, &c, nil
 }
 
+// exampleValues chooses a gene and a variant of the served data.
+func (d *dispatcher) exampleValues(ctx context.Context, s *state) []examples.Values {
+	return examples.Choose(ctx, s.genome, func(target string) []byte {
+		a := d.runExample(ctx, s, http.MethodGet, apispec.Example{Target: target, ContentType: apispec.JSON})
+		if a.status != http.StatusOK {
+			return nil
+		}
+		return a.body
+	})
+}
+
+// fallbacksOf yields the declared fallbacks of an endpoint, and then examples made from the served data.
+func fallbacksOf(id string, declared []apispec.Example, values func() []examples.Values) iter.Seq[apispec.Example] {
+	return func(yield func(apispec.Example) bool) {
+		for _, x := range declared {
+			if !yield(x) {
+				return
+			}
+		}
+
+		for _, v := range values() {
+			for _, x := range v.For(id) {
+				if !yield(x) {
+					return
+				}
+			}
+		}
+	}
+}
+
 // lacksData reports whether a database, table or file that e requires is missing. A failed query does not count.
 func (d *dispatcher) lacksData(ctx context.Context, e *ensembl.Endpoint, genome *genomedb.Registry) bool {
 	return e.Unserved || e.Lacks(genome) || e.Available != nil && !e.Available(d.cfg.call(genome)) ||
@@ -85,7 +117,9 @@ func (d *dispatcher) lacksData(ctx context.Context, e *ensembl.Endpoint, genome 
 
 // selectExamples replaces the examples of e that find no data with fallbacks that do. A 5xx says nothing about the
 // data, so it keeps a declared example. If no example works, e keeps its first one and NoData is set.
-func (d *dispatcher) selectExamples(ctx context.Context, s *state, e *apispec.Endpoint, fallbacks []apispec.Example) {
+func (d *dispatcher) selectExamples(
+	ctx context.Context, s *state, e *apispec.Endpoint, fallbacks iter.Seq[apispec.Example],
+) {
 	works := func(x apispec.Example, unknown bool) bool {
 		a := d.runExample(ctx, s, e.Method, x)
 		if a.status >= 500 {
@@ -93,18 +127,27 @@ func (d *dispatcher) selectExamples(ctx context.Context, s *state, e *apispec.En
 		}
 		return a.status == http.StatusOK && a.hasContent(x.ContentType)
 	}
+
 	var kept []apispec.Example
 	for _, x := range e.Examples {
 		if works(x, true) {
 			kept = append(kept, x)
 		}
 	}
-	for _, x := range fallbacks {
-		if len(kept) < len(e.Examples) && works(x, false) {
+	if len(kept) == len(e.Examples) {
+		return
+	}
+
+	for x := range fallbacks {
+		if !slices.Contains(kept, x) && works(x, false) {
 			kept = append(kept, x)
 		}
+		if len(kept) == len(e.Examples) {
+			break
+		}
 	}
-	if len(kept) == 0 && len(e.Examples) > 0 {
+
+	if len(kept) == 0 {
 		kept, e.NoData = e.Examples[:1:1], true
 	}
 	e.Examples = kept
@@ -129,7 +172,10 @@ func (d *dispatcher) runExample(ctx context.Context, s *state, method string, x 
 	if method == http.MethodPost {
 		fields.Set("Content-Type", apispec.JSON)
 	}
-	return d.selfRequest(ctx, s, method, x.Target, strings.NewReader(x.Body), fields)
+
+	// Like a canary, an example does not queue behind clients.
+	own := &state{catalogue: s.catalogue, index: s.index, genome: s.genome, canaries: map[string]bool{x.Target: true}}
+	return d.selfRequest(ctx, own, method, x.Target, strings.NewReader(x.Body), fields)
 }
 
 // hasContent reports whether the response has the given type and is not empty.

@@ -134,6 +134,22 @@ func (s *Store) Named(ctx context.Context, name string) (found []Variant, err er
 	return found, nil
 }
 
+// AnyName returns the name of one variant, or "" if the file names none.
+func (s *Store) AnyName(ctx context.Context) (string, error) {
+	chunks, err := s.chunks(ctx, `SELECT name_key & ? FROM {vcf_name} ORDER BY name_key LIMIT 1`, MaxChunk)
+	if err != nil || len(chunks) == 0 {
+		return "", err
+	}
+
+	all, err := s.read(ctx, chunks[0])
+	for _, v := range all {
+		if len(v.Names) > 0 && v.Failed == "" {
+			return v.Names[0], nil
+		}
+	}
+	return "", err
+}
+
 // chunkVariants is the most variants that a chunk has.
 const chunkVariants = 2 * ChunkLines
 

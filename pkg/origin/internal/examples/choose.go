@@ -1,0 +1,115 @@
+package examples
+
+import (
+	"context"
+	"encoding/json"
+	"net/url"
+	"strconv"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/variation"
+)
+
+// Get returns the JSON body of a request to the API, or nil if the request fails.
+type Get func(target string) []byte
+
+// maxInterval limits the bases of an interval. An example may serve as a health check, so it must be cheap.
+const maxInterval = 10_000
+
+// Choose returns values for the first species, and for the first species with known variants if that is another one.
+// The same data gives the same values. A value that cannot be read is left out.
+func Choose(ctx context.Context, genome *genomedb.Registry, get Get) (list []Values) {
+	if genome == nil {
+		return nil
+	}
+
+	for i, species := range genome.Species() {
+		variant := knownVariant(ctx, genome, species)
+		if i > 0 && variant == "" {
+			continue
+		}
+
+		v := Values{"species": species.Name, "assembly": species.Assembly, "accession": species.Accession, "variant": variant}
+		v.addGene(ctx, species)
+		v.addSubstitution(get)
+		list = append(list, v)
+
+		if variant != "" {
+			break
+		}
+	}
+	return list
+}
+
+// geneQuery prefers a coding gene with a symbol. It considers only the first genes, to be quick on any genome.
+const geneQuery = `
+SELECT g.stable_id, t.stable_id, COALESCE(p.stable_id, ''), COALESCE(x.display_label, ''),
+	r.name, c.name, g.seq_region_start, g.seq_region_end
+FROM (SELECT * FROM {gene} ORDER BY gene_id LIMIT 500) g
+JOIN {transcript} t ON t.transcript_id = g.canonical_transcript_id
+JOIN {seq_region} r ON r.seq_region_id = g.seq_region_id
+JOIN {coord_system} c ON c.coord_system_id = r.coord_system_id
+LEFT JOIN {translation} p ON p.translation_id = t.canonical_translation_id
+LEFT JOIN {xref} x ON x.xref_id = g.display_xref_id
+WHERE g.seq_region_start <= g.seq_region_end AND g.stable_id IS NOT NULL AND t.stable_id IS NOT NULL
+ORDER BY p.stable_id IS NULL, x.display_label IS NULL, g.seq_region_end > g.seq_region_start + 50000, g.gene_id
+LIMIT 1`
+
+func (v Values) addGene(ctx context.Context, species *genomedb.Species) {
+	core, ok := species.Database("core")
+	if !ok {
+		return
+	}
+
+	var gene, transcript, protein, symbol, sequence, system string
+	var start, end int
+	err := core.QueryRow(ctx, geneQuery).Scan(&gene, &transcript, &protein, &symbol, &sequence, &system, &start, &end)
+	if err != nil {
+		return
+	}
+
+	v["gene"], v["transcript"], v["protein"], v["symbol"] = gene, transcript, protein, symbol
+	v["sequence"], v["system"] = sequence, system
+	v["start"] = strconv.Itoa(start)
+	v["end"] = strconv.Itoa(min(end, start+maxInterval-1))
+}
+
+var transitions = map[string]string{"A": "G", "G": "A", "C": "T", "T": "C"}
+
+// addSubstitution makes up a variant in the middle of the second codon, where any base changes the amino acid.
+func (v Values) addSubstitution(get Get) {
+	read := func(template string, response any) bool {
+		target, complete := v.expand(template, url.PathEscape)
+		return complete && json.Unmarshal(get(target), response) == nil
+	}
+
+	v["position"] = v["start"] // for a non-coding gene
+	var mapped struct{ Mappings []struct{ Start int } }
+	if v["protein"] != "" && read("/map/cds/$transcript/5..5", &mapped) && len(mapped.Mappings) > 0 {
+		v["position"] = strconv.Itoa(mapped.Mappings[0].Start)
+	}
+
+	var base struct{ Seq string }
+	if read("/sequence/region/$species/$sequence:$position..$position:1", &base) {
+		v["ref"], v["alt"] = base.Seq, transitions[base.Seq]
+	}
+}
+
+// knownVariant returns the name of one of a species' variants, or "".
+func knownVariant(ctx context.Context, genome *genomedb.Registry, species *genomedb.Species) string {
+	core, hasCore := species.Database("core")
+	db, hasVariants := species.Database("variation")
+	if !hasCore || !hasVariants {
+		return ""
+	}
+
+	sequences, err := new(assembly.Cache).Of(ctx, genome, core)
+	if err != nil {
+		return ""
+	}
+
+	reader := variation.Reader{DB: db, Assembly: sequences}
+	name, _ := reader.AnyName(ctx) // "" after an error
+	return name
+}
