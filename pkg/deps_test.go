@@ -91,6 +91,7 @@ genomedb/...: cigar collapse genome effect linkage phylo textfile writefile gith
 	modernc.org/sqlite github.com/go-sql-driver/mysql github.com/go-json-experiment/json github.com/klauspost/compress
 ensembl/...: apispec genome effect hgvs linkage phylo spdi genomedb/...
 origin/internal/render: apispec ensembl github.com/go-json-experiment/json
+origin/internal/examples: apispec genomedb genomedb/assembly genomedb/variation
 origin/internal/describe: apispec ensembl origin/internal/render snippet
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
 	internal/elements
@@ -102,7 +103,8 @@ cmd/edge/internal/settings: github.com/spf13 go.yaml.in/yaml/v4
 cmd/edge/internal/node: cmd/edge/internal/adminapi cmd/edge/internal/settings golang.org/x/sync
 cmd/edge/internal/ctl: cmd/edge/internal/adminapi cmd/edge/internal/settings github.com/spf13
 cmd/edge: cmd/edge/internal/... github.com/spf13
-cmd/origin: github.com/spf13 golang.org/x/sync
+cmd/origin/internal/organisms:
+cmd/origin: cmd/origin/internal/... github.com/spf13 golang.org/x/sync
 
 ensembl/goldentest: apispec ensembl genomedb/... origin
 demo/...: apispec region status github.com/maxmind/mmdbwriter

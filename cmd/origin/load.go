@@ -24,7 +24,7 @@ func loadCommand() *cobra.Command {
 	var output string
 
 	c := &cobra.Command{
-		Use:   "load (--annotation FILE --fasta FILE | --from DIR|URL) --db FILE",
+		Use:   "load (--annotation FILE --fasta FILE | --genome NAME | --from DIR|URL) --db FILE",
 		Short: "Load a genome's annotation, or Ensembl database dumps, into a genome file",
 		Args:  cli.NoArgs,
 		Long: `Load a genome's annotation, or Ensembl database dumps, into a genome file.
@@ -33,6 +33,10 @@ func loadCommand() *cobra.Command {
 plain, gzip or bgzip. --species and --assembly are needed unless the files name
 them. The report lists what was inferred or skipped. After an error, FILE is
 unchanged.
+
+--genome downloads those files from Ensembl into the folder FILE.downloads,
+verifies them and loads them. "origin genomes" finds accessions and names. After
+an interruption, run the same command to resume.
 
 --from loads Ensembl database dumps from a folder or URL.
 The dumps must be laid out as Ensembl publishes them: one folder per database,
@@ -47,6 +51,7 @@ to resume at the first unfinished table.
 An error in a dump is reported with its file and line. A table without a file
 is an error, unless --allow-missing-tables is given.`,
 		Example: `  origin load --annotation genes.gff3.gz --fasta genome.fa.gz --species my_species --assembly v1 --db genomes.sqlite
+  origin load --genome GCA_000146045.2 --db genomes.sqlite
   origin load --from dumps/ --db ensembl.sqlite
   origin load --from https://ftp.ensembl.org/pub/ --release 115 --species human,mouse --kinds core,variation --db ensembl.sqlite
   origin load --from https://ftp.ensembl.org/pub/release-115/mysql/homo_sapiens_core_115_38/ --db human.sqlite
@@ -67,7 +72,8 @@ is an error, unless --allow-missing-tables is given.`,
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		if cfg.DB == "" || (cfg.From == "" && !genome.given()) {
-			return cli.Usagef("load requires --from DIR|URL and --db FILE, or --annotation FILE and --db FILE")
+			return cli.Usagef("load requires --from DIR|URL and --db FILE, " +
+				"or --annotation FILE and --db FILE, or --genome NAME and --db FILE")
 		}
 		if err := checkLoad(cfg, output); err != nil {
 			return err
@@ -101,9 +107,7 @@ func checkLoad(cfg load.Config, output string) error {
 func runLoad(c *cobra.Command, cfg load.Config, output string) error {
 	p := newProgress(c.ErrOrStderr())
 	cfg.Progress = p.show
-	cfg.Site = &site.Client{Retrying: func(url string, err error, wait time.Duration) {
-		p.printLine("%v; trying again in %v", err, wait.Round(time.Second/10))
-	}}
+	cfg.Site = &site.Client{Retrying: p.retrying}
 	report, err := load.Run(c.Context(), cfg)
 	p.end()
 	if err != nil {

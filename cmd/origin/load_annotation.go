@@ -17,6 +17,7 @@ import (
 type genomeFlags struct {
 	config       load.GenomeConfig
 	geneticCodes []string
+	site         siteFlags
 	own          *pflag.FlagSet
 }
 
@@ -35,12 +36,14 @@ func (g *genomeFlags) register(all *pflag.FlagSet) {
 	flags.BoolVar(&c.AllowMissingSequences, "allow-missing-sequences", false,
 		"leave out the genes on sequences that the FASTA file lacks, instead of failing")
 
+	g.site.register(flags)
+
 	g.own = flags
 	all.AddFlagSet(flags)
 }
 
 // given reports whether the command loads a genome instead of dumps.
-func (g *genomeFlags) given() bool { return g.config.Annotation != "" }
+func (g *genomeFlags) given() bool { return g.config.Annotation != "" || g.site.genome != "" }
 
 // checkApart refuses a mix of the flags for dumps and those for a genome.
 func (g *genomeFlags) checkApart(all *pflag.FlagSet) error {
@@ -58,7 +61,7 @@ func (g *genomeFlags) checkApart(all *pflag.FlagSet) error {
 		return cli.Usagef("--%s is for an annotated genome and --%s for dumps: load one after the other", forGenome,
 			forDumps)
 	}
-	return nil
+	return g.site.check(all)
 }
 
 // complete returns the configuration, with the flags that loads of dumps share.
@@ -93,6 +96,10 @@ func (g *genomeFlags) complete(shared load.Config) (load.GenomeConfig, error) {
 func (g *genomeFlags) load(c *cobra.Command, shared load.Config, output string) error {
 	config, err := g.complete(shared)
 	if err != nil {
+		return err
+	}
+
+	if err := g.site.download(c, &config); err != nil {
 		return err
 	}
 

@@ -74,6 +74,11 @@ func progressLine(now load.Progress, took time.Duration) string {
 	return line
 }
 
+// retrying reports a failed attempt to download.
+func (p *progress) retrying(_ string, err error, wait time.Duration) {
+	p.printLine("%v; trying again in %v", err, wait.Round(time.Second/10))
+}
+
 // printLine prints a message on its own line.
 func (p *progress) printLine(format string, args ...any) {
 	p.end()

@@ -56,6 +56,12 @@ type statusError struct {
 
 func (e *statusError) Error() string { return fmt.Sprintf("%s: %s", e.url, e.status) }
 
+// IsNotFound reports whether err means that the site has no such file.
+func IsNotFound(err error) bool {
+	var e *statusError
+	return errors.As(err, &e) && (e.code == http.StatusNotFound || e.code == http.StatusGone)
+}
+
 // permanent reports whether a retry cannot help.
 func permanent(err error) bool {
 	var e *statusError

@@ -1,0 +1,113 @@
+package main
+
+import (
+	"cmp"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"mirrornet/cmd/origin/internal/organisms"
+	"mirrornet/pkg/cli"
+	"mirrornet/pkg/genomedb/load"
+)
+
+// siteFlags are the flags of origin load that select a genome to download.
+type siteFlags struct {
+	genome, address, geneSet string
+	withVariants             bool
+}
+
+func (s *siteFlags) register(flags *pflag.FlagSet) {
+	flags.StringVar(&s.genome, "genome", "", "accession or name of a genome to download; origin genomes lists them")
+	flags.StringVar(&s.geneSet, "gene-set", "",
+		"gene set of --genome, as PROVIDER, DATE or PROVIDER/DATE; the default is Ensembl's newest, else the newest")
+	flags.BoolVar(&s.withVariants, "with-variants", false,
+		"also download the known variants of --genome; those of human take over 100 GB")
+	addSiteFlag(flags, &s.address)
+}
+
+// check refuses flags that would be ignored.
+func (s *siteFlags) check(flags *pflag.FlagSet) error {
+	for _, name := range []string{"site", "gene-set", "with-variants"} {
+		if s.genome == "" && flags.Changed(name) {
+			return cli.Usagef("--%s needs --genome ACCESSION|NAME", name)
+		}
+	}
+
+	for _, name := range []string{"annotation", "fasta", "proteins", "xrefs"} {
+		if s.genome != "" && flags.Changed(name) {
+			return cli.Usagef("--genome downloads its own files: leave out --%s or --genome", name)
+		}
+	}
+
+	if s.withVariants && flags.Changed("variants") {
+		return cli.Usagef("a species has one file of variants: leave out --variants or --with-variants")
+	}
+	return nil
+}
+
+// download fetches the selected genome, if any, and adds its files and names to config.
+func (s *siteFlags) download(c *cobra.Command, config *load.GenomeConfig) error {
+	if s.genome == "" {
+		return nil
+	}
+
+	source, p, err := openSite(s.address, c.ErrOrStderr())
+	if err != nil {
+		return err
+	}
+	defer p.end()
+
+	genome, err := source.Find(c.Context(), s.genome)
+	if err != nil {
+		return err
+	}
+	set, err := genome.GeneSet(s.geneSet)
+	if err != nil {
+		return err
+	}
+
+	request := organisms.Request{Genome: genome, GeneSet: set, Variants: s.withVariants, Dir: config.DB + ".downloads"}
+	p.printLine("%s, %s (%s), gene set %s; its files are kept in %s",
+		genome.ScientificName, genome.Assembly, genome.Accession, set, request.Dir)
+	p.start = time.Now() // the index does not count towards the rate
+
+	files, err := source.Download(c.Context(), request)
+	if err != nil {
+		return err
+	}
+
+	config.Annotation, config.FASTA = files.Annotation, files.FASTA
+	config.Proteins, config.Xrefs = files.Proteins, files.Xrefs
+	config.Variants = cmp.Or(config.Variants, files.Variants)
+	config.URLs = files.URLs
+	nameGenome(config, genome)
+
+	if set.HasVariants && config.Variants == "" {
+		source.Note("the index lists known variants; --with-variants adds them")
+	}
+	return nil
+}
+
+var (
+	assemblyPatch = regexp.MustCompile(`\.p\d+$`)
+	unfitForURL   = regexp.MustCompile(`[^\w.+-]+`)
+)
+
+// nameGenome takes from the index what the flags leave open.
+func nameGenome(config *load.GenomeConfig, genome organisms.Genome) {
+	config.Accession, config.TaxonID = genome.Accession, genome.TaxonID
+
+	// Under a name of its own, a second assembly must not take the species' common name.
+	if config.Species == "" {
+		config.Species, config.CommonName = genome.Species, genome.CommonName
+	}
+
+	// The API calls GRCh38.p14 GRCh38.
+	assembly := assemblyPatch.ReplaceAllString(genome.Assembly, "")
+	assembly = strings.Trim(unfitForURL.ReplaceAllString(assembly, "_"), "_")
+	config.Assembly = cmp.Or(config.Assembly, assembly, genome.Accession)
+}
