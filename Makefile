@@ -26,8 +26,14 @@ build: go-version ## bin/edge and bin/origin
 bin/demo: build
 	@go build -o bin/demo ./pkg/demo
 
-run: bin/demo ## a whole network on loopback: an origin, three edges, gossip, memcached (UPSTREAM=URL or DB=FILE: serve real data; OFFSET=N: add N to all ports)
-	@exec bin/demo $(if $(OFFSET),-offset $(OFFSET)) $(if $(UPSTREAM),-upstream '$(UPSTREAM)') $(if $(DB),-db '$(DB)')
+# $(call option,FLAG,VARIABLE) passes a variable of make's command line. The environment does not count, because
+# names such as GENOME and SITE are often set there for other programs.
+option = $(if $(filter command,$(origin $2)),-$1 '$(subst ','\'',$($2))')
+GENOME_OPTIONS = $(call option,annotation,ANNOTATION) $(call option,fasta,FASTA) $(call option,genome,GENOME) \
+	$(call option,site,SITE) $(call option,species,SPECIES) $(call option,assembly,ASSEMBLY) $(call option,variants,VARIANTS)
+
+run: bin/demo ## a whole network on loopback: an origin, three edges, gossip, memcached (ANNOTATION=FILE FASTA=FILE, GENOME=NAME, DB=FILE or UPSTREAM=URL: serve real data; OFFSET=N: add N to all ports)
+	@exec bin/demo $(if $(OFFSET),-offset $(OFFSET)) $(if $(UPSTREAM),-upstream '$(UPSTREAM)') $(if $(DB),-db '$(DB)') $(GENOME_OPTIONS)
 
 edge: bin/demo ## join the edge of one more region to make run (REGION=africa, described in run/regions/africa.yaml)
 	@test -n "$(REGION)" || { echo 'name a region: make edge REGION=africa'; exit 2; }

@@ -24,6 +24,13 @@ func main() {
 	flag.StringVar(&c.Upstream, "upstream", "", "URL of an API to serve instead of the sample genome")
 	flag.IntVar(&c.Offset, "offset", 0, "added to every port, to run beside another network")
 	flag.StringVar(&c.DB, "db", "", "database file, made by origin load, to serve instead of the sample genome")
+	flag.StringVar(&c.Genome.Annotation, "annotation", "", "GFF3 or GTF file to load and serve")
+	flag.StringVar(&c.Genome.FASTA, "fasta", "", "sequences of -annotation")
+	flag.StringVar(&c.Genome.Name, "genome", "", "accession or name of a genome to download, load and serve")
+	flag.StringVar(&c.Genome.Site, "site", "", "URL of the site that has -genome; the default is Ensembl's")
+	flag.StringVar(&c.Genome.Species, "species", "", "name of the loaded species")
+	flag.StringVar(&c.Genome.Assembly, "assembly", "", "name of the loaded assembly")
+	flag.StringVar(&c.Genome.Variants, "variants", "", "VCF file with known variants of the loaded species")
 	flag.Usage = func() {
 		fmt.Fprintln(flag.CommandLine.Output(),
 			"usage: demo [flags]              the whole network\n       demo [flags] edge REGION  one more edge")

@@ -120,18 +120,22 @@ func (n *Network) command(args ...string) *exec.Cmd {
 	all := append([]string{"-bin", n.Bin, "-dir", n.Dir, "-regions", filepath.Join(n.Root, "regions"),
 		"-offset", strconv.Itoa(n.offset)}, args...)
 	cmd := exec.Command(filepath.Join(n.Bin, "demo"), all...)
+	cmd.Env = append(os.Environ(), "XDG_CACHE_HOME="+filepath.Join(n.Dir, "cache"))
 	cmd.Dir = n.Root
 	return cmd
 }
 
 // read parses the demo's output: the table of process IDs, then "ready".
 func (n *Network) read(out io.Reader, ready chan<- bool) {
-	told := false
+	told, inTable := false, false
 	lines := bufio.NewScanner(out)
 	for lines.Scan() {
 		fmt.Fprintln(&n.output, lines.Text())
 		fields := strings.Fields(lines.Text())
-		if len(fields) > 1 {
+
+		// The report of a load also has lines that end in a number.
+		inTable = strings.HasSuffix(lines.Text(), " PID") || (inTable && len(fields) > 1)
+		if inTable {
 			name := fields[0]
 			if name == "edge" || name == "memcached" {
 				name += " " + fields[1]

@@ -33,6 +33,8 @@ type Config struct {
 	Out          io.Writer // receives the overview, and "ready"
 	// Make means that the caller is "make run". Advice then names make targets, and edges inherit EDGE_ variables.
 	Make bool
+	// Genome, if set, is loaded into Dir and served instead of the sample genome.
+	Genome Genome
 }
 
 // demo holds the settings and processes of one run.

@@ -36,6 +36,9 @@ func (p place) url() string    { return fmt.Sprintf("http://%s.localhost:%d", p.
 
 // network runs everything until ctx ends.
 func (d *demo) network(ctx context.Context) error {
+	if err := d.checkGenome(); err != nil {
+		return err
+	}
 	for _, addr := range d.addresses() {
 		if err := checkFree(addr); err != nil {
 			return fmt.Errorf("%s is taken: %v\nEnd the program that listens there, perhaps an earlier demo, "+
@@ -52,6 +55,10 @@ func (d *demo) network(ctx context.Context) error {
 	if err := d.writeRegions(); err != nil {
 		return err
 	}
+	if err := d.loadGenome(ctx); err != nil {
+		return err
+	}
+
 	defer d.processes.end()
 	if err := d.startOrigin(); err != nil {
 		return err

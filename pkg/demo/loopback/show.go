@@ -1,6 +1,8 @@
 package loopback
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -19,13 +21,22 @@ const japan = "133.39.1.1"
 var browser = []string{"Accept: text/html", "Sec-Fetch-Mode: navigate"}
 
 // show sends three requests and prints the results: a cache miss, a cache hit, and a redirect of a browser in Japan.
+// With a genome file, it also shows the gene and the consequence of a variant.
 func (d *demo) show(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 20*time.Second)
 	defer cancel()
-	target, err := d.example(ctx)
+
+	target, err := d.example(ctx, "/lookup/id/{id}", "/info/species")
 	if err != nil {
 		return err
 	}
+	target = cmp.Or(target, "/info/ping")
+
+	ownData := d.DB != "" && d.Upstream == ""
+	if ownData {
+		target = asJSON(target)
+	}
+
 	asia, europe := d.builtinRegions()[1], d.builtinRegions()[0]
 	first, err := d.ask(ctx, asia, target)
 	if err != nil {
@@ -41,6 +52,13 @@ func (d *demo) show(ctx context.Context) error {
 		return err
 	}
 	d.line(second, "Cache-Status", "the second time: from asia's cache")
+
+	if ownData {
+		d.showGene(second)
+		if err := d.showVariant(ctx, asia); err != nil {
+			return err
+		}
+	}
 
 	fields := append([]string{fmt.Sprintf("Host: rest.localhost:%d", europe.port), "X-Forwarded-For: " + japan},
 		browser...)
@@ -69,8 +87,8 @@ func (d *demo) line(r *http.Response, field, meaning string) {
 	fmt.Fprintf(d.Out, "%s: %s\n    %s\n", field, strings.Join(r.Header.Values(field), ", "), meaning)
 }
 
-// example finds a lookup that succeeds on the origin's data.
-func (d *demo) example(ctx context.Context) (string, error) {
+// example returns the example of the first of paths that succeeds on the origin's data, or "".
+func (d *demo) example(ctx context.Context, paths ...string) (string, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+d.origin()+apispec.WellKnown, nil)
 	if err != nil {
 		return "", err
@@ -90,14 +108,14 @@ func (d *demo) example(ctx context.Context) (string, error) {
 	if err := json.NewDecoder(resp.Body).Decode(&c); err != nil {
 		return "", fmt.Errorf("the origin's endpoint catalogue: %w", err)
 	}
-	for _, path := range []string{"/lookup/id/{id}", "/info/species"} {
+	for _, path := range paths {
 		for _, e := range c.Endpoints {
 			if e.Method == http.MethodGet && e.Path == path && len(e.Examples) > 0 && d.originHas(ctx, e.Examples[0].Target) {
 				return e.Examples[0].Target, nil
 			}
 		}
 	}
-	return "/info/ping", nil
+	return "", nil
 }
 
 // originHas reports whether the origin serves target. A genome file may lack the gene of an example.
@@ -124,7 +142,7 @@ func (d *demo) waitForHit(ctx context.Context, p place, target string) (*http.Re
 	}
 }
 
-// ask makes one request to a region's edge, and follows no redirect.
+// ask makes one request to a region's edge, and follows no redirect. The response's body is in memory.
 func (d *demo) ask(ctx context.Context, p place, target string, fields ...string) (*http.Response, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+p.http()+target, nil)
 	if err != nil {
@@ -144,6 +162,8 @@ func (d *demo) ask(ctx context.Context, p place, target string, fields ...string
 		return nil, err
 	}
 	defer resp.Body.Close()
-	_, err = io.Copy(io.Discard, resp.Body)
+
+	body, err := io.ReadAll(resp.Body)
+	resp.Body = io.NopCloser(bytes.NewReader(body))
 	return resp, err
 }
