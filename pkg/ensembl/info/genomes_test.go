@@ -61,3 +61,19 @@ func TestGenomesFromCores(t *testing.T) {
 		"/info/genomes/division/EV?content-type=text/xml": `200 .*assembly_name="GRCm39"`,
 	})
 }
+
+// The metadata database does not know genomes from annotation files.
+func TestAddedGenomeBesideMetadata(t *testing.T) {
+	const meta = "meta (meta_id int, meta_key text, meta_value text)\n"
+	databases := map[string]string{"ensembl_metadata_115": metadata,
+		"homo_sapiens_core_115_38": meta + "1|schema_version|115",
+		"own_core_115_1":           meta + "1|mirrornet.release|none\n2|species.division|EnsemblFungi"}
+
+	goldentest.OnTables(t, info.Module(), databases, func(t *testing.T, h http.Handler) {
+		goldentest.CheckResponses(t, h, map[string]string{
+			"/info/genomes/own":                   `200 .*"name":"own"`,
+			"/info/genomes/division/EnsemblFungi": only("own"),
+			"/info/genomes/accession/u00096":      only("escherichia_coli_k12"),
+		})
+	})
+}

@@ -173,6 +173,12 @@ func (g *genomeLoader) buildGeneSet(ctx context.Context) (err error) {
 		return err
 	}
 
+	if !c.Replace {
+		if err := checkNameIsFree(ctx, c.DB, g.core.Identity.Name); err != nil {
+			return err
+		}
+	}
+
 	g.step("translating")
 	g.core.Set, err = geneset.Build(ctx, geneset.Config{
 		Annotation:     g.annotation,

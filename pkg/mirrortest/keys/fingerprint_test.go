@@ -1,16 +1,12 @@
 package keys
 
 import (
-	"context"
 	"database/sql"
-	"fmt"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/sample"
-	"mirrornet/pkg/mirrortest"
 	"mirrornet/pkg/origin"
 )
 
@@ -34,20 +30,7 @@ func TestChangedSpecies(t *testing.T) {
 	n := newBatchNetwork(t, newBatchOrigin(t, origin.Config{Genome: before})).start(nil, "europe")
 	human, mouse := "ENSG00000157764", read(t, core, "SELECT stable_id FROM {gene} ORDER BY 1")[0]
 	n.expect(lookupID, idList(human, mouse, "unknown"), "3 origin", 3)
-	_, err = n.origin.Switch(t.Context(), after)
-	must(t, err)
-	ctx, cancel := context.WithCancel(t.Context())
-	done := make(chan struct{})
-	go func() { n.edges[0].Run(ctx); close(done) }()
-	defer func() { cancel(); <-done }()
-	mirrortest.Within(t, time.Minute, "the edge has the new catalogue", func() error {
-		if got := n.edges[0].Status().Catalogue.Hash; got != n.origin.Catalogue().Hash() {
-			return fmt.Errorf("it has %s", got)
-		}
-		return nil
-	})
-	cancel() // further polls would count as requests
-	<-done
+	n.switchTo(t, after)
 	n.seen()
 	n.expect(lookupID+"/"+human, "", "; hit")
 	n.expect(lookupID, idList(human, mouse, "unknown"), "1 store + 0 peer + 2 origin", 2)
