@@ -75,7 +75,9 @@ func openUpstream(
 
 // upstreamRelease returns the upstream server's release and its Ensembl-Data header, which marks sample data. If the
 // request fails, release is empty. others lists the further releases that its responses may name.
-func upstreamRelease(ctx context.Context, t *upstream.Transport, base *url.URL) (release, data string, others []string) {
+func upstreamRelease(
+	ctx context.Context, t *upstream.Transport, base *url.URL,
+) (release, data string, others []string) {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, base.Scheme+"://"+base.Host+"/info/data", nil)

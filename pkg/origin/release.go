@@ -54,7 +54,9 @@ func (h *Handler) SetReleases(release, data string, others []string) error {
 	if old.genome != nil {
 		data, others = old.catalogue.Data, old.catalogue.OtherReleases
 	}
-	if old.catalogue.Release == release && old.catalogue.Data == data && slices.Equal(old.catalogue.OtherReleases, others) {
+
+	sameReleases := old.catalogue.Release == release && slices.Equal(old.catalogue.OtherReleases, others)
+	if sameReleases && old.catalogue.Data == data {
 		return nil
 	}
 	s, err := h.buildState(context.Background(), release, data, others, old.genome)
