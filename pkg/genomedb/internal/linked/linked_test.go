@@ -1,0 +1,47 @@
+package linked
+
+import (
+	"errors"
+	"hash/crc32"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"mirrornet/pkg/genomedb/tabix"
+)
+
+// A change that keeps size and modification time escapes Check.
+func TestReadFindsHiddenChange(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "v.gz")
+	write := func(text []byte) {
+		err := tabix.Write(path, text, tabix.Columns{Sequence: 1, Start: 2})
+		if err := errors.Join(err, os.Chtimes(path, time.Time{}, time.Unix(1, 0))); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	loaded := []byte("1\t5\tA\n")
+	write(loaded)
+	identity, err := Identify(t.Context(), path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	f, err := Open(t.Context(), identity, []string{path})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+
+	// Reading past the end discards the reader that holds the old block.
+	part := Part{Length: len(loaded) + 1, CRC: crc32.ChecksumIEEE(loaded)}
+	if _, err := f.Read(part); err != nil {
+		t.Fatal(err)
+	}
+
+	write([]byte("1\t5\tC\n"))
+	text, err := f.Read(part)
+	if !errors.Is(err, ErrChanged) {
+		t.Errorf("got %q, %v", text, err)
+	}
+}
