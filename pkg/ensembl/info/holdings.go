@@ -75,8 +75,11 @@ func listSpecies(_ context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	hide := n > 0
 	list := []held{}
 	for _, s := range c.Genome.Species() {
+		// Annotation files name no division, and their users expect them in the plain list.
+		alwaysListed := s.Core().FromAnnotation() && !c.Query.Has("division")
+
 		switch {
-		case division != "" && !strings.EqualFold(division, s.Division):
+		case division != "" && !alwaysListed && !strings.EqualFold(division, s.Division):
 			continue
 		case collection != "" && (hide || !strings.EqualFold(collection, s.StrainCollection)):
 			continue // as in the Perl server, hidden strain fields never match

@@ -118,6 +118,8 @@ func (a *Assembly) resolveSystem(ctx context.Context, want System, name string) 
 	switch {
 	case err != nil:
 		return nil, err
+	case best == nil && a.db.FromAnnotation(): // a draft assembly with one coordinate system
+		return a.SequenceLevel(), nil
 	case best == nil:
 		return nil, genomedb.Refuse("No coordinate system to create a chromosome slice from (because there is no " +
 			"suitable coordinate system to create an alias to).")

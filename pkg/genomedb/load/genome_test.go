@@ -172,7 +172,7 @@ func TestGenomeIDs(t *testing.T) {
 
 	for objectType, ids := range map[string]string{
 		"Gene":        "gene-abc b1 GENE-ABC",
-		"Transcript":  "NM_000001 NM_000001.2 rna-NM_000001.2 rna-NM_000001 T2 transcript:T2",
+		"Transcript":  "NM_000001 NM_000001.2 rna-NM_000001.2 rna-NM_000001 T2 T2. transcript:T2",
 		"Translation": "NP_000001 NP_000001.3 cds-NP_000001.3",
 		"Exon":        "T2-E1",
 	} {

@@ -41,6 +41,8 @@ func Resolve(ctx context.Context, db *genomedb.Database, objectType string, ids 
 			resolved[id] = listed[folded]
 		case strings.HasPrefix(folded, prefix):
 			resolved[id] = id[len(prefix):]
+		case strings.HasSuffix(id, "."): // canonical_transcript writes an ID without a version so
+			resolved[id] = strings.TrimSuffix(id, ".")
 		}
 	}
 	return resolved, nil

@@ -11,8 +11,6 @@ import (
 	"mirrornet/pkg/genomedb/load/internal/generate"
 )
 
-// fillMeta leaves out species.division. /info/species lists only the default division unless it is asked for another,
-// and a user expects to find a loaded genome there.
 func (d *Database) fillMeta(rows *generate.Rows) error {
 	rows.Add(dump.Value{}, text("schema_type"), text("core"))
 	rows.Add(dump.Value{}, text("schema_version"), text(strconv.Itoa(SchemaVersion)))
@@ -29,6 +27,7 @@ func (d *Database) fillMeta(rows *generate.Rows) error {
 	add("species.display_name", id.ScientificName)
 	add("species.common_name", id.CommonName)
 	add("species.alias", id.CommonName)
+	add("species.division", "Unassigned") // without the key, the API would claim EnsemblVertebrates
 	add("species.url", strings.ReplaceAll(id.ScientificName, " ", "_"))
 	add("species.taxonomy_id", digits(id.TaxonID))
 

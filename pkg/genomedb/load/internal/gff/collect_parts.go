@@ -26,9 +26,10 @@ func (r *reader) collectPart() error {
 		return nil
 	case row.has(keyTranscriptID) && !bytes.HasPrefix(row.get(keyTranscriptID), []byte("unknown_transcript")):
 		return r.addPartTo(row.get(keyTranscriptID))
-	case r.unterminated && r.namesParents:
+	case r.unterminated && r.namesParents && !r.hasOrphans:
 		return errCutRow
 	default:
+		r.hasOrphans = true
 		return r.addPart(r.ownerOfOrphan())
 	}
 }

@@ -43,6 +43,7 @@ type reader struct {
 
 	bakta          bool
 	namesParents   bool
+	hasOrphans     bool            // an earlier exon or CDS row named no parent
 	geneticCode    int             // from a comment, for the rows after it
 	codingSources  map[string]bool // column 2 of the CDS rows
 	hasStartCodons bool
