@@ -216,6 +216,10 @@ func TestLostVCFIsAnError(t *testing.T) {
 }
 
 func TestVCFFingerprint(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: loads three genomes")
+	}
+
 	fingerprint := func(records []string) string {
 		_, species := newVCFGenome(t, records).open().Fingerprints()
 		return species["homo_sapiens"]

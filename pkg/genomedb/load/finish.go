@@ -112,7 +112,8 @@ func (s *sqlite) adopt(ctx context.Context, tables []tableState, loaded []Loaded
 func (s *sqlite) checkUnmixed(ctx context.Context) error {
 	const catalogue = `"` + genomedb.CatalogueTable + `"`
 	mixed, err := s.texts(ctx, `SELECT other.name FROM `+catalogue+` core JOIN `+catalogue+` other USING (owner)
-		WHERE other.name <> core.name AND core.name || '.stable_id_alias' IN (SELECT name FROM sqlite_schema)`)
+		WHERE other.name <> core.name AND core.name || '.stable_id_alias' IN (SELECT name FROM sqlite_schema)
+		AND other.name || '.vcf_file' NOT IN (SELECT name FROM sqlite_schema)`)
 	if err != nil || len(mixed) == 0 {
 		return err
 	}
