@@ -2,6 +2,7 @@ package sequence
 
 import (
 	"context"
+	"strings"
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb/assembly"
@@ -52,6 +53,13 @@ func (j *job) make(ctx context.Context, transcripts map[int64][]*feature.Transcr
 		pieces, err := j.transcript(ctx, t)
 		if err != nil {
 			return nil, err
+		}
+
+		// A gene can share its ID with one of its transcripts or proteins.
+		namesake := len(pieces) == 1 &&
+			(strings.EqualFold(t.StableID, g.StableID) || strings.EqualFold(pieces[0].id, g.StableID))
+		if namesake && !j.multiple {
+			return pieces, nil
 		}
 		out = append(out, pieces...)
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/http"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -173,12 +172,6 @@ func (w *worker) object(
 		return nil, err
 	}
 	if len(pieces) > 1 && !w.multiple {
-		// A gene can share its ID with one of its transcripts or proteins.
-		namesake := slices.IndexFunc(pieces, func(p piece) bool { return strings.EqualFold(p.id, id) })
-		if namesake >= 0 {
-			return pieces[namesake : namesake+1], nil
-		}
-
 		const rerun = "Please rerun your request and specify the multiple_sequences parameter"
 		if o.Gene != nil {
 			return nil,

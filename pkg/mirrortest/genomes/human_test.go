@@ -1,6 +1,7 @@
 package genomes
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -35,8 +36,10 @@ func TestHumanChr22(t *testing.T) {
 	})
 }
 
+var namesResidueZero = regexp.MustCompile(`:p\.[A-Za-z]{3}(0_|1_\?0$)`)
+
 var residueZero = difference{"VEP names an insertion before the protein by a residue 0", func(c comparison) bool {
-	return strings.HasSuffix(c.want.hgvsp, "1_?0") && c.got == row{terms: c.want.terms, hgvsc: c.want.hgvsc}
+	return namesResidueZero.MatchString(c.want.hgvsp) && c.got == row{terms: c.want.terms, hgvsc: c.want.hgvsc}
 }}
 
 var retainedStart = difference{"VEP 97 calls a start codon that becomes ATG synonymous", func(c comparison) bool {

@@ -1,6 +1,7 @@
 package genomes
 
 import (
+	"fmt"
 	"maps"
 	"testing"
 )
@@ -47,12 +48,30 @@ func TestEscherichiaColi(t *testing.T) {
 		s.expect(t, vep+"/hgvs/NP_414543.1:p.Arg2Gln", 200, `"start":341`, "missense_variant")
 	})
 
+	t.Run("an ID of a gene and of one of its two transcripts", func(t *testing.T) {
+		for _, transcript := range get[feature](t, s, "/lookup/id/b0470?expand=1").Transcript {
+			s.expect(t, "/sequence/id/"+transcript.ID+"?type=cdna", 200, `"id":"`+transcript.ID+`"`)
+			s.expect(t, "/sequence/id/"+transcript.ID+"?type=protein", 200, transcript.Translation.ID)
+		}
+	})
+
 	t.Run("selenocysteine of fdhF", func(t *testing.T) {
 		s.expect(t, vep+"/region/NC_000913.3:4298947-4298947/C?hgvs=1", 200, "NP_418503.1:p.Sec140Trp")
 	})
 
 	t.Run("after the slippage of dnaX", func(t *testing.T) {
 		s.expect(t, vep+"/region/NC_000913.3:493384-493384/C?hgvs=1", 200, "YP_009518751.1:p.Ter432Arg")
+	})
+
+	t.Run("around the slippage of dnaX, copA and prfB", func(t *testing.T) {
+		for protein, site := range map[string]int{"YP_009518751": 493375, "YP_009518752": 511176, "NP_417367": 3036207} {
+			for start := site - 4; start <= site+4; start++ {
+				for _, change := range []string{"del", "dup", "insGGG", "delinsTTT"} {
+					s.expect(t, fmt.Sprintf("%s/hgvs/NC_000913.3:g.%d_%d%s?hgvs=1&protein=1", vep, start, start+1, change),
+						200, protein)
+				}
+			}
+		}
 	})
 
 	t.Run("start codon GTG of lacI", func(t *testing.T) {
@@ -66,7 +85,8 @@ func TestProkka(t *testing.T) {
 
 	checkSequences(t, s, "cdna", published(t, "prokka/cdna.fa.gz"), 91)
 	checkSequences(t, s, "protein", published(t, "prokka/pep.fa.gz"), 91)
-	checkEndpoints(t, s, gene{id: "FLLLIEBD_00001", symbol: "repA", sequence: "fake_chromosome", startCodon: 19, strand: 1})
+	checkEndpoints(t, s, gene{id: "FLLLIEBD_00001", symbol: "repA",
+		sequence: "fake_chromosome", startCodon: 19, strand: 1})
 }
 
 func TestBakta(t *testing.T) {
