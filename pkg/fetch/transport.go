@@ -33,7 +33,13 @@ func newTransport(roots *x509.CertPool, d *dialer, connect time.Duration) *http.
 		ForceAttemptHTTP2:     true,
 		// One HTTP/2 connection carries all requests and survives their timeouts. Only a ping detects that a
 		// firewall dropped it.
-		HTTP2:              &http.HTTP2Config{SendPingTimeout: 3 * time.Second, PingTimeout: 3 * time.Second},
+		HTTP2: &http.HTTP2Config{
+			SendPingTimeout: 3 * time.Second,
+			PingTimeout:     3 * time.Second,
+
+			// A paused download holds this much memory. The default is 4 MiB.
+			MaxReceiveBufferPerStream: 256 << 10,
+		},
 		DisableCompression: true, // content coding is end to end
 	}
 }
