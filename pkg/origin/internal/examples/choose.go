@@ -44,7 +44,7 @@ func Choose(ctx context.Context, genome *genomedb.Registry, get Get) (list []Val
 
 // geneQuery prefers a coding gene with a symbol. It considers only the first genes, to be quick on any genome.
 const geneQuery = `
-SELECT g.stable_id, t.stable_id, COALESCE(p.stable_id, ''), COALESCE(x.display_label, ''),
+SELECT g.stable_id, COALESCE(g.version, 0), t.stable_id, COALESCE(p.stable_id, ''), COALESCE(x.display_label, ''),
 	r.name, c.name, g.seq_region_start, g.seq_region_end
 FROM (SELECT * FROM {gene} ORDER BY gene_id LIMIT 500) g
 JOIN {transcript} t ON t.transcript_id = g.canonical_transcript_id
@@ -63,14 +63,16 @@ func (v Values) addGene(ctx context.Context, species *genomedb.Species) {
 	}
 
 	var gene, transcript, protein, symbol, sequence, system string
-	var start, end int
-	err := core.QueryRow(ctx, geneQuery).Scan(&gene, &transcript, &protein, &symbol, &sequence, &system, &start, &end)
+	var version, start, end int
+	err := core.QueryRow(ctx, geneQuery).
+		Scan(&gene, &version, &transcript, &protein, &symbol, &sequence, &system, &start, &end)
 	if err != nil {
 		return
 	}
 
 	v["gene"], v["transcript"], v["protein"], v["symbol"] = gene, transcript, protein, symbol
 	v["sequence"], v["system"] = sequence, system
+	v["version"] = strconv.Itoa(version)
 	v["start"] = strconv.Itoa(start)
 	v["end"] = strconv.Itoa(min(end, start+maxInterval-1))
 }
@@ -84,11 +86,12 @@ func (v Values) addSubstitution(get Get) {
 		return complete && json.Unmarshal(get(target), response) == nil
 	}
 
-	v["position"] = v["start"] // for a non-coding gene
+	position, _ := strconv.Atoi(v["start"]) // for a non-coding gene
 	var mapped struct{ Mappings []struct{ Start int } }
 	if v["protein"] != "" && read("/map/cds/$transcript/5..5", &mapped) && len(mapped.Mappings) > 0 {
-		v["position"] = strconv.Itoa(mapped.Mappings[0].Start)
+		position = mapped.Mappings[0].Start
 	}
+	v["position"], v["offset"] = strconv.Itoa(position), strconv.Itoa(position-1)
 
 	var base struct{ Seq string }
 	if read("/sequence/region/$species/$sequence:$position..$position:1", &base) {

@@ -113,7 +113,21 @@ var templates = map[string][]apispec.Example{
 	},
 	"variant_recoder_post": {{Target: "/variant_recoder/$species", Body: `{"ids": ["$sequence:g.$position$ref>$alt"]}`}},
 
-	"features_id": {{Target: "/ga4gh/features/$gene"}},
+	"beacon_query_get": {{
+		Target: "/ga4gh/beacon/query?assemblyId=$assembly;referenceName=$sequence;start=$offset;" +
+			"referenceBases=$ref;alternateBases=$alt",
+	}},
+	"beacon_query_post": {{
+		Target: "/ga4gh/beacon/query",
+		Body: `{"assemblyId": "$assembly", "referenceName": "$sequence", "start": "$offset", ` +
+			`"referenceBases": "$ref", "alternateBases": "$alt"}`,
+	}},
+	"gavariantannotations": {{
+		Target: "/ga4gh/variantannotations/search",
+		Body: `{"variantAnnotationSetId": "Ensembl", "referenceName": "$sequence", "start": $start, "end": $end, ` +
+			`"pageSize": 2}`,
+	}},
+	"features_id": {{Target: "/ga4gh/features/$gene.$version"}},
 	"features_post": {{
 		Target: "/ga4gh/features/search",
 		Body:   `{"featureSetId": "Ensembl", "referenceName": "$sequence", "start": $start, "end": $end, "pageSize": 2}`,
