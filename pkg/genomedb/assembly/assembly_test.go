@@ -1,4 +1,4 @@
-package assembly
+package assembly_test
 
 import (
 	"bytes"
@@ -14,6 +14,7 @@ import (
 
 	"mirrornet/pkg/genome"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/load"
 )
 
@@ -51,7 +52,7 @@ CREATE TABLE repeat_feature (repeat_feature_id int(10) unsigned NOT NULL, seq_re
 	"repeat_feature.txt":     "1\t10\t5\t8\n2\t10\t38\t42\n3\t31\t1\t5\n4\t11\t45\t46\n5\t10\t33\t35\n",
 }
 
-func open(t testing.TB) *Assembly {
+func open(t testing.TB) *assembly.Assembly {
 	t.Helper()
 	dir := t.TempDir()
 	from := filepath.Join(dir, "tiny", "core")
@@ -76,7 +77,7 @@ func open(t testing.TB) *Assembly {
 	if !ok {
 		t.Fatal("no core database of tiny")
 	}
-	var cache Cache
+	var cache assembly.Cache
 	a, err := cache.Of(t.Context(), reg, core)
 	if err != nil {
 		t.Fatal(err)
@@ -111,7 +112,7 @@ func TestBases(t *testing.T) {
 		{"Y:9-22:-1", "NN" + string(genome.ReverseComplement([]byte(chromosome[30:40]))) + "NN"},
 	}
 	for _, tt := range tests {
-		s, err := a.Slice(t.Context(), tt.region, System{})
+		s, err := a.Slice(t.Context(), tt.region, assembly.System{})
 		if err != nil {
 			t.Errorf("%s: %v", tt.region, err)
 			continue
@@ -127,23 +128,23 @@ func TestSliceErrors(t *testing.T) {
 	a := open(t)
 	tests := []struct {
 		region string
-		system System
+		system assembly.System
 		want   string
 	}{
-		{"z:1-2", System{}, "No slice found for location z:1-2"},
-		{"1:101-200", System{}, "Cannot request a slice whose start (101) is greater than 100 for 1."},
-		{"1:9-8", System{}, "Cannot request a slice whose start is greater than its end. Start: 9. End: 8"},
-		{"1:1M-2M", System{}, "Attribute start was not a number. Expected an Integer"},
-		{"1:1-2", System{Name: "contig"}, "No slice found for location 1:1-2"},
-		{"1:1-2", System{Name: "w1"}, "Coord_system w1 is not valid"},
-		{"1:1-2", System{Name: "wibble"}, "Unknown coordinate system:name='wibble' version='' seq region name='1'"},
+		{"z:1-2", assembly.System{}, "No slice found for location z:1-2"},
+		{"1:101-200", assembly.System{}, "Cannot request a slice whose start (101) is greater than 100 for 1."},
+		{"1:9-8", assembly.System{}, "Cannot request a slice whose start is greater than its end. Start: 9. End: 8"},
+		{"1:1M-2M", assembly.System{}, "Attribute start was not a number. Expected an Integer"},
+		{"1:1-2", assembly.System{Name: "contig"}, "No slice found for location 1:1-2"},
+		{"1:1-2", assembly.System{Name: "w1"}, "Coord_system w1 is not valid"},
+		{"1:1-2", assembly.System{Name: "wibble"}, "Unknown coordinate system:name='wibble' version='' seq region name='1'"},
 	}
 	for _, tt := range tests {
 		if _, err := a.Slice(t.Context(), tt.region, tt.system); err == nil || err.Error() != tt.want {
 			t.Errorf("%s on %v: %v, want %s", tt.region, tt.system, err, tt.want)
 		}
 	}
-	s, err := a.Slice(t.Context(), "1:1-2", System{Version: "T0"})
+	s, err := a.Slice(t.Context(), "1:1-2", assembly.System{Version: "T0"})
 	if err != nil || s.Name() != "chromosome:T0:1:1:2:1" {
 		t.Errorf("1 on T0 = %v, %v", s, err)
 	}
@@ -156,7 +157,7 @@ func TestSliceErrors(t *testing.T) {
 
 func TestProject(t *testing.T) {
 	a := open(t)
-	show := func(segs []Segment) (out []string) {
+	show := func(segs []assembly.Segment) (out []string) {
 		for _, s := range segs {
 			out = append(out, fmt.Sprintf("%d-%d %s", s.Start, s.End, s.To.Name()))
 		}
@@ -177,7 +178,7 @@ func TestProject(t *testing.T) {
 		{"P:38-42", "contig", []string{"1-3 contig::b.1:13:15:-1", "4-5 contig::p.1:1:2:1"}},
 	}
 	for _, tt := range tests {
-		s, err := a.Slice(t.Context(), tt.region, System{})
+		s, err := a.Slice(t.Context(), tt.region, assembly.System{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -192,22 +193,22 @@ func TestOverlapping(t *testing.T) {
 	a := open(t)
 	tests := []struct {
 		region string
-		want   []Span
+		want   []assembly.Span
 	}{
-		{"1:6-40", []Span{{0, 3}, {28, 30}, {33, 37}}},   // not clipped to the slice
-		{"1:6-40:-1", []Span{{-1, 3}, {6, 8}, {33, 36}}}, // reversed
-		{"b.1:1-10", []Span{{1, 5}}},                     // stored on the contig
-		{"1:45-50", []Span{{4, 8}}},                      // b's 1–5 lie at 48–52
-		{"P:36-50", []Span{{10, 11}}},                    // on the patch; excludes the feature that crosses its edge
-		{"Y:1-30", []Span{{13, 15}}},                     // from the PAR; excludes the feature that crosses its end
+		{"1:6-40", []assembly.Span{{0, 3}, {28, 30}, {33, 37}}},   // not clipped to the slice
+		{"1:6-40:-1", []assembly.Span{{-1, 3}, {6, 8}, {33, 36}}}, // reversed
+		{"b.1:1-10", []assembly.Span{{1, 5}}},                     // stored on the contig
+		{"1:45-50", []assembly.Span{{4, 8}}},                      // b's 1–5 lie at 48–52
+		{"P:36-50", []assembly.Span{{10, 11}}},                    // on the patch; excludes the feature that crosses its edge
+		{"Y:1-30", []assembly.Span{{13, 15}}},                     // from the PAR; excludes the feature that crosses its end
 	}
 	for _, tt := range tests {
-		s, err := a.Slice(t.Context(), tt.region, System{})
+		s, err := a.Slice(t.Context(), tt.region, assembly.System{})
 		if err != nil {
 			t.Fatal(err)
 		}
 		got, err := a.Overlapping(t.Context(), s, "repeat_feature")
-		slices.SortFunc(got, func(a, b Span) int { return int(a.Start - b.Start) })
+		slices.SortFunc(got, func(a, b assembly.Span) int { return int(a.Start - b.Start) })
 		if err != nil || !slices.Equal(got, tt.want) {
 			t.Errorf("repeats on %s = %v, %v; want %v", tt.region, got, err, tt.want)
 		}
@@ -224,7 +225,7 @@ func TestParts(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		whole, err := a.Bases(ctx, Slice{on, 1, on.Length, 1})
+		whole, err := a.Bases(ctx, assembly.Slice{on, 1, on.Length, 1})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -235,12 +236,12 @@ func TestParts(t *testing.T) {
 		if strand < 0 {
 			want = genome.ReverseComplement(want)
 		}
-		s := Slice{on, start, end, strand}
+		s := assembly.Slice{on, start, end, strand}
 		got, err := a.Bases(ctx, s)
 		if err != nil || !bytes.Equal(got, want) {
 			t.Fatalf("%s = %s, %v; want %s", s.Name(), got, err, want)
 		}
-		l, err := a.Layout(ctx, Slice{on, max(1, start-5), min(end+5, on.Length), -1})
+		l, err := a.Layout(ctx, assembly.Slice{on, max(1, start-5), min(end+5, on.Length), -1})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -252,7 +253,7 @@ func TestParts(t *testing.T) {
 
 func TestSliceArithmetic(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		s := Slice{Start: rapid.Int64Range(1, 1000).Draw(t, "start"), Strand: rapid.SampledFrom([]int{1, -1}).Draw(t,
+		s := assembly.Slice{Start: rapid.Int64Range(1, 1000).Draw(t, "start"), Strand: rapid.SampledFrom([]int{1, -1}).Draw(t,
 			"strand")}
 		s.End = s.Start + rapid.Int64Range(0, 1000).Draw(t, "length")
 		from := rapid.Int64Range(1, s.Length()).Draw(t, "from")
@@ -261,7 +262,7 @@ func TestSliceArithmetic(t *testing.T) {
 		if !ok || sub.Length() != to-from+1 {
 			t.Fatalf("Sub(%d, %d) of %v = %v, %v", from, to, s, sub, ok)
 		}
-		if w := s.Within(sub.Start, sub.End); w != (Span{from, to}) {
+		if w := s.Within(sub.Start, sub.End); w != (assembly.Span{from, to}) {
 			t.Fatalf("Within = %v for the result of Sub(%d, %d)", w, from, to)
 		}
 		back, ok := sub.Expand(float64(from-1), float64(s.Length()-to))
@@ -273,11 +274,11 @@ func TestSliceArithmetic(t *testing.T) {
 
 // Fractional ends are truncated, as on the reference server.
 func TestExpandByParts(t *testing.T) {
-	s, ok := Slice{Start: 100, End: 200, Strand: 1}.Expand(1.5, 1.5)
+	s, ok := assembly.Slice{Start: 100, End: 200, Strand: 1}.Expand(1.5, 1.5)
 	if !ok || s.Start != 98 || s.End != 201 {
 		t.Errorf("%d to %d, %v; want 98 to 201", s.Start, s.End, ok)
 	}
-	if _, ok := (Slice{Start: 100, End: 200, Strand: -1}).Expand(-60, -60); ok {
+	if _, ok := (assembly.Slice{Start: 100, End: 200, Strand: -1}).Expand(-60, -60); ok {
 		t.Error("a negative length caused no error")
 	}
 }

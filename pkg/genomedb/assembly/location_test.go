@@ -1,4 +1,4 @@
-package assembly
+package assembly_test
 
 import (
 	"errors"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/assembly"
 )
 
 // TestLocation: locations as the reference server reads them.
@@ -55,11 +56,11 @@ func TestLocation(t *testing.T) {
 }
 
 func read(text string) string {
-	err := CheckLocation(text)
-	var l Location
+	err := assembly.CheckLocation(text)
+	var l assembly.Location
 	ok := true
 	if err == nil {
-		l, ok, err = ReadLocation(text)
+		l, ok, err = assembly.ReadLocation(text)
 	}
 	switch {
 	case err != nil:
@@ -80,7 +81,7 @@ func FuzzLocation(f *testing.F) {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		s, err := a.Slice(t.Context(), text, System{})
+		s, err := a.Slice(t.Context(), text, assembly.System{})
 		var refused *genomedb.Refusal
 		switch {
 		case errors.As(err, &refused):

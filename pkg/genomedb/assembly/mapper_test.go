@@ -1,4 +1,4 @@
-package assembly
+package assembly_test
 
 import (
 	"errors"
@@ -7,9 +7,11 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"mirrornet/pkg/genomedb/assembly"
 )
 
-func show(parts []Mapped) (out []string) {
+func show(parts []assembly.Mapped) (out []string) {
 	for _, p := range parts {
 		if p.Gap {
 			out = append(out, fmt.Sprintf("gap %d-%d", p.Mapped.Start, p.Mapped.End))
@@ -23,10 +25,14 @@ func show(parts []Mapped) (out []string) {
 
 // exons is a mapper of a transcript on the reverse strand: its first 10 bases
 // lie at 191–200, the next 20 at 151–170, the last 5 at 101–105.
-func exons() *Mapper {
-	m := &Mapper{}
-	for _, p := range []Pair{{Unit{1, 1, 10}, Unit{2, 191, 200}, -1}, {Unit{1, 11, 20}, Unit{2, 161, 170}, -1},
-		{Unit{1, 21, 30}, Unit{2, 151, 160}, -1}, {Unit{1, 31, 35}, Unit{2, 101, 105}, -1}} {
+func exons() *assembly.Mapper {
+	m := &assembly.Mapper{}
+	for _, p := range []assembly.Pair{
+		{assembly.Unit{1, 1, 10}, assembly.Unit{2, 191, 200}, -1},
+		{assembly.Unit{1, 11, 20}, assembly.Unit{2, 161, 170}, -1},
+		{assembly.Unit{1, 21, 30}, assembly.Unit{2, 151, 160}, -1},
+		{assembly.Unit{1, 31, 35}, assembly.Unit{2, 101, 105}, -1},
+	} {
 		m.Add(p)
 	}
 	return m
@@ -53,7 +59,7 @@ func TestMapper(t *testing.T) {
 	for _, tt := range tests {
 		got, err := exons().Map(1, tt.start, tt.end, 1, tt.first)
 		if tt.want == nil {
-			if !errors.Is(err, ErrTurned) {
+			if !errors.Is(err, assembly.ErrTurned) {
 				t.Errorf("%d–%d: %v, %v; want a refusal", tt.start, tt.end, show(got), err)
 			}
 			continue
@@ -73,14 +79,14 @@ func TestMapper(t *testing.T) {
 // TestMapperBases: an interval maps as its bases do, one by one, and back.
 func TestMapperBases(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		m, at, there := &Mapper{}, int64(1), int64(1)
+		m, at, there := &assembly.Mapper{}, int64(1), int64(1)
 		where := map[int64][2]int64{} // position, strand
 		for range rapid.IntRange(1, 6).Draw(t, "pairs") {
 			at += rapid.Int64Range(0, 3).Draw(t, "gap")
 			there += rapid.Int64Range(0, 9).Draw(t, "elsewhere")
 			n := rapid.Int64Range(1, 8).Draw(t, "length")
 			o := rapid.SampledFrom([]int64{1, -1}).Draw(t, "orientation")
-			m.Add(Pair{Unit{1, at, at + n - 1}, Unit{2, there, there + n - 1}, o})
+			m.Add(assembly.Pair{assembly.Unit{1, at, at + n - 1}, assembly.Unit{2, there, there + n - 1}, o})
 			for i := range n {
 				where[at+i] = [2]int64{there + i, 1}
 				if o < 0 {
@@ -100,7 +106,7 @@ func TestMapperBases(t *testing.T) {
 			slices.Reverse(parts)
 		}
 		for p := start; p <= end; p++ {
-			i := slices.IndexFunc(parts, func(x Mapped) bool { return x.Original.Start <= p && p <= x.Original.End })
+			i := slices.IndexFunc(parts, func(x assembly.Mapped) bool { return x.Original.Start <= p && p <= x.Original.End })
 			w, ok := where[p]
 			if i < 0 || parts[i].Gap == ok {
 				t.Fatalf("%d of %d–%d: %v", p, start, end, show(parts))
@@ -130,19 +136,19 @@ func TestConvert(t *testing.T) {
 	a := open(t)
 	tests := []struct {
 		region string
-		system System
+		system assembly.System
 		want   []string
 	}{
-		{"1:11-60:1", System{"contig", ""}, []string{"1-10 contig::a.1:11:20:1", "21-40 contig::b.1:3:22:-1",
+		{"1:11-60:1", assembly.System{"contig", ""}, []string{"1-10 contig::a.1:11:20:1", "21-40 contig::b.1:3:22:-1",
 			"41-50 contig::k.1:1:10:1"}},
-		{"1:45-60", System{"scaffold", "T1"}, []string{"7-16 scaffold:T1:s:1:10:1"}},
-		{"k.1:1-10", System{"toplevel", ""}, []string{"1-10 chromosome:T1:1:51:60:1"}},
-		{"1:1-10:-1", System{"CHROMOSOME", "t1"}, []string{"1-10 chromosome:T1:1:1:10:-1"}},
-		{"Y:9-12", System{"contig", ""}, []string{"23-24 contig::b.1:21:22:-1"}}, // counted on 1, as the reference does
-		{"1:1-10", System{"chromosome", "T0"}, nil},
+		{"1:45-60", assembly.System{"scaffold", "T1"}, []string{"7-16 scaffold:T1:s:1:10:1"}},
+		{"k.1:1-10", assembly.System{"toplevel", ""}, []string{"1-10 chromosome:T1:1:51:60:1"}},
+		{"1:1-10:-1", assembly.System{"CHROMOSOME", "t1"}, []string{"1-10 chromosome:T1:1:1:10:-1"}},
+		{"Y:9-12", assembly.System{"contig", ""}, []string{"23-24 contig::b.1:21:22:-1"}}, // counted on 1, as the reference does
+		{"1:1-10", assembly.System{"chromosome", "T0"}, nil},
 	}
 	for _, tt := range tests {
-		s, err := a.Slice(t.Context(), tt.region, System{})
+		s, err := a.Slice(t.Context(), tt.region, assembly.System{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -155,8 +161,8 @@ func TestConvert(t *testing.T) {
 			t.Errorf("%s onto %v = %q, %v; want %q", tt.region, tt.system, got, err, tt.want)
 		}
 	}
-	s, _ := a.Slice(t.Context(), "1", System{})
-	if _, err := a.Convert(t.Context(), s, System{"chromosome", "T9"}); err == nil ||
+	s, _ := a.Slice(t.Context(), "1", assembly.System{})
+	if _, err := a.Convert(t.Context(), s, assembly.System{"chromosome", "T9"}); err == nil ||
 		err.Error() != "Cannot project to unknown coordinate system [chromosome T9]" {
 		t.Errorf("an unknown system: %v", err)
 	}

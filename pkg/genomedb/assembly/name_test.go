@@ -1,8 +1,10 @@
-package assembly
+package assembly_test
 
 import (
 	"strings"
 	"testing"
+
+	"mirrornet/pkg/genomedb/assembly"
 )
 
 // TestFind: a name finds its sequence in every spelling that people use, and
@@ -36,7 +38,7 @@ func TestFind(t *testing.T) {
 		"k":    "The name k fits several sequences, such as k.1 and k.12. Write the whole name of one",
 		"both": "The name both fits several sequences, such as P (both) and Y (both). Write the whole name of one",
 	} {
-		if _, err := a.Slice(t.Context(), name+":1-3", System{}); err == nil || err.Error() != want {
+		if _, err := a.Slice(t.Context(), name+":1-3", assembly.System{}); err == nil || err.Error() != want {
 			t.Errorf("%s: %v, want %s", name, err, want)
 		}
 	}

@@ -1,8 +1,10 @@
-package assembly
+package assembly_test
 
 import (
 	"strings"
 	"testing"
+
+	"mirrornet/pkg/genomedb/assembly"
 )
 
 // TestTypedLocations: a location means the same however people type or paste it.
@@ -13,13 +15,13 @@ func TestTypedLocations(t *testing.T) {
 		"1:1\u20095-3\u202f5", " chr1:15-35 ", "chr1:15-35\u00a0", "\u200b1:15-35", "\ufeff1:15-35", "\"1:15-35\"",
 		"1\uff1a15-35", "1:15..35", "1:15-35:+", "1:15-35(+)",
 		"1:g.15_35", "1:1,5-3,5", "chromosome:T1:1:15:35:1", "1:15-35\r\n"} {
-		if s, err := a.Slice(t.Context(), text, System{}); err != nil || s.Name() != "chromosome:T1:1:15:35:1" {
+		if s, err := a.Slice(t.Context(), text, assembly.System{}); err != nil || s.Name() != "chromosome:T1:1:15:35:1" {
 			t.Errorf("%q is %s, %v", text, name(s), err)
 		}
 	}
 	for _, text := range []string{"1:15-35:-1", "1:15-35:-", "1:15-35(-)", "1:15\u201335:\u22121",
 		"chromosome:T1:1:15:35:-1"} {
-		if s, err := a.Slice(t.Context(), text, System{}); err != nil || s.Name() != "chromosome:T1:1:15:35:-1" {
+		if s, err := a.Slice(t.Context(), text, assembly.System{}); err != nil || s.Name() != "chromosome:T1:1:15:35:-1" {
 			t.Errorf("%q is %s, %v", text, name(s), err)
 		}
 	}
@@ -27,19 +29,19 @@ func TestTypedLocations(t *testing.T) {
 		"6:1'080'164-1'080'184:1": "6:1080164-1080184:1", "6:999-1_000": "6:999-1000",
 		"6:1_080": "6:1_080", "6:100_200": "6:100_200", "6:1-100": "6:1-100", "KI270742.1:1-100": "KI270742.1:1-100",
 		"6:1.5-2": "6:1.5-2"} {
-		if got := normalize(text); got != want {
+		if got := assembly.Normalize(text); got != want {
 			t.Errorf("%q is read as %q, want %q", text, got, want)
 		}
 	}
 	for _, text := range []string{"chromosome:T2:1:15:35:1", "chromosome:T1:N:15:35:1", "1:15\u201335\u20136",
 		"1:1.5-3.5", strings.Repeat("1:", 1<<19)} {
-		if s, err := a.Slice(t.Context(), text, System{}); err == nil {
+		if s, err := a.Slice(t.Context(), text, assembly.System{}); err == nil {
 			t.Errorf("%.40q is %s, want an error", text, name(s))
 		}
 	}
 }
 
-func name(s Slice) string {
+func name(s assembly.Slice) string {
 	if s.On == nil {
 		return "nothing"
 	}

@@ -1,0 +1,4 @@
+package assembly
+
+// Normalize is exported for the tests.
+var Normalize = normalize
