@@ -3,10 +3,13 @@ package origin
 import (
 	"context"
 	"runtime"
+	"slices"
+	"sync"
 
 	"golang.org/x/sync/semaphore"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/turns"
 )
 
 // admission limits concurrency. One endpoint may use at most half of the capacity. Canaries have their own pool, so
@@ -20,11 +23,67 @@ type admission struct {
 	maxBytes int64
 }
 
-// pool is two semaphores: slots for requests in progress, and workers for requests that are computing.
-type pool struct{ slots, workers chan struct{} }
+// pool limits the requests in progress, and those of them that are computing.
+type pool struct {
+	slots   *slots
+	workers *turns.Semaphore
+}
 
-func newPool(slots, workers int) pool {
-	return pool{make(chan struct{}, max(slots, 1)), make(chan struct{}, max(workers, 1))}
+func newPool(requests, workers int) pool {
+	return pool{
+		slots:   &slots{limit: max(requests, 1), byClient: map[turns.Client]int{}},
+		workers: turns.NewSemaphore(max(workers, 1)),
+	}
+}
+
+// slots counts the requests in progress. A client with few of them may exceed the limit by a quarter, so that one
+// client cannot shut out the others.
+type slots struct {
+	limit int
+
+	mu       sync.Mutex
+	used     int
+	byClient map[turns.Client]int
+}
+
+func (s *slots) tryTake(client turns.Client) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	limit := s.limit
+	if s.byClient[client] < turns.Share {
+		limit += limit / 4
+	}
+	if s.used >= limit {
+		return false
+	}
+
+	s.used++
+	s.byClient[client]++
+	return true
+}
+
+func (s *slots) release(client turns.Client) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	s.used--
+	s.byClient[client]--
+	if s.byClient[client] == 0 {
+		delete(s.byClient, client)
+	}
+}
+
+type clientKey struct{}
+
+// withClient returns a context whose requests take the turns of a client.
+func withClient(ctx context.Context, client turns.Client) context.Context {
+	return context.WithValue(ctx, clientKey{}, client)
+}
+
+func clientOf(ctx context.Context) turns.Client {
+	client, _ := ctx.Value(clientKey{}).(turns.Client)
+	return client
 }
 
 const (
@@ -47,67 +106,42 @@ func newAdmission(cfg Config, endpoints []apispec.Endpoint) *admission {
 	return a
 }
 
-// enter takes a slot without waiting and reports whether one was free. If so, the caller must call leave.
-func (a *admission) enter(id string, canary bool) (ok bool) {
+// pools returns the pools that a request needs, in the order in which it takes them.
+func (a *admission) pools(id string, canary bool) []pool {
 	if canary {
-		return try(a.canaries.slots)
+		return []pool{a.canaries}
 	}
-	own := a.endpoints[id].slots // nil if no endpoint matched
-	if own != nil && !try(own) {
-		return false
+
+	own, matched := a.endpoints[id]
+	if !matched {
+		return []pool{a.all}
 	}
-	if !try(a.all.slots) {
-		if own != nil {
-			<-own
+
+	return []pool{own, a.all}
+}
+
+// enter takes a slot without waiting and reports whether one was free. If so, the caller must call leave.
+func (a *admission) enter(id string, canary bool, client turns.Client) bool {
+	pools := a.pools(id, canary)
+
+	for i, p := range pools {
+		if p.slots.tryTake(client) {
+			continue
+		}
+
+		for _, taken := range pools[:i] {
+			taken.slots.release(client)
 		}
 		return false
 	}
+
 	return true
 }
 
-func (a *admission) leave(id string, canary bool) {
-	if canary {
-		<-a.canaries.slots
-		return
+func (a *admission) leave(id string, canary bool, client turns.Client) {
+	for _, p := range a.pools(id, canary) {
+		p.slots.release(client)
 	}
-	<-a.all.slots
-	if own := a.endpoints[id].slots; own != nil {
-		<-own
-	}
-}
-
-func try(c chan struct{}) bool {
-	select {
-	case c <- struct{}{}:
-		return true
-	default:
-		return false
-	}
-}
-
-// begin waits for a worker. On success the caller must call end.
-func (a *admission) begin(ctx context.Context, id string, canary bool) error {
-	if canary {
-		return wait(ctx, a.canaries.workers)
-	}
-	own := a.endpoints[id].workers
-	if err := wait(ctx, own); err != nil {
-		return err
-	}
-	err := wait(ctx, a.all.workers)
-	if err != nil {
-		<-own
-	}
-	return err
-}
-
-func (a *admission) end(id string, canary bool) {
-	if canary {
-		<-a.canaries.workers
-		return
-	}
-	<-a.all.workers
-	<-a.endpoints[id].workers
 }
 
 // permit is a request's claim on a worker. It can be released and taken again.
@@ -115,31 +149,33 @@ type permit struct {
 	admission *admission
 	id        string
 	canary    bool
-	taken     bool
+
+	client turns.Client
+	held   []pool
 }
 
-// take waits for a worker.
+// take waits for a worker. Clients take turns.
 func (p *permit) take(ctx context.Context) error {
-	err := p.admission.begin(ctx, p.id, p.canary)
-	p.taken = err == nil
-	return err
+	p.client = clientOf(ctx)
+	pools := p.admission.pools(p.id, p.canary)
+
+	for i, next := range pools {
+		if err := next.workers.Acquire(ctx, p.client); err != nil {
+			p.leave()
+			return err
+		}
+		p.held = pools[:i+1]
+	}
+
+	return nil
 }
 
 // leave releases the worker, if the permit holds one.
 func (p *permit) leave() {
-	if p.taken {
-		p.admission.end(p.id, p.canary)
-		p.taken = false
+	for _, held := range slices.Backward(p.held) {
+		held.workers.Release(p.client)
 	}
-}
-
-func wait(ctx context.Context, c chan struct{}) error {
-	select {
-	case c <- struct{}{}:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	p.held = nil
 }
 
 // reserve waits until there is memory for a body of n bytes. The caller must pass the result to unreserve.

@@ -125,3 +125,46 @@ func TestLongBodiesAreBounded(t *testing.T) {
 		}
 	})
 }
+
+// One client fills an endpoint's queue. Another client is admitted, and gets the next worker but one.
+func TestClientsTakeTurns(t *testing.T) {
+	genome := tiny(t)
+
+	synctest.Test(t, func(t *testing.T) {
+		entered, leave := make(chan bool, 64), make(chan bool)
+		h, err := New(Config{Modules: []ensembl.Module{busyModule(entered, leave)}, Genome: genome, Workers: 1,
+			MaxConcurrent: 32})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		ask := func(client string) int {
+			w, r := httptest.NewRecorder(), httptest.NewRequest("GET", "/costly?content-type=application/json", nil)
+			r.RemoteAddr = client + ":99"
+			h.ServeHTTP(w, r)
+			return w.Code
+		}
+
+		for range 16 {
+			go ask("192.0.2.1")
+		}
+		synctest.Wait()
+		if code := ask("192.0.2.1"); code != http.StatusServiceUnavailable {
+			t.Errorf("the flooding client got %d", code)
+		}
+
+		other := make(chan int, 1)
+		go func() { other <- ask("192.0.2.2") }()
+		for range 3 {
+			synctest.Wait()
+			leave <- true
+		}
+		synctest.Wait()
+
+		if len(other) == 0 || <-other != http.StatusOK {
+			t.Error("the other client was refused, or waits behind the flood")
+		}
+		close(leave)
+		synctest.Wait()
+	})
+}

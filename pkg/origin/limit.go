@@ -89,9 +89,8 @@ func ownPath(path string) bool {
 }
 
 // admit counts the request, sets the X-RateLimit headers and reports whether the request may proceed. If not, it has
-// written the response.
-func (l *limiter) admit(w http.ResponseWriter, r *http.Request) bool {
-	client, edge := l.client(r)
+// written the response. client and edge are the results of [limiter.client].
+func (l *limiter) admit(w http.ResponseWriter, r *http.Request, client netip.Addr, edge bool) bool {
 	if l.Limiter == nil || edge || !client.IsValid() || within(l.Exempt, client) {
 		return true
 	}

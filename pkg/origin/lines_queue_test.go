@@ -32,7 +32,7 @@ func TestLinesStalledMemory(t *testing.T) {
 			if got := buffered.Load(); got <= extra*lineChunkSize || got > (extra+1)*lineChunkSize {
 				t.Errorf("%d bytes are buffered, want one chunk for each of %d workers", got, extra+1)
 			}
-			if len(a.all.workers) > 0 || a.long.TryAcquire(2) {
+			if a.all.workers.Held() > 0 || a.long.TryAcquire(2) {
 				t.Error("a stalled worker must release its permit and keep its reservation")
 			}
 			cancel()

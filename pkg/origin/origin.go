@@ -61,7 +61,7 @@ type Config struct {
 	// workers, and canaries have separate ones. The default, four per CPU, is enough for SQLite.
 	Workers int
 	// MaxConcurrent limits the API requests in progress. One endpoint may use half of the limit. Further requests get
-	// 503. The default is 512.
+	// 503, but clients with few requests may exceed it by a quarter. The default is 512.
 	MaxConcurrent int
 	// MaxBodies limits the bytes of long responses that are held for slow clients. Further long responses wait. The
 	// default is 256 MiB.

@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/admin"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/origin/internal/render"
 )
 
@@ -93,17 +94,23 @@ func (h *Handler) serveAPI(w http.ResponseWriter, r *http.Request) {
 		endSpan(span, rec)
 	}()
 
-	if !h.limiter.admit(rec, r) {
+	address, edge := h.limiter.client(r)
+	if !h.limiter.admit(rec, r, address, edge) {
 		return
 	}
+
+	client := turns.ClientOf(address)
+	r = r.WithContext(withClient(r.Context(), client))
+
 	canary := s.canaries[r.RequestURI]
-	if !h.dispatcher.admission.enter(id, canary) {
+	if !h.dispatcher.admission.enter(id, canary, client) {
 		rec.Header().Set("Retry-After", "1")
 		writeError(rec, r, s, apispec.JSON, &ensembl.Error{Status: http.StatusServiceUnavailable,
 			Message: "The server is at its limit of concurrent requests. Try again in a second."})
 		return
 	}
-	defer h.dispatcher.admission.leave(id, canary)
+	defer h.dispatcher.admission.leave(id, canary, client)
+
 	if h.cfg.Upstream != nil {
 		h.cfg.Upstream.ServeHTTP(rec, r)
 		return

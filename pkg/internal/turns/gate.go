@@ -1,0 +1,136 @@
+package turns
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+)
+
+const (
+	// Share is the number of requests that each client may always have in progress.
+	Share = 4
+	// MaxWaiting is the length of one client's queue.
+	MaxWaiting = 1024
+	// MaxWait is the time after which a request goes ahead out of turn.
+	MaxWait = 10 * time.Second
+
+	// stallTime is the least time without a response after which a client's requests count as slow, not as queued.
+	stallTime = time.Second
+)
+
+// ErrFull means that a client has [MaxWaiting] requests in its queue.
+var ErrFull = errors.New("turns: the client's queue is full")
+
+// Gate stands in front of a server that serves requests in the order of their arrival. It moves that server's queue to
+// itself, where clients take turns. The zero Gate is ready and safe for concurrent use.
+type Gate struct {
+	mu       sync.Mutex
+	table    table
+	capacity capacity
+}
+
+// Turn is a request's place behind a Gate. The zero Turn holds none.
+type Turn struct {
+	// Waited is true if the request was queued.
+	Waited bool
+
+	gate    *Gate
+	account *account
+	began   time.Time // zero unless the client had used its whole share
+	extra   int
+}
+
+// Enter waits for the client's turn. Unless it fails, the caller must call [Turn.Leave].
+func (g *Gate) Enter(ctx context.Context, client Client) (Turn, error) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+
+	g.table.share = Share
+	a := g.table.account(client)
+
+	limit := 0
+	if a.held >= Share {
+		now := time.Now()
+		g.capacity.demand(now)
+		limit = g.capacity.places(now)
+	}
+
+	if g.table.tryTake(a, limit) {
+		return g.turn(a), nil
+	}
+	if a.waiters.Len() >= MaxWaiting {
+		return Turn{}, ErrFull
+	}
+
+	if err := g.wait(ctx, g.table.enqueue(a)); err != nil {
+		return Turn{}, err
+	}
+
+	turn := g.turn(a)
+	turn.Waited = true
+	return turn, nil
+}
+
+// wait returns when w holds a place, or ctx ends. The caller holds g.mu, which wait releases while it blocks.
+func (g *Gate) wait(ctx context.Context, w *waiter) error {
+	a, deadline := w.account, time.Now().Add(MaxWait)
+
+	for w.place != nil {
+		released := a.released
+		timer := time.NewTimer(min(max(stallTime, 2*g.capacity.baseline), time.Until(deadline)))
+
+		g.mu.Unlock()
+		select {
+		case <-w.served:
+		case <-timer.C:
+		case <-ctx.Done():
+		}
+		timer.Stop()
+		g.mu.Lock()
+
+		now := time.Now()
+		g.capacity.lastHeavy = now
+
+		switch {
+		case ctx.Err() != nil:
+			g.table.cancel(w, g.capacity.places(now))
+			return context.Cause(ctx)
+		case w.place == nil:
+		case a.released == released: // long polls or a hung server: waiting would help nobody
+			g.table.closeAccount(a)
+		case !now.Before(deadline):
+			g.table.take(a)
+			g.table.dequeue(w)
+		}
+	}
+
+	return nil
+}
+
+// turn describes a place that a has just taken. The caller holds g.mu.
+func (g *Gate) turn(a *account) Turn {
+	turn := Turn{gate: g, account: a, extra: g.table.extra}
+	if a.held >= Share && !a.closed {
+		turn.began = time.Now()
+	}
+
+	return turn
+}
+
+// Leave gives back the place. answered tells whether the server responded; only then is the time measured.
+func (t Turn) Leave(answered bool) {
+	g := t.gate
+	if g == nil {
+		return
+	}
+
+	g.mu.Lock()
+	defer g.mu.Unlock()
+
+	now := time.Now()
+	if answered && !t.began.IsZero() {
+		g.capacity.observe(sample{began: t.began, ended: now, extra: t.extra})
+	}
+	g.table.release(t.account, g.capacity.places(now))
+}

@@ -1,0 +1,236 @@
+package turns
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"net/netip"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func client(n int) Client { return ClientOf(netip.AddrFrom4([4]byte{192, 0, 2, byte(n)})) }
+
+func TestClientOf(t *testing.T) {
+	tests := []struct {
+		a, b string
+		same bool
+	}{
+		{"192.0.2.1", "::ffff:192.0.2.1", true},
+		{"192.0.2.1", "192.0.2.2", false},
+		{"2001:db8::1", "2001:db8::ffff:1", true},
+		{"2001:db8::1", "2001:db8:0:1::1", false},
+	}
+	for _, tt := range tests {
+		same := ClientOf(netip.MustParseAddr(tt.a)) == ClientOf(netip.MustParseAddr(tt.b))
+		if same != tt.same {
+			t.Errorf("%s and %s are one client: %v, want %v", tt.a, tt.b, same, tt.same)
+		}
+	}
+}
+
+func TestSemaphoreRotates(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := NewSemaphore(1)
+		s.Acquire(t.Context(), client(9))
+
+		var order []int
+		for _, n := range []int{1, 1, 1, 2, 2, 3} {
+			go func() {
+				s.Acquire(t.Context(), client(n))
+				order = append(order, n)
+				s.Release(client(n))
+			}()
+			synctest.Wait()
+		}
+
+		s.Release(client(9))
+		synctest.Wait()
+
+		if want := []int{1, 2, 3, 1, 2, 1}; !slices.Equal(order, want) {
+			t.Errorf("served %v, want %v", order, want)
+		}
+	})
+}
+
+// Requests with random lengths and deadlines never exceed the places, and leave nothing behind.
+func TestSemaphoreUnderCancellation(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const places = 3
+		s, random := NewSemaphore(places), rand.New(rand.NewPCG(1, 2))
+
+		var running atomic.Int32
+		var requests sync.WaitGroup
+		for range 2000 {
+			who, length := client(random.IntN(9)), time.Duration(random.IntN(3))*time.Second
+			ctx, cancel := context.WithTimeout(t.Context(), time.Duration(random.IntN(300))*time.Second)
+
+			requests.Go(func() {
+				defer cancel()
+				if s.Acquire(ctx, who) != nil {
+					return
+				}
+
+				if running.Add(1) > places {
+					t.Error("too many requests run")
+				}
+				time.Sleep(length)
+				running.Add(-1)
+				s.Release(who)
+			})
+		}
+		requests.Wait()
+
+		if s.Held() != 0 || len(s.table.accounts) != 0 || s.table.rotation.Len() != 0 {
+			t.Errorf("%d places and %d accounts remain", s.Held(), len(s.table.accounts))
+		}
+	})
+}
+
+// server serves requests in the order of their arrival.
+type server struct {
+	workers chan struct{}
+	service func(elapsed time.Duration) time.Duration
+	started time.Time
+}
+
+func (s *server) serve() {
+	s.workers <- struct{}{}
+	time.Sleep(s.service(time.Since(s.started)))
+	<-s.workers
+}
+
+// outcome is the result of a simulation.
+type outcome struct {
+	modest, longest time.Duration // the modest client's median, and any request's longest wait at the gate
+	served          int64         // requests of the heavy clients
+}
+
+// simulate runs heavy clients with 300 connections each, and a modest one. gate may be nil.
+func simulate(gate *Gate, s *server, heavy int, length time.Duration) (o outcome) {
+	s.started = time.Now()
+
+	var mu sync.Mutex
+	request := func(who Client) time.Duration {
+		began := time.Now()
+
+		var turn Turn
+		if gate != nil {
+			turn, _ = gate.Enter(context.Background(), who)
+		}
+		waited := time.Since(began)
+		s.serve()
+		turn.Leave(true)
+
+		mu.Lock()
+		defer mu.Unlock()
+		o.longest = max(o.longest, waited)
+		if who != client(0) && time.Since(s.started) <= length {
+			o.served++
+		}
+
+		return time.Since(began)
+	}
+
+	var connections sync.WaitGroup
+	for i := range 300 * heavy {
+		connections.Go(func() {
+			for time.Since(s.started) < length {
+				request(client(1 + i%heavy))
+			}
+		})
+	}
+
+	var times []time.Duration
+	for time.Since(s.started) < length {
+		time.Sleep(length / 100)
+		times = append(times, request(client(0)))
+	}
+	connections.Wait()
+
+	o.modest = median(times)
+	return o
+}
+
+func TestGate(t *testing.T) {
+	const ms = time.Millisecond
+
+	var mu sync.Mutex
+	random := rand.New(rand.NewPCG(3, 4))
+	around := func(mean time.Duration) func(time.Duration) time.Duration {
+		return func(time.Duration) time.Duration {
+			mu.Lock()
+			defer mu.Unlock()
+			return mean/2 + time.Duration(random.Int64N(int64(mean)))
+		}
+	}
+	slowsDown := func(elapsed time.Duration) time.Duration {
+		if elapsed < 5*time.Second {
+			return around(200 * ms)(0)
+		}
+		return around(3 * time.Second)(0)
+	}
+
+	tests := []struct {
+		name           string
+		workers, heavy int
+		service        func(time.Duration) time.Duration
+		length         time.Duration
+		modest         time.Duration // the highest median of the modest client
+		throughput     float64       // the least share of the throughput without a gate
+	}{
+		{"four workers", 4, 1, around(40 * ms), time.Minute, 80 * ms, 0.95},
+		{"sixteen workers, three floods", 16, 3, around(100 * ms), time.Minute, 200 * ms, 0.9},
+		{"no queue at the server", 1000, 1, around(500 * ms), time.Minute, 750 * ms, 0.7},
+		{"the server slows down", 1000, 1, slowsDown, 5 * time.Minute, 4500 * ms, 0.6},
+		{"long polls", 1000, 1, func(time.Duration) time.Duration { return 25 * time.Second }, 5 * time.Minute,
+			25 * time.Second, 0.9},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := &server{workers: make(chan struct{}, tt.workers), service: tt.service}
+				gate := new(Gate)
+				without, with := simulate(nil, s, tt.heavy, tt.length), simulate(gate, s, tt.heavy, tt.length)
+				t.Logf("without a gate %+v, with one %+v", without, with)
+
+				if with.modest > tt.modest {
+					t.Errorf("the modest client's median is %s, want at most %s", with.modest, tt.modest)
+				}
+				if float64(with.served) < tt.throughput*float64(without.served) {
+					t.Errorf("%d requests were served, against %d without a gate", with.served, without.served)
+				}
+				if with.longest > MaxWait {
+					t.Errorf("a request waited for %s", with.longest)
+				}
+				if gate.table.extra != 0 || len(gate.table.accounts) != 0 {
+					t.Errorf("%d places and %d accounts remain", gate.table.extra, len(gate.table.accounts))
+				}
+			})
+		})
+	}
+}
+
+func TestGateRefusesBeyondAFullQueue(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var gate Gate
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+
+		for range Share + burstLimit + MaxWaiting {
+			go gate.Enter(ctx, client(1))
+		}
+		synctest.Wait()
+
+		if _, err := gate.Enter(ctx, client(1)); !errors.Is(err, ErrFull) {
+			t.Errorf("the flooding client got %v, want ErrFull", err)
+		}
+		if turn, err := gate.Enter(ctx, client(2)); err != nil || turn.Waited {
+			t.Errorf("another client got %+v, %v", turn, err)
+		}
+	})
+}
