@@ -22,6 +22,7 @@ internal/logtest:
 internal/rawio:
 internal/signature:
 internal/ttlmap:
+internal/turns:
 ratelimit:
 spool:
 sockets: github.com/coreos/go-systemd/v22 golang.org/x/net/http2
@@ -66,7 +67,8 @@ lane: internal/rawio rfc9111
 lane/h2: lane golang.org/x/net/http2 golang.org/x/net/http/httpguts
 internal/fanout: store
 internal/httpcache: purge tracing apispec collapse fetch internal/fanout internal/ttlmap respond rfc9111 store
-upstream: tracing apispec cachekey fetch internal/httpcache rfc9111 store respond golang.org/x/time
+	internal/turns
+upstream: tracing apispec cachekey fetch internal/httpcache internal/turns rfc9111 store respond golang.org/x/time
 
 status: apispec region
 live: status
@@ -78,6 +80,7 @@ edge/internal/catalogue: apispec cachekey fetch status writefile
 edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status
 edge/internal/warm: internal/signature store golang.org/x/time
 edge: edge/internal/... apispec cachekey fetch geo health internal/fanout internal/httpcache internal/ttlmap lane
+	internal/turns ratelimit
 	purge internal/elements observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
 
 genome:
@@ -94,7 +97,7 @@ origin/internal/render: apispec ensembl github.com/go-json-experiment/json
 origin/internal/examples: apispec genomedb genomedb/assembly genomedb/variation
 origin/internal/describe: apispec ensembl origin/internal/render snippet
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
-	internal/elements
+	internal/elements internal/turns
 	observe ratelimit sockets spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync
 
 cmd/edge/internal/adminapi:

@@ -76,6 +76,7 @@ type Config struct {
 	WarmStart    WarmStart
 	// PurgeFrom lists the networks that may send PURGE if Catalogue is None. If it is empty, PURGE goes to the origin.
 	PurgeFrom []netip.Prefix
+	Limits    Limits
 	// TrustedProxies may name the client in X-Forwarded-For.
 	TrustedProxies []netip.Prefix
 	// Addresses are this node's public addresses. Keys, if not nil, returns the fingerprints of its gossip keys,

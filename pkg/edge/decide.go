@@ -30,6 +30,11 @@ func (dp *dispatcher) decide(next http.Handler) http.Handler {
 				&failure{status: http.StatusLoopDetected, message: "this request is looping between mirrors"})
 			return
 		}
+		if err := dp.admission.admitRequest(r.Context(), x); err != nil {
+			x.outcome.Action = "refuse"
+			dp.responder.fail(w, r, err)
+			return
+		}
 		if !x.decided {
 			dp.route(r, x)
 		}

@@ -34,6 +34,7 @@ type Edge struct {
 	handler    http.Handler
 	clients    *clientResolver
 	dispatcher *dispatcher
+	admission  *admission
 	api        *apiServer
 	planner    *planner
 	responder  *responder
@@ -119,12 +120,14 @@ func (e *Edge) buildRequestPath() {
 	e.aliases.topology = e.topology
 	e.responder = &responder{Config: c, aliases: e.aliases, bodies: &e.bodies, fixed: newFixedHeaders(*c)}
 	e.responder.stopping, e.responder.stop = context.WithCancel(context.Background())
-	e.planner = &planner{Config: c, clients: e.clients, catalogue: e.catalogue, cache: e.cache,
+	e.admission = &admission{Config: c}
+	e.admission.apply(c.Limits)
+	e.planner = &planner{Config: c, clients: e.clients, admission: e.admission, catalogue: e.catalogue, cache: e.cache,
 		topology: e.topology, fetcher: e.fetcher, assembler: &assemble.Assembler{Cache: e.cache, Fetcher: e.fetcher}}
 	e.api = &apiServer{Config: c, planner: e.planner, cache: e.cache, fetcher: e.fetcher,
 		responder: e.responder, aliases: e.aliases}
 	e.dispatcher = &dispatcher{Config: c, clients: e.clients, topology: e.topology, api: e.api,
-		responder: e.responder, aliases: e.aliases}
+		admission: e.admission, responder: e.responder, aliases: e.aliases}
 	e.handler = e.routes()
 }
 

@@ -22,10 +22,18 @@ func (srv *apiServer) pass(w http.ResponseWriter, r *http.Request, x *exchange, 
 		srv.responder.fail(w, r, httpcache.ErrOverloaded)
 		return
 	}
+
+	ctx, fwd := r.Context(), passReason(r, p)
+	turn, err := p.AwaitTurn(ctx)
+	if err != nil {
+		srv.responder.fail(w, r, err)
+		return
+	}
+
 	p.BeforeFetch()
 	p.Prepare()
-	ctx, fwd := r.Context(), passReason(r, p)
 	cached, a, err := srv.forward(ctx, x, p, srv.passRequest(r, p))
+	turn.Leave(err == nil)
 	interim.end()
 	if cached == nil && ctx.Err() == nil && (err != nil || httpcache.Unusable(a.Response.StatusCode)) {
 		if cached = p.Fallback(); cached != nil && err == nil {

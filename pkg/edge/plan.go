@@ -23,6 +23,7 @@ const maxPost = 4 << 20
 type planner struct {
 	*Config
 	clients   *clientResolver
+	admission *admission
 	catalogue *catalogue.Keeper
 	cache     *httpcache.Cache
 	topology  *topology.Tracker

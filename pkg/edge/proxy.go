@@ -44,7 +44,15 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, x *exchange)
 		req.Repeatable = false
 		req.Body, req.Trailer = requestTrailer(r, r.Body)
 	}
+
+	turn, err := srv.planner.admission.awaitTurn(r.Context(), x)
+	if err != nil {
+		srv.responder.fail(w, r, err)
+		return
+	}
+
 	a, err := srv.fromRegions(r.Context(), sources, req, buffered)
+	turn.Leave(err == nil)
 	interim.end()
 	var fetchErr *fetch.Error
 	switch {

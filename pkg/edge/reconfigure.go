@@ -16,6 +16,7 @@ type Settings struct {
 	PurgeFrom      []netip.Prefix
 	IgnoreQuery    []string
 	MaxObject      int64
+	Limits         Limits
 
 	Timeout, UnsafeTimeout, BodyTimeout time.Duration
 }
@@ -38,6 +39,7 @@ func (e *Edge) Reconfigure(s Settings) error {
 	}
 	s.setDefaults()
 	e.clients.trust(s.TrustedProxies)
+	e.admission.apply(s.Limits)
 	e.fetcher.SetTimeouts(s.Timeout, s.UnsafeTimeout)
 	e.reconfigured.Store(&s)
 	e.Refresh()
@@ -52,6 +54,6 @@ func (c *Config) settings() Settings {
 		return *s
 	}
 	return Settings{Origins: c.Origins, OriginOptions: c.OriginOptions, TrustedProxies: c.TrustedProxies,
-		IgnoreQuery: c.IgnoreQuery, MaxObject: c.MaxObject, PurgeFrom: c.PurgeFrom,
+		IgnoreQuery: c.IgnoreQuery, MaxObject: c.MaxObject, PurgeFrom: c.PurgeFrom, Limits: c.Limits,
 		Timeout: c.Timeout, UnsafeTimeout: c.UnsafeTimeout, BodyTimeout: c.BodyTimeout}
 }

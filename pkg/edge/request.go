@@ -26,6 +26,7 @@ import (
 type dispatcher struct {
 	*Config
 	clients   *clientResolver
+	admission *admission
 	topology  *topology.Tracker
 	api       *apiServer
 	responder *responder
@@ -57,6 +58,7 @@ type exchange struct {
 	lastHop    bool        // the sender uses this node as its shield
 	waits      bool        // the requesting edge expects a 102 before a fetch
 	navigation bool        // see [route.Navigation]
+	counted    bool        // against the client's rate limit
 	decided    bool        // place and decision are set
 	decision   route.Decision
 	located    time.Duration // time spent on routing

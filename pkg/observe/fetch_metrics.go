@@ -7,6 +7,7 @@ type fetching struct {
 	flights, collapsed, unshared prometheus.Counter
 	negatives, resumed, hops     *prometheus.CounterVec
 	unstored, hedged, elements   *prometheus.CounterVec
+	limited                      *prometheus.CounterVec
 }
 
 func newFetching(reg prometheus.Registerer) fetching {
@@ -35,9 +36,16 @@ func newFetching(reg prometheus.Registerer) fetching {
 	f.elements = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "mirrornet_batch_elements_total",
 		Help: "Distinct elements of assembled POST batches, by source: store, peer (another edge), origin or stale."},
 		[]string{"source"})
+	f.limited = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "mirrornet_limited_requests_total",
+		Help: "Requests of heavy clients, by reason: queued (waited for their turn), queue_full or rate (got 429)."},
+		[]string{"reason"})
+	reg.MustRegister(f.limited)
 	reg.MustRegister(f.hedged, f.elements, f.flights, f.collapsed, f.unshared, f.negatives, f.resumed, f.hops, f.unstored)
 	return f
 }
+
+// Limited counts a request that had to wait for its turn, or was refused for the given reason.
+func (m *Metrics) Limited(reason string) { m.fetching.limited.WithLabelValues(reason).Inc() }
 
 // Hedged counts a request that was also sent to a second origin. won is true if the second origin responded first.
 func (m *Metrics) Hedged(won bool) {

@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/cachekey"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )
@@ -103,6 +104,9 @@ func (q *call) Prepare() {
 }
 
 func (q *call) BeforeFetch() {}
+
+// AwaitTurn does not wait, because the pacer decides when a request is sent.
+func (q *call) AwaitTurn(context.Context) (turns.Turn, error) { return turns.Turn{}, nil }
 
 func (q *call) Stages(bool) []httpcache.Stage { return []httpcache.Stage{q.OriginStage()} }
 

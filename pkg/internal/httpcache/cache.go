@@ -81,6 +81,7 @@ type Cache struct {
 	flights      collapse.Group[string, *Response]
 	unshared     ttlmap.Map[unshared]
 	unconfirmed  ttlmap.Map[unconfirmed]
+	fetching     sync.Map // keys for which a request holds a turn
 	revalidating sync.Map // keys with a background revalidation in progress
 }
 
@@ -153,13 +154,25 @@ func (c *Cache) staleHit(p *Request, s lookup) *Response {
 
 // miss fetches the response and falls back to the store if that fails.
 func (c *Cache) miss(ctx context.Context, p *Request, s lookup) (Result, error) {
+	turn, err := c.awaitTurn(ctx, p)
+	if err != nil {
+		p.fallback = s
+		if stale := p.Fallback(); stale != nil {
+			return Result{Response: stale}, nil
+		}
+		return Result{}, err
+	}
+
 	limited := c.StaleAfter > 0 && s.staleIfError()
 	if limited {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, c.StaleAfter)
 		defer cancel()
 	}
+
 	res, err := c.fetch(ctx, p, s)
+	turn.leave(err == nil && !res.Hit)
+
 	switch {
 	case res.Reader != nil && p.NeedsFullBody:
 		return res.buffer(ctx)

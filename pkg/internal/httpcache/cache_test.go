@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/fanout"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/store"
 )
 
@@ -62,7 +63,9 @@ type request struct {
 	*fetch.Client
 }
 
-func (r *request) Prepare()                      { r.Header = http.Header{} }
+func (r *request) Prepare()                                      { r.Header = http.Header{} }
+func (r *request) AwaitTurn(context.Context) (turns.Turn, error) { return turns.Turn{}, nil }
+
 func (r *request) BeforeFetch()                  {}
 func (r *request) Stages(bool) []httpcache.Stage { return []httpcache.Stage{r.OriginStage()} }
 

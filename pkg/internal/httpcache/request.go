@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
@@ -73,6 +74,8 @@ type Request struct {
 type Backend interface {
 	// Prepare sets Request.Header. It is called before the other methods.
 	Prepare()
+	// AwaitTurn waits until the client may use a source. If it fails, the client gets a stale response or the error.
+	AwaitTurn(context.Context) (turns.Turn, error)
 	// BeforeFetch is called when the client is about to wait for a source.
 	BeforeFetch()
 	// Stages returns a new list of the stages to try, in order. If shared is false, other caches cannot help.

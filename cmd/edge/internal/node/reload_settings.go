@@ -67,7 +67,7 @@ func (n *reloader) reloadEdge(next settings.Config) (change, error) {
 		n.transport.SetConnectTimeout(next.Timeouts.Connect)
 		_ = n.edge.Reconfigure(edge.Settings{ // cannot fail: valid settings have an origin
 			Origins: next.Origins, OriginOptions: next.OriginOptions, TrustedProxies: next.TrustedProxies,
-			IgnoreQuery: next.IgnoreQuery, MaxObject: next.MaxObject, PurgeFrom: next.PurgeFrom,
+			IgnoreQuery: next.IgnoreQuery, MaxObject: next.MaxObject, PurgeFrom: next.PurgeFrom, Limits: next.Limits,
 			Timeout: next.Timeouts.Answer, UnsafeTimeout: next.Timeouts.UnsafeAnswer, BodyTimeout: next.Timeouts.Body,
 		})
 	}}, nil

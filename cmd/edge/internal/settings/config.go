@@ -57,6 +57,7 @@ type Config struct {
 	HTTP3           HTTP3
 	ProxyProtocol   []netip.Prefix
 	PurgeFrom       []netip.Prefix
+	Limits          edge.Limits
 	TrustedProxies  []netip.Prefix
 	AccessLog       bool
 	AccessLogFile   string // empty means standard output
@@ -77,6 +78,7 @@ type Config struct {
 func Read(file string, lookupEnv func(string) (string, bool), flags map[string]string) (Config, error) {
 	s := document{Catalogue: string(edge.Auto)}
 	s.Cache.Memory, s.Cache.Shield, s.Gossip.Label = "256MiB", true, "mirrornet"
+	s.Limits.TakeTurns = true
 	var problems cli.Problems
 	variables := map[string]string{}
 	if file != "" {

@@ -2,6 +2,7 @@ package settings
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -63,6 +64,7 @@ type document struct {
 		Label     string   `yaml:"label"`
 		Allow     []string `yaml:"allow"`
 	} `yaml:"gossip"`
+	Limits          limitSettings   `yaml:"limits"`
 	TrustedProxies  []string        `yaml:"trusted_proxies"`
 	AccessLog       bool            `yaml:"access_log"`
 	AccessLogFile   string          `yaml:"access_log_file"`
@@ -142,7 +144,7 @@ func (s *document) all() []setting {
 		{"access_log", &s.AccessLog, false, "log every request"},
 		{"access_log_file", &s.AccessLogFile, true, "file of the access log, reopened on SIGHUP; default standard output"},
 		{"access_log_format", &s.AccessLogFormat, false, "format of the access log: json (default) or combined"},
-	}, append(s.Timeouts.all(), s.Listen.DNS.all()...)...)
+	}, slices.Concat(s.Limits.all(), s.Timeouts.all(), s.Listen.DNS.all())...)
 }
 
 func (f setting) flag() string { return strings.NewReplacer(".", "-", "_", "-").Replace(f.path) }

@@ -54,6 +54,7 @@ func (s *document) parse() (Config, cli.Problems) {
 	s.dns(&c, report)
 	s.protocols(&c, report)
 	s.timeouts(&c, report)
+	c.Limits = s.Limits.parse(report)
 	c.Tracing = s.Tracing.parse(report)
 	if s.Region != "" && !c.Region.Valid() {
 		report("region", "%q cannot name a region; write a lower-case name like asia", s.Region)

@@ -1,0 +1,60 @@
+package settings
+
+import (
+	"strconv"
+	"strings"
+
+	"mirrornet/pkg/edge"
+)
+
+// limitSettings is the limits section as written.
+type limitSettings struct {
+	PerSecond string   `yaml:"per_second"`
+	PerHour   string   `yaml:"per_hour"`
+	Count     string   `yaml:"count"`
+	Exempt    []string `yaml:"exempt"`
+	TakeTurns bool     `yaml:"take_turns"`
+}
+
+func (l *limitSettings) all() []setting {
+	return []setting{
+		{"limits.per_second", &l.PerSecond, false, "requests of one client in a second; default unlimited"},
+		{"limits.per_hour", &l.PerHour, false, "requests of one client in an hour; default unlimited"},
+		{"limits.count", &l.Count, false, "requests that count against these limits: all (default) or misses"},
+		{"limits.exempt", &l.Exempt, false, "networks of clients that have no limit"},
+		{"limits.take_turns", &l.TakeTurns, false, "let clients take turns when misses must queue; default true"},
+	}
+}
+
+func (l *limitSettings) parse(report reportFunc) edge.Limits {
+	limits := edge.Limits{
+		PerSecond: parseRequests("limits.per_second", l.PerSecond, 15, report),
+		PerHour:   parseRequests("limits.per_hour", l.PerHour, 55000, report),
+		Exempt:    parsePrefixes("limits.exempt", l.Exempt, report),
+		NoTurns:   !l.TakeTurns,
+	}
+
+	switch strings.ToLower(l.Count) {
+	case "", "all":
+	case "misses":
+		limits.MissesOnly = true
+	default:
+		report("limits.count", "%q is not known; write all or misses", l.Count)
+	}
+
+	return limits
+}
+
+func parseRequests(field, text string, example int, report reportFunc) int {
+	if text == "" {
+		return 0
+	}
+
+	requests, err := strconv.Atoi(text)
+	if err != nil || requests < 0 {
+		report(field, "%q is not a number of requests; write one like %d, or 0 for no limit", text, example)
+		return 0
+	}
+
+	return requests
+}

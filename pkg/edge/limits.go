@@ -1,0 +1,126 @@
+package edge
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/netip"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/ratelimit"
+)
+
+// Limits keeps one client from using up a node or its origins. With the zero value, clients take turns and have no
+// rate limit.
+type Limits struct {
+	// PerSecond and PerHour limit each client's requests at this node. Zero means no limit.
+	PerSecond, PerHour int
+	// MissesOnly counts only the requests that the node cannot answer from its store.
+	MissesOnly bool
+	// Exempt lists the clients that have no rate limit.
+	Exempt []netip.Prefix
+	// NoTurns sends every miss to its source at once.
+	NoTurns bool
+}
+
+// admission applies the Limits. A request meets them once, at the first node that it reaches.
+type admission struct {
+	*Config
+	gate  turns.Gate
+	rules atomic.Pointer[admissionRules]
+}
+
+// admissionRules are Limits with their counters.
+type admissionRules struct {
+	Limits
+	limiter *ratelimit.Limiter // nil without a rate limit
+}
+
+// apply replaces the limits. The counters stay if the rates do.
+func (ad *admission) apply(limits Limits) {
+	rules, old := &admissionRules{Limits: limits}, ad.rules.Load()
+
+	if old != nil && old.PerSecond == limits.PerSecond && old.PerHour == limits.PerHour {
+		rules.limiter = old.limiter
+	} else {
+		windows := ratelimit.Ensembl(limits.PerHour, limits.PerSecond)
+		rules.limiter, _ = ratelimit.New(ratelimit.Config{Windows: windows, Now: ad.Now}) // nil without a window
+	}
+
+	ad.rules.Store(rules)
+}
+
+// counts reports whether a client has a rate limit.
+func (rules *admissionRules) counts(client netip.Addr) bool {
+	if rules.limiter == nil || !client.IsValid() {
+		return false
+	}
+
+	return !slices.ContainsFunc(rules.Exempt, func(network netip.Prefix) bool { return network.Contains(client) })
+}
+
+// admitRequest counts a request that may be a hit.
+func (ad *admission) admitRequest(ctx context.Context, x *exchange) error {
+	rules := ad.rules.Load()
+	if rules.MissesOnly {
+		return nil
+	}
+
+	return ad.count(ctx, rules, x)
+}
+
+// awaitTurn counts a request that needs another server, and waits for its client's turn.
+func (ad *admission) awaitTurn(ctx context.Context, x *exchange) (turns.Turn, error) {
+	rules := ad.rules.Load()
+	if err := ad.count(ctx, rules, x); err != nil {
+		return turns.Turn{}, err
+	}
+
+	// Two nodes that queued each other's requests could wait for each other. Without an origin, requests fail quickly.
+	if rules.NoTurns || x.fromEdge() || x.snapshot.Down {
+		return turns.Turn{}, nil
+	}
+
+	turn, err := ad.gate.Enter(ctx, turns.ClientOf(x.client))
+	if errors.Is(err, turns.ErrFull) {
+		ad.Metrics.Limited("queue_full")
+		return turn, errQueueFull
+	}
+	if turn.Waited {
+		ad.Metrics.Limited("queued")
+	}
+
+	return turn, err
+}
+
+var errQueueFull = &failure{status: http.StatusTooManyRequests, retryAfter: 2,
+	message: fmt.Sprintf("%d of your requests are waiting; send fewer at a time", turns.MaxWaiting)}
+
+// count counts a request against its client's rate limit, unless it is counted already.
+func (ad *admission) count(ctx context.Context, rules *admissionRules, x *exchange) error {
+	if x.counted || x.fromEdge() || !rules.counts(x.client) {
+		return nil
+	}
+	x.counted = true
+
+	verdict := rules.limiter.Take(ctx, x.client)
+	if verdict.Allowed {
+		return nil
+	}
+
+	ad.Metrics.Limited("rate")
+	return &failure{status: http.StatusTooManyRequests, message: verdict.Message,
+		retryAfter: int(verdict.RetryAfter / time.Second)}
+}
+
+// fromEdge reports whether a member of the network has signed the request. Any client can forge x.hops.
+func (x *exchange) fromEdge() bool { return x.hop.Node != "" }
+
+// AwaitTurn implements [httpcache.Backend].
+func (p *plan) AwaitTurn(ctx context.Context) (turns.Turn, error) {
+	return p.planner.admission.awaitTurn(ctx, p.exchange)
+}

@@ -1,0 +1,144 @@
+package edge_test
+
+import (
+	"fmt"
+	"net/http"
+	"net/netip"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"mirrornet/pkg/edge"
+)
+
+func withClientLimits(limits edge.Limits) func(*edge.Config) {
+	return func(c *edge.Config) { c.Limits = limits }
+}
+
+// One client keeps 200 requests open at an origin with four workers. Another client must not queue behind them.
+func TestClientsTakeTurns(t *testing.T) {
+	const service = 40 * time.Millisecond
+
+	tests := []struct {
+		name, method string
+		limits       edge.Limits
+		headers      []string
+		isolated     bool
+	}{
+		{name: "misses", method: "GET", isolated: true},
+		{name: "requests that bypass the cache", method: "PUT", isolated: true},
+		{name: "a forged hop", method: "GET", headers: []string{"Mirror-Hop", "v=1; t=1; node=x"}, isolated: true},
+		{name: "turned off", method: "GET", limits: edge.Limits{NoTurns: true}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				workers := make(chan struct{}, 4)
+				s := newSyncEdge(t, origins{"a.test": func(*http.Request) (int, string) {
+					workers <- struct{}{}
+					time.Sleep(service)
+					<-workers
+					return 200, "x"
+				}}, withClientLimits(tt.limits))
+
+				var keys atomic.Int64
+				ask := func(client string, headers ...string) time.Duration {
+					began, target := time.Now(), fmt.Sprint("/thing/", keys.Add(1))
+					w := s.request(tt.method, target, "", slices.Concat(headers, []string{"X-Forwarded-For", client})...)
+					if w.Body.String() != "x" {
+						t.Errorf("%s got %d %s", client, w.Code, w.Body)
+					}
+					return time.Since(began)
+				}
+
+				end := time.Now().Add(8 * time.Second)
+				var flood sync.WaitGroup
+				for range 200 {
+					flood.Go(func() {
+						for time.Now().Before(end) {
+							ask("192.0.2.1", tt.headers...)
+						}
+					})
+				}
+
+				time.Sleep(5 * time.Second)
+				took := ask("192.0.2.2")
+				flood.Wait()
+
+				if isolated := took <= 3*service; isolated != tt.isolated {
+					t.Errorf("the other client's request took %s", took)
+				}
+			})
+		})
+	}
+}
+
+func TestRateLimit(t *testing.T) {
+	const client, hit = "2001:db8::1", "/thing/stored"
+	exempt := []netip.Prefix{netip.MustParsePrefix("2001:db8::/32")}
+
+	tests := []struct {
+		name    string
+		limits  edge.Limits
+		targets []string
+		want    []int
+	}{
+		{"no limit", edge.Limits{}, []string{hit, hit, hit}, []int{200, 200, 200}},
+		{"hits and misses", edge.Limits{PerSecond: 2}, []string{"/thing/a", hit, hit}, []int{200, 200, 429}},
+		{"an hour", edge.Limits{PerHour: 1}, []string{hit, "/thing/a"}, []int{200, 429}},
+		{"misses only", edge.Limits{PerSecond: 1, MissesOnly: true}, []string{hit, "/thing/a", hit, "/thing/b"},
+			[]int{200, 200, 200, 429}},
+		{"exempt", edge.Limits{PerSecond: 1, Exempt: exempt}, []string{hit, hit}, []int{200, 200}},
+		{"health checks", edge.Limits{PerSecond: 1}, []string{"/-/status.json", "/-/status.json"}, []int{200, 200}},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := newSyncEdge(t, origins{"a.test": func(*http.Request) (int, string) { return 200, "x" }},
+					withClientLimits(tt.limits))
+				s.request("GET", hit, "", "X-Forwarded-For", "192.0.2.1")
+
+				for i, target := range tt.targets {
+					w := s.request("GET", target, "", "X-Forwarded-For", client)
+					if w.Code != tt.want[i] {
+						t.Fatalf("request %d: %d %s, want %d", i+1, w.Code, w.Body, tt.want[i])
+					}
+					if w.Code != 429 {
+						continue
+					}
+
+					if other := s.request("GET", target, "", "X-Forwarded-For", "192.0.2.2"); other.Code != 200 {
+						t.Errorf("another client got %d", other.Code)
+					}
+
+					wait, err := time.ParseDuration(w.Header().Get("Retry-After") + "s")
+					if err != nil {
+						t.Fatal(err)
+					}
+					time.Sleep(wait)
+					if again := s.request("GET", "/thing/new", "", "X-Forwarded-For", client); again.Code != 200 {
+						t.Errorf("after Retry-After: %d", again.Code)
+					}
+				}
+			})
+		})
+	}
+}
+
+func TestLimitedMissGetsAStaleResponse(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSyncEdge(t, origins{"a.test": func(*http.Request) (int, string) { return 200, "stored" }},
+			withClientLimits(edge.Limits{PerSecond: 1, MissesOnly: true}))
+		s.request("GET", "/thing/x", "", "X-Forwarded-For", "192.0.2.1")
+		time.Sleep(time.Hour)
+
+		s.request("GET", "/thing/y", "", "X-Forwarded-For", "192.0.2.1")
+		w := s.request("GET", "/thing/x", "", "X-Forwarded-For", "192.0.2.1")
+		if w.Code != 200 || w.Header().Get("Age") != "3600" {
+			t.Errorf("%d with Age %s, want the stale response", w.Code, w.Header().Get("Age"))
+		}
+	})
+}
