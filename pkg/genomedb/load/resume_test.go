@@ -16,6 +16,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"mirrornet/pkg/genomedb/load"
 )
 
@@ -70,7 +72,13 @@ func contents(t *testing.T, db string) string {
 		if err := rows.Scan(&name); err != nil {
 			t.Fatal(err)
 		}
-		all := rowsOf(t, raw, `SELECT * FROM "`+name+`"`)
+
+		columns := "*"
+		if name == "mirrornet.fingerprints" { // its version counts transactions, and a resumed load may have more
+			columns = "name, fingerprint"
+		}
+
+		all := rowsOf(t, raw, `SELECT `+columns+` FROM "`+name+`"`)
 		if strings.HasPrefix(name, "sqlite_") {
 			slices.Sort(all)
 		}
@@ -323,8 +331,8 @@ func TestKilled(t *testing.T) {
 		}
 	}
 	t.Logf("%d loaders were killed", kills)
-	if contents(t, db) != contents(t, whole) {
-		t.Errorf("after %d kills the contents differ", kills)
+	if diff := cmp.Diff(contents(t, whole), contents(t, db)); diff != "" {
+		t.Errorf("after %d kills the contents differ: %.2000s", kills, diff)
 	}
 	checkFile(t, db)
 }
