@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"io"
+	"math"
 	"net"
 	"syscall"
 
@@ -16,7 +17,15 @@ const (
 	v1Prefix    = "PROXY "
 	v1MaxLength = 107
 	v2Fixed     = 16 // bytes before the addresses; the last two hold the remaining length
+	// v2Unspecified follows the signature in a header with the command PROXY and the address family UNSPEC.
+	v2Unspecified = "\x21\x00"
 )
+
+// go-proxyproto has only global options. Its limits protect against strangers, and this package trusts its senders.
+func init() {
+	proxyproto.V1AcceptIPv4InTCP6 = true
+	proxyproto.MaxV2HeaderSize = math.MaxUint16
+}
 
 // readHeader consumes and returns the header. If c begins with other data, it consumes nothing.
 func readHeader(c *net.TCPConn) ([]byte, error) {
@@ -64,12 +73,27 @@ func headerLength(start []byte) (length int, known bool) {
 	return v2Fixed + int(binary.BigEndian.Uint16(start[v2Fixed-2:])), true
 }
 
-// parseSource returns the TCP client that a header names. It returns nil for the sender's own health checks.
+// parseSource returns the TCP client that a header names. It returns nil for the sender's own health checks, and for a
+// client of another protocol.
 func parseSource(header []byte) (*net.TCPAddr, error) {
+	rest, isV2 := bytes.CutPrefix(header, proxyproto.SIGV2)
+	if isV2 && bytes.HasPrefix(rest, []byte(v2Unspecified)) {
+		return nil, nil
+	}
+
+	// nginx names the client's family, even if the destination has the other. The parser allows a mix only in TCP6.
+	if addresses, ok := bytes.CutPrefix(header, []byte(v1Prefix+"TCP4 ")); ok {
+		header = append([]byte(v1Prefix+"TCP6 "), addresses...)
+	}
+
 	h, err := proxyproto.Read(bufio.NewReaderSize(bytes.NewReader(header), len(header)))
 	if err != nil || h.Command.IsLocal() {
 		return nil, err
 	}
+
 	source, _ := h.SourceAddr.(*net.TCPAddr)
+	if source != nil && source.IP.To4() != nil {
+		source.IP = source.IP.To4()
+	}
 	return source, nil
 }

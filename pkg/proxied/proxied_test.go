@@ -39,6 +39,7 @@ func connect(t *testing.T, trusted string, timeout time.Duration) (sender, accep
 func TestHeaders(t *testing.T) {
 	const local, self = "127.0.0.0/8", "127.0.0.1:"
 	padded := signature + "\x21\x11\x01\x0f" + addresses + "\x04\x01\x00" + strings.Repeat("\x00", 256)
+	large := signature + "\x21\x11\x14\x0f" + addresses + "\x04\x14\x00" + strings.Repeat("\x00", 5120)
 	for name, c := range map[string]struct{ trusted, header, client, data string }{
 		"v1":          {local, v1, "192.0.2.1:5", "POST"},
 		"v1 IPv6":     {local, "PROXY TCP6 2001:db8::1 ::1 5 80\r\n", "[2001:db8::1]:5", "POST"},
@@ -51,6 +52,13 @@ func TestHeaders(t *testing.T) {
 		"malformed":   {local, "PROXY TCP4 x\r\n", self, ""},
 		"too long":    {local, "PROXY " + strings.Repeat("x", 200), self, ""},
 		"untrusted":   {"10.0.0.0/8", v1, self, v1 + "POST"},
+
+		"v1 IPv6 to IPv4":   {local, "PROXY TCP6 2001:db8::1 192.0.2.2 5 80\r\n", "[2001:db8::1]:5", "POST"},
+		"v1 IPv4 to IPv6":   {local, "PROXY TCP4 192.0.2.1 ::1 5 80\r\n", "192.0.2.1:5", "POST"},
+		"v1 IPv4 in TCP6":   {local, "PROXY TCP6 192.0.2.1 ::1 5 80\r\n", "192.0.2.1:5", "POST"},
+		"v1 bad address":    {local, "PROXY TCP4 192.0.2.1 x 5 80\r\n", self, ""},
+		"v2 unspecified":    {local, signature + "\x21\x00\x00\x0c" + addresses, self, "POST"},
+		"v2 with large TLV": {local, large, "192.0.2.1:5", "POST"},
 	} {
 		sender, accepted := connect(t, c.trusted, time.Minute)
 		go func() {
