@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -22,6 +23,7 @@ import (
 const (
 	maxAttempts = 3
 	warnEvery   = 10 * time.Minute
+	maxResponse = 64 << 10
 )
 
 // client implements otlptrace.Client. The SDK uploads one batch at a time.
@@ -29,15 +31,15 @@ type client struct {
 	*options
 	http         *http.Client
 	logger       *slog.Logger
-	warned       time.Time
-	sent, failed atomic.Uint64 // spans
+	warned       map[string]time.Time // by message
+	sent, failed atomic.Uint64        // spans
 
 	running, retrying  context.Context
 	abort, stopRetries context.CancelFunc
 }
 
 func newClient(o *options, logger *slog.Logger) *client {
-	c := &client{options: o, logger: logger, http: &http.Client{
+	c := &client{options: o, logger: logger, warned: map[string]time.Time{}, http: &http.Client{
 		Timeout: o.timeout,
 		Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: &o.tls,
 			TLSHandshakeTimeout: o.timeout, IdleConnTimeout: time.Minute},
@@ -69,21 +71,40 @@ func (c *client) UploadTraces(ctx context.Context, batch []*tracepb.ResourceSpan
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(c.running, cancel)()
-	count := &c.sent
-	if err := c.upload(ctx, batch); err != nil {
-		count = &c.failed
-		if time.Since(c.warned) >= warnEvery {
-			c.warned = time.Now()
-			c.logger.Warn("dropped spans; check that the collector accepts OTLP over HTTP, usually on port 4318",
-				"endpoint", c.Endpoint, "error", err)
-		}
-	}
+
+	var spans uint64
 	for _, resource := range batch {
 		for _, scope := range resource.ScopeSpans {
-			count.Add(uint64(len(scope.Spans)))
+			spans += uint64(len(scope.Spans))
 		}
 	}
+
+	var failed uint64
+	err := c.upload(ctx, batch)
+	partial, isPartial := errors.AsType[partialSuccess](err)
+
+	switch {
+	case isPartial && partial.rejected > 0:
+		failed = min(uint64(partial.rejected), spans)
+		c.warn("the collector rejected spans", err)
+	case isPartial:
+		c.warn("the collector accepted spans with a warning", err)
+	case err != nil:
+		failed = spans
+		c.warn("dropped spans; check that the collector accepts OTLP over HTTP, usually on port 4318", err)
+	}
+
+	c.sent.Add(spans - failed)
+	c.failed.Add(failed)
 	return nil
+}
+
+// warn logs each message at most once in warnEvery.
+func (c *client) warn(message string, err error) {
+	if time.Since(c.warned[message]) >= warnEvery {
+		c.warned[message] = time.Now()
+		c.logger.Warn(message, "endpoint", c.Endpoint, "error", err)
+	}
 }
 
 func (c *client) upload(ctx context.Context, batch []*tracepb.ResourceSpans) error {
@@ -130,10 +151,12 @@ func (c *client) post(ctx context.Context, body []byte) (retry bool, after time.
 		return true, 0, err
 	}
 	defer resp.Body.Close()
-	io.Copy(io.Discard, io.LimitReader(resp.Body, 64<<10)) // keeps the connection reusable
+
+	response, _ := io.ReadAll(io.LimitReader(resp.Body, maxResponse)) // the status counts even if the body breaks off
 	if resp.StatusCode/100 == 2 {
-		return false, 0, nil
+		return false, 0, responseError(response)
 	}
+
 	switch resp.StatusCode {
 	case http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
 		seconds, _ := strconv.ParseUint(resp.Header.Get("Retry-After"), 10, 16)
