@@ -93,14 +93,18 @@ func TestACMENetwork(t *testing.T) {
 	old := ca.serves(africa, "asia", "")
 	ca.wantIssued(4)
 
-	t.Log("that region renews the certificate of a stopped region, with the shared account")
+	t.Log("that region renews the certificate of a stopped region, with the shared account and a new address")
 	stopAll(asia, africa)
 	ca.nameServers.Store(&[]string{europe.config.DNS.Listen})
 	makeDue(t, africa, "asia")
+	africa.config.ACME.Email = "team@example.test"
 	africa.config.ACME.KeyID = "" // pebble would refuse a new account
 	africa.run()
 	renewed := ca.serves(europe, "asia", old)
 	ca.wantIssued(5)
+	if log := africa.log.String(); strings.Contains(log, "cannot change the account") {
+		t.Error(log)
+	}
 
 	t.Log("the stopped region returns while the authority is down")
 	ca.stop()

@@ -2,7 +2,8 @@
 //
 // A [Manager] holds records: certificates, failed orders and the account (records.go). It copies newer records from
 // its peers (peers.go) and saves them (disk.go). When a certificate is due, one node orders it (order.go, issuer.go).
-// The network's own name servers respond to the DNS-01 challenge (challenge.go).
+// The network's own name servers respond to the DNS-01 challenge (challenge.go). The CA can move a renewal
+// forward (advice.go) or postpone an order (retry_after.go).
 //
 // # Decisions
 //
@@ -14,8 +15,9 @@
 // There is no leader. A node marks itself as ordering, then queries every peer, and gives way if a peer has the mark
 // too. The mark disappears with a dead node. Each side of a partition may order: a duplicate is better than an expiry.
 //
-// certmagic handles accounts, orders and renewal information. Its certificate cache is not used, because it expects
-// storage that all nodes can read and lock at any time.
+// acmez handles accounts, orders and renewal information. certmagic supplies only the format of the saved account. Its
+// certificate cache expects storage that all nodes can read and lock at any time. Its issuer alone cannot name the
+// certificate that an order replaces, change a contact or report Retry-After.
 //
 // Memory holds the current records and the disk holds a copy, so a full disk never causes a repeated order.
 package acme

@@ -24,6 +24,8 @@ type Account struct {
 	Roots     *x509.CertPool // verifies the directory's server; nil means the system's authorities
 	// KeyID and MACKey are the optional external account binding. MACKey is in base64url without padding.
 	KeyID, MACKey string
+	// Profile is one of the certificate profiles that the directory lists. Empty means the CA's default.
+	Profile string
 }
 
 // Config configures a [Manager].
@@ -69,7 +71,7 @@ func (m *Manager) Run(ctx context.Context) error {
 	_ = m.config.Challenges.publish("", "") // a crash may have left a challenge; the next order replaces it too
 	var wg sync.WaitGroup
 	for _, step := range []func(context.Context){
-		(&orderer{Manager: m}).step,
+		(&orderer{Manager: m, advice: map[string]advice{}}).step,
 		(&replicator{Manager: m}).step,
 		func(context.Context) { m.records.expire(time.Now()); m.disk.save(m.records, false) },
 	} {
@@ -101,11 +103,11 @@ func (m *Manager) Certificate(name string) *tls.Certificate {
 	return cmp.Or(m.records.get(kindCertificate, name).pair, m.previous[name])
 }
 
-// Retry makes all failed orders due now.
+// Retry makes all failed orders due now, or as soon as the CA's Retry-After allows.
 func (m *Manager) Retry() {
 	for _, r := range m.records.all() {
 		if r.Kind == kindFailure && time.Now().Before(r.Due) {
-			r.Due = time.Now()
+			r.Due = later(time.Now(), r.RetryAfter)
 			_ = m.records.put(r) // r is already validated
 		}
 	}

@@ -5,14 +5,13 @@ import (
 	"errors"
 	"log/slog"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"time"
 )
 
 const (
 	orderTimeout = 3 * time.Minute
-	// adviceEvery is the interval between requests for renewal information (RFC 9773).
-	adviceEvery = 6 * time.Hour
 	// maxMessage limits the stored error message of a failed order.
 	maxMessage = 1000
 )
@@ -22,10 +21,9 @@ var errBusy = errors.New("another node is ordering")
 // An orderer decides when this node orders a certificate.
 type orderer struct {
 	*Manager
-	silentSince time.Time // since when a peer has not responded; zero if all respond
-	reloaded    bool      // the saved records were read again after start-up
-	advised     time.Time
-	advice      map[int64]time.Time // the CA's suggested renewal times, by certificate version
+	silentSince time.Time         // since when a peer has not responded; zero if all respond
+	reloaded    bool              // the saved records were read again after start-up
+	advice      map[string]advice // by hostname
 }
 
 // step orders the due certificates until one order fails.
@@ -36,6 +34,10 @@ func (o *orderer) step(ctx context.Context) {
 	if !o.reloaded { // during a handover, the previous process saves records after New has read them
 		o.reloaded = true
 		(&disk{dir: o.disk.dir, logger: slog.New(slog.DiscardHandler)}).load(o.records)
+	}
+	if o.unavailable(time.Now()) {
+		o.silentSince = time.Time{}
+		return
 	}
 	if o.due(time.Now()) == "" {
 		o.silentSince = time.Time{}
@@ -59,21 +61,28 @@ func (o *orderer) step(ctx context.Context) {
 
 // due returns the hostname that has waited longest for an order, or "". A failed name therefore goes last.
 func (o *orderer) due(now time.Time) (first string) {
+	if o.unavailable(now) { // a peer's records may have brought the news
+		return ""
+	}
+
 	earliest := now
 	for _, name := range o.config.Names() {
-		current := o.records.get(kindCertificate, name)
-		at := current.Due
-		if advised, ok := o.advice[current.Version]; ok && advised.Before(at) {
-			at = advised
-		}
-		if retry := o.records.failure(name).Due; retry.After(at) {
-			at = retry
-		}
+		renewal := o.advice[name].renewalTime(o.records.get(kindCertificate, name))
+		at := later(renewal, o.records.failure(name).Due)
+
 		if at.Before(earliest) {
 			first, earliest = name, at
 		}
 	}
 	return first
+}
+
+// unavailable reports whether the CA has asked all orders to wait.
+func (o *orderer) unavailable(now time.Time) bool {
+	return slices.ContainsFunc(o.config.Names(), func(name string) bool {
+		failure := o.records.failure(name)
+		return failure.Outage && now.Before(failure.RetryAfter)
+	})
 }
 
 // exclusive pulls the records of all peers and reports whether this node may order.
@@ -114,7 +123,8 @@ func (o *orderer) order(ctx context.Context, name string) bool {
 }
 
 // failedAgain adds a failed order to r. Refusals are retried slowly, because Let's Encrypt allows five failed
-// validations of a name per hour. Other errors, such as an unreachable CA, are retried sooner.
+// validations of a name per hour. Other errors, such as an unreachable CA, are retried sooner. No retry comes before
+// the CA's Retry-After.
 func (r record) failedAgain(err error, now time.Time) record {
 	if _, refused := errors.AsType[refusal](err); refused {
 		r.Due = now.Add(min(time.Minute<<(2*min(uint(r.Refusals), 3)), time.Hour))
@@ -123,24 +133,12 @@ func (r record) failedAgain(err error, now time.Time) record {
 		r.Due = now.Add(min(5*time.Second<<min(uint(r.Errors), 7), 10*time.Minute))
 		r.Errors++
 	}
+
+	postponed, _ := errors.AsType[postponement](err)
+	r.RetryAfter, r.Outage = postponed.until, postponed.outage()
+	r.Due = later(r.Due, r.RetryAfter)
+
 	text := strings.Join(strings.Fields(err.Error()), " ")
 	r.Text = strings.ToValidUTF8(text[:min(len(text), maxMessage)], "")
 	return r
-}
-
-// refreshAdvice requests the CA's renewal times. A CA moves them forward if it must revoke certificates.
-func (o *orderer) refreshAdvice(ctx context.Context) {
-	if time.Since(o.advised) < adviceEvery {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
-	defer cancel()
-	o.advised, o.advice = time.Now(), map[int64]time.Time{}
-	for _, name := range o.config.Names() {
-		if r := o.records.get(kindCertificate, name); r.pair != nil {
-			if at, ok := o.issuer.renewalTime(ctx, r.pair); ok {
-				o.advice[r.Version] = at
-			}
-		}
-	}
 }

@@ -30,13 +30,16 @@ type record struct {
 	Text string `json:"text,omitempty"`
 	// Due is the time of the next order.
 	Due time.Time `json:"due,omitzero"`
-	// Files holds an account's data, by certmagic's storage key.
+	// Files holds an account's data, by file name. See [registrar.stem].
 	Files map[string][]byte `json:"files,omitempty"`
 	// Replaces is the version of the certificate that a failed order should have replaced.
 	Replaces int64 `json:"replaces,omitempty"`
 	// Errors and Refusals count the failed orders since then. See [record.failedAgain].
 	Errors   int `json:"errors,omitempty"`
 	Refusals int `json:"refusals,omitempty"`
+	// RetryAfter is the time until which the CA asked to wait. With Outage, that holds for all hostnames.
+	RetryAfter time.Time `json:"retry_after,omitzero"`
+	Outage     bool      `json:"outage,omitempty"`
 
 	pair *tls.Certificate // parsed from Text
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/ed25519"
 	"crypto/rand"
-	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
@@ -15,6 +14,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/mholt/acmez/v3/acme"
 )
 
 const lifetime = 3 * time.Minute
@@ -142,6 +143,11 @@ func (n *testNode) issue(ctx context.Context, name string) (record, error) {
 		pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}))
 }
 
-func (n *testNode) renewalTime(context.Context, *tls.Certificate) (time.Time, bool) {
-	return n.advice, !n.advice.IsZero()
+func (n *testNode) renewalInfo(context.Context, *x509.Certificate) (info acme.RenewalInfo, err error) {
+	if n.advice.IsZero() {
+		return info, acme.ErrUnsupported
+	}
+
+	info.SuggestedWindow.Start, info.SuggestedWindow.End, info.SelectedTime = n.advice, n.advice, n.advice
+	return info, nil
 }

@@ -22,6 +22,7 @@ type acmeSettings struct {
 	CAFile     string `yaml:"ca_file"`
 	EABKeyID   string `yaml:"eab_key_id"`
 	EABKeyFile string `yaml:"eab_key_file"`
+	Profile    string `yaml:"profile"`
 }
 
 // ACME is the parsed listen.https.acme section. It converts to acme.Account.
@@ -30,6 +31,7 @@ type ACME struct {
 	Email         string
 	Roots         *x509.CertPool
 	KeyID, MACKey string
+	Profile       string
 }
 
 // Enabled reports whether the node obtains certificates by itself.
@@ -41,7 +43,14 @@ func (s *document) acme(c *Config, report reportFunc) {
 		return
 	}
 	s.Listen.HTTPS.Listen = cmp.Or(s.Listen.HTTPS.Listen, "0.0.0.0:443")
-	c.ACME = ACME{Directory: cmp.Or(a.Directory, letsEncrypt), Email: a.Email, KeyID: a.EABKeyID, MACKey: a.macKey(report)}
+	c.ACME = ACME{
+		Directory: cmp.Or(a.Directory, letsEncrypt),
+		Email:     a.Email,
+		KeyID:     a.EABKeyID,
+		MACKey:    a.macKey(report),
+		Profile:   a.Profile,
+	}
+
 	if address, err := mail.ParseAddress(a.Email); err != nil || address.Address != a.Email {
 		report("listen.https.acme.email", "%q is not an email address; write one like ops@example.org", a.Email)
 	}
