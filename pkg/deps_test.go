@@ -52,7 +52,7 @@ proxied: github.com/pires/go-proxyproto
 rtt: region
 route: geo region
 replay: route geo region textfile
-acme: writefile github.com/caddyserver/certmagic github.com/mholt/acmez/v3 go.uber.org/zap
+acme: writefile github.com/caddyserver/certmagic github.com/mholt/acmez/v3
 dns: sockets route region geo github.com/miekg/dns
 
 purge: internal/signature writefile

@@ -100,6 +100,7 @@ func (s *document) all() []setting {
 			"PEM file with extra certificate authorities for HTTPS to the ACME directory"},
 		{"listen.https.acme.eab_key_id", &s.Listen.HTTPS.ACME.EABKeyID, false, "key ID for external account binding"},
 		{"listen.https.acme.eab_key_file", &s.Listen.HTTPS.ACME.EABKeyFile, true, "file with that binding's HMAC key"},
+		{"listen.https.acme.profile", &s.Listen.HTTPS.ACME.Profile, false, "certificate profile, such as shortlived"},
 		{"listen.http3", &s.Listen.HTTP3, false, "serve HTTP/3 on the HTTPS port: auto (default), true or false"},
 		{"listen.http3_port", &s.Listen.HTTP3Port, false, "public UDP port of HTTP/3; default the public HTTPS port"},
 		{"listen.proxy_protocol", &s.Listen.ProxyProtocol, false, "networks whose PROXY protocol header is trusted"},
