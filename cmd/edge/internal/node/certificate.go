@@ -13,17 +13,26 @@ import (
 	"mirrornet/cmd/edge/internal/settings"
 )
 
-// certificateEvery is how often the certificate's files are polled.
-const certificateEvery = 2 * time.Second
+const (
+	// certificateEvery is how often the certificate's files are polled.
+	certificateEvery = 2 * time.Second
+
+	// A certificate is expiring in the last sixth of its lifetime, but for a week at most. ACME renews it when a third is
+	// left.
+	expiringShare = 6
+	maxExpiring   = 7 * 24 * time.Hour
+)
 
 // certificate is the one in listen.https.cert_file. It is reloaded when its files change. If the new files are invalid,
-// the current certificate stays in use.
+// the current certificate stays in use, and each poll tries them again. A change of permissions or the passing of time
+// can make them valid.
 type certificate struct {
 	certFile, keyFile string
 	logger            *slog.Logger
 	current           atomic.Pointer[tls.Certificate]
-	mu                sync.Mutex // guards seen and tried
-	seen, tried       [2]stamp   // both files at the last poll, and at the last load
+	mu                sync.Mutex             // guards seen and tried
+	seen, tried       [2]stamp               // both files at the last poll, and at the last load
+	rejection         atomic.Pointer[string] // why the last load failed; nil if it succeeded
 }
 
 // A stamp identifies a version of a file.
@@ -57,37 +66,58 @@ func openCertificate(certFile, keyFile string, logger *slog.Logger) (*certificat
 func (c *certificate) Reload(now time.Time) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	c.tried = stampsOf(c.certFile, c.keyFile)
+	if err := c.load(now); err != nil {
+		c.rejection.Store(new(err.Error()))
+		return err
+	}
+
+	c.rejection.Store(nil)
+	return nil
+}
+
+func (c *certificate) load(now time.Time) error {
 	pair, err := settings.LoadCertificate(c.certFile, c.keyFile)
 	if err != nil {
 		return err
 	}
-	old := c.current.Load()
-	switch ends := pair.Leaf.NotAfter; {
-	case now.Before(ends) && !now.Before(pair.Leaf.NotBefore):
+
+	old, begins, ends := c.current.Load(), pair.Leaf.NotBefore, pair.Leaf.NotAfter
+	switch {
+	case now.Before(ends) && !now.Before(begins):
 	case old != nil && now.Before(old.Leaf.NotAfter):
-		return fmt.Errorf("%s is valid only from %s to %s", c.certFile, pair.Leaf.NotBefore.UTC().Format(time.RFC3339),
+		return fmt.Errorf("%s is valid only from %s to %s", c.certFile, begins.UTC().Format(time.RFC3339),
 			ends.UTC().Format(time.RFC3339))
 	default:
-		c.logger.Warn("the certificate is not currently valid", "file", c.certFile, "from", pair.Leaf.NotBefore, "to", ends)
+		c.logger.Warn("the certificate is not currently valid", "file", c.certFile, "from", begins, "to", ends)
 	}
+
 	c.current.Store(pair)
 	return nil
 }
 
 // poll reloads the files once they have changed and then stayed the same for one poll. The delay leaves time to write
-// both the certificate and the key.
-func (c *certificate) poll(now time.Time) (read bool, err error) {
+// both the certificate and the key. It retries rejected files, but does not return the same error for them again.
+func (c *certificate) poll(now time.Time) (loaded bool, err error) {
 	stamps := stampsOf(c.certFile, c.keyFile)
+
 	c.mu.Lock()
 	settled := stamps[0].same(c.seen[0]) && stamps[1].same(c.seen[1])
 	known := stamps[0].same(c.tried[0]) && stamps[1].same(c.tried[1])
+	rejection := c.rejection.Load()
 	c.seen = stamps
 	c.mu.Unlock()
-	if !settled || known {
+
+	if !settled || (known && rejection == nil) {
 		return false, nil
 	}
-	return true, c.Reload(now)
+
+	err = c.Reload(now)
+	if err != nil && known && err.Error() == *rejection {
+		return false, nil
+	}
+	return err == nil, err
 }
 
 // Run polls the files until ctx is done.
@@ -97,10 +127,10 @@ func (c *certificate) Run(ctx context.Context) error {
 	for {
 		select {
 		case now := <-tick.C:
-			switch read, err := c.poll(now); {
+			switch loaded, err := c.poll(now); {
 			case err != nil:
-				c.logger.Error("rejected the new certificate; keeping the current one", "error", err)
-			case read:
+				c.logger.Error("rejected the new certificate; keeping the current one and retrying", "error", err)
+			case loaded:
 				c.logger.Info("certificate in use", "file", c.certFile, "until", c.current.Load().Leaf.NotAfter)
 			}
 		case <-ctx.Done():
@@ -111,3 +141,45 @@ func (c *certificate) Run(ctx context.Context) error {
 
 // until returns the expiry time of the current certificate.
 func (c *certificate) until() time.Time { return c.current.Load().Leaf.NotAfter }
+
+// warnings lists the problems of the current certificate and of its files.
+func (c *certificate) warnings(now time.Time) (list []string) {
+	const field = "listen.https.cert_file: "
+
+	switch leaf := c.current.Load().Leaf; {
+	case now.After(leaf.NotAfter):
+		list = append(list, field+"the certificate expired on "+leaf.NotAfter.UTC().Format(time.DateOnly))
+	case now.Before(leaf.NotBefore):
+		list = append(list, field+"the certificate is valid only from "+leaf.NotBefore.UTC().Format(time.RFC3339))
+	}
+
+	if rejection := c.rejection.Load(); rejection != nil {
+		list = append(list, field+"the previous certificate stays in use: "+*rejection)
+	}
+	return list
+}
+
+// expiring counts the certificates that have expired or should have been renewed by now.
+func (c *certificates) expiring(now time.Time) (count int) {
+	var pairs []*tls.Certificate
+	if c.files != nil {
+		pairs = append(pairs, c.files.current.Load())
+	}
+	if c.managed != nil {
+		for _, name := range c.names() {
+			pairs = append(pairs, c.managed.Certificate(name))
+		}
+	}
+
+	for _, pair := range pairs {
+		if pair == nil {
+			continue
+		}
+
+		lifetime := pair.Leaf.NotAfter.Sub(pair.Leaf.NotBefore)
+		if pair.Leaf.NotAfter.Sub(now) < min(lifetime/expiringShare, maxExpiring) {
+			count++
+		}
+	}
+	return count
+}

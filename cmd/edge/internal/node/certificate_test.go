@@ -2,11 +2,16 @@ package node
 
 import (
 	"bytes"
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/x509"
+	"encoding/pem"
 	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirrornet/cmd/edge/internal/edgetest"
@@ -73,5 +78,76 @@ func TestCertificateReload(t *testing.T) {
 	if c, err = openCertificate(certFile, keyFile, c.logger); err != nil ||
 		!strings.Contains(log.String(), "is not currently valid") {
 		t.Errorf("at the start: %v, %s", err, log.String())
+	}
+}
+
+// pairFile writes a certificate and its key into one file.
+func pairFile(t *testing.T, file string, from, until time.Time) {
+	public, private, _ := ed25519.GenerateKey(nil)
+	template := &x509.Certificate{NotBefore: from, NotAfter: until}
+
+	cert, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
+	if err != nil {
+		t.Fatal(err)
+	}
+	key, _ := x509.MarshalPKCS8PrivateKey(private)
+
+	edgetest.WriteFile(t, file, append(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert}),
+		pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})...))
+}
+
+func TestRejectedCertificateIsRetried(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		file, start := filepath.Join(t.TempDir(), "pair.pem"), time.Now()
+		pairFile(t, file, start, start.Add(time.Hour))
+
+		var log bytes.Buffer
+		files, err := openCertificate(file, file, slog.New(slog.NewTextHandler(&log, nil)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		c := &certificates{files: files}
+		go c.Run(t.Context())
+
+		pairFile(t, file, start.Add(time.Minute), start.Add(2*time.Hour))
+		time.Sleep(30 * time.Second)
+		if s := c.status(); s.Expiry.Sub(start) != time.Hour || len(s.Warnings) != 1 {
+			t.Errorf("before the new certificate is valid: %+v", s)
+		}
+
+		time.Sleep(35 * time.Second)
+		synctest.Wait()
+		if s := c.status(); s.Expiry.Sub(start) != 2*time.Hour || len(s.Warnings) != 0 {
+			t.Errorf("after that: %+v", s)
+		}
+		if strings.Count(log.String(), "rejected") != 1 {
+			t.Errorf("want one error: %s", &log)
+		}
+	})
+}
+
+func TestExpiringDependsOnTheLifetime(t *testing.T) {
+	const day = 24 * time.Hour
+	file, now := filepath.Join(t.TempDir(), "pair.pem"), time.Now()
+
+	for _, test := range []struct {
+		lifetime, left time.Duration
+		want           int
+	}{
+		{6 * day, 2 * day, 0},
+		{6 * day, 20 * time.Hour, 1},
+		{90 * day, 8 * day, 0},
+		{90 * day, 6 * day, 1},
+		{90 * day, -day, 1},
+	} {
+		pairFile(t, file, now.Add(test.left-test.lifetime), now.Add(test.left))
+		files, err := openCertificate(file, file, slog.New(slog.DiscardHandler))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		if got := (&certificates{files: files}).expiring(now); got != test.want {
+			t.Errorf("%+v: got %d", test, got)
+		}
 	}
 }

@@ -99,9 +99,7 @@ func (c *certificates) status() (s acme.Status) {
 	if s.Expiry.IsZero() || end.Before(s.Expiry) {
 		s.Expiry = end
 	}
-	if time.Now().After(end) {
-		s.Warnings = append(s.Warnings, "listen.https.cert_file: the certificate expired on "+end.UTC().Format(time.DateOnly))
-	}
+	s.Warnings = append(s.Warnings, c.files.warnings(time.Now())...)
 	return s
 }
 
@@ -115,6 +113,8 @@ func (n *reporter) certificateWarnings() []string {
 func (c *certificates) registerMetrics(m *observe.Metrics) {
 	m.Gauge("mirrornet_certificate_end_seconds", "Unix time at which the first HTTPS certificate expires; 0 without one.",
 		nil, func() float64 { return float64(max(0, c.status().Expiry.Unix())) })
+	m.Gauge("mirrornet_certificates_expiring", "Certificates with less than 7 days and a sixth of their lifetime left.",
+		nil, func() float64 { return float64(c.expiring(time.Now())) })
 	m.Gauge("mirrornet_certificates_missing", "Hostnames that lack an unexpired ACME certificate.",
 		nil, func() float64 { return float64(c.status().Missing) })
 	m.Gauge("mirrornet_certificate_warnings", "Warnings about certificates, as listed by /readyz?verbose.",
