@@ -86,11 +86,14 @@ groups:
           summary: "Memcached operations fail on {{ $labels.instance }}."
 
       - alert: MirrornetCertificateExpiring
-        expr: (mirrornet_certificate_end_seconds > 0) - time() < 7 * 86400
+        # The second part is for nodes of a version that lacks the first metric.
+        expr: >-
+          mirrornet_certificates_expiring > 0
+          or ((mirrornet_certificate_end_seconds > 0) - time() < 7 * 86400 unless mirrornet_certificates_expiring)
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: "A certificate of {{ $labels.instance }} expires within 7 days."
+          summary: "A certificate of {{ $labels.instance }} expires soon and has not been renewed."
 
       - alert: MirrornetCertificateMissing
         expr: mirrornet_certificate_end_seconds == 0 or mirrornet_certificates_missing > 0

@@ -189,13 +189,23 @@ tests:
         values: 700000+0x90
       - series: mirrornet_certificate_end_seconds{instance="c"}
         values: 0+0x90
+      - series: mirrornet_certificate_end_seconds{instance="short-lived"}
+        values: 400000+0x90
+      - series: mirrornet_certificates_expiring{instance="short-lived"}
+        values: 0+0x90
+      - series: mirrornet_certificate_end_seconds{instance="overdue"}
+        values: 50000+0x90
+      - series: mirrornet_certificates_expiring{instance="overdue"}
+        values: 1+0x90
     alert_rule_test:
       - {alertname: MirrornetCertificateExpiring, eval_time: 14m}
       - alertname: MirrornetCertificateExpiring
         eval_time: 18m
         exp_alerts:
           - exp_labels: {severity: critical, instance: a}
-            exp_annotations: {summary: "A certificate of a expires within 7 days."}
+            exp_annotations: {summary: "A certificate of a expires soon and has not been renewed."}
+          - exp_labels: {severity: critical, instance: overdue}
+            exp_annotations: {summary: "A certificate of overdue expires soon and has not been renewed."}
 
   - interval: 1m
     input_series:
