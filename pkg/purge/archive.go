@@ -19,12 +19,17 @@ const (
 	recentPart = "purges-recent" // the purges after the base
 	// unsavedPart exists in the folder while purges are saved nowhere. It is empty, so it fits on a full disk.
 	unsavedPart = "purges-unsaved"
-	maxRecent   = 64 << 10
+	// probePart is written and removed at the start, to test whether unsavedPart could be written.
+	probePart = "purges-probe"
+	maxRecent = 64 << 10
 	// baseEvery is the number of refreshes between reads of the base, which memcached may have evicted.
 	baseEvery = 30
 	// openAttempts allows for memcached's short timeout on a busy machine.
 	openAttempts = 3
 )
+
+// errUnmarked means that the next process may use responses that an unsaved purge covers.
+var errUnmarked = errors.New("a restart may undo the purge")
 
 // Storage keeps the parts of a saved log. Other processes may write the same parts.
 type Storage interface {
@@ -42,7 +47,9 @@ type ArchiveConfig struct {
 	Cache Storage
 	// Restored, if not nil, is called once the log in Cache has been read. Until then, its responses are not safe to use.
 	Restored func()
-	Logger   *slog.Logger
+	// Inherited means that Log has the purges of the previous process, whether or not that could save them.
+	Inherited bool
+	Logger    *slog.Logger
 }
 
 // Archive keeps a [Log] across restarts. It is safe for concurrent use.
@@ -90,12 +97,37 @@ func OpenArchive(ctx context.Context, c ArchiveConfig) *Archive {
 		}
 	}
 	if c.Folder != nil {
-		if mark, err := c.Folder.Load(ctx, unsavedPart); err == nil && mark != nil {
-			a.dropResponses("state")
-			a.unsaved = c.Log.Position()
-		}
+		a.checkMark(ctx)
 	}
 	return a
+}
+
+// checkMark drops the stored responses if the previous process may have had purges that it saved nowhere. In a folder
+// that cannot be written, the absence of the mark proves nothing.
+func (a *Archive) checkMark(ctx context.Context) {
+	c := a.config
+
+	mark, err := c.Folder.Load(ctx, unsavedPart)
+	if err == nil && mark != nil {
+		a.dropResponses("state")
+		a.unsaved = c.Log.Position()
+		return
+	}
+
+	if c.Cache == nil || c.Inherited {
+		return
+	}
+
+	if err == nil {
+		err = c.Folder.Save(ctx, probePart, []byte{})
+	}
+	if err == nil {
+		err = c.Folder.Save(ctx, probePart, nil)
+	}
+	if err != nil {
+		c.Logger.Warn("the state folder is not writable, so it may lack purges", "error", err)
+		a.dropResponses("state")
+	}
 }
 
 func (a *Archive) dropResponses(where string) {
@@ -103,13 +135,25 @@ func (a *Archive) dropResponses(where string) {
 	a.config.Log.issue(record{Only: a.config.Log.config.Node, Request: Request{All: true}})
 }
 
-// markUnsaved makes the next process distrust the cache.
-func (a *Archive) markUnsaved(ctx context.Context) {
+// markUnsaved makes the next process distrust the cache. It returns errUnmarked if the folder refuses the mark.
+func (a *Archive) markUnsaved(ctx context.Context) error {
+	if a.config.Folder == nil {
+		return nil
+	}
+
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.config.Folder != nil && a.config.Folder.Save(ctx, unsavedPart, []byte{}) == nil {
+
+	marked := a.config.Folder.Save(ctx, unsavedPart, []byte{}) == nil
+	if marked || a.unsaved != nil { // an earlier mark must now stay until this purge is saved too
 		a.unsaved = a.config.Log.Position()
+		return nil
 	}
+
+	if a.config.Cache == nil { // no response outlives the process
+		return nil
+	}
+	return errUnmarked
 }
 
 func (a *Archive) markSaved(ctx context.Context, saved version) {
@@ -158,8 +202,7 @@ func (a *Archive) Save(ctx context.Context) error {
 	if len(failed) < len(a.copies) || len(failed) == 0 {
 		return nil
 	}
-	a.markUnsaved(ctx)
-	return errors.Join(failed...)
+	return errors.Join(append(failed, a.markUnsaved(ctx))...)
 }
 
 // refresh merges the saved log and the current one. The caller holds s.mu.

@@ -72,6 +72,55 @@ func TestFullDisk(t *testing.T) {
 	expect(t, n, "", "other", purge.Valid)
 }
 
+// failing is a Storage that can be read-only or unreachable.
+type failing struct {
+	purge.Folder
+	readOnly, unreachable bool
+}
+
+func (f *failing) Load(ctx context.Context, part string) ([]byte, error) {
+	if f.unreachable {
+		return nil, os.ErrDeadlineExceeded
+	}
+	return f.Folder.Load(ctx, part)
+}
+
+func (f *failing) Save(ctx context.Context, part string, data []byte) error {
+	if f.readOnly || f.unreachable {
+		return syscall.EROFS
+	}
+	return f.Folder.Save(ctx, part, data)
+}
+
+func TestReadOnlyFolder(t *testing.T) {
+	folder := &failing{Folder: purge.Folder(filepath.Join(t.TempDir(), "not yet made"))}
+	cache := &failing{Folder: purge.Folder(t.TempDir())}
+
+	start := func(inherited bool) *purge.Network {
+		log := purge.NewLog(purge.LogConfig{Node: "a"})
+		return purge.New(purge.Config{Log: log, Archive: purge.OpenArchive(t.Context(), purge.ArchiveConfig{
+			Log: log, Folder: folder, Cache: cache, Inherited: inherited, Logger: slog.New(slog.DiscardHandler),
+		})})
+	}
+
+	n := start(false)
+	expect(t, n, "", "other", purge.Valid)
+
+	folder.readOnly = true
+	if r := n.Purge(t.Context(), tags("saved in the cache")); !r.Complete() {
+		t.Errorf("receipt: %+v", r)
+	}
+
+	cache.unreachable = true
+	if r := n.Purge(t.Context(), tags("a")); r.Complete() || !strings.Contains(r.Nodes[0].Detail, "may undo") {
+		t.Errorf("receipt of a purge that is saved nowhere: %+v", r)
+	}
+
+	cache.unreachable = false
+	expect(t, start(true), "", "other", purge.Valid)
+	expect(t, start(false), "", "a", purge.Hard)
+}
+
 // fixed is a Storage whose parts all have the same content.
 type fixed []byte
 

@@ -31,6 +31,9 @@ func (f Folder) Save(_ context.Context, part string, data []byte) error {
 		return os.RemoveAll(f.path(part))
 	}
 	if len(data) == 0 {
+		if err := os.MkdirAll(string(f), 0o755); err != nil {
+			return err
+		}
 		return os.WriteFile(f.path(part), nil, 0o600)
 	}
 	return writefile.Replace(f.path(part), data, 0o600)

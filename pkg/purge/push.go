@@ -52,10 +52,19 @@ func (n *Network) commit(ctx context.Context) (warning string, err error) {
 	if n.config.Relatives != nil {
 		err = n.config.Relatives.push(ctx)
 	}
-	if n.config.Archive != nil {
-		if err := n.config.Archive.Save(ctx); err != nil {
-			warning = "applied, but not yet saved for a restart: " + strings.ReplaceAll(err.Error(), "\n", "; ")
-		}
+	if n.config.Archive == nil {
+		return "", err
+	}
+
+	unsaved := n.config.Archive.Save(ctx)
+	if unsaved == nil {
+		return "", err
+	}
+	warning = "applied, but not yet saved for a restart: " + strings.ReplaceAll(unsaved.Error(), "\n", "; ")
+
+	// A node with peers gets the purge back from them.
+	if err == nil && errors.Is(unsaved, errUnmarked) && len(n.currentLinks()) == 0 {
+		return "", errors.New(warning)
 	}
 	return warning, err
 }

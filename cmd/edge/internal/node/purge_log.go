@@ -21,12 +21,13 @@ func (n *node) openPurgeLog() error {
 	c, p := n.config, &n.purgeLog
 	log := purge.NewLog(purge.LogConfig{Node: c.Node})
 	p.relatives = purge.NewRelatives(log)
+	saved := purge.ArchiveConfig{Log: log, Logger: n.logger}
 	if old := n.restarts.inherited; old != nil && old.Purges != nil {
 		if err := p.relatives.Join(context.Background(), old.Purges); err != nil {
 			return err
 		}
+		saved.Inherited = true
 	}
-	saved := purge.ArchiveConfig{Log: log, Logger: n.logger}
 	if c.State != "" {
 		saved.Folder = purge.Folder(c.State)
 	}
