@@ -22,28 +22,41 @@ import (
 const maxMissingSegments = 4
 
 // Purge invalidates responses on all nodes and waits for their confirmations, at most [purge.ReceiptTimeout].
-// An invalid request gets a [*purge.RequestError]. After any error, nothing was purged.
+// An invalid request gets a [*purge.RequestError]. After any error, nothing was purged. The receipt warns of items that
+// may match no response.
 func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error) {
 	if err := r.Validate(); err != nil {
 		return purge.Receipt{}, err
 	}
+
 	var targets, prefixes []string
+	var warnings purgeWarnings
+
 	for i, text := range r.URLs {
 		u, _ := purge.ParseURL(text) // validated above
 		if problem := e.hostProblem(u.Hostname()); problem != "" {
 			return purge.Receipt{}, &purge.RequestError{Field: fmt.Sprintf("urls[%d]", i), Problem: problem}
 		}
 		targets = append(targets, e.planner.storedTargets(u)...)
+		warnings.add("urls", i, e.planner.urlWarning(text, u))
 	}
-	for _, prefix := range r.Prefixes {
+
+	for i, prefix := range r.Prefixes {
 		prefixes = append(prefixes, e.planner.storedPrefixes(prefix)...)
+		warnings.add("prefixes", i, e.planner.prefixWarning(prefix))
 	}
+
 	if len(targets)+len(prefixes) > 0 && e.Catalogue != None && e.catalogue.Current() == nil {
 		return purge.Receipt{}, errors.New("this node has no endpoint catalogue yet, so it cannot resolve URLs or " +
 			"prefixes; purge by tag, or use another node")
 	}
+
 	r.URLs, r.Prefixes = targets, prefixes
-	return e.Purges.Purge(ctx, r), nil
+	r.Tags = e.planner.resolvePurgeTags(ctx, r.Tags, &warnings)
+
+	receipt := e.Purges.Purge(ctx, r)
+	receipt.Warnings = warnings.list()
+	return receipt, nil
 }
 
 // storedTargets returns the targets under which responses for u may be stored.

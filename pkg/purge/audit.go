@@ -34,7 +34,7 @@ func Audit(logger *slog.Logger, client, via string, r Request, receipt Receipt) 
 	items, _ := r.size()
 	logger.Info("purge requested", "id", receipt.ID, "client", client, "via", via, "all", r.All, "soft", r.Soft,
 		"items", items, "urls", excerpt(r.URLs), "tags", excerpt(r.Tags), "prefixes", excerpt(r.Prefixes),
-		"nodes", len(receipt.Nodes), "unconfirmed", receipt.Missing())
+		"nodes", len(receipt.Nodes), "unconfirmed", receipt.Missing(), "warnings", receipt.Warnings)
 }
 
 func excerpt(items []string) (first []string) {

@@ -9,6 +9,7 @@ const (
 	// Confirmed means that the node has applied the purge.
 	Confirmed State = "confirmed"
 	// Unconfirmed means that the node did not confirm in time. It applies the purge when it is connected again.
+	// A single node also has this state if a restart may undo the purge.
 	Unconfirmed State = "unconfirmed"
 	// Unsupported means that the node runs a version that cannot purge.
 	Unsupported State = "unsupported"
@@ -19,6 +20,8 @@ type Receipt struct {
 	ID     string       `json:"id"`
 	Issuer string       `json:"issuer"` // the node that accepted the purge
 	Nodes  []NodeResult `json:"nodes"`  // sorted by name; includes the issuer
+	// Warnings name the items that may match no response, in the form of a [RequestError].
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // NodeResult is one node's line in a [Receipt].

@@ -26,7 +26,9 @@ func purgeCommand() *cobra.Command {
 		Long: `Remove responses from the caches of all nodes, and print each node's confirmation.
 
 If a node does not confirm, the exit status is 1. The purge stays in force,
-and a disconnected node applies it when it reconnects.`,
+and a disconnected node applies it when it reconnects.
+
+An item that may match no response gets a warning on standard error.`,
 		Example: `  edge purge --url /lookup/id/ENSG00000157764
   edge purge --tag species:homo_sapiens species:mus_musculus --soft
   edge purge --urls-from changed.txt`,
@@ -56,6 +58,11 @@ and a disconnected node applies it when it reconnects.`,
 		if err := a.print(c.OutOrStdout(), receipt, func(t *tabwriter.Writer) { printReceipt(t, receipt) }); err != nil {
 			return err
 		}
+
+		for _, warning := range receipt.Warnings {
+			fmt.Fprintln(c.ErrOrStderr(), "warning:", flags.locate(errors.New(warning)))
+		}
+
 		if missing := receipt.Missing(); len(missing) > 0 {
 			return fmt.Errorf("%s did not confirm the purge and may still serve the old responses",
 				strings.Join(missing, ", "))

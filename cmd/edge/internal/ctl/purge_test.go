@@ -47,6 +47,25 @@ func TestPurgeCommand(t *testing.T) {
 	}
 }
 
+func TestPurgeWarningsNameTheLine(t *testing.T) {
+	node := httptest.NewServer(admin.New(admin.Config{
+		Purge: func(*http.Request, purge.Request) (purge.Receipt, error) {
+			nodes := []purge.NodeResult{{State: purge.Confirmed}}
+			return purge.Receipt{Nodes: nodes, Warnings: []string{"tags[1]: unknown"}}, nil
+		}}))
+	defer node.Close()
+
+	c, stderr := purgeCommand(), new(strings.Builder)
+	c.SetArgs([]string{"--tags-from", "-", "--admin", node.URL})
+	c.SetIn(strings.NewReader("a\n\nb\n"))
+	c.SetOut(new(strings.Builder))
+	c.SetErr(stderr)
+
+	if err := c.Execute(); err != nil || stderr.String() != "warning: standard input:3: unknown\n" {
+		t.Errorf("%q, %v", stderr, err)
+	}
+}
+
 func FuzzPurgeList(f *testing.F) {
 	f.Add("# comment\r\n'a'\n\"\n")
 	f.Fuzz(func(t *testing.T, text string) {
