@@ -32,16 +32,22 @@ dialog.querySelector('form').addEventListener('submit', async (event) => {
   const request = {[kind]: kind === 'all' || items.map(({text}) => text), soft: part('soft').checked};
   part('receipt').hidden = true;
   const receipt = await change(dialog, 'POST', '/purge', request);
-  if (receipt) showReceipt(receipt);
-  else part('error').textContent = part('error').textContent.replace(/^\w+\[(\d+)]/, (_, i) => `Line ${items[i].line}`);
+  if (receipt) showReceipt(receipt, items);
+  else part('error').textContent = withLine(part('error').textContent, items);
 });
 
-function showReceipt({id, nodes}) {
+// Replaces a field such as tags[2] with the line that the operator wrote.
+function withLine(message, items) {
+  return message.replace(/^\w+\[(\d+)]/, (_, i) => `Line ${items[i].line}`);
+}
+
+function showReceipt({id, nodes, warnings = []}, items) {
   const missing = nodes.filter(({state}) => state !== 'confirmed');
   const confirmed = nodes.filter(({state}) => state === 'confirmed');
   const advice = missing.length ? ' The others may still serve the old responses.' : '';
-  part('summary').textContent = `Confirmed by ${confirmed.length} of ${nodes.length} nodes.${advice}`;
-  part('summary').classList.toggle('warn', missing.length > 0);
+  const notes = warnings.map((text) => ` ${withLine(text, items)}.`).join('');
+  part('summary').textContent = `Confirmed by ${confirmed.length} of ${nodes.length} nodes.${advice}${notes}`;
+  part('summary').classList.toggle('warn', missing.length > 0 || warnings.length > 0);
   part('id').textContent = `Purge ${id}`;
   part('nodes').replaceChildren(...[...missing, ...confirmed].map(row));
   part('receipt').hidden = false;
