@@ -5,40 +5,22 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
-	"sync/atomic"
-
-	"github.com/go-chi/chi/v5/middleware"
+	"unsafe"
 )
 
 // clientResolver finds a request's client address. Only trusted proxies may name another client.
-type clientResolver struct {
-	*Config
-	middleware atomic.Pointer[func(http.Handler) http.Handler]
-}
+type clientResolver struct{ *Config }
 
-func newClientResolver(c *Config) *clientResolver {
-	cr := &clientResolver{Config: c}
-	cr.trust(c.TrustedProxies)
-	return cr
-}
-
-// trust sets the proxies that forwardedFor skips.
-func (cr *clientResolver) trust(proxies []netip.Prefix) {
-	resolve := middleware.ClientIPFromRemoteAddr
-	if len(proxies) > 0 {
-		trusted := make([]string, len(proxies))
-		for i, p := range proxies {
-			trusted[i] = p.String()
-		}
-		resolve = middleware.ClientIPFromXFF(trusted...)
-	}
-	cr.middleware.Store(&resolve)
-}
+func newClientResolver(c *Config) *clientResolver { return &clientResolver{Config: c} }
 
 // trusts reports whether the peer is a trusted proxy.
 func (cr *clientResolver) trusts(remoteAddr string) bool {
 	peer, err := netip.ParseAddrPort(remoteAddr)
-	return err == nil && cr.isProxy(normalizeAddr(peer.Addr()))
+	return err == nil && cr.trustsPeer(peer)
+}
+
+func (cr *clientResolver) trustsPeer(peer netip.AddrPort) bool {
+	return cr.isProxy(normalizeAddr(peer.Addr()))
 }
 
 func (cr *clientResolver) isProxy(peer netip.Addr) bool {
@@ -50,66 +32,66 @@ func (cr *clientResolver) isProxy(peer netip.Addr) bool {
 func (e *Edge) Client(r *http.Request) netip.Addr { return e.clients.of(r) }
 
 // of implements [Edge.Client].
-func (cr *clientResolver) of(r *http.Request) (client netip.Addr) {
-	if peer, err := netip.ParseAddrPort(r.RemoteAddr); err == nil {
-		if a := normalizeAddr(peer.Addr()); !cr.isProxy(a) {
-			return a
-		}
+func (cr *clientResolver) of(r *http.Request) netip.Addr {
+	peer := parseAddress(r.RemoteAddr)
+	if !cr.isProxy(peer) {
+		return peer
 	}
-	if client = cr.forwardedFor(r); client.IsValid() || len(r.Header["X-Forwarded-For"]) == 0 {
-		return client
-	}
-	// The walk stops at an element that is not a bare address. Retry without ports and brackets.
-	return cr.forwardedFor(&http.Request{RemoteAddr: r.RemoteAddr,
-		Header: http.Header{"X-Forwarded-For": bareAddresses(r.Header["X-Forwarded-For"])}})
+	return cr.forwardedFor(strings.Join(r.Header["X-Forwarded-For"], ","))
 }
 
-// forwardedFor walks X-Forwarded-For from the right and returns the first address that is not a trusted proxy.
-func (cr *clientResolver) forwardedFor(r *http.Request) (client netip.Addr) {
-	(*cr.middleware.Load())(http.HandlerFunc(func(_ http.ResponseWriter,
-		r *http.Request) {
-		client = middleware.GetClientIPAddr(r.Context())
-	})).ServeHTTP(nil, r)
-	return client
-}
-
-// bareAddresses removes quotes, brackets and ports from X-Forwarded-For. Proxies write 192.0.2.1:51234,
-// [2001:db8::1]:443
-// and "[2001:db8::1]". Other elements are unchanged.
-func bareAddresses(fields []string) []string {
-	bare := make([]string, len(fields))
-	for i, field := range fields {
-		elements := strings.Split(field, ",")
-		for j, element := range elements {
-			if a, ok := bareAddress(element); ok {
-				elements[j] = a.String()
-			}
+// forwardedFor walks X-Forwarded-For from the right and returns the first address that is not a trusted proxy. An
+// element that is no address ends the walk, and the client is then unknown. The fast path calls this for each request,
+// so it does not allocate for a valid list.
+func (cr *clientResolver) forwardedFor(list string) netip.Addr {
+	for list != "" {
+		comma := strings.LastIndexByte(list, ',')
+		element := strings.TrimSpace(list[comma+1:])
+		list = list[:max(0, comma)]
+		if element == "" {
+			continue
 		}
-		bare[i] = strings.Join(elements, ",")
-	}
-	return bare
-}
 
-func bareAddress(element string) (netip.Addr, bool) {
-	text := strings.TrimSpace(element)
-	if unquoted, ok := strings.CutPrefix(text, `"`); ok {
-		if unquoted, ok = strings.CutSuffix(unquoted, `"`); ok {
-			text = strings.TrimSpace(unquoted)
+		client := parseAddress(element)
+		if !cr.isProxy(client) {
+			return client
 		}
 	}
-	if ap, err := netip.ParseAddrPort(text); err == nil {
-		return ap.Addr(), true
-	}
-	if inside, ok := strings.CutPrefix(text, "["); ok {
-		if inside, ok = strings.CutSuffix(inside, "]"); ok && strings.Contains(inside, ":") {
-			text = inside
-		}
-	}
-	a, err := netip.ParseAddr(text)
-	return a, err == nil
+	return netip.Addr{}
 }
 
-// at returns the client behind a connection whose requests carry no X-Forwarded-For.
+// forwardedForBytes is forwardedFor without a copy of the list.
+func (cr *clientResolver) forwardedForBytes(list []byte) netip.Addr {
+	return cr.forwardedFor(unsafe.String(unsafe.SliceData(list), len(list)))
+}
+
+// parseAddress returns the normalized address in text, or the zero Addr. Besides a bare address, proxies write
+// 192.0.2.1:51234, [2001:db8::1]:443 and "[2001:db8::1]".
+func parseAddress(text string) netip.Addr {
+	if unquoted, ok := cutAround(text, `"`, `"`); ok {
+		text = strings.TrimSpace(unquoted)
+	}
+
+	hasPort := strings.Count(text, ":") == 1 || strings.Contains(text, "]:")
+	if hasPort {
+		withPort, _ := netip.ParseAddrPort(text)
+		return normalizeAddr(withPort.Addr())
+	}
+
+	if inside, ok := cutAround(text, "[", "]"); ok && strings.Contains(inside, ":") {
+		text = inside
+	}
+	a, _ := netip.ParseAddr(text)
+	return normalizeAddr(a)
+}
+
+func cutAround(text, prefix, suffix string) (inside string, ok bool) {
+	inside, opens := strings.CutPrefix(text, prefix)
+	inside, closes := strings.CutSuffix(inside, suffix)
+	return inside, opens && closes
+}
+
+// at returns the client for an address from the fast path. That is a proxy's own only if the proxy names no client.
 func (cr *clientResolver) at(peer netip.AddrPort) (client netip.Addr) {
 	if a := normalizeAddr(peer.Addr()); !cr.isProxy(a) {
 		return a

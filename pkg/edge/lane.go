@@ -81,7 +81,8 @@ type aliasMetrics struct {
 func (e *Edge) Lane() lane.Config {
 	return lane.Config{Table: e.aliases.table, Generation: &e.aliases.generation, Class: e.aliases.class,
 		Hit: e.aliases.countHit, Log: e.aliases.logHit, Closing: e.Closing, Now: e.aliases.now,
-		Suspended: e.aliases.catchingUp}
+		Suspended: e.aliases.catchingUp, Disabled: e.aliases.table == nil,
+		Trusts: e.clients.trustsPeer, ForwardedFor: e.clients.forwardedForBytes}
 }
 
 // Relocated discards the routing decisions cached for connections. Call it after the GeoIP database changes.
@@ -139,7 +140,7 @@ func (al *aliases) key(r *http.Request, x *exchange, p *plan, f *httpcache.Respo
 		return nil
 	}
 	var buffer [512]byte
-	key, ok := lane.AppendSharedKey(buffer[:0], r, vary)
+	key, ok := lane.AppendForwardedKey(buffer[:0], r, vary, al.clients.trusts(r.RemoteAddr))
 	if !ok || !table.Again(key, x.decision.Way()) || table.Get(key, x.decision.Way(), x.generation, x.start) != nil &&
 		!al.AliasHeads { // an alias without a body may refer to a response that another node replaced
 		return nil

@@ -22,7 +22,7 @@ func (al *aliases) addRedirect(r *http.Request, x *exchange, h http.Header, text
 		r.Method != http.MethodGet || x.hops > 0 || x.steering.present() || x.query != r.URL.RawQuery {
 		return
 	}
-	key, ok := lane.AppendAnyKey(make([]byte, 0, 256), r)
+	key, ok := lane.AppendForwardedAnyKey(make([]byte, 0, 256), r, al.clients.trusts(r.RemoteAddr))
 	if !ok || !table.Again(key, x.decision.Way()) {
 		return
 	}

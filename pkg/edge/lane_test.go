@@ -231,8 +231,9 @@ func TestLaneSkipsClientSpecificRequests(t *testing.T) {
 	for _, fields := range [][]string{
 		{"Cookie: redirect_mirror=no"}, {"Authorization: Basic eA=="}, {"X-Api-Key: k"}, {"Cache-Control: max-age=0"},
 		{"Pragma: no-cache"},
-		{"X-Forwarded-For: 133.39.1.1"}, {"X-Forwarded-Proto: https"}, {"Mirror-Avoid: europe"}, {"CDN-Loop: mirrornet"},
-		{"Traceparent: 00-1-1-00"},
+		{"X-Forwarded-User: ann"}, {"Mirror-Avoid: europe"}, {"Mirror-Hop: x"},
+		{"CDN-Loop: mirrornet"}, {"CDN-Loop: cloudflare, mirrornet"}, {"CDN-Loop: cloudflare", "CDN-Loop: mirrornet"},
+		{"Traceparent: 00-1-1-00"}, {"Traceparent: " + trace + "-01"}, {"Traceparent: " + trace + "-03"},
 		{"If-Unmodified-Since: Mon, 02 Jan 2006 15:04:05 GMT"}, {"Accept: application/json", "Accept: text/plain"},
 	} {
 		for range 4 {

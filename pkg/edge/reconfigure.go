@@ -38,7 +38,6 @@ func (e *Edge) Reconfigure(s Settings) error {
 		return errNoOrigins
 	}
 	s.setDefaults()
-	e.clients.trust(s.TrustedProxies)
 	e.admission.apply(s.Limits)
 	e.fetcher.SetTimeouts(s.Timeout, s.UnsafeTimeout)
 	e.reconfigured.Store(&s)

@@ -12,7 +12,9 @@ func (cr *clientResolver) scheme(r *http.Request, hopScheme string) string {
 	if hopScheme != "" {
 		return hopScheme
 	}
-	if r.TLS != nil || r.Header.Get("X-Forwarded-Proto") == "https" && cr.trusts(r.RemoteAddr) {
+
+	proxiedTLS := r.Header.Get("X-Forwarded-Proto") == "https" && cr.trusts(r.RemoteAddr)
+	if r.TLS != nil || proxiedTLS {
 		return "https"
 	}
 	return "http"

@@ -28,12 +28,17 @@ type Match struct {
 	alias  *Alias
 	target []byte // set for a redirect alias
 	at     time.Time
+	client netip.AddrPort
 }
 
 // Find returns the alias for a complete HTTP/1.1 request head. It ignores aliases with Fetch or a long body, which
 // would block the connection's other streams.
 func (client *Client) Find(request []byte, now time.Time) (Match, bool) {
 	c := &client.c
+	if c.l.Disabled {
+		return Match{}, false
+	}
+
 	s := c.l.buffers.Get().(*responseBatch)
 	defer c.l.buffers.Put(s)
 	if n, v := parse(&s.request, request); v != complete || n != len(request) {
@@ -43,7 +48,10 @@ func (client *Client) Find(request []byte, now time.Time) (Match, bool) {
 	if c.l.Now != nil {
 		m.at = c.l.Now()
 	}
-	if m.alias = c.find(s, m.at); m.alias != nil && m.alias.Alike != nil {
+
+	m.alias = c.find(s, m.at)
+	m.client = s.from.client
+	if m.alias != nil && m.alias.Alike != nil {
 		m.target = s.request.target
 	}
 	return m, m.alias != nil && m.alias.Fetch == nil && len(m.alias.Body) <= MaxHTTP2Body
@@ -62,7 +70,7 @@ func (m Match) AppendHead(b []byte) (head, body []byte) {
 func (client *Client) Served(m Match, request []byte, bytes int64) {
 	c := &client.c
 	if c.l.Log != nil {
-		c.l.Log(c.client, m.alias, request, bytes)
+		c.l.Log(m.client, m.alias, request, bytes)
 	}
-	c.l.Hit(c.client, m.alias, m.target, bytes)
+	c.l.Hit(m.client, m.alias, m.target, bytes)
 }

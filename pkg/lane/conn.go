@@ -46,8 +46,9 @@ type conn struct {
 	skip   int // number of requests that will bypass the lane
 
 	class          uint32
-	generation     uint64 // generation for which class and ok are valid
+	generation     uint64 // generation for which class, ok and trusted are valid
 	classified, ok bool
+	trusted        bool // the peer is a proxy that may name its clients
 
 	// due is when the current wait times out. set is the deadline on the socket, which may be earlier. Zero means no
 	// deadline.
@@ -99,6 +100,9 @@ func (c *conn) Read(p []byte) (int, error) {
 		if c.full = len(p); len(p) < minBuffer {
 			c.full = -1
 		}
+	}
+	if c.l.Disabled {
+		return c.read(p)
 	}
 	if c.skip > 0 {
 		c.skip--
@@ -224,22 +228,6 @@ func (c *conn) early() bool {
 	c.set = c.due
 	c.TCPConn.SetReadDeadline(c.due)
 	return true
-}
-
-// alias returns the alias for key, or nil if net/http must handle the request.
-func (c *conn) alias(key []byte, now time.Time) *Alias {
-	if c.l.Suspended != nil && c.l.Suspended(now) {
-		return nil
-	}
-	generation := c.l.Generation.Load()
-	if !c.classified || c.generation != generation {
-		c.class, c.generation, c.ok = c.l.Class(c.client)
-		c.classified = true
-	}
-	if !c.ok || c.generation != generation || c.l.bypassed.Load() {
-		return nil
-	}
-	return c.l.Table.Get(key, c.class, generation, now)
 }
 
 // Responding reports whether the lane is writing a response. net/http considers such a connection idle.

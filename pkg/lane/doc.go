@@ -9,13 +9,15 @@
 // # Eligible requests
 //
 // The lane serves HTTP/1.1 GET and HEAD requests in origin-form that have one Host and fit net/http's 4 kB read buffer.
-// Every header line must be "name: value" followed by CRLF. fieldOf sorts headers into four kinds:
+// Every header line must be "name: value" followed by CRLF. fieldOf sorts headers into five kinds:
 //   - Deciding headers are part of the key, with their exact value. They must not be repeated.
 //   - Harmless headers are skipped. A response that varies on one (RFC 9111 §4.1) must not become an alias; see
 //     [Decides].
 //   - Excluded headers, or any Connection other than keep-alive, send the request to net/http. They include
-//     credentials, cache directives, trace context and the headers of proxies.
+//     credentials, cache directives and a sampled traceparent.
 //   - For Cookie and for unknown headers, only their presence is part of the key; see [AppendSharedKey].
+//   - For most headers of proxies, too, only their presence is part of the key; see [AppendForwardedKey]. A trusted
+//     proxy's X-Forwarded-For selects the client's class for each request.
 //
 // The key also holds the scheme and the protocol, so an alias crosses neither.
 //

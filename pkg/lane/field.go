@@ -24,6 +24,8 @@ const (
 	ifRange
 	byteRange
 	te
+	forwardedProto
+	cdnLoop
 	deciding // number of deciding headers
 
 	excluded   field = -1 // leaves the lane
@@ -32,6 +34,12 @@ const (
 	connection field = -4 // only keep-alive is harmless
 	cookies    field = -5 // the key records its presence, and the alias checks its value
 	unknown    field = -6 // the key records whether the request has any such header
+
+	// Headers of proxies. The key records their presence; see [AppendForwardedKey].
+	forwardedFor field = -7 // its value selects the client's class
+	via          field = -8
+	traceParent  field = -9  // a sampled one leaves the lane
+	proxyDetail  field = -10 // any other
 )
 
 // lowerName maps letters, digits and the hyphen to lower case, and all other bytes to 0.
@@ -87,14 +95,27 @@ func fieldOfLower(name string) field {
 		return byteRange
 	case "te":
 		return te
+	case "x-forwarded-proto":
+		return forwardedProto
+	case "cdn-loop":
+		return cdnLoop
+	case "x-forwarded-for":
+		return forwardedFor
+	case "via":
+		return via
+	case "traceparent":
+		return traceParent
+	case "forwarded", "x-forwarded-port", "x-forwarded-host", "tracestate":
+		return proxyDetail
+	case "x-real-ip", "x-request-id", "x-amzn-trace-id", "x-cloud-trace-context": // frequent; saves the searches below
+		return unknown
 	case "cookie":
 		return cookies
 	case "user-agent", "referer", "dnt", "priority", "upgrade-insecure-requests",
 		"sec-fetch-dest", "sec-fetch-site", "sec-fetch-user", "sec-gpc":
 		return harmless
 	case "trailer", "expect", "upgrade", "http2-settings", "keep-alive", // framing and connection management
-		"cache-control", "pragma", // their effect depends on the response's age
-		"via", "cdn-loop", "forwarded", "traceparent", "tracestate":
+		"cache-control", "pragma": // their effect depends on the response's age
 		return excluded
 	}
 	if strings.HasPrefix(name, "sec-ch-") {
@@ -108,7 +129,10 @@ func fieldOfLower(name string) field {
 	if rfc9111.IsCredential(name) {
 		return excluded
 	}
+	if strings.HasPrefix(name, "x-forwarded-") {
+		return proxyDetail
+	}
 	return unknown
 }
 
-var excludedPrefixes = []string{"content-", "transfer-", "if-", "proxy-", "access-control-", "x-forwarded-", "mirror"}
+var excludedPrefixes = []string{"content-", "transfer-", "if-", "proxy-", "access-control-", "mirror"}

@@ -35,6 +35,14 @@ var reviewedUses = map[string][]string{
 	// Read for purges, which never use the lane.
 	"Soft-Purge": {"pkg/edge"}, "Fastly-Soft-Purge": {"pkg/edge"}, "X-Real-Ip": {"pkg/edge", "pkg/purge"},
 
+	// The client's class, Alt-Svc (by their presence), purges and requests to sources.
+	"X-Forwarded-For": {"cmd/edge/internal/node", "pkg/edge", "pkg/purge"},
+	"Forwarded":       {"pkg/edge", "pkg/purge"},
+	"Via":             {"cmd/edge/internal/node", "pkg/edge", "pkg/edge/internal/assemble", "pkg/internal/httpcache", "pkg/purge"},
+
+	// For traces and requests to sources.
+	"Traceparent": {"pkg/edge", "pkg/tracing"}, "Tracestate": {"pkg/edge", "pkg/tracing"},
+
 	// Removed from forwarded requests.
 	"X-Http-Method-Override": {"pkg/edge"}, "X-Original-Url": {"pkg/edge"}, "X-Rewrite-Url": {"pkg/edge"},
 }
@@ -59,7 +67,7 @@ func TestRequestPathReadsKnownHeaders(t *testing.T) {
 				}
 			}
 			for _, name := range usedHeaders(string(source)) {
-				if f := fieldOf(name); f != unknown && f != harmless && f != cookies {
+				if f := fieldOf(name); f != harmless && skippedBy(f) == 0 {
 					known++
 				} else if !slices.Contains(responseHeaders, name) && !slices.Contains(reviewedUses[name], packages[i]) {
 					t.Errorf("%s uses %s, which the lane skips; add it to fieldOf, responseHeaders or reviewedUses", file, name)
@@ -81,7 +89,8 @@ func usedHeaders(source string) (names []string) {
 }
 
 func TestParseDoesNotAllocate(t *testing.T) {
-	request, h := []byte(get("/a", "Cookie: a=b", "X-Request-Id: 7")), new(head[[]byte])
+	request, h := []byte(get("/a", "Cookie: a=b", "X-Request-Id: 7", "X-Forwarded-For: 192.0.2.1")),
+		new(head[[]byte])
 	if n := testing.AllocsPerRun(10, func() { parse(h, request) }); n > 0 && !raceEnabled {
 		t.Errorf("%v allocations", n)
 	}
@@ -97,6 +106,26 @@ func TestOnlySharedKeysAllowFurtherHeaders(t *testing.T) {
 		_, shared := AppendSharedKey(nil, r, nil)
 		if exact || anyTarget != (name == "Cookie") || !shared {
 			t.Errorf("%s: AppendKey %t, AppendAnyKey %t, AppendSharedKey %t", name, exact, anyTarget, shared)
+		}
+	}
+}
+
+// A caller of the other key functions need not know that a response can depend on a proxy's headers.
+func TestOnlyForwardedKeysAllowProxyHeaders(t *testing.T) {
+	for _, name := range []string{"X-Forwarded-For", "X-Forwarded-Proto", "X-Forwarded-Scheme", "Forwarded", "Via",
+		"Cdn-Loop", "Tracestate"} {
+		r := httptest.NewRequest("GET", "/a", nil)
+		r.Header.Set(name, "1")
+
+		_, exact := AppendKey(nil, r)
+		_, anyTarget := AppendAnyKey(nil, r)
+		_, shared := AppendSharedKey(nil, r, nil)
+		if exact || anyTarget || shared {
+			t.Errorf("%s: AppendKey %t, AppendAnyKey %t, AppendSharedKey %t", name, exact, anyTarget, shared)
+		}
+
+		if _, ok := AppendForwardedKey(nil, r, nil, true); !ok {
+			t.Errorf("%s: no forwarded key", name)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -42,6 +43,14 @@ func FuzzKey(f *testing.F) {
 	for _, s := range streams() {
 		f.Add([]byte(s))
 	}
+	const trace = "Traceparent: 00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-0"
+	for _, fields := range [][]string{
+		{"X-Forwarded-For: a, b", "Via: 1.1 a", "x-forwarded-for:", "Via: 2 b", "X-Forwarded-For: c"},
+		{"X-Forwarded-For:"}, {"X-Forwarded-Proto: https", "CDN-Loop: a"}, {"X-Forwarded-Port: 1", "Forwarded: for=a"},
+		{trace + "0", "Tracestate: a=b"}, {trace + "0", trace + "1"},
+	} {
+		f.Add([]byte(get("/a", fields...)))
+	}
 	f.Fuzz(func(t *testing.T, b []byte) {
 		var h head[[]byte]
 		n, v := parse(&h, b)
@@ -63,6 +72,10 @@ func FuzzKey(f *testing.F) {
 		if read := len(b) - rest.Len() - br.Buffered(); read != n {
 			t.Fatalf("%q: head of %d bytes, net/http read %d", b, n, read)
 		}
+		checkForwardedKeys(t, h, r)
+		if h.skipped&skippedForwarding != 0 || h.has&(1<<forwardedProto|1<<cdnLoop) != 0 {
+			return
+		}
 		if key, ok := AppendKey([]byte("x"), r); ok != (h.skipped == 0 && !hasRangeOrDate(r.Header)) ||
 			ok && string(key) != "x"+string(h.appendKey(nil)) {
 			t.Fatalf("%q: key %q, AppendKey %q %v", b, h.appendKey(nil), key, ok)
@@ -76,4 +89,26 @@ func FuzzKey(f *testing.F) {
 			t.Fatalf("%q: key %q with cookie %q, AppendAnyKey %q %v", b, h.appendKey(nil), h.cookie, key, ok)
 		}
 	})
+}
+
+// checkForwardedKeys compares the lane's reading of a request, h, with net/http's.
+func checkForwardedKeys(t *testing.T, h head[[]byte], r *http.Request) {
+	list := strings.Join(r.Header["X-Forwarded-For"], ",")
+	if strings.TrimLeft(list, ",") != strings.TrimLeft(string(h.forwardedFor), ",") {
+		t.Fatalf("X-Forwarded-For is %q, not %q", h.forwardedFor, list)
+	}
+
+	for _, h.trusted = range []bool{false, true} {
+		key, ok := AppendForwardedKey(nil, r, nil, h.trusted)
+		if !ok || string(key) != string(h.appendKey(nil)) {
+			t.Fatalf("key %q, AppendForwardedKey %q %v", h.appendKey(nil), key, ok)
+		}
+
+		anyTarget := h
+		anyTarget.target = nil
+		key, ok = AppendForwardedAnyKey(nil, r, h.trusted)
+		if ok == hasRangeOrDate(r.Header) || (ok && string(key) != string(anyTarget.appendKey(nil))) {
+			t.Fatalf("key %q, AppendForwardedAnyKey %q %v", anyTarget.appendKey(nil), key, ok)
+		}
+	}
 }

@@ -2,6 +2,7 @@ package lane
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 )
 
@@ -20,7 +21,44 @@ type skipped byte
 const (
 	skippedCookie skipped = 1 << iota
 	skippedUnknown
+	skippedRelay // X-Forwarded-For or Via
+	skippedProxy // any other header of a proxy
+
+	skippedForwarding = skippedRelay | skippedProxy
 )
+
+// skippedBy returns the kind of header that f belongs to, or 0 if the key does not record its presence.
+func skippedBy(f field) skipped {
+	switch f {
+	case cookies:
+		return skippedCookie
+	case unknown:
+		return skippedUnknown
+	case forwardedFor, via:
+		return skippedRelay
+	case traceParent, proxyDetail:
+		return skippedProxy
+	}
+	return 0
+}
+
+// keyRule says which requests get a key.
+type keyRule struct {
+	allowed   skipped
+	forwarded bool // X-Forwarded-Proto and CDN-Loop are allowed
+	trusted   bool // the peer is a trusted proxy
+}
+
+// without removes the headers in vary from the allowed ones. It returns false if no key can tell their values apart.
+func (k keyRule) without(vary []string) (keyRule, bool) {
+	for _, name := range vary {
+		if !Decides(name) {
+			return k, false
+		}
+		k.allowed &^= skippedBy(fieldOf(name))
+	}
+	return k, true
+}
 
 // Decides reports whether all requests with the same key from [AppendKey] agree on the named header. This includes
 // unknown headers, because a request with one has no such key. A response that varies on any other header, or on "*",
@@ -32,35 +70,30 @@ func Decides(name string) bool {
 
 // AppendKey appends the alias key of r: scheme, protocol, method, host, target and the exact values of the deciding
 // headers. The lane derives the same key from the raw request. If r is not eligible, AppendKey returns b unchanged and
-// false. It does the same if r has a cookie, an unknown header, Range, If-Range or If-Modified-Since, so the caller
-// need not handle those. r must be unmodified since net/http passed it to the handler.
+// false. It does the same if r has a cookie, an unknown header, a proxy's header, Range, If-Range or
+// If-Modified-Since, so the caller need not handle those. r must be unmodified since net/http passed it to the
+// handler.
 func AppendKey(b []byte, r *http.Request) ([]byte, bool) {
 	if hasRangeOrDate(r.Header) {
 		return b, false
 	}
-	return appendKey(b, r, r.RequestURI, 0)
+	return appendKey(b, r, r.RequestURI, keyRule{})
 }
 
 func hasRangeOrDate(h http.Header) bool {
 	return h["Range"] != nil || h["If-Range"] != nil || h["If-Modified-Since"] != nil
 }
 
-// AppendSharedKey is like [AppendKey] but allows every eligible request. Requests that differ only in the values of a
-// cookie or of unknown headers share the key; see Alias.Cookie. vary lists the headers that the response depends on. If
-// requests with the key could differ in one of them, AppendSharedKey returns b unchanged and false.
+// AppendSharedKey is like [AppendKey] but allows every eligible request without a proxy's headers. Requests that differ
+// only in the values of a cookie or of unknown headers share the key; see Alias.Cookie. vary lists the headers that the
+// response depends on. If requests with the key could differ in one of them, AppendSharedKey returns b unchanged and
+// false.
 func AppendSharedKey(b []byte, r *http.Request, vary []string) ([]byte, bool) {
-	allowed := skippedCookie | skippedUnknown
-	for _, name := range vary {
-		switch f := fieldOf(name); {
-		case !Decides(name):
-			return b, false
-		case f == cookies:
-			allowed &^= skippedCookie
-		case f == unknown:
-			allowed &^= skippedUnknown
-		}
+	rule, ok := keyRule{allowed: skippedCookie | skippedUnknown}.without(vary)
+	if !ok {
+		return b, false
 	}
-	return appendKey(b, r, r.RequestURI, allowed)
+	return appendKey(b, r, r.RequestURI, rule)
 }
 
 // AppendAnyKey is like [AppendKey] but omits the target and allows a Cookie header; see Alias.Alike. The two kinds of
@@ -69,33 +102,41 @@ func AppendAnyKey(b []byte, r *http.Request) ([]byte, bool) {
 	if hasRangeOrDate(r.Header) {
 		return b, false
 	}
-	return appendKey(b, r, "", skippedCookie)
+	return appendKey(b, r, "", keyRule{allowed: skippedCookie})
 }
 
-func appendKey(b []byte, r *http.Request, target string, allowed skipped) ([]byte, bool) {
+func appendKey(b []byte, r *http.Request, target string, rule keyRule) ([]byte, bool) {
 	over, ok := transportOf(r)
-	if !ok || r.ContentLength != 0 || len(r.TransferEncoding) > 0 ||
-		r.Method != http.MethodGet && r.Method != http.MethodHead || r.Host == "" || !strings.HasPrefix(r.RequestURI, "/") {
+	reads := r.Method == http.MethodGet || r.Method == http.MethodHead
+	hasBody := r.ContentLength != 0 || len(r.TransferEncoding) > 0
+	if !ok || !reads || hasBody || r.Host == "" || !strings.HasPrefix(r.RequestURI, "/") {
 		return b, false
 	}
-	q := head[string]{transport: over, isHead: r.Method == http.MethodHead, host: r.Host, target: target}
+
+	q := head[string]{transport: over, isHead: r.Method == http.MethodHead, host: r.Host, target: target,
+		trusted: rule.trusted}
 	for name, values := range r.Header {
 		switch f := fieldOf(name); {
 		case f == harmless:
-		case f == unknown:
-			q.skipped |= skippedUnknown
+		case f == unknown, f == forwardedFor, f == via, f == proxyDetail:
+			q.skipped |= skippedBy(f)
+		case f == traceParent && !slices.ContainsFunc(values, maySample):
+			q.skipped |= skippedProxy
 		case len(values) != 1:
 			return b, false
 		case f == connection && keepAlive(values[0]):
 		case f == cookies && values[0] != "":
 			q.skipped |= skippedCookie
+		case (f == forwardedProto || f == cdnLoop) && !rule.forwarded:
+			return b, false
 		case f >= 0:
 			q.set(f, values[0])
 		default:
 			return b, false
 		}
 	}
-	if q.skipped&^allowed != 0 {
+
+	if q.skipped&^rule.allowed != 0 {
 		return b, false
 	}
 	return q.appendKey(b), true
@@ -120,7 +161,9 @@ type head[T string | []byte] struct {
 	host, target T
 	has          uint16 // bit set of the deciding headers present
 	values       [deciding]T
-	cookie       T // value of the single Cookie header, or nil
+	cookie       T    // value of the single Cookie header, or nil
+	forwardedFor T    // all X-Forwarded-For lines, joined by commas
+	trusted      bool // the peer is a trusted proxy
 }
 
 func (h *head[T]) set(f field, value T) {
@@ -146,6 +189,9 @@ func (h *head[T]) appendKey(b []byte) []byte {
 			b = append(b, 'a'+byte(f))
 			b = append(append(b, h.values[f]...), '\n')
 		}
+	}
+	if h.trusted && h.has&(1<<forwardedProto) != 0 { // the header counts only from a trusted proxy
+		b = append(b, 'T')
 	}
 	return b
 }

@@ -16,14 +16,23 @@ import (
 
 // Config configures [Wrap].
 type Config struct {
-	Table *Table // required
+	Table *Table // required, unless Disabled is set
+	// Disabled passes all requests to net/http without parsing them.
+	Disabled bool
 	// Generation is read for each request. Aliases of other generations are ignored. If it is nil, the generation is
 	// always 0.
 	Generation *atomic.Uint64
-	// Class returns a client's class and the generation for which the result is valid. It is called at most once per
-	// connection and generation. If ok is false, the connection bypasses the lane until the generation changes. If
-	// Class is nil, all clients have class 0.
+	// Class returns a client's class and the generation for which the result is valid. For the peer, it is called at
+	// most once per connection and generation. If ok is false, the client bypasses the lane until the generation
+	// changes. If Class is nil, all clients have class 0.
 	Class func(netip.AddrPort) (class uint32, generation uint64, ok bool)
+	// Trusts reports whether a peer is a proxy that may name its clients. It is called once per connection and
+	// generation. If it is nil, no peer is trusted.
+	Trusts func(peer netip.AddrPort) bool
+	// ForwardedFor, if not nil, returns the client that a trusted proxy names, or the zero Addr. list holds the request's
+	// X-Forwarded-For lines, joined by commas, and is valid only during the call. For that request, Class, Hit and Log
+	// get this client with port 0 instead of the peer.
+	ForwardedFor func(list []byte) netip.Addr
 	// Hit, if not nil, is called after each response is handed to the kernel. It must not block or allocate. bytes
 	// counts the body bytes that were sent. target is set only for an alias with Alike, and is valid only during the
 	// call.
@@ -59,7 +68,7 @@ type Listener struct {
 // srv must be fully configured and not yet serving. The caller must call [Listener.Drain] after srv.Shutdown or
 // srv.Close. The lane is inactive under ServeTLS or another wrapping listener; see [WrapTLS].
 func Wrap(ln net.Listener, srv *http.Server, c Config) (*Listener, error) {
-	if c.Table == nil {
+	if c.Table == nil && !c.Disabled {
 		return nil, errors.New("lane: Table is required")
 	}
 	if srv.Protocols != nil && srv.Protocols.UnencryptedHTTP2() {

@@ -19,7 +19,7 @@ const (
 //
 // Like net/http, parse checks a line once its LF has arrived. The lane therefore never delays a rejection by net/http.
 func parse(h *head[[]byte], b []byte) (n int, v verdict) {
-	h.has, h.host, h.cookie, h.skipped = 0, nil, nil, 0
+	h.has, h.host, h.cookie, h.forwardedFor, h.skipped = 0, nil, nil, nil, 0
 	end := bytes.IndexByte(b, '\n')
 	if end < 0 {
 		if begins(b, "GET /") || begins(b, "HEAD /") {
@@ -56,6 +56,13 @@ func parse(h *head[[]byte], b []byte) (n int, v verdict) {
 		case f == harmless:
 		case f == unknown:
 			h.skipped |= skippedUnknown
+		case f == forwardedFor:
+			h.forwardedFor = joinLines(h.forwardedFor, value)
+			h.skipped |= skippedRelay
+		case f == via:
+			h.skipped |= skippedRelay
+		case f == proxyDetail, f == traceParent && !maySample(value):
+			h.skipped |= skippedProxy
 		case f == host && h.host == nil && len(value) > 0:
 			h.host = value
 		case f == connection && connections == 0 && keepAlive(value):

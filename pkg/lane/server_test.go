@@ -65,7 +65,8 @@ func (s *site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var b bytes.Buffer
 	for f := range deciding {
 		name := [...]string{"Accept", "Accept-Encoding", "Accept-Language", "Content-Type", "Origin", "Sec-Fetch-Mode",
-			"X-Requested-With", "If-None-Match", "If-Modified-Since", "If-Range", "Range", "Te"}[f]
+			"X-Requested-With", "If-None-Match", "If-Modified-Since", "If-Range", "Range", "Te",
+			"X-Forwarded-Proto", "Cdn-Loop"}[f]
 		fmt.Fprintf(&b, "%s %q\n", name, r.Header.Values(name))
 	}
 	fmt.Fprintln(&b, r.Host, r.RequestURI, r.Proto, r.TLS != nil, r.Header.Get("Cookie") != "", steers(r),

@@ -2,6 +2,7 @@ package lane
 
 import (
 	"net"
+	"net/netip"
 	"time"
 )
 
@@ -16,6 +17,7 @@ const (
 type responseBatch struct {
 	request head[[]byte]
 	raw     []byte // the text of request
+	from    sender // of request
 	key     []byte
 	out     []byte
 	records []byte // encrypted output
@@ -32,6 +34,7 @@ type hit struct {
 	target []byte // set for a redirect alias
 	length int    // body length
 	end    int    // offset of the response's end in the batch
+	client netip.AddrPort
 }
 
 // serveHits serves the hits at the start of b and returns the number of bytes consumed. rest is more if the remaining
@@ -82,9 +85,15 @@ func (c *conn) serveHits(fd uintptr, b []byte, now time.Time) (used int, rest ve
 
 // find returns the alias for s.request, or nil.
 func (c *conn) find(s *responseBatch, now time.Time) *Alias {
-	s.request.transport = c.transport
+	var ok bool
+	s.from, ok = c.senderOf(s.request.forwardedFor, now)
+	if !ok {
+		return nil
+	}
+
+	s.request.transport, s.request.trusted = c.transport, c.trusted
 	s.key = s.request.appendKey(s.key[:0])
-	a, cookie := c.alias(s.key, now), s.request.cookie
+	a, cookie := c.l.Table.Get(s.key, s.from.class, s.from.generation, now), s.request.cookie
 	if a != nil && (cookie == nil || a.Cookie != nil && a.Cookie(cookie)) {
 		return a
 	}
@@ -100,7 +109,7 @@ func (c *conn) redirectAlias(s *responseBatch, now time.Time) *Alias {
 	s.request.target = nil
 	s.key = s.request.appendKey(s.key[:0])
 	s.request.target = target
-	a := c.alias(s.key, now)
+	a := c.l.Table.Get(s.key, s.from.class, s.from.generation, now)
 	if a == nil || a.Alike == nil || !a.Alike(target, s.request.cookie) {
 		return nil
 	}
@@ -120,7 +129,7 @@ func (c *conn) add(fd uintptr, s *responseBatch, a *Alias, body []byte, at time.
 		s.out = append(s.out, body...)
 		body = nil
 	}
-	s.hits[s.count] = hit{a, s.raw, target, length, len(s.out) + len(body)}
+	s.hits[s.count] = hit{a, s.raw, target, length, len(s.out) + len(body), s.from.client}
 	s.count++
 	if body == nil && len(s.out) < flushBytes && s.count < len(s.hits) {
 		return nil
@@ -148,9 +157,9 @@ func (c *conn) send(fd uintptr, s *responseBatch, body []byte) error {
 		h := &s.hits[i]
 		sent := int64(min(h.length, max(0, n-h.end+h.length)))
 		if c.l.Log != nil {
-			c.l.Log(c.client, h.alias, h.head, sent)
+			c.l.Log(h.client, h.alias, h.head, sent)
 		}
-		c.l.Hit(c.client, h.alias, h.target, sent)
+		c.l.Hit(h.client, h.alias, h.target, sent)
 		*h = hit{}
 	}
 	s.out, s.count = s.out[:0], 0

@@ -1,0 +1,274 @@
+package edge_test
+
+import (
+	"bufio"
+	"bytes"
+	"crypto/tls"
+	"fmt"
+	"log/slog"
+	"maps"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/netip"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/logtest"
+	"mirrornet/pkg/lane"
+	"mirrornet/pkg/region"
+)
+
+// trace is a traceparent without its flags.
+const trace = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7"
+
+// Each @ becomes the client's address, and each # a digit that differs in each request.
+var balancerHeaders = map[string]string{
+	"AWS": "X-Forwarded-For: @|X-Forwarded-Proto: https|X-Forwarded-Port: 443|X-Amzn-Trace-Id: Root=1-#",
+	"CloudFront": "X-Forwarded-For: @|Via: 2.0 #.cloudfront.net (CloudFront)|X-Amz-Cf-Id: #|Connection: Keep-Alive|" +
+		"CloudFront-Forwarded-Proto: https|CloudFront-Viewer-Address: @:#",
+	"Google": "X-Forwarded-For: @,127.0.0.9|X-Forwarded-Proto: https|Via: 1.1 google|X-Cloud-Trace-Context: #/1|" +
+		"Traceparent: 00-#bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-00|Tracestate: a=#|CDN-Loop: google",
+	"Azure": "X-Forwarded-For: @:5123#|X-Forwarded-Proto: https|X-Forwarded-Port: 443|X-Original-Host: a.test|" +
+		"X-Original-URL: /thing/x|X-AppGW-Trace-Id: #|X-Azure-ClientIP: @|X-Azure-Ref: #|Via: HTTP/1.1 Azure",
+	"Cloudflare": "X-Forwarded-For: @|X-Forwarded-Proto: https|CF-Connecting-IP: @|CF-Ray: #|CF-IPCountry: JP|" +
+		`CF-Visitor: {"scheme":"https"}|CDN-Loop: cloudflare; loops=1|True-Client-IP: @`,
+	"nginx": "X-Forwarded-For: 10.0.0.#, @|X-Real-IP: @|X-Forwarded-Host: a.test|X-Forwarded-Proto: http|" +
+		"X-Forwarded-Scheme: http|Forwarded: for=@;proto=http|X-Request-Id: #",
+	"HAProxy behind a proxy": "X-Forwarded-For: @|Via: 1.1 a|X-Forwarded-For: 127.0.0.#|Via: 1.1 b",
+}
+
+// Clients of two regions take turns on one connection.
+func TestLaneServesBalancers(t *testing.T) {
+	for name, lines := range balancerHeaders {
+		t.Run(name, func(t *testing.T) {
+			c := newLaneEdge(t).client("127.0.0.1")
+			fields := func(client string, n int) []string {
+				return strings.Split(strings.NewReplacer("@", client, "#", fmt.Sprint(n)).Replace(lines), "|")
+			}
+			c.warm("GET", "/thing/x", fields(japan.String(), 0)...)
+			c.warm("GET", "/thing/x", fields("192.0.2.1", 0)...)
+
+			for n := 1; n < 4; n++ {
+				for client, nearest := range map[string]string{japan.String(): "asia", fmt.Sprint("192.0.2.", n): "europe"} {
+					a := c.request("GET", "/thing/x", fields(client, n)...)
+					if got := a.header.Get("Mirror-Nearest"); !a.lane || got != nearest {
+						t.Errorf("%s: lane %t, nearest region %q", client, a.lane, got)
+					}
+				}
+			}
+		})
+	}
+}
+
+// Once a proxy is no longer trusted, its open connection names no client.
+func TestLaneFollowsTrustedProxies(t *testing.T) {
+	l := newLaneEdge(t)
+	c, field := l.client("127.0.0.1"), "X-Forwarded-For: "+japan.String()
+	c.warm("GET", "/thing/x", field)
+
+	if err := l.edge.Reconfigure(edge.Settings{Origins: l.edge.Origins}); err != nil {
+		t.Fatal(err)
+	}
+	if _, a := c.warm("GET", "/thing/x", field); a.header.Get("Mirror-Nearest") != "europe" {
+		t.Errorf("the nearest region is %q", a.header.Get("Mirror-Nearest"))
+	}
+}
+
+// bothPaths sends requests to the normal path and to the fast path of one edge. Its clock stands still.
+type bothPaths struct {
+	*setup
+	log         *logtest.Buffer
+	connections map[string]*lane.Client // by peer
+}
+
+// The first peer is a trusted proxy.
+var peers = []string{"127.0.0.1:5", "192.0.2.9:5", japan.String() + ":5"}
+
+func newBothPaths(t testing.TB, change ...func(*edge.Config)) *bothPaths {
+	b, now := &bothPaths{log: &logtest.Buffer{}, connections: map[string]*lane.Client{}}, time.Now()
+	b.setup = newEdge(t, append(change, func(c *edge.Config) {
+		c.Aliases, c.Now = lane.NewTable(16<<20), func() time.Time { return now }
+		c.AccessLog = slog.New(slog.NewJSONHandler(b.log, nil))
+	})...)
+
+	l, err := lane.Wrap(nil, new(http.Server), b.edge.Lane())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, peer := range peers {
+		b.connections[peer] = l.Client(net.TCPAddrFromAddrPort(netip.MustParseAddrPort(peer)))
+	}
+	return b
+}
+
+// result is what a client and the access log show of one request, apart from what names the path that served it.
+type result struct {
+	status int
+	header http.Header
+	logged map[string]any
+}
+
+func (b *bothPaths) result(t *testing.T, status int, h http.Header) result {
+	logged := lastLogLine(t, b.log)
+	for _, name := range []string{"time", "tier", "duration", "duration_ms"} {
+		delete(logged, name)
+	}
+	for _, name := range []string{"Date", "Server-Timing", "Content-Length"} {
+		delete(h, name)
+	}
+	return result{status, h, logged}
+}
+
+func (r result) equal(other result) bool {
+	return r.status == other.status && maps.Equal(r.logged, other.logged) &&
+		maps.EqualFunc(r.header, other.header, slices.Equal[[]string])
+}
+
+// normal sends an HTTP/2 request to the handler. It returns false if the head is malformed.
+func (b *bothPaths) normal(t *testing.T, peer, head string) (result, bool) {
+	r, err := http.ReadRequest(bufio.NewReader(strings.NewReader(head)))
+	if err != nil {
+		return result{}, false
+	}
+	r.RemoteAddr, r.TLS = peer, new(tls.ConnectionState)
+	r.Proto, r.ProtoMajor, r.ProtoMinor = "HTTP/2.0", 2, 0
+
+	w := httptest.NewRecorder()
+	b.edge.ServeHTTP(w, r)
+	return b.result(t, w.Code, w.Header()), true
+}
+
+// fast sends an HTTP/2 request to the lane. It returns false if there is no alias.
+func (b *bothPaths) fast(t *testing.T, peer, head string) (result, bool) {
+	match, ok := b.connections[peer].Find([]byte(head), time.Now())
+	if !ok {
+		return result{}, false
+	}
+	text, body := match.AppendHead(nil)
+	b.connections[peer].Served(match, []byte(head), int64(len(body)))
+
+	resp, err := http.ReadResponse(bufio.NewReader(bytes.NewReader(text)), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return b.result(t, resp.StatusCode, resp.Header), true
+}
+
+// Whatever other clients have left in the lane, it gives a client the response and the log line of the normal path.
+func FuzzLaneAgreesOnClient(f *testing.F) {
+	for _, list := range []string{"", "192.0.2.1", japan.String(), "192.0.2.2", "[2001:200::1]:443", "127.0.0.2",
+		"192.0.2.1, 133.39.1.1:5, 127.0.0.2", "133.39.1.1, unknown", `"::ffff:133.39.1.1"`, "fe80::1%eth0", ", ,"} {
+		for peer := range peers {
+			f.Add(uint8(peer), list, "127.0.0.3", true)
+			f.Add(uint8(peer), japan.String(), list, false)
+		}
+	}
+
+	b := newBothPaths(f)
+	f.Fuzz(func(t *testing.T, which uint8, first, second string, page bool) {
+		if strings.ContainsFunc(first+second, func(r rune) bool { return r < ' ' || r == 0x7f }) {
+			return
+		}
+		peer, accept := peers[int(which)%len(peers)], "application/json"
+		if page {
+			accept = "text/html"
+		}
+		head := fmt.Sprintf("GET /thing/x HTTP/1.1\r\nHost: rest.test\r\nAccept: %s, */*\r\n"+
+			"X-Forwarded-For: %s\r\nX-Forwarded-For: %s\r\n\r\n", accept, first, second)
+
+		early, shared := b.fast(t, peer, head)
+		var want result
+		for range 3 {
+			want, _ = b.normal(t, peer, head)
+		}
+		if shared && !early.equal(want) {
+			t.Errorf("from another request's alias:\n%v\nwant\n%v", early, want)
+		}
+		if got, ok := b.fast(t, peer, head); !ok || !got.equal(want) {
+			t.Errorf("lane %t:\n%v\nwant\n%v", ok, got, want)
+		}
+	})
+}
+
+// bothSchemes gives each region an HTTPS URL beside its cleartext one.
+func bothSchemes(t testing.TB) func(*edge.Config) {
+	return func(c *edge.Config) {
+		regions := slices.Clone(c.Maps.Map().Regions())
+		for i, r := range regions {
+			regions[i].URL, regions[i].HTTPURL = "https://"+r.Host, r.URL
+		}
+
+		m, err := region.NewMap(c.Maps.Map().Network(), regions...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.Maps.(*testWorld).m = m
+	}
+}
+
+// On shared HTTP/1.1 connections, each client gets its own route and scheme. Only 127.0.0.1 is trusted.
+func TestLaneRoutesEachClientOfAConnection(t *testing.T) {
+	now := time.Now()
+	l := newLaneEdge(t, bothSchemes(t), func(c *edge.Config) {
+		c.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
+		c.Now = func() time.Time { return now }
+	})
+	l.world.places[netip.MustParseAddr("127.0.0.2")] = l.world.places[japan]
+	connections := map[string]*client{}
+	for _, peer := range []string{"127.0.0.1", "127.0.0.2", "127.0.0.3"} {
+		connections[peer] = l.client(peer)
+	}
+
+	rapid.Check(t, func(t *rapid.T) {
+		draw := func(name string, values ...string) string { return rapid.SampledFrom(values).Draw(t, name) }
+		peer := draw("peer", "127.0.0.1", "127.0.0.2", "127.0.0.3")
+		fields := []string{"Host: rest.test", "Accept: " + draw("accept", "text/html", "application/json"),
+			"X-Forwarded-For: " + draw("client", japan.String(), japan6.String(), "192.0.2.1", "unknown"),
+			"X-Forwarded-Proto: " + draw("scheme", "http", "https"), "X-Amzn-Trace-Id: " + draw("trace", "1", "2")}
+
+		r := httptest.NewRequest("GET", "/thing/x", nil)
+		r.Host, r.RemoteAddr = "rest.test", peer+":5"
+		for _, field := range fields[1:] {
+			name, value, _ := strings.Cut(field, ": ")
+			r.Header.Set(name, value)
+		}
+		want := httptest.NewRecorder()
+		l.edge.ServeHTTP(want, r)
+
+		connections[peer].conn.SetDeadline(time.Now().Add(20 * time.Second))
+		got := connections[peer].request("GET", "/thing/x", fields...)
+		for _, name := range []string{"Location", "Link", "Mirror-Nearest", "Mirror-Region"} {
+			if got.status != want.Code || got.header.Get(name) != want.Header().Get(name) {
+				t.Fatalf("%d %v, want %d %v", got.status, got.header, want.Code, want.Header())
+			}
+		}
+	})
+
+	for _, action := range []string{"redirect", "serve"} {
+		if !strings.Contains(l.laneHits(), `action="`+action+`"`) {
+			t.Errorf("the lane counted no %s:\n%s", action, l.laneHits())
+		}
+	}
+}
+
+func TestForwardedHitAllocations(t *testing.T) {
+	b := newBothPaths(t)
+	for _, client := range []string{"133.39.1.1", "133.39.1.1:5, 127.0.0.2", "2001:200::1"} {
+		head := "GET /thing/x HTTP/1.1\r\nHost: europe.test\r\nX-Forwarded-For: " + client + "\r\n\r\n"
+		for range 3 {
+			b.normal(t, peers[0], head)
+		}
+
+		request, found := []byte(head), false
+		n := testing.AllocsPerRun(100, func() { _, found = b.connections[peers[0]].Find(request, time.Now()) })
+		if !found || (n > 0 && raceFactor == 1) {
+			t.Errorf("%s: found %t with %v allocations", client, found, n)
+		}
+	}
+}
