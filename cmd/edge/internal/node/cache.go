@@ -14,20 +14,21 @@ const headBytes = 16 << 20
 
 // tiers holds the levels of the cache.
 type tiers struct {
-	aliases   *lane.Table
+	fastPath  bool
+	aliases   *lane.Table      // stays empty without fastPath
 	memory    *store.Memory    // nil if disabled
 	memcached *store.Memcached // nil if disabled
 	store     store.Store      // memory, memcached, or both
 }
 
 func openTiers(c settings.Config, logger *slog.Logger) (t tiers, err error) {
+	t.fastPath = !c.NoFastPath
+	t.aliases = lane.NewTable(t.laneShare(c.Memory))
 	if c.Memory > 0 {
-		t.aliases = lane.NewTable(laneShare(c.Memory))
-		t.memory = store.NewMemory(store.MemoryConfig{Bytes: c.Memory - laneShare(c.Memory)})
+		t.memory = store.NewMemory(store.MemoryConfig{Bytes: c.Memory - t.laneShare(c.Memory)})
 		t.store = t.memory
-	} else {
-		t.aliases = lane.NewTable(headBytes)
 	}
+
 	if len(c.Memcached) == 0 {
 		return t, nil
 	}
@@ -41,11 +42,27 @@ func openTiers(c settings.Config, logger *slog.Logger) (t tiers, err error) {
 	return t, nil
 }
 
-// laneShare returns the part of cache.memory that holds the lane's ready-made responses.
-func laneShare(memory int64) int64 { return memory / 4 }
+// laneShare returns the size of the lane's table. With a memory tier, it is a part of cache.memory.
+func (t tiers) laneShare(memory int64) int64 {
+	switch {
+	case !t.fastPath:
+		return 0
+	case memory == 0:
+		return headBytes
+	}
+	return memory / 4
+}
+
+// laneTable returns the table for the edge, or nil if the fast path is off.
+func (t tiers) laneTable() *lane.Table {
+	if !t.fastPath {
+		return nil
+	}
+	return t.aliases
+}
 
 // resize applies a new cache.memory. The memory tier must exist.
 func (t tiers) resize(memory int64) {
-	t.aliases.Resize(laneShare(memory))
-	t.memory.Resize(memory - laneShare(memory))
+	t.aliases.Resize(t.laneShare(memory))
+	t.memory.Resize(memory - t.laneShare(memory))
 }

@@ -15,8 +15,9 @@ const briefCopy = 200 * time.Millisecond
 
 func warmStart(n *node) edge.WarmStart {
 	c := n.config
-	return edge.WarmStart{Time: c.WarmTime, Bandwidth: c.WarmBandwidth, Bytes: c.Memory - laneShare(c.Memory),
-		Keys: func() [][]byte { return *n.keys.gossip.Load() }}
+	return edge.WarmStart{Time: c.WarmTime, Bandwidth: c.WarmBandwidth,
+		Bytes: c.Memory - n.cache.laneShare(c.Memory),
+		Keys:  func() [][]byte { return *n.keys.gossip.Load() }}
 }
 
 // serveAndWarmCache starts the listeners and returns when the cache is warm or ctx ends.

@@ -59,6 +59,7 @@ type Config struct {
 	PurgeFrom       []netip.Prefix
 	Limits          edge.Limits
 	TrustedProxies  []netip.Prefix
+	NoFastPath      bool
 	AccessLog       bool
 	AccessLogFile   string // empty means standard output
 	AccessLogFormat observe.Format
@@ -76,7 +77,7 @@ type Config struct {
 //
 // An error is of type [cli.Problems]. Even then the Config holds the valid settings, so that checks can continue.
 func Read(file string, lookupEnv func(string) (string, bool), flags map[string]string) (Config, error) {
-	s := document{Catalogue: string(edge.Auto)}
+	s := document{Catalogue: string(edge.Auto), FastPath: true}
 	s.Cache.Memory, s.Cache.Shield, s.Gossip.Label = "256MiB", true, "mirrornet"
 	s.Limits.TakeTurns = true
 	var problems cli.Problems

@@ -66,6 +66,7 @@ type document struct {
 	} `yaml:"gossip"`
 	Limits          limitSettings   `yaml:"limits"`
 	TrustedProxies  []string        `yaml:"trusted_proxies"`
+	FastPath        bool            `yaml:"fast_path"`
 	AccessLog       bool            `yaml:"access_log"`
 	AccessLogFile   string          `yaml:"access_log_file"`
 	AccessLogFormat string          `yaml:"access_log_format"`
@@ -142,6 +143,7 @@ func (s *document) all() []setting {
 		{"tracing.sample_ratio", &s.Tracing.SampleRatio, false, "share of requests to trace, from 0 to 1; default 0.01"},
 		{"tracing.headers_file", &s.Tracing.HeadersFile, true, "file with headers for the receiver, one per line"},
 		{"tracing.trusted", &s.Tracing.Trusted, false, "networks of clients whose traces are continued"},
+		{"fast_path", &s.FastPath, false, "serve repeated hits and redirects from recorded responses; default true"},
 		{"access_log", &s.AccessLog, false, "log every request"},
 		{"access_log_file", &s.AccessLogFile, true, "file of the access log, reopened on SIGHUP; default standard output"},
 		{"access_log_format", &s.AccessLogFormat, false, "format of the access log: json (default) or combined"},

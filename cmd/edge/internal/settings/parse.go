@@ -32,6 +32,7 @@ func (s *document) parse() (Config, cli.Problems) {
 		Join:          s.Gossip.Join,
 		GossipKeyFile: s.Gossip.KeyFile,
 		OriginKeyFile: s.OriginKeyFile,
+		NoFastPath:    !s.FastPath,
 		AccessLog:     s.AccessLog,
 		Catalogue:     edge.Mode(s.Catalogue),
 	}
