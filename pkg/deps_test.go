@@ -112,7 +112,7 @@ cmd/origin: cmd/origin/internal/... github.com/spf13 golang.org/x/sync
 ensembl/goldentest: apispec ensembl genomedb/... origin
 demo/...: apispec region status github.com/maxmind/mmdbwriter
 bench: genomedb/mariadbtest genomedb/load/loadbench bench/selfsigned github.com/klauspost/compress
-	github.com/andybalholm/brotli
+	github.com/andybalholm/brotli github.com/maxmind/mmdbwriter github.com/quic-go/quic-go
 bench/selfsigned:
 bench/genome:
 bench/warm:

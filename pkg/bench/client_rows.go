@@ -35,6 +35,10 @@ func clientRows() []row {
 		{name: "h2-urls", title: "HTTP/2, Zipf over 5000 URLs", setup: h2, keys: 5000, goal: 0.7, stretch: 1},
 		{name: "h2-browser", title: "HTTP/2, a browser's headers", setup: h2, headers: browserHeaders,
 			goal: 0.7, stretch: 1},
+		{name: "h3", title: "HTTP/3, 4 streams per connection", setup: setup{TLS: true, HTTP3: true},
+			only: []string{caddyName}},
+		{name: "balancer", title: "cleartext, a load balancer's headers with a new client in each request",
+			setup: setup{Balancer: true}, headers: balancerHeaders, only: []string{"haproxy"}, goal: 1},
 		{name: "cookie", title: "cleartext, a new cookie in each request",
 			headers: []string{"Cookie: theme=dark; visit=" + counter}, goal: 1, stretch: 1.2},
 		{name: "header", title: "cleartext, a new X-Request-Id in each request",
@@ -64,6 +68,6 @@ func clientRows() []row {
 
 // selects reports whether -rows includes a row.
 func (o options) selects(r row) bool {
-	inGroup := r.client || slices.Contains([]string{"1kB", "10kB", "304", "500", "logs", "miss"}, r.name)
+	inGroup := r.client || slices.Contains([]string{"1kB", "10kB", "304", "500", "logs", "miss", "miss-32"}, r.name)
 	return len(o.rows) == 0 || slices.Contains(o.rows, r.name) || inGroup && slices.Contains(o.rows, clientsGroup)
 }

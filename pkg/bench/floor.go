@@ -48,5 +48,5 @@ func floorHandler(row row) http.HandlerFunc {
 }
 
 func startFloor(_ context.Context, r *rig, s *server) error {
-	return s.run(r, r.self, floorName, "-listen", s.Addr, "-row", s.row)
+	return s.run(r, r.self, floorName, "-listen", s.Addr, "-row", s.row.name)
 }

@@ -10,6 +10,7 @@
 //
 // Every measurement is verified: hits must not reach the origin, misses must, and bodies must match. Over HTTPS,
 // all servers use one ECDSA P-256 certificate, TLS 1.3, X25519 and AES-128-GCM. Varnish runs behind hitch.
+// Caddy is the peer for HTTP/3 only. It has no cache, so it serves a constant response.
 //
 // All servers use loopback and a temporary directory in memory. They are stopped at exit, on Ctrl-C and after
 // -limit.
@@ -37,6 +38,7 @@ type options struct {
 	rounds     int
 	rows       []string // empty: all
 	peers      []string
+	geoIP      string // path of a database, or empty
 	serverCore int
 	loadCore   int
 	entries    int // responses to store in the memory row
@@ -48,7 +50,7 @@ func main() {
 	if len(os.Args) > 1 {
 		commands := map[string]func([]string) error{
 			"origin": originMain, "pace": paceMain, "constant": constantMain, "api": apiMain, "load": loadMain,
-			"handshakes": handshakesMain, floorName: floorMain,
+			"handshakes": handshakesMain, floorName: floorMain, "h3load": h3loadMain,
 		}
 		if part := commands[os.Args[1]]; part != nil {
 			if err := part(os.Args[2:]); err != nil {
@@ -66,8 +68,10 @@ func main() {
 	flag.DurationVar(&o.duration, "d", 3*time.Second, "length of one measurement, in whole seconds")
 	flag.IntVar(&o.rounds, "rounds", 5, "measurements of each server in each row")
 	flag.StringVar(&rows, "rows", "", "comma-separated rows to measure; the default is all of\n"+strings.Join(rowNames(),
-		",")+"\nthe group "+clientsGroup+" selects 1kB,10kB,304,500,logs,miss and all rows from https on")
-	flag.StringVar(&peers, "peers", "haproxy,nginx,varnish", "servers to compare with; trafficserver is also supported")
+		",")+"\nthe group "+clientsGroup+" selects 1kB,10kB,304,500,logs,miss,miss-32 and all rows from https on")
+	flag.StringVar(&peers, "peers", "haproxy,nginx,varnish,caddy",
+		"servers to compare with; trafficserver is also supported")
+	flag.StringVar(&o.geoIP, "geoip", "", "GeoIP database for the balancer row; the default is a generated one")
 	flag.IntVar(&o.serverCore, "server-core", 0, "core of the server that is measured")
 	flag.IntVar(&o.loadCore, "load-core", 1, "core of the load generator and the origin")
 	flag.IntVar(&o.entries, "entries", 1_000_000, "responses to store in the memory row")
@@ -99,8 +103,8 @@ func (o options) check() error {
 		}
 	}
 	for _, p := range o.peers {
-		if !slices.Contains([]string{"haproxy", "nginx", "varnish", "trafficserver"}, p) {
-			return fmt.Errorf("-peers: unknown peer %s; choose from haproxy,nginx,varnish,trafficserver", p)
+		if !slices.Contains([]string{"haproxy", "nginx", "varnish", caddyName, "trafficserver"}, p) {
+			return fmt.Errorf("-peers: unknown peer %s; choose from haproxy,nginx,varnish,caddy,trafficserver", p)
 		}
 	}
 	switch {

@@ -24,7 +24,8 @@ func (r *rig) serverNames(row row) (names []string) {
 		installed = append(slices.Clone(installed), floorName)
 	}
 	for _, name := range installed {
-		if isEdge(name) || len(row.only) == 0 || slices.Contains(row.only, name) {
+		byDefault := len(row.only) == 0 && name != caddyName
+		if isEdge(name) || byDefault || slices.Contains(row.only, name) {
 			names = append(names, name)
 		}
 	}
@@ -82,6 +83,9 @@ func (r *rig) measureRow(ctx context.Context, row row) Result {
 	if row.kind == paced && ctx.Err() == nil {
 		result.Notes = append(result.Notes, r.floor(ctx, servers, result, row)...)
 	}
+	if result.server(caddyName) != nil {
+		result.Notes = append(result.Notes, caddyNote)
+	}
 	if row.kind == redirects {
 		addRedirectNotes(&result)
 	}
@@ -106,7 +110,7 @@ func orderOfRound[T any](servers []T, round int) []T {
 // prepare fills a server's cache until two consecutive passes over the row's targets are all hits.
 func (r *rig) prepare(ctx context.Context, s *server, row row) error {
 	switch row.kind {
-	case misses:
+	case misses, missCost:
 		return nil
 	case redirects:
 		return r.prepareRedirect(ctx, s, row)
@@ -115,6 +119,11 @@ func (r *rig) prepare(ctx context.Context, s *server, row row) error {
 	if row.client { // the warm-up leaves time to store the responses, and measure checks for hits
 		if s.Range && s.name != floorName { // a cache need not store a response to a range request
 			if err := fill(ctx, s.Addr, row, n); err != nil {
+				return err
+			}
+		}
+		if s.Balancer && isEdge(s.name) {
+			if err := s.verifyLocates(); err != nil {
 				return err
 			}
 		}
@@ -212,11 +221,11 @@ func (r *rig) measure(ctx context.Context, s *server, row row) (sample, error) {
 	switch {
 	case err != nil:
 		return sample{}, err
-	case row.kind == misses && used.fetches < l.Requests:
+	case row.kind.allMiss() && used.fetches < l.Requests:
 		return sample{}, fmt.Errorf("%d of %d requests reached the origin: not all were misses", used.fetches, l.Requests)
 	case row.kind == redirects && isEdge(s.name) && used.sent < l.Requests:
 		return sample{}, fmt.Errorf("%d of %d page loads were redirected", used.sent, l.Requests)
-	case row.kind != misses && !row.revalidates && used.fetches > l.Requests/hitsPerAllowedMiss(s):
+	case !row.kind.allMiss() && !row.revalidates && used.fetches > l.Requests/hitsPerAllowedMiss(s):
 		return sample{}, fmt.Errorf("%d of %d requests reached the origin: not all were hits", used.fetches, l.Requests)
 	}
 	if written = folderSize(s.Dir) - written; s.Logs && written < 20*l.Requests {

@@ -129,6 +129,8 @@ func (r *Result) judge() {
 		base := direct.median(p50).Mid
 		value = func(s ServerResult) float64 { return s.median(p50).Mid - base }
 		r.Measure = "latency added to the origin's p50, edge/peer"
+	case missCost:
+		r.Measure = "CPU time, edge/peer"
 	case paced:
 		value = func(s ServerResult) float64 { return s.median(p99).Mid }
 		r.Measure = "p99, edge/peer"

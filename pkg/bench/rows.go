@@ -14,7 +14,11 @@ const (
 	memory                // bytes for each stored response
 	redirects             // server CPU time for each redirect, by wrk
 	budget                // server CPU time for each request, with a goal in µs
+	missCost              // server CPU time for each miss, by wrk
 )
+
+// allMiss reports whether every request must reach the origin.
+func (k kind) allMiss() bool { return k == misses || k == missCost }
 
 // row is one line of the comparison.
 type row struct {
@@ -47,6 +51,8 @@ type setup struct {
 	Redirects bool // another region is nearer to every client
 	TLS       bool // clients use HTTPS
 	HTTP2     bool // clients use HTTP/2
+	HTTP3     bool // clients use HTTP/3
+	Balancer  bool // a trusted proxy names the clients, and the edge locates them
 	Range     bool // clients request a range
 	Stale     bool // the stored response is always stale
 }
@@ -79,6 +85,8 @@ func rows() []row {
 			only: []string{"nginx"}, goal: 1.2},
 		{name: "miss-4", title: "misses, 1 kB, 4 connections", kind: misses, size: 1000, conns: 4, setup: ordinary,
 			only: []string{"nginx"}, goal: 1.2},
+		{name: "miss-32", title: "misses, 1 kB, 32 connections", kind: missCost, size: 1000, conns: 32, setup: ordinary,
+			only: []string{"nginx"}, goal: 1.5},
 		{name: "p99", title: "p99 of 1 kB hits at 70 % of the server's own peak", kind: paced, size: 1000, conns: 32,
 			setup: ordinary, goal: 1},
 		{name: "memory", title: "bytes for each stored 1 kB response", kind: memory, size: 1000, conns: 32,

@@ -33,6 +33,7 @@ func programs() map[string]program {
 		"haproxy":       {"haproxy", "haproxy", []string{"-v"}, startHAProxy},
 		"nginx":         {"nginx", "nginx-light", []string{"-v"}, startNginx},
 		"varnish":       {"varnishd", "varnish", []string{"-V"}, startVarnish},
+		caddyName:       {"caddy", "caddy", []string{"version"}, startCaddy},
 		"trafficserver": {"traffic_server", "trafficserver", []string{"-V"}, startTrafficServer},
 		constant:        {start: startConstant},
 		bare:            {start: startConstant},
@@ -56,7 +57,8 @@ func versionIn(output string) string {
 
 // server is a running server. The configuration templates use its exported fields, including those of setup.
 type server struct {
-	name, row string
+	name string
+	row  row
 	setup
 	TLSAddr    string
 	Cert       string // PEM file with the certificate and its key
@@ -66,6 +68,7 @@ type server struct {
 	// Settings of the edge.
 	Node, Region, Admin   string
 	Gossip, Join          string // addresses; empty without gossip
+	GeoIP                 string // path of the database; empty without one
 	OtherAddr, OtherAdmin string // of the edge of another region
 	other                 *process
 	Socket                string // of its memcached
@@ -85,7 +88,7 @@ type server struct {
 // startServer starts a server for a row. The caller must call stopServer, even after an error.
 func (r *rig) startServer(ctx context.Context, name string, row row) (*server, error) {
 	s := &server{name: name, setup: row.setup, Node: "bench-1", Region: "bench", Origin: r.origin,
-		Dir: filepath.Join(r.dir, row.name+"-"+name), Root: os.Geteuid() == 0, row: row.name, Cert: r.certFile()}
+		Dir: filepath.Join(r.dir, row.name+"-"+name), Root: os.Geteuid() == 0, row: row, Cert: r.certFile()}
 	err := os.Mkdir(s.Dir, 0o755)
 	addresses := []*string{&s.Addr, &s.Admin, &s.TLSAddr}
 	if s.Redirects {
@@ -185,10 +188,17 @@ func (s *server) startMemcached(ctx context.Context, r *rig) error {
 	return waitForListener(ctx, "unix", s.Socket, s.processes[0])
 }
 
-func startEdge(_ context.Context, r *rig, s *server) error {
+func startEdge(_ context.Context, r *rig, s *server) (err error) {
+	if s.Balancer {
+		s.GeoIP, err = r.geoDatabase()
+		if err != nil {
+			return err
+		}
+	}
+
 	for file, name := range map[string]string{"edge.yaml": "edge.yaml", "regions/network.yaml": "network.yaml",
 		"regions/bench.yaml": "region.yaml", "regions/other.yaml": "other.yaml"} {
-		if name == "other.yaml" && !s.Redirects {
+		if name == "other.yaml" && !s.Redirects && !s.Balancer {
 			continue
 		}
 		if err := write(filepath.Join(s.Dir, file), name, s); err != nil {

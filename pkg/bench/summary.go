@@ -71,6 +71,9 @@ func (r Result) goalCells(ratio float64) []string {
 	case budget:
 		text, goal, met = text+" × floor", fmt.Sprintf("≤ %.0f µs", r.Goal), yesNo[r.Verdict == "ok"]
 	}
+	if r.Goal == 0 {
+		goal, met = "–", "–"
+	}
 	if ratio == 0 {
 		text, met = "–", "–"
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/andybalholm/brotli"
 	"github.com/klauspost/compress/zstd"
+	"github.com/quic-go/quic-go/http3"
 )
 
 // rangeSize is the number of bytes in a range request.
@@ -28,9 +29,19 @@ func (s *server) verifyTargets(ctx context.Context, row row, n int) error {
 	if err != nil {
 		return err
 	}
-	transport := &http.Transport{TLSClientConfig: config, ForceAttemptHTTP2: s.HTTP2, DisableCompression: true,
-		ResponseHeaderTimeout: 10 * time.Second}
-	defer transport.CloseIdleConnections()
+
+	var transport http.RoundTripper
+	if s.HTTP3 {
+		quic := &http3.Transport{TLSClientConfig: config, DisableCompression: true}
+		defer quic.Close()
+		transport = quic
+	} else {
+		tcp := &http.Transport{TLSClientConfig: config, ForceAttemptHTTP2: s.HTTP2, DisableCompression: true,
+			ResponseHeaderTimeout: 10 * time.Second}
+		defer tcp.CloseIdleConnections()
+		transport = tcp
+	}
+
 	for i := range max(n, 4) {
 		target := row.target(i % n)
 		req, err := http.NewRequestWithContext(ctx, http.MethodGet, s.url()+target, nil)
@@ -39,6 +50,7 @@ func (s *server) verifyTargets(ctx context.Context, row row, n int) error {
 		}
 		for _, h := range row.headers {
 			name, value, _ := strings.Cut(h, ": ")
+			value = strings.ReplaceAll(value, clientAddress, locatedClient)
 			req.Header.Set(name, strings.ReplaceAll(value, counter, strconv.Itoa(i)))
 		}
 		resp, err := transport.RoundTrip(req)
@@ -62,7 +74,7 @@ func (r row) checkResponse(resp *http.Response, target string) error {
 	switch {
 	case err != nil:
 		return err
-	case r.setup.HTTP2 != (resp.ProtoMajor == 2):
+	case r.setup.HTTP2 != (resp.ProtoMajor == 2), r.setup.HTTP3 != (resp.ProtoMajor == 3):
 		return fmt.Errorf("unexpected protocol %s", resp.Proto)
 	case resp.StatusCode != status:
 		return fmt.Errorf("status %d instead of %d", resp.StatusCode, status)
@@ -100,7 +112,7 @@ func (s *server) verify(ctx context.Context, row row) error {
 	switch {
 	case row.client:
 		return s.verifyTargets(ctx, row, 1)
-	case row.kind == misses || row.kind == redirects:
+	case row.kind.allMiss() || row.kind == redirects:
 		return nil
 	}
 	c, err := dial(s.Addr)

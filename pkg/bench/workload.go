@@ -22,6 +22,8 @@ func (r *rig) runLoad(ctx context.Context, s *server, row row, length time.Durat
 	switch {
 	case row.reconnect:
 		return r.runHandshakes(ctx, s, row, length)
+	case s.HTTP3:
+		return r.runH3load(ctx, s, row, length)
 	case s.HTTP2:
 		return r.runH2load(ctx, s, row, length)
 	case row.tagged: // wrk wrongly waits for a body if a 304 has Content-Length
@@ -41,7 +43,7 @@ func (r *rig) runLoad(ctx context.Context, s *server, row row, length time.Durat
 			each = "same"
 		}
 		args = append(args, "-s", script, "http://"+s.Addr, "--", row.target(0), row.fields(), each)
-	case row.kind == misses:
+	case row.kind.allMiss():
 		script, err := r.file("unique.lua")
 		if err != nil {
 			return load{}, err
@@ -57,13 +59,18 @@ func (r *rig) runLoad(ctx context.Context, s *server, row row, length time.Durat
 			return load{}, err
 		}
 		args = append(args, "-s", script, "http://"+s.Addr, "--", s.Addr, r.zipf[row.name])
+	case s.Balancer:
+		script, err := r.file("balancer.lua")
+		if err != nil {
+			return load{}, err
+		}
+		args = append(args, "-s", script, s.url(), "--", row.head(s.Addr), fmt.Sprint(rand.Int32()))
 	case strings.Contains(strings.Join(row.headers, ""), counter):
 		script, err := r.file("numbered.lua")
 		if err != nil {
 			return load{}, err
 		}
-		head, tail, _ := strings.Cut(fmt.Sprintf("GET %s HTTP/1.1\r\nHost: %s\r\n%s\r\n\r\n", row.target(0), s.Addr,
-			strings.Join(row.headers, "\r\n")), counter)
+		head, tail, _ := strings.Cut(row.head(s.Addr), counter)
 		args = append(args, "-s", script, s.url(), "--", head, tail, fmt.Sprint(rand.Int32()))
 	default:
 		for _, h := range row.headers {
@@ -76,6 +83,11 @@ func (r *rig) runLoad(ctx context.Context, s *server, row row, length time.Durat
 		return load{}, err
 	}
 	return parseWrk(text)
+}
+
+// head returns the request for a row's first target, with the placeholders of its headers.
+func (r row) head(host string) string {
+	return fmt.Sprintf("GET %s HTTP/1.1\r\nHost: %s\r\n%s\r\n\r\n", r.target(0), host, strings.Join(r.headers, "\r\n"))
 }
 
 // generate runs a load generator on the load core and returns its output.

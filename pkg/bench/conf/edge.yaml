@@ -10,3 +10,7 @@ catalogue: none
 cache: {memory: {{if .Memcached}}"0"{{else}}{{.CacheMB}}MiB{{end}}, memcached: [{{if .Memcached}}{{.Socket}}{{end}}]}
 gossip: {listen: "{{.Gossip}}", join: [{{.Join}}]}
 access_log: {{.Logs}}
+{{- if .Balancer}}
+trusted_proxies: [127.0.0.1, 10.0.0.0/8]
+geo: {database: {{.GeoIP}}}
+{{- end}}
