@@ -127,6 +127,7 @@ mirrortest/mysql8: vitess.io/vitess
 // sharedLibraries may appear in several rows. Every other library belongs to one row.
 var sharedLibraries = []string{"github.com/go-chi/chi/v5", "go.yaml.in/yaml/v4", "github.com/klauspost/compress",
 	"github.com/andybalholm/brotli", "golang.org/x/time",
+	"github.com/maxmind/mmdbwriter", "github.com/quic-go/quic-go", // the benchmark's database and HTTP/3 client
 	"golang.org/x/net/http2", "golang.org/x/net/http/httpguts",
 	"github.com/spf13", "golang.org/x/sync", "github.com/go-json-experiment/json"}
 
