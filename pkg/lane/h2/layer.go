@@ -51,10 +51,10 @@ type tlsConn interface {
 }
 
 // Wrap returns the connection for http2.Server.ServeConn. Nothing must have been read from nc. If nc has no
-// ConnectionState method, Wrap returns nc.
+// ConnectionState method or the lane is disabled, Wrap returns nc.
 func (l *Layer) Wrap(nc net.Conn) net.Conn {
 	secure, ok := nc.(tlsConn)
-	if !ok {
+	if !ok || l.lane.Disabled {
 		return nc
 	}
 	c := &conn{tlsConn: secure, layer: l, client: l.lane.Client(nc.RemoteAddr()), announced: time.Now(),
