@@ -60,6 +60,8 @@ type client struct {
 	decoder    *hpack.Decoder
 	next       uint32
 	paused     sync.WaitGroup
+
+	acknowledgements int // of SETTINGS
 }
 
 // connect opens a connection and adds window to its send window.
@@ -139,6 +141,10 @@ func (c *client) receive() {
 			c.GoAway, c.Last = f.ErrCode.String(), f.LastStreamID
 		case *http2.PingFrame:
 			c.Pings++
+		case *http2.SettingsFrame:
+			if f.IsAck() {
+				c.acknowledgements++
+			}
 		}
 	}
 }

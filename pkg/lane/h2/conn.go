@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"os"
+	"sync"
 	"time"
 
 	"golang.org/x/net/http2"
@@ -17,12 +18,15 @@ const (
 	keptBuffer = 16 << 10 // a connection releases larger buffers when they are empty
 )
 
-// conn is the connection that the server sees. Only Read uses its fields, except for out.
+// conn is the connection that the server sees. Only Read uses its fields, except for out, closed and closing.
 type conn struct {
 	tlsConn
 	layer  *Layer
 	client *lane.Client
 	out    output
+
+	closed  chan struct{}
+	closing sync.Once
 
 	in       bytes.Buffer // from the client, not yet processed
 	now      time.Time    // of the last read
@@ -42,6 +46,12 @@ type conn struct {
 
 // Unwrap returns the connection that was passed to Wrap.
 func (c *conn) Unwrap() net.Conn { return c.tlsConn }
+
+// Close closes the connection and ends a Read that waits for the server.
+func (c *conn) Close() error {
+	c.closing.Do(func() { close(c.closed) })
+	return c.tlsConn.Close()
+}
 
 // Write sends the server's frames.
 func (c *conn) Write(p []byte) (int, error) { return c.out.write(p) }
@@ -162,9 +172,7 @@ func (c *conn) consume(f frame, payload []byte) bool {
 		c.passFields(f, nil)
 		return true
 	case http2.FrameSettings:
-		c.started = true
-		c.out.changeSettings(payload, c.layer.responseTable)
-		return false
+		return c.applySettings(f, payload)
 	case http2.FrameWindowUpdate:
 		if uint31(payload) == 0 {
 			return false

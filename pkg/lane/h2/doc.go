@@ -18,6 +18,9 @@
 // it without calling the handler, and the layer removes the rejection. The server then treats all earlier streams as
 // closed and restarts its idle timer. A placeholder is sent only if one of these effects is needed.
 //
+// The server gets one SETTINGS frame at a time, without repeated settings. It would merge acknowledgements, and reject
+// repetitions.
+//
 // Requests are converted to HTTP/1.1 text and responses from it. Both protocols thus share the rules of eligibility and
 // the aliases.
 package h2

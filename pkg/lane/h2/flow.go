@@ -70,7 +70,9 @@ func (o *output) endInterrupt() bool {
 
 // settings holds the client's settings that restrict hits.
 type settings struct {
-	pending    int    // SETTINGS frames that the server has not acknowledged
+	// acknowledged is closed when the server acknowledges the last SETTINGS frame. It is nil if none is pending.
+	acknowledged chan struct{}
+
 	window     uint32 // for a new stream; the lowest value that the client may be applying
 	nextWindow uint32 // the latest value
 	// tableShrunk means that the next field block must begin with a table size update (RFC 7541 §4.2). The server owns
@@ -83,7 +85,7 @@ func (o *output) changeSettings(payload []byte, tableSize uint32) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	s := &o.settings
-	s.pending++
+	s.acknowledged = make(chan struct{})
 	for ; len(payload) >= settingLen; payload = payload[settingLen:] {
 		switch value := binary.BigEndian.Uint32(payload[2:]); http2.SettingID(binary.BigEndian.Uint16(payload)) {
 		case http2.SettingInitialWindowSize:
@@ -98,10 +100,11 @@ func (o *output) changeSettings(payload []byte, tableSize uint32) {
 func (s *settings) observe(f frame) {
 	switch {
 	case f.kind == http2.FrameSettings && f.flags.Has(http2.FlagSettingsAck):
-		if s.pending--; s.pending == 0 {
-			s.window = s.nextWindow
+		if s.acknowledged != nil {
+			close(s.acknowledged)
 		}
-	case f.kind == http2.FrameHeaders && s.pending == 0:
+		s.acknowledged, s.window = nil, s.nextWindow
+	case f.kind == http2.FrameHeaders && s.acknowledged == nil:
 		s.tableShrunk = false
 	}
 }

@@ -58,7 +58,7 @@ func (l *Layer) Wrap(nc net.Conn) net.Conn {
 		return nc
 	}
 	c := &conn{tlsConn: secure, layer: l, client: l.lane.Client(nc.RemoteAddr()), announced: time.Now(),
-		verbatim: len(http2.ClientPreface)}
+		verbatim: len(http2.ClientPreface), closed: make(chan struct{})}
 	c.fields.init(l.requestTable, l.maxFields)
 	c.out.conn, c.out.writing = nc, make(chan struct{}, 1)
 	c.out.window.granted = initialWindow
