@@ -4,10 +4,14 @@ package main
 
 import (
 	"crypto/tls"
+	"errors"
+	"net"
 	"net/http/httptest"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/quic-go/quic-go/http3"
 
 	"mirrornet/pkg/bench/selfsigned"
 )
@@ -82,5 +86,42 @@ func TestSummaryJudgesEachGoal(t *testing.T) {
 		if !strings.Contains(got, want) {
 			t.Errorf("missing %q in\n%s", want, got)
 		}
+	}
+}
+
+func TestH3LoaderVerifiesBodies(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "cert.pem")
+	if err := selfsigned.Write(file); err != nil {
+		t.Fatal(err)
+	}
+	cert, certErr := tls.LoadX509KeyPair(file, file)
+	roots, rootsErr := selfsigned.Roots(file)
+	socket, err := net.ListenPacket("udp", "127.0.0.1:0")
+	if err := errors.Join(certErr, rootsErr, err); err != nil {
+		t.Fatal(err)
+	}
+	defer socket.Close()
+
+	s := &http3.Server{Handler: &origin{}, TLSConfig: &tls.Config{Certificates: []tls.Certificate{cert}}}
+	go s.Serve(socket)
+	defer s.Close()
+
+	h := h3Loader{"https://" + socket.LocalAddr().String(), "/b/100/x", 100, 2, &tls.Config{RootCAs: roots}}
+	if l, err := h.run(0); err != nil || l.Requests != 2*h3Streams {
+		t.Errorf("got %+v, %v", l, err)
+	}
+
+	h.size++
+	if _, err := h.run(0); err == nil {
+		t.Error("a wrong body was accepted")
+	}
+}
+
+// Under load, latency is mostly queueing. It must not decide the verdict.
+func TestMissCostJudgesCPUOnly(t *testing.T) {
+	r := result(missCost, 1.5, map[string]sample{"edge": {CPU: 60, P50: 900}, "nginx": {CPU: 50, P50: 100}})
+	got := Report{Rows: []Result{r}}.summary()
+	if r.Verdict != "ok" || !strings.Contains(got, "1.20 | ≤ 1.5 | yes |") {
+		t.Errorf("verdict %q in\n%s", r.Verdict, got)
 	}
 }
