@@ -16,7 +16,7 @@ const MaxBody = 16 << 20
 type Key [sha256.Size]byte
 
 // KeyOf returns the Key of a key text.
-func KeyOf(text string) Key { return sha256.Sum256([]byte(text)) }
+func KeyOf(text string) Key { return sha256.Sum256(bytesOf(text)) }
 
 // String returns the key as 64 hexadecimal digits.
 func (k Key) String() string { return hex.EncodeToString(k[:]) }
