@@ -24,7 +24,11 @@ func (cr *clientResolver) trustsPeer(peer netip.AddrPort) bool {
 }
 
 func (cr *clientResolver) isProxy(peer netip.Addr) bool {
-	return slices.ContainsFunc(cr.settings().TrustedProxies, func(p netip.Prefix) bool { return p.Contains(peer) })
+	proxies := cr.TrustedProxies
+	if s := cr.reconfigured.Load(); s != nil { // a copy of all settings would cost more than the search
+		proxies = s.TrustedProxies
+	}
+	return slices.ContainsFunc(proxies, func(p netip.Prefix) bool { return p.Contains(peer) })
 }
 
 // Client returns the client's address: from X-Forwarded-For if the peer is a trusted proxy, or else the peer's own.
@@ -68,27 +72,30 @@ func (cr *clientResolver) forwardedForBytes(list []byte) netip.Addr {
 // parseAddress returns the normalized address in text, or the zero Addr. Besides a bare address, proxies write
 // 192.0.2.1:51234, [2001:db8::1]:443 and "[2001:db8::1]".
 func parseAddress(text string) netip.Addr {
-	if unquoted, ok := cutAround(text, `"`, `"`); ok {
+	if unquoted, ok := cutAround(text, '"', '"'); ok {
 		text = strings.TrimSpace(unquoted)
 	}
 
-	hasPort := strings.Count(text, ":") == 1 || strings.Contains(text, "]:")
+	colons := strings.Count(text, ":")
+	hasPort := colons == 1 || (colons > 1 && strings.Contains(text, "]:"))
 	if hasPort {
 		withPort, _ := netip.ParseAddrPort(text)
 		return normalizeAddr(withPort.Addr())
 	}
 
-	if inside, ok := cutAround(text, "[", "]"); ok && strings.Contains(inside, ":") {
-		text = inside
+	if colons > 1 {
+		text, _ = cutAround(text, '[', ']')
 	}
 	a, _ := netip.ParseAddr(text)
 	return normalizeAddr(a)
 }
 
-func cutAround(text, prefix, suffix string) (inside string, ok bool) {
-	inside, opens := strings.CutPrefix(text, prefix)
-	inside, closes := strings.CutSuffix(inside, suffix)
-	return inside, opens && closes
+// cutAround removes a pair of enclosing characters. If text lacks one of them, it is returned unchanged.
+func cutAround(text string, first, last byte) (inside string, ok bool) {
+	if len(text) < 2 || text[0] != first || text[len(text)-1] != last {
+		return text, false
+	}
+	return text[1 : len(text)-1], true
 }
 
 // at returns the client for an address from the fast path. That is a proxy's own only if the proxy names no client.
