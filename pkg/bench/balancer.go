@@ -90,8 +90,8 @@ func (s *server) verifyLocates() error {
 	}
 	defer c.conn.Close()
 
-	_, text, err := c.exchange(fmt.Appendf(nil,
-		"GET /-/route HTTP/1.1\r\nHost: %s\r\nAccept: application/json\r\nX-Forwarded-For: %s\r\n\r\n", s.Addr, locatedClient))
+	const head = "GET /-/route HTTP/1.1\r\nHost: %s\r\nAccept: application/json\r\nX-Forwarded-For: %s\r\n\r\n"
+	_, text, err := c.exchange(fmt.Appendf(nil, head, s.Addr, locatedClient))
 	if err != nil {
 		return err
 	}

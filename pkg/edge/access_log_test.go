@@ -2,7 +2,9 @@ package edge_test
 
 import (
 	"bytes"
+	"fmt"
 	"io"
+	"net/http"
 	"net/netip"
 	"slices"
 	"strings"
@@ -32,6 +34,37 @@ func TestLaneAccessLog(t *testing.T) {
 	if n := len(slices.Collect(read.Entries())); read.Forwarded != 1 || read.Other != 0 ||
 		n != strings.Count(text, `"GET /thing/x?expand=1 HTTP/1.1" 200 `) {
 		t.Errorf("replay: %+v of %s", read, text)
+	}
+}
+
+// The hits of one read are sent together. Each is logged with its own client, or with the proxy if it names none.
+func TestLaneLogsEachClientOfABatch(t *testing.T) {
+	var log bytes.Buffer
+	logs := observe.OpenLogs(io.Discard, &log, false, 0)
+	logs.Access.Configure(observe.AccessConfig{Enabled: true, Format: observe.Combined})
+	c := newLaneEdge(t, func(c *edge.Config) { c.Access = logs.Access }).client("127.0.0.1")
+	c.warm("GET", "/thing/x", "X-Forwarded-For: 192.0.2.1")
+
+	logged := map[string]string{"192.0.2.2": "192.0.2.2", "192.0.2.3:5, 127.0.0.2": "192.0.2.3", "unknown": "127.0.0.1"}
+	var requests []byte
+	for list := range logged {
+		requests = fmt.Appendf(requests, "GET /thing/x HTTP/1.1\r\nHost: europe.test\r\nX-Forwarded-For: %s\r\n\r\n", list)
+	}
+	c.conn.Write(requests)
+	for range logged {
+		resp, err := http.ReadResponse(c.in, nil)
+		if err != nil || !strings.HasSuffix(resp.Header.Get("Server-Timing"), "lane") {
+			t.Fatalf("%v, %v", resp, err)
+		}
+		resp.Body.Close()
+	}
+	c.request("GET", "/-/healthz", "X-Forwarded-For: 192.0.2.1") // the hits are logged before this is read
+
+	logs.Close()
+	for list, client := range logged {
+		if n := strings.Count(log.String(), "\n"+client+" "); n != 1 {
+			t.Errorf("%q: %d lines for %s in\n%s", list, n, client, &log)
+		}
 	}
 }
 

@@ -38,7 +38,8 @@ var reviewedUses = map[string][]string{
 	// The client's class, Alt-Svc (by their presence), purges and requests to sources.
 	"X-Forwarded-For": {"cmd/edge/internal/node", "pkg/edge", "pkg/purge"},
 	"Forwarded":       {"pkg/edge", "pkg/purge"},
-	"Via":             {"cmd/edge/internal/node", "pkg/edge", "pkg/edge/internal/assemble", "pkg/internal/httpcache", "pkg/purge"},
+	"Via": {"cmd/edge/internal/node", "pkg/edge", "pkg/edge/internal/assemble", "pkg/internal/httpcache",
+		"pkg/purge"},
 
 	// For traces and requests to sources.
 	"Traceparent": {"pkg/edge", "pkg/tracing"}, "Tracestate": {"pkg/edge", "pkg/tracing"},
