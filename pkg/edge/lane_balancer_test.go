@@ -218,8 +218,9 @@ func TestLaneRoutesEachClientOfAConnection(t *testing.T) {
 	l := newLaneEdge(t, bothSchemes(t), func(c *edge.Config) {
 		c.TrustedProxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
 		c.Now = func() time.Time { return now }
+		places := c.Locator.(*testWorld).places
+		places[netip.MustParseAddr("127.0.0.2")] = places[japan]
 	})
-	l.world.places[netip.MustParseAddr("127.0.0.2")] = l.world.places[japan]
 	connections := map[string]*client{}
 	for _, peer := range []string{"127.0.0.1", "127.0.0.2", "127.0.0.3"} {
 		connections[peer] = l.client(peer)
