@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"crypto/tls"
+	"encoding/json"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -19,7 +20,6 @@ import (
 	"pgregory.net/rapid"
 
 	"mirrornet/pkg/edge"
-	"mirrornet/pkg/internal/logtest"
 	"mirrornet/pkg/lane"
 	"mirrornet/pkg/region"
 )
@@ -83,7 +83,7 @@ func TestLaneFollowsTrustedProxies(t *testing.T) {
 // bothPaths sends requests to the normal path and to the fast path of one edge. Its clock stands still.
 type bothPaths struct {
 	*setup
-	log         *logtest.Buffer
+	log         *bytes.Buffer           // the lines that no result has read
 	connections map[string]*lane.Client // by peer
 }
 
@@ -91,7 +91,7 @@ type bothPaths struct {
 var peers = []string{"127.0.0.1:5", "192.0.2.9:5", japan.String() + ":5"}
 
 func newBothPaths(t testing.TB, change ...func(*edge.Config)) *bothPaths {
-	b, now := &bothPaths{log: &logtest.Buffer{}, connections: map[string]*lane.Client{}}, time.Now()
+	b, now := &bothPaths{log: &bytes.Buffer{}, connections: map[string]*lane.Client{}}, time.Now()
 	b.setup = newEdge(t, append(change, func(c *edge.Config) {
 		c.Aliases, c.Now = lane.NewTable(16<<20), func() time.Time { return now }
 		c.AccessLog = slog.New(slog.NewJSONHandler(b.log, nil))
@@ -115,7 +115,12 @@ type result struct {
 }
 
 func (b *bothPaths) result(t *testing.T, status int, h http.Header) result {
-	logged := lastLogLine(t, b.log)
+	var logged map[string]any
+	if err := json.Unmarshal(b.log.Bytes(), &logged); err != nil {
+		t.Fatalf("not one log line: %v: %s", err, b.log)
+	}
+	b.log.Reset()
+
 	for _, name := range []string{"time", "tier", "duration", "duration_ms"} {
 		delete(logged, name)
 	}
