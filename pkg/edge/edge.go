@@ -117,11 +117,11 @@ func (e *Edge) buildState() {
 
 func (e *Edge) buildRequestPath() {
 	c := &e.Config
-	e.aliases.topology = e.topology
 	e.responder = &responder{Config: c, aliases: e.aliases, bodies: &e.bodies, fixed: newFixedHeaders(*c)}
 	e.responder.stopping, e.responder.stop = context.WithCancel(context.Background())
 	e.admission = &admission{Config: c}
 	e.admission.apply(c.Limits)
+	e.aliases.topology, e.aliases.admission = e.topology, e.admission
 	e.planner = &planner{Config: c, clients: e.clients, admission: e.admission, catalogue: e.catalogue, cache: e.cache,
 		topology: e.topology, fetcher: e.fetcher, assembler: &assemble.Assembler{Cache: e.cache, Fetcher: e.fetcher}}
 	e.api = &apiServer{Config: c, planner: e.planner, cache: e.cache, fetcher: e.fetcher,

@@ -28,9 +28,10 @@ import (
 // identical cache hit. It ends when the response expires, its key is written or routing changes.
 type aliases struct {
 	*Config
-	clients  *clientResolver
-	topology *topology.Tracker
-	table    *lane.Table // nil if the fast path is off
+	clients   *clientResolver
+	topology  *topology.Tracker
+	admission *admission
+	table     *lane.Table // nil if the fast path is off
 	// generation is incremented after each change to the region map, health or catalogue.
 	generation atomic.Uint64
 	writes     writeCounters
@@ -92,11 +93,16 @@ func (e *Edge) Relocated() { e.aliases.invalidate() }
 func (al *aliases) invalidate() { al.generation.Add(1) }
 
 // class returns a client's routing class. Clients of one class get the same decision for the same request, unless
-// they steer.
+// they steer. A client whose hits count against a rate limit has none, and takes the normal path.
 func (al *aliases) class(peer netip.AddrPort) (class uint32, generation uint64, ok bool) {
 	generation = al.generation.Load()
 	w := al.topology.Snapshot()
 	client := al.clients.at(peer)
+
+	if al.admission.countsHits(client) {
+		return 0, generation, false
+	}
+
 	d := w.Router.Decide(route.Query{Client: client, Place: al.Locator.Locate(client), Method: http.MethodGet})
 	return d.Way(), generation, true
 }

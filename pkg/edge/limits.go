@@ -63,6 +63,12 @@ func (rules *admissionRules) counts(client netip.Addr) bool {
 	return !slices.ContainsFunc(rules.Exempt, func(network netip.Prefix) bool { return network.Contains(client) })
 }
 
+// countsHits reports whether a client's hits count against a rate limit.
+func (ad *admission) countsHits(client netip.Addr) bool {
+	rules := ad.rules.Load()
+	return !rules.MissesOnly && rules.counts(client)
+}
+
 // admitRequest counts a request that may be a hit.
 func (ad *admission) admitRequest(ctx context.Context, x *exchange) error {
 	rules := ad.rules.Load()

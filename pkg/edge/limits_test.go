@@ -142,3 +142,25 @@ func TestLimitedMissGetsAStaleResponse(t *testing.T) {
 		}
 	})
 }
+
+// An exempt client records an alias. A limited client must not get past its limit through it.
+func TestFastPathObeysTheRateLimit(t *testing.T) {
+	exempt := []netip.Prefix{netip.MustParsePrefix("192.0.2.1/32")}
+	now := time.Now()
+
+	for _, missesOnly := range []bool{false, true} {
+		limits := edge.Limits{PerHour: 1, Exempt: exempt, MissesOnly: missesOnly}
+		stopClock := func(c *edge.Config) { c.Now = func() time.Time { return now } }
+
+		c := newLaneEdge(t, withClientLimits(limits), stopClock).client("127.0.0.1")
+		c.warm("GET", "/thing/x", "X-Forwarded-For: 192.0.2.1")
+
+		c.request("GET", "/thing/x", "X-Forwarded-For: 192.0.2.2")
+		second := c.request("GET", "/thing/x", "X-Forwarded-For: 192.0.2.2")
+
+		refused := second.header.Get("Retry-After") != ""
+		if second.lane != missesOnly || refused == missesOnly {
+			t.Errorf("%+v: fast path %t, refused %t", limits, second.lane, refused)
+		}
+	}
+}
