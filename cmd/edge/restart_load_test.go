@@ -20,7 +20,7 @@ import (
 
 var restartCount = flag.Int("restarts", 2, "number of restarts in TestRestartUnderLoad")
 
-// A region's only node restarts under 1,000 HTTP requests a second. No client sends a request twice.
+// A region's only node restarts under 1,000 HTTP requests a second. No TCP client sends a request twice.
 func TestRestartUnderLoad(t *testing.T) {
 	for _, way := range []string{"handover", "activation"} {
 		t.Run(way, func(t *testing.T) {
@@ -38,6 +38,15 @@ func TestRestartUnderLoad(t *testing.T) {
 				requests.start(ctx, func() error { return sendHTTP2(http2, "https://"+r.https+"/a") })
 			}
 			queries.start(ctx, r.resolve)
+			if way == "handover" { // HTTP/3 clients repeat a request that crosses GOAWAY
+				http3 := r.http3Client()
+				requests.start(ctx, func() error { return expectHello(http3.Get("https://" + r.https + "/a")) })
+				requests.start(ctx, func() error {
+					once := r.http3Client()
+					defer once.CloseIdleConnections()
+					return expectHello(once.Get("https://" + r.https + "/a"))
+				})
+			}
 			for i := 0; ; i++ {
 				goal := requests.count() + 500
 				r.within(time.Minute, "500 more responses", func() error {

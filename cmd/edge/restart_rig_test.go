@@ -30,6 +30,7 @@ type restartRig struct {
 	notifications        net.PacketConn
 	pid                  int
 	exited               chan struct{} // closed when the started process and its successors have exited
+	exitCode             int           // of the started process; set before exited closes
 	finishDownload       func()
 }
 
@@ -70,6 +71,7 @@ gossip: {listen: %q, label: restart}
 	t.Cleanup(func() { r.notifications.Close() })
 	if activated {
 		r.hold(net.ListenPacket("udp", c.DNS.Listen))
+		r.hold(net.ListenPacket("udp", r.https))
 		for _, address := range []string{r.https, c.DNS.Listen, c.HTTP} {
 			r.hold(net.Listen("tcp", address))
 		}
@@ -129,7 +131,11 @@ func (r *restartRig) startProcess() {
 	r.check(c.Start())
 	exited := make(chan struct{})
 	r.pid, r.exited = c.Process.Pid, exited
-	go func() { c.Wait(); close(exited) }()
+	go func() {
+		c.Wait()
+		r.exitCode = c.ProcessState.ExitCode()
+		close(exited)
+	}()
 	r.t.Cleanup(func() {
 		select {
 		case <-exited:

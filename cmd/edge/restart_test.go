@@ -12,8 +12,6 @@ import (
 	"syscall"
 	"testing"
 	"time"
-
-	"github.com/quic-go/quic-go/http3"
 )
 
 func (r *restartRig) restartCommand(wantCode int, want string) {
@@ -81,17 +79,7 @@ func TestHandoverKeepsClientsAndState(t *testing.T) {
 	for _, response := range downloads {
 		r.check(expectHello(response, nil))
 	}
-	quic := &http3.Transport{TLSClientConfig: r.tls}
-	defer quic.Close()
-	r.within(time.Minute, "HTTP/3 works", func() error {
-		return expectHello((&http.Client{Transport: quic}).Get("https://" + r.https + "/a"))
-	})
-	r.within(time.Minute, "the first process exits", func() error {
-		if syscall.Kill(first, 0) == nil {
-			return errors.New("it is running")
-		}
-		return nil
-	})
+	r.waitForExit(first)
 }
 
 func TestChangesDuringHandoverAreNotLost(t *testing.T) {

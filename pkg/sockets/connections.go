@@ -13,6 +13,8 @@ const (
 	pollEvery = 10 * time.Millisecond
 	// ExitGrace is the grace time for a process that must exit before its successor starts.
 	ExitGrace = time.Second
+	// firstRequestTime is the time in which a client that connected for a request sends it.
+	firstRequestTime = 2 * time.Second
 )
 
 // Connections ends the connections of HTTP servers without losing a request. The zero value is ready to use.
@@ -21,6 +23,7 @@ const (
 type Connections struct {
 	all     sync.Map // net.Conn → *connection
 	closing atomic.Bool
+	gate    gate
 }
 
 type connection struct {
@@ -32,7 +35,8 @@ type connection struct {
 	// Only drain uses these fields, so that a request does not read the clock.
 	seen      uint64
 	lastBusy  time.Time
-	announced bool
+	announced time.Time // when GOAWAY became due
+	insisted  bool
 }
 
 // busy reports whether a request is in flight. A connection that responds below net/http has a Responding method.
@@ -84,7 +88,7 @@ func (cs *Connections) each(yield func(*connection) bool) {
 func (cs *Connections) EndKeepAlive() { cs.closing.Store(true) }
 
 // DrainExisting is like Drain, but it runs while the servers still accept clients, and waits only for the connections
-// that are open now. Downloads and idle connections then do not prolong the time in which no process accepts clients.
+// that are open now. [Connections.DrainPaused] ends the others.
 func (cs *Connections) DrainExisting(ctx context.Context, grace time.Duration) error {
 	existing := map[*connection]bool{}
 	for c := range cs.each {
@@ -109,10 +113,7 @@ func (cs *Connections) drain(ctx context.Context, grace time.Duration, selected 
 				continue
 			}
 			open = true
-			if h2 := c.http2.Load(); h2 != nil && !c.announced {
-				c.announced = true
-				go h2.announceShutdown() // a write can block until the connection closes
-			}
+			c.announce(now, min(firstRequestTime, grace/2))
 			c.closeIdle(now, grace)
 		}
 		if !open && confirming {
@@ -127,6 +128,21 @@ func (cs *Connections) drain(ctx context.Context, grace time.Duration, selected 
 		case <-ctx.Done():
 			return ctx.Err()
 		}
+	}
+}
+
+// announce sends GOAWAY on an HTTP/2 connection. Some clients fail if that precedes their first request, so a
+// connection without a request gets it only after the delay.
+func (c *connection) announce(now time.Time, delay time.Duration) {
+	h2 := c.http2.Load()
+	switch {
+	case h2 == nil || c.insisted:
+	case c.announced.IsZero():
+		c.announced = now
+		go h2.announceShutdown(false) // a write can block until the connection closes
+	case now.Sub(c.announced) >= delay:
+		c.insisted = true
+		go h2.announceShutdown(true)
 	}
 }
 

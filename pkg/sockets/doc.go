@@ -11,6 +11,9 @@
 // The handover does not use cloudflare/tableflip. That library refuses a restart while an earlier process still
 // finishes a download, and it does not return the new process's error message.
 //
+// systemd sees the exit of a main process only if that process is its child. A successor becomes one when its
+// predecessor exits. If the successor ends first, the predecessor therefore exits too, and does not collect the status.
+//
 // http.Server.Shutdown alone loses requests. It closes a busy client's connection between two requests, and it drops
 // requests that it reads after the shutdown began.
 package sockets

@@ -16,8 +16,8 @@ import (
 )
 
 // A successor starts with handoverVariable set. Descriptor linkFD is a Unix socket to its predecessor, and the
-// listening sockets follow. The predecessor writes an offer, and the successor writes a result. The two may be
-// different versions, so fields can only be added.
+// listening sockets and the links follow. The predecessor writes an offer. The successor writes a result, and later a
+// report. The two may be different versions, so fields can only be added.
 const (
 	handoverVariable = "MIRRORNET_HANDOVER"
 	linkFD           = 3
@@ -26,10 +26,19 @@ const (
 type offer struct {
 	Sockets []socket
 	State   []byte
+	Links   []offeredLink
 }
 
 type result struct {
-	Error string // empty if the successor serves
+	Error   string   // empty if the successor serves
+	Links   []string // the kinds of links that it has taken
+	Reports bool     // it keeps linkFD open until it exits
+}
+
+// A report tells the predecessor why its successor will exit.
+type report struct {
+	Replaced bool `json:",omitempty"` // by a further handover
+	Stopping bool `json:",omitempty"`
 }
 
 // StartTimeout limits the time from the start of a successor to its call of [Set.Ready].
@@ -44,23 +53,31 @@ func (s *Set) HandOver(ctx context.Context, state []byte) (pid int, err error) {
 	if err := s.checkSupervisor(); err != nil {
 		return 0, err
 	}
-	cmd, link, passed, err := s.startSuccessor()
+
+	passed := offer{State: state}
+	cmd, link, err := s.startSuccessor(&passed)
 	if err != nil {
 		return 0, fmt.Errorf("cannot start the new process: %w", err)
 	}
-	defer link.Close()
+
 	ctx, cancel := context.WithTimeoutCause(ctx, StartTimeout, fmt.Errorf("it was not ready after %s", StartTimeout))
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { link.SetDeadline(time.Now()) })()
+
 	var r result
-	_ = json.NewEncoder(link).Encode(offer{passed, state}) // if this fails, so does the read
-	if json.NewDecoder(link).Decode(&r) == nil && r.Error == "" {
-		if err = notify("MAINPID=" + strconv.Itoa(cmd.Process.Pid)); err == nil {
-			go cmd.Wait() // the successor may exit first
+	messages := json.NewDecoder(link)
+	_ = json.NewEncoder(link).Encode(passed) // if this fails, so does the read
+	if messages.Decode(&r) == nil && r.Error == "" {
+		err := notify("MAINPID=" + strconv.Itoa(cmd.Process.Pid))
+		if err == nil {
+			s.successor = watchSuccessor(cmd, link, messages, r)
+			s.predecessor.tell(report{Replaced: true})
 			return cmd.Process.Pid, nil
 		}
 		r.Error = "systemd cannot be notified: " + err.Error()
 	}
+
+	link.Close()
 	cmd.Process.Kill()
 	cmd.Wait()
 	switch {
@@ -91,48 +108,96 @@ func underContainerInit() bool {
 		strings.TrimSpace(string(name)))
 }
 
-func (s *Set) startSuccessor() (cmd *exec.Cmd, link net.Conn, passed []socket, err error) {
-	link, remote, err := socketPair()
+// startSuccessor starts the new process, and lists its descriptors in passed.
+func (s *Set) startSuccessor(passed *offer) (*exec.Cmd, net.Conn, error) {
+	link, remote, err := socketPair(syscall.SOCK_STREAM)
 	if err != nil {
-		return nil, nil, nil, err
+		return nil, nil, err
 	}
-	cmd = exec.Command(os.Args[0], os.Args[1:]...) // os.Executable would miss a changed symbolic link
+
+	cmd := exec.Command(os.Args[0], os.Args[1:]...) // os.Executable would miss a changed symbolic link
 	cmd.Env = append(os.Environ(), handoverVariable+"=1")
 	cmd.Stdout, cmd.Stderr, cmd.ExtraFiles = os.Stdout, os.Stderr, []*os.File{remote}
-	defer remote.Close()
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, k := range s.used {
-		f, err := duplicate(k.conn)
-		if errors.Is(err, net.ErrClosed) {
-			continue
-		} else if err != nil {
-			link.Close()
-			return nil, nil, nil, err
+	defer func() {
+		for _, f := range cmd.ExtraFiles {
+			f.Close()
 		}
-		defer f.Close()
-		cmd.ExtraFiles, passed = append(cmd.ExtraFiles, f), append(passed, k)
+	}()
+
+	err = s.addFiles(cmd, passed)
+	if err == nil {
+		err = cmd.Start()
 	}
-	if err = cmd.Start(); err != nil {
+	if err != nil {
 		link.Close()
+		return nil, nil, err
 	}
-	return cmd, link, passed, err
+	return cmd, link, nil
 }
 
-func socketPair() (local net.Conn, remote *os.File, err error) {
+// addFiles adds the open sockets and links to cmd and to passed.
+func (s *Set) addFiles(cmd *exec.Cmd, passed *offer) (failure error) {
+	add := func(c syscall.Conn) bool {
+		f, err := duplicate(c)
+		if err == nil {
+			cmd.ExtraFiles = append(cmd.ExtraFiles, f)
+		} else if !errors.Is(err, net.ErrClosed) {
+			failure = err
+		}
+		return err == nil
+	}
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	for _, k := range s.used {
+		if add(k.conn) {
+			passed.Sockets = append(passed.Sockets, k)
+		}
+	}
+	for _, l := range s.links.offered {
+		if add(l.conn) {
+			passed.Links = append(passed.Links, l)
+		}
+	}
+	return failure
+}
+
+func socketPair(socketType int) (local *net.UnixConn, remote *os.File, err error) {
 	syscall.ForkLock.RLock()
-	defer syscall.ForkLock.RUnlock()
-	fds, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM, 0)
+	fds, err := syscall.Socketpair(syscall.AF_UNIX, socketType, 0)
+	if err == nil {
+		syscall.CloseOnExec(fds[0])
+		syscall.CloseOnExec(fds[1])
+	}
+	syscall.ForkLock.RUnlock()
 	if err != nil {
 		return nil, nil, os.NewSyscallError("socketpair", err)
 	}
-	syscall.CloseOnExec(fds[1])
-	f, remote := os.NewFile(uintptr(fds[0]), "handover"), os.NewFile(uintptr(fds[1]), "handover")
-	defer f.Close()
-	if local, err = net.FileConn(f); err != nil {
+
+	remote = os.NewFile(uintptr(fds[1]), "handover")
+	local, err = unixConn(os.NewFile(uintptr(fds[0]), "handover"))
+	if err != nil {
 		remote.Close()
 	}
 	return local, remote, err
+}
+
+// unixConn takes over a Unix socket and closes f.
+func unixConn(f *os.File) (*net.UnixConn, error) {
+	defer f.Close()
+
+	c, err := net.FileConn(f)
+	if err != nil {
+		return nil, err
+	}
+
+	unix, ok := c.(*net.UnixConn)
+	if !ok {
+		c.Close()
+		return nil, fmt.Errorf("%s is not a Unix socket", f.Name())
+	}
+	return unix, nil
 }
 
 // duplicate returns a second descriptor of a socket. With the socket's File method, os/exec would switch both

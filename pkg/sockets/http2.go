@@ -64,6 +64,7 @@ type http2Conn struct {
 	mu      sync.Mutex
 	frames  framePosition
 	pending bool // the notice is due
+	noticed bool // the notice was sent
 }
 
 func (c *http2Conn) Write(p []byte) (int, error) {
@@ -77,16 +78,19 @@ func (c *http2Conn) Write(p []byte) (int, error) {
 	return n, err
 }
 
-func (c *http2Conn) announceShutdown() {
+// announceShutdown sends the notice once. Unless early is true, the notice waits for the first response.
+func (c *http2Conn) announceShutdown(early bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.pending = true
+
+	c.pending = !c.noticed
+	c.frames.early = c.frames.early || early
 	c.writeNotice()
 }
 
 func (c *http2Conn) writeNotice() {
 	if c.pending && c.frames.allowsNotice() {
-		c.pending = false
+		c.pending, c.noticed = false, true
 		_, _ = c.Conn.Write(shutdownNotice) // the server's next write gets the same error
 	}
 }
@@ -96,7 +100,9 @@ type framePosition struct {
 	header    [9]byte
 	filled    int  // bytes in header
 	payload   int  // bytes left of the current frame
-	responded bool // some clients fail if GOAWAY precedes their first request
+	started   bool // the first frame must be SETTINGS
+	responded bool
+	early     bool // the notice may precede the first response
 	inHeaders bool // only CONTINUATION may follow
 	goneAway  bool // a later GOAWAY must not raise the stream ID
 }
@@ -111,6 +117,8 @@ func (f *framePosition) advance(p []byte) {
 		}
 		f.filled, f.payload = 0, int(f.header[0])<<16|int(f.header[1])<<8|int(f.header[2])
 		switch http2.FrameType(f.header[3]) {
+		case http2.FrameSettings:
+			f.started = true
 		case http2.FrameHeaders, http2.FramePushPromise, http2.FrameContinuation:
 			f.responded, f.inHeaders = true, !http2.Flags(f.header[4]).Has(http2.FlagHeadersEndHeaders)
 		case http2.FrameGoAway:
@@ -120,5 +128,7 @@ func (f *framePosition) advance(p []byte) {
 }
 
 func (f *framePosition) allowsNotice() bool {
-	return f.responded && f.filled == 0 && f.payload == 0 && !f.inHeaders && !f.goneAway
+	due := f.responded || (f.early && f.started)
+	betweenFrames := f.filled == 0 && f.payload == 0 && !f.inHeaders
+	return due && betweenFrames && !f.goneAway
 }

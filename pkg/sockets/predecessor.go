@@ -32,9 +32,16 @@ var findPredecessor = sync.OnceValues(func() (p *predecessor, err error) {
 	return p, nil
 })
 
-func (p *predecessor) ready() error {
-	defer p.link.Close()
-	return json.NewEncoder(p.link).Encode(result{})
+// ready leaves the link open. Its end tells the predecessor that this process has ended.
+func (p *predecessor) ready(linkKinds []string) error {
+	return json.NewEncoder(p.link).Encode(result{Links: linkKinds, Reports: true})
+}
+
+// tell does nothing if p is nil.
+func (p *predecessor) tell(r report) {
+	if p != nil {
+		_ = json.NewEncoder(p.link).Encode(r) // the predecessor may be gone
+	}
 }
 
 // Predecessor returns the state that was passed to [Set.HandOver], and whether that method started this process.

@@ -14,10 +14,12 @@ import (
 // Set holds the listening sockets of a process. The zero value has no inherited sockets.
 type Set struct {
 	predecessor *predecessor // nil unless HandOver started this process
+	successor   *Successor   // nil until HandOver succeeds
 
 	mu     sync.Mutex
 	unused []socket // inherited and not yet requested
 	used   []socket
+	links  links
 }
 
 // A socket is one member of a Set. A successor receives the exported fields.
@@ -45,7 +47,7 @@ func (s *Set) Inherit() (err error) {
 			return err
 		}
 	}
-	return nil
+	return s.links.inherit(s.predecessor.Links, linkFD+1+len(s.predecessor.Sockets))
 }
 
 // add takes over an inherited socket and closes f.
@@ -148,7 +150,8 @@ func (s *Set) explain(err error, network, address string) error {
 	return err
 }
 
-// CloseUnused closes the inherited sockets that were not requested.
+// CloseUnused closes the inherited sockets and links that were not requested. It warns of sockets from systemd that do
+// not fit the settings.
 func (s *Set) CloseUnused(logger *slog.Logger) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -161,6 +164,11 @@ func (s *Set) CloseUnused(logger *slog.Logger) {
 		k.conn.Close()
 	}
 	s.unused = nil
+	s.links.closeUnused()
+
+	for _, k := range s.used {
+		k.warnOfMissingFamily(logger)
+	}
 }
 
 func portOf(address string) string {

@@ -89,7 +89,7 @@ func (l *listeners) openPublic(n *node, address string) (*httpListener, error) {
 	if err != nil {
 		return nil, err
 	}
-	watched := &watchedListener{Listener: socket, logger: n.logger}
+	watched := &watchedListener{Listener: l.connections.Pausable(socket), logger: n.logger}
 	l.public = append(l.public, watched)
 	return l.track(withProxyProtocol(n, watched), publicServer(n)), nil
 }
@@ -125,7 +125,7 @@ func (l *listeners) serve(t *tasks, n *node) {
 func (l *listeners) shutdown(ctx context.Context) error {
 	var https errgroup.Group
 	if l.http3 != nil {
-		https.Go(l.http3.shutdown)
+		https.Go(func() error { return l.http3.shutdown(ctx) })
 	}
 	if l.https != nil {
 		https.Go(func() error {

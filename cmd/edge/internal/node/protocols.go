@@ -2,7 +2,6 @@ package node
 
 import (
 	"cmp"
-	"context"
 	"crypto/hmac"
 	"crypto/rand"
 	"crypto/sha256"
@@ -35,14 +34,6 @@ func withProxyProtocol(n *node, socket net.Listener) net.Listener {
 		Logger: n.logger}
 }
 
-// An http3Listener serves HTTP/3 on the UDP port of the HTTPS listener.
-type http3Listener struct {
-	socket  net.PacketConn
-	config  h3.Config
-	task    task
-	aborted error // set before the task is done
-}
-
 // openHTTP3 binds the UDP port and makes https announce it. If HTTP/3 is off, it returns nil.
 func openHTTP3(n *node, https *httpListener) (*http3Listener, error) {
 	if n.config.HTTP3.Off {
@@ -61,25 +52,8 @@ func openHTTP3(n *node, https *httpListener) (*http3Listener, error) {
 	os.Setenv("QUIC_GO_DISABLE_RECEIVE_BUFFER_WARNING", "true") // quic-go would write plain text into the JSON log
 	s := https.server
 	s.Handler = announceHTTP3(n, port, s.Handler)
-	return &http3Listener{socket: socket, config: h3.Config{Handler: s.Handler, TLS: n.cert.tls(), ResetKey: resetKey(n),
-		MaxHeaderBytes: s.MaxHeaderBytes, IdleTimeout: s.IdleTimeout, ShutdownTimeout: shutdownTimeout}}, nil
-}
-
-func (l *http3Listener) serve(t *tasks) {
-	l.task = t.start("listen.http3", func(ctx context.Context) error {
-		err := h3.Serve(ctx, l.socket, l.config)
-		if errors.Is(err, context.DeadlineExceeded) {
-			l.aborted, err = err, nil
-		}
-		return err
-	})
-}
-
-// shutdown stops the server and waits for requests in flight.
-func (l *http3Listener) shutdown() error {
-	l.task.cancel()
-	<-l.task.done
-	return l.aborted
+	return newHTTP3Listener(&n.sockets, socket, h3.Config{Handler: s.Handler, TLS: n.cert.tls(), ResetKey: resetKey(n),
+		MaxHeaderBytes: s.MaxHeaderBytes, IdleTimeout: s.IdleTimeout, ShutdownTimeout: shutdownTimeout}), nil
 }
 
 // announceHTTP3 adds Alt-Svc to responses for direct clients. Another edge or a proxy might store the header or relay

@@ -35,6 +35,8 @@ type handoverState struct {
 	Revision string // of the region map, with announced regions
 	Purges   *purge.Invitation
 	Cache    *edge.Predecessor
+
+	TicketKeys []ticketKey
 }
 
 // restarts holds a node's part in handovers.
@@ -163,6 +165,9 @@ func serveUntilReplaced(ctx context.Context, n *node, t *tasks, l *listeners) bo
 			result <- fmt.Errorf("the old process keeps serving: %w", err)
 			continue
 		}
+		if l.http3 != nil {
+			l.http3.handOver(n.sockets.Successor())
+		}
 		l.endKeepAlive()
 		l.stopAccepting() // the operator's next command must reach the new process
 		result <- nil
@@ -179,10 +184,17 @@ func startSuccessor(ctx context.Context, n *node) error {
 	if err != nil {
 		return err
 	}
-	state, err := json.Marshal(handoverState{livePeers(n.gossip), n.drains.List(), n.maps.Map().Revision(), purges, cache})
+
+	passed := handoverState{Peers: livePeers(n.gossip), Drains: n.drains.List(), Revision: n.maps.Map().Revision(),
+		Purges: purges, Cache: cache}
+	if n.cert != nil {
+		passed.TicketKeys = n.cert.tickets.list()
+	}
+	state, err := json.Marshal(passed)
 	if err != nil {
 		return err
 	}
+
 	pid, err := n.sockets.HandOver(ctx, state)
 	if err == nil {
 		n.logger.Info("restarted; the old process finishes its requests", "pid", pid, "old_pid", os.Getpid())

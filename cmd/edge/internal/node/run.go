@@ -5,6 +5,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"os"
 	"os/signal"
 	"syscall"
@@ -37,16 +38,18 @@ func Run(ctx context.Context, c settings.Config, version string, logs *observe.L
 	leave := n.start(ctx, t, &l)
 	replaced := serveUntilReplaced(ctx, n, t, &l)
 	restoreSignals() // a second signal kills the process
+
+	var aborted, lost error
 	if replaced {
-		err = stopAfterHandover(n, t, &l)
+		aborted, lost = stopAfterHandover(n, t, &l)
 	} else {
 		leave()
-		err = stopServing(n, &l)
+		aborted = stopServing(n, &l)
 	}
-	if err != nil {
-		n.logger.Warn("aborted requests in flight", "error", err)
+	if aborted != nil {
+		n.logger.Warn("aborted requests in flight", "error", aborted)
 	}
-	return t.stop()
+	return errors.Join(lost, t.stop())
 }
 
 // start runs every part in the background. It returns a function that takes the node out of the network.

@@ -16,6 +16,7 @@ type certificates struct {
 	files   *certificate    // nil without cert_file
 	managed *acme.Manager   // nil without ACME
 	names   func() []string // the managed hostnames, with this region's first
+	tickets sessionTickets
 }
 
 func (n *node) openTLS() (err error) {
@@ -25,6 +26,9 @@ func (n *node) openTLS() (err error) {
 		return nil
 	}
 	n.cert = &certificates{names: ordering.certificateNames}
+	if old := n.restarts.inherited; old != nil {
+		n.cert.tickets.keys = old.TicketKeys
+	}
 	if c.ACME.Enabled() {
 		if n.cert.managed, err = ordering.openACME(); err != nil || c.CertFile == "" {
 			return settingError("listen.https.acme", err)
@@ -38,6 +42,8 @@ func (n *node) openTLS() (err error) {
 func (c *certificates) tls() *tls.Config {
 	return &tls.Config{
 		MinVersion:     tls.VersionTLS12,
+		WrapSession:    c.tickets.wrap,
+		UnwrapSession:  c.tickets.unwrap,
 		GetCertificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) { return c.choose(hello.ServerName), nil },
 	}
 }
