@@ -47,7 +47,7 @@ drain: writefile
 gossip/internal/statements:
 gossip: gossip/internal/statements region keyfile sockets github.com/hashicorp/memberlist github.com/hashicorp/serf
 health: region rendezvous
-h3: github.com/quic-go/quic-go
+h3: sockets github.com/quic-go/quic-go golang.org/x/net/ipv4 golang.org/x/sys/unix
 proxied: github.com/pires/go-proxyproto
 rtt: region
 route: geo region
