@@ -168,8 +168,8 @@ func TestStoppingProcessAcceptsDuringDownloads(t *testing.T) {
 
 			r.check(syscall.Kill(r.pid, syscall.SIGTERM))
 			r.notification("STOPPING=1")
+			r.waitForEndOfKeepAlive()
 			if kind != "HTTP/3" {
-				r.keepsServing(2 * time.Second)
 				earlier := download
 				download = r.download(r.client(true, true))
 				earlier.Body.Close()
@@ -181,6 +181,20 @@ func TestStoppingProcessAcceptsDuringDownloads(t *testing.T) {
 			r.waitForExit(r.pid)
 		})
 	}
+}
+
+// waitForEndOfKeepAlive returns when a stopping process has begun to wait for its requests.
+func (r *restartRig) waitForEndOfKeepAlive() {
+	r.t.Helper()
+	client := r.client(true, false)
+	r.within(time.Minute, "responses end their connections", func() error {
+		response, err := client.Get("http://" + r.config.HTTP + "/a")
+		r.check(expectHello(response, err))
+		if !response.Close {
+			return errors.New("the connection stays open")
+		}
+		return nil
+	})
 }
 
 // keepsServing sends requests on new connections for a time. None may wait long.
