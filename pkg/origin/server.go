@@ -74,6 +74,7 @@ func Listen(cfg ServeConfig) (*Server, error) {
 	s.sockets.CloseUnused(cfg.Logger)
 	if s.sockets.Activated() {
 		s.connections.Track(s.publicServer)
+		s.public = s.connections.Pausable(s.public)
 	}
 	return s, nil
 }
@@ -147,7 +148,11 @@ func (s *Server) Run(ctx context.Context) error {
 	defer cancel()
 	if s.sockets.Activated() { // stop reports a timeout
 		s.connections.EndKeepAlive()
-		_ = s.connections.DrainExisting(drain, sockets.ExitGrace)
+		for drained := false; !drained && drain.Err() == nil; {
+			s.connections.Resume()
+			_ = s.connections.DrainExisting(drain, sockets.ExitGrace)
+			drained = s.connections.DrainPaused(drain, sockets.ExitGrace) == nil
+		}
 		s.public.Close()
 		<-served
 		_ = s.connections.Drain(drain, sockets.ExitGrace)
