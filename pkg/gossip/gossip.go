@@ -29,6 +29,7 @@ type Gossip struct {
 	list        *memberlist.Memberlist
 	transport   *guard
 	members     *members
+	lines       *lineLog
 	ring        *memberlist.Keyring // nil: plaintext
 	ringMu      sync.Mutex          // serializes SetKeys
 	addr        netip.AddrPort
@@ -80,6 +81,7 @@ func New(c Config) (*Gossip, error) {
 	}
 	g.initTables()
 	lines := &lineLog{to: c.Logger, suspect: g.members.suspect, now: time.Now}
+	g.lines = lines
 	u := refutations{gap: c.refutationGap}
 	lines.refuted = func() {
 		if u.add(time.Now()) {
@@ -208,6 +210,7 @@ func (g *Gossip) Run(ctx context.Context) error {
 		wg.Go(func() { g.asks.work(ctx) })
 	}
 	<-ctx.Done()
+	g.lines.stopping.Store(true)
 	close(g.asks.end)
 	g.transport.cut() // a join may hang
 	wg.Wait()

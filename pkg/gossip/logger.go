@@ -7,6 +7,7 @@ import (
 	"maps"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -23,6 +24,9 @@ type lineLog struct {
 	suspect func(node string)
 	refuted func() // optional; called when this node refutes a suspicion
 	now     func() time.Time
+
+	// stopping makes all lines debug records. A stopping node's probes fail although the other nodes are healthy.
+	stopping atomic.Bool
 
 	mu      sync.Mutex // guards the fields below
 	began   time.Time  // start of the current warningsTime
@@ -45,6 +49,10 @@ func (l *lineLog) Write(p []byte) (int, error) {
 		}
 	}
 	line = strings.TrimPrefix(line, "memberlist: ")
+	if l.stopping.Load() {
+		l.to.Debug("gossip: " + line)
+		return len(p), nil
+	}
 	if name, ok := strings.CutPrefix(line, "Suspect "); ok {
 		if name, ok = strings.CutSuffix(name, " has failed, no acks received"); ok {
 			l.suspect(name)
