@@ -47,7 +47,7 @@ func (r *restartRig) waitForExit(pid int) {
 }
 
 func TestHTTP3DownloadsOutliveHandovers(t *testing.T) {
-	r := newRestartRig(t, false)
+	r := newLoneRig(t, false)
 	first := r.pid
 
 	var downloads []*http.Response
@@ -65,7 +65,7 @@ func TestHTTP3DownloadsOutliveHandovers(t *testing.T) {
 }
 
 func TestTLSSessionsResumeAfterHandover(t *testing.T) {
-	r := newRestartRig(t, false)
+	r := newLoneRig(t, false)
 	resumes := map[string]func() bool{}
 	for name, newClient := range map[string]func() *http.Client{
 		"TCP":  func() *http.Client { return r.client(false, false) },
@@ -96,7 +96,7 @@ func TestTLSSessionsResumeAfterHandover(t *testing.T) {
 }
 
 func TestUnusedHTTP2ConnectionGetsGoAway(t *testing.T) {
-	r := newRestartRig(t, false)
+	r := newLoneRig(t, false)
 	config := r.tls.Clone()
 	config.NextProtos = []string{"h2"}
 	c, err := tls.Dial("tcp", r.https, config)
@@ -121,7 +121,7 @@ func TestUnusedHTTP2ConnectionGetsGoAway(t *testing.T) {
 func TestOldProcessExitsWithItsSuccessor(t *testing.T) {
 	for signal, wantCode := range map[syscall.Signal]int{syscall.SIGKILL: 1, syscall.SIGTERM: 0} {
 		t.Run(signal.String(), func(t *testing.T) {
-			r := newRestartRig(t, false)
+			r := newLoneRig(t, false)
 			defer r.download(r.client(true, true)).Body.Close()
 			r.handOver()
 
@@ -142,7 +142,7 @@ func TestOldProcessExitsWithItsSuccessor(t *testing.T) {
 
 // The end of a process that was replaced in turn does not concern its predecessor.
 func TestDownloadOutlivesKilledMiddleProcess(t *testing.T) {
-	r := newRestartRig(t, false)
+	r := newLoneRig(t, false)
 	download := r.download(r.http3Client())
 	r.handOver()
 	middle := r.pid
@@ -159,7 +159,7 @@ func TestDownloadOutlivesKilledMiddleProcess(t *testing.T) {
 func TestStoppingProcessAcceptsDuringDownloads(t *testing.T) {
 	for _, kind := range []string{"HTTP/3", "begun during the stop"} {
 		t.Run(kind, func(t *testing.T) {
-			r := newRestartRig(t, true)
+			r := newLoneRig(t, true)
 			client := r.client(true, true)
 			if kind == "HTTP/3" {
 				client = r.http3Client()

@@ -24,6 +24,7 @@ import (
 type restartRig struct {
 	*testNode                      // asia
 	europe               *testNode // runs in the test's process
+	fleet                *fleet
 	program, file, https string
 	tls                  *tls.Config
 	held                 []*os.File // for socket activation
@@ -35,6 +36,16 @@ type restartRig struct {
 }
 
 func newRestartRig(t *testing.T, activated bool) *restartRig {
+	r := newLoneRig(t, activated)
+	r.europe = r.fleet.start(t, "europe", restartRegions)
+	r.waitForNetwork()
+	return r
+}
+
+var restartRegions = map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile, "asia.yaml": asiaFile}
+
+// newLoneRig omits the node of europe, which takes seconds to join and leave.
+func newLoneRig(t *testing.T, activated bool) *restartRig {
 	if testing.Short() {
 		t.Skip("long: restarts processes")
 	}
@@ -45,8 +56,8 @@ func newRestartRig(t *testing.T, activated bool) *restartRig {
 	c := &r.config
 	c.Regions, c.HTTP, c.Admin, c.DNS.Listen, r.https = t.TempDir(), f.free(t), f.free(t), f.free(t), f.free(t)
 	f.join = []string{f.free(t)}
-	files := map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile, "asia.yaml": asiaFile}
-	for name, text := range files {
+	r.fleet = f
+	for name, text := range restartRegions {
 		r.write(name, text)
 	}
 	cert, key := authority.Pair(time.Now().Add(time.Hour))
@@ -77,8 +88,6 @@ gossip: {listen: %q, label: restart}
 		}
 	}
 	r.startProcess()
-	r.europe = f.start(t, "europe", files)
-	r.waitForNetwork()
 	return r
 }
 
