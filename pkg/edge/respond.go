@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/internal/fanout"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/spill"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/rfc9111"
 )
@@ -22,6 +23,8 @@ type responder struct {
 	*Config
 	aliases  *aliases
 	bodies   *fanout.Budget
+	cache    *httpcache.Cache
+	slow     *slowClients
 	fixed    fixedHeaders
 	stopping context.Context // cancelled to end event streams
 	stop     context.CancelFunc
@@ -42,22 +45,53 @@ func (rs *responder) write(w http.ResponseWriter, r *http.Request, x *exchange, 
 	defer clear(extra)
 	rs.setCacheHeaders(extra, w, r, x, res, now)
 	if f.Stream != nil {
-		rs.stream(w, r, res, extra)
+		rs.stream(w, r, x, res, extra)
 		return
 	}
-	if n := int64(f.Entry.Body.Len()); !f.Hit && n >= fanout.WindowChunk { // a slow client keeps the body in memory
-		rs.bodies.Add(n)
-		defer rs.bodies.Release(n)
+
+	length := int64(f.Entry.Body.Len())
+	direct := length <= spill.ShortBody || r.Method == http.MethodHead
+	if !direct && length <= mediumBody && rs.slow.direct.TryAcquire(2*length) { // the body and its converted form
+		defer rs.slow.direct.Release(2 * length)
+		direct = true
 	}
-	key := rs.aliases.key(r, x, p, f)
+	if direct {
+		rs.writeBody(w, r, x, p, f, extra, now)
+		return
+	}
+
+	patience, converted := rs.slow.convert(r, f.Entry.Body, p.callback != "")
+	defer converted()
+
+	uncounted := func() {}
+	if !f.Hit { // the store does not count this memory
+		rs.bodies.Add(length)
+		uncounted = sync.OnceFunc(func() { rs.bodies.Release(length) })
+		defer uncounted()
+	}
+
+	sender := rs.slow.writer(w, x, patience)
+	sender.Blocked = func() bool { // the disk is full, and others must not wait for this client
+		converted()
+		uncounted()
+		return false
+	}
+	rs.writeBody(sender, r, x, p, f, extra, now)
+}
+
+// writeBody sends a response whose body is in memory, and records an alias for a repeated hit.
+func (rs *responder) writeBody(w http.ResponseWriter, r *http.Request, x *exchange, p *plan, f *httpcache.Response,
+	extra http.Header, now time.Time) {
+	header, length := w.Header(), int64(f.Entry.Body.Len())
+
 	var record *recorder
-	if n := int64(f.Entry.Body.Len()); key != nil && !rs.bodies.Reserve(n, n) {
-		key = nil
-	} else if key != nil {
-		defer rs.bodies.Release(n)
+	key := rs.aliases.key(r, x, p, f)
+	if key != nil && rs.bodies.Reserve(length, length) {
+		defer rs.bodies.Release(length)
 		record = &recorder{ResponseWriter: w, http2: r.ProtoMajor == 2}
 		w = record
 	}
+
 	src := respond.Source{Status: f.Entry.Status, Header: f.Entry.Header, Body: f.Entry.Body}
 	status, _, err := respond.Write(w, r, src, extra, respond.Options{Callback: p.callback, Now: now})
 	switch {
@@ -68,8 +102,10 @@ func (rs *responder) write(w http.ResponseWriter, r *http.Request, x *exchange, 
 			message: "the cached response was damaged and has been deleted; try again", retryAfter: 1})
 	case err != nil && r.Context().Err() == nil:
 		rs.Logger.Debug("cannot write the response", "target", r.URL.RequestURI(), "error", err)
-	case err == nil && key != nil:
+	case err == nil && record != nil:
 		rs.aliases.addHit(record, x, p, f, key, now)
+	case err == nil && len(f.Trailer) > 0 && status == f.Entry.Status && p.callback == "":
+		passTrailers(w, r, trailerFor(header, f))
 	}
 }
 

@@ -7,7 +7,9 @@ import (
 	"net/http"
 
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/fanout"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/spill"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/rfc9111"
 )
@@ -16,35 +18,93 @@ import (
 var errStopping = errors.New("edge: shutting down")
 
 // stream writes a response whose body is still being downloaded.
-func (rs *responder) stream(w http.ResponseWriter, r *http.Request, f httpcache.Result, extra http.Header) {
+func (rs *responder) stream(w http.ResponseWriter, r *http.Request, x *exchange, f httpcache.Result,
+	extra http.Header) {
 	src := respond.Source{Status: f.Entry.Status, Header: f.Entry.Header}
 	if respond.Begin(w, r, src, f.Stream.Length, extra, respond.Options{Now: rs.Now()}) {
 		return
 	}
-	ctx, c := r.Context(), http.NewResponseController(w)
-	if httpcache.IsEventStream(f.Entry.Header) {
-		until, cancel := context.WithCancelCause(ctx)
+
+	var err error
+	switch {
+	case httpcache.IsEventStream(f.Entry.Header):
+		ctx, cancel := context.WithCancelCause(r.Context())
 		defer cancel(nil)
 		defer context.AfterFunc(rs.stopping, func() { cancel(errStopping) })()
-		ctx = until
+		err = copyStream(ctx, w, f.Reader, nil)
+	case f.Stream.Length > spill.DefaultAhead: // this client has a fetch of its own, which no file could finish
+		err = copyStream(r.Context(), w, f.Reader, nil)
+	default:
+		sender := rs.slow.writer(w, x, spill.Patience)
+		w, err = sender, rs.streamAhead(r.Context(), sender, f)
 	}
+
+	switch err {
+	case io.EOF:
+		passTrailers(w, r, f.Trailer)
+	case nil, errStopping:
+	default: // a truncated body must not look complete
+		panic(http.ErrAbortHandler)
+	}
+}
+
+// streamAhead copies a download to w. If w has no more room and others would suffer, the client leaves the download and
+// continues with a fetch of its own. The result is io.EOF at the end of the download, and nil at the end of that fetch.
+func (rs *responder) streamAhead(ctx context.Context, w *spill.Writer, f httpcache.Result) error {
+	var sent httpcache.Progress
+	w.Blocked = f.Reader.InTheWay
+
+	err := copyStream(ctx, w, f.Reader, func(written []byte) {
+		sent.Add(written)
+		if f.Reader.Shared() {
+			w.Ahead = sharedAhead
+		}
+	})
+	if err != spill.ErrBlocked {
+		return err
+	}
+
+	f.Reader.Close()
+	w.Blocked = nil
+
+	rest, err := rs.cache.FetchRest(ctx, f.Response, &sent)
+	if err != nil {
+		return err
+	}
+	defer rest.Close()
+
+	return copyBody(flusher{w, http.NewResponseController(w)}, rest)
+}
+
+// copyStream copies a download to w until an error occurs, which is io.EOF at the end. wrote may be nil.
+func copyStream(ctx context.Context, w http.ResponseWriter, from *fanout.Reader, wrote func([]byte)) error {
+	control := http.NewResponseController(w)
 	for {
-		chunk, err := f.Reader.Next(ctx, false)
+		chunk, err := from.Next(ctx, false)
 		if chunk == nil && err == nil {
-			if err = c.Flush(); err == nil || errors.Is(err, http.ErrNotSupported) { // flush before blocking
-				chunk, err = f.Reader.Next(ctx, true)
+			err = control.Flush() // before blocking
+			if err == nil || errors.Is(err, http.ErrNotSupported) {
+				chunk, err = from.Next(ctx, true)
 			}
 		}
-		if err == nil {
-			_, err = w.Write(chunk)
+		if err != nil {
+			return err
 		}
-		if err == io.EOF || err == errStopping {
-			return
+
+		n, err := w.Write(chunk)
+		if wrote != nil {
+			wrote(chunk[:n])
 		}
-		if err != nil { // a truncated body must not look complete
-			panic(http.ErrAbortHandler)
+		if err != nil {
+			return err
 		}
 	}
+}
+
+// copyBody is io.Copy with a smaller buffer, which each slow client holds.
+func copyBody(to io.Writer, from io.Reader) error {
+	_, err := io.CopyBuffer(to, from, make([]byte, fanout.WindowChunk))
+	return err
 }
 
 // relay streams a source's response to the client, and to k if that is not nil.
@@ -88,6 +148,12 @@ func (rs *responder) relay(w http.ResponseWriter, r *http.Request, x *exchange, 
 	x.fetched = rs.Now().Sub(x.start)
 	h.Add("Server-Timing", serverTiming(x, fwd, nil))
 	w.WriteHeader(resp.StatusCode)
+
+	// A file frees the source, unless the body is endless or too long for it.
+	fitsFile := resp.ContentLength > spill.ShortBody && resp.ContentLength <= spill.DefaultAhead
+	if fitsFile || (resp.ContentLength < 0 && !httpcache.IsEventStream(resp.Header)) {
+		w = rs.slow.writer(w, x, spill.Patience)
+	}
 	rs.relayBody(w, r, a, k)
 }
 
@@ -106,7 +172,7 @@ func (rs *responder) relayBody(w http.ResponseWriter, r *http.Request, a *fetch.
 	if events {
 		defer context.AfterFunc(rs.stopping, func() { a.Within(1) })()
 	}
-	_, err := io.Copy(out, resp.Body)
+	err := copyBody(out, resp.Body)
 	if err != nil && events && rs.stopping.Err() != nil {
 		return
 	}

@@ -5,12 +5,12 @@ import (
 	"net/http"
 	"strings"
 
+	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/rfc9111"
 )
 
-// wantsTrailers reports whether the client accepts trailers (RFC 9110 §10.1.4). Stored responses never have
-// trailers (RFC
-// 9111 §3.1).
+// wantsTrailers reports whether the client asks for trailers (RFC 9110 §10.1.4). Stored responses never have trailers
+// (RFC 9111 §3.1).
 func wantsTrailers(r *http.Request) bool {
 	for _, line := range r.Header["Te"] {
 		for member := range strings.SplitSeq(line, ",") {
@@ -61,13 +61,28 @@ func (t *trailerReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// passTrailers writes the response's trailers. Call it after the body.
+// trailerFor returns the trailers of a fetched response that was sent with the header sent.
+func trailerFor(sent http.Header, f *httpcache.Response) http.Header {
+	if sent.Get("Content-Encoding") == f.Entry.Header.Get("Content-Encoding") {
+		return f.Trailer
+	}
+
+	trailer := f.Trailer.Clone()
+	for _, name := range httpcache.DigestFields {
+		trailer.Del(name)
+	}
+	return trailer
+}
+
+// passTrailers writes the response's trailers. Call it after the body. Every HTTP/2 and HTTP/3 client can parse them,
+// but some HTTP/1.1 clients cannot.
 func passTrailers(w http.ResponseWriter, r *http.Request, trailer http.Header) {
-	if !wantsTrailers(r) {
+	if r.ProtoMajor == 1 && !wantsTrailers(r) {
 		return
 	}
+
 	for name, v := range trailer {
-		if !rfc9111.HopByHop(name) && name != "Content-Length" {
+		if len(v) > 0 && !rfc9111.HopByHop(name) && name != "Content-Length" {
 			w.Header()[http.TrailerPrefix+name] = v
 		}
 	}

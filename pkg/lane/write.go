@@ -4,6 +4,8 @@ import (
 	"net"
 	"net/netip"
 	"time"
+
+	"mirrornet/pkg/internal/spill"
 )
 
 const (
@@ -26,6 +28,7 @@ type responseBatch struct {
 	count   int
 	pieces  [2][]byte
 	buffers net.Buffers
+	backlog backlog
 }
 
 type hit struct {
@@ -144,11 +147,16 @@ func (c *conn) send(fd uintptr, s *responseBatch, body []byte) error {
 	}
 	var n int
 	var err error
+	s.backlog.allowed = c.l.Spill != nil && len(body) > spill.ShortBody
 	if c.tls != nil {
 		n, err = c.writeTLS(fd, s, body)
 	} else {
 		n, err = c.write(fd, s, s.out, body)
 	}
+	if s.backlog.queue != nil {
+		n, err = c.finishBacklog(s, n, err)
+	}
+	s.backlog = backlog{}
 	if s.timed {
 		s.timed = false
 		c.TCPConn.SetWriteDeadline(time.Time{})
@@ -166,23 +174,47 @@ func (c *conn) send(fd uintptr, s *responseBatch, body []byte) error {
 	return err
 }
 
-// write sends head and body to the socket, blocking until the client accepts them.
+// write sends head and body to the socket. It blocks until the client or the backlog has accepted them.
 func (c *conn) write(fd uintptr, s *responseBatch, head, body []byte) (int, error) {
-	sent, err := sendNow(fd, head, body)
-	if err != nil || sent == len(head)+len(body) {
-		return sent, err
+	sent := 0
+	if s.backlog.queue == nil {
+		var err error
+		sent, err = sendNow(fd, head, body)
+		if err != nil || sent == len(head)+len(body) {
+			return sent, err
+		}
 	}
-	if c.l.write > 0 && !s.timed {
-		s.timed = true
-		c.TCPConn.SetWriteDeadline(time.Now().Add(c.l.write))
-	}
+
 	if sent < len(head) {
 		s.pieces = [2][]byte{head[sent:], body}
 	} else {
 		s.pieces = [2][]byte{body[sent-len(head):]}
 	}
 	s.buffers = s.pieces[:]
-	n, err := s.buffers.WriteTo(c.TCPConn)
+
+	n, err := c.writeBuffers(s)
 	s.pieces = [2][]byte{}
+	return sent + n, err
+}
+
+// writeBuffers sends s.buffers, which the socket did not take at once.
+func (c *conn) writeBuffers(s *responseBatch) (sent int, err error) {
+	if s.backlog.allowed {
+		sent, err = c.sendOrSpill(s)
+		if err != nil || len(s.buffers) == 0 {
+			return sent, err
+		}
+	}
+
+	c.setWriteDeadline(s)
+	n, err := s.buffers.WriteTo(c.TCPConn)
 	return sent + int(n), err
+}
+
+// setWriteDeadline applies the server's WriteTimeout, once for a batch.
+func (c *conn) setWriteDeadline(s *responseBatch) {
+	if c.l.write > 0 && !s.timed {
+		s.timed = true
+		c.TCPConn.SetWriteDeadline(time.Now().Add(c.l.write))
+	}
 }

@@ -11,8 +11,8 @@ import (
 const MaxBuffered = 16 << 20
 
 const (
-	// stallTimeout is how long one reader of a windowed body may block the others.
-	stallTimeout = 5 * time.Second
+	// openTimeout is how long a windowed body waits for a reader.
+	openTimeout = 5 * time.Second
 	// chunkSize is the largest chunk of a buffered body of unknown length.
 	chunkSize = 256 << 10
 )
@@ -20,7 +20,6 @@ const (
 var (
 	ErrTruncated = errors.New("fanout: the source truncated the body")
 	ErrTooLong   = errors.New("fanout: the body is too long to buffer")
-	ErrLagged    = errors.New("fanout: a reader fell behind")
 	ErrAbandoned = errors.New("fanout: all readers have left")
 )
 
@@ -43,7 +42,6 @@ type Body struct {
 	done     bool  // the writer has called Release
 	windowed bool  // chunks are dropped once read
 	refused  bool  // windowed because the budget was exhausted
-	lagged   bool  // a dropped reader may still hold a chunk, so chunks are not reused
 	readers  []*Reader
 	changed  chan struct{} // closed on any change; nil without waiters
 

@@ -138,27 +138,31 @@ func TestLongBodyIsAWindow(t *testing.T) {
 	})
 }
 
-func TestStalledReaderIsDropped(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		b, quick := long(t)
-		slow, ok := b.Open(false)
-		if !ok {
-			t.Fatal("not open")
+func TestInTheWay(t *testing.T) {
+	b, quick := long(t)
+	slow, _ := b.Open(false)
+	if slow.InTheWay() || !slow.Shared() {
+		t.Error("readers at the same offset share the body, and neither waits for the other")
+	}
+
+	quick.Next(t.Context(), false)
+	quick.Next(t.Context(), false)
+	if !slow.InTheWay() || quick.InTheWay() {
+		t.Error("only the reader that is behind is in the way")
+	}
+
+	quick.Close()
+	if slow.InTheWay() || slow.Shared() {
+		t.Error("a single reader is in nobody's way")
+	}
+
+	for length, want := range map[int64]bool{2 << 20: false, 12 << 20: true} {
+		b := New(length)
+		b.Admit(new(Budget), false)
+		if r, _ := b.Open(true); r.InTheWay() != want {
+			t.Errorf("the reader of %d buffered bytes is in the way: want %t", length, want)
 		}
-		got := make(chan int, 1)
-		go func() { p, _ := take(t.Context(), quick); got <- len(p) }()
-		start := time.Now()
-		if !b.WaitForRoom(t.Context()) || time.Since(start) != stallTimeout {
-			t.Errorf("after %s", time.Since(start))
-		}
-		b.Finish(io.EOF)
-		if n := <-got; n != MaxBuffered+1 {
-			t.Errorf("the quick one got %d", n)
-		}
-		if _, err := slow.Next(t.Context(), true); err != ErrLagged {
-			t.Errorf("the slow one: %v", err)
-		}
-	})
+	}
 }
 
 // A single stalled reader is not dropped. Without readers, the writer stops.
@@ -167,7 +171,7 @@ func TestWriterStopsWithoutReaders(t *testing.T) {
 		b, r := long(t)
 		done := make(chan bool, 1)
 		go func() { done <- b.WaitForRoom(t.Context()) }()
-		<-time.After(10 * stallTimeout)
+		<-time.After(10 * openTimeout)
 		select {
 		case <-done:
 			t.Fatal("the only reader was dropped")
@@ -175,7 +179,7 @@ func TestWriterStopsWithoutReaders(t *testing.T) {
 		}
 		r.Close()
 		start := time.Now()
-		if <-done || time.Since(start) > stallTimeout {
+		if <-done || time.Since(start) > openTimeout {
 			t.Errorf("WaitForRoom must fail promptly; it returned after %s", time.Since(start))
 		}
 	})

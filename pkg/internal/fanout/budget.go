@@ -1,6 +1,7 @@
 package fanout
 
 import (
+	"cmp"
 	"sync/atomic"
 
 	"mirrornet/pkg/store"
@@ -18,10 +19,7 @@ type Budget struct {
 // Reserve tries to reserve n bytes for a body of the given total length. Long bodies may use three quarters of the
 // budget, which leaves room for small ones.
 func (b *Budget) Reserve(n, length int64) bool {
-	limit := b.Limit
-	if limit == 0 {
-		limit = store.FetchBytes
-	}
+	limit := b.limit()
 	if length > SmallBody {
 		limit -= limit / 4
 	}
@@ -35,6 +33,11 @@ func (b *Budget) Reserve(n, length int64) bool {
 		}
 	}
 }
+
+func (b *Budget) limit() int64 { return cmp.Or(b.Limit, store.FetchBytes) }
+
+// scarce reports whether the largest body would not fit.
+func (b *Budget) scarce() bool { return b.Used()+MaxBuffered >= b.limit()-b.limit()/4 }
 
 // Add counts n bytes that are already allocated, even beyond the limit.
 func (b *Budget) Add(n int64) { b.used.Add(n) }

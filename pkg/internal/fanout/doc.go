@@ -2,4 +2,5 @@
 //
 // A [Body] is buffered in full if it is at most [MaxBuffered] bytes long and the shared [Budget] has room.
 // Otherwise it is windowed: only two chunks stay in memory, and the slowest [Reader] sets the download's pace.
+// A reader must therefore not wait for a slow client. If it has to, it asks [Reader.InTheWay] whether to leave.
 package fanout

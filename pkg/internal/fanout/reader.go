@@ -10,7 +10,6 @@ type Reader struct {
 	body *Body
 	at   int64 // offset of the last slice returned
 	took int64 // length of that slice
-	out  bool  // dropped for stalling
 }
 
 // Open returns a reader at the first byte. It returns false if that byte is gone or the body has failed. An
@@ -42,9 +41,6 @@ func (r *Reader) Next(ctx context.Context, wait bool) ([]byte, error) {
 			}
 		}
 		switch {
-		case r.out:
-			b.mu.Unlock()
-			return nil, ErrLagged
 		case r.at < b.end:
 			p := b.from(r.at)
 			r.took = int64(len(p))
@@ -106,7 +102,7 @@ func (r *Reader) ReadAll(ctx context.Context) ([]byte, error) {
 	}
 }
 
-// Close detaches the reader from its Body.
+// Close detaches the reader from its Body. Later calls have no effect.
 func (r *Reader) Close() {
 	b := r.body
 	b.mu.Lock()

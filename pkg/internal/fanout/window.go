@@ -2,48 +2,46 @@ package fanout
 
 import (
 	"context"
+	"slices"
 	"time"
 )
 
 // WindowChunk is the chunk size of a windowed body, which holds two chunks.
 const WindowChunk = 16 << 10
 
-// WaitForRoom blocks the writer of a windowed body until the readers catch up. It drops readers that block others for
-// stallTimeout. It returns false if no reader is left.
+// WaitForRoom blocks the writer of a windowed body until the readers catch up. It returns false if no reader is left.
 func (b *Body) WaitForRoom(ctx context.Context) bool {
-	timer := time.NewTimer(stallTimeout)
-	defer timer.Stop()
-	for before := int64(-1); ; {
+	for {
 		b.mu.Lock()
-		slowest := b.end
+		slowest, unread := b.end, len(b.readers) == 0
 		for _, r := range b.readers {
 			slowest = min(slowest, r.at)
 		}
-		if len(b.readers) == 0 {
+		if unread {
 			slowest = b.start
 		}
 		b.drop(slowest)
-		if len(b.readers) > 0 && b.end-slowest <= WindowChunk {
+
+		if !unread && b.end-slowest <= WindowChunk {
 			b.mu.Unlock()
 			return true
 		}
-		if slowest != before {
-			before = slowest
-			timer.Reset(stallTimeout)
-		}
-		gone := b.single && b.taken && len(b.readers) == 0
+
+		mayOpen := b.start == 0 && !(b.single && b.taken)
 		change := b.change()
 		b.mu.Unlock()
-		if gone {
+
+		var giveUp <-chan time.Time
+		if unread && !mayOpen {
 			return false
+		} else if unread {
+			giveUp = time.After(openTimeout)
 		}
+
 		select {
 		case <-change:
-		case <-timer.C:
-			if !b.dropStalled(before) {
-				return false
-			}
-			timer.Reset(stallTimeout)
+		case <-giveUp:
+			return false
 		case <-ctx.Done():
 			return false
 		}
@@ -60,7 +58,7 @@ func (b *Body) drop(offset int64) {
 		if given := min(b.cost, int64(cap(c))); given > 0 {
 			b.budget.Release(given)
 			b.cost -= given
-		} else if cap(c) == WindowChunk && !b.lagged {
+		} else if cap(c) == WindowChunk {
 			b.free = append(b.free, c)
 		}
 		b.start += int64(len(c))
@@ -69,24 +67,26 @@ func (b *Body) drop(offset int64) {
 	}
 }
 
-// dropStalled drops the readers that are still at the offset and reports whether any reader is left. If all
-// are stalled it
-// keeps them, and their connections' timeouts apply.
-func (b *Body) dropStalled(offset int64) bool {
+// Shared reports whether the body has other readers and may become windowed.
+func (r *Reader) Shared() bool {
+	b := r.body
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	var going []*Reader
-	for _, r := range b.readers {
-		if r.at > offset {
-			going = append(going, r)
-		}
+
+	return len(b.readers) > 1 && (b.windowed || b.Length < 0)
+}
+
+// InTheWay reports whether the reader harms others while it does not read. Either a faster reader waits for it, or it
+// keeps memory of a budget that is running out.
+func (r *Reader) InTheWay() bool {
+	b := r.body
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	if b.cost > 0 && b.budget.scarce() {
+		return true
 	}
-	if len(going) > 0 {
-		for _, r := range b.readers {
-			r.out = r.at <= offset
-			b.lagged = b.lagged || r.out
-		}
-		b.readers = going
-	}
-	return len(b.readers) > 0
+
+	paces := b.windowed && b.state == nil
+	return paces && slices.ContainsFunc(b.readers, func(other *Reader) bool { return other.at > r.at })
 }

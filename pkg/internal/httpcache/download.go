@@ -4,14 +4,14 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"runtime"
+	"net/http"
 	"runtime/debug"
 	"slices"
-	"strings"
 	"time"
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/fanout"
+	"mirrornet/pkg/internal/spill"
 	"mirrornet/pkg/store"
 )
 
@@ -63,6 +63,14 @@ func (in *download) readWithin(p []byte, wait time.Duration) (n int, err error, 
 
 func (in *download) close() { in.Response.Body.Close() }
 
+// trailer returns the trailer section of a complete body.
+func (in *download) trailer() http.Header {
+	if in.Response.Uncompressed {
+		dropDigests(in.Response.Trailer)
+	}
+	return in.Response.Trailer
+}
+
 // pump downloads the rest of the body while clients read it, then stores it. A buffered body is completed even if
 // all clients leave. A windowed body is read only while it has a reader.
 func (c *Cache) pump(ctx context.Context, p *Request, f *Response) {
@@ -98,7 +106,7 @@ func (c *Cache) pump(ctx context.Context, p *Request, f *Response) {
 			continue
 		}
 		if b.Size() > fanout.SmallBody {
-			yield()
+			spill.Yield()
 		}
 		if !b.Windowed() {
 			continue
@@ -115,7 +123,7 @@ func (c *Cache) pump(ctx context.Context, p *Request, f *Response) {
 		}
 		b.SetTimeout(in.Within, cfg.BodyTimeout)
 	}
-	why = io.EOF
+	why, f.Trailer = io.EOF, in.trailer()
 	if b.Windowed() {
 		return
 	}
@@ -127,21 +135,6 @@ func (c *Cache) pump(ctx context.Context, p *Request, f *Response) {
 	c.keep(ctx, p, f, body)
 }
 
-const (
-	busyThreshold = time.Millisecond     // a longer scheduling delay means that all CPUs are busy
-	maxYield      = 2 * time.Millisecond // the longest pause per chunk
-)
-
-// yield lets short responses run before the next chunk of a long one. Under CPU load it also sleeps, so that a short
-// response never queues behind hundreds of long ones.
-func yield() {
-	began := time.Now()
-	runtime.Gosched()
-	if waited := time.Since(began); waited > busyThreshold {
-		time.Sleep(min(waited, maxYield))
-	}
-}
-
 // resume continues a truncated body from any source that has the same strong ETag. It reports whether it succeeded.
 func (l *loader) resume(ctx context.Context, f *Response, why error) bool {
 	cfg := l.Settings()
@@ -150,7 +143,7 @@ func (l *loader) resume(ctx context.Context, f *Response, why error) bool {
 	in.close()
 	l.Report(fetch.Attempt{Source: in.Source, Err: why})
 	etag := f.Entry.Header.Get("ETag")
-	if strong := etag != "" && !strings.HasPrefix(etag, "W/"); !strong || in.resumes == maxResumes {
+	if !isStrong(etag) || in.resumes == maxResumes {
 		cfg.Metrics.Broken("cut")
 		return false
 	}

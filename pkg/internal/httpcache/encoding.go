@@ -67,15 +67,24 @@ func (p *Request) decode(a *fetch.Answer) {
 			!a.Through(func(b io.ReadCloser) (io.ReadCloser, bool) { return respond.Decode(coding, b) }) {
 			return
 		}
-		for _, name := range [...]string{"Content-Encoding", "Content-Length", "Content-Digest", "Content-Md5", "Digest",
-			"Repr-Digest"} {
-			h.Del(name)
-		}
+		a.Response.Uncompressed = true
+		h.Del("Content-Encoding")
+		h.Del("Content-Length")
+		dropDigests(h)
 		if tag := h.Get("Etag"); tag != "" {
 			h.Set("Etag", withoutSuffix(tag))
 		}
 	}
 	dropEncodingFromVary(h) // sources always get the same Accept-Encoding
+}
+
+// DigestFields describe the bytes of a body. They are wrong after a change of its coding.
+var DigestFields = [...]string{"Content-Digest", "Content-Md5", "Digest", "Repr-Digest"}
+
+func dropDigests(h http.Header) {
+	for _, name := range DigestFields {
+		h.Del(name)
+	}
 }
 
 // isArchive reports whether the media type is that of a compressed file.

@@ -157,6 +157,7 @@ func (c *Cache) flight(st *Stage, s lookup) func(context.Context, func(*Response
 			return f, nil
 		}
 		f.Stored = f.storable && f.Stream.Length >= 0 && !f.Stream.Windowed() && c.storage.mayStore(p, f)
+		f.request, f.sources = p, f.in.sources
 		publish(f)
 		c.pump(ctx, p, f)
 		return f, nil

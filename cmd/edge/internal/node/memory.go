@@ -16,8 +16,9 @@ func MemoryLimit(cache int64, getenv func(string) string) int64 {
 	return cache + cache/4 + 128<<20
 }
 
-// programBytes is the resident size of the executable, which Go's limit does not count.
-const programBytes = 24 << 20
+// programBytes is the resident size of the executable, which Go's limit does not count, and a margin for the heap's
+// growth during a collection.
+const programBytes = 32 << 20
 
 // limitMemory sets a soft memory limit. Above it, the garbage collector uses up to half of the CPU time.
 func limitMemory(limit int64) {

@@ -1,0 +1,90 @@
+package httpcache
+
+import (
+	"context"
+	"errors"
+	"hash/maphash"
+	"io"
+	"strings"
+	"time"
+
+	"mirrornet/pkg/fetch"
+)
+
+// errChanged means that a second fetch returned other bytes than the client already has.
+var errChanged = errors.New("httpcache: the response changed between two fetches")
+
+// Progress records the part of a streamed body that one client has received. The zero value is ready to use.
+type Progress struct {
+	length int64
+	hash   maphash.Hash
+}
+
+// Add records the next bytes.
+func (p *Progress) Add(b []byte) {
+	p.length += int64(len(b))
+	p.hash.Write(b)
+}
+
+// FetchRest fetches the rest of f.Stream for one client that has left the shared download. The source must confirm a
+// strong ETag, or repeat the bytes that the client has. The caller closes the result.
+func (c *Cache) FetchRest(ctx context.Context, f *Response, have *Progress) (io.ReadCloser, error) {
+	cfg := c.Settings()
+	cfg.Metrics.Unshared()
+
+	req := f.request.outgoing(f.request.Header, time.Now().Add(cfg.Timeout))
+	req.Interim = nil
+
+	var a *fetch.Answer
+	var err error
+	if etag := f.Entry.Header.Get("ETag"); isStrong(etag) && f.Entry.Header.Get("Content-Encoding") == "" {
+		a, err = c.Resumer.Resume(ctx, f.sources, req, have.length, etag, f.Stream.Length)
+	} else {
+		a, err = c.repeat(ctx, f, req, have)
+	}
+
+	if err != nil {
+		cfg.Metrics.Broken("cut")
+		return nil, err
+	}
+	return timedBody{a, cfg.BodyTimeout}, nil
+}
+
+func isStrong(etag string) bool { return etag != "" && !strings.HasPrefix(etag, "W/") }
+
+// repeat sends req again and skips the bytes that the client has.
+func (c *Cache) repeat(ctx context.Context, f *Response, req fetch.Request, have *Progress) (*fetch.Answer, error) {
+	a, err := c.Resumer.Do(ctx, f.sources, req)
+	if err != nil {
+		return nil, err
+	}
+	f.request.decode(a)
+
+	var again maphash.Hash
+	again.SetSeed(have.hash.Seed())
+	_, err = io.CopyN(&again, timedBody{a, c.Settings().BodyTimeout}, have.length)
+
+	sameLength := f.Stream.Length < 0 || a.Response.ContentLength == f.Stream.Length
+	if err == nil && (a.Response.StatusCode != f.Entry.Status || !sameLength || again.Sum64() != have.hash.Sum64()) {
+		err = errChanged
+	}
+	if err != nil {
+		a.Response.Body.Close()
+		return nil, err
+	}
+	return a, nil
+}
+
+// timedBody limits the time of each read. The time between two reads is the client's.
+type timedBody struct {
+	answer  *fetch.Answer
+	timeout time.Duration
+}
+
+func (b timedBody) Read(p []byte) (int, error) {
+	b.answer.Within(b.timeout)
+	defer b.answer.Within(0)
+	return b.answer.Response.Body.Read(p)
+}
+
+func (b timedBody) Close() error { return b.answer.Response.Body.Close() }
