@@ -70,6 +70,9 @@ type Config struct {
 	IgnoreQuery []string
 	// MaxObject is the size of the largest body that is stored. The default and maximum is [store.MaxBody].
 	MaxObject int64
+	// SpillBytes limits the temporary files that hold responses for slow clients. They are in State, or else in the
+	// system's temporary folder. The default is 16 GiB, and a negative value allows none.
+	SpillBytes int64
 	// ShieldDetour, if positive, sends misses through the region nearest to the origin. It is the round-trip time
 	// that this may add.
 	ShieldDetour time.Duration

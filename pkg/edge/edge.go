@@ -117,7 +117,8 @@ func (e *Edge) buildState() {
 
 func (e *Edge) buildRequestPath() {
 	c := &e.Config
-	e.responder = &responder{Config: c, aliases: e.aliases, bodies: &e.bodies, fixed: newFixedHeaders(*c)}
+	e.responder = &responder{Config: c, aliases: e.aliases, bodies: &e.bodies, fixed: newFixedHeaders(*c),
+		cache: e.cache, slow: newSlowClients(c)}
 	e.responder.stopping, e.responder.stop = context.WithCancel(context.Background())
 	e.admission = &admission{Config: c}
 	e.admission.apply(c.Limits)

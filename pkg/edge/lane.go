@@ -82,7 +82,7 @@ type aliasMetrics struct {
 func (e *Edge) Lane() lane.Config {
 	return lane.Config{Table: e.aliases.table, Generation: &e.aliases.generation, Class: e.aliases.class,
 		Hit: e.aliases.countHit, Log: e.aliases.logHit, Closing: e.Closing, Now: e.aliases.now,
-		Suspended: e.aliases.catchingUp, Disabled: e.aliases.table == nil,
+		Suspended: e.aliases.catchingUp, Disabled: e.aliases.table == nil, Spill: &e.responder.slow.disk,
 		Trusts: e.clients.trustsPeer, ForwardedFor: e.clients.forwardedForBytes}
 }
 

@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/geo"
+	"mirrornet/pkg/internal/spill"
 	"mirrornet/pkg/internal/ttlmap"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/region"
@@ -68,6 +69,7 @@ type exchange struct {
 	page       http.HandlerFunc // replaces a 404 from the API; may be nil
 	span       *tracing.Span    // nil if the request is not traced
 	meter      meter
+	sender     *spill.Writer // holds the rest of the body for a slow client; may be nil
 
 	triedShield atomic.Bool // set by fetches on other goroutines
 }
@@ -98,6 +100,7 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 		x.meter.ResponseWriter = w
 		defer dp.end(r, x)
 		defer dp.recoverPanic(x, r)
+		defer x.finishSending()
 		dp.startSpan(r, x)
 		if (r.Method == http.MethodGet || r.Method == http.MethodHead) && x.hops == 0 && !isNodePath(r.URL.Path) {
 			if dp.choose(&x.meter, r, x) {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/rawio"
+	"mirrornet/pkg/internal/spill"
 )
 
 // Config configures [Wrap].
@@ -43,6 +44,8 @@ type Config struct {
 	Closing func(*net.TCPConn)
 	// Suspended, if not nil, is called for each request. If it returns true, net/http handles the request.
 	Suspended func(now time.Time) bool
+	// Spill, if not nil, takes the rest of a long response from a slow client's connection. [mirrornet/pkg/edge] sets it.
+	Spill *spill.Disk
 	// Now is called once for all requests of one read. The default is time.Now. Connection deadlines always use
 	// time.Now.
 	Now func() time.Time

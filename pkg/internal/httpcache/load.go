@@ -113,6 +113,7 @@ func (l *loader) readStart(p *Request, f *Response, in *download, deadline time.
 	f.Stream.Release()
 	if complete {
 		f.Entry.Body, f.Stream = store.NewBody(f.Stream.Bytes()), nil
+		f.Trailer = in.trailer()
 	}
 	return err
 }

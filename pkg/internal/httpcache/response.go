@@ -21,6 +21,8 @@ type Response struct {
 	Stream *fanout.Body  // the body while it is being downloaded; Entry has no body then
 	Rest   io.ReadCloser // see [Buffered]; the caller closes it
 	Reuse  rfc9111.Reuse
+	// Trailer is the source's trailer section. If Stream is not nil, read it only after the end of the body.
+	Trailer http.Header
 
 	Tier        store.Tier
 	Source      string
@@ -40,10 +42,12 @@ type Response struct {
 	replaces   bool // the stored response must be deleted even if this one is not storable
 	lastResort bool // too stale to use unless every origin fails
 	vary       []string
-	variant    string        // rfc9111.VaryKey of the request that was sent
-	in         *download     // feeds Stream; owned by the flight
-	since      purge.Stamp   // of the request that started the flight
-	leader     *tracing.Span // of the request that started the flight; may be nil
+	variant    string         // rfc9111.VaryKey of the request that was sent
+	in         *download      // feeds Stream; owned by the flight
+	request    *Request       // that fetched Stream
+	sources    []fetch.Source // that can send Stream again
+	since      purge.Stamp    // of the request that started the flight
+	leader     *tracing.Span  // of the request that started the flight; may be nil
 }
 
 // Result is one request's view of a Response.
