@@ -6,22 +6,24 @@ import (
 	"net/http"
 	"net/url"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
 // Pool is the default transport of a [Client]. It implements [Source.HostIsServerName].
 // Different server names never share a connection. A Pool is safe for concurrent use.
 type Pool struct {
-	roots *x509.CertPool
+	roots   *x509.CertPool
+	streams atomic.Int32 // requests that may hold an HTTP/2 window
 
 	mu         sync.Mutex // guards the fields below
 	connect    time.Duration
-	transports map[string]*http.Transport // by server name; "" uses each URL's host
+	transports map[route]*http.Transport
 }
 
 // NewPool returns a Pool. Its arguments are those of [NewTransportWithin].
 func NewPool(roots *x509.CertPool, connect time.Duration) *Pool {
-	return &Pool{roots: roots, connect: connect, transports: map[string]*http.Transport{}}
+	return &Pool{roots: roots, connect: connect, transports: map[route]*http.Transport{}}
 }
 
 // SetConnectTimeout changes the timeout for later requests. Existing connections finish their requests, and close after
@@ -38,17 +40,20 @@ func (p *Pool) SetConnectTimeout(connect time.Duration) {
 // RoundTrip implements [http.RoundTripper].
 func (p *Pool) RoundTrip(r *http.Request) (*http.Response, error) {
 	name, _ := r.Context().Value(serverNameKey{}).(string)
-	return p.transport(name).RoundTrip(r)
+	if r.URL.Scheme == "https" {
+		return p.roundTripTLS(name, r)
+	}
+	return p.transport(route{serverName: name}).RoundTrip(r)
 }
 
-func (p *Pool) transport(serverName string) *http.Transport {
+func (p *Pool) transport(via route) *http.Transport {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	t := p.transports[serverName]
+	t := p.transports[via]
 	if t == nil {
 		t = NewTransportWithin(p.roots, p.connect)
-		t.TLSClientConfig.ServerName = serverName
-		p.transports[serverName] = t
+		via.configure(t)
+		p.transports[via] = t
 	}
 	return t
 }

@@ -1,0 +1,61 @@
+package fetch
+
+import (
+	"io"
+	"net/http"
+	"sync"
+)
+
+// An HTTP/2 stream receives one window per round trip, and holds up to one window in memory while nobody reads it. The
+// window is fixed, so a Pool limits the number of streams. Further requests use HTTP/1.1, whose window the kernel holds
+// and adapts.
+const (
+	streamWindow = 1 << 20 // 5 MB/s at a round trip of 200 ms
+	maxStreams   = 32
+)
+
+// route selects one of a Pool's transports.
+type route struct {
+	serverName string // "" uses the URL's host
+	http1      bool   // HTTP/2 is not offered
+}
+
+// configure adapts a new transport to the route.
+func (r route) configure(t *http.Transport) {
+	t.TLSClientConfig.ServerName = r.serverName
+	t.HTTP2.MaxReceiveBufferPerStream = streamWindow
+
+	if r.http1 {
+		t.Protocols = new(http.Protocols)
+		t.Protocols.SetHTTP1(true)
+	}
+}
+
+// roundTripTLS sends an HTTPS request, by HTTP/2 if the source offers it and a stream is free.
+func (p *Pool) roundTripTLS(serverName string, r *http.Request) (*http.Response, error) {
+	if p.streams.Add(1) > maxStreams {
+		p.streams.Add(-1)
+		return p.transport(route{serverName, true}).RoundTrip(r)
+	}
+
+	resp, err := p.transport(route{serverName, false}).RoundTrip(r)
+	if err != nil || resp.ProtoMajor != 2 {
+		p.streams.Add(-1)
+		return resp, err
+	}
+
+	resp.Body = &streamBody{ReadCloser: resp.Body, pool: p}
+	return resp, nil
+}
+
+// streamBody frees its stream when it is closed.
+type streamBody struct {
+	io.ReadCloser
+	pool  *Pool
+	freed sync.Once
+}
+
+func (b *streamBody) Close() error {
+	b.freed.Do(func() { b.pool.streams.Add(-1) })
+	return b.ReadCloser.Close()
+}
