@@ -45,6 +45,10 @@ func (n *reporter) registerMetrics() {
 	m.Gauge("mirrornet_drains", "Active drains of regions and nodes.", nil, func() float64 {
 		return float64(len(n.drains.List()))
 	})
+	m.Counter("mirrornet_stalled_clients_total", "Connections and streams that were dropped after timeouts.send.", nil,
+		func() float64 { return float64(n.stalls.Dropped()) })
+	m.Gauge("mirrornet_spill_bytes", "Size of the temporary files that hold responses for slow clients.", nil,
+		func() float64 { return float64(n.edge.SpilledBytes()) })
 	if n.cert != nil {
 		n.cert.registerMetrics(m)
 	}

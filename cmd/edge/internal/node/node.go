@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"mirrornet/cmd/edge/internal/settings"
+	"mirrornet/cmd/edge/internal/stall"
 	"mirrornet/pkg/acme"
 	"mirrornet/pkg/announce"
 	"mirrornet/pkg/cli"
@@ -45,6 +46,7 @@ type node struct {
 	sockets     sockets.Set
 	restarts    restarts
 	purgeLog    purgeLog
+	stalls      stall.Watcher
 
 	regions *region.Watcher
 	maps    *announce.Follower // region files plus announced regions
@@ -72,6 +74,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (*node, erro
 		transport: fetch.NewPool(c.Roots, c.Timeouts.Connect),
 	}
 	n.report, n.reloader = &reporter{node: n}, &reloader{node: n}
+	n.stalls.SetTimeout(c.Timeouts.Send)
 	for _, open := range []func() error{
 		n.openSockets,
 		n.reloader.openAccessLog,
@@ -202,6 +205,7 @@ func (n *node) openEdge() (err error) {
 		IgnoreQuery: c.IgnoreQuery, MaxObject: c.MaxObject, PurgeFrom: c.PurgeFrom, ShieldDetour: c.ShieldDetour, WarmStart: warmStart(n),
 		Origins: c.Origins, OriginOptions: c.OriginOptions, Catalogue: c.Catalogue, Transport: n.transport,
 		Timeout: c.Timeouts.Answer, UnsafeTimeout: c.Timeouts.UnsafeAnswer, BodyTimeout: c.Timeouts.Body,
+		SpillBytes:     c.Spill,
 		TrustedProxies: c.TrustedProxies, PrivateClients: privateNetwork(c.Advertise), Locator: n.geo,
 		Maps: n.maps, Members: n, Drains: n.drained, Announced: n.announced, Health: n.health, Limits: c.Limits,
 		Store: n.cache.store, Aliases: n.cache.laneTable(), AliasHeads: n.cache.memory == nil,

@@ -65,6 +65,7 @@ func (n *reloader) reloadEdge(next settings.Config) (change, error) {
 	}
 	return change{apply: func() {
 		n.transport.SetConnectTimeout(next.Timeouts.Connect)
+		n.stalls.SetTimeout(next.Timeouts.Send)
 		_ = n.edge.Reconfigure(edge.Settings{ // cannot fail: valid settings have an origin
 			Origins: next.Origins, OriginOptions: next.OriginOptions, TrustedProxies: next.TrustedProxies,
 			IgnoreQuery: next.IgnoreQuery, MaxObject: next.MaxObject, PurgeFrom: next.PurgeFrom, Limits: next.Limits,

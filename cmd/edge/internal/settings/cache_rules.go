@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -8,7 +9,7 @@ import (
 	"mirrornet/pkg/store"
 )
 
-// cacheRules parses cache.max_object, cache.ignore_query and cache.purge_from into c.
+// cacheRules parses cache.max_object, cache.spill, cache.ignore_query and cache.purge_from into c.
 func (s *document) cacheRules(c *Config, report reportFunc) {
 	if text := s.Cache.MaxObject; text != "" {
 		var err error
@@ -18,6 +19,13 @@ func (s *document) cacheRules(c *Config, report reportFunc) {
 			report("cache.max_object", "%q exceeds the cache's limit; write at most %dMiB (larger responses are served, "+
 				"but not stored)", text, store.MaxBody>>20)
 		}
+	}
+	if text := s.Cache.Spill; text != "" {
+		size, err := parseSize(text)
+		if err != nil {
+			report("cache.spill", "%v", err)
+		}
+		c.Spill = cmp.Or(size, -1)
 	}
 	c.PurgeFrom = parsePrefixes("cache.purge_from", s.Cache.PurgeFrom, report)
 	if len(c.PurgeFrom) > 0 && c.Catalogue != edge.None {

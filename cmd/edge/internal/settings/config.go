@@ -40,6 +40,7 @@ type Config struct {
 	Catalogue       edge.Mode
 	Memory          int64 // bytes; 0 disables the memory tier
 	MaxObject       int64 // bytes; 0 means the default
+	Spill           int64 // bytes; 0 means the default, and -1 none
 	IgnoreQuery     []string
 	ShieldDetour    time.Duration // 0 disables shielding
 	WarmTime        time.Duration // 0 disables warm starts

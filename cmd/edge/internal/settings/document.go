@@ -44,6 +44,7 @@ type document struct {
 		Memory      string   `yaml:"memory"`
 		Memcached   []string `yaml:"memcached"`
 		MaxObject   string   `yaml:"max_object"`
+		Spill       string   `yaml:"spill"`
 		IgnoreQuery []string `yaml:"ignore_query"`
 		PurgeFrom   []string `yaml:"purge_from"`
 
@@ -123,6 +124,7 @@ func (s *document) all() []setting {
 		{"cache.memory", &s.Cache.Memory, false, "size of the in-memory cache; default 256MiB, 0 disables it"},
 		{"cache.memcached", &s.Cache.Memcached, false, "memcached servers, each host:port or a Unix socket path"},
 		{"cache.max_object", &s.Cache.MaxObject, false, "size of the largest body to store; default and maximum 16MiB"},
+		{"cache.spill", &s.Cache.Spill, false, "disk space for the responses of slow clients; default 16GiB"},
 		{"cache.ignore_query", &s.Cache.IgnoreQuery, false, "query parameters to remove from requests, like fbclid,utm_*"},
 		{"cache.purge_from", &s.Cache.PurgeFrom, false, "networks that may send PURGE requests, with catalogue none"},
 		{"cache.shield", &s.Cache.Shield, false, "send misses through the region nearest to the origin; default true"},

@@ -12,6 +12,7 @@ type timeoutSettings struct {
 	Answer       string `yaml:"answer"`
 	UnsafeAnswer string `yaml:"unsafe_answer"`
 	Body         string `yaml:"body"`
+	Send         string `yaml:"send"`
 }
 
 func (t *timeoutSettings) all() []setting {
@@ -23,17 +24,18 @@ func (t *timeoutSettings) all() []setting {
 			"timeout for the response header of any other request; default 60s"},
 		{"timeouts.body", &t.Body, false,
 			"timeout between reads of a cacheable response body, or a request body of up to 4 MiB; default 30s"},
+		{"timeouts.send", &t.Send, false, "time after which a client that reads nothing is dropped; default 60s"},
 	}
 }
 
 // Timeouts is the parsed timeouts section.
-type Timeouts struct{ Connect, Answer, UnsafeAnswer, Body time.Duration }
+type Timeouts struct{ Connect, Answer, UnsafeAnswer, Body, Send time.Duration }
 
 func (s *document) timeouts(c *Config, report reportFunc) {
 	c.Timeouts = Timeouts{Connect: fetch.ConnectTimeout, Answer: 30 * time.Second, UnsafeAnswer: 60 * time.Second,
-		Body: 30 * time.Second}
+		Body: 30 * time.Second, Send: time.Minute}
 	for i, d := range []*time.Duration{&c.Timeouts.Connect, &c.Timeouts.Answer, &c.Timeouts.UnsafeAnswer,
-		&c.Timeouts.Body} {
+		&c.Timeouts.Body, &c.Timeouts.Send} {
 		f := s.Timeouts.all()[i]
 		text := *f.value.(*string)
 		if text == "" {
