@@ -20,6 +20,7 @@ const policy = `
 collapse:
 internal/logtest:
 internal/rawio:
+internal/spill:
 internal/signature:
 internal/ttlmap:
 internal/turns:
@@ -63,11 +64,11 @@ store/...: rendezvous github.com/bradfitz/gomemcache github.com/maypok86/otter/v
 	github.com/klauspost/compress
 respond: rfc9111 store apispec github.com/klauspost/compress github.com/andybalholm/brotli
 fetch: internal/rawio tracing vouch internal/signature
-lane: internal/rawio rfc9111
+lane: internal/rawio internal/spill rfc9111
 lane/h2: lane golang.org/x/net/http2 golang.org/x/net/http/httpguts
 internal/fanout: store
 internal/httpcache: purge tracing apispec collapse fetch internal/fanout internal/ttlmap respond rfc9111 store
-	internal/turns
+	internal/spill internal/turns
 upstream: tracing apispec cachekey fetch internal/httpcache internal/turns rfc9111 store respond golang.org/x/time
 
 status: apispec region
@@ -80,7 +81,7 @@ edge/internal/catalogue: apispec cachekey fetch status writefile
 edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status
 edge/internal/warm: internal/signature store golang.org/x/time
 edge: edge/internal/... apispec cachekey fetch geo health internal/fanout internal/httpcache internal/ttlmap lane
-	internal/turns ratelimit
+	internal/spill internal/turns ratelimit golang.org/x/sync
 	purge internal/elements observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
 
 genome:
@@ -103,7 +104,8 @@ origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/c
 cmd/edge/internal/adminapi:
 cmd/edge/internal/edgetest:
 cmd/edge/internal/settings: github.com/spf13 go.yaml.in/yaml/v4
-cmd/edge/internal/node: cmd/edge/internal/adminapi cmd/edge/internal/settings golang.org/x/sync
+cmd/edge/internal/stall: golang.org/x/sys
+cmd/edge/internal/node: cmd/edge/internal/stall cmd/edge/internal/adminapi cmd/edge/internal/settings golang.org/x/sync
 cmd/edge/internal/ctl: cmd/edge/internal/adminapi cmd/edge/internal/settings github.com/spf13
 cmd/edge: cmd/edge/internal/... github.com/spf13
 cmd/origin/internal/organisms:
@@ -116,6 +118,7 @@ bench: genomedb/mariadbtest genomedb/load/loadbench bench/selfsigned github.com/
 bench/selfsigned:
 bench/genome:
 bench/warm:
+bench/isolation: bench/selfsigned github.com/quic-go/quic-go
 bench/vep: apispec effect ensembl ensembl/vep genome genomedb genomedb/sample
 conformance: bench/selfsigned
 mirrortest/...:
@@ -129,6 +132,7 @@ var sharedLibraries = []string{"github.com/go-chi/chi/v5", "go.yaml.in/yaml/v4",
 	"github.com/andybalholm/brotli", "golang.org/x/time",
 	"github.com/maxmind/mmdbwriter", "github.com/quic-go/quic-go", // the benchmark's database and HTTP/3 client
 	"golang.org/x/net/http2", "golang.org/x/net/http/httpguts",
+	"golang.org/x/sys",
 	"github.com/spf13", "golang.org/x/sync", "github.com/go-json-experiment/json"}
 
 func parsePolicy() map[string][]string {
