@@ -2,6 +2,7 @@ package edge_test
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -12,6 +13,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/edge"
@@ -237,4 +239,32 @@ func TestPausedClientsHoldLittleMemory(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The body timeout applies between reads, so a steady download may take longer.
+func TestSteadyDownloadOutlastsTheBodyTimeout(t *testing.T) {
+	const pieces, pieceSize = 20, 100_000
+
+	origin := roundTripper(func(r *http.Request) (*http.Response, error) {
+		body, sender := io.Pipe()
+		go func() {
+			for range pieces {
+				time.Sleep(10 * time.Second)
+				sender.Write(make([]byte, pieceSize))
+			}
+			sender.Close()
+		}()
+		context.AfterFunc(r.Context(), func() { sender.CloseWithError(context.Cause(r.Context())) })
+
+		return &http.Response{StatusCode: 200, Header: http.Header{"Cache-Control": {"no-store"}}, Body: body,
+			ContentLength: pieces * pieceSize, Request: r}, nil
+	})
+
+	synctest.Test(t, func(t *testing.T) {
+		s := newSyncEdge(t, origins{"a.test": nil}, plainMode, func(c *edge.Config) { c.Transport = origin })
+
+		if got := s.request("GET", "/long", "").Body.Len(); got != pieces*pieceSize {
+			t.Errorf("got %d bytes", got)
+		}
+	})
 }

@@ -127,6 +127,10 @@ func (b *Body) Grow(n int) {
 	*last = (*last)[:len(*last)+n]
 	b.end += int64(n)
 	b.windowed = b.windowed || b.end > b.limit
+
+	if len(b.readers) > 0 { // a download that nobody awaits gets no more time
+		b.updateTimeout()
+	}
 	b.notify()
 }
 
