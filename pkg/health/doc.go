@@ -19,6 +19,9 @@
 // failure. It starts further probes every Config.Fast, each on its own connection. Recovery is probed every
 // Config.Interval.
 //
+// A slow origin and a hung one look alike until the slow one responds. Clients must not wait that long for a hung
+// origin, so one probe at a time does (slow.go). The origin is unreachable until that probe gets its response.
+//
 // Clients and other nodes use the damped State. This node's own requests use the undamped TargetStatus.Back,
 // because a wrong guess there costs one attempt and moves no client.
 //

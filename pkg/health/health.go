@@ -50,6 +50,9 @@ type Target struct {
 	// AlwaysTry tells readers of the View to use this target in any state, because it has no alternative. It
 	// does not affect probing.
 	AlwaysTry bool
+	// Patience is how long one probe at a time keeps waiting after its timeout. A target that responds in that time
+	// is slow; see TargetStatus.Slow. Zero means that no probe waits.
+	Patience time.Duration
 
 	useHead bool // this probe of a ConnectOnly target sends HEAD
 }
@@ -73,6 +76,8 @@ type TargetStatus struct {
 	Without []string
 	// NoOrigin is true if the edge reports that none of its origins responds.
 	NoOrigin bool
+	// SlowOrigin is true if the edge reports that all of its responding origins are slow.
+	SlowOrigin bool
 
 	// Back is true if an unreachable target has passed Config.Successes consecutive probes. This node may send
 	// it requests during its hold time.
@@ -84,18 +89,24 @@ type TargetStatus struct {
 	OneByOne bool
 	// TimedOut is true if an unreachable target last failed by timeout, not by a refused or broken connection.
 	TimedOut bool
+	// Slow is true if the target misses the probes' timeout, but responds within Target.Patience. This node may send
+	// it requests in any State.
+	Slow bool
+	// Latency is the recent response time of a Slow target, and RTT for other targets.
+	Latency time.Duration
 
 	settled bool // a further success would change nothing
 }
 
-// Answers reports whether this node may send requests to the target: it is Serving or Back.
-func (s TargetStatus) Answers() bool { return s.State == Serving || s.Back }
+// Answers reports whether this node may send requests to the target: it is Serving, Back or Slow.
+func (s TargetStatus) Answers() bool { return s.State == Serving || s.Back || s.Slow }
 
 // View is an immutable snapshot of all targets.
 type View struct {
 	Status map[string]TargetStatus // by Target.ID
 	// Generation increases with each change that can affect routing: a target was added, removed or redefined,
-	// or its State, Back, Release, Tag, Catalogue, Without or NoOrigin changed. LastOK and RTT do not affect it.
+	// or its State, Back, Slow, Release, Tag, Catalogue, Without, NoOrigin or SlowOrigin changed. LastOK, RTT and
+	// Latency do not affect it.
 	Generation uint64
 }
 
@@ -150,7 +161,8 @@ type target struct {
 	release, tag, catalogue string
 	process                 string // the edge's Answer.Process
 	lost                    Losses
-	noOrigin                bool
+	noOrigin, slowOrigin    bool
+	slowness                slowness
 	suspect                 bool      // a successful connect no longer proves health
 	silent                  bool      // the last probe connected but got no response
 	timedOut                bool      // the last failure was a timeout
@@ -267,6 +279,7 @@ func (h *Health) reconcile(ctx context.Context, wg *sync.WaitGroup, want []Targe
 		if old := h.gone[w.ID]; old != nil && old.sameProbe(w) {
 			t.machine, t.process = old.machine.resumed(), old.process
 		}
+		h.inheritSlowness(t)
 		delete(h.gone, w.ID)
 		h.targets[w.ID] = t
 		wg.Go(func() { h.watch(watched, t, w) })
@@ -304,13 +317,22 @@ func (h *Health) step(t *target, s sample, now time.Time) (changed bool) {
 	if !t.machine.step(s, now) {
 		return back != t.machine.back
 	}
+
+	if !t.slowness.slow() { // a slow target is in use, whatever the machine's state
+		h.logState(t, string(t.machine.state), string(from), "err", t.machine.err)
+	}
+	return true
+}
+
+// logState logs a state change with one detail.
+func (h *Health) logState(t *target, state, was, key, value string) {
 	level := slog.LevelInfo
-	if t.machine.state == Unreachable {
+	if state == string(Unreachable) || state == slowState {
 		level = slog.LevelWarn
 	}
-	h.conf.Logger.Log(context.Background(), level, "health: "+string(t.machine.state),
-		"target", t.ID, "kind", string(t.Kind), "region", string(t.Region), "was", string(from), "err", t.machine.err)
-	return true
+
+	h.conf.Logger.Log(context.Background(), level, "health: "+state,
+		"target", t.ID, "kind", string(t.Kind), "region", string(t.Region), "was", was, key, value)
 }
 
 // publish stores a new View. The caller holds h.mu.
@@ -336,7 +358,7 @@ func (t *target) status() TargetStatus {
 	return TargetStatus{
 		Target: t.Target, State: m.state, Since: m.since, LastOK: m.lastOK, Failed: m.failed, Err: m.err,
 		RTT: t.rtt, Release: t.release, Tag: t.tag, Catalogue: t.catalogue, Without: t.lost.Now(), NoOrigin: t.noOrigin,
-		Back:   m.back,
+		Back: m.back, Slow: t.slowness.slow(), Latency: max(t.rtt, t.slowness.latency), SlowOrigin: t.slowOrigin,
 		Silent: t.silent && m.state == Unreachable, OneByOne: t.profile.oneByOne, TimedOut: t.timedOut &&
 			m.state == Unreachable, settled: m.settled(),
 	}

@@ -220,6 +220,9 @@ func (m *machine) pending() bool {
 	return m.state != Unreachable && (m.bad > 0 || m.badRequests > 0 && !m.weak)
 }
 
+// answers reports whether the target passes its probes, even if its hold time has not ended.
+func (m *machine) answers() bool { return m.state == Serving || m.back }
+
 // settled reports whether a further success would change nothing.
 func (m *machine) settled() bool {
 	return m.state == Serving && m.bad == 0 && m.badRequests == 0

@@ -30,6 +30,15 @@ type result struct {
 	usedHead                bool   // a HEAD probe of a ConnectOnly target
 	silent                  bool   // connected, but got no response in time
 	timedOut                bool
+	slowAfter               time.Duration // from the probePlan
+	patient                 bool          // the last result of a patient probe
+	overtime                bool          // the probe has delivered a timeout before this result
+}
+
+func (r result) slow() bool { return r.outcome == succeeded && r.slowAfter > 0 && r.took > r.slowAfter }
+
+func noResponse(limit time.Duration) error {
+	return fmt.Errorf("no response within %v", limit.Round(time.Millisecond))
 }
 
 // client sends the probes of one target.
@@ -99,7 +108,7 @@ func (h *Health) probe(ctx context.Context, c client, t Target, limit time.Durat
 	}
 	if err != nil {
 		if r.timedOut = errors.Is(ctx.Err(), context.DeadlineExceeded); r.timedOut {
-			err = fmt.Errorf("no response within %v", limit.Round(time.Millisecond))
+			err = noResponse(limit)
 		}
 		return result{sample: sample{outcome: failed, err: err.Error()}, usedHead: r.usedHead, silent: r.silent,
 			timedOut: r.timedOut}

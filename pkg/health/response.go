@@ -14,6 +14,8 @@ type Answer struct {
 	// NoOrigin is true if no origin of the edge responds. The edge then serves from its cache and sends misses
 	// to other regions.
 	NoOrigin bool `json:"no_origin,omitempty"`
+	// SlowOrigin is true if all origins that respond to the edge are slow. Other edges then prefer faster sources.
+	SlowOrigin bool `json:"slow_origin,omitempty"`
 	// Process changes when the node restarts.
 	Process string `json:"process,omitempty"`
 	Release string `json:"release,omitempty"` // release of the origins' data

@@ -3,6 +3,7 @@ package health
 import (
 	"context"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 )
@@ -18,6 +19,7 @@ var damped = damping{first: time.Minute, again: 2 * time.Minute, most: 8 * time.
 type pace struct {
 	interval, fast, timeout time.Duration // from Config; timeout is the upper limit
 	rtt                     time.Duration // 0 if unknown
+	slow                    bool          // the target is slow, so overlapping probes would only add to its load
 }
 
 // late returns how long a probe may wait before fast probing starts.
@@ -42,7 +44,7 @@ func (p pace) limit() time.Duration {
 func (p pace) next(state State, pending bool, last, oldest time.Time, inFlight int, gap time.Duration) (at time.Time,
 	ok bool) {
 	switch {
-	case inFlight >= maxInFlight:
+	case inFlight >= maxInFlight, inFlight > 0 && p.slow:
 		return time.Time{}, false
 	case inFlight > 0 && state != Serving && state != Draining:
 		return time.Time{}, false // no client depends on a quick verdict
@@ -82,30 +84,29 @@ func (h *Health) watch(ctx context.Context, t *target, spec Target) {
 	defer timer.Stop()
 	var inFlight []time.Time // start times of unfinished probes, oldest first
 	var last time.Time
+	waiting := false // a patient probe is in flight
 	gap := interval
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-timer.C:
-			began, limit, spec := time.Now(), h.paceOf(t, interval).limit(), spec
-			if spec.ConnectOnly && h.isSuspect(t) {
-				spec.useHead, limit = true, h.headLimit(t)
-			}
-			last, gap = began, jitter(interval)
-			inFlight = append(inFlight, began)
-			probes.Go(func() { h.send(ctx, client, spec, began, limit, results) })
+			plan := h.planProbe(t, spec, h.paceOf(t, interval).limit(), !waiting)
+			waiting = waiting || plan.patience > 0
+
+			last, gap = plan.began, jitter(interval)
+			inFlight = append(inFlight, plan.began)
+			probes.Go(func() { h.send(ctx, client, plan, results) })
 		case <-t.wake:
 			if last.IsZero() {
 				continue // the first probe is already scheduled
 			}
 		case got := <-results:
-			for i, began := range inFlight {
-				if began.Equal(got.began) {
-					inFlight = append(inFlight[:i], inFlight[i+1:]...)
-					break
-				}
+			waiting = waiting && !got.patient
+			if i := slices.IndexFunc(inFlight, got.began.Equal); i >= 0 {
+				inFlight = slices.Delete(inFlight, i, i+1)
 			}
+
 			h.probed(t, got, time.Now())
 			if spec.ConnectOnly && got.outcome == succeeded && h.profileDue(t, time.Now()) {
 				probes.Go(func() { h.measureProfile(ctx, client, t, spec) })
@@ -125,20 +126,30 @@ func (h *Health) watch(ctx context.Context, t *target, spec Target) {
 	}
 }
 
-// send runs one probe and delivers its result.
-func (h *Health) send(ctx context.Context, c client, spec Target, began time.Time, limit time.Duration,
-	results chan<- result) {
+// send runs one probe and delivers its result. A patient probe may deliver a timeout first.
+func (h *Health) send(ctx context.Context, c client, p probePlan, results chan<- result) {
 	select {
 	case <-ctx.Done():
 		return
 	case h.slots <- struct{}{}:
 	}
-	got := h.probe(ctx, c, spec, limit)
-	<-h.slots
-	got.began = began
-	select {
-	case <-ctx.Done(): // the cancellation may have failed the probe
-	case results <- got:
+
+	deliver := func(got result) {
+		if !got.overtime {
+			<-h.slots
+		}
+
+		got.began, got.slowAfter = p.began, p.slowAfter
+		select {
+		case <-ctx.Done(): // the cancellation may have failed the probe
+		case results <- got:
+		}
+	}
+
+	if p.patience > 0 {
+		deliver(h.probePatiently(ctx, c, p, deliver))
+	} else {
+		deliver(h.probe(ctx, c, p.spec, p.limit))
 	}
 }
 
@@ -156,7 +167,8 @@ func jitter(d time.Duration) time.Duration {
 func (h *Health) paceOf(t *target, interval time.Duration) pace {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return pace{interval: interval, fast: min(h.conf.Fast, interval), timeout: h.conf.Timeout, rtt: t.rtt}
+	return pace{interval: interval, fast: min(h.conf.Fast, interval), timeout: h.conf.Timeout, rtt: t.rtt,
+		slow: t.slowness.slow()}
 }
 
 func (h *Health) verdict(t *target) (s State, pending bool) {
@@ -172,19 +184,30 @@ func (h *Health) probed(t *target, got result, now time.Time) {
 	if h.targets[t.ID] != t {
 		return
 	}
+
+	if got.slow() {
+		h.probedSlowly(t, got, now)
+		return
+	}
+	if got.overtime {
+		return // it has counted as a timeout
+	}
 	if got.outcome == failed && got.began.Before(t.answered) {
 		// Another probe has succeeded since this one started. On a link that suddenly slows, the extra probes can
 		// time out only because they need a second round trip to connect.
 		return
 	}
+
 	body, newest := got.body, !got.began.Before(t.lastGoodStart)
 	if newest && got.outcome == succeeded && t.process != "" && body.Process != "" && body.Process != t.process {
 		got.restarted = true
 	}
+
 	t.silent, t.timedOut = got.silent, got.timedOut
 	if got.outcome == succeeded && got.usedHead && t.machine.state == Serving {
 		t.suspect = false
 	}
+
 	changed := h.step(t, got.sample, now)
 	if got.outcome == succeeded {
 		t.answered = now
@@ -196,15 +219,29 @@ func (h *Health) probed(t *target, got result, now time.Time) {
 			t.profile.took = max(t.profile.took, got.took)
 		}
 	}
-	if got.outcome == succeeded && newest {
-		t.lastGoodStart = got.began
-		if body.Process != "" {
-			t.process = body.Process
-		}
-		changed = t.lost.Update(body.Without, now) || changed
-		changed = changed || t.release != got.release || t.tag != got.tag || t.catalogue != got.catalogue ||
-			t.noOrigin != body.NoOrigin
-		t.release, t.tag, t.catalogue, t.noOrigin = got.release, got.tag, got.catalogue, body.NoOrigin
-	}
+
+	changed = h.endSlowness(t, got) || changed
+	changed = t.readResponse(got, now) || changed
 	h.publish(changed)
+}
+
+// readResponse records what the newest successful probe says about the target, and reports whether that has changed.
+func (t *target) readResponse(got result, now time.Time) (changed bool) {
+	if got.outcome != succeeded || got.began.Before(t.lastGoodStart) {
+		return false
+	}
+
+	body := got.body
+	t.lastGoodStart = got.began
+	if body.Process != "" {
+		t.process = body.Process
+	}
+
+	classesChanged := t.lost.Update(body.Without, now)
+	dataChanged := t.release != got.release || t.tag != got.tag || t.catalogue != got.catalogue
+	originsChanged := t.noOrigin != body.NoOrigin || t.slowOrigin != body.SlowOrigin
+
+	t.release, t.tag, t.catalogue = got.release, got.tag, got.catalogue
+	t.noOrigin, t.slowOrigin = body.NoOrigin, body.SlowOrigin
+	return classesChanged || dataChanged || originsChanged
 }
