@@ -165,6 +165,7 @@ type Origin struct {
 	Release string     `json:"release,omitempty"`
 	LastOK  *time.Time `json:"last_ok,omitempty"`
 	Without []string   `json:"without,omitempty"` // endpoint classes that fail while others work
+	Slow    bool       `json:"slow,omitempty"`    // it serves, but too slowly for its health checks
 }
 
 // Explanation is a routing decision with all of its inputs.
