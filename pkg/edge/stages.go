@@ -56,7 +56,7 @@ func (p *plan) BeforeFetch() {
 }
 
 // Stages lists the sources for a miss: the sibling that owns the key, the parent or shield and the origins, then
-// other regions. If the origins are known to fail, other regions come before them.
+// other regions. If the origins are known to fail, or are slower than another region's, other regions come first.
 // A request from another edge never goes to a sibling or another region.
 func (p *plan) Stages(shared bool) []httpcache.Stage {
 	w, hops, class := p.exchange.snapshot, p.exchange.hops, apispec.ClassOf(p.Target)
@@ -88,7 +88,7 @@ func (p *plan) Stages(shared bool) []httpcache.Stage {
 // OriginStage returns the origins according to the latest snapshot.
 func (p *plan) OriginStage() httpcache.Stage {
 	r, w := p.Request, p.planner.topology.Snapshot()
-	r.OriginsDown = w.Down
+	r.OriginsDown, r.OriginsSlow = w.Down, w.Slow
 	return originStage(&r, w, 0)
 }
 

@@ -164,7 +164,7 @@ func (w *walk) start() bool {
 		w.sending(t.source.Kind, w.req.Target)
 	}
 	if t.source.Kind == Origin && w.mayHedge() {
-		t.usual = w.silent.begin(t.source.Name)
+		t.usual = max(w.silent.begin(t.source.Name), t.source.Latency+t.source.Latency/4)
 	}
 	parent := w.ctx
 	if t.trial = w.trial && len(w.tries) == 1; t.trial {

@@ -52,6 +52,9 @@ type Source struct {
 	HostIsServerName bool
 	// Timeout, if not zero, shortens the response header timeout for this source.
 	Timeout time.Duration
+	// Latency is how long the source takes to respond to health checks, or zero if that is unknown. Hedging allows
+	// for it.
+	Latency time.Duration
 	// Life is the timeout for the first sign of life: a response header or an interim response. After that,
 	// [Request.Wait] applies. Zero disables this timeout.
 	Life time.Duration

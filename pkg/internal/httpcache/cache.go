@@ -143,6 +143,9 @@ func (c *Cache) staleHit(p *Request, s lookup) *Response {
 	case p.OriginsDown && !p.Strict: // a strict cache is only disconnected after a failed attempt (§4.2.4)
 		c.revalidateInBackground(p, s)
 		return s.hit("no origin answers")
+	case p.OriginsSlow && !p.Strict:
+		c.revalidateInBackground(p, s)
+		return s.hit("origin is slow")
 	case p.Overloaded && !p.Strict:
 		return s.hit("overloaded")
 	}
@@ -163,10 +166,16 @@ func (c *Cache) miss(ctx context.Context, p *Request, s lookup) (Result, error) 
 		return Result{}, err
 	}
 
-	limited := c.StaleAfter > 0 && s.staleIfError()
+	staleAfter := c.StaleAfter
+	if p.OriginsSlow && s.staleIfError() {
+		c.revalidateInBackground(p, s) // keeps the flight alive after this client has left it
+		staleAfter = slowOriginWait
+	}
+
+	limited := staleAfter > 0 && s.staleIfError()
 	if limited {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, c.StaleAfter)
+		ctx, cancel = context.WithTimeout(ctx, staleAfter)
 		defer cancel()
 	}
 

@@ -58,6 +58,7 @@ type Request struct {
 
 	Backend     Backend
 	OriginsDown bool // every origin is known to be unreachable
+	OriginsSlow bool // every origin that responds is known to be slow
 	Overloaded  bool // only the store and siblings may be used
 
 	purges      *purge.Log

@@ -40,13 +40,17 @@ func (c *Cache) fetchFromOrigins(ctx context.Context, st *Stage, s lookup) (*Res
 	wait := st.wait
 	if len(st.Nodes) > 0 && !st.shieldOutdated() {
 		began, limit := time.Now(), wait/2
-		if st.Nodes[0].Shield { // it waits for the origin, so starting again would only delay a slow response
+
+		// A shield waits for the origin, so starting again would only delay a slow response. A parent gets as long if
+		// this node's origins could not use the time.
+		patient := st.Nodes[0].Shield || st.Request.OriginsSlow || st.Request.OriginsDown
+		if patient {
 			limit = wait
 		}
 		if parent = c.fetchFromCaches(ctx, st, s, limit); parent != nil && !parent.lastResort {
 			return parent, nil
 		}
-		if st.Nodes[0].Shield {
+		if patient {
 			wait = max(wait-time.Since(began), wait/10)
 		}
 	}
@@ -91,7 +95,10 @@ func (c *Cache) fetchFromCaches(ctx context.Context, st *Stage, s lookup, wait t
 	if len(f.Entry.Header["Age"]) > 0 && !f.storable && !st.Request.canReuse(f, c.Settings().Now()) {
 		accepted, lastResort = false, false // an older version of the edge stored it for another client
 	}
-	if f.lastResort = lastResort && !st.Request.OriginsDown; !accepted && (!lastResort || f.lastResort && f.in != nil) {
+
+	skipOrigins := st.Request.OriginsDown || (st.Request.OriginsSlow && !f.Purged())
+	f.lastResort = lastResort && !skipOrigins
+	if !accepted && (!lastResort || (f.lastResort && f.in != nil)) {
 		f.discard()
 		return nil
 	}

@@ -9,6 +9,9 @@ import (
 	"mirrornet/pkg/fetch"
 )
 
+// slowOriginWait is how long a strict cache waits for slow origins before it serves a stale response.
+const slowOriginWait = 900 * time.Millisecond
+
 // StageKind is the type of source that a Stage uses. Requests are collapsed separately for each kind.
 // A request from another edge only uses Origins stages, so two nodes never wait for each other.
 type StageKind uint8

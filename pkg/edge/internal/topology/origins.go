@@ -27,6 +27,9 @@ type originState struct {
 	state  health.State // undamped; serving if any class is served
 	busy   bool         // unreachable, but apparently working on a long request or recovering
 	lost   []string     // endpoint classes that it cannot serve
+
+	slow        bool     // it responds, but misses the probes' timeout for every class
+	slowClasses []string // endpoint classes whose canaries are slow
 }
 
 // OriginID returns an origin's probe target ID.
@@ -41,7 +44,7 @@ func (tr *Tracker) originTargets() (targets []health.Target) {
 	for _, o := range cfg.origins() {
 		canaries := o.canaries(tr.Canaries())
 		t := health.Target{ID: OriginID(o.name()), Kind: health.Origin, AlwaysTry: len(cfg.Origins) == 1,
-			Every: originEvery, URL: o.base.String(), Host: o.Host}
+			Every: originEvery, URL: o.base.String(), Host: o.Host, Patience: min(cfg.Timeout, cmp.Or(o.Timeout, cfg.Timeout))}
 		if len(canaries) == 0 {
 			t.ConnectOnly = true
 			targets = append(targets, t)
@@ -71,17 +74,28 @@ func (tr *Tracker) observeOrigins(w *Snapshot, view *health.View) (unreached boo
 		s := originState{source: o.source(), state: fetchState(t),
 			busy: t.TimedOut && (t.OneByOne || tr.OriginWorks(o.name().String())) ||
 				!t.Failed.IsZero() && t.LastOK.After(t.Failed)}
-		for i, c := range classStatus(view, o, canaries) {
+
+		classes := classStatus(view, o, canaries)
+		for i, c := range classes {
 			if c.Answers() {
 				s.state = health.Serving
 			}
-			if class := o.canaries(canaries)[i].Class; class != "" && classLost(c, all) {
+
+			switch class := o.canaries(canaries)[i].Class; {
+			case class == "":
+			case c.Slow:
+				s.slowClasses = append(s.slowClasses, class)
+			case classLost(c, all):
 				s.lost = append(s.lost, class)
 				losers[class]++
 			}
 		}
+
+		s.observeSpeed(append(classes, t)) // t is the only probe of an origin without canaries
 		w.origins = append(w.origins, s)
 	}
+
+	w.Slow = allSlow(w.origins)
 	w.Down = !slices.ContainsFunc(w.origins, func(o originState) bool { return o.state != health.Unreachable })
 	if !w.Down {
 		for class, n := range losers {
@@ -91,7 +105,8 @@ func (tr *Tracker) observeOrigins(w *Snapshot, view *health.View) (unreached boo
 		}
 		slices.Sort(w.LostClasses)
 	}
-	return !slices.ContainsFunc(origins, func(o origin) bool {
+
+	return !w.Slow && !slices.ContainsFunc(origins, func(o origin) bool {
 		return view.Status[OriginID(o.name())].State != health.Unreachable ||
 			slices.ContainsFunc(classStatus(view, o, canaries), func(c health.TargetStatus) bool {
 				return c.State == health.Serving
@@ -102,7 +117,7 @@ func (tr *Tracker) observeOrigins(w *Snapshot, view *health.View) (unreached boo
 // fetchState returns an origin's state without damping. Clients are never redirected to an origin, so flapping is
 // harmless.
 func fetchState(t health.TargetStatus) health.State {
-	if t.Back {
+	if t.Answers() {
 		return health.Serving
 	}
 	return t.State
@@ -127,12 +142,12 @@ func classStatus(view *health.View, o origin, catalogue []apispec.Canary) []heal
 // for a minute.
 func classLost(c health.TargetStatus, all []health.TargetStatus) bool {
 	return c.State == health.Unreachable && !c.Back && slices.ContainsFunc(all, func(o health.TargetStatus) bool {
-		return o.State == health.Serving && o.LastOK.After(c.Since) && c.Failed.After(o.Since)
+		return o.State == health.Serving && !o.Slow && o.LastOK.After(c.Since) && c.Failed.After(o.Since)
 	})
 }
 
 // Origins returns the origins for an endpoint class, or for any class if it is empty. Origins that serve the class
-// come first, then those that lost it, then unreachable ones. The caller must not modify the slice.
+// come first, then slow ones, then those that lost it, then unreachable ones. The caller must not modify the slice.
 func (w *Snapshot) Origins(class string) (sources []fetch.Source, down bool) {
 	if s, ok := w.sources[class]; ok {
 		return s, w.Down
@@ -144,7 +159,7 @@ func (w *Snapshot) Origins(class string) (sources []fetch.Source, down bool) {
 func (w *Snapshot) order() {
 	w.sources = map[string][]fetch.Source{"": w.ordered("")}
 	for _, o := range w.origins {
-		for _, class := range o.lost {
+		for _, class := range slices.Concat(o.lost, o.slowClasses) {
 			if w.sources[class] == nil {
 				w.sources[class] = w.ordered(class)
 			}
@@ -153,13 +168,15 @@ func (w *Snapshot) order() {
 }
 
 func (w *Snapshot) ordered(class string) []fetch.Source {
-	var tiers [3][]fetch.Source
+	var tiers [4][]fetch.Source
 	for _, o := range w.origins {
 		tier := 0
 		switch {
 		case o.state == health.Unreachable:
-			tier = 2
+			tier = 3
 		case slices.Contains(o.lost, class):
+			tier = 2
+		case o.slow || slices.Contains(o.slowClasses, class):
 			tier = 1
 		}
 		tiers[tier] = append(tiers[tier], o.source)

@@ -75,7 +75,7 @@ func (tr *Tracker) Report(a fetch.Attempt) {
 
 // ProbeAnswer returns this node's response to a health probe, without its draining state and process ID.
 func (w *Snapshot) ProbeAnswer() health.Answer {
-	return health.Answer{State: health.Serving, Without: w.LostClasses, NoOrigin: w.Down || w.Busy,
+	return health.Answer{State: health.Serving, Without: w.LostClasses, NoOrigin: w.Down || w.Busy, SlowOrigin: w.Slow,
 		Release: w.fromOrigins(func(t health.TargetStatus) string { return t.Release })}
 }
 

@@ -57,7 +57,7 @@ func (w *Snapshot) Describe(s *status.Report, announced map[region.Name]bool) {
 	}
 	for i, o := range w.origins {
 		t := w.health.Status["origin "+o.source.Name]
-		os := status.Origin{Order: i + 1, State: stateName(o.state), Release: t.Release, Without: o.lost}
+		os := status.Origin{Order: i + 1, State: stateName(o.state), Release: t.Release, Without: o.lost, Slow: o.slow}
 		if !t.LastOK.IsZero() {
 			at := t.LastOK.UTC()
 			os.LastOK = &at

@@ -73,7 +73,7 @@ func (w *Snapshot) shieldCandidates() map[region.Name]time.Duration {
 	candidates := map[region.Name]time.Duration{w.Self: w.shield.originRTT}
 	for _, n := range w.members {
 		rtt := w.facts[n.Node].OriginRTT
-		if n.Self || rtt <= 0 || rtt > time.Minute || w.noOrigin(n) || !w.acceptsMisses(n) {
+		if n.Self || rtt <= 0 || rtt > time.Minute || w.noOrigin(n) || w.slowerThanSelf(n) || !w.acceptsMisses(n) {
 			continue
 		}
 		candidates[n.Region] = min(rtt, cmp.Or(candidates[n.Region], rtt))
@@ -128,7 +128,7 @@ func (s *shieldState) sources(w *Snapshot) map[string]fetch.Source {
 	sources := map[string]fetch.Source{}
 	for _, n := range w.Nodes[w.shield.region] {
 		source, ok := w.nodeSource(n, fetch.Parent)
-		if !ok || w.noOrigin(n) {
+		if !ok || w.noOrigin(n) || w.slowerThanSelf(n) {
 			continue
 		}
 		id := NodeID(n.Node)

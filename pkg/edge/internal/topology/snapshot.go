@@ -30,6 +30,7 @@ type Snapshot struct {
 	Local        []string                       // reachable nodes of this region, including this one
 	Down         bool                           // every origin is unreachable
 	Busy         bool                           // like Down, but the origins seem busy and have no substitute
+	Slow         bool                           // every origin that responds is slow
 	nearest      func() map[string]region.Name  // by country; computed on first use
 	facts        map[string]nodeFacts           // by node
 	shield       shield

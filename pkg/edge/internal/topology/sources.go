@@ -1,6 +1,7 @@
 package topology
 
 import (
+	"cmp"
 	"net/url"
 	"slices"
 	"strings"
@@ -20,16 +21,22 @@ const (
 	maxParents = 2
 )
 
-// Owner returns the sibling that owns the key in this region. ok is false if this node owns it.
+// Owner returns the sibling that owns the key in this region. ok is false if this node owns it, or if the sibling's
+// origins are slow and this node has a faster source.
 func (w *Snapshot) Owner(key string) (s fetch.Source, ok bool) {
 	if len(w.Nodes[w.Self]) == 0 {
 		return s, false
 	}
 	name, _ := rendezvous.Pick(key, w.Local)
 	for _, n := range w.Nodes[w.Self] {
-		if n.Node == name {
-			return w.nodeSource(n, fetch.Sibling)
+		if n.Node != name {
+			continue
 		}
+
+		if w.slowOrigin(n) && (w.hasFastOrigin() || w.otherRegionHasFastOrigin("")) {
+			return s, false
+		}
+		return w.nodeSource(n, fetch.Sibling)
 	}
 	return s, false
 }
@@ -46,7 +53,7 @@ func (w *Snapshot) Parents(key string) (sources []fetch.Source) {
 		nodes = append([]Member{nodes[i]}, slices.Delete(slices.Clone(nodes), i, i+1)...)
 	}
 	for _, n := range nodes[:min(len(nodes), maxParents)] {
-		if s, ok := w.nodeSource(n, fetch.Parent); ok {
+		if s, ok := w.nodeSource(n, fetch.Parent); ok && !w.slowerThanSelf(n) {
 			sources = append(sources, s)
 		}
 	}
@@ -66,21 +73,27 @@ func ownerAmong(nodes []Member, key string) int {
 	return slices.Index(names, owner)
 }
 
-// RegionsFirst reports whether other regions should be tried before the origins. That is so if the origins
-// have lost the
-// class, or if they are down and another region's are not.
+// RegionsFirst reports whether other regions should be tried before the origins. That is so if the origins have lost
+// the class, or if they are down or slow and another region's are not.
 func (w *Snapshot) RegionsFirst(class string) bool {
 	if slices.Contains(w.LostClasses, class) {
 		return true
+	}
+	if w.Slow {
+		return w.otherRegionHasFastOrigin(class)
 	}
 	return w.Down && w.OtherRegionHasOrigin(class)
 }
 
 // OtherRegionHasOrigin reports whether a node of another region claims a working origin for the class.
 func (w *Snapshot) OtherRegionHasOrigin(class string) bool {
+	return w.otherRegionHas(class, func(n Member) bool { return !w.noOrigin(n) })
+}
+
+// otherRegionHas reports whether another region serves the class and has a matching node.
+func (w *Snapshot) otherRegionHas(class string, matches func(Member) bool) bool {
 	for name, list := range w.Nodes {
-		if name != w.Self && !slices.Contains(w.Status[name].Without, class) &&
-			slices.ContainsFunc(list, func(n Member) bool { return !w.noOrigin(n) }) {
+		if name != w.Self && !slices.Contains(w.Status[name].Without, class) && slices.ContainsFunc(list, matches) {
 			return true
 		}
 	}
@@ -90,9 +103,8 @@ func (w *Snapshot) OtherRegionHasOrigin(class string) bool {
 // noOrigin reports whether a node has announced that its origins are down.
 func (w *Snapshot) noOrigin(n Member) bool { return w.health.Status[NodeID(n.Node)].NoOrigin }
 
-// RegionSources returns one node from each other region that serves the class: the key's owner, or the nearest
-// for an empty
-// key. They are sorted by round-trip time. Regions without an origin come last.
+// RegionSources returns one node from each other region that serves the class: the key's owner, or the nearest for an
+// empty key. They are sorted by round-trip time. Regions with slow origins come later, and those without one last.
 func (w *Snapshot) RegionSources(class, key string) (sources []fetch.Source) {
 	var regions [][]Member
 	for name, list := range w.Nodes {
@@ -101,16 +113,7 @@ func (w *Snapshot) RegionSources(class, key string) (sources []fetch.Source) {
 		}
 	}
 	slices.SortFunc(regions, func(a, b []Member) int {
-		if x, y := w.noOrigin(a[0]), w.noOrigin(b[0]); x != y {
-			if x {
-				return 1
-			}
-			return -1
-		}
-		if c := byRTT(a[0], b[0]); c != 0 {
-			return c
-		}
-		return strings.Compare(a[0].Node, b[0].Node)
+		return cmp.Or(w.originRank(a[0])-w.originRank(b[0]), byRTT(a[0], b[0]), strings.Compare(a[0].Node, b[0].Node))
 	})
 	for _, nodes := range regions {
 		if s, ok := w.nodeSource(nodes[ownerAmong(nodes, key)], fetch.Region); ok {

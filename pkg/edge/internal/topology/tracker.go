@@ -82,6 +82,7 @@ type Settings struct {
 
 	OriginOptions []OriginOptions // by index in Origins; may be shorter
 	ShieldDetour  time.Duration
+	Timeout       time.Duration // for a response header
 }
 
 // Config configures a [Tracker].
