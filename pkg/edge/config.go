@@ -173,7 +173,7 @@ func (c *Config) limitsClients() bool {
 func (c *Config) topologySettings() topology.Settings {
 	s := c.settings()
 	return topology.Settings{Node: c.Node, Region: c.Region, Origins: s.Origins, OriginOptions: s.OriginOptions,
-		Addresses: c.Addresses, Keys: c.Keys, ShieldDetour: c.ShieldDetour,
+		Addresses: c.Addresses, Keys: c.Keys, ShieldDetour: c.ShieldDetour, Timeout: s.Timeout,
 		Maps: c.Maps, Members: c.Members, Health: c.Health, Statements: c.Statements, Drains: c.Drains,
 		Metrics: c.Metrics, Logger: c.Logger, Now: c.Now}
 }

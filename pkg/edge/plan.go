@@ -52,7 +52,8 @@ func (pl *planner) plan(r *http.Request, x *exchange) *plan {
 		Method: r.Method, Target: pl.target(r, x.query), Client: x.client, ClientHeader: selectingHeader(r.Header),
 		Policy: rfc9111.Policy{StaleIfError: httpcache.DefaultStaleIfError}, Strict: pl.Catalogue != Auto,
 		Since:   pl.Purges.Log().Position(),
-		Backend: p, OriginsDown: x.snapshot.Down, Overloaded: x.snapshot.Status[pl.Region].Overloaded,
+		Backend: p, OriginsDown: x.snapshot.Down, OriginsSlow: x.snapshot.Slow,
+		Overloaded: x.snapshot.Status[pl.Region].Overloaded,
 	}
 	if p.Strict {
 		p.Policy.AllowSetCookie, p.Policy.StoreParts, p.Policy.StoreCORS = true, true, true
