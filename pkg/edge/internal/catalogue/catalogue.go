@@ -224,7 +224,7 @@ func (c *Keeper) Poll(ctx context.Context, sources []fetch.Source) bool {
 }
 
 func (c *Keeper) download(ctx context.Context, s fetch.Source) error {
-	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
+	ctx, cancel := context.WithTimeout(ctx, pollTimeout+2*s.Latency)
 	defer cancel()
 	h := http.Header{"Accept": {apispec.JSON}}
 	old := c.current.Load()
