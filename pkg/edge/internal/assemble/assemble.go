@@ -49,6 +49,8 @@ type Job struct {
 	Whole bool
 	// StoredOnly accepts an incomplete result and contacts no other server.
 	StoredOnly bool
+
+	refresh bool // no client waits for the result
 }
 
 // Split counts a batch's distinct elements by their source.
@@ -106,7 +108,7 @@ func (a *Assembly) gather(ctx context.Context) error {
 	if err := a.readStore(ctx, a.positions(missing)); err != nil {
 		return err
 	}
-	if !a.job.StoredOnly && !a.complete() {
+	if !a.job.StoredOnly && !a.complete() && !a.useStaleIfSlow() {
 		var preparing sync.WaitGroup
 		known := a.positions(done)
 		preparing.Go(func() { // while the sources work

@@ -31,7 +31,13 @@ func (a *Assembly) fetchOnce(ctx context.Context) error {
 	if err != nil || a.Other != nil || len(others) == 0 {
 		return err
 	}
-	limited, cancel := context.WithTimeout(ctx, time.Until(a.deadline)/2)
+
+	wait := time.Until(a.deadline)
+	if !a.job.Request.OriginsSlow { // a slow origin could not serve a second fetch in half of the time
+		wait /= 2
+	}
+
+	limited, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	for _, finished := range others {
 		select {
