@@ -101,6 +101,19 @@ func TestNetwork(t *testing.T) {
 	}
 }
 
+func TestNetworkShowsSlowOrigin(t *testing.T) {
+	v := world()
+	v.Report.Origins[0].Slow, v.Report.Nodes[0].Figures.Origins[1].Slow = true, true
+	_, root := networkAt(t, "region=asia", v, nil)
+
+	if text := textOf(only(t, root, "table", "id", "origins")); !strings.Contains(text, "slow") {
+		t.Errorf("the table of origins: %s", text)
+	}
+	if text := textOf(only(t, root, "section", "id", "region-detail")); !strings.Contains(text, "(2nd origin), slow") {
+		t.Errorf("the detail panel: %s", text)
+	}
+}
+
 // The detail panel shows each node's figures and their totals.
 func TestNetworkDetail(t *testing.T) {
 	_, root := networkAt(t, "region=asia", world(), nil)

@@ -193,13 +193,15 @@ func (c *changes) release(before, n *status.Node) {
 func (c *changes) origins(n *status.Node, old, now []status.Origin) {
 	for _, o := range now {
 		for _, before := range old {
-			if before.Order != o.Order || before.State == o.State || o.State == unknown || before.State == unknown &&
-				o.State == "serving" {
+			same := before.State == o.State && before.Slow == o.Slow
+			started := before.State == unknown && o.State == "serving" && !o.Slow
+			if before.Order != o.Order || same || started || o.State == unknown {
 				continue
 			}
+
 			e := status.Event{Kind: status.State, Region: n.Region, Node: n.Name, Origin: o.Order, To: o.State}
-			if o.State == "serving" {
-				c.add(e, "origin %d of %s is serving", o.Order, n.Name)
+			if o.Slow {
+				c.add(e, "origin %d of %s is slow", o.Order, n.Name)
 			} else {
 				c.add(e, "origin %d of %s is %s", o.Order, n.Name, o.State)
 			}

@@ -83,6 +83,8 @@ func TestChanges(t *testing.T) {
 				"configuration stays in use"},
 		{"an origin that fails", func(r *status.Report) { r.Nodes[0].Figures.Origins[0].State = "unreachable" },
 			"state asia/asia-1/1 unreachable: origin 1 of asia-1 is unreachable"},
+		{"a slow origin", func(r *status.Report) { r.Nodes[0].Figures.Origins[0].Slow = true },
+			"state asia/asia-1/1 serving: origin 1 of asia-1 is slow"},
 		{"an unchecked origin", func(r *status.Report) { r.Nodes[0].Figures.Origins[0].State = "unknown" }, ""},
 		{"isolated", func(r *status.Report) { r.Isolated = true },
 			"state europe/europe-1 serving: europe-1 cannot reach any other region or origin"},

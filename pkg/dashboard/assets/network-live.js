@@ -134,7 +134,7 @@ function onReport(kind, text, found) {
     found.operators,
     found.regions.map((r) => [r.name, r.state, r.why, r.nodes, r.announced, r.drained]),
     found.nodes.map((n) => [n.name, n.state, n.membership, n.revision, n.drained, n.votes]),
-    found.origins.map((o) => [o.state, o.release]),
+    found.origins.map((o) => [o.state, o.slow, o.release]),
   ]);
   if (refreshing) return; // the next report picks up this change
   scheduleRefresh(now !== seen || was === 'other' || was === 'lost');

@@ -177,6 +177,9 @@ func worstOrigin(list []*status.Figures) (c cell) {
 				if i > 0 {
 					text = "serving (" + ordinal(o.Order) + " origin)"
 				}
+				if o.Slow {
+					text += ", slow"
+				}
 				if len(o.Without) > 0 {
 					text += ", except " + strings.Join(o.Without, ", ")
 				}
