@@ -73,6 +73,21 @@ func TestFigures(t *testing.T) {
 	}
 }
 
+// TestFaultOutlastsLimit checks that a region fails its scenario if it is named for as long as the fault lasts.
+func TestFaultOutlastsLimit(t *testing.T) {
+	defer func(was bool) { *strict = was }(*strict)
+
+	for _, *strict = range []bool{true, false} {
+		f := figures{}
+		f.add("last named", failover, outlast(failover)-time.Second) // the last sample precedes the end
+
+		f.settle(*strict)
+		if len(f.failures) != 1 {
+			t.Errorf("strict %v: a fault of %s cannot miss the limit", *strict, outlast(failover))
+		}
+	}
+}
+
 // TestPerMinute checks the count of state changes.
 func TestPerMinute(t *testing.T) {
 	begin := time.Now()

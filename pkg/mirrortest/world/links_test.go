@@ -34,7 +34,7 @@ func regionIsolated(r *round) {
 		r.failf("%v", err)
 	}
 	r.f.add("isolation known", 0, isolated)
-	wait(hold - time.Since(broken))
+	wait(outlast(failover) - time.Since(broken))
 	named, by := lastNamed(outer(), victim, broken)
 	r.logf("%s: last named after %s, by %s", victim, short(named), by)
 	r.f.add("last named", failover, named)
@@ -71,7 +71,7 @@ func halfPartition(r *round) {
 	broken := time.Now()
 	mend := r.fw.apply(effect{from: half, to: r.outside(half), both: true, block: true})
 	r.t.side.Store(&half)
-	wait(hold)
+	wait(outlast(failover))
 	var last time.Duration
 	for _, side := range []struct {
 		decisions []decision

@@ -25,11 +25,7 @@ func purgeInPartition(r *round) {
 	for i, side := range sides {
 		for _, h := range side {
 			r.within(heal, "the partition is noticed", func() error { return r.reaches(h, sides[1-i], false) })
-			// This also shows that the samples detect an old response.
-			if s := r.sample(h, audits[1-i].document.keys[1], false); s.version != 1 &&
-				!slices.Contains(r.setup.noMemory, h.name) { // a slow memcached counts as a miss
-				r.failf("a node that is cut off does not serve its stored response: %+v", s)
-			}
+			r.wantStored(h, audits[1-i].document) // this also shows that the samples detect an old response
 		}
 	}
 	mended := time.Now()
@@ -50,6 +46,24 @@ func purgeInPartition(r *round) {
 	for _, a := range audits {
 		a.finish()
 	}
+}
+
+// wantStored checks that a node that is cut off still serves the first version of a document. A slow memcached read
+// counts as a miss, which replaces that key. A node without memory may therefore show the version with any of four keys.
+func (r *round) wantStored(h *host, d *document) {
+	keys := d.keys[1:2]
+	if slices.Contains(r.setup.noMemory, h.name) {
+		keys = d.keys[1:5]
+	}
+
+	var s sample
+	for _, k := range keys {
+		s = r.sample(h, k, false)
+		if s.version == 1 {
+			return
+		}
+	}
+	r.failf("a node that is cut off does not serve its stored response: %+v", s)
 }
 
 // reaches checks whether a node reports one of others as serving.

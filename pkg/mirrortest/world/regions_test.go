@@ -47,7 +47,7 @@ func regionAdded(r *round) {
 	p.cmd.Process.Signal(syscall.SIGTERM)
 	<-p.done
 	ended := time.Since(begin)
-	r.wait(hold / 2)
+	wait(allowed(failover)) // in addition to the time that the node took to end
 	named, _ := lastNamed(gone(), oceania.region, begin)
 	r.f.add("to end", 0, ended)
 	r.f.add("last named since TERM", failover, named)

@@ -50,6 +50,7 @@ var scenarios = []scenario{
 	{"flapping link", 3, flappingLink, setup{}},
 	{"origins unreachable", 3, originsUnreachable, setup{}},
 	{"origin hangs", 3, originHangs, setup{}},
+	{"origin is slow", 1, originIsSlow, setup{stamped: true}},
 	{"name taken", 3, nameTaken, setup{}},
 	{"rolling restart", 3, rollingRestart, setup{}},
 	{"region added", 20, regionAdded, setup{}},
@@ -177,6 +178,9 @@ func (r *round) wait(d time.Duration) {
 	wait(d)
 }
 
+// outlast returns how long a fault must last so that a check of limit can fail.
+func outlast(limit time.Duration) time.Duration { return allowed(limit) + limit }
+
 // wait lets the network run for d.
 func wait(d time.Duration) { <-time.After(d) }
 
@@ -184,7 +188,7 @@ func nodeKilled(r *round) {
 	victim := r.nodes[r.n/2%len(r.nodes)]
 	broken := time.Now()
 	mend := r.kill([]*host{victim}, r.n%2 == 1)
-	r.wait(hold)
+	wait(outlast(failover))
 	outs := r.collect()
 	r.noFailures("clients of other regions failed", outs, not(of(victim.region)))
 	r.recoveryTime(outs, of(victim.region), broken)
@@ -199,7 +203,7 @@ func regionKilled(r *round) {
 	broken := time.Now()
 	mend := r.kill(r.in(victim), swallow)
 	r.t.expecting(without(victim))
-	r.wait(hold)
+	wait(outlast(failover))
 	outs := r.collect()
 	named, by := lastNamed(decisions(), victim, broken)
 	how := "refused"
@@ -235,7 +239,7 @@ func (r *round) recoveryTime(outs []outcome, is func(outcome) bool, broken time.
 			examples(outs, func(o outcome) bool { return is(o) && o.err != nil && o.begin.Sub(broken) > failover }, 3))
 	}
 	if alone == never {
-		r.failf("clients still failed %s after the break", hold)
+		r.failf("clients still failed %s after the break", outlast(failover))
 	}
 }
 

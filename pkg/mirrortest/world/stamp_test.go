@@ -54,8 +54,9 @@ type stamped struct {
 // version into the origin's responses. It shares no code with the edges.
 type stamper struct {
 	last     atomic.Int64
-	batchIDs atomic.Int64 // the number of IDs in POST requests
-	keys     sync.Map     // *key by "START-END"
+	batchIDs atomic.Int64    // the number of IDs in POST requests
+	keys     sync.Map        // *key by "START-END"
+	delays   [2]atomic.Int64 // before every request, by origin; a time.Duration
 }
 
 // newDocument returns a document with version 1.
@@ -94,6 +95,7 @@ func (w *World) startStamper(origin int) {
 		Transport: transport,
 		ErrorLog:  log.New(io.Discard, "", 0), // killed edges abandon requests
 		Rewrite: func(r *httputil.ProxyRequest) {
+			wait(time.Duration(w.stamper.delays[origin].Load()))
 			r.SetURL(&url.URL{Scheme: "http", Host: h.addr.String() + originPort})
 			r.Out.URL.RawQuery = r.In.URL.RawQuery
 			w.stamper.countIDs(r.Out)
