@@ -49,7 +49,7 @@ func purgeInPartition(r *round) {
 }
 
 // wantStored checks that a node that is cut off still serves the first version of a document. A slow memcached read
-// counts as a miss, which replaces that key. A node without memory may therefore show the version with any of four keys.
+// counts as a miss, which replaces that key. A node without memory therefore gets four keys to try.
 func (r *round) wantStored(h *host, d *document) {
 	keys := d.keys[1:2]
 	if slices.Contains(r.setup.noMemory, h.name) {
