@@ -66,6 +66,8 @@ type Catalogue struct {
 	Fingerprints Fingerprints `json:"fingerprints,omitempty"`
 	// OtherReleases lists the releases of species that differ from Release. They are not part of cache keys.
 	OtherReleases []string `json:"other_releases,omitempty"`
+	// SpeciesReleases tells, by production name, which species has which of OtherReleases. It may be empty.
+	SpeciesReleases map[string]string `json:"species_releases,omitempty"`
 }
 
 // ReleaseField is the response header that names [Catalogue.Release] or one of [Catalogue.OtherReleases].

@@ -207,5 +207,5 @@ func (d *dispatcher) fail(w http.ResponseWriter, r *http.Request, s *state, req 
 		writeBatchError(w, r, s, req, e)
 		return
 	}
-	writeLabelledError(w, r, s, s.label(req, nil), format, e)
+	writeLabelledError(w, r, s, s.label(req, nil), s.scope(req, nil), format, e)
 }

@@ -43,6 +43,18 @@ func otherReleases(c *apispec.Catalogue, genome *genomedb.Registry) (others []st
 	return others
 }
 
+// speciesReleases returns the release of each species that differs from the catalogue's.
+func speciesReleases(c *apispec.Catalogue, genome *genomedb.Registry) map[string]string {
+	releases := map[string]string{}
+	for _, species := range genome.Species() {
+		release := speciesLabel(c, genome, species).release
+		if release != c.Release {
+			releases[species.Name] = release
+		}
+	}
+	return releases
+}
+
 // labels returns the distinct labels of the species in a handler's tags. Without such a tag, it returns the label of
 // the request's species, or else the catalogue's.
 func (s *state) labels(req apispec.Request, tags []string) (found []label) {

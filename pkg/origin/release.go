@@ -84,6 +84,7 @@ func (h *Handler) buildState(
 	if genome != nil {
 		c.Data = genome.Data()
 		c.OtherReleases = otherReleases(c, genome)
+		c.SpeciesReleases = speciesReleases(c, genome)
 		whole, scopes := genome.Fingerprints()
 		scopes[apispec.AllData] = whole
 		c.Fingerprints = scopes

@@ -58,13 +58,16 @@ func setSuccessHeaders(w http.ResponseWriter, s *state, req apispec.Request, a e
 
 // writeError writes an error response in the given format.
 func writeError(w http.ResponseWriter, r *http.Request, s *state, format string, e *ensembl.Error) {
-	writeLabelledError(w, r, s, s.mainLabel(), format, e)
+	writeLabelledError(w, r, s, s.mainLabel(), apispec.AllData, format, e)
 }
 
-// writeLabelledError is writeError for a request that may name a species.
-func writeLabelledError(w http.ResponseWriter, r *http.Request, s *state, l label, format string, e *ensembl.Error) {
+// writeLabelledError is writeError for a request that may name a species. scope is the data that the error depends on.
+func writeLabelledError(
+	w http.ResponseWriter, r *http.Request, s *state, l label, scope, format string, e *ensembl.Error,
+) {
 	head := w.Header()
 	setCommonHeaders(w, s)
+	s.setFingerprint(head, scope)
 	l.set(head)
 	head.Set("Vary", "Accept, Content-Type")
 	if head.Get("Cache-Control") == "" {

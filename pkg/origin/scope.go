@@ -14,7 +14,7 @@ import (
 var singleSpecies = []string{"archive", "haplotypes", "info", "ld", "lookup", "map", "overlap", "phenotype",
 	"regulation", "sequence", "variation", "vep", "xrefs"}
 
-// scope returns the part of the data that a successful response depends on. tags are the handler's.
+// scope returns the part of the data that a response depends on. tags are the handler's.
 func (s *state) scope(req apispec.Request, tags []string) string {
 	if !slices.ContainsFunc(req.Endpoint.Tags, func(t string) bool { return slices.Contains(singleSpecies, t) }) {
 		return apispec.AllData
