@@ -19,6 +19,7 @@ import (
 
 	"mirrornet/pkg/drain"
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/status"
 )
 
 // Config configures [New]. A route whose field is nil is not served, unless noted otherwise.
@@ -52,6 +53,8 @@ type Config struct {
 	DrainsFrozen func() error
 	// Purge executes a valid request to POST /purge.
 	Purge func(*http.Request, purge.Request) (purge.Receipt, error)
+	// Promote executes a valid request to POST /promote.
+	Promote func(r *http.Request, origin int) (status.Promotion, error)
 }
 
 // New returns the admin listener's handler.
@@ -123,6 +126,9 @@ func (c Config) addActions(r chi.Router) {
 	}
 	if c.Purge != nil {
 		r.Post("/purge", c.servePurge)
+	}
+	if c.Promote != nil {
+		r.Post("/promote", c.servePromote)
 	}
 	if c.Drains != nil {
 		addDrainRoutes(r.With(c.refuseFrozenDrains), c.Drains)

@@ -52,7 +52,8 @@ func (p *plan) batchJob(sources []fetch.Source, out fetch.Request) (job assemble
 		return job, false
 	}
 	job = assemble.Job{Batch: elements.Split(b.catalogue.Index, b.request, elements.Fields(p.Body)),
-		Keys: b.catalogue.Keys, Request: &p.Request, Outgoing: out, Sources: sources}
+		Keys: b.catalogue.Keys, Request: &p.Request, Outgoing: out, Sources: sources,
+		Send: p.send, Admits: p.planner.catalogue.View().Admits}
 	// A sibling that owns the batch queries the neighbours itself.
 	if len(sources) > 0 && sources[0].Kind != fetch.Sibling && x.hops < fetch.MaxHops && p.AcceptsCaches() &&
 		!b.queried.Swap(true) {
@@ -77,7 +78,7 @@ func (p *plan) fetchBatch(ctx context.Context, sources []fetch.Source, r fetch.R
 	}
 	p.batch.whole.Store(true)
 	r.Header, r.Total = assemble.WithMode(r.Header, elements.None), max(1, r.Total-time.Since(began))
-	return p.planner.fetcher.Do(ctx, sources, r)
+	return p.send(ctx, sources, r)
 }
 
 func (p *plan) joinBatch(ctx context.Context, job assemble.Job) (*fetch.Answer, error) {

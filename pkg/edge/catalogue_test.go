@@ -48,8 +48,11 @@ func TestNothingIsStoredWithoutACatalogue(t *testing.T) {
 // savedCatalogue gives an edge its catalogue at startup.
 type savedCatalogue []byte
 
-func (s savedCatalogue) GetBlob(context.Context, string) ([]byte, bool) { return s, true }
-func (s savedCatalogue) PutBlob(context.Context, string, []byte)        {}
+func (s savedCatalogue) GetBlob(_ context.Context, name string) ([]byte, bool) {
+	return s, name == "catalogue.json"
+}
+
+func (s savedCatalogue) PutBlob(context.Context, string, []byte) {}
 
 // withCanaries starts an edge with a catalogue that has one more endpoint class for each target.
 func withCanaries(t *testing.T, base []apispec.Endpoint, targets ...string) func(*edge.Config) {

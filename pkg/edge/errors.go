@@ -75,6 +75,9 @@ func classify(r *http.Request, err error) (f *failure, fwd string) {
 		f = &failure{status: http.StatusRequestTimeout, message: "timed out reading the request body; send it again"}
 	case r.Context().Err() != nil:
 		f = &failure{status: 499, message: "the client disconnected"} // only the log sees it
+	case errors.Is(err, httpcache.ErrOtherData):
+		f = &failure{status: http.StatusServiceUnavailable, retryAfter: 5,
+			message: "the origin with the current data is away, and the standby's data differs; try again"}
 	case errors.Is(err, fetch.ErrRequestBody):
 		f = &failure{status: http.StatusBadRequest, message: "the request body is incomplete; send it again"}
 	case errors.As(err, &fetchErr) && fetchErr.Unsafe && fetchErr.Late:

@@ -77,6 +77,7 @@ func (e *Edge) Status() status.Report {
 		announced = e.Announced()
 	}
 	w.Describe(&s, announced)
+	e.catalogue.View().Describe(s.Origins)
 	return s
 }
 

@@ -58,7 +58,9 @@ func (pl *planner) plan(r *http.Request, x *exchange) *plan {
 	if p.Strict {
 		p.Policy.AllowSetCookie, p.Policy.StoreParts, p.Policy.StoreCORS = true, true, true
 		pl.keyByURL(p, r)
-	} else if current := pl.catalogue.Current(); current != nil {
+	} else if view := pl.catalogue.View(); view.Current != nil {
+		current := view.Current
+		p.Leader = view.Leader
 		p.Release = current.Index.Catalogue().Release
 		p.OtherReleases = current.Index.Catalogue().OtherReleases
 		p.Fingerprints = current.Index.Catalogue().Fingerprints

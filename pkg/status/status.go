@@ -166,6 +166,11 @@ type Origin struct {
 	LastOK  *time.Time `json:"last_ok,omitempty"`
 	Without []string   `json:"without,omitempty"` // endpoint classes that fail while others work
 	Slow    bool       `json:"slow,omitempty"`    // it serves, but too slowly for its health checks
+	// Role is empty for a standby whose catalogue is unknown.
+	Role Role `json:"role,omitempty"`
+	// These count the node's species that the origin lacks, and those for which it has other data.
+	LackingSpecies   int `json:"lacking_species,omitempty"`
+	DifferingSpecies int `json:"differing_species,omitempty"`
 }
 
 // Explanation is a routing decision with all of its inputs.

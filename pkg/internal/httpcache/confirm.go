@@ -34,7 +34,7 @@ func (d unconfirmed) detail() string { return strconv.Itoa(d.status) + " not con
 // disagree, the one with the data wins. Deliberate refusals (401, 403, 410, 451) apply at once.
 func (c *Cache) confirm(ctx context.Context, p *Request, s lookup, f *Response, origins []fetch.Source) *Response {
 	cfg := c.Settings()
-	if p.Endpoint == nil || s.response == nil || s.response.Status != http.StatusOK {
+	if p.Endpoint == nil || s.response == nil || s.response.Status != http.StatusOK || f.Standby {
 		return f
 	}
 	now := cfg.Now()
@@ -59,6 +59,7 @@ func (c *Cache) confirm(ctx context.Context, p *Request, s lookup, f *Response, 
 	if len(others) > 0 {
 		g, err := c.loader.load(ctx, others, p, s, min(confirmWait, cfg.Timeout))
 		switch {
+		case err == nil && g.Standby: // its opinion is about other data
 		case err == nil && g.FwdStatus == f.FwdStatus:
 			g.discard()
 			return c.replaced(p, f)

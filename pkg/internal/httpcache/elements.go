@@ -38,6 +38,7 @@ func (c *Cache) StoredSincePeek(p *Request) bool { return c.storage.writes.of(p.
 
 // Adopt stores a 200 response to p that arrived inside another response. It takes ownership of header and body.
 // It returns nil if the response is not storable or is purged. A softly purged one is returned as stale.
+// A standby's response is returned but not stored.
 func (c *Cache) Adopt(ctx context.Context, p *Request, outer *fetch.Answer, header http.Header, body []byte) *Response {
 	a := *outer
 	a.Response = &http.Response{StatusCode: http.StatusOK, Header: header, Body: &Buffered{Body: store.NewBody(body)}}
@@ -45,7 +46,7 @@ func (c *Cache) Adopt(ctx context.Context, p *Request, outer *fetch.Answer, head
 		header[PurgesField] = history
 	}
 	f := c.loader.admitted(p, lookup{}, &a)
-	if f == nil || !f.storable && !f.Purged() {
+	if f == nil || (!f.storable && !f.Purged() && !f.Standby) {
 		return nil
 	}
 	c.keep(ctx, p, f, f.Entry.Body)

@@ -55,6 +55,9 @@ type Request struct {
 
 	Fingerprints  apispec.Fingerprints // the expected content of Release; empty accepts any
 	OtherReleases []string             // of single species; as good as Release
+	// Leader names the origin that may differ from Release and Fingerprints because its data has just changed.
+	// Other sources that differ are standbys. Empty means that there are no standbys.
+	Leader string
 
 	Backend     Backend
 	OriginsDown bool // every origin is known to be unreachable
@@ -133,6 +136,11 @@ func (p *Request) otherRelease(h http.Header) bool {
 
 	served := release == p.Release || slices.Contains(p.OtherReleases, release)
 	return !served || !p.Fingerprints.Match(h.Get(apispec.FingerprintField))
+}
+
+// fromStandby reports whether a response has other data than the catalogue, and does not come from the leading origin.
+func (p *Request) fromStandby(a *fetch.Answer) bool {
+	return p.Leader != "" && a.Source.Name != p.Leader && p.otherRelease(a.Response.Header)
 }
 
 // collapseKey groups the requests that may wait for each other. Requests with credentials form their own

@@ -35,6 +35,7 @@ type Response struct {
 	Hit         bool
 	FromStore   bool // a hit, or a stale response after a failed fetch
 	Stored      bool // this fetch stored the response
+	Standby     bool // it has a standby's other data, so it must not replace a stored response
 
 	storable   bool
 	shared     bool // requests that are waiting for the same key may use it

@@ -15,6 +15,9 @@ import (
 // errNext means that the next stage should be tried.
 var errNext = errors.New("httpcache: no usable response in this stage")
 
+// ErrOtherData means that the only responses came from sources whose data is older, or may lack what was asked for.
+var ErrOtherData = errors.New("httpcache: only sources with other data responded")
+
 // fetchStage fetches from the sources of one stage.
 func (c *Cache) fetchStage(ctx context.Context, st *Stage, s lookup) (*Response, error) {
 	switch st.Kind {
@@ -26,7 +29,7 @@ func (c *Cache) fetchStage(ctx context.Context, st *Stage, s lookup) (*Response,
 		}
 	case Regions:
 		f, err := c.loader.load(ctx, st.Nodes, st.Request, lookup{reuse: s.reuse}, st.wait)
-		if err == nil && usable(f) && (!f.lastResort || f.in == nil) {
+		if err == nil && usable(f) && !s.outranks(f) && (!f.lastResort || f.in == nil) {
 			return f, nil
 		}
 		f.discard()
@@ -58,7 +61,10 @@ func (c *Cache) fetchFromOrigins(ctx context.Context, st *Stage, s lookup) (*Res
 	f, err := c.loader.load(ctx, st.Origins, p, s, min(cmp.Or(st.timeout(s), wait), c.Settings().Timeout))
 	s = p.afterPurges(s, c.Settings().Now)
 	switch {
-	case err == nil && usable(f):
+	case err == nil && usable(f) && s.outranks(f):
+		f.discard()
+		return p.staleResponse(s, f, "the standby has other data"), nil
+	case err == nil && usable(f) && (!f.Standby || parent == nil):
 		return c.confirm(ctx, p, s, f, st.Reachable), nil
 	case ctx.Err() != nil:
 		f.discard()

@@ -89,6 +89,8 @@ func (c *Cache) fetch(ctx context.Context, p *Request, s lookup) (Result, error)
 		switch {
 		case err == nil && res.lastResort:
 			lastResort = res.Response
+		case err == nil && res.Standby && lastResort != nil:
+			res.Close()
 		case err == nil && c.isFinal(res.Response), errors.Is(err, ErrPass), ctx.Err() != nil:
 			return res, err
 		case st.Kind == Origins:

@@ -14,7 +14,8 @@ import (
 // newResponse evaluates a source's response header. It closes the source's body unless Stream or Rest needs it.
 func (l *loader) newResponse(p *Request, s lookup, a *fetch.Answer) *Response {
 	now, header := l.Settings().Now(), a.Response.Header
-	f := &Response{FwdStatus: a.Response.StatusCode, Source: a.Source.Name, Fwd: forwardReason(s)}
+	f := &Response{FwdStatus: a.Response.StatusCode, Source: a.Source.Name, Fwd: forwardReason(s),
+		Standby: p.fromStandby(a)}
 	p.decode(a)
 	if l.Adapt != nil {
 		l.Adapt(p, a, now)
@@ -58,6 +59,9 @@ func (l *loader) newResponse(p *Request, s lookup, a *fetch.Answer) *Response {
 	f.Entry = &store.Response{Key: p.Key, Status: got.Status, Body: body, Tags: tags,
 		RequestTime: got.RequestTime, ResponseTime: got.ResponseTime}
 	if !f.storable {
+		if f.Standby { // a batch needs the age of its elements
+			f.Reuse = rfc9111.Evaluate(p.rules(), got, p.Policy, now)
+		}
 		f.Entry.Header = l.dropOwnHeaders(f.unstoredHeader(got.Header, cookies))
 		return f
 	}

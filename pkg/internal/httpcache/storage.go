@@ -35,6 +35,9 @@ func (s lookup) found() bool        { return s.response != nil && !s.variants }
 func (s lookup) fresh() bool        { return s.found() && s.reuse.Verdict == rfc9111.Fresh }
 func (s lookup) staleIfError() bool { return s.found() && s.reuse.StaleIfError }
 
+// outranks reports whether the stored response, though stale, is better than f.
+func (s lookup) outranks(f *Response) bool { return f.Standby && s.staleIfError() }
+
 func (s lookup) hit(detail string) *Response {
 	return &Response{Entry: s.response, Hit: true, FromStore: true, Tier: s.tier, Reuse: s.reuse, Detail: detail}
 }

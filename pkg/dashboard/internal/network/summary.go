@@ -24,6 +24,7 @@ func summarise(r *status.Report) (s summary) {
 	var list problems
 	serving, regions := list.checkRegions(r)
 	healthy, nodes := list.checkNodes(r)
+	list.checkOrigins(r)
 	slices.SortStableFunc(list, func(a, b problem) int { return b.weight - a.weight })
 	s.Counts = fmt.Sprintf("%d of %s serving, %d of %s.", serving, counted(regions, "region", "regions"), healthy,
 		counted(nodes, "node", "nodes"))

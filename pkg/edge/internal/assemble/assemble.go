@@ -45,6 +45,10 @@ type Job struct {
 	Neighbours    []fetch.Source // only their stores are queried
 	NeighbourWait time.Duration
 	Sources       []fetch.Source // they supply the remaining elements
+	// Send is like [fetch.Client.Do], for Sources.
+	Send func(context.Context, []fetch.Source, fetch.Request) (*fetch.Answer, error)
+	// Admits reports whether a client may get an element from a standby with other data.
+	Admits func(standby fetch.Source, h http.Header, notFound bool) bool
 	// Whole lets a source send the ordinary response if no element is known.
 	Whole bool
 	// StoredOnly accepts an incomplete result and contacts no other server.
@@ -67,6 +71,7 @@ type Assembly struct {
 	slots    []slot        // one for each of Batch.IDs
 	answer   *fetch.Answer // from Job.Sources, or nil; its body is closed
 	summary  summary       // of the slots that are prepared
+	standby  bool          // a standby has sent elements with other data, so the batch must not be stored
 	began    time.Time
 	deadline time.Time
 	size     atomic.Int64 // of the bodies in slots

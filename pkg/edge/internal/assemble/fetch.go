@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"slices"
 	"time"
 
 	"mirrornet/pkg/fetch"
@@ -41,7 +42,10 @@ func (a *Assembly) fetchFrom(ctx context.Context, sources []fetch.Source) error 
 		if a.job.Whole && len(wanted) == len(a.slots) {
 			mode = elements.Whole
 		}
-		answer, err := a.Fetcher.Do(ctx, sources, a.request(wanted, mode))
+		answer, err := a.job.Send(ctx, sources, a.request(wanted, mode))
+		if err != nil && a.standby && ctx.Err() == nil {
+			return httpcache.ErrOtherData
+		}
 		if err != nil {
 			return err
 		}
@@ -57,11 +61,22 @@ func (a *Assembly) fetchFrom(ctx context.Context, sources []fetch.Source) error 
 			a.answer = answer
 			return err
 		}
-		for tried := ""; len(sources) > 0 && tried != answer.Source.Name; {
-			tried, sources = sources[0].Name, sources[1:]
-		}
+		sources = a.remaining(sources, answer.Source)
+	}
+
+	if a.standby {
+		return httpcache.ErrOtherData
 	}
 	return &fetch.Error{Unusable: true}
+}
+
+// remaining returns the sources to try after an incomplete response from one of them.
+func (a *Assembly) remaining(sources []fetch.Source, tried fetch.Source) []fetch.Source {
+	i := slices.IndexFunc(sources, func(s fetch.Source) bool { return s.Name == tried.Name })
+	if a.standby { // an earlier source may only have been slower
+		return slices.Concat(sources[:i], sources[i+1:])
+	}
+	return sources[i+1:]
 }
 
 // queryNeighbours sends one request to each neighbour at the same time. It ignores failures.
@@ -149,10 +164,13 @@ func (a *Assembly) adopt(ctx context.Context, answer *fetch.Answer, results []el
 		}
 		f := a.Cache.Adopt(ctx, p, answer, r.Header, bytes.Clone(r.Body)) // the store must not retain the other results
 		switch {
-		case f == nil && answer.Source.Kind.Edge(): // that edge is behind or ahead of this one
+		case (f == nil || f.Standby) && answer.Source.Kind.Edge(): // that edge is behind or ahead of this one
 			continue
 		case f == nil: // for example, it is of another release
 			return ErrWhole
+		case f.Standby:
+			a.useStandby(s, answer.Source, f, r)
+			continue
 		case !answer.Source.Kind.Edge():
 			s.state = done
 			a.Split.Origin++
@@ -165,4 +183,18 @@ func (a *Assembly) adopt(ctx context.Context, answer *fetch.Answer, results []el
 		s.found, s.batchOnly = f, r.BatchOnly
 	}
 	return nil
+}
+
+// useStandby fills a slot for which a standby has sent other data. A stored result is better, even if it is stale.
+func (a *Assembly) useStandby(s *slot, standby fetch.Source, f *httpcache.Response, r elements.Result) {
+	a.standby = true
+
+	switch {
+	case s.found != nil:
+		s.state = done
+		a.Split.Stale++
+	case a.job.Admits(standby, f.Entry.Header, len(r.Body) == 0):
+		s.state, s.found, s.batchOnly = done, f, r.BatchOnly
+		a.Split.Origin++
+	}
 }

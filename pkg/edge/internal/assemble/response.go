@@ -51,7 +51,7 @@ func (a *Assembly) Join() (*fetch.Answer, error) {
 	out.RequestTime = a.began
 	out.Response = &http.Response{StatusCode: http.StatusOK, Header: h, ContentLength: int64(len(body)),
 		Body: &httpcache.Buffered{Body: store.NewBody(body), Tags: slices.Clip(a.summary.ids),
-			Transient: a.Split.Stale > 0}}
+			Transient: a.Split.Stale > 0 || a.standby}}
 	return &out, nil
 }
 

@@ -51,8 +51,8 @@ func (a *Assembly) newRequest() *httpcache.Request {
 	whole := a.job.Request
 	return &httpcache.Request{Method: http.MethodGet, Endpoint: a.job.Batch.Get, Release: whole.Release,
 		ClientHeader: whole.ClientHeader, Policy: whole.Policy, Since: whole.Since, Fingerprints: whole.Fingerprints,
-		OtherReleases: whole.OtherReleases,
-		InBatch:       httpcache.InBatch{Target: whole.Target}}
+		OtherReleases: whole.OtherReleases, Leader: whole.Leader,
+		InBatch: httpcache.InBatch{Target: whole.Target}}
 }
 
 // lookUp fills slot i from the store and returns the length of the body. It overwrites the element's part of p.

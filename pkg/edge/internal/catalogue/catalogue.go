@@ -2,15 +2,9 @@ package catalogue
 
 import (
 	"bytes"
-	"cmp"
 	"context"
-	"fmt"
-	"io"
 	"log/slog"
-	"net/http"
-	"os"
-	"path/filepath"
-	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -18,23 +12,7 @@ import (
 	"mirrornet/pkg/cachekey"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/status"
-	"mirrornet/pkg/writefile"
 )
-
-const (
-	pollInterval  = 5 * time.Second
-	retryInterval = 500 * time.Millisecond // while there is no catalogue, or a rollback is pending
-	minInterval   = 100 * time.Millisecond // between polls triggered by PollNow
-	pollTimeout   = 2 * time.Second
-	fileName      = "catalogue.json" // in the state folder and in memcached
-)
-
-// Copies stores named blobs in memcached. A node that restarts while its origins are down finds the last catalogue
-// there.
-type Copies interface {
-	GetBlob(ctx context.Context, name string) ([]byte, bool)
-	PutBlob(ctx context.Context, name string, data []byte)
-}
 
 // Settings are the fields of edge.Config that a [Keeper] reads.
 type Settings struct {
@@ -42,47 +20,54 @@ type Settings struct {
 	Copies Copies // may be nil
 	Logger *slog.Logger
 	Now    func() time.Time
+	// Takeover is how long the leading origin may be away before any standby replaces it. Zero means for ever.
+	Takeover time.Duration
 }
 
 // Config configures a [Keeper].
 type Config struct {
 	Settings func() Settings // called at each use
 	Fetcher  *fetch.Client
-	// Origins and Peers return the sources to poll. Peers are only polled while there is no catalogue.
-	Origins, Peers func() []fetch.Source
-	Changed        func() // called after a different catalogue was installed
+	// Origins returns the origins in the configured order. Reachable returns those that pass their health checks.
+	Origins, Reachable func() []fetch.Source
+	// Peers returns the other nodes. Only a node that starts without a saved catalogue polls them.
+	Peers func() []fetch.Source
+	// Promotion returns the operators' latest promotion as JSON, or nil.
+	Promotion func() []byte
+
+	Changed      func() // called after a different catalogue was installed
+	RolesChanged func() // called after the role of an origin has changed
 }
 
 // Keeper holds the current catalogue. It is safe for concurrent use.
 type Keeper struct {
 	Config
-	current  atomic.Pointer[Version]
-	wake     chan struct{} // holds one pending PollNow
-	editions editions
+	view    atomic.Pointer[View]
+	wake    chan struct{}          // holds one pending PollNow
+	noticed atomic.Pointer[string] // the last argument of Notice
+
+	mu      sync.Mutex // guards the fields below
+	origins []*origin  // in the configured order
+	lead    lead
+	saved   []byte // the record as last saved
 }
 
 // New returns a Keeper without a catalogue.
-func New(c Config) *Keeper { return &Keeper{Config: c, wake: make(chan struct{}, 1)} }
+func New(c Config) *Keeper {
+	k := &Keeper{Config: c, wake: make(chan struct{}, 1)}
+	k.view.Store(&View{})
+	return k
+}
+
+// View returns the catalogue in use and the roles of the origins.
+func (c *Keeper) View() *View { return c.view.Load() }
 
 // Current returns the catalogue in use, or nil.
-func (c *Keeper) Current() *Version { return c.current.Load() }
-
-// Version is one parsed catalogue. It is immutable.
-type Version struct {
-	Index *apispec.Index
-	Keys  *cachekey.Keys
-	Text  []byte // the JSON as published
-	Hash  string
-	etag  string // the source's ETag
-	from  string
-	since time.Time
-
-	canaries []apispec.Canary
-}
+func (c *Keeper) Current() *Version { return c.View().Current }
 
 // Keys returns the current catalogue's key builder, or nil.
 func (c *Keeper) Keys() *cachekey.Keys {
-	if s := c.current.Load(); s != nil {
+	if s := c.Current(); s != nil {
 		return s.Keys
 	}
 	return nil
@@ -90,170 +75,34 @@ func (c *Keeper) Keys() *cachekey.Keys {
 
 // Canaries returns the probe targets, one per endpoint class, or nil without a catalogue.
 func (c *Keeper) Canaries() []apispec.Canary {
-	if s := c.current.Load(); s != nil {
+	if s := c.Current(); s != nil {
 		return s.canaries
 	}
 	return nil
 }
 
-// Install parses text and makes it the current catalogue.
-func (c *Keeper) Install(text []byte, etag, from string) error {
-	cfg := c.Settings()
+// Version is one parsed catalogue. It is immutable.
+type Version struct {
+	Index *apispec.Index
+	Keys  *cachekey.Keys
+	Text  []byte // the JSON as published
+	Hash  string
+	since time.Time // when it was installed
+
+	canaries []apispec.Canary
+}
+
+func parse(text []byte) (*Version, error) {
 	spec, err := apispec.Decode(bytes.NewReader(text))
 	if err != nil {
-		return err
+		return nil, err
 	}
+
 	ix, err := apispec.NewIndex(spec)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	s := &Version{Index: ix, Keys: cachekey.New(ix), Text: text, Hash: spec.Hash(), etag: etag, from: from,
-		since: cfg.Now(), canaries: spec.Canaries()}
-	if !c.editions.accept(c.current.Load(), s, cfg.Now()) {
-		return errEarlierData
-	}
-	if old := c.current.Load(); old != nil && old.Hash == s.Hash {
-		s.since = old.since
-	} else {
-		defer c.Changed() // after the Store below
-		cfg.Logger.Info("catalogue in use", "hash", s.Hash, "release", spec.Release, "endpoints", len(spec.Endpoints),
-			"fingerprint", s.fingerprint(), "from", from)
-	}
-	c.current.Store(s)
-	return nil
-}
-
-// Restore loads the catalogue that an earlier run saved.
-func (c *Keeper) Restore() {
-	cfg := c.Settings()
-	if cfg.State != "" {
-		path := filepath.Join(cfg.State, fileName)
-		text, err := os.ReadFile(path)
-		if err == nil {
-			err = c.Install(text, "", "state folder")
-		}
-		if err == nil {
-			return
-		}
-		if !os.IsNotExist(err) {
-			cfg.Logger.Warn("the saved catalogue is invalid and will be replaced", "file", path, "error", err)
-		}
-	}
-	if cfg.Copies == nil {
-		return
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), pollTimeout)
-	defer cancel()
-	if text, ok := cfg.Copies.GetBlob(ctx, fileName); ok {
-		if err := c.Install(text, "", "memcached"); err != nil {
-			cfg.Logger.Warn("the catalogue in memcached is invalid", "error", err)
-		}
-	}
-}
-
-// save writes the current catalogue to memcached and the state folder.
-func (c *Keeper) save(ctx context.Context) {
-	cfg := c.Settings()
-	s := c.current.Load()
-	if cfg.Copies != nil {
-		cfg.Copies.PutBlob(ctx, fileName, s.Text)
-	}
-	if cfg.State == "" {
-		return
-	}
-	path := filepath.Join(cfg.State, fileName)
-	if old, err := os.ReadFile(path); err == nil && bytes.Equal(old, s.Text) {
-		return
-	}
-	if err := writefile.Replace(path, s.Text, 0o644); err != nil {
-		cfg.Logger.Warn("cannot save the catalogue", "file", path, "error", err)
-	}
-}
-
-// Run polls for the catalogue until ctx ends.
-func (c *Keeper) Run(ctx context.Context) {
-	timer := time.NewTimer(0)
-	defer timer.Stop()
-	for last := (time.Time{}); ; last = time.Now() {
-		select {
-		case <-timer.C:
-		case <-c.wake:
-			if delay := minInterval - time.Since(last); delay > 0 { // origins with different releases would cause a busy loop
-				timer.Reset(delay)
-				select {
-				case <-timer.C:
-				case <-ctx.Done():
-					return
-				}
-			}
-		case <-ctx.Done():
-			return
-		}
-		if !c.Poll(ctx, c.Origins()) && c.Current() == nil {
-			c.Poll(ctx, c.Peers())
-		}
-		if c.current.Load() == nil || c.editions.waiting() {
-			timer.Reset(retryInterval)
-		} else {
-			timer.Reset(pollInterval)
-		}
-	}
-}
-
-// PollNow makes Run poll without waiting for the interval.
-func (c *Keeper) PollNow() {
-	select {
-	case c.wake <- struct{}{}:
-	default: // a poll is already pending
-	}
-}
-
-// Poll installs the catalogue of the first source that has one, and reports whether any did.
-func (c *Keeper) Poll(ctx context.Context, sources []fetch.Source) bool {
-	for _, s := range sources {
-		err := c.download(ctx, s)
-		if err == nil || err == errEarlierData {
-			return true
-		}
-		if ctx.Err() != nil {
-			return false
-		}
-		c.Settings().Logger.Debug("no catalogue", "source", s.Name, "error", err)
-	}
-	return false
-}
-
-func (c *Keeper) download(ctx context.Context, s fetch.Source) error {
-	ctx, cancel := context.WithTimeout(ctx, pollTimeout+2*s.Latency)
-	defer cancel()
-	h := http.Header{"Accept": {apispec.JSON}}
-	old := c.current.Load()
-	if old != nil && old.etag != "" && old.from == s.Name {
-		h.Set("If-None-Match", old.etag)
-	}
-	a, err := c.Fetcher.Do(ctx, []fetch.Source{s}, fetch.Request{Method: http.MethodGet, Target: apispec.WellKnown,
-		Header: h, Repeatable: true})
-	if err != nil {
-		return err
-	}
-	defer a.Response.Body.Close()
-	switch a.Response.StatusCode {
-	case http.StatusNotModified:
-		c.editions.confirm()
-		return nil
-	case http.StatusOK:
-	default:
-		return fmt.Errorf("%s%s returned status %d", s.Name, apispec.WellKnown, a.Response.StatusCode)
-	}
-	text, err := io.ReadAll(io.LimitReader(a.Response.Body, apispec.MaxBytes+1))
-	if err != nil {
-		return err
-	}
-	if err := c.Install(text, a.Response.Header.Get("ETag"), s.Name); err != nil {
-		return err
-	}
-	c.save(ctx)
-	return nil
+	return &Version{Index: ix, Keys: cachekey.New(ix), Text: text, Hash: spec.Hash(), canaries: spec.Canaries()}, nil
 }
 
 // Summary describes the catalogue for a status report. It returns nil if s is nil.
@@ -265,9 +114,48 @@ func (s *Version) Summary() *status.Catalogue {
 	return &status.Catalogue{Title: c.Title, Hash: s.Hash, Release: c.Release, Endpoints: len(c.Endpoints), Since: s.since}
 }
 
-// Notice triggers a poll if tag, which an origin sent to a health probe, is not that of the current catalogue.
-func (c *Keeper) Notice(tag string) {
-	if s := c.Current(); s != nil && tag != "" && tag != cmp.Or(strings.Trim(s.etag, `"`), s.Hash) {
-		c.PollNow()
+// review applies the rules of [lead] to the latest polls. The caller holds c.mu.
+func (c *Keeper) review(ctx context.Context, order *status.Promotion) {
+	cfg := c.Settings()
+	c.listOrigins()
+
+	leader := c.lead.Leader
+	next, why := c.lead.choose(situation{current: c.Current(), origins: c.origins, order: order,
+		takeover: cfg.Takeover, now: cfg.Now()})
+	if why != "" {
+		cfg.Logger.Warn("another origin leads", "origin", c.lead.Leader, "before", leader, "reason", why,
+			"release", next.edition().Release)
 	}
+
+	changed := c.publish(next, c.lead.Leader)
+	c.saveRecord(ctx)
+	if changed {
+		c.saveCatalogue(ctx)
+	}
+}
+
+// publish replaces the view, and reports whether next is a different catalogue. next may be nil. The caller holds c.mu.
+func (c *Keeper) publish(next *Version, from string) (changed bool) {
+	cfg, old := c.Settings(), c.View()
+
+	changed = next != nil && (old.Current == nil || old.Current.Hash != next.Hash)
+	current := old.Current
+	if changed {
+		current = new(*next)
+		current.since = cfg.Now()
+		cfg.Logger.Info("catalogue in use", "hash", next.Hash, "release", next.edition().Release,
+			"endpoints", len(next.Index.Catalogue().Endpoints), "fingerprint", next.edition().Fingerprint, "from", from)
+	}
+
+	view := c.lead.view(current, c.origins, cfg.Now())
+	c.view.Store(view)
+
+	if changed {
+		c.Changed()
+	}
+	if !view.excludesAs(old) {
+		c.RolesChanged()
+		c.PollNow() // the origin's health counts again
+	}
+	return changed
 }

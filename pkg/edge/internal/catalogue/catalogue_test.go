@@ -39,8 +39,8 @@ type node struct {
 	*catalogue.Keeper
 	file   string
 	log    logtest.Buffer
-	served sync.Map // catalogue text by host
-	blob   []byte
+	served sync.Map       // catalogue text by host
+	blobs  sync.Map       // by name
 	events logtest.Buffer // responses and calls of Changed
 }
 
@@ -61,13 +61,24 @@ func newNode(t *testing.T) *node {
 		Settings: func() catalogue.Settings { return settings },
 		Fetcher:  fetch.New(fetch.Config{Node: "test", Transport: n}),
 		Origins:  source("origin", fetch.Origin), Peers: source("peer", fetch.Region),
+		Reachable: source("origin", fetch.Origin), Promotion: func() []byte { return nil }, RolesChanged: func() {},
 		Changed: func() { n.record("release ", n.Current().Summary().Release) },
 	})
 	return n
 }
 
-func (n *node) GetBlob(context.Context, string) ([]byte, bool) { return n.blob, n.blob != nil }
-func (n *node) PutBlob(_ context.Context, _ string, b []byte)  { n.blob = b }
+func (n *node) GetBlob(_ context.Context, name string) ([]byte, bool) {
+	b := load(&n.blobs, name)
+	return b, b != nil
+}
+
+func (n *node) PutBlob(_ context.Context, name string, b []byte) { n.blobs.Store(name, b) }
+
+func load(m *sync.Map, key string) []byte {
+	value, _ := m.Load(key)
+	b, _ := value.([]byte)
+	return b
+}
 
 func (n *node) RoundTrip(r *http.Request) (*http.Response, error) {
 	w := httptest.NewRecorder()
@@ -113,7 +124,8 @@ func TestPolling(t *testing.T) {
 			}
 		}
 		saved, _ := os.ReadFile(n.file)
-		for place, got := range map[string][]byte{"memory": n.Current().Text, "file": saved, "blob": n.blob} {
+		blob := load(&n.blobs, "catalogue.json")
+		for place, got := range map[string][]byte{"memory": n.Current().Text, "file": saved, "blob": blob} {
 			if !bytes.Equal(got, two) {
 				t.Errorf("%s holds %s, want release 2", place, got)
 			}
@@ -134,7 +146,8 @@ func TestRestore(t *testing.T) {
 		"both invalid":  {[]byte("{"), []byte("{"), "", 2},
 	} {
 		n := newNode(t)
-		if n.blob = tt.blob; tt.file != nil {
+		n.blobs.Store("catalogue.json", tt.blob)
+		if tt.file != nil {
 			if err := os.WriteFile(n.file, tt.file, 0o644); err != nil {
 				t.Fatal(err)
 			}

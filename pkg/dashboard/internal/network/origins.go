@@ -1,0 +1,59 @@
+package network
+
+import (
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/status"
+)
+
+// Role describes how an origin's data relates to the data that the node serves.
+func (*View) Role(o status.Origin) string {
+	switch o.Role {
+	case status.Excluded:
+		return "older or rolled back"
+	case status.OtherData:
+		var details []string
+		if o.LackingSpecies > 0 {
+			details = append(details, "lacks "+counted(o.LackingSpecies, "species", "species"))
+		}
+		if o.DifferingSpecies > 0 {
+			details = append(details, "differs in "+counted(o.DifferingSpecies, "species", "species"))
+		}
+		return string(o.Role) + after(": ", strings.Join(details, ", "))
+	}
+	return string(o.Role)
+}
+
+// checkOrigins adds the problems of nodes whose origins have different data.
+func (p *problems) checkOrigins(r *status.Report) {
+	var differing, stranded []string
+	for _, n := range r.Nodes {
+		var origins []status.Origin
+		switch {
+		case n.Self:
+			origins = r.Origins
+		case n.Figures != nil && nodeState(n) == "serving":
+			origins = n.Figures.Origins
+		}
+
+		hasData := func(o status.Origin) bool {
+			return (o.Role == status.Leading || o.Role == status.SameData) && o.State != "unreachable"
+		}
+		switch {
+		case !slices.ContainsFunc(origins, func(o status.Origin) bool { return o.Role.Differs() }):
+		case slices.ContainsFunc(origins, hasData):
+			differing = append(differing, n.Name)
+		default:
+			stranded = append(stranded, n.Name)
+		}
+	}
+
+	if len(stranded) > 0 {
+		p.add(4, "The leading origin of %s is away, and the standby has other data. Some cache misses fail.",
+			listed(stranded))
+	}
+	if len(differing) > 0 {
+		p.add(2, "The origins of %s have different data.", listed(differing))
+	}
+}

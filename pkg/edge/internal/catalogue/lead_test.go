@@ -1,0 +1,242 @@
+package catalogue_test
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"io"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/status"
+)
+
+// spec returns the catalogue of data such as "115", "115x" (corrected) or "115-" (without chicken).
+func spec(data string) apispec.Catalogue {
+	c := apispec.Catalogue{Title: "test", Version: "1", Release: strings.TrimRight(data, "xy-"),
+		Endpoints:    []apispec.Endpoint{{ID: "ping", Group: "G", Method: "GET", Path: "/ping", Formats: []string{apispec.JSON}}},
+		Fingerprints: apispec.Fingerprints{"all": data, "human": strings.TrimSuffix(data, "-")}}
+	if !strings.HasSuffix(data, "-") {
+		c.Fingerprints["chicken"] = c.Release
+	}
+	return c
+}
+
+// story is a node with the origins a and b, and the peer p.
+type story struct {
+	*catalogue.Keeper
+	t     *testing.T
+	state string
+	stop  func()
+
+	mu     sync.Mutex        // guards the values
+	values map[string]string // a host's data, "down" or "hung"; also the settings
+}
+
+func (s *story) get(name string) string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.values[name]
+}
+
+func (s *story) set(name, value string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.values[name] = value
+}
+
+func (s *story) RoundTrip(r *http.Request) (*http.Response, error) {
+	data := s.get(r.URL.Host)
+	switch data {
+	case "", "down":
+		return nil, io.EOF
+	case "hung":
+		<-r.Context().Done()
+		return nil, r.Context().Err()
+	}
+
+	if r.URL.Host == s.get("slow") {
+		time.Sleep(4 * time.Second)
+	}
+	text, _ := json.Marshal(spec(data))
+	w := httptest.NewRecorder()
+	w.Header().Set("ETag", strconv.Quote(data))
+	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(text))
+	return w.Result(), nil
+}
+
+func sources(names string, kind fetch.Kind) (list []fetch.Source) {
+	for name := range strings.SplitSeq(names, "") {
+		list = append(list, fetch.Source{Kind: kind, Name: name, URL: &url.URL{Scheme: "http", Host: name}})
+	}
+	return list
+}
+
+func (s *story) start() {
+	s.Keeper = catalogue.New(catalogue.Config{
+		Settings: func() catalogue.Settings {
+			takeover, _ := time.ParseDuration(s.get("takeover"))
+			return catalogue.Settings{State: s.state, Logger: slog.New(slog.DiscardHandler), Now: time.Now, Takeover: takeover}
+		},
+		Fetcher: fetch.New(fetch.Config{Node: "test", Transport: s}),
+		Origins: func() []fetch.Source { return sources(s.get("origins"), fetch.Origin) },
+		Reachable: func() []fetch.Source {
+			return sources(strings.ReplaceAll(s.get("origins"), s.get("failing"), ""), fetch.Origin)
+		},
+		Peers:     func() []fetch.Source { return sources("p", fetch.Region) },
+		Promotion: func() []byte { return []byte(s.get("promotion")) },
+		Changed:   func() {}, RolesChanged: func() {},
+	})
+	s.Restore()
+
+	ctx, cancel := context.WithCancel(s.t.Context())
+	var running sync.WaitGroup
+	running.Go(func() { s.Run(ctx) })
+	s.stop = func() { cancel(); running.Wait() }
+}
+
+// play executes one word of a script: a duration to wait, NAME=VALUE, a command, or a check of the data in use (?115)
+// or of the origins' roles (roles:leading,excluded).
+func (s *story) play(word string) {
+	name, value, assigns := strings.Cut(word, "=")
+	command, argument, _ := strings.Cut(word, ":")
+	duration, err := time.ParseDuration(word)
+
+	switch {
+	case assigns:
+		s.set(name, value)
+	case err == nil:
+		s.PollNow()
+		time.Sleep(duration)
+		synctest.Wait()
+	case word == "start":
+		s.stop()
+		s.start()
+	case command == "promote", command == "refuse":
+		number, _ := strconv.Atoi(argument)
+		if _, err := s.Promote(s.t.Context(), number); (err != nil) != (command == "refuse") {
+			s.t.Fatalf("%s: error %v", word, err)
+		}
+	case command == "told": // by another node, as in told:116,115,away
+		part := strings.Split(argument, ",")
+		edition := func(data string) status.Edition {
+			return status.Edition{Release: spec(data).Release, Fingerprint: data}
+		}
+		text, _ := json.Marshal(status.Promotion{Version: 1, ID: word, From: edition(part[0]), To: edition(part[1]),
+			StandIn: len(part) > 2})
+		s.set("promotion", string(text))
+	case command == "roles":
+		origins := make([]status.Origin, 2)
+		s.View().Describe(origins)
+		if got := strings.ReplaceAll(string(origins[0].Role+","+origins[1].Role), " data", ""); got != argument {
+			s.t.Fatalf("the roles are %s, want %s", got, argument)
+		}
+	default:
+		if got := "?" + s.Current().Index.Catalogue().Fingerprints["all"]; got != word {
+			s.t.Fatalf("got %s, want %s", got, word)
+		}
+	}
+}
+
+func TestLeadingOrigin(t *testing.T) {
+	for name, script := range map[string]string{
+		"older standby":         "a=116 b=115 start 1s roles:leading,excluded a=down 10m ?116 a=hung 10m ?116",
+		"lacking standby":       "a=115 b=115- start 1s roles:leading,other a=down 10m ?115 a=115 1s ?115",
+		"uncorrected":           "a=115 b=115 start 1s roles:leading,same a=115x 1s ?115x a=down 10m ?115x",
+		"standby goes back":     "a=116 b=116 start 1s a=down 1m b=115 1m ?116 b=116- 1m ?116",
+		"no number":             "a=none b=115 start 1s a=down 1m ?none roles:leading,excluded",
+		"unnumbered standby":    "a=115 b=none start 1s a=down 1m ?115",
+		"restart":               "a=116 b=115 start 1s a=down start 10m ?116",
+		"restart after upgrade": "a=115 b=116 start 1s a=down 5s ?116 b=down a=115 start 10m ?116 roles:excluded,leading",
+		"slow leader":           "a=115 b=115 start 1s slow=a a=116 6s ?116",
+		"hung standby":          "a=115 b=hung start 1s a=116 200ms ?116",
+		"hung at start":         "a=hung b=115 start 3s ?115",
+
+		"rollback":            "a=116 b=116 start 1s a=115 1s ?116 2s ?115 roles:leading,excluded a=down 10m ?115 a=116 1s ?116",
+		"rollback by restart": "a=116 b=116 start 1s a=down 1m a=115 3s ?115",
+		"correction undone":   "a=115 b=115 start 1s a=115x 1s a=115 1s ?115x 2s ?115",
+		"load balancer":       "a=115 b=115 start 1s a=116 1s a=115 1s a=116 1s a=115 1s a=116 1s a=115 1s ?116",
+		"species removed":     "a=115 b=115 start 1s a=down 1m a=115- 1s ?115-",
+
+		"upgrade, leader first":   "a=115 b=115 start 1s a=down 1m ?115 a=116 1s ?116 b=116 1s roles:leading,same",
+		"upgrade, standby first":  "a=115 b=116 start 1m ?115 a=down 1s ?115 3s ?116 a=115 1m ?116 a=116 1s roles:leading,same",
+		"upgrade lacks a species": "a=115 b=116- start 1s a=down 10m ?115 roles:leading,other",
+
+		"timeout": "takeover=1m a=116 b=115 start 1s a=down 59s ?116 3s ?115 start 1m ?115 a=116 1s ?116 " +
+			"a=down 59s ?116",
+		"timeout begins again":     "takeover=1m a=116 b=115 start 1s a=down 50s a=116 1s a=down 50s ?116",
+		"timeout, broken database": "takeover=1m a=116 b=115 start 1s failing=a 62s ?115 10m ?115 failing= 1s ?116",
+		"timeout, second leads":    "takeover=1m a=115 b=116 start 1s promote:2 b=down 62s ?115 b=116 1s ?116",
+		"timeout, newer release":   "takeover=1m a=115 b=116- start 1s a=down 62s ?116- a=115 1m ?116-",
+
+		"promotion":          "a=116 b=115 start 1s a=down 1s promote ?115 start 1m ?115 a=116 1s ?116",
+		"beside the leader":  "a=116 b=115 start 1s promote:2 1m ?115 start 1m ?115 b=down 1m ?115 promote:1 ?116",
+		"new data after it":  "a=116 b=115 start 1s promote a=116x 1s ?116x",
+		"invalid promotions": "a=116 b=116 start 1s refuse refuse:1 refuse:2 refuse:3 refuse:-1 b=down 1s refuse:2",
+		"told once":          "a=116 b=115 start 1s a=down told:116,115,away 6s ?115 a=116 1s a=down start 1m ?116",
+		"told, leader is up": "a=116 b=115 told:116,115,away start 1m ?116 told:116,115 6s ?115",
+		"told of other data": "a=117 b=115 start 1s a=down told:116,115,away 1m ?117",
+
+		"leader removed":             "a=116 b=115 start 1s origins=b 3s ?115",
+		"order changed":              "a=116 b=115 start 1s origins=ba 1m ?116",
+		"new node":                   "a=down b=115 start 3s ?115 p=116 1s ?116 1m ?116 roles:leading,excluded",
+		"new node, alone":            "a=down b=115- start 1m ?115- a=115 1s ?115",
+		"new node during an upgrade": "a=115 b=116 p=116 start 1m ?116",
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := &story{t: t, state: t.TempDir(), stop: func() {}, values: map[string]string{"origins": "ab"}}
+				defer func() { s.stop() }()
+
+				for word := range strings.FieldsSeq(script) {
+					t.Log(word)
+					s.play(word)
+				}
+			})
+		})
+	}
+}
+
+// A species may have its own release, which is then the one that counts.
+func TestReleaseOfASpecies(t *testing.T) {
+	c := spec("116")
+	c.OtherReleases, c.SpeciesReleases = []string{"115", "none"}, map[string]string{"chicken": "115", "yeast": "none"}
+	c.Fingerprints["yeast"] = "y"
+	text, _ := json.Marshal(c)
+
+	n := newNode(t)
+	n.PutBlob(t.Context(), "catalogue.json", text)
+	n.Restore()
+
+	for _, tt := range []struct {
+		source, release, fingerprint string
+		notFound, want               bool
+	}{
+		{"standby", "115", "chicken=other", false, true},
+		{"standby", "114", "chicken=other", false, false},
+		{"standby", "115", "human=other", false, false},
+		{"standby", "117", "human=other", false, true},
+		{"standby", "none", "yeast=other", false, true},
+		{"standby", "none", "human=other", false, false},
+		{"standby", "116", "all=other", true, false},
+		{"standby", "117", "all=other", true, false},
+		{"standby", "116", "human=116", true, true},
+		{"origin", "115", "all=other", true, true},
+	} {
+		h := http.Header{apispec.ReleaseField: {tt.release}, apispec.FingerprintField: {tt.fingerprint}}
+		if got := n.View().Admits(fetch.Source{Name: tt.source}, h, tt.notFound); got != tt.want {
+			t.Errorf("%+v: got %v", tt, got)
+		}
+	}
+}

@@ -1,0 +1,33 @@
+package status
+
+// Role says how an origin's data relates to the data that a node serves.
+type Role string
+
+const (
+	Leading   Role = "leading"    // the node follows this origin's data
+	SameData  Role = "same data"  // a standby that can replace the leading origin fully
+	OtherData Role = "other data" // a standby that serves misses, but replaces no stored response
+	Excluded  Role = "excluded"   // a standby that gets no requests, because its release is older or was rolled back
+)
+
+// Differs reports whether an origin in this role has other data than the node serves.
+func (r Role) Differs() bool { return r == OtherData || r == Excluded }
+
+// Edition identifies an origin's data.
+type Edition struct {
+	Release     string `json:"release"`
+	Fingerprint string `json:"fingerprint"` // of all data; empty if the origin has no fingerprints
+}
+
+// Promotion is an operator's order to follow a standby's data. It applies once to each node that serves From and has an
+// origin with To.
+type Promotion struct {
+	Version int     `json:"version"` // of this format
+	ID      string  `json:"id"`
+	Origin  int     `json:"origin"` // Origin.Order on the node that received the order
+	From    Edition `json:"from"`
+	To      Edition `json:"to"`
+	// StandIn means that the leading origin is away. Nodes that reach theirs ignore the order, and the
+	// others return to From when an origin has it again.
+	StandIn bool `json:"stand_in"`
+}
