@@ -74,7 +74,7 @@ upstream: tracing apispec cachekey fetch internal/httpcache internal/turns rfc91
 status: apispec region
 live: status
 history: observe region writefile
-admin: drain purge textfile github.com/go-chi/chi/v5
+admin: drain purge status textfile github.com/go-chi/chi/v5
 dashboard/...: apispec geo history region snippet status
 edge/internal/assemble: apispec cachekey fetch internal/elements internal/httpcache rfc9111 store
 edge/internal/catalogue: apispec cachekey fetch status writefile

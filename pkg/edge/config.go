@@ -142,7 +142,11 @@ type Config struct {
 	// BodyTimeout limits each read of a cached or shared response body, and of a buffered request body. The default is
 	// Timeout.
 	BodyTimeout time.Duration
-	Now         func() time.Time // defaults to time.Now
+	// TakeoverTimeout is how long the leading origin may be away before a standby with older or other data replaces it.
+	// Zero means that only [Edge.Promote] does so.
+	TakeoverTimeout time.Duration
+
+	Now func() time.Time // defaults to time.Now
 
 	reconfigured *atomic.Pointer[Settings] // holds nil until [Edge.Reconfigure] is called
 }
@@ -179,7 +183,8 @@ func (c *Config) topologySettings() topology.Settings {
 }
 
 func (c *Config) catalogueSettings() catalogue.Settings {
-	return catalogue.Settings{State: c.State, Copies: c.Copies, Logger: c.Logger, Now: c.Now}
+	return catalogue.Settings{State: c.State, Copies: c.Copies, Logger: c.Logger, Now: c.Now,
+		Takeover: c.settings().TakeoverTimeout}
 }
 
 func (c *Config) cacheSettings() httpcache.Settings {

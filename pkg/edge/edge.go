@@ -83,16 +83,16 @@ func (e *Edge) buildState() {
 	})
 	e.catalogue = catalogue.New(catalogue.Config{
 		Settings: e.catalogueSettings, Fetcher: e.fetcher,
-		Changed: e.aliases.invalidate,
-		Peers:   func() []fetch.Source { return e.topology.Snapshot().Peers() },
-		Origins: func() []fetch.Source {
-			origins, _ := e.topology.Snapshot().Origins("")
-			return origins
-		},
+		Changed:   e.aliases.invalidate,
+		Peers:     func() []fetch.Source { return e.topology.Snapshot().Peers() },
+		Origins:   func() []fetch.Source { return e.topologySettings().Sources() },
+		Reachable: func() []fetch.Source { return e.topology.Snapshot().ReachableOrigins("") },
+		Promotion: e.promotion, RolesChanged: func() { e.topology.Refresh() },
 	})
 	e.topology = topology.New(topology.Config{
 		Settings: e.topologySettings, Canaries: e.catalogue.Canaries, OriginWorks: e.fetcher.Works,
 		WarmToken: e.warmer.token,
+		Excluded:  func(origin string) bool { return e.catalogue.View().Excludes(origin) },
 		Updated: func(w *topology.Snapshot, rerouted bool) {
 			if rerouted {
 				e.aliases.invalidate()

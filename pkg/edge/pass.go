@@ -93,15 +93,15 @@ func (srv *apiServer) forward(ctx context.Context, x *exchange, p *plan,
 	useRegions := len(regions) > 0 && p.repeatable && x.hops == 0 && req.Body == nil &&
 		fetch.KeepsAuthorization(req.Header, regions) && p.KeepsCredentials(regions...)
 	if useRegions && !p.HasParts() && x.snapshot.RegionsFirst(class) {
-		remote, remoteErr := srv.fromRegions(ctx, regions, forRegions(req, regions), nil)
+		remote, remoteErr := p.screened(srv.fromRegions(ctx, regions, forRegions(req, regions), nil))
 		if remoteErr == nil && remote.Response.StatusCode < 500 {
 			return nil, remote, nil
 		}
-		a, err = srv.fromOrigins(ctx, origins, req)
+		a, err = srv.fromOrigins(ctx, p, origins, req)
 		a, err = better(a, err, remote, remoteErr)
 		return nil, a, err
 	}
-	a, err = srv.fromOrigins(ctx, origins, req)
+	a, err = srv.fromOrigins(ctx, p, origins, req)
 	if _, completing := p.MissingRange(); completing && (err != nil || a.Response.StatusCode != http.StatusOK) {
 		if combined = srv.cache.Complete(ctx, &p.Request, a); combined != nil {
 			return combined, nil, nil
@@ -109,20 +109,20 @@ func (srv *apiServer) forward(ctx context.Context, x *exchange, p *plan,
 		p.IgnoreParts()
 		if req.Header = p.PassHeader(); err == nil {
 			a.Response.Body.Close()
-			a, err = srv.fromOrigins(ctx, origins, req)
+			a, err = srv.fromOrigins(ctx, p, origins, req)
 		}
 	}
 	failed := err != nil || httpcache.Unusable(a.Response.StatusCode) && !srv.cache.ClientLimited(a.Response.StatusCode)
 	if failed && useRegions && ctx.Err() == nil {
-		remote, remoteErr := srv.fromRegions(ctx, regions, forRegions(req, regions), nil)
+		remote, remoteErr := p.screened(srv.fromRegions(ctx, regions, forRegions(req, regions), nil))
 		a, err = better(a, err, remote, remoteErr)
 	}
 	return nil, a, err
 }
 
-func (srv *apiServer) fromOrigins(ctx context.Context, origins []fetch.Source, req fetch.Request) (*fetch.Answer,
-	error) {
-	a, err := srv.fetcher.Do(ctx, origins, req)
+func (srv *apiServer) fromOrigins(ctx context.Context, p *plan, origins []fetch.Source,
+	req fetch.Request) (*fetch.Answer, error) {
+	a, err := p.send(ctx, origins, req)
 	if err == nil {
 		adaptHeader(a, srv.Now())
 	}

@@ -19,6 +19,8 @@ type Settings struct {
 	Limits         Limits
 
 	Timeout, UnsafeTimeout, BodyTimeout time.Duration
+
+	TakeoverTimeout time.Duration
 }
 
 var errNoOrigins = errors.New("edge: origins is empty; name at least one")
@@ -54,5 +56,6 @@ func (c *Config) settings() Settings {
 	}
 	return Settings{Origins: c.Origins, OriginOptions: c.OriginOptions, TrustedProxies: c.TrustedProxies,
 		IgnoreQuery: c.IgnoreQuery, MaxObject: c.MaxObject, PurgeFrom: c.PurgeFrom, Limits: c.Limits,
-		Timeout: c.Timeout, UnsafeTimeout: c.UnsafeTimeout, BodyTimeout: c.BodyTimeout}
+		TakeoverTimeout: c.TakeoverTimeout,
+		Timeout:         c.Timeout, UnsafeTimeout: c.UnsafeTimeout, BodyTimeout: c.BodyTimeout}
 }

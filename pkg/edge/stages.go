@@ -135,5 +135,5 @@ func (p *plan) Do(ctx context.Context, sources []fetch.Source, r fetch.Request) 
 	if p.batch != nil {
 		return p.fetchBatch(ctx, sources, r)
 	}
-	return p.planner.fetcher.Do(ctx, sources, r)
+	return p.send(ctx, sources, r)
 }

@@ -62,6 +62,7 @@ func bounded(f *status.Figures) *status.Figures {
 	}
 	for _, o := range f.Origins[:min(len(f.Origins), maxOrigins)] {
 		o.State, o.Release = printable(o.State), printable(o.Release)
+		o.Role = status.Role(printable(string(o.Role)))
 		o.Without = slices.Clone(o.Without[:min(len(o.Without), maxWithout)])
 		for i := range o.Without {
 			o.Without[i] = printable(o.Without[i])

@@ -49,6 +49,8 @@ func (n *reporter) registerMetrics() {
 		func() float64 { return float64(n.stalls.Dropped()) })
 	m.Gauge("mirrornet_spill_bytes", "Size of the temporary files that hold responses for slow clients.", nil,
 		func() float64 { return float64(n.edge.SpilledBytes()) })
+	m.Gauge("mirrornet_origins_differing", "Responding origins that have other data than this node serves.", nil,
+		n.differingOrigins)
 	if n.cert != nil {
 		n.cert.registerMetrics(m)
 	}

@@ -212,6 +212,7 @@ func (n *node) openEdge() (err error) {
 		Home: n.pages.Explorer, Network: n.pages.Network, Assets: n.pages.Assets(),
 		Events: n.live.Events(), Complete: n.live.Complete, History: n.history, Tracer: n.tracer,
 		Metrics: n.metrics, Logger: n.logger, Access: n.accessLog, Purges: n.purgeLog.network,
+		TakeoverTimeout: c.Timeouts.Takeover,
 	}
 	if n.cache.memcached != nil {
 		cfg.Copies = n.cache.memcached

@@ -1,6 +1,7 @@
 package settings
 
 import (
+	"cmp"
 	"time"
 
 	"mirrornet/pkg/fetch"
@@ -13,6 +14,7 @@ type timeoutSettings struct {
 	UnsafeAnswer string `yaml:"unsafe_answer"`
 	Body         string `yaml:"body"`
 	Send         string `yaml:"send"`
+	Takeover     string `yaml:"takeover"`
 }
 
 func (t *timeoutSettings) all() []setting {
@@ -25,24 +27,26 @@ func (t *timeoutSettings) all() []setting {
 		{"timeouts.body", &t.Body, false,
 			"timeout between reads of a cacheable response body, or a request body of up to 4 MiB; default 30s"},
 		{"timeouts.send", &t.Send, false, "time after which a client that reads nothing is dropped; default 60s"},
+		{"timeouts.takeover", &t.Takeover, false,
+			"how long the leading origin may be away before a standby with older or other data replaces it; default never"},
 	}
 }
 
 // Timeouts is the parsed timeouts section.
-type Timeouts struct{ Connect, Answer, UnsafeAnswer, Body, Send time.Duration }
+type Timeouts struct{ Connect, Answer, UnsafeAnswer, Body, Send, Takeover time.Duration }
 
 func (s *document) timeouts(c *Config, report reportFunc) {
 	c.Timeouts = Timeouts{Connect: fetch.ConnectTimeout, Answer: 30 * time.Second, UnsafeAnswer: 60 * time.Second,
 		Body: 30 * time.Second, Send: time.Minute}
 	for i, d := range []*time.Duration{&c.Timeouts.Connect, &c.Timeouts.Answer, &c.Timeouts.UnsafeAnswer,
-		&c.Timeouts.Body, &c.Timeouts.Send} {
+		&c.Timeouts.Body, &c.Timeouts.Send, &c.Timeouts.Takeover} {
 		f := s.Timeouts.all()[i]
 		text := *f.value.(*string)
 		if text == "" {
 			continue
 		}
 		if given, err := time.ParseDuration(text); err != nil || given < 100*time.Millisecond || given > 24*time.Hour {
-			report(f.path, "%q is not a duration between 100ms and 24h; write one like %s", text, *d)
+			report(f.path, "%q is not a duration between 100ms and 24h; write one like %s", text, cmp.Or(*d, 10*time.Minute))
 		} else {
 			*d = given
 		}

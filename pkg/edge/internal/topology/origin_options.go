@@ -35,6 +35,14 @@ func (s Settings) origins() []origin {
 	return list
 }
 
+// Sources returns the origins in the configured order, whatever their health.
+func (s Settings) Sources() (sources []fetch.Source) {
+	for _, o := range s.origins() {
+		sources = append(sources, o.source())
+	}
+	return sources
+}
+
 // name identifies the origin in health checks, logs and metrics. Virtual hosts at one address are different origins.
 func (o origin) name() *url.URL {
 	u := *o.base

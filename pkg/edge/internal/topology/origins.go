@@ -92,6 +92,9 @@ func (tr *Tracker) observeOrigins(w *Snapshot, view *health.View) (unreached boo
 		}
 
 		s.observeSpeed(append(classes, t)) // t is the only probe of an origin without canaries
+		if tr.Excluded != nil && tr.Excluded(s.source.Name) {
+			s = originState{source: s.source, state: health.Unreachable}
+		}
 		w.origins = append(w.origins, s)
 	}
 

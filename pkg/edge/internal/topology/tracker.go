@@ -96,6 +96,8 @@ type Config struct {
 	Updated func(w *Snapshot, rerouted bool)
 	// WarmToken, if not nil, returns the token for [Donor], or "".
 	WarmToken func() string
+	// Excluded, if not nil, reports whether an origin must not be used because of its data. It counts as unreachable.
+	Excluded func(origin string) bool
 }
 
 // Tracker builds snapshots and publishes this node's observations. It is safe for concurrent use.
