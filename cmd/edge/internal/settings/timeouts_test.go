@@ -8,15 +8,15 @@ import (
 
 func TestTimeouts(t *testing.T) {
 	c, err := Read(minimal, noEnv, nil)
-	if want := (Timeouts{3 * time.Second, 30 * time.Second, time.Minute, 30 * time.Second,
-		time.Minute}); err != nil || c.Timeouts != want {
+	want := Timeouts{3 * time.Second, 30 * time.Second, time.Minute, 30 * time.Second, time.Minute, 0}
+	if err != nil || c.Timeouts != want {
 		t.Errorf("%v %v, want %v", c.Timeouts, err, want)
 	}
 	c, err = Read(minimal, fromMap(map[string]string{"EDGE_TIMEOUTS_ANSWER": "2m"}), map[string]string{
 		"timeouts-connect": "500ms", "timeouts-unsafe-answer": "5m", "timeouts-body": "1h", "timeouts-send": "5s",
 	})
-	if want := (Timeouts{500 * time.Millisecond, 2 * time.Minute, 5 * time.Minute, time.Hour,
-		5 * time.Second}); err != nil || c.Timeouts != want {
+	want = Timeouts{500 * time.Millisecond, 2 * time.Minute, 5 * time.Minute, time.Hour, 5 * time.Second, 0}
+	if err != nil || c.Timeouts != want {
 		t.Errorf("%v %v, want %v", c.Timeouts, err, want)
 	}
 	for _, bad := range []string{"30", "0s", "-1s", "25h", "soon"} {

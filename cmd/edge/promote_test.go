@@ -1,0 +1,81 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"mirrornet/pkg/apispec"
+)
+
+// releaseOrigin starts an origin of one release. It responds with 503 while down is set.
+func releaseOrigin(t *testing.T, release string, down *atomic.Bool) string {
+	catalogue := apispec.Catalogue{Title: "test", Version: "1", Release: release, Endpoints: []apispec.Endpoint{
+		{ID: "gene", Group: "G", Method: "GET", Path: "/gene", Formats: []string{apispec.JSON}, Canaries: []string{"/gene"}},
+	}}
+
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case down.Load():
+			w.WriteHeader(http.StatusServiceUnavailable)
+		case r.URL.Path == apispec.WellKnown:
+			json.NewEncoder(w).Encode(catalogue)
+		default:
+			w.Header().Set(apispec.ReleaseField, release)
+			w.Header().Set("Cache-Control", "no-store")
+			fmt.Fprint(w, "gene of ", release)
+		}
+	}))
+	t.Cleanup(s.Close)
+	return s.URL
+}
+
+// An older standby takes over by edge promote or by timeouts.takeover, until the first origin is back.
+func TestOlderStandbyTakesOver(t *testing.T) {
+	e := newConfiguredEdge(t)
+	var down atomic.Bool
+	yaml := fmt.Sprintf("origins: [%s, %s]\n", releaseOrigin(t, "116", &down), releaseOrigin(t, "115", new(atomic.Bool)))
+	e.serve(yaml)
+
+	await := func(want string) {
+		t.Helper()
+		e.within(time.Minute, want, func() error { return contains(e.send("GET", "/gene"), want) })
+	}
+	awaitAdmin := func(path, pattern string) {
+		t.Helper()
+		e.within(time.Minute, pattern, func() error {
+			resp, err := e.client.Get("http://" + e.config.Admin + path)
+			if err != nil {
+				return err
+			}
+			defer resp.Body.Close()
+
+			text, _ := io.ReadAll(resp.Body)
+			if !regexp.MustCompile(pattern).Match(text) {
+				return fmt.Errorf("not in %s", path)
+			}
+			return nil
+		})
+	}
+	awaitAdmin("/metrics", `(?m)^mirrornet_origins_differing\S* 1$`)
+	await("gene of 116")
+
+	down.Store(true)
+	awaitAdmin("/status.json", `"order": 1,\s+"state": "unreachable"`)
+	e.expect(e.send("GET", "/gene"), "503 Service Unavailable")
+	e.expect(e.command("promote"), "Origin 2 leads with release 115, in place of release 116")
+	e.expect(e.send("GET", "/gene"), "gene of 115")
+
+	down.Store(false)
+	await("gene of 116")
+
+	e.expect(e.apply(yaml+"timeouts: {takeover: 100ms}"), "applied: timeouts.takeover")
+	down.Store(true)
+	await("gene of 115")
+}

@@ -1,0 +1,40 @@
+package admin
+
+import (
+	"errors"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"mirrornet/pkg/status"
+)
+
+func TestPromote(t *testing.T) {
+	h := New(Config{Token: "ours", Promote: func(_ *http.Request, origin int) (status.Promotion, error) {
+		if origin > 2 {
+			return status.Promotion{}, errors.New("no such origin")
+		}
+		return status.Promotion{Origin: origin}, nil
+	}})
+
+	for _, tt := range []struct {
+		token, body string
+		status      int
+		want        string
+	}{
+		{"ours", `{"origin": 2}`, 200, `"origin": 2`},
+		{"ours", `{"origin": 3}`, 422, "no such origin"},
+		{"ours", `{"orign": 2}`, 400, "orign"},
+		{"ours", ``, 400, "invalid body"},
+		{"theirs", `{}`, 403, "not this node's"},
+	} {
+		r, w := httptest.NewRequest("POST", "http://localhost/promote", strings.NewReader(tt.body)), httptest.NewRecorder()
+		r.Header.Set("Authorization", "Bearer "+tt.token)
+		h.ServeHTTP(w, r)
+
+		if w.Code != tt.status || !strings.Contains(w.Body.String(), tt.want) {
+			t.Errorf("%q: got %d %s, want %d %s", tt.body, w.Code, w.Body, tt.status, tt.want)
+		}
+	}
+}
