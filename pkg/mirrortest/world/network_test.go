@@ -63,6 +63,7 @@ type World struct {
 type setup struct {
 	stamped   bool // the nodes reach the origins through the stamper
 	oneOrigin bool
+	sameOrder bool                     // all nodes prefer the first origin, and not their nearest
 	detour    string                   // cache.shield_detour; empty for the default
 	noMemory  []string                 // nodes that store only in memcached
 	skews     map[string]time.Duration // of the wall clock, by node
@@ -330,7 +331,7 @@ func (w *World) write(h *host, known []site) {
 	if slices.Contains(w.setup.noMemory, h.name) {
 		memory = "0"
 	}
-	if len(list) > 1 && oneWay(h.endpoint, list[0].endpoint) > oneWay(h.endpoint, list[1].endpoint) {
+	if len(list) > 1 && !w.setup.sameOrder && oneWay(h.endpoint, list[0].endpoint) > oneWay(h.endpoint, list[1].endpoint) {
 		list = []*host{list[1], list[0]}
 	}
 	for _, o := range list {

@@ -51,6 +51,7 @@ var scenarios = []scenario{
 	{"origins unreachable", 3, originsUnreachable, setup{}},
 	{"origin hangs", 3, originHangs, setup{}},
 	{"origin is slow", 1, originIsSlow, setup{stamped: true}},
+	{"standby has other data", 1, standbyHasOtherData, setup{sameOrder: true}},
 	{"name taken", 3, nameTaken, setup{}},
 	{"rolling restart", 3, rollingRestart, setup{}},
 	{"region added", 20, regionAdded, setup{}},

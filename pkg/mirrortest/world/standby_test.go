@@ -1,0 +1,175 @@
+//go:build linux
+
+package world
+
+import (
+	"database/sql"
+	"fmt"
+	"io"
+	"net/http"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	samplegenome "mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/status"
+)
+
+const (
+	// followLimit is the limit for all nodes to follow a promotion, or an origin that is back.
+	followLimit = 10 * time.Second
+
+	humanGene, mouseGene = "ENSG00000139618", "ENSMUSG00000002413"
+	otherMouseGene       = "ENSMUSG00000041147" // never requested while an origin has it
+)
+
+// standbyHasOtherData stops the leading origin twice: while the standby lacks a species, and while it has an older
+// release. No client may get the standby's "not found", or the older release before an operator asks for it.
+func standbyHasOtherData(r *round) {
+	report, err := r.report(r.nodes[0])
+	if err != nil {
+		r.World.t.Fatal(err)
+	}
+	release := report.Catalogue.Release
+	number, _ := strconv.Atoi(release)
+	older := strconv.Itoa(number - 1)
+
+	r.replaceStandby(`DELETE FROM "mirrornet.databases" WHERE name LIKE 'mus_musculus%'`, status.OtherData)
+	r.wantStored(release)
+	r.withoutLeader(func() {
+		r.wantStored(release)
+		r.wantEverywhere("/lookup/id/"+otherMouseGene, "", http.StatusServiceUnavailable, "")
+		r.wantEverywhere("/lookup/id", batchOf(humanGene, otherMouseGene), http.StatusServiceUnavailable, "")
+	})
+	r.noFailures("clients failed beside a standby that has their species", r.collect(), anybody)
+
+	r.t.hits.Store(true) // an older release serves no miss
+	defer r.t.hits.Store(false)
+	r.replaceStandby(`UPDATE "mirrornet.databases" SET schema_version = `+older, status.Excluded)
+	r.withoutLeader(func() {
+		r.wantStored(release)
+		r.wantEverywhere("/lookup/id/"+otherMouseGene, "", http.StatusServiceUnavailable, "")
+
+		if _, err := r.command(r.in("asia")[0], "promote"); err != nil {
+			r.failf("%v", err)
+		}
+		r.f.add("promoted", followLimit, r.awaitRelease(older))
+		r.wantEverywhere("/lookup/id/"+humanGene, "", http.StatusOK, older)
+	})
+	r.f.add("back", followLimit, r.awaitRelease(release))
+	r.wantStored(release)
+
+	r.replaceStandby("", status.SameData)
+}
+
+// replaceStandby restarts the second origin with the sample after an SQL statement, or with the plain sample. It waits
+// until every node knows the standby's role.
+func (r *round) replaceStandby(statement string, role status.Role) {
+	standby, t := r.origins[1], r.World.t
+	args := []string{"serve", "--listen", origins[1].addr + originPort}
+
+	if statement != "" {
+		file := filepath.Join(t.TempDir(), "genome.sqlite")
+		if err := samplegenome.Write(t.Context(), file); err != nil {
+			t.Fatal(err)
+		}
+		db, err := sql.Open("sqlite", file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = db.Exec(statement)
+		db.Close()
+		if err != nil {
+			t.Fatal(err)
+		}
+		args = append(args, "--db", file)
+	}
+
+	standby.process().kill(syscall.SIGKILL)
+	r.run(standby, "origin", filepath.Join(r.bin, "origin"), args...)
+
+	r.awaitReports(fmt.Sprintf("the standby's role is %q", role), func(s status.Report) bool {
+		return s.Origins[1].Role == role && (role == status.Excluded || s.Origins[1].State == "serving")
+	})
+	for _, h := range r.nodes {
+		if got := r.metric(h, "mirrornet_origins_differing"); (got == 1) != role.Differs() {
+			r.failf("%s counts %d differing origins, and its standby's role is %q", h.name, got, role)
+		}
+	}
+}
+
+// withoutLeader kills the first origin, runs check once the outage has lasted a while, and starts the origin again.
+func (r *round) withoutLeader(check func()) {
+	r.origins[0].process().kill(syscall.SIGKILL)
+	r.wait(hold)
+	check()
+
+	r.startOrigin(0)
+	r.awaitReports("the first origin serves", func(s status.Report) bool { return s.Origins[0].State == "serving" })
+}
+
+func (r *round) awaitRelease(release string) time.Duration {
+	return r.awaitReports("release "+release, func(s status.Report) bool { return s.Catalogue.Release == release })
+}
+
+// awaitReports waits until the report of every node matches.
+func (r *round) awaitReports(what string, matches func(status.Report) bool) time.Duration {
+	return r.within(heal, what+" on every node", func() error {
+		for _, h := range r.nodes {
+			report, err := r.report(h)
+			if err != nil {
+				return err
+			}
+			if !matches(report) {
+				return fmt.Errorf("%s has %+v and the origins %+v", h.name, report.Catalogue, report.Origins)
+			}
+		}
+		return nil
+	})
+}
+
+func batchOf(ids ...string) string { return `{"ids":["` + strings.Join(ids, `","`) + `"]}` }
+
+// wantStored requests genes of both species, alone and in a batch. The first call stores them.
+func (r *round) wantStored(release string) {
+	r.wantEverywhere("/lookup/id/"+humanGene, "", http.StatusOK, release)
+	r.wantEverywhere("/lookup/id/"+mouseGene, "", http.StatusOK, release)
+	r.wantEverywhere("/lookup/id", batchOf(humanGene, mouseGene), http.StatusOK, release)
+}
+
+// wantEverywhere checks the status and the release of every node's response. With a body, the method is POST. A null
+// is a batch's "not found", which is never expected.
+func (r *round) wantEverywhere(target, body string, code int, release string) {
+	method := http.MethodGet
+	if body != "" {
+		method = http.MethodPost
+	}
+
+	errs := make([]error, len(r.nodes))
+	onAll(r.nodes, func(i int, h *host) {
+		req, _ := http.NewRequest(method, "http://"+h.name+":80"+target, strings.NewReader(body))
+		req.Host = siteOf(h.region).host()
+		req.Header.Set("Content-Type", "application/json")
+
+		resp, err := r.patient.Do(req)
+		if err != nil {
+			errs[i] = err
+			return
+		}
+		defer resp.Body.Close()
+
+		text, _ := io.ReadAll(resp.Body)
+		got := resp.Header.Get("Ensembl-Release")
+		if resp.StatusCode != code || got != release || strings.Contains(string(text), mouseGene+`":null`) {
+			errs[i] = fmt.Errorf("%s of release %q: %.100s (%s)", resp.Status, got, text, resp.Header["Cache-Status"])
+		}
+	})
+
+	for i, err := range errs {
+		if err != nil {
+			r.failf("%s: %s %s %s: %v; want %d of release %q", r.nodes[i].name, method, target, body, err, code, release)
+		}
+	}
+}
