@@ -64,6 +64,13 @@ groups:
         annotations:
           summary: "Fetches from {{ $labels.source }} fail in region {{ $labels.region }}."
 
+      - alert: MirrornetOriginsDiffer
+        expr: mirrornet_origins_differing > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The origins of {{ $labels.instance }} have different data."
+
       - alert: MirrornetEndpointsUnavailable
         expr: max by (of) (mirrornet_region_lost_classes) > 0
         for: 5m

@@ -301,6 +301,20 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: mirrornet_origins_differing{instance="a"}
+        values: 1+0x90
+      - series: mirrornet_origins_differing{instance="b"} # a rolling upgrade
+        values: 1+0x10 0+0x80
+    alert_rule_test:
+      - {alertname: MirrornetOriginsDiffer, eval_time: 14m}
+      - alertname: MirrornetOriginsDiffer
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "The origins of a have different data."}
+
+  - interval: 1m
+    input_series:
       - series: mirrornet_log_lines_dropped_total{instance="a"}
         values: 0+9x90
       - series: mirrornet_log_lines_dropped_total{instance="b"}
