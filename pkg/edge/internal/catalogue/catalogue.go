@@ -111,7 +111,8 @@ func (s *Version) Summary() *status.Catalogue {
 		return nil
 	}
 	c := s.Index.Catalogue()
-	return &status.Catalogue{Title: c.Title, Hash: s.Hash, Release: c.Release, Endpoints: len(c.Endpoints), Since: s.since}
+	return &status.Catalogue{Title: c.Title, Hash: s.Hash, Release: c.Release, Endpoints: len(c.Endpoints),
+		Since: s.since}
 }
 
 // review applies the rules of [lead] to the latest polls. The caller holds c.mu.

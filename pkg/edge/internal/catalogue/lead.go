@@ -80,19 +80,19 @@ func (l *lead) choose(s situation) (next *Version, why string) {
 
 	if o := l.promoted(s); o != nil {
 		l.Promotion = s.order.ID
-		return l.handOver(o, current, s.order.StandIn), "an operator promoted it"
+		return l.handOver(s, o, s.order.StandIn), "an operator promoted it"
 	}
 	if o := l.returned(s, s.origins[:position]); o != nil {
-		return l.handOver(o, current, false), "it is back, or is preferred and has new data"
+		return l.handOver(s, o, false), "it is back, or is preferred and has new data"
 	}
 
 	same := func(o *origin) bool { return o.version.edition() == current }
 	if s.first(func(o *origin) bool { return o.reachable && same(o) }) == nil {
 		if o := l.upgraded(s); o != nil {
-			return l.handOver(o, current, false), "the leading origin is away, and this one has a newer release"
+			return l.handOver(s, o, false), "the leading origin is away, and this one has a newer release"
 		}
 		if o := l.overdue(s); o != nil {
-			return l.handOver(o, current, true), "the leading origin has been away for longer than timeouts.takeover"
+			return l.handOver(s, o, true), "the leading origin has been away for longer than timeouts.takeover"
 		}
 	}
 
@@ -142,13 +142,13 @@ func (l *lead) follow(s situation, leader *origin) *Version {
 		return s.current
 	}
 
-	return l.handOver(leader, current, false)
+	return l.handOver(s, leader, false)
 }
 
 // handOver makes o lead with its data. If awaited is set, the current edition may return with its origin,
 // unless its release is older.
-func (l *lead) handOver(o *origin, current edition, awaited bool) *Version {
-	next := o.version.edition()
+func (l *lead) handOver(s situation, o *origin, awaited bool) *Version {
+	current, next := s.current.edition(), o.version.edition()
 	awaited = awaited && !newer(next.Release, current.Release)
 
 	switch {
@@ -156,9 +156,17 @@ func (l *lead) handOver(o *origin, current edition, awaited bool) *Version {
 		l.Awaited = &current
 	case awaited: // a second stand-in; the first leader is still the one to wait for
 	default:
-		l.Replaced = append(l.Replaced, current)
+		l.giveUp(current)
 		if l.Awaited != nil && notOlder(next.Release, l.Awaited.Release) {
-			l.Replaced, l.Awaited = append(l.Replaced, *l.Awaited), nil
+			l.giveUp(*l.Awaited)
+			l.Awaited = nil
+		}
+	}
+
+	// The preferred origins were passed over. Their present data must not count as new.
+	for _, preferred := range s.origins[:slices.Index(s.origins, o)] {
+		if preferred.version != nil && !l.awaits(preferred.version.edition()) {
+			l.giveUp(preferred.version.edition())
 		}
 	}
 
@@ -170,6 +178,10 @@ func (l *lead) handOver(o *origin, current edition, awaited bool) *Version {
 
 	l.Leader, l.earlierSince, l.awaySince = o.Name, time.Time{}, time.Time{}
 	return o.version
+}
+
+func (l *lead) giveUp(e edition) {
+	l.Replaced = append(slices.DeleteFunc(l.Replaced, func(old edition) bool { return old == e }), e)
 }
 
 func (l *lead) awaits(e edition) bool { return l.Awaited != nil && *l.Awaited == e }
@@ -248,7 +260,7 @@ func (l *lead) confirm(s situation, theirs *Version) *Version {
 	switch {
 	case other == current:
 	case holder != nil && newer(other.Release, current.Release):
-		return l.handOver(holder, current, false)
+		return l.handOver(s, holder, false)
 	case holder == nil && standsIn && notOlder(other.Release, current.Release):
 		l.Leader = s.origins[0].Name
 		return theirs

@@ -25,7 +25,8 @@ import (
 // spec returns the catalogue of data such as "115", "115x" (corrected) or "115-" (without chicken).
 func spec(data string) apispec.Catalogue {
 	c := apispec.Catalogue{Title: "test", Version: "1", Release: strings.TrimRight(data, "xy-"),
-		Endpoints:    []apispec.Endpoint{{ID: "ping", Group: "G", Method: "GET", Path: "/ping", Formats: []string{apispec.JSON}}},
+		Endpoints: []apispec.Endpoint{{ID: "ping", Group: "G", Method: "GET", Path: "/ping",
+			Formats: []string{apispec.JSON}}},
 		Fingerprints: apispec.Fingerprints{"all": data, "human": strings.TrimSuffix(data, "-")}}
 	if !strings.HasSuffix(data, "-") {
 		c.Fingerprints["chicken"] = c.Release
@@ -33,7 +34,7 @@ func spec(data string) apispec.Catalogue {
 	return c
 }
 
-// story is a node with the origins a and b, and the peer p.
+// story is a node with the origins a, b and so on, and the peer p.
 type story struct {
 	*catalogue.Keeper
 	t     *testing.T
@@ -87,7 +88,8 @@ func (s *story) start() {
 	s.Keeper = catalogue.New(catalogue.Config{
 		Settings: func() catalogue.Settings {
 			takeover, _ := time.ParseDuration(s.get("takeover"))
-			return catalogue.Settings{State: s.state, Logger: slog.New(slog.DiscardHandler), Now: time.Now, Takeover: takeover}
+			return catalogue.Settings{State: s.state, Logger: slog.New(slog.DiscardHandler), Now: time.Now,
+				Takeover: takeover}
 		},
 		Fetcher: fetch.New(fetch.Config{Node: "test", Transport: s}),
 		Origins: func() []fetch.Source { return sources(s.get("origins"), fetch.Origin) },
@@ -163,14 +165,16 @@ func TestLeadingOrigin(t *testing.T) {
 		"hung standby":          "a=115 b=hung start 1s a=116 200ms ?116",
 		"hung at start":         "a=hung b=115 start 3s ?115",
 
-		"rollback":            "a=116 b=116 start 1s a=115 1s ?116 2s ?115 roles:leading,excluded a=down 10m ?115 a=116 1s ?116",
+		"rollback": "a=116 b=116 start 1s a=115 1s ?116 2s ?115 roles:leading,excluded " +
+			"a=down 10m ?115 a=116 1s ?116",
 		"rollback by restart": "a=116 b=116 start 1s a=down 1m a=115 3s ?115",
 		"correction undone":   "a=115 b=115 start 1s a=115x 1s a=115 1s ?115x 2s ?115",
 		"load balancer":       "a=115 b=115 start 1s a=116 1s a=115 1s a=116 1s a=115 1s a=116 1s a=115 1s ?116",
 		"species removed":     "a=115 b=115 start 1s a=down 1m a=115- 1s ?115-",
 
-		"upgrade, leader first":   "a=115 b=115 start 1s a=down 1m ?115 a=116 1s ?116 b=116 1s roles:leading,same",
-		"upgrade, standby first":  "a=115 b=116 start 1m ?115 a=down 1s ?115 3s ?116 a=115 1m ?116 a=116 1s roles:leading,same",
+		"upgrade, leader first": "a=115 b=115 start 1s a=down 1m ?115 a=116 1s ?116 b=116 1s roles:leading,same",
+		"upgrade, standby first": "a=115 b=116 start 1m ?115 a=down 1s ?115 3s ?116 a=115 1m ?116 " +
+			"a=116 1s roles:leading,same",
 		"upgrade lacks a species": "a=115 b=116- start 1s a=down 10m ?115 roles:leading,other",
 
 		"timeout": "takeover=1m a=116 b=115 start 1s a=down 59s ?116 3s ?115 start 1m ?115 a=116 1s ?116 " +
@@ -182,6 +186,7 @@ func TestLeadingOrigin(t *testing.T) {
 
 		"promotion":          "a=116 b=115 start 1s a=down 1s promote ?115 start 1m ?115 a=116 1s ?116",
 		"beside the leader":  "a=116 b=115 start 1s promote:2 1m ?115 start 1m ?115 b=down 1m ?115 promote:1 ?116",
+		"three origins":      "origins=abc a=115 b=115- c=114 start 1s a=down 1s refuse promote:3 1m ?114 a=115 1s ?115",
 		"new data after it":  "a=116 b=115 start 1s promote a=116x 1s ?116x",
 		"invalid promotions": "a=116 b=116 start 1s refuse refuse:1 refuse:2 refuse:3 refuse:-1 b=down 1s refuse:2",
 		"told once":          "a=116 b=115 start 1s a=down told:116,115,away 6s ?115 a=116 1s a=down start 1m ?116",
