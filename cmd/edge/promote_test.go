@@ -17,7 +17,8 @@ import (
 // releaseOrigin starts an origin of one release. It responds with 503 while down is set.
 func releaseOrigin(t *testing.T, release string, down *atomic.Bool) string {
 	catalogue := apispec.Catalogue{Title: "test", Version: "1", Release: release, Endpoints: []apispec.Endpoint{
-		{ID: "gene", Group: "G", Method: "GET", Path: "/gene", Formats: []string{apispec.JSON}, Canaries: []string{"/gene"}},
+		{ID: "gene", Group: "G", Method: "GET", Path: "/gene", Formats: []string{apispec.JSON},
+			Canaries: []string{"/gene"}},
 	}}
 
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

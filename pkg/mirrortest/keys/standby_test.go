@@ -39,7 +39,8 @@ func tinyOrigin(t *testing.T, release int, species ...string) *origin.Handler {
 		if corrected {
 			text, err := os.ReadFile(config.Annotation)
 			must(t, err)
-			must(t, os.WriteFile(config.Annotation, []byte(strings.ReplaceAll(string(text), "version=1", "version=2")), 0o600))
+			later := strings.ReplaceAll(string(text), "version=1", "version=2")
+			must(t, os.WriteFile(config.Annotation, []byte(later), 0o600))
 		}
 		_, err := load.Genome(t.Context(), config)
 		must(t, err)
@@ -49,11 +50,12 @@ func tinyOrigin(t *testing.T, release int, species ...string) *origin.Handler {
 
 // standbyNetwork is a region whose nodes have a leading origin and a standby.
 type standbyNetwork struct {
-	t      *testing.T
-	leader string // host and port
-	edges  []*edge.Edge
-	away   atomic.Bool  // the leading origin refuses connections
-	ahead  atomic.Int64 // offset of all clocks
+	t         *testing.T
+	leader    string // host and port
+	transport *http.Transport
+	edges     []*edge.Edge
+	away      atomic.Bool  // the leading origin refuses connections
+	ahead     atomic.Int64 // offset of all clocks
 }
 
 func (n *standbyNetwork) now() time.Time { return time.Now().Add(time.Duration(n.ahead.Load())) }
@@ -62,7 +64,7 @@ func (n *standbyNetwork) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.URL.Host == n.leader && n.away.Load() {
 		return nil, &net.OpError{Op: "dial", Err: syscall.ECONNREFUSED}
 	}
-	return http.DefaultTransport.RoundTrip(r)
+	return n.transport.RoundTrip(r)
 }
 
 func (n *standbyNetwork) listen(h http.Handler) *url.URL {
@@ -78,7 +80,7 @@ func (n *standbyNetwork) listen(h http.Handler) *url.URL {
 
 // newStandbyNetwork returns when all nodes know both origins' catalogues.
 func newStandbyNetwork(t *testing.T, leader, standby *origin.Handler, nodes ...string) *standbyNetwork {
-	n := &standbyNetwork{t: t}
+	n := &standbyNetwork{t: t, transport: &http.Transport{DisableCompression: true}}
 	origins := []*url.URL{n.listen(leader), n.listen(standby)}
 	n.leader = origins[0].Host
 

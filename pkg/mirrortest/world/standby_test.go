@@ -114,20 +114,18 @@ func (r *round) awaitRelease(release string) time.Duration {
 	return r.awaitReports("release "+release, func(s status.Report) bool { return s.Catalogue.Release == release })
 }
 
-// awaitReports waits until the report of every node matches.
-func (r *round) awaitReports(what string, matches func(status.Report) bool) time.Duration {
-	return r.within(heal, what+" on every node", func() error {
-		for _, h := range r.nodes {
+// awaitReports waits until the report of each node has matched, and returns how long that took.
+func (r *round) awaitReports(what string, matches func(status.Report) bool) (took time.Duration) {
+	for _, h := range r.nodes {
+		took += r.within(time.Minute, what+" on "+h.name, func() error {
 			report, err := r.report(h)
-			if err != nil {
-				return err
+			if err == nil && !matches(report) {
+				err = fmt.Errorf("it has release %s and the origins %+v", report.Catalogue.Release, report.Origins)
 			}
-			if !matches(report) {
-				return fmt.Errorf("%s has %+v and the origins %+v", h.name, report.Catalogue, report.Origins)
-			}
-		}
-		return nil
-	})
+			return err
+		})
+	}
+	return took
 }
 
 func batchOf(ids ...string) string { return `{"ids":["` + strings.Join(ids, `","`) + `"]}` }

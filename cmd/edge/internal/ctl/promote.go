@@ -49,7 +49,8 @@ its present data stays out of use until you promote it again.`,
 		}
 
 		return a.print(c.OutOrStdout(), p, func(t *tabwriter.Writer) {
-			fmt.Fprintf(t, "Origin %d leads with release %s, in place of release %s.\n", p.Origin, p.To.Release, p.From.Release)
+			fmt.Fprintf(t, "Origin %d leads with release %s, in place of release %s.\n",
+				p.Origin, p.To.Release, p.From.Release)
 			fmt.Fprintln(t, "Other nodes with the same origins follow within seconds; /network shows their releases.")
 			if p.StandIn {
 				fmt.Fprintln(t, "The previous data returns when its origin does.")
