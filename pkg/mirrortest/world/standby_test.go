@@ -37,9 +37,9 @@ func standbyHasOtherData(r *round) {
 	older := strconv.Itoa(number - 1)
 
 	r.replaceStandby(`DELETE FROM "mirrornet.databases" WHERE name LIKE 'mus_musculus%'`, status.OtherData)
-	r.wantStored(release)
+	r.wantHits(release)
 	r.withoutLeader(func() {
-		r.wantStored(release)
+		r.wantHits(release)
 		r.wantEverywhere("/lookup/id/"+otherMouseGene, "", http.StatusServiceUnavailable, "")
 		r.wantEverywhere("/lookup/id", batchOf(humanGene, otherMouseGene), http.StatusServiceUnavailable, "")
 	})
@@ -49,7 +49,7 @@ func standbyHasOtherData(r *round) {
 	defer r.t.hits.Store(false)
 	r.replaceStandby(`UPDATE "mirrornet.databases" SET schema_version = `+older, status.Excluded)
 	r.withoutLeader(func() {
-		r.wantStored(release)
+		r.wantHits(release)
 		r.wantEverywhere("/lookup/id/"+otherMouseGene, "", http.StatusServiceUnavailable, "")
 
 		if _, err := r.command(r.in("asia")[0], "promote"); err != nil {
@@ -59,7 +59,7 @@ func standbyHasOtherData(r *round) {
 		r.wantEverywhere("/lookup/id/"+humanGene, "", http.StatusOK, older)
 	})
 	r.f.add("back", followLimit, r.awaitRelease(release))
-	r.wantStored(release)
+	r.wantHits(release)
 
 	r.replaceStandby("", status.SameData)
 }
@@ -130,8 +130,8 @@ func (r *round) awaitReports(what string, matches func(status.Report) bool) (too
 
 func batchOf(ids ...string) string { return `{"ids":["` + strings.Join(ids, `","`) + `"]}` }
 
-// wantStored requests genes of both species, alone and in a batch. The first call stores them.
-func (r *round) wantStored(release string) {
+// wantHits requests genes of both species, alone and in a batch. The first call stores them.
+func (r *round) wantHits(release string) {
 	r.wantEverywhere("/lookup/id/"+humanGene, "", http.StatusOK, release)
 	r.wantEverywhere("/lookup/id/"+mouseGene, "", http.StatusOK, release)
 	r.wantEverywhere("/lookup/id", batchOf(humanGene, mouseGene), http.StatusOK, release)
