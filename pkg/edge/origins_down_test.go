@@ -218,3 +218,31 @@ func TestMissWhileOriginsAreLostOneByOne(t *testing.T) {
 		}
 	})
 }
+
+// A client has waited for an origin that hangs. It then waits for another region only if that has an origin.
+func TestNoFurtherWaitAfterAHungOrigin(t *testing.T) {
+	for _, hasOrigin := range []bool{true, false} {
+		s := newEdge(t)
+		asia := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+		defer asia.Close()
+
+		s.world.members[1].Advertise = asia.URL
+		s.world.states[topology.NodeID("asia-1")] = health.TargetStatus{State: health.Serving, NoOrigin: !hasOrigin,
+			LastOK: time.Now().Add(time.Hour)}
+		s.edge.Refresh()
+
+		s.origin.set(func(_ http.ResponseWriter, r *http.Request) {
+			s.clock.Store(int64(3 * time.Second))
+			s.world.set(topology.OriginID(s.edge.Origins[0]), health.Unreachable, s.edge)
+			<-r.Context().Done()
+		})
+
+		want := http.StatusServiceUnavailable
+		if hasOrigin {
+			want = http.StatusOK
+		}
+		if w := s.request("GET", "/thing/x", ""); w.Code != want {
+			t.Errorf("asia has an origin: %t; got %d, want %d", hasOrigin, w.Code, want)
+		}
+	}
+}

@@ -18,6 +18,8 @@ const (
 	downTimeout = 900 * time.Millisecond
 	// downForwardedTimeout replaces downTimeout for a request from another region, which tries several in turn.
 	downForwardedTimeout = 200 * time.Millisecond
+	// hungWait is the least time that a request has waited if its origins were lost because they hang.
+	hungWait = 2 * time.Second
 )
 
 // Prepare builds the header for sources. A cache hit skips this work.
@@ -131,9 +133,36 @@ func (p *plan) Do(ctx context.Context, sources []fetch.Source, r fetch.Request) 
 	if len(sources) > 0 && sources[0].Shield {
 		p.exchange.triedShield.Store(true)
 	}
+	if p.isPointless(sources) {
+		return nil, &fetch.Error{Unsent: true}
+	}
+
 	r.RegionFailed = p.exchange.triedShield.Load() // other regions follow the shield only if it has failed
 	if p.batch != nil {
 		return p.fetchBatch(ctx, sources, r)
 	}
 	return p.send(ctx, sources, r)
+}
+
+// isPointless reports whether a stage would only prolong the wait of a client whose origins hung during its request.
+// Its stages come from an earlier snapshot, so they lack the short timeouts.
+func (p *plan) isPointless(sources []fetch.Source) bool {
+	x := p.exchange
+	if x.snapshot.Down || x.hops > 0 || len(sources) == 0 {
+		return false
+	}
+
+	latest := p.planner.topology.Snapshot()
+	hung := latest.Down && !latest.Busy && p.planner.Now().Sub(x.start) >= hungWait
+	if !hung {
+		return false
+	}
+
+	class := apispec.ClassOf(p.Target)
+	if sources[0].Kind == fetch.Region {
+		return !latest.OtherRegionHasOrigin(class)
+	}
+
+	_, regionsFollow := regionStage(&p.Request, x.snapshot, class) // they include the shield
+	return regionsFollow
 }
