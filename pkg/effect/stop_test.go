@@ -84,6 +84,8 @@ func TestStopRules(t *testing.T) {
 			"stop_gained,3_prime_UTR_variant", ""},
 		{"frameshift in an incomplete codon, padded past the end", withoutEnd, 300, 303, "TAGGCTGT",
 			"frameshift_variant,incomplete_terminal_codon_variant,3_prime_UTR_variant", ""},
+		{"stop codon inserted into an incomplete codon, padded past the end", withoutEnd, 301, 302, "GCTAATG",
+			"frameshift_variant,incomplete_terminal_codon_variant,3_prime_UTR_variant", ""},
 		{"deletion of the last residue with another stop codon", nil, 300, 305, "TGA", "inframe_deletion", ""},
 	} {
 		tr := gene()

@@ -30,7 +30,7 @@ func (s *site) hiddenTerms() Terms {
 	p := s.p
 	translated := s.cds.first.ok && s.cds.last.ok && (s.cds.count == 1 || p.exons.contain(s.v.Range))
 	if translated {
-		return s.shiftsIntoStop()
+		return p.shiftsIntoStop(Edit{s.cdna.span(), onStrand(s.v.Alt, p.Strand)})
 	}
 	if p.CodingStart == 0 || isSNV(s.v) || len(s.v.Ref) != s.v.End-s.v.Start+1 {
 		return 0
@@ -61,15 +61,14 @@ func (s *site) hiddenTerms() Terms {
 
 // shiftsIntoStop returns frameshift_variant for an insertion into an incomplete last codon, if the shifted frame ends
 // within the known bases.
-func (s *site) shiftsIntoStop() Terms {
-	p := s.p
-	inLastCodon := len(p.cds)%3 != 0 && s.pep.Start > p.senseCodons()
-	if !inLastCodon || s.grows < 0 || s.grows%3 == 0 {
+func (p *Prepared) shiftsIntoStop(e Edit) Terms {
+	beforeLastCodon := p.beforeFrame() + 3*p.senseCodons()
+	inLastCodon := len(p.cds)%3 != 0 && e.Start > beforeLastCodon
+	if !inLastCodon || e.growth() < 0 || e.growth()%3 == 0 {
 		return 0
 	}
 
-	e := Edit{s.cdna.span(), onStrand(s.v.Alt, p.Strand)}
-	codons := p.appendEdited(nil, e, p.beforeFrame()+3*p.senseCodons(), len(p.Spliced)+s.grows)
+	codons := p.appendEdited(nil, e, beforeLastCodon, len(p.Spliced)+e.growth())
 	if !slices.Contains(p.table.Translate(codons), '*') {
 		return 0
 	}
@@ -107,7 +106,7 @@ func (p *Prepared) splicedTerms(v *Variant, at Range, alt string) Terms {
 	case indel && noStart && (before || e.Start < p.CodingStart):
 		return 0 // the frame is unknown
 	case noStart || e.Start > p.CodingStart+2:
-		return p.truncation(e, 0)
+		return p.truncation(e, 0) | p.shiftsIntoStop(e)
 	case before && v.Alt == "":
 		return SetOf(StartLost) // all bases from the transcript's start into the start codon are deleted
 	}
