@@ -44,7 +44,7 @@ func (l *loader) deduplicate(ctx context.Context, state *tableState, t plannedTa
 	if err := tw.Close(ctx); err != nil {
 		return err
 	}
-	b := newBuilder(l, t.Table, state, false)
+	b := l.newTableBuilder(t.Table, state, false)
 	defer func() { err = errors.Join(err, b.close()) }()
 	rows, err := db.conn.QueryContext(ctx, "SELECT * FROM "+genomedb.Physical(state.Database, t.Name)+" ORDER BY rowid")
 	if err != nil {
@@ -62,7 +62,7 @@ func (l *loader) deduplicate(ctx context.Context, state *tableState, t plannedTa
 }
 
 // copyRows adds the rows of a query to b.
-func copyRows(b *builder, rows *sql.Rows, columns int) (err error) {
+func copyRows(b tableBuilder, rows *sql.Rows, columns int) (err error) {
 	row := make([]any, columns)
 	values, dest := make([]dump.Value, len(row)), make([]any, len(row))
 	for i := range row {

@@ -77,9 +77,13 @@ func (s *sqlite) adopt(ctx context.Context, tables []tableState, loaded []Loaded
 		return err
 	}
 	for _, t := range tables {
+		table := ""
 		for _, o := range t.Objects {
+			if o.Kind == "table" {
+				table = o.Name
+			}
 			if err := s.exec(ctx, "INSERT INTO sqlite_schema (type, name, tbl_name, rootpage, sql) VALUES (?, ?, ?, ?, ?)",
-				o.Kind, o.Name, t.Database+"."+t.Table, o.Root, o.SQL); err != nil {
+				o.Kind, o.Name, table, o.Root, o.SQL); err != nil {
 				return err
 			}
 		}

@@ -63,7 +63,7 @@ func Genome(ctx context.Context, c GenomeConfig) (report GenomeReport, err error
 		return report, err
 	}
 
-	g := &genomeLoader{loader: newLoader(Config{Progress: c.Progress}), config: c}
+	g := &genomeLoader{loader: newLoader(Config{DB: c.DB, Progress: c.Progress}), config: c}
 	if err := g.measureInputs(); err != nil {
 		return report, err
 	}

@@ -24,6 +24,7 @@ type loader struct {
 	notify   func(Progress)
 	logger   *slog.Logger
 	lenient  bool // tables without a file stay empty
+	compact  bool // the target is a folder
 	partial  *partial
 	planned  []plannedSource
 	fetcher  *fetcher // nil if all files are local
@@ -51,7 +52,7 @@ type plannedTable struct {
 
 func newLoader(c Config) *loader {
 	l := &loader{memory: c.Memory, maxRow: c.MaxRow, site: c.Site, notify: c.Progress, logger: c.Logger,
-		lenient: c.AllowMissing}
+		lenient: c.AllowMissing, compact: isFolder(c.DB)}
 	if l.memory == 0 {
 		l.memory = 96 << 20
 	}
@@ -100,6 +101,11 @@ func (l *loader) plan(ctx context.Context, sources []source) error {
 			key := strings.ToLower(t.Name)
 			t.file, t.has = s.tables[key]
 			delete(s.tables, key)
+			if l.leavesOut(s.entry.Kind, t.Name) {
+				l.progress.BytesTotal -= max(t.file.size, 0)
+				continue
+			}
+
 			t.fingerprint = sourceHash(s, t)
 			t.published = published.MatchString(s.entry.Name)
 			p.tables = append(p.tables, t)

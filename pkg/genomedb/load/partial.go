@@ -68,7 +68,7 @@ type tableState struct {
 	Source      *genomedb.SourceFile `json:",omitempty"` // its file in a dump
 }
 
-// object is a row of SQLite's schema.
+// object is a row of SQLite's schema. An index belongs to the last table before it.
 type object struct {
 	Kind string
 	Name string

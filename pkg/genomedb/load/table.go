@@ -84,7 +84,7 @@ func (d *duplicate) Error() string { return "rows repeat the key " + d.key.Name 
 
 // build loads a table from its file. If sort is true, the rows may be in any order.
 func (l *loader) build(ctx context.Context, state *tableState, t plannedTable, sort bool) (err error) {
-	b := newBuilder(l, t.Table, state, sort)
+	b := l.newTableBuilder(t.Table, state, sort)
 	defer func() { err = errors.Join(err, b.close()) }()
 	if t.has {
 		if err := l.rows(ctx, t, b.add); err != nil {
@@ -92,6 +92,24 @@ func (l *loader) build(ctx context.Context, state *tableState, t plannedTable, s
 		}
 	}
 	return b.finish(ctx)
+}
+
+// tableBuilder stores the rows of one table.
+type tableBuilder interface {
+	// add takes a row, which is valid during the call. It may return errUnsorted.
+	add(values []dump.Value) error
+	// finish writes the trees and lists them in the table's state.
+	finish(ctx context.Context) error
+	close() error
+}
+
+// newTableBuilder chooses how a table is stored. If sort is true, the rows may be in any order.
+func (l *loader) newTableBuilder(t *dump.Table, state *tableState, sort bool) tableBuilder {
+	blocks := l.variantBuilder(t, state, sort)
+	if blocks != nil {
+		return blocks
+	}
+	return newBuilder(l, t, state, sort)
 }
 
 // builder builds a table and its indexes from rows.
