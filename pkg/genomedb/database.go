@@ -21,6 +21,7 @@ type Database struct {
 	registry   *Registry
 	schema     schema
 	expansions expansions
+	derived    derived
 	meta       map[string][]string
 	content    string // fingerprint of the rows; empty on a database server
 	assembly   string // version of the default coordinate system; core databases only

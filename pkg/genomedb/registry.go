@@ -80,6 +80,7 @@ func Open(ctx context.Context, c Config) (*Registry, error) {
 func (r *Registry) Close() error {
 	err := r.engine.close()
 	for _, d := range r.databases {
+		d.derived.clear()
 		if d.vcf != nil {
 			err = errors.Join(err, d.vcf.Close())
 		}

@@ -14,15 +14,13 @@ import (
 	"mirrornet/pkg/genomedb/compara/alignment"
 )
 
-type handler struct{ assemblies assembly.Cache }
-
 // handle checks the parameters in the Perl server's order, so that a request with several faults gets the same error.
-func (h *handler) handle(ctx context.Context, c ensembl.Call) (a ensembl.Answer, err error) {
-	q := &alignment.Query{Registry: c.Genome, Assemblies: &h.assemblies, Mask: value(c, "mask")}
+func handle(ctx context.Context, c ensembl.Call) (a ensembl.Answer, err error) {
+	q := &alignment.Query{Registry: c.Genome, Mask: value(c, "mask")}
 	if q.Species, err = resolve(c, c.Path["species"]); err != nil {
 		return a, err
 	}
-	if q.Slice, err = h.slice(ctx, c, q.Species); err != nil {
+	if q.Slice, err = sliceOf(ctx, c, q.Species); err != nil {
 		return a, err
 	}
 	if value(c, "species_set") != "" && value(c, "species_set_group") != "" {
@@ -75,9 +73,9 @@ func resolve(c ensembl.Call, name string) (*genomedb.Species, error) {
 	return nil, ensembl.BadRequest("Can not find internal name for species '%s'", name)
 }
 
-func (h *handler) slice(ctx context.Context, c ensembl.Call, species *genomedb.Species) (s assembly.Slice, err error) {
+func sliceOf(ctx context.Context, c ensembl.Call, species *genomedb.Species) (s assembly.Slice, err error) {
 	core, _ := species.Database("core")
-	a, err := h.assemblies.Of(ctx, c.Genome, core)
+	a, err := assembly.Of(ctx, core)
 	if err != nil {
 		return s, err
 	}

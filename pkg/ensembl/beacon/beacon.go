@@ -12,9 +12,7 @@ import (
 	"mirrornet/pkg/ensembl/internal/predict"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/scores"
-	"mirrornet/pkg/genomedb/track"
 )
 
 const (
@@ -24,10 +22,8 @@ const (
 
 // module holds the caches and score sources that the handlers share.
 type module struct {
-	assemblies assembly.Cache
-	tracks     track.Cache
-	predictor  predict.Predictor
-	scores     []*scores.Source
+	predictor predict.Predictor
+	scores    []*scores.Source
 }
 
 func newModule(sources []*scores.Source) *module {

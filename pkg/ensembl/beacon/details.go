@@ -75,7 +75,7 @@ func (s *search) addDatasets(ctx context.Context) error {
 }
 
 func (s *search) addGenes(ctx context.Context) error {
-	t, err := s.tracks.Track(ctx, s.call.Genome, s.core, s.variants.Assembly, s.slice)
+	t, err := track.Open(ctx, s.core, s.variants.Assembly, s.slice)
 	if err != nil {
 		return err
 	}

@@ -47,7 +47,7 @@ func (m *module) newSearch(ctx context.Context, c ensembl.Call) (*search, error)
 	if err != nil {
 		return nil, err
 	}
-	a, err := m.assemblies.Of(ctx, c.Genome, core)
+	a, err := assembly.Of(ctx, core)
 	if err != nil {
 		return nil, err
 	}

@@ -138,7 +138,7 @@ func (s *featureSearch) inRegion(ctx context.Context, r *request, name string, s
 	}
 	for window, length := whole, int64(firstWindow); ; length *= 4 {
 		window.End = min(whole.End, whole.Start+length)
-		t, err := r.tracks.Track(ctx, r.Genome, s.core.DB, s.core.Assembly, window)
+		t, err := track.Open(ctx, s.core.DB, s.core.Assembly, window)
 		if err != nil {
 			return nil, err
 		}

@@ -15,7 +15,6 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/feature"
-	"mirrornet/pkg/genomedb/track"
 	"mirrornet/pkg/genomedb/variation"
 )
 
@@ -25,11 +24,9 @@ const (
 	databaseID = "Ensembl"
 )
 
-// module holds the caches that the handlers share.
+// module holds what the handlers share.
 type module struct {
-	assemblies assembly.Cache
-	tracks     track.Cache
-	predictor  predict.Predictor
+	predictor predict.Predictor
 }
 
 // request is one call of an endpoint.
@@ -52,7 +49,7 @@ func (r *request) core(ctx context.Context) (*feature.Reader, error) {
 	if err != nil {
 		return nil, err
 	}
-	a, err := r.assemblies.Of(ctx, r.Genome, db)
+	a, err := assembly.Of(ctx, db)
 	return &feature.Reader{DB: db, Assembly: a}, err
 }
 

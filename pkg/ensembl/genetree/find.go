@@ -8,15 +8,12 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/member"
-	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/compara"
 	"mirrornet/pkg/genomedb/compara/genetree"
 	"mirrornet/pkg/genomedb/feature"
 )
 
-type finder struct{ assemblies assembly.Cache }
-
-func (f *finder) searches() []search {
+func allSearches() []search {
 	common := []apispec.Param{
 		member.Query("clusterset_id", "Collection of trees, such as murinae for mouse strains", "default"),
 		member.Query("db_type", "Type of database to search. Only objects of core have trees", "core"),
@@ -29,11 +26,11 @@ func (f *finder) searches() []search {
 			member.Query("clusterset_id", "Ignored. A stable ID identifies one tree")},
 		example: "/id/ENSGT00390000003602", fallback: "/id/RF01299",
 	}, {
-		id: "_species_member_id", path: "/member/id/{species}/{id}", summary: " by a member's ID", find: f.byMemberID,
+		id: "_species_member_id", path: "/member/id/{species}/{id}", summary: " by a member's ID", find: byMemberID,
 		params:  append([]apispec.Param{member.Species, id}, common...),
 		example: "/member/id/human/ENSG00000157764", fallback: "/member/id/human/ENSG00000176515",
 	}, {
-		id: "_member_symbol", path: "/member/symbol/{species}/{symbol}", summary: " by gene symbol", find: f.bySymbol,
+		id: "_member_symbol", path: "/member/symbol/{species}/{symbol}", summary: " by gene symbol", find: bySymbol,
 		params:  append([]apispec.Param{member.Species, member.Symbol, member.ExternalDB}, common...),
 		example: "/member/symbol/human/BRCA2", fallback: "/member/symbol/human/AL033381.1",
 	}}
@@ -65,13 +62,13 @@ func byTreeID(ctx context.Context, c ensembl.Call) (*compara.DB, *genetree.Entry
 	return nil, nil, failure
 }
 
-func (f *finder) features(c ensembl.Call) *feature.Finder {
-	return &feature.Finder{Genome: c.Genome, Assemblies: &f.assemblies}
+func finderOf(c ensembl.Call) *feature.Finder {
+	return &feature.Finder{Genome: c.Genome}
 }
 
-func (f *finder) byMemberID(ctx context.Context, c ensembl.Call) (*compara.DB, *genetree.Entry, error) {
+func byMemberID(ctx context.Context, c ensembl.Call) (*compara.DB, *genetree.Entry, error) {
 	id := c.Path["id"]
-	found, err := f.features(c).Locate(ctx, []string{id}, feature.NewFilter(c.Path["species"], c.Query.Get("db_type"),
+	found, err := finderOf(c).Locate(ctx, []string{id}, feature.NewFilter(c.Path["species"], c.Query.Get("db_type"),
 		c.Query.Get("object_type"), c.Query.Has("object_type")))
 	if err != nil {
 		return nil, nil, err
@@ -80,21 +77,21 @@ func (f *finder) byMemberID(ctx context.Context, c ensembl.Call) (*compara.DB, *
 	if !ok {
 		return nil, nil, ensembl.BadRequest("Unable to find given object: %s", id)
 	}
-	return f.byObject(ctx, c, id, at)
+	return byObject(ctx, c, id, at)
 }
 
-func (f *finder) bySymbol(ctx context.Context, c ensembl.Call) (*compara.DB, *genetree.Entry, error) {
-	ids, at, err := member.BySymbol(ctx, c, &f.assemblies)
+func bySymbol(ctx context.Context, c ensembl.Call) (*compara.DB, *genetree.Entry, error) {
+	ids, at, err := member.BySymbol(ctx, c)
 	if err != nil {
 		return nil, nil, err
 	}
 	if len(ids) == 0 {
 		return nil, nil, ensembl.BadRequest("Lookup found nothing.")
 	}
-	return f.byObject(ctx, c, ids[0], at)
+	return byObject(ctx, c, ids[0], at)
 }
 
-func (f *finder) byObject(ctx context.Context, c ensembl.Call, id string,
+func byObject(ctx context.Context, c ensembl.Call, id string,
 	at feature.Location) (*compara.DB, *genetree.Entry, error) {
 	if !strings.EqualFold(at.Kind, "core") {
 		return nil, nil, ensembl.BadRequest("'%s' is not an Ensembl Core object, and thus does not have a gene-tree.", id)
@@ -103,7 +100,7 @@ func (f *finder) byObject(ctx context.Context, c ensembl.Call, id string,
 	if err != nil {
 		return nil, nil, err
 	}
-	stableID, err := f.representative(ctx, c, id, at)
+	stableID, err := representative(ctx, c, id, at)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -127,11 +124,11 @@ func (f *finder) byObject(ctx context.Context, c ensembl.Call, id string,
 
 // representative returns the stable ID under which compara knows an object, or "". For a transcript or exon, that is
 // the ID of its gene.
-func (f *finder) representative(ctx context.Context, c ensembl.Call, id string, at feature.Location) (string, error) {
+func representative(ctx context.Context, c ensembl.Call, id string, at feature.Location) (string, error) {
 	if strings.EqualFold(at.Type, "gene") {
 		return id, nil
 	}
-	found, _, err := f.features(c).Find(ctx, []string{id}, feature.NewFilter(at.Species, at.Kind, at.Type, true))
+	found, _, err := finderOf(c).Find(ctx, []string{id}, feature.NewFilter(at.Species, at.Kind, at.Type, true))
 	switch o := found[id]; {
 	case o == nil:
 		return "", err

@@ -32,7 +32,7 @@ type view struct {
 
 // Module returns the gene tree and CAFE endpoints.
 func Module() ensembl.Module {
-	m, searches := ensembl.Module{Name: "genetree"}, new(finder).searches()
+	m, searches := ensembl.Module{Name: "genetree"}, allSearches()
 	for _, v := range []view{treeView(), cafeView()} {
 		for _, s := range searches {
 			m.Endpoints = append(m.Endpoints, endpoint(v, s))

@@ -14,7 +14,6 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/cohort"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/memory"
@@ -28,13 +27,12 @@ const dedicatedPrefix = "haplotypes"
 
 // module holds the caches that requests share.
 type module struct {
-	assemblies  assembly.Cache
 	populations *memory.LRU[any]
 }
 
 // Module returns the module's endpoint.
 func Module() ensembl.Module {
-	m := &module{populations: memory.New[any](16 << 20)}
+	m := &module{populations: new(memory.LRU[any])}
 	include := func(name, what string) apispec.Param {
 		return apispec.Param{Name: name, In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
 			Description: "Include " + what}
@@ -63,7 +61,7 @@ func (m *module) get(ctx context.Context, c ensembl.Call) (a ensembl.Answer, err
 	if len(c.VariantFiles) == 0 {
 		return a, vcf.RefuseWithout()
 	}
-	core, err := (&feature.Finder{Genome: c.Genome, Assemblies: &m.assemblies}).Reader(ctx, c.Path["species"], "core")
+	core, err := (&feature.Finder{Genome: c.Genome}).Reader(ctx, c.Path["species"], "core")
 	if err != nil {
 		return a, err
 	}

@@ -12,7 +12,6 @@ import (
 
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/ensembl/haplotypes"
-	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/variation"
 )
@@ -72,7 +71,7 @@ func TestSampleCohort(t *testing.T) {
 
 func TestIndelsAndPloidy(t *testing.T) {
 	genome := goldentest.SampleGenome(t)
-	core, err := (&feature.Finder{Genome: genome, Assemblies: &assembly.Cache{}}).Reader(t.Context(), "human", "core")
+	core, err := (&feature.Finder{Genome: genome}).Reader(t.Context(), "human", "core")
 	if err != nil {
 		t.Fatal(err)
 	}

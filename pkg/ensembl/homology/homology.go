@@ -10,15 +10,12 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/member"
 	"mirrornet/pkg/ensembl/internal/spec"
-	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/compara"
 	"mirrornet/pkg/genomedb/compara/homology"
 )
 
 // maxHomologies limits one response. Only a symbol that many genes share can reach it.
 const maxHomologies = 100_000
-
-type module struct{ assemblies assembly.Cache }
 
 // Module returns the homology endpoints.
 func Module() ensembl.Module {
@@ -30,7 +27,7 @@ func Module() ensembl.Module {
 	}
 	bySymbol := endpoint("homology_symbol", "symbol", "BRCA2", "AL033381.1", member.Symbol, member.ExternalDB)
 	bySymbol.Spec.Summary = "List the homologues of a gene by symbol"
-	bySymbol.Handle = new(module).bySymbol
+	bySymbol.Handle = serveSymbol
 	return ensembl.Module{Name: "homology", Endpoints: []ensembl.Endpoint{
 		member.Requiring(compara.Homologies, byID), member.Requiring(compara.Homologies, bySymbol)}}
 }
@@ -66,8 +63,8 @@ func endpoint(id, key, example, fallback string, params ...apispec.Param) ensemb
 	}
 }
 
-func (m *module) bySymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
-	ids, _, err := member.BySymbol(ctx, c, &m.assemblies)
+func serveSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+	ids, _, err := member.BySymbol(ctx, c)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

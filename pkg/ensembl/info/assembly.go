@@ -32,7 +32,7 @@ func assembly() []ensembl.Endpoint {
 					apispec.Example{Target: "/info/assembly/human", ContentType: apispec.XML})
 			}),
 		get("info_assembly_region", "/info/assembly/{species}/{region_name}",
-			"Get details of one sequence in an assembly", (&regions{}).info, nil, func(e *apispec.Endpoint) {
+			"Get details of one sequence in an assembly", regionInfo, nil, func(e *apispec.Endpoint) {
 				e.Formats = assemblyFormats
 				e.Params = append([]apispec.Param{{Name: "region_name", In: apispec.InPath, Type: apispec.String, Required: true,
 					Description: "Name of a chromosome or other sequence", Examples: []string{"X"}},
@@ -210,15 +210,13 @@ func synonyms(list []holdings.Synonym) (out []synonym) {
 	return out
 }
 
-// regions serves information about one sequence or a part of it.
-type regions struct{ assemblies model.Cache }
-
-func (m *regions) info(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+// regionInfo serves information about one sequence or a part of it.
+func regionInfo(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	s, core, err := resolve(c)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	a, err := m.assemblies.Of(ctx, c.Genome, core)
+	a, err := model.Of(ctx, core)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

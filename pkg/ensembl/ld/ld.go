@@ -5,12 +5,8 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
-	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/memory"
 )
-
-// cacheSize limits the parsed genotypes in memory. A window of 500 kb takes about 1 MB for 100 people.
-const cacheSize = 64 << 20
 
 // The populations of the examples.
 const (
@@ -21,13 +17,12 @@ const (
 
 // module holds the caches that the handlers share.
 type module struct {
-	assemblies assembly.Cache
-	genotypes  *memory.LRU[any]
+	genotypes *memory.LRU[any]
 }
 
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
-	m := &module{genotypes: memory.New[any](cacheSize)}
+	m := &module{genotypes: new(memory.LRU[any])}
 	endpoints := []ensembl.Endpoint{
 		{Spec: getWindow, Handle: m.window, Reads: ensembl.ReadsVariation,
 			Answer: ensembl.Either{[]linkedPair{}, []linkedVariant{}},

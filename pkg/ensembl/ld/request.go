@@ -43,7 +43,7 @@ func (m *module) newRequest(ctx context.Context, c ensembl.Call) (*request, erro
 	if len(c.VariantFiles) == 0 {
 		return nil, vcf.RefuseWithout()
 	}
-	finder := feature.Finder{Genome: c.Genome, Assemblies: &m.assemblies}
+	finder := feature.Finder{Genome: c.Genome}
 	core, err := finder.Reader(ctx, c.Path["species"], "core")
 	if err != nil {
 		return nil, err

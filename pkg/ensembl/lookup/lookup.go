@@ -9,7 +9,6 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
 	"mirrornet/pkg/ensembl/internal/spec"
-	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/feature"
 )
 
@@ -57,18 +56,17 @@ var (
 
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
-	m := &module{}
 	return ensembl.Module{Name: "lookup", Endpoints: []ensembl.Endpoint{
-		{Spec: getID, Handle: m.getID, Reads: reads, Answer: entry{}, Elsewhere: slices.Concat(
+		{Spec: getID, Handle: serveGetID, Reads: reads, Answer: entry{}, Elsewhere: slices.Concat(
 			ensembl.Examples(apispec.JSON, "/lookup/id/ENSG00000176515?expand=1", "/lookup/id/ENST00000314040",
 				"/lookup/id/ENSP00000320396"),
 			ensembl.Examples(apispec.XML, "/lookup/id/ENSG00000176515?db_type=core;format=condensed"))},
-		{Spec: postID, Handle: m.postID, Reads: reads, Answer: map[string]*entry{},
+		{Spec: postID, Handle: servePostID, Reads: reads, Answer: map[string]*entry{},
 			Elsewhere: ensembl.Batch("/lookup/id", `{"ids": ["ENSG00000176515", "ENST00000314040"]}`)},
-		{Spec: getSymbol, Handle: m.getSymbol, Reads: reads, Answer: entry{}, Elsewhere: slices.Concat(
+		{Spec: getSymbol, Handle: serveGetSymbol, Reads: reads, Answer: entry{}, Elsewhere: slices.Concat(
 			ensembl.Examples(apispec.JSON, "/lookup/symbol/homo_sapiens/FOXC1?expand=1"),
 			ensembl.Examples(apispec.XML, "/lookup/symbol/homo_sapiens/FOXC1?format=condensed"))},
-		{Spec: postSymbol, Handle: m.postSymbol, Reads: reads, Answer: map[string]*entry{},
+		{Spec: postSymbol, Handle: servePostSymbol, Reads: reads, Answer: map[string]*entry{},
 			Elsewhere: ensembl.Batch("/lookup/symbol/homo_sapiens", `{"symbols": ["FOXC1", "FOXF2"]}`)},
 	}}
 }
@@ -127,11 +125,8 @@ var (
 	}
 )
 
-// module holds the caches that the handlers share.
-type module struct{ assemblies assembly.Cache }
-
-func (m *module) finder(c ensembl.Call) *feature.Finder {
-	return &feature.Finder{Genome: c.Genome, Assemblies: &m.assemblies}
+func finderOf(c ensembl.Call) *feature.Finder {
+	return &feature.Finder{Genome: c.Genome}
 }
 
 // options holds the parameters that shape a response.
@@ -162,13 +157,13 @@ func list(c ensembl.Call, name string) (items []string, ok bool, err error) {
 	return items, ok, err
 }
 
-func (m *module) getID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+func serveGetID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	id, ok := c.Path["id"]
 	if !ok {
 		return ensembl.Answer{}, ensembl.BadRequest("Id must be provided as part of the URL.")
 	}
 	o := read(c)
-	found, failed, err := m.finder(c).Find(ctx, []string{id}, o.filter)
+	found, failed, err := finderOf(c).Find(ctx, []string{id}, o.filter)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -185,7 +180,7 @@ func (m *module) getID(ctx context.Context, c ensembl.Call) (ensembl.Answer, err
 	return ensembl.Answer{Value: entries[id], Tags: feature.Tags(found)}, nil
 }
 
-func (m *module) postID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+func servePostID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	ids, _, err := list(c, "ids")
 	if err != nil {
 		return ensembl.Answer{}, err
@@ -193,7 +188,7 @@ func (m *module) postID(ctx context.Context, c ensembl.Call) (ensembl.Answer, er
 	o := read(c)
 	slices.Sort(ids)
 	ids = slices.Compact(ids)
-	found, _, err := m.finder(c).Find(ctx, ids, o.filter)
+	found, _, err := finderOf(c).Find(ctx, ids, o.filter)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

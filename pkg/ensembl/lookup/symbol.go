@@ -9,9 +9,9 @@ import (
 	"mirrornet/pkg/genomedb/feature"
 )
 
-// symbols finds genes by symbol. The results keep the client's spelling of the species.
-func (m *module) symbols(ctx context.Context, c ensembl.Call, labels []string) (map[string]*feature.Object, error) {
-	r, err := m.finder(c).Reader(ctx, c.Path["species"], "core")
+// findSymbols finds genes by symbol. The results keep the client's spelling of the species.
+func findSymbols(ctx context.Context, c ensembl.Call, labels []string) (map[string]*feature.Object, error) {
+	r, err := finderOf(c).Reader(ctx, c.Path["species"], "core")
 	if err != nil {
 		return nil, err
 	}
@@ -39,7 +39,7 @@ func symbolOptions(c ensembl.Call) options {
 	return o
 }
 
-func (m *module) getSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+func serveGetSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	_, hasSpecies := c.Path["species"]
 	symbol, hasSymbol := c.Path["symbol"]
 	switch {
@@ -48,7 +48,7 @@ func (m *module) getSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer,
 	case !hasSymbol:
 		return ensembl.Answer{}, ensembl.BadRequest("Symbol must be provided as part of the URL.")
 	}
-	found, err := m.symbols(ctx, c, []string{symbol})
+	found, err := findSymbols(ctx, c, []string{symbol})
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -67,7 +67,7 @@ func (m *module) getSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer,
 	return ensembl.Answer{Value: e, Tags: append(feature.Tags(found), "id:"+e.ID)}, nil
 }
 
-func (m *module) postSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+func servePostSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if c.Path["species"] == "" {
 		return ensembl.Answer{}, ensembl.BadRequest("Species must be provided as part of the URL.")
 	}
@@ -78,7 +78,7 @@ func (m *module) postSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer
 	if !ok {
 		return ensembl.Answer{}, ensembl.BadRequest("POST body must contain 'symbols' key with array of values")
 	}
-	found, err := m.symbols(ctx, c, labels)
+	found, err := findSymbols(ctx, c, labels)
 	var refused *ensembl.Error
 	if errors.As(err, &refused) { // an unknown species has no symbols
 		return ensembl.Answer{Value: map[string]*entry{}}, nil

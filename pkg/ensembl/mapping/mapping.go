@@ -8,7 +8,6 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
-	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/feature"
 )
 
@@ -52,18 +51,17 @@ var (
 
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
-	m := &module{}
 	return ensembl.Module{Name: "mapping", Endpoints: []ensembl.Endpoint{
-		{Spec: regions, Handle: m.regions, Reads: ensembl.ReadsCore,
+		{Spec: regions, Handle: mapRegion, Reads: ensembl.ReadsCore,
 			Answer: mappings[conversion]{}, Elsewhere: ensembl.Examples(apispec.JSON,
 				"/map/human/GRCh37/6:1000000..1000100:1/NCBI36", "/map/human/GRCh37/6:1000000..1000100:1/GRCh37")},
-		{Spec: cds, Handle: m.cds, Reads: ensembl.ReadsGenes,
+		{Spec: cds, Handle: mapCDS, Reads: ensembl.ReadsGenes,
 			Answer:    ensembl.Either{mappings[*place]{}, mappings[pair]{}},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/map/cds/ENST00000314040/1..1000")},
-		{Spec: cdna, Handle: m.cdna, Reads: ensembl.ReadsGenes,
+		{Spec: cdna, Handle: mapCDNA, Reads: ensembl.ReadsGenes,
 			Answer:    ensembl.Either{mappings[*place]{}, mappings[pair]{}},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/map/cdna/ENST00000314040/100..300")},
-		{Spec: translation, Handle: m.translation, Reads: ensembl.ReadsGenes, Answer: mappings[*place]{},
+		{Spec: translation, Handle: mapTranslation, Reads: ensembl.ReadsGenes, Answer: mappings[*place]{},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/map/translation/ENSP00000320396/1..20")},
 	}}
 }
@@ -102,22 +100,19 @@ var (
 	}
 )
 
-// module holds the caches that the handlers share.
-type module struct{ assemblies assembly.Cache }
-
-func (m *module) finder(c ensembl.Call) *feature.Finder {
-	return &feature.Finder{Genome: c.Genome, Assemblies: &m.assemblies}
+func finderOf(c ensembl.Call) *feature.Finder {
+	return &feature.Finder{Genome: c.Genome}
 }
 
-func (m *module) cdna(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
-	return m.object(ctx, c, "transcript", func(o *feature.Object, from, to int64) ([]pair, error) {
+func mapCDNA(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+	return mapObject(ctx, c, "transcript", func(o *feature.Object, from, to int64) ([]pair, error) {
 		parts, err := o.Transcript.FromCDNA(from, to)
 		return pairs(parts, o.Transcript, "cdna"), err
 	})
 }
 
-func (m *module) cds(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
-	return m.object(ctx, c, "transcript", func(o *feature.Object, from, to int64) ([]pair, error) {
+func mapCDS(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+	return mapObject(ctx, c, "transcript", func(o *feature.Object, from, to int64) ([]pair, error) {
 		parts, ok, err := o.Transcript.FromCDS(from, to)
 		switch {
 		case err != nil:
@@ -131,8 +126,8 @@ func (m *module) cds(ctx context.Context, c ensembl.Call) (ensembl.Answer, error
 	})
 }
 
-func (m *module) translation(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
-	return m.object(ctx, c, "translation", func(o *feature.Object, from, to int64) ([]pair, error) {
+func mapTranslation(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+	return mapObject(ctx, c, "translation", func(o *feature.Object, from, to int64) ([]pair, error) {
 		parts, err := o.Protein.Transcript.FromProtein(from, to)
 		return pairs(parts, o.Protein.Transcript, ""), err
 	})
@@ -141,12 +136,12 @@ func (m *module) translation(ctx context.Context, c ensembl.Call) (ensembl.Answe
 // bounds matches a range on any line of the text, as the Perl server does.
 var bounds = regexp.MustCompile(`(?m)^([0-9]+)(?:\.\.|-)([0-9]+)$`)
 
-// object looks up the ID and maps the range with f.
-func (m *module) object(
+// mapObject looks up the ID and maps the range with f.
+func mapObject(
 	ctx context.Context, c ensembl.Call, kind string, f func(o *feature.Object, from, to int64) ([]pair, error),
 ) (ensembl.Answer, error) {
 	id := c.Path["id"]
-	found, failed, err := m.finder(c).Find(ctx, []string{id},
+	found, failed, err := finderOf(c).Find(ctx, []string{id},
 		feature.NewFilter(c.Query.Get("species"), c.Query.Get("db_type"), kind, true))
 	if err != nil {
 		return ensembl.Answer{}, err

@@ -9,8 +9,8 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 )
 
-func (m *module) regions(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
-	find, text := m.finder(c), c.Path["region"]
+func mapRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+	find, text := finderOf(c), c.Path["region"]
 	if find.Known(c.Path["species"]) {
 		if err := assembly.CheckLocation(text); err != nil {
 			return ensembl.Answer{}, err

@@ -9,7 +9,6 @@ import (
 	"mirrornet/pkg/genomedb/annotation/database"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/feature"
-	"mirrornet/pkg/genomedb/track"
 )
 
 // Feature is a feature in a response. JSON, XML and GFF3 all derive from its Fields method.
@@ -88,7 +87,6 @@ type query struct {
 	Core    *feature.Reader // reads the slice's database
 	Slice   assembly.Slice
 	finder  *feature.Finder
-	tracks  *track.Cache
 	genes   *database.Cache
 }
 

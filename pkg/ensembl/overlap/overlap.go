@@ -12,7 +12,6 @@ import (
 	"mirrornet/pkg/genomedb/annotation/database"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/feature"
-	"mirrornet/pkg/genomedb/track"
 )
 
 const group = "Overlap"
@@ -79,7 +78,6 @@ var (
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
 	m := &module{sources: sources(), onProteins: onProteins()}
-	m.genes.Memory = database.DefaultMemory / 4
 	return ensembl.Module{Name: "overlap", Endpoints: []ensembl.Endpoint{
 		{Spec: getID, Handle: m.getID, Reads: reads, Answer: []summary{}, Elsewhere: slices.Concat(
 			ensembl.Examples(apispec.JSON, "/overlap/id/ENSG00000176515?feature=gene"),
@@ -135,15 +133,13 @@ var (
 
 // module holds the caches that the handlers share.
 type module struct {
-	assemblies assembly.Cache
-	tracks     track.Cache
 	genes      database.Cache // for the consequences of variants from a VCF file
 	sources    map[string]source
 	onProteins map[string]onProtein
 }
 
 func (m *module) finder(c ensembl.Call) *feature.Finder {
-	return &feature.Finder{Genome: c.Genome, Assemblies: &m.assemblies}
+	return &feature.Finder{Genome: c.Genome}
 }
 
 func (m *module) getID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
@@ -164,7 +160,7 @@ func (m *module) getID(ctx context.Context, c ensembl.Call) (ensembl.Answer, err
 		return ensembl.Answer{}, ensembl.BadRequest("%s", id)
 	}
 	at.Strand = 1
-	q := &query{Call: c, Core: o.Reader, Slice: at, finder: f, tracks: &m.tracks, genes: &m.genes}
+	q := &query{Call: c, Core: o.Reader, Slice: at, finder: f, genes: &m.genes}
 	q.Species, _ = c.Genome.Resolve(o.Species)
 	return m.answer(ctx, q)
 }
@@ -201,7 +197,7 @@ func (m *module) getRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer,
 		return ensembl.Answer{}, ensembl.BadRequest("%d is greater than the maximum allowed length of %d. "+
 			"Request smaller regions of sequence", at.Length(), most)
 	}
-	q := &query{Call: c, Core: r, Slice: at, finder: f, tracks: &m.tracks, genes: &m.genes}
+	q := &query{Call: c, Core: r, Slice: at, finder: f, genes: &m.genes}
 	q.Species, _ = c.Genome.Resolve(name)
 	return m.answer(ctx, q)
 }

@@ -39,7 +39,7 @@ func (q *query) track(ctx context.Context) (*track.Track, error) {
 }
 
 func (q *query) trackOf(ctx context.Context, db *genomedb.Database) (*track.Track, error) {
-	return q.tracks.Track(ctx, q.Genome, db, q.Core.Assembly, q.Slice)
+	return track.Open(ctx, db, q.Core.Assembly, q.Slice)
 }
 
 // one returns a single-valued parameter. If it is repeated, the result matches nothing, as in the Perl server.

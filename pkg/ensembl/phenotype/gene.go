@@ -22,7 +22,7 @@ type part struct {
 	naming bool
 }
 
-func (m *module) gene(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+func serveGene(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	for _, v := range c.Query {
 		if len(c.Query.All(v.Name)) > 1 {
 			return ensembl.Answer{}, ensembl.BadRequest("Duplicated parameter '%s' supplied", v.Name)
@@ -32,7 +32,7 @@ func (m *module) gene(ctx context.Context, c ensembl.Call) (ensembl.Answer, erro
 	if !ok {
 		return ensembl.Answer{}, ensembl.BadRequest("Species %s not found.", c.Path["species"])
 	}
-	core, err := m.finder(c).Reader(ctx, s.Name, "core")
+	core, err := finderOf(c).Reader(ctx, s.Name, "core")
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -44,7 +44,7 @@ func (m *module) gene(ctx context.Context, c ensembl.Call) (ensembl.Answer, erro
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	r, err := m.phenotypes.Reader(ctx, c.Genome, db, core.Assembly)
+	r, err := phenotype.Open(ctx, db, core.Assembly)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

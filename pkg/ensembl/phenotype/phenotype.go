@@ -8,7 +8,6 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/phenotype"
 )
@@ -42,22 +41,21 @@ var (
 
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
-	m := &module{}
 	return ensembl.Module{Name: "phenotype", Endpoints: []ensembl.Endpoint{
-		{Spec: getAccession, Handle: m.accession, Reads: accessionReads, Needs: "variation", Answer: new([]association),
+		{Spec: getAccession, Handle: serveAccession, Reads: accessionReads, Needs: "variation", Answer: new([]association),
 			Elsewhere: ensembl.Examples(apispec.JSON,
 				"/phenotype/accession/homo_sapiens/Orphanet:15",
 				"/phenotype/accession/homo_sapiens/Orphanet:101934?include_children=1")},
-		{Spec: getGene, Handle: m.gene, Reads: ensembl.ReadsVariation,
+		{Spec: getGene, Handle: serveGene, Reads: ensembl.ReadsVariation,
 			Needs: "variation", Answer: []association{}, Elsewhere: slices.Concat(
 				ensembl.Examples(apispec.JSON, "/phenotype/gene/homo_sapiens/FOXF2?include_associated=1",
 					"/phenotype/gene/homo_sapiens/ENSG00000137273?include_overlap=1"),
 				ensembl.Examples(apispec.XML, "/phenotype/gene/homo_sapiens/FOXF2"))},
-		{Spec: getRegion, Handle: m.region, Reads: ensembl.ReadsVariation,
+		{Spec: getRegion, Handle: serveRegion, Reads: ensembl.ReadsVariation,
 			Needs: "variation", Answer: []object{}, Elsewhere: ensembl.Examples(apispec.JSON,
 				"/phenotype/region/homo_sapiens/13:86442400-86442410?feature_type=Variation",
 				"/phenotype/region/homo_sapiens/6:1312000-1315000?only_phenotypes=1")},
-		{Spec: getTerm, Handle: m.term, Reads: termReads, Needs: "variation", Answer: new([]association),
+		{Spec: getTerm, Handle: serveTerm, Reads: termReads, Needs: "variation", Answer: new([]association),
 			Elsewhere: ensembl.Examples(apispec.JSON,
 				"/phenotype/term/homo_sapiens/Brugada%20syndrome", "/phenotype/term/homo_sapiens/Brugada%20syndrome?source=DGVa")},
 	}}
@@ -118,14 +116,8 @@ var (
 var types = []string{"Gene", "QTL", "RegulatoryFeature", "StructuralVariation", "SupportingStructuralVariation",
 	"Variation"}
 
-// module holds the caches that the handlers share.
-type module struct {
-	assemblies assembly.Cache
-	phenotypes phenotype.Cache
-}
-
-func (m *module) finder(c ensembl.Call) *feature.Finder {
-	return &feature.Finder{Genome: c.Genome, Assemblies: &m.assemblies}
+func finderOf(c ensembl.Call) *feature.Finder {
+	return &feature.Finder{Genome: c.Genome}
 }
 
 // variationOf finds the variation database of a species.

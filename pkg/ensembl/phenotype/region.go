@@ -20,8 +20,8 @@ type object struct {
 	Associations []association `json:"phenotype_associations"`
 }
 
-func (m *module) region(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
-	core, err := m.finder(c).Reader(ctx, c.Path["species"], "core")
+func serveRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+	core, err := finderOf(c).Reader(ctx, c.Path["species"], "core")
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -48,7 +48,7 @@ func (m *module) region(ctx context.Context, c ensembl.Call) (ensembl.Answer, er
 	if *f.Classes, err = classes(c); err != nil {
 		return ensembl.Answer{}, err
 	}
-	r, err := m.phenotypes.Reader(ctx, c.Genome, db, core.Assembly)
+	r, err := phenotype.Open(ctx, db, core.Assembly)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

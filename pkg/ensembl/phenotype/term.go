@@ -16,7 +16,7 @@ import (
 // underscored matches accessions as they appear in URLs, such as EFO_0003900.
 var underscored = regexp.MustCompile(`^([A-Za-z]+)_([0-9]+)$`)
 
-func (m *module) accession(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+func serveAccession(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	asked := underscored.ReplaceAllString(strings.TrimSpace(c.Path["accession"]), "$1:$2")
 	accessions := []string{asked}
 	if c.Query.Bool("include_children") {
@@ -36,7 +36,7 @@ func (m *module) accession(ctx context.Context, c ensembl.Call) (ensembl.Answer,
 			return ensembl.Answer{}, err
 		}
 	}
-	return m.annotated(ctx, c, accessions)
+	return annotatedWith(ctx, c, accessions)
 }
 
 // appendChildren appends the accessions of t's direct children.
@@ -51,7 +51,7 @@ func appendChildren(ctx context.Context, r *ontology.Reader, t *ontology.Term, t
 	return to, nil
 }
 
-func (m *module) term(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+func serveTerm(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	r, err := ontology.Open(c.Genome)
 	if err != nil {
 		return ensembl.Answer{}, err
@@ -76,12 +76,12 @@ func (m *module) term(ctx context.Context, c ensembl.Call) (ensembl.Answer, erro
 	if len(accessions) == 0 {
 		return ensembl.Answer{Value: accessions}, nil
 	}
-	return m.annotated(ctx, c, accessions)
+	return annotatedWith(ctx, c, accessions)
 }
 
-// annotated returns the annotations for the given terms. If only other species have phenotype data, the result is null,
+// annotatedWith returns the annotations for the given terms. If only other species have phenotype data, the result is null,
 // as in the Perl server.
-func (m *module) annotated(ctx context.Context, c ensembl.Call, accessions []string) (ensembl.Answer, error) {
+func annotatedWith(ctx context.Context, c ensembl.Call, accessions []string) (ensembl.Answer, error) {
 	s, ok := c.Genome.Resolve(c.Path["species"])
 	var db *genomedb.Database
 	if ok {
@@ -96,11 +96,11 @@ func (m *module) annotated(ctx context.Context, c ensembl.Call, accessions []str
 		}
 		return ensembl.Answer{}, nil
 	}
-	core, err := m.finder(c).Reader(ctx, s.Name, "core")
+	core, err := finderOf(c).Reader(ctx, s.Name, "core")
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	r, err := m.phenotypes.Reader(ctx, c.Genome, db, core.Assembly)
+	r, err := phenotype.Open(ctx, db, core.Assembly)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

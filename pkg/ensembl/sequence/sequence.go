@@ -11,7 +11,6 @@ import (
 	"mirrornet/pkg/ensembl/batch"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/feature"
 )
 
@@ -75,22 +74,21 @@ var (
 
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
-	m := &module{}
 	return ensembl.Module{Name: "sequence", Endpoints: []ensembl.Endpoint{
-		{Spec: getID, Handle: m.getID, Reads: reads,
+		{Spec: getID, Handle: serveGetID, Reads: reads,
 			Answer: ensembl.Either{idValue{}, []idValue{}}, Elsewhere: slices.Concat(
 				ensembl.Examples(apispec.Plain, "/sequence/id/ENSE00001271861"),
 				ensembl.Examples(apispec.FASTA, "/sequence/id/ENST00000314040?type=cdna", "/sequence/id/ENST00000314040?type=cds"),
 				ensembl.Examples(apispec.JSON, "/sequence/id/ENSP00000320396"),
 				ensembl.Examples(SeqXML, "/sequence/id/ENSG00000112699?multiple_sequences=1;type=protein"))},
-		{Spec: postID, Handle: m.postID, Reads: reads, MaxElements: maxElements, Answer: []idValue{},
+		{Spec: postID, Handle: servePostID, Reads: reads, MaxElements: maxElements, Answer: []idValue{},
 			Elsewhere: ensembl.Batch("/sequence/id", `{"ids": ["ENSE00001271861", "ENSG00000238438"]}`)},
-		{Spec: getRegion, Handle: m.getRegion, Reads: reads, Answer: regionValue{}, Elsewhere: slices.Concat(
+		{Spec: getRegion, Handle: serveGetRegion, Reads: reads, Answer: regionValue{}, Elsewhere: slices.Concat(
 			ensembl.Examples(apispec.Plain, "/sequence/region/human/6:1000000..1000100:1"),
 			ensembl.Examples(apispec.FASTA, "/sequence/region/human/6:1000000..1000100:1?expand_3prime=60;expand_5prime=60",
 				"/sequence/region/human/6:1080164..1080464:-1?mask=soft"),
 			ensembl.Examples(apispec.JSON, "/sequence/region/human/6:1000000..1000100:1"))},
-		{Spec: postRegion, Handle: m.postRegion, Reads: reads, MaxElements: maxElements, Answer: []regionValue{},
+		{Spec: postRegion, Handle: servePostRegion, Reads: reads, MaxElements: maxElements, Answer: []regionValue{},
 			Elsewhere: ensembl.Batch("/sequence/region/human", `{"regions": ["6:1000000..1000100:1", "6:1507557..1507851:1"]}`)},
 	}}
 }
@@ -156,20 +154,17 @@ var (
 	}
 )
 
-// module holds the caches that the handlers share.
-type module struct{ assemblies assembly.Cache }
-
-func (m *module) finder(c ensembl.Call) *feature.Finder {
-	return &feature.Finder{Genome: c.Genome, Assemblies: &m.assemblies}
+func finderOf(c ensembl.Call) *feature.Finder {
+	return &feature.Finder{Genome: c.Genome}
 }
 
-func (m *module) getID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+func serveGetID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	w, err := newWorker(c)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
 	id := c.Path["id"]
-	found, failed, err := m.finder(c).Find(ctx, []string{id}, w.filter)
+	found, failed, err := finderOf(c).Find(ctx, []string{id}, w.filter)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -188,7 +183,7 @@ func (m *module) getID(ctx context.Context, c ensembl.Call) (ensembl.Answer, err
 	return answer(ctx, c, pieces, w.multiple, feature.Tags(found)...)
 }
 
-func (m *module) postID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+func servePostID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	w, err := newWorker(c)
 	if err != nil {
 		return ensembl.Answer{}, err
@@ -200,7 +195,7 @@ func (m *module) postID(ctx context.Context, c ensembl.Call) (ensembl.Answer, er
 	}
 	unique := slices.Clone(ids)
 	slices.Sort(unique)
-	found, _, err := m.finder(c).Find(ctx, slices.Compact(unique), w.filter)
+	found, _, err := finderOf(c).Find(ctx, slices.Compact(unique), w.filter)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -220,12 +215,12 @@ func (m *module) postID(ctx context.Context, c ensembl.Call) (ensembl.Answer, er
 	return collect(ctx, c, feature.Tags(found), ids, one)
 }
 
-func (m *module) getRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+func serveGetRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	w, err := newWorker(c)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	r, err := m.finder(c).Reader(ctx, c.Path["species"], "core")
+	r, err := finderOf(c).Reader(ctx, c.Path["species"], "core")
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -236,7 +231,7 @@ func (m *module) getRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer,
 	return answer(ctx, c, []piece{p}, c.Query.Bool("multiple_sequences"), "species:"+r.DB.Owner)
 }
 
-func (m *module) postRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+func servePostRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	w, err := newWorker(c)
 	if err != nil {
 		return ensembl.Answer{}, err
@@ -245,7 +240,7 @@ func (m *module) postRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	r, err := m.finder(c).Reader(ctx, c.Path["species"], "core")
+	r, err := finderOf(c).Reader(ctx, c.Path["species"], "core")
 	var refused *ensembl.Error
 	if err != nil && !errors.As(err, &refused) {
 		return ensembl.Answer{}, err

@@ -9,9 +9,6 @@ import (
 	model "mirrornet/pkg/genomedb/variation"
 )
 
-// cohortMemory limits the cached samples and populations of VCF collections.
-const cohortMemory = 16 << 20
-
 // withOrWithoutFiles is the Available of an endpoint that reads VCF collections if there are any. Because it is set,
 // the edges fetch new responses when the files change.
 func withOrWithoutFiles(ensembl.Call) bool { return true }

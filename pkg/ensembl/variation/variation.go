@@ -38,7 +38,7 @@ var (
 
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
-	m := &module{genes: database.Cache{Memory: database.DefaultMemory / 4}, cohorts: memory.New[any](cohortMemory)}
+	m := &module{cohorts: new(memory.LRU[any])}
 	return ensembl.Module{Name: "variation", Endpoints: []ensembl.Endpoint{
 		{Spec: getID, Handle: m.getID, Reads: idReads, Available: withOrWithoutFiles,
 			Needs: "variation", Answer: ensembl.Either{variant{}, structural{}},
@@ -101,9 +101,8 @@ func cited(by, description, example string) apispec.Endpoint {
 
 // module holds the caches that the handlers share.
 type module struct {
-	assemblies assembly.Cache
-	genes      database.Cache // for the consequences of variants from a VCF file
-	cohorts    *memory.LRU[any]
+	genes   database.Cache // for the consequences of variants from a VCF file
+	cohorts *memory.LRU[any]
 }
 
 // open finds the variation database of the path's species.
@@ -123,7 +122,7 @@ func (m *module) open(ctx context.Context, c ensembl.Call) (*model.Reader, error
 			"The operator of this server can load it again", s.Name)
 	}
 	core, _ := s.Database("core")
-	a, err := m.assemblies.Of(ctx, c.Genome, core)
+	a, err := assembly.Of(ctx, core)
 	if err != nil {
 		return nil, err
 	}

@@ -29,7 +29,7 @@ type library struct {
 
 func newLibrary(t *testing.T) *library {
 	l := &library{t: t, found: map[string]*effect.Prepared{}, bases: map[string]effect.Stretch{}}
-	l.finder = feature.Finder{Genome: goldentest.Genome(t), Assemblies: &assembly.Cache{}}
+	l.finder = feature.Finder{Genome: goldentest.Genome(t)}
 	for _, species := range []string{"homo_sapiens", "homo_sapiens_refseq"} {
 		folder := filepath.Join(goldentest.Shared(t), "ensembl", "test-genome-DBs", "testdata", "vep", species, "86_GRCh37")
 		c, err := vepcache.Open(folder, vepcache.Options{Skipped: func(err error) { t.Error(err) }})

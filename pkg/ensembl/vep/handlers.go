@@ -27,7 +27,7 @@ func (m *module) open(ctx context.Context, c ensembl.Call) (*query, error) {
 		return nil, ensembl.BadRequest("This server has no core database of %[1]s. Its operator can add one: origin "+
 			"load --species %[1]s --kinds core", s.Name)
 	}
-	a, err := m.assemblies.Of(ctx, c.Genome, core)
+	a, err := assembly.Of(ctx, core)
 	if err != nil {
 		return nil, err
 	}

@@ -25,7 +25,7 @@ func (r *recoder) lrgCounterpart(ctx context.Context, v *variant) (*variant, err
 		return nil, err
 	}
 	at := parts[0].To
-	if at.On == v.on || int(at.End-at.Start) != high-low {
+	if at.On.ID == v.on.ID || int(at.End-at.Start) != high-low {
 		return nil, nil
 	}
 	t := *v

@@ -11,7 +11,6 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb/annotation/database"
-	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/scores"
 )
 
@@ -187,7 +186,6 @@ var (
 
 // module holds the caches and score sources that all handlers share.
 type module struct {
-	assemblies assembly.Cache
-	databases  database.Cache
-	scores     []*scores.Source
+	databases database.Cache
+	scores    []*scores.Source
 }

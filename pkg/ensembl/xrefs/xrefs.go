@@ -10,7 +10,6 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/xref"
 )
@@ -67,15 +66,14 @@ func repeated(p apispec.Param) apispec.Param {
 
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
-	m := &module{}
 	return ensembl.Module{Name: "xrefs", Endpoints: []ensembl.Endpoint{
-		{Spec: getID, Handle: m.getID, Reads: ensembl.ReadsCore, Answer: []entry{}, Elsewhere: slices.Concat(
+		{Spec: getID, Handle: serveGetID, Reads: ensembl.ReadsCore, Answer: []entry{}, Elsewhere: slices.Concat(
 			ensembl.Examples(apispec.JSON, "/xrefs/id/ENSG00000176515",
 				"/xrefs/id/ENSG00000176515?all_levels=1;external_db=UniProt%25"),
 			ensembl.Examples(apispec.XML, "/xrefs/id/ENSG00000176515"))},
 		{Spec: getName, Handle: getNamed, Reads: ensembl.ReadsCore, Answer: []entry{},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/xrefs/name/human/FOXC1")},
-		{Spec: getSymbol, Handle: m.getSymbol, Reads: ensembl.ReadsCore, Answer: []hit{}, Elsewhere: slices.Concat(
+		{Spec: getSymbol, Handle: serveGetSymbol, Reads: ensembl.ReadsCore, Answer: []hit{}, Elsewhere: slices.Concat(
 			ensembl.Examples(apispec.JSON, "/xrefs/symbol/homo_sapiens/FOXC1",
 				"/xrefs/symbol/homo_sapiens/FOXC1?external_db=HGNC"),
 			ensembl.Examples(apispec.XML, "/xrefs/symbol/homo_sapiens/FOXC1"))},
@@ -117,18 +115,15 @@ var (
 	}
 )
 
-// module holds the caches that the handlers share.
-type module struct{ assemblies assembly.Cache }
-
-func (m *module) finder(c ensembl.Call) *feature.Finder {
-	return &feature.Finder{Genome: c.Genome, Assemblies: &m.assemblies}
+func finderOf(c ensembl.Call) *feature.Finder {
+	return &feature.Finder{Genome: c.Genome}
 }
 
-func (m *module) getID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+func serveGetID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	id := c.Path["id"]
 	filter := feature.NewFilter(c.Query.Get("species"), c.Query.Get("db_type"), c.Query.Get("object_type"),
 		c.Query.Has("object_type"))
-	found, err := m.finder(c).Locate(ctx, []string{id}, filter)
+	found, err := finderOf(c).Locate(ctx, []string{id}, filter)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -137,7 +132,7 @@ func (m *module) getID(ctx context.Context, c ensembl.Call) (ensembl.Answer, err
 		return ensembl.Answer{}, ensembl.BadRequest("ID '%s' not found", id)
 	}
 	if !xref.Has(at.Type) || c.Query.Bool("all_levels") && strings.HasPrefix(strings.ToLower(at.Type), "operon") {
-		return m.withoutXrefs(ctx, c, id, at, filter)
+		return withoutXrefs(ctx, c, id, at, filter)
 	}
 	db, err := database(c.Genome, at.Species, at.Kind)
 	if err != nil {
@@ -163,7 +158,7 @@ var classes = map[string]string{"exon": "Exon", "operon": "Operon", "operontrans
 	"genetree": "Compara::GeneTree", "family": "Compara::Family"}
 
 // withoutXrefs handles object types that have no cross-references.
-func (m *module) withoutXrefs(
+func withoutXrefs(
 	ctx context.Context, c ensembl.Call, id string, at feature.Location, filter feature.Filter,
 ) (ensembl.Answer, error) {
 	kind := strings.ToLower(at.Type)
@@ -180,7 +175,7 @@ func (m *module) withoutXrefs(
 			return ensembl.Answer{}, ensembl.BadRequest("No object found for ID %s", id)
 		}
 	case !xref.Has(kind): // an exon, or a predicted transcript
-		objects, failed, err := m.finder(c).Find(ctx, []string{id}, filter)
+		objects, failed, err := finderOf(c).Find(ctx, []string{id}, filter)
 		if err != nil {
 			return ensembl.Answer{}, err
 		}
@@ -279,7 +274,7 @@ type hit struct {
 // searched is the set of object types that can be found by symbol.
 var searched = map[string]bool{"gene": true, "transcript": true, "translation": true, "rnaproduct": true}
 
-func (m *module) getSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+func serveGetSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	kinds := []string{"gene", "transcript", "translation"}
 	if c.Query.Bool("object_type") {
 		kinds = nil
@@ -289,7 +284,7 @@ func (m *module) getSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer,
 			}
 		}
 	}
-	r, err := m.finder(c).Reader(ctx, c.Path["species"], kind(c))
+	r, err := finderOf(c).Reader(ctx, c.Path["species"], kind(c))
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-	"sync"
 
 	"mirrornet/pkg/genomedb"
 )
 
-// Sequence is one sequence of a coordinate system (a row of seq_region).
+// Sequence is one sequence of a coordinate system (a row of seq_region). Compare sequences by ID: a sequence that has
+// left the cache is read into a new value.
 type Sequence struct {
 	ID     int64
 	Name   string
@@ -26,62 +26,46 @@ type Assembly struct {
 	db         *genomedb.Database
 	systems    *coordSystems
 	index      *sequenceIndex
-	pieces     *pieceCache
 	exceptions map[int64][]exception
 	codonTable map[int64]int
 	nonRef     map[int64]bool
 	circular   map[int64]bool
 }
 
-// Cache holds the assemblies of one registry's databases. The zero value is ready to use. It is safe for concurrent
-// use.
-type Cache struct {
-	mu       sync.Mutex
-	registry *genomedb.Registry
-	by       map[*genomedb.Database]*Assembly
+// Of returns the assembly of a core-like database. It is read once, and stays with the database.
+func Of(ctx context.Context, db *genomedb.Database) (*Assembly, error) {
+	return genomedb.Derived(ctx, db, New)
 }
 
-// Of returns the assembly of a database of reg. A call with a different registry clears the cache.
-func (c *Cache) Of(ctx context.Context, reg *genomedb.Registry, db *genomedb.Database) (*Assembly, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.registry != reg {
-		c.registry, c.by = reg, map[*genomedb.Database]*Assembly{}
-	}
-	if a := c.by[db]; a != nil {
-		return a, nil
-	}
-	a, err := New(ctx, db)
-	if err != nil {
-		return nil, err
-	}
-	c.by[db] = a
-	return a, nil
+// Cache holds nothing, because each database keeps its own assembly.
+//
+// Deprecated: Call [Of].
+type Cache struct{}
+
+// Of calls the function [Of].
+func (*Cache) Of(ctx context.Context, _ *genomedb.Registry, db *genomedb.Database) (*Assembly, error) {
+	return Of(ctx, db)
 }
 
-// New reads the assembly of a core-like database.
+// New reads the assembly of a core-like database. Most callers want [Of].
 func New(ctx context.Context, db *genomedb.Database) (*Assembly, error) {
-	systems := &coordSystems{
-		db:       db,
-		byID:     map[int64]*CoordSystem{},
-		features: map[*genomedb.Database]map[string][]featureSystem{},
-	}
+	systems := &coordSystems{db: db, byID: map[int64]*CoordSystem{}}
 	a := &Assembly{
 		db:         db,
 		systems:    systems,
-		index:      &sequenceIndex{db: db, systems: systems, sequences: map[int64]*Sequence{}, marks: map[int64]marks{}},
-		pieces:     &pieceCache{db: db},
 		exceptions: map[int64][]exception{},
 		codonTable: map[int64]int{},
 		nonRef:     map[int64]bool{},
 		circular:   map[int64]bool{},
 	}
+	a.index = newSequenceIndex(db, systems, a.circular)
+
 	for _, read := range []func(context.Context) error{systems.read, a.readExceptions, a.readAttributes} {
 		if err := read(ctx); err != nil {
 			return nil, fmt.Errorf("assembly of %s: %w", db.Name, err)
 		}
 	}
-	a.index.circular = a.circular
+
 	systems.readMappings()
 	return a, nil
 }

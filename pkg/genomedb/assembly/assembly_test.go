@@ -77,12 +77,11 @@ func open(t testing.TB) *assembly.Assembly {
 	if !ok {
 		t.Fatal("no core database of tiny")
 	}
-	var cache assembly.Cache
-	a, err := cache.Of(t.Context(), reg, core)
+	a, err := assembly.Of(t.Context(), core)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if again, _ := cache.Of(t.Context(), reg, core); again != a {
+	if again, _ := new(assembly.Cache).Of(t.Context(), reg, core); again != a {
 		t.Error("the cache forgot an assembly")
 	}
 	return a

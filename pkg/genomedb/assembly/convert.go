@@ -184,7 +184,7 @@ func chunks(s Slice, assembled bool) (from, until int64) {
 
 // pairs returns the pairs that map an interval of a sequence over one step between two coordinate systems.
 func (a *Assembly) pairs(ctx context.Context, id, start, end int64, from, to *CoordSystem) ([]Pair, error) {
-	all, err := a.pieces.get(ctx, hopKey{id, to.ID, a.systems.down(from, to)})
+	all, err := a.piecesOf(ctx, hopKey{id, to.ID, a.systems.down(from, to)})
 	if err != nil {
 		return nil, err
 	}

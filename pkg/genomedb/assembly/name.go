@@ -23,29 +23,25 @@ func (ix *sequenceIndex) named(ctx context.Context, name string, system *CoordSy
 	if name == "" || len(name) > longestName {
 		return nil, nil
 	}
-	key := nameKey{name, system}
-	ix.mu.Lock()
-	s, ok := ix.names[key]
-	ix.mu.Unlock()
+
+	cached, ok := ix.byName.Lookup(nameKey{ix, name, system})
 	if ok {
-		return s, nil
+		return cached.(*Sequence), nil
 	}
+
 	s, err := ix.find(ctx, name, system)
 	if err != nil {
 		return nil, err
 	}
-	ix.mu.Lock()
-	defer ix.mu.Unlock()
-	if ix.names == nil || len(ix.names) >= maxSequences {
-		ix.names = map[nameKey]*Sequence{}
-	}
-	key.name = strings.Clone(name) // name may be part of a long URL, which the cache must not retain
-	ix.names[key] = s
+
+	// name may be part of a long URL, which the cache must not retain.
+	ix.byName.Add(nameKey{ix, strings.Clone(name), system}, s, int64(len(name))+s.size())
 	return s, nil
 }
 
 // nameKey is the cache key of Find.
 type nameKey struct {
+	index  *sequenceIndex
 	name   string
 	system *CoordSystem
 }

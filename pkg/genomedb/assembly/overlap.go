@@ -9,7 +9,7 @@ import (
 // coordinate systems. It includes features on borrowed intervals (see [Assembly.Resolve]) unless they cross the
 // interval's boundary. table must not come from user input.
 func (a *Assembly) Overlapping(ctx context.Context, s Slice, table string) ([]Span, error) {
-	systems, err := a.systems.featureSystems(ctx, table)
+	systems, err := a.systems.tableSystems(ctx, a.db, table)
 	if err != nil {
 		return nil, err
 	}

@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 	"sort"
-	"sync"
+	"unsafe"
 
 	"mirrornet/pkg/genomedb"
 )
@@ -200,57 +200,31 @@ type hopKey struct {
 	down             bool
 }
 
-// maxPieces limits the cached pieces. A human genome has about 100,000.
-const maxPieces = 1 << 19
-
-// pieceCache holds rows of the assembly table.
-type pieceCache struct {
-	db *genomedb.Database
-
-	mu   sync.Mutex // guards the fields below
-	hops map[hopKey]*pieces
-	cost int
-}
-
-// get reads and caches all assembly rows of a sequence. The table indexes only start positions, so a query near the
-// end of a chromosome would read all earlier rows anyway.
-func (c *pieceCache) get(ctx context.Context, key hopKey) (*pieces, error) {
-	c.mu.Lock()
-	p := c.hops[key]
-	c.mu.Unlock()
-	if p != nil {
-		return p, nil
-	}
-	text := upSQL
-	if key.down {
-		text = downSQL
-	}
-	p = &pieces{}
-	err := c.db.Each(ctx, text, []any{key.sequence, key.system}, func(scan func(...any) error) error {
-		var r piece
-		if err := scan(&r.other, &r.start, &r.end, &r.otherStart, &r.otherEnd, &r.orientation); err != nil {
-			return err
+// piecesOf reads and caches all assembly rows of a sequence. The table indexes only start positions, so a query near
+// the end of a chromosome would read all earlier rows anyway.
+func (a *Assembly) piecesOf(ctx context.Context, key hopKey) (*pieces, error) {
+	return genomedb.Cached(ctx, a.db, key, func(ctx context.Context) (*pieces, int64, error) {
+		text := upSQL
+		if key.down {
+			text = downSQL
 		}
-		p.longest = max(p.longest, r.end-r.start+1)
-		p.rows = append(p.rows, r)
-		return nil
+
+		p := &pieces{}
+		err := a.db.Each(ctx, text, []any{key.sequence, key.system}, func(scan func(...any) error) error {
+			var r piece
+			if err := scan(&r.other, &r.start, &r.end, &r.otherStart, &r.otherEnd, &r.orientation); err != nil {
+				return err
+			}
+			p.longest = max(p.longest, r.end-r.start+1)
+			p.rows = append(p.rows, r)
+			return nil
+		})
+		return p, int64(cap(p.rows)+1) * int64(unsafe.Sizeof(piece{})), err
 	})
-	if err != nil {
-		return nil, err
-	}
-	p.rows = slices.Clip(p.rows)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	cost := len(p.rows) + 4 // an empty entry also uses memory
-	if c.cost += cost; c.hops == nil || c.cost > maxPieces {
-		c.hops, c.cost = map[hopKey]*pieces{}, cost
-	}
-	c.hops[key] = p
-	return p, nil
 }
 
 func (a *Assembly) hop(ctx context.Context, seg Segment, h hop) ([]Segment, error) {
-	all, err := a.pieces.get(ctx, hopKey{seg.To.On.ID, h.to.ID, h.down})
+	all, err := a.piecesOf(ctx, hopKey{seg.To.On.ID, h.to.ID, h.down})
 	if err != nil {
 		return nil, err
 	}

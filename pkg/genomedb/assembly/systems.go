@@ -3,7 +3,6 @@ package assembly
 import (
 	"context"
 	"strings"
-	"sync"
 
 	"mirrornet/pkg/genomedb"
 )
@@ -24,9 +23,6 @@ type coordSystems struct {
 	byRank   []*CoordSystem
 	byID     map[int64]*CoordSystem
 	mappings []mapping
-
-	mu       sync.Mutex // guards features
-	features map[*genomedb.Database]map[string][]featureSystem
 }
 
 func (cs *coordSystems) read(ctx context.Context) error {
@@ -69,55 +65,44 @@ func (cs *coordSystems) named(name, version string) *CoordSystem {
 	return first
 }
 
-// featureSystems returns the coordinate systems that hold a table's features.
-func (cs *coordSystems) featureSystems(ctx context.Context, table string) ([]featureSystem, error) {
+// tableSystems returns the coordinate systems that hold the features of a table of db.
+func (cs *coordSystems) tableSystems(ctx context.Context, db *genomedb.Database,
+	table string) ([]featureSystem, error) {
+	type metaCoordKey struct{}
+	all, err := genomedb.Cached(ctx, db, metaCoordKey{}, func(ctx context.Context) ([]metaCoord, int64, error) {
+		return readMetaCoord(ctx, db)
+	})
+
 	var out []featureSystem
-	err := cs.db.Each(ctx, `SELECT coord_system_id, coalesce(max_length, 0) FROM {meta_coord} WHERE table_name = ?`,
-		[]any{table},
-		func(scan func(...any) error) error {
-			var id int64
-			var f featureSystem
-			if err := scan(&id, &f.length); err != nil {
-				return err
-			}
-			if f.system = cs.byID[id]; f.system != nil {
-				out = append(out, f)
-			}
-			return nil
-		})
+	for _, row := range all {
+		if row.table == table && cs.byID[row.system] != nil {
+			out = append(out, featureSystem{cs.byID[row.system], row.maxLength})
+		}
+	}
 	return out, err
 }
 
-// tableSystems returns the coordinate systems of a table of db. The result is cached.
-func (cs *coordSystems) tableSystems(ctx context.Context, db *genomedb.Database, table string) ([]featureSystem, error) {
-	cs.mu.Lock()
-	all, ok := cs.features[db]
-	cs.mu.Unlock()
-	if !ok {
-		all = map[string][]featureSystem{}
-		if db.HasTable("meta_coord") {
-			err := db.Each(ctx, "SELECT table_name, coord_system_id, COALESCE(max_length, 0) FROM {meta_coord} ORDER "+
-				"BY coord_system_id", nil,
-				func(scan func(...any) error) error {
-					var name string
-					var id int64
-					var f featureSystem
-					if err := scan(&name, &id, &f.length); err != nil {
-						return err
-					}
-					if f.system = cs.byID[id]; f.system != nil {
-						name = strings.ToLower(name)
-						all[name] = append(all[name], f)
-					}
-					return nil
-				})
-			if err != nil {
-				return nil, err
-			}
-		}
-		cs.mu.Lock()
-		cs.features[db] = all
-		cs.mu.Unlock()
+// metaCoord is a row of meta_coord.
+type metaCoord struct {
+	table             string // in lower case
+	system, maxLength int64
+}
+
+func readMetaCoord(ctx context.Context, db *genomedb.Database) (rows []metaCoord, size int64, err error) {
+	if !db.HasTable("meta_coord") {
+		return nil, 0, nil
 	}
-	return all[table], nil
+
+	err = db.Each(ctx, `SELECT table_name, coord_system_id, COALESCE(max_length, 0) FROM {meta_coord}
+		ORDER BY coord_system_id`, nil,
+		func(scan func(...any) error) error {
+			var row metaCoord
+			err := scan(&row.table, &row.system, &row.maxLength)
+			row.table = strings.ToLower(row.table)
+			rows = append(rows, row)
+			return err
+		})
+
+	const rowSize = 80
+	return rows, rowSize * int64(len(rows)), err
 }

@@ -28,10 +28,12 @@ type Reader struct {
 func cached[K comparable, V any](ctx context.Context, r *Reader, key K,
 	read func(context.Context) (V, int, error)) (V, error) {
 	type scoped struct {
-		db  *genomedb.Database
-		key K
+		core, variation *genomedb.Database
+		key             K
 	}
-	data, err := r.Cache.Get(ctx, scoped{r.Variation.DB, key}, func(ctx context.Context) (any, int64, error) {
+
+	full := scoped{r.Core, r.Variation.DB, key}
+	data, err := r.Cache.Get(ctx, full, func(ctx context.Context) (any, int64, error) {
 		v, size, err := read(ctx)
 		return v, int64(size), err
 	})

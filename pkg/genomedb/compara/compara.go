@@ -7,10 +7,8 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"weak"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/memory"
 )
 
 // DB is a compara database with its genomes. It is safe for concurrent use. Callers must not modify the values that it
@@ -46,34 +44,28 @@ func Choose(ctx context.Context, r *genomedb.Registry, species, name string) (*D
 
 // Open returns the reader of d, which is a compara database of r. The first call reads the genomes.
 func Open(ctx context.Context, r *genomedb.Registry, d *genomedb.Database) (db *DB, err error) {
-	type genomesKey struct{}
 	db = &DB{Database: d, registry: r}
-	db.genomes, err = Cached(ctx, db, genomesKey{}, db.readGenomes)
+
+	// Cached trees point to the genomes, so the genomes are never evicted.
+	db.genomes, err = genomedb.Derived(ctx, d, func(ctx context.Context, _ *genomedb.Database) (*genomes, error) {
+		return db.readGenomes(ctx)
+	})
 	return db, err
 }
 
-// CacheSize is the size in bytes of the cache that all compara databases share.
+// CacheSize has no effect.
+//
+// Deprecated: All caches share the budget of package memory.
 const CacheSize = 128 << 20
 
-type cacheKey struct {
-	db  weak.Pointer[genomedb.Database] // weak, so that the cache does not retain a replaced release
-	key any
-}
-
-var cache = memory.New[cacheKey](CacheSize)
-
-// Cached returns the value of key in db. On a miss it calls read, which returns the value and its approximate size in
-// bytes. As with context keys, each use needs its own key type. The value should not refer to db. Clone a key
-// that comes from a request, because a substring would retain the whole URL.
+// Cached is [genomedb.Cached] for a compara database. The value must not refer to db, which belongs to one registry.
 func Cached[K comparable, V any](ctx context.Context, db *DB, key K,
 	read func(context.Context) (V, int64, error)) (V, error) {
-	const overhead = 256 // bytes per entry
-	v, err := cache.Get(ctx, cacheKey{weak.Make(db.Database), key}, func(ctx context.Context) (any, int64, error) {
+	const overhead = 64 // for the text of a key, and the value's header
+	return genomedb.Cached(ctx, db.Database, key, func(ctx context.Context) (V, int64, error) {
 		v, size, err := read(ctx)
 		return v, size + overhead, err
 	})
-	value, _ := v.(V)
-	return value, err
 }
 
 // Require returns a [genomedb.Refusal] that lists the missing tables, if there are any.

@@ -65,9 +65,9 @@ func (s *genomes) GenomeOf(species *genomedb.Species) *Genome {
 	return nil
 }
 
-func (db *DB) readGenomes(ctx context.Context) (*genomes, int64, error) {
+func (db *DB) readGenomes(ctx context.Context) (*genomes, error) {
 	if err := db.Require("genome_db"); err != nil {
-		return nil, 0, err
+		return nil, err
 	}
 	optional := func(column, zero string) string { // older schemas lack these columns
 		if db.HasColumn("genome_db", column) {
@@ -89,7 +89,7 @@ func (db *DB) readGenomes(ctx context.Context) (*genomes, int64, error) {
 		return err
 	})
 	if err != nil {
-		return nil, 0, err
+		return nil, err
 	}
 	taxa, err := db.readTaxa(ctx, perTaxon)
 	for _, g := range s.all {
@@ -99,7 +99,7 @@ func (db *DB) readGenomes(ctx context.Context) (*genomes, int64, error) {
 			s.byName[strings.ToLower(g.Name)] = g
 		}
 	}
-	return s, 512 * int64(len(s.all)), err
+	return s, err
 }
 
 // shortName abbreviates the name to four letters: the initials, then more letters of the last word.

@@ -138,7 +138,7 @@ func (t *Transcript) merged() (out []block) {
 	for _, b := range t.blocks() {
 		if len(out) > 0 {
 			last := &out[len(out)-1]
-			if last.end+1 == b.start && last.at.Strand == b.at.Strand && last.at.On == b.at.On {
+			if last.end+1 == b.start && last.at.Strand == b.at.Strand && last.at.On.ID == b.at.On.ID {
 				if b.at.Forward() && last.at.End+1 == b.at.Start {
 					last.end, last.at.End = b.end, b.at.End
 					continue

@@ -11,8 +11,9 @@ import (
 
 // Finder finds objects of a registry by stable ID.
 type Finder struct {
-	Genome     *genomedb.Registry
-	Assemblies *assembly.Cache
+	Genome *genomedb.Registry
+	// Deprecated: Assemblies is not used.
+	Assemblies *assembly.Cache //lint:ignore SA1019 the field is released
 }
 
 // Object is the feature that an ID names. One of Gene, Transcript, Protein and Exon is set.
@@ -42,7 +43,7 @@ func (f *Finder) Reader(ctx context.Context, species, kind string) (*Reader, err
 	if !db.HasTable("seq_region") || !db.HasTable("coord_system") {
 		return nil, genomedb.Refuse("The %s database of species '%s' has no sequences", kind, species)
 	}
-	a, err := f.Assemblies.Of(ctx, f.Genome, db)
+	a, err := assembly.Of(ctx, db)
 	if err != nil {
 		return nil, err
 	}

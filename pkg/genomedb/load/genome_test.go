@@ -12,7 +12,6 @@ import (
 	"testing"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/load"
 )
@@ -69,7 +68,7 @@ func loadAndOpen(t *testing.T, c load.GenomeConfig) (load.GenomeReport, *feature
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { registry.Close() })
-	return report, &feature.Finder{Genome: registry, Assemblies: new(assembly.Cache)}
+	return report, &feature.Finder{Genome: registry}
 }
 
 func findFeature(t *testing.T, finder *feature.Finder, id, objectType string) *feature.Object {

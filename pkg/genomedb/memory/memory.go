@@ -1,81 +1,196 @@
-// Package memory provides an LRU cache with a size limit in bytes. Concurrent loads of one key are collapsed into one.
+// Package memory provides caches that share one budget of bytes. When the budget is full, the entries that have not
+// been used for the longest time go first, whichever cache holds them.
+//
+// # Decisions
+//
+// The budget belongs to the process, as memory does.
+//
+// Eviction follows the CLOCK approximation of LRU. A hit only sets a flag, so hits do not wait for each other.
+//
+// A miss is loaded by the goroutine that needs it, under its context. The work therefore ends with the request. If
+// other requests wait for the same key, one of them starts the load again.
 package memory
 
 import (
-	"container/list"
 	"context"
+	"maps"
+	"runtime/debug"
 	"sync"
+	"unsafe"
 
 	"mirrornet/pkg/collapse"
 )
 
-// LRU is a loading cache. A value larger than the limit is returned but not stored. It is safe for concurrent use.
+// LRU is a loading cache. The zero value is limited only by the budget. A value larger than the limit or the budget is
+// not stored. An LRU is safe for concurrent use.
 type LRU[K comparable] struct {
+	limited bool
 	limit   int64
-	reading collapse.Group[K, entry[K]]
+	queue   queue // guarded by shared.mu
 
-	mu      sync.Mutex
-	used    int64
-	entries map[K]*list.Element
-	order   list.List // most recently used first
+	mu      sync.RWMutex // guards the fields below; it is taken after shared.mu
+	entries map[K]*entry
+	peak    int // the most entries that the map has held
+	loading map[K]*load
 }
 
-type entry[K comparable] struct {
-	key  K
-	data any
-	size int64
+// load is a running call of a read function.
+type load struct {
+	done      chan struct{} // closed when the fields below are set
+	data      any
+	err       error
+	abandoned bool // the caller left before the value was read
 }
 
-// entryOverhead is the estimated size of an entry without its data.
-const entryOverhead = 200
-
-// New returns a cache that holds up to limit bytes.
+// New returns a cache that takes at most limit bytes of the budget.
 func New[K comparable](limit int64) *LRU[K] {
-	return &LRU[K]{limit: limit, entries: map[K]*list.Element{}}
+	return &LRU[K]{limited: true, limit: limit}
+}
+
+// Lookup returns the cached value for key.
+func (m *LRU[K]) Lookup(key K) (data any, ok bool) {
+	m.mu.RLock()
+	e := m.entries[key]
+	m.mu.RUnlock()
+
+	if e == nil {
+		return nil, false
+	}
+	if !e.used.Load() { // a store would take the cache line from other cores
+		e.used.Store(true)
+	}
+	return e.data, true
 }
 
 // Get returns the value for key. On a miss it calls read, which returns the value and its approximate size in bytes.
+// Concurrent misses of one key share one call. If read panics, the error is a [*collapse.PanicError].
 func (m *LRU[K]) Get(ctx context.Context, key K, read func(context.Context) (data any, size int64, err error)) (any,
 	error) {
-	if p, ok := m.lookup(key); ok {
-		return p.data, nil
+	for {
+		data, ok := m.Lookup(key)
+		if ok {
+			return data, nil
+		}
+		if ctx.Err() != nil {
+			return nil, context.Cause(ctx)
+		}
+
+		l, first := m.join(key)
+		if l == nil { // another caller has just stored it
+			continue
+		}
+		if first {
+			m.run(ctx, key, l, read)
+			return l.data, l.err
+		}
+
+		select {
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		case <-l.done:
+		}
+		if !l.abandoned {
+			return l.data, l.err
+		}
 	}
-	p, _, err := m.reading.Do(ctx, key, func(ctx context.Context) (entry[K], error) {
-		if p, ok := m.lookup(key); ok { // another caller has just loaded it
-			return p, nil
-		}
-		data, size, err := read(ctx)
-		if err != nil {
-			return entry[K]{}, err
-		}
-		p := entry[K]{key, data, size + entryOverhead}
-		m.store(p)
-		return p, nil
-	})
-	return p.data, err
 }
 
-func (m *LRU[K]) lookup(key K) (p entry[K], ok bool) {
+// join returns the load of key, and whether the caller must run it. It returns nil if key is cached.
+func (m *LRU[K]) join(key K) (l *load, first bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	e, ok := m.entries[key]
-	if !ok {
-		return p, false
+
+	if m.entries[key] != nil {
+		return nil, false
 	}
-	m.order.MoveToFront(e)
-	return e.Value.(entry[K]), true
+	if running := m.loading[key]; running != nil {
+		return running, false
+	}
+
+	if m.loading == nil {
+		m.loading = map[K]*load{}
+	}
+	l = &load{done: make(chan struct{})}
+	m.loading[key] = l
+	return l, true
 }
 
-func (m *LRU[K]) store(p entry[K]) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if p.size > m.limit || m.entries[p.key] != nil {
+// run calls read, stores its value and wakes the callers that wait for it.
+func (m *LRU[K]) run(ctx context.Context, key K, l *load, read func(context.Context) (any, int64, error)) {
+	l.abandoned = true // stays if read ends the goroutine
+	defer func() {
+		if p := recover(); p != nil {
+			l.err, l.abandoned = &collapse.PanicError{Value: p, Stack: debug.Stack()}, false
+		}
+
+		m.mu.Lock()
+		delete(m.loading, key)
+		m.mu.Unlock()
+		close(l.done)
+	}()
+
+	data, size, err := read(ctx)
+	l.err, l.abandoned = err, err != nil && ctx.Err() != nil
+	if err == nil {
+		l.data = data
+		m.Add(key, data, size)
+	}
+}
+
+// overhead returns the size of an entry without its data. The map's load varies, and the entry holds the key again.
+func overhead[K comparable]() int64 {
+	var key K
+	return 200 + 3*int64(unsafe.Sizeof(key))
+}
+
+// Add stores a value of about size bytes, unless key has one.
+func (m *LRU[K]) Add(key K, data any, size int64) {
+	e := &entry{data: data, size: size + overhead[K](), owner: &m.queue, forget: func() { m.forget(key) }}
+
+	shared.mu.Lock()
+	defer shared.mu.Unlock()
+
+	_, cached := m.Lookup(key)
+	tooLarge := e.size > shared.limit || (m.limited && e.size > m.limit)
+	if cached || tooLarge {
 		return
 	}
-	m.entries[p.key] = m.order.PushFront(p)
-	for m.used += p.size; m.used > m.limit; {
-		oldest := m.order.Remove(m.order.Back()).(entry[K])
-		delete(m.entries, oldest.key)
-		m.used -= oldest.size
+
+	if m.limited {
+		shared.shrink(&m.queue, m.limit-e.size)
 	}
+	shared.shrink(&shared.queue, shared.limit-e.size)
+	shared.add(e)
+
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	if m.entries == nil {
+		m.entries = map[K]*entry{}
+	}
+	m.entries[key] = e
+	m.peak = max(m.peak, len(m.entries))
+}
+
+// forget removes the key of an evicted entry.
+func (m *LRU[K]) forget(key K) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	delete(m.entries, key)
+
+	// A map never returns its memory.
+	if len(m.entries) <= m.peak/4 {
+		smaller := make(map[K]*entry, len(m.entries))
+		maps.Copy(smaller, m.entries)
+		m.entries, m.peak = smaller, len(smaller)
+	}
+}
+
+// Clear removes all entries.
+func (m *LRU[K]) Clear() {
+	shared.mu.Lock()
+	defer shared.mu.Unlock()
+
+	shared.shrink(&m.queue, 0)
 }

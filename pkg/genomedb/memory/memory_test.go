@@ -15,7 +15,7 @@ func TestLRU(t *testing.T) {
 	get := func(n int, size int64) any {
 		v, err := m.Get(t.Context(), n, func(context.Context) (any, int64, error) {
 			reads.Add(1)
-			return n, size - entryOverhead, nil
+			return n, size - overhead[int](), nil
 		})
 		if err != nil {
 			t.Error(err)
@@ -37,12 +37,12 @@ func TestLRU(t *testing.T) {
 	for _, n := range []int{2, 3, 1, 4, 1, 3} { // 4 evicts 2
 		get(n, 1000)
 	}
-	if n := reads.Load(); n != 4 || m.used != 3000 {
-		t.Errorf("%d reads and %d bytes, want 4 and 3000", n, m.used)
+	if n := reads.Load(); n != 4 || m.queue.bytes != 3000 {
+		t.Errorf("%d reads and %d bytes, want 4 and 3000", n, m.queue.bytes)
 	}
 	get(5, 4000)
-	if get(1, 1000); reads.Load() != 5 || m.used != 3000 {
-		t.Errorf("%d reads and %d bytes after an oversized value, want 5 and 3000", reads.Load(), m.used)
+	if get(1, 1000); reads.Load() != 5 || m.queue.bytes != 3000 {
+		t.Errorf("%d reads and %d bytes after an oversized value, want 5 and 3000", reads.Load(), m.queue.bytes)
 	}
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()

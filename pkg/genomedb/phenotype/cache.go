@@ -4,19 +4,10 @@ import (
 	"context"
 	"strconv"
 	"strings"
-	"sync"
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
 )
-
-// Cache holds the lookup tables of one registry's variation databases. The zero value is ready to use. It is
-// safe for concurrent use.
-type Cache struct {
-	mu       sync.Mutex
-	registry *genomedb.Registry
-	by       map[*genomedb.Database]*facts
-}
 
 // Reader reads one variation database. It is safe for concurrent use.
 type Reader struct {
@@ -25,40 +16,49 @@ type Reader struct {
 	facts    *facts
 }
 
-// Reader returns a reader for a variation database of reg. If reg has changed, the cache is cleared.
-func (c *Cache) Reader(ctx context.Context, reg *genomedb.Registry, db *genomedb.Database,
-	a *assembly.Assembly) (*Reader, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.registry != reg {
-		c.registry, c.by = reg, map[*genomedb.Database]*facts{}
-	}
-	f := c.by[db]
-	if f == nil {
-		var err error
-		if f, err = readFacts(ctx, db); err != nil {
-			return nil, err
+// Open returns a reader for a variation database. a is the assembly of the species' core database.
+func Open(ctx context.Context, db *genomedb.Database, a *assembly.Assembly) (*Reader, error) {
+	type factsKey struct{}
+	f, err := genomedb.Cached(ctx, db, factsKey{}, func(ctx context.Context) (*facts, int64, error) {
+		f, err := readFacts(ctx, db)
+		if err != nil {
+			return nil, 0, err
 		}
-		c.by[db] = f
+		return f, f.size(), nil
+	})
+	if err != nil {
+		return nil, err
 	}
 	return &Reader{db, a, f}, nil
 }
 
-// facts holds a database's lookup tables and the cached results of slow queries.
+// Cache holds nothing, because each database keeps its own lookup tables.
+//
+// Deprecated: Call [Open].
+type Cache struct{}
+
+// Reader calls [Open].
+func (*Cache) Reader(ctx context.Context, _ *genomedb.Registry, db *genomedb.Database,
+	a *assembly.Assembly) (*Reader, error) {
+	return Open(ctx, db, a)
+}
+
+// facts holds a database's lookup tables.
 type facts struct {
 	codes      map[int64]string // attribute type codes by ID
 	classes    map[string]int64 // phenotype class IDs by name
 	sources    map[int64]string
 	submitters map[string]string
+}
 
-	listing sync.Mutex
-	lists   map[string][]string // gene lists by member gene
-	placing sync.Mutex
-	far     map[int64][]span // long annotations by sequence
+// size returns the approximate bytes that f takes in memory.
+func (f *facts) size() int64 {
+	const rowSize = 128
+	return rowSize * int64(len(f.codes)+len(f.classes)+len(f.sources)+len(f.submitters))
 }
 
 func readFacts(ctx context.Context, db *genomedb.Database) (*facts, error) {
-	f := &facts{submitters: map[string]string{}, far: map[int64][]span{}}
+	f := &facts{submitters: map[string]string{}}
 	var err error
 	if f.codes, err = names(ctx, db, "SELECT attrib_type_id, code FROM {attrib_type}"); err != nil {
 		return nil, err

@@ -5,5 +5,5 @@
 // them in random order.
 //
 // Ensembl's indexes cannot find long annotations that overlap an interval, or gene lists that contain a gene.
-// Both sets are small, so a [Cache] holds them in memory.
+// Both sets are small, so they are cached in memory.
 package phenotype

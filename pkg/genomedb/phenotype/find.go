@@ -63,31 +63,42 @@ func (f *facts) code(name string) (int64, bool) {
 }
 
 // listing returns the attribute values that name a gene: the name itself and each list that contains it. No
-// index covers the lists, so all are read once. That read continues if the client disconnects.
+// index covers the lists, so all are read and cached.
 func (r *Reader) listing(ctx context.Context, kind int64, gene string) ([]string, error) {
-	f := r.facts
-	f.listing.Lock()
-	defer f.listing.Unlock()
-	if f.lists == nil {
-		lists := map[string][]string{}
-		err := r.DB.Each(context.WithoutCancel(ctx),
-			"SELECT DISTINCT value FROM {phenotype_feature_attrib} WHERE attrib_type_id = ? AND value LIKE '%,%'", []any{kind},
-			func(scan func(...any) error) error {
-				var list string
-				err := scan(&list)
-				for name := range strings.SplitSeq(fold(list), ",") {
-					if all := lists[name]; len(all) == 0 || all[len(all)-1] != list {
-						lists[name] = append(all, list)
-					}
-				}
-				return err
-			})
-		if err != nil {
-			return nil, err
-		}
-		f.lists = lists
+	type listsKey int64
+	lists, err := genomedb.Cached(ctx, r.DB, listsKey(kind), func(ctx context.Context) (geneLists, int64, error) {
+		return r.readLists(ctx, kind)
+	})
+	if err != nil {
+		return nil, err
 	}
-	return append([]string{gene}, f.lists[fold(gene)]...), nil
+	return append([]string{gene}, lists[fold(gene)]...), nil
+}
+
+// geneLists holds comma-separated lists of genes, by member gene.
+type geneLists map[string][]string
+
+func (r *Reader) readLists(ctx context.Context, kind int64) (lists geneLists, size int64, err error) {
+	const geneSize, memberSize = 80, 24
+
+	lists = geneLists{}
+	err = r.DB.Each(ctx,
+		"SELECT DISTINCT value FROM {phenotype_feature_attrib} WHERE attrib_type_id = ? AND value LIKE '%,%'",
+		[]any{kind}, func(scan func(...any) error) error {
+			var list string
+			err := scan(&list)
+			size += 2 * int64(len(list)) // the keys retain the folded list
+
+			for name := range strings.SplitSeq(fold(list), ",") {
+				all := lists[name]
+				if len(all) == 0 || all[len(all)-1] != list {
+					lists[name] = append(all, list)
+					size += memberSize
+				}
+			}
+			return err
+		})
+	return lists, size + geneSize*int64(len(lists)), err
 }
 
 // batch is the largest number of annotations that EachOfTerms passes in one call.

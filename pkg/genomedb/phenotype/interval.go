@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"unsafe"
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
@@ -74,33 +75,25 @@ func (r *Reader) On(ctx context.Context, s assembly.Slice, f Filter) ([]*Annotat
 // span is the location of a long annotation.
 type span struct{ id, start, end int64 }
 
-// maxCachedSequences limits the number of sequences whose long annotations are cached.
-const maxCachedSequences = 1 << 12
-
 // reaching returns the annotations that overlap base and start more than long bases before it.
 func (r *Reader) reaching(ctx context.Context, sequence, base int64) (ids []int64, err error) {
-	f := r.facts
-	f.placing.Lock()
-	defer f.placing.Unlock()
-	all, known := f.far[sequence]
-	if !known {
-		err := r.DB.Each(context.WithoutCancel(ctx),
-			`SELECT phenotype_feature_id, seq_region_start, seq_region_end FROM {phenotype_feature}
+	type longKey int64
+	all, err := genomedb.Cached(ctx, r.DB, longKey(sequence), func(ctx context.Context) ([]span, int64, error) {
+		var found []span
+		err := r.DB.Each(ctx, `SELECT phenotype_feature_id, seq_region_start, seq_region_end FROM {phenotype_feature}
 			WHERE seq_region_id = ? AND seq_region_end > seq_region_start + ?`, []any{sequence, long},
 			func(scan func(...any) error) error {
 				var s span
 				err := scan(&s.id, &s.start, &s.end)
-				all = append(all, s)
+				found = append(found, s)
 				return err
 			})
-		if err != nil {
-			return nil, err
-		}
-		if len(f.far) >= maxCachedSequences {
-			clear(f.far)
-		}
-		f.far[sequence] = all
+		return found, int64(cap(found)) * int64(unsafe.Sizeof(span{})), err
+	})
+	if err != nil {
+		return nil, err
 	}
+
 	for _, s := range all {
 		if s.start < base-long && s.end >= base {
 			ids = append(ids, s.id)

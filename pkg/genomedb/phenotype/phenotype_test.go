@@ -30,8 +30,7 @@ func open(t *testing.T) (*phenotype.Reader, assembly.Slice) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var cache phenotype.Cache
-	r, err := cache.Reader(t.Context(), reg, db, a)
+	r, err := phenotype.Open(t.Context(), db, a)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,7 +2,6 @@ package track
 
 import (
 	"context"
-	"sync"
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
@@ -10,80 +9,38 @@ import (
 
 // Genes and transcripts are the most requested features, and each needs several tables. They are cached in bins.
 // A bin holds the rows that start in one interval of 2^binShift bases. Rows may start long before a slice, so
-// filling bins costs more than one response. A bin is therefore filled on its second request. maxRows limits the
-// cached rows of each kind, and maxRequested limits the remembered first requests.
-const (
-	binShift     = 19
-	maxRows      = 1 << 16
-	maxRequested = 1 << 14
-)
+// filling bins costs more than one response. A bin is therefore filled on its second request.
+const binShift = 19
 
 // spanned is a row with a start and an end.
 type spanned interface {
 	comparable
 	span() (start, end int64)
-	weight() int // approximate number of table rows
+	size() int64 // approximate bytes in memory
 }
 
-type binKey struct {
-	db       *genomedb.Database
-	sequence int64
-	stretch  int64
+// textSize returns the bytes that the allocator takes for strings.
+func textSize(texts ...string) (size int64) {
+	for _, text := range texts {
+		size += int64(len(text)+15) &^ 15
+	}
+	return size
 }
 
-// bins caches rows of one kind in two generations. When the young generation is full, it replaces the old one. A
-// hit in the old generation is promoted.
-type bins[T spanned] struct {
-	mu         sync.Mutex
-	young, old map[binKey][]T
-	rows       int // in young, with one for each bin
-	asked      map[binKey]struct{}
-}
+// binKey is the cache key of a bin with rows of type T.
+type binKey[T spanned] struct{ sequence, number int64 }
 
-// again records a request for a bin and reports whether it was requested before.
-func (b *bins[T]) again(k binKey) bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if _, ok := b.asked[k]; ok {
-		return true
-	}
-	if b.asked == nil || len(b.asked) >= maxRequested {
-		b.asked = map[binKey]struct{}{}
-	}
-	b.asked[k] = struct{}{}
-	return false
-}
+// requestedKey is the cache key that marks a bin's first request.
+type requestedKey[T spanned] binKey[T]
 
-// get returns a cached bin.
-func (b *bins[T]) get(k binKey) ([]T, bool) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if rows, ok := b.young[k]; ok {
-		return rows, true
+// requestedBefore records a request for a bin and reports whether it was not the first.
+func requestedBefore[T spanned](db *genomedb.Database, bin binKey[T]) bool {
+	requests := genomedb.CacheOf[requestedKey[T]](db)
+	_, before := requests.Lookup(requestedKey[T](bin))
+	if !before {
+		requests.Add(requestedKey[T](bin), nil, 0)
 	}
-	rows, ok := b.old[k]
-	if ok {
-		b.put(k, rows)
-	}
-	return rows, ok
-}
-
-// put caches a bin. The caller holds mu.
-func (b *bins[T]) put(k binKey, rows []T) {
-	if b.young == nil || b.rows > maxRows/2 {
-		b.old, b.young, b.rows = b.young, map[binKey][]T{}, 0
-	}
-	b.young[k] = rows
-	b.rows++
-	for _, r := range rows {
-		b.rows += r.weight()
-	}
-}
-
-func (b *bins[T]) clear() {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.young, b.old, b.rows, b.asked = nil, nil, 0, nil
+	return before
 }
 
 // condition is part of a WHERE clause on the table with the alias x.
@@ -94,59 +51,74 @@ type condition struct {
 
 const startsIn = " x.seq_region_id = ? AND x.seq_region_start >= ? AND x.seq_region_start < ? "
 
-// on returns the rows of a place. load reads uncached rows from the database.
-func (b *bins[T]) on(ctx context.Context, db *genomedb.Database, p *assembly.Place,
+// rowsOn returns the rows of a place. load reads uncached rows from the database.
+func rowsOn[T spanned](ctx context.Context, db *genomedb.Database, p *assembly.Place,
 	load func(context.Context, condition) ([]T, error)) ([]T, error) {
 	sequence, from, to, longest, ok := p.Range()
 	if !ok {
 		return load(ctx, condition{p.Where(), p.Args()})
 	}
+
 	least := from - longest
 	first, last := max(least, 0)>>binShift, to>>binShift
-	found := make([][]T, last-first+1)
-	missing, end := int64(-1), int64(-1) // first and last missing bin
-	for i := range found {
-		var kept bool
-		if found[i], kept = b.get(binKey{db, sequence, first + int64(i)}); !kept {
-			if missing < 0 {
-				missing = first + int64(i)
-			}
-			end = first + int64(i)
+	bins, missing := cachedBins[T](db, sequence, first, last)
+
+	if len(missing) > 0 {
+		if !requestedBefore(db, binKey[T]{sequence, last}) {
+			return load(ctx, condition{p.Where(), p.Args()})
 		}
-	}
-	if missing >= 0 && !b.again(binKey{db, sequence, last}) {
-		return load(ctx, condition{p.Where(), p.Args()})
-	}
-	if missing >= 0 {
-		rows, err := load(ctx, condition{startsIn, []any{sequence, missing << binShift, (end + 1) << binShift}})
+
+		low, high := missing[0], missing[len(missing)-1]
+		rows, err := load(ctx, condition{startsIn, []any{sequence, low << binShift, (high + 1) << binShift}})
 		if err != nil {
 			return nil, err
 		}
-		for i := missing; i <= end; i++ {
-			found[i-first] = nil
-		}
-		for _, r := range rows {
-			start, _ := r.span()
-			i := start>>binShift - first
-			found[i] = append(found[i], r)
-		}
-		b.mu.Lock()
-		for i := missing; i <= end; i++ {
-			b.put(binKey{db, sequence, i}, found[i-first])
-		}
-		b.mu.Unlock()
+		copy(bins[low-first:], storeBins(db, sequence, low, high, rows))
 	}
-	n := 0
-	for _, rows := range found {
-		n += len(rows)
-	}
-	out := make([]T, 0, n)
-	for _, rows := range found {
+
+	var out []T
+	for _, rows := range bins {
 		for _, r := range rows {
-			if start, stop := r.span(); start <= to && stop >= from && start >= least {
+			start, end := r.span()
+			if start <= to && end >= from && start >= least {
 				out = append(out, r)
 			}
 		}
 	}
 	return out, nil
+}
+
+// cachedBins returns the bins first to last of a sequence, and the numbers of those that are not cached.
+func cachedBins[T spanned](db *genomedb.Database, sequence, first, last int64) (bins [][]T, missing []int64) {
+	cache := genomedb.CacheOf[binKey[T]](db)
+
+	bins = make([][]T, last-first+1)
+	for number := first; number <= last; number++ {
+		rows, ok := cache.Lookup(binKey[T]{sequence, number})
+		if !ok {
+			missing = append(missing, number)
+			continue
+		}
+		bins[number-first] = rows.([]T)
+	}
+	return bins, missing
+}
+
+// storeBins divides rows into the bins first to last of a sequence, and caches the bins.
+func storeBins[T spanned](db *genomedb.Database, sequence, first, last int64, rows []T) [][]T {
+	const pointerSize = 8
+
+	bins, sizes := make([][]T, last-first+1), make([]int64, last-first+1)
+	for _, r := range rows {
+		start, _ := r.span()
+		i := start>>binShift - first
+		bins[i] = append(bins[i], r)
+		sizes[i] += pointerSize + r.size()
+	}
+
+	cache := genomedb.CacheOf[binKey[T]](db)
+	for i, bin := range bins {
+		cache.Add(binKey[T]{sequence, first + int64(i)}, bin, sizes[i])
+	}
+	return bins
 }

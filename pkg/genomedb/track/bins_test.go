@@ -18,7 +18,7 @@ type row struct{ start, end int64 }
 
 func (r *row) span() (start, end int64) { return r.start, r.end }
 
-func (*row) weight() int { return 2 }
+func (*row) size() int64 { return 16 }
 
 // human is the sample's human core database and its chromosome 7.
 func human(t testing.TB) (*genomedb.Registry, *genomedb.Database, *assembly.Assembly, *assembly.Sequence) {
@@ -56,7 +56,9 @@ func TestBins(t *testing.T) {
 			start := rapid.Int64Range(1, 8<<binShift).Draw(t, "start")
 			all = append(all, &row{start, start + rapid.Int64Range(0, longest-1).Draw(t, "length")})
 		}
-		var b bins[*row]
+		cache := genomedb.CacheOf[binKey[*row]](db)
+		cache.Clear()
+		genomedb.CacheOf[requestedKey[*row]](db).Clear()
 		loads := 0
 		load := func(_ context.Context, c condition) (out []*row, err error) {
 			loads++
@@ -85,7 +87,7 @@ func TestBins(t *testing.T) {
 				t.Fatal(err)
 			}
 			before := loads
-			got, err := b.on(ctx, db, places[0], load)
+			got, err := rowsOn(ctx, db, places[0], load)
 			if err != nil || loads > before+1 {
 				t.Fatalf("%d loads, %v", loads-before, err)
 			}
@@ -102,7 +104,7 @@ func TestBins(t *testing.T) {
 				t.Fatalf("%d–%d: %v, want %v", from, to, spans(got), spans(want))
 			}
 			if rapid.Bool().Draw(t, "forget") {
-				b.rows = maxRows
+				cache.Clear()
 			}
 		}
 	})

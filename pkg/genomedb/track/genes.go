@@ -4,6 +4,7 @@ import (
 	"context"
 	"strconv"
 	"strings"
+	"unsafe"
 )
 
 // Gene is a row of the gene table.
@@ -35,7 +36,17 @@ type Curated struct {
 
 func (g *Gene) span() (start, end int64) { return g.start, g.end }
 
-func (*Gene) weight() int { return 1 }
+func (g *Gene) size() int64 {
+	return int64(unsafe.Sizeof(*g)) + g.Havana.size() +
+		textSize(g.StableID, g.Biotype, g.Source, value(g.Description), g.Name, g.Canonical, g.Parent)
+}
+
+func (c *Curated) size() int64 {
+	if c == nil {
+		return 0
+	}
+	return int64(unsafe.Sizeof(*c)) + textSize(c.Label, value(c.Version))
+}
 
 // Genes returns the current genes on the slice, sorted by database ID.
 func (t *Track) Genes(ctx context.Context, f Filter) ([]On[*Gene], error) {
@@ -43,7 +54,7 @@ func (t *Track) Genes(ctx context.Context, f Filter) ([]On[*Gene], error) {
 	if !ok || !t.DB.HasTable("gene") {
 		return nil, nil
 	}
-	return binned(ctx, t, &t.cache.genes, "gene", func(g *Gene) int64 { return g.ID },
+	return binned(ctx, t, "gene", func(g *Gene) int64 { return g.ID },
 		func(g *Gene) int { return g.strand }, t.loadGenes,
 		func(g *Gene) bool { return passes(g.analysis, g.Source, g.Biotype) })
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"unsafe"
 
 	"mirrornet/pkg/genomedb/assembly"
 )
@@ -40,7 +41,14 @@ type Translation struct {
 
 func (s *Structure) span() (start, end int64) { return s.start, s.end }
 
-func (s *Structure) weight() int { return 1 + len(s.Exons) }
+// size counts an exon in each transcript that has it.
+func (s *Structure) size() int64 {
+	size := int64(unsafe.Sizeof(*s) + unsafe.Sizeof(Translation{}))
+	for _, x := range s.Exons {
+		size += int64(unsafe.Sizeof(x)+unsafe.Sizeof(*x)) + textSize(x.StableID)
+	}
+	return size
+}
 
 // Structures finds the structures of transcripts of this track, by transcript.
 func (t *Track) Structures(ctx context.Context, of []On[*Transcript]) (map[int64]*Structure, error) {
@@ -51,7 +59,7 @@ func (t *Track) Structures(ctx context.Context, of []On[*Transcript]) (map[int64
 			continue
 		}
 		done = append(done, x.place)
-		rows, err := t.cache.structures.on(ctx, t.DB, x.place, t.loadStructures)
+		rows, err := rowsOn(ctx, t.DB, x.place, t.loadStructures)
 		if err != nil {
 			return nil, err
 		}

@@ -16,17 +16,26 @@ type Track struct {
 	Assembly *assembly.Assembly // of the slice
 	Slice    assembly.Slice
 	Words    *Words // of DB
-	cache    *Cache
 }
 
-// Track opens the track of a database of reg.
-func (c *Cache) Track(ctx context.Context, reg *genomedb.Registry, db *genomedb.Database, a *assembly.Assembly,
-	s assembly.Slice) (*Track, error) {
-	w, err := c.words(ctx, reg, db)
+// Open returns the track of a database on a slice of the assembly a.
+func Open(ctx context.Context, db *genomedb.Database, a *assembly.Assembly, s assembly.Slice) (*Track, error) {
+	w, err := wordsOf(ctx, db)
 	if err != nil {
 		return nil, err
 	}
-	return &Track{DB: db, Assembly: a, Slice: s, Words: w, cache: c}, nil
+	return &Track{DB: db, Assembly: a, Slice: s, Words: w}, nil
+}
+
+// Cache holds nothing, because each database keeps its own lookup tables, genes and transcripts.
+//
+// Deprecated: Call [Open].
+type Cache struct{}
+
+// Track calls [Open].
+func (*Cache) Track(ctx context.Context, _ *genomedb.Registry, db *genomedb.Database, a *assembly.Assembly,
+	s assembly.Slice) (*Track, error) {
+	return Open(ctx, db, a, s)
 }
 
 // On is a feature with its location.
@@ -66,7 +75,7 @@ func same(a, b string) bool {
 }
 
 // binned reads rows through the bin cache. The rows of each place are sorted by ID.
-func binned[T spanned](ctx context.Context, t *Track, b *bins[T], table string, id func(T) int64, strand func(T) int,
+func binned[T spanned](ctx context.Context, t *Track, table string, id func(T) int64, strand func(T) int,
 	load func(context.Context, condition) ([]T, error), wanted func(T) bool) ([]On[T], error) {
 	places, err := t.Assembly.Places(ctx, t.Slice, t.DB, table)
 	if err != nil {
@@ -74,7 +83,7 @@ func binned[T spanned](ctx context.Context, t *Track, b *bins[T], table string, 
 	}
 	var out []On[T]
 	for _, p := range places {
-		rows, err := b.on(ctx, t.DB, p, load)
+		rows, err := rowsOn(ctx, t.DB, p, load)
 		if err != nil {
 			return nil, err
 		}

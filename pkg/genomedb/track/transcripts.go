@@ -3,6 +3,7 @@ package track
 import (
 	"context"
 	"strings"
+	"unsafe"
 )
 
 // Transcript is a row of the transcript table.
@@ -41,7 +42,11 @@ type Owner struct{ StableID, Name, Biotype string }
 
 func (x *Transcript) span() (start, end int64) { return x.start, x.end }
 
-func (*Transcript) weight() int { return 1 }
+func (x *Transcript) size() int64 {
+	return int64(unsafe.Sizeof(*x)) + x.Havana.size() + 2*textSize(x.Tags...) +
+		textSize(x.StableID, x.Biotype, x.Source, value(x.Description), x.Name, x.CCDS, x.Parent, x.Support, x.RefSeq) +
+		textSize(x.Gene.StableID, x.Gene.Name, x.Gene.Biotype)
+}
 
 // Transcripts returns the current transcripts on the slice, sorted by database ID.
 func (t *Track) Transcripts(ctx context.Context, f Filter) ([]On[*Transcript], error) {
@@ -51,7 +56,7 @@ func (t *Track) Transcripts(ctx context.Context, f Filter) ([]On[*Transcript], e
 	if !ok || !t.DB.HasTable("transcript") {
 		return nil, nil
 	}
-	return binned(ctx, t, &t.cache.transcripts, "transcript", func(x *Transcript) int64 { return x.ID },
+	return binned(ctx, t, "transcript", func(x *Transcript) int64 { return x.ID },
 		func(x *Transcript) int { return x.strand },
 		t.loadTranscripts, func(x *Transcript) bool {
 			return passes(x.analysis, x.Source, "") && (biotypes == nil || contains(biotypes, x.Biotype))

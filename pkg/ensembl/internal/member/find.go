@@ -52,13 +52,13 @@ func Open(ctx context.Context, c ensembl.Call, species string) (*compara.DB, *co
 
 // BySymbol returns the stable IDs of the objects on the reference assembly that have the request's symbol. They are
 // genes, unless object_type selects another type.
-func BySymbol(ctx context.Context, c ensembl.Call, assemblies *assembly.Cache) ([]string, feature.Location, error) {
+func BySymbol(ctx context.Context, c ensembl.Call) ([]string, feature.Location, error) {
 	kind := strings.ToLower(cmp.Or(Option(c, "object_type"), "gene"))
 	if kind != "gene" && kind != "transcript" && kind != "translation" {
 		return nil, feature.Location{}, ensembl.BadRequest(
 			"The object_type '%s' has no symbols. Write gene, transcript or translation", kind)
 	}
-	finder := feature.Finder{Genome: c.Genome, Assemblies: assemblies}
+	finder := feature.Finder{Genome: c.Genome}
 	r, err := finder.Reader(ctx, c.Path["species"], cmp.Or(Option(c, "db_type"), "core"))
 	if err != nil {
 		return nil, feature.Location{}, err

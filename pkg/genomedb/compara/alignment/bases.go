@@ -54,7 +54,7 @@ func (q *Query) assemblyOf(ctx context.Context, g *compara.Genome) (*assembly.As
 	if err != nil {
 		return nil, err
 	}
-	return q.Assemblies.Of(ctx, q.Registry, core)
+	return assembly.Of(ctx, core)
 }
 
 // Locate returns a fragment's assembly and its slice there.

@@ -13,14 +13,16 @@ import (
 
 // Query selects the part of an alignment that covers a slice of one species. It is not safe for concurrent use.
 type Query struct {
-	Registry   *genomedb.Registry
-	Assemblies *assembly.Cache
-	DB         *compara.DB
-	Set        *Set
-	Species    *genomedb.Species
-	Slice      assembly.Slice
-	Display    []string // production names of the species to keep; empty for all
-	Mask       string   // "soft" or "hard" masks repeats
+	Registry *genomedb.Registry
+	DB       *compara.DB
+	Set      *Set
+	Species  *genomedb.Species
+	Slice    assembly.Slice
+	Display  []string // production names of the species to keep; empty for all
+	Mask     string   // "soft" or "hard" masks repeats
+
+	// Deprecated: Assemblies is not used.
+	Assemblies *assembly.Cache //lint:ignore SA1019 the field is released
 
 	parsed cigar.Line // buffer of parse
 }

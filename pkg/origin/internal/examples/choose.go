@@ -107,7 +107,7 @@ func knownVariant(ctx context.Context, genome *genomedb.Registry, species *genom
 		return ""
 	}
 
-	sequences, err := new(assembly.Cache).Of(ctx, genome, core)
+	sequences, err := assembly.Of(ctx, core)
 	if err != nil {
 		return ""
 	}

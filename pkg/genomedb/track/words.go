@@ -3,7 +3,6 @@ package track
 import (
 	"context"
 	"strings"
-	"sync"
 
 	"mirrornet/pkg/genomedb"
 )
@@ -27,37 +26,18 @@ type Analysis struct {
 	GFF   string // gff_source
 }
 
-// Cache holds the lookup tables, genes and transcripts of one registry's databases. The zero value is ready to
-// use. It is safe for concurrent use.
-type Cache struct {
-	mu          sync.Mutex
-	registry    *genomedb.Registry
-	by          map[*genomedb.Database]*Words
-	genes       bins[*Gene]
-	transcripts bins[*Transcript]
-	structures  bins[*Structure]
-}
+// wordsOf returns the lookup tables of db.
+func wordsOf(ctx context.Context, db *genomedb.Database) (*Words, error) {
+	type wordsKey struct{}
+	return genomedb.Cached(ctx, db, wordsKey{}, func(ctx context.Context) (*Words, int64, error) {
+		w, err := readWords(ctx, db)
+		if err != nil {
+			return nil, 0, err
+		}
 
-// words returns the lookup tables of db. If reg has changed, the cache is cleared. Bins are keyed by database,
-// so releases never mix.
-func (c *Cache) words(ctx context.Context, reg *genomedb.Registry, db *genomedb.Database) (*Words, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.registry != reg {
-		c.registry, c.by = reg, map[*genomedb.Database]*Words{}
-		c.genes.clear()
-		c.transcripts.clear()
-		c.structures.clear()
-	}
-	if w := c.by[db]; w != nil {
-		return w, nil
-	}
-	w, err := readWords(ctx, db)
-	if err != nil {
-		return nil, err
-	}
-	c.by[db] = w
-	return w, nil
+		const rowSize = 160 // most rows are in two maps
+		return w, rowSize * int64(len(w.analyses)+len(w.terms)+len(w.codes)+len(w.names)), nil
+	})
 }
 
 func readWords(ctx context.Context, db *genomedb.Database) (*Words, error) {
