@@ -25,6 +25,10 @@ const CatalogueSQL = `CREATE TABLE IF NOT EXISTS "` + CatalogueTable + `" (
 // must be loaded again.
 const Format = 1
 
+// CompactFormat is the layout of a database's file in a folder. It extends [Format] with tables that replace some of
+// Ensembl's. Each of them carries its own version.
+const CompactFormat = 2
+
 // Entry is one database of the catalogue.
 type Entry struct {
 	Name          string // prefix of its tables, such as homo_sapiens_core_115_38
@@ -34,10 +38,20 @@ type Entry struct {
 }
 
 // InsertSQL returns the statement and arguments that add or replace the entry in the catalogue.
-func (e Entry) InsertSQL() (string, []any) {
-	return `INSERT OR REPLACE INTO "` + CatalogueTable +
-			`" (name, owner, kind, schema_version, format) VALUES (?,?,?,?,?)`,
-		[]any{e.Name, e.Owner, e.Kind, e.SchemaVersion, Format}
+func (e Entry) InsertSQL() (string, []any) { return e.insertSQL(Format) }
+
+// InsertCompactSQL is like InsertSQL for a file in a folder.
+func (e Entry) InsertCompactSQL() (string, []any) { return e.insertSQL(CompactFormat) }
+
+func (e Entry) insertSQL(format int) (string, []any) {
+	const query = `INSERT OR REPLACE INTO "` + CatalogueTable +
+		`" (name, owner, kind, schema_version, format) VALUES (?,?,?,?,?)`
+	return query, []any{e.Name, e.Owner, e.Kind, e.SchemaVersion, format}
+}
+
+// compareEntries orders databases by owner, kind and name.
+func compareEntries(a, b Entry) int {
+	return cmp.Or(cmp.Compare(a.Owner, b.Owner), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name))
 }
 
 // Physical returns the quoted SQLite name of a database's table.
@@ -68,14 +82,12 @@ func Catalogue(ctx context.Context, db Querier) ([]Entry, error) {
 		if err := rows.Scan(&e.Name, &e.Owner, &e.Kind, &e.SchemaVersion, &format); err != nil {
 			return nil, fmt.Errorf("catalogue: %w", err)
 		}
-		if format != Format {
-			return nil, fmt.Errorf("database %s has layout %d, this program reads %d: load it again with origin load",
-				e.Name, format, Format)
+		if format != Format && format != CompactFormat {
+			return nil, fmt.Errorf("database %s has layout %d, this program reads %d and %d: upgrade this program, or "+
+				"load it again with origin load", e.Name, format, Format, CompactFormat)
 		}
 		entries = append(entries, e)
 	}
-	slices.SortFunc(entries, func(a, b Entry) int {
-		return cmp.Or(cmp.Compare(a.Owner, b.Owner), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name))
-	})
+	slices.SortFunc(entries, compareEntries)
 	return entries, rows.Err()
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync/atomic"
 
 	"mirrornet/pkg/genomedb/internal/linked"
 )
@@ -18,45 +19,48 @@ type Database struct {
 	Owner         string // production name of its species, or multi, homology …
 	SchemaVersion int    // schema_version from the meta table, or 0
 
-	registry   *Registry
+	engine     engine
+	inFolder   *folderFile  // nil outside a folder
+	registries atomic.Int32 // the open ones that hold the database
 	schema     schema
-	expansions expansions
 	derived    derived
-	meta       map[string][]string
-	content    string // fingerprint of the rows; empty on a database server
-	assembly   string // version of the default coordinate system; core databases only
-	release    int    // the number under ReleaseKey, or 0
-	position   int    // in the order of first loads; 0 if unknown
-	dumpFiles  string // a JSON list of SourceFile; empty if unknown
-	vcfName    string // see VariantFile
+	meta       map[string][]string // in a folder, only the summaryKeys
+	content    string              // fingerprint of the rows; empty on a database server
+	assembly   string              // version of the default coordinate system; core databases only
+	release    int                 // the number under ReleaseKey, or 0
+	position   int                 // in the order of first loads; 0 if unknown
+	dumpFiles  string              // a JSON list of SourceFile; empty if unknown
+	vcfName    string              // see VariantFile
 	vcf        *linked.File
 }
 
 // Query runs a query. Table names are written in braces, as in {gene}. Values are int64, float64, string, []byte (BLOB
 // columns) or nil. The caller closes the rows.
 func (d *Database) Query(ctx context.Context, query string, args ...any) (*sql.Rows, error) {
-	tables, err := d.schema.get(ctx)
+	schema, err := d.schema.get(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("genomedb: %s: reading table names: %w", d.Name, err)
 	}
-	text, ok := d.expansions.get(query)
+
+	text, ok := schema.expansions.get(query)
 	if !ok {
 		text, err = expand(query, func(name string) (string, error) {
-			if t := tables[strings.ToLower(name)]; t != nil {
-				return t.physical, nil
+			t := schema.tables[strings.ToLower(name)]
+			if t == nil {
+				return "", fmt.Errorf("genomedb: database %s has no table %q: %w", d.Name, name, ErrNoTable)
 			}
-			return "", fmt.Errorf("genomedb: database %s has no table %q: %w", d.Name, name, ErrNoTable)
+			return t.physical, nil
 		})
 		if err != nil {
 			return nil, err
 		}
-		d.expansions.put(query, text)
+		schema.expansions.put(query, text)
 	}
 	return d.run(ctx, query, text, args)
 }
 
 func (d *Database) run(ctx context.Context, query, text string, args []any) (*sql.Rows, error) {
-	rows, err := d.registry.engine.query(ctx, text, args)
+	rows, err := d.engine.query(ctx, text, args)
 	if err != nil {
 		return nil, fmt.Errorf("genomedb: %s: %w in %s", d.Name, err, abbreviate(query))
 	}
@@ -105,27 +109,56 @@ func (r *Row) Scan(dest ...any) error {
 // HasTable reports whether the database has the table, ignoring case. If the schema cannot be read, it returns true, so
 // that the next query fails and the client does not get an empty result.
 func (d *Database) HasTable(name string) bool {
-	tables, err := d.schema.get(context.Background())
-	return err != nil || tables[strings.ToLower(name)] != nil
+	schema, err := d.schema.get(context.Background())
+	return err != nil || schema.tables[strings.ToLower(name)] != nil
 }
 
 // HasColumn is like HasTable for a column.
 func (d *Database) HasColumn(table, column string) bool {
-	tables, err := d.schema.get(context.Background())
+	schema, err := d.schema.get(context.Background())
 	if err != nil {
 		return true
 	}
-	t := tables[strings.ToLower(table)]
+	t := schema.tables[strings.ToLower(table)]
 	return t != nil && t.columns[strings.ToLower(column)]
 }
 
-// Meta returns the values of a meta key, sorted by meta_id. The caller must not modify the slice.
-func (d *Database) Meta(key string) []string { return d.meta[key] }
+// Meta returns the values of a meta key, sorted by meta_id. The caller must not modify the slice. In a folder, a key
+// that does not describe the species or its assembly opens the database. If that fails, the next query fails too.
+func (d *Database) Meta(key string) []string {
+	if d.inFolder == nil || summaryKeys[key] {
+		return d.meta[key]
+	}
+
+	stored, err := d.schema.get(context.Background())
+	if err != nil {
+		return nil
+	}
+	return stored.meta[key]
+}
 
 // MetaFirst returns the first value of a meta key, or "".
 func (d *Database) MetaFirst(key string) string {
-	if v := d.meta[key]; len(v) > 0 {
-		return v[0]
+	values := d.Meta(key)
+	if len(values) == 0 {
+		return ""
 	}
-	return ""
+	return values[0]
+}
+
+func (d *Database) entry() Entry {
+	return Entry{Name: d.Name, Owner: d.Owner, Kind: d.Kind, SchemaVersion: d.SchemaVersion}
+}
+
+// close frees what the database alone holds. It runs when no Registry has the database any more.
+func (d *Database) close() (err error) {
+	d.derived.clear()
+
+	if d.inFolder != nil {
+		err = d.inFolder.Close()
+	}
+	if d.vcf != nil {
+		err = errors.Join(err, d.vcf.Close())
+	}
+	return err
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"mirrornet/pkg/genomedb/fingerprint"
+	"mirrornet/pkg/genomedb/internal/sqlitepool"
 )
 
 // maxHashedFile is the size up to which Open reads all rows of a file that has no recorded fingerprints.
@@ -16,6 +17,9 @@ const maxHashedFile = 1 << 30
 // Fingerprint identifies the database's content. On a database server it covers only the name and the meta table,
 // because a server has no cheap checksum on which its replicas agree.
 func (d *Database) Fingerprint() string {
+	if d.inFolder != nil {
+		return d.inFolder.summary.Fingerprint
+	}
 	return fingerprint.Of(d.Name, d.Owner, d.Kind, d.content, fmt.Sprintf("%d %q", d.SchemaVersion, d.meta))
 }
 
@@ -58,17 +62,23 @@ func (r *Registry) Fingerprints() (all string, species map[string]string) {
 // FingerprintsCoverRows reports whether a change of a row changes the fingerprints. On a database server it does not.
 func (r *Registry) FingerprintsCoverRows() bool { return r.mainDatabase().content != "" }
 
+// contentEdition is the edition of data whose fingerprints cover the rows.
+func (r *Registry) contentEdition() string {
+	all, _ := r.Fingerprints()
+	return all
+}
+
 // identify sets the content fingerprint of each database.
-func (f *file) identify(ctx context.Context, list []*Database, logger *slog.Logger) error {
+func (f *singleFile) identify(ctx context.Context, list []*Database, logger *slog.Logger) error {
 	raw, err := os.Open(f.path)
 	if err != nil {
 		return err
 	}
 	defer raw.Close()
 	if now, err := raw.Stat(); err != nil || !os.SameFile(now, f.info) {
-		return errReplaced
+		return sqlitepool.ErrReplaced
 	}
-	source := fingerprint.File{Conn: f.db, Bytes: raw, Size: f.info.Size()}
+	source := fingerprint.File{Conn: f, Bytes: raw, Size: f.info.Size()}
 	recorded, err := source.Recorded(ctx)
 	if err != nil {
 		return err

@@ -5,9 +5,13 @@ import (
 	"errors"
 	"log/slog"
 	"os"
+	"path/filepath"
 	"slices"
 	"sync"
 	"time"
+
+	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/genomedb/internal/sqlitepool"
 )
 
 // FollowConfig configures a [Follower].
@@ -18,39 +22,49 @@ type FollowConfig struct {
 	Switch func(context.Context, *Registry) (unused <-chan struct{}, err error)
 	// Reload triggers an immediate check. It may be nil.
 	Reload <-chan struct{}
-	// Every is the polling interval for the file. The default is 250 ms.
+	// Every is the polling interval for a folder or file. The default is 250 ms.
 	Every time.Duration
 	// Looked, if not nil, is called with the result of each attempt to switch.
 	Looked func(error)
 }
 
-// Follower switches to a new release without interrupting requests. It reopens a file when another file is renamed over
-// it, as package load does, or when its symbolic link changes. It rescans a server only on Reload. If the new data is
-// unusable, the Follower logs that once and keeps the current release.
+// Follower switches to new data without interrupting requests. It reopens a folder when its manifest changes, and
+// unchanged species keep their connections and derived data. It reopens a single file when another file is renamed over
+// it. It follows symbolic links. It rescans a server only on Reload. If the new data is unusable, the Follower logs that
+// once and keeps the current data.
 type Follower struct {
 	FollowConfig
 	logger  *slog.Logger
+	pool    *sqlitepool.Pool
 	current *Registry
-	seen    os.FileInfo // the last file tried, even if it failed to open
-	changed os.FileInfo // a new file that may still be growing
+	seen    os.FileInfo // the last file or manifest tried, even if it failed to open
+	changed os.FileInfo // a new one that may still be growing
+	retryIn int         // checks until an incomplete folder is tried again; 0 if there is none
 	closing chan struct{}
 	former  sync.WaitGroup // previous registries that are still in use
 }
 
+// incompleteRetry is the number of checks between attempts to open an incomplete folder. A copy from another machine
+// may bring the manifest before its files.
+const incompleteRetry = 8
+
 // OpenFollower opens the databases. Call Run to follow changes, and Close after the last use.
 func OpenFollower(ctx context.Context, c FollowConfig) (*Follower, error) {
-	f := &Follower{FollowConfig: c, logger: c.Logger, closing: make(chan struct{})}
+	f := &Follower{FollowConfig: c, logger: c.Logger, pool: sqlitepool.New(maxConnections), closing: make(chan struct{})}
 	if f.logger == nil {
 		f.logger = slog.New(slog.DiscardHandler)
 	}
 	if f.Every == 0 {
 		f.Every = 250 * time.Millisecond
 	}
-	f.seen = stat(f.SQLite)
-	var err error
-	if f.current, err = Open(ctx, c.Config); err != nil {
-		return nil, err
+
+	f.seen = f.watched()
+	current, err := openAfter(ctx, c.Config, f.pool, nil)
+	if err != nil {
+		return nil, errors.Join(err, f.pool.Close())
 	}
+
+	f.current = current
 	return f, nil
 }
 
@@ -81,16 +95,20 @@ func (f *Follower) Run(ctx context.Context) error {
 func (f *Follower) Close() error {
 	close(f.closing)
 	f.former.Wait()
-	return f.current.Close()
+	return errors.Join(f.current.Close(), f.pool.Close())
 }
 
-// stat returns the file's information, following symbolic links, or nil on error.
-func stat(path string) os.FileInfo {
-	st, err := os.Stat(path)
+// watched describes the single file or the folder's manifest, following symbolic links. It returns nil on error.
+func (f *Follower) watched() os.FileInfo {
+	info, err := os.Stat(f.SQLite)
+	if err == nil && info.IsDir() {
+		info, err = os.Stat(filepath.Join(f.SQLite, folder.ManifestName))
+	}
+
 	if err != nil {
 		return nil
 	}
-	return st
+	return info
 }
 
 func sameFile(a, b os.FileInfo) bool {
@@ -100,33 +118,59 @@ func sameFile(a, b os.FileInfo) bool {
 	return os.SameFile(a, b) && a.Size() == b.Size() && a.ModTime().Equal(b.ModTime())
 }
 
-// check reopens the databases if the file has changed or forced is true.
+// check reopens the databases if they have changed, if a retry is due, or if forced is true.
 func (f *Follower) check(ctx context.Context, forced bool) {
-	if f.SQLite != "" {
-		now := stat(f.SQLite)
-		if !forced && (now == nil || sameFile(now, f.seen)) { // a deleted file stays readable while it is open
-			f.changed = nil
-			return
-		}
-		// A copy may be in progress. A file counts as complete if it is unchanged between two checks.
-		if !forced && !sameFile(now, f.changed) {
-			f.changed = now
-			return
-		}
+	now := f.watched()
+	fresh := forced || f.settled(now)
+	if fresh {
 		f.seen, f.changed = now, nil
+	} else if !f.retryDue() {
+		return
 	}
+
 	err := f.open(ctx)
+
+	f.retryIn = 0
+	if errors.Is(err, folder.ErrIncomplete) {
+		f.retryIn = incompleteRetry
+		if !fresh { // it has been reported
+			return
+		}
+	}
+
 	if f.Looked != nil {
 		f.Looked(err)
 	}
 	if err != nil && ctx.Err() == nil {
-		f.logger.Error("the new release is not used, the previous one is still served; replace the file, or send SIGHUP "+
+		f.logger.Error("the new release is not used, the previous one is still served; correct the data, or send SIGHUP "+
 			"to retry", "release", f.current.ReleaseName(), "err", err)
 	}
 }
 
+// settled reports whether the watched file is new, and unchanged since the previous check. A copy may be in progress.
+func (f *Follower) settled(now os.FileInfo) bool {
+	if now == nil || sameFile(now, f.seen) { // a deleted file stays readable while it is open
+		f.changed = nil
+		return false
+	}
+
+	unchanged := sameFile(now, f.changed)
+	f.changed = now
+	return unchanged
+}
+
+// retryDue counts one check, and reports whether it is time to try an incomplete folder again.
+func (f *Follower) retryDue() bool {
+	if f.retryIn == 0 {
+		return false
+	}
+
+	f.retryIn--
+	return f.retryIn == 0
+}
+
 func (f *Follower) open(ctx context.Context) error {
-	next, err := Open(ctx, f.Config)
+	next, err := openAfter(ctx, f.Config, f.pool, f.current)
 	if err != nil {
 		return err
 	}

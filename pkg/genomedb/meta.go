@@ -12,16 +12,8 @@ import (
 )
 
 // readMeta reads the meta table and the default assembly version.
-func (d *Database) readMeta(ctx context.Context) error {
-	d.meta = map[string][]string{}
-	err := d.scan(ctx, "meta", "meta_value",
-		`SELECT meta_key, meta_value FROM {meta} WHERE meta_value IS NOT NULL ORDER BY meta_id`,
-		func(scan func(...any) error) error {
-			var k, v string
-			err := scan(&k, &v)
-			d.meta[k] = append(d.meta[k], v)
-			return err
-		})
+func (d *Database) readMeta(ctx context.Context) (err error) {
+	d.meta, err = d.readMetaTable(ctx)
 	if err == nil {
 		err = d.readRelease()
 	}
@@ -35,10 +27,23 @@ func (d *Database) readMeta(ctx context.Context) error {
 		})
 }
 
-// scan reads an optional table during Open.
+func (d *Database) readMetaTable(ctx context.Context) (map[string][]string, error) {
+	meta := map[string][]string{}
+	err := d.scan(ctx, "meta", "meta_value",
+		`SELECT meta_key, meta_value FROM {meta} WHERE meta_value IS NOT NULL ORDER BY meta_id`,
+		func(scan func(...any) error) error {
+			var key, value string
+			err := scan(&key, &value)
+			meta[key] = append(meta[key], value)
+			return err
+		})
+	return meta, err
+}
+
+// scan reads an optional table without reading the schema.
 func (d *Database) scan(ctx context.Context, table, column, query string,
 	row func(scan func(...any) error) error) error {
-	rows, err := d.registry.engine.open(ctx, d, table, column, query)
+	rows, err := d.engine.open(ctx, d, table, column, query)
 	if errors.Is(err, ErrNoTable) {
 		return nil
 	}
@@ -76,15 +81,21 @@ func forEachDatabase(ctx context.Context, n int, list []*Database, f func(*Datab
 	return context.Cause(ctx)
 }
 
+// applySchemaVersion takes the schema version from the meta table if it is not known yet.
+func (d *Database) applySchemaVersion() {
+	version, err := strconv.Atoi(strings.TrimSpace(d.MetaFirst("schema_version")))
+	if err == nil && d.SchemaVersion == 0 {
+		d.SchemaVersion = version
+	}
+}
+
 // applyMeta sets each database's schema version and production name from the meta tables. It drops databases that hold
 // several species.
 func applyMeta(list []*Database, logger *slog.Logger) []*Database {
 	owner := map[string]string{}
 	skip := map[string]bool{}
 	for _, d := range list {
-		if v, err := strconv.Atoi(strings.TrimSpace(d.MetaFirst("schema_version"))); err == nil && d.SchemaVersion == 0 {
-			d.SchemaVersion = v
-		}
+		d.applySchemaVersion()
 		if d.Kind != "core" || d.Owner == ancestral {
 			continue
 		}

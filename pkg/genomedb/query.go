@@ -1,9 +1,6 @@
 package genomedb
 
 import (
-	"context"
-	"database/sql"
-	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -43,6 +40,9 @@ func expand(query string, physical func(table string) (string, error)) (string, 
 	return b.String(), nil
 }
 
+// maxExpansions limits the expanded queries of one database. IN lists come in many lengths.
+const maxExpansions = 512
+
 // expansions caches the results of expand.
 type expansions struct {
 	mu   sync.RWMutex
@@ -59,7 +59,7 @@ func (t *expansions) get(query string) (string, bool) {
 func (t *expansions) put(query, text string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.kept == nil || len(t.kept) >= maxStatements {
+	if t.kept == nil || len(t.kept) >= maxExpansions {
 		t.kept = map[string]string{}
 	}
 	t.kept[query] = text
@@ -79,56 +79,4 @@ func abbreviate(query string) string {
 		s = s[:200] + "…"
 	}
 	return s
-}
-
-// maxStatements limits the cache of prepared statements, because IN lists come in many lengths. If the cache is full,
-// further queries are prepared on each use.
-const maxStatements = 512
-
-// statements caches prepared statements by their text.
-type statements struct {
-	db *sql.DB
-
-	mu   sync.Mutex // guards kept
-	kept map[string]*sql.Stmt
-}
-
-func newStatements(db *sql.DB) *statements {
-	return &statements{db: db, kept: map[string]*sql.Stmt{}}
-}
-
-func (s *statements) query(ctx context.Context, text string, args []any) (*sql.Rows, error) {
-	s.mu.Lock()
-	stmt, full := s.kept[text], len(s.kept) >= maxStatements
-	s.mu.Unlock()
-	if stmt == nil && full {
-		return s.db.QueryContext(ctx, text, args...)
-	}
-	if stmt == nil {
-		fresh, err := s.db.PrepareContext(ctx, text)
-		if err != nil {
-			return nil, err
-		}
-		s.mu.Lock()
-		if stmt = s.kept[text]; stmt == nil {
-			stmt, s.kept[text] = fresh, fresh
-			fresh = nil
-		}
-		s.mu.Unlock()
-		if fresh != nil { // a concurrent query prepared it first
-			fresh.Close()
-		}
-	}
-	return stmt.QueryContext(ctx, args...)
-}
-
-func (s *statements) close() error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	var errs []error
-	for _, stmt := range s.kept {
-		errs = append(errs, stmt.Close())
-	}
-	clear(s.kept)
-	return errors.Join(errs...)
 }

@@ -7,14 +7,17 @@ import (
 	"log/slog"
 	"slices"
 	"strings"
+	"sync"
 
 	"mirrornet/pkg/genomedb/dbserver"
+	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/genomedb/internal/sqlitepool"
 )
 
 // Config locates the databases. Set either SQLite or DSN.
 type Config struct {
-	// SQLite is the path of the file that package load or sample wrote. It is
-	// opened read-only and must exist.
+	// SQLite is the path of the folder or the single file that package load or sample wrote. It is opened read-only
+	// and must exist.
 	SQLite string
 	// DSN is a MySQL or MariaDB server, user@tcp(host:3306)/ or
 	// mysql://user@host:3306/. Its databases are found by their names.
@@ -29,67 +32,123 @@ type Config struct {
 	Logger *slog.Logger
 }
 
-// Registry holds the species and databases of one file or server. It is immutable and
-// safe for concurrent use until Close.
+// Registry holds the species and databases of one folder, file or server. It is immutable and safe for concurrent use
+// until Close.
 type Registry struct {
-	engine    engine
+	source   source
+	snapshot *folder.Snapshot // nil unless the source is a folder
+	pool     *sqlitepool.Pool // nil if a Follower owns it
+	closing  sync.Once
+
 	species   []*Species
 	byName    map[string]*Species
 	databases []*Database
+	owned     map[ownerAndKind]*Database
+	shared    []*Database // those whose owner is no species' name
 
 	searchOrder []*Species
 	main        *Database // has the main release; nil without databases
 }
 
-// Open opens the databases. The caller closes the Registry.
+// ownerAndKind is in lower case.
+type ownerAndKind struct{ owner, kind string }
+
+// maxConnections limits the open connections to all files of a folder.
+const maxConnections = 128
+
+// Open opens the databases. Those of a folder are opened on demand. The caller closes the Registry.
 func Open(ctx context.Context, c Config) (*Registry, error) {
+	pool := sqlitepool.New(maxConnections)
+
+	r, err := openAfter(ctx, c, pool, nil)
+	if err != nil {
+		return nil, errors.Join(err, pool.Close())
+	}
+
+	r.pool = pool
+	return r, nil
+}
+
+// openAfter opens a Registry that shares its unchanged databases with previous. That is nil, or open and of the same
+// pool.
+func openAfter(ctx context.Context, c Config, pool *sqlitepool.Pool, previous *Registry) (*Registry, error) {
 	logger := c.Logger
 	if logger == nil {
 		logger = slog.New(slog.DiscardHandler)
 	}
+
 	r := &Registry{}
-	var err error
-	place := c.SQLite
-	switch {
-	case c.SQLite != "" && c.DSN != "":
-		err = errors.New("genomedb: both a file and a server are given; give one")
-	case c.DSN != "":
-		place = dbserver.Address(c.DSN)
-		r.engine, err = openServer(c)
-	case c.SQLite != "":
-		r.engine, err = openFile(c.SQLite)
-	default:
-		err = errors.New("genomedb: SQLite is empty: give the path of a file made by origin load")
-	}
-	if err != nil {
+	if err := r.openSource(c, pool); err != nil {
 		return nil, err
 	}
-	if err := r.read(ctx, logger); err != nil {
-		return nil, errors.Join(fmt.Errorf("genomedb: %s: %w", place, err), r.Close())
-	}
 
-	for _, d := range r.databases {
-		if err := d.openVariantFile(ctx, c.SQLite); err != nil {
-			return nil, errors.Join(fmt.Errorf("genomedb: %s: %w", place, err), r.Close())
+	if err := r.read(ctx, previous, logger); err != nil {
+		place := c.SQLite
+		if c.DSN != "" {
+			place = dbserver.Address(c.DSN)
 		}
+		return nil, errors.Join(fmt.Errorf("genomedb: %s: %w", place, err), r.Close())
 	}
 	return r, nil
 }
 
-// Close ends all queries and closes the file or the connections.
-func (r *Registry) Close() error {
-	err := r.engine.close()
-	for _, d := range r.databases {
-		d.derived.clear()
-		if d.vcf != nil {
-			err = errors.Join(err, d.vcf.Close())
+func (r *Registry) openSource(c Config, pool *sqlitepool.Pool) (err error) {
+	switch {
+	case c.SQLite != "" && c.DSN != "":
+		return errors.New("genomedb: both a file and a server are given; give one")
+
+	case c.DSN != "":
+		r.source, err = openServer(c)
+		return err
+
+	case c.SQLite == "":
+		return errors.New("genomedb: SQLite is empty: give the path of a file made by origin load")
+
+	case folder.Is(c.SQLite):
+		r.snapshot, err = folder.Open(c.SQLite)
+		if err != nil {
+			return fmt.Errorf("genomedb: %w", err)
 		}
+		r.source = &dataFolder{snapshot: r.snapshot, pool: pool}
+		return nil
 	}
+
+	r.source, err = openFile(pool, c.SQLite, reservedConnections())
 	return err
 }
 
+// Close refuses further queries and closes the files or the connections.
+func (r *Registry) Close() (err error) {
+	r.closing.Do(func() { err = r.close() })
+	return err
+}
+
+func (r *Registry) close() error {
+	var errs []error
+	for _, d := range r.databases {
+		if d.registries.Add(-1) == 0 {
+			errs = append(errs, d.close())
+		}
+	}
+
+	errs = append(errs, r.source.close())
+	if r.pool != nil {
+		errs = append(errs, r.pool.Close())
+	}
+	return errors.Join(errs...)
+}
+
 // Ping checks that the databases can be queried.
-func (r *Registry) Ping(ctx context.Context) error { return r.engine.ping(ctx) }
+func (r *Registry) Ping(ctx context.Context) error { return r.source.ping(ctx, r) }
+
+// Serial returns the serial number of a folder's manifest, which grows with each change. For a single file or a server
+// it returns 0.
+func (r *Registry) Serial() int64 {
+	if r.snapshot == nil {
+		return 0
+	}
+	return r.snapshot.Manifest.Serial
+}
 
 // Species returns all species with a core database, sorted by production name.
 func (r *Registry) Species() []*Species { return slices.Clone(r.species) }
@@ -115,9 +174,9 @@ func (r *Registry) Data() string {
 	return ""
 }
 
-// Edition distinguishes this data from other data of the same release. Copies of a file have the same edition if they
-// keep its modification time.
-func (r *Registry) Edition() string { return r.engine.edition() }
+// Edition distinguishes this data from other data of the same release. Copies of a folder or file have the same
+// edition.
+func (r *Registry) Edition() string { return r.source.edition(r) }
 
 // Databases returns all databases, sorted by owner and kind.
 func (r *Registry) Databases() []*Database { return slices.Clone(r.databases) }
@@ -131,8 +190,8 @@ func (r *Registry) Database(kind string) (*Database, bool) {
 	if d, ok := r.Owned("multi", kind); ok {
 		return d, true
 	}
-	for _, d := range r.databases {
-		if _, ofSpecies := r.byName[fold(d.Owner)]; !ofSpecies && strings.EqualFold(d.Kind, kind) {
+	for _, d := range r.shared {
+		if strings.EqualFold(d.Kind, kind) {
 			return d, true
 		}
 	}
@@ -154,36 +213,56 @@ func (r *Registry) Ancestors(compara *Database) (*Database, bool) {
 
 // Owned finds a database by owner and kind, such as ("homology", "compara"), ignoring case.
 func (r *Registry) Owned(owner, kind string) (*Database, bool) {
-	for _, d := range r.databases {
-		if strings.EqualFold(d.Owner, owner) && strings.EqualFold(d.Kind, kind) {
-			return d, true
-		}
-	}
-	return nil, false
+	d, ok := r.owned[ownerAndKind{fold(owner), fold(kind)}]
+	return d, ok
 }
 
 // read fills the registry.
-func (r *Registry) read(ctx context.Context, logger *slog.Logger) error {
-	list, err := r.engine.list(ctx, logger)
+func (r *Registry) read(ctx context.Context, previous *Registry, logger *slog.Logger) error {
+	list, err := r.source.list(ctx, logger)
 	if err != nil {
 		return err
 	}
-	for _, d := range list {
-		d.registry = r
+
+	r.databases = applyMeta(list, logger)
+	if previous != nil {
+		keepUnchanged(r.databases, previous)
 	}
-	if err := forEachDatabase(ctx, r.engine.parallel(), list, (*Database).readMeta); err != nil {
+	for _, d := range r.databases {
+		d.registries.Add(1)
+	}
+
+	if err := r.indexOwners(); err != nil {
 		return err
-	}
-	for _, d := range applyMeta(list, logger) {
-		if other, ok := r.Owned(d.Owner, d.Kind); ok && ancestralDivision(other.Name) == ancestralDivision(d.Name) {
-			return fmt.Errorf("%s and %s are both the %s database of %s: load them again", other.Name, d.Name, d.Kind, d.Owner)
-		}
-		r.databases = append(r.databases, d)
 	}
 	if err := r.readSpecies(ctx, logger); err != nil {
 		return err
 	}
+
+	for _, d := range r.databases {
+		if r.byName[fold(d.Owner)] == nil {
+			r.shared = append(r.shared, d)
+		}
+	}
+
 	logger.Debug("genome databases open", "species", len(r.species), "databases", len(r.databases),
 		"release", r.ReleaseName())
+	return nil
+}
+
+// indexOwners fills r.owned. It fails if two databases conflict.
+func (r *Registry) indexOwners() error {
+	r.owned = make(map[ownerAndKind]*Database, len(r.databases))
+
+	for _, d := range r.databases {
+		key := ownerAndKind{fold(d.Owner), fold(d.Kind)}
+
+		other := r.owned[key]
+		if other == nil {
+			r.owned[key] = d
+		} else if ancestralDivision(other.Name) == ancestralDivision(d.Name) {
+			return fmt.Errorf("%s and %s are both the %s database of %s: load them again", other.Name, d.Name, d.Kind, d.Owner)
+		}
+	}
 	return nil
 }

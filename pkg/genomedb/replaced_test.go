@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"mirrornet/pkg/genomedb/internal/sqlitepool"
 )
 
 // oneRow is a file with one table of one row.
@@ -27,7 +29,10 @@ func TestReplaced(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "genome.sqlite")
 	oneRow(t, path, "old")
 	oneRow(t, path+".new", "new")
-	f, err := openFile(path)
+	pool := sqlitepool.New(1)
+	defer pool.Close()
+
+	f, err := openFile(pool, path, 2)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,10 +58,9 @@ func TestReplaced(t *testing.T) {
 		wg.Go(ask)
 	}
 	wg.Wait()
-	if n := f.db.Stats().OpenConnections; n < 1 {
-		t.Errorf("%d connections", n)
-	}
-	other, err := openFile(path)
+	ask()
+
+	other, err := openFile(pool, path, 2)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"time"
 )
 
 // table is a table of one database.
@@ -15,34 +14,43 @@ type table struct {
 	columns  map[string]bool
 }
 
-// schema maps lower-case names to a database's tables. A server may have tens of thousands of tables, so its schemas
-// are read on first use.
+// details is what a database reads on first use.
+type details struct {
+	tables     map[string]*table // by lower-case name
+	expansions expansions
+
+	// Outside a folder, the Database holds these from the start.
+	meta      map[string][]string
+	dumpFiles string
+}
+
+// schema loads a database's details. A source may have tens of thousands of tables, so nothing is read in advance.
 type schema struct {
-	tables atomic.Pointer[map[string]*table]
-	read   func(context.Context) (map[string]*table, error)
+	loaded atomic.Pointer[details]
+	read   func(context.Context) (*details, error)
 	mu     sync.Mutex // serializes calls of read
 }
 
-// schemaTimeout limits the time to read one database's schema.
-const schemaTimeout = 10 * time.Second
-
-func (s *schema) get(ctx context.Context) (map[string]*table, error) {
-	if t := s.tables.Load(); t != nil {
-		return *t, nil
+func (s *schema) get(ctx context.Context) (*details, error) {
+	found := s.loaded.Load()
+	if found != nil {
+		return found, nil
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if t := s.tables.Load(); t != nil {
-		return *t, nil
+
+	found = s.loaded.Load()
+	if found != nil {
+		return found, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, schemaTimeout)
-	defer cancel()
-	tables, err := s.read(ctx)
+
+	found, err := s.read(ctx)
 	if err != nil {
 		return nil, err
 	}
-	s.tables.Store(&tables)
-	return tables, nil
+	s.loaded.Store(found)
+	return found, nil
 }
 
 // readTables collects rows of (database, table, column).

@@ -15,7 +15,14 @@ import (
 	"mirrornet/pkg/genomedb/dbserver"
 )
 
-// server is the engine for a MySQL or MariaDB server.
+const (
+	// schemaTimeout limits the time to read one database's schema.
+	schemaTimeout = 10 * time.Second
+	// metaReaders is how many meta tables Open reads concurrently.
+	metaReaders = 12
+)
+
+// server is the source and the engine for a MySQL or MariaDB server.
 type server struct {
 	db      *sql.DB
 	release int // the requested release, or 0 for the highest
@@ -54,11 +61,11 @@ func (s *server) list(ctx context.Context, logger *slog.Logger) ([]*Database, er
 	}
 	list := make([]*Database, len(entries))
 	for i, e := range entries {
-		d := &Database{Name: e.Name, Kind: e.Kind, Owner: e.Owner, SchemaVersion: release}
-		d.schema.read = func(ctx context.Context) (map[string]*table, error) { return s.tables(ctx, e.Name) }
+		d := &Database{Name: e.Name, Kind: e.Kind, Owner: e.Owner, SchemaVersion: release, engine: s}
+		d.schema.read = func(ctx context.Context) (*details, error) { return s.readDetails(ctx, e.Name) }
 		list[i] = d
 	}
-	return list, nil
+	return list, forEachDatabase(ctx, metaReaders, list, (*Database).readMeta)
 }
 
 // chooseRelease selects the databases of release want. If want is 0, it selects the highest release with a core
@@ -114,7 +121,10 @@ func chooseRelease(names []string, want int, logger *slog.Logger) ([]Entry, int,
 	return chosen, release, nil
 }
 
-func (s *server) tables(ctx context.Context, database string) (map[string]*table, error) {
+func (s *server) readDetails(ctx context.Context, database string) (*details, error) {
+	ctx, cancel := context.WithTimeout(ctx, schemaTimeout)
+	defer cancel()
+
 	rows, err := s.db.QueryContext(ctx,
 		`SELECT table_schema, table_name, column_name FROM information_schema.columns WHERE table_schema = ?`, database)
 	if err != nil {
@@ -124,7 +134,7 @@ func (s *server) tables(ctx context.Context, database string) (map[string]*table
 	if err == nil && len(all[database]) == 0 {
 		err = errors.New("the database has no tables visible to this user")
 	}
-	return all[database], err
+	return &details{tables: all[database]}, err
 }
 
 func serverTable(database, table string) string {
@@ -146,11 +156,9 @@ func (s *server) query(ctx context.Context, text string, args []any) (*sql.Rows,
 	return s.db.QueryContext(ctx, text, args...)
 }
 
-func (s *server) ping(ctx context.Context) error { return s.db.PingContext(ctx) }
+func (s *server) ping(ctx context.Context, _ *Registry) error { return s.db.PingContext(ctx) }
 
 // edition returns the time of Open, because a server does not report when its data changed.
-func (s *server) edition() string { return fmt.Sprint(s.opened.UnixNano()) }
-
-func (s *server) parallel() int { return 12 }
+func (s *server) edition(*Registry) string { return fmt.Sprint(s.opened.UnixNano()) }
 
 func (s *server) close() error { return s.db.Close() }

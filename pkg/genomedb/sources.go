@@ -24,9 +24,17 @@ type SourceFile struct {
 
 // Sources returns the files from which the database was loaded. The list is empty if no loader recorded them.
 func (d *Database) Sources() ([]SourceFile, error) {
-	list := d.dumpFiles
-	if list == "" || len(d.Meta(SourceKey)) > 0 {
-		list = "[" + strings.Join(d.Meta(SourceKey), ",") + "]"
+	list, meta := d.dumpFiles, d.meta
+	if d.inFolder != nil {
+		stored, err := d.schema.get(context.Background())
+		if err != nil {
+			return nil, fmt.Errorf("genomedb: %s: %w", d.Name, err)
+		}
+		list, meta = stored.dumpFiles, stored.meta
+	}
+
+	if list == "" || len(meta[SourceKey]) > 0 {
+		list = "[" + strings.Join(meta[SourceKey], ",") + "]"
 	}
 
 	var files []SourceFile
@@ -36,28 +44,33 @@ func (d *Database) Sources() ([]SourceFile, error) {
 	return files, nil
 }
 
-// readLoads gives each database its position and its dump's files.
-func (f *file) readLoads(ctx context.Context, list []*Database) error {
-	byName := map[string]*Database{}
-	for _, d := range list {
-		byName[d.Name] = d
+// loadRecord is what a file records about the load of one database.
+type loadRecord struct {
+	position int
+	sources  string // a JSON list of SourceFile
+}
+
+// readLoads returns the records by database name. A file may have none.
+func (f file) readLoads(ctx context.Context) (map[string]loadRecord, error) {
+	recorded, err := f.hasColumn(ctx, loadlog.Prefix, loadlog.Table, "position")
+	if err != nil || !recorded {
+		return nil, err
 	}
 
-	rows, err := f.db.QueryContext(ctx, loadlog.SelectSQL)
+	rows, err := f.QueryContext(ctx, loadlog.SelectSQL)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer rows.Close()
 
+	loads := map[string]loadRecord{}
 	for rows.Next() {
-		var position int
-		var name, sources string
-		if err := rows.Scan(&position, &name, &sources); err != nil {
-			return err
+		var name string
+		var load loadRecord
+		if err := rows.Scan(&load.position, &name, &load.sources); err != nil {
+			return nil, err
 		}
-		if d := byName[name]; d != nil {
-			d.position, d.dumpFiles = position, sources
-		}
+		loads[name] = load
 	}
-	return rows.Err()
+	return loads, rows.Err()
 }

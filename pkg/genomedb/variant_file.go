@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/internal/linked"
 )
 
@@ -14,38 +15,43 @@ const variantFileFormat = 1
 // is read in place, inPlace is not nil.
 func (d *Database) VariantFile() (name string, inPlace *linked.File) { return d.vcfName, d.vcf }
 
-// openVariantFile finds and verifies the VCF file of a database, if it has one.
-func (d *Database) openVariantFile(ctx context.Context, genomeFile string) error {
-	if genomeFile == "" || !d.HasTable("vcf_file") {
-		return nil
-	}
-
+// readVariantFile returns the name of a database's VCF file, or "". If that file is read in place, link is not nil.
+func (d *Database) readVariantFile(ctx context.Context) (name string, link *folder.Linked, err error) {
 	var format int
 	var inPlace bool
-	var want linked.Identity
-	err := d.QueryRow(ctx, `SELECT format, name, in_place, bytes, digest FROM {vcf_file}`).
-		Scan(&format, &d.vcfName, &inPlace, &want.Bytes, &want.Digest)
-	if err != nil {
-		return err
+	link = &folder.Linked{}
+	err = d.scan(ctx, "vcf_file", "format", `SELECT format, name, in_place, bytes, digest FROM {vcf_file}`,
+		func(scan func(...any) error) error { return scan(&format, &name, &inPlace, &link.Size, &link.Digest) })
+	if err != nil || name == "" {
+		return "", nil, err
 	}
+
 	if format != variantFileFormat {
-		return fmt.Errorf("the variants of %s have layout %d, this program reads %d: load them again with origin load",
-			d.Owner, format, variantFileFormat)
+		return "", nil, fmt.Errorf("the variants of %s have layout %d, this program reads %d: load them again with "+
+			"origin load", d.Owner, format, variantFileFormat)
 	}
 	if !inPlace {
-		return nil
+		return name, nil, nil
 	}
 
-	var relative, absolute string
-	err = d.QueryRow(ctx, `SELECT relative_path, absolute_path FROM {vcf_path}`).Scan(&relative, &absolute)
-	if err != nil {
+	err = d.scan(ctx, "vcf_path", "relative_path", `SELECT relative_path, absolute_path FROM {vcf_path}`,
+		func(scan func(...any) error) error { return scan(&link.Relative, &link.Absolute) })
+	return name, link, err
+}
+
+// openVariantFile finds and verifies the VCF file of a database in a single file, if it has one.
+func (d *Database) openVariantFile(ctx context.Context, genomeFile string) error {
+	name, link, err := d.readVariantFile(ctx)
+	d.vcfName = name
+	if err != nil || link == nil {
 		return err
 	}
 
-	d.vcf, err = linked.Open(ctx, want, linked.Paths(genomeFile, relative, absolute))
+	want := linked.Identity{Bytes: link.Size, Digest: link.Digest}
+	d.vcf, err = linked.Open(ctx, want, linked.Paths(genomeFile, link.Relative, link.Absolute))
 	if err != nil {
 		return fmt.Errorf("the variants of %s are read from %s, and %w: put the loaded file there or beside the "+
-			"genome file, or load the species again", d.Owner, absolute, err)
+			"genome file, or load the species again", d.Owner, link.Absolute, err)
 	}
 	return nil
 }

@@ -42,7 +42,7 @@ func write(path string, data []byte, perm fs.FileMode, publish func(from, to str
 		}
 		return fmt.Errorf("%s: %w", path, err)
 	}
-	return syncFolder(dir)
+	return SyncFolder(dir)
 }
 
 func makeFolder(dir string) error {
@@ -52,11 +52,11 @@ func makeFolder(dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
-	return syncFolder(filepath.Dir(dir))
+	return SyncFolder(filepath.Dir(dir))
 }
 
-// syncFolder flushes a directory's entries to disk. It ignores file systems that do not support this.
-func syncFolder(dir string) error {
+// SyncFolder flushes a directory's entries to disk. It ignores file systems that do not support this.
+func SyncFolder(dir string) error {
 	d, err := os.Open(dir)
 	if err != nil {
 		return err

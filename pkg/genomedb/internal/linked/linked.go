@@ -13,6 +13,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 
 	"mirrornet/pkg/genomedb/bgzip"
@@ -78,18 +79,55 @@ type File struct {
 	paths []string
 
 	mu       sync.RWMutex
-	data     *bgzip.File
-	verified os.FileInfo            // of data
+	data     *bgzip.File            // nil while no file is open
+	verified os.FileInfo            // of the last file that had the wanted content
 	rejected map[string]os.FileInfo // files with other content, by path; they are not read again
 }
 
-// Open opens the first of paths that has the wanted content. The caller closes it.
+// New returns a File that opens the first of paths with the wanted content when it is used. The caller closes it.
+func New(want Identity, paths []string) *File {
+	return &File{want: want, paths: paths, rejected: map[string]os.FileInfo{}}
+}
+
+// Open is like New, but opens the file at once.
 func Open(ctx context.Context, want Identity, paths []string) (*File, error) {
-	f := &File{want: want, paths: paths, rejected: map[string]os.FileInfo{}}
+	f := New(want, paths)
 	if err := f.Check(ctx); err != nil {
 		return nil, err
 	}
 	return f, nil
+}
+
+// Present reports whether one of the paths names a file of the wanted size. It reads nothing.
+func (f *File) Present() bool {
+	f.mu.RLock()
+	defer f.mu.RUnlock()
+
+	return slices.ContainsFunc(f.paths, func(path string) bool {
+		info, err := os.Stat(path)
+		return err == nil && info.Size() == f.want.Bytes
+	})
+}
+
+// Path returns the path of the open file, or "".
+func (f *File) Path() string {
+	f.mu.RLock()
+	defer f.mu.RUnlock()
+
+	if f.data == nil {
+		return ""
+	}
+	return f.data.Name()
+}
+
+// Release closes the descriptor, unless it is in use. The next use opens it again.
+func (f *File) Release() {
+	if !f.mu.TryLock() {
+		return
+	}
+	defer f.mu.Unlock()
+
+	f.closeData()
 }
 
 // Close closes the file.
@@ -98,7 +136,17 @@ func (f *File) Close() error {
 	defer f.mu.Unlock()
 
 	f.paths = nil
-	return f.data.Close()
+	return f.closeData()
+}
+
+func (f *File) closeData() error {
+	data := f.data
+	if data == nil {
+		return nil
+	}
+
+	f.data = nil
+	return data.Close()
 }
 
 // Check fails if the file is missing or changed. It switches to an equal file that has taken its place.
@@ -151,24 +199,40 @@ func (f *File) open(ctx context.Context, path string) error {
 		return ErrChanged
 	}
 
-	found, err := Identify(ctx, path)
-	if err != nil {
-		return err
-	}
-	if found != f.want {
-		f.rejected[path] = info
-		return ErrChanged
+	if !Same(f.verified, info) {
+		found, err := Identify(ctx, path)
+		if err != nil {
+			return err
+		}
+		if found != f.want {
+			f.rejected[path] = info
+			return ErrChanged
+		}
 	}
 
 	data, err := bgzip.Open(path)
 	if err != nil {
 		return err
 	}
-	if f.data != nil {
-		f.data.Close()
-	}
+
+	f.closeData()
 	f.data, f.verified = data, info
 	return nil
+}
+
+// lockOpen takes the read lock of an open file.
+func (f *File) lockOpen() error {
+	for {
+		f.mu.RLock()
+		if f.data != nil {
+			return nil
+		}
+		f.mu.RUnlock()
+
+		if err := f.Check(context.Background()); err != nil {
+			return err
+		}
+	}
 }
 
 // Part is a stretch of a file's uncompressed text.
@@ -180,7 +244,9 @@ type Part struct {
 
 // Read returns the text of a part. Its checksum reveals a change that lies between the samples of the digest.
 func (f *File) Read(p Part) ([]byte, error) {
-	f.mu.RLock()
+	if err := f.lockOpen(); err != nil {
+		return nil, err
+	}
 	defer f.mu.RUnlock()
 
 	text := make([]byte, 0, p.Length)

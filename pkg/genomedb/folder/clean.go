@@ -1,0 +1,129 @@
+package folder
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path"
+	"syscall"
+	"time"
+)
+
+// readerPoll is how often Clean checks whether the readers of replaced manifests have left.
+const readerPoll = 25 * time.Millisecond
+
+// Clean deletes the files that neither the current manifest nor an open [Snapshot] names. It first gives readers of
+// replaced manifests the time wait to close them. It returns the bytes that must stay for such readers. A later Clean
+// deletes those.
+func (w *Writer) Clean(ctx context.Context, wait time.Duration) (kept int64, err error) {
+	// A Commit that failed may have replaced the manifest all the same.
+	if err := w.readCurrent(); err != nil || w.current == nil {
+		return 0, err
+	}
+
+	inUse, err := w.awaitReaders(ctx, wait)
+	if err != nil {
+		return 0, err
+	}
+
+	named := map[string]bool{}
+	for _, f := range w.current.Files() {
+		named[f.Path] = true
+	}
+	for _, retired := range inUse {
+		m, err := readManifestAt(retired)
+		if err != nil {
+			return 0, err
+		}
+
+		for _, f := range m.Files() {
+			if !named[f.Path] {
+				named[f.Path] = true
+				kept += f.Size
+			}
+		}
+	}
+	return kept, errors.Join(w.removeOthers(".", named), w.removeOthers(databasesDir, named))
+}
+
+// awaitReaders returns the paths of the replaced manifests that are still in use after wait.
+func (w *Writer) awaitReaders(ctx context.Context, wait time.Duration) ([]string, error) {
+	ctx, cancel := context.WithTimeout(ctx, wait)
+	defer cancel()
+
+	for {
+		inUse, err := w.dropRetired()
+		if err != nil || len(inUse) == 0 {
+			return nil, err
+		}
+
+		select {
+		case <-ctx.Done():
+			return inUse, nil
+		case <-time.After(readerPoll):
+		}
+	}
+}
+
+// dropRetired deletes the replaced manifests that have no reader, and returns the paths of the others.
+func (w *Writer) dropRetired() (inUse []string, err error) {
+	entries, err := w.list(retiredDir)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, e := range entries {
+		retired := w.join(path.Join(retiredDir, e.Name()))
+
+		lock, err := lockExclusively(retired, 0)
+		if errors.Is(err, syscall.EWOULDBLOCK) {
+			inUse = append(inUse, retired)
+			continue
+		}
+		if err != nil {
+			return nil, err
+		}
+
+		if err := errors.Join(lock.Close(), os.Remove(retired)); err != nil {
+			return nil, err
+		}
+	}
+
+	if len(inUse) == 0 {
+		return nil, os.RemoveAll(w.join(retiredDir))
+	}
+	return inUse, nil
+}
+
+// removeOthers deletes a Writer's files in one directory, except the named ones.
+func (w *Writer) removeOthers(dir string, named map[string]bool) error {
+	paths, err := w.ownFiles(dir)
+	for _, p := range paths {
+		if !named[p] {
+			err = errors.Join(err, os.Remove(w.join(p)))
+		}
+	}
+	return err
+}
+
+// ownFiles returns the relative paths of the files that a Writer made in one directory.
+func (w *Writer) ownFiles(dir string) (paths []string, err error) {
+	entries, err := w.list(dir)
+	for _, e := range entries {
+		p := path.Join(dir, e.Name())
+		if ownPath.MatchString(p) {
+			paths = append(paths, p)
+		}
+	}
+	return paths, err
+}
+
+// list reads a directory of the folder. A missing one is empty.
+func (w *Writer) list(dir string) ([]os.DirEntry, error) {
+	entries, err := os.ReadDir(w.join(dir))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	return entries, err
+}

@@ -1,0 +1,17 @@
+// Package folder reads and writes a data folder:
+//
+//	manifest.json                       lists the other files; it is replaced by a rename
+//	databases/<database>.<hash>.sqlite  one file for each database
+//	ids.<hash>.index                    the index of stable IDs
+//	.lock                               locked by the writer
+//	.retired/                           replaced manifests that are still in use
+//
+// A file's name holds the start of its SHA-256, and its bytes never change. A change of the folder adds files and then
+// replaces the manifest, so an interrupted change has no effect.
+//
+// # Decisions
+//
+// Readers open files on demand, so a file must outlive the manifest that names it. A [Snapshot] holds a shared lock on
+// its manifest's inode. A [Writer] keeps a hard link to each manifest that it replaces, and deletes a file only if no
+// current or locked manifest names it. Readers write nothing, so a folder may be read-only.
+package folder

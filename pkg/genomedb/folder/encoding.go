@@ -1,0 +1,120 @@
+package folder
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io"
+	"os"
+
+	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+// version is the manifest's format. Readers refuse unknown fields, so a new field needs a new version.
+const version = 1
+
+// maxManifest limits a manifest's bytes. That is enough for about 200,000 databases.
+const maxManifest = 256 << 20
+
+// checksumKey starts the manifest's last line. The checksum covers all bytes before it.
+const checksumKey = `"crc32":`
+
+// errNewer is wrapped by the error for a manifest of a later version.
+var errNewer = errors.New("upgrade this program")
+
+// encode returns a manifest as JSON, with a line for each database.
+func encode(m *Manifest) ([]byte, error) {
+	options := json.JoinOptions(json.Deterministic(true), jsontext.AllowInvalidUTF8(true))
+
+	index, err := json.Marshal(m.Index, options)
+	if err != nil {
+		return nil, err
+	}
+	text := fmt.Appendf(nil, "{\"version\":%d,\n\"serial\":%d,\n\"index\":%s,\n\"databases\":[", version, m.Serial, index)
+
+	for i := range m.Databases {
+		line, err := json.Marshal(&m.Databases[i], options)
+		if err != nil {
+			return nil, err
+		}
+		if i > 0 {
+			text = append(text, ',')
+		}
+		text = append(text, '\n')
+		text = append(text, line...)
+	}
+
+	text = append(text, "\n],\n"...)
+	text = fmt.Appendf(text, "%s%d}\n", checksumKey, crc32.ChecksumIEEE(text))
+	if len(text) > maxManifest {
+		return nil, fmt.Errorf("it would exceed %d MiB: use several folders", maxManifest>>20)
+	}
+	return text, nil
+}
+
+func decode(text []byte) (*Manifest, error) {
+	var document struct {
+		Version  int `json:"version"`
+		Manifest `json:",inline"`
+		Checksum uint32 `json:"crc32"`
+	}
+	err := json.Unmarshal(text, &document, json.RejectUnknownMembers(true))
+	if err != nil || document.Version != version {
+		return nil, explain(text, err)
+	}
+
+	if err := document.check(); err != nil {
+		return nil, err
+	}
+
+	end := bytes.LastIndex(text, []byte(checksumKey))
+	if end < 0 || crc32.ChecksumIEEE(text[:end]) != document.Checksum {
+		return nil, errors.New("its checksum is wrong, so it was edited or damaged")
+	}
+	return &document.Manifest, nil
+}
+
+// explain returns the reason why text is no manifest of this version. cause may be nil.
+func explain(text []byte, cause error) error {
+	var head struct {
+		Version int `json:"version"`
+	}
+	if err := json.Unmarshal(text, &head); err != nil {
+		return err
+	}
+
+	switch {
+	case head.Version > version:
+		return fmt.Errorf("it has version %d, and this program reads version %d: %w", head.Version, version, errNewer)
+	case head.Version < version:
+		return errors.New("it has no valid version, so origin load did not write it")
+	}
+	return cause
+}
+
+// readManifest reads an open manifest.
+func readManifest(f *os.File) (*Manifest, error) {
+	info, err := f.Stat()
+	if err != nil {
+		return nil, err
+	}
+	if info.Size() > maxManifest {
+		return nil, fmt.Errorf("%s: a manifest has %d MiB at most: restore it from a backup", f.Name(), maxManifest>>20)
+	}
+
+	text := make([]byte, info.Size())
+	if _, err := io.ReadFull(f, text); err != nil {
+		return nil, fmt.Errorf("%s: %w", f.Name(), err)
+	}
+
+	m, err := decode(text)
+	switch {
+	case errors.Is(err, errNewer):
+		return nil, fmt.Errorf("%s: %w", f.Name(), err)
+	case err != nil:
+		return nil, fmt.Errorf("%s: %w: restore it from a backup, or load into another folder", f.Name(), err)
+	}
+	return m, nil
+}

@@ -1,0 +1,162 @@
+package folder
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// ManifestName is the name of the manifest in a folder.
+const ManifestName = "manifest.json"
+
+// Manifest lists the content of a folder.
+type Manifest struct {
+	Serial    int64      `json:"serial"` // grows with each change
+	Index     *File      `json:"index"`  // of stable IDs; may be nil
+	Databases []Database `json:"databases"`
+}
+
+// File is a file of a folder.
+type File struct {
+	Path   string `json:"path"` // relative to the folder, with slashes
+	Size   int64  `json:"size"`
+	SHA256 string `json:"sha256"` // in hexadecimal
+}
+
+// Database names a database's file, and holds what a reader needs before it opens that file.
+type Database struct {
+	Name          string `json:"name"`
+	Owner         string `json:"owner"`
+	Kind          string `json:"kind"`
+	SchemaVersion int    `json:"schema_version"`
+	Position      int    `json:"position"` // in the order of first loads
+	File          File   `json:"file"`
+
+	Fingerprint string              `json:"fingerprint"`        // of the rows
+	Assembly    string              `json:"assembly,omitempty"` // version of the default coordinate system
+	Meta        map[string][]string `json:"meta,omitempty"`     // the keys of the meta table that describe the species
+
+	VCF    string  `json:"vcf,omitempty"`    // base name of the VCF file from which it was loaded
+	Linked *Linked `json:"linked,omitempty"` // set if that file is read in place
+}
+
+// Linked is a file outside the folder that is read in place. Its paths tell where to look, and do not identify it.
+type Linked struct {
+	Relative string `json:"relative_path"` // to the folder
+	Absolute string `json:"absolute_path"`
+	Size     int64  `json:"size"`
+	Digest   string `json:"digest"`           // of samples, which are quick to compare
+	SHA256   string `json:"sha256,omitempty"` // of all bytes
+}
+
+// Put adds a database. If one has the same name, Put replaces it and keeps its position.
+func (m *Manifest) Put(d Database) {
+	last := 0
+	for i, other := range m.Databases {
+		if other.Name == d.Name {
+			d.Position = other.Position
+			m.Databases[i] = d
+			return
+		}
+		last = max(last, other.Position)
+	}
+
+	d.Position = last + 1
+	m.Databases = append(m.Databases, d)
+}
+
+// Files returns the files of the databases, and then the index.
+func (m *Manifest) Files() []File {
+	files := make([]File, 0, len(m.Databases)+1)
+	for i := range m.Databases {
+		files = append(files, m.Databases[i].File)
+	}
+
+	if m.Index != nil {
+		files = append(files, *m.Index)
+	}
+	return files
+}
+
+const (
+	databasesDir = "databases"
+	hashDigits   = 16 // of the SHA-256 in a file's name
+)
+
+func databasePath(name, sha256 string) string {
+	return databasesDir + "/" + name + "." + sha256[:hashDigits] + ".sqlite"
+}
+
+func indexPath(sha256 string) string { return "ids." + sha256[:hashDigits] + ".index" }
+
+// ownPath matches the files that a Writer makes. It deletes no others.
+var ownPath = regexp.MustCompile(`^(databases/.+\.[0-9a-f]{16}\.sqlite|ids\.[0-9a-f]{16}\.index|\.new-\d+)$`)
+
+// check fails if a field is invalid. It keeps all paths inside the folder.
+func (m *Manifest) check() error {
+	if m.Serial < 0 {
+		return fmt.Errorf("serial %d is negative", m.Serial)
+	}
+
+	names := make(map[string]bool, len(m.Databases))
+	for i := range m.Databases {
+		d := &m.Databases[i]
+		if names[d.Name] {
+			return fmt.Errorf("database %q is listed twice", d.Name)
+		}
+		names[d.Name] = true
+
+		if err := d.check(); err != nil {
+			return fmt.Errorf("database %q: %w", d.Name, err)
+		}
+	}
+
+	if m.Index == nil {
+		return nil
+	}
+	if err := m.Index.check(indexPath); err != nil {
+		return fmt.Errorf("index: %w", err)
+	}
+	return nil
+}
+
+func (d *Database) check() error {
+	if err := checkName(d.Name); err != nil {
+		return err
+	}
+	if slices.Contains([]string{d.Owner, d.Kind, d.Fingerprint}, "") {
+		return errors.New("owner, kind and fingerprint are required")
+	}
+
+	if l := d.Linked; l != nil {
+		if slices.Contains([]string{d.VCF, l.Absolute, l.Digest}, "") {
+			return errors.New("a linked file requires vcf, absolute_path and digest")
+		}
+	}
+	return d.File.check(func(sha256 string) string { return databasePath(d.Name, sha256) })
+}
+
+// checkName fails if a database's name cannot be part of a file's name.
+func checkName(name string) error {
+	if name == "" || name[0] == '.' || strings.ContainsAny(name, "/\\\x00\n") {
+		return errors.New("the name must not be empty, start with a dot, or contain a slash or a line break")
+	}
+	return nil
+}
+
+func (f *File) check(pathOf func(sha256 string) string) error {
+	if len(f.SHA256) != 64 || strings.Trim(f.SHA256, "0123456789abcdef") != "" {
+		return fmt.Errorf("sha256 %q is not 64 hexadecimal digits", f.SHA256)
+	}
+	if f.Size < 0 {
+		return fmt.Errorf("size %d is negative", f.Size)
+	}
+
+	want := pathOf(f.SHA256)
+	if f.Path != want {
+		return fmt.Errorf("path is %q, and must be %q", f.Path, want)
+	}
+	return nil
+}

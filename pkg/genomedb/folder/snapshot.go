@@ -1,0 +1,228 @@
+package folder
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+
+	"mirrornet/pkg/genomedb/internal/linked"
+)
+
+var (
+	// ErrNoManifest is wrapped by the error for a folder into which nothing has been loaded.
+	ErrNoManifest = errors.New("no data has been loaded into it")
+	// ErrIncomplete is wrapped by the error for a file that is missing or has the wrong size.
+	ErrIncomplete = errors.New("the folder is incomplete")
+)
+
+// Is reports whether a path names a folder: it is a directory, or it ends in a slash.
+func Is(path string) bool {
+	if strings.HasSuffix(path, "/") {
+		return true
+	}
+
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
+}
+
+// root is the absolute path of a folder, without symbolic links. A link may be changed while the folder is in use.
+type root string
+
+func resolve(dir string) (root, error) {
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return "", err
+	}
+
+	dir, err = filepath.EvalSymlinks(dir)
+	return root(dir), err
+}
+
+func (r root) join(path string) string { return filepath.Join(string(r), filepath.FromSlash(path)) }
+
+// Path returns the absolute path of a file of the folder.
+func (r root) Path(f File) string { return r.join(f.Path) }
+
+// Stat describes a file of the folder. It fails if the file is missing or has the wrong size.
+func (r root) Stat(f File) (os.FileInfo, error) {
+	path := r.Path(f)
+
+	info, err := os.Stat(path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil, fmt.Errorf("%w: %s is missing", ErrIncomplete, path)
+	case err != nil:
+		return nil, err
+	case !info.Mode().IsRegular():
+		return nil, fmt.Errorf("%w: %s is not a file", ErrIncomplete, path)
+	case info.Size() != f.Size:
+		return nil, fmt.Errorf("%w: %s has %d bytes instead of %d", ErrIncomplete, path, info.Size(), f.Size)
+	}
+	return info, nil
+}
+
+// Snapshot is one state of a folder. No Writer deletes its files before Close.
+type Snapshot struct {
+	root
+	Manifest *Manifest // must not be modified
+
+	lock *os.File
+}
+
+// Open reads the current manifest of a folder. The caller closes the Snapshot.
+func Open(dir string) (*Snapshot, error) {
+	r, err := resolve(dir)
+	if err != nil {
+		return nil, err
+	}
+	empty := fmt.Errorf("%s is a folder, and %w", dir, ErrNoManifest)
+
+	lock, err := lockManifest(r.join(ManifestName))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, empty
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	m, err := readManifest(lock)
+	if err == nil && m.Serial == 0 { // the first load has not ended
+		err = empty
+	}
+	if err != nil {
+		lock.Close()
+		return nil, err
+	}
+	return &Snapshot{root: r, Manifest: m, lock: lock}, nil
+}
+
+// lockManifest opens the current manifest with a shared lock.
+func lockManifest(path string) (*os.File, error) {
+	for {
+		f, err := os.Open(path)
+		if err != nil {
+			return nil, err
+		}
+
+		// A file system without locks can have no Writer.
+		err = flock(f, syscall.LOCK_SH)
+		unsupported := errors.Is(err, syscall.ENOLCK) || errors.Is(err, errors.ErrUnsupported)
+		if err != nil && !unsupported {
+			f.Close()
+			return nil, err
+		}
+
+		// If the manifest was replaced before it was locked, its files may be gone.
+		current, err := isAt(f, path)
+		if current {
+			return f, nil
+		}
+
+		f.Close()
+		if err != nil {
+			return nil, err
+		}
+	}
+}
+
+// isAt reports whether path names an open file.
+func isAt(f *os.File, path string) (bool, error) {
+	opened, err := f.Stat()
+	if err != nil {
+		return false, err
+	}
+
+	named, err := os.Stat(path)
+	if err != nil {
+		return false, err
+	}
+	return os.SameFile(opened, named), nil
+}
+
+func flock(f *os.File, how int) error {
+	err := syscall.Flock(int(f.Fd()), how)
+	for errors.Is(err, syscall.EINTR) {
+		err = syscall.Flock(int(f.Fd()), how)
+	}
+
+	if err != nil {
+		return &fs.PathError{Op: "lock", Path: f.Name(), Err: err}
+	}
+	return nil
+}
+
+// Close allows a Writer to delete the files that the current manifest does not name.
+func (s *Snapshot) Close() error { return s.lock.Close() }
+
+// LinkedPaths lists where a linked file may be, in the order of preference.
+func (s *Snapshot) LinkedPaths(l *Linked) []string {
+	return []string{s.join(l.Relative), l.Absolute, s.join(filepath.Base(l.Absolute))}
+}
+
+// Verify reads a file of the folder, and fails unless it has the listed size and SHA-256.
+func (s *Snapshot) Verify(ctx context.Context, f File) error {
+	if _, err := s.Stat(f); err != nil {
+		return err
+	}
+	return compareHash(ctx, s.Path(f), f.SHA256)
+}
+
+// VerifyLinked is like Verify for the file that a reader would use.
+func (s *Snapshot) VerifyLinked(ctx context.Context, l *Linked) error {
+	f, err := linked.Open(ctx, linked.Identity{Bytes: l.Size, Digest: l.Digest}, s.LinkedPaths(l))
+	if err != nil {
+		return fmt.Errorf("%s: %w", l.Absolute, err)
+	}
+	defer f.Close()
+
+	if l.SHA256 == "" {
+		return nil
+	}
+	return compareHash(ctx, f.Path(), l.SHA256)
+}
+
+func compareHash(ctx context.Context, path, want string) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+
+	found, err := hashFile(ctx, f)
+	if err != nil {
+		return err
+	}
+	if found.SHA256 != want {
+		return fmt.Errorf("%s is damaged: its SHA-256 is %s instead of %s", path, found.SHA256, want)
+	}
+	return nil
+}
+
+// hashFile returns the size and SHA-256 of an open file.
+func hashFile(ctx context.Context, f *os.File) (File, error) {
+	sum := sha256.New()
+	buffer := make([]byte, 256<<10)
+
+	var size int64
+	for ctx.Err() == nil {
+		n, err := f.Read(buffer)
+		sum.Write(buffer[:n])
+		size += int64(n)
+
+		if errors.Is(err, io.EOF) {
+			return File{Size: size, SHA256: hex.EncodeToString(sum.Sum(nil))}, nil
+		}
+		if err != nil {
+			return File{}, err
+		}
+	}
+	return File{}, ctx.Err()
+}

@@ -1,0 +1,247 @@
+package folder
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"syscall"
+
+	"mirrornet/pkg/writefile"
+)
+
+const (
+	lockName   = ".lock"
+	retiredDir = ".retired"
+)
+
+// ErrBusy is wrapped by the error of [Lock] if the folder has a Writer.
+var ErrBusy = errors.New("wait for it or stop it")
+
+// Writer changes a folder. A folder has one Writer at a time. It is not safe for concurrent use.
+type Writer struct {
+	root
+	lock    *os.File
+	current *Manifest // nil if the folder has none
+}
+
+// Lock creates a folder if needed, and becomes its Writer. The caller closes the Writer.
+func Lock(dir string) (*Writer, error) {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return nil, err
+	}
+	r, err := resolve(dir)
+	if err != nil {
+		return nil, err
+	}
+
+	lock, err := lockExclusively(r.join(lockName), os.O_CREATE)
+	if errors.Is(err, syscall.EWOULDBLOCK) {
+		return nil, fmt.Errorf("another loader is writing %s: %w", dir, ErrBusy)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	w := &Writer{root: r, lock: lock}
+	if err := w.readCurrent(); err != nil {
+		return nil, errors.Join(err, w.Close())
+	}
+	return w, nil
+}
+
+// lockExclusively opens and locks a file. It does not wait. NFS locks only files that are open for writing.
+func lockExclusively(path string, flags int) (*os.File, error) {
+	f, err := os.OpenFile(path, os.O_RDWR|flags, 0o644)
+	if errors.Is(err, fs.ErrPermission) { // it belongs to another user
+		f, err = os.OpenFile(path, os.O_RDONLY|flags, 0o644)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	if err := flock(f, syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
+		f.Close()
+		return nil, err
+	}
+	return f, nil
+}
+
+// readCurrent reads the manifest, if there is one. Databases without a manifest are refused, because Clean would
+// delete them.
+func (w *Writer) readCurrent() error {
+	m, err := readManifestAt(w.join(ManifestName))
+	if !errors.Is(err, fs.ErrNotExist) {
+		w.current = m
+		return err
+	}
+
+	paths, err := w.ownFiles(databasesDir)
+	if err != nil || len(paths) == 0 {
+		return err
+	}
+	return fmt.Errorf("%s holds databases, but %s is missing: restore it from a backup, or load into another folder",
+		w.root, ManifestName)
+}
+
+func readManifestAt(path string) (*Manifest, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+
+	return readManifest(f)
+}
+
+// Close releases the folder. Files that were added and not committed stay until the next Clean.
+func (w *Writer) Close() error { return w.lock.Close() }
+
+// Manifest returns a copy of the current manifest, to change and commit. That of a new folder is empty.
+func (w *Writer) Manifest() *Manifest {
+	if w.current == nil {
+		return &Manifest{}
+	}
+	return w.current.clone()
+}
+
+// clone returns a copy whose databases and index can be replaced.
+func (m *Manifest) clone() *Manifest {
+	c := &Manifest{Serial: m.Serial, Databases: slices.Clone(m.Databases)}
+	if m.Index != nil {
+		c.Index = new(*m.Index)
+	}
+	return c
+}
+
+// AddDatabase moves a database's finished file into the folder. The file must be on the folder's file system. Readers
+// do not see it before Commit.
+func (w *Writer) AddDatabase(ctx context.Context, path, name string) (File, error) {
+	if err := checkName(name); err != nil {
+		return File{}, fmt.Errorf("database %q: %w", name, err)
+	}
+	return w.add(ctx, path, func(sha256 string) string { return databasePath(name, sha256) })
+}
+
+// AddIndex is like AddDatabase for the index of stable IDs.
+func (w *Writer) AddIndex(ctx context.Context, path string) (File, error) {
+	return w.add(ctx, path, indexPath)
+}
+
+func (w *Writer) add(ctx context.Context, path string, pathOf func(sha256 string) string) (File, error) {
+	if err := w.initialize(); err != nil {
+		return File{}, err
+	}
+
+	f, err := os.Open(path)
+	if err != nil {
+		return File{}, err
+	}
+	defer f.Close()
+
+	added, err := hashFile(ctx, f)
+	if err != nil {
+		return File{}, err
+	}
+	added.Path = pathOf(added.SHA256)
+
+	if err := errors.Join(f.Chmod(0o644), f.Sync()); err != nil {
+		return File{}, err
+	}
+
+	// A file of the same name is replaced. It has the same bytes, unless it is damaged.
+	return added, os.Rename(path, w.Path(added))
+}
+
+// initialize prepares a folder for its first file. A manifest with the serial 0 tells the files of an interrupted
+// first load from those of a lost manifest.
+func (w *Writer) initialize() error {
+	if err := os.MkdirAll(w.join(databasesDir), 0o755); err != nil {
+		return err
+	}
+	if w.current != nil {
+		return nil
+	}
+
+	if err := writefile.SyncFolder(filepath.Dir(string(w.root))); err != nil {
+		return err
+	}
+	return w.write(&Manifest{})
+}
+
+// Commit makes m the current manifest, atomically and durably. It sets m.Serial.
+func (w *Writer) Commit(m *Manifest) error {
+	if err := m.check(); err != nil {
+		return fmt.Errorf("the new manifest of %s: %w", w.root, err)
+	}
+	if err := w.initialize(); err != nil {
+		return err
+	}
+	if err := w.checkAdded(m); err != nil {
+		return err
+	}
+
+	// The files must have their names on the disk before the manifest has.
+	err := errors.Join(writefile.SyncFolder(w.join(databasesDir)), writefile.SyncFolder(string(w.root)))
+	if err != nil {
+		return err
+	}
+	if err := w.retire(); err != nil {
+		return err
+	}
+
+	m.Serial = w.current.Serial + 1
+	return w.write(m)
+}
+
+// checkAdded fails if a file that is new in m is absent. Other files are not checked, so that a damaged folder can be
+// repaired one database at a time.
+func (w *Writer) checkAdded(m *Manifest) error {
+	listed := map[File]bool{}
+	for _, f := range w.current.Files() {
+		listed[f] = true
+	}
+
+	for _, f := range m.Files() {
+		if listed[f] {
+			continue
+		}
+		if _, err := w.Stat(f); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// retire keeps a link to the current manifest, through which Clean finds its readers.
+func (w *Writer) retire() error {
+	if w.current.Serial == 0 {
+		return nil
+	}
+	if err := os.MkdirAll(w.join(retiredDir), 0o755); err != nil {
+		return err
+	}
+
+	link := fmt.Sprintf("%s/%d-%s.json", retiredDir, w.current.Serial, rand.Text())
+	if err := os.Link(w.join(ManifestName), w.join(link)); err != nil {
+		return fmt.Errorf("cannot keep a hard link to the manifest: %w", err)
+	}
+	return nil
+}
+
+func (w *Writer) write(m *Manifest) error {
+	text, err := encode(m)
+	if err != nil {
+		return fmt.Errorf("the new manifest of %s: %w", w.root, err)
+	}
+	if err := writefile.Replace(w.join(ManifestName), text, 0o644); err != nil {
+		return err
+	}
+
+	w.current = m.clone()
+	return nil
+}

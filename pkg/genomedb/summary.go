@@ -1,0 +1,63 @@
+package genomedb
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+
+	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/genomedb/internal/sqlitepool"
+)
+
+// summaryKeys are the meta keys that a folder's manifest holds: those that start-up and the lists of all species read.
+// A key that a manifest lacks counts as absent, so another key needs a new version of the manifest.
+var summaryKeys = map[string]bool{
+	"schema_version": true, ReleaseKey: true, DataKey: true,
+
+	"species.production_name": true, "species.display_name": true, "species.common_name": true,
+	"species.scientific_name": true, "species.url": true, "species.alias": true, "species.division": true,
+	"species.taxonomy_id": true, "species.species_taxonomy_id": true, "species.classification": true,
+	"species.strain": true, "species.strain_collection": true, "species.strain_group": true, "species.serotype": true,
+
+	"assembly.default": true, "assembly.name": true, "assembly.accession": true, "assembly.ucsc_alias": true,
+
+	"genebuild.version": true, "genebuild.start_date": true, "genebuild.last_geneset_update": true,
+}
+
+// Describe reads a finished file with one database, and returns its entry for a folder's manifest. The caller sets
+// File. If the file does not say where a linked VCF file is, the caller also sets those paths.
+func Describe(ctx context.Context, path string) (_ folder.Database, err error) {
+	pool := sqlitepool.New(1)
+	defer func() { err = errors.Join(err, pool.Close()) }()
+
+	f, err := openFile(pool, path, 1)
+	if err != nil {
+		return folder.Database{}, err
+	}
+	defer func() { err = errors.Join(err, f.close()) }()
+
+	list, err := f.readDatabases(ctx, slog.New(slog.DiscardHandler))
+	if err != nil {
+		return folder.Database{}, fmt.Errorf("genomedb: %s: %w", path, err)
+	}
+	if len(list) != 1 {
+		return folder.Database{}, fmt.Errorf("genomedb: %s holds %d databases, and a folder's file holds one", path, len(list))
+	}
+	return list[0].summarize(ctx)
+}
+
+func (d *Database) summarize(ctx context.Context) (s folder.Database, err error) {
+	d.applySchemaVersion()
+	s = folder.Database{Name: d.Name, Owner: d.Owner, Kind: d.Kind, SchemaVersion: d.SchemaVersion,
+		Fingerprint: d.Fingerprint(), Assembly: d.assembly, Meta: map[string][]string{}}
+
+	for key, values := range d.meta {
+		if summaryKeys[key] {
+			s.Meta[key] = values
+		}
+	}
+
+	s.VCF, s.Linked, err = d.readVariantFile(ctx)
+	return s, err
+}
