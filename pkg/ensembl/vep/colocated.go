@@ -134,6 +134,7 @@ func (q *query) knownVariants(ctx context.Context, v *variant, genome *window) (
 	}
 
 	keys := frequencyKeys(v)
+	list = make([]colocated, 0, len(matches))
 	for _, m := range matches {
 		d := describeKnown(m.Known)
 		for i, theirs := range m.theirs {
@@ -152,6 +153,10 @@ func frequencyKeys(v *variant) []string {
 	keys := make([]string, len(v.each))
 	for i, a := range v.each {
 		keys[i] = a.text
+	}
+
+	if len(keys) == 1 {
+		return keys
 	}
 
 	distinct := slices.Compact(slices.Sorted(slices.Values(keys)))

@@ -27,9 +27,18 @@ const (
 	ofConsequence scope = iota
 	ofFeature           // only on row.feature
 	ofTerms             // only on row.named
+	ofIntron            // only on the numbers of the introns
 	ofExon              // the value is empty outside exons
-	ofAllele            // only on row.allele and row.known
+	ofFlank             // the value is empty except upstream and downstream
+	ofMotif             // the value is empty except for a motif
+	ofAllele            // only on row.variant, row.allele and row.known
+	ofKnown             // like ofAllele, and the value is empty without known variants
+	ofFrequencies       // like ofAllele, and the value is empty without frequencies
+	ofNothing           // the options leave the value empty
 )
+
+// followsAllele reports whether a value is the same for all consequences of an allele.
+func (s scope) followsAllele() bool { return s == ofAllele || s == ofKnown || s == ofFrequencies }
 
 // run is a series of columns of one scope. Its text is reused while the feature or the allele stays the same.
 type run []column
@@ -66,17 +75,9 @@ type row struct {
 	givenRef, usedRef string
 	refSeqOffset      int
 
-	kept     []keptRuns // by position among the variant's consequences
-	byAllele [][]byte   // texts by run
+	patterns patterns
+	byAllele [][]byte // texts by run
 	cells    []byte
-}
-
-// keptRuns holds the texts of the runs that depend on a feature and on terms. Consecutive variants usually have the
-// same transcripts, and often the same terms.
-type keptRuns struct {
-	transcript *effect.Prepared
-	terms      *termSet
-	texts      [][]byte // by run
 }
 
 // appendConsequences appends the columns of each consequence of v, followed by end. It also returns v's warnings.
@@ -98,10 +99,10 @@ func (q *annotator) appendConsequences(ctx context.Context, b []byte, v *variant
 		}
 		if i == 0 || c.allele != all[i-1].allele {
 			r.known.collect(q.result.Known, c.allele)
-			r.byAllele = r.render(r.byAllele, ofAllele)
+			r.renderAllele()
 		}
 
-		b = r.append(b, q.keptTexts(i))
+		b = q.patternOf(i).append(b, r)
 		b[len(b)-1] = end
 	}
 
@@ -110,28 +111,6 @@ func (q *annotator) appendConsequences(ctx context.Context, b []byte, v *variant
 	}
 	list, err := q.warningsOf(v)
 	return b, list, err
-}
-
-// append appends all columns, each followed by a separator. kept is the result of keptTexts.
-func (r *row) append(b []byte, kept [][]byte) []byte {
-	on := r.on()
-	inExon := on.CDNA != (effect.Range{}) || on.CDS != (effect.Range{}) || on.Codons != ""
-
-	for i, run := range r.file.runs {
-		switch scope := run[0].scope; {
-		case scope == ofFeature, scope == ofTerms:
-			b = append(b, kept[i]...)
-		case scope == ofAllele:
-			b = append(b, r.byAllele[i]...)
-		case scope == ofExon && !inExon:
-			for range run {
-				b = append(b, r.file.separator)
-			}
-		default:
-			b = r.appendRun(b, run)
-		}
-	}
-	return b
 }
 
 // appendRun appends the escaped values of some columns, each followed by a separator.
@@ -154,42 +133,28 @@ func (r *row) appendRun(b []byte, columns run) []byte {
 	return b
 }
 
-// render overwrites texts with those of the runs of one scope.
-func (r *row) render(texts [][]byte, s scope) [][]byte {
-	if texts == nil {
-		texts = make([][]byte, len(r.file.runs))
+// renderAllele sets byAllele for the row's allele.
+func (r *row) renderAllele() {
+	if r.byAllele == nil {
+		r.byAllele = make([][]byte, len(r.file.runs))
 	}
 
 	for i, run := range r.file.runs {
-		if run[0].scope == s {
-			texts[i] = r.appendRun(texts[i][:0], run)
+		scope := run[0].scope
+		isEmpty := (scope == ofKnown && len(r.known.list) == 0) || (scope == ofFrequencies && !r.known.hasFrequencies)
+
+		switch {
+		case isEmpty:
+			r.byAllele[i] = r.appendEmpty(r.byAllele[i][:0], run)
+		case scope.followsAllele():
+			r.byAllele[i] = r.appendRun(r.byAllele[i][:0], run)
 		}
 	}
-	return texts
 }
 
-// keptTexts returns the texts that describe the row's feature and terms. The row is the i-th of its variant.
-func (q *annotator) keptTexts(i int) [][]byte {
-	r := &q.row
-	if i == len(r.kept) {
-		r.kept = append(r.kept, keptRuns{})
-	}
-	k := &r.kept[i]
-
-	if k.terms == nil || k.terms.terms != r.terms {
-		r.named = q.termSet(r.terms)
-		k.terms, k.texts = r.named, r.render(k.texts, ofTerms)
-	}
-
-	switch {
-	case r.transcript == nil:
-		r.describeOtherFeature()
-		k.transcript, k.texts = nil, r.render(k.texts, ofFeature)
-	case r.transcript.Prepared != k.transcript:
-		r.featureType, r.feature = "Transcript", q.describeTranscript(r.transcript)
-		k.transcript, k.texts = r.transcript.Prepared, r.render(k.texts, ofFeature)
-	}
-	return k.texts
+// appendEmpty appends only the separators of some columns.
+func (r *row) appendEmpty(b []byte, columns run) []byte {
+	return append(b, r.file.separators[:len(columns)]...)
 }
 
 // describeTranscript returns the fields that depend only on a transcript and the options.

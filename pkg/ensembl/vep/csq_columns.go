@@ -30,7 +30,7 @@ func (q *query) columns() []column {
 	}
 	refSeq := q.collection != annotation.Ensembl
 
-	return slices.Concat(basicColumns,
+	return slices.Concat(q.basicColumns(),
 		when(q.choice >= markOne, numberColumn("PICK", func(r *row) int { return r.common.Pick })),
 		when(q.class, textColumn("VARIANT_CLASS", func(r *row) string { return r.result.Class })),
 		when(q.minimal, numberColumn("MINIMISED", func(r *row) int { return r.result.Minimised })),
@@ -48,8 +48,8 @@ func (q *query) columns() []column {
 		when(refSeq, refSeqColumns...),
 		when(q.ambiguity, textColumn("AMBIGUITY", func(r *row) string { return r.result.Ambiguity })),
 		when(known || q.cache != nil, predictionColumns...),
-		when(q.domains, column{"DOMAINS", ofConsequence, appendDomains}),
-		when(q.mirna, column{"miRNA", ofConsequence, appendMicroRNA}),
+		when(q.domains, column{"DOMAINS", ofExon, appendDomains}),
+		when(q.mirna, column{"miRNA", ofExon, appendMicroRNA}),
 		when(q.hgvs, numberColumn("HGVS_OFFSET", (*row).hgvsOffset)),
 		when(known, knownColumns()...),
 		when(regulation, motifColumns...),
@@ -61,29 +61,39 @@ func (q *query) columns() []column {
 type feature = transcriptResult
 
 // basicColumns start every CSQ. ALLELE_NUM is among them, because Allele is trimmed and so does not tell the ALT.
-var basicColumns = []column{
-	textColumn(alleleColumn, (*row).forwardAllele),
-	{"Consequence", ofTerms, func(b []byte, r *row) []byte { return appendJoined(b, r.named.names) }},
-	{"IMPACT", ofTerms, func(b []byte, r *row) []byte { return append(b, r.named.impact...) }},
-	featureText("SYMBOL", func(f *feature) string { return f.Symbol }),
-	featureText("Gene", func(f *feature) string { return f.GeneID }),
-	{"Feature_type", ofFeature, func(b []byte, r *row) []byte { return append(b, r.featureType...) }},
-	featureText("Feature", func(f *feature) string { return f.ID }),
-	featureText("BIOTYPE", func(f *feature) string { return f.Biotype }),
-	{"EXON", ofConsequence, func(b []byte, r *row) []byte { return r.appendNumbers(b, r.on().Exons) }},
-	{"INTRON", ofConsequence, func(b []byte, r *row) []byte { return r.appendNumbers(b, r.on().Introns) }},
-	{"HGVSc", ofConsequence, func(b []byte, r *row) []byte { return append(b, r.names[:r.protein]...) }},
-	{"HGVSp", ofConsequence, func(b []byte, r *row) []byte { return append(b, r.names[r.protein:]...) }},
-	{"cDNA_position", ofExon, func(b []byte, r *row) []byte { return appendPosition(b, r.on().CDNA) }},
-	{"CDS_position", ofExon, func(b []byte, r *row) []byte { return appendPosition(b, r.on().CDS) }},
-	{"Protein_position", ofExon, func(b []byte, r *row) []byte { return appendPosition(b, r.on().Protein) }},
-	{"Amino_acids", ofExon, func(b []byte, r *row) []byte { return append(b, r.on().AminoAcids...) }},
-	{"Codons", ofExon, func(b []byte, r *row) []byte { return append(b, r.on().Codons...) }},
-	{"Existing_variation", ofAllele, appendKnownIDs},
-	{"ALLELE_NUM", ofAllele, func(b []byte, r *row) []byte { return appendNonZero(b, r.allele.number) }},
-	{"DISTANCE", ofConsequence, appendDistance},
-	{"STRAND", ofFeature, func(b []byte, r *row) []byte { return appendNonZero(b, r.feature.Strand) }},
-	featureList("FLAGS", func(f *feature) []string { return f.Flags }),
+func (o *options) basicColumns() []column {
+	alleleScope, nameScope := ofAllele, ofNothing
+	if o.shift {
+		alleleScope = ofConsequence // the shift follows the transcript's strand
+	}
+	if o.hgvs {
+		nameScope = ofConsequence
+	}
+
+	return []column{
+		{alleleColumn, alleleScope, func(b []byte, r *row) []byte { return append(b, r.forwardAllele()...) }},
+		{"Consequence", ofTerms, func(b []byte, r *row) []byte { return appendJoined(b, r.named.names) }},
+		{"IMPACT", ofTerms, func(b []byte, r *row) []byte { return append(b, r.named.impact...) }},
+		featureText("SYMBOL", func(f *feature) string { return f.Symbol }),
+		featureText("Gene", func(f *feature) string { return f.GeneID }),
+		{"Feature_type", ofFeature, func(b []byte, r *row) []byte { return append(b, r.featureType...) }},
+		featureText("Feature", func(f *feature) string { return f.ID }),
+		featureText("BIOTYPE", func(f *feature) string { return f.Biotype }),
+		{"EXON", ofExon, func(b []byte, r *row) []byte { return r.appendNumbers(b, r.on().Exons) }},
+		{"INTRON", ofIntron, func(b []byte, r *row) []byte { return r.appendNumbers(b, r.on().Introns) }},
+		{"HGVSc", nameScope, func(b []byte, r *row) []byte { return append(b, r.names[:r.protein]...) }},
+		{"HGVSp", nameScope, func(b []byte, r *row) []byte { return append(b, r.names[r.protein:]...) }},
+		{"cDNA_position", ofExon, func(b []byte, r *row) []byte { return appendPosition(b, r.on().CDNA) }},
+		{"CDS_position", ofExon, func(b []byte, r *row) []byte { return appendPosition(b, r.on().CDS) }},
+		{"Protein_position", ofExon, func(b []byte, r *row) []byte { return appendPosition(b, r.on().Protein) }},
+		{"Amino_acids", ofExon, func(b []byte, r *row) []byte { return append(b, r.on().AminoAcids...) }},
+		{"Codons", ofExon, func(b []byte, r *row) []byte { return append(b, r.on().Codons...) }},
+		{"Existing_variation", ofAllele, appendKnownIDs},
+		{"ALLELE_NUM", ofAllele, func(b []byte, r *row) []byte { return appendNonZero(b, r.allele.number) }},
+		{"DISTANCE", ofFlank, func(b []byte, r *row) []byte { return strconv.AppendInt(b, int64(r.on().Distance), 10) }},
+		{"STRAND", ofFeature, func(b []byte, r *row) []byte { return appendNonZero(b, r.feature.Strand) }},
+		featureList("FLAGS", func(f *feature) []string { return f.Flags }),
+	}
 }
 
 var symbolColumns = []column{
@@ -112,8 +122,8 @@ var refSeqColumns = []column{
 }
 
 var predictionColumns = []column{
-	textColumn("SIFT", func(r *row) string { return r.sift }),
-	textColumn("PolyPhen", func(r *row) string { return r.polyPhen }),
+	{"SIFT", ofExon, func(b []byte, r *row) []byte { return append(b, r.sift...) }},
+	{"PolyPhen", ofExon, func(b []byte, r *row) []byte { return append(b, r.polyPhen...) }},
 }
 
 var motifColumns = []column{
@@ -170,8 +180,8 @@ func transcriptColumn(name string, write func([]byte, *row) []byte) column {
 
 // motifColumn returns a column that is empty except for a small variant in a motif.
 func motifColumn(name string, write func([]byte, *row) []byte) column {
-	return column{name, ofConsequence, func(b []byte, r *row) []byte {
-		if r.motif == nil || r.variant.structural {
+	return column{name, ofMotif, func(b []byte, r *row) []byte {
+		if r.variant.structural {
 			return b
 		}
 		return write(b, r)
@@ -227,13 +237,6 @@ func appendPosition(b []byte, r effect.Range) []byte {
 		return append(appendNonZero(b, r.Start), "-?"...)
 	}
 	return appendNonZero(append(appendNonZero(b, min(r.Start, r.End)), '-'), max(r.Start, r.End))
-}
-
-func appendDistance(b []byte, r *row) []byte {
-	if !r.terms.Has(effect.UpstreamGene) && !r.terms.Has(effect.DownstreamGene) {
-		return b
-	}
-	return strconv.AppendInt(b, int64(r.on().Distance), 10)
 }
 
 func appendDomains(b []byte, r *row) []byte {

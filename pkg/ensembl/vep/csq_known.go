@@ -14,6 +14,7 @@ type knownVariants struct {
 	allele *allele
 	list   []*colocated // in VEP's order
 
+	hasFrequencies bool
 	maxFrequency   ensembl.Number
 	maxPopulations []string
 }
@@ -22,18 +23,19 @@ type knownVariants struct {
 func (k *knownVariants) collect(all []colocated, a *allele) {
 	*k = knownVariants{allele: a, list: k.list[:0], maxPopulations: k.maxPopulations[:0]}
 	for i := range all {
-		if _, ok := all[i].of(a); ok {
+		match, ok := all[i].of(a)
+		if ok {
 			k.list = append(k.list, &all[i])
+			k.hasFrequencies = k.hasFrequencies || len(match.frequencies) > 0
 		}
-	}
-	if len(k.list) == 0 {
-		return
 	}
 
 	slices.SortStableFunc(k.list, func(a, b *colocated) int {
 		return cmp.Or(a.Somatic-b.Somatic, sourceRank(a.ID)-sourceRank(b.ID))
 	})
-	k.findMaximum()
+	if k.hasFrequencies {
+		k.findMaximum()
+	}
 }
 
 // sourceRank orders dbSNP before HGMD, COSMIC and all others.
@@ -87,17 +89,19 @@ func knownColumns() (columns []column) {
 	}
 
 	return append(columns,
-		column{"MAX_AF", ofAllele, func(b []byte, r *row) []byte {
+		column{"MAX_AF", ofFrequencies, func(b []byte, r *row) []byte {
 			if len(r.known.maxPopulations) == 0 {
 				return b
 			}
 			return ensembl.AppendNumber(b, float64(r.known.maxFrequency))
 		}},
-		column{"MAX_AF_POPS", ofAllele, func(b []byte, r *row) []byte { return appendJoined(b, r.known.maxPopulations) }},
-		column{"CLIN_SIG", ofAllele, appendSignificance},
+		column{"MAX_AF_POPS", ofFrequencies, func(b []byte, r *row) []byte {
+			return appendJoined(b, r.known.maxPopulations)
+		}},
+		column{"CLIN_SIG", ofKnown, appendSignificance},
 		flagColumn("SOMATIC", func(c *colocated) int { return c.Somatic }),
 		flagColumn("PHENO", func(c *colocated) int { return c.Phenotype }),
-		column{"PUBMED", ofAllele, appendPubMed},
+		column{"PUBMED", ofKnown, appendPubMed},
 	)
 }
 
@@ -107,7 +111,7 @@ func frequencyColumn(population string) column {
 		name = population
 	}
 
-	return column{name, ofAllele, func(b []byte, r *row) []byte {
+	return column{name, ofFrequencies, func(b []byte, r *row) []byte {
 		for i, f := range r.known.frequencies(key) {
 			if i > 0 {
 				b = append(b, ',')
@@ -120,7 +124,7 @@ func frequencyColumn(population string) column {
 
 // flagColumn returns a column with 0 or 1 for each known variant. It is empty if all are 0.
 func flagColumn(name string, value func(*colocated) int) column {
-	return column{name, ofAllele, func(b []byte, r *row) []byte {
+	return column{name, ofKnown, func(b []byte, r *row) []byte {
 		if !slices.ContainsFunc(r.known.list, func(c *colocated) bool { return value(c) != 0 }) {
 			return b
 		}

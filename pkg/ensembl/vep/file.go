@@ -23,9 +23,10 @@ type file struct {
 	fields []string // names of the columns
 	runs   []run
 
-	separator byte // between columns
-	plugins   bool // some columns are those of plugins
-	sample    bool // the genome is invented
+	separator  byte   // between columns
+	separators string // one for each column
+	plugins    bool   // some columns are those of plugins
+	sample     bool   // the genome is invented
 }
 
 // newFile returns the writer for the format of a request, or nil for NDJSON.
@@ -41,6 +42,7 @@ func (q *query) newFile(c ensembl.Call, list string) *file {
 	if f.tsv {
 		f.separator = '\t'
 	}
+	f.separators = strings.Repeat(string(f.separator), len(columns))
 
 	for _, c := range columns {
 		f.fields = append(f.fields, c.name)
@@ -183,7 +185,7 @@ func (f *file) appendComment(dst []byte, line ensembl.Line) []byte {
 	return append(append(dst, cmp.Or(line.Whole, line.Text)...), '\n')
 }
 
-func (f *file) emptyCells() string { return strings.Repeat("\t", len(f.fields)-1) }
+func (f *file) emptyCells() string { return f.separators[1:] }
 
 func (in *inputLine) appendRowStart(dst []byte, r varfile.Record) []byte {
 	if in.isVCF {
