@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -236,6 +237,10 @@ func assemble(dir, base, parent string, files []file, want selection, read func(
 		s.multiSpecies, s.tables = true, nil // avoids requests for its files
 		return s, true, nil
 	}
+
+	omitted := func(table string) bool { return want.omitted.has(s.entry.Kind, table) }
+	maps.DeleteFunc(s.tables, func(table string, _ file) bool { return omitted(table) })
+
 	schema := choose(schemas, base)
 	if schema == "" {
 		if err := s.perTable(schemas); err != nil {
@@ -254,7 +259,7 @@ func assemble(dir, base, parent string, files []file, want selection, read func(
 	}
 	for name, sums := range byName {
 		if strings.EqualFold(name, "CHECKSUMS") {
-			err = errors.Join(err, s.check(sums, byName, read))
+			err = errors.Join(err, s.check(sums, byName, omitted, read))
 		}
 	}
 	return s, err == nil, err
@@ -282,8 +287,10 @@ func (s *source) perTable(schemas []string) error {
 	return nil
 }
 
-// check assigns each file its checksum from CHECKSUMS. A listed dump file that is missing is an error.
-func (s *source) check(sums file, byName map[string]file, read func(file) ([]byte, error)) error {
+// check assigns each file its checksum from CHECKSUMS. A listed dump file that is missing is an error, unless its
+// table is omitted.
+func (s *source) check(sums file, byName map[string]file, omitted func(table string) bool,
+	read func(file) ([]byte, error)) error {
 	text, err := read(sums)
 	if err != nil {
 		return err
@@ -301,8 +308,9 @@ func (s *source) check(sums file, byName map[string]file, read func(file) ([]byt
 		there[strings.ToLower(name)] = true
 	}
 	for name, sum := range known {
-		if !there[strings.ToLower(name)] && (strings.Contains(name, ".txt") || strings.Contains(name, ".sql")) {
-			table, _, _ := strings.Cut(name, ".")
+		table, _, _ := strings.Cut(name, ".")
+		needed := (strings.Contains(name, ".txt") && !omitted(table)) || strings.Contains(name, ".sql")
+		if needed && !there[strings.ToLower(name)] {
 			return fmt.Errorf("%s names %s, which is missing from %s: %s", sums.place(), name, s.dir, adviceOn(s.files, table))
 		}
 		for i := range s.schemas {

@@ -37,6 +37,9 @@ type Config struct {
 	Release int
 	// AllowMissing loads tables without a file as empty tables.
 	AllowMissing bool
+	// SkipTranscriptVariation leaves out the stored consequences of variants, which are most of a variation database.
+	// Requests that need them are then refused. DB must be a folder.
+	SkipTranscriptVariation bool
 	// Memory limits the sort buffers, in bytes. The default is 96 MiB. The process uses a few times this amount, plus a
 	// few times the size of a row.
 	Memory int

@@ -33,6 +33,8 @@ type loader struct {
 	text     int64 // uncompressed bytes of rows
 	resumed  int
 	notes    []string
+
+	skipsEffects bool // see Config.SkipTranscriptVariation
 }
 
 // plannedSource is a source with its schema.
@@ -52,7 +54,7 @@ type plannedTable struct {
 
 func newLoader(c Config) *loader {
 	l := &loader{memory: c.Memory, maxRow: c.MaxRow, site: c.Site, notify: c.Progress, logger: c.Logger,
-		lenient: c.AllowMissing, compact: isFolder(c.DB)}
+		lenient: c.AllowMissing, compact: isFolder(c.DB), skipsEffects: c.SkipTranscriptVariation}
 	if l.memory == 0 {
 		l.memory = 96 << 20
 	}
@@ -102,7 +104,6 @@ func (l *loader) plan(ctx context.Context, sources []source) error {
 			t.file, t.has = s.tables[key]
 			delete(s.tables, key)
 			if l.leavesOut(s.entry.Kind, t.Name) {
-				l.progress.BytesTotal -= max(t.file.size, 0)
 				continue
 			}
 

@@ -13,10 +13,19 @@ type selection struct {
 	species []string // production names, or multi
 	kinds   []string
 	release int
+	omitted omissions
 }
 
 func newSelection(c Config) (selection, error) {
 	s := selection{release: c.Release}
+	s.omitted = omissions{unread: isFolder(c.DB), transcriptVariation: c.SkipTranscriptVariation}
+
+	// Earlier versions read single files too, and would take the missing table for an empty one.
+	if c.SkipTranscriptVariation && !isFolder(c.DB) {
+		return s, fmt.Errorf("only a data folder can leave out transcript_variation, and %s is a single file: end "+
+			"--db with /", c.DB)
+	}
+
 	for _, name := range c.Species {
 		// A database's own aliases are not available before it is loaded.
 		s.species = append(s.species, organism.ProductionName(databaseName(name)))

@@ -28,6 +28,10 @@ type Verdict struct {
 
 // AlleleEffects returns the effects of short variants by [Site.ID]. Each list is sorted by transcript.
 func (r *Reader) AlleleEffects(ctx context.Context, sites []int64) (map[int64][]*AlleleEffect, error) {
+	if err := r.requireStoredEffects(); err != nil {
+		return nil, err
+	}
+
 	out := map[int64][]*AlleleEffect{}
 	err := genomedb.EachOf(ctx, r.DB, `SELECT variation_feature_id, transcript_variation_id,
 		COALESCE(feature_stable_id, ''), COALESCE(allele_string, ''), COALESCE(codon_allele_string, ''),

@@ -3,6 +3,8 @@ package variation
 import (
 	"context"
 	"strings"
+
+	"mirrornet/pkg/genomedb"
 )
 
 // Effect is the effect of a variant on a transcript.
@@ -29,9 +31,13 @@ func (r *Reader) Effects(ctx context.Context, transcript string, somatic bool, t
 		return r.file().effects(ctx, r.Assembly, transcript, terms)
 	}
 
-	if !r.DB.HasTable("transcript_variation") {
+	if r.fromFile() {
 		return nil, nil
 	}
+	if err := r.requireStoredEffects(); err != nil {
+		return nil, err
+	}
+
 	most := 0
 	if somatic {
 		most = 1
@@ -68,6 +74,22 @@ func (r *Reader) Effects(ctx context.Context, transcript string, somatic bool, t
 			return nil
 		})
 	return out, err
+}
+
+// requireStoredEffects refuses a request that needs the table transcript_variation, if the database lacks it. An empty
+// result would claim that the variants have no effects.
+func (r *Reader) requireStoredEffects() error {
+	switch {
+	case r.DB.HasTable("transcript_variation"):
+		return nil
+	case r.fromFile():
+		return genomedb.Refuse("The variants of species '%s' come from a VCF file, which has no stored consequences. "+
+			"/vep predicts them", r.DB.Owner)
+	}
+
+	return genomedb.Refuse("The stored consequences (transcript_variation) of species '%[1]s' are not loaded on this "+
+		"server. /vep predicts consequences. The operator can add the stored ones: origin load --species %[1]s --kinds "+
+		"variation, without --skip-transcript-variation", r.DB.Owner)
 }
 
 // alleles splits "reference/alternative" strings. A synonymous variant has one peptide, which both alleles
