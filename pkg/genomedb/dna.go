@@ -2,7 +2,7 @@ package genomedb
 
 // Package load splits each sequence of the dna table into pieces. SQLite always reads a whole value, and a chromosome
 // is too long to read for a few hundred bases. The place column is a piece's rowid. The seq_region_id and sequence
-// columns are Ensembl's.
+// columns are Ensembl's. In a data folder, one column of packed bases replaces those two.
 const (
 	DNAPiece   = 16 << 10 // bases per piece; the last piece may be shorter
 	DNAPlace   = "place"

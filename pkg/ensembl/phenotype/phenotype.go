@@ -42,7 +42,8 @@ var (
 // Module returns the module's endpoints.
 func Module() ensembl.Module {
 	return ensembl.Module{Name: "phenotype", Endpoints: []ensembl.Endpoint{
-		{Spec: getAccession, Handle: serveAccession, Reads: accessionReads, Needs: "variation", Answer: new([]association),
+		{Spec: getAccession, Handle: serveAccession, Reads: accessionReads, Needs: "variation",
+			Answer: new([]association),
 			Elsewhere: ensembl.Examples(apispec.JSON,
 				"/phenotype/accession/homo_sapiens/Orphanet:15",
 				"/phenotype/accession/homo_sapiens/Orphanet:101934?include_children=1")},

@@ -36,7 +36,7 @@ func serveAccession(ctx context.Context, c ensembl.Call) (ensembl.Answer, error)
 			return ensembl.Answer{}, err
 		}
 	}
-	return annotatedWith(ctx, c, accessions)
+	return annotated(ctx, c, accessions)
 }
 
 // appendChildren appends the accessions of t's direct children.
@@ -76,12 +76,12 @@ func serveTerm(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if len(accessions) == 0 {
 		return ensembl.Answer{Value: accessions}, nil
 	}
-	return annotatedWith(ctx, c, accessions)
+	return annotated(ctx, c, accessions)
 }
 
-// annotatedWith returns the annotations for the given terms. If only other species have phenotype data, the result is null,
+// annotated returns the annotations for the given terms. If only other species have phenotype data, the result is null,
 // as in the Perl server.
-func annotatedWith(ctx context.Context, c ensembl.Call, accessions []string) (ensembl.Answer, error) {
+func annotated(ctx context.Context, c ensembl.Call, accessions []string) (ensembl.Answer, error) {
 	s, ok := c.Genome.Resolve(c.Path["species"])
 	var db *genomedb.Database
 	if ok {

@@ -26,6 +26,7 @@ type Assembly struct {
 	db         *genomedb.Database
 	systems    *coordSystems
 	index      *sequenceIndex
+	dna        dnaFormat
 	exceptions map[int64][]exception
 	codonTable map[int64]int
 	nonRef     map[int64]bool
@@ -67,6 +68,7 @@ func New(ctx context.Context, db *genomedb.Database) (*Assembly, error) {
 	}
 
 	systems.readMappings()
+	a.dna = dnaFormatOf(db)
 	return a, nil
 }
 

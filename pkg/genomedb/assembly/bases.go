@@ -1,13 +1,10 @@
 package assembly
 
 import (
-	"bytes"
 	"context"
-	"database/sql"
 	"fmt"
 
 	"mirrornet/pkg/genome"
-	"mirrornet/pkg/genomedb"
 )
 
 // Layout is a slice projected onto the sequence level. It allows many reads with one projection.
@@ -38,20 +35,27 @@ func (a *Assembly) Layout(ctx context.Context, s Slice) (*Layout, error) {
 // Bases returns the bases of s, a part of the layout's slice, in reading direction. Assembly gaps and positions outside
 // the layout are N.
 func (l *Layout) Bases(ctx context.Context, s Slice) ([]byte, error) {
+	return l.appendBases(ctx, nil, s, storedCase)
+}
+
+func (l *Layout) appendBases(ctx context.Context, to []byte, s Slice, letters letterCase) ([]byte, error) {
 	if s.Length() <= 0 {
-		return nil, nil
+		return to, nil
 	}
 	if s.Wraps() {
 		parts := s.Parts()
-		first, err := l.Bases(ctx, parts[0])
+		to, err := l.appendBases(ctx, to, parts[0], letters)
 		if err != nil {
 			return nil, err
 		}
-		second, err := l.Bases(ctx, parts[1])
-		return append(first, second...), err
+		return l.appendBases(ctx, to, parts[1], letters)
 	}
 
-	out := bytes.Repeat([]byte{'N'}, int(s.Length()))
+	before := len(to)
+	to = append(to, make([]byte, s.Length())...)
+	out := to[before:]
+
+	filled := int64(0) // all earlier bases of out are set
 	for _, seg := range l.segments {
 		start := max(l.slice.Start+seg.Start-1, s.Start)
 		end := min(l.slice.Start+seg.End-1, s.End)
@@ -62,71 +66,47 @@ func (l *Layout) Bases(ctx context.Context, s Slice) ([]byte, error) {
 		if !ok {
 			continue
 		}
-		dna, err := l.a.dna(ctx, part)
-		if err != nil {
+
+		first, after := start-s.Start, end-s.Start+1
+		fillWithN(out[min(filled, first):first])
+		filled = max(filled, after)
+
+		if err := l.a.readDNA(ctx, out[first:after], part, letters); err != nil {
 			return nil, err
 		}
-		copy(out[start-s.Start:end-s.Start+1], dna)
 	}
+	fillWithN(out[filled:])
+
 	if !s.Forward() {
-		out = genome.ReverseComplement(out)
+		copy(out, genome.ReverseComplement(out))
 	}
-	return out, nil
+	return to, nil
 }
 
 // Bases returns the bases of a slice.
 func (a *Assembly) Bases(ctx context.Context, s Slice) ([]byte, error) {
+	return a.appendBases(ctx, nil, s, storedCase)
+}
+
+// AppendUpper appends the bases of a slice in upper case.
+func (a *Assembly) AppendUpper(ctx context.Context, to []byte, s Slice) ([]byte, error) {
+	return a.appendBases(ctx, to, s, upperCase)
+}
+
+func (a *Assembly) appendBases(ctx context.Context, to []byte, s Slice, letters letterCase) ([]byte, error) {
 	if s.Length() <= 0 {
-		return nil, nil
+		return to, nil
 	}
+
 	l, err := a.Layout(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	return l.Bases(ctx, s)
+	return l.appendBases(ctx, to, s, letters)
 }
 
-// dna returns the bases of a sequence-level slice in reading direction.
-func (a *Assembly) dna(ctx context.Context, s Slice) ([]byte, error) {
-	out := make([]byte, 0, s.Length())
-	err := a.stored(ctx, s, &out)
-	if err != nil {
-		return nil, err
+func fillWithN(bases []byte) {
+	for i := range bases {
+		bases[i] = 'N'
 	}
-	if !s.Forward() {
-		// Pad a truncated row so that reversing it does not shift the bases.
-		for int64(len(out)) < s.Length() {
-			out = append(out, 'N')
-		}
-		out = genome.ReverseComplement(out)
-	}
-	return out, nil
-}
-
-// stored appends the bases of a slice as they are stored.
-func (a *Assembly) stored(ctx context.Context, s Slice, out *[]byte) error {
-	var part sql.RawBytes
-	if !a.db.HasColumn("dna", genomedb.DNAPlace) {
-		return a.db.Each(ctx, `SELECT substr(sequence, ?, ?) FROM {dna} WHERE seq_region_id = ?`,
-			[]any{s.Start, s.Length(), s.On.ID}, func(scan func(...any) error) error {
-				err := scan(&part)
-				*out = append(*out, part...)
-				return err
-			})
-	}
-	if s.Start < 1 { // positions start at 1, as in substr
-		s.Start = 1
-	}
-	skip := (s.Start - 1) % genomedb.DNAPiece
-	return a.db.Each(ctx, `SELECT sequence FROM {dna} WHERE place BETWEEN ? AND ? ORDER BY place`,
-		[]any{genomedb.DNAPlaceOf(s.On.ID, s.Start-1), genomedb.DNAPlaceOf(s.On.ID, min(s.End, genomedb.MaxDNA)-1)},
-		func(scan func(...any) error) error {
-			if err := scan(&part); err != nil {
-				return err
-			}
-			piece := part[min(skip, int64(len(part))):]
-			skip = 0
-			*out = append(*out, piece[:min(int64(len(piece)), s.Length()-int64(len(*out)))]...)
-			return nil
-		})
 }

@@ -8,10 +8,10 @@
 //
 // Coordinate systems, mapping paths, assembly exceptions and attributes such as the codon table are read once per
 // database, because they are small and every request needs them. Sequences and their assembly rows are cached on first
-// use. Bases and mappers are never cached.
+// use, within the memory budget. So are the packed bases of short reads. Mappers are never cached.
 //
-// Bases are copied to their positions in a buffer of Ns, so overlapping or missing assembly rows cannot shift later
-// bases.
+// Bases are copied to their positions, and the rest is N. Overlapping or missing assembly rows therefore cannot shift
+// later bases.
 //
 // As on the Perl server, a location is first validated ([CheckLocation]) and then parsed ([ReadLocation]). The parser
 // accepts odd forms such as X:1,000- and X:-10.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/packeddna"
 	"mirrornet/pkg/genomedb/load/btree"
 	"mirrornet/pkg/genomedb/load/dump"
 )
@@ -17,13 +18,48 @@ func isDNA(t *dump.Table) bool {
 		t.Columns[1].Affinity() == dump.Text
 }
 
-func createDNA(database string) string {
-	return fmt.Sprintf(`CREATE TABLE %s (%s INTEGER PRIMARY KEY, "seq_region_id" INTEGER, "sequence" TEXT)`,
-		genomedb.Physical(database, "dna"), quote(genomedb.DNAPlace))
+// dnaEncoder encodes the pieces of the dna table: packed in a data folder, and as text in a single file.
+type dnaEncoder struct {
+	packed bool
+	packer packeddna.Packer
+	blob   []byte
 }
 
-func appendDNARecord(to []byte, sequenceID int64, piece []byte) []byte {
-	return btree.AppendRecord(to, []dump.Value{{}, {Kind: dump.IsInt, Int: sequenceID}, {Kind: dump.IsText, Data: piece}})
+// create returns the table's definition.
+func (e *dnaEncoder) create(database string) string {
+	columns := `"seq_region_id" INTEGER, "sequence" TEXT`
+	if e.packed {
+		columns = quote(packeddna.Column) + " BLOB"
+	}
+	return fmt.Sprintf(`CREATE TABLE %s (%s INTEGER PRIMARY KEY, %s)`, genomedb.Physical(database, "dna"),
+		quote(genomedb.DNAPlace), columns)
+}
+
+// appendRecord appends the row of the piece at a place.
+func (e *dnaEncoder) appendRecord(to []byte, place int64, bases []byte) []byte {
+	if e.packed {
+		e.blob = e.packer.Append(e.blob[:0], place, bases)
+		return btree.AppendRecord(to, []dump.Value{{}, {Kind: dump.IsBlob, Data: e.blob}})
+	}
+
+	owner := dump.Value{Kind: dump.IsInt, Int: genomedb.DNAOwner(place)}
+	return btree.AppendRecord(to, []dump.Value{{}, owner, {Kind: dump.IsText, Data: bases}})
+}
+
+// decode fills bases, which has the length of the piece, from a result of appendRecord.
+func (e *dnaEncoder) decode(bases []byte, place int64, record []byte) error {
+	if !e.packed {
+		copy(bases, record[len(record)-len(bases):])
+		return nil
+	}
+
+	headerSize := record[0]
+	piece, err := packeddna.Parse(place, record[headerSize:])
+	if err != nil {
+		return err
+	}
+	piece.Copy(bases, 0)
+	return nil
 }
 
 // addDNA adds a sequence, piece by piece.
@@ -38,7 +74,7 @@ func (b *builder) addDNA(values []dump.Value) error {
 	for at := 0; at == 0 || at < len(sequence); at += genomedb.DNAPiece {
 		piece := sequence[at:min(at+genomedb.DNAPiece, len(sequence))]
 		rowid := genomedb.DNAPlaceOf(id, int64(at))
-		b.record = appendDNARecord(b.record[:0], id, piece)
+		b.record = b.dna.appendRecord(b.record[:0], rowid, piece)
 		var err error
 		if b.sorter != nil {
 			b.key = btree.AppendRowid(b.key[:0], rowid)

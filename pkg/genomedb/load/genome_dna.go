@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load/btree"
@@ -18,12 +19,14 @@ type storedDNA struct {
 	sequences []*geneset.Sequence
 	root      uint32
 	rows      *btree.Reader
+	encoder   dnaEncoder
+	record    []byte
 	recent    [256]storedPiece // enough for the longest gene
 }
 
 type storedPiece struct {
-	place  int64
-	record []byte
+	place int64
+	bases []byte
 }
 
 // storeDNA writes the sequences of a FASTA file, which begin at a line, as the dna table.
@@ -34,7 +37,9 @@ func (g *genomeLoader) storeDNA(ctx context.Context, path string, line int) erro
 	}
 	defer file.Close()
 
+	dna := &storedDNA{encoder: dnaEncoder{packed: g.compact}}
 	w := dnaWriter{
+		encoder:  &dna.encoder,
 		path:     path,
 		fasta:    fastatext.NewReader(file, path, fastatext.DNA),
 		tree:     g.partial.file.Table(),
@@ -42,7 +47,6 @@ func (g *genomeLoader) storeDNA(ctx context.Context, path string, line int) erro
 	}
 	w.fasta.SkipTo(line)
 
-	dna := new(storedDNA)
 	if dna.sequences, err = w.writeAll(); err != nil {
 		return err
 	}
@@ -62,6 +66,7 @@ type dnaWriter struct {
 	path     string
 	fasta    *fastatext.Reader
 	tree     *btree.Table
+	encoder  *dnaEncoder
 	progress func()
 	piece    [genomedb.DNAPiece]byte
 	record   []byte
@@ -104,8 +109,9 @@ func (w *dnaWriter) write(sequence *geneset.Sequence) error {
 			return nil
 		}
 
-		w.record = appendDNARecord(w.record[:0], id, w.piece[:n])
-		if err := w.tree.Add(genomedb.DNAPlaceOf(id, int64(sequence.Length)), w.record); err != nil {
+		place := genomedb.DNAPlaceOf(id, int64(sequence.Length))
+		w.record = w.encoder.appendRecord(w.record[:0], place, w.piece[:n])
+		if err := w.tree.Add(place, w.record); err != nil {
 			return err
 		}
 
@@ -117,7 +123,7 @@ func (w *dnaWriter) write(sequence *geneset.Sequence) error {
 // table names the table. The database's name may depend on the FASTA file, so it comes late.
 func (d *storedDNA) table(database string) tableState {
 	return tableState{Database: database, Table: "dna", Rows: int64(len(d.sequences)),
-		Objects: []object{{"table", database + ".dna", d.root, createDNA(database)}}}
+		Objects: []object{{"table", database + ".dna", d.root, d.encoder.create(database)}}}
 }
 
 // AppendBases implements [geneset.DNA].
@@ -142,17 +148,23 @@ func (d *storedDNA) AppendBases(to []byte, sequenceID, start, end int) ([]byte, 
 
 func (d *storedDNA) piece(place int64) ([]byte, error) {
 	cached := &d.recent[place%int64(len(d.recent))]
-	if cached.place != place {
-		record, err := d.rows.AppendRecord(cached.record[:0], place)
-		if err != nil {
-			return nil, err
-		}
-		*cached = storedPiece{place, record}
+	if cached.place == place {
+		return cached.bases, nil
 	}
 
-	// The bases are the end of the record.
+	var err error
+	if d.record, err = d.rows.AppendRecord(d.record[:0], place); err != nil {
+		return nil, err
+	}
+
 	id := genomedb.DNAOwner(place)
 	before := int(place-genomedb.DNAPlaceOf(id, 0)) * genomedb.DNAPiece
 	length := min(d.sequences[id-1].Length-before, genomedb.DNAPiece)
-	return cached.record[len(cached.record)-length:], nil
+
+	bases := slices.Grow(cached.bases[:0], length)[:length]
+	if err := d.encoder.decode(bases, place, d.record); err != nil {
+		return nil, err
+	}
+	*cached = storedPiece{place, bases}
+	return bases, nil
 }

@@ -117,8 +117,8 @@ type builder struct {
 	l       *loader
 	table   *dump.Table
 	state   *tableState
-	rowid   int // the rowid column, or -1
-	dna     bool
+	rowid   int         // the rowid column, or -1
+	dna     *dnaEncoder // nil for other tables
 	tree    *btree.Table
 	last    int64
 	sorter  *btree.Sorter // nil if the rows arrive sorted
@@ -129,8 +129,10 @@ type builder struct {
 }
 
 func newBuilder(l *loader, t *dump.Table, state *tableState, sort bool) *builder {
-	b := &builder{l: l, table: t, state: state, tree: l.partial.file.Table(), rowid: -1, dna: isDNA(t),
-		meta: newMetaReader(t)}
+	b := &builder{l: l, table: t, state: state, tree: l.partial.file.Table(), rowid: -1, meta: newMetaReader(t)}
+	if isDNA(t) {
+		b.dna = &dnaEncoder{packed: l.compact}
+	}
 	if name := rowidColumn(t); name != "" {
 		b.rowid = slices.IndexFunc(t.Columns, func(c dump.Column) bool { return c.Name == name })
 	}
@@ -149,7 +151,7 @@ func newBuilder(l *loader, t *dump.Table, state *tableState, sort bool) *builder
 }
 
 func (b *builder) add(values []dump.Value) error {
-	if b.dna {
+	if b.dna != nil {
 		return b.addDNA(values)
 	}
 	rowid := b.last + 1
@@ -193,7 +195,7 @@ func (b *builder) finish(ctx context.Context) error {
 				primary, _ := b.table.PrimaryKey()
 				x := index{parts: []btree.Part{{Column: b.rowid}}, unique: true, numbers: true}
 				id := dump.Value{Kind: dump.IsInt, Int: btree.Rowid(key)}
-				if b.dna {
+				if b.dna != nil {
 					id.Int = genomedb.DNAOwner(id.Int)
 				}
 				return &duplicate{primary, btree.AppendKey(nil, &id, false), x}
@@ -210,8 +212,8 @@ func (b *builder) finish(ctx context.Context) error {
 		return err
 	}
 	create := createTable(b.state.Database, b.table)
-	if b.dna {
-		create = createDNA(b.state.Database)
+	if b.dna != nil {
+		create = b.dna.create(b.state.Database)
 	}
 	b.state.Objects = append(b.state.Objects, object{"table", b.state.Database + "." + b.table.Name, root, create})
 	for i := range b.indexes {

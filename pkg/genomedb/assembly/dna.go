@@ -1,0 +1,179 @@
+package assembly
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+
+	"mirrornet/pkg/genome"
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/packeddna"
+	"mirrornet/pkg/genomedb/memory"
+)
+
+// letterCase is the case in which bases are read.
+type letterCase uint8
+
+const (
+	storedCase letterCase = iota
+	upperCase
+)
+
+// dnaFormat is the form of a database's dna table.
+type dnaFormat uint8
+
+const (
+	wholeSequences dnaFormat = iota // Ensembl's table, on a database server
+	textPieces                      // in a single file
+	packedPieces                    // in a data folder
+)
+
+func dnaFormatOf(db *genomedb.Database) dnaFormat {
+	switch {
+	case !db.HasColumn("dna", genomedb.DNAPlace):
+		return wholeSequences
+	case db.HasColumn("dna", packeddna.Column):
+		return packedPieces
+	}
+	return textPieces
+}
+
+// readDNA fills to with the bases of a sequence-level slice of the same length, in reading direction. Bases beyond the
+// end of the stored sequence are N.
+func (a *Assembly) readDNA(ctx context.Context, to []byte, s Slice, letters letterCase) error {
+	r := dnaRead{db: a.db, sequence: s.On.ID, offset: max(s.Start, 1) - 1, rest: to, letters: letters}
+
+	var err error
+	switch a.dna {
+	case wholeSequences:
+		err = r.fromWholeSequence(ctx)
+	case textPieces:
+		err = r.fromTextPieces(ctx)
+	case packedPieces:
+		err = r.fromPackedPieces(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	fillWithN(r.rest)
+
+	if !s.Forward() {
+		copy(to, genome.ReverseComplement(to))
+	}
+	return nil
+}
+
+// dnaRead is a read of stored bases in progress.
+type dnaRead struct {
+	db       *genomedb.Database
+	sequence int64
+	offset   int64  // of the next base, from 0
+	rest     []byte // the part of the buffer that is not filled yet
+	letters  letterCase
+}
+
+func (r *dnaRead) advance(n int) { r.offset, r.rest = r.offset+int64(n), r.rest[n:] }
+
+// places returns the rowids of the first and the last piece that the rest needs.
+func (r *dnaRead) places() (first, last int64) {
+	end := min(r.offset+int64(len(r.rest)), genomedb.MaxDNA)
+	return genomedb.DNAPlaceOf(r.sequence, r.offset), genomedb.DNAPlaceOf(r.sequence, end-1)
+}
+
+func (r *dnaRead) copyText(text []byte) {
+	n := copy(r.rest, text)
+
+	if r.letters == upperCase {
+		for i, letter := range r.rest[:n] {
+			if 'a' <= letter && letter <= 'z' {
+				r.rest[i] = letter - 'a' + 'A'
+			}
+		}
+	}
+	r.advance(n)
+}
+
+func (r *dnaRead) fromWholeSequence(ctx context.Context) error {
+	return r.db.Each(ctx, `SELECT substr(sequence, ?, ?) FROM {dna} WHERE seq_region_id = ?`,
+		[]any{r.offset + 1, len(r.rest), r.sequence}, func(scan func(...any) error) error {
+			var text sql.RawBytes
+			err := scan(&text)
+			r.copyText(text)
+			return err
+		})
+}
+
+func (r *dnaRead) fromTextPieces(ctx context.Context) error {
+	first, last := r.places()
+
+	var text sql.RawBytes
+	return r.db.Each(ctx, `SELECT sequence FROM {dna} WHERE place BETWEEN ? AND ? ORDER BY place`, []any{first, last},
+		func(scan func(...any) error) error {
+			err := scan(&text)
+			r.copyText(text[min(int(r.offset%genomedb.DNAPiece), len(text)):])
+			return err
+		})
+}
+
+// pieceKey is the cache key of a packed piece.
+type pieceKey struct {
+	db    *genomedb.Database
+	place int64
+}
+
+// recentPieces serves short reads near earlier ones, such as the exons of a gene. It is small because a piece is cheap
+// to read again, and a pass over a genome must not evict other data.
+var recentPieces = memory.New[pieceKey](16 << 20)
+
+// maxCachedRead is the length of the longest read whose pieces are cached.
+const maxCachedRead = 2 * genomedb.DNAPiece
+
+func (r *dnaRead) fromPackedPieces(ctx context.Context) error {
+	place, last := r.places()
+	for ; place <= last; place++ {
+		cached, ok := recentPieces.Lookup(pieceKey{r.db, place})
+		if !ok {
+			return r.queryPackedPieces(ctx, place, last)
+		}
+		r.copyPacked(cached.(*packeddna.Piece))
+	}
+	return nil
+}
+
+func (r *dnaRead) queryPackedPieces(ctx context.Context, next, last int64) error {
+	keep := len(r.rest) <= maxCachedRead
+
+	return r.db.Each(ctx, `SELECT place, packed FROM {dna} WHERE place BETWEEN ? AND ? ORDER BY place`,
+		[]any{next, last}, func(scan func(...any) error) error {
+			var data []byte
+			var place int64
+			if err := scan(&place, &data); err != nil {
+				return err
+			}
+
+			piece, err := packeddna.Parse(place, data)
+			if place != next { // a piece is missing
+				err = packeddna.ErrDamaged
+			}
+			if err != nil {
+				return fmt.Errorf("%s: dna of seq_region_id %d: %w", r.db.Name, r.sequence, err)
+			}
+			next++
+
+			if keep {
+				recentPieces.Add(pieceKey{r.db, place}, piece, piece.Size())
+			}
+			r.copyPacked(piece)
+			return nil
+		})
+}
+
+func (r *dnaRead) copyPacked(piece *packeddna.Piece) {
+	offset := int(r.offset % genomedb.DNAPiece)
+
+	if r.letters == upperCase {
+		r.advance(piece.CopyUpper(r.rest, offset))
+		return
+	}
+	r.advance(piece.Copy(r.rest, offset))
+}
