@@ -47,6 +47,7 @@ type Registry struct {
 	shared    []*Database // those whose owner is no species' name
 
 	searchOrder []*Species
+	ids         idSearch
 	main        *Database // has the main release; nil without databases
 }
 
@@ -131,7 +132,7 @@ func (r *Registry) close() error {
 		}
 	}
 
-	errs = append(errs, r.source.close())
+	errs = append(errs, r.ids.close(), r.source.close())
 	if r.pool != nil {
 		errs = append(errs, r.pool.Close())
 	}
@@ -236,6 +237,9 @@ func (r *Registry) read(ctx context.Context, previous *Registry, logger *slog.Lo
 		return err
 	}
 	if err := r.readSpecies(ctx, logger); err != nil {
+		return err
+	}
+	if err := r.openIDSearch(); err != nil {
 		return err
 	}
 

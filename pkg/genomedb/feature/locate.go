@@ -1,6 +1,7 @@
 package feature
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -39,7 +40,7 @@ type Location struct {
 	Type    string // Gene, Transcript, Translation, Exon …
 }
 
-// types lists the object types and their tables in search order.
+// types lists the object types and their tables in search order. Package idindex must read the same tables.
 var types = []struct{ name, table string }{
 	{"Gene", "gene"}, {"Transcript", "transcript"}, {"Translation", "translation"}, {"Exon", "exon"},
 	{"Operon", "operon"}, {"OperonTranscript", "operon_transcript"},
@@ -66,18 +67,20 @@ func locate(ctx context.Context, reg *genomedb.Registry, ids []string, f Filter)
 	return located, nil
 }
 
-// searchRegistry looks up IDs in the stable_ids database, and then in each species.
+// searchRegistry looks up IDs in the stable_ids database, and then in the species.
 func searchRegistry(ctx context.Context, reg *genomedb.Registry, ids []string, f Filter) (map[string]Location, error) {
 	out := make(map[string]Location, len(ids))
 	if strings.EqualFold(f.Type, predicted) && f.Species != "" && f.Kind == "" {
 		f.Kind = "core"
 	}
+
 	if f.Species != "" && f.Kind != "" && f.Type != "" { // a complete filter needs no search
 		for _, id := range ids {
 			out[id] = Location{f.Species, f.Kind, f.Type}
 		}
 		return out, nil
 	}
+
 	var species *genomedb.Species
 	if f.Species != "" {
 		var ok bool
@@ -85,39 +88,55 @@ func searchRegistry(ctx context.Context, reg *genomedb.Registry, ids []string, f
 			return out, nil
 		}
 	}
-	if index, ok := reg.Database("stable_ids"); ok {
-		if err := searchIndex(ctx, index, current, ids, f, species, out); err != nil {
-			return nil, err
-		}
-		if f.Archived && index.HasTable("archive_id_lookup") {
-			if err := searchIndex(ctx, index, archived, missing(ids, out), f, species, out); err != nil {
-				return nil, err
-			}
-		}
+
+	if err := searchListed(ctx, reg, ids, f, species, out); err != nil {
+		return nil, err
 	}
 	if f.Listed {
 		return out, nil
 	}
-	if f.Kind == "" {
-		f.Kind = "core"
+
+	if err := searchSpecies(ctx, reg, ids, f, species, out); err != nil {
+		return nil, err
 	}
-	all := reg.SearchOrder()
-	if species != nil {
-		all = []*genomedb.Species{species}
+	return out, nil
+}
+
+// searchListed locates IDs in the stable_ids database, if there is one.
+func searchListed(ctx context.Context, reg *genomedb.Registry, ids []string, f Filter, species *genomedb.Species,
+	out map[string]Location) error {
+	index, ok := reg.Database("stable_ids")
+	if !ok {
+		return nil
 	}
 
+	err := searchIndex(ctx, index, current, ids, f, species, out)
+	if err != nil || !f.Archived || !index.HasTable("archive_id_lookup") {
+		return err
+	}
+	return searchIndex(ctx, index, archived, missing(ids, out), f, species, out)
+}
+
+// searchSpecies locates those IDs that out lacks in one species, or in all if species is nil.
+func searchSpecies(ctx context.Context, reg *genomedb.Registry, ids []string, f Filter, species *genomedb.Species,
+	out map[string]Location) error {
 	unloaded := map[string]Location{}
-	for _, s := range all {
-		db, ok := s.Database(f.Kind)
-		if !ok {
-			continue
-		}
-		if db.FromAnnotation() {
+	setAside := false
+
+	search := func(db *genomedb.Database, ids []string) error {
+		if db.FromAnnotation() && !setAside {
 			setAsideUnloaded(reg, out, unloaded)
+			setAside = true
 		}
-		if err := searchStableIDs(ctx, db, ids, f, db.FromAnnotation(), out); err != nil {
-			return nil, err
-		}
+		return searchStableIDs(ctx, db, ids, f, db.FromAnnotation(), out)
+	}
+
+	var err error
+	kind := cmp.Or(f.Kind, "core")
+	if species == nil {
+		err = reg.SearchIDs(kind, ids, search)
+	} else if db, ok := species.Database(kind); ok {
+		err = search(db, ids)
 	}
 
 	for id, l := range unloaded {
@@ -125,7 +144,7 @@ func searchRegistry(ctx context.Context, reg *genomedb.Registry, ids []string, f
 			out[id] = l
 		}
 	}
-	return out, nil
+	return err
 }
 
 // setAsideUnloaded moves the locations in species that are not loaded. The stable_ids database lists all of Ensembl's

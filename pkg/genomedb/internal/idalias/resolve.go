@@ -10,6 +10,7 @@ import (
 )
 
 // typePrefixes may precede any stable ID, so the table needs no rows for IDs such as gene:ENSG00000157764.
+// Package idindex must ignore the same prefixes.
 var typePrefixes = map[string]string{"Gene": "gene:", "Transcript": "transcript:", "Translation": "cds:"}
 
 // Resolve maps each alias among ids to a stable ID, which the caller must still look up. objectType is Gene, Transcript
