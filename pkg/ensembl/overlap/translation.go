@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/annotation/database"
+	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/variation"
 )
@@ -200,35 +201,28 @@ func effects(somatic bool) onProtein {
 		if r == nil {
 			return nil, err
 		}
+
 		terms, err := consequences(ctx, p.Call)
 		if err != nil {
 			return nil, err
 		}
-		found, err := r.Effects(ctx, p.transcript.StableID, somatic, terms)
+
+		found, err := r.CodingEffects(ctx, p.transcript.StableID, somatic, terms)
 		if err != nil {
 			return nil, err
 		}
-		found = slices.DeleteFunc(found, func(e *variation.Effect) bool { return e.CDSStart == 0 && e.CDSEnd == 0 })
+
 		slices.SortStableFunc(found, func(a, b *variation.Effect) int { return cmp.Compare(a.ProteinStart, b.ProteinStart) })
-		if found, err = p.ofType(found); err != nil {
+		found, err = p.ofType(found)
+		if err != nil || len(found) == 0 {
 			return nil, err
 		}
-		if len(found) == 0 {
-			return nil, nil
-		}
-		byID := make(map[int64]*variation.Variant, len(found))
-		for _, e := range found {
-			byID[e.VariantID] = nil
-		}
-		err = r.EachVariant(ctx, p.transcript.At, variation.Filter{Somatic: somatic}, func(v *variation.Variant) error {
-			if _, wanted := byID[v.ID]; wanted { // a long gene has many other variants
-				byID[v.ID] = v
-			}
-			return nil
-		})
+
+		byID, err := p.variantsOf(ctx, r, found, somatic)
 		if err != nil {
 			return nil, err
 		}
+
 		var out []residueFeature
 		for _, e := range found {
 			if v := byID[e.VariantID]; v != nil {
@@ -237,6 +231,54 @@ func effects(somatic bool) onProtein {
 		}
 		return out, p.predict(ctx, r, out)
 	}
+}
+
+// variantsOf returns the somatic or germline variants that have the effects, by ID.
+func (p *protein) variantsOf(ctx context.Context, r *variation.Reader, effects []*variation.Effect,
+	somatic bool) (map[int64]*variation.Variant, error) {
+	missing := map[int64]bool{}
+	for _, e := range effects {
+		if e.Somatic == somatic {
+			missing[e.VariantID] = true
+		}
+	}
+
+	byID := make(map[int64]*variation.Variant, len(missing))
+	keep := func(v *variation.Variant) error {
+		if missing[v.ID] {
+			byID[v.ID] = v
+			delete(missing, v.ID)
+		}
+		return nil
+	}
+
+	// Nearly all of a gene's variants are in introns. These are read only if stored effects disagree with the exons.
+	for _, at := range append(p.codingSlices(), p.transcript.At) {
+		if len(missing) == 0 {
+			break
+		}
+		if err := r.EachVariant(ctx, at, variation.Filter{Somatic: somatic}, keep); err != nil {
+			return nil, err
+		}
+	}
+	return byID, nil
+}
+
+// codingSlices returns the coding parts of the exons. Each has one more base at either end, to cover insertions there.
+func (p *protein) codingSlices() (parts []assembly.Slice) {
+	whole := p.transcript.At
+	start, end := p.GenomicStart(), p.GenomicEnd()
+
+	for _, x := range p.transcript.Exons {
+		at := whole
+		at.Start = max(x.At.Start-1, start-1, whole.Start)
+		at.End = min(x.At.End+1, end+1, whole.End)
+
+		if x.At.On.ID == whole.On.ID && at.Start <= at.End {
+			parts = append(parts, at)
+		}
+	}
+	return parts
 }
 
 // longestPattern is the maximum length of a client's regular expression.

@@ -3,6 +3,8 @@ package assembly
 import (
 	"context"
 	"fmt"
+
+	"mirrornet/pkg/genomedb/internal/longfeature"
 )
 
 // Overlapping returns the spans of a table's features on a slice, in slice coordinates. It maps features from other
@@ -68,26 +70,42 @@ func (a *Assembly) onSegment(ctx context.Context, seg Segment, table string, fs 
 			return nil, err
 		}
 	}
-	text := fmt.Sprintf(`SELECT seq_region_start, seq_region_end FROM {%s}
-		WHERE seq_region_id = ? AND seq_region_start <= ? AND seq_region_start >= ? AND seq_region_end >= ?`, table)
+
 	var out []Span
 	for _, p := range places {
-		from := int64(0)
-		if fs.length > 0 {
-			from = p.To.Start - fs.length
-		}
-		err := a.db.Each(ctx, text, []any{p.To.On.ID, p.To.End, from, p.To.Start}, func(scan func(...any) error) error {
-			var start, end int64
-			if err := scan(&start, &end); err != nil {
-				return err
-			}
-			w := p.To.Within(start, end)
-			out = append(out, Span{p.Start + w.Start - 1, p.Start + w.End - 1})
-			return nil
-		})
+		found, err := a.spansOn(ctx, p.To, table, fs.length)
 		if err != nil {
 			return nil, err
 		}
+
+		for _, f := range found {
+			w := p.To.Within(f.Start, f.End)
+			out = append(out, Span{p.Start + w.Start - 1, p.Start + w.End - 1})
+		}
 	}
 	return out, nil
+}
+
+// spansOn finds the features on a slice of their own coordinate system. The spans are positions on its sequence.
+func (a *Assembly) spansOn(ctx context.Context, s Slice, table string, longest int64) ([]Span, error) {
+	search := longfeature.Search{Table: table, Key: table + "_id", Sequence: s.On.ID, Position: s.Start, Longest: longest}
+	long, first, err := search.Run(ctx, a.db)
+	if err != nil {
+		return nil, err
+	}
+
+	var spans []Span
+	for _, f := range long {
+		spans = append(spans, Span{f.Start, f.End})
+	}
+
+	text := fmt.Sprintf(`SELECT seq_region_start, seq_region_end FROM {%s}
+		WHERE seq_region_id = ? AND seq_region_start <= ? AND seq_region_start >= ? AND seq_region_end >= ?`, table)
+	err = a.db.Each(ctx, text, []any{s.On.ID, s.End, first, s.Start}, func(scan func(...any) error) error {
+		var f Span
+		err := scan(&f.Start, &f.End)
+		spans = append(spans, f)
+		return err
+	})
+	return spans, err
 }

@@ -2,6 +2,7 @@ package holdings
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/genomedb"
@@ -30,19 +31,29 @@ type ExternalDB struct {
 // ExternalDBs returns the external databases whose names match a LIKE pattern. If entries names a table, it returns
 // only those that the table refers to.
 func ExternalDBs(ctx context.Context, db *genomedb.Database, pattern, entries string) (list []ExternalDB, err error) {
-	query := "SELECT db_name, db_release, db_display_name, description FROM {external_db} WHERE db_name LIKE ? ESCAPE '|'"
+	var referred []string
 	if entries != "" {
-		query += " AND external_db_id IN (SELECT external_db_id FROM {" + entries + "})"
+		if referred, err = distinct(ctx, db, column{table: entries, name: "external_db_id"}); err != nil {
+			return nil, err
+		}
 	}
+
+	query := `SELECT external_db_id, db_name, db_release, db_display_name, description FROM {external_db}
+		WHERE db_name LIKE ? ESCAPE '|'`
 	if strings.HasPrefix(pattern, "%") || strings.HasPrefix(pattern, "_") {
 		query += " ORDER BY external_db_id"
 	} else { // the Perl server gets these in index order
 		query += " ORDER BY UPPER(db_name), db_release, external_db_id"
 	}
+
 	err = db.Each(ctx, query, []any{genomedb.Like(pattern)}, func(scan func(...any) error) error {
+		var id string
 		var x ExternalDB
-		err := scan(&x.Name, &x.Release, &x.DisplayName, &x.Description)
-		list = append(list, x)
+		err := scan(&id, &x.Name, &x.Release, &x.DisplayName, &x.Description)
+
+		if entries == "" || slices.Contains(referred, id) {
+			list = append(list, x)
+		}
 		return err
 	})
 	return list, err
@@ -53,13 +64,9 @@ func Refers(ctx context.Context, db *genomedb.Database, table string) (yes bool,
 	if !db.HasColumn(table, "external_db_id") {
 		return false, nil
 	}
-	err = db.Each(ctx, "SELECT external_db_id FROM {"+table+"} WHERE external_db_id IS NOT NULL LIMIT 1", nil,
-		func(scan func(...any) error) error {
-			var id int64
-			yes = true
-			return scan(&id)
-		})
-	return yes, err
+
+	ids, err := distinct(ctx, db, column{table: table, name: "external_db_id"})
+	return len(ids) > 0, err
 }
 
 // Biotypes lists the biotypes of a database's genes or transcripts.
@@ -67,15 +74,9 @@ func Biotypes(ctx context.Context, db *genomedb.Database, object string) (names 
 	if !db.HasColumn(object, "biotype") {
 		return nil, nil
 	}
-	err = db.Each(ctx, "SELECT DISTINCT o.biotype FROM {"+object+
-		"} o JOIN {seq_region} s ON s.seq_region_id = o.seq_region_id", nil,
-		func(scan func(...any) error) error {
-			var name string
-			err := scan(&name)
-			names = append(names, name)
-			return err
-		})
-	return names, err
+
+	names, err = distinct(ctx, db, column{table: object, name: "biotype", placed: true})
+	return slices.Clone(names), err
 }
 
 // Biotype is a class of genes or transcripts.

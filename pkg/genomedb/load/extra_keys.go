@@ -8,15 +8,17 @@ import (
 )
 
 // extraKeys are indexes on large tables that the API needs and Ensembl's schema lacks. The Perl server scans these
-// tables. To find a missing index, run EXPLAIN QUERY PLAN on a file without statistics: no query may scan a large
-// table.
+// tables. TestQueryPlans in pkg/ensembl/all finds a missing one.
 var extraKeys = []struct {
 	table   string
 	columns []string
 }{
 	{"prediction_transcript", []string{"display_label"}}, // lookup
 	{"xref", []string{"external_db_id"}},                 // info/external_dbs
-	{"gene", []string{"biotype", "seq_region_id"}},       // info/biotypes
+	{"seq_region_synonym", []string{"external_db_id"}},
+	{"publication", []string{"pmcid"}}, // variation/pmcid
+	{"variation_citation", []string{"publication_id"}},
+	{"gene", []string{"biotype", "seq_region_id"}}, // info/biotypes
 	{"transcript", []string{"biotype", "seq_region_id"}},
 }
 

@@ -56,7 +56,8 @@ type index struct {
 	sql     string
 	parts   []btree.Part
 	unique  bool
-	numbers bool // all columns are numeric
+	numbers bool      // all columns are numeric
+	filter  rowFilter // nil if the index holds all rows
 	entries *btree.Entries
 }
 
@@ -107,7 +108,7 @@ func indexesOf(database string, t *dump.Table) []index {
 			plain = append(plain, full)
 		}
 	}
-	return append(unique, plain...)
+	return slices.Concat(unique, plain, partialIndexes(database, t))
 }
 
 // createIndexes returns the CREATE INDEX statements for SQLite.

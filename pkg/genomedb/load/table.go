@@ -168,8 +168,8 @@ func (b *builder) add(values []dump.Value) error {
 	if b.rowid >= 0 {
 		values[b.rowid] = dump.Value{Kind: dump.IsInt, Int: rowid}
 	}
-	for _, x := range b.indexes {
-		if err := x.entries.Add(values, rowid); err != nil {
+	for i := range b.indexes {
+		if err := b.indexes[i].add(values, rowid); err != nil {
 			return err
 		}
 	}

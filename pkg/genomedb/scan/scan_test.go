@@ -3,8 +3,11 @@ package scan_test
 import (
 	"cmp"
 	"database/sql"
+	"errors"
+	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"mirrornet/pkg/genomedb"
@@ -15,45 +18,64 @@ import (
 
 const inserted = 3*scan.Batch + 100
 
-// dense opens the sample genome with many more simple features on chromosome 7.
-// More than a batch of them begin at one base.
-func dense(t *testing.T) *genomedb.Database {
+// denseFeatures adds many simple features to chromosome 7. More than a batch of them begin at one base. One in 20 is
+// long, up to 100 kb.
+var denseFeatures = fmt.Sprintf(`INSERT INTO {simple_feature} (simple_feature_id, seq_region_id, seq_region_start,
+		seq_region_end, seq_region_strand, display_label, analysis_id, score)
+	WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < %d),
+		p AS (SELECT i, IIF(i <= %d, 200000, 1 + i * 7919 %% 390000) AS s FROM n)
+	SELECT 1000000 + i, (SELECT MIN(seq_region_id) FROM {seq_region} WHERE name = '7'),
+		s, s + IIF(i %% 20 = 1, i * 104729 %% 100000 >> i %% 7, i * 31 %% 7), 1, 'dense', 1, 0 FROM p`,
+	inserted, scan.Batch+10)
+
+// edit runs statements on the human core database of a file, and opens it.
+func edit(t *testing.T, file string, statements ...string) *genomedb.Database {
 	t.Helper()
-	file := filepath.Join(t.TempDir(), "dense.sqlite")
-	if err := sample.Write(t.Context(), file); err != nil {
-		t.Fatal(err)
-	}
-	db, err := sql.Open("sqlite", file)
+	db, err := sql.Open("sqlite", file+"?_pragma=synchronous(OFF)")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = db.ExecContext(t.Context(), `INSERT INTO "homo_sapiens_core_115_38.simple_feature"
-		(simple_feature_id, seq_region_id, seq_region_start, seq_region_end, seq_region_strand, display_label, analysis_id, score)
-		WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n
-		WHERE i < ?), p AS (SELECT i, CASE WHEN i <= ? THEN 200000 ELSE 1 + i * 7919 % 390000 END AS s FROM n)
-		SELECT 1000000 + i, (SELECT MIN(seq_region_id) FROM "homo_sapiens_core_115_38.seq_region"
-		WHERE name = '7'), s, s + i * 31 % 7, 1, 'dense', 1, 0 FROM p`,
-		inserted, scan.Batch+10)
-	if err != nil {
+
+	names := strings.NewReplacer("{", `"homo_sapiens_core_115_38.`, "}", `"`)
+	_, err = db.ExecContext(t.Context(), names.Replace(strings.Join(statements, ";")))
+	if err := errors.Join(err, db.Close()); err != nil {
 		t.Fatal(err)
 	}
-	if err := db.Close(); err != nil {
-		t.Fatal(err)
-	}
+
 	reg, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: file})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { reg.Close() })
+
 	human, _ := reg.Resolve("human")
-	core, _ := human.Database("core")
-	return core
+	return human.Core()
 }
 
-// TestRows: batches hold every row of one query over the whole place once, in
-// order, and no query is open while a batch is used.
+// TestRows: batches hold every row of one query over the whole place once, in order. That holds with and without the
+// index of long features, and whatever meta_coord states as the longest.
 func TestRows(t *testing.T) {
-	db := dense(t)
+	file := filepath.Join(t.TempDir(), "dense.sqlite")
+	if err := sample.Write(t.Context(), file); err != nil {
+		t.Fatal(err)
+	}
+
+	const longest = "UPDATE {meta_coord} SET max_length = %s WHERE table_name = 'simple_feature'"
+	for _, step := range []struct {
+		name       string
+		statements []string
+	}{
+		{"indexed", []string{denseFeatures, fmt.Sprintf(longest, "NULL")}},
+		{"indexed and understated", []string{fmt.Sprintf(longest, "30000")}},
+		{"read back", []string{"DROP INDEX {simple_feature.mirrornet_length_idx}"}},
+		{"cached", []string{fmt.Sprintf(longest, "100000000")}},
+	} {
+		t.Run(step.name, func(t *testing.T) { testRows(t, edit(t, file, step.statements...), step.name == "indexed") })
+	}
+}
+
+// testRows compares short slices, and also slices of several batches if large is true.
+func testRows(t *testing.T, db *genomedb.Database, large bool) {
 	a, err := assembly.New(t.Context(), db)
 	if err != nil {
 		t.Fatal(err)
@@ -62,9 +84,17 @@ func TestRows(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
+	intervals := []assembly.Slice{{On: on, Start: 202_000, End: 202_000, Strand: 1},
+		{On: on, Start: 260_000, End: 261_000, Strand: 1}}
+	if large {
+		intervals = append(intervals, assembly.Slice{On: on, Start: 1, End: on.Length, Strand: 1},
+			assembly.Slice{On: on, Start: 200_002, End: 200_100, Strand: 1},
+			assembly.Slice{On: on, Start: 150_000, End: 200_000, Strand: -1})
+	}
+
 	for _, byStart := range []bool{true, false} {
-		for _, slice := range []assembly.Slice{{On: on, Start: 1, End: on.Length, Strand: 1},
-			{On: on, Start: 200_002, End: 200_100, Strand: 1}, {On: on, Start: 150_000, End: 200_000, Strand: -1}} {
+		for _, slice := range intervals {
 			places, err := a.Places(t.Context(), slice, db, "simple_feature")
 			if err != nil || len(places) != 1 {
 				t.Fatalf("%d places, %v", len(places), err)

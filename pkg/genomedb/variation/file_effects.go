@@ -1,7 +1,9 @@
 package variation
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/effect"
@@ -65,8 +67,8 @@ func (f fileReader) consequences(ctx context.Context, v *vcfstore.Variant) (stri
 }
 
 // effects predicts what the table transcript_variation would hold for the variants within a transcript.
-func (f fileReader) effects(ctx context.Context, a *assembly.Assembly, id string, terms Terms) ([]*Effect, error) {
-	t, sequence, err := f.transcripts.WithID(ctx, id)
+func (f fileReader) effects(ctx context.Context, a *assembly.Assembly, s effectSearch) ([]*Effect, error) {
+	t, sequence, err := f.transcripts.WithID(ctx, s.transcript)
 	if t == nil {
 		return nil, err
 	}
@@ -76,16 +78,53 @@ func (f fileReader) effects(ctx context.Context, a *assembly.Assembly, id string
 		return nil, err
 	}
 
+	intervals := []effect.Range{t.Range}
+	if s.coding {
+		intervals = aroundExons(t)
+	}
+
 	var out []*Effect
-	whole := assembly.Slice{On: on, Start: int64(t.Start), End: int64(t.End), Strand: 1}
-	err = f.onSlice(ctx, whole, ShortSites, func(v *vcfstore.Variant) error {
-		e := f.predictEffect(t, v, terms)
-		if e != nil {
-			out = append(out, e)
+	seen := map[int64]bool{} // a deletion may span two exons
+	for _, at := range intervals {
+		slice := assembly.Slice{On: on, Start: int64(at.Start), End: int64(at.End), Strand: 1}
+		err := f.onSlice(ctx, slice, ShortSites, func(v *vcfstore.Variant) error {
+			if seen[v.ID] {
+				return nil
+			}
+			seen[v.ID] = true
+
+			e := f.predictEffect(t, v, s.terms)
+			if e != nil {
+				out = append(out, e)
+			}
+			return nil
+		})
+		if err != nil {
+			return nil, err
 		}
-		return nil
-	})
-	return out, err
+	}
+	return out, nil
+}
+
+// aroundExons returns the intervals that hold a transcript's exons, in genomic order. Nearby exons share an interval,
+// because each costs a seek in the file.
+func aroundExons(t *effect.Prepared) (intervals []effect.Range) {
+	const margin = 100 // also covers insertions at the ends, and introns so short that they count as exonic
+
+	exons := slices.Clone(t.Exons)
+	slices.SortFunc(exons, func(a, b effect.Range) int { return cmp.Compare(a.Start, b.Start) })
+
+	for _, x := range exons {
+		at := effect.Range{Start: max(x.Start-margin, t.Start), End: min(x.End+margin, t.End)}
+
+		last := len(intervals) - 1
+		if last >= 0 && at.Start <= intervals[last].End {
+			intervals[last].End = max(intervals[last].End, at.End)
+		} else {
+			intervals = append(intervals, at)
+		}
+	}
+	return intervals
 }
 
 // predictEffect returns the effect of the alleles that have one of the terms, or nil.

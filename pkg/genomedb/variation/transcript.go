@@ -2,6 +2,7 @@ package variation
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/genomedb"
@@ -27,8 +28,27 @@ type Allele struct {
 // Effects returns the effects of variants on a transcript. If somatic is true, somatic mutations are included
 // and come first.
 func (r *Reader) Effects(ctx context.Context, transcript string, somatic bool, terms Terms) ([]*Effect, error) {
+	return r.effects(ctx, effectSearch{transcript: transcript, somatic: somatic, terms: terms})
+}
+
+// CodingEffects is like Effects, but returns only those with a position in the coding sequence. It does not read the
+// variants in introns.
+func (r *Reader) CodingEffects(ctx context.Context, transcript string, somatic bool, terms Terms) ([]*Effect, error) {
+	found, err := r.effects(ctx, effectSearch{transcript: transcript, somatic: somatic, terms: terms, coding: true})
+	return slices.DeleteFunc(found, func(e *Effect) bool { return e.CDSStart == 0 && e.CDSEnd == 0 }), err
+}
+
+// effectSearch selects effects on one transcript.
+type effectSearch struct {
+	transcript string
+	somatic    bool
+	terms      Terms
+	coding     bool // effects outside the coding sequence may be left out
+}
+
+func (r *Reader) effects(ctx context.Context, s effectSearch) ([]*Effect, error) {
 	if r.fromFile() && r.Transcripts != nil {
-		return r.file().effects(ctx, r.Assembly, transcript, terms)
+		return r.file().effects(ctx, r.Assembly, s)
 	}
 
 	if r.fromFile() {
@@ -39,23 +59,29 @@ func (r *Reader) Effects(ctx context.Context, transcript string, somatic bool, t
 	}
 
 	most := 0
-	if somatic {
+	if s.somatic {
 		most = 1
 	}
+
+	coding := ""
+	if s.coding {
+		coding = " AND (cds_start > 0 OR cds_end > 0)" // the condition of the loader's partial index
+	}
+
 	var out []*Effect
 	err := r.DB.Each(ctx, `SELECT variation_feature_id, somatic, COALESCE(allele_string, ''),
 		COALESCE(consequence_types, ''),
 		COALESCE(cds_start, 0), COALESCE(cds_end, 0), COALESCE(cdna_start, 0), COALESCE(translation_start, 0),
 		COALESCE(translation_end, 0), COALESCE(codon_allele_string, ''), COALESCE(pep_allele_string, ''), sift_score
-		FROM {transcript_variation} WHERE feature_stable_id = ? AND somatic <= ? AND display = 1
-		ORDER BY somatic DESC, variation_feature_id, transcript_variation_id DESC`, []any{transcript, most},
+		FROM {transcript_variation} WHERE feature_stable_id = ? AND somatic <= ? AND display = 1`+coding+`
+		ORDER BY somatic DESC, variation_feature_id, transcript_variation_id DESC`, []any{s.transcript, most},
 		func(scan func(...any) error) error {
 			e := &Effect{}
 			var bases, consequences, codons, peptides string
 			var sift *string
 			err := scan(&e.VariantID, &e.Somatic, &bases, &consequences, &e.CDSStart, &e.CDSEnd, &e.CDNAStart, &e.ProteinStart,
 				&e.ProteinEnd, &codons, &peptides, &sift)
-			if err != nil || !terms.has(consequences) {
+			if err != nil || !s.terms.has(consequences) {
 				return err
 			}
 			reference, alternative := alleles(bases, codons, peptides)

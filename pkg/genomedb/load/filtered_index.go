@@ -1,0 +1,98 @@
+package load
+
+import (
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/genomedb/internal/longfeature"
+	"mirrornet/pkg/genomedb/load/btree"
+	"mirrornet/pkg/genomedb/load/dump"
+)
+
+// rowFilter returns the values of a row's index entry, and reports whether a partial index holds the row. The values
+// are valid until the next call.
+type rowFilter func(row []dump.Value) ([]dump.Value, bool)
+
+// add adds a row's entry, if the index has one.
+func (x *index) add(row []dump.Value, rowid int64) error {
+	if x.filter == nil {
+		return x.entries.Add(row, rowid)
+	}
+
+	values, held := x.filter(row)
+	if !held {
+		return nil
+	}
+	return x.entries.Add(values, rowid)
+}
+
+// partialIndexes returns the indexes that hold only a few rows of a large table. MySQL has no such indexes.
+func partialIndexes(database string, t *dump.Table) []index {
+	name := strings.ToLower(t.Name)
+	switch {
+	case slices.Contains(longfeature.IndexedTables, name):
+		return lengthIndex(database, t)
+	case name == "transcript_variation":
+		return codingIndex(database, t)
+	}
+	return nil
+}
+
+// lengthIndex returns the index of package longfeature, if the table has its columns.
+func lengthIndex(database string, t *dump.Table) []index {
+	at, ok := columnsOf(t, dump.Integer, "seq_region_id", "seq_region_start", "seq_region_end")
+	if !ok {
+		return nil
+	}
+
+	x := newPartialIndex(database, t, longfeature.IndexName, longfeature.IndexColumns, longfeature.IndexWhere)
+	x.parts = []btree.Part{{Column: 0}, {Column: 1}, {Column: 2}, {Column: 3}}
+	x.numbers = true
+
+	values := make([]dump.Value, len(x.parts))
+	x.filter = func(row []dump.Value) ([]dump.Value, bool) {
+		sequence, start, end := row[at[0]], row[at[1]], row[at[2]]
+		if start.Kind != dump.IsInt || end.Kind != dump.IsInt {
+			return nil, false
+		}
+
+		class, long := longfeature.Class(start.Int, end.Int)
+		return append(values[:0], sequence, dump.Value{Kind: dump.IsInt, Int: class}, start, end), long
+	}
+	return []index{x}
+}
+
+// codingIndex returns an index of the consequences in coding sequences, if the table has its columns. Nearly all other
+// consequences of a transcript are in introns, and /overlap/translation does not show them.
+func codingIndex(database string, t *dump.Table) []index {
+	transcript, hasTranscript := columnsOf(t, dump.Text, "feature_stable_id")
+	cds, hasCDS := columnsOf(t, dump.Integer, "cds_start", "cds_end")
+	if !hasTranscript || !hasCDS {
+		return nil
+	}
+
+	x := newPartialIndex(database, t, "mirrornet_coding_idx", "feature_stable_id", "cds_start > 0 OR cds_end > 0")
+	x.parts = []btree.Part{{Column: transcript[0], Fold: !t.Columns[transcript[0]].Binary}}
+	x.filter = func(row []dump.Value) ([]dump.Value, bool) {
+		return row, row[cds[0]].Int > 0 || row[cds[1]].Int > 0
+	}
+	return []index{x}
+}
+
+func newPartialIndex(database string, t *dump.Table, name, columns, where string) index {
+	x := index{key: dump.Key{Kind: dump.Index, Name: name}, name: database + "." + t.Name + "." + name}
+	x.sql = createIndex(x, database, t, []string{columns}) + " WHERE " + where
+	return x
+}
+
+// columnsOf returns the places of columns in a row, and reports whether all exist with the affinity.
+func columnsOf(t *dump.Table, affinity dump.Affinity, names ...string) (places []int, ok bool) {
+	for _, name := range names {
+		place := slices.IndexFunc(t.Columns, func(c dump.Column) bool { return strings.EqualFold(c.Name, name) })
+		if place < 0 || t.Columns[place].Affinity() != affinity {
+			return nil, false
+		}
+		places = append(places, place)
+	}
+	return places, true
+}
