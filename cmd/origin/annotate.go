@@ -63,7 +63,7 @@ line has a warning or an error. No output file is written then.`,
 
 	f := c.Flags()
 	f.SortFlags = false
-	f.StringVar(&cfg.source.db, "db", "", "genome file written by origin load")
+	f.StringVar(&cfg.source.db, "db", "", "data folder or genome file written by origin load")
 	f.StringVar(&cfg.species, "species", "", "species of the variants (default: the only one)")
 	f.StringVarP(&cfg.output, "output", "o", "-", "output `file`; - is standard output")
 	f.StringVar(&cfg.format, "format", "", "vcf, tsv or ndjson, optionally with .gz (default: by the name of the output)")

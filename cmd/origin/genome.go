@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/dbserver"
+	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/sample"
 )
 
@@ -78,8 +79,8 @@ type genome struct {
 	hangup  chan os.Signal
 }
 
-// openGenome opens the genome file or the database server. If neither is given, it writes the sample genome to a
-// temporary folder.
+// openGenome opens the data folder, the genome file or the database server. If none is given, it writes the sample
+// genome to a temporary folder.
 func (cfg sourceFlags) openGenome(ctx context.Context, logger *slog.Logger) (_ *genome, err error) {
 	reload := make(chan struct{}, 1)
 	g := &genome{hangup: make(chan os.Signal, 1)}
@@ -102,7 +103,7 @@ func (cfg sourceFlags) openGenome(ctx context.Context, logger *slog.Logger) (_ *
 		}
 	case c.SQLite != "":
 		if g.Follower, err = genomedb.OpenFollower(ctx, c); err != nil {
-			return nil, cli.Configf("%w; make a genome file with: origin load --from DIR|URL --db %s", err, c.SQLite)
+			return nil, explainOpen(err, c.SQLite)
 		}
 	default:
 		logger.Warn("serving the sample genome: its genes have real names and ids, but invented sequences and positions. " +
@@ -128,6 +129,17 @@ func (cfg sourceFlags) openGenome(ctx context.Context, logger *slog.Logger) (_ *
 		}
 	}()
 	return g, nil
+}
+
+// explainOpen adds the command that makes the data. An error in a loaded folder has its own advice.
+func explainOpen(err error, db string) error {
+	switch {
+	case !folder.Is(db):
+		return cli.Configf("%w; make a genome file with: origin load --from DIR|URL --db %s", err, db)
+	case errors.Is(err, folder.ErrNoManifest), errors.Is(err, os.ErrNotExist):
+		return cli.Configf("%w; fill the folder with: origin load --from DIR|URL --db %s", err, db)
+	}
+	return cli.Configf("%w", err)
 }
 
 func (g *genome) Close() error {

@@ -38,7 +38,7 @@ func serveCommand() *cobra.Command {
 	c := &cobra.Command{Use: "serve", Short: "Serve the API", Args: cli.NoArgs,
 		Long: `Serve the API from one of these sources:
 
-  --db        a genome file written by origin load
+  --db        a data folder or genome file written by origin load
   --dsn       Ensembl's databases on a MySQL or MariaDB server
   --upstream  another server of the same API
 
@@ -52,8 +52,9 @@ source (--db, --dsn…, --release, --upstream, --vep-cache, --fasta, --scores,
 --variant-files, --ga4gh-references, --site, --cache-dir, --no-forward) belong to
 the --host before them. The first source serves all other hostnames.
 
-To switch to a new release without downtime, replace the --db file, or add the
-release to the database server and send SIGHUP.
+The origin follows each change of a data folder without downtime. It also switches
+when the --db file is replaced, or when a symbolic link to the folder or file
+changes. With --dsn, add the release to the server and send SIGHUP.
 
 SIGINT or SIGTERM starts a graceful shutdown. A second signal exits immediately.`,
 		Example: `  origin serve

@@ -30,7 +30,7 @@ type sourceFlags struct {
 }
 
 func (cfg *sourceFlags) add(f *pflag.FlagSet) {
-	f.StringVar(&cfg.db, "db", "", "genome file (default: a sample genome with invented sequences)")
+	f.StringVar(&cfg.db, "db", "", "data folder or genome file (default: a sample genome with invented sequences)")
 	cfg.server.add(f)
 	cfg.upstream.add(f)
 	cfg.noForward.add(f)

@@ -104,6 +104,7 @@ func (d *Database) readFolderFile(ctx context.Context) (*details, error) {
 	// Other requests wait for the result, and it takes milliseconds.
 	found, err := f.readDetails(context.WithoutCancel(ctx), d)
 	if err != nil {
+		f.CloseIdle() // the next attempt may find a restored file
 		f.failure, f.failedAt = fmt.Errorf("%s: %w; run origin data verify", f.path, err), time.Now()
 		return nil, f.failure
 	}

@@ -50,7 +50,7 @@ const incompleteRetry = 8
 
 // OpenFollower opens the databases. Call Run to follow changes, and Close after the last use.
 func OpenFollower(ctx context.Context, c FollowConfig) (*Follower, error) {
-	f := &Follower{FollowConfig: c, logger: c.Logger, pool: sqlitepool.New(maxConnections), closing: make(chan struct{})}
+	f := &Follower{FollowConfig: c, logger: c.Logger, pool: newPool(), closing: make(chan struct{})}
 	if f.logger == nil {
 		f.logger = slog.New(slog.DiscardHandler)
 	}

@@ -187,8 +187,8 @@ func TestOpenErrors(t *testing.T) {
 		t.Fatal(err)
 	}
 	for path, want := range map[string]string{
-		"":                               "give the path of a file made by origin load",
-		":memory:":                       "give the path of a file made by origin load",
+		"":                               "give the path of a folder or file made by origin load",
+		":memory:":                       "give the path of a folder or file made by origin load",
 		filepath.Join(dir, "nothing.db"): "no such file",
 		dir:                              "is a folder",
 		write("text.db", strings.Repeat("no database ", 100)): "file is not a database",

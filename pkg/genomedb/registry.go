@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/genomedb/dbserver"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/internal/sqlitepool"
+	"mirrornet/pkg/genomedb/memory"
 )
 
 // Config locates the databases. Set either SQLite or DSN.
@@ -54,12 +55,18 @@ type Registry struct {
 // ownerAndKind is in lower case.
 type ownerAndKind struct{ owner, kind string }
 
-// maxConnections limits the open connections to all files of a folder.
-const maxConnections = 128
+// newPool returns the connections for all files of a folder. A connection holds a schema, prepared statements and a
+// page cache, so their number follows the memory budget.
+func newPool() *sqlitepool.Pool {
+	const fewest, most, budgetForEach = 16, 256, 4 << 20
+
+	_, budget := memory.Usage()
+	return sqlitepool.New(int(min(max(budget/budgetForEach, fewest), most)))
+}
 
 // Open opens the databases. Those of a folder are opened on demand. The caller closes the Registry.
 func Open(ctx context.Context, c Config) (*Registry, error) {
-	pool := sqlitepool.New(maxConnections)
+	pool := newPool()
 
 	r, err := openAfter(ctx, c, pool, nil)
 	if err != nil {
@@ -103,7 +110,7 @@ func (r *Registry) openSource(c Config, pool *sqlitepool.Pool) (err error) {
 		return err
 
 	case c.SQLite == "":
-		return errors.New("genomedb: SQLite is empty: give the path of a file made by origin load")
+		return errors.New("genomedb: SQLite is empty: give the path of a folder or file made by origin load")
 
 	case folder.Is(c.SQLite):
 		r.snapshot, err = folder.Open(c.SQLite)

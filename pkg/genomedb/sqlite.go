@@ -101,7 +101,7 @@ func reservedConnections() int { return min(8+12*runtime.GOMAXPROCS(0), 128) }
 
 func openFile(pool *sqlitepool.Pool, path string, reserve int) (*singleFile, error) {
 	if strings.Contains(path, ":memory:") {
-		return nil, fmt.Errorf("genomedb: SQLite is %q: give the path of a file made by origin load", path)
+		return nil, fmt.Errorf("genomedb: SQLite is %q: give the path of a folder or file made by origin load", path)
 	}
 
 	info, err := os.Stat(path)

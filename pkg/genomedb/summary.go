@@ -10,8 +10,8 @@ import (
 	"mirrornet/pkg/genomedb/internal/sqlitepool"
 )
 
-// summaryKeys are the meta keys that a folder's manifest holds: those that start-up and the lists of all species read.
-// A key that a manifest lacks counts as absent, so another key needs a new version of the manifest.
+// summaryKeys are the meta keys that a folder's manifest holds: those that start-up reads, and those of responses that
+// need no query. A key that a manifest lacks counts as absent, so another key needs a new version of the manifest.
 var summaryKeys = map[string]bool{
 	"schema_version": true, ReleaseKey: true, DataKey: true,
 
@@ -21,8 +21,10 @@ var summaryKeys = map[string]bool{
 	"species.strain": true, "species.strain_collection": true, "species.strain_group": true, "species.serotype": true,
 
 	"assembly.default": true, "assembly.name": true, "assembly.accession": true, "assembly.ucsc_alias": true,
+	"assembly.long_name": true,
 
 	"genebuild.version": true, "genebuild.start_date": true, "genebuild.last_geneset_update": true,
+	"genebuild.id": true, "genebuild.havana_datafreeze_date": true, "gencode.version": true, "tv.timestamp": true,
 }
 
 // Describe reads a finished file with one database, and returns its entry for a folder's manifest. The caller sets
@@ -55,6 +57,18 @@ func (d *Database) summarize(ctx context.Context) (s folder.Database, err error)
 	for key, values := range d.meta {
 		if summaryKeys[key] {
 			s.Meta[key] = values
+		}
+	}
+
+	s.Totals, err = d.Totals(ctx)
+	if err != nil {
+		return s, err
+	}
+
+	if d.Kind == "core" {
+		s.SequenceNames, err = d.readSequenceNames(ctx)
+		if err != nil {
+			return s, err
 		}
 	}
 

@@ -16,7 +16,7 @@ import (
 // When unused is closed, the caller may close the old genome.
 //
 // If a canary gets a 5xx from the new genome, or succeeds only on the old one, Switch changes nothing and returns an
-// error.
+// error. From one state of a data folder to another, only a new 5xx counts: its operator may remove any species.
 func (h *Handler) Switch(ctx context.Context, genome *genomedb.Registry) (unused <-chan struct{}, err error) {
 	h.switching.Lock()
 	defer h.switching.Unlock()
@@ -29,14 +29,32 @@ func (h *Handler) Switch(ctx context.Context, genome *genomedb.Registry) (unused
 	if old.genome == nil {
 		return nil, errors.New("origin: cannot switch genomes while serving from an upstream")
 	}
-	for _, c := range append(old.catalogue.Canaries(), s.catalogue.Canaries()...) {
-		now := h.dispatcher.canary(ctx, s, c.Target)
-		if before := h.dispatcher.canary(ctx, old, c.Target); now >= 500 || now != http.StatusOK && before == http.StatusOK {
-			return nil, fmt.Errorf("origin: release %s answers %s with %d; the current one with %d",
-				s.catalogue.Release, c.Target, now, before)
-		}
+	if err := h.compareCanaries(ctx, old, s); err != nil {
+		return nil, err
 	}
 	return h.publish(s).unused, nil
+}
+
+// compareCanaries fails if a canary shows that the next state is worse than the current one.
+func (h *Handler) compareCanaries(ctx context.Context, current, next *state) error {
+	inFolder := current.genome.Serial() > 0 && next.genome.Serial() > 0
+
+	for _, c := range append(current.catalogue.Canaries(), next.catalogue.Canaries()...) {
+		now := h.dispatcher.canary(ctx, next, c.Target)
+		before := h.dispatcher.canary(ctx, current, c.Target)
+
+		lost := now != http.StatusOK && before == http.StatusOK
+		worse := now >= 500 || lost
+		if inFolder {
+			worse = now >= 500 && before < 500
+		}
+
+		if worse {
+			return fmt.Errorf("origin: release %s answers %s with %d; the current one with %d",
+				next.catalogue.Release, c.Target, now, before)
+		}
+	}
+	return nil
 }
 
 // A Mirror is a [Config.Upstream] that knows more about its server. Edges split its batches by element.

@@ -18,6 +18,7 @@ import (
 	"fmt"
 	"hash"
 	"io"
+	"strconv"
 )
 
 const recordTable = "mirrornet.fingerprints"
@@ -41,14 +42,21 @@ type File struct {
 
 // Of returns the fingerprint of a list of strings.
 func Of(parts ...string) string {
-	sum := sha256.New()
+	text := make([]byte, 0, 256)
 	for _, part := range parts {
-		fmt.Fprintf(sum, "%d:%s", len(part), part)
+		text = strconv.AppendInt(text, int64(len(part)), 10)
+		text = append(text, ':')
+		text = append(text, part...)
 	}
-	return format(sum)
+
+	sum := sha256.Sum256(text)
+	return hex.EncodeToString(sum[:length])
 }
 
-func format(sum hash.Hash) string { return hex.EncodeToString(sum.Sum(nil)[:8]) }
+// length is the number of bytes that a fingerprint keeps of its hash.
+const length = 8
+
+func format(sum hash.Hash) string { return hex.EncodeToString(sum.Sum(nil)[:length]) }
 
 // version returns the change counter and the schema cookie that the file will have after some more transactions
 // that each change the schema once.

@@ -37,10 +37,24 @@ type Database struct {
 	Fingerprint string              `json:"fingerprint"`        // of the rows
 	Assembly    string              `json:"assembly,omitempty"` // version of the default coordinate system
 	Meta        map[string][]string `json:"meta,omitempty"`     // the keys of the meta table that describe the species
+	Totals      Totals              `json:"totals,omitzero"`
+	// SequenceNames covers the names and synonyms of a core database's sequences. If it is nil, any name may occur.
+	SequenceNames []NameRange `json:"sequence_names,omitempty"`
 
 	VCF    string  `json:"vcf,omitempty"`    // base name of the VCF file from which it was loaded
 	Linked *Linked `json:"linked,omitempty"` // set if that file is read in place
 }
+
+// Totals holds the facts that lists of genomes state about a database.
+type Totals struct {
+	AssemblyLevel string `json:"assembly_level,omitzero"` // name of the highest coordinate system
+	Bases         int64  `json:"bases,omitzero"`          // of the top-level sequences
+	HasAlignments bool   `json:"has_alignments,omitzero"` // of DNA or proteins
+	HasArrays     bool   `json:"has_arrays,omitzero"`     // microarrays
+}
+
+// NameRange holds the first and the last of some names, in lower case.
+type NameRange [2]string
 
 // Linked is a file outside the folder that is read in place. Its paths tell where to look, and do not identify it.
 type Linked struct {

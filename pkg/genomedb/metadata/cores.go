@@ -110,27 +110,23 @@ func (c cores) complete(ctx context.Context, g *Genome, expand bool) error {
 		WHERE c.attrib LIKE '%default_version%' ORDER BY s.name, s.seq_region_id`)
 }
 
-// measure reads the facts that need queries. A missing database or table leaves its fact at zero.
+// measure reads the totals of a genome's databases. A missing database leaves its facts at zero.
 func (c cores) measure(ctx context.Context, g *Genome) error {
-	for _, fact := range []struct {
-		field       any
-		kind, query string
-	}{
-		{&g.AssemblyLevel, "core", `SELECT c.name FROM {coord_system} c ORDER BY c.rank LIMIT 1`},
-		{&g.BaseCount, "core", `SELECT COALESCE(SUM(s.length), 0) FROM {attrib_type} t
-			JOIN {seq_region_attrib} a ON a.attrib_type_id = t.attrib_type_id
-			JOIN {seq_region} s ON s.seq_region_id = a.seq_region_id WHERE t.code = 'toplevel'`},
-		{&g.HasOtherAlignments, "core", `SELECT 1 FROM {dna_align_feature} LIMIT 1`},
-		{&g.HasOtherAlignments, "core", `SELECT 1 FROM {protein_align_feature} LIMIT 1`},
-		{&g.HasMicroarray, "funcgen", `SELECT 1 FROM {array} LIMIT 1`},
-	} {
-		if db, ok := c.Owned(g.Name, fact.kind); ok {
-			if err := scanOptional(ctx, db, fact.field, fact.query); err != nil {
-				return err
-			}
-		}
+	core, _ := c.Owned(g.Name, "core")
+	totals, err := core.Totals(ctx)
+	if err != nil {
+		return err
 	}
-	return nil
+	g.AssemblyLevel, g.BaseCount, g.HasOtherAlignments = totals.AssemblyLevel, totals.Bases, flag(totals.HasAlignments)
+
+	funcgen, ok := c.Owned(g.Name, "funcgen")
+	if !ok {
+		return nil
+	}
+
+	totals, err = funcgen.Totals(ctx)
+	g.HasMicroarray = flag(totals.HasArrays)
+	return err
 }
 
 func (c cores) withSequence(ctx context.Context, from, to string) (func(*Genome) bool, error) {
@@ -147,17 +143,19 @@ func (c cores) withSequence(ctx context.Context, from, to string) (func(*Genome)
 
 // hasSequence reports whether a sequence has a name or synonym between from and to.
 func hasSequence(ctx context.Context, core *genomedb.Database, from, to string) (bool, error) {
-	var found int
-	err := scanOptional(ctx, core, &found, `SELECT 1 FROM {seq_region} WHERE name BETWEEN ? AND ?
-		UNION SELECT 1 FROM {seq_region_synonym} WHERE synonym BETWEEN ? AND ?`, from, to, from, to)
-	return found == 1, err
-}
-
-// scanOptional reads one value. If the row or a table is missing, it leaves field unchanged.
-func scanOptional(ctx context.Context, db *genomedb.Database, field any, query string, args ...any) error {
-	err := db.Each(ctx, query, args, func(scan func(...any) error) error { return scan(field) })
-	if errors.Is(err, genomedb.ErrNoTable) {
-		return nil
+	if !core.MayHaveSequence(from, to) {
+		return false, nil
 	}
-	return err
+
+	found := false
+	err := core.Each(ctx, `SELECT 1 FROM {seq_region} WHERE name BETWEEN ? AND ?
+		UNION SELECT 1 FROM {seq_region_synonym} WHERE synonym BETWEEN ? AND ?`, []any{from, to, from, to},
+		func(func(...any) error) error {
+			found = true
+			return nil
+		})
+	if errors.Is(err, genomedb.ErrNoTable) {
+		return false, nil
+	}
+	return found, err
 }

@@ -60,6 +60,14 @@ func (p *Pool) Pin(path string, info os.FileInfo, reserve int) (*File, error) {
 func (f *File) Close() error {
 	f.pool.mu.Lock()
 	f.closed = true
+	f.pool.mu.Unlock()
+
+	return f.CloseIdle()
+}
+
+// CloseIdle closes the idle connections. Further queries open the file again.
+func (f *File) CloseIdle() error {
+	f.pool.mu.Lock()
 	idle := slices.Clone(f.idle)
 	for _, c := range idle {
 		f.pool.remove(c)

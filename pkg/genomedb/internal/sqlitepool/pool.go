@@ -52,14 +52,6 @@ func (p *Pool) Close() error {
 	return p.handles.Close()
 }
 
-// Connections returns the number of connections that count towards the limit.
-func (p *Pool) Connections() int {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-
-	return len(p.closable)
-}
-
 // sweep closes unused connections until the pool is closed.
 func (p *Pool) sweep() {
 	tick := time.NewTicker(sweepEvery)
