@@ -94,7 +94,7 @@ func checkLoad(cfg load.Config, output string) error {
 	if scheme, _, is := strings.Cut(cfg.From, "://"); is && scheme != "http" && scheme != "https" {
 		return cli.Usagef("--from %q: write a folder or an http(s) URL, like https://ftp.ensembl.org/pub/", cfg.From)
 	}
-	if dir := filepath.Dir(cfg.DB); !isDir(dir) {
+	if dir := filepath.Dir(filepath.Clean(cfg.DB)); !isDir(dir) {
 		return cli.Usagef("--db %q: there is no folder %s; create it first", cfg.DB, dir)
 	}
 	if cfg.Release < 0 {

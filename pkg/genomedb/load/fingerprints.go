@@ -2,7 +2,6 @@ package load
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"os"
 
@@ -12,31 +11,28 @@ import (
 
 // recordFingerprints stores the fingerprint of each database in the new file. Databases that were copied from the
 // previous file keep their recorded ones.
-func (p *partial) recordFingerprints(ctx context.Context, loaded []Loaded) (err error) {
-	db, err := openSQLite(ctx, p.path("genome.sqlite"), "journal_mode(DELETE)", "synchronous(FULL)")
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, db.close()) }()
-	entries, err := genomedb.Catalogue(ctx, db.conn)
-	if err != nil {
-		return err
-	}
-	var names []string
-	for _, e := range entries {
-		names = append(names, e.Name)
-	}
-
+func (p *partial) recordFingerprints(ctx context.Context, loaded []Loaded) error {
 	known := map[string]string{}
 	maps.Copy(known, p.state.Copied)
 	for _, d := range loaded {
-		delete(known, d.Name)
+		known[d.Name] = p.fingerprint // if it is empty, Record computes it
 	}
 	for name, rows := range p.generated {
 		known[name] = fingerprint.Of(string(rows.Sum(nil)))
 	}
 
-	return p.withFile(db, func(f fingerprint.File) error { return f.Record(ctx, names, known) })
+	return p.withSQLite(ctx, func(db *sqlite) error {
+		entries, err := genomedb.Catalogue(ctx, db.conn)
+		if err != nil {
+			return err
+		}
+
+		var names []string
+		for _, e := range entries {
+			names = append(names, e.Name)
+		}
+		return p.withFile(db, func(f fingerprint.File) error { return f.Record(ctx, names, known) })
+	})
 }
 
 // readFingerprints notes the fingerprints in the copy of the previous file. It must precede the first write.
@@ -48,7 +44,7 @@ func (p *partial) readFingerprints(ctx context.Context, db *sqlite) error {
 }
 
 func (p *partial) withFile(db *sqlite, use func(fingerprint.File) error) error {
-	raw, err := os.Open(p.path("genome.sqlite"))
+	raw, err := os.Open(p.path(fileName))
 	if err != nil {
 		return err
 	}

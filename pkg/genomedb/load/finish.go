@@ -19,40 +19,59 @@ func (p *partial) finish(ctx context.Context, loaded []Loaded, note func(format 
 		if err := p.save(); err != nil {
 			return err
 		}
-		err := errors.Join(p.file.Count(), p.file.Close())
-		p.file = nil
-		if err != nil {
+		if err := errors.Join(p.file.Count(), p.closeFile()); err != nil {
 			return err
 		}
 	}
-	db, err := openSQLite(ctx, p.path("genome.sqlite"), "journal_mode(DELETE)", "synchronous(FULL)", "cache_size(-8192)")
-	if err != nil {
-		return err
-	}
-	if !p.adopted {
-		err = db.adopt(ctx, p.state.Tables, loaded, note)
-	}
-	if err == nil {
-		err = db.exec(ctx, fingerprint.DropSQL)
-	}
-	if err == nil {
-		err = db.analyze(ctx)
-	}
-	if err := errors.Join(err, db.close(), ctx.Err()); err != nil {
+
+	if err := p.adoptTables(ctx, loaded, note); err != nil {
 		return err
 	}
 	if err := p.recordFingerprints(ctx, loaded); err != nil {
 		return err
 	}
-	if err := replace(p.path("genome.sqlite"), p.target); err != nil {
+	if err := replace(p.path(fileName), p.target); err != nil {
 		return err
 	}
 	p.state = state{} // nothing is left to keep
-	return os.RemoveAll(p.path("fetch"))
+	return os.RemoveAll(p.path(fetchDir))
+}
+
+// compact reports whether the file belongs to a folder.
+func (p *partial) compact() bool { return p.empty != nil }
+
+// withSQLite calls use with a new connection to the file.
+func (p *partial) withSQLite(ctx context.Context, use func(*sqlite) error) error {
+	pragmas := []string{"journal_mode(DELETE)", "synchronous(FULL)", "cache_size(-8192)"}
+	if p.compact() {
+		pragmas = unjournaled
+	}
+
+	db, err := openSQLite(ctx, p.path(fileName), pragmas...)
+	if err != nil {
+		return err
+	}
+	return errors.Join(use(db), db.close(), ctx.Err())
+}
+
+// adoptTables makes the finished tables known to SQLite, and computes their statistics.
+func (p *partial) adoptTables(ctx context.Context, loaded []Loaded, note func(format string, args ...any)) error {
+	return p.withSQLite(ctx, func(db *sqlite) error {
+		if !p.adopted {
+			if err := db.adopt(ctx, p, loaded, note); err != nil {
+				return err
+			}
+		}
+
+		if err := db.exec(ctx, fingerprint.DropSQL); err != nil {
+			return err
+		}
+		return db.analyze(ctx)
+	})
 }
 
 // adopt adds the tables to the schema and the databases to the catalogue, in one transaction.
-func (s *sqlite) adopt(ctx context.Context, tables []tableState, loaded []Loaded,
+func (s *sqlite) adopt(ctx context.Context, p *partial, loaded []Loaded,
 	note func(format string, args ...any)) (err error) {
 	if err := s.exec(ctx, "BEGIN IMMEDIATE"); err != nil {
 		return err
@@ -66,7 +85,7 @@ func (s *sqlite) adopt(ctx context.Context, tables []tableState, loaded []Loaded
 		return err
 	}
 	for _, d := range loaded {
-		if err := s.recordLoad(ctx, d.Name, tables); err != nil {
+		if err := s.recordLoad(ctx, d.Name, p.sourcesOf(d.Name)); err != nil {
 			return err
 		}
 	}
@@ -76,7 +95,7 @@ func (s *sqlite) adopt(ctx context.Context, tables []tableState, loaded []Loaded
 	if err := s.exec(ctx, "PRAGMA writable_schema = ON"); err != nil {
 		return err
 	}
-	for _, t := range tables {
+	for _, t := range p.state.Tables {
 		table := ""
 		for _, o := range t.Objects {
 			if o.Kind == "table" {
@@ -90,6 +109,9 @@ func (s *sqlite) adopt(ctx context.Context, tables []tableState, loaded []Loaded
 	}
 	for _, d := range loaded {
 		query, args := d.Entry.InsertSQL()
+		if p.compact() {
+			query, args = d.Entry.InsertCompactSQL()
+		}
 		if err := s.exec(ctx, query, args...); err != nil {
 			return err
 		}
@@ -112,7 +134,7 @@ func (s *sqlite) adopt(ctx context.Context, tables []tableState, loaded []Loaded
 }
 
 // checkUnmixed refuses a species with a core database from an annotation, which alone has stable_id_alias, and another
-// database from a dump. The dump's rows refer to the sequence numbers of Ensembl's own core database.
+// database from a dump.
 func (s *sqlite) checkUnmixed(ctx context.Context) error {
 	const catalogue = `"` + genomedb.CatalogueTable + `"`
 	mixed, err := s.texts(ctx, `SELECT other.name FROM `+catalogue+` core JOIN `+catalogue+` other USING (owner)
@@ -122,8 +144,7 @@ func (s *sqlite) checkUnmixed(ctx context.Context) error {
 		return err
 	}
 
-	return fmt.Errorf("the dump %s fits only Ensembl's own core database, not a genome from an annotation file: give "+
-		"that genome another --species, or use another --db", mixed[0])
+	return mixedError(mixed[0])
 }
 
 // dropReplaced drops existing databases that have the name, or the owner and kind, of a loaded one.
@@ -139,7 +160,7 @@ func (s *sqlite) dropReplaced(ctx context.Context, loaded []Loaded, note func(fo
 				break
 			}
 			if d.Conflicts(e) {
-				note("%s replaces %s", d.Name, e.Name)
+				note(replacesNote, d.Name, e.Name)
 				err = s.drop(ctx, e.Name)
 				break
 			}

@@ -19,9 +19,10 @@ import (
 
 // GenomeConfig configures [Genome]. Each input file may be plain, gzip or bgzip.
 type GenomeConfig struct {
-	// DB is the SQLite file to create or extend. An earlier genome of the same species is replaced.
+	// DB is the data folder or single file to create or extend, as in [Config]. An earlier genome of the same
+	// species is replaced.
 	DB string
-	// Replace starts from an empty file even if DB exists.
+	// Replace drops all databases that DB already has.
 	Replace bool
 
 	// Annotation is a GFF3 or GTF file.
@@ -57,7 +58,7 @@ type GenomeConfig struct {
 }
 
 // Genome loads an annotation and its sequences into c.DB as the core database of one species. If it fails or ctx is
-// done, c.DB is unchanged. Processes that have c.DB open keep reading the old file.
+// done, c.DB is unchanged. Processes that have c.DB open keep reading the old data.
 func Genome(ctx context.Context, c GenomeConfig) (report GenomeReport, err error) {
 	if err := c.check(); err != nil {
 		return report, err
@@ -68,15 +69,14 @@ func Genome(ctx context.Context, c GenomeConfig) (report GenomeReport, err error
 		return report, err
 	}
 
-	g.partial, err = openPartial(c.DB)
-	if err != nil {
+	if err := g.lockTarget(ctx, c.DB, c.Replace); err != nil {
 		return report, err
 	}
-	if g.partial.holdsDumps() {
+	if !g.compact && g.partial.holdsDumps() {
 		return report, errors.Join(fmt.Errorf("%s holds an unfinished load of dumps: finish that load, or remove the "+
 			"folder", g.partial.dir), g.partial.lock.Close())
 	}
-	defer func() { err = errors.Join(err, g.partial.discard()) }()
+	defer func() { err = errors.Join(err, g.discard()) }()
 
 	if err := g.run(ctx); err != nil {
 		return report, err
@@ -88,7 +88,7 @@ func (c GenomeConfig) check() error {
 	if c.Annotation == "" || c.DB == "" {
 		return errors.New("both Annotation (a GFF3 or GTF file) and DB (the file to make) are needed")
 	}
-	if _, err := identity(c.DB); err != nil {
+	if err := checkTarget(c.DB); err != nil {
 		return err
 	}
 
@@ -115,11 +115,7 @@ type genomeLoader struct {
 }
 
 func (g *genomeLoader) run(ctx context.Context) error {
-	base := g.config.DB
-	if g.config.Replace {
-		base = ""
-	}
-	if err := g.partial.startAnew(ctx, base); err != nil {
+	if err := g.startCore(ctx); err != nil {
 		return err
 	}
 
@@ -144,8 +140,48 @@ func (g *genomeLoader) run(ctx context.Context) error {
 		return err
 	}
 
+	if g.compact {
+		if err := g.seal(ctx, g.partial, core, nil); err != nil {
+			return err
+		}
+		return g.change.commit(ctx, g.announce)
+	}
+
 	g.step("the schema and statistics")
 	return g.partial.finish(ctx, append([]Loaded{{Entry: core}}, variation...), g.note)
+}
+
+// startCore starts the file of the core database. A single file also gets the variants.
+func (g *genomeLoader) startCore(ctx context.Context) error {
+	if g.compact {
+		return g.startDatabase(ctx, "core")
+	}
+
+	base := g.config.DB
+	if g.config.Replace {
+		base = ""
+	}
+	return g.partial.startAnew(ctx, base)
+}
+
+// startDatabase makes g.partial a new file for one database of a folder.
+func (g *genomeLoader) startDatabase(ctx context.Context, kind string) (err error) {
+	g.partial, err = g.change.newPartial(ctx, g.change.path(scratchDir, kind), kind)
+	if err != nil {
+		return err
+	}
+	return g.partial.createFile()
+}
+
+// discard releases the target, and keeps no work.
+func (g *genomeLoader) discard() error {
+	switch {
+	case !g.compact:
+		return g.partial.discard()
+	case g.partial == nil:
+		return g.change.close()
+	}
+	return errors.Join(g.partial.closeFile(), g.change.close())
 }
 
 // step reports what the load is doing, and how much of the input it has read.

@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/load/internal/coredb"
+	"mirrornet/pkg/genomedb/load/internal/generate"
 	"mirrornet/pkg/genomedb/load/internal/geneset"
 	"mirrornet/pkg/genomedb/load/internal/vcfscan"
 )
@@ -51,8 +52,10 @@ func (g *genomeLoader) writeVariants(ctx context.Context) (loaded []Loaded, err 
 	}
 	g.reportVariants(index.Summary)
 
-	database := vcfscan.Database{GenomeFile: g.config.DB, SchemaVersion: coredb.SchemaVersion,
-		Release: genomedb.NoRelease}
+	database := vcfscan.Database{SchemaVersion: coredb.SchemaVersion, Release: genomedb.NoRelease}
+	if !g.compact {
+		database.GenomeFile = g.config.DB
+	}
 	if g.config.Release != 0 {
 		database.Release = strconv.Itoa(g.config.Release)
 	}
@@ -65,12 +68,43 @@ func (g *genomeLoader) writeVariants(ctx context.Context) (loaded []Loaded, err 
 	species := g.core.Identity.Name
 	entry := genomedb.Entry{Name: species + "_variation", Owner: species, Kind: "variation",
 		SchemaVersion: coredb.SchemaVersion}
-	for _, table := range tables {
-		if err := g.generate(ctx, entry.Name, table); err != nil {
-			return nil, err
+	return []Loaded{{Entry: entry}}, g.writeVariantTables(ctx, entry, tables)
+}
+
+// writeVariantTables writes the tables of the variation database. In a folder, they get a file of their own.
+func (g *genomeLoader) writeVariantTables(ctx context.Context, e genomedb.Entry, tables []generate.Table) (err error) {
+	if g.compact {
+		core := g.partial
+		defer func() {
+			err = errors.Join(err, g.partial.closeFile())
+			g.partial = core
+		}()
+
+		if err := g.startDatabase(ctx, e.Kind); err != nil {
+			return err
 		}
 	}
-	return []Loaded{{Entry: entry}}, nil
+
+	for _, table := range tables {
+		if err := g.generate(ctx, e.Name, table); err != nil {
+			return err
+		}
+	}
+
+	if !g.compact {
+		return nil
+	}
+	return g.seal(ctx, g.partial, e, &linkedVCF{path: g.config.Variants, sha256: checksumOfVariants(g.core.Sources)})
+}
+
+// checksumOfVariants returns the SHA-256 of the VCF file among a genome's sources, or "".
+func checksumOfVariants(sources []genomedb.SourceFile) string {
+	for _, s := range sources {
+		if s.Role == "variants" {
+			return s.SHA256
+		}
+	}
+	return ""
 }
 
 func (g *genomeLoader) recordVariantSource(ctx context.Context) error {
@@ -148,7 +182,7 @@ func (s *sqlite) dropOutdatedVariants(ctx context.Context, loaded []Loaded, note
 			continue
 		}
 
-		note("removed the variants of the earlier genome of %s; to keep them, load it with --variants", e.Owner)
+		note(outdatedVariantsNote, e.Owner)
 		if err := s.drop(ctx, e.Name); err != nil {
 			return err
 		}

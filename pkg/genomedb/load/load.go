@@ -1,18 +1,15 @@
 package load
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
-	"slices"
-	"strconv"
-	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load/site"
 )
 
@@ -24,9 +21,10 @@ type Config struct {
 	// A dump holds table.sql (or one *.sql) and one TABLE.txt per table, each optionally gzipped. If there is a
 	// CHECKSUMS file, the files are verified. The folder has Ensembl's database name or the path species/kind.
 	From string
-	// DB is the SQLite file to create or extend. An existing database of the same species and kind is replaced.
+	// DB is the data folder or the single SQLite file to create or extend. It is a folder if it names a directory or
+	// ends in a slash. An existing database of the same species and kind is replaced.
 	DB string
-	// Replace starts from an empty file even if DB exists.
+	// Replace drops all databases that DB already has.
 	Replace bool
 	// Species selects species by production name or one of a few common names. "multi" selects the shared databases.
 	// The default is all.
@@ -80,9 +78,9 @@ type Loaded struct {
 	Ignored int64 // rows that repeat a unique key
 }
 
-// Run loads all dumps of c.From into c.DB. If it fails or ctx is done, c.DB is unchanged, and the finished tables stay
-// in the folder DB.partial for the next Run. A malformed dump yields a *dump.Error with file and line. Processes that
-// have c.DB open keep reading the old file.
+// Run loads all dumps of c.From into c.DB. If it fails or ctx is done, the data in c.DB is unchanged, and the finished
+// tables stay in DB/.partial for the next Run; those of a single file stay in DB.partial. A malformed dump yields a
+// *dump.Error with file and line. Processes that have c.DB open keep reading the old data.
 func Run(ctx context.Context, c Config) (Report, error) {
 	report, err := run(ctx, c)
 	if err != nil {
@@ -99,51 +97,118 @@ func run(ctx context.Context, c Config) (report Report, err error) {
 	if err != nil {
 		return report, err
 	}
-	if st, err := os.Stat(filepath.Dir(c.DB)); err != nil {
-		return report, err
-	} else if !st.IsDir() {
-		return report, fmt.Errorf("%s is not a folder", filepath.Dir(c.DB))
-	}
-	if _, err := identity(c.DB); err != nil {
+	if err := checkTarget(c.DB); err != nil {
 		return report, err
 	}
+
 	l := newLoader(c)
 	sources, err := l.sources(ctx, c.From, want)
 	if err != nil {
 		return report, err
 	}
-	if l.partial, err = openPartial(c.DB); err != nil {
+
+	if err := l.lockTarget(ctx, c.DB, c.Replace); err != nil {
 		return report, err
 	}
-	defer func() { err = errors.Join(err, l.partial.close()) }()
-	base := c.DB
-	if c.Replace {
-		base = ""
-	}
+	defer func() { err = errors.Join(err, l.unlockTarget()) }()
+
 	if err := l.plan(ctx, sources); err != nil {
 		return report, err
 	}
+
+	if l.compact {
+		report.Databases, err = l.intoFolder(ctx, loadDir, want)
+	} else {
+		report.Databases, err = l.intoFile(ctx, c.Replace, want)
+	}
+	if err != nil {
+		return report, err
+	}
+	return l.finalReport(report.Databases), nil
+}
+
+// checkTarget fails unless a load can create or extend target.
+func checkTarget(target string) error {
+	parent := filepath.Dir(filepath.Clean(target))
+	info, err := os.Stat(parent)
+	if err != nil {
+		return err
+	}
+	if !info.IsDir() {
+		return fmt.Errorf("%s is not a folder", parent)
+	}
+
+	if !folder.Is(target) {
+		_, err := identity(target)
+		return err
+	}
+
+	info, err = os.Stat(filepath.Clean(target))
+	if err == nil && !info.IsDir() {
+		return fmt.Errorf("%s is a file, not a folder: leave out the last slash, or make a folder from it with "+
+			"origin data convert", filepath.Clean(target))
+	}
+	return nil
+}
+
+// lockTarget keeps other loaders away from target until unlockTarget.
+func (l *loader) lockTarget(ctx context.Context, target string, replace bool) (err error) {
+	if l.compact {
+		l.work = filepath.Join(target, partialDir)
+		l.change, err = beginChange(ctx, target, replace, l.note)
+		return err
+	}
+
+	l.work = target + ".partial"
+	l.partial, err = openPartial(target)
+	return err
+}
+
+func (l *loader) unlockTarget() error {
+	if l.compact {
+		return l.change.close()
+	}
+	return l.partial.close()
+}
+
+// intoFile adds the planned databases to a copy of the single file, and renames the copy over it.
+func (l *loader) intoFile(ctx context.Context, replace bool, want selection) ([]Loaded, error) {
+	base := l.partial.target
+	if replace {
+		base = ""
+	}
 	if err := l.begin(ctx, base); err != nil {
-		return report, err
+		return nil, err
 	}
-	if err := l.tables(ctx); err != nil {
-		if l.partial.file != nil { // keep the finished tables
-			err = errors.Join(err, l.partial.save())
+	if err := l.tables(ctx, l.planned); err != nil {
+		return nil, errors.Join(err, l.partial.saveIfOpen()) // keep the finished tables
+	}
+
+	var all []Loaded
+	owners := productionNames{}
+	for _, s := range l.planned {
+		d, err := l.summarize(s, want, owners)
+		if err != nil {
+			return nil, err
 		}
-		return report, err
+		all = append(all, d)
 	}
-	if report.Databases, err = l.summarize(want); err != nil {
-		return report, err
+
+	for i := range all {
+		all[i].Owner = owners.of(all[i].Owner)
 	}
-	l.progress.Doing = "the schema and statistics"
-	l.notify(l.progress)
-	if err := l.partial.finish(ctx, report.Databases, l.note); err != nil {
-		return report, err
+	if err := checkDistinct(all); err != nil {
+		return nil, err
 	}
+
+	l.announce("", "the schema and statistics")
+	return all, l.partial.finish(ctx, all, l.note)
+}
+
+func (l *loader) finalReport(databases []Loaded) Report {
 	l.progress.Doing = ""
 	l.reportProgress(0, l.progress.BytesTotal)
-	report.Notes, report.Resumed, report.TextBytes = l.notes, l.resumed, l.text
-	return report, nil
+	return Report{Databases: databases, Notes: l.notes, Resumed: l.resumed, TextBytes: l.text}
 }
 
 func (l *loader) sources(ctx context.Context, from string, want selection) (found []source, err error) {
@@ -156,85 +221,4 @@ func (l *loader) sources(ctx context.Context, from string, want selection) (foun
 		return nil, err
 	}
 	return checkSources(found, from, want)
-}
-
-// summarize checks and lists the loaded databases. The production name in a core database's meta table overrides the
-// owner from the folder name.
-func (l *loader) summarize(want selection) ([]Loaded, error) {
-	var all []Loaded
-	metas := map[string]map[string][]string{}
-	for _, s := range l.planned {
-		all = append(all, Loaded{Entry: s.entry})
-	}
-	for _, t := range l.partial.state.Tables {
-		i := slices.IndexFunc(all, func(d Loaded) bool { return d.Name == t.Database })
-		all[i].Tables++
-		all[i].Rows += t.Rows
-		all[i].Ignored += t.Ignored
-		if t.Rows == 0 && all[i].Kind == "core" && all[i].Owner != "ancestral_sequences" &&
-			published.MatchString(t.Database) &&
-			slices.Contains(requiredTables["core"], strings.ToLower(t.Table)) {
-			l.note("%s: table %s has no rows; if it should have some, fetch its file again", t.Database, t.Table)
-		}
-		if t.Meta != nil {
-			metas[t.Database] = t.Meta
-		}
-	}
-	for i, s := range l.planned {
-		version, err := schemaVersion(s, metas[s.entry.Name], want)
-		if err != nil {
-			return nil, err
-		}
-		all[i].SchemaVersion = version
-	}
-	for _, core := range all {
-		names := metas[core.Name][metaProduction]
-		if core.Kind != "core" || len(names) == 0 {
-			continue
-		}
-		if len(names) > 1 {
-			return nil, fmt.Errorf("%s holds %d species (%s, %s …): %w", core.Name, len(names), names[0], names[1],
-				errMultiSpecies)
-		}
-		for i := range all {
-			if all[i].Owner == core.Owner {
-				all[i].Entry.Owner = names[0]
-			}
-		}
-	}
-	for i, d := range all {
-		if j := slices.IndexFunc(all[:i], func(other Loaded) bool { return other.Conflicts(d.Entry) }); j >= 0 {
-			return nil, fmt.Errorf("%s and %s are both the %s database of %s: load one of them", all[j].Name, d.Name,
-				d.Kind, d.Owner)
-		}
-	}
-	return all, nil
-}
-
-// The keys of meta whose values the loader needs.
-const (
-	metaVersion    = "schema_version"
-	metaProduction = "species.production_name"
-)
-
-// genomesBehind is the offset between release numbers: Ensembl Genomes 62 corresponds to Ensembl 115.
-const genomesBehind = 53
-
-// schemaVersion returns the schema version from the meta table, or 0. It must match the release in the folder name, or
-// else the selected release.
-func schemaVersion(s plannedSource, meta map[string][]string, want selection) (int, error) {
-	versions := meta[metaVersion]
-	if len(versions) == 0 {
-		return 0, nil
-	}
-	name := s.entry.Name
-	n, err := strconv.Atoi(strings.TrimSpace(versions[0]))
-	if err != nil {
-		return 0, fmt.Errorf("%s: meta schema_version is %q, and should be a number such as 115", name, versions[0])
-	}
-	if named := cmp.Or(s.release, want.release); named != 0 && named != n && named+genomesBehind != n {
-		return 0, fmt.Errorf("%s: meta schema_version is %d, expected release %d: the folder %s holds another "+
-			"release's dump", name, n, named, s.dir)
-	}
-	return n, nil
 }

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load/dump"
 	"mirrornet/pkg/genomedb/load/site"
 )
@@ -23,9 +24,11 @@ type loader struct {
 	site     *site.Client
 	notify   func(Progress)
 	logger   *slog.Logger
-	lenient  bool // tables without a file stay empty
-	compact  bool // the target is a folder
-	partial  *partial
+	lenient  bool     // tables without a file stay empty
+	compact  bool     // the target is a folder
+	work     string   // the directory of unfinished work
+	change   *change  // nil unless the target is a folder
+	partial  *partial // the file that is being written
 	planned  []plannedSource
 	fetcher  *fetcher // nil if all files are local
 	progress Progress
@@ -40,7 +43,8 @@ type loader struct {
 // plannedSource is a source with its schema.
 type plannedSource struct {
 	source
-	tables []plannedTable
+	tables    []plannedTable
+	converted *convertedDatabase // nil for a dump
 }
 
 // plannedTable is a table with its file, if it has one.
@@ -54,7 +58,7 @@ type plannedTable struct {
 
 func newLoader(c Config) *loader {
 	l := &loader{memory: c.Memory, maxRow: c.MaxRow, site: c.Site, notify: c.Progress, logger: c.Logger,
-		lenient: c.AllowMissing, compact: isFolder(c.DB), skipsEffects: c.SkipTranscriptVariation}
+		lenient: c.AllowMissing, compact: folder.Is(c.DB), skipsEffects: c.SkipTranscriptVariation}
 	if l.memory == 0 {
 		l.memory = 96 << 20
 	}
@@ -117,6 +121,7 @@ func (l *loader) plan(ctx context.Context, sources []source) error {
 		for _, table := range slices.Sorted(maps.Keys(s.tables)) {
 			f := s.tables[table]
 			l.done += max(f.size, 0)
+			l.progress.BytesResumed = l.done
 			l.note("%s: ignored, the schema has no such table", f.place())
 		}
 		l.planned = append(l.planned, p)
@@ -176,39 +181,56 @@ func sourceHash(s source, t plannedTable) string {
 	return hex.EncodeToString(h.Sum(nil)[:16])
 }
 
-// begin resumes an earlier run or starts a new one.
+// begin resumes an earlier load of a single file, or starts a new one.
 func (l *loader) begin(ctx context.Context, base string) error {
-	prints, count := map[[2]string]string{}, 0
+	count := 0
 	for _, s := range l.planned {
 		count += len(s.tables)
+	}
+
+	why, err := l.partial.begin(ctx, base, count, unchangedIn(l.planned))
+	if err != nil {
+		return err
+	}
+	l.noteResumed(why)
+	return nil
+}
+
+// unchangedIn returns a function that reports whether a finished table is still planned as it was loaded.
+func unchangedIn(planned []plannedSource) func(tableState) bool {
+	prints := map[[2]string]string{}
+	for _, s := range planned {
 		for _, t := range s.tables {
 			prints[[2]string{s.entry.Name, t.Name}] = t.fingerprint
 		}
 	}
-	why, err := l.partial.begin(ctx, base, count, func(t tableState) bool {
-		return prints[[2]string{t.Database, t.Table}] == t.Fingerprint
-	})
-	if err != nil {
-		return err
-	}
-	if l.resumed = len(l.partial.state.Tables); why != "" {
-		if l.resumed == 0 {
-			l.note("cannot resume the earlier run in %s: %s", l.partial.dir, why)
-		} else {
-			l.note("resuming the earlier run in %s with only %d tables: %s", l.partial.dir, l.resumed, why)
-		}
-	}
-	return nil
+	return func(t tableState) bool { return prints[[2]string{t.Database, t.Table}] == t.Fingerprint }
 }
 
-// tables loads all unfinished tables.
-func (l *loader) tables(ctx context.Context) (err error) {
+// noteResumed counts the tables of an earlier run. why explains any discarded work.
+func (l *loader) noteResumed(why string) {
+	resumed := len(l.partial.state.Tables)
+	l.resumed += resumed
+
+	switch {
+	case why == "":
+	case resumed == 0:
+		l.note("cannot resume the earlier run in %s: %s", l.partial.dir, why)
+	default:
+		l.note("resuming the earlier run in %s with only %d tables: %s", l.partial.dir, resumed, why)
+	}
+}
+
+// tables loads the unfinished tables of some sources into l.partial.
+func (l *loader) tables(ctx context.Context, planned []plannedSource) (err error) {
 	finished := map[[2]string]tableState{}
 	for _, t := range l.partial.state.Tables {
 		finished[[2]string{t.Database, t.Table}] = t
 	}
+
+	before := l.done
 	var ahead []fetchJob
-	for _, s := range l.planned {
+	for _, s := range planned {
 		for _, t := range s.tables {
 			if f, ok := finished[[2]string{s.entry.Name, t.Name}]; ok {
 				l.done += max(t.file.size, 0)
@@ -218,7 +240,7 @@ func (l *loader) tables(ctx context.Context) (err error) {
 			}
 		}
 	}
-	l.progress.BytesResumed = l.done
+	l.progress.BytesResumed += l.done - before
 	l.reportProgress(0, l.done)
 	if len(ahead) > 0 {
 		ctx, cancel := context.WithCancel(ctx)
@@ -228,7 +250,8 @@ func (l *loader) tables(ctx context.Context) (err error) {
 			l.fetcher.wait()
 		}()
 	}
-	for _, s := range l.planned {
+
+	for _, s := range planned {
 		l.progress.Database = s.entry.Name
 		for _, t := range s.tables {
 			if _, ok := finished[[2]string{s.entry.Name, t.Name}]; ok {
@@ -245,11 +268,4 @@ func (l *loader) tables(ctx context.Context) (err error) {
 		}
 	}
 	return l.partial.saveIfOpen()
-}
-
-func (p *partial) saveIfOpen() error {
-	if p.file == nil {
-		return nil
-	}
-	return p.save()
 }

@@ -25,6 +25,8 @@ import (
 //	fetch/         downloaded dump files
 //
 // A table is synced to disk before state.json lists it, so a load can resume after any kind of interruption.
+//
+// In a data folder, each database has a partial of its own, with only genome.sqlite and state.json.
 type partial struct {
 	dir    string
 	target string
@@ -38,50 +40,23 @@ type partial struct {
 	adopted bool
 	// generated hashes the rows of generated databases, by name, while they are written.
 	generated map[string]hash.Hash
+
+	// The other fields belong to a database of a folder.
+	kind        string
+	empty       []byte                // the first pages, before any table is adopted; nil for a single file
+	fingerprint string                // of a converted database
+	sources     []genomedb.SourceFile // of a converted database
 }
 
-// layout is the version of state.json and of the loader's output.
-const layout = 1
-
-type state struct {
-	Layout    int
-	Format    int          // genomedb.Format
-	Base      string       // identity of the file being extended
-	Pages     uint32       // valid pages of genome.sqlite
-	Finishing bool         // SQLite is modifying genome.sqlite
-	Tables    []tableState // in the order of their pages
-	// Copied holds the recorded fingerprints of the file being extended, by database.
-	Copied map[string]string `json:",omitempty"`
-}
-
-// tableState describes a finished table and its indexes.
-type tableState struct {
-	Database    string
-	Table       string
-	Fingerprint string // hash of its definition and file version
-	Start       uint32 // pages before it
-	Rows        int64
-	Ignored     int64    `json:",omitempty"`
-	Notes       []string `json:",omitempty"`
-	Objects     []object
-	Meta        map[string][]string  `json:",omitempty"` // meta table only: the values that the loader needs
-	Source      *genomedb.SourceFile `json:",omitempty"` // its file in a dump
-}
-
-// object is a row of SQLite's schema. An index belongs to the last table before it.
-type object struct {
-	Kind string
-	Name string
-	Root uint32
-	SQL  string
-}
+// fileName is the name of the file that a partial builds.
+const fileName = "genome.sqlite"
 
 // pageSize is the page size of new files. SQLite's default suits small reads. Only dna has long rows, and those are
 // read whole.
 const pageSize = 4096
 
 func openPartial(target string) (*partial, error) {
-	p := &partial{target: target, dir: target + ".partial", generated: map[string]hash.Hash{}}
+	p := &partial{target: target, dir: target + ".partial"}
 	if err := os.MkdirAll(p.dir, 0o755); err != nil {
 		return nil, err
 	}
@@ -149,7 +124,7 @@ func (p *partial) begin(ctx context.Context, base string, planned int, keep func
 	if err := p.copyBase(ctx, base, was); err != nil {
 		return why, err
 	}
-	if p.file, err = btree.Open(p.path("genome.sqlite"), 0); err != nil {
+	if p.file, err = btree.Open(p.path(fileName), 0); err != nil {
 		return why, err
 	}
 	p.since = p.file.Pages()
@@ -183,7 +158,7 @@ func (p *partial) discard() error {
 }
 
 func (p *partial) copyBase(ctx context.Context, base, was string) error {
-	f, err := os.Create(p.path("genome.sqlite"))
+	f, err := os.Create(p.path(fileName))
 	if err != nil {
 		return err
 	}
@@ -193,7 +168,7 @@ func (p *partial) copyBase(ctx context.Context, base, was string) error {
 	if err := errors.Join(copyFile(f, base), f.Close()); err != nil {
 		return err
 	}
-	db, err := openSQLite(ctx, p.path("genome.sqlite"))
+	db, err := openSQLite(ctx, p.path(fileName))
 	if err != nil {
 		return err
 	}
@@ -205,41 +180,31 @@ func (p *partial) copyBase(ctx context.Context, base, was string) error {
 			return errors.Join(err, db.close())
 		}
 	}
-	// Any write updates the page count in the header.
-	return errors.Join(db.exec(ctx, fmt.Sprintf("PRAGMA page_size = %d", pageSize)), db.exec(ctx, genomedb.CatalogueSQL),
-		db.exec(ctx, fmt.Sprintf("PRAGMA user_version = %d", layout)), db.close())
+	return errors.Join(db.initialize(ctx), db.close())
+}
+
+// initialize makes a file ready for appended tables. Any write updates the page count in the header.
+func (s *sqlite) initialize(ctx context.Context) error {
+	return errors.Join(
+		s.exec(ctx, fmt.Sprintf("PRAGMA page_size = %d", pageSize)),
+		s.exec(ctx, genomedb.CatalogueSQL),
+		s.exec(ctx, fmt.Sprintf("PRAGMA user_version = %d", layout)))
 }
 
 // resume reopens an earlier load. If there is nothing to resume, p.file stays nil.
 func (p *partial) resume(ctx context.Context, base string, planned int, keep func(tableState) bool) (why string,
 	err error) {
-	text, err := os.ReadFile(p.path("state.json"))
-	if errors.Is(err, os.ErrNotExist) {
-		return "", nil
-	}
-	if err != nil {
+	found, err := p.readState(genomedb.Format, base)
+	if !found || err != nil {
 		return "", err
 	}
-	if err := json.Unmarshal(text, &p.state); err != nil {
-		return "", fmt.Errorf("%s: %w", p.path("state.json"), err)
+
+	why = p.dropChanged(keep)
+	allKept := why == ""
+	if !allKept && len(p.state.Tables) == 0 {
+		return why, nil
 	}
-	switch s := p.state; {
-	case s.Layout != layout || s.Format != genomedb.Format:
-		return "", errors.New("it was started by another version of this program")
-	case s.Base != base:
-		return "", fmt.Errorf("%s has changed", p.target)
-	}
-	allKept := true
-	for i, t := range p.state.Tables {
-		if !keep(t) {
-			why = fmt.Sprintf("%s.%s has changed or is not selected", t.Database, t.Table)
-			if i == 0 {
-				return why, nil
-			}
-			p.state.Tables, p.state.Pages, allKept = p.state.Tables[:i], t.Start, false
-			break
-		}
-	}
+
 	if p.state.Finishing {
 		if !allKept { // truncating could drop pages that SQLite wrote
 			return why, nil
@@ -250,7 +215,7 @@ func (p *partial) resume(ctx context.Context, base string, planned int, keep fun
 			return why, err
 		}
 	}
-	p.file, err = btree.Open(p.path("genome.sqlite"), p.state.Pages)
+	p.file, err = btree.Open(p.path(fileName), p.state.Pages)
 	if err == nil {
 		p.since = p.file.Pages()
 		if !allKept {
@@ -262,7 +227,7 @@ func (p *partial) resume(ctx context.Context, base string, planned int, keep fun
 
 // recover lets SQLite roll back an interrupted transaction, and reports whether the tables were already adopted.
 func (p *partial) recover(ctx context.Context) (done bool, err error) {
-	db, err := openSQLite(ctx, p.path("genome.sqlite"))
+	db, err := openSQLite(ctx, p.path(fileName))
 	if err != nil {
 		return false, err
 	}
@@ -277,67 +242,24 @@ func (p *partial) recover(ctx context.Context) (done bool, err error) {
 	return n > 0, err
 }
 
-// add records a finished table.
-func (p *partial) add(t tableState) error {
-	p.state.Tables = append(p.state.Tables, t)
-	if pages := p.file.Pages(); time.Since(p.saved) > saveEvery || int64(pages-p.since)*pageSize > saveBytes {
-		return p.save()
-	}
-	return nil
-}
-
-// The state is saved after this much time or data. A killed load loses at most this much, plus its current table.
-const (
-	saveEvery = 2 * time.Second
-	saveBytes = 64 << 20
-)
-
-// save makes the finished tables durable.
-func (p *partial) save() error {
-	if err := p.file.Sync(); err != nil {
-		return err
-	}
-	p.state.Pages = p.file.Pages()
-	text, err := json.MarshalIndent(p.state, "", " ")
-	if err != nil {
-		return err
-	}
-	fresh := p.path("state.json.new")
-	f, err := os.Create(fresh)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(text)
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	if err := os.Rename(fresh, p.path("state.json")); err != nil {
-		return err
-	}
-	p.saved, p.since = time.Now(), p.file.Pages()
-	if err := syncDir(p.dir); err != nil {
-		return err
-	}
-	for _, path := range p.spent {
-		if err := os.Remove(path); err != nil {
-			return err
-		}
-	}
-	p.spent = nil
-	return nil
-}
-
 // close releases the folder. It removes the folder unless it holds work to resume.
 func (p *partial) close() error {
-	var errs []error
-	if p.file != nil {
-		errs = append(errs, p.file.Close())
-	}
+	errs := []error{p.closeFile()}
 	if fetched, _ := filepath.Glob(p.path("fetch/*/*")); p.state.Pages == 0 || len(p.state.Tables) == 0 &&
 		len(fetched) == 0 {
 		errs = append(errs, os.RemoveAll(p.dir))
 	}
 	return errors.Join(append(errs, p.lock.Close())...)
+}
+
+func (p *partial) closeFile() error {
+	if p.file == nil {
+		return nil
+	}
+
+	f := p.file
+	p.file = nil
+	return f.Close()
 }
 
 func copyFile(to *os.File, base string) error {

@@ -43,16 +43,21 @@ func describeTableFile(ctx context.Context, database string, f file) (*genomedb.
 	return source, nil
 }
 
-// recordLoad adds a database and the files of its tables to the record of loads.
-func (s *sqlite) recordLoad(ctx context.Context, database string, tables []tableState) error {
-	sources := []genomedb.SourceFile{}
-	for _, t := range tables {
+// sourcesOf returns the files of a database's tables, sorted by name.
+func (p *partial) sourcesOf(database string) []genomedb.SourceFile {
+	sources := append([]genomedb.SourceFile{}, p.sources...)
+	for _, t := range p.state.Tables {
 		if t.Database == database && t.Source != nil {
 			sources = append(sources, *t.Source)
 		}
 	}
-	slices.SortFunc(sources, func(a, b genomedb.SourceFile) int { return strings.Compare(a.Name, b.Name) })
 
+	slices.SortFunc(sources, func(a, b genomedb.SourceFile) int { return strings.Compare(a.Name, b.Name) })
+	return sources
+}
+
+// recordLoad adds a database and the files of its tables to the record of loads.
+func (s *sqlite) recordLoad(ctx context.Context, database string, sources []genomedb.SourceFile) error {
 	list, err := json.Marshal(sources)
 	if err != nil {
 		return err

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load/internal/organism"
 )
 
@@ -18,10 +19,10 @@ type selection struct {
 
 func newSelection(c Config) (selection, error) {
 	s := selection{release: c.Release}
-	s.omitted = omissions{unread: isFolder(c.DB), transcriptVariation: c.SkipTranscriptVariation}
+	s.omitted = omissions{unread: folder.Is(c.DB), transcriptVariation: c.SkipTranscriptVariation}
 
 	// Earlier versions read single files too, and would take the missing table for an empty one.
-	if c.SkipTranscriptVariation && !isFolder(c.DB) {
+	if c.SkipTranscriptVariation && !folder.Is(c.DB) {
 		return s, fmt.Errorf("only a data folder can leave out transcript_variation, and %s is a single file: end "+
 			"--db with /", c.DB)
 	}

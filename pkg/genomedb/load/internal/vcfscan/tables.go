@@ -13,7 +13,7 @@ import (
 
 // Database describes the variation database to make.
 type Database struct {
-	GenomeFile    string
+	GenomeFile    string // empty for a folder, whose manifest says where the VCF file is
 	SchemaVersion int
 	Release       string // the value of the meta key mirrornet.release
 }
@@ -80,7 +80,7 @@ func (x *Index) fileTable() generate.Table {
 
 func (x *Index) pathTable(genomeFile string) generate.Table {
 	t := table("relative_path absolute_path", func(rows *generate.Rows) error {
-		if x.Copied != "" {
+		if x.Copied != "" || genomeFile == "" {
 			return nil
 		}
 

@@ -1,0 +1,275 @@
+package load
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/genomedb/internal/idindex"
+)
+
+// A folder's unfinished work lies below partialDir:
+//
+//	load/DATABASE/   the partial of a database that a later run can resume
+//	fetch/DATABASE/  its downloaded dump files
+//	scratch/         work that no later run needs
+const (
+	partialDir = ".partial"
+	loadDir    = "load"
+	fetchDir   = "fetch"
+	scratchDir = "scratch"
+)
+
+// readerWait is how long a change waits for running origins to let go of the files that it replaced.
+const readerWait = 2 * time.Second
+
+// change is one change of a folder. It holds the folder's lock. Nothing is visible to readers before commit.
+type change struct {
+	dir    string
+	writer *folder.Writer
+	next   *folder.Manifest
+	staged []stagedFile
+	empty  []byte // an SQLite file without databases; see emptyFile
+	note   func(format string, args ...any)
+}
+
+// stagedFile is the finished file of a database.
+type stagedFile struct {
+	name string
+	path string
+	vcf  *linkedVCF // nil unless the database reads a VCF file in place
+}
+
+// linkedVCF is a VCF file that is read in place.
+type linkedVCF struct{ path, sha256 string }
+
+// beginChange locks a folder. If replace is true, the change drops all its databases. The caller closes the change.
+func beginChange(ctx context.Context, dir string, replace bool, note func(string, ...any)) (*change, error) {
+	writer, err := folder.Lock(dir)
+	if err != nil {
+		return nil, err
+	}
+
+	c := &change{dir: dir, writer: writer, next: writer.Manifest(), note: note}
+	if replace {
+		c.next.Databases = nil
+	}
+
+	// An earlier change may have left files that take the room for this one.
+	_, err = writer.Clean(ctx, 0)
+	if err == nil {
+		err = os.RemoveAll(c.path(scratchDir))
+	}
+	if err != nil {
+		return nil, errors.Join(err, writer.Close())
+	}
+	return c, nil
+}
+
+// path returns a path below partialDir.
+func (c *change) path(parts ...string) string {
+	return filepath.Join(c.dir, partialDir, filepath.Join(parts...))
+}
+
+// scratch returns the path for a file that close removes.
+func (c *change) scratch(name string) (string, error) {
+	return c.path(scratchDir, name), os.MkdirAll(c.path(scratchDir), 0o755)
+}
+
+// close releases the folder. It keeps only the work that a later run can resume.
+func (c *change) close() error {
+	err := os.RemoveAll(c.path(scratchDir))
+	removeEmptyDirs(c.path())
+	return errors.Join(err, c.writer.Close())
+}
+
+// removeEmptyDirs removes the directories in and below dir that hold no file.
+func removeEmptyDirs(dir string) {
+	entries, _ := os.ReadDir(dir)
+	for _, e := range entries {
+		if e.IsDir() {
+			removeEmptyDirs(filepath.Join(dir, e.Name()))
+		}
+	}
+	os.Remove(dir) // fails unless it is empty
+}
+
+// commit publishes the staged files and c.next in one step. It calls progress before each slow step.
+func (c *change) commit(ctx context.Context, progress func(database, doing string)) error {
+	before := c.writer.Manifest()
+
+	if err := c.publish(ctx, progress); err != nil {
+		_, cleanErr := c.writer.Clean(ctx, 0)
+		return errors.Join(err, cleanErr)
+	}
+
+	// The change has taken effect, so nothing after this point makes it fail.
+	progress("", "removing replaced files")
+	if err := c.cleanUp(ctx, before); err != nil {
+		c.note("the change is complete, but old files are left: %v", err)
+	}
+	return nil
+}
+
+func (c *change) publish(ctx context.Context, progress func(database, doing string)) error {
+	added := make([]folder.Database, len(c.staged))
+	for i, s := range c.staged {
+		progress(s.name, "the checksum")
+
+		var err error
+		added[i], err = c.addFile(ctx, s)
+		if err != nil {
+			return err
+		}
+	}
+
+	if err := putDatabases(c.next, added, c.note); err != nil {
+		return err
+	}
+
+	progress("", "the index of stable IDs")
+	if err := c.addIndex(ctx); err != nil {
+		return fmt.Errorf("the index of stable IDs: %w", err)
+	}
+
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	return c.writer.Commit(c.next)
+}
+
+// addFile gives the folder a link to a staged file. The staged name remains, in case the change must be resumed.
+func (c *change) addFile(ctx context.Context, s stagedFile) (folder.Database, error) {
+	d, err := genomedb.Describe(ctx, s.path)
+	if err != nil {
+		return d, err
+	}
+
+	if d.Linked != nil && s.vcf != nil {
+		d.Linked.SHA256 = s.vcf.sha256
+		d.Linked.Relative, d.Linked.Absolute, err = locate(s.vcf.path, c.dir)
+		if err != nil {
+			return d, err
+		}
+	}
+
+	link, err := c.scratch(s.name + ".link")
+	if err != nil {
+		return d, err
+	}
+	if err := os.Link(s.path, link); err != nil {
+		return d, err
+	}
+
+	d.File, err = c.writer.AddDatabase(ctx, link, s.name)
+	return d, err
+}
+
+// locate returns the path of a file relative to the real place of dir, and its absolute path.
+func locate(path, dir string) (relative, absolute string, err error) {
+	absolute, err = filepath.Abs(path)
+	if err != nil {
+		return "", "", err
+	}
+
+	from, err := realPath(dir)
+	if err != nil {
+		return "", "", err
+	}
+	to, err := realPath(filepath.Dir(absolute))
+	if err != nil {
+		return "", "", err
+	}
+
+	relative, err = filepath.Rel(from, filepath.Join(to, filepath.Base(absolute)))
+	return relative, absolute, err
+}
+
+func realPath(dir string) (string, error) {
+	absolute, err := filepath.Abs(dir)
+	if err != nil {
+		return "", err
+	}
+	return filepath.EvalSymlinks(absolute)
+}
+
+// addIndex writes the index of stable IDs for c.next.
+func (c *change) addIndex(ctx context.Context) error {
+	var sources []idindex.Source
+	for _, d := range c.next.Databases {
+		sources = append(sources, idindex.Source{Name: d.Name, Key: d.File.Path, Path: c.writer.Path(d.File)})
+	}
+
+	previous := ""
+	if c.next.Index != nil {
+		previous = c.writer.Path(*c.next.Index)
+	}
+
+	path, err := c.scratch("ids.index")
+	if err != nil {
+		return err
+	}
+	f, err := os.Create(path)
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(idindex.Write(ctx, f, previous, sources), f.Close()); err != nil {
+		return err
+	}
+
+	index, err := c.writer.AddIndex(ctx, path)
+	c.next.Index = &index
+	return err
+}
+
+// cleanUp removes the work of a committed change, and the files that it replaced.
+func (c *change) cleanUp(ctx context.Context, before *folder.Manifest) error {
+	for _, s := range c.staged {
+		err := errors.Join(os.RemoveAll(filepath.Dir(s.path)), os.RemoveAll(c.path(fetchDir, s.name)))
+		if err != nil {
+			return err
+		}
+	}
+
+	for _, name := range Unfinished(c.dir) {
+		c.note("an unfinished load of %s is kept: run its command again, or \"origin data remove %[1]s --db %s\"",
+			name, c.dir)
+	}
+
+	kept, err := c.writer.Clean(ctx, readerWait)
+	if kept > 0 && droppedFile(before, c.next) {
+		c.note("a running origin still uses %.1f MB of replaced files; the next change of %s deletes them",
+			float64(kept)/1e6, c.dir)
+	}
+	return err
+}
+
+// droppedFile reports whether before has a database file that after lacks.
+func droppedFile(before, after *folder.Manifest) bool {
+	stays := map[folder.File]bool{}
+	for _, f := range after.Files() {
+		stays[f] = true
+	}
+	return slices.ContainsFunc(before.Databases, func(d folder.Database) bool { return !stays[d.File] })
+}
+
+// Unfinished returns the names of the databases for which a folder keeps the work of an unfinished load.
+func Unfinished(dir string) []string {
+	var names []string
+	for _, kind := range []string{loadDir, fetchDir} {
+		files, _ := fs.Glob(os.DirFS(filepath.Join(dir, partialDir, kind)), "*/*")
+		for _, f := range files {
+			names = append(names, filepath.Dir(f))
+		}
+	}
+
+	slices.Sort(names)
+	return slices.Compact(names)
+}

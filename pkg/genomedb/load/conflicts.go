@@ -1,0 +1,88 @@
+package load
+
+import (
+	"fmt"
+	"slices"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/folder"
+)
+
+const (
+	replacesNote         = "%s replaces %s"
+	outdatedVariantsNote = "removed the variants of the earlier genome of %s; to keep them, load it with --variants"
+)
+
+// mixedError refuses a dump for a species whose core database is from an annotation. The dump's rows refer to the
+// sequence numbers of Ensembl's own core database.
+func mixedError(dump string) error {
+	return fmt.Errorf("the dump %s fits only Ensembl's own core database, not a genome from an annotation file: give "+
+		"that genome another --species, or use another --db", dump)
+}
+
+func entryOf(d folder.Database) genomedb.Entry {
+	return genomedb.Entry{Name: d.Name, Owner: d.Owner, Kind: d.Kind, SchemaVersion: d.SchemaVersion}
+}
+
+// putDatabases adds databases to a manifest, and drops those that they replace or outdate. It applies the rules that
+// adopt applies to a single file.
+func putDatabases(m *folder.Manifest, added []folder.Database, note func(string, ...any)) error {
+	isAdded := map[string]bool{}
+	byOwner := map[string][]genomedb.Entry{}
+	for _, d := range added {
+		isAdded[d.Name] = true
+		byOwner[d.Owner] = append(byOwner[d.Owner], entryOf(d))
+	}
+
+	m.Databases = slices.DeleteFunc(m.Databases, func(old folder.Database) bool {
+		if isAdded[old.Name] {
+			return false // Put keeps its position
+		}
+
+		siblings := byOwner[old.Owner]
+		successor := slices.IndexFunc(siblings, entryOf(old).Conflicts)
+		newCore := slices.ContainsFunc(siblings, func(e genomedb.Entry) bool { return e.Kind == "core" })
+
+		switch {
+		case successor >= 0:
+			note(replacesNote, siblings[successor].Name, old.Name)
+		case newCore && old.VCF != "":
+			note(outdatedVariantsNote, old.Owner)
+		default:
+			return false
+		}
+		return true
+	})
+
+	for _, d := range added {
+		m.Put(d)
+	}
+	return checkUnmixed(m)
+}
+
+func checkUnmixed(m *folder.Manifest) error {
+	annotated := map[string]bool{}
+	for _, d := range m.Databases {
+		if d.Kind == "core" && len(d.Meta[genomedb.ReleaseKey]) > 0 {
+			annotated[d.Owner] = true
+		}
+	}
+
+	for _, d := range m.Databases {
+		if annotated[d.Owner] && d.Kind != "core" && d.VCF == "" {
+			return mixedError(d.Name)
+		}
+	}
+	return nil
+}
+
+// checkPlan fails early if the planned databases cannot join those of the folder.
+func (c *change) checkPlan(planned []plannedSource) error {
+	var added []folder.Database
+	for _, s := range planned {
+		added = append(added, folder.Database{Name: s.entry.Name, Owner: s.entry.Owner, Kind: s.entry.Kind})
+	}
+
+	trial := &folder.Manifest{Databases: slices.Clone(c.next.Databases)}
+	return putDatabases(trial, added, func(string, ...any) {})
+}
