@@ -126,6 +126,7 @@ cmd/edge/internal/ctl: cmd/edge/internal/adminapi cmd/edge/internal/invite cmd/e
 	golang.org/x/net/publicsuffix
 cmd/edge: cmd/edge/internal/... github.com/spf13
 cmd/origin/internal/bgzf: github.com/klauspost/compress
+cmd/origin/internal/memlimit: genomedb/memory
 cmd/origin/internal/organisms:
 cmd/origin/internal/prefetch:
 cmd/origin: cmd/internal/duration cmd/origin/internal/... github.com/spf13 golang.org/x/sync

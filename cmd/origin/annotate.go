@@ -27,6 +27,7 @@ type annotateConfig struct {
 	input          string // "-" for standard input
 	output, format string
 	options        requestOptions
+	memory         memoryFlag
 	quiet          bool
 
 	stdin          io.Reader
@@ -72,6 +73,7 @@ line has a warning or an error. No output file is written then.`,
 	f.StringVar(&cfg.source.scores, "scores", "",
 		"YAML file that lists score tables; all are used unless --option names some")
 	cfg.source.server.add(f)
+	cfg.memory.add(f)
 	cfg.options.add(f)
 
 	c.RunE = func(c *cobra.Command, args []string) error {
@@ -94,7 +96,7 @@ func (cfg *annotateConfig) check() error {
 	case cfg.input == "-" && cli.IsTerminal(cfg.stdin):
 		return cli.Usagef("the variants are missing; name a file, or send them to standard input")
 	}
-	return cmp.Or(cfg.source.server.check(), cfg.source.vep.check(false))
+	return cmp.Or(cfg.source.server.check(), cfg.source.vep.check(false), cfg.memory.check())
 }
 
 func (cfg *annotateConfig) run(ctx context.Context) error {
@@ -115,7 +117,9 @@ func (cfg *annotateConfig) run(ctx context.Context) error {
 	}
 	defer out.discard()
 
-	tuneMemory()
+	_, stopGovernor := cfg.memory.govern()
+	defer stopGovernor()
+
 	logs := observe.OpenLogs(cfg.stderr, cfg.stderr, true, slog.LevelWarn)
 	defer logs.Close()
 	slog.SetDefault(logs.Events) // for packages that use the default logger

@@ -112,7 +112,7 @@ func (f *cacheFolder) remember(r upstream.Release) error {
 	return writefile.Replace(filepath.Join(f.dir, mirrorFile), append(text, '\n'), 0o644)
 }
 
-// byteSize is the value of --cache-size.
+// byteSize is the value of --cache-size or --memory.
 type byteSize int64
 
 var (

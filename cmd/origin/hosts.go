@@ -68,11 +68,19 @@ func (l *sourceList) check() error {
 }
 
 // open opens all sources. The handler of the first passes requests on to the others by hostname. The caller closes the
-// sources, even after an error.
-func (l *sourceList) open(ctx context.Context, common origin.Config) ([]*source, error) {
+// sources, even after an error. The mirrors among them share a quarter of memory.
+func (l *sourceList) open(ctx context.Context, common origin.Config, memory int64) ([]*source, error) {
+	var mirrors int64
+	for _, flags := range l.all() {
+		if flags.upstream.given() {
+			mirrors++
+		}
+	}
+
 	var opened []*source
 	byHost := map[string]*origin.Handler{}
 	for i, flags := range slices.Backward(l.all()) {
+		flags.upstream.memory = memory / 4 / max(mirrors, 1)
 		s := &source{config: common}
 		opened = slices.Insert(opened, 0, s)
 		if len(l.complete) > 0 {

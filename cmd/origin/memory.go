@@ -1,19 +1,89 @@
 package main
 
 import (
+	"cmp"
+	"context"
 	"os"
 	"runtime/debug"
+	"sync"
+
+	"github.com/spf13/pflag"
+
+	"mirrornet/cmd/origin/internal/memlimit"
+	"mirrornet/pkg/cli"
+	"mirrornet/pkg/genomedb/memory"
+	"mirrornet/pkg/observe"
 )
 
 // collectorPercent is the default for GOGC. An origin keeps little between requests, so Go's default would collect its
 // small heap constantly.
 const collectorPercent = 400
 
-// tuneMemory applies collectorPercent unless GOGC is set.
-func tuneMemory() {
+const (
+	defaultMemory = 1 << 30
+	minMemory     = 128 << 20
+)
+
+// memoryFlag is --memory.
+type memoryFlag struct {
+	size byteSize // zero if it is not given
+}
+
+func (m *memoryFlag) add(f *pflag.FlagSet) {
+	f.Var(&m.size, "memory", "memory for all caches and requests together, such as 4GiB (default: GOMEMLIMIT, or 1GiB)")
+}
+
+func (m memoryFlag) check() error {
+	if m.size != 0 && m.size < minMemory {
+		return cli.Configf("--memory is too small: write 128MiB or more, or omit it for 1GiB")
+	}
+	return nil
+}
+
+// bytes returns the limit. GOMEMLIMIT is its default and its upper bound.
+func (m memoryFlag) bytes() int64 {
+	if m.size != 0 && memlimit.FromEnvironment() != 0 {
+		return min(int64(m.size), memlimit.FromEnvironment())
+	}
+	return cmp.Or(int64(m.size), memlimit.FromEnvironment(), defaultMemory)
+}
+
+// govern keeps the process within the limit until stop is called.
+func (m memoryFlag) govern() (g *memlimit.Governor, stop func()) {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(collectorPercent)
 	}
+	g = memlimit.New(m.bytes())
+
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() { g.Run(ctx) })
+
+	return g, func() {
+		cancel()
+		running.Wait()
+	}
+}
+
+// publishMemory registers the metrics that tell whether --memory is enough.
+func publishMemory(metrics *observe.Metrics, g *memlimit.Governor) {
+	metrics.Gauge("mirrornet_origin_cache_bytes", "Memory that the caches of genome data hold.", nil, func() float64 {
+		used, _ := memory.Usage()
+		return float64(used)
+	})
+
+	metrics.Gauge("mirrornet_origin_cache_budget_bytes", "Memory that the caches may hold now.", nil, func() float64 {
+		_, budget := memory.Usage()
+		return float64(budget)
+	})
+
+	metrics.Gauge("mirrornet_origin_memory_short", "1 while requests start one at a time to stay within --memory.", nil,
+		func() float64 {
+			if g.Short() {
+				return 1
+			}
+			return 0
+		})
 }
 
 // loadMemory is the heap size near which the load of a genome collects garbage more often. It is no hard limit.

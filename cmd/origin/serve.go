@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -27,6 +28,7 @@ type serveConfig struct {
 	limits         ensembl.Limits
 	rate           limitFlags
 	tracing        tracingFlags
+	memory         memoryFlag
 	gff3Source     string
 	notice, drain  time.Duration
 	access, debug  bool
@@ -82,6 +84,7 @@ func (cfg *serveConfig) addFlags(f *pflag.FlagSet) {
 	f.IntVar(&cfg.limits.Post, "max-post", 1000, "maximum number of items in a POST")
 	f.IntVar(&cfg.limits.PostSequence, "max-post-sequence", 50, "maximum number of items in a POST to /sequence")
 	f.IntVar(&cfg.limits.PostVEP, "max-post-vep", 200, "maximum number of items in a POST to /vep")
+	cfg.memory.add(f)
 	cfg.rate.add(f)
 	cfg.tracing.add(f)
 	f.StringVar(&cfg.gff3Source, "gff3-source", ".", "GFF3 source column for features whose source is unknown")
@@ -92,7 +95,7 @@ func (cfg *serveConfig) addFlags(f *pflag.FlagSet) {
 }
 
 func (cfg serveConfig) check() error {
-	if err := cfg.sources.check(); err != nil {
+	if err := cmp.Or(cfg.sources.check(), cfg.memory.check()); err != nil {
 		return err
 	}
 	for _, max := range []struct {
@@ -120,7 +123,10 @@ func serve(ctx context.Context, cfg serveConfig) (err error) {
 	if err := cfg.check(); err != nil {
 		return err
 	}
-	tuneMemory()
+
+	governor, stopGovernor := cfg.memory.govern()
+	defer stopGovernor()
+
 	level := slog.LevelInfo
 	if cfg.debug {
 		level = slog.LevelDebug
@@ -130,7 +136,9 @@ func serve(ctx context.Context, cfg serveConfig) (err error) {
 	logger := logs.Events
 	slog.SetDefault(logger) // for packages that use the default logger
 	hc := origin.Config{Limits: cfg.limits, GFF3Source: cfg.gff3Source,
+		MaxBodies: cfg.memory.bytes() / 4, MemoryShort: governor.Short,
 		Logger: logger, Metrics: observe.NewMetrics("origin", "")}
+	publishMemory(hc.Metrics, governor)
 	logs.Publish(hc.Metrics)
 	if cfg.access {
 		hc.Access = logs.Requests
@@ -143,7 +151,7 @@ func serve(ctx context.Context, cfg serveConfig) (err error) {
 		return err
 	}
 	defer stopTracing()
-	sources, err := cfg.sources.open(ctx, hc)
+	sources, err := cfg.sources.open(ctx, hc, cfg.memory.bytes())
 	for _, s := range sources {
 		defer s.close()
 	}

@@ -24,6 +24,7 @@ type upstreamFlags struct {
 	url       string
 	cacheDir  string
 	cacheSize byteSize // zero if it is not given
+	memory    int64    // bytes of responses to keep in memory; zero for the store's default
 	offline   bool
 	queue     queueFlags
 }
@@ -99,7 +100,7 @@ func (cfg upstreamFlags) open(ctx context.Context, hc origin.Config, labels map[
 	}
 
 	m := &mirror{logger: hc.Logger, failure: make(chan error, 1)}
-	var entries store.Store = store.NewMemory(store.MemoryConfig{})
+	var entries store.Store = store.NewMemory(store.MemoryConfig{Bytes: cfg.memory})
 	if cfg.cacheDir != "" {
 		m.folder, err = cfg.openFolder(base, hc.Logger)
 		if err != nil {

@@ -13,6 +13,9 @@ func (d *Database) Each(ctx context.Context, query string, args []any, row func(
 	}
 	defer rows.Close()
 	for rows.Next() {
+		if ctx.Err() != nil { // package sql notices it only later, in another goroutine
+			return ctx.Err()
+		}
 		if err := row(rows.Scan); err != nil {
 			return err
 		}

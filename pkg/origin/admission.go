@@ -19,6 +19,7 @@ type admission struct {
 	all       pool
 	endpoints map[string]pool // by endpoint ID
 	canaries  pool
+	gate      memoryGate
 	// long counts the bytes of long bodies that clients have not yet received.
 	long     *semaphore.Weighted
 	maxBytes int64
@@ -86,6 +87,7 @@ func newAdmission(cfg Config, endpoints []apispec.Endpoint) *admission {
 		all:       newPool(cfg.MaxConcurrent, cfg.Workers),
 		endpoints: make(map[string]pool, len(endpoints)),
 		canaries:  newPool(canarySlots, max(2, runtime.GOMAXPROCS(0))),
+		gate:      memoryGate{cfg.MemoryShort, turns.NewSemaphore(1)},
 		long:      semaphore.NewWeighted(cfg.MaxBodies),
 		maxBytes:  cfg.MaxBodies,
 	}

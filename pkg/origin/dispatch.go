@@ -115,15 +115,21 @@ func (d *dispatcher) execute(
 	ctx, cancel := context.WithTimeout(r.Context(), d.cfg.Timeout)
 	defer cancel()
 	t := &permit{admission: d.admission, id: req.Endpoint.ID, canary: s.canaries[r.RequestURI]}
-	if err := t.take(ctx); err != nil {
+	end, err := d.admission.gate.start(ctx, t)
+	defer end()
+	if err != nil {
 		return m, err
 	}
 	defer t.leave()
+
 	if err = d.serveElements(ctx, w, r, s, call, &m, t); err != nil || m.begun {
 		return m, err
 	}
 	if m.Answer, err = d.endpoints[t.id].Handle(ctx, call); err != nil {
 		return m, err
+	}
+	if r.Context().Err() != nil { // nobody would read the body
+		return m, r.Context().Err()
 	}
 	if err := partial.after(nil); err != nil {
 		return m, err

@@ -24,6 +24,10 @@ func membersOf(ctx context.Context, s *ensembl.Series) members {
 	var scratch []byte
 	return members{s.Named, func(add func(string, []byte, *ensembl.LongText) error) error {
 		return s.Each(ctx, func(name string, v any) (err error) {
+			if ctx.Err() != nil {
+				return context.Cause(ctx)
+			}
+
 			var long *ensembl.LongText
 			if l, ok := v.(ensembl.LongText); ok {
 				long, v = &l, l.Value

@@ -1,0 +1,49 @@
+package memlimit
+
+import (
+	"fmt"
+	"os"
+	"runtime/metrics"
+
+	"mirrornet/pkg/genomedb/memory"
+)
+
+// usage is the memory that the process holds, in bytes.
+type usage struct {
+	live    int64 // the heap that the last collection kept
+	cached  int64 // the part of live that the caches account for
+	runtime int64 // stacks, the runtime's tables, and gaps between objects
+	outside int64 // anonymous memory that Go does not manage, which is mostly SQLite's
+}
+
+func measure() usage {
+	samples := []metrics.Sample{
+		{Name: "/gc/heap/live:bytes"},
+		{Name: "/memory/classes/total:bytes"},
+		{Name: "/memory/classes/heap/released:bytes"},
+		{Name: "/memory/classes/heap/free:bytes"},
+		{Name: "/memory/classes/heap/objects:bytes"},
+	}
+	metrics.Read(samples)
+
+	value := func(i int) int64 { return int64(samples[i].Value.Uint64()) }
+	live, total, released, free, objects := value(0), value(1), value(2), value(3), value(4)
+
+	managed := total - released
+	cached, _ := memory.Usage()
+	return usage{live: live, cached: cached, runtime: managed - free - objects, outside: max(anonymous()-managed, 0)}
+}
+
+// anonymous returns the process's resident memory without mapped files. It returns 0 on systems other than Linux.
+func anonymous() int64 {
+	text, err := os.ReadFile("/proc/self/statm")
+	if err != nil {
+		return 0
+	}
+
+	var size, resident, files int64 // in pages
+	if _, err := fmt.Sscan(string(text), &size, &resident, &files); err != nil {
+		return 0
+	}
+	return (resident - files) * int64(os.Getpagesize())
+}
