@@ -21,45 +21,54 @@ import (
 func loadCommand() *cobra.Command {
 	var cfg load.Config
 	var genome genomeFlags
+	var disk diskFlags
 	var output string
 
 	c := &cobra.Command{
-		Use:   "load (--annotation FILE --fasta FILE | --genome NAME | --from DIR|URL) --db FILE",
-		Short: "Load a genome's annotation, or Ensembl database dumps, into a genome file",
+		Use:   "load (--annotation FILE --fasta FILE | --genome NAME | --from DIR|URL) --db DIR/",
+		Short: "Load a genome's annotation, or Ensembl database dumps, into a data folder",
 		Args:  cli.NoArgs,
-		Long: `Load a genome's annotation, or Ensembl database dumps, into a genome file.
+		Long: `Load a genome's annotation, or Ensembl database dumps, into a data folder.
+
+--db names a data folder if it is a directory or ends in /. Any other name is a
+single genome file, which is larger and is rewritten by each load. The data in
+--db changes only when a load is complete. Its databases are kept, unless the
+load replaces them. "origin data" manages a folder.
+
+The load first prints how much disk space it needs, and stops if that is not
+free. --dry-run only prints it.
 
 --annotation loads one species from a GFF3 or GTF file and its FASTA file, each
 plain, gzip or bgzip. --species and --assembly are needed unless the files name
-them. The report lists what was inferred or skipped. After an error, FILE is
-unchanged.
+them. The report lists what was inferred or skipped.
 
---genome downloads those files from Ensembl into the folder FILE.downloads,
-verifies them and loads them. "origin genomes" finds accessions and names. After
-an interruption, run the same command to resume.
+--genome downloads those files from Ensembl into DIR/downloads, verifies them
+and loads them. "origin genomes" finds accessions and names. After an
+interruption, run the same command to resume.
 
 --from loads Ensembl database dumps from a folder or URL.
 The dumps must be laid out as Ensembl publishes them: one folder per database,
 such as mysql/homo_sapiens_core_115_38, with a .sql file and one TABLE.txt[.gz]
-per table. If the folder has a CHECKSUMS file, every file is verified.
-Databases already in FILE are kept, unless the dumps replace them.
+per table. If the folder has a CHECKSUMS file, every file is verified. A data
+folder leaves out the tables that no endpoint reads. After an interruption or an
+error, run the same command to resume at the first unfinished table.
 
-FILE is written only when the load is complete. Until then, the work is kept in
-the folder FILE.partial. After an interruption or an error, run the same command
-to resume at the first unfinished table.
+A collection database, in which Ensembl keeps many bacteria, fungi or protists,
+cannot be loaded. With --species, the error gives the command that loads that
+genome from its GFF3 file.
 
 An error in a dump is reported with its file and line. A table without a file
 is an error, unless --allow-missing-tables is given.`,
-		Example: `  origin load --annotation genes.gff3.gz --fasta genome.fa.gz --species my_species --assembly v1 --db genomes.sqlite
-  origin load --genome GCA_000146045.2 --db genomes.sqlite
-  origin load --from dumps/ --db ensembl.sqlite
-  origin load --from https://ftp.ensembl.org/pub/ --release 115 --species human,mouse --kinds core,variation --db ensembl.sqlite
-  origin load --from https://ftp.ensembl.org/pub/release-115/mysql/homo_sapiens_core_115_38/ --db human.sqlite
-  origin load --from dumps/ --db new.sqlite --output json > summary.json`,
+		Example: `  origin load --annotation genes.gff3.gz --fasta genome.fa.gz --species my_species --assembly v1 --db data/
+  origin load --genome GCA_000146045.2 --db data/
+  origin load --from dumps/ --db data/
+  origin load --from https://ftp.ensembl.org/pub/ --release 115 --species human,mouse --kinds core,variation --db data/
+  origin load --from https://ftp.ensembl.org/pub/release-115/ --species human --db data/ --dry-run
+  origin load --from dumps/ --skip-transcript-variation --db data/ --output json > summary.json`,
 	}
 	c.Flags().StringVar(&cfg.From, "from", "", "folder or http(s) URL of the dumps")
-	c.Flags().StringVar(&cfg.DB, "db", "", "genome file to create or extend (required)")
-	c.Flags().BoolVar(&cfg.Replace, "replace", false, "discard the databases that the genome file already has")
+	c.Flags().StringVar(&cfg.DB, "db", "", "data folder, or single genome file, to create or extend (required)")
+	c.Flags().BoolVar(&cfg.Replace, "replace", false, "discard the databases that --db already has")
 	c.Flags().StringSliceVar(&cfg.Species, "species", nil,
 		"the annotation's species, or those to load from dumps, such as human; multi selects the cross-species databases")
 	c.Flags().StringSliceVar(&cfg.Kinds, "kinds", nil,
@@ -67,13 +76,16 @@ is an error, unless --allow-missing-tables is given.`,
 	c.Flags().IntVar(&cfg.Release, "release", 0, "the annotation's Ensembl release, or the one to load from dumps")
 	c.Flags().BoolVar(&cfg.AllowMissing, "allow-missing-tables", false,
 		"leave a table empty if its file is missing, instead of failing")
+	c.Flags().BoolVar(&cfg.SkipTranscriptVariation, "skip-transcript-variation", false,
+		"leave the stored consequences of variants out of a data folder; two endpoints need them, and /vep does not")
 	c.Flags().StringVar(&output, "output", "table", "format of the summary: table or json")
 	genome.register(c.Flags())
+	disk.register(c.Flags())
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		if cfg.DB == "" || (cfg.From == "" && !genome.given()) {
-			return cli.Usagef("load requires --from DIR|URL and --db FILE, " +
-				"or --annotation FILE and --db FILE, or --genome NAME and --db FILE")
+			return cli.Usagef("load requires --from DIR|URL and --db DIR/, " +
+				"or --annotation FILE and --db DIR/, or --genome NAME and --db DIR/")
 		}
 		if err := checkLoad(cfg, output); err != nil {
 			return err
@@ -83,8 +95,13 @@ is an error, unless --allow-missing-tables is given.`,
 		}
 
 		if genome.given() {
-			return genome.load(c, cfg, output)
+			return genome.load(c, cfg, disk, output)
 		}
+		if disk.dryRun {
+			return estimateDumps(c, cfg, output)
+		}
+
+		cfg.CheckDisk = func(estimate load.Disk) error { return disk.check(c.ErrOrStderr(), cfg.DB, estimate) }
 		return runLoad(c, cfg, output)
 	}
 	return c

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -45,6 +46,9 @@ func (g *genomeFlags) register(all *pflag.FlagSet) {
 // given reports whether the command loads a genome instead of dumps.
 func (g *genomeFlags) given() bool { return g.config.Annotation != "" || g.site.genome != "" }
 
+// dumpFlags are the flags of origin load that apply only to dumps.
+var dumpFlags = []string{"from", "kinds", "allow-missing-tables", "skip-transcript-variation"}
+
 // checkApart refuses a mix of the flags for dumps and those for a genome.
 func (g *genomeFlags) checkApart(all *pflag.FlagSet) error {
 	var forGenome, forDumps string
@@ -52,7 +56,7 @@ func (g *genomeFlags) checkApart(all *pflag.FlagSet) error {
 		switch {
 		case g.own.Lookup(f.Name) != nil && forGenome == "":
 			forGenome = f.Name
-		case f.Name == "from" || f.Name == "kinds" || f.Name == "allow-missing-tables":
+		case slices.Contains(dumpFlags, f.Name):
 			forDumps = f.Name
 		}
 	})
@@ -92,15 +96,43 @@ func (g *genomeFlags) complete(shared load.Config) (load.GenomeConfig, error) {
 	return c, nil
 }
 
+// plan returns the genome to download, or nil for local files, and the disk space of the load.
+func (g *genomeFlags) plan(c *cobra.Command, config load.GenomeConfig) (*siteGenome, load.Disk, error) {
+	if g.site.genome == "" {
+		disk, err := load.EstimateGenome(config, nil)
+		return nil, disk, err
+	}
+
+	remote, err := g.site.find(c, config.DB)
+	if err != nil {
+		return nil, load.Disk{}, err
+	}
+	disk, err := remote.estimate(c.Context(), config)
+	return remote, disk, err
+}
+
 // load loads the genome, and prints its progress and its report.
-func (g *genomeFlags) load(c *cobra.Command, shared load.Config, output string) error {
+func (g *genomeFlags) load(c *cobra.Command, shared load.Config, disk diskFlags, output string) error {
 	config, err := g.complete(shared)
 	if err != nil {
 		return err
 	}
 
-	if err := g.site.download(c, &config); err != nil {
+	remote, estimate, err := g.plan(c, config)
+	if err != nil {
+		return fmt.Errorf("nothing was loaded, %s is unchanged: %w", config.DB, err)
+	}
+	if disk.dryRun {
+		return printEstimate(c.OutOrStdout(), output, estimate)
+	}
+	if err := disk.check(c.ErrOrStderr(), config.DB, estimate); err != nil {
 		return err
+	}
+
+	if remote != nil {
+		if err := remote.download(c.Context(), &config); err != nil {
+			return err
+		}
 	}
 
 	tuneLoadMemory()

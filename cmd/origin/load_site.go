@@ -2,6 +2,8 @@ package main
 
 import (
 	"cmp"
+	"context"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"time"
@@ -11,6 +13,7 @@ import (
 
 	"mirrornet/cmd/origin/internal/organisms"
 	"mirrornet/pkg/cli"
+	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
 )
 
@@ -49,47 +52,81 @@ func (s *siteFlags) check(flags *pflag.FlagSet) error {
 	return nil
 }
 
-// download fetches the selected genome, if any, and adds its files and names to config.
-func (s *siteFlags) download(c *cobra.Command, config *load.GenomeConfig) error {
-	if s.genome == "" {
-		return nil
-	}
+// siteGenome is a genome on a site, with the files to download.
+type siteGenome struct {
+	site     *organisms.Site
+	request  organisms.Request
+	progress *progress
+}
 
+// find looks up the genome that --genome selects.
+func (s *siteFlags) find(c *cobra.Command, target string) (*siteGenome, error) {
 	source, p, err := openSite(s.address, c.ErrOrStderr())
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer p.end()
 
 	genome, err := source.Find(c.Context(), s.genome)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	set, err := genome.GeneSet(s.geneSet)
 	if err != nil {
-		return err
+		return nil, err
 	}
 
-	request := organisms.Request{Genome: genome, GeneSet: set, Variants: s.withVariants, Dir: config.DB + ".downloads"}
+	request := organisms.Request{Genome: genome, GeneSet: set, Variants: s.withVariants, Dir: downloadFolder(target)}
 	p.printLine("%s, %s (%s), gene set %s; its files are kept in %s",
 		genome.ScientificName, genome.Assembly, genome.Accession, set, request.Dir)
-	p.start = time.Now() // the index does not count towards the rate
+	return &siteGenome{source, request, p}, nil
+}
 
-	files, err := source.Download(c.Context(), request)
+// downloadFolder returns the place for the files of --genome: in a data folder, or beside a single file.
+func downloadFolder(target string) string {
+	if folder.Is(target) {
+		return filepath.Join(target, "downloads")
+	}
+	return target + ".downloads"
+}
+
+// estimate returns the disk space for the download and the load.
+func (g *siteGenome) estimate(ctx context.Context, config load.GenomeConfig) (load.Disk, error) {
+	preview, err := g.site.Preview(ctx, g.request)
+	if err != nil {
+		return load.Disk{}, err
+	}
+	g.configure(&config, preview.Files)
+
+	disk, err := load.EstimateGenome(config, preview.Pending)
+	disk.Download = preview.Bytes
+	disk.Needed += preview.Bytes
+	return disk, err
+}
+
+// download fetches the genome, and adds its files and names to config.
+func (g *siteGenome) download(ctx context.Context, config *load.GenomeConfig) error {
+	g.progress.start = time.Now() // the index does not count towards the rate
+	defer g.progress.end()
+
+	files, err := g.site.Download(ctx, g.request)
 	if err != nil {
 		return err
 	}
+	g.configure(config, files)
 
+	if g.request.GeneSet.HasVariants && config.Variants == "" {
+		g.site.Note("the index lists known variants; --with-variants adds them")
+	}
+	return nil
+}
+
+func (g *siteGenome) configure(config *load.GenomeConfig, files organisms.Files) {
 	config.Annotation, config.FASTA = files.Annotation, files.FASTA
 	config.Proteins, config.Xrefs = files.Proteins, files.Xrefs
 	config.Variants = cmp.Or(config.Variants, files.Variants)
 	config.URLs = files.URLs
-	nameGenome(config, genome)
-
-	if set.HasVariants && config.Variants == "" {
-		source.Note("the index lists known variants; --with-variants adds them")
-	}
-	return nil
+	nameGenome(config, g.request.Genome)
 }
 
 var (

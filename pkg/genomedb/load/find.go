@@ -1,6 +1,7 @@
 package load
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -68,6 +69,26 @@ var (
 		`compara|ontology|stable_ids|ancestral|production|metadata|taxonomy)((?:_[a-z]+)*)_(\d+)(_[0-9a-z]+)*$`)
 	word = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_]*$`)
 )
+
+// sources returns the dumps to load from a folder or site.
+func (l *loader) sources(ctx context.Context, from string, want selection) ([]source, error) {
+	found, err := l.find(ctx, from, want)
+	if err != nil {
+		return nil, err
+	}
+
+	if err := l.refuseCollections(ctx, found, from, want); err != nil {
+		return nil, err
+	}
+	return checkSources(found, from, want)
+}
+
+func (l *loader) find(ctx context.Context, from string, want selection) ([]source, error) {
+	if isSite(from) {
+		return findSite(ctx, from, l.site, want)
+	}
+	return findLocal(from, want)
+}
 
 // findLocal returns the selected dumps in and below root, sorted by path.
 func findLocal(root string, want selection) ([]source, error) {
@@ -154,9 +175,6 @@ func checkSources(found []source, root string, want selection) ([]source, error)
 		}
 		return nil, fmt.Errorf("no dump in or below %s: a dump is a folder with table.sql and a TABLE.txt per table", root)
 	}
-	if !slices.ContainsFunc(found, func(s source) bool { return !s.multiSpecies }) {
-		return nil, fmt.Errorf("%s: %w", found[0].dir, errMultiSpecies)
-	}
 	names := map[string]string{}
 	for _, s := range found {
 		if other, ok := names[s.entry.Name]; ok {
@@ -170,10 +188,6 @@ func checkSources(found []source, root string, want selection) ([]source, error)
 	}
 	return found, nil
 }
-
-// errMultiSpecies rejects collection databases, such as those of bacteria.
-var errMultiSpecies = errors.New("databases of several species cannot be loaded; origin serve --upstream " +
-	"https://rest.ensembl.org serves them from Ensembl's own server")
 
 // inspect returns the source for a local folder and reports whether it is a selected dump.
 func inspect(dir string, want selection) (source, bool, error) {
@@ -233,8 +247,8 @@ func assemble(dir, base, parent string, files []file, want selection, read func(
 	if err != nil || !want.matches(s) {
 		return s, false, err
 	}
-	if strings.HasSuffix(s.entry.Owner, "_collection") {
-		s.multiSpecies, s.tables = true, nil // avoids requests for its files
+	if isCollection(s.entry.Owner) {
+		s.multiSpecies = true
 		return s, true, nil
 	}
 

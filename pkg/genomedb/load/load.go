@@ -45,6 +45,8 @@ type Config struct {
 	MaxRow int
 	// Site is the client for downloads. If nil, a default client is used.
 	Site *site.Client
+	// CheckDisk, if not nil, gets the estimate before any table is fetched or written. Its error ends the load.
+	CheckDisk func(Disk) error
 	// Progress, if not nil, is called periodically from Run's goroutine.
 	Progress func(Progress)
 	// Logger, if not nil, logs the Report's notes as they occur.
@@ -113,6 +115,9 @@ func run(ctx context.Context, c Config) (report Report, err error) {
 	defer func() { err = errors.Join(err, l.unlockTarget()) }()
 
 	if err := l.plan(ctx, sources); err != nil {
+		return report, err
+	}
+	if err := l.checkDisk(c); err != nil {
 		return report, err
 	}
 
@@ -209,16 +214,4 @@ func (l *loader) finalReport(databases []Loaded) Report {
 	l.progress.Doing = ""
 	l.reportProgress(0, l.progress.BytesTotal)
 	return Report{Databases: databases, Notes: l.notes, Resumed: l.resumed, TextBytes: l.text}
-}
-
-func (l *loader) sources(ctx context.Context, from string, want selection) (found []source, err error) {
-	if isSite(from) {
-		found, err = findSite(ctx, from, l.site, want)
-	} else {
-		found, err = findLocal(from, want)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return checkSources(found, from, want)
 }

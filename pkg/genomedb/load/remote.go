@@ -159,6 +159,11 @@ func (e *crawler) dump(at *url.URL, l site.Listing) error {
 	if err != nil || !ok {
 		return err
 	}
+	if s.multiSpecies { // it is not loaded, so its files need no requests
+		e.found = append(e.found, s)
+		return nil
+	}
+
 	for i := range s.schemas {
 		if err := e.version(&s.schemas[i]); err != nil {
 			return err

@@ -15,10 +15,13 @@ type selection struct {
 	kinds   []string
 	release int
 	omitted omissions
+	target  string // Config.DB, for messages
+
+	collections bool // selects only collection databases
 }
 
 func newSelection(c Config) (selection, error) {
-	s := selection{release: c.Release}
+	s := selection{release: c.Release, target: c.DB}
 	s.omitted = omissions{unread: folder.Is(c.DB), transcriptVariation: c.SkipTranscriptVariation}
 
 	// Earlier versions read single files too, and would take the missing table for an empty one.
@@ -60,10 +63,15 @@ func (s selection) String() string {
 // matches reports whether a database is selected. An Ensembl Genomes database matches either of its release numbers. If
 // the folder name has no release, the release is checked after loading.
 func (s selection) matches(d source) bool {
-	return (len(s.species) == 0 || slices.ContainsFunc(s.species, func(name string) bool { return isOf(d, name) })) &&
-		(len(s.kinds) == 0 || slices.Contains(s.kinds, d.entry.Kind) ||
-			slices.Contains(s.kinds, "ancestral") && isOf(d, "ancestral_sequences")) &&
-		(s.release == 0 || d.release == 0 || d.release == s.release || d.genomes == s.release)
+	if s.collections && !isCollection(d.entry.Owner) {
+		return false
+	}
+
+	ofSpecies := len(s.species) == 0 || slices.ContainsFunc(s.species, func(name string) bool { return isOf(d, name) })
+	ancestral := slices.Contains(s.kinds, "ancestral") && isOf(d, "ancestral_sequences")
+	ofKind := len(s.kinds) == 0 || slices.Contains(s.kinds, d.entry.Kind) || ancestral
+	ofRelease := s.release == 0 || d.release == 0 || d.release == s.release || d.genomes == s.release
+	return ofSpecies && ofKind && ofRelease
 }
 
 // isOf reports whether species is the database's owner, or its own name.

@@ -78,25 +78,54 @@ func (s *Site) Download(ctx context.Context, r Request) (Files, error) {
 	return Files{}, errors.New("the site keeps changing the gene set; run the same command later")
 }
 
-// summarize returns the paths of a finished download, and notes what it lacks.
-func (s *Site) summarize(files []file) Files {
+// Preview describes a download that has not been made.
+type Preview struct {
+	Files   Files            // where the files will be
+	Pending map[string]int64 // the sizes of those that are not on disk yet, by local path; -1 if unknown
+	Bytes   int64            // left to download
+}
+
+// Preview tells what [Site.Download] would fetch. It fetches only checksums, and does not touch r.Dir.
+func (s *Site) Preview(ctx context.Context, r Request) (Preview, error) {
+	planned, err := s.plan(ctx, r, rand.Text())
+	if err != nil {
+		return Preview{}, err
+	}
+
+	preview := Preview{Files: localFiles(planned), Pending: map[string]int64{}}
+	for _, f := range planned {
+		if _, err := os.Stat(f.local); err != nil {
+			preview.Pending[f.local] = f.size
+			preview.Bytes += max(f.size, 0) - f.bytesOnDisk()
+		}
+	}
+	return preview, nil
+}
+
+func localFiles(files []file) Files {
 	local, urls := map[role]string{}, map[string]string{}
 	for _, f := range files {
 		public := *f.url // the API shows it
 		public.User, public.RawQuery = nil, ""
 		local[f.role], urls[f.local] = f.local, public.String()
+	}
+	return Files{local[annotation], local[sequence], local[proteins], local[xrefs], local[variants], urls}
+}
 
+// summarize returns the paths of a finished download, and notes what it lacks.
+func (s *Site) summarize(files []file) Files {
+	for _, f := range files {
 		if f.md5 == "" {
 			s.Note("the site has no checksum for %s", filepath.Base(f.local))
 		}
 	}
 
 	for _, optional := range []role{proteins, xrefs} {
-		if local[optional] == "" {
+		if !slices.ContainsFunc(files, func(f file) bool { return f.role == optional }) {
 			s.Note("the site has no %s; the genome is loaded without that file", fileNames[optional][0])
 		}
 	}
-	return Files{local[annotation], local[sequence], local[proteins], local[xrefs], local[variants], urls}
+	return localFiles(files)
 }
 
 // fetchAll downloads the files that are not on disk, and reports the progress over all of them.

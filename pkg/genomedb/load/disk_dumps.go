@@ -1,0 +1,295 @@
+package load
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"math"
+	"os"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/genomedb/load/dump"
+)
+
+// Estimate returns the disk space that [Run] needs. It reads the schemas and the start of large local files. It fetches
+// no table, and does not touch c.DB.
+func Estimate(ctx context.Context, c Config) (Disk, error) {
+	disk, err := estimate(ctx, c)
+	if err != nil {
+		return Disk{}, fmt.Errorf("load: %w", err)
+	}
+	return disk, nil
+}
+
+func estimate(ctx context.Context, c Config) (Disk, error) {
+	want, err := newSelection(c)
+	if err != nil {
+		return Disk{}, err
+	}
+	if err := checkTarget(c.DB); err != nil {
+		return Disk{}, err
+	}
+
+	l := newLoader(c)
+	sources, err := l.sources(ctx, c.From, want)
+	if err != nil {
+		return Disk{}, err
+	}
+
+	l.work, err = os.MkdirTemp("", "origin-schemas-")
+	if err != nil {
+		return Disk{}, err
+	}
+	defer os.RemoveAll(l.work)
+
+	if err := l.plan(ctx, sources); err != nil {
+		return Disk{}, err
+	}
+	return l.estimate(c), nil
+}
+
+// checkDisk passes the estimate for the planned tables to c.CheckDisk.
+func (l *loader) checkDisk(c Config) error {
+	if c.CheckDisk == nil {
+		return nil
+	}
+	return c.CheckDisk(l.estimate(c))
+}
+
+// estimate follows the planned tables in the order of the load.
+func (l *loader) estimate(c Config) (disk Disk) {
+	var first, later []plannedSource
+	for _, s := range l.planned {
+		if l.compact && s.entry.Kind != "core" {
+			later = append(later, s)
+		} else {
+			first = append(first, s)
+		}
+	}
+
+	var names []string
+	for _, s := range append(first, later...) {
+		l.estimateDatabase(&disk, s)
+		names = append(names, s.entry.Name)
+	}
+
+	disk.addTarget(c.DB, c.Replace, names)
+	return disk
+}
+
+func (l *loader) estimateDatabase(disk *Disk, s plannedSource) {
+	var downloads []float64 // the sizes of the files that are not loaded yet
+	for _, t := range s.tables {
+		if t.file.from != nil {
+			downloads = append(downloads, float64(max(t.file.size, 0)))
+		}
+	}
+
+	var models float64
+	for _, t := range s.tables {
+		size := l.tableSize(s.entry.Name, t)
+		if t.file.size < 0 {
+			disk.UnknownFiles++
+		}
+		if isTranscriptVariation(t.Name) {
+			disk.TranscriptVariation += wholeBytes(size.stored)
+		}
+		if l.compact && s.entry.Kind == "core" {
+			models += size.rows * modelBytesPerRow[strings.ToLower(t.Name)]
+		}
+
+		if t.file.from != nil {
+			for _, waiting := range downloads[:min(1+ahead, len(downloads))] {
+				size.temporary += waiting
+			}
+			disk.Download += wholeBytes(downloads[0])
+			downloads = downloads[1:]
+		}
+		disk.add(size.stored, size.temporary)
+	}
+
+	disk.add(models+databaseBytes, 0)
+}
+
+// databaseBytes is the size of a database's schema, statistics and catalogue.
+const databaseBytes = 64 << 10
+
+// modelBytesPerRow tells how much a row of a core table adds to the prepared gene models.
+var modelBytesPerRow = map[string]float64{"gene": 100, "transcript": 150, "exon_transcript": 10}
+
+// blockSizes gives the space for a row of the tables that a folder stores in compressed blocks.
+var blockSizes = map[string]tableSize{
+	"variation":         {stored: 20, temporary: 60},
+	"variation_feature": {stored: 35, temporary: 150},
+}
+
+// tableSize is the space that a table takes with its indexes.
+type tableSize struct{ rows, stored, temporary float64 }
+
+// The bytes that SQLite's format adds to the values.
+const (
+	rowOverhead   = 8  // the cell's pointer and length, the rowid and the header's length
+	entryOverhead = 8  // the same for an entry of an index
+	sortOverhead  = 10 // what a sorter's file adds to a row or an entry
+	pageSlack     = 1.02
+)
+
+func (l *loader) tableSize(database string, t plannedTable) tableSize {
+	shape, text := shapeOf(t)
+	if isDNA(t.Table) {
+		stored := text * bytesPerBase(l.compact)
+		return tableSize{stored: stored + pageSize, temporary: stored}
+	}
+
+	rows := text / shape.text
+	perRow, inBlocks := blockSizes[strings.ToLower(t.Name)]
+	if l.compact && inBlocks {
+		return tableSize{rows, rows*perRow.stored + 4*pageSize, rows * perRow.temporary}
+	}
+
+	row := float64(rowOverhead)
+	for i, column := range t.Columns {
+		if column.Name != rowidColumn(t.Table) {
+			row += shape.stored[i]
+		}
+	}
+
+	// Each sorter's file is deleted when its tree is written. Any dump may need one for its rows.
+	all, largest := row, row
+	indexes := indexesOf(database, t.Table)
+	for _, x := range indexes {
+		entry := float64(entryOverhead)
+		for _, part := range x.parts {
+			entry += shape.stored[part.Column]
+		}
+		all, largest = all+entry, max(largest, entry)
+	}
+
+	trees := float64(1 + len(indexes))
+	return tableSize{rows, rows*all*pageSlack + trees*pageSize, rows * (largest + trees*sortOverhead)}
+}
+
+// rowShape describes the average row of a table.
+type rowShape struct {
+	text   float64   // bytes in the dump
+	stored []float64 // bytes in a record, by column
+}
+
+// addValue counts a value of a column, given its length in the dump.
+func (s *rowShape) addValue(i int, column *dump.Column, length float64) {
+	s.text += length + 1
+
+	switch column.Affinity() {
+	case dump.Integer:
+		const bytesPerDigit = 0.42
+		s.stored[i] += 1 + math.Floor(length*bytesPerDigit+0.6)
+	case dump.Real:
+		s.stored[i] += 1 + min(3*length, 8) // a whole number is short
+	default:
+		s.stored[i] += 1 + length
+	}
+}
+
+func (s *rowShape) addNull(i int) {
+	s.text += float64(len(`\N`) + 1)
+	s.stored[i]++
+}
+
+// tableExpansion is the usual number of bytes of text in a byte of a gzipped table.
+const tableExpansion = 5
+
+// smallestSampled is the size of the smallest file whose sample is worth its time.
+const smallestSampled = 64 << 10
+
+// shapeOf returns a table's average row, and the length of its text. It measures a large local file. Of any other it
+// knows only the size and the columns.
+func shapeOf(t plannedTable) (shape rowShape, text float64) {
+	size := float64(max(t.file.size, 0))
+
+	if t.file.from == nil && size >= smallestSampled {
+		start, ok := readSample(t.file.path)
+		if ok {
+			return sampledShape(t.Table, start), size * start.expansion
+		}
+	}
+
+	switch {
+	case !isCompressedName(t.file.name):
+		return usualShape(t.Table), size
+	case isDNA(t.Table):
+		return usualShape(t.Table), size * dnaExpansion
+	}
+	return usualShape(t.Table), size * tableExpansion
+}
+
+// sampledShape averages the rows of a sample.
+func sampledShape(t *dump.Table, start sample) rowShape {
+	shape := rowShape{stored: make([]float64, len(t.Columns))}
+	rows := dump.NewRows(t.Name, bytes.NewReader(start.wholeLines()))
+
+	var count float64
+	for ; rows.Next(); count++ {
+		fields := rows.Fields()
+		for i, field := range fields[:min(len(fields), len(t.Columns))] {
+			if field.Null {
+				shape.addNull(i)
+			} else {
+				shape.addValue(i, &t.Columns[i], float64(len(field.Data)))
+			}
+		}
+	}
+	if count == 0 {
+		return usualShape(t)
+	}
+
+	shape.text = float64(rows.Bytes()) / count
+	for i := range shape.stored {
+		shape.stored[i] /= count
+	}
+	return shape
+}
+
+// usualShape guesses the average row from the types of the columns.
+func usualShape(t *dump.Table) rowShape {
+	shape := rowShape{stored: make([]float64, len(t.Columns))}
+
+	for i := range t.Columns {
+		column := &t.Columns[i]
+		if column.NotNull || isIndexed(t, column) {
+			shape.addValue(i, column, usualLength(column))
+		} else {
+			shape.addValue(i, column, usualLength(column)/2+1) // half of the values are NULL
+		}
+	}
+	return shape
+}
+
+func isIndexed(t *dump.Table, column *dump.Column) bool {
+	return slices.ContainsFunc(t.Keys, func(key dump.Key) bool {
+		return slices.ContainsFunc(key.Parts, func(part dump.KeyPart) bool { return part.Column == column.Name })
+	})
+}
+
+// usualLength returns the length of a column's values in Ensembl's dumps.
+func usualLength(column *dump.Column) float64 {
+	if len(column.Values) > 0 {
+		return float64(len(strings.Join(column.Values, ""))) / float64(len(column.Values))
+	}
+
+	switch column.Type {
+	case "bit", "bool", "boolean", "tinyint":
+		return 1
+	case "smallint":
+		return 2
+	case "datetime", "timestamp":
+		return float64(len("2006-01-02 15:04:05"))
+	case "varchar", "char":
+		return 12
+	case "text", "tinytext":
+		return 24
+	case "mediumtext", "longtext", "blob", "mediumblob", "longblob":
+		return 200
+	}
+	return 6
+}
