@@ -32,7 +32,7 @@ option = $(if $(filter command,$(origin $2)),-$1 '$(subst ','\'',$($2))')
 GENOME_OPTIONS = $(call option,annotation,ANNOTATION) $(call option,fasta,FASTA) $(call option,genome,GENOME) \
 	$(call option,site,SITE) $(call option,species,SPECIES) $(call option,assembly,ASSEMBLY) $(call option,variants,VARIANTS)
 
-run: bin/demo ## a whole network on loopback: an origin, three edges, gossip, memcached (ANNOTATION=FILE FASTA=FILE, GENOME=NAME, DB=FILE or UPSTREAM=URL: serve real data; OFFSET=N: add N to all ports)
+run: bin/demo ## a whole network on loopback: an origin, three edges, gossip, memcached (ANNOTATION=FILE FASTA=FILE, GENOME=NAME, DB=DIR or UPSTREAM=URL: serve real data; OFFSET=N: add N to all ports)
 	@exec bin/demo $(if $(OFFSET),-offset $(OFFSET)) $(if $(UPSTREAM),-upstream '$(UPSTREAM)') $(if $(DB),-db '$(DB)') $(GENOME_OPTIONS)
 
 edge: bin/demo ## join the edge of one more region to make run (REGION=africa, described in run/regions/africa.yaml)

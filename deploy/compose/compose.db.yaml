@@ -1,10 +1,13 @@
 # Adds a database of real dumps to compose.yaml, in place of the sample genome:
 #   docker compose -f compose.yaml -f compose.db.yaml --profile load run --rm load     (once)
 #   docker compose -f compose.yaml -f compose.db.yaml up -d
+#
+# Set ORIGIN_DB=/data/ensembl/ in .env first, to use a data folder. Without it the data is one file, so that a volume
+# which holds such a file keeps working.
 x-origin-db: &origin-db
   command:
     - serve
-    - --db=/data/ensembl.sqlite
+    - --db=${ORIGIN_DB:-/data/ensembl.sqlite}
     - --listen=0.0.0.0:8000
     - --site=${MIRROR_SITE:-http://127.0.0.1:8081}
     - --edges=${MIRROR_SUBNET:-172.31.84.0/24}
@@ -26,7 +29,7 @@ services:
     security_opt: ["no-new-privileges=true"]
     network_mode: none
     tmpfs: ["/tmp:mode=1777"]
-    command: [load, --from, /dumps, --db, /data/ensembl.sqlite]
+    command: [load, --from, /dumps, --db, "${ORIGIN_DB:-/data/ensembl.sqlite}"]
     volumes:
       - ${DUMPS:-./dumps}:/dumps:ro
       - genomes:/data

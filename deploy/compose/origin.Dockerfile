@@ -40,7 +40,7 @@ CMD ["serve", "--listen", "0.0.0.0:8000"]
 ARG VERSION=dev
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="mirrornet origin" \
-      org.opencontainers.image.description="The origin of a mirror network: the Ensembl REST API from one SQLite file" \
+      org.opencontainers.image.description="The origin of a mirror network: the Ensembl REST API from local data" \
       org.opencontainers.image.licenses="Apache-2.0" \
       org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.revision="${REVISION}"

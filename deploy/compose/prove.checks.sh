@@ -225,17 +225,17 @@ real_data() {
     return
   fi
   local both=("${compose[@]}" -f compose.yaml -f compose.db.yaml) region
-  export DUMPS=$dumps
+  export DUMPS=$dumps ORIGIN_DB=/data/ensembl/
   keep_logs sample
   "${both[@]}" --profile load run --rm load >"$work/load.log" 2>&1 || { tail -20 "$work/load.log"; fail "origin load in a container"; return; }
-  check "origin load in a container: $(grep -c '_\(core\|funcgen\|variation\|compara\|ontology\|stable_ids\) ' "$work/load.log") databases into one file" \
+  check "origin load in a container: $(grep -c '_\(core\|funcgen\|variation\|compara\|ontology\|stable_ids\) ' "$work/load.log") databases into a data folder" \
     grep -q '^homo_sapiens_core ' "$work/load.log"
   "${both[@]}" up -d >"$work/up3.log" 2>&1 || { tail -20 "$work/up3.log"; fail "compose up with compose.db.yaml"; return; }
   check "both origins serve it, healthy" within 60 healthy origin-1 origin-2
   for region in europe asia useast; do
     check "$region: answers a gene of the dumps" within 20 has_dumped $region
   done
-  unset DUMPS
+  unset DUMPS ORIGIN_DB
 }
 has_dumped() { contains "$(get "$1" "$dumped")" '"assembly_name":"GRCh37"'; }
 

@@ -184,8 +184,8 @@ restarts() {
 kept() { run 'sha256sum -c kept.sums'; }
 
 upgrade() {
-  step 'runuser -u mirrornet-origin -- origin load --from /srv/dumps --db /var/lib/mirrornet/origin/ensembl.sqlite'
-  run 'sha256sum /etc/mirrornet/* /var/lib/mirrornet/origin/*.sqlite /var/log/mirrornet/*.1 >kept.sums'
+  step 'runuser -u mirrornet-origin -- origin load --from /srv/dumps --db /var/lib/mirrornet/origin/ensembl/'
+  run 'sha256sum /etc/mirrornet/* /var/lib/mirrornet/origin/ensembl/databases/* /var/log/mirrornet/*.1 >kept.sums'
   under_requests 'apt-get install -y ./new/mirrornet_*.deb'
   local program
   for program in edge origin; do
@@ -209,7 +209,7 @@ removal() {
   check "an upgrade does not start a disabled origin" run 'dpkg -i new/*.deb
     ! systemctl is-active origin.socket origin'
   step 'apt-get purge -y mirrornet'
-  check "the purge leaves only the genome file" run 'test -s /var/lib/mirrornet/origin/ensembl.sqlite
+  check "the purge leaves only the data folder" run 'test -s /var/lib/mirrornet/origin/ensembl/manifest.json
     ! find /etc /usr /var/log /var/lib/mirrornet/edge -name "*mirrornet*" -o -name edge -o -name edge.service | grep .'
 }
 

@@ -75,9 +75,9 @@ func TestDocumentation(t *testing.T) {
 		s = strings.ReplaceAll(s, "bin/edge", filepath.Join(n.Bin, "edge"))
 		s = strings.ReplaceAll(s, "bin/origin", filepath.Join(n.Bin, "origin"))
 
-		files := []string{"regions", "log", "demo-city.mmdb", "ensembl.sqlite", "genomes.sqlite", "scores.yaml"}
+		files := []string{"regions", "log", "demo-city.mmdb", "ensembl.sqlite", "genomes/", "scores.yaml"}
 		for _, name := range files {
-			s = strings.ReplaceAll(s, "run/"+name, filepath.Join(n.Dir, name))
+			s = strings.ReplaceAll(s, "run/"+name, n.Dir+"/"+name) // keeps the slash of a data folder
 		}
 		return s
 	}

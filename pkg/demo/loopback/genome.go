@@ -17,8 +17,8 @@ type Genome struct {
 	Variants          string
 }
 
-// genomeFile is the file in Config.Dir that a Genome is loaded into.
-const genomeFile = "genome.sqlite"
+// genomeFolder is the data folder in Config.Dir that a Genome is loaded into.
+const genomeFolder = "genome"
 
 // checkGenome refuses settings that would be ignored.
 func (d *demo) checkGenome() error {
@@ -39,7 +39,7 @@ func (d *demo) loadGenome(ctx context.Context) error {
 	if g == (Genome{}) {
 		return nil
 	}
-	d.DB = filepath.Join(d.Dir, genomeFile)
+	d.DB = filepath.Join(d.Dir, genomeFolder) + "/"
 
 	args := []string{"load"}
 	for _, flag := range []struct{ name, value string }{

@@ -202,7 +202,7 @@ func checkLoad(p *pod) {
 	dumps := os.DirFS(filepath.Join(mirrortest.Root(p.t), "pkg/origin/testdata/dump"))
 	check(p.t, os.CopyFS(filepath.Join(p.root(p.main()), "data/dumps"), dumps))
 
-	_, err := p.exec("origin", "load", "--from", "/data/dumps", "--db", "/data/ensembl.sqlite")
+	_, err := p.exec("origin", "load", "--from", "/data/dumps", "--db", "/data/ensembl/")
 	check(p.t, err)
 }
 

@@ -24,7 +24,7 @@ is installed, each edge gets one.`}
 	f := c.Flags()
 	f.StringVar(&cfg.Dir, "dir", loopback.DefaultDir, "folder for the demo's settings, region files and logs")
 	f.IntVar(&cfg.Offset, "offset", 0, "number to add to every port")
-	f.StringVar(&cfg.DB, "db", "", "genome file, made by origin load, to serve instead of the sample genome")
+	f.StringVar(&cfg.DB, "db", "", "data folder or file, made by origin load, to serve instead of the sample genome")
 	f.StringVar(&cfg.Upstream, "upstream", "", "URL of an API to serve instead of the sample genome")
 	region := f.String("region", "", "add this region's edge to a running demo; its file is DIR/regions/REGION.yaml")
 	c.RunE = func(c *cobra.Command, _ []string) (err error) {
