@@ -11,8 +11,8 @@ const (
 	complements = "TGCAAKYWSRMBDHVNtgcaakywsrmbdhvn"
 )
 
-// complementTable returns a lookup table of complements. Bytes that are not IUPAC codes map to themselves.
-func complementTable() (t [256]byte) {
+// complementTable holds the complement of each byte. Bytes that are not IUPAC codes map to themselves.
+var complementTable = func() (t [256]byte) {
 	for i := range t {
 		t[i] = byte(i)
 	}
@@ -20,15 +20,14 @@ func complementTable() (t [256]byte) {
 		t[codes[i]] = complements[i]
 	}
 	return t
-}
+}()
 
 // ReverseComplement returns the reverse complement of seq. It supports IUPAC ambiguity codes, and preserves case and
 // unknown bytes.
 func ReverseComplement(seq []byte) []byte {
-	t := complementTable()
 	out := make([]byte, len(seq))
 	for i, c := range seq {
-		out[len(seq)-1-i] = t[c]
+		out[len(seq)-1-i] = complementTable[c]
 	}
 	return out
 }

@@ -46,42 +46,48 @@ type CodonTable struct {
 	starts string
 }
 
-// Codons returns the NCBI codon table with the given ID. ID 0 means the standard code.
+// Codons returns the NCBI codon table with the given ID. ID 0 means the standard code. The table is shared and must not
+// be modified.
 func Codons(id int) (*CodonTable, bool) {
 	if id == 0 {
 		id = 1
 	}
-	t, ok := tables[id]
-	if !ok {
-		return nil, false
-	}
-	c := &CodonTable{ID: id, Name: t.name, starts: t.starts}
-	copy(c.amino[:], standard)
-	for d := range strings.FieldsSeq(t.differences) {
-		i, _ := index(d[0], d[1], d[2])
-		c.amino[i] = d[3]
-	}
-	return c, true
+	t, ok := codonTables[id]
+	return t, ok
 }
 
-// base returns the index of a base in NCBI's order, or -1.
-func base(c byte) int {
-	switch c {
-	case 'T', 't', 'U', 'u':
-		return 0
-	case 'C', 'c':
-		return 1
-	case 'A', 'a':
-		return 2
-	case 'G', 'g':
-		return 3
+// codonTables holds the tables by ID.
+var codonTables = func() map[int]*CodonTable {
+	all := map[int]*CodonTable{}
+	for id, t := range tables {
+		c := &CodonTable{ID: id, Name: t.name, starts: t.starts}
+		copy(c.amino[:], standard)
+		for d := range strings.FieldsSeq(t.differences) {
+			i, _ := index(d[0], d[1], d[2])
+			c.amino[i] = d[3]
+		}
+		all[id] = c
 	}
-	return -1
-}
+	return all
+}()
 
-func index(a, b, c byte) (int, bool) {
-	x, y, z := base(a), base(b), base(c)
-	return x<<4 | y<<2 | z, x|y|z >= 0
+// baseIndex holds the index of each base in NCBI's order, and -1 for other bytes.
+var baseIndex = func() (table [256]int8) {
+	for i := range table {
+		table[i] = -1
+	}
+	for i, letters := range []string{"TtUu", "Cc", "Aa", "Gg"} {
+		for _, letter := range letters {
+			table[letter] = int8(i)
+		}
+	}
+	return table
+}()
+
+// index returns the position of a codon in NCBI's order. ok is false if one of its bases is ambiguous.
+func index(a, b, c byte) (i int, ok bool) {
+	i = int(baseIndex[a])<<4 | int(baseIndex[b])<<2 | int(baseIndex[c])
+	return i, i >= 0
 }
 
 // Start reports whether codon is a start codon.
@@ -106,10 +112,17 @@ func (t *CodonTable) Stop(codon string) bool {
 // the IUPAC pairs, and X for other ambiguous codons. Two trailing bases are translated if they determine the amino
 // acid.
 func (t *CodonTable) Translate(cds []byte) []byte {
-	protein := make([]byte, 0, len(cds)/3+1)
-	for ; len(cds) >= 3; cds = cds[3:] {
-		protein = append(protein, t.Codon(cds[0], cds[1], cds[2]))
+	protein := make([]byte, len(cds)/3, len(cds)/3+1)
+	for n := range protein {
+		i, ok := index(cds[0], cds[1], cds[2]) // Codon is too long to be inlined
+		if ok {
+			protein[n] = t.amino[i]
+		} else {
+			protein[n] = t.ambiguous(cds[0], cds[1], cds[2])
+		}
+		cds = cds[3:]
 	}
+
 	if len(cds) == 2 {
 		if a := t.ambiguous(cds[0], cds[1], 'N'); a != 'X' {
 			protein = append(protein, a)
@@ -164,6 +177,10 @@ func (t *CodonTable) ambiguous(a, b, c byte) byte {
 	if a == '-' && b == '-' && c == '-' {
 		return '-'
 	}
+	if a == 'N' && b == 'N' { // a gap in the assembly
+		return 'X'
+	}
+
 	var seen [128]bool
 	var only byte
 	n := 0

@@ -150,7 +150,10 @@ func (q *annotator) candidates(ctx context.Context, v *variant, low, high int) (
 			return nil, err
 		}
 		for _, t := range more {
-			if !slices.ContainsFunc(transcripts, func(u *annotation.Transcript) bool { return u.Prepared == t.Prepared }) {
+			same := func(u *annotation.Transcript) bool { // the source may have read it twice
+				return u.ID == t.ID && u.Range == t.Range && u.Collection == t.Collection
+			}
+			if !slices.ContainsFunc(transcripts, same) {
 				transcripts = append(transcripts, t)
 			}
 		}

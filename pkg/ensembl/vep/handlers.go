@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/ensembl/batch"
 	"mirrornet/pkg/ensembl/vep/internal/spelling"
 	"mirrornet/pkg/genomedb/annotation"
+	"mirrornet/pkg/genomedb/annotation/database"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/hgvs"
 )
@@ -46,6 +47,8 @@ func (m *module) prepare(ctx context.Context, c ensembl.Call, q *query) (err err
 	if err != nil {
 		return err
 	}
+
+	databases = databases.Only(q.details())
 	q.source, q.transcripts = databases, databases
 	cache, ok, err := c.VEPCache.Source(q.species.Name, q.version, q.collection, databases.Bases)
 	if ok && err == nil {
@@ -60,6 +63,13 @@ func (m *module) prepare(ctx context.Context, c ensembl.Call, q *query) (err err
 			"origin load --species %[1]s --kinds otherfeatures, or origin serve --vep-cache DIR", q.species.Name)
 	}
 	return err
+}
+
+// details returns the fields of transcripts that the options need. Picking compares CCDS IDs, and scores may be listed
+// by RefSeq accession.
+func (q *query) details() database.Details {
+	shown := q.ccds || q.refseq || q.uniprot
+	return database.Details{References: shown || q.choice != everything || len(q.scores) > 0, Domains: q.domains}
 }
 
 var plainAllele = regexp.MustCompile(`(?i)^[ATGC-]+$`)

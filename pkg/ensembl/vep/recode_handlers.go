@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/ensembl/batch"
 	"mirrornet/pkg/ensembl/vep/internal/spelling"
 	"mirrornet/pkg/genomedb/annotation"
+	"mirrornet/pkg/genomedb/annotation/database"
 )
 
 // defaultFields is the default of the fields parameter.
@@ -201,6 +202,8 @@ func (m *module) recoder(ctx context.Context, c ensembl.Call) (*recoder, error) 
 	if err != nil {
 		return nil, err
 	}
+
+	databases = databases.Only(database.Details{})
 	r.source, r.transcripts = databases, databases
 	return r, nil
 }

@@ -1,17 +1,16 @@
 package database
 
 import (
-	"bytes"
 	"context"
 	"strings"
+	"unsafe"
 
-	"mirrornet/pkg/genome"
 	"mirrornet/pkg/genomedb/assembly"
 )
 
 // Bases implements [annotation.Source].
-func (s *shared) Bases(ctx context.Context, sequence string, start, end int) (string, error) {
-	on, err := s.assembly.Find(ctx, sequence, nil)
+func (s *Source) Bases(ctx context.Context, sequence string, start, end int) (string, error) {
+	on, err := s.sequence(ctx, sequence)
 	if err != nil || end < start {
 		return "", err
 	}
@@ -21,57 +20,35 @@ func (s *shared) Bases(ctx context.Context, sequence string, start, end int) (st
 	return s.bases(ctx, on, int64(start), int64(end))
 }
 
-func (s *shared) bases(ctx context.Context, on *assembly.Sequence, start, end int64) (string, error) {
+func (s *Source) bases(ctx context.Context, on *assembly.Sequence, start, end int64) (string, error) {
 	from, to := max(start, 1), min(end, on.Length)
 	if from > to {
-		return strings.Repeat("N", int(end-start+1)), nil
+		return strings.Repeat("N", int(max(end-start+1, 0))), nil
 	}
-	first, last := (from-1)>>bits[bases], (to-1)>>bits[bases]
-	if first == last && from == start && to == end {
-		text, err := s.stretch(ctx, on, first)
-		if err != nil {
-			return "", err
-		}
-		at := first<<bits[bases] + 1
-		return text[start-at : end-at+1], nil
-	}
+
 	var b strings.Builder
-	b.Grow(int(end - start + 1))
-	b.WriteString(strings.Repeat("N", int(from-start)))
-	for n := first; n <= last; n++ {
-		text, err := s.stretch(ctx, on, n)
+	for position := from; position <= to; {
+		p, err := s.recent.bases.partAt(ctx, on, position)
 		if err != nil {
 			return "", err
 		}
-		at := n<<bits[bases] + 1
-		b.WriteString(text[max(from-at, 0):min(to-at+1, int64(len(text)))])
+		if p.at.Start <= start && end <= p.at.End {
+			return p.value[start-p.at.Start : end-p.at.Start+1], nil
+		}
+
+		if position == from {
+			b.Grow(int(end - start + 1))
+			b.WriteString(strings.Repeat("N", int(from-start)))
+		}
+		b.WriteString(p.value[position-p.at.Start : min(to, p.at.End)-p.at.Start+1])
+		position = p.at.End + 1
 	}
+
 	b.WriteString(strings.Repeat("N", int(end-to)))
 	return b.String(), nil
 }
 
-// stretch returns the bases of the n-th interval of a sequence.
-func (s *shared) stretch(ctx context.Context, on *assembly.Sequence, n int64) (string, error) {
-	part, err := s.parts.Get(ctx, key{db: s.core, kind: bases, sequence: on.ID, number: n},
-		func(ctx context.Context) (any, int64, error) {
-			text, err := s.assembly.Bases(ctx, interval(on, bases, n))
-			return string(bytes.ToUpper(text)), int64(len(text)), err
-		})
-	if err != nil {
-		return "", err
-	}
-	return part.(string), nil
-}
-
-// read returns the bases of a slice on its strand.
-func (s *shared) read(ctx context.Context, at assembly.Slice) ([]byte, error) {
-	text, err := s.bases(ctx, at.On, at.Start, at.End)
-	if err != nil {
-		return nil, err
-	}
-	out := []byte(text)
-	if !at.Forward() {
-		out = genome.ReverseComplement(out)
-	}
-	return out, nil
+func (s *shared) loadBases(ctx context.Context, at assembly.Slice) (string, int64, error) {
+	text, err := s.assembly.AppendUpper(ctx, nil, at)
+	return unsafe.String(unsafe.SliceData(text), len(text)), int64(cap(text)), err // nothing else refers to text
 }

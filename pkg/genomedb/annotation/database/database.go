@@ -1,9 +1,9 @@
 package database
 
 import (
-	"cmp"
 	"context"
 	"sync"
+	"sync/atomic"
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
@@ -13,31 +13,45 @@ import (
 	"mirrornet/pkg/genomedb/regulation"
 )
 
-// DefaultMemory holds about 100 million bases of the human genome with their genes.
+// DefaultMemory was the size limit of a [Cache] whose Memory is 0.
+//
+// Deprecated: Only the budget of package memory limits such a Cache.
 const DefaultMemory = 512 << 20
 
-// Cache caches annotations from the databases of one registry. The zero value is ready to use. It is safe for
-// concurrent use.
+// Cache opens sources and caches their annotations. The zero value is ready to use. It is safe for concurrent use.
 type Cache struct {
-	// Memory is the size limit in bytes. 0 means DefaultMemory.
+	// Memory limits the Cache's part of the process's budget, in bytes. A new registry empties such a Cache. If Memory
+	// is 0, the databases hold the annotations, and all caches share them.
 	Memory int64
-	// Skipped, if not nil, is called for each invalid transcript.
+	// Skipped, if not nil, is called for each invalid transcript that is read.
 	Skipped func(error)
 
-	mu         sync.Mutex
-	registry   *genomedb.Registry
-	assemblies assembly.Cache
-	parts      *memory.LRU[key]
-	species    map[*genomedb.Species]*shared
+	mu       sync.Mutex // guards the fields below, which are used if Memory is set
+	registry *genomedb.Registry
+	parts    *memory.LRU[key]
 }
 
 // Source provides the annotations of one species and transcript collection.
 type Source struct {
 	*shared
 	collection annotation.Collection
+	details    Details
+	recent     *recent
 }
 
-// shared holds the state common to all sources of a species.
+// Details selects the fields of a transcript that take extra work to read.
+type Details struct {
+	References bool // CCDS, RefSeq and the UniProt accessions
+	Domains    bool
+	Phenotype  bool
+}
+
+// include reports whether d has all that other has.
+func (d Details) include(other Details) bool {
+	return (d.References || !other.References) && (d.Domains || !other.Domains) && (d.Phenotype || !other.Phenotype)
+}
+
+// shared holds the databases of a species and their cache.
 type shared struct {
 	assembly *assembly.Assembly
 	core     *genomedb.Database
@@ -48,12 +62,27 @@ type shared struct {
 	parts    *memory.LRU[key]
 }
 
+// recent holds what a Source has read last.
+type recent struct {
+	sequence   atomic.Pointer[namedSequence]
+	genes      recentGenes
+	bases      partReader[string]
+	regulatory partReader[*features[*annotation.Regulatory]]
+	motifs     partReader[*features[*annotation.Motif]]
+}
+
+// namedSequence is a sequence with the name by which it was found.
+type namedSequence struct {
+	name string
+	on   *assembly.Sequence // nil if the name is unknown
+}
+
 var (
 	_ annotation.Source = (*Source)(nil)
 	_ annotation.Names  = (*Source)(nil)
 )
 
-// Source returns the source for a species of reg. RefSeq transcripts require the otherfeatures database. All sources
+// Source returns a new source for a species of reg. RefSeq transcripts require the otherfeatures database. All sources
 // share the cache's memory.
 func (c *Cache) Source(ctx context.Context, reg *genomedb.Registry, species *genomedb.Species,
 	of annotation.Collection) (*Source, error) {
@@ -68,7 +97,21 @@ func (c *Cache) Source(ctx context.Context, reg *genomedb.Registry, species *gen
 			return nil, err
 		}
 	}
-	return &Source{s, of}, nil
+
+	source := &Source{shared: s, collection: of, details: Details{References: true, Domains: true, Phenotype: true},
+		recent: &recent{}}
+	source.recent.bases.init(s, s.core, bases, s.loadBases)
+	source.recent.regulatory.init(s, s.regulation(), regulatory, sorted(s.loadRegulatory))
+	source.recent.motifs.init(s, s.regulation(), motifs, sorted(source.loadMotifs))
+	return source, nil
+}
+
+// Only returns a source whose transcripts may lack the details that d does not select. Those of [Source.Named] always
+// have their References.
+func (s *Source) Only(d Details) *Source {
+	lean := *s
+	lean.details = d
+	return &lean
 }
 
 func (c *Cache) open(ctx context.Context, reg *genomedb.Registry, species *genomedb.Species) (*shared, error) {
@@ -76,25 +119,50 @@ func (c *Cache) open(ctx context.Context, reg *genomedb.Registry, species *genom
 	if !ok {
 		return nil, genomedb.Refuse("There is no core database of species '%s'", species.Name)
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.registry != reg {
-		c.registry, c.species = reg, map[*genomedb.Species]*shared{}
-		c.parts = memory.New[key](cmp.Or(c.Memory, DefaultMemory))
-	}
-	if s := c.species[species]; s != nil {
-		return s, nil
-	}
-	a, err := c.assemblies.Of(ctx, reg, core)
+	a, err := assembly.Of(ctx, core)
 	if err != nil {
 		return nil, err
 	}
-	s := &shared{assembly: a, core: core, skipped: c.Skipped, parts: c.parts}
+
+	s := &shared{assembly: a, core: core, skipped: c.Skipped, parts: c.partsOf(reg, core)}
 	s.refseq, _ = species.Database("otherfeatures")
 	s.known, _ = species.Database("variation")
 	if db, ok := species.Database("funcgen"); ok {
 		s.funcgen = &regulation.Reader{DB: db, Assembly: a}
 	}
-	c.species[species] = s
 	return s, nil
+}
+
+// partsOf returns the cache of a species. The core database can hold the data of the species' other databases too,
+// because a registry opens them all anew if one changes.
+func (c *Cache) partsOf(reg *genomedb.Registry, core *genomedb.Database) *memory.LRU[key] {
+	if c.Memory == 0 {
+		return genomedb.CacheOf[key](core)
+	}
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	if c.registry != reg {
+		if c.parts != nil {
+			c.parts.Clear()
+		}
+		c.registry, c.parts = reg, memory.New[key](c.Memory)
+	}
+	return c.parts
+}
+
+// sequence returns the sequence with a name, or nil.
+func (s *Source) sequence(ctx context.Context, name string) (*assembly.Sequence, error) {
+	last := s.recent.sequence.Load()
+	if last != nil && last.name == name {
+		return last.on, nil
+	}
+
+	on, err := s.assembly.Find(ctx, name, nil)
+	if err != nil {
+		return nil, err
+	}
+	s.recent.sequence.Store(&namedSequence{name, on})
+	return on, nil
 }

@@ -4,93 +4,98 @@ import (
 	"context"
 	"crypto/md5"
 	"encoding/hex"
-	"maps"
-	"slices"
+	"fmt"
 
-	"mirrornet/pkg/effect"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/annotation"
+	"mirrornet/pkg/genomedb/internal/genemodel"
 	"mirrornet/pkg/genomedb/variation"
 )
 
-// phenotypes marks the genes for which a phenotype is known.
-func (l *loader) phenotypes(ctx context.Context) error {
-	if l.known == nil || !l.known.HasTable("phenotype_feature") || len(l.found) == 0 {
-		return nil
+// describe adds to genes what their own database does not tell: the collection, phenotypes and predictions.
+func (s *shared) describe(ctx context.Context, set geneSet, models []*genemodel.Gene) ([]*gene, error) {
+	withPhenotype, err := s.genesWithPhenotypes(ctx, set, models)
+	if err != nil {
+		return nil, err
 	}
-	byID := map[string][]*annotation.Transcript{}
-	for _, t := range l.found {
-		byID[t.GeneID] = append(byID[t.GeneID], t)
+	predicted, err := s.hasPredictions(ctx)
+	if err != nil {
+		return nil, err
 	}
-	return genomedb.EachOf(ctx, l.known,
-		`SELECT DISTINCT object_id FROM {phenotype_feature} WHERE type = 'Gene' AND is_significant = 1 AND object_id IN (%s)`,
-		nil, slices.Sorted(maps.Keys(byID)), func(scan func(...any) error) error {
+
+	collection := ""
+	switch {
+	case set.merged && set.db == s.refseq:
+		collection = "RefSeq"
+	case set.merged:
+		collection = "Ensembl"
+	}
+
+	genes := make([]*gene, len(models))
+	for i, model := range models {
+		genes[i] = &gene{Gene: model, details: set.details, omitted: s.omittedOf(set.db, model), size: model.Size()}
+
+		for j := range model.Transcripts {
+			t := &model.Transcripts[j]
+			t.Collection, t.Phenotype = collection, withPhenotype[model.GeneID]
+			if predicted && t.Protein != "" {
+				t.Predictions = s.predictions(t.Protein)
+			}
+		}
+	}
+	return genes, nil
+}
+
+// omittedOf returns and reports the transcripts of a gene that cannot be modelled.
+func (s *shared) omittedOf(db *genomedb.Database, g *genemodel.Gene) (list []*Omitted) {
+	for _, o := range g.Omitted {
+		list = append(list, &Omitted{ID: o.ID, Reason: o.Reason, parts: o.Parts})
+		if s.skipped != nil {
+			s.skipped(fmt.Errorf("%s: transcript %s: %s", db.Name, o.ID, o.Reason))
+		}
+	}
+	return list
+}
+
+// genesWithPhenotypes returns the IDs of the genes for which a phenotype is known.
+func (s *shared) genesWithPhenotypes(ctx context.Context, set geneSet, genes []*genemodel.Gene) (map[string]bool,
+	error) {
+	if !set.details.Phenotype || s.known == nil || !s.known.HasTable("phenotype_feature") {
+		return nil, nil
+	}
+
+	ids := make([]string, len(genes))
+	for i, g := range genes {
+		ids[i] = g.GeneID
+	}
+
+	found := map[string]bool{}
+	err := genomedb.EachOf(ctx, s.known, `SELECT DISTINCT object_id FROM {phenotype_feature}
+		WHERE type = 'Gene' AND is_significant = 1 AND object_id IN (%s)`, nil, ids,
+		func(scan func(...any) error) error {
 			var id string
 			err := scan(&id)
-			for _, t := range byID[id] {
-				t.Phenotype = true
-			}
+			found[id] = true
 			return err
 		})
+	return found, err
 }
 
-// references adds the cross-references of transcripts and proteins.
-func (l *loader) references(ctx context.Context) error {
-	err := l.entries(ctx, "Transcript", slices.Sorted(maps.Keys(l.found)), []string{"CCDS", "RefSeq_mRNA"}, func(e entry) {
-		switch t := l.found[e.of]; {
-		case e.database != "CCDS":
-			t.RefSeq = appendUnique(t.RefSeq, e.label)
-		case t.CCDS == "":
-			t.CCDS = e.label
-		}
+// hasPredictions reports whether any protein has SIFT or PolyPhen scores. Few species have them, and the others need no
+// query for each protein.
+func (s *shared) hasPredictions(ctx context.Context) (bool, error) {
+	if s.known == nil || !s.known.HasTable("translation_md5") {
+		return false, nil
+	}
+
+	has, err := s.parts.Get(ctx, key{db: s.known, kind: predictions}, func(ctx context.Context) (any, int64, error) {
+		var first *int64
+		err := s.known.QueryRow(ctx, `SELECT MIN(translation_md5_id) FROM {translation_md5}`).Scan(&first)
+		return first != nil, 0, err
 	})
 	if err != nil {
-		return err
+		return false, err
 	}
-	return l.entries(ctx, "Translation", slices.Sorted(maps.Keys(l.translations)),
-		[]string{"Uniprot/SWISSPROT", "Uniprot/SPTREMBL", "UniParc", "Uniprot_isoform"},
-		func(e entry) {
-			t := l.translations[e.of]
-			switch e.database {
-			case "Uniprot/SWISSPROT":
-				t.SwissProt = appendUnique(t.SwissProt, e.label)
-			case "Uniprot/SPTREMBL":
-				t.TrEMBL = appendUnique(t.TrEMBL, e.label)
-			case "UniParc":
-				t.UniParc = appendUnique(t.UniParc, e.label)
-			default:
-				t.Isoform = appendUnique(t.Isoform, e.label)
-			}
-		})
-}
-
-// appendUnique appends name unless list contains it.
-func appendUnique(list []string, name string) []string {
-	if slices.Contains(list, name) {
-		return list
-	}
-	return append(list, name)
-}
-
-// domains adds the protein domains.
-func (l *loader) domains(ctx context.Context) error {
-	if !l.DB.HasTable("protein_feature") {
-		return nil
-	}
-	return genomedb.EachOf(ctx, l.DB,
-		`SELECT p.translation_id, p.seq_start, p.seq_end, p.hit_name, COALESCE(d.display_label, a.logic_name, '')
-		FROM {protein_feature} p LEFT JOIN {analysis} a ON a.analysis_id = p.analysis_id
-		LEFT JOIN {analysis_description} d ON d.analysis_id = p.analysis_id
-		WHERE p.translation_id IN (%s) ORDER BY p.protein_feature_id`, nil, slices.Sorted(maps.Keys(l.translations)),
-		func(scan func(...any) error) error {
-			var id int64
-			var r effect.Range
-			var name, program string
-			err := scan(&id, &r.Start, &r.End, &name, &program)
-			t := l.translations[id]
-			t.Domains = append(t.Domains, annotation.Domain{Range: r, Program: l.text(program), ID: l.text(name)})
-			return err
-		})
+	return has.(bool), nil
 }
 
 // predictions returns a function that loads a protein's SIFT and PolyPhen scores on first use.

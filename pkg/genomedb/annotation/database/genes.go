@@ -1,129 +1,207 @@
 package database
 
 import (
+	"cmp"
 	"context"
-	"regexp"
-	"strings"
+	"slices"
 
-	"mirrornet/pkg/effect"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/assembly"
-	"mirrornet/pkg/genomedb/feature"
+	"mirrornet/pkg/genomedb/internal/genemodel"
 )
 
-// readGenes loads the genes that overlap an interval.
-func (l *loader) readGenes(ctx context.Context, at assembly.Slice) (list []*feature.Gene, err error) {
-	if !l.DB.HasTable("gene") || l.refseq && strings.HasPrefix(at.On.Name, "LRG_") {
+// geneSet selects the genes of a database in one form.
+type geneSet struct {
+	db      *genomedb.Database // may be nil
+	merged  bool               // the transcripts name their Collection
+	details Details
+}
+
+// gene is a gene that is ready for use.
+type gene struct {
+	*genemodel.Gene
+	details Details
+	omitted []*Omitted
+	size    int64 // in bytes
+}
+
+// keyOf returns the cache key of a gene of an index.
+func (set geneSet) keyOf(ix *genemodel.Index, number int) key {
+	k := key{db: set.db, kind: plainGenes, sequence: ix.At.On.ID, number: ix.ID(number), details: set.details}
+	if set.merged {
+		k.kind = mergedGenes
+	}
+	return k
+}
+
+// genes returns the genes that overlap an interval, sorted by start and primary key.
+func (s *Source) genes(ctx context.Context, set geneSet, sequence string, start, end int) ([]*gene, error) {
+	if set.db == nil {
 		return nil, nil
 	}
-	places, err := l.Assembly.Places(ctx, at, l.DB, "gene")
-	if err != nil {
+	on, err := s.sequence(ctx, sequence)
+	if on == nil || err != nil {
 		return nil, err
 	}
-	var nameless []int64
-	for _, p := range places {
-		err := l.DB.Each(ctx, `SELECT x.gene_id, x.seq_region_start, x.seq_region_end, x.seq_region_strand,
-			COALESCE(x.stable_id, ''), x.version,
-			COALESCE(x.canonical_transcript_id, 0), COALESCE(d.display_label, ''),
-			COALESCE(d.dbprimary_acc, ''), COALESCE(e.db_name, '')
-			FROM {gene} x LEFT JOIN {xref} d ON d.xref_id = x.display_xref_id
-			LEFT JOIN {external_db} e ON e.external_db_id = d.external_db_id
-			WHERE`+p.Where()+"AND x.is_current = 1", p.Args(), func(scan func(...any) error) error {
-			g := &gene{place: p}
-			var start, end int64
-			var strand int
-			var version *int64
-			var accession string
-			if err := scan(&g.id, &start, &end, &strand, &g.GeneID, &version, &g.canonical, &g.Symbol, &accession,
-				&g.SymbolSource); err != nil {
-				return err
-			}
-			where, ok := p.Carry(start, end, strand)
-			if !ok || l.genes[g.id] != nil {
-				return nil
-			}
-			g.GeneVersion = annotation.Version(g.GeneID, number(version))
-			g.GeneRange = effect.Range{Start: int(where.Start), End: int(where.End)}
-			if g.SymbolSource = l.text(g.SymbolSource); g.SymbolSource == "HGNC" {
-				g.HGNC = accession
-			}
-			if g.Symbol == "" {
-				nameless = append(nameless, g.id)
-			}
-			l.genes[g.id] = g
-			list = append(list, &feature.Gene{ID: g.id})
-			return nil
-		})
+
+	var found []*gene
+	for from, to := clip(on, start, end); from <= to; {
+		ix, err := s.geneIndex(ctx, set.db, on, from)
 		if err != nil {
 			return nil, err
 		}
-	}
-	if l.refseq {
-		return list, l.entrez(ctx, list)
-	}
-	return list, l.entries(ctx, "Gene", nameless, []string{"RefSeq_gene_name"}, func(e entry) {
-		if g := l.genes[e.of]; g.Symbol == "" {
-			g.Symbol = e.label
+
+		numbers := ix.AppendOverlapping(nil, from, min(to, ix.At.End))
+		for i := range numbers {
+			g, err := s.gene(ctx, set, ix, numbers[i:])
+			if err != nil {
+				return nil, err
+			}
+			found = append(found, g)
 		}
+		from = ix.At.End + 1
+	}
+
+	// A gene is found twice if it is in two indexes, or on both sides of the origin.
+	slices.SortFunc(found, func(a, b *gene) int {
+		return cmp.Or(cmp.Compare(a.GeneRange.Start, b.GeneRange.Start), cmp.Compare(a.Key, b.Key))
 	})
+	return slices.CompactFunc(found, func(a, b *gene) bool { return a.Key == b.Key }), nil
 }
 
-// entrez replaces the ID of each RefSeq gene that has exactly one NCBI Gene ID.
-func (l *loader) entrez(ctx context.Context, list []*feature.Gene) error {
-	ids := make([]int64, len(list))
-	for i, g := range list {
-		ids[i] = g.ID
-	}
-	found := map[int64][]entry{}
-	err := l.entries(ctx, "Gene", ids, []string{"EntrezGene"}, func(e entry) { found[e.of] = append(found[e.of], e) })
-	for id, entries := range found {
-		if len(entries) != 1 {
-			continue
-		}
-		g, e := l.genes[id], entries[0]
-		g.GeneID, g.GeneVersion, g.SymbolSource, g.HGNC = e.accession, 0, e.database, ""
-		if g.Symbol == "" {
-			g.Symbol = e.label
-		}
-	}
-	return err
+func (s *shared) geneReader(db *genomedb.Database) *genemodel.Reader {
+	return &genemodel.Reader{DB: db, Assembly: s.assembly, RefSeq: db == s.refseq}
 }
 
-var imports = map[bool]*regexp.Regexp{
-	true:  regexp.MustCompile(`^refseq.+import$`), // GRCh37
-	false: regexp.MustCompile(`^refseq_[a-z]+_import$`),
-}
-
-// imported reports whether a transcript belongs to a secondary RefSeq import, which VEP ignores.
-func (l *loader) imported(t *feature.Transcript) bool {
-	return imports[strings.Contains(strings.ToUpper(t.At.On.System.Version), "GRCH37")].MatchString(t.Logic)
-}
-
-// entry is a cross-reference to an external database.
-type entry struct {
-	of                         int64
-	database, accession, label string
-}
-
-// entries calls use for each cross-reference to the given databases, in stored order.
-func (l *loader) entries(ctx context.Context, object string, ids []int64, databases []string, use func(entry)) error {
-	if len(ids) == 0 || !l.DB.HasTable("object_xref") {
-		return nil
-	}
-	args := []any{object}
-	for _, d := range databases {
-		args = append(args, d)
-	}
-	return genomedb.EachOf(ctx, l.DB,
-		`SELECT o.ensembl_id, d.db_name, x.dbprimary_acc, x.display_label FROM {object_xref} o
-		JOIN {xref} x ON x.xref_id = o.xref_id JOIN {external_db} d ON d.external_db_id = x.external_db_id
-		WHERE o.ensembl_object_type = ? AND d.db_name IN (?`+strings.Repeat(",?", len(databases)-1)+
-			`) AND o.ensembl_id IN (%s)
-		ORDER BY o.object_xref_id`, args, ids, func(scan func(...any) error) error {
-			var e entry
-			err := scan(&e.of, &e.database, &e.accession, &e.label)
-			use(e)
-			return err
+// geneIndex returns an index that covers a position. It prefers the stored one.
+func (s *shared) geneIndex(ctx context.Context, db *genomedb.Database, on *assembly.Sequence,
+	position int64) (*genemodel.Index, error) {
+	stored, err := s.parts.Get(ctx, key{db: db, kind: storedIndexes, sequence: on.ID},
+		func(ctx context.Context) (any, int64, error) {
+			return sizedIndex(s.geneReader(db).StoredIndex(ctx, on))
 		})
+	if err != nil {
+		return nil, err
+	}
+	if ix := stored.(*genemodel.Index); ix != nil {
+		return ix, nil
+	}
+
+	start := genemodel.IndexInterval(on, position).Start
+	queried, err := s.parts.Get(ctx, key{db: db, kind: queriedIndexes, sequence: on.ID, number: start},
+		func(ctx context.Context) (any, int64, error) {
+			return sizedIndex(s.geneReader(db).QueryIndex(ctx, on, position))
+		})
+	if err != nil {
+		return nil, err
+	}
+	return queried.(*genemodel.Index), nil
+}
+
+func sizedIndex(ix *genemodel.Index, err error) (*genemodel.Index, int64, error) {
+	if ix == nil {
+		return nil, 0, err
+	}
+	return ix, ix.Size(), err
+}
+
+// gene returns the first of the wanted genes of an index. If it must be read, the following ones are read with it.
+func (s *Source) gene(ctx context.Context, set geneSet, ix *genemodel.Index, wanted []int) (*gene, error) {
+	k := set.keyOf(ix, wanted[0])
+	if g := s.recent.genes.get(k); g != nil {
+		return g, nil
+	}
+	if cached, ok := s.parts.Lookup(k); ok {
+		return cached.(*gene), nil
+	}
+
+	b := s.planBatch(set, ix, wanted)
+	if b.passing {
+		return s.readBatch(ctx, b)
+	}
+
+	read, err := s.parts.Get(ctx, k, func(ctx context.Context) (any, int64, error) {
+		g, err := s.readBatch(ctx, b)
+		if err != nil {
+			return nil, 0, err
+		}
+		return g, g.size, nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return read.(*gene), nil
+}
+
+const (
+	// maxBatch limits the genes that are read at once.
+	maxBatch = 32
+	// maxSkipped is how many genes a source may pass over and still advance in order. An exome has no variants in most
+	// non-coding genes.
+	maxSkipped = 3
+	// cachedInOrder is how many genes a source reads in order before it stops caching them.
+	cachedInOrder = 1024
+)
+
+// geneBatch holds genes of an index that are read together.
+type geneBatch struct {
+	set     geneSet
+	index   *genemodel.Index
+	numbers []int
+	passing bool // they are not cached
+}
+
+// planBatch chooses the genes to read with the first wanted one: the other wanted ones, and some after them if the
+// source advances in order. The longer it has done so, the further it reads ahead.
+func (s *Source) planBatch(set geneSet, ix *genemodel.Index, wanted []int) geneBatch {
+	inOrder := false
+	for number := max(wanted[0]-1-maxSkipped, 0); number < wanted[0]; number++ {
+		inOrder = inOrder || s.recent.genes.has(set.keyOf(ix, number))
+	}
+
+	candidates := slices.Clone(wanted[:min(len(wanted), maxBatch)])
+	readInOrder := int(s.recent.genes.readInOrder.Load())
+	if inOrder {
+		next := candidates[len(candidates)-1] + 1
+		for number := next; number < min(next+readInOrder/4, ix.Len()) && len(candidates) < maxBatch; number++ {
+			candidates = append(candidates, number)
+		}
+	}
+
+	b := geneBatch{set: set, index: ix, numbers: []int{wanted[0]}, passing: inOrder && readInOrder >= cachedInOrder}
+	for _, number := range candidates[1:] {
+		k := set.keyOf(ix, number)
+		_, cached := s.parts.Lookup(k)
+		if !cached && s.recent.genes.get(k) == nil {
+			b.numbers = append(b.numbers, number)
+		}
+	}
+
+	if inOrder {
+		s.recent.genes.readInOrder.Add(int64(len(b.numbers)))
+	}
+	return b
+}
+
+// readBatch reads and keeps a batch, and returns its first gene.
+func (s *Source) readBatch(ctx context.Context, b geneBatch) (*gene, error) {
+	details := genemodel.Details{References: b.set.details.References, Domains: b.set.details.Domains}
+	models, err := s.geneReader(b.set.db).Genes(ctx, b.index, b.numbers, details)
+	if err != nil {
+		return nil, err
+	}
+	genes, err := s.describe(ctx, b.set, models)
+	if err != nil {
+		return nil, err
+	}
+
+	keys := make([]key, len(genes))
+	for i, g := range genes {
+		keys[i] = b.set.keyOf(b.index, b.numbers[i])
+		if !b.passing {
+			s.parts.Add(keys[i], g, g.size)
+		}
+	}
+	s.recent.genes.add(keys, genes)
+	return genes[0], nil
 }

@@ -28,7 +28,7 @@ func (c *Cache) Variants(ctx context.Context, reg *genomedb.Registry, db *genome
 	if err != nil {
 		return nil, err
 	}
-	r.Transcripts, r.Rules = preparedTranscripts{source}, effect.RulesOf(source.core.Release())
+	r.Transcripts, r.Rules = preparedTranscripts{source.Only(Details{})}, effect.RulesOf(source.core.Release())
 	return r, nil
 }
 

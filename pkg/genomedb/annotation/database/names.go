@@ -60,11 +60,13 @@ func (s *Source) databasesFor(name string) []*genomedb.Database {
 	return []*genomedb.Database{s.core, s.refseq}
 }
 
-func (s *shared) named(ctx context.Context, db *genomedb.Database, name string) ([]annotation.Placed, error) {
+func (s *Source) named(ctx context.Context, db *genomedb.Database, name string) ([]annotation.Placed, error) {
 	if name == "" || len(name) > 255 {
 		return nil, nil
 	}
-	part, err := s.parts.Get(ctx, key{db: db, kind: names, text: name}, func(ctx context.Context) (any, int64, error) {
+
+	k := key{db: db, kind: names, text: strings.Clone(name)} // name may be part of a long request
+	part, err := s.parts.Get(ctx, k, func(ctx context.Context) (any, int64, error) {
 		n, err := s.find(ctx, db, name)
 		return n, int64(len(name)+40*len(n.ids)) + 100, err
 	})
@@ -75,34 +77,38 @@ func (s *shared) named(ctx context.Context, db *genomedb.Database, name string) 
 	if len(n.ids) == 0 {
 		return nil, nil
 	}
-	all, err := s.transcripts(ctx, db, transcripts, n.sequence, int(n.start), int(n.end))
+
+	details := s.details
+	details.References = true // rank needs them
+	genes, err := s.genes(ctx, geneSet{db: db, details: details}, n.sequence, int(n.start), int(n.end))
+	if err != nil {
+		return nil, err
+	}
+
 	var list []annotation.Placed
-	for _, t := range all {
+	for _, t := range transcriptsTouching(genes, int(n.start), int(n.end)) {
 		if slices.Contains(n.ids, t.ID) {
 			list = append(list, annotation.Placed{Sequence: n.sequence, Key: len(list), Transcript: t})
 		}
 	}
-	if len(list) == 0 && err == nil {
-		return nil, s.whyMissing(ctx, db, n)
+	if len(list) == 0 {
+		return nil, whyMissing(genes, n)
 	}
 
-	if len(list) > 1 {
-		slices.SortStableFunc(list, func(a, b annotation.Placed) int {
-			return slices.Compare(rank(a.Transcript), rank(b.Transcript))
-		})
-	}
-	return list, err
+	slices.SortStableFunc(list, func(a, b annotation.Placed) int {
+		return slices.Compare(rank(a.Transcript), rank(b.Transcript))
+	})
+	return list, nil
 }
 
 // whyMissing returns an [*Omitted] if one of the transcripts cannot be modelled.
-func (s *shared) whyMissing(ctx context.Context, db *genomedb.Database, n placed) error {
-	omitted, err := s.omitted(ctx, db, transcripts, n.sequence, int(n.start), int(n.end))
-	for _, o := range omitted {
+func whyMissing(genes []*gene, n placed) error {
+	for _, o := range omittedTouching(genes, int(n.start), int(n.end)) {
 		if slices.Contains(n.ids, o.ID) {
 			return o
 		}
 	}
-	return err
+	return nil
 }
 
 var (
@@ -158,9 +164,13 @@ func (s *shared) find(ctx context.Context, db *genomedb.Database, name string) (
 		return placeAll(p.Transcript), err
 	}
 	genes, err := r.GenesByID(ctx, []string{name})
-	if g := genes[name]; g != nil || err != nil {
-		return s.ofGene(ctx, &r, g, err)
+	if err != nil {
+		return placed{}, err
 	}
+	if g := genes[name]; g != nil {
+		return s.ofGene(ctx, db, g)
+	}
+
 	for _, look := range []struct{ object, databases string }{
 		{"Transcript", "'RefSeq_mRNA', 'RefSeq_mRNA_predicted', 'RefSeq_ncRNA', 'RefSeq_ncRNA_predicted'"},
 		{"Translation", "'RefSeq_peptide', 'RefSeq_peptide_predicted', 'Uniprot/SWISSPROT'"},
@@ -170,10 +180,10 @@ func (s *shared) find(ctx context.Context, db *genomedb.Database, name string) (
 		}
 	}
 	g, err := s.bySymbol(ctx, &r, name)
-	if g == nil {
+	if g == nil || err != nil {
 		return placed{}, err
 	}
-	return s.ofGene(ctx, &r, g, err)
+	return s.ofGene(ctx, db, g)
 }
 
 // bySymbol returns the gene with a symbol on the reference sequences, or nil. The case of the symbol matters only if it
@@ -257,12 +267,31 @@ func placeAll(all ...*feature.Transcript) (n placed) {
 	return n
 }
 
-func (s *shared) ofGene(ctx context.Context, r *feature.Reader, g *feature.Gene, err error) (placed, error) {
+// ofGene places a gene's transcripts. It reads only their own rows, without exons.
+func (s *shared) ofGene(ctx context.Context, db *genomedb.Database, g *feature.Gene) (placed, error) {
+	var all []*feature.Transcript
+	var sequences []int64
+	err := db.Each(ctx, `SELECT COALESCE(t.stable_id, ''), COALESCE(x.display_label, ''), t.seq_region_id,
+		t.seq_region_start, t.seq_region_end, t.seq_region_strand
+		FROM {transcript} t LEFT JOIN {xref} x ON x.xref_id = t.display_xref_id
+		WHERE t.gene_id = ? ORDER BY t.transcript_id`, []any{g.ID}, func(scan func(...any) error) error {
+		t := &feature.Transcript{}
+		var sequence int64
+		err := scan(&t.StableID, &t.Name, &sequence, &t.At.Start, &t.At.End, &t.At.Strand)
+
+		all, sequences = append(all, t), append(sequences, sequence)
+		return err
+	})
 	if err != nil {
 		return placed{}, err
 	}
-	all, err := r.TranscriptsOf(ctx, []*feature.Gene{g})
-	return placeAll(all[g.ID]...), err
+
+	for i, t := range all {
+		if t.At.On, err = s.assembly.Sequence(ctx, sequences[i]); err != nil {
+			return placed{}, err
+		}
+	}
+	return placeAll(all...), nil
 }
 
 // byXref returns the IDs of the transcripts that have name as a transcript or protein cross-reference. The version is

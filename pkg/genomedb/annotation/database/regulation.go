@@ -2,6 +2,7 @@ package database
 
 import (
 	"context"
+	"strings"
 	"unsafe"
 
 	"mirrornet/pkg/effect"
@@ -20,43 +21,41 @@ func (s *shared) regulation() *genomedb.Database {
 }
 
 // Regulatory implements [annotation.Source].
-func (s *shared) Regulatory(ctx context.Context, sequence string, start, end int) ([]*annotation.Regulatory, error) {
-	if s.funcgen == nil {
-		return nil, nil
+func (s *Source) Regulatory(ctx context.Context, sequence string, start, end int) ([]*annotation.Regulatory, error) {
+	return readTouching(ctx, s, &s.recent.regulatory, sequence, start, end)
+}
+
+func (s *shared) loadRegulatory(ctx context.Context, at assembly.Slice) (*features[*annotation.Regulatory], int64,
+	error) {
+	all, err := s.funcgen.Features(ctx, at)
+
+	f := &features[*annotation.Regulatory]{}
+	for i, r := range all {
+		if r.Type.Term == "epigenetically_modified_region" { // VEP ignores these
+			continue
+		}
+
+		made := &annotation.Regulatory{
+			Regulatory: effect.Regulatory{ID: r.StableID, Range: effect.Range{Start: int(r.Start), End: int(r.End)}},
+			Type:       r.Type.Term,
+		}
+		f.add(made, placeOf(made.Start, made.End, int64(i)))
 	}
-	return touching(ctx, s, s.regulation(), regulatory, sequence, start, end,
-		func(ctx context.Context, at assembly.Slice) (*features[*annotation.Regulatory], int64, error) {
-			all, err := s.funcgen.Features(ctx, at)
-			f := &features[*annotation.Regulatory]{}
-			for i, r := range all {
-				if r.Type.Term == "epigenetically_modified_region" { // VEP ignores these
-					continue
-				}
-				made := &annotation.Regulatory{
-					Regulatory: effect.Regulatory{ID: r.StableID, Range: effect.Range{Start: int(r.Start), End: int(r.End)}},
-					Type:       r.Type.Term,
-				}
-				f.add(made, placeOf(made.Start, made.End, int64(i)))
-			}
-			return f, int64(len(f.list)) * int64(unsafe.Sizeof(annotation.Regulatory{})+64), err
-		})
+	return f, int64(len(f.list)) * int64(unsafe.Sizeof(annotation.Regulatory{})+96), err
 }
 
 // Motifs implements [annotation.Source].
-func (s *shared) Motifs(ctx context.Context, sequence string, start, end int) ([]*annotation.Motif, error) {
-	if s.funcgen == nil {
-		return nil, nil
-	}
-	return touching(ctx, s, s.regulation(), motifs, sequence, start, end, s.loadMotifs)
+func (s *Source) Motifs(ctx context.Context, sequence string, start, end int) ([]*annotation.Motif, error) {
+	return readTouching(ctx, s, &s.recent.motifs, sequence, start, end)
 }
 
-func (s *shared) loadMotifs(ctx context.Context, at assembly.Slice) (*features[*annotation.Motif], int64, error) {
+func (s *Source) loadMotifs(ctx context.Context, at assembly.Slice) (*features[*annotation.Motif], int64, error) {
 	f := &features[*annotation.Motif]{}
 	places, err := s.assembly.Places(ctx, at, s.funcgen.DB, "motif_feature")
 	if err != nil {
 		return nil, 0, err
 	}
-	of := map[string][]*annotation.Motif{} // by matrix ID
+
 	for _, p := range places {
 		if p.Maps() {
 			continue
@@ -79,7 +78,6 @@ func (s *shared) loadMotifs(ctx context.Context, at assembly.Slice) (*features[*
 				}
 				m.Number = int(id)
 				m.Range, m.Strand = effect.Range{Start: int(where.Start), End: int(where.End)}, where.Strand
-				of[m.MatrixID] = append(of[m.MatrixID], m)
 				f.add(m, placeOf(m.Start, m.End, id))
 				return nil
 			})
@@ -87,22 +85,30 @@ func (s *shared) loadMotifs(ctx context.Context, at assembly.Slice) (*features[*
 			return nil, 0, err
 		}
 	}
-	for name, list := range of {
-		matrix, err := s.matrix(ctx, name)
-		if err != nil {
+
+	for _, m := range f.list {
+		if err := s.describeMotif(ctx, at.On, m); err != nil {
 			return nil, 0, err
 		}
-		for _, m := range list {
-			m.Matrix, m.Factors = matrix.Frequencies, matrix.Complexes
-			if m.Sequence, err = s.bases(ctx, at.On, int64(m.Start), int64(m.End)); err != nil {
-				return nil, 0, err
-			}
-			if m.Strand < 0 {
-				m.Sequence = string(genome.ReverseComplement([]byte(m.Sequence)))
-			}
-		}
 	}
-	return f, int64(len(f.list)) * int64(unsafe.Sizeof(annotation.Motif{})+64), nil
+	return f, int64(len(f.list)) * int64(unsafe.Sizeof(annotation.Motif{})+128), nil
+}
+
+// describeMotif adds a motif's matrix and bases.
+func (s *Source) describeMotif(ctx context.Context, on *assembly.Sequence, m *annotation.Motif) error {
+	matrix, err := s.matrix(ctx, m.MatrixID)
+	if err != nil {
+		return err
+	}
+	m.Matrix, m.Factors = matrix.Frequencies, matrix.Complexes
+
+	text, err := s.bases(ctx, on, int64(m.Start), int64(m.End))
+	if m.Strand < 0 {
+		m.Sequence = string(genome.ReverseComplement([]byte(text)))
+	} else {
+		m.Sequence = strings.Clone(text) // the text is part of a longer one
+	}
+	return err
 }
 
 // matrix loads a binding matrix and converts its frequencies to weights.
