@@ -22,7 +22,7 @@ func TestExamples(t *testing.T) {
 	t.Parallel()
 	for name, open := range map[string]func(testing.TB) *genomedb.Registry{
 		"sample":                    goldentest.SampleGenome,
-		"test databases":            goldentest.Genome,
+		"test databases":            goldentest.GenomeInFolder,
 		"test databases on MariaDB": goldentest.GenomeOnMariaDB,
 	} {
 		t.Run(name, func(t *testing.T) { testExamples(t, open(t)) })

@@ -14,13 +14,19 @@ var update = flag.Bool("update", false, "rewrite "+verdictsFile)
 // verdictsFile pins the number of records of each verdict and rule.
 const verdictsFile = "testdata/verdicts.txt"
 
-// TestGolden replays the records of all modules. In short runs it replaces the modules' own golden tests, so that the
-// databases are loaded only once.
+// TestGolden replays the records of all modules on a data folder. In short runs it replaces the modules' own golden
+// tests, which use a single file and MariaDB. In long runs a single file must give the same bytes.
 func TestGolden(t *testing.T) {
 	t.Parallel() // with TestExamples, which uses the same databases
-	rep := goldentest.OnFile(t, all.Modules(), goldentest.Groups("alignment", "archive", "xrefs", "info", "info/assembly",
+	groups := goldentest.Groups("alignment", "archive", "xrefs", "info", "info/assembly",
 		"lookup", "map", "overlap", "ontology", "taxonomy", "sequence", "species", "phenotype", "variation", "vep",
-		"ga4gh", "ld", "homology", "genetree", "cafe", "variant_recoder", "transcript_haplotypes"))
+		"ga4gh", "ld", "homology", "genetree", "cafe", "variant_recoder", "transcript_haplotypes")
+
+	rep := goldentest.InFolder(t, all.Modules(), groups)
+	if !testing.Short() {
+		goldentest.CheckSameAnswers(t, rep, goldentest.OnFile(t, all.Modules(), groups))
+	}
+
 	if rep.Total < 2000 {
 		t.Errorf("%d records were compared, want at least 2,000", rep.Total)
 	}

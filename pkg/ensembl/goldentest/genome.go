@@ -24,13 +24,17 @@ type sharedGenome struct {
 }
 
 var (
-	onFile   = sharedGenome{open: openFile}
+	onFile   = sharedGenome{open: loadInto("genome.sqlite")}
+	inFolder = sharedGenome{open: loadInto("data/")}
 	onServer = sharedGenome{open: openServer}
 )
 
 // Genome returns the Perl server's test databases in SQLite, valid until t ends. If the reference data is missing, it
 // skips t.
 func Genome(t testing.TB) *genomedb.Registry { return onFile.use(t) }
+
+// GenomeInFolder is like Genome, but uses a data folder.
+func GenomeInFolder(t testing.TB) *genomedb.Registry { return inFolder.use(t) }
 
 // GenomeOnMariaDB is like Genome, but uses MariaDB. It also skips t in short runs and if MariaDB is not installed.
 func GenomeOnMariaDB(t testing.TB) *genomedb.Registry {
@@ -77,14 +81,18 @@ func (k *sharedGenome) use(t testing.TB) *genomedb.Registry {
 	return k.registry
 }
 
-func openFile(from, dir string) (*genomedb.Registry, func() error, error) {
-	ctx := context.Background()
-	db := filepath.Join(dir, "genome.sqlite")
-	if _, err := load.Run(ctx, load.Config{From: from, DB: db}); err != nil {
-		return nil, nil, err
+// loadInto returns a function that loads dumps into a single file or data folder of that name, and opens it.
+func loadInto(name string) func(from, dir string) (*genomedb.Registry, func() error, error) {
+	return func(from, dir string) (*genomedb.Registry, func() error, error) {
+		ctx := context.Background()
+		db := dir + "/" + name
+		if _, err := load.Run(ctx, load.Config{From: from, DB: db}); err != nil {
+			return nil, nil, err
+		}
+
+		r, err := genomedb.Open(ctx, genomedb.Config{SQLite: db})
+		return r, func() error { return nil }, err
 	}
-	r, err := genomedb.Open(ctx, genomedb.Config{SQLite: db})
-	return r, func() error { return nil }, err
 }
 
 func openServer(from, _ string) (*genomedb.Registry, func() error, error) {

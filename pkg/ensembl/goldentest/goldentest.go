@@ -126,6 +126,34 @@ func OnFile(t *testing.T, modules []ensembl.Module, filter func(Record) bool) Re
 	return run(t, modules, Genome(t), filter)
 }
 
+// InFolder is like OnFile, but uses a data folder.
+func InFolder(t *testing.T, modules []ensembl.Module, filter func(Record) bool) Report {
+	t.Helper()
+	return run(t, modules, GenomeInFolder(t), filter)
+}
+
+// CheckSameAnswers fails t unless two runs got the same status and the same bytes for every record.
+func CheckSameAnswers(t *testing.T, a, b Report) {
+	t.Helper()
+	if len(a.answers) != len(b.answers) {
+		t.Fatalf("the runs have %d and %d answers", len(a.answers), len(b.answers))
+	}
+
+	for i, first := range a.answers {
+		second := b.answers[i]
+		if first == second {
+			continue
+		}
+
+		same := 0
+		for same < min(len(first.text), len(second.text)) && first.text[same] == second.text[same] {
+			same++
+		}
+		from := max(same-60, 0)
+		t.Errorf("%s differs at byte %d:\n%.160s\n%.160s", first.record, same, first.text[from:], second.text[from:])
+	}
+}
+
 func run(t *testing.T, modules []ensembl.Module, genome *genomedb.Registry, filter func(Record) bool) Report {
 	t.Helper()
 	records := Records(t)
@@ -164,6 +192,8 @@ func run(t *testing.T, modules []ensembl.Module, genome *genomedb.Registry, filt
 				id = r.Endpoint.ID
 			}
 		}
+		rep.answers = append(rep.answers, answer{record: rec.ID, text: fmt.Sprint(got.Code, " ", got.Body)})
+
 		res := compare(rec, req, got)
 		if got.Code >= 500 {
 			res.why += " " + logged.String()

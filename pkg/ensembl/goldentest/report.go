@@ -59,7 +59,12 @@ type Report struct {
 	HashOrders map[string]*Count // records that match only if a list's order is ignored, by list
 	Diffs      []Diff
 	Rules      map[Rule]int // records by verdict, and by the rules that they needed
+
+	answers []answer
 }
+
+// answer is the status and body that a record's request got.
+type answer struct{ record, text string }
 
 // Rule is a reason for a verdict. With an empty name it stands for all records of the verdict.
 type Rule struct {

@@ -14,9 +14,9 @@ import (
 	"mirrornet/pkg/origin"
 )
 
-// OnTables serves a module from handwritten databases, and runs test on SQLite and, unless the run is short, on
-// MariaDB. Databases maps each name to its tables, which are separated by blank lines. A table's first line is its
-// definition, as in "gene (id int, name text)". Each further line is a row with "|" between its values.
+// OnTables serves a module from handwritten databases, and runs test on a single file, a data folder and, unless the
+// run is short, on MariaDB. Databases maps each name to its tables, which are separated by blank lines. A table's first
+// line is its definition, as in "gene (id int, name text)". Each further line is a row with "|" between its values.
 func OnTables(t *testing.T, module ensembl.Module, databases map[string]string, test func(*testing.T, http.Handler)) {
 	dir := t.TempDir()
 	for name, tables := range databases {
@@ -34,13 +34,18 @@ func OnTables(t *testing.T, module ensembl.Module, databases map[string]string, 
 		}
 		test(t, h)
 	}
-	t.Run("SQLite", func(t *testing.T) {
-		file := filepath.Join(t.TempDir(), "tables.sqlite")
-		if _, err := load.Run(t.Context(), load.Config{From: dir, DB: file}); err != nil {
-			t.Fatal(err)
+	onSQLite := func(name string) func(*testing.T) {
+		return func(t *testing.T) {
+			db := t.TempDir() + "/" + name
+			if _, err := load.Run(t.Context(), load.Config{From: dir, DB: db}); err != nil {
+				t.Fatal(err)
+			}
+			run(t, genomedb.Config{SQLite: db})
 		}
-		run(t, genomedb.Config{SQLite: file})
-	})
+	}
+
+	t.Run("SQLite", onSQLite("tables.sqlite"))
+	t.Run("folder", onSQLite("data/"))
 	t.Run("MariaDB", func(t *testing.T) {
 		if testing.Short() {
 			t.Skip("long: starts MariaDB")

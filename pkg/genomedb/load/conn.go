@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/url"
 	"path/filepath"
+	"slices"
 
 	_ "modernc.org/sqlite" // the driver "sqlite"
 )
@@ -19,12 +20,21 @@ type sqlite struct {
 
 // openSQLite opens a file exclusively.
 func openSQLite(ctx context.Context, path string, pragmas ...string) (*sqlite, error) {
+	return connect(ctx, path, url.Values{"_pragma": slices.Concat(pragmas, []string{"locking_mode(EXCLUSIVE)"})})
+}
+
+// openReadOnly opens a file that nothing changes in place.
+func openReadOnly(ctx context.Context, path string) (*sqlite, error) {
+	return connect(ctx, path, url.Values{"mode": {"ro"}, "immutable": {"1"}})
+}
+
+func connect(ctx context.Context, path string, options url.Values) (*sqlite, error) {
 	abs, err := filepath.Abs(path)
 	if err != nil {
 		return nil, err
 	}
-	u := url.URL{Scheme: "file", Path: filepath.ToSlash(abs),
-		RawQuery: url.Values{"_pragma": append(pragmas, "locking_mode(EXCLUSIVE)")}.Encode()}
+	u := url.URL{Scheme: "file", Path: filepath.ToSlash(abs), RawQuery: options.Encode()}
+
 	s := new(sqlite)
 	if s.db, err = sql.Open("sqlite", u.String()); err != nil {
 		return nil, err
@@ -42,22 +52,29 @@ func (s *sqlite) exec(ctx context.Context, query string, args ...any) error {
 	return nil
 }
 
-// texts runs a query for one column of text.
-func (s *sqlite) texts(ctx context.Context, query string, args ...any) ([]string, error) {
+// each runs a query and calls scan for each row.
+func (s *sqlite) each(ctx context.Context, scan func(*sql.Rows) error, query string, args ...any) error {
 	rows, err := s.conn.QueryContext(ctx, query, args...)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer rows.Close()
-	var all []string
+
 	for rows.Next() {
-		var t string
-		if err := rows.Scan(&t); err != nil {
-			return nil, err
+		if err := scan(rows); err != nil {
+			return err
 		}
-		all = append(all, t)
 	}
-	return all, rows.Err()
+	return rows.Err()
+}
+
+// texts runs a query for one column of text.
+func (s *sqlite) texts(ctx context.Context, query string, args ...any) (all []string, err error) {
+	err = s.each(ctx, func(rows *sql.Rows) error {
+		all = append(all, "")
+		return rows.Scan(&all[len(all)-1])
+	}, query, args...)
+	return all, err
 }
 
 func (s *sqlite) close() error { return errors.Join(s.conn.Close(), s.db.Close()) }

@@ -51,7 +51,7 @@ func (l *loader) deduplicate(ctx context.Context, state *tableState, t plannedTa
 		return err
 	}
 	defer rows.Close()
-	if err := copyRows(b, rows, len(t.Columns)); err != nil {
+	if err := copyRows(rows, len(t.Columns), b.add); err != nil {
 		return err
 	}
 	if err := b.finish(ctx); err != nil {
@@ -61,8 +61,8 @@ func (l *loader) deduplicate(ctx context.Context, state *tableState, t plannedTa
 	return nil
 }
 
-// copyRows adds the rows of a query to b.
-func copyRows(b tableBuilder, rows *sql.Rows, columns int) (err error) {
+// copyRows calls add with each row of a query.
+func copyRows(rows *sql.Rows, columns int, add func([]dump.Value) error) (err error) {
 	row := make([]any, columns)
 	values, dest := make([]dump.Value, len(row)), make([]any, len(row))
 	for i := range row {
@@ -77,7 +77,7 @@ func copyRows(b tableBuilder, rows *sql.Rows, columns int) (err error) {
 				return err
 			}
 		}
-		if err := b.add(values); err != nil {
+		if err := add(values); err != nil {
 			return err
 		}
 	}

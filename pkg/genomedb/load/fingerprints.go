@@ -31,20 +31,21 @@ func (p *partial) recordFingerprints(ctx context.Context, loaded []Loaded) error
 		for _, e := range entries {
 			names = append(names, e.Name)
 		}
-		return p.withFile(db, func(f fingerprint.File) error { return f.Record(ctx, names, known) })
+		return db.withBytes(p.path(fileName), func(f fingerprint.File) error { return f.Record(ctx, names, known) })
 	})
 }
 
 // readFingerprints notes the fingerprints in the copy of the previous file. It must precede the first write.
 func (p *partial) readFingerprints(ctx context.Context, db *sqlite) error {
-	return p.withFile(db, func(f fingerprint.File) (err error) {
+	return db.withBytes(p.path(fileName), func(f fingerprint.File) (err error) {
 		p.state.Copied, err = f.Recorded(ctx)
 		return err
 	})
 }
 
-func (p *partial) withFile(db *sqlite, use func(fingerprint.File) error) error {
-	raw, err := os.Open(p.path(fileName))
+// withBytes calls use with the connection and the bytes of its file.
+func (s *sqlite) withBytes(path string, use func(fingerprint.File) error) error {
+	raw, err := os.Open(path)
 	if err != nil {
 		return err
 	}
@@ -53,5 +54,5 @@ func (p *partial) withFile(db *sqlite, use func(fingerprint.File) error) error {
 	if err != nil {
 		return err
 	}
-	return use(fingerprint.File{Conn: db.conn, Bytes: raw, Size: info.Size()})
+	return use(fingerprint.File{Conn: s.conn, Bytes: raw, Size: info.Size()})
 }

@@ -54,6 +54,7 @@ type plannedTable struct {
 	has         bool
 	published   bool // an official dump, in which every table has a file and every file ends with a newline
 	fingerprint string
+	stored      *storedTable // set if the rows come from a single file
 }
 
 func newLoader(c Config) *loader {

@@ -176,6 +176,9 @@ func (p *partial) copyBase(ctx context.Context, base, was string) error {
 		if _, err := genomedb.Catalogue(ctx, db.conn); err != nil {
 			return errors.Join(fmt.Errorf("%s exists and cannot be extended: %w", base, err), db.close())
 		}
+		if err := db.refuseCompact(ctx, base); err != nil {
+			return errors.Join(err, db.close())
+		}
 		if err := p.readFingerprints(ctx, db); err != nil {
 			return errors.Join(err, db.close())
 		}

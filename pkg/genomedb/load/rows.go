@@ -138,6 +138,10 @@ const rowsPerCheck = 4096
 
 // rows calls do for each row of a table's file.
 func (l *loader) rows(ctx context.Context, t plannedTable, do func([]dump.Value) error) error {
+	if t.stored != nil {
+		return l.storedRows(ctx, t, do)
+	}
+
 	start := l.done
 	f, err := openFile(t.file)
 	if err != nil {

@@ -28,7 +28,7 @@ func (l *loader) table(ctx context.Context, database string, t plannedTable) (ta
 		t.file.path = path
 	}
 
-	if t.has {
+	if t.has && t.stored == nil {
 		source, err := describeTableFile(ctx, database, t.file)
 		if err != nil {
 			return state, err
@@ -261,6 +261,10 @@ func (l *loader) explain(t plannedTable, d *duplicate) error {
 		columns[i] = t.Columns[p.Column].Name
 	}
 	cause := fmt.Errorf("rows repeat the primary key (%s)", strings.Join(columns, ", "))
+	if t.stored != nil {
+		return fmt.Errorf("%s: %w, so the file is damaged", t.file.place(), cause)
+	}
+
 	r, err := openFile(t.file)
 	if err != nil {
 		return err

@@ -7,23 +7,28 @@ import (
 	"path/filepath"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/folder"
 )
 
-// Writer builds a genome file from generated rows. It writes a temporary file next to the target, and Commit renames
-// it. It is not safe for concurrent use.
+// Writer builds a single file or a data folder from generated rows. It writes a temporary file, which Commit renames
+// to the single file or converts into the folder. It is not safe for concurrent use.
 type Writer struct {
 	target string
-	temp   string // "" after it is renamed or removed
+	temp   string  // "" after it is renamed or removed
+	folder *loader // holds the lock of a folder; nil for a single file
 	*sqlite
 }
 
-// Create begins a file that will replace target. The caller closes the Writer.
+// Create begins data that will replace all of target. The target is a folder or a single file, as in [Config]. The
+// caller closes the Writer.
 func Create(ctx context.Context, target string) (*Writer, error) {
-	f, err := os.CreateTemp(filepath.Dir(target), "."+filepath.Base(target)+".writing-*")
+	w := &Writer{target: target}
+	f, err := w.createTemp(ctx)
 	if err != nil {
-		return nil, err
+		return nil, errors.Join(err, w.Close())
 	}
-	w := &Writer{target: target, temp: f.Name()}
+
+	w.temp = f.Name()
 	err = errors.Join(f.Chmod(0o644), f.Close())
 	if err == nil {
 		w.sqlite, err = openSQLite(ctx, w.temp, "journal_mode(MEMORY)", "synchronous(OFF)", "cache_size(-65536)",
@@ -38,24 +43,63 @@ func Create(ctx context.Context, target string) (*Writer, error) {
 	return w, nil
 }
 
+func (w *Writer) createTemp(ctx context.Context) (*os.File, error) {
+	if !folder.Is(w.target) {
+		return os.CreateTemp(filepath.Dir(w.target), "."+filepath.Base(w.target)+".writing-*")
+	}
+	if err := checkTarget(w.target); err != nil {
+		return nil, err
+	}
+
+	l := newLoader(Config{DB: w.target})
+	if err := l.lockTarget(ctx, w.target, true); err != nil {
+		return nil, err
+	}
+	w.folder = l
+
+	path, err := l.change.scratch("generated.sqlite")
+	if err != nil {
+		return nil, err
+	}
+	return os.Create(path)
+}
+
 // Catalogue adds or replaces a database's catalogue entry.
 func (w *Writer) Catalogue(ctx context.Context, e genomedb.Entry) error {
 	query, args := e.InsertSQL()
 	return w.exec(ctx, query, args...)
 }
 
-// Commit completes the file and renames it to the target. Only Close may be called afterwards.
+// Commit completes the data and makes it the target's. Only Close may be called afterwards.
 func (w *Writer) Commit(ctx context.Context) error {
 	if err := w.analyze(ctx); err != nil {
 		return err
 	}
+
 	s := w.sqlite
 	w.sqlite = nil
-	if err := errors.Join(s.close(), replace(w.temp, w.target)); err != nil {
+	if err := s.close(); err != nil {
+		return err
+	}
+	if w.folder != nil {
+		return w.convert(ctx)
+	}
+
+	if err := replace(w.temp, w.target); err != nil {
 		return err
 	}
 	w.temp = ""
 	return ctx.Err()
+}
+
+func (w *Writer) convert(ctx context.Context) error {
+	source, err := openSingleFile(ctx, w.temp)
+	if err != nil {
+		return err
+	}
+
+	_, err = w.folder.convert(ctx, source, scratchDir)
+	return errors.Join(err, source.close())
 }
 
 // replace renames a file durably.
@@ -83,6 +127,10 @@ func (w *Writer) Close() error {
 	if w.temp != "" {
 		errs = append(errs, os.Remove(w.temp))
 		w.temp = ""
+	}
+	if w.folder != nil {
+		errs = append(errs, w.folder.unlockTarget())
+		w.folder = nil
 	}
 	return errors.Join(errs...)
 }
