@@ -3,12 +3,14 @@ package variation
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/internal/variantstore"
 )
 
 // Known is a named variant with its details and all its locations.
@@ -63,12 +65,6 @@ func (k *Known) Consequence() string {
 	return most
 }
 
-const knownColumns = `SELECT v.variation_id, COALESCE(v.name, ''), v.somatic, v.minor_allele,
-	v.minor_allele_freq, v.minor_allele_count,
-	COALESCE(v.clinical_significance, ''), COALESCE(v.evidence_attribs, ''), s.name, s.description, COALESCE(a.value, '')
-	FROM {variation} v JOIN {source} s ON s.source_id = v.source_id
-	LEFT JOIN {attrib} a ON a.attrib_id = v.class_attrib_id `
-
 // Named finds variants by name, synonym, former name or submission ID (ss1234), ignoring case and surrounding
 // spaces. The result is keyed by requested name and omits unknown names. It includes variants that failed
 // Ensembl's checks.
@@ -78,31 +74,37 @@ func (r *Reader) Named(ctx context.Context, names []string) (map[string]*Known, 
 	}
 
 	asked := newNameSet(names, r.DB.Owner)
-	byID := map[int64]*Known{}
-	keep := func(k *Known) { byID[k.ID] = k }
-	ids := map[string]int64{} // by key
-	err := eachKnown(ctx, r.DB, "WHERE v.name IN (%s)", asked.keys, func(k *Known) {
-		ids[fold(k.Name)] = k.ID
-		keep(k)
-	})
-	if err == nil {
-		err = r.formerNames(ctx, asked, ids)
-	}
+	variants, err := r.variantsNamed(ctx, asked.keys)
 	if err != nil {
 		return nil, err
 	}
-	var more []int64
-	for _, id := range ids {
-		if byID[id] == nil {
-			more = append(more, id)
+	byID, err := r.describe(ctx, variants)
+	if err != nil {
+		return nil, err
+	}
+
+	ids := map[string]int64{} // by key
+	for _, v := range variants {
+		if byID[v.ID] != nil {
+			ids[fold(v.Name)] = v.ID
 		}
 	}
-	if err := eachKnown(ctx, r.DB, "WHERE v.variation_id IN (%s)", sorted(more), keep); err != nil {
+	if err := r.formerNames(ctx, asked, ids); err != nil {
 		return nil, err
 	}
-	if err := detailTables(*r).complete(ctx, byID); err != nil {
+
+	var renamed []int64
+	for _, id := range ids {
+		if byID[id] == nil {
+			renamed = append(renamed, id)
+		}
+	}
+	more, err := r.knownByID(ctx, renamed)
+	if err != nil {
 		return nil, err
 	}
+	maps.Copy(byID, more)
+
 	out := map[string]*Known{}
 	for key, id := range ids {
 		for _, name := range asked.by[key] {
@@ -157,11 +159,8 @@ func (r *Reader) WithIDs(ctx context.Context, ids []int64) ([]*Known, error) {
 		return r.file().withIDs(ctx, ids)
 	}
 
-	byID := map[int64]*Known{}
-	err := eachKnown(ctx, r.DB, "WHERE v.variation_id IN (%s)", ids, func(k *Known) { byID[k.ID] = k })
-	if err == nil {
-		err = detailTables(*r).complete(ctx, byID)
-	}
+	byID, err := r.knownByID(ctx, slices.Clone(ids))
+
 	var list []*Known
 	for _, id := range ids {
 		if k := byID[id]; k != nil {
@@ -171,38 +170,52 @@ func (r *Reader) WithIDs(ctx context.Context, ids []int64) ([]*Known, error) {
 	return list, err
 }
 
-func eachKnown[T any](ctx context.Context, db *genomedb.Database, where string, values []T, use func(*Known)) error {
-	return genomedb.EachOf(ctx, db, knownColumns+where, nil, values, func(scan func(...any) error) error {
-		k := &Known{}
-		var frequency *string
-		var clinical, evidence string
-		err := scan(&k.ID, &k.Name, &k.Somatic, &k.MinorAllele, &frequency, &k.Count, &clinical, &evidence, &k.Source,
-			&k.SourceDescription, &k.Class)
-		if err != nil {
-			return err
-		}
-		k.Frequency, k.Clinical, k.Evidence = number(frequency), split(clinical), split(evidence)
-		use(k)
-		return nil
-	})
-}
-
-// detailTables reads a known variant's synonyms, failures, mappings and evidence.
-type detailTables Reader
-
-// complete adds synonyms, failures, mappings and evidence to variants.
-func (r detailTables) complete(ctx context.Context, byID map[int64]*Known) error {
-	ids := keys(byID)
-	for _, read := range []func(context.Context, []int64, map[int64]*Known) error{r.synonyms, r.failures, r.mappings,
-		r.evidence} {
-		if err := read(ctx, ids, byID); err != nil {
-			return err
-		}
+// knownByID reads variants with all their details. It sorts ids.
+func (r *Reader) knownByID(ctx context.Context, ids []int64) (map[int64]*Known, error) {
+	variants, err := r.variantsWithIDs(ctx, sorted(ids))
+	if err != nil {
+		return nil, err
 	}
-	return nil
+	return r.describe(ctx, variants)
 }
 
-func (r detailTables) synonyms(ctx context.Context, ids []int64, byID map[int64]*Known) error {
+// describe adds their details to variants, and returns them by ID. It omits those of an unknown source.
+func (r *Reader) describe(ctx context.Context, variants []*variantstore.Variant) (map[int64]*Known, error) {
+	byID := make(map[int64]*Known, len(variants))
+	if len(variants) == 0 {
+		return byID, nil
+	}
+
+	names, err := vocabularyOf(ctx, r.DB)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, v := range variants {
+		from, ok := names.sources[v.Source]
+		if !ok {
+			continue
+		}
+
+		byID[v.ID] = &Known{ID: v.ID, Name: v.Name, Source: from.name, Somatic: v.Somatic,
+			Class: names.attributes[v.Class], Clinical: split(v.Clinical), Evidence: names.evidence(v.Evidence),
+			SourceDescription: optional(from.description.String, from.description.Valid),
+			MinorAllele:       optional(v.MinorAllele.String, v.MinorAllele.Valid),
+			Frequency:         optional(v.MinorFrequency.Float64, v.MinorFrequency.Valid),
+			Count:             optional(v.MinorCount.Int64, v.MinorCount.Valid)}
+	}
+
+	ids := keys(byID)
+	if err := r.addSynonyms(ctx, ids, byID); err != nil {
+		return nil, err
+	}
+	if err := r.addFailures(ctx, ids, byID); err != nil {
+		return nil, err
+	}
+	return byID, r.addMappings(ctx, names, ids, byID)
+}
+
+func (r *Reader) addSynonyms(ctx context.Context, ids []int64, byID map[int64]*Known) error {
 	return genomedb.EachOf(ctx, r.DB,
 		`SELECT y.variation_id, y.name, s.name FROM {variation_synonym} y JOIN {source} s ON s.source_id = y.source_id
 		WHERE y.variation_id IN (%s) ORDER BY y.variation_synonym_id DESC`, nil, ids, func(scan func(...any) error) error {
@@ -218,7 +231,7 @@ func (r detailTables) synonyms(ctx context.Context, ids []int64, byID map[int64]
 		})
 }
 
-func (r detailTables) failures(ctx context.Context, ids []int64, byID map[int64]*Known) error {
+func (r *Reader) addFailures(ctx context.Context, ids []int64, byID map[int64]*Known) error {
 	return genomedb.EachOf(ctx, r.DB, `SELECT f.variation_id, d.description FROM {failed_variation} f
 		JOIN {failed_description} d ON d.failed_description_id = f.failed_description_id
 		WHERE f.variation_id IN (%s) ORDER BY f.failed_variation_id`, nil, ids, func(scan func(...any) error) error {
@@ -232,68 +245,36 @@ func (r detailTables) failures(ctx context.Context, ids []int64, byID map[int64]
 	})
 }
 
-func (r detailTables) mappings(ctx context.Context, ids []int64, byID map[int64]*Known) error {
-	type found struct {
-		variant, sequence int64
-		Mapping
-	}
-	var all []found // no query is open while sequences are looked up
-	err := genomedb.EachOf(ctx, r.DB,
-		`SELECT variation_id, seq_region_id, variation_feature_id, seq_region_start, seq_region_end, seq_region_strand,
-		COALESCE(allele_string, ''), ancestral_allele, COALESCE(consequence_types, ''), COALESCE(a.value, '')
-		FROM {variation_feature} f LEFT JOIN {attrib} a ON a.attrib_id = f.class_attrib_id WHERE variation_id IN (%s)
-		ORDER BY variation_feature_id`, nil, ids, func(scan func(...any) error) error {
-			var f found
-			err := scan(&f.variant, &f.sequence, &f.ID, &f.Start, &f.End, &f.Strand, &f.Alleles, &f.Ancestral,
-				&f.Consequences, &f.Class)
-			f.Start, f.Alleles = tidyStart(f.Start, f.End), tidyAlleles(f.Alleles)
-			all = append(all, f)
-			return err
-		})
+func (r *Reader) addMappings(ctx context.Context, names *vocabulary, ids []int64, byID map[int64]*Known) error {
+	features, err := r.featuresOf(ctx, ids)
 	if err != nil {
 		return err
 	}
-	for _, f := range all {
-		k := byID[f.variant]
-		switch f.On, err = r.Assembly.Sequence(ctx, f.sequence); {
-		case errors.Is(err, assembly.ErrNoSequence):
+
+	for _, f := range features {
+		k := byID[f.VariantID]
+		on, err := r.Assembly.Sequence(ctx, f.Sequence)
+		if errors.Is(err, assembly.ErrNoSequence) {
 			k.Unmapped = true
-		case err != nil:
-			return err
-		default:
-			k.Mappings = append(k.Mappings, f.Mapping)
+			continue
 		}
+		if err != nil {
+			return err
+		}
+
+		k.Mappings = append(k.Mappings, Mapping{ID: f.ID, On: on, Start: tidyStart(f.Start, f.End), End: f.End,
+			Strand: f.Strand, Alleles: tidyAlleles(f.Alleles), Consequences: f.Consequences,
+			Ancestral: optional(f.Ancestral.String, f.Ancestral.Valid), Class: names.attributes[f.Class]})
 	}
 	return nil
 }
 
-// evidence replaces evidence IDs with their names.
-func (r detailTables) evidence(ctx context.Context, ids []int64, byID map[int64]*Known) error {
-	names := map[string]string{}
-	var kinds []int64
-	for _, id := range ids {
-		for _, kind := range byID[id].Evidence {
-			n, err := strconv.ParseInt(kind, 10, 64)
-			if _, seen := names[kind]; err == nil && !seen {
-				names[kind] = ""
-				kinds = append(kinds, n)
-			}
-		}
+// optional returns a pointer to value, or nil if it is not valid.
+func optional[T any](value T, valid bool) *T {
+	if !valid {
+		return nil
 	}
-	err := genomedb.EachOf(ctx, r.DB, "SELECT attrib_id, value FROM {attrib} WHERE attrib_id IN (%s)", nil, kinds,
-		func(scan func(...any) error) error {
-			var id int64
-			var name string
-			err := scan(&id, &name)
-			names[strconv.FormatInt(id, 10)] = name
-			return err
-		})
-	for _, id := range ids {
-		for i, kind := range byID[id].Evidence {
-			byID[id].Evidence[i] = names[kind]
-		}
-	}
-	return err
+	return new(value)
 }
 
 func sorted(ids []int64) []int64 {

@@ -34,20 +34,18 @@ const (
 	StructuralSites SiteKind = "structural_variation"
 )
 
-var siteQueries = map[SiteKind]scan.Query{
-	ShortSites: {Key: "variation_feature_id", More: "AND x.somatic = 0 AND x.display = 1",
-		Select: `SELECT x.variation_feature_id, x.seq_region_start, x.seq_region_end, x.seq_region_strand, x.variation_id,
-		COALESCE(x.variation_name, ''), s.name, '', COALESCE(x.allele_string, ''), COALESCE(x.consequence_types, ''),
-		COALESCE(x.clinical_significance, ''), x.minor_allele, x.minor_allele_freq
-		FROM {variation_feature} x JOIN {source} s ON s.source_id = x.source_id WHERE `},
-	StructuralSites: {Key: "structural_variation_feature_id",
-		More: "AND x.somatic = 0 AND x.is_evidence = 0 AND f.structural_variation_id IS NULL",
-		Select: `SELECT x.structural_variation_feature_id, x.seq_region_start, x.seq_region_end, x.seq_region_strand,
-		x.structural_variation_id, COALESCE(x.variation_name, ''), s.name, COALESCE(a.value, ''), '', '', '', NULL, NULL
+var structuralSites = scan.Query{
+	Key:  "structural_variation_feature_id",
+	More: "AND x.somatic = 0 AND x.is_evidence = 0 AND f.structural_variation_id IS NULL",
+	Select: `SELECT x.structural_variation_feature_id, x.seq_region_start, x.seq_region_end, x.seq_region_strand,
+		x.structural_variation_id, COALESCE(x.variation_name, ''), s.name, COALESCE(a.value, '')
 		FROM {structural_variation_feature} x JOIN {source} s ON s.source_id = x.source_id
 		LEFT JOIN {attrib} a ON a.attrib_id = x.class_attrib_id
-		LEFT JOIN {failed_structural_variation} f ON f.structural_variation_id = x.structural_variation_id WHERE `},
+		LEFT JOIN {failed_structural_variation} f ON f.structural_variation_id = x.structural_variation_id WHERE `,
 }
+
+// sitesPerBatch is the most short variants that EachSites passes at once.
+const sitesPerBatch = 512
 
 // EachSites calls use with batches of the germline variants on a slice that passed Ensembl's checks. It omits probes.
 // No query is open during a call.
@@ -56,25 +54,56 @@ func (r *Reader) EachSites(ctx context.Context, s assembly.Slice, kind SiteKind,
 		return r.file().eachSites(ctx, s, kind, use)
 	}
 
-	places, err := r.Assembly.Places(ctx, s, r.DB, string(kind)+"_feature")
+	if kind == ShortSites {
+		return r.eachShortSites(ctx, s, use)
+	}
+	return r.eachStructuralSites(ctx, s, use)
+}
+
+func (r *Reader) eachShortSites(ctx context.Context, s assembly.Slice, use func([]*Site) error) error {
+	var batch []*Site
+
+	err := r.eachFeature(ctx, s, false, func(f *locatedFeature) error {
+		if !f.Displayed {
+			return nil
+		}
+
+		alleles := strings.Split(tidyAlleles(f.Alleles), "/")
+		batch = append(batch, &Site{Located: f.at, ID: f.ID, VariantID: f.VariantID, Name: f.Name, Source: f.source,
+			Reference: alleles[0], Alternatives: alleles[1:], Consequences: split(f.Consequences), Clinical: f.Clinical,
+			MinorAllele: optional(f.MinorAllele.String, f.MinorAllele.Valid),
+			Frequency:   optional(f.MinorFrequency.Float64, f.MinorFrequency.Valid)})
+		if len(batch) < sitesPerBatch {
+			return nil
+		}
+
+		full := batch
+		batch = nil
+		return use(full)
+	})
+
+	if err != nil || len(batch) == 0 {
+		return err
+	}
+	return use(batch)
+}
+
+func (r *Reader) eachStructuralSites(ctx context.Context, s assembly.Slice, use func([]*Site) error) error {
+	places, err := r.Assembly.Places(ctx, s, r.DB, "structural_variation_feature")
 	if err != nil {
 		return err
 	}
+
 	for _, p := range places {
 		read := func(scanRow func(...any) error) (v *Site, at scan.Position, keep bool, err error) {
-			v = &Site{}
-			var alleles, consequences string
-			var frequency *string
-			err = scanRow(&at.Key, &at.Start, &at.End, &v.Strand, &v.VariantID, &v.Name, &v.Source, &v.Class, &alleles,
-				&consequences, &v.Clinical, &v.MinorAllele, &frequency)
+			v = &Site{Alternatives: []string{}}
+			err = scanRow(&at.Key, &at.Start, &at.End, &v.Strand, &v.VariantID, &v.Name, &v.Source, &v.Class)
+
 			v.Located, keep = p.Carry(at.Start, at.End, v.Strand)
-			v.ID, v.Start, v.Consequences, v.Frequency = at.Key, tidyStart(v.Start, v.End), split(consequences),
-				number(frequency)
-			list := strings.Split(tidyAlleles(alleles), "/")
-			v.Reference, v.Alternatives = list[0], list[1:]
+			v.ID, v.Start = at.Key, tidyStart(v.Start, v.End)
 			return v, at, keep && v.Class != "probe", err
 		}
-		if err := scan.Rows(ctx, r.DB, p, siteQueries[kind], read, use); err != nil {
+		if err := scan.Rows(ctx, r.DB, p, structuralSites, read, use); err != nil {
 			return err
 		}
 	}
@@ -87,14 +116,18 @@ func (r *Reader) Displayed(ctx context.Context, k *Known) ([]Mapping, error) {
 		return slices.Clone(k.Mappings), nil
 	}
 
+	variants, err := r.variantsWithIDs(ctx, []int64{k.ID})
+	if err != nil {
+		return nil, err
+	}
+	features, err := r.featuresOf(ctx, []int64{k.ID})
+	if err != nil {
+		return nil, err
+	}
+
 	shown := map[int64]bool{}
-	err := r.DB.Each(ctx, `SELECT f.variation_feature_id FROM {variation} v
-		JOIN {variation_feature} f ON f.variation_id = v.variation_id
-		WHERE v.variation_id = ? AND v.display = 1 AND f.display = 1`, []any{k.ID}, func(scan func(...any) error) error {
-		var id int64
-		err := scan(&id)
-		shown[id] = true
-		return err
-	})
-	return slices.DeleteFunc(slices.Clone(k.Mappings), func(m Mapping) bool { return !shown[m.ID] }), err
+	for _, f := range features {
+		shown[f.ID] = f.Displayed && len(variants) > 0 && variants[0].Displayed
+	}
+	return slices.DeleteFunc(slices.Clone(k.Mappings), func(m Mapping) bool { return !shown[m.ID] }), nil
 }

@@ -28,11 +28,6 @@ type Filter struct {
 	Set     *Set // nil: any
 }
 
-const variantColumns = `SELECT x.variation_feature_id, x.seq_region_start, x.seq_region_end, x.seq_region_strand,
-	COALESCE(x.variation_name, ''), COALESCE(s.name, ''), COALESCE(x.allele_string, ''), COALESCE(x.consequence_types, ''),
-	COALESCE(x.clinical_significance, ''), x.minor_allele_freq, x.variation_set_id, x.display
-	FROM {variation_feature} x JOIN {source} s ON s.source_id = x.source_id WHERE `
-
 // Variants collects the results of EachVariant.
 func (r *Reader) Variants(ctx context.Context, s assembly.Slice, f Filter) (list []*Variant, err error) {
 	err = r.EachVariant(ctx, s, f, func(v *Variant) error {
@@ -50,25 +45,31 @@ func (r *Reader) EachVariant(ctx context.Context, s assembly.Slice, f Filter, ea
 		return r.file().eachVariant(ctx, s, f, each)
 	}
 
-	places, err := r.Assembly.Places(ctx, s, r.DB, "variation_feature")
-	if err != nil {
-		return err
-	}
-	somatic := 0
-	if f.Somatic {
-		somatic = 1
-	}
-	q := scan.Query{Select: variantColumns, Key: "variation_feature_id", More: "AND x.somatic = ?", Args: []any{somatic}}
-	read := variantRows{slice: s, filter: f, severe: map[string]string{}, sources: map[string]string{}}
 	// The reference server includes failed variants if the set's name contains "fail" and no terms are given.
-	read.failed = f.Set != nil && f.Terms == nil && strings.Contains(f.Set.Name, "fail")
-	for _, p := range places {
-		row := func(scanRow func(...any) error) (*Variant, scan.Position, bool, error) { return read.row(p, scanRow) }
-		if err := scan.Rows(ctx, r.DB, p, q, row, func(batch []*Variant) error { return eachOf(batch, each) }); err != nil {
-			return err
+	withFailed := f.Set != nil && f.Terms == nil && strings.Contains(f.Set.Name, "fail")
+	severest := map[string]string{} // many variants have the same consequences
+
+	return r.eachFeature(ctx, s, f.Somatic, func(found *locatedFeature) error {
+		shown := found.Displayed || withFailed
+		inSet := f.Set == nil || listed(found.Sets, f.Set.ID)
+		if !shown || !inSet || !f.Terms.has(found.Consequences) {
+			return nil
 		}
-	}
-	return nil
+
+		consequence, known := severest[found.Consequences]
+		if !known {
+			consequence = MostSevere(found.Consequences)
+			severest[found.Consequences] = consequence
+		}
+
+		v := &Variant{ID: found.ID, Located: found.at, Name: found.Name, Source: found.source,
+			Alleles: tidyAlleles(found.Alleles), Consequence: consequence, Clinical: split(found.Clinical),
+			Frequency: optional(found.MinorFrequency.Float64, found.MinorFrequency.Valid)}
+		if !s.Forward() {
+			v.Strand = -v.Strand
+		}
+		return each(v)
+	})
 }
 
 func eachOf[T any](batch []T, each func(T) error) error {
@@ -78,51 +79,6 @@ func eachOf[T any](batch []T, each func(T) error) error {
 		}
 	}
 	return nil
-}
-
-// variantRows reads rows of variantColumns.
-type variantRows struct {
-	slice  assembly.Slice
-	filter Filter
-	failed bool // include variants that failed Ensembl's checks
-	// Many variants share consequence lists and sources, so both are cached.
-	severe, sources map[string]string
-}
-
-func (r *variantRows) row(p *assembly.Place, scanRow func(...any) error) (v *Variant, at scan.Position, keep bool,
-	err error) {
-	v = &Variant{}
-	var strand int
-	var consequences, clinical, sets string
-	var frequency *string
-	var display *int64
-	err = scanRow(&v.ID, &at.Start, &at.End, &strand, &v.Name, &v.Source, &v.Alleles, &consequences, &clinical,
-		&frequency, &sets, &display)
-	at.Key = v.ID
-	f := r.filter
-	if err != nil || !r.failed && (display == nil || *display != 1) || !f.Terms.has(consequences) ||
-		f.Set != nil && !listed(sets, f.Set.ID) {
-		return nil, at, false, err
-	}
-	if v.Located, keep = p.Carry(at.Start, at.End, strand); !keep {
-		return nil, at, false, nil
-	}
-	if !r.slice.Forward() {
-		v.Strand = -v.Strand
-	}
-	v.Start, v.Alleles = tidyStart(v.Start, v.End), tidyAlleles(v.Alleles)
-	var known bool
-	if v.Consequence, known = r.severe[consequences]; !known {
-		v.Consequence = MostSevere(consequences)
-		r.severe[consequences] = v.Consequence
-	}
-	if name, ok := r.sources[v.Source]; ok {
-		v.Source = name
-	}
-	r.sources[v.Source] = v.Source
-	v.Clinical = split(clinical)
-	v.Frequency = number(frequency)
-	return v, at, true, nil
 }
 
 // listed reports whether a comma-separated list contains id.

@@ -2,30 +2,49 @@ package database
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
+	"mirrornet/pkg/effect"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/assembly"
 )
 
-// withEvidence returns the variants that have any of the given evidence types, by primary key.
-func withEvidence(all []variant, kinds ...string) (byID map[int64][]*annotation.Known, ids []int64) {
-	byID = map[int64][]*annotation.Known{}
-	for _, v := range all {
-		if slices.ContainsFunc(kinds, func(kind string) bool { return slices.Contains(v.evidence, kind) }) {
-			byID[v.id] = append(byID[v.id], v.Known)
+// groupByID returns the variants that wanted selects, by primary key.
+func groupByID(all []variant, wanted func(*variant) bool) (byID map[int64][]*annotation.Known, ids []int64) {
+	for i := range all {
+		v := &all[i]
+		if !wanted(v) {
+			continue
 		}
+
+		if byID == nil {
+			byID = map[int64][]*annotation.Known{}
+		}
+		byID[v.id] = append(byID[v.id], &v.Known)
+		ids = append(ids, v.id)
 	}
-	return byID, slices.Sorted(maps.Keys(byID))
+
+	slices.Sort(ids)
+	return byID, slices.Compact(ids)
+}
+
+// addEvidence queries further tables for the few variants whose flags point to them.
+func (s *shared) addEvidence(ctx context.Context, f *lookups, on *assembly.Sequence, all []variant) error {
+	if err := s.publications(ctx, all); err != nil {
+		return err
+	}
+	if err := s.frequencies(ctx, f, all); err != nil {
+		return err
+	}
+	return s.clinical(ctx, f, on, all)
 }
 
 // publications adds the PubMed IDs of citing publications.
-func (s *shared) publications(ctx context.Context, f *lookups, all []variant) error {
-	byID, ids := withEvidence(all, f.cited)
+func (s *shared) publications(ctx context.Context, all []variant) error {
+	byID, ids := groupByID(all, func(v *variant) bool { return v.cited })
 	if len(ids) == 0 || !s.known.HasTable("variation_citation") {
 		return nil
 	}
@@ -44,10 +63,11 @@ func (s *shared) publications(ctx context.Context, f *lookups, all []variant) er
 
 // frequencies adds allele frequencies for the populations that VEP caches include.
 func (s *shared) frequencies(ctx context.Context, f *lookups, all []variant) error {
-	if len(f.populations) == 0 || !s.known.HasTable("allele") {
+	byID, ids := groupByID(all, func(v *variant) bool { return v.hasFrequency })
+	if len(ids) == 0 || !s.known.HasTable("allele") {
 		return nil
 	}
-	byID, ids := withEvidence(all, f.frequent...)
+
 	return genomedb.EachOf(ctx, s.known, `SELECT a.variation_id, a.population_id, c.allele, a.frequency FROM {allele} a
 		JOIN {allele_code} c ON c.allele_code_id = a.allele_code_id
 		WHERE a.frequency IS NOT NULL AND a.population_id IS NOT NULL AND a.variation_id IN (%s)
@@ -70,65 +90,93 @@ func (s *shared) frequencies(ctx context.Context, f *lookups, all []variant) err
 
 // claim is a ClinVar assertion about a variant and a phenotype.
 type claim struct {
+	effect.Range
 	name, phenotype  string // the variant's name
-	start, end       int64
 	somatic          bool
 	risk, clinical   string
 	tiers, oncogenic string
 }
 
-// clinical adds ClinVar's per-allele and somatic classifications.
-func (s *shared) clinical(ctx context.Context, f *lookups, at assembly.Slice, all []variant) error {
-	if f.clinVar == 0 || !slices.ContainsFunc(all, func(v variant) bool {
-		return v.Phenotype || v.ClinicalSignificance != nil
-	}) {
+// clinical adds ClinVar's per-allele and somatic classifications. It looks for them where a variant has a phenotype or
+// a clinical significance.
+func (s *shared) clinical(ctx context.Context, f *lookups, on *assembly.Sequence, all []variant) error {
+	var flagged []effect.Range
+	for i := range all {
+		if all[i].Phenotype || all[i].ClinicalSignificance != nil {
+			flagged = append(flagged, all[i].Range)
+		}
+	}
+	if f.clinVar == 0 || len(flagged) == 0 {
 		return nil
 	}
-	claims, err := s.claims(ctx, f, at)
+
+	claimsAt := map[effect.Range][]*claim{}
+	var starts []int64
+	for _, at := range flagged {
+		claimsAt[at] = nil
+		starts = append(starts, int64(at.Start))
+	}
+	slices.Sort(starts)
+
+	claims, err := s.claims(ctx, f, on, slices.Compact(starts))
 	if err != nil {
 		return err
 	}
-	for _, v := range all {
-		var alleles, impact []string
-		for _, c := range claims {
-			switch {
-			case int(c.start) != v.Start || int(c.end) != v.End:
-			case !c.somatic && c.name == v.Name && c.clinical != "":
-				alleles = append(alleles, c.risk+":"+strings.ReplaceAll(c.clinical, " ", "_"))
-			case c.somatic && c.tiers != "":
-				impact = append(impact, c.phenotype+"("+strings.ReplaceAll(c.tiers, ",", ";")+")")
-			}
-			if c.somatic && c.oncogenic != "" && int(c.start) == v.Start && int(c.end) == v.End {
-				impact = append(impact, c.phenotype+"(oncogenicity:"+c.oncogenic+")")
-			}
+	for _, c := range claims {
+		earlier, isFlagged := claimsAt[c.Range]
+		if isFlagged {
+			claimsAt[c.Range] = append(earlier, c)
 		}
-		slices.Sort(alleles)
-		v.ClinicalByAllele = strings.Join(slices.Compact(alleles), ";")
-		v.ClinicalImpact = strings.Join(impact, ";")
+	}
+
+	for i := range all {
+		classify(&all[i].Known, claimsAt[all[i].Range])
 	}
 	return nil
 }
 
-// claims loads the ClinVar assertions in an interval, sorted by position.
-func (s *shared) claims(ctx context.Context, f *lookups, at assembly.Slice) (list []*claim, err error) {
+// classify sets the classifications of k from the claims about its interval.
+func classify(k *annotation.Known, claims []*claim) {
+	var alleles, impact []string
+	for _, c := range claims {
+		if !c.somatic && c.name == k.Name && c.clinical != "" {
+			alleles = append(alleles, c.risk+":"+strings.ReplaceAll(c.clinical, " ", "_"))
+		}
+		if c.somatic && c.tiers != "" {
+			impact = append(impact, c.phenotype+"("+strings.ReplaceAll(c.tiers, ",", ";")+")")
+		}
+		if c.somatic && c.oncogenic != "" {
+			impact = append(impact, c.phenotype+"(oncogenicity:"+c.oncogenic+")")
+		}
+	}
+
+	slices.Sort(alleles)
+	k.ClinicalByAllele = strings.Join(slices.Compact(alleles), ";")
+	k.ClinicalImpact = strings.Join(impact, ";")
+}
+
+// claims loads the ClinVar assertions that begin at one of the sorted starts. They are sorted by position.
+func (s *shared) claims(ctx context.Context, f *lookups, on *assembly.Sequence, starts []int64) (list []*claim,
+	err error) {
 	somatic := "0"
 	if f.somatic {
 		somatic = "CASE WHEN x.DNA_type = 'Somatic' THEN 1 ELSE 0 END"
 	}
 	last := int64(0)
-	err = s.known.Each(ctx, `SELECT x.phenotype_feature_id, x.object_id, x.seq_region_start, x.seq_region_end, `+somatic+`,
+	err = genomedb.EachOf(ctx, s.known, `SELECT x.phenotype_feature_id, x.object_id, x.seq_region_start,
+		x.seq_region_end, `+somatic+`,
 		COALESCE(p.description, ''), a.attrib_type_id, a.value FROM {phenotype_feature} x
 		JOIN {phenotype} p ON p.phenotype_id = x.phenotype_id
 		JOIN {phenotype_feature_attrib} a ON a.phenotype_feature_id = x.phenotype_feature_id
-		WHERE x.seq_region_id = ? AND x.seq_region_start >= ? AND x.seq_region_start <= ? AND x.source_id = ?
-		AND x.is_significant = 1
-		AND a.attrib_type_id IN (?, ?, ?, ?) ORDER BY x.seq_region_start, x.seq_region_end, x.phenotype_feature_id`,
-		[]any{at.On.ID, at.Start, at.End + 1, f.clinVar, f.risk, f.clinical, f.tier, f.oncogenic},
+		WHERE x.source_id = ? AND x.is_significant = 1 AND a.attrib_type_id IN (?, ?, ?, ?)
+		AND x.seq_region_id = ? AND x.seq_region_start IN (%s)
+		ORDER BY x.seq_region_start, x.seq_region_end, x.phenotype_feature_id`,
+		[]any{f.clinVar, f.risk, f.clinical, f.tier, f.oncogenic, on.ID}, starts,
 		func(scan func(...any) error) error {
 			var id, kind int64
 			var value string
 			c := &claim{}
-			if err := scan(&id, &c.name, &c.start, &c.end, &c.somatic, &c.phenotype, &kind, &value); err != nil {
+			if err := scan(&id, &c.name, &c.Start, &c.End, &c.somatic, &c.phenotype, &kind, &value); err != nil {
 				return err
 			}
 			if id == last {

@@ -56,7 +56,8 @@ func (p preparedTranscripts) WithID(ctx context.Context, id string) (*effect.Pre
 	return nil, "", err
 }
 
-// loadFromVCF is loadKnown for a VCF file. It copies all text, so that the cache does not keep whole records.
+// loadFromVCF loads the known variants of an interval from a VCF file. It copies all text, so that the cache does not
+// keep whole records.
 func (s *shared) loadFromVCF(ctx context.Context, at assembly.Slice) (*features[*annotation.Known], int64, error) {
 	f := &features[*annotation.Known]{}
 	size := int64(0)
