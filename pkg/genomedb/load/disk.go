@@ -95,6 +95,7 @@ func bytesBelow(path string) (total int64) {
 type sample struct {
 	text      []byte
 	expansion float64 // bytes of text for each byte of the file
+	bgzip     bool
 }
 
 const (
@@ -126,6 +127,10 @@ func readSample(path string) (s sample, ok bool) {
 	if len(s.text) == 0 {
 		return s, false
 	}
+
+	header := make([]byte, 14)
+	f.ReadAt(header, 0) // a shorter file is no bgzip file
+	s.bgzip = bytes.HasPrefix(header, []byte("\x1f\x8b")) && bytes.HasSuffix(header, []byte("BC"))
 
 	s.expansion = float64(int64(len(s.text))+rest) / float64(consumed)
 	return s, true

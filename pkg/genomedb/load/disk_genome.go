@@ -4,53 +4,26 @@ import (
 	"bytes"
 	"os"
 
+	"github.com/klauspost/compress/gzip"
+
 	"mirrornet/pkg/genomedb/folder"
 )
 
-// genomeInput describes the usual file of one role, and the space that it takes.
-type genomeInput struct {
-	path      string
-	expansion float64 // bytes of text in a byte of a gzip file
-	line      float64 // bytes of text in a line
-	stored    float64 // bytes for each line
-	temporary float64
-}
-
 // EstimateGenome returns the disk space that [Genome] needs. toFetch gives the sizes of the input files that have not
 // been downloaded yet, by path; -1 means unknown. The result does not include the space of those files themselves.
-func EstimateGenome(c GenomeConfig, toFetch map[string]int64) (disk Disk, err error) {
+func EstimateGenome(c GenomeConfig, toFetch map[string]int64) (Disk, error) {
 	if err := checkLocalInputs(c, toFetch); err != nil {
-		return disk, err
-	}
-	compact := folder.Is(c.DB)
-
-	annotation := genomeInput{path: c.Annotation, expansion: 20, line: 330, stored: 150}
-	if compact {
-		annotation.stored = 170 // with the gene models
+		return Disk{}, err
 	}
 
-	inputs := []genomeInput{
-		{path: c.FASTA, expansion: dnaExpansion, line: 61, stored: 60 * bytesPerBase(compact)},
-		annotation,
-		{path: c.Variants, expansion: 6, line: 80, stored: 30, temporary: 100},
-		{path: c.Xrefs, expansion: 12, line: 120, stored: 150, temporary: 100},
-	}
+	e := genomeEstimate{toFetch: toFetch, compact: folder.Is(c.DB)}
+	e.addSequences(c.FASTA)
+	e.addVariants(c.Variants)
+	e.addAnnotation(c.Annotation)
+	e.addXrefs(c.Xrefs)
 
-	for _, input := range inputs {
-		if input.path == "" {
-			continue
-		}
-
-		lines, known := input.lines(toFetch, input.path == c.FASTA)
-		if !known {
-			disk.UnknownFiles++
-		}
-		disk.add(lines*input.stored, lines*input.temporary)
-	}
-
-	disk.add(emptyGenomeBytes, 0)
-	disk.addTarget(c.DB, c.Replace, nil)
-	return disk, nil
+	e.disk.addTarget(c.DB, c.Replace, nil)
+	return e.disk, nil
 }
 
 // checkLocalInputs makes the first checks of [Genome], except for the files that are still to fetch.
@@ -69,34 +42,99 @@ func checkLocalInputs(c GenomeConfig, toFetch map[string]int64) error {
 	return g.measureInputs()
 }
 
-// emptyGenomeBytes is the size of a core database without rows.
-const emptyGenomeBytes = 400 << 10
+// genomeEstimate adds up the space for the input files of a genome.
+type genomeEstimate struct {
+	toFetch map[string]int64
+	compact bool
+	disk    Disk
+}
 
-// lines estimates the number of lines in the file. Sequences count in lines of the usual length, whatever their own.
-func (in genomeInput) lines(toFetch map[string]int64, isDNA bool) (lines float64, known bool) {
-	size, remote := toFetch[in.path]
-	if remote {
-		return float64(max(size, 0)) * in.expansion / in.line, size >= 0
+// measure returns the size of a file, and its start. A file on a site has no text yet, and gets the usual expansion.
+func (e *genomeEstimate) measure(path string, usualExpansion float64) (size float64, start sample) {
+	if path == "" {
+		return 0, start
 	}
 
-	info, err := os.Stat(in.path)
+	remoteSize, remote := e.toFetch[path]
+	if remote && remoteSize >= 0 {
+		return float64(remoteSize), sample{expansion: usualExpansion, bgzip: true}
+	}
+
+	info, err := os.Stat(path)
 	if err != nil || !info.Mode().IsRegular() {
-		return 0, false
+		e.disk.UnknownFiles++
+		return 0, start
 	}
-	start, ok := readSample(in.path)
-	if !ok {
-		return 0, true // it is empty or damaged
-	}
+
+	start, _ = readSample(path)
+	return float64(info.Size()), start
+}
+
+func (e *genomeEstimate) addSequences(path string) {
+	size, start := e.measure(path, dnaExpansion)
 
 	// A chromosome may begin with millions of N, which say nothing about the rest.
-	if isDNA && info.Size() > sampledFileBytes {
-		start.expansion = min(start.expansion, in.expansion)
+	if size > sampledFileBytes {
+		start.expansion = min(start.expansion, dnaExpansion)
 	}
-	text := float64(info.Size()) * start.expansion
-	if isDNA {
-		return text / in.line, true
+	e.disk.add(size*start.expansion*bytesPerBase(e.compact), 0)
+}
+
+// addAnnotation goes by the compressed size. The formats repeat a gene's attributes to very different degrees, and
+// compression removes these repeats.
+func (e *genomeEstimate) addAnnotation(path string) {
+	const emptyDatabase = 400 << 10
+
+	perCompressedByte := 8.0
+	if e.compact {
+		perCompressedByte = 9 // with the gene models
 	}
-	return text / averageLine(start, in.line), true
+
+	compressed, start := e.measure(path, 1)
+	if len(start.text) > 0 {
+		compressed *= start.expansion * compressedShare(start.text)
+	}
+	e.disk.add(emptyDatabase+compressed*perCompressedByte, 0)
+}
+
+// compressedShare returns the size of the start of a text after gzip, as a share of its size before.
+func compressedShare(text []byte) float64 {
+	text = text[:min(len(text), 1<<20)]
+
+	var compressed bytes.Buffer
+	w := gzip.NewWriter(&compressed)
+	w.Write(text) // a Buffer cannot fail
+	w.Close()
+	return float64(compressed.Len()) / float64(len(text))
+}
+
+func (e *genomeEstimate) addVariants(path string) {
+	const (
+		usualExpansion, usualLine = 10, 500 // of Ensembl's files, which hold consequences
+		indexed, sortedName       = 15, 30  // bytes for each record
+		copiedExpansion           = 4
+	)
+
+	size, start := e.measure(path, usualExpansion)
+	text := size * start.expansion
+	records := text / averageLine(start, usualLine)
+
+	if start.bgzip {
+		e.disk.add(records*indexed, records*sortedName)
+		return
+	}
+
+	// Any other file is sorted and copied, without its genotypes.
+	copied := min(text, records*usualLine)
+	e.disk.add(records*indexed+copied/copiedExpansion, records*sortedName+copied)
+}
+
+func (e *genomeEstimate) addXrefs(path string) {
+	const usualExpansion, usualLine, stored, sorted = 12, 120, 250, 100
+
+	size, start := e.measure(path, usualExpansion)
+	rows := size * start.expansion / averageLine(start, usualLine)
+	e.disk.add(rows*stored, rows*sorted)
 }
 
 // averageLine returns the length of a sample's lines without its comments, or usual if it has no others.
