@@ -56,11 +56,11 @@ An output file appears only when it is complete.
 Warnings and errors stand in the lines that they concern, and are summed up at the
 end. The exit code is 1 if no line could be annotated, or with --strict if any
 line has a warning or an error. No output file is written then.`,
-		Example: `  origin annotate --db human.sqlite in.vcf.gz -o out.vcf.gz
-  origin annotate --db human.sqlite --hgvs --pick in.vcf.gz -o out.tsv
-  origin annotate --db all.sqlite --species mouse --vep-cache /data/vep in.vcf -o out.ndjson
-  origin annotate --db human.sqlite --scores scores.yaml --option CADD=1 in.vcf -o out.vcf
-  bcftools view in.bcf | origin annotate --db human.sqlite | bcftools +split-vep -d -f '%POS %Consequence\n'`}
+		Example: `  origin annotate --db data/ in.vcf.gz -o out.vcf.gz
+  origin annotate --db data/ --hgvs --pick in.vcf.gz -o out.tsv
+  origin annotate --db data/ --species mouse --vep-cache /data/vep in.vcf -o out.ndjson
+  origin annotate --db data/ --scores scores.yaml --option CADD=1 in.vcf -o out.vcf
+  bcftools view in.bcf | origin annotate --db data/ | bcftools +split-vep -d -f '%POS %Consequence\n'`}
 
 	f := c.Flags()
 	f.SortFlags = false
@@ -90,7 +90,7 @@ line has a warning or an error. No output file is written then.`,
 func (cfg *annotateConfig) check() error {
 	switch {
 	case !cfg.source.hasLocal():
-		return cli.Usagef("the genome is missing; give --db FILE, which origin load writes, or --dsn")
+		return cli.Usagef("the genome is missing; give --db DIR, which origin load writes, or --dsn")
 	case cfg.source.db != "" && cfg.source.server.dsn != "":
 		return cli.Usagef("--db and --dsn exclude each other; give only one")
 	case cfg.input == "-" && cli.IsTerminal(cfg.stdin):

@@ -92,7 +92,7 @@ func (t *reportText) variants(v load.VariantReport) {
 	if v.InPlace {
 		t.heading("Variants, read in place: keep the VCF file")
 	} else {
-		t.heading("Variants, copied into the genome file")
+		t.heading("Variants, copied into the loaded data")
 	}
 
 	some := func(n int64, what string) {

@@ -1,5 +1,5 @@
-// Command origin serves the Ensembl REST API from a genome file, a database server or another API server.
-// It also loads Ensembl's database dumps into genome files, and annotates files of variants.
+// Command origin serves the Ensembl REST API from a data folder, a database server or another API server.
+// It also loads Ensembl's database dumps into data folders, and annotates files of variants.
 package main
 
 import (

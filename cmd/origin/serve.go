@@ -60,11 +60,11 @@ changes. With --dsn, add the release to the server and send SIGHUP.
 
 SIGINT or SIGTERM starts a graceful shutdown. A second signal exits immediately.`,
 		Example: `  origin serve
-  origin serve --db ensembl.sqlite --listen 0.0.0.0:8000
+  origin serve --db data/ --listen 0.0.0.0:8000
   origin serve --dsn 'anonymous@tcp(ensembldb.ensembl.org:3306)/' --release 115
-  origin serve --db grch38.sqlite --host grch37.example.org --db grch37.sqlite
+  origin serve --db grch38/ --host grch37.example.org --db grch37/
   origin serve --upstream https://rest.ensembl.org --cache-dir /var/cache/ensembl
-  origin serve --db human.sqlite --upstream https://rest.ensembl.org --no-forward vep,variant_recoder
+  origin serve --db data/ --upstream https://rest.ensembl.org --no-forward vep,variant_recoder
   origin serve --offline --cache-dir /data/ensembl-mirror`}
 	cfg.addFlags(c.Flags())
 	c.RunE = func(c *cobra.Command, _ []string) error {

@@ -2,6 +2,7 @@ package load
 
 import (
 	"bytes"
+	"encoding/binary"
 	"io"
 	"io/fs"
 	"os"
@@ -95,6 +96,7 @@ func bytesBelow(path string) (total int64) {
 type sample struct {
 	text      []byte
 	expansion float64 // bytes of text for each byte of the file
+	leastText float64 // a lower bound of the whole file's text
 	bgzip     bool
 }
 
@@ -128,12 +130,30 @@ func readSample(path string) (s sample, ok bool) {
 		return s, false
 	}
 
-	header := make([]byte, 14)
-	f.ReadAt(header, 0) // a shorter file is no bgzip file
-	s.bgzip = bytes.HasPrefix(header, []byte("\x1f\x8b")) && bytes.HasSuffix(header, []byte("BC"))
-
+	s.bgzip, s.leastText = gzipFrame(f, info.Size())
 	s.expansion = float64(int64(len(s.text))+rest) / float64(consumed)
 	return s, true
+}
+
+// gzipFrame reads the header and the trailer of a gzip file. The trailer has the length of the last member's text,
+// modulo 4 GiB.
+func gzipFrame(f io.ReaderAt, size int64) (bgzip bool, length float64) {
+	var header [14]byte
+	var trailer [4]byte
+	_, headerErr := f.ReadAt(header[:], 0)
+	_, trailerErr := f.ReadAt(trailer[:], size-int64(len(trailer)))
+
+	if headerErr != nil || trailerErr != nil || string(header[:2]) != "\x1f\x8b" {
+		return false, 0
+	}
+
+	// The end of a truncated file is no trailer, and may state any length.
+	const deflateLimit = 1032
+	length = float64(binary.LittleEndian.Uint32(trailer[:]))
+	if length > deflateLimit*float64(size) {
+		length = 0
+	}
+	return string(header[12:]) == "BC", length
 }
 
 // maxExpansion bounds the work for a sample. Only uniform text, such as a run of N, expands more.

@@ -136,6 +136,10 @@ const (
 )
 
 func (l *loader) tableSize(database string, t plannedTable) tableSize {
+	if l.thinningColumn(t.Table) >= 0 {
+		return tableSize{stored: float64(1+len(t.Keys)) * pageSize}
+	}
+
 	shape, text := shapeOf(t)
 	if isDNA(t.Table) {
 		stored := text * bytesPerBase(l.compact)

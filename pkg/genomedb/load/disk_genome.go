@@ -77,7 +77,13 @@ func (e *genomeEstimate) addSequences(path string) {
 	if size > sampledFileBytes {
 		start.expansion = min(start.expansion, dnaExpansion)
 	}
-	e.disk.add(size*start.expansion*bytesPerBase(e.compact), 0)
+	bases := size * start.expansion
+
+	// Masked bases take little space in the file or in a folder, but a byte each in a single file.
+	if !e.compact {
+		bases = max(bases, start.leastText)
+	}
+	e.disk.add(bases*bytesPerBase(e.compact), 0)
 }
 
 // addAnnotation goes by the compressed size. The formats repeat a gene's attributes to very different degrees, and

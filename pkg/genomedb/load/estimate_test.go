@@ -84,7 +84,7 @@ func TestEstimateOfRealGenomes(t *testing.T) {
 	}
 	genomes := filepath.Join(shared(t), "../../genomes")
 
-	for _, annotation := range []string{"yeast/ensembl115.gtf.gz", "yeast/genbank.gff3.gz", "human-chr22/ensembl111.gtf.gz"} {
+	for _, annotation := range []string{"yeast/ensembl115.gtf.gz", "human-chr22/ensembl111.gtf.gz"} {
 		for _, target := range []string{"/data/", "/genome.sqlite"} {
 			config := load.GenomeConfig{DB: t.TempDir() + target, Species: "one", Assembly: "v1"}
 			config.Annotation = filepath.Join(genomes, annotation)

@@ -126,7 +126,7 @@ func (g *genomeLoader) reportVariants(s vcfscan.Summary) {
 
 	path := g.config.Variants
 	if s.Copied != "" {
-		g.note("%s: copied into the genome file, because %s", path, s.Copied)
+		g.note("%s: copied into the loaded data, because %s", path, s.Copied)
 	}
 	if s.OtherSequences > 0 {
 		g.note("%s: skipped %d records on sequences that the genome lacks, such as %s", path, s.OtherSequences,

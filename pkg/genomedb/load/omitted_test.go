@@ -2,6 +2,7 @@ package load_test
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -35,6 +36,26 @@ func recordingSite(t *testing.T, root string) (url string, requested func() []st
 	}
 }
 
+// loadDatabase loads dumps, and returns a database of the species ape.
+func loadDatabase(t *testing.T, config load.Config, kind string) *genomedb.Database {
+	t.Helper()
+	if _, err := load.Run(t.Context(), config); err != nil {
+		t.Fatal(err)
+	}
+
+	registry, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: config.DB})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { registry.Close() })
+
+	db, ok := registry.Owned("ape", kind)
+	if !ok {
+		t.Fatalf("%s has no %s database", config.DB, kind)
+	}
+	return db
+}
+
 const variationDump = "ape_variation_115_1"
 
 var variationTables = []string{"source", "transcript_variation", "variation_hgvs", "MTMP_evidence"}
@@ -63,16 +84,7 @@ func TestOmittedTablesAreNeitherFetchedNorStored(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			url, requested := recordingSite(t, variationFiles(t))
 			config := load.Config{From: url, DB: t.TempDir() + c.target, SkipTranscriptVariation: c.skip}
-			if _, err := load.Run(t.Context(), config); err != nil {
-				t.Fatal(err)
-			}
-
-			registry, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: config.DB})
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer registry.Close()
-			db, _ := registry.Owned("ape", "variation")
+			db := loadDatabase(t, config, "variation")
 
 			for i, table := range variationTables {
 				stored, fetched := db.HasTable(table), slices.Contains(requested(), table+".txt")
@@ -98,6 +110,23 @@ func TestOmittedTablesNeedNoFiles(t *testing.T) {
 	_, err = load.Run(t.Context(), load.Config{From: from, DB: t.TempDir() + "/genome.sqlite"})
 	if err == nil || !strings.Contains(err.Error(), "variation_hgvs.txt, which is missing") {
 		t.Errorf("into a single file: error %v", err)
+	}
+}
+
+func TestFolderKeepsOneAlignmentForEachExternalDatabase(t *testing.T) {
+	from := tree(t, map[string]string{
+		"ape/cdna/table.sql":             "CREATE TABLE dna_align_feature (id int PRIMARY KEY, external_db_id int);",
+		"ape/cdna/dna_align_feature.txt": "5\t700\n6\t700\n1\t\\N\n2\t0\n3\t\\N\n4\t700\n",
+	})
+
+	for target, want := range map[string]string{
+		"/data/":         "[[1 <nil>] [2 0] [5 700]]",
+		"/genome.sqlite": "[[1 <nil>] [2 0] [3 <nil>] [4 700] [5 700] [6 700]]",
+	} {
+		db := loadDatabase(t, load.Config{From: from, DB: t.TempDir() + target}, "cdna")
+		if got := fmt.Sprint(values(t, db, "SELECT * FROM {dna_align_feature} ORDER BY id")); got != want {
+			t.Errorf("%s has %s, want %s", target, got, want)
+		}
 	}
 }
 

@@ -109,6 +109,11 @@ func (l *loader) newTableBuilder(t *dump.Table, state *tableState, sort bool) ta
 	if blocks != nil {
 		return blocks
 	}
+
+	column := l.thinningColumn(t)
+	if column >= 0 {
+		return &thinningBuilder{newBuilder(l, t, state, sort), column, map[optionalID]bool{}}
+	}
 	return newBuilder(l, t, state, sort)
 }
 

@@ -129,3 +129,20 @@ func TestUnreadTablesAreUnread(t *testing.T) {
 		}
 	}
 }
+
+// TestThinnedTablesHaveNoNewReaders fails if another string of serving code names a table of which a data folder keeps
+// only a few rows. Before you allow one, make sure that those rows give the same answer as all.
+func TestThinnedTablesHaveNoNewReaders(t *testing.T) {
+	for dir, texts := range stringsOfServingCode(t) {
+		for _, table := range thinnedTables {
+			for _, text := range texts {
+				listsExternalDBs := dir == "../../ensembl/info" && text == table
+				asksForAnyRow := text == "select 1 from {"+table+"} limit 1"
+
+				if strings.Contains(text, table) && !listsExternalDBs && !asksForAnyRow {
+					t.Errorf("package %s reads %s: %q", dir, table, text)
+				}
+			}
+		}
+	}
+}
