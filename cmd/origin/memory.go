@@ -77,7 +77,7 @@ func publishMemory(metrics *observe.Metrics, g *memlimit.Governor) {
 		return float64(budget)
 	})
 
-	metrics.Gauge("mirrornet_origin_memory_short", "1 while requests start one at a time to stay within --memory.", nil,
+	metrics.Gauge("mirrornet_origin_memory_short", "1 while requests in progress leave the caches no room.", nil,
 		func() float64 {
 			if g.Short() {
 				return 1

@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"golang.org/x/sync/semaphore"
 
@@ -19,10 +20,13 @@ type admission struct {
 	all       pool
 	endpoints map[string]pool // by endpoint ID
 	canaries  pool
-	gate      memoryGate
 	// long counts the bytes of long bodies that clients have not yet received.
-	long     *semaphore.Weighted
-	maxBytes int64
+	long         *semaphore.Weighted
+	maxBytes     int64
+	waitingBytes atomic.Int64 // of the bodies that wait for long
+
+	processShort func() bool                 // Config.MemoryShort
+	gates        map[string]*turns.Semaphore // by endpoint ID; see permit.start
 }
 
 // pool limits the requests in progress, and those of them that are computing.
@@ -87,12 +91,15 @@ func newAdmission(cfg Config, endpoints []apispec.Endpoint) *admission {
 		all:       newPool(cfg.MaxConcurrent, cfg.Workers),
 		endpoints: make(map[string]pool, len(endpoints)),
 		canaries:  newPool(canarySlots, max(2, runtime.GOMAXPROCS(0))),
-		gate:      memoryGate{cfg.MemoryShort, turns.NewSemaphore(1)},
 		long:      semaphore.NewWeighted(cfg.MaxBodies),
 		maxBytes:  cfg.MaxBodies,
+
+		processShort: cfg.MemoryShort,
+		gates:        make(map[string]*turns.Semaphore, len(endpoints)),
 	}
 	for i := range endpoints {
 		a.endpoints[endpoints[i].ID] = newPool((cfg.MaxConcurrent+1)/2, (cfg.Workers+1)/2)
+		a.gates[endpoints[i].ID] = turns.NewSemaphore(1)
 	}
 	return a
 }
@@ -185,6 +192,13 @@ func (a *admission) reserve(ctx context.Context, n int) (reserved int64, err err
 		return 0, nil
 	}
 	reserved = min(int64(n), a.maxBytes)
+	if a.long.TryAcquire(reserved) {
+		return reserved, nil
+	}
+
+	a.waitingBytes.Add(reserved)
+	defer a.waitingBytes.Add(-reserved)
+
 	if err := a.long.Acquire(ctx, reserved); err != nil {
 		return 0, err
 	}

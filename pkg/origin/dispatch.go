@@ -115,7 +115,7 @@ func (d *dispatcher) execute(
 	ctx, cancel := context.WithTimeout(r.Context(), d.cfg.Timeout)
 	defer cancel()
 	t := &permit{admission: d.admission, id: req.Endpoint.ID, canary: s.canaries[r.RequestURI]}
-	end, err := d.admission.gate.start(ctx, t)
+	end, err := t.start(ctx)
 	defer end()
 	if err != nil {
 		return m, err

@@ -4,48 +4,51 @@ import (
 	"context"
 	"sync"
 	"time"
-
-	"mirrornet/pkg/internal/turns"
 )
 
 // gateHold is the longest time for which one request keeps others from starting. Its client may be slow to read.
 const gateHold = 2 * time.Second
 
-// memoryGate starts requests one at a time while memory is short. Requests that have started go on, because they free
-// their memory only when they end.
-type memoryGate struct {
-	short func() bool // may be nil
-	turn  *turns.Semaphore
+// memoryShort reports whether further requests would take the process beyond its memory. Long responses that wait for
+// a reservation still hold their data. They show the shortage before the next garbage collection does.
+func (a *admission) memoryShort() bool {
+	if a.processShort == nil {
+		return false
+	}
+	return a.processShort() || a.waitingBytes.Load() >= a.maxBytes/4
 }
 
-// start gives p its first worker. The caller calls end when the request holds no more data, even after an error.
-func (g *memoryGate) start(ctx context.Context, p *permit) (end func(), err error) {
+// start takes a request's first worker. While memory is short, the requests of an endpoint start one at a time.
+// Requests that have started go on, because they free their memory only when they end.
+//
+// The caller calls end when the request holds no more data, even after an error.
+func (p *permit) start(ctx context.Context) (end func(), err error) {
 	end = func() {}
 
-	// Memory may have become short during the wait for the worker.
+	// Memory may become short during the wait for the worker.
 	if err := p.take(ctx); err != nil {
 		return end, err
 	}
-	if p.canary || g.short == nil || !g.short() {
+	if p.canary || !p.admission.memoryShort() {
 		return end, nil
 	}
 	p.leave()
 
-	client := p.client
-	if err := g.turn.Acquire(ctx, client); err != nil {
+	gate, client := p.admission.gates[p.id], p.client
+	if err := gate.Acquire(ctx, client); err != nil {
 		return end, err
 	}
-	release := sync.OnceFunc(func() { g.turn.Release(client) })
+	release := sync.OnceFunc(func() { gate.Release(client) })
 
-	if !g.short() {
+	// The requests behind this one go on as soon as it has a worker, unless memory is short again by then.
+	if err := p.take(ctx); err != nil || !p.admission.memoryShort() {
 		release()
-		return end, p.take(ctx)
+		return end, err
 	}
 
 	timer := time.AfterFunc(gateHold, release)
-	end = func() {
+	return func() {
 		timer.Stop()
 		release()
-	}
-	return end, p.take(ctx)
+	}, nil
 }

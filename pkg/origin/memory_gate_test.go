@@ -42,6 +42,11 @@ func TestShortMemoryStartsRequestsOneAtATime(t *testing.T) {
 		}
 		expect("at first", 1)
 
+		before := time.Now()
+		if w := request(h, "GET", "/cheap", ""); w.Code != http.StatusOK || time.Since(before) > 0 {
+			t.Errorf("another endpoint: %d after %s", w.Code, time.Since(before))
+		}
+
 		leave <- true
 		expect("after one has ended", 2)
 
@@ -55,5 +60,29 @@ func TestShortMemoryStartsRequestsOneAtATime(t *testing.T) {
 
 		close(leave)
 		clients.Wait()
+	})
+}
+
+func TestWaitingBodiesMakeMemoryShort(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := newAdmission(Config{MaxBodies: 2 * longCost, MemoryShort: func() bool { return false }}, nil)
+
+		for range 2 {
+			if _, err := a.reserve(t.Context(), longCost); err != nil || a.memoryShort() {
+				t.Fatalf("a body that fits: %v, short %v", err, a.memoryShort())
+			}
+		}
+
+		go a.reserve(t.Context(), longCost)
+		synctest.Wait()
+		if !a.memoryShort() {
+			t.Error("memory is not short while a body waits")
+		}
+
+		a.unreserve(longCost)
+		synctest.Wait()
+		if a.memoryShort() {
+			t.Error("memory is still short after the wait")
+		}
 	})
 }

@@ -72,7 +72,8 @@ type Config struct {
 	// MaxBodies limits the bytes of long responses that are held for slow clients. Further long responses wait. The
 	// default is 256 MiB.
 	MaxBodies int64
-	// MemoryShort, if set, reports whether the process is near its memory limit. Requests then start one at a time.
+	// MemoryShort, if set, reports whether the process is near its memory limit. The requests of each endpoint
+	// then start one at a time. If it is set, they also do so while many long responses wait for MaxBodies.
 	MemoryShort func() bool
 	// Timeout limits the time to compute one response. The default is 30 s.
 	Timeout time.Duration
