@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,7 +14,6 @@ import (
 	"mirrornet/pkg/genome"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
-	"mirrornet/pkg/genomedb/load"
 )
 
 // tiny is a genome of three layers. Chromosome 1 (100 bases) is contig a
@@ -54,20 +52,13 @@ CREATE TABLE repeat_feature (repeat_feature_id int(10) unsigned NOT NULL, seq_re
 
 func open(t testing.TB) *assembly.Assembly {
 	t.Helper()
-	dir := t.TempDir()
-	from := filepath.Join(dir, "tiny", "core")
-	if err := os.MkdirAll(from, 0o755); err != nil {
-		t.Fatal(err)
-	}
-	for name, text := range tiny {
-		if err := os.WriteFile(filepath.Join(from, name), []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	db := filepath.Join(dir, "tiny.sqlite")
-	if _, err := load.Run(t.Context(), load.Config{From: dir, DB: db}); err != nil {
-		t.Fatal(err)
-	}
+	db := filepath.Join(t.TempDir(), "tiny.sqlite")
+	loadDump(t, tiny, db)
+	return openAssembly(t, db)
+}
+
+func openAssembly(t testing.TB, db string) *assembly.Assembly {
+	t.Helper()
 	reg, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: db})
 	if err != nil {
 		t.Fatal(err)

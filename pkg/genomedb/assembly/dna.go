@@ -143,22 +143,22 @@ func (r *dnaRead) fromPackedPieces(ctx context.Context) error {
 func (r *dnaRead) queryPackedPieces(ctx context.Context, next, last int64) error {
 	keep := len(r.rest) <= maxCachedRead
 
-	return r.db.Each(ctx, `SELECT place, packed FROM {dna} WHERE place BETWEEN ? AND ? ORDER BY place`,
+	err := r.db.Each(ctx, `SELECT place, packed FROM {dna} WHERE place BETWEEN ? AND ? ORDER BY place`,
 		[]any{next, last}, func(scan func(...any) error) error {
 			var data []byte
 			var place int64
 			if err := scan(&place, &data); err != nil {
 				return err
 			}
-
-			piece, err := packeddna.Parse(place, data)
-			if place != next { // a piece is missing
-				err = packeddna.ErrDamaged
-			}
-			if err != nil {
-				return fmt.Errorf("%s: dna of seq_region_id %d: %w", r.db.Name, r.sequence, err)
+			if place != next {
+				return r.failed(packeddna.ErrDamaged)
 			}
 			next++
+
+			piece, err := packeddna.Parse(place, data)
+			if err != nil {
+				return r.failed(err)
+			}
 
 			if keep {
 				recentPieces.Add(pieceKey{r.db, place}, piece, piece.Size())
@@ -166,6 +166,18 @@ func (r *dnaRead) queryPackedPieces(ctx context.Context, next, last int64) error
 			r.copyPacked(piece)
 			return nil
 		})
+	if err != nil || next > last {
+		return err
+	}
+
+	// The stored sequence has ended, unless later pieces show that some are missing.
+	return r.db.Each(ctx, `SELECT place FROM {dna} WHERE place BETWEEN ? AND ? LIMIT 1`,
+		[]any{next, genomedb.DNAPlaceOf(r.sequence, genomedb.MaxDNA-1)},
+		func(func(...any) error) error { return r.failed(packeddna.ErrDamaged) })
+}
+
+func (r *dnaRead) failed(err error) error {
+	return fmt.Errorf("%s: dna of seq_region_id %d: %w", r.db.Name, r.sequence, err)
 }
 
 func (r *dnaRead) copyPacked(piece *packeddna.Piece) {
