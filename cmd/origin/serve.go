@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
+	"runtime/debug"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -170,7 +171,9 @@ func (cfg serveConfig) listenAndServe(ctx context.Context, sources []*source, lo
 		return fmt.Errorf("%w; choose another address or stop the process that uses it", err)
 	}
 	fmt.Fprintf(cfg.stdout, "serving http://%s\n", reachable(s.Addr()))
+
 	g, ctx := errgroup.WithContext(ctx)
+	go debug.FreeOSMemory() // an idle origin would keep the garbage of its start
 	g.Go(func() error { return s.Run(ctx) })
 	for _, source := range sources {
 		g.Go(func() error { return source.follow(ctx, source.handler) })

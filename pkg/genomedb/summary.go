@@ -60,7 +60,7 @@ func (d *Database) summarize(ctx context.Context) (s folder.Database, err error)
 		}
 	}
 
-	s.Totals, err = d.Totals(ctx)
+	s.Totals, err = d.readTotals(ctx)
 	if err != nil {
 		return s, err
 	}

@@ -18,8 +18,15 @@ func (d *Database) Totals(ctx context.Context) (folder.Totals, error) {
 		return d.inFolder.summary.Totals, nil
 	}
 
-	var t folder.Totals
-	var err error
+	type key struct{}
+	return Cached(ctx, d, key{}, func(ctx context.Context) (folder.Totals, int64, error) {
+		const size = 64
+		totals, err := d.readTotals(ctx)
+		return totals, size, err
+	})
+}
+
+func (d *Database) readTotals(ctx context.Context) (t folder.Totals, err error) {
 	read := func(field any, query string) {
 		if err == nil {
 			err = d.eachOptional(ctx, query, func(scan func(...any) error) error { return scan(field) })

@@ -120,12 +120,26 @@ func (d *dispatcher) lacksData(ctx context.Context, e *ensembl.Endpoint, genome 
 func (d *dispatcher) selectExamples(
 	ctx context.Context, s *state, e *apispec.Endpoint, fallbacks iter.Seq[apispec.Example],
 ) {
+	var long []apispec.Example // those whose JSON is longer than a capture
 	works := func(x apispec.Example, unknown bool) bool {
+		// XML renders the same values as JSON, and a list of thousands of species is slow to render twice.
+		asJSON := apispec.Example{Target: x.Target, Body: x.Body, ContentType: apispec.JSON}
+		if x.ContentType == apispec.XML && slices.Contains(long, asJSON) {
+			return true
+		}
+
 		a := d.runExample(ctx, s, e.Method, x)
 		if a.status >= 500 {
 			return unknown
 		}
-		return a.status == http.StatusOK && a.hasContent(x.ContentType)
+		if a.status != http.StatusOK || !a.hasContent(x.ContentType) {
+			return false
+		}
+
+		if a.truncated {
+			long = append(long, x)
+		}
+		return true
 	}
 
 	var kept []apispec.Example
@@ -184,7 +198,7 @@ func (a *capture) hasContent(contentType string) bool {
 	switch {
 	case err != nil || got != contentType:
 		return false
-	case !a.complete:
+	case a.truncated:
 		return true
 	}
 	switch contentType {

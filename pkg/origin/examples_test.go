@@ -105,7 +105,7 @@ func TestHasContent(t *testing.T) {
 		{apispec.FASTA, ">chromosome:X\nNNNN\nNN\n", false}, {apispec.FASTA, ">chromosome:X\nNNNN\nNA\n", true},
 		{apispec.Plain, "", false}, {apispec.Plain, "ACGT", true},
 	} {
-		a := capture{header: http.Header{"Content-Type": {tc.contentType}}, body: []byte(tc.body), complete: true}
+		a := capture{header: http.Header{"Content-Type": {tc.contentType}}, body: []byte(tc.body)}
 		if got := a.hasContent(tc.contentType); got != tc.want {
 			t.Errorf("%s %q: %v", tc.contentType, tc.body, got)
 		}

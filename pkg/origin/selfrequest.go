@@ -1,6 +1,7 @@
 package origin
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -31,26 +32,27 @@ func (d *dispatcher) selfRequest(
 	req, methods, ok := s.index.Resolve(r.Method, r.URL.EscapedPath(), r.URL.RawQuery, r.Header)
 	func() {
 		defer func() {
-			if v := recover(); v != nil {
+			v := recover()
+			stoppedReading := v == http.ErrAbortHandler && a.truncated
+			if v != nil && !stoppedReading {
 				d.cfg.Logger.Error("panic in an internal request", "target", target, "panic", fmt.Sprint(v))
 				rec.status = http.StatusInternalServerError
 			}
 		}()
 		d.serve(rec, r, s, req, methods, ok)
 	}()
-	if a.status = rec.status; a.status == 0 { // timed out
-		a.status = http.StatusServiceUnavailable
-	}
-	a.complete = rec.bytes == int64(len(a.body))
+
+	a.status = cmp.Or(rec.status, http.StatusServiceUnavailable) // without a status, it timed out
 	return a
 }
 
-// capture is a ResponseWriter that keeps the first maxCaptured bytes of the body.
+// capture is a ResponseWriter that keeps the first maxCaptured bytes of the body. Then it fails like a client that has
+// left, so that the rest is not computed.
 type capture struct {
-	status   int
-	header   http.Header
-	body     []byte
-	complete bool
+	status    int
+	header    http.Header
+	body      []byte
+	truncated bool
 }
 
 const maxCaptured = 64 << 10
@@ -60,6 +62,12 @@ func (a *capture) Header() http.Header { return a.header }
 func (a *capture) WriteHeader(int) {}
 
 func (a *capture) Write(b []byte) (int, error) {
-	a.body = append(a.body, b[:min(len(b), maxCaptured-len(a.body))]...)
-	return len(b), nil
+	n := min(len(b), maxCaptured-len(a.body))
+	a.body = append(a.body, b[:n]...)
+
+	if n < len(b) {
+		a.truncated = true
+		return n, io.ErrShortWrite
+	}
+	return n, nil
 }

@@ -73,8 +73,10 @@ func listSpecies(_ context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	}
 	n, _ := strconv.ParseFloat(c.Query.Get("hide_strain_info"), 64)
 	hide := n > 0
-	list := []held{}
-	for _, s := range c.Genome.Species() {
+
+	species := c.Genome.Species()
+	list := make([]held, 0, len(species))
+	for _, s := range species {
 		// Annotation files name no division, and their users expect them in the plain list.
 		alwaysListed := s.Core().FromAnnotation() && !c.Query.Has("division")
 

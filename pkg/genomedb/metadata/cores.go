@@ -93,16 +93,10 @@ func readComparaFlags(ctx context.Context, db *genomedb.Database, genomes map[st
 
 func (c cores) complete(ctx context.Context, g *Genome, expand bool) error {
 	core, _ := c.Owned(g.Name, "core")
-	listed := *g
-	measured, err := cached(ctx, c.Registry, "genome "+g.Name, func(ctx context.Context) (*Genome, int, error) {
-		return &listed, genomeSize, c.measure(ctx, &listed)
-	})
-	if err != nil {
+	if err := c.measure(ctx, g); err != nil || !expand {
 		return err
 	}
-	if *g = *measured; !expand {
-		return nil
-	}
+
 	return g.expandSequences(ctx, core, `SELECT s.name, (SELECT MIN(y.synonym) FROM {seq_region_synonym} y
 			JOIN {external_db} e ON e.external_db_id = y.external_db_id
 			WHERE y.seq_region_id = s.seq_region_id AND e.db_name = 'INSDC')
