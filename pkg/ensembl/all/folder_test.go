@@ -12,7 +12,6 @@ import (
 
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/origin"
@@ -51,7 +50,7 @@ func birdFolder(t *testing.T, letters string) string {
 	return dir
 }
 
-func openBirds(t *testing.T, dir string) *genomedb.Registry {
+func openDataFolder(t *testing.T, dir string) *genomedb.Registry {
 	t.Helper()
 	genome, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: dir})
 	if err != nil {
@@ -84,7 +83,7 @@ func TestFolderOpensOnlyWhatRequestsNeed(t *testing.T) {
 	}
 
 	dir := birdFolder(t, "abcd")
-	h, err := origin.New(origin.Config{Modules: all.Modules(), Genome: openBirds(t, dir)})
+	h, err := origin.New(origin.Config{Modules: all.Modules(), Genome: openDataFolder(t, dir)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -110,33 +109,34 @@ func TestFolderOpensOnlyWhatRequestsNeed(t *testing.T) {
 	}
 }
 
-// The canaries ask for the first species. That does not keep it from being removed.
+// The canaries ask for a human gene. That does not keep the species from being removed.
 func TestOriginFollowsARemoval(t *testing.T) {
-	dir := birdFolder(t, "ab")
-	h, err := origin.New(origin.Config{Modules: all.Modules(), Genome: openBirds(t, dir)})
+	if testing.Short() {
+		t.Skip("long: writes the sample genome into a folder")
+	}
+	t.Parallel()
+
+	dir := t.TempDir()
+	if err := sample.Write(t.Context(), dir); err != nil {
+		t.Fatal(err)
+	}
+	h, err := origin.New(origin.Config{Modules: all.Modules(), Genome: openDataFolder(t, dir)})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(fmt.Sprint(h.Catalogue().Canaries()), "avis_a") {
-		t.Fatalf("canaries %v", h.Catalogue().Canaries())
+
+	asksForHuman := func() bool { return strings.Contains(fmt.Sprint(h.Catalogue().Canaries()), "ENSG00000157764") }
+	if !asksForHuman() {
+		t.Fatalf("canaries before the removal: %v", h.Catalogue().Canaries())
 	}
 
-	w, err := folder.Lock(dir)
-	if err != nil {
+	if _, err := load.Remove(t.Context(), load.RemoveConfig{DB: dir, Names: []string{"homo_sapiens"}}); err != nil {
 		t.Fatal(err)
 	}
-	defer w.Close()
-
-	m := w.Manifest()
-	m.Databases = m.Databases[1:]
-	if err := w.Commit(m); err != nil {
+	if _, err := h.Switch(t.Context(), openDataFolder(t, dir)); err != nil {
 		t.Fatal(err)
 	}
-
-	if _, err := h.Switch(t.Context(), openBirds(t, dir)); err != nil {
-		t.Fatal(err)
-	}
-	if strings.Contains(fmt.Sprint(h.Catalogue().Canaries()), "avis_a") {
-		t.Errorf("canaries %v", h.Catalogue().Canaries())
+	if asksForHuman() {
+		t.Errorf("canaries after the removal: %v", h.Catalogue().Canaries())
 	}
 }
