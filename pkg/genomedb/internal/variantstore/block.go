@@ -80,10 +80,14 @@ type blockWriter struct {
 	numbers   [][]int64
 	texts     []textWriter
 	textBytes int
+
+	numberWriter numberWriter
 }
 
 func newBlockWriter(l layout) *blockWriter {
 	w := &blockWriter{layout: l, numbers: make([][]int64, l.numbers)}
+	w.numberWriter.codeOf = map[int64]int64{}
+
 	for range l.texts {
 		w.texts = append(w.texts, newTextWriter())
 	}
@@ -112,7 +116,7 @@ func (w *blockWriter) flush(to []byte, offset int64) []byte {
 	to = binary.AppendVarint(to, int64(w.rows()))
 
 	for i, values := range w.numbers {
-		to = appendNumbers(to, values)
+		to = w.numberWriter.append(to, values)
 		w.numbers[i] = values[:0]
 	}
 	for i := range w.texts {

@@ -7,12 +7,12 @@ import (
 	"slices"
 )
 
-// numberColumn holds integers as packed distances from the least of them.
-type numberColumn struct {
-	least  int64
-	width  uint   // bits for each value
-	mask   uint64 // the greatest distance that fits
-	packed []byte // followed by at least padding bytes
+// packedColumn holds integers as packed distances from the least of them.
+type packedColumn struct {
+	least int64
+	width uint   // bits for each value
+	mask  uint64 // the greatest distance that fits
+	bytes []byte // followed by at least padding bytes
 }
 
 const (
@@ -22,27 +22,29 @@ const (
 	padding = 8
 )
 
-func (c *numberColumn) at(row int) int64 {
+func (c *packedColumn) at(row int) int64 {
 	bit := uint(row) * c.width
-	word := binary.LittleEndian.Uint64(c.packed[bit/8:])
+	word := binary.LittleEndian.Uint64(c.bytes[bit/8:])
 
 	return c.least + int64(word>>(bit%8)&c.mask)
 }
 
-// bound returns a number that no value exceeds.
-func (c *numberColumn) bound() int64 { return c.least + int64(c.mask) }
-
-func appendNumbers(to []byte, values []int64) []byte {
-	var least, greatest int64
-	if len(values) > 0 {
-		least, greatest = slices.Min(values), slices.Max(values)
+// packing returns the least of some values, and the bits that each needs.
+func packing(values []int64) (least int64, width uint) {
+	if len(values) == 0 {
+		return 0, 0
 	}
 
-	width := uint(bits.Len64(uint64(greatest - least)))
+	least = slices.Min(values)
+	width = uint(bits.Len64(uint64(slices.Max(values) - least)))
 	if width > maxPackedWidth {
 		width = 64
 	}
+	return least, width
+}
 
+func appendPacked(to []byte, values []int64) []byte {
+	least, width := packing(values)
 	to = binary.AppendVarint(to, least)
 	to = append(to, byte(width))
 	if width == 0 {
@@ -65,11 +67,73 @@ func appendNumbers(to []byte, values []int64) []byte {
 	return to
 }
 
+// numberColumn holds integers. If few of them differ, it holds each once, and a code for each row.
+type numberColumn struct {
+	values   packedColumn
+	distinct int // 0 if there are no codes
+	codes    packedColumn
+}
+
+func (c *numberColumn) at(row int) int64 {
+	if c.distinct > 0 {
+		row = int(min(uint64(c.codes.at(row)), uint64(c.distinct-1)))
+	}
+	return c.values.at(row)
+}
+
+// bound returns a number that no value exceeds.
+func (c *numberColumn) bound() int64 { return c.values.least + int64(c.values.mask) }
+
+// numberWriter writes number columns. Its fields are buffers.
+type numberWriter struct {
+	codeOf          map[int64]int64
+	codes, distinct []int64
+}
+
+func (w *numberWriter) append(to []byte, values []int64) []byte {
+	if !w.encode(values) {
+		return appendPacked(binary.AppendVarint(to, 0), values)
+	}
+
+	to = binary.AppendVarint(to, int64(len(w.distinct)))
+	return appendPacked(appendPacked(to, w.distinct), w.codes)
+}
+
+// encode finds the codes of values, unless they would take more space than they save.
+func (w *numberWriter) encode(values []int64) (shorter bool) {
+	// With more distinct values, codes would save too little to be worth the search.
+	const rowsPerValue = 4
+
+	_, width := packing(values)
+	if width <= 1 {
+		return false
+	}
+
+	clear(w.codeOf)
+	w.codes, w.distinct = w.codes[:0], w.distinct[:0]
+	for _, value := range values {
+		code, known := w.codeOf[value]
+		if !known {
+			code = int64(len(w.distinct))
+			w.codeOf[value] = code
+			w.distinct = append(w.distinct, value)
+		}
+
+		if len(w.distinct)*rowsPerValue > len(values) {
+			return false
+		}
+		w.codes = append(w.codes, code)
+	}
+
+	encodedBits := len(w.distinct)*int(width) + len(values)*bits.Len(uint(len(w.distinct)-1))
+	return encodedBits < len(values)*int(width)
+}
+
 // textColumn holds texts as codes. Code 0 is NULL, and code n is the text from bounds n-1 to n.
 type textColumn struct {
-	codes      numberColumn
+	codes      packedColumn
 	distinct   int64
-	bounds     numberColumn
+	bounds     packedColumn
 	dictionary string
 }
 
@@ -115,9 +179,9 @@ func (w *textWriter) add(text sql.NullString) (grown int) {
 
 // flush appends the column and empties the writer.
 func (w *textWriter) flush(to []byte) []byte {
-	to = appendNumbers(to, w.codes)
+	to = appendPacked(to, w.codes)
 	to = binary.AppendVarint(to, int64(len(w.codeOf)))
-	to = appendNumbers(to, w.bounds)
+	to = appendPacked(to, w.bounds)
 	to = append(to, w.dictionary...)
 
 	clear(w.codeOf)
@@ -164,8 +228,8 @@ func (p *parser) count(most int) int {
 	return int(value)
 }
 
-func (p *parser) numbers(rows int) numberColumn {
-	c := numberColumn{least: p.integer()}
+func (p *parser) packed(rows int) packedColumn {
+	c := packedColumn{least: p.integer()}
 
 	width := p.take(1)
 	if p.failed || (width[0] > maxPackedWidth && width[0] != 64) {
@@ -173,16 +237,26 @@ func (p *parser) numbers(rows int) numberColumn {
 		return c
 	}
 
-	c.width, c.packed = uint(width[0]), p.rest
+	c.width, c.bytes = uint(width[0]), p.rest
 	c.mask = 1<<c.width - 1
 	p.take((int64(rows)*int64(c.width) + 7) / 8)
 	return c
 }
 
-func (p *parser) texts(rows int) textColumn {
-	codes := p.numbers(rows)
+func (p *parser) numbers(rows int) numberColumn {
 	distinct := p.count(rows)
-	bounds := p.numbers(distinct + 1)
+	if distinct == 0 {
+		return numberColumn{values: p.packed(rows)}
+	}
+
+	values := p.packed(distinct)
+	return numberColumn{values: values, distinct: distinct, codes: p.packed(rows)}
+}
+
+func (p *parser) texts(rows int) textColumn {
+	codes := p.packed(rows)
+	distinct := p.count(rows)
+	bounds := p.packed(distinct + 1)
 	if p.failed {
 		return textColumn{}
 	}

@@ -15,7 +15,8 @@
 //	allele_blocks             the IDs of the variants that have a frequency in a population
 //
 // A block stores its rows by column. A number is the distance from the column's minimum, in as few bits as the maximum
-// needs. A text is an index into the column's dictionary. A name is a text and a number, such as rs and 699.
+// needs. A text is an index into the column's dictionary, and so is a number if few differ. A name is a text and a
+// number, such as rs and 699.
 //
 // # Decisions
 //

@@ -87,7 +87,7 @@ func (t table) trees(ctx context.Context, layouts []layout) ([]tree, error) {
 
 	trees := make([]tree, len(roots))
 	for i, root := range roots {
-		trees[i] = tree{table: t, layout: layouts[i], root: root, nodes: genomedb.CacheOf[nodeKey](t.db)}
+		trees[i] = tree{stream: t, layout: layouts[i], root: root, nodes: genomedb.CacheOf[nodeKey](t.db)}
 	}
 	return trees, nil
 }

@@ -8,9 +8,16 @@ import (
 	"mirrornet/pkg/genomedb/memory"
 )
 
+// stream holds the blocks of some trees.
+type stream interface {
+	read(ctx context.Context, offset, length int64) ([]byte, error)
+	// explain adds the stream's name to an error.
+	explain(error) error
+}
+
 // tree reads sorted rows.
 type tree struct {
-	table  table
+	stream stream
 	layout layout
 	root   child
 	nodes  *memory.LRU[nodeKey]
@@ -34,7 +41,7 @@ func (t *tree) node(ctx context.Context, c *child) (*node, error) {
 		return cached.(*node), nil
 	}
 
-	data, err := t.table.read(ctx, c.offset, c.length)
+	data, err := t.stream.read(ctx, c.offset, c.length)
 	if err != nil {
 		return nil, err
 	}
@@ -46,7 +53,7 @@ func (t *tree) node(ctx context.Context, c *child) (*node, error) {
 		n.children, err = parseDirectory(data, c.offset, c.height)
 	}
 	if err != nil {
-		return nil, t.table.explain(err)
+		return nil, t.stream.explain(err)
 	}
 
 	t.nodes.Add(key, n, int64(unsafe.Sizeof(*n))+n.leaf.size+int64(len(n.children))*int64(unsafe.Sizeof(child{})))
@@ -142,7 +149,7 @@ func (t *tree) row(ctx context.Context, number int64) (leaf *block, row int, err
 
 		after := sort.Search(len(n.children), func(i int) bool { return n.children[i].firstRow > number })
 		if after == 0 {
-			return nil, 0, t.table.explain(errDamaged)
+			return nil, 0, t.stream.explain(errDamaged)
 		}
 		c = &n.children[after-1]
 	}
