@@ -2,6 +2,7 @@ package load
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -109,19 +110,19 @@ func (l *loader) estimateDatabase(disk *Disk, s plannedSource) {
 		disk.add(size.stored, size.temporary)
 	}
 
-	disk.add(models+databaseBytes, 0)
+	disk.add(models+databaseBytes, models) // they are copied from a scratch file
 }
 
 // databaseBytes is the size of a database's schema, statistics and catalogue.
 const databaseBytes = 64 << 10
 
 // modelBytesPerRow tells how much a row of a core table adds to the prepared gene models.
-var modelBytesPerRow = map[string]float64{"gene": 100, "transcript": 150, "exon_transcript": 10}
+var modelBytesPerRow = map[string]float64{"gene": 330, "transcript": 150, "exon_transcript": 4}
 
 // blockSizes gives the space for a row of the tables that a folder stores in compressed blocks.
 var blockSizes = map[string]tableSize{
-	"variation":         {stored: 20, temporary: 60},
-	"variation_feature": {stored: 35, temporary: 150},
+	"variation":         {stored: 18, temporary: 50},
+	"variation_feature": {stored: 25, temporary: 80},
 }
 
 // tableSize is the space that a table takes with its indexes.
@@ -203,6 +204,9 @@ func (s *rowShape) addNull(i int) {
 // tableExpansion is the usual number of bytes of text in a byte of a gzipped table.
 const tableExpansion = 5
 
+// otherExpansions lists the large tables that differ from tableExpansion.
+var otherExpansions = map[string]float64{"dna": dnaExpansion, "allele": 7, "homology": 9, "transcript_variation": 10}
+
 // smallestSampled is the size of the smallest file whose sample is worth its time.
 const smallestSampled = 64 << 10
 
@@ -218,13 +222,10 @@ func shapeOf(t plannedTable) (shape rowShape, text float64) {
 		}
 	}
 
-	switch {
-	case !isCompressedName(t.file.name):
-		return usualShape(t.Table), size
-	case isDNA(t.Table):
-		return usualShape(t.Table), size * dnaExpansion
+	if isCompressedName(t.file.name) {
+		size *= cmp.Or(otherExpansions[strings.ToLower(t.Name)], tableExpansion)
 	}
-	return usualShape(t.Table), size * tableExpansion
+	return usualShape(t.Table), size
 }
 
 // sampledShape averages the rows of a sample.

@@ -89,18 +89,20 @@ func (e *genomeEstimate) addSequences(path string) {
 // addAnnotation goes by the compressed size. The formats repeat a gene's attributes to very different degrees, and
 // compression removes these repeats.
 func (e *genomeEstimate) addAnnotation(path string) {
-	const emptyDatabase = 400 << 10
-
-	perCompressedByte := 8.0
-	if e.compact {
-		perCompressedByte = 9 // with the gene models
-	}
+	const (
+		emptyDatabase  = 400 << 10
+		tables, models = 8, 3 // bytes for each compressed byte
+	)
 
 	compressed, start := e.measure(path, 1)
 	if len(start.text) > 0 {
 		compressed *= start.expansion * compressedShare(start.text)
 	}
-	e.disk.add(emptyDatabase+compressed*perCompressedByte, 0)
+
+	e.disk.add(emptyDatabase+compressed*tables, 0)
+	if e.compact {
+		e.disk.add(compressed*models, compressed*models)
+	}
 }
 
 // compressedShare returns the size of the start of a text after gzip, as a share of its size before.
