@@ -40,12 +40,15 @@ func (m memoryFlag) check() error {
 	return nil
 }
 
-// bytes returns the limit. GOMEMLIMIT is its default and its upper bound.
-func (m memoryFlag) bytes() int64 {
-	if m.size != 0 && memlimit.FromEnvironment() != 0 {
-		return min(int64(m.size), memlimit.FromEnvironment())
+// bytes returns the limit.
+func (m memoryFlag) bytes() int64 { return memoryLimit(int64(m.size), memlimit.FromEnvironment()) }
+
+// memoryLimit combines --memory with GOMEMLIMIT, which is its default and its upper bound. Each is 0 if it is not set.
+func memoryLimit(flag, environment int64) int64 {
+	if flag != 0 && environment != 0 {
+		return min(flag, environment)
 	}
-	return cmp.Or(int64(m.size), memlimit.FromEnvironment(), defaultMemory)
+	return cmp.Or(flag, environment, defaultMemory)
 }
 
 // govern keeps the process within the limit until stop is called.

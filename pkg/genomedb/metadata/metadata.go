@@ -128,7 +128,7 @@ type cacheKey struct {
 	name     string
 }
 
-var cache = memory.New[cacheKey](256 << 20)
+var cache memory.LRU[cacheKey]
 
 func cached[V any](ctx context.Context, r *genomedb.Registry, name string,
 	read func(context.Context) (value V, size int, err error)) (V, error) {

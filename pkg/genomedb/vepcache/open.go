@@ -1,7 +1,6 @@
 package vepcache
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -30,13 +29,13 @@ const (
 type Options struct {
 	// Species and Assembly, if set, must match the cache, such as homo_sapiens and GRCh38.
 	Species, Assembly string
-	// Memory limits the loaded data, in bytes. 0 means DefaultMemory.
+	// Memory limits the loaded data, in bytes. If it is 0, only the budget of package memory limits them.
 	Memory int64
 	// Skipped, if not nil, is called for each invalid transcript.
 	Skipped func(error)
 }
 
-// DefaultMemory holds about 50 intervals of the human genome.
+// DefaultMemory holds about 50 intervals of the human genome. It equals the initial budget of package memory.
 const DefaultMemory = 512 << 20
 
 // Info describes a cache.
@@ -148,13 +147,23 @@ func Open(folder string, o Options) (*Cache, error) {
 		return nil, err
 	}
 
-	limit := cmp.Or(o.Memory, DefaultMemory)
+	c.limitMemory(o.Memory)
+	return c, nil
+}
+
+// limitMemory creates the caches. limit is [Options.Memory].
+func (c *Cache) limitMemory(limit int64) {
+	if limit == 0 {
+		_, budget := memory.Usage()
+		c.memory, c.bins = new(memory.LRU[key]), memory.New[key](budget/8)
+		return
+	}
+
 	if c.tabix {
 		c.bins = memory.New[key](limit / 8)
 		limit -= limit / 8
 	}
 	c.memory = memory.New[key](limit)
-	return c, nil
 }
 
 // unchanged returns an error if the cache was replaced or removed after Open. Otherwise a missing file would look like
