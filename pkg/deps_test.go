@@ -22,6 +22,7 @@ internal/logtest:
 internal/rawio:
 internal/spill:
 internal/signature:
+internal/sqlwatch:
 internal/ttlmap:
 internal/turns:
 ratelimit:
@@ -96,7 +97,7 @@ effect: genome hgvs
 internal/edit: effect genome
 genomedb/...: cigar collapse genome effect linkage phylo textfile writefile github.com/biogo/hts go.yaml.in/yaml/v4
 	modernc.org/sqlite github.com/go-sql-driver/mysql github.com/go-json-experiment/json github.com/klauspost/compress
-	internal/edit
+	internal/edit internal/sqlwatch
 ensembl/...: apispec genome effect hgvs linkage phylo spdi genomedb/... internal/edit
 origin/internal/render: apispec ensembl github.com/go-json-experiment/json
 origin/internal/examples: apispec genomedb genomedb/assembly genomedb/variation

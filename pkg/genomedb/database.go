@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"mirrornet/pkg/genomedb/internal/linked"
+	"mirrornet/pkg/internal/sqlwatch"
 )
 
 // Database is one Ensembl database. It is immutable and safe for concurrent
@@ -60,6 +61,10 @@ func (d *Database) Query(ctx context.Context, query string, args ...any) (*sql.R
 }
 
 func (d *Database) run(ctx context.Context, query, text string, args []any) (*sql.Rows, error) {
+	if watch := sqlwatch.Watcher(); watch != nil {
+		watch(sqlwatch.Statement{Database: d.Name, Query: query, Text: text, Args: args, Run: d.engine.query})
+	}
+
 	rows, err := d.engine.query(ctx, text, args)
 	if err != nil {
 		return nil, fmt.Errorf("genomedb: %s: %w in %s", d.Name, err, abbreviate(query))

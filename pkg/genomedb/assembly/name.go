@@ -153,7 +153,7 @@ const maxHits = 100
 func (ix *sequenceIndex) hits(ctx context.Context, text string, system *CoordSystem, fits func(by string) bool,
 	args ...any) ([]hit, error) {
 	if system != nil {
-		text += " AND s.coord_system_id = ?"
+		text += " AND s.coord_system_id + 0 = ?" // the sum keeps the planner from reading the whole system
 		args = append(args, system.ID)
 	}
 	var out []hit

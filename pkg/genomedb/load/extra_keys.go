@@ -7,19 +7,33 @@ import (
 	"mirrornet/pkg/genomedb/load/dump"
 )
 
-// extraKeys are indexes on large tables that the API needs and Ensembl's schema lacks. The Perl server scans these
-// tables. TestQueryPlans in pkg/ensembl/all finds a missing one.
+// extraKeys are indexes on large tables that the API needs. Ensembl's schemas lack most of them, and the Perl server
+// scans these tables. TestQueryPlans in pkg/ensembl/all finds a missing one.
 var extraKeys = []struct {
 	table   string
 	columns []string
 }{
-	{"prediction_transcript", []string{"display_label"}}, // lookup
-	{"xref", []string{"external_db_id"}},                 // info/external_dbs
+	// lookup
+	{"prediction_transcript", []string{"display_label"}},
+	// info/external_dbs
+	{"xref", []string{"external_db_id"}},
 	{"seq_region_synonym", []string{"external_db_id"}},
-	{"publication", []string{"pmcid"}}, // variation/pmcid
-	{"variation_citation", []string{"publication_id"}},
-	{"gene", []string{"biotype", "seq_region_id"}}, // info/biotypes
+	// info/biotypes
+	{"gene", []string{"biotype", "seq_region_id"}},
 	{"transcript", []string{"biotype", "seq_region_id"}},
+	// variation/pmid and variation/pmcid
+	{"publication", []string{"pmcid"}},
+	{"variation_citation", []string{"publication_id"}},
+	// the samples of VCF files
+	{"sample", []string{"name"}},
+	// info/genomes
+	{"assembly_sequence", []string{"acc"}},
+	{"assembly_sequence", []string{"name"}},
+	{"assembly_sequence", []string{"assembly_id"}},
+	{"genome_alignment", []string{"genome_id"}},
+	{"genome_annotation", []string{"genome_id"}},
+	{"genome_feature", []string{"genome_id"}},
+	{"genome_variation", []string{"genome_id"}},
 }
 
 // keysOf returns the table's own keys and the extra ones.

@@ -1,6 +1,7 @@
 package load
 
 import (
+	"bytes"
 	"slices"
 	"strings"
 
@@ -34,6 +35,8 @@ func partialIndexes(database string, t *dump.Table) []index {
 		return lengthIndex(database, t)
 	case name == "transcript_variation":
 		return codingIndex(database, t)
+	case name == "phenotype_feature_attrib":
+		return listIndex(database, t)
 	}
 	return nil
 }
@@ -75,6 +78,24 @@ func codingIndex(database string, t *dump.Table) []index {
 	x.parts = []btree.Part{{Column: transcript[0], Fold: !t.Columns[transcript[0]].Binary}}
 	x.filter = func(row []dump.Value) ([]dump.Value, bool) {
 		return row, row[cds[0]].Int > 0 || row[cds[1]].Int > 0
+	}
+	return []index{x}
+}
+
+// listIndex returns an index of the attribute values that are lists, if the table has its columns. /phenotype/gene
+// looks for a gene in them.
+func listIndex(database string, t *dump.Table) []index {
+	kind, hasKind := columnsOf(t, dump.Integer, "attrib_type_id")
+	value, hasValue := columnsOf(t, dump.Text, "value")
+	if !hasKind || !hasValue {
+		return nil
+	}
+
+	x := newPartialIndex(database, t, "mirrornet_list_idx", "attrib_type_id, value", "value LIKE '%,%'")
+	x.parts = []btree.Part{{Column: kind[0]}, {Column: value[0], Fold: !t.Columns[value[0]].Binary}}
+	x.filter = func(row []dump.Value) ([]dump.Value, bool) {
+		text, _, _ := bytes.Cut(row[value[0]].Data, []byte{0}) // LIKE stops there
+		return row, bytes.Contains(text, []byte(","))
 	}
 	return []index{x}
 }

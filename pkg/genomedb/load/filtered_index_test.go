@@ -32,9 +32,11 @@ func TestPartialIndexes(t *testing.T) {
 		"x_variation_115_1/table.sql": `
 			CREATE TABLE phenotype_feature (id int, seq_region_id int, seq_region_start int unsigned,
 				seq_region_end int unsigned, PRIMARY KEY (id));
-			CREATE TABLE transcript_variation (feature_stable_id varchar(20), cds_start int, cds_end int);`,
-		"x_variation_115_1/phenotype_feature.txt":    features.String(),
-		"x_variation_115_1/transcript_variation.txt": "b\t1\t\\N\nB2\t\\N\t\\N\nC\t\\N\t7\na\t0\t0\nA\t2\t2\n",
+			CREATE TABLE transcript_variation (feature_stable_id varchar(20), cds_start int, cds_end int);
+			CREATE TABLE phenotype_feature_attrib (attrib_type_id int, value varchar(20));`,
+		"x_variation_115_1/phenotype_feature_attrib.txt": "1\tb,c\n1\tA,D\n1\ta\n0\t\\N\n0\ta\\0,\n0\t,\n",
+		"x_variation_115_1/phenotype_feature.txt":        features.String(),
+		"x_variation_115_1/transcript_variation.txt":     "b\t1\t\\N\nB2\t\\N\t\\N\nC\t\\N\t7\na\t0\t0\nA\t2\t2\n",
 	})
 	file := filepath.Join(t.TempDir(), "g.db")
 	if _, err := load.Run(t.Context(), load.Config{From: from, DB: file}); err != nil {

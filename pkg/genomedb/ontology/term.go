@@ -87,7 +87,8 @@ func (r *Reader) Named(ctx context.Context, pattern string, ontology *string) ([
 	}
 	query := "SELECT t.accession" + columns + `FROM (SELECT term_id FROM {term} WHERE name ` + compare +
 		` UNION SELECT term_id FROM {synonym} WHERE name ` + compare + `) f
-		JOIN {term} t ON t.term_id = f.term_id JOIN {ontology} o ON o.ontology_id = t.ontology_id WHERE t.is_obsolete = 0`
+		CROSS JOIN {term} t ON t.term_id = f.term_id JOIN {ontology} o ON o.ontology_id = t.ontology_id
+		WHERE t.is_obsolete = 0`
 	args, order := []any{arg, arg}, " ORDER BY o.ontology_id, t.accession"
 	if ontology != nil {
 		query, args, order = query+" AND o.name = ?", append(args, strings.TrimRight(*ontology, " ")),

@@ -1,0 +1,129 @@
+package feature_test
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/feature"
+	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/internal/sqlwatch"
+)
+
+// idDumps lists the rows of each database's tables. Species share IDs, and some IDs end in what looks like a version.
+var idDumps = map[string]map[string]string{
+	"avis_a_core_115_1":          {"gene": "AG00001\nSHARED0001\n", "exon": "AE00001\nSHARED0002.1\n"},
+	"avis_a_otherfeatures_115_1": {"gene": "XM_00001\n"},
+	"avis_b_core_115_1": {"gene": "BG00001\nSHARED0001\nSHARED0002\n", "transcript": "BG00001.1\n",
+		"translation": "BP1\n", "operon": "BO1\n", "operon_transcript": "BO1-1\n"},
+	"avis_c_core_115_1": {"gene": "CG00001\n"},
+}
+
+const ownGenes = `##gff-version 3
+1	t	gene	1	9	.	+	.	ID=gene-own;gene_id=OWN00001
+1	t	mRNA	1	9	.	+	.	ID=rna-own;Parent=gene-own;transcript_id=SHARED0001
+1	t	exon	1	9	.	+	.	Parent=rna-own
+`
+
+// loadIDs loads the dumps and then a genome from annotation files.
+func loadIDs(t *testing.T, db string) *genomedb.Registry {
+	t.Helper()
+	dir := t.TempDir()
+	files := map[string]string{"own.gff3": ownGenes, "own.fa": ">1\nATGAAATAA\n"}
+	for name, tables := range idDumps {
+		for _, table := range slices.Sorted(maps.Keys(tables)) {
+			files["dumps/"+name+"/table.sql"] += fmt.Sprintf("CREATE TABLE %s (stable_id varchar(20));", table)
+			files["dumps/"+name+"/"+table+".txt"] = tables[table]
+		}
+	}
+
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	for name, text := range files {
+		must(os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o755))
+		must(os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644))
+	}
+
+	_, err := load.Run(t.Context(), load.Config{From: filepath.Join(dir, "dumps"), DB: db})
+	must(err)
+	_, err = load.Genome(t.Context(), load.GenomeConfig{Species: "aaa_own", Assembly: "own1", DB: db,
+		Annotation: filepath.Join(dir, "own.gff3"), FASTA: filepath.Join(dir, "own.fa")})
+	must(err)
+
+	reg, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: db})
+	must(err)
+	t.Cleanup(func() { reg.Close() })
+	return reg
+}
+
+func locate(t *testing.T, reg *genomedb.Registry, f feature.Filter, ids ...string) map[string]feature.Location {
+	t.Helper()
+	found, err := (&feature.Finder{Genome: reg}).Locate(t.Context(), ids, f)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return found
+}
+
+// spellings returns all IDs of the test, each in many forms.
+func spellings() (all []string) {
+	ids := []string{"OWN00001", "gene-own", "rna-own", "AG00002", "nothing"}
+	for _, tables := range idDumps {
+		for _, rows := range tables {
+			ids = append(ids, strings.Fields(rows)...)
+		}
+	}
+
+	for _, id := range ids {
+		for _, prefix := range []string{"", "gene:", "Transcript:", "cds:"} {
+			for _, suffix := range []string{"", ".1", ".1.2", ".", " "} {
+				all = append(all, prefix+id+suffix, strings.ToLower(prefix+id+suffix))
+			}
+		}
+	}
+	return all
+}
+
+// A single file has no index and asks every species, so it is the oracle.
+func TestIndexOfIDs(t *testing.T) {
+	file := loadIDs(t, filepath.Join(t.TempDir(), "single.sqlite"))
+	folder := loadIDs(t, t.TempDir())
+
+	for _, f := range []feature.Filter{{}, {Type: "transcript"}, {Kind: "OtherFeatures"}, {Archived: true}} {
+		want, got := locate(t, file, f, spellings()...), locate(t, folder, f, spellings()...)
+		if len(want) == 0 || !maps.Equal(got, want) {
+			t.Errorf("%+v: the folder finds\n%v\nand the file\n%v", f, got, want)
+		}
+	}
+
+	for id, want := range map[string]struct{ species, asked string }{
+		"ENSG00000157764.13": {"", ""},
+		"XM_00001":           {"", ""},
+		"cg00001.7":          {"avis_c", "avis_c"},
+		"BO1-1":              {"avis_b", "avis_b"},
+		"gene-own":           {"aaa_own", "aaa_own"},
+		"SHARED0001":         {"avis_a", "avis_a"},
+		"SHARED0002":         {"avis_b", "avis_a avis_b"},
+	} {
+		var asked []string
+		stop := sqlwatch.Start(func(s sqlwatch.Statement) {
+			species, _, _ := strings.Cut(s.Database, "_core")
+			asked = append(asked, species)
+		})
+		got := locate(t, folder, feature.Filter{}, id)[id].Species
+		stop()
+
+		if got != want.species || strings.Join(slices.Compact(asked), " ") != want.asked {
+			t.Errorf("%s is in %q after asking %q, want %+v", id, got, slices.Compact(asked), want)
+		}
+	}
+}
