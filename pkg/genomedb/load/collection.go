@@ -135,7 +135,7 @@ func (l *loader) members(ctx context.Context, collection source) []member {
 	return readMembers(io.LimitReader(text, maxCollectionMeta))
 }
 
-// readMembers reads rows of meta_id, species_id, meta_key and meta_value. It ignores values that are unfit for a command.
+// readMembers reads rows of meta_id, species_id, meta_key and meta_value. It ignores values unfit for a command.
 func readMembers(meta io.Reader) []member {
 	byID := map[string]member{}
 

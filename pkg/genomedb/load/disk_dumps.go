@@ -119,10 +119,11 @@ const databaseBytes = 64 << 10
 // modelBytesPerRow tells how much a row of a core table adds to the prepared gene models.
 var modelBytesPerRow = map[string]float64{"gene": 330, "transcript": 150, "exon_transcript": 4}
 
-// blockSizes gives the space for a row of the tables that a folder stores in compressed blocks.
+// blockSizes gives the space for a row of the tables that a folder stores in compressed blocks. It allows
+// for the wide IDs of a whole release.
 var blockSizes = map[string]tableSize{
-	"variation":         {stored: 18, temporary: 50},
-	"variation_feature": {stored: 25, temporary: 80},
+	"variation":         {stored: 21, temporary: 50},
+	"variation_feature": {stored: 29, temporary: 80},
 }
 
 // tableSize is the space that a table takes with its indexes.
