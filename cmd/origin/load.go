@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirrornet/pkg/cli"
+	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/load/site"
 )
@@ -111,8 +112,8 @@ func checkLoad(cfg load.Config, output string) error {
 	if scheme, _, is := strings.Cut(cfg.From, "://"); is && scheme != "http" && scheme != "https" {
 		return cli.Usagef("--from %q: write a folder or an http(s) URL, like https://ftp.ensembl.org/pub/", cfg.From)
 	}
-	if dir := filepath.Dir(filepath.Clean(cfg.DB)); !isDir(dir) {
-		return cli.Usagef("--db %q: there is no folder %s; create it first", cfg.DB, dir)
+	if err := checkParent(cfg.DB); err != nil {
+		return err
 	}
 	if cfg.Release < 0 {
 		return cli.Usagef("--release %d: releases are numbers such as 115", cfg.Release)
@@ -120,23 +121,51 @@ func checkLoad(cfg load.Config, output string) error {
 	return cli.CheckOutput(output)
 }
 
+// checkParent fails unless the folder above --db exists.
+func checkParent(db string) error {
+	parent := filepath.Dir(filepath.Clean(db))
+	if !isDir(parent) {
+		return cli.Usagef("--db %q: there is no folder %s; create it first", db, parent)
+	}
+	return nil
+}
+
 // runLoad loads the dumps, and prints its progress and a summary.
 func runLoad(c *cobra.Command, cfg load.Config, output string) error {
+	limitTableMemory()
 	p := newProgress(c.ErrOrStderr())
 	cfg.Progress = p.show
 	cfg.Site = &site.Client{Retrying: p.retrying}
+
 	report, err := load.Run(c.Context(), cfg)
 	p.end()
 	if err != nil {
-		if _, left := os.Stat(cfg.DB + ".partial"); left == nil {
-			return fmt.Errorf("%s is unchanged; run the same command to resume from %s.partial: %w", cfg.DB, cfg.DB, err)
-		}
-		return fmt.Errorf("nothing was loaded, %s is unchanged: %w", cfg.DB, err)
+		return explainFailedLoad(cfg.DB, err)
 	}
-	for _, note := range report.Notes {
-		fmt.Fprintln(c.ErrOrStderr(), "note:", note)
-	}
+
+	printNotes(c.ErrOrStderr(), report.Notes)
 	return printReport(c.OutOrStdout(), output, report, time.Since(p.start))
+}
+
+// explainFailedLoad adds to the error of a load whether it has left work to resume.
+func explainFailedLoad(db string, err error) error {
+	work := db + ".partial"
+	resumable := isDir(work)
+	if folder.Is(db) {
+		work = filepath.Join(db, ".partial")
+		resumable = len(load.Unfinished(db)) > 0 && !errors.Is(err, folder.ErrBusy)
+	}
+
+	if resumable {
+		return fmt.Errorf("%s is unchanged; run the same command to resume from %s: %w", db, work, err)
+	}
+	return fmt.Errorf("nothing was loaded, %s is unchanged: %w", db, err)
+}
+
+func printNotes(stderr io.Writer, notes []string) {
+	for _, note := range notes {
+		fmt.Fprintln(stderr, "note:", note)
+	}
 }
 
 func isDir(path string) bool {
@@ -179,10 +208,15 @@ func printReport(w io.Writer, output string, report load.Report, took time.Durat
 		fmt.Fprintf(t, "%s\t%s\t%s\t%d\t%d\n", d.Name, d.Kind, d.Owner, d.Tables, d.Rows)
 	}
 	err := t.Flush()
-	of := ""
-	if report.Resumed > 0 {
-		of = fmt.Sprintf("; %d tables were reused from an earlier run", report.Resumed)
+
+	line := fmt.Sprintf("%.1f MB of text in %v", float64(report.TextBytes)/1e6, took.Round(time.Second/10))
+	if report.TextBytes == 0 { // as in a conversion
+		line = fmt.Sprintf("done in %v", took.Round(time.Second/10))
 	}
-	_, err2 := fmt.Fprintf(w, "%.1f MB of text in %v%s\n", float64(report.TextBytes)/1e6, took.Round(time.Second/10), of)
+	if report.Resumed > 0 {
+		line += fmt.Sprintf("; %d tables were reused from an earlier run", report.Resumed)
+	}
+
+	_, err2 := fmt.Fprintln(w, line)
 	return errors.Join(err, err2)
 }

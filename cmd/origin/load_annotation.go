@@ -145,8 +145,6 @@ func (g *genomeFlags) load(c *cobra.Command, shared load.Config, disk diskFlags,
 		return fmt.Errorf("nothing was loaded, %s is unchanged: %w", config.DB, err)
 	}
 
-	for _, note := range report.Notes {
-		fmt.Fprintln(c.ErrOrStderr(), "note:", note)
-	}
+	printNotes(c.ErrOrStderr(), report.Notes)
 	return printGenomeReport(c.OutOrStdout(), output, report, time.Since(p.start))
 }

@@ -25,7 +25,7 @@ func run(args []string, stdout, stderr io.Writer) int {
 		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
 	}
 	root := cli.NewRoot("origin", "Serve the Ensembl REST API as the origin of a mirror network", version)
-	root.AddCommand(serveCommand(), loadCommand(), genomesCommand(), endpointsCommand(), openapiCommand(),
-		healthcheckCommand(), prefetchCommand(), annotateCommand())
+	root.AddCommand(serveCommand(), loadCommand(), dataCommand(), genomesCommand(), endpointsCommand(),
+		openapiCommand(), healthcheckCommand(), prefetchCommand(), annotateCommand())
 	return cli.Run(ctx, root, args, stdout, stderr)
 }

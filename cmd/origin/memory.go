@@ -99,3 +99,13 @@ func tuneLoadMemory() {
 		debug.SetMemoryLimit(loadMemory)
 	}
 }
+
+// tableMemory is like loadMemory for dumps and conversions, whose sort buffers have a fixed size.
+const tableMemory = 256 << 20
+
+// limitTableMemory keeps the garbage of a load from multiplying its buffers, unless GOMEMLIMIT is set.
+func limitTableMemory() {
+	if os.Getenv("GOMEMLIMIT") == "" {
+		debug.SetMemoryLimit(tableMemory)
+	}
+}

@@ -56,7 +56,7 @@ func Remove(ctx context.Context, c RemoveConfig) (report RemoveReport, err error
 		return RemoveReport{}, err
 	}
 
-	report.Notes = l.notes
+	report.Notes = append([]string{}, l.notes...)
 	return report, nil
 }
 
@@ -103,7 +103,8 @@ func (c *change) selectRemoved(names []string, want selection) (RemoveReport, er
 		}
 	}
 
-	namesOf := func(sources []source) (found []string) {
+	namesOf := func(sources []source) []string {
+		found := []string{}
 		for _, s := range sources {
 			if selected[s.entry.Name] {
 				found = append(found, s.entry.Name)

@@ -296,6 +296,10 @@ func TestMain(m *testing.M) {
 		}
 		os.Exit(0)
 	}
+
+	if plan := os.Getenv(killedVariable); plan != "" {
+		loadUntilKilled(plan)
+	}
 	os.Exit(m.Run())
 }
 
