@@ -75,6 +75,7 @@ type singleFile struct {
 type convertedDatabase struct {
 	fingerprint string
 	sources     []genomedb.SourceFile
+	fromVCF     bool // its variants are those of a VCF file, so its tables of variants are empty
 	vcf         *linkedVCF
 }
 
@@ -223,7 +224,9 @@ func (f *singleFile) carriedOver(d *genomedb.Database, rows string) (_ *converte
 		return c, err
 	}
 
-	_, inPlace := d.VariantFile()
+	name, inPlace := d.VariantFile()
+	c.fromVCF = name != ""
+
 	core, hasCore := f.registry.Owned(d.Owner, "core")
 	if inPlace == nil || !hasCore {
 		return c, nil

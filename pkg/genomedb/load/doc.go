@@ -1,12 +1,13 @@
-// Package load builds the SQLite file for package genomedb from Ensembl's database dumps, or from an annotation and
-// its sequences.
+// Package load builds a data folder or a single file for package genomedb, from Ensembl's database dumps or from an
+// annotation and its sequences.
 //
-// [Run] finds the dumps below a folder or URL and builds the file in the folder FILE.partial. When all tables are
-// loaded, it renames the file to FILE. A broken dump or an interruption leaves FILE unchanged, and the next Run resumes
-// after the last finished table. A [Writer] builds a file from generated rows.
+// [Run] finds the dumps below a folder or URL. For a data folder, it builds a file for each database in DIR/.partial,
+// and then adds them all in one commit. A single file is built whole in FILE.partial, and renamed. A broken dump or an
+// interruption leaves the target unchanged, and the next Run resumes after the last finished table. [Convert] does the
+// same with the tables of a single file. A [Writer] takes generated rows. [Remove] removes databases from a folder.
 //
-// [Genome] loads a GFF3 or GTF file into the same folder, and does not resume. Below internal, gff and fastatext read
-// the files, organism names the genome, geneset fits the genes to the sequences, and coredb makes the rows.
+// [Genome] loads a GFF3 or GTF file, and does not resume. Below internal, gff and fastatext read the files, organism
+// names the genome, geneset fits the genes to the sequences, and coredb makes the rows.
 //
 // # Decisions
 //
@@ -22,6 +23,9 @@
 //
 // A load resumes at a table, not a row, because even the largest table takes only minutes. If a table's definition or
 // file has changed (size and time, checksum, or HTTP validator), that table and all later ones are loaded again.
+//
+// A folder's file is sealed when it is complete, and never written again. The commit adds a hard link to it, so an
+// interrupted commit loses no work. An interrupted seal is undone, so the bytes do not depend on interruptions.
 //
 // Remote files are downloaded completely, a few ahead, and removed after loading. A broken transfer therefore loses no
 // rows, a second pass needs no second download, and checksums are verified before any row is read.

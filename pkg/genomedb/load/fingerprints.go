@@ -15,7 +15,7 @@ func (p *partial) recordFingerprints(ctx context.Context, loaded []Loaded) error
 	known := map[string]string{}
 	maps.Copy(known, p.state.Copied)
 	for _, d := range loaded {
-		known[d.Name] = p.fingerprint // if it is empty, Record computes it
+		known[d.Name] = p.converted.fingerprint // if it is empty, Record computes it
 	}
 	for name, rows := range p.generated {
 		known[name] = fingerprint.Of(string(rows.Sum(nil)))

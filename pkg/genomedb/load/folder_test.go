@@ -205,7 +205,10 @@ func TestFolderKeepsAnUnfinishedLoad(t *testing.T) {
 	ape := load.Config{DB: newFolder(t), From: tinyDumps(t, tinyGenes, "ape_core_115_1")}
 	loadUntil(t, ape, atIndex)
 
-	report := mustLoad(t, load.Config{DB: ape.DB, From: tinyDumps(t, tinyGenes, "cat_core_115_1")})
+	report, err := load.Run(t.Context(), load.Config{DB: ape.DB, From: tinyDumps(t, tinyGenes, "cat_core_115_1")})
+	if err != nil {
+		t.Fatal(err)
+	}
 	if len(report.Notes) != 1 || !strings.Contains(report.Notes[0], "an unfinished load of ape_core_115_1 is kept") {
 		t.Errorf("notes %q", report.Notes)
 	}

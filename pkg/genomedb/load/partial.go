@@ -42,10 +42,9 @@ type partial struct {
 	generated map[string]hash.Hash
 
 	// The other fields belong to a database of a folder.
-	kind        string
-	empty       []byte                // the first pages, before any table is adopted; nil for a single file
-	fingerprint string                // of a converted database
-	sources     []genomedb.SourceFile // of a converted database
+	kind      string
+	empty     []byte            // the first pages, before any table is adopted; nil for a single file
+	converted convertedDatabase // zero unless it comes from a single file
 }
 
 // fileName is the name of the file that a partial builds.

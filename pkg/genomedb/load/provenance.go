@@ -45,7 +45,7 @@ func describeTableFile(ctx context.Context, database string, f file) (*genomedb.
 
 // sourcesOf returns the files of a database's tables, sorted by name.
 func (p *partial) sourcesOf(database string) []genomedb.SourceFile {
-	sources := append([]genomedb.SourceFile{}, p.sources...)
+	sources := append([]genomedb.SourceFile{}, p.converted.sources...)
 	for _, t := range p.state.Tables {
 		if t.Database == database && t.Source != nil {
 			sources = append(sources, *t.Source)

@@ -58,6 +58,10 @@ func (l *loader) stage(ctx context.Context, dir string, s plannedSource, want se
 	}
 	defer func() { err = errors.Join(err, l.partial.release()) }()
 
+	if s.converted != nil {
+		l.partial.converted = *s.converted
+	}
+
 	one := []plannedSource{s}
 	why, err := l.partial.beginDatabase(owners.of(s.entry.Owner), len(s.tables), unchangedIn(one))
 	if err != nil {
@@ -75,13 +79,7 @@ func (l *loader) stage(ctx context.Context, dir string, s plannedSource, want se
 	}
 	d.Owner = owners.of(d.Owner)
 
-	var vcf *linkedVCF
-	if s.converted != nil {
-		vcf = s.converted.vcf
-		l.partial.sources = s.converted.sources
-		l.partial.fingerprint = s.converted.fingerprint
-	}
-	return d, l.seal(ctx, l.partial, d.Entry, vcf)
+	return d, l.seal(ctx, l.partial, d.Entry, l.partial.converted.vcf)
 }
 
 // newPartial returns the partial of one database. The caller begins and releases it.

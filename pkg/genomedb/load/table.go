@@ -105,6 +105,10 @@ type tableBuilder interface {
 
 // newTableBuilder chooses how a table is stored. If sort is true, the rows may be in any order.
 func (l *loader) newTableBuilder(t *dump.Table, state *tableState, sort bool) tableBuilder {
+	if l.partial.converted.fromVCF {
+		return newBuilder(l, t, state, sort)
+	}
+
 	blocks := l.variantBuilder(t, state, sort)
 	if blocks != nil {
 		return blocks
