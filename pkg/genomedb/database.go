@@ -114,13 +114,13 @@ func (r *Row) Scan(dest ...any) error {
 // HasTable reports whether the database has the table, ignoring case. If the schema cannot be read, it returns true, so
 // that the next query fails and the client does not get an empty result.
 func (d *Database) HasTable(name string) bool {
-	schema, err := d.schema.get(context.Background())
+	schema, err := d.readDetails()
 	return err != nil || schema.tables[strings.ToLower(name)] != nil
 }
 
 // HasColumn is like HasTable for a column.
 func (d *Database) HasColumn(table, column string) bool {
-	schema, err := d.schema.get(context.Background())
+	schema, err := d.readDetails()
 	if err != nil {
 		return true
 	}
@@ -135,7 +135,7 @@ func (d *Database) Meta(key string) []string {
 		return d.meta[key]
 	}
 
-	stored, err := d.schema.get(context.Background())
+	stored, err := d.readDetails()
 	if err != nil {
 		return nil
 	}

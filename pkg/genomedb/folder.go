@@ -94,7 +94,11 @@ func (f *dataFolder) close() error { return f.snapshot.Close() }
 // so the queries that follow them must.
 const failureHold = time.Second
 
-// readFolderFile opens the file of a database in a folder.
+// detailsKey is the cache key of the details of a database in a folder.
+type detailsKey struct{}
+
+// readFolderFile returns the details of a database in a folder. While its file is closed, the memory budget decides
+// whether they are kept.
 func (d *Database) readFolderFile(ctx context.Context) (*details, error) {
 	f := d.inFolder
 	if f.failure != nil && time.Since(f.failedAt) < failureHold {
@@ -102,7 +106,15 @@ func (d *Database) readFolderFile(ctx context.Context) (*details, error) {
 	}
 
 	// Other requests wait for the result, and it takes milliseconds.
-	found, err := f.readDetails(context.WithoutCancel(ctx), d)
+	ctx = context.WithoutCancel(ctx)
+
+	found, err := Cached(ctx, d, detailsKey{}, func(ctx context.Context) (*details, int64, error) {
+		found, err := f.readDetails(ctx, d)
+		if err != nil {
+			return nil, 0, err
+		}
+		return found, found.size(), nil
+	})
 	if err != nil {
 		f.CloseIdle() // the next attempt may find a restored file
 		f.failure, f.failedAt = fmt.Errorf("%s: %w; run origin data verify", f.path, err), time.Now()
@@ -142,7 +154,11 @@ func (f *folderFile) readDetails(ctx context.Context, d *Database) (*details, er
 
 // forget frees what a database keeps while its file is open. So the limit of connections also limits that memory.
 func (d *Database) forget() {
-	d.schema.loaded.Store(nil)
+	loaded := d.schema.loaded.Swap(nil)
+	if loaded != nil {
+		loaded.expansions.clear()
+	}
+
 	if d.vcf != nil {
 		d.vcf.Release()
 	}

@@ -157,6 +157,17 @@ func TestFolderOpensOnDemand(t *testing.T) {
 	}
 	wantOpenFiles(t, dir, fewestConnections)
 
+	// Within the budget, a closed database still knows its tables. If it were opened, its missing file would show.
+	memory.SetBudget(1 << 20)
+	for i, s := range r.Species() {
+		wantNote(t, s.Core(), fmt.Sprint(i))
+	}
+	must(t, os.Remove(fileOf(t, dir, "s00_core")))
+	d = core(t, r, "s00")
+	if d.HasTable("gene") || d.MetaFirst("note") != "0" {
+		t.Error("a closed database was opened for its tables")
+	}
+
 	must(t, r.Close())
 	wantOpenFiles(t, dir, 0)
 }

@@ -65,6 +65,12 @@ func (t *expansions) put(query, text string) {
 	t.kept[query] = text
 }
 
+func (t *expansions) clear() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.kept = nil
+}
+
 var (
 	// ErrNoTable is wrapped by the error of a query that names a missing table.
 	ErrNoTable = dbserver.ErrNoTable

@@ -24,6 +24,34 @@ type details struct {
 	dumpFiles string
 }
 
+// size estimates the bytes of the details, without their expansions.
+func (d *details) size() int64 {
+	const perTable, perColumn, perValue = 200, 60, 80
+
+	size := len(d.dumpFiles)
+	for _, t := range d.tables {
+		size += perTable + perColumn*len(t.columns)
+	}
+
+	for _, values := range d.meta {
+		for _, value := range values {
+			size += perValue + len(value)
+		}
+	}
+	return int64(size)
+}
+
+// readDetails returns the details to a caller that runs no query. If they are cached, a closed file stays closed.
+func (d *Database) readDetails() (*details, error) {
+	if d.inFolder != nil && d.schema.loaded.Load() == nil {
+		cached, ok := CacheOf[detailsKey](d).Lookup(detailsKey{})
+		if ok {
+			return cached.(*details), nil
+		}
+	}
+	return d.schema.get(context.Background())
+}
+
 // schema loads a database's details. A source may have tens of thousands of tables, so nothing is read in advance.
 type schema struct {
 	loaded atomic.Pointer[details]

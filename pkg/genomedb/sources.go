@@ -26,7 +26,7 @@ type SourceFile struct {
 func (d *Database) Sources() ([]SourceFile, error) {
 	list, meta := d.dumpFiles, d.meta
 	if d.inFolder != nil {
-		stored, err := d.schema.get(context.Background())
+		stored, err := d.readDetails()
 		if err != nil {
 			return nil, fmt.Errorf("genomedb: %s: %w", d.Name, err)
 		}

@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/tabix"
 )
@@ -213,6 +214,42 @@ func TestLostVCFIsAnError(t *testing.T) {
 	g.must(os.Rename(filepath.Dir(g.DB), moved))
 	g.DB = filepath.Join(moved, "g.sqlite")
 	expectParts(t, g.serve(), "/variation/homo_sapiens/rs1", 200, "G/A/T")
+}
+
+// A folder opens a VCF file on demand, so its loss affects only the requests that read it.
+func TestVCFOfAFolder(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: loads two genomes")
+	}
+
+	g := newVCFGenome(t, vcfRecords())
+	g.DB = filepath.Join(filepath.Dir(g.DB), "data") + "/"
+	g.load()
+
+	const request = "/variation/homo_sapiens/rs1"
+	inFolder := filepath.Join(g.DB, "v.vcf.gz")
+	expectParts(t, g.serve(), request, 200, "G/A/T")
+
+	g.must(os.Rename(g.Variants, g.Variants+".away"))
+	h := g.serve()
+	expectParts(t, h, request, 503, "v.vcf.gz", "is missing")
+	expectParts(t, h, "/lookup/id/g1", 200, "g1")
+
+	g.must(os.Rename(g.Variants+".away", inFolder))
+	expectParts(t, h, request, 200, "G/A/T")
+
+	snapshot, err := folder.Open(g.DB)
+	g.must(err)
+	defer snapshot.Close()
+
+	databases := snapshot.Manifest.Databases
+	link := databases[slices.IndexFunc(databases, func(d folder.Database) bool { return d.Linked != nil })].Linked
+	g.must(snapshot.VerifyLinked(t.Context(), link))
+
+	g.must(os.Truncate(inFolder, link.Size-1))
+	if snapshot.VerifyLinked(t.Context(), link) == nil {
+		t.Error("a truncated VCF file is verified")
+	}
 }
 
 func TestVCFFingerprint(t *testing.T) {

@@ -39,6 +39,14 @@ func TestReadFindsHiddenChange(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	f.Release()
+	if f.Path() != "" {
+		t.Error("Release left the file open")
+	}
+	if _, err := f.Read(part); err != nil {
+		t.Fatalf("after Release: %v", err)
+	}
+
 	write([]byte("1\t5\tC\n"))
 	text, err := f.Read(part)
 	if !errors.Is(err, ErrChanged) {

@@ -16,8 +16,9 @@ const maxStatements = 192
 
 // conn is a connection to a file. It runs one query at a time.
 type conn struct {
-	file   *File
-	sqlite sqliteConn
+	file      *File
+	sqlite    sqliteConn
+	abandoned bool // see guard
 
 	statements map[string]*list.Element // by their text
 	order      list.List                // of *statement, the most recently used first
@@ -52,18 +53,22 @@ type statement struct {
 	text string
 }
 
-// options open a file read-only and map as much of it as the driver can. "immutable" avoids locking. Only pages beyond
-// the mapping enter the page cache, which keeps its default of 2 MB. No option here makes SQLite parse the schema, as
+// dsn opens a file read-only and maps as much of it as the driver can. "immutable" avoids locking. Only pages beyond the
+// mapping enter the page cache, which keeps its default of 2 MB. No option here makes SQLite parse the schema, as
 // cache_size would.
-var options = url.Values{
-	"mode":      {"ro"},
-	"immutable": {"1"},
-	"_pragma":   {"query_only(1)", "mmap_size(8589934592)", "temp_store(memory)"},
-}.Encode()
+func (f *File) dsn() string {
+	pragmas := []string{"query_only(1)", "temp_store(memory)"}
+	if !f.faulted.Load() {
+		pragmas = append(pragmas, "mmap_size(8589934592)")
+	}
+
+	options := url.Values{"mode": {"ro"}, "immutable": {"1"}, "_pragma": pragmas}
+	dsn := url.URL{Scheme: "file", Path: filepath.ToSlash(f.path), RawQuery: options.Encode()}
+	return dsn.String()
+}
 
 func openConn(f *File) (*conn, error) {
-	dsn := url.URL{Scheme: "file", Path: filepath.ToSlash(f.path), RawQuery: options}
-	connector, err := sqlite.NewConnector(dsn.String())
+	connector, err := sqlite.NewConnector(f.dsn())
 	if err != nil {
 		return nil, err
 	}
@@ -121,6 +126,10 @@ func (c *conn) evict() error {
 }
 
 func (c *conn) close() (err error) {
+	if c.abandoned {
+		return nil
+	}
+
 	for c.order.Len() > 0 {
 		err = errors.Join(err, c.evict())
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"sync/atomic"
 	"time"
 )
 
@@ -26,6 +27,7 @@ type File struct {
 	pinned  os.FileInfo // nil unless the file is pinned
 	reserve int         // the connections that a pinned file keeps
 	unused  func()
+	faulted atomic.Bool // see conn.guard
 
 	// pool.mu guards these fields.
 	idle   []*conn // the most recently used is last

@@ -30,12 +30,16 @@ func (handle) QueryContext(ctx context.Context, text string, args []driver.Named
 		return nil, err
 	}
 
-	result, err := c.query(ctx, text, args)
+	result := &rows{conn: c}
+	err = c.guard(func() (err error) {
+		result.sqliteRows, err = c.query(ctx, text, args)
+		return err
+	})
 	if err != nil {
 		f.pool.release(c)
 		return nil, err
 	}
-	return &rows{sqliteRows: result, conn: c}, nil
+	return result, nil
 }
 
 // rows holds a borrowed connection until Close, which database/sql calls once.
@@ -44,8 +48,15 @@ type rows struct {
 	conn *conn
 }
 
-func (r *rows) Close() error {
-	err := r.sqliteRows.Close()
+func (r *rows) Next(values []driver.Value) error {
+	return r.conn.guard(func() error { return r.sqliteRows.Next(values) })
+}
+
+func (r *rows) Close() (err error) {
+	if !r.conn.abandoned {
+		err = r.sqliteRows.Close()
+	}
+
 	r.conn.file.pool.release(r.conn)
 	return err
 }

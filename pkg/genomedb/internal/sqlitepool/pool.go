@@ -91,9 +91,9 @@ func (p *Pool) release(c *conn) {
 	f.idle = append(f.idle, c)
 
 	overReserve := f.reserve > 0 && len(f.idle) > f.reserve
-	if f.closed || overReserve {
-		surplus = append(surplus, f.idle[0])
-		p.remove(f.idle[0])
+	if f.closed || c.abandoned || overReserve {
+		p.remove(c)
+		surplus = append(surplus, c)
 	}
 
 	for len(p.closable) > p.limit {
@@ -131,7 +131,7 @@ func (p *Pool) remove(c *conn) {
 	delete(p.closable, c)
 }
 
-// closeAll closes removed connections. Nothing is written, so an error loses nothing.
+// closeAll closes removed connections. They wrote nothing, so callers may ignore the error.
 func closeAll(conns []*conn) error {
 	var errs []error
 	for _, c := range conns {

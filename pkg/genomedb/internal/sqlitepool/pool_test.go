@@ -217,6 +217,41 @@ func TestUnusableFiles(t *testing.T) {
 	p.want(t, 0)
 }
 
+// A copy onto a served file truncates it first.
+func TestTruncationIsAnError(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "file")
+	writeNumber(t, path, 1)
+	db, err := sql.Open("sqlite", path)
+	must(t, err)
+	_, err = db.Exec(`CREATE TABLE pages AS WITH RECURSIVE page(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM page LIMIT 50)
+		SELECT zeroblob(3000) AS content FROM page`)
+	must(t, errors.Join(err, db.Close()))
+
+	whole, err := os.ReadFile(path)
+	must(t, err)
+	f := newNumbered(t, 4, 0).Add(path, int64(len(whole)), nil)
+	defer f.Close()
+
+	const query = `SELECT content FROM pages`
+	running, err := f.QueryContext(t.Context(), query)
+	must(t, err)
+	wantNumber(t, f, 1)
+	must(t, os.Truncate(path, 0))
+
+	for running.Next() {
+	}
+	_, onIdle := f.QueryContext(t.Context(), query)
+	_, onNew := f.QueryContext(t.Context(), query)
+	for _, err := range []error{running.Err(), onIdle, onNew} {
+		if err == nil || !strings.Contains(err.Error(), path) {
+			t.Errorf("error %v", err)
+		}
+	}
+
+	must(t, os.WriteFile(path, whole, 0o644))
+	wantNumber(t, f, 1)
+}
+
 // The reserve has run no query when the file is replaced. If it is busy, a query waits.
 func TestPinnedFileOutlivesItsPath(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
