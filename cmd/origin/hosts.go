@@ -81,7 +81,7 @@ func (l *sourceList) open(ctx context.Context, common origin.Config, memory int6
 	byHost := map[string]*origin.Handler{}
 	for i, flags := range slices.Backward(l.all()) {
 		flags.upstream.memory = memory / 4 / max(mirrors, 1)
-		s := &source{config: common}
+		s := &source{config: common, memory: memory}
 		opened = slices.Insert(opened, 0, s)
 		if len(l.complete) > 0 {
 			s.labels = map[string]string{"host": strings.Join(flags.hosts, ",")}

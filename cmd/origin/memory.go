@@ -22,6 +22,10 @@ const collectorPercent = 400
 const (
 	defaultMemory = 1 << 30
 	minMemory     = 128 << 20
+
+	// workerMemory is the part of --memory that allows one more request to compute. Requests that start together can
+	// fill the memory before a garbage collection shows it.
+	workerMemory = 16 << 20
 )
 
 // memoryFlag is --memory.

@@ -89,6 +89,7 @@ func (cfg sourceFlags) check() error {
 // A source is an open genome or upstream server with its handler.
 type source struct {
 	config  origin.Config
+	memory  int64             // --memory of a server, in bytes
 	labels  map[string]string // tell its metrics from those of other sources
 	handler *origin.Handler
 	genome  *genome // nil without local data
@@ -162,8 +163,12 @@ func (s *source) openData(ctx context.Context, cfg sourceFlags) error {
 			return cli.Configf("--scores: %s: %w", cfg.scores, err)
 		}
 	}
+	hc.Workers = 4 * runtime.GOMAXPROCS(0)
 	if cfg.server.dsn != "" { // workers mostly wait for the database server
-		hc.Workers = max(2*cfg.server.connections, 4*runtime.GOMAXPROCS(0))
+		hc.Workers = max(hc.Workers, 2*cfg.server.connections)
+	}
+	if s.memory > 0 {
+		hc.Workers = min(hc.Workers, int(max(s.memory, minMemory)/workerMemory))
 	}
 	s.genome = genome
 	s.follow = func(ctx context.Context, h *origin.Handler) error {
