@@ -58,9 +58,12 @@ func (t *alteredCDS) residue(p *Prepared, at int) byte {
 
 // stop returns the protein position of the first stop codon, or 0. Residues before from must be unchanged.
 func (t *alteredCDS) stop(p *Prepared, from int) int {
-	if p.firstStop > 0 && p.firstStop < from {
-		return p.firstStop
+	for at := 1; at < from && 3*at <= len(p.cds); at++ {
+		if p.table.Codon(p.cds[3*at-3], p.cds[3*at-2], p.cds[3*at-1]) == '*' {
+			return at
+		}
 	}
+
 	for at := from; ; at++ {
 		switch t.residue(p, at) {
 		case '*':

@@ -101,7 +101,7 @@ func (p *Prepared) deletionInOneExon(from, length int) (Range, bool) {
 		}
 
 		first := p.CodingStart + start - p.StartPhase
-		parts := p.onGenome(Range{first, first + length - 1})
+		parts := p.appendOnGenome(nil, Range{first, first + length - 1})
 		if len(parts) == 1 {
 			return parts[0], true
 		}

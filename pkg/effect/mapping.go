@@ -170,8 +170,8 @@ func (q *piece) read(r Range, strand int) part {
 	return part{Range{q.cdna + q.End - r.End, q.cdna + q.End - r.Start}, true}
 }
 
-// onGenome maps a cDNA interval to genomic intervals.
-func (p *Prepared) onGenome(r Range) (all []Range) {
+// appendOnGenome appends the genomic intervals of a cDNA interval.
+func (p *Prepared) appendOnGenome(all []Range, r Range) []Range {
 	for _, q := range p.pieces {
 		low, high := max(r.Start, q.cdna), min(r.End, q.cdna+q.End-q.Start)
 		if low > high {

@@ -27,7 +27,6 @@ type Prepared struct {
 	cds        string // padded with N if the first codon is incomplete
 	utr5, utr3 string
 	protein    string
-	firstStop  int // protein position of the first stop codon, or 0
 	table      *genome.CodonTable
 	nameID     string // versioned IDs for HGVS names
 	proteinID  string
@@ -58,64 +57,75 @@ const maxShortIntron = 13
 // Prepare validates a transcript and precomputes the data for predictions.
 func Prepare(t *Transcript) (*Prepared, error) {
 	p := &Prepared{Transcript: t, nameID: versioned(t.ID, t.Version), proteinID: versioned(t.ProteinID, t.ProteinVersion)}
-	fail := func(format string, args ...any) (*Prepared, error) {
-		return nil, fmt.Errorf("transcript %s: %w", t.ID, fmt.Errorf(format, args...))
+	if err := p.prepare(); err != nil {
+		return nil, fmt.Errorf("transcript %s: %w", t.ID, err)
 	}
-	if t.Strand != 1 && t.Strand != -1 {
-		return fail("Strand is %d; give 1 or -1", t.Strand)
+	return p, nil
+}
+
+func (p *Prepared) prepare() error {
+	if p.Strand != 1 && p.Strand != -1 {
+		return fmt.Errorf("its Strand is %d; give 1 or -1", p.Strand)
 	}
-	if len(t.Exons) == 0 {
-		return fail("it has no exons")
+	if len(p.Exons) == 0 {
+		return errors.New("it has no exons")
 	}
 	if err := p.placeExons(); err != nil {
-		return fail("%w", err)
+		return err
 	}
-	table, ok := genome.Codons(t.GeneticCode)
+
+	table, ok := genome.Codons(p.GeneticCode)
 	if !ok {
-		return fail("GeneticCode is %d, which is not an NCBI translation table", t.GeneticCode)
+		return fmt.Errorf("GeneticCode is %d, which is not an NCBI translation table", p.GeneticCode)
 	}
 	p.table = table
-	for _, m := range t.MatureMiRNA {
-		p.mature = append(p.mature, p.onGenome(m)...)
+
+	for _, m := range p.MatureMiRNA {
+		p.mature = p.appendOnGenome(p.mature, m)
 	}
 	p.regular = regular(p)
-	if t.CodingStart == 0 && t.CodingEnd == 0 {
-		return p, nil
+
+	if p.CodingStart == 0 && p.CodingEnd == 0 {
+		return nil
 	}
-	if t.CodingStart < 1 || t.CodingEnd < t.CodingStart || t.CodingEnd > len(t.Spliced) {
-		return fail("the coding part %d to %d lies outside the spliced sequence of %d bases", t.CodingStart, t.CodingEnd,
-			len(t.Spliced))
+	return p.prepareCoding()
+}
+
+// prepareCoding splits the spliced sequence, and maps the CDS to the genome.
+func (p *Prepared) prepareCoding() error {
+	if p.CodingStart < 1 || p.CodingEnd < p.CodingStart || p.CodingEnd > len(p.Spliced) {
+		return fmt.Errorf("the coding part %d to %d lies outside the spliced sequence of %d bases", p.CodingStart,
+			p.CodingEnd, len(p.Spliced))
 	}
-	if need := p.pieces.length(); need > len(t.Spliced) {
-		return fail("the spliced sequence has %d bases, and its exons %d", len(t.Spliced), need)
+	if need := p.pieces.length(); need > len(p.Spliced) {
+		return fmt.Errorf("the spliced sequence has %d bases, and its exons %d", len(p.Spliced), need)
 	}
-	if t.StartPhase < 0 || t.StartPhase > 2 {
-		return fail("StartPhase is %d; give 0, 1 or 2", t.StartPhase)
+	if p.StartPhase < 0 || p.StartPhase > 2 {
+		return fmt.Errorf("StartPhase is %d; give 0, 1 or 2", p.StartPhase)
 	}
-	p.cds = t.Spliced[t.CodingStart-1 : t.CodingEnd]
-	if t.StartPhase > 0 {
-		p.cds = strings.Repeat("N", t.StartPhase) + p.cds
+
+	p.cds = p.Spliced[p.CodingStart-1 : p.CodingEnd]
+	if p.StartPhase > 0 {
+		p.cds = strings.Repeat("N", p.StartPhase) + p.cds
 	}
-	p.utr5, p.utr3 = t.Spliced[:t.CodingStart-1], t.Spliced[t.CodingEnd:]
-	p.protein = t.Protein
+	p.utr5, p.utr3 = p.Spliced[:p.CodingStart-1], p.Spliced[p.CodingEnd:]
+
+	p.protein = p.Protein
 	if p.protein == "" {
 		p.protein = p.translated()
 	}
-	for i := 0; i+3 <= len(p.cds); i += 3 {
-		if p.table.Codon(p.cds[i], p.cds[i+1], p.cds[i+2]) == '*' {
-			p.firstStop = i/3 + 1
-			break
-		}
-	}
-	parts := p.onGenome(Range{t.CodingStart, t.CodingEnd})
+
+	var buffer [32]Range
+	parts := p.appendOnGenome(buffer[:0], Range{p.CodingStart, p.CodingEnd})
 	if len(parts) == 0 {
-		return fail("its CDS does not map to the genome")
+		return errors.New("its CDS does not map to the genome")
 	}
+
 	p.coding = parts[0]
 	for _, r := range parts {
 		p.coding = Range{min(p.coding.Start, r.Start), max(p.coding.End, r.End)}
 	}
-	return p, nil
+	return nil
 }
 
 // translated translates the CDS and applies the protein edits.

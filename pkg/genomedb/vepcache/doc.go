@@ -5,7 +5,7 @@
 //	c, err := vepcache.Open("/data/vep/homo_sapiens/110_GRCh38", vepcache.Options{Assembly: "GRCh38"})
 //	list, err := c.Transcripts(ctx, "7", 34000000, 34000500)
 //
-// A cache has one folder per chromosome and one file per megabase. Files are loaded on demand and cached up to
-// [Options.Memory]. Results are in file order. They are shared and must not be modified. If a file is missing,
+// A cache has one folder per chromosome and one file per megabase. Files are loaded on demand and cached within the
+// budget of package memory. Results are in file order. They are shared and must not be modified. If a file is missing,
 // the results lack its features without an error; [Cache.Missing] tells.
 package vepcache

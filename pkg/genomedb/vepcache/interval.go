@@ -2,14 +2,16 @@ package vepcache
 
 import (
 	"bytes"
-	"compress/gzip"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/klauspost/compress/gzip"
 
 	"mirrornet/pkg/genomedb/vepcache/storable"
 )
@@ -70,14 +72,13 @@ func unzip(file string) ([]byte, error) {
 		return nil, err
 	}
 	defer f.Close()
-	var data bytes.Buffer
-	if info, err := f.Stat(); err == nil {
-		data.Grow(int(min(5*info.Size(), maxFile)))
-	}
+
+	data := bytes.NewBuffer(make([]byte, 0, statedSize(f)+bytes.MinRead))
 	z, err := gzip.NewReader(f)
 	if err == nil {
 		_, err = data.ReadFrom(io.LimitReader(z, maxFile+1))
 	}
+
 	switch {
 	case errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF):
 		return nil, fmt.Errorf("%s is truncated: unpack the VEP cache again", file)
@@ -87,6 +88,26 @@ func unzip(file string) ([]byte, error) {
 		return nil, fmt.Errorf("%s has more than %d MB unpacked: it is not a VEP cache file", file, maxFile>>20)
 	}
 	return data.Bytes(), nil
+}
+
+// statedSize returns the unpacked size that ends a gzip file, or 0 if that number is implausible.
+func statedSize(f *os.File) int64 {
+	const maxRatio = 50
+
+	info, err := f.Stat()
+	if err != nil {
+		return 0
+	}
+	var trailer [4]byte
+	if _, err := f.ReadAt(trailer[:], info.Size()-int64(len(trailer))); err != nil {
+		return 0
+	}
+
+	size := int64(binary.LittleEndian.Uint32(trailer[:]))
+	if size > min(maxRatio*info.Size(), maxFile) {
+		return 0
+	}
+	return size
 }
 
 // readStorable parses a Storable file. Its root is a hash keyed by chromosome.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"sort"
 	"strconv"
 	"strings"
 	"unsafe"
@@ -107,13 +106,7 @@ func set(k *annotation.Known, name, value string) (err error) {
 type lines struct {
 	text      string
 	separator string
-	places    []linePlace // by start
-}
-
-type linePlace struct {
-	start, end int32 // start <= end, even for insertions
-	upTo       int32 // the highest end so far
-	at         uint32
+	places    positions // of the offsets of the lines
 }
 
 // maxStart is the highest position of a known variant.
@@ -132,7 +125,7 @@ func (c *Cache) Known(ctx context.Context, chromosome string, start, end int) ([
 	first, last := min(start, end), max(start, end)
 	var found []annotation.Known
 	collect := func(l *lines) error {
-		for _, at := range l.overlapping(first, last) {
+		for _, at := range l.places.overlapping(first, last) {
 			line, _, _ := strings.Cut(l.text[at:], "\n")
 			k, err := c.columns.parse(line, l.separator)
 			if err != nil {
@@ -154,25 +147,7 @@ func (c *Cache) Known(ctx context.Context, chromosome string, start, end int) ([
 	return found, err
 }
 
-// overlapping returns the ascending offsets of the lines that overlap first to last.
-func (l *lines) overlapping(first, last int) (offsets []uint32) {
-	from := sort.Search(len(l.places), func(i int) bool { return int(l.places[i].upTo) >= first })
-	for _, p := range l.places[from:] {
-		if int(p.start) > last {
-			break
-		}
-		if int(p.end) >= first {
-			offsets = append(offsets, p.at)
-		}
-	}
-
-	slices.Sort(offsets)
-	return offsets
-}
-
-func (l *lines) size() int64 {
-	return int64(len(l.text)) + int64(len(l.places))*int64(unsafe.Sizeof(linePlace{}))
-}
+func (l *lines) size() int64 { return int64(len(l.text)) + l.places.size() }
 
 func (c *Cache) loadKnown(file string) (*lines, int64, error) {
 	data, err := unzip(file)
@@ -180,34 +155,27 @@ func (c *Cache) loadKnown(file string) (*lines, int64, error) {
 		return nil, 0, err
 	}
 
-	l, err := c.columns.index(string(data), " ")
+	l, err := c.columns.index(unsafe.String(unsafe.SliceData(data), len(data)), " ") // nothing else refers to data
 	if err != nil {
 		return nil, 0, fmt.Errorf("%s: %w. Unpack the VEP cache again", file, err)
 	}
-	return l, l.size(), nil
+	return l, l.size() + int64(cap(data)-len(data)), nil
 }
 
 // index finds the position of each line of a text.
 func (c columns) index(text, separator string) (*lines, error) {
-	l := &lines{text: text, separator: separator}
+	l := &lines{text: text, separator: separator, places: make(positions, 0, strings.Count(text, "\n")+1)}
 	for at, number := 0, 1; at < len(text); number++ {
 		line, _, _ := strings.Cut(text[at:], "\n")
 		start, end, err := c.place(line, separator)
 		if err != nil {
 			return nil, fmt.Errorf("line %d: %w", number, err)
 		}
-		l.places = append(l.places, linePlace{min(start, end), max(start, end), 0, uint32(at)})
+		l.places.add(int(min(start, end)), int(max(start, end)), at)
 		at += len(line) + 1
 	}
 
-	slices.SortFunc(l.places, func(a, b linePlace) int { return int(a.start) - int(b.start) })
-	l.places = slices.Clip(l.places)
-
-	upTo := int32(0)
-	for i := range l.places {
-		upTo = max(upTo, l.places[i].end)
-		l.places[i].upTo = upTo
-	}
+	l.places.sort()
 	return l, nil
 }
 

@@ -13,36 +13,43 @@ import (
 
 // features holds the contents of one _reg file.
 type features struct {
-	regulatory []numbered[*annotation.Regulatory]
-	motifs     []numbered[*annotation.Motif]
+	regulatory featureList[*annotation.Regulatory]
+	motifs     featureList[*annotation.Motif]
+}
+
+// featureList holds features in file order.
+type featureList[T any] struct {
+	list   []numbered[T]
+	places positions // of the indexes of list
+}
+
+func (l *featureList[T]) add(feature T, number int, at effect.Range) {
+	l.places.add(at.Start, at.End, len(l.list))
+	l.list = append(l.list, numbered[T]{feature, number})
 }
 
 // Regulatory returns the regulatory features that overlap a 1-based, inclusive interval.
 func (c *Cache) Regulatory(ctx context.Context, chromosome string, start, end int) ([]*annotation.Regulatory, error) {
-	return touching(ctx, c, chromosome, start, end, func(f *features) []numbered[*annotation.Regulatory] {
-		return f.regulatory
-	},
-		func(r *annotation.Regulatory) effect.Range { return r.Range })
+	return touching(ctx, c, chromosome, start, end,
+		func(f *features) *featureList[*annotation.Regulatory] { return &f.regulatory })
 }
 
 // Motifs returns the motifs that overlap a 1-based, inclusive interval.
 func (c *Cache) Motifs(ctx context.Context, chromosome string, start, end int) ([]*annotation.Motif, error) {
-	return touching(ctx, c, chromosome, start, end, func(f *features) []numbered[*annotation.Motif] { return f.motifs },
-		func(m *annotation.Motif) effect.Range { return m.Range })
+	return touching(ctx, c, chromosome, start, end, func(f *features) *featureList[*annotation.Motif] { return &f.motifs })
 }
 
-func touching[T any](ctx context.Context, c *Cache, chromosome string, start, end int, of func(*features) []numbered[T],
-	place func(T) effect.Range) ([]T, error) {
+func touching[T any](ctx context.Context, c *Cache, chromosome string, start, end int,
+	of func(*features) *featureList[T]) ([]T, error) {
 	if !c.info.Regulation {
 		return nil, nil
 	}
-	first, last := min(start, end), max(start, end)
+
 	var found []numbered[T]
 	err := intervals(ctx, c, RegulationPart, chromosome, start, end, loadFeatures, func(f *features) error {
-		for _, x := range of(f) {
-			if r := place(x.value); r.Start <= last && r.End >= first {
-				found = append(found, x)
-			}
+		l := of(f)
+		for _, i := range l.places.overlapping(min(start, end), max(start, end)) {
+			found = append(found, l.list[i])
 		}
 		return nil
 	})
@@ -54,37 +61,64 @@ func loadFeatures(file string) (*features, int64, error) {
 	if err != nil {
 		return nil, 0, err
 	}
+
 	f := &features{}
 	b := builder{texts: texts{}}
-	matrices := map[storable.Value]*annotation.Motif{} // motifs share them
+	matrices := map[matrixKey]*annotation.Motif{}
 	for _, chromosome := range root.Hash {
 		for _, v := range chromosome.Get("RegulatoryFeature").Array {
-			kind := v.Get("feature_type")
-			if kind.IsHash() {
-				kind = kind.Get("so_name")
-			}
-			r := &annotation.Regulatory{Regulatory: effect.Regulatory{ID: b.text(v.Get("stable_id")), Range: place(v)},
-				Type: b.text(kind)}
-			f.regulatory = append(f.regulatory, numbered[*annotation.Regulatory]{r, v.Get("dbID").Int()})
+			r := b.regulatory(v)
+			f.regulatory.add(r, v.Get("dbID").Int(), r.Range)
 		}
 		for _, v := range chromosome.Get("MotifFeature").Array {
-			matrix := v.Get("binding_matrix")
-			if matrices[matrix] == nil {
-				matrices[matrix] = b.matrix(matrix)
-			}
-			m := *matrices[matrix]
-			m.ID, m.Range, m.Strand = b.text(v.Get("stable_id")), place(v), v.Get("strand").Int()
-			m.Sequence = b.text(v.Get("_variation_effect_feature_cache").Get("seq"))
-			m.Number = v.Get("dbID").Int()
-			f.motifs = append(f.motifs, numbered[*annotation.Motif]{&m, m.Number})
+			m := b.motif(v, matrices)
+			f.motifs.add(m, m.Number, m.Range)
 		}
 	}
-	size := int64(len(f.regulatory))*int64(unsafe.Sizeof(annotation.Regulatory{})+16) +
-		int64(len(f.motifs))*int64(unsafe.Sizeof(annotation.Motif{})+16) + int64(len(matrices))*1000
+	f.regulatory.places.sort()
+	f.motifs.places.sort()
+
+	const listed = 40 // bytes of a feature in a featureList
+	size := int64(len(f.regulatory.list))*int64(unsafe.Sizeof(annotation.Regulatory{})+listed) +
+		int64(len(f.motifs.list))*int64(unsafe.Sizeof(annotation.Motif{})+listed) + int64(len(matrices))*1000
 	for text := range b.texts {
 		size += int64(len(text)) + 16
 	}
 	return f, size, nil
+}
+
+func (b *builder) regulatory(v storable.Value) *annotation.Regulatory {
+	kind := v.Get("feature_type")
+	if kind.IsHash() {
+		kind = kind.Get("so_name")
+	}
+	return &annotation.Regulatory{Regulatory: effect.Regulatory{ID: b.text(v.Get("stable_id")), Range: place(v)},
+		Type: b.text(kind)}
+}
+
+// matrixKey identifies a binding matrix by its ID or, if it has none, by its Perl object. A file can repeat a matrix
+// for each of its motifs.
+type matrixKey struct {
+	id     string
+	object storable.Value
+}
+
+// motif converts a motif. It adds its matrix to matrices unless it is there.
+func (b *builder) motif(v storable.Value, matrices map[matrixKey]*annotation.Motif) *annotation.Motif {
+	matrix := v.Get("binding_matrix")
+	key := matrixKey{id: b.text(matrix.Get("stable_id"))}
+	if key.id == "" {
+		key.object = matrix
+	}
+	if matrices[key] == nil {
+		matrices[key] = b.matrix(matrix)
+	}
+
+	m := *matrices[key]
+	m.ID, m.Range, m.Strand = b.text(v.Get("stable_id")), place(v), v.Get("strand").Int()
+	m.Sequence = b.text(v.Get("_variation_effect_feature_cache").Get("seq"))
+	m.Number = v.Get("dbID").Int()
+	return &m
 }
 
 // matrix converts a binding matrix. Matrices in old caches have no ID.

@@ -87,7 +87,7 @@ func TestTranscript(t *testing.T) {
 	if p, err := got.Predictions(t.Context(), variation.PolyPhen); p != nil || err != nil {
 		t.Errorf("PolyPhen is %v, %v; want none", p, err)
 	}
-	if want := []string{"transcript ENST3: Strand is 0; give 1 or -1"}; !slices.Equal(skipped, want) {
+	if want := []string{"transcript ENST3: its Strand is 0; give 1 or -1"}; !slices.Equal(skipped, want) {
 		t.Errorf("skipped %q, want %q", skipped, want)
 	}
 }

@@ -20,10 +20,11 @@ func (s *Source) Bases(ctx context.Context, sequence string, start, end int) (st
 	return s.bases(ctx, on, int64(start), int64(end))
 }
 
+// bases joins the parts of an interval that is not empty.
 func (s *Source) bases(ctx context.Context, on *assembly.Sequence, start, end int64) (string, error) {
 	from, to := max(start, 1), min(end, on.Length)
 	if from > to {
-		return strings.Repeat("N", int(max(end-start+1, 0))), nil
+		return strings.Repeat("N", int(end-start+1)), nil
 	}
 
 	var b strings.Builder

@@ -68,7 +68,8 @@ type recent struct {
 	genes      recentGenes
 	bases      partReader[string]
 	regulatory partReader[*features[*annotation.Regulatory]]
-	motifs     partReader[*features[*annotation.Motif]]
+	motifs     partReader[*features[featureRow]]
+	fromVCF    partReader[*features[*annotation.Known]]
 }
 
 // namedSequence is a sequence with the name by which it was found.
@@ -102,7 +103,8 @@ func (c *Cache) Source(ctx context.Context, reg *genomedb.Registry, species *gen
 		recent: &recent{}}
 	source.recent.bases.init(s, s.core, bases, s.loadBases)
 	source.recent.regulatory.init(s, s.regulation(), regulatory, sorted(s.loadRegulatory))
-	source.recent.motifs.init(s, s.regulation(), motifs, sorted(source.loadMotifs))
+	source.recent.motifs.init(s, s.regulation(), motifs, sorted(s.loadMotifs))
+	source.recent.fromVCF.init(s, s.known, known, sorted(s.loadFromVCF))
 	return source, nil
 }
 

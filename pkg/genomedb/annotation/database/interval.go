@@ -5,7 +5,6 @@ import (
 	"context"
 	"sort"
 
-	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
 )
 
@@ -60,7 +59,7 @@ func clip(on *assembly.Sequence, start, end int) (from, to int64) {
 	return max(int64(min(start, end)), 1), min(int64(max(start, end)), on.Length)
 }
 
-// readTouching returns the features of a source's reader that overlap start to end.
+// readTouching returns the features of a source's reader that overlap start to end, in order.
 func readTouching[T any](ctx context.Context, s *Source, r *partReader[*features[T]], sequence string, start,
 	end int) ([]T, error) {
 	if r.db == nil {
@@ -71,34 +70,13 @@ func readTouching[T any](ctx context.Context, s *Source, r *partReader[*features
 		return nil, err
 	}
 
-	from, to := clip(on, start, end)
-	return collect(ctx, from, to, func(position int64) (*part[*features[T]], error) {
-		return r.partAt(ctx, on, position)
-	})
-}
-
-// touching returns the features of kind k that overlap start to end. It reads them only in cached intervals.
-func touching[T any](ctx context.Context, s *shared, db *genomedb.Database, k kind, sequence string, start, end int,
-	load loadFunc[*features[T]]) ([]T, error) {
-	on, err := s.assembly.Find(ctx, sequence, nil)
-	if on == nil || err != nil {
-		return nil, err
-	}
-
-	from, to := clip(on, start, end)
-	return collect(ctx, from, to, func(position int64) (*part[*features[T]], error) {
-		return cachedPart(ctx, s, db, k, on, position, sorted(load))
-	})
-}
-
-// collect returns the features that overlap from to to, in order. partAt returns the sorted features around a position.
-func collect[T any](ctx context.Context, from, to int64, partAt func(int64) (*part[*features[T]], error)) ([]T, error) {
 	var found []T
+	from, to := clip(on, start, end)
 	for position := from; position <= to; {
 		if position > from && ctx.Err() != nil {
 			return nil, context.Cause(ctx)
 		}
-		p, err := partAt(position)
+		p, err := r.partAt(ctx, on, position)
 		if err != nil {
 			return nil, err
 		}

@@ -19,12 +19,12 @@ import (
 func (s *shared) HasKnown() bool { return s.known != nil }
 
 // Known implements [annotation.Source].
-func (s *shared) Known(ctx context.Context, sequence string, start, end int) (list []annotation.Known, err error) {
+func (s *Source) Known(ctx context.Context, sequence string, start, end int) (list []annotation.Known, err error) {
 	if s.known == nil {
 		return nil, nil
 	}
 	if vcfstore.Holds(s.known) {
-		found, err := touching(ctx, s, s.known, known, sequence, start, end, s.loadFromVCF)
+		found, err := readTouching(ctx, s, &s.recent.fromVCF, sequence, start, end)
 		for _, k := range found {
 			list = append(list, *k)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/memory"
 )
 
 // kind is a type of cached data.
@@ -55,23 +56,6 @@ func intervalAround(on *assembly.Sequence, position int64, bits int) assembly.Sl
 	return assembly.Slice{On: on, Start: before + 1, End: min(before+1<<bits, on.Length), Strand: 1}
 }
 
-// cachedPart returns the cached interval around a position. It calls load on a miss.
-func cachedPart[T any](ctx context.Context, s *shared, db *genomedb.Database, k kind, on *assembly.Sequence,
-	position int64, load loadFunc[T]) (*part[T], error) {
-	const overhead = 100 // of a part and the head of its value
-
-	at := intervalAround(on, position, bits[k])
-	found, err := s.parts.Get(ctx, key{db: db, kind: k, sequence: on.ID, number: at.Start},
-		func(ctx context.Context) (any, int64, error) {
-			value, size, err := load(ctx, at)
-			return &part[T]{at, value}, size + overhead, err
-		})
-	if err != nil {
-		return nil, err
-	}
-	return found.(*part[T]), nil
-}
-
 const (
 	// A read is in order if it starts within 1<<orderBits cached intervals after a recent part.
 	orderBits = 3
@@ -86,10 +70,10 @@ const (
 // in order get growing intervals, which only the reader keeps. It is safe for concurrent use. Concurrent reads may
 // miscount the score or the growth, which affects only speed.
 type partReader[T any] struct {
-	shared *shared
-	db     *genomedb.Database // nil if the species lacks the data
-	kind   kind
-	load   loadFunc[T]
+	cache *memory.LRU[key]
+	db    *genomedb.Database // nil if the species lacks the data
+	kind  kind
+	load  loadFunc[T]
 
 	recent []atomic.Pointer[part[T]] // a ring
 	reads  atomic.Uint32             // selects the next place in the ring
@@ -98,7 +82,7 @@ type partReader[T any] struct {
 }
 
 func (r *partReader[T]) init(s *shared, db *genomedb.Database, k kind, load loadFunc[T]) {
-	r.shared, r.db, r.kind, r.load = s, db, k, load
+	r.cache, r.db, r.kind, r.load = s.parts, db, k, load
 	r.recent = make([]atomic.Pointer[part[T]], 2+2*runtime.GOMAXPROCS(0)) // each worker of a stream has its position
 }
 
@@ -127,7 +111,7 @@ func (r *partReader[T]) partAt(ctx context.Context, on *assembly.Sequence, posit
 	if score >= readAheadScore {
 		p, err = r.readAhead(ctx, on, position)
 	} else {
-		p, err = cachedPart(ctx, r.shared, r.db, r.kind, on, position, r.load)
+		p, err = r.cached(ctx, on, position)
 	}
 	if err != nil {
 		return nil, err
@@ -135,6 +119,22 @@ func (r *partReader[T]) partAt(ctx context.Context, on *assembly.Sequence, posit
 
 	r.recent[r.reads.Add(1)%uint32(len(r.recent))].Store(p)
 	return p, nil
+}
+
+// cached returns the short interval around a position from the cache. It loads the interval on a miss.
+func (r *partReader[T]) cached(ctx context.Context, on *assembly.Sequence, position int64) (*part[T], error) {
+	const overhead = 100 // of a part and the head of its value
+
+	at := intervalAround(on, position, bits[r.kind])
+	found, err := r.cache.Get(ctx, key{db: r.db, kind: r.kind, sequence: on.ID, number: at.Start},
+		func(ctx context.Context) (any, int64, error) {
+			value, size, err := r.load(ctx, at)
+			return &part[T]{at, value}, size + overhead, err
+		})
+	if err != nil {
+		return nil, err
+	}
+	return found.(*part[T]), nil
 }
 
 // readAhead reads a long interval around a position, and adapts the next one's length to the density of the data.

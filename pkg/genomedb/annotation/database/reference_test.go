@@ -17,14 +17,20 @@ import (
 	"mirrornet/pkg/genomedb/vepcache"
 )
 
-// The test databases and the test VEP cache yield the same transcripts.
-func TestMatchesVEPCache(t *testing.T) {
+// The tables of the test databases yield the same transcripts as the test VEP cache and as the stored models.
+func TestTablesMatchOtherSources(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: loads the test databases; run by make test-all")
 	}
+	folder := goldentest.GenomeInFolder(t)
+
 	for name, genome := range map[string]func(testing.TB) *genomedb.Registry{"SQLite": goldentest.Genome,
 		"MariaDB": goldentest.GenomeOnMariaDB} {
-		t.Run(name, func(t *testing.T) { matchesVEPCache(t, genome(t)) })
+		t.Run(name, func(t *testing.T) {
+			tables := genome(t)
+			t.Run("VEP cache", func(t *testing.T) { matchesVEPCache(t, tables) })
+			t.Run("stored models", func(t *testing.T) { matchesStoredModels(t, tables, folder) })
+		})
 	}
 }
 

@@ -2,7 +2,6 @@ package database
 
 import (
 	"context"
-	"strings"
 	"unsafe"
 
 	"mirrornet/pkg/effect"
@@ -25,88 +24,107 @@ func (s *Source) Regulatory(ctx context.Context, sequence string, start, end int
 	return readTouching(ctx, s, &s.recent.regulatory, sequence, start, end)
 }
 
+// loadRegulatory reads the features of the current build. VEP ignores epigenetically modified regions.
 func (s *shared) loadRegulatory(ctx context.Context, at assembly.Slice) (*features[*annotation.Regulatory], int64,
 	error) {
-	all, err := s.funcgen.Features(ctx, at)
-
 	f := &features[*annotation.Regulatory]{}
-	for i, r := range all {
-		if r.Type.Term == "epigenetically_modified_region" { // VEP ignores these
-			continue
-		}
+	err := s.eachFeature(ctx, at, "regulatory_feature", `COALESCE(t.so_term, '') FROM {regulatory_feature} x
+		JOIN {regulatory_build} b ON b.regulatory_build_id = x.regulatory_build_id
+		LEFT JOIN {feature_type} t ON t.feature_type_id = x.feature_type_id WHERE b.is_current <> 0 AND`,
+		func(row *featureRow) {
+			if row.kind == "epigenetically_modified_region" {
+				return
+			}
 
-		made := &annotation.Regulatory{
-			Regulatory: effect.Regulatory{ID: r.StableID, Range: effect.Range{Start: int(r.Start), End: int(r.End)}},
-			Type:       r.Type.Term,
-		}
-		f.add(made, placeOf(made.Start, made.End, int64(i)))
-	}
+			r := &annotation.Regulatory{Regulatory: effect.Regulatory{ID: row.id, Range: row.Range}, Type: row.kind}
+			f.add(r, placeOf(row.Start, row.End, row.key))
+		})
 	return f, int64(len(f.list)) * int64(unsafe.Sizeof(annotation.Regulatory{})+96), err
 }
 
 // Motifs implements [annotation.Source].
 func (s *Source) Motifs(ctx context.Context, sequence string, start, end int) ([]*annotation.Motif, error) {
-	return readTouching(ctx, s, &s.recent.motifs, sequence, start, end)
-}
-
-func (s *Source) loadMotifs(ctx context.Context, at assembly.Slice) (*features[*annotation.Motif], int64, error) {
-	f := &features[*annotation.Motif]{}
-	places, err := s.assembly.Places(ctx, at, s.funcgen.DB, "motif_feature")
-	if err != nil {
-		return nil, 0, err
+	rows, err := readTouching(ctx, s, &s.recent.motifs, sequence, start, end)
+	if len(rows) == 0 || err != nil {
+		return nil, err
 	}
 
+	// Most motifs of an interval touch no variant, so only these get their matrices and bases.
+	list := make([]*annotation.Motif, len(rows))
+	for i, row := range rows {
+		list[i] = &annotation.Motif{Motif: effect.Motif{ID: row.id, Range: row.Range, Strand: row.strand},
+			Number: int(row.key), MatrixID: row.kind}
+		if err := s.describeMotif(ctx, sequence, list[i]); err != nil {
+			return nil, err
+		}
+	}
+	return list, nil
+}
+
+func (s *shared) loadMotifs(ctx context.Context, at assembly.Slice) (*features[featureRow], int64, error) {
+	f := &features[featureRow]{}
+	err := s.eachFeature(ctx, at, "motif_feature", `m.stable_id FROM {motif_feature} x
+		JOIN {binding_matrix} m ON m.binding_matrix_id = x.binding_matrix_id WHERE`,
+		func(row *featureRow) { f.add(*row, placeOf(row.Start, row.End, row.key)) })
+	return f, int64(cap(f.list)) * int64(unsafe.Sizeof(featureRow{})+56), err
+}
+
+// featureRow is a regulatory feature or a motif, mapped onto a sequence.
+type featureRow struct {
+	effect.Range
+	strand int
+	key    int64
+	id     string
+	kind   string // the Sequence Ontology term of a regulatory feature, or the matrix ID of a motif
+}
+
+// eachFeature calls use for each row of a table that overlaps an interval. The row is valid only during the call. rest
+// is the query from the column of featureRow.kind up to the condition on the position.
+func (s *shared) eachFeature(ctx context.Context, at assembly.Slice, table, rest string, use func(*featureRow)) error {
+	places, err := s.assembly.Places(ctx, at, s.funcgen.DB, table)
+	if err != nil {
+		return err
+	}
+
+	var row featureRow
+	var start, end, strand int64
 	for _, p := range places {
 		if p.Maps() {
 			continue
 		}
-		err := s.funcgen.DB.Each(ctx,
-			`SELECT x.motif_feature_id, x.seq_region_start, x.seq_region_end, x.seq_region_strand,
-				COALESCE(x.stable_id, ''), m.stable_id
-			FROM {motif_feature} x JOIN {binding_matrix} m ON m.binding_matrix_id = x.binding_matrix_id WHERE`+p.Where(),
-			p.Args(),
-			func(scan func(...any) error) error {
-				m := &annotation.Motif{}
-				var id, start, end int64
-				var strand int
-				if err := scan(&id, &start, &end, &strand, &m.ID, &m.MatrixID); err != nil {
-					return err
-				}
-				where, ok := p.Carry(start, end, strand)
-				if !ok {
-					return nil
-				}
-				m.Number = int(id)
-				m.Range, m.Strand = effect.Range{Start: int(where.Start), End: int(where.End)}, where.Strand
-				f.add(m, placeOf(m.Start, m.End, id))
-				return nil
-			})
-		if err != nil {
-			return nil, 0, err
-		}
-	}
 
-	for _, m := range f.list {
-		if err := s.describeMotif(ctx, at.On, m); err != nil {
-			return nil, 0, err
+		query := "SELECT x." + table + "_id, x.seq_region_start, x.seq_region_end, x.seq_region_strand, " +
+			"COALESCE(x.stable_id, ''), " + rest + p.Where()
+		err := s.funcgen.DB.Each(ctx, query, p.Args(), func(scan func(...any) error) error {
+			if err := scan(&row.key, &start, &end, &strand, &row.id, &row.kind); err != nil {
+				return err
+			}
+
+			mapped, ok := p.Carry(start, end, int(strand))
+			if ok {
+				row.Range, row.strand = effect.Range{Start: int(mapped.Start), End: int(mapped.End)}, mapped.Strand
+				use(&row)
+			}
+			return nil
+		})
+		if err != nil {
+			return err
 		}
 	}
-	return f, int64(len(f.list)) * int64(unsafe.Sizeof(annotation.Motif{})+128), nil
+	return nil
 }
 
 // describeMotif adds a motif's matrix and bases.
-func (s *Source) describeMotif(ctx context.Context, on *assembly.Sequence, m *annotation.Motif) error {
+func (s *Source) describeMotif(ctx context.Context, sequence string, m *annotation.Motif) error {
 	matrix, err := s.matrix(ctx, m.MatrixID)
 	if err != nil {
 		return err
 	}
 	m.Matrix, m.Factors = matrix.Frequencies, matrix.Complexes
 
-	text, err := s.bases(ctx, on, int64(m.Start), int64(m.End))
+	m.Sequence, err = s.Bases(ctx, sequence, m.Start, m.End)
 	if m.Strand < 0 {
-		m.Sequence = string(genome.ReverseComplement([]byte(text)))
-	} else {
-		m.Sequence = strings.Clone(text) // the text is part of a longer one
+		m.Sequence = string(genome.ReverseComplement([]byte(m.Sequence)))
 	}
 	return err
 }
