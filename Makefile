@@ -6,7 +6,7 @@ GOFLAGS_BUILD = -trimpath -ldflags "-X main.version=$(VERSION)"
 FUZZTIME ?= 10s
 GO_NEEDED = $(shell sed -n 's/^go //p' go.mod)
 
-.PHONY: help go-version build package install uninstall prove-package bin/demo run edge test quick test-all check tools formatted compiled lint vet staticcheck compat conformance keys oracle restarts bench bench-origin bench-genome bench-vep bench-batch bench-purge bench-warm bench-mirror bench-isolation screenshots e2e-world fuzz cover clean
+.PHONY: help go-version build package install uninstall prove-package bin/demo run edge test quick test-all check tools formatted compiled lint vet staticcheck compat conformance keys oracle restarts bench bench-origin bench-genome bench-vep bench-release bench-batch bench-purge bench-warm bench-mirror bench-isolation screenshots e2e-world fuzz cover clean
 
 help: ## print this list
 	@grep -E '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9-]+):.*## /\1\t/' | awk -F'\t' '{printf "  make %-13s %s\n", $$1, $$2}'
@@ -139,6 +139,10 @@ bench-genome: build ## the last part of bench-origin: loading GFF3 and GTF besid
 bench-vep: build ## consequences of variants: the engine, through HTTP, bcftools csq and SnpEff (BENCH='-rounds 1 -variants 10000 -terms': list where they disagree)
 	@go build -o bin/bench-vep ./pkg/bench/vep
 	@exec bin/bench-vep $(BENCH)
+
+bench-release: build ## the origin on generated data of a release's size, each key asked once; needs 25 GB (BENCH='-scale 0.03': a short run; BENCH=-h: all flags)
+	@go build -o bin/bench-release ./pkg/bench/release
+	@exec bin/bench-release $(BENCH)
 
 bench-warm: build ## hit ratio of a node in its first minute, with and without a warm start (BENCH=-h: all flags)
 	@go build -o bin/bench-warm ./pkg/bench/warm

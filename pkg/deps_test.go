@@ -138,11 +138,15 @@ bench: genomedb/mariadbtest genomedb/load/loadbench bench/selfsigned github.com/
 	github.com/andybalholm/brotli github.com/maxmind/mmdbwriter github.com/quic-go/quic-go
 bench/selfsigned:
 bench/genome: bench/internal/generated
+bench/internal/dumps: genomedb/load/dump
+bench/internal/genemodel:
 bench/internal/generated:
+bench/release/...: bench/internal/dumps bench/internal/genemodel effect genome genomedb/mariadbtest genomedb/tabix
+	golang.org/x/sync golang.org/x/sys
 bench/mirror: bench/internal/generated mirrortest/standin
 bench/warm:
 bench/isolation: bench/selfsigned github.com/quic-go/quic-go
-bench/vep: apispec effect ensembl ensembl/vep genome genomedb genomedb/sample
+bench/vep: bench/internal/genemodel apispec effect ensembl ensembl/vep genome genomedb genomedb/sample
 conformance: bench/selfsigned
 mirrortest/...:
 mirrortest/collector: go.opentelemetry.io/collector

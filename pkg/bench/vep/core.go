@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"mirrornet/pkg/bench/internal/genemodel"
 	"mirrornet/pkg/genomedb/sample"
 )
 
@@ -24,56 +25,66 @@ func (w *world) writeCore(dir string) error {
 	}
 	d := dump{}
 	w.addAssembly(d)
-	transcripts, exons, proteins, longest := 0, 0, 0, 0
-	for i, g := range w.genes {
-		longest = max(longest, g.length())
-		d.row("xref", i+1, 1, fmt.Sprintf("HGNC:%d", i+1), g.symbol, 0, null, "DIRECT", "")
-		d.row("gene", i+1, g.biotype, 1, 1, g.from+1, g.to, g.strand, i+1, "ensembl", null, 1, transcripts+1, g.id, 1,
-			null, null)
-		known := map[string]int{} // exon IDs by span and phases
-		for _, t := range g.transcripts {
-			transcripts++
-			s := t.span()
-			protein := any(null)
-			if t.protein != "" {
-				proteins++
-				protein = proteins
-			}
-			d.row("transcript", transcripts, i+1, 1, 1, s.from+1, s.to, g.strand, null, "ensembl", t.biotype, null, 1,
-				protein, t.id, 1, null, null)
-			var first, last [2]int // exon ID and offset of the CDS start and end
-			t.each(g.strand, func(rank int, before, coding, after span, phase int) {
-				e := t.exons[rank]
-				start, end := -1, -1
-				if coding.length() > 0 && before.length() <= 0 {
-					start = phase
-				}
-				if coding.length() > 0 && after.length() <= 0 {
-					end = (phase + coding.length()) % 3
-				}
-				key := fmt.Sprint(e, start, end)
-				if known[key] == 0 {
-					exons++
-					known[key] = exons
-					d.row("exon", exons, 1, e.from+1, e.to, g.strand, start, end, 1, 0, fmt.Sprintf("ENSE%011d", exons), 1, null, null)
-				}
-				d.row("exon_transcript", known[key], transcripts, rank+1)
-				if coding.length() > 0 {
-					if first[0] == 0 {
-						first = [2]int{known[key], max(before.length(), 0) + 1}
-					}
-					last = [2]int{known[key], max(before.length(), 0) + coding.length()}
-				}
-			})
-			if t.protein != "" {
-				d.row("translation", proteins, transcripts, first[1], first[0], last[1], last[0], t.protein, 1, null, null)
-			}
-		}
+
+	genes, longest := geneWriter{dump: d}, 0
+	for i := range w.genes {
+		genes.addGene(i+1, &w.genes[i])
+		longest = max(longest, w.genes[i].Len())
 	}
+
 	for i, table := range []string{"gene", "transcript", "exon"} {
 		d.row("meta_coord", table, 1, []int{longest, longest, 10_000}[i])
 	}
 	return d.write(dir)
+}
+
+// geneWriter adds the rows of genes, and counts their parts.
+type geneWriter struct {
+	dump
+	transcripts, exons, proteins int
+}
+
+func (d *geneWriter) addGene(id int, g *genemodel.Gene) {
+	d.row("xref", id, 1, fmt.Sprintf("HGNC:%d", id), g.Symbol, 0, null, "DIRECT", "")
+	d.row("gene", id, g.Biotype, 1, 1, g.From+1, g.To, g.Strand, id, "ensembl", null, 1, d.transcripts+1, g.ID, 1,
+		null, null)
+
+	exons := map[genemodel.ExonKey]int{}
+	for _, t := range g.Transcripts {
+		d.transcripts++
+		ids := d.addExons(&t, g.Strand, exons)
+
+		protein := null
+		if t.Codes() {
+			d.proteins++
+			protein = fmt.Sprint(d.proteins)
+
+			first, last := t.CodingEnds(g.Strand)
+			d.row("translation", d.proteins, d.transcripts, first.Offset, ids[first.Exon], last.Offset, ids[last.Exon],
+				t.ProteinID, 1, null, null)
+		}
+
+		s := t.Span()
+		d.row("transcript", d.transcripts, id, 1, 1, s.From+1, s.To, g.Strand, null, "ensembl", t.Biotype, null, 1,
+			protein, t.ID, 1, null, null)
+	}
+}
+
+// addExons adds the exons that are not yet known, and returns the IDs of all exons of the transcript.
+func (d *geneWriter) addExons(t *genemodel.Transcript, strand int, known map[genemodel.ExonKey]int) (ids []int) {
+	for rank, e := range t.Parts(strand) {
+		key := e.Key()
+		if known[key] == 0 {
+			d.exons++
+			known[key] = d.exons
+			d.row("exon", d.exons, 1, e.From+1, e.To, strand, key.Phase, key.EndPhase, 1, 0,
+				fmt.Sprintf("ENSE%011d", d.exons), 1, null, null)
+		}
+
+		d.row("exon_transcript", known[key], d.transcripts, rank+1)
+		ids = append(ids, known[key])
+	}
+	return ids
 }
 
 // dump holds the rows of each table.

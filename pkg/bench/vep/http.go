@@ -161,7 +161,7 @@ func (r *rig) batch(ctx context.Context, n int) error {
 		w := bufio.NewWriter(to)
 		for i := range n {
 			c := r.changes[i*len(r.changes)/n]
-			fmt.Fprintf(w, "%s\t%d\t.\t%s\t%s\t.\t.\t.\n", chromosome, c.at, c.ref, c.alt)
+			fmt.Fprintf(w, "%s\t%d\t.\t%s\t%s\t.\t.\t.\n", chromosome, c.At, c.Ref, c.Alt)
 		}
 		w.Flush()
 		to.Close()

@@ -19,6 +19,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"mirrornet/pkg/bench/internal/genemodel"
 )
 
 // rig is the benchmark's environment: a RAM-backed directory with genes and variants, and an origin that serves them.
@@ -27,7 +29,7 @@ type rig struct {
 	out     io.Writer
 	dir     string
 	world   *world
-	changes []change
+	changes []genemodel.Change
 	addr    string // of the origin
 	server  *exec.Cmd
 }

@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	"mirrornet/pkg/bench/internal/genemodel"
 	"mirrornet/pkg/effect"
 )
 
@@ -68,7 +69,7 @@ func readJSON(line []byte) (worstTerms, error) {
 }
 
 // readVCF parses a program's INFO field. terms and transcript are indexes into each |-separated annotation.
-func readVCF(line []byte, field string, terms, transcript int) (change, worstTerms) {
+func readVCF(line []byte, field string, terms, transcript int) (genemodel.Change, worstTerms) {
 	s := worstTerms{}
 	f := strings.Split(strings.TrimSuffix(string(line), "\n"), "\t")
 	at, _ := strconv.Atoi(f[1])
@@ -80,7 +81,7 @@ func readVCF(line []byte, field string, terms, transcript int) (change, worstTer
 			}
 		}
 	}
-	return change{at, f[3], f[4]}, s
+	return genemodel.Change{At: at, Ref: f[3], Alt: f[4]}, s
 }
 
 // compare prints the terms on which the other programs disagree with the engine.
@@ -89,7 +90,7 @@ func (r *rig) compare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	ours := map[change]worstTerms{}
+	ours := map[genemodel.Change]worstTerms{}
 	for _, p := range all {
 		if p.name == overHTTP {
 			continue
@@ -101,7 +102,7 @@ func (r *rig) compare(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		theirs, n := map[change]worstTerms{}, 0
+		theirs, n := map[genemodel.Change]worstTerms{}, 0
 		for line := range bytes.Lines(text) {
 			switch {
 			case line[0] == '#' || p.name != theEngine && bytes.Count(line, []byte{'\t'}) < 7: // SnpEff also prints log lines
@@ -127,7 +128,7 @@ func (r *rig) compare(ctx context.Context) error {
 	return nil
 }
 
-func (r *rig) disagreements(name string, ours, theirs map[change]worstTerms) {
+func (r *rig) disagreements(name string, ours, theirs map[genemodel.Change]worstTerms) {
 	type pair struct{ ours, theirs effect.Term }
 	counts, examples := map[pair]int{}, map[pair]string{}
 	equal, sum := 0, 0
@@ -143,7 +144,7 @@ func (r *rig) disagreements(name string, ours, theirs map[change]worstTerms) {
 			}
 			p := pair{own, t}
 			if counts[p]++; counts[p] == 1 {
-				examples[p] = fmt.Sprintf("%d %s>%s in %s", c.at, c.ref, c.alt, transcript)
+				examples[p] = fmt.Sprintf("%d %s>%s in %s", c.At, c.Ref, c.Alt, transcript)
 			}
 		}
 	}

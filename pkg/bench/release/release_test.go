@@ -1,0 +1,134 @@
+//go:build linux
+
+package main
+
+import (
+	"errors"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"mirrornet/pkg/ensembl/goldentest"
+)
+
+// Every row runs on the smallest data, and all its answers are right. Times are not judged.
+func TestTinyRun(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds the origin, and loads and serves generated data")
+	}
+	if _, err := exec.LookPath("bcftools"); err != nil {
+		t.Skip("bcftools is missing; install it (Debian, Ubuntu: apt-get install bcftools)")
+	}
+
+	o := options{origin: filepath.Join(t.TempDir(), "origin"), dir: t.TempDir(),
+		from:  filepath.Join(goldentest.Shared(t), "ensembl", "test-genome-DBs"),
+		scale: 0.001, rows: rowNames(), keys: 2, starts: 1,
+		matching: "pmcid|variantannotations|biotypes"} // the row memory asks the other endpoints
+	if output, err := exec.Command("go", "build", "-o", o.origin, "mirrornet/cmd/origin").CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, output)
+	}
+
+	var tables strings.Builder
+	if err := run(t.Context(), o, &tables, io.Discard); err != nil {
+		t.Fatalf("%v\n%s", err, &tables)
+	}
+
+	_, goals, _ := strings.Cut(tables.String(), "### Goals")
+	for _, name := range []string{"scattered variants", "against bcftools", "HGVS and known", "two cores", "new keys",
+		"ready with 3 species", "idle memory with 30 species", "unknown ID", "disk for", "memory under all"} {
+		if !strings.Contains(goals, name) {
+			t.Errorf("no goal has %q:%s", name, goals)
+		}
+	}
+	if strings.Contains(tables.String(), "NaN") || strings.Contains(tables.String(), "Inf ") {
+		t.Errorf("a figure was divided by zero:\n%s", &tables)
+	}
+}
+
+func TestBadFlags(t *testing.T) {
+	for want, change := range map[string]func(*options){
+		"-scale 2":       func(o *options) { o.scale = 2 },
+		"-keys":          func(o *options) { o.keys = 1 },
+		`-rows "genome"`: func(o *options) { o.rows = "sizing,genome" },
+		"-endpoints":     func(o *options) { o.matching = "(" },
+		"-from":          func(*options) {},
+	} {
+		o := options{from: t.TempDir(), scale: 1, rows: rowNames(), keys: 2, starts: 1}
+		change(&o)
+
+		if _, err := o.check(); err == nil || !strings.HasPrefix(err.Error(), want) {
+			t.Errorf("got %v, want an error about %s", err, want)
+		}
+	}
+}
+
+func TestKeepReusesWhatIsStillValid(t *testing.T) {
+	b, builds := &bench{options: options{dir: t.TempDir()}, progress: io.Discard}, 0
+
+	for _, step := range []struct {
+		name, recipe, origin string
+		keepLoaded, fails    bool
+		want                 int
+	}{
+		{name: "first", recipe: "a", origin: "x", want: 1},
+		{name: "unchanged", recipe: "a", origin: "x", want: 1},
+		{name: "another program, kept", recipe: "a", origin: "y", keepLoaded: true, want: 1},
+		{name: "another program", recipe: "a", origin: "y", want: 2},
+		{name: "another scale, which fails", recipe: "b", origin: "y", keepLoaded: true, fails: true, want: 3},
+		{name: "the old scale after the failure", recipe: "a", origin: "y", want: 4},
+	} {
+		b.keepLoaded = step.keepLoaded
+		got, err := keep(b, "data", stamp[int]{Recipe: step.recipe, Origin: step.origin}, func(dir string) (int, error) {
+			builds++
+			if step.fails {
+				return builds, errors.New("the disk is full")
+			}
+			return builds, os.Mkdir(filepath.Join(dir, "new"), 0o755) // fails unless dir was emptied
+		})
+
+		if got != step.want || (err != nil) != step.fails {
+			t.Errorf("%s: got build %d and %v, want build %d", step.name, got, err, step.want)
+		}
+	}
+}
+
+func TestWrongAnswers(t *testing.T) {
+	r := request{path: "/lookup/id/G", want: []string{`"end":5`}}
+	if r.check(200, []byte(`{"end":5}`)) != nil {
+		t.Error("a right answer fails")
+	}
+	if r.check(200, []byte(`{"end":6}`)) == nil || r.check(503, []byte(`{"end":5}`)) == nil {
+		t.Error("a wrong answer passes")
+	}
+
+	const variant = "1\t5\t.\tA\tC\t50\tPASS\tRS=7;"
+	const right = variant + "CSQ=C|missense_variant|MODERATE|S|G|Transcript|T|T.1:c.4A>C|rs7\n"
+	theirs := records(variant + "BCSQ=missense|S|T|protein_coding\n")
+	complete := annotation{stage: withVariants, hgvs: true}
+
+	if n, err := complete.compare(records(right), theirs); n != 1 || err != nil {
+		t.Errorf("a right line: %d compared, %v", n, err)
+	}
+	for part, wrong := range map[string]string{"missense": "synonymous", "rs7": "", "T.1:c.4A>C": "", "\t5\t": "\t6\t",
+		right: ""} {
+		if _, err := complete.compare(records(strings.Replace(right, part, wrong, 1)), theirs); err == nil {
+			t.Errorf("a line with %q instead of %q passes", wrong, part)
+		}
+	}
+}
+
+func TestReferenceHasTheSameSize(t *testing.T) {
+	var answers []answer
+	for _, size := range []int{10, 100, 1000, 1000, 10_000, 100_000} {
+		answers = append(answers, answer{cost{CPU: time.Duration(50 + size)}, make([]byte, size)})
+	}
+
+	reference, size := mean(nearest(answers, 2000))
+	if got := scaled(reference.CPU, 50, 2000/size); size != 1000 || got != 2050 {
+		t.Errorf("got %d ns from answers of %g bytes, want 2050 from 1000", got, size)
+	}
+}
