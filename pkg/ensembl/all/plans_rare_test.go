@@ -46,6 +46,8 @@ const rareRows = `
 		WHERE code IN ('circular_seq', 'toplevel');
 
 	INSERT INTO {variation.population} (population_id, name) VALUES (-1, 'gnomADe:afr');
+	INSERT INTO {variation.allele} (variation_id, allele_code_id, population_id, frequency)
+		SELECT variation_id, 1, -1, 0.5 FROM {variation.variation} WHERE name = 'rs2299222';
 	INSERT INTO {variation.source} (source_id, name) VALUES (-1, 'ClinVar') ON CONFLICT DO NOTHING;
 	INSERT INTO {variation.attrib} (attrib_id, attrib_type_id, value) VALUES (9999, 9999, 'Frequency');
 	UPDATE {variation.variation_feature} SET evidence_attribs = '9999', clinical_significance = 'benign'

@@ -26,9 +26,9 @@ func (l *loader) variantBuilder(t *dump.Table, state *tableState, sort bool) tab
 	case "variation_feature":
 		return l.newFeatureBuilder(t, state)
 	case "failed_variation":
-		return l.newIDSetBuilder(t, state, sort, variantstore.FailedTable)
+		return l.newFailedBuilder(t, state, sort)
 	case "allele":
-		return l.newIDSetBuilder(t, state, sort, variantstore.FrequencyTable, "population_id", "frequency")
+		return l.newAlleleBuilder(t, state, sort)
 	}
 	return nil
 }
@@ -159,47 +159,63 @@ func (l *loader) writeBlocks(ctx context.Context, state *tableState, name string
 	return nil
 }
 
-// idSetBuilder stores a plain table, and beside it the set of the variants that it has rows for.
-type idSetBuilder struct {
+// copyingBuilder stores a plain table, and beside it a table of blocks with some of its values.
+type copyingBuilder struct {
 	*builder
-	name     string // of the set's table
-	set      *variantstore.IDSetWriter
-	idColumn int
-	required []int // a row counts only if these columns are not NULL
+	name    string // of the table of blocks
+	writer  blockWriter
+	copyRow func(row []dump.Value) error
 }
 
-func (l *loader) newIDSetBuilder(t *dump.Table, state *tableState, sort bool, name string,
-	required ...string) tableBuilder {
+// copyShares divides the loader's memory for a copy's sorter, which runs beside those of the table's indexes.
+const copyShares = 4
+
+func (l *loader) newFailedBuilder(t *dump.Table, state *tableState, sort bool) tableBuilder {
 	c := &columnFinder{table: t}
-	b := &idSetBuilder{name: name, idColumn: c.find("variation_id", dump.Integer)}
-	for _, column := range required {
-		b.required = append(b.required, c.find(column, dump.Integer, dump.Real))
-	}
+	variant := c.find("variation_id", dump.Integer)
 	if c.missing {
 		return nil
 	}
 
-	b.builder, b.set = newBuilder(l, t, state, sort), variantstore.NewIDSetWriter(l.sorters(8))
-	return b
+	w := variantstore.NewIDSetWriter(l.sorters(copyShares))
+	copyRow := func(row []dump.Value) error { return w.Add(row[variant].Int) }
+	return &copyingBuilder{newBuilder(l, t, state, sort), variantstore.FailedTable, w, copyRow}
 }
 
-func (b *idSetBuilder) add(row []dump.Value) error {
-	if err := b.builder.add(row); err != nil {
-		return err
-	}
-
-	incomplete := slices.ContainsFunc(b.required, func(column int) bool { return row[column].Kind == dump.IsNull })
-	if incomplete {
+func (l *loader) newAlleleBuilder(t *dump.Table, state *tableState, sort bool) tableBuilder {
+	c := &columnFinder{table: t}
+	id, variant := c.primaryKey("allele_id"), c.find("variation_id", dump.Integer)
+	code, population := c.find("allele_code_id", dump.Integer), c.find("population_id", dump.Integer)
+	frequency := c.find("frequency", dump.Real)
+	if c.missing {
 		return nil
 	}
-	return b.set.Add(row[b.idColumn].Int)
+
+	w := variantstore.NewFrequencyWriter(l.sorters(copyShares))
+	copyRow := func(row []dump.Value) error {
+		value := nullableFloat(row[frequency])
+		if !value.Valid || row[population].Kind == dump.IsNull {
+			return nil
+		}
+
+		return w.Add(row[id].Int, row[variant].Int,
+			variantstore.Frequency{Population: row[population].Int, AlleleCode: row[code].Int, Value: value.Float64})
+	}
+	return &copyingBuilder{newBuilder(l, t, state, sort), variantstore.FrequencyTable, w, copyRow}
 }
 
-func (b *idSetBuilder) finish(ctx context.Context) error {
+func (b *copyingBuilder) add(row []dump.Value) error {
+	if err := b.builder.add(row); err != nil { // it numbers a row without an ID
+		return err
+	}
+	return b.copyRow(row)
+}
+
+func (b *copyingBuilder) finish(ctx context.Context) error {
 	if err := b.builder.finish(ctx); err != nil {
 		return err
 	}
-	return b.l.writeBlocks(ctx, b.state, b.name, b.set)
+	return b.l.writeBlocks(ctx, b.state, b.name, b.writer)
 }
 
-func (b *idSetBuilder) close() error { return errors.Join(b.builder.close(), b.set.Close()) }
+func (b *copyingBuilder) close() error { return errors.Join(b.builder.close(), b.writer.Close()) }

@@ -55,14 +55,15 @@ func newVariantDumps(longest string) variantDumps {
 			"phenotype", "phenotype_feature", "phenotype_feature_attrib"), "set('1','2')", "set('1','2','3')"),
 		variantDump + "meta.txt":               "1\t\\N\tschema_version\t115\n",
 		variantDump + "meta_coord.txt":         "variation_feature\t1\t" + longest + "\n",
-		variantDump + "source.txt":             "1\tdbSNP\t1\tAll\t\\N\t\\N\t\\N\t\\N\n2\tClinVar\t1\t\\N\t\\N\t\\N\t\\N\t\\N\n",
+		variantDump + "source.txt":             "1\tdbSNP\t1\tAll\t\t\t\t\n2\tClinVar\t1\t\\N\t\t\t\t\n",
 		variantDump + "attrib.txt":             "1\t1\tPhenotype_or_Disease\n2\t1\tCited\n3\t1\tgnomAD\n4\t1\tSNV\n",
 		variantDump + "attrib_type.txt":        "1\trisk_allele\t\t\n2\tclinvar_clin_sig\t\t\n",
 		variantDump + "failed_description.txt": "1\tAlleles differ\n",
-		variantDump + "allele_code.txt":        "1\tT\n",
-		variantDump + "population.txt":         "1\tgnomADe:afr\t5\t\t0\tLD\n",
+		variantDump + "allele_code.txt":        "1\tT\n2\tAC\n3\t\\N\n",
 		variantDump + "publication.txt":        "1\t\t\t77\t\\N\t2020\t\t\n",
 		variantDump + "phenotype.txt":          "1\t\\N\t\\N\tGout\t1\n",
+
+		variantDump + "population.txt": "1\tgnomADe:afr\t5\t\t0\tLD\n2\tHapMap\t5\t\t0\tLD\n3\tgnomADg:ALL\t5\t\t0\tLD\n",
 	}
 }
 
@@ -107,7 +108,9 @@ func (d variantDumps) addRandom(random *rand.Rand, count int) (places []place) {
 			d.add("failed_variation", id, id, 1)
 		}
 		if id%5 == 0 {
-			d.add("allele", id, id, id, 1, choose(1, 1, null), choose("0.125", "0.5", null), 1, null)
+			for i := range 4 {
+				d.add("allele", 4*id-i, id, id, choose(1, 2, 3, 4), choose(1, 2, 3, null), choose("0.125", "0.3", null), 1, null)
+			}
 			d.add("variation_citation", id, 1, null)
 			d.add("variation_synonym", id, id, null, 1, fmt.Sprint("old", id))
 		}

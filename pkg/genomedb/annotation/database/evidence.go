@@ -2,6 +2,7 @@ package database
 
 import (
 	"context"
+	"database/sql"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/internal/variantstore"
 )
 
 // groupByID returns the variants that wanted selects, by primary key.
@@ -63,6 +65,10 @@ func (s *shared) publications(ctx context.Context, all []variant) error {
 
 // frequencies adds allele frequencies for the populations that VEP caches include.
 func (s *shared) frequencies(ctx context.Context, f *lookups, all []variant) error {
+	if f.store.Frequencies != nil {
+		return s.storedFrequencies(ctx, f, all)
+	}
+
 	byID, ids := groupByID(all, func(v *variant) bool { return v.hasFrequency })
 	if len(ids) == 0 || !s.known.HasTable("allele") {
 		return nil
@@ -70,7 +76,7 @@ func (s *shared) frequencies(ctx context.Context, f *lookups, all []variant) err
 
 	return genomedb.EachOf(ctx, s.known, `SELECT a.variation_id, a.population_id, c.allele, a.frequency FROM {allele} a
 		JOIN {allele_code} c ON c.allele_code_id = a.allele_code_id
-		WHERE a.frequency IS NOT NULL AND a.population_id IS NOT NULL AND a.variation_id IN (%s)
+		WHERE a.frequency IS NOT NULL AND a.population_id IS NOT NULL AND c.allele IS NOT NULL AND a.variation_id IN (%s)
 		ORDER BY a.variation_id, a.population_id, a.allele_id`,
 		nil, ids, func(scan func(...any) error) error {
 			var id, population int64
@@ -86,6 +92,47 @@ func (s *shared) frequencies(ctx context.Context, f *lookups, all []variant) err
 			}
 			return err
 		})
+}
+
+// storedFrequencies is frequencies for a data folder.
+func (s *shared) storedFrequencies(ctx context.Context, f *lookups, all []variant) error {
+	for i := range all {
+		v := &all[i]
+		if !v.hasFrequency {
+			continue
+		}
+
+		err := f.store.Frequencies.OfVariant(ctx, v.id, func(found variantstore.Frequency) error {
+			population := f.populations[found.Population]
+			if population == "" {
+				return nil
+			}
+
+			allele, err := s.alleleOf(ctx, alleleCode(found.AlleleCode))
+			if allele.Valid {
+				v.Frequencies = append(v.Frequencies,
+					annotation.Frequency{Population: population, Allele: allele.String, Frequency: found.Value})
+			}
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// alleleCode is an allele_code_id, and the cache key of alleleOf.
+type alleleCode int64
+
+// alleleOf returns the allele that has a code. An unknown code gives NULL.
+func (s *shared) alleleOf(ctx context.Context, code alleleCode) (sql.NullString, error) {
+	const query = "SELECT allele FROM {allele_code} WHERE allele_code_id = ?"
+
+	return genomedb.Cached(ctx, s.known, code, func(ctx context.Context) (allele sql.NullString, size int64, err error) {
+		err = s.known.Each(ctx, query, []any{int64(code)}, func(scan func(...any) error) error { return scan(&allele) })
+		return allele, int64(len(allele.String)), err
+	})
 }
 
 // claim is a ClinVar assertion about a variant and a phenotype.

@@ -112,9 +112,6 @@ func (s *shared) knownInStore(ctx context.Context, f *lookups, at assembly.Slice
 			if f.store.Failed != nil {
 				v.Failed, err = f.store.Failed.Has(ctx, v.id)
 			}
-			if err == nil && v.hasFrequency && f.store.WithFrequency != nil {
-				v.hasFrequency, err = f.store.WithFrequency.Has(ctx, v.id)
-			}
 
 			found = append(found, v)
 			return err

@@ -1,5 +1,6 @@
 // Package variantstore holds the known variants of a compact database. It replaces the tables variation and
-// variation_feature, and keeps the columns that the API reads.
+// variation_feature, and keeps the columns that the API reads. It also copies from failed_variation and allele what
+// VEP needs for most variants, because a query for each variant would cost more than its consequences.
 //
 // # Layout
 //
@@ -12,7 +13,7 @@
 //	variation_feature_blocks  features by position; their row numbers by variant ID; the feature with the lowest ID
 //	variation_blocks          variants by ID; their IDs by name
 //	failed_variation_blocks   the IDs of the variants that failed Ensembl's checks
-//	allele_blocks             the IDs of the variants that have a frequency in a population
+//	allele_frequency_blocks   the frequencies of alleles in populations, by variant ID
 //
 // A block stores its rows by column. A number is the distance from the column's minimum, in as few bits as the maximum
 // needs. A text is an index into the column's dictionary, and so is a number if few differ. A name is a text and a

@@ -2,14 +2,8 @@ package variantstore
 
 import "context"
 
-// These tables hold sets of variant IDs. They stand beside the tables that they summarize, and spare most variants a
-// query of those.
-const (
-	// FailedTable lists the variants that have a row in failed_variation.
-	FailedTable = "failed_variation_blocks"
-	// FrequencyTable lists the variants that have a row in allele with a population and a frequency.
-	FrequencyTable = "allele_blocks"
-)
+// FailedTable stands beside failed_variation. It holds the IDs of the variants that have a row there.
+const FailedTable = "failed_variation_blocks"
 
 var idLayout = layout{numbers: 1, sortedBy: 1, blockRows: maxBlockRows}
 

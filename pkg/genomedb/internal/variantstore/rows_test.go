@@ -107,8 +107,14 @@ func TestBytesOfFormat1(t *testing.T) {
 		{ID: 4, MinorCount: sql.NullInt64{Int64: 5, Valid: true}, Details: oddFeatures[2].Details}}, true)
 	must(t, err)
 
-	sum := sha256.Sum256(slices.Concat(features.data, features.roots, variants.data, variants.roots))
-	if got, want := fmt.Sprintf("%x", sum[:8]), "8cc428c534e2e06f"; got != want {
+	copies := &memoryTable{}
+	failed, frequencies := NewIDSetWriter(smallSorters(t)), NewFrequencyWriter(smallSorters(t))
+	must(t, errors.Join(failed.Add(9), failed.Finish(t.Context(), copies.output), failed.Close()))
+	must(t, frequencies.Add(1, 9, Frequency{Population: 2, AlleleCode: 3, Value: 0.25}))
+	must(t, errors.Join(frequencies.Finish(t.Context(), copies.output), frequencies.Close()))
+
+	sum := sha256.Sum256(slices.Concat(features.data, features.roots, variants.data, variants.roots, copies.data))
+	if got, want := fmt.Sprintf("%x", sum[:8]), "7d250a57785ddde8"; got != want {
 		t.Errorf("the bytes have the hash %s, want %s", got, want)
 	}
 }

@@ -13,10 +13,10 @@ import (
 // Store holds the parts of one variation database. A part is nil if the database lacks its table. The caller then
 // reads Ensembl's own table.
 type Store struct {
-	Features      *Features
-	Variants      *Variants
-	Failed        *IDSet // see FailedTable
-	WithFrequency *IDSet // see FrequencyTable
+	Features    *Features
+	Variants    *Variants
+	Failed      *IDSet // see FailedTable
+	Frequencies *Frequencies
 }
 
 // Of returns the store of any variation database.
@@ -38,7 +38,7 @@ func open(ctx context.Context, db *genomedb.Database) (*Store, error) {
 			s.Variants = &Variants{byID: t[0], idsByName: t[1]}
 		}},
 		{FailedTable, []layout{idLayout}, func(t []tree) { s.Failed = &IDSet{t[0]} }},
-		{FrequencyTable, []layout{idLayout}, func(t []tree) { s.WithFrequency = &IDSet{t[0]} }},
+		{FrequencyTable, []layout{frequencyLayout}, func(t []tree) { s.Frequencies = &Frequencies{t[0]} }},
 	}
 
 	for _, part := range parts {
