@@ -72,7 +72,8 @@ type Querier interface {
 func Catalogue(ctx context.Context, db Querier) ([]Entry, error) {
 	rows, err := db.QueryContext(ctx, `SELECT name, owner, kind, schema_version, format FROM "`+CatalogueTable+`"`)
 	if err != nil {
-		return nil, fmt.Errorf("no catalogue of Ensembl databases in the file (create the file with origin load): %w", err)
+		return nil, fmt.Errorf("no catalogue of Ensembl databases in the file (create the file with origin load): %w",
+			err)
 	}
 	defer rows.Close()
 	var entries []Entry

@@ -69,10 +69,12 @@ func (f *dataFolder) database(s folder.Database, logger *slog.Logger) (*Database
 	d.schema.read = d.readFolderFile
 
 	if s.Linked != nil {
-		d.vcf = linked.New(linked.Identity{Bytes: s.Linked.Size, Digest: s.Linked.Digest}, f.snapshot.LinkedPaths(s.Linked))
+		want := linked.Identity{Bytes: s.Linked.Size, Digest: s.Linked.Digest}
+		d.vcf = linked.New(want, f.snapshot.LinkedPaths(s.Linked))
+
 		if !d.vcf.Present() {
-			logger.Warn("a VCF file is missing or changed, so requests for its variants will fail; put the loaded file "+
-				"there or into the data folder", "database", s.Name, "file", s.Linked.Absolute)
+			logger.Warn("a VCF file is missing or changed, so requests for its variants will fail; put the loaded "+
+				"file there or into the data folder", "database", s.Name, "file", s.Linked.Absolute)
 		}
 	}
 	return d, d.readRelease()

@@ -268,7 +268,8 @@ func TestSequenceNamesAreCovered(t *testing.T) {
 		}
 	}
 
-	for accession, want := range map[string]bool{"nc_000067": true, "CM000994": true, "NC_000007": false, "U00096": false} {
+	accessions := map[string]bool{"nc_000067": true, "CM000994": true, "NC_000007": false, "U00096": false}
+	for accession, want := range accessions {
 		if core(t, r, "mouse").MayHaveSequence(accession+".0", accession+".999999") != want {
 			t.Errorf("%s: want %v", accession, want)
 		}

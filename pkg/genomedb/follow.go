@@ -30,8 +30,8 @@ type FollowConfig struct {
 
 // Follower switches to new data without interrupting requests. It reopens a folder when its manifest changes, and
 // unchanged species keep their connections and derived data. It reopens a single file when another file is renamed over
-// it. It follows symbolic links. It rescans a server only on Reload. If the new data is unusable, the Follower logs that
-// once and keeps the current data.
+// it. It follows symbolic links. It rescans a server only on Reload. If the new data is unusable, the Follower logs
+// that once and keeps the current data.
 type Follower struct {
 	FollowConfig
 	logger  *slog.Logger
@@ -142,8 +142,8 @@ func (f *Follower) check(ctx context.Context, forced bool) {
 		f.Looked(err)
 	}
 	if err != nil && ctx.Err() == nil {
-		f.logger.Error("the new release is not used, the previous one is still served; correct the data, or send SIGHUP "+
-			"to retry", "release", f.current.ReleaseName(), "err", err)
+		f.logger.Error("the new release is not used, the previous one is still served; correct the data, or send "+
+			"SIGHUP to retry", "release", f.current.ReleaseName(), "err", err)
 	}
 }
 
@@ -182,8 +182,8 @@ func (f *Follower) open(ctx context.Context) error {
 	if err != nil {
 		return errors.Join(err, next.Close())
 	}
-	f.logger.Info("switched to a new release", "release", next.ReleaseName(), "former", f.current.ReleaseName(), "species",
-		len(next.species), "databases", len(next.databases))
+	f.logger.Info("switched to a new release", "release", next.ReleaseName(), "former", f.current.ReleaseName(),
+		"species", len(next.species), "databases", len(next.databases))
 	old := f.current
 	f.current = next
 	f.former.Go(func() { // waits for the last request to the old release

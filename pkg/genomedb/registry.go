@@ -272,7 +272,8 @@ func (r *Registry) indexOwners() error {
 		if other == nil {
 			r.owned[key] = d
 		} else if ancestralDivision(other.Name) == ancestralDivision(d.Name) {
-			return fmt.Errorf("%s and %s are both the %s database of %s: load them again", other.Name, d.Name, d.Kind, d.Owner)
+			return fmt.Errorf("%s and %s are both the %s database of %s: load them again",
+				other.Name, d.Name, d.Kind, d.Owner)
 		}
 	}
 	return nil

@@ -44,7 +44,7 @@ func Describe(ctx context.Context, path string) (_ folder.Database, err error) {
 		return folder.Database{}, fmt.Errorf("genomedb: %s: %w", path, err)
 	}
 	if len(list) != 1 {
-		return folder.Database{}, fmt.Errorf("genomedb: %s holds %d databases, and a folder's file holds one", path, len(list))
+		return folder.Database{}, fmt.Errorf("genomedb: %s holds %d databases instead of one", path, len(list))
 	}
 	return list[0].summarize(ctx)
 }

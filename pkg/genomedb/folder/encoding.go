@@ -32,7 +32,9 @@ func encode(m *Manifest) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	text := fmt.Appendf(nil, "{\"version\":%d,\n\"serial\":%d,\n\"index\":%s,\n\"databases\":[", version, m.Serial, index)
+
+	const head = "{\"version\":%d,\n\"serial\":%d,\n\"index\":%s,\n\"databases\":["
+	text := fmt.Appendf(nil, head, version, m.Serial, index)
 
 	for i := range m.Databases {
 		line, err := json.Marshal(&m.Databases[i], options)

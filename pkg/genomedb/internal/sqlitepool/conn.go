@@ -53,8 +53,8 @@ type statement struct {
 	text string
 }
 
-// dsn opens a file read-only and maps as much of it as the driver can. "immutable" avoids locking. Only pages beyond the
-// mapping enter the page cache, which keeps its default of 2 MB. No option here makes SQLite parse the schema, as
+// dsn opens a file read-only and maps as much of it as the driver can. "immutable" avoids locking. Only pages beyond
+// the mapping enter the page cache, which keeps its default of 2 MB. No option here makes SQLite parse the schema, as
 // cache_size would.
 func (f *File) dsn() string {
 	pragmas := []string{"query_only(1)", "temp_store(memory)"}

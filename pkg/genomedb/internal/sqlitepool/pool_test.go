@@ -28,7 +28,8 @@ func writeNumber(t *testing.T, path string, number int) os.FileInfo {
 	db, err := sql.Open("sqlite", path)
 	must(t, err)
 
-	_, err = db.Exec(`PRAGMA synchronous = OFF; CREATE TABLE numbers (n INTEGER); INSERT INTO numbers VALUES (?)`, number)
+	_, err = db.Exec(`PRAGMA synchronous = OFF; CREATE TABLE numbers (n INTEGER);
+		INSERT INTO numbers VALUES (?)`, number)
 	must(t, errors.Join(err, db.Close()))
 
 	info, err := os.Stat(path)
@@ -223,7 +224,8 @@ func TestTruncationIsAnError(t *testing.T) {
 	writeNumber(t, path, 1)
 	db, err := sql.Open("sqlite", path)
 	must(t, err)
-	_, err = db.Exec(`CREATE TABLE pages AS WITH RECURSIVE page(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM page LIMIT 50)
+	_, err = db.Exec(`CREATE TABLE pages AS
+		WITH RECURSIVE page(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM page LIMIT 50)
 		SELECT zeroblob(3000) AS content FROM page`)
 	must(t, errors.Join(err, db.Close()))
 
