@@ -93,11 +93,15 @@ func publishMemory(metrics *observe.Metrics, g *memlimit.Governor) {
 		})
 }
 
+// loadCaches is the budget of the caches during a load. It reads a genome in order to prepare the gene models.
+const loadCaches = 32 << 20
+
 // loadMemory is the heap size near which the load of a genome collects garbage more often. It is no hard limit.
 const loadMemory = 800 << 20
 
 // tuneLoadMemory lets a load trade memory for speed up to loadMemory, unless GOGC or GOMEMLIMIT is set.
 func tuneLoadMemory() {
+	memory.SetBudget(loadCaches)
 	if os.Getenv("GOGC") == "" && os.Getenv("GOMEMLIMIT") == "" {
 		debug.SetGCPercent(collectorPercent)
 		debug.SetMemoryLimit(loadMemory)
@@ -109,6 +113,7 @@ const tableMemory = 256 << 20
 
 // limitTableMemory keeps the garbage of a load from multiplying its buffers, unless GOMEMLIMIT is set.
 func limitTableMemory() {
+	memory.SetBudget(loadCaches)
 	if os.Getenv("GOMEMLIMIT") == "" {
 		debug.SetMemoryLimit(tableMemory)
 	}

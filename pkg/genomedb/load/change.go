@@ -102,7 +102,7 @@ func removeEmptyDirs(dir string) {
 }
 
 // commit publishes the staged files and c.next in one step. It calls progress before each slow step.
-func (c *change) commit(ctx context.Context, progress func(database, doing string)) error {
+func (c *change) commit(ctx context.Context, progress func(doing string)) error {
 	before := c.writer.Manifest()
 
 	if err := c.publish(ctx, progress); err != nil {
@@ -111,17 +111,17 @@ func (c *change) commit(ctx context.Context, progress func(database, doing strin
 	}
 
 	// The change has taken effect, so nothing after this point makes it fail.
-	progress("", "removing replaced files")
+	progress("removing replaced files")
 	if err := c.cleanUp(ctx, before); err != nil {
 		c.note("the change is complete, but old files are left: %v", err)
 	}
 	return nil
 }
 
-func (c *change) publish(ctx context.Context, progress func(database, doing string)) error {
+func (c *change) publish(ctx context.Context, progress func(doing string)) error {
 	added := make([]folder.Database, len(c.staged))
 	for i, s := range c.staged {
-		progress(s.name, "the checksum")
+		progress("the checksum of "+s.name)
 
 		var err error
 		added[i], err = c.addFile(ctx, s)
@@ -134,7 +134,7 @@ func (c *change) publish(ctx context.Context, progress func(database, doing stri
 		return err
 	}
 
-	progress("", "the index of stable IDs")
+	progress("the index of stable IDs")
 	if err := c.addIndex(ctx); err != nil {
 		return fmt.Errorf("the index of stable IDs: %w", err)
 	}

@@ -144,7 +144,7 @@ func (g *genomeLoader) run(ctx context.Context) error {
 		if err := g.seal(ctx, g.partial, core, nil); err != nil {
 			return err
 		}
-		return g.change.commit(ctx, g.announce)
+		return g.commit(ctx)
 	}
 
 	g.step("the schema and statistics")

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"maps"
 	"os"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -89,6 +90,7 @@ func (l *loader) note(format string, args ...any) {
 
 // plan reads the schemas of the sources.
 func (l *loader) plan(ctx context.Context, sources []source) error {
+	definitions := sharedDefinitions{}
 	for _, s := range sources {
 		if s.multiSpecies {
 			l.note("%s: skipped, %v", s.dir, errMultiSpecies)
@@ -104,7 +106,7 @@ func (l *loader) plan(ctx context.Context, sources []source) error {
 			return fmt.Errorf("%s defines no table", s.schemas[0].place())
 		}
 		for i := range schema.Tables {
-			t := plannedTable{Table: &schema.Tables[i]}
+			t := plannedTable{Table: definitions.share(schema.Tables[i])}
 			key := strings.ToLower(t.Name)
 			t.file, t.has = s.tables[key]
 			delete(s.tables, key)
@@ -128,6 +130,17 @@ func (l *loader) plan(ctx context.Context, sources []source) error {
 		l.planned = append(l.planned, p)
 	}
 	return nil
+}
+
+// sharedDefinitions holds the last definition of each table name. Thousands of species have the same schema.
+type sharedDefinitions map[string]*dump.Table
+
+// share returns one copy for all equal definitions.
+func (d sharedDefinitions) share(t dump.Table) *dump.Table {
+	if !reflect.DeepEqual(d[t.Name], &t) {
+		d[t.Name] = &t
+	}
+	return d[t.Name]
 }
 
 // schema parses and merges a source's schema files.

@@ -146,5 +146,5 @@ func (c *change) remove(ctx context.Context, selected RemoveReport) error {
 	c.next.Databases = slices.DeleteFunc(c.next.Databases, func(d folder.Database) bool {
 		return slices.Contains(selected.Databases, d.Name)
 	})
-	return c.commit(ctx, func(string, string) {})
+	return c.commit(ctx, func(string) {})
 }

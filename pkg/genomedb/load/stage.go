@@ -40,7 +40,11 @@ func (l *loader) intoFolder(ctx context.Context, dir string, want selection) ([]
 	if err := checkDistinct(all); err != nil {
 		return nil, err
 	}
-	return all, l.change.commit(ctx, l.announce)
+	return all, l.commit(ctx)
+}
+
+func (l *loader) commit(ctx context.Context) error {
+	return l.change.commit(ctx, func(doing string) { l.announce("", doing) })
 }
 
 // announce reports a step that belongs to no table.
