@@ -65,37 +65,10 @@ func (s *shared) publications(ctx context.Context, all []variant) error {
 
 // frequencies adds allele frequencies for the populations that VEP caches include.
 func (s *shared) frequencies(ctx context.Context, f *lookups, all []variant) error {
-	if f.store.Frequencies != nil {
-		return s.storedFrequencies(ctx, f, all)
+	if f.store.Frequencies == nil {
+		return s.selectFrequencies(ctx, f, all)
 	}
 
-	byID, ids := groupByID(all, func(v *variant) bool { return v.hasFrequency })
-	if len(ids) == 0 || !s.known.HasTable("allele") {
-		return nil
-	}
-
-	return genomedb.EachOf(ctx, s.known, `SELECT a.variation_id, a.population_id, c.allele, a.frequency FROM {allele} a
-		JOIN {allele_code} c ON c.allele_code_id = a.allele_code_id
-		WHERE a.frequency IS NOT NULL AND a.population_id IS NOT NULL AND c.allele IS NOT NULL AND a.variation_id IN (%s)
-		ORDER BY a.variation_id, a.population_id, a.allele_id`,
-		nil, ids, func(scan func(...any) error) error {
-			var id, population int64
-			var allele, frequency string
-			if err := scan(&id, &population, &allele, &frequency); err != nil {
-				return err
-			}
-			value, err := strconv.ParseFloat(frequency, 64)
-			if name := f.populations[population]; name != "" {
-				for _, k := range byID[id] {
-					k.Frequencies = append(k.Frequencies, annotation.Frequency{Population: name, Allele: allele, Frequency: value})
-				}
-			}
-			return err
-		})
-}
-
-// storedFrequencies is frequencies for a data folder.
-func (s *shared) storedFrequencies(ctx context.Context, f *lookups, all []variant) error {
 	for i := range all {
 		v := &all[i]
 		if !v.hasFrequency {
@@ -103,23 +76,61 @@ func (s *shared) storedFrequencies(ctx context.Context, f *lookups, all []varian
 		}
 
 		err := f.store.Frequencies.OfVariant(ctx, v.id, func(found variantstore.Frequency) error {
-			population := f.populations[found.Population]
-			if population == "" {
-				return nil
-			}
-
-			allele, err := s.alleleOf(ctx, alleleCode(found.AlleleCode))
-			if allele.Valid {
-				v.Frequencies = append(v.Frequencies,
-					annotation.Frequency{Population: population, Allele: allele.String, Frequency: found.Value})
-			}
-			return err
+			return s.addFrequency(ctx, f, &v.Known, found)
 		})
 		if err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// selectFrequencies is frequencies with SQL.
+func (s *shared) selectFrequencies(ctx context.Context, f *lookups, all []variant) error {
+	byID, ids := groupByID(all, func(v *variant) bool { return v.hasFrequency })
+	if len(ids) == 0 || !s.known.HasTable("allele") {
+		return nil
+	}
+
+	type row struct {
+		variant int64
+		variantstore.Frequency
+	}
+	var rows []row // no query is open while alleles are looked up
+	err := genomedb.EachOf(ctx, s.known, `SELECT variation_id, population_id, allele_code_id, frequency FROM {allele}
+		WHERE frequency IS NOT NULL AND population_id IS NOT NULL AND variation_id IN (%s)
+		ORDER BY variation_id, population_id, allele_id`, nil, ids, func(scan func(...any) error) error {
+		var r row
+		err := scan(&r.variant, &r.Population, &r.AlleleCode, &r.Value)
+		rows = append(rows, r)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+
+	for _, r := range rows {
+		for _, k := range byID[r.variant] {
+			if err := s.addFrequency(ctx, f, k, r.Frequency); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (s *shared) addFrequency(ctx context.Context, f *lookups, k *annotation.Known, row variantstore.Frequency) error {
+	population := f.populations[row.Population]
+	if population == "" {
+		return nil
+	}
+
+	allele, err := s.alleleOf(ctx, alleleCode(row.AlleleCode))
+	if allele.Valid {
+		k.Frequencies = append(k.Frequencies,
+			annotation.Frequency{Population: population, Allele: allele.String, Frequency: row.Value})
+	}
+	return err
 }
 
 // alleleCode is an allele_code_id, and the cache key of alleleOf.
