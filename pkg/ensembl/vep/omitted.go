@@ -20,14 +20,9 @@ func (q *query) warnOfOmitted(ctx context.Context, v *variant, reach int) (err e
 	low, high := v.span()
 	low, high = max(low-reach, 1), high+reach
 
-	var near *neighbours
-	if q.recent != nil {
-		near = q.recent.transcripts.Load()
-	}
-
 	var omitted []*database.Omitted
-	if near.covers(v.on.Name, low, high) {
-		omitted = near.omitted
+	if q.hasNeighbours(v.on.Name, low, high) {
+		omitted = q.scratch.neighbours.omitted
 	} else {
 		omitted, err = q.omitted(ctx, v.on.Name, low, high)
 	}

@@ -8,9 +8,10 @@ import (
 
 // scratch holds buffers that are reused from one variant to the next. It is not safe for concurrent use.
 type scratch struct {
-	fields    []string // the fields of one line
-	near      []*annotation.Transcript
-	annotator annotator
+	fields     []string // the fields of one line
+	near       []*annotation.Transcript
+	neighbours neighbours
+	annotator  annotator
 
 	line      query     // the query of the current line of a stream
 	biallelic biallelic // storage for its first variant

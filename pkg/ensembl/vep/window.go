@@ -33,22 +33,25 @@ type stretch struct {
 // recentReads caches a request's most recent reads, because consecutive variants are usually close together. It is safe
 // for concurrent use.
 type recentReads struct {
-	bases       atomic.Pointer[stretch]
-	transcripts atomic.Pointer[neighbours]
-	titles      sync.Map // results of title, by sequence ID
+	bases  atomic.Pointer[stretch]
+	titles sync.Map // results of title, by sequence ID
 }
 
-// neighbours holds the transcripts that overlap an interval, sorted by ID.
+// neighbours holds the transcripts that overlap an interval, sorted by ID. Each worker of a stream has its own, because
+// the workers are at different positions.
 type neighbours struct {
+	of *recentReads // identifies the request
+
 	sequence  string
 	low, high int
 	list      []*annotation.Transcript
 	omitted   []*database.Omitted
 }
 
-// covers reports whether n includes an interval. n may be nil.
-func (n *neighbours) covers(sequence string, low, high int) bool {
-	return n != nil && n.sequence == sequence && low >= n.low && high <= n.high
+// hasNeighbours reports whether the neighbours include an interval.
+func (q *query) hasNeighbours(sequence string, low, high int) bool {
+	n := &q.scratch.neighbours
+	return n.of != nil && n.of == q.recent && n.sequence == sequence && low >= n.low && high <= n.high
 }
 
 // neighbourBits aligns the intervals of neighbours to multiples of 1<<neighbourBits.
@@ -65,30 +68,42 @@ func (q *annotator) transcriptsOn(ctx context.Context, sequence string, low, hig
 	if !q.sortsTranscripts() {
 		return q.source.Transcripts(ctx, sequence, low, high)
 	}
-	n := q.recent.transcripts.Load()
-	if !n.covers(sequence, low, high) {
-		n = &neighbours{sequence: sequence, low: max(low>>neighbourBits<<neighbourBits, 1),
-			high: (high>>neighbourBits + 1) << neighbourBits}
-		list, err := q.source.Transcripts(ctx, sequence, n.low, n.high)
-		if err != nil {
-			return nil, err
-		}
-		if n.omitted, err = q.omitted(ctx, sequence, n.low, n.high); err != nil {
-			return nil, err
-		}
 
-		n.list = slices.Clone(list)
-		slices.SortStableFunc(n.list, func(a, b *annotation.Transcript) int { return strings.Compare(a.ID, b.ID) })
-		q.recent.transcripts.Store(n)
+	if !q.hasNeighbours(sequence, low, high) {
+		if err := q.readNeighbours(ctx, sequence, low, high); err != nil {
+			return nil, err
+		}
 	}
+
 	list := q.scratch.near[:0]
-	for _, t := range n.list {
+	for _, t := range q.scratch.neighbours.list {
 		if t.Start <= high && t.End >= low {
 			list = append(list, t)
 		}
 	}
 	q.scratch.near = list
 	return list, nil
+}
+
+// readNeighbours sets the neighbours to the transcripts around an interval.
+func (q *annotator) readNeighbours(ctx context.Context, sequence string, low, high int) error {
+	low = max(low>>neighbourBits<<neighbourBits, 1)
+	high = (high>>neighbourBits + 1) << neighbourBits
+
+	list, err := q.source.Transcripts(ctx, sequence, low, high)
+	if err != nil {
+		return err
+	}
+	omitted, err := q.omitted(ctx, sequence, low, high)
+	if err != nil {
+		return err
+	}
+
+	list = append(q.scratch.neighbours.list[:0], list...)
+	slices.SortStableFunc(list, func(a, b *annotation.Transcript) int { return strings.Compare(a.ID, b.ID) })
+	q.scratch.neighbours = neighbours{of: q.recent, sequence: sequence, low: low, high: high, list: list,
+		omitted: omitted}
+	return nil
 }
 
 // piece is the number of bases per read.
