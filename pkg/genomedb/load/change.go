@@ -121,7 +121,7 @@ func (c *change) commit(ctx context.Context, progress func(doing string)) error 
 func (c *change) publish(ctx context.Context, progress func(doing string)) error {
 	added := make([]folder.Database, len(c.staged))
 	for i, s := range c.staged {
-		progress("the checksum of "+s.name)
+		progress("the checksum of " + s.name)
 
 		var err error
 		added[i], err = c.addFile(ctx, s)

@@ -18,8 +18,8 @@ type fetchJob struct {
 	file     file
 }
 
-// download fetches a file into the work directory and verifies its checksum. The local name includes the version, so a file
-// from an earlier run can be reused.
+// download fetches a file into the work directory and verifies its checksum. The local name includes the version, so a
+// file from an earlier run can be reused.
 func (l *loader) download(ctx context.Context, database string, f file) (path string, err error) {
 	dir := filepath.Join(l.work, fetchDir, database)
 	if err := os.MkdirAll(dir, 0o755); err != nil {

@@ -97,7 +97,8 @@ func loadUntilKilled(text string) {
 	os.Exit(0)
 }
 
-// TestFolderSurvivesKills kills a load at each step, and inside each step.
+// TestFolderSurvivesKills kills a load at each step. It also kills it inside each step of the second half, which has
+// every kind of step.
 func TestFolderSurvivesKills(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: kills many processes")
@@ -107,7 +108,12 @@ func TestFolderSurvivesKills(t *testing.T) {
 
 	outcomes := map[bool]int{}
 	for step := 1; step <= u.steps; step++ {
-		for _, delay := range []time.Duration{0, 700 * time.Microsecond} {
+		delays := []time.Duration{0}
+		if step > u.steps/2 {
+			delays = append(delays, 700*time.Microsecond)
+		}
+
+		for _, delay := range delays {
 			when := fmt.Sprintf("killed %v after step %d", delay, step)
 			plan, _ := json.Marshal(killPlan{From: u.dumps, DB: u.copyServed(t, dir), Step: step, Delay: delay})
 
