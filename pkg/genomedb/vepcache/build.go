@@ -10,6 +10,7 @@ import (
 
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/genomedb/annotation"
+	"mirrornet/pkg/genomedb/internal/genemodel"
 	"mirrornet/pkg/genomedb/variation"
 	"mirrornet/pkg/genomedb/vepcache/storable"
 )
@@ -98,17 +99,8 @@ func (b *builder) prepare(id string, v, extra storable.Value, attributes []annot
 		length += r.End - r.Start + 1
 	}
 	for _, a := range attributes {
-		switch a.Code {
-		case "cds_start_NF":
-			t.StartNotFound = true
-		case "cds_end_NF":
-			t.EndNotFound = true
-		case "miRNA":
-			var r effect.Range
-			if n, _ := fmt.Sscanf(a.Value, "%d-%d", &r.Start, &r.End); n == 2 {
-				t.MatureMiRNA = append(t.MatureMiRNA, r)
-			}
-		case "_rna_edit":
+		genemodel.ApplyAttribute(t, a)
+		if a.Code == "_rna_edit" {
 			var e effect.Edit
 			if n, _ := fmt.Sscanf(a.Value, "%d %d %s", &e.Start, &e.End, &e.Seq); n < 2 {
 				return nil, fmt.Errorf("transcript %s has the edit %q; an edit is a start, an end and bases", id, a.Value)

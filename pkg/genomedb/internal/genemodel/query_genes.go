@@ -189,19 +189,24 @@ func structureOf(g *geneRow, t *feature.Transcript) *effect.Transcript {
 	}
 
 	for _, a := range t.Attributes {
-		switch a.Code {
-		case "cds_start_NF":
-			model.StartNotFound = true
-		case "cds_end_NF":
-			model.EndNotFound = true
-		case "miRNA":
-			var r effect.Range
-			if n, _ := fmt.Sscanf(a.Value, "%d-%d", &r.Start, &r.End); n == 2 {
-				model.MatureMiRNA = append(model.MatureMiRNA, r)
-			}
-		}
+		ApplyAttribute(model, annotation.Attribute(a))
 	}
 	return model
+}
+
+// ApplyAttribute updates a model from an attribute that marks an incomplete CDS or a mature miRNA. It ignores others.
+func ApplyAttribute(model *effect.Transcript, a annotation.Attribute) {
+	switch a.Code {
+	case "cds_start_NF":
+		model.StartNotFound = true
+	case "cds_end_NF":
+		model.EndNotFound = true
+	case "miRNA":
+		var r effect.Range
+		if n, _ := fmt.Sscanf(a.Value, "%d-%d", &r.Start, &r.End); n == 2 {
+			model.MatureMiRNA = append(model.MatureMiRNA, r)
+		}
+	}
 }
 
 // addSequences adds the spliced bases of a coding or edited transcript, and the protein of a coding one.
