@@ -2,6 +2,8 @@ package feature
 
 import (
 	"context"
+
+	"mirrornet/pkg/genomedb/internal/exonlink"
 )
 
 const transcriptColumns = `SELECT t.transcript_id, t.stable_id, t.version, t.seq_region_id, t.seq_region_start,
@@ -184,24 +186,34 @@ func (r *Reader) complete(ctx context.Context, all []*Transcript, at places) err
 		})
 }
 
+// exons gives each transcript its own copies of its exons.
 func (r *Reader) exons(ctx context.Context, byID map[int64]*Transcript, ids []int64, at *places) error {
-	return eachID(ctx, r.DB, `SELECT j.transcript_id, x.exon_id, x.stable_id, x.version, x.seq_region_id,
-		x.seq_region_start,
-		x.seq_region_end, x.seq_region_strand, x.phase FROM {exon_transcript} j JOIN {exon} x ON x.exon_id = j.exon_id
-		WHERE j.transcript_id IN (%s) ORDER BY j.transcript_id, j.`+"`rank`", ids,
-		func(scan func(...any) error) error {
-			var id, sequence int64
-			x := &Exon{}
-			var stable *string
-			err := scan(&id, &x.ID, &stable, &x.Version, &sequence, &x.At.Start, &x.At.End, &x.At.Strand, &x.Phase)
-			if err != nil {
-				return err
-			}
-			at.add(sequence, &x.At)
-			x.StableID = text(stable)
-			byID[id].Exons = append(byID[id].Exons, x)
-			return nil
-		})
+	type row struct {
+		Exon
+		sequence int64
+	}
+
+	const columns = `exon_id, stable_id, version, seq_region_id, seq_region_start, seq_region_end, seq_region_strand,
+		phase`
+	read := func(scan func(...any) error) (int64, *row, error) {
+		x := &row{}
+		var stable *string
+		err := scan(&x.ID, &stable, &x.Version, &x.sequence, &x.At.Start, &x.At.End, &x.At.Strand, &x.Phase)
+
+		x.StableID = text(stable)
+		return x.ID, x, err
+	}
+
+	return exonlink.Each(ctx, r.DB, ids, columns, read, func(transcript int64, rows []*row) {
+		t, copies := byID[transcript], make([]Exon, len(rows))
+		t.Exons = make([]*Exon, len(rows))
+
+		for i, x := range rows {
+			copies[i] = x.Exon
+			t.Exons[i] = &copies[i]
+			at.add(x.sequence, &copies[i].At)
+		}
+	})
 }
 
 func (r *Reader) translations(ctx context.Context, byID map[int64]*Transcript, ids []int64) error {

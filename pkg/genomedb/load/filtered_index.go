@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb/internal/longfeature"
+	"mirrornet/pkg/genomedb/internal/partialindex"
 	"mirrornet/pkg/genomedb/load/btree"
 	"mirrornet/pkg/genomedb/load/dump"
 )
@@ -41,14 +42,14 @@ func partialIndexes(database string, t *dump.Table) []index {
 	return nil
 }
 
-// lengthIndex returns the index of package longfeature, if the table has its columns.
+// lengthIndex returns [partialindex.Lengths], if the table has its columns.
 func lengthIndex(database string, t *dump.Table) []index {
 	at, ok := columnsOf(t, dump.Integer, "seq_region_id", "seq_region_start", "seq_region_end")
 	if !ok {
 		return nil
 	}
 
-	x := newPartialIndex(database, t, longfeature.IndexName, longfeature.IndexColumns, longfeature.IndexWhere)
+	x := newPartialIndex(database, t, partialindex.Lengths)
 	x.parts = []btree.Part{{Column: 0}, {Column: 1}, {Column: 2}, {Column: 3}}
 	x.numbers = true
 
@@ -65,8 +66,7 @@ func lengthIndex(database string, t *dump.Table) []index {
 	return []index{x}
 }
 
-// codingIndex returns an index of the consequences in coding sequences, if the table has its columns. Nearly all other
-// consequences of a transcript are in introns, and /overlap/translation does not show them.
+// codingIndex returns [partialindex.Coding], if the table has its columns.
 func codingIndex(database string, t *dump.Table) []index {
 	transcript, hasTranscript := columnsOf(t, dump.Text, "feature_stable_id")
 	cds, hasCDS := columnsOf(t, dump.Integer, "cds_start", "cds_end")
@@ -74,7 +74,7 @@ func codingIndex(database string, t *dump.Table) []index {
 		return nil
 	}
 
-	x := newPartialIndex(database, t, "mirrornet_coding_idx", "feature_stable_id", "cds_start > 0 OR cds_end > 0")
+	x := newPartialIndex(database, t, partialindex.Coding)
 	x.parts = []btree.Part{{Column: transcript[0], Fold: !t.Columns[transcript[0]].Binary}}
 	x.filter = func(row []dump.Value) ([]dump.Value, bool) {
 		return row, row[cds[0]].Int > 0 || row[cds[1]].Int > 0
@@ -82,8 +82,7 @@ func codingIndex(database string, t *dump.Table) []index {
 	return []index{x}
 }
 
-// listIndex returns an index of the attribute values that are lists, if the table has its columns. /phenotype/gene
-// looks for a gene in them.
+// listIndex returns [partialindex.Lists], if the table has its columns.
 func listIndex(database string, t *dump.Table) []index {
 	kind, hasKind := columnsOf(t, dump.Integer, "attrib_type_id")
 	value, hasValue := columnsOf(t, dump.Text, "value")
@@ -91,7 +90,7 @@ func listIndex(database string, t *dump.Table) []index {
 		return nil
 	}
 
-	x := newPartialIndex(database, t, "mirrornet_list_idx", "attrib_type_id, value", "value LIKE '%,%'")
+	x := newPartialIndex(database, t, partialindex.Lists)
 	x.parts = []btree.Part{{Column: kind[0]}, {Column: value[0], Fold: !t.Columns[value[0]].Binary}}
 	x.filter = func(row []dump.Value) ([]dump.Value, bool) {
 		text, _, _ := bytes.Cut(row[value[0]].Data, []byte{0}) // LIKE stops there
@@ -100,9 +99,9 @@ func listIndex(database string, t *dump.Table) []index {
 	return []index{x}
 }
 
-func newPartialIndex(database string, t *dump.Table, name, columns, where string) index {
-	x := index{key: dump.Key{Kind: dump.Index, Name: name}, name: database + "." + t.Name + "." + name}
-	x.sql = createIndex(x, database, t, []string{columns}) + " WHERE " + where
+func newPartialIndex(database string, t *dump.Table, p partialindex.Index) index {
+	x := index{key: dump.Key{Kind: dump.Index, Name: p.Name}, name: database + "." + t.Name + "." + p.Name}
+	x.sql = createIndex(x, database, t, []string{p.Columns}) + " WHERE " + p.Where
 	return x
 }
 

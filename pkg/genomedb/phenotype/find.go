@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/partialindex"
 )
 
 // OfGene finds the significant annotations of a gene.
@@ -63,7 +64,7 @@ func (f *facts) code(name string) (int64, bool) {
 }
 
 // listing returns the attribute values that name a gene: the name itself and each list that contains it. No
-// index covers the lists, so all are read and cached.
+// index covers the members of lists, so all lists are read and cached.
 func (r *Reader) listing(ctx context.Context, kind int64, gene string) ([]string, error) {
 	type listsKey int64
 	lists, err := genomedb.Cached(ctx, r.DB, listsKey(kind), func(ctx context.Context) (geneLists, int64, error) {
@@ -81,9 +82,15 @@ type geneLists map[string][]string
 func (r *Reader) readLists(ctx context.Context, kind int64) (lists geneLists, size int64, err error) {
 	const geneSize, memberSize = 80, 24
 
+	hint, err := partialindex.Lists.Hint(ctx, r.DB, "phenotype_feature_attrib")
+	if err != nil {
+		return nil, 0, err
+	}
+
 	lists = geneLists{}
 	err = r.DB.Each(ctx,
-		"SELECT DISTINCT value FROM {phenotype_feature_attrib} WHERE attrib_type_id = ? AND value LIKE '%,%'",
+		"SELECT DISTINCT value FROM {phenotype_feature_attrib}"+hint+" WHERE attrib_type_id = ? AND "+
+			partialindex.Lists.Where,
 		[]any{kind}, func(scan func(...any) error) error {
 			var list string
 			err := scan(&list)

@@ -2,6 +2,7 @@ package track
 
 import (
 	"context"
+	"sync/atomic"
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
@@ -9,8 +10,11 @@ import (
 
 // Genes and transcripts are the most requested features, and each needs several tables. They are cached in bins.
 // A bin holds the rows that start in one interval of 2^binShift bases. Rows may start long before a slice, so
-// filling bins costs more than one response. A bin is therefore filled on its second request.
-const binShift = 19
+// filling bins costs as much as many responses. A bin is therefore filled only after several requests.
+const (
+	binShift       = 19
+	requestsToFill = 16
+)
 
 // spanned is a row with a start and an end.
 type spanned interface {
@@ -30,17 +34,20 @@ func textSize(texts ...string) (size int64) {
 // binKey is the cache key of a bin with rows of type T.
 type binKey[T spanned] struct{ sequence, number int64 }
 
-// requestedKey is the cache key that marks a bin's first request.
+// requestedKey is the cache key of the number of requests that a bin has missed.
 type requestedKey[T spanned] binKey[T]
 
-// requestedBefore records a request for a bin and reports whether it was not the first.
-func requestedBefore[T spanned](db *genomedb.Database, bin binKey[T]) bool {
+// oftenRequested counts a request for a missing bin, and reports whether the bin is worth filling.
+func oftenRequested[T spanned](db *genomedb.Database, bin binKey[T]) bool {
+	const counterSize = 8
+
 	requests := genomedb.CacheOf[requestedKey[T]](db)
-	_, before := requests.Lookup(requestedKey[T](bin))
-	if !before {
-		requests.Add(requestedKey[T](bin), nil, 0)
+	count, ok := requests.Lookup(requestedKey[T](bin))
+	if !ok {
+		count = new(atomic.Int64)
+		requests.Add(requestedKey[T](bin), count, counterSize)
 	}
-	return before
+	return count.(*atomic.Int64).Add(1) >= requestsToFill
 }
 
 // condition is part of a WHERE clause on the table with the alias x.
@@ -64,7 +71,7 @@ func rowsOn[T spanned](ctx context.Context, db *genomedb.Database, p *assembly.P
 	bins, missing := cachedBins[T](db, sequence, first, last)
 
 	if len(missing) > 0 {
-		if !requestedBefore(db, binKey[T]{sequence, last}) {
+		if !oftenRequested(db, binKey[T]{sequence, last}) {
 			return load(ctx, condition{p.Where(), p.Args()})
 		}
 

@@ -86,6 +86,10 @@ func TestBins(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			for range rapid.SampledFrom([]int{0, requestsToFill - 1}).Draw(t, "earlier requests") {
+				oftenRequested(db, binKey[*row]{on.ID, to >> binShift})
+			}
+
 			before := loads
 			got, err := rowsOn(ctx, db, places[0], load)
 			if err != nil || loads > before+1 {

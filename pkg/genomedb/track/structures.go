@@ -1,12 +1,14 @@
 package track
 
 import (
-	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"unsafe"
 
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/internal/exonlink"
 )
 
 // Structure holds a transcript's exons in reading order, and its canonical translation.
@@ -71,50 +73,50 @@ func (t *Track) Structures(ctx context.Context, of []On[*Transcript]) (map[int64
 }
 
 func (t *Track) loadStructures(ctx context.Context, c condition) ([]*Structure, error) {
-	byID := map[int64]*Structure{}
 	var out []*Structure
-	type ranked struct {
-		*Exon
-		rank int64
-	}
-	exons := map[*Structure][]ranked{}
-	err := t.DB.Each(ctx, `SELECT x.transcript_id, x.seq_region_start, x.seq_region_end, l.rank,
-		e.exon_id, e.stable_id, COALESCE(e.version, 0), e.seq_region_id, e.seq_region_start, e.seq_region_end,
-		e.seq_region_strand,
-		e.phase, e.end_phase, e.is_constitutive
-		FROM {transcript} x JOIN {exon_transcript} l ON l.transcript_id = x.transcript_id
-		JOIN {exon} e ON e.exon_id = l.exon_id WHERE`+c.text, c.args,
-		func(scan func(...any) error) error {
-			e, s := &Exon{}, Structure{}
-			var rank int64
-			var stable *string
-			if err := scan(&s.transcript, &s.start, &s.end, &rank, &e.ID, &stable, &e.Version, &e.sequence, &e.start,
-				&e.end, &e.strand,
-				&e.Phase, &e.EndPhase, &e.Constitutive); err != nil {
-				return err
-			}
-			e.StableID = value(stable)
-			kept := byID[s.transcript]
-			if kept == nil {
-				kept = &s
-				byID[s.transcript] = kept
-				out = append(out, kept)
-			}
-			exons[kept] = append(exons[kept], ranked{e, rank})
-			return nil
+	byID := map[int64]*Structure{}
+	err := t.DB.Each(ctx, `SELECT x.transcript_id, x.seq_region_start, x.seq_region_end FROM {transcript} x WHERE`+c.text,
+		c.args, func(scan func(...any) error) error {
+			s := &Structure{}
+			err := scan(&s.transcript, &s.start, &s.end)
+			out, byID[s.transcript] = append(out, s), s
+			return err
 		})
-	if err != nil || len(out) == 0 {
+	if err != nil {
 		return nil, err
 	}
-	for s, all := range exons {
-		slices.SortStableFunc(all, func(a, b ranked) int { return cmp.Compare(a.rank, b.rank) })
-		for _, e := range all {
-			s.Exons = append(s.Exons, e.Exon)
-		}
+
+	ids := slices.Sorted(maps.Keys(byID))
+	err = exonlink.Each(ctx, t.DB, ids, exonColumns, readExon, func(transcript int64, exons []*Exon) {
+		byID[transcript].Exons = exons
+	})
+	if err != nil {
+		return nil, err
 	}
-	return out, t.DB.Each(ctx,
+
+	out = slices.DeleteFunc(out, func(s *Structure) bool { return len(s.Exons) == 0 })
+	return out, t.addTranslations(ctx, ids, byID)
+}
+
+const exonColumns = `exon_id, stable_id, COALESCE(version, 0), seq_region_id, seq_region_start, seq_region_end,
+	seq_region_strand, phase, end_phase, is_constitutive`
+
+func readExon(scan func(...any) error) (int64, *Exon, error) {
+	e := &Exon{}
+	var stable *string
+	err := scan(&e.ID, &stable, &e.Version, &e.sequence, &e.start, &e.end, &e.strand, &e.Phase, &e.EndPhase,
+		&e.Constitutive)
+
+	e.StableID = value(stable)
+	return e.ID, e, err
+}
+
+// addTranslations gives the structures of transcripts their canonical translations.
+func (t *Track) addTranslations(ctx context.Context, transcripts []int64, byID map[int64]*Structure) error {
+	return genomedb.EachOf(ctx, t.DB,
 		`SELECT l.transcript_id, l.stable_id, l.version, l.seq_start, l.seq_end, l.start_exon_id, l.end_exon_id
-		FROM {transcript} x JOIN {translation} l ON l.translation_id = x.canonical_translation_id WHERE`+c.text, c.args,
+		FROM {transcript} x JOIN {translation} l ON l.translation_id = x.canonical_translation_id
+		WHERE x.transcript_id IN (%s)`, nil, transcripts,
 		func(scan func(...any) error) error {
 			var id int64
 			var stable *string

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/partialindex"
 )
 
 // Effect is the effect of a variant on a transcript.
@@ -63,9 +64,13 @@ func (r *Reader) effects(ctx context.Context, s effectSearch) ([]*Effect, error)
 		most = 1
 	}
 
-	coding := ""
+	var hint, coding string
 	if s.coding {
-		coding = " AND (cds_start > 0 OR cds_end > 0)" // the condition of the loader's partial index
+		var err error
+		if hint, err = partialindex.Coding.Hint(ctx, r.DB, "transcript_variation"); err != nil {
+			return nil, err
+		}
+		coding = " AND " + partialindex.Coding.Where
 	}
 
 	var out []*Effect
@@ -73,7 +78,7 @@ func (r *Reader) effects(ctx context.Context, s effectSearch) ([]*Effect, error)
 		COALESCE(consequence_types, ''),
 		COALESCE(cds_start, 0), COALESCE(cds_end, 0), COALESCE(cdna_start, 0), COALESCE(translation_start, 0),
 		COALESCE(translation_end, 0), COALESCE(codon_allele_string, ''), COALESCE(pep_allele_string, ''), sift_score
-		FROM {transcript_variation} WHERE feature_stable_id = ? AND somatic <= ? AND display = 1`+coding+`
+		FROM {transcript_variation}`+hint+` WHERE feature_stable_id = ? AND somatic <= ? AND display = 1`+coding+`
 		ORDER BY somatic DESC, variation_feature_id, transcript_variation_id DESC`, []any{s.transcript, most},
 		func(scan func(...any) error) error {
 			e := &Effect{}

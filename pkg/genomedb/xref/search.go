@@ -38,29 +38,34 @@ func (s *Searcher) named(ctx context.Context, name string, database *string) (ma
 			name = name[:2] + `\` + name[2:]
 		}
 	}
+
+	// The database would remove duplicates in temporary indexes, which takes longer than the search.
 	condition, arg := matching("{}", name, "_%[")
 	of := func(column string) string { return strings.Replace(condition, "{}", column, 1) }
-	text := `SELECT DISTINCT o.ensembl_object_type, o.ensembl_id FROM (
-		SELECT xref_id FROM {xref} WHERE ` + of("dbprimary_acc") + ` UNION SELECT xref_id FROM {xref} WHERE ` +
-		of("display_label") + `
-		UNION SELECT xref_id FROM {external_synonym} WHERE ` + of("synonym") +
-		`) n JOIN {object_xref} o ON o.xref_id = n.xref_id `
+	text := `SELECT o.ensembl_object_type, o.ensembl_id FROM (SELECT xref_id FROM {xref} WHERE ` + of("dbprimary_acc") +
+		` UNION ALL SELECT xref_id FROM {xref} WHERE ` + of("display_label") +
+		` UNION ALL SELECT xref_id FROM {external_synonym} WHERE ` + of("synonym") +
+		`) n CROSS JOIN {object_xref} o ON o.xref_id = n.xref_id `
+
 	args := []any{arg, arg, arg}
 	if database != nil {
-		text += `JOIN {xref} x ON x.xref_id = n.xref_id JOIN {external_db} d ON d.external_db_id = x.external_db_id
+		text += `CROSS JOIN {xref} x ON x.xref_id = n.xref_id JOIN {external_db} d ON d.external_db_id = x.external_db_id
 			AND d.db_name LIKE ? ESCAPE '|' `
 		args = append(args, genomedb.Like(*database+"%"))
 	}
+
 	out := map[string][]int64{}
-	err := s.DB.Each(ctx, text+"ORDER BY o.ensembl_object_type, o.ensembl_id", args, func(scan func(...any) error) error {
-		var kind string
-		var id int64
-		if err := scan(&kind, &id); err != nil {
-			return err
-		}
+	var kind string
+	var id int64
+	err := s.DB.Each(ctx, text, args, func(scan func(...any) error) error {
+		err := scan(&kind, &id)
 		out[kind] = append(out[kind], id)
-		return nil
+		return err
 	})
+
+	for kind, ids := range out {
+		out[kind] = unique(ids)
+	}
 	return out, err
 }
 

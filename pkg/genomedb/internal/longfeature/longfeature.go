@@ -13,21 +13,14 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"unsafe"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/partialindex"
 )
 
-// The index that the loader builds. Stored files have it, so another definition needs another name.
-const (
-	IndexName    = "mirrornet_length_idx"
-	IndexColumns = "seq_region_id, " + class + ", seq_region_start, seq_region_end"
-	IndexWhere   = "seq_region_end - seq_region_start >= 1000"
-
-	class           = "length(seq_region_end - seq_region_start)"
-	shortestIndexed = 1000
-)
+// shortestIndexed is the length in the condition of [partialindex.Lengths].
+const shortestIndexed = 1000
 
 // IndexedTables are the dense tables with a few very long features.
 var IndexedTables = []string{"structural_variation_feature", "phenotype_feature", "repeat_feature", "simple_feature"}
@@ -75,14 +68,14 @@ func (s Search) Run(ctx context.Context, db *genomedb.Database) (long []Feature,
 		return nil, earliest, nil
 	}
 
-	index, err := findIndex(ctx, db, s.Table)
+	hint, err := partialindex.Lengths.Hint(ctx, db, s.Table)
 	switch {
 	case err != nil:
 		return nil, 0, err
 
-	case index != "":
+	case hint != "":
 		first = s.Position - shortestIndexed
-		long, err = s.inIndex(ctx, db, index)
+		long, err = s.inIndex(ctx, db, hint)
 
 	case s.Longest > 0 && s.Longest <= maxReadBackUnindexed:
 		return nil, earliest, nil
@@ -97,26 +90,15 @@ func (s Search) Run(ctx context.Context, db *genomedb.Database) (long []Feature,
 	return long, first, err
 }
 
-// findIndex returns the quoted name of a table's index of long features, or "".
-func findIndex(ctx context.Context, db *genomedb.Database, table string) (string, error) {
-	indexes, err := db.Indexes(ctx, table)
-	for name := range indexes {
-		if strings.HasSuffix(name, "."+IndexName) {
-			return `"` + strings.ReplaceAll(name, `"`, `""`) + `"`, nil
-		}
-	}
-	return "", err
-}
-
 // classes lists each class of the index with the length that its features stay below. Positions have 32 bits.
 const classes = "(VALUES (4, 10000), (5, 100000), (6, 1000000), (7, 10000000), (8, 100000000), (9, 1000000000), " +
 	"(10, 10000000000))"
 
-func (s Search) inIndex(ctx context.Context, db *genomedb.Database, index string) ([]Feature, error) {
-	query := fmt.Sprintf(`SELECT %s, seq_region_start, seq_region_end FROM %s c CROSS JOIN {%s} INDEXED BY %s
+func (s Search) inIndex(ctx context.Context, db *genomedb.Database, hint string) ([]Feature, error) {
+	query := fmt.Sprintf(`SELECT %s, seq_region_start, seq_region_end FROM %s c CROSS JOIN {%s}%s
 		WHERE %s AND seq_region_id = ?1 AND %s = c.column1
 		AND seq_region_start > ?2 - c.column2 AND seq_region_start < ?2 AND seq_region_end >= ?2`,
-		s.Key, classes, s.Table, index, IndexWhere, class)
+		s.Key, classes, s.Table, hint, partialindex.Lengths.Where, partialindex.LengthClass)
 	return read(ctx, db, query, s.Sequence, s.Position)
 }
 
