@@ -16,12 +16,12 @@ import (
 // that have the statistics of a release.
 const (
 	growingRows = 10_000_000
-	boundedRows = 200
+	boundedRows = 4 // the fewer, the more a join is tempted to start there
 	// These are the rows for one value, as the loader's ANALYZE reports them. It samples 400 rows of an index, and
-	// corrects only the indexes of a single column.
-	selectiveRows      = 4
-	coarseRows         = 400
-	coarseRowsIfSingle = growingRows / 64
+	// corrects only its first column, unless that is seq_region_id.
+	selectiveRows     = 4
+	coarseRows        = 400
+	coarseRowsIfFirst = growingRows / 64
 )
 
 // releaseModels holds an empty database with a release's statistics for each table definition.
@@ -110,8 +110,8 @@ func statistics(table string, columns []string, unique, partial bool) string {
 			stat += " 1"
 		case selective:
 			stat += fmt.Sprint(" ", selectiveRows)
-		case len(columns) == 1:
-			stat += fmt.Sprint(" ", coarseRowsIfSingle)
+		case i == 0 && column != "seq_region_id":
+			stat += fmt.Sprint(" ", coarseRowsIfFirst)
 		default:
 			stat += fmt.Sprint(" ", coarseRows)
 		}

@@ -22,6 +22,7 @@ var rareRequests = []string{
 	"/overlap/region/human/ring:900-100?feature=gene;feature=repeat",
 	"/overlap/region/human/6:1000000-1000100?feature=variation;so_term=SO:9999999",
 	"/overlap/region/human/6:1000000-1000100?feature=variation;so_term=missense%25",
+	"/sequence/region/human/without_dna:1-10?coord_system=contig",
 	"/ontology/descendants/SO:0001583?subset=S%25",
 	"/variation/human/ss1",
 	"/vep/human/id/CA1",
@@ -40,7 +41,8 @@ const rareRows = `
 	INSERT INTO {core.xref} (xref_id, external_db_id, dbprimary_acc, display_label) VALUES (-1, 1100, '-', 'rare_product');
 	INSERT INTO {core.object_xref} (ensembl_id, ensembl_object_type, xref_id) VALUES (1, 'RNAProduct', -1);
 
-	INSERT INTO {core.seq_region} (seq_region_id, name, coord_system_id, length) VALUES (-1, 'ring', 2, 1000);
+	INSERT INTO {core.seq_region} (seq_region_id, name, coord_system_id, length) VALUES (-1, 'ring', 2, 1000),
+		(-2, 'without_dna', 1, 1000);
 	INSERT INTO {core.attrib_type} (attrib_type_id, code) VALUES (-1, 'circular_seq') ON CONFLICT DO NOTHING;
 	INSERT INTO {core.seq_region_attrib} SELECT -1, attrib_type_id, 1 FROM {core.attrib_type}
 		WHERE code IN ('circular_seq', 'toplevel');
@@ -48,6 +50,7 @@ const rareRows = `
 	INSERT INTO {variation.population} (population_id, name) VALUES (-1, 'gnomADe:afr');
 	INSERT INTO {variation.allele} (variation_id, allele_code_id, population_id, frequency)
 		SELECT variation_id, 1, -1, 0.5 FROM {variation.variation} WHERE name = 'rs2299222';
+	UPDATE {variation.allele} SET population_id = -1 WHERE variation_id = 1748253;
 	INSERT INTO {variation.source} (source_id, name) VALUES (-1, 'ClinVar') ON CONFLICT DO NOTHING;
 	INSERT INTO {variation.attrib} (attrib_id, attrib_type_id, value) VALUES (9999, 9999, 'Frequency');
 	UPDATE {variation.variation_feature} SET evidence_attribs = '9999', clinical_significance = 'benign'

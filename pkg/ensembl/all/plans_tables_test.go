@@ -79,6 +79,7 @@ var allowedScans = []allowedScan{
 	{query: `FROM \{sample_population\} m CROSS JOIN`, step: "(population_id=?)"},
 	{query: `FROM \{organism_alias\}|WHERE g.data_release_id = \?|FROM \{genome_compara_analysis\} own`},
 	{query: `\{method_link_species_set\}`, step: "(method_link_id=?)"},
+	{query: `^SELECT DISTINCT g.name, l.type FROM \{method_link\}`},
 
 	// Few sequences have these attributes.
 	{query: `t.code IN \('codon_table', 'non_ref', 'circular_seq'\)$`, step: "(attrib_type_id=?)"},

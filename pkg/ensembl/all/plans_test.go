@@ -41,12 +41,15 @@ func TestQueryPlans(t *testing.T) {
 	w.ask(w.open(loadDumps(t, metadataDump(t), t.TempDir())), rare)
 
 	dumps := filepath.Join(goldentest.Shared(t), "ensembl", "test-genome-DBs")
-	questions := slices.Concat(recordedQuestions(t), examples(), rare)
-	w.ask(w.open(loadDumps(t, dumps, t.TempDir())), questions)
-
-	file := loadDumps(t, dumps, filepath.Join(t.TempDir(), "single.sqlite"))
+	file, folder := loadDumps(t, dumps, filepath.Join(t.TempDir(), "single.sqlite")), t.TempDir()
 	addRareRows(t, file)
+	if _, err := load.Convert(t.Context(), load.ConvertConfig{From: file, DB: folder}); err != nil {
+		t.Fatal(err)
+	}
+
+	questions := slices.Concat(recordedQuestions(t), examples(), rare)
 	w.ask(w.open(file), questions)
+	w.ask(w.open(folder), questions)
 
 	used := w.checkPlans(t)
 	for _, x := range allowedScans {

@@ -36,6 +36,8 @@ type annotationSearch struct {
 	polyPhen bool     // the Perl server reports PolyPhen only if the database has its matrices
 	pager    *pager
 	found    []gaAnnotation
+
+	sitesRead int
 }
 
 func searchAnnotations(ctx context.Context, r *request) (any, error) {
@@ -81,18 +83,29 @@ func (s *annotationSearch) run(ctx context.Context, name string, start, end int6
 	if s.polyPhen, err = s.variants.HasPredictions(ctx); err != nil {
 		return err
 	}
+
 	err = s.variants.EachSites(ctx, at, variation.ShortSites, func(batch []*variation.Site) error {
-		for sites := range slices.Chunk(slices.DeleteFunc(slices.Clone(batch), s.skips), sitesPerQuery) {
-			if err := s.add(ctx, sites); err != nil {
-				return err
-			}
-		}
-		return nil
+		return s.addBatch(ctx, slices.DeleteFunc(slices.Clone(batch), s.skips))
 	})
 	if errors.Is(err, errPageDone) {
 		return nil
 	}
 	return err
+}
+
+// addBatch first reads the effects of as many variants as fill the page. If some have none, the chunks grow.
+func (s *annotationSearch) addBatch(ctx context.Context, sites []*variation.Site) error {
+	for len(sites) > 0 {
+		wanted := max(int(s.pager.room)+1, s.sitesRead, 1)
+		count := min(wanted, sitesPerQuery, len(sites))
+
+		if err := s.add(ctx, sites[:count]); err != nil {
+			return err
+		}
+		s.sitesRead += count
+		sites = sites[count:]
+	}
+	return nil
 }
 
 // skips reports whether a variant lacks one of the requested effects, or is not from dbSNP or COSMIC.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 )
 
 const (
@@ -18,38 +19,50 @@ const (
 //
 // A sample never shows more rows per value than its own size. For a column such as variation.source_id, SQLite would
 // then read the whole table through that index rather than look up 500 names. So analyze corrects the estimates of
-// large single-column indexes that have few values.
+// large indexes whose first column has few values. It leaves position indexes alone, because the API asks for short
+// intervals.
 func (s *sqlite) analyze(ctx context.Context) error {
 	err := errors.Join(s.exec(ctx, fmt.Sprint("PRAGMA analysis_limit = ", sampledRows)), s.exec(ctx, "ANALYZE"))
 	if err != nil {
 		return err
 	}
-	indexes, err := s.texts(ctx, `SELECT idx FROM sqlite_stat1
-		WHERE CAST(stat AS INTEGER) > ? AND (SELECT COUNT(name) = 1 AND COUNT(*) = 1 FROM pragma_index_info(idx))`,
-		sampledRows*minValues)
+
+	indexes, err := s.texts(ctx, `SELECT s.idx FROM sqlite_stat1 s
+		WHERE CAST(s.stat AS INTEGER) > ?
+		AND (SELECT name FROM pragma_index_info(s.idx) WHERE seqno = 0) <> 'seq_region_id'
+		AND NOT (SELECT partial FROM pragma_index_list(s.tbl) WHERE name = s.idx)`, sampledRows*minValues)
+	if err != nil {
+		return err
+	}
+
 	for _, index := range indexes {
 		if err := s.correctEstimate(ctx, index); err != nil {
 			return fmt.Errorf("statistics of %s: %w", index, err)
 		}
 	}
-	return err
+	return nil
 }
 
-// correctEstimate counts an index's distinct values with one seek for each.
+// correctEstimate counts the distinct values of an index's first column with one seek for each.
 func (s *sqlite) correctEstimate(ctx context.Context, index string) error {
 	var table, column string // quoted
-	var rows, values int64
-	err := s.conn.QueryRowContext(ctx, `SELECT format('"%w"', tbl), format('"%w"', name), CAST(stat AS INTEGER)
-		FROM sqlite_stat1, pragma_index_info(idx) WHERE idx = ?`, index).Scan(&table, &column, &rows)
+	var stat string          // the rows, and then the rows per value of each prefix of the columns
+	var rows int64
+	err := s.conn.QueryRowContext(ctx, `SELECT format('"%w"', tbl), format('"%w"', name), stat, CAST(stat AS INTEGER)
+		FROM sqlite_stat1, pragma_index_info(idx) WHERE idx = ? AND seqno = 0`, index).Scan(&table, &column, &stat, &rows)
 	if err != nil {
 		return err
 	}
+
+	var values int64
 	err = s.conn.QueryRowContext(ctx, fmt.Sprintf(`WITH RECURSIVE seen(v) AS (SELECT MIN(%[1]s) FROM %[2]s UNION ALL
 		SELECT (SELECT MIN(t.%[1]s) FROM %[2]s t WHERE t.%[1]s > seen.v) FROM seen WHERE v IS NOT NULL LIMIT ?)
 		SELECT COUNT(v) FROM seen`, column, table), maxValues).Scan(&values)
 	if err != nil || values == maxValues {
 		return err
 	}
-	return s.exec(ctx, "UPDATE sqlite_stat1 SET stat = ? WHERE idx = ?",
-		fmt.Sprint(rows, rows/max(values, minValues)), index)
+
+	estimates := strings.Fields(stat)
+	estimates[1] = fmt.Sprint(rows / max(values, minValues))
+	return s.exec(ctx, "UPDATE sqlite_stat1 SET stat = ? WHERE idx = ?", strings.Join(estimates, " "), index)
 }

@@ -20,7 +20,8 @@ func TestPlansAvoidUnselectiveIndexes(t *testing.T) {
 		fmt.Fprintf(&rows, "%d\trs%[1]d\t%d\n", i+1, i/299_000)
 	}
 	from := tree(t, map[string]string{"x_variation_115_1/v.txt": rows.String(), "x_variation_115_1/table.sql": `
-		CREATE TABLE v (id int, name varchar(20), type int, PRIMARY KEY (id), KEY (name), KEY (type));`})
+		CREATE TABLE v (id int, name varchar(20), type int, PRIMARY KEY (id), KEY (name), KEY (type),
+			KEY (type, id));`})
 	db := filepath.Join(t.TempDir(), "g.db")
 	if _, err := load.Run(t.Context(), load.Config{From: from, DB: db}); err != nil {
 		t.Fatal(err)

@@ -44,8 +44,11 @@ var structuralSites = scan.Query{
 		LEFT JOIN {failed_structural_variation} f ON f.structural_variation_id = x.structural_variation_id WHERE `,
 }
 
-// sitesPerBatch is the most short variants that EachSites passes at once.
-const sitesPerBatch = 512
+// The batches of short variants in EachSites start small and double, because a caller may want only a short page.
+const (
+	sitesInFirstBatch = 32
+	sitesPerBatch     = 512
+)
 
 // EachSites calls use with batches of the germline variants on a slice that passed Ensembl's checks. It omits probes.
 // No query is open during a call.
@@ -62,6 +65,7 @@ func (r *Reader) EachSites(ctx context.Context, s assembly.Slice, kind SiteKind,
 
 func (r *Reader) eachShortSites(ctx context.Context, s assembly.Slice, use func([]*Site) error) error {
 	var batch []*Site
+	size := sitesInFirstBatch
 
 	err := r.eachFeature(ctx, s, false, func(f *locatedFeature) error {
 		if !f.Displayed {
@@ -73,12 +77,12 @@ func (r *Reader) eachShortSites(ctx context.Context, s assembly.Slice, use func(
 			Reference: alleles[0], Alternatives: alleles[1:], Consequences: split(f.Consequences), Clinical: f.Clinical,
 			MinorAllele: optional(f.MinorAllele.String, f.MinorAllele.Valid),
 			Frequency:   optional(f.MinorFrequency.Float64, f.MinorFrequency.Valid)})
-		if len(batch) < sitesPerBatch {
+		if len(batch) < size {
 			return nil
 		}
 
 		full := batch
-		batch = nil
+		batch, size = nil, min(2*size, sitesPerBatch)
 		return use(full)
 	})
 
