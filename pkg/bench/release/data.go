@@ -116,7 +116,8 @@ func (b *bench) loadWith(name string, build func(dir string) (usage, error)) (lo
 }
 
 func (b *bench) runLoad(ctx context.Context, label, db string, args ...string) (usage, error) {
-	u, _, err := b.run(ctx, command{label: "load " + label, args: append([]string{b.origin, "load", "--db", db}, args...)})
+	args = append([]string{b.origin, "load", "--db", db}, args...)
+	u, _, err := b.run(ctx, command{label: "load " + label, args: args})
 	return u, err
 }
 

@@ -26,6 +26,7 @@ var (
 	genes       = rowsOf("core", "gene")
 	transcripts = rowsOf("core", "transcript")
 	proteins    = rowsOf("core", "translation")
+	repeats     = rowsOf("core", "repeat_feature")
 	mRNAs       = transcripts.where("biotype", "protein_coding")
 
 	xrefs   = rowsOf("core", "xref")
@@ -62,7 +63,7 @@ var speciesEndpoints = []endpoint{
 
 	{path: "/overlap/id/{stable_id}?feature=exon", want: `"rank":1`, keys: genes},
 	{path: "/overlap/region/human/{10kb}?feature=gene;feature=transcript", want: `"{stable_id}"`, keys: genes},
-	{path: "/overlap/region/human/{10kb}?feature=repeat", want: `"start":{start}`, keys: rowsOf("core", "repeat_feature")},
+	{path: "/overlap/region/human/{10kb}?feature=repeat", want: `"start":{start}`, keys: repeats},
 	{path: "/overlap/region/human/{30b}?feature=variation", want: `"{name}"`, keys: knownSNVs},
 	{path: "/overlap/region/human/{1kb}?feature=structural_variation", want: `"{variation_name}"`,
 		keys: rowsOf("variation", "structural_variation_feature")},
@@ -118,7 +119,7 @@ var sharedEndpoints = []endpoint{
 	{path: "/ontology/descendants/{accession}?zero_distance=1", want: `"{accession}"`, keys: terms},
 	{path: "/taxonomy/id/{taxon_id}", want: `"{name}"`, keys: taxa},
 	{path: "/taxonomy/name/{name}", want: `"{name}"`, keys: taxa},
-	{path: "/taxonomy/classification/{taxon_id}", want: `"scientific_name"`, keys: taxa.where("taxon_id", "9")},
+	{path: "/taxonomy/classification/{taxon_id}", want: `"scientific_name"`, keys: taxa.where("taxon_id", "91")},
 	{path: "/phenotype/accession/human/{accession}", want: `"description"`,
 		keys: rowsOf("variation", "phenotype_ontology_accession")},
 	{path: "/info/species", want: `"homo_sapiens"`},

@@ -47,8 +47,8 @@ func rowsOf(kind, table string) keySource {
 	}
 }
 
-// locate adds the values chromosome, start, before (the 0-based start) and farther (10 kb on), and intervals such as 1kb
-// that begin at start.
+// locate adds the values chromosome, start, before (the 0-based start) and farther (10 kb on), and intervals such as
+// 1kb that begin at start.
 func locate(k key, chromosome string, start int) key {
 	k["chromosome"], k["start"], k["before"] = chromosome, strconv.Itoa(start), strconv.Itoa(start-1)
 	k["farther"] = strconv.Itoa(start + 10_000)
@@ -237,9 +237,18 @@ func alignedIntervals(k keyring, n int) (keys []key, err error) {
 		return keys, nil
 	}
 
-	keys, err = rowsOf("core", "repeat_feature")(k, n+1) // they cover chromosome 1, and the last may be unaligned
-	for _, own := range keys {
-		own["species"], own["group"] = "homo_sapiens", "mammals"
+	starts, err := repeats(k, n+1) // they cover chromosome 1
+	if err != nil {
+		return nil, err
 	}
-	return keys[:max(len(keys)-1, 0)], err
+
+	last, _ := strconv.Atoi(starts[len(starts)-1]["start"])
+	for _, own := range starts {
+		start, _ := strconv.Atoi(own["start"])
+		if start+dataset.UnalignedEnd < last {
+			own["species"], own["group"] = "homo_sapiens", "mammals"
+			keys = append(keys, own)
+		}
+	}
+	return keys, nil
 }

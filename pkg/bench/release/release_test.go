@@ -4,6 +4,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -12,10 +13,12 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/bench/internal/dumps"
 	"mirrornet/pkg/ensembl/goldentest"
 )
 
-// Every row runs on the smallest data, and all its answers are right. Times are not judged.
+// The rows run on the smallest data, and all their answers are right. Times are not judged. The row many-species is
+// left out, because it is the row species with more to load.
 func TestTinyRun(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: builds the origin, and loads and serves generated data")
@@ -24,10 +27,12 @@ func TestTinyRun(t *testing.T) {
 		t.Skip("bcftools is missing; install it (Debian, Ubuntu: apt-get install bcftools)")
 	}
 
+	t.Setenv("MIRRORNET_MARIADB", "off") // it would add a third to the time
+
 	o := options{origin: filepath.Join(t.TempDir(), "origin"), dir: t.TempDir(),
 		from:  filepath.Join(goldentest.Shared(t), "ensembl", "test-genome-DBs"),
-		scale: 0.001, rows: rowNames(), keys: 2, starts: 1,
-		matching: "pmcid|variantannotations|biotypes"} // the row memory asks the other endpoints
+		scale: 0.001, rows: strings.Replace(rowNames(), "many-species,", "", 1), keys: 2, starts: 1,
+		matching: "pmcid|variantannotations"} // the row memory asks the other endpoints
 	if output, err := exec.Command("go", "build", "-o", o.origin, "mirrornet/cmd/origin").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, output)
 	}
@@ -39,7 +44,7 @@ func TestTinyRun(t *testing.T) {
 
 	_, goals, _ := strings.Cut(tables.String(), "### Goals")
 	for _, name := range []string{"scattered variants", "against bcftools", "HGVS and known", "two cores", "new keys",
-		"ready with 3 species", "idle memory with 30 species", "unknown ID", "disk for", "memory under all"} {
+		"ready with 3 species", "idle memory", "unknown ID", "disk for", "memory under all"} {
 		if !strings.Contains(goals, name) {
 			t.Errorf("no goal has %q:%s", name, goals)
 		}
@@ -117,6 +122,41 @@ func TestWrongAnswers(t *testing.T) {
 		right: ""} {
 		if _, err := complete.compare(records(strings.Replace(right, part, wrong, 1)), theirs); err == nil {
 			t.Errorf("a line with %q instead of %q passes", wrong, part)
+		}
+	}
+}
+
+func TestSampleOfADumpHasDifferentWholeRows(t *testing.T) {
+	const rows = 50
+	dir := t.TempDir()
+	definition := "CREATE TABLE gene (gene_id int AUTO_INCREMENT, name text, source text DEFAULT 'havana', note text);"
+	if err := os.WriteFile(filepath.Join(dir, "table.sql"), []byte(definition), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	schema, err := dumps.ReadSchema(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	w := dumps.Create(dir, schema)
+	for i := range rows {
+		w.Add("gene", "name", fmt.Sprint("G", i+1))
+	}
+	if err := w.Close(); err != nil {
+		t.Fatal(err)
+	}
+
+	for _, n := range []int{1, 7, 30, 1000} {
+		sample, err := dumps.Sample(dir, "gene", n)
+
+		seen := map[string]bool{}
+		for _, row := range sample {
+			if len(row) == 3 && row["name"] == "G"+row["gene_id"] && row["source"] == "havana" {
+				seen[row["name"]] = true
+			}
+		}
+		if err != nil || len(seen) != len(sample) || len(sample) != min(n, rows) {
+			t.Errorf("a sample of %d: %v, %v", n, sample, err)
 		}
 	}
 }

@@ -60,7 +60,8 @@ func (b *bench) sizing(ctx context.Context) error {
 	units := table{title: "Sizing", head: []string{"For", "Disk", "CPU to load"},
 		note: "A known variant includes its share of all other tables of the variation database. " +
 			"Stored consequences are measured on one chromosome."}
-	units.add("a genome like the human one", fileSize(coreSize/b.scale), duration(time.Duration(float64(genes.CPU)/b.scale)))
+	units.add("a genome like the human one", fileSize(coreSize/b.scale),
+		duration(time.Duration(float64(genes.CPU)/b.scale)))
 	units.add("a nearly empty species", fileSize(speciesSize), duration(species.CPU/time.Duration(added)))
 	units.add("a known variant", fileSize(variantSize), duration(variantTime))
 	units.add("1.1 billion known variants, extrapolated", fileSize(variantSize*realVariants),

@@ -70,6 +70,11 @@ type record struct {
 	info    map[string]string
 }
 
+func (r record) isSNV() bool {
+	columns := strings.Split(r.variant, "\t")
+	return len(columns[3]) == 1 && len(columns[4]) == 1
+}
+
 func records(vcf string) (list []record) {
 	for line := range strings.Lines(vcf) {
 		if strings.HasPrefix(line, "#") {
@@ -87,7 +92,7 @@ func records(vcf string) (list []record) {
 	return list
 }
 
-// codingTerms maps the terms of bcftools on which all annotators agree to those of VEP.
+// codingTerms maps the terms of bcftools to those of VEP. For SNVs, all annotators agree on these.
 var codingTerms = map[string]string{
 	"missense": "missense_variant", "synonymous": "synonymous_variant", "stop_gained": "stop_gained",
 }
@@ -101,7 +106,8 @@ func (a annotation) compare(ours, theirs []record) (compared int, err error) {
 	for i, own := range ours {
 		csq, number := own.info["CSQ"], own.info["RS"]
 		if own.variant != theirs[i].variant || csq == "" {
-			return 0, fmt.Errorf("line %d is %q with CSQ=%.100s, and bcftools has %q", i+1, own.variant, csq, theirs[i].variant)
+			return 0, fmt.Errorf("line %d is %q with CSQ=%.100s, and bcftools has %q",
+				i+1, own.variant, csq, theirs[i].variant)
 		}
 
 		lacksName := number != "" && !strings.Contains(csq, "rs"+number)
@@ -112,7 +118,7 @@ func (a annotation) compare(ours, theirs []record) (compared int, err error) {
 		for consequence := range strings.SplitSeq(theirs[i].info["BCSQ"], ",") {
 			fields := strings.Split(consequence, "|") // terms, gene, transcript …
 			term := codingTerms[fields[0]]
-			if term == "" {
+			if term == "" || !own.isSNV() {
 				continue
 			}
 

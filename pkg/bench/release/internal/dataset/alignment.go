@@ -6,6 +6,9 @@ import (
 	"mirrornet/pkg/bench/internal/dumps"
 )
 
+// UnalignedEnd is the most bases at the end of chromosome 1 that no block covers.
+const UnalignedEnd = blockColumns
+
 const (
 	blockColumns   = 30_000
 	alignedGenomes = 8
@@ -26,7 +29,8 @@ func (db *compara) addAlignment() {
 		genomeIDs = append(genomeIDs, i+1)
 	}
 
-	analysis := db.addAnalysis(db.addMethod("EPO", "GenomicAlignTree.ancestral_alignment"), "collection-mammals", genomeIDs)
+	method := db.addMethod("EPO", "GenomicAlignTree.ancestral_alignment")
+	analysis := db.addAnalysis(method, "collection-mammals", genomeIDs)
 	db.Add("method_link_species_set_tag", "method_link_species_set_id tag value", analysis, "max_align", blockColumns)
 
 	for start := 1; start+blockColumns < db.layout.length(1); {

@@ -38,12 +38,21 @@ func (l layout) vcfHeader() string {
 	var b strings.Builder
 	b.WriteString("##fileformat=VCFv4.2\n")
 	for number := 1; number <= l.Chromosomes; number++ {
-		fmt.Fprintf(&b, "##contig=<ID=%d,length=%d>\n", number, l.length(number))
+		fmt.Fprintf(&b, "##contig=<ID=%s,length=%d>\n", chromosomeName(number), l.length(number))
 	}
 
 	b.WriteString("##INFO=<ID=RS,Number=1,Type=Integer,Description=\"Number of the known variant\">\n")
 	b.WriteString("#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO")
 	return b.String()
+}
+
+// chromosomeName returns a human name, because the beacon endpoint accepts no other.
+func chromosomeName(number int) string {
+	const autosomes = 22
+	if number > autosomes {
+		return string("XY"[number-autosomes-1])
+	}
+	return strconv.Itoa(number)
 }
 
 // chromosome is a sequence with its genes. Its number is also its seq_region_id.
@@ -71,7 +80,7 @@ func newChromosome(s species, number, length, transcripts int) *chromosome {
 	r := s.random(number, geneStream)
 	telomere := min(length/100, 10_000)
 
-	c := &chromosome{species: s, number: number, name: strconv.Itoa(number), bases: r.AppendBases(nil, length)}
+	c := &chromosome{species: s, number: number, name: chromosomeName(number), bases: r.AppendBases(nil, length)}
 	c.sequenced = genemodel.Span{From: telomere, To: length - telomere}
 	c.usable = genemodel.Span{From: c.sequenced.From + 200, To: c.sequenced.To - 200}
 	for i := range telomere {

@@ -19,7 +19,8 @@ type family struct {
 
 // families returns up to n coding genes, spread over the chromosome.
 func (c *chromosome) families(n int) (list []family) {
-	coding := slices.DeleteFunc(slices.Clone(c.genes), func(g *genemodel.Gene) bool { return g.Biotype != genemodel.Coding })
+	isNonCoding := func(g *genemodel.Gene) bool { return g.Biotype != genemodel.Coding }
+	coding := slices.DeleteFunc(slices.Clone(c.genes), isNonCoding)
 	n = min(n, len(coding))
 
 	for i := range n {
@@ -67,7 +68,7 @@ func writeCompara(w *dumps.Writer, l layout, families []family) error {
 func (db *compara) addGenomes() {
 	const dnafragColumns = "genome_db_id name length coord_system_name"
 	for number := 1; number <= db.layout.Chromosomes; number++ {
-		db.Add("dnafrag", dnafragColumns, 1, number, db.layout.length(number), "chromosome")
+		db.Add("dnafrag", dnafragColumns, 1, chromosomeName(number), db.layout.length(number), "chromosome")
 	}
 
 	orthologues := db.addMethod("ENSEMBL_ORTHOLOGUES", "Homology.homology")
@@ -102,7 +103,8 @@ func (db *compara) addAnalysis(method int, name string, genomeIDs []int) int {
 	for _, id := range genomeIDs {
 		db.Add("species_set", "species_set_id genome_db_id", set, id)
 	}
-	return db.Add("method_link_species_set", "method_link_id species_set_id name first_release", method, set, name, release)
+	return db.Add("method_link_species_set", "method_link_id species_set_id name first_release",
+		method, set, name, release)
 }
 
 // addClade adds a balanced tree of some genomes.

@@ -28,7 +28,8 @@ const (
 	gcAttrib
 )
 
-var attribCodes = []string{"toplevel", "karyotype_rank", "is_canonical", "gencode_basic", "TSL", "MANE_Select", "GeneGC"}
+var attribCodes = []string{"toplevel", "karyotype_rank", "is_canonical", "gencode_basic", "TSL", "MANE_Select",
+	"GeneGC"}
 
 // The rows of analysis.
 const (

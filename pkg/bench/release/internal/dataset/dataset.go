@@ -15,7 +15,7 @@ import (
 )
 
 // Version changes whenever this package writes other files for the same [Size].
-const Version = 1
+const Version = 2
 
 // The files and folders of a data set.
 const (

@@ -8,7 +8,8 @@ import (
 
 // A chromosome has the counts that it was asked for, valid genes, and variants that fit its bases.
 func TestChromosome(t *testing.T) {
-	l := newLayout(Size{Bases: 12_000_000, Chromosomes: 1, Transcripts: 2000, DenseVariants: 20_000, PersonVariants: 16_000})
+	l := newLayout(Size{Bases: 12_000_000, Chromosomes: 1, Transcripts: 2000,
+		DenseVariants: 20_000, PersonVariants: 16_000})
 	c := newChromosome(human, 1, l.Bases, l.Transcripts)
 
 	transcripts, kinds := 0, map[string]bool{}
