@@ -6,13 +6,10 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"os"
-	"path/filepath"
 	"slices"
-	"time"
+	"sync"
 
 	"golang.org/x/sync/errgroup"
-	"golang.org/x/sys/unix"
 
 	"mirrornet/pkg/bench/release/internal/dataset"
 )
@@ -58,24 +55,55 @@ func (s *server) askConcurrently(ctx context.Context, requests []request) error 
 	return group.Wait()
 }
 
-// evict drops the databases of a folder from the kernel's page cache. Pages that a process has mapped stay.
-func evict(dir string) {
-	files, _ := filepath.Glob(filepath.Join(dir, "databases", "*"))
-	for _, name := range files {
-		f, err := os.Open(name)
-		if err == nil {
-			unix.Fadvise(int(f.Fd()), 0, 0, unix.FADV_DONTNEED) // the bytes read from disk show whether it worked
-			f.Close()
-		}
-	}
+// memoryRun is one origin under the mixed requests.
+type memoryRun struct {
+	memory    int64 // the value of --memory, or 0 for the default
+	pageCache int64 // the bytes of the folder that may be in the page cache, or 0 for all
+
+	usage
+	mapped, read int64 // the bytes of mapped files at the end, and those read from disk
+	keptMapped   bool  // mapped pages could not be dropped
 }
 
-// keepEvicting calls evict ten times a second, until ctx ends.
-func keepEvicting(ctx context.Context, dir string) {
-	for ctx.Err() == nil {
-		evict(dir)
-		time.Sleep(100 * time.Millisecond)
+func (r *memoryRun) name() string {
+	name := "default"
+	if r.memory > 0 {
+		name = fmt.Sprintf("`--memory %dMiB`", r.memory>>20)
 	}
+	if r.pageCache > 0 {
+		name += " and " + mebibytes(r.pageCache) + " of page cache"
+	}
+	if r.keptMapped {
+		name += ", beside the mapped files, which only root can drop"
+	}
+	return name
+}
+
+func (b *bench) runMixed(ctx context.Context, g generated, dir string, requests []request, r *memoryRun) (err error) {
+	t := serving(dir, "--variant-files", g.path(dataset.Collections))
+	if r.memory > 0 {
+		t.args = append(t.args, "--memory", fmt.Sprint(r.memory>>20, "MiB"))
+	}
+
+	r.usage, err = b.withServer(ctx, "memory "+r.name(), t, func(s *server) error {
+		ctx, stop := context.WithCancel(ctx)
+		var limiter sync.WaitGroup
+		defer limiter.Wait()
+		defer stop()
+
+		if r.pageCache > 0 {
+			if _, err := s.ask(ctx, openDatabases[0]); err != nil {
+				return err
+			}
+			r.keptMapped = !s.emptyPageCache(dir)
+			limiter.Go(func() { s.limitPageCache(ctx, dir, r.pageCache) })
+		}
+
+		err := s.askConcurrently(ctx, requests)
+		r.mapped, r.read = s.procNumber("status", "RssFile:")<<10, s.bytesFromDisk()
+		return err
+	})
+	return err
 }
 
 func (b *bench) memory(ctx context.Context) error {
@@ -88,49 +116,23 @@ func (b *bench) memory(ctx context.Context) error {
 		return err
 	}
 
+	size := diskSpace(folder.dir)
 	t := table{title: "Memory below the data's size",
 		head: []string{"Origin", "CPU", "Wall", "Peak memory", "Mapped files at the end", "Read from disk"},
 		note: fmt.Sprintf("%d clients send %s different requests to all endpoints, with %s scattered variants. "+
-			"The folder has %s. In the last row, its files are dropped from the page cache ten times a second, "+
-			"as under a tight limit of a container. The kernel enforces no limit.",
-			clients, count(len(requests)), count(len(g.Scattered)+len(g.Probes)), fileSize(diskSpace(folder.dir)))}
+			"The folder has %s. In the last row, the benchmark empties the page cache whenever the origin has filled "+
+			"its allowance. It uses no control group.",
+			clients, count(len(requests)), count(len(g.Scattered)+len(g.Probes)), fileSize(size))}
 
-	small := []string{"--memory", fmt.Sprint(smallMemory>>20, "MiB")}
-	smallPeak := int64(0)
-	for _, run := range []struct {
-		name     string
-		args     []string
-		uncached bool
-	}{
-		{"default", nil, false},
-		{fmt.Sprintf("`%s %s`", small[0], small[1]), small, false},
-		{"the same without the page cache", small, true},
-	} {
-		evicting, stop := context.WithCancel(ctx)
-		if run.uncached {
-			evict(folder.dir)
-			go keepEvicting(evicting, folder.dir)
-		}
-
-		var mapped, read int64
-		args := append([]string{"--variant-files", g.path(dataset.Collections)}, run.args...)
-		u, err := b.withServer(ctx, "memory "+run.name, serving(folder.dir, args...), func(s *server) error {
-			err := s.askConcurrently(ctx, requests)
-			mapped, read = s.procNumber("status", "RssFile:")<<10, s.procNumber("io", "read_bytes:")
-			return err
-		})
-		stop()
-		if err != nil {
+	runs := []*memoryRun{{}, {memory: smallMemory}, {memory: smallMemory, pageCache: max(int64(size/5), 64<<20)}}
+	for _, r := range runs {
+		if err := b.runMixed(ctx, g, folder.dir, requests, r); err != nil {
 			return err
 		}
-
-		t.add(run.name, duration(u.CPU), duration(u.Wall), mebibytes(u.Peak), mebibytes(mapped), mebibytes(read))
-		if run.args != nil {
-			smallPeak = max(smallPeak, u.Peak)
-		}
+		t.add(r.name(), duration(r.CPU), duration(r.Wall), mebibytes(r.Peak), mebibytes(r.mapped), mebibytes(r.read))
 	}
 
 	fmt.Fprint(b.out, &t)
-	b.wantMemory(fmt.Sprintf("memory with `%s %s`", small[0], small[1]), smallPeak, smallMemory)
+	b.wantMemory("memory with "+runs[1].name(), max(runs[1].Peak, runs[2].Peak), smallMemory)
 	return nil
 }

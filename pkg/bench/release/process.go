@@ -90,6 +90,8 @@ func (b *bench) record(p *process, label string) error {
 
 	b.profiles++
 	file := filepath.Join(b.profile, fmt.Sprintf("%03d-%s.perf", b.profiles, notInFileName.ReplaceAllString(label, "-")))
+	os.Remove(file)
+
 	perf := exec.Command("perf", "record", "--quiet", "--no-buildid", "-g", "-o", file, "-p", strconv.Itoa(p.pid()))
 	if err := perf.Start(); err != nil {
 		return err
@@ -97,6 +99,11 @@ func (b *bench) record(p *process, label string) error {
 
 	p.profile = perf
 	fmt.Fprintln(b.progress, "perf report -i", file)
+
+	// perf writes to the file once it has attached. It may also find that a short process has ended.
+	for deadline := time.Now().Add(3 * time.Second); diskSpace(file) == 0 && time.Now().Before(deadline); {
+		time.Sleep(10 * time.Millisecond)
+	}
 	return nil
 }
 

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -14,7 +15,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/bench/internal/dumps"
-	"mirrornet/pkg/ensembl/goldentest"
 )
 
 // The rows run on the smallest data, and all their answers are right. Times are not judged. The row many-species is
@@ -27,10 +27,13 @@ func TestTinyRun(t *testing.T) {
 		t.Skip("bcftools is missing; install it (Debian, Ubuntu: apt-get install bcftools)")
 	}
 
-	t.Setenv("MIRRORNET_MARIADB", "off") // it would add a third to the time
+	from := filepath.Join(cmp.Or(os.Getenv("MIRRORNET_SHARED"), "../../../../shared"), "ensembl", "test-genome-DBs")
+	if _, err := os.Stat(from); err != nil {
+		t.Skipf("the test databases are missing: %v", err)
+	}
+	t.Setenv("MIRRORNET_MARIADB", "off") // filling it takes seconds
 
-	o := options{origin: filepath.Join(t.TempDir(), "origin"), dir: t.TempDir(),
-		from:  filepath.Join(goldentest.Shared(t), "ensembl", "test-genome-DBs"),
+	o := options{origin: filepath.Join(t.TempDir(), "origin"), dir: t.TempDir(), from: from,
 		scale: 0.001, rows: strings.Replace(rowNames(), "many-species,", "", 1), keys: 2, starts: 1,
 		matching: "pmcid|variantannotations"} // the row memory asks the other endpoints
 	if output, err := exec.Command("go", "build", "-o", o.origin, "mirrornet/cmd/origin").CombinedOutput(); err != nil {
