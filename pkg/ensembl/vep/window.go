@@ -85,10 +85,15 @@ func (q *annotator) transcriptsOn(ctx context.Context, sequence string, low, hig
 	return list, nil
 }
 
-// readNeighbours sets the neighbours to the transcripts around an interval.
+// readNeighbours sets the neighbours to the transcripts of an interval. If the last one was near, more variants are
+// likely to follow, so the interval is widened.
 func (q *annotator) readNeighbours(ctx context.Context, sequence string, low, high int) error {
-	low = max(low>>neighbourBits<<neighbourBits, 1)
-	high = (high>>neighbourBits + 1) << neighbourBits
+	last := &q.scratch.neighbours
+	distance := max(low-last.high, last.low-high)
+	if last.of == q.recent && last.sequence == sequence && distance < 1<<neighbourBits {
+		low = max(low>>neighbourBits<<neighbourBits, 1)
+		high = (high>>neighbourBits + 1) << neighbourBits
+	}
 
 	list, err := q.source.Transcripts(ctx, sequence, low, high)
 	if err != nil {
@@ -99,7 +104,7 @@ func (q *annotator) readNeighbours(ctx context.Context, sequence string, low, hi
 		return err
 	}
 
-	list = append(q.scratch.neighbours.list[:0], list...)
+	list = append(last.list[:0], list...)
 	slices.SortStableFunc(list, func(a, b *annotation.Transcript) int { return strings.Compare(a.ID, b.ID) })
 	q.scratch.neighbours = neighbours{of: q.recent, sequence: sequence, low: low, high: high, list: list,
 		omitted: omitted}
