@@ -88,23 +88,15 @@ func (f fileReader) eachStructural(ctx context.Context, s assembly.Slice, each f
 }
 
 func (f fileReader) eachSites(ctx context.Context, s assembly.Slice, kind SiteKind, use func([]*Site) error) error {
-	var batch []*Site
-	err := f.onSlice(ctx, s, kind, func(v *vcfstore.Variant) error {
-		site, err := f.site(ctx, v)
-		batch = append(batch, site)
-		if err != nil || len(batch) < vcfstore.ChunkLines {
-			return err
-		}
-
-		full := batch
-		batch = nil
-		return use(full)
+	return inBatches(vcfstore.ChunkLines, use, func(add func(*Site) error) error {
+		return f.onSlice(ctx, s, kind, func(v *vcfstore.Variant) error {
+			site, err := f.site(ctx, v)
+			if err != nil {
+				return err
+			}
+			return add(site)
+		})
 	})
-
-	if err != nil || len(batch) == 0 {
-		return err
-	}
-	return use(batch)
 }
 
 func (f fileReader) site(ctx context.Context, v *vcfstore.Variant) (*Site, error) {

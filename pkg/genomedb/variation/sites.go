@@ -63,26 +63,18 @@ func (r *Reader) EachSites(ctx context.Context, s assembly.Slice, kind SiteKind,
 	return r.eachStructuralSites(ctx, s, use)
 }
 
-func (r *Reader) eachShortSites(ctx context.Context, s assembly.Slice, use func([]*Site) error) error {
+// inBatches passes to use the sites that search adds, at most size at once.
+func inBatches(size int, use func([]*Site) error, search func(add func(*Site) error) error) error {
 	var batch []*Site
-	size := sitesInFirstBatch
 
-	err := r.eachFeature(ctx, s, false, func(f *locatedFeature) error {
-		if !f.Displayed {
-			return nil
-		}
-
-		alleles := strings.Split(tidyAlleles(f.Alleles), "/")
-		batch = append(batch, &Site{Located: f.at, ID: f.ID, VariantID: f.VariantID, Name: f.Name, Source: f.source,
-			Reference: alleles[0], Alternatives: alleles[1:], Consequences: split(f.Consequences), Clinical: f.Clinical,
-			MinorAllele: optional(f.MinorAllele.String, f.MinorAllele.Valid),
-			Frequency:   optional(f.MinorFrequency.Float64, f.MinorFrequency.Valid)})
+	err := search(func(site *Site) error {
+		batch = append(batch, site)
 		if len(batch) < size {
 			return nil
 		}
 
 		full := batch
-		batch, size = nil, min(2*size, sitesPerBatch)
+		batch = nil
 		return use(full)
 	})
 
@@ -90,6 +82,26 @@ func (r *Reader) eachShortSites(ctx context.Context, s assembly.Slice, use func(
 		return err
 	}
 	return use(batch)
+}
+
+func (r *Reader) eachShortSites(ctx context.Context, s assembly.Slice, use func([]*Site) error) error {
+	return inBatches(sitesPerBatch, use, func(add func(*Site) error) error {
+		return r.eachFeature(ctx, s, false, func(f *locatedFeature) error {
+			if !f.Displayed {
+				return nil
+			}
+			return add(shortSite(f))
+		})
+	})
+}
+
+func shortSite(f *locatedFeature) *Site {
+	alleles := strings.Split(tidyAlleles(f.Alleles), "/")
+
+	return &Site{Located: f.at, ID: f.ID, VariantID: f.VariantID, Name: f.Name, Source: f.source,
+		Reference: alleles[0], Alternatives: alleles[1:], Consequences: split(f.Consequences), Clinical: f.Clinical,
+		MinorAllele: optional(f.MinorAllele.String, f.MinorAllele.Valid),
+		Frequency:   optional(f.MinorFrequency.Float64, f.MinorFrequency.Valid)}
 }
 
 func (r *Reader) eachStructuralSites(ctx context.Context, s assembly.Slice, use func([]*Site) error) error {

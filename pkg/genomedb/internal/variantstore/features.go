@@ -52,7 +52,7 @@ var (
 	pairLayout = layout{numbers: 2, sortedBy: 2, blockRows: 512}
 )
 
-// positionKey returns a key that sorts by sequence and position. A position beyond 32 bits counts as the nearest within.
+// positionKey returns a key that sorts by sequence and position. It clamps the position to 32 bits.
 func positionKey(sequence, position int64) int64 {
 	position = min(max(position, math.MinInt32), math.MaxInt32)
 	return (sequence+math.MinInt32)<<32 + (position - math.MinInt32)

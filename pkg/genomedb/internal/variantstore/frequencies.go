@@ -61,21 +61,10 @@ func (w *FrequencyWriter) Add(alleleID, variantID int64, f Frequency) error {
 
 // Finish writes the table.
 func (w *FrequencyWriter) Finish(ctx context.Context, output Output) error {
-	out := newStreamWriter(output)
-	tree := newTreeWriter(out, frequencyLayout)
-
-	err := w.rows.drain(ctx, func(r row) error {
+	return w.rows.writeTable(ctx, output, frequencyLayout, func(tree *treeWriter, r row) error {
 		copy(r.numbers[alleleCode:], r.numbers[alleleCode+1:]) // overwrites allele_id
 		return tree.add(r)
 	})
-	if err != nil {
-		return err
-	}
-
-	if err := tree.finish(); err != nil {
-		return err
-	}
-	return out.finish()
 }
 
 // Close frees the sorter.

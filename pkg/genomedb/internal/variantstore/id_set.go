@@ -43,11 +43,9 @@ func (w *IDSetWriter) Add(id int64) error {
 
 // Finish writes the table.
 func (w *IDSetWriter) Finish(ctx context.Context, output Output) error {
-	out := newStreamWriter(output)
-	tree := newTreeWriter(out, idLayout)
-
 	var last int64
-	err := w.ids.drain(ctx, func(r row) error {
+
+	return w.ids.writeTable(ctx, output, idLayout, func(tree *treeWriter, r row) error {
 		if tree.rows > 0 && r.numbers[0] == last {
 			return nil
 		}
@@ -55,14 +53,6 @@ func (w *IDSetWriter) Finish(ctx context.Context, output Output) error {
 		last = r.numbers[0]
 		return tree.add(r)
 	})
-	if err != nil {
-		return err
-	}
-
-	if err := tree.finish(); err != nil {
-		return err
-	}
-	return out.finish()
 }
 
 // Close frees the sorter.

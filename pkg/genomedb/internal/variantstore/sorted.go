@@ -155,6 +155,20 @@ func (s *sortedRows) writeTree(ctx context.Context, out *streamWriter, l layout,
 	return tree.finish()
 }
 
+// writeTable drains the rows into a table with one tree. add decides what the tree gets for a row.
+func (s *sortedRows) writeTable(ctx context.Context, output Output, l layout, add func(*treeWriter, row) error) error {
+	out := newStreamWriter(output)
+	tree := newTreeWriter(out, l)
+
+	if err := s.drain(ctx, func(r row) error { return add(tree, r) }); err != nil {
+		return err
+	}
+	if err := tree.finish(); err != nil {
+		return err
+	}
+	return out.finish()
+}
+
 // RepeatedIDError reports that two rows have the same primary key.
 type RepeatedIDError struct{ ID int64 }
 
