@@ -95,7 +95,7 @@ VCF files and downloads are never deleted.`,
 
 		report, err := load.Remove(c.Context(), load.RemoveConfig{DB: flags.dir, Names: names, Kinds: kinds})
 		if err != nil {
-			return fmt.Errorf("%s is unchanged: %w", flags.dir, err)
+			return fmt.Errorf("no database of %s was removed: %w", flags.dir, err)
 		}
 
 		printNotes(c.ErrOrStderr(), report.Notes)

@@ -13,7 +13,7 @@ import (
 type Finder struct {
 	Genome *genomedb.Registry
 	// Deprecated: Assemblies is not used.
-	Assemblies *assembly.Cache //lint:ignore SA1019 the field is released
+	Assemblies *assembly.Cache
 }
 
 // Object is the feature that an ID names. One of Gene, Transcript, Protein and Exon is set.

@@ -8,6 +8,8 @@ import (
 	"path"
 	"syscall"
 	"time"
+
+	"mirrornet/pkg/writefile"
 )
 
 // readerPoll is how often Clean checks whether the readers of replaced manifests have left.
@@ -19,6 +21,11 @@ const readerPoll = 25 * time.Millisecond
 func (w *Writer) Clean(ctx context.Context, wait time.Duration) (kept int64, err error) {
 	// A Commit that failed may have replaced the manifest all the same.
 	if err := w.readCurrent(); err != nil || w.current == nil {
+		return 0, err
+	}
+
+	// Otherwise a power cut could bring back a manifest whose files are deleted.
+	if err := writefile.SyncFolder(string(w.root)); err != nil {
 		return 0, err
 	}
 

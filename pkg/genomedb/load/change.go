@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 	"time"
 
 	"mirrornet/pkg/genomedb"
@@ -135,7 +136,7 @@ func (c *change) publish(ctx context.Context, progress func(doing string)) error
 	}
 
 	progress("the index of stable IDs")
-	if err := c.addIndex(ctx); err != nil {
+	if err := c.updateIndex(ctx); err != nil {
 		return fmt.Errorf("the index of stable IDs: %w", err)
 	}
 
@@ -200,6 +201,21 @@ func realPath(dir string) (string, error) {
 	return filepath.EvalSymlinks(absolute)
 }
 
+// updateIndex is addIndex, but lets a removal free a full disk. Readers skip the databases that only the index names.
+func (c *change) updateIndex(ctx context.Context) error {
+	previous := c.next.Index
+	err := c.addIndex(ctx)
+
+	onlyRemoves := len(c.staged) == 0
+	isFull := errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
+	if !onlyRemoves || !isFull {
+		return err
+	}
+
+	c.next.Index = previous
+	return os.RemoveAll(c.path(scratchDir))
+}
+
 // addIndex writes the index of stable IDs for c.next.
 func (c *change) addIndex(ctx context.Context) error {
 	var sources []idindex.Source
@@ -239,8 +255,8 @@ func (c *change) cleanUp(ctx context.Context, before *folder.Manifest) error {
 	}
 
 	for _, name := range Unfinished(c.dir) {
-		c.note("an unfinished load of %s is kept: run its command again, or \"origin data remove %[1]s --db %s\"",
-			name, c.dir)
+		c.note("an unfinished load of %s is kept: run its command again, or delete %s to give up all unfinished loads",
+			name, c.path())
 	}
 
 	kept, err := c.writer.Clean(ctx, readerWait)

@@ -122,3 +122,32 @@ func TestFolderSurvivesAFullDisk(t *testing.T) {
 		t.Errorf("only %d loads failed", failures)
 	}
 }
+
+// A removal must work when the disk has room for the manifest, but not for another index.
+func TestRemoveFreesAFullDisk(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: mounts a file system")
+	}
+	disk := mountSmallDisk(t)
+	if disk == nil {
+		return
+	}
+
+	var genes strings.Builder
+	for i := range 3000 { // each ID is of another family, and so has its own entry
+		fmt.Fprintf(&genes, "%d\tENSG%d000\t5\t0.5\tmiRNA\tx\n", i+1, i+1)
+	}
+	dir := disk.dir + "/data/"
+	mustLoad(t, load.Config{DB: dir, From: tinyDumps(t, genes.String(), "ape_core_115_1", "cat_core_115_1")})
+	index := *tidyManifest(t, dir).Index
+
+	disk.leave(2)
+	if _, err := load.Remove(t.Context(), load.RemoveConfig{DB: dir, Names: []string{"ape"}}); err != nil {
+		t.Fatal(err)
+	}
+
+	after := tidyManifest(t, dir)
+	if len(after.Databases) != 1 || *after.Index != index {
+		t.Errorf("the folder has %s and the index %v; want only the cat, and %v", databaseNames(after), after.Index, index)
+	}
+}

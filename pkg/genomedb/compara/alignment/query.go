@@ -22,7 +22,7 @@ type Query struct {
 	Mask     string   // "soft" or "hard" masks repeats
 
 	// Deprecated: Assemblies is not used.
-	Assemblies *assembly.Cache //lint:ignore SA1019 the field is released
+	Assemblies *assembly.Cache
 
 	parsed cigar.Line // buffer of parse
 }
