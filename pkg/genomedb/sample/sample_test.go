@@ -312,11 +312,11 @@ func content(t *testing.T, file string) string {
 	}
 	h := sha256.New()
 	for _, n := range tables {
-		query := `SELECT * FROM "` + n + `"`
 		if n == "sqlite_stat1" { // index statistics are not content
-			query += " WHERE idx IS NULL OR idx NOT LIKE '%.asked.%'"
+			continue
 		}
-		rows, err := db.Query(query)
+
+		rows, err := db.Query(`SELECT * FROM "` + n + `"`)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -342,7 +342,7 @@ func content(t *testing.T, file string) string {
 }
 
 // golden is the hash of the sample's content. After an intended change, copy the new hash from the test output.
-const golden = "b54ef9a8d1c2f8d60bd6c8107171fc00026c011dbe077f73fdc0015544030c27"
+const golden = "d01f2166f2289143dd229aff612cdcadcec1d046e0e5305de10342c3263ea796"
 
 func TestDeterministic(t *testing.T) {
 	dir := t.TempDir()
