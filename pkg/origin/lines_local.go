@@ -30,6 +30,13 @@ type Batch struct {
 // maxLocalVerbatim replaces maxVerbatim in a [Batch].
 const maxLocalVerbatim = 1 << 30
 
+const (
+	// localBuffers is the memory that the workers of a [Batch] share for their output.
+	localBuffers = 40 << 20
+	// maxLocalScale limits the factor by which its groups are longer than those of a request.
+	maxLocalScale = 16
+)
+
 // Run writes to out what a server with cfg would respond to the body in. If the batch fails after its first output,
 // the last line of out says so.
 func (b Batch) Run(ctx context.Context, cfg Config, in io.Reader, out io.Writer) error {
@@ -60,6 +67,7 @@ func (b Batch) Run(ctx context.Context, cfg Config, in io.Reader, out io.Writer)
 
 	q := newQueue(ctx, d, call.Endpoint.ID, b.counted(answers), lines)
 	q.notify = b.Notify
+	q.enlarge(min(max(localBuffers/(d.lineWorkers*lineBufferSize), 1), maxLocalScale))
 	q.running.Go(q.begin)
 	defer func() {
 		cancel()

@@ -34,6 +34,8 @@ type queue struct {
 	notify    func(ensembl.Notice) // told each line that fails; may be nil
 	running   sync.WaitGroup
 	groupSize atomic.Int64 // lines in the next group
+	scale     int          // multiplies the limits of groups and chunks
+	buffers   *sync.Pool   // of *[]byte, for output
 
 	out     chan []byte   // closed at the end, unless ctx is cancelled
 	written chan struct{} // the receiver of a chunk signals that it no longer uses the chunk
@@ -65,11 +67,18 @@ func newQueue(ctx context.Context, d *dispatcher, endpoint string, answers ensem
 
 	q := &queue{cfg: d.cfg, admission: d.admission, ctx: ctx, endpoint: endpoint, answers: answers, lines: lines,
 		out: make(chan []byte), written: make(chan struct{}, 1), lastDone: make(chan struct{}),
-		unstarted: workers - 1}
+		unstarted: workers - 1, scale: 1, buffers: &lineBuffers}
 	close(q.lastDone)
 	q.lastSeen = q.lastDone
 	q.groupSize.Store(groupLines)
 	return q
+}
+
+// enlarge makes the groups longer, for a batch whose client does not wait for single lines. Workers that are far apart
+// in a sorted file do not read the same genes and bases twice.
+func (q *queue) enlarge(scale int) {
+	q.scale, q.lines.scale = scale, scale
+	q.buffers = &sync.Pool{New: func() any { return newLineBuffer(scale) }}
 }
 
 // next replaces g with the next group and reports whether there was one. If memory is available, it starts another
@@ -107,8 +116,8 @@ func (q *queue) next(g *group) bool {
 // resize sets the size of later groups from the output size of some lines. A group should fit into one chunk, because a
 // worker with a full buffer is idle until its turn.
 func (q *queue) resize(lines, size int) {
-	fitting := lineChunkSize * 3 / 4 * lines / size
-	q.groupSize.Store(int64(min(max(fitting, minGroupLines), groupLines)))
+	fitting := int64(q.scale) * lineChunkSize * 3 / 4 * int64(lines) / int64(size)
+	q.groupSize.Store(min(max(fitting, minGroupLines), int64(q.scale)*groupLines))
 }
 
 func (q *queue) newWorker() *worker {

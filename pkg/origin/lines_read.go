@@ -37,6 +37,9 @@ type lineReader struct {
 	lines  int                        // lines read, including blank lines and comments
 	some   bool                       // at least one element was read
 
+	// scale multiplies groupBytes. If it is above 1, the reader also waits for the lines that fill a group.
+	scale int
+
 	verbatim bool         // see [ensembl.Lines.Verbatim]
 	limit    int          // bytes of a verbatim line or header
 	widen    func() error // if set, is called before a verbatim line or header exceeds [ensembl.MaxLine]
@@ -202,8 +205,8 @@ func (l *lineReader) next(old []ensembl.Line, limit int) ([]ensembl.Line, error)
 		size = len(list[0].Text)
 	}
 
-	for l.err == nil && len(list) < limit && size < groupBytes {
-		if len(list) > 0 && !l.waiting() {
+	for l.err == nil && len(list) < limit && size < max(l.scale, 1)*groupBytes {
+		if len(list) > 0 && l.scale <= 1 && !l.waiting() {
 			break
 		}
 

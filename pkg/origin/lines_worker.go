@@ -15,7 +15,12 @@ import (
 )
 
 // lineBuffers holds output buffers for all batches.
-var lineBuffers = sync.Pool{New: func() any { return new([lineBufferSize]byte) }}
+var lineBuffers = sync.Pool{New: func() any { return newLineBuffer(1) }}
+
+func newLineBuffer(scale int) *[]byte {
+	buffer := make([]byte, 0, scale*lineBufferSize)
+	return &buffer
+}
 
 // worker computes the results of one group at a time.
 type worker struct {
@@ -72,8 +77,8 @@ func (w *worker) process() (err error) {
 	if err != nil {
 		return w.timeout.cause(err)
 	}
-	buffer := lineBuffers.Get().(*[lineBufferSize]byte)
-	chunk, count := append(buffer[:0], w.head...), 0
+	buffer := w.buffers.Get().(*[]byte)
+	chunk, count := append(*buffer, w.head...), 0
 	w.head = nil
 
 	for i, line := range w.group.lines {
@@ -85,15 +90,18 @@ func (w *worker) process() (err error) {
 		} else if chunk, err = w.appendError(chunk, line, w.timeout.cause(err)); err != nil {
 			return err
 		}
-		if count++; len(chunk) >= lineChunkSize || i == len(w.group.lines)-1 && len(chunk) > 0 {
+		count++
+
+		isFull, isLast := len(chunk) >= w.scale*lineChunkSize, i == len(w.group.lines)-1
+		if isFull || (isLast && len(chunk) > 0) {
 			w.resize(count, len(chunk))
 			if err := w.send(chunk); err != nil {
 				return err
 			}
-			chunk, count = buffer[:0], 0
+			chunk, count = *buffer, 0
 		}
 	}
-	lineBuffers.Put(buffer) // not deferred, because the buffer may still be in use after a failed send
+	w.buffers.Put(buffer) // not deferred, because the buffer may still be in use after a failed send
 	return nil
 }
 

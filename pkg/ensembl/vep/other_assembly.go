@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/genomedb/annotation/database"
 )
 
 // On another assembly, three of four reference alleles differ from the genome. The fourth matches by chance, so the
@@ -69,6 +70,12 @@ type assemblyJudge struct {
 func newAssemblyJudge(q *query) *assemblyJudge {
 	s := &scratch{line: *q}
 	s.line.scratch, s.line.recent, s.line.strict = s, &recentReads{}, false
+
+	// On the workers' source, the samples would read all bases ahead, and so on only one core.
+	databases, ok := q.source.(*database.Source)
+	if ok {
+		s.line.source = databases.Only(database.Details{})
+	}
 	return &assemblyJudge{sampler: s}
 }
 

@@ -99,22 +99,22 @@ func (c *Cache) Source(ctx context.Context, reg *genomedb.Registry, species *gen
 		}
 	}
 
-	source := &Source{shared: s, collection: of, details: Details{References: true, Domains: true, Phenotype: true},
-		recent: &recent{}}
-	source.recent.bases.init(s, s.core, bases, s.loadBases)
-	source.recent.regulatory.init(s, s.regulation(), regulatory, sorted(s.loadRegulatory))
-	source.recent.motifs.init(s, s.regulation(), motifs, sorted(s.loadMotifs))
-	source.recent.fromVCF.init(s, s.known, known, sorted(s.loadFromVCF))
-	return source, nil
+	return s.newSource(of, Details{References: true, Domains: true, Phenotype: true}), nil
+}
+
+func (s *shared) newSource(of annotation.Collection, d Details) *Source {
+	r := &recent{}
+	r.bases.init(s, s.core, bases, s.loadBases)
+	r.regulatory.init(s, s.regulation(), regulatory, sorted(s.loadRegulatory))
+	r.motifs.init(s, s.regulation(), motifs, sorted(s.loadMotifs))
+	r.fromVCF.init(s, s.known, known, sorted(s.loadFromVCF))
+
+	return &Source{shared: s, collection: of, details: d, recent: r}
 }
 
 // Only returns a source whose transcripts may lack the details that d does not select. Those of [Source.Named] always
-// have their References.
-func (s *Source) Only(d Details) *Source {
-	lean := *s
-	lean.details = d
-	return &lean
-}
+// have their References. The new source reads ahead independently of s.
+func (s *Source) Only(d Details) *Source { return s.newSource(s.collection, d) }
 
 func (c *Cache) open(ctx context.Context, reg *genomedb.Registry, species *genomedb.Species) (*shared, error) {
 	core, ok := species.Database("core")
