@@ -23,8 +23,17 @@ type Site struct {
 // Is reports whether the site has a name.
 func (s *Site) Is(name string) bool { return s.Name == name || slices.Contains(s.ids, name) }
 
-// binSize is the number of bases whose sites are cached together. It is the resolution of a tabix index.
-const binSize = 1 << 14
+// A bin holds the sites that are cached together. A long one has the resolution of a tabix index. Reading a short one
+// also unpacks the lines between that index's last entry and the bin, but does not parse their genotypes.
+const longBin, shortBin = 1 << 14, 1 << 11
+
+// binSizeFor returns the number of bases in the bins of an interval.
+func binSizeFor(start, end int64) int64 {
+	if end-start < shortBin {
+		return shortBin
+	}
+	return longBin
+}
 
 // Panel holds the genotypes of one population on one chromosome in one collection.
 type Panel struct {
@@ -59,13 +68,15 @@ func (p *Panel) Comparable(q *Panel) bool {
 // Sites returns the sites that overlap an interval, sorted by start. The caller must not modify them.
 func (p *Panel) Sites(ctx context.Context, start, end int64) (list []*Site, err error) {
 	type binKey struct {
-		file           *vcf.File
-		population     string
-		sequence, from int64
+		file                 *vcf.File
+		population           string
+		sequence, from, size int64
 	}
+
+	binSize := binSizeFor(start, end)
 	first := max(start-1, 0)/binSize*binSize + 1
 	for from := first; from <= min(end, p.on.Length); from += binSize {
-		key := binKey{p.File, p.population, p.on.ID, from}
+		key := binKey{p.File, p.population, p.on.ID, from, binSize}
 		sites, err := cached(ctx, p.reader, key, func(ctx context.Context) ([]*Site, int, error) {
 			return p.read(ctx, p.File.Each, from, from+binSize-1)
 		})
