@@ -1,7 +1,8 @@
 // Package region reads the folder that describes the network: one file per region, plus network.yaml.
 //
 // [Load] validates the files together and returns an immutable [Map]. A [Watcher] reloads the folder and keeps
-// the last valid Map. [Overlay] adds the regions that other nodes announce. docs/regions.md describes the files.
+// the last valid Map. [Overlay] adds the regions that other nodes announce. docs/regions.md describes the files,
+// and docs/datasets.md the datasets that network.yaml declares.
 //
 // # Decisions
 //

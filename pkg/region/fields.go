@@ -20,6 +20,13 @@ const (
 	asns
 	rate
 	percent
+	datasets // nested fields for each name
+	hostnames
+	origins // URLs, or nested fields
+	originBase
+	hostAndPort
+	absolutePath
+	duration
 )
 
 // A field describes one key of a file. The parser and the JSON Schema share these descriptions.
@@ -30,7 +37,7 @@ type field struct {
 	help     string   // description in the schema
 	fallback string   // describes the default
 	choices  []string // for the form choice
-	children []field  // for the form mapping
+	children []field  // for the forms with nested fields
 }
 
 func regionFields() []field {
@@ -86,6 +93,27 @@ func networkFields() []field {
 		{key: "routing", form: mapping, help: "How requests to a canonical hostname are handled.", children: routingFields()},
 		{key: "announced", form: mapping, help: "Limits on announced regions that have no local file.",
 			children: announcedFields()},
+		{key: "datasets", form: datasets, help: "Data beside the default data, by name.", children: datasetFields()},
+	}
+}
+
+func datasetFields() []field {
+	return []field{
+		{key: "title", form: line, help: "Display name, one short line.", fallback: "the dataset's name"},
+		{key: "hostnames", form: hostnames, help: "Hostnames that serve the dataset without a path prefix."},
+		{key: "origins", form: origins, required: true, help: "Origins, in order of preference.",
+			children: originFields()},
+	}
+}
+
+func originFields() []field {
+	return []field{
+		{key: "url", form: originBase, required: true, help: "Scheme and address to connect to."},
+		{key: "host", form: hostAndPort, help: "Host header and TLS server name.", fallback: "the URL's host"},
+		{key: "path_prefix", form: absolutePath, help: "Path to put before the path of every request.",
+			fallback: "the URL's path"},
+		{key: "health_path", form: absolutePath, help: "Path to probe.", fallback: "endpoints from the catalogue"},
+		{key: "timeout", form: duration, help: "Timeout for a response header.", fallback: "the node's timeouts"},
 	}
 }
 

@@ -127,8 +127,7 @@ func (s *set) build(problems Problems) (*Map, error) {
 // hostname.
 func (s *set) hosts(byHost map[string]host) (problems Problems) {
 	owner := map[string]string{}
-	take := func(url string, h host, description string) string {
-		name := hostname(url)
+	take := func(name string, h host, description string) string {
 		if first, taken := owner[name]; taken {
 			return fmt.Sprintf("hostname %s is already used by %s", name, first)
 		}
@@ -136,12 +135,14 @@ func (s *set) hosts(byHost map[string]host) (problems Problems) {
 		return ""
 	}
 	const advice = "give each its own hostname (ports do not tell them apart)"
+
 	for i, url := range s.network.value.Canonical {
 		key := fmt.Sprintf("canonical[%d]", i)
-		if what := take(url, host{kind: Canonical}, "the canonical URL "+url); what != "" {
+		if what := take(hostname(url), host{kind: Canonical}, "the canonical URL "+url); what != "" {
 			problems = append(problems, s.network.problem(key, what, advice))
 		}
 	}
+
 	for i, p := range s.regions {
 		if i > 0 && s.regions[i-1].value.Name == p.value.Name {
 			problems = append(problems, p.problem("", fmt.Sprintf("region %s is given twice, in %s too", p.value.Name,
@@ -151,8 +152,20 @@ func (s *set) hosts(byHost map[string]host) (problems Problems) {
 		if p.value.URL == "" {
 			continue // reported by the parser
 		}
-		if what := take(p.value.URL, host{Regional, p.value.Name}, "region "+string(p.value.Name)); what != "" {
+
+		what := take(hostname(p.value.URL), host{kind: Regional, name: p.value.Name}, "region "+string(p.value.Name))
+		if what != "" {
 			problems = append(problems, p.problem("url", what, advice))
+		}
+	}
+
+	for _, d := range s.network.value.Datasets {
+		for i, name := range d.Hostnames {
+			what := take(name, host{kind: Canonical, dataset: d.Name}, "dataset "+string(d.Name))
+			if what != "" {
+				key := fmt.Sprintf("datasets.%s.hostnames[%d]", d.Name, i)
+				problems = append(problems, s.network.problem(key, what, advice))
+			}
 		}
 	}
 	return problems

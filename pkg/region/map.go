@@ -11,7 +11,7 @@ type HostKind string
 
 const (
 	Regional  HostKind = "regional"  // belongs to one region
-	Canonical HostKind = "canonical" // served by every region
+	Canonical HostKind = "canonical" // served by every region; also a dataset's hostname
 	Unknown   HostKind = "unknown"   // not in the Map
 )
 
@@ -25,9 +25,13 @@ type Map struct {
 }
 
 type host struct {
-	kind HostKind
-	name Name
+	kind    HostKind
+	name    Name        // set for a regional hostname
+	dataset DatasetName // set for a dataset's hostname
 }
+
+// hostKey returns the form in which a Map holds a hostname.
+func hostKey(hostname string) string { return strings.ToLower(strings.TrimSuffix(hostname, ".")) }
 
 // NewMap builds a Map from values and validates them as [Load] does. Zero fields take their defaults. An error
 // is of type [Problems], with positions that refer to each region's [Region.Text].
@@ -67,7 +71,7 @@ func (m *Map) index(name Name) (int, bool) {
 // ByHost returns the kind of a hostname and, if it is Regional, its region. The hostname is case-insensitive and
 // must have no port.
 func (m *Map) ByHost(hostname string) (HostKind, Name) {
-	h, ok := m.byHost[strings.ToLower(strings.TrimSuffix(hostname, "."))]
+	h, ok := m.byHost[hostKey(hostname)]
 	if !ok {
 		return Unknown, ""
 	}

@@ -40,7 +40,10 @@ func TestShipped(t *testing.T) {
 	if _, ok := m.Region("atlantis"); ok {
 		t.Error("atlantis was found")
 	}
-	for hostname, want := range map[string]host{
+	for hostname, want := range map[string]struct {
+		kind HostKind
+		name Name
+	}{
 		"asia.ensembl.org":    {Regional, "asia"},
 		"ASIA.Ensembl.Org":    {Regional, "asia"},
 		"asia.ensembl.org.":   {Regional, "asia"},

@@ -171,7 +171,10 @@ func (o *overlay) validate(a Announcement) (r Region, notes, why []string) {
 	}
 	allowed := o.local.network.Announced
 	host := hostname(r.URL)
-	switch kind, owner := o.local.ByHost(host); {
+	kind, owner := o.local.ByHost(host)
+	dataset, ofDataset := o.local.DatasetByHost(host)
+
+	switch {
 	case len(allowed.URLs) == 0:
 		why = append(why, "network.yaml has no announced.urls, so no announcement is accepted; write one that matches "+r.URL+
 			", or the file "+string(r.Name)+".yaml")
@@ -180,6 +183,8 @@ func (o *overlay) validate(a Announcement) (r Region, notes, why []string) {
 			strings.Join(allowed.URLs, " ")))
 	case kind == Regional:
 		why = append(why, fmt.Sprintf("hostname %s is already used by region %s", host, owner))
+	case ofDataset:
+		why = append(why, fmt.Sprintf("hostname %s is already used by dataset %s", host, dataset))
 	case kind == Canonical:
 		why = append(why, fmt.Sprintf("hostname %s is a canonical hostname", host))
 	}

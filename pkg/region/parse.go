@@ -47,13 +47,7 @@ func parseRegion(name Name, file string, data []byte) (parsed[Region], Problems)
 	}
 	f := d.fields(d.root, "", keys(regionFields())...)
 
-	if n := f["title"]; n != nil {
-		r.Title = d.text(n, "title", "Asia Pacific (Singapore)")
-		if n.Kind == yaml.ScalarNode && (strings.TrimSpace(r.Title) == "" || len(r.Title) > 200 ||
-			strings.ContainsFunc(r.Title, unicode.IsControl)) {
-			d.fail(n, "write one short line: Asia Pacific (Singapore)", "title %.40q is not a title", r.Title)
-		}
-	}
+	r.Title = d.title(f["title"], "title", r.Title, "Asia Pacific (Singapore)")
 	if n := f["url"]; n != nil {
 		r.URL, r.Host = d.baseURL(n, "url", "https://"+string(name)+".example.org")
 	} else {
@@ -130,7 +124,23 @@ func parseNetwork(file string, data []byte) (parsed[Network], Problems) {
 	net.Announced.URLs = slices.Compact(net.Announced.URLs)
 	net.Announced.Networks = d.networks(announced["networks"], "announced.networks")
 	net.Announced.ASNs = d.asns(announced["asns"], "announced.asns")
+
+	net.Datasets = d.datasets(f["datasets"])
 	return parsed[Network]{value: net, file: file, at: d.at, validYAML: true}, d.problems
+}
+
+// title parses a display name. It returns fallback if n is nil.
+func (d *doc) title(n *yaml.Node, path, fallback, example string) string {
+	if n == nil {
+		return fallback
+	}
+
+	title := d.text(n, path, example)
+	shortLine := strings.TrimSpace(title) != "" && len(title) <= 200 && !strings.ContainsFunc(title, unicode.IsControl)
+	if n.Kind == yaml.ScalarNode && !shortLine {
+		d.fail(n, "write one short line: "+example, "%s %.40q is not a title", path, title)
+	}
+	return title
 }
 
 // missing reports a required key that is absent or empty.

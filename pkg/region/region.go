@@ -17,16 +17,14 @@ import (
 type Name string
 
 // Valid reports whether n can name a region. "network" is reserved for network.yaml.
-func (n Name) Valid() bool {
-	if len(n) < 1 || len(n) > 32 || n == "network" || n[0] < 'a' || n[0] > 'z' {
+func (n Name) Valid() bool { return n != "network" && validName(string(n), 32) }
+
+// validName reports whether name has at most limit lower-case letters, digits and hyphens, and begins with a letter.
+func validName(name string, limit int) bool {
+	if name == "" || len(name) > limit || name[0] < 'a' {
 		return false
 	}
-	for _, c := range []byte(n) {
-		if !(c >= 'a' && c <= 'z' || c >= '0' && c <= '9' || c == '-') {
-			return false
-		}
-	}
-	return true
+	return strings.Trim(name, "abcdefghijklmnopqrstuvwxyz0123456789-") == ""
 }
 
 // Rules match clients. Each list is sorted and has no duplicates.
@@ -74,6 +72,7 @@ type Network struct {
 	// API is the action for an API call on a canonical hostname: "serve" (default), "proxy" or "redirect".
 	API       string
 	Announced Announced
+	Datasets  []Dataset // sorted by name, without the default one
 }
 
 // Announced limits the announced regions that have no local file. If URLs is empty, they are all rejected.
@@ -124,11 +123,13 @@ func (r Region) Digest() string { return digest(string(r.Name) + "\n" + r.Text()
 
 // Text returns n as network.yaml in canonical form.
 func (n Network) Text() string {
-	return fmt.Sprintf("canonical: %s\nhome: %s\nrouting: {navigation: %s, api: %s}\nannounced: {urls: %s, networks: "+
+	text := fmt.Sprintf("canonical: %s\nhome: %s\nrouting: {navigation: %s, api: %s}\nannounced: {urls: %s, networks: "+
 		"%s, asns: %s}\n",
 		flow(n.Canonical, quote), quote(string(n.Home)), quote(cmp.Or(n.Navigation, "redirect")),
 		quote(cmp.Or(n.API, "serve")),
 		flow(n.Announced.URLs, quote), flow(n.Announced.Networks, quotePrefix), flow(n.Announced.ASNs, quoteASN))
+
+	return text + datasetsText(n.Datasets)
 }
 
 func (r Rules) text() string {

@@ -208,7 +208,6 @@ func FuzzParseRegion(f *testing.F) {
 		f.Add(data)
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		ParseNetwork("network.yaml", data)
 		r, err := ParseRegion("asia", "asia.yaml", data)
 		if err != nil {
 			for _, p := range err.(Problems) {

@@ -2,6 +2,7 @@ package region
 
 import (
 	"encoding/json"
+	"fmt"
 
 	"mirrornet/pkg/geo"
 )
@@ -10,6 +11,7 @@ const (
 	label      = `[A-Za-z0-9_]([A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?`
 	hostText   = `(` + label + `(\.` + label + `)*|\[[0-9A-Fa-f:.]+\])(:[0-9]{1,5})?/?$`
 	schemeText = `^[Hh][Tt][Tt][Pp][Ss]?://`
+	originText = schemeText + `[^/?#@]+(/[^?#]*)?`
 	v4Text     = `^([0-9]{1,3}\.){3}[0-9]{1,3}/([0-9]|[12][0-9]|3[0-2])$`
 	v6Text     = `^[0-9A-Fa-f.]*:[0-9A-Fa-f:.]*/([0-9]{1,2}|1[01][0-9]|12[0-8])$`
 )
@@ -125,6 +127,27 @@ func (f field) schema() map[string]any {
 		return number("number", 0)
 	case percent:
 		return number("integer", 0, 100)
+	case datasets:
+		names := text(fmt.Sprintf(`^[a-z][a-z0-9-]{0,%d}$`, maxDatasetName-1))
+		names["not"] = map[string]any{"const": DefaultDataset}
+		return map[string]any{"type": "object", "maxProperties": MaxDatasets, "propertyNames": names,
+			"additionalProperties": object(f.children)}
+	case hostnames:
+		s := list(text(`^` + label + `(\.` + label + `)*\.?$`))
+		s["maxItems"] = maxHostnames
+		return s
+	case origins:
+		s := list(map[string]any{"anyOf": []any{text(originText + `(#.*)?$`), object(f.children)}})
+		s["minItems"], s["maxItems"] = 1, maxOrigins
+		return s
+	case originBase:
+		return text(originText + `$`)
+	case hostAndPort:
+		return text(hostHeader.String())
+	case absolutePath:
+		return text(`^/[^ #]*$`)
+	case duration:
+		return text(`^([0-9.]+(ms|s|m|h))+$`)
 	}
 	panic("region: a field without a form")
 }

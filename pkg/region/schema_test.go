@@ -36,7 +36,7 @@ func TestSchema(t *testing.T) {
 		"Asia_1": "the name of the file", "two": "a second document", "alias": "aliases and merge keys",
 		"mask": "bits behind a mask", "softhard": "two fields against each other",
 		"mapped": "IPv4 in IPv6 form", "twice": "a key given twice", "network-wild": "that a pattern allows every name",
-		"port": "how high a port may be",
+		"port": "how high a port may be", "network-dataset-twice": "a name or an origin given twice",
 	}
 	files, _ := filepath.Glob("testdata/*.yaml")
 	more, _ := filepath.Glob("../../regions/*.yaml")
@@ -97,6 +97,10 @@ func TestFieldsAreRead(t *testing.T) {
 			}
 			if f.form == mapping {
 				walk(prefix+f.key+".", f.children)
+				continue
+			}
+			if f.form == datasets {
+				walk(prefix+f.key+".grch37.", f.children)
 				continue
 			}
 			// A mapping is invalid for every leaf field, so an error proves that the field was read.

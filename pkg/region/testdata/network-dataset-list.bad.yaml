@@ -1,0 +1,3 @@
+canonical: [https://rest.ensembl.org]
+home: europe
+datasets: [grch37]
