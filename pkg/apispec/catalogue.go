@@ -71,6 +71,8 @@ type Catalogue struct {
 	OtherReleases []string `json:"other_releases,omitempty"`
 	// SpeciesReleases tells, by production name, which species has which of OtherReleases. It may be empty.
 	SpeciesReleases map[string]string `json:"species_releases,omitempty"`
+	// Published is nil unless the origin serves a signed data folder or a replica. It is not part of cache keys.
+	Published *Published `json:"published,omitempty"`
 }
 
 // ReleaseField is the response header that names [Catalogue.Release] or one of [Catalogue.OtherReleases].

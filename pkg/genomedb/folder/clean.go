@@ -15,7 +15,7 @@ import (
 // readerPoll is how often Clean checks whether the readers of replaced manifests have left.
 const readerPoll = 25 * time.Millisecond
 
-// Clean deletes the files that neither the current manifest nor an open [Snapshot] names. It first gives readers of
+// Clean deletes the files that neither the current state nor an open [Snapshot] needs. It first gives readers of
 // replaced manifests the time wait to close them. It returns the bytes that must stay for such readers. A later Clean
 // deletes those.
 func (w *Writer) Clean(ctx context.Context, wait time.Duration) (kept int64, err error) {
@@ -35,7 +35,7 @@ func (w *Writer) Clean(ctx context.Context, wait time.Duration) (kept int64, err
 	}
 
 	named := map[string]bool{}
-	for _, f := range w.current.Files() {
+	for _, f := range w.needed(w.current).Files() {
 		named[f.Path] = true
 	}
 	for _, retired := range inUse {
@@ -45,8 +45,12 @@ func (w *Writer) Clean(ctx context.Context, wait time.Duration) (kept int64, err
 		}
 
 		for _, f := range m.Files() {
-			if !named[f.Path] {
-				named[f.Path] = true
+			if named[f.Path] {
+				continue
+			}
+			named[f.Path] = true
+
+			if _, err := w.Stat(f); err == nil { // a replica may lack it
 				kept += f.Size
 			}
 		}

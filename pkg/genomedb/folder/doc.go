@@ -3,6 +3,7 @@
 //	manifest.json                       lists the other files; it is replaced by a rename
 //	databases/<database>.<hash>.sqlite  one file for each database
 //	ids.<hash>.index                    the index of stable IDs
+//	replica.json                        only in a replica: the databases that it holds
 //	.lock                               locked by the writer
 //	.retired/                           replaced manifests that are still in use
 //

@@ -72,6 +72,7 @@ func (r root) Stat(f File) (os.FileInfo, error) {
 // Snapshot is one state of a folder. No Writer deletes its files before Close.
 type Snapshot struct {
 	root
+	holdings
 	Manifest *Manifest // must not be modified
 
 	lock *os.File
@@ -85,7 +86,7 @@ func Open(dir string) (*Snapshot, error) {
 	}
 	empty := fmt.Errorf("%s is a folder, and %w", dir, ErrNoManifest)
 
-	lock, err := lockManifest(r.join(ManifestName))
+	lock, held, err := r.lockManifest()
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, empty
 	}
@@ -101,36 +102,53 @@ func Open(dir string) (*Snapshot, error) {
 		lock.Close()
 		return nil, err
 	}
-	return &Snapshot{root: r, Manifest: m, lock: lock}, nil
+	return &Snapshot{root: r, holdings: held, Manifest: m, lock: lock}, nil
 }
 
-// lockManifest opens the current manifest with a shared lock.
-func lockManifest(path string) (*os.File, error) {
+// lockManifest opens the current manifest with a shared lock, and reads what the folder holds of it.
+func (r root) lockManifest() (*os.File, holdings, error) {
+	path := r.join(ManifestName)
+
 	for {
-		f, err := os.Open(path)
+		f, err := openShared(path)
 		if err != nil {
-			return nil, err
+			return nil, holdings{}, err
 		}
 
-		// A file system without locks can have no Writer.
-		err = flock(f, syscall.LOCK_SH)
-		unsupported := errors.Is(err, syscall.ENOLCK) || errors.Is(err, errors.ErrUnsupported)
-		if err != nil && !unsupported {
+		held, err := r.readHoldings(f)
+		if err != nil {
 			f.Close()
-			return nil, err
+			return nil, holdings{}, err
 		}
 
-		// If the manifest was replaced before it was locked, its files may be gone.
+		// If the manifest was replaced meanwhile, its files and its holdings may be gone.
 		current, err := isAt(f, path)
 		if current {
-			return f, nil
+			return f, held, nil
 		}
 
 		f.Close()
 		if err != nil {
-			return nil, err
+			return nil, holdings{}, err
 		}
 	}
+}
+
+// openShared opens a file with a shared lock.
+func openShared(path string) (*os.File, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+
+	// A file system without locks can have no Writer.
+	err = flock(f, syscall.LOCK_SH)
+	unsupported := errors.Is(err, syscall.ENOLCK) || errors.Is(err, errors.ErrUnsupported)
+	if err != nil && !unsupported {
+		f.Close()
+		return nil, err
+	}
+	return f, nil
 }
 
 // isAt reports whether path names an open file.

@@ -25,6 +25,7 @@ var ErrBusy = errors.New("wait for it or stop it")
 // Writer changes a folder. A folder has one Writer at a time. It is not safe for concurrent use.
 type Writer struct {
 	root
+	holdings
 	lock    *os.File
 	current *Manifest // nil if the folder has none
 }
@@ -71,15 +72,30 @@ func lockExclusively(path string, flags int) (*os.File, error) {
 	return f, nil
 }
 
-// readCurrent reads the manifest, if there is one. Databases without a manifest are refused, because Clean would
-// delete them.
+// readCurrent reads the manifest, if there is one.
 func (w *Writer) readCurrent() error {
-	m, err := readManifestAt(w.join(ManifestName))
-	if !errors.Is(err, fs.ErrNotExist) {
-		w.current = m
+	w.current, w.holdings = nil, holdings{}
+
+	f, err := os.Open(w.join(ManifestName))
+	if errors.Is(err, fs.ErrNotExist) {
+		return w.checkNoDatabases()
+	}
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+
+	w.holdings, err = w.readHoldings(f)
+	if err != nil {
 		return err
 	}
 
+	w.current, err = readManifest(f)
+	return err
+}
+
+// checkNoDatabases fails if a folder without a manifest holds databases, because Clean would delete them.
+func (w *Writer) checkNoDatabases() error {
 	paths, err := w.ownFiles(databasesDir)
 	if err != nil || len(paths) == 0 {
 		return err
@@ -173,15 +189,28 @@ func (w *Writer) initialize() error {
 	return w.write(&Manifest{})
 }
 
-// Commit makes m the current manifest, atomically and durably. It sets m.Serial.
+// Commit makes m the current manifest, atomically and durably. It sets m.Serial. It fails in a replica.
 func (w *Writer) Commit(m *Manifest) error {
+	if err := w.CheckOwn(); err != nil {
+		return err
+	}
 	if err := m.check(); err != nil {
 		return fmt.Errorf("the new manifest of %s: %w", w.root, err)
 	}
-	if err := w.initialize(); err != nil {
+	if err := w.checkAdded(m); err != nil {
 		return err
 	}
-	if err := w.checkAdded(m); err != nil {
+	if err := w.prepareCommit(); err != nil {
+		return err
+	}
+
+	m.Serial = w.current.Serial + 1
+	return w.write(m)
+}
+
+// prepareCommit does what must precede the replacement of the manifest.
+func (w *Writer) prepareCommit() error {
+	if err := w.initialize(); err != nil {
 		return err
 	}
 
@@ -190,19 +219,14 @@ func (w *Writer) Commit(m *Manifest) error {
 	if err != nil {
 		return err
 	}
-	if err := w.retire(); err != nil {
-		return err
-	}
-
-	m.Serial = w.current.Serial + 1
-	return w.write(m)
+	return w.retire()
 }
 
 // checkAdded fails if a file that is new in m is absent. Other files are not checked, so that a damaged folder can be
 // repaired one database at a time.
 func (w *Writer) checkAdded(m *Manifest) error {
 	listed := map[File]bool{}
-	for _, f := range w.current.Files() {
+	for _, f := range w.Manifest().Files() {
 		listed[f] = true
 	}
 

@@ -58,6 +58,10 @@ func beginChange(ctx context.Context, dir string, replace bool, note func(string
 		return nil, err
 	}
 
+	if err := writer.CheckOwn(); err != nil {
+		return nil, errors.Join(err, writer.Close())
+	}
+
 	c := &change{dir: dir, writer: writer, next: writer.Manifest(), note: note}
 	if replace {
 		c.next.Databases = nil

@@ -1,0 +1,84 @@
+package apispec
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Published describes the signed data folder that an origin serves. The origin is its publisher or a replica.
+//
+// A partial replica has the release and the fingerprints of the whole folder. It answers 421 to a request that reads a
+// database which it lacks.
+type Published struct {
+	Key       string `json:"key,omitempty"` // ID of the signing key
+	Serial    int64  `json:"serial"`        // grows with each change of the folder
+	Databases int    `json:"databases"`     // number in the whole folder
+	Lacking   int    `json:"lacking"`       // number of those that the origin lacks
+	// Owners is empty if the origin lacks nothing. Otherwise it lists all groups, and the species of which the origin
+	// holds a database. It is sorted by name.
+	Owners []Holding `json:"owners,omitempty"`
+}
+
+// Holding tells which databases of one owner a partial replica holds.
+type Holding struct {
+	Name    string   `json:"name"`              // production name of a species, or the name of a group
+	Group   bool     `json:"group,omitempty"`   // the owner of multi-species databases, such as multi
+	Aliases []string `json:"aliases,omitempty"` // all other names of a species, in lower case
+	Holds   []string `json:"holds,omitempty"`   // kinds of databases
+	Lacks   []string `json:"lacks,omitempty"`
+}
+
+// Complete reports whether the origin holds every database.
+func (p *Published) Complete() bool { return p.Lacking == 0 }
+
+// Species finds a species in p.Owners by any of its names, ignoring case.
+func (p *Published) Species(name string) (Holding, bool) {
+	name = strings.ToLower(name)
+
+	for _, h := range p.Owners {
+		named := strings.EqualFold(h.Name, name) || slices.Contains(h.Aliases, name)
+		if named && !h.Group {
+			return h, true
+		}
+	}
+	return Holding{}, false
+}
+
+// PullField is the response header that holds a [Pull]. It comes with the catalogue, also with a 304. The catalogue's
+// ETag does not change with it.
+const PullField = "Mirror-Pull"
+
+// Pull is the progress of a replica that fetches a new state of its folder.
+type Pull struct {
+	Serial  int64 `json:"serial"` // of the new state; 0 if it is not known yet
+	Done    int64 `json:"bytes_done"`
+	Total   int64 `json:"bytes_total"`
+	Failing bool  `json:"failing,omitempty"` // the last attempt failed
+}
+
+// pullFormat is a dictionary of RFC 9651. New members go at its end.
+const pullFormat = "serial=%d, done=%d, total=%d, failing=?%d"
+
+// Field returns the value of [PullField].
+func (p Pull) Field() string {
+	failing := 0
+	if p.Failing {
+		failing = 1
+	}
+	return fmt.Sprintf(pullFormat, p.Serial, p.Done, p.Total, failing)
+}
+
+// ParsePull reads a result of [Pull.Field]. It returns false for an empty or invalid value.
+func ParsePull(field string) (Pull, bool) {
+	var p Pull
+	var failing int
+
+	_, err := fmt.Sscanf(field, pullFormat, &p.Serial, &p.Done, &p.Total, &failing)
+	if err != nil || min(p.Serial, p.Done, p.Total) < 0 {
+		return Pull{}, false
+	}
+
+	p.Failing = failing == 1
+	return p, true
+}
