@@ -150,6 +150,7 @@ bench/vep: bench/internal/genemodel apispec effect ensembl ensembl/vep genome ge
 conformance: bench/selfsigned
 mirrortest/...:
 mirrortest/collector: go.opentelemetry.io/collector
+mirrortest/internal/editedsample: genomedb/sample
 mirrortest/stableids: genomedb
 mirrortest/mysql8: vitess.io/vitess
 `

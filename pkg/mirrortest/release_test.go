@@ -2,39 +2,24 @@ package mirrortest
 
 import (
 	"context"
-	"database/sql"
 	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
-	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/mirrortest/internal/editedsample"
 )
 
 // writeRelease writes a genome file whose gene descriptions contain the release number.
 func writeRelease(t *testing.T, file string, release int) {
 	t.Helper()
-	if err := sample.Write(t.Context(), file); err != nil {
-		t.Fatal(err)
-	}
-	db, err := sql.Open("sqlite", file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer db.Close()
-	for _, statement := range []string{
-		fmt.Sprintf(`UPDATE "mirrornet.databases" SET schema_version = %d`, release),
-		fmt.Sprintf(`UPDATE "homo_sapiens_core_115_38.gene" SET description = 'gene of %d'`, release),
-	} {
-		if _, err := db.Exec(statement); err != nil {
-			t.Fatal(err)
-		}
-	}
+	editedsample.Write(t, file, editedsample.SetRelease(release), editedsample.MarkGenes(strconv.Itoa(release)))
 }
 
 // secondNode starts another node of a region of the network.
