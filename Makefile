@@ -32,8 +32,8 @@ option = $(if $(filter command,$(origin $2)),-$1 '$(subst ','\'',$($2))')
 GENOME_OPTIONS = $(call option,annotation,ANNOTATION) $(call option,fasta,FASTA) $(call option,genome,GENOME) \
 	$(call option,site,SITE) $(call option,species,SPECIES) $(call option,assembly,ASSEMBLY) $(call option,variants,VARIANTS)
 
-run: bin/demo ## a whole network on loopback: an origin, three edges, gossip, memcached (ANNOTATION=FILE FASTA=FILE, GENOME=NAME, DB=DIR or UPSTREAM=URL: serve real data; OFFSET=N: add N to all ports)
-	@exec bin/demo $(if $(OFFSET),-offset $(OFFSET)) $(if $(UPSTREAM),-upstream '$(UPSTREAM)') $(if $(DB),-db '$(DB)') $(GENOME_OPTIONS)
+run: bin/demo ## a whole network on loopback: an origin, three edges, gossip, memcached (ANNOTATION=FILE FASTA=FILE, GENOME=NAME, DB=DIR or UPSTREAM=URL: serve real data; PINNED=DIR: a second dataset; OFFSET=N: add N to all ports)
+	@exec bin/demo $(if $(OFFSET),-offset $(OFFSET)) $(if $(UPSTREAM),-upstream '$(UPSTREAM)') $(if $(DB),-db '$(DB)') $(call option,pinned,PINNED) $(GENOME_OPTIONS)
 
 edge: bin/demo ## join the edge of one more region to make run (REGION=africa, described in run/regions/africa.yaml)
 	@test -n "$(REGION)" || { echo 'name a region: make edge REGION=africa'; exit 2; }
@@ -114,7 +114,7 @@ restarts: ## 20 restarts of a node under 1,000 requests a second, by handover an
 	go test ./cmd/edge -run TestRestartUnderLoad -count 1 -v -restarts 20
 
 PAIRS ?= 1000000
-keys: ## PAIRS (default a million) cases of equal and unequal requests through an edge, with the origin as oracle
+keys: ## PAIRS (default a million) cases of equal and unequal requests through an edge, with the origin as oracle; a twentieth of them in three datasets
 	go test ./pkg/mirrortest/keys -run TestKeys -timeout 4h -v -pairs $(PAIRS)
 
 CASES ?= 1000000

@@ -24,6 +24,7 @@ func main() {
 	flag.StringVar(&c.Upstream, "upstream", "", "URL of an API to serve instead of the sample genome")
 	flag.IntVar(&c.Offset, "offset", 0, "added to every port, to run beside another network")
 	flag.StringVar(&c.DB, "db", "", "data folder or genome file, made by origin load, to serve instead of the sample genome")
+	flag.StringVar(&c.Pinned, "pinned", "", "data folder or genome file to serve as a second dataset, called pinned")
 	flag.StringVar(&c.Genome.Annotation, "annotation", "", "GFF3 or GTF file to load and serve")
 	flag.StringVar(&c.Genome.FASTA, "fasta", "", "sequences of -annotation")
 	flag.StringVar(&c.Genome.Name, "genome", "", "accession or name of a genome to download, load and serve")

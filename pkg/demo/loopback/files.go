@@ -51,7 +51,9 @@ func (d *demo) writeRegions() error {
 			return err
 		}
 	}
-	return replace(filepath.Join(dir, "network.yaml"), fmt.Appendf(nil, networkFile, d.builtinRegions()[0].port))
+
+	network := fmt.Sprintf(networkFile, d.builtinRegions()[0].port) + d.datasetsSection()
+	return replace(filepath.Join(dir, "network.yaml"), []byte(network))
 }
 
 // forgetMembers keeps the edges that were added during an earlier run out of receipts.

@@ -35,6 +35,8 @@ type Config struct {
 	Make bool
 	// Genome, if set, is loaded into Dir and served instead of the sample genome.
 	Genome Genome
+	// Pinned, if set, is a data folder or genome file that a second origin serves as the dataset "pinned".
+	Pinned string
 }
 
 // demo holds the settings and processes of one run.

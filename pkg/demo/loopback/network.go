@@ -66,6 +66,9 @@ func (d *demo) network(ctx context.Context) error {
 	if err := d.waitFor(ctx, "http://"+d.origin()+"/-/healthz", 60*time.Second, is200); err != nil {
 		return err
 	}
+	if err := d.startPinned(ctx); err != nil {
+		return err
+	}
 	for _, p := range d.builtinRegions() {
 		if err := d.startEdge(p); err != nil {
 			return err
@@ -133,6 +136,9 @@ func checkFree(addr string) error {
 
 func (d *demo) addresses() []string {
 	list := []string{d.origin()}
+	if d.Pinned != "" {
+		list = append(list, d.pinnedOrigin())
+	}
 	for _, p := range d.builtinRegions() {
 		list = append(list, p.http(), p.admin(), p.gossip(), p.dns())
 	}
@@ -218,8 +224,11 @@ func (d *demo) printProcesses(edges []place) {
 	fmt.Fprintf(d.Out, "\n%-18s %-30s %-24s %s\n", "", "URL", "ADMIN", "PID")
 	for _, p := range d.processes.list() {
 		url, admin := "", ""
-		if p.name == "origin" {
+		switch p.name {
+		case "origin":
 			url = "http://" + d.origin()
+		case pinnedProcess:
+			url = "http://" + d.pinnedOrigin()
 		}
 		for _, e := range edges {
 			if p.name == "edge "+e.region {

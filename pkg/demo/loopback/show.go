@@ -60,6 +60,10 @@ func (d *demo) show(ctx context.Context) error {
 		}
 	}
 
+	if err := d.showPinned(ctx, asia); err != nil {
+		return err
+	}
+
 	fields := append([]string{fmt.Sprintf("Host: rest.localhost:%d", europe.port), "X-Forwarded-For: " + japan},
 		browser...)
 	page, err := d.ask(ctx, europe, "/", fields...)
