@@ -22,7 +22,7 @@ type challenge struct {
 	values []string
 }
 
-// public reports whether n is a canonical or regional hostname.
+// public reports whether n is a hostname of the network, of a region or of a dataset.
 func (n *node) public() bool { return n != nil && (n.kind == shared || n.kind == own) }
 
 // refreshChallenges adopts the pending challenges of the network's hostnames.
@@ -50,7 +50,8 @@ func (s *Server) ServedChallenges() map[string][]string {
 	return served
 }
 
-// Hostnames returns the sorted canonical and regional hostnames, including those of announced regions that have left.
+// Hostnames returns the sorted hostnames of the network, its regions and its datasets. They include those of announced
+// regions that have left.
 func (s *Server) Hostnames() (hosts []string) {
 	for wire, n := range s.current.Load().names {
 		if n.public() {

@@ -2,7 +2,8 @@
 //
 // A canonical hostname resolves to the nearest serving region, as package route chooses it for an API call. A regional
 // hostname resolves to its own region or, if that accepts no clients, to the nearest other one. The client is the
-// query's subnet (RFC 7871), or else the resolver.
+// query's subnet (RFC 7871), or else the resolver. A dataset's hostname resolves like a canonical one, but only to
+// nodes that serve the dataset.
 //
 // A query passes through udp.go or tcp.go, parse.go, limit.go, resolve.go and response.go. It reads one immutable
 // snapshot (snapshot.go, names.go) and takes no lock.

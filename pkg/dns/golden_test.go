@@ -34,6 +34,20 @@ type testWorld struct {
 	world     route.World
 	addresses map[region.Name][]Address
 	places    map[netip.Prefix]string // to countries
+	datasets  map[region.DatasetName]*testWorld
+}
+
+func newTestWorld() *testWorld {
+	return &testWorld{world: route.World{Self: "asia", Status: map[region.Name]route.Status{}},
+		addresses: map[region.Name][]Address{}, places: map[netip.Prefix]string{},
+		datasets: map[region.DatasetName]*testWorld{}}
+}
+
+func (w *testWorld) dataset(name region.DatasetName) Network {
+	if w.datasets[name] == nil {
+		return nil
+	}
+	return w.datasets[name]
 }
 
 func (w *testWorld) World() route.World                   { return w.world }
@@ -76,6 +90,7 @@ func (w *testWorld) Network(a netip.Addr) netip.Prefix {
 //
 //	self NAME, up NAME…, down NAME, isolated, overloaded NAME, draining NAME, nov4 NAME, nov6 NAME
 //	addr REGION ADDRESS [down]
+//	dataset NAME         the states and addresses below are those of this dataset
 //	place NETWORK COUNTRY
 //	server NAME          of the name servers
 //	query NAME TYPE [from=ADDRESS] [subnet=NETWORK] [tcp] [rd] [do] [nsid] [cookie]
@@ -116,13 +131,13 @@ func TestGolden(t *testing.T) {
 
 func newTestServer(w *testWorld, servers ...string) *Server {
 	return newServer(Config{Node: "asia-1", Names: servers, TTL: 20 * time.Second, Limit: -1, Network: w, Locator: w,
-		Logger: slog.New(slog.DiscardHandler)})
+		Dataset: w.dataset, Logger: slog.New(slog.DiscardHandler)})
 }
 
 func readWorld(t testing.TB, input string) (w *testWorld, servers, queries []string) {
 	t.Helper()
-	w = &testWorld{world: route.World{Self: "asia", Status: map[region.Name]route.Status{}},
-		addresses: map[region.Name][]Address{}, places: map[netip.Prefix]string{}}
+	w = newTestWorld()
+	nodes := w // of the dataset that the lines describe
 	files := map[string]string{}
 	base, err := filepath.Glob("testdata/regions/*.yaml")
 	if err != nil || len(base) == 0 {
@@ -153,9 +168,9 @@ func readWorld(t testing.TB, input string) (w *testWorld, servers, queries []str
 		words := strings.Fields(rest)
 		change := func(f func(*route.Status)) {
 			for _, name := range words {
-				st := w.world.Status[region.Name(name)]
+				st := nodes.world.Status[region.Name(name)]
 				f(&st)
-				w.world.Status[region.Name(name)] = st
+				nodes.world.Status[region.Name(name)] = st
 			}
 		}
 		switch verb {
@@ -178,7 +193,10 @@ func readWorld(t testing.TB, input string) (w *testWorld, servers, queries []str
 			change(func(st *route.Status) { st.NoV6 = true })
 		case "addr":
 			name := region.Name(words[0])
-			w.addresses[name] = append(w.addresses[name], Address{netip.MustParseAddr(words[1]), len(words) == 2})
+			nodes.addresses[name] = append(nodes.addresses[name], Address{netip.MustParseAddr(words[1]), len(words) == 2})
+		case "dataset":
+			nodes = newTestWorld()
+			w.datasets[region.DatasetName(rest)] = nodes
 		case "place":
 			w.places[netip.MustParsePrefix(words[0])] = words[1]
 		case "server":
@@ -197,6 +215,9 @@ func readWorld(t testing.TB, input string) (w *testWorld, servers, queries []str
 	}
 	if w.world.Map, err = region.Load(dir); err != nil {
 		t.Fatal(err)
+	}
+	for _, dataset := range w.datasets {
+		dataset.world.Map = w.world.Map
 	}
 	return w, servers, queries
 }

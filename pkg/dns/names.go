@@ -23,7 +23,7 @@ const maxGone = 256
 // goneSince returns the URLs of announceable regions that have left the map. An announced region leaves minutes after
 // its last node, but scripts keep using its name. The name therefore resolves until this process ends.
 func goneSince(old *snapshot, m *region.Map) (urls []string) {
-	if old == nil {
+	if old.pool == nil {
 		return nil
 	}
 	urls = slices.Clone(old.gone)
@@ -43,6 +43,8 @@ type node struct {
 	kind nodeKind
 	// region is set for a regional name.
 	region region.Name
+	// pool holds the nodes that the name resolves to.
+	pool *pool
 	// target is the CNAME target of an alias.
 	target string
 }
@@ -51,13 +53,13 @@ type nodeKind int
 
 const (
 	empty  nodeKind = iota // an empty non-terminal
-	shared                 // a canonical hostname
+	shared                 // a canonical hostname, or a dataset's
 	server                 // a name server's name
 	own                    // a region's hostname
 	alias                  // a CNAME
 )
 
-// A zone has a canonical hostname as its apex, or a regional hostname that lies below no canonical one.
+// A zone has a canonical hostname as its apex, or another hostname that lies below no canonical one.
 type zone struct {
 	apex    string // lower-case wire form
 	name    string // the apex in presentation form
@@ -87,42 +89,65 @@ func (s *snapshot) compileNames(servers []string) {
 	for _, base := range net.Canonical {
 		host := hostname(base)
 		if wire, ok := wireName(host); ok { // skip IP addresses
-			s.names[wire] = &node{zone: s.addZone(wire, host, serial, wires), kind: shared}
+			s.names[wire] = &node{zone: s.addZone(wire, host, serial, wires), kind: shared, pool: s.pool}
 		}
 	}
-	regions := slices.Clone(m.Regions())
-	for _, url := range s.gone {
-		regions = append(regions, region.Region{URL: url})
-	}
-	// A regional hostname outside these zones gets its own zone.
+
+	hosts := s.otherHosts()
+
+	// A hostname outside these zones gets its own zone.
 	outside := map[string]string{}
-	for _, r := range regions {
-		host := hostname(r.URL)
-		if wire, ok := wireName(host); ok && s.zoneOf(wire, labels(wire)) == nil {
+	for host := range hosts {
+		wire, ok := wireName(host)
+		if ok && s.zoneOf(wire, labels(wire)) == nil {
 			outside[wire] = host
 		}
 	}
 	for wire, host := range outside {
 		s.addZone(wire, host, serial, wires)
 	}
-	add := func(host string, n node) {
-		wire, ok := wireName(host)
-		if !ok {
-			return
-		}
-		if n.zone = s.zoneOf(wire, labels(wire)); n.zone == nil || s.names[wire] != nil && s.names[wire].kind != empty {
-			return
-		}
-		s.names[wire] = &n
+
+	for host, n := range hosts {
+		s.addName(host, n)
 	}
-	for _, r := range regions {
-		add(hostname(r.URL), node{kind: own, region: r.Name})
+	for _, host := range servers {
+		s.addName(host, node{kind: server, pool: s.pool})
 	}
-	for _, n := range servers {
-		add(n, node{kind: server})
-	}
+
 	s.compileChallenges(wires)
 	s.addEmptyNames()
+}
+
+// otherHosts returns the hostnames of the regions and the datasets, still without their zones.
+func (s *snapshot) otherHosts() map[string]node {
+	hosts := map[string]node{}
+
+	for _, url := range s.gone {
+		hosts[hostname(url)] = node{kind: own, pool: s.pool}
+	}
+	for _, r := range s.world.Map.Regions() {
+		hosts[hostname(r.URL)] = node{kind: own, pool: s.pool, region: r.Name}
+	}
+
+	for _, d := range s.world.Map.Datasets() {
+		for _, host := range d.Hostnames {
+			hosts[host] = node{kind: shared, pool: s.datasets[d.Name]}
+		}
+	}
+	return hosts
+}
+
+// addName adds a name, unless it exists or lies outside all zones.
+func (s *snapshot) addName(host string, n node) {
+	wire, ok := wireName(host)
+	if !ok || s.names[wire] != nil {
+		return
+	}
+
+	n.zone = s.zoneOf(wire, labels(wire))
+	if n.zone != nil {
+		s.names[wire] = &n
+	}
 }
 
 // addZone adds the zone whose apex is wire. servers are the name servers in wire form.

@@ -106,7 +106,7 @@ func (w *worker) resolve(r *response, from netip.Addr) {
 	case n.kind == alias:
 		r.add(&dns.CNAME{Hdr: r.header(dns.TypeCNAME, w.TTL), Target: r.matchCase(n.target)})
 	case q.qtype == dns.TypeA || q.qtype == dns.TypeAAAA:
-		w.addresses(r, s, n, from)
+		w.addresses(r, n, from)
 	case q.qtype == dns.TypeANY: // the minimal response of RFC 8482 §4.2
 		r.add(&dns.HINFO{Hdr: r.header(dns.TypeHINFO, w.TTL), Cpu: "RFC8482"})
 	case q.qtype == dns.TypeSOA && apex:
@@ -142,7 +142,7 @@ func checkQuestion(q *query) int {
 }
 
 // addresses adds the A or AAAA records for the client subnet or, if the query has no subnet, for the resolver.
-func (w *worker) addresses(r *response, s *snapshot, n *node, from netip.Addr) {
+func (w *worker) addresses(r *response, n *node, from netip.Addr) {
 	client, hasSubnet := from, r.q.subnet.bits > 0
 	if hasSubnet {
 		client = r.q.subnet.addr.Unmap()
@@ -151,7 +151,7 @@ func (w *worker) addresses(r *response, s *snapshot, n *node, from netip.Addr) {
 	if w.Locator != nil {
 		place = w.Locator.Locate(client)
 	}
-	f, other := &s.families[0], &s.families[1]
+	f, other := &n.pool.families[0], &n.pool.families[1]
 	if r.q.qtype == dns.TypeAAAA {
 		f, other = other, f
 	}
@@ -173,7 +173,7 @@ func (w *worker) addresses(r *response, s *snapshot, n *node, from netip.Addr) {
 		if w.Locator != nil {
 			network = w.Locator.Network(client)
 		}
-		r.scope = s.scopes.of(client, network)
+		r.scope = n.pool.scopes.of(client, network)
 		if r.q.subnet.addr.Is4In6() { // the scope counts bits of the IPv6 form
 			r.scope += 96
 		}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net"
 	"net/netip"
 	"os"
@@ -54,6 +55,9 @@ type Config struct {
 	Network Network // not nil
 	Locator Locator // nil: every place is unknown
 	Logger  *slog.Logger
+	// Dataset returns the part of Network that serves a dataset. If the field or its result is nil, no node does, and the
+	// dataset's hostnames get SERVFAIL.
+	Dataset func(region.DatasetName) Network
 	// Connections limits the TCP connections. The default is 1024.
 	Connections int
 	// Settle is the longest time that Run waits for all regions to serve before it responds. A new node knows only its
@@ -125,6 +129,7 @@ func newServer(c Config) *Server {
 	s := &Server{Config: c, cookies: newCookies(secret), counts: make([]counts, runtime.GOMAXPROCS(0)+1)}
 	s.SetLimit(c.Limit)
 	s.clients.open = map[netip.Addr]int{}
+	s.current.Store(&snapshot{})
 	s.Refresh()
 	return s
 }
@@ -153,19 +158,53 @@ func (s *Server) Addr() netip.AddrPort {
 
 // Refresh rebuilds the zones if the network state has changed. Run calls it ten times a second.
 func (s *Server) Refresh() {
-	w, addresses := s.Network.World(), s.Network.Addresses()
 	old := s.current.Load()
-	if old != nil && old.same(w, addresses) {
+	standard := old.updated(s.Network)
+	datasets := s.datasetPools(standard.world.Map, old.datasets)
+
+	if standard == old.pool && maps.Equal(datasets, old.datasets) {
 		return
 	}
-	next := compile(w, addresses, s.Names, old)
+
+	next := compile(standard, datasets, s.Names, old)
 	s.current.Store(next)
+
 	for name, text := range next.advice {
-		if text != "" && (old == nil || old.advice[name] != text) {
+		if text != "" && old.advice[name] != text {
 			s.Logger.Warn("dns: "+text, "region", name)
 		}
 	}
 }
+
+// datasetPools returns a pool for each dataset that has hostnames. It reuses those of old that have not changed.
+func (s *Server) datasetPools(m *region.Map, old map[region.DatasetName]*pool) map[region.DatasetName]*pool {
+	pools := map[region.DatasetName]*pool{}
+	for _, d := range m.Datasets() {
+		if len(d.Hostnames) > 0 {
+			pools[d.Name] = old[d.Name].updated(s.networkOf(m, d.Name))
+		}
+	}
+	return pools
+}
+
+// networkOf never returns Config.Network, because a node that lacks a dataset may answer its hostname with other data.
+func (s *Server) networkOf(m *region.Map, name region.DatasetName) Network {
+	var network Network
+	if s.Dataset != nil {
+		network = s.Dataset(name)
+	}
+
+	if network == nil {
+		return noNodes{m}
+	}
+	return network
+}
+
+// noNodes is a Network without nodes.
+type noNodes struct{ m *region.Map }
+
+func (n noNodes) World() route.World                   { return route.World{Map: n.m} }
+func (n noNodes) Addresses() map[region.Name][]Address { return nil }
 
 // Run serves until ctx ends. It then waits for the last response, closes the sockets and returns nil.
 func (s *Server) Run(ctx context.Context) error {

@@ -19,18 +19,25 @@ type Address struct {
 
 // A snapshot holds all data that responses depend on. It is immutable.
 type snapshot struct {
-	world     route.World
-	addresses map[region.Name][]Address
+	*pool                                 // of the default dataset
+	datasets map[region.DatasetName]*pool // of the datasets that have hostnames
 
-	names    map[string]*node // by lower-case wire form
-	zones    map[string]*zone // by lower-case wire form of the apex
-	deepest  int              // labels of the longest name in zones
-	families [2]family        // A, AAAA
-	scopes   scopes
+	names   map[string]*node // by lower-case wire form
+	zones   map[string]*zone // by lower-case wire form of the apex
+	deepest int              // labels of the longest name in zones
 	// gone holds the URLs of announced regions that have left the map.
 	gone []string
 	// advice holds the warnings about missing addresses.
 	advice map[region.Name]string
+}
+
+// A pool holds the nodes that serve one dataset, and chooses among them. It is immutable.
+type pool struct {
+	world     route.World
+	addresses map[region.Name][]Address
+
+	families [2]family // A, AAAA
+	scopes   scopes
 }
 
 // A family holds the routing state for IPv4 or IPv6.
@@ -47,20 +54,25 @@ type family struct {
 // hosts are the addresses of one region and family.
 type hosts []net.IP
 
-// compile builds a snapshot. old is the previous one, or nil.
-func compile(w route.World, addresses map[region.Name][]Address, servers []string, old *snapshot) *snapshot {
-	s := &snapshot{world: w, addresses: addresses, names: map[string]*node{}, zones: map[string]*zone{},
-		gone: goneSince(old, w.Map)}
+// compile builds a snapshot. old is the previous one; it is empty at the start.
+func compile(standard *pool, datasets map[region.DatasetName]*pool, servers []string, old *snapshot) *snapshot {
+	s := &snapshot{pool: standard, datasets: datasets, names: map[string]*node{}, zones: map[string]*zone{},
+		gone: goneSince(old, standard.world.Map)}
+
 	s.compileNames(servers)
-	s.families[0] = compileFamily(w, addresses, true)
-	s.families[1] = compileFamily(w, addresses, false)
-	s.scopes = compileScopes(w)
-	var before map[region.Name]string
-	if old != nil {
-		before = old.advice
-	}
-	s.advice = advise(w, addresses, before)
+	s.advice = advise(s.world, s.addresses, old.advice)
 	return s
+}
+
+// updated returns p if it still matches the network, and otherwise a new pool. p may be nil.
+func (p *pool) updated(network Network) *pool {
+	w, addresses := network.World(), network.Addresses()
+	if p != nil && p.same(w, addresses) {
+		return p
+	}
+
+	return &pool{world: w, addresses: addresses, scopes: compileScopes(w),
+		families: [2]family{compileFamily(w, addresses, true), compileFamily(w, addresses, false)}}
 }
 
 func compileFamily(w route.World, addresses map[region.Name][]Address, v4 bool) family {
@@ -128,13 +140,13 @@ func hostsOf(list []Address, v4, serving bool) hosts {
 	return h
 }
 
-// same reports whether s would give the same responses as a snapshot of w and addresses.
-func (s *snapshot) same(w route.World, addresses map[region.Name][]Address) bool {
-	if s.world.Map != w.Map || s.world.Self != w.Self || s.world.Isolated != w.Isolated || s.world.Clients != w.Clients ||
-		len(s.world.Status) != len(w.Status) || len(s.addresses) != len(addresses) {
+// same reports whether p would give the same responses as a pool of w and addresses.
+func (p *pool) same(w route.World, addresses map[region.Name][]Address) bool {
+	if p.world.Map != w.Map || p.world.Self != w.Self || p.world.Isolated != w.Isolated || p.world.Clients != w.Clients ||
+		len(p.world.Status) != len(w.Status) || len(p.addresses) != len(addresses) {
 		return false
 	}
-	for name, a := range s.world.Status {
+	for name, a := range p.world.Status {
 		b, ok := w.Status[name]
 		a.Why, b.Why, a.Nodes, b.Nodes = "", "", 0, 0
 		a.Without, b.Without = nil, nil // endpoint classes do not affect DNS
@@ -142,7 +154,7 @@ func (s *snapshot) same(w route.World, addresses map[region.Name][]Address) bool
 			return false
 		}
 	}
-	for name, list := range s.addresses {
+	for name, list := range p.addresses {
 		if !slices.Equal(list, addresses[name]) {
 			return false
 		}
