@@ -55,6 +55,8 @@ type Config struct {
 	Purge func(*http.Request, purge.Request) (purge.Receipt, error)
 	// Promote executes a valid request to POST /promote.
 	Promote func(r *http.Request, origin int) (status.Promotion, error)
+	// PromoteDataset replaces Promote for a request that names a dataset. If it is nil, such a request is refused.
+	PromoteDataset func(r *http.Request, dataset string, origin int) (status.Promotion, error)
 }
 
 // New returns the admin listener's handler.

@@ -2,14 +2,19 @@ package admin
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
+
+	"mirrornet/pkg/status"
 )
 
 // PromoteRequest is the body of POST /promote.
 type PromoteRequest struct {
 	// Origin is a position in the node's list of origins, from 1. Zero selects the only origin with other data.
 	Origin int `json:"origin,omitempty"`
+	// Dataset names the dataset whose origins are meant. Empty means the default one.
+	Dataset string `json:"dataset,omitempty"`
 }
 
 // servePromote handles POST /promote.
@@ -22,10 +27,20 @@ func (c Config) servePromote(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	promotion, err := c.Promote(r, request.Origin)
+	promotion, err := c.promote(r, request)
 	if err != nil {
 		writeError(w, http.StatusUnprocessableEntity, err)
 		return
 	}
 	writeJSON(w, http.StatusOK, promotion)
+}
+
+func (c Config) promote(r *http.Request, request PromoteRequest) (status.Promotion, error) {
+	switch {
+	case request.Dataset == "":
+		return c.Promote(r, request.Origin)
+	case c.PromoteDataset == nil:
+		return status.Promotion{}, errors.New("this node serves no datasets; remove dataset")
+	}
+	return c.PromoteDataset(r, request.Dataset, request.Origin)
 }
