@@ -2,6 +2,7 @@ package edge
 
 import (
 	"bytes"
+	"log/slog"
 	"net/http"
 	"net/netip"
 	"unsafe"
@@ -10,15 +11,21 @@ import (
 	"mirrornet/pkg/observe"
 )
 
+// requestLogs gives access to Config.Access and Config.AccessLog.
+type requestLogs struct {
+	access    func() *observe.AccessLog
+	accessLog func() *slog.Logger
+}
+
 // logsRequests reports whether an access log is on.
-func (c *Config) logsRequests() bool { return c.AccessLog != nil || c.Access.Enabled() }
+func (l *requestLogs) logsRequests() bool { return l.accessLog() != nil || l.access().Enabled() }
 
 // logRequest logs a request that net/http served.
 func (dp *dispatcher) logRequest(r *http.Request, x *exchange) {
-	if dp.AccessLog != nil {
-		observe.LogAccess(dp.AccessLog, x.outcome)
+	if dp.accessLog() != nil {
+		observe.LogAccess(dp.accessLog(), x.outcome)
 	}
-	if !dp.Access.Enabled() {
+	if !dp.access().Enabled() {
 		return
 	}
 	o := x.outcome
@@ -27,20 +34,20 @@ func (dp *dispatcher) logRequest(r *http.Request, x *exchange) {
 		peer, _ := netip.ParseAddrPort(r.RemoteAddr)
 		o.Peer = normalizeAddr(peer.Addr())
 	}
-	dp.Access.Log(&o)
+	dp.access().Log(&o)
 }
 
 // logHit logs a fast-path response without allocating.
 func (al *aliases) logHit(peer netip.AddrPort, a *lane.Alias, head []byte, sent int64) {
 	template := a.Data.(*aliasMetrics).outcome
-	if template == nil || !al.Access.Enabled() {
+	if template == nil || !al.access().Enabled() {
 		return
 	}
 	o := *template
-	o.Start, o.Client, o.Peer, o.Bytes = al.Now(), al.clients.at(peer), normalizeAddr(peer.Addr()), sent
-	o.Country = al.Locator.Locate(o.Client).Country
+	o.Start, o.Client, o.Peer, o.Bytes = al.now(), al.clients.at(peer), normalizeAddr(peer.Addr()), sent
+	o.Country = al.locator().Locate(o.Client).Country
 	o.Target, o.Protocol, o.Referer, o.UserAgent = loggedFields(head)
-	al.Access.Log(&o)
+	al.access().Log(&o)
 }
 
 // loggedFields reads a request head that the lane has validated. The results share the memory of head.

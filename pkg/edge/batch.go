@@ -53,7 +53,7 @@ func (p *plan) batchJob(sources []fetch.Source, out fetch.Request) (job assemble
 	}
 	job = assemble.Job{Batch: elements.Split(b.catalogue.Index, b.request, elements.Fields(p.Body)),
 		Keys: b.catalogue.Keys, Request: &p.Request, Outgoing: out, Sources: sources,
-		Send: p.send, Admits: p.planner.catalogue.View().Admits}
+		Send: p.send, Admits: p.dataset.catalogue.View().Admits}
 	// A sibling that owns the batch queries the neighbours itself.
 	if len(sources) > 0 && sources[0].Kind != fetch.Sibling && x.hops < fetch.MaxHops && p.AcceptsCaches() &&
 		!b.queried.Swap(true) {
@@ -99,7 +99,7 @@ func (p *plan) joinBatch(ctx context.Context, job assemble.Job) (*fetch.Answer, 
 
 func (p *plan) noteSplit(s assemble.Split) {
 	p.batch.split.Store(&s)
-	p.planner.Metrics.BatchElements(s.Store, s.Peer, s.Origin, s.Stale)
+	p.planner.metrics().BatchElements(s.Store, s.Peer, s.Origin, s.Stale)
 }
 
 // describe returns f, or a copy whose Cache-Status tells the sources of the elements. b may be nil.
@@ -134,7 +134,7 @@ func (srv *apiServer) serveElements(w http.ResponseWriter, r *http.Request, x *e
 	stages := p.Stages(true)
 	st := stages[len(stages)-1] // the parent and the origins
 	job, ok := p.batchJob(slices.Concat(st.Nodes, st.Origins), fetch.Request{Method: p.Method, Header: p.Header,
-		Repeatable: true, Client: p.Client, Total: cmp.Or(st.Timeout, srv.settings().Timeout)})
+		Repeatable: true, Client: p.Client, Total: cmp.Or(st.Timeout, srv.timeout())})
 	var a *assemble.Assembly
 	err := assemble.ErrWhole
 	if job.StoredOnly = mode == elements.Stored; ok {
@@ -158,7 +158,7 @@ func (srv *apiServer) serveElements(w http.ResponseWriter, r *http.Request, x *e
 		p.noteSplit(a.Split)
 		f := p.batch.describe(&httpcache.Response{Fwd: "uri-miss"})
 		x.outcome.Cache = cmp.Or(f.Fwd, "hit")
-		w.Header().Set("Cache-Status", rfc9111.CacheStatus{Cache: srv.Node, Hit: f.Hit, Fwd: f.Fwd,
+		w.Header().Set("Cache-Status", rfc9111.CacheStatus{Cache: srv.node(), Hit: f.Hit, Fwd: f.Fwd,
 			Detail: f.Detail}.String())
 		w.Header()["Via"] = srv.responder.via(r)
 		a.Respond(w)

@@ -84,7 +84,7 @@ func (x *exchange) clearRoutingCookie(r *http.Request, h http.Header) {
 
 // redirectQuery returns the query for a redirect. For a page it adds the user's choice of region.
 func (dp *dispatcher) redirectQuery(r *http.Request, x *exchange) string {
-	if len(r.Header["Cookie"]) == 0 || !x.navigation || !dp.hasPage(r.URL.Path) {
+	if len(r.Header["Cookie"]) == 0 || !x.navigation || !dp.mode().hasPage(r.URL.Path) {
 		return x.query
 	}
 	if _, chosen := readRoutingCookie(r); chosen == "" {
@@ -94,14 +94,14 @@ func (dp *dispatcher) redirectQuery(r *http.Request, x *exchange) string {
 }
 
 // hasPage reports whether path is always a page, regardless of the API.
-func (c *Config) hasPage(path string) bool {
-	return isPage(path) && (c.Catalogue != None || strings.HasPrefix(path, "/-/"))
+func (m Mode) hasPage(path string) bool {
+	return isPage(path) && (m != None || strings.HasPrefix(path, "/-/"))
 }
 
 // choose handles a page request that selects a region, and reports whether it did. The canonical host stores the
 // choice in a cookie and redirects to the region's host, which displays it.
 func (dp *dispatcher) choose(w http.ResponseWriter, r *http.Request, x *exchange) bool {
-	if !strings.Contains(r.URL.RawQuery, "mirror-") || !dp.hasPage(r.URL.Path) {
+	if !strings.Contains(r.URL.RawQuery, "mirror-") || !dp.mode().hasPage(r.URL.Path) {
 		return false
 	}
 	rest, chosen, told := cutParam(r.URL.RawQuery, chosenParam)
@@ -126,8 +126,8 @@ func (dp *dispatcher) choose(w http.ResponseWriter, r *http.Request, x *exchange
 	case chooses && canonical:
 		setChoiceCookie(h, region.Name(wish), choiceMaxAge)
 		// Redirect even if this region was chosen, so that browsers without cookies stay here.
-		if near, ok := x.snapshot.Map.Region(x.decision.Nearest); ok && (near.Name != dp.Region ||
-			wish == string(dp.Region)) {
+		if near, ok := x.snapshot.Map.Region(x.decision.Nearest); ok && (near.Name != dp.region() ||
+			wish == string(dp.region())) {
 			base, rest = near.URLFor(x.scheme), withParam(rest, chosenParam, wish)
 		}
 	case chooses && x.snapshot.Map.CanonicalURL() == "": // a single edge has no other host to pass the choice to

@@ -9,9 +9,9 @@ import (
 )
 
 // clientResolver finds a request's client address. Only trusted proxies may name another client.
-type clientResolver struct{ *Config }
-
-func newClientResolver(c *Config) *clientResolver { return &clientResolver{Config: c} }
+type clientResolver struct {
+	trustedProxies func() []netip.Prefix
+}
 
 // trusts reports whether the peer is a trusted proxy.
 func (cr *clientResolver) trusts(remoteAddr string) bool {
@@ -24,11 +24,7 @@ func (cr *clientResolver) trustsPeer(peer netip.AddrPort) bool {
 }
 
 func (cr *clientResolver) isProxy(peer netip.Addr) bool {
-	proxies := cr.TrustedProxies
-	if s := cr.reconfigured.Load(); s != nil { // a copy of all settings would cost more than the search
-		proxies = s.TrustedProxies
-	}
-	return slices.ContainsFunc(proxies, func(p netip.Prefix) bool { return p.Contains(peer) })
+	return slices.ContainsFunc(cr.trustedProxies(), func(p netip.Prefix) bool { return p.Contains(peer) })
 }
 
 // Client returns the client's address: from X-Forwarded-For if the peer is a trusted proxy, or else the peer's own.

@@ -170,11 +170,17 @@ func (c *Config) setDefaults() {
 // limitsClients reports whether origins rate-limit each client rather than this node. They do if the node signs client
 // addresses. An API without a catalogue may also limit by account.
 func (c *Config) limitsClients() bool {
-	return c.Catalogue == None || c.ClientKeys != nil && c.ClientKeys() != nil
+	return c.Catalogue == None || (c.ClientKeys != nil && c.ClientKeys() != nil)
 }
 
-// An Edge exports its Config, so a program can assign a field after New. The parts of an Edge therefore read their
-// settings through these functions and keep no copy.
+// live returns a getter for a field of Config. An Edge exports its Config, so a program can assign a field after New.
+// The parts of an Edge therefore keep getters, not copies.
+func live[T any](field *T) func() T {
+	return func() T { return *field }
+}
+
+// liveClock is [live] for Config.Now.
+func (c *Config) liveClock() time.Time { return c.Now() }
 
 func (c *Config) topologySettings() topology.Settings {
 	s := c.settings()

@@ -9,11 +9,11 @@ import (
 
 // opensCORS reports whether any website may read this node's responses. An API with a catalogue is public. Other APIs
 // refuse websites by omitting CORS headers, so the node must not add them.
-func (c *Config) opensCORS() bool { return c.Catalogue != None }
+func (m Mode) opensCORS() bool { return m != None }
 
 // preflight responds to a CORS preflight for a public API. It reports whether it did.
 func (dp *dispatcher) preflight(w http.ResponseWriter, r *http.Request) bool {
-	if !dp.opensCORS() || r.Method != http.MethodOptions || r.Header.Get("Origin") == "" ||
+	if !dp.mode().opensCORS() || r.Method != http.MethodOptions || r.Header.Get("Origin") == "" ||
 		r.Header.Get("Access-Control-Request-Method") == "" {
 		return false
 	}
@@ -32,7 +32,7 @@ func (dp *dispatcher) preflight(w http.ResponseWriter, r *http.Request) bool {
 // websiteKey returns the key suffix for requests with an Origin header. Many APIs send CORS headers only to those
 // requests and omit "Vary: Origin". A script could not read a response cached for another request.
 func (pl *planner) websiteKey(r *http.Request) string {
-	if pl.opensCORS() || r.Header.Get("Origin") == "" {
+	if pl.mode().opensCORS() || r.Header.Get("Origin") == "" {
 		return ""
 	}
 	return forWebsites
@@ -41,10 +41,9 @@ func (pl *planner) websiteKey(r *http.Request) string {
 const forWebsites = "\nfor websites"
 
 // varyByOrigin adds "Vary: Origin" to a CORS response that does not allow every website (Fetch standard, "CORS
-// protocol and
-// HTTP caches").
-func (c *Config) varyByOrigin(request, response http.Header) {
-	if c.opensCORS() || request.Get("Origin") == "" || response.Get("Access-Control-Allow-Origin") == "*" {
+// protocol and HTTP caches").
+func (m Mode) varyByOrigin(request, response http.Header) {
+	if m.opensCORS() || request.Get("Origin") == "" || response.Get("Access-Control-Allow-Origin") == "*" {
 		return
 	}
 	fields, any := rfc9111.VaryFields(response)

@@ -57,7 +57,7 @@ func (dp *dispatcher) decide(next http.Handler) http.Handler {
 
 // route locates the client and gets the decision from package route.
 func (dp *dispatcher) route(r *http.Request, x *exchange) {
-	x.place = dp.Locator.Locate(x.client)
+	x.place = dp.locator().Locate(x.client)
 	force := x.steering.redirect == "force"
 	stay, prefer := x.steering.redirect == "no", x.steering.prefer
 	x.navigation = route.Navigation(r.Method, r.Header)
@@ -79,7 +79,7 @@ func (dp *dispatcher) route(r *http.Request, x *exchange) {
 		o.Reason = d.Reason()
 	}
 	if d.Action != route.Redirect { // a redirect has no Server-Timing
-		x.located = dp.Now().Sub(x.start)
+		x.located = dp.now().Sub(x.start)
 	}
 }
 
@@ -108,7 +108,7 @@ func (dp *dispatcher) redirect(w http.ResponseWriter, r *http.Request, x *exchan
 	if x.series = dp.redirects.Load(); x.series == nil || x.series.Why() != x.outcome.Why {
 		o := x.outcome
 		o.Status = http.StatusTemporaryRedirect
-		x.series = dp.Metrics.Series(o)
+		x.series = dp.metrics().Series(o)
 		dp.redirects.Store(x.series)
 	}
 	dp.aliases.addRedirect(r, x, h, text, base)

@@ -10,7 +10,6 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/assemble"
-	"mirrornet/pkg/edge/internal/catalogue"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/fanout"
@@ -23,12 +22,12 @@ type Edge struct {
 	started time.Time
 
 	// State that outlives a request.
-	fetcher   *fetch.Client
-	topology  *topology.Tracker
-	catalogue *catalogue.Keeper
-	cache     *httpcache.Cache
-	bodies    fanout.Budget // memory for bodies in transit
-	warmer    warmer
+	fetcher  *fetch.Client
+	topology *topology.Tracker
+	datasets *datasets
+	cache    *httpcache.Cache
+	bodies   fanout.Budget // memory for bodies in transit
+	warmer   warmer
 
 	// The request path, in call order.
 	handler    http.Handler
@@ -53,25 +52,31 @@ func New(c Config) (*Edge, error) {
 	if len(c.Origins) == 0 {
 		return nil, errNoOrigins
 	}
+
 	e := &Edge{Config: c}
-	e.clients = newClientResolver(&e.Config)
 	e.setDefaults()
 	e.started = e.Now()
-	e.aliases = &aliases{Config: &e.Config, clients: e.clients, table: c.Aliases, now: c.Now}
-	e.aliases.writes.seed = maphash.MakeSeed()
+
+	e.clients = &clientResolver{trustedProxies: e.trustedProxies}
+	e.aliases = e.newAliases()
+	e.aliases.clock = c.Now // nil unless the caller has set it
 	e.Store = countingStore{e.warmer.watchUse(e, c.Store), &e.aliases.writes}
 	e.Purges.Log().OnChange(e.aliases.invalidate)
-	e.buildState()
+
+	e.fetcher = e.newFetcher()
+	e.datasets = &datasets{standard: e.newDefaultDataset()}
+	e.cache = e.newCache()
 	e.buildRequestPath()
+
 	if e.Catalogue != None {
-		e.catalogue.Restore()
+		e.datasets.standard.catalogue.Restore()
 	}
 	e.Refresh()
 	return e, nil
 }
 
-func (e *Edge) buildState() {
-	e.fetcher = fetch.New(fetch.Config{
+func (e *Edge) newFetcher() *fetch.Client {
+	return fetch.New(fetch.Config{
 		Node: e.Node, Transport: e.Transport, HeaderTimeout: e.Timeout, UnsafeTimeout: e.UnsafeTimeout,
 		HopKeys: e.HopKeys, ClientKeys: e.ClientKeys, Now: e.Now, Hedged: e.Metrics.Hedged,
 		Report: func(a fetch.Attempt) { e.topology.Report(a) },
@@ -81,55 +86,77 @@ func (e *Edge) buildState() {
 			}
 		},
 	})
-	e.catalogue = catalogue.New(catalogue.Config{
-		Settings: e.catalogueSettings, Fetcher: e.fetcher,
-		Changed:   e.aliases.invalidate,
-		Peers:     func() []fetch.Source { return e.topology.Snapshot().Peers() },
-		Origins:   func() []fetch.Source { return e.topologySettings().Sources() },
-		Reachable: func() []fetch.Source { return e.topology.Snapshot().ReachableOrigins("") },
-		Promotion: e.promotion, RolesChanged: func() { e.topology.Refresh() },
-	})
-	e.topology = topology.New(topology.Config{
-		Settings: e.topologySettings, Canaries: e.catalogue.Canaries, OriginWorks: e.fetcher.Works,
-		WarmToken: e.warmer.token,
-		Excluded:  func(origin string) bool { return e.catalogue.View().Excludes(origin) },
-		Metered:   func(origin string) bool { return e.catalogue.View().Metered(origin) },
-		Updated: func(w *topology.Snapshot, rerouted bool) {
-			if rerouted {
-				e.aliases.invalidate()
-			}
-			e.catalogue.Notice(w.CatalogueTag())
-		},
-	})
-	e.cache = httpcache.New(httpcache.Config{
+}
+
+func (e *Edge) newCache() *httpcache.Cache {
+	return httpcache.New(httpcache.Config{
 		Settings: e.cacheSettings, Purges: e.Purges.Log(),
-		Background: e.inBackground, LimitsClients: e.limitsClients, OtherRelease: e.catalogue.PollNow,
+		Background: e.inBackground, LimitsClients: e.limitsClients, OtherRelease: e.datasets.standard.catalogue.PollNow,
 		Budget: &e.bodies, Resumer: e.fetcher, Report: e.topology.Report,
 		OwnHeaders: []string{"Cache-Status", "Via", "Server-Timing", "Mirror-Region", "Mirror-Nearest", "Server",
 			httpcache.PurgesField},
 		Adapt: func(r *httpcache.Request, a *fetch.Answer, now time.Time) {
 			adaptHeader(a, now)
 			if a.Response.StatusCode != http.StatusNotModified { // a Vary added here would replace the stored one
-				e.varyByOrigin(r.ClientHeader, a.Response.Header)
+				e.Catalogue.varyByOrigin(r.ClientHeader, a.Response.Header)
 			}
 		},
 	})
 }
 
+// newAliases leaves datasets and admission to buildRequestPath.
+func (e *Edge) newAliases() *aliases {
+	al := &aliases{
+		headsOnly: live(&e.AliasHeads), onUse: live(&e.AliasUsed), store: live(&e.Store), purges: live(&e.Purges),
+		locator: live(&e.Locator), metrics: live(&e.Metrics), now: e.liveClock, requestLogs: e.newRequestLogs(),
+		clients: e.clients, table: e.Aliases,
+	}
+	al.writes.seed = maphash.MakeSeed()
+	return al
+}
+
+func (e *Edge) newRequestLogs() requestLogs {
+	return requestLogs{access: live(&e.Access), accessLog: live(&e.AccessLog)}
+}
+
+// buildRequestPath creates the parts from last to first. Each gets the fields of Config that it reads.
 func (e *Edge) buildRequestPath() {
-	c := &e.Config
-	e.responder = &responder{Config: c, aliases: e.aliases, bodies: &e.bodies, fixed: newFixedHeaders(*c),
-		cache: e.cache, slow: newSlowClients(c)}
+	node, region, mode := live(&e.Node), live(&e.Region), live(&e.Catalogue)
+	metrics, logger, purges, now := live(&e.Metrics), live(&e.Logger), live(&e.Purges), e.liveClock
+
+	e.responder = &responder{
+		node: node, region: region, mode: mode, store: live(&e.Store), logger: logger, now: now,
+		limitsClients: e.limitsClients,
+		aliases:       e.aliases, bodies: &e.bodies, cache: e.cache,
+		fixed: newFixedHeaders(e.Node, e.Region, e.ClientKeys != nil),
+		slow:  newSlowClients(e.State, e.SpillBytes, e.Logger),
+	}
 	e.responder.stopping, e.responder.stop = context.WithCancel(context.Background())
-	e.admission = &admission{Config: c}
-	e.admission.apply(c.Limits)
-	e.aliases.topology, e.aliases.admission = e.topology, e.admission
-	e.planner = &planner{Config: c, clients: e.clients, admission: e.admission, catalogue: e.catalogue, cache: e.cache,
-		topology: e.topology, fetcher: e.fetcher, assembler: &assemble.Assembler{Cache: e.cache, Fetcher: e.fetcher}}
-	e.api = &apiServer{Config: c, planner: e.planner, cache: e.cache, fetcher: e.fetcher,
-		responder: e.responder, aliases: e.aliases}
-	e.dispatcher = &dispatcher{Config: c, clients: e.clients, topology: e.topology, api: e.api,
-		admission: e.admission, responder: e.responder, aliases: e.aliases}
+
+	e.admission = &admission{metrics: metrics, now: now}
+	e.admission.apply(e.Limits)
+	e.aliases.datasets, e.aliases.admission = e.datasets, e.admission
+
+	e.planner = &planner{
+		node: node, region: region, mode: mode, ignoreQuery: e.ignoreQuery, purges: purges, metrics: metrics, now: now,
+		admission: e.admission, cache: e.cache, fetcher: e.fetcher,
+		assembler: &assemble.Assembler{Cache: e.cache, Fetcher: e.fetcher},
+	}
+
+	e.api = &apiServer{
+		node: node, region: region, mode: mode, purges: purges, now: now,
+		timeout: func() time.Duration { return e.settings().Timeout },
+		planner: e.planner, cache: e.cache, fetcher: e.fetcher, responder: e.responder, aliases: e.aliases,
+	}
+
+	e.dispatcher = &dispatcher{
+		region: region, mode: mode, hopKeys: live(&e.HopKeys), locator: live(&e.Locator), tracer: live(&e.Tracer),
+		metrics: metrics, logger: logger, now: now, requestLogs: e.newRequestLogs(),
+		bodyTimeout: func() time.Duration { return e.settings().BodyTimeout },
+		clients:     e.clients, datasets: e.datasets, topology: e.topology, admission: e.admission,
+		api: e.api, responder: e.responder, aliases: e.aliases,
+	}
+
 	e.handler = e.routes()
 }
 
@@ -141,7 +168,7 @@ func (e *Edge) Run(ctx context.Context) error {
 	e.mu.Unlock()
 	var wg sync.WaitGroup
 	if e.Catalogue != None {
-		wg.Go(func() { e.catalogue.Run(ctx) })
+		wg.Go(func() { e.datasets.standard.catalogue.Run(ctx) })
 	}
 	e.topology.Run(ctx)
 	e.mu.Lock()

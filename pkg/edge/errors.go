@@ -42,7 +42,7 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	h.Set("Cache-Control", "no-store")
 	h.Set("Content-Type", apispec.JSON)
 	h.Set("X-Content-Type-Options", "nosniff")
-	h.Set("Cache-Status", rfc9111.CacheStatus{Cache: rs.Node, Fwd: fwd, Detail: "failed"}.String())
+	h.Set("Cache-Status", rfc9111.CacheStatus{Cache: rs.node(), Fwd: fwd, Detail: "failed"}.String())
 	if f.retryAfter > 0 {
 		h.Set("Retry-After", strconv.Itoa(f.retryAfter))
 	}

@@ -21,11 +21,13 @@ func (dp *dispatcher) verifyHop(r *http.Request, x *exchange) {
 		return
 	}
 	x.waits = r.ProtoAtLeast(1, 1) // the sender's timeout applies even if verification fails
-	if dp.HopKeys == nil {
-		dp.Metrics.Hop("unsigned")
+
+	currentKeys := dp.hopKeys()
+	if currentKeys == nil {
+		dp.metrics().Hop("unsigned")
 		return
 	}
-	keys, field := dp.HopKeys(), fields[0]
+	keys, field := currentKeys(), fields[0]
 	if len(fields) > 1 {
 		field = ""
 	}
@@ -37,7 +39,7 @@ func (dp *dispatcher) verifyHop(r *http.Request, x *exchange) {
 		dp.rejectHop(r, x, err)
 		return
 	}
-	dp.Metrics.Hop("believed")
+	dp.metrics().Hop("believed")
 	x.hop, x.hops = hop, max(x.hops, 1)
 	if hop.Client.IsValid() {
 		x.client = hop.Client
@@ -56,7 +58,7 @@ func (dp *dispatcher) rejectHop(r *http.Request, x *exchange, err error) {
 	case errors.Is(err, fetch.ErrHopSignature):
 		result = "signature"
 	}
-	dp.Metrics.Hop(result)
+	dp.metrics().Hop(result)
 	key := result
 	if skew != nil { // the name is signed, so the number of keys is bounded
 		key += " " + skew.Node
@@ -66,11 +68,11 @@ func (dp *dispatcher) rejectHop(r *http.Request, x *exchange, err error) {
 	}
 	dp.warned.Put(key, true, x.start.Add(warnEvery), x.start)
 	if skew != nil {
-		dp.Logger.Warn("ignored a hop signature because the clocks differ; set the clock on both nodes", "node", about,
+		dp.logger().Warn("ignored a hop signature because the clocks differ; set the clock on both nodes", "node", about,
 			"ahead", skew.By)
 		return
 	}
-	dp.Logger.Warn("ignored an invalid hop signature; if the sender is an edge, its gossip key file differs", "from",
+	dp.logger().Warn("ignored an invalid hop signature; if the sender is an edge, its gossip key file differs", "from",
 		about, "why", err)
 }
 

@@ -11,7 +11,7 @@ import (
 // both derive from the result. A parameter that is not in the key therefore cannot influence a stored response, even
 // during a reload.
 func (pl *planner) withoutIgnored(r *http.Request, x *exchange) *http.Request {
-	patterns, semicolons := pl.settings().IgnoreQuery, pl.Catalogue != None
+	patterns, semicolons := pl.ignoreQuery(), pl.mode() != None
 	query := cachekey.WithoutParams(r.URL.RawQuery, patterns, semicolons)
 	if query == r.URL.RawQuery {
 		return r

@@ -11,7 +11,7 @@ import (
 )
 
 // invalidate deletes the responses that an unsafe request may have changed (RFC 9111 §4.4).
-func (pl *planner) invalidate(ctx context.Context, r *http.Request, resp *http.Response) {
+func (pl *planner) invalidate(ctx context.Context, ds *dataset, r *http.Request, resp *http.Response) {
 	if !rfc9111.Invalidates(r.Method, resp.StatusCode) {
 		return
 	}
@@ -19,8 +19,8 @@ func (pl *planner) invalidate(ctx context.Context, r *http.Request, resp *http.R
 	keys := pl.plainKeys(pl.plainTarget(r)) // the raw target, which url.URL may spell differently
 	for _, target := range rfc9111.InvalidatedTargets(base, resp.Header) {
 		if u, err := url.Parse(target); err == nil {
-			u.RawQuery = cachekey.WithoutParams(u.RawQuery, pl.settings().IgnoreQuery, pl.Catalogue != None)
-			keys = append(keys, pl.keysOf(&http.Request{Method: http.MethodGet, Host: r.Host,
+			u.RawQuery = cachekey.WithoutParams(u.RawQuery, pl.ignoreQuery(), pl.mode() != None)
+			keys = append(keys, pl.keysOf(ds, &http.Request{Method: http.MethodGet, Host: r.Host,
 				URL: base.ResolveReference(u), Header: http.Header{}})...)
 		}
 	}
@@ -31,11 +31,10 @@ func (pl *planner) invalidate(ctx context.Context, r *http.Request, resp *http.R
 }
 
 // isSafePost reports whether the catalogue declares the endpoint's POST read-only. Such a request never
-// invalidates, even
-// if its body yields no key.
-func (pl *planner) isSafePost(r *http.Request) bool {
-	s := pl.catalogue.Current()
-	if pl.Catalogue == None || s == nil {
+// invalidates, even if its body yields no key.
+func (pl *planner) isSafePost(ds *dataset, r *http.Request) bool {
+	s := ds.catalogue.Current()
+	if pl.mode() == None || s == nil {
 		return false
 	}
 	q, _, ok := s.Index.Resolve(r.Method, r.URL.EscapedPath(), r.URL.RawQuery, r.Header)
@@ -45,17 +44,17 @@ func (pl *planner) isSafePost(r *http.Request) bool {
 // plainKeys returns all keys of a target that has no catalogue entry.
 func (pl *planner) plainKeys(target string) []string {
 	list := []string{"http " + target, "https " + target}
-	if !pl.opensCORS() {
+	if !pl.mode().opensCORS() {
 		list = append(list, list[0]+forWebsites, list[1]+forWebsites)
 	}
 	return list
 }
 
 // keysOf returns every key under which the target of r may be stored.
-func (pl *planner) keysOf(r *http.Request) []string {
+func (pl *planner) keysOf(ds *dataset, r *http.Request) []string {
 	list := pl.plainKeys(cachekey.Plain(r))
-	keys := pl.catalogue.Keys()
-	if pl.Catalogue == None || keys == nil {
+	keys := ds.catalogue.Keys()
+	if pl.mode() == None || keys == nil {
 		return list
 	}
 	if c, ok := keys.Canonical(r, nil); ok { // one key per format

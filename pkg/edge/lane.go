@@ -14,11 +14,11 @@ import (
 	"time"
 	"unsafe"
 
-	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/edge/internal/warm"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/lane"
 	"mirrornet/pkg/observe"
+	"mirrornet/pkg/purge"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/route"
 	"mirrornet/pkg/store"
@@ -27,16 +27,24 @@ import (
 // aliases feeds package lane, the fast path below net/http. An alias is a recorded response. It is added on the second
 // identical cache hit. It ends when the response expires, its key is written or routing changes.
 type aliases struct {
-	*Config
+	headsOnly func() bool         // Config.AliasHeads
+	onUse     func() func(string) // Config.AliasUsed
+	store     func() store.Store
+	purges    func() *purge.Network
+	locator   func() Locator
+	metrics   func() *observe.Metrics
+	now       func() time.Time
+	requestLogs
+
 	clients   *clientResolver
-	topology  *topology.Tracker
+	datasets  *datasets
 	admission *admission
 	table     *lane.Table // nil if the fast path is off
 	// generation is incremented after each change to the region map, health or catalogue.
 	generation atomic.Uint64
 	writes     writeCounters
 	usage      *warm.Usage      // nil without warm starts
-	now        func() time.Time // if nil, the lane uses its own cached time
+	clock      func() time.Time // if nil, the lane uses its own cached time
 }
 
 // writeCounters counts puts and deletes per key. Keys share counters, so a collision ends an alias early but
@@ -82,7 +90,7 @@ type aliasMetrics struct {
 // Lane returns the configuration of the fast path below net/http. Its Table is nil if the fast path is off.
 func (e *Edge) Lane() lane.Config {
 	return lane.Config{Table: e.aliases.table, Generation: &e.aliases.generation, Class: e.aliases.class,
-		Hit: e.aliases.countHit, Log: e.aliases.logHit, Closing: e.Closing, Now: e.aliases.now,
+		Hit: e.aliases.countHit, Log: e.aliases.logHit, Closing: e.Closing, Now: e.aliases.clock,
 		Suspended: e.aliases.catchingUp, Disabled: e.aliases.table == nil, Spill: &e.responder.slow.disk,
 		Trusts: e.clients.trustsPeer, ForwardedFor: e.clients.forwardedForBytes}
 }
@@ -97,14 +105,14 @@ func (al *aliases) invalidate() { al.generation.Add(1) }
 // they steer. A client whose hits count against a rate limit has none, and takes the normal path.
 func (al *aliases) class(peer netip.AddrPort) (class uint32, generation uint64, ok bool) {
 	generation = al.generation.Load()
-	w := al.topology.Snapshot()
+	w := al.datasets.standard.topology.Snapshot()
 	client := al.clients.at(peer)
 
 	if al.admission.countsHits(client) {
 		return 0, generation, false
 	}
 
-	return w.Router.Way(route.Query{Client: client, Place: al.Locator.Locate(client)}), generation, true
+	return w.Router.Way(route.Query{Client: client, Place: al.locator().Locate(client)}), generation, true
 }
 
 // countHit counts and logs a fast-path response.
@@ -112,16 +120,16 @@ func (al *aliases) countHit(peer netip.AddrPort, a *lane.Alias, target []byte, s
 	t := a.Data.(*aliasMetrics)
 	al.usage.Touch(t.entry)
 	if t.key != "" {
-		al.AliasUsed(t.key)
+		al.onUse()(t.key)
 	}
-	if al.AccessLog != nil {
+	if al.accessLog() != nil {
 		o := *t.outcome
-		o.Start, o.Client, o.Bytes = al.Now(), al.clients.at(peer), sent
+		o.Start, o.Client, o.Bytes = al.now(), al.clients.at(peer), sent
 		if target != nil {
 			o.Target = string(target)
 		}
-		o.Country = al.Locator.Locate(o.Client).Country
-		observe.LogAccess(al.AccessLog, o)
+		o.Country = al.locator().Locate(o.Client).Country
+		observe.LogAccess(al.accessLog(), o)
 	}
 	t.series.Add(0, sent)
 }
@@ -133,15 +141,15 @@ func (al *aliases) key(r *http.Request, x *exchange, p *plan, f *httpcache.Respo
 	switch {
 	case table == nil, !f.Hit, f.Reuse.Verdict != rfc9111.Fresh, f.Reuse.TTL < time.Second:
 		return nil
-	case !al.AliasHeads && !table.Fits(int64(f.Entry.Body.Len())):
+	case !al.headsOnly() && !table.Fits(int64(f.Entry.Body.Len())):
 		return nil
 	case x.decision.Action != route.Serve, x.steering.present(), x.query != r.URL.RawQuery, x.ignored, x.hops > 0:
 		return nil
 	case slices.ContainsFunc(r.Header["Cookie"], ownCookie): // the cache saw the request without these cookies
 		return nil
-	case len(r.Header["Range"]) > 0 && (al.AliasHeads || f.Entry.Status != http.StatusOK):
+	case len(r.Header["Range"]) > 0 && (al.headsOnly() || f.Entry.Status != http.StatusOK):
 		return nil
-	case al.AliasHeads && r.ProtoMajor == 2 && needsBody(r): // the lane reads no stored body for HTTP/2
+	case al.headsOnly() && r.ProtoMajor == 2 && needsBody(r): // the lane reads no stored body for HTTP/2
 		return nil
 	}
 	vary, any := rfc9111.VaryFields(f.Entry.Header)
@@ -151,7 +159,7 @@ func (al *aliases) key(r *http.Request, x *exchange, p *plan, f *httpcache.Respo
 	var buffer [512]byte
 	key, ok := lane.AppendForwardedKey(buffer[:0], r, vary, al.clients.trusts(r.RemoteAddr))
 	if !ok || !table.Again(key, x.decision.Way()) || table.Get(key, x.decision.Way(), x.generation, x.start) != nil &&
-		!al.AliasHeads { // an alias without a body may refer to a response that another node replaced
+		!al.headsOnly() { // an alias without a body may refer to a response that another node replaced
 		return nil
 	}
 	return append([]byte(nil), key...)
@@ -216,7 +224,7 @@ func (al *aliases) addHit(c *recorder, x *exchange, p *plan, f *httpcache.Respon
 		head = append(strconv.AppendInt(append(head, "Content-Length: "...), int64(len(c.body)), 10), "\r\n"...)
 	}
 	body, fetch := c.body, (func() ([]byte, bool))(nil)
-	if al.AliasHeads && len(body) > 0 {
+	if al.headsOnly() && len(body) > 0 {
 		if len(body) != f.Entry.Body.Len() || c.head.Get("Content-Encoding") != "" || p.callback != "" {
 			return // the sent body differs from the stored one
 		}
@@ -224,9 +232,9 @@ func (al *aliases) addHit(c *recorder, x *exchange, p *plan, f *httpcache.Respon
 	} else if c.http2 && len(body) > lane.MaxHTTP2Body { // the alias only prevents further recordings
 		body, fetch = nil, func() ([]byte, bool) { return nil, false }
 	}
-	t, size := al.metrics(x.outcome, c.status)
+	t, size := al.newMetrics(x.outcome, c.status)
 	t.entry = al.usage.ID(f.Entry.Key)
-	if al.AliasUsed != nil {
+	if al.onUse() != nil {
 		t.key = strings.Clone(f.Entry.Key)
 		size += int64(len(t.key))
 	}
@@ -248,7 +256,7 @@ func (al *aliases) addHit(c *recorder, x *exchange, p *plan, f *httpcache.Respon
 func (al *aliases) storedBody(was *store.Response) func() ([]byte, bool) {
 	key, at, length := strings.Clone(was.Key), was.ResponseTime, was.Body.Len()
 	return func() ([]byte, bool) {
-		r, _, ok := al.Store.Get(context.Background(), key)
+		r, _, ok := al.store().Get(context.Background(), key)
 		if !ok || !r.ResponseTime.Equal(at) || r.Body.Len() != length {
 			return nil, false
 		}
@@ -264,10 +272,10 @@ func plainField(name, value string) bool {
 		!strings.ContainsFunc(value, control) && value == strings.Trim(value, " \t")
 }
 
-// metrics returns the data that countHit needs for an alias, and its size in bytes.
-func (al *aliases) metrics(o observe.Outcome, status int) (*aliasMetrics, int64) {
+// newMetrics returns the data that countHit needs for an alias, and its size in bytes.
+func (al *aliases) newMetrics(o observe.Outcome, status int) (*aliasMetrics, int64) {
 	o.Tier, o.Status = "lane", status
-	m, size := &aliasMetrics{series: al.Metrics.Series(o)}, int64(unsafe.Sizeof(aliasMetrics{}))
+	m, size := &aliasMetrics{series: al.metrics().Series(o)}, int64(unsafe.Sizeof(aliasMetrics{}))
 	if al.logsRequests() {
 		m.outcome = &o
 		size += int64(unsafe.Sizeof(o)) + int64(len(o.Target)+len(o.Host)+len(o.Reason))

@@ -31,9 +31,9 @@ func (al *aliases) addRedirect(r *http.Request, x *exchange, h http.Header, text
 			return
 		}
 	}
-	now := al.Now()
-	if al.now != nil {
-		now = al.now()
+	now := al.now()
+	if al.clock != nil {
+		now = al.clock()
 	}
 	head := append(make([]byte, 0, 512), "HTTP/1.1 307 Temporary Redirect\r\n"...)
 	for _, name := range slices.Sorted(maps.Keys(h)) {
@@ -50,7 +50,7 @@ func (al *aliases) addRedirect(r *http.Request, x *exchange, h http.Header, text
 	if !plainField("Location", base) {
 		return
 	}
-	t, size := al.metrics(x.outcome, http.StatusTemporaryRedirect)
+	t, size := al.newMetrics(x.outcome, http.StatusTemporaryRedirect)
 	before, _, _ := strings.Cut(text, base)
 	table.Put(&lane.Alias{
 		Key: key, Class: x.decision.Way(), Generation: x.generation,

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/observe"
 	"mirrornet/pkg/ratelimit"
 )
 
@@ -29,8 +30,9 @@ type Limits struct {
 
 // admission applies the Limits. A request meets them once, at the first node that it reaches.
 type admission struct {
-	*Config
-	gate  turns.Gate
+	metrics func() *observe.Metrics
+	now     func() time.Time
+
 	rules atomic.Pointer[admissionRules]
 }
 
@@ -48,7 +50,7 @@ func (ad *admission) apply(limits Limits) {
 		rules.limiter = old.limiter
 	} else {
 		windows := ratelimit.Ensembl(limits.PerHour, limits.PerSecond)
-		rules.limiter, _ = ratelimit.New(ratelimit.Config{Windows: windows, Now: ad.Now}) // nil without a window
+		rules.limiter, _ = ratelimit.New(ratelimit.Config{Windows: windows, Now: ad.now}) // nil without a window
 	}
 
 	ad.rules.Store(rules)
@@ -91,13 +93,13 @@ func (ad *admission) awaitTurn(ctx context.Context, x *exchange) (turns.Turn, er
 		return turns.Turn{}, nil
 	}
 
-	turn, err := ad.gate.Enter(ctx, turns.ClientOf(x.client))
+	turn, err := x.dataset.gate.Enter(ctx, turns.ClientOf(x.client))
 	if errors.Is(err, turns.ErrFull) {
-		ad.Metrics.Limited("queue_full")
+		ad.metrics().Limited("queue_full")
 		return turn, errQueueFull
 	}
 	if turn.Waited {
-		ad.Metrics.Limited("queued")
+		ad.metrics().Limited("queued")
 	}
 
 	return turn, err
@@ -118,7 +120,7 @@ func (ad *admission) count(ctx context.Context, rules *admissionRules, x *exchan
 		return nil
 	}
 
-	ad.Metrics.Limited("rate")
+	ad.metrics().Limited("rate")
 	return &failure{status: http.StatusTooManyRequests, message: verdict.Message,
 		retryAfter: int(verdict.RetryAfter / time.Second)}
 }

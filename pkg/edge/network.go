@@ -3,7 +3,6 @@ package edge
 import (
 	"net"
 	"net/netip"
-	"slices"
 
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/health"
@@ -30,7 +29,12 @@ func (e *Edge) Refresh() {
 }
 
 // Warnings returns advice about origins that respond without an endpoint catalogue.
-func (e *Edge) Warnings() []string { return slices.Clone(e.catalogue.View().Warnings()) }
+func (e *Edge) Warnings() (warnings []string) {
+	for _, ds := range e.datasets.all() {
+		warnings = append(warnings, ds.catalogue.View().Warnings()...)
+	}
+	return warnings
+}
 
 // Drain announces that this node is shutting down, so that other nodes route around it. It keeps serving.
 func (e *Edge) Drain() { e.topology.Drain() }
@@ -72,7 +76,7 @@ func (e *Edge) Closing(c *net.TCPConn) {
 func (e *Edge) Status() status.Report {
 	w := e.topology.Snapshot()
 	s := status.Report{Node: e.Node, Region: e.Region, Version: e.Version, Time: e.Now().UTC(),
-		Started: e.started.UTC(), State: "serving", Catalogue: e.catalogue.Current().Summary()}
+		Started: e.started.UTC(), State: "serving", Catalogue: e.datasets.standard.catalogue.Current().Summary()}
 	if e.topology.Draining(w) || e.Warming() { // as /-/healthz tells the other nodes
 		s.State = string(health.Draining)
 	}
@@ -81,7 +85,7 @@ func (e *Edge) Status() status.Report {
 		announced = e.Announced()
 	}
 	w.Describe(&s, announced)
-	e.catalogue.View().Describe(s.Origins)
+	e.datasets.standard.catalogue.View().Describe(s.Origins)
 	return s
 }
 
@@ -100,7 +104,7 @@ func (e *Edge) Visit(client netip.Addr) status.Visit {
 	if c := first(v.Report.Canonical); c != "" {
 		v.StayURL = c + "/?redirect=no"
 	}
-	if s := e.catalogue.Current(); s != nil {
+	if s := e.datasets.standard.catalogue.Current(); s != nil {
 		v.Catalogue = s.Index.Catalogue()
 	}
 	return v

@@ -13,7 +13,7 @@ import (
 
 // pass forwards a request that the cache cannot serve and streams the response to the client.
 func (srv *apiServer) pass(w http.ResponseWriter, r *http.Request, x *exchange, p *plan, interim *interim) {
-	if p.OnlyIfCached(srv.Now()) {
+	if p.OnlyIfCached(srv.now()) {
 		srv.responder.fail(w, r, &failure{status: http.StatusGatewayTimeout,
 			message: "the request has only-if-cached, but it is not cacheable"})
 		return
@@ -47,8 +47,8 @@ func (srv *apiServer) pass(w http.ResponseWriter, r *http.Request, x *exchange, 
 	case err != nil:
 		srv.responder.fail(w, r, err)
 	default:
-		if !isRead(r) && !srv.planner.isSafePost(r) {
-			srv.planner.invalidate(ctx, r, a.Response)
+		if !isRead(r) && !srv.planner.isSafePost(x.dataset, r) {
+			srv.planner.invalidate(ctx, x.dataset, r, a.Response)
 		}
 		srv.responder.relay(w, r, x, a, fwd, srv.record(r, p, a))
 	}
@@ -93,7 +93,7 @@ func (srv *apiServer) forward(ctx context.Context, x *exchange, p *plan,
 	useRegions := len(regions) > 0 && p.repeatable && x.hops == 0 && req.Body == nil &&
 		fetch.KeepsAuthorization(req.Header, regions) && p.KeepsCredentials(regions...)
 	if useRegions && !p.HasParts() && x.snapshot.RegionsFirst(class) {
-		remote, remoteErr := p.screened(srv.fromRegions(ctx, regions, forRegions(req, regions), nil))
+		remote, remoteErr := p.screened(srv.fromRegions(ctx, x.dataset, regions, forRegions(req, regions), nil))
 		if remoteErr == nil && remote.Response.StatusCode < 500 {
 			return nil, remote, nil
 		}
@@ -114,7 +114,7 @@ func (srv *apiServer) forward(ctx context.Context, x *exchange, p *plan,
 	}
 	failed := err != nil || httpcache.Unusable(a.Response.StatusCode) && !srv.cache.ClientLimited(a.Response.StatusCode)
 	if failed && useRegions && ctx.Err() == nil {
-		remote, remoteErr := p.screened(srv.fromRegions(ctx, regions, forRegions(req, regions), nil))
+		remote, remoteErr := p.screened(srv.fromRegions(ctx, x.dataset, regions, forRegions(req, regions), nil))
 		a, err = better(a, err, remote, remoteErr)
 	}
 	return nil, a, err
@@ -124,7 +124,7 @@ func (srv *apiServer) fromOrigins(ctx context.Context, p *plan, origins []fetch.
 	req fetch.Request) (*fetch.Answer, error) {
 	a, err := p.send(ctx, origins, req)
 	if err == nil {
-		adaptHeader(a, srv.Now())
+		adaptHeader(a, srv.now())
 	}
 	return a, err
 }
@@ -158,7 +158,7 @@ func (srv *apiServer) record(r *http.Request, p *plan, a *fetch.Answer) *httpcac
 	req := &p.Request
 	if p.Strict && r.Method == http.MethodPost && a.Response.StatusCode == http.StatusOK {
 		got := rfc9111.Response{Status: http.StatusOK, Header: a.Response.Header,
-			RequestTime: a.RequestTime, ResponseTime: srv.Now()}
+			RequestTime: a.RequestTime, ResponseTime: srv.now()}
 		if rfc9111.AnswersGet(targetOf(r), got) {
 			req = &httpcache.Request{Method: http.MethodGet, Header: p.Header, ClientHeader: p.ClientHeader,
 				Policy: p.Policy, ByVary: true, Strict: true, Target: p.Target, Since: p.Since}

@@ -5,14 +5,17 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
 	"mirrornet/pkg/edge/internal/assemble"
 	"mirrornet/pkg/edge/internal/catalogue"
-	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/observe"
+	"mirrornet/pkg/purge"
+	"mirrornet/pkg/region"
 	"mirrornet/pkg/rfc9111"
 )
 
@@ -21,12 +24,16 @@ const maxPost = 4 << 20
 
 // planner turns a client's request into a canonical request and a cache key.
 type planner struct {
-	*Config
-	clients   *clientResolver
+	node        func() string
+	region      func() region.Name
+	mode        func() Mode
+	ignoreQuery func() []string
+	purges      func() *purge.Network
+	metrics     func() *observe.Metrics
+	now         func() time.Time
+
 	admission *admission
-	catalogue *catalogue.Keeper
 	cache     *httpcache.Cache
-	topology  *topology.Tracker
 	fetcher   *fetch.Client
 	assembler *assemble.Assembler
 }
@@ -36,6 +43,7 @@ type planner struct {
 type plan struct {
 	httpcache.Request
 	planner  *planner
+	dataset  *dataset
 	incoming *http.Request
 	exchange *exchange
 	batch    *batchPlan // nil unless the elements of a POST may be cached separately
@@ -47,18 +55,19 @@ type plan struct {
 }
 
 func (pl *planner) plan(r *http.Request, x *exchange) *plan {
-	p := &plan{planner: pl, incoming: r, exchange: x, stream: r.Body, length: r.ContentLength, repeatable: isRead(r)}
+	p := &plan{planner: pl, dataset: x.dataset, incoming: r, exchange: x,
+		stream: r.Body, length: r.ContentLength, repeatable: isRead(r)}
 	p.Request = httpcache.Request{
 		Method: r.Method, Target: pl.target(r, x.query), Client: x.client, ClientHeader: selectingHeader(r.Header),
-		Policy: rfc9111.Policy{StaleIfError: httpcache.DefaultStaleIfError}, Strict: pl.Catalogue != Auto,
-		Since:   pl.Purges.Log().Position(),
+		Policy: rfc9111.Policy{StaleIfError: httpcache.DefaultStaleIfError}, Strict: pl.mode() != Auto,
+		Since:   pl.purges().Log().Position(),
 		Backend: p, OriginsDown: x.snapshot.Down, OriginsSlow: x.snapshot.Slow,
-		Overloaded: x.snapshot.Status[pl.Region].Overloaded,
+		Overloaded: x.snapshot.Status[pl.region()].Overloaded,
 	}
 	if p.Strict {
 		p.Policy.AllowSetCookie, p.Policy.StoreParts, p.Policy.StoreCORS = true, true, true
 		pl.keyByURL(p, r)
-	} else if view := pl.catalogue.View(); view.Current != nil {
+	} else if view := p.dataset.catalogue.View(); view.Current != nil {
 		current := view.Current
 		p.Leader = view.Leader
 		p.Release = current.Index.Catalogue().Release
@@ -156,7 +165,7 @@ func (pl *planner) plainKey(r *http.Request, query string) string {
 
 // plainTarget returns the host and target part of an RFC 9111 key.
 func (pl *planner) plainTarget(r *http.Request) string {
-	if pl.Catalogue == None {
+	if pl.mode() == None {
 		return cachekey.PlainTarget(r.Host, pl.target(r, r.URL.RawQuery))
 	}
 	return cachekey.Plain(r)
@@ -164,7 +173,7 @@ func (pl *planner) plainTarget(r *http.Request) string {
 
 // target returns the path and query for the API. Without a catalogue it is exactly as the client sent it.
 func (pl *planner) target(r *http.Request, query string) string {
-	if pl.Catalogue == None {
+	if pl.mode() == None {
 		if strings.HasPrefix(r.RequestURI, "/") {
 			return r.RequestURI
 		}

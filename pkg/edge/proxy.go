@@ -19,7 +19,7 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, x *exchange)
 	header := srv.planner.forwardedHeader(r, x)
 	// Dropping credentials would change the request. Cookies count as credentials only without a catalogue.
 	cookies := len(fetch.WithoutCredentials(header, sources)["Cookie"]) == len(header["Cookie"])
-	if len(sources) == 0 || !fetch.KeepsAuthorization(header, sources) || srv.Catalogue == None && !cookies {
+	if len(sources) == 0 || !fetch.KeepsAuthorization(header, sources) || srv.mode() == None && !cookies {
 		srv.serveLocally(w, r, x)
 		return
 	}
@@ -27,7 +27,7 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, x *exchange)
 	defer interim.end()
 	req := fetch.Request{Method: r.Method, Target: srv.planner.target(r, x.query),
 		Header: withTrailers(r, fetch.WithoutCredentials(header, sources)), ContentLength: r.ContentLength,
-		Client: x.client, Proto: x.scheme, Repeatable: isRead(r) || srv.planner.isSafePost(r)}
+		Client: x.client, Proto: x.scheme, Repeatable: isRead(r) || srv.planner.isSafePost(x.dataset, r)}
 	if r.ProtoAtLeast(1, 1) {
 		req.Interim = interim.send
 	}
@@ -51,7 +51,7 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, x *exchange)
 		return
 	}
 
-	a, err := srv.fromRegions(r.Context(), sources, req, buffered)
+	a, err := srv.fromRegions(r.Context(), x.dataset, sources, req, buffered)
 	turn.Leave(err == nil)
 	interim.end()
 	var fetchErr *fetch.Error
@@ -71,10 +71,10 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, x *exchange)
 		srv.responder.fail(w, r, err)
 		return
 	}
-	if !srv.planner.isSafePost(r) {
-		srv.planner.invalidate(r.Context(), r, a.Response) // does nothing for a safe method
+	if !srv.planner.isSafePost(x.dataset, r) {
+		srv.planner.invalidate(r.Context(), x.dataset, r, a.Response) // does nothing for a safe method
 	}
-	adaptHeader(a, srv.Now())
+	adaptHeader(a, srv.now())
 	srv.responder.relay(w, r, x, a, "bypass", nil)
 }
 
@@ -89,8 +89,8 @@ func unavailable(status int) bool {
 
 // serveLocally serves a request that could not be proxied.
 func (srv *apiServer) serveLocally(w http.ResponseWriter, r *http.Request, x *exchange) {
-	x.decision.Region = srv.Region
-	x.outcome.Action, x.outcome.Region = string(route.Serve), string(srv.Region)
+	x.decision.Region = srv.region()
+	x.outcome.Action, x.outcome.Region = string(route.Serve), string(srv.region())
 	if x.outcome.Reason != "" {
 		x.outcome.Reason += ", which gives no answer"
 	}

@@ -29,6 +29,8 @@ func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error
 		return purge.Receipt{}, err
 	}
 
+	ds := e.datasets.standard
+
 	var targets, prefixes []string
 	var warnings purgeWarnings
 
@@ -37,22 +39,22 @@ func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error
 		if problem := e.hostProblem(u.Hostname()); problem != "" {
 			return purge.Receipt{}, &purge.RequestError{Field: fmt.Sprintf("urls[%d]", i), Problem: problem}
 		}
-		targets = append(targets, e.planner.storedTargets(u)...)
-		warnings.add("urls", i, e.planner.urlWarning(text, u))
+		targets = append(targets, e.planner.storedTargets(ds, u)...)
+		warnings.add("urls", i, e.planner.urlWarning(ds, text, u))
 	}
 
 	for i, prefix := range r.Prefixes {
-		prefixes = append(prefixes, e.planner.storedPrefixes(prefix)...)
-		warnings.add("prefixes", i, e.planner.prefixWarning(prefix))
+		prefixes = append(prefixes, e.planner.storedPrefixes(ds, prefix)...)
+		warnings.add("prefixes", i, e.planner.prefixWarning(ds, prefix))
 	}
 
-	if len(targets)+len(prefixes) > 0 && e.Catalogue != None && e.catalogue.Current() == nil {
+	if len(targets)+len(prefixes) > 0 && e.Catalogue != None && ds.catalogue.Current() == nil {
 		return purge.Receipt{}, errors.New("this node has no endpoint catalogue yet, so it cannot resolve URLs or " +
 			"prefixes; purge by tag, or use another node")
 	}
 
 	r.URLs, r.Prefixes = targets, prefixes
-	r.Tags = e.planner.resolvePurgeTags(ctx, r.Tags, &warnings)
+	r.Tags = e.planner.resolvePurgeTags(ctx, ds, r.Tags, &warnings)
 
 	receipt := e.Purges.Purge(ctx, r)
 	receipt.Warnings = warnings.list()
@@ -60,20 +62,20 @@ func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error
 }
 
 // storedTargets returns the targets under which responses for u may be stored.
-func (pl *planner) storedTargets(u *url.URL) []string {
+func (pl *planner) storedTargets(ds *dataset, u *url.URL) []string {
 	kept := *u
-	kept.RawQuery = cachekey.WithoutParams(u.RawQuery, pl.settings().IgnoreQuery, pl.Catalogue != None)
-	targets := append(pl.canonicalTargets(&kept), u.RequestURI())
-	if pl.Catalogue != None {
+	kept.RawQuery = cachekey.WithoutParams(u.RawQuery, pl.ignoreQuery(), pl.mode() != None)
+	targets := append(pl.canonicalTargets(ds, &kept), u.RequestURI())
+	if pl.mode() != None {
 		_, kept.RawQuery = cutSteering(kept.RawQuery, nil)
 	}
 	return append(targets, kept.RequestURI())
 }
 
 // canonicalTargets returns the catalogue's forms of u, for GET and for POST.
-func (pl *planner) canonicalTargets(u *url.URL) (targets []string) {
-	keys := pl.catalogue.Keys()
-	if pl.Catalogue == None || keys == nil {
+func (pl *planner) canonicalTargets(ds *dataset, u *url.URL) (targets []string) {
+	keys := ds.catalogue.Keys()
+	if pl.mode() == None || keys == nil {
 		return nil
 	}
 	for _, method := range [...]string{http.MethodGet, http.MethodPost} {
@@ -89,7 +91,7 @@ func (pl *planner) canonicalTargets(u *url.URL) (targets []string) {
 
 // storedPrefixes returns prefix and its canonical forms. /alignment/block/region/ is stored as
 // /alignment/region/, for example. The catalogue only resolves whole paths, so the prefix is padded.
-func (pl *planner) storedPrefixes(prefix string) []string {
+func (pl *planner) storedPrefixes(ds *dataset, prefix string) []string {
 	list := []string{prefix}
 	stem := strings.TrimSuffix(prefix, "/")
 	for missing := range maxMissingSegments + 1 {
@@ -97,7 +99,7 @@ func (pl *planner) storedPrefixes(prefix string) []string {
 		if err != nil {
 			continue
 		}
-		for _, target := range pl.canonicalTargets(u) {
+		for _, target := range pl.canonicalTargets(ds, u) {
 			if path, ok := strings.CutSuffix(target, strings.Repeat("/0", missing)); ok {
 				list = append(list, path+prefix[len(stem):])
 			}
@@ -122,10 +124,10 @@ func (c *Config) observePeers() {
 
 // catchingUp reports whether the fast path must leave requests to the handler, which waits for missed purges.
 func (al *aliases) catchingUp(now time.Time) bool {
-	if al.now != nil {
+	if al.clock != nil {
 		now = time.Now()
 	}
-	return al.Purges.Behind(now)
+	return al.purges().Behind(now)
 }
 
 // reportPurges tells a requesting edge which purges the response takes into account.
@@ -143,22 +145,22 @@ func reportPurges(w http.ResponseWriter, x *exchange, history string) {
 var errPurged = errors.New("edge: the other region has not applied a purge")
 
 // fromRegions sends a request that bypasses this node's cache to other regions. body is its body, if that is buffered.
-func (srv *apiServer) fromRegions(ctx context.Context, regions []fetch.Source, req fetch.Request,
+func (srv *apiServer) fromRegions(ctx context.Context, ds *dataset, regions []fetch.Source, req fetch.Request,
 	body []byte) (*fetch.Answer, error) {
 	a, err := srv.fetcher.Do(ctx, regions, req)
 	if err != nil || !req.Repeatable {
 		return a, err
 	}
-	srv.Purges.Wait(ctx)
-	log, h := srv.Purges.Log(), a.Response.Header
+	srv.purges().Wait(ctx)
+	log, h := srv.purges().Log(), a.Response.Header
 	stamp := log.Latest(h.Get(httpcache.PurgesField))
 	if stamp == log.Position().Stamp() || h.Get("Cache-Status") == "" { // pages do not come from a cache
 		return a, nil
 	}
 	subject := purge.Subject{Target: req.Target, Body: body, Header: h}
-	if u, err := purge.ParseURL(req.Target); err == nil && srv.planner.catalogue.Keys() != nil {
+	if u, err := purge.ParseURL(req.Target); err == nil && ds.catalogue.Keys() != nil {
 		r := &http.Request{Method: req.Method, URL: u, Header: req.Header}
-		if c, ok := srv.planner.catalogue.Keys().Canonical(r, body); ok {
+		if c, ok := ds.catalogue.Keys().Canonical(r, body); ok {
 			subject.Target, subject.Tags = c.Target, c.Tags()
 		}
 	}

@@ -25,14 +25,15 @@ const (
 // A tagResolver finds the tags that the origin writes for those of one purge.
 type tagResolver struct {
 	planner   *planner
+	dataset   *dataset
 	catalogue *apispec.Catalogue
 	fixed     map[string]string // the tags without a parameter, by their lower-case form
 	kinds     map[string]bool   // the text before the colon of the other tags
 	requests  int               // to the origins so far
 }
 
-func newTagResolver(pl *planner, c *apispec.Catalogue) *tagResolver {
-	r := &tagResolver{planner: pl, catalogue: c, fixed: map[string]string{}}
+func newTagResolver(pl *planner, ds *dataset, c *apispec.Catalogue) *tagResolver {
+	r := &tagResolver{planner: pl, dataset: ds, catalogue: c, fixed: map[string]string{}}
 	r.kinds = map[string]bool{"id": true, "species": true} // handlers add them to any response
 
 	for _, release := range append([]string{c.Release}, c.OtherReleases...) {
@@ -53,15 +54,16 @@ func newTagResolver(pl *planner, c *apispec.Catalogue) *tagResolver {
 
 // resolvePurgeTags returns tags together with the origin's forms of them. It warns of those that may match nothing.
 // Each tag stays in the purge as written, because an origin may send tags that its catalogue does not declare.
-func (pl *planner) resolvePurgeTags(ctx context.Context, tags []string, warnings *purgeWarnings) []string {
-	current := pl.catalogue.Current()
+func (pl *planner) resolvePurgeTags(ctx context.Context, ds *dataset, tags []string,
+	warnings *purgeWarnings) []string {
+	current := ds.catalogue.Current()
 
 	var resolver *tagResolver
-	if pl.Catalogue != None && len(tags) > 0 {
+	if pl.mode() != None && len(tags) > 0 {
 		if current == nil {
 			warnings.add("tags", 0, "this node has no endpoint catalogue yet, so it purges all tags as written")
 		} else {
-			resolver = newTagResolver(pl, current.Index.Catalogue())
+			resolver = newTagResolver(pl, ds, current.Index.Catalogue())
 		}
 	}
 
@@ -152,7 +154,7 @@ func (r *tagResolver) requestProductionName(ctx context.Context, name string) (s
 	}
 
 	target := speciesPath + url.PathEscape(name)
-	origins, _ := r.planner.topology.Snapshot().Origins(apispec.ClassOf(target))
+	origins, _ := r.dataset.topology.Snapshot().Origins(apispec.ClassOf(target))
 
 	answer, err := r.planner.fetcher.Do(ctx, origins, fetch.Request{
 		Method: http.MethodHead, Target: target, Header: http.Header{"Accept": {apispec.JSON}}, Repeatable: true,

@@ -38,21 +38,21 @@ func (w *purgeWarnings) list() []string {
 }
 
 // purgeIndex returns nil if no catalogue describes the API.
-func (pl *planner) purgeIndex() *apispec.Index {
-	current := pl.catalogue.Current()
-	if pl.Catalogue == None || current == nil {
+func (pl *planner) purgeIndex(ds *dataset) *apispec.Index {
+	current := ds.catalogue.Current()
+	if pl.mode() == None || current == nil {
 		return nil
 	}
 	return current.Index
 }
 
 // urlWarning returns the reason why the purge of a URL may match nothing, or "". A * is legal in a URL, as in HGVS.
-func (pl *planner) urlWarning(text string, u *url.URL) string {
+func (pl *planner) urlWarning(ds *dataset, text string, u *url.URL) string {
 	if strings.Contains(text, "*") {
 		return fmt.Sprintf("the * in %.80q is no wildcard; to purge many URLs, purge a prefix like /lookup/id/", text)
 	}
 
-	index := pl.purgeIndex()
+	index := pl.purgeIndex(ds)
 	if index == nil {
 		return ""
 	}
@@ -66,12 +66,12 @@ func (pl *planner) urlWarning(text string, u *url.URL) string {
 }
 
 // prefixWarning returns the reason why the purge of a prefix may match nothing, or "".
-func (pl *planner) prefixWarning(prefix string) string {
+func (pl *planner) prefixWarning(ds *dataset, prefix string) string {
 	if strings.Contains(prefix, "*") {
 		return fmt.Sprintf("the * in %.80q is no wildcard; end the prefix before it", prefix)
 	}
 
-	index := pl.purgeIndex()
+	index := pl.purgeIndex(ds)
 	if index == nil {
 		return ""
 	}

@@ -45,7 +45,10 @@ func (e *Edge) Reconfigure(s Settings) error {
 	e.reconfigured.Store(&s)
 	e.Refresh()
 	e.aliases.invalidate()
-	e.catalogue.PollNow()
+
+	for _, ds := range e.datasets.all() {
+		ds.catalogue.PollNow()
+	}
 	return nil
 }
 
@@ -58,4 +61,20 @@ func (c *Config) settings() Settings {
 		IgnoreQuery: c.IgnoreQuery, MaxObject: c.MaxObject, PurgeFrom: c.PurgeFrom, Limits: c.Limits,
 		TakeoverTimeout: c.TakeoverTimeout,
 		Timeout:         c.Timeout, UnsafeTimeout: c.UnsafeTimeout, BodyTimeout: c.BodyTimeout}
+}
+
+// Every request reads the next two settings. A copy of all settings would cost more than their use.
+
+func (c *Config) trustedProxies() []netip.Prefix {
+	if s := c.reconfigured.Load(); s != nil {
+		return s.TrustedProxies
+	}
+	return c.TrustedProxies
+}
+
+func (c *Config) ignoreQuery() []string {
+	if s := c.reconfigured.Load(); s != nil {
+		return s.IgnoreQuery
+	}
+	return c.IgnoreQuery
 }

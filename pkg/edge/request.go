@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"log/slog"
 	"net/http"
 	"net/netip"
 	"runtime/debug"
@@ -25,8 +26,19 @@ import (
 
 // dispatcher accepts a request, identifies its client and decides which region serves it.
 type dispatcher struct {
-	*Config
+	region      func() region.Name
+	mode        func() Mode
+	hopKeys     func() func() *fetch.HopKeys
+	bodyTimeout func() time.Duration
+	locator     func() Locator
+	tracer      func() *tracing.Tracer
+	metrics     func() *observe.Metrics
+	logger      func() *slog.Logger
+	now         func() time.Time
+	requestLogs
+
 	clients   *clientResolver
+	datasets  *datasets
 	admission *admission
 	topology  *topology.Tracker
 	api       *apiServer
@@ -38,15 +50,16 @@ type dispatcher struct {
 	warned    ttlmap.Map[bool]               // recently logged hop errors
 }
 
-// exchange is the state of one request. The request's goroutine owns it. Background fetches read only snapshot,
-// hops and lastHop, which begin sets once.
+// exchange is the state of one request. The request's goroutine owns it. Background fetches read only dataset,
+// snapshot, hops and lastHop, which begin sets once.
 type exchange struct {
 	start time.Time
 	// generation and version validate a fast-path alias. Each is read before the state that it covers: the
 	// snapshot and the stored response.
 	generation uint64
 	version    uint64
-	snapshot   *topology.Snapshot
+	dataset    *dataset
+	snapshot   *topology.Snapshot // of dataset
 	client     netip.Addr
 	scheme     string // the client's: http or https
 	place      geo.Place
@@ -86,7 +99,9 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 		if !ok {
 			x = new(exchange)
 		}
-		x.generation, x.start, x.snapshot = dp.aliases.generation.Load(), dp.Now(), dp.topology.Snapshot()
+		x.generation, x.start = dp.aliases.generation.Load(), dp.now()
+		x.dataset = dp.datasets.standard
+		x.snapshot = x.dataset.topology.Snapshot()
 		x.client, x.hops = dp.clients.of(r), fetch.Hops(r.Header)
 		dp.verifyHop(r, x)
 		x.lastHop = x.hops > 0 && len(r.Header[fetch.LastHopField]) > 0
@@ -118,9 +133,9 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 // end counts and logs the response, even if it was aborted.
 func (dp *dispatcher) end(r *http.Request, x *exchange) {
 	o := &x.outcome
-	o.Duration, o.Status, o.Bytes = dp.Now().Sub(x.start), x.meter.status, x.meter.bytes
+	o.Duration, o.Status, o.Bytes = dp.now().Sub(x.start), x.meter.status, x.meter.bytes
 	if x.series == nil {
-		x.series = dp.Metrics.Series(*o)
+		x.series = dp.metrics().Series(*o)
 	}
 	x.series.Add(o.Duration, o.Bytes)
 	x.endSpan()
@@ -151,7 +166,7 @@ func (dp *dispatcher) recoverPanic(x *exchange, r *http.Request) {
 	if x.meter.status != 0 {
 		panic(http.ErrAbortHandler) // the response has started and must not look complete
 	}
-	dp.Logger.Error("panic while serving a request", "target", r.URL.RequestURI(), "panic", fmt.Sprint(v), "stack",
+	dp.logger().Error("panic while serving a request", "target", r.URL.RequestURI(), "panic", fmt.Sprint(v), "stack",
 		string(debug.Stack()))
 	http.Error(&x.meter, `{"error":"internal error"}`, http.StatusInternalServerError)
 }

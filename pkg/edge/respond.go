@@ -2,6 +2,7 @@ package edge
 
 import (
 	"context"
+	"log/slog"
 	"maps"
 	"net/http"
 	"slices"
@@ -14,13 +15,22 @@ import (
 	"mirrornet/pkg/internal/fanout"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/internal/spill"
+	"mirrornet/pkg/region"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/store"
 )
 
 // responder writes responses to clients.
 type responder struct {
-	*Config
+	node          func() string
+	region        func() region.Name
+	mode          func() Mode
+	limitsClients func() bool
+	store         func() store.Store
+	logger        func() *slog.Logger
+	now           func() time.Time
+
 	aliases  *aliases
 	bodies   *fanout.Budget
 	cache    *httpcache.Cache
@@ -39,7 +49,7 @@ func (rs *responder) write(w http.ResponseWriter, r *http.Request, x *exchange, 
 	if rs.showPage(w, r, x, f.Entry.Status) {
 		return
 	}
-	now := rs.Now()
+	now := rs.now()
 	extra := extraHeaders.Get().(http.Header)
 	defer extraHeaders.Put(extra)
 	defer clear(extra)
@@ -96,12 +106,12 @@ func (rs *responder) writeBody(w http.ResponseWriter, r *http.Request, x *exchan
 	status, _, err := respond.Write(w, r, src, extra, respond.Options{Callback: p.callback, Now: now})
 	switch {
 	case err != nil && status == 0: // the stored body cannot be decoded; nothing was written
-		rs.Store.Delete(r.Context(), f.Entry.Key)
-		rs.Logger.Warn("a stored response is damaged", "target", r.URL.RequestURI(), "error", err)
+		rs.store().Delete(r.Context(), f.Entry.Key)
+		rs.logger().Warn("a stored response is damaged", "target", r.URL.RequestURI(), "error", err)
 		rs.fail(w, r, &failure{status: http.StatusServiceUnavailable,
 			message: "the cached response was damaged and has been deleted; try again", retryAfter: 1})
 	case err != nil && r.Context().Err() == nil:
-		rs.Logger.Debug("cannot write the response", "target", r.URL.RequestURI(), "error", err)
+		rs.logger().Debug("cannot write the response", "target", r.URL.RequestURI(), "error", err)
 	case err == nil && record != nil:
 		rs.aliases.addHit(record, x, p, f, key, now)
 	case err == nil && len(f.Trailer) > 0 && status == f.Entry.Status && p.callback == "":
@@ -113,7 +123,7 @@ func (rs *responder) writeBody(w http.ResponseWriter, r *http.Request, x *exchan
 func (rs *responder) setCacheHeaders(extra http.Header, w http.ResponseWriter, r *http.Request, x *exchange,
 	res httpcache.Result, now time.Time) {
 	f, collapsed := res.Response, res.Collapsed
-	cs := rfc9111.CacheStatus{Cache: rs.Node, Hit: f.Hit, Fwd: f.Fwd, FwdStatus: f.FwdStatus, Stored: f.Stored,
+	cs := rfc9111.CacheStatus{Cache: rs.node(), Hit: f.Hit, Fwd: f.Fwd, FwdStatus: f.FwdStatus, Stored: f.Stored,
 		Collapsed: collapsed, Detail: f.Detail}
 	if f.Hit || f.Stored || f.FromStore {
 		cs.TTL, cs.HasTTL = int64(f.Reuse.TTL/time.Second), true
@@ -146,10 +156,10 @@ func (rs *responder) setCacheHeaders(extra http.Header, w http.ResponseWriter, r
 		extra.Set("Cache-Control", "private, no-store")
 		extra["Set-Cookie"] = append(slices.Clone(stay), f.Entry.Header.Values("Set-Cookie")...)
 	}
-	if cookies, changed := rs.localCookies(r, f.Entry.Header["Set-Cookie"]); changed {
+	if cookies, changed := x.dataset.localCookies(r, f.Entry.Header["Set-Cookie"]); changed {
 		extra["Set-Cookie"] = append(slices.Clone(w.Header()["Set-Cookie"]), cookies...)
 	}
-	if len(f.Entry.Header["Access-Control-Allow-Credentials"]) > 0 && rs.opensCORS() {
+	if len(f.Entry.Header["Access-Control-Allow-Credentials"]) > 0 && rs.mode().opensCORS() {
 		extra["Access-Control-Allow-Credentials"] = nil // not allowed with "*"
 	}
 	if !collapsed { // otherwise the limits are another client's
@@ -172,13 +182,13 @@ func (rs *responder) showPage(w http.ResponseWriter, r *http.Request, x *exchang
 // fixedHeaders are header values that all responses share. Appending to one copies it.
 type fixedHeaders struct{ any, expose, region, via, private, varyRedirect, text []string }
 
-func newFixedHeaders(c Config) fixedHeaders {
+func newFixedHeaders(node string, own region.Name, limitsClients bool) fixedHeaders {
 	expose := "Age, Cache-Status, ETag, Link, Mirror-Nearest, Mirror-Region, Retry-After, Server-Timing, Via, *"
-	if c.ClientKeys != nil {
+	if limitsClients {
 		expose += ", X-RateLimit-Limit, X-RateLimit-Period, X-RateLimit-Remaining, X-RateLimit-Reset"
 	}
 	return fixedHeaders{any: []string{"*"}, expose: []string{expose},
-		region: []string{string(c.Region)}, via: []string{"1.1 " + c.Node},
+		region: []string{string(own)}, via: []string{"1.1 " + node},
 		private: []string{"private, no-store"}, text: []string{"text/plain; charset=utf-8"},
 		varyRedirect: []string{"Accept, Cookie, Sec-Fetch-Mode, X-Requested-With, X-Forwarded-For"}}
 }
@@ -187,24 +197,24 @@ func (rs *responder) via(r *http.Request) []string {
 	if r.ProtoMajor == 1 && r.ProtoMinor == 1 {
 		return rs.fixed.via
 	}
-	return []string{via(r, rs.Node)}
+	return []string{via(r, rs.node())}
 }
 
 // setMirrorHeaders sets the CORS headers, Mirror-Region, Mirror-Nearest and the link to the nearest region.
 func (rs *responder) setMirrorHeaders(h http.Header, r *http.Request, x *exchange) {
-	if rs.opensCORS() {
+	if rs.mode().opensCORS() {
 		h["Access-Control-Allow-Origin"], h["Timing-Allow-Origin"] = rs.fixed.any, rs.fixed.any
 		h["Access-Control-Expose-Headers"] = rs.fixed.expose
 	}
 	d := &x.decision
 	h["Mirror-Region"] = rs.fixed.region
-	if d.Region != "" && d.Region != rs.Region {
+	if d.Region != "" && d.Region != rs.region() {
 		h["Mirror-Region"] = []string{string(d.Region)}
 	}
 	switch d.Nearest {
 	case "":
 		return
-	case rs.Region:
+	case rs.region():
 		h["Mirror-Nearest"] = rs.fixed.region
 	case d.Region:
 		h["Mirror-Nearest"] = h["Mirror-Region"]

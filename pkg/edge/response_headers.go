@@ -32,9 +32,8 @@ func adaptHeader(a *fetch.Answer, now time.Time) {
 }
 
 // localCookies removes a Domain attribute that covers an origin but not the requested host. A browser would
-// reject such a
-// cookie (RFC 6265 §5.3).
-func (rs *responder) localCookies(r *http.Request, cookies []string) (local []string, changed bool) {
+// reject such a cookie (RFC 6265 §5.3).
+func (ds *dataset) localCookies(r *http.Request, cookies []string) (local []string, changed bool) {
 	if len(cookies) == 0 {
 		return nil, false
 	}
@@ -46,7 +45,7 @@ func (rs *responder) localCookies(r *http.Request, cookies []string) (local []st
 			name, domain, _ := strings.Cut(part, "=")
 			domain = strings.TrimPrefix(strings.Trim(domain, " \t"), ".")
 			return strings.EqualFold(strings.Trim(name, " \t"), "domain") && domain != "" && !covers(domain, client) &&
-				coversOrigin(domain, rs.settings())
+				coversOrigin(domain, ds.origins())
 		})
 		if len(kept) < strings.Count(cookie, ";") {
 			local[i], changed = strings.Join(parts[:1+len(kept)], ";"), true
@@ -56,10 +55,11 @@ func (rs *responder) localCookies(r *http.Request, cookies []string) (local []st
 }
 
 // coversOrigin reports whether domain covers the host in an origin's URL or Host header.
-func coversOrigin(domain string, s Settings) bool {
-	covered := func(u *url.URL) bool { return covers(domain, u.Hostname()) }
-	return slices.ContainsFunc(s.Origins, covered) ||
-		slices.ContainsFunc(s.OriginOptions, func(o OriginOptions) bool { return covered(&url.URL{Host: o.Host}) })
+func coversOrigin(domain string, origins []fetch.Source) bool {
+	return slices.ContainsFunc(origins, func(o fetch.Source) bool {
+		hostField := url.URL{Host: o.Host}
+		return covers(domain, o.URL.Hostname()) || covers(domain, hostField.Hostname())
+	})
 }
 
 // covers reports whether host is domain or one of its subdomains.

@@ -23,7 +23,11 @@ func (e *Edge) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 func (e *Edge) routes() http.Handler {
 	api := e.dispatcher.decide(http.HandlerFunc(e.api.serve))
-	own := &site{Config: &e.Config, edge: e, api: e.api, responder: e.responder, process: rand.Text()[:12]}
+	own := &site{
+		node: live(&e.Node), homePage: live(&e.Home), networkPage: live(&e.Network), samples: live(&e.History),
+		edge: e, api: e.api, responder: e.responder, process: rand.Text()[:12],
+	}
+
 	r := chi.NewRouter()
 	r.HandleFunc("/-/healthz", own.healthz)
 	r.HandleFunc("/-/status.json", own.status)

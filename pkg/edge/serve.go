@@ -3,15 +3,24 @@ package edge
 import (
 	"errors"
 	"net/http"
+	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/purge"
+	"mirrornet/pkg/region"
 )
 
 // apiServer gets the response to an API request: from the cache, from the origins or from another region.
 type apiServer struct {
-	*Config
+	node    func() string
+	region  func() region.Name
+	mode    func() Mode
+	timeout func() time.Duration
+	purges  func() *purge.Network
+	now     func() time.Time
+
 	planner   *planner
 	cache     *httpcache.Cache
 	fetcher   *fetch.Client
@@ -25,7 +34,7 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 	x := exchangeOf(r)
 	r = srv.planner.withoutIgnored(r, x)
 	srv.hosts.add(r.Host)
-	srv.Purges.Wait(r.Context())
+	srv.purges().Wait(r.Context())
 	p := srv.planner.plan(r, x)
 	reportPurges(w, x, p.Since.History())
 	if p.Endpoint != nil {
@@ -44,10 +53,10 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 	if p.batch != nil && srv.serveElements(w, r, x, p, interim) {
 		return
 	}
-	began := srv.Now()
+	began := srv.now()
 	x.version = srv.aliases.writes.of(p.Key).Load()
 	res, err := srv.cache.Get(r.Context(), &p.Request)
-	x.fetched = srv.Now().Sub(began)
+	x.fetched = srv.now().Sub(began)
 	if errors.Is(err, httpcache.ErrPass) {
 		srv.pass(w, r, x, srv.planner.asSent(r, x, p), interim)
 		return

@@ -15,9 +15,15 @@ import (
 	"mirrornet/pkg/status"
 )
 
+// pageRenderer is the type of Config.Home and Config.Network.
+type pageRenderer = func(http.ResponseWriter, *http.Request, status.Visit)
+
 // site serves the node's own pages and JSON documents.
 type site struct {
-	*Config
+	node                  func() string
+	homePage, networkPage func() pageRenderer
+	samples               func() http.Handler // Config.History
+
 	edge      *Edge
 	api       *apiServer
 	responder *responder
@@ -37,7 +43,7 @@ func (st *site) healthz(w http.ResponseWriter, r *http.Request) {
 
 // catalogue serves this node's catalogue to other nodes.
 func (st *site) catalogue(w http.ResponseWriter, r *http.Request) {
-	s := st.edge.catalogue.Current()
+	s := exchangeOf(r).dataset.catalogue.Current()
 	if s == nil {
 		st.responder.fail(w, r, &failure{status: http.StatusNotFound, message: "this node has no endpoint catalogue"})
 		return
@@ -52,7 +58,7 @@ func (st *site) catalogue(w http.ResponseWriter, r *http.Request) {
 
 // status serves /-/status.json. Other nodes add ?own to get only this node's entry.
 func (st *site) status(w http.ResponseWriter, r *http.Request) {
-	if st.History != nil && r.URL.Query().Has("samples") {
+	if st.samples() != nil && r.URL.Query().Has("samples") {
 		st.history(w, r)
 		return
 	}
@@ -66,7 +72,7 @@ func (st *site) status(w http.ResponseWriter, r *http.Request) {
 
 func (st *site) history(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Access-Control-Allow-Origin", "*")
-	st.History.ServeHTTP(w, r)
+	st.samples().ServeHTTP(w, r)
 }
 
 // directory lists the mirrors for programs that pick one themselves. The best one for the client comes first.
@@ -101,7 +107,7 @@ func hostOf(base string) string {
 
 func (st *site) home(w http.ResponseWriter, r *http.Request) {
 	if st.beginPage(w, r) {
-		st.Config.Home(w, r, st.visit(r))
+		st.homePage()(w, r, st.visit(r))
 	}
 }
 
@@ -109,16 +115,17 @@ func (st *site) network(w http.ResponseWriter, r *http.Request) {
 	if st.beginPage(w, r) {
 		v := st.visit(r)
 		v.Asked = st.edge.Answer(r.URL.Query(), true)
-		st.Config.Network(w, r, v)
+		st.networkPage()(w, r, v)
 	}
 }
+
+func (st *site) hasPages() bool { return st.homePage() != nil && st.networkPage() != nil }
 
 // apiFirst sends the request to the API and shows the page only if the API returns 404.
 func (st *site) apiFirst(api http.Handler, page http.HandlerFunc) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		x := exchangeOf(r)
-		if x.hops == 0 && (r.Method == http.MethodGet || r.Method == http.MethodHead) && st.Config.Home != nil &&
-			st.Config.Network != nil {
+		if x.hops == 0 && isRead(r) && st.hasPages() {
 			x.page = page
 		}
 		api.ServeHTTP(w, r)
@@ -138,7 +145,7 @@ func (st *site) visit(r *http.Request) status.Visit {
 // beginPage sets a page's headers. If the request is not for a page, it serves the API instead and returns false.
 func (st *site) beginPage(w http.ResponseWriter, r *http.Request) bool {
 	x := exchangeOf(r)
-	if r.Method != http.MethodGet && r.Method != http.MethodHead || st.Config.Home == nil || st.Config.Network == nil {
+	if !isRead(r) || !st.hasPages() {
 		st.api.serve(w, r)
 		return false
 	}
@@ -148,7 +155,7 @@ func (st *site) beginPage(w http.ResponseWriter, r *http.Request) bool {
 	// no-store would disable the browser's back/forward cache.
 	h.Set("Cache-Control", "private, no-cache")
 	h.Add("Vary", "Cookie")
-	h.Set("Via", via(r, st.Node))
+	h.Set("Via", via(r, st.node()))
 	h.Set("X-Content-Type-Options", "nosniff")
 	return true
 }

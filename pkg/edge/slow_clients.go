@@ -41,9 +41,9 @@ type slowClients struct {
 	direct, medium, long *semaphore.Weighted
 }
 
-func newSlowClients(c *Config) *slowClients {
+func newSlowClients(folder string, limit int64, logger *slog.Logger) *slowClients {
 	return &slowClients{
-		disk:   spill.Disk{Folder: c.State, Limit: c.SpillBytes, Failed: warnAboutSpill(c.Logger)},
+		disk:   spill.Disk{Folder: folder, Limit: limit, Failed: warnAboutSpill(logger)},
 		direct: semaphore.NewWeighted(directBytes),
 		medium: semaphore.NewWeighted(mediumConversions),
 		long:   semaphore.NewWeighted(longConversions),

@@ -91,7 +91,7 @@ func (p *plan) Stages(shared bool) []httpcache.Stage {
 
 // OriginStage returns the origins according to the latest snapshot.
 func (p *plan) OriginStage() httpcache.Stage {
-	r, w := p.Request, p.planner.topology.Snapshot()
+	r, w := p.Request, p.dataset.topology.Snapshot()
 	r.OriginsDown, r.OriginsSlow = w.Down, w.Slow
 	return originStage(&r, w, 0)
 }
@@ -194,21 +194,21 @@ func (p *plan) isLateOutage() bool {
 		return false
 	}
 
-	latest := p.planner.topology.Snapshot()
+	latest := p.dataset.topology.Snapshot()
 	return latest.Down && !latest.Busy
 }
 
 // isPointless reports whether a stage would only prolong the wait of a client whose origins hung during its request.
 func (p *plan) isPointless(sources []fetch.Source) bool {
 	x := p.exchange
-	hung := p.isLateOutage() && p.planner.Now().Sub(x.start) >= hungWait
+	hung := p.isLateOutage() && p.planner.now().Sub(x.start) >= hungWait
 	if !hung || len(sources) == 0 {
 		return false
 	}
 
 	class := apispec.ClassOf(p.Target)
 	if sources[0].Kind == fetch.Region {
-		return !p.planner.topology.Snapshot().OtherRegionHasOrigin(class)
+		return !p.dataset.topology.Snapshot().OtherRegionHasOrigin(class)
 	}
 
 	_, regionsFollow := regionStage(&p.Request, x.snapshot, class) // they include the shield

@@ -14,37 +14,16 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/httpcache"
-	"mirrornet/pkg/status"
 )
-
-// PromotionTopic is the statement topic of a [status.Promotion], which is shared as JSON.
-const PromotionTopic = "promotion"
 
 // lastResortTimeout limits the wait for unreachable origins after a standby's response was refused.
 const lastResortTimeout = 900 * time.Millisecond
-
-// Promote makes this node follow the data of a standby origin. Origins count from 1. Zero selects the only one that has
-// other data. Other nodes follow if the caller shares the result under [PromotionTopic].
-func (e *Edge) Promote(ctx context.Context, origin int) (status.Promotion, error) {
-	return e.catalogue.Promote(ctx, origin)
-}
-
-// promotion returns the value of the network's promotion statement, or nil.
-func (c *Config) promotion() []byte {
-	if c.Statements == nil {
-		return nil
-	}
-	for _, s := range c.Statements.Statements(PromotionTopic) {
-		return s.Value
-	}
-	return nil
-}
 
 // send is like [fetch.Client.Do], but keeps other data than the catalogue's from clients where it would mislead them.
 // If it refuses a response, it tries the other sources. If they fail, the error is [httpcache.ErrOtherData].
 func (p *plan) send(ctx context.Context, sources []fetch.Source, r fetch.Request) (*fetch.Answer, error) {
 	pl := p.planner
-	if pl.catalogue.Current() == nil {
+	if p.dataset.catalogue.Current() == nil {
 		return pl.fetcher.Do(ctx, sources, r)
 	}
 
@@ -53,8 +32,8 @@ func (p *plan) send(ctx context.Context, sources []fetch.Source, r fetch.Request
 	total, began := r.Total, time.Now()
 
 	for refused := false; ; refused = true {
-		reachable := pl.topology.Snapshot().ReachableOrigins(apispec.ClassOf(p.Target))
-		usable := pl.catalogue.View().Order(sources, reachable)
+		reachable := p.dataset.topology.Snapshot().ReachableOrigins(apispec.ClassOf(p.Target))
+		usable := p.dataset.catalogue.View().Order(sources, reachable)
 		if len(usable) == 0 && len(sources) > 0 {
 			return nil, httpcache.ErrOtherData
 		}
@@ -110,14 +89,14 @@ func (p *plan) admits(a *fetch.Answer) bool {
 		return true // it says nothing about the data
 	case resp.Header.Get("Content-Type") == elements.MediaType:
 		return true // each element is checked
-	case p.planner.catalogue.View().Admits(a.Source, resp.Header, p.reportsAbsence(resp)):
+	case p.dataset.catalogue.View().Admits(a.Source, resp.Header, p.reportsAbsence(resp)):
 		return true
 	}
 
-	p.planner.catalogue.PollNow() // the source may be ahead of the catalogue
+	p.dataset.catalogue.PollNow() // the source may be ahead of the catalogue
 
 	// The source may have carried out an unsafe request, so the client must learn the result.
-	return !p.repeatable && !p.planner.isSafePost(p.incoming)
+	return !p.repeatable && !p.planner.isSafePost(p.dataset, p.incoming)
 }
 
 // reportsAbsence reports whether a response says that something does not exist, or may say so in its body.

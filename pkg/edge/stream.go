@@ -21,7 +21,7 @@ var errStopping = errors.New("edge: shutting down")
 func (rs *responder) stream(w http.ResponseWriter, r *http.Request, x *exchange, f httpcache.Result,
 	extra http.Header) {
 	src := respond.Source{Status: f.Entry.Status, Header: f.Entry.Header}
-	if respond.Begin(w, r, src, f.Stream.Length, extra, respond.Options{Now: rs.Now()}) {
+	if respond.Begin(w, r, src, f.Stream.Length, extra, respond.Options{Now: rs.now()}) {
 		return
 	}
 
@@ -121,7 +121,7 @@ func (rs *responder) relay(w http.ResponseWriter, r *http.Request, x *exchange, 
 	for name, v := range resp.Header {
 		h[name] = append(h[name], v...)
 	}
-	if cookies, changed := rs.localCookies(r, h["Set-Cookie"]); changed {
+	if cookies, changed := x.dataset.localCookies(r, h["Set-Cookie"]); changed {
 		h["Set-Cookie"] = cookies
 	}
 	from := ""
@@ -134,18 +134,18 @@ func (rs *responder) relay(w http.ResponseWriter, r *http.Request, x *exchange, 
 	if !rs.limitsClients() && resp.StatusCode != http.StatusTooManyRequests {
 		fetch.DropRateLimits(h)
 	}
-	if rs.opensCORS() {
+	if rs.mode().opensCORS() {
 		h.Del("Access-Control-Allow-Credentials") // not allowed with "*"
 	}
 	rs.setMirrorHeaders(h, r, x)
 	if from != "" {
 		h.Set("Mirror-Region", from)
 	}
-	h.Add("Via", via(r, rs.Node))
-	h.Add("Cache-Status", rfc9111.CacheStatus{Cache: rs.Node, Fwd: fwd, FwdStatus: resp.StatusCode,
+	h.Add("Via", via(r, rs.node()))
+	h.Add("Cache-Status", rfc9111.CacheStatus{Cache: rs.node(), Fwd: fwd, FwdStatus: resp.StatusCode,
 		Stored: k != nil}.String())
 	x.outcome.Cache, x.outcome.Source = fwd, a.Source.Name
-	x.fetched = rs.Now().Sub(x.start)
+	x.fetched = rs.now().Sub(x.start)
 	h.Add("Server-Timing", serverTiming(x, fwd, nil))
 	w.WriteHeader(resp.StatusCode)
 

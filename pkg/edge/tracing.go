@@ -8,16 +8,16 @@ import (
 
 // startSpan starts the request's span, unless tracing is off or the request is about this node.
 func (dp *dispatcher) startSpan(r *http.Request, x *exchange) {
-	if dp.Tracer == nil || isNodePath(r.URL.Path) {
+	if dp.tracer() == nil || isNodePath(r.URL.Path) {
 		return
 	}
-	x.span = dp.Tracer.StartServer(r, tracing.Sender{Addr: x.client, Edge: x.hop.Node != ""})
+	x.span = dp.tracer().StartServer(r, tracing.Sender{Addr: x.client, Edge: x.hop.Node != ""})
 	if !x.span.Recording() {
 		return
 	}
 	if isPage(r.URL.Path) {
 		x.span.SetRoute(r.URL.Path)
-	} else if c := dp.api.planner.catalogue.Current(); c != nil { // redirected and proxied requests have no plan
+	} else if c := x.dataset.catalogue.Current(); c != nil { // redirected and proxied requests have no plan
 		if q, _, ok := c.Index.Resolve(r.Method, r.URL.EscapedPath(), r.URL.RawQuery, r.Header); ok {
 			x.span.SetRoute(q.Endpoint.Path)
 		}

@@ -28,7 +28,7 @@ func (dp *dispatcher) uploads(next http.Handler) http.Handler {
 		}
 		u := &upload{ReadCloser: r.Body, conn: http.NewResponseController(w)}
 		if r.ContentLength > 0 && r.ContentLength <= maxPost { // this body is buffered for a key or a retry
-			u.wait = dp.settings().BodyTimeout
+			u.wait = dp.bodyTimeout()
 		}
 		if r.ProtoMajor == 1 {
 			u.conn.EnableFullDuplex() // otherwise net/http reads up to 256 KiB before it writes the header
