@@ -106,7 +106,7 @@ func (a acmeSettings) macKey(report reportFunc) string {
 }
 
 // CertificateNames returns the distinct hostnames that can have a public certificate: this node's regional one, the
-// canonical ones, the other regions' and then those in extra.
+// canonical ones, the datasets', the other regions' and then those in extra.
 func (c Config) CertificateNames(m *region.Map, extra ...string) (names []string) {
 	bases := c.ownURLs(m)
 	for _, r := range m.Regions() {
@@ -124,10 +124,10 @@ func (c Config) CertificateNames(m *region.Map, extra ...string) (names []string
 	return names
 }
 
-// ownURLs returns the URL of this node's region and the canonical URLs.
+// ownURLs returns the URL of this node's region and those that every region serves.
 func (c Config) ownURLs(m *region.Map) []string {
 	own, _ := m.Region(c.Region)
-	return append([]string{own.URL}, m.Network().Canonical...)
+	return append([]string{own.URL}, m.SharedURLs()...)
 }
 
 // acmeWarnings warns about hostnames that will get no certificate.

@@ -131,6 +131,10 @@ func checkFolder(dir string) error {
 func (c Config) blame(problem string) string {
 	field, text, _ := strings.Cut(problem, ": ")
 	path, _, _ := strings.Cut(field, "[")
+	if strings.HasPrefix(path, "datasets.") { // one variable holds the whole section
+		path = "datasets"
+	}
+
 	if name, ok := c.variables[path]; ok {
 		return name + ": " + text
 	}

@@ -73,6 +73,9 @@ type Config struct {
 	Timeouts        Timeouts
 	Tracing         tracing.Settings
 
+	// DatasetOrigins replaces the origins that network.yaml gives a dataset.
+	DatasetOrigins map[region.DatasetName][]region.Origin
+
 	OperatorKeyFile       string // the private key; a node never reads it
 	OperatorPublicKeyFile string
 

@@ -34,12 +34,13 @@ type document struct {
 		TokenFile  string `yaml:"token_file"`
 		GuardReads bool   `yaml:"guard_reads"`
 	} `yaml:"admin"`
-	Advertise       string     `yaml:"advertise"`
-	AdvertiseCAFile string     `yaml:"advertise_ca_file"`
-	Addresses       []string   `yaml:"addresses"`
-	Origins         originList `yaml:"origins"`
-	OriginKeyFile   string     `yaml:"origin_key_file"`
-	Catalogue       string     `yaml:"catalogue"`
+	Advertise       string      `yaml:"advertise"`
+	AdvertiseCAFile string      `yaml:"advertise_ca_file"`
+	Addresses       []string    `yaml:"addresses"`
+	Origins         originList  `yaml:"origins"`
+	Datasets        datasetList `yaml:"datasets"`
+	OriginKeyFile   string      `yaml:"origin_key_file"`
+	Catalogue       string      `yaml:"catalogue"`
 	Cache           struct {
 		Memory      string   `yaml:"memory"`
 		Memcached   []string `yaml:"memcached"`
@@ -126,6 +127,8 @@ func (s *document) all() []setting {
 		{"addresses", &s.Addresses, false, "public IP addresses of this node, for DNS responses"},
 		{"origins", (*[]string)(&s.Origins), false,
 			"URLs of the origins, in order of preference; options: URL#host=H#path_prefix=/P#health_path=/P#timeout=5s"},
+		{"datasets", (*[]string)(&s.Datasets), false,
+			"this node's own origins for datasets of network.yaml, each as NAME=URL, with the options of origins"},
 		{"origin_key_file", &s.OriginKeyFile, true,
 			"file with the keys of origin serve --edge-key-file; lets origins limit each client instead of this node"},
 		{"catalogue", &s.Catalogue, false,

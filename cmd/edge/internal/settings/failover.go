@@ -102,8 +102,8 @@ func (c Config) delegation(m *region.Map, regional []string) string {
 	return text + lines.String()
 }
 
-// apexes returns the names to delegate: the canonical hostnames, and the regional hostnames that are not their
-// subdomains.
+// apexes returns the names to delegate: the canonical hostnames, and the hostnames of regions and datasets that are not
+// their subdomains.
 func apexes(m *region.Map, regional []string) (names []string) {
 	for _, base := range m.Network().Canonical {
 		if host := publicName(base); host != "" {
@@ -111,8 +111,15 @@ func apexes(m *region.Map, regional []string) (names []string) {
 		}
 	}
 	canonical := names
-	for _, host := range regional {
-		if !slices.ContainsFunc(canonical, func(above string) bool { return strings.HasSuffix(host, "."+above) }) {
+
+	others := slices.Clone(regional)
+	for _, d := range m.Datasets() {
+		others = append(others, d.Hostnames...)
+	}
+
+	for _, host := range others {
+		below := slices.ContainsFunc(canonical, func(above string) bool { return strings.HasSuffix(host, "."+above) })
+		if !below && publicName(m.HostnameURL(host)) != "" {
 			names = append(names, host)
 		}
 	}

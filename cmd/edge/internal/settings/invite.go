@@ -51,23 +51,8 @@ func (c Config) Shared() map[string]string {
 
 // originTexts returns the origins in the form of a flag.
 func (c Config) originTexts() (texts []string) {
-	for i, origin := range c.Origins {
-		var o edge.OriginOptions
-		if i < len(c.OriginOptions) {
-			o = c.OriginOptions[i]
-		}
-
-		text := origin.String()
-		if o.Host != "" {
-			text += "#host=" + o.Host
-		}
-		if o.HealthPath != "" {
-			text += "#health_path=" + o.HealthPath
-		}
-		if o.Timeout > 0 {
-			text += "#timeout=" + o.Timeout.String()
-		}
-		texts = append(texts, strings.ReplaceAll(text, ",", "%2C")) // a comma would end the item
+	for _, origin := range c.defaultOrigins() {
+		texts = append(texts, strings.ReplaceAll(origin.String(), ",", "%2C")) // a comma would end the item
 	}
 	return texts
 }
@@ -76,6 +61,7 @@ func (c Config) originTexts() (texts []string) {
 func (c Config) Unshared() (paths []string) {
 	for path, set := range map[string]bool{
 		"advertise_ca_file": c.Roots != nil,
+		"datasets":          len(c.DatasetOrigins) > 0,
 		"gossip.allow":      len(c.Allow) > 0,
 		"listen.dns":        c.DNS.Listen != "",
 		"listen.https":      c.HTTPS != "",

@@ -18,7 +18,13 @@ const (
 )
 
 // RegionWarnings warns about region files that are valid but probably wrong.
-func RegionWarnings(m *region.Map) []string { return append(misplaced(m), detours(m)...) }
+func RegionWarnings(m *region.Map) []string {
+	list := append(misplaced(m), detours(m)...)
+	for _, d := range m.Datasets() {
+		list = append(list, publicServerWarnings(declaredOriginsField(d.Name), d.Origins)...)
+	}
+	return list
+}
 
 // misplaced warns about regions that lie far from their country. The usual causes are swapped coordinates, a missing
 // sign, or 0, 0 left from a template.

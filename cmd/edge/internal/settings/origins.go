@@ -2,14 +2,13 @@ package settings
 
 import (
 	"fmt"
-	"net/url"
-	"regexp"
 	"strings"
 	"time"
 
 	"go.yaml.in/yaml/v4"
 
 	"mirrornet/pkg/edge"
+	"mirrornet/pkg/region"
 	"mirrornet/pkg/textfile"
 )
 
@@ -64,68 +63,61 @@ func (s *document) origins(c *Config, report reportFunc) {
 	if len(s.Origins) == 0 {
 		report("origins", "is required; write at least one URL, like [http://127.0.0.1:8000]")
 	}
-	for i, text := range s.Origins {
-		field, parts := fmt.Sprintf("origins[%d]", i), strings.Split(strings.TrimSuffix(text, "#"), "#")
-		base, err := httpURL(parts[0])
-		if err != nil {
-			report(field, "%v", err)
-			continue
-		}
-		var options edge.OriginOptions
-		for _, option := range parts[1:] {
-			if err := setOriginOption(base, &options, option); err != nil {
-				report(field, "%v", err)
-			}
-		}
-		checkLimit := func(setting string, limit time.Duration) {
-			if options.Timeout > limit {
-				report(field, "timeout %[1]s exceeds %[2]s (%[3]s), which limits all origins; "+
-					"write at most %[3]s, or set %[2]s to %[1]s", options.Timeout, setting, limit)
-			}
-		}
-		checkLimit("timeouts.answer", c.Timeouts.Answer)
-		checkLimit("timeouts.unsafe_answer", c.Timeouts.UnsafeAnswer)
-		c.Origins, c.OriginOptions = append(c.Origins, base), append(c.OriginOptions, options)
+
+	for _, o := range c.parseOrigins("origins", s.Origins, report) {
+		c.Origins = append(c.Origins, o.URL)
+		c.OriginOptions = append(c.OriginOptions,
+			edge.OriginOptions{Host: o.Host, HealthPath: o.HealthPath, Timeout: o.Timeout})
 	}
+
 	if c.Catalogue != edge.Auto && c.Catalogue != edge.None {
 		report("catalogue", "%q; write auto or none", s.Catalogue)
 	}
 }
 
-var hostHeader = regexp.MustCompile(`^([A-Za-z0-9_][A-Za-z0-9_.-]{0,252}|\[[0-9A-Fa-f:.]+\])(:[0-9]{1,5})?$`)
+// parseOrigins parses the list at a path of edge.yaml. It leaves out the origins without a valid URL.
+func (c Config) parseOrigins(path string, texts []string, report reportFunc) (list []region.Origin) {
+	for i, text := range texts {
+		origin, err := region.ParseOrigin(text)
 
-// setOriginOption parses key=value. A path prefix becomes the path of base.
-func setOriginOption(base *url.URL, o *edge.OriginOptions, option string) (err error) {
-	switch key, value, _ := strings.Cut(option, "="); key {
-	case "host":
-		if o.Host = value; !hostHeader.MatchString(value) {
-			return fmt.Errorf("host %q is not a hostname with an optional port; write one like rest.example.org", value)
+		problems := c.timeoutProblems(origin)
+		if err != nil {
+			problems = append(strings.Split(err.Error(), "\n"), problems...)
 		}
-	case "path_prefix":
-		if !validTarget(value) || strings.Contains(value, "?") {
-			return fmt.Errorf("path_prefix %q is not a path; write one like /rest", value)
+		for _, problem := range problems {
+			report(fmt.Sprintf("%s[%d]", path, i), "%s", problem)
 		}
-		if base.Path != "" {
-			return fmt.Errorf("path_prefix %s and the URL's path %s both set a prefix; remove one", value, base.Path)
+
+		if origin.URL != nil {
+			list = append(list, origin)
 		}
-		base.RawPath = strings.TrimRight(value, "/")
-		base.Path, err = url.PathUnescape(base.RawPath)
-	case "health_path":
-		if o.HealthPath = value; !validTarget(value) {
-			return fmt.Errorf("health_path %q is not a path; write one like /healthz", value)
-		}
-	case "timeout":
-		if o.Timeout, err = ParseDuration(value); err != nil || o.Timeout < 100*time.Millisecond {
-			return fmt.Errorf("timeout %q is not a duration of at least 100ms; write one like 5s", value)
-		}
-	default:
-		return fmt.Errorf("%q is not an option of an origin; write host, path_prefix, health_path or timeout", key)
 	}
-	return err
+	return list
 }
 
-// validTarget reports whether text is an absolute path with an optional query.
-func validTarget(text string) bool {
-	_, err := url.ParseRequestURI(text)
-	return err == nil && strings.HasPrefix(text, "/") && !strings.Contains(text, " ")
+// timeoutProblems describes each timeout of the node that is shorter than the origin's.
+func (c Config) timeoutProblems(o region.Origin) (problems []string) {
+	check := func(setting string, limit time.Duration) {
+		if o.Timeout > limit {
+			problems = append(problems, fmt.Sprintf("timeout %[1]s exceeds %[2]s (%[3]s), which limits all origins; "+
+				"write at most %[3]s, or set %[2]s to %[1]s", o.Timeout, setting, limit))
+		}
+	}
+
+	check("timeouts.answer", c.Timeouts.Answer)
+	check("timeouts.unsafe_answer", c.Timeouts.UnsafeAnswer)
+	return problems
+}
+
+// defaultOrigins returns the origins of the default dataset with their options.
+func (c Config) defaultOrigins() (list []region.Origin) {
+	for i, base := range c.Origins {
+		var o edge.OriginOptions
+		if i < len(c.OriginOptions) {
+			o = c.OriginOptions[i]
+		}
+
+		list = append(list, region.Origin{URL: base, Host: o.Host, HealthPath: o.HealthPath, Timeout: o.Timeout})
+	}
+	return list
 }

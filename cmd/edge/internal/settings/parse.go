@@ -64,6 +64,7 @@ func (s *document) parse() (Config, cli.Problems) {
 		report("region", "%q cannot name a region; write a lower-case name like asia", s.Region)
 	}
 	s.origins(&c, report)
+	s.datasets(&c, report)
 	s.geo(&c, report)
 	s.cacheDisk(&c, report)
 	s.cache(&c, report)

@@ -12,7 +12,7 @@ import (
 // reloadable lists the settings and sections that a running node can apply. All others need a restart.
 var reloadable = []string{
 	"access_log", "access_log_file", "access_log_format",
-	"origins", "timeouts", "trusted_proxies", "limits", "listen.dns.limit", "operator",
+	"origins", "datasets", "timeouts", "trusted_proxies", "limits", "listen.dns.limit", "operator",
 	"cache.memory", "cache.max_object", "cache.ignore_query", "cache.purge_from",
 }
 

@@ -25,12 +25,8 @@ func (c Config) Setup() adminapi.Setup {
 		OriginKey:  c.OriginKeyFile != "",
 	}
 
-	for i, base := range c.Origins {
-		origin := adminapi.Origin{URL: base.String()}
-		if i < len(c.OriginOptions) {
-			origin.Host, origin.HealthPath = c.OriginOptions[i].Host, c.OriginOptions[i].HealthPath
-		}
-		s.Origins = append(s.Origins, origin)
+	for _, o := range c.defaultOrigins() {
+		s.Origins = append(s.Origins, adminapi.Origin{URL: o.URL.String(), Host: o.Host, HealthPath: o.HealthPath})
 	}
 	return s
 }

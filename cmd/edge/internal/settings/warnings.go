@@ -32,19 +32,20 @@ func (c Config) Warnings(m *region.Map, environ []string, now time.Time) []strin
 			" reads addresses, metrics and profiles without the token; write true")
 	}
 	list = append(list, c.acmeWarnings(m)...)
-	list = append(list, c.publicServerWarnings()...)
+	list = append(list, publicServerWarnings("origins", c.defaultOrigins())...)
+	list = append(list, c.DatasetWarnings(m)...)
 	return append(list, c.certificateWarnings(m, now)...)
 }
 
 // publicServerWarnings recognises Ensembl's own servers by name, because a check of the settings sends no requests.
-func (c Config) publicServerWarnings() (list []string) {
-	for _, origin := range c.Origins {
-		if !strings.HasSuffix("."+strings.ToLower(origin.Hostname()), ".rest.ensembl.org") {
+func publicServerWarnings(field string, origins []region.Origin) (list []string) {
+	for _, origin := range origins {
+		if !strings.HasSuffix("."+strings.ToLower(origin.URL.Hostname()), ".rest.ensembl.org") {
 			continue
 		}
 
-		list = append(list, fmt.Sprintf("origins: %s sends neither an endpoint catalogue nor Cache-Control, so an edge "+
-			`caches nothing from it; run "origin serve --upstream %[1]s --cache-dir DIR" and list that`, origin.Redacted()))
+		list = append(list, fmt.Sprintf("%s: %s sends neither an endpoint catalogue nor Cache-Control, so an edge "+
+			`caches nothing from it; run "origin serve --upstream %[2]s --cache-dir DIR" and list that`, field, origin.URL))
 	}
 
 	return list
@@ -114,7 +115,7 @@ func (c Config) certificateWarnings(m *region.Map, now time.Time) (list []string
 		list = append(list, field+"the certificate is not valid before "+leaf.NotBefore.UTC().Format(time.RFC3339)+
 			"; clients will refuse it until then")
 	}
-	bases := append([]string{c.Advertise}, m.Network().Canonical...)
+	bases := append([]string{c.Advertise}, m.SharedURLs()...)
 	if r, ok := m.Region(c.Region); ok {
 		bases = append([]string{r.URL}, bases...)
 	}

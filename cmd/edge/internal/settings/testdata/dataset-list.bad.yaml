@@ -1,0 +1,1 @@
+datasets: [grch37]
