@@ -63,6 +63,8 @@ type Source struct {
 	Up context.Context
 	// Shield marks a Parent that must fetch from its origins; see [LastHopField]. Up also covers its response body.
 	Shield bool
+	// Dataset names the further dataset that the source supplies. It is empty for the default dataset.
+	Dataset string
 }
 
 // Request is the request that each source receives.

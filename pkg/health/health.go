@@ -78,6 +78,8 @@ type TargetStatus struct {
 	NoOrigin bool
 	// SlowOrigin is true if the edge reports that all of its responding origins are slow.
 	SlowOrigin bool
+	// Datasets holds the same for each further dataset that an edge serves. It must not be modified.
+	Datasets map[region.DatasetName]OriginReport
 
 	// Back is true if an unreachable target has passed Config.Successes consecutive probes. This node may send
 	// it requests during its hold time.
@@ -105,8 +107,8 @@ func (s TargetStatus) Answers() bool { return s.State == Serving || s.Back || s.
 type View struct {
 	Status map[string]TargetStatus // by Target.ID
 	// Generation increases with each change that can affect routing: a target was added, removed or redefined,
-	// or its State, Back, Slow, Release, Tag, Catalogue, Without, NoOrigin or SlowOrigin changed. LastOK, RTT and
-	// Latency do not affect it.
+	// or its State, Back, Slow, Release, Tag, Catalogue, Without, NoOrigin, SlowOrigin or Datasets changed.
+	// LastOK, RTT and Latency do not affect it.
 	Generation uint64
 }
 
@@ -162,6 +164,7 @@ type target struct {
 	process                 string // the edge's Answer.Process
 	lost                    Losses
 	noOrigin, slowOrigin    bool
+	datasets                datasetHealth
 	slowness                slowness
 	suspect                 bool      // a successful connect no longer proves health
 	silent                  bool      // the last probe connected but got no response
@@ -360,7 +363,7 @@ func (t *target) status() TargetStatus {
 		RTT: t.rtt, Release: t.release, Tag: t.tag, Catalogue: t.catalogue, Without: t.lost.Now(), NoOrigin: t.noOrigin,
 		Back: m.back, Slow: t.slowness.slow(), Latency: max(t.rtt, t.slowness.latency), SlowOrigin: t.slowOrigin,
 		Silent: t.silent && m.state == Unreachable, OneByOne: t.profile.oneByOne, TimedOut: t.timedOut &&
-			m.state == Unreachable, settled: m.settled(),
+			m.state == Unreachable, settled: m.settled(), Datasets: t.datasets.current,
 	}
 }
 

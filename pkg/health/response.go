@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"slices"
 	"time"
+
+	"mirrornet/pkg/region"
 )
 
 // Answer is the JSON body of an edge's response to a probe.
@@ -21,6 +23,8 @@ type Answer struct {
 	Release string `json:"release,omitempty"` // release of the origins' data
 	// Warming is true while a starting edge fills its cache. State is then Draining, which all versions understand.
 	Warming bool `json:"warming,omitempty"`
+	// Datasets lists the further datasets that the edge serves. The other fields describe the default dataset.
+	Datasets map[region.DatasetName]OriginReport `json:"datasets,omitempty"`
 }
 
 const (
@@ -35,13 +39,10 @@ func ReadAnswer(body []byte) Answer {
 	if json.Unmarshal(body, &a) != nil {
 		return Answer{}
 	}
-	a.Without = slices.DeleteFunc(a.Without, func(s string) bool { return !plainName(s) })
-	slices.Sort(a.Without)
-	a.Without = slices.Compact(a.Without)
-	a.Without = a.Without[:min(len(a.Without), maxClasses)]
-	if len(a.Without) == 0 {
-		a.Without = nil
-	}
+
+	a.Without = validClasses(a.Without)
+	a.Datasets = validDatasets(a.Datasets)
+
 	if !plainName(a.Process) {
 		a.Process = ""
 	}
@@ -49,6 +50,19 @@ func ReadAnswer(body []byte) Answer {
 		a.State = Serving
 	}
 	return a
+}
+
+// validClasses sorts and limits the endpoint classes that another machine has named, and drops invalid ones. It reuses
+// the memory of classes.
+func validClasses(classes []string) []string {
+	classes = slices.DeleteFunc(classes, func(s string) bool { return !plainName(s) })
+	if len(classes) == 0 {
+		return nil
+	}
+
+	slices.Sort(classes)
+	classes = slices.Compact(classes)
+	return classes[:min(len(classes), maxClasses)]
 }
 
 // plainName reports whether s is safe in logs, pages and gossip statements.

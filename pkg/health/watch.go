@@ -238,10 +238,11 @@ func (t *target) readResponse(got result, now time.Time) (changed bool) {
 	}
 
 	classesChanged := t.lost.Update(body.Without, now)
+	datasetsChanged := t.datasets.update(body.Datasets, now)
 	dataChanged := t.release != got.release || t.tag != got.tag || t.catalogue != got.catalogue
 	originsChanged := t.noOrigin != body.NoOrigin || t.slowOrigin != body.SlowOrigin
 
 	t.release, t.tag, t.catalogue = got.release, got.tag, got.catalogue
 	t.noOrigin, t.slowOrigin = body.NoOrigin, body.SlowOrigin
-	return classesChanged || dataChanged || originsChanged
+	return classesChanged || datasetsChanged || dataChanged || originsChanged
 }

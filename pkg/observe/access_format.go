@@ -104,6 +104,7 @@ func appendJSON(b []byte, o *Outcome, end time.Time) []byte {
 	b = appendField(b, "method", o.Method)
 	b = appendField(b, "host", o.Host)
 	b = appendField(b, "target", o.Target)
+	b = appendField(b, "dataset", o.Dataset)
 	b = appendField(b, "endpoint", o.Endpoint)
 	b = strconv.AppendInt(append(b, `,"status":`...), int64(o.Status), 10)
 	b = strconv.AppendInt(append(b, `,"bytes":`...), o.Bytes, 10)

@@ -37,6 +37,7 @@ type Outcome struct {
 	Method   string
 	Host     string
 	Target   string // path and query as sent
+	Dataset  string // "" for the default dataset
 	Endpoint string // catalogue ID; "" if no endpoint matched
 	Action   string // serve, redirect, proxy or refuse; page or self for the edge's own routes
 	Region   string // region chosen to serve the request
@@ -66,6 +67,7 @@ type Metrics struct {
 	fetching  fetching
 	filling   filling
 	regions   regions
+	datasets  datasets
 	series    sync.Map             // labels → *Series
 	durations *prometheus.Registry // holds only duration, for Sample
 	windows   windows
@@ -96,6 +98,7 @@ func NewMetrics(node, region string) *Metrics {
 	m.fetching = newFetching(reg)
 	m.filling = newFilling(reg)
 	m.regions = newRegions(reg)
+	m.datasets = newDatasets(reg, &m.series)
 	m.registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return m
 }
@@ -107,6 +110,7 @@ func (m *Metrics) Request(o Outcome) { m.Series(o).Add(o.Duration, o.Bytes) }
 type labels struct {
 	action, cache, tier, endpoint, why string
 	class                              int // status / 100
+	dataset                            string
 }
 
 // Series holds the counters for one combination of labels. Hot paths keep it to avoid the lookup.
@@ -120,7 +124,7 @@ type Series struct {
 
 // Series returns the counters for the labels of o.
 func (m *Metrics) Series(o Outcome) *Series {
-	l := labels{o.Action, o.Cache, o.Tier, o.Endpoint, o.Why, o.Status / 100}
+	l := labels{o.Action, o.Cache, o.Tier, o.Endpoint, o.Why, o.Status / 100, o.Dataset}
 	if s, ok := m.series.Load(l); ok {
 		return s.(*Series)
 	}
@@ -229,6 +233,7 @@ func LogAccess(l *slog.Logger, o Outcome) {
 	add("method", o.Method)
 	add("host", o.Host)
 	add("target", o.Target)
+	add("dataset", o.Dataset)
 	add("endpoint", o.Endpoint)
 	attrs = append(attrs, slog.Int("status", o.Status), slog.Int64("bytes", o.Bytes),
 		slog.Float64("ms", float64(o.Duration.Microseconds())/1000))

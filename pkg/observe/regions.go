@@ -24,11 +24,7 @@ func newRegions(reg prometheus.Registerer) regions {
 // Region records a region's current state. without is the number of endpoint classes that it cannot serve. changed is
 // true if it has just started or stopped serving.
 func (m *Metrics) Region(name string, serving bool, without int, changed bool) {
-	value := 0.0
-	if serving {
-		value = 1
-	}
-	m.regions.serving.WithLabelValues(name).Set(value)
+	m.regions.serving.WithLabelValues(name).Set(oneIf(serving))
 	m.regions.without.WithLabelValues(name).Set(float64(without))
 	if n := m.regions.changes.WithLabelValues(name); changed {
 		n.Inc()
@@ -40,4 +36,5 @@ func (m *Metrics) NoRegion(name string) {
 	m.regions.serving.DeleteLabelValues(name)
 	m.regions.without.DeleteLabelValues(name)
 	m.regions.changes.DeleteLabelValues(name)
+	m.datasets.delete(prometheus.Labels{"of": name})
 }

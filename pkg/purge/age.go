@@ -53,7 +53,7 @@ func (l *Log) IssuedWithin(age time.Duration, s Subject) bool {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 
-	step := l.index.match(selectors).hard
+	step := l.index.match(s.Dataset, selectors).hard
 	i := sort.Search(len(l.records), func(i int) bool { return l.records[i].step >= step })
 	if i == len(l.records) || l.records[i].step != step || l.records[i].Only != "" {
 		return false

@@ -32,6 +32,10 @@ func (r Receipt) Missing() (nodes []string) {
 // Audit logs a purge with its client, the interface that the client used, and the first items of each list.
 func Audit(logger *slog.Logger, client, via string, r Request, receipt Receipt) {
 	items, _ := r.size()
+	if r.Dataset != "" {
+		logger = logger.With("dataset", r.Dataset)
+	}
+
 	logger.Info("purge requested", "id", receipt.ID, "client", client, "via", via, "all", r.All, "soft", r.Soft,
 		"items", items, "urls", excerpt(r.URLs), "tags", excerpt(r.Tags), "prefixes", excerpt(r.Prefixes),
 		"nodes", len(receipt.Nodes), "unconfirmed", receipt.Missing(), "warnings", receipt.Warnings)

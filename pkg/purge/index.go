@@ -18,16 +18,22 @@ type selector struct {
 	text string
 }
 
+// scoped is a selector in one dataset. dataset is empty for the default one, and for the kind everything.
+type scoped struct {
+	dataset string
+	selector
+}
+
 // lastPurge holds the steps of the latest purges of a selector. Zero means never.
 type lastPurge struct{ hard, soft uint64 }
 
 // index finds the latest purges of a response, in a time that does not depend on the number of purges.
 type index struct {
-	last    map[selector]lastPurge
+	last    map[scoped]lastPurge
 	lengths map[int]int // the number of prefixes of each length
 }
 
-func newIndex() index { return index{map[selector]lastPurge{}, map[int]int{}} }
+func newIndex() index { return index{map[scoped]lastPurge{}, map[int]int{}} }
 
 func (x index) add(r Request, step uint64) {
 	for _, s := range r.selectors() {
@@ -59,11 +65,13 @@ func (x index) remove(r Request, step uint64) {
 	}
 }
 
-func (x index) match(selectors []selector) (latest lastPurge) {
+func (x index) match(dataset string, selectors []selector) (latest lastPurge) {
+	latest = x.last[scoped{selector: selector{kind: everything}}]
 	try := func(s selector) {
-		last := x.last[s]
+		last := x.last[scoped{dataset, s}]
 		latest = lastPurge{max(latest.hard, last.hard), max(latest.soft, last.soft)}
 	}
+
 	for _, s := range selectors {
 		if s.kind != byPrefix {
 			try(s)

@@ -123,7 +123,7 @@ func (l *Log) Check(stamp Stamp, s Subject) Verdict {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	since := l.steps[stamp]
-	switch last := l.index.match(selectors); {
+	switch last := l.index.match(s.Dataset, selectors); {
 	case since < l.floor, since < last.hard:
 		return Hard
 	case since < last.soft:

@@ -21,16 +21,15 @@ const (
 
 // Purge applies r on this node, pushes it to all others and waits for their confirmations. r must be valid, and its
 // URLs must have only a path and query. The purge spreads even if ctx ends.
-func (n *Network) Purge(ctx context.Context, r Request) Receipt {
+func (n *Network) Purge(ctx context.Context, r Request) Receipt { return n.PurgeTogether(ctx, r) }
+
+// PurgeTogether is [Network.Purge] for requests with different datasets. They make one purge with one receipt. It is
+// soft only if all of them are.
+func (n *Network) PurgeTogether(ctx context.Context, parts ...Request) Receipt {
 	began, self := time.Now(), n.config.Self
 	ctx = context.WithoutCancel(ctx)
-	for _, list := range [...]*[]string{&r.URLs, &r.Tags, &r.Prefixes} {
-		*list = slices.Compact(slices.Sorted(slices.Values(*list))) // sorted items compress better
-		for i, item := range *list {
-			(*list)[i] = strings.Clone(item) // the log must not keep the caller's buffer alive
-		}
-	}
-	receipt := Receipt{ID: n.log.issue(record{Request: r}), Issuer: self.Node}
+	receipt := Receipt{ID: n.log.issue(record{Request: combine(parts)}), Issuer: self.Node}
+
 	own := make(chan NodeResult, 1)
 	go func() {
 		warning, err := n.commit(ctx)

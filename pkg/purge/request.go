@@ -27,6 +27,9 @@ type Request struct {
 	All      bool     `json:"all,omitempty"`
 	// Soft makes the responses stale. They are still served if no origin responds.
 	Soft bool `json:"soft,omitempty"`
+	// Dataset limits the purge to one dataset, which may be "default". Without it, All covers every dataset, and the
+	// items belong to the default one.
+	Dataset string `json:"dataset,omitempty"`
 }
 
 // RequestError describes an invalid [Request]. Nothing was purged.
@@ -57,6 +60,12 @@ func (r Request) Validate() error {
 		return &RequestError{TooLarge: true, Problem: fmt.Sprintf(
 			"%d bytes of URLs, tags and prefixes exceed the limit of %d; split the purge, or purge all", bytes, MaxBytes)}
 	}
+
+	if strings.Trim(r.Dataset, datasetLetters) != "" {
+		return &RequestError{Field: "dataset",
+			Problem: fmt.Sprintf("%.80q is not the name of a dataset; write one from network.yaml, or default", r.Dataset)}
+	}
+
 	for _, list := range []struct {
 		name    string
 		items   []string

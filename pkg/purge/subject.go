@@ -23,31 +23,42 @@ type Subject struct {
 	Body   []byte      // the JSON body of a batch request, or nil
 	Tags   []string    // from the catalogue
 	Header http.Header // of the response
+
+	Dataset string // empty for the default dataset
 }
 
-func (r Request) selectors() (list []selector) {
+// selectors returns what the Request of a record purges.
+func (r Request) selectors() (list []scoped) {
 	if r.All {
-		list = append(list, selector{kind: everything})
+		list = append(list, scoped{selector: selector{kind: everything}})
 	}
-	for _, tag := range r.Tags {
+
+	for _, item := range r.Tags {
+		dataset, tag := cutDataset(item)
 		s := tagSelector(tag)
-		if list = append(list, s); s.namesSpecies() {
-			list = append(list, selector{kind: anySpecies})
+
+		list = append(list, scoped{dataset, s})
+		if s.namesSpecies() {
+			list = append(list, scoped{dataset, selector{kind: anySpecies}})
 		}
 	}
-	for _, target := range r.URLs {
+
+	for _, item := range r.URLs {
+		dataset, target := cutDataset(item)
 		path, whole := normalize(target)
-		list = append(list, selector{byURL, whole}, selector{byElement, path})
+		list = append(list, scoped{dataset, selector{byURL, whole}}, scoped{dataset, selector{byElement, path}})
 	}
-	for _, prefix := range r.Prefixes {
-		list = append(list, selector{byPrefix, unescape(prefix)})
+
+	for _, item := range r.Prefixes {
+		dataset, prefix := cutDataset(item)
+		list = append(list, scoped{dataset, selector{byPrefix, unescape(prefix)}})
 	}
 	return list
 }
 
 func (s Subject) selectors(list []selector) []selector {
 	path, whole := normalize(s.Target)
-	list = append(list, selector{kind: everything}, selector{byURL, whole}, selector{byPrefix, path})
+	list = append(list, selector{byURL, whole}, selector{byPrefix, path})
 	for _, tag := range s.Tags {
 		list = appendTag(list, tag)
 	}

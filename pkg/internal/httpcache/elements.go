@@ -16,8 +16,8 @@ type InBatch struct {
 	AnySpecies bool // a purge of any species applies
 }
 
-func (b InBatch) subject() purge.Subject {
-	s := purge.Subject{Target: b.Target, Tags: []string{"id:" + b.ID}}
+func (b InBatch) subject(dataset string) purge.Subject {
+	s := purge.Subject{Target: b.Target, Tags: []string{"id:" + b.ID}, Dataset: dataset}
 	if b.AnySpecies {
 		s.Body = []byte("{}") // a batch that names no species
 	}

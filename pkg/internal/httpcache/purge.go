@@ -38,14 +38,19 @@ func withStamp(tags []string, stamp purge.Stamp) []string {
 	return append(slices.Clip(tags), stampPrefix+string(stamp))
 }
 
+// subject describes a response to p for the purge log.
+func (p *Request) subject(r *store.Response) purge.Subject {
+	return purge.Subject{Dataset: p.Dataset, Target: p.Target, Body: p.Body, Tags: r.Tags, Header: r.Header}
+}
+
 // purged returns the effect of the purges after stamp on a response to p.
 func (p *Request) purged(stamp purge.Stamp, r *store.Response) purge.Verdict {
 	if p.purges == nil || stamp == p.purges.Position().Stamp() {
 		return purge.Valid
 	}
-	verdict := p.purges.Check(stamp, purge.Subject{Target: p.Target, Body: p.Body, Tags: r.Tags, Header: r.Header})
+	verdict := p.purges.Check(stamp, p.subject(r))
 	if p.InBatch.ID != "" {
-		verdict = max(verdict, p.purges.Check(stamp, p.InBatch.subject()))
+		verdict = max(verdict, p.purges.Check(stamp, p.InBatch.subject(p.Dataset)))
 	}
 	return verdict
 }
@@ -177,8 +182,7 @@ func (p *Request) pastOriginCache(sent http.Header, s lookup, a *fetch.Answer) (
 	sent = sent.Clone()
 	sent.Add("Cache-Control", "no-cache")
 
-	subject := purge.Subject{Target: p.Target, Body: p.Body, Tags: r.Tags, Header: r.Header}
-	if !p.Strict && p.purges.IssuedWithin(age, subject) {
+	if !p.Strict && p.purges.IssuedWithin(age, p.subject(r)) {
 		sent.Add("Cache-Control", NoFallbackDirective)
 	}
 	return sent, true

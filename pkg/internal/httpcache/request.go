@@ -28,6 +28,8 @@ var ConditionalHeaders = [...]string{"If-None-Match", "If-Modified-Since", "If-M
 // Request describes how to look up and fetch one response.
 type Request struct {
 	Key string // set by [Cache.SetKey]
+	// Dataset selects the purges that apply. It is empty for the default dataset.
+	Dataset string
 	// Since is the position of the purge log before any source was contacted. If it is nil, SetKey sets it.
 	Since *purge.Position
 	// InBatch, if not zero, describes the request as an element of a batch. Purges that match it apply too.

@@ -51,7 +51,7 @@ func (a *Assembly) newRequest() *httpcache.Request {
 	whole := a.job.Request
 	return &httpcache.Request{Method: http.MethodGet, Endpoint: a.job.Batch.Get, Release: whole.Release,
 		ClientHeader: whole.ClientHeader, Policy: whole.Policy, Since: whole.Since, Fingerprints: whole.Fingerprints,
-		OtherReleases: whole.OtherReleases, Leader: whole.Leader,
+		OtherReleases: whole.OtherReleases, Leader: whole.Leader, Dataset: whole.Dataset,
 		InBatch: httpcache.InBatch{Target: whole.Target}}
 }
 

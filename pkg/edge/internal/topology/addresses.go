@@ -26,6 +26,9 @@ type nodeFacts struct {
 	OriginRTT time.Duration `json:"origin_rtt,omitempty"`
 	// WarmToken is set if starting nodes may copy the node's cache. It is a secret.
 	WarmToken string `json:"warm_token,omitempty"`
+	// Datasets is set while the node's DatasetTopic statements hold. After a downgrade, the older version replaces this
+	// statement and leaves those in place.
+	Datasets bool `json:"datasets,omitempty"`
 }
 
 // readFacts returns the facts of each node. It parses only the statements that have changed.
@@ -51,13 +54,19 @@ func (tr *Tracker) publishNode() {
 	if cfg.Statements == nil {
 		return
 	}
+
 	facts := nodeFacts{Addresses: cfg.Addresses, OriginRTT: tr.Snapshot().shield.originRTT}
+	if further := tr.furtherViews(); len(further) > 0 {
+		tr.publishDatasets(further)
+		facts.Datasets = true
+	}
 	if tr.WarmToken != nil {
 		facts.WarmToken = tr.WarmToken()
 	}
 	if cfg.Keys != nil {
 		facts.Keys = cfg.Keys()
 	}
+
 	value, err := json.Marshal(facts)
 	if err != nil || bytes.Equal(value, tr.published) {
 		return

@@ -1,10 +1,13 @@
 // Package topology tracks this node's view of the network: members, health, load, addresses and round-trip times.
-// A [Tracker] publishes one immutable [Snapshot] per change.
+// A [Tracker] has one [View] for each dataset, and gives each an immutable [Snapshot] per change.
 //
 // # Decisions
 //
 // Redirects and DNS use the votes of all nodes, because the client must be able to reach the target. Proxying and
 // fetching use this node's own probes. An isolated node ignores votes and serves every request itself.
+//
+// Probes of nodes, votes and load describe a node, so all datasets share them. Everything that depends on an origin
+// belongs to one View. A node whose origins are down still passes its probes, so the votes never spread an outage.
 //
 // A region's leader decides its spill and overload state and publishes them, so that all nodes route alike.
 //

@@ -121,7 +121,7 @@ func (tr *Tracker) UpdateLoad(now time.Time) (changed bool) {
 	defer m.mu.Unlock()
 	before := m.rate.at
 	m.rate = m.rate.next(tr.Served(), now)
-	w := tr.current.Load()
+	w := tr.Snapshot()
 	own, known := m.published, m.gather(tr, w)
 	own.RPS = m.rate.perSecond
 	if self, ok := w.Map.Region(cfg.Region); ok && !before.IsZero() {

@@ -2,10 +2,12 @@ package topology
 
 import (
 	"net/url"
+	"strings"
 	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/region"
 )
 
 // OriginOptions are the optional settings of one origin.
@@ -22,7 +24,8 @@ type OriginOptions struct {
 type origin struct {
 	base *url.URL
 	OriginOptions
-	metered bool // each probe of an endpoint would count against its rate limit
+	dataset region.DatasetName // empty for the default dataset
+	metered bool               // each probe of an endpoint would count against its rate limit
 }
 
 func (s Settings) origins() []origin {
@@ -36,26 +39,51 @@ func (s Settings) origins() []origin {
 	return list
 }
 
-// Sources returns the origins in the configured order, whatever their health.
-func (s Settings) Sources() (sources []fetch.Source) {
-	for _, o := range s.origins() {
+// origins returns the dataset's origins in order of preference.
+func (v *View) origins() []origin {
+	if v.name == "" {
+		return v.tracker.Settings().origins()
+	}
+
+	var list []origin
+	for _, o := range v.config.Origins() {
+		options := OriginOptions{Host: o.Host, HealthPath: o.HealthPath, Timeout: o.Timeout}
+		list = append(list, origin{base: o.URL, OriginOptions: options, dataset: v.name})
+	}
+	return list
+}
+
+// Sources returns the default dataset's origins in the configured order, whatever their health.
+func (s Settings) Sources() []fetch.Source { return sourcesOf(s.origins()) }
+
+func sourcesOf(origins []origin) (sources []fetch.Source) {
+	for _, o := range origins {
 		sources = append(sources, o.source())
 	}
 	return sources
 }
 
 // name identifies the origin in health checks, logs and metrics. Virtual hosts at one address are different origins.
+// Datasets that share a server also observe it separately.
 func (o origin) name() *url.URL {
-	u := *o.base
+	var details []string
 	if o.Host != "" {
-		u.Fragment = "host=" + o.Host
+		details = append(details, "host="+o.Host)
+	}
+	if o.dataset != "" {
+		details = append(details, "dataset="+string(o.dataset))
+	}
+
+	u := *o.base
+	if details != nil {
+		u.Fragment = strings.Join(details, "&")
 	}
 	return &u
 }
 
 func (o origin) source() fetch.Source {
 	return fetch.Source{Kind: fetch.Origin, Name: o.name().String(), URL: o.base, Host: o.Host, HostIsServerName: true,
-		Timeout: o.Timeout}
+		Timeout: o.Timeout, Dataset: string(o.dataset)}
 }
 
 // canaries returns the origin's probes, given those of the catalogue.
@@ -70,10 +98,10 @@ func (o origin) canaries(catalogue []apispec.Canary) []apispec.Canary {
 }
 
 // probedOrigins returns the origins with all that decides their probes.
-func (tr *Tracker) probedOrigins() []origin {
-	list := tr.Settings().origins()
+func (v *View) probedOrigins() []origin {
+	list := v.origins()
 	for i, o := range list {
-		list[i].metered = tr.Metered != nil && tr.Metered(o.name().String())
+		list[i].metered = v.config.Metered != nil && v.config.Metered(o.name().String())
 	}
 
 	return list

@@ -39,11 +39,11 @@ func OriginID(base *url.URL) string { return "origin " + base.String() }
 func ClassID(base *url.URL, class string) string { return OriginID(base) + " " + class }
 
 // originTargets returns the probes of the origins. Results of real requests count for each origin's first target.
-func (tr *Tracker) originTargets() (targets []health.Target) {
-	cfg := tr.Settings()
-	for _, o := range tr.probedOrigins() {
-		canaries := o.canaries(tr.Canaries())
-		t := health.Target{ID: OriginID(o.name()), Kind: health.Origin, AlwaysTry: len(cfg.Origins) == 1,
+func (v *View) originTargets() (targets []health.Target) {
+	cfg, origins := v.tracker.Settings(), v.probedOrigins()
+	for _, o := range origins {
+		canaries := o.canaries(v.config.Canaries())
+		t := health.Target{ID: OriginID(o.name()), Kind: health.Origin, AlwaysTry: len(origins) == 1,
 			Every: originEvery, URL: o.base.String(), Host: o.Host, Patience: min(cfg.Timeout, cmp.Or(o.Timeout, cfg.Timeout))}
 		if len(canaries) == 0 {
 			t.ConnectOnly = true
@@ -62,8 +62,8 @@ func (tr *Tracker) originTargets() (targets []health.Target) {
 
 // observeOrigins records each origin's state and the classes that no origin serves. It reports whether all origins are
 // unreachable by the damped state, which isolation depends on.
-func (tr *Tracker) observeOrigins(w *Snapshot, view *health.View) (unreached bool) {
-	origins, canaries := tr.probedOrigins(), tr.Canaries()
+func (v *View) observeOrigins(w *Snapshot, view *health.View) (unreached bool) {
+	origins, canaries := v.probedOrigins(), v.config.Canaries()
 	var all []health.TargetStatus // for every origin and class
 	for _, o := range origins {
 		all = append(all, classStatus(view, o, canaries)...)
@@ -72,7 +72,7 @@ func (tr *Tracker) observeOrigins(w *Snapshot, view *health.View) (unreached boo
 	for _, o := range origins {
 		t := view.Status[OriginID(o.name())]
 		s := originState{source: o.source(), state: fetchState(t),
-			busy: t.TimedOut && (t.OneByOne || tr.OriginWorks(o.name().String())) ||
+			busy: t.TimedOut && (t.OneByOne || v.tracker.OriginWorks(o.name().String())) ||
 				!t.Failed.IsZero() && t.LastOK.After(t.Failed)}
 
 		classes := classStatus(view, o, canaries)
@@ -92,7 +92,7 @@ func (tr *Tracker) observeOrigins(w *Snapshot, view *health.View) (unreached boo
 		}
 
 		s.observeSpeed(append(classes, t)) // t is the only probe of an origin without canaries
-		if tr.Excluded != nil && tr.Excluded(s.source.Name) {
+		if v.config.Excluded != nil && v.config.Excluded(s.source.Name) {
 			s = originState{source: s.source, state: health.Unreachable}
 		}
 		w.origins = append(w.origins, s)

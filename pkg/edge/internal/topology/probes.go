@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/health"
 )
@@ -27,20 +28,37 @@ func stateName(s health.State) string {
 // NodeID returns a node's probe target ID.
 func NodeID(node string) string { return "node " + node }
 
-// Targets returns the probe targets: the nodes that this one observes, their public addresses and the origins.
+// Targets returns the probe targets: the nodes that this one observes, their public addresses, and the likely shields
+// and the origins of each dataset.
 func (tr *Tracker) Targets() []health.Target {
-	cfg := tr.Settings()
+	cfg, views := tr.Settings(), tr.views()
 	m, members := cfg.Maps.Map(), cfg.Members.Members()
 	observed := tr.observed(m, members)
+
 	var targets []health.Target
 	for _, n := range members {
-		if _, ok := slices.BinarySearch(observed, n.Node); ok || tr.Snapshot().mayShield(n) {
+		_, isObserved := slices.BinarySearch(observed, n.Node)
+		if isObserved || slices.ContainsFunc(views, func(v *View) bool { return v.Snapshot().mayShield(n) }) {
 			targets = append(targets, health.Target{ID: NodeID(n.Node), Kind: health.Edge, Region: n.Region,
 				URL: n.Advertise + HealthPath})
 		}
 	}
 	targets = append(targets, tr.addressTargets(m, members)...)
-	return append(targets, tr.originTargets()...)
+
+	for _, v := range views {
+		targets = append(targets, v.originTargets()...)
+	}
+	return targets
+}
+
+// canariesOf returns the canaries of a source's dataset, or nil if that was removed.
+func (tr *Tracker) canariesOf(s fetch.Source) []apispec.Canary {
+	for _, v := range tr.views() {
+		if string(v.name) == s.Dataset {
+			return v.config.Canaries()
+		}
+	}
+	return nil
 }
 
 // Report passes the result of a real request to health checks and metrics.
@@ -57,7 +75,7 @@ func (tr *Tracker) Report(a fetch.Attempt) {
 		cfg.Health.ReportFailure(id, late)
 		if errors.Is(a.Err, fetch.ErrWaiting) {
 			// The origin has sent no response at all. It becomes unreachable once all of its canaries fail too.
-			for _, c := range tr.Canaries() {
+			for _, c := range tr.canariesOf(a.Source) {
 				cfg.Health.ReportFailure(id+" "+c.Class, late)
 			}
 			return // the attempt is counted when it ends
@@ -74,9 +92,11 @@ func (tr *Tracker) Report(a fetch.Attempt) {
 }
 
 // ProbeAnswer returns this node's response to a health probe, without its draining state and process ID.
+// w is the default dataset's snapshot.
 func (w *Snapshot) ProbeAnswer() health.Answer {
-	return health.Answer{State: health.Serving, Without: w.LostClasses, NoOrigin: w.Down || w.Busy, SlowOrigin: w.Slow,
-		Release: w.fromOrigins(func(t health.TargetStatus) string { return t.Release })}
+	own := w.ownOrigins()
+	return health.Answer{State: health.Serving, Without: own.Without, NoOrigin: own.None, SlowOrigin: own.Slow,
+		Datasets: w.datasets, Release: w.fromOrigins(func(t health.TargetStatus) string { return t.Release })}
 }
 
 // CatalogueTag returns the catalogue version that the origins report to probes, or "".

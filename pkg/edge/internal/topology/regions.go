@@ -12,6 +12,21 @@ import (
 	"mirrornet/pkg/route"
 )
 
+// observeRegions records the status and the nodes of each region.
+func (tr *Tracker) observeRegions(w *Snapshot, now time.Time) {
+	for _, r := range w.Map.Regions() {
+		s := tr.observeRegion(w, r.Name, now)
+		_, s.Spill, s.Overloaded = tr.Load(r.Name)
+		s.Draining = w.drained["region "+string(r.Name)]
+		w.Status[r.Name] = s
+
+		if nodes := w.Nodes[r.Name]; len(nodes) > 0 {
+			slices.SortStableFunc(nodes, byRTT)
+			w.RTT[r.Name] = nodes[0].RTT
+		}
+	}
+}
+
 // observeRegion derives a region's status from its nodes.
 func (tr *Tracker) observeRegion(w *Snapshot, name region.Name, now time.Time) (s route.Status) {
 	for _, n := range w.members {
@@ -37,6 +52,9 @@ func (tr *Tracker) observeRegion(w *Snapshot, name region.Name, now time.Time) (
 		} else { // a region has lost a class only if all of its serving nodes have
 			s.Without = slices.DeleteFunc(slices.Clone(s.Without), func(c string) bool { return !slices.Contains(lost, c) })
 		}
+	}
+	if s.Nodes == 0 && w.Dataset != "" {
+		s.Why = cmp.Or(s.Why, "none of its nodes serves "+string(w.Dataset))
 	}
 	if s.Nodes == 0 {
 		s.Why = cmp.Or(s.Why, "no node of it is known")
@@ -65,7 +83,7 @@ func (tr *Tracker) observeNode(w *Snapshot, n Member, now time.Time) (lost []str
 		return nil, n.Node + " is draining " + until
 	case n.Self:
 		w.Local = append(w.Local, n.Node)
-		return tr.lost.Now(), ""
+		return w.dampedLosses, ""
 	}
 	if t.Answers() && now.Sub(t.LastOK) <= MaxProbeAge {
 		w.Nodes[n.Region] = append(w.Nodes[n.Region], n)
@@ -75,9 +93,9 @@ func (tr *Tracker) observeNode(w *Snapshot, n Member, now time.Time) (lost []str
 	}
 	switch own, probed := w.own[n.Node]; {
 	case v.State == health.Serving && probed:
-		return t.Without, ""
+		return w.originsOf(n).Without, ""
 	case v.State == health.Serving:
-		return v.Without, ""
+		return w.unprobedLosses(n), ""
 	case v.State == health.Unreachable && t.State == health.Serving && own == health.Unreachable:
 		return nil, fmt.Sprintf("%s has not answered for %s", n.Node, now.Sub(t.LastOK).Round(time.Second))
 	case v.Of > 1:

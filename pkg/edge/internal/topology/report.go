@@ -42,7 +42,8 @@ func (w *Snapshot) Describe(s *status.Report, announced map[region.Name]bool) {
 		t, v := w.health.Status[NodeID(m.Node)], w.verdicts[m.Node]
 		n := status.Node{Name: m.Node, Region: m.Region, Membership: m.State, State: stateName(t.State),
 			Votes:    describeVotes(v),
-			Revision: m.Revision, Since: m.Since.UTC(), RTT: Milliseconds(m.RTT), Self: m.Self, NoOrigin: t.NoOrigin}
+			Revision: m.Revision, Since: m.Since.UTC(), RTT: Milliseconds(m.RTT), Self: m.Self,
+			NoOrigin: w.originsOf(m).None}
 		if _, probed := w.own[m.Node]; !probed && v.State != "" {
 			n.State = string(v.State) // from other nodes' votes
 		}

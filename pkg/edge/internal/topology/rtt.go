@@ -70,7 +70,7 @@ func (tr *Tracker) UpdateRTTs(now time.Time) (changed bool) {
 	}
 	if cfg.Statements != nil {
 		of := map[string]region.Name{}
-		for _, m := range tr.current.Load().members {
+		for _, m := range tr.Snapshot().members {
 			if m.present() && !m.Self {
 				of[m.Node] = m.Region
 			}

@@ -36,8 +36,8 @@ type shieldState struct {
 }
 
 // observeShield chooses the shield. All nodes apply the same rule to the same published values, so they agree.
-func (tr *Tracker) observeShield(w *Snapshot, now time.Time) {
-	detour, state := tr.Settings().ShieldDetour, &tr.shields
+func (v *View) observeShield(w *Snapshot, now time.Time) {
+	detour, state := v.tracker.Settings().ShieldDetour, &v.shields
 	if detour <= 0 {
 		return
 	}
@@ -72,7 +72,7 @@ func (tr *Tracker) observeShield(w *Snapshot, now time.Time) {
 func (w *Snapshot) shieldCandidates() map[region.Name]time.Duration {
 	candidates := map[region.Name]time.Duration{w.Self: w.shield.originRTT}
 	for _, n := range w.members {
-		rtt := w.facts[n.Node].OriginRTT
+		rtt := w.originRTT(n.Node)
 		if n.Self || rtt <= 0 || rtt > time.Minute || w.noOrigin(n) || w.slowerThanSelf(n) || !w.acceptsMisses(n) {
 			continue
 		}
@@ -152,7 +152,7 @@ func (w *Snapshot) Shield(class, key string, hops int) (s fetch.Source, ok bool)
 	}
 	nodes := w.Nodes[w.shield.region]
 	owner := nodes[ownerAmong(nodes, key)].Node
-	if hops >= fetch.MaxHops && w.facts[owner].OriginRTT == 0 {
+	if hops >= fetch.MaxHops && w.originRTT(owner) == 0 {
 		return s, false // a version without shielding would report a loop
 	}
 	s, ok = w.shield.sources[owner]

@@ -30,7 +30,7 @@ func allSlow(origins []originState) bool {
 }
 
 // slowOrigin reports whether a node has announced that its origins are slow.
-func (w *Snapshot) slowOrigin(n Member) bool { return w.health.Status[NodeID(n.Node)].SlowOrigin }
+func (w *Snapshot) slowOrigin(n Member) bool { return w.originsOf(n).Slow }
 
 // hasFastOrigin reports whether this node has an origin that is neither slow nor unreachable.
 func (w *Snapshot) hasFastOrigin() bool { return !w.Down && !w.Busy && !w.Slow }

@@ -11,9 +11,11 @@ import (
 	"mirrornet/pkg/route"
 )
 
-// Snapshot is an immutable view of the network. A request uses one snapshot throughout.
+// Snapshot is an immutable view of the network for one dataset. It has only the nodes that serve the dataset.
+// A request uses one snapshot throughout.
 type Snapshot struct {
 	route.World
+	Dataset      region.DatasetName // empty for the default dataset
 	Router       *route.Router
 	members      []Member
 	Nodes        map[region.Name][]Member // other nodes that this one reaches, nearest first
@@ -34,6 +36,10 @@ type Snapshot struct {
 	nearest      func() map[string]region.Name  // by country; computed on first use
 	facts        map[string]nodeFacts           // by node
 	shield       shield
+
+	dampedLosses []string                                   // LostClasses, and the classes that have only just recovered
+	announced    announcements                              // nil for the default dataset
+	datasets     map[region.DatasetName]health.OriginReport // the further datasets; only in the default one's snapshot
 }
 
 // decidesAs reports whether both snapshots serve the same requests locally and name the same nearest regions.
@@ -42,47 +48,79 @@ func (w *Snapshot) decidesAs(other *Snapshot) bool {
 		maps.EqualFunc(w.Status, other.Status, route.Status.DecidesAs)
 }
 
-func (tr *Tracker) newSnapshot(now time.Time) *Snapshot {
+// observations are the inputs that the snapshots of one renewal share.
+type observations struct {
+	now           time.Time
+	regions       *region.Map
+	members       []Member
+	health        *health.View
+	facts         map[string]nodeFacts
+	announcements map[region.DatasetName]announcements
+	drained       map[string]string
+
+	// The default dataset's snapshot comes first and sets these.
+	own      map[string]health.State
+	verdicts map[string]health.Verdict
+}
+
+// observe reads the state of the network. The caller holds tr.observing.
+func (tr *Tracker) observe(withDatasets bool) *observations {
 	cfg := tr.Settings()
-	m, view := cfg.Maps.Map(), cfg.Health.View()
+	seen := &observations{now: cfg.Now(), regions: cfg.Maps.Map(), health: cfg.Health.View(),
+		members: cfg.Members.Members(), facts: tr.readFacts()}
+
+	if withDatasets {
+		seen.announcements = tr.readAnnouncements(seen.facts)
+	}
+	if cfg.Drains != nil {
+		seen.drained = cfg.Drains()
+	}
+	return seen
+}
+
+func (v *View) newSnapshot(seen *observations) *Snapshot {
+	tr, now := v.tracker, seen.now
 	w := &Snapshot{
-		World: route.World{Map: m, Self: cfg.Region,
+		World: route.World{Map: seen.regions, Self: tr.Settings().Region,
 			Status: map[region.Name]route.Status{}, RTT: map[region.Name]time.Duration{}},
-		members:      cfg.Members.Members(),
+		Dataset:      v.name,
 		Nodes:        map[region.Name][]Member{},
 		servingNodes: map[region.Name][]string{},
 		votes:        map[region.Name]health.Verdict{},
-		health:       view,
-		facts:        tr.readFacts(),
+		health:       seen.health,
+		facts:        seen.facts,
+		drained:      seen.drained,
 	}
-	if cfg.Drains != nil {
-		w.drained = cfg.Drains()
+	if v.name != "" {
+		w.announced = seen.announcements[v.name]
 	}
-	unreached := tr.observeOrigins(w, view)
-	tr.lost.Update(w.LostClasses, now)
-	w.Isolated = unreached && len(m.Regions()) > 1 && !w.reachesOthers(now)
-	tr.countVotes(w, view, now)
-	for _, r := range m.Regions() {
-		s := tr.observeRegion(w, r.Name, now)
-		_, s.Spill, s.Overloaded = tr.Load(r.Name)
-		s.Draining = w.drained["region "+string(r.Name)]
-		w.Status[r.Name] = s
-		if nodes := w.Nodes[r.Name]; len(nodes) > 0 {
-			slices.SortStableFunc(nodes, byRTT)
-			w.RTT[r.Name] = nodes[0].RTT
-		}
+	w.members = w.membersServing(seen.members)
+
+	if known := tr.trips.known.Load(); known != nil {
+		w.Clients = known
 	}
-	if w.Down && !w.OtherRegionHasOrigin("") && slices.ContainsFunc(w.origins, func(o originState) bool {
-		return o.busy
-	}) {
-		// A single-threaded origin looks unreachable during a long request. No other source exists, so requests
-		// wait for it.
+
+	unreached := v.observeOrigins(w, seen.health)
+	v.lost.Update(w.LostClasses, now)
+	w.dampedLosses = v.lost.Now()
+	w.Isolated = unreached && len(w.Map.Regions()) > 1 && !w.reachesOthers(now)
+
+	if v.name == "" {
+		seen.own, seen.verdicts = tr.countVotes(w, now)
+	}
+	w.own, w.verdicts = seen.own, seen.verdicts
+	tr.observeRegions(w, now)
+
+	// A single-threaded origin looks unreachable during a long request. If no other source exists, requests wait for it.
+	busy := slices.ContainsFunc(w.origins, func(o originState) bool { return o.busy })
+	if w.Down && busy && !w.OtherRegionHasOrigin("") {
 		w.Down, w.Busy = false, true
 	}
-	tr.contexts.mark(w)
+
+	v.contexts.mark(w)
 	w.order()
-	tr.observeShield(w, now)
-	tr.observeAddresses(w, view)
+	v.observeShield(w, now)
+	tr.observeAddresses(w, seen.health)
 	return w
 }
 

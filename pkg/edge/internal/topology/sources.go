@@ -101,7 +101,7 @@ func (w *Snapshot) otherRegionHas(class string, matches func(Member) bool) bool 
 }
 
 // noOrigin reports whether a node has announced that its origins are down.
-func (w *Snapshot) noOrigin(n Member) bool { return w.health.Status[NodeID(n.Node)].NoOrigin }
+func (w *Snapshot) noOrigin(n Member) bool { return w.originsOf(n).None }
 
 // RegionSources returns one node from each other region that serves the class: the key's owner, or the nearest for an
 // empty key. They are sorted by round-trip time. Regions with slow origins come later, and those without one last.
@@ -123,16 +123,25 @@ func (w *Snapshot) RegionSources(class, key string) (sources []fetch.Source) {
 	return sources
 }
 
+// nodeSource returns a node as a source. For a further dataset, the URL ends in the dataset's prefix.
 func (w *Snapshot) nodeSource(n Member, kind fetch.Kind) (fetch.Source, bool) {
-	u, err := url.Parse(n.Advertise)
+	base := n.Advertise
+	if w.Dataset != "" {
+		base = strings.TrimSuffix(base, "/") + w.Dataset.Prefix()
+	}
+
+	u, err := url.Parse(base)
 	if err != nil || u.Host == "" {
 		return fetch.Source{}, false
 	}
-	s := fetch.Source{Kind: kind, Name: n.Node, URL: u}
+
+	s := fetch.Source{Kind: kind, Name: n.Node, URL: u, Dataset: string(w.Dataset)}
 	if r, ok := w.Map.Region(n.Region); ok {
 		s.Host = r.Host
 	}
-	if s.Life = RemoteLife; kind == fetch.Sibling {
+
+	s.Life = RemoteLife
+	if kind == fetch.Sibling {
 		s.Life = SiblingLife
 	}
 	return s, true

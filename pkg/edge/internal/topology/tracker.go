@@ -14,7 +14,6 @@ import (
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/region"
-	"mirrornet/pkg/route"
 	"mirrornet/pkg/rtt"
 )
 
@@ -85,7 +84,7 @@ type Settings struct {
 	Timeout       time.Duration // for a response header
 }
 
-// Config configures a [Tracker].
+// Config configures a [Tracker] and the [View] of the default dataset.
 type Config struct {
 	Settings func() Settings // called at each use
 	// Canaries returns the catalogue's probe targets, one per endpoint class.
@@ -93,6 +92,7 @@ type Config struct {
 	// OriginWorks is [fetch.Client.Works].
 	OriginWorks func(origin string) bool
 	// Updated is called after each new snapshot is in place. rerouted means that routing decisions may differ.
+	// It must not call Refresh, Add or Remove.
 	Updated func(w *Snapshot, rerouted bool)
 	// WarmToken, if not nil, returns the token for [Donor], or "".
 	WarmToken func() string
@@ -107,31 +107,33 @@ type Tracker struct {
 	Config
 	ClientRTTs *rtt.Table // round-trip times measured by this node
 
-	current    atomic.Pointer[Snapshot]
-	draining   atomic.Bool
-	contexts   originContexts
-	load       loadMeter
-	trips      roundTrips
-	electorate electorate
-	published  []byte // the last NodeTopic statement; used by Run only
+	defaultView View
+	further     atomic.Pointer[[]*View] // each has a snapshot
+	draining    atomic.Bool
+	load        loadMeter
+	trips       roundTrips
+	electorate  electorate
+	published   []byte // the last NodeTopic statement; used by Run only
 
-	observing   sync.Mutex    // guards the fields below; held while a snapshot is built
-	lost        health.Losses // endpoint classes that no origin of this node serves
-	shields     shieldState
-	parsedFacts map[string]nodeFacts // by statement value
+	observing      sync.Mutex              // guards the fields below; held while snapshots are built
+	parsedFacts    map[string]nodeFacts    // by statement value
+	parsedDatasets map[string]datasetFacts // by statement value
 }
 
 // New returns a Tracker. It has no snapshot until the first Refresh.
 func New(c Config) *Tracker {
 	tr := &Tracker{Config: c, ClientRTTs: rtt.NewTable(rtt.Config{})}
 	tr.trips.seed, tr.trips.merged = maphash.MakeSeed(), c.Settings().Now()
+
+	tr.defaultView.tracker = tr
+	tr.defaultView.config = ViewConfig{Canaries: c.Canaries, Excluded: c.Excluded, Metered: c.Metered, Updated: c.Updated}
 	return tr
 }
 
-// Snapshot returns the current snapshot.
-func (tr *Tracker) Snapshot() *Snapshot { return tr.current.Load() }
+// Snapshot returns the current snapshot of the default dataset.
+func (tr *Tracker) Snapshot() *Snapshot { return tr.defaultView.Snapshot() }
 
-// Run keeps the snapshot and this node's statements up to date until ctx ends.
+// Run keeps the snapshots and this node's statements up to date until ctx ends.
 func (tr *Tracker) Run(ctx context.Context) {
 	refresh, measure := time.NewTicker(500*time.Millisecond), time.NewTicker(loadEvery)
 	defer refresh.Stop()
@@ -152,59 +154,34 @@ func (tr *Tracker) Run(ctx context.Context) {
 	}
 }
 
-// Refresh takes a new snapshot and publishes this node's votes.
-func (tr *Tracker) Refresh() {
-	w := tr.renew()
-	tr.publishVotes(w)
-}
+// Refresh takes a new snapshot for each dataset and publishes this node's votes.
+func (tr *Tracker) Refresh() { tr.publishVotes(tr.renewAll()) }
 
-// renew replaces the snapshot. Calls are serialized, so an older snapshot never replaces a newer one.
-func (tr *Tracker) renew() *Snapshot {
-	cfg := tr.Settings()
+func (tr *Tracker) renewAll() *Snapshot {
 	tr.observing.Lock()
 	defer tr.observing.Unlock()
-	w := tr.newSnapshot(cfg.Now())
-	if known := tr.trips.known.Load(); known != nil {
-		w.Clients = known
-	}
-	old := tr.current.Load()
-	var last *route.Router
-	if old != nil {
-		last = old.Router
-	}
-	w.Router = last.Recompile(w.World)
-	same := old != nil && old.decidesAs(w)
-	if same {
-		w.nearest = old.nearest
-	} else {
-		w.nearest = sync.OnceValue(func() map[string]region.Name { return NearestByCountry(w.Router) })
-	}
 
-	tr.current.Store(w)
-	tr.contexts.endLost()
-	tr.Updated(w, !same)
-	countChanges(cfg.Metrics, old, w)
-	return w
+	return tr.renew(tr.furtherViews())
 }
 
-// countChanges updates the region metrics. old may be nil.
-func countChanges(metrics *observe.Metrics, old, w *Snapshot) {
-	for name, s := range w.Status {
-		changed := false
-		if old != nil {
-			before, known := old.Status[name]
-			changed = known && before.Serving != s.Serving
+// renew sets the further Views, replaces all snapshots and returns the default one. The caller holds tr.observing, so
+// an older snapshot never replaces a newer one.
+func (tr *Tracker) renew(further []*View) *Snapshot {
+	seen := tr.observe(len(further) > 0)
+	w := tr.defaultView.newSnapshot(seen)
+
+	for _, v := range further {
+		v.replace(v.newSnapshot(seen))
+
+		if w.datasets == nil {
+			w.datasets = map[region.DatasetName]health.OriginReport{}
 		}
-		metrics.Region(string(name), s.Serving, len(s.Without), changed)
+		w.datasets[v.name] = v.Snapshot().ownOrigins()
 	}
-	if old == nil || old.Map == w.Map {
-		return
-	}
-	for name := range old.Status {
-		if _, known := w.Status[name]; !known {
-			metrics.NoRegion(string(name))
-		}
-	}
+
+	tr.further.Store(&further)
+	tr.defaultView.replace(w)
+	return w
 }
 
 // Drain marks this node as shutting down.

@@ -83,8 +83,8 @@ func ownVerdict(t health.TargetStatus, now time.Time) health.State {
 	return t.State
 }
 
-// countVotes combines the probe results of all nodes.
-func (tr *Tracker) countVotes(w *Snapshot, view *health.View, now time.Time) {
+// countVotes returns this node's probe results, and those of all nodes combined. w is the default dataset's snapshot.
+func (tr *Tracker) countVotes(w *Snapshot, now time.Time) (map[string]health.State, map[string]health.Verdict) {
 	cfg := tr.Settings()
 	v := health.Electorate{Self: cfg.Node, Isolated: w.Isolated, Own: map[string]health.State{},
 		Said: map[string]health.Said{}}
@@ -94,7 +94,7 @@ func (tr *Tracker) countVotes(w *Snapshot, view *health.View, now time.Time) {
 		}
 	}
 	for _, n := range tr.observed(w.Map, w.members) {
-		v.Own[n] = ownVerdict(view.Status[NodeID(n)], now)
+		v.Own[n] = ownVerdict(w.health.Status[NodeID(n)], now)
 	}
 	if cfg.Statements != nil {
 		for _, s := range cfg.Statements.Statements(HealthTopic) {
@@ -103,7 +103,7 @@ func (tr *Tracker) countVotes(w *Snapshot, view *health.View, now time.Time) {
 			}
 		}
 	}
-	w.own, w.verdicts = v.Own, health.Verdicts(v)
+	return v.Own, health.Verdicts(v)
 }
 
 // publishVotes publishes this node's probe results if they have changed.

@@ -1,0 +1,158 @@
+package topology
+
+import (
+	"bytes"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"mirrornet/pkg/health"
+	"mirrornet/pkg/region"
+)
+
+// DatasetTopic is the statement topic in which a node announces each further dataset. The subject is NODE/DATASET.
+// Versions without datasets pass such statements on and do not read them.
+const DatasetTopic = "dataset"
+
+// maxAnnouncedClasses keeps a datasetFacts within the size of a statement.
+const maxAnnouncedClasses = 12
+
+// datasetFacts is the value of a DatasetTopic statement. The zero value withdraws an announcement.
+type datasetFacts struct {
+	Served bool `json:"served,omitempty"`
+	// OriginRTT is set if the node can be the dataset's shield.
+	OriginRTT time.Duration `json:"origin_rtt,omitempty"`
+	// Without lists the lost endpoint classes, for the nodes that do not probe this one.
+	Without []string `json:"without,omitempty"`
+}
+
+// announcements holds the facts of the nodes that serve one dataset, by node.
+type announcements map[string]datasetFacts
+
+// readAnnouncements returns the announcements of each dataset. The caller holds tr.observing.
+func (tr *Tracker) readAnnouncements(nodes map[string]nodeFacts) map[region.DatasetName]announcements {
+	statements := tr.Settings().Statements
+	if statements == nil {
+		return nil
+	}
+
+	byDataset, byText := map[region.DatasetName]announcements{}, map[string]datasetFacts{}
+	for _, s := range statements.Statements(DatasetTopic) {
+		name, own := strings.CutPrefix(s.Subject, s.Writer+"/")
+		if !own || !nodes[s.Writer].Datasets {
+			continue
+		}
+
+		facts, parsed := tr.parsedDatasets[string(s.Value)]
+		if !parsed {
+			facts = parseDatasetFacts(s.Value)
+		}
+		byText[string(s.Value)] = facts
+
+		dataset := region.DatasetName(name)
+		if byDataset[dataset] == nil {
+			byDataset[dataset] = announcements{}
+		}
+		byDataset[dataset][s.Writer] = facts
+	}
+
+	tr.parsedDatasets = byText
+	return byDataset
+}
+
+// parseDatasetFacts reads another node's statement. A malformed one announces nothing.
+func parseDatasetFacts(value []byte) datasetFacts {
+	var facts datasetFacts
+	if json.Unmarshal(value, &facts) != nil || !facts.Served {
+		return datasetFacts{}
+	}
+
+	facts.Without = health.ReadAnswer(value).Without // the same field, without invalid names
+	return facts
+}
+
+// publishDatasets announces the further datasets, and withdraws what this node has announced besides them. That may
+// date from before a restart.
+func (tr *Tracker) publishDatasets(views []*View) {
+	cfg := tr.Settings()
+
+	wanted := map[string]datasetFacts{}
+	for _, v := range views {
+		w := v.Snapshot()
+		wanted[cfg.Node+"/"+string(v.name)] = datasetFacts{Served: true, OriginRTT: w.shield.originRTT,
+			Without: w.dampedLosses[:min(len(w.dampedLosses), maxAnnouncedClasses)]}
+	}
+
+	published := map[string][]byte{}
+	for _, s := range cfg.Statements.Statements(DatasetTopic) {
+		if s.Writer != cfg.Node {
+			continue
+		}
+
+		published[s.Subject] = s.Value
+		if !wanted[s.Subject].Served {
+			wanted[s.Subject] = datasetFacts{}
+		}
+	}
+
+	for subject, facts := range wanted {
+		value, err := json.Marshal(facts)
+		if err == nil && !bytes.Equal(value, published[subject]) {
+			err = cfg.Statements.Share(DatasetTopic, subject, value)
+		}
+		if err != nil {
+			cfg.Logger.Warn("cannot announce a dataset", "subject", subject, "error", err)
+		}
+	}
+}
+
+// membersServing returns the members that serve the snapshot's dataset. A probe tells that sooner than gossip does,
+// but a large network probes only some nodes.
+func (w *Snapshot) membersServing(all []Member) []Member {
+	if w.Dataset == "" {
+		return all
+	}
+
+	return slices.DeleteFunc(slices.Clone(all), func(n Member) bool {
+		probe := w.health.Status[NodeID(n.Node)]
+		_, listed := probe.Datasets[w.Dataset]
+		confirmed := listed && probe.Answers()
+
+		return !n.Self && !confirmed && !w.announced[n.Node].Served
+	})
+}
+
+// originsOf returns what another node reports about its origins for the snapshot's dataset.
+func (w *Snapshot) originsOf(n Member) health.OriginReport {
+	probe := w.health.Status[NodeID(n.Node)]
+	if w.Dataset == "" {
+		return health.OriginReport{Without: probe.Without, None: probe.NoOrigin, Slow: probe.SlowOrigin}
+	}
+
+	if origins, listed := probe.Datasets[w.Dataset]; listed {
+		return origins
+	}
+	return health.OriginReport{Without: w.announced[n.Node].Without}
+}
+
+// unprobedLosses returns the lost endpoint classes of a node that this one does not probe.
+func (w *Snapshot) unprobedLosses(n Member) []string {
+	if w.Dataset == "" {
+		return w.verdicts[n.Node].Without
+	}
+	return w.announced[n.Node].Without
+}
+
+// originRTT returns another node's round-trip time to its origin for the snapshot's dataset, or 0.
+func (w *Snapshot) originRTT(node string) time.Duration {
+	if w.Dataset == "" {
+		return w.facts[node].OriginRTT
+	}
+	return w.announced[node].OriginRTT
+}
+
+// ownOrigins returns what this node reports about its origins.
+func (w *Snapshot) ownOrigins() health.OriginReport {
+	return health.OriginReport{Without: w.LostClasses, None: w.Down || w.Busy, Slow: w.Slow}
+}

@@ -1,0 +1,100 @@
+package topology
+
+import (
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/health"
+	"mirrornet/pkg/region"
+	"mirrornet/pkg/route"
+)
+
+// ViewConfig configures the [View] of a further dataset. The fields of [Config] with the same names describe them.
+type ViewConfig struct {
+	Origins  func() []region.Origin // in order of preference; called at each use
+	Canaries func() []apispec.Canary
+	Excluded func(origin string) bool
+	Metered  func(origin string) bool
+	Updated  func(w *Snapshot, rerouted bool)
+}
+
+// View is the network as one dataset uses it: the dataset's origins and the nodes that serve it.
+// It is safe for concurrent use.
+type View struct {
+	config  ViewConfig
+	name    region.DatasetName // empty for the default dataset
+	tracker *Tracker
+
+	current  atomic.Pointer[Snapshot]
+	contexts originContexts
+
+	// Guarded by Tracker.observing.
+	lost    health.Losses // endpoint classes that no origin of this node serves
+	shields shieldState
+}
+
+// Default returns the View of the default dataset, which every node serves.
+func (tr *Tracker) Default() *View { return &tr.defaultView }
+
+// Add starts to observe and announce a further dataset. It takes the View's first snapshot, so it calls c's functions.
+func (tr *Tracker) Add(name region.DatasetName, c ViewConfig) *View {
+	v := &View{config: c, name: name, tracker: tr}
+
+	tr.observing.Lock()
+	defer tr.observing.Unlock()
+
+	tr.renew(append(slices.Clone(tr.furtherViews()), v))
+	return v
+}
+
+// Remove ends the work of Add. The View keeps its last snapshot, for the requests that still use it.
+func (tr *Tracker) Remove(v *View) {
+	tr.observing.Lock()
+	defer tr.observing.Unlock()
+
+	tr.Settings().Metrics.NoDataset(string(v.name))
+	tr.renew(slices.DeleteFunc(slices.Clone(tr.furtherViews()), func(other *View) bool { return other == v }))
+}
+
+// furtherViews returns the Views except the default one. The caller must not modify the slice.
+func (tr *Tracker) furtherViews() []*View {
+	if views := tr.further.Load(); views != nil {
+		return *views
+	}
+	return nil
+}
+
+// views returns all Views, the default one first.
+func (tr *Tracker) views() []*View { return append([]*View{tr.Default()}, tr.furtherViews()...) }
+
+// Snapshot returns the current snapshot.
+func (v *View) Snapshot() *Snapshot { return v.current.Load() }
+
+// Sources returns the origins in the configured order, whatever their health.
+func (v *View) Sources() []fetch.Source { return sourcesOf(v.origins()) }
+
+// replace puts a new snapshot in place. The caller holds Tracker.observing.
+func (v *View) replace(w *Snapshot) {
+	old := v.current.Load()
+
+	var last *route.Router
+	if old != nil {
+		last = old.Router
+	}
+	w.Router = last.Recompile(w.World)
+
+	same := old != nil && old.decidesAs(w)
+	if same {
+		w.nearest = old.nearest
+	} else {
+		w.nearest = sync.OnceValue(func() map[string]region.Name { return NearestByCountry(w.Router) })
+	}
+
+	v.current.Store(w)
+	v.contexts.endLost()
+	v.config.Updated(w, !same)
+	updateMetrics(v.tracker.Settings().Metrics, old, w)
+}
