@@ -137,7 +137,11 @@ func (dp *dispatcher) choose(w http.ResponseWriter, r *http.Request, x *exchange
 	case !canonical:
 		setChoiceCookie(h, region.Name(chosen), shownMaxAge)
 	}
-	to := strings.TrimSuffix(base, "/") + r.URL.EscapedPath()
+
+	to := x.prefix + r.URL.EscapedPath()
+	if base != "" {
+		to = strings.TrimSuffix(base, "/") + x.regionalPrefix() + r.URL.EscapedPath()
+	}
 	if rest != "" {
 		to += "?" + rest
 	}

@@ -63,9 +63,12 @@ type Config struct {
 	Node    string
 	Region  region.Name
 	Version string
-	Origins []*url.URL // in order of preference
+	Origins []*url.URL // of the default dataset, in order of preference
 	// OriginOptions holds the options of the origin with the same index. It may be shorter than Origins.
 	OriginOptions []OriginOptions
+	// DatasetOrigins replaces, on this node, the origins that the region map lists for a dataset. An entry for a
+	// dataset that the map does not declare is ignored.
+	DatasetOrigins map[region.DatasetName][]region.Origin
 	// IgnoreQuery lists the query parameters to remove from API requests. A final "*" matches any suffix.
 	IgnoreQuery []string
 	// MaxObject is the size of the largest body that is stored. The default and maximum is [store.MaxBody].

@@ -1,54 +1,135 @@
 package edge
 
 import (
+	"context"
+	"net/http"
+	"os"
+	"path/filepath"
+	"sync/atomic"
+
 	"mirrornet/pkg/edge/internal/catalogue"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/region"
 )
 
-// dataset is the state that belongs to one body of data. All datasets share the store, the fetcher, the rate limits,
-// the purge log and gossip.
+// dataset is the state that belongs to one body of data, such as a release or an assembly. All datasets share the
+// store, the fetcher, the rate limits, the purge log and gossip.
 type dataset struct {
-	topology  *topology.Tracker
+	name region.DatasetName
+
+	// These fields are zero for the default dataset, whose keys, hops and URLs name no dataset.
+	namespace string   // the name in keys, sources and outcomes
+	prefix    string   // selects the dataset on any hostname of the network
+	field     []string // the value of [fetch.DatasetField]
+	declared  atomic.Pointer[region.Dataset]
+
+	topology  *topology.View
 	catalogue *catalogue.Keeper
-	origins   func() []fetch.Source // in the configured order
-	gate      turns.Gate            // a slow origin delays only the misses of its own dataset
+	gate      turns.Gate // a slow origin delays only the misses of its own dataset
 }
 
-// datasets holds the datasets that this node serves.
-type datasets struct {
-	standard *dataset // the default dataset
+// nameIn tells the receiver of a response which dataset it comes from. An edge refuses any other than it has asked for.
+func (ds *dataset) nameIn(h http.Header) {
+	if ds.field != nil {
+		h[fetch.DatasetField] = ds.field
+	}
 }
-
-// all returns the default dataset, then the others by name.
-func (d *datasets) all() []*dataset { return []*dataset{d.standard} }
 
 // newDefaultDataset returns the dataset of Config.Origins. It also creates e.topology.
 func (e *Edge) newDefaultDataset() *dataset {
-	ds := &dataset{origins: func() []fetch.Source { return e.topologySettings().Sources() }}
+	ds := &dataset{name: region.DefaultDataset}
+	ds.catalogue = e.newKeeper(ds, e.catalogueSettings)
 
-	ds.catalogue = catalogue.New(catalogue.Config{
-		Settings: e.catalogueSettings, Fetcher: e.fetcher,
-		Changed:   e.aliases.invalidate,
-		Peers:     func() []fetch.Source { return ds.topology.Snapshot().Peers() },
-		Origins:   ds.origins,
-		Reachable: func() []fetch.Source { return ds.topology.Snapshot().ReachableOrigins("") },
-		Promotion: e.promotion, RolesChanged: func() { e.topology.Refresh() },
-	})
-
+	view := e.viewConfig(ds)
 	e.topology = topology.New(topology.Config{
-		Settings: e.topologySettings, Canaries: ds.catalogue.Canaries, OriginWorks: e.fetcher.Works,
-		WarmToken: e.warmer.token,
-		Excluded:  func(origin string) bool { return ds.catalogue.View().Excludes(origin) },
-		Metered:   func(origin string) bool { return ds.catalogue.View().Metered(origin) },
+		Settings: e.topologySettings, OriginWorks: e.fetcher.Works, WarmToken: e.warmer.token,
+		Canaries: view.Canaries, Excluded: view.Excluded, Metered: view.Metered, Updated: view.Updated,
+	})
+	ds.topology = e.topology.Default()
+	return ds
+}
+
+// newDataset returns a dataset of the region map, and announces that this node serves it.
+func (e *Edge) newDataset(declared region.Dataset) *dataset {
+	name := declared.Name
+	ds := &dataset{name: name, namespace: string(name), prefix: name.Prefix(), field: []string{string(name)}}
+	ds.declared.Store(&declared)
+
+	settings := func() catalogue.Settings { return ds.separate(e.catalogueSettings()) }
+	ds.catalogue = e.newKeeper(ds, settings)
+	if state := settings().State; state != "" {
+		_ = os.MkdirAll(state, 0o755) // the keeper reports each file that it cannot save
+	}
+
+	view := e.viewConfig(ds)
+	view.Origins = func() []region.Origin {
+		if own := e.settings().DatasetOrigins[name]; len(own) > 0 {
+			return own
+		}
+		return ds.declared.Load().Origins
+	}
+	ds.topology = e.topology.Add(name, view)
+
+	if e.Catalogue != None {
+		ds.catalogue.Restore()
+	}
+	return ds
+}
+
+// newKeeper returns the catalogue keeper of a dataset. The keeper must not be used before ds.topology is set.
+func (e *Edge) newKeeper(ds *dataset, settings func() catalogue.Settings) *catalogue.Keeper {
+	return catalogue.New(catalogue.Config{
+		Settings:     settings,
+		Fetcher:      e.fetcher,
+		Origins:      func() []fetch.Source { return ds.topology.Sources() },
+		Reachable:    func() []fetch.Source { return ds.topology.Snapshot().ReachableOrigins("") },
+		Peers:        func() []fetch.Source { return ds.topology.Snapshot().Peers() },
+		Promotion:    func() []byte { return e.promotion(ds) },
+		Changed:      e.aliases.invalidate,
+		RolesChanged: func() { e.topology.Refresh() },
+	})
+}
+
+// viewConfig connects a dataset's view of the network to its catalogue. It leaves Origins to the caller.
+func (e *Edge) viewConfig(ds *dataset) topology.ViewConfig {
+	return topology.ViewConfig{
+		Canaries: ds.catalogue.Canaries,
+		Excluded: func(origin string) bool { return ds.catalogue.View().Excludes(origin) },
+		Metered:  func(origin string) bool { return ds.catalogue.View().Metered(origin) },
 		Updated: func(w *topology.Snapshot, rerouted bool) {
 			if rerouted {
 				e.aliases.invalidate()
 			}
 			ds.catalogue.Notice(w.CatalogueTag())
+			e.datasets.notice(w.Map)
 		},
-	})
-	ds.topology = e.topology
-	return ds
+	}
+}
+
+// separate moves the saved catalogue of a further dataset away from that of the default one.
+func (ds *dataset) separate(s catalogue.Settings) catalogue.Settings {
+	folder := "datasets/" + ds.namespace + "/"
+	if s.State != "" {
+		s.State = filepath.Join(s.State, folder)
+	}
+	if s.Copies != nil {
+		s.Copies = copiesIn{folder, s.Copies}
+	}
+	return s
+}
+
+// copiesIn puts a folder before the names of all blobs.
+type copiesIn struct {
+	folder string
+	copies Copies
+}
+
+func (c copiesIn) GetBlob(ctx context.Context, name string) ([]byte, bool) {
+	return c.copies.GetBlob(ctx, c.folder+name)
+}
+
+func (c copiesIn) PutBlob(ctx context.Context, name string, data []byte) {
+	c.copies.PutBlob(ctx, c.folder+name, data)
 }

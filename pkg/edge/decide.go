@@ -87,7 +87,7 @@ func (dp *dispatcher) route(r *http.Request, x *exchange) {
 func (dp *dispatcher) redirect(w http.ResponseWriter, r *http.Request, x *exchange) {
 	const before = "Your nearest mirror is "
 	to, _ := x.snapshot.Map.Region(x.decision.Region)
-	base, query := to.URLFor(x.scheme), dp.redirectQuery(r, x)
+	base, query := to.URLFor(x.scheme)+x.regionalPrefix(), dp.redirectQuery(r, x)
 	text := before + base + r.URL.EscapedPath() + "\n"
 	if query != "" {
 		text = before + base + r.URL.EscapedPath() + "?" + query + "\n"

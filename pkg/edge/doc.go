@@ -4,7 +4,7 @@
 // An API request passes through these files in order:
 //
 //	routes.go   separates API requests from the node's own paths (site.go)
-//	request.go  takes a snapshot of the network and identifies the client (client.go, hop.go, steer.go)
+//	request.go  identifies the client (client.go, hop.go, steer.go) and chooses the dataset (dataset_choice.go)
 //	decide.go   redirects, refuses, proxies (proxy.go) or continues
 //	serve.go    calls the remaining steps and the cache, package httpcache
 //	plan.go     builds the cache key; a request without a key goes to pass.go
@@ -12,7 +12,14 @@
 //	respond.go  writes the response; errors.go maps errors to status codes
 //	lane.go     records a repeated hit for the fast path, package lane
 //
-// Gossip, health checks, GeoIP and the store are passed in through the interfaces in [Config].
+// Gossip, health checks, GeoIP and the store are passed in through the interfaces in [Config]. Each step gets the fields
+// of Config that it reads (edge.go).
+//
+// # Datasets
+//
+// A dataset has its own origins, catalogue, snapshot of the network and keys (dataset.go). The default dataset comes
+// from Config, and further ones follow the region map (datasets.go). A request's dataset is chosen once. Later steps
+// find it in the exchange, and see the path without the dataset's prefix.
 //
 // # Decisions
 //

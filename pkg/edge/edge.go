@@ -64,7 +64,7 @@ func New(c Config) (*Edge, error) {
 	e.Purges.Log().OnChange(e.aliases.invalidate)
 
 	e.fetcher = e.newFetcher()
-	e.datasets = &datasets{standard: e.newDefaultDataset()}
+	e.datasets = newDatasets(e.newDefaultDataset())
 	e.cache = e.newCache()
 	e.buildRequestPath()
 
@@ -91,10 +91,11 @@ func (e *Edge) newFetcher() *fetch.Client {
 func (e *Edge) newCache() *httpcache.Cache {
 	return httpcache.New(httpcache.Config{
 		Settings: e.cacheSettings, Purges: e.Purges.Log(),
-		Background: e.inBackground, LimitsClients: e.limitsClients, OtherRelease: e.datasets.standard.catalogue.PollNow,
-		Budget: &e.bodies, Resumer: e.fetcher, Report: e.topology.Report,
+		Background: e.inBackground, LimitsClients: e.limitsClients,
+		OtherRelease: func(r *httpcache.Request) { e.datasets.pollNow(r.Dataset) },
+		Budget:       &e.bodies, Resumer: e.fetcher, Report: e.topology.Report,
 		OwnHeaders: []string{"Cache-Status", "Via", "Server-Timing", "Mirror-Region", "Mirror-Nearest", "Server",
-			httpcache.PurgesField},
+			httpcache.PurgesField, fetch.DatasetField},
 		Adapt: func(r *httpcache.Request, a *fetch.Answer, now time.Time) {
 			adaptHeader(a, now)
 			if a.Response.StatusCode != http.StatusNotModified { // a Vary added here would replace the stored one
@@ -152,6 +153,7 @@ func (e *Edge) buildRequestPath() {
 	e.dispatcher = &dispatcher{
 		region: region, mode: mode, hopKeys: live(&e.HopKeys), locator: live(&e.Locator), tracer: live(&e.Tracer),
 		metrics: metrics, logger: logger, now: now, requestLogs: e.newRequestLogs(),
+		members:     live(&e.Members),
 		bodyTimeout: func() time.Duration { return e.settings().BodyTimeout },
 		clients:     e.clients, datasets: e.datasets, topology: e.topology, admission: e.admission,
 		api: e.api, responder: e.responder, aliases: e.aliases,
@@ -160,16 +162,14 @@ func (e *Edge) buildRequestPath() {
 	e.handler = e.routes()
 }
 
-// Run keeps the catalogue and the network snapshot up to date until ctx ends. It then waits for background
+// Run keeps the catalogues and the network snapshots up to date until ctx ends. It then waits for background
 // revalidations.
 func (e *Edge) Run(ctx context.Context) error {
 	e.mu.Lock()
 	e.background = ctx
 	e.mu.Unlock()
 	var wg sync.WaitGroup
-	if e.Catalogue != None {
-		wg.Go(func() { e.datasets.standard.catalogue.Run(ctx) })
-	}
+	wg.Go(func() { e.keepCatalogues(ctx) })
 	e.topology.Run(ctx)
 	e.mu.Lock()
 	e.background = nil

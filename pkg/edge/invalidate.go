@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"mirrornet/pkg/cachekey"
+	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/rfc9111"
 )
 
@@ -26,7 +27,7 @@ func (pl *planner) invalidate(ctx context.Context, ds *dataset, r *http.Request,
 	}
 	slices.Sort(keys)
 	for _, key := range slices.Compact(keys) {
-		pl.cache.Invalidate(ctx, key)
+		pl.cache.Invalidate(ctx, httpcache.KeyIn(ds.namespace, key))
 	}
 }
 

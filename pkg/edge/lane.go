@@ -101,20 +101,6 @@ func (e *Edge) Relocated() { e.aliases.invalidate() }
 // invalidate ends all aliases.
 func (al *aliases) invalidate() { al.generation.Add(1) }
 
-// class returns a client's routing class. Clients of one class get the same decision for the same request, unless
-// they steer. A client whose hits count against a rate limit has none, and takes the normal path.
-func (al *aliases) class(peer netip.AddrPort) (class uint32, generation uint64, ok bool) {
-	generation = al.generation.Load()
-	w := al.datasets.standard.topology.Snapshot()
-	client := al.clients.at(peer)
-
-	if al.admission.countsHits(client) {
-		return 0, generation, false
-	}
-
-	return w.Router.Way(route.Query{Client: client, Place: al.locator().Locate(client)}), generation, true
-}
-
 // countHit counts and logs a fast-path response.
 func (al *aliases) countHit(peer netip.AddrPort, a *lane.Alias, target []byte, sent int64) {
 	t := a.Data.(*aliasMetrics)
@@ -157,9 +143,18 @@ func (al *aliases) key(r *http.Request, x *exchange, p *plan, f *httpcache.Respo
 		return nil
 	}
 	var buffer [512]byte
-	key, ok := lane.AppendForwardedKey(buffer[:0], r, vary, al.clients.trusts(r.RemoteAddr))
-	if !ok || !table.Again(key, x.decision.Way()) || table.Get(key, x.decision.Way(), x.generation, x.start) != nil &&
-		!al.headsOnly() { // an alias without a body may refer to a response that another node replaced
+	key, ok := lane.AppendForwardedKey(buffer[:0], x.asSent(r), vary, al.clients.trusts(r.RemoteAddr))
+	if !ok {
+		return nil
+	}
+
+	class := al.classOf(x)
+	if !table.Again(key, class) {
+		return nil
+	}
+
+	// An alias without a body may refer to a response that another node replaced.
+	if table.Get(key, class, x.generation, x.start) != nil && !al.headsOnly() {
 		return nil
 	}
 	return append([]byte(nil), key...)
@@ -239,7 +234,7 @@ func (al *aliases) addHit(c *recorder, x *exchange, p *plan, f *httpcache.Respon
 		size += int64(len(t.key))
 	}
 	al.table.Put(&lane.Alias{
-		Key: key, Class: x.decision.Way(), Generation: x.generation,
+		Key: key, Class: al.classOf(x), Generation: x.generation,
 		Version: x.version, Current: al.writes.of(p.Key),
 		Head: [3][]byte{
 			bytes.Clone(append(head, "Age: "...)),

@@ -22,8 +22,13 @@ func (al *aliases) addRedirect(r *http.Request, x *exchange, h http.Header, text
 		r.Method != http.MethodGet || x.hops > 0 || x.steering.present() || x.query != r.URL.RawQuery {
 		return
 	}
+	if x.prefix != "" || x.dataset != al.datasets.standard { // other targets would be redirected into this dataset
+		return
+	}
+
+	class := al.classOf(x)
 	key, ok := lane.AppendForwardedAnyKey(make([]byte, 0, 256), r, al.clients.trusts(r.RemoteAddr))
-	if !ok || !table.Again(key, x.decision.Way()) {
+	if !ok || !table.Again(key, class) {
 		return
 	}
 	for _, s := range x.snapshot.Status {
@@ -53,7 +58,7 @@ func (al *aliases) addRedirect(r *http.Request, x *exchange, h http.Header, text
 	t, size := al.newMetrics(x.outcome, http.StatusTemporaryRedirect)
 	before, _, _ := strings.Cut(text, base)
 	table.Put(&lane.Alias{
-		Key: key, Class: x.decision.Way(), Generation: x.generation,
+		Key: key, Class: class, Generation: x.generation,
 		Head: [3][]byte{
 			append(append(head, "Location: "...), base...),
 			[]byte("\r\nContent-Length: "),
@@ -64,15 +69,15 @@ func (al *aliases) addRedirect(r *http.Request, x *exchange, h http.Header, text
 	})
 }
 
-// sharesRedirect reports whether the redirect alias applies to a request. Its target must not be a node path or need
-// escaping, and neither its query nor its cookie may steer.
+// sharesRedirect reports whether the redirect alias applies to a request. Its target must not be a node path, name a
+// dataset or need escaping. Neither its query nor its cookie may steer.
 func sharesRedirect(target, cookie []byte) bool {
 	if !sharesHit(cookie) {
 		return false
 	}
 	path, query, asked := bytes.Cut(target, []byte("?"))
 	if len(path) == 0 || path[0] != '/' || bytes.HasPrefix(path, []byte("//")) || bytes.HasPrefix(path, []byte("/-/")) ||
-		bytes.HasPrefix(path, []byte("/.well-known/")) {
+		bytes.HasPrefix(path, []byte("/.well-known/")) || bytes.HasPrefix(path, []byte(datasetsPath)) {
 		return false
 	}
 	// the normal path trims a trailing separator

@@ -25,6 +25,7 @@ type PublicAddress = topology.PublicAddress
 // Refresh takes a new snapshot of the network. Call it when the region map, the members or their health change.
 func (e *Edge) Refresh() {
 	e.observePeers()
+	e.followMap()
 	e.topology.Refresh()
 }
 

@@ -161,7 +161,7 @@ func (srv *apiServer) record(r *http.Request, p *plan, a *fetch.Answer) *httpcac
 			RequestTime: a.RequestTime, ResponseTime: srv.now()}
 		if rfc9111.AnswersGet(targetOf(r), got) {
 			req = &httpcache.Request{Method: http.MethodGet, Header: p.Header, ClientHeader: p.ClientHeader,
-				Policy: p.Policy, ByVary: true, Strict: true, Target: p.Target, Since: p.Since}
+				Policy: p.Policy, ByVary: true, Strict: true, Target: p.Target, Since: p.Since, Dataset: p.Dataset}
 			srv.cache.SetKey(req, srv.planner.plainKey(r, p.exchange.query)) // after the POST's own invalidation
 		}
 	}

@@ -58,7 +58,8 @@ func (pl *planner) plan(r *http.Request, x *exchange) *plan {
 	p := &plan{planner: pl, dataset: x.dataset, incoming: r, exchange: x,
 		stream: r.Body, length: r.ContentLength, repeatable: isRead(r)}
 	p.Request = httpcache.Request{
-		Method: r.Method, Target: pl.target(r, x.query), Client: x.client, ClientHeader: selectingHeader(r.Header),
+		Dataset: x.dataset.namespace,
+		Method:  r.Method, Target: pl.target(r, x.query), Client: x.client, ClientHeader: selectingHeader(r.Header),
 		Policy: rfc9111.Policy{StaleIfError: httpcache.DefaultStaleIfError}, Strict: pl.mode() != Auto,
 		Since:   pl.purges().Log().Position(),
 		Backend: p, OriginsDown: x.snapshot.Down, OriginsSlow: x.snapshot.Slow,

@@ -6,12 +6,15 @@ import (
 	"net/netip"
 	"net/url"
 	"time"
+
+	"mirrornet/pkg/region"
 )
 
 // Settings are the fields of [Config] that [Edge.Reconfigure] replaces. They have the same meanings and defaults.
 type Settings struct {
 	Origins        []*url.URL
 	OriginOptions  []OriginOptions
+	DatasetOrigins map[region.DatasetName][]region.Origin
 	TrustedProxies []netip.Prefix
 	PurgeFrom      []netip.Prefix
 	IgnoreQuery    []string
@@ -59,8 +62,8 @@ func (c *Config) settings() Settings {
 	}
 	return Settings{Origins: c.Origins, OriginOptions: c.OriginOptions, TrustedProxies: c.TrustedProxies,
 		IgnoreQuery: c.IgnoreQuery, MaxObject: c.MaxObject, PurgeFrom: c.PurgeFrom, Limits: c.Limits,
-		TakeoverTimeout: c.TakeoverTimeout,
-		Timeout:         c.Timeout, UnsafeTimeout: c.UnsafeTimeout, BodyTimeout: c.BodyTimeout}
+		DatasetOrigins: c.DatasetOrigins, TakeoverTimeout: c.TakeoverTimeout,
+		Timeout: c.Timeout, UnsafeTimeout: c.UnsafeTimeout, BodyTimeout: c.BodyTimeout}
 }
 
 // Every request reads the next two settings. A copy of all settings would cost more than their use.

@@ -31,6 +31,7 @@ type dispatcher struct {
 	hopKeys     func() func() *fetch.HopKeys
 	bodyTimeout func() time.Duration
 	locator     func() Locator
+	members     func() Members
 	tracer      func() *tracing.Tracer
 	metrics     func() *observe.Metrics
 	logger      func() *slog.Logger
@@ -60,6 +61,7 @@ type exchange struct {
 	version    uint64
 	dataset    *dataset
 	snapshot   *topology.Snapshot // of dataset
+	prefix     string             // "/datasets/NAME" if the path began with it; later steps get the request without it
 	client     netip.Addr
 	scheme     string // the client's: http or https
 	place      geo.Place
@@ -91,43 +93,73 @@ type exchangeKey struct{}
 
 func exchangeOf(r *http.Request) *exchange { return r.Context().Value(exchangeKey{}).(*exchange) }
 
-// begin creates the exchange and identifies the client. It routes GET and HEAD at once, because some nodes mostly
-// redirect, and a redirect needs none of the later steps.
+// begin creates the exchange, identifies the client and chooses the dataset. It routes GET and HEAD at once, because
+// some nodes mostly redirect, and a redirect needs none of the later steps.
 func (dp *dispatcher) begin(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		x, ok := dp.exchanges.Get().(*exchange)
-		if !ok {
-			x = new(exchange)
-		}
-		x.generation, x.start = dp.aliases.generation.Load(), dp.now()
-		x.dataset = dp.datasets.standard
-		x.snapshot = x.dataset.topology.Snapshot()
-		x.client, x.hops = dp.clients.of(r), fetch.Hops(r.Header)
-		dp.verifyHop(r, x)
-		x.lastHop = x.hops > 0 && len(r.Header[fetch.LastHopField]) > 0
-		x.scheme = dp.clients.scheme(r, x.hop.Proto)
-		x.steering, x.query = dp.steer(r)
-		o := &x.outcome
-		o.Start, o.Client, o.Method, o.Host, o.Target, o.Action = x.start, x.client, r.Method, r.Host, r.RequestURI, "self"
-		if !strings.HasPrefix(o.Target, "/") {
-			o.Target = r.URL.RequestURI()
-		}
-		x.meter.ResponseWriter = w
-		defer dp.end(r, x)
-		defer dp.recoverPanic(x, r)
+	return http.HandlerFunc(func(w http.ResponseWriter, sent *http.Request) {
+		x := dp.newExchange(w, sent)
+		r, refusal := dp.chooseDataset(sent, x)
+		x.snapshot, x.outcome.Dataset = x.dataset.topology.Snapshot(), x.dataset.namespace
+		x.dataset.nameIn(w.Header())
+
+		defer dp.end(sent, x)
+		defer dp.recoverPanic(x, sent)
 		defer x.finishSending()
 		dp.startSpan(r, x)
-		if (r.Method == http.MethodGet || r.Method == http.MethodHead) && x.hops == 0 && !isNodePath(r.URL.Path) {
-			if dp.choose(&x.meter, r, x) {
-				return
-			}
-			if dp.route(r, x); x.decision.Action == route.Redirect {
-				dp.redirect(&x.meter, r, x)
-				return
-			}
+
+		routesEarly := refusal == nil && isRead(r) && x.hops == 0 && !isNodePath(r.URL.Path)
+		if routesEarly && dp.redirectsAtOnce(r, x) {
+			return
 		}
-		next.ServeHTTP(&x.meter, r.WithContext(context.WithValue(x.span.Context(r.Context()), exchangeKey{}, x)))
+
+		r = r.WithContext(context.WithValue(x.span.Context(r.Context()), exchangeKey{}, x))
+		switch {
+		case refusal == nil:
+			next.ServeHTTP(&x.meter, r)
+		case !dp.preflight(&x.meter, r): // a script can read the refusal only after its preflight has passed
+			x.outcome.Action = "refuse"
+			dp.responder.fail(&x.meter, r, refusal)
+		}
 	})
+}
+
+// newExchange returns an exchange that knows the client, but not yet the dataset.
+func (dp *dispatcher) newExchange(w http.ResponseWriter, r *http.Request) *exchange {
+	x, ok := dp.exchanges.Get().(*exchange)
+	if !ok {
+		x = new(exchange)
+	}
+	x.generation, x.start = dp.aliases.generation.Load(), dp.now()
+	x.meter.ResponseWriter = w
+
+	x.client, x.hops = dp.clients.of(r), fetch.Hops(r.Header)
+	dp.verifyHop(r, x)
+	x.lastHop = x.hops > 0 && len(r.Header[fetch.LastHopField]) > 0
+	x.scheme = dp.clients.scheme(r, x.hop.Proto)
+	x.steering, x.query = dp.steer(r)
+
+	o := &x.outcome
+	o.Start, o.Client, o.Action = x.start, x.client, "self"
+	o.Method, o.Host, o.Target = r.Method, r.Host, r.RequestURI
+	if !strings.HasPrefix(o.Target, "/") {
+		o.Target = r.URL.RequestURI()
+	}
+	return x
+}
+
+// redirectsAtOnce routes a client's GET or HEAD. It reports whether it has responded with a redirect.
+func (dp *dispatcher) redirectsAtOnce(r *http.Request, x *exchange) bool {
+	if dp.choose(&x.meter, r, x) {
+		return true
+	}
+
+	dp.route(r, x)
+	if x.decision.Action != route.Redirect {
+		return false
+	}
+
+	dp.redirect(&x.meter, r, x)
+	return true
 }
 
 // end counts and logs the response, even if it was aborted.

@@ -102,7 +102,7 @@ func (rs *responder) writeBody(w http.ResponseWriter, r *http.Request, x *exchan
 		w = record
 	}
 
-	src := respond.Source{Status: f.Entry.Status, Header: f.Entry.Header, Body: f.Entry.Body}
+	src := respond.Source{Status: f.Entry.Status, Header: x.withPrefix(f.Entry.Header), Body: f.Entry.Body}
 	status, _, err := respond.Write(w, r, src, extra, respond.Options{Callback: p.callback, Now: now})
 	switch {
 	case err != nil && status == 0: // the stored body cannot be decoded; nothing was written
@@ -152,11 +152,13 @@ func (rs *responder) setCacheHeaders(extra http.Header, w http.ResponseWriter, r
 	for name, earlier := range f.EarlierHops {
 		extra[name] = append(slices.Clip(earlier), extra[name]...)
 	}
+
+	own := x.withPrefix(f.Entry.Header)
 	if stay := w.Header().Values("Set-Cookie"); len(stay) > 0 { // the routing cookie makes the response private
 		extra.Set("Cache-Control", "private, no-store")
-		extra["Set-Cookie"] = append(slices.Clone(stay), f.Entry.Header.Values("Set-Cookie")...)
+		extra["Set-Cookie"] = append(slices.Clone(stay), own["Set-Cookie"]...)
 	}
-	if cookies, changed := x.dataset.localCookies(r, f.Entry.Header["Set-Cookie"]); changed {
+	if cookies, changed := x.dataset.localCookies(r, own["Set-Cookie"]); changed {
 		extra["Set-Cookie"] = append(slices.Clone(w.Header()["Set-Cookie"]), cookies...)
 	}
 	if len(f.Entry.Header["Access-Control-Allow-Credentials"]) > 0 && rs.mode().opensCORS() {
@@ -165,7 +167,7 @@ func (rs *responder) setCacheHeaders(extra http.Header, w http.ResponseWriter, r
 	if !collapsed { // otherwise the limits are another client's
 		maps.Copy(extra, f.RateLimits)
 	}
-	if link := f.Entry.Header.Values("Link"); len(link) > 0 && len(extra["Link"]) > 0 {
+	if link := own["Link"]; len(link) > 0 && len(extra["Link"]) > 0 {
 		extra["Link"] = append(slices.Clone(link), extra["Link"]...)
 	}
 }
@@ -200,8 +202,10 @@ func (rs *responder) via(r *http.Request) []string {
 	return []string{via(r, rs.node())}
 }
 
-// setMirrorHeaders sets the CORS headers, Mirror-Region, Mirror-Nearest and the link to the nearest region.
+// setMirrorHeaders sets the CORS headers, Mirror-Dataset, Mirror-Region, Mirror-Nearest and the link to the nearest
+// region.
 func (rs *responder) setMirrorHeaders(h http.Header, r *http.Request, x *exchange) {
+	x.dataset.nameIn(h)
 	if rs.mode().opensCORS() {
 		h["Access-Control-Allow-Origin"], h["Timing-Allow-Origin"] = rs.fixed.any, rs.fixed.any
 		h["Access-Control-Expose-Headers"] = rs.fixed.expose
@@ -222,7 +226,7 @@ func (rs *responder) setMirrorHeaders(h http.Header, r *http.Request, x *exchang
 		h["Mirror-Nearest"] = []string{string(d.Nearest)}
 	}
 	if near, ok := x.snapshot.Map.Region(d.Nearest); ok && d.Nearest != d.Region {
-		location := near.URLFor(x.scheme) + r.URL.EscapedPath()
+		location := near.URLFor(x.scheme) + x.regionalPrefix() + r.URL.EscapedPath()
 		if x.query != "" {
 			location += "?" + linkSafe.Replace(x.query)
 		}

@@ -45,7 +45,7 @@ func (ds *dataset) localCookies(r *http.Request, cookies []string) (local []stri
 			name, domain, _ := strings.Cut(part, "=")
 			domain = strings.TrimPrefix(strings.Trim(domain, " \t"), ".")
 			return strings.EqualFold(strings.Trim(name, " \t"), "domain") && domain != "" && !covers(domain, client) &&
-				coversOrigin(domain, ds.origins())
+				coversOrigin(domain, ds.topology.Sources())
 		})
 		if len(kept) < strings.Count(cookie, ";") {
 			local[i], changed = strings.Join(parts[:1+len(kept)], ";"), true

@@ -20,7 +20,7 @@ var errStopping = errors.New("edge: shutting down")
 // stream writes a response whose body is still being downloaded.
 func (rs *responder) stream(w http.ResponseWriter, r *http.Request, x *exchange, f httpcache.Result,
 	extra http.Header) {
-	src := respond.Source{Status: f.Entry.Status, Header: f.Entry.Header}
+	src := respond.Source{Status: f.Entry.Status, Header: x.withPrefix(f.Entry.Header)}
 	if respond.Begin(w, r, src, f.Stream.Length, extra, respond.Options{Now: rs.now()}) {
 		return
 	}
@@ -118,7 +118,7 @@ func (rs *responder) relay(w http.ResponseWriter, r *http.Request, x *exchange, 
 	rfc9111.RemoveHopByHop(resp.Header)
 	delete(resp.Header, httpcache.PurgesField)
 	h := w.Header()
-	for name, v := range resp.Header {
+	for name, v := range x.withPrefix(resp.Header) {
 		h[name] = append(h[name], v...)
 	}
 	if cookies, changed := x.dataset.localCookies(r, h["Set-Cookie"]); changed {

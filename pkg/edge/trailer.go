@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 
+	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/rfc9111"
 )
@@ -82,7 +83,7 @@ func passTrailers(w http.ResponseWriter, r *http.Request, trailer http.Header) {
 	}
 
 	for name, v := range trailer {
-		if len(v) > 0 && !rfc9111.HopByHop(name) && name != "Content-Length" {
+		if len(v) > 0 && !rfc9111.HopByHop(name) && name != "Content-Length" && name != fetch.DatasetField {
 			w.Header()[http.TrailerPrefix+name] = v
 		}
 	}

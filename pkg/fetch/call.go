@@ -196,19 +196,29 @@ func (k *call) send() (got outcome, err error) {
 		k.silent.answered(k.try.source.Name)
 		k.silent.took(k.try.source.Name, time.Since(k.try.began))
 	}
-	if resp.StatusCode < 200 || resp.StatusCode > 599 {
+
+	trimNames(resp.Header)
+	if err := k.check(resp); err != nil {
 		resp.Body.Close()
 		cancel(nil)
 		got.sent = true
-		return got, fmt.Errorf("%w: status %d", errNotFinal, resp.StatusCode)
+		return got, err
 	}
-	trimNames(resp.Header)
+
 	body := &cancelOnClose{ReadCloser: resp.Body, cancel: cancel, timer: timer}
 	if k.try.source.Kind == Origin {
 		body.sending = func() { k.silent.sending(k.try.source.Name) }
 	}
 	resp.Body = body
 	return outcome{resp: resp, alive: true, sent: true}, nil
+}
+
+// check returns the reason why the caller must not get a response, or nil.
+func (k *call) check(resp *http.Response) error {
+	if resp.StatusCode < 200 || resp.StatusCode > 599 {
+		return fmt.Errorf("%w: status %d", errNotFinal, resp.StatusCode)
+	}
+	return k.try.source.takeDataset(resp.Header)
 }
 
 // trimNames removes the space that some servers write between a field's name and its colon (RFC 9112 §5.1). net/http

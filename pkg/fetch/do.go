@@ -300,6 +300,7 @@ func (w *walk) take(r result) (*Answer, error) {
 	}
 	switch {
 	case errors.Is(r.err, errUnreachable): // health checks know already
+	case errors.Is(r.err, errOtherDataset): // the edge still serves its own datasets
 	case !r.alive || !errors.Is(r.err, errHeaderTimeout): // a live edge that times out is waiting for its own sources
 		w.report(a)
 	}

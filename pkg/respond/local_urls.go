@@ -2,9 +2,11 @@ package respond
 
 import (
 	"cmp"
+	"maps"
 	"net/http"
 	"net/netip"
 	"net/url"
+	"slices"
 	"strings"
 )
 
@@ -19,32 +21,79 @@ func LocalURLs(h http.Header, base *url.URL) { LocalURLsOfHost(h, base, "") }
 // LocalURLsOfHost is [LocalURLs] for a request that was sent with the Host header host. URLs with that host point to
 // the upstream server too. An empty host means that of base.
 func LocalURLsOfHost(h http.Header, base *url.URL, host string) {
-	s := rewriter{base, cmp.Or(host, base.Host), strings.TrimRight(base.EscapedPath(), "/")}
-	for _, f := range [...]struct {
-		name    string
-		rewrite func(string) string
-	}{{"Location", s.reference}, {"Content-Location", s.reference}, {"Link", s.link}, {"Refresh", s.refresh},
-		{"Set-Cookie", s.cookie}} {
-		values := h[f.name]
+	s := upstream{base, cmp.Or(host, base.Host), strings.TrimRight(base.EscapedPath(), "/")}
+	urlRewriter{s.reference, s.cookiePath}.apply(h)
+}
+
+// WithPathPrefix is the inverse of [LocalURLs], for a server that a client reaches below a path such as /datasets/a.
+// It puts prefix before each path on this server. It returns h if h has no URLs, and otherwise a copy.
+func WithPathPrefix(h http.Header, prefix string) http.Header {
+	if !slices.ContainsFunc(urlFields[:], func(name string) bool { return len(h[name]) > 0 }) {
+		return h
+	}
+
+	reference := func(ref string) string {
+		scheme, authority, path := splitReference(strings.Trim(ref, " \t"))
+		if scheme != "" || authority != "" || !strings.HasPrefix(path, "/") {
+			return ref
+		}
+		return prefix + path
+	}
+	cookiePath := func(path string) string {
+		if !strings.HasPrefix(path, "/") {
+			return path
+		}
+		return prefix + strings.TrimSuffix(path, "/")
+	}
+
+	h = maps.Clone(h)
+	urlRewriter{reference, cookiePath}.apply(h)
+	return h
+}
+
+// urlFields are the response headers that hold URLs.
+var urlFields = [...]string{"Location", "Content-Location", "Link", "Refresh", "Set-Cookie"}
+
+// urlRewriter finds the URLs in a response header, and replaces them with the results of its functions.
+type urlRewriter struct {
+	reference  func(string) string
+	cookiePath func(string) string
+}
+
+func (s urlRewriter) apply(h http.Header) {
+	for _, name := range urlFields {
+		values := h[name]
 		for i, old := range values {
-			if local := f.rewrite(old); local != old {
-				values = append([]string(nil), values...) // the slice may be shared
+			if local := s.field(name, old); local != old {
+				values = slices.Clone(values) // the slice may be shared
 				values[i] = local
-				h[f.name] = values
+				h[name] = values
 			}
 		}
 	}
 }
 
-// rewriter maps URLs below a base URL to local paths.
-type rewriter struct {
+func (s urlRewriter) field(name, value string) string {
+	switch name {
+	case "Link":
+		return s.link(value)
+	case "Refresh":
+		return s.refresh(value)
+	case "Set-Cookie":
+		return s.cookie(value)
+	}
+	return s.reference(value)
+}
+
+// upstream maps URLs below a base URL to local paths.
+type upstream struct {
 	base   *url.URL
 	host   string // the Host header of the request
 	prefix string // path of base without a trailing slash
 }
 
 // reference rewrites a URI reference (RFC 3986 §4.1). It removes a prefix and does not normalize the rest.
-func (s rewriter) reference(ref string) string {
+func (s upstream) reference(ref string) string {
 	scheme, authority, path := splitReference(strings.Trim(ref, " \t"))
 	switch {
 	case authority == "" && (s.prefix == "" || !strings.HasPrefix(path, "/") || scheme != ""):
@@ -68,6 +117,15 @@ func (s rewriter) reference(ref string) string {
 	return local
 }
 
+// cookiePath removes the prefix from the Path of a cookie.
+func (s upstream) cookiePath(path string) string {
+	local, below := strings.CutPrefix(path, s.prefix)
+	if s.prefix == "" || !below || (local != "" && local[0] != '/') {
+		return path
+	}
+	return cmp.Or(local, "/")
+}
+
 // splitReference splits ref into scheme, authority and the rest. The first two may be empty.
 func splitReference(ref string) (scheme, authority, path string) {
 	if i := strings.IndexAny(ref, ":/?#"); i > 0 && ref[i] == ':' {
@@ -84,7 +142,7 @@ func splitReference(ref string) (scheme, authority, path string) {
 }
 
 // sameOrigin reports whether scheme, host and port match base or the Host header. An empty scheme matches.
-func (s rewriter) sameOrigin(scheme, authority string) bool {
+func (s upstream) sameOrigin(scheme, authority string) bool {
 	if scheme == "" {
 		scheme = s.base.Scheme
 	}
@@ -128,7 +186,7 @@ func leavesPath(path string) bool {
 }
 
 // link rewrites the targets of a Link header (RFC 8288 §3), which are in angle brackets outside quoted strings.
-func (s rewriter) link(value string) string {
+func (s urlRewriter) link(value string) string {
 	var b strings.Builder
 	quoted := false
 	for i := 0; i < len(value); i++ {
@@ -154,7 +212,7 @@ func (s rewriter) link(value string) string {
 
 // refresh rewrites the URL of a Refresh field, such as 5; url=http://host/path
 // (HTML Standard, "shared declarative refresh steps").
-func (s rewriter) refresh(value string) string {
+func (s urlRewriter) refresh(value string) string {
 	i := strings.IndexAny(value, ";,")
 	if i < 0 {
 		return value
@@ -183,21 +241,18 @@ func (s rewriter) refresh(value string) string {
 func leading(s, set string) int { return len(s) - len(strings.TrimLeft(s, set)) }
 
 // cookie rewrites the Path of a Set-Cookie field (RFC 6265 §5.2.4).
-func (s rewriter) cookie(value string) string {
-	if s.prefix == "" {
-		return value
-	}
+func (s urlRewriter) cookie(value string) string {
 	parts := strings.Split(value, ";")
 	for i, part := range parts[1:] {
 		name, path, _ := strings.Cut(part, "=")
-		local, below := strings.CutPrefix(strings.Trim(path, " \t"), s.prefix)
-		if !strings.EqualFold(strings.Trim(name, " \t"), "path") || !below || local != "" && local[0] != '/' {
+		if !strings.EqualFold(strings.Trim(name, " \t"), "path") {
 			continue
 		}
-		if local == "" {
-			local = "/"
+
+		path = strings.Trim(path, " \t")
+		if local := s.cookiePath(path); local != path {
+			parts[i+1] = name + "=" + local
 		}
-		parts[i+1] = name + "=" + local
 	}
 	return strings.Join(parts, ";")
 }

@@ -101,3 +101,26 @@ func FuzzLocalURLs(f *testing.F) {
 		}
 	})
 }
+
+func TestWithPathPrefix(t *testing.T) {
+	for _, tc := range []struct{ field, value, want string }{
+		{"Location", "/new?a=1", "/p/new?a=1"},
+		{"Location", "new", "new"},
+		{"Location", "//cdn/new", "//cdn/new"},
+		{"Location", "https://else/new", "https://else/new"},
+		{"Link", `</a>; title="</b>", <https://else/c>`, `</p/a>; title="</b>", <https://else/c>`},
+		{"Refresh", "5; url=/new", "5; url=/p/new"},
+		{"Set-Cookie", "a=/; Path=/", "a=/; Path=/p"},
+		{"Set-Cookie", "a=1; Path=/shop; Secure", "a=1; Path=/p/shop; Secure"},
+		{"X-Other", "/new", "/new"},
+	} {
+		stored := http.Header{tc.field: {tc.value}}
+
+		if got := WithPathPrefix(stored, "/p").Get(tc.field); got != tc.want {
+			t.Errorf("%s: %s: got %s, want %s", tc.field, tc.value, got, tc.want)
+		}
+		if got := stored.Get(tc.field); got != tc.value {
+			t.Errorf("%s: the argument has changed to %s", tc.field, got)
+		}
+	}
+}

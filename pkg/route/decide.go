@@ -74,6 +74,20 @@ func (c *chooser) canonical(nearest int) (Action, int, why) {
 	return c.proxyToSubstitute()
 }
 
+// keepsHostname reports whether the request has a dataset's hostname, and does not ask for a redirect.
+func (c *chooser) keepsHostname() bool {
+	_, ofDataset := c.r.world.Map.DatasetByHost(hostname(c.q.Host))
+	return ofDataset && !c.q.Force
+}
+
+// datasetHostname replaces a redirect. A dataset's hostname has no regional form, and its clients rely on their paths.
+func (c *chooser) datasetHostname() (Action, int, why) {
+	if self := c.r.plan.self; c.r.able(self) {
+		return Serve, self, becauseDatasetHostname
+	}
+	return c.proxyToSubstitute()
+}
+
 // proxyToSubstitute proxies a request that this region cannot serve. If no other region can, it is served here anyway.
 func (c *chooser) proxyToSubstitute() (Action, int, why) {
 	if to := c.substitute(); to >= 0 {

@@ -32,6 +32,7 @@ const (
 	becauseMethod
 	becauseSubstitute
 	becauseNoOther
+	becauseDatasetHostname
 )
 
 // ReasonForwarded is the reason given for a request that came through another edge.
@@ -78,6 +79,8 @@ func (d Decision) Reason() string {
 		return "API calls are passed to the " + which + " region (routing.api: proxy)" + d.instead()
 	case becauseAPIRedirect:
 		return "API calls are sent to the " + which + " region (routing.api: redirect)" + d.instead()
+	case becauseDatasetHostname:
+		return "a dataset's hostname is never redirected; " + nearest + would + d.instead()
 	case becauseMethod:
 		return "a " + d.method + " is never redirected; " + nearest + would + d.instead()
 	}
@@ -102,6 +105,7 @@ var reasonLabels = [...]string{
 	becauseAPIProxy:        "API call passed on to the nearest",
 	becauseAPIRedirect:     "API call sent to the nearest",
 	becauseMethod:          "a method that is never redirected",
+	becauseDatasetHostname: "a dataset's hostname, which is never redirected",
 	becauseSubstitute:      "proxied because this region cannot serve",
 	becauseNoOther:         "this region cannot serve, and no other region is available",
 }

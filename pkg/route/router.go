@@ -87,6 +87,9 @@ func (c *chooser) decide() Decision {
 	switch {
 	case kind == region.Canonical:
 		d.Action, to, d.why = c.canonical(nearest)
+		if d.Action == Redirect && c.keepsHostname() {
+			d.Action, to, d.why = c.datasetHostname()
+		}
 	case kind == region.Unknown:
 		d.Action, to, d.why = c.regional(r.plan.self)
 	default:

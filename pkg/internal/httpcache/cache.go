@@ -61,7 +61,7 @@ type Config struct {
 	// LimitsClients reports whether the origins rate-limit each client rather than this server. Nil means no.
 	LimitsClients func() bool
 	// OtherRelease is called when a response does not match [Request.Release].
-	OtherRelease func()
+	OtherRelease func(*Request)
 	// IgnoreOnlyIfCached makes an only-if-cached miss fetch like any other miss.
 	IgnoreOnlyIfCached bool
 	// AlwaysCollapse collapses requests even if the last response for their key could not be shared.
@@ -97,13 +97,14 @@ func New(config Config) *Cache {
 	return c
 }
 
-// SetKey sets the request's cache key. If the key is invalidated or purged after this call, so is the response.
+// SetKey sets the request's cache key, within [Request.Dataset]. If the key is invalidated or purged after this call,
+// so is the response.
 func (c *Cache) SetKey(p *Request, key string) {
-	p.Key, p.purges = key, c.Purges
+	p.Key, p.purges = KeyIn(p.Dataset, key), c.Purges
 	if p.Since == nil {
 		p.Since = c.Purges.Position()
 	}
-	p.version, p.invalidated = c.storage.invalidations.last(key)
+	p.version, p.invalidated = c.storage.invalidations.last(p.Key)
 }
 
 // Get returns a stored response, or fetches and stores one. Unless it fails, the caller closes the Result.

@@ -103,7 +103,7 @@ func (l *loader) checkStorable(p *Request, s lookup, f *Response, got rfc9111.Re
 		f.Detail = "an error does not replace an answer"
 	case p.otherRelease(got.Header): // it would be stored under the wrong release's key
 		f.Detail, f.common = "another release than the catalogue's", p.Endpoint != nil
-		l.OtherRelease()
+		l.OtherRelease(p)
 	case !p.keyCovers(got.Header):
 		f.Detail = "varies by a header outside the key"
 	default:

@@ -1,0 +1,183 @@
+package edge
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/region"
+	"mirrornet/pkg/respond"
+)
+
+// datasetsPath is reserved while the region map declares datasets.
+const datasetsPath = "/datasets"
+
+// chooseDataset sets x.dataset and x.prefix. It returns the request without the prefix. If the request selects no
+// dataset, the failure says why, and x has the default dataset.
+func (dp *dispatcher) chooseDataset(r *http.Request, x *exchange) (*http.Request, *failure) {
+	table := dp.datasets.table.Load()
+	x.dataset = dp.datasets.standard
+	if len(table.further()) == 0 && len(table.pastHosts) == 0 {
+		return r, nil
+	}
+
+	host := hostname(r.Host)
+	chosen, byHost := table.byHost(host)
+	if !byHost && table.resemblesDataset(host) && !dp.belongsToNode(host, r.URL.Path) {
+		return r, table.notFound(fmt.Sprintf("%.80q is not the hostname of a dataset", host))
+	}
+
+	rest, prefix := r, ""
+	if len(table.further()) > 0 && hasDatasetPrefix(r.URL.Path) {
+		var name region.DatasetName
+		name, rest = cutDatasetPrefix(r)
+		named, known := table.byName(name)
+
+		switch {
+		case !known:
+			return r, table.notFound(fmt.Sprintf("there is no dataset %.40q", name))
+		case byHost && named != chosen:
+			return r, table.notFound(fmt.Sprintf("%s serves only the dataset %s", host, chosen.name))
+		case hasDatasetPrefix(rest.URL.Path):
+			return r, table.notFound("the path has more than one dataset prefix")
+		}
+		chosen, prefix = named, name.Prefix()
+	}
+
+	// Datasets may share a server and differ only in the path of their origins' URLs.
+	if (byHost || prefix != "") && hasParentSegment(rest.URL.Path) {
+		return r, &failure{status: http.StatusBadRequest,
+			message: `the path of a dataset must not have a ".." segment; write the path that it stands for`}
+	}
+
+	x.dataset, x.prefix = chosen, prefix
+	return rest, nil
+}
+
+// hostname returns a Host header without its port and final dot, in lower case.
+func hostname(authority string) string {
+	u := url.URL{Host: authority}
+	return strings.ToLower(strings.TrimSuffix(u.Hostname(), "."))
+}
+
+// byHost returns the dataset that has a hostname, or else the default one and false.
+func (t *datasetTable) byHost(host string) (*dataset, bool) {
+	if name, ok := t.m.DatasetByHost(host); ok {
+		return t.byName(name)
+	}
+	return t.list[0], false
+}
+
+// resemblesDataset reports whether the clients of an unknown hostname probably expect other data than the default:
+// it has been a dataset's, or it is directly below a canonical hostname.
+func (t *datasetTable) resemblesDataset(host string) bool {
+	if kind, _ := t.m.ByHost(host); kind != region.Unknown {
+		return false
+	}
+
+	_, parent, _ := strings.Cut(host, ".")
+	parentKind, _ := t.m.ByHost(parent)
+	return t.pastHosts[host] || (len(t.further()) > 0 && parentKind == region.Canonical)
+}
+
+// belongsToNode reports whether a request is about this node, or uses the name under which it advertises itself.
+func (dp *dispatcher) belongsToNode(host, path string) bool {
+	if strings.HasPrefix(path, "/-/") && isNodePath(path) {
+		return true
+	}
+
+	return slices.ContainsFunc(dp.members().Members(), func(n Member) bool {
+		return n.Self && hostname(hostOf(n.Advertise)) == host
+	})
+}
+
+// notFound returns a 404 that lists the datasets.
+func (t *datasetTable) notFound(problem string) *failure {
+	prefixes := make([]string, len(t.list))
+	for i, ds := range t.list {
+		prefixes[i] = ds.name.Prefix() + "/"
+	}
+
+	advice := fmt.Sprintf("on the network's own hostnames, begin the path with one of %s", strings.Join(prefixes, ", "))
+	if len(t.further()) == 0 {
+		advice = "this network has only its default dataset"
+	}
+	return &failure{status: http.StatusNotFound, message: problem + "; " + advice}
+}
+
+// hasDatasetPrefix takes a decoded path, so that no spelling of the prefix reaches an origin.
+func hasDatasetPrefix(path string) bool {
+	rest, ok := strings.CutPrefix(path, datasetsPath)
+	return ok && (rest == "" || rest[0] == '/')
+}
+
+// cutDatasetPrefix splits a request for which hasDatasetPrefix holds. An escaped slash separates no segments, so it
+// yields a name that no dataset has. The rest keeps the client's spelling.
+func cutDatasetPrefix(r *http.Request) (region.DatasetName, *http.Request) {
+	sent := cmp.Or(r.URL.RawPath, r.URL.EscapedPath())
+	first, sent, _ := strings.Cut(sent[1:], "/")
+	second, sent, _ := strings.Cut(sent, "/")
+	sent = "/" + sent
+
+	// The server has decoded the whole path, so its parts are valid too.
+	root, _ := url.PathUnescape("/" + first)
+	name, _ := url.PathUnescape(second)
+	if root != datasetsPath {
+		return region.DatasetName(root), r
+	}
+
+	u := *r.URL
+	u.Path, _ = url.PathUnescape(sent)
+	if u.RawPath != "" {
+		u.RawPath = sent
+	}
+
+	rest := *r
+	rest.URL, rest.RequestURI = &u, sent
+	if u.RawQuery != "" || u.ForceQuery {
+		rest.RequestURI += "?" + u.RawQuery
+	}
+	return region.DatasetName(name), &rest
+}
+
+// hasParentSegment reports whether any server could read ".." as a segment of a decoded path. Some take a backslash
+// for a slash, or end a segment's name at a semicolon.
+func hasParentSegment(path string) bool {
+	if !strings.Contains(path, "..") {
+		return false
+	}
+
+	for segment := range strings.SplitSeq(strings.ReplaceAll(path, `\`, "/"), "/") {
+		if name, _, _ := strings.Cut(segment, ";"); name == ".." {
+			return true
+		}
+	}
+	return false
+}
+
+// regionalPrefix returns the prefix that keeps a link to another hostname inside the dataset. The default dataset has
+// none, because that hostname may lead to a node without datasets.
+func (x *exchange) regionalPrefix() string { return x.dataset.prefix }
+
+// asSent returns r with the target that the client sent.
+func (x *exchange) asSent(r *http.Request) *http.Request {
+	if x.prefix == "" {
+		return r
+	}
+
+	sent := *r
+	sent.RequestURI = x.outcome.Target
+	return &sent
+}
+
+// withPrefix returns a response header whose URLs stay below the client's prefix. Stored responses and those between
+// edges have no prefix, because they also serve clients of a hostname.
+func (x *exchange) withPrefix(h http.Header) http.Header {
+	if x.prefix == "" || x.hops > 0 {
+		return h
+	}
+	return respond.WithPathPrefix(h, x.prefix)
+}

@@ -1,0 +1,46 @@
+package edge
+
+import (
+	"hash/maphash"
+	"net/netip"
+
+	"mirrornet/pkg/route"
+)
+
+// class returns a client's routing class. Clients of one class get the same decision for the same request, unless
+// they steer. A client whose hits count against a rate limit has none, and takes the normal path.
+func (al *aliases) class(peer netip.AddrPort) (class uint32, generation uint64, ok bool) {
+	generation = al.generation.Load()
+	client := al.clients.at(peer)
+
+	if al.admission.countsHits(client) {
+		return 0, generation, false
+	}
+
+	query := route.Query{Client: client, Place: al.locator().Locate(client)}
+	return al.combine(func(ds *dataset) uint32 { return ds.topology.Snapshot().Router.Way(query) }), generation, true
+}
+
+// classOf returns the routing class of the clients that get the same decision as x.
+func (al *aliases) classOf(x *exchange) uint32 {
+	return al.combine(func(ds *dataset) uint32 {
+		if ds == x.dataset {
+			return x.decision.Way()
+		}
+		return ds.topology.Snapshot().Router.Way(route.Query{Client: x.client, Place: x.place})
+	})
+}
+
+// combine makes one class of a client's ways in all datasets, because the lane does not know a request's dataset.
+// Ways differ if a region lacks a dataset. A collision could name a wrong nearest region, but never changes the data.
+func (al *aliases) combine(wayIn func(*dataset) uint32) uint32 {
+	usual := wayIn(al.datasets.standard)
+
+	class := usual
+	for i, ds := range al.datasets.table.Load().further() {
+		if way := wayIn(ds); way != usual {
+			class = uint32(maphash.Comparable(al.writes.seed, [...]uint32{class, uint32(i), way}))
+		}
+	}
+	return class
+}
