@@ -24,6 +24,8 @@ type dataList struct {
 	Bytes      int64            `json:"bytes"` // of the databases and the index
 	Databases  []listedDatabase `json:"databases"`
 	Unfinished []string         `json:"unfinished_loads"`
+	Replica    bool             `json:"replica,omitempty"`
+	Lacking    []string         `json:"lacking,omitempty"` // databases of the manifest that a replica does not hold
 }
 
 type listedDatabase struct {
@@ -43,7 +45,8 @@ func dataListCommand() *cobra.Command {
 		Short: "List the databases of a data folder",
 		Args:  cli.NoArgs,
 		Long: `List the databases of a data folder, the files that it reads in place, and its
-unfinished loads. --output json adds each file's path and SHA-256.`,
+unfinished loads. --output json adds each file's path and SHA-256, and the
+databases that a replica lacks.`,
 	}
 	flags.register(c)
 
@@ -55,7 +58,7 @@ unfinished loads. --output json adds each file's path and SHA-256.`,
 		switch {
 		case err == nil:
 			defer snapshot.Close()
-			list.add(snapshot.Manifest)
+			list.add(snapshot)
 		case !firstLoad:
 			return err
 		}
@@ -68,16 +71,25 @@ unfinished loads. --output json adds each file's path and SHA-256.`,
 	return c
 }
 
-func (l *dataList) add(m *folder.Manifest) {
-	l.Serial = m.Serial
-	for _, f := range m.Files() {
-		l.Bytes += f.Size
+func (l *dataList) add(s *folder.Snapshot) {
+	m := s.Manifest
+	l.Serial, l.Replica = m.Serial, s.IsReplica()
+	if m.Index != nil {
+		l.Bytes = m.Index.Size
 	}
 
 	for _, d := range m.Databases {
+		if !s.Holds(d.Name) {
+			l.Lacking = append(l.Lacking, d.Name)
+			continue
+		}
+
+		l.Bytes += d.File.Size
 		l.Databases = append(l.Databases, listedDatabase{Name: d.Name, Kind: d.Kind, Owner: d.Owner,
 			Release: releaseOf(d), Assembly: d.Assembly, File: d.File, Linked: d.Linked})
 	}
+
+	slices.Sort(l.Lacking)
 	slices.SortFunc(l.Databases, func(a, b listedDatabase) int { return cmp.Compare(a.Name, b.Name) })
 }
 
@@ -100,6 +112,11 @@ func (l *dataList) print(w io.Writer) error {
 			formatBytes(d.File.Size))
 	}
 	fmt.Fprintf(t, "%s in all\n", formatBytes(l.Bytes))
+
+	if l.Replica {
+		fmt.Fprintf(t, "a replica of serial %d, with %d of %d databases\n", l.Serial, len(l.Databases),
+			len(l.Databases)+len(l.Lacking))
+	}
 
 	for _, d := range l.Databases {
 		if d.Linked != nil {

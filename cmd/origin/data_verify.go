@@ -43,7 +43,7 @@ func dataVerifyCommand() *cobra.Command {
 		Args:  cli.NoArgs,
 		Long: `Read every file that the manifest lists, also VCF files that are read in place,
 and compare its size and SHA-256. The exit code is 1 if a file is missing or
-damaged. Nothing is changed.`,
+damaged. Nothing is changed. A partial replica is checked for what it holds.`,
 	}
 	flags.register(c)
 
@@ -78,6 +78,9 @@ func checksOf(s *folder.Snapshot) (checks []fileCheck) {
 	}
 
 	for _, d := range s.Manifest.Databases {
+		if !s.Holds(d.Name) {
+			continue
+		}
 		checks = append(checks, own(d.Name, d.File, "restore the file from a backup, or load "+d.Name+" again"))
 
 		if d.Linked != nil {
@@ -88,6 +91,12 @@ func checksOf(s *folder.Snapshot) (checks []fileCheck) {
 
 	if s.Manifest.Index != nil {
 		checks = append(checks, own("", *s.Manifest.Index, "restore the file from a backup, or load any database again"))
+	}
+
+	if s.IsReplica() {
+		for i := range checks {
+			checks[i].remedy = "delete the file, and run origin pull again"
+		}
 	}
 	return checks
 }

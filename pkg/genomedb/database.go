@@ -22,6 +22,7 @@ type Database struct {
 
 	engine     engine
 	inFolder   *folderFile  // nil outside a folder
+	absent     *AbsentError // nil unless a replica lacks the database
 	registries atomic.Int32 // the open ones that hold the database
 	schema     schema
 	derived    derived
@@ -38,6 +39,10 @@ type Database struct {
 // Query runs a query. Table names are written in braces, as in {gene}. Values are int64, float64, string, []byte (BLOB
 // columns) or nil. The caller closes the rows.
 func (d *Database) Query(ctx context.Context, query string, args ...any) (*sql.Rows, error) {
+	if err := d.CheckHeld(ctx); err != nil {
+		return nil, err
+	}
+
 	schema, err := d.schema.get(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("genomedb: %s: reading table names: %w", d.Name, err)

@@ -62,6 +62,9 @@ func CacheOf[K comparable](d *Database) *memory.LRU[K] {
 func Cached[K comparable, V any](ctx context.Context, d *Database, key K,
 	read func(context.Context) (V, int64, error)) (V, error) {
 	found, err := CacheOf[K](d).Get(ctx, key, func(ctx context.Context) (any, int64, error) { return read(ctx) })
+	if err != nil {
+		noteAbsence(ctx, err) // read may have run under another caller's context
+	}
 
 	value, _ := found.(V)
 	return value, err

@@ -25,7 +25,7 @@ type folderFile struct {
 	file
 	summary folder.Database
 	path    string
-	info    os.FileInfo
+	info    os.FileInfo // nil if a replica lacks the file
 
 	// The mutex of the database's schema guards these fields.
 	failure  error // of the last attempt to read the details
@@ -55,18 +55,26 @@ func (f *dataFolder) list(_ context.Context, logger *slog.Logger) ([]*Database, 
 
 // database returns a Database that has not been opened. It needs no closing before its first query.
 func (f *dataFolder) database(s folder.Database, logger *slog.Logger) (*Database, error) {
-	info, err := f.snapshot.Stat(s.File)
-	if err != nil {
-		return nil, fmt.Errorf("%w: restore the file, or load %s again", err, s.Name)
-	}
-
 	d := &Database{Name: s.Name, Kind: s.Kind, Owner: s.Owner, SchemaVersion: s.SchemaVersion,
 		meta: s.Meta, content: s.Fingerprint, assembly: s.Assembly, position: s.Position, vcfName: s.VCF}
 
 	path := f.snapshot.Path(s.File)
-	d.inFolder = &folderFile{file: file{f.pool.Add(path, s.File.Size, d.forget)}, summary: s, path: path, info: info}
+	d.inFolder = &folderFile{file: file{f.pool.Add(path, s.File.Size, d.forget)}, summary: s, path: path}
 	d.engine = d.inFolder.file
-	d.schema.read = d.readFolderFile
+
+	if !f.snapshot.Holds(s.Name) {
+		d.absent, d.schema.read = &AbsentError{Database: s.Name}, d.readAbsent
+		return d, d.readRelease()
+	}
+
+	info, err := f.snapshot.Stat(s.File)
+	switch {
+	case err != nil && f.snapshot.IsReplica():
+		return nil, fmt.Errorf("%w: run origin pull again", err)
+	case err != nil:
+		return nil, fmt.Errorf("%w: restore the file, or load %s again", err, s.Name)
+	}
+	d.inFolder.info, d.schema.read = info, d.readFolderFile
 
 	if s.Linked != nil {
 		want := linked.Identity{Bytes: s.Linked.Size, Digest: s.Linked.Digest}
@@ -82,10 +90,15 @@ func (f *dataFolder) database(s folder.Database, logger *slog.Logger) (*Database
 
 // ping queries one database, so that its cost does not grow with their number.
 func (f *dataFolder) ping(ctx context.Context, r *Registry) error {
-	if r.main == nil {
+	if r.main != nil && r.main.Held() {
+		return r.main.inFolder.readCatalogueRow(ctx)
+	}
+
+	first := slices.IndexFunc(r.databases, (*Database).Held)
+	if first < 0 {
 		return nil
 	}
-	return r.main.inFolder.readCatalogueRow(ctx)
+	return r.databases[first].inFolder.readCatalogueRow(ctx)
 }
 
 func (f *dataFolder) edition(r *Registry) string { return r.contentEdition() }
@@ -216,5 +229,8 @@ func sameFolderFile(a, b *Database) bool {
 	if x == nil || y == nil {
 		return false
 	}
-	return x.path == y.path && linked.Same(x.info, y.info) && reflect.DeepEqual(&x.summary, &y.summary)
+
+	bothAbsent := !a.Held() && !b.Held()
+	sameFile := bothAbsent || linked.Same(x.info, y.info)
+	return x.path == y.path && sameFile && reflect.DeepEqual(&x.summary, &y.summary)
 }

@@ -3,6 +3,7 @@ package genomedb
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"log/slog"
 	"slices"
 	"strings"
@@ -118,28 +119,54 @@ func newSpecies(core *Database) *Species {
 // database's, as the Perl registry does.
 func (r *Registry) comparaAliases(ctx context.Context) error {
 	for _, d := range r.databases {
-		if d.Kind != "compara" || !d.HasColumn("genome_db", "assembly") {
+		if d.Kind != "compara" {
 			continue
 		}
-		rows, err := d.Query(ctx, `SELECT name, assembly FROM {genome_db} WHERE assembly <> ''`)
+
+		genomes, err := d.comparedGenomes(ctx)
 		if err != nil {
 			return err
 		}
-		defer rows.Close()
-		for rows.Next() {
-			var name, assembly string
-			if err := rows.Scan(&name, &assembly); err != nil {
-				return err
+
+		for name, assemblies := range genomes {
+			s, loaded := r.byName[fold(name)]
+			if !loaded || s.Name == ancestral {
+				continue
 			}
-			if s, ok := r.byName[fold(name)]; ok && s.Name != ancestral && !strings.EqualFold(s.Assembly, assembly) {
-				s.Aliases = append(s.Aliases, strings.ToLower(name+" "+assembly))
+
+			for _, assembly := range assemblies {
+				if !strings.EqualFold(s.Assembly, assembly) {
+					s.Aliases = append(s.Aliases, strings.ToLower(name+" "+assembly))
+				}
 			}
-		}
-		if err := rows.Err(); err != nil {
-			return err
 		}
 	}
 	return nil
+}
+
+// comparedGenomes returns the assemblies of a compara database by genome name.
+func (d *Database) comparedGenomes(ctx context.Context) (map[string][]string, error) {
+	if d.inFolder != nil && d.inFolder.summary.Genomes != nil {
+		return d.inFolder.summary.Genomes, nil
+	}
+	if !d.Held() {
+		return nil, fmt.Errorf("the manifest does not list the genomes of %s: pull that database too, or load it "+
+			"again in the source", d.Name)
+	}
+
+	genomes := map[string][]string{}
+	if !d.HasColumn("genome_db", "assembly") {
+		return genomes, nil
+	}
+
+	const query = `SELECT name, assembly FROM {genome_db} WHERE assembly <> ''`
+	err := d.Each(ctx, query, nil, func(scan func(...any) error) error {
+		var name, assembly string
+		err := scan(&name, &assembly)
+		genomes[name] = append(genomes[name], assembly)
+		return err
+	})
+	return genomes, err
 }
 
 // indexNames builds byName. In a conflict, production names win over aliases, and aliases win over other names. Among

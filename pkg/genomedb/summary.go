@@ -65,11 +65,14 @@ func (d *Database) summarize(ctx context.Context) (s folder.Database, err error)
 		return s, err
 	}
 
-	if d.Kind == "core" {
+	switch d.Kind {
+	case "core":
 		s.SequenceNames, err = d.readSequenceNames(ctx)
-		if err != nil {
-			return s, err
-		}
+	case "compara":
+		s.Genomes, err = d.comparedGenomes(ctx)
+	}
+	if err != nil {
+		return s, err
 	}
 
 	s.VCF, s.Linked, err = d.readVariantFile(ctx)

@@ -61,6 +61,11 @@ func (a *attempt) before() error {
 
 // after returns the error to respond with, given the handler's. It is nil if the local response may be sent.
 func (a *attempt) after(err error) error {
+	absent, isAbsent := errors.AsType[*genomedb.AbsentError](err)
+	if a != nil && isAbsent {
+		return a.afterAbsence(absent)
+	}
+
 	var refusal *ensembl.Error
 	failed := errors.As(err, &refusal)
 
@@ -71,6 +76,17 @@ func (a *attempt) after(err error) error {
 
 	a.gap = a.coverage.After(a.endpoint, a.call, a.trace, failed)
 	return a.verdict(err)
+}
+
+// afterAbsence is like after, for a request that needs a database which a replica lacks. If the request cannot be
+// forwarded, its client must ask another origin.
+func (a *attempt) afterAbsence(absent *genomedb.AbsentError) error {
+	if a.kept || a.call.Streams() || a.coverage.MayNeedOnlyLocal(a.call) {
+		return absent
+	}
+
+	a.gap, a.declined = coverage.Gap{Unusable: absent.Error()}, true
+	return errDeclined
 }
 
 // afterElements is like after, for the separate results of a batch. They cannot tell a gap, so a kept request with one

@@ -51,10 +51,18 @@ func (d *dispatcher) serve(
 		d.serveUnmatched(w, r, s, methods)
 		return
 	}
+	if s.lacksDatabases() {
+		r = r.WithContext(genomedb.WatchAbsence(r.Context()))
+	}
+
 	m, err := d.execute(w, r, s, req)
 	defer d.admission.unreserve(m.reserved)
 	if m.after != nil {
 		defer m.after()
+	}
+
+	if !m.begun {
+		err = preferAbsence(r.Context(), err)
 	}
 	if err != nil && !m.begun {
 		err = attemptOf(r.Context()).after(err)
@@ -131,6 +139,9 @@ func (d *dispatcher) execute(
 	if r.Context().Err() != nil { // nobody would read the body
 		return m, r.Context().Err()
 	}
+	if err := genomedb.AbsenceIn(ctx); err != nil {
+		return m, err
+	}
 	if err := partial.after(nil); err != nil {
 		return m, err
 	}
@@ -199,7 +210,10 @@ var errCallback = ensembl.BadRequest(apispec.BadCallback)
 // fail maps err to a status and writes the error response.
 func (d *dispatcher) fail(w http.ResponseWriter, r *http.Request, s *state, req apispec.Request, err error) {
 	var e *ensembl.Error
+	var absent *genomedb.AbsentError
 	switch {
+	case errors.As(err, &absent):
+		e = misdirected(absent)
 	case errors.As(err, &e):
 	case r.Context().Err() == context.Canceled:
 		return // the client has disconnected

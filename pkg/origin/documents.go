@@ -78,6 +78,7 @@ func (h *Handler) serveCatalogue(w http.ResponseWriter, r *http.Request) {
 	}
 
 	s := h.state.Load()
+	h.markPull(w.Header())
 	serveDocument(w, r, s, apispec.JSON, `"`+s.hash+`"`, s.json)
 }
 

@@ -48,6 +48,8 @@ func (d *dispatcher) serveElements(
 		return nil
 	}
 	out, err := d.encodeElements(ctx, s, call, mode)
+	err = preferAbsence(ctx, err)
+
 	var refused *ensembl.Error
 	if errors.As(err, &refused) {
 		if m.begun = mode == elements.Part; m.begun {

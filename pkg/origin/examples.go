@@ -67,8 +67,9 @@ func (d *dispatcher) tryExamples(
 		wg.Go(func() {
 			defer func() { <-running }()
 			e := &c.Endpoints[i]
-			d.selectExamples(ctx, s, e, fallbacksOf(e.ID, elsewhere[e.ID], values))
-			e.Canaries = d.tryCanaries(ctx, s, e)
+			fallbacks := fallbacksOf(e.ID, elsewhere[e.ID], values)
+			d.selectExamples(ctx, s, e, fallbacks)
+			e.Canaries = d.tryCanaries(ctx, s, e, fallbacks)
 		})
 	}
 	wg.Wait()
@@ -115,8 +116,8 @@ func (d *dispatcher) lacksData(ctx context.Context, e *ensembl.Endpoint, genome 
 		e.CheckTables != nil && errors.As(e.CheckTables(ctx, genome), new(*ensembl.Error))
 }
 
-// selectExamples replaces the examples of e that find no data with fallbacks that do. A 5xx says nothing about the
-// data, so it keeps a declared example. If no example works, e keeps its first one and NoData is set.
+// selectExamples replaces the examples of e that find no data with fallbacks that do. A 5xx or a replica's 421 says
+// nothing about the data, so it keeps a declared example. If no example works, e keeps its first one and NoData is set.
 func (d *dispatcher) selectExamples(
 	ctx context.Context, s *state, e *apispec.Endpoint, fallbacks iter.Seq[apispec.Example],
 ) {
@@ -129,7 +130,7 @@ func (d *dispatcher) selectExamples(
 		}
 
 		a := d.runExample(ctx, s, e.Method, x)
-		if a.status >= 500 {
+		if a.status >= 500 || a.status == http.StatusMisdirectedRequest {
 			return unknown
 		}
 		if a.status != http.StatusOK || !a.hasContent(x.ContentType) {
@@ -169,16 +170,32 @@ func (d *dispatcher) selectExamples(
 
 // tryCanaries returns the canaries of e that suit the data. If there is no such canary, it uses the first example.
 // Otherwise every edge would consider the endpoint's class unhealthy.
-func (d *dispatcher) tryCanaries(ctx context.Context, s *state, e *apispec.Endpoint) (kept []string) {
+func (d *dispatcher) tryCanaries(
+	ctx context.Context, s *state, e *apispec.Endpoint, fallbacks iter.Seq[apispec.Example],
+) (kept []string) {
 	for _, target := range e.Canaries {
-		if status := d.canary(ctx, s, target); status == http.StatusOK || status >= 500 {
+		status := d.canary(ctx, s, target)
+		if status == http.StatusOK || status >= 500 {
 			kept = append(kept, target)
 		}
 	}
-	if len(e.Canaries) > 0 && len(kept) == 0 && len(e.Examples) > 0 && !e.NoData {
-		kept = []string{describe.ExampleTarget(e.Examples[0])}
+
+	needsOther := len(e.Canaries) > 0 && len(kept) == 0 && len(e.Examples) > 0 && !e.NoData
+	switch {
+	case !needsOther:
+		return kept
+	case !s.lacksDatabases():
+		return []string{describe.ExampleTarget(e.Examples[0])}
 	}
-	return kept
+
+	// The examples of a partial replica may need databases that it lacks.
+	for _, x := range slices.AppendSeq(slices.Clone(e.Examples), fallbacks) {
+		target := describe.ExampleTarget(x)
+		if d.canary(ctx, s, target) == http.StatusOK {
+			return []string{target}
+		}
+	}
+	return nil
 }
 
 func (d *dispatcher) runExample(ctx context.Context, s *state, method string, x apispec.Example) capture {

@@ -68,7 +68,14 @@ func (d *dispatcher) serveLines(
 		return err
 	}
 
-	answers, err := d.endpoints[call.Endpoint.ID].Lines(ctx, call)
+	endpoint := d.endpoints[call.Endpoint.ID]
+	if s.lacksDatabases() { // a later line could only abort the response
+		if _, err := checkDeclaredReads(endpoint, call); err != nil {
+			return err
+		}
+	}
+
+	answers, err := endpoint.Lines(ctx, call)
 	if err != nil {
 		return err
 	}
@@ -195,7 +202,10 @@ func (l *lineWriter) copy(q *queue) error {
 func lastLine(format ensembl.LineFormat, err error) []byte {
 	message := internalMessage
 	var e *ensembl.Error
+	var absent *genomedb.AbsentError
 	switch {
+	case errors.As(err, &absent):
+		message = misdirected(absent).Message
 	case errors.As(err, &e):
 		message = e.Message
 	case errors.Is(err, genomedb.ErrUnavailable), errors.Is(err, context.DeadlineExceeded):

@@ -13,6 +13,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/spool"
 )
 
@@ -45,7 +46,7 @@ func (b Batch) Run(ctx context.Context, cfg Config, in io.Reader, out io.Writer)
 		return err
 	}
 
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancel(genomedb.WatchAbsence(ctx))
 	defer cancel()
 	body := spool.New(in, &d.spooled) // closing it ends a read that waits for in
 	context.AfterFunc(ctx, func() { body.Close() })

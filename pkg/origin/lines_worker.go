@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/genomedb"
 )
 
 // lineBuffers holds output buffers for all batches.
@@ -149,6 +150,10 @@ func (w *worker) pause() {
 
 // send passes on a chunk in the group's turn and waits until it is written.
 func (w *worker) send(chunk []byte) error {
+	if err := genomedb.AbsenceIn(w.ctx); err != nil {
+		return err
+	}
+
 	w.pause()
 	if err := w.await(w.group.turn); err != nil {
 		return err

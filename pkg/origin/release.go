@@ -43,7 +43,7 @@ func (h *Handler) compareCanaries(ctx context.Context, current, next *state) err
 		now := h.dispatcher.canary(ctx, next, c.Target)
 		before := h.dispatcher.canary(ctx, current, c.Target)
 
-		lost := now != http.StatusOK && before == http.StatusOK
+		lost := before == http.StatusOK && now != http.StatusOK && now != http.StatusMisdirectedRequest
 		worse := now >= 500 || lost
 		if inFolder {
 			worse = now >= 500 && before < 500
@@ -130,6 +130,7 @@ func (h *Handler) buildState(
 		whole, scopes := genome.Fingerprints()
 		scopes[apispec.AllData] = whole
 		c.Fingerprints = scopes
+		c.Published = describePublished(genome)
 		if c, all, err = h.dispatcher.tryExamples(ctx, c, genome); err != nil {
 			return nil, err
 		}

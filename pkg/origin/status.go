@@ -41,13 +41,14 @@ type Status struct {
 	Catalogue  string           `json:"catalogue"` // hash
 	UptimeS    int64            `json:"uptime_s"`
 	State      string           `json:"state"` // serving or draining
+	Pull       *apispec.Pull    `json:"pull,omitempty"`
 }
 
 // Status returns the current status. It omits endpoints that have had no request.
 func (h *Handler) Status() Status {
 	s := h.state.Load()
 	st := Status{Requests: h.counts.total.Load(), ByEndpoint: map[string]int64{}, Release: s.catalogue.Release,
-		Catalogue: s.hash, UptimeS: int64(time.Since(h.counts.start).Seconds()), State: "serving"}
+		Catalogue: s.hash, UptimeS: int64(time.Since(h.counts.start).Seconds()), State: "serving", Pull: h.pull()}
 	if h.stopping.Load() {
 		st.State = "draining"
 	}

@@ -16,6 +16,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/origin/internal/render"
 	"mirrornet/pkg/respond"
 )
@@ -47,11 +48,14 @@ type delivery struct {
 	late      *time.Timer
 	buf       bytes.Buffer
 	coded     io.WriteCloser // nil until the header is sent
+	mayLack   bool           // the rest of the body may need a database that a replica lacks
 }
 
 var (
 	// errBodyNotNeeded stops rendering for a HEAD or 304 response.
 	errBodyNotNeeded = errors.New("the response needs no body")
+	// errMayLack stops rendering before the header of a response that might have to be aborted.
+	errMayLack = errors.New("the response may need an absent database")
 	// errClient marks a failed write to the client.
 	errClient = errors.New("cannot write to the client")
 )
@@ -67,7 +71,13 @@ func (d *dispatcher) deliver(
 		since: time.Now()}
 	out.late = time.AfterFunc(d.cfg.Timeout, func() { cancel(context.DeadlineExceeded) })
 	defer out.late.Stop()
-	err := render.Write(ctx, out, call.Request, m.Answer)
+
+	if s.lacksDatabases() {
+		sure, absent := checkDeclaredReads(d.endpoints[call.Endpoint.ID], call)
+		out.mayLack = !sure || absent != nil
+	}
+
+	err := out.render()
 	if err == nil && out.coded != nil {
 		err = out.end()
 	}
@@ -82,6 +92,24 @@ func (d *dispatcher) deliver(
 	return err
 }
 
+// render writes the body to d. If a long body may need an absent database, render first computes it without sending
+// it, because a response that has begun cannot become a 421.
+func (d *delivery) render() error {
+	err := render.Write(d.ctx, d, d.call.Request, d.m.Answer)
+	if !errors.Is(err, errMayLack) {
+		return err
+	}
+
+	d.buf.Reset()
+	d.mayLack = false
+
+	err = render.Write(d.ctx, io.Discard, d.call.Request, d.m.Answer)
+	if err := preferAbsence(d.ctx, err); err != nil {
+		return err
+	}
+	return render.Write(d.ctx, d, d.call.Request, d.m.Answer)
+}
+
 func (d *delivery) Write(p []byte) (int, error) {
 	d.buf.Write(p)
 	most := sendFrom
@@ -94,6 +122,10 @@ func (d *delivery) Write(p []byte) (int, error) {
 	if d.buf.Len() <= most {
 		return len(p), nil
 	}
+	if d.mayLack {
+		return 0, errMayLack
+	}
+
 	d.permit.leave()
 	if err := d.send(); err != nil {
 		return 0, err
@@ -103,6 +135,10 @@ func (d *delivery) Write(p []byte) (int, error) {
 
 // send writes the buffer to the client. The first call also sends the header.
 func (d *delivery) send() error {
+	if err := genomedb.AbsenceIn(d.ctx); err != nil {
+		return err
+	}
+
 	if d.coded == nil {
 		if err := d.begin(); err != nil {
 			return err

@@ -60,19 +60,7 @@ func TestPartialOriginGivesTheRecordedRequestsTheCompleteAnswers(t *testing.T) {
 		t.Skip("long: loads the test databases")
 	}
 
-	var questions []question
-	for i, rec := range goldentest.Records(t) {
-		_, err := url.ParseRequestURI(rec.Path)
-		if err != nil || (i%10 != 0 && !*everyRecord) {
-			continue
-		}
-
-		q := question{method: rec.Method, target: rec.Path, header: rec.Headers}
-		if rec.Body != nil {
-			q.body = *rec.Body
-		}
-		questions = append(questions, q)
-	}
+	questions := someRecordedQuestions(t)
 
 	file := filepath.Join(t.TempDir(), "complete.sqlite")
 	from := filepath.Join(goldentest.Shared(t), "ensembl", "test-genome-DBs")
@@ -92,6 +80,16 @@ func TestPartialOriginGivesTheExamplesTheCompleteAnswers(t *testing.T) {
 		t.Fatal(err)
 	}
 	comparePartialOrigins(t, file, examples())
+}
+
+// someRecordedQuestions returns every tenth recorded request, or all of them with -every-record.
+func someRecordedQuestions(t *testing.T) (questions []question) {
+	for i, q := range recordedQuestions(t) {
+		if i%10 == 0 || *everyRecord {
+			questions = append(questions, q)
+		}
+	}
+	return questions
 }
 
 func examples() (questions []question) {

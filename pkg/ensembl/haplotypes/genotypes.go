@@ -78,6 +78,10 @@ func readGenotypes(ctx context.Context, r *cohort.Reader, ref *reference) (*geno
 	if len(g.samples) == 0 {
 		return nil, vcf.RefuseWithout()
 	}
+
+	if err := r.Variation.DB.CheckHeld(ctx); err != nil {
+		return nil, err
+	}
 	ploidy, _ := strconv.ParseUint(r.Variation.DB.MetaFirst("ploidy"), 10, 8)
 	for _, s := range g.samples {
 		if s.copies == nil {

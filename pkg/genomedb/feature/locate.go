@@ -106,7 +106,7 @@ func searchRegistry(ctx context.Context, reg *genomedb.Registry, ids []string, f
 func searchListed(ctx context.Context, reg *genomedb.Registry, ids []string, f Filter, species *genomedb.Species,
 	out map[string]Location) error {
 	index, ok := reg.Database("stable_ids")
-	if !ok {
+	if !ok || len(ids) == 0 {
 		return nil
 	}
 

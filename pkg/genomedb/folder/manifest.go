@@ -40,6 +40,8 @@ type Database struct {
 	Totals      Totals              `json:"totals,omitzero"`
 	// SequenceNames covers the names and synonyms of a core database's sequences. If it is nil, any name may occur.
 	SequenceNames []NameRange `json:"sequence_names,omitempty"`
+	// Genomes holds the assemblies of a compara database by genome name. If it is nil, only the file tells them.
+	Genomes map[string][]string `json:"genomes,omitzero"`
 
 	VCF    string  `json:"vcf,omitempty"`    // base name of the VCF file from which it was loaded
 	Linked *Linked `json:"linked,omitempty"` // set if that file is read in place

@@ -45,8 +45,9 @@ func (c Complete) HasRelease(name string) bool {
 type Coverage struct {
 	Complete Complete
 
-	genome    *genomedb.Registry
-	conflicts map[string]string // by production name
+	genome       *genomedb.Registry
+	conflicts    map[string]string // by production name
+	anyOnlyLocal bool              // the complete data lacks a local species
 }
 
 // New returns the coverage of genome.
@@ -54,6 +55,8 @@ func New(genome *genomedb.Registry, complete Complete) *Coverage {
 	c := &Coverage{Complete: complete, genome: genome, conflicts: map[string]string{}}
 
 	for _, s := range genome.Species() {
+		c.anyOnlyLocal = c.anyOnlyLocal || c.onlyLocal(s)
+
 		conflict := c.conflict(s)
 		if conflict != "" {
 			c.conflicts[s.Name] = conflict

@@ -117,6 +117,15 @@ func (c *Coverage) namesOnlyLocal(name string) bool {
 	return loaded && !taken && c.onlyLocal(s)
 }
 
+// MayNeedOnlyLocal reports whether a request may concern a species that the complete data lacks.
+func (c *Coverage) MayNeedOnlyLocal(call ensembl.Call) bool {
+	named := speciesName(call)
+	if named != "" {
+		return c.namesOnlyLocal(named)
+	}
+	return c.anyOnlyLocal
+}
+
 // addSpecies adds what one species lacks.
 func (c *Coverage) addSpecies(gap *Gap, name string, reads ensembl.Reads) {
 	s, loaded := c.genome.Resolve(name)

@@ -18,15 +18,19 @@ type Get func(target string) []byte
 const maxInterval = 10_000
 
 // Choose returns values for the first species, and for the first species with known variants if that is another one.
-// The same data gives the same values. A value that cannot be read is left out.
+// It skips species that a replica lacks. The same data gives the same values. A value that cannot be read is left out.
 func Choose(ctx context.Context, genome *genomedb.Registry, get Get) (list []Values) {
 	if genome == nil {
 		return nil
 	}
 
-	for i, species := range genome.Species() {
+	for _, species := range genome.Species() {
+		if !species.Core().Held() {
+			continue
+		}
+
 		variant := knownVariant(ctx, genome, species)
-		if i > 0 && variant == "" {
+		if len(list) > 0 && variant == "" {
 			continue
 		}
 

@@ -1,0 +1,212 @@
+package all_test
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/ensembl/all"
+	"mirrornet/pkg/ensembl/goldentest"
+	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/sqlwatch"
+	"mirrornet/pkg/origin"
+)
+
+// A selection reports whether a replica holds a database.
+type selection func(folder.Database) bool
+
+func withoutKinds(kinds ...string) selection {
+	return func(d folder.Database) bool { return !slices.Contains(kinds, d.Kind) }
+}
+
+var selections = map[string]selection{
+	"only core":        func(d folder.Database) bool { return d.Kind == "core" || d.Kind == "stable_ids" },
+	"no variation":     withoutKinds("variation"),
+	"no optional kind": withoutKinds("funcgen", "otherfeatures"),
+	"no multi-species": withoutKinds("compara", "ontology", "metadata"),
+	"no stable_ids":    withoutKinds("stable_ids"),
+	"only human":       func(d folder.Database) bool { return d.Owner == "homo_sapiens" || d.Owner == "multi" },
+	"no human":         func(d folder.Database) bool { return d.Owner != "homo_sapiens" },
+}
+
+// replicaOf returns a folder with the manifest of source, and with the files of some of its databases.
+func replicaOf(t *testing.T, source string, holds selection) string {
+	t.Helper()
+	check := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	snapshot, err := folder.Open(source)
+	check(err)
+	defer snapshot.Close()
+
+	paths, names := []string{folder.ManifestName, snapshot.Manifest.Index.Path}, []string{}
+	for _, d := range snapshot.Manifest.Databases {
+		if holds(d) {
+			paths, names = append(paths, d.File.Path), append(names, d.Name)
+		}
+	}
+
+	dir := t.TempDir()
+	check(os.Mkdir(filepath.Join(dir, "databases"), 0o755))
+	for _, path := range paths {
+		check(os.Link(filepath.Join(source, path), filepath.Join(dir, path)))
+	}
+
+	manifest, err := os.ReadFile(filepath.Join(source, folder.ManifestName))
+	check(err)
+	list, err := json.Marshal(names)
+	check(err)
+
+	const format = `{"version":1,"states":[{"manifest_sha256":"%x","databases":%s}]}`
+	text := fmt.Appendf(nil, format, sha256.Sum256(manifest), list)
+	check(os.WriteFile(filepath.Join(dir, "replica.json"), text, 0o644))
+	return dir
+}
+
+func TestReplicaGivesTheRecordedRequestsTheSameBytesOr421(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: loads the test databases")
+	}
+	questions := someRecordedQuestions(t)
+
+	dir := t.TempDir()
+	from := filepath.Join(goldentest.Shared(t), "ensembl", "test-genome-DBs")
+	if _, err := load.Run(t.Context(), load.Config{From: from, DB: dir}); err != nil {
+		t.Fatal(err)
+	}
+	compareReplicas(t, goldentest.Config(t, all.Modules(), openDataFolder(t, dir)), dir, questions)
+}
+
+func TestReplicaGivesTheExamplesTheSameBytesOr421(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: starts eight origins")
+	}
+
+	dir := t.TempDir()
+	if err := sample.Write(t.Context(), dir); err != nil {
+		t.Fatal(err)
+	}
+
+	// Each batch is also sent as an edge sends it, and as a stream.
+	questions := examples()
+	for _, q := range questions {
+		if q.method != http.MethodPost {
+			continue
+		}
+
+		for _, header := range []map[string]string{{elements.Field: elements.Part}, {"Accept": apispec.NDJSON}} {
+			other := q
+			other.header = maps.Clone(q.header)
+			maps.Copy(other.header, header)
+			questions = append(questions, other)
+		}
+	}
+	compareReplicas(t, goldentest.Config(t, all.Modules(), goldentest.SampleGenome(t)), dir, questions)
+}
+
+// compareReplicas sends questions to an origin that serves a whole folder, and to partial replicas of that folder.
+func compareReplicas(t *testing.T, cfg origin.Config, dir string, questions []question) {
+	cfg.Genome, cfg.Limits = openDataFolder(t, dir), goldentest.Limits()
+	whole := newOrigin(t, cfg)
+
+	questions = slices.DeleteFunc(questions, func(q question) bool { return !isAPI(q.target) })
+	want := make([]*httptest.ResponseRecorder, len(questions))
+	for i, q := range questions {
+		want[i] = q.ask(whole)
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(selections)) {
+		t.Run(name, func(t *testing.T) {
+			cfg.Genome = openDataFolder(t, replicaOf(t, dir, selections[name]))
+			replica := newOrigin(t, cfg)
+			compareCatalogues(t, replica, whole)
+
+			// Without a query, a look at the tables or meta keys of an absent database gives no error. The response
+			// would be right only by luck.
+			var touched atomic.Bool
+			stop := sqlwatch.Start(func(s sqlwatch.Statement) {
+				if s.Query == "" {
+					touched.Store(true)
+				}
+			})
+			defer stop()
+
+			answered := 0
+			for i, q := range questions {
+				touched.Store(false)
+				got := q.ask(replica)
+
+				problem := compareResponses(got, want[i], touched.Load())
+				if problem != "" {
+					t.Errorf("%s %s %.200s: %s\ngot  %d %.200s\nwant %d %.200s", q.method, q.target, q.body, problem,
+						got.Code, got.Body, want[i].Code, want[i].Body)
+				}
+				if got.Code != http.StatusMisdirectedRequest {
+					answered++
+				}
+			}
+
+			t.Logf("%d of %d requests are answered", answered, len(questions))
+			if name != "no human" && answered < len(questions)/4 {
+				t.Error("too many requests are refused")
+			}
+		})
+	}
+}
+
+func compareCatalogues(t *testing.T, replica, whole *origin.Handler) {
+	got, want := replica.Catalogue(), whole.Catalogue()
+	if got.Release != want.Release || !maps.Equal(got.Fingerprints, want.Fingerprints) {
+		t.Errorf("release %s with %v, want %s with %v", got.Release, got.Fingerprints, want.Release, want.Fingerprints)
+	}
+
+	for _, e := range want.Endpoints {
+		if !slices.ContainsFunc(got.Endpoints, func(other apispec.Endpoint) bool { return other.ID == e.ID }) {
+			t.Errorf("the catalogue lacks %s", e.ID)
+		}
+	}
+
+	for _, c := range append(got.Canaries(), apispec.Canary{Target: "/-/healthz"}) {
+		w := goldentest.Get(replica, c.Target)
+		if w.Code != http.StatusOK {
+			t.Errorf("the health check %s gets %d", c.Target, w.Code)
+		}
+	}
+}
+
+// compareResponses returns what is wrong with a replica's response, or "".
+func compareResponses(got, want *httptest.ResponseRecorder, touchedAbsent bool) string {
+	if got.Code == http.StatusMisdirectedRequest {
+		if got.Header().Get("Cache-Control") != "no-store" || !strings.Contains(got.Body.String(), "the database ") {
+			return "the 421 may be stored, or names no database"
+		}
+		return ""
+	}
+
+	switch {
+	case got.Code != want.Code || got.Body.String() != want.Body.String():
+		return "the response differs"
+	case !maps.EqualFunc(got.Header(), want.Header(), slices.Equal):
+		return fmt.Sprintf("the header is %v instead of %v", got.Header(), want.Header())
+	case touchedAbsent:
+		return "it looked at an absent database without a query; call CheckHeld"
+	}
+	return ""
+}
