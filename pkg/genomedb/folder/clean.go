@@ -35,7 +35,7 @@ func (w *Writer) Clean(ctx context.Context, wait time.Duration) (kept int64, err
 	}
 
 	named := map[string]bool{}
-	for _, f := range w.needed(w.current).Files() {
+	for _, f := range w.needed(w.current).filesAndCopies() {
 		named[f.Path] = true
 	}
 	for _, retired := range inUse {
@@ -44,7 +44,7 @@ func (w *Writer) Clean(ctx context.Context, wait time.Duration) (kept int64, err
 			return 0, err
 		}
 
-		for _, f := range m.Files() {
+		for _, f := range m.filesAndCopies() {
 			if named[f.Path] {
 				continue
 			}
@@ -55,7 +55,11 @@ func (w *Writer) Clean(ctx context.Context, wait time.Duration) (kept int64, err
 			}
 		}
 	}
-	return kept, errors.Join(w.removeOthers(".", named), w.removeOthers(databasesDir, named))
+
+	for _, dir := range []string{".", databasesDir, linkedDir} {
+		err = errors.Join(err, w.removeOthers(dir, named))
+	}
+	return kept, err
 }
 
 // awaitReaders returns the paths of the replaced manifests that are still in use after wait.

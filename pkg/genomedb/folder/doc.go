@@ -4,6 +4,8 @@
 //	databases/<database>.<hash>.sqlite  one file for each database
 //	ids.<hash>.index                    the index of stable IDs
 //	replica.json                        only in a replica: the databases that it holds
+//	linked/<hash>.vcf.gz                only in a replica: the files that are read in place
+//	manifest.json.minisig, published/   the signature, and copies of the published manifest and files
 //	.lock                               locked by the writer
 //	.retired/                           replaced manifests that are still in use
 //

@@ -15,8 +15,8 @@ import (
 // version is the manifest's format. Readers refuse unknown fields, so a new field needs a new version.
 const version = 1
 
-// maxManifest limits a manifest's bytes. That is enough for about 200,000 databases.
-const maxManifest = 256 << 20
+// MaxManifest limits a manifest's bytes. That is enough for about 200,000 databases.
+const MaxManifest = 256 << 20
 
 // checksumKey starts the manifest's last line. The checksum covers all bytes before it.
 const checksumKey = `"crc32":`
@@ -50,13 +50,14 @@ func encode(m *Manifest) ([]byte, error) {
 
 	text = append(text, "\n],\n"...)
 	text = fmt.Appendf(text, "%s%d}\n", checksumKey, crc32.ChecksumIEEE(text))
-	if len(text) > maxManifest {
-		return nil, fmt.Errorf("it would exceed %d MiB: use several folders", maxManifest>>20)
+	if len(text) > MaxManifest {
+		return nil, fmt.Errorf("it would exceed %d MiB: use several folders", MaxManifest>>20)
 	}
 	return text, nil
 }
 
-func decode(text []byte) (*Manifest, error) {
+// Decode reads and checks the bytes of a manifest. The paths of its files stay inside a folder.
+func Decode(text []byte) (*Manifest, error) {
 	var document struct {
 		Version  int `json:"version"`
 		Manifest `json:",inline"`
@@ -102,8 +103,8 @@ func readManifest(f *os.File) (*Manifest, error) {
 	if err != nil {
 		return nil, err
 	}
-	if info.Size() > maxManifest {
-		return nil, fmt.Errorf("%s: a manifest has %d MiB at most: restore it from a backup", f.Name(), maxManifest>>20)
+	if info.Size() > MaxManifest {
+		return nil, fmt.Errorf("%s: a manifest has %d MiB at most: restore it from a backup", f.Name(), MaxManifest>>20)
 	}
 
 	text := make([]byte, info.Size())
@@ -111,7 +112,7 @@ func readManifest(f *os.File) (*Manifest, error) {
 		return nil, fmt.Errorf("%s: %w", f.Name(), err)
 	}
 
-	m, err := decode(text)
+	m, err := Decode(text)
 	switch {
 	case errors.Is(err, errNewer):
 		return nil, fmt.Errorf("%s: %w", f.Name(), err)

@@ -36,7 +36,7 @@ func withChecksum(text string) []byte {
 
 func TestFirstVersion(t *testing.T) {
 	want := withChecksum(firstVersion)
-	m, err := decode(want)
+	m, err := Decode(want)
 	must(t, err)
 
 	got, err := encode(m)
@@ -63,7 +63,7 @@ func TestInvalidManifests(t *testing.T) {
 		{`"kind":"core"`, `"kind":""`, "required"},
 		{`"digest":"d"`, `"digest":""`, "a linked file requires"},
 	} {
-		_, err := decode(withChecksum(strings.Replace(firstVersion, c.old, c.new, 1)))
+		_, err := Decode(withChecksum(strings.Replace(firstVersion, c.old, c.new, 1)))
 		wantError(t, err, c.want)
 	}
 }
@@ -72,13 +72,13 @@ func TestDamagedManifest(t *testing.T) {
 	whole := bytes.TrimSpace(withChecksum(firstVersion))
 
 	for i := range whole {
-		if _, err := decode(whole[:i]); err == nil {
+		if _, err := Decode(whole[:i]); err == nil {
 			t.Errorf("the first %d bytes are accepted", i)
 		}
 
 		changed := slices.Clone(whole)
 		changed[i] ^= 1
-		if _, err := decode(changed); err == nil {
+		if _, err := Decode(changed); err == nil {
 			t.Errorf("a change of byte %d is accepted", i)
 		}
 	}
@@ -89,7 +89,7 @@ func FuzzManifest(f *testing.F) {
 	f.Add(`{"version":1,`)
 
 	f.Fuzz(func(t *testing.T, text string) {
-		m, err := decode(withChecksum(text))
+		m, err := Decode(withChecksum(text))
 		if err != nil {
 			return
 		}
@@ -101,7 +101,7 @@ func FuzzManifest(f *testing.F) {
 
 		encoded, err := encode(m)
 		must(t, err)
-		again, err := decode(encoded)
+		again, err := Decode(encoded)
 		must(t, err)
 		if !reflect.DeepEqual(again.Files(), m.Files()) {
 			t.Errorf("the files %v became %v", m.Files(), again.Files())

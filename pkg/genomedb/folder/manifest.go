@@ -108,7 +108,8 @@ func databasePath(name, sha256 string) string {
 func indexPath(sha256 string) string { return "ids." + sha256[:hashDigits] + ".index" }
 
 // ownPath matches the files that a Writer makes. It deletes no others.
-var ownPath = regexp.MustCompile(`^(databases/.+\.[0-9a-f]{16}\.sqlite|ids\.[0-9a-f]{16}\.index|\.new-\d+)$`)
+var ownPath = regexp.MustCompile(
+	`^(databases/.+\.[0-9a-f]{16}\.sqlite|ids\.[0-9a-f]{16}\.index|linked/[0-9a-f]{16}\.vcf\.gz|\.new-\d+)$`)
 
 // check fails if a field is invalid. It keeps all paths inside the folder.
 func (m *Manifest) check() error {
@@ -149,6 +150,11 @@ func (d *Database) check() error {
 	if l := d.Linked; l != nil {
 		if slices.Contains([]string{d.VCF, l.Absolute, l.Digest}, "") {
 			return errors.New("a linked file requires vcf, absolute_path and digest")
+		}
+	}
+	if f, ok := d.LinkedCopy(); ok {
+		if err := f.check(linkedPath); err != nil {
+			return fmt.Errorf("linked: %w", err)
 		}
 	}
 	return d.File.check(func(sha256 string) string { return databasePath(d.Name, sha256) })

@@ -90,7 +90,7 @@ func (r root) readHoldings(manifest *os.File) (holdings, error) {
 	}
 	defer f.Close()
 
-	states, err := decodeReplica(io.LimitReader(f, maxManifest))
+	states, err := decodeReplica(io.LimitReader(f, MaxManifest))
 	if err != nil {
 		return holdings{}, fmt.Errorf("%s: %w", f.Name(), err)
 	}
@@ -135,7 +135,7 @@ func (w *Writer) CheckOwn() error {
 // commitReplica makes text the current manifest, byte for byte, atomically and durably. The folder must have the index
 // and all databases except those that lacks names. text may be the current manifest.
 func (w *Writer) commitReplica(text []byte, lacks []string) error {
-	m, err := decode(text)
+	m, err := Decode(text)
 	if err != nil {
 		return fmt.Errorf("the new manifest of %s: %w", w.root, err)
 	}

@@ -75,7 +75,8 @@ type Snapshot struct {
 	holdings
 	Manifest *Manifest // must not be modified
 
-	lock *os.File
+	lock  *os.File
+	plain plainFiles
 }
 
 // Open reads the current manifest of a folder. The caller closes the Snapshot.
@@ -181,8 +182,34 @@ func flock(f *os.File, how int) error {
 func (s *Snapshot) Close() error { return s.lock.Close() }
 
 // LinkedPaths lists where a linked file may be, in the order of preference.
-func (s *Snapshot) LinkedPaths(l *Linked) []string {
-	return []string{s.join(l.Relative), l.Absolute, s.join(filepath.Base(l.Absolute))}
+func (r root) LinkedPaths(l *Linked) []string {
+	paths := []string{r.join(l.Relative), l.Absolute, r.join(filepath.Base(l.Absolute))}
+
+	pulled, ok := l.copy()
+	if !ok {
+		return paths
+	}
+	return append([]string{r.Path(pulled)}, paths...)
+}
+
+// FindLinked returns the path of the linked file that a reader would use.
+func (r root) FindLinked(ctx context.Context, l *Linked) (string, error) {
+	f, err := linked.Open(ctx, linked.Identity{Bytes: l.Size, Digest: l.Digest}, r.LinkedPaths(l))
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", l.Absolute, err)
+	}
+	defer f.Close()
+
+	return f.Path(), nil
+}
+
+// HashLinked returns the SHA-256 of that file.
+func (r root) HashLinked(ctx context.Context, l *Linked) (string, error) {
+	path, err := r.FindLinked(ctx, l)
+	if err != nil {
+		return "", err
+	}
+	return hashAt(ctx, path)
 }
 
 // Verify reads a file of the folder, and fails unless it has the listed size and SHA-256.
@@ -195,33 +222,33 @@ func (s *Snapshot) Verify(ctx context.Context, f File) error {
 
 // VerifyLinked is like Verify for the file that a reader would use.
 func (s *Snapshot) VerifyLinked(ctx context.Context, l *Linked) error {
-	f, err := linked.Open(ctx, linked.Identity{Bytes: l.Size, Digest: l.Digest}, s.LinkedPaths(l))
-	if err != nil {
-		return fmt.Errorf("%s: %w", l.Absolute, err)
+	path, err := s.FindLinked(ctx, l)
+	if err != nil || l.SHA256 == "" {
+		return err
 	}
-	defer f.Close()
-
-	if l.SHA256 == "" {
-		return nil
-	}
-	return compareHash(ctx, f.Path(), l.SHA256)
+	return compareHash(ctx, path, l.SHA256)
 }
 
 func compareHash(ctx context.Context, path, want string) error {
-	f, err := os.Open(path)
+	found, err := hashAt(ctx, path)
 	if err != nil {
 		return err
+	}
+	if found != want {
+		return fmt.Errorf("%s is damaged: its SHA-256 is %s instead of %s", path, found, want)
+	}
+	return nil
+}
+
+func hashAt(ctx context.Context, path string) (string, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return "", err
 	}
 	defer f.Close()
 
 	found, err := hashFile(ctx, f)
-	if err != nil {
-		return err
-	}
-	if found.SHA256 != want {
-		return fmt.Errorf("%s is damaged: its SHA-256 is %s instead of %s", path, found.SHA256, want)
-	}
-	return nil
+	return found.SHA256, err
 }
 
 // hashFile returns the size and SHA-256 of an open file.

@@ -189,7 +189,8 @@ func (w *Writer) initialize() error {
 	return w.write(&Manifest{})
 }
 
-// Commit makes m the current manifest, atomically and durably. It sets m.Serial. It fails in a replica.
+// Commit makes m the current manifest, atomically and durably. It fails in a replica. It sets m.Serial to the
+// next serial, unless it is higher.
 func (w *Writer) Commit(m *Manifest) error {
 	if err := w.CheckOwn(); err != nil {
 		return err
@@ -204,7 +205,7 @@ func (w *Writer) Commit(m *Manifest) error {
 		return err
 	}
 
-	m.Serial = w.current.Serial + 1
+	m.Serial = max(m.Serial, w.current.Serial+1)
 	return w.write(m)
 }
 

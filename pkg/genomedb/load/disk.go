@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 
 	"mirrornet/pkg/genomedb/folder"
 )
@@ -44,7 +43,7 @@ func wholeBytes(n float64) int64 { return int64(min(n, 1<<47)) }
 // addTarget completes the estimate with what depends on the present state of the target. databases names the dumps of
 // the load.
 func (d *Disk) addTarget(target string, replace bool, databases []string) {
-	d.Free = freeSpace(target)
+	d.Free = folder.FreeSpace(target)
 
 	// The load reuses or deletes what an earlier run left of its databases.
 	var unfinished int64
@@ -61,23 +60,6 @@ func (d *Disk) addTarget(target string, replace bool, databases []string) {
 		d.Needed += bytesBelow(target) // a single file is extended in a copy
 	}
 	d.Needed = max(d.Needed-unfinished, 0)
-}
-
-// freeSpace returns the bytes that a file at path may take, or -1. The path need not exist.
-func freeSpace(path string) int64 {
-	var system syscall.Statfs_t
-	for syscall.Statfs(path, &system) != nil {
-		parent := filepath.Dir(filepath.Clean(path))
-		if parent == path {
-			return -1
-		}
-		path = parent
-	}
-
-	if system.Blocks == 0 { // as in some network file systems
-		return -1
-	}
-	return int64(system.Bavail) * int64(system.Bsize)
 }
 
 // bytesBelow returns the size of a file, or of all files in a folder. It is 0 for a missing path.

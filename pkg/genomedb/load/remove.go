@@ -88,13 +88,7 @@ func (c *change) selectRemoved(names []string, want selection) (RemoveReport, er
 
 	selected := map[string]bool{}
 	for i, name := range names {
-		// A species that is really named "human" is not homo_sapiens.
-		exact := slices.ContainsFunc(all, func(s source) bool { return isOf(s, name) })
-		if !exact {
-			name = want.species[i]
-		}
-
-		one := selection{species: []string{name}, kinds: want.kinds}
+		one := selection{species: []string{preferExact(all, name, want.species[i])}, kinds: want.kinds}
 		if !slices.ContainsFunc(all, one.matches) {
 			return RemoveReport{}, fmt.Errorf("no database in %s matches %s: origin data list shows their names", c.dir, one)
 		}

@@ -1,0 +1,46 @@
+package load
+
+import (
+	"fmt"
+	"slices"
+
+	"mirrornet/pkg/genomedb/folder"
+)
+
+// Select returns the names of the databases of a manifest that some species and kinds select, as in [Config]. It fails
+// if one of the species has no database.
+func Select(m *folder.Manifest, species, kinds []string) (map[string]bool, error) {
+	want, err := newSelection(Config{Species: species, Kinds: kinds})
+	if err != nil {
+		return nil, err
+	}
+
+	var all []source
+	for _, d := range m.Databases {
+		all = append(all, source{entry: entryOf(d)})
+	}
+
+	for i, name := range species {
+		want.species[i] = preferExact(all, name, want.species[i])
+		if !slices.ContainsFunc(all, func(s source) bool { return isOf(s, want.species[i]) }) {
+			return nil, fmt.Errorf("there is no species or database %q; origin data list shows their names", name)
+		}
+	}
+
+	selected := map[string]bool{}
+	for _, s := range all {
+		if want.matches(s) {
+			selected[s.entry.Name] = true
+		}
+	}
+	return selected, nil
+}
+
+// preferExact returns name if a database has it, and otherwise its production name. A species that is really named
+// "human" is not homo_sapiens.
+func preferExact(all []source, name, production string) string {
+	if slices.ContainsFunc(all, func(s source) bool { return isOf(s, name) }) {
+		return name
+	}
+	return production
+}
