@@ -6,7 +6,7 @@ GOFLAGS_BUILD = -trimpath -ldflags "-X main.version=$(VERSION)"
 FUZZTIME ?= 10s
 GO_NEEDED = $(shell sed -n 's/^go //p' go.mod)
 
-.PHONY: help go-version build package install uninstall prove-package bin/demo run edge test quick test-all check tools formatted compiled lint vet staticcheck compat conformance keys oracle restarts bench bench-origin bench-genome bench-vep bench-release bench-batch bench-purge bench-warm bench-mirror bench-isolation screenshots e2e-world fuzz cover clean
+.PHONY: help go-version build package install uninstall prove-package bin/demo run edge test quick test-all check tools formatted compiled lint vet staticcheck compat conformance keys oracle restarts bench bench-origin bench-genome bench-vep bench-release bench-batch bench-purge bench-pull bench-warm bench-mirror bench-isolation screenshots e2e-world fuzz cover clean
 
 help: ## print this list
 	@grep -E '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9-]+):.*## /\1\t/' | awk -F'\t' '{printf "  make %-13s %s\n", $$1, $$2}'
@@ -143,6 +143,10 @@ bench-vep: build ## consequences of variants: the engine, through HTTP, bcftools
 bench-release: build ## the origin on generated data of a release's size, each key asked once; needs 25 GB (BENCH='-scale 0.03': a short run; BENCH=-h: all flags)
 	@go build -o bin/bench-release ./pkg/bench/release
 	@exec bin/bench-release $(BENCH)
+
+bench-pull: build ## origin pull of 2 GB on loopback, beside curl, zstd -d and sha256sum (BENCH='-mb 100': a short run; BENCH=-h: all flags)
+	@go build -o bin/bench-pull ./pkg/bench/pull
+	@exec bin/bench-pull $(BENCH)
 
 bench-warm: build ## hit ratio of a node in its first minute, with and without a warm start (BENCH=-h: all flags)
 	@go build -o bin/bench-warm ./pkg/bench/warm

@@ -3,6 +3,7 @@ module mirrornet
 go 1.26.0
 
 require (
+	aead.dev/minisign v0.3.0
 	github.com/andybalholm/brotli v1.2.8
 	github.com/biogo/hts v1.4.5
 	github.com/aymanbagabas/go-udiff v0.4.1

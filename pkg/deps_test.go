@@ -130,6 +130,8 @@ cmd/origin/internal/bgzf: github.com/klauspost/compress
 cmd/origin/internal/memlimit: genomedb/memory
 cmd/origin/internal/organisms:
 cmd/origin/internal/prefetch:
+cmd/origin/internal/replica: aead.dev/minisign github.com/klauspost/compress golang.org/x/sync golang.org/x/sys
+	golang.org/x/time
 cmd/origin: cmd/internal/duration cmd/origin/internal/... github.com/spf13 golang.org/x/sync
 
 ensembl/goldentest: apispec ensembl genomedb/... origin
@@ -144,6 +146,7 @@ bench/internal/generated:
 bench/release/...: bench/internal/dumps bench/internal/genemodel effect genome genomedb/mariadbtest genomedb/tabix
 	golang.org/x/sync golang.org/x/sys
 bench/mirror: bench/internal/generated mirrortest/standin
+bench/pull: bench/internal/generated genomedb/folder
 bench/warm:
 bench/isolation: bench/selfsigned github.com/quic-go/quic-go
 bench/vep: bench/internal/genemodel apispec effect ensembl ensembl/vep genome genomedb genomedb/sample

@@ -121,19 +121,30 @@ var (
 		"KB": 1e3, "MB": 1e6, "GB": 1e9, "TB": 1e12}
 )
 
-func (s *byteSize) Set(text string) error {
+const maxSize = 1 << 50
+
+// parseSize reads a size with an optional unit. The result for a size above maxSize is also above it, but not exact.
+func parseSize(text string) (bytes int64, ok bool) {
 	parts := sizeText.FindStringSubmatch(text)
 	if parts == nil {
-		return errors.New("write a size like 500MiB or 50GiB")
+		return 0, false
 	}
 
 	number, _ := strconv.ParseInt(parts[1], 10, 64) // 15 digits fit
 	unit := sizeUnits[parts[2]]
-	if number > (1<<50)/unit || number*unit < store.MinDiskBytes {
+	return min(number, maxSize/unit+1) * unit, true
+}
+
+func (s *byteSize) Set(text string) error {
+	bytes, ok := parseSize(text)
+	if !ok {
+		return errors.New("write a size like 500MiB or 50GiB")
+	}
+	if bytes > maxSize || bytes < store.MinDiskBytes {
 		return errors.New("write a size from 4MiB to 1024TiB")
 	}
 
-	*s = byteSize(number * unit)
+	*s = byteSize(bytes)
 	return nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -30,7 +31,7 @@ each change.`,
 	return c
 }
 
-// dataFlags are the flags of every origin data command.
+// dataFlags are the flags of every command that manages a data folder.
 type dataFlags struct{ dir, output string }
 
 // register adds the flags to c, which checks them before it runs.
@@ -40,7 +41,7 @@ func (f *dataFlags) register(c *cobra.Command) {
 
 	c.PreRunE = func(c *cobra.Command, _ []string) error {
 		if f.dir == "" {
-			return cli.Usagef("data %s requires --db DIR", c.Name())
+			return cli.Usagef("%s requires --db DIR", strings.TrimPrefix(c.CommandPath(), "origin "))
 		}
 		return cli.CheckOutput(f.output)
 	}

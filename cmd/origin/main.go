@@ -1,5 +1,6 @@
 // Command origin serves the Ensembl REST API from a data folder, a database server or another API server.
-// It also loads Ensembl's database dumps into data folders, and annotates files of variants.
+// It also loads Ensembl's database dumps into data folders, copies those to replicas, and annotates files of
+// variants.
 package main
 
 import (
@@ -26,6 +27,6 @@ func run(args []string, stdout, stderr io.Writer) int {
 	}
 	root := cli.NewRoot("origin", "Serve the Ensembl REST API as the origin of a mirror network", version)
 	root.AddCommand(serveCommand(), loadCommand(), dataCommand(), genomesCommand(), endpointsCommand(),
-		openapiCommand(), healthcheckCommand(), prefetchCommand(), annotateCommand())
+		openapiCommand(), healthcheckCommand(), prefetchCommand(), annotateCommand(), publishCommand(), pullCommand())
 	return cli.Run(ctx, root, args, stdout, stderr)
 }

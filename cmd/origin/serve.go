@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -48,12 +49,16 @@ func serveCommand() *cobra.Command {
 With --upstream beside --db or --dsn, the origin answers what its own data
 answers completely, and forwards the rest.
 
+With --follow, --db is a replica, and the origin pulls each new publication as
+"origin pull" does.
+
 Without a source, the origin serves a small sample genome with invented sequences.
 
 To serve several sources, write --host before each further one. The flags of a
 source (--db, --dsn…, --release, --upstream, --vep-cache, --fasta, --scores,
---variant-files, --ga4gh-references, --site, --cache-dir, --no-forward) belong to
-the --host before them. The first source serves all other hostnames.
+--variant-files, --ga4gh-references, --site, --cache-dir, --no-forward, --follow
+and its flags) belong to the --host before them. The first source serves all
+other hostnames.
 
 The origin follows each change of a data folder without downtime. It also switches
 when the --db file is replaced, or when a symbolic link to the folder or file
@@ -62,6 +67,7 @@ changes. With --dsn, add the release to the server and send SIGHUP.
 SIGINT or SIGTERM starts a graceful shutdown. A second signal exits immediately.`,
 		Example: `  origin serve
   origin serve --db data/ --listen 0.0.0.0:8000
+  origin serve --db data/ --follow https://data.example.org/ensembl/ --public-key RWQ…
   origin serve --dsn 'anonymous@tcp(ensembldb.ensembl.org:3306)/' --release 115
   origin serve --db grch38/ --host grch37.example.org --db grch37/
   origin serve --upstream https://rest.ensembl.org --cache-dir /var/cache/ensembl
@@ -156,6 +162,9 @@ func serve(ctx context.Context, cfg serveConfig) (err error) {
 	for _, s := range sources {
 		defer s.close()
 	}
+	if errors.Is(err, errStopped) {
+		return nil
+	}
 	if err != nil {
 		return err
 	}
@@ -177,6 +186,9 @@ func (cfg serveConfig) listenAndServe(ctx context.Context, sources []*source, lo
 	g.Go(func() error { return s.Run(ctx) })
 	for _, source := range sources {
 		g.Go(func() error { return source.follow(ctx, source.handler) })
+		if source.replica != nil {
+			g.Go(func() error { return source.replica.Run(ctx) })
+		}
 	}
 	return g.Wait()
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"mirrornet/cmd/origin/internal/replica"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/genomedb/scores"
@@ -20,6 +21,7 @@ type sourceFlags struct {
 	hosts         []string
 	site          string
 	db            string
+	follow        followFlags
 	upstream      upstreamFlags
 	noForward     noForwardFlag
 	server        serverFlags
@@ -31,6 +33,7 @@ type sourceFlags struct {
 
 func (cfg *sourceFlags) add(f *pflag.FlagSet) {
 	f.StringVar(&cfg.db, "db", "", "data folder or genome file (default: a sample genome with invented sequences)")
+	cfg.follow.add(f)
 	cfg.server.add(f)
 	cfg.upstream.add(f)
 	cfg.noForward.add(f)
@@ -59,6 +62,9 @@ func (cfg sourceFlags) check() error {
 		return cli.Usagef("--db and --dsn exclude each other; give only one, or one for each --host")
 	}
 	if err := cfg.noForward.check(cfg.upstream.given()); err != nil {
+		return err
+	}
+	if err := cfg.follow.check(cfg.db); err != nil {
 		return err
 	}
 	if err := cfg.server.check(); err != nil {
@@ -92,7 +98,8 @@ type source struct {
 	memory  int64             // --memory of a server, in bytes
 	labels  map[string]string // tell its metrics from those of other sources
 	handler *origin.Handler
-	genome  *genome // nil without local data
+	genome  *genome           // nil without local data
+	replica *replica.Follower // nil without --follow
 	// follow switches the handler to each new release until ctx ends.
 	follow  func(ctx context.Context, h *origin.Handler) error
 	closers []func()
@@ -105,6 +112,11 @@ func (s *source) open(ctx context.Context, cfg sourceFlags) (err error) {
 		return s.openMirror(ctx, cfg)
 	}
 
+	if cfg.follow.given() {
+		if err := s.openReplica(ctx, cfg); err != nil {
+			return err
+		}
+	}
 	if err := s.openData(ctx, cfg); err != nil {
 		return err
 	}

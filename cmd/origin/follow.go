@@ -1,0 +1,75 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"mirrornet/cmd/internal/duration"
+	"mirrornet/cmd/origin/internal/replica"
+	"mirrornet/pkg/cli"
+)
+
+const (
+	defaultFollowInterval = 5 * time.Second
+	minFollowInterval     = 100 * time.Millisecond
+)
+
+// followFlags are --follow and the flags that belong to it.
+type followFlags struct {
+	sources []string
+	every   time.Duration
+	pull    pullFlags
+}
+
+func (cfg *followFlags) add(f *pflag.FlagSet) {
+	f.Func("follow", "keep --db a replica of the published folder at this `URL`, as origin pull does; repeatable",
+		appendTo(&cfg.sources))
+	duration.Var(f, &cfg.every, "follow-interval", defaultFollowInterval, "how often --follow looks for a publication")
+	cfg.pull.add(f)
+}
+
+func (cfg followFlags) given() bool { return len(cfg.sources) > 0 }
+
+func (cfg followFlags) check(db string) error {
+	switch {
+	case !cfg.given() && !reflect.DeepEqual(cfg, followFlags{every: defaultFollowInterval}):
+		return cli.Usagef("--public-key, --species, --kinds, --bandwidth and --follow-interval require --follow URL")
+	case !cfg.given():
+		return nil
+	case db == "":
+		return cli.Usagef("--follow requires --db DIR, the folder of the replica")
+	case cfg.every < minFollowInterval:
+		return cli.Configf("--follow-interval %v: write %v or more", cfg.every, minFollowInterval)
+	}
+
+	_, err := cfg.pull.config(db, cfg.sources)
+	return err
+}
+
+// errStopped tells that a signal ended the wait for the first pull.
+var errStopped = errors.New("stopped before the first pull had ended")
+
+// openReplica makes the source follow a published folder. If --db cannot be served yet, it waits for the first pull.
+func (s *source) openReplica(ctx context.Context, cfg sourceFlags) error {
+	config, err := cfg.follow.pull.config(cfg.db, cfg.follow.sources)
+	if err != nil {
+		return err
+	}
+
+	follower := replica.NewFollower(config, cfg.follow.every, s.config.Logger)
+	err = follower.Prepare(ctx)
+	if ctx.Err() != nil {
+		return errStopped
+	}
+	if err != nil {
+		return fmt.Errorf("--follow: %w", err)
+	}
+
+	s.replica = follower
+	return nil
+}

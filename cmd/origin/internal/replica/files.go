@@ -1,0 +1,91 @@
+package replica
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/genomedb/load"
+)
+
+// file is a file that travels from a publisher to its replicas.
+type file struct {
+	folder.File
+	name   string         // for people
+	linked *folder.Linked // set for a VCF file that is read in place
+}
+
+// filesOf lists the files of a manifest, except those of some databases. The index is last, because it changes most
+// often.
+func filesOf(m *folder.Manifest, lacks map[string]bool) ([]file, error) {
+	var files []file
+	listed := map[string]bool{}
+
+	for _, d := range m.Databases {
+		if lacks[d.Name] {
+			continue
+		}
+		files = append(files, file{File: d.File, name: d.Name})
+
+		vcf, ok := d.LinkedCopy()
+		if d.Linked != nil && !ok {
+			return nil, fmt.Errorf("the manifest has no SHA-256 of %s; sign the folder with origin publish", d.VCF)
+		}
+		if ok && !listed[vcf.Path] {
+			listed[vcf.Path] = true
+			files = append(files, file{File: vcf, name: d.VCF, linked: d.Linked})
+		}
+	}
+
+	if m.Index != nil {
+		files = append(files, file{File: *m.Index, name: "the index of stable IDs"})
+	}
+	return files, nil
+}
+
+func totalSize(files []file) (total int64) {
+	for _, f := range files {
+		total += f.Size
+	}
+	return total
+}
+
+func namesOf(files []file) []string {
+	names := []string{}
+	for _, f := range files {
+		names = append(names, f.name)
+	}
+	return names
+}
+
+// sharedKinds are the kinds of database that requests about any species read.
+var sharedKinds = []string{"stable_ids", "ontology", "metadata"}
+
+// lacking returns the databases that a replica of some species and kinds does not hold. It holds the shared kinds, and
+// the core database of each selected one.
+func lacking(m *folder.Manifest, species, kinds []string) (map[string]bool, error) {
+	selected, err := load.Select(m, species, kinds)
+	if err != nil {
+		return nil, err
+	}
+	if len(selected) == 0 && len(kinds) > 0 {
+		return nil, fmt.Errorf("no selected database is of the kind %s", strings.Join(kinds, " or "))
+	}
+
+	owners := map[string]bool{}
+	for _, d := range m.Databases {
+		if selected[d.Name] {
+			owners[d.Owner] = true
+		}
+	}
+
+	lacks := map[string]bool{}
+	for _, d := range m.Databases {
+		neededCore := d.Kind == "core" && owners[d.Owner]
+		if !selected[d.Name] && !neededCore && !slices.Contains(sharedKinds, d.Kind) {
+			lacks[d.Name] = true
+		}
+	}
+	return lacks, nil
+}

@@ -1,0 +1,245 @@
+package replica
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"aead.dev/minisign"
+
+	"mirrornet/pkg/genomedb/folder"
+)
+
+// PublishConfig configures [Publish].
+type PublishConfig struct {
+	Dir     string // a data folder
+	KeyFile string // a minisign secret key; it is created if it does not exist
+	Serial  int64  // if it is higher than the folder's serial, the folder gets it
+
+	Progress func(Progress)                   // may be nil
+	Note     func(format string, args ...any) // reports a new key
+}
+
+// PublishReport tells what [Publish] did.
+type PublishReport struct {
+	Serial          int64    `json:"serial"`
+	Files           int      `json:"files"`
+	Bytes           int64    `json:"bytes"`
+	CompressedBytes int64    `json:"compressed_bytes"`
+	Compressed      []string `json:"compressed"` // the files that had no compressed copy
+	PublicKey       string   `json:"public_key"`
+}
+
+// Publish compresses the files of a folder that have no compressed copy, and signs its manifest. Until it succeeds,
+// the previous publication stays whole.
+func Publish(ctx context.Context, c PublishConfig) (_ PublishReport, err error) {
+	if isInside(c.KeyFile, c.Dir) {
+		return PublishReport{}, fmt.Errorf("a web server would publish the secret key %s with %s; keep it elsewhere",
+			c.KeyFile, c.Dir)
+	}
+
+	w, err := lockPublisher(c.Dir)
+	if err != nil {
+		return PublishReport{}, err
+	}
+	defer func() { err = errors.Join(err, w.Close()) }()
+
+	key, created, err := loadKey(c.KeyFile)
+	if err != nil {
+		return PublishReport{}, err
+	}
+	if created {
+		c.Note("made the secret key %s; keep a backup of it", c.KeyFile)
+	}
+
+	if err := completeManifest(ctx, w, c.Serial); err != nil {
+		return PublishReport{}, err
+	}
+
+	report, err := compressAll(ctx, w, c.Progress)
+	if err != nil {
+		return PublishReport{}, err
+	}
+
+	report.PublicKey = publicHalf(key).String()
+	return report, signManifest(ctx, w, key, c)
+}
+
+// isInside reports whether a path lies in or below a folder.
+func isInside(path, dir string) bool {
+	folderInfo, err := os.Stat(dir)
+	if err != nil {
+		return false
+	}
+
+	if target, err := filepath.EvalSymlinks(path); err == nil {
+		path = target
+	}
+	path, _ = filepath.Abs(path)
+
+	for ; path != filepath.Dir(path); path = filepath.Dir(path) {
+		info, err := os.Stat(path)
+		if err == nil && os.SameFile(info, folderInfo) {
+			return true
+		}
+	}
+	return false
+}
+
+func lockPublisher(dir string) (*folder.Writer, error) {
+	// Lock would accept any directory.
+	snapshot, err := folder.Open(dir)
+	if err != nil {
+		return nil, err
+	}
+	defer snapshot.Close()
+
+	if snapshot.IsReplica() {
+		return nil, fmt.Errorf("%s is a replica, and others can pull from it as it is; publish the folder that "+
+			"origin load writes", dir)
+	}
+	return folder.Lock(dir)
+}
+
+// completeManifest raises the serial, and adds the SHA-256 of linked files that were loaded without one.
+func completeManifest(ctx context.Context, w *folder.Writer, serial int64) error {
+	m := w.Manifest()
+	changed := serial > m.Serial
+	m.Serial = max(m.Serial, serial)
+
+	for i, d := range m.Databases {
+		if d.Linked == nil || d.Linked.SHA256 != "" {
+			continue
+		}
+
+		linked := *d.Linked
+		sum, err := w.HashLinked(ctx, &linked)
+		if err != nil {
+			return err
+		}
+
+		linked.SHA256 = sum
+		m.Databases[i].Linked = &linked
+		changed = true
+	}
+
+	if !changed {
+		return nil
+	}
+	return w.Commit(m)
+}
+
+func compressAll(ctx context.Context, w *folder.Writer, show func(Progress)) (PublishReport, error) {
+	m := w.Manifest()
+	files, err := filesOf(m, nil)
+	if err != nil {
+		return PublishReport{}, err
+	}
+
+	var missing []file
+	for _, f := range files {
+		if _, err := os.Stat(pathIn(w, f.CompressedPath())); err != nil {
+			missing = append(missing, f)
+		}
+	}
+
+	progress := &tracker{now: Progress{Serial: m.Serial, Total: totalSize(missing)}, report: show}
+	for _, f := range missing {
+		err := w.AddCompressed(f.File, func(out *os.File) error { return compressFile(ctx, out, w, f, progress) })
+		if err != nil {
+			return PublishReport{}, fmt.Errorf("cannot compress %s: %w", f.name, explainFullDisk(err))
+		}
+	}
+
+	report := PublishReport{Serial: m.Serial, Files: len(files), Bytes: totalSize(files), Compressed: namesOf(missing)}
+	for _, f := range files {
+		report.CompressedBytes += sizeOf(pathIn(w, f.CompressedPath()))
+	}
+	return report, nil
+}
+
+// compressFile writes the compressed copy of a file, and fails if the file is not as the manifest says.
+func compressFile(ctx context.Context, out *os.File, w *folder.Writer, f file, progress *tracker) error {
+	path, err := locate(ctx, w, f)
+	if err != nil {
+		return err
+	}
+
+	plain, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer plain.Close()
+
+	sum := sha256.New()
+	counted := io.TeeReader(plain, writerFunc(func(p []byte) {
+		sum.Write(p)
+		progress.add(f.name, int64(len(p)))
+	}))
+	if err := compress(ctx, out, counted, f.Size); err != nil {
+		return err
+	}
+
+	if hex.EncodeToString(sum.Sum(nil)) != f.SHA256 {
+		return fmt.Errorf("%s has changed since it was loaded; origin data verify tells how to repair it", path)
+	}
+	return nil
+}
+
+// writerFunc is an io.Writer that cannot fail.
+type writerFunc func([]byte)
+
+func (f writerFunc) Write(p []byte) (int, error) {
+	f(p)
+	return len(p), nil
+}
+
+// locate returns the path of a publisher's plain file.
+func locate(ctx context.Context, w *folder.Writer, f file) (string, error) {
+	if f.linked != nil {
+		return w.FindLinked(ctx, f.linked)
+	}
+
+	_, err := w.Stat(f.File)
+	return w.Path(f.File), err
+}
+
+// signManifest publishes the current manifest. It keeps a valid signature of the same key.
+func signManifest(ctx context.Context, w *folder.Writer, key minisign.PrivateKey, c PublishConfig) error {
+	text, signed, err := w.Signed()
+	if err != nil {
+		return err
+	}
+	if minisign.Verify(publicHalf(key), text, signed) {
+		return w.Publish(text, signed)
+	}
+
+	at := time.Now()
+	previous, err := readSignature(ctx, diskSource(c.Dir))
+	if err == nil && !at.After(previous.time) { // replicas refuse an earlier time, and a clock may go back
+		at = previous.time.Add(time.Nanosecond)
+	}
+	if err == nil && previous.parsed.KeyID != key.ID() {
+		c.Note("the previous publication had the key %s; give each replica the new public key",
+			keyID(previous.parsed.KeyID))
+	}
+	return w.Publish(text, sign(key, text, at))
+}
+
+// pathIn returns the absolute path for a path relative to a folder.
+func pathIn(w *folder.Writer, path string) string { return w.Path(folder.File{Path: path}) }
+
+// sizeOf returns the size of a file, or 0 if it is missing.
+func sizeOf(path string) int64 {
+	info, err := os.Stat(path)
+	if err != nil {
+		return 0
+	}
+	return info.Size()
+}

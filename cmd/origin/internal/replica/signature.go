@@ -1,0 +1,119 @@
+package replica
+
+import (
+	"bytes"
+	"crypto/ed25519"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"aead.dev/minisign"
+
+	"mirrornet/pkg/genomedb/folder"
+)
+
+const (
+	// format is the version of the published layout. A signature without one has this version.
+	format = 1
+
+	maxSignature = 16 << 10
+)
+
+// signature is a minisign signature of a manifest. The fields after parsed are from its trusted comment. The minisign
+// tool writes only the time and the file.
+type signature struct {
+	text   []byte
+	parsed minisign.Signature
+
+	time    time.Time
+	file    string // the path of the manifest
+	maxSize int64  // of the manifest
+	format  int64
+}
+
+// sign returns the text of a signature.
+func sign(key minisign.PrivateKey, manifest []byte, at time.Time) []byte {
+	comment := fmt.Sprintf("timestamp:%d\tnanoseconds:%d\tfile:%s\tsize:%d\tformat:%d\thashed",
+		at.Unix(), at.Nanosecond(), folder.PublishedManifestPath(manifest), len(manifest), format)
+
+	hashed := minisign.NewReader(bytes.NewReader(manifest))
+	io.Copy(io.Discard, hashed) // cannot fail
+	return hashed.SignWithComments(key, comment, "signature of a mirrornet data folder")
+}
+
+// parseSignature reads a signature without verifying it.
+func parseSignature(text []byte) (*signature, error) {
+	s := &signature{text: text, file: folder.ManifestName, maxSize: folder.MaxManifest, format: format}
+	if s.parsed.UnmarshalText(text) != nil {
+		return nil, fmt.Errorf("%s is no minisign signature", folder.SignatureName)
+	}
+
+	var seconds, nanoseconds int64
+	numbers := map[string]*int64{
+		"timestamp": &seconds, "nanoseconds": &nanoseconds, "size": &s.maxSize, "format": &s.format,
+	}
+
+	for field := range strings.SplitSeq(s.parsed.TrustedComment, "\t") {
+		name, value, _ := strings.Cut(field, ":")
+		if name == "file" && folder.IsPublishedManifest(value) {
+			s.file = value
+		}
+		if numbers[name] == nil {
+			continue
+		}
+
+		number, err := strconv.ParseUint(value, 10, 62)
+		if err != nil {
+			return nil, fmt.Errorf("%s: its %s is no number", folder.SignatureName, name)
+		}
+		*numbers[name] = int64(number)
+	}
+
+	s.time = time.Unix(seconds, nanoseconds)
+	s.maxSize = min(s.maxSize, folder.MaxManifest)
+	return s, nil
+}
+
+// signer returns the one of keys that signed the trusted comment. It needs no manifest, so a forged signature cannot
+// cause a large download.
+func (s *signature) signer(keys []PublicKey) (PublicKey, error) {
+	i := slices.IndexFunc(keys, func(key PublicKey) bool { return key.ID() == s.parsed.KeyID })
+	if i < 0 {
+		return PublicKey{}, fmt.Errorf("it is signed by the key %s, which is not a --public-key", keyID(s.parsed.KeyID))
+	}
+
+	// The library verifies a comment only together with its file.
+	encoded, _ := base64.StdEncoding.DecodeString(keys[i].String())
+	public := encoded[len(encoded)-ed25519.PublicKeySize:]
+
+	signed := slices.Concat(s.parsed.Signature[:], []byte(s.parsed.TrustedComment))
+	if !ed25519.Verify(public, signed, s.parsed.CommentSignature[:]) {
+		return PublicKey{}, fmt.Errorf("%s is damaged or forged", folder.SignatureName)
+	}
+
+	if s.format > format {
+		return PublicKey{}, fmt.Errorf("it is published in format %d, and this program reads format %d: upgrade it",
+			s.format, format)
+	}
+	return keys[i], nil
+}
+
+var errWrongManifest = errors.New("the manifest does not match its signature, so it was changed after signing")
+
+// verify fails unless one of keys signed the manifest.
+func (s *signature) verify(keys []PublicKey, manifest []byte) error {
+	key, err := s.signer(keys)
+	if err != nil {
+		return err
+	}
+
+	if !minisign.Verify(key, manifest, s.text) {
+		return errWrongManifest
+	}
+	return nil
+}

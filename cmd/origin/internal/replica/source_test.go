@@ -1,0 +1,125 @@
+package replica
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func TestWebServers(t *testing.T) {
+	p := newPublisher(t)
+	p.load("odd %3F?#_core", content(3, 100))
+	p.release(4)
+	replica := p.newReplica()
+	pull(t, replica)
+
+	for name, test := range map[string]struct {
+		dir    string
+		ranges bool
+	}{"publisher": {p.dir, true}, "replica": {replica.Dir, true}, "no ranges": {p.dir, false}} {
+		t.Log(name)
+		files := http.StripPrefix("/a b", http.FileServer(http.Dir(test.dir)))
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if !test.ranges {
+				r.Header.Del("Range")
+			}
+			if user, _, _ := r.BasicAuth(); user != "me" || r.URL.RawQuery != "token=secret" {
+				t.Errorf("the request for %s lacks the user or the query", r.URL)
+			}
+			files.ServeHTTP(w, r)
+		}))
+		defer server.Close()
+
+		c := p.newReplica()
+		interrupt(t, c)
+
+		source, err := ParseSource(strings.Replace(server.URL, "//", "//me:secret@", 1) + "/a%20b?token=secret")
+		must(t, err)
+		c.Sources = []Source{source}
+		pull(t, c)
+		wantReplicaOf(t, c.Dir, p.dir)
+
+		server.Close()
+		if _, err := Pull(t.Context(), c); err == nil || strings.Contains(err.Error(), "secret") {
+			t.Errorf("without the server, the error is %v", err)
+		}
+	}
+}
+
+func TestParseSource(t *testing.T) {
+	for text, want := range map[string]string{
+		"https://example.org/data/": "https://example.org/data/", "file:///mnt/disk": "/mnt/disk", "../data": "../data",
+		"": "", "ftp://example.org": "", "http://": "", "file://host/disk": "", "http://a b": "",
+	} {
+		source, err := ParseSource(text)
+		if (err != nil) != (want == "") || (err == nil && source.String() != want) {
+			t.Errorf("%q: %v, %v", text, source, err)
+		}
+	}
+}
+
+// pacedServer sends 100 chunks, with a pause before each.
+type pacedServer struct {
+	chunk int
+	pause time.Duration
+}
+
+func (s pacedServer) RoundTrip(req *http.Request) (*http.Response, error) {
+	if err := sleep(req.Context(), s.pause); err != nil {
+		return nil, err
+	}
+
+	r, w := io.Pipe()
+	go func() {
+		for i := 0; i < 100 && sleep(req.Context(), s.pause) == nil; i++ {
+			w.Write(make([]byte, s.chunk))
+		}
+		w.CloseWithError(req.Context().Err())
+	}()
+	return &http.Response{StatusCode: http.StatusOK, Body: r}, nil
+}
+
+func pacedSource(t *testing.T, server pacedServer) Source {
+	source, err := ParseSource("http://paced.invalid")
+	must(t, err)
+	source.(*webSource).client.Transport = server
+	return source
+}
+
+func TestStalledSources(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for name, test := range map[string]struct {
+			server    pacedServer
+			bandwidth int64
+			want      error
+		}{
+			"silent":      {pacedServer{stallBytes, time.Hour}, 0, errStalled},
+			"drips":       {pacedServer{1, time.Second}, 0, errStalled},
+			"slow":        {pacedServer{1000, time.Second}, 0, nil},
+			"slow reader": {pacedServer{100, 0}, 10, nil},
+		} {
+			source := pacedSource(t, test.server)
+			_, err := readSmall(context.Background(), newMeter(test.bandwidth), source, "file", 1<<20)
+			if !errors.Is(err, test.want) {
+				t.Errorf("%s: error %v, want %v", name, err, test.want)
+			}
+		}
+
+		// A silent source delays a pull only briefly.
+		p := newPublisher(t)
+		c := p.newReplica()
+		c.Sources = []Source{pacedSource(t, pacedServer{1, time.Hour}), diskSource(p.dir)}
+
+		start := time.Now()
+		pull(t, c)
+		if time.Since(start) != lateSources {
+			t.Errorf("the pull took %v", time.Since(start))
+		}
+	})
+}

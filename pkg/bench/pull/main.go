@@ -1,0 +1,76 @@
+//go:build linux
+
+// Command pull compares "origin pull" on loopback with curl, zstd -d and sha256sum ("make bench-pull"). Then it changes
+// one species, and lists what a second pull moves.
+//
+// The programs run alternately, and the median round of each counts. Both write the plain files. Only the pull waits
+// until they are on the disk.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"os/signal"
+	"syscall"
+)
+
+// options are the flags.
+type options struct {
+	origin, db, scratch string
+	megabytes           int64
+	rounds              int
+}
+
+func main() {
+	var o options
+	flag.StringVar(&o.origin, "origin", "bin/origin", "path of the origin binary")
+	flag.StringVar(&o.db, "db", "", "data `folder` to start from, on the file system of -scratch; it is not changed")
+	flag.StringVar(&o.scratch, "scratch", os.TempDir(), "`folder` for the files, which take three times the data's size")
+	flag.Int64Var(&o.megabytes, "mb", 2000, "add generated species until the data has this size")
+	flag.IntVar(&o.rounds, "rounds", 3, "runs of each program")
+	flag.Parse()
+
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	err := bench(ctx, o, os.Stdout)
+	stop()
+
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "bench-pull:", err)
+		os.Exit(1)
+	}
+}
+
+func bench(ctx context.Context, o options, out io.Writer) error {
+	if o.megabytes < 1 || o.rounds < 1 {
+		return errors.New("-mb and -rounds must be at least 1")
+	}
+	for _, program := range []string{"curl", "zstd", "sha256sum"} {
+		if _, err := exec.LookPath(program); err != nil {
+			return fmt.Errorf("%w (Debian, Ubuntu: apt-get install curl zstd)", err)
+		}
+	}
+
+	dir, err := os.MkdirTemp(o.scratch, "bench-pull")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+
+	r := &rig{options: o, dir: dir}
+	if err := r.fill(ctx); err != nil {
+		return err
+	}
+
+	stop := r.serve()
+	defer stop()
+
+	if err := r.compare(ctx, out); err != nil {
+		return err
+	}
+	return r.update(ctx, out)
+}

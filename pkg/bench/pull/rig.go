@@ -1,0 +1,162 @@
+//go:build linux
+
+package main
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+
+	"mirrornet/pkg/bench/internal/generated"
+	"mirrornet/pkg/genomedb/folder"
+)
+
+// A generated species has this many transcripts for each MB of -mb. About ten species make the data.
+const transcriptsPerMB = 40
+
+// rig is a published folder on a web server.
+type rig struct {
+	options
+	dir      string
+	url, key string
+
+	mu    sync.Mutex
+	asked []string // the paths of the server's requests
+}
+
+func (r *rig) path(name string) string { return filepath.Join(r.dir, name) }
+
+// result is what a program printed and cost.
+type result struct {
+	output      string
+	wall, cpu   time.Duration
+	residentKiB int64
+}
+
+func run(ctx context.Context, program string, args ...string) (result, error) {
+	syscall.Sync() // earlier writes must not delay this program
+
+	var stderr bytes.Buffer
+	cmd := exec.CommandContext(ctx, program, args...)
+	cmd.Stderr = &stderr
+
+	start := time.Now()
+	output, err := cmd.Output()
+	if err != nil {
+		return result{}, fmt.Errorf("%s: %w\n%s", cmd, err, &stderr)
+	}
+
+	state := cmd.ProcessState
+	return result{output: string(output), wall: time.Since(start), cpu: state.UserTime() + state.SystemTime(),
+		residentKiB: int64(state.SysUsage().(*syscall.Rusage).Maxrss)}, nil
+}
+
+// files lists the files of the source.
+func (r *rig) files() (files []folder.File, bytes int64, err error) {
+	snapshot, err := folder.Open(r.path("source"))
+	if err != nil {
+		return nil, 0, err
+	}
+	defer snapshot.Close()
+
+	files = snapshot.Manifest.Files()
+	for _, f := range files {
+		bytes += f.Size
+	}
+	return files, bytes, nil
+}
+
+// fill makes the source, with at least one generated species.
+func (r *rig) fill(ctx context.Context) error {
+	if r.db != "" {
+		const link = `mkdir "$2" && cp -Rl "$1"/databases "$1"/ids.* "$2" && cp "$1"/manifest.json "$2"`
+		if _, err := run(ctx, "sh", "-c", link, "sh", r.db, r.path("source")); err != nil {
+			return err
+		}
+	}
+	if err := r.generate(ctx); err != nil {
+		return err
+	}
+
+	for n := 1; ; n++ {
+		if err := r.load(ctx, n, "first"); err != nil {
+			return err
+		}
+
+		_, size, err := r.files()
+		if err != nil || size >= r.megabytes*1e6 {
+			return err
+		}
+	}
+}
+
+func (r *rig) generate(ctx context.Context) error {
+	gff, err := os.Create(r.path("genes.gff3"))
+	if err != nil {
+		return err
+	}
+	fasta, err := os.Create(r.path("genome.fa"))
+	if err != nil {
+		return errors.Join(err, gff.Close())
+	}
+
+	err = generated.Write(ctx, gff, fasta, int(r.megabytes)*transcriptsPerMB)
+	return errors.Join(err, gff.Close(), fasta.Close())
+}
+
+// load adds or replaces a generated species.
+func (r *rig) load(ctx context.Context, number int, assembly string) error {
+	species := fmt.Sprint("bench_genome", number)
+	fmt.Fprintln(os.Stderr, "loading", species)
+
+	_, err := run(ctx, r.origin, "load", "--annotation", r.path("genes.gff3"), "--fasta", r.path("genome.fa"),
+		"--species", species, "--assembly", assembly, "--db", r.path("source")+"/")
+	return err
+}
+
+func (r *rig) publish(ctx context.Context) (result, error) {
+	published, err := run(ctx, r.origin, "publish", "--db", r.path("source"), "--key-file", r.path("key"))
+	if err != nil {
+		return published, err
+	}
+
+	words := strings.Fields(published.output)
+	r.key = words[len(words)-1]
+	return published, nil
+}
+
+// serve starts a web server for the source on loopback.
+func (r *rig) serve() (stop func()) {
+	files := http.FileServer(http.Dir(r.path("source")))
+
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
+		r.mu.Lock()
+		r.asked = append(r.asked, strings.TrimPrefix(req.URL.Path, "/"))
+		r.mu.Unlock()
+
+		files.ServeHTTP(w, req)
+	}))
+
+	r.url = server.URL
+	return server.Close
+}
+
+// takeRequests returns the paths that were asked for since its last call.
+func (r *rig) takeRequests() []string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	asked := r.asked
+	r.asked = nil
+	return asked
+}
