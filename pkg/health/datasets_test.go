@@ -37,7 +37,8 @@ func TestDatasetHealth(t *testing.T) {
 	}{
 		{0, nil, false, "map[]"},
 		{0, reports{"a": {}, "b": {}}, true, "map[a:{[] false false} b:{[] false false}]"},
-		{time.Second, reports{"a": {Without: []string{"vep"}}, "b": {}}, true, "map[a:{[vep] false false} b:{[] false false}]"},
+		{time.Second, reports{"a": {Without: []string{"vep"}}, "b": {}}, true,
+			"map[a:{[vep] false false} b:{[] false false}]"},
 		{time.Second, reports{"a": {}, "b": {}}, false, "map[a:{[vep] false false} b:{[] false false}]"},
 		{10 * time.Minute, reports{"a": {}, "b": {None: true}}, true, "map[a:{[] false false} b:{[] true false}]"},
 		{time.Second, nil, true, "map[]"},

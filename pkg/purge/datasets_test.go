@@ -29,7 +29,9 @@ func purgedDatasets(t *testing.T, log *purge.Log) string {
 
 func TestPurgeStaysInItsDataset(t *testing.T) {
 	all := purge.Request{All: true}
-	for i, request := range []purge.Request{all, tags("id:g1"), tags("species:rat"), urls("/lookup/id/G1"), prefixes("/look")} {
+	requests := []purge.Request{all, tags("id:g1"), tags("species:rat"), urls("/lookup/id/G1"), prefixes("/look")}
+
+	for i, request := range requests {
 		for dataset, want := range map[string]string{"": "[]", "default": "[]", "e1": "[e1]", "e115": "[e115]"} {
 			if i == 0 && dataset == "" {
 				want = "[][e1][e115]"
@@ -60,7 +62,8 @@ func TestPurgeTogether(t *testing.T) {
 }
 
 func TestValidateDataset(t *testing.T) {
-	for name, valid := range map[string]bool{"": true, "default": true, "grch37-p13": true, "a b": false, "GRCh37": false} {
+	names := map[string]bool{"": true, "default": true, "grch37-p13": true, "a b": false, "GRCh37": false}
+	for name, valid := range names {
 		err := purge.Request{All: true, Dataset: name}.Validate()
 		if (err == nil) != valid {
 			t.Errorf("%q: %v", name, err)
