@@ -79,6 +79,21 @@ groups:
         annotations:
           summary: "Fetches from {{ $labels.source }} fail in region {{ $labels.region }}."
 
+      - alert: MirrornetDatasetDown
+        expr: min by (dataset) (mirrornet_dataset_origins_down) == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "No node reaches an origin of dataset {{ $labels.dataset }}."
+
+      - alert: MirrornetDatasetIncomplete
+        # MirrornetEndpointsUnavailable covers the default dataset.
+        expr: max by (dataset, of) (mirrornet_dataset_region_lost_classes{dataset!="default"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The origins of region {{ $labels.of }} fail for some endpoints of dataset {{ $labels.dataset }}."
+
       - alert: MirrornetOriginsDiffer
         expr: mirrornet_origins_differing > 0
         for: 15m

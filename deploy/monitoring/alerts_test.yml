@@ -403,3 +403,35 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: a}
             exp_annotations: {summary: "a cannot send its traces."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_dataset_origins_down{instance="a", dataset="grch37"}
+        values: 1+0x90
+      - series: mirrornet_dataset_origins_down{instance="a", dataset="e115"}
+        values: 1+0x90
+      - series: mirrornet_dataset_origins_down{instance="b", dataset="e115"}
+        values: 0+0x90
+    alert_rule_test:
+      - {alertname: MirrornetDatasetDown, eval_time: 4m}
+      - alertname: MirrornetDatasetDown
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: critical, dataset: grch37}
+            exp_annotations: {summary: "No node reaches an origin of dataset grch37."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_dataset_region_lost_classes{dataset="grch37", of="asia"}
+        values: 1+0x90
+      - series: mirrornet_dataset_region_lost_classes{dataset="grch37", of="europe"}
+        values: 0+0x90
+      - series: mirrornet_dataset_region_lost_classes{dataset="default", of="asia"}
+        values: 1+0x90
+    alert_rule_test:
+      - {alertname: MirrornetDatasetIncomplete, eval_time: 4m}
+      - alertname: MirrornetDatasetIncomplete
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, dataset: grch37, of: asia}
+            exp_annotations: {summary: "The origins of region asia fail for some endpoints of dataset grch37."}

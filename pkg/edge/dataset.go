@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/observe"
 	"mirrornet/pkg/region"
 )
 
@@ -28,6 +29,8 @@ type dataset struct {
 	topology  *topology.View
 	catalogue *catalogue.Keeper
 	gate      turns.Gate // a slow origin delays only the misses of its own dataset
+
+	redirects atomic.Pointer[observe.Series] // the metrics series of the last redirect
 }
 
 // nameIn tells the receiver of a response which dataset it comes from. An edge refuses any other than it has asked for.

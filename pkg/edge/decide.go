@@ -105,11 +105,13 @@ func (dp *dispatcher) redirect(w http.ResponseWriter, r *http.Request, x *exchan
 	if r.Method != http.MethodHead {
 		io.WriteString(w, text)
 	}
-	if x.series = dp.redirects.Load(); x.series == nil || x.series.Why() != x.outcome.Why {
+
+	x.series = x.dataset.redirects.Load()
+	if x.series == nil || x.series.Why() != x.outcome.Why {
 		o := x.outcome
 		o.Status = http.StatusTemporaryRedirect
 		x.series = dp.metrics().Series(o)
-		dp.redirects.Store(x.series)
+		x.dataset.redirects.Store(x.series)
 	}
 	dp.aliases.addRedirect(r, x, h, text, base)
 }

@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,41 +25,83 @@ const maxMissingSegments = 4
 // Purge invalidates responses on all nodes and waits for their confirmations, at most [purge.ReceiptTimeout].
 // An invalid request gets a [*purge.RequestError]. After any error, nothing was purged. The receipt warns of items that
 // may match no response.
+//
+// A URL or a prefix may select its dataset as a request does. Other items belong to r.Dataset.
 func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error) {
 	if err := r.Validate(); err != nil {
 		return purge.Receipt{}, err
 	}
 
-	ds := e.datasets.standard
+	parts, err := newPurgeParts(e.datasets.table.Load(), r)
+	if err != nil {
+		return purge.Receipt{}, err
+	}
+	if r.All {
+		return e.Purges.Purge(ctx, r), nil
+	}
 
-	var targets, prefixes []string
 	var warnings purgeWarnings
+	if err := e.addURLs(parts, r.URLs, &warnings); err != nil {
+		return purge.Receipt{}, err
+	}
+	if err := e.addPrefixes(parts, r.Prefixes, &warnings); err != nil {
+		return purge.Receipt{}, err
+	}
 
-	for i, text := range r.URLs {
-		u, _ := purge.ParseURL(text) // validated above
-		if problem := e.hostProblem(u.Hostname()); problem != "" {
-			return purge.Receipt{}, &purge.RequestError{Field: fmt.Sprintf("urls[%d]", i), Problem: problem}
+	for ds := range parts.parts {
+		if e.Catalogue != None && ds.catalogue.Current() == nil {
+			return purge.Receipt{}, errNoCatalogue(ds)
 		}
-		targets = append(targets, e.planner.storedTargets(ds, u)...)
-		warnings.add("urls", i, e.planner.urlWarning(ds, text, u))
 	}
 
-	for i, prefix := range r.Prefixes {
-		prefixes = append(prefixes, e.planner.storedPrefixes(ds, prefix)...)
-		warnings.add("prefixes", i, e.planner.prefixWarning(ds, prefix))
-	}
+	ds := parts.implied()
+	parts.of(ds).Tags = e.planner.resolvePurgeTags(ctx, ds, r.Tags, &warnings)
 
-	if len(targets)+len(prefixes) > 0 && e.Catalogue != None && ds.catalogue.Current() == nil {
-		return purge.Receipt{}, errors.New("this node has no endpoint catalogue yet, so it cannot resolve URLs or " +
-			"prefixes; purge by tag, or use another node")
-	}
-
-	r.URLs, r.Prefixes = targets, prefixes
-	r.Tags = e.planner.resolvePurgeTags(ctx, ds, r.Tags, &warnings)
-
-	receipt := e.Purges.Purge(ctx, r)
+	receipt := e.Purges.PurgeTogether(ctx, parts.list()...)
 	receipt.Warnings = warnings.list()
 	return receipt, nil
+}
+
+func errNoCatalogue(ds *dataset) error {
+	of := ""
+	if ds.namespace != "" {
+		of = " for " + ds.namespace
+	}
+	return fmt.Errorf("this node has no endpoint catalogue%s yet, so it cannot resolve URLs or prefixes; purge by tag, "+
+		"or use another node", of)
+}
+
+// addURLs adds the stored forms of valid URLs to a purge.
+func (e *Edge) addURLs(parts *purgeParts, urls []string, warnings *purgeWarnings) error {
+	for i, text := range urls {
+		written, _ := purge.ParseURL(text)
+		ds, u, problem := parts.locate(written)
+
+		problem = cmp.Or(e.hostProblem(written.Hostname()), problem)
+		if problem != "" {
+			return &purge.RequestError{Field: fmt.Sprintf("urls[%d]", i), Problem: problem}
+		}
+
+		part := parts.of(ds)
+		part.URLs = append(part.URLs, e.planner.storedTargets(ds, u)...)
+		warnings.add("urls", i, e.planner.urlWarning(ds, text, u))
+	}
+	return nil
+}
+
+// addPrefixes adds the stored forms of valid prefixes to a purge.
+func (e *Edge) addPrefixes(parts *purgeParts, prefixes []string, warnings *purgeWarnings) error {
+	for i, written := range prefixes {
+		ds, prefix, problem := parts.locatePrefix(written)
+		if problem != "" {
+			return &purge.RequestError{Field: fmt.Sprintf("prefixes[%d]", i), Problem: problem}
+		}
+
+		part := parts.of(ds)
+		part.Prefixes = append(part.Prefixes, e.planner.storedPrefixes(ds, prefix)...)
+		warnings.add("prefixes", i, e.planner.prefixWarning(ds, prefix))
+	}
+	return nil
 }
 
 // storedTargets returns the targets under which responses for u may be stored.
@@ -157,7 +200,7 @@ func (srv *apiServer) fromRegions(ctx context.Context, ds *dataset, regions []fe
 	if stamp == log.Position().Stamp() || h.Get("Cache-Status") == "" { // pages do not come from a cache
 		return a, nil
 	}
-	subject := purge.Subject{Target: req.Target, Body: body, Header: h}
+	subject := purge.Subject{Dataset: ds.namespace, Target: req.Target, Body: body, Header: h}
 	if u, err := purge.ParseURL(req.Target); err == nil && ds.catalogue.Keys() != nil {
 		r := &http.Request{Method: req.Method, URL: u, Header: req.Header}
 		if c, ok := ds.catalogue.Keys().Canonical(r, body); ok {

@@ -28,6 +28,7 @@ func (e *Edge) servePurgeMethod(w http.ResponseWriter, r *http.Request) {
 	var receipt purge.Receipt
 	request, err := parsePurgeMethod(r, e.planner.target(r, r.URL.RawQuery))
 	if err == nil {
+		request.Dataset = exchangeOf(r).dataset.namespace
 		receipt, err = e.Purge(r.Context(), request)
 	}
 	if err != nil {

@@ -46,9 +46,8 @@ type dispatcher struct {
 	responder *responder
 	aliases   *aliases
 
-	exchanges sync.Pool                      // zeroed *exchange values
-	redirects atomic.Pointer[observe.Series] // the metrics series of the last redirect
-	warned    ttlmap.Map[bool]               // recently logged hop errors
+	exchanges sync.Pool        // zeroed *exchange values
+	warned    ttlmap.Map[bool] // recently logged hop errors
 }
 
 // exchange is the state of one request. The request's goroutine owns it. Background fetches read only dataset,

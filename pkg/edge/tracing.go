@@ -30,6 +30,7 @@ func (x *exchange) endSpan() {
 	if !s.Recording() {
 		return
 	}
+	s.Set("mirrornet.dataset", o.Dataset)
 	s.Set("mirrornet.action", o.Action)
 	s.Set("mirrornet.route.region", o.Region)
 	s.Set("mirrornet.route.reason", o.Why)

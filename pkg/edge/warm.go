@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/edge/internal/warm"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/store"
 )
@@ -146,7 +147,14 @@ func (j *warmJob) pull(ctx context.Context, d topology.Donor, bandwidth int64, k
 	}
 	localKey := hostRenamer(e.Maps.Map(), d.Region, e.Region)
 	receive := func(entry warm.Entry, size int64, began time.Time) {
-		received, entry.Key = true, localKey(entry.Key)
+		received = true
+
+		namespace, key := httpcache.SplitKey(entry.Key)
+		if _, served := e.datasets.byName(cmp.Or(region.DatasetName(namespace), region.DefaultDataset)); !served {
+			return
+		}
+
+		entry.Key = httpcache.KeyIn(namespace, localKey(key))
 		if entry.Withdrawn {
 			e.cache.Invalidate(ctx, entry.Key)
 		} else if e.cache.Import(ctx, entry.Response, began) {

@@ -28,10 +28,14 @@ func purgeCommand() *cobra.Command {
 If a node does not confirm, the exit status is 1. The purge stays in force,
 and a disconnected node applies it when it reconnects.
 
+A URL or prefix can select its dataset as a request does. Other items belong to
+the default dataset, unless --dataset names another.
+
 An item that may match no response gets a warning on standard error.`,
 		Example: `  edge purge --url /lookup/id/ENSG00000157764
   edge purge --tag species:homo_sapiens species:mus_musculus --soft
-  edge purge --urls-from changed.txt`,
+  edge purge --urls-from changed.txt
+  edge purge --all --dataset grch37`,
 		Args: cobra.ArbitraryArgs,
 	}
 	a := newClient(c)
@@ -40,6 +44,9 @@ An item that may match no response gets a warning on standard error.`,
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if err := a.check(); err != nil {
 			return err
+		}
+		if c.Flags().Changed("dataset") && flags.dataset == "" { // an unset variable must not widen --all
+			return cli.Usagef("--dataset is empty; write the name of a dataset, or default")
 		}
 		request, err := flags.request(args, c.InOrStdin())
 		if err != nil {

@@ -23,6 +23,7 @@ const maxListFile = 8 * purge.MaxBytes
 type purgeFlags struct {
 	urls, tags, prefixes purgeList
 	all, soft            bool
+	dataset              string
 }
 
 // A purgeList collects one kind of item from flags, arguments and files.
@@ -38,7 +39,8 @@ func (f *purgeFlags) add(set *pflag.FlagSet) {
 	f.urls.add(set, "url", "urls", "`URL` or path to purge, in all formats")
 	f.tags.add(set, "tag", "tags", "`tag` of Cache-Tag or Surrogate-Key to purge")
 	f.prefixes.add(set, "prefix", "prefixes", "purge all URLs that start with this `path`")
-	set.BoolVar(&f.all, "all", false, "purge everything")
+	set.BoolVar(&f.all, "all", false, "purge everything, in all datasets unless --dataset names one")
+	set.StringVar(&f.dataset, "dataset", "", "`name` of the dataset to purge in")
 	set.BoolVar(&f.soft, "soft", false, "mark the responses stale, and still serve them if no origin responds")
 }
 
@@ -71,7 +73,8 @@ func (f *purgeFlags) request(args []string, stdin io.Reader) (r purge.Request, e
 			}
 		}
 	}
-	r = purge.Request{URLs: f.urls.items, Tags: f.tags.items, Prefixes: f.prefixes.items, All: f.all, Soft: f.soft}
+	r = purge.Request{URLs: f.urls.items, Tags: f.tags.items, Prefixes: f.prefixes.items, All: f.all, Soft: f.soft,
+		Dataset: f.dataset}
 	if !r.All && len(r.URLs)+len(r.Tags)+len(r.Prefixes) == 0 {
 		return r, errors.New("nothing to purge; give --url, --tag, --prefix or --all")
 	}
@@ -136,6 +139,13 @@ var itemField = regexp.MustCompile(`(urls|tags|prefixes)\[(\d+)\]`)
 
 // locate replaces a JSON field in err, such as tags[2], with the flag or line that the user wrote. err may be nil.
 func (f *purgeFlags) locate(err error) error {
+	switch text := fmt.Sprint(err); {
+	case strings.Contains(text, `unknown field "dataset"`):
+		return errors.New("the node runs a version without datasets; name an upgraded node with --admin")
+	case f.dataset != "" && strings.Contains(text, "dataset: "):
+		return errors.New(strings.Replace(text, "dataset: ", "--dataset: ", 1))
+	}
+
 	if match := itemField.FindStringSubmatch(fmt.Sprint(err)); match != nil {
 		i, _ := strconv.Atoi(match[2])
 		for _, l := range f.lists() {

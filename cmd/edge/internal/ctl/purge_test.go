@@ -19,7 +19,8 @@ func TestPurgeCommand(t *testing.T) {
 			if r.All {
 				result.State = purge.Unconfirmed
 			}
-			return purge.Receipt{ID: fmt.Sprint(r.URLs, r.Tags, r.Prefixes, r.Soft), Nodes: []purge.NodeResult{result}}, nil
+			return purge.Receipt{ID: fmt.Sprint(r.URLs, r.Tags, r.Prefixes, r.Soft) + r.Dataset,
+				Nodes: []purge.NodeResult{result}}, nil
 		}}))
 	defer node.Close()
 	for _, tt := range []struct{ args, stdin, out, err string }{
@@ -28,6 +29,9 @@ func TestPurgeCommand(t *testing.T) {
 		{"--tags-from -", "\ufeff# changed\r\n a\u00a0\r\n\r\n\"b\"\rc", "[a b c]", "<nil>"},
 		{"--tags-from -", "\xff\xfea\x00\n\x00b\x00", "[a b]", "<nil>"},
 		{"--all", "", "asia-1  asia    unconfirmed  2.0 ms", "asia-1 did not confirm"},
+		{"--tag a --dataset e115", "", "[] [a] [] falsee115", "<nil>"},
+		{"--all --dataset GRCh37", "", "", `--dataset: "GRCh37" is not the name of a dataset`},
+		{"--all --dataset=", "", "", "--dataset is empty"},
 		{"", "", "", "nothing to purge"},
 		{"--tag=", "", "", "--tag: the tag is empty"},
 		{"--all lookup", "", "", `"lookup" needs a flag`},

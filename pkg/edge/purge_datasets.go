@@ -1,0 +1,110 @@
+package edge
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/purge"
+	"mirrornet/pkg/region"
+)
+
+// purgeParts sorts the items of one purge by their datasets.
+type purgeParts struct {
+	table *datasetTable
+	named *dataset // by the request; nil if it names none
+	soft  bool
+	parts map[*dataset]*purge.Request
+}
+
+// newPurgeParts returns a [*purge.RequestError] if r names a dataset that this node lacks.
+func newPurgeParts(table *datasetTable, r purge.Request) (*purgeParts, error) {
+	p := &purgeParts{table: table, soft: r.Soft, parts: map[*dataset]*purge.Request{}}
+	if r.Dataset == "" {
+		return p, nil
+	}
+
+	named, known := table.byName(region.DatasetName(r.Dataset))
+	if !known {
+		return nil, &purge.RequestError{Field: "dataset", Problem: p.unknown(region.DatasetName(r.Dataset))}
+	}
+
+	p.named = named
+	return p, nil
+}
+
+// implied returns the dataset of the items that select none themselves.
+func (p *purgeParts) implied() *dataset { return cmp.Or(p.named, p.table.list[0]) }
+
+// of returns the part for a dataset.
+func (p *purgeParts) of(ds *dataset) *purge.Request {
+	if p.parts[ds] == nil {
+		p.parts[ds] = &purge.Request{Dataset: string(ds.name), Soft: p.soft}
+	}
+	return p.parts[ds]
+}
+
+func (p *purgeParts) list() (requests []purge.Request) {
+	for _, part := range p.parts {
+		requests = append(requests, *part)
+	}
+	return requests
+}
+
+// locate returns the dataset of a URL, which selects it as a client's request does, and the URL without the prefix.
+// If it finds no single dataset, it returns a problem instead.
+func (p *purgeParts) locate(u *url.URL) (ds *dataset, rest *url.URL, problem string) {
+	var selected []*dataset
+	if p.named != nil {
+		selected = append(selected, p.named)
+	}
+
+	if byHost, ok := p.table.byHost(hostname(u.Host)); ok {
+		selected = append(selected, byHost)
+	}
+
+	if len(p.table.further()) > 0 && hasDatasetPrefix(u.Path) {
+		name, cut := cutDatasetPrefix(&http.Request{URL: u})
+		byPrefix, known := p.table.byName(name)
+		if !known {
+			return nil, nil, p.unknown(name)
+		}
+		selected, u = append(selected, byPrefix), cut.URL
+	}
+
+	selected = slices.Compact(selected)
+	switch len(selected) {
+	case 0:
+		return p.implied(), u, ""
+	case 1:
+		return selected[0], u, ""
+	}
+	return nil, nil, fmt.Sprintf("both the datasets %s and %s are selected; select only one", selected[0].name,
+		selected[1].name)
+}
+
+// locatePrefix is locate for the start of a path.
+func (p *purgeParts) locatePrefix(prefix string) (ds *dataset, rest, problem string) {
+	u, err := purge.ParseURL(prefix)
+	if err != nil {
+		return p.implied(), prefix, ""
+	}
+
+	ds, cut, problem := p.locate(u)
+	if problem == "" && cut != u {
+		prefix = cut.EscapedPath()
+	}
+	return ds, prefix, problem
+}
+
+// unknown describes the problem of a name that no dataset has.
+func (p *purgeParts) unknown(name region.DatasetName) string {
+	names := make([]string, len(p.table.list))
+	for i, ds := range p.table.list {
+		names[i] = string(ds.name)
+	}
+	return fmt.Sprintf("this node has no dataset %.40q; write one of: %s", name, strings.Join(names, ", "))
+}
