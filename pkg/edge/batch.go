@@ -57,7 +57,7 @@ func (p *plan) batchJob(sources []fetch.Source, out fetch.Request) (job assemble
 	// A sibling that owns the batch queries the neighbours itself.
 	if len(sources) > 0 && sources[0].Kind != fetch.Sibling && x.hops < fetch.MaxHops && p.AcceptsCaches() &&
 		!b.queried.Swap(true) {
-		nodes, originRTT := x.snapshot.Neighbours(apispec.ClassOf(p.Target))
+		nodes, originRTT := x.snapshot.Neighbours(apispec.ClassOf(p.Target), sources[0])
 		job.NeighbourWait = min(max(minNeighbourWait, originRTT/2), out.Total/4)
 		job.Neighbours = slices.DeleteFunc(nodes, func(n fetch.Source) bool {
 			return n.Name == x.hop.Node || n.Name == sources[0].Name

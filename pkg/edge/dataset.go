@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"sync/atomic"
 
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/catalogue"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
@@ -48,7 +49,8 @@ func (e *Edge) newDefaultDataset() *dataset {
 	view := e.viewConfig(ds)
 	e.topology = topology.New(topology.Config{
 		Settings: e.topologySettings, OriginWorks: e.fetcher.Works, WarmToken: e.warmer.token,
-		Canaries: view.Canaries, Excluded: view.Excluded, Metered: view.Metered, Updated: view.Updated,
+		Canaries: view.Canaries, Excluded: view.Excluded, Metered: view.Metered, Published: view.Published,
+		Updated: view.Updated,
 	})
 	ds.topology = e.topology.Default()
 	return ds
@@ -101,6 +103,9 @@ func (e *Edge) viewConfig(ds *dataset) topology.ViewConfig {
 		Canaries: ds.catalogue.Canaries,
 		Excluded: func(origin string) bool { return ds.catalogue.View().Excludes(origin) },
 		Metered:  func(origin string) bool { return ds.catalogue.View().Metered(origin) },
+		Published: func(origin string) (*apispec.Published, []apispec.Canary) {
+			return ds.catalogue.View().Published(origin)
+		},
 		Updated: func(w *topology.Snapshot, rerouted bool) {
 			if rerouted {
 				e.aliases.invalidate()

@@ -78,6 +78,9 @@ func classify(r *http.Request, err error) (f *failure, fwd string) {
 	case errors.Is(err, httpcache.ErrOtherData):
 		f = &failure{status: http.StatusServiceUnavailable, retryAfter: 5,
 			message: "the origin with the current data is away, and the standby's data differs; try again"}
+	case errors.Is(err, errNotHeld):
+		f = &failure{status: http.StatusServiceUnavailable, retryAfter: 5,
+			message: "the replica lacks this data, and no origin that has it is reachable; try again"}
 	case errors.Is(err, fetch.ErrRequestBody):
 		f = &failure{status: http.StatusBadRequest, message: "the request body is incomplete; send it again"}
 	case errors.As(err, &fetchErr) && fetchErr.Unsafe && fetchErr.Late:

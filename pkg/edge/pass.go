@@ -88,7 +88,10 @@ func (srv *apiServer) passRequest(r *http.Request, p *plan) fetch.Request {
 func (srv *apiServer) forward(ctx context.Context, x *exchange, p *plan,
 	req fetch.Request) (combined *httpcache.Response, a *fetch.Answer, err error) {
 	class := apispec.ClassOf(p.Target)
-	origins, _ := x.snapshot.Origins(class)
+	stage := p.originStage(&p.Request, x.snapshot, x.hops)
+	p.preferReplicas(&stage)
+	origins := stage.Origins
+
 	regions := x.snapshot.RegionSources(class, p.OwnerKey())
 	useRegions := len(regions) > 0 && p.repeatable && x.hops == 0 && req.Body == nil &&
 		fetch.KeepsAuthorization(req.Header, regions) && p.KeepsCredentials(regions...)

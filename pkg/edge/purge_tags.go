@@ -12,6 +12,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/httpcache"
 )
 
 const (
@@ -165,7 +166,7 @@ func (r *tagResolver) requestProductionName(ctx context.Context, name string) (s
 	answer.Response.Body.Close()
 
 	status := answer.Response.StatusCode
-	if status == http.StatusTooManyRequests || status >= http.StatusInternalServerError {
+	if httpcache.Unusable(status) || status == http.StatusMisdirectedRequest {
 		return "", fmt.Errorf("status %d", status)
 	}
 	if status != http.StatusOK { // an error repeats the unknown name in its tags

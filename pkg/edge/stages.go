@@ -59,13 +59,14 @@ func (p *plan) BeforeFetch() {
 	}
 }
 
-// Stages lists the sources for a miss: the sibling that owns the key, the parent or shield and the origins, then
-// other regions. If the origins are known to fail, or are slower than another region's, other regions come first.
-// A request from another edge never goes to a sibling or another region.
+// Stages lists the sources for a miss: the sibling that owns the key, then near replicas, the parent or shield and the
+// origins, then other regions. If the origins are known to fail, or are slower than another region's, other regions
+// come first. A request from another edge never goes to a sibling or another region.
 func (p *plan) Stages(shared bool) []httpcache.Stage {
 	w, hops, class := p.exchange.snapshot, p.exchange.hops, apispec.ClassOf(p.Target)
-	origins := originStage(&p.Request, w, hops)
+	origins := p.originStage(&p.Request, w, hops)
 	caches := shared && p.AcceptsCaches()
+
 	list := make([]httpcache.Stage, 0, min(3, 1+len(w.Nodes)))
 	if caches && hops == 0 && !slices.Contains(w.LostClasses, class) {
 		if owner, ok := w.Owner(p.OwnerKey()); ok && p.KeepsCredentials(owner) {
@@ -73,9 +74,12 @@ func (p *plan) Stages(shared bool) []httpcache.Stage {
 				Nodes: []fetch.Source{owner}, Origins: origins.Origins})
 		}
 	}
+
 	if caches {
 		origins.Nodes = p.upstreamCaches(class, origins.Origins)
 	}
+	p.preferReplicas(&origins)
+
 	if hops > 0 {
 		return append(list, origins)
 	}
@@ -93,13 +97,15 @@ func (p *plan) Stages(shared bool) []httpcache.Stage {
 func (p *plan) OriginStage() httpcache.Stage {
 	r, w := p.Request, p.dataset.topology.Snapshot()
 	r.OriginsDown, r.OriginsSlow = w.Down, w.Slow
-	return originStage(&r, w, 0)
+	return p.originStage(&r, w, 0)
 }
 
-func originStage(r *httpcache.Request, w *topology.Snapshot, hops int) httpcache.Stage {
+func (p *plan) originStage(r *httpcache.Request, w *topology.Snapshot, hops int) httpcache.Stage {
 	class := apispec.ClassOf(r.Target)
 	origins, down := w.Origins(class)
 	st := httpcache.Stage{Kind: httpcache.Origins, Request: r, Origins: origins, Reachable: w.ReachableOrigins(class)}
+	p.allowForPartialReplicas(&st, w, hops)
+
 	switch {
 	case hops > 0 && (down || slices.Contains(w.LostClasses, class)):
 		st.Timeout = downForwardedTimeout
@@ -124,7 +130,7 @@ func regionStage(r *httpcache.Request, w *topology.Snapshot, class string) (st h
 		remote.ClientHeader = r.ClientHeader.Clone() // the response must not be stored as the cookie's variant
 		delete(remote.ClientHeader, "Cookie")
 	}
-	if w.Down && !w.OtherRegionHasOrigin(class) {
+	if (w.Down || w.OnlyPartial) && !w.OtherRegionHasOrigin(class) {
 		st.Timeout = downTimeout
 	}
 	return st, true
@@ -132,7 +138,7 @@ func regionStage(r *httpcache.Request, w *topology.Snapshot, class string) (st h
 
 // Do sends a request for the cache.
 func (p *plan) Do(ctx context.Context, sources []fetch.Source, r fetch.Request) (*fetch.Answer, error) {
-	if len(sources) > 0 && sources[0].Shield {
+	if slices.ContainsFunc(sources, func(s fetch.Source) bool { return s.Shield }) {
 		p.exchange.triedShield.Store(true)
 	}
 	if p.isPointless(sources) {

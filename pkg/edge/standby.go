@@ -24,7 +24,7 @@ const lastResortTimeout = 900 * time.Millisecond
 func (p *plan) send(ctx context.Context, sources []fetch.Source, r fetch.Request) (*fetch.Answer, error) {
 	pl := p.planner
 	if p.dataset.catalogue.Current() == nil {
-		return pl.fetcher.Do(ctx, sources, r)
+		return p.withoutMisdirected(pl.fetcher.Do(ctx, sources, r))
 	}
 
 	body, rewinds := r.Body.(*bytes.Reader)
@@ -33,7 +33,7 @@ func (p *plan) send(ctx context.Context, sources []fetch.Source, r fetch.Request
 
 	for refused := false; ; refused = true {
 		reachable := p.dataset.topology.Snapshot().ReachableOrigins(apispec.ClassOf(p.Target))
-		usable := p.dataset.catalogue.View().Order(sources, reachable)
+		usable := p.order(sources, reachable)
 		if len(usable) == 0 && len(sources) > 0 {
 			return nil, httpcache.ErrOtherData
 		}
@@ -41,7 +41,7 @@ func (p *plan) send(ctx context.Context, sources []fetch.Source, r fetch.Request
 			r.Total = lastResortTimeout
 		}
 
-		a, err := pl.fetcher.Do(ctx, usable, r)
+		a, err := p.withoutMisdirected(pl.fetcher.Do(ctx, usable, r))
 		switch {
 		case err != nil && refused && ctx.Err() == nil:
 			return nil, httpcache.ErrOtherData
@@ -50,7 +50,7 @@ func (p *plan) send(ctx context.Context, sources []fetch.Source, r fetch.Request
 		}
 		a.Response.Body.Close()
 
-		sources = slices.DeleteFunc(slices.Clone(usable), func(s fetch.Source) bool { return s.Name == a.Source.Name })
+		sources = without(usable, a.Source)
 		if len(sources) == 0 || !retries {
 			return nil, httpcache.ErrOtherData
 		}
@@ -67,13 +67,13 @@ func (p *plan) send(ctx context.Context, sources []fetch.Source, r fetch.Request
 // checks do not end a request to such origins.
 func onlyLastResorts(sources, reachable []fetch.Source) bool {
 	return len(reachable) > 0 && !slices.ContainsFunc(sources, func(s fetch.Source) bool {
-		return s.Kind != fetch.Origin ||
-			slices.ContainsFunc(reachable, func(r fetch.Source) bool { return r.Name == s.Name })
+		return s.Kind != fetch.Origin || includes(reachable, s)
 	})
 }
 
 // screened passes on the result of a fetch, unless [plan.admits] refuses it.
 func (p *plan) screened(a *fetch.Answer, err error) (*fetch.Answer, error) {
+	a, err = p.withoutMisdirected(a, err)
 	if err == nil && !p.admits(a) {
 		a.Response.Body.Close()
 		return nil, httpcache.ErrOtherData

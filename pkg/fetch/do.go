@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -63,7 +64,7 @@ type walk struct {
 	won      bool    // the first hedged attempt won
 	fail     *Error  // the failures so far
 	parallel bool    // one other region failed, so the rest are tried in parallel
-	kept     *Answer // the first 5xx response
+	kept     *Answer // the first 5xx response, or else a 421
 	over     bool    // the total timeout has passed
 }
 
@@ -321,17 +322,24 @@ func (w *walk) take(r result) (*Answer, error) {
 	return w.accept(r)
 }
 
-// accept returns a response to the caller. It holds back a 5xx response while another source may do better.
+// accept returns a response to the caller. It holds back a 5xx or 421 response while another source may do better.
 func (w *walk) accept(r result) (*Answer, error) {
 	answer := &Answer{Response: r.resp, Source: r.source, RequestTime: r.at}
-	if r.resp.StatusCode < 500 || !w.req.Repeatable {
+	misdirected := r.resp.StatusCode == http.StatusMisdirectedRequest
+	final := r.resp.StatusCode < 500 && !misdirected
+	if final || !w.req.Repeatable {
 		answer.Attempts = w.fail.Attempts
 		return answer, nil
 	}
+
 	if w.kept != nil {
-		r.discard()
-		return nil, nil
+		if w.kept.Response.StatusCode != http.StatusMisdirectedRequest { // a 421 says less than any other error
+			r.discard()
+			return nil, nil
+		}
+		w.kept.Response.Body.Close()
 	}
+
 	w.kept = answer
 	if !w.body.replayable() {
 		return w.giveUp()
@@ -346,7 +354,7 @@ func (w *walk) crowded(r result) bool {
 		w.silent.worksSince(r.source.Name, r.began)
 }
 
-// giveUp returns the first 5xx response, or an error if there was no response.
+// giveUp returns the response that was held back, or an error if there was no response.
 func (w *walk) giveUp() (*Answer, error) {
 	switch {
 	case w.kept != nil:

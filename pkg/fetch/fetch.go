@@ -5,7 +5,8 @@
 // # Decisions
 //
 // After a 5xx response, only a repeatable request moves on to the next source. If no source does better, the 5xx
-// response is returned, because the API's own error is more useful than ours.
+// response is returned, because the API's own error is more useful than ours. The same holds for a 421, by which a
+// partial replica declines a request (RFC 9110 §15.5.20).
 //
 // A hop signature covers the Mirror-Hop header, the method, the target and the authority. It does not cover the
 // body, which streams, or other headers, which a proxy may change. Replays within [HopWindow] are not detected.

@@ -72,6 +72,7 @@ func TestDo(t *testing.T) {
 		}
 	}()
 	good, bad := source(t, answers(200, "good")), source(t, answers(503, "bad"))
+	lacking := source(t, answers(421, "lacking"))
 	dead, noise := closed(t), at(t, "http://"+garbage.Addr().String())
 	for _, tc := range []struct {
 		name       string
@@ -92,6 +93,12 @@ func TestDo(t *testing.T) {
 			attempts: 1},
 		{name: "a refused connection is always passed over", sources: []Source{dead, good}, body: "x", status: 200,
 			text: "good", attempts: 2},
+		{name: "421, then good", sources: []Source{lacking, good}, repeatable: true, status: 200, text: "good",
+			attempts: 2},
+		{name: "421, then dead: the 421", sources: []Source{lacking, dead}, repeatable: true, status: 421,
+			text: "lacking", attempts: 2},
+		{name: "a 5xx outranks a 421", sources: []Source{lacking, bad, lacking}, repeatable: true, status: 503,
+			text: "bad", attempts: 3},
 		{name: "all dead", sources: []Source{dead, dead}, repeatable: true, attempts: 2},
 		{name: "nobody", attempts: 0},
 		{name: "garbage", sources: []Source{noise}, repeatable: true, unusable: true, attempts: 1},

@@ -46,7 +46,7 @@ func (c *Cache) fetchFromOrigins(ctx context.Context, st *Stage, s lookup) (*Res
 
 		// A shield waits for the origin, so starting again would only delay a slow response. A parent gets as long if
 		// this node's origins could not use the time.
-		patient := st.Nodes[0].Shield || st.Request.OriginsSlow || st.Request.OriginsDown
+		patient := st.shielded() || st.Request.OriginsSlow || st.Request.OriginsDown
 		if patient {
 			limit = wait
 		}
@@ -58,7 +58,7 @@ func (c *Cache) fetchFromOrigins(ctx context.Context, st *Stage, s lookup) (*Res
 		}
 	}
 	p := st.Request
-	f, err := c.loader.load(ctx, st.Origins, p, s, min(cmp.Or(st.timeout(s), wait), c.Settings().Timeout))
+	f, err := c.loader.load(ctx, st.origins(s), p, s, min(cmp.Or(st.timeout(s), wait), c.Settings().Timeout))
 	s = p.afterPurges(s, c.Settings().Now)
 	switch {
 	case err == nil && usable(f) && s.outranks(f):
@@ -85,7 +85,7 @@ func (c *Cache) fetchFromOrigins(ctx context.Context, st *Stage, s lookup) (*Res
 // shieldOutdated reports whether all origins have become unreachable since the stage chose a shield. The stage for
 // other regions includes the shield's region, so trying it here too would only delay the error.
 func (st *Stage) shieldOutdated() bool {
-	return st.Nodes[0].Shield && len(st.Reachable) > 0 &&
+	return st.shielded() && len(st.Reachable) > 0 &&
 		!slices.ContainsFunc(st.Reachable, func(s fetch.Source) bool { return s.Up == nil || s.Up.Err() == nil })
 }
 

@@ -29,12 +29,14 @@ type Stage struct {
 	Request *Request
 	// WithoutCookie means that Request lacks the client's cookies, because the connection is not encrypted.
 	WithoutCookie bool
-	Nodes         []fetch.Source // the sibling, the parent's nodes or other regions' nodes
+	Nodes         []fetch.Source // the sibling, near replicas and the parent's nodes, or other regions' nodes
 	Origins       []fetch.Source // in order of preference; they also resume a body that a cache truncated
 	Reachable     []fetch.Source // the origins that can confirm a 404 or 400
 	// Timeout, if not zero, shortens the wait for the origins or regions. StaleTimeout is used if Timeout is zero
 	// and a stale response is available.
 	Timeout, StaleTimeout time.Duration
+	// PreferStale serves a stale response rather than try the origins that are not in Reachable.
+	PreferStale bool
 
 	wait time.Duration // this stage's share of Config.Timeout
 }
@@ -46,6 +48,17 @@ func (st *Stage) timeout(s lookup) time.Duration {
 	}
 	return st.Timeout
 }
+
+// origins returns the origins that are worth trying.
+func (st *Stage) origins(s lookup) []fetch.Source {
+	if st.PreferStale && s.staleIfError() {
+		return st.Reachable
+	}
+	return st.Origins
+}
+
+// shielded reports whether the stage's nodes end with a shield.
+func (st *Stage) shielded() bool { return len(st.Nodes) > 0 && st.Nodes[len(st.Nodes)-1].Shield }
 
 // timeLeft returns how long the stage may take. The origins always get at least half of the total.
 func (st *Stage) timeLeft(total, elapsed time.Duration, s lookup) time.Duration {

@@ -58,12 +58,17 @@ func (a *Assembly) fetchOnce(ctx context.Context) error {
 func (a *Assembly) fetchUnclaimed(ctx context.Context) (others []chan struct{}, err error) {
 	c, finished := &a.claims, make(chan struct{})
 	var own []claim
+
+	// A replica may precede the node that the batch waits for.
+	firstNode := slices.IndexFunc(a.job.Sources, func(s fetch.Source) bool { return s.Kind.Edge() })
+	source := a.job.Sources[max(firstNode, 0)].Name
+
 	c.mu.Lock()
 	if c.running == nil {
 		c.running = map[claim]chan struct{}{}
 	}
 	for _, i := range a.positions(missing) {
-		element := claim{a.job.Sources[0].Name, a.slots[i].get.Key}
+		element := claim{source, a.slots[i].get.Key}
 		if other, taken := c.running[element]; taken {
 			a.slots[i].state, others = awaited, append(others, other)
 		} else {

@@ -31,8 +31,9 @@ type standing struct {
 	role               status.Role // empty if its catalogue is unknown
 	answers            bool
 	release            string
-	lacking, differing int  // species
-	covers             bool // it has all the data in use, and perhaps more
+	lacking, differing int      // species
+	covers             bool     // it has all the data in use, and perhaps more
+	replica            *replica // nil unless it serves a published folder
 }
 
 func (l *lead) view(current *Version, origins []*origin, now time.Time) *View {
@@ -42,7 +43,7 @@ func (l *lead) view(current *Version, origins []*origin, now time.Time) *View {
 	}
 
 	for _, o := range origins {
-		s := standing{name: o.Name, role: l.role(o, current), answers: o.answers(now)}
+		s := standing{name: o.Name, role: l.role(o, current), answers: o.answers(now), replica: newReplica(o.version)}
 		if o.version != nil {
 			e, want := o.version.edition(), current.edition()
 			s.release = e.Release

@@ -10,12 +10,15 @@ import (
 // little if it finds nothing.
 const neighbourShare = 10
 
-// Neighbours returns the nodes whose stores are worth a query before the origins: the siblings, and the nodes of
-// regions that are much nearer than the origin. originRTT is zero if it is unknown.
-func (w *Snapshot) Neighbours(class string) (sources []fetch.Source, originRTT time.Duration) {
-	if origins, _ := w.Origins(class); len(origins) > 0 {
-		originRTT = w.health.Status["origin "+origins[0].Name].RTT
+// Neighbours returns the nodes whose stores are worth a query before a source: the siblings, and the nodes of regions
+// that are much nearer than the origin that will respond. originRTT is zero if it is unknown.
+func (w *Snapshot) Neighbours(class string, before fetch.Source) (sources []fetch.Source, originRTT time.Duration) {
+	origins, _ := w.Origins(class)
+	if before.Kind.Edge() && len(origins) > 0 {
+		before = origins[0]
 	}
+	originRTT = w.health.Status["origin "+before.Name].RTT
+
 	for name, nodes := range w.Nodes {
 		for _, n := range nodes {
 			kind := fetch.Region

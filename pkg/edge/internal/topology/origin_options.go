@@ -26,6 +26,9 @@ type origin struct {
 	OriginOptions
 	dataset region.DatasetName // empty for the default dataset
 	metered bool               // each probe of an endpoint would count against its rate limit
+
+	published   *apispec.Published // nil unless it serves a published folder
+	ownCanaries []apispec.Canary   // of such an origin; the catalogue's may need a database that it lacks
 }
 
 func (s Settings) origins() []origin {
@@ -94,6 +97,9 @@ func (o origin) canaries(catalogue []apispec.Canary) []apispec.Canary {
 	if o.metered {
 		return nil
 	}
+	if o.published != nil {
+		return o.ownCanaries
+	}
 	return catalogue
 }
 
@@ -102,6 +108,9 @@ func (v *View) probedOrigins() []origin {
 	list := v.origins()
 	for i, o := range list {
 		list[i].metered = v.config.Metered != nil && v.config.Metered(o.name().String())
+		if v.config.Published != nil {
+			list[i].published, list[i].ownCanaries = v.config.Published(o.name().String())
+		}
 	}
 
 	return list

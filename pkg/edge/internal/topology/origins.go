@@ -30,6 +30,9 @@ type originState struct {
 
 	slow        bool     // it responds, but misses the probes' timeout for every class
 	slowClasses []string // endpoint classes whose canaries are slow
+
+	published *apispec.Published // nil unless it serves a published folder
+	rtt       time.Duration      // steady; endless if unknown
 }
 
 // OriginID returns an origin's probe target ID.
@@ -95,6 +98,8 @@ func (v *View) observeOrigins(w *Snapshot, view *health.View) (unreached bool) {
 		if v.config.Excluded != nil && v.config.Excluded(s.source.Name) {
 			s = originState{source: s.source, state: health.Unreachable}
 		}
+
+		s.published = o.published
 		w.origins = append(w.origins, s)
 	}
 

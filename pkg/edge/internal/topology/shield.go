@@ -26,6 +26,7 @@ type shield struct {
 	region    region.Name             // empty if there is no shield
 	sources   map[string]fetch.Source // its nodes that have an origin, by name
 	originRTT time.Duration           // this node's measurement; 0 if it has no origin or shielding is off
+	onward    time.Duration           // from another region that is the shield to its origin
 	likely    []region.Name           // the regions nearest to an origin, reachable or not
 }
 
@@ -36,34 +37,36 @@ type shieldState struct {
 }
 
 // observeShield chooses the shield. All nodes apply the same rule to the same published values, so they agree.
-func (v *View) observeShield(w *Snapshot, now time.Time) {
+func (v *View) observeShield(w *Snapshot) {
 	detour, state := v.tracker.Settings().ShieldDetour, &v.shields
 	if detour <= 0 {
 		return
 	}
-	state.update(w.health, now)
-	origins := w.ReachableOrigins("")
-	if len(origins) == 0 {
+
+	// A partial replica must not attract the misses of other regions.
+	main, ok := w.mainOrigin()
+	own := state.originRTT(main.Name)
+	if !ok || own == endless {
 		return
 	}
-	own := state.rtts["origin "+origins[0].Name].value
-	if w.shield.originRTT = own; own == 0 {
-		return
-	}
+	w.shield.originRTT = own
+
 	candidates := w.shieldCandidates()
 	for rest := maps.Clone(candidates); len(rest) > 0 && len(w.shield.likely) < probedShields; {
 		next := nearestToOrigin(rest, w.Map.Network().Home)
 		w.shield.likely = append(w.shield.likely, next)
 		delete(rest, next)
 	}
+
 	maps.DeleteFunc(candidates, func(name region.Name, onward time.Duration) bool {
 		return name != w.Self && !slices.ContainsFunc(w.Nodes[name], func(n Member) bool {
 			return state.rtts[NodeID(n.Node)].value+onward-own <= max(detour, own/4)
 		})
 	})
+
 	w.shield.region = nearestToOrigin(candidates, w.Map.Network().Home)
 	if w.shield.region != w.Self {
-		w.shield.sources = state.sources(w)
+		w.shield.sources, w.shield.onward = state.sources(w), candidates[w.shield.region]
 	}
 }
 

@@ -33,6 +33,8 @@ type Snapshot struct {
 	Down         bool                           // every origin is unreachable
 	Busy         bool                           // like Down, but the origins seem busy and have no substitute
 	Slow         bool                           // every origin that responds is slow
+	OnlyPartial  bool                           // origins are reachable, but each of them lacks some databases
+	near         []*originState                 // the replicas to ask first, the nearest first
 	nearest      func() map[string]region.Name  // by country; computed on first use
 	facts        map[string]nodeFacts           // by node
 	shield       shield
@@ -119,7 +121,9 @@ func (v *View) newSnapshot(seen *observations) *Snapshot {
 
 	v.contexts.mark(w)
 	w.order()
-	v.observeShield(w, now)
+	v.shields.update(w.health, now)
+	v.observeShield(w)
+	v.observeReplicas(w)
 	tr.observeAddresses(w, seen.health)
 	return w
 }

@@ -100,6 +100,9 @@ type Config struct {
 	Excluded func(origin string) bool
 	// Metered reports whether an origin has no catalogue and a rate limit. It may be nil.
 	Metered func(origin string) bool
+	// Published describes the published folder that an origin serves, and returns the origin's own canaries. Both are
+	// nil for any other origin. Published may be nil.
+	Published func(origin string) (*apispec.Published, []apispec.Canary)
 }
 
 // Tracker builds snapshots and publishes this node's observations. It is safe for concurrent use.
@@ -126,7 +129,8 @@ func New(c Config) *Tracker {
 	tr.trips.seed, tr.trips.merged = maphash.MakeSeed(), c.Settings().Now()
 
 	tr.defaultView.tracker = tr
-	tr.defaultView.config = ViewConfig{Canaries: c.Canaries, Excluded: c.Excluded, Metered: c.Metered, Updated: c.Updated}
+	tr.defaultView.config = ViewConfig{Canaries: c.Canaries, Excluded: c.Excluded, Metered: c.Metered,
+		Published: c.Published, Updated: c.Updated}
 	return tr
 }
 

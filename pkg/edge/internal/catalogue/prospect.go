@@ -1,0 +1,130 @@
+package catalogue
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/apispec"
+)
+
+// Prospect tells whether a replica will answer a request with the data of the catalogue in use.
+type Prospect uint8
+
+const (
+	Unlikely Prospect = iota // it is no replica, lacks the species, or has other data
+	Possible                 // only its response can tell
+	Certain                  // unless its data has changed since the last poll
+)
+
+// streamedKinds are the kinds of databases that a stream of lines may read.
+var streamedKinds = []string{"core", "variation", "funcgen", "otherfeatures"}
+
+// replica describes an origin that serves a published folder.
+type replica struct {
+	version   *Version
+	endpoints map[string]string           // hashes by ID; they cover the release
+	holdings  map[string]*apispec.Holding // by each name of a species; empty unless the replica is partial
+}
+
+// newReplica returns nil unless the catalogue is that of a published folder. version may be nil.
+func newReplica(version *Version) *replica {
+	if version == nil || version.Index.Catalogue().Published == nil {
+		return nil
+	}
+
+	spec := version.Index.Catalogue()
+	r := &replica{version: version, endpoints: map[string]string{}, holdings: map[string]*apispec.Holding{}}
+	for i := range spec.Endpoints {
+		r.endpoints[spec.Endpoints[i].ID] = version.Index.Hash(&spec.Endpoints[i])
+	}
+
+	for i := range spec.Published.Owners {
+		holding := &spec.Published.Owners[i]
+		r.holdings[strings.ToLower(holding.Name)] = holding
+		for _, alias := range holding.Aliases {
+			r.holdings[alias] = cmp.Or(r.holdings[alias], holding)
+		}
+	}
+	return r
+}
+
+// Published describes the published folder that an origin serves, and returns the canaries that work on its part of it.
+// Both are nil for any other origin.
+func (v *View) Published(origin string) (*apispec.Published, []apispec.Canary) {
+	r := v.standing(origin).replica
+	if r == nil {
+		return nil, nil
+	}
+	return r.version.Index.Catalogue().Published, r.version.canaries
+}
+
+// Prospect judges an origin by its last catalogue. A request outside the catalogue is Unlikely, so a replica that pulls
+// through an edge never gets its own files. So is a request that is not read-only.
+func (v *View) Prospect(origin, method, target string, header http.Header) Prospect {
+	from := v.standing(origin)
+	if from.replica == nil {
+		return Unlikely
+	}
+
+	path, query, _ := strings.Cut(target, "?")
+	req, _, ok := v.Current.Index.Resolve(method, path, query, header)
+	if !ok || !isReadOnly(req.Endpoint) {
+		return Unlikely
+	}
+	if from.replica.endpoints[req.Endpoint.ID] != v.Current.Index.Hash(req.Endpoint) { // another release or program
+		return Unlikely
+	}
+
+	species, byHoldings := from.replica.holds(req)
+	return min(byHoldings, v.compareData(from, species, req.Streams()))
+}
+
+func isReadOnly(e *apispec.Endpoint) bool {
+	return e.Method == http.MethodGet || (e.Body != nil && e.Body.Safe)
+}
+
+// holds judges a replica by its databases. It also returns the species of the URL, by its production name if that is
+// known.
+func (r *replica) holds(req apispec.Request) (species string, p Prospect) {
+	species = strings.ToLower(req.Path["species"])
+	holding := r.holdings[species]
+
+	switch {
+	case r.version.Index.Catalogue().Published.Complete():
+		return species, Certain
+	case species == "":
+		return "", Possible
+	case holding == nil:
+		return species, Unlikely
+	}
+
+	mayBeRead := func(kind string) bool { return slices.Contains(streamedKinds, kind) }
+	if req.Streams() && !slices.ContainsFunc(holding.Lacks, mayBeRead) {
+		return holding.Name, Certain
+	}
+	return holding.Name, Possible
+}
+
+// compareData judges a replica by its fingerprints. species may be empty or an alias. A stream reads no other species.
+func (v *View) compareData(from standing, species string, streams bool) Prospect {
+	if from.replica.version.edition() == v.Current.edition() {
+		return Certain
+	}
+
+	want, own := v.Current.Index.Catalogue().Fingerprints, from.replica.version.Index.Catalogue().Fingerprints
+	allSpecies := len(want) - 1 // without apispec.AllData
+
+	switch {
+	case from.lacking+from.differing >= allSpecies:
+		return Unlikely
+	case want[species] == "":
+		return Possible
+	case want[species] != own[species]:
+		return Unlikely
+	case streams:
+		return Certain
+	}
+	return Possible
+}

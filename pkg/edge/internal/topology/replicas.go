@@ -1,0 +1,105 @@
+package topology
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/health"
+)
+
+// endless is the round-trip time of a way that does not exist, or has not been measured.
+const endless = time.Duration(math.MaxInt64)
+
+// partial reports whether the origin lacks some databases of its published folder.
+func (s originState) partial() bool { return s.published != nil && !s.published.Complete() }
+
+// IsPartial reports whether an origin lacks some databases of its published folder.
+func (w *Snapshot) IsPartial(origin fetch.Source) bool {
+	return slices.ContainsFunc(w.origins, func(o originState) bool { return o.partial() && o.source.Name == origin.Name })
+}
+
+// mainOrigin returns the first reachable origin that is not partial. It gets the misses that no other source takes.
+func (w *Snapshot) mainOrigin() (fetch.Source, bool) {
+	for _, origin := range w.ReachableOrigins("") {
+		if !w.IsPartial(origin) {
+			return origin, true
+		}
+	}
+	return fetch.Source{}, false
+}
+
+// observeReplicas finds the replicas to ask first. The snapshot already has its origins and its shield.
+func (v *View) observeReplicas(w *Snapshot) {
+	main, hasMain := w.mainOrigin()
+	w.OnlyPartial = !hasMain && len(w.ReachableOrigins("")) > 0
+
+	toMain, throughEdge := v.shields.originRTT(main.Name), v.wayThroughEdge(w)
+	for i := range w.origins {
+		o := &w.origins[i]
+		o.rtt = v.shields.originRTT(o.source.Name)
+
+		usable := o.published != nil && o.state != health.Unreachable && !o.slow
+		if usable && isNear(o.rtt, toMain, throughEdge, o.source.Name == main.Name) {
+			w.near = append(w.near, o)
+		}
+	}
+	slices.SortStableFunc(w.near, func(a, b *originState) int { return cmp.Compare(a.rtt, b.rtt) })
+}
+
+// isNear decides by round-trip times whether a replica is asked first. throughEdge is the way through the parent or the
+// shield. A distant replica that saves no time is not, because it would only take misses away from the shield's cache.
+func isNear(rtt, toMain, throughEdge time.Duration, isMain bool) bool {
+	keepsMissesInRegion := rtt <= shieldTie && throughEdge != endless
+
+	switch {
+	case rtt == endless:
+		return false
+	case isMain: // it is the shield's purpose to spare the main origin, even at the cost of a detour
+		return keepsMissesInRegion && rtt+shieldTie < throughEdge
+	}
+	return keepsMissesInRegion || rtt+shieldTie < min(toMain, throughEdge)
+}
+
+// wayThroughEdge returns the least time of a miss that goes to the parent, or else through the shield to its origin.
+func (v *View) wayThroughEdge(w *Snapshot) time.Duration {
+	self, _ := w.Map.Region(w.Self)
+	nodes, onward := w.Nodes[self.Parent], time.Duration(0)
+	if len(nodes) == 0 && len(w.shield.sources) > 0 {
+		nodes, onward = w.Nodes[w.shield.region], w.shield.onward
+	}
+
+	way := endless
+	for _, n := range nodes {
+		way = min(way, v.shields.rtts[NodeID(n.Node)].value+onward)
+	}
+	return way
+}
+
+// originRTT returns the steady round-trip time to an origin, or endless.
+func (s *shieldState) originRTT(name string) time.Duration {
+	return cmp.Or(s.rtts["origin "+name].value, endless)
+}
+
+// NearReplicas returns a new list of the replicas that serve an endpoint class and are nearer than the usual way of a
+// miss, the nearest first. It does not consider their data.
+func (w *Snapshot) NearReplicas(class string) (sources []fetch.Source) {
+	for _, r := range w.near {
+		if !slices.Contains(r.lost, class) && !slices.Contains(r.slowClasses, class) {
+			sources = append(sources, r.source)
+		}
+	}
+	return sources
+}
+
+// IsNearReplica reports whether NearReplicas may return a source.
+func (w *Snapshot) IsNearReplica(s fetch.Source) bool {
+	return slices.ContainsFunc(w.near, func(r *originState) bool { return r.source.Name == s.Name })
+}
+
+// IsLocalOrigin reports whether an origin was last measured so near that it counts as a part of this node's region.
+func (w *Snapshot) IsLocalOrigin(name string) bool {
+	return slices.ContainsFunc(w.origins, func(o originState) bool { return o.source.Name == name && o.rtt <= shieldTie })
+}
