@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/cmd/internal/duration"
 	"mirrornet/cmd/origin/internal/replica"
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cli"
 )
 
@@ -71,5 +72,10 @@ func (s *source) openReplica(ctx context.Context, cfg sourceFlags) error {
 	}
 
 	s.replica = follower
+	s.config.Pull = func() (apispec.Pull, bool) {
+		now := follower.Status()
+		pull := apispec.Pull{Serial: now.Serial, Done: now.Done, Total: now.Total, Failing: now.Failing}
+		return pull, now.Pulling || now.Failing
+	}
 	return nil
 }

@@ -98,6 +98,7 @@ func signEdited(t *testing.T, p *publisher, old, replacement string) {
 }
 
 func TestBadPublicationsLeaveTheOldData(t *testing.T) {
+	skipIfShort(t)
 	type damage func(t *testing.T, p *publisher, f folder.File)
 
 	inCopy := func(change func([]byte) []byte) damage {
@@ -265,6 +266,7 @@ func TestResume(t *testing.T) {
 }
 
 func TestSeveralSources(t *testing.T) {
+	skipIfShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		p := newPublisher(t)
 		f := p.release(3)
@@ -297,6 +299,7 @@ func TestSeveralSources(t *testing.T) {
 }
 
 func TestRetriesEnd(t *testing.T) {
+	skipIfShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		p := newPublisher(t)
 		c := p.newReplica()
@@ -320,6 +323,7 @@ func TestRetriesEnd(t *testing.T) {
 }
 
 func TestPublicationChangesDuringAPull(t *testing.T) {
+	skipIfShort(t)
 	for _, trigger := range []string{".json", ".zst"} {
 		p := newPublisher(t)
 		released := false
@@ -340,6 +344,7 @@ func TestPublicationChangesDuringAPull(t *testing.T) {
 }
 
 func TestBandwidth(t *testing.T) {
+	skipIfShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		p := newPublisher(t)
 		p.release(3)
