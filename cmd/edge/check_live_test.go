@@ -120,7 +120,7 @@ func (r *liveRig) startResolver(t *testing.T) {
 		question, addresses := q.Question[0], *r.records.Load()
 		if question.Name == "rest.example.test." {
 			addresses = []string{"127.0.0.1"}
-		} else if question.Name != europeHost+"." {
+		} else if question.Name != europeHost+"." && question.Name != oldHost+"." {
 			addresses = nil
 		}
 

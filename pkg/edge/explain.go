@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -23,15 +24,52 @@ const maxExplained = 1000
 
 // An Explainer explains routing decisions for one snapshot of the network.
 type Explainer struct {
-	node   string // the deciding node; may be empty
-	m      *region.Map
-	router *route.Router
+	edge    *Edge  // nil if no node decides
+	node    string // the deciding node; may be empty
+	m       *region.Map
+	router  *route.Router
+	dataset region.DatasetName // empty for the default dataset
 }
 
-// Explainer returns an Explainer for the current snapshot.
-func (e *Edge) Explainer() Explainer {
-	now := e.topology.Snapshot()
-	return Explainer{e.Node, now.Map, now.Router}
+// Explainer returns an Explainer for the current snapshot of the default dataset.
+func (e *Edge) Explainer() Explainer { return e.explainerOf(e.datasets.standard) }
+
+func (e *Edge) explainerOf(ds *dataset) Explainer {
+	now := ds.topology.Snapshot()
+	return Explainer{edge: e, node: e.Node, m: now.Map, router: now.Router, dataset: region.DatasetName(ds.namespace)}
+}
+
+// Select returns the Explainer for the dataset that a name or a client's host selects. If neither does, it returns x.
+func (x Explainer) Select(name region.DatasetName, host string) (Explainer, error) {
+	byHost, ofDataset := x.m.DatasetByHost(hostname(host))
+	if ofDataset && name != "" && name != byHost {
+		return x, fmt.Errorf("%s serves only the dataset %s; leave out the host or the dataset", hostname(host), byHost)
+	}
+
+	name = cmp.Or(byHost, name)
+	_, declared := x.m.Dataset(name)
+
+	switch {
+	case name == "":
+	case x.edge != nil:
+		d, err := x.edge.Dataset(name)
+		if err != nil {
+			return x, err
+		}
+		x = x.edge.explainerOf(d.state)
+	case declared:
+		x.dataset = name
+	case name == region.DefaultDataset:
+		x.dataset = ""
+	default:
+		return x, unknownDataset(name, x.m)
+	}
+	return x, nil
+}
+
+// selectBy calls Select with the parameters dataset and host.
+func (x Explainer) selectBy(q url.Values) (Explainer, error) {
+	return x.Select(region.DatasetName(q.Get("dataset")), q.Get("host"))
 }
 
 // ExplainUnprobed returns an Explainer that assumes that every region of the map is serving.
@@ -49,7 +87,7 @@ func (x Explainer) Explain(client netip.Addr, place geo.Place, host string, navi
 	d := x.router.Explain(q)
 	s := status.Explanation{Place: placeOf(place), Host: q.Host, HostKind: string(d.HostKind), Navigation: navigation,
 		Action: string(d.Action), Region: d.Region, Nearest: d.Nearest, URL: d.URL, Reason: d.Reason(),
-		Revision: x.m.Revision(), Node: x.node}
+		Revision: x.m.Revision(), Node: x.node, Dataset: x.dataset}
 	if client.IsValid() {
 		s.Client = client.String()
 	}
@@ -90,50 +128,78 @@ func (e *Edge) Explain(client netip.Addr, host string, navigation bool) status.E
 	return e.Explainer().Explain(client, e.Locator.Locate(client), host, navigation)
 }
 
-// ServeExplanation serves /route on the admin listener. It works like the public /-/route. In addition,
-// several addr parameters
-// return a list of short results, and countries=all returns a status.CountryRoute per country.
+// ServeExplanation serves /route on the admin listener. It works like the public /-/route. In addition, several addr
+// parameters return a list of short results, and countries=all returns a status.CountryRoute per country.
 func (e *Edge) ServeExplanation(w http.ResponseWriter, r *http.Request) {
-	if r.URL.Query().Get("countries") == "all" {
-		writeJSON(w, r, http.StatusOK, e.Explainer().Countries())
-		return
-	}
-	list := r.URL.Query()["addr"]
-	if len(list) < 2 {
+	q := r.URL.Query()
+	allCountries := q.Get("countries") == "all"
+	if !allCountries && len(q["addr"]) < 2 {
 		e.explain(w, r)
 		return
 	}
-	if len(list) > maxExplained {
-		writeJSON(w, r, http.StatusBadRequest,
-			map[string]string{"error": fmt.Sprintf("more than %d addr parameters; split the request", maxExplained)})
+
+	x, err := e.Explainer().selectBy(q)
+	if err != nil {
+		refuseExplanation(w, r, err.Error())
 		return
 	}
-	x, answers := e.Explainer(), make([]status.Routed, 0, len(list))
-	host, navigate := r.URL.Query().Get("host"), navigates(r)
-	for _, s := range list {
-		a, err := netip.ParseAddr(s)
-		if err != nil {
-			writeJSON(w, r, http.StatusBadRequest, map[string]string{"error": errAddr.Error()})
-			return
-		}
-		a = a.Unmap()
-		answers = append(answers, x.Route(a, e.Locator.Locate(a), host, navigate))
+	if allCountries {
+		writeJSON(w, r, http.StatusOK, x.Countries())
+		return
+	}
+
+	answers, err := e.routeAll(x, q["addr"], q.Get("host"), navigates(r))
+	if err != nil {
+		refuseExplanation(w, r, err.Error())
+		return
 	}
 	writeJSON(w, r, http.StatusOK, answers)
 }
 
-// explain serves /-/route for an address (addr), a place (lat, lon, country) or, by default, the requesting client.
+// routeAll returns the short result for each address.
+func (e *Edge) routeAll(x Explainer, addresses []string, host string, navigation bool) ([]status.Routed, error) {
+	if len(addresses) > maxExplained {
+		return nil, fmt.Errorf("more than %d addr parameters; split the request", maxExplained)
+	}
+
+	answers := make([]status.Routed, 0, len(addresses))
+	for _, text := range addresses {
+		client, err := netip.ParseAddr(text)
+		if err != nil {
+			return nil, errAddr
+		}
+
+		client = client.Unmap()
+		answers = append(answers, x.Route(client, e.Locator.Locate(client), host, navigation))
+	}
+	return answers, nil
+}
+
+func refuseExplanation(w http.ResponseWriter, r *http.Request, why string) {
+	writeJSON(w, r, http.StatusBadRequest, map[string]string{"error": why})
+}
+
+// explain serves /-/route for an address (addr), a place (lat, lon, country) or, by default, the requesting client. The
+// parameters dataset and host may select another dataset than the request's.
 func (e *Edge) explain(w http.ResponseWriter, r *http.Request) {
-	a := e.Answer(r.URL.Query(), navigates(r))
+	ds, client := e.datasets.standard, netip.Addr{}
+	if request, public := r.Context().Value(exchangeKey{}).(*exchange); public {
+		ds, client = request.dataset, request.client
+	}
+
+	q := r.URL.Query()
+	x, err := e.explainerOf(ds).selectBy(q)
+	if err != nil {
+		refuseExplanation(w, r, err.Error())
+		return
+	}
+
+	a := e.answer(x, q, navigates(r))
 	switch {
 	case a == nil:
-		var client netip.Addr
-		if x, public := r.Context().Value(exchangeKey{}).(*exchange); public {
-			client = x.client
-		}
-		writeJSON(w, r, http.StatusOK, e.Explain(client, r.URL.Query().Get("host"), navigates(r)))
+		writeJSON(w, r, http.StatusOK, x.Explain(client, e.Locator.Locate(client), q.Get("host"), navigates(r)))
 	case a.Error != "":
-		writeJSON(w, r, http.StatusBadRequest, map[string]string{"error": a.Error})
+		refuseExplanation(w, r, a.Error)
 	default:
 		writeJSON(w, r, http.StatusOK, a.Explanation)
 	}
@@ -141,8 +207,14 @@ func (e *Edge) explain(w http.ResponseWriter, r *http.Request) {
 
 // Answer explains the decision for the address or place in a query. It returns nil if the query has neither.
 func (e *Edge) Answer(q url.Values, navigation bool) *status.Asked {
+	return e.answer(e.Explainer(), q, navigation)
+}
+
+// answer is like Answer, for the dataset of x.
+func (e *Edge) answer(x Explainer, q url.Values, navigation bool) *status.Asked {
 	a := &status.Asked{Addr: q.Get("addr"), Country: strings.ToUpper(q.Get("country"))}
 	place, asked, err := parsePlace(q)
+
 	var client netip.Addr
 	switch {
 	case err != nil:
@@ -163,8 +235,8 @@ func (e *Edge) Answer(q url.Values, navigation bool) *status.Asked {
 		a.Error = err.Error()
 		return a
 	}
-	x := e.Explainer().Explain(client, place, q.Get("host"), navigation)
-	a.Explanation = &x
+
+	a.Explanation = new(x.Explain(client, place, q.Get("host"), navigation))
 	return a
 }
 

@@ -3,6 +3,7 @@ package edge
 import (
 	"context"
 
+	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
 )
 
@@ -18,19 +19,23 @@ func (e *Edge) Promote(ctx context.Context, origin int) (status.Promotion, error
 	return e.datasets.standard.catalogue.Promote(ctx, origin)
 }
 
+// promotionStatement returns the topic and the subject of the dataset's promotions.
+func (ds *dataset) promotionStatement() (topic, subject string) {
+	if ds.name == region.DefaultDataset {
+		return PromotionTopic, "origins"
+	}
+	return datasetPromotionTopic, "dataset " + string(ds.name)
+}
+
 // promotion returns the value of a dataset's promotion statement, or nil.
 func (e *Edge) promotion(ds *dataset) []byte {
 	if e.Statements == nil {
 		return nil
 	}
 
-	topic := PromotionTopic
-	if ds.namespace != "" {
-		topic = datasetPromotionTopic
-	}
-
+	topic, subject := ds.promotionStatement()
 	for _, s := range e.Statements.Statements(topic) {
-		if ds.namespace == "" || s.Subject == "dataset "+ds.namespace {
+		if topic == PromotionTopic || s.Subject == subject { // a program may choose any subject for the default dataset
 			return s.Value
 		}
 	}

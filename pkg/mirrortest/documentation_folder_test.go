@@ -28,7 +28,7 @@ func TestEmptyFolder(t *testing.T) {
 	t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
 	t.Setenv("no_proxy", "*")
 	texts, count := pages(t, root), 0
-	for _, page := range []string{"docs/deploy.md", "docs/regions.md", "docs/api-modules.md"} {
+	for _, page := range []string{"docs/deploy.md", "docs/regions.md", "docs/datasets.md", "docs/api-modules.md"} {
 		list := blocks(page, texts[page])
 		for i, b := range list {
 			if b.language != "sh empty-folder" {

@@ -193,6 +193,8 @@ type Explanation struct {
 	Candidates []Candidate `json:"candidates"`
 	Revision   string      `json:"revision"`
 	Node       string      `json:"node"` // the node that decided
+
+	Dataset region.DatasetName `json:"dataset,omitempty"` // empty for the default dataset
 }
 
 // Routed is a short Explanation that uses the terms of the access log.

@@ -1,6 +1,10 @@
 package adminapi
 
-import "net/netip"
+import (
+	"net/netip"
+
+	"mirrornet/pkg/region"
+)
 
 // Setup holds the settings in effect that edge check --live needs. It is the field "setup" of /status.json.
 // A disabled listener is empty.
@@ -19,6 +23,13 @@ type Setup struct {
 	Memcached  []string     `json:"memcached,omitempty"`
 	Origins    []Origin     `json:"origins"`
 	OriginKey  bool         `json:"origin_key,omitempty"` // requests to origins carry a signature
+	Datasets   []Dataset    `json:"datasets,omitempty"`
+}
+
+// Dataset tells how clients reach one of the datasets that network.yaml declares.
+type Dataset struct {
+	Name region.DatasetName `json:"name"`
+	URLs []string           `json:"urls,omitempty"` // one for each hostname
 }
 
 // Origin tells how a node reaches one of its origins.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -81,7 +82,17 @@ func checkNodeFiles(w io.Writer, read func() (settings.Config, error)) error {
 }
 
 func describeMap(m *region.Map) string {
-	return fmt.Sprintf("%s, revision %s", count(len(m.Regions()), "region"), m.Revision())
+	text := count(len(m.Regions()), "region")
+
+	var names []string
+	for _, d := range m.Datasets() {
+		names = append(names, string(d.Name))
+	}
+	if len(names) > 0 {
+		text += fmt.Sprintf(", %s (%s)", count(len(names), "dataset"), strings.Join(names, ", "))
+	}
+
+	return text + ", revision " + m.Revision()
 }
 
 // warningLines formats warnings. A newline precedes each.

@@ -24,17 +24,21 @@ ORIGIN is the position in the node's list of origins, from 1, as on /network.
 You can leave it out if only one origin has other data.
 
 If the leading origin is away, its data returns when it does. If it is running,
-its present data stays out of use until you promote it again.`,
+its present data stays out of use until you promote it again.
+
+With --dataset, the command applies to that dataset and its origins alone.`,
 		Args: cli.Args(cobra.MaximumNArgs(1)),
 	}
 	a := newClient(c)
+
+	var request admin.PromoteRequest
+	c.Flags().StringVar(&request.Dataset, "dataset", "", "name of a dataset in network.yaml (default: the default one)")
 
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if err := a.check(); err != nil {
 			return err
 		}
 
-		var request admin.PromoteRequest
 		if len(args) == 1 {
 			number, err := strconv.Atoi(args[0])
 			if err != nil || number < 1 {

@@ -50,6 +50,7 @@ func newPlan(base *revision.Base, draft revision.Draft) (plan, error) {
 	for _, text := range settings.RegionWarnings(after) {
 		p.Notes = append(p.Notes, "warning: "+text)
 	}
+	p.Notes = append(p.Notes, datasetNotes(before, after)...)
 
 	if base.Current.ID == "" {
 		p.Notes = append(p.Notes, "This is the first revision, so it is compared with this node's regions folder. "+
@@ -74,6 +75,35 @@ func newPlan(base *revision.Base, draft revision.Draft) (plan, error) {
 
 	p.Changes = fileChanges(old, draft.Files)
 	return p, nil
+}
+
+// datasetNotes describes the changes of datasets that clients or older nodes would notice.
+func datasetNotes(before, after *region.Map) (notes []string) {
+	if len(before.Datasets()) == 0 && len(after.Datasets()) > 0 {
+		notes = append(notes, "These are the first datasets, so paths below /datasets/ no longer reach the default "+
+			"origins. A node whose version lacks datasets keeps its present files until it is upgraded.")
+	}
+
+	for _, d := range before.Datasets() {
+		_, kept := after.Dataset(d.Name)
+		if !kept {
+			notes = append(notes, fmt.Sprintf("Dataset %s is removed, so its URLs stop working.", d.Name))
+		}
+
+		for _, hostname := range d.Hostnames {
+			next, _ := after.DatasetByHost(hostname)
+			kind, _ := after.ByHost(hostname)
+
+			switch {
+			case kind == region.Unknown && kept:
+				notes = append(notes, fmt.Sprintf("Hostname %s of dataset %s stops working.", hostname, d.Name))
+			case kind != region.Unknown && next != d.Name:
+				notes = append(notes, fmt.Sprintf("Clients of %s get dataset %s instead of %s.",
+					hostname, cmp.Or(next, region.DefaultDataset), d.Name))
+			}
+		}
+	}
+	return notes
 }
 
 func fileChanges(old, next revision.Files) []fileChange {

@@ -19,6 +19,31 @@ import (
 	"mirrornet/pkg/status"
 )
 
+// A routeQuery describes the request that edge route explains, apart from its client.
+type routeQuery struct {
+	host, dataset string
+	navigate      bool
+}
+
+// path returns the target on the admin listener for some clients.
+func (q routeQuery) path(clients ...netip.Addr) string {
+	values := url.Values{}
+	for _, client := range clients {
+		values.Add("addr", client.String())
+	}
+
+	if q.host != "" {
+		values.Set("host", q.host)
+	}
+	if q.dataset != "" {
+		values.Set("dataset", q.dataset)
+	}
+	if q.navigate {
+		values.Set("navigate", "1")
+	}
+	return "/route?" + values.Encode()
+}
+
 func routeCommand() *cobra.Command {
 	c := &cobra.Command{Use: "route ADDRESS | --file FILE", Short: "Explain which region serves a client, and why",
 		Long: `Explain which region serves a client, and why.
@@ -30,40 +55,31 @@ files and assumes that every region is healthy.
 			"With --file, it reads many addresses and prints one line for each.",
 		Args: cli.Args(cobra.MaximumNArgs(1))}
 	a := newClient(c, "region", "regions", "geo-database", "geo-asn-database")
-	host := c.Flags().String("host", "", "hostname that the client uses (default: the first canonical hostname)")
+
+	var q routeQuery
+	c.Flags().StringVar(&q.host, "host", "", "hostname that the client uses (default: the first canonical hostname)")
+	c.Flags().StringVar(&q.dataset, "dataset", "", "dataset that the client asks for (default: that of the hostname)")
+	c.Flags().BoolVar(&q.navigate, "navigate", false, "route a browser's page load instead of an API call")
 	file := c.Flags().String("file", "", "file with one address per line; - reads standard input")
-	navigate := c.Flags().Bool("navigate", false, "route a browser's page load instead of an API call")
+
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if err := a.check(); err != nil {
 			return err
 		}
+
 		switch {
 		case (*file == "") == (len(args) == 0):
 			return cli.Usagef("give one address, or --file with many")
 		case *file != "":
-			return a.routeFile(c, *file, *host, *navigate)
+			return a.routeFile(c, *file, q)
 		}
+
 		client, err := netip.ParseAddr(args[0])
 		if err != nil {
 			return cli.Usagef("%q is not an IP address; write one like 203.0.113.9", args[0])
 		}
-		where, werr := a.address()
-		q := url.Values{"addr": {client.String()}}
-		if *host != "" {
-			q.Set("host", *host)
-		}
-		if *navigate {
-			q.Set("navigate", "1")
-		}
-		var x status.Explanation
-		err = werr
-		if werr == nil {
-			err = a.get(c, where, "/route?"+q.Encode(), &x)
-		}
-		if errors.Is(err, errNotRunning) && a.admin == "" {
-			fmt.Fprintln(c.ErrOrStderr(), notRunning)
-			x, err = a.explainFromFiles(c.ErrOrStderr(), client.Unmap(), *host, *navigate)
-		}
+
+		x, err := a.explain(c, client, q)
 		if err != nil {
 			return err
 		}
@@ -74,14 +90,36 @@ files and assumes that every region is healthy.
 
 const notRunning = "edge: no running node found; deciding from the files and assuming that every region is healthy"
 
-func (a *client) explainFromFiles(
-	notes io.Writer, client netip.Addr, host string, navigate bool,
-) (status.Explanation, error) {
+// explain asks the running node if there is one, and otherwise uses the files.
+func (a *client) explain(c *cobra.Command, client netip.Addr, q routeQuery) (x status.Explanation, err error) {
+	where, err := a.address()
+	if err == nil {
+		err = a.get(c, where, q.path(client), &x)
+	}
+	if !errors.Is(err, errNotRunning) || a.admin != "" {
+		return x, err
+	}
+
+	explainer, places, err := a.explainerFromFiles(c.ErrOrStderr(), q)
+	if err != nil {
+		return x, err
+	}
+
+	client = client.Unmap()
+	return explainer.Explain(client, places.Locate(client), q.host, q.navigate), nil
+}
+
+// explainerFromFiles replaces a node that does not run, and says so.
+func (a *client) explainerFromFiles(notes io.Writer, q routeQuery) (edge.Explainer, *geoip.Locator, error) {
+	fmt.Fprintln(notes, notRunning)
+
 	m, c, places, err := a.loadFiles(notes)
 	if err != nil {
-		return status.Explanation{}, err
+		return edge.Explainer{}, nil, err
 	}
-	return edge.ExplainUnprobed(m, c.Region).Explain(client, places.Locate(client), host, navigate), nil
+
+	x, err := edge.ExplainUnprobed(m, c.Region).Select(region.DatasetName(q.dataset), q.host)
+	return x, places, err
 }
 
 // loadFiles loads everything that a node routes by, except health.
@@ -114,8 +152,13 @@ func explanationTable(t *tabwriter.Writer, x status.Explanation) {
 	if place == "" {
 		place = "unknown"
 	}
-	fmt.Fprintf(t, "client\t%s\nplace\t%s\nhost\t%s (%s)\naction\t%s\nregion\t%s\nnearest\t%s\nreason\t%s\n\n",
-		x.Client, place, x.Host, x.HostKind, x.Action, x.Region, x.Nearest, x.Reason)
+
+	fmt.Fprintf(t, "client\t%s\nplace\t%s\nhost\t%s (%s)\n", x.Client, place, x.Host, x.HostKind)
+	if x.Dataset != "" {
+		fmt.Fprintf(t, "dataset\t%s\n", x.Dataset)
+	}
+	fmt.Fprintf(t, "action\t%s\nregion\t%s\nnearest\t%s\nreason\t%s\n\n", x.Action, x.Region, x.Nearest, x.Reason)
+
 	fmt.Fprintln(t, "CANDIDATE\tSERVING\tKM\tRULE\tREASON")
 	for _, c := range x.Candidates {
 		km, name := "-", string(c.Region)

@@ -7,14 +7,12 @@ import (
 	"fmt"
 	"io"
 	"net/netip"
-	"net/url"
 	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"mirrornet/pkg/cli"
-	"mirrornet/pkg/edge"
 	"mirrornet/pkg/status"
 	"mirrornet/pkg/textfile"
 )
@@ -23,7 +21,7 @@ import (
 const batchSize = 500
 
 // routeFile routes each address in file and prints one line for each, as JSON or tab-separated columns.
-func (a *client) routeFile(c *cobra.Command, file, host string, navigate bool) error {
+func (a *client) routeFile(c *cobra.Command, file string, q routeQuery) error {
 	in := c.InOrStdin()
 	if file != "-" {
 		f, err := os.Open(file)
@@ -33,7 +31,7 @@ func (a *client) routeFile(c *cobra.Command, file, host string, navigate bool) e
 		defer f.Close()
 		in = textfile.NewReader(f)
 	}
-	route, err := a.router(c, host, navigate)
+	route, err := a.router(c, q)
 	if err != nil {
 		return err
 	}
@@ -86,56 +84,45 @@ func (a *client) routedLines(w io.Writer) func(status.Routed) error {
 
 // router returns a function that routes a batch of addresses. It uses the running node if there is one, and otherwise
 // the files.
-func (a *client) router(
-	c *cobra.Command, host string, navigate bool,
-) (func([]netip.Addr) ([]status.Routed, error), error) {
+func (a *client) router(c *cobra.Command, q routeQuery) (func([]netip.Addr) ([]status.Routed, error), error) {
 	where, err := a.address()
 	var node status.Report
 	if err == nil {
 		err = a.get(c, where, "/status.json", &node)
 	}
+
 	switch {
 	case errors.Is(err, errNotRunning) && a.admin == "":
-		fmt.Fprintln(c.ErrOrStderr(), notRunning)
-		return a.routerFromFiles(c.ErrOrStderr(), host, navigate)
+		return a.routerFromFiles(c.ErrOrStderr(), q)
 	case err != nil:
 		return nil, err
 	}
+
 	return func(addrs []netip.Addr) (list []status.Routed, err error) {
-		if len(addrs) == 0 {
+		asked := addrs
+		switch len(addrs) {
+		case 0:
 			return nil, nil
+		case 1:
+			asked = []netip.Addr{addrs[0], addrs[0]} // a single address would get the long response format
 		}
-		q := url.Values{}
-		for _, addr := range addrs {
-			q.Add("addr", addr.String())
-		}
-		if len(addrs) == 1 {
-			q.Add("addr", addrs[0].String()) // a single address would get the long response format
-		}
-		if host != "" {
-			q.Set("host", host)
-		}
-		if navigate {
-			q.Set("navigate", "1")
-		}
-		err = a.get(c, where, "/route?"+q.Encode(), &list)
+
+		err = a.get(c, where, q.path(asked...), &list)
 		return list[:min(len(list), len(addrs))], err
 	}, nil
 }
 
-func (a *client) routerFromFiles(
-	notes io.Writer, host string, navigate bool,
-) (func([]netip.Addr) ([]status.Routed, error), error) {
-	m, c, places, err := a.loadFiles(notes)
+func (a *client) routerFromFiles(notes io.Writer, q routeQuery) (func([]netip.Addr) ([]status.Routed, error), error) {
+	x, places, err := a.explainerFromFiles(notes, q)
 	if err != nil {
 		return nil, err
 	}
-	x := edge.ExplainUnprobed(m, c.Region)
+
 	var list []status.Routed
 	return func(addrs []netip.Addr) ([]status.Routed, error) {
 		list = list[:0]
 		for _, addr := range addrs {
-			list = append(list, x.Route(addr, places.Locate(addr), host, navigate))
+			list = append(list, x.Route(addr, places.Locate(addr), q.host, q.navigate))
 		}
 		return list, nil
 	}, nil

@@ -8,27 +8,50 @@ import (
 	"strings"
 	"time"
 
+	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/pkg/apispec"
 )
 
-// checkAPI sends one API request twice. The second response should come from the cache.
+// datasetField is the response header that names a dataset other than the default one.
+const datasetField = "Mirror-Dataset"
+
+// checkAPI checks the default dataset.
 func (c *checker) checkAPI(ctx context.Context) []Result {
+	result, path := c.tryAPI(ctx, "")
+	return []Result{result.of("api", path)}
+}
+
+// checkDatasets checks each declared dataset below its path prefix.
+func (c *checker) checkDatasets(ctx context.Context) []Result {
+	return each(c.setup.Datasets, func(d adminapi.Dataset) Result {
+		result, _ := c.tryAPI(ctx, d.Name.Prefix())
+		return result.of("dataset", string(d.Name))
+	})
+}
+
+// tryAPI sends one API request below prefix twice. The second response should come from the cache. It returns the
+// request's path, if there was one.
+func (c *checker) tryAPI(ctx context.Context, prefix string) (result Result, path string) {
 	base, found := c.apiBase()
 	if !found {
-		return []Result{skipped("the region does not respond at its URL").of("api", "")}
+		return skipped("the region does not respond at its URL"), ""
 	}
+	base.url += prefix
 
 	target, err := c.apiTarget(ctx, base)
 	if err != nil {
-		return []Result{failed("the endpoint catalogue cannot be read: %s", c.cause(err)).
-			advise("Mend the URL and the ports first. A proxy must pass on %s.", apispec.WellKnown).of("api", "")}
+		advice := fmt.Sprintf("Mend the URL and the ports first. A proxy must pass on %s.", prefix+apispec.WellKnown)
+		if prefix != "" {
+			advice = "Start the dataset's origins, and let this node through their firewall. " + advice
+		}
+		return failed("the endpoint catalogue cannot be read: %s", c.cause(err)).advise("%s", advice), ""
 	}
 	if target == "" {
-		return []Result{skipped("no endpoint catalogue offers a request; name one with --path").of("api", "")}
+		return skipped("no endpoint catalogue offers a request; name one with --path"), ""
 	}
 
-	path, _, _ := strings.Cut(target, "?")
-	return []Result{c.judgeAPI(ctx, base, target).of("api", path)}
+	path, _, _ = strings.Cut(target, "?")
+	return c.judgeAPI(ctx, base, target), path
 }
 
 // apiBase returns the way to the API: the regional URL if it works, else the node's own listener.

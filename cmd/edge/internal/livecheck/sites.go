@@ -10,13 +10,15 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
 )
 
 // A site is a public URL of the node, as a client finds it.
 type site struct {
 	url       *url.URL
-	canonical bool
+	canonical bool               // every region serves the URL
+	dataset   region.DatasetName // set for a dataset's hostname
 	addresses []netip.Addr
 	err       error   // of the lookup
 	visits    []visit // one for each address
@@ -49,13 +51,22 @@ func (c *checker) fileOf(s site) string {
 	return string(c.Node.Region) + ".yaml"
 }
 
-// visitSites resolves and requests the regional and canonical URLs. The regional URL comes first.
+// visitSites resolves and requests the regional URL, the canonical ones and those of the datasets, in this order.
 func (c *checker) visitSites(ctx context.Context) []site {
 	var sites []site
 	for _, base := range append([]string{c.region.URL, c.region.HTTPURL}, c.Node.Canonical...) {
 		u, err := url.Parse(base)
 		if err == nil && u.Host != "" {
 			sites = append(sites, site{url: u, canonical: slices.Contains(c.Node.Canonical, base)})
+		}
+	}
+
+	for _, d := range c.setup.Datasets {
+		for _, base := range d.URLs {
+			u, err := url.Parse(base)
+			if err == nil {
+				sites = append(sites, site{url: u, canonical: true, dataset: d.Name})
+			}
 		}
 	}
 
@@ -147,6 +158,11 @@ func (c *checker) judgeVisit(s site, v visit) Result {
 	case !c.isMember(v.from):
 		return failed("%s is node %s, which is not a member of this network", v.address, v.from.Node).
 			advise("Correct the DNS record of %s, or let that node join.", s.url.Hostname())
+
+	case s.dataset != "" && v.Header.Get(datasetField) != string(s.dataset):
+		return failed("%s is node %s, which does not serve dataset %s at this name", v.address, v.from.Node, s.dataset).
+			advise("Upgrade that node and give it the current network.yaml, or remove its address from the record of %s. "+
+				"A proxy in front of it must keep the Host header.", s.url.Hostname())
 
 	case !s.canonical && v.from.Region != c.Node.Region && !c.failsOver():
 		return failed("%s is node %s of region %s", v.address, v.from.Node, v.from.Region).

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/dns"
+	"mirrornet/pkg/edge"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"
 )
@@ -21,8 +22,8 @@ func openDNS(n *node) (*dns.Server, error) {
 		settle = dnsSettle
 	}
 	s, err := dns.New(dns.Config{Listen: c.Listen, Node: n.config.Node, Names: c.Names, TTL: c.TTL, Limit: c.Limit,
-		Settle: settle, Sockets: &n.sockets, Network: dnsNetwork{n}, Locator: n.geo, Logger: n.logger,
-		Challenges: n.challenges.Pending})
+		Settle: settle, Sockets: &n.sockets, Network: dnsNetwork{n.edge}, Locator: n.geo, Logger: n.logger,
+		Dataset: n.dnsDataset, Challenges: n.challenges.Pending})
 	switch {
 	case errors.Is(err, syscall.EACCES):
 		return nil,
@@ -38,14 +39,27 @@ func openDNS(n *node) (*dns.Server, error) {
 	return s, nil
 }
 
-// dnsNetwork adapts the edge's view of the network for the DNS server.
-type dnsNetwork struct{ *node }
+// dnsDataset returns the nodes that serve a dataset, or nil if this node does not know it yet.
+func (n *node) dnsDataset(name region.DatasetName) dns.Network {
+	dataset, err := n.edge.Dataset(name)
+	if err != nil {
+		return nil
+	}
+	return dnsNetwork{dataset}
+}
 
-func (d dnsNetwork) World() route.World { return d.edge.World() }
+// A networkView is an edge's view of all nodes, or of those that serve a dataset.
+type networkView interface {
+	World() route.World
+	Addresses() map[region.Name][]edge.PublicAddress
+}
+
+// dnsNetwork adapts a networkView for the DNS server.
+type dnsNetwork struct{ networkView }
 
 func (d dnsNetwork) Addresses() map[region.Name][]dns.Address {
 	all := map[region.Name][]dns.Address{}
-	for name, list := range d.edge.Addresses() {
+	for name, list := range d.networkView.Addresses() {
 		for _, a := range list {
 			all[name] = append(all[name], dns.Address{Addr: a.Addr, Serving: a.Serving})
 		}

@@ -166,7 +166,7 @@ func adminServer(n *node) *http.Server {
 		Explain: n.edge.ServeExplanation, Map: n.report.shareMap, Drains: n.drains,
 		ReloadReport: func() (any, error) { return n.reloader.reload() },
 		Network:      n.report.operatorsPage, Assets: n.pages.Assets(), Events: n.live.OperatorEvents(),
-		Promote: n.promote,
+		Promote: n.promote, PromoteDataset: n.promoteDataset,
 		History: n.history, Purge: n.adminPurge, DrainsFrozen: n.restarts.drainsFrozen,
 		Extra: map[string]func(*http.Request) error{"/restart": n.restarts.request},
 	})

@@ -221,7 +221,7 @@ func (n *node) openEdge() (err error) {
 		IgnoreQuery: c.IgnoreQuery, MaxObject: c.MaxObject, PurgeFrom: c.PurgeFrom, ShieldDetour: c.ShieldDetour, WarmStart: warmStart(n),
 		Origins: c.Origins, OriginOptions: c.OriginOptions, Catalogue: c.Catalogue, Transport: n.transport,
 		Timeout: c.Timeouts.Answer, UnsafeTimeout: c.Timeouts.UnsafeAnswer, BodyTimeout: c.Timeouts.Body,
-		SpillBytes:     c.Spill,
+		SpillBytes: c.Spill, DatasetOrigins: c.DatasetOrigins,
 		TrustedProxies: c.TrustedProxies, PrivateClients: privateNetwork(c.Advertise), Locator: n.geo,
 		Maps: n.maps, Members: n, Drains: n.drained, Announced: n.announced, Health: n.health, Limits: c.Limits,
 		Store: n.cache.store, Aliases: n.cache.laneTable(), AliasHeads: n.cache.memory == nil,

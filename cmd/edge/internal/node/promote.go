@@ -6,21 +6,32 @@ import (
 	"net/http"
 	"time"
 
-	"mirrornet/pkg/edge"
+	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
 )
 
 // promotionLasts is how long gossip keeps a promotion for nodes that are down or cut off. Its effect does not expire.
 const promotionLasts = time.Hour
 
-// promote makes this node follow a standby's data, and tells the other nodes.
+// promote is promoteDataset for the default dataset.
 func (n *node) promote(r *http.Request, origin int) (status.Promotion, error) {
-	p, err := n.edge.Promote(r.Context(), origin)
+	return n.promoteDataset(r, string(region.DefaultDataset), origin)
+}
+
+// promoteDataset makes this node follow a standby's data, and tells the other nodes.
+func (n *node) promoteDataset(r *http.Request, name string, origin int) (status.Promotion, error) {
+	dataset, err := n.edge.Dataset(region.DatasetName(name))
+	if err != nil {
+		return status.Promotion{}, err
+	}
+
+	p, err := dataset.Promote(r.Context(), origin)
 	if err != nil {
 		return p, err
 	}
 
-	n.logger.Warn("origin promoted", "origin", p.Origin, "release", p.To.Release, "client", r.RemoteAddr)
+	n.logger.Warn("origin promoted", "dataset", name, "origin", p.Origin, "release", p.To.Release,
+		"client", r.RemoteAddr)
 	n.refresh()
 	if n.gossip == nil {
 		return p, nil
@@ -28,7 +39,8 @@ func (n *node) promote(r *http.Request, origin int) (status.Promotion, error) {
 
 	value, err := json.Marshal(p)
 	if err == nil {
-		err = n.gossip.Share(edge.PromotionTopic, "origins", value, promotionLasts)
+		topic, subject := dataset.PromotionStatement()
+		err = n.gossip.Share(topic, subject, value, promotionLasts)
 	}
 	if err != nil {
 		return p, fmt.Errorf("this node follows origin %d, but cannot tell the others; use another node too: %w",

@@ -81,7 +81,7 @@ func publicPort(m *region.Map, host, localPort string) string {
 		return port
 	}
 	base := "https://" + strings.ToLower(host)
-	if slices.Contains(m.Network().Canonical, base) ||
+	if slices.Contains(m.SharedURLs(), base) ||
 		slices.ContainsFunc(m.Regions(), func(r region.Region) bool { return r.URL == base }) {
 		return port
 	}

@@ -68,7 +68,7 @@ func (n *reloader) reloadEdge(next settings.Config) (change, error) {
 			Origins: next.Origins, OriginOptions: next.OriginOptions, TrustedProxies: next.TrustedProxies,
 			IgnoreQuery: next.IgnoreQuery, MaxObject: next.MaxObject, PurgeFrom: next.PurgeFrom, Limits: next.Limits,
 			Timeout: next.Timeouts.Answer, UnsafeTimeout: next.Timeouts.UnsafeAnswer, BodyTimeout: next.Timeouts.Body,
-			TakeoverTimeout: next.Timeouts.Takeover,
+			TakeoverTimeout: next.Timeouts.Takeover, DatasetOrigins: next.DatasetOrigins,
 		})
 	}}, nil
 }

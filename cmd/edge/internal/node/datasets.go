@@ -1,0 +1,50 @@
+package node
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"mirrornet/cmd/edge/internal/adminapi"
+)
+
+// datasetSetup describes the datasets in force, for edge check --live.
+func (n *reporter) datasetSetup() (list []adminapi.Dataset) {
+	m := n.maps.Map()
+	for _, d := range m.Datasets() {
+		dataset := adminapi.Dataset{Name: d.Name}
+		for _, hostname := range d.Hostnames {
+			dataset.URLs = append(dataset.URLs, m.HostnameURL(hostname))
+		}
+		list = append(list, dataset)
+	}
+	return list
+}
+
+// datasetWarnings compares this node's settings with the datasets in force. A revision changes them without an edge
+// check on this machine.
+func (n *reporter) datasetWarnings() []string {
+	return slices.Concat(n.reloader.current().DatasetWarnings(n.maps.Map()), n.datasetCertificateWarnings())
+}
+
+// datasetCertificateWarnings lists the datasets' hostnames that a certificate from files lacks. With ACME, the node
+// orders their certificates.
+func (n *reporter) datasetCertificateWarnings() (list []string) {
+	m := n.maps.Map()
+
+	onlyFiles := n.cert != nil && n.cert.managed == nil
+	if !onlyFiles || !strings.HasPrefix(m.CanonicalURL(), "https:") {
+		return nil
+	}
+
+	leaf := n.cert.files.current.Load().Leaf
+	for _, d := range m.Datasets() {
+		for _, hostname := range d.Hostnames {
+			if leaf.VerifyHostname(hostname) != nil {
+				list = append(list, fmt.Sprintf("listen.https.cert_file: the certificate does not name %s, a hostname of "+
+					"dataset %s; get a certificate that names it", hostname, d.Name))
+			}
+		}
+	}
+	return list
+}
