@@ -266,6 +266,7 @@ func (l *lead) confirm(s situation, theirs *Version) *Version {
 
 	switch {
 	case other == current:
+	case l.Promotion != "": // the other node may not have followed the operator yet
 	case holder != nil && newer(other.Release, current.Release):
 		return l.handOver(s, holder, false)
 	case holder == nil && standsIn && notOlder(other.Release, current.Release):
