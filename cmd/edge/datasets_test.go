@@ -29,7 +29,7 @@ func declareOld(origins string) string {
 // await repeats look until its result contains want.
 func (r *testNode) await(want string, look func() string) {
 	r.t.Helper()
-	r.within(2*time.Minute, want, func() error { return contains(look(), want) })
+	r.within(time.Minute, want, func() error { return contains(look(), want) })
 }
 
 // awaitBody repeats a request until the response's body contains want.
