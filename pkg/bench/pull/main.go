@@ -30,7 +30,7 @@ func main() {
 	var o options
 	flag.StringVar(&o.origin, "origin", "bin/origin", "path of the origin binary")
 	flag.StringVar(&o.db, "db", "", "data `folder` to start from, on the file system of -scratch; it is not changed")
-	flag.StringVar(&o.scratch, "scratch", os.TempDir(), "`folder` for the files, which take three times the data's size")
+	flag.StringVar(&o.scratch, "scratch", os.TempDir(), "`folder` with room for three times the data")
 	flag.Int64Var(&o.megabytes, "mb", 2000, "add generated species until the data has this size")
 	flag.IntVar(&o.rounds, "rounds", 3, "runs of each program")
 	flag.Parse()

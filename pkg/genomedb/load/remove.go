@@ -90,7 +90,8 @@ func (c *change) selectRemoved(names []string, want selection) (RemoveReport, er
 	for i, name := range names {
 		one := selection{species: []string{preferExact(all, name, want.species[i])}, kinds: want.kinds}
 		if !slices.ContainsFunc(all, one.matches) {
-			return RemoveReport{}, fmt.Errorf("no database in %s matches %s: origin data list shows their names", c.dir, one)
+			return RemoveReport{}, fmt.Errorf("no database in %s matches %s: origin data list shows their names",
+				c.dir, one)
 		}
 		for _, s := range all {
 			selected[s.entry.Name] = selected[s.entry.Name] || one.matches(s)

@@ -278,7 +278,9 @@ func TestSeveralSources(t *testing.T) {
 		liar := p.mirror()
 		forge(t, liar, f)
 
-		breaking := func(dir string, cutAt int64) Source { return &unreliable{diskSource: diskSource(dir), cutAt: cutAt} }
+		breaking := func(dir string, cutAt int64) Source {
+			return &unreliable{diskSource: diskSource(dir), cutAt: cutAt}
+		}
 		dead := &unreliable{before: func(string) error { return errors.New("connection refused") }}
 
 		for name, sources := range map[string][]Source{
