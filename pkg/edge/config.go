@@ -194,7 +194,7 @@ func (c *Config) topologySettings() topology.Settings {
 }
 
 func (c *Config) catalogueSettings() catalogue.Settings {
-	return catalogue.Settings{State: c.State, Copies: c.Copies, Logger: c.Logger, Now: c.Now,
+	return catalogue.Settings{Node: c.Node, State: c.State, Copies: c.Copies, Logger: c.Logger, Now: c.Now,
 		Takeover: c.settings().TakeoverTimeout}
 }
 

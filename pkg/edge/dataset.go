@@ -91,6 +91,7 @@ func (e *Edge) newKeeper(ds *dataset, settings func() catalogue.Settings) *catal
 		Origins:      func() []fetch.Source { return ds.topology.Sources() },
 		Reachable:    func() []fetch.Source { return ds.topology.Snapshot().ReachableOrigins("") },
 		Peers:        func() []fetch.Source { return ds.topology.Snapshot().Peers() },
+		Siblings:     func() []fetch.Source { return ds.topology.Siblings() },
 		Promotion:    func() []byte { return e.promotion(ds) },
 		Changed:      e.aliases.invalidate,
 		RolesChanged: func() { e.topology.Refresh() },

@@ -68,7 +68,7 @@ func (pl *planner) plan(r *http.Request, x *exchange) *plan {
 	if p.Strict {
 		p.Policy.AllowSetCookie, p.Policy.StoreParts, p.Policy.StoreCORS = true, true, true
 		pl.keyByURL(p, r)
-	} else if view := p.dataset.catalogue.View(); view.Current != nil {
+	} else if view := p.dataset.catalogue.Settled(x.sendProcessing); view.Current != nil {
 		current := view.Current
 		p.Leader = view.Leader
 		p.Release = current.Index.Catalogue().Release

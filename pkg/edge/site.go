@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/edge/internal/catalogue"
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
@@ -41,18 +42,33 @@ func (st *site) healthz(w http.ResponseWriter, r *http.Request) {
 	writeJSON(w, r, code, answer)
 }
 
-// catalogue serves this node's catalogue to other nodes.
+// catalogue serves this node's catalogue. A sibling that has switched to other data gets it once this node has
+// followed.
 func (st *site) catalogue(w http.ResponseWriter, r *http.Request) {
-	s := exchangeOf(r).dataset.catalogue.Current()
+	x := exchangeOf(r)
+	s, lead := x.dataset.catalogue.Current(), ""
+
+	if x.hops > 0 {
+		sibling := r.Header.Get(catalogue.SwitchField)
+		if sibling != "" {
+			x.dataset.catalogue.FollowSibling(r.Context(), sibling)
+		}
+		s, lead = x.dataset.catalogue.Report()
+	}
+
 	if s == nil {
 		st.responder.fail(w, r, &failure{status: http.StatusNotFound, message: "this node has no endpoint catalogue"})
 		return
 	}
+
 	h := w.Header()
+	if lead != "" {
+		h.Set(catalogue.LeadField, lead)
+	}
 	h.Set("Content-Type", apispec.JSON)
 	h.Set("ETag", strconv.Quote(s.Hash))
 	h.Set("Cache-Control", "no-cache")
-	st.responder.setMirrorHeaders(h, r, exchangeOf(r))
+	st.responder.setMirrorHeaders(h, r, x)
 	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(s.Text))
 }
 

@@ -43,9 +43,11 @@ func (p *plan) Prepare() {
 	}
 }
 
-// BeforeFetch sends 102 (Processing) to a requesting edge. That edge can then tell a slow origin from a dead node.
-func (p *plan) BeforeFetch() {
-	x := p.exchange
+// BeforeFetch tells a requesting edge that the response will take some time.
+func (p *plan) BeforeFetch() { p.exchange.sendProcessing() }
+
+// sendProcessing sends 102 (Processing) to a requesting edge. That edge can then tell a slow origin from a dead node.
+func (x *exchange) sendProcessing() {
 	if !x.waits {
 		return
 	}

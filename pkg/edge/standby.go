@@ -42,6 +42,10 @@ func (p *plan) send(ctx context.Context, sources []fetch.Source, r fetch.Request
 		}
 
 		a, err := p.withoutMisdirected(pl.fetcher.Do(ctx, usable, r))
+		if err != nil && retries && ctx.Err() == nil {
+			a, err = p.askCancelled(ctx, usable, r, err)
+		}
+
 		switch {
 		case err != nil && refused && ctx.Err() == nil:
 			return nil, httpcache.ErrOtherData
@@ -61,6 +65,34 @@ func (p *plan) send(ctx context.Context, sources []fetch.Source, r fetch.Request
 			r.Total = max(1, total-time.Since(began))
 		}
 	}
+}
+
+// askCancelled repeats a request that has failed with err, at the origins where health checks have cancelled it. In a
+// network with replicas, one of them may have come back or have pulled the data since its last check.
+func (p *plan) askCancelled(
+	ctx context.Context, sources []fetch.Source, r fetch.Request, err error,
+) (*fetch.Answer, error) {
+	var cancelled []fetch.Source
+	for _, s := range sources {
+		if s.Kind == fetch.Origin && s.Up != nil && s.Up.Err() != nil {
+			s.Up = nil
+			cancelled = append(cancelled, s)
+		}
+	}
+	if len(cancelled) == 0 || !p.dataset.catalogue.Replicated() {
+		return nil, err
+	}
+
+	if r.Body != nil {
+		_, _ = r.Body.(io.Seeker).Seek(0, io.SeekStart) // cannot fail; Do has copied the bytes
+	}
+	r.Total = lastResortTimeout
+
+	a, again := p.withoutMisdirected(p.planner.fetcher.Do(ctx, cancelled, r))
+	if again != nil {
+		return nil, err
+	}
+	return a, nil
 }
 
 // onlyLastResorts reports whether all sources are unreachable origins, although another origin is reachable. Health
@@ -89,6 +121,7 @@ func (p *plan) admits(a *fetch.Answer) bool {
 		return true // it says nothing about the data
 	case resp.Header.Get("Content-Type") == elements.MediaType:
 		return true // each element is checked
+	case !p.dataset.catalogue.Screen(a.Source, resp.Header):
 	case p.dataset.catalogue.View().Admits(a.Source, resp.Header, p.reportsAbsence(resp)):
 		return true
 	}

@@ -49,6 +49,8 @@ type Job struct {
 	Send func(context.Context, []fetch.Source, fetch.Request) (*fetch.Answer, error)
 	// Admits reports whether a client may get an element from a standby with other data.
 	Admits func(standby fetch.Source, h http.Header, notFound bool) bool
+	// Strict reports whether a source must not add elements with other data. The batch is then forwarded whole.
+	Strict func(fetch.Source) bool
 	// Whole lets a source send the ordinary response if no element is known.
 	Whole bool
 	// StoredOnly accepts an incomplete result and contacts no other server.

@@ -164,6 +164,8 @@ func (a *Assembly) adopt(ctx context.Context, answer *fetch.Answer, results []el
 		}
 		f := a.Cache.Adopt(ctx, p, answer, r.Header, bytes.Clone(r.Body)) // the store must not retain the other results
 		switch {
+		case f != nil && f.Standby && s.found == nil && a.job.Strict(answer.Source):
+			return ErrWhole
 		case (f == nil || f.Standby) && answer.Source.Kind.Edge(): // that edge is behind or ahead of this one
 			continue
 		case f == nil: // for example, it is of another release

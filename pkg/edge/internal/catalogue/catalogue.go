@@ -17,6 +17,7 @@ import (
 
 // Settings are the fields of edge.Config that a [Keeper] reads.
 type Settings struct {
+	Node   string
 	State  string // folder for the saved catalogue; may be empty
 	Copies Copies // may be nil
 	Logger *slog.Logger
@@ -33,6 +34,8 @@ type Config struct {
 	Origins, Reachable func() []fetch.Source
 	// Peers returns the other nodes. Only a node that starts without a saved catalogue polls them.
 	Peers func() []fetch.Source
+	// Siblings returns the other nodes of this region, reachable or not. It may be nil.
+	Siblings func() []fetch.Source
 	// Promotion returns the operators' latest promotion as JSON, or nil.
 	Promotion func() []byte
 
@@ -46,6 +49,9 @@ type Keeper struct {
 	view    atomic.Pointer[View]
 	wake    chan struct{}          // holds one pending PollNow
 	noticed atomic.Pointer[string] // the last argument of Notice
+
+	poller atomic.Pointer[poller]        // nil unless Run is active; written under mu
+	pause  atomic.Pointer[chan struct{}] // closed when the siblings have followed a switch; nil if none is pending
 
 	mu      sync.Mutex // guards the fields below
 	origins []*origin  // in the configured order
@@ -118,14 +124,29 @@ func (s *Version) Summary() *status.Catalogue {
 
 // review applies the rules of [lead] to the latest polls. The caller holds c.mu.
 func (c *Keeper) review(ctx context.Context, order *status.Promotion) {
-	cfg := c.Settings()
 	c.listOrigins()
 
-	leader := c.lead.Leader
-	next, why := c.lead.choose(situation{current: c.Current(), origins: c.origins, order: order,
-		takeover: cfg.Takeover, now: cfg.Now()})
-	if why != "" {
-		cfg.Logger.Warn("another origin leads", "origin", c.lead.Leader, "before", leader, "reason", why,
+	before, s := c.lead.Leader, c.situation()
+	s.order = order
+
+	next, why := c.lead.choose(s)
+	c.install(ctx, next, before, why)
+}
+
+// situation returns the input of a decision, without the operators' promotion. The caller holds c.mu.
+func (c *Keeper) situation() situation {
+	cfg := c.Settings()
+	return situation{current: c.Current(), origins: c.origins, takeover: cfg.Takeover, now: cfg.Now()}
+}
+
+// leader returns the leading origin. The caller holds c.mu.
+func (c *Keeper) leader() *origin { return c.origins[c.lead.leader(c.origins)] }
+
+// install publishes and saves the result of a decision. If another origin leads than before, why states the reason.
+// The caller holds c.mu.
+func (c *Keeper) install(ctx context.Context, next *Version, before, why string) {
+	if why != "" && before != "" && c.lead.Leader != before {
+		c.Settings().Logger.Warn("another origin leads", "origin", c.lead.Leader, "before", before, "reason", why,
 			"release", next.edition().Release)
 	}
 
@@ -147,6 +168,12 @@ func (c *Keeper) publish(next *Version, from string) (changed bool) {
 		current.since = cfg.Now()
 		cfg.Logger.Info("catalogue in use", "hash", next.Hash, "release", next.edition().Release,
 			"endpoints", len(next.Index.Catalogue().Endpoints), "fingerprint", next.edition().Fingerprint, "from", from)
+	}
+
+	p := c.poller.Load()
+	switches := changed && (old.Current == nil || old.Current.edition() != next.edition())
+	if switches && p != nil {
+		p.pauseForSiblings()
 	}
 
 	view := c.lead.view(current, c.origins, cfg.Now())

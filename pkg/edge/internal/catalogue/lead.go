@@ -27,6 +27,8 @@ type record struct {
 	Awaited *edition `json:"awaited,omitempty"`
 	// Promotion is the ID of the last promotion that was carried out.
 	Promotion string `json:"promotion,omitempty"`
+	// Switches counts the region's changes of data. It tells which of two siblings has decided last.
+	Switches int `json:"switches,omitempty"`
 }
 
 // lead decides which origin leads, and which catalogue is in use.
@@ -72,6 +74,10 @@ func (l *lead) choose(s situation) (next *Version, why string) {
 	position := l.leader(s.origins)
 	leader, current := s.origins[position], s.current.edition()
 	l.awaySince = since(l.awaySince, leader.away(s.now), s.now)
+
+	if s.order != nil && !s.order.StandIn && edition(s.order.To) == current { // it has followed a sibling
+		l.Promotion = s.order.ID
+	}
 
 	if leader.answers(s.now) && leader.version.edition() != current {
 		return l.follow(s, leader), ""
@@ -183,6 +189,7 @@ func (l *lead) handOver(s situation, o *origin, awaited bool) *Version {
 		l.Awaited = nil
 	}
 
+	l.Switches++
 	l.Leader, l.earlierSince, l.awaySince = o.Name, time.Time{}, time.Time{}
 	return o.version
 }
@@ -207,12 +214,9 @@ func (l *lead) promoted(s situation) *origin {
 
 // returned returns an origin with the awaited data, or a preferred origin with data that is neither older nor replaced.
 func (l *lead) returned(s situation, preferred []*origin) *origin {
-	current := s.current.edition()
-
 	return s.first(func(o *origin) bool {
-		e := o.version.edition()
-		unseen := e != current && notOlder(e.Release, current.Release) && !slices.Contains(l.Replaced, e)
-		return o.reachable && (l.awaits(e) || (unseen && slices.Contains(preferred, o)))
+		hasNewData := slices.Contains(preferred, o) && l.isUnseen(s, o.version)
+		return o.reachable && (l.awaits(o.version.edition()) || hasNewData)
 	})
 }
 
@@ -224,10 +228,9 @@ func (l *lead) upgraded(s situation) *origin {
 	}
 
 	return s.first(func(o *origin) bool {
-		release := o.version.edition().Release
 		lacking, _ := o.version.compareSpecies(s.current)
-		rolledBack := slices.ContainsFunc(l.Replaced, func(e edition) bool { return e.Release == release })
-		return o.reachable && newer(release, s.current.edition().Release) && lacking == 0 && !rolledBack
+		isNewer := newer(o.version.edition().Release, s.current.edition().Release)
+		return o.reachable && isNewer && lacking == 0 && !l.rolledBack(s, o.version)
 	})
 }
 

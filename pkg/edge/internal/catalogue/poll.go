@@ -1,11 +1,8 @@
 package catalogue
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"fmt"
-	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -13,7 +10,9 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/collapse"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/ttlmap"
 )
 
 const (
@@ -37,6 +36,8 @@ type origin struct {
 	pending   time.Time // start of the running poll; zero if none runs
 	reachable bool      // by its health checks
 	absence   absence
+	round     int           // in which its last finished poll began
+	pull      *apispec.Pull // nil unless it pulls a published folder
 }
 
 // silent reports whether the last poll has failed or is overdue.
@@ -81,8 +82,16 @@ func (c *Keeper) listOrigins() {
 // poller is the state of one call of Run. Keeper.mu guards the fields after finished.
 type poller struct {
 	*Keeper
-	running  sync.WaitGroup
-	finished chan struct{} // holds one signal that a poll has ended
+	ctx         context.Context // of Run
+	running     sync.WaitGroup
+	consulting  collapse.Group[string, struct{}] // calls to other regions' nodes
+	unexplained ttlmap.Map[bool]                 // labels of responses that their origin's catalogue contradicts
+	finished    chan struct{}                    // holds one signal that a poll has ended
+
+	round     int                // counts the rounds of polls
+	pollEnded chan struct{}      // closed and replaced when a poll ends
+	told      map[string]edition // by sibling: the last data of this node that it has learnt of
+	agreeing  bool               // siblings that have missed a switch are being told
 
 	confirmUntil time.Time // zero if the catalogue needs no comparison with another node's
 	peersDue     bool      // the peers have not been polled in this round
@@ -91,11 +100,8 @@ type poller struct {
 
 // Run polls for the catalogues until ctx ends. A silent origin delays no other.
 func (c *Keeper) Run(ctx context.Context) {
-	p := &poller{Keeper: c, finished: make(chan struct{}, 1)}
-	defer p.running.Wait()
-	if c.Current() == nil && len(c.Origins()) > 1 {
-		p.confirmUntil = time.Now().Add(confirmWithin)
-	}
+	p := c.startPoller(ctx)
+	defer p.stop()
 
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -122,6 +128,37 @@ func (c *Keeper) Run(ctx context.Context) {
 	}
 }
 
+func (c *Keeper) startPoller(ctx context.Context) *poller {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	p := &poller{Keeper: c, ctx: ctx, finished: make(chan struct{}, 1), pollEnded: make(chan struct{}),
+		told: map[string]edition{}}
+	if c.Current() == nil && len(c.Origins()) > 1 {
+		p.confirmUntil = time.Now().Add(confirmWithin)
+	}
+
+	c.listOrigins()
+	for _, o := range c.origins {
+		o.round = 0
+	}
+
+	c.poller.Store(p)
+	if len(c.siblings()) > 0 { // the region may have switched while this node was down
+		p.pauseForSiblings()
+	}
+	return p
+}
+
+// stop waits for the poller's goroutines.
+func (p *poller) stop() {
+	p.mu.Lock()
+	p.poller.Store(nil)
+	p.mu.Unlock()
+
+	p.running.Wait()
+}
+
 // interval returns the time from one round of polls to the next.
 func (p *poller) interval() time.Duration {
 	p.mu.Lock()
@@ -143,6 +180,8 @@ func (p *poller) startRound(ctx context.Context) {
 	defer p.mu.Unlock()
 
 	p.listOrigins()
+	p.round++
+
 	skipped := false
 	for _, o := range p.origins {
 		if !o.pending.IsZero() || time.Now().Before(o.absence.nextPoll) {
@@ -152,9 +191,11 @@ func (p *poller) startRound(ctx context.Context) {
 
 		o.pending = p.Settings().Now()
 		last := *o
+		last.round = p.round
 		p.running.Go(func() { p.pollOrigin(ctx, o, last) })
 	}
 
+	p.startAgreeing()
 	p.peersDue = true
 	if skipped { // there may be no result to react to
 		p.review(ctx, p.promotion())
@@ -164,7 +205,7 @@ func (p *poller) startRound(ctx context.Context) {
 
 // pollOrigin updates o. last is a copy of o, which may be read without the lock.
 func (p *poller) pollOrigin(ctx context.Context, o *origin, last origin) {
-	version, etag, err := p.download(ctx, last, pollTimeout+2*last.Latency)
+	got, err := p.download(ctx, last, pollTimeout+2*last.Latency, nil)
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -174,18 +215,30 @@ func (p *poller) pollOrigin(ctx context.Context, o *origin, last origin) {
 		return
 	}
 
-	o.failed = err != nil
+	o.failed, o.round, o.pull = err != nil, last.round, pullOf(got.header)
 	if err == nil {
-		o.version, o.etag = version, etag
+		o.version, o.etag = got.version, got.etag
 	}
 	p.recordAbsence(o, err)
 
 	p.review(ctx, p.promotion())
-	if err == nil && version != last.version && version.Hash == p.currentHash() {
+	if err == nil && got.version != last.version && got.version.Hash == p.currentHash() {
 		p.saveCatalogue(ctx) // memcached may have lost its copy
 	}
 	p.startPeers(ctx)
+
+	close(p.pollEnded)
+	p.pollEnded = make(chan struct{})
 	signal(p.finished)
+}
+
+// pullOf returns the progress of the pull that a catalogue's response reports, or nil.
+func pullOf(h http.Header) *apispec.Pull {
+	pull, ok := apispec.ParsePull(h.Get(apispec.PullField))
+	if !ok {
+		return nil
+	}
+	return &pull
 }
 
 func (c *Keeper) currentHash() string {
@@ -216,9 +269,9 @@ func (p *poller) pollPeers(ctx context.Context) {
 	var theirs *Version
 	var from string
 	for _, peer := range p.Peers() {
-		theirs, _, _ = p.download(ctx, origin{Source: peer}, silentAfter)
-		if theirs != nil {
-			from = peer.Name
+		got, err := p.download(ctx, origin{Source: peer}, silentAfter, nil)
+		if err == nil {
+			theirs, from = got.version, peer.Name
 			break
 		}
 	}
@@ -232,59 +285,12 @@ func (p *poller) pollPeers(ctx context.Context) {
 	}
 
 	p.confirmUntil = time.Time{}
-	next := p.lead.confirm(situation{current: p.Current(), origins: p.origins, now: p.Settings().Now()}, theirs)
+	next := p.lead.confirm(p.situation(), theirs)
 	if p.publish(next, from) {
 		p.saveRecord(ctx)
 		p.saveCatalogue(ctx)
 	}
 	signal(p.finished)
-}
-
-// download returns the catalogue of a source and its ETag. It logs a failure.
-func (c *Keeper) download(ctx context.Context, o origin, timeout time.Duration) (_ *Version, etag string, err error) {
-	defer func() {
-		if err != nil {
-			c.Settings().Logger.Debug("no catalogue", "source", o.Name, "error", err)
-		}
-	}()
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-
-	h := http.Header{"Accept": {apispec.JSON}}
-	if o.etag != "" {
-		h.Set("If-None-Match", o.etag)
-	}
-	a, err := c.Fetcher.Do(ctx, []fetch.Source{o.Source}, fetch.Request{Method: http.MethodGet,
-		Target: apispec.WellKnown, Header: h, Repeatable: true})
-	if err != nil {
-		return nil, "", err
-	}
-	defer a.Response.Body.Close()
-
-	switch code := a.Response.StatusCode; {
-	case code == http.StatusNotModified && o.etag != "":
-		return o.version, o.etag, nil
-	case code != http.StatusOK:
-		return nil, "", classify(a.Response, fmt.Errorf("%s%s returned status %d", o.Name, apispec.WellKnown, code))
-	}
-
-	text, err := io.ReadAll(io.LimitReader(a.Response.Body, apispec.MaxBytes+1))
-	if err != nil {
-		return nil, "", err
-	}
-
-	etag = a.Response.Header.Get("ETag")
-	for _, known := range []*Version{o.version, c.Current()} {
-		if known != nil && bytes.Equal(known.Text, text) {
-			return known, etag, nil
-		}
-	}
-
-	version, err := parse(text)
-	if err != nil {
-		return nil, "", classify(a.Response, err)
-	}
-	return version, etag, nil
 }
 
 // PollNow makes Run poll without waiting for the interval.

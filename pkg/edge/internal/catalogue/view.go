@@ -34,6 +34,8 @@ type standing struct {
 	lacking, differing int      // species
 	covers             bool     // it has all the data in use, and perhaps more
 	replica            *replica // nil unless it serves a published folder
+	published          *apispec.Published
+	pull               *apispec.Pull
 }
 
 func (l *lead) view(current *Version, origins []*origin, now time.Time) *View {
@@ -46,7 +48,7 @@ func (l *lead) view(current *Version, origins []*origin, now time.Time) *View {
 		s := standing{name: o.Name, role: l.role(o, current), answers: o.answers(now), replica: newReplica(o.version)}
 		if o.version != nil {
 			e, want := o.version.edition(), current.edition()
-			s.release = e.Release
+			s.release, s.published, s.pull = e.Release, o.version.published(), o.pull
 			s.lacking, s.differing = o.version.compareSpecies(current)
 
 			comparable := e.Fingerprint != "" && len(current.Index.Catalogue().Fingerprints) > 1
@@ -100,7 +102,8 @@ func (v *View) excludesAs(other *View) bool {
 }
 
 // Order returns the sources without the excluded origins. Among the reachable origins, those with other data come last.
-// It does not modify its arguments.
+// An excluded replica stays as the very last, because it may have pulled the data since its last poll. Order does not
+// modify its arguments.
 func (v *View) Order(sources, reachable []fetch.Source) []fetch.Source {
 	if !v.differ {
 		return sources
@@ -110,6 +113,8 @@ func (v *View) Order(sources, reachable []fetch.Source) []fetch.Source {
 		switch {
 		case s.Kind != fetch.Origin:
 			return 0
+		case v.Excludes(s.Name):
+			return 4
 		case !slices.ContainsFunc(reachable, func(r fetch.Source) bool { return r.Name == s.Name }):
 			return 3
 		case v.standing(s.Name).role == status.OtherData:
@@ -118,7 +123,9 @@ func (v *View) Order(sources, reachable []fetch.Source) []fetch.Source {
 		return 1
 	}
 
-	sources = slices.DeleteFunc(slices.Clone(sources), func(s fetch.Source) bool { return v.Excludes(s.Name) })
+	sources = slices.DeleteFunc(slices.Clone(sources), func(s fetch.Source) bool {
+		return v.Excludes(s.Name) && v.standing(s.Name).published == nil
+	})
 	slices.SortStableFunc(sources, func(a, b fetch.Source) int { return rank(a) - rank(b) })
 	return sources
 }

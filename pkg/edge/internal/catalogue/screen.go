@@ -1,0 +1,144 @@
+package catalogue
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"time"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/fetch"
+)
+
+// label is what a response says about its data.
+type label struct{ release, fingerprint string }
+
+func labelOf(h http.Header) label {
+	return label{h.Get(apispec.ReleaseField), h.Get(apispec.FingerprintField)}
+}
+
+// explains reports whether a response may come from the data of s. A nil s explains nothing.
+func (s *Version) explains(l label) bool {
+	if s == nil {
+		return false
+	}
+
+	spec := s.Index.Catalogue()
+	if l.release == "" || spec.Release == "" {
+		return true
+	}
+	return s.hasRelease(l.release) && (l.fingerprint == "" || spec.Fingerprints.Match(l.fingerprint))
+}
+
+func (s *Version) hasRelease(release string) bool {
+	spec := s.Index.Catalogue()
+	return release == spec.Release || slices.Contains(spec.OtherReleases, release)
+}
+
+// Screen reports whether a source's response with the header h may go on to [View.Admits].
+//
+// A response with newer data must not reach a client while the region still serves the old data. Screen therefore
+// makes the region switch first. If it does not switch, the response of a [Keeper.Strict] source is refused.
+func (c *Keeper) Screen(source fetch.Source, h http.Header) bool {
+	current, got := c.Current(), labelOf(h)
+	if current == nil {
+		return true
+	}
+
+	p := c.poller.Load()
+	older := newer(current.edition().Release, got.release) && !current.hasRelease(got.release)
+	if p != nil && !older && !current.explains(got) {
+		p.catchUp(source, got)
+	}
+
+	view := c.Settled(func() {})
+	return view.Current.explains(got) || !c.Strict(source)
+}
+
+// Strict reports whether clients must never get other data than the catalogue's from a source. That only concerns
+// networks with published folders, in which a source with other data is merely early or late.
+func (c *Keeper) Strict(source fetch.Source) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	if !c.Replicated() {
+		return false
+	}
+
+	position := slices.IndexFunc(c.origins, func(o *origin) bool { return o.Name == source.Name })
+	if position < 0 {
+		return source.Kind == fetch.Region // the cache itself skips a sibling or parent with other data
+	}
+
+	o, leader := c.origins[position], c.lead.leader(c.origins)
+	if position == leader {
+		return o.failed // it went away before the node could follow it
+	}
+	return position < leader || o.version == nil || o.version.published() != nil
+}
+
+// Replicated reports whether the data in use, or that of any origin, comes from a published folder.
+func (c *Keeper) Replicated() bool {
+	view := c.View()
+	return view.Current.published() != nil ||
+		slices.ContainsFunc(view.origins, func(s standing) bool { return s.published != nil })
+}
+
+// catchUp returns once the node has decided whether to switch to the data of a response.
+func (p *poller) catchUp(source fetch.Source, got label) {
+	switch source.Kind {
+	case fetch.Origin:
+		p.catchUpWithOrigin(source.Name, got)
+	case fetch.Region:
+		if p.Strict(source) {
+			p.catchUpWithRegion(source, got)
+		}
+	}
+}
+
+func (p *poller) catchUpWithOrigin(name string, got label) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	position := slices.IndexFunc(p.origins, func(o *origin) bool { return o.Name == name })
+	if position < 0 {
+		return
+	}
+	o, since := p.origins[position], p.round
+
+	claim := name + " " + got.release + " " + got.fingerprint
+	_, unexplained := p.unexplained.Get(claim, time.Now())
+	if !unexplained && (o.failed || !o.version.explains(got)) {
+		polled := p.awaitPoll(o, p.demandPolls(), time.Now().Add(pollTimeout))
+		if polled && !o.version.explains(got) { // a load balancer's servers differ; do not delay each response
+			p.unexplained.Put(claim, true, time.Now().Add(pollInterval), time.Now())
+		}
+	}
+
+	if !p.lead.mayOvertake(p.situation(), o) {
+		return
+	}
+
+	leader := p.leader()
+	stays := !p.lead.prefers(p.situation(), o) && !leader.away(p.Settings().Now()) &&
+		p.awaitPoll(leader, since, time.Now().Add(originWait+2*leader.Latency))
+	if stays || !p.lead.mayOvertake(p.situation(), o) {
+		return
+	}
+
+	before := p.lead.Leader
+	p.install(p.ctx, p.lead.handOver(p.situation(), o, false), before, "it has answered a request with newer data")
+}
+
+// catchUpWithRegion follows a node of another region. All requests that have got the same data from it share one call.
+func (p *poller) catchUpWithRegion(node fetch.Source, got label) {
+	key := node.Name + " " + got.release + " " + got.fingerprint
+
+	_, _, _ = p.consulting.Do(p.ctx, key, func(ctx context.Context) (struct{}, error) {
+		theirs, err := p.ask(ctx, node, silentAfter, nil)
+		if theirs != nil {
+			p.follow(theirs, false)
+		}
+		return struct{}{}, err
+	})
+}

@@ -1,0 +1,271 @@
+package edge_test
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/edge"
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/health"
+	"mirrornet/pkg/observe"
+	"mirrornet/pkg/region"
+	"mirrornet/pkg/store"
+)
+
+// generation numbers the states of a published folder. An even one is a new release, and an odd one corrects it.
+type generation int
+
+func (g generation) catalogue() *apispec.Catalogue {
+	c := testCatalogue()
+	c.Release = strconv.Itoa(100 + int(g)/2)
+	c.Fingerprints = apispec.Fingerprints{"all": fmt.Sprint(g), "human": fmt.Sprint(g)}
+	c.Published = &apispec.Published{Key: "K", Serial: int64(g) + 1, Databases: 1}
+	c.Endpoints[0].Freshness = apispec.Freshness{MaxAge: 2, StaleWhileRevalidate: 1, StaleIfError: 3600, Negative: 1}
+	return c
+}
+
+// ServeHTTP is an origin with this generation. The body of each response is the generation's number.
+func (g generation) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	c, h := g.catalogue(), w.Header()
+	h.Set("Content-Type", apispec.JSON)
+	h.Set("ETag", strconv.Quote(fmt.Sprint(g)))
+	h.Set(apispec.ReleaseField, c.Release)
+	h.Set(apispec.FingerprintField, c.Fingerprints.Field("human"))
+
+	switch {
+	case r.Header.Get("If-None-Match") == h.Get("ETag"):
+		w.WriteHeader(http.StatusNotModified)
+	case r.URL.Path == apispec.WellKnown:
+		json.NewEncoder(w).Encode(c)
+	default:
+		fmt.Fprint(w, g)
+	}
+}
+
+// switchNetwork runs edges with real health checks under synctest. The name of a node or origin begins with its region.
+// The nodes of a region share one store, as they share memcached.
+type switchNetwork struct {
+	t       *testing.T
+	names   []string // of the nodes
+	origins []string // in the order of every node's settings
+	stores  map[region.Name]store.Store
+	logger  *slog.Logger
+
+	mu    sync.Mutex // guards the fields below
+	hosts map[string]*switchHost
+	blobs map[string][]byte // the nodes' saved files, by node and name
+}
+
+// switchHost is one run of a node or origin.
+type switchHost struct {
+	since time.Time // of its present data
+	data  generation
+	hangs bool
+	edge  *edge.Edge // nil for an origin
+	stop  func()
+}
+
+func newSwitchNetwork(t *testing.T, nodes, origins string) *switchNetwork {
+	n := &switchNetwork{t: t, names: strings.Fields(nodes), origins: strings.Fields(origins),
+		stores: map[region.Name]store.Store{}, logger: slog.New(slog.DiscardHandler),
+		hosts: map[string]*switchHost{}, blobs: map[string][]byte{}}
+	if testing.Verbose() {
+		n.logger = slog.New(slog.NewTextHandler(t.Output(), nil))
+	}
+
+	for _, name := range n.origins {
+		n.serve(name, 0)
+	}
+	for _, name := range n.names {
+		n.stores[regionOf(name)] = store.NewMemory(store.MemoryConfig{})
+	}
+	for _, name := range n.names {
+		n.start(name)
+	}
+
+	t.Cleanup(func() {
+		for _, name := range n.names {
+			n.kill(name)
+		}
+		time.Sleep(time.Minute) // requests in flight end
+	})
+	time.Sleep(3 * time.Second)
+	return n
+}
+
+func (n *switchNetwork) host(name string) *switchHost {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.hosts[name]
+}
+
+func (n *switchNetwork) put(name string, h *switchHost) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.hosts[name] = h
+}
+
+// serve starts an origin, or changes its data.
+func (n *switchNetwork) serve(origin string, g generation) {
+	n.put(origin, &switchHost{since: time.Now(), data: g, stop: func() {}})
+}
+
+func (n *switchNetwork) hang(origin string) { n.put(origin, &switchHost{hangs: true, stop: func() {}}) }
+
+func (n *switchNetwork) kill(name string) {
+	h := n.host(name)
+	n.put(name, nil)
+	if h != nil {
+		h.stop()
+	}
+}
+
+// forget deletes the saved files of a node.
+func (n *switchNetwork) forget(node string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	delete(n.blobs, node+"catalogue.json")
+	delete(n.blobs, node+"origins.json")
+}
+
+func (n *switchNetwork) start(name string) {
+	link := switchLink{n, name}
+	keys, _ := fetch.NewHopKeys(nil) // no keys are always valid
+
+	var e *edge.Edge
+	prober := health.New(health.Config{Client: &http.Client{Transport: link}, OnChange: func() { e.Refresh() },
+		Targets: func() []health.Target { return e.Targets() }})
+
+	c := edge.Config{Node: name, Region: regionOf(name), Maps: m1{testMap(n.t)}, Members: link, Health: prober,
+		Locator: &testWorld{}, Copies: link, Store: n.stores[regionOf(name)], Transport: link,
+		Metrics: observe.NewMetrics(name, "r"), Logger: n.logger.With("node", name),
+		HopKeys: func() *fetch.HopKeys { return keys }}
+	for _, origin := range n.origins {
+		c.Origins = append(c.Origins, &url.URL{Scheme: "http", Host: origin})
+		// Without a path, the first probes would dial the network instead of using the link.
+		c.OriginOptions = append(c.OriginOptions, edge.OriginOptions{HealthPath: "/thing/a"})
+	}
+
+	e, err := edge.New(c)
+	if err != nil {
+		n.t.Fatal(err)
+	}
+
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() { prober.Run(ctx) })
+	running.Go(func() { e.Run(ctx) })
+	synctest.Wait()
+
+	n.put(name, &switchHost{edge: e, stop: func() { cancel(); running.Wait() }})
+}
+
+// get sends a client's request to a node. If the node is killed before it responds, the status is zero.
+func (n *switchNetwork) get(node, id string) (status int, g generation, detail string) {
+	h := n.host(node)
+	if h == nil {
+		return 0, 0, ""
+	}
+
+	r := httptest.NewRequest(http.MethodGet, "http://"+string(regionOf(node))+".test/thing/"+id, nil)
+	w := httptest.NewRecorder()
+	h.edge.ServeHTTP(final{w}, r)
+	if n.host(node) != h {
+		return 0, 0, ""
+	}
+
+	number, _ := strconv.Atoi(w.Body.String())
+	return w.Code, generation(number), fmt.Sprint(w.Header()["Cache-Status"], " ", w.Body)
+}
+
+// switchLink connects one node to the others, and holds its saved files.
+type switchLink struct {
+	*switchNetwork
+	node string
+}
+
+func (l switchLink) Members() (members []edge.Member) {
+	for _, name := range l.names {
+		members = append(members, edge.Member{Node: name, Region: regionOf(name), State: "alive",
+			Advertise: "http://" + name, Self: name == l.node, RTT: 2 * l.delay(name)})
+	}
+	return members
+}
+
+func (l switchLink) GetBlob(_ context.Context, name string) ([]byte, bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	data, ok := l.blobs[l.node+name]
+	return data, ok
+}
+
+func (l switchLink) PutBlob(_ context.Context, name string, data []byte) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.blobs[l.node+name] = data
+}
+
+// delay returns the one-way time to a host.
+func (l switchLink) delay(to string) time.Duration {
+	if regionOf(to) == regionOf(l.node) {
+		return time.Millisecond
+	}
+	return 60 * time.Millisecond
+}
+
+func (l switchLink) travel(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+func (l switchLink) RoundTrip(r *http.Request) (*http.Response, error) {
+	ctx, to := r.Context(), r.URL.Host
+	if err := l.travel(ctx, l.delay(to)); err != nil {
+		return nil, err
+	}
+
+	w, h := httptest.NewRecorder(), l.host(to)
+	switch {
+	case h == nil:
+		return nil, &net.OpError{Op: "dial", Err: errors.New("connection refused")}
+	case h.hangs:
+		<-ctx.Done()
+		return nil, context.Cause(ctx)
+	case h.edge == nil:
+		h.data.ServeHTTP(w, r)
+	default:
+		q := r.Clone(ctx)
+		q.RequestURI, q.RemoteAddr = r.URL.RequestURI(), "127.0.0.1:1"
+		h.edge.ServeHTTP(final{w}, q)
+		if l.host(to) != h {
+			return nil, io.ErrUnexpectedEOF
+		}
+	}
+
+	if err := l.travel(ctx, l.delay(to)); err != nil {
+		return nil, err
+	}
+
+	response := w.Result()
+	response.Request, response.ContentLength = r, int64(w.Body.Len())
+	return response, nil
+}
