@@ -56,9 +56,9 @@ Without a source, the origin serves a small sample genome with invented sequence
 
 To serve several sources, write --host before each further one. The flags of a
 source (--db, --dsn…, --release, --upstream, --vep-cache, --fasta, --scores,
---variant-files, --ga4gh-references, --site, --cache-dir, --no-forward, --follow
-and its flags) belong to the --host before them. The first source serves all
-other hostnames.
+--variant-files, --ga4gh-references, --site, --cache-dir, --no-forward, --offer,
+--follow and its flags) belong to the --host before them. The first source serves
+all other hostnames.
 
 The origin follows each change of a data folder without downtime. It also switches
 when the --db file is replaced, or when a symbolic link to the folder or file

@@ -11,6 +11,7 @@ import (
 	"mirrornet/cmd/origin/internal/replica"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/ensembl/all"
+	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/scores"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/upstream"
@@ -21,6 +22,7 @@ type sourceFlags struct {
 	hosts         []string
 	site          string
 	db            string
+	offer         bool
 	follow        followFlags
 	upstream      upstreamFlags
 	noForward     noForwardFlag
@@ -34,6 +36,7 @@ type sourceFlags struct {
 func (cfg *sourceFlags) add(f *pflag.FlagSet) {
 	f.StringVar(&cfg.db, "db", "", "data folder or genome file (default: a sample genome with invented sequences)")
 	cfg.follow.add(f)
+	f.BoolVar(&cfg.offer, "offer", false, "serve the published files of the --db folder below /data/, for origin pull")
 	cfg.server.add(f)
 	cfg.upstream.add(f)
 	cfg.noForward.add(f)
@@ -60,6 +63,9 @@ func (cfg sourceFlags) onlyMirrors() bool { return cfg.upstream.given() && !cfg.
 func (cfg sourceFlags) check() error {
 	if cfg.db != "" && cfg.server.dsn != "" {
 		return cli.Usagef("--db and --dsn exclude each other; give only one, or one for each --host")
+	}
+	if cfg.offer && !folder.Is(cfg.db) {
+		return cli.Usagef("--offer requires a data folder; write --db DIR/")
 	}
 	if err := cfg.noForward.check(cfg.upstream.given()); err != nil {
 		return err
@@ -154,7 +160,7 @@ func (s *source) openData(ctx context.Context, cfg sourceFlags) error {
 		return err
 	}
 	s.closers = append(s.closers, func() { genome.Close() })
-	hc.Genome = genome.Current()
+	hc.Genome, hc.Offer = genome.Current(), cfg.offer
 	if hc.VEPCache, err = cfg.vep.open(hc.Genome, hc.Logger); err != nil {
 		return err
 	}

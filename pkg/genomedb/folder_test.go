@@ -339,6 +339,34 @@ func TestFollowFolder(t *testing.T) {
 	})
 }
 
+func TestFollowerNoticesASignature(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		putTiny(t, dir, "mouse", "core", "m")
+		f := follow(t, genomedb.Config{SQLite: dir})
+		defer f.end()
+
+		if _, published := f.Current().Published(); published {
+			t.Error("an unsigned folder counts as published")
+		}
+
+		kept := f.after(func() {
+			w, err := folder.Lock(dir)
+			must(t, err)
+			defer w.Close()
+
+			text, _, err := w.Signed()
+			must(t, err)
+			must(t, w.Publish(text, []byte("untrusted comment: only the key's ID\nRUQBAAAAAAAAAA==\n")))
+		})
+
+		key, published := f.Current().Published()
+		if key != "0000000000000001" || !published || len(kept) != 1 {
+			t.Errorf("key %q, published: %v, kept %v", key, published, kept)
+		}
+	})
+}
+
 // A copy brings the manifest before its files.
 func TestFollowIncompleteFolder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -28,20 +28,21 @@ type FollowConfig struct {
 	Looked func(error)
 }
 
-// Follower switches to new data without interrupting requests. It reopens a folder when its manifest changes, and
-// unchanged species keep their connections and derived data. It reopens a single file when another file is renamed over
-// it. It follows symbolic links. It rescans a server only on Reload. If the new data is unusable, the Follower logs
-// that once and keeps the current data.
+// Follower switches to new data without interrupting requests. It reopens a folder when its manifest changes or is
+// signed, and unchanged species keep their connections and derived data. It reopens a single file when another file is
+// renamed over it. It follows symbolic links. It rescans a server only on Reload. If the new data is unusable, the
+// Follower logs that once and keeps the current data.
 type Follower struct {
 	FollowConfig
-	logger  *slog.Logger
-	pool    *sqlitepool.Pool
-	current *Registry
-	seen    os.FileInfo // the last file or manifest tried, even if it failed to open
-	changed os.FileInfo // a new one that may still be growing
-	retryIn int         // checks until an incomplete folder is tried again; 0 if there is none
-	closing chan struct{}
-	former  sync.WaitGroup // previous registries that are still in use
+	logger    *slog.Logger
+	pool      *sqlitepool.Pool
+	current   *Registry
+	seen      os.FileInfo // the last file or manifest tried, even if it failed to open
+	changed   os.FileInfo // a new one that may still be growing
+	signature os.FileInfo // of a folder, at the previous check
+	retryIn   int         // checks until an incomplete folder is tried again; 0 if there is none
+	closing   chan struct{}
+	former    sync.WaitGroup // previous registries that are still in use
 }
 
 // incompleteRetry is the number of checks between attempts to open an incomplete folder. A copy from another machine
@@ -121,7 +122,7 @@ func sameFile(a, b os.FileInfo) bool {
 // check reopens the databases if they have changed, if a retry is due, or if forced is true.
 func (f *Follower) check(ctx context.Context, forced bool) {
 	now := f.watched()
-	fresh := forced || f.settled(now)
+	fresh := forced || f.settled(now) || f.signedAnew()
 	if fresh {
 		f.seen, f.changed = now, nil
 	} else if !f.retryDue() {
@@ -157,6 +158,23 @@ func (f *Follower) settled(now os.FileInfo) bool {
 	unchanged := sameFile(now, f.changed)
 	f.changed = now
 	return unchanged
+}
+
+// signedAnew reports whether the current manifest has got a signature, or one of another key, since the previous check.
+func (f *Follower) signedAnew() bool {
+	snapshot := f.current.snapshot
+	if snapshot == nil {
+		return false
+	}
+
+	now, _ := os.Stat(filepath.Join(f.SQLite, folder.SignatureName)) // nil if there is none
+	if sameFile(now, f.signature) {
+		return false
+	}
+	f.signature = now
+
+	key := snapshot.KeyID() // "" once a later manifest is published
+	return key != "" && key != f.current.keyID
 }
 
 // retryDue counts one check, and reports whether it is time to try an incomplete folder again.

@@ -38,6 +38,7 @@ type Config struct {
 type Registry struct {
 	source   source
 	snapshot *folder.Snapshot // nil unless the source is a folder
+	keyID    string           // of the manifest's signature when it was opened, or ""
 	pool     *sqlitepool.Pool // nil if a Follower owns it
 	closing  sync.Once
 
@@ -117,6 +118,7 @@ func (r *Registry) openSource(c Config, pool *sqlitepool.Pool) (err error) {
 		if err != nil {
 			return fmt.Errorf("genomedb: %w", err)
 		}
+		r.keyID = r.snapshot.KeyID()
 		r.source = &dataFolder{snapshot: r.snapshot, pool: pool}
 		return nil
 	}

@@ -3,6 +3,8 @@ package genomedb
 import (
 	"context"
 	"errors"
+	"io/fs"
+	"os"
 	"sync/atomic"
 
 	"mirrornet/pkg/internal/sqlwatch"
@@ -75,5 +77,13 @@ func (r *Registry) Published() (key string, ok bool) {
 	if r.snapshot == nil {
 		return "", false
 	}
-	return "", r.snapshot.IsReplica()
+	return r.keyID, r.keyID != "" || r.snapshot.IsReplica()
+}
+
+// OpenPublished is [folder.Snapshot.OpenPublished] for the Registry's folder. Other sources publish no file.
+func (r *Registry) OpenPublished(path string) (*os.File, error) {
+	if r.snapshot == nil {
+		return nil, fs.ErrNotExist
+	}
+	return r.snapshot.OpenPublished(path)
 }

@@ -101,6 +101,8 @@ func newAdmission(cfg Config, endpoints []apispec.Endpoint) *admission {
 		a.endpoints[endpoints[i].ID] = newPool((cfg.MaxConcurrent+1)/2, (cfg.Workers+1)/2)
 		a.gates[endpoints[i].ID] = turns.NewSemaphore(1)
 	}
+
+	a.endpoints[offerID] = newPool(min(maxDownloads, (cfg.MaxConcurrent+1)/2), 1)
 	return a
 }
 

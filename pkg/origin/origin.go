@@ -40,6 +40,8 @@ type Config struct {
 	// Hosts holds the handlers of other databases by hostname, in lower case and without a port. They get all public
 	// requests for their hostname, including health checks.
 	Hosts map[string]*Handler
+	// Offer serves the published files of Genome's data folder below /data/.
+	Offer bool
 	// Pull, if set, returns the progress of a replica's pull, or false if none runs and the last one succeeded.
 	Pull func() (apispec.Pull, bool)
 	// Ready is the readiness check behind /-/healthz and /readyz. If nil, the genome's database is pinged.

@@ -40,6 +40,10 @@ func (h *Handler) routes() http.Handler {
 		r.Get(path, f)
 		r.Head(path, f)
 	}
+	if h.cfg.Offer && h.cfg.Genome != nil {
+		r.Get(offerPrefix+"*", h.serveOffered)
+		r.Head(offerPrefix+"*", h.serveOffered)
+	}
 	r.MethodNotAllowed(func(w http.ResponseWriter, r *http.Request) {
 		methodNotAllowed(w, r, h.state.Load(), []string{"GET"})
 	})

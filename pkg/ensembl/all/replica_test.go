@@ -1,9 +1,11 @@
 package all_test
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"io"
 	"maps"
 	"net/http"
 	"net/http/httptest"
@@ -153,7 +155,7 @@ func compareReplicas(t *testing.T, cfg origin.Config, dir string, questions []qu
 				touched.Store(false)
 				got := q.ask(replica)
 
-				problem := compareResponses(got, want[i], touched.Load())
+				problem := compareResponses(q, got, want[i], touched.Load())
 				if problem != "" {
 					t.Errorf("%s %s %.200s: %s\ngot  %d %.200s\nwant %d %.200s", q.method, q.target, q.body, problem,
 						got.Code, got.Body, want[i].Code, want[i].Body)
@@ -192,21 +194,41 @@ func compareCatalogues(t *testing.T, replica, whole *origin.Handler) {
 }
 
 // compareResponses returns what is wrong with a replica's response, or "".
-func compareResponses(got, want *httptest.ResponseRecorder, touchedAbsent bool) string {
+func compareResponses(q question, got, want *httptest.ResponseRecorder, touchedAbsent bool) string {
 	if got.Code == http.StatusMisdirectedRequest {
-		if got.Header().Get("Cache-Control") != "no-store" || !strings.Contains(got.Body.String(), "the database ") {
+		named := q.method == http.MethodHead || strings.Contains(got.Body.String(), "the database ")
+		if got.Header().Get("Cache-Control") != "no-store" || !named {
 			return "the 421 may be stored, or names no database"
 		}
 		return ""
 	}
 
 	switch {
-	case got.Code != want.Code || got.Body.String() != want.Body.String():
+	case got.Code != want.Code || contentOf(got) != contentOf(want):
 		return "the response differs"
-	case !maps.EqualFunc(got.Header(), want.Header(), slices.Equal):
+	case !isElements(got) && !maps.EqualFunc(got.Header(), want.Header(), slices.Equal):
 		return fmt.Sprintf("the header is %v instead of %v", got.Header(), want.Header())
 	case touchedAbsent:
 		return "it looked at an absent database without a query; call CheckHeld"
 	}
 	return ""
+}
+
+func isElements(w *httptest.ResponseRecorder) bool {
+	return w.Header().Get("Content-Type") == elements.MediaType
+}
+
+// contentOf returns a response's body. It decodes the elements of a batch, which come in any order.
+func contentOf(w *httptest.ResponseRecorder) string {
+	if !isElements(w) {
+		return w.Body.String()
+	}
+
+	response := &http.Response{Header: w.Header().Clone(), Body: io.NopCloser(bytes.NewReader(w.Body.Bytes()))}
+	content, _ := elements.Content(response)
+	body, readErr := io.ReadAll(content)
+	results, err := elements.Decode(body, len(body))
+
+	slices.SortFunc(results, func(a, b elements.Result) int { return strings.Compare(a.ID, b.ID) })
+	return fmt.Sprint(results, readErr, err)
 }

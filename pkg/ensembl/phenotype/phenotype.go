@@ -122,12 +122,12 @@ func finderOf(c ensembl.Call) *feature.Finder {
 }
 
 // variationOf finds the variation database of a species.
-func variationOf(s *genomedb.Species) (*genomedb.Database, error) {
+func variationOf(ctx context.Context, s *genomedb.Species) (*genomedb.Database, error) {
 	db, ok := s.Database("variation")
 	if !ok || !db.HasTable("phenotype_feature") {
 		return nil, genomedb.RefuseSpeciesWithout(s.Name, "variation")
 	}
-	return db, nil
+	return db, db.CheckHeld(ctx)
 }
 
 // answer returns a streamed list, tagged with the species.

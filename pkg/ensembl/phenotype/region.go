@@ -34,7 +34,7 @@ func serveRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 			"Request smaller regions of sequence", at.Length(), maxRegion)
 	}
 	s, _ := c.Genome.Resolve(c.Path["species"])
-	db, err := variationOf(s)
+	db, err := variationOf(ctx, s)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

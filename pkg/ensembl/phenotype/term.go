@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"regexp"
-	"slices"
 	"strings"
 
 	"mirrornet/pkg/ensembl"
@@ -83,19 +82,18 @@ func serveTerm(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 // as in the Perl server.
 func annotated(ctx context.Context, c ensembl.Call, accessions []string) (ensembl.Answer, error) {
 	s, ok := c.Genome.Resolve(c.Path["species"])
-	var db *genomedb.Database
-	if ok {
-		db, _ = variationOf(s)
+	if !ok {
+		return ensembl.Answer{}, checkAnyPhenotypes(ctx, c)
 	}
-	if db == nil {
-		if !slices.ContainsFunc(c.Genome.Species(), func(s *genomedb.Species) bool {
-			_, err := variationOf(s)
-			return err == nil
-		}) {
-			return ensembl.Answer{}, genomedb.RefuseSpeciesWithout(c.Path["species"], "variation")
-		}
-		return ensembl.Answer{}, nil
+
+	db, err := variationOf(ctx, s)
+	if errors.As(err, new(*ensembl.Error)) {
+		return ensembl.Answer{}, checkAnyPhenotypes(ctx, c)
 	}
+	if err != nil {
+		return ensembl.Answer{}, err
+	}
+
 	core, err := finderOf(c).Reader(ctx, s.Name, "core")
 	if err != nil {
 		return ensembl.Answer{}, err
@@ -138,4 +136,25 @@ func accessionReads(c ensembl.Call) ensembl.Reads {
 		return termReads(c)
 	}
 	return ensembl.ReadsVariation(c)
+}
+
+// checkAnyPhenotypes fails unless some species has phenotype data.
+func checkAnyPhenotypes(ctx context.Context, c ensembl.Call) error {
+	var absent *genomedb.Database
+
+	for _, s := range c.Genome.Species() {
+		db, ok := s.Database("variation")
+		switch {
+		case !ok:
+		case !db.Held():
+			absent = db
+		case db.HasTable("phenotype_feature"):
+			return nil
+		}
+	}
+
+	if absent != nil {
+		return absent.CheckHeld(ctx)
+	}
+	return genomedb.RefuseSpeciesWithout(c.Path["species"], "variation")
 }

@@ -1,0 +1,85 @@
+package origin
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"strings"
+	"time"
+
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/origin/internal/render"
+)
+
+const (
+	// offerPrefix is the path below which the published files are served.
+	offerPrefix = "/data/"
+	// offerID stands for an endpoint's ID in the limits, metrics and logs of downloads.
+	offerID = "published_file"
+	// maxDownloads limits the files that are sent at once.
+	maxDownloads = 64
+)
+
+// serveOffered sends a file of the published folder.
+func (h *Handler) serveOffered(w http.ResponseWriter, r *http.Request) {
+	rec := &recorder{ResponseWriter: w}
+	defer h.observe(rec, r, offerID, time.Now())
+
+	// The signature changes. The other files are large and rarely fetched, so they would only evict responses.
+	rec.Header().Set("Cache-Control", "no-store, no-transform")
+
+	address, edge := h.limiter.client(r)
+	if !h.limiter.admit(rec, r, address, edge) {
+		return
+	}
+
+	client := turns.ClientOf(address)
+	if !h.dispatcher.admission.enter(offerID, false, client) {
+		rec.Header().Set("Retry-After", "5")
+		writeOwnError(rec, r, unavailable("The server is at its limit of downloads. Try again in a few seconds."))
+		return
+	}
+	defer h.dispatcher.admission.leave(offerID, false, client)
+
+	err := h.sendOffered(rec, r, strings.TrimPrefix(r.URL.Path, offerPrefix))
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		writeOwnError(rec, r, ensembl.NotFound("No such file is published here. To copy the data, give origin pull "+
+			"the URL that ends in %s", offerPrefix))
+	case err != nil:
+		h.cfg.Logger.Error("cannot offer a published file", "target", r.RequestURI, "err", err)
+		writeOwnError(rec, r, &ensembl.Error{Status: http.StatusInternalServerError, Message: internalMessage})
+	}
+}
+
+// sendOffered sends a file or the requested ranges of it. If it returns an error, it has sent nothing.
+func (h *Handler) sendOffered(w http.ResponseWriter, r *http.Request, path string) error {
+	s := h.use()
+	f, err := s.genome.OpenPublished(path)
+	s.leave() // a long download must not keep a replaced release open
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+
+	info, err := f.Stat()
+	if err != nil {
+		return err
+	}
+
+	head := w.Header()
+	head.Set("Content-Type", "application/octet-stream")
+	head.Set("X-Content-Type-Options", "nosniff")
+	head.Set("ETag", fmt.Sprintf(`"%x-%x"`, info.ModTime().UnixNano(), info.Size()))
+
+	// Last-Modified is omitted, because the signature may change twice in a second.
+	http.ServeContent(deadlineWriter{w, http.NewResponseController(w)}, r, "", time.Time{}, f)
+	return nil
+}
+
+// writeOwnError writes an error that says nothing about the served release.
+func writeOwnError(w http.ResponseWriter, r *http.Request, e *ensembl.Error) {
+	writeJSON(w, r, e.Status, render.ErrorBody{Error: e.Message})
+}
