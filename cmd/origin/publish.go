@@ -12,7 +12,7 @@ import (
 )
 
 // maxSerial keeps serials exact in all JSON readers.
-const maxSerial = 1 << 52
+const maxSerial int64 = 1 << 52
 
 func publishCommand() *cobra.Command {
 	var flags dataFlags

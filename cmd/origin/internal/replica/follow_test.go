@@ -50,6 +50,7 @@ func TestFollower(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		defer stop()
 		go f.Run(ctx)
+		synctest.Wait()
 
 		asked := len(source.asked) - source.count(folder.SignatureName)
 		pass(time.Minute)
