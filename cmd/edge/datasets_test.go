@@ -176,6 +176,25 @@ func TestReloadDatasetOrigins(t *testing.T) {
 	e.expect(e.send("GET", "/3"), "<default /3>")
 }
 
+// A running node orders the certificate of a new dataset's hostname.
+func TestDatasetCertificate(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: orders certificates from pebble")
+	}
+
+	f := newFleet(t)
+	ca := startPebble(t, f)
+	n := acmeNode(t, f, ca, "europe")
+	n.config.Gossip = netip.AddrPort{}
+	ca.nameServers.Store(&[]string{n.config.DNS.Listen})
+
+	n.run()
+	ca.serves(n, "rest", "")
+
+	n.write("network.yaml", networkFile+declareOld(f.origin.String()))
+	ca.serves(n, "old.rest", "")
+}
+
 func TestCheckLiveDatasets(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: starts two nodes and memcached")

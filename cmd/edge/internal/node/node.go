@@ -218,7 +218,8 @@ func (n *node) openEdge() (err error) {
 	c := n.config
 	cfg := edge.Config{
 		Node: c.Node, Region: c.Region, Version: n.version, Addresses: c.Addresses, State: c.State,
-		IgnoreQuery: c.IgnoreQuery, MaxObject: c.MaxObject, PurgeFrom: c.PurgeFrom, ShieldDetour: c.ShieldDetour, WarmStart: warmStart(n),
+		IgnoreQuery: c.IgnoreQuery, MaxObject: c.MaxObject, PurgeFrom: c.PurgeFrom,
+		ShieldDetour: c.ShieldDetour, WarmStart: warmStart(n),
 		Origins: c.Origins, OriginOptions: c.OriginOptions, Catalogue: c.Catalogue, Transport: n.transport,
 		Timeout: c.Timeouts.Answer, UnsafeTimeout: c.Timeouts.UnsafeAnswer, BodyTimeout: c.Timeouts.Body,
 		SpillBytes: c.Spill, DatasetOrigins: c.DatasetOrigins,

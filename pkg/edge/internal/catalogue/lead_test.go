@@ -195,6 +195,7 @@ func TestLeadingOrigin(t *testing.T) {
 		"invalid promotions": "a=116 b=116 start 1s refuse refuse:1 refuse:2 refuse:3 refuse:-1 b=down 1s refuse:2",
 		"told once":          "a=116 b=115 start 1s a=down told:116,115,away 6s ?115 a=116 1s a=down start 1m ?116",
 		"told, leader is up": "a=116 b=115 told:116,115,away start 1m ?116 told:116,115 6s ?115",
+		"on a new node":      "a=116 b=115 start 1s promote ?115 p=116 1m ?115",
 		"told of other data": "a=117 b=115 start 1s a=down told:116,115,away 1m ?117",
 
 		"leader removed":             "a=116 b=115 start 1s origins=b 3s ?115",
