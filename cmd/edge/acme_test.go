@@ -123,15 +123,22 @@ func stopAll(nodes ...*testNode) {
 	wg.Wait()
 }
 
-func TestACMEStandalone(t *testing.T) {
+// standaloneACMENode prepares a node without gossip, and starts its certificate authority.
+func standaloneACMENode(t *testing.T) (*testNode, *pebble) {
 	if testing.Short() {
 		t.Skip("long: orders certificates from pebble")
 	}
+
 	f := newFleet(t)
 	ca := startPebble(t, f)
 	n := acmeNode(t, f, ca, "europe")
 	n.config.Gossip = netip.AddrPort{}
 	ca.nameServers.Store(&[]string{n.config.DNS.Listen})
+	return n, ca
+}
+
+func TestACMEStandalone(t *testing.T) {
+	n, ca := standaloneACMENode(t)
 
 	t.Log("the first hostname fails validation, and nothing can be saved")
 	ca.undelegated.Store(new("europe.example.test"))

@@ -178,20 +178,11 @@ func TestReloadDatasetOrigins(t *testing.T) {
 
 // A running node orders the certificate of a new dataset's hostname.
 func TestDatasetCertificate(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: orders certificates from pebble")
-	}
-
-	f := newFleet(t)
-	ca := startPebble(t, f)
-	n := acmeNode(t, f, ca, "europe")
-	n.config.Gossip = netip.AddrPort{}
-	ca.nameServers.Store(&[]string{n.config.DNS.Listen})
-
+	n, ca := standaloneACMENode(t)
 	n.run()
 	ca.serves(n, "rest", "")
 
-	n.write("network.yaml", networkFile+declareOld(f.origin.String()))
+	n.write("network.yaml", networkFile+declareOld(namedOrigin(t, "old")))
 	ca.serves(n, "old.rest", "")
 }
 
