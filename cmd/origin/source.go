@@ -64,7 +64,7 @@ func (cfg sourceFlags) check() error {
 	if cfg.db != "" && cfg.server.dsn != "" {
 		return cli.Usagef("--db and --dsn exclude each other; give only one, or one for each --host")
 	}
-	if cfg.offer && !folder.Is(cfg.db) {
+	if cfg.offer && !cfg.follow.given() && !folder.Is(cfg.db) {
 		return cli.Usagef("--offer requires a data folder; write --db DIR/")
 	}
 	if err := cfg.noForward.check(cfg.upstream.given()); err != nil {

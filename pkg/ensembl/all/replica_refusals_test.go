@@ -88,6 +88,12 @@ func TestReplicaRefusesOrForwardsWhatItLacks(t *testing.T) {
 			t.Errorf("a long response has %d bytes: %.100s", len(long), long)
 		}
 
+		stream := question{http.MethodPost, "/vep/avis_a/region", "CM000000.1 1 1 A/T\n",
+			map[string]string{"Accept": apispec.NDJSON}}
+		if w := stream.ask(replica); w.Code != http.StatusMisdirectedRequest {
+			t.Errorf("a stream gets %d %s", w.Code, w.Body)
+		}
+
 		progress := goldentest.Get(replica, apispec.WellKnown).Header().Get(apispec.PullField)
 		if progress != "serial=2, done=1, total=4, failing=?0" {
 			t.Errorf("the catalogue comes with the progress %q", progress)
