@@ -14,7 +14,7 @@ import (
 type datasets struct {
 	standard *dataset // the default dataset
 	table    atomic.Pointer[datasetTable]
-	changed  chan struct{} // holds one signal that the map or the table is new
+	changed  atomic.Pointer[chan struct{}] // made by Run; holds one signal that the map or the table is new
 
 	following sync.Mutex // held while the table is replaced
 }
@@ -28,7 +28,7 @@ type datasetTable struct {
 }
 
 func newDatasets(standard *dataset) *datasets {
-	d := &datasets{standard: standard, changed: make(chan struct{}, 1)}
+	d := &datasets{standard: standard}
 	d.table.Store(&datasetTable{list: []*dataset{standard}})
 	return d
 }
@@ -69,8 +69,13 @@ func (d *datasets) notice(m *region.Map) {
 }
 
 func (d *datasets) signal() {
+	changed := d.changed.Load()
+	if changed == nil {
+		return
+	}
+
 	select {
-	case d.changed <- struct{}{}:
+	case *changed <- struct{}{}:
 	default:
 	}
 }
@@ -119,6 +124,10 @@ func (e *Edge) keepCatalogues(ctx context.Context) {
 	var keepers sync.WaitGroup
 	defer keepers.Wait()
 
+	changed := make(chan struct{}, 1)
+	e.datasets.changed.Store(&changed)
+	defer e.datasets.changed.Store(nil)
+
 	running := map[*dataset]context.CancelFunc{}
 	for ctx.Err() == nil {
 		e.followMap()
@@ -141,7 +150,7 @@ func (e *Edge) keepCatalogues(ctx context.Context) {
 		}
 
 		select {
-		case <-e.datasets.changed:
+		case <-changed:
 		case <-ctx.Done():
 		}
 	}

@@ -12,8 +12,8 @@
 //	respond.go  writes the response; errors.go maps errors to status codes
 //	lane.go     records a repeated hit for the fast path, package lane
 //
-// Gossip, health checks, GeoIP and the store are passed in through the interfaces in [Config]. Each step gets the fields
-// of Config that it reads (edge.go).
+// Gossip, health checks, GeoIP and the store are passed in through the interfaces in [Config]. Each step gets the
+// fields of Config that it reads (edge.go).
 //
 // # Datasets
 //
