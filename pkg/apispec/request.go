@@ -89,6 +89,8 @@ type Request struct {
 	Callback string
 	// Data is a copy of [Catalogue.Data].
 	Data string
+	// Root is the path that the links of an HTML page begin with. It is empty outside an edge's dataset.
+	Root string
 }
 
 // Streams reports whether the request is a batch of lines. See [Endpoint.Streams].

@@ -96,9 +96,11 @@ type layout struct {
 	Page     string // "explorer" or "network"; selects the style sheet and script
 	Status   int    // 0 means 200
 	Alone    bool   // this listener serves no other page, so the navigation is hidden
-	Base     string // path prefix of the pages; see display.BasePath
+	Prefix   string // selects the dataset on this host; see status.Visit
+	Base     string // path of the pages below Prefix; see display.BasePath
 	Sample   bool   // the API serves sample data
 	Report   *status.Report
+	Datasets *datasetMenu
 	Picker   *picker
 	Note     note
 	Problems []string

@@ -42,8 +42,10 @@ func noteFor(r *http.Request, v *status.Visit, path, endpoint string) note {
 	} else {
 		n.explainRouting(v, path, endpoint)
 	}
-	if base := display.Origin(v.StayURL); base != "" {
-		_, host, _ := strings.Cut(base, "://")
+
+	base := display.CanonicalURL(v)
+	if base != "" {
+		_, host, _ := strings.Cut(display.Origin(base), "://")
 		switch {
 		case v.Chosen != "": // the picker has the link that undoes the choice
 		case v.Canonical && d.Nearest == v.Report.Region: // routing is already automatic

@@ -13,8 +13,8 @@ import (
 // Explorer serves the page at /. It lists all endpoints, or shows the endpoint and the request that the query names.
 func (p *Pages) Explorer(w http.ResponseWriter, r *http.Request, v status.Visit) {
 	x := p.explorerPage.View(&v, apispec.ParseQuery(r.URL.RawQuery))
-	l := layout{Title: x.API, Page: "explorer", Base: display.BasePath(&v), Sample: isSample(&v), Report: &v.Report,
-		Problems: problems(&v), View: x}
+	l := layout{Title: x.API, Page: "explorer", Prefix: v.Prefix, Base: display.BasePath(&v), Sample: isSample(&v),
+		Report: &v.Report, Problems: problems(&v), View: x}
 	id := ""
 	switch {
 	case x.Endpoint != nil:
@@ -23,6 +23,7 @@ func (p *Pages) Explorer(w http.ResponseWriter, r *http.Request, v status.Visit)
 		l.Title, l.Status = "Endpoint not found – "+x.API, http.StatusNotFound
 	}
 	l.Note, l.Picker = noteFor(r, &v, l.Base+"/", id), newPicker(&v, l.Base+"/", id)
+	l.Datasets = newDatasetMenu(&v.Report, l.Base+"/", id)
 	p.serve(w, r, p.explorer, l)
 }
 
@@ -42,11 +43,11 @@ func (p *Pages) serveNetwork(w http.ResponseWriter, r *http.Request, v status.Vi
 	if p.history != nil {
 		view.History = p.history.Report
 	}
-	l := layout{Title: "Network", Base: view.Base, Page: "network", Alone: o != nil, Sample: isSample(&v),
-		Report:   &v.Report,
-		Problems: problems(&v), View: view}
+	l := layout{Title: "Network", Prefix: v.Prefix, Base: view.Base, Page: "network", Alone: o != nil,
+		Sample: isSample(&v), Report: &v.Report, Problems: problems(&v), View: view}
 	if o == nil {
 		l.Note, l.Picker = noteFor(r, &v, l.Base+"/network", ""), newPicker(&v, l.Base+"/network", "")
+		l.Datasets = newDatasetMenu(&v.Report, l.Base+"/network", "")
 	}
 	p.serve(w, r, p.network, l)
 }

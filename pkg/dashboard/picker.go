@@ -27,7 +27,7 @@ type choice struct {
 func newPicker(v *status.Visit, path, endpoint string) *picker {
 	nearest := display.FindRegion(v.Report.Regions, v.Decision.Nearest)
 	p := &picker{Chosen: string(v.Chosen), Automatic: placeIn(nearest),
-		Undo: pageURL("", path, endpoint, "mirror-region=")}
+		Undo: pageURL(v.Prefix, path, endpoint, "mirror-region=")}
 	if p.Chosen == "" && nearest.Name != "" && nearest.Name != v.Report.Region { // opened by a regional name
 		p.Chosen = string(v.Report.Region)
 	}

@@ -2,14 +2,12 @@ package edge
 
 import (
 	"net"
-	"net/netip"
 
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"
 	"mirrornet/pkg/rtt"
-	"mirrornet/pkg/status"
 )
 
 const (
@@ -71,42 +69,4 @@ func (e *Edge) Closing(c *net.TCPConn) {
 		return
 	}
 	e.topology.ClientRTTs.Observe(client, rtt.Of(c), e.Now())
-}
-
-// Status reports the current snapshot. The caller must not modify its Nearest map.
-func (e *Edge) Status() status.Report {
-	w := e.topology.Snapshot()
-	s := status.Report{Node: e.Node, Region: e.Region, Version: e.Version, Time: e.Now().UTC(),
-		Started: e.started.UTC(), State: "serving", Catalogue: e.datasets.standard.catalogue.Current().Summary()}
-	if e.topology.Draining(w) || e.Warming() { // as /-/healthz tells the other nodes
-		s.State = string(health.Draining)
-	}
-	var announced map[region.Name]bool
-	if e.Announced != nil {
-		announced = e.Announced()
-	}
-	w.Describe(&s, announced)
-	e.datasets.standard.catalogue.View().Describe(s.Origins)
-	return s
-}
-
-// fullStatus returns Status with the additions of Config.Complete.
-func (e *Edge) fullStatus() status.Report {
-	s := e.Status()
-	if e.Complete != nil {
-		s = e.Complete(s)
-	}
-	return s
-}
-
-// Visit returns the page data for a client that used this region's own hostname.
-func (e *Edge) Visit(client netip.Addr) status.Visit {
-	v := status.Visit{Report: e.fullStatus(), Decision: e.Explain(client, "", true), Uncatalogued: e.Catalogue == None}
-	if c := first(v.Report.Canonical); c != "" {
-		v.StayURL = c + "/?redirect=no"
-	}
-	if s := e.datasets.standard.catalogue.Current(); s != nil {
-		v.Catalogue = s.Index.Catalogue()
-	}
-	return v
 }

@@ -78,10 +78,10 @@ func (st *site) status(w http.ResponseWriter, r *http.Request) {
 		st.history(w, r)
 		return
 	}
-	s := st.edge.fullStatus()
+	s := st.edge.fullStatus(exchangeOf(r).dataset)
 	if r.URL.Query().Has("own") {
 		s.Nodes = slices.DeleteFunc(s.Nodes, func(n status.Node) bool { return !n.Self })
-		s.Regions, s.Nearest, s.Events = []status.Region{}, nil, nil
+		s.Regions, s.Nearest, s.Events, s.Datasets = []status.Region{}, nil, nil, nil
 	}
 	writeJSON(w, r, http.StatusOK, s)
 }
@@ -93,7 +93,9 @@ func (st *site) history(w http.ResponseWriter, r *http.Request) {
 
 // directory lists the mirrors for programs that pick one themselves. The best one for the client comes first.
 func (st *site) directory(w http.ResponseWriter, r *http.Request) {
-	s, x := st.edge.Status(), st.edge.Explain(exchangeOf(r).client, "", false)
+	ds := exchangeOf(r).dataset
+	s, x := st.edge.fullStatus(ds), st.edge.routeFor(ds, exchangeOf(r).client, false)
+
 	place := map[region.Name]int{}
 	for i, c := range x.Candidates {
 		place[c.Region] = i
@@ -151,9 +153,9 @@ func (st *site) apiFirst(api http.Handler, page http.HandlerFunc) http.Handler {
 // visit returns the page data for a request.
 func (st *site) visit(r *http.Request) status.Visit {
 	x := exchangeOf(r)
-	v := st.edge.Visit(x.client)
+	v := st.edge.visit(x.dataset, x.client)
 	v.Canonical = x.decision.HostKind == region.Canonical
-	v.Chosen = x.chosen
+	v.Chosen, v.Prefix = x.chosen, x.prefix
 	v.Report.Regions = linksFor(x.scheme, v.Report.Regions)
 	return v
 }

@@ -86,6 +86,9 @@ func (c *Client) prepare(ctx context.Context, t *try, req Request, body *body) *
 	if src.Shield {
 		out.Header[LastHopField] = []string{"?1"}
 	}
+	if t.source.Kind == Origin && t.source.Dataset != "" { // the origin keeps the links of its pages inside the dataset
+		out.Header[DatasetField] = []string{t.source.Dataset}
+	}
 	delete(out.Header, vouch.Field)
 	if keys := c.vouch(); keys != nil && src.Kind == Origin {
 		out.Header[vouch.Field] = []string{keys.Sign(req.Client, c.now())}

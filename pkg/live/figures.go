@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"unicode"
 
@@ -17,8 +16,6 @@ const (
 	maxWord      = 100
 	maxDecisions = 20
 	maxHits      = 8
-	maxOrigins   = 16
-	maxWithout   = 32
 )
 
 // ReadFigures parses a node's report and returns that node's own figures.
@@ -48,7 +45,8 @@ func bounded(f *status.Figures) *status.Figures {
 	out := &status.Figures{At: f.At.UTC(), Window: nonNegative(f.Window), Requests: nonNegative(f.Requests),
 		P50: nonNegative(f.P50), P99: nonNegative(f.P99), Hits: map[string]float64{},
 		Decisions: []status.Count{}, Memory: size(f.Memory), Memcached: size(f.Memcached), Release: printable(f.Release),
-		Origins: []status.Origin{}, Refused: nonNegative(f.Refused), Disk: size(f.Disk)}
+		Origins: boundedOrigins(f.Origins), Datasets: boundedDatasets(f.Datasets),
+		Refused: nonNegative(f.Refused), Disk: size(f.Disk)}
 	for tier, share := range f.Hits {
 		if len(out.Hits) < maxHits {
 			out.Hits[printable(tier)] = min(nonNegative(share), 1)
@@ -59,15 +57,6 @@ func bounded(f *status.Figures) *status.Figures {
 	}
 	if f.GeoIP != nil {
 		out.GeoIP = &status.GeoIP{Type: printable(f.GeoIP.Type), Built: f.GeoIP.Built.UTC()}
-	}
-	for _, o := range f.Origins[:min(len(f.Origins), maxOrigins)] {
-		o.State, o.Release = printable(o.State), printable(o.Release)
-		o.Role = status.Role(printable(string(o.Role)))
-		o.Without = slices.Clone(o.Without[:min(len(o.Without), maxWithout)])
-		for i := range o.Without {
-			o.Without[i] = printable(o.Without[i])
-		}
-		out.Origins = append(out.Origins, o)
 	}
 	return out
 }

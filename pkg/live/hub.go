@@ -147,7 +147,7 @@ func (h *Hub) complete(r status.Report, detail bool) status.Report {
 			if r.Catalogue != nil {
 				f.Release = r.Catalogue.Release
 			}
-			f.Version = r.Version
+			f.Version, f.Datasets = r.Version, datasetFigures(r.Datasets)
 			n.Figures = &f
 		case a != nil && !n.Self:
 			n.Figures = a.figures
@@ -281,11 +281,12 @@ func (h *Hub) record(list []status.Event) {
 func withoutTimings(r status.Report) status.Report {
 	r.Time = time.Time{}
 	r.Nodes, r.Regions, r.Origins = slices.Clone(r.Nodes), slices.Clone(r.Regions), withoutLastOK(r.Origins)
+	r.Datasets = datasetsWithoutLastOK(r.Datasets)
 	for i := range r.Nodes {
 		n := &r.Nodes[i]
 		if n.RTT = 0; n.Figures != nil {
 			f := *n.Figures
-			f.Origins = withoutLastOK(f.Origins)
+			f.Origins, f.Datasets = withoutLastOK(f.Origins), datasetsWithoutLastOK(f.Datasets)
 			n.Figures = &f
 		}
 	}

@@ -55,6 +55,10 @@ func (d *dispatcher) serve(
 		r = r.WithContext(genomedb.WatchAbsence(r.Context()))
 	}
 
+	if req.Format == apispec.HTML {
+		req.Root = linkRoot(r)
+	}
+
 	m, err := d.execute(w, r, s, req)
 	defer d.admission.unreserve(m.reserved)
 	if m.after != nil {

@@ -21,7 +21,7 @@ func (h *Handler) serveHome(w http.ResponseWriter, r *http.Request) {
 		serveDocument(w, r, s, apispec.JSON, etag(apispec.JSON, s.json), s.json)
 		return
 	}
-	servePage(w, r, s, describe.HomePage(s.catalogue))
+	servePage(w, r, s, describe.HomePage(linkRoot(r), s.catalogue))
 }
 
 // serveEndpointPage serves an endpoint's documentation, by its ID or by its page name at rest.ensembl.org. If the
@@ -30,7 +30,7 @@ func (h *Handler) serveEndpointPage(w http.ResponseWriter, r *http.Request) {
 	s := h.state.Load()
 	name := chi.URLParam(r, "name")
 	show := func(e *apispec.Endpoint) {
-		servePage(w, r, s, describe.EndpointPage(h.cfg.Site, s.catalogue.Data, e))
+		servePage(w, r, s, describe.EndpointPage(h.cfg.Site, linkRoot(r), s.catalogue.Data, e))
 	}
 	for i := range s.catalogue.Endpoints {
 		if e := &s.catalogue.Endpoints[i]; e.ID == name || ensembl.PageName(e) == name {
@@ -49,7 +49,7 @@ func (h *Handler) serveEndpointPage(w http.ResponseWriter, r *http.Request) {
 			show(e)
 			return
 		}
-		servePage(w, r, s, describe.UnservedPage(d, s.catalogue.Data, h.cfg.Upstream != nil))
+		servePage(w, r, s, describe.UnservedPage(d, linkRoot(r), s.catalogue.Data, h.cfg.Upstream != nil))
 		return
 	}
 	w.Header().Set("Cache-Control", "public, max-age=60")
@@ -59,6 +59,7 @@ func (h *Handler) serveEndpointPage(w http.ResponseWriter, r *http.Request) {
 
 func servePage(w http.ResponseWriter, r *http.Request, s *state, body []byte) {
 	w.Header().Set("Content-Security-Policy", render.PagePolicy)
+	varyByRoot(w.Header(), linkRoot(r))
 	serveDocument(w, r, s, apispec.HTML, etag(apispec.HTML, body), body)
 }
 
@@ -83,8 +84,11 @@ func (h *Handler) serveCatalogue(w http.ResponseWriter, r *http.Request) {
 }
 
 func (h *Handler) serveOpenAPI(w http.ResponseWriter, r *http.Request) {
-	s := h.state.Load()
-	serveDocument(w, r, s, apispec.JSON, etag(apispec.JSON, s.openapi), s.openapi)
+	s, root := h.state.Load(), linkRoot(r)
+	document := rootedOpenAPI(s.openapi, root)
+
+	varyByRoot(w.Header(), root)
+	serveDocument(w, r, s, apispec.JSON, etag(apispec.JSON, document), document)
 }
 
 func serveDocument(w http.ResponseWriter, r *http.Request, s *state, mediaType, tag string, body []byte) {

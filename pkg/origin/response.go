@@ -52,6 +52,7 @@ func setSuccessHeaders(w http.ResponseWriter, s *state, req apispec.Request, a e
 	}
 	head.Set("Content-Type", render.ContentType(req.Format))
 	if req.Format == apispec.HTML {
+		varyByRoot(head, req.Root)
 		head.Set("Content-Security-Policy", render.PagePolicy)
 	}
 }
@@ -73,8 +74,10 @@ func writeLabelledError(
 	if head.Get("Cache-Control") == "" {
 		head.Set("Cache-Control", "no-store")
 	}
-	body, format := render.Error(format, l.data, e)
+	root := linkRoot(r)
+	body, format := render.Error(format, l.data, root, e)
 	if format == apispec.HTML {
+		varyByRoot(head, root)
 		head.Set("Content-Security-Policy", render.PagePolicy)
 	}
 	head.Set("Content-Type", render.ContentType(format))

@@ -196,7 +196,7 @@ func (d *delivery) tag() string {
 	}
 
 	for _, part := range []string{d.s.index.Hash(req.Endpoint), data, build(), d.cfg.GFF3Source, req.Endpoint.ID,
-		req.Format, req.Callback, req.Target(), string(body)} {
+		req.Format, req.Callback, req.Root + req.Target(), string(body)} {
 		sum.Write([]byte(part))
 		sum.Write([]byte{0})
 	}

@@ -32,6 +32,10 @@ type Report struct {
 	Events  []Event                `json:"events,omitempty"` // the newest first
 	// Alone is set if the node should have peers and has none.
 	Alone bool `json:"alone,omitempty"`
+	// Dataset names the dataset that Catalogue, Regions and Origins describe. It is empty for the default one.
+	Dataset region.DatasetName `json:"dataset,omitempty"`
+	// Datasets lists all datasets, the default one first. It is empty if the network declares none.
+	Datasets []Dataset `json:"datasets,omitempty"`
 }
 
 // Event is one change in the network, as this node saw it.
@@ -80,6 +84,8 @@ type Figures struct {
 	Origins   []Origin           `json:"origins"`           // as seen by that node
 	Refused   int                `json:"refused,omitempty"` // number of errors in its region files
 	Version   string             `json:"version,omitempty"` // software version
+	// Datasets holds the name, release and origins of each dataset, as seen by that node.
+	Datasets []Dataset `json:"datasets,omitempty"`
 }
 
 // Count is the number of routing decisions with one reason.
@@ -176,6 +182,10 @@ type Origin struct {
 	// These count the node's species that the origin lacks, and those for which it has other data.
 	LackingSpecies   int `json:"lacking_species,omitempty"`
 	DifferingSpecies int `json:"differing_species,omitempty"`
+	// Near is set if the origin is close enough to count as part of the node's region.
+	Near      bool          `json:"near,omitempty"`
+	Published *Published    `json:"published,omitempty"` // nil unless it serves a published folder
+	Pull      *apispec.Pull `json:"pull,omitempty"`      // nil unless a pull runs or fails
 }
 
 // Explanation is a routing decision with all of its inputs.
@@ -257,5 +267,6 @@ type Visit struct {
 	Uncatalogued bool
 	Canonical    bool        // the request used a canonical name
 	Chosen       region.Name // the visitor's choice, if any; it may not be in the region map
+	Prefix       string      // "/datasets/NAME" if the request's path began with it
 	Asked        *Asked      // the routing test in the network page's query, if any
 }

@@ -35,7 +35,7 @@ export async function compare(data, r) {
         ...cells,
       ),
     );
-    const got = send(here ? '' : region.url, region.name, r, AbortSignal.timeout(15000));
+    const got = send(here ? data.prefix : region.url, region.name, r, AbortSignal.timeout(15000));
     got.catch(() => {}); // handled below
     return {region, cells, got};
   });

@@ -13,7 +13,7 @@ const form = $('request');
 
 if (form) {
   const data = JSON.parse($('data').textContent);
-  data.base ||= location.origin; // an edge without region files has no URL of its own
+  data.base ||= location.origin + data.prefix; // an edge without region files has no URL of its own
   const endpoint = data.endpoint;
   const fields = new Map(endpoint.fields.map((f) => [f.key, f]));
   // Look elements up by ID, because a field named "elements" would shadow the form's property.
@@ -54,7 +54,7 @@ if (form) {
     $('url').textContent = data.base + r.target;
     const link = $('open');
     link.hidden = r.missing.length > 0 || r.method === 'POST' || r.target.startsWith('//');
-    if (!link.hidden) link.href = responseLink(r.target, r.accept);
+    if (!link.hidden) link.href = data.prefix + responseLink(r.target, r.accept);
     $('permalink').href = $('permalink').dataset.anywhere + r.page;
     $('outdated').hidden = !lastSent || lastSent.page === r.page;
     for (const l of data.languages) {
@@ -143,7 +143,7 @@ if (form) {
       true,
     );
   function keep(how, r) {
-    history[how]({page: r.page}, '', r.page);
+    history[how]({page: r.page}, '', data.prefix + r.page);
   }
   addEventListener('popstate', (event) => {
     if (!event.state?.page) return; // a link within the page
@@ -237,7 +237,7 @@ if (form) {
     waiting();
     reveal($('answer'));
     try {
-      const got = await send('', data.here, r, stop.signal, (n) => {
+      const got = await send(data.prefix, data.here, r, stop.signal, (n) => {
         $('said').textContent = '';
         $('answer').querySelector('[data-size]').textContent = bytes(n);
       });

@@ -134,7 +134,8 @@ function onReport(kind, text, found) {
     found.operators,
     found.regions.map((r) => [r.name, r.state, r.why, r.nodes, r.announced, r.drained]),
     found.nodes.map((n) => [n.name, n.state, n.membership, n.revision, n.drained, n.votes]),
-    found.origins.map((o) => [o.state, o.slow, o.release]),
+    found.origins.map((o) => [o.state, o.slow, o.release, o.published?.serial, !!o.pull]),
+    found.datasets?.map((d) => [d.name, d.release, d.regions, d.origins?.map((o) => o.state)]),
   ]);
   if (refreshing) return; // the next report picks up this change
   scheduleRefresh(now !== seen || was === 'other' || was === 'lost');

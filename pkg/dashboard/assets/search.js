@@ -2,6 +2,7 @@
 
 const input = document.getElementById('search');
 const list = document.getElementById('list');
+const home = input?.form.getAttribute('action'); // the list of endpoints in this dataset
 
 const keywordsIn = (page) =>
   new Map(
@@ -13,7 +14,7 @@ let loading;
 // To keep endpoint pages small, their sidebar has no keywords. The first search loads them from the full list.
 async function loadKeywords() {
   try {
-    const response = await fetch('/-/', {headers: {Accept: 'text/html'}, signal: AbortSignal.timeout(10_000)});
+    const response = await fetch(`${home}-/`, {headers: {Accept: 'text/html'}, signal: AbortSignal.timeout(10_000)});
     keywords = keywordsIn(new DOMParser().parseFromString(await response.text(), 'text/html'));
     filter();
   } catch {
@@ -82,7 +83,7 @@ if (input && list) {
       event.preventDefault();
       if (!input.checkVisibility()) {
         // endpoint pages hide the list on narrow screens
-        location.href = '/#search';
+        location.href = `${home}#search`;
         return;
       }
       input.focus();

@@ -59,7 +59,16 @@ func Ago(now, t time.Time) string {
 	return strconv.Itoa(int(d.Hours()/24)) + " days"
 }
 
-// BasePath returns the path prefix of the pages: "", or "/-" if / and /network belong to the API.
+// CanonicalURL returns the base URL of the visit's dataset on the canonical name, or "" if there is none.
+func CanonicalURL(v *status.Visit) string {
+	base := Origin(v.StayURL)
+	if base == "" || v.Report.Dataset == "" {
+		return base
+	}
+	return base + v.Report.Dataset.Prefix()
+}
+
+// BasePath returns the path of the pages below a base URL: "", or "/-" if / and /network belong to the API.
 func BasePath(v *status.Visit) string {
 	if v.Uncatalogued {
 		return "/-"

@@ -1,6 +1,7 @@
 package explorer
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strconv"
@@ -33,7 +34,7 @@ type endpointView struct {
 	URL      string   // URL of the API request
 	Link     string   // link to the response on this node; "" if a link cannot send the request
 	Page     string   // the permalink
-	Anywhere string   // canonical origin, which sends each reader of the permalink to the nearest region
+	Anywhere string   // canonical base URL, which sends each reader of the permalink to the nearest region
 	Programs []program
 	Local    [2]string // see localhostAlias
 	Data     scriptData
@@ -76,7 +77,7 @@ func newEndpointView(v *status.Visit, e *apispec.Endpoint, query apispec.Values)
 	for _, p := range shownPaths(e)[1:] {
 		x.Others = append(x.Others, DisplayPath(p))
 	}
-	x.Anywhere = display.Origin(v.StayURL)
+	x.Anywhere = cmp.Or(display.CanonicalURL(v), v.Prefix)
 	given, wanted, unknown := fill(e, query)
 	x.Unknown = unknown
 	submitted := len(given) > 0 || wanted != ""
@@ -148,7 +149,7 @@ func (x *endpointView) addRequest(v *status.Visit, given values) {
 		r.Again = canonical + at
 	}
 	x.Data = scriptData{Here: string(v.Report.Region), Base: base, Canonical: canonical, Languages: snippet.Languages(),
-		Regions: []regionData{}}
+		Prefix: v.Prefix, Regions: []regionData{}}
 	for _, l := range x.Data.Languages {
 		x.Programs = append(x.Programs, program{l, l.Program(r)})
 	}

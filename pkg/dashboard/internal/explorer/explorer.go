@@ -28,6 +28,7 @@ var Template string
 type View struct {
 	API      string // title of the API
 	Version  string
+	Prefix   string // of all links on this host; see status.Visit
 	Groups   []group
 	Total    int
 	Found    int
@@ -69,10 +70,11 @@ func (p *Page) View(v *status.Visit, query apispec.Values) View {
 	c := v.Catalogue
 	if c == nil {
 		id := query.Get("endpoint")
-		return View{API: "mirrornet", Uncatalogued: v.Uncatalogued, Missing: id != "", Asked: display.Truncate(id)}
+		return View{API: "mirrornet", Prefix: v.Prefix, Uncatalogued: v.Uncatalogued,
+			Missing: id != "", Asked: display.Truncate(id)}
 	}
 	x := View{API: c.Title, Version: c.Version, Search: display.Prefix(display.Clean(query.Get("q"))),
-		Total: len(c.Endpoints)}
+		Total: len(c.Endpoints), Prefix: v.Prefix}
 	if x.API == "" {
 		x.API = "mirrornet"
 	}

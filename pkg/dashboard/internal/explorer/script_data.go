@@ -11,6 +11,7 @@ type scriptData struct {
 	Here      string             `json:"here"`      // name of this region
 	Base      string             `json:"base"`      // URL of this region
 	Canonical string             `json:"canonical"` // canonical URL; "" if it is used as Base
+	Prefix    string             `json:"prefix"`    // selects the dataset on this host
 	Regions   []regionData       `json:"regions"`
 	Endpoint  endpointData       `json:"endpoint"`
 	Languages []snippet.Language `json:"languages"`

@@ -94,7 +94,7 @@ func (v *View) graphURL(name, value string) string {
 	q := maps.Clone(v.query)
 	q.Set("region", string(v.Selected))
 	q.Set(name, value)
-	return v.Base + "/network?" + q.Encode() + "#traffic"
+	return v.Prefix + v.Base + "/network?" + q.Encode() + "#traffic"
 }
 
 // setTimes sets the time axis. If stretch is true, the axis begins with the first sample.

@@ -31,7 +31,8 @@ var Template string
 // View is the data of [Template].
 type View struct {
 	Live     bool        // omit the static parts
-	Base     string      // path prefix of the pages
+	Prefix   string      // selects the dataset on this host
+	Base     string      // path of the pages below Prefix
 	Selected region.Name // the region shown in detail
 	Missing  bool        // the requested region does not exist
 	Now      time.Time
@@ -80,7 +81,7 @@ func NewView(q url.Values, v *status.Visit, o *status.Operators) *View {
 	}
 	n.Events = v.Report.Events[:min(len(v.Report.Events), 40)]
 	if o == nil {
-		n.Base = display.BasePath(v)
+		n.Prefix, n.Base = v.Prefix, display.BasePath(v)
 	} else {
 		n.Ops = newOperators(o, v)
 	}
@@ -115,7 +116,7 @@ func (v *View) link(name region.Name) string {
 	for k, values := range v.query {
 		q[k] = values
 	}
-	return v.Base + "/network?" + q.Encode() + "#region-detail"
+	return v.Prefix + v.Base + "/network?" + q.Encode() + "#region-detail"
 }
 
 // nodeState returns a node's state, or its membership if it is dead or has left.

@@ -26,6 +26,7 @@ func summarise(r *status.Report) (s summary) {
 	healthy, nodes := list.checkNodes(r)
 	list.checkAbsent(r)
 	list.checkOrigins(r)
+	list.checkDatasets(r)
 	slices.SortStableFunc(list, func(a, b problem) int { return b.weight - a.weight })
 	s.Counts = fmt.Sprintf("%d of %s serving, %d of %s.", serving, counted(regions, "region", "regions"), healthy,
 		counted(nodes, "node", "nodes"))

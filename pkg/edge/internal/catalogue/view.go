@@ -183,6 +183,7 @@ func (v *View) Describe(origins []status.Origin) {
 		}
 
 		o.Role, o.Release = s.role, cmp.Or(s.release, o.Release)
+		o.Published, o.Pull = summarize(s.published), s.pull
 		if s.role.Differs() {
 			o.LackingSpecies, o.DifferingSpecies = s.lacking, s.differing
 		}

@@ -56,15 +56,22 @@ func (w *Snapshot) Describe(s *status.Report, announced map[region.Name]bool) {
 		}
 		s.Nodes = append(s.Nodes, n)
 	}
+	s.Origins = w.DescribeOrigins()
+}
+
+// DescribeOrigins returns the origins' states, in the configured order.
+func (w *Snapshot) DescribeOrigins() (origins []status.Origin) {
 	for i, o := range w.origins {
 		t := w.health.Status["origin "+o.source.Name]
 		os := status.Origin{Order: i + 1, State: stateName(o.state), Release: t.Release, Without: o.lost, Slow: o.slow}
+		os.Near = w.IsLocalOrigin(o.source.Name)
 		if !t.LastOK.IsZero() {
 			at := t.LastOK.UTC()
 			os.LastOK = &at
 		}
-		s.Origins = append(s.Origins, os)
+		origins = append(origins, os)
 	}
+	return origins
 }
 
 // hasDrainingNode reports whether a live node of the region is draining.

@@ -18,14 +18,14 @@ var docs = template.Must(template.New("").Parse(render.Layout + `
 <td>{{.Description}}{{if .Allowed}}<br><small>one of {{range .Allowed}}<code>{{.}}</code> {{end}}</small>{{end}}{{if .Examples}}<br><small>for example {{range .Examples}}<code>{{.}}</code> {{end}}</small>{{end}}{{if .Aliases}}<br><small>alias {{range .Aliases}}<code>{{.}}</code> {{end}}</small>{{end}}
 {{end}}</table></div>{{end}}
 {{define "endpoint"}}{{template "head" .}}<p>{{.E.Summary}}.</p>{{if .E.Description}}<p>{{.E.Description}}</p>{{end}}
-<nav><a href="/">All endpoints</a><a href="/openapi.json">OpenAPI</a></nav>
+<nav><a href="{{$.Root}}/">All endpoints</a><a href="{{$.Root}}/openapi.json">OpenAPI</a></nav>
 {{if .Path}}<h2>Path parameters</h2>{{template "params" .Path}}{{end}}
 {{if .Query}}<h2>Query parameters</h2>{{template "params" .Query}}{{end}}
 {{if .E.Body}}<h2>Request body</h2><p>A JSON object{{if .E.Body.MaxItems}} with at most {{.E.Body.MaxItems}} <code>{{.E.Body.ListOf}}</code>{{end}}.</p>{{template "params" .E.Body.Fields}}{{end}}
 <h2>Formats</h2><p>Choose a format with the <code>Accept</code> header{{if not .E.Body}}, the <code>Content-Type</code> header or the <code>content-type</code> parameter{{end}}. The default is <code>{{index .E.Formats 0}}</code>.</p>
 <ul class="f">{{range .E.Formats}}<li><code>{{.}}</code>{{end}}</ul>
 {{if .Aliases}}<h2>Alternative paths</h2><ul>{{range .Aliases}}<li><code>{{.}}</code>{{end}}</ul>{{end}}
-<h2>Examples</h2>{{if .E.NoData}}<p>This server has no data for this example.</p>{{end}}{{range $i, $x := .Examples}}<h3>{{if $x.Link}}<a href="{{$x.Link}}"><code>{{$x.Target}}</code></a>{{else}}<code>{{$.E.Method}} {{$x.Target}}</code>{{end}}</h3><p>{{$x.ContentType}}</p>
+<h2>Examples</h2>{{if .E.NoData}}<p>This server has no data for this example.</p>{{end}}{{range $i, $x := .Examples}}<h3>{{if $x.Link}}<a href="{{$.Root}}{{$x.Link}}"><code>{{$x.Target}}</code></a>{{else}}<code>{{$.E.Method}} {{$x.Target}}</code>{{end}}</h3><p>{{$x.ContentType}}</p>
 {{range $j, $s := $x.Programs}}<details{{if not $i}}{{if not $j}} open{{end}}{{end}}><summary>{{$s.Language}}</summary><pre tabindex="0">{{$s.Text}}</pre></details>
 {{end}}{{end}}
 {{if .MaxAge}}<h2>Caching</h2><p>Responses may be cached for {{.MaxAge}}. Equivalent requests get the same ETag.</p>{{end}}
@@ -33,14 +33,14 @@ var docs = template.Must(template.New("").Parse(render.Layout + `
 {{end}}
 {{define "unserved"}}{{template "head" .}}<p>This endpoint belongs to the Ensembl REST API. {{if .Forwarded}}This server forwards it to an upstream server.
 {{- else}}This server does not serve it.{{end}}</p>
-<nav><a href="/">All endpoints</a><a href="{{.Link}}">Documentation at rest.ensembl.org</a></nav>
+<nav><a href="{{$.Root}}/">All endpoints</a><a href="{{.Link}}">Documentation at rest.ensembl.org</a></nav>
 </main></html>
 {{end}}
 {{define "home"}}{{template "head" .}}<p>{{.Summary}}</p>
-<nav><a href="/openapi.json">OpenAPI</a><a href="` + apispec.WellKnown + `">Catalogue</a></nav>
+<nav><a href="{{$.Root}}/openapi.json">OpenAPI</a><a href="{{.Root}}` + apispec.WellKnown + `">Catalogue</a></nav>
 <nav aria-label="Topics">{{range .Groups}}<a href="#{{.Anchor}}">{{.Name}}</a>{{end}}</nav>
 {{range .Groups}}<h2 id="{{.Anchor}}">{{.Name}}</h2><table class="h">
-{{range .Endpoints}}<tr><td><a href="/documentation/info/{{.Page}}"><code>{{.Method}}&nbsp;{{.Path}}</code></a><td>{{.Summary}}
+{{range .Endpoints}}<tr><td><a href="{{$.Root}}/documentation/info/{{.Page}}"><code>{{.Method}}&nbsp;{{.Path}}</code></a><td>{{.Summary}}
 {{end}}</table>{{end}}
 </main></html>
 {{end}}`))
@@ -49,6 +49,7 @@ var docs = template.Must(template.New("").Parse(render.Layout + `
 type endpointPage struct {
 	Title       string
 	Data        string // Catalogue.Data
+	Root        string // the path that links begin with
 	E           *apispec.Endpoint
 	Path, Query []apispec.Param
 	Aliases     []string
@@ -59,6 +60,7 @@ type endpointPage struct {
 // unservedPage is the template data for an Ensembl endpoint that is not in the catalogue.
 type unservedPage struct {
 	Title, Data string
+	Root        string
 	Forwarded   bool   // requests are forwarded upstream
 	Link        string // the endpoint's page at rest.ensembl.org
 }
@@ -76,10 +78,10 @@ func displayPath(path string) string {
 	return strings.NewReplacer("{", ":", "}", "").Replace(strings.TrimPrefix(path, "/"))
 }
 
-// EndpointPage returns the documentation page of e. site is the base URL for example programs, and data is
-// [apispec.Catalogue.Data].
-func EndpointPage(site, data string, e *apispec.Endpoint) []byte {
-	p := endpointPage{Data: data, Title: e.Method + " " + displayPath(e.Path), E: e}
+// EndpointPage returns the documentation page of e. site is the base URL for example programs, root is the
+// path that links begin with, and data is [apispec.Catalogue.Data].
+func EndpointPage(site, root, data string, e *apispec.Endpoint) []byte {
+	p := endpointPage{Root: root, Data: data, Title: e.Method + " " + displayPath(e.Path), E: e}
 	for _, q := range e.Params {
 		switch {
 		case q.In == apispec.InQuery:
@@ -114,6 +116,7 @@ func EndpointPage(site, data string, e *apispec.Endpoint) []byte {
 type homePage struct {
 	Title, Summary string
 	Data           string // Catalogue.Data
+	Root           string
 	Groups         []homeGroup
 }
 
@@ -125,8 +128,8 @@ type homeGroup struct {
 type homeEndpoint struct{ Page, Method, Path, Summary string }
 
 // HomePage returns the page that lists all endpoints.
-func HomePage(c *apispec.Catalogue) []byte {
-	p := homePage{Title: c.Title, Summary: "Version " + c.Version, Data: c.Data}
+func HomePage(root string, c *apispec.Catalogue) []byte {
+	p := homePage{Title: c.Title, Summary: "Version " + c.Version, Data: c.Data, Root: root}
 	if c.Release != apispec.NoRelease {
 		p.Summary += ", release " + c.Release
 	}
@@ -147,9 +150,9 @@ func HomePage(c *apispec.Catalogue) []byte {
 }
 
 // UnservedPage returns the page of an Ensembl endpoint that is not in the catalogue.
-func UnservedPage(d ensembl.Documented, data string, forwarded bool) []byte {
+func UnservedPage(d ensembl.Documented, root, data string, forwarded bool) []byte {
 	return renderDocs("unserved", unservedPage{Title: d.Method + " " + strings.TrimPrefix(d.Path, "/"),
-		Data: data, Forwarded: forwarded, Link: EnsemblSite + "/documentation/info/" + d.Page})
+		Root: root, Data: data, Forwarded: forwarded, Link: EnsemblSite + "/documentation/info/" + d.Page})
 }
 
 func renderDocs(name string, data any) []byte {

@@ -46,7 +46,7 @@ var pages = template.Must(template.New("").Parse(Layout + `
 <pre tabindex="0">{{.Body}}</pre>
 </main></html>
 {{end}}
-{{define "error"}}{{template "head" .}}<p>{{.Summary}}</p><nav><a href="/">All endpoints</a></nav>
+{{define "error"}}{{template "head" .}}<p>{{.Summary}}</p><nav><a href="{{.Root}}/">All endpoints</a></nav>
 </main></html>
 {{end}}`))
 
@@ -55,6 +55,7 @@ type link struct{ URL, Text string }
 type page struct {
 	Title, Summary string
 	Data           string // Catalogue.Data
+	Root           string // see apispec.Request
 	Links          []link
 	Body           template.HTML
 }
@@ -67,9 +68,9 @@ func executePage(name string, p page) []byte {
 	return b.Bytes()
 }
 
-func errorPage(data string, status int, message string) []byte {
+func errorPage(data, root string, status int, message string) []byte {
 	return executePage("error", page{Title: strconv.Itoa(status) + " " + http.StatusText(status), Summary: message,
-		Data: data})
+		Data: data, Root: root})
 }
 
 // responsePage wraps body in a page that links to the other formats. It uses the canonical request, so equivalent
@@ -80,10 +81,11 @@ func responsePage(req apispec.Request, body template.HTML) []byte {
 		Summary: req.Endpoint.Summary,
 		Data:    req.Data,
 		Body:    body,
-		Links:   []link{{"/", "All endpoints"}, {"/documentation/info/" + ensembl.PageName(req.Endpoint), "Documentation"}},
+		Links: []link{{req.Root + "/", "All endpoints"},
+			{req.Root + "/documentation/info/" + ensembl.PageName(req.Endpoint), "Documentation"}},
 	}
 	if req.Endpoint.Method != http.MethodPost {
-		target := req.Target()
+		target := req.Root + req.Target()
 		separator := "?"
 		if strings.Contains(target, separator) {
 			separator = "&"

@@ -127,10 +127,10 @@ type ErrorBody struct {
 
 // Error returns the body of an error response and its media type. Formats other than HTML, XML and YAML fall back to
 // JSON. data is [apispec.Catalogue.Data].
-func Error(format, data string, e *ensembl.Error) (body []byte, mediaType string) {
+func Error(format, data, root string, e *ensembl.Error) (body []byte, mediaType string) {
 	switch format {
 	case apispec.HTML:
-		return errorPage(data, e.Status, e.Message), format
+		return errorPage(data, root, e.Status, e.Message), format
 	case apispec.XML:
 		return encodeXML(tree{kind: object, fields: []field{{"error", tree{kind: text, text: e.Message}}}}), format
 	case apispec.YAML:

@@ -1,0 +1,102 @@
+package dashboard
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/region"
+	"mirrornet/pkg/status"
+)
+
+// withDatasets returns a visit to a network with the dataset e110, and with a partial replica in asia that is pulling.
+func withDatasets() status.Visit {
+	leader := status.Origin{Order: 1, State: "serving", Release: "115", Role: status.Leading,
+		Published: &status.Published{Serial: 8, Databases: 40}}
+	replica := status.Origin{Order: 2, State: "serving", Release: "114", Role: status.Excluded, Near: true,
+		Published: &status.Published{Serial: 7, Databases: 40, Lacking: 34,
+			Species: []status.HeldSpecies{{Name: "homo_sapiens"}, {Name: "mus_musculus", Kinds: []string{"core"}}}},
+		Pull: &apispec.Pull{Serial: 8, Done: 900e6, Total: 2e9}}
+
+	v := full()
+	v.Report.Nodes[0].Figures = &status.Figures{
+		Datasets: []status.Dataset{{Name: "default", Origins: []status.Origin{leader, replica}}}}
+
+	leader.Near = true
+	v.Report.Datasets = []status.Dataset{
+		{Name: "default", URL: "http://rest.example.org", Release: "115", Regions: []region.Name{"asia", "europe"},
+			Origins: []status.Origin{leader}},
+		{Name: "e110", Title: "Release 110", URL: "http://e110.example.org", Release: "110",
+			Regions: []region.Name{"europe"}, Origins: []status.Origin{{Order: 1, State: "unreachable"}}}}
+	return v
+}
+
+func TestDatasetsAndHoldings(t *testing.T) {
+	page := body(t, networkPage(withDatasets()))
+
+	for _, want := range []string{
+		"This node reaches no origin of e110.", "all but asia and useast", "<code>http://e110.example.org</code>",
+		"homo_sapiens, mus_musculus (core)<small>6 of 40 databases", "everything<small>40 databases",
+		"serial 8: 45% of 2.0 GB", `<a href="http://e110.example.org/network">e110 <small>Release 110`,
+	} {
+		if !strings.Contains(page, want) {
+			t.Errorf("the page lacks %q", want)
+		}
+	}
+
+	plain := body(t, networkPage(full()))
+	for _, heading := range []string{"Datasets", "Dataset:", "Data in each region"} {
+		if strings.Contains(plain, heading) {
+			t.Errorf("a network without datasets and replicas shows %q", heading)
+		}
+	}
+}
+
+// Only the dataset menu, the table of datasets and the assets lead out of a dataset.
+func TestLinksStayInsideTheDataset(t *testing.T) {
+	const prefix = "/datasets/e110"
+
+	pages, err := New()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	v := withDatasets()
+	v.Prefix, v.Report.Dataset, v.StayURL = prefix, "e110", "http://rest.example.org"+prefix+"/?redirect=no"
+	v.Report.Canonical[0] += prefix
+	for i := range v.Report.Regions {
+		v.Report.Regions[i].URL += prefix
+	}
+
+	choices := regexp.MustCompile(`(?s)<nav class="picker datasets".*?</nav>|<table id="datasets">.*?</table>`)
+	urls := regexp.MustCompile(`(?:href|action)="(/[^"]*)|http://\w+\.example\.org([^"<\s]*)`)
+	targets := []string{"/", "/?endpoint=missing", "/network"}
+	for _, e := range v.Catalogue.Endpoints {
+		targets = append(targets, "/?endpoint="+e.ID)
+	}
+
+	for _, target := range targets {
+		w, r := httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, target, nil)
+		if target == "/network" {
+			pages.Network(w, r, v)
+		} else {
+			pages.Explorer(w, r, v)
+		}
+
+		found := urls.FindAllStringSubmatch(choices.ReplaceAllString(w.Body.String(), ""), -1)
+		if len(found) < 10 {
+			t.Errorf("%s has only %d links", target, len(found))
+		}
+
+		outside := slices.DeleteFunc(found, func(m []string) bool {
+			return strings.HasPrefix(m[1]+m[2], prefix) || strings.HasPrefix(m[1], AssetPath)
+		})
+		for _, m := range outside {
+			t.Errorf("%s: %s leaves the dataset", target, m[0])
+		}
+	}
+}

@@ -1,0 +1,124 @@
+package edge
+
+import (
+	"net/netip"
+	"slices"
+
+	"mirrornet/pkg/health"
+	"mirrornet/pkg/region"
+	"mirrornet/pkg/status"
+)
+
+// Status reports the current snapshot of the default dataset. The caller must not modify its Nearest map.
+func (e *Edge) Status() status.Report {
+	s := e.reportOn(e.datasets.standard)
+
+	all := e.datasets.all()
+	if len(all) == 1 {
+		return s
+	}
+
+	for _, ds := range all {
+		s.Datasets = append(s.Datasets, ds.summary())
+	}
+	return s
+}
+
+// reportOn describes the network as it serves one dataset.
+func (e *Edge) reportOn(ds *dataset) status.Report {
+	s := status.Report{Node: e.Node, Region: e.Region, Version: e.Version, Time: e.Now().UTC(),
+		Started: e.started.UTC(), State: "serving", Catalogue: ds.catalogue.Current().Summary()}
+	if e.topology.Draining(e.topology.Snapshot()) || e.Warming() { // as /-/healthz tells the other nodes
+		s.State = string(health.Draining)
+	}
+
+	var announced map[region.Name]bool
+	if e.Announced != nil {
+		announced = e.Announced()
+	}
+
+	ds.topology.Snapshot().Describe(&s, announced)
+	ds.catalogue.View().Describe(s.Origins)
+	return s
+}
+
+// summary returns the dataset's entry in a report.
+func (ds *dataset) summary() status.Dataset {
+	w, view := ds.topology.Snapshot(), ds.catalogue.View()
+	d := status.Dataset{Name: ds.name, URL: w.Map.DatasetURL(ds.name), Origins: w.DescribeOrigins()}
+	view.Describe(d.Origins)
+
+	declared := ds.declared.Load()
+	if declared != nil {
+		d.Title = declared.Title
+	}
+	if view.Current != nil {
+		d.Release = view.Current.Summary().Release
+	}
+
+	for _, r := range w.Map.Regions() {
+		state := w.Status[r.Name]
+		closed := r.State == region.Draining || r.State == region.Retired || state.Draining != ""
+		if state.Serving && !closed {
+			d.Regions = append(d.Regions, r.Name)
+		}
+	}
+	return d
+}
+
+// fullStatus returns the report on a dataset, with the additions of Config.Complete. Its URLs select the dataset.
+func (e *Edge) fullStatus(ds *dataset) status.Report {
+	s := e.Status()
+	if e.Complete != nil {
+		s = e.Complete(s)
+	}
+	if ds == e.datasets.standard {
+		return s
+	}
+
+	own := e.reportOn(ds)
+	own.Dataset, own.Datasets = ds.name, s.Datasets
+	own.Nodes, own.Events, own.Alone = s.Nodes, s.Events, s.Alone // they belong to the whole network
+
+	own.Canonical = slices.Clone(own.Canonical)
+	for i := range own.Canonical {
+		own.Canonical[i] = ds.urlOn(own.Canonical[i])
+	}
+	for i := range own.Regions {
+		r := &own.Regions[i]
+		r.URL, r.HTTPURL = ds.urlOn(r.URL), ds.urlOn(r.HTTPURL)
+	}
+	return own
+}
+
+// urlOn returns the dataset's base URL on a host of the network. An empty base stays empty.
+func (ds *dataset) urlOn(base string) string {
+	if base == "" {
+		return ""
+	}
+	return base + ds.prefix
+}
+
+// Visit returns the page data for a client that used this region's own hostname.
+func (e *Edge) Visit(client netip.Addr) status.Visit { return e.visit(e.datasets.standard, client) }
+
+func (e *Edge) visit(ds *dataset, client netip.Addr) status.Visit {
+	v := status.Visit{Report: e.fullStatus(ds), Decision: e.routeFor(ds, client, true), Uncatalogued: e.Catalogue == None}
+
+	canonical := first(v.Report.Canonical)
+	if canonical != "" {
+		v.StayURL = canonical + "/?redirect=no"
+	}
+
+	current := ds.catalogue.Current()
+	if current != nil {
+		v.Catalogue = current.Index.Catalogue()
+	}
+	return v
+}
+
+// routeFor explains which region serves a dataset to a client of the canonical hostname.
+func (e *Edge) routeFor(ds *dataset, client netip.Addr, navigation bool) status.Explanation {
+	w := ds.topology.Snapshot()
+	return Explainer{node: e.Node, m: w.Map, router: w.Router}.Explain(client, e.Locator.Locate(client), "", navigation)
+}

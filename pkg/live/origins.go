@@ -1,0 +1,84 @@
+package live
+
+import (
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/region"
+	"mirrornet/pkg/status"
+)
+
+// Limits on another node's origins, which appear on public pages.
+const (
+	maxOrigins = 16
+	maxWithout = 32
+	maxSpecies = 32
+	maxKinds   = 8
+)
+
+// datasetFigures returns the part of the datasets that differs from node to node.
+func datasetFigures(datasets []status.Dataset) (list []status.Dataset) {
+	for _, d := range datasets {
+		list = append(list, status.Dataset{Name: d.Name, Release: d.Release, Origins: d.Origins})
+	}
+	return list
+}
+
+func boundedDatasets(datasets []status.Dataset) (list []status.Dataset) {
+	for _, d := range leading(datasets, 1+region.MaxDatasets) {
+		list = append(list, status.Dataset{Name: region.DatasetName(printable(string(d.Name))),
+			Release: printable(d.Release), Origins: boundedOrigins(d.Origins)})
+	}
+	return list
+}
+
+func boundedOrigins(origins []status.Origin) []status.Origin {
+	list := []status.Origin{}
+
+	for _, o := range leading(origins, maxOrigins) {
+		o.State, o.Release = printable(o.State), printable(o.Release)
+		o.Role = status.Role(printable(string(o.Role)))
+		o.Without = printableWords(o.Without, maxWithout)
+		o.Published = boundedPublished(o.Published)
+
+		if o.Pull != nil {
+			o.Pull = &apispec.Pull{Serial: nonNegative(o.Pull.Serial), Done: nonNegative(o.Pull.Done),
+				Total: nonNegative(o.Pull.Total), Failing: o.Pull.Failing}
+		}
+		list = append(list, o)
+	}
+	return list
+}
+
+func boundedPublished(p *status.Published) *status.Published {
+	if p == nil {
+		return nil
+	}
+
+	out := &status.Published{Serial: nonNegative(p.Serial), Databases: nonNegative(p.Databases),
+		MoreSpecies: nonNegative(p.MoreSpecies)}
+	out.Lacking = min(nonNegative(p.Lacking), out.Databases)
+
+	for _, species := range leading(p.Species, maxSpecies) {
+		out.Species = append(out.Species,
+			status.HeldSpecies{Name: printable(species.Name), Kinds: printableWords(species.Kinds, maxKinds)})
+	}
+	return out
+}
+
+func printableWords(words []string, limit int) (list []string) {
+	for _, word := range leading(words, limit) {
+		list = append(list, printable(word))
+	}
+	return list
+}
+
+// leading returns at most the first n elements.
+func leading[E any](list []E, n int) []E { return list[:min(len(list), n)] }
+
+// datasetsWithoutLastOK is withoutLastOK for the origins of each dataset.
+func datasetsWithoutLastOK(datasets []status.Dataset) (list []status.Dataset) {
+	for _, d := range datasets {
+		d.Origins = withoutLastOK(d.Origins)
+		list = append(list, d)
+	}
+	return list
+}

@@ -1,0 +1,63 @@
+package browser
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"mirrornet/pkg/mirrortest"
+	"mirrornet/pkg/mirrortest/internal/editedsample"
+)
+
+// TestDatasetPages uses the pages of a pinned release, by its path prefix and by its hostname.
+func TestDatasetPages(t *testing.T) {
+	if testing.Short() {
+		t.Skip("-short: starts eight processes and a browser")
+	}
+
+	const prefix = "/datasets/pinned"
+	c := launch(t, mirrortest.Start(t, "-pinned", editedsample.File(t, editedsample.SetRelease(110))))
+
+	for name, base := range map[string]string{
+		"prefix":   c.url(europe, prefix),
+		"hostname": fmt.Sprintf("http://pinned.rest.localhost:%d", c.n.Port(europe)),
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := c.open(t, desk, "")
+			p.poll("the explorer has the dataset's endpoints", func() bool {
+				p.visit(base + "/")
+				return eval[bool](p, `!!document.querySelector('[data-endpoint]')`)
+			})
+			p.shows(".datasets summary", "Dataset: pinned")
+			p.shows("footer", "dataset pinned, release 110")
+
+			p.click(`[data-endpoint="info_data"]`)
+			p.until("the form is there", `document.readyState === 'complete' && !!document.querySelector('#send')`)
+			if body := p.send(); !strings.Contains(body, "110") {
+				t.Errorf("the response is %s, want release 110", body)
+			}
+
+			p.shows("#url", c.url(europe, prefix+"/info/data"))
+			p.shows("#code", c.url(europe, prefix+"/info/data"))
+			p.until("the address stays", `location.href.startsWith(`+quote(base+"/?endpoint=info_data")+`)`)
+
+			p.visit(base + "/documentation")
+			p.click(`a[href$="/documentation/info/data"]`)
+			p.until("the documentation stays", `location.pathname === `+quote(prefix+"/documentation/info/data"))
+
+			p.visit(base + "/network")
+			p.shows("#datasets tr.on", "110")
+			p.shows("#origins-title", "Origins of pinned")
+		})
+	}
+
+	if *screenshots == "" {
+		return
+	}
+	for _, v := range looks {
+		p := c.open(t, v, "")
+		p.visit(c.url(europe, prefix+"/network"))
+		p.picture(filepath.Join(*screenshots, "datasets-"+v.name+".png"))
+	}
+}
