@@ -75,7 +75,7 @@ upstream: tracing apispec cachekey fetch internal/httpcache internal/turns rfc91
 upstream/internal/...: apispec internal/turns rfc9111 upstream/internal/...
 
 status: apispec region
-live: status
+live: apispec region status
 history: observe region writefile
 admin: drain purge status textfile github.com/go-chi/chi/v5
 dashboard/...: apispec geo history region snippet status

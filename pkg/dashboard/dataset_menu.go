@@ -13,7 +13,7 @@ type datasetMenu struct {
 	Choices []choice
 }
 
-// newDatasetMenu returns the menu of a page, or nil if the network has one dataset. path and endpoint are as for noteFor.
+// newDatasetMenu returns the menu of a page, or nil if there is only one dataset. See noteFor for path and endpoint.
 func newDatasetMenu(r *status.Report, path, endpoint string) *datasetMenu {
 	if len(r.Datasets) == 0 {
 		return nil

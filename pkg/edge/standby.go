@@ -22,6 +22,19 @@ const lastResortTimeout = 900 * time.Millisecond
 // send is like [fetch.Client.Do], but keeps other data than the catalogue's from clients where it would mislead them.
 // If it refuses a response, it tries the other sources. If they fail, the error is [httpcache.ErrOtherData].
 func (p *plan) send(ctx context.Context, sources []fetch.Source, r fetch.Request) (*fetch.Answer, error) {
+	a, err := p.sendInOrder(ctx, sources, r)
+	if err == nil || ctx.Err() != nil || !p.dataset.catalogue.Replicated() {
+		return a, err
+	}
+
+	a = p.askOverlooked(ctx, sources, r, err)
+	if a == nil {
+		return nil, err
+	}
+	return a, nil
+}
+
+func (p *plan) sendInOrder(ctx context.Context, sources []fetch.Source, r fetch.Request) (*fetch.Answer, error) {
 	pl := p.planner
 	if p.dataset.catalogue.Current() == nil {
 		return p.withoutMisdirected(pl.fetcher.Do(ctx, sources, r))
@@ -42,10 +55,6 @@ func (p *plan) send(ctx context.Context, sources []fetch.Source, r fetch.Request
 		}
 
 		a, err := p.withoutMisdirected(pl.fetcher.Do(ctx, usable, r))
-		if err != nil && retries && ctx.Err() == nil {
-			a, err = p.askCancelled(ctx, usable, r, err)
-		}
-
 		switch {
 		case err != nil && refused && ctx.Err() == nil:
 			return nil, httpcache.ErrOtherData
@@ -65,34 +74,6 @@ func (p *plan) send(ctx context.Context, sources []fetch.Source, r fetch.Request
 			r.Total = max(1, total-time.Since(began))
 		}
 	}
-}
-
-// askCancelled repeats a request that has failed with err, at the origins where health checks have cancelled it. In a
-// network with replicas, one of them may have come back or have pulled the data since its last check.
-func (p *plan) askCancelled(
-	ctx context.Context, sources []fetch.Source, r fetch.Request, err error,
-) (*fetch.Answer, error) {
-	var cancelled []fetch.Source
-	for _, s := range sources {
-		if s.Kind == fetch.Origin && s.Up != nil && s.Up.Err() != nil {
-			s.Up = nil
-			cancelled = append(cancelled, s)
-		}
-	}
-	if len(cancelled) == 0 || !p.dataset.catalogue.Replicated() {
-		return nil, err
-	}
-
-	if r.Body != nil {
-		_, _ = r.Body.(io.Seeker).Seek(0, io.SeekStart) // cannot fail; Do has copied the bytes
-	}
-	r.Total = lastResortTimeout
-
-	a, again := p.withoutMisdirected(p.planner.fetcher.Do(ctx, cancelled, r))
-	if again != nil {
-		return nil, err
-	}
-	return a, nil
 }
 
 // onlyLastResorts reports whether all sources are unreachable origins, although another origin is reachable. Health

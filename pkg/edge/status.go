@@ -3,6 +3,7 @@ package edge
 import (
 	"net/netip"
 	"slices"
+	"strings"
 
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/region"
@@ -96,7 +97,7 @@ func (ds *dataset) urlOn(base string) string {
 	if base == "" {
 		return ""
 	}
-	return base + ds.prefix
+	return strings.TrimSuffix(base, "/") + ds.prefix
 }
 
 // Visit returns the page data for a client that used this region's own hostname.

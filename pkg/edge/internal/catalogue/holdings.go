@@ -1,19 +1,17 @@
 package catalogue
 
-import (
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/status"
-)
+import "mirrornet/pkg/status"
 
 // maxListedSpecies limits the species of one origin in a status report. The origin's catalogue has them all.
 const maxListedSpecies = 12
 
-// summarize describes a published folder for a status report. It returns nil if p is nil.
-func summarize(p *apispec.Published) *status.Published {
-	if p == nil {
+// summary describes the replica's folder for a status report. It returns nil if r is nil.
+func (r *replica) summary() *status.Published {
+	if r == nil {
 		return nil
 	}
 
+	p := r.version.published()
 	summary := &status.Published{Serial: p.Serial, Databases: p.Databases, Lacking: p.Lacking}
 	for _, owner := range p.Owners {
 		switch {

@@ -30,7 +30,7 @@ type replica struct {
 
 // newReplica returns nil unless the catalogue is that of a published folder. version may be nil.
 func newReplica(version *Version) *replica {
-	if version == nil || version.Index.Catalogue().Published == nil {
+	if version.published() == nil {
 		return nil
 	}
 
@@ -57,7 +57,7 @@ func (v *View) Published(origin string) (*apispec.Published, []apispec.Canary) {
 	if r == nil {
 		return nil, nil
 	}
-	return r.version.Index.Catalogue().Published, r.version.canaries
+	return r.version.published(), r.version.canaries
 }
 
 // Prospect judges an origin by its last catalogue. A request outside the catalogue is Unlikely, so a replica that pulls

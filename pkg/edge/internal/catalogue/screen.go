@@ -81,7 +81,7 @@ func (c *Keeper) Strict(source fetch.Source) bool {
 func (c *Keeper) Replicated() bool {
 	view := c.View()
 	return view.Current.published() != nil ||
-		slices.ContainsFunc(view.origins, func(s standing) bool { return s.published != nil })
+		slices.ContainsFunc(view.origins, func(s standing) bool { return s.replica != nil })
 }
 
 // catchUp returns once the node has decided whether to switch to the data of a response.

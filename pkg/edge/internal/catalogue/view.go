@@ -34,7 +34,6 @@ type standing struct {
 	lacking, differing int      // species
 	covers             bool     // it has all the data in use, and perhaps more
 	replica            *replica // nil unless it serves a published folder
-	published          *apispec.Published
 	pull               *apispec.Pull
 }
 
@@ -48,7 +47,7 @@ func (l *lead) view(current *Version, origins []*origin, now time.Time) *View {
 		s := standing{name: o.Name, role: l.role(o, current), answers: o.answers(now), replica: newReplica(o.version)}
 		if o.version != nil {
 			e, want := o.version.edition(), current.edition()
-			s.release, s.published, s.pull = e.Release, o.version.published(), o.pull
+			s.release, s.pull = e.Release, o.pull
 			s.lacking, s.differing = o.version.compareSpecies(current)
 
 			comparable := e.Fingerprint != "" && len(current.Index.Catalogue().Fingerprints) > 1
@@ -102,8 +101,7 @@ func (v *View) excludesAs(other *View) bool {
 }
 
 // Order returns the sources without the excluded origins. Among the reachable origins, those with other data come last.
-// An excluded replica stays as the very last, because it may have pulled the data since its last poll. Order does not
-// modify its arguments.
+// It does not modify its arguments.
 func (v *View) Order(sources, reachable []fetch.Source) []fetch.Source {
 	if !v.differ {
 		return sources
@@ -113,8 +111,6 @@ func (v *View) Order(sources, reachable []fetch.Source) []fetch.Source {
 		switch {
 		case s.Kind != fetch.Origin:
 			return 0
-		case v.Excludes(s.Name):
-			return 4
 		case !slices.ContainsFunc(reachable, func(r fetch.Source) bool { return r.Name == s.Name }):
 			return 3
 		case v.standing(s.Name).role == status.OtherData:
@@ -123,9 +119,7 @@ func (v *View) Order(sources, reachable []fetch.Source) []fetch.Source {
 		return 1
 	}
 
-	sources = slices.DeleteFunc(slices.Clone(sources), func(s fetch.Source) bool {
-		return v.Excludes(s.Name) && v.standing(s.Name).published == nil
-	})
+	sources = slices.DeleteFunc(slices.Clone(sources), func(s fetch.Source) bool { return v.Excludes(s.Name) })
 	slices.SortStableFunc(sources, func(a, b fetch.Source) int { return rank(a) - rank(b) })
 	return sources
 }
@@ -183,7 +177,7 @@ func (v *View) Describe(origins []status.Origin) {
 		}
 
 		o.Role, o.Release = s.role, cmp.Or(s.release, o.Release)
-		o.Published, o.Pull = summarize(s.published), s.pull
+		o.Published, o.Pull = s.replica.summary(), s.pull
 		if s.role.Differs() {
 			o.LackingSpecies, o.DifferingSpecies = s.lacking, s.differing
 		}
