@@ -161,7 +161,8 @@ func TestWhichOriginIsAskedFirst(t *testing.T) {
 			[]fetches{{humanGene, throughShield}, {humanStream, fromLeader}}},
 		"behind in one species": {speciesOrigin{release: "1", fish: "f0", published: true}, nil,
 			[]fetches{{humanGene, fromReplica}, {humanID, fromReplica}, {humanStream, fromReplica},
-				{fishGene, throughShield}, {fishStream, fromLeader}}},
+				{fishGene, throughShield}, {fishStream, fromLeader}, {fishID, fromReplica + " " + throughShield},
+				{mixedBatch, ""}}},
 		"without a kind": {
 			speciesOrigin{release: "1", fish: "f1", published: true, partial: true, lacks: []string{"variation"}}, nil,
 			[]fetches{{humanGene, fromReplica}, {humanPost, fromReplica + " " + throughShield}, {humanStream, fromLeader}}},
