@@ -48,7 +48,8 @@ func (c *counts) add(o counts) {
 }
 
 // TestKeys checks three properties for every endpoint. The edge responds as the origin does. Requests that
-// differ only in spelling share a cache entry. Requests with different responses never share one.
+// differ only in spelling share a cache entry. Requests with different responses never share one,
+// nor do equal requests to different datasets.
 func TestKeys(t *testing.T) {
 	n, seed := *pairs, *seeds
 	if n == 0 {
@@ -61,15 +62,30 @@ func TestKeys(t *testing.T) {
 		seed = uint64(time.Now().UnixNano())
 	}
 	t.Logf("seed %d", seed)
+
 	w := newTestbed(t)
 	v := newValues(t, w)
+
+	first, datasetCases := 0, n/pairsPerDatasetCase
+	if *only >= 0 {
+		first, n, datasetCases = *only, *only+1, *only+1
+	}
+
+	datasetSeed := seed
+	if *pairs == 0 && *seeds == 0 {
+		datasetSeed = defaultDatasetSeed
+	}
+
+	t.Run("one dataset", func(t *testing.T) { w.checkPairs(t, v, seed, first, n) })
+	t.Run("three datasets", func(t *testing.T) { w.checkDatasets(t, v, datasetSeed, first, datasetCases) })
+}
+
+// checkPairs tries the cases from first to n-1.
+func (w *testbed) checkPairs(t *testing.T, v *values, seed uint64, first, n int) {
 	c := w.index.Catalogue()
 	total := counts{byMutation: map[string][2]int{}}
 	start := time.Now()
-	first := 0
-	if *only >= 0 {
-		first, n = *only, *only+1
-	}
+
 	for from := first; from < n; from += round {
 		w.resetEdge(t)
 		to := min(from+round, n)

@@ -28,16 +28,7 @@ var seed = maphash.MakeSeed() // sums are compared only within one process
 // newline after the edge's rejection of a callback, and the two Unicode line separators that the edge escapes in
 // JSONP.
 func responseOf(rec *recorder, a rawRequest) response {
-	b := rec.body.Bytes()
-	if rec.header.Get("Content-Encoding") == "gzip" && a.method != http.MethodHead {
-		z, err := gzip.NewReader(bytes.NewReader(b))
-		if err == nil {
-			b, err = io.ReadAll(z)
-		}
-		if err != nil {
-			b = []byte("not gzip: " + err.Error())
-		}
-	}
+	b := decodedBody(rec, a)
 	got := response{status: rec.status, media: rec.header.Get("Content-Type")}
 	got.kind = got.media
 	data := b
@@ -56,4 +47,21 @@ func responseOf(rec *recorder, a rawRequest) response {
 	}
 	got.length, got.sum, got.data = len(b), maphash.Bytes(seed, b), maphash.Bytes(seed, data)
 	return got
+}
+
+// decodedBody returns the body of the response to a, without its content coding.
+func decodedBody(rec *recorder, a rawRequest) []byte {
+	body := rec.body.Bytes()
+	if rec.header.Get("Content-Encoding") != "gzip" || a.method == http.MethodHead {
+		return body
+	}
+
+	z, err := gzip.NewReader(bytes.NewReader(body))
+	if err == nil {
+		body, err = io.ReadAll(z)
+	}
+	if err != nil {
+		return []byte("not gzip: " + err.Error())
+	}
+	return body
 }
