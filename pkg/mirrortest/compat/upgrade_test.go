@@ -26,13 +26,16 @@ import (
 // beforeRevisions is the last release that cannot apply revisions of the region files.
 const beforeRevisions = "fe82b11aa5372b07c6c00df40362d7ae974f1587"
 
+const networkFile = "canonical: [http://rest.localhost]\nhome: europe\n"
+
 var unableRow = regexp.MustCompile(`(?m)^(asia|useast)-1 .*unable to apply`)
 
 // A member is a machine whose edge takes part in a network.
 type member struct {
 	*machine
-	name string
-	stop func()
+	name         string
+	gossip, join string // addresses
+	stop         func()
 }
 
 // TestRollingUpgrade upgrades a network of the released version one node at a time, and applies revisions meanwhile.
@@ -94,37 +97,51 @@ func TestRollingUpgrade(t *testing.T) {
 }
 
 // startMembers starts an origin, and the nodes of europe, asia and useast.
-func startMembers(t *testing.T, v version) (all []*member) {
+func startMembers(t *testing.T, v version) []*member {
+	origin := freeAddress(t)
+	all := newMembers(t, origin, "europe-1", "asia-1", "useast-1")
+
+	all[0].start("http://"+origin+"/info/ping", v.origin, "serve", "--listen", origin)
+	for _, m := range all {
+		m.stop = m.startEdge(v)
+	}
+	return all
+}
+
+// newMembers writes the files of nodes that join the first one. A name begins with the node's region.
+func newMembers(t *testing.T, origin string, names ...string) (all []*member) {
 	key := make([]byte, 32)
 	rand.Read(key)
-	origin, seed := freeAddress(t), freeAddress(t)
 
-	for i, region := range []string{"europe", "asia", "useast"} {
-		m := &member{name: region + "-1"}
+	for i, name := range names {
+		m := &member{name: name, gossip: freeAddress(t), stop: func() {}}
 		m.machine = &machine{t: t, dir: t.TempDir(), origin: origin, edge: freeAddress(t), admin: freeAddress(t)}
-		gossip, join := freeAddress(t), seed
-		if i == 0 {
-			gossip, join = seed, ""
-			m.start("http://"+origin+"/info/ping", v.origin, "serve", "--listen", origin)
+		if i > 0 {
+			m.join = all[0].gossip
 		}
 
 		m.putRegions("regions", "Unchanged")
 		m.put("gossip.key", base64.StdEncoding.EncodeToString(key)+"\n")
-		m.put("edge.yaml", fmt.Sprintf(`node: %s
+		m.putSettings("")
+		all = append(all, m)
+	}
+	return all
+}
+
+// putSettings writes edge.yaml. memcached is a socket's path, or empty.
+func (m *member) putSettings(memcached string) {
+	region, _, _ := strings.Cut(m.name, "-")
+
+	m.put("edge.yaml", fmt.Sprintf(`node: %s
 region: %s
 regions: ./regions
 state: ./state
 listen: {http: "%s"}
 admin: {listen: "%s"}
 origins: ["http://%s"]
-cache: {memory: 16MiB}
+cache: {memory: 16MiB, memcached: [%s]}
 gossip: {listen: "%s", join: [%s], key_file: ./gossip.key}
-`, m.name, region, m.edge, m.admin, origin, gossip, join))
-
-		m.stop = m.startEdge(v)
-		all = append(all, m)
-	}
-	return all
+`, m.name, region, m.edge, m.admin, m.origin, memcached, m.gossip, m.join))
 }
 
 // stopTogether saves time, because each node waits for its last clients.
@@ -147,7 +164,7 @@ func (m *member) put(name, text string) {
 // putRegions writes a regions folder in which europe has the given title.
 func (m *member) putRegions(folder, title string) {
 	const region = "title: %s\nurl: http://%s.localhost\nlocation: {lat: %d, lon: %d}\n"
-	m.put(folder+"/network.yaml", "canonical: [http://rest.localhost]\nhome: europe\n")
+	m.put(folder+"/network.yaml", networkFile)
 	m.put(folder+"/europe.yaml", fmt.Sprintf(region, title, "europe", 52, 0))
 	m.put(folder+"/asia.yaml", fmt.Sprintf(region, "Asia", "asia", 1, 104))
 	m.put(folder+"/useast.yaml", fmt.Sprintf(region, "US East", "useast", 39, -77))
