@@ -56,6 +56,10 @@ type World struct {
 	signer  operatorKey
 	setup   setup
 	stamper stamper
+
+	regional  map[string]*host // the hosts of regionalOrigins, by region
+	publicKey string           // of the published folder
+
 	// These clients connect from inside a node's namespace. forLane's connections carry only what the lane can serve.
 	local, patient, forLane *http.Client
 }
@@ -69,6 +73,11 @@ type setup struct {
 	detour    string                   // cache.shield_detour; empty for the default
 	noMemory  []string                 // nodes that store only in memcached
 	skews     map[string]time.Duration // of the wall clock, by node
+
+	datasets []dataset
+	replicas []replica // every node lists them after its origins
+	// leaderFlags, if not nil, makes the first origin a replica with these flags. The second one then publishes.
+	leaderFlags []string
 }
 
 func (w *World) usedOrigins() []*host {
@@ -126,6 +135,11 @@ func newWorld(t testing.TB, s setup) *World {
 	for _, o := range origins {
 		s := siteOf(o.beside)
 		w.origins = append(w.origins, add(o.name, o.addr, s.lat, s.lon))
+	}
+	w.regional = map[string]*host{}
+	for _, o := range regionalOrigins {
+		s := siteOf(o.beside)
+		w.regional[o.beside] = add(o.name, o.addr, s.lat, s.lon)
 	}
 	for _, h := range homes {
 		w.clients = append(w.clients, add("client-"+h.continent, h.addr, h.lat, h.lon))
@@ -190,32 +204,19 @@ func (w *World) dialLocal(ctx context.Context, network, addr string) (net.Conn, 
 	return nil, fmt.Errorf("no node %s", name)
 }
 
-func (w *World) startOrigin(i int) {
-	w.t.Helper()
-	w.run(w.origins[i], "origin", filepath.Join(w.bin, "origin"), "serve", "--listen", origins[i].addr+originPort)
-}
-
 func (w *World) start() {
 	w.t.Helper()
-	for i := range w.origins {
-		w.startOrigin(i)
+
+	for i, h := range w.origins {
 		w.startStamper(i)
+		w.startFileServer(h)
 	}
 	for _, h := range w.nodes {
 		w.write(h, sites)
 		w.memcached(h)
 	}
-	for _, o := range w.origins {
-		w.within(60*time.Second, o.name+" answers", func() error {
-			ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-			defer cancel()
-			c, err := o.ns.dial(ctx, "tcp", o.addr.String()+originPort)
-			if err == nil {
-				c.Close()
-			}
-			return err
-		})
-	}
+	w.startOrigins()
+
 	for _, h := range w.nodes {
 		w.startEdge(h)
 	}
@@ -332,12 +333,10 @@ var remembered = []string{"state/revisions", "state/members.json"}
 func (w *World) write(h *host, known []site) {
 	w.t.Helper()
 	for _, name := range remembered {
-		if err := os.RemoveAll(w.at(h, name)); err != nil {
-			w.t.Fatal(err)
-		}
+		w.remove(h, name)
 	}
 
-	w.put(h, "regions/network.yaml", networkFile)
+	w.put(h, "regions/network.yaml", w.networkText())
 	for _, s := range known {
 		w.put(h, "regions/"+s.region+".yaml", s.file())
 	}
@@ -362,6 +361,9 @@ func (w *World) write(h *host, known []site) {
 	}
 	for _, o := range list {
 		from = append(from, "http://"+o.addr.String()+port)
+	}
+	for _, rep := range w.setup.replicas {
+		from = append(from, w.regional[rep.region].originURL())
 	}
 
 	w.put(h, "edge.yaml", fmt.Sprintf(edgeFile, h.name, h.region, h.addr, strings.Join(from, ", "),

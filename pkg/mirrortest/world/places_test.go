@@ -54,10 +54,20 @@ var homes = []home{
 	{"OC", "AU", "Sydney", -33.8678, 151.2073, "139.130.4.4"},
 }
 
-// origins are located in two of the regions.
-var origins = []struct {
+// An originSite is the host of an origin.
+type originSite struct {
 	name, beside, addr string
-}{{"origin-1", "europe", "193.62.193.80"}, {"origin-2", "useast", "149.165.1.80"}}
+}
+
+// origins are located in two of the regions.
+var origins = []originSite{{"origin-1", "europe", "193.62.193.80"}, {"origin-2", "useast", "149.165.1.80"}}
+
+// regionalOrigins are idle unless a setup gives them a replica or a dataset.
+var regionalOrigins = []originSite{
+	{"origin-asia", "asia", "137.132.1.80"},
+	{"origin-samerica", "samerica", "143.107.1.80"},
+	{"origin-africa", "africa", "146.141.1.80"},
+}
 
 func at(lat, lon float64) geo.Point {
 	p, err := geo.At(lat, lon)

@@ -80,7 +80,7 @@ func (h *host) process() *process {
 // end stops the edges, then the origins. It kills a process that does not exit in time.
 func (w *World) end() {
 	var wg sync.WaitGroup
-	for _, hosts := range [][]*host{append(w.nodes[:len(w.nodes):len(w.nodes)], w.added), w.origins} {
+	for _, hosts := range [][]*host{append(w.nodes[:len(w.nodes):len(w.nodes)], w.added), w.allOrigins()} {
 		for _, h := range hosts {
 			p := h.process()
 			if p == nil {

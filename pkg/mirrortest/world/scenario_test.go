@@ -72,6 +72,10 @@ var scenarios = []scenario{
 	{"ask once, two origins", 1, askOnce, setup{stamped: true}},
 	{"ask once, two shields", 1, askOnce, setup{stamped: true, detour: "50ms"}},
 	{"batch", 1, batchMostlyCached, setup{stamped: true}},
+	{"replica in asia", 1, replicaInAsia, humanInAsia},
+	{"release spreads", 1, releaseSpreads, leaderFirst},
+	{"release spreads, replicas first", 1, releaseSpreads, replicasFirst},
+	{"dataset loses its origin", 2, datasetLosesOrigin, threeDatasets},
 }
 
 // in returns the nodes of the given regions.
@@ -167,7 +171,12 @@ func (w *World) restartEdges(s setup) {
 	}
 	wg.Wait()
 
+	changesData := w.setup.hasOwnData() || s.hasOwnData()
 	w.setup = s
+	if changesData {
+		w.replaceData()
+	}
+
 	for _, h := range w.nodes {
 		w.write(h, sites)
 		w.startEdge(h)

@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"io"
 	"log"
-	"net"
 	"net/http"
 	"net/http/httputil"
 	"net/url"
@@ -83,15 +82,10 @@ func (s *stamper) keyOf(u *url.URL) *key {
 
 func (w *World) startStamper(origin int) {
 	h := w.origins[origin]
-	var socket net.Listener
-	if err := h.ns.do(func() (err error) {
-		socket, err = net.Listen("tcp", h.addr.String()+stamperPort)
-		return err
-	}); err != nil {
-		w.t.Fatal(err)
-	}
 	transport := &http.Transport{DialContext: h.ns.dial, MaxIdleConnsPerHost: 64, DisableCompression: true}
-	server := &http.Server{Handler: &httputil.ReverseProxy{
+	w.t.Cleanup(transport.CloseIdleConnections)
+
+	w.serveHTTP(h, stamperPort, &httputil.ReverseProxy{
 		Transport: transport,
 		ErrorLog:  log.New(io.Discard, "", 0), // killed edges abandon requests
 		Rewrite: func(r *httputil.ProxyRequest) {
@@ -107,11 +101,6 @@ func (w *World) startStamper(origin int) {
 			}
 		},
 		ModifyResponse: w.stamper.stamp,
-	}}
-	go server.Serve(socket)
-	w.t.Cleanup(func() {
-		server.Close()
-		transport.CloseIdleConnections()
 	})
 }
 

@@ -3,17 +3,14 @@
 package world
 
 import (
-	"database/sql"
 	"fmt"
-	"io"
 	"net/http"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
 	"time"
 
-	samplegenome "mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/mirrortest/internal/editedsample"
 	"mirrornet/pkg/status"
 )
 
@@ -47,7 +44,7 @@ func standbyHasOtherData(r *round) {
 
 	r.t.hits.Store(true) // an older release serves no miss
 	defer r.t.hits.Store(false)
-	r.replaceStandby(`UPDATE "mirrornet.databases" SET schema_version = `+older, status.Excluded)
+	r.replaceStandby(editedsample.SetRelease(number-1), status.Excluded)
 	r.withoutLeader(func() {
 		r.wantHits(release)
 		r.wantEverywhere("/lookup/id/"+otherMouseGene, "", http.StatusServiceUnavailable, "")
@@ -67,28 +64,13 @@ func standbyHasOtherData(r *round) {
 // replaceStandby restarts the second origin with the sample after an SQL statement, or with the plain sample. It waits
 // until every node knows the standby's role.
 func (r *round) replaceStandby(statement string, role status.Role) {
-	standby, t := r.origins[1], r.World.t
-	args := []string{"serve", "--listen", origins[1].addr + originPort}
-
+	var flags []string
 	if statement != "" {
-		file := filepath.Join(t.TempDir(), "genome.sqlite")
-		if err := samplegenome.Write(t.Context(), file); err != nil {
-			t.Fatal(err)
-		}
-		db, err := sql.Open("sqlite", file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		_, err = db.Exec(statement)
-		db.Close()
-		if err != nil {
-			t.Fatal(err)
-		}
-		args = append(args, "--db", file)
+		flags = []string{"--db", editedsample.File(r.World.t, statement)}
 	}
 
-	standby.process().kill(syscall.SIGKILL)
-	r.run(standby, "origin", filepath.Join(r.bin, "origin"), args...)
+	r.origins[1].process().kill(syscall.SIGKILL)
+	r.serveAPI(r.origins[1], flags...)
 
 	r.awaitReports(fmt.Sprintf("the standby's role is %q", role), func(s status.Report) bool {
 		return s.Origins[1].Role == role && (role == status.Excluded || s.Origins[1].State == "serving")
@@ -140,34 +122,10 @@ func (r *round) wantHits(release string) {
 // wantEverywhere checks the status and the release of every node's response. With a body, the method is POST. A null
 // is a batch's "not found", which is never expected.
 func (r *round) wantEverywhere(target, body string, code int, release string) {
-	method := http.MethodGet
-	if body != "" {
-		method = http.MethodPost
-	}
-
-	errs := make([]error, len(r.nodes))
-	onAll(r.nodes, func(i int, h *host) {
-		req, _ := http.NewRequest(method, "http://"+h.name+":80"+target, strings.NewReader(body))
-		req.Host = siteOf(h.region).host()
-		req.Header.Set("Content-Type", "application/json")
-
-		resp, err := r.patient.Do(req)
-		if err != nil {
-			errs[i] = err
-			return
-		}
-		defer resp.Body.Close()
-
-		text, _ := io.ReadAll(resp.Body)
-		got := resp.Header.Get("Ensembl-Release")
-		if resp.StatusCode != code || got != release || strings.Contains(string(text), mouseGene+`":null`) {
-			errs[i] = fmt.Errorf("%s of release %q: %.100s (%s)", resp.Status, got, text, resp.Header["Cache-Status"])
+	onAll(r.nodes, func(_ int, h *host) {
+		got := send(r.patient, h, call{target, body})
+		if got.err != nil || got.status != code || got.release() != release || got.has(mouseGene+`":null`) {
+			r.failf("%v; want %d of release %q", got, code, release)
 		}
 	})
-
-	for i, err := range errs {
-		if err != nil {
-			r.failf("%s: %s %s %s: %v; want %d of release %q", r.nodes[i].name, method, target, body, err, code, release)
-		}
-	}
 }
