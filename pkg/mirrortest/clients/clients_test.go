@@ -24,14 +24,15 @@ const published = "rest.ensembl.org"
 // TestClients runs all clients against one network.
 func TestClients(t *testing.T) {
 	if testing.Short() {
-		t.Skip("-short: starts seven processes and many clients")
+		t.Skip("-short: starts eight processes and many clients")
 	}
-	n := mirrortest.Start(t)
+	n := mirrortest.Start(t, "-pinned", pinnedGenome(t))
 	hosts := []host{
 		{"direct", fmt.Sprintf("127.0.0.1:%d", n.Port(origin)), nil},
-		regional(t, n),
+		named(t, n, "asia.localhost"),
 	}
 	t.Run("recipes", func(t *testing.T) { testRecipes(t, n, hosts) })
+	t.Run("pyEnsemblRest", func(t *testing.T) { testPyEnsemblRest(t, n) })
 	modules := npm(t)
 	t.Run("published package", func(t *testing.T) { testPackage(t, hosts, modules) })
 	t.Run("generated client", func(t *testing.T) { testGenerated(t, n, hosts, modules) })
@@ -46,23 +47,25 @@ type host struct {
 	prefix  []string // command prefix that makes the host resolvable
 }
 
-// regional returns the regional hostname of an edge. Systems that follow RFC 6761 §6.3 resolve it. On other systems
-// each command gets a private /etc/hosts, if the kernel allows it.
-func regional(t *testing.T, n *mirrortest.Network) host {
+// named returns asia's edge under a hostname below localhost. Systems that follow RFC 6761 §6.3 resolve it. On other
+// systems each command gets a private /etc/hosts, if the kernel allows it.
+func named(t *testing.T, n *mirrortest.Network, hostname string) host {
 	t.Helper()
-	h := host{name: "edge", address: fmt.Sprintf("asia.localhost:%d", n.Port(asia))}
-	if exec.Command("getent", "hosts", "asia.localhost").Run() == nil {
+
+	h := host{name: "edge", address: fmt.Sprintf("%s:%d", hostname, n.Port(asia))}
+	if exec.Command("getent", "hosts", hostname).Run() == nil {
 		return h
 	}
+
 	file := filepath.Join(t.TempDir(), "hosts")
-	if err := os.WriteFile(file, []byte("127.0.0.1 localhost asia.localhost\n"), 0o644); err != nil {
+	if err := os.WriteFile(file, []byte("127.0.0.1 localhost "+hostname+"\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	h.prefix = []string{"unshare", "--map-root-user", "--mount", "sh", "-c",
 		`mount --bind "$0" /etc/hosts && exec "$@"`, file}
 	if out, err := h.command("true").CombinedOutput(); err != nil {
-		t.Logf("this system neither resolves asia.localhost nor allows another /etc/hosts: "+
-			"using the edge's IP address (%v: %s)", err, out)
+		t.Logf("this system neither resolves %s nor allows another /etc/hosts: "+
+			"using the edge's IP address (%v: %s)", hostname, err, out)
 		return host{name: "edge", address: fmt.Sprintf("127.0.0.1:%d", n.Port(asia))}
 	}
 	return h
