@@ -100,3 +100,23 @@ func TestLinksStayInsideTheDataset(t *testing.T) {
 		}
 	}
 }
+
+func TestPurgeDialogOffersDatasets(t *testing.T) {
+	pages, err := New()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	operatorsPage := func(v status.Visit) string {
+		w := httptest.NewRecorder()
+		pages.Operators(w, httptest.NewRequest(http.MethodGet, "/network", nil), v, status.Operators{})
+		return w.Body.String()
+	}
+
+	if !strings.Contains(operatorsPage(withDatasets()), "<option>default</option><option>e110</option></select>") {
+		t.Error("the dialog does not list the datasets")
+	}
+	if strings.Contains(operatorsPage(full()), "purge-dataset") {
+		t.Error("a network without datasets offers a choice")
+	}
+}

@@ -19,6 +19,7 @@ function showKind() {
   part('items').parentElement.hidden = part('items').disabled = all;
   part('items').labels[0].textContent = `${text}, one per line`;
   part('items').placeholder = dataset.example ?? '';
+  if (part('dataset')) part('dataset').options[0].text = all ? 'All datasets' : 'As in the URL, or else default';
   part('warning').hidden = !all;
   part('do').textContent = all ? 'Purge everything' : 'Purge';
   part('error').textContent = '';
@@ -30,6 +31,7 @@ dialog.querySelector('form').addEventListener('submit', async (event) => {
   const lines = part('items').value.split('\n');
   const items = lines.map((line, i) => ({text: line.trim(), line: i + 1})).filter(({text}) => text);
   const request = {[kind]: kind === 'all' || items.map(({text}) => text), soft: part('soft').checked};
+  if (part('dataset')?.value) request.dataset = part('dataset').value;
   part('receipt').hidden = true;
   const receipt = await change(dialog, 'POST', '/purge', request);
   if (receipt) showReceipt(receipt, items);

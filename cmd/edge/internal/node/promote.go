@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"mirrornet/pkg/region"
@@ -49,9 +50,18 @@ func (n *node) promoteDataset(r *http.Request, name string, origin int) (status.
 	return p, nil
 }
 
-// differingOrigins counts the responding origins that have other data than this node serves.
+// differingOrigins counts the responding origins that have other data than this node serves for their dataset.
 func (n *reporter) differingOrigins() (count float64) {
-	for _, o := range n.edge.Status().Origins {
+	report := n.edge.Status()
+
+	origins := slices.Clip(report.Origins)
+	for _, d := range report.Datasets {
+		if d.Name != region.DefaultDataset {
+			origins = append(origins, d.Origins...)
+		}
+	}
+
+	for _, o := range origins {
 		if o.Role.Differs() {
 			count++
 		}
