@@ -69,12 +69,12 @@ func passReason(r *http.Request, p *plan) string {
 
 func (srv *apiServer) passRequest(r *http.Request, p *plan) fetch.Request {
 	req := fetch.Request{Method: p.Method, Target: p.Target, Header: withTrailers(r, p.PassHeader()),
-		ContentLength: p.length, Repeatable: p.repeatable, Interim: p.Interim,
+		ContentLength: r.ContentLength, Repeatable: p.repeatable, Interim: p.Interim,
 		Client: p.Client, Proto: exchangeOf(r).scheme}
 	if !isRead(r) {
 		req.Header = respond.SourceTags(req.Header)
 	}
-	if p.stream != nil && p.length != 0 {
+	if p.stream != nil && r.ContentLength != 0 {
 		req.Body, req.Trailer = requestTrailer(r, p.stream)
 	}
 	if p.OriginsDown {

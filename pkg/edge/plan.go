@@ -49,14 +49,13 @@ type plan struct {
 	batch    *batchPlan // nil unless the elements of a POST may be cached separately
 
 	stream     io.Reader // the body of a request that bypasses the cache
-	length     int64
-	callback   string // for JSONP
-	repeatable bool   // safe to send twice
+	callback   string    // for JSONP
+	repeatable bool      // safe to send twice
 }
 
 func (pl *planner) plan(r *http.Request, x *exchange) *plan {
 	p := &plan{planner: pl, dataset: x.dataset, incoming: r, exchange: x,
-		stream: r.Body, length: r.ContentLength, repeatable: isRead(r)}
+		stream: r.Body, repeatable: isRead(r)}
 	p.Request = httpcache.Request{
 		Dataset: x.dataset.namespace,
 		Method:  r.Method, Target: pl.target(r, x.query), Client: x.client, ClientHeader: selectingHeader(r.Header),

@@ -41,7 +41,7 @@ func (p *plan) isWorthAsking(replica fetch.Source) bool {
 // canResend reports whether another source can get the request after one has responded.
 func (p *plan) canResend() bool {
 	_, buffered := p.stream.(*bytes.Reader)
-	return p.repeatable && (buffered || p.stream == nil || p.length == 0)
+	return p.repeatable && (buffered || p.stream == nil || p.incoming.ContentLength == 0)
 }
 
 // allowForPartialReplicas adapts a stage's origins. A partial replica passes its health checks, but may answer 421.

@@ -34,8 +34,6 @@ type Request struct {
 	Since *purge.Position
 	// InBatch, if not zero, describes the request as an element of a batch. Purges that match it apply too.
 	InBatch InBatch
-	// ByVary stores variants under the key, selected by Vary. Otherwise the key alone determines the response.
-	ByVary bool
 	// KeyHeaders, if not nil, are the headers that Key covers. A response that varies by another is not stored.
 	KeyHeaders []string
 
@@ -54,6 +52,8 @@ type Request struct {
 	Strict        bool // follow RFC 9111 only, without the mirror network's own rules
 	ShareErrors   bool // collapsed requests share a 5xx or 429 response
 	NeedsFullBody bool // the caller cannot use a stream, as for a range or JSONP
+	// ByVary stores variants under the key, selected by Vary. Otherwise the key alone determines the response.
+	ByVary bool
 
 	Fingerprints  apispec.Fingerprints // the expected content of Release; empty accepts any
 	OtherReleases []string             // of single species; as good as Release
