@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -136,13 +137,23 @@ func (f *Follower) poll(ctx context.Context) error {
 	}
 
 	f.succeed(report)
+
+	isNewer := func(o offer) bool { return o.err == nil && o.signature.time.After(report.signed) }
+	if slices.ContainsFunc(offers, isNewer) { // its manifest could not be read
+		f.settled = false
+		f.postpone()
+	}
 	return nil
 }
 
-func (f *Follower) fail(err error) {
-	// Each attempt at a damaged file would fetch it again.
+// postpone sets the time of the next attempt. Each attempt at a damaged file would fetch it again.
+func (f *Follower) postpone() {
 	f.retryWait = min(max(2*f.retryWait, f.every), maxRetryWait)
 	f.retryAt = time.Now().Add(f.retryWait)
+}
+
+func (f *Follower) fail(err error) {
+	f.postpone()
 
 	f.mu.Lock()
 	f.status.Pulling, f.status.Failing = false, true

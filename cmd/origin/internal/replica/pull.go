@@ -39,6 +39,8 @@ type Report struct {
 	Bytes       int64    `json:"bytes"`             // of the fetched files
 	Transferred int64    `json:"transferred_bytes"` // from the sources
 	KeptBytes   int64    `json:"kept_bytes"`        // of replaced files that a running origin still uses
+
+	signed time.Time // when the publication was signed
 }
 
 const (
@@ -138,6 +140,10 @@ func (c *change) run(ctx context.Context, files []file, offers []offer) (Report,
 		return Report{}, err
 	}
 
+	if err := c.checkOwnData(); err != nil {
+		return Report{}, err
+	}
+
 	sameManifest := bytes.Equal(text, c.next.text)
 	if !sameManifest {
 		if err := c.checkSuccession(signature); err != nil {
@@ -187,7 +193,7 @@ func (c *change) checkSuccession(signature []byte) error {
 		trusted = err == nil
 	}
 	if !trusted && !c.writer.IsReplica() {
-		return c.checkOwnData(current)
+		return nil // the serials of unrelated folders say nothing
 	}
 
 	const advice = "wait until the source has caught up, or go back with origin pull --allow-older"
@@ -203,15 +209,19 @@ func (c *change) checkSuccession(signature []byte) error {
 	return nil
 }
 
-// checkOwnData fails if the pull would delete a loaded database that no source has.
-func (c *change) checkOwnData(current *folder.Manifest) error {
-	published := map[folder.File]bool{}
-	for _, f := range c.next.manifest.Files() {
-		published[f] = true
+// checkOwnData fails if the pull would delete a database that was loaded into the folder.
+func (c *change) checkOwnData() error {
+	if c.Replace || c.writer.IsReplica() {
+		return nil
 	}
 
-	for _, d := range current.Databases {
-		if !published[d.File] && !c.Replace {
+	stays := map[folder.File]bool{}
+	for _, d := range c.next.manifest.Databases {
+		stays[d.File] = !c.lacks[d.Name]
+	}
+
+	for _, d := range c.writer.Manifest().Databases {
+		if !stays[d.File] {
 			return fmt.Errorf("%s is no replica, and the pull would delete its database %s; choose another folder, "+
 				"or use origin pull --replace", c.Dir, d.Name)
 		}
@@ -229,7 +239,8 @@ func (c *change) sameHoldings() bool {
 func (c *change) describe(fetched []file) Report {
 	m := c.next.manifest
 	report := Report{Serial: m.Serial, Databases: len(m.Databases) - len(c.lacks), Lacking: len(c.lacks),
-		Fetched: namesOf(fetched), Removed: []string{}, Bytes: totalSize(fetched), Transferred: c.meter.bytes.Load()}
+		Fetched: namesOf(fetched), Removed: []string{}, Bytes: totalSize(fetched), Transferred: c.meter.bytes.Load(),
+		signed: c.next.signature.time}
 
 	stays := map[string]bool{}
 	for _, d := range m.Databases {

@@ -210,6 +210,14 @@ func TestLoadedDataIsNotReplacedUnasked(t *testing.T) {
 	wantReplicaOf(t, c.Dir, p.dir)
 }
 
+func TestPublisherKeepsWhatAPullDoesNotSelect(t *testing.T) {
+	p := newPublisher(t)
+
+	c := p.newReplica()
+	c.Dir, c.Species = p.dir, []string{"human"}
+	wantRefused(t, c, "would delete its database mus_musculus_core")
+}
+
 // interrupt pulls until a file has its first block.
 func interrupt(t *testing.T, c Config) {
 	t.Helper()
