@@ -109,6 +109,7 @@ func TestDatasetInNetwork(t *testing.T) {
 	europe.await(`"nearest": "asia"`, nearest("--dataset", "old"))
 	asia.awaitBody(oldHost, "/gene", "gene of 116")
 
+	europe.shows("/metrics", "mirrornet_origins_differing 2") // the standby of each dataset
 	europe.await("write one of default, old", func() string { return europe.command("promote", "--dataset", "older") })
 	europe.await("leads with release 115", func() string { return europe.command("promote", "--dataset", "old") })
 	for _, n := range f.nodes {
@@ -203,6 +204,8 @@ func TestCheckLiveDatasets(t *testing.T) {
 	r.expect(t, r.europe, nil,
 		liveLine{livecheck.OK, "dataset", "old 200"},
 		liveLine{livecheck.Failed, "dataset", "gone the response is 50"},
+		liveLine{livecheck.OK, "origin", "(old) serving"},
+		liveLine{livecheck.Failed, "origin", "(gone) the node does not reach it"},
 		liveLine{livecheck.OK, "url", oldHost},
 		liveLine{livecheck.Failed, "certificate", oldHost},
 		liveLine{livecheck.Warning, "warnings", "the certificate does not name " + oldHost})

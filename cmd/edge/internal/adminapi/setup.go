@@ -26,10 +26,11 @@ type Setup struct {
 	Datasets   []Dataset    `json:"datasets,omitempty"`
 }
 
-// Dataset tells how clients reach one of the datasets that network.yaml declares.
+// Dataset describes one of the datasets that network.yaml declares.
 type Dataset struct {
-	Name region.DatasetName `json:"name"`
-	URLs []string           `json:"urls,omitempty"` // one for each hostname
+	Name    region.DatasetName `json:"name"`
+	URLs    []string           `json:"urls,omitempty"` // one for each hostname
+	Origins []Origin           `json:"origins"`        // those that this node uses
 }
 
 // Origin tells how a node reaches one of its origins.

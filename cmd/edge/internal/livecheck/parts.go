@@ -3,13 +3,16 @@ package livecheck
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"net/netip"
 	"slices"
 	"strings"
 	"time"
 
+	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/pkg/health"
+	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
 	"mirrornet/pkg/store"
 )
@@ -155,21 +158,48 @@ func nodeWarning(text string) Result {
 }
 
 // checkOrigins reports the origins as the node's probes find them, because an origin may admit only the edges.
-func (c *checker) checkOrigins(context.Context) (results []Result) {
-	for i, o := range c.Node.Origins {
-		if i < len(c.setup.Origins) {
-			base := c.setup.Origins[i].URL
-			results = append(results, c.judgeOrigin(o, base).of("origin", base))
+func (c *checker) checkOrigins(context.Context) []Result {
+	results := c.judgeOrigins(originGroup{states: c.Node.Origins}, c.setup.Origins)
+
+	for _, declared := range c.setup.Datasets {
+		for _, d := range c.Node.Datasets {
+			if d.Name == declared.Name {
+				results = append(results, c.judgeOrigins(originGroup{d.Name, d.Origins}, declared.Origins)...)
+			}
 		}
 	}
 	return results
 }
 
-func (c *checker) judgeOrigin(o status.Origin, base string) Result {
+// An originGroup holds the states of one dataset's origins.
+type originGroup struct {
+	dataset region.DatasetName // empty for the default dataset
+	states  []status.Origin
+}
+
+func (c *checker) judgeOrigins(group originGroup, origins []adminapi.Origin) (results []Result) {
+	for i, o := range group.states[:min(len(group.states), len(origins))] {
+		base := origins[i].URL
+
+		subject := base
+		if group.dataset != "" {
+			subject = fmt.Sprintf("%s (%s)", base, group.dataset)
+		}
+		results = append(results, c.judgeOrigin(group, o, base).of("origin", subject))
+	}
+	return results
+}
+
+func (c *checker) judgeOrigin(group originGroup, o status.Origin, base string) Result {
+	promote := fmt.Sprint("edge promote ", o.Order)
+	if group.dataset != "" {
+		promote += " --dataset " + string(group.dataset)
+	}
+
 	switch {
 	case o.Role.Differs():
 		return warning("it has other data than the node serves").
-			advise("Load the same data on all origins, or run edge promote %d.", o.Order)
+			advise("Load the same data on all origins, or run %s.", promote)
 
 	case o.State == string(health.Unknown):
 		return skipped("the node has not probed it yet")
@@ -177,7 +207,7 @@ func (c *checker) judgeOrigin(o status.Origin, base string) Result {
 	case o.State != string(health.Serving):
 		r := failed("the node does not reach it: %s", c.probeError(base)).
 			advise("Start the origin, let this node through its firewall, or correct origins.")
-		if slices.ContainsFunc(c.Node.Origins, func(o status.Origin) bool { return o.State == string(health.Serving) }) {
+		if slices.ContainsFunc(group.states, func(o status.Origin) bool { return o.State == string(health.Serving) }) {
 			r.State = Warning
 		}
 		return r

@@ -4,22 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-
-	"mirrornet/cmd/edge/internal/adminapi"
 )
-
-// datasetSetup describes the datasets in force, for edge check --live.
-func (n *reporter) datasetSetup() (list []adminapi.Dataset) {
-	m := n.maps.Map()
-	for _, d := range m.Datasets() {
-		dataset := adminapi.Dataset{Name: d.Name}
-		for _, hostname := range d.Hostnames {
-			dataset.URLs = append(dataset.URLs, m.HostnameURL(hostname))
-		}
-		list = append(list, dataset)
-	}
-	return list
-}
 
 // datasetWarnings compares this node's settings with the datasets in force. A revision changes them without an edge
 // check on this machine.

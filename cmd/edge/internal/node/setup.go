@@ -6,6 +6,6 @@ import "mirrornet/cmd/edge/internal/adminapi"
 func (n *reporter) setup() adminapi.Setup {
 	s := n.config.Setup()
 	s.Origins = n.reloader.current().Setup().Origins
-	s.Datasets = n.datasetSetup()
+	s.Datasets = n.reloader.current().DatasetSetup(n.maps.Map())
 	return s
 }

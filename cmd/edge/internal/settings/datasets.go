@@ -75,6 +75,15 @@ func declaredOriginsField(name region.DatasetName) string {
 	return "network.yaml: " + ownOriginsField(name)
 }
 
+// originsOf returns the origins that this node uses for a dataset, and the field that lists them.
+func (c Config) originsOf(d region.Dataset) (field string, origins []region.Origin) {
+	own := c.DatasetOrigins[d.Name]
+	if len(own) > 0 {
+		return ownOriginsField(d.Name), own
+	}
+	return declaredOriginsField(d.Name), d.Origins
+}
+
 // DatasetWarnings returns the likely mistakes in how this node's settings meet the datasets of m. They are no errors,
 // because network.yaml changes apart from edge.yaml.
 func (c Config) DatasetWarnings(m *region.Map) (list []string) {
@@ -94,11 +103,7 @@ func (c Config) DatasetWarnings(m *region.Map) (list []string) {
 	}
 
 	for _, d := range m.Datasets() {
-		field, origins := ownOriginsField(d.Name), c.DatasetOrigins[d.Name]
-		if origins == nil {
-			field, origins = declaredOriginsField(d.Name), d.Origins
-		}
-
+		field, origins := c.originsOf(d)
 		for _, o := range origins {
 			for _, problem := range c.timeoutProblems(o) {
 				list = append(list, field+": "+problem)

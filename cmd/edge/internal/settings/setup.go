@@ -4,6 +4,7 @@ import (
 	"os"
 
 	"mirrornet/cmd/edge/internal/adminapi"
+	"mirrornet/pkg/region"
 )
 
 // Setup describes a node that runs on this machine with the settings c.
@@ -25,8 +26,27 @@ func (c Config) Setup() adminapi.Setup {
 		OriginKey:  c.OriginKeyFile != "",
 	}
 
-	for _, o := range c.defaultOrigins() {
-		s.Origins = append(s.Origins, adminapi.Origin{URL: o.URL.String(), Host: o.Host, HealthPath: o.HealthPath})
-	}
+	s.Origins = describeOrigins(c.defaultOrigins())
 	return s
+}
+
+// DatasetSetup describes the datasets of m, as a node with the settings c serves them.
+func (c Config) DatasetSetup(m *region.Map) (list []adminapi.Dataset) {
+	for _, d := range m.Datasets() {
+		_, origins := c.originsOf(d)
+		dataset := adminapi.Dataset{Name: d.Name, Origins: describeOrigins(origins)}
+
+		for _, hostname := range d.Hostnames {
+			dataset.URLs = append(dataset.URLs, m.HostnameURL(hostname))
+		}
+		list = append(list, dataset)
+	}
+	return list
+}
+
+func describeOrigins(origins []region.Origin) (list []adminapi.Origin) {
+	for _, o := range origins {
+		list = append(list, adminapi.Origin{URL: o.URL.String(), Host: o.Host, HealthPath: o.HealthPath})
+	}
+	return list
 }
