@@ -141,6 +141,10 @@ func (n *datasetNetwork) judge(d *markedDataset, a rawRequest, rec *recorder) st
 	unmarked := &recorder{status: rec.status, header: http.Header{"Content-Type": rec.header["Content-Type"]}}
 	unmarked.body.Write(bytes.ReplaceAll(body, d.mark, assemblyPrefix))
 
+	if d.field() != "" { // edges name the dataset to its origin, for the links in pages
+		a = a.with(datasetField, d.field())
+	}
+
 	got, want := responseOf(unmarked, a), n.oracle(a)
 	sameBody := a.method == http.MethodHead || got.sum == want.sum
 	if got.status != want.status || !sameBody {
