@@ -1,0 +1,28 @@
+package live
+
+import (
+	"reflect"
+	"slices"
+	"testing"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/region"
+	"mirrornet/pkg/status"
+)
+
+func TestDatasetsOfAnotherNodeAreBounded(t *testing.T) {
+	sent := status.Origin{Pull: &apispec.Pull{Done: -1, Total: 5}, Published: &status.Published{Databases: 3, Lacking: 9,
+		Species: slices.Repeat([]status.HeldSpecies{{Name: "mouse\n", Kinds: []string{"\x00core"}}}, 100)}}
+	want := status.Origin{Pull: &apispec.Pull{Total: 5}, Published: &status.Published{Databases: 3, Lacking: 3,
+		Species: slices.Repeat([]status.HeldSpecies{{Name: "mouse", Kinds: []string{"core"}}}, maxSpecies)}}
+
+	dataset := status.Dataset{Name: "e110", URL: "http://elsewhere.test", Origins: []status.Origin{sent}}
+	got := bounded(&status.Figures{Datasets: slices.Repeat([]status.Dataset{dataset}, 100)}).Datasets
+
+	if len(got) != 1+region.MaxDatasets {
+		t.Fatalf("got %d datasets", len(got))
+	}
+	if !reflect.DeepEqual(got[0], status.Dataset{Name: "e110", Origins: []status.Origin{want}}) {
+		t.Errorf("got %+v", got[0])
+	}
+}
