@@ -1,7 +1,9 @@
 package browser
 
 import (
+	"errors"
 	"fmt"
+	"net/http"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -19,16 +21,21 @@ func TestDatasetPages(t *testing.T) {
 	const prefix = "/datasets/pinned"
 	c := launch(t, mirrortest.Start(t, "-pinned", editedsample.File(t, editedsample.SetRelease(110))))
 
+	mirrortest.Within(t, timeout, "the edge has the dataset's catalogue", func() error {
+		reply := c.n.Get(europe, prefix+"/.well-known/catalogue.json")
+		if reply.StatusCode != http.StatusOK {
+			return errors.New(reply.Status)
+		}
+		return nil
+	})
+
 	for name, base := range map[string]string{
 		"prefix":   c.url(europe, prefix),
 		"hostname": fmt.Sprintf("http://pinned.rest.localhost:%d", c.n.Port(europe)),
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := c.open(t, desk, "")
-			p.poll("the explorer has the dataset's endpoints", func() bool {
-				p.visit(base + "/")
-				return eval[bool](p, `!!document.querySelector('[data-endpoint]')`)
-			})
+			p.visit(base + "/")
 			p.shows(".datasets summary", "Dataset: pinned")
 			p.shows("footer", "dataset pinned, release 110")
 
