@@ -99,11 +99,17 @@ func (p *plan) order(sources, reachable []fetch.Source) []fetch.Source {
 	return slices.Concat(sources[:near], view.Order(sources[near:], reachable))
 }
 
-// withoutMisdirected passes on the result of a fetch, but turns a 421 into errNotHeld. That status would tell a client
-// to use another connection (RFC 9110 §15.5.20).
+// withoutMisdirected passes on the result of a fetch, but turns a replica's 421 into errNotHeld. That status would
+// tell a client to use another connection (RFC 9110 §15.5.20).
 func (p *plan) withoutMisdirected(a *fetch.Answer, err error) (*fetch.Answer, error) {
 	if err != nil || a.Response.StatusCode != http.StatusMisdirectedRequest || p.Strict {
 		return a, err
+	}
+
+	// Other servers send 421 for a wrong hostname. Before the first catalogue, any origin may be a replica.
+	keeper := p.dataset.catalogue
+	if keeper.Current() != nil && !keeper.Replicated() {
+		return a, nil
 	}
 
 	a.Response.Body.Close()

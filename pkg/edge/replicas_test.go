@@ -352,3 +352,12 @@ func TestFailingReplicaFailsNoRequest(t *testing.T) {
 		})
 	}
 }
+
+func TestWithoutReplicasA421IsRelayed(t *testing.T) {
+	s := newEdge(t)
+	s.origin.set(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusMisdirectedRequest) })
+
+	if w := s.request("GET", "/thing/x", ""); w.Code != http.StatusMisdirectedRequest {
+		t.Errorf("status %d, want 421", w.Code)
+	}
+}
