@@ -29,9 +29,12 @@ func TestDatasetPages(t *testing.T) {
 		return nil
 	})
 
+	hostname := fmt.Sprintf("pinned.rest.localhost:%d", c.n.Port(europe))
+	c.hosts[hostname] = true // network.yaml declares it
+
 	for name, base := range map[string]string{
 		"prefix":   c.url(europe, prefix),
-		"hostname": fmt.Sprintf("http://pinned.rest.localhost:%d", c.n.Port(europe)),
+		"hostname": "http://" + hostname,
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := c.open(t, desk, "")
