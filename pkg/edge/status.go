@@ -80,6 +80,9 @@ func (e *Edge) fullStatus(ds *dataset) status.Report {
 	own := e.reportOn(ds)
 	own.Dataset, own.Datasets = ds.name, s.Datasets
 	own.Nodes, own.Events, own.Alone = s.Nodes, s.Events, s.Alone // they belong to the whole network
+	for i := range own.Nodes {
+		own.Nodes[i].Figures = ds.inFigures(own.Nodes[i].Figures)
+	}
 
 	own.Canonical = slices.Clone(own.Canonical)
 	for i := range own.Canonical {
@@ -90,6 +93,22 @@ func (e *Edge) fullStatus(ds *dataset) status.Report {
 		r.URL, r.HTTPURL = ds.urlOn(r.URL), ds.urlOn(r.HTTPURL)
 	}
 	return own
+}
+
+// inFigures returns a copy of a node's figures with the release and the origins of this dataset. f may be nil.
+func (ds *dataset) inFigures(f *status.Figures) *status.Figures {
+	if f == nil {
+		return nil
+	}
+
+	own := *f
+	own.Release, own.Origins = "", []status.Origin{}
+	for _, d := range f.Datasets {
+		if d.Name == ds.name {
+			own.Release, own.Origins = d.Release, d.Origins
+		}
+	}
+	return &own
 }
 
 // urlOn returns the dataset's base URL on a host of the network. An empty base stays empty.

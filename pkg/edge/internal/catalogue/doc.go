@@ -16,8 +16,8 @@
 //   - A response with newer data than the catalogue's waits until the node has switched (screen.go).
 //   - A replica's response with other data is refused if the node does not switch to it (screen.go).
 //
-// The invariant does not cover a rollback, a sibling that is silent for two seconds, siblings whose leading origins
-// differ, or a standby that serves no published folder.
+// The invariant does not cover a rollback, a sibling or catalogue that is silent for two seconds, siblings whose
+// leading origins differ, or a standby that serves no published folder.
 //
 // # Decisions
 //

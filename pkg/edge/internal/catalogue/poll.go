@@ -85,7 +85,7 @@ type poller struct {
 	ctx         context.Context // of Run
 	running     sync.WaitGroup
 	consulting  collapse.Group[string, struct{}] // calls to other regions' nodes
-	unexplained ttlmap.Map[bool]                 // labels of responses that their origin's catalogue contradicts
+	unexplained ttlmap.Map[bool]                 // labels of responses that a poll could not confirm
 	finished    chan struct{}                    // holds one signal that a poll has ended
 
 	round     int                // counts the rounds of polls

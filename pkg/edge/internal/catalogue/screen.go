@@ -109,8 +109,13 @@ func (p *poller) catchUpWithOrigin(name string, got label) {
 	claim := name + " " + got.release + " " + got.fingerprint
 	_, unexplained := p.unexplained.Get(claim, time.Now())
 	if !unexplained && (o.failed || !o.version.explains(got)) {
-		polled := p.awaitPoll(o, p.demandPolls(), time.Now().Add(pollTimeout))
-		if polled && !o.version.explains(got) { // a load balancer's servers differ; do not delay each response
+		polled := p.awaitPoll(o, p.demandPolls(), time.Now().Add(silentAfter+2*o.Latency))
+
+		// A load balancer's servers may differ, or the catalogue may be unavailable. Not each response must wait for that.
+		// Among replicas, a failed poll is repeated, because it makes the node refuse the response.
+		repeats := o.failed && p.Replicated()
+		hopeless := (polled && !o.version.explains(got)) || (!polled && !repeats)
+		if hopeless {
 			p.unexplained.Put(claim, true, time.Now().Add(pollInterval), time.Now())
 		}
 	}

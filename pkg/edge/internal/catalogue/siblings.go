@@ -87,14 +87,21 @@ func (p *poller) pauseForSiblings() {
 	pause := make(chan struct{})
 	p.pause.Store(&pause)
 
+	resume := sync.OnceFunc(func() {
+		p.pause.CompareAndSwap(&pause, nil)
+		close(pause)
+	})
+
 	p.running.Go(func() {
+		defer resume()
+		overdue := time.AfterFunc(maxPause, resume)
+		defer overdue.Stop()
+
 		p.mu.Lock() // the new catalogue is saved by now, so a restart cannot return to the old one
 		siblings := p.siblings()
 		p.mu.Unlock()
 
 		p.agreeWithAll(siblings)
-		p.pause.CompareAndSwap(&pause, nil)
-		close(pause)
 	})
 }
 
