@@ -172,8 +172,11 @@ func table(w io.Writer, all []*figures) {
 	for _, f := range all {
 		states := wrongStates(f.outs)
 		verdict := "holds"
-		if len(f.failures) > 0 {
+		switch {
+		case len(f.failures) > 0:
 			verdict = "FAILS"
+		case len(f.outs) == 0: // the network did not start
+			verdict = "NOT RUN"
 		}
 		var figures []string
 		for _, m := range f.measured {
