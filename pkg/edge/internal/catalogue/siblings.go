@@ -173,7 +173,7 @@ func (p *poller) agreeWith(ctx context.Context, sibling fetch.Source) {
 	}
 
 	if theirs != nil && theirs.version.edition() != current.edition() {
-		theirs, err = p.ask(ctx, sibling, maxPause, http.Header{SwitchField: {p.Settings().Node}})
+		_, err = p.ask(ctx, sibling, maxPause, http.Header{SwitchField: {p.Settings().Node}})
 		if err != nil {
 			p.Settings().Logger.Warn("a sibling has not confirmed the switch to other data",
 				"sibling", sibling.Name, "release", current.edition().Release, "error", err)
