@@ -18,13 +18,13 @@ import (
 // The limits make the replicas switch at different times. The last one is slow enough to be killed in its pull.
 var threeReplicas = []replica{
 	{"asia", nil},
-	{"africa", []string{"--bandwidth", "100KB"}},
-	{"samerica", []string{"--bandwidth", "40KB"}},
+	{"africa", []string{"--bandwidth", "200KB"}},
+	{"samerica", []string{"--bandwidth", "100KB"}},
 }
 
 var (
 	leaderFirst   = setup{oneOrigin: true, replicas: threeReplicas}
-	replicasFirst = setup{oneOrigin: true, replicas: threeReplicas, leaderFlags: []string{"--bandwidth", "25KB"}}
+	replicasFirst = setup{oneOrigin: true, replicas: threeReplicas, leaderFlags: []string{"--bandwidth", "60KB"}}
 )
 
 // releaseSpreads publishes a release while all nodes answer hits, misses and batches. It kills one replica in the
