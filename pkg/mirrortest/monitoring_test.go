@@ -159,8 +159,8 @@ var (
 	promSelector = regexp.MustCompile(`\b((?:mirrornet|process|go)_\w+|up)\b(\{[^}]*\})?`)
 	promMatcher  = regexp.MustCompile(`(\w+)[=!~]+"[^"]*"`)
 	promLabels   = regexp.MustCompile(`(?:by \(|\$labels\.|\{\{)(\w+(?:, \w+)*)`)
-	// failureMatchers match no series while all programs are healthy.
-	failureMatchers = []string{`status="5xx"`, `result=~"error|5xx"`, `result="clock"`}
+	// absentMatchers match no series while all programs are healthy, and the network has only the default dataset.
+	absentMatchers = []string{`status="5xx"`, `result=~"error|5xx"`, `result="clock"`, `dataset!="default"`}
 )
 
 // checkNames checks that the programs publish each metric, label and label value of a query.
@@ -172,7 +172,7 @@ func (c chain) checkNames(q monitoringQuery) {
 	for _, selector := range selectors {
 		var matchers []string
 		for _, m := range promMatcher.FindAllStringSubmatch(selector[2], -1) {
-			if matchers = append(matchers, m[1]+`!=""`); !slices.Contains(failureMatchers, m[0]) {
+			if matchers = append(matchers, m[1]+`!=""`); !slices.Contains(absentMatchers, m[0]) {
 				matchers = append(matchers, m[0])
 			}
 		}

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -190,28 +189,6 @@ func (n *Network) end() {
 func zombie(pid int) bool {
 	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	return err == nil && strings.Contains(string(b), ") Z ")
-}
-
-// freeOffset finds an offset at which all ports of the network are free.
-func freeOffset(t testing.TB) int {
-	t.Helper()
-	for offset := 10000 + os.Getpid()%100*100; offset < 23000; offset += 100 { // below the ephemeral ports
-		free := true
-		for _, port := range []int{8000, 8001, 8081, 8082, 8083, 8084, 9081, 9082, 9083, 9084, 7941, 7942, 7943, 7944,
-			9481, 9482, 9483, 9484} {
-			l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port+offset))
-			if err != nil {
-				free = false
-				break
-			}
-			l.Close()
-		}
-		if free {
-			return offset
-		}
-	}
-	t.Fatal("no free ports on loopback")
-	return 0
 }
 
 // Port translates a port of make run to the port of this network.
