@@ -1,10 +1,6 @@
 package apispec
 
-import (
-	"fmt"
-	"slices"
-	"strings"
-)
+import "fmt"
 
 // Published describes the signed data folder that an origin serves. The origin is its publisher or a replica.
 //
@@ -31,19 +27,6 @@ type Holding struct {
 
 // Complete reports whether the origin holds every database.
 func (p *Published) Complete() bool { return p.Lacking == 0 }
-
-// Species finds a species in p.Owners by any of its names, ignoring case.
-func (p *Published) Species(name string) (Holding, bool) {
-	name = strings.ToLower(name)
-
-	for _, h := range p.Owners {
-		named := strings.EqualFold(h.Name, name) || slices.Contains(h.Aliases, name)
-		if named && !h.Group {
-			return h, true
-		}
-	}
-	return Holding{}, false
-}
 
 // PullField is the response header that holds a [Pull]. It comes with the catalogue, also with a 304. The catalogue's
 // ETag does not change with it.

@@ -2,21 +2,6 @@ package apispec
 
 import "testing"
 
-func TestPublishedFindsASpeciesByAnyName(t *testing.T) {
-	p := &Published{Lacking: 3, Owners: []Holding{
-		{Name: "homo_sapiens", Aliases: []string{"9606", "human"}, Holds: []string{"core"}},
-		{Name: "multi", Group: true, Lacks: []string{"compara"}},
-	}}
-
-	for name, want := range map[string]bool{
-		"homo_sapiens": true, "Human": true, "9606": true, "mouse": false, "multi": false, "": false,
-	} {
-		if _, found := p.Species(name); found != want {
-			t.Errorf("%q is found: %v", name, found)
-		}
-	}
-}
-
 func TestParsePull(t *testing.T) {
 	for field, want := range map[string]Pull{
 		"serial=7, done=10, total=30, failing=?0":         {Serial: 7, Done: 10, Total: 30},

@@ -172,7 +172,8 @@ func (c chain) checkNames(q monitoringQuery) {
 	for _, selector := range selectors {
 		var matchers []string
 		for _, m := range promMatcher.FindAllStringSubmatch(selector[2], -1) {
-			if matchers = append(matchers, m[1]+`!=""`); !slices.Contains(absentMatchers, m[0]) {
+			matchers = append(matchers, m[1]+`!=""`)
+			if !slices.Contains(absentMatchers, m[0]) {
 				matchers = append(matchers, m[0])
 			}
 		}

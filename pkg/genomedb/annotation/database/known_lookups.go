@@ -59,7 +59,8 @@ func readLookups(ctx context.Context, db *genomedb.Database) (*lookups, error) {
 		}},
 		{"population", "SELECT population_id, COALESCE(name, '') FROM {population} WHERE name LIKE " +
 			"'1000GENOMES:phase_3:%' OR name LIKE 'gnomAD%'", func(id int64, name string) {
-			if name = column(name); name != "" {
+			name = column(name)
+			if name != "" {
 				f.populations[id] = name
 			}
 		}},
