@@ -185,17 +185,22 @@ func (k *Keys) accept(method, target string, req apispec.Request) (string, bool)
 	if req.Unsupported && e.Refuse415 {
 		return "", false
 	}
+
 	if format == apispec.JSONP && req.Callback != "" {
-		if !e.Offers(apispec.JSON) {
+		// A batch can fail with status 200. The caller could wrap that error in the callback only if it is JSON.
+		errorUnwrappable := method == http.MethodPost && req.ErrorFormat != apispec.JSON
+		if errorUnwrappable || !e.Offers(apispec.JSON) {
 			return "", false
 		}
 		format = apispec.JSON
 	}
+
 	path, _, _ := strings.Cut(target, "?")
 	h := http.Header{}
 	if method == http.MethodPost {
 		h.Set("Content-Type", apispec.JSON)
 	}
+
 	for _, try := range [...]string{format, req.ErrorFormat + "," + format, format + "," + req.ErrorFormat, "*/*"} {
 		if try == apispec.JSON && req.ErrorFormat == apispec.JSON && e.Offers(apispec.JSON) {
 			return try, true // fast path for the common case

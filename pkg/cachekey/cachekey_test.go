@@ -211,6 +211,32 @@ func TestCallback(t *testing.T) {
 	}
 }
 
+// The origin wraps a batch's error in the callback. An edge cannot do so with YAML or XML, so it passes the request on.
+func TestCallbackOfBatch(t *testing.T) {
+	index, err := apispec.NewIndex(&apispec.Catalogue{Release: "1", Endpoints: []apispec.Endpoint{{
+		ID: "sequences", Method: "POST", Path: "/sequence/id", Formats: []string{apispec.JSON, apispec.JSONP},
+		Body: &apispec.Body{ListOf: "ids", Safe: true},
+	}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for accept, want := range map[string]bool{
+		apispec.JSONP:                      true,
+		apispec.JSONP + "," + apispec.JSON: true,
+		apispec.YAML + "," + apispec.JSONP: false,
+		apispec.JSONP + "," + apispec.XML:  false,
+		apispec.JSONP + "," + apispec.HTML: false,
+	} {
+		r := request("POST", "/sequence/id?callback=f", "", "Accept", accept)
+
+		_, canonical := New(index).Canonical(r, []byte(`{"ids":["a"]}`))
+		if canonical != want {
+			t.Errorf("Accept: %s: canonical is %v, want %v", accept, canonical, want)
+		}
+	}
+}
+
 // Equivalent POST requests send the same body upstream.
 func TestBody(t *testing.T) {
 	keys := New(testIndex(t))
