@@ -49,6 +49,7 @@ const (
 	// VCF and TSV are streamed like NDJSON, if the endpoint offers that too.
 	VCF = "text/x-vcf"
 	TSV = "text/tab-separated-values"
+	CSV = "text/csv"
 
 	Newick   = "text/x-nh"
 	PhyloXML = "text/x-phyloxml+xml"
@@ -103,6 +104,8 @@ type Endpoint struct {
 	// Formats lists the media types of successful responses. The first is the default. To offer JSONP, list both
 	// [JSONP] and [JSON].
 	Formats []string `json:"formats"`
+	// Columns lists the columns of a response that is a table. It is empty for other responses.
+	Columns []Column `json:"columns,omitempty"`
 	// Refuse415 makes a request for an unsupported type fail with 415 instead of getting the default format.
 	Refuse415 bool      `json:"refuse_unsupported_type,omitempty"`
 	Freshness Freshness `json:"freshness"`
@@ -214,7 +217,9 @@ func (e *Endpoint) Param(name string) (*Param, bool) {
 func (e *Endpoint) Offers(mediaType string) bool { return slices.Contains(e.Formats, mediaType) }
 
 // Streams reports whether a request for mediaType may send any number of lines, and is answered while they arrive.
-func (e *Endpoint) Streams(mediaType string) bool { return streamed(mediaType) && e.Offers(NDJSON) }
+func (e *Endpoint) Streams(mediaType string) bool {
+	return streamed(mediaType) && e.Offers(NDJSON) && !e.IsTable()
+}
 
 func streamed(mediaType string) bool {
 	return mediaType == NDJSON || mediaType == VCF || mediaType == TSV
@@ -226,6 +231,7 @@ func (e *Endpoint) Hash() string {
 	plain := *e
 	plain.Group, plain.Summary, plain.Description = "", "", ""
 	plain.Canaries, plain.Examples, plain.NoData = nil, nil, false
+	plain.Columns = nil // the default ones are in Params, and edges that ignore the field must compute the same keys
 	plain.Params = withoutDocs(e.Params)
 	if e.Body != nil {
 		b := *e.Body

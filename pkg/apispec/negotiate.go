@@ -34,8 +34,9 @@ func Asked(method, parameter, suffixType string, h http.Header) (types []string)
 		sent = suffixType
 	}
 	add(lower(strings.TrimSpace(sent)), contentType)
+	isFileFormat := streamed(parameter) || parameter == CSV
 	switch {
-	case method == "POST" && streamed(parameter): // our extension; a POST otherwise ignores the parameter
+	case method == "POST" && isFileFormat: // our extension; a POST otherwise ignores the parameter
 		add(parameter, 4)
 	case method != "POST" && parameter != "0":
 		add(parameter, 2)

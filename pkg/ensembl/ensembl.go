@@ -43,7 +43,7 @@ type Module struct {
 type Endpoint struct {
 	Spec   apispec.Endpoint
 	Handle func(context.Context, Call) (Answer, error)
-	// Lines handles a POST that requests a format that Spec streams. It is required if Spec offers [apispec.NDJSON].
+	// Lines handles a POST that requests a format that Spec streams. It is required if Spec streams [apispec.NDJSON].
 	Lines func(context.Context, Call) (Lines, error)
 	// Answer is an optional value of the response type, or an [Either] of several. /openapi.json derives the schema
 	// from it. Use a pointer for a list that may be null.

@@ -33,7 +33,7 @@ func newDispatcher(cfg *Config, specs []apispec.Endpoint) (*dispatcher, error) {
 			if e.Handle == nil && cfg.Upstream == nil {
 				return nil, fmt.Errorf("origin: module %s: endpoint %q has no handler", m.Name, e.Spec.ID)
 			}
-			if e.Lines == nil && cfg.Upstream == nil && e.Spec.Offers(apispec.NDJSON) {
+			if e.Lines == nil && cfg.Upstream == nil && e.Spec.Streams(apispec.NDJSON) {
 				return nil, fmt.Errorf("origin: module %s: endpoint %q offers %s and has no Lines",
 					m.Name, e.Spec.ID, apispec.NDJSON)
 			}

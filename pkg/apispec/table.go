@@ -1,0 +1,14 @@
+package apispec
+
+// Column is a column of a table. See [Endpoint.Columns].
+type Column struct {
+	Name        string `json:"name"`
+	Type        Type   `json:"type"` // String or Integer; a cell may also be empty
+	Description string `json:"description"`
+	List        bool   `json:"list,omitempty"`    // a cell holds any number of values
+	Default     bool   `json:"default,omitempty"` // sent unless the request chooses its columns
+	Fixed       bool   `json:"fixed,omitempty"`   // always sent, before the chosen columns
+}
+
+// IsTable reports whether the response is a table. Its request is an ordinary one in each format, so edges cache it.
+func (e *Endpoint) IsTable() bool { return len(e.Columns) > 0 }
