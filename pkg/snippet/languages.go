@@ -5,11 +5,11 @@ func Languages() []Language {
 	return []Language{
 		{"curl", "curl", Shell, `curl «url» \
   -H «field»‹post| \
-  -H 'Content-Type: application/json' \
+  -H «contentField» \
   --data-raw «body»›`},
 
 		{"wget", "wget", Shell, `wget -nv -O - --content-on-error --header=«field»‹post| \
-  --header='Content-Type: application/json' \
+  --header=«contentField» \
   --post-data=«body»› \
   «url»`},
 
@@ -20,7 +20,7 @@ func Languages() []Language {
 ‹once|r = ›‹again|query = lambda url: ›requests.‹get|get›‹post|post›(
     ‹once|«url»›‹again|url›,‹post|
     data=«body».encode(),›
-    headers={‹post|"Content-Type": "application/json", ›"Accept": «accept»},‹again|
+    headers={‹post|"Content-Type": «contentType», ›"Accept": «accept»},‹again|
     timeout=(5, 60),›
 )
 ‹again|try:
@@ -40,7 +40,7 @@ library(jsonlite)›
 ‹once|r <- ›‹again|query <- function(url) ›‹get|GET›‹post|POST›(
   ‹once|«url»›‹again|url, config(connecttimeout = 5, low_speed_limit = 1, low_speed_time = 60)›,
   accept(«accept»)‹post|,
-  content_type_json(),
+  content_type(«contentType»),
   body = «body»›
 )
 ‹again|r <- tryCatch(query(«url»), error = function(e) NULL)
@@ -57,7 +57,7 @@ use HTTP::Tiny;‹json|
 use JSON::PP;›
 
 my ‹once|$r = ›‹again|$query = sub { ›HTTP::Tiny->new->‹get|get›‹post|post›(‹once|«url»›‹again|$_[0]›, {
-  headers => { ‹post|'Content-Type' => 'application/json', ›'Accept' => «accept» },‹post|
+  headers => { ‹post|'Content-Type' => «contentType», ›'Accept' => «accept» },‹post|
   content => «body»,›
 })‹again| };
 my $r = $query->(«url»);
@@ -71,7 +71,7 @@ print ‹json|JSON::PP->new->pretty->utf8->encode(decode_json($r->{content}))›
 		{"javascript", "JavaScript", Double,
 			`const ‹once|response = await fetch(«url»›‹again|query = (url) => fetch(url›, {‹post|
   method: "POST",›
-  headers: { ‹post|"Content-Type": "application/json", ›"Accept": «accept» },‹post|
+  headers: { ‹post|"Content-Type": «contentType», ›"Accept": «accept» },‹post|
   body: «body»,›
 });
 ‹again|let response = await query(«url»).catch(() => null);
@@ -99,7 +99,7 @@ func query(url string) (*http.Response, error) {
 		return nil, err
 	}
 	request.Header.Set("Accept", «accept»)‹post|
-	request.Header.Set("Content-Type", "application/json")›
+	request.Header.Set("Content-Type", «contentType»)›
 	return http.DefaultClient.Do(request)
 }
 
@@ -129,7 +129,7 @@ public class Ask {
   static HttpResponse<String> query(String url) throws Exception {
     var request = HttpRequest.newBuilder(URI.create(url))
         .header("Accept", «accept»)‹post|
-        .header("Content-Type", "application/json")
+        .header("Content-Type", «contentType»)
         .POST(HttpRequest.BodyPublishers.ofString(«body»))›‹again|
         .timeout(java.time.Duration.ofSeconds(60))›
         .build();
@@ -155,7 +155,7 @@ require 'json'›
 
 def query(url)
   uri = URI(url)
-  request = Net::HTTP::‹get|Get›‹post|Post›.new(uri, 'Accept' => «accept»‹post|, 'Content-Type' => 'application/json'›)‹post|
+  request = Net::HTTP::‹get|Get›‹post|Post›.new(uri, 'Accept' => «accept»‹post|, 'Content-Type' => «contentType»›)‹post|
   request.body = «body»›
   Net::HTTP.start(uri.hostname, uri.port, use_ssl: uri.scheme == 'https'‹again|, open_timeout: 5›) { |http| http.request(request) }
 end

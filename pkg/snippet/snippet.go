@@ -5,6 +5,7 @@
 package snippet
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"strings"
@@ -17,10 +18,12 @@ type Request struct {
 	Method string // GET or POST
 	URL    string
 	Accept string // media type of the response
-	Body   string // JSON body of a POST
+	Body   string // body of a POST
 	// Again is the same URL on the canonical name. The program retries there if URL fails. If Again is empty, it
 	// does not retry. Shell commands never retry.
 	Again string
+	// ContentType is the media type of Body. If it is empty, the body is JSON.
+	ContentType string
 }
 
 // Language is the program template for one language.
@@ -32,8 +35,8 @@ type Language struct {
 	//   - ‹get|…› and ‹post|…› depend on the method.
 	//   - ‹json|…› and ‹text|…› depend on the response format.
 	//   - ‹again|…› is kept if Request.Again is set, and ‹once|…› otherwise.
-	//   - «url», «again», «accept» and «body» are the quoted fields of the Request.
-	//   - «field» is the quoted Accept header, with its name.
+	//   - «url», «again», «accept», «body» and «contentType» are the quoted fields of the Request.
+	//   - «field» and «contentField» are the quoted Accept and Content-Type headers, with their names.
 	Text string `json:"text"`
 }
 
@@ -56,8 +59,11 @@ func (l Language) Program(r Request) string {
 	holds := map[string]bool{"get": r.Method != "POST", "post": r.Method == "POST", "json": r.Accept == apispec.JSON,
 		"text":  r.Accept != apispec.JSON,
 		"again": r.Again != "", "once": r.Again == ""}
+
+	contentType := cmp.Or(r.ContentType, apispec.JSON)
 	values := map[string]string{"url": r.URL, "again": r.Again, "accept": r.Accept, "field": "Accept: " + r.Accept,
-		"body": r.Body}
+		"body": r.Body, "contentType": contentType, "contentField": "Content-Type: " + contentType}
+
 	text := choice.ReplaceAllStringFunc(l.Text, func(s string) string {
 		if m := choice.FindStringSubmatch(s); holds[m[1]] {
 			return m[2]

@@ -1,6 +1,7 @@
 package snippet
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -77,16 +78,17 @@ func TestPrograms(t *testing.T) {
 		t.Fatal(err)
 	}
 	const target = "/lookup/id/A%27B%24?x=%22%26;y=$HOME%25"
+	good := server.URL + target
 	requests := map[string]Request{
-		"GET JSON":   {"GET", server.URL + target, apispec.JSON, "", ""},
-		"GET FASTA":  {"GET", server.URL + target, apispec.FASTA, "", ""},
-		"POST JSON":  {"POST", server.URL + target, apispec.JSON, string(body), ""},
-		"POST FASTA": {"POST", server.URL + target, apispec.FASTA, string(body), ""},
+		"GET JSON":   {Method: "GET", URL: good, Accept: apispec.JSON},
+		"GET FASTA":  {Method: "GET", URL: good, Accept: apispec.FASTA},
+		"POST JSON":  {Method: "POST", URL: good, Accept: apispec.JSON, Body: string(body)},
+		"POST lines": {Method: "POST", URL: good, Accept: apispec.VCF, Body: awkward, ContentType: apispec.Plain},
 		// A program retries only if the first region fails.
-		"GET JSON once":   {"GET", server.URL + target, apispec.JSON, "", lost.URL + target},
-		"GET FASTA again": {"GET", lost.URL + target, apispec.FASTA, "", server.URL + target},
-		"POST JSON again": {"POST", busy.URL + target, apispec.JSON, string(body), server.URL + target},
-		"GET JSON hung":   {"GET", hung.URL + target, apispec.JSON, "", server.URL + target},
+		"GET JSON once":   {Method: "GET", URL: good, Accept: apispec.JSON, Again: lost.URL + target},
+		"GET FASTA again": {Method: "GET", URL: lost.URL + target, Accept: apispec.FASTA, Again: good},
+		"POST JSON again": {Method: "POST", URL: busy.URL + target, Accept: apispec.JSON, Body: string(body), Again: good},
+		"GET JSON hung":   {Method: "GET", URL: hung.URL + target, Accept: apispec.JSON, Again: good},
 	}
 	for _, l := range Languages() {
 		waits := timeout.MatchString(l.Text)
@@ -118,7 +120,7 @@ func TestPrograms(t *testing.T) {
 				}
 				want := received{r.Method, target, r.Accept, "", r.Body}
 				if r.Method == "POST" {
-					want.contentType = apispec.JSON
+					want.contentType = cmp.Or(r.ContentType, apispec.JSON)
 				}
 				if len(requested) != 1 {
 					t.Fatalf("got %d requests, want 1", len(requested))
@@ -168,14 +170,17 @@ func TestShell(t *testing.T) {
 
 // Template syntax inside values is not expanded.
 func TestPlaceholders(t *testing.T) {
-	r := Request{"POST", "«body»", "‹get|x›", "«url» ‹post|y›", ""}
+	r := Request{Method: "POST", URL: "«body»", Accept: "‹get|x›", Body: "«url» ‹post|y›"}
 	if got := (Language{Quoting: Shell,
 		Text: "«url» «accept» «body»"}).Program(r); got != "'«body»' '‹get|x›' '«url» ‹post|y›'" {
 		t.Error(got)
 	}
 	for _, l := range Languages() {
-		for _, r := range []Request{{"GET", "u", apispec.JSON, "", ""}, {"POST", "u", "b", "c", "d"},
-			{"GET", "u", "b", "", "d"}} {
+		for _, r := range []Request{
+			{Method: "GET", URL: "u", Accept: apispec.JSON},
+			{Method: "POST", URL: "u", Accept: "b", Body: "c", Again: "d"},
+			{Method: "GET", URL: "u", Accept: "b", Again: "d"},
+		} {
 			if p := l.Program(r); strings.ContainsAny(p, "«»‹›") {
 				t.Errorf("%s: a mark is left:\n%s", l.Name, p)
 			}

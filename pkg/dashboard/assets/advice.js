@@ -8,7 +8,7 @@ export function advise(data, r, got, message, say) {
   const list = [];
   for (const f of endpoint.fields) {
     const given = r.values[f.key] ?? [];
-    const wrong = validate(f, given, f.name === endpoint.list_of ? endpoint.max_items : 0);
+    const wrong = validate(endpoint, f, given, r.accept);
     const mentions = (s) =>
       new RegExp(`(^|[^\\w])${s.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}($|[^\\w])`, 'i').test(message);
     const told = got.status < 500 && given.find((v) => v.length > 1 && f.in !== 'body' && mentions(v));

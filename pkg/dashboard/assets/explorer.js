@@ -1,8 +1,10 @@
 // Entry point of the explorer. It connects the request form to the other modules.
 import {bytes, el} from './base.js';
 import './search.js';
-import {lines, pasted} from './list.js';
-import {absent, responseLink, bodyOf, validate, permalink, program, target} from './request.js';
+import {absent, absentVariants} from './absent.js';
+import {keepInHistory, keptValues, updateMenus} from './address.js';
+import {entries, lines, pasted} from './list.js';
+import {responseLink, bodyOf, limitOf, validate, permalink, program, target} from './request.js';
 import {failed, pictureOf, send, show, waiting} from './response.js';
 import {advise, otherRegions} from './advice.js';
 import {compare} from './compare.js';
@@ -16,6 +18,7 @@ if (form) {
   data.base ||= location.origin + data.prefix; // an edge without region files has no URL of its own
   const endpoint = data.endpoint;
   const fields = new Map(endpoint.fields.map((f) => [f.key, f]));
+  const batch = endpoint.fields.find((f) => f.in === 'body' && f.name === endpoint.list_of);
   // Look elements up by ID, because a field named "elements" would shadow the form's property.
   const format = $('f-content-type');
   const row = (key) => document.querySelector(`#request [data-field="${CSS.escape(key)}"]`);
@@ -43,7 +46,7 @@ if (form) {
       target: t.target,
       missing: t.missing,
       accept: format.value,
-      body: bodyOf(endpoint, v),
+      ...bodyOf(endpoint, v, format.value),
       page: permalink(endpoint, v, format.value),
     };
   }
@@ -56,6 +59,7 @@ if (form) {
     link.hidden = r.missing.length > 0 || r.method === 'POST' || r.target.startsWith('//');
     if (!link.hidden) link.href = data.prefix + responseLink(r.target, r.accept);
     $('permalink').href = $('permalink').dataset.anywhere + r.page;
+    updateMenus(r.page);
     $('outdated').hidden = !lastSent || lastSent.page === r.page;
     for (const l of data.languages) {
       document.querySelector(`#code [data-language="${l.id}"] pre`).textContent = program(l, {
@@ -64,27 +68,22 @@ if (form) {
         again: data.canonical && data.canonical + r.target,
         accept: r.accept,
         body: r.body,
+        contentType: r.contentType,
       });
     }
     for (const f of endpoint.fields) {
       if (f.in !== 'body' || !f.repeated) continue;
-      const n = lines(inputs(f.key)[0].value).length;
-      row(f.key).querySelector('[data-count]').textContent =
-        n.toLocaleString('en') +
-        (f.name === endpoint.list_of && endpoint.max_items
-          ? ` of at most ${endpoint.max_items.toLocaleString('en')}`
-          : '');
+
+      const n = entries(inputs(f.key)[0].value).length.toLocaleString('en');
+      const max = limitOf(endpoint, f, r.accept);
+      row(f.key).querySelector('[data-count]').textContent = max ? `${n} of at most ${max.toLocaleString('en')}` : n;
     }
     return r;
   }
 
   function check(key) {
-    const f = fields.get(key);
-    const message = validate(
-      f,
-      inputs(key).map((i) => i.value),
-      f.name === endpoint.list_of ? endpoint.max_items : 0,
-    );
+    const given = inputs(key).map((i) => i.value);
+    const message = validate(endpoint, fields.get(key), given, format.value);
     say(key, message);
     return message === '';
   }
@@ -116,6 +115,7 @@ if (form) {
     follow();
     const key = event.target.closest('[data-field]')?.dataset.field;
     if (key && event.target.getAttribute('aria-invalid')) check(key);
+    if (event.target === format && batch && inputs(batch.key)[0].value !== '') check(batch.key);
     clearTimeout(typing);
     typing = setTimeout(() => keep('replaceState', current()), 300);
   });
@@ -143,17 +143,19 @@ if (form) {
       true,
     );
   function keep(how, r) {
-    history[how]({page: r.page}, '', data.prefix + r.page);
+    keepInHistory(how, data.prefix, r.page, endpoint);
   }
-  addEventListener('popstate', (event) => {
-    if (!event.state?.page) return; // a link within the page
-    read(new URL(event.state.page, location.href).searchParams);
-    follow();
+  addEventListener('popstate', () => {
+    const kept = keptValues();
+    if (!kept) return; // a link within the page
+
+    read(kept);
+    keep('replaceState', follow());
   });
 
-  // read fills the form in from a permalink.
-  function read(query) {
-    for (const f of endpoint.fields) {
+  // read fills in fields from the values of a permalink.
+  function read(query, wanted = endpoint.fields) {
+    for (const f of wanted) {
       const given = query.getAll(f.key);
       const list = inputs(f.key);
       while (f.repeated && f.in !== 'body' && list.length <= given.length) list.push(another(f.key));
@@ -209,17 +211,18 @@ if (form) {
 
   // missingNote returns a note that lists the batch entries without a result, or null.
   async function missingNote(got, r) {
-    const f = endpoint.fields.find((f) => f.in === 'body' && f.name === endpoint.list_of);
-    if (!f || got.status !== 200 || r.accept !== 'application/json' || !got.whole || got.size > 5e6) return null;
-    const list = lines(r.values[f.key]?.[0] ?? '');
-    const missing = absent(list, await got.body.text());
+    if (!batch || got.status !== 200 || r.accept !== 'application/json' || !got.whole || got.size > 5e6) return null;
+
+    const list = entries(r.values[batch.key]?.[0] ?? '');
+    const {asked, missing} = (endpoint.variants ? absentVariants : absent)(list, await got.body.text());
     if (missing.length === 0) return null;
-    const named =
-      missing.length > 10 ? `${missing.slice(0, 10).join(', ')} and ${missing.length - 10} more` : missing.join(', ');
+
+    const names = missing.slice(0, 10).map((entry) => (entry.length > 60 ? `${entry.slice(0, 60)}…` : entry));
+    const rest = missing.length > names.length ? ` and ${missing.length - names.length} more` : '';
     return el(
       'p',
       {class: 'soft', 'data-missing': missing.length},
-      `No results for ${missing.length} of ${new Set(list).size}: ${named}.`,
+      `No results for ${missing.length} of ${asked}: ${names.join(', ')}${rest}.`,
     );
   }
 
@@ -288,6 +291,7 @@ if (form) {
     'application/x-ndjson': 'ndjson',
     'text/x-vcf': 'vcf',
     'text/tab-separated-values': 'tsv',
+    'text/csv': 'csv',
     'text/xml': 'xml',
     'text/x-yaml': 'yaml',
     'text/html': 'html',
@@ -337,13 +341,13 @@ if (form) {
     if (!field || !box.matches('textarea, input')) return;
     const text = event.clipboardData.getData('text');
     const list = pasted(text, endpoint.versions);
-    // Leave lists alone whose entries may contain spaces or commas, such as variants.
-    if (
-      box.matches('textarea')
-        ? field.examples?.some((e) => /[\s,]/.test(e))
-        : list.length !== 1 || field.type !== 'string'
-    )
-      return;
+
+    // Spaces and commas are a part of some entries, such as VCF lines.
+    const hasNotations = endpoint.variants && !list.every((entry) => /^[a-z]+[0-9]+$/i.test(entry));
+    const maySplit = !hasNotations && !field.examples?.some((e) => /[\s,]/.test(e));
+    const isOneValue = list.length === 1 && field.type === 'string';
+    if (box.matches('textarea') ? !maySplit : !isOneValue) return;
+
     const written = list.join('\n');
     if (written === text || written === '') return;
     event.preventDefault();
@@ -351,9 +355,16 @@ if (form) {
     box.dispatchEvent(new Event('input', {bubbles: true}));
   });
 
-  // Pick up form values that the browser restored.
-  if (!history.state?.page) history.replaceState({page: follow().page}, '');
-  else follow();
+  // The server has filled in the form, except for a body that it never saw. The browser may have restored values too.
+  const bodyFields = endpoint.fields.filter((f) => f.in === 'body');
+  const kept = bodyFields.length > 0 && keptValues();
+  if (kept) read(kept, bodyFields);
+
+  const opened = follow();
+  const hasBodyInAddress = /[?&#]body\./.test(location.href);
+  if (hasBodyInAddress) keep('replaceState', opened);
+  else if (!history.state?.page) history.replaceState({page: opened.page}, '');
+
   addEventListener('pageshow', (event) => {
     if (event.persisted) follow();
   });

@@ -1,5 +1,5 @@
-// Parses typed and pasted lists of IDs, names and intervals. internal/explorer/batch.go does the same on the server;
-// TestList checks that they agree.
+// Parses typed and pasted lists of IDs, names and intervals. internal/explorer/list_field.go does the same on the
+// server; TestList checks that they agree.
 
 const digits = "[0-9]{1,3}(?:[ ,.'][0-9]{3})+|[0-9]+";
 
@@ -66,6 +66,9 @@ export const lines = (s) =>
     .map((l) => l.replace(/^[ \t]+|[ \t]+$/g, ''))
     .flatMap((l) => (plain(l) ? [l] : (regionsIn(l) ?? [l])))
     .filter((l) => l !== '');
+
+/** entries returns the lines of a list field without its comments, such as the header of a VCF. */
+export const entries = (s) => lines(s).filter((line) => !line.startsWith('#'));
 
 const versioned = /^(ENS[A-Z]*[0-9]{11})\.[0-9]+(?:_PAR_Y)?$/i;
 

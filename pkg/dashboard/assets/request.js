@@ -1,6 +1,6 @@
 // Builds requests, links and programs from form values, as internal/explorer and package snippet do on the server. This
 // module does not use the DOM.
-import {lines} from './list.js';
+import {entries, lines} from './list.js';
 
 const ends = {
   get: (r) => r.method !== 'POST',
@@ -20,14 +20,17 @@ const quotes = {
     `"${s.replace(/["\\\u0000-\u001f\u007f-\u009f]/g, (c) => escapes[c] ?? `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`)}"`,
 };
 
-/** program renders a request {method, url, again, accept, body} in a language of package snippet. */
+/** program renders a request {method, url, again, accept, body, contentType} in a language of package snippet. */
 export function program(language, request) {
+  const contentType = request.contentType || 'application/json';
   const values = {
     url: request.url,
     again: request.again,
     accept: request.accept,
     field: `Accept: ${request.accept}`,
     body: request.body,
+    contentType,
+    contentField: `Content-Type: ${contentType}`,
   };
   return language.text
     .replace(/‹(\w+)\|([^›]*)›/g, (_, when, text) => (ends[when](request) ? text : ''))
@@ -93,26 +96,39 @@ const numbers = {
   float: /^-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?$/,
 };
 
-/** absent returns the items that a JSON response omits or maps to null. It ignores case and ID versions. */
-export function absent(items, text) {
-  const all = text.toLowerCase();
-  return [...new Set(items)].filter((item) => {
-    const name = JSON.stringify(item.toLowerCase());
-    if (all.includes(name)) return all.includes(`${name}:null`);
-    return !all.includes(name.replace(/\.\d+"$/, '"'));
-  });
+// sendsLines reports whether the batch is sent as lines for a response in this format. It may then have any length.
+const sendsLines = (endpoint, format) => endpoint.streams?.includes(format) ?? false;
+
+/** limitOf returns the most entries that a field may have with this format, or 0 if there is no limit. */
+export function limitOf(endpoint, field, format) {
+  const isLimited = field.name === endpoint.list_of && !sendsLines(endpoint, format);
+  return isLimited ? (endpoint.max_items ?? 0) : 0;
 }
 
-/** bodyOf returns the JSON body of a POST, or '' for a GET. */
-export function bodyOf(endpoint, values) {
-  if (endpoint.method !== 'POST') return '';
+/** bodyOf returns {body, contentType}. Both are '' for a GET. */
+export function bodyOf(endpoint, values, format) {
+  if (endpoint.method !== 'POST') return {body: '', contentType: ''};
+  if (!sendsLines(endpoint, format)) return {body: jsonBody(endpoint, values), contentType: 'application/json'};
+
+  return {body: linesBody(first(values, `body.${endpoint.list_of}`)), contentType: 'text/plain'};
+}
+
+// linesBody returns a list field as the body of a stream. A line with a control character becomes a JSON string,
+// because a terminal would obey that character in a pasted command.
+function linesBody(text) {
+  return lines(well(text))
+    .map((line) => (/(?!\t)\p{Cc}/u.test(line) ? quotes.double(line) : line))
+    .join('\n');
+}
+
+function jsonBody(endpoint, values) {
   const members = [];
   for (const f of endpoint.fields) {
     if (f.in !== 'body') continue;
     const given = first(values, f.key);
     let text;
     if (f.repeated) {
-      const items = lines(given);
+      const items = entries(given);
       if (items.length === 0 && !f.required) continue;
       text = `[${items.map((i) => quotes.double(well(i))).join(', ')}]`;
     } else if (given === '') {
@@ -125,13 +141,18 @@ export function bodyOf(endpoint, values) {
   return `{${members.join(', ')}}`;
 }
 
-/** permalink returns the link to the page of this request. */
+/** permalink returns the link to the page of this request. The fields of a body stand in its fragment. */
 export function permalink(endpoint, values, format) {
-  let link = `/?endpoint=${escapeQuery(endpoint.id)}`;
+  const query = [`endpoint=${escapeQuery(endpoint.id)}`];
+  const body = [];
+
   for (const f of endpoint.fields) {
-    for (const v of values[f.key] ?? []) if (v !== '') link += `&${escapeQuery(f.key)}=${escapeQuery(v)}`;
+    const pairs = f.in === 'body' ? body : query;
+    for (const v of values[f.key] ?? []) if (v !== '') pairs.push(`${escapeQuery(f.key)}=${escapeQuery(v)}`);
   }
-  return `${link}&content-type=${escapeQuery(format)}`;
+
+  const link = `/?${query.join('&')}&content-type=${escapeQuery(format)}`;
+  return body.length === 0 ? link : `${link}#${body.join('&')}`;
 }
 
 /** responseLink returns a link that requests target in the given format. */
@@ -139,24 +160,30 @@ export const responseLink = (target, format) =>
   `${target}${target.includes('?') ? '&' : '?'}content-type=${escapeQuery(format)}`;
 
 /** validate returns a message about the field's first invalid value, or ''. */
-export function validate(field, values, max = 0) {
+export function validate(endpoint, field, values, format) {
+  if (field.in === 'body' && field.repeated) return validateList(endpoint, field, values[0] ?? '', format);
+
   const held = values.map((v) => v.trim()).filter((v) => v !== '');
   for (const given of held.length ? held : ['']) {
-    const text = validateValue(field, given, max);
+    const text = validateValue(field, given);
     if (text !== '') return text;
   }
   return '';
 }
 
-function validateValue(field, given, max) {
+function validateList(endpoint, field, text, format) {
+  const n = entries(text).length;
+  if (n === 0) return field.required ? 'Enter at least one value, one per line.' : '';
+
+  const max = limitOf(endpoint, field, format);
+  if (max === 0 || n <= max) return '';
+
+  const advice = endpoint.streams ? ' To send any number, choose the format JSON lines.' : '';
+  return `${n.toLocaleString('en')} entries are too many. The limit per request is ${max.toLocaleString('en')}.${advice}`;
+}
+
+function validateValue(field, given) {
   const such = field.examples?.length ? `, such as ${field.examples[0]}` : '';
-  if (field.in === 'body' && field.repeated) {
-    const n = lines(given).length;
-    if (n === 0) return field.required ? 'Enter at least one value, one per line.' : '';
-    return max > 0 && n > max
-      ? `${n.toLocaleString('en')} entries are too many. The limit per request is ${max.toLocaleString('en')}.`
-      : '';
-  }
   if (given === '') return field.required ? `Enter a value${such}.` : '';
   if (field.lenient)
     return field.type === 'integer' && !numbers.integer.test(given)

@@ -20,7 +20,7 @@ export async function send(base, region, request, signal, progress) {
     Object.assign(options, {
       method: 'POST',
       body: request.body,
-      headers: {...options.headers, 'Content-Type': 'application/json'},
+      headers: {...options.headers, 'Content-Type': request.contentType},
     });
   if (performance.getEntriesByType('resource').length > 200) performance.clearResourceTimings();
   const start = performance.now();

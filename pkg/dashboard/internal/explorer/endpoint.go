@@ -60,7 +60,7 @@ type program struct {
 var formatNames = map[string]string{apispec.JSON: "JSON", apispec.JSONP: "JSONP", apispec.XML: "XML",
 	apispec.YAML: "YAML", apispec.HTML: "HTML", apispec.FASTA: "FASTA",
 	apispec.GFF3: "GFF3", apispec.BED: "BED", apispec.Plain: "Text", apispec.NDJSON: "JSON lines",
-	apispec.VCF: "VCF", apispec.TSV: "TSV",
+	apispec.VCF: "VCF", apispec.TSV: "TSV", apispec.CSV: "CSV",
 	"text/x-seqxml+xml": "SeqXML", "text/x-orthoxml+xml": "OrthoXML", "text/x-phyloxml+xml": "PhyloXML",
 	"text/x-nh": "Newick", "text/x-nhx": "NHX", "image/png": "PNG", "image/svg+xml": "SVG"}
 
@@ -84,7 +84,7 @@ func newEndpointView(v *status.Visit, e *apispec.Endpoint, query apispec.Values)
 	for i, sample := range e.Examples {
 		shown := example{Example: sample, Name: formatName(sample.ContentType), Brief: display.Truncate(sample.Body)}
 		if held, ok := exampleValues(e, sample); ok {
-			shown.Page = permalink(e, held, sample.ContentType)
+			shown.Page = withBodyInQuery(permalink(e, held, sample.ContentType))
 			if i == 0 && !submitted {
 				given, wanted = held, sample.ContentType
 			}
@@ -144,7 +144,8 @@ func (x *endpointView) addRequest(v *status.Visit, given values) {
 	if complete && e.Method != "POST" && !strings.HasPrefix(at, "//") {
 		x.Link = responseLink(at, x.Format)
 	}
-	r := snippet.Request{Method: e.Method, URL: x.URL, Accept: x.Format, Body: bodyOf(e, given)}
+	r := snippet.Request{Method: e.Method, URL: x.URL, Accept: x.Format}
+	r.Body, r.ContentType = bodyOf(e, given, x.Format)
 	if canonical != "" {
 		r.Again = canonical + at
 	}
@@ -159,12 +160,26 @@ func (x *endpointView) addRequest(v *status.Visit, given values) {
 	for _, r := range v.Report.Regions {
 		x.Data.Regions = append(x.Data.Regions, regionData{string(r.Name), r.Title, strings.TrimSuffix(r.URL, "/"), r.State})
 	}
+	x.Data.Endpoint = x.endpointData()
+}
+
+// endpointData returns what request.js must know of the endpoint and its fields.
+func (x *endpointView) endpointData() endpointData {
+	e := x.E
 	d := endpointData{ID: e.ID, Method: e.Method, Paths: shownPaths(e), Suffixes: apispec.Extensions(),
 		Fields:   []fieldData{},
-		Versions: slices.Contains(e.Tags, "archive")}
+		Versions: slices.Contains(e.Tags, "archive") || e.IsTable(),
+		Variants: slices.Contains(e.Tags, "vep")}
 	if e.Body != nil {
 		d.ListOf, d.MaxItems = e.Body.ListOf, e.Body.MaxItems
 	}
+
+	for _, format := range e.Formats {
+		if sendsLines(e, format) {
+			d.Streams = append(d.Streams, format)
+		}
+	}
+
 	// Requests list their parameters in catalogue order.
 	for _, key := range keys(e) {
 		for _, f := range slices.Concat(x.Required, x.Filled, x.Optional) {
@@ -179,7 +194,7 @@ func (x *endpointView) addRequest(v *status.Visit, given values) {
 			}
 		}
 	}
-	x.Data.Endpoint = d
+	return d
 }
 
 // responseLink returns a link that requests target in the given format.

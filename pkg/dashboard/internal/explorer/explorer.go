@@ -5,6 +5,9 @@
 // Each request has its own server-rendered page (/?endpoint=ID&NAME=value). Links, the Back button and search
 // engines therefore work without JavaScript, and no script duplicates the catalogue.
 //
+// The body of a POST may hold genotypes, so the page keeps it out of the query; see assets/address.js. A query that
+// has body fields still fills in the form.
+//
 // If the URL has no values, the form shows the first example, so one key press gets a response.
 package explorer
 

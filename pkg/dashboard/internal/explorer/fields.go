@@ -13,6 +13,7 @@ type field struct {
 	Key     string // name in the form
 	List    bool   // a text area with one entry per line
 	Max     int    // maximum number of entries
+	Streams bool   // the endpoint has a format without that maximum
 	Count   int
 	Values  []string // never empty; a repeated field ends with a blank value for the next input
 	Options []option
@@ -68,9 +69,9 @@ func (x *endpointView) addFields(given values, submitted bool) {
 		f.Required = f.Required || p.Name == x.E.Body.ListOf
 		f.Options = options(p, f.Values[0])
 		if f.List {
-			f.Options, f.Count = nil, len(lines(f.Values[0]))
-			if p.Name == x.E.Body.ListOf {
-				f.Max = x.E.Body.MaxItems
+			f.Options, f.Count = nil, len(entries(f.Values[0]))
+			if p.Name == x.E.Body.ListOf && !sendsLines(x.E, x.Format) {
+				f.Max, f.Streams = x.E.Body.MaxItems, sendsLines(x.E, apispec.NDJSON)
 			}
 		}
 		add(f, f.Values[0] != "")
@@ -128,19 +129,27 @@ func (f field) validate() string {
 	return ""
 }
 
+func (f field) tooMany() string {
+	message := display.Thousands(f.Count) + " entries are too many. The limit per request is " +
+		display.Thousands(f.Max) + "."
+	if f.Streams {
+		message += " To send any number, choose the format JSON lines."
+	}
+	return message
+}
+
 func (f field) validateValue(given string) string {
 	hint := ""
 	if len(f.Examples) > 0 {
 		hint = ", such as " + f.Examples[0]
 	}
 	switch {
-	case f.Required && given == "" && f.List:
+	case f.Required && f.List && f.Count == 0:
 		return "Enter at least one value, one per line."
 	case f.Required && given == "":
 		return "Enter a value" + hint + "."
 	case f.Max > 0 && f.Count > f.Max:
-		return display.Thousands(f.Count) + " entries are too many. The limit per request is " +
-			display.Thousands(f.Max) + "."
+		return f.tooMany()
 	case f.Lenient && f.Type == apispec.Integer && given != "" && !number[apispec.Integer].MatchString(given):
 		return "The API would misread this value. Enter a whole number" + hint + "."
 	case given == "" || f.Lenient || f.List:

@@ -2,6 +2,7 @@ package explorer
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -41,6 +42,11 @@ func lines(s string) (list []string) {
 		list = append(list, l)
 	}
 	return list
+}
+
+// entries returns the lines of a list field without its comments, such as the header of a VCF.
+func entries(s string) []string {
+	return slices.DeleteFunc(lines(s), func(line string) bool { return strings.HasPrefix(line, "#") })
 }
 
 // regionsIn returns the intervals in line. It reports false if line holds anything else.

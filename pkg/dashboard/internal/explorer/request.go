@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/dashboard/internal/display"
@@ -100,11 +101,35 @@ var number = map[apispec.Type]*regexp.Regexp{
 	apispec.Float:   regexp.MustCompile(`^-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?$`),
 }
 
-// bodyOf returns the JSON body of a POST, or "" for a GET.
-func bodyOf(e *apispec.Endpoint, v values) string {
-	if e.Method != "POST" {
-		return ""
+// bodyOf returns the body of a POST and its media type. A GET has neither.
+func bodyOf(e *apispec.Endpoint, v values, format string) (body, mediaType string) {
+	switch {
+	case e.Method != "POST":
+		return "", ""
+	case sendsLines(e, format):
+		return linesBody(v.first(inBody + e.Body.ListOf)), apispec.Plain
 	}
+	return jsonBody(e, v), apispec.JSON
+}
+
+// sendsLines reports whether the batch is sent as lines for a response in this format. It may then have any length.
+func sendsLines(e *apispec.Endpoint, format string) bool { return e.Body != nil && e.Streams(format) }
+
+// linesBody returns a list field as the body of a stream. A line with a control character becomes a JSON string,
+// because a terminal would obey that character in a pasted command.
+func linesBody(text string) string {
+	isControl := func(r rune) bool { return r != '\t' && unicode.IsControl(r) }
+
+	list := lines(text)
+	for i, line := range list {
+		if strings.ContainsFunc(line, isControl) {
+			list[i] = snippet.Double.Quote(line)
+		}
+	}
+	return strings.Join(list, "\n")
+}
+
+func jsonBody(e *apispec.Endpoint, v values) string {
 	var members []string
 	if e.Body != nil {
 		for _, p := range e.Body.Fields {
@@ -112,7 +137,7 @@ func bodyOf(e *apispec.Endpoint, v values) string {
 			text := ""
 			switch {
 			case p.Repeated || p.Name == e.Body.ListOf:
-				items := lines(given)
+				items := entries(given)
 				if len(items) == 0 && !p.Required {
 					continue
 				}
@@ -134,21 +159,34 @@ func bodyOf(e *apispec.Endpoint, v values) string {
 }
 
 // permalink returns the link to the page of this request. The link always names the format, which distinguishes a form
-// left empty from a first visit.
+// left empty from a first visit. The fields of a body stand in the fragment, which browsers do not send to a server.
 func permalink(e *apispec.Endpoint, v values, format string) string {
-	var b strings.Builder
-	add := func(name, value string) { b.WriteString("&" + escapeQuery(name) + "=" + escapeQuery(value)) }
-	b.WriteString("/?endpoint=" + escapeQuery(e.ID))
+	query := []string{"endpoint=" + escapeQuery(e.ID)}
+	var body []string
+
 	for _, key := range keys(e) {
 		for _, one := range v[key] {
-			if one != "" {
-				add(key, one)
+			pair := escapeQuery(key) + "=" + escapeQuery(one)
+			switch {
+			case one == "":
+			case strings.HasPrefix(key, inBody):
+				body = append(body, pair)
+			default:
+				query = append(query, pair)
 			}
 		}
 	}
-	add("content-type", format)
-	return b.String()
+
+	link := "/?" + strings.Join(query, "&") + "&content-type=" + escapeQuery(format)
+	if len(body) == 0 {
+		return link
+	}
+	return link + "#" + strings.Join(body, "&")
 }
+
+// withBodyInQuery moves the fragment of a permalink to its query, so that the link works without JavaScript. It is only
+// for public values, such as the examples.
+func withBodyInQuery(link string) string { return strings.Replace(link, "#", "&", 1) }
 
 // escapeQuery escapes s for a query but keeps ":", ",", "@" and "/" readable.
 func escapeQuery(s string) string {

@@ -32,8 +32,9 @@ func TestExamplesRoundTrip(t *testing.T) {
 			if !whole || !ok || !wanted || got.Target() != want.Target() {
 				t.Errorf("%s became %s", x.Target, at)
 			}
-			if e.Method == http.MethodPost && bodyOf(e, held) != x.Body {
-				t.Errorf("%s became %s", x.Body, bodyOf(e, held))
+			body, _ := bodyOf(e, held, apispec.JSON)
+			if e.Method == http.MethodPost && body != x.Body {
+				t.Errorf("%s became %s", x.Body, body)
 			}
 		}
 	}

@@ -34,6 +34,8 @@ type endpointData struct {
 	ListOf   string      `json:"list_of,omitempty"`
 	MaxItems int         `json:"max_items,omitempty"`
 	Versions bool        `json:"versions,omitempty"` // the endpoint accepts old versions of an ID
+	Variants bool        `json:"variants,omitempty"` // the batch is a list of variants
+	Streams  []string    `json:"streams,omitempty"`  // formats for which the batch is sent as lines
 }
 
 type fieldData struct {

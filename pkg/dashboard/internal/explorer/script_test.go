@@ -54,7 +54,14 @@ type scriptOutput struct {
 	Pasted    [][]string     `json:"pasted"`
 	Lines     [][]string     `json:"lines"`
 	Absent    [][]string     `json:"absent"`
+	Variants  []absence      `json:"variants"`
 	Exact     bool           `json:"exact"`
+}
+
+// absence says how many entries a batch has, and which of them have no result.
+type absence struct {
+	Asked   int      `json:"asked"`
+	Missing []string `json:"missing"`
 }
 
 type scriptInput struct {
@@ -63,7 +70,8 @@ type scriptInput struct {
 	Numbers  []string            `json:"numbers"`
 	Errors   [][2]string         `json:"errors"`
 	Lists    []string            `json:"lists"`
-	Answers  [][2]any            `json:"answers"` // pairs of a list and a response body
+	Answers  [][2]any            `json:"answers"`  // pairs of a list and a response body
+	Variants [][2]string         `json:"variants"` // pairs of the text of a list field and a response body
 }
 
 // node runs the page's scripts on q under Node.js.
@@ -141,13 +149,14 @@ func TestScriptsAgreeWithGo(t *testing.T) {
 				format = apispec.JSON
 			}
 			link := permalink(e, given, format)
-			x := newEndpointView(&v, e, apispec.ParseQuery(strings.TrimPrefix(link, "/?")))
+			x := newEndpointView(&v, e, apispec.ParseQuery(strings.TrimPrefix(withBodyInQuery(link), "/?")))
 			if x.Page != link {
 				t.Fatalf("%s is %s after it was opened", link, x.Page)
 			}
 			q := formInput{x.Data.Endpoint, given, format, x.Data.Base, x.Data.Canonical, nil}
 			at, whole := target(e, given)
-			w := builtRequest{Target: at, Whole: whole, Body: bodyOf(e, given), Permalink: link, Faults: []string{}}
+			body, _ := bodyOf(e, given, format)
+			w := builtRequest{Target: at, Whole: whole, Body: body, Permalink: link, Faults: []string{}}
 			for _, key := range keys(e) {
 				for _, f := range slices.Concat(x.Required, x.Filled, x.Optional) {
 					if f.Key == key {

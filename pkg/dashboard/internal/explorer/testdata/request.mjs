@@ -3,25 +3,24 @@ import {readFileSync} from 'node:fs';
 
 globalThis.document = {querySelector: () => null}; // base.js looks for the note
 const assets = process.argv[2];
-const {lines, pasted} = await import(`${assets}/list.js`);
-const {absent, bodyOf, validate, permalink, program, target} = await import(`${assets}/request.js`);
+const {entries, lines, pasted} = await import(`${assets}/list.js`);
+const {absent, absentVariants} = await import(`${assets}/absent.js`);
+const {bodyOf, validate, permalink, program, target} = await import(`${assets}/request.js`);
 const {message, sentence, short} = await import(`${assets}/sentence.js`);
 const {parse} = await import(`${assets}/json.js`);
 
-const {requests, headers, numbers, errors, lists, answers} = JSON.parse(readFileSync(0, 'utf8'));
+const {requests, headers, numbers, errors, lists, answers, variants} = JSON.parse(readFileSync(0, 'utf8'));
 process.stdout.write(
   JSON.stringify({
     requests: requests.map(({endpoint, values, format, base, canonical, languages}) => {
       const t = target(endpoint, values);
-      const body = bodyOf(endpoint, values);
+      const {body, contentType} = bodyOf(endpoint, values, format);
       return {
         target: t.target,
         whole: t.missing.length === 0,
         body,
         permalink: permalink(endpoint, values, format),
-        faults: endpoint.fields.map((f) =>
-          validate(f, values[f.key] ?? [], f.name === endpoint.list_of ? endpoint.max_items : 0),
-        ),
+        faults: endpoint.fields.map((f) => validate(endpoint, f, values[f.key] ?? [], format)),
         programs: languages.map((l) =>
           program(l, {
             method: endpoint.method,
@@ -29,6 +28,7 @@ process.stdout.write(
             again: canonical && canonical + t.target,
             accept: format,
             body,
+            contentType,
           }),
         ),
       };
@@ -36,7 +36,8 @@ process.stdout.write(
     sentences: headers.map((h) => [sentence(new Headers(h), 'asia'), short(new Headers(h))]),
     pasted: lists.map((l) => pasted(l)),
     lines: lists.map(lines),
-    absent: answers.map(([items, text]) => absent(items, text)),
+    absent: answers.map(([items, text]) => absent(items, text).missing),
+    variants: (variants ?? []).map(([list, text]) => absentVariants(entries(list), text)),
     messages: errors.map(([type, body]) => message(type, body)),
     exact: 'rawJSON' in JSON,
     numbers: numbers.map((n) => {
