@@ -10,6 +10,8 @@ import (
 	"io/fs"
 	"net/http"
 	"path"
+	"regexp"
+	"slices"
 	"strings"
 	"time"
 )
@@ -30,6 +32,7 @@ type assets struct {
 type asset struct {
 	mediaType     string
 	plain, zipped []byte
+	imports       []string // modules that a script imports statically
 }
 
 var mediaTypes = map[string]string{".css": "text/css; charset=utf-8", ".js": "text/javascript; charset=utf-8",
@@ -56,11 +59,35 @@ func newAssets() (*assets, error) {
 		z := newZipper(gzip.BestCompression)
 		z.Reset(&zipped)
 		writeAndClose(z, text)
-		a.files[name] = asset{mediaType, text, zipped.Bytes()}
+		a.files[name] = asset{mediaType, text, zipped.Bytes(), importsOf(text)}
 		return nil
 	})
 	a.base = AssetPath + hex.EncodeToString(sum.Sum(nil)[:8]) + "/"
 	return a, err
+}
+
+var importStatement = regexp.MustCompile(`(?m)^(?:import|import [^;']*from|export [^;'=]*from) '\./([^']+)';`)
+
+func importsOf(script []byte) (names []string) {
+	for _, match := range importStatement.FindAllSubmatch(script, -1) {
+		names = append(names, string(match[1]))
+	}
+	return names
+}
+
+// imports returns all modules that the scripts import, directly or not. A page preloads them, so that the browser needs
+// no round trip for each level of imports.
+func (a *assets) imports(scripts []string) []string {
+	all := slices.Clone(scripts)
+
+	for i := 0; i < len(all); i++ {
+		for _, name := range a.files[all[i]].imports {
+			if !slices.Contains(all, name) {
+				all = append(all, name)
+			}
+		}
+	}
+	return all[len(scripts):]
 }
 
 // url returns the URL of an asset. An error means that a template names a missing file.

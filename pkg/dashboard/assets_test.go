@@ -46,7 +46,6 @@ func TestAssets(t *testing.T) {
 		p.Assets().ServeHTTP(w, r)
 		return w
 	}
-	total := 0
 	for name, f := range p.assets.files {
 		url, err := p.assets.url(name)
 		if err != nil {
@@ -69,13 +68,9 @@ func TestAssets(t *testing.T) {
 			other.Header().Get("Cache-Control") != "no-store" {
 			t.Errorf("%s of another version: %d %v", name, other.Code, other.Header())
 		}
-		total += len(f.zipped)
 	}
 	if w := get(AssetPath + "x/none.js"); w.Code != 404 || w.Header().Get("Cache-Control") != "no-store" {
 		t.Errorf("%d %v", w.Code, w.Header())
-	}
-	if total > 150_000 {
-		t.Errorf("%d bytes of assets, compressed; 150,000 are allowed", total)
 	}
 }
 

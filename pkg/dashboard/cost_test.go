@@ -24,12 +24,18 @@ func TestLongQuery(t *testing.T) {
 	plain, _ := renderExplorer(t, p, v, "q=none-is-so-called")
 	for name, query := range map[string]string{
 		"a long word": "q=" + strings.Repeat("x", long), "many words": "q=" + strings.Repeat("e+", long/2),
-		"an endpoint": "endpoint=" + strings.Repeat("x", long), "something else": "addr=" + strings.Repeat("x", long),
+		"an endpoint": "endpoint=" + strings.Repeat("x", long),
 	} {
 		if page, _ := renderExplorer(t, p, v, query); len(page) > len(plain)+1000 {
 			t.Errorf("%s: %d bytes, where one word gets %d", name, len(page), len(plain))
 		}
 	}
+
+	home, _ := renderExplorer(t, p, v, "")
+	if page, _ := renderExplorer(t, p, v, "addr="+strings.Repeat("x", long)); page != home {
+		t.Errorf("an unknown parameter changes the home page from %d to %d bytes", len(home), len(page))
+	}
+
 	render := func(a status.Asked) int {
 		w, v := httptest.NewRecorder(), world()
 		v.Asked = &a

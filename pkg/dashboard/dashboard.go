@@ -1,10 +1,11 @@
-// Package dashboard renders a node's web pages: the API explorer and the network page. The pages show only data that
-// the node also publishes as JSON.
+// Package dashboard renders a node's web pages: the pages for researchers, the API explorer and the network page. The
+// pages show only data that the node also publishes as JSON.
 //
-// This package holds the shared layout and the assets. The packages internal/explorer and internal/network each hold
-// the view and the template of one page.
+// This package holds the shared layout and the assets. The packages internal/research, internal/explorer and
+// internal/network hold the views and the templates.
 //
-// Every page works without JavaScript. All files that a page loads are embedded and served by [Pages.Assets].
+// The explorer and the network page work without JavaScript. All files that a page loads are embedded and served by
+// [Pages.Assets].
 //
 // # Decisions
 //
@@ -34,6 +35,7 @@ import (
 	"mirrornet/pkg/dashboard/internal/display"
 	"mirrornet/pkg/dashboard/internal/explorer"
 	"mirrornet/pkg/dashboard/internal/network"
+	"mirrornet/pkg/dashboard/internal/research"
 	"mirrornet/pkg/history"
 	"mirrornet/pkg/status"
 )
@@ -44,6 +46,7 @@ var layoutTemplate string
 // Pages renders the pages. It is safe for concurrent use.
 type Pages struct {
 	explorer, network *template.Template
+	research          map[string]*template.Template // by the page's name
 	assets            *assets
 	zippers           sync.Pool     // *gzip.Writer
 	slots             chan struct{} // semaphore that limits concurrent renders
@@ -66,19 +69,39 @@ func New() (*Pages, error) {
 	if p.network, err = p.parse(network.Template); err != nil {
 		return nil, fmt.Errorf("dashboard: network page: %w", err)
 	}
+
+	p.research = map[string]*template.Template{}
+	for _, page := range research.Pages {
+		if p.research[page.Name], err = p.parseResearch(page); err != nil {
+			return nil, fmt.Errorf("dashboard: %s page: %w", page.Name, err)
+		}
+	}
 	return p, nil
+}
+
+func (p *Pages) parseResearch(page research.Page) (*template.Template, error) {
+	text, err := research.Templates.ReadFile(page.Name + ".tmpl")
+	if err != nil {
+		return nil, err
+	}
+	return p.parse(string(text))
 }
 
 // parse combines the layout with the template of one page.
 func (p *Pages) parse(page string) (*template.Template, error) {
 	t, err := template.New("layout.tmpl").Funcs(template.FuncMap{
-		"asset": p.assets.url,
-		"ago":   display.Ago,
-		"km":    func(f *float64) string { return display.Thousands(int(*f)) + " km" },
-		"ms":    func(f float64) string { return strconv.FormatFloat(f, 'f', 1, 64) + " ms" },
-		"stamp": stamp,
+		"asset":   p.assets.url,
+		"imports": p.assets.imports,
+		"ago":     display.Ago,
+		"km":      func(f *float64) string { return display.Thousands(int(*f)) + " km" },
+		"ms":      func(f float64) string { return strconv.FormatFloat(f, 'f', 1, 64) + " ms" },
+		"stamp":   stamp,
 	}).Parse(layoutTemplate)
 	if err != nil {
+		return nil, err
+	}
+
+	if t, err = t.ParseFS(research.Templates, "shared.tmpl"); err != nil {
 		return nil, err
 	}
 	return t.New("page").Parse(page)
@@ -93,7 +116,10 @@ func (p *Pages) Assets() http.Handler { return p.assets }
 // layout is the data of layout.tmpl, the frame around every page.
 type layout struct {
 	Title    string
-	Page     string // "explorer" or "network"; selects the style sheet and script
+	Page     string   // "home", "explorer", "network" or the name of a research.Page
+	Class    string   // of the body
+	Styles   []string // style sheets after base.css
+	Scripts  []string
 	Status   int    // 0 means 200
 	Alone    bool   // this listener serves no other page, so the navigation is hidden
 	Prefix   string // selects the dataset on this host; see status.Visit
@@ -106,6 +132,10 @@ type layout struct {
 	Problems []string
 	Credits  []Credit
 	View     any
+
+	Research    *research.View       // nil unless the API is Ensembl's
+	SmallSearch bool                 // the header has a search box
+	ScriptData  *research.ScriptData // nil if no script needs it
 }
 
 // isSample reports whether the API serves the made-up sample data.

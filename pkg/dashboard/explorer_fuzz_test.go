@@ -9,11 +9,13 @@ import (
 	"golang.org/x/net/html"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/dashboard/internal/display"
+	"mirrornet/pkg/dashboard/internal/research"
 )
 
 // FuzzExplorer checks that any query gives a valid page and appears in it only as text.
 func FuzzExplorer(f *testing.F) {
-	for _, q := range []string{"", "endpoint=lookup_id", "endpoint=none", "q=sequence"} {
+	for _, q := range []string{"", "endpoint=lookup_id", "endpoint=none", "q=sequence", "gene=%3Cimg%3E", "page=tables"} {
 		f.Add(q)
 	}
 	v, p := full(), pages(f)
@@ -32,13 +34,31 @@ func FuzzExplorer(f *testing.F) {
 		body, _ := renderExplorer(f, p, v, "endpoint="+url.QueryEscape(id))
 		elements[id] = count(f, body)
 	}
+
+	plain := researchQueries("x")
+	plain["filtered"] = "q=x"
+	for name, query := range plain {
+		body, _ := renderExplorer(f, p, v, query)
+		elements["page "+name] = count(f, body)
+	}
+
 	f.Fuzz(func(t *testing.T, query string) {
 		body, w := renderExplorer(t, p, v, query)
-		id := apispec.ParseQuery(query).Get("endpoint")
+		values := apispec.ParseQuery(query)
+		id := values.Get("endpoint")
 		wanted := http.StatusOK
 		if _, ok := elements[id]; !ok {
 			id, wanted = "no such", http.StatusNotFound
 		}
+
+		page := research.NewView(&v, values).Page.Name
+		switch {
+		case page != "":
+			id = "page " + page
+		case id == "" && display.Clean(values.Get("q")) != "":
+			id = "page filtered"
+		}
+
 		if w.Code != wanted {
 			t.Fatalf("%q: %d, want %d", query, w.Code, wanted)
 		}
@@ -53,7 +73,7 @@ func FuzzExplorer(f *testing.F) {
 		}
 		for name := range got {
 			if elements["lookup_id"][name]+elements["sequence_id_post"][name]+elements["overlap_region"][name]+
-				elements["no such"][name] == 0 {
+				elements["no such"][name]+elements[id][name] == 0 {
 				t.Errorf("%q made a <%s>", query, name)
 			}
 		}

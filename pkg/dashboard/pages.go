@@ -7,24 +7,79 @@ import (
 	"mirrornet/pkg/dashboard/internal/display"
 	"mirrornet/pkg/dashboard/internal/explorer"
 	"mirrornet/pkg/dashboard/internal/network"
+	"mirrornet/pkg/dashboard/internal/research"
 	"mirrornet/pkg/status"
 )
 
-// Explorer serves the page at /. It lists all endpoints, or shows the endpoint and the request that the query names.
+// Explorer serves the page at /. It shows the search box and all endpoints, or what the query names: an endpoint, a gene,
+// a variant, an interval or a tool.
 func (p *Pages) Explorer(w http.ResponseWriter, r *http.Request, v status.Visit) {
-	x := p.explorerPage.View(&v, apispec.ParseQuery(r.URL.RawQuery))
-	l := layout{Title: x.API, Page: "explorer", Prefix: v.Prefix, Base: display.BasePath(&v), Sample: isSample(&v),
-		Report: &v.Report, Problems: problems(&v), View: x}
+	query := apispec.ParseQuery(r.URL.RawQuery)
+	l := newLayout(&v, query)
+
+	if l.Research != nil && l.Research.Page.Name != "" {
+		p.serveResearch(w, r, &v, l)
+		return
+	}
+
+	x := p.explorerPage.View(&v, query)
+	l.Title, l.Page, l.Class, l.View = x.API, "explorer", "explorer", x
+	l.Styles = []string{"parts.css", "explorer.css", "consequences.css"}
+	l.Scripts = []string{"explorer.js"}
+
 	id := ""
 	switch {
 	case x.Endpoint != nil:
 		id, l.Title = x.Endpoint.E.ID, x.Endpoint.E.Method+" "+explorer.DisplayPath(x.Endpoint.E.Path)+" – "+x.API
 	case x.Missing:
 		l.Title, l.Status = "Endpoint not found – "+x.API, http.StatusNotFound
+	case l.Research != nil && x.Search == "":
+		l.Page = "home"
+		l.Styles = []string{"parts.css", "explorer.css"}
+		l.Scripts = []string{"search.js"}
+		l.addSearchBox()
 	}
-	l.Note, l.Picker = noteFor(r, &v, l.Base+"/", id), newPicker(&v, l.Base+"/", id)
-	l.Datasets = newDatasetMenu(&v.Report, l.Base+"/", id)
+
+	l.addMenus(r, &v, "/", id)
 	p.serve(w, r, p.explorer, l)
+}
+
+func (p *Pages) serveResearch(w http.ResponseWriter, r *http.Request, v *status.Visit, l layout) {
+	name := l.Research.Page.Name
+
+	l.Title, l.Page, l.Class, l.View = l.Research.Title(), name, "research", l.Research
+	l.Styles = []string{"parts.css"}
+	l.Scripts = []string{name + ".js"}
+	l.SmallSearch = name != "find" // that page has the large box
+
+	l.addSearchBox()
+	l.addMenus(r, v, "/", "")
+	p.serve(w, r, p.research[name], l)
+}
+
+// newLayout returns the parts of the layout that all pages share.
+func newLayout(v *status.Visit, query apispec.Values) layout {
+	l := layout{Prefix: v.Prefix, Base: display.BasePath(v), Sample: isSample(v), Report: &v.Report, Problems: problems(v)}
+
+	if research.Supports(v.Catalogue) {
+		l.Research = research.NewView(v, query)
+	}
+	return l
+}
+
+func (l *layout) addSearchBox() {
+	data := l.Research.ScriptData()
+
+	l.ScriptData = &data
+	l.Styles = append(l.Styles, "research.css")
+	l.Scripts = append(l.Scripts, "find-box.js")
+}
+
+// addMenus adds the note and the menus of regions and datasets. See noteFor for path and endpoint.
+func (l *layout) addMenus(r *http.Request, v *status.Visit, path, endpoint string) {
+	l.Note = noteFor(r, v, l.Base+path, endpoint)
+	l.Picker = newPicker(v, l.Base+path, endpoint)
+	l.Datasets = newDatasetMenu(&v.Report, l.Base+path, endpoint)
 }
 
 // Network serves the page at /network. The query parameter region selects the region shown in detail. With part=live
@@ -43,11 +98,15 @@ func (p *Pages) serveNetwork(w http.ResponseWriter, r *http.Request, v status.Vi
 	if p.history != nil {
 		view.History = p.history.Report
 	}
-	l := layout{Title: "Network", Prefix: v.Prefix, Base: view.Base, Page: "network", Alone: o != nil,
-		Sample: isSample(&v), Report: &v.Report, Problems: problems(&v), View: view}
+
+	l := newLayout(&v, nil)
+	l.Title, l.Page, l.Class, l.View = "Network", "network", "network", view
+	l.Base, l.Alone = view.Base, o != nil
+	l.Styles = []string{"network.css"}
+	l.Scripts = []string{"network.js"}
+
 	if o == nil {
-		l.Note, l.Picker = noteFor(r, &v, l.Base+"/network", ""), newPicker(&v, l.Base+"/network", "")
-		l.Datasets = newDatasetMenu(&v.Report, l.Base+"/network", "")
+		l.addMenus(r, &v, "/network", "")
 	}
 	p.serve(w, r, p.network, l)
 }

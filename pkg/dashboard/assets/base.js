@@ -8,25 +8,52 @@ document.querySelector('[data-hide-note]')?.addEventListener('click', (event) =>
   document.getElementById('main').focus();
 });
 
-// The region picker closes like a menu. Choosing a region keeps the current query.
-const picker = document.querySelector('.picker details');
-picker?.addEventListener('keydown', (event) => {
-  if (event.key !== 'Escape' || !picker.open) return;
-  picker.open = false;
-  picker.querySelector('summary').focus();
-});
-if (picker)
-  addEventListener('click', (event) => {
-    if (!picker.contains(event.target)) picker.open = false;
+// The menus of regions and datasets close on Escape and on a click elsewhere.
+for (const menu of document.querySelectorAll('.picker details')) {
+  menu.addEventListener('keydown', (event) => {
+    if (event.key !== 'Escape' || !menu.open) return;
+
+    menu.open = false;
+    menu.querySelector('summary').focus();
   });
-document.querySelector('.picker')?.addEventListener('click', (event) => {
-  const link = event.target.closest('a');
+
+  addEventListener('click', (event) => {
+    if (!menu.contains(event.target)) menu.open = false;
+  });
+}
+
+// A link to another region or dataset keeps the current query, which scripts may have changed.
+function keepPage(event) {
+  const link = event.target.closest?.('[data-keeps-page] a');
   if (!link) return;
+
+  link.dataset.query ??= link.search;
+
   const kept = new URLSearchParams(location.search);
-  for (const [name, value] of new URL(link.href).searchParams) kept.set(name, value);
   for (const name of ['redirect', 'mirror-chosen']) kept.delete(name);
+  for (const [name, value] of new URLSearchParams(link.dataset.query)) kept.set(name, value);
+
   link.search = kept;
-});
+}
+for (const type of ['click', 'auxclick', 'contextmenu']) document.addEventListener(type, keepPage);
+
+/** remember stores a choice in the browser. */
+export function remember(name, value) {
+  try {
+    localStorage.setItem(name, value);
+  } catch {
+    // storage is disabled, so the choice lasts only for this page
+  }
+}
+
+/** recall returns a remembered choice, or null. */
+export function recall(name) {
+  try {
+    return localStorage.getItem(name);
+  } catch {
+    return null; // storage is disabled
+  }
+}
 
 /** copy puts text on the clipboard; it resolves to whether that worked. */
 export async function copy(text) {
@@ -44,6 +71,30 @@ export async function copy(text) {
     box.remove();
     return done;
   }
+}
+
+/** flash briefly shows on a Copy button whether copying worked. */
+export function flash(button, done) {
+  button.dataset.label ??= button.textContent;
+  button.textContent = done ? 'Copied' : 'Not allowed';
+  clearTimeout(button.timer);
+  button.timer = setTimeout(() => {
+    button.textContent = button.dataset.label;
+  }, 2000);
+}
+
+/** save offers a Blob or a text as a download. */
+export function save(content, fileName) {
+  const href = URL.createObjectURL(content instanceof Blob ? content : new Blob([content]));
+  el('a', {href, download: fileName}).click();
+
+  // The browser reads the content after the click has returned.
+  setTimeout(() => URL.revokeObjectURL(href), 60_000);
+}
+
+/** count formats a number of things, as in "1,234 variants". */
+export function count(n, singular, plural = `${singular}s`) {
+  return `${n.toLocaleString('en')} ${n === 1 ? singular : plural}`;
 }
 
 /** el creates an element: el('p', {class: 'soft'}, 'text', other). */

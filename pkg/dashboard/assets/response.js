@@ -1,5 +1,5 @@
 // Sends a request and displays the response.
-import {bytes, copy, el, ms} from './base.js';
+import {bytes, copy, el, flash, ms} from './base.js';
 import {consequences, isConsequences} from './consequences.js';
 import {parse, tree} from './json.js';
 import {message, sentence} from './sentence.js';
@@ -271,13 +271,3 @@ $('copy-answer')?.addEventListener('click', async () => {
   $('said').textContent = done ? 'Copied' : 'The browser does not allow copying';
   flash($('copy-answer'), done);
 });
-
-/** flash briefly shows on a Copy button whether copying worked. */
-export function flash(button, done) {
-  button.dataset.label ??= button.textContent;
-  button.textContent = done ? 'Copied' : 'Not allowed';
-  clearTimeout(button.timer);
-  button.timer = setTimeout(() => {
-    button.textContent = button.dataset.label;
-  }, 2000);
-}

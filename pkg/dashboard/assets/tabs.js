@@ -1,61 +1,63 @@
 // The language tabs of the code examples.
-import {copy} from './base.js';
-import {flash} from './response.js';
+import {copy, flash, recall, remember} from './base.js';
 
-const $ = (id) => document.getElementById(id);
+const REMEMBERED = 'mirror_language';
 
-/** setUpTabs connects the tabs and Copy buttons. The chosen language is remembered. */
-export function setUpTabs() {
-  const tabs = [...document.querySelectorAll('[data-tab]')];
-  const remembered = 'mirror_language';
+/** setUpTabs connects the tabs and Copy buttons in root. The chosen language is remembered. */
+export function setUpTabs(root = document.getElementById('code')) {
+  const tabs = [...root.querySelectorAll('[data-tab]')];
+  const panelOf = (tab) => root.querySelector(`[data-language="${tab.dataset.tab}"]`);
+
+  function choose(chosen) {
+    for (const tab of tabs) {
+      const isChosen = tab === chosen;
+      tab.setAttribute('aria-selected', String(isChosen));
+      tab.tabIndex = isChosen ? 0 : -1;
+      panelOf(tab).classList.toggle('shown', isChosen);
+    }
+  }
+
+  function move(event) {
+    const at = tabs.indexOf(event.currentTarget);
+    const to = {ArrowRight: at + 1, ArrowLeft: at - 1, Home: 0, End: -1}[event.key];
+    if (to === undefined) return;
+
+    event.preventDefault();
+    const next = tabs.at(to % tabs.length);
+    next.focus();
+    next.click();
+  }
+
   tabs[0].parentElement.setAttribute('role', 'tablist');
   for (const tab of tabs) {
-    const panel = $(`code-${tab.dataset.tab}`);
+    const panel = panelOf(tab);
     tab.setAttribute('role', 'tab');
     tab.setAttribute('aria-controls', panel.id);
     panel.setAttribute('role', 'tabpanel');
     panel.setAttribute('aria-labelledby', tab.id);
+
+    tab.addEventListener('keydown', move);
     tab.addEventListener('click', () => {
       choose(tab);
-      try {
-        localStorage.setItem(remembered, tab.dataset.tab);
-      } catch {
-        /* storage is disabled, so the choice lasts only for this page */
-      }
-    });
-    tab.addEventListener('keydown', (event) => {
-      const at = tabs.indexOf(tab);
-      const to = {ArrowRight: at + 1, ArrowLeft: at - 1, Home: 0, End: -1}[event.key];
-      if (to === undefined) return;
-      event.preventDefault();
-      const next = tabs.at(to % tabs.length);
-      next.focus();
-      next.click();
+      remember(REMEMBERED, tab.dataset.tab);
     });
   }
-  function choose(chosen) {
-    for (const tab of tabs) {
-      const is = tab === chosen;
-      tab.setAttribute('aria-selected', String(is));
-      tab.tabIndex = is ? 0 : -1;
-      $(`code-${tab.dataset.tab}`).classList.toggle('shown', is);
-    }
+
+  const last = recall(REMEMBERED);
+  choose(tabs.find((tab) => tab.dataset.tab === last) ?? tabs[0]);
+
+  for (const button of root.querySelectorAll('[data-copy]')) {
+    button.addEventListener('click', () => copyProgram(button, root.querySelector('[role=status]')));
   }
-  let last = null;
-  try {
-    last = localStorage.getItem(remembered);
-  } catch {
-    /* storage is disabled */
-  }
-  choose(tabs.find((t) => t.dataset.tab === last) ?? tabs[0]);
-  for (const button of document.querySelectorAll('#code [data-copy]')) {
-    button.addEventListener('click', async () => {
-      const ok = await copy(button.parentElement.querySelector('pre').textContent);
-      $('copied').textContent = '';
-      requestAnimationFrame(() => {
-        $('copied').textContent = ok ? 'Copied' : 'The browser does not allow copying';
-      });
-      flash(button, ok);
-    });
-  }
+}
+
+async function copyProgram(button, status) {
+  const done = await copy(button.parentElement.querySelector('pre').textContent);
+
+  // A screen reader repeats a message only if the text has changed.
+  status.textContent = '';
+  requestAnimationFrame(() => {
+    status.textContent = done ? 'Copied' : 'The browser does not allow copying';
+  });
+  flash(button, done);
 }

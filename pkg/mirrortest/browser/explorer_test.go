@@ -272,6 +272,7 @@ func testKeyboard(t *testing.T, c *chromium, v view) {
 		}
 		p.fatal("Tab does not lead to %s (%s)", what, selector)
 	}
+	tab("the first tool", ".tool-links a") // the search box has the focus at first
 	p.keys("/")
 	p.until("the search has the focus", `document.activeElement.id === 'search'`)
 	p.keys("look up a gene, transcript or protein by stable id")

@@ -150,26 +150,35 @@ func testStates(t *testing.T, c *chromium, list []state) {
 			p := c.open(t, looks[0], tokyo)
 			p.expect(s.faults...)
 			s.reach(p)
-			for i, v := range looks {
-				if !*everyLook && i != 0 && i != len(looks)-1 {
-					continue
-				}
-				p.emulate(v)
-				p.settle()
-				if wide := eval[[]string](p, wider); len(wide) > 0 {
-					t.Errorf("%s: wider than the page: %s", v.name, strings.Join(wide, "\n"))
-				}
-				if cut := eval[[]string](p, cutOff); len(cut) > 0 {
-					t.Errorf("%s: cut off, without a title: %s", v.name, strings.Join(cut, "\n"))
-				}
-				if axe == "" {
-					continue
-				}
-				for _, violation := range p.axe(axe, "html", 10) {
-					t.Errorf("%s: %s", v.name, violation)
-				}
-			}
+			p.checkLooks(axe, s.name)
 		})
+	}
+}
+
+// checkLooks checks the page in each look. axe is the result of axeSource.
+func (p *page) checkLooks(axe, name string) {
+	p.Helper()
+
+	for i, v := range looks {
+		if !*everyLook && i != 0 && i != len(looks)-1 {
+			continue
+		}
+		p.emulate(v)
+		p.settle()
+
+		if wide := eval[[]string](p, wider); len(wide) > 0 {
+			p.Errorf("%s, %s: wider than the page: %s", name, v.name, strings.Join(wide, "\n"))
+		}
+		if cut := eval[[]string](p, cutOff); len(cut) > 0 {
+			p.Errorf("%s, %s: cut off, without a title: %s", name, v.name, strings.Join(cut, "\n"))
+		}
+
+		if axe == "" {
+			continue
+		}
+		for _, violation := range p.axe(axe, "html", 10) {
+			p.Errorf("%s, %s: %s", name, v.name, violation)
+		}
 	}
 }
 

@@ -131,14 +131,7 @@ func (x *endpointView) addRequest(v *status.Visit, given values) {
 	e := x.E
 	at, complete := target(e, given)
 	x.Complete, x.Page = complete, permalink(e, given, x.Format)
-	base := strings.TrimSuffix(display.FindRegion(v.Report.Regions, v.Report.Region).URL, "/")
-	canonical := ""
-	if len(v.Report.Canonical) > 0 {
-		canonical = strings.TrimSuffix(v.Report.Canonical[0], "/")
-	}
-	if base == "" {
-		base, canonical = canonical, ""
-	}
+	base, canonical := display.RequestURLs(v)
 	x.URL = base + at
 	x.Local = localhostAlias(base)
 	if complete && e.Method != "POST" && !strings.HasPrefix(at, "//") {

@@ -1,0 +1,2 @@
+// Entry point of the annotate page.
+import './panel.js';

@@ -1,0 +1,207 @@
+// Calls the API, and builds links to pages.
+//
+// A call is {endpoint, params, accept, body, contentType}. endpoint is an ID of the catalogue. params fill the path,
+// and the rest of them form the query. body is a string, or an object to send as JSON. A call without params may give
+// rawQuery instead, which can hold an empty value.
+import {responseLink, target} from './request.js';
+
+const JSON_TYPE = 'application/json';
+const TIME_LIMIT_MS = 60_000;
+const MAX_RETRIES = 3;
+const MAX_RETRY_WAIT_S = 10;
+
+// See ScriptData in internal/research.
+const data = JSON.parse(globalThis.document?.getElementById('page-data')?.textContent ?? '{}');
+const origin = globalThis.location?.origin ?? '';
+
+/** prefix selects the dataset on this host. */
+export const prefix = data.prefix ?? '';
+
+/** base is the URL of the API in this region. */
+export const base = data.base || origin + prefix;
+
+/** canonical is the URL of the API on the canonical name, or '' if that is base. */
+export const canonical = data.canonical ?? '';
+
+/** languages lists the templates of the code examples. */
+export const languages = data.languages ?? [];
+
+/** query holds the parameters that the page was opened with. */
+export const query = new URLSearchParams(globalThis.location?.search);
+
+const numbered = (name) => (name && name !== 'none' ? name : '');
+
+/** release is the dataset's main release, or '' if it has no number. */
+export const release = numbered(data.release);
+
+/** releaseOf returns the release of a species, or '' if it has no number. */
+export const releaseOf = (name) => numbered(data.species_releases?.[name] ?? data.release);
+
+/** releaseIn returns the release that a response names, '' if it has no number, or undefined. */
+export function releaseIn(response) {
+  const name = response.headers.get('Ensembl-Release');
+  return name === null ? undefined : numbered(name);
+}
+
+/** has reports whether the API has an endpoint. */
+export const has = (id) => Object.hasOwn(data.routes ?? {}, id);
+
+/** endpoint returns an entry of the catalogue, if the page embeds it. */
+export const endpoint = (id) => data.endpoints?.[id];
+
+/** ApiError is a failed call. Its message is a sentence for the visitor. */
+export class ApiError extends Error {
+  constructor(message, {status = 0, notLoaded = false, retryAfter = 0} = {}) {
+    super(message);
+    this.name = 'ApiError';
+    this.status = status; // 0 if no response arrived
+    this.notLoaded = notLoaded; // the server lacks the database or the endpoint
+    this.retryAfter = retryAfter; // seconds
+  }
+}
+
+// valuesOf returns each parameter that has a value, with its values as strings. The order is fixed, so that equal calls
+// have equal URLs.
+function valuesOf(params = {}) {
+  const isSet = (value) => ![undefined, null, '', false].includes(value);
+  const asText = (value) => (value === true ? '1' : String(value));
+
+  return Object.keys(params)
+    .sort()
+    .map((name) => [name, [params[name]].flat().filter(isSet).map(asText)])
+    .filter(([, values]) => values.length > 0);
+}
+
+/** resolve returns the HTTP request of a call: {method, target, accept, body, contentType}. */
+export function resolve(call) {
+  if (!has(call.endpoint)) {
+    throw new ApiError(`This server does not offer the endpoint ${call.endpoint}.`, {status: 404, notLoaded: true});
+  }
+
+  const [method, path] = data.routes[call.endpoint].split(' ');
+  const values = valuesOf(call.params);
+  const fields = values.map(([name]) => ({key: name, name, in: path.includes(`{${name}}`) ? 'path' : 'query'}));
+  const written = target({paths: [path], fields, suffixes: data.suffixes}, Object.fromEntries(values)).target;
+  const isObject = call.body?.constructor === Object;
+
+  return {
+    method,
+    target: call.rawQuery ? `${written}?${call.rawQuery}` : written,
+    accept: call.accept ?? JSON_TYPE,
+    body: isObject ? JSON.stringify(call.body) : call.body,
+    contentType: call.contentType ?? JSON_TYPE,
+  };
+}
+
+/** url returns the URL of a call on this host. */
+export const url = (call) => prefix + resolve(call).target;
+
+/** link is like url, and also names the format, as a link must. */
+export const link = (call) => responseLink(url(call), call.accept ?? JSON_TYPE);
+
+// pageQuery encodes parameters. It keeps the punctuation of a locus readable.
+function pageQuery(pairs) {
+  return String(new URLSearchParams(pairs)).replace(/%(3A|2C|2F)/g, decodeURIComponent);
+}
+
+/** pageLink returns the link to a page, as in pageLink({gene: 'BRAF', species: 'human'}). */
+export function pageLink(params) {
+  const pairs = Object.entries(params).filter(([, value]) => ![undefined, null, ''].includes(value));
+  return `${prefix}/?${pageQuery(pairs)}`;
+}
+
+/** shareLink returns a link that opens the current page in each reader's nearest region. */
+export function shareLink() {
+  const routing = ['redirect', 'mirror-prefer', 'mirror-avoid'];
+  const pairs = [...new URLSearchParams(location.search)].filter(([name]) => !routing.includes(name));
+  return `${data.anywhere || origin + prefix}/?${pageQuery(pairs)}`;
+}
+
+/** explorerLink returns the link to a call in the API explorer. It leaves out the body. */
+export function explorerLink(call) {
+  const pairs = valuesOf(call.params).flatMap(([name, values]) => values.map((value) => [name, value]));
+  return `${prefix}/?${pageQuery([['endpoint', call.endpoint], ...pairs, ['content-type', call.accept ?? JSON_TYPE]])}`;
+}
+
+// messageIn returns the API's message in an error response, or ''.
+async function messageIn(response) {
+  const text = await response.text().catch(() => '');
+
+  try {
+    const {error} = JSON.parse(text);
+    return typeof error === 'string' ? error : '';
+  } catch {
+    const isPlain = response.headers.get('Content-Type')?.startsWith('text/plain');
+    return isPlain && text.length < 500 ? text.trim() : '';
+  }
+}
+
+async function errorOf(response) {
+  const {status} = response;
+  const retryAfter = Number(response.headers.get('Retry-After')) || 0;
+  const told = await messageIn(response);
+  const when = retryAfter > 0 ? `in ${Math.ceil(retryAfter)} s` : 'later';
+
+  let message = told || `The server refused the request with status ${status}.`;
+  if (status === 429) {
+    message = `Your network has exceeded the API’s rate limit. Try again ${when}.`;
+  } else if (status >= 502) {
+    message = `The API is unavailable (status ${status}). Try again ${when}.`;
+  } else if (status >= 500) {
+    message = `The API had an internal error (status ${status}). ${told}`.trim();
+  }
+
+  const notLoaded = status < 500 && /^(This server has no|There is no \w+ database)/.test(told);
+  return new ApiError(message, {status, notLoaded, retryAfter});
+}
+
+// explained turns a network failure into an ApiError. A cancellation stays as it is.
+function explained(error) {
+  if (error.name === 'TimeoutError') return new ApiError(`The server did not answer in ${TIME_LIMIT_MS / 1000} s.`);
+  if (error.name === 'TypeError') return new ApiError('The connection to the server failed. Check your network.');
+  if (error.name === 'SyntaxError') return new ApiError('The server’s response is not valid JSON.');
+  return error;
+}
+
+function pause(seconds, signal) {
+  return new Promise((resume, reject) => {
+    setTimeout(resume, seconds * 1000);
+    signal?.addEventListener('abort', () => reject(signal.reason), {once: true});
+  });
+}
+
+/** send resolves to the successful Response of a call, or throws an ApiError. It waits out a short rate limit. */
+export async function send(call, {signal, headers: extra} = {}) {
+  const {method, target, accept, body, contentType} = resolve(call);
+  const headers = {Accept: accept, ...extra};
+  if (method === 'POST') headers['Content-Type'] = contentType;
+
+  try {
+    for (let retries = 0; ; retries++) {
+      const response = await fetch(prefix + target, {method, headers, body, signal});
+      if (response.ok) return response;
+
+      const error = await errorOf(response);
+      const isBrief = error.status === 429 && error.retryAfter <= MAX_RETRY_WAIT_S;
+      if (!isBrief || retries === MAX_RETRIES) throw error;
+
+      await pause(error.retryAfter || 1, signal);
+    }
+  } catch (error) {
+    throw explained(error);
+  }
+}
+
+/** request resolves to the parsed JSON of a call, or to its text in another format. onResponse sees the headers. */
+export async function request(call, {signal, onResponse} = {}) {
+  const limit = AbortSignal.timeout(TIME_LIMIT_MS);
+  const response = await send(call, {signal: signal ? AbortSignal.any([signal, limit]) : limit});
+  onResponse?.(response);
+
+  try {
+    const isJSON = (call.accept ?? JSON_TYPE) === JSON_TYPE;
+    return await (isJSON ? response.json() : response.text());
+  } catch (error) {
+    throw explained(limit.aborted ? limit.reason : error);
+  }
+}

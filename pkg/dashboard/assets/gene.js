@@ -1,0 +1,2 @@
+// Entry point of the gene page.
+import './panel.js';

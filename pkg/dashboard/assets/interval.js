@@ -1,0 +1,2 @@
+// Entry point of the interval page.
+import './panel.js';

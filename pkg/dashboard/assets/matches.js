@@ -1,0 +1,204 @@
+// Finds what a search text may mean: features of the genome, tasks and endpoints.
+//
+// A match is {name, kind, detail, href, exact, certain}. A certain match is exact, and no other is as good.
+import {has, pageLink, prefix, request} from './api.js';
+import {pasted, tidy} from './list.js';
+
+/** cleaned returns a search text without typographic characters, surrounding quotes and extra spaces. */
+export const cleaned = (text) =>
+  tidy(text)
+    .replace(/\s+/g, ' ')
+    .trim()
+    .replace(/^(["'])(.+)\1$/, '$2');
+
+// A task opens a page, or else an endpoint in the explorer. Each of its phrases names it exactly.
+const tasks = [
+  {
+    name: 'Annotate variants',
+    page: 'annotate',
+    endpoint: 'vep_region_post',
+    phrases: ['vep', 'vcf', 'annotate', 'annotate a file', 'annotate vcf', 'upload', 'variant effect predictor'],
+  },
+  {
+    name: 'Download a table',
+    page: 'tables',
+    phrases: ['table', 'tables', 'biomart', 'export', 'download', 'gene list', 'all genes', 'csv', 'tsv'],
+  },
+  {
+    name: 'Convert IDs',
+    page: 'tables',
+    phrases: ['convert', 'convert these ids', 'id conversion', 'id mapping', 'map ids'],
+  },
+  {
+    name: 'Lift coordinates over to another assembly',
+    endpoint: 'assembly_map',
+    phrases: ['liftover', 'lift over', 'lift-over', 'crossmap', 'remap', 'convert coordinates', 'assembly converter'],
+  },
+  {
+    name: 'Convert a variant to other notations',
+    endpoint: 'variant_recoder',
+    phrases: ['variant recoder', 'recode', 'hgvs', 'spdi'],
+  },
+  {name: 'Get the sequence of an interval', endpoint: 'sequence_region', phrases: ['sequence', 'fasta', 'dna']},
+  {
+    name: 'Find orthologues and paralogues',
+    endpoint: 'homology_symbol',
+    phrases: ['orthologues', 'orthologs', 'paralogues', 'paralogs', 'homologues', 'homologs'],
+  },
+];
+
+const wordsOf = (text) => text.toLowerCase().split(' ').filter(Boolean);
+
+// Shorter texts begin too many words.
+const MIN_TASK_LETTERS = 3;
+
+/** taskMatches returns the tasks that have a word for each word of the text. */
+export function taskMatches(text, species) {
+  if (text.length < MIN_TASK_LETTERS) return [];
+
+  const typed = text.toLowerCase();
+  const matches = [];
+
+  for (const task of tasks) {
+    const phrases = [task.name.toLowerCase(), ...task.phrases];
+    const known = phrases.flatMap(wordsOf);
+    const fits = wordsOf(typed).every((word) => known.some((one) => one.startsWith(word)));
+    const isOffered = !task.endpoint || has(task.endpoint);
+    if (!fits || !isOffered) continue;
+
+    matches.push({
+      name: task.name,
+      kind: 'task',
+      href: task.page ? pageLink({page: task.page, species: species.name}) : pageLink({endpoint: task.endpoint}),
+      exact: phrases.includes(typed),
+    });
+  }
+  return matches.map((match) => ({...match, certain: match.exact}));
+}
+
+let endpointRows;
+
+// The home page lists the endpoints with their keywords. Other pages fetch it when they first need it.
+async function loadEndpointRows() {
+  let home = document;
+
+  if (!home.querySelector('[data-words]')) {
+    const response = await fetch(`${prefix}/-/`, {headers: {Accept: 'text/html'}, signal: AbortSignal.timeout(10_000)});
+    home = new DOMParser().parseFromString(await response.text(), 'text/html');
+  }
+
+  return Array.from(home.querySelectorAll('[data-words]'), (row) => ({
+    id: row.querySelector('a').dataset.endpoint,
+    name: row.cells[0].textContent,
+    summary: row.cells[1].textContent,
+    keywords: row.dataset.words,
+  }));
+}
+
+/** endpointMatches resolves to the endpoints that mention all words. Those that do so in their title come first. */
+export async function endpointMatches(text) {
+  if (text.length < MIN_TASK_LETTERS) return [];
+
+  endpointRows ??= loadEndpointRows().catch(() => {
+    endpointRows = undefined; // the next search tries again
+    return [];
+  });
+  const rows = await endpointRows;
+
+  const mentions = (about) => wordsOf(text).every((word) => about.toLowerCase().includes(word));
+  const inTitle = rows.filter((row) => mentions(`${row.name} ${row.summary}`));
+  const anywhere = rows.filter((row) => mentions(`${row.name} ${row.summary} ${row.keywords}`));
+
+  return [...new Set([...inTitle, ...anywhere])].map((row) => ({
+    name: row.name,
+    kind: 'endpoint',
+    detail: row.summary,
+    href: pageLink({endpoint: row.id}),
+  }));
+}
+
+// pageOf returns the parameters of the page that shows a result of /search.
+function pageOf(result) {
+  const hasOwnPage = ['gene', 'variant', 'interval'].includes(result.type);
+  return hasOwnPage ? {[result.type]: result.id} : {gene: result.gene_id, transcript: result.transcript_id};
+}
+
+function matchOf(result, species) {
+  const name = result.name || result.id;
+
+  const details = [
+    result.matched === 'synonym' && `also called ${result.matched_text}`,
+    result.matched === 'xref' && result.matched_text,
+    result.gene_name && `of ${result.gene_name}`,
+    result.description?.replace(/\s*\[Source:.*\]$/, ''),
+    result.id,
+    result.location,
+    result.alternative && 'on an alternative sequence',
+  ];
+
+  return {
+    name,
+    kind: result.type === 'translation' ? 'protein' : result.type,
+    detail: [...new Set(details)].filter((detail) => detail && detail !== name).join(' · '),
+    href: pageLink({...pageOf(result), species: result.species ?? species.name}),
+    exact: result.exact,
+  };
+}
+
+/**
+ * searchGenome finds genes, variants and intervals. It resolves to {matches, notes, exactOnly}; exactOnly tells that the
+ * server finds only whole names. ask sends a call.
+ */
+export async function searchGenome(text, species, limit, ask = request) {
+  const found = has('search')
+    ? await ask({endpoint: 'search', params: {species: species.name, q: text, limit}})
+    : {results: await exactResults(text, species, ask), notes: [], unambiguous: true, exact_only: true};
+
+  const matches = found.results.map((result) => matchOf(result, species));
+
+  // A note, such as one about another version of the ID, must be read before the page is opened.
+  if (matches.length > 0) matches[0].certain = found.unambiguous && found.notes.length === 0;
+
+  return {matches, notes: found.notes, exactOnly: found.exact_only};
+}
+
+// exactResults stands in for /search on a server that lacks it. It finds only whole names.
+async function exactResults(text, species, ask) {
+  const entries = pasted(text);
+  const locus = entries.length === 1 && /^([^:]+):(\d+)(?:(?:-|\.\.)(\d+))?$/.exec(entries[0]);
+  if (locus) {
+    const [, sequence, start, end = start] = locus;
+    return [{type: 'interval', id: `${sequence}:${start}-${end}`, exact: true}];
+  }
+
+  const isVariant = /^rs\d+$|:[cgmnpr]\.|:\d+:[ACGT]*:[ACGT]*$/i.test(text);
+  if (isVariant) return [{type: 'variant', id: text, exact: true}];
+
+  const calls = [
+    {endpoint: 'lookup_symbol', params: {species: species.name, symbol: text}},
+    {endpoint: 'lookup_id', params: {id: entries.length === 1 ? entries[0] : text}},
+  ];
+
+  for (const call of calls) {
+    try {
+      const {id, display_name: name, description, species: owner} = await ask(call);
+      return [{type: 'gene', id, name, description, species: owner, exact: true}]; // the gene page takes any stable ID
+    } catch (error) {
+      const isUnknown = error.status === 400 || error.status === 404;
+      if (!isUnknown) throw error;
+    }
+  }
+  return [];
+}
+
+/**
+ * certain returns the match to open without asking, or undefined. A prefix is never certain, even if it is the only
+ * match: the gene that the visitor means may not be loaded. A name that two genes share is not certain either.
+ */
+export function certain(matches) {
+  const best = matches.find((match) => match.exact);
+  return best?.certain ? best : undefined;
+}
+
+/** ordered puts the exact matches first, and otherwise keeps the order. */
+export const ordered = (matches) => matches.toSorted((a, b) => Number(Boolean(b.exact)) - Number(Boolean(a.exact)));

@@ -1,0 +1,161 @@
+// A section of a page that loads its content from the API. It shows progress and failures, names the release, and offers
+// its calls as code.
+import {has, releaseIn, releaseOf, request} from './api.js';
+import {el} from './base.js';
+import {codeExamples} from './code.js';
+
+const MAX_CALLS = 8; // most calls that one panel shows as code
+
+/** NotLoaded tells that the server lacks a panel's data. It is shown as a notice, not as a failure. */
+export class NotLoaded extends Error {
+  notLoaded = true;
+}
+
+/**
+ * panel returns a Panel, whose element the caller adds to the page. load(panel) resolves to the content: a node or a
+ * list of nodes. A lazy panel is closed, and loads when it is first opened. species is an entry of species.js.
+ */
+export const panel = (options) => new Panel(options);
+
+class Panel {
+  #load;
+  #running; // AbortController of the latest run
+  #calls = [];
+  #release; // as the latest response named it
+
+  #heading;
+  #fold; // the details element of a lazy panel
+  #progress = el('p', {class: 'soft loading', hidden: true}, 'Loading…');
+  #source = el('p', {class: 'source'});
+  #code = el('div');
+  #codeFold = el('details', {class: 'api-call', hidden: true}, el('summary', {}, 'API call'), this.#code);
+
+  body = el('div', {class: 'panel-body'});
+
+  constructor({id, title, species, lazy = false, load}) {
+    this.species = species;
+    this.#load = load;
+    this.#heading = el('h2', {id: `${id}-title`, tabindex: lazy ? null : -1}, title);
+    this.element = el('section', {id, class: 'panel', 'aria-labelledby': this.#heading.id, 'data-state': 'idle'});
+
+    const parts = [this.#progress, this.body, el('div', {class: 'panel-foot'}, this.#codeFold, this.#source)];
+    this.#codeFold.addEventListener('toggle', () => this.#showCode());
+
+    if (lazy) {
+      this.#fold = el('details', {}, el('summary', {}, this.#heading), ...parts);
+      this.#fold.addEventListener('toggle', () => this.#start());
+      this.element.append(this.#fold);
+    } else {
+      this.element.append(this.#heading, ...parts);
+    }
+    this.#start();
+  }
+
+  /** signal is aborted when the next run begins. */
+  get signal() {
+    return this.#running?.signal;
+  }
+
+  /** open unfolds a lazy panel. */
+  open() {
+    if (this.#fold) this.#fold.open = true;
+    this.#start();
+  }
+
+  /** request is like request of api.js, and also lists the call. */
+  async request(call, signal = this.signal) {
+    signal?.throwIfAborted();
+
+    const isListed = this.#calls.some((listed) => JSON.stringify(listed) === JSON.stringify(call));
+    if (!isListed) this.showCalls(...this.#calls, call);
+
+    const onResponse = (response) => {
+      this.#release = releaseIn(response);
+    };
+    return request(call, {signal, onResponse});
+  }
+
+  /** showCalls replaces the calls that the panel offers as code. */
+  showCalls(...calls) {
+    this.#calls = calls.filter((call) => has(call.endpoint)).slice(0, MAX_CALLS);
+    this.#codeFold.hidden = this.#calls.length === 0;
+    this.#codeFold.firstChild.textContent = this.#calls.length > 1 ? 'API calls' : 'API call';
+    this.#showCode();
+  }
+
+  /** run loads the content, and cancels an earlier run. It never rejects. */
+  async run(load = this.#load) {
+    this.#load = load;
+    this.#running?.abort();
+    this.#running = new AbortController();
+    const {signal} = this.#running;
+
+    if (this.element.dataset.state !== 'ready') this.body.replaceChildren();
+    this.#calls = [];
+    this.#setState('loading');
+
+    try {
+      await undefined; // the caller gets the panel before load uses it
+      const content = await load(this.#during(signal));
+      if (signal.aborted) return;
+
+      if (content !== undefined) this.body.replaceChildren(...[content].flat().filter(Boolean));
+      this.#setState('ready');
+    } catch (error) {
+      if (!signal.aborted) this.#fail(error);
+    }
+  }
+
+  // during returns the panel as one run sees it. Its calls end with that run.
+  #during(signal) {
+    return {
+      signal,
+      element: this.element,
+      body: this.body,
+      request: (call) => this.request(call, signal),
+      showCalls: (...calls) => signal.aborted || this.showCalls(...calls),
+      run: (load) => this.run(load),
+      open: () => this.open(),
+    };
+  }
+
+  #start() {
+    const isClosed = this.#fold && !this.#fold.open;
+    if (this.#load && !this.#running && !isClosed) this.run();
+  }
+
+  #setState(state) {
+    this.element.dataset.state = state;
+    this.body.setAttribute('aria-busy', String(state === 'loading'));
+    this.#progress.hidden = state !== 'loading' || this.body.hasChildNodes();
+
+    const release = this.#release ?? releaseOf(this.species?.name);
+    const facts = [this.species?.assembly, release ? `release ${release}` : 'no release number'];
+    this.#source.textContent = state === 'ready' ? facts.filter(Boolean).join(', ') : '';
+  }
+
+  #fail(error) {
+    if (error.notLoaded) {
+      this.body.replaceChildren(el('p', {class: 'notice'}, error.message));
+      this.#setState('not-loaded');
+      return;
+    }
+
+    const isBug = error instanceof TypeError || error instanceof ReferenceError;
+    if (isBug) reportError(error);
+
+    const again = el('button', {type: 'button'}, 'Try again');
+    again.addEventListener('click', () => {
+      (this.#fold?.firstChild ?? this.#heading).focus();
+      this.run();
+    });
+
+    const message = isBug ? 'This page could not display the response.' : error.message;
+    this.body.replaceChildren(el('p', {class: 'problem', role: 'alert'}, message), again);
+    this.#setState('failed');
+  }
+
+  #showCode() {
+    this.#code.replaceChildren(...(this.#codeFold.open ? this.#calls.map(codeExamples) : []));
+  }
+}

@@ -1,0 +1,123 @@
+// The dataset's species, and the visitor's choice among them.
+import {query, request} from './api.js';
+import {el, recall, remember} from './base.js';
+
+const REMEMBERED = 'mirror_species';
+
+let loading;
+
+/** allSpecies resolves to the entries of /info/species, sorted by name. The list is empty if the call fails. */
+export function allSpecies() {
+  loading ??= loadSpecies();
+  return loading;
+}
+
+async function loadSpecies() {
+  try {
+    // Without the empty division, the API lists only vertebrates.
+    const {species} = await request({endpoint: 'info_species', rawQuery: 'division='});
+
+    return species
+      .map((entry) => ({...entry, display_name: entry.display_name || spelledOut(entry.name)}))
+      .sort((a, b) => a.display_name.localeCompare(b.display_name, 'en'));
+  } catch {
+    return []; // the page's own calls report the failure, and cached ones still work
+  }
+}
+
+// spelledOut turns homo_sapiens into Homo sapiens.
+const spelledOut = (name) => name.charAt(0).toUpperCase() + name.slice(1).replaceAll('_', ' ');
+
+const folded = (name) =>
+  String(name ?? '')
+    .trim()
+    .toLowerCase()
+    .replace(/[\s_]+/g, '_');
+
+// named returns the entry with a name. A production name wins over an alias, and strains share their common name.
+function named(list, name) {
+  const wanted = folded(name);
+  if (wanted === '') return undefined;
+
+  const namesOf = [
+    (s) => [s.name],
+    (s) => s.aliases ?? [],
+    (s) => [s.display_name],
+    (s) => [s.common_name, s.taxon_id],
+  ];
+
+  for (const names of namesOf) {
+    const found = list.find((entry) => names(entry).some((one) => folded(one) === wanted));
+    if (found) return found;
+  }
+  return undefined;
+}
+
+const unlisted = (name) => ({name, display_name: spelledOut(name)});
+
+/** currentSpecies resolves to the entry for a name. The default is the last choice, human, or the first species. */
+export async function currentSpecies(name = query.get('species')) {
+  const list = await allSpecies();
+  const given = name?.trim();
+  if (given) return named(list, given) ?? unlisted(given);
+
+  const last = recall(REMEMBERED);
+  return named(list, last) ?? named(list, 'homo_sapiens') ?? list[0] ?? unlisted(last ?? 'homo_sapiens');
+}
+
+/** lacks reports whether a kind of database, such as variation, is known not to be loaded for a species. */
+export const lacks = (species, kind) => Array.isArray(species?.groups) && !species.groups.includes(kind);
+
+let shown;
+
+/** shownSpecies resolves to the species that the page is about. */
+export async function shownSpecies() {
+  const initial = await currentSpecies();
+  return shown ?? initial;
+}
+
+/** showSpecies makes the header's search box and the links to other pages use a species. */
+export function showSpecies(species) {
+  shown = species;
+
+  const field = document.getElementById('find-species');
+  if (field) {
+    field.value = species.name;
+    document.getElementById('find').placeholder = `Search ${species.display_name}`;
+  }
+
+  for (const link of document.querySelectorAll('a[data-keeps-species]')) {
+    const address = new URL(link.href);
+    address.searchParams.set('species', species.name);
+    link.href = address;
+  }
+}
+
+function optionFor(species) {
+  const label = species.assembly ? `${species.display_name} (${species.assembly})` : species.display_name;
+  return el('option', {value: species.name}, label);
+}
+
+/** chooseSpecies fills a select and resolves to the selected entry. It calls onChange with each later choice. */
+export async function chooseSpecies(select, onChange) {
+  const first = await currentSpecies();
+  const all = await allSpecies();
+  const list = all.includes(first) ? all : [first, ...all];
+
+  select.replaceChildren(...list.map(optionFor));
+  select.value = first.name;
+  showSpecies(first);
+
+  select.addEventListener('change', () => {
+    const species = list[select.selectedIndex];
+    remember(REMEMBERED, species.name);
+    showSpecies(species);
+
+    const address = new URL(location.href);
+    address.searchParams.set('species', species.name);
+    history.replaceState(history.state, '', address);
+
+    onChange?.(species);
+  });
+  return first;
+}

@@ -1,0 +1,2 @@
+// Entry point of the tables page.
+import './panel.js';

@@ -1,0 +1,2 @@
+// Entry point of the variant page.
+import './panel.js';

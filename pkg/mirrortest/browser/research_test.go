@@ -1,0 +1,117 @@
+package browser
+
+import (
+	"cmp"
+	"errors"
+	"flag"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/mirrortest"
+	"mirrornet/pkg/mirrortest/internal/editedsample"
+)
+
+var genomes = flag.String("genomes", "", "data folder with human-chr22 and yeast; by default TestResearch loads them")
+
+// sampleData is the prefix of the dataset with the sample genome, which has variants, trees and phenotypes.
+const sampleData = "/datasets/pinned"
+
+// researchSteps lists the tests of the pages for researchers.
+var researchSteps = []struct {
+	name string
+	test func(*testing.T, *chromium)
+}{
+	{"find", testFind},
+}
+
+// TestResearch shares one browser and one network, whose default dataset has human chromosome 22 and yeast.
+func TestResearch(t *testing.T) {
+	if testing.Short() {
+		t.Skip("-short: starts eight processes and a browser")
+	}
+
+	folder := *genomes
+	if folder == "" {
+		folder = loadGenomes(t)
+	}
+	c := launch(t, mirrortest.Start(t, "-db", folder+"/", "-pinned", editedsample.File(t)))
+
+	mirrortest.Within(t, timeout, "the edge has the sample's catalogue", func() error {
+		reply := c.n.Get(europe, sampleData+apispec.WellKnown)
+		if reply.StatusCode != http.StatusOK {
+			return errors.New(reply.Status)
+		}
+		return nil
+	})
+
+	for _, step := range researchSteps {
+		t.Run(step.name, func(t *testing.T) { step.test(t, c) })
+	}
+}
+
+// genomeFile returns the path of a file below shared/genomes. It skips the test if the file is missing.
+func genomeFile(t *testing.T, name string) string {
+	t.Helper()
+
+	shared := cmp.Or(os.Getenv("MIRRORNET_SHARED"), filepath.Join(mirrortest.Root(t), "../shared"))
+	file := filepath.Join(shared, "genomes", name)
+
+	if _, err := os.Stat(file); err != nil {
+		t.Skipf("the pages are not tested on real genomes: %v", err)
+	}
+	return file
+}
+
+// loadGenomes returns a new data folder with human chromosome 22 and yeast.
+func loadGenomes(t *testing.T) string {
+	t.Helper()
+	folder := filepath.Join(t.TempDir(), "genomes")
+
+	for _, g := range []struct{ source, annotation, species, assembly, release string }{
+		{"human-chr22", "ensembl111.gtf.gz", "homo_sapiens", "GRCh38", "111"},
+		{"yeast", "ensembl115.gtf.gz", "saccharomyces_cerevisiae", "R64-1-1", "115"},
+	} {
+		load := exec.Command("go", "run", "./cmd/origin", "load", "--db", folder+"/",
+			"--annotation", genomeFile(t, g.source+"/"+g.annotation), "--fasta", genomeFile(t, g.source+"/genome.fa.gz"),
+			"--species", g.species, "--assembly", g.assembly, "--release", g.release)
+		load.Dir = mirrortest.Root(t)
+
+		if out, err := load.CombinedOutput(); err != nil {
+			t.Fatalf("loading %s: %v\n%s", g.source, err, out)
+		}
+	}
+	return folder
+}
+
+// panels waits until the page has a panel, and none is loading.
+func (p *page) panels() {
+	p.Helper()
+	p.until("the panels have loaded",
+		`document.querySelector('.panel:not([data-state=idle])') && !document.querySelector('.panel[data-state=loading]')`)
+}
+
+// review checks the page as it stands for accessibility and overflow. With -screenshots it also saves a picture of each
+// look.
+func (p *page) review(name string) {
+	p.Helper()
+
+	before := p.view
+	p.checkLooks(axeSource(p.T), name)
+
+	if *screenshots != "" {
+		if err := os.MkdirAll(*screenshots, 0o755); err != nil {
+			p.Fatal(err)
+		}
+
+		for _, v := range looks {
+			p.emulate(v)
+			p.settle()
+			p.picture(filepath.Join(*screenshots, name+"-"+v.name+".png"))
+		}
+	}
+	p.emulate(before)
+}
