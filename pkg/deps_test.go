@@ -102,7 +102,7 @@ ensembl/...: apispec genome effect hgvs linkage phylo spdi genomedb/... internal
 origin/internal/render: apispec ensembl github.com/go-json-experiment/json
 origin/internal/examples: apispec genomedb genomedb/assembly genomedb/variation
 origin/internal/coverage: apispec ensembl ensembl/batch genomedb
-origin/internal/describe: apispec ensembl origin/internal/render snippet
+origin/internal/describe: apispec ensembl origin/internal/render snippet go.yaml.in/yaml/v4
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
 	internal/elements internal/turns ensembl/batch genomedb/fingerprint
 	observe ratelimit sockets spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync

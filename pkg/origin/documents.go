@@ -85,7 +85,7 @@ func (h *Handler) serveCatalogue(w http.ResponseWriter, r *http.Request) {
 
 func (h *Handler) serveOpenAPI(w http.ResponseWriter, r *http.Request) {
 	s, root := h.state.Load(), linkRoot(r)
-	document := rootedOpenAPI(s.openapi, root)
+	document := rootedOpenAPI(s.openapi(), root)
 
 	varyByRoot(w.Header(), root)
 	serveDocument(w, r, s, apispec.JSON, etag(apispec.JSON, document), document)

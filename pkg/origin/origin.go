@@ -207,7 +207,7 @@ func Catalogue(cfg Config) (*apispec.Catalogue, error) {
 
 // OpenAPI returns the OpenAPI 3.1 document for a valid catalogue. The modules supply the response types.
 func OpenAPI(c *apispec.Catalogue, modules []ensembl.Module) ([]byte, error) {
-	return describe.OpenAPI(c, modules)
+	return describe.OpenAPI(c, modules), nil
 }
 
 // withLimits fills in the configured batch size if the endpoint declares no limit.
@@ -224,7 +224,7 @@ func withLimits(e apispec.Endpoint, l ensembl.Limits) apispec.Endpoint {
 func (h *Handler) Catalogue() *apispec.Catalogue { return h.state.Load().catalogue }
 
 // OpenAPI returns the current OpenAPI document.
-func (h *Handler) OpenAPI() []byte { return h.state.Load().openapi }
+func (h *Handler) OpenAPI() []byte { return h.state.Load().openapi() }
 
 // Stop makes the readiness check fail. The handler continues to serve requests.
 func (h *Handler) Stop() {

@@ -139,5 +139,9 @@ func (h *Handler) buildState(
 	if err != nil {
 		return nil, fmt.Errorf("origin: %w", err)
 	}
+
+	if cfg.Upstream != nil {
+		s.document(forwardedOnly(c, cfg.NoForward), cfg.Modules)
+	}
 	return s, nil
 }

@@ -3,12 +3,14 @@ package origin
 import (
 	"encoding/json"
 	"net/http"
+	"sync"
 	"sync/atomic"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/origin/internal/coverage"
+	"mirrornet/pkg/origin/internal/describe"
 )
 
 // state is one release: its data, its catalogue and the documents derived from them. Each request uses a single state.
@@ -20,8 +22,8 @@ type state struct {
 	index     *apispec.Index
 	canaries  map[string]bool // by request target
 	hash      string
-	json      []byte // the encoded catalogue
-	openapi   []byte
+	json      []byte        // the encoded catalogue
+	openapi   func() []byte // writes the document on first use, which keeps the start quick
 
 	// With a fallback, a state extends the state of the local data alone.
 	local    *state
@@ -43,8 +45,14 @@ func newState(c, all *apispec.Catalogue, modules []ensembl.Module, genome *genom
 	if s.json, err = json.Marshal(c); err != nil {
 		return nil, err
 	}
-	s.openapi, err = OpenAPI(c, modules)
-	return s, err
+
+	s.document(c, modules)
+	return s, nil
+}
+
+// document makes c the content of the state's OpenAPI document.
+func (s *state) document(c *apispec.Catalogue, modules []ensembl.Module) {
+	s.openapi = sync.OnceValue(func() []byte { return describe.OpenAPI(c, modules) })
 }
 
 // markData sets the header that marks sample data, or removes it for real data.

@@ -83,6 +83,8 @@ func displayPath(path string) string {
 func EndpointPage(site, root, data string, e *apispec.Endpoint) []byte {
 	p := endpointPage{Root: root, Data: data, Title: e.Method + " " + displayPath(e.Path), E: e}
 	for _, q := range e.Params {
+		q.Required = route{endpoint: e}.requires(q)
+
 		switch {
 		case q.In == apispec.InQuery:
 			p.Query = append(p.Query, q)
@@ -90,11 +92,13 @@ func EndpointPage(site, root, data string, e *apispec.Endpoint) []byte {
 			p.Path = append(p.Path, q)
 		}
 	}
-	for _, a := range e.Aliases {
-		if !apispec.PassesOver(a) {
-			p.Aliases = append(p.Aliases, e.Method+" "+displayPath(a))
+
+	for _, r := range usableRoutes(e) {
+		if r.path != e.Path && !r.hasSurplus() {
+			p.Aliases = append(p.Aliases, e.Method+" "+displayPath(r.path))
 		}
 	}
+
 	for _, x := range e.Examples {
 		page := examplePage{Example: x}
 		for _, l := range snippet.Languages() {

@@ -1,6 +1,7 @@
 package describe
 
 import (
+	"cmp"
 	"encoding"
 	"encoding/json"
 	"reflect"
@@ -10,8 +11,11 @@ import (
 )
 
 // schemas derives JSON Schemas (draft 2020-12) from Go types, following encoding/json. Each named struct is stored
-// once, in named. Renaming a response struct therefore changes the published document.
-type schemas struct{ named obj }
+// once, and a "$ref" holds its bare name.
+type schemas struct {
+	publicNames map[string]string // by Go type; any other type keeps its Go name
+	named       map[string]obj
+}
 
 var (
 	marshaler     = reflect.TypeFor[json.Marshaler]()
@@ -25,7 +29,7 @@ func (s *schemas) answer(v any) obj {
 	if !ok {
 		return s.of(reflect.TypeOf(v))
 	}
-	all := make([]obj, len(either))
+	all := make([]any, len(either))
 	for i, v := range either {
 		all[i] = s.answer(v)
 	}
@@ -72,11 +76,13 @@ func (s *schemas) ofStruct(t reflect.Type) obj {
 	if t.Name() == "" || strings.Contains(name, "[") {
 		return s.object(t)
 	}
+
+	name = cmp.Or(s.publicNames[name], name)
 	if s.named[name] == nil {
 		s.named[name] = obj{} // ends the recursion for recursive types
 		s.named[name] = s.object(t)
 	}
-	return obj{"$ref": "#/components/schemas/" + name}
+	return obj{"$ref": name}
 }
 
 func (s *schemas) object(t reflect.Type) obj {
@@ -138,5 +144,5 @@ func nullable(s obj) obj {
 		s["type"] = []string{kind, "null"}
 		return s
 	}
-	return obj{"anyOf": []obj{s, {"type": "null"}}}
+	return obj{"anyOf": []any{s, obj{"type": "null"}}}
 }

@@ -83,10 +83,7 @@ func document(t *testing.T, answer any, keys ...string) any {
 	t.Helper()
 	spec := apispec.Endpoint{ID: "x", Method: "GET", Path: "/x", Formats: []string{apispec.JSON}}
 	modules := []ensembl.Module{{Endpoints: []ensembl.Endpoint{{Spec: spec, Answer: answer}}}}
-	b, err := OpenAPI(&apispec.Catalogue{Endpoints: []apispec.Endpoint{spec}}, modules)
-	if err != nil {
-		t.Fatal(err)
-	}
+	b := OpenAPI(&apispec.Catalogue{Endpoints: []apispec.Endpoint{spec}}, modules)
 	v := parsed(t, string(b))
 	for _, key := range keys {
 		v = v.(map[string]any)[key]
