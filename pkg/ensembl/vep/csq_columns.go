@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/effect"
-	"mirrornet/pkg/ensembl/vep/internal/spelling"
+	"mirrornet/pkg/ensembl/internal/spelling"
 	"mirrornet/pkg/genomedb/annotation"
 )
 

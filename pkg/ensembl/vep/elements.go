@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/ensembl/vep/internal/spelling"
+	"mirrornet/pkg/ensembl/internal/spelling"
 )
 
 func maxElements(l ensembl.Limits) int { return l.PostVEP }

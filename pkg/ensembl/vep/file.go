@@ -10,7 +10,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/ensembl/vep/internal/spelling"
+	"mirrornet/pkg/ensembl/internal/spelling"
 	"mirrornet/pkg/ensembl/vep/internal/varfile"
 	"mirrornet/pkg/genomedb/holdings"
 )

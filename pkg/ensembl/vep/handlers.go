@@ -9,7 +9,7 @@ import (
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
-	"mirrornet/pkg/ensembl/vep/internal/spelling"
+	"mirrornet/pkg/ensembl/internal/spelling"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/annotation/database"
 	"mirrornet/pkg/genomedb/assembly"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"strings"
 
-	"mirrornet/pkg/ensembl/vep/internal/spelling"
+	"mirrornet/pkg/ensembl/internal/spelling"
 	"mirrornet/pkg/hgvs"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/ensembl/vep/internal/spelling"
+	"mirrornet/pkg/ensembl/internal/spelling"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/internal/edit"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/ensembl/vep/internal/spelling"
+	"mirrornet/pkg/ensembl/internal/spelling"
 	"mirrornet/pkg/hgvs"
 )
 

@@ -8,7 +8,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
-	"mirrornet/pkg/ensembl/vep/internal/spelling"
+	"mirrornet/pkg/ensembl/internal/spelling"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/annotation/database"
 )

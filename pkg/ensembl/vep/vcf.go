@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/ensembl/vep/internal/spelling"
+	"mirrornet/pkg/ensembl/internal/spelling"
 )
 
 var symbolic = regexp.MustCompile(`[<\[\]][^*]+[>\]\[]|^\.[ACGTNacgtn]+|[ACGTNacgtn]\.$`)
