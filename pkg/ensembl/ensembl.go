@@ -69,7 +69,20 @@ type Endpoint struct {
 	// them all. Without Reads, the response may depend on any species, and such an origin forwards every request.
 	// A handler that omits an unknown ID from a successful response must report it to [genomedb.Trace.Miss].
 	Reads func(Call) Reads
+	// Substitute, if set, answers in place of an upstream server that lacks the endpoint. It may ask that server's other
+	// endpoints. The Call has no Body, and its Genome may be nil.
+	Substitute func(context.Context, Call, Upstream) (Answer, error)
+	// TakesInputOf lists endpoints whose input this one accepts too, by the first segment of their paths. If the
+	// requests of one may not be forwarded, Substitute answers all that the local data cannot.
+	TakesInputOf []string
+	// ExampleProbe, if set, maps the target of an example to another one, which has data if the example has. The origin
+	// then tries that target at start-up.
+	ExampleProbe func(target string) string
 }
+
+// Upstream requests a path and query from the upstream server, and decodes its JSON into value. If the status is not
+// 200, it returns an [*Error] with the server's status and message.
+type Upstream func(ctx context.Context, target string, value any) error
 
 // Lacks reports whether genome lacks the kind of database that e needs.
 func (e *Endpoint) Lacks(genome *genomedb.Registry) bool {

@@ -129,7 +129,7 @@ func (d *dispatcher) selectExamples(
 			return true
 		}
 
-		a := d.runExample(ctx, s, e.Method, x)
+		a := d.runExample(ctx, s, e.Method, d.probeFor(e.ID, x))
 		if a.status >= 500 || a.status == http.StatusMisdirectedRequest {
 			return unknown
 		}
@@ -166,6 +166,15 @@ func (d *dispatcher) selectExamples(
 		kept, e.NoData = e.Examples[:1:1], true
 	}
 	e.Examples = kept
+}
+
+// probeFor returns the request that tells whether an example finds data.
+func (d *dispatcher) probeFor(endpointID string, x apispec.Example) apispec.Example {
+	probe := d.endpoints[endpointID].ExampleProbe
+	if probe != nil {
+		x.Target = probe(x.Target)
+	}
+	return x
 }
 
 // tryCanaries returns the canaries of e that suit the data. If there is no such canary, it uses the first example.

@@ -66,7 +66,7 @@ func (h *Handler) serveWithFallback(w http.ResponseWriter, r *http.Request, s *s
 	case mode == elements.Whole || mode == elements.Part:
 		h.forwardElements(&forwarded{ResponseWriter: w, request: r, state: s}, r, s)
 	default:
-		h.cfg.Fallback.ServeHTTP(&forwarded{ResponseWriter: w, request: r, state: s}, r)
+		h.forward(w, r, s, m, h.cfg.Fallback)
 	}
 }
 
@@ -99,7 +99,7 @@ func (h *Handler) tryLocal(w http.ResponseWriter, r *http.Request, s *state, m m
 func (h *Handler) serveMirror(w http.ResponseWriter, r *http.Request, s *state, m match) {
 	switch {
 	case !h.keeps(r, m):
-		h.cfg.Upstream.ServeHTTP(&forwarded{ResponseWriter: w, request: r, state: s}, r)
+		h.forward(w, r, s, m, h.cfg.Upstream)
 	case m.ok:
 		w.Header().Set(SourceField, fromLocal)
 		writeError(w, r, s, m.ErrorFormat, unavailable("This server cannot answer: it has no local data. "+keptAdvice))

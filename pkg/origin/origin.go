@@ -132,6 +132,7 @@ type Handler struct {
 	counts     counts
 	limiter    *limiter
 	fallback   *fallback // nil without Config.Fallback
+	lacked     lackedEndpoints
 	stopping   atomic.Bool
 }
 

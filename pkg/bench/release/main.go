@@ -45,6 +45,7 @@ var rows = []row{
 	{"scattered", (*bench).scattered},
 	{"sorted", (*bench).sorted},
 	{"endpoints", (*bench).endpoints},
+	{"search", (*bench).search},
 	{"species", (*bench).species},
 	{"many-species", (*bench).manySpecies},
 	{"memory", (*bench).memory},

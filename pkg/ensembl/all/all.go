@@ -20,6 +20,7 @@ import (
 	"mirrornet/pkg/ensembl/overlap"
 	"mirrornet/pkg/ensembl/phenotype"
 	"mirrornet/pkg/ensembl/regulation"
+	"mirrornet/pkg/ensembl/search"
 	"mirrornet/pkg/ensembl/sequence"
 	"mirrornet/pkg/ensembl/taxonomy"
 	"mirrornet/pkg/ensembl/variation"
@@ -39,6 +40,7 @@ func Modules() []ensembl.Module {
 		info.Module(),
 		ld.Module(),
 		lookup.Module(),
+		search.Module(),
 		mapping.Module(),
 		overlap.Module(),
 		ontology.Module(),

@@ -13,6 +13,10 @@ import (
 var rareRequests = []string{
 	"/lookup/id/gene:g1",
 	"/lookup/id/GENSCAN1?species=human;object_type=predictiontranscript",
+	"/search/human?q=unknown1",
+	"/search/human?q=ENST00000288602",
+	"/search/human?q=ENSP00000288602",
+	"/search/human?q=ENSE00001154485",
 	"/xrefs/id/OPERON1",
 	"/xrefs/id/OPERON1-1",
 	"/xrefs/id/MIR1?species=human;db_type=core;object_type=rnaproduct",

@@ -90,6 +90,10 @@ var allowedScans = []allowedScan{
 	{query: `FROM \{assembly\} a .* ORDER BY a.asm_start$`, step: "(asm_seq_region_id=?)"},
 	{query: `^SELECT DISTINCT value FROM \{phenotype_feature_attrib\}`, step: "mirrornet_list_idx (attrib_type_id=?)"},
 
+	// These run once and are cached: the names of all genes, for /search.
+	{query: `AND g.stable_id IS NOT NULL ORDER BY g.gene_id$`, step: "SCAN g"},
+	{query: `^SELECT g.gene_id, y.synonym FROM \{gene\} g CROSS JOIN`, step: "SCAN g"},
+
 	// This reads the Sequence Ontology, which has some thousand terms.
 	{query: `OR s.name LIKE \? ESCAPE '\|'\) AND o.name = 'SO'`, step: "(ontology_id=?)"},
 

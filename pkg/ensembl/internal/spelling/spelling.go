@@ -39,7 +39,7 @@ type Entry struct {
 
 // Recognise returns the format of a line. If usual is ID or HGVS, a line that has no other format is taken for that.
 func Recognise(line string, usual Format) Entry {
-	text := plain(line)
+	text := Plain(line)
 	if isRemark(text) {
 		return Entry{Format: Nothing, Text: line}
 	}
@@ -82,6 +82,9 @@ var (
 	// knownID matches the IDs of the large catalogues. People write some of them with a space.
 	knownID = regexp.MustCompile(`(?i)^(?:rs|ss|CA|COS[MV]|[en]s+v) *\d+$`)
 )
+
+// IsKnownID reports whether a text has the form of an ID of a large catalogue of variants, such as rs699.
+func IsKnownID(text string) bool { return knownID.MatchString(text) }
 
 // alone reads a text that is one variant in a format without columns, except HGVS.
 func alone(line, text string) (Entry, bool) {

@@ -7,9 +7,9 @@ import (
 	"unicode"
 )
 
-// plain undoes the character substitutions of word processors and web pages. It removes the spaces and the quotes
+// Plain undoes the character substitutions of word processors and web pages. It removes the spaces and the quotes
 // around the text.
-func plain(line string) string { return unquote(strings.Map(toASCII, line)) }
+func Plain(line string) string { return unquote(strings.Map(toASCII, line)) }
 
 func toASCII(r rune) rune {
 	switch {

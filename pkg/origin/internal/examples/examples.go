@@ -57,6 +57,8 @@ var templates = map[string][]apispec.Example{
 	"lookup_symbol":      {{Target: "/lookup/symbol/$species/$symbol?expand=1"}},
 	"lookup_symbol_post": {{Target: "/lookup/symbol/$species", Body: `{"symbols": ["$symbol"]}`}},
 
+	"search": {{Target: "/search/$species?q=$symbol"}, {Target: "/search/$species?q=$sequence:$start-$end"}},
+
 	"assembly_map": {
 		{Target: "/map/$species/$assembly/$sequence:$start..$end:1/$assembly?coord_system=$system;" +
 			"target_coord_system=$system"},

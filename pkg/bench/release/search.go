@@ -1,0 +1,122 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+)
+
+// lookups are the references for a suggestion.
+var lookups = []endpoint{
+	{path: "/lookup/id/{stable_id}", want: `"end":{seq_region_end}`, keys: genes},
+	{path: "/lookup/symbol/human/{display_label}", want: `"display_name":"{display_label}"`, keys: symbols},
+}
+
+// searches are the kinds of text that a search box sends.
+var searches = []struct {
+	name string
+	endpoint
+}{
+	{"one letter", searchFor("{letter}", `"exact":false`, letters)},
+	{"the beginning of a symbol", searchFor("{beginning}", `"name":"{beginning}`, beginnings)},
+	{"a symbol", searchFor("{display_label}", `"name":"{display_label}"`, symbols)},
+	{"a synonym", searchFor("{synonym}", `"matched_text":"{synonym}"`, rowsOf("core", "external_synonym"))},
+	{"a gene's ID", searchFor("{stable_id}", `"id":"{stable_id}"`, genes)},
+	{"a transcript's ID", searchFor("{stable_id}", `"id":"{stable_id}"`, transcripts)},
+	{"a RefSeq ID", searchFor("{dbprimary_acc}", `"matched":"xref"`, xrefs.where("dbprimary_acc", "NM_"))},
+	{"an interval", searchFor("chr{1kb}", `"id":"{1kb}"`, genes)},
+	{"an HGVS name", searchFor("{stable_id}:c.4del", `"matched":"notation"`, mRNAs)},
+	{"an rsID", searchFor("{name}", `"id":"{name}"`, knownSNVs)},
+	{"an unknown name", searchFor("{display_label}X", `"results":[]`, symbols)},
+}
+
+func searchFor(text, want string, keys keySource) endpoint {
+	return endpoint{path: "/search/human?q=" + text, want: want, keys: keys}
+}
+
+// letters returns the letters with which all generated symbols, synonyms and IDs begin.
+func letters(keyring, int) (keys []key, _ error) {
+	for _, letter := range "GOEgoe" {
+		keys = append(keys, key{"letter": string(letter)})
+	}
+	return keys, nil
+}
+
+// beginnings returns symbols without their last two characters.
+func beginnings(k keyring, n int) ([]key, error) {
+	keys, err := symbols(k, n)
+	for _, own := range keys {
+		symbol := own["display_label"]
+		own["beginning"] = symbol[:len(symbol)-2]
+	}
+	return keys, err
+}
+
+func (b *bench) search(ctx context.Context) error {
+	g, folder, err := b.release(ctx, withVariants)
+	if err != nil {
+		return err
+	}
+	at := site{serving(folder.dir), generatedKeys(g)}
+
+	first, err := b.firstSearch(ctx, at.target)
+	if err != nil {
+		return err
+	}
+
+	t := table{title: "Search", head: []string{"Request", "Requests", "CPU", "Wall", "Answer", "Ratio"},
+		note: fmt.Sprintf("Means for keys that the origin has not seen. The ratio is to the CPU time of the cheaper "+
+			"lookup. An origin's first search reads all %s genes, which takes %s of CPU.", count(g.Genes), duration(first))}
+
+	measure := func(name string, e endpoint) (cells []string, cpu time.Duration, err error) {
+		answers, err := b.askEnough(ctx, e, at)
+		if err != nil {
+			return nil, 0, err
+		}
+
+		each, size := mean(answers)
+		return []string{name, count(len(answers)), duration(each.CPU), duration(each.Wall), fileSize(size)}, each.CPU, nil
+	}
+
+	var references []time.Duration
+	for _, e := range lookups {
+		cells, cpu, err := measure(e.title(), e)
+		if err != nil {
+			return err
+		}
+
+		t.add(append(cells, "")...)
+		references = append(references, cpu)
+	}
+
+	worst := goal{unit: "×", limit: 2}
+	for _, s := range searches {
+		cells, cpu, err := measure("search for "+s.name, s.endpoint)
+		if err != nil {
+			return err
+		}
+
+		factor := ratio(cpu, slices.Min(references))
+		t.add(append(cells, times(factor))...)
+
+		if factor > worst.measured {
+			worst.name, worst.measured = "a suggestion against a lookup, at worst: "+s.name, factor
+		}
+	}
+
+	fmt.Fprint(b.out, &t)
+	b.goals = append(b.goals, worst)
+	return nil
+}
+
+func (b *bench) firstSearch(ctx context.Context, t target) (cpu time.Duration, err error) {
+	_, err = b.withServer(ctx, "first search", t, func(s *server) error {
+		a, err := s.measure(ctx, request{path: "/search/human?q=G", want: []string{`"matched":"symbol"`}})
+		cpu = a.CPU
+		return err
+	})
+	return cpu, err
+}

@@ -1,0 +1,266 @@
+package search
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/genomedb"
+)
+
+// featureRows holds the database IDs of features, by type.
+type featureRows map[resultType][]int64
+
+// featureTypes lists the types in the order of their results. Each is also the name of its table.
+var featureTypes = []resultType{geneType, transcriptType, translationType, exonType}
+
+// stableIDQuery takes a text, the text again and the text without its version, once for each table.
+const stableIDQuery = `
+	SELECT 'gene', gene_id, COALESCE(version, 0), stable_id = ? FROM {gene}
+		WHERE stable_id IN (?, ?) AND is_current = 1
+	UNION ALL SELECT 'transcript', transcript_id, COALESCE(version, 0), stable_id = ? FROM {transcript}
+		WHERE stable_id IN (?, ?) AND is_current = 1
+	UNION ALL SELECT 'translation', translation_id, COALESCE(version, 0), stable_id = ? FROM {translation}
+		WHERE stable_id IN (?, ?)
+	UNION ALL SELECT 'exon', exon_id, COALESCE(version, 0), stable_id = ? FROM {exon}
+		WHERE stable_id IN (?, ?) AND is_current = 1`
+
+// stableIDHit is a row of stableIDQuery.
+type stableIDHit struct {
+	table        resultType
+	row, version int64
+	whole        bool // the text is the ID, even if it seems to have a version, as AT1G01010.1 does
+}
+
+// hasGeneModels reports whether the database has the tables that the queries of this file read.
+func (s *localSearch) hasGeneModels() bool {
+	for _, table := range featureTypes {
+		if !s.core.HasColumn(string(table), "stable_id") {
+			return false
+		}
+	}
+	return s.core.HasTable("exon_transcript") && s.core.HasTable("xref")
+}
+
+func (s *localSearch) findStableID(ctx context.Context) error {
+	text := s.text
+	for _, prefix := range []string{"gene:", "transcript:", "CDS:"} { // as in Ensembl's GFF3 files
+		text = strings.TrimPrefix(text, prefix)
+	}
+	return s.addStableID(ctx, text, byID)
+}
+
+func (s *localSearch) addStableID(ctx context.Context, text string, matched matchKind) error {
+	if !isStorable(text) || !s.hasGeneModels() {
+		return nil
+	}
+
+	id, version := cutVersion(text)
+	args := slices.Repeat([]any{text, text, id}, len(featureTypes))
+
+	var hits []stableIDHit
+	err := s.core.Each(ctx, stableIDQuery, args, func(scan func(...any) error) error {
+		var h stableIDHit
+		err := scan(&h.table, &h.row, &h.version, &h.whole)
+		hits = append(hits, h)
+		return err
+	})
+	if err != nil || len(hits) == 0 {
+		return err
+	}
+
+	// Some genomes give a transcript and its protein one ID. /lookup/id takes the first type too.
+	best := slices.MinFunc(hits, compareHits)
+	if err := s.addFeatures(ctx, featureRows{best.table: {best.row}}, matched, s.text); err != nil {
+		return err
+	}
+
+	if !best.whole && len(s.results) > 0 {
+		s.noteVersion(s.results[0].ID, version, best.version)
+	}
+	return nil
+}
+
+func compareHits(a, b stableIDHit) int {
+	switch {
+	case a.whole != b.whole:
+		return trueFirst(a.whole, b.whole)
+	case a.table != b.table:
+		return slices.Index(featureTypes, a.table) - slices.Index(featureTypes, b.table)
+	}
+	return int(a.row - b.row)
+}
+
+// findAlias looks among the further IDs that annotation files give their features.
+func (s *localSearch) findAlias(ctx context.Context) error {
+	if !isStorable(s.text) || !s.core.HasTable("stable_id_alias") {
+		return nil
+	}
+
+	const query = "SELECT COALESCE(MIN(stable_id), '') FROM {stable_id_alias} WHERE alias = ?"
+
+	var id string
+	if err := s.core.QueryRow(ctx, query, s.text).Scan(&id); err != nil || id == "" {
+		return err
+	}
+	return s.addStableID(ctx, id, bySynonym)
+}
+
+// findXref looks for an ID of another database, or for the name of a transcript.
+func (s *localSearch) findXref(ctx context.Context) error {
+	hasXrefs := s.core.HasTable("object_xref") && s.core.HasTable("external_synonym")
+	if !isStorable(s.text) || !hasXrefs || !s.hasGeneModels() {
+		return nil
+	}
+
+	if err := s.addXref(ctx, s.text); err != nil || s.settled() {
+		return err
+	}
+
+	id, version := cutVersion(s.text)
+	if id == s.text {
+		return nil
+	}
+
+	err := s.addXref(ctx, id)
+	if version != "" && len(s.results) > 0 {
+		s.note("The results are those of %s. Version %s is not recorded here.", id, version)
+	}
+	return err
+}
+
+// maxLinks limits the rows that are read for an external ID. A GO term has many thousands.
+const maxLinks = 300
+
+func (s *localSearch) addXref(ctx context.Context, name string) error {
+	const query = `SELECT o.ensembl_object_type, o.ensembl_id FROM (SELECT xref_id FROM {xref} WHERE dbprimary_acc = ?
+		UNION ALL SELECT xref_id FROM {xref} WHERE display_label = ?
+		UNION ALL SELECT xref_id FROM {external_synonym} WHERE synonym = ?) n
+		CROSS JOIN {object_xref} o ON o.xref_id = n.xref_id LIMIT ?`
+
+	rows, links := featureRows{}, 0
+	err := s.core.Each(ctx, query, []any{name, name, name, maxLinks + 1}, func(scan func(...any) error) error {
+		var objectType string
+		var row int64
+		err := scan(&objectType, &row)
+
+		table := resultType(strings.ToLower(objectType))
+		rows[table] = append(rows[table], row)
+		links++
+		return err
+	})
+	if err != nil {
+		return err
+	}
+
+	if links > maxLinks { // the rows that were read depend on the database's plan
+		s.note("Too many features refer to %s. The endpoint /xrefs/symbol lists them.", name)
+		return nil
+	}
+	return s.addFeatures(ctx, rows, byXref, name)
+}
+
+// addFeatures adds features that a name matches exactly.
+func (s *localSearch) addFeatures(ctx context.Context, rows featureRows, matched matchKind, name string) error {
+	for _, table := range featureTypes {
+		if len(rows[table]) == 0 {
+			continue
+		}
+
+		results, err := s.readFeatures(ctx, table, slices.Compact(slices.Sorted(slices.Values(rows[table]))))
+		if err != nil {
+			return err
+		}
+
+		for _, r := range results {
+			r.Matched, r.MatchedText, r.Exact = matched, name, true
+			if matched == byID {
+				r.MatchedText = r.ID
+			}
+			s.add(r)
+		}
+	}
+	return nil
+}
+
+func (s *localSearch) readFeatures(ctx context.Context, table resultType, rows []int64) ([]searchResult, error) {
+	if table != geneType {
+		return s.readParts(ctx, table, rows)
+	}
+
+	var results []searchResult
+	for _, row := range rows {
+		g, isCurrent := s.genes.Gene(row)
+		if !isCurrent {
+			continue
+		}
+
+		r, err := s.geneResult(ctx, g)
+		if err != nil {
+			return nil, err
+		}
+		results = append(results, r)
+	}
+	return results, nil
+}
+
+// partQueries read the parts of genes, with the columns of [genePart]. An exon has a row for each of its transcripts,
+// and the canonical one is first.
+var partQueries = map[resultType]string{
+	transcriptType: `SELECT COALESCE(t.stable_id, ''), COALESCE(x.display_label, ''), t.biotype,
+		t.seq_region_id, t.seq_region_start, t.seq_region_end, COALESCE(t.gene_id, 0), COALESCE(t.stable_id, '')
+		FROM {transcript} t LEFT JOIN {xref} x ON x.xref_id = t.display_xref_id
+		WHERE t.transcript_id IN (%s) AND t.is_current = 1 ORDER BY t.transcript_id`,
+
+	translationType: `SELECT COALESCE(l.stable_id, ''), '', '', 0, 0, 0, COALESCE(t.gene_id, 0), COALESCE(t.stable_id, '')
+		FROM {translation} l JOIN {transcript} t ON t.transcript_id = l.transcript_id
+		WHERE l.translation_id IN (%s) AND t.is_current = 1 ORDER BY l.translation_id`,
+
+	exonType: `SELECT e.stable_id, '', '',
+		e.seq_region_id, e.seq_region_start, e.seq_region_end, g.gene_id, COALESCE(t.stable_id, '')
+		FROM {exon} e JOIN {exon_transcript} j ON j.exon_id = e.exon_id
+		JOIN {transcript} t ON t.transcript_id = j.transcript_id JOIN {gene} g ON g.gene_id = t.gene_id
+		WHERE e.exon_id IN (%s) AND t.is_current = 1
+		ORDER BY e.exon_id, g.canonical_transcript_id = t.transcript_id DESC, t.transcript_id`,
+}
+
+// genePart is a transcript, a translation or an exon.
+type genePart struct {
+	id, name, biotype    string
+	sequence, start, end int64 // 0 for a translation
+	gene                 int64
+	transcriptID         string
+}
+
+func (s *localSearch) readParts(ctx context.Context, table resultType, rows []int64) ([]searchResult, error) {
+	var parts []genePart
+	err := genomedb.EachOf(ctx, s.core, partQueries[table], nil, rows, func(scan func(...any) error) error {
+		var p genePart
+		err := scan(&p.id, &p.name, &p.biotype, &p.sequence, &p.start, &p.end, &p.gene, &p.transcriptID)
+		parts = append(parts, p)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	var results []searchResult
+	for _, p := range slices.CompactFunc(parts, func(a, b genePart) bool { return a.id == b.id }) {
+		g, hasGene := s.genes.Gene(p.gene)
+		if !hasGene || p.id == "" {
+			continue
+		}
+
+		r := searchResult{Type: table, ID: p.id, Name: p.name, Description: g.Description, Biotype: p.biotype,
+			Alternative: g.Alternative, GeneID: g.ID, GeneName: g.Symbol, TranscriptID: p.transcriptID}
+
+		if table != translationType {
+			r.Location, err = s.location(ctx, p.sequence, p.start, p.end)
+			if err != nil {
+				return nil, err
+			}
+		}
+		results = append(results, r)
+	}
+	return results, nil
+}

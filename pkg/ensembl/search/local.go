@@ -1,0 +1,214 @@
+package search
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/search/internal/geneindex"
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/feature"
+)
+
+// localSearch is one search in the databases of a species.
+type localSearch struct {
+	findings
+	genome   *genomedb.Species
+	core     *genomedb.Database
+	assembly *assembly.Assembly
+	genes    *geneindex.Index
+}
+
+func serveLocal(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+	q, err := readQuery(c)
+	if err != nil {
+		return ensembl.Answer{}, err
+	}
+
+	finder := feature.Finder{Genome: c.Genome}
+	reader, err := finder.Reader(ctx, c.Path["species"], "core")
+	if err != nil {
+		return ensembl.Answer{}, err
+	}
+
+	genes, err := geneindex.Of(ctx, reader.DB, reader.Assembly)
+	if err != nil {
+		return ensembl.Answer{}, err
+	}
+
+	species, _ := c.Genome.Resolve(c.Path["species"]) // the finder has checked it
+	s := &localSearch{findings: findings{query: q, species: species.Name},
+		genome: species, core: reader.DB, assembly: reader.Assembly, genes: genes}
+
+	if err := s.run(ctx); err != nil {
+		return ensembl.Answer{}, err
+	}
+	return s.answer(false), nil
+}
+
+func (s *localSearch) run(ctx context.Context) error {
+	if err := s.findGenes(ctx); err != nil {
+		return err
+	}
+	if err := s.findOnChromosome(ctx); err != nil {
+		return err
+	}
+
+	if s.settled() {
+		if strings.HasPrefix(s.text, "rs") { // rs1 is a variant, and RS1 a gene
+			return s.findVariantID(ctx)
+		}
+		return nil
+	}
+
+	s.addNotation()
+
+	steps := []func(context.Context) error{
+		s.findVariantID, s.findStableID, s.findAlias, s.findXref, s.findOnOtherSequence, s.findVariantName,
+	}
+	for _, step := range steps {
+		if s.settled() {
+			return nil
+		}
+		if err := step(ctx); err != nil {
+			return err
+		}
+	}
+
+	if len(s.results) == 0 {
+		s.reportMiss(ctx)
+	}
+	return nil
+}
+
+// reportMiss lets an origin with an upstream server ask there. Annotation files have fewer names than Ensembl's dumps.
+func (s *localSearch) reportMiss(ctx context.Context) {
+	if s.core.FromAnnotation() {
+		genomedb.TraceOf(ctx).Miss(s.text)
+	}
+}
+
+var matchKinds = [...]matchKind{geneindex.Symbol: bySymbol, geneindex.Synonym: bySynonym, geneindex.StableID: byID}
+
+func (s *localSearch) findGenes(ctx context.Context) error {
+	matches := s.genes.Search(s.text, s.limit)
+	s.results = make([]searchResult, 0, len(matches))
+
+	for _, m := range matches {
+		r, err := s.geneResult(ctx, m.Gene)
+		if err != nil {
+			return err
+		}
+
+		r.Matched, r.MatchedText, r.Exact = matchKinds[m.Kind], m.Name, m.Exact
+		s.add(r)
+	}
+	return nil
+}
+
+func (s *localSearch) geneResult(ctx context.Context, g geneindex.Gene) (searchResult, error) {
+	location, err := s.location(ctx, g.Sequence, g.Start, g.End)
+	return searchResult{Type: geneType, ID: g.ID, Name: g.Symbol, Description: g.Description, Biotype: g.Biotype,
+		Location: location, Alternative: g.Alternative}, err
+}
+
+// location returns "" if the database lacks the sequence.
+func (s *localSearch) location(ctx context.Context, sequence, start, end int64) (string, error) {
+	on, err := s.assembly.Sequence(ctx, sequence)
+	if errors.Is(err, assembly.ErrNoSequence) {
+		return "", nil
+	}
+	if err != nil {
+		return "", err
+	}
+	return formatLocation(on.Name, start, end), nil
+}
+
+// findOnChromosome reads a locus on a sequence with a usual name.
+func (s *localSearch) findOnChromosome(ctx context.Context) error {
+	l, isLocus := parseLocus(s.text)
+	if !isLocus || !chromosomeName.MatchString(l.sequence) {
+		return nil
+	}
+
+	found, err := s.findLocus(ctx, l)
+	if err != nil || found || l.whole || s.settled() {
+		return err
+	}
+
+	s.noteUnknownSequence(l)
+	s.reportMiss(ctx)
+	return nil
+}
+
+// findOnOtherSequence reads a locus on a scaffold or the like. Many other names have this form too, such as HGNC:1097.
+func (s *localSearch) findOnOtherSequence(ctx context.Context) error {
+	l, isLocus := parseLocus(s.text)
+	if !isLocus {
+		return nil
+	}
+
+	for _, reading := range []locus{l, {sequence: s.text, whole: true}} { // scaffold-12 may be a name
+		exists, err := s.hasSequence(ctx, reading.sequence)
+		if err != nil {
+			return err
+		}
+		if exists {
+			_, err := s.findLocus(ctx, reading)
+			return err
+		}
+		if l.whole {
+			break
+		}
+	}
+	return nil
+}
+
+// hasSequence spares most texts the many queries with which [assembly.Assembly.Find] tries other spellings.
+func (s *localSearch) hasSequence(ctx context.Context, name string) (exists bool, err error) {
+	if !isStorable(name) {
+		return false, nil
+	}
+
+	bare, _ := strings.CutPrefix(name, "chr")
+	query, args := "SELECT 1 FROM {seq_region} WHERE name IN (?, ?)", []any{name, bare}
+	if s.core.HasTable("seq_region_synonym") {
+		query, args = query+" UNION ALL SELECT 1 FROM {seq_region_synonym} WHERE synonym = ?", append(args, name)
+	}
+
+	err = s.core.Each(ctx, query, args, func(func(...any) error) error {
+		exists = true
+		return nil
+	})
+	return exists, err
+}
+
+// findLocus reports whether the locus names a sequence.
+func (s *localSearch) findLocus(ctx context.Context, l locus) (found bool, err error) {
+	if !isStorable(l.sequence) {
+		return false, nil
+	}
+
+	on, err := s.assembly.Find(ctx, l.sequence, nil)
+
+	ambiguous, isAmbiguous := errors.AsType[*ensembl.Error](err)
+	if isAmbiguous {
+		s.note("%s.", ambiguous.Message)
+		return true, nil
+	}
+	if err != nil || on == nil {
+		return false, err
+	}
+
+	s.addInterval(l, on.Name, on.Length)
+	return true, nil
+}
+
+// isStorable reports whether a text can be an ID in a database. Servers compare other characters than ASCII in ways of
+// their own, or refuse them.
+func isStorable(text string) bool {
+	const longestID = 255
+	return len(text) <= longestID && !strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r > '~' })
+}

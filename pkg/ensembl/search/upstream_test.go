@@ -1,0 +1,122 @@
+package search
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"mirrornet/pkg/ensembl/goldentest"
+	"mirrornet/pkg/origin"
+)
+
+// upstreamServer is an origin that records its requests. searchStatus, if not 0, replaces its /search with an error.
+type upstreamServer struct {
+	origin       *origin.Handler
+	searchStatus int
+	down         bool
+	targets      []string
+}
+
+func newUpstream(t *testing.T, searchStatus int) *upstreamServer {
+	return &upstreamServer{origin: serve(t, origin.Config{Genome: goldentest.SampleGenome(t)}), searchStatus: searchStatus}
+}
+
+func (u *upstreamServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	u.targets = append(u.targets, r.RequestURI)
+
+	switch {
+	case u.down:
+		http.Error(w, `{"error":"the server is down"}`, http.StatusServiceUnavailable)
+	case u.searchStatus != 0 && strings.HasPrefix(r.URL.Path, "/search/"):
+		http.Error(w, `{"error":"page not found"}`, u.searchStatus)
+	default:
+		u.origin.ServeHTTP(w, r)
+	}
+}
+
+func (u *upstreamServer) count(part string) int {
+	return strings.Count(strings.Join(u.targets, " "), part)
+}
+
+func TestUpstreamWithoutSearch(t *testing.T) {
+	upstream := newUpstream(t, http.StatusNotFound)
+	mirror := serve(t, origin.Config{Upstream: upstream})
+
+	check(t, mirror, "human", wholeNames)
+	check(t, mirror, "human", []searchCase{{"FANCD1", "gene " + brca2 + " xref!", ""}, {"BRA", "", ""}})
+
+	if upstream.count("/search/") != 1 || upstream.count("43810") != 0 {
+		t.Errorf("want one search and no variant among the requests: %q", upstream.targets)
+	}
+
+	for _, text := range []string{"BRAF", "ENST00000288602", "ENSP00000288602", "rs56116432"} {
+		got, want := get(t, mirror, target("human", text)), get(t, upstream.origin, target("human", text))
+		if got.Results[0] != want.Results[0] || !got.ExactOnly {
+			t.Errorf("%s:\ngot  %+v\nwant %+v", text, got, want)
+		}
+	}
+
+	w := goldentest.Get(mirror, target("human", "BRAF"))
+	if !strings.Contains(w.Header().Get("Cache-Control"), "max-age") || w.Header().Get(origin.SourceField) != "upstream" {
+		t.Errorf("the headers are %v", w.Header())
+	}
+
+	w = goldentest.Get(mirror, target("unicorn", "BRAF"))
+	if w.Code != http.StatusBadRequest {
+		t.Errorf("an unknown species: %d %s", w.Code, w.Body)
+	}
+
+	upstream.down = true
+	w = goldentest.Get(mirror, target("human", "BRCA2"))
+	if w.Code != http.StatusServiceUnavailable || w.Header().Get("Cache-Control") != "no-store" {
+		t.Errorf("an outage must not look like an unknown name: %d %v %s", w.Code, w.Header(), w.Body)
+	}
+}
+
+func TestUpstreamWithSearch(t *testing.T) {
+	upstream := newUpstream(t, 0)
+	mirror := serve(t, origin.Config{Upstream: upstream})
+
+	check(t, mirror, "human", []searchCase{{"BRA", "gene " + braf + " symbol…", ""}})
+	if len(upstream.targets) != 1 {
+		t.Errorf("the requests are %q", upstream.targets)
+	}
+
+	// An offline mirror has stored lookups, and fails for the search itself.
+	upstream.searchStatus = http.StatusGatewayTimeout
+	w := goldentest.Get(mirror, target("human", "BRAF"))
+	if !strings.Contains(w.Body.String(), braf) || w.Header().Get("Cache-Control") != "no-store" {
+		t.Errorf("got %d %v %s", w.Code, w.Header(), w.Body)
+	}
+}
+
+func TestNoForwardKeepsVariantsOutOfSearches(t *testing.T) {
+	upstream := newUpstream(t, 0)
+	mirror := serve(t, origin.Config{Upstream: upstream, NoForward: []string{"variation"}})
+
+	check(t, mirror, "human", []searchCase{
+		{"BRAF", "gene " + braf + " symbol!", ""},
+		{"7-43810-C-A", "variant 7-43810-C-A notation!", ""},
+		{"7-43810-C", "", ""},
+	})
+
+	w := goldentest.Get(mirror, target("human", "rs56116432"))
+	if w.Code != http.StatusServiceUnavailable || len(upstream.targets) != 1 {
+		t.Errorf("got %d %s after the requests %q", w.Code, w.Body, upstream.targets)
+	}
+}
+
+func TestPartialOriginForwardsWhatItLacks(t *testing.T) {
+	upstream := newUpstream(t, http.StatusNotFound)
+	genome := editedSample(t, `DELETE FROM "mirrornet.databases" WHERE kind = 'variation' OR owner = 'mus_musculus'`)
+
+	partial := serve(t, origin.Config{Genome: genome, Fallback: upstream})
+	partial.SetFallbackRelease(genome.ReleaseName(), genome.Data(), nil)
+	goldentest.Get(partial, "/info/ping") // compares the species
+
+	check(t, partial, "mouse", []searchCase{{"Braf", "gene ENSMUSG00000002413 symbol!", ""}})
+	check(t, partial, "human", []searchCase{{"rs56116432", "variant rs56116432 id!", ""}})
+
+	upstream.down = true
+	check(t, partial, "human", []searchCase{{"BRA", "gene " + braf + " symbol…", ""}, {"unknown", "", ""}})
+}
