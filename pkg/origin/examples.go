@@ -233,6 +233,8 @@ func (a *capture) hasContent(contentType string) bool {
 		return json.Unmarshal(a.body, &v) == nil && hasValue(v)
 	case apispec.XML:
 		return hasXMLValue(a.body)
+	case apispec.TSV: // the first row names the columns, and a table marks the IDs that it does not know
+		return bytes.Count(a.body, []byte("\n")) > 1 && !bytes.Contains(a.body, []byte("\tnot_found\t"))
 	}
 	for line := range bytes.Lines(a.body) { // sequences or features
 		if !bytes.HasPrefix(line, []byte("#")) && !bytes.HasPrefix(line, []byte(">")) &&

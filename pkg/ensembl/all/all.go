@@ -22,6 +22,7 @@ import (
 	"mirrornet/pkg/ensembl/regulation"
 	"mirrornet/pkg/ensembl/search"
 	"mirrornet/pkg/ensembl/sequence"
+	"mirrornet/pkg/ensembl/table"
 	"mirrornet/pkg/ensembl/taxonomy"
 	"mirrornet/pkg/ensembl/variation"
 	"mirrornet/pkg/ensembl/vep"
@@ -48,6 +49,7 @@ func Modules() []ensembl.Module {
 		phenotype.Module(),
 		regulation.Module(),
 		sequence.Module(),
+		table.Module(),
 		haplotypes.Module(),
 		variation.Module(),
 		vep.Module(),

@@ -175,7 +175,8 @@ func TestEveryBatchWithAnUnknownElementIsForwarded(t *testing.T) {
 	for _, m := range all.Modules() {
 		for _, e := range m.Endpoints {
 			// A VCF line is no ID. The upstream server would skip an invalid one too.
-			if e.Reads == nil || e.Spec.Body == nil || e.Spec.ID == "vep_region_post" {
+			// A table omits no ID, but marks it as not found.
+			if e.Reads == nil || e.Spec.Body == nil || e.Spec.ID == "vep_region_post" || e.Spec.IsTable() {
 				continue
 			}
 

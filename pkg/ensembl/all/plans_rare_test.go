@@ -32,6 +32,11 @@ var rareRequests = []string{
 	"/vep/human/id/CA1",
 	"/vep/human/id/rs2299222",
 	"/vep/human/hgvs/braf:c.1A>G",
+	"/table/human/genes?limit=1;columns=synonyms,canonical_transcript_id",
+	"/table/human/exons?limit=1;columns=transcript_name,protein_id,tsl,hgnc_id,uniprot_id",
+	`/table/human/exons?columns=transcript_name,protein_id,tsl,hgnc_id,uniprot_id {"ids": ["ENST00000288602"]}`,
+	`/table/human/xrefs {"ids": ["unknown.1"]}`,
+	`/table/human/genes?input_db=HGNC {"ids": ["unknown.1"]}`,
 	"/info/genomes/zea_mays?expand=1",
 	"/info/genomes/accession/U00096",
 }

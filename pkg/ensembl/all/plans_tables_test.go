@@ -81,6 +81,9 @@ var allowedScans = []allowedScan{
 	{query: `\{method_link_species_set\}`, step: "(method_link_id=?)"},
 	{query: `^SELECT DISTINCT g.name, l.type FROM \{method_link\}`},
 
+	// A whole table lists every gene. The list is cached.
+	{query: `x.gene_id FROM \{gene\} x$`},
+
 	// Few sequences have these attributes.
 	{query: `t.code IN \('codon_table', 'non_ref', 'circular_seq'\)$`, step: "(attrib_type_id=?)"},
 	{query: `t.code = 'karyotype_rank'$`, step: "(attrib_type_id=?)"},

@@ -85,6 +85,10 @@ func (c *Coverage) After(e *ensembl.Endpoint, call ensembl.Call, trace *genomedb
 	for name := range shared {
 		c.addSpecies(&gap, name, reads)
 	}
+	if e.Spec.IsTable() { // it lists the loaded annotation, and its errors are about the request
+		return Gap{Unusable: gap.Unusable}
+	}
+
 	c.addShared(&gap, reads)
 	gap.Certain = call.Path["species"] != "" && len(gap.Lacking) == 0
 

@@ -22,6 +22,8 @@ const (
 	bed   = "text/x-bed"
 )
 
+const tableIDs = `{"ids": ["$gene", "$transcript"]}`
+
 // templates holds examples with placeholders, by endpoint ID. The default content type is JSON.
 var templates = map[string][]apispec.Example{
 	"archive_id_get":  {{Target: "/archive/id/$gene"}},
@@ -91,6 +93,15 @@ var templates = map[string][]apispec.Example{
 		{Target: "/sequence/region/$species/$sequence:$start..$end:1"},
 	},
 	"sequence_region_post": {{Target: "/sequence/region/$species", Body: `{"regions": ["$sequence:$start..$end:1"]}`}},
+
+	"table_genes":            {{Target: "/table/$species/genes?region=$sequence:$start-$end;limit=20", ContentType: apispec.TSV}},
+	"table_transcripts":      {{Target: "/table/$species/transcripts?region=$sequence:$start-$end;limit=20", ContentType: apispec.TSV}},
+	"table_exons":            {{Target: "/table/$species/exons?region=$sequence:$start-$end;limit=20", ContentType: apispec.TSV}},
+	"table_xrefs":            {{Target: "/table/$species/xrefs?region=$sequence:$start-$end;limit=20", ContentType: apispec.TSV}},
+	"table_genes_post":       {{Target: "/table/$species/genes?limit=20", Body: tableIDs, ContentType: apispec.TSV}},
+	"table_transcripts_post": {{Target: "/table/$species/transcripts?limit=20", Body: tableIDs, ContentType: apispec.TSV}},
+	"table_exons_post":       {{Target: "/table/$species/exons?limit=20", Body: tableIDs, ContentType: apispec.TSV}},
+	"table_xrefs_post":       {{Target: "/table/$species/xrefs?limit=20", Body: tableIDs, ContentType: apispec.TSV}},
 
 	"variation_id":   {{Target: "/variation/$species/$variant"}},
 	"variation_post": {{Target: "/variation/$species", Body: `{"ids": ["$variant"]}`}},

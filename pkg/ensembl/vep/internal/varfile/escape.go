@@ -1,8 +1,9 @@
 package varfile
 
 import (
-	"regexp"
-	"strconv"
+	"bytes"
+
+	"mirrornet/pkg/ensembl/internal/spreadsheet"
 )
 
 // escapes holds the replacement of each byte that needs one.
@@ -55,10 +56,6 @@ func (e *escapes) apply(b []byte, from int) []byte {
 // EscapeCSQ escapes the field of CSQ that starts at b[from]. Commas separate the values of a list.
 func EscapeCSQ(b []byte, from int) []byte { return csqEscapes.apply(b, from) }
 
-// dateLike matches ranges such as 3-5 and gene symbols such as SEPT2, which spreadsheets turn into dates.
-var dateLike = regexp.MustCompile(
-	`^(?i:\d\d?[-/]\d\d?|(?:jan|feb|mar|march|apr|may|jun|jul|aug|sep|sept|oct|nov|dec)-?\d\d?)$`)
-
 // EscapeCell escapes the cell that starts at b[from]. A cell that a spreadsheet would read as a formula, a date or the
 // start of a quotation gets a leading apostrophe.
 func EscapeCell(b []byte, from int) []byte {
@@ -77,22 +74,5 @@ func needsApostrophe(cell []byte) bool {
 	for len(cell) > 0 && cell[0] == ' ' {
 		cell = cell[1:]
 	}
-	if len(cell) == 0 {
-		return false
-	}
-
-	switch cell[0] {
-	case '=', '+', '@', '"':
-		return true
-	case '-':
-		if len(cell) == 1 {
-			return false
-		}
-		_, err := strconv.ParseFloat(string(cell), 64)
-		return err != nil || cell[1] > '9' // -Inf
-	}
-
-	const shortest, longest = len("1-2"), len("MARCH-10")
-	last := cell[len(cell)-1]
-	return len(cell) >= shortest && len(cell) <= longest && last >= '0' && last <= '9' && dateLike.Match(cell)
+	return bytes.HasPrefix(cell, []byte{'"'}) || spreadsheet.Misreads(cell)
 }

@@ -1,0 +1,175 @@
+package rows
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/assembly"
+)
+
+// Export describes the rows to read. Its zero filters keep all rows.
+type Export struct {
+	DB       *genomedb.Database
+	Assembly *assembly.Assembly
+	Level    Level
+	Details  Details
+	// Databases limits the cross-references that are read to these external databases.
+	Databases []string
+
+	// Biotypes are those of transcripts at the levels Transcripts and Exons, and of genes at the others.
+	Biotypes []string
+	// Intervals keep the features that overlap any of them. At the level Xrefs, the gene counts.
+	Intervals []assembly.Slice
+	// Canonical and MANE keep such transcripts, and the genes that have one.
+	Canonical, MANE bool
+}
+
+// Emit receives a row, which it must not retain. No query is open while it runs.
+type Emit func(*Row) error
+
+// selection is a gene, or a part of one. Zero keys select all transcripts or exons.
+type selection struct {
+	gene, transcript, exon int64
+	// continues is set if the input's previous selection has the same gene, whose own rows are then not repeated.
+	continues bool
+}
+
+// All emits the rows of the whole genome, in the order of their genes' positions.
+func (x *Export) All(ctx context.Context, emit Emit) error {
+	pages, err := newLoader(ctx, x)
+	if err != nil {
+		return err
+	}
+	keys, err := x.geneKeys(ctx)
+	if err != nil {
+		return err
+	}
+
+	var row Row
+	for page := range slices.Chunk(keys, pages.size()) {
+		genes, err := pages.load(ctx, page, nil)
+		if err != nil {
+			return err
+		}
+
+		for _, key := range page {
+			if err := x.emitGene(genes[key], selection{gene: key}, &row, emit); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// emitGene emits the selected rows of a gene that pass the filters. g is nil if the gene is not current.
+func (x *Export) emitGene(g *Gene, part selection, row *Row, emit Emit) error {
+	if g == nil || !x.keepsGene(g) {
+		return nil
+	}
+	*row = Row{Input: row.Input, Match: row.Match, Gene: g}
+
+	switch {
+	case x.Level == Genes:
+		return emit(row)
+	case x.Level == Xrefs && !part.continues:
+		if err := emitXrefs(g.Xrefs, row, emit); err != nil {
+			return err
+		}
+	}
+
+	for _, t := range g.transcripts {
+		selected := part.transcript == 0 || part.transcript == t.key
+		if !selected || !x.keepsTranscript(t) {
+			continue
+		}
+
+		row.Transcript = t
+		if err := x.emitTranscript(t, part, row, emit); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (x *Export) emitTranscript(t *Transcript, part selection, row *Row, emit Emit) error {
+	switch x.Level {
+	case Transcripts:
+		return emit(row)
+	case Xrefs:
+		return emitXrefs(t.Xrefs, row, emit)
+	}
+
+	for i := range t.Exons {
+		row.Exon = &t.Exons[i]
+		selected := part.exon == 0 || part.exon == row.Exon.key
+		if !selected || !x.inIntervals(&row.Exon.Feature) {
+			continue
+		}
+
+		if err := emit(row); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func emitXrefs(xrefs []Xref, row *Row, emit Emit) error {
+	for i := range xrefs {
+		row.Xref = &xrefs[i]
+		if err := emit(row); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// filtersGenes reports whether the biotypes and intervals apply to genes rather than to transcripts.
+func (x *Export) filtersGenes() bool { return x.Level == Genes || x.Level == Xrefs }
+
+func (x *Export) keepsGene(g *Gene) bool {
+	if !x.filtersGenes() {
+		return true
+	}
+	if !x.hasBiotype(g.Biotype) || !x.inIntervals(&g.Feature) {
+		return false
+	}
+
+	needsTranscript := x.Canonical || x.MANE
+	return !needsTranscript || slices.ContainsFunc(g.transcripts, x.keepsTranscript)
+}
+
+func (x *Export) keepsTranscript(t *Transcript) bool {
+	switch {
+	case x.Canonical && !t.Canonical, x.MANE && t.MANE == "":
+		return false
+	case x.filtersGenes():
+		return true
+	}
+	return x.hasBiotype(t.Biotype) && x.inIntervals(&t.Feature)
+}
+
+func (x *Export) hasBiotype(biotype string) bool {
+	return len(x.Biotypes) == 0 || containsFold(x.Biotypes, biotype)
+}
+
+func containsFold(names []string, name string) bool {
+	return slices.ContainsFunc(names, func(other string) bool { return strings.EqualFold(other, name) })
+}
+
+func (x *Export) inIntervals(f *Feature) bool {
+	return len(x.Intervals) == 0 || slices.ContainsFunc(x.Intervals, f.overlaps)
+}
+
+func (f *Feature) overlaps(interval assembly.Slice) bool {
+	if f.sequence != interval.On.ID {
+		return false
+	}
+
+	crossesOrigin := f.Start > f.End
+	if crossesOrigin {
+		return f.Start <= interval.End || f.End >= interval.Start
+	}
+	return f.Start <= interval.End && f.End >= interval.Start
+}

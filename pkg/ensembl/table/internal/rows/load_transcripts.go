@@ -1,0 +1,174 @@
+package rows
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+)
+
+func (p *page) readTranscripts(ctx context.Context) error {
+	var t Transcript
+	s := statement{from: "{transcript} t"}
+	s.addFeature("t", "transcript_id", &t.Feature)
+	s.add("COALESCE(t.gene_id, 0)", &t.geneKey)
+	s.addText("t.biotype", &t.Biotype)
+
+	if p.wants(TranscriptSource) {
+		s.addText("t.source", &t.Source)
+		s.addVersion("t", &t.Version)
+	}
+	if p.wants(TranscriptName) {
+		s.from += " LEFT JOIN {xref} x ON x.xref_id = t.display_xref_id"
+		s.addText("x.display_label", &t.Name)
+	}
+	if p.wants(TranscriptProtein) {
+		s.from += " LEFT JOIN {translation} p ON p.translation_id = t.canonical_translation_id"
+		s.addText("p.stable_id", &t.Protein)
+		s.addVersion("p", &t.ProteinVersion)
+	}
+
+	const usualTranscripts = 8 // of a gene
+	all := make([]Transcript, 0, usualTranscripts*len(p.genes))
+	err := s.each(ctx, p.DB, "t.is_current = 1 AND "+p.scope, nil, p.keys, func() { all = append(all, t) })
+	if err != nil {
+		return err
+	}
+
+	p.transcripts = make(map[int64]*Transcript, len(all))
+	for i := range all {
+		if err := p.addTranscript(ctx, &all[i]); err != nil {
+			return err
+		}
+	}
+
+	for _, g := range p.genes {
+		slices.SortFunc(g.transcripts, func(a, b *Transcript) int { return cmp.Compare(a.key, b.key) })
+	}
+	return nil
+}
+
+func (p *page) addTranscript(ctx context.Context, t *Transcript) error {
+	g := p.genes[t.geneKey]
+	if g == nil {
+		return nil
+	}
+
+	t.Canonical = t.key == g.canonicalKey
+	g.transcripts = append(g.transcripts, t)
+	p.transcripts[t.key] = t
+	return p.place(ctx, &t.Feature, &g.Feature)
+}
+
+// The codes of transcript attributes.
+const (
+	maneSelect       = "MANE_Select"
+	manePlusClinical = "MANE_Plus_Clinical"
+	supportLevel     = "TSL"
+	appris           = "appris"
+	gencodeBasic     = "gencode_basic"
+	gencodePrimary   = "gencode_primary"
+)
+
+func (l *loader) readAttributeCodes(ctx context.Context) error {
+	var codes []string
+	if l.wants(TranscriptMANE) {
+		codes = append(codes, maneSelect, manePlusClinical)
+	}
+	if l.wants(TranscriptFlags) {
+		codes = append(codes, supportLevel, appris, gencodeBasic, gencodePrimary)
+	}
+	if len(codes) == 0 || !l.DB.HasTable("transcript_attrib") {
+		return nil
+	}
+
+	l.attributeCodes = map[int64]string{}
+	return l.DB.Each(ctx, "SELECT attrib_type_id, code FROM {attrib_type}", nil, func(scan scanFunc) error {
+		var key int64
+		var code string
+		err := scan(&key, &code)
+
+		if slices.Contains(codes, code) {
+			l.attributeCodes[key] = code
+		}
+		return err
+	})
+}
+
+func (p *page) readAttributes(ctx context.Context) error {
+	var key, kind int64
+	var value string
+	s := statement{from: "{transcript} t CROSS JOIN {transcript_attrib} a ON a.transcript_id = t.transcript_id"}
+	s.add("t.transcript_id", &key)
+	s.add("a.attrib_type_id", &kind)
+	s.addText("a.value", &value)
+
+	wanted, args := oneOf("a.attrib_type_id", p.attributeCodes)
+	return s.each(ctx, p.DB, wanted+" AND "+p.scope, args, p.keys, func() {
+		t := p.transcripts[key]
+		if t != nil {
+			t.setAttribute(p.attributeCodes[kind], value)
+		}
+	})
+}
+
+// setAttribute keeps the greatest of several values, because the order of the rows differs between databases.
+func (t *Transcript) setAttribute(code, value string) {
+	switch code {
+	case maneSelect, manePlusClinical:
+		if cmp.Or(cmp.Compare(code, t.MANE), cmp.Compare(value, t.MANEMatch)) > 0 {
+			t.MANE, t.MANEMatch = code, value
+		}
+	case supportLevel:
+		level, _, _ := strings.Cut(value, " ") // a remark may follow
+		t.SupportLevel = max(t.SupportLevel, strings.TrimPrefix(level, "tsl"))
+	case appris:
+		t.APPRIS = max(t.APPRIS, value)
+	case gencodeBasic:
+		t.GencodeBasic = true
+	case gencodePrimary:
+		t.GencodePrimary = true
+	}
+}
+
+func (p *page) readExons(ctx context.Context) error {
+	var key int64
+	var e Exon
+	s := statement{from: `{transcript} t CROSS JOIN {exon_transcript} l ON l.transcript_id = t.transcript_id
+		CROSS JOIN {exon} e ON e.exon_id = l.exon_id`}
+	s.add("t.transcript_id", &key)
+	s.addFeature("e", "exon_id", &e.Feature)
+	s.addVersion("e", &e.Version)
+	s.add("l.rank", &e.Rank)
+	s.add("e.phase", &e.Phase)
+	s.add("e.end_phase", &e.EndPhase)
+
+	err := s.each(ctx, p.DB, p.scope, nil, p.keys, func() {
+		t := p.transcripts[key]
+		if t != nil {
+			t.Exons = append(t.Exons, e)
+		}
+	})
+	if err != nil {
+		return err
+	}
+
+	for _, t := range p.transcripts {
+		slices.SortFunc(t.Exons, func(a, b Exon) int { return cmp.Or(cmp.Compare(a.Rank, b.Rank), cmp.Compare(a.key, b.key)) })
+
+		for i := range t.Exons {
+			if err := p.place(ctx, &t.Exons[i].Feature, &t.Feature); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// Length returns the number of bases, also across the origin of a circular sequence.
+func (f *Feature) Length() int64 {
+	if f.Start > f.End {
+		return f.On.Length - f.Start + 1 + f.End
+	}
+	return f.End - f.Start + 1
+}

@@ -1,0 +1,99 @@
+package rows
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/holdings"
+)
+
+// position is the sort key of a gene.
+type position struct{ sequence, start, key int64 }
+
+const selectPositions = "SELECT x.seq_region_id, x.seq_region_start, x.gene_id FROM {gene} x"
+
+// geneKeys lists the genes that may have rows, in the order of their positions. The caller must not modify the list.
+func (x *Export) geneKeys(ctx context.Context) ([]int64, error) {
+	if len(x.Intervals) > 0 {
+		return x.genesInIntervals(ctx)
+	}
+
+	type allGenes struct{}
+	return genomedb.Cached(ctx, x.DB, allGenes{}, func(ctx context.Context) ([]int64, int64, error) {
+		var all []position
+		err := x.DB.Each(ctx, selectPositions, nil, scanPosition(func(p position) { all = append(all, p) }))
+		if err != nil {
+			return nil, 0, err
+		}
+
+		const keySize = 8
+		keys, err := x.sortedKeys(ctx, all)
+		return keys, keySize * int64(len(keys)), err
+	})
+}
+
+func (x *Export) genesInIntervals(ctx context.Context) ([]int64, error) {
+	found := map[position]bool{}
+	add := scanPosition(func(p position) { found[p] = true })
+
+	for _, interval := range x.Intervals {
+		places, err := x.Assembly.Places(ctx, interval, x.DB, "gene")
+		if err != nil {
+			return nil, err
+		}
+
+		for _, place := range places {
+			if err := x.DB.Each(ctx, selectPositions+" WHERE"+place.Where(), place.Args(), add); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return x.sortedKeys(ctx, slices.Collect(maps.Keys(found)))
+}
+
+func scanPosition(use func(position)) func(scanFunc) error {
+	var p position
+	return func(scan scanFunc) error {
+		err := scan(&p.sequence, &p.start, &p.key)
+		use(p)
+		return err
+	}
+}
+
+// sortedKeys orders genes by sequence and start. The chromosomes come first, in the order of the karyotype.
+func (x *Export) sortedKeys(ctx context.Context, genes []position) ([]int64, error) {
+	ranks, err := x.karyotypeRanks(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	slices.SortFunc(genes, func(a, b position) int {
+		if a.sequence != b.sequence {
+			return cmp.Or(cmp.Compare(ranks[a.sequence], ranks[b.sequence]), cmp.Compare(a.sequence, b.sequence))
+		}
+		return cmp.Or(cmp.Compare(a.start, b.start), cmp.Compare(a.key, b.key))
+	})
+
+	keys := make([]int64, len(genes))
+	for i, g := range genes {
+		keys[i] = g.key
+	}
+	return keys, nil
+}
+
+// karyotypeRanks gives the chromosomes negative ranks, so that they precede the sequences that the map lacks.
+func (x *Export) karyotypeRanks(ctx context.Context) (map[int64]int, error) {
+	if !x.DB.HasTable("seq_region_attrib") {
+		return nil, nil
+	}
+	chromosomes, err := holdings.Karyotype(ctx, x.DB)
+
+	ranks := map[int64]int{}
+	for i, c := range chromosomes {
+		ranks[c.ID] = i - len(chromosomes)
+	}
+	return ranks, err
+}

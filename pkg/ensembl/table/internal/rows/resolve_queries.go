@@ -1,0 +1,101 @@
+package rows
+
+import (
+	"context"
+	"fmt"
+)
+
+// The columns that [resolver.collect] expects after a name and its version.
+const (
+	geneHit       = "g.gene_id, 0, 0, g.seq_region_id"
+	transcriptHit = "COALESCE(t.gene_id, 0), t.transcript_id, 0, t.seq_region_id"
+	exonHit       = "COALESCE(t.gene_id, 0), t.transcript_id, e.exon_id, t.seq_region_id"
+)
+
+var stableIDQueries = []string{
+	`SELECT g.stable_id, g.version, ` + geneHit + ` FROM {gene} g WHERE g.is_current = 1 AND g.stable_id IN (%s)`,
+
+	`SELECT t.stable_id, t.version, ` + transcriptHit + ` FROM {transcript} t
+		WHERE t.is_current = 1 AND t.stable_id IN (%s)`,
+
+	`SELECT p.stable_id, p.version, ` + transcriptHit + ` FROM {translation} p
+		CROSS JOIN {transcript} t ON t.transcript_id = p.transcript_id WHERE t.is_current = 1 AND p.stable_id IN (%s)`,
+
+	`SELECT e.stable_id, e.version, ` + exonHit + ` FROM {exon} e CROSS JOIN {exon_transcript} l ON l.exon_id = e.exon_id
+		CROSS JOIN {transcript} t ON t.transcript_id = l.transcript_id WHERE t.is_current = 1 AND e.stable_id IN (%s)`,
+}
+
+func (r *resolver) stableIDs(ctx context.Context, names []string) (map[string][]hit, error) {
+	return r.collect(ctx, stableIDQueries, nil, names)
+}
+
+// symbols finds genes and transcripts by their display names.
+func (r *resolver) symbols(ctx context.Context, names []string) (map[string][]hit, error) {
+	queries := []string{
+		`SELECT x.display_label, NULL, ` + geneHit + ` FROM {xref} x CROSS JOIN {gene} g ON g.display_xref_id = x.xref_id
+			WHERE g.is_current = 1 AND x.display_label IN (%s)`,
+
+		`SELECT x.display_label, NULL, ` + transcriptHit + ` FROM {xref} x
+			CROSS JOIN {transcript} t ON t.display_xref_id = x.xref_id WHERE t.is_current = 1 AND x.display_label IN (%s)`,
+	}
+	return r.collect(ctx, queries, nil, names)
+}
+
+// synonyms finds genes by the synonyms of their symbols and other cross-references.
+func (r *resolver) synonyms(ctx context.Context, names []string) (map[string][]hit, error) {
+	if !r.DB.HasTable("external_synonym") {
+		return nil, nil
+	}
+
+	queries := []string{`SELECT y.synonym, NULL, ` + geneHit + ` FROM {external_synonym} y
+		CROSS JOIN {gene} g ON g.display_xref_id = y.xref_id WHERE g.is_current = 1 AND y.synonym IN (%s)`}
+	if hasXrefs(r.DB) {
+		const from = "{external_synonym} y CROSS JOIN {xref} x ON x.xref_id = y.xref_id"
+		queries = append(queries, xrefQueries(from, "y.synonym", "")...)
+	}
+	return r.collect(ctx, queries, nil, names)
+}
+
+func (r *resolver) externalIDs(ctx context.Context, names []string) (map[string][]hit, error) {
+	return r.searchXrefs(ctx, names, "x.dbprimary_acc", "x.display_label")
+}
+
+func (r *resolver) accessions(ctx context.Context, names []string) (map[string][]hit, error) {
+	return r.searchXrefs(ctx, names, "x.dbprimary_acc")
+}
+
+func (r *resolver) searchXrefs(ctx context.Context, names []string, columns ...string) (map[string][]hit, error) {
+	if !hasXrefs(r.DB) {
+		return nil, nil
+	}
+
+	var filter string
+	var args []any
+	if len(r.databases) > 0 {
+		filter, args = oneOf("x.external_db_id", r.databases)
+		filter += " AND "
+	}
+
+	var queries []string
+	for _, column := range columns {
+		queries = append(queries, xrefQueries("{xref} x", column, filter)...)
+	}
+	return r.collect(ctx, queries, args, names)
+}
+
+// xrefQueries returns the queries for the genes, transcripts and proteins of the cross-references x that a column
+// selects. filter is empty, or a further condition with its AND.
+func xrefQueries(from, column, filter string) (queries []string) {
+	for _, owner := range []struct{ objectType, hit, join string }{
+		{"Gene", geneHit, "{gene} g ON g.gene_id = o.ensembl_id AND g.is_current = 1"},
+		{"Transcript", transcriptHit, "{transcript} t ON t.transcript_id = o.ensembl_id AND t.is_current = 1"},
+		{"Translation", transcriptHit, `{translation} p ON p.translation_id = o.ensembl_id
+			CROSS JOIN {transcript} t ON t.transcript_id = p.transcript_id AND t.is_current = 1`},
+	} {
+		const query = `SELECT %s, x.version, %s FROM %s
+			CROSS JOIN {object_xref} o ON o.xref_id = x.xref_id AND o.ensembl_object_type = '%s'
+			CROSS JOIN %s WHERE %s%s IN (%%s)`
+		queries = append(queries, fmt.Sprintf(query, column, owner.hit, from, owner.objectType, owner.join, filter, column))
+	}
+	return queries
+}

@@ -1,0 +1,328 @@
+package table
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/batch"
+	"mirrornet/pkg/ensembl/table/internal/rows"
+	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/feature"
+	"mirrornet/pkg/genomedb/holdings"
+)
+
+// maxIntervals limits the values of the parameter region. Each row is compared with all of them.
+const maxIntervals = 100
+
+// request is a checked request for a table.
+type request struct {
+	export  rows.Export
+	columns []column
+	format  string
+	raw     bool
+	limit   int // negative for none
+
+	inputs        []string // nil for the whole table
+	inputDatabase string
+}
+
+// parse checks all of a request, because a response that has begun cannot become an error.
+func (t *table) parse(ctx context.Context, c ensembl.Call) (*request, error) {
+	if err := checkNames(c); err != nil {
+		return nil, err
+	}
+
+	reader, err := (&feature.Finder{Genome: c.Genome}).Reader(ctx, c.Path["species"], "core")
+	if err != nil {
+		return nil, err
+	}
+	if !reader.DB.HasTable("gene") || !reader.DB.HasTable("transcript") {
+		return nil, ensembl.BadRequest("No genes are loaded for the species '%s'", reader.DB.Owner)
+	}
+
+	r := &request{format: c.Format, export: rows.Export{DB: reader.DB, Assembly: reader.Assembly, Level: t.level}}
+	if err := r.readOptions(c); err != nil {
+		return nil, err
+	}
+	if err := r.readFilters(ctx, c, t); err != nil {
+		return nil, err
+	}
+	if c.Endpoint.Method == http.MethodPost {
+		if err := r.readInputs(ctx, c); err != nil {
+			return nil, err
+		}
+	}
+	return r, r.readColumns(c, t)
+}
+
+// checkNames refuses unknown parameters. A misspelt filter would otherwise yield a table that looks right.
+func checkNames(c ensembl.Call) error {
+	var known []string
+	for _, p := range c.Endpoint.Params {
+		if p.In == apispec.InQuery {
+			known = append(known, p.Name)
+		}
+	}
+
+	sent := slices.DeleteFunc(slices.Collect(maps.Keys(c.Body)), func(name string) bool { return name == "ids" })
+	for _, v := range c.Query {
+		sent = append(sent, v.Name)
+	}
+	slices.Sort(sent)
+
+	for _, name := range sent {
+		switch {
+		case name == "ids":
+			return ensembl.BadRequest(`Send ids in the body of a POST, as {"ids": ["BRAF"]}`)
+		case name != "_" && !slices.Contains(known, name): // scripts add _ to bypass caches
+			return ensembl.BadRequest("This table has no parameter '%.100s'. Choose from: %s, content-type", name,
+				strings.Join(known, ", "))
+		}
+	}
+	return nil
+}
+
+// values returns the non-blank values of a parameter, from the body or else from the query.
+func values(c ensembl.Call, name string) (list []string) {
+	sent := c.Query.All(name)
+
+	raw, inBody := c.Body[name]
+	if inBody {
+		var elements []json.RawMessage
+		if json.Unmarshal(raw, &elements) != nil {
+			elements = []json.RawMessage{raw}
+		}
+
+		sent = nil
+		for _, e := range elements {
+			sent = append(sent, batch.Text(e))
+		}
+	}
+
+	for _, v := range sent {
+		v = strings.TrimSpace(v)
+		if v != "" {
+			list = append(list, v)
+		}
+	}
+	return list
+}
+
+// names returns the distinct names in a parameter's lists, ignoring case.
+func names(c ensembl.Call, parameter string) (list []string) {
+	seen := map[string]bool{}
+	isSeparator := func(r rune) bool { return r == ',' || r == ';' || r == '\n' || r == '\t' }
+
+	for _, v := range values(c, parameter) {
+		for name := range strings.FieldsFuncSeq(v, isSeparator) {
+			name = strings.TrimSpace(name)
+			folded := strings.ToLower(name)
+
+			if name != "" && !seen[folded] {
+				seen[folded] = true
+				list = append(list, name)
+			}
+		}
+	}
+	return list
+}
+
+func (r *request) readOptions(c ensembl.Call) (err error) {
+	for _, option := range []struct {
+		name   string
+		target *bool
+	}{{"canonical", &r.export.Canonical}, {"mane", &r.export.MANE}, {"raw", &r.raw}} {
+		value := batch.Option(c, option.name)
+
+		switch strings.ToLower(value) {
+		case "1", "true", "yes":
+			*option.target = true
+		case "", "0", "false", "no":
+		default:
+			return ensembl.BadRequest("%s is '%.100s'. Write 1 or 0", option.name, value)
+		}
+	}
+
+	r.limit = -1
+	limit := batch.Option(c, "limit")
+	if limit == "" {
+		return nil
+	}
+
+	r.limit, err = strconv.Atoi(limit)
+	if err != nil || r.limit < 0 {
+		return ensembl.BadRequest("limit is '%.100s'. Write a number of rows, such as 20, or omit it to get all", limit)
+	}
+	return nil
+}
+
+func (r *request) readColumns(c ensembl.Call, t *table) error {
+	chosen := names(c, "columns")
+	if len(chosen) == 0 {
+		chosen = t.defaults
+	}
+	if r.inputs != nil {
+		r.columns = slices.Clone(inputColumns)
+	}
+
+	for _, name := range chosen {
+		hasName := func(c column) bool { return strings.EqualFold(c.name, name) }
+		if slices.ContainsFunc(r.columns, hasName) {
+			continue
+		}
+
+		i := slices.IndexFunc(t.columns, hasName)
+		if i < 0 {
+			return ensembl.BadRequest("The table of %s has no column '%.100s'. Choose from: %s", t.subject, name,
+				t.columnNames())
+		}
+
+		r.columns = append(r.columns, t.columns[i])
+		r.export.Details |= t.columns[i].details
+		if t.columns[i].database != "" {
+			r.export.Databases = append(r.export.Databases, t.columns[i].database)
+		}
+	}
+	return nil
+}
+
+func (r *request) readFilters(ctx context.Context, c ensembl.Call, t *table) error {
+	x := &r.export
+	x.Biotypes, x.Databases = names(c, "biotype"), names(c, "external_db")
+
+	if err := r.checkBiotypes(ctx, t.biotypes); err != nil {
+		return err
+	}
+	if err := r.checkDatabases(ctx, "external_db", x.Databases); err != nil {
+		return err
+	}
+
+	regions := values(c, "region")
+	if len(regions) > maxIntervals {
+		return ensembl.BadRequest("region has %d values. Send at most %d in one request", len(regions), maxIntervals)
+	}
+
+	for _, text := range regions {
+		interval, err := x.Assembly.Slice(ctx, text, assembly.System{})
+		refusal, isRefusal := errors.AsType[*ensembl.Error](err)
+		if isRefusal {
+			return ensembl.BadRequest("region: %s. Write a sequence of %s, or an interval such as 7:1000-2000",
+				strings.TrimSuffix(refusal.Message, "."), x.DB.Owner)
+		}
+		if err != nil {
+			return err
+		}
+
+		interval.Strand = 1
+		x.Intervals = append(x.Intervals, interval)
+	}
+	return nil
+}
+
+// checkBiotypes refuses a biotype that no gene or transcript has.
+func (r *request) checkBiotypes(ctx context.Context, object string) error {
+	if len(r.export.Biotypes) == 0 {
+		return nil
+	}
+
+	loaded, err := holdings.Biotypes(ctx, r.export.DB, object)
+	if err != nil {
+		return err
+	}
+
+	unknown := firstUnknown(r.export.Biotypes, loaded)
+	if unknown == "" {
+		return nil
+	}
+	return ensembl.BadRequest("No %s of %s has the biotype '%.100s'. Choose from: %s", object, r.export.DB.Owner, unknown,
+		sortedList(loaded))
+}
+
+// checkDatabases refuses an external database that has no records.
+func (r *request) checkDatabases(ctx context.Context, parameter string, wanted []string) error {
+	if len(wanted) == 0 {
+		return nil
+	}
+
+	db := r.export.DB
+	if !db.HasTable("external_db") || !db.HasTable("object_xref") {
+		return ensembl.BadRequest("%s: no cross-references are loaded for %s", parameter, db.Owner)
+	}
+	databases, err := holdings.ExternalDBs(ctx, db, "%", "xref")
+	if err != nil {
+		return err
+	}
+
+	var loaded []string
+	for _, d := range databases {
+		loaded = append(loaded, d.Name)
+	}
+
+	unknown := firstUnknown(wanted, loaded)
+	if unknown == "" {
+		return nil
+	}
+	return ensembl.BadRequest("%s: no records of '%.100s' are loaded for %s. Choose from: %s", parameter, unknown,
+		db.Owner, sortedList(loaded))
+}
+
+// firstUnknown returns the first wanted name that is not known in any case, or "".
+func firstUnknown(wanted, known []string) string {
+	for _, name := range wanted {
+		if !slices.ContainsFunc(known, func(other string) bool { return strings.EqualFold(name, other) }) {
+			return name
+		}
+	}
+	return ""
+}
+
+func sortedList(names []string) string {
+	return strings.Join(slices.Compact(slices.Sorted(slices.Values(names))), ", ")
+}
+
+func (r *request) readInputs(ctx context.Context, c ensembl.Call) error {
+	ids, _, err := batch.List(c, "ids", maxIDs)
+	if err != nil {
+		return err
+	}
+
+	for _, id := range ids {
+		id = cleanInput(id)
+		if id != "" {
+			r.inputs = append(r.inputs, id)
+		}
+	}
+	if len(r.inputs) == 0 {
+		return ensembl.BadRequest(`The body has no IDs. Send {"ids": ["BRAF"]} with Content-Type: application/json, ` +
+			"or use GET for the whole table")
+	}
+
+	r.inputDatabase = strings.TrimSpace(batch.Option(c, "input_db"))
+	if r.inputDatabase == "" {
+		return nil
+	}
+	return r.checkDatabases(ctx, "input_db", []string{r.inputDatabase})
+}
+
+// cleanInput removes what files and spreadsheets put around an ID: white space, invisible characters such as a
+// byte-order mark, quotes, and the apostrophe that keeps a cell as text.
+func cleanInput(id string) string {
+	isPadding := func(r rune) bool { return unicode.IsSpace(r) || unicode.In(r, unicode.Cc, unicode.Cf) }
+	id = strings.TrimFunc(id, isPadding)
+
+	for _, quote := range []string{`"`, "'"} {
+		if len(id) >= 2 && strings.HasPrefix(id, quote) && strings.HasSuffix(id, quote) {
+			id = id[1 : len(id)-1]
+		}
+	}
+	return strings.TrimFunc(strings.TrimPrefix(id, "'"), isPadding)
+}

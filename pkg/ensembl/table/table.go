@@ -1,0 +1,186 @@
+// Package table serves whole tables of genes, transcripts, exons and cross-references, and converts lists of IDs.
+// Ensembl's own REST API has no such endpoints.
+package table
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/internal/spec"
+	"mirrornet/pkg/ensembl/table/internal/rows"
+)
+
+// maxIDs limits the list of a POST. That many versioned stable IDs fit in the origin's largest body.
+const maxIDs = 100_000
+
+// table is one of the four tables.
+type table struct {
+	name     string
+	level    rows.Level
+	subject  string // in summaries
+	row      string // what a row is
+	biotypes string // whose biotype the filter tests: gene or transcript
+	filters  []apispec.Param
+
+	columns  []column
+	defaults []string
+}
+
+var tables = []*table{
+	{
+		name: "genes", level: rows.Genes, subject: "genes", row: "gene", biotypes: "gene",
+		filters: []apispec.Param{maneParam},
+		columns: slices.Concat(geneColumns, locationColumns(geneOf, "gene"), geneXrefColumns),
+		defaults: []string{"gene_id", "gene_name", "gene_biotype", "chromosome", "start", "end", "strand",
+			"gene_description"},
+	},
+	{
+		name: "transcripts", level: rows.Transcripts, subject: "transcripts", row: "transcript", biotypes: "transcript",
+		filters: []apispec.Param{canonicalParam, maneParam},
+		columns: slices.Concat(transcriptColumns, locationColumns(transcriptOf, "transcript"), geneColumns,
+			geneXrefColumns, transcriptXrefColumns),
+		defaults: []string{"transcript_id", "transcript_name", "transcript_biotype", "gene_id", "gene_name",
+			"chromosome", "start", "end", "strand", "protein_id", "canonical", "mane"},
+	},
+	{
+		name: "exons", level: rows.Exons, subject: "exons", row: "exon of each transcript", biotypes: "transcript",
+		filters: []apispec.Param{canonicalParam, maneParam},
+		columns: slices.Concat(exonColumns, locationColumns(exonOf, "exon"), transcriptColumns, geneColumns,
+			geneXrefColumns, transcriptXrefColumns),
+		defaults: []string{"exon_id", "exon_rank", "transcript_id", "gene_id", "gene_name", "chromosome", "start", "end",
+			"strand"},
+	},
+	{
+		name: "xrefs", level: rows.Xrefs, subject: "cross-references", biotypes: "gene",
+		row:     "external record of a gene, transcript or protein",
+		filters: []apispec.Param{externalDBParam, canonicalParam, maneParam},
+		columns: slices.Concat(xrefColumns, geneColumns, locationColumns(geneOf, "gene"), transcriptColumns),
+		defaults: []string{"gene_id", "gene_name", "transcript_id", "protein_id", "external_db", "external_id",
+			"external_name"},
+	},
+}
+
+// Module returns the module's endpoints.
+func Module() ensembl.Module {
+	m := ensembl.Module{Name: "table"}
+	for _, t := range tables {
+		m.Endpoints = append(m.Endpoints, t.get(), t.post())
+	}
+	return m
+}
+
+var (
+	speciesParam = apispec.Param{Name: "species", In: apispec.InPath, Type: apispec.String, Required: true,
+		Description: "Species name or alias", Examples: []string{"homo_sapiens", "human"}}
+	regionParam = apispec.Param{Name: "region", In: apispec.InQuery, Type: apispec.String, Repeated: true,
+		Description: "Keep the rows that overlap this interval or sequence", Examples: []string{"7:1-100000", "X"}}
+	canonicalParam = apispec.Param{Name: "canonical", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
+		Description: "Keep only the canonical transcript of each gene"}
+	maneParam = apispec.Param{Name: "mane", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
+		Description: "Keep only MANE Select and MANE Plus Clinical transcripts, and the genes that have one"}
+	externalDBParam = apispec.Param{Name: "external_db", In: apispec.InQuery, Type: apispec.String,
+		Description: "Keep the records of these external databases, separated by commas",
+		Examples:    []string{"HGNC", "EntrezGene,Uniprot/SWISSPROT"}}
+	limitParam = apispec.Param{Name: "limit", In: apispec.InQuery, Type: apispec.Integer,
+		Description: "Stop after this many rows", Examples: []string{"20"}}
+	rawParam = apispec.Param{Name: "raw", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
+		Description: "In TSV and CSV, put no apostrophe before cells that a spreadsheet would take for a formula or a date"}
+	inputDBParam = apispec.Param{Name: "input_db", In: apispec.InQuery, Type: apispec.String,
+		Description: "Read the IDs only as those of this external database", Examples: []string{"EntrezGene"}}
+)
+
+func (t *table) get() ensembl.Endpoint {
+	e := t.endpoint(nil)
+	e.Spec.ID, e.Spec.Method = "table_"+t.name, "GET"
+	e.Spec.Summary = "Export a table of " + t.subject
+	e.Spec.Description = "The table has a row for each " + t.row + ", in the order of the genes' positions."
+
+	path := "/table/human/" + t.name
+	e.Spec.Examples = ensembl.Examples(apispec.TSV, path+"?region=7:1-100000;limit=20")
+	e.Elsewhere = ensembl.Examples(apispec.TSV, path+"?region=6:1000000-2000000;limit=20")
+	return e
+}
+
+func (t *table) post() ensembl.Endpoint {
+	e := t.endpoint(inputColumns)
+	e.Spec.ID, e.Spec.Method = "table_"+t.name+"_post", "POST"
+	e.Spec.Summary = "Convert a list of IDs or symbols to a table of " + t.subject
+	e.Spec.Description = "The table has a row for each " + t.row + ", in the order of the list. " +
+		"An ID without results has one row, whose column match says why."
+
+	e.Spec.Params = append(e.Spec.Params, inputDBParam)
+	e.Spec.Body = &apispec.Body{ListOf: "ids", MaxItems: maxIDs, Safe: true, Fields: []apispec.Param{{
+		Name: "ids", Type: apispec.String, Required: true, Repeated: true,
+		Description: "Stable IDs of genes, transcripts, proteins or exons; symbols; synonyms; or IDs of external databases",
+	}}}
+
+	e.Spec.Examples = []apispec.Example{{Target: "/table/human/" + t.name + "?limit=20", ContentType: apispec.TSV,
+		Body: `{"ids": ["ENST00000380152", "BRAF"]}`}}
+	return e
+}
+
+// endpoint returns what GET and POST have in common.
+func (t *table) endpoint(fixed []column) ensembl.Endpoint {
+	columns := apispec.Param{Name: "columns", In: apispec.InQuery, Type: apispec.String,
+		Default:     strings.Join(t.defaults, ","),
+		Description: "Columns to send, separated by commas. Choose from " + t.columnNames(),
+		Examples:    []string{strings.Join(t.defaults[:3], ",")}}
+	biotype := apispec.Param{Name: "biotype", In: apispec.InQuery, Type: apispec.String,
+		Description: "Keep these " + t.biotypes + " biotypes, separated by commas", Examples: []string{"protein_coding"}}
+
+	return ensembl.Endpoint{
+		Spec: apispec.Endpoint{
+			Group: "Tables", Path: "/table/{species}/" + t.name,
+			Params: slices.Concat([]apispec.Param{speciesParam, columns, biotype, regionParam}, t.filters,
+				[]apispec.Param{limitParam, rawParam}),
+			Columns:   t.describe(fixed),
+			Formats:   []string{apispec.TSV, apispec.CSV, apispec.NDJSON},
+			Freshness: spec.PerRelease, Tags: []string{"table", "species:{species}"},
+		},
+		Handle: t.handle, Reads: ensembl.ReadsGenes, Substitute: explainAbsence,
+	}
+}
+
+func (t *table) columnNames() string {
+	var names []string
+	for _, c := range t.columns {
+		names = append(names, c.name)
+	}
+	return strings.Join(names, ", ")
+}
+
+// describe returns the catalogue's list of columns.
+func (t *table) describe(fixed []column) (list []apispec.Column) {
+	for i, c := range slices.Concat(fixed, t.columns) {
+		described := apispec.Column{Name: c.name, Type: apispec.String, Description: c.description,
+			List: c.list != nil, Default: slices.Contains(t.defaults, c.name), Fixed: i < len(fixed)}
+		if c.number != nil {
+			described.Type = apispec.Integer
+		}
+		list = append(list, described)
+	}
+	return list
+}
+
+func (t *table) handle(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+	r, err := t.parse(ctx, c)
+	if err != nil {
+		return ensembl.Answer{}, err
+	}
+
+	return ensembl.Answer{
+		Stream: &ensembl.Stream{Length: -1, Write: r.write},
+		Tags:   []string{"species:" + r.export.DB.Owner},
+	}, nil
+}
+
+// explainAbsence responds if the request went to an upstream server that has no tables.
+func explainAbsence(_ context.Context, c ensembl.Call, _ ensembl.Upstream) (ensembl.Answer, error) {
+	return ensembl.Answer{}, ensembl.NotFound("Tables need local data. This server has none in use for the species '%s', "+
+		"and its upstream server has no tables. The operator can add the species with: origin load --from URL --species NAME "+
+		"--db data/, and then origin serve --db data/ --upstream URL. Until then, POST /lookup/id and "+
+		"POST /lookup/symbol convert lists of IDs.", c.Path["species"])
+}

@@ -1,0 +1,219 @@
+package table
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/ensembl/goldentest"
+	"mirrornet/pkg/ensembl/lookup"
+)
+
+var update = flag.Bool("update", false, "rewrite testdata/responses.txt")
+
+func newRequest(target, body string) *http.Request {
+	if body == "" {
+		return httptest.NewRequest(http.MethodGet, target, nil)
+	}
+
+	r := httptest.NewRequest(http.MethodPost, target, strings.NewReader(body))
+	r.Header.Set("Content-Type", apispec.JSON)
+	return r
+}
+
+// ask sends a POST, or a GET if body is empty.
+func ask(h http.Handler, target, body string) *httptest.ResponseRecorder {
+	w := httptest.NewRecorder()
+	h.ServeHTTP(w, newRequest(target, body))
+	return w
+}
+
+// lines returns the rows of a successful response, without the header.
+func lines(t *testing.T, h http.Handler, target, body string) []string {
+	t.Helper()
+
+	w := ask(h, target, body)
+	if w.Code != http.StatusOK {
+		t.Fatalf("%s: %d %s", target, w.Code, w.Body)
+	}
+	return strings.Split(strings.TrimSuffix(w.Body.String(), "\n"), "\n")[1:]
+}
+
+func idList(ids []string) string {
+	body, _ := json.Marshal(map[string][]string{"ids": ids})
+	return string(body)
+}
+
+func readFile(t *testing.T, name string) string {
+	text, err := os.ReadFile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// onAwkwardGenome runs a test on each kind of database. The genome has a patch, a circular sequence, a retired gene,
+// shared names, and text that trips up readers of tables.
+func onAwkwardGenome(t *testing.T, test func(*testing.T, http.Handler)) {
+	goldentest.OnTables(t, Module(), map[string]string{"homo_sapiens_core_115_1": readFile(t, "testdata/core.txt")}, test)
+}
+
+// Each line of the golden file that starts with ">" is a request, with the body of a POST. Its response follows.
+func TestResponses(t *testing.T) {
+	const golden = "testdata/responses.txt"
+
+	onAwkwardGenome(t, func(t *testing.T, h http.Handler) {
+		want := readFile(t, golden)
+
+		var got strings.Builder
+		for line := range strings.Lines(want) {
+			request, isRequest := strings.CutPrefix(strings.TrimSpace(line), "> ")
+			if !isRequest {
+				continue
+			}
+
+			target, body, _ := strings.Cut(request, " ")
+			w := ask(h, "/table/human/"+target, body)
+			fmt.Fprintf(&got, "> %s\n%d %s\n%s\n", request, w.Code, w.Header().Get("Content-Type"), w.Body)
+		}
+
+		if *update && strings.HasSuffix(t.Name(), "SQLite") {
+			if err := os.WriteFile(golden, []byte(got.String()), 0o644); err != nil {
+				t.Fatal(err)
+			}
+			return
+		}
+		if diff := cmp.Diff(want, got.String()); diff != "" {
+			t.Errorf("(-want +got)\n%s", diff)
+		}
+	})
+}
+
+func TestSampleGenome(t *testing.T) {
+	genome := goldentest.SampleGenome(t)
+	h := goldentest.Serve(t, Module(), genome)
+
+	t.Run("a column does not depend on the others", func(t *testing.T) { checkColumnsAlone(t, h) })
+	t.Run("the rows agree with lookup", func(t *testing.T) {
+		checkAgainstLookup(t, h, goldentest.Serve(t, lookup.Module(), genome))
+	})
+	t.Run("a list of all IDs gives the whole table", func(t *testing.T) { checkListsOfAll(t, h) })
+	t.Run("limits", func(t *testing.T) { checkLimits(t, h) })
+}
+
+func checkColumnsAlone(t *testing.T, h http.Handler) {
+	for _, table := range tables {
+		target := "/table/human/" + table.name + "?region=7:1-100000;columns="
+		all := lines(t, h, target+strings.ReplaceAll(table.columnNames(), " ", ""), "")
+		if len(all) == 0 {
+			t.Fatalf("%s has no rows", table.name)
+		}
+
+		for i, c := range table.columns {
+			var want []string
+			for _, row := range all {
+				want = append(want, strings.Split(row, "\t")[i])
+			}
+
+			got := lines(t, h, target+c.name, "")
+			for j := range got {
+				got[j] = strings.TrimPrefix(got[j], `""`)
+			}
+			if !slices.Equal(got, want) {
+				t.Errorf("%s: %s alone is %.80q, and with the others %.80q", table.name, c.name, got, want)
+			}
+		}
+	}
+}
+
+// lookedUp is a gene, transcript, protein or exon of /lookup.
+type lookedUp struct {
+	ID                 string
+	Name               string `json:"display_name"`
+	Sequence           string `json:"seq_region_name"`
+	Biotype            string
+	Start, End, Strand int
+	Canonical          int `json:"is_canonical"`
+	Transcript, Exon   []lookedUp
+	Translation        struct{ ID string }
+}
+
+func checkAgainstLookup(t *testing.T, h, reference http.Handler) {
+	ids := lines(t, h, "/table/human/genes?columns=gene_id", "")
+
+	var genes map[string]lookedUp
+	if err := json.Unmarshal(ask(reference, "/lookup/id?expand=1", idList(ids)).Body.Bytes(), &genes); err != nil {
+		t.Fatal(err)
+	}
+
+	var want []string
+	for _, id := range ids {
+		for _, tr := range genes[id].Transcript {
+			for i, e := range tr.Exon {
+				want = append(want, fmt.Sprintf("%s\t%s\t%s\t%s\t%s\t%d\t%s\t%s\t%d\t%s\t%d\t%d\t%d", id, genes[id].Name, tr.ID,
+					tr.Name, tr.Biotype, tr.Canonical, tr.Translation.ID, e.ID, i+1, e.Sequence, e.Start, e.End, e.Strand))
+			}
+		}
+	}
+
+	got := lines(t, h, "/table/human/exons?columns=gene_id,gene_name,transcript_id,transcript_name,transcript_biotype,"+
+		"canonical,protein_id,exon_id,exon_rank,chromosome,start,end,strand", "")
+	if diff := cmp.Diff(want, got); diff != "" || len(ids) < 33 {
+		t.Errorf("%d genes, which must fill more than one page (-lookup +table)\n%s", len(ids), diff)
+	}
+}
+
+func checkListsOfAll(t *testing.T, h http.Handler) {
+	const repeats = 8 // the list fills several pages and groups of inputs
+
+	for table, inputs := range map[string]string{
+		"genes":       "genes?columns=gene_name",
+		"transcripts": "transcripts?columns=transcript_id",
+		"exons":       "transcripts?columns=transcript_name",
+		"xrefs":       "genes?columns=gene_id",
+	} {
+		ids := slices.Repeat(lines(t, h, "/table/human/"+inputs, ""), repeats)
+		want := slices.Repeat(lines(t, h, "/table/human/"+table, ""), repeats)
+
+		got := lines(t, h, "/table/human/"+table, idList(ids))
+		for i := range got {
+			got[i] = strings.SplitN(got[i], "\t", 3)[2]
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: the list gives %d rows that differ from the table's %d", table, len(got), len(want))
+		}
+	}
+}
+
+func checkLimits(t *testing.T, h http.Handler) {
+	for want, w := range map[string]*httptest.ResponseRecorder{
+		"limit of 100000": ask(h, "/table/human/genes", idList(make([]string, maxIDs+1))),
+		"at most 100":     ask(h, "/table/human/genes?"+strings.Repeat("region=7;", maxIntervals+1), ""),
+		"unicorn":         ask(h, "/table/unicorn/genes", ""),
+	} {
+		if w.Code != http.StatusBadRequest || !strings.Contains(w.Body.String(), want) {
+			t.Errorf("got %d %.200s, want a refusal with %q", w.Code, w.Body, want)
+		}
+	}
+}
+
+func TestDocumentationListsTheColumns(t *testing.T) {
+	page := readFile(t, "../../../docs/tables.md")
+
+	for _, table := range tables {
+		for _, c := range slices.Concat(inputColumns, table.columns) {
+			if !strings.Contains(page, "`"+c.name+"`") {
+				t.Errorf("docs/tables.md lacks the column %s", c.name)
+			}
+		}
+	}
+}
