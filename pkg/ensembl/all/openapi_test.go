@@ -54,7 +54,16 @@ func served(t *testing.T) (h *origin.Handler, paths map[string]map[string]operat
 	return h, document.Paths
 }
 
-// The document has exactly the catalogue's operations, parameters, body fields and formats.
+// These inputs are required, although the catalogue leaves the check to the handlers.
+var (
+	beaconInputs      = []string{"assemblyId", "referenceBases", "referenceName", "start"}
+	requiredInBody    = map[string][]string{"beacon_query_post": beaconInputs}
+	requiredByHandler = map[string][]string{
+		"beacon_query_get": beaconInputs, "overlap_id": {"feature"}, "overlap_region": {"feature"},
+	}
+)
+
+// The document has exactly the catalogue's usable operations, parameters, body fields and formats.
 func TestOpenAPICovers(t *testing.T) {
 	h, paths := served(t)
 	operations := 0
@@ -74,12 +83,13 @@ func TestOpenAPICovers(t *testing.T) {
 				continue
 			}
 			where := e.Method + " " + path
-			operations--
 			op, ok := paths[path][strings.ToLower(e.Method)]
 			if !ok {
-				t.Errorf("%s is not in the document", where)
+				checkCutOff(t, h, &e, path)
 				continue
 			}
+			operations--
+
 			var got, want, required []string
 			for _, p := range op.Parameters {
 				got = append(got, p.In+" "+p.Name)
@@ -90,7 +100,7 @@ func TestOpenAPICovers(t *testing.T) {
 					t.Errorf("%s: the default %v of %s is not among %v", where, d, p.Name, enum)
 				}
 			}
-			var must []string
+			must := slices.Clone(requiredByHandler[e.ID])
 			for _, p := range e.Params {
 				if p.In == apispec.InPath && !strings.Contains(path+"/", "{"+p.Name+"}/") {
 					continue
@@ -113,7 +123,7 @@ func TestOpenAPICovers(t *testing.T) {
 				got = append(got, f)
 			}
 			same(where, "formats", got, want)
-			got, want, must = nil, nil, nil
+			got, want, must = nil, nil, slices.Clone(requiredInBody[e.ID])
 			body := op.RequestBody.Content[apispec.JSON].Schema
 			for f := range body.Properties {
 				got = append(got, f)

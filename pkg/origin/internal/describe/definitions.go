@@ -45,7 +45,7 @@ type definition struct {
 // input corrects a parameter or a body field for the document. The catalogue cannot say the same, because its
 // declarations select error messages and cache keys.
 type input struct {
-	Required bool     `yaml:"required"`
+	Required *bool    `yaml:"required"`
 	Types    []string `yaml:"type"`
 }
 

@@ -24,6 +24,9 @@ func OpenAPI(c *apispec.Catalogue, modules []ensembl.Module) []byte {
 	paths := map[string]obj{}
 	for i := range c.Endpoints {
 		e := &c.Endpoints[i]
+		if e.IsTable() {
+			named[rowName(e)] = rowSchema(e)
+		}
 
 		for _, r := range usableRoutes(e) {
 			op := operation{route: r, response: responses[e.ID]}
@@ -127,6 +130,8 @@ func (o operation) responses() obj {
 	content := obj{}
 	for _, format := range o.endpoint.Formats {
 		switch {
+		case format == apispec.NDJSON && o.endpoint.IsTable():
+			content[format] = tableLines(o.endpoint)
 		case format != apispec.JSON:
 			content[format] = obj{"schema": obj{"type": "string"}}
 		case o.response != nil:

@@ -35,7 +35,13 @@ func (r route) correction(p apispec.Param) input {
 	return embeddedDefinitions().Inputs[r.endpoint.ID][p.Name]
 }
 
-func (r route) requires(p apispec.Param) bool { return p.Required || r.correction(p).Required }
+func (r route) requires(p apispec.Param) bool {
+	corrected := r.correction(p).Required
+	if corrected != nil {
+		return *corrected
+	}
+	return p.Required
+}
 
 // isCutOff reports whether the path lacks a required parameter of the main path.
 func (r route) isCutOff() bool {

@@ -46,7 +46,7 @@ schemas:
       location: Genomic location as name:start-end.
       mol_seq: The residues. Absent with sequence=none.
 
-  GeneTreeResidues:
+  GeneTreeMolecularSequence:
     go: genetree.residues
     aliases: [genetree.residues]
     description: The amino acids or bases of a sequence in a gene tree.

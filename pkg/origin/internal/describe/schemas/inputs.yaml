@@ -6,6 +6,8 @@ inputs:
     feature: {required: true}
   info_biotypes_name:
     name: {required: true}
+  assembly_map:
+    asm_two: {required: false}
 
   beacon_query_get: &beacon
     assemblyId: {required: true}

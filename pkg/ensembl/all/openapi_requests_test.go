@@ -1,0 +1,100 @@
+package all_test
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"testing"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/ensembl/all"
+	"mirrornet/pkg/origin"
+)
+
+// checkCutOff checks that a path which the document omits is the start of the main path, and fails.
+func checkCutOff(t *testing.T, h http.Handler, e *apispec.Endpoint, path string) {
+	t.Helper()
+
+	if !strings.HasPrefix(e.Path, path+"/") {
+		t.Errorf("%s %s is not in the document", e.Method, path)
+		return
+	}
+
+	example := e.Examples[0]
+	segments := strings.Split(example.Target, "/")
+	target := strings.Join(segments[:strings.Count(path, "/")+1], "/")
+
+	w := httptest.NewRecorder()
+	h.ServeHTTP(w, httptest.NewRequest(e.Method, target, strings.NewReader(example.Body)))
+	if w.Code != http.StatusBadRequest {
+		t.Errorf("%s %s is not in the document, but answers %d", e.Method, target, w.Code)
+	}
+}
+
+// Each GET succeeds with the examples of its required parameters alone.
+func TestOpenAPIRequiresEnough(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: sends a request for every operation")
+	}
+
+	var document struct {
+		Paths map[string]struct {
+			Get *struct {
+				Parameters []struct {
+					Name, In string
+					Required bool
+					Examples map[string]struct{ Value any }
+				}
+			}
+		}
+	}
+	h, _ := served(t)
+	if err := json.Unmarshal(h.OpenAPI(), &document); err != nil {
+		t.Fatal(err)
+	}
+
+	for path, item := range document.Paths {
+		if item.Get == nil {
+			continue
+		}
+
+		query := url.Values{}
+		for _, p := range item.Get.Parameters {
+			value := p.Examples["1"].Value
+			if list, repeated := value.([]any); repeated {
+				value = list[0]
+			}
+			text, _ := value.(string)
+
+			if p.In == "path" {
+				path = strings.ReplaceAll(path, "{"+p.Name+"}", url.PathEscape(text))
+			} else if p.Required {
+				query.Set(p.Name, text)
+			}
+		}
+
+		target := path + "?" + query.Encode()
+		w := httptest.NewRecorder()
+		h.ServeHTTP(w, httptest.NewRequest(http.MethodGet, target, nil))
+		if w.Code != http.StatusOK {
+			t.Errorf("%s: %d %.200s", target, w.Code, w.Body)
+		}
+	}
+}
+
+// An origin without data omits the endpoints that it must not forward.
+func TestOpenAPIOmitsUnforwarded(t *testing.T) {
+	h, err := origin.New(origin.Config{
+		Modules: all.Modules(), Upstream: http.NotFoundHandler(), NoForward: []string{"vep"},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	document := string(h.OpenAPI())
+	if strings.Contains(document, `"/vep/`) || !strings.Contains(document, `"/lookup/id/{id}":`) {
+		t.Error("the document must list /lookup and not /vep")
+	}
+}
