@@ -1,18 +1,10 @@
 package all_test
 
 import (
-	"bufio"
-	"bytes"
 	"encoding/json"
-	"net/http"
-	"net/http/httptest"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl/all"
@@ -142,124 +134,5 @@ func TestOpenAPICovers(t *testing.T) {
 	}
 	if operations != 0 {
 		t.Errorf("the document has %d operations that the catalogue does not", operations)
-	}
-}
-
-// answers validates JSON responses against the document.
-type answers struct {
-	document any
-	compiler *jsonschema.Compiler
-	schemas  map[string]*jsonschema.Schema
-}
-
-func newAnswers(t *testing.T, document []byte) *answers {
-	t.Helper()
-	v, err := jsonschema.UnmarshalJSON(bytes.NewReader(document))
-	if err != nil {
-		t.Fatal(err)
-	}
-	a := &answers{document: v, compiler: jsonschema.NewCompiler(), schemas: map[string]*jsonschema.Schema{}}
-	if err := a.compiler.AddResource("openapi.json", v); err != nil {
-		t.Fatal(err)
-	}
-	return a
-}
-
-// check validates a response against the schema for its endpoint and status.
-func (a *answers) check(t *testing.T, e *apispec.Endpoint, status int, body []byte) error {
-	t.Helper()
-	at := "openapi.json#/components/schemas/Error"
-	if status == 200 {
-		escaped := strings.NewReplacer("~", "~0", "/", "~1", "{", "%7B", "}", "%7D").Replace(e.Path)
-		at = "openapi.json#/paths/" + escaped + "/" + strings.ToLower(e.Method) +
-			"/responses/200/content/application~1json/schema"
-	}
-	s := a.schemas[at]
-	if s == nil {
-		var err error
-		if s, err = a.compiler.Compile(at); err != nil {
-			t.Fatal(err)
-		}
-		a.schemas[at] = s
-	}
-	v, err := jsonschema.UnmarshalJSON(bytes.NewReader(body))
-	if err != nil {
-		return err
-	}
-	return s.Validate(v)
-}
-
-// The schemas accept the responses to all examples and the recorded responses, and reject an invalid one.
-func TestOpenAPIAnswers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: validates a response of every endpoint")
-	}
-	h, _ := served(t)
-	a := newAnswers(t, h.OpenAPI())
-	c := h.Catalogue()
-	for i := range c.Endpoints {
-		e := &c.Endpoints[i]
-		if !e.Offers(apispec.JSON) {
-			continue
-		}
-		for _, x := range e.Examples {
-			r := httptest.NewRequest(e.Method, x.Target, strings.NewReader(x.Body))
-			r.Header.Set("Accept", apispec.JSON)
-			w := httptest.NewRecorder()
-			h.ServeHTTP(w, r)
-			if w.Header().Get("Content-Type") != apispec.JSON {
-				continue // the example asks for another format
-			}
-			if err := a.check(t, e, w.Code, w.Body.Bytes()); err != nil {
-				t.Errorf("%s %s: %v", e.Method, x.Target, err)
-			}
-		}
-		if strings.HasPrefix(e.ID, "lookup") && a.check(t, e, 200, []byte(`{"id": 1}`)) == nil {
-			t.Errorf("%s: the schema allows an id that is a number", e.ID)
-		}
-	}
-
-	shared := os.Getenv("MIRRORNET_SHARED")
-	if shared == "" {
-		shared = "../../../../shared"
-	}
-	f, err := os.Open(filepath.Join(shared, "ensembl", "golden.jsonl"))
-	if err != nil {
-		t.Logf("without recorded responses: %v", err)
-		return
-	}
-	defer f.Close()
-	index, err := apispec.NewIndex(c)
-	if err != nil {
-		t.Fatal(err)
-	}
-	checked := map[string]int{}
-	for dec := json.NewDecoder(bufio.NewReader(f)); dec.More(); {
-		var r goldentest.Record
-		if err := dec.Decode(&r); err != nil {
-			t.Fatal(err)
-		}
-		if r.Text == nil || !strings.HasPrefix(r.Response["content-type"], apispec.JSON) {
-			continue
-		}
-		path, query, _ := strings.Cut(r.Path, "?")
-		head := http.Header{}
-		for k, v := range r.Headers {
-			head.Set(k, v)
-		}
-		req, _, ok := index.Resolve(r.Method, path, query, head)
-		if !ok || r.Status != 200 && r.Status != 400 || r.Method == "OPTIONS" ||
-			r.Status == 200 && strings.HasPrefix(*r.Text, `{"error":`) {
-			continue // the Perl server sends some errors with status 200
-		}
-		if err := a.check(t, req.Endpoint, r.Status, []byte(*r.Text)); err != nil {
-			t.Errorf("%s: %s %s: %v\n%.300s", r.ID, r.Method, r.Path, err, *r.Text)
-			continue
-		}
-		checked[req.Endpoint.ID]++
-	}
-	t.Logf("recorded responses that the schemas allow: %v", checked)
-	if len(checked) < 30 {
-		t.Errorf("recorded responses of %d endpoints, want 30", len(checked))
 	}
 }

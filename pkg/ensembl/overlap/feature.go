@@ -15,7 +15,7 @@ import (
 type Feature interface {
 	// Place returns the feature's location.
 	Place() *Place
-	// Fields writes the feature's fields.
+	// Fields writes the feature's fields. Declare each in pkg/origin/internal/describe/schemas/overlap.yaml.
 	Fields(*Fields)
 	// Term returns the feature's GFF3 type.
 	Term() Term

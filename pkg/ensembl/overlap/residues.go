@@ -25,20 +25,6 @@ type residueGroup struct {
 // residueFeatures holds a protein's features, grouped by type.
 type residueFeatures []residueGroup
 
-// residueSummary declares the common response fields for /openapi.json.
-type residueSummary struct {
-	FeatureType string `json:"feature_type"`
-	Start       int64  `json:"start"`
-	End         int64  `json:"end"`
-	Protein     string `json:"seq_region_name"`
-
-	ID          string   `json:"id,omitempty"`
-	Parent      string   `json:"Parent,omitempty"`
-	Type        **string `json:"type,omitempty"` // may be absent or null
-	Description string   `json:"description,omitempty"`
-	InterPro    string   `json:"interpro,omitempty"`
-}
-
 // values returns the features as a list that the origin can encode.
 func (l residueFeatures) values() []*typed {
 	list := []*typed{}

@@ -153,25 +153,6 @@ type typed struct {
 	fields  *Fields // optional scratch space; without it, AppendJSON is safe for concurrent use
 }
 
-// summary declares the common response fields for /openapi.json. Each type's Fields method writes the actual fields.
-type summary struct {
-	FeatureType string `json:"feature_type"`
-	Start       int64  `json:"start"`
-	End         int64  `json:"end"`
-	Strand      int    `json:"strand"`
-	Sequence    string `json:"seq_region_name"`
-	Assembly    string `json:"assembly_name,omitempty"`
-
-	ID          string   `json:"id,omitempty"`
-	Version     int64    `json:"version,omitempty"`
-	Parent      string   `json:"Parent,omitempty"`
-	Name        string   `json:"external_name,omitempty"`
-	Description **string `json:"description,omitempty"` // may be absent or null
-	Biotype     string   `json:"biotype,omitempty"`
-	Source      string   `json:"source,omitempty"`
-	LogicName   string   `json:"logic_name,omitempty"`
-}
-
 // AppendJSON implements [ensembl.JSONAppender].
 func (e *typed) AppendJSON(b []byte) []byte {
 	f := e.fields
