@@ -31,7 +31,7 @@ func newResponseSchemas(t *testing.T, document []byte) *responseSchemas {
 	allowMiscAttributes(t, parsed)
 
 	s := &responseSchemas{compiler: jsonschema.NewCompiler(), compiled: map[string]*jsonschema.Schema{}}
-	if err := s.compiler.AddResource("openapi.json", parsed); err != nil {
+	if err := s.compiler.AddResource("file:///openapi.json", parsed); err != nil {
 		t.Fatal(err)
 	}
 	return s
@@ -84,9 +84,9 @@ var escapePointer = strings.NewReplacer("~", "~0", "/", "~1", "{", "%7B", "}", "
 
 // check validates a response against the schema for its endpoint and status.
 func (s *responseSchemas) check(e *apispec.Endpoint, status int, body []byte) error {
-	location := "openapi.json#/components/schemas/Error"
+	location := "file:///openapi.json#/components/schemas/Error"
 	if status == http.StatusOK {
-		location = fmt.Sprintf("openapi.json#/paths/%s/%s/responses/200/content/application~1json/schema",
+		location = fmt.Sprintf("file:///openapi.json#/paths/%s/%s/responses/200/content/application~1json/schema",
 			escapePointer.Replace(e.Path), strings.ToLower(e.Method))
 	}
 

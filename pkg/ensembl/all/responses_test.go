@@ -1,6 +1,7 @@
 package all_test
 
 import (
+	"bytes"
 	"encoding/json"
 	"maps"
 	"net/http"
@@ -70,6 +71,12 @@ func (c *responseChecker) request(e *apispec.Endpoint, target, body string) {
 
 // check validates one response. It reports the first few faults of each endpoint.
 func (c *responseChecker) check(e *apispec.Endpoint, request string, status int, body []byte) {
+	// Batches of sequences can fail with status 200. Their schemas' descriptions say so.
+	sequenceBatch := e.ID == "sequence_id_post" || e.ID == "sequence_region_post"
+	if sequenceBatch && bytes.HasPrefix(body, []byte(`{"error":`)) {
+		status = http.StatusBadRequest
+	}
+
 	err := c.schemas.check(e, status, body)
 	if err == nil {
 		if status == http.StatusOK {
@@ -153,7 +160,7 @@ func TestOpenAPIAnswers(t *testing.T) {
 	t.Run("examples", func(t *testing.T) {
 		c.t = t
 		c.requestExamples()
-		c.requireCoverage(500, 100)
+		c.requireCoverage(700, 100)
 	})
 	t.Run("faults are found", func(t *testing.T) { testFaultsAreFound(t, c) })
 	t.Run("score tables", func(t *testing.T) { testScoresAreDeclared(t, c.origin.OpenAPI()) })
@@ -283,7 +290,7 @@ func TestOpenAPIRecordedAnswers(t *testing.T) {
 			}
 			c.request(e, r.Path, body)
 		}
-		c.requireCoverage(1000, 90)
+		c.requireCoverage(4500, 100)
 	})
 
 	t.Run("Perl server", func(t *testing.T) {
@@ -294,7 +301,7 @@ func TestOpenAPIRecordedAnswers(t *testing.T) {
 				c.check(e, r.ID+" "+r.Method+" "+r.Path, r.Status, []byte(*r.Text))
 			}
 		}
-		c.requireCoverage(1000, 90)
+		c.requireCoverage(4000, 95)
 	})
 }
 
@@ -302,6 +309,10 @@ func TestOpenAPIRecordedAnswers(t *testing.T) {
 func hasJSONAnswer(r goldentest.Record) bool {
 	if r.Text == nil || !strings.HasPrefix(r.Response["content-type"], apispec.JSON) {
 		return false
+	}
+
+	if strings.Contains(*r.Text, `"resttestplugin":`) {
+		return false // the field of a plugin that exists only in the Perl server's tests
 	}
 
 	if r.Status == http.StatusOK {

@@ -48,6 +48,17 @@ schemas:
           Facts such as version, biotype and source, each as a list of one value. A protein has them here, and other
           features have them in vals.
         properties:
+          version:
+            type: array
+            items: {type: [integer, "null"]}
+            description: Version of a protein's stable ID.
+          created: &date
+            type: array
+            items: {type: [integer, "null"]}
+            description: When a protein's stable ID was created, in seconds since 1970.
+          updated:
+            <<: *date
+            description: When a protein was last changed, in seconds since 1970.
           vals:
             type: object
             additionalProperties:

@@ -158,7 +158,7 @@ schemas:
         type: object
         additionalProperties:
           type: array
-          items: {type: string}
+          items: {type: [string, integer]}
         description: Versions of the assembly, genes, predictors and sources, each as a list of one value.
 
   GA4GHVariantAnnotation:

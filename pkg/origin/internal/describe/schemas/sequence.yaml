@@ -1,3 +1,15 @@
+responses:
+  sequence_id_post:
+    type: array
+    items: {$ref: FeatureSequence}
+    description: The sequences that were found. If one is too long, or of a type that an exon lacks, and others
+      succeed, the response is an Error object instead. Its status is 200, as on rest.ensembl.org.
+  sequence_region_post:
+    type: array
+    items: {$ref: IntervalSequence}
+    description: The sequences that were found. If one is too long and others succeed, the response is an Error object
+      instead. Its status is 200, as on rest.ensembl.org.
+
 schemas:
   FeatureSequence:
     go: sequence.idValue
