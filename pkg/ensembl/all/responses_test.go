@@ -108,10 +108,6 @@ func (c *responseChecker) requestExamples() {
 				}
 			}
 		}
-
-		if c.succeeded[e.ID] == 0 {
-			c.t.Errorf("%s: no example gave a valid JSON response", e.ID)
-		}
 	}
 }
 
@@ -161,9 +157,42 @@ func TestOpenAPIAnswers(t *testing.T) {
 		c.t = t
 		c.requestExamples()
 		c.requireCoverage(700, 100)
+
+		for _, e := range c.origin.Catalogue().Endpoints {
+			if e.Offers(apispec.JSON) && c.succeeded[e.ID] == 0 {
+				t.Errorf("%s: no example gave a valid JSON response", e.ID)
+			}
+		}
 	})
+	t.Run("annotation files", testAnswersFromFiles)
 	t.Run("faults are found", func(t *testing.T) { testFaultsAreFound(t, c) })
 	t.Run("score tables", func(t *testing.T) { testScoresAreDeclared(t, c.origin.OpenAPI()) })
+}
+
+// A genome from GFF3 and VCF files lacks versions, names and whole tables, which can turn fields into null.
+func testAnswersFromFiles(t *testing.T) {
+	genome := newVCFGenome(t, vcfRecords()[:6]).open()
+	c := newResponseChecker(t, origin.Config{Modules: all.Modules(), Genome: genome})
+	c.requestExamples()
+
+	for _, target := range []string{
+		"/overlap/region/homo_sapiens/22:1-2000?feature=gene;feature=transcript;feature=exon;feature=cds",
+		"/overlap/region/homo_sapiens/22:1-2000?feature=variation;feature=structural_variation",
+		"/overlap/translation/p1?feature=translation_exon;feature=transcript_variation",
+		"/variation/homo_sapiens/rs1?pops=1;genotypes=1;phenotypes=1;population_genotypes=1",
+		"/variation/homo_sapiens/poor",
+		"/variant_recoder/homo_sapiens/22%201004%20.%20C%20A", // the wrong reference allele adds warnings
+	} {
+		path, _, _ := strings.Cut(target, "?")
+		e, _, _ := c.index.Match(http.MethodGet, path)
+
+		before := c.succeeded[e.ID]
+		c.request(e, target, "")
+		if c.succeeded[e.ID] == before {
+			t.Errorf("%s gave no valid response with status 200", target)
+		}
+	}
+	c.requireCoverage(200, 30)
 }
 
 func testFaultsAreFound(t *testing.T, c *responseChecker) {
