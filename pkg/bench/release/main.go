@@ -46,6 +46,7 @@ var rows = []row{
 	{"sorted", (*bench).sorted},
 	{"endpoints", (*bench).endpoints},
 	{"search", (*bench).search},
+	{"search-variants", (*bench).searchVariants},
 	{"species", (*bench).species},
 	{"many-species", (*bench).manySpecies},
 	{"memory", (*bench).memory},

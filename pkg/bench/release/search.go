@@ -15,11 +15,13 @@ var lookups = []endpoint{
 	{path: "/lookup/symbol/human/{display_label}", want: `"display_name":"{display_label}"`, keys: symbols},
 }
 
-// searches are the kinds of text that a search box sends.
-var searches = []struct {
+// searchKind is a kind of text that a search box sends.
+type searchKind struct {
 	name string
 	endpoint
-}{
+}
+
+var geneSearches = []searchKind{
 	{"one letter", searchFor("{letter}", `"exact":false`, letters)},
 	{"the beginning of a symbol", searchFor("{beginning}", `"name":"{beginning}`, beginnings)},
 	{"a symbol", searchFor("{display_label}", `"name":"{display_label}"`, symbols)},
@@ -29,9 +31,12 @@ var searches = []struct {
 	{"a RefSeq ID", searchFor("{dbprimary_acc}", `"matched":"xref"`, xrefs.where("dbprimary_acc", "NM_"))},
 	{"an interval", searchFor("chr{1kb}", `"id":"{1kb}"`, genes)},
 	{"an HGVS name", searchFor("{stable_id}:c.4del", `"matched":"notation"`, mRNAs)},
-	{"an rsID", searchFor("{name}", `"id":"{name}"`, knownSNVs)},
-	{"an unknown name", searchFor("{display_label}X", `"results":[]`, symbols)},
+	unknownName,
 }
+
+var variantSearches = []searchKind{{"an rsID", searchFor("{name}", `"id":"{name}"`, knownSNVs)}, unknownName}
+
+var unknownName = searchKind{"an unknown name", searchFor("{display_label}X", `"results":[]`, symbols)}
 
 func searchFor(text, want string, keys keySource) endpoint {
 	return endpoint{path: "/search/human?q=" + text, want: want, keys: keys}
@@ -56,7 +61,15 @@ func beginnings(k keyring, n int) ([]key, error) {
 }
 
 func (b *bench) search(ctx context.Context) error {
-	g, folder, err := b.release(ctx, withVariants)
+	return b.compareSearches(ctx, "Search", withGenes, geneSearches)
+}
+
+func (b *bench) searchVariants(ctx context.Context) error {
+	return b.compareSearches(ctx, "Search with known variants", withVariants, variantSearches)
+}
+
+func (b *bench) compareSearches(ctx context.Context, title string, last stage, searches []searchKind) error {
+	g, folder, err := b.release(ctx, last)
 	if err != nil {
 		return err
 	}
@@ -67,7 +80,7 @@ func (b *bench) search(ctx context.Context) error {
 		return err
 	}
 
-	t := table{title: "Search", head: []string{"Request", "Requests", "CPU", "Wall", "Answer", "Ratio"},
+	t := table{title: title, head: []string{"Request", "Requests", "CPU", "Wall", "Answer", "Ratio"},
 		note: fmt.Sprintf("Means for keys that the origin has not seen. The ratio is to the CPU time of the cheaper "+
 			"lookup. An origin's first search reads all %s genes, which takes %s of CPU.", count(g.Genes), duration(first))}
 
@@ -103,7 +116,7 @@ func (b *bench) search(ctx context.Context) error {
 		t.add(append(cells, times(factor))...)
 
 		if factor > worst.measured {
-			worst.name, worst.measured = "a suggestion against a lookup, at worst: "+s.name, factor
+			worst.name, worst.measured = title+": a suggestion against a lookup, at worst: "+s.name, factor
 		}
 	}
 

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -14,22 +15,10 @@ type featureRows map[resultType][]int64
 // featureTypes lists the types in the order of their results. Each is also the name of its table.
 var featureTypes = []resultType{geneType, transcriptType, translationType, exonType}
 
-// stableIDQuery takes a text, the text again and the text without its version, once for each table.
-const stableIDQuery = `
-	SELECT 'gene', gene_id, COALESCE(version, 0), stable_id = ? FROM {gene}
-		WHERE stable_id IN (?, ?) AND is_current = 1
-	UNION ALL SELECT 'transcript', transcript_id, COALESCE(version, 0), stable_id = ? FROM {transcript}
-		WHERE stable_id IN (?, ?) AND is_current = 1
-	UNION ALL SELECT 'translation', translation_id, COALESCE(version, 0), stable_id = ? FROM {translation}
-		WHERE stable_id IN (?, ?)
-	UNION ALL SELECT 'exon', exon_id, COALESCE(version, 0), stable_id = ? FROM {exon}
-		WHERE stable_id IN (?, ?) AND is_current = 1`
-
-// stableIDHit is a row of stableIDQuery.
+// stableIDHit is the row that has a stable ID.
 type stableIDHit struct {
-	table        resultType
+	table        resultType // "" if there is none
 	row, version int64
-	whole        bool // the text is the ID, even if it seems to have a version, as AT1G01010.1 does
 }
 
 // hasGeneModels reports whether the database has the tables that the queries of this file read.
@@ -55,40 +44,52 @@ func (s *localSearch) addStableID(ctx context.Context, text string, matched matc
 		return nil
 	}
 
-	id, version := cutVersion(text)
-	args := slices.Repeat([]any{text, text, id}, len(featureTypes))
+	// The whole text comes first, because an ID may seem to have a version, as AT1G01010.1 does.
+	hit, err := s.locateStableID(ctx, text)
+	if err != nil {
+		return err
+	}
+
+	id, version := text, ""
+	if hit.table == "" {
+		id, version = cutVersion(text)
+	}
+	if id != text {
+		hit, err = s.locateStableID(ctx, id)
+	}
+	if err != nil || hit.table == "" {
+		return err
+	}
+
+	err = s.addFeatures(ctx, featureRows{hit.table: {hit.row}}, matched, s.text)
+	if len(s.results) > 0 {
+		s.noteVersion(s.results[0].ID, version, hit.version)
+	}
+	return err
+}
+
+func (s *localSearch) locateStableID(ctx context.Context, id string) (stableIDHit, error) {
+	const query = `SELECT 'gene', gene_id, COALESCE(version, 0) FROM {gene} WHERE stable_id = ? AND is_current = 1
+		UNION ALL SELECT 'transcript', transcript_id, COALESCE(version, 0) FROM {transcript}
+			WHERE stable_id = ? AND is_current = 1
+		UNION ALL SELECT 'translation', translation_id, COALESCE(version, 0) FROM {translation} WHERE stable_id = ?
+		UNION ALL SELECT 'exon', exon_id, COALESCE(version, 0) FROM {exon} WHERE stable_id = ? AND is_current = 1`
 
 	var hits []stableIDHit
-	err := s.core.Each(ctx, stableIDQuery, args, func(scan func(...any) error) error {
+	err := s.core.Each(ctx, query, []any{id, id, id, id}, func(scan func(...any) error) error {
 		var h stableIDHit
-		err := scan(&h.table, &h.row, &h.version, &h.whole)
+		err := scan(&h.table, &h.row, &h.version)
 		hits = append(hits, h)
 		return err
 	})
 	if err != nil || len(hits) == 0 {
-		return err
+		return stableIDHit{}, err
 	}
 
 	// Some genomes give a transcript and its protein one ID. /lookup/id takes the first type too.
-	best := slices.MinFunc(hits, compareHits)
-	if err := s.addFeatures(ctx, featureRows{best.table: {best.row}}, matched, s.text); err != nil {
-		return err
-	}
-
-	if !best.whole && len(s.results) > 0 {
-		s.noteVersion(s.results[0].ID, version, best.version)
-	}
-	return nil
-}
-
-func compareHits(a, b stableIDHit) int {
-	switch {
-	case a.whole != b.whole:
-		return trueFirst(a.whole, b.whole)
-	case a.table != b.table:
-		return slices.Index(featureTypes, a.table) - slices.Index(featureTypes, b.table)
-	}
-	return int(a.row - b.row)
+	return slices.MinFunc(hits, func(a, b stableIDHit) int {
+		return cmp.Or(slices.Index(featureTypes, a.table)-slices.Index(featureTypes, b.table), cmp.Compare(a.row, b.row))
+	}), nil
 }
 
 // findAlias looks among the further IDs that annotation files give their features.
