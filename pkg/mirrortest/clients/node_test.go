@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"mirrornet/pkg/mirrortest"
@@ -93,12 +94,13 @@ func testPackage(t *testing.T, hosts []host, modules string) {
 
 // testGenerated validates the OpenAPI 3.1 document, generates a client from it, type-checks the client and runs it.
 func testGenerated(t *testing.T, n *mirrortest.Network, hosts []host, modules string) {
-	dir := project(t, modules, "validate.mjs", "client.ts")
+	dir := project(t, modules, "validate.mjs", "write-calls.mjs", "client.ts")
 	document := n.Get(origin, "/openapi.json").Text
 	if through := n.Get(asia, "/openapi.json").Text; through != document {
 		t.Errorf("an edge has another document: %.300s", through)
 	}
 	write(t, filepath.Join(dir, "openapi.json"), []byte(document))
+
 	step := func(name string, args ...string) string {
 		cmd := exec.Command(name, args...)
 		cmd.Dir = dir
@@ -107,10 +109,19 @@ func testGenerated(t *testing.T, n *mirrortest.Network, hosts []host, modules st
 	if faults := step("node", "validate.mjs", "openapi.json"); faults != "" {
 		t.Fatalf("the document is not valid: %s", faults)
 	}
+
+	write(t, filepath.Join(dir, "calls.ts"), []byte(step("node", "write-calls.mjs", "openapi.json")))
 	bin := func(name string) string { return filepath.Join("node_modules", ".bin", name) }
 	step(bin("openapi-typescript"), "openapi.json", "--output", "api.d.ts")
-	step(bin("tsc"), "--strict", "--target", "es2022", "--module", "nodenext", "client.ts")
+	step(bin("tsc"), "--strict", "--target", "es2022", "--module", "nodenext", "client.ts", "calls.ts")
+
 	for _, h := range hosts {
+		t.Run(h.name+" every operation", func(t *testing.T) {
+			cmd := h.command("node", "calls.js", "http://"+h.address)
+			cmd.Dir = dir
+			checkCalls(t, run(t, cmd), strings.Count(document, `"operationId":`))
+		})
+
 		t.Run(h.name, func(t *testing.T) {
 			cmd := h.command("node", "client.js", "http://"+h.address)
 			cmd.Dir = dir
@@ -118,6 +129,8 @@ func testGenerated(t *testing.T, n *mirrortest.Network, hosts []host, modules st
 				"protein >ENSP00000288602.1\n" +
 				"batch protein_coding null\n" +
 				"features gene transcript transcript transcript transcript\n" +
+				"variant C/A missense_variant\n" +
+				"pages 2 true\n" +
 				"term gene 1\n" +
 				"history ENSG00000157764.14\n" +
 				"species 200\n" +
@@ -127,4 +140,23 @@ func testGenerated(t *testing.T, n *mirrortest.Network, hosts []host, modules st
 			}
 		})
 	}
+}
+
+// checkCalls checks the output of the program that write-calls.mjs prints.
+func checkCalls(t *testing.T, output string, operations int) {
+	t.Helper()
+
+	succeeded := 0
+	for line := range strings.Lines(output) {
+		if strings.HasSuffix(line, " ok\n") {
+			succeeded++
+		} else {
+			t.Errorf("%.300s", line)
+		}
+	}
+
+	if succeeded != operations {
+		t.Errorf("%d of %d operations succeeded", succeeded, operations)
+	}
+	t.Logf("called %d operations", succeeded)
 }

@@ -26,6 +26,17 @@ const features = await api.GET('/overlap/region/{species}/{region}', {
 })
 console.log('features', features.data?.map(f => f.feature_type).join(' '))
 
+const variants = await api.GET('/overlap/region/{species}/{region}', {
+  params: { path: { species: 'human', region: '7:43810-43810' }, query: { feature: ['variation'] } }
+})
+console.log('variant', variants.data?.[0].alleles?.join('/'), variants.data?.[0].consequence_type)
+
+const first = await api.POST('/ga4gh/callsets/search', { body: { variantSetId: '1', pageSize: 2 } })
+const second = await api.POST('/ga4gh/callsets/search', {
+  body: { variantSetId: '1', pageSize: 2, pageToken: first.data?.nextPageToken }
+})
+console.log('pages', second.data?.callSets.length, second.data?.callSets[0].id !== first.data?.callSets[0].id)
+
 const term = await api.GET('/ontology/id/{id}', { params: { path: { id: 'SO:0000704' } } })
 console.log('term', term.data?.name, term.data?.parents?.length)
 
@@ -39,6 +50,9 @@ const failed = await api.GET('/lookup/id/{id}', { params: { path: { id: 'ENSG000
 const failure: components['schemas']['Error'] | undefined = failed.error
 console.log('error', failed.response.status, failure?.error)
 
+// A schema's released name is the same type as its public name.
+export const renamed = (species: components['schemas']['info.held']): components['schemas']['Species'] => species
+
 // Calls that contradict the document must not compile.
 export function refused () {
   // @ts-expect-error: a field that no answer has
@@ -49,6 +63,10 @@ export function refused () {
   api.GET('/lookup/id/{id}', { params: { path: {} } })
   // @ts-expect-error: no such value
   api.GET('/lookup/id/{id}', { params: { path: { id: 'x' }, query: { format: 'short' } } })
+  // @ts-expect-error: the types of feature are left out
+  api.GET('/overlap/id/{id}', { params: { path: { id: 'x' } } })
+  // @ts-expect-error: a path that can only fail
+  api.GET('/map', {})
   // @ts-expect-error: POST without its body
   api.POST('/lookup/id', {})
 }
