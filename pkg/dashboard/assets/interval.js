@@ -1,2 +1,171 @@
-// Entry point of the interval page.
-import './panel.js';
+// The page of an interval. Its address, heading and lists follow the view of the tracks.
+import {pageLink} from './api.js';
+import {el} from './base.js';
+import {panel} from './panel.js';
+import {count, grouped, number, strandName, text, words} from './picture-data.js';
+import {table} from './result-table.js';
+import {listVariants} from './result-variants.js';
+import {
+  addPanels,
+  fastaLink,
+  notice,
+  placeName,
+  search,
+  sequenceView,
+  setHeading,
+  setParameter,
+  startPage,
+  subjectOf,
+  withoutSource,
+} from './result.js';
+import {lengthOf, locationOf, overlaps, splitAtOrigin} from './tiles.js';
+import {flanked, openSequence, tracksPanel} from './tracks.js';
+
+const longestShown = 1_000_000; // bases of a sequence in the page
+const longestSaved = 10_000_000; // the default limit of /sequence
+const longestListed = 5_000_000; // the default limit of /overlap
+const longestMarked = 19; // a shorter interval is shown with flanks
+
+const form = document.getElementById('go-to');
+const species = await startPage();
+form.elements.species.value = species.name;
+
+let sequence; // the result of openSequence
+let interval; // the interval that the lists describe
+
+const opening = panel({id: 'summary', title: 'Interval', species, load});
+addPanels(opening);
+
+async function load(p) {
+  const wanted = await readInterval(subjectOf('interval'), p.signal);
+  sequence = await openSequence(species, wanted.name);
+  interval = clip(wanted);
+  showPlace();
+
+  const lists = [
+    panel({id: 'genes', title: 'Genes', species, load: listGenes}),
+    panel({id: 'sequence', title: 'Sequence', species, lazy: true, load: showSequence}),
+    panel({id: 'variants', title: 'Known variants', species, lazy: true, load: listOwnVariants}),
+  ];
+
+  const isShort = lengthOf(interval) <= longestMarked;
+  const tracks = tracksPanel({
+    species,
+    open: async () => sequence,
+    interval: isShort ? flanked(interval) : interval,
+    highlight: isShort && {...interval, label: placeName(sequence.name, interval)},
+    onMove: follow(lists),
+  });
+
+  opening.element.replaceWith(...wanted.notes.map((note) => notice(note)));
+  addPanels(tracks, ...lists);
+  return [];
+}
+
+// readInterval resolves to {name, start, end, notes}. /search gives the sequence's own name, which the tiles need.
+async function readInterval(typed, signal) {
+  const found = typed && (await search(species, typed, signal));
+  const notes = found?.notes ?? [];
+  const location = found ? text(found.results.find((result) => result.type === 'interval')?.id) : typed;
+
+  const [, name, start, end] = /^(.+?)(?::(\d+)(?:(?:-|\.\.|–)(\d+))?)?$/.exec(location.replace(/[,\s]/g, '')) ?? [];
+  if (!name) {
+    const advice = 'Write a sequence’s name and two positions, as in NAME:1,000-2,000.';
+    throw new Error([`“${typed}” is not an interval of ${species.display_name}.`, ...notes, advice].join(' '));
+  }
+  return {name, start: Number(start ?? 1), end: Number(end ?? start ?? Infinity), notes};
+}
+
+function clip({start, end}) {
+  if (start > end) throw new Error('The interval starts after its end. Write the lower position first.');
+  if (start > sequence.length) throw new Error(`Sequence ${sequence.name} ends at ${grouped(sequence.length)}.`);
+  return {start: Math.max(1, start), end: Math.max(1, Math.min(end, sequence.length))};
+}
+
+function showPlace() {
+  setHeading(placeName(sequence.name, interval), species);
+
+  const field = form.elements.interval;
+  if (field !== document.activeElement) field.value = locationOf(sequence.name, interval);
+}
+
+// follow returns the function that moves the page to an interval. A closed panel loads when it is opened again.
+function follow(lists) {
+  const outdated = new Set();
+  const loaders = [listGenes, showSequence, listOwnVariants];
+
+  function update() {
+    lists.forEach((p, i) => {
+      const closed = p.element.querySelector(':scope > details:not([open])');
+      if (!closed && outdated.delete(p)) p.run(loaders[i]);
+    });
+  }
+  for (const p of lists) p.element.addEventListener('toggle', update, {capture: true});
+
+  return (view) => {
+    interval = view;
+    setParameter('interval', locationOf(sequence.name, interval));
+    showPlace();
+
+    for (const p of lists) {
+      if (p.element.dataset.state !== 'idle') outdated.add(p);
+    }
+    update();
+  };
+}
+
+// listGenes reads the tiles of the tracks, so it sends no request of its own.
+async function listGenes(p) {
+  const listed = interval;
+  const tiles = sequence.tiles.gene;
+
+  const params = {species: species.name, region: locationOf(sequence.name, listed), feature: 'gene'};
+  const fitsOneCall = lengthOf(listed) <= longestListed;
+  p.showCalls(...(fitsOneCall ? [{endpoint: 'overlap_region', params}] : sequence.calls('gene', listed).slice(0, 1)));
+
+  tiles.forgetFailures();
+  await tiles.load(listed);
+  const {state, error, items} = tiles.read(listed);
+  if (error) throw error;
+  if (state === 'too long') return tooLongToList(tiles.widest);
+
+  const isListed = (gene) => splitAtOrigin(gene, sequence.length).some((part) => overlaps(part, listed));
+  const genes = items.filter(isListed).sort((a, b) => number(a.start) - number(b.start));
+  if (genes.length === 0) return notice(`No gene lies in ${placeName(sequence.name, listed)}.`);
+
+  return table('gene', genes, [
+    {
+      name: 'Gene',
+      text: (v) => text(v.external_name) || text(v.id),
+      href: (v) => pageLink({gene: text(v.id), species: species.name}),
+    },
+    {name: 'Stable ID', text: (v) => text(v.id)},
+    {name: 'Biotype', text: (v) => words(v.biotype)},
+    {name: 'Start', numeric: true, text: (v) => grouped(number(v.start))},
+    {name: 'End', numeric: true, text: (v) => grouped(number(v.end))},
+    {name: 'Strand', text: (v) => strandName(number(v.strand)).replace(' strand', '')},
+    {name: 'Description', text: (v) => withoutSource(v.description)},
+  ]);
+}
+
+function tooLongToList(limit) {
+  const tables = el('a', {href: pageLink({page: 'tables', species: species.name})}, 'save a table');
+  return notice(`Genes are listed for up to ${count(limit, 'base')}. Zoom in, or `, tables, '.');
+}
+
+async function showSequence(p) {
+  const region = locationOf(sequence.name, interval);
+  const call = {endpoint: 'sequence_region', params: {species: species.name, region}};
+
+  if (lengthOf(interval) <= longestShown) return sequenceView(p, call, region);
+  if (lengthOf(interval) > longestSaved) {
+    return notice(`A sequence can be saved for up to ${count(longestSaved, 'base')}. Zoom in to get it.`);
+  }
+
+  p.showCalls({...call, accept: 'text/x-fasta'});
+  return notice(`The page shows up to ${count(longestShown, 'base')}. `, fastaLink(call, region, 'Save FASTA'), '.');
+}
+
+function listOwnVariants(p) {
+  return listVariants(p, species, sequence.name, interval);
+}

@@ -4,8 +4,11 @@ import {groupBy, number, objects, text, words} from './picture-data.js';
 function featureOf(v) {
   const [start, end] = [number(v.start), number(v.end)];
   const id = text(v.id) || text(v.stable_id);
+  const type = words(v.feature_type ?? v.object_type).toLowerCase() || 'feature';
+
   return {
-    type: words(v.feature_type ?? v.object_type).toLowerCase() || 'feature',
+    key: `${type} ${id} ${start} ${end}`, // the same in every tile
+    type,
     id,
     name: text(v.external_name) || text(v.display_name) || id || text(v.description) || text(v.name),
     kind: words(v.biotype ?? v.consequence_type ?? (id && v.description)),
@@ -46,7 +49,8 @@ export function fromOverlap(list) {
   const features = all.filter((f) => !isPart(f));
   const listed = new Set(features.map((f) => f.id));
   for (const [id, own] of parts)
-    if (!listed.has(id)) features.push({...own[0], ...extent(own), type: 'transcript', id, name: id, inferred: true});
+    if (!listed.has(id))
+      features.push({...own[0], ...extent(own), key: id, type: 'transcript', id, name: id, inferred: true});
   const [hasExons, hasCoding] = ['exon', 'cds'].map((type) => all.some((f) => f.type === type));
   for (const f of features.filter((f) => f.type === 'transcript')) {
     const own = parts.get(f.id) ?? [];

@@ -24,10 +24,10 @@ export function isProtein(sequence) {
  * residuePainter draws the legend, and returns a function that draws a row of letters, 16 pixels high. That function
  * does not colour the letters that equal those of except.
  */
-export function residuePainter(sheet, protein, step) {
+export function residuePainter(sheet, protein, step, {legend = true} = {}) {
   const groups = (protein ? aminoAcids : bases).map(([letters, hue, name]) => [letters, sheet.tint(hue, 0.38), name]);
   const colours = new Map(groups.flatMap(([letters, colour]) => Array.from(letters, (letter) => [letter, colour])));
-  sheet.legend(groups.map(([letters, colour, name]) => [name ?? letters, colour]));
+  if (legend) sheet.legend(groups.map(([letters, colour, name]) => [name ?? letters, colour]));
   return (letters, x, y, except = '') => {
     for (let i = 0; i < letters.length; i++) {
       const letter = letters[i].toUpperCase();

@@ -151,7 +151,7 @@ export class Sheet {
 
   /**
    * mark makes an area selectable. Options: act runs on Enter; key identifies the area after a redraw; sides has the
-   * keys that Left and Right lead to; reveal scrolls to the area.
+   * keys that Left and Right lead to; reveal scrolls to the area; link returns the {href, label} of its page.
    */
   mark(x, y, width, height, describe, options) {
     this.marks.push({x, y, width, height, describe, ...options});

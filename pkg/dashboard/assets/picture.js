@@ -2,9 +2,11 @@
 //
 // A module picture-KIND.js exports subjects(value, parameters), which returns a list of {title, open}. open(redraw)
 // returns {controls, draw, action}. draw(sheet) draws the picture and returns its caption. action describes Enter.
+// A view that moves also has help, press, grab and zoomAt, as in picture-tracks.js.
 import {el} from './base.js';
 import {button, choice} from './picture-controls.js';
 import {grouped, text} from './picture-data.js';
+import {followGestures} from './picture-gestures.js';
 import {Sheet, svg} from './picture-sheet.js';
 
 const mostSubjects = 1000;
@@ -19,25 +21,47 @@ const styled = new Promise((resolve) => {
   document.head.append(link);
 });
 
-let current; // the most recent Figure
-dark.addEventListener('change', () => current?.draw());
-addEventListener('resize', () => current?.fit());
+const figures = new WeakMap(); // by element
+let made = 0; // the number of figures so far
+
+function eachFigure(act) {
+  for (const element of document.querySelectorAll('.picture')) act(figures.get(element));
+}
+
+const fitAll = () => eachFigure((f) => f.fit());
+dark.addEventListener('change', () => eachFigure((f) => f.draw()));
+addEventListener('resize', fitAll);
+addEventListener('toggle', fitAll, {capture: true}); // the window may have changed while a panel was closed
+
+/** figure returns an element that shows a parsed response and fits into container, or null if it has nothing to draw. */
+export async function figure(kind, value, parameters, container, sample) {
+  const [module] = await Promise.all([import(`./picture-${kind}.js`), styled]);
+  const subjects = module.subjects(value, parameters);
+  return subjects.length > 0 ? new Figure(subjects, container, sample).element : null;
+}
 
 /** picture returns an element that shows a response and fits into container, or null if there is nothing to draw. */
 export async function picture(kind, response, request, container, signal) {
   if (!response.whole) return el('p', {class: 'soft'}, 'This response is too large for a picture.');
-  const [module] = await Promise.all([import(`./picture-${kind}.js`), styled]);
+
+  const module = await import(`./picture-${kind}.js`);
   const parse = request.accept === 'application/json' ? JSON.parse : module.parsers?.[request.accept];
   if (!parse) return el('p', {class: 'soft'}, 'To see a picture, choose the format application/json.');
+
   const parameters = Object.fromEntries(
     Object.entries(request.values)
       .map(([name, list]) => [name.replace(/^body\./, ''), text(list[0])])
       .filter(([, value]) => value),
   );
-  const subjects = module.subjects(parse(await response.body.text()), parameters);
-  if (subjects.length === 0 || signal.aborted) return null;
-  current = new Figure(subjects, container, response.headers.get('Ensembl-Data') === 'sample');
-  return current.element;
+  const value = parse(await response.body.text());
+  if (signal.aborted) return null;
+
+  return figure(kind, value, parameters, container, response.headers.get('Ensembl-Data') === 'sample');
+}
+
+// setText leaves an unchanged text alone, so that a screen reader does not repeat it.
+function setText(element, content) {
+  if (element.textContent !== content) element.textContent = content;
 }
 
 // neighbour returns the nearest mark in a direction. Left and Right stay in the row, or follow a tree's branches.
@@ -56,15 +80,17 @@ function neighbour(marks, from, [dx, dy]) {
   return best;
 }
 
-class Figure {
+/** Figure shows one of several subjects at a time. If sample is set, a saved file says that its data is made up. */
+export class Figure {
   controls = el('span', {class: 'controls'});
-  frame = el('div', {class: 'sheet', tabindex: '0', role: 'application', 'aria-describedby': 'picture-detail'});
-  detail = el('p', {class: 'detail', id: 'picture-detail', role: 'status'});
+  detail = el('p', {class: 'detail', id: `picture-detail-${++made}`, role: 'status'});
+  frame = el('div', {class: 'sheet', tabindex: '0', role: 'application', 'aria-describedby': this.detail.id});
   caption = el('figcaption', {'aria-live': 'polite'});
 
   constructor(subjects, container, sample) {
     this.sample = sample;
     this.container = container;
+
     const titles = subjects.slice(0, mostSubjects).map((s) => s.title);
     const label = subjects.length > mostSubjects ? `First ${grouped(mostSubjects)} of` : 'One of';
     const list = choice(`${label} ${grouped(subjects.length)}`, titles, () =>
@@ -73,6 +99,9 @@ class Figure {
     const save = button('Save as SVG', () => this.save(), {'data-save': true});
     const tools = el('div', {class: 'tools'}, titles.length > 1 ? list : null, this.controls, save);
     this.element = el('figure', {class: 'picture'}, tools, this.frame, this.detail, this.caption);
+    figures.set(this.element, this);
+
+    followGestures(this.frame, () => this.view);
     this.frame.addEventListener('keydown', (event) => this.press(event));
     this.frame.addEventListener('click', (event) => this.click(event));
     this.open(subjects[0]);
@@ -83,6 +112,7 @@ class Figure {
     this.view = subject.open((options) => this.draw(options));
     this.controls.replaceChildren(...this.view.controls);
     this.frame.setAttribute('aria-label', this.title);
+    this.frame.classList.toggle('movable', Boolean(this.view.grab));
     this.draw({top: true});
   }
 
@@ -92,13 +122,14 @@ class Figure {
   }
 
   fit() {
-    if (this.element.isConnected && this.width !== this.container.clientWidth) this.draw();
+    const width = this.container.clientWidth;
+    if (width > 0 && width !== this.width) this.draw();
   }
 
   draw({top} = {}) {
     this.width = this.container.clientWidth;
     const sheet = new Sheet(Math.max(260, this.width - gutter), dark.matches);
-    this.caption.textContent = this.render(sheet);
+    setText(this.caption, this.render(sheet));
     this.frame.replaceChildren(sheet.finish(this.title));
     this.marks = sheet.marks;
     if (top) this.frame.scrollTop = Math.max(0, (this.marks.find((m) => m.reveal)?.y ?? 0) - 150);
@@ -109,16 +140,37 @@ class Figure {
   select(mark) {
     this.selected = mark;
     this.cursor?.remove();
-    const action = this.view.action ? ` Enter or a second click ${this.view.action}.` : '';
-    this.detail.textContent = mark ? mark.describe() : `For details, click an item or use the arrow keys.${action}`;
-    if (!mark) return;
+
+    if (!mark) {
+      const help = this.view.help ?? 'For details, click an item or use the arrow keys.';
+      const action = this.view.action ? ` Enter or a second click ${this.view.action}.` : '';
+      setText(this.detail, help + action);
+      return;
+    }
+
+    this.describe(mark);
     this.cursor = svg('rect', {class: 'cursor', x: mark.x, y: mark.y, width: mark.width, height: mark.height, rx: 2});
     this.frame.firstChild.append(this.cursor);
   }
 
+  // describe leaves an unchanged description alone, so that its link keeps the focus during a redraw.
+  describe(mark) {
+    const link = mark.link?.();
+    const description = link ? `${mark.describe()}. ` : mark.describe();
+    if (this.detail.firstChild?.textContent === description) return;
+
+    this.detail.replaceChildren(description, link ? el('a', {href: link.href}, link.label) : '');
+  }
+
   press(event) {
     if (event.altKey || event.ctrlKey || event.metaKey) return;
+
     const {marks, selected} = this;
+    if (this.view.press?.(event, selected)) {
+      event.preventDefault();
+      return;
+    }
+
     const direction = directions[event.key];
     if (direction && selected) this.select(neighbour(marks, selected, direction));
     else if (direction) this.select(marks.find((m) => m.reveal) ?? marks[0]);

@@ -26,6 +26,10 @@ var researchSteps = []struct {
 	test func(*testing.T, *chromium)
 }{
 	{"find", testFind},
+	{"gene", testGene},
+	{"variant", testVariant},
+	{"interval", testInterval},
+	{"result faults", testResultFaults},
 }
 
 // TestResearch shares one browser and one network, whose default dataset has human chromosome 22 and yeast.

@@ -1,0 +1,75 @@
+// Finds the gene that a page's address names.
+import {text} from './picture-data.js';
+import {search} from './result.js';
+import {currentSpecies} from './species.js';
+
+const ensemblGeneID = /^(ENS[A-Z]*G\d+)(?:\.(\d+))?$/i;
+const geneID = (result) => text(result.type === 'gene' ? result.id : result.gene_id);
+
+/** lookupCall returns the call for a gene with its transcripts. */
+export const lookupCall = (id, species) => ({endpoint: 'lookup_id', params: {id, species, expand: 1, mane: 1}});
+
+/**
+ * findGene resolves to {notes} and one of: gene (the response of /lookup, with the transcript that the subject names),
+ * candidates (results of /search), otherSpecies (the name of the gene's species), or nothing.
+ */
+export async function findGene(p, species, subject) {
+  if (subject === '') throw new Error('The address names no gene. Enter a symbol or a stable ID in the search box.');
+
+  const [, id, version] = ensemblGeneID.exec(subject) ?? [];
+  const found = id ? await byID(p, species, id.toUpperCase(), version) : await byName(p, species, subject);
+  if (found.gene || found.candidates) return found;
+
+  const elsewhere = await lookUp(p, {endpoint: 'lookup_id', params: {id: id?.toUpperCase() ?? subject}});
+  const other = elsewhere && (await currentSpecies(text(elsewhere.species)));
+  return other && other.name !== species.name ? {notes: [], otherSpecies: other.name} : found;
+}
+
+// lookUp resolves to null if the API does not know the ID or symbol.
+async function lookUp(p, call) {
+  try {
+    return await p.request(call);
+  } catch (error) {
+    if (error.status === 400 && /not found|No valid lookup/i.test(error.message)) return null;
+    throw error;
+  }
+}
+
+async function byID(p, species, id, version) {
+  const gene = await lookUp(p, lookupCall(id, species.name));
+  const held = text(gene?.version);
+
+  const differs = version && held && held !== version;
+  return {gene, notes: differs ? [`This server has version ${held} of ${id}, not version ${version}.`] : []};
+}
+
+async function byName(p, species, name) {
+  const found = await search(species, name, p.signal);
+  if (!found) return withoutSearch(p, species, name);
+
+  const {notes} = found;
+  const results = found.results.filter(geneID);
+  if (results.length === 0) return {notes};
+
+  const severalGenes = new Set(results.map(geneID)).size > 1;
+  if (severalGenes && !found.unambiguous) return {notes, candidates: results};
+
+  const [best] = results;
+  if (best.matched === 'synonym') notes.push(`${text(best.matched_text)} is a synonym of ${text(best.name)}.`);
+
+  const gene = await lookUp(p, lookupCall(geneID(best), species.name));
+  return {gene, notes, transcript: text(best.transcript_id)};
+}
+
+// withoutSearch finds a gene on a server that lacks /search.
+async function withoutSearch(p, species, name) {
+  const bySymbol = {endpoint: 'lookup_symbol', params: {species: species.name, symbol: name}};
+  const plain = (id) => ({endpoint: 'lookup_id', params: {id, species: species.name}});
+  let object = (await lookUp(p, bySymbol)) ?? (await lookUp(p, plain(name)));
+
+  if (object?.object_type === 'Translation') object = await lookUp(p, plain(text(object.Parent)));
+  if (object?.object_type === 'Transcript') {
+    return {...(await byID(p, species, text(object.Parent))), transcript: text(object.id)};
+  }
+  return object?.object_type === 'Gene' ? byID(p, species, text(object.id)) : {notes: []};
+}

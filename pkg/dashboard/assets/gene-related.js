@@ -1,0 +1,105 @@
+// What other databases say about a gene: cross-references, homologues, its tree and phenotypes.
+import {pageLink} from './api.js';
+import {NotLoaded} from './panel.js';
+import {capital, number, objects, text, words} from './picture-data.js';
+import {figure} from './picture.js';
+import {table} from './result-table.js';
+import {hasVariants, isSample, notLoaded, notice, sentence, strings} from './result.js';
+import {allSpecies} from './species.js';
+
+const distinct = (rows, keyOf) => [...new Map(rows.map((row) => [keyOf(row), row])).values()];
+const byText = (textOf) => (a, b) => textOf(a).localeCompare(textOf(b), 'en', {numeric: true});
+
+export async function listReferences(p, gene) {
+  const params = {id: gene.id, species: gene.species.name, all_levels: 1};
+  const found = objects(await p.request({endpoint: 'xref_id', params}));
+  if (found.length === 0) throw new NotLoaded(`No cross-references of ${gene.name} are loaded on this server.`);
+
+  const database = (v) => text(v.db_display_name) || text(v.dbname);
+  const keyOf = (v) => `${database(v)} ${text(v.primary_id)}`;
+  return table('cross-reference', distinct(found, keyOf).sort(byText(keyOf)), [
+    {name: 'Database', text: database},
+    {name: 'ID', text: (v) => text(v.primary_id)},
+    {name: 'Name', text: (v) => (v.display_id === v.primary_id ? '' : text(v.display_id))},
+    {name: 'Description', text: (v) => sentence(v.description)},
+    {name: 'Synonyms', text: (v) => strings(v.synonyms).join(', ')},
+  ]);
+}
+
+// The API's messages for a species that no comparative database covers.
+const lacksSpecies = /suitable compara|does not include|lacks the tables/;
+
+async function requestComparative(p, call, what, species) {
+  try {
+    return await p.request(call);
+  } catch (error) {
+    throw error.notLoaded || lacksSpecies.test(error.message) ? notLoaded(what, species) : error;
+  }
+}
+
+export async function listHomologues(p, gene) {
+  const params = {species: gene.species.name, id: gene.id, sequence: 'none', cigar_line: 0};
+  const call = {endpoint: 'homology_species_gene_id', params};
+  const [entry] = objects((await requestComparative(p, call, 'Homologues', gene.species)).data);
+  if (!entry) throw new NotLoaded(`The comparative data on this server does not include ${gene.name}.`);
+
+  const identity = (v) => number(v.target?.perc_id) || 0;
+  const homologues = objects(entry.homologies).sort((a, b) => identity(b) - identity(a));
+  if (homologues.length === 0) return notice(`${gene.name} has no known orthologue or paralogue.`);
+
+  // Only the genes of loaded species have a page.
+  const loaded = new Set((await allSpecies()).map((species) => species.name));
+  const pageOf = ({target}) =>
+    loaded.has(target?.species) && pageLink({gene: text(target.id), species: target.species});
+
+  return table('homologue', homologues, [
+    {name: 'Species', text: (v) => capital(words(v.target?.species))},
+    {name: 'Gene', text: (v) => text(v.target?.id), href: pageOf},
+    {name: 'Type', text: (v) => homologyName(v.type)},
+    {name: 'Common ancestor', text: (v) => text(v.taxonomy_level)},
+    {name: 'Identity', numeric: true, text: (v) => (identity(v) ? `${identity(v).toFixed(1)}%` : '')},
+  ]);
+}
+
+// homologyName turns ortholog_one2many into "orthologue, one to many".
+const homologyName = (type) =>
+  words(type)
+    .replace(/ (one|many)2(one|many)/, ', $1 to $2')
+    .replace(/log\b/, 'logue');
+
+export async function showTree(p, gene) {
+  const params = {species: gene.species.name, id: gene.id, sequence: 'none'};
+  const none = notice(`No gene tree on this server includes ${gene.name}.`);
+
+  try {
+    const tree = await requestComparative(
+      p,
+      {endpoint: 'genetree_species_member_id', params},
+      'Gene trees',
+      gene.species,
+    );
+    return (await figure('tree', tree, params, p.body, isSample())) ?? none;
+  } catch (error) {
+    if (/No GeneTree found|Could not fetch a Gene/.test(error.message)) return none;
+    throw error;
+  }
+}
+
+export async function listPhenotypes(p, gene) {
+  const {species} = gene;
+  if (!(await hasVariants(species))) throw notLoaded('Phenotypes', species);
+
+  const params = {species: species.name, gene: gene.id, include_associated: 1};
+  const found = objects(await p.request({endpoint: 'phenotype_gene', params}));
+  if (found.length === 0) return notice(`The data on this server links no phenotype to ${gene.name}.`);
+
+  const phenotype = (v) => sentence(v.description);
+  const variant = (v) => text(v.Variation);
+  const rows = distinct(found, (v) => [phenotype(v), text(v.source), variant(v)].join('\n'));
+  return table('association', rows.sort(byText(phenotype)), [
+    {name: 'Phenotype', text: phenotype},
+    {name: 'Source', text: (v) => text(v.source)},
+    {name: 'Variant', text: variant, href: (v) => pageLink({variant: variant(v), species: species.name})},
+    {name: 'Ontology terms', text: (v) => strings(v.ontology_accessions).join(', ')},
+  ]);
+}

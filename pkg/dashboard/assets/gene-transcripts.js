@@ -1,0 +1,128 @@
+// The transcripts of a gene, and their sequences.
+import {el} from './base.js';
+import {lookupCall} from './gene-lookup.js';
+import {panel} from './panel.js';
+import {choice} from './picture-controls.js';
+import {count, grouped, number, objects, text, words} from './picture-data.js';
+import {table} from './result-table.js';
+import {fastaLink, notice, sequenceView} from './result.js';
+
+// The kinds of a transcript's sequence, by the value of the parameter type.
+const kinds = {protein: 'Protein', cds: 'CDS', cdna: 'cDNA', genomic: 'Genomic'};
+
+const byName = new Intl.Collator('en', {numeric: true}).compare;
+
+/** transcriptsOf returns the transcripts in a lookup of a gene: canonical, MANE, coding, and then the rest. */
+export function transcriptsOf(response) {
+  const firstIf = (a, b) => Number(Boolean(b)) - Number(Boolean(a));
+  const order = (a, b) =>
+    firstIf(a.canonical, b.canonical) ||
+    firstIf(a.mane, b.mane) ||
+    firstIf(a.protein, b.protein) ||
+    byName(a.name, b.name);
+  return objects(response.Transcript).map(transcriptOf).sort(order);
+}
+
+function transcriptOf(v) {
+  const id = text(v.id);
+  const name = text(v.display_name) || id;
+  const exons = objects(v.Exon);
+  const [mane] = objects(v.MANE);
+  const [protein] = objects(v.Translation);
+
+  const names = [id, name].map((own) => own.toLowerCase());
+  const isNamed = (wanted) => [wanted, wanted.replace(/\.\d+$/, '')].some((w) => names.includes(w.toLowerCase()));
+
+  return {
+    id,
+    name,
+    isNamed,
+    biotype: words(v.biotype),
+    canonical: number(v.is_canonical) === 1,
+    mane: words(mane?.type),
+    refSeq: text(mane?.refseq_match),
+    exons: exons.length,
+    length: number(v.length) || exons.reduce((sum, exon) => sum + number(exon.end) - number(exon.start) + 1, 0),
+    protein: protein && {id: text(protein.id), length: number(protein.length)},
+  };
+}
+
+const kindsOf = (transcript) => (transcript.protein ? Object.keys(kinds) : ['cdna', 'genomic']);
+
+// A protein is requested by its transcript, because in yeast a gene and its protein have the same ID.
+function sequenceCall(gene, transcript, type) {
+  const objectType = transcript.id === gene.id ? 'transcript' : undefined;
+  const params = {id: transcript.id, species: gene.species.name, type, object_type: objectType};
+  return {endpoint: 'sequence_id', params};
+}
+
+function saveLink(gene, transcript, type, label, attributes) {
+  return fastaLink(sequenceCall(gene, transcript, type), `${transcript.name}.${type}`, label, attributes);
+}
+
+/** proteinLink returns the button that saves a transcript's protein. */
+export const proteinLink = (gene, transcript) =>
+  saveLink(gene, transcript, 'protein', 'Save protein as FASTA', {class: 'button main', id: 'save-protein'});
+
+/** transcriptsPanel lists a gene's transcripts. A selected one comes first. */
+export function transcriptsPanel(gene, selected) {
+  const flagsOf = (t) => [t === selected && 'selected', t.canonical && 'canonical', t.mane].filter(Boolean);
+  const flag = (label) => [el('span', {class: 'flag'}, label), ' '];
+
+  const saveLinks = (t) =>
+    kindsOf(t)
+      .filter((type) => type !== 'genomic')
+      .map((type) => saveLink(gene, t, type, kinds[type], {'aria-label': `${kinds[type]} of ${t.name} as FASTA`}));
+
+  const columns = [
+    {name: 'Name', text: (t) => (t.name === t.id ? '' : t.name)},
+    {name: 'Stable ID', text: (t) => t.id},
+    {name: 'Flags', text: (t) => flagsOf(t).join(' '), cell: (t) => flagsOf(t).flatMap(flag)},
+    {name: 'Biotype', text: (t) => t.biotype},
+    {name: 'Exons', numeric: true, text: (t) => grouped(t.exons)},
+    {name: 'Bases', numeric: true, text: (t) => grouped(t.length)},
+    {name: 'Amino acids', numeric: true, text: (t) => (t.protein ? grouped(t.protein.length) : '')},
+    {name: 'Protein', text: (t) => t.protein?.id ?? ''},
+    {name: 'RefSeq', text: (t) => t.refSeq},
+    {name: 'Save FASTA', cell: saveLinks},
+  ];
+
+  async function load(p) {
+    p.showCalls(lookupCall(gene.id, gene.species.name));
+    if (gene.transcripts.length === 0) return notice(`${gene.name} has no transcripts.`);
+
+    const others = gene.transcripts.filter((t) => t !== selected);
+    return table('transcript', selected ? [selected, ...others] : others, columns);
+  }
+  return panel({id: 'transcripts', title: 'Transcripts', species: gene.species, load});
+}
+
+/** sequencesPanel shows one sequence of one transcript at a time. */
+export function sequencesPanel(gene, selected) {
+  const describe = (t) => `${t.name} (${t.protein ? count(t.protein.length, 'amino acid') : t.biotype})`;
+  const transcripts = choice('Transcript', gene.transcripts.map(describe), change, gene.transcripts.indexOf(selected));
+  const types = choice('Sequence', Object.values(kinds), change);
+
+  async function load(p) {
+    const transcript = gene.transcripts[transcripts.control.selectedIndex];
+    if (!transcript) return notice(`${gene.name} has no transcripts.`);
+
+    const allTypes = Object.keys(kinds);
+    const possible = kindsOf(transcript);
+    allTypes.forEach((type, i) => {
+      types.control.options[i].disabled = !possible.includes(type);
+    });
+    if (!possible.includes(allTypes[types.control.selectedIndex])) types.control.value = kinds[possible[0]];
+
+    const type = allTypes[types.control.selectedIndex];
+    return sequenceView(p, sequenceCall(gene, transcript, type), `${transcript.name}.${type}`);
+  }
+
+  function change() {
+    sequences.run();
+  }
+
+  const sequences = panel({id: 'sequences', title: 'Sequences', species: gene.species, lazy: true, load});
+  sequences.body.before(el('p', {class: 'choices'}, transcripts, types));
+  return sequences;
+}

@@ -1,0 +1,122 @@
+// What the pages of a gene, a variant and an interval share. Responses are untrusted, so values are shown as text.
+import {has, link, pageLink, query, request, shareLink} from './api.js';
+import {copy, el, flash} from './base.js';
+import {NotLoaded} from './panel.js';
+import {objects, range, text} from './picture-data.js';
+import {figure} from './picture.js';
+import {currentSpecies} from './species.js';
+import {locationOf} from './tiles.js';
+
+const $ = (id) => document.getElementById(id);
+
+/** startPage connects the heading's button and resolves to the page's species. */
+export async function startPage() {
+  $('share').addEventListener('click', async () => flash($('share'), await copy(shareLink())));
+
+  const species = await currentSpecies();
+  if (!query.get('species')) setParameter('species', species.name); // another visitor may have another default
+  return species;
+}
+
+/** subjectOf returns the parameter that names the page's gene, variant or interval. */
+export const subjectOf = (name) => (query.get(name) ?? '').trim();
+
+/** setParameter changes the page's address without a new entry in the history. */
+export function setParameter(name, value) {
+  const parameters = new URLSearchParams(location.search);
+  parameters.set(name, value);
+  history.replaceState(null, '', `?${String(parameters).replaceAll('%3A', ':')}${location.hash}`);
+}
+
+/** setHeading names the page's subject in the heading and the window's title. */
+export function setHeading(subject, species) {
+  $('subject').textContent = subject;
+  document.title = `${subject} – ${species.display_name}`;
+}
+
+/** addPanels appends panels to the page. */
+export const addPanels = (...panels) => $('panels').append(...panels.map((p) => p.element));
+
+export const isSample = () => document.querySelector('#sample .sample') !== null;
+
+/** sentence is like text, but keeps a long description whole. */
+export const sentence = (v) => (typeof v === 'string' ? v : text(v));
+
+/** strings returns the texts in a list. A single value counts as a list of one. */
+export const strings = (v) => [v].flat().map(sentence).filter(Boolean);
+
+export const notice = (...content) => el('p', {class: 'notice'}, ...content);
+
+/** factList returns a definition list of [term, ...content] rows. It omits rows without content. */
+export function factList(rows) {
+  const filled = rows.filter(([, ...content]) => content.some(Boolean));
+  const entry = ([term, ...content]) => [el('dt', {}, term), el('dd', {}, ...content.filter(Boolean))];
+  return el('dl', {}, ...filled.flatMap(entry));
+}
+
+/** placeName writes an interval for people. */
+export const placeName = (name, {start, end}) => `${name}:${range(start, end)}`;
+
+/** intervalLink returns a link to the page of an interval. */
+export function intervalLink(species, name, interval) {
+  const href = pageLink({interval: locationOf(name, interval), species: species.name});
+  return el('a', {href}, placeName(name, interval));
+}
+
+/** withoutSource removes the note on its source from a gene's description. */
+export const withoutSource = (description) => sentence(description).replace(/\s*\[Source:[^\]]*\]$/, '');
+
+/** fastaLink returns a link that saves the response to a call as a FASTA file. */
+export function fastaLink(call, fileName, label, attributes) {
+  const href = link({...call, accept: 'text/x-fasta'});
+  return el('a', {href, download: `${fileName.replace(/[^\w.-]+/g, '_')}.fa`, ...attributes}, label);
+}
+
+/** sequenceView requests a sequence and returns its picture, with buttons that save and copy it as FASTA. */
+export async function sequenceView(p, call, fileName) {
+  const fasta = await p.request({...call, accept: 'text/x-fasta'});
+
+  const copyButton = el('button', {type: 'button'}, 'Copy FASTA');
+  copyButton.addEventListener('click', async () => flash(copyButton, await copy(fasta)));
+  const tools = el('p', {class: 'tools'}, fastaLink(call, fileName, 'Save FASTA', {class: 'button'}), copyButton);
+
+  const {parsers} = await import('./picture-sequence.js');
+  const picture = await figure('sequence', parsers['text/x-fasta'](fasta), call.params, p.body, isSample());
+  return [tools, picture ?? notice('The sequence is empty.')];
+}
+
+/** hasVariants reports whether the server has known variants of a species. /overlap does not tell. */
+export async function hasVariants(species) {
+  if (species.groups) return species.groups.includes('variation');
+
+  // An origin with an upstream server does not list its own genomes.
+  try {
+    return objects(await request({endpoint: 'info_variation', params: {species: species.name}})).length > 0;
+  } catch (error) {
+    if (error.status === 400 || error.notLoaded) return false;
+    throw error;
+  }
+}
+
+/** notLoaded returns the error for data that the server lacks. what is a plural, such as "Phenotypes". */
+export const notLoaded = (what, species) =>
+  new NotLoaded(`${what} of ${species.display_name} are not loaded on this server.`);
+
+/** omits reports whether a response leaves out the data of a kind of database. */
+export const omits = (response, database) =>
+  (response.headers.get('Ensembl-Missing') ?? '').split(/,\s*/).includes(database);
+
+/** refuseMissing returns a check for a response that must hold the data of a kind of database. */
+export const refuseMissing = (database) => (response) => {
+  if (!omits(response, database)) return;
+  throw new NotLoaded(`The ${database} database is not loaded on this server.`);
+};
+
+/** search resolves to {results, notes, unambiguous} with the exact matches of a text, or to null without /search. */
+export async function search(species, q, signal) {
+  if (!has('search')) return null;
+
+  const found = await request({endpoint: 'search', params: {species: species.name, q}}, {signal});
+  const results = objects(found.results).filter((result) => result.exact);
+  return {results, notes: strings(found.notes), unambiguous: found.unambiguous};
+}

@@ -1,0 +1,124 @@
+// What is known of a variant: its IDs, frequencies, phenotypes and other notations.
+import {pageLink} from './api.js';
+import {el} from './base.js';
+import {panel} from './panel.js';
+import {grouped, isObject, number, objects, text, words} from './picture-data.js';
+import {table} from './result-table.js';
+import {factList, hasVariants, notLoaded, notice, sentence, strings} from './result.js';
+
+const significant = new Intl.NumberFormat('en', {maximumSignificantDigits: 4}).format;
+const frequencyOf = (v) => (Number.isNaN(number(v)) ? '' : significant(number(v)));
+const entriesOf = (v) => (isObject(v) ? Object.entries(v) : []);
+
+const frequencyColumns = [
+  {name: 'Population', text: (v) => text(v.population)},
+  {name: 'Allele', text: (v) => text(v.allele)},
+  {name: 'Frequency', numeric: true, text: (v) => frequencyOf(v.frequency)},
+  {name: 'Count', numeric: true, text: (v) => text(v.allele_count) && grouped(number(v.allele_count))},
+];
+
+/** knownPanels returns the panels about the known variants in a prediction of /vep. */
+export function knownPanels(species, {call, results, omitsKnown}) {
+  const colocated = results.flatMap((result) => objects(result.colocated_variants));
+  const known = [...new Map(colocated.map((v) => [text(v.id), v])).values()];
+
+  async function listKnown(p) {
+    p.showCalls(call);
+    if (known.length > 0) return [knownTable(species, known), ...cachedFrequencies(known)];
+    if (omitsKnown || !(await hasVariants(species))) throw notLoaded('Known variants and their frequencies', species);
+    return notice('No known variant on this server has these alleles, so there are no frequencies or phenotypes.');
+  }
+
+  const list = panel({id: 'known', title: 'Known variants', species, load: listKnown});
+  if (known.length === 0) return [list];
+
+  // The details are those of the requested ID, or else of the first germline variant.
+  const main = known.find((v) => v.id === call.params.id) ?? known.find((v) => !v.somatic) ?? known[0];
+  const id = text(main.id);
+  const lazy = (name, title, load) => panel({id: name, title, species, lazy: true, load: (p) => load(p, species, id)});
+  return [
+    list,
+    lazy('frequencies', `Frequencies of ${id}`, listFrequencies),
+    lazy('phenotypes', `Phenotypes of ${id}`, listPhenotypes),
+  ];
+}
+
+function knownTable(species, known) {
+  const minorAllele = (v) => text(v.minor_allele) && `${text(v.minor_allele)} ${frequencyOf(v.minor_allele_freq)}`;
+  return table('known variant', known, [
+    {name: 'ID', text: (v) => text(v.id), href: (v) => pageLink({variant: text(v.id), species: species.name})},
+    {name: 'Alleles', text: (v) => text(v.allele_string)},
+    {name: 'Origin', text: (v) => (v.somatic ? 'somatic' : '')},
+    {name: 'Minor allele and frequency', text: minorAllele},
+    {name: 'Clinical significance', text: (v) => strings(v.clin_sig).map(words).join(', ')},
+    {name: 'Publications', numeric: true, text: (v) => text(strings(v.pubmed).length || '')},
+  ]);
+}
+
+// cachedFrequencies returns the table of the frequencies that /vep sends, if it sends any.
+function cachedFrequencies(known) {
+  const rows = [];
+  for (const variant of known) {
+    for (const [allele, populations] of entriesOf(variant.frequencies)) {
+      for (const [population, frequency] of entriesOf(populations)) {
+        rows.push({id: text(variant.id), allele, population, frequency});
+      }
+    }
+  }
+
+  const columns = [{name: 'Variant', text: (v) => v.id}, ...frequencyColumns];
+  return rows.length > 0 ? [table('frequency value', rows, columns)] : [];
+}
+
+async function listFrequencies(p, species, id) {
+  if (!(await hasVariants(species))) throw notLoaded('Populations', species);
+
+  const variant = await p.request({endpoint: 'variation_id', params: {species: species.name, id, pops: 1}});
+  const rows = objects(variant.populations);
+  if (rows.length === 0) return notice(`The data on this server has no population frequencies of ${id}.`);
+  return table('frequency value', rows, frequencyColumns);
+}
+
+async function listPhenotypes(p, species, id) {
+  if (!(await hasVariants(species))) throw notLoaded('Phenotypes', species);
+
+  const variant = await p.request({endpoint: 'variation_id', params: {species: species.name, id, phenotypes: 1}});
+  const rows = objects(variant.phenotypes);
+  if (rows.length === 0) return notice(`The data on this server links no phenotype to ${id}.`);
+
+  return table('association', rows, [
+    {name: 'Phenotype', text: (v) => sentence(v.trait)},
+    {name: 'Source', text: (v) => text(v.source)},
+    {name: 'Risk allele', text: (v) => text(v.risk_allele)},
+    {name: 'p-value', numeric: true, text: (v) => text(v.pvalue)},
+    {name: 'Study', text: (v) => text(v.study)},
+  ]);
+}
+
+// The fields of /variant_recoder, with their names.
+const notations = {
+  id: 'IDs',
+  hgvsg: 'HGVS, genome',
+  hgvsc: 'HGVS, transcripts',
+  hgvsp: 'HGVS, proteins',
+  spdi: 'SPDI',
+  vcf_string: 'VCF',
+};
+
+/** notationsPanel lists the other ways to write a variant. */
+export function notationsPanel(species, id) {
+  function listOf([allele, names]) {
+    const lines = (field) => strings(names[field]).map((name) => el('div', {}, el('code', {}, name)));
+    const rows = Object.entries(notations).map(([field, label]) => [label, ...lines(field)]);
+    return [el('h3', {}, `Allele ${text(allele)}`), factList(rows)];
+  }
+
+  async function load(p) {
+    const response = await p.request({endpoint: 'variant_recoder', params: {species: species.name, id, vcf_string: 1}});
+    const alleles = objects(response)
+      .flatMap(entriesOf)
+      .filter(([, names]) => isObject(names));
+    return alleles.length > 0 ? alleles.flatMap(listOf) : notice('This variant has no other notation.');
+  }
+  return panel({id: 'notations', title: 'Other notations', species, lazy: true, load});
+}

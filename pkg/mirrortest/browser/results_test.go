@@ -1,0 +1,275 @@
+package browser
+
+import (
+	"fmt"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/cdproto/input"
+	devpage "github.com/chromedp/cdproto/page"
+	"github.com/chromedp/chromedp/kb"
+)
+
+const (
+	ofHuman = "&species=homo_sapiens"
+	ofYeast = "&species=saccharomyces_cerevisiae"
+
+	// refused matches the browser's log of a request with status 400.
+	refused = `status of 400`
+)
+
+// result opens a page of a gene, a variant or an interval, and waits for its panels and tiles.
+func (p *page) result(target string) {
+	p.Helper()
+	p.visit(p.c.url(europe, target))
+	p.tiles()
+}
+
+func (p *page) tiles() {
+	p.Helper()
+	p.panels()
+	p.until("the tiles have arrived", `!document.querySelector('.picture[aria-busy=true]')`)
+}
+
+// unfold opens a panel by keyboard, and checks its state and text.
+func (p *page) unfold(id, state, words string) {
+	p.Helper()
+	p.focusOn("#" + id + " summary")
+	p.keys(kb.Enter)
+
+	p.until(id+" is "+state, fmt.Sprintf(`document.getElementById(%q).dataset.state === %q`, id, state))
+	p.says("#"+id, words)
+}
+
+func (p *page) focusOn(selector string) {
+	p.Helper()
+	eval[bool](p, `document.querySelector(`+quote(selector)+`).focus() === undefined`)
+}
+
+// says is like shows, but also reads the text of pictures.
+func (p *page) says(selector, words string) {
+	p.Helper()
+	p.until(fmt.Sprintf("%s says %q", selector, words),
+		fmt.Sprintf(`document.querySelector(%s)?.textContent.includes(%s)`, quote(selector), quote(words)))
+}
+
+// fetchLink returns the response to a link.
+func (p *page) fetchLink(selector string) string {
+	p.Helper()
+	return eval[string](p, `fetch(document.querySelector(`+quote(selector)+`).href).then((r) => r.text())`)
+}
+
+// beforeScripts runs code in each later page of the tab, before the page's own scripts.
+func (p *page) beforeScripts(code string) {
+	p.Helper()
+	send(p, devpage.AddScriptToEvaluateOnNewDocument, devpage.AddScriptToEvaluateOnNewDocumentParams{Source: code})
+}
+
+func testGene(t *testing.T, c *chromium) {
+	p := c.open(t, desk, "")
+	p.expect(refused)
+
+	p.result("/?gene=shank3" + ofHuman)
+	p.shows("h1", "SHANK3")
+	p.shows("#transcripts tbody tr", "canonical")
+	p.shows("#transcripts .source", "GRCh38, release 111")
+	p.shows("#tracks figcaption", "Known variants are not loaded")
+	checkProtein(p)
+
+	p.unfold("variants", "not-loaded", "Known variants of")
+	p.unfold("phenotypes", "not-loaded", "Phenotypes of")
+	p.unfold("homologues", "not-loaded", "Homologues of")
+	p.unfold("tree", "not-loaded", "Gene trees of")
+	p.review("gene")
+
+	// In yeast, a gene and its protein have the same ID. The address names the wrong species.
+	p.visit(c.url(europe, "/?gene=YAL001C"+ofHuman))
+	p.shows("h1", "TFC3")
+	p.tiles()
+	p.shows("#transcripts .source", "R64-1-1, release 115")
+	checkProtein(p)
+	p.unfold("sequences", "ready", "1,160 amino acids")
+
+	p.result("/?gene=NOSUCH1" + ofHuman)
+	p.shows("#summary", "no gene “NOSUCH1”")
+
+	p.result(sampleData + "/?gene=ENSP00000288602" + ofHuman)
+	p.shows("#transcripts tbody tr", "ENST00000288602 selected")
+	p.unfold("references", "ready", "HGNC")
+	p.unfold("homologues", "ready", "orthologue")
+	p.unfold("tree", "ready", "duplication")
+	p.unfold("phenotypes", "ready", "association")
+	p.unfold("variants", "ready", "missense variant")
+	p.unfold("sequences", "ready", "amino acids")
+	p.review("gene-sample")
+
+	// The sample has variants of human only.
+	p.result(sampleData + "/?gene=Braf&species=mouse")
+	p.unfold("variants", "not-loaded", "not loaded")
+}
+
+// checkProtein compares the saved protein with the length in the first row of the transcripts.
+func checkProtein(p *page) {
+	p.Helper()
+
+	header, lines, _ := strings.Cut(p.fetchLink("#save-protein[download]"), "\n")
+	protein := strings.ReplaceAll(lines, "\n", "")
+	want := strings.ReplaceAll(p.text(`#transcripts [data-name="Amino acids"]`), ",", "")
+
+	if !strings.HasPrefix(header, ">") || strconv.Itoa(len(protein)) != want {
+		p.Errorf("the protein %q has %d letters, want %s", header, len(protein), want)
+	}
+}
+
+func testVariant(t *testing.T, c *chromium) {
+	p := c.open(t, desk, "")
+	p.expect(refused)
+
+	p.result(sampleData + "/?variant=rs56116432" + ofHuman)
+	p.shows("#consequences", "ENST")
+	p.shows("#known", "rs56116432")
+	p.shows("#tracks figcaption", "The bases are those of the forward strand")
+	p.unfold("frequencies", "ready", "Population")
+	p.unfold("notations", "ready", ":g.")
+	p.review("variant")
+
+	p.result("/?variant=" + url.QueryEscape("SHANK3:c.100del") + ofHuman)
+	p.shows("#summary", "frameshift variant")
+	p.shows("#known[data-state=not-loaded]", "not loaded")
+
+	// The first base of yeast's chromosome I is C.
+	p.result("/?variant=I-1-G-T" + ofYeast)
+	p.shows("#summary .warning", "reference")
+	p.shows("#tracks figcaption", "I:1–")
+
+	p.result("/?variant=rs699" + ofHuman)
+	p.shows("#summary[data-state=not-loaded]", "cannot be looked up")
+}
+
+func testInterval(t *testing.T, c *chromium) {
+	p := c.open(t, desk, "")
+	p.result("/?interval=chr22:50,600,001-50,800,000" + ofHuman)
+	p.shows("#genes", "SHANK3")
+	p.review("interval")
+
+	moved := func(interval string) {
+		t.Helper()
+		p.until("the address has "+interval, `new URLSearchParams(location.search).get('interval') === `+quote(interval))
+		p.tiles()
+	}
+
+	p.focusOn("#tracks .sheet")
+	p.keys(kb.ArrowRight)
+	moved("22:50618469-50818468") // the end of the chromosome
+	p.keys(kb.ArrowLeft + "-")
+	moved("22:50218469-50818468")
+	p.says("#tracks svg", "zoom in to 524,288 bases")
+	p.keys("+")
+	moved("22:50418469-50618468")
+	p.until("the list follows the view", `!document.getElementById('genes').innerText.includes('SHANK3')`)
+
+	p.drag("#tracks .sheet", 300)
+	p.until("the drag has moved the view to lower positions", `/interval=22:503\d+-505/.test(location.search)`)
+	p.tiles()
+	checkTiles(p)
+
+	p.focusOn("#tracks .sheet")
+	p.keys(kb.ArrowDown + kb.Tab + kb.Enter)
+	p.until("the selected gene's page is open", `location.search.startsWith('?gene=ENSG')`)
+
+	p.result("/?interval=I:1-60" + ofYeast)
+	p.says("#tracks svg", "CCACACCACACCCACACACC")
+	p.shows("#genes", "No gene lies in I:1–60")
+	p.unfold("sequence", "ready", "60 bases")
+
+	p.result("/?interval=22" + ofHuman)
+	p.shows("#genes", "165 genes")
+
+	p.result("/?interval=nowhere:1-5" + ofHuman)
+	p.shows("#summary[data-state=failed]", "is not an interval")
+}
+
+// drag drags the middle of an element to the right.
+func (p *page) drag(selector string, pixels float64) {
+	p.Helper()
+	at := p.middle(selector)
+
+	for _, event := range []input.DispatchMouseEventParams{
+		{Type: "mousePressed", X: at[0], Buttons: 1, ClickCount: 1},
+		{Type: "mouseMoved", X: at[0] + pixels/2, Buttons: 1},
+		{Type: "mouseMoved", X: at[0] + pixels, Buttons: 1},
+		{Type: "mouseReleased", X: at[0] + pixels, ClickCount: 1},
+	} {
+		event.Y, event.Button = at[1], "left"
+		send(p, input.DispatchMouseEvent, event)
+	}
+}
+
+var tileURL = regexp.MustCompile(`/overlap/region/homo_sapiens/22:(\d+)-\d+\?`)
+
+// checkTiles checks that the page has requested features only in fixed tiles, and each tile once.
+func checkTiles(p *page) {
+	p.Helper()
+	const smallestTile = 1 << 17
+
+	all := eval[[]string](p, `performance.getEntriesByType('resource').map((r) => r.name).sort()`)
+	tiles := slices.DeleteFunc(all, func(address string) bool { return !strings.Contains(address, "/overlap/") })
+	if len(tiles) == 0 || len(slices.Compact(slices.Clone(tiles))) != len(tiles) {
+		p.Errorf("want each tile once, got %q", tiles)
+	}
+
+	for _, address := range tiles {
+		match := tileURL.FindStringSubmatch(address)
+		if match == nil {
+			p.Fatalf("%s is not a tile of sequence 22", address)
+		}
+
+		start, _ := strconv.Atoi(match[1])
+		if start%smallestTile != 1 {
+			p.Errorf("%s is not a fixed tile", address)
+		}
+	}
+}
+
+// markedNames adds markup to the names and descriptions in all responses. While window.down is set, tiles fail.
+var markedNames = `{
+	const original = fetch, names = /^(display_name|external_name|gene_symbol|description|display_id|trait)$/;
+	const mark = (key, v) => (names.test(key) && typeof v === 'string' ? v + ` + quote("<b>&"+markup) + ` : v);
+
+	window.fetch = async (address, options) => {
+		if (window.down && address.includes('/overlap/')) throw new TypeError('Failed to fetch');
+
+		const response = await original(address, options);
+		if (!response.headers.get('Content-Type').includes('json')) return response;
+		return new Response(JSON.stringify(await response.json(), mark), response);
+	};
+}`
+
+// testResultFaults checks that markup in the data stays text, and that the tracks recover from a lost connection.
+func testResultFaults(t *testing.T, c *chromium) {
+	p := c.open(t, desk, "")
+	p.beforeScripts(markedNames)
+
+	for _, query := range []string{"gene=BRAF", "variant=sample_stop_gained", "interval=7:40000-60000"} {
+		p.result(sampleData + "/?" + query + ofHuman)
+		p.says("#panels", "<b>&")
+
+		if eval[bool](p, `document.querySelector('main :is(img, script)') !== null`) {
+			t.Errorf("%s: a name became markup", query)
+		}
+	}
+
+	eval[bool](p, `window.down = true`)
+	p.focusOn("#tracks .sheet")
+	p.keys(kb.ArrowRight + kb.ArrowRight)
+	p.says("#tracks svg", "failed: The connection to the server failed")
+
+	eval[bool](p, `window.down = false`)
+	p.click("#tracks [data-retry]")
+	p.tiles()
+	p.until("the failure is gone", `!document.querySelector('#tracks svg').textContent.includes('failed')`)
+}
