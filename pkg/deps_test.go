@@ -144,7 +144,7 @@ bench/internal/dumps: genomedb/load/dump
 bench/internal/genemodel:
 bench/internal/generated:
 bench/release/...: bench/internal/dumps bench/internal/genemodel effect genome genomedb/mariadbtest genomedb/tabix
-	golang.org/x/sync golang.org/x/sys
+	genomedb/folder golang.org/x/sync golang.org/x/sys
 bench/mirror: bench/internal/generated mirrortest/standin
 bench/pull: bench/internal/generated genomedb/folder
 bench/warm:

@@ -47,6 +47,7 @@ var rows = []row{
 	{"endpoints", (*bench).endpoints},
 	{"search", (*bench).search},
 	{"search-variants", (*bench).searchVariants},
+	{"tables", (*bench).tables},
 	{"species", (*bench).species},
 	{"many-species", (*bench).manySpecies},
 	{"memory", (*bench).memory},

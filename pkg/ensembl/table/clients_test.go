@@ -2,7 +2,6 @@ package table
 
 import (
 	"errors"
-	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -26,7 +25,8 @@ var readers = []struct {
 	{"read.csv", "content-type=text/csv",
 		[]string{"Rscript", "--vanilla", "-e", strings.Replace(rReader, "READ", "read.csv", 1)}},
 	{"csv.excel_tab", "", []string{"python3", "-c", strings.Replace(pythonReader, "DIALECT", "excel-tab", 1)}},
-	{"csv.excel", "content-type=text/csv", []string{"python3", "-c", strings.Replace(pythonReader, "DIALECT", "excel", 1)}},
+	{"csv.excel", "content-type=text/csv",
+		[]string{"python3", "-c", strings.Replace(pythonReader, "DIALECT", "excel", 1)}},
 }
 
 const (
@@ -150,8 +150,8 @@ func TestUpstreamWithoutTables(t *testing.T) {
 		{partial, "human/genes?biotypes=x", "", 400, "no parameter 'biotypes'"},
 	} {
 		w := ask(tt.h, "/table/"+tt.target, tt.body)
-		body, _ := io.ReadAll(w.Body)
-		if w.Code != tt.status || !strings.Contains(string(body), tt.want) {
+		body := w.Body.String()
+		if w.Code != tt.status || !strings.Contains(body, tt.want) {
 			t.Errorf("%s %s: %d %.300s; want %d with %q", tt.target, tt.body, w.Code, body, tt.status, tt.want)
 		}
 	}

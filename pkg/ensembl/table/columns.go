@@ -124,7 +124,7 @@ var transcriptColumns = about(transcriptOf, []column{
 	{name: "mane", description: "MANE_Select or MANE_Plus_Clinical, if the transcript is in that set",
 		details: rows.TranscriptMANE,
 		text:    func(r *rows.Row) string { return r.Transcript.MANE }},
-	{name: "mane_match", description: "The RefSeq transcript that equals a MANE transcript; Ensembl's in a RefSeq gene set",
+	{name: "mane_match", description: "ID of a MANE transcript in the other gene set, usually RefSeq",
 		details: rows.TranscriptMANE,
 		text:    func(r *rows.Row) string { return r.Transcript.MANEMatch }},
 	{name: "tsl", description: "Transcript support level, from 1 (best) to 5, or NA", details: rows.TranscriptFlags,
@@ -160,8 +160,8 @@ var exonColumns = about(exonOf, []column{
 		number: func(r *rows.Row) int64 { return r.Exon.Version }},
 	{name: "exon_rank", description: "Number of the exon in its transcript, counted from the 5' end",
 		number: func(r *rows.Row) int64 { return r.Exon.Rank }},
-	{name: "phase", description: "Bases of the exon's first codon that lie in the previous exon; -1 if it starts in a UTR " +
-		"or does not code",
+	{name: "phase", description: "Bases of the exon's first codon that lie in the previous exon; " +
+		"-1 if it starts in a UTR or does not code",
 		number: func(r *rows.Row) int64 { return r.Exon.Phase }},
 	{name: "end_phase", description: "Bases of an unfinished last codon that lie in the exon; -1 if it ends in a UTR " +
 		"or does not code",

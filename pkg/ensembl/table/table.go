@@ -179,8 +179,8 @@ func (t *table) handle(ctx context.Context, c ensembl.Call) (ensembl.Answer, err
 
 // explainAbsence responds if the request went to an upstream server that has no tables.
 func explainAbsence(_ context.Context, c ensembl.Call, _ ensembl.Upstream) (ensembl.Answer, error) {
-	return ensembl.Answer{}, ensembl.NotFound("Tables need local data. This server has none in use for the species '%s', "+
-		"and its upstream server has no tables. The operator can add the species with: origin load --from URL --species NAME "+
-		"--db data/, and then origin serve --db data/ --upstream URL. Until then, POST /lookup/id and "+
-		"POST /lookup/symbol convert lists of IDs.", c.Path["species"])
+	const message = "Tables need local data. This server uses none for the species '%s', and its upstream server has " +
+		"no tables. Its operator can add the species with origin load, and serve it with origin serve --db. " +
+		"Until then, POST /lookup/id and POST /lookup/symbol convert lists of IDs."
+	return ensembl.Answer{}, ensembl.NotFound(message, c.Path["species"])
 }

@@ -22,8 +22,6 @@ const (
 	bed   = "text/x-bed"
 )
 
-const tableIDs = `{"ids": ["$gene", "$transcript"]}`
-
 // templates holds examples with placeholders, by endpoint ID. The default content type is JSON.
 var templates = map[string][]apispec.Example{
 	"archive_id_get":  {{Target: "/archive/id/$gene"}},
@@ -94,14 +92,14 @@ var templates = map[string][]apispec.Example{
 	},
 	"sequence_region_post": {{Target: "/sequence/region/$species", Body: `{"regions": ["$sequence:$start..$end:1"]}`}},
 
-	"table_genes":            {{Target: "/table/$species/genes?region=$sequence:$start-$end;limit=20", ContentType: apispec.TSV}},
-	"table_transcripts":      {{Target: "/table/$species/transcripts?region=$sequence:$start-$end;limit=20", ContentType: apispec.TSV}},
-	"table_exons":            {{Target: "/table/$species/exons?region=$sequence:$start-$end;limit=20", ContentType: apispec.TSV}},
-	"table_xrefs":            {{Target: "/table/$species/xrefs?region=$sequence:$start-$end;limit=20", ContentType: apispec.TSV}},
-	"table_genes_post":       {{Target: "/table/$species/genes?limit=20", Body: tableIDs, ContentType: apispec.TSV}},
-	"table_transcripts_post": {{Target: "/table/$species/transcripts?limit=20", Body: tableIDs, ContentType: apispec.TSV}},
-	"table_exons_post":       {{Target: "/table/$species/exons?limit=20", Body: tableIDs, ContentType: apispec.TSV}},
-	"table_xrefs_post":       {{Target: "/table/$species/xrefs?limit=20", Body: tableIDs, ContentType: apispec.TSV}},
+	"table_genes":            tableExample("genes"),
+	"table_transcripts":      tableExample("transcripts"),
+	"table_exons":            tableExample("exons"),
+	"table_xrefs":            tableExample("xrefs"),
+	"table_genes_post":       tableBatch("genes"),
+	"table_transcripts_post": tableBatch("transcripts"),
+	"table_exons_post":       tableBatch("exons"),
+	"table_xrefs_post":       tableBatch("xrefs"),
 
 	"variation_id":   {{Target: "/variation/$species/$variant"}},
 	"variation_post": {{Target: "/variation/$species", Body: `{"ids": ["$variant"]}`}},
@@ -145,6 +143,16 @@ var templates = map[string][]apispec.Example{
 		Target: "/ga4gh/features/search",
 		Body:   `{"featureSetId": "Ensembl", "referenceName": "$sequence", "start": $start, "end": $end, "pageSize": 2}`,
 	}},
+}
+
+func tableExample(name string) []apispec.Example {
+	target := "/table/$species/" + name + "?region=$sequence:$start-$end;limit=20"
+	return []apispec.Example{{Target: target, ContentType: apispec.TSV}}
+}
+
+func tableBatch(name string) []apispec.Example {
+	target := "/table/$species/" + name + "?limit=20"
+	return []apispec.Example{{Target: target, ContentType: apispec.TSV, Body: `{"ids": ["$gene"]}`}}
 }
 
 // For returns the examples of an endpoint for which v has all values. The caller checks that they find data.

@@ -154,7 +154,9 @@ func (p *page) readExons(ctx context.Context) error {
 	}
 
 	for _, t := range p.transcripts {
-		slices.SortFunc(t.Exons, func(a, b Exon) int { return cmp.Or(cmp.Compare(a.Rank, b.Rank), cmp.Compare(a.key, b.key)) })
+		slices.SortFunc(t.Exons, func(a, b Exon) int {
+			return cmp.Or(cmp.Compare(a.Rank, b.Rank), cmp.Compare(a.key, b.key))
+		})
 
 		for i := range t.Exons {
 			if err := p.place(ctx, &t.Exons[i].Feature, &t.Feature); err != nil {

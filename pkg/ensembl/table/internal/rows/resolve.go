@@ -207,7 +207,8 @@ func (s selection) contains(other selection) bool {
 }
 
 // collect runs queries whose rows have a name, its version, the keys of a gene, transcript and exon, and a sequence.
-func (r *resolver) collect(ctx context.Context, queries []string, args []any, names []string) (map[string][]hit, error) {
+func (r *resolver) collect(ctx context.Context, queries []string, args []any,
+	names []string) (map[string][]hit, error) {
 	found := map[string][]hit{}
 
 	var name string
