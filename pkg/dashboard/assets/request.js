@@ -179,7 +179,8 @@ function validateList(endpoint, field, text, format) {
   if (max === 0 || n <= max) return '';
 
   const advice = endpoint.streams ? ' To send any number, choose the format JSON lines.' : '';
-  return `${n.toLocaleString('en')} entries are too many. The limit per request is ${max.toLocaleString('en')}.${advice}`;
+  const limit = `The limit per request is ${max.toLocaleString('en')}.`;
+  return `${n.toLocaleString('en')} entries are too many. ${limit}${advice}`;
 }
 
 function validateValue(field, given) {

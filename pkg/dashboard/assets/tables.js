@@ -1,2 +1,199 @@
-// Entry point of the tables page.
-import './panel.js';
+// Entry point of the tables page. It previews and downloads the table that the form describes.
+//
+// The address holds everything except the list of IDs, which is sent only in the body of a POST.
+import {ApiError, link, pageLink, query, send} from './api.js';
+import {count, el, save} from './base.js';
+import {NotLoaded, panel} from './panel.js';
+import {chooseSpecies} from './species.js';
+import {fillForm, readForm, suggest} from './tables-form.js';
+import {rowsOf, sumUp} from './tables-ids.js';
+import {conversionReport, emptyColumnsNote, preview} from './tables-result.js';
+
+const $ = (id) => document.getElementById(id);
+
+const previewRows = 50;
+const mostIDsInCode = 1000; // a shell limits the length of an argument
+const typingPause = 400; // milliseconds
+const connectionLost = 'The connection was lost before the table was complete.';
+
+let species;
+let result; // the panel
+let shownCall; // the request that the panel shows, as JSON
+let lastSummary; // {key, summary}; the columns and the format do not change it
+let download; // AbortController of the download in progress
+
+async function start() {
+  fillForm(query);
+  showSpecies(await chooseSpecies($('species'), showSpecies));
+
+  let typing;
+  $('ids').addEventListener('input', (event) => {
+    clearTimeout(typing);
+    typing = setTimeout(update, event.inputType === 'insertFromPaste' ? 0 : typingPause);
+  });
+
+  for (const part of [$('table-form'), $('download')]) {
+    part.addEventListener('change', (event) => {
+      if (event.target !== $('species')) update();
+    });
+  }
+
+  $('table-form').addEventListener('focusin', (event) => {
+    if (event.target.list) suggest(event.target.list, species);
+  });
+  $('download-list').addEventListener('click', () => (download ? download.abort() : downloadList()));
+}
+
+// showSpecies replaces the panel, which names the release and the assembly of its species.
+function showSpecies(entry) {
+  species = entry;
+  result?.element.remove();
+
+  result = panel({id: 'preview', title: 'Preview', species});
+  $('result').append(result.element);
+  update();
+}
+
+// update brings the address, the download and the preview into line with the form.
+function update() {
+  const choice = readForm(species);
+  const call = JSON.stringify(choice.call);
+  if (call === shownCall && result.element.dataset.state !== 'idle') return;
+  shownCall = call;
+
+  history.replaceState(null, '', addressOf(choice));
+  $('download-status').textContent = '';
+  offerDownload(choice, true);
+
+  result.run(async (p) => {
+    const {signal} = p;
+    try {
+      const content = await load(choice, p, signal);
+      offerDownload(choice, true);
+      return content;
+    } catch (error) {
+      if (!signal.aborted) offerDownload(choice, false);
+      throw error instanceof TypeError ? new Error(connectionLost, {cause: error}) : error;
+    }
+  });
+}
+
+function addressOf({table, format, filters, columns, hasOwnColumns}) {
+  const parameters = {page: 'tables', species: species.name, table, ...filters};
+  if (filters.region) parameters.region = filters.region.join('; ');
+  if (hasOwnColumns) parameters.columns = columns.join(',');
+  if (format !== 'tsv') parameters.format = format;
+
+  return pageLink(parameters);
+}
+
+const fileName = ({table, format}) => `${species.name}.${table}.${format}`;
+
+// offerDownload shows a link for a GET, so that the browser streams the table to disk. A POST needs a button.
+function offerDownload(choice, isPossible) {
+  const isList = choice.ids.length > 0;
+  $('download-list').hidden = !isList && !download;
+  $('download-list').disabled = !isPossible && !download;
+
+  const anchor = $('download-table');
+  anchor.hidden = isList;
+  anchor.download = fileName(choice);
+  if (isPossible && !isList) anchor.href = link(choice.call);
+  else anchor.removeAttribute('href');
+}
+
+// load returns the content of the panel.
+async function load(choice, p, signal) {
+  const {call, ids, spec} = choice;
+  const hasManyIDs = ids.length > mostIDsInCode;
+  p.showCalls(hasManyIDs ? {...call, body: {ids: ids.slice(0, mostIDsInCode)}} : call);
+  check(choice);
+
+  const [rows, summary] = await Promise.all([firstRows(call, signal), ids.length > 0 && summaryOf(choice, signal)]);
+  signal.throwIfAborted();
+  if (rows.length === 0) return noRows(choice);
+
+  const shown = rows.slice(0, previewRows);
+  const columns = Object.keys(rows[0]).map((name) => spec.columns.find((column) => column.name === name) ?? {name});
+  const total = summary ? ` of ${summary.rowCount.toLocaleString('en')}` : '';
+  const extent =
+    rows.length > previewRows
+      ? `The first ${previewRows} rows${total}. The download has all.`
+      : `The table has ${count(rows.length, 'row')}.`;
+
+  return [
+    ...(summary ? conversionReport(summary) : []),
+    el('p', {id: 'extent', class: 'soft'}, extent),
+    preview(columns, shown, species.name),
+    emptyColumnsNote(columns, shown),
+    hasManyIDs && el('p', {class: 'soft'}, `The API call shows only the first ${count(mostIDsInCode, 'ID')}.`),
+  ].filter(Boolean);
+}
+
+function check({columns, ids, spec}) {
+  if (columns.length === 0) throw new Error('Choose at least one column.');
+
+  const most = spec.body?.max_items;
+  if (most && ids.length > most) {
+    const limit = `The list has ${count(ids.length, 'ID')}, and the limit is ${most.toLocaleString('en')}.`;
+    throw new Error(`${limit} Split the list, or download the whole table.`);
+  }
+}
+
+function noRows({table, filters}) {
+  const isFiltered = Object.keys(filters).some((name) => name !== 'raw');
+  if (isFiltered) return el('p', {id: 'extent'}, 'No row matches these filters.');
+
+  const subject = table === 'xrefs' ? 'cross references' : table;
+  throw new NotLoaded(`The ${subject} of ${species.display_name} are not loaded on this server.`);
+}
+
+const asRows = (call, params) => ({...call, accept: 'application/x-ndjson', params: {...call.params, ...params}});
+
+// firstRows asks for one row more than the preview shows, to learn whether there are more.
+async function firstRows(call, signal) {
+  const response = await send(asRows(call, {limit: previewRows + 1}), {signal});
+
+  const rows = [];
+  for await (const row of rowsOf(response)) rows.push(row);
+  return rows;
+}
+
+async function summaryOf(choice, signal) {
+  const call = asRows(choice.call, {columns: 'gene_id', raw: null});
+  const key = JSON.stringify(call);
+
+  if (lastSummary?.key !== key) {
+    const response = await send(call, {signal});
+    lastSummary = {key, summary: await sumUp(rowsOf(response))};
+  }
+  return lastSummary.summary;
+}
+
+// downloadList saves the table of a list of IDs, but only if all of it arrives.
+async function downloadList() {
+  const choice = readForm(species);
+  const name = fileName(choice);
+  const status = $('download-status');
+
+  download = new AbortController();
+  $('download-list').textContent = 'Cancel';
+  status.className = '';
+  status.textContent = 'Downloading…';
+
+  try {
+    const response = await send(choice.call, {signal: download.signal});
+    save(await response.blob(), name);
+    status.textContent = `Downloaded ${name}.`;
+  } catch (error) {
+    const cause = error instanceof ApiError ? error.message : connectionLost;
+    status.className = download.signal.aborted ? '' : 'problem';
+    status.textContent = download.signal.aborted ? 'Cancelled. Nothing was saved.' : `${cause} Nothing was saved.`;
+  } finally {
+    download = null;
+    $('download-list').textContent = 'Download';
+    $('download-list').hidden = !$('download-table').hidden;
+  }
+}
+
+if ($('table-form')) start();

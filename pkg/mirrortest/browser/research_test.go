@@ -30,6 +30,8 @@ var researchSteps = []struct {
 	{"variant", testVariant},
 	{"interval", testInterval},
 	{"result faults", testResultFaults},
+	{"tables", testTables},
+	{"explorer batch", testExplorerBatch},
 }
 
 // TestResearch shares one browser and one network, whose default dataset has human chromosome 22 and yeast.

@@ -1,0 +1,149 @@
+// The form of the tables page. The catalogue says which columns and filters each table has.
+import {endpoint, request} from './api.js';
+import {count, el} from './base.js';
+import {pasted} from './list.js';
+import {readIDs} from './tables-ids.js';
+
+const $ = (id) => document.getElementById(id);
+
+const mediaTypes = {tsv: 'text/tab-separated-values', csv: 'text/csv', ndjson: 'application/x-ndjson'};
+
+// The columns that a list of IDs gets, unless the visitor has chosen others.
+const conversionColumns = {
+  genes: ['gene_id', 'gene_name', 'entrez_id', 'hgnc_id', 'gene_description'],
+  transcripts: ['gene_id', 'gene_name', 'transcript_id', 'protein_id', 'canonical', 'refseq_mrna', 'uniprot_id'],
+};
+
+let chosenColumns = null; // names; null until the visitor chooses
+
+/** fillForm sets the controls from the query of a link. */
+export function fillForm(query) {
+  for (const select of [$('table'), $('format')]) {
+    select.value = query.get(select.id)?.toLowerCase();
+    if (select.selectedIndex < 0) select.selectedIndex = 0;
+  }
+
+  for (const {name, input} of parameterControls()) {
+    if (input.type === 'checkbox') input.checked = query.get(name) === '1';
+    else input.value = query.getAll(name).join(', ');
+  }
+
+  chosenColumns = query.get('columns') ? pasted(query.get('columns').toLowerCase()) : null;
+  listColumns();
+}
+
+function parameterControls() {
+  return [...document.querySelectorAll('[data-parameter]')].map((box) => ({
+    name: box.dataset.parameter,
+    box,
+    input: box.querySelector('input'),
+  }));
+}
+
+function listColumns() {
+  const choice = ({name, description}) =>
+    el(
+      'div',
+      {},
+      el(
+        'label',
+        {class: 'choice'},
+        el('input', {type: 'checkbox', value: name, 'aria-describedby': `about-${name}`}),
+        el('code', {}, name),
+      ),
+      el('p', {class: 'help', id: `about-${name}`}, description),
+    );
+
+  $('columns').replaceChildren(...endpoint(`table_${$('table').value}`).columns.map(choice));
+}
+
+$('table')?.addEventListener('change', () => {
+  chosenColumns = null;
+  listColumns();
+});
+
+$('columns')?.addEventListener('change', () => {
+  chosenColumns = [...$('columns').querySelectorAll(':checked')].map((box) => box.value);
+});
+
+/**
+ * readForm returns the visitor's choice, and shows the controls that apply to it. In the result, call is the request
+ * for the whole table, and filters are its parameters without the species and the columns.
+ */
+export function readForm(species) {
+  const table = $('table').value;
+  const format = $('format').value;
+  const ids = readList();
+  const spec = endpoint(ids.length > 0 ? `table_${table}_post` : `table_${table}`);
+
+  const filters = readFilters(spec);
+  const columns = chosenColumns ?? usualColumns(spec, ids.length > 0 && conversionColumns[table], species);
+  for (const box of $('columns').querySelectorAll('input')) box.checked = columns.includes(box.value);
+  $('column-count').textContent = `(${columns.length} of ${$('columns').children.length})`;
+
+  const call = {
+    endpoint: spec.id,
+    params: {species: species.name, ...filters, columns: columns.join(',')},
+    accept: mediaTypes[format],
+    body: ids.length > 0 ? {ids} : undefined,
+  };
+  return {table, format, ids, spec, filters, columns, hasOwnColumns: chosenColumns !== null, call};
+}
+
+function readList() {
+  const {ids, firstColumnOnly} = readIDs($('ids').value);
+  const source = firstColumnOnly ? ', from the first column' : '';
+  const sentence = ids.length > 0 ? `${count(ids.length, 'ID')}${source}.` : '';
+
+  if ($('ids-count').textContent !== sentence) $('ids-count').textContent = sentence;
+  return ids;
+}
+
+function readFilters(spec) {
+  const filters = {};
+
+  for (const {name, box, input} of parameterControls()) {
+    box.hidden = !spec.params.some((param) => param.name === name);
+    const isSet = input.type === 'checkbox' ? input.checked : input.value.trim() !== '';
+    if (box.hidden || !isSet) continue;
+
+    if (input.type === 'checkbox') filters[name] = 1;
+    else if (name === 'region') filters[name] = pasted(input.value);
+    else filters[name] = input.value.trim().replace(/\s*[,;]\s*/g, ',');
+  }
+  return filters;
+}
+
+function usualColumns(spec, preferred, species) {
+  const isOfSpecies = (name) => name !== 'hgnc_id' || species.name === 'homo_sapiens';
+  const isUsual = (column) =>
+    preferred ? preferred.includes(column.name) && isOfSpecies(column.name) : column.default;
+
+  return spec.columns.filter((column) => !column.fixed && isUsual(column)).map((column) => column.name);
+}
+
+async function biotypesOf(species) {
+  const object = ['genes', 'xrefs'].includes($('table').value) ? 'gene' : 'transcript';
+  const entries = await request({endpoint: 'info_biotypes', params: {species: species.name}});
+
+  return entries.filter((e) => e.groups.includes('core') && e.objects.includes(object)).map((e) => e.biotype);
+}
+
+async function databasesOf(species) {
+  const entries = await request({endpoint: 'info_external_dbs', params: {species: species.name, feature: 'xref'}});
+  return entries.map((entry) => entry.name);
+}
+
+/** suggest fills a datalist with the names that a species has. */
+export async function suggest(list, species) {
+  const subject = `${species.name} ${$('table').value}`;
+  if (list.dataset.subject === subject) return;
+
+  list.dataset.subject = subject;
+  list.replaceChildren();
+
+  // A filter works without suggestions, so an error is not shown.
+  const namesOf = list.id === 'biotypes' ? biotypesOf : databasesOf;
+  const names = await namesOf(species).catch(() => []);
+  if (list.dataset.subject === subject) list.replaceChildren(...names.map((value) => el('option', {value})));
+}

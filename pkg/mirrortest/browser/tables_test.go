@@ -1,0 +1,136 @@
+package browser
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/cdproto/browser"
+	"github.com/chromedp/cdproto/network"
+	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
+)
+
+// downloadTable presses Enter on a control, and returns the lines of the file that the browser saves under name.
+func (p *page) downloadTable(selector, name string) []string {
+	p.Helper()
+	dir := p.TempDir()
+	if _, err := chromedp.CallBrowser(p.ctx, browser.SetDownloadBehavior, browser.SetDownloadBehaviorParams{
+		Behavior: "allow", DownloadPath: dir, BrowserContextID: chromedp.FromContext(p.ctx).BrowserContextID,
+	}); err != nil {
+		p.Fatal(err)
+	}
+
+	eval[bool](p, `document.querySelector(`+quote(selector)+`).focus() === undefined`)
+	p.keys(kb.Enter)
+
+	var data []byte
+	p.poll(name+" is saved", func() bool {
+		data, _ = os.ReadFile(filepath.Join(dir, name))
+		return len(data) > 0
+	})
+	return strings.Split(strings.TrimSuffix(string(data), "\n"), "\n")
+}
+
+func testTables(t *testing.T, c *chromium) {
+	t.Run("whole", func(t *testing.T) { testWholeTable(t, c) })
+	t.Run("convert", func(t *testing.T) { testConvertIDs(t, c) })
+	t.Run("cross references", func(t *testing.T) { testCrossReferences(t, c) })
+}
+
+// testCrossReferences opens the same table in a dataset without cross references, and in one that has them.
+func testCrossReferences(t *testing.T, c *chromium) {
+	const page = "/?page=tables&species=human&table=xrefs"
+
+	p := c.open(t, desk, "")
+	p.expect(`status of 400`)
+	p.visit(c.url(europe, page))
+	p.shows("#preview .notice", "cross references")
+
+	p.visit(c.url(europe, sampleData+page))
+	p.shows("#preview table", "HGNC")
+	p.click("#external_db")
+	p.until("databases are suggested", `document.querySelector('#databases [value="HGNC"]')`)
+	p.click("#preview .api-call summary")
+	p.shows("#preview .api-call", sampleData+"/table/homo_sapiens/xrefs?columns=")
+
+	p.choose("#table", "exons")
+	p.paste("#ids", "BRAF")
+	p.shows("#found", "Found 1 of 1")
+	p.shows("#preview table", "ENSE")
+}
+
+// testWholeTable builds a request, opens its address again and downloads the table.
+func testWholeTable(t *testing.T, c *chromium) {
+	p := c.open(t, desk, "")
+	p.expect(`status of 400`)
+	p.visit(c.url(europe, "/?page=tables&species=human"))
+	p.shows("#extent", "The first 50 rows")
+
+	p.choose("#table", "transcripts")
+	p.fill("#biotype", "protein_codin"+kb.Tab)
+	p.until("the filter is refused", `document.querySelector('#preview').dataset.state === 'failed' &&
+		!document.querySelector('#download-table').hasAttribute('href')`)
+	p.shows("#preview", "protein_codin")
+
+	p.fill("#biotype", "protein_coding"+kb.Tab)
+	p.fill("#region", "chr22:50,600,000-50,800,000"+kb.Enter)
+	p.click("#canonical")
+	p.click("#column-choice summary")
+	p.click(`#columns [value="gene_description"]`)
+	p.choose("#format", "csv")
+	p.shows("#extent", "The table has")
+	p.review("tables")
+
+	shown := p.text("#preview table")
+	p.visit(eval[string](p, `location.href`))
+	p.shows("#preview table", "SHANK3")
+	if again := p.text("#preview table"); again != shown {
+		t.Errorf("the address shows\n%s\nwant\n%s", again, shown)
+	}
+
+	file := p.downloadTable("#download-table", "homo_sapiens.transcripts.csv")
+	head := eval[string](p, `[...document.querySelectorAll('#preview th')].map((th) => th.textContent).join()`)
+	rows := eval[int](p, `document.querySelectorAll('#preview tbody tr').length`)
+	if file[0] != head || len(file) != rows+1 || !strings.Contains(head, "gene_description") {
+		t.Errorf("the preview has %d rows of %s, and the file is %q", rows, head, file)
+	}
+}
+
+// testConvertIDs converts a pasted list of yeast genes.
+func testConvertIDs(t *testing.T, c *chromium) {
+	const hostile = "<img/src=x/onerror=alert(1)>"
+
+	p := c.open(t, desk, "")
+	p.visit(c.url(europe, "/?page=tables&species=saccharomyces_cerevisiae"))
+	p.shows("#extent", "The first 50 rows")
+
+	p.paste("#ids", "act1\t12\r\nYBR160W\t7\r\n1-Oct\t3\r\nARG5,6\t1\r\n"+hostile+"\t0\r\n")
+	p.shows("#found", "Found 3 of 5")
+	p.shows("#ids-count", "5 IDs, from the first column")
+	p.shows("#not-found pre", "1-Oct, "+hostile)
+	p.shows("#not-found", "turned into a date")
+	p.shows("#preview table", "YFL039C")
+	p.review("tables-convert")
+
+	file := p.downloadTable("#download-list", "saccharomyces_cerevisiae.genes.tsv")
+	if len(file) != 6 || !strings.Contains(file[2], "CDC28") || !strings.Contains(file[3], "not_found") {
+		t.Errorf("the file is %q", file)
+	}
+	p.checkNoURLHas("act1")
+
+	// The list stays when the species changes.
+	p.choose("#species", "homo_sapiens")
+	p.shows("#found", "Found 0 of 5")
+
+	p.expect(blocked...)
+	send(p, network.SetBlockedURLs, network.SetBlockedURLsParams{
+		URLPatterns: []*network.BlockPattern{{URLPattern: "http://*:*/table/*", Block: true}}})
+	p.click("#download-list")
+	p.shows("#download-status", "Nothing was saved")
+
+	eval[string](p, `document.querySelector('#ids').value = 'A '.repeat(100001)`)
+	p.choose("#table", "exons")
+	p.shows("#preview", "The list has 100,001 IDs, and the limit is 100,000")
+}
