@@ -1,12 +1,217 @@
 package browser
 
 import (
+	"fmt"
+	"net/url"
 	"testing"
+
+	"github.com/chromedp/cdproto/network"
+	devpage "github.com/chromedp/cdproto/page"
+	"github.com/chromedp/chromedp/kb"
 )
 
+// testFind checks the search box and the results page.
 func testFind(t *testing.T, c *chromium) {
-	p := c.open(t, desk, "")
-	p.visit(c.url(europe, "/"))
-	p.shows("#species", "R64-1-1")
+	for _, step := range []struct {
+		name string
+		test func(*page)
+	}{
+		{"enter", testFindByEnter},
+		{"suggestions", testSuggestions},
+		{"late response", testLateSuggestions},
+		{"results", testFindResults},
+		{"failure", testFindFailure},
+		{"menus", testMenusKeepPage},
+		{"without the endpoint", testFindWithoutEndpoint},
+	} {
+		t.Run(step.name, func(t *testing.T) {
+			p := c.open(t, desk, "")
+			step.test(p)
+		})
+	}
+}
+
+// arrives waits for a page whose query has the parameters of want.
+func (p *page) arrives(want string) {
+	p.Helper()
+	p.until("the page is "+want, fmt.Sprintf(`document.readyState === 'complete' && [...new URLSearchParams(%s)].every(
+		([name, value]) => new URLSearchParams(location.search).get(name) === value)`, quote(want)))
+}
+
+// openHome opens the home page of a dataset, and waits until the search box is ready.
+func (p *page) openHome(prefix string) {
+	p.Helper()
+	p.visit(p.c.url(europe, prefix+"/"))
+	p.until("the box has the focus and the species",
+		`document.activeElement.id === 'find' && document.querySelector('#species').value === 'homo_sapiens'`)
+}
+
+const shank3 = "ENSG00000251322"
+
+func testFindByEnter(p *page) {
+	p.openHome("")
+	p.keys("shank3" + kb.Enter)
+	p.arrives("gene=" + shank3 + "&species=homo_sapiens")
+
+	// The results page leaves no entry in the history.
+	p.back()
+	p.until("Back leads home", `location.search === '' && document.readyState === 'complete'`)
+
+	p.choose("#species", "saccharomyces_cerevisiae")
+	p.fill("#find", "ACT1"+kb.Enter)
+	p.arrives("gene=YFL039C&species=saccharomyces_cerevisiae")
+
+	// The header's box searches the species of its page.
+	p.keys("/")
+	p.keys("chrVI:53,000-55,000" + kb.Enter)
+	p.arrives("interval=VI:53000-55000&species=saccharomyces_cerevisiae")
+
+	for query, want := range map[string]string{
+		"find=liftover": "endpoint=assembly_map",
+		"find=BioMart":  "page=tables&species=saccharomyces_cerevisiae", // the last choice
+		"species=Homo+sapiens&find=" + url.QueryEscape(" “SHANK3”\u00a0"): "gene=" + shank3,
+	} {
+		p.visit(p.c.url(europe, "/?"+query))
+		p.arrives(want)
+	}
+}
+
+func testSuggestions(p *page) {
+	p.openHome("")
+	p.fill("#search", "lookup") // TestBrowser checks the whole list of endpoints
 	p.review("home")
+
+	p.fill("#find", "mapk")
+	p.shows("#find-list", "MAPK12")
+	p.keys(kb.ArrowDown + kb.ArrowDown + kb.ArrowUp)
+	p.shows("#find-list [aria-selected=true]", "MAPK11")
+	p.review("home-suggestions")
+
+	p.keys(kb.Escape)
+	p.until("the list closes, and the text stays",
+		`document.querySelector('#find[aria-expanded=false]')?.value === 'mapk'`)
+
+	p.fill("#find", "lifto")
+	p.shows("#find-list", "Lift coordinates")
+
+	p.fill("#find", "zzzz")
+	p.shows("#find-status", "No suggestion in")
+
+	p.fill("#find", "shan")
+	p.shows("#find-list", "SHANK3")
+	p.keys(kb.ArrowDown + kb.Enter)
+	p.arrives("gene=" + shank3)
+
+	p.emulate(phone)
+	p.fill("#find", "mapk12")
+	p.shows("#find-list", "MAPK12")
+	p.click("#find-list li")
+	p.arrives("gene=ENSG00000188130")
+}
+
+// The response to an earlier text must not replace the suggestions for a later one.
+func testLateSuggestions(p *page) {
+	p.openHome("")
+	eval[bool](p, `(() => {
+		const real = fetch;
+		window.fetch = async (url, options) => {
+			if (!url.endsWith('q=mapk')) return real(url, options);
+
+			const response = await real(url, {headers: options.headers});
+			const body = await response.json();
+			await new Promise((resume) => { window.release = resume; });
+			return {ok: true, json: async () => body};
+		};
+		return true;
+	})()`)
+
+	p.keys("mapk")
+	p.until("the first response is held", `'release' in window`)
+	p.fill("#find", "shank")
+	p.shows("#find-list", "SHANK3")
+
+	eval[bool](p, `new Promise((done) => { release(); setTimeout(done, 0, true); })`)
+	p.shows("#find-list li", "SHANK3")
+}
+
+func testFindResults(p *page) {
+	p.visit(p.c.url(europe, "/?find=mapk&species=human"))
+	p.shows("#matches[data-state=ready]", "MAPK12")
+	p.shows("#matches .source", "GRCh38, release 111")
+
+	p.click("#matches .api-call summary")
+	p.shows("#matches .program.shown", p.c.url(europe, "/search/homo_sapiens?limit=50&q=mapk"))
+	p.review("find")
+
+	p.visit(p.c.url(europe, "/?find=YFL039C&species=human"))
+	p.shows("#matches .notice", "No gene, variant or interval matches")
+	p.shows("#matches .matches", "ACT1")
+
+	p.choose("#species", "saccharomyces_cerevisiae")
+	p.shows("#matches .source", "R64-1-1, release 115")
+
+	p.visit(p.c.url(europe, "/?find="+url.QueryEscape(markup)))
+	p.shows("#matches", "onerror=alert(1)")
+}
+
+func testFindFailure(p *page) {
+	p.expect(blocked...)
+	p.expect("status of 400")
+
+	p.visit(p.c.url(europe, "/?find=mapk"))
+	p.block("/search/*")
+	p.shows("#matches[data-state=failed]", "The connection to the server failed")
+	p.review("find-failed")
+
+	send(p, network.SetBlockedURLs, network.SetBlockedURLsParams{URLPatterns: []*network.BlockPattern{}})
+	p.click("#matches .panel-body button")
+	p.shows("#matches[data-state=ready]", "MAPK12")
+
+	p.visit(p.c.url(europe, "/?find=mapk&species=unicorn"))
+	p.shows("#matches[data-state=failed]", "unicorn")
+}
+
+func testMenusKeepPage(p *page) {
+	const query = "find=b&species=homo_sapiens"
+	p.visit(p.c.url(europe, "/?"+query))
+
+	p.click(`[aria-label=Region] summary`)
+	p.click(`[aria-label=Region] a[href$="mirror-region=asia"]`)
+	p.until("the region changes", `location.host.startsWith('asia.')`)
+	p.arrives(query)
+
+	p.c.hosts[fmt.Sprintf("pinned.rest.localhost:%d", p.c.n.Port(europe))] = true
+	p.click(".dataset-choice a")
+	p.shows("footer", "dataset pinned")
+	p.shows("#matches", "BRAF")
+}
+
+// An origin of an earlier version has no /search. The page then looks up whole names itself.
+func testFindWithoutEndpoint(p *page) {
+	p.expect("status of 400")
+	p.beforeScripts(`
+		const parse = JSON.parse;
+		JSON.parse = (...args) => {
+			const value = parse(...args);
+			delete value?.routes?.search;
+			return value;
+		};`)
+
+	for text, want := range map[string]string{
+		"SHANK3":                   "gene=" + shank3,
+		shank3:                     "gene=" + shank3,
+		"22:50,674,000-50,675,000": "interval=22:50674000-50675000",
+	} {
+		p.visit(p.c.url(europe, "/?find="+url.QueryEscape(text)))
+		p.arrives(want)
+	}
+
+	p.visit(p.c.url(europe, "/?find=shan"))
+	p.shows("#matches .notice", "This server finds only whole names")
+}
+
+// beforeScripts runs source in each page that the tab opens from now on.
+func (p *page) beforeScripts(source string) {
+	p.Helper()
+	send(p, devpage.AddScriptToEvaluateOnNewDocument, devpage.AddScriptToEvaluateOnNewDocumentParams{Source: source})
 }
