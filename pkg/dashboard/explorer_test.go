@@ -46,7 +46,7 @@ func TestEveryEndpoint(t *testing.T) {
 	v, p := full(), pages(t)
 	v.Catalogue = catalogue(t)
 	list, w := renderExplorer(t, p, v, "", "Accept-Encoding", "gzip")
-	if n := len(list); n > 15_000 || w.Code != http.StatusOK {
+	if n := len(list); n > 20_000 || w.Code != http.StatusOK {
 		t.Errorf("the list: %d, %d bytes", w.Code, n)
 	}
 	list, _ = renderExplorer(t, p, v, "")

@@ -11,8 +11,8 @@ import (
 	"mirrornet/pkg/status"
 )
 
-// Explorer serves the page at /. It shows the search box and all endpoints, or what the query names: an endpoint, a gene,
-// a variant, an interval or a tool.
+// Explorer serves the page at /. It shows the search box and all endpoints, or what the query names: an endpoint, a
+// gene, a variant, an interval or a tool.
 func (p *Pages) Explorer(w http.ResponseWriter, r *http.Request, v status.Visit) {
 	query := apispec.ParseQuery(r.URL.RawQuery)
 	l := newLayout(&v, query)

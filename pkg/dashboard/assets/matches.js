@@ -146,8 +146,8 @@ function matchOf(result, species) {
 }
 
 /**
- * searchGenome finds genes, variants and intervals. It resolves to {matches, notes, exactOnly}; exactOnly tells that the
- * server finds only whole names. ask sends a call.
+ * searchGenome finds genes, variants and intervals. It resolves to {matches, notes, exactOnly}; exactOnly tells that
+ * the server finds only whole names. ask sends a call.
  */
 export async function searchGenome(text, species, limit, ask = request) {
   const found = has('search')

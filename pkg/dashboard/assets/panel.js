@@ -1,5 +1,5 @@
-// A section of a page that loads its content from the API. It shows progress and failures, names the release, and offers
-// its calls as code.
+// A section of a page that loads its content from the API. It shows progress and failures, names the release, and
+// offers its calls as code.
 import {has, releaseIn, releaseOf, request} from './api.js';
 import {el} from './base.js';
 import {codeExamples} from './code.js';

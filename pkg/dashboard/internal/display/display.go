@@ -68,8 +68,8 @@ func CanonicalURL(v *status.Visit) string {
 	return base + v.Report.Dataset.Prefix()
 }
 
-// RequestURLs returns the base URL that code examples call, and the canonical one that they retry on. If this region has
-// no URL of its own, base is the canonical URL and again is "".
+// RequestURLs returns the base URL that code examples call, and the canonical one that they retry on. If this region
+// has no URL of its own, base is the canonical URL and again is "".
 func RequestURLs(v *status.Visit) (base, again string) {
 	base = strings.TrimSuffix(FindRegion(v.Report.Regions, v.Report.Region).URL, "/")
 	if len(v.Report.Canonical) > 0 {
