@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/chromedp/cdproto/network"
-	devpage "github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp/kb"
 )
 
@@ -208,10 +207,4 @@ func testFindWithoutEndpoint(p *page) {
 
 	p.visit(p.c.url(europe, "/?find=shan"))
 	p.shows("#matches .notice", "This server finds only whole names")
-}
-
-// beforeScripts runs source in each page that the tab opens from now on.
-func (p *page) beforeScripts(source string) {
-	p.Helper()
-	send(p, devpage.AddScriptToEvaluateOnNewDocument, devpage.AddScriptToEvaluateOnNewDocumentParams{Source: source})
 }
