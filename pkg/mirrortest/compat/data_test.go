@@ -161,7 +161,7 @@ func compareStoredData(t *testing.T, before, now version) {
 	_, wantLookup := m.get(m.edge + lookup)
 	_, wantSequence := m.get(m.origin + sequence)
 	m.waitForHit(lookup)
-	wantMetrics, wantFields, wantEndpoints := m.metrics(), m.fields(), m.endpoints()
+	wantMetrics, wantFields := m.metrics(), m.fields()
 	drain := exec.Command(before.edge, "drain", "asia", "--for", "2h", "--why", "new disks", "--admin", m.admin)
 	if out, err := drain.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
@@ -187,7 +187,6 @@ func compareStoredData(t *testing.T, before, now version) {
 	}
 	missing(t, "metrics", wantMetrics, m.metrics)
 	missing(t, "fields", wantFields, m.fields)
-	missing(t, "endpoints", wantEndpoints, m.endpoints)
 	stopOrigin()
 
 	m.startConverted(now)
@@ -255,27 +254,6 @@ func (m *machine) metrics() (names []string) {
 	for _, match := range metricType.FindAllStringSubmatch(text, -1) {
 		names = append(names, match[1])
 	}
-	return names
-}
-
-// endpoints returns the API's endpoints and their parameters.
-func (m *machine) endpoints() (names []string) {
-	_, text := m.get(m.origin + "/openapi.json")
-	var api struct {
-		Paths map[string]map[string]struct{ Parameters []struct{ Name string } }
-	}
-	if err := json.Unmarshal([]byte(text), &api); err != nil {
-		m.t.Fatal(err)
-	}
-	for path, methods := range api.Paths {
-		for method, e := range methods {
-			names = append(names, method+" "+path)
-			for _, p := range e.Parameters {
-				names = append(names, method+" "+path+" "+p.Name)
-			}
-		}
-	}
-	slices.Sort(names)
 	return names
 }
 

@@ -113,7 +113,7 @@ schemas:
 
   Phenotype:
     go: variation.Phenotype
-    aliases: [variation.Phenotype]
+    aliases: [variation.Phenotype, lookup.phenotype]
     description: A disease or trait that is associated with a gene or variant.
     properties:
       trait: Name of the disease or trait.
