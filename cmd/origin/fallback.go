@@ -56,7 +56,7 @@ func (s *source) openFallback(ctx context.Context, cfg sourceFlags) error {
 	}
 	s.closers = append(s.closers, m.Close)
 
-	s.config.Fallback = m.Handler()
+	s.config.Fallback, s.config.UpstreamHost = m.Handler(), m.host
 	h, err := origin.New(s.config)
 	if err != nil {
 		return err

@@ -70,6 +70,7 @@ func parseUpstream(raw string) (*url.URL, error) {
 type mirror struct {
 	transport *upstream.Transport
 	handler   http.Handler
+	host      string       // of the server; empty with --offline
 	folder    *cacheFolder // nil without --cache-dir
 	logger    *slog.Logger
 	pending   atomic.Bool // the listeners have not yet heard of a release
@@ -110,6 +111,9 @@ func (cfg upstreamFlags) open(ctx context.Context, hc origin.Config, labels map[
 		entries = store.NewTiered(entries, m.folder.disk)
 	}
 	m.pending.Store(m.release.Name == "" && !cfg.offline)
+	if !cfg.offline {
+		m.host = base.Hostname()
+	}
 
 	m.transport = cfg.queue.open(upstream.Config{Catalogue: index, Prefix: base.Path, Store: entries, Logger: hc.Logger,
 		Mirror: &upstream.MirrorConfig{URL: base, Release: m.release, Changed: m.setRelease, Offline: cfg.offline}},

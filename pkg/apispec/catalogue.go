@@ -74,6 +74,15 @@ type Catalogue struct {
 	SpeciesReleases map[string]string `json:"species_releases,omitempty"`
 	// Published is nil unless the origin serves a signed data folder or a replica. It is not part of cache keys.
 	Published *Published `json:"published,omitempty"`
+	// Upstream is nil unless the origin forwards requests to a server that it names. It is not part of cache keys.
+	Upstream *Upstream `json:"upstream,omitempty"`
+}
+
+// Upstream describes the server to which an origin forwards what it cannot answer.
+type Upstream struct {
+	Host string `json:"host"`
+	// NoForward lists the endpoints whose requests never go there, by the first segment of their paths.
+	NoForward []string `json:"no_forward,omitempty"`
 }
 
 // ReleaseField is the response header that names [Catalogue.Release] or one of [Catalogue.OtherReleases].

@@ -98,6 +98,10 @@ func (h *Handler) tryLocal(w http.ResponseWriter, r *http.Request, s *state, m m
 // serveMirror serves a request of an origin without local data.
 func (h *Handler) serveMirror(w http.ResponseWriter, r *http.Request, s *state, m match) {
 	switch {
+	case forbidsForwarding(r):
+		w.Header().Set(SourceField, fromLocal)
+		writeError(w, r, s, apispec.JSON,
+			unavailable("This server cannot answer: it has no local data, and the request has Ensembl-Forward: never."))
 	case !h.keeps(r, m):
 		h.forward(w, r, s, m, h.cfg.Upstream)
 	case m.ok:

@@ -37,6 +37,9 @@ type Config struct {
 	Fallback http.Handler
 	// NoForward lists endpoints whose requests never go to Upstream or Fallback, by the first segment of their paths.
 	NoForward []string
+	// UpstreamHost names the server behind Upstream or Fallback in the catalogue, so that clients can tell their users
+	// where a request would go. It is optional.
+	UpstreamHost string
 	// Hosts holds the handlers of other databases by hostname, in lower case and without a port. They get all public
 	// requests for their hostname, including health checks.
 	Hosts map[string]*Handler
@@ -179,6 +182,10 @@ func Catalogue(cfg Config) (*apispec.Catalogue, error) {
 	if c.Version == "" {
 		c.Version = ensembl.Version
 	}
+	if cfg.UpstreamHost != "" {
+		c.Upstream = &apispec.Upstream{Host: cfg.UpstreamHost, NoForward: cfg.NoForward}
+	}
+
 	for _, m := range cfg.Modules {
 		for _, e := range m.Endpoints {
 			spec := withLimits(e.Spec, cfg.Limits.WithDefaults())
