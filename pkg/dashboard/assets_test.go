@@ -14,21 +14,31 @@ import (
 	"mirrornet/pkg/effect"
 )
 
-// consequences.js ranks terms as package effect does.
+// consequence-terms.js ranks and rates terms as package effect does.
 func TestRanks(t *testing.T) {
-	script, err := assetFiles.ReadFile("assets/consequences.js")
+	program, err := exec.LookPath("node")
+	if err != nil {
+		t.Skipf("needs Node.js: %v", err)
+	}
+
+	const list = "import {terms, impactOf} from './assets/consequence-terms.js';" +
+		"for (const term of terms) console.log(term, impactOf(term))"
+	out, err := exec.Command(program, "--experimental-default-type=module", "--no-warnings", "--input-type=module", "-e",
+		list).Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, list, _ := strings.Cut(string(script), "const terms = `")
-	list, _, _ = strings.Cut(list, "`")
-	for i, name := range strings.Fields(list) {
-		if term, ok := effect.TermNamed(name); !ok || term.Rank() != i+1 {
-			t.Errorf("%s is number %d in the script, and %d in the engine", name, i+1, term.Rank())
+
+	lines := strings.Split(strings.TrimSpace(string(out)), "\n")
+	for i, line := range lines {
+		name, impact, _ := strings.Cut(line, " ")
+		term, ok := effect.TermNamed(name)
+		if !ok || term.Rank() != i+1 || term.Impact().String() != impact {
+			t.Errorf("%s is number %d in the script, and %s %d in the engine", line, i+1, term.Impact(), term.Rank())
 		}
 	}
-	if n := len(strings.Fields(list)); n != effect.Sequence.Rank() {
-		t.Errorf("%d terms", n)
+	if len(lines) != effect.Sequence.Rank() {
+		t.Errorf("%d terms", len(lines))
 	}
 }
 

@@ -1,2 +1,303 @@
-// Entry point of the annotate page.
-import './panel.js';
+// The page that annotates a file or a pasted list. This module runs the job; annotate-view.js shows its results.
+import {TooLarge} from './annotate-file.js';
+import {readInput} from './annotate-input.js';
+import {errorCode, Results} from './annotate-results.js';
+import {findService, options} from './annotate-service.js';
+import {ResultsView} from './annotate-view.js';
+import {url} from './api.js';
+import {count} from './base.js';
+import {chooseSpecies} from './species.js';
+
+const mostRows = 4_000_000;
+const updateEvery = 1500; // milliseconds
+
+const byID = (id) => document.getElementById(id);
+const fileField = byID('file');
+const textField = byID('variants');
+const action = byID('job-action');
+
+let species;
+let job;
+let destinationCheck;
+
+// show sets the state of the job: reading, asking, running, stopped, failed, doubtful or done. Its button does a step.
+function show(state, message, label, step) {
+  const hadFocus = document.activeElement === action;
+
+  byID('job').hidden = false;
+  byID('job').dataset.state = state;
+  byID('job-message').textContent = message;
+
+  action.hidden = !label;
+  action.textContent = label ?? '';
+  action.onclick = step;
+  if (hadFocus && !label) byID('job').focus();
+}
+
+function showProgress(results) {
+  const progress = byID('job-progress');
+  progress.hidden = !results || results.isComplete;
+  byID('job-count').textContent = '';
+  if (progress.hidden) return;
+
+  progress.max = results.input.variants.length;
+  progress.value = results.done;
+  byID('job-count').textContent = `${results.done.toLocaleString('en')} of ${count(progress.max, 'variant')}`;
+}
+
+function shellWord(text) {
+  const word = text.replace(/^-/, './-');
+  return /^[\w./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+}
+
+function showCommands(service) {
+  const input = shellWord(fileField.files[0]?.name ?? 'in.vcf.gz');
+  const flags = Object.keys(options).map((name) => `--${name}`);
+  const target = new URL(url({endpoint: 'vep_region_post', params: {species: species.name, ...options}}), location);
+
+  byID('local-command').textContent =
+    `origin annotate --db data/ --species ${shellWord(species.name)} ${flags.join(' ')} ${input} -o annotated.vcf.gz`;
+  byID('remote-command').textContent =
+    `gzip -dcf ${input} | cut -f 1-8 | curl --fail -X POST -T - -H 'Accept: text/x-vcf' \\\n` +
+    `  ${shellWord(target.href)} -o annotated.vcf`;
+  if (service) byID('remote').hidden = Boolean(service.upstream);
+}
+
+function showDestination(service) {
+  const destination = byID('destination');
+
+  destination.className = service.upstream ? 'warning' : 'soft';
+  destination.textContent = service.upstream
+    ? `This mirror passes the variants of this species to ${service.upstream}, at most ` +
+      `${count(service.mostVariants, 'variant')}. The page asks before it sends them.`
+    : 'This mirror annotates the variants itself, and passes them to no upstream server.';
+  showCommands(service);
+}
+
+async function checkDestination() {
+  destinationCheck?.abort();
+  destinationCheck = new AbortController();
+  const {signal} = destinationCheck;
+
+  showCommands();
+  try {
+    showDestination(await findService(species.name, signal));
+  } catch (error) {
+    if (signal.aborted) return;
+
+    byID('destination').className = 'warning';
+    byID('destination').textContent = error.message;
+  }
+}
+
+function summary({annotated, skipped, problems, input}) {
+  const sentences = [`Annotated ${count(annotated, 'variant')}.`];
+  const failed = problems.get(errorCode)?.count;
+  const without = skipped + input.referenceRecords;
+
+  if (failed) sentences.push(`${count(failed, 'line')} could not be annotated.`);
+  if (without) sentences.push(`Skipped ${count(without, 'line')} without an alternative allele.`);
+  return sentences.join(' ');
+}
+
+// doubtAbout says why the results so far look like those of another genome. Otherwise it returns ''.
+function doubtAbout({species, problems, annotated}) {
+  const genome = [species.display_name, species.assembly].filter(Boolean).join(' ');
+
+  if (problems.has('other_assembly')) {
+    return (
+      `These variants are probably of another assembly than ${genome}, so their consequences would be wrong. ` +
+      'Choose the species or dataset of their assembly, or lift them over first.'
+    );
+  }
+  if (annotated === 0) return `There are no results. Check that these are variants of ${genome}.`;
+  return '';
+}
+
+// A Job annotates one input. It keeps the batches that have arrived, so it can continue after a failure.
+class Job {
+  controller = new AbortController();
+  doubtsWaived = false;
+
+  constructor(blob) {
+    this.blob = blob;
+    this.name = blob.name ?? 'the pasted list';
+  }
+
+  // attempt runs a step, and offers to repeat it if it is cancelled or fails.
+  async attempt(step) {
+    this.controller = new AbortController();
+    const {signal} = this.controller;
+
+    try {
+      await step(signal);
+    } catch (error) {
+      if (job === this) this.showFailure(signal.aborted ? null : error, () => this.attempt(step));
+    }
+    if (job === this) this.showResults();
+  }
+
+  showFailure(error, again) {
+    if (error instanceof TooLarge) {
+      show('failed', `${error.message} That is too much for this page. Use a command from below.`);
+      byID('commands').open = true;
+      return;
+    }
+    if (error && !this.input) {
+      show('failed', `${this.blob.name ?? 'Pasted list'}: ${error.message} Nothing was sent.`);
+      return;
+    }
+
+    const cause = error?.message ?? 'Cancelled.';
+    if (this.results?.done > 0) show('stopped', `${cause} The results below are incomplete.`, 'Continue', again);
+    else show('stopped', cause, 'Try again', again);
+  }
+
+  async prepare(signal) {
+    show('reading', `Reading ${this.name}…`, 'Cancel', () => this.controller.abort());
+    this.input ??= await readInput(this.blob, signal);
+
+    await speciesChosen;
+    const chosen = species;
+    this.service = await findService(chosen.name, signal);
+    showDestination(this.service);
+
+    const {upstream, mostVariants} = this.service;
+    const variants = count(this.input.variants.length, 'variant');
+    if (this.input.variants.length > mostVariants) {
+      throw new TooLarge(`This input has ${variants}, and ${upstream} gets at most ${count(mostVariants, 'variant')}.`);
+    }
+
+    this.results = new Results(this.input, chosen);
+    if (!upstream) {
+      await this.run();
+      return;
+    }
+
+    const question = `Nothing is sent yet. The positions and alleles of ${variants} would go to ${upstream}.`;
+    show('asking', question, `Send to ${upstream}`, () => this.run());
+  }
+
+  run() {
+    return this.attempt((signal) => this.sendBatches(signal));
+  }
+
+  async sendBatches(signal) {
+    const {input, results, service} = this;
+    show('running', `Annotating ${this.name}…`, 'Cancel', () => this.controller.abort());
+    let updated = -Infinity;
+
+    while (!results.isComplete) {
+      if (results.rows.length > mostRows) throw new TooLarge(`The results have over ${count(mostRows, 'row')}.`);
+      showProgress(results);
+
+      const batch = input.variants.slice(results.done, results.done + service.batchSize);
+      const response = await service.annotate(batch, input.header, signal);
+      signal.throwIfAborted();
+      results.add(response);
+
+      const doubt = doubtAbout(results);
+      if (doubt && !this.doubtsWaived && !results.isComplete) {
+        show('stopped', doubt, 'Continue anyway', () => this.waiveDoubts());
+        return;
+      }
+
+      if (performance.now() - updated > updateEvery) {
+        this.showResults();
+        updated = performance.now();
+      }
+    }
+
+    const doubt = doubtAbout(results);
+    show(doubt ? 'doubtful' : 'done', `${summary(results)} ${doubt}`.trim());
+  }
+
+  waiveDoubts() {
+    this.doubtsWaived = true;
+    this.run();
+  }
+
+  showResults() {
+    const hasResults = this.results?.done > 0;
+    showProgress(hasResults ? this.results : null);
+    if (!hasResults) return;
+
+    if (!this.view) {
+      const fileName = this.blob.name ?? 'variants';
+      this.view = new ResultsView(this.results, {fileName, upstream: this.service.upstream});
+      byID('results').replaceChildren(this.view.element);
+    }
+    this.view.update();
+  }
+}
+
+function reset() {
+  job?.controller.abort();
+  job = null;
+
+  byID('results').replaceChildren();
+  showProgress(null);
+}
+
+function start() {
+  reset();
+
+  const blob = fileField.files[0] ?? new Blob([textField.value]);
+  if (!fileField.files[0] && !textField.value.trim()) {
+    show('failed', 'Choose a file, or paste some variants.');
+    return;
+  }
+
+  const started = new Job(blob);
+  job = started;
+  started.attempt((signal) => started.prepare(signal));
+
+  if (species) showCommands();
+  byID('job').scrollIntoView({block: 'nearest'});
+}
+
+function acceptDrops() {
+  const hasFiles = (event) => event.dataTransfer.types.includes('Files');
+  const highlight = (on) => byID('drop').classList.toggle('over', on);
+
+  addEventListener('dragover', (event) => {
+    if (!hasFiles(event)) return;
+    event.preventDefault();
+    highlight(true);
+  });
+  addEventListener('dragleave', () => highlight(false));
+
+  addEventListener('drop', (event) => {
+    if (!hasFiles(event)) return;
+    event.preventDefault();
+    highlight(false);
+
+    if (event.dataTransfer.files.length !== 1) {
+      reset();
+      show('failed', 'Drop one file at a time.');
+      return;
+    }
+    fileField.files = event.dataTransfer.files;
+    start();
+  });
+}
+
+const speciesChosen = chooseSpecies(byID('species'), (chosen) => {
+  species = chosen;
+  checkDestination();
+
+  // A question about the former species must not be answered for this one.
+  if (byID('job').dataset.state === 'asking') start();
+}).then((first) => {
+  species = first;
+  checkDestination();
+});
+
+fileField.addEventListener('change', () => {
+  if (fileField.files.length > 0) start();
+});
+textField.addEventListener('input', () => {
+  fileField.value = '';
+});
+byID('annotate').addEventListener('click', start);
+acceptDrops();

@@ -1,23 +1,7 @@
 // Displays a /vep response as a table with one row per consequence. The response is untrusted: any field may have any
 // type, and all values are shown as text.
-import {el} from './base.js';
-
-const piece = 200; // rows rendered at a time
-
-// Sequence Ontology terms, most severe first. TestRanks checks the order against package effect.
-const terms = `transcript_ablation splice_acceptor_variant splice_donor_variant stop_gained frameshift_variant
-stop_lost start_lost transcript_amplification feature_elongation feature_truncation
-inframe_insertion inframe_deletion missense_variant protein_altering_variant
-splice_donor_5th_base_variant splice_region_variant splice_donor_region_variant
-splice_polypyrimidine_tract_variant incomplete_terminal_codon_variant start_retained_variant
-stop_retained_variant synonymous_variant coding_sequence_variant mature_miRNA_variant
-5_prime_UTR_variant 3_prime_UTR_variant non_coding_transcript_exon_variant intron_variant
-NMD_transcript_variant non_coding_transcript_variant coding_transcript_variant upstream_gene_variant
-downstream_gene_variant TFBS_ablation TFBS_amplification TF_binding_site_variant
-regulatory_region_ablation regulatory_region_amplification regulatory_region_variant
-intergenic_variant sequence_variant`.split(/\s+/);
-const ranks = new Map(terms.map((t, i) => [t, i]));
-const impacts = ['HIGH', 'MODERATE', 'LOW', 'MODIFIER'];
+import {count, el} from './base.js';
+import {impactRank, impacts, rankOf, terms} from './consequence-terms.js';
 
 const kinds = [
   'transcript_consequences',
@@ -52,8 +36,7 @@ function linesOf(value) {
       v,
       c,
       found,
-      rank: Math.min(...found.map((t) => ranks.get(t) ?? terms.length), terms.length),
-      at: lines.length,
+      rank: Math.min(...found.map(rankOf), terms.length),
     });
   };
   for (const v of value) {
@@ -125,8 +108,8 @@ const prediction = (name, word, score) =>
   (text(word) || text(score)) &&
   el('span', {}, el('span', {class: 'type'}, `${name} `), joined(text(word).replaceAll('_', ' '), score));
 
-// Each column has a cell renderer and a sort key. A spare column is hidden if it is empty.
-const columns = [
+/** columns have a cell renderer and a sort key. A line has the variant v, its consequence c and the terms found. */
+export const columns = [
   {name: 'Variant', cell: variant, key: ({v, c}) => joined(v.seq_region_name, v.start, c.variant_allele) || named(v)},
   {
     name: 'Gene',
@@ -167,7 +150,7 @@ const columns = [
       text(c.impact) && el('span', {class: `impact ${impacts.includes(c.impact) ? c.impact : ''}`}, text(c.impact)),
     ],
     severe: true,
-    key: ({c}) => (impacts.indexOf(c.impact) + 5) % 5,
+    key: ({c}) => impactRank(c.impact),
   },
   {
     name: 'HGVS',
@@ -187,24 +170,56 @@ const columns = [
 ];
 
 const order = new Intl.Collator('en', {numeric: true});
-const counted = (n, one, many) => `${n.toLocaleString('en')} ${n === 1 ? one : many}`;
 
-/** consequences returns the table for a /vep response. page returns the URL of a variant's page, if any. */
-export function consequences(value, page) {
-  const lines = linesOf(value);
-  const shown = columns.filter((column) => !column.spare || lines.some((line) => column.cell(line).some(Boolean)));
-  const caption = el('caption');
-  const errors = value.filter((v) => 'error' in v).length;
-  const about =
-    `${counted(lines.length - errors, 'consequence', 'consequences')} of ` +
-    `${counted(value.length - errors, 'variant', 'variants')}${errors ? ` and ${counted(errors, 'error', 'errors')}` : ''}`;
+/** sortedBy returns items in the order of their keys. Equal keys keep their order, and empty keys come last. */
+export function sortedBy(items, keyOf, descending = false) {
+  // Many items share a key, so only distinct keys are compared.
+  const groups = new Map();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = groups.get(key);
+
+    if (group) group.push(item);
+    else groups.set(key, [item]);
+  }
+
+  const keys = [...groups.keys()].filter((key) => key !== '');
+  keys.sort((a, b) => (typeof a === 'number' ? a - b : order.compare(a, b)));
+  if (descending) keys.reverse();
+
+  const sorted = [];
+  for (const key of [...keys, '']) {
+    for (const item of groups.get(key) ?? []) sorted.push(item);
+  }
+  return sorted;
+}
+
+/**
+ * consequenceTable returns {element, refresh} for a table of some columns. It renders piece rows at a time.
+ * arrange(column, descending) returns the sorted lines as {length, line(index), about}. refresh calls it again.
+ */
+export function consequenceTable({shown, arrange, page, piece}) {
+  const caption = el('caption', {'aria-live': 'polite'});
   const body = el('tbody');
   const rest = el('button', {type: 'button', class: 'rest'});
-  const heads = shown.map((column) => {
-    const head = el('th', {scope: 'col'}, el('button', {type: 'button'}, column.name));
-    head.firstChild.addEventListener('click', () => sort(column, head));
-    return head;
-  });
+  const heads = new Map(shown.map((column) => [column, head(column)]));
+
+  let sortColumn = shown.find((column) => column.severe);
+  let descending = false;
+  let lines;
+
+  // The first click sorts in ascending order, or most severe first. The next click reverses the order.
+  function head(column) {
+    if (column.unsorted) return el('th', {scope: 'col'}, column.name);
+
+    const button = el('button', {type: 'button'}, column.name);
+    button.addEventListener('click', () => {
+      descending = column === sortColumn && !descending;
+      sortColumn = column;
+      refresh();
+    });
+    return el('th', {scope: 'col'}, button);
+  }
 
   function row(line) {
     const cells = shown.map((column, i) => {
@@ -217,44 +232,60 @@ export function consequences(value, page) {
     return el('tr', {}, ...cells);
   }
 
+  // more appends a piece, and returns its first row.
   function more() {
     const from = body.rows.length;
-    body.append(...lines.slice(from, from + piece).map(row));
-    const left = lines.length - body.rows.length;
+    const to = Math.min(from + piece, lines.length);
+    for (let i = from; i < to; i++) body.append(row(lines.line(i)));
+
+    const left = lines.length - to;
     rest.hidden = left === 0;
     rest.textContent = `Show ${Math.min(piece, left).toLocaleString('en')} more of ${left.toLocaleString('en')}`;
     return body.rows[from];
   }
+
+  function refresh() {
+    for (const th of heads.values()) th.removeAttribute('aria-sort');
+    heads.get(sortColumn).setAttribute('aria-sort', descending ? 'descending' : 'ascending');
+
+    lines = arrange(sortColumn, descending);
+    const bySeverity = sortColumn.severe && !descending && lines.length > 0;
+    caption.textContent = `${lines.about}${bySeverity ? ', most severe first' : ''}.`;
+
+    body.replaceChildren();
+    more();
+  }
+
   rest.addEventListener('click', () => {
     const first = more();
     first.tabIndex = -1;
     first.focus({preventScroll: true});
   });
+  refresh();
 
-  // The first click sorts in ascending order, or most severe first. The next click reverses the order.
-  function sort(column, head) {
-    const down = head.getAttribute('aria-sort') === 'ascending';
-    for (const h of heads) h.removeAttribute('aria-sort');
-    head.setAttribute('aria-sort', down ? 'descending' : 'ascending');
-    // Many rows share a key, so only distinct keys are compared. Empty keys sort last.
-    const keys = [...new Set(lines.map(column.key))].sort((a, b) =>
-      typeof a === 'number' ? a - b : order.compare(a, b),
-    );
-    const places = new Map(keys.map((key, i) => [key, key === '' ? keys.length : down ? -i : i]));
-    for (const line of lines) line.place = places.get(column.key(line));
-    lines.sort((a, b) => a.place - b.place || a.rank - b.rank || a.at - b.at);
-    caption.textContent = `${about}${column.severe && !down ? ', most severe first' : ''}.`;
-    body.replaceChildren();
-    more();
-  }
-  const first = shown.findIndex((column) => column.severe);
-  sort(shown[first], heads[first]);
-
-  const table = el('table', {class: 'consequences'}, caption, el('thead', {}, el('tr', {}, ...heads)), body);
-  return el(
+  const titles = el('thead', {}, el('tr', {}, ...heads.values()));
+  const table = el('table', {class: 'consequences'}, caption, titles, body);
+  const frame = el(
     'div',
-    {},
-    el('div', {class: 'scroll', tabindex: '0', role: 'region', 'aria-label': 'Table of consequences'}, table),
-    rest,
+    {class: 'scroll', tabindex: '0', role: 'region', 'aria-label': 'Table of consequences'},
+    table,
   );
+  return {element: el('div', {}, frame, rest), refresh};
+}
+
+/** consequences returns the table for a /vep response. page returns the URL of a variant's page, if any. */
+export function consequences(value, page) {
+  const lines = sortedBy(linesOf(value), ({rank}) => rank);
+  const isNeeded = (column) => !column.spare || lines.some((line) => column.cell(line).some(Boolean));
+
+  const errors = value.filter((v) => 'error' in v).length;
+  const found = `${count(lines.length - errors, 'consequence')} of ${count(value.length - errors, 'variant')}`;
+  const about = errors > 0 ? `${found} and ${count(errors, 'error')}` : found;
+
+  function arrange(column, descending) {
+    const sorted = sortedBy(lines, column.key, descending);
+    return {about, length: sorted.length, line: (i) => sorted[i]};
+  }
+
+  return consequenceTable({shown: columns.filter(isNeeded), arrange, page, piece: 200}).element;
 }

@@ -32,6 +32,7 @@ var researchSteps = []struct {
 	{"result faults", testResultFaults},
 	{"tables", testTables},
 	{"explorer batch", testExplorerBatch},
+	{"annotate", testAnnotate},
 }
 
 // TestResearch shares one browser and one network, whose default dataset has human chromosome 22 and yeast.

@@ -1,0 +1,151 @@
+// Turns the bytes of a file into lines of text. It undoes gzip and bgzip, and detects the character encoding.
+
+/** mostBytes limits a file, before and after decompression. */
+export const mostBytes = 500e6;
+
+const chunkBytes = 1 << 16;
+
+/** TooLarge means that an input is past a limit of the page. */
+export class TooLarge extends Error {}
+
+const saveAsText = 'Save the variants as CSV or as text with tabs.';
+const callVariants = 'It holds reads. Call variants first, and choose the VCF file.';
+const unpack = 'Unpack it first. This page reads only gzip and bgzip.';
+
+// Each entry has the first bytes of a type of file, its name, and advice.
+const otherTypes = [
+  [/^PK\x03\x04/, 'an Excel workbook or a ZIP archive', `${saveAsText} Unpack an archive first.`],
+  [/^\xd0\xcf\x11\xe0/, 'an Excel or Word document', saveAsText],
+  [/^BCF[\x02\x04]/, 'a BCF file', 'Convert it with bcftools view -Oz.'],
+  [/^(?:BAM\x01|CRAM|@(?:HD|SQ)\t)/, 'a file of alignments', callVariants],
+  [/^@.*\r?\n[ACGTN]+\r?\n/, 'a FASTQ file', callVariants],
+  [/^(?:TBI|CSI)\x01/, 'an index', 'Choose the VCF file beside it.'],
+  [/^(?:BZh\d|\xfd7zXZ|\x28\xb5\x2f\xfd|7z\xbc\xaf)/, 'compressed with bzip2, xz, zstd or 7-Zip', unpack],
+  [/^>/, 'a FASTA file', 'It holds sequences. Choose a VCF file.'],
+  [/^(?:##gff-version|#!genome-build)/, 'a GFF or GTF file', 'It holds genes. Choose a VCF file.'],
+  [/^%PDF/, 'a PDF document', 'Copy the variants from it, and paste them.'],
+  [/^\s*<(?:!doctype|html)/i, 'a web page', 'If it was to be a VCF file, download it again.'],
+];
+
+/** pacer returns a function to await in a long loop. It lets the page respond, and throws once signal is aborted. */
+export function pacer(signal) {
+  const busyMilliseconds = 25;
+  let since = performance.now();
+
+  return async () => {
+    if (performance.now() - since > busyMilliseconds) {
+      await (globalThis.scheduler?.yield?.() ?? new Promise((resolve) => setTimeout(resolve)));
+      since = performance.now();
+    }
+    signal?.throwIfAborted();
+  };
+}
+
+function* pieces(bytes) {
+  for (let at = 0; at < bytes.length; at += chunkBytes) yield bytes.subarray(at, at + chunkBytes);
+}
+
+const isGzip = (bytes, at) => bytes[at] === 0x1f && bytes[at + 1] === 0x8b && bytes[at + 2] === 8;
+const isBgzip = (bytes, at) => bytes[at + 3] === 4 && bytes[at + 12] === 0x42 && bytes[at + 13] === 0x43;
+
+// startsMember also checks the flags and the system of a gzip header, which compressed data hardly matches by chance.
+function startsMember(bytes, at) {
+  if (!isGzip(bytes, at)) return false;
+
+  const [flags, level, system] = [bytes[at + 3], bytes[at + 8], bytes[at + 9]];
+  return flags < 32 && [0, 2, 4].includes(level) && (system < 20 || system === 255);
+}
+
+// memberEnd returns where the gzip member at start ends. DecompressionStream reads only one, and does not tell.
+function memberEnd(bytes, start) {
+  if (isBgzip(bytes, start)) return start + bytes[start + 16] + 256 * bytes[start + 17] + 1;
+
+  let at = bytes.indexOf(0x1f, start + 1);
+  while (at >= 0 && !startsMember(bytes, at)) at = bytes.indexOf(0x1f, at + 1);
+  return at < 0 ? bytes.length : at;
+}
+
+async function* inflateMember(member) {
+  const source = pieces(member);
+  const compressed = new ReadableStream({
+    pull(controller) {
+      const {done, value} = source.next();
+      if (done) controller.close();
+      else controller.enqueue(value);
+    },
+  });
+
+  const reader = compressed.pipeThrough(new DecompressionStream('gzip')).getReader();
+  for (let read = await reader.read(); !read.done; read = await reader.read()) yield read.value;
+}
+
+async function* inflate(bytes) {
+  const damaged = 'The compressed file is damaged or incomplete. Copy or download it again.';
+  const endBlockBytes = 28;
+
+  for (let start = 0; start < bytes.length;) {
+    const end = memberEnd(bytes, start);
+    const lacksEndBlock = end >= bytes.length && isBgzip(bytes, start) && end - start !== endBlockBytes;
+
+    try {
+      yield* inflateMember(bytes.subarray(start, end));
+    } catch {
+      throw new Error(damaged);
+    }
+    if (lacksEndBlock) throw new Error(damaged);
+    start = end;
+  }
+}
+
+// encodingOf returns the encoding of a text that begins with some bytes. It throws if they are no list of variants.
+function encodingOf(bytes, usual) {
+  const start = String.fromCharCode(...bytes.subarray(0, 512));
+
+  const other = otherTypes.find(([pattern]) => pattern.test(start));
+  if (other) throw new Error(`This file is ${other[1]}. ${other[2]}`);
+
+  if (/^(?:\xff\xfe|[^\0]\0[^\0]\0)/.test(start)) return 'utf-16le';
+  if (/^(?:\xfe\xff|\0[^\0]\0[^\0])/.test(start)) return 'utf-16be';
+  if (/[\0-\x08\x0e-\x1f]/.test(start)) throw new Error('This file is not text. Choose a VCF file or a list.');
+  return usual;
+}
+
+/** NotUnicode means that a file must be read with another usual encoding. */
+export class NotUnicode extends Error {}
+
+async function* texts(bytes, usual) {
+  let decoder;
+  let size = 0;
+
+  for await (const chunk of isGzip(bytes, 0) ? inflate(bytes) : pieces(bytes)) {
+    size += chunk.length;
+    if (size > mostBytes) throw new TooLarge(`This file holds more than ${mostBytes / 1e6} MB of text.`);
+
+    decoder ??= new TextDecoder(encodingOf(chunk, usual), {fatal: true});
+    try {
+      yield decoder.decode(chunk, {stream: true});
+    } catch {
+      throw new NotUnicode('The text of this file is damaged. Save it again as UTF-8.');
+    }
+  }
+}
+
+/** lineGroups yields the lines of a file, some at a time. encoding applies unless the file is UTF-16. */
+export async function* lineGroups({bytes, encoding}, signal) {
+  const pace = pacer(signal);
+  let rest = '';
+  let afterReturn = false;
+
+  for await (const text of texts(bytes, encoding)) {
+    const completesBreak = afterReturn && text[0] === '\n';
+    const lines = text.slice(completesBreak ? 1 : 0).split(/\r\n?|\n/);
+    afterReturn = text.endsWith('\r');
+
+    lines[0] = rest + lines[0];
+    rest = lines.pop();
+    yield lines;
+    await pace();
+  }
+
+  if (rest) yield [rest];
+}

@@ -1,0 +1,221 @@
+// Finds the variants in a file, and decides what is sent of each line. The server interprets them.
+//
+// Of a VCF record, only the position, the alleles and the extent of a structural variant are sent. Comments and titles
+// of columns hold the names of samples, so they are never sent.
+import {lineGroups, mostBytes, NotUnicode, TooLarge} from './annotate-file.js';
+
+/** mostVariants limits an input. All results are held in memory. */
+export const mostVariants = 200_000;
+
+export const fixedColumns = ['#CHROM', 'POS', 'ID', 'REF', 'ALT', 'QUAL', 'FILTER', 'INFO'];
+
+const position = /^\d[\d,.' ]*$/;
+const bases = /^[ACGTN.-]+$/i;
+const alternatives = /^(?:[ACGTN*.,-]+$|.*[<[\]])/i;
+const allelesOrType = /^(?:[ACGTN-]+[/>][ACGTN/-]+|<?(?:DEL|INS|T?DUP|INV|CNV?|BND).*)$/i;
+const noAlternative = /^(?:\.|<NON_REF>|<\*>|<X>)$/;
+const strand = /^[-+]1?$|^1$/;
+const structuralKey = /^(?:END|END2|CHR2|SVLEN|SVTYPE)=/;
+
+const knownID = /^(?:rs|COS[MV]|CA)\d+$/i;
+const notation = /:\s*[cgmnp]\.|\d[-_: ][ACGTN]*[-_:>][ACGTN]+$|\d\/[A-Z-]+$/i;
+const genotypes = /[\s,;]["']?(?:GT\b|[\d.]+[/|][\d.]).*/;
+const title =
+  /^(?:chr|chrom|chromosome|contig|seqnames?|(?:rs|snp|variant)?[_ ]?id|snp|variants?|hgvs\w*)(?:$|[\s,;"])/i;
+
+const unquote = (cell) => (/^".*"$/.test(cell) ? cell.slice(1, -1).replaceAll('""', '"') : cell);
+
+// split returns up to limit cells. Quotes protect any separator but a tab.
+function split(line, separator, limit) {
+  if (separator === '\t') return line.split('\t', limit).map((cell) => unquote(cell.trim()));
+
+  const cells = [];
+  const pattern =
+    separator === ' ' ? /(?:"[^"]*"|\S)+/g : RegExp(`(?<=^|${separator})(?:"[^"]*"|[^${separator}])*`, 'g');
+  for (const [cell] of line.matchAll(pattern)) {
+    if (cells.length === limit) break;
+    cells.push(unquote(cell.trim()));
+  }
+  return cells;
+}
+
+// findCells splits a line at the first separator that gives at least four cells, of which the second fits a pattern.
+function findCells(line, second, limit) {
+  for (const separator of '\t;, ') {
+    const cells = split(line, separator, limit);
+    const splitsAlleles = separator === ',' && /^[ACGT]+$/i.test(cells[5] ?? '');
+    if (cells.length >= 4 && second.test(cells[1]) && !/\s/.test(cells[0]) && !splitsAlleles) return cells;
+  }
+  return null;
+}
+
+/** recordCells returns up to limit columns of a VCF record, or null for another line. header has been read so far. */
+export function recordCells(line, header, limit) {
+  if (header.columns) {
+    const cells = split(line, '\t', limit);
+    if (cells.length >= 5) return cells;
+  }
+
+  const cells = findCells(line, position, limit);
+  const isRecord = cells?.length >= 5 && bases.test(cells[3]) && alternatives.test(cells[4]);
+  return isRecord && !knownID.test(cells[0]) ? cells : null;
+}
+
+function fromRecord(cells) {
+  const [sequence, start, , ref, alt] = cells.map((cell) => cell.replace(/\s.*/, ''));
+  const info = (cells[7] ?? '').replace(/\s.*/, '').split(';');
+  const extent = info.filter((field) => structuralKey.test(field)).join(';');
+
+  return {
+    sent: [sequence, start, '.', ref, alt, '.', '.', extent || '.'].join('\t'),
+    site: cells.slice(0, 5).join('\t'),
+  };
+}
+
+const isWholeVariant = (cell) => knownID.test(cell) || notation.test(cell);
+
+// variantOf returns the part of a line that states a variant, if the line is no VCF record.
+function variantOf(line) {
+  const text = unquote(line.trim()).replace(genotypes, '');
+
+  // A second variant is sent too, so that the server warns of it.
+  const separator = /^"?rs\d/i.test(text) ? /[\s,;]+/ : /[\t;]|,(?!\d{3})/;
+  const [first, second = ''] = text.split(separator, 2).map((cell) => unquote(cell.trim()));
+  if (isWholeVariant(first)) return isWholeVariant(second) ? `${first} ${second}` : first;
+
+  const cells = findCells(text, position, 6);
+  if (!cells) return text.split('\t', 5).join('\t').trim();
+
+  const hasStrand = position.test(cells[2]) && strand.test(cells[4] ?? '');
+  return cells.slice(0, hasStrand ? 5 : 4).join('\t');
+}
+
+// resemblesVariant tells a list of variants from other text, which must not be sent.
+function resemblesVariant({sent, site}) {
+  const cells = sent.split(/\s+/);
+  const isRow = position.test(cells[1] ?? '') && (bases.test(cells[3] ?? '') || allelesOrType.test(cells[3] ?? ''));
+  const isChange = /[ACGT]\s*>\s*[ACGT]|^\w+\s+(?:p\.|[A-Z]\d+[A-Z*]$)/.test(sent);
+  const isName = /^[A-Za-z]\w*_\w+$/.test(sent);
+
+  return Boolean(site) || isRow || isChange || isName || isWholeVariant(cells[0]);
+}
+
+/** commentOf returns a line without a spreadsheet's quotes and empty cells if it is a comment, and otherwise ''. */
+export function commentOf(line) {
+  if (!/^\s*"?#/.test(line)) return '';
+
+  let end = line.length;
+  while (' \t,;'.includes(line[end - 1])) end--;
+  return unquote(line.slice(0, end).trim());
+}
+
+// columnsOf returns the titles of a VCF file's columns, or null for another line.
+function columnsOf(line) {
+  if (!/^\s*"?#?CHROM/i.test(line)) return null;
+
+  const cells = findCells(line, /^POS$/i);
+  const isVCF = cells?.slice(2, 5).join().toUpperCase() === 'ID,REF,ALT';
+  return isVCF ? [...fixedColumns, ...cells.slice(fixedColumns.length)] : null;
+}
+
+const isBlank = (line) => /^[\s,;"]*$|^sep=.$/.test(line);
+const isTitle = (line) => title.test(line.replace(/^\s*"/, '')) && !/^\S+?[\s,;"]+\d+\b/.test(line);
+
+class Input {
+  header = {comments: [], columns: null, lines: 0};
+  variants = []; // each has its line's number, the text that is sent, and for a record its columns CHROM to ALT
+  referenceRecords = 0; // records without an alternative allele
+
+  constructor(bytes, encoding) {
+    this.bytes = bytes;
+    this.encoding = encoding;
+  }
+
+  async read(signal) {
+    let number = 0;
+    for await (const lines of lineGroups(this, signal)) {
+      for (const line of lines) this.readLine(line, ++number);
+    }
+    return this;
+  }
+
+  readLine(line, number) {
+    if (isBlank(line)) return;
+
+    const comment = commentOf(line);
+    const columns = columnsOf(line);
+    if (!comment && !columns && !isTitle(line)) {
+      this.addVariant(line, number);
+      return;
+    }
+
+    const inHeader = this.variants.length + this.referenceRecords === 0;
+    if (!inHeader) return;
+
+    this.header.lines = number;
+    if (columns) this.header.columns = columns;
+    else if (comment) this.header.comments.push(comment);
+  }
+
+  addVariant(line, number) {
+    const cells = recordCells(line, this.header, fixedColumns.length);
+    if (cells && noAlternative.test(cells[4])) {
+      this.referenceRecords++;
+      return;
+    }
+
+    if (this.variants.length === mostVariants) {
+      throw new TooLarge(`This input has more than ${mostVariants.toLocaleString('en')} variants.`);
+    }
+    this.variants.push({line: number, ...(cells ? fromRecord(cells) : {sent: variantOf(line)})});
+  }
+}
+
+/** readInput reads a File, or a Blob of pasted text. Its errors are sentences for the user. */
+export async function readInput(blob, signal) {
+  if (blob.size > mostBytes) throw new TooLarge(`This file is larger than ${mostBytes / 1e6} MB.`);
+
+  const buffer = await blob.arrayBuffer().catch(() => {
+    throw new Error('The browser cannot read this file. It may be a folder, or have changed. Choose it again.');
+  });
+  const bytes = new Uint8Array(buffer);
+
+  const input = await new Input(bytes, 'utf-8').read(signal).catch((error) => {
+    if (!(error instanceof NotUnicode)) throw error;
+    return new Input(bytes, 'windows-1252').read(signal);
+  });
+
+  if (input.variants.length === 0) {
+    throw new Error('This input has no variants. It is empty, or has only a header or records without an ALT allele.');
+  }
+
+  const isFile = 'name' in blob;
+  if (isFile && !input.variants.slice(0, 1000).some(resemblesVariant)) {
+    throw new Error(
+      `This file is neither VCF nor a list of variants: line ${input.variants[0].line} is no variant. ` +
+        'Write one on each line, such as 7-43810-C-A, an rsID or an HGVS name.',
+    );
+  }
+  return input;
+}
+
+/** assemblyLines returns what the header says about the assembly of some variants. The server checks it. */
+export function assemblyLines({comments, columns}, variants) {
+  const mostContigs = 20; // the server judges the reference alleles mostly by a request's first 50 lines
+  const sequences = new Set(variants.map(({sent}) => sent.split('\t', 1)[0]));
+  const samples = columns?.slice(fixedColumns.length + 1) ?? [];
+  const contigs = [];
+  let reference = '';
+
+  for (const comment of comments) {
+    if (comment.startsWith('##reference=')) reference = comment.split(/[=/\\]/).at(-1);
+    if (!comment.startsWith('##contig=<')) continue;
+
+    const name = /[<,]ID=([^,>]+)/.exec(comment)?.[1];
+    const length = /[<,]length=(\d+)/.exec(comment)?.[1];
+    if (length && sequences.has(name)) contigs.push(`##contig=<ID=${name},length=${length}>`);
+  }
+
+  const namesSample = samples.some((sample) => sample && reference.includes(sample));
+  return [`##reference=${namesSample ? '' : reference}`, ...contigs.slice(0, mostContigs)];
+}

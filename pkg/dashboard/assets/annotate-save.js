@@ -1,0 +1,190 @@
+// Writes results as TSV and as VCF, in the forms of origin annotate. The VCF is the input with the INFO field CSQ, so
+// it has the columns that were never sent.
+import {lineGroups, pacer} from './annotate-file.js';
+import {commentOf, fixedColumns, recordCells} from './annotate-input.js';
+import {escapeCell, unescapeCell} from './spreadsheet.js';
+
+const rowsPerPart = 2000;
+const infoColumn = fixedColumns.length - 1;
+
+const ownField = /^(?:CSQ|VEP_WARNINGS|VEP_WARNING_CODES|VEP_ERROR)(?:=|$)/;
+const ownComment =
+  /^##(?:INFO=<ID=(?:CSQ|VEP_(?:WARNINGS|WARNING_CODES|ERROR|INPUT)),|VEP(?:-command-line|-warning)?=)/;
+
+const escaper = (escapes) => (text) => text.replace(/[\0- ,|;=%]/g, (c) => escapes[c] ?? (c <= ' ' ? '_' : c));
+const escapeCSQ = escaper({',': '&', '|': '&', ';': '%3B', '=': '%3D'});
+const escapeInfo = escaper({',': '%2C', '%': '%25', ';': '%3B', '=': '%3D'});
+
+const part = (lines) => new Blob([lines.join('\n'), lines.length > 0 ? '\n' : '']);
+
+/** inputOf returns the text that a result belongs to. */
+export const inputOf = ({variant}) => (variant.site ?? variant.sent).replaceAll('\t', ' ');
+
+/** tableFile returns some rows as TSV. If results are missing, its last line says so. */
+export async function tableFile(results, rows) {
+  const titles = ['LINE', 'INPUT', 'CHROM', 'POS', 'ID', 'REF', 'ALT', ...results.fields];
+  const parts = [part([[...titles, 'WARNING_CODES', 'WARNINGS', 'ERROR'].join('\t')])];
+  const pace = pacer();
+  const around = new Map();
+
+  function line(row) {
+    const result = results.resultOf[row];
+    if (!around.has(result)) {
+      const before = [String(result.variant.line), inputOf(result), ...result.site.split('\t')];
+      const after = [result.codes, result.warnings, result.error];
+      around.set(result, [before.map(escapeCell).join('\t'), after.map(escapeCell).join('\t')]);
+    }
+
+    const [before, after] = around.get(result);
+    return `${before}\t${results.rows[row]}\t${after}`;
+  }
+
+  // More results may arrive while the rows are written.
+  const {done, isComplete, input} = results;
+  for (let at = 0; at < rows.length; at += rowsPerPart) {
+    parts.push(part(rows.slice(at, at + rowsPerPart).map(line)));
+    await pace();
+  }
+
+  if (!isComplete) {
+    parts.push(`ERROR\t\tThis file is incomplete: it covers ${done} of ${input.variants.length} variants\n`);
+  }
+  return new Blob(parts, {type: 'text/tab-separated-values'});
+}
+
+function csqEntry(row, fields) {
+  const values = row.split('\t').map((cell, i) => {
+    const isEmpty = cell === '' || (cell === '-' && fields[i] !== 'Allele');
+    if (isEmpty) return '';
+
+    const isNumbering = fields[i] === 'EXON' || fields[i] === 'INTRON';
+    return escapeCSQ(isNumbering ? cell.replace(' of ', '/') : unescapeCell(cell));
+  });
+  return values.join('|');
+}
+
+// annotation returns the INFO fields that a result adds.
+function annotation(results, {firstRow, endRow, codes, warnings, error}) {
+  if (error) return [`VEP_ERROR=${escapeInfo(error)}`];
+
+  const rows = results.rows.slice(firstRow, endRow).filter((row) => row.trim());
+  const info = rows.length > 0 ? [`CSQ=${rows.map((row) => csqEntry(row, results.fields)).join(',')}`] : [];
+  if (codes) info.push(`VEP_WARNING_CODES=${codes}`, `VEP_WARNINGS=${warnings.split(' | ').map(escapeInfo).join(',')}`);
+  return info;
+}
+
+function annotatedRecord(cells, added) {
+  while (cells.length < fixedColumns.length) cells.push('.');
+
+  const kept = cells[infoColumn].split(';').filter((field) => field && field !== '.' && !ownField.test(field));
+  cells[infoColumn] = [...kept, ...added].join(';') || '.';
+  return cells.join('\t');
+}
+
+// generatedCells returns a record for a line that was not VCF.
+function generatedCells(result, samples) {
+  const [sequence, start, id, ref, alt] = result.site.split('\t');
+  const info = [`VEP_INPUT=${escapeInfo(inputOf(result))}`];
+
+  // The record of a structural variant starts one base before the interval of the input.
+  const interval = RegExp(`(?<!\\d)${Number(start) + 1}\\D+(\\d+)`).exec(inputOf(result).replaceAll(',', ''));
+  if (alt.startsWith('<') && interval) info.unshift(`END=${interval[1]}`);
+
+  const site = [sequence || '.', start || '0', id.replace(/[\s;]/g, '_') || '.', ref || 'N', alt || '.'];
+  const genotypes = samples > 0 ? ['GT', ...Array(samples).fill('.')] : [];
+  return [...site, '.', '.', info.join(';'), ...genotypes];
+}
+
+const declaration = (kind, id, number, type, description) =>
+  `##${kind}=<ID=${id},Number=${number},Type=${type},Description="${description}">`;
+
+// missingDeclarations declares what the records of a list use.
+function missingDeclarations(results, samples) {
+  const sequences = new Set(results.list.map(({site}) => site.split('\t', 1)[0] || '.'));
+  const lines = [...sequences].map((name) => `##contig=<ID=${name}>`);
+
+  lines.push(declaration('INFO', 'END', 1, 'Integer', 'Last base of a structural variant'));
+  if (samples > 0) lines.push(declaration('FORMAT', 'GT', 1, 'String', 'Genotype'));
+
+  const {comments} = results.input.header;
+  return lines.filter((line) => !comments.some((comment) => comment.startsWith(line.split(/[,>]/, 1)[0])));
+}
+
+function headerLines(results, samples) {
+  const {comments, columns} = results.input.header;
+  const isFormat = (line) => line.startsWith('##fileformat=VCF');
+  const kept = comments
+    .filter((line) => !isFormat(line) && !ownComment.test(line))
+    .map((line) => (/^##.*=/.test(line) ? line : `##comment=${line.replace(/^#+\s*/, '')}`));
+
+  const {name, assembly = ''} = results.species;
+  const data = results.sample ? ' data="sample genome with invented sequences"' : '';
+  const warnings = results.problems.get('other_assembly')?.examples.slice(0, 1) ?? [];
+  const sampleNames = Array.from({length: samples}, (_, i) => `SAMPLE${i + 1}`);
+
+  // Readers find the names of the fields by VEP's wording.
+  const format = `Consequence annotations from Ensembl VEP. Format: ${results.fields.join('|')}`;
+  return [
+    comments.find(isFormat) ?? '##fileformat=VCFv4.2',
+    ...kept,
+    ...(columns ? [] : missingDeclarations(results, samples)),
+    `##VEP="mirrornet" species="${name}" assembly="${assembly}" release="${results.release ?? ''}"${data}`,
+    ...warnings.map(({sentence}) => `##VEP-warning=${sentence}`),
+    declaration('INFO', 'CSQ', '.', 'String', format),
+    declaration('INFO', 'VEP_WARNING_CODES', '.', 'String', 'The code of each warning'),
+    declaration('INFO', 'VEP_WARNINGS', '.', 'String', 'Why the annotation may not be what was asked for'),
+    declaration('INFO', 'VEP_ERROR', 1, 'String', 'Why the line is not annotated'),
+    declaration('INFO', 'VEP_INPUT', 1, 'String', 'The input of a line that was not VCF'),
+    (columns ?? [...fixedColumns, ...(samples > 0 ? ['FORMAT', ...sampleNames] : [])]).join('\t'),
+  ];
+}
+
+const samplesIn = (cells) => Math.max(cells.length - fixedColumns.length - 1, 0);
+
+// countSamples returns the number of samples by the header, or else by the first record.
+async function countSamples(input) {
+  if (input.header.columns) return samplesIn(input.header.columns);
+
+  const first = input.variants.find(({site}) => site);
+  if (!first) return 0;
+
+  let before = first.line - 1;
+  for await (const lines of lineGroups(input)) {
+    if (before < lines.length) return samplesIn(recordCells(lines[before], input.header));
+    before -= lines.length;
+  }
+}
+
+/** vcfFile returns the whole input as annotated VCF. The results must be complete. */
+export async function vcfFile(results) {
+  const {input, list} = results;
+  const samples = await countSamples(input);
+  let next = 0;
+
+  function records(line, number) {
+    if (number <= input.header.lines) return [];
+
+    const comment = commentOf(line);
+    if (comment) return input.header.columns ? [comment] : [];
+
+    const own = [];
+    while (list[next]?.variant.line === number) own.push(list[next++]);
+
+    const cells = recordCells(line, input.header);
+    if (cells) return [annotatedRecord(cells, own.length > 0 ? annotation(results, own[0]) : [])];
+    return own.map((result) => annotatedRecord(generatedCells(result, samples), annotation(results, result)));
+  }
+
+  const parts = [part(headerLines(results, samples))];
+  const pace = pacer();
+  const linesPerPart = 200;
+  let number = 0;
+
+  for await (const lines of lineGroups(input)) {
+    for (let at = 0; at < lines.length; at += linesPerPart) {
+      parts.push(part(lines.slice(at, at + linesPerPart).flatMap((line) => records(line, ++number))));
+      await pace();
+    }
+  }
+  return new Blob(parts, {type: 'text/x-vcf'});
+}

@@ -1,0 +1,212 @@
+// Finds out who annotates the variants of a species, and sends them in batches.
+//
+// A service has batchSize, mostVariants, upstream (the name of another server, or '') and annotate(variants, header,
+// signal). That resolves to {fields, release, sample, answers}. fields names the cells of a consequence. answers has a
+// list of results for each variant: {site, rows, codes, warnings, error}. site holds CHROM to ALT, and a row the
+// escaped cells of a consequence. Both are joined by tabs.
+import {assemblyLines, mostVariants} from './annotate-input.js';
+import {fields, resultOf} from './annotate-json.js';
+import {ApiError, prefix, request, send} from './api.js';
+import {unescapeCell} from './spreadsheet.js';
+
+export const options = {canonical: 1, hgvs: 1, mane: 1, numbers: 1};
+
+const tsv = 'text/tab-separated-values';
+const cellsBefore = 7; // LINE to ALT
+const cellsAfter = 3; // WARNING_CODES to ERROR
+const patienceMinutes = 3;
+
+// exchange returns the text of a response and what its headers say about the data.
+async function exchange(call, signal, headers) {
+  const timeout = AbortSignal.timeout(patienceMinutes * 60_000);
+
+  try {
+    const response = await send(call, {signal: AbortSignal.any([signal, timeout]), headers});
+    return {
+      text: await response.text(),
+      release: response.headers.get('Ensembl-Release') ?? '',
+      sample: response.headers.get('Ensembl-Data') === 'sample',
+    };
+  } catch (error) {
+    signal.throwIfAborted();
+    if (timeout.aborted) throw new Error(`The server has not answered for ${patienceMinutes} minutes.`);
+    if (error instanceof ApiError && error.status) throw error;
+    throw new Error('The connection to the server was lost.');
+  }
+}
+
+function nthTab(line, n) {
+  let at = -1;
+  for (let i = 0; i < n; i++) at = line.indexOf('\t', at + 1);
+  return at;
+}
+
+function nthLastTab(line, n) {
+  let at = line.length;
+  for (let i = 0; i < n; i++) at = line.lastIndexOf('\t', at - 1);
+  return at;
+}
+
+// readTable reads the response to a stream of count variants, the first of which had the line number firstLine.
+function readTable(text, firstLine, count) {
+  const [titles, ...lines] = text.split('\n');
+  const isWhole = titles.startsWith('LINE\t') && lines.pop() === '' && !lines.at(-1)?.startsWith('ERROR');
+  if (!isWhole) throw new Error("The server's response is incomplete.");
+
+  const answers = Array.from({length: count}, () => []);
+  let previousStart;
+  let result;
+
+  for (const line of lines) {
+    const from = nthTab(line, cellsBefore);
+    const to = nthLastTab(line, cellsAfter);
+    const start = line.slice(0, from);
+
+    if (start !== previousStart) {
+      const [number, , ...site] = start.split('\t').map(unescapeCell);
+      const [codes, warnings, error] = line
+        .slice(to + 1)
+        .split('\t')
+        .map(unescapeCell);
+
+      result = {site: site.join('\t'), rows: [], codes, warnings, error};
+      answers[number - firstLine].push(result);
+      previousStart = start;
+    }
+    result.rows.push(line.slice(from + 1, to));
+  }
+
+  return {fields: titles.split('\t').slice(cellsBefore, -cellsAfter), answers};
+}
+
+function streams(species) {
+  async function annotate(variants, header, signal) {
+    const comments = ['##fileformat=VCFv4.2', ...assemblyLines(header, variants)];
+    const body = [...comments, ...variants.map(({sent}) => sent), ''].join('\n');
+    const params = {species, ...options};
+    const call = {endpoint: 'vep_region_post', params, accept: tsv, contentType: 'text/plain', body};
+
+    // The edge may turn to a standby origin, which may have an upstream server that the user has not heard of.
+    const {text, ...data} = await exchange(call, signal, {'Ensembl-Forward': 'never'});
+    return {...data, ...readTable(text, comments.length + 1, variants.length)};
+  }
+
+  return {batchSize: 2000, mostVariants, upstream: '', annotate};
+}
+
+// The Perl server reads each kind of notation only at its own endpoint. The first pattern that fits decides.
+const notations = [
+  {pattern: /^[A-Za-z]\w*$(?<!_[ACGT]+)/, endpoint: 'vep_id_post', list: 'ids'},
+  {pattern: /:[cgmnp]\./, endpoint: 'vep_hgvs_post', list: 'hgvs_notations'},
+  {pattern: /^/, endpoint: 'vep_region_post', list: 'variants'},
+];
+
+// spelling writes a variant as the Perl server reads it, and as it repeats it in the field input.
+function spelling(text) {
+  const short = /^([^\s:]+)[-_\s](\d+)[-_\s]([ACGTN]+)[-_\s]([ACGTN]+)$/i.exec(text);
+  return short ? `${short[1]} ${short[2]} . ${short[3]} ${short[4]} . . .` : text.trim().split(/\s+/).join(' ');
+}
+
+// referencesDiffer reports whether most reference alleles of some records differ from the genome. The Perl server does
+// not check them.
+async function referencesDiffer(species, variants, signal) {
+  const mostRegions = 50;
+  const records = variants.filter(({site}) => site).slice(0, mostRegions);
+  const stated = new Map(
+    records.map(({sent}) => {
+      const [sequence, start, , ref] = sent.split('\t');
+      return [`${sequence}:${start}..${start}`, ref[0]?.toUpperCase()];
+    }),
+  );
+  if (stated.size === 0) return false;
+
+  const call = {endpoint: 'sequence_region_post', params: {species}, body: {regions: [...stated.keys()]}};
+  const found = await request(call, {signal}).catch((error) => {
+    if (error.status !== 400) throw error;
+    return []; // the annotation tells what is wrong with the positions
+  });
+
+  const checked = found.filter(({query, seq}) => stated.has(query) && /^[ACGT]{2}$/.test(seq + stated.get(query)));
+  const differing = checked.filter(({query, seq}) => seq !== stated.get(query)).length;
+  return differing >= 3 && 2 * differing > checked.length;
+}
+
+function warnOfAssembly(result) {
+  if (result.error || result.codes.includes('other_assembly')) return;
+
+  const sentence = 'Most reference alleles of this input differ from the genome, so it is probably of another assembly';
+  result.codes = [result.codes, 'other_assembly'].filter(Boolean).join(',');
+  result.warnings = [result.warnings, sentence].filter(Boolean).join(' | ');
+}
+
+function batches(species, upstream, batchSize) {
+  let ofOtherAssembly;
+
+  // annotateKind returns the results of some texts in one notation, by text.
+  async function annotateKind({endpoint, list}, texts, data, signal) {
+    const call = {endpoint, params: {species, ...options, vcf_string: 1}, body: {[list]: texts}};
+
+    try {
+      const {text, release, sample} = await exchange(call, signal);
+      Object.assign(data, {release, sample});
+      return JSON.parse(text).map((variant) => [spelling(variant.input), resultOf(variant)]);
+    } catch (error) {
+      if (error.status !== 400) throw error;
+      return texts.map((text) => [text, resultOf({error: error.message})]);
+    }
+  }
+
+  async function annotate(variants, header, signal) {
+    ofOtherAssembly ??= await referencesDiffer(species, variants, signal);
+
+    const texts = variants.map(({sent}) => spelling(sent));
+    const found = new Map(texts.map((text) => [text, []]));
+    const data = {};
+
+    for (const kind of notations) {
+      const own = [...found.keys()].filter((text) => notations.find(({pattern}) => pattern.test(text)) === kind);
+      if (own.length === 0) continue;
+
+      for (const [text, result] of await annotateKind(kind, own, data, signal)) found.get(text)?.push(result);
+    }
+
+    for (const results of found.values()) {
+      if (results.length === 0) results.push(resultOf({error: `${upstream} returned no result for this line`}));
+      if (ofOtherAssembly) results.forEach(warnOfAssembly);
+    }
+    return {...data, fields, answers: texts.map((text) => found.get(text))};
+  }
+
+  return {batchSize, mostVariants: 20_000, upstream, annotate};
+}
+
+async function readCatalogue(signal) {
+  const response = await fetch(`${prefix}/.well-known/catalogue.json`, {signal}).catch(() => null);
+  signal.throwIfAborted();
+
+  if (!response?.ok) throw new Error('The server cannot be reached.');
+  return response.json();
+}
+
+/** findService returns the service for a species. It sends no variants. */
+export async function findService(species, signal) {
+  const {endpoints, upstream} = await readCatalogue(signal);
+  const endpoint = endpoints.find(({id}) => id === 'vep_region_post');
+  if (!endpoint) throw new Error('This server does not annotate variants.');
+
+  const forbidden = upstream?.no_forward?.includes('vep');
+  if (endpoint.formats.includes(tsv)) {
+    const local = streams(species);
+
+    try {
+      await local.annotate([], {comments: []}, signal);
+      return local;
+    } catch (error) {
+      const needsUpstream = error.status === 503 && upstream && !forbidden;
+      if (!needsUpstream) throw error;
+    }
+  }
+
+  if (forbidden) throw new Error(`This server has no data of its own, and may not send variants to ${upstream.host}.`);
+  return batches(species, upstream?.host ?? 'an unnamed upstream server', Math.min(endpoint.body.max_items, 200));
+}

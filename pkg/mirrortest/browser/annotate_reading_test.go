@@ -1,0 +1,150 @@
+package browser
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/base64"
+	"encoding/binary"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"unicode/utf16"
+)
+
+// testAnnotateReading checks what the page would send of each form of a file, or how it refuses the file.
+func testAnnotateReading(t *testing.T, c *chromium) {
+	const (
+		header = "##fileformat=VCFv4.2\n" + vcfColumns + "\tFORMAT\tAnn\n"
+		body   = "7\t100\tid\tA\tC\t9\tPASS\tDP=3\tGT\t0/1\n7\t200\t.\tG\tT\t.\t.\t.\tGT\t1\n"
+		vcf    = header + body
+		sent   = "7 100 . A C . . .|7 200 . G T . . ."
+	)
+	with := func(old, replacement string) []byte { return []byte(strings.ReplaceAll(vcf, old, replacement)) }
+	blocks := bgzipped(vcf)
+
+	cases := map[string]struct {
+		file []byte
+		want string // lines that are sent, or a part of the error
+	}{
+		"plain":            {[]byte(vcf), sent},
+		"CRLF":             {with("\n", "\r\n\r\n"), sent},
+		"CR":               {with("\n", "\r"), sent},
+		"spaces":           {with("\t", "  "), sent},
+		"commas":           {with("\t", ","), sent},
+		"semicolons":       {with("\t", ";"), sent},
+		"quotes":           {[]byte(`"` + strings.NewReplacer("\t", `","`, "\n", "\"\n\"").Replace(vcf) + `"`), sent},
+		"titles without #": {with("#CHROM", "CHROM"), sent},
+		"no header":        {[]byte(strings.TrimSpace(body)), sent},
+		"byte-order mark":  {[]byte("\ufeff" + vcf), sent},
+		"Windows-1252":     {with("Ann", "Ren\xe9e"), sent},
+		"UTF-16LE":         {inUTF16(binary.LittleEndian, "\ufeff"+vcf), sent},
+		"UTF-16BE":         {inUTF16(binary.BigEndian, vcf), sent},
+		"gzip":             {gzipped(vcf, nil), sent},
+		"joined gzip":      {slices.Concat(gzipped(header, nil), gzipped(body, nil)), sent},
+		"bgzip":            {blocks, sent},
+
+		"table":    {[]byte("chr,pos,ref,alt,Ann\n7,100,A,C,0/1\n7,200,G,T,het\n"), "7 100 A C|7 200 G T"},
+		"IDs":      {[]byte("rsid\tAnn\nrs1\t7\t100\tAG\nrs2 AG\nrs3, rs4\n"), "rs1|rs2|rs3 rs4"},
+		"names":    {[]byte("7-100-A-C,Ann\nNM_1.2:c.5A>G\tAnn\n7:g.1,000A>C\n"), "7-100-A-C|NM_1.2:c.5A>G|7:g.1,000A>C"},
+		"VEP":      {[]byte("7 100 100 A/C - Ann\n7:100 A>C 0/1\n"), "7 100 100 A/C -|7:100 A>C"},
+		"deletion": {[]byte("7\t1\t.\tN\t<DEL>\t.\t.\tBY=Ann;END=9\tGT\t0/1\n"), "7 1 . N <DEL> . . END=9"},
+
+		"cut gzip":          {gzipped(vcf, nil)[:60], "damaged or incomplete"},
+		"bgzip without end": {blocks[:len(blocks)-28], "damaged or incomplete"},
+		"BCF":               {bgzipped("BCF\x02\x02" + vcf), "a BCF file"},
+		"Excel":             {[]byte("PK\x03\x04\x14\x00"), "an Excel workbook"},
+		"binary":            {[]byte("\x89PNG\r\n\x1a\n"), "is not text"},
+		"BED":               {[]byte("7\t100\t200\tpeak\n"), "neither VCF nor a list"},
+		"patients":          {[]byte("name,born\nAnn,1970\n"), "neither VCF nor a list"},
+		"header":            {[]byte(header), "has no variants"},
+	}
+
+	p := openAnnotate(t, c, "", "human")
+	for name, test := range cases {
+		got := eval[string](p.page, fmt.Sprintf(`(async () => {
+			const {readInput} = await import(new URL('annotate-input.js', document.querySelector('script[src]').src));
+			const file = new File([Uint8Array.from(atob(%q), (c) => c.charCodeAt(0))], 'file');
+
+			return readInput(file).then(
+				({variants}) => variants.map(({sent}) => sent.replaceAll('\t', ' ')).join('|'),
+				(error) => 'error: ' + error.message);
+		})()`, base64.StdEncoding.EncodeToString(test.file)))
+
+		isRefusal := strings.HasPrefix(got, "error: ") && strings.Contains(got, test.want)
+		if got != test.want && !isRefusal {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func inUTF16(order binary.AppendByteOrder, text string) (b []byte) {
+	for _, unit := range utf16.Encode([]rune(text)) {
+		b = order.AppendUint16(b, unit)
+	}
+	return b
+}
+
+// gzipped returns one gzip member with an optional extra field.
+func gzipped(text string, extra []byte) []byte {
+	var b bytes.Buffer
+	z := gzip.NewWriter(&b)
+	z.Extra = extra
+
+	io.WriteString(z, text)
+	z.Close()
+	return b.Bytes()
+}
+
+// bgzipped compresses a text as bgzip does, in at least three blocks and the end block.
+func bgzipped(text string) (file []byte) {
+	const (
+		endBlock = "\x1f\x8b\x08\x04\x00\x00\x00\x00\x00\xff\x06\x00BC\x02\x00\x1b\x00" +
+			"\x03\x00\x00\x00\x00\x00\x00\x00\x00\x00"
+		sizeAt = 16
+	)
+
+	for piece := range slices.Chunk([]byte(text), min(len(text)/3, 60_000)) {
+		block := gzipped(string(piece), []byte("BC\x02\x00\x00\x00"))
+		binary.LittleEndian.PutUint16(block[sizeAt:], uint16(len(block)-1))
+		file = append(file, block...)
+	}
+	return append(file, endBlock...)
+}
+
+// hg002 returns the text of a real VCF file for human chromosome 22.
+func hg002(t *testing.T) string {
+	t.Helper()
+
+	file, err := os.ReadFile(genomeFile(t, "human-chr22/hg002.vcf.gz"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	z, err := gzip.NewReader(bytes.NewReader(file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := io.ReadAll(z)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// shifted moves the records of a VCF file, as another assembly does.
+func shifted(vcf string) string {
+	var b strings.Builder
+
+	for line := range strings.Lines(vcf) {
+		cells := strings.Split(line, "\t")
+		if isRecord(line) {
+			position, _ := strconv.Atoi(cells[1])
+			cells[1] = strconv.Itoa(position + 1234)
+		}
+		b.WriteString(strings.Join(cells, "\t"))
+	}
+	return b.String()
+}
