@@ -36,6 +36,7 @@ func testAnnotate(t *testing.T, c *chromium) {
 		{"samples", testAnnotateSamples},
 		{"list", testAnnotateList},
 		{"failures", testAnnotateFailures},
+		{"large", testAnnotateLarge},
 		{"upstream", testAnnotateUpstream},
 	} {
 		t.Run(step.name, func(t *testing.T) { step.test(t, c) })
@@ -112,7 +113,7 @@ func (p annotatePage) saved(name string) string {
 	return string(content)
 }
 
-func (p annotatePage) sent() string { return eval[string](p.page, `bodies.join('\n')`) }
+func (p annotatePage) bodies() string { return eval[string](p.page, `bodies.join('\n')`) }
 
 // streamed returns what the API makes of a whole file.
 func streamed(t *testing.T, c *chromium, target, format, file string) string {
@@ -207,7 +208,7 @@ func testAnnotateSamples(t *testing.T, c *chromium) {
 	sameLines(t, "the table", sortedLines(p.saved("SECRET.consequences.tsv"), isRecord),
 		sortedLines(streamed(t, c, target, apispec.TSV, vcf), isRecord))
 
-	seen := p.sent() + eval[string](p.page,
+	seen := p.bodies() + eval[string](p.page,
 		`[location, ...document.links, ...performance.getEntries().map((entry) => entry.name)].join()`)
 	for _, private := range []string{"SECRET", "0/1", "GT:DP", "onerror"} {
 		if strings.Contains(seen, private) {
@@ -249,7 +250,7 @@ func testAnnotateFailures(t *testing.T, c *chromium) {
 	p.shows("#job", "more than 200,000 variants")
 	p.shows("#local-command",
 		`origin annotate --db data/ --species homo_sapiens --canonical --hgvs --mane --numbers 'it'\''s`)
-	if sent := p.sent(); sent != "" {
+	if sent := p.bodies(); sent != "" {
 		t.Errorf("a refused file was sent: %.100s", sent)
 	}
 
@@ -309,7 +310,7 @@ func testAnnotateUpstream(t *testing.T, c *chromium) {
 	if err != nil || reply.StatusCode != http.StatusServiceUnavailable {
 		t.Errorf("a stream that may not be forwarded: %v, %v", reply, err)
 	}
-	if early := server.Log().Under("/vep"); len(early) > 0 || p.sent() != "" {
+	if early := server.Log().Under("/vep"); len(early) > 0 || p.bodies() != "" {
 		t.Errorf("variants were sent without consent: %v", early)
 	}
 
