@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/origin/internal/describe"
 	"mirrornet/pkg/origin/internal/render"
 )
@@ -81,6 +82,16 @@ func (h *Handler) serveCatalogue(w http.ResponseWriter, r *http.Request) {
 	s := h.state.Load()
 	h.markPull(w.Header())
 	serveDocument(w, r, s, apispec.JSON, `"`+s.hash+`"`, s.json)
+}
+
+// alwaysFails reports whether an endpoint of the catalogue can only return an error. genome is nil with an upstream.
+func (cfg *Config) alwaysFails(e apispec.Endpoint, genome *genomedb.Registry) bool {
+	if genome == nil {
+		return slices.Contains(cfg.NoForward, firstSegment(e.Path))
+	}
+
+	needed := ensembl.Endpoint{Needs: describe.Needs(e.ID)}
+	return e.NoData && needed.Lacks(genome)
 }
 
 func (h *Handler) serveOpenAPI(w http.ResponseWriter, r *http.Request) {

@@ -43,15 +43,6 @@ func firstSegment(path string) string {
 	return first
 }
 
-// forwardedOnly returns c without the endpoints that noForward names. They always fail on an origin without data.
-func forwardedOnly(c *apispec.Catalogue, noForward []string) *apispec.Catalogue {
-	forwarded := *c
-	forwarded.Endpoints = slices.DeleteFunc(slices.Clone(c.Endpoints), func(e apispec.Endpoint) bool {
-		return slices.Contains(noForward, firstSegment(e.Path))
-	})
-	return &forwarded
-}
-
 // keeps reports whether a request must stay on this machine. A path that matches no documented endpoint stays too,
 // because a misspelt /vep carries the same variants.
 func (h *Handler) keeps(r *http.Request, m match) bool {

@@ -140,8 +140,6 @@ func (h *Handler) buildState(
 		return nil, fmt.Errorf("origin: %w", err)
 	}
 
-	if cfg.Upstream != nil {
-		s.document(forwardedOnly(c, cfg.NoForward), cfg.Modules)
-	}
+	s.document(cfg.Modules, func(e apispec.Endpoint) bool { return cfg.alwaysFails(e, genome) })
 	return s, nil
 }

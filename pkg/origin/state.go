@@ -3,6 +3,7 @@ package origin
 import (
 	"encoding/json"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -46,13 +47,17 @@ func newState(c, all *apispec.Catalogue, modules []ensembl.Module, genome *genom
 		return nil, err
 	}
 
-	s.document(c, modules)
+	s.document(modules, func(apispec.Endpoint) bool { return false })
 	return s, nil
 }
 
-// document makes c the content of the state's OpenAPI document.
-func (s *state) document(c *apispec.Catalogue, modules []ensembl.Module) {
-	s.openapi = sync.OnceValue(func() []byte { return describe.OpenAPI(c, modules) })
+// document sets the state's OpenAPI document: the catalogue without the endpoints that omit selects.
+func (s *state) document(modules []ensembl.Module, omit func(apispec.Endpoint) bool) {
+	s.openapi = sync.OnceValue(func() []byte {
+		c := *s.catalogue
+		c.Endpoints = slices.DeleteFunc(slices.Clone(c.Endpoints), omit)
+		return describe.OpenAPI(&c, modules)
+	})
 }
 
 // markData sets the header that marks sample data, or removes it for real data.

@@ -98,3 +98,25 @@ func TestOpenAPIOmitsUnforwarded(t *testing.T) {
 		t.Error("the document must list /lookup and not /vep")
 	}
 }
+
+// A genome from annotation files has neither an ontology nor a compara database.
+func TestOpenAPIOmitsUnloaded(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: loads a genome")
+	}
+
+	h, err := origin.New(origin.Config{Modules: all.Modules(), Genome: newVCFGenome(t, vcfRecords()[:6]).open()})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	document := string(h.OpenAPI())
+	for start, want := range map[string]bool{
+		"/ontology/": false, "/taxonomy/": false, "/info/compara/": false, "/homology/": false,
+		"/info/variation/{species}": true, "/lookup/id/": true,
+	} {
+		if listed := strings.Contains(document, `"`+start); listed != want {
+			t.Errorf("%s is listed: %t, want %t", start, listed, want)
+		}
+	}
+}
