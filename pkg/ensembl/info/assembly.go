@@ -70,7 +70,7 @@ type topLevel struct {
 	Synonyms    []synonym `json:"synonyms,omitempty"`
 }
 
-// whole is the response for an entire assembly. Its name is published in /openapi.json.
+// whole is the response for an entire assembly.
 type whole struct {
 	Name           *string    `json:"assembly_name"`
 	Date           *string    `json:"assembly_date"`

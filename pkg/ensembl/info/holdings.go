@@ -50,7 +50,7 @@ func contents() []ensembl.Endpoint {
 	}
 }
 
-// held is the response for one species. Its name is published in /openapi.json.
+// held is the response for one species.
 type held struct {
 	Name             string   `json:"name"`
 	DisplayName      *string  `json:"display_name"`

@@ -96,7 +96,8 @@ func TestUsableRoutes(t *testing.T) {
 	e := &apispec.Endpoint{
 		ID: "band", Path: "/band/{name}/{arm}",
 		Aliases: []string{
-			"/band", "/band/{name}", "/stripe/{name}/{arm}", "/band/{name}/{arm}/{rest}", "/band/{name}/{arm}/{rest...}",
+			"/band", "/band/{name}", "/stripe/{name}/{arm}", "/band/{name}/{arm}/{rest}",
+			"/band/{name}/{arm}/{rest...}",
 		},
 		Params: []apispec.Param{
 			{Name: "name", In: apispec.InPath, Required: true},

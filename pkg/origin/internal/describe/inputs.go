@@ -145,8 +145,8 @@ func (o operation) requestBody(example apispec.Example) obj {
 			"NDJSON.")
 
 		if e.Offers(apispec.VCF) {
-			content[apispec.VCF] = textBody("A VCF file of any length, plain or compressed. By default, the response is " +
-				"the same file with the INFO field CSQ.")
+			content[apispec.VCF] = textBody("A VCF file of any length, plain or compressed. By default, the " +
+				"response is the same file with the INFO field CSQ.")
 		}
 	}
 	return obj{"required": true, "content": content}
