@@ -116,7 +116,8 @@ func checkExamples(t *testing.T, n *Network) {
 		t.Fatal(err)
 	}
 
-	required := regexp.MustCompile(`^/(lookup|sequence|overlap|map|xrefs|vep|variant_recoder|info/(assembly|biotypes))`)
+	required := regexp.MustCompile(
+		`^/(lookup|search|sequence|overlap|map|xrefs|vep|variant_recoder|info/(assembly|biotypes))`)
 	for _, e := range catalogue.Endpoints {
 		if e.NoData && required.MatchString(e.Path) {
 			t.Errorf("%s has no example for this genome", e.ID)

@@ -28,7 +28,9 @@ import (
 const braf, brca2, irak1 = "ENSG00000157764", "ENSG00000139618", "ENSG00000184216"
 
 func modules() []ensembl.Module {
-	return []ensembl.Module{Module(), lookup.Module(), info.Module(), xrefs.Module(), variation.Module(), overlap.Module()}
+	return []ensembl.Module{
+		Module(), lookup.Module(), info.Module(), xrefs.Module(), variation.Module(), overlap.Module(),
+	}
 }
 
 func serve(t testing.TB, cfg origin.Config) *origin.Handler {
@@ -188,6 +190,10 @@ func TestSample(t *testing.T) {
 
 // editedSample opens the sample genome after SQL statements. They name human core tables in braces.
 func editedSample(t *testing.T, statements string) *genomedb.Registry {
+	if testing.Short() {
+		t.Skip("long: writes the sample genome again")
+	}
+
 	file := filepath.Join(t.TempDir(), "genome.sqlite")
 	if err := sample.Write(t.Context(), file); err != nil {
 		t.Fatal(err)
@@ -228,7 +234,8 @@ func TestAwkwardNames(t *testing.T) {
 		{"FACD", "lncRNA", "X"}, {"si:dkey-1", "protein_coding", "X"}, {"XIST", "lncRNA", "X"},
 	} {
 		statements += fmt.Sprintf(`
-			INSERT INTO {xref} (xref_id, external_db_id, dbprimary_acc, display_label) VALUES (9000%[1]d, 1, 'A%[1]d', '%[2]s');
+			INSERT INTO {xref} (xref_id, external_db_id, dbprimary_acc, display_label)
+			VALUES (9000%[1]d, 1, 'A%[1]d', '%[2]s');
 			INSERT INTO {gene} (gene_id, stable_id, display_xref_id, biotype, seq_region_id, seq_region_start, seq_region_end,
 				seq_region_strand, analysis_id, source, canonical_transcript_id, is_current)
 			SELECT 9000%[1]d, 'G%[1]d', 9000%[1]d, '%[3]s', MIN(seq_region_id), 1, 9, 1, 1, '', 0, 1 FROM {seq_region}

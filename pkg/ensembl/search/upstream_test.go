@@ -18,7 +18,8 @@ type upstreamServer struct {
 }
 
 func newUpstream(t *testing.T, searchStatus int) *upstreamServer {
-	return &upstreamServer{origin: serve(t, origin.Config{Genome: goldentest.SampleGenome(t)}), searchStatus: searchStatus}
+	complete := serve(t, origin.Config{Genome: goldentest.SampleGenome(t)})
+	return &upstreamServer{origin: complete, searchStatus: searchStatus}
 }
 
 func (u *upstreamServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
