@@ -23,8 +23,10 @@ func TestTinyRun(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: builds the origin, and loads and serves generated data")
 	}
-	if _, err := exec.LookPath("bcftools"); err != nil {
-		t.Skip("bcftools is missing; install it (Debian, Ubuntu: apt-get install bcftools)")
+	for _, program := range []string{"bcftools", "sqlite3"} {
+		if _, err := exec.LookPath(program); err != nil {
+			t.Skipf("%[1]s is missing; install it (Debian, Ubuntu: apt-get install %[1]s)", program)
+		}
 	}
 
 	from := filepath.Join(cmp.Or(os.Getenv("MIRRORNET_SHARED"), "../../../../shared"), "ensembl", "test-genome-DBs")
@@ -47,7 +49,8 @@ func TestTinyRun(t *testing.T) {
 
 	_, goals, _ := strings.Cut(tables.String(), "### Goals")
 	for _, name := range []string{"scattered variants", "against bcftools", "HGVS and known", "two cores", "new keys",
-		"ready with 3 species", "idle memory", "unknown ID", "disk for", "memory under all", "a suggestion"} {
+		"ready with 3 species", "idle memory", "unknown ID", "disk for", "memory under all", "a suggestion",
+		"table of transcripts"} {
 		if !strings.Contains(goals, name) {
 			t.Errorf("no goal has %q:%s", name, goals)
 		}

@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/ensembl/info"
+	"mirrornet/pkg/ensembl/lookup"
 	"mirrornet/pkg/origin"
 )
 
@@ -133,6 +134,8 @@ func TestUpstreamWithoutTables(t *testing.T) {
 
 	mirror := newOrigin(t, origin.Config{Modules: modules, Upstream: upstream})
 	partial := newOrigin(t, origin.Config{Modules: modules, Genome: genome, Fallback: upstream})
+	private := newOrigin(t, origin.Config{Modules: append(modules, lookup.Module()), NoForward: []string{"lookup"},
+		Upstream: goldentest.Serve(t, Module(), genome)})
 	partial.SetFallbackRelease(genome.ReleaseName(), genome.Data(), nil)
 
 	for _, tt := range []struct {
@@ -143,6 +146,8 @@ func TestUpstreamWithoutTables(t *testing.T) {
 	}{
 		{mirror, "human/genes", "", 404, "origin load"},
 		{mirror, "human/xrefs", `{"ids": ["BRAF"]}`, 404, "origin load"},
+		{private, "human/genes", "", 200, "BRAF"},
+		{private, "human/genes", `{"ids": ["BRAF"]}`, 404, "origin load"},
 		{partial, "zebrafish/genes", "", 404, "origin load"},
 		{partial, "human/genes", "", 200, "BRAF"},
 		{partial, "human/genes", `{"ids": ["BRAF", "unknown"]}`, 200, "unknown\tnot_found"},

@@ -111,6 +111,7 @@ func (t *table) post() ensembl.Endpoint {
 	e.Spec.Description = "The table has a row for each " + t.row + ", in the order of the list. " +
 		"An ID without results has one row, whose column match says why."
 
+	e.TakesInputOf = []string{"lookup", "xrefs"}
 	e.Spec.Params = append(e.Spec.Params, inputDBParam)
 	e.Spec.Body = &apispec.Body{ListOf: "ids", MaxItems: maxIDs, Safe: true, Fields: []apispec.Param{{
 		Name: "ids", Type: apispec.String, Required: true, Repeated: true,
@@ -177,10 +178,10 @@ func (t *table) handle(ctx context.Context, c ensembl.Call) (ensembl.Answer, err
 	}, nil
 }
 
-// explainAbsence responds if the request went to an upstream server that has no tables.
+// explainAbsence responds if the request needs an upstream server that has no tables, or that may not get the IDs.
 func explainAbsence(_ context.Context, c ensembl.Call, _ ensembl.Upstream) (ensembl.Answer, error) {
-	const message = "Tables need local data. This server uses none for the species '%s', and its upstream server has " +
-		"no tables. Its operator can add the species with origin load, and serve it with origin serve --db. " +
-		"Until then, POST /lookup/id and POST /lookup/symbol convert lists of IDs."
+	const message = "Tables need local data. This server uses none for the species '%s', and cannot get the table " +
+		"from its upstream server. Its operator can add the species with origin load, and serve it with origin serve " +
+		"--db. Until then, POST /lookup/id and POST /lookup/symbol convert lists of IDs."
 	return ensembl.Answer{}, ensembl.NotFound(message, c.Path["species"])
 }
