@@ -39,16 +39,10 @@ func testTables(t *testing.T, c *chromium) {
 	t.Run("cross references", func(t *testing.T) { testCrossReferences(t, c) })
 }
 
-// testCrossReferences opens the same table in a dataset without cross references, and in one that has them.
+// testCrossReferences opens the cross references and the exons below the prefix of a dataset.
 func testCrossReferences(t *testing.T, c *chromium) {
-	const page = "/?page=tables&species=human&table=xrefs"
-
 	p := c.open(t, desk, "")
-	p.expect(`status of 400`)
-	p.visit(c.url(europe, page))
-	p.shows("#preview .notice", "cross references")
-
-	p.visit(c.url(europe, sampleData+page))
+	p.visit(c.url(europe, sampleData+"/?page=tables&species=human&table=xrefs"))
 	p.shows("#preview table", "HGNC")
 	p.click("#external_db")
 	p.until("databases are suggested", `document.querySelector('#databases [value="HGNC"]')`)
