@@ -16,6 +16,10 @@ const conversionColumns = {
 
 let chosenColumns = null; // names; null until the visitor chooses
 
+// A browser takes seconds to lay out a long list in a text area, so such a list is kept here instead.
+const longestShownList = 100_000; // characters
+let longList = null; // a result of readIDs
+
 /** fillForm sets the controls from the query of a link. */
 export function fillForm(query) {
   for (const select of [$('table'), $('format')]) {
@@ -66,6 +70,32 @@ $('columns')?.addEventListener('change', () => {
   chosenColumns = [...$('columns').querySelectorAll(':checked')].map((box) => box.value);
 });
 
+$('ids')?.addEventListener('paste', (event) => {
+  const {value, selectionStart, selectionEnd} = event.target;
+  const text = value.slice(0, selectionStart) + event.clipboardData.getData('text') + value.slice(selectionEnd);
+  if (text.length <= longestShownList) return;
+
+  event.preventDefault();
+  keepLongList(readIDs(text));
+  $('clear-ids').focus();
+});
+
+$('clear-ids')?.addEventListener('click', () => {
+  keepLongList(null);
+  $('ids').focus();
+});
+
+function keepLongList(list) {
+  longList = list;
+  $('clear-ids').hidden = !list;
+
+  const box = $('ids');
+  box.value = '';
+  box.readOnly = Boolean(list);
+  box.placeholder = list ? `${list.ids.slice(0, 3).join('\n')}\n… (too long to show)` : '';
+  box.dispatchEvent(new Event('change', {bubbles: true}));
+}
+
 /**
  * readForm returns the visitor's choice, and shows the controls that apply to it. In the result, call is the request
  * for the whole table, and filters are its parameters without the species and the columns.
@@ -91,7 +121,7 @@ export function readForm(species) {
 }
 
 function readList() {
-  const {ids, firstColumnOnly} = readIDs($('ids').value);
+  const {ids, firstColumnOnly} = longList ?? readIDs($('ids').value);
   const source = firstColumnOnly ? ', from the first column' : '';
   const sentence = ids.length > 0 ? `${count(ids.length, 'ID')}${source}.` : '';
 

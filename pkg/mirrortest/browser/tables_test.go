@@ -124,7 +124,9 @@ func testConvertIDs(t *testing.T, c *chromium) {
 	p.click("#download-list")
 	p.shows("#download-status", "Nothing was saved")
 
-	eval[string](p, `document.querySelector('#ids').value = 'A '.repeat(100001)`)
-	p.choose("#table", "exons")
+	p.paste("#ids", strings.Repeat("A\n", 100_001))
 	p.shows("#preview", "The list has 100,001 IDs, and the limit is 100,000")
+	p.click("#clear-ids")
+	p.until("the list is gone", `!document.querySelector('#ids').readOnly &&
+		!document.querySelector('#ids-count').textContent`)
 }
