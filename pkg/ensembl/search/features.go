@@ -135,8 +135,8 @@ const maxLinks = 300
 
 func (s *localSearch) addXref(ctx context.Context, name string) error {
 	const query = `SELECT o.ensembl_object_type, o.ensembl_id FROM (SELECT xref_id FROM {xref} WHERE dbprimary_acc = ?
-		UNION ALL SELECT xref_id FROM {xref} WHERE display_label = ?
-		UNION ALL SELECT xref_id FROM {external_synonym} WHERE synonym = ?) n
+		UNION SELECT xref_id FROM {xref} WHERE display_label = ?
+		UNION SELECT xref_id FROM {external_synonym} WHERE synonym = ?) n
 		CROSS JOIN {object_xref} o ON o.xref_id = n.xref_id LIMIT ?`
 
 	rows, links := featureRows{}, 0

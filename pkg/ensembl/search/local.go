@@ -3,6 +3,7 @@ package search
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/ensembl"
@@ -57,10 +58,7 @@ func (s *localSearch) run(ctx context.Context) error {
 	}
 
 	if s.settled() {
-		if strings.HasPrefix(s.text, "rs") { // rs1 is a variant, and RS1 a gene
-			return s.findVariantID(ctx)
-		}
-		return nil
+		return s.findBesideGenes(ctx)
 	}
 
 	s.addNotation()
@@ -79,6 +77,24 @@ func (s *localSearch) run(ctx context.Context) error {
 
 	if len(s.results) == 0 {
 		s.reportMiss(ctx)
+	}
+	return nil
+}
+
+// findBesideGenes adds what the text names exactly, although the name of a gene begins with it.
+func (s *localSearch) findBesideGenes(ctx context.Context) error {
+	if strings.HasPrefix(s.text, "rs") { // rs1 is a variant, and RS1 a gene
+		return s.findVariantID(ctx)
+	}
+
+	// Gene predictors name a gene after its sequence, as in scaffold_1.g5.
+	namedAfterText := func(r searchResult) bool {
+		return len(r.MatchedText) > len(s.text) && strings.IndexByte("._-", r.MatchedText[len(s.text)]) >= 0
+	}
+	isInterval := func(r searchResult) bool { return r.Type == intervalType }
+
+	if slices.ContainsFunc(s.results, namedAfterText) && !slices.ContainsFunc(s.results, isInterval) {
+		return s.findOnOtherSequence(ctx)
 	}
 	return nil
 }

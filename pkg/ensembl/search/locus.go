@@ -49,13 +49,25 @@ func parseLocus(text string) (locus, bool) {
 		return locus{sequence: name, whole: true}, !strings.ContainsAny(name, ": ")
 	}
 
-	start, hasStart := parsePosition(m[2])
-	end, hasEnd := start, true
-	if m[3] != "" {
-		end, hasEnd = parsePosition(m[3])
+	first, second := m[2], m[3]
+	endIsStrand := second == "1" && strings.HasSuffix(text, first+":1")
+	if second == "" || endIsStrand {
+		second = first
+	}
+
+	start, hasStart := parsePosition(first)
+	end, hasEnd := parsePosition(second)
+
+	// In 140-141Mb, the unit belongs to both. In 1-2Mb, the reading from base 1 contains the other one.
+	scaled, readable := parsePosition(first + unitOf(second))
+	sharesUnit := readable && unitOf(first) == "" && start > 1 && scaled <= end
+	if sharesUnit {
+		start = scaled
 	}
 	return locus{sequence: m[1], start: start, end: end}, hasStart && hasEnd
 }
+
+func unitOf(position string) string { return strings.TrimLeft(position, "0123456789,.' ") }
 
 // withoutDigitSpaces joins the groups of 7:1 000-2 000. Without a dash, a space may separate the two positions.
 func withoutDigitSpaces(text string) string {

@@ -124,6 +124,11 @@ var wholeNames = []searchCase{
 	{"7-1000-2000", "interval 7:1000-2000 location!", ""},
 	{"chr7\t0\t2000", "interval 7:1-2000 location!", ""},
 	{"x:1.5kb-1M", "interval X:1500-1000000 location!", ""},
+	{"7:140-141kb", "interval 7:140000-141000 location!", ""},
+	{"x:0.5kb-1M", "interval X:500-1000000 location!", ""},
+	{"7:500-2kb", "interval 7:500-2000 location!", ""},
+	{"7:1-2kb", "interval 7:1-2000 location!", ""},
+	{"7:1000:1", "interval 7:1000-1000 location!", ""},
 	{"7:1000", "interval 7:1000-1000 location!", ""},
 	{"7:1000-", "interval 7:1000-1000 location!", ""},
 	{"chrM", "interval MT:1-16569 location!", ""},
@@ -232,6 +237,7 @@ func TestAwkwardNames(t *testing.T) {
 		{"CA2", "protein_coding", "X"}, {"RS1", "protein_coding", "X"}, {"Dl", "protein_coding", "X"},
 		{"dl", "protein_coding", "X"}, {"BRAF", "protein_coding", "patch-1"}, {"BRA-AS1", "lncRNA", "X"},
 		{"FACD", "lncRNA", "X"}, {"si:dkey-1", "protein_coding", "X"}, {"XIST", "lncRNA", "X"},
+		{"patch-1.g1", "protein_coding", "patch-1"},
 	} {
 		statements += fmt.Sprintf(`
 			INSERT INTO {xref} (xref_id, external_db_id, dbprimary_acc, display_label)
@@ -255,7 +261,7 @@ func TestAwkwardNames(t *testing.T) {
 		{"si:dkey-1", "gene G8 symbol!", ""},
 		{"X", "interval X:1-1050000 location, gene G9 symbol…!", ""},
 		{"G1.1", "transcript G1.1 id!", ""},
-		{"patch-1", "interval patch-1:1-5000 location!", ""},
+		{"patch-1", "interval patch-1:1-5000 location, gene G10 symbol…!", ""},
 		{"patch-1:10-20", "interval patch-1:10-20 location!", ""},
 	})
 

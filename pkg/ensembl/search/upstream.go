@@ -35,9 +35,12 @@ func serveFromUpstream(ctx context.Context, c ensembl.Call, upstream ensembl.Ups
 
 var (
 	ensemblID = regexp.MustCompile(`(?i)^ENS[A-Z]*[EGPT]\d+(?:\.\d*)?$`)
-	dbSNPID   = regexp.MustCompile(`^rs ?\d+$`)
+	// likelyVariantID matches the known IDs that are no symbols, unlike CA12 or RS1.
+	likelyVariantID = regexp.MustCompile(`^rs ?\d+$|\d{3}$`)
 	// partOfVariant matches a notation that is still being typed.
-	partOfVariant = regexp.MustCompile(`(?i)[ >]|:[cgmnpr]\.|^(?:chr)?(?:\d+|[XYM]|MT)[-:_]\d`)
+	partOfVariant = regexp.MustCompile(`(?i)[ >]|:[cgmnpr]\.|^(?:chr)?(?:\d+|[XYM]|MT)[-:_]\d|:\d+:(?:\D|$)`)
+	// possibleSymbol matches the names of chromosomes that genes have too, such as the fly's y.
+	possibleSymbol = regexp.MustCompile(`(?i)^(?:[WYZ]|[IVX]+|MT)$`)
 )
 
 func (s *upstreamSearch) run(ctx context.Context) error {
@@ -48,6 +51,9 @@ func (s *upstreamSearch) run(ctx context.Context) error {
 		}
 		if !s.settled() && !l.whole {
 			s.noteUnknownSequence(l)
+		}
+		if possibleSymbol.MatchString(s.text) {
+			return s.findSymbol(ctx)
 		}
 	}
 
@@ -71,7 +77,7 @@ func (s *upstreamSearch) lookups(l locus, isLocus bool) []func(context.Context) 
 	findLocus := func(ctx context.Context) error { return s.findLocus(ctx, l) }
 
 	switch {
-	case dbSNPID.MatchString(s.text):
+	case spelling.IsKnownID(s.text) && likelyVariantID.MatchString(s.text):
 		return []func(context.Context) error{s.findVariant, s.findSymbol}
 	case spelling.IsKnownID(s.text):
 		return []func(context.Context) error{s.findSymbol, s.findVariant}

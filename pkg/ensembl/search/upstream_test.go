@@ -99,11 +99,28 @@ func TestNoForwardKeepsVariantsOutOfSearches(t *testing.T) {
 		{"BRAF", "gene " + braf + " symbol!", ""},
 		{"7-43810-C-A", "variant 7-43810-C-A notation!", ""},
 		{"7-43810-C", "", ""},
+		{"NC_000007.14:43809:C", "", ""},
 	})
 
-	w := goldentest.Get(mirror, target("human", "rs56116432"))
-	if w.Code != http.StatusServiceUnavailable || len(upstream.targets) != 1 {
-		t.Errorf("got %d %s after the requests %q", w.Code, w.Body, upstream.targets)
+	for _, id := range []string{"rs56116432", "COSV56056643", "CA123643"} {
+		w := goldentest.Get(mirror, target("human", id))
+		if w.Code != http.StatusServiceUnavailable || upstream.count(id) != 0 {
+			t.Errorf("%s: got %d %s after the requests %q", id, w.Code, w.Body, upstream.targets)
+		}
+	}
+
+	if len(upstream.targets) != 1 {
+		t.Errorf("want only the lookup of BRAF among the requests: %q", upstream.targets)
+	}
+}
+
+func TestUpstreamIsAskedForAGeneNamedLikeAChromosome(t *testing.T) {
+	upstream := newUpstream(t, http.StatusNotFound)
+	mirror := serve(t, origin.Config{Upstream: upstream})
+
+	check(t, mirror, "human", []searchCase{{"x", "interval X:1-1050000 location!", ""}})
+	if upstream.count("/lookup/symbol/human/x") != 1 {
+		t.Errorf("the requests are %q", upstream.targets)
 	}
 }
 
@@ -119,5 +136,5 @@ func TestPartialOriginForwardsWhatItLacks(t *testing.T) {
 	check(t, partial, "human", []searchCase{{"rs56116432", "variant rs56116432 id!", ""}})
 
 	upstream.down = true
-	check(t, partial, "human", []searchCase{{"BRA", "gene " + braf + " symbol…", ""}, {"unknown", "", ""}})
+	check(t, partial, "human", []searchCase{{"BRA", "gene " + braf + " symbol…", ""}, {"BRCA9", "", ""}})
 }

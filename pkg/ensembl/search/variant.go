@@ -107,6 +107,12 @@ func (s *localSearch) findVariantName(ctx context.Context) error {
 	if spelling.IsKnownID(s.text) || strings.Contains(s.text, " ") || !strings.ContainsAny(s.text, "0123456789") {
 		return nil
 	}
+
+	// Most such texts are typing errors, which are not worth a request to an upstream server.
+	_, loaded := s.genome.Database("variation")
+	if !loaded {
+		return nil
+	}
 	return s.findKnownVariant(ctx, s.text)
 }
 
