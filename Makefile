@@ -170,7 +170,7 @@ screenshots: ## each page and state, light and dark, wide and narrow, as picture
 	@rm -rf run/screenshots
 	go test ./pkg/mirrortest/browser -run TestScreenshots -count=1 -screenshots $(CURDIR)/run/screenshots
 
-e2e-world: ## five regions, two origins, six clients in network namespaces, with injected failures; as root, 45 minutes (SCENARIOS='GeoIP.*' ROUNDS=1: a short run)
+e2e-world: ## five regions, two origins, six clients in network namespaces, with injected failures; as root, 55 minutes (SCENARIOS='GeoIP.*' ROUNDS=1: a short run)
 	go test ./pkg/mirrortest/world -run TestWorld -count=1 -timeout 2h -v -strict -scenarios '$(or $(SCENARIOS),.*)' -rounds $(or $(ROUNDS),0)
 
 fuzz: ## each fuzz target for FUZZTIME (default 10s)
