@@ -146,7 +146,8 @@ async function errorOf(response) {
   if (status === 429) {
     message = `Your network has exceeded the API’s rate limit. Try again ${when}.`;
   } else if (status >= 502) {
-    message = `The API is unavailable (status ${status}). Try again ${when}.`;
+    const advice = told ? `The server says: ${told}` : `Try again ${when}.`;
+    message = `The API is unavailable (status ${status}). ${advice}`;
   } else if (status >= 500) {
     message = `The API had an internal error (status ${status}). ${told}`.trim();
   }

@@ -21,7 +21,7 @@ let searching; // AbortController of the latest search
 let timer;
 
 // A server that finds only whole names asks its upstream each time, so it is not asked at every key.
-let exactOnly = !has('search');
+const exactOnlySpecies = new Set();
 
 function highlight(index) {
   active = index;
@@ -85,10 +85,10 @@ async function suggest() {
   let features;
 
   try {
-    if (!exactOnly) {
+    if (has('search') && !exactOnlySpecies.has(species.name)) {
       const found = await searchGenome(text, species, MAX_SUGGESTIONS, (call) => request(call, {signal}));
       features = found.matches;
-      exactOnly = Boolean(found.exactOnly);
+      if (found.exactOnly) exactOnlySpecies.add(species.name);
       message = found.notes.join(' ') || `No suggestion in ${species.display_name}. Press Enter to search further.`;
     }
   } catch (error) {
