@@ -98,6 +98,17 @@ func (p annotatePage) upload(name string, content []byte) {
 		dom.SetFileInputFilesParams{Files: []string{file}, ObjectID: field.Result.ObjectID})
 }
 
+// drop drops a file on the page.
+func (p annotatePage) drop(name, content string) {
+	p.Helper()
+
+	eval[bool](p.page, fmt.Sprintf(`(() => {
+		const dataTransfer = new DataTransfer();
+		dataTransfer.items.add(new File([%s], %s));
+		return document.body.dispatchEvent(new DragEvent('drop', {dataTransfer, bubbles: true, cancelable: true}));
+	})()`, quote(content), quote(name)))
+}
+
 // saved waits for a download and returns its content.
 func (p annotatePage) saved(name string) string {
 	p.Helper()
@@ -195,7 +206,7 @@ func testAnnotateSamples(t *testing.T, c *chromium) {
 	vcf += "I\t9500\t.\tN\t<NON_REF>\t.\t.\tEND=9600\tGT\t0/0\t0/0\n"
 
 	p := openAnnotate(t, c, "", "saccharomyces_cerevisiae")
-	p.upload("SECRET.vcf", []byte(vcf))
+	p.drop("SECRET.vcf", vcf)
 	p.shows("#job", "Annotated 101 variants. Skipped 1 line")
 	p.shows("#table", id)
 
