@@ -12,7 +12,10 @@ const byText = (textOf) => (a, b) => textOf(a).localeCompare(textOf(b), 'en', {n
 
 export async function listReferences(p, gene) {
   const params = {id: gene.id, species: gene.species.name, all_levels: 1};
-  const found = objects(await p.request({endpoint: 'xref_id', params}));
+  const all = objects(await p.request({endpoint: 'xref_id', params}));
+
+  // A genome from an annotation file lists the gene's own names, also if no cross-references were loaded.
+  const found = all.filter((v) => !['gene_name', 'transcript_name'].includes(v.dbname));
   if (found.length === 0) throw new NotLoaded(`No cross-references of ${gene.name} are loaded on this server.`);
 
   const database = (v) => text(v.db_display_name) || text(v.dbname);

@@ -101,6 +101,7 @@ function drawBases(sheet, view, {features, title, remark}) {
 // labelOf returns a feature's name with an arrow for its strand.
 function labelOf(f) {
   const name = f.canonical ? `${f.name} (canonical)` : f.name;
+  if (f.type === 'variation') return name; // a variant changes both strands
   if (f.strand < 0) return `← ${name}`;
   return f.strand > 0 ? `${name} →` : name;
 }
@@ -137,8 +138,9 @@ function pack(view, features, withNames) {
 }
 
 // drawTrack returns a note for the caption if it omits something.
-function drawTrack(sheet, view, {type, features: all, title = capital(type), remark}) {
-  const features = all.filter(view.has).sort((a, b) => a.start - b.start);
+function drawTrack(sheet, view, {type, features: all, title = capital(type), remark, namedRows = mostNamedRows}) {
+  const canonicalFirst = (a, b) => Number(b.canonical) - Number(a.canonical) || a.start - b.start;
+  const features = all.filter(view.has).sort(canonicalFirst);
   sheet.paragraph(`${title} (${remark ?? grouped(features.length)})`, {bold: true});
 
   if (features.length > mostFeatures) {
@@ -147,7 +149,7 @@ function drawTrack(sheet, view, {type, features: all, title = capital(type), rem
   }
 
   const named = pack(view, features, true);
-  const withNames = named.length <= mostNamedRows || isGenic(features[0]);
+  const withNames = named.length <= namedRows || isGenic(features[0]);
   const rows = withNames ? named : pack(view, features, false);
   const height = withNames ? 31 : 13;
 

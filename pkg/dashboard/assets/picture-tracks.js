@@ -94,7 +94,8 @@ class Viewport {
  *   sequence, bounds   the name of the sequence, and the interval that the reader cannot leave
  *   home               the first interval, with the label of the button that returns to it
  *   legend, notes      entries for Sheet.legend, and sentences for the caption
- *   tracks(interval)   a list of {type, features, title, remark}; a remark replaces the number of features
+ *   tracks(interval)   a list of {type, features}, with an optional title, a remark in place of the number of
+ *                      features, and namedRows: a taller track omits the names
  *
  * It may also have controls, highlight (an interval), link(feature) and moved(interval).
  */
@@ -149,7 +150,10 @@ export function browse(source, redraw) {
     enable(zoomOut, span < viewport.longest);
     enable(home, start !== homeView.start || span !== homeView.span);
 
+    const before = width;
     width = sheet.width - 2 * margin;
+    if (width !== before) rows.clear();
+
     const x = (position) => margin + width * clamp((position - start) / span, 0, 1);
     const has = (feature) => feature.end >= start && feature.start <= end;
     const view = {start, end, span, width, x, has, rows, zoomTo, link: source.link, highlight: source.highlight};

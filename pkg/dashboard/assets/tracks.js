@@ -33,6 +33,7 @@ const layers = {
   regulatory: {
     title: 'Regulatory features',
     database: 'funcgen',
+    namedRows: 2,
     sizes: [2 ** 18],
     mostTiles: 4,
     call: overlap('regulatory'),
@@ -41,6 +42,7 @@ const layers = {
   variation: {
     title: 'Known variants',
     database: 'variation',
+    namedRows: 2,
     sizes: [2 ** 13],
     mostTiles: 4,
     call: overlap('variation'),
@@ -147,7 +149,8 @@ class TileSource {
       const tiles = this.opened.tiles[type];
       const found = tiles.read(interval);
       const failed = found.state === 'failed' && !found.error.notLoaded;
-      return {type, title: layers[type].title, features: found.features, remark: remarkOf(found, tiles), failed};
+      const {title, namedRows} = layers[type];
+      return {type, title, namedRows, features: found.features, remark: remarkOf(found, tiles), failed};
     });
 
     this.retry.hidden = !tracks.some((track) => track.failed);

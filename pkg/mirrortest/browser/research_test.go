@@ -30,6 +30,7 @@ var researchSteps = []struct {
 	{"variant", testVariant},
 	{"interval", testInterval},
 	{"result faults", testResultFaults},
+	{"other server", testOtherServer},
 	{"tables", testTables},
 	{"explorer batch", testExplorerBatch},
 	{"annotate", testAnnotate},

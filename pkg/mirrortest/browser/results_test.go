@@ -93,6 +93,10 @@ func testGene(t *testing.T, c *chromium) {
 	p.shows("#transcripts .source", "R64-1-1, release 115")
 	checkProtein(p)
 	p.unfold("sequences", "ready", "1,160 amino acids")
+	p.unfold("references", "not-loaded", "No cross-references")
+
+	p.result(sampleData + "/?gene=b-raf1" + ofHuman)
+	p.shows("#summary", "is a synonym of BRAF")
 
 	p.result("/?gene=NOSUCH1" + ofHuman)
 	p.shows("#summary", "no gene “NOSUCH1”")
@@ -186,6 +190,11 @@ func testInterval(t *testing.T, c *chromium) {
 	p.shows("#genes", "No gene lies in I:1–60")
 	p.unfold("sequence", "ready", "60 bases")
 
+	p.result(sampleData + "/?interval=7:1-150000" + ofHuman)
+	p.unfold("variants", "ready", "Part 1 of 2")
+	p.click(`#variants [data-turn="Next"]`)
+	p.shows("#variants", "Part 2 of 2: 7:100,001–150,000")
+
 	p.result("/?interval=22" + ofHuman)
 	p.shows("#genes", "165 genes")
 
@@ -233,6 +242,42 @@ func checkTiles(p *page) {
 			p.Errorf("%s is not a fixed tile", address)
 		}
 	}
+}
+
+// otherServer imitates what the test network lacks: a symbol of two genes, an origin that omits variants, and, if the
+// address has the parameter "old", a catalogue without /search.
+const otherServer = `{
+	const parse = JSON.parse, original = fetch;
+
+	JSON.parse = (...input) => {
+		const value = parse(...input);
+		if (location.search.includes('&old')) delete value?.routes?.search;
+		return value;
+	};
+
+	window.fetch = async (address, options) => {
+		const response = await original(address, options);
+		if (address.includes('feature=variation')) return Response.json([], {headers: {'Ensembl-Missing': 'variation'}});
+		if (!address.includes('/search/')) return response;
+
+		const found = await response.json();
+		found.results.push({...found.results[0], id: 'second'});
+		return Response.json({...found, unambiguous: false});
+	};
+}`
+
+func testOtherServer(t *testing.T, c *chromium) {
+	p := c.open(t, desk, "")
+	p.expect(refused)
+	p.beforeScripts(otherServer)
+
+	p.result(sampleData + "/?gene=BRAF" + ofHuman)
+	p.shows("#summary", "names several genes")
+
+	p.result(sampleData + "/?gene=ENSP00000288602&old" + ofHuman)
+	p.shows("#transcripts tbody tr", "ENST00000288602 selected")
+	p.says("#tracks svg", "Known variants (not loaded on this server)")
+	p.unfold("variants", "not-loaded", "not loaded")
 }
 
 // markedNames adds markup to the names and descriptions in all responses. While window.down is set, tiles fail.
