@@ -33,7 +33,7 @@ dark.addEventListener('change', () => eachFigure((f) => f.draw()));
 addEventListener('resize', fitAll);
 addEventListener('toggle', fitAll, {capture: true}); // the window may have changed while a panel was closed
 
-/** figure returns an element that shows a parsed response and fits into container, or null if it has nothing to draw. */
+/** figure returns an element that shows a parsed response and fits into container, or null if it is empty. */
 export async function figure(kind, value, parameters, container, sample) {
   const [module] = await Promise.all([import(`./picture-${kind}.js`), styled]);
   const subjects = module.subjects(value, parameters);

@@ -30,7 +30,7 @@ export async function listVariants(p, species, name, interval, index = 0) {
   if (parts === 1) return list;
 
   async function turnTo(other, label) {
-    await p.run(() => listVariants(p, species, name, interval, other));
+    await p.run((next) => listVariants(next, species, name, interval, other));
     p.body.querySelector(`[data-turn="${label}"]`)?.focus();
   }
   function turnButton(label, other) {
