@@ -16,14 +16,16 @@ const mostIDsInCode = 1000; // a shell limits the length of an argument
 const typingPause = 400; // milliseconds
 const connectionLost = 'The connection was lost before the table was complete.';
 
+const result = panel({id: 'preview', title: 'Preview'});
+
 let species;
-let result; // the panel
 let shownCall; // the request that the panel shows, as JSON
 let lastSummary; // {key, summary}; the columns and the format do not change it
 let download; // AbortController of the download in progress
 
 async function start() {
   fillForm(query);
+  $('result').append(result.element);
   showSpecies(await chooseSpecies($('species'), showSpecies));
 
   let typing;
@@ -44,13 +46,9 @@ async function start() {
   $('download-list').addEventListener('click', () => (download ? download.abort() : downloadList()));
 }
 
-// showSpecies replaces the panel, which names the release and the assembly of its species.
 function showSpecies(entry) {
   species = entry;
-  result?.element.remove();
-
-  result = panel({id: 'preview', title: 'Preview', species});
-  $('result').append(result.element);
+  result.species = entry;
   update();
 }
 
@@ -58,7 +56,7 @@ function showSpecies(entry) {
 function update() {
   const choice = readForm(species);
   const call = JSON.stringify(choice.call);
-  if (call === shownCall && result.element.dataset.state !== 'idle') return;
+  if (call === shownCall) return;
   shownCall = call;
 
   history.replaceState(null, '', addressOf(choice));
@@ -69,7 +67,7 @@ function update() {
     const {signal} = p;
     try {
       const content = await load(choice, p, signal);
-      offerDownload(choice, true);
+      if (!signal.aborted) offerDownload(choice, true);
       return content;
     } catch (error) {
       if (!signal.aborted) offerDownload(choice, false);
