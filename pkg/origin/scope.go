@@ -12,7 +12,7 @@ import (
 // singleSpecies lists the tags of endpoints that read only one species and the multi-species databases. Other
 // endpoints, such as homology, name one species but also read others.
 var singleSpecies = []string{"archive", "haplotypes", "info", "ld", "lookup", "map", "overlap", "phenotype",
-	"regulation", "search", "sequence", "variation", "vep", "xrefs"}
+	"regulation", "search", "sequence", "table", "variation", "vep", "xrefs"}
 
 // scope returns the part of the data that a response depends on. tags are the handler's.
 func (s *state) scope(req apispec.Request, tags []string) string {

@@ -32,7 +32,7 @@ var rareRequests = []string{
 	"/vep/human/id/CA1",
 	"/vep/human/id/rs2299222",
 	"/vep/human/hgvs/braf:c.1A>G",
-	"/table/human/genes?limit=1;columns=synonyms,canonical_transcript_id",
+	"/table/human/genes?limit=1;mane=1;columns=synonyms,canonical_transcript_id",
 	"/table/human/exons?limit=1;columns=transcript_name,protein_id,tsl,hgnc_id,uniprot_id",
 	`/table/human/exons?columns=transcript_name,protein_id,tsl,hgnc_id,uniprot_id {"ids": ["ENST00000288602"]}`,
 	`/table/human/xrefs {"ids": ["unknown.1"]}`,

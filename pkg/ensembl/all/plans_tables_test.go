@@ -84,6 +84,9 @@ var allowedScans = []allowedScan{
 	// A whole table lists every gene. The list is cached.
 	{query: `x.gene_id FROM \{gene\} x$`},
 
+	// This stops at the first MANE transcript, and is cached.
+	{query: `^SELECT EXISTS \(SELECT 1 FROM \{attrib_type\} y CROSS JOIN \{transcript_attrib\}`},
+
 	// Few sequences have these attributes.
 	{query: `t.code IN \('codon_table', 'non_ref', 'circular_seq'\)$`, step: "(attrib_type_id=?)"},
 	{query: `t.code = 'karyotype_rank'$`, step: "(attrib_type_id=?)"},

@@ -202,6 +202,9 @@ func (r *request) readFilters(ctx context.Context, c ensembl.Call, t *table) err
 	if err := r.checkBiotypes(ctx, t.biotypes); err != nil {
 		return err
 	}
+	if err := r.checkMANE(ctx); err != nil {
+		return err
+	}
 	if err := r.checkDatabases(ctx, "external_db", x.Databases); err != nil {
 		return err
 	}
@@ -245,6 +248,20 @@ func (r *request) checkBiotypes(ctx context.Context, object string) error {
 	}
 	return ensembl.BadRequest("No %s of %s has the biotype '%.100s'. Choose from: %s", object, r.export.DB.Owner, unknown,
 		sortedList(loaded))
+}
+
+// checkMANE refuses the filter mane for a gene set without such transcripts.
+func (r *request) checkMANE(ctx context.Context) error {
+	if !r.export.MANE {
+		return nil
+	}
+
+	found, err := rows.HasMANE(ctx, r.export.DB)
+	if found || err != nil {
+		return err
+	}
+	return ensembl.BadRequest("No MANE transcripts are loaded for %s. Omit mane; canonical=1 keeps one transcript "+
+		"of each gene", r.export.DB.Owner)
 }
 
 // checkDatabases refuses an external database that has no records.

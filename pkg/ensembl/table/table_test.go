@@ -198,12 +198,30 @@ func checkLimits(t *testing.T, h http.Handler) {
 	for want, w := range map[string]*httptest.ResponseRecorder{
 		"limit of 100000": ask(h, "/table/human/genes", idList(make([]string, maxIDs+1))),
 		"at most 100":     ask(h, "/table/human/genes?"+strings.Repeat("region=7;", maxIntervals+1), ""),
+		"No MANE":         ask(h, "/table/mouse/genes?mane=1", ""),
 		"unicorn":         ask(h, "/table/unicorn/genes", ""),
 	} {
 		if w.Code != http.StatusBadRequest || !strings.Contains(w.Body.String(), want) {
 			t.Errorf("got %d %.200s, want a refusal with %q", w.Code, w.Body, want)
 		}
 	}
+}
+
+func TestInputWithTooManyFeatures(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: loads the genome once more")
+	}
+
+	const header = "ensembl_object_type varchar(20), xref_id int)\n"
+	core := strings.Replace(readFile(t, "testdata/core.txt"), header, header+strings.Repeat("0|3|Gene|6\n", 5000), 1)
+
+	databases := map[string]string{"homo_sapiens_core_115_1": core}
+	goldentest.OnTables(t, Module(), databases, func(t *testing.T, h http.Handler) {
+		got := lines(t, h, "/table/human/genes?columns=gene_id", idList([]string{"101", "G2"}))
+		if !slices.Equal(got, []string{"101\ttoo_many\t", "G2\tstable_id\tG2"}) {
+			t.Errorf("got %q", got)
+		}
+	})
 }
 
 func TestDocumentationListsTheColumns(t *testing.T) {

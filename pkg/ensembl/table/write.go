@@ -42,6 +42,12 @@ func (r *request) write(ctx context.Context, w io.Writer) (err error) {
 	format := r.encoder()
 	b := format.appendHeader(nil)
 
+	flush := func() error {
+		_, err := w.Write(b)
+		b = b[:0]
+		return err
+	}
+
 	count := 0
 	emit := func(row *rows.Row) error {
 		b = format.appendRow(b, row)
@@ -53,10 +59,7 @@ func (r *request) write(ctx context.Context, w io.Writer) (err error) {
 		if len(b) < writeFrom {
 			return nil
 		}
-
-		_, err := w.Write(b)
-		b = b[:0]
-		return err
+		return flush()
 	}
 
 	switch {
@@ -64,14 +67,12 @@ func (r *request) write(ctx context.Context, w io.Writer) (err error) {
 	case r.inputs != nil:
 		err = r.export.ForInputs(ctx, r.inputs, r.inputDatabase, emit)
 	default:
-		err = r.export.All(ctx, emit)
+		err = r.export.All(ctx, emit, flush)
 	}
 	if err != nil && !errors.Is(err, errLimit) {
 		return err
 	}
-
-	_, err = w.Write(b)
-	return err
+	return flush()
 }
 
 // applies reports whether a row has the feature that the column describes.

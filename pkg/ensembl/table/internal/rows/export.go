@@ -24,6 +24,8 @@ type Export struct {
 	Intervals []assembly.Slice
 	// Canonical and MANE keep such transcripts, and the genes that have one.
 	Canonical, MANE bool
+
+	places []*assembly.Place // where the genes of Intervals are stored
 }
 
 // Emit receives a row, which it must not retain. No query is open while it runs.
@@ -36,8 +38,9 @@ type selection struct {
 	continues bool
 }
 
-// All emits the rows of the whole genome, in the order of their genes' positions.
-func (x *Export) All(ctx context.Context, emit Emit) error {
+// All emits the rows of the whole genome, in the order of their genes' positions. It calls endOfPage after each page
+// of genes, even if the filters have left no rows.
+func (x *Export) All(ctx context.Context, emit Emit, endOfPage func() error) error {
 	pages, err := newLoader(ctx, x)
 	if err != nil {
 		return err
@@ -58,6 +61,9 @@ func (x *Export) All(ctx context.Context, emit Emit) error {
 			if err := x.emitGene(genes[key], selection{gene: key}, &row, emit); err != nil {
 				return err
 			}
+		}
+		if err := endOfPage(); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -128,6 +134,10 @@ func emitXrefs(xrefs []Xref, row *Row, emit Emit) error {
 // filtersGenes reports whether the biotypes and intervals apply to genes rather than to transcripts.
 func (x *Export) filtersGenes() bool { return x.Level == Genes || x.Level == Xrefs }
 
+func (x *Export) hasFilters() bool {
+	return len(x.Biotypes) > 0 || len(x.Intervals) > 0 || x.Canonical || x.MANE
+}
+
 func (x *Export) keepsGene(g *Gene) bool {
 	if !x.filtersGenes() {
 		return true
@@ -159,17 +169,18 @@ func containsFold(names []string, name string) bool {
 }
 
 func (x *Export) inIntervals(f *Feature) bool {
-	return len(x.Intervals) == 0 || slices.ContainsFunc(x.Intervals, f.overlaps)
+	return len(x.Intervals) == 0 || slices.ContainsFunc(x.places, f.overlaps)
 }
 
-func (f *Feature) overlaps(interval assembly.Slice) bool {
-	if f.sequence != interval.On.ID {
+func (f *Feature) overlaps(place *assembly.Place) bool {
+	sequence, from, to, _, _ := place.Range()
+	if f.sequence != sequence {
 		return false
 	}
 
 	crossesOrigin := f.Start > f.End
 	if crossesOrigin {
-		return f.Start <= interval.End || f.End >= interval.Start
+		return f.Start <= to || f.End >= from
 	}
-	return f.Start <= interval.End && f.End >= interval.Start
+	return f.Start <= to && f.End >= from
 }

@@ -1,6 +1,7 @@
 package rows
 
 import (
+	"cmp"
 	"context"
 	"slices"
 )
@@ -45,7 +46,7 @@ type inputWriter struct {
 	hasRows bool // for the input that is being emitted
 }
 
-// inputPart is one selection of an input. An input that was not found has one part with the zero selection.
+// inputPart is one selection of an input. An input without selections has one part with the zero selection.
 type inputPart struct {
 	input string
 	match Match
@@ -55,7 +56,7 @@ type inputPart struct {
 
 func (w *inputWriter) add(ctx context.Context, input string, found result) error {
 	if len(found.selections) == 0 {
-		found = result{notFound, []selection{{}}}
+		found = result{cmp.Or(found.match, notFound), []selection{{}}}
 	}
 
 	for i, s := range found.selections {
@@ -108,8 +109,8 @@ func (w *inputWriter) emitPart(g *Gene, part inputPart) error {
 	switch {
 	case hadRows:
 		return nil
-	case part.match == notFound:
-		return w.emit(&Row{Input: part.input, Match: notFound})
+	case part.gene == 0:
+		return w.emit(&Row{Input: part.input, Match: part.match})
 	}
 	return w.emit(&Row{Input: part.input, Match: noRows})
 }

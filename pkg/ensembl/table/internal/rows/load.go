@@ -34,6 +34,9 @@ func newLoader(ctx context.Context, x *Export) (*loader, error) {
 		l.details |= TranscriptMANE
 	}
 
+	if err := x.findPlaces(ctx); err != nil {
+		return nil, err
+	}
 	if err := l.readAttributeCodes(ctx); err != nil {
 		return nil, err
 	}
@@ -83,6 +86,7 @@ func (l *loader) load(ctx context.Context, geneKeys, transcriptKeys []int64) (ma
 		{l.wants(GeneSynonyms), p.readSynonyms},
 		{l.Level != Genes || l.MANE, p.readTranscripts},
 		{len(l.attributeCodes) > 0, p.readAttributes},
+		{l.hasFilters(), p.dropFiltered},
 		{l.wants(TranscriptExons), p.readExons},
 		{len(l.databaseNames) > 0, p.readXrefs},
 	}
@@ -99,6 +103,17 @@ func (l *loader) load(ctx context.Context, geneKeys, transcriptKeys []int64) (ma
 		}
 	}
 	return p.genes, nil
+}
+
+// dropFiltered removes what the filters reject, so that its exons and cross-references are not read.
+func (p *page) dropFiltered(context.Context) error {
+	maps.DeleteFunc(p.genes, func(_ int64, g *Gene) bool { return !p.keepsGene(g) })
+	maps.DeleteFunc(p.transcripts, func(_ int64, t *Transcript) bool {
+		return p.genes[t.geneKey] == nil || !p.keepsTranscript(t)
+	})
+
+	p.scope, p.keys = "t.transcript_id IN (%s)", slices.Sorted(maps.Keys(p.transcripts))
+	return nil
 }
 
 // statement collects the parts of a query, and the variables that receive a row.

@@ -5,6 +5,8 @@ import (
 	"context"
 	"slices"
 	"strings"
+
+	"mirrornet/pkg/genomedb"
 )
 
 func (p *page) readTranscripts(ctx context.Context) error {
@@ -92,6 +94,21 @@ func (l *loader) readAttributeCodes(ctx context.Context) error {
 			l.attributeCodes[key] = code
 		}
 		return err
+	})
+}
+
+// HasMANE reports whether any transcript of a database is in a MANE set.
+func HasMANE(ctx context.Context, db *genomedb.Database) (bool, error) {
+	if !db.HasTable("transcript_attrib") {
+		return false, nil
+	}
+
+	type hasMANE struct{}
+	return genomedb.Cached(ctx, db, hasMANE{}, func(ctx context.Context) (found bool, size int64, err error) {
+		const query = `SELECT EXISTS (SELECT 1 FROM {attrib_type} y
+			CROSS JOIN {transcript_attrib} a ON a.attrib_type_id = y.attrib_type_id WHERE y.code IN (?, ?))`
+		err = db.QueryRow(ctx, query, maneSelect, manePlusClinical).Scan(&found)
+		return found, 0, err
 	})
 }
 

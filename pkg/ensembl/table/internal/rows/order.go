@@ -35,20 +35,26 @@ func (x *Export) geneKeys(ctx context.Context) ([]int64, error) {
 	})
 }
 
+// findPlaces follows the intervals to the sequences that hold their genes, as from a contig to its chromosome.
+func (x *Export) findPlaces(ctx context.Context) error {
+	x.places = nil
+	for _, interval := range x.Intervals {
+		places, err := x.Assembly.Places(ctx, interval, x.DB, "gene")
+		if err != nil {
+			return err
+		}
+		x.places = append(x.places, places...)
+	}
+	return nil
+}
+
 func (x *Export) genesInIntervals(ctx context.Context) ([]int64, error) {
 	found := map[position]bool{}
 	add := scanPosition(func(p position) { found[p] = true })
 
-	for _, interval := range x.Intervals {
-		places, err := x.Assembly.Places(ctx, interval, x.DB, "gene")
-		if err != nil {
+	for _, place := range x.places {
+		if err := x.DB.Each(ctx, selectPositions+" WHERE"+place.Where(), place.Args(), add); err != nil {
 			return nil, err
-		}
-
-		for _, place := range places {
-			if err := x.DB.Each(ctx, selectPositions+" WHERE"+place.Where(), place.Args(), add); err != nil {
-				return nil, err
-			}
 		}
 	}
 	return x.sortedKeys(ctx, slices.Collect(maps.Keys(found)))

@@ -64,6 +64,9 @@ func newResolver(ctx context.Context, x *Export, database string) (_ *resolver, 
 	return r, nil
 }
 
+// maxHits limits the features of one input, and so the memory for a group of inputs. Broad ontology terms exceed it.
+const maxHits = 5000
+
 // longestName is the width of the widest column that is searched.
 const longestName = 512
 
@@ -113,9 +116,16 @@ func (r *resolver) try(ctx context.Context, s step, open map[string]bool, found 
 		if len(hits[name]) == 0 {
 			continue
 		}
+		delete(open, input)
+
+		if len(hits[name]) > maxHits {
+			found[input] = result{match: tooMany}
+			continue
+		}
 
 		match := s.match
-		if s.versioned && !slices.ContainsFunc(hits[name], func(h hit) bool { return h.version == version }) {
+		mayBeSame := func(h hit) bool { return h.version <= 0 || h.version == version }
+		if s.versioned && !slices.ContainsFunc(hits[name], mayBeSame) {
 			match = otherVersion
 		}
 		selections, err := r.selectionsOf(ctx, hits[name])
@@ -124,7 +134,6 @@ func (r *resolver) try(ctx context.Context, s step, open map[string]bool, found 
 		}
 
 		found[input] = result{match, selections}
-		delete(open, input)
 	}
 	return nil
 }
@@ -218,7 +227,9 @@ func (r *resolver) collect(ctx context.Context, queries []string, args []any,
 		err := scan(&name, &version, &h.gene, &h.transcript, &h.exon, &h.sequence)
 		h.version = versionNumber(version)
 		name = fold(strings.TrimRight(name, " "))
-		found[name] = append(found[name], h)
+		if len(found[name]) <= maxHits {
+			found[name] = append(found[name], h)
+		}
 		return err
 	}
 

@@ -112,6 +112,7 @@ const (
 	byExternalID Match = "external_id"
 	bySynonym    Match = "synonym"
 	otherVersion Match = "other_version"
+	tooMany      Match = "too_many"
 	notFound     Match = "not_found"
 	noRows       Match = "no_rows"
 )
