@@ -9,6 +9,8 @@ export const mostVariants = 200_000;
 
 export const fixedColumns = ['#CHROM', 'POS', 'ID', 'REF', 'ALT', 'QUAL', 'FILTER', 'INFO'];
 
+const mostTitleRows = 5;
+
 const position = /^\d[\d,.' ]*$/;
 const bases = /^[ACGTN.-]+$/i;
 const alternatives = /^(?:[ACGTN*.,-]+$|.*[<[\]])/i;
@@ -17,9 +19,9 @@ const noAlternative = /^(?:\.|<NON_REF>|<\*>|<X>)$/;
 const strand = /^[-+]1?$|^1$/;
 const structuralKey = /^(?:END|END2|CHR2|SVLEN|SVTYPE)=/;
 
-const knownID = /^(?:rs|COS[MV]|CA)\d+$/i;
+const knownID = /^(?:rs|COS[MNV]|C[ADGIMNPRSX]|[en]sv|[RV]CV)\d+$/i;
 const notation = /:\s*[cgmnp]\.|\d[-_: ][ACGTN]*[-_:>][ACGTN]+$|\d\/[A-Z-]+$/i;
-const genotypes = /[\s,;]["']?(?:GT\b|[\d.]+[/|][\d.]).*/;
+const genotypes = /[\s,;]["']?(?:GT:[A-Z]|GT["']?[\s,;]+["']?[\d.]+[/|]|[\d.]+[/|][\d.]).*/;
 const title =
   /^(?:chr|chrom|chromosome|contig|seqnames?|(?:rs|snp|variant)?[_ ]?id|snp|variants?|hgvs\w*)(?:$|[\s,;"])/i;
 
@@ -90,14 +92,40 @@ function variantOf(line) {
   return cells.slice(0, hasStrand ? 5 : 4).join('\t');
 }
 
-// resemblesVariant tells a list of variants from other text, which must not be sent.
-function resemblesVariant({sent, site}) {
-  const cells = sent.split(/\s+/);
-  const isRow = position.test(cells[1] ?? '') && (bases.test(cells[3] ?? '') || allelesOrType.test(cells[3] ?? ''));
-  const isChange = /[ACGT]\s*>\s*[ACGT]|^\w+\s+(?:p\.|[A-Z]\d+[A-Z*]$)/.test(sent);
-  const isName = /^[A-Za-z]\w*_\w+$/.test(sent);
+// These patterns are loose, because the server knows more spellings, and explains a faulty one.
+const variantPatterns = [
+  /[ACGT]\s*>\s*[ACGT]/i, // a substitution
+  /\d[\s:_][ACGTN-]+\/[ACGTN-]/i, // alleles after a position
+  /(?:\b|\d)[cgmnp]\.\s*[\d(*A-Z-]/, // HGVS
+  /^[\w.-]+[\s:]+[A-Z](?:[a-z]{2})?\d+[A-Za-z*=]+$/, // a gene and a change of its protein
+  /:\d+:\w*:\w*$/, // SPDI
+  /^[A-Za-z]\w*_\w+$/, // the name of a known variant
+];
 
-  return Boolean(site) || isRow || isChange || isName || isWholeVariant(cells[0]);
+// resemblesVariant tells a variant from other text, which must not be sent.
+function resemblesVariant(sent) {
+  const text = sent
+    .normalize('NFKC')
+    .replace(/[\p{Pd}−]/gu, '-')
+    .replaceAll('→', '>');
+  const [first, second = '', , fourth = ''] = text.split(/\s+/);
+
+  const hasAlleles = bases.test(fourth) || allelesOrType.test(fourth);
+  if (position.test(second) && hasAlleles) return true;
+  return isWholeVariant(first) || isWholeVariant(text) || variantPatterns.some((pattern) => pattern.test(text));
+}
+
+function fromList(line) {
+  const sent = variantOf(line);
+  return {sent, isWithheld: !resemblesVariant(sent)};
+}
+
+// checkColumnOrder refuses a table whose first column is not the chromosome. It may hold the names of samples.
+function checkColumnOrder(line, number) {
+  const chromosomeIsLater = /[\s,;"](?:chr|chrom|chromosome)[\s,;"]/i.test(line);
+  if (chromosomeIsLater) {
+    throw new Error(`Line ${number} has a column before the chromosome. Start with chromosome, position, REF and ALT.`);
+  }
 }
 
 /** commentOf returns a line without a spreadsheet's quotes and empty cells if it is a comment, and otherwise ''. */
@@ -144,12 +172,14 @@ class Input {
 
     const comment = commentOf(line);
     const columns = columnsOf(line);
+    const inHeader = this.variants.length + this.referenceRecords === 0;
+
     if (!comment && !columns && !isTitle(line)) {
+      if (this.variants.length < mostTitleRows && !recordCells(line, this.header, 6)) checkColumnOrder(line, number);
       this.addVariant(line, number);
       return;
     }
 
-    const inHeader = this.variants.length + this.referenceRecords === 0;
     if (!inHeader) return;
 
     this.header.lines = number;
@@ -167,7 +197,7 @@ class Input {
     if (this.variants.length === mostVariants) {
       throw new TooLarge(`This input has more than ${mostVariants.toLocaleString('en')} variants.`);
     }
-    this.variants.push({line: number, ...(cells ? fromRecord(cells) : {sent: variantOf(line)})});
+    this.variants.push({line: number, ...(cells ? fromRecord(cells) : fromList(line))});
   }
 }
 
@@ -189,14 +219,26 @@ export async function readInput(blob, signal) {
     throw new Error('This input has no variants. It is empty, or has only a header or records without an ALT allele.');
   }
 
-  const isFile = 'name' in blob;
-  if (isFile && !input.variants.slice(0, 1000).some(resemblesVariant)) {
+  if (input.variants.every(({isWithheld}) => isWithheld)) {
     throw new Error(
-      `This file is neither VCF nor a list of variants: line ${input.variants[0].line} is no variant. ` +
+      `This input is neither VCF nor a list of variants: line ${input.variants[0].line} is no variant. ` +
         'Write one on each line, such as 7-43810-C-A, an rsID or an HGVS name.',
     );
   }
   return input;
+}
+
+/** annotateBatch has a service annotate some variants. A withheld line stays here, and gets an error. */
+export async function annotateBatch(service, variants, header, signal) {
+  const sendable = variants.filter(({isWithheld}) => !isWithheld);
+  const response = await service.annotate(sendable, header, signal);
+
+  const error = 'This line is no variant, so it was not sent. Write VCF, 7-43810-C-A, an rsID or an HGVS name';
+  const emptyRow = '\t'.repeat(response.fields.length - 1);
+  const refusal = {site: '\t\t\t\t', rows: [emptyRow], codes: '', warnings: '', error};
+
+  let next = 0;
+  return {...response, answers: variants.map(({isWithheld}) => (isWithheld ? [refusal] : response.answers[next++]))};
 }
 
 /** assemblyLines returns what the header says about the assembly of some variants. The server checks it. */

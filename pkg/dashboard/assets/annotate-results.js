@@ -136,8 +136,8 @@ export class Results {
     };
   }
 
-  // search returns the features and the results that any word of a text names. A whole name stands only for itself, so
-  // TP53 does not find TP53BP1.
+  // search returns the features and the results that any word of a text names. A feature needs its whole name, so TP53
+  // does not find TP53BP1.
   #search(text) {
     const words = new Set(text.toLowerCase().match(/[^\s,;]+/g));
     const all = [...this.#features.values()];
@@ -145,7 +145,7 @@ export class Results {
 
     const parts = [...words].filter((word) => !names.has(word)).map((word) => word.replace(/\W/g, '\\$&'));
     const pattern = parts.length > 0 ? RegExp(parts.join('|'), 'i') : null;
-    const isNamed = (name) => words.has(name) || pattern?.test(name);
+    const isNamed = (name) => words.has(name);
 
     const knownAs = this.column('Existing_variation');
     const describe = ({site, variant, firstRow, endRow}) =>

@@ -1,6 +1,6 @@
 // The page that annotates a file or a pasted list. This module runs the job; annotate-view.js shows its results.
 import {TooLarge} from './annotate-file.js';
-import {readInput} from './annotate-input.js';
+import {annotateBatch, readInput} from './annotate-input.js';
 import {errorCode, Results} from './annotate-results.js';
 import {findService, options} from './annotate-service.js';
 import {ResultsView} from './annotate-view.js';
@@ -9,7 +9,9 @@ import {count} from './base.js';
 import {chooseSpecies} from './species.js';
 
 const mostRows = 4_000_000;
-const updateEvery = 1500; // milliseconds
+
+// An update of the table reads all rows. It waits until they have grown by this factor, so the total work is linear.
+const growthPerUpdate = 1.5;
 
 const byID = (id) => document.getElementById(id);
 const fileField = byID('file');
@@ -19,6 +21,7 @@ const action = byID('job-action');
 let species;
 let job;
 let destinationCheck;
+let annotatesItself = false; // the mirror is known to annotate the species without an upstream server
 
 // show sets the state of the job: reading, asking, running, stopped, failed, doubtful or done. Its button does a step.
 function show(state, message, label, step) {
@@ -50,7 +53,7 @@ function shellWord(text) {
   return /^[\w./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
-function showCommands(service) {
+function showCommands() {
   const input = shellWord(fileField.files[0]?.name ?? 'in.vcf.gz');
   const flags = Object.keys(options).map((name) => `--${name}`);
   const target = new URL(url({endpoint: 'vep_region_post', params: {species: species.name, ...options}}), location);
@@ -58,9 +61,10 @@ function showCommands(service) {
   byID('local-command').textContent =
     `origin annotate --db data/ --species ${shellWord(species.name)} ${flags.join(' ')} ${input} -o annotated.vcf.gz`;
   byID('remote-command').textContent =
-    `gzip -dcf ${input} | cut -f 1-8 | curl --fail -X POST -T - -H 'Accept: text/x-vcf' \\\n` +
+    `gzip -dcf ${input} | awk '!/^##/ || /^##(fileformat|contig|INFO|FILTER)=/' | cut -f 1-8 |\n` +
+    `  curl --fail -X POST -T - -H 'Accept: text/x-vcf' -H 'Ensembl-Forward: never' \\\n` +
     `  ${shellWord(target.href)} -o annotated.vcf`;
-  if (service) byID('remote').hidden = Boolean(service.upstream);
+  byID('remote').hidden = !annotatesItself;
 }
 
 function showDestination(service) {
@@ -71,7 +75,9 @@ function showDestination(service) {
     ? `This mirror passes the variants of this species to ${service.upstream}, at most ` +
       `${count(service.mostVariants, 'variant')}. The page asks before it sends them.`
     : 'This mirror annotates the variants itself, and passes them to no upstream server.';
-  showCommands(service);
+
+  annotatesItself = !service.upstream;
+  showCommands();
 }
 
 async function checkDestination() {
@@ -79,7 +85,9 @@ async function checkDestination() {
   destinationCheck = new AbortController();
   const {signal} = destinationCheck;
 
+  annotatesItself = false;
   showCommands();
+
   try {
     showDestination(await findService(species.name, signal));
   } catch (error) {
@@ -185,14 +193,14 @@ class Job {
   async sendBatches(signal) {
     const {input, results, service} = this;
     show('running', `Annotating ${this.name}…`, 'Cancel', () => this.controller.abort());
-    let updated = -Infinity;
+    let rowsShown = 0;
 
     while (!results.isComplete) {
       if (results.rows.length > mostRows) throw new TooLarge(`The results have over ${count(mostRows, 'row')}.`);
       showProgress(results);
 
       const batch = input.variants.slice(results.done, results.done + service.batchSize);
-      const response = await service.annotate(batch, input.header, signal);
+      const response = await annotateBatch(service, batch, input.header, signal);
       signal.throwIfAborted();
       results.add(response);
 
@@ -202,9 +210,10 @@ class Job {
         return;
       }
 
-      if (performance.now() - updated > updateEvery) {
+      const isReadingTable = Boolean(document.activeElement?.closest('#table'));
+      if (results.rows.length > growthPerUpdate * rowsShown && !isReadingTable) {
         this.showResults();
-        updated = performance.now();
+        rowsShown = results.rows.length;
       }
     }
 

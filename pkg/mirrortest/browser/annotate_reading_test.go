@@ -53,6 +53,12 @@ func testAnnotateReading(t *testing.T, c *chromium) {
 		"VEP":      {[]byte("7 100 100 A/C - Ann\n7:100 A>C 0/1\n"), "7 100 100 A/C -|7:100 A>C"},
 		"deletion": {[]byte("7\t1\t.\tN\t<DEL>\t.\t.\tBY=Ann;END=9\tGT\t0/1\n"), "7 1 . N <DEL> . . END=9"},
 
+		"allele GT":    {[]byte("7 1 G GT\n7 2 GT G\n7 3 4 GT/- +\n"), "7 1 G GT|7 2 GT G|7 3 4 GT/- +"},
+		"other titles": {[]byte("Marker,Ann,Bob\nrs1,AG,GG\n"), "rs1"},
+		"spellings": {[]byte("APP V717I\nm.3243del\nNC_1.2:9:C:\n7:5-9:1/DUP\n"),
+			"APP V717I|m.3243del|NC_1.2:9:C:|7:5-9:1/DUP"},
+
+		"sample first":      {[]byte("Sample\tChr\tPos\tRef\tAlt\nAnn\t7\t100\tA\tG\n"), "a column before the chromosome"},
 		"cut gzip":          {gzipped(vcf, nil)[:60], "damaged or incomplete"},
 		"bgzip without end": {blocks[:len(blocks)-28], "damaged or incomplete"},
 		"BCF":               {bgzipped("BCF\x02\x02" + vcf), "a BCF file"},
@@ -70,7 +76,7 @@ func testAnnotateReading(t *testing.T, c *chromium) {
 			const file = new File([Uint8Array.from(atob(%q), (c) => c.charCodeAt(0))], 'file');
 
 			return readInput(file).then(
-				({variants}) => variants.map(({sent}) => sent.replaceAll('\t', ' ')).join('|'),
+				({variants}) => variants.filter((v) => !v.isWithheld).map((v) => v.sent.replaceAll('\t', ' ')).join('|'),
 				(error) => 'error: ' + error.message);
 		})()`, base64.StdEncoding.EncodeToString(test.file)))
 

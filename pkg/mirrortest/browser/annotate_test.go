@@ -230,7 +230,7 @@ func testAnnotateSamples(t *testing.T, c *chromium) {
 
 // A list may mix notations, and works by keyboard. Its faults are in plain sight.
 func testAnnotateList(t *testing.T, c *chromium) {
-	const list = "sample_missense_variant\n7-43810-G-A\nENST00000288602:c.1799del\nwhat is this\n7 42000 43000 DUP +\n"
+	const list = "sample_missense_variant\n7-43810-G-A\nENST00000288602:c.1799del\nno_such_one\n7 42000 43000 DUP +\n"
 
 	p := openAnnotate(t, c, sampleData, "human")
 	p.fill("#variants", strings.ReplaceAll(list, "\n", kb.Enter))
@@ -247,6 +247,13 @@ func testAnnotateList(t *testing.T, c *chromium) {
 
 	p.click("[data-code=error] button")
 	p.shows("caption", "1 row of 1 variant")
+
+	p.drop("markers.csv", "Marker,SECRET\nrs699,AG\n")
+	p.shows("#job", "Annotated 1 variant.")
+	p.shows("[data-code=error]", "Line 1: This line is no variant")
+	if strings.Contains(p.bodies(), "SECRET") {
+		t.Error("the name of a sample was sent")
+	}
 }
 
 func testAnnotateFailures(t *testing.T, c *chromium) {
