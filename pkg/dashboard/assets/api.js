@@ -152,7 +152,7 @@ async function errorOf(response) {
     message = `The API had an internal error (status ${status}). ${told}`.trim();
   }
 
-  const notLoaded = status < 500 && /^(This server has no|There is no \w+ database)/.test(told);
+  const notLoaded = status < 500 && /^(This server has no|There is no \w+ database|Tables need local data)/.test(told);
   return new ApiError(message, {status, notLoaded, retryAfter});
 }
 

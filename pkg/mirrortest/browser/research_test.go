@@ -34,6 +34,7 @@ var researchSteps = []struct {
 	{"tables", testTables},
 	{"explorer batch", testExplorerBatch},
 	{"annotate", testAnnotate},
+	{"only upstream", testOnlyUpstream},
 }
 
 // TestResearch shares one browser and one network, whose default dataset has human chromosome 22 and yeast.

@@ -15,6 +15,13 @@ import (
 // downloadTable presses Enter on a control, and returns the lines of the file that the browser saves under name.
 func (p *page) downloadTable(selector, name string) []string {
 	p.Helper()
+	p.focusOn(selector)
+	return p.downloadFocused(name)
+}
+
+// downloadFocused is like downloadTable, for the control that has the focus.
+func (p *page) downloadFocused(name string) []string {
+	p.Helper()
 	dir := p.TempDir()
 	if _, err := chromedp.CallBrowser(p.ctx, browser.SetDownloadBehavior, browser.SetDownloadBehaviorParams{
 		Behavior: "allow", DownloadPath: dir, BrowserContextID: chromedp.FromContext(p.ctx).BrowserContextID,
@@ -22,7 +29,6 @@ func (p *page) downloadTable(selector, name string) []string {
 		p.Fatal(err)
 	}
 
-	eval[bool](p, `document.querySelector(`+quote(selector)+`).focus() === undefined`)
 	p.keys(kb.Enter)
 
 	var data []byte
@@ -37,6 +43,66 @@ func testTables(t *testing.T, c *chromium) {
 	t.Run("whole", func(t *testing.T) { testWholeTable(t, c) })
 	t.Run("convert", func(t *testing.T) { testConvertIDs(t, c) })
 	t.Run("cross references", func(t *testing.T) { testCrossReferences(t, c) })
+	t.Run("keyboard", func(t *testing.T) { testTablesByKeyboard(t, c) })
+}
+
+// tabTo presses Tab until an element has the focus.
+func (p *page) tabTo(selector string) {
+	p.Helper()
+	const mostPresses = 40
+
+	for range mostPresses {
+		p.keys(kb.Tab)
+		if eval[bool](p, `document.activeElement.matches(`+quote(selector)+`)`) {
+			return
+		}
+	}
+	p.fatal("%d presses of Tab do not reach %s", mostPresses, selector)
+}
+
+// testTablesByKeyboard saves a table and converts IDs with keys alone.
+func testTablesByKeyboard(t *testing.T, c *chromium) {
+	p := c.open(t, desk, "")
+	p.visit(c.url(europe, "/?page=tables&species=saccharomyces_cerevisiae"))
+	p.shows("#extent", "The first 50 rows")
+
+	p.tabTo("#table")
+	p.keys(kb.ArrowDown)
+	p.tabTo("#region")
+	p.keys("chrVI:53,300-54,000")
+	p.tabTo("#canonical")
+	p.keys(" ")
+	p.tabTo("#column-choice summary")
+	p.keys(kb.Enter)
+	p.tabTo(`#columns [value="gene_description"]`)
+	p.keys(" ")
+	p.tabTo("#format")
+	p.keys(kb.ArrowDown)
+	p.tabTo("#download-table")
+
+	file := p.downloadFocused("saccharomyces_cerevisiae.transcripts.csv")
+	if len(file) != 2 || !strings.Contains(file[0], "gene_description") || !strings.Contains(file[1], "ACT1") {
+		t.Errorf("the table is %q", file)
+	}
+
+	p.visit(c.url(europe, "/?page=tables&species=saccharomyces_cerevisiae"))
+	p.shows("#extent", "The first 50 rows")
+
+	p.tabTo("#ids")
+	p.keys("act1" + kb.Enter + "nosuch1")
+	p.tabTo("#download-list")
+
+	file = p.downloadFocused("saccharomyces_cerevisiae.genes.tsv")
+	if len(file) != 3 || !strings.Contains(file[1], "YFL039C") || !strings.Contains(file[2], "not_found") {
+		t.Errorf("the conversion is %q", file)
+	}
+
+	p.shows("#found", "Found 1 of 2")
+	p.until("the button keeps the focus", `document.activeElement.id === 'download-list'`)
+
+	p.tabTo("#not-found button")
+	p.keys(kb.Enter)
+	p.until("the missing ID is copied", `navigator.clipboard.readText().then((text) => text === 'nosuch1\n')`)
 }
 
 // testCrossReferences opens the cross references and the exons below the prefix of a dataset.

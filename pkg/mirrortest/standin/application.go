@@ -47,7 +47,7 @@ func (s *Server) application(ctx context.Context, request *Request) (*response, 
 
 	path := request.Path
 	onlyInMirrornet := strings.HasPrefix(path, "/.well-known/") || strings.HasPrefix(path, "/-/") ||
-		strings.HasPrefix(path, "/search/") || path == "/openapi.json"
+		strings.HasPrefix(path, "/search/") || strings.HasPrefix(path, "/table/") || path == "/openapi.json"
 	limit := s.maxPost(path)
 
 	switch {

@@ -1,0 +1,60 @@
+package browser
+
+import (
+	"fmt"
+	"maps"
+	"testing"
+
+	"github.com/chromedp/chromedp/kb"
+
+	"mirrornet/pkg/mirrortest"
+	"mirrornet/pkg/mirrortest/standin"
+)
+
+// testOnlyUpstream uses a network whose origin has no data. Its upstream server has the sample genome, and lacks
+// /search and /table.
+func testOnlyUpstream(t *testing.T, c *chromium) {
+	sample := standin.Proxy(fmt.Sprintf("http://127.0.0.1:%d%s", c.n.Port(europe), sampleData))
+	server := standin.Start(standin.Config{Origin: sample})
+	t.Cleanup(server.Close)
+
+	mirror := &chromium{ctx: c.ctx, n: mirrortest.Start(t, "-upstream", server.URL), hosts: maps.Clone(c.hosts)}
+	mirror.hosts[hostOf(mirror.url(europe, "/"))] = true
+
+	p := mirror.open(t, desk, "")
+	find := func(text, query string) {
+		t.Helper()
+		p.openHome("")
+		p.keys(text + kb.Enter)
+		p.arrives(query)
+		p.tiles()
+
+		if failure := p.text(".panel[data-state=failed]"); failure != "" {
+			t.Errorf("%s: a panel has failed: %s", text, failure)
+		}
+	}
+
+	find("BRAF", "gene=ENSG00000157764")
+	p.shows("#transcripts", "ENST00000288602")
+	p.says("#tracks svg", "BRAF")
+
+	find("rs56116432", "variant=rs56116432")
+	p.shows("#consequences", "ENST")
+	p.shows("#known", "rs56116432")
+
+	find("7:g.43810C>A", "variant=7:g.43810C>A")
+	p.shows("#summary", "BRAF")
+
+	find("chr7:40,000-60,000", "interval=7:40000-60000")
+	p.shows("#genes", "BRAF")
+
+	p.expect("status of 404")
+	p.visit(mirror.url(europe, "/?page=tables&species=human"))
+	p.shows("#preview .notice", "Tables need local data")
+	p.until("there is no download", `!document.querySelector('#download-table').hasAttribute('href')`)
+
+	p.paste("#ids", "BRAF")
+	p.shows("#ids-count", "1 ID")
+	p.shows("#preview[data-state=not-loaded]", "Tables need local data")
+	p.until("the list has no download", `document.querySelector('#download-list').disabled`)
+}
