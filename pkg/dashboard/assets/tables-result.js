@@ -32,7 +32,8 @@ export function preview(columns, rows, species) {
 /** emptyColumnsNote returns a note about the columns that have no value in any row, or null. */
 export function emptyColumnsNote(columns, rows) {
   const empty = columns.filter((column) => rows.every((row) => cellText(row[column.name]) === ''));
-  if (empty.length === 0 || rows.every((row) => row.match === 'not_found' || row.match === 'no_rows')) return null;
+  const onlyInputs = rows.every((row) => ['not_found', 'no_rows', 'too_many'].includes(row.match));
+  if (empty.length === 0 || onlyInputs) return null;
 
   const names = empty.map((column) => column.name).join(', ');
   return el('p', {class: 'soft'}, `These rows have no ${names}. This server may not have loaded such data.`);
@@ -57,6 +58,7 @@ export function conversionReport({inputCount, byMatch, ambiguous}) {
       matching('no_rows'),
       'The filters or this table have none for them.',
     ),
+    inputList('too-many', 'Too broad', matching('too_many'), 'These name too many features, so they have no rows.'),
     inputList('ambiguous', 'With several genes', ambiguous, 'The table has rows for each of these genes.'),
     inputList('synonyms', 'Found as a synonym', matching('synonym'), 'These genes now have another symbol.'),
     inputList('other-version', 'With another version', matching('other_version'), 'This release has another version.'),
