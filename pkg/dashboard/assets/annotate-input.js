@@ -120,9 +120,15 @@ function fromList(line) {
   return {sent, isWithheld: !resemblesVariant(sent)};
 }
 
+const laterChromosomeTitle = /[\s,;"](?:chr|chrom|chromosome)[\s,;"]/i;
+
+// locusAfterName matches "NA12878 22 43810 C A", which is also VCF with a numeric ID at position 22.
+const locusAfterName =
+  /^(?!\s*"?(?:chr|rs\d))\s*"?[A-Z][^\s,;]{2,}[\s,;"]+(?:chr)?(?:\d\d?|[XY]|MT?)[\s,;"]+\d+[\s,;"]+[ACGTN]+[\s,;"]+[ACGTN]/i;
+
 // checkColumnOrder refuses a table whose first column is not the chromosome. It may hold the names of samples.
 function checkColumnOrder(line, number) {
-  const chromosomeIsLater = /[\s,;"](?:chr|chrom|chromosome)[\s,;"]/i.test(line);
+  const chromosomeIsLater = laterChromosomeTitle.test(line) || locusAfterName.test(line);
   if (chromosomeIsLater) {
     throw new Error(`Line ${number} has a column before the chromosome. Start with chromosome, position, REF and ALT.`);
   }
@@ -175,7 +181,8 @@ class Input {
     const inHeader = this.variants.length + this.referenceRecords === 0;
 
     if (!comment && !columns && !isTitle(line)) {
-      if (this.variants.length < mostTitleRows && !recordCells(line, this.header, 6)) checkColumnOrder(line, number);
+      const mayBeTable = !this.header.columns && this.variants.length < mostTitleRows;
+      if (mayBeTable) checkColumnOrder(line, number);
       this.addVariant(line, number);
       return;
     }

@@ -59,6 +59,7 @@ func testAnnotateReading(t *testing.T, c *chromium) {
 			"APP V717I|m.3243del|NC_1.2:9:C:|7:5-9:1/DUP"},
 
 		"sample first":      {[]byte("Sample\tChr\tPos\tRef\tAlt\nAnn\t7\t100\tA\tG\n"), "a column before the chromosome"},
+		"no titles":         {[]byte("NA12878\t7\t100\tA\tG\n"), "a column before the chromosome"},
 		"cut gzip":          {gzipped(vcf, nil)[:60], "damaged or incomplete"},
 		"bgzip without end": {blocks[:len(blocks)-28], "damaged or incomplete"},
 		"BCF":               {bgzipped("BCF\x02\x02" + vcf), "a BCF file"},
