@@ -7,10 +7,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
 
@@ -63,6 +65,7 @@ func TestScripts(t *testing.T) {
 					[]string{"Content-Type: application/json"})
 			},
 			"exits": exitsScript,
+			"logs":  logsScript,
 		},
 	})
 }
@@ -103,6 +106,26 @@ func serveScript(ts *testscript.TestScript, _ bool, args []string) {
 	}
 	ts.Setenv("URL", strings.TrimSpace(strings.TrimPrefix(line, "serving ")))
 	*ts.Value(running{}).(**exec.Cmd) = c
+}
+
+// logsScript waits until the log matches a pattern. The server writes its log in the background.
+func logsScript(ts *testscript.TestScript, _ bool, args []string) {
+	if len(args) != 1 {
+		ts.Fatalf("usage: logs PATTERN")
+	}
+	pattern, err := regexp.Compile(args[0])
+	ts.Check(err)
+
+	poll := time.NewTicker(10 * time.Millisecond)
+	defer poll.Stop()
+
+	deadline := time.Now().Add(30 * time.Second)
+	for !pattern.MatchString(ts.ReadFile("log")) {
+		if time.Now().After(deadline) {
+			ts.Fatalf("the log does not match %s:\n%s", pattern, ts.ReadFile("log"))
+		}
+		<-poll.C
+	}
 }
 
 func stopScript(ts *testscript.TestScript, _ bool, _ []string) {
