@@ -1,7 +1,9 @@
 // Runs the page's scripts on the JSON from standard input and prints the results.
 import {readFileSync} from 'node:fs';
 
-globalThis.document = {querySelector: () => null, querySelectorAll: () => []}; // base.js looks for the note and menus
+// base.js looks for the note and the menus.
+globalThis.document = {querySelector: () => null, querySelectorAll: () => [], addEventListener() {}};
+
 const assets = process.argv[2];
 const {entries, lines, pasted} = await import(`${assets}/list.js`);
 const {absent, absentVariants} = await import(`${assets}/absent.js`);
