@@ -37,7 +37,12 @@ func (p *process) bytesFromDisk() int64 { return p.procNumber("io", "read_bytes:
 // process has mapped, which needs root.
 func (p *process) emptyPageCache(dir string) bool {
 	err := p.pageOutDatabases()
+	dropDatabases(dir)
+	return err == nil
+}
 
+// dropDatabases removes the pages of a folder's databases from the page cache, unless a process has mapped them.
+func dropDatabases(dir string) {
 	files, _ := filepath.Glob(filepath.Join(dir, "databases", "*"))
 	for _, name := range files {
 		f, err := os.Open(name)
@@ -46,7 +51,6 @@ func (p *process) emptyPageCache(dir string) bool {
 			f.Close()
 		}
 	}
-	return err == nil
 }
 
 // pageOutDatabases makes the kernel reclaim the process's mapped pages of SQLite files.

@@ -5,7 +5,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 )
 
@@ -80,40 +79,31 @@ func (b *bench) compareSearches(ctx context.Context, title string, last stage, s
 		return err
 	}
 
-	t := table{title: title, head: []string{"Request", "Requests", "CPU", "Wall", "Answer", "Ratio"},
+	t := table{title: title, head: []string{"Request", "CPU", "Ratio", "CPU, from disk", "Ratio, from disk"},
 		note: fmt.Sprintf("Means for keys that the origin has not seen. The ratio is to the CPU time of the cheaper "+
 			"lookup. An origin's first search reads all %s genes, which takes %s of CPU.", count(g.Genes), duration(first))}
 
-	measure := func(name string, e endpoint) (cells []string, cpu time.Duration, err error) {
-		answers, err := b.askEnough(ctx, e, at)
-		if err != nil {
-			return nil, 0, err
-		}
-
-		each, size := mean(answers)
-		return []string{name, count(len(answers)), duration(each.CPU), duration(each.Wall), fileSize(size)}, each.CPU, nil
-	}
-
-	var references []time.Duration
+	cheapest := searchCost{cached: time.Hour, fromDisk: time.Hour}
 	for _, e := range lookups {
-		cells, cpu, err := measure(e.title(), e)
+		cost, err := b.costOf(ctx, e, at, folder.dir)
 		if err != nil {
 			return err
 		}
 
-		t.add(append(cells, "")...)
-		references = append(references, cpu)
+		t.add(e.title(), duration(cost.cached), "", duration(cost.fromDisk), "")
+		cheapest = searchCost{min(cheapest.cached, cost.cached), min(cheapest.fromDisk, cost.fromDisk)}
 	}
 
 	worst := goal{unit: "×", limit: 2}
 	for _, s := range searches {
-		cells, cpu, err := measure("search for "+s.name, s.endpoint)
+		cost, err := b.costOf(ctx, s.endpoint, at, folder.dir)
 		if err != nil {
 			return err
 		}
 
-		factor := ratio(cpu, slices.Min(references))
-		t.add(append(cells, times(factor))...)
+		factor := ratio(cost.cached, cheapest.cached)
+		t.add("search for "+s.name, duration(cost.cached), times(factor),
+			duration(cost.fromDisk), times(ratio(cost.fromDisk, cheapest.fromDisk)))
 
 		if factor > worst.measured {
 			worst.name, worst.measured = title+": a suggestion against a lookup, at worst: "+s.name, factor
@@ -123,6 +113,25 @@ func (b *bench) compareSearches(ctx context.Context, title string, last stage, s
 	fmt.Fprint(b.out, &t)
 	b.goals = append(b.goals, worst)
 	return nil
+}
+
+// searchCost is the mean CPU time of a request, with the data in the page cache and without.
+type searchCost struct{ cached, fromDisk time.Duration }
+
+// costOf asks two new origins. The first starts with an empty page cache, and fills it for the second.
+func (b *bench) costOf(ctx context.Context, e endpoint, at site, dir string) (cost searchCost, err error) {
+	dropDatabases(dir)
+
+	for _, cpu := range []*time.Duration{&cost.fromDisk, &cost.cached} {
+		answers, err := b.askEnough(ctx, e, at)
+		if err != nil {
+			return cost, err
+		}
+
+		each, _ := mean(answers)
+		*cpu = each.CPU
+	}
+	return cost, nil
 }
 
 func (b *bench) firstSearch(ctx context.Context, t target) (cpu time.Duration, err error) {
