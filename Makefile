@@ -168,7 +168,7 @@ bench-purge: ## a hit after 10,000 unrelated purges, beside a hit without purges
 
 screenshots: ## each page and state, light and dark, wide and narrow, as pictures in run/screenshots
 	@rm -rf run/screenshots
-	go test ./pkg/mirrortest/browser -run TestScreenshots -count=1 -screenshots $(CURDIR)/run/screenshots
+	go test ./pkg/mirrortest/browser -run 'TestScreenshots|TestResearch' -count=1 -timeout 30m -screenshots $(CURDIR)/run/screenshots
 
 e2e-world: ## five regions, two origins, six clients in network namespaces, with injected failures; as root, 55 minutes (SCENARIOS='GeoIP.*' ROUNDS=1: a short run)
 	go test ./pkg/mirrortest/world -run TestWorld -count=1 -timeout 2h -v -strict -scenarios '$(or $(SCENARIOS),.*)' -rounds $(or $(ROUNDS),0)
