@@ -99,9 +99,13 @@ func (pl *planner) keyByCatalogue(p *plan, r *http.Request, current *catalogue.V
 		x.query = r.URL.RawQuery
 		p.Target = pl.target(r, x.query)
 	}
-	if r.Header.Get("Authorization") != "" || c.Unsafe {
+
+	// The canonical request would lose the client's order to keep the body from an upstream server.
+	limitsForwarding := r.Method == http.MethodPost && r.Header.Get("Ensembl-Forward") != ""
+	if r.Header.Get("Authorization") != "" || c.Unsafe || limitsForwarding {
 		return
 	}
+
 	pl.cache.SetKey(&p.Request, c.Key)
 	p.Target, p.Tags, p.callback, p.stream = c.Target, c.Tags(), c.Callback, nil
 	p.Policy.Anonymous, p.ShareErrors, p.repeatable = true, true, true

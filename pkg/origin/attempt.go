@@ -19,7 +19,9 @@ type attempt struct {
 	endpoint *ensembl.Endpoint
 	trace    *genomedb.Trace
 	header   http.Header // of the response
-	kept     bool        // Config.NoForward names the endpoint
+
+	kept      bool // Config.NoForward names the endpoint, or forbidden is set
+	forbidden bool // the client has sent Ensembl-Forward: never
 
 	call     ensembl.Call
 	gap      coverage.Gap
@@ -152,7 +154,10 @@ func lacks(what []string) string { return "the local data lacks " + strings.Join
 // refusal returns the error for a request that needs the upstream server and may not go there.
 func (a *attempt) refusal(reason string) *ensembl.Error {
 	advice := "Streams are not forwarded to the upstream server; send a JSON batch instead."
-	if a.kept {
+	switch {
+	case a.forbidden:
+		advice = "The request has Ensembl-Forward: never."
+	case a.kept:
 		advice = keptAdvice
 	}
 	return unavailable("This server cannot answer: " + reason + ". " + advice)

@@ -73,7 +73,8 @@ func (h *Handler) serveWithFallback(w http.ResponseWriter, r *http.Request, s *s
 // tryLocal responds from the local data, unless it returns a declined attempt. A request that waits for the upstream
 // server afterwards does not count against the local limits.
 func (h *Handler) tryLocal(w http.ResponseWriter, r *http.Request, s *state, m match) *attempt {
-	a := &attempt{coverage: s.coverage, header: w.Header(), kept: h.keeps(r, m)}
+	forbidden := forbidsForwarding(r) && !m.Streams() // a stream stays here anyway, and has rules of its own
+	a := &attempt{coverage: s.coverage, header: w.Header(), kept: forbidden || h.keeps(r, m), forbidden: forbidden}
 
 	ordinary := r.Method == http.MethodGet || r.Method == http.MethodHead || r.Method == http.MethodPost
 	if !m.ok && !a.kept && ordinary {

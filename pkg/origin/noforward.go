@@ -12,8 +12,8 @@ import (
 
 const keptAdvice = "Its operator does not forward such requests to the upstream server (origin serve --no-forward)."
 
-// forbidsForwarding reports whether a client wants a stream to stay on this machine. The client may have read the
-// catalogue of another origin of the same edge. An origin with local data forwards no stream anyway.
+// forbidsForwarding reports whether a client wants its POST to stay on this machine. The client may have read the
+// catalogue of another origin of the same edge.
 func forbidsForwarding(r *http.Request) bool {
 	return r.Method == http.MethodPost && strings.EqualFold(r.Header.Get("Ensembl-Forward"), "never")
 }

@@ -2,6 +2,7 @@ package search
 
 import (
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -121,6 +122,28 @@ func TestUpstreamIsAskedForAGeneNamedLikeAChromosome(t *testing.T) {
 	check(t, mirror, "human", []searchCase{{"x", "interval X:1-1050000 location!", ""}})
 	if upstream.count("/lookup/symbol/human/x") != 1 {
 		t.Errorf("the requests are %q", upstream.targets)
+	}
+}
+
+func TestClientKeepsItsPostLocal(t *testing.T) {
+	upstream := newUpstream(t, http.StatusNotFound)
+	genome := editedSample(t, `DELETE FROM "mirrornet.databases" WHERE owner = 'mus_musculus'`)
+
+	partial := serve(t, origin.Config{Genome: genome, Fallback: upstream})
+	partial.SetFallbackRelease(genome.ReleaseName(), genome.Data(), nil)
+
+	for _, c := range []struct {
+		header    string
+		forwarded int
+	}{{"never", 0}, {"", 1}} {
+		r := httptest.NewRequest(http.MethodPost, "/lookup/symbol/mouse", strings.NewReader(`{"symbols":["Braf"]}`))
+		r.Header.Set("Content-Type", "application/json")
+		r.Header.Set("Ensembl-Forward", c.header)
+		partial.ServeHTTP(httptest.NewRecorder(), r)
+
+		if upstream.count("/lookup/symbol") != c.forwarded {
+			t.Errorf("Ensembl-Forward: %s: the requests are %q", c.header, upstream.targets)
+		}
 	}
 }
 

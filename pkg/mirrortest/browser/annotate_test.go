@@ -328,6 +328,13 @@ func testAnnotateUpstream(t *testing.T, c *chromium) {
 	if err != nil || reply.StatusCode != http.StatusServiceUnavailable {
 		t.Errorf("a stream that may not be forwarded: %v, %v", reply, err)
 	}
+
+	reply, err = mirror.n.Ask(http.MethodPost, europe, "/vep/human/region", `{"variants":["22-50674500-C-A"]}`,
+		"Content-Type", apispec.JSON, "Ensembl-Forward", "never")
+	if err != nil || reply.StatusCode != http.StatusServiceUnavailable {
+		t.Errorf("a batch that may not be forwarded: %v, %v", reply, err)
+	}
+
 	if early := server.Log().Under("/vep"); len(early) > 0 || p.bodies() != "" {
 		t.Errorf("variants were sent without consent: %v", early)
 	}
