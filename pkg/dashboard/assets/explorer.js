@@ -343,7 +343,8 @@ if (form) {
     const list = pasted(text, endpoint.versions);
 
     // Spaces and commas are a part of some entries, such as VCF lines.
-    const hasNotations = endpoint.variants && !list.every((entry) => /^[a-z]+[0-9]+$/i.test(entry));
+    const isWhole = (entry) => /^[a-z]+[0-9]+$|^[^:]+:[cgmnpr]\..+/i.test(entry);
+    const hasNotations = endpoint.variants && (text.includes('.[') || !list.every(isWhole));
     const maySplit = !hasNotations && !field.examples?.some((e) => /[\s,]/.test(e));
     const isOneValue = list.length === 1 && field.type === 'string';
     if (box.matches('textarea') ? !maySplit : !isOneValue) return;

@@ -57,6 +57,9 @@ export class Tiles {
   #largest;
   #merged = {tiles: []};
 
+  /** onChange runs when a tile has arrived or failed, whoever asked for it. */
+  onChange = () => {};
+
   /**
    * layer has sizes (of tiles, ascending), mostTiles (the widest view, in tiles) and convert (from the API's items to
    * features). fetchTile resolves to the items of a tile.
@@ -79,13 +82,13 @@ export class Tiles {
     return cover(interval, this.#sizeFor(interval), this.sequenceLength);
   }
 
-  /** load fetches the missing tiles of an interval, and calls arrived after each. Failures are reported by read. */
-  async load(interval, arrived) {
+  /** load fetches the missing tiles of an interval. Failures are reported by read. */
+  async load(interval) {
     const size = this.#sizeFor(interval);
-    await Promise.all(this.cover(interval).map((place) => this.#fetch(place, size).then(arrived)));
+    await Promise.all(this.cover(interval).map((place) => this.#fetch(place, size).then(this.onChange)));
 
     const serverWantsSmallerTiles = this.#sizeFor(interval) < size;
-    if (serverWantsSmallerTiles) await this.load(interval, arrived);
+    if (serverWantsSmallerTiles) await this.load(interval);
   }
 
   /**

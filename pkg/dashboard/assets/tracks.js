@@ -16,7 +16,7 @@ const mostBases = 200; // a longer view has no track of bases
 const overlap = (feature) => (species, region) => ({endpoint: 'overlap_region', params: {species, region, feature}});
 
 // A tile has only its own exons of a transcript.
-const transcriptsOf = (items) => fromOverlap(items).map((f) => ({...f, tiled: true}));
+const transcriptsOf = (items) => fromOverlap(items).map((f) => ({exons: [], coding: [], ...f, tiled: true}));
 
 // The largest tile is below the default limit of /overlap, which is 5 million bases. Human has a known variant every
 // few bases, so their tiles are small.
@@ -129,6 +129,8 @@ class TileSource {
   show(title, container) {
     const open = (redraw) => browse(this, redraw);
     this.figure = new Figure([{title, open}], container, isSample());
+
+    for (const tiles of Object.values(this.opened.tiles)) tiles.onChange = () => this.redraw();
     this.load();
     return this.figure.element;
   }
@@ -182,7 +184,7 @@ class TileSource {
     this.figure.element.ariaBusy = 'true';
     this.panel.showCalls(...types.flatMap((type) => this.opened.calls(type, {start, end}).slice(0, 1)));
 
-    await Promise.all(types.map((type) => this.opened.tiles[type].load({start, end}, () => this.redraw())));
+    await Promise.all(types.map((type) => this.opened.tiles[type].load({start, end})));
 
     const stillInView = this.interval.start === start && this.interval.end === end;
     if (stillInView) this.figure.element.ariaBusy = 'false';

@@ -103,7 +103,7 @@ func testSuggestions(p *page) {
 
 	p.emulate(phone)
 	p.fill("#find", "mapk12")
-	p.shows("#find-list", "MAPK12")
+	p.shows("#find-list li", "MAPK12")
 	p.click("#find-list li")
 	p.arrives("gene=ENSG00000188130")
 }
