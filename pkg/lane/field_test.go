@@ -35,6 +35,9 @@ var reviewedUses = map[string][]string{
 	// Read for purges, which never use the lane.
 	"Soft-Purge": {"pkg/edge"}, "Fastly-Soft-Purge": {"pkg/edge"}, "X-Real-Ip": {"pkg/edge", "pkg/purge"},
 
+	// Read for POSTs, which never use the lane.
+	"Ensembl-Forward": {"pkg/edge"},
+
 	// The client's class, Alt-Svc (by their presence), purges and requests to sources.
 	"X-Forwarded-For": {"cmd/edge/internal/node", "pkg/edge", "pkg/purge"},
 	"Forwarded":       {"pkg/edge", "pkg/purge"},
