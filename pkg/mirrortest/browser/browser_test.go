@@ -40,7 +40,12 @@ func TestBrowser(t *testing.T) {
 		})
 	})
 	t.Run("states", func(t *testing.T) { testStates(t, c, states) })
-	for _, v := range []view{desk, phone} {
+
+	views := []view{desk}
+	if *everyLook {
+		views = append(views, phone)
+	}
+	for _, v := range views {
 		for _, s := range []step{{"places", testPlaces}, {"note", testNote}, {"choice", testChoice},
 			{"copied", testCopied}, {"keyboard", testKeyboard}, {"network", testNetwork}, {"hidden", testHidden},
 			{"admin", testAdmin}, {"purge", testPurge},

@@ -131,7 +131,7 @@ func breakdown(t *testing.T, c *chromium) {
 			s.regions.some((r) => r.state === 'unreachable'))`)
 }
 
-var everyLook = flag.Bool("looks", false, "check all four combinations of theme and width instead of two")
+var everyLook = flag.Bool("looks", false, "check four combinations of theme and width, and each step on a phone too")
 
 // looks lists the widths and themes to check.
 var looks = []view{
