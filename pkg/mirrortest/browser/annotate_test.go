@@ -226,6 +226,21 @@ func testAnnotateSamples(t *testing.T, c *chromium) {
 			t.Errorf("%s is in a request or a link", private)
 		}
 	}
+
+	// Keys alone lead from a file to the table of its missense variants.
+	p = openAnnotate(t, c, "", "saccharomyces_cerevisiae")
+	p.tabTo("input[type=file]")
+	p.upload("yeast.vcf", []byte(vcf))
+	p.shows("#job", "Annotated 101 variants")
+
+	for _, control := range []string{"[data-term=missense_variant]", "#save-tsv"} {
+		p.tabTo(control)
+		p.keys(kb.Enter)
+	}
+
+	isRow := func(line string) bool { return !strings.HasPrefix(line, "LINE") }
+	sameLines(t, "the missense variants", sortedLines(p.saved("yeast.consequences.tsv"), isRow),
+		sortedLines(streamed(t, c, target, apispec.TSV, vcf), isMissense))
 }
 
 // A list may mix notations, and works by keyboard. Its faults are in plain sight.
