@@ -94,24 +94,26 @@ func (b *bench) compareSearches(ctx context.Context, title string, last stage, s
 		cheapest = searchCost{min(cheapest.cached, cost.cached), min(cheapest.fromDisk, cost.fromDisk)}
 	}
 
-	worst := goal{unit: "×", limit: 2}
+	worst, worstFromDisk := goal{unit: "×", limit: 2}, goal{unit: "×", limit: 2}
 	for _, s := range searches {
 		cost, err := b.costOf(ctx, s.endpoint, at, folder.dir)
 		if err != nil {
 			return err
 		}
 
-		factor := ratio(cost.cached, cheapest.cached)
-		t.add("search for "+s.name, duration(cost.cached), times(factor),
-			duration(cost.fromDisk), times(ratio(cost.fromDisk, cheapest.fromDisk)))
+		factor, fromDisk := ratio(cost.cached, cheapest.cached), ratio(cost.fromDisk, cheapest.fromDisk)
+		t.add("search for "+s.name, duration(cost.cached), times(factor), duration(cost.fromDisk), times(fromDisk))
 
 		if factor > worst.measured {
 			worst.name, worst.measured = title+": a suggestion against a lookup, at worst: "+s.name, factor
 		}
+		if fromDisk > worstFromDisk.measured {
+			worstFromDisk.name, worstFromDisk.measured = title+": the same from disk, at worst: "+s.name, fromDisk
+		}
 	}
 
 	fmt.Fprint(b.out, &t)
-	b.goals = append(b.goals, worst)
+	b.goals = append(b.goals, worst, worstFromDisk)
 	return nil
 }
 
