@@ -8,7 +8,7 @@ import (
 func TestTiles(t *testing.T) {
 	program, err := exec.LookPath("node")
 	if err != nil {
-		t.Skipf("needs Node.js: %v", err)
+		t.Skipf("install Node.js (Debian, Ubuntu: apt-get install nodejs): %v", err)
 	}
 
 	// The flag makes Node.js load .js files as modules.

@@ -79,7 +79,7 @@ func node(t *testing.T, q scriptInput) (r scriptOutput) {
 	t.Helper()
 	program, err := exec.LookPath("node")
 	if err != nil {
-		t.Skipf("needs Node.js: %v", err)
+		t.Skipf("install Node.js (Debian, Ubuntu: apt-get install nodejs): %v", err)
 	}
 	// Encode empty lists as [], not null.
 	q.Requests, q.Headers, q.Numbers, q.Errors = append([]formInput{}, q.Requests...),
