@@ -2,9 +2,14 @@
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 VERSION ?= $(shell git describe --always --dirty 2>/dev/null || echo dev)
-GOFLAGS_BUILD = -trimpath -ldflags "-X main.version=$(VERSION)"
 FUZZTIME ?= 10s
 GO_NEEDED = $(shell sed -n 's/^go //p' go.mod)
+
+# All targets use these flags, and so do tests that build the programs. Each package is therefore compiled once.
+# Debugging information would take an eighth of the build time. Your own GOFLAGS come last and take precedence.
+COMPILER_FLAGS = -trimpath -gcflags=all=-dwarf=false
+export GOFLAGS := $(COMPILER_FLAGS) $(filter-out $(COMPILER_FLAGS),$(shell cd / && go env GOFLAGS 2>/dev/null))
+export CGO_ENABLED := 0
 
 .PHONY: help go-version build package install uninstall prove-package bin/demo run edge test quick test-all check tools formatted compiled lint vet staticcheck compat conformance keys oracle restarts bench bench-origin bench-genome bench-vep bench-release bench-batch bench-purge bench-pull bench-warm bench-mirror bench-isolation screenshots e2e-world fuzz cover clean
 
@@ -21,7 +26,7 @@ go-version:
 build: go-version ## bin/edge and bin/origin
 	@test -e bin/edge || echo "Building bin/edge and bin/origin. The first time, this downloads and compiles all libraries: up to 5 minutes."
 	@mkdir -p bin
-	CGO_ENABLED=0 go build $(GOFLAGS_BUILD) -o bin/ ./cmd/edge ./cmd/origin
+	go build -ldflags "-X main.version=$(VERSION)" -o bin/ ./cmd/edge ./cmd/origin
 
 bin/demo: build
 	@go build -o bin/demo ./pkg/demo
@@ -75,16 +80,11 @@ WITHOUT_RACE = cmd/origin|pkg/(mirrortest|ensembl/|genomedb/(load|sample|track|r
 test-all: go-version ## every test whole, with the race detector, browsers, databases and the released version; CI runs test and this
 	@./.ci/tools all
 	go test -race -vet=off -timeout 20m $$(go list ./... | grep -vE '$(WITHOUT_RACE)')
-	$(AS_QUICK) go test -vet=off -timeout 20m $$(go list ./... | grep -E '$(WITHOUT_RACE)' | grep -v mirrortest/world)
-	$(AS_QUICK) go test -vet=off ./pkg/mirrortest/world # alone, because CPU load looks like a network failure to its 22 processes
-	$(AS_QUICK) go test -vet=off -run 'Alloc|Million|Memory' ./pkg/lane ./cmd/edge # the race detector distorts memory use
+	go test -vet=off -timeout 20m $$(go list ./... | grep -E '$(WITHOUT_RACE)' | grep -v mirrortest/world)
+	go test -vet=off ./pkg/mirrortest/world # alone, because CPU load looks like a network failure to its 22 processes
+	go test -vet=off -run 'Alloc|Million|Memory' ./pkg/lane ./cmd/edge # the race detector distorts memory use
 	cd pkg/mirrortest/mysql8 && go vet . && go test .
 	$(MAKE) --no-print-directory lint PACKAGES=./.ci/lint # ./... skips this folder
-
-# One set of flags, so that each package is compiled once. No test reads debugging information, which takes an eighth of the build time.
-AS_QUICK = CGO_ENABLED=0 GOFLAGS="$(GOFLAGS) -trimpath -gcflags=all=-dwarf=false"
-compiled lint quick: export CGO_ENABLED = 0
-compiled lint quick: export GOFLAGS += -trimpath -gcflags=all=-dwarf=false
 
 check: formatted lint ## formatting, vet and staticcheck, by tools that go.mod pins
 
@@ -120,7 +120,7 @@ keys: ## PAIRS (default a million) cases of equal and unequal requests through a
 CASES ?= 1000000
 SAMPLE ?= 10
 oracle: ## CASES (default a million) random alleles on two real genomes, beside an independent oracle (SEED=N: other alleles; SAMPLE=1: all spellings of each allele, not of one in 10)
-	$(AS_QUICK) go test ./pkg/mirrortest/oracle -run TestProperties -count 1 -timeout 4h -v -cases $(CASES) -sample $(SAMPLE) $(call option,seed,SEED)
+	go test ./pkg/mirrortest/oracle -run TestProperties -count 1 -timeout 4h -v -cases $(CASES) -sample $(SAMPLE) $(call option,seed,SEED)
 
 bench: build ## the cache beside HAProxy, nginx and Varnish (BENCH='-rows 1kB,304 -rounds 1': a short run; BENCH=-h: all flags)
 	@go build -o bin/bench ./pkg/bench
