@@ -23,7 +23,7 @@ func TestRanks(t *testing.T) {
 
 	const list = "import {terms, impactOf} from './assets/consequence-terms.js';" +
 		"for (const term of terms) console.log(term, impactOf(term))"
-	out, err := exec.Command(program, "--experimental-default-type=module", "--no-warnings", "--input-type=module", "-e",
+	out, err := exec.Command(program, "--input-type=module", "-e",
 		list).Output()
 	if err != nil {
 		t.Fatal(err)
@@ -130,7 +130,7 @@ func TestProjectionOfScript(t *testing.T) {
 	const render = "const {place} = await import(process.argv[1] + '/network-projection.js');" +
 		"const list = []; for (let x = 0; x <= 1000; x += 50) for (let y = 0; y <= 555; y += 37) list.push([x, y, " +
 		"...place(x, y)]); console.log(JSON.stringify(list))"
-	out, err := exec.Command(program, "--experimental-default-type=module", "--no-warnings", "--input-type=module", "-e",
+	out, err := exec.Command(program, "--input-type=module", "-e",
 		render, assets).Output()
 	if err != nil {
 		t.Fatal(err)

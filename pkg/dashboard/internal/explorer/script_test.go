@@ -94,8 +94,7 @@ func node(t *testing.T, q scriptInput) (r scriptOutput) {
 		t.Fatal(err)
 	}
 	var stderr strings.Builder
-	// The flag makes Node.js load .js files as modules.
-	cmd := exec.Command(program, "--experimental-default-type=module", "--no-warnings", "testdata/request.mjs", assets)
+	cmd := exec.Command(program, "testdata/request.mjs", assets)
 	cmd.Stdin, cmd.Stderr = strings.NewReader(string(in)), &stderr
 	out, err := cmd.Output()
 	if err != nil {

@@ -24,7 +24,7 @@ func runTablesScript[T any](t *testing.T, expression string, input []string) (re
 	script := `import {readIDs, rowsOf, sumUp} from '../../assets/tables-ids.js';
 		const input = JSON.parse(process.argv[1]);
 		console.log(JSON.stringify(await (` + expression + `)));`
-	out, err := exec.Command(node, "--experimental-default-type=module", "--no-warnings", "--input-type=module",
+	out, err := exec.Command(node, "--input-type=module",
 		"-e", script, string(encoded)).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %s", err, out)
