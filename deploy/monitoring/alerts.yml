@@ -1,4 +1,4 @@
-# docs/operate.md explains what to do for each alert.
+# docs/monitoring.md explains what to do for each alert.
 groups:
   - name: mirrornet
     rules:

@@ -1,7 +1,7 @@
 // Package settings reads an edge's configuration from edge.yaml, the environment and flags.
 //
 // [Read] parses the values, [Check] also validates the files that they name, and [Config.Warnings] finds likely
-// mistakes. To add a setting, extend document.go, Config, parse.go and the table in docs/deploy.md.
+// mistakes. To add a setting, extend document.go, Config, parse.go and the table in docs/settings.md.
 package settings
 
 import (
@@ -20,7 +20,7 @@ import (
 	"mirrornet/pkg/tracing"
 )
 
-// Config is the parsed configuration of a node. docs/deploy.md describes each setting.
+// Config is the parsed configuration of a node. docs/settings.md describes each setting.
 type Config struct {
 	Node            string
 	Region          region.Name

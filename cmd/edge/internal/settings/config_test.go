@@ -338,16 +338,16 @@ func FuzzParsePrefix(f *testing.F) {
 }
 
 func TestSettingsAreDocumented(t *testing.T) {
-	page, err := os.ReadFile("../../../../docs/deploy.md")
+	page, err := os.ReadFile("../../../../docs/settings.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, f := range new(document).all() {
 		if !strings.Contains(string(page), "\n| `"+f.path+"` |") {
-			t.Errorf("the table in docs/deploy.md has no row for %s", f.path)
+			t.Errorf("the table in docs/settings.md has no row for %s", f.path)
 		}
 		if regexp.MustCompile("\n[|] `"+f.path+"` .*[|] yes [|]\n").Match(page) != Reloadable(f.path) {
-			t.Errorf("the reload column in docs/deploy.md is wrong for %s", f.path)
+			t.Errorf("the reload column in docs/settings.md is wrong for %s", f.path)
 		}
 	}
 }
