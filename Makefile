@@ -2,7 +2,6 @@
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 VERSION ?= $(shell git describe --always --dirty 2>/dev/null || echo dev)
-FUZZTIME ?= 10s
 GO_NEEDED = $(shell sed -n 's/^go //p' go.mod)
 
 # All targets use these flags, and so do tests that build the programs. Each package is therefore compiled once.
@@ -173,9 +172,9 @@ screenshots: ## each page and state, light and dark, wide and narrow, as picture
 e2e-world: ## five regions, two origins, six clients in network namespaces, with injected failures; as root, 55 minutes (SCENARIOS='GeoIP.*' ROUNDS=1: a short run)
 	go test ./pkg/mirrortest/world -run TestWorld -count=1 -timeout 2h -v -strict -scenarios '$(or $(SCENARIOS),.*)' -rounds $(or $(ROUNDS),0)
 
-fuzz: ## each fuzz target for FUZZTIME (default 10s)
-	@set -e; for pkg in $$(go list ./...); do for f in $$(go test -list '^Fuzz' $$pkg 2>/dev/null | grep ^Fuzz || true); do \
-		echo "$$pkg $$f"; go test -run '^$$' -fuzz "^$$f$$" -fuzztime $(FUZZTIME) $$pkg; done; done
+fuzz: ## each fuzz target for a minute, one on each core (FUZZ=pkg/store: those whose FOLDER/NAME matches; FUZZTIME=10s; JOBS=1)
+	@go build -o bin/fuzz ./.ci/fuzz
+	@exec bin/fuzz $(call option,match,FUZZ) $(call option,jobs,JOBS) $(if $(FUZZTIME),-time $(FUZZTIME))
 
 cover: ## statement coverage, by package
 	go test -cover ./...

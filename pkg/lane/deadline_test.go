@@ -13,7 +13,9 @@ import (
 // The deadline tests mostly wait, so they all run in parallel.
 func TestMain(m *testing.M) {
 	flag.Parse()
-	flag.Set("test.parallel", "64")
+	if flag.Lookup("test.fuzz").Value.String() == "" { // the fuzzer would start as many processes
+		flag.Set("test.parallel", "64")
+	}
 	os.Exit(m.Run())
 }
 
