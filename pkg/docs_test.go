@@ -78,7 +78,7 @@ func TestDocsIndexListsEveryPage(t *testing.T) {
 	}
 
 	for _, page := range files.pages() {
-		if !listed[page] {
+		if path.Dir(page) == "docs" && !listed[page] {
 			t.Errorf("%s does not list %s", index, page)
 		}
 	}

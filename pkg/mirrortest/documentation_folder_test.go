@@ -1,11 +1,16 @@
 package mirrortest
 
 import (
+	"errors"
+	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -14,21 +19,16 @@ import (
 // folderBin names the folder of the programs. It is set only inside the namespaces.
 const folderBin = "MIRRORNET_FOLDER_BIN"
 
-// TestEmptyFolder runs the blocks of docs/ that are marked empty-folder, as written. They use the default ports, so
-// the test runs itself again in a network namespace.
+// TestEmptyFolder runs the blocks that are marked empty-folder, as written.
 func TestEmptyFolder(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: builds and starts programs")
-	}
-	root, bin := Root(t), os.Getenv(folderBin)
+	bin := isolate(t)
 	if bin == "" {
-		rerunIsolated(t, root)
 		return
 	}
-	t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
-	t.Setenv("no_proxy", "*")
+
+	root := Root(t)
 	texts, count := pages(t, root), 0
-	for _, page := range []string{"docs/deploy.md", "docs/regions.md", "docs/datasets.md", "docs/api-modules.md"} {
+	for _, page := range slices.Sorted(maps.Keys(texts)) {
 		list := blocks(page, texts[page])
 		for i, b := range list {
 			if b.language != "sh empty-folder" {
@@ -40,7 +40,7 @@ func TestEmptyFolder(t *testing.T) {
 				if i > 0 && list[i-1].language == "go empty-folder" {
 					f.prepareProgram(root, list[i-1].text)
 				}
-				f.runBlock(b.text, list[i+1].text)
+				f.runBlock(b.text, expectedOutput(list, i))
 				if strings.Contains(b.text, "edge serve --origins") {
 					f.checkSingleEdge()
 				}
@@ -84,17 +84,44 @@ func (f folder) checkDemoOptions() {
 	f.expect("! curl -s http://127.0.0.1:29084/livez", "")
 }
 
-func rerunIsolated(t *testing.T, root string) {
+// isolate runs the calling test again in namespaces that have only loopback, so that it can use the default ports.
+// In that run it returns the folder of the programs, which is also in PATH. In the outer run it returns "".
+func isolate(t *testing.T) (bin string) {
+	if testing.Short() {
+		t.Skip("long: builds and starts programs")
+	}
+
+	bin = os.Getenv(folderBin)
+	if bin == "" {
+		rerunIsolated(t)
+		return ""
+	}
+
+	t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
+	t.Setenv("no_proxy", "*")
+	t.Setenv("NO_PROXY", "*")
+	return bin
+}
+
+func rerunIsolated(t *testing.T) {
 	isolated := func(args ...string) *exec.Cmd {
-		return exec.Command("unshare", append([]string{"--map-root-user", "--net", "--uts", "sh", "-ec",
+		return exec.Command("unshare", append([]string{"--map-root-user", "--net", "--uts", "--mount", "sh", "-ec",
 			`ip link set lo up; hostname Web-1.Example.ORG; exec "$@"`, "sh"}, args...)...)
 	}
 	if out, err := isolated("true").CombinedOutput(); err != nil {
 		t.Skipf("needs Linux namespaces, unshare and ip: %v %s", err, out)
 	}
+
 	bin := t.TempDir()
-	Build(t, root, bin)
-	cmd := isolated(os.Args[0], "-test.run=^TestEmptyFolder$", "-test.v")
+	Build(t, Root(t), bin)
+
+	// The inner run keeps a selection of subtests.
+	selection := "^" + t.Name() + "$"
+	if _, subtests, ok := strings.Cut(flag.Lookup("test.run").Value.String(), "/"); ok {
+		selection += "/" + subtests
+	}
+
+	cmd := isolated(os.Args[0], "-test.run="+selection, "-test.v")
 	cmd.Env = append(os.Environ(), folderBin+"="+bin)
 	out, err := cmd.CombinedOutput()
 	t.Logf("%s", out)
@@ -142,33 +169,44 @@ func (f folder) runBlock(text, want string) {
 	f.expect(parts[len(parts)-1], want)
 }
 
+// A terminal holds a running server.
+type terminal struct {
+	cmd    *exec.Cmd
+	output lockedBuffer
+	wait   func() error
+}
+
+// interrupt presses Ctrl-C, and waits until the server has ended.
+func (t *terminal) interrupt() {
+	t.cmd.Process.Signal(os.Interrupt)
+	t.wait() // the cleanup of serve checks the result
+}
+
 // serve runs a server until the test ends. Its PATH holds only the project's programs, and so no memcached.
-func (f folder) serve(line string) {
-	var out lockedBuffer
+func (f folder) serve(line string) *terminal {
 	cmd := f.command(`PATH="$1"; exec `+line, f.bin)
-	cmd.Stdout, cmd.Stderr = &out, &out
+	server := &terminal{cmd: cmd, wait: sync.OnceValue(cmd.Wait)}
+
+	cmd.Stdout, cmd.Stderr = &server.output, &server.output
 	if err := cmd.Start(); err != nil {
 		f.Fatal(err)
 	}
+
 	f.Cleanup(func() {
 		cmd.Process.Signal(syscall.SIGTERM)
-		if err := cmd.Wait(); f.Failed() || cmd.ProcessState.ExitCode() > 0 {
-			f.Errorf("%s: %v\n%s", line, err, out.String())
+		if err := server.wait(); f.Failed() || cmd.ProcessState.ExitCode() > 0 {
+			f.Errorf("%s: %v\n%s", line, err, server.output.String())
 		}
 	})
+	return server
 }
 
-// expect repeats a script until it succeeds and prints each line of want, up to any "…".
+// expect repeats a script until it succeeds and prints each line of want.
 func (f folder) expect(script, want string) {
 	f.Helper()
 	Within(f.T, 2*time.Minute, script, func() error {
 		out, err := f.command(script).CombinedOutput()
-		for line := range strings.Lines(want) {
-			if line, _, _ = strings.Cut(strings.TrimSpace(line), "…"); !strings.Contains(string(out), line) {
-				return fmt.Errorf("the output has no %q:\n%s", line, out)
-			}
-		}
-		return err
+		return errors.Join(err, hasLines(string(out), want))
 	})
 }
 

@@ -57,6 +57,25 @@ func blocks(page, text string) (list []block) {
 	return list
 }
 
+// expectedOutput returns the text block that follows the block list[i] on its page, if there is one.
+func expectedOutput(list []block, i int) string {
+	if i+1 == len(list) || list[i+1].language != "text" || list[i+1].page != list[i].page {
+		return ""
+	}
+	return list[i+1].text
+}
+
+// hasLines checks that output has each line of want, up to any "…".
+func hasLines(output, want string) error {
+	for line := range strings.Lines(want) {
+		line, _, _ = strings.Cut(strings.TrimSpace(line), "…")
+		if !strings.Contains(output, line) {
+			return fmt.Errorf("the output has no %q:\n%s", line, output)
+		}
+	}
+	return nil
+}
+
 // TestDocumentation runs every command of README.md and docs/ against a running network. It also checks the expected
 // outputs and the sample files.
 func TestDocumentation(t *testing.T) {
@@ -137,21 +156,15 @@ func TestDocumentation(t *testing.T) {
 				}
 				return out
 			}
-			if i+1 == len(list) || list[i+1].language != "text" || list[i+1].page != b.page {
+
+			want := here(expectedOutput(list, i))
+			if want == "" {
 				run()
 				continue
 			}
+
 			// A new region takes a few seconds to appear.
-			Within(t, 10*time.Second, where, func() error {
-				out := run()
-				for want := range strings.Lines(list[i+1].text) {
-					want, _, _ = strings.Cut(strings.TrimSpace(here(want)), "…")
-					if !strings.Contains(out, want) {
-						return fmt.Errorf("the output of this block has no %q:\n%s", want, out)
-					}
-				}
-				return nil
-			})
+			Within(t, 10*time.Second, where, func() error { return hasLines(run(), want) })
 		}
 	}
 	_, table, _ := strings.Cut(texts["docs/architecture.md"], "## Parts")

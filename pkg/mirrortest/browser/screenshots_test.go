@@ -11,7 +11,10 @@ import (
 	"mirrornet/pkg/mirrortest"
 )
 
-var screenshots = flag.String("screenshots", "", "output directory of TestScreenshots")
+var (
+	screenshots   = flag.String("screenshots", "", "output directory of TestScreenshots")
+	readmePicture = flag.String("readme-picture", "", "output file of TestReadmePicture")
+)
 
 // TestScreenshots saves a screenshot of every state for review.
 func TestScreenshots(t *testing.T) {
@@ -44,6 +47,24 @@ func TestScreenshots(t *testing.T) {
 	t.Run("broken states", take(broken))
 }
 
+// TestReadmePicture saves the picture of README.md: a real gene, as a browser in Tokyo gets it.
+func TestReadmePicture(t *testing.T) {
+	if *readmePicture == "" {
+		t.Skip("-readme-picture FILE is not given")
+	}
+
+	n := mirrortest.Start(t, "-species", "homo_sapiens", "-assembly", "GRCh38",
+		"-annotation", genomeFile(t, "demo/ensembl111.gtf.gz"), "-fasta", genomeFile(t, "demo/genome.fa.gz"))
+	c := launch(t, n)
+	p := c.open(t, view{width: 1280, height: 985}, tokyo)
+
+	p.visit(c.canonical(europe, "/?gene=SHANK3"+ofHuman))
+	p.shows(".note", "Served from asia")
+	p.tiles()
+	p.settle()
+	p.save(*readmePicture, chromedp.CaptureScreenshot())
+}
+
 // picture saves a screenshot of the full page, or of the viewport if a dialog is open.
 func (p *page) picture(file string) {
 	p.Helper()
@@ -51,6 +72,11 @@ func (p *page) picture(file string) {
 	if eval[bool](p, `(() => { scrollTo({top: 0, behavior: 'instant'}); return document.querySelector('dialog[open]') !== null; })()`) {
 		take = chromedp.CaptureScreenshot()
 	}
+	p.save(file, take)
+}
+
+func (p *page) save(file string, take chromedp.Action[[]byte]) {
+	p.Helper()
 	ctx, cancel := p.within()
 	defer cancel()
 	picture, err := chromedp.Run(ctx, take)

@@ -1,0 +1,166 @@
+package mirrortest
+
+import (
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"mirrornet/pkg/mirrortest/standin"
+)
+
+// The pages name these servers. Inside the test's namespaces, both names lead to stand-ins.
+const (
+	ensemblHost   = "rest.ensembl.org"
+	publisherHost = "data.example.org"
+)
+
+// TestTutorialsOnOneMachine runs the blocks that are marked "sh tutorial", as written and each once. Those of a page
+// share a folder. A block that is marked "sh tutorial server" runs until another one starts the same program.
+func TestTutorialsOnOneMachine(t *testing.T) {
+	bin := isolate(t)
+	if bin == "" {
+		return
+	}
+
+	root := Root(t)
+	texts := pages(t, root)
+	public := startPublicServers(folder{t, t.TempDir(), bin}, root)
+
+	t.Run("README", func(t *testing.T) {
+		f := folder{t, t.TempDir(), bin}
+		f.run(`ln -s "$1" bin; cp "$2"/cmd/origin/testdata/genome/* "$3" .`, bin, root, public.keyFile)
+
+		servers := f.follow("README.md", texts)
+		f.expect("curl -s http://127.0.0.1:8000/lookup/id/ENSG00000157764", `"display_name":"BRAF"`)
+		servers["origin"].interrupt()
+
+		f.serve("origin serve --db data/")
+		f.serve("origin serve --db replica/ --listen 127.0.0.1:8001")
+		f.expect("curl -s http://127.0.0.1:8000/info/species", "my_species")
+		f.expect("curl -s http://127.0.0.1:8001/info/species", "homo_sapiens")
+	})
+
+	t.Run("mirror", func(t *testing.T) {
+		f := folder{t, t.TempDir(), bin}
+		f.follow("docs/tutorial-mirror.md", texts)
+		f.expect("curl -s -H 'Accept: text/html' http://127.0.0.1:8080/", "Search the genome")
+
+		// The page only rehearses an outage. This is a real one.
+		public.ensembl.SetState(standin.Down)
+		f.expect("python3 gene_ids.py BRAF BRCA2 IRAK1", "IRAK1 ENSG00000184216")
+		f.expect("curl -si http://127.0.0.1:8000/lookup/symbol/homo_sapiens/TP53", "HTTP/1.1 503")
+	})
+
+	t.Run("genome", func(t *testing.T) {
+		f := folder{t, t.TempDir(), bin}
+		f.follow("docs/tutorial-genome.md", texts)
+		f.expect("curl -s -H 'Accept: text/html' http://127.0.0.1:8080/", "Search the genome")
+		f.expect("curl -s http://127.0.0.1:8000/lookup/id/g1", "abcA")
+	})
+}
+
+// follow runs the tutorial blocks of a page. It returns the servers that still run, by the name of their program.
+func (f folder) follow(page string, texts map[string]string) map[string]*terminal {
+	servers := map[string]*terminal{}
+	steps := 0
+
+	list := blocks(page, texts[page])
+	for i, b := range list {
+		where := fmt.Sprintf("%s:%d", page, b.line)
+		want := expectedOutput(list, i)
+
+		switch b.language {
+		case "sh tutorial":
+			out, err := f.command(b.text).CombinedOutput()
+			if err != nil {
+				f.Fatalf("%s: %v\n%s", where, err, out)
+			}
+			if err := hasLines(string(out), want); err != nil {
+				f.Fatalf("%s: %v", where, err)
+			}
+
+		case "sh tutorial server":
+			program := filepath.Base(strings.Fields(b.text)[0])
+			if previous := servers[program]; previous != nil {
+				previous.interrupt()
+			}
+
+			server := f.serve(b.text)
+			Within(f.T, time.Minute, where, func() error { return hasLines(server.output.String(), "serving\n"+want) })
+			servers[program] = server
+
+		default:
+			continue
+		}
+		steps++
+	}
+
+	if steps < 3 {
+		f.Fatalf("%s has %d steps, want at least 3", page, steps)
+	}
+	return servers
+}
+
+// publicServers stand in for the servers on the internet.
+type publicServers struct {
+	ensembl *standin.Server // serves the sample genome
+	keyFile string          // holds the public key of the folder at publisherHost
+}
+
+func startPublicServers(f folder, root string) publicServers {
+	f.serve("origin serve --listen 127.0.0.1:7000")
+	f.run(`origin load --from "$1/pkg/origin/testdata/dump" --db ensembl/
+		origin publish --db ensembl/ --key-file publisher.key | tail -n 1 >publisher.pub`, root)
+	f.expect("curl -s http://127.0.0.1:7000/info/ping", "ping")
+
+	ensembl := standin.New(standin.Config{Origin: standin.Proxy("http://127.0.0.1:7000")})
+	sites := http.NewServeMux()
+	sites.Handle(ensemblHost+"/", ensembl)
+	sites.Handle(publisherHost+"/", http.FileServer(http.Dir(f.dir)))
+
+	listener, err := net.Listen("tcp", "127.0.0.1:443")
+	if err != nil {
+		f.Fatal(err)
+	}
+	certificate := f.trustedCertificate(ensemblHost, publisherHost)
+	server := &http.Server{Handler: sites, TLSConfig: &tls.Config{Certificates: []tls.Certificate{certificate}}}
+	go server.ServeTLS(listener, "", "")
+	f.Cleanup(func() { server.Close() })
+
+	f.run(`echo 127.0.0.1 localhost "$(hostname)" "$@" >hosts; mount --bind hosts /etc/hosts`, ensemblHost, publisherHost)
+
+	return publicServers{ensembl, filepath.Join(f.dir, "publisher.pub")}
+}
+
+// trustedCertificate returns a certificate for some hosts, and makes the programs that start later trust it.
+func (f folder) trustedCertificate(hosts ...string) tls.Certificate {
+	public, private, err := ed25519.GenerateKey(nil)
+	if err != nil {
+		f.Fatal(err)
+	}
+
+	template := &x509.Certificate{DNSNames: hosts, NotAfter: time.Now().Add(time.Hour)}
+	certificate, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
+	if err != nil {
+		f.Fatal(err)
+	}
+
+	file := filepath.Join(f.dir, "authority.pem")
+	err = os.WriteFile(file, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate}), 0o644)
+	if err != nil {
+		f.Fatal(err)
+	}
+	f.Setenv("SSL_CERT_FILE", file)
+
+	return tls.Certificate{Certificate: [][]byte{certificate}, PrivateKey: private}
+}
