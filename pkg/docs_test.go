@@ -38,10 +38,16 @@ var notSource = []string{".git", "bin", "dist", "run"}
 var sourceTypes = []string{"", ".go", ".js", ".html", ".json", ".yml", ".yaml", ".sh", ".env", ".service", ".socket",
 	".Dockerfile"}
 
-func TestDocsLinksResolve(t *testing.T) {
-	for _, fault := range readTree(t, os.DirFS("..")).brokenLinks() {
-		t.Error(fault)
-	}
+func TestDocs(t *testing.T) {
+	files := readTree(t, os.DirFS(".."))
+
+	t.Run("links resolve", func(t *testing.T) {
+		for _, fault := range files.brokenLinks() {
+			t.Error(fault)
+		}
+	})
+	t.Run("the index lists every page", func(t *testing.T) { checkIndex(t, files) })
+	t.Run("pages describe the present", func(t *testing.T) { checkWording(t, files) })
 }
 
 func TestDocsLinkCheckFindsFaults(t *testing.T) {
@@ -68,9 +74,8 @@ func TestDocsLinkCheckFindsFaults(t *testing.T) {
 	}
 }
 
-func TestDocsIndexListsEveryPage(t *testing.T) {
+func checkIndex(t *testing.T, files tree) {
 	const index = "docs/README.md"
-	files := readTree(t, os.DirFS(".."))
 
 	listed := map[string]bool{index: true}
 	for _, l := range files.links(index) {
@@ -84,9 +89,7 @@ func TestDocsIndexListsEveryPage(t *testing.T) {
 	}
 }
 
-func TestDocsDescribeThePresent(t *testing.T) {
-	files := readTree(t, os.DirFS(".."))
-
+func checkWording(t *testing.T, files tree) {
 	for _, page := range files.pages() {
 		for i, line := range proseLines(files.texts[page]) {
 			line = codeSpan.ReplaceAllString(line, "")
