@@ -39,11 +39,11 @@ write_tar() {
 }
 
 write_deb() (
-  nfpm=$(go tool -n nfpm)
+  go build -C "$here" -o "$work/nfpm" github.com/goreleaser/nfpm/v2/cmd/nfpm # go.mod in that folder pins it
   cd "$work/mirrornet"
   cp -R "$here/debian" .
   mv share/zsh/site-functions share/zsh/vendor-completions # Debian's zsh reads site-functions only in /usr/local
-  "$nfpm" package --config "$here/nfpm.yaml" --target "$work/$name.deb" >/dev/null
+  "$work/nfpm" package --config "$here/nfpm.yaml" --target "$work/$name.deb" >/dev/null
 )
 
 compile "$work/native"
