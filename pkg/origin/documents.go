@@ -84,10 +84,11 @@ func (h *Handler) serveCatalogue(w http.ResponseWriter, r *http.Request) {
 	serveDocument(w, r, s, apispec.JSON, `"`+s.hash+`"`, s.json)
 }
 
-// alwaysFails reports whether an endpoint of the catalogue can only return an error. genome is nil with an upstream.
+// alwaysFails reports whether an endpoint of the catalogue can only return an error. genome is nil with an upstream,
+// which is taken to lack tables as rest.ensembl.org does.
 func (cfg *Config) alwaysFails(e apispec.Endpoint, genome *genomedb.Registry) bool {
 	if genome == nil {
-		return slices.Contains(cfg.NoForward, firstSegment(e.Path))
+		return e.IsTable() || slices.Contains(cfg.NoForward, firstSegment(e.Path))
 	}
 
 	needed := ensembl.Endpoint{Needs: describe.Needs(e.ID)}

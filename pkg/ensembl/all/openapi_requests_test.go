@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/origin"
 )
@@ -96,6 +97,31 @@ func TestOpenAPIOmitsUnforwarded(t *testing.T) {
 	document := string(h.OpenAPI())
 	if strings.Contains(document, `"/vep/`) || !strings.Contains(document, `"/lookup/id/{id}":`) {
 		t.Error("the document must list /lookup and not /vep")
+	}
+}
+
+// An origin without data lists only what rest.ensembl.org has, and /search, which it builds from other endpoints.
+func TestOpenAPIOfMirrorOmitsAdditions(t *testing.T) {
+	h := newOrigin(t, origin.Config{Modules: all.Modules(), Upstream: http.NotFoundHandler()})
+	index, err := apispec.NewIndex(h.Catalogue())
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	served := map[string]bool{"search": true}
+	for _, d := range ensembl.AllDocumented() {
+		e, _, _ := index.Match(d.Method, strings.ReplaceAll(d.Path, ":", ""))
+		if e != nil {
+			served[e.ID] = true
+		}
+	}
+
+	document := string(h.OpenAPI())
+	for _, e := range h.Catalogue().Endpoints {
+		listed := strings.Contains(document, `"operationId":"`+e.ID+`"`)
+		if listed != served[e.ID] {
+			t.Errorf("%s %s is listed: %t, want %t", e.Method, e.Path, listed, served[e.ID])
+		}
 	}
 }
 
