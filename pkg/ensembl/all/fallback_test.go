@@ -57,6 +57,7 @@ func TestFallback(t *testing.T) {
 	t.Run("own species", func(t *testing.T) { testOwnSpecies(t, start(t, nil)) })
 	t.Run("elements", func(t *testing.T) { testElements(t, start(t, complete)) })
 	t.Run("plugins", func(t *testing.T) { testPlugins(t, file, complete) })
+	t.Run("strict", func(t *testing.T) { testStrict(t, openWithout(t, file, "0"), complete) })
 	t.Run("no-forward", func(t *testing.T) { testNoForward(t, start(t, complete, "vep", "variant_recoder")) })
 }
 
@@ -206,6 +207,21 @@ func testElements(t *testing.T, s *site) {
 			}
 		}
 	}
+}
+
+// A refusal by strict=1 is final, unless the local data lacks something.
+func testStrict(t *testing.T, genome *genomedb.Registry, upstream http.Handler) {
+	s := &site{Handler: newOrigin(t, origin.Config{Modules: all.Modules(), Genome: genome, Fallback: upstream})}
+	s.SetFallbackRelease(genome.ReleaseName(), "", nil)
+
+	const wrongReference = `"variants":["7 43810 . G A . . ."]`
+	s.expect(t, postJSON("/vep/human/region", "{"+wrongReference+"}"), 200, "local")
+	s.expect(t, postJSON("/vep/human/region?strict=1", "{"+wrongReference+"}"), 400, "local")
+	s.expect(t, postJSON("/vep/human/region", `{"strict":1,`+wrongReference+"}"), 400, "local")
+	s.expect(t, getJSON("/variant_recoder/human/7-43810-G-A?strict=1"), 400, "local")
+
+	s.expect(t, getJSON("/vep/human/id/rs1?strict=1"), 400, "upstream")
+	s.expect(t, getJSON("/vep/yeti/region/1:1-1/A?strict=1"), 400, "upstream")
 }
 
 func testNoForward(t *testing.T, s *site) {

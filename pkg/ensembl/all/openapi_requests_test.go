@@ -108,7 +108,9 @@ func TestOpenAPIOfMirrorOmitsAdditions(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	served := map[string]bool{"search": true}
+	const undocumented = "references_bases" // the Perl server has it too
+
+	served := map[string]bool{"search": true, undocumented: true}
 	for _, d := range ensembl.AllDocumented() {
 		e, _, _ := index.Match(d.Method, strings.ReplaceAll(d.Path, ":", ""))
 		if e != nil {

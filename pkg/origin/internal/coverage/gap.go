@@ -21,7 +21,7 @@ type Gap struct {
 	Lacking []string
 	// Unknown lists the IDs and other names that have no result.
 	Unknown []string
-	// Failed means that the handler has refused the request.
+	// Failed means that the handler has refused a request that the complete data might answer.
 	Failed bool
 	// Certain means that the request names a species whose databases are all here. An unknown ID then does not exist.
 	Certain bool
@@ -48,7 +48,7 @@ func (c *Coverage) Before(e *ensembl.Endpoint, call ensembl.Call) Gap {
 // After returns the gap of a request whose handler has left a trace. failed means that the handler has refused it.
 func (c *Coverage) After(e *ensembl.Endpoint, call ensembl.Call, trace *genomedb.Trace, failed bool) Gap {
 	found, missed, wanted := trace.Recorded()
-	gap := Gap{Failed: failed}
+	gap := Gap{Failed: failed && !isStrict(call)}
 	shared := map[string]bool{} // names of the request's species that the complete data has too
 
 	named := speciesName(call)
@@ -99,6 +99,12 @@ func (c *Coverage) After(e *ensembl.Endpoint, call ensembl.Call, trace *genomedb
 	slices.Sort(gap.Lacking)
 	gap.Lacking = slices.Compact(gap.Lacking)
 	return gap
+}
+
+// isStrict reports whether a request asks for errors in place of warnings. Such an error is the answer, because
+// rest.ensembl.org would ignore the option and send the doubtful result.
+func isStrict(call ensembl.Call) bool {
+	return declares(call.Endpoint, "strict") && batch.Flag(call, "strict")
 }
 
 // speciesName returns the species that a request names, or "".
