@@ -17,6 +17,9 @@ import (
 func endpointsCommand() *cobra.Command {
 	var output string
 	c := &cobra.Command{Use: "endpoints", Short: "List the API's endpoints", Args: cli.NoArgs,
+		Long: `List all endpoints that this program has. FRESH is how long a cache may serve a
+response without validating it. A running origin lists only the endpoints whose
+data it has.`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := cli.CheckOutput(output); err != nil {
 				return err
@@ -43,6 +46,9 @@ func endpointsCommand() *cobra.Command {
 
 func openapiCommand() *cobra.Command {
 	return &cobra.Command{Use: "openapi", Short: "Print the API's OpenAPI document", Args: cli.NoArgs,
+		Long: `Print the OpenAPI 3.1 document of all endpoints, for generators of typed clients.
+A running origin serves the document for its own data at /openapi.json.`,
+		Example: `  origin openapi > openapi.json`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			catalogue, err := origin.Catalogue(origin.Config{Modules: all.Modules()})
 			if err != nil {

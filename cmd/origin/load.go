@@ -31,35 +31,26 @@ func loadCommand() *cobra.Command {
 		Args:  cli.NoArgs,
 		Long: `Load a genome's annotation, or Ensembl database dumps, into a data folder.
 
---db names a data folder if it is a directory or ends in /. Any other name is a
-single genome file, which is larger and is rewritten by each load. The data in
---db changes only when a load is complete. Its databases are kept, unless the
-load replaces them. "origin data" manages a folder.
-
-The load first prints how much disk space it needs, and stops if that is not
-free. --dry-run only prints it.
-
 --annotation loads one species from a GFF3 or GTF file and its FASTA file, each
 plain, gzip or bgzip. --species and --assembly are needed unless the files name
 them. The report lists what was inferred or skipped.
 
---genome downloads those files from Ensembl into DIR/downloads, verifies them
-and loads them. "origin genomes" finds accessions and names. After an
-interruption, run the same command to resume.
+--genome downloads such files from Ensembl into DIR/downloads, verifies them and
+loads them. "origin genomes" finds accessions and names.
 
---from loads Ensembl database dumps from a folder or URL.
-The dumps must be laid out as Ensembl publishes them: one folder per database,
-such as mysql/homo_sapiens_core_115_38, with a .sql file and one TABLE.txt[.gz]
-per table. If the folder has a CHECKSUMS file, every file is verified. A data
-folder leaves out the tables that no endpoint reads. After an interruption or an
-error, run the same command to resume at the first unfinished table.
+--from loads Ensembl's database dumps from a folder or URL, laid out as Ensembl
+publishes them: one folder per database, such as mysql/homo_sapiens_core_115_38,
+with a .sql file and one TABLE.txt[.gz] per table. A CHECKSUMS file is verified.
+Collection databases of bacteria, fungi and protists cannot be loaded; with
+--species, the error gives the command that loads the genome from its GFF3 file.
 
-A collection database, in which Ensembl keeps many bacteria, fungi or protists,
-cannot be loaded. With --species, the error gives the command that loads that
-genome from its GFF3 file.
+--db is a data folder if it is a directory or ends in /. Any other name is a
+single genome file, which is larger and is rewritten by each load. The data in
+--db changes only when the load is complete, and its other databases stay.
+"origin data" manages a folder.
 
-An error in a dump is reported with its file and line. A table without a file
-is an error, unless --allow-missing-tables is given.`,
+The load stops at the start if its estimated disk space is not free. After an
+interruption or an error, run the same command: downloads and dumps resume.`,
 		Example: `  origin load --annotation genes.gff3.gz --fasta genome.fa.gz --species my_species --assembly v1 --db data/
   origin load --genome GCA_000146045.2 --db data/
   origin load --from dumps/ --db data/

@@ -26,6 +26,15 @@ func run(args []string, stdout, stderr io.Writer) int {
 		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
 	}
 	root := cli.NewRoot("origin", "Serve the Ensembl REST API as the origin of a mirror network", version)
+	root.Long = `Serve the Ensembl REST API, by itself or as the origin of a mirror network.
+
+"origin serve" alone serves a made-up sample genome. For real data, mirror another
+server, load a genome, or pull a data folder that someone has published.`
+	root.Example = `  origin serve --upstream https://rest.ensembl.org --cache-dir cache
+  origin load --genome GCA_000146045.2 --db data/
+  origin pull https://data.example.org/ensembl/ --db data/ --public-key RWQ…
+  origin serve --db data/`
+
 	root.AddCommand(serveCommand(), loadCommand(), dataCommand(), genomesCommand(), endpointsCommand(),
 		openapiCommand(), healthcheckCommand(), prefetchCommand(), annotateCommand(), publishCommand(), pullCommand())
 	return cli.Run(ctx, root, args, stdout, stderr)

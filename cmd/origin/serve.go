@@ -46,23 +46,19 @@ func serveCommand() *cobra.Command {
   --dsn       Ensembl's databases on a MySQL or MariaDB server
   --upstream  another server of the same API
 
-With --upstream beside --db or --dsn, the origin answers what its own data
-answers completely, and forwards the rest.
+Without a source, the origin serves a made-up sample genome. With --upstream
+beside --db or --dsn, it forwards only what its own data cannot answer completely.
+With --follow, it pulls each new publication into --db, as "origin pull" does.
 
-With --follow, --db is a replica, and the origin pulls each new publication as
-"origin pull" does.
+New data needs no restart. The origin follows each change of a data folder, a
+replaced --db file, and a changed symbolic link to either. With --dsn, add the
+release to the server and send SIGHUP.
 
-Without a source, the origin serves a small sample genome with invented sequences.
-
-To serve several sources, write --host before each further one. The flags of a
-source (--db, --dsn…, --release, --upstream, --vep-cache, --fasta, --scores,
---variant-files, --ga4gh-references, --site, --cache-dir, --no-forward, --offer,
---follow and its flags) belong to the --host before them. The first source serves
-all other hostnames.
-
-The origin follows each change of a data folder without downtime. It also switches
-when the --db file is replaced, or when a symbolic link to the folder or file
-changes. With --dsn, add the release to the server and send SIGHUP.
+To serve several sources, write --host before each further one. The first source
+also serves all other hostnames. These flags belong to the --host before them:
+--db, --dsn…, --release, --upstream…, --cache-dir, --cache-size, --offline,
+--no-forward, --vep-cache, --fasta, --scores, --variant-files, --ga4gh-references,
+--offer, --site, and --follow with its flags.
 
 SIGINT or SIGTERM starts a graceful shutdown. A second signal exits immediately.`,
 		Example: `  origin serve

@@ -34,7 +34,7 @@ type sourceFlags struct {
 }
 
 func (cfg *sourceFlags) add(f *pflag.FlagSet) {
-	f.StringVar(&cfg.db, "db", "", "data folder or genome file (default: a sample genome with invented sequences)")
+	f.StringVar(&cfg.db, "db", "", "data folder or genome file (default: a made-up sample genome)")
 	cfg.follow.add(f)
 	f.BoolVar(&cfg.offer, "offer", false, "serve the published files of the --db folder below /data/, for origin pull")
 	cfg.server.add(f)
