@@ -65,7 +65,7 @@ func TestTutorialsOnOneMachine(t *testing.T) {
 		f := folder{t, t.TempDir(), bin}
 		f.follow("docs/tutorial-genome.md", texts)
 		f.expect("curl -s -H 'Accept: text/html' http://127.0.0.1:8080/", "Search the genome")
-		f.expect("curl -s http://127.0.0.1:8000/lookup/id/g1", "abcA")
+		f.expect("curl -s http://127.0.0.1:8080/lookup/id/g1", "abcA")
 	})
 }
 

@@ -56,7 +56,7 @@ func TestReadmePicture(t *testing.T) {
 	n := mirrortest.Start(t, "-species", "homo_sapiens", "-assembly", "GRCh38",
 		"-annotation", genomeFile(t, "demo/ensembl111.gtf.gz"), "-fasta", genomeFile(t, "demo/genome.fa.gz"))
 	c := launch(t, n)
-	p := c.open(t, view{width: 1280, height: 985}, tokyo)
+	p := c.open(t, view{width: 1280, height: 964}, tokyo)
 
 	p.visit(c.canonical(europe, "/?gene=SHANK3"+ofHuman))
 	p.shows(".note", "Served from asia")
