@@ -26,6 +26,7 @@ build: go-version ## bin/edge and bin/origin
 	@test -e bin/edge || echo "Building bin/edge and bin/origin. The first time, this downloads and compiles all libraries: up to 5 minutes."
 	@mkdir -p bin
 	go build -ldflags "-X main.version=$(VERSION)" -o bin/ ./cmd/edge ./cmd/origin
+	@deploy/package/licenses.sh ./cmd/edge ./cmd/origin >bin/copyright || { rm bin/copyright; exit 1; }
 
 bin/demo: build
 	@go build -o bin/demo ./pkg/demo

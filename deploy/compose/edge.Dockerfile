@@ -3,7 +3,7 @@
 ARG GO_IMAGE=golang:1.26-trixie
 
 FROM ${GO_IMAGE} AS build
-ENV CGO_ENABLED=0 GOTOOLCHAIN=local GOFLAGS=-trimpath
+ENV CGO_ENABLED=0 GOTOOLCHAIN=local GOFLAGS="-trimpath -gcflags=all=-dwarf=false"
 WORKDIR /src
 
 # Dependencies. This layer depends on go.mod and go.sum alone, so a change of source keeps it: the modules
@@ -18,10 +18,12 @@ RUN go build github.com/hashicorp/memberlist github.com/miekg/dns github.com/osc
     github.com/caddyserver/certmagic github.com/quic-go/quic-go/http3 go.opentelemetry.io/otel/sdk/trace
 
 # Source. Linker flags say which version this is; they come last because they differ with each build.
+COPY LICENSE deploy/package/licenses.sh ./
 COPY cmd cmd
 COPY pkg pkg
 ARG VERSION=dev
 RUN go build -ldflags="-s -w -X main.version=${VERSION}" -o /out/edge ./cmd/edge \
+ && sh licenses.sh ./cmd/edge >/out/copyright \
  && mkdir -p /out/root/tmp /out/lib/mirrornet /out/cache/mirrornet \
  && chmod 1777 /out/root/tmp && chmod 700 /out/lib/mirrornet /out/cache/mirrornet
 
@@ -35,11 +37,15 @@ RUN mkdir -p /out && cd /out \
  && curl --fail --silent --show-error --location --retry 3 --output geo.tgz \
     "$NPM_REGISTRY/@ip-location-db/$GEO_PACKAGE/-/$GEO_PACKAGE-$GEO_VERSION.tgz" \
  && echo "$GEO_SHA256  geo.tgz" | sha256sum --check --quiet \
- && tar -xzOf geo.tgz package/geo-whois-asn-country.mmdb >country.mmdb && rm geo.tgz
+ && tar -xzOf geo.tgz package/geo-whois-asn-country.mmdb >country.mmdb \
+ && echo "/usr/share/GeoIP/country.mmdb is @ip-location-db/$GEO_PACKAGE $GEO_VERSION." >copyright \
+ && tar -xzOf geo.tgz --wildcards 'package/*LICENSE*' >>copyright && rm geo.tgz
 
 FROM scratch
 # The certificates are for https origins; nothing else comes from a distribution.
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/ca-certificates.crt
+COPY --from=build /usr/share/doc/ca-certificates/copyright /usr/share/doc/ca-certificates/copyright
+COPY --from=build /out/copyright /usr/share/doc/mirrornet/copyright
 COPY LICENSE /LICENSE
 # When a container starts again, the engine gives a tmpfs the mode of the folder beneath it.
 COPY --from=build /out/root /
@@ -47,6 +53,7 @@ COPY --from=build --chown=65532:65532 /out/lib /var/lib
 # A volume mounted here begins with this folder's owner.
 COPY --from=build --chown=65532:65532 /out/cache /var/cache
 COPY --from=geo /out/country.mmdb /usr/share/GeoIP/country.mmdb
+COPY --from=geo /out/copyright /usr/share/doc/geoip/copyright
 COPY --from=build /out/edge /usr/local/bin/edge
 ENV EDGE_CONFIG=/etc/mirrornet/edge.yaml
 USER 65532:65532

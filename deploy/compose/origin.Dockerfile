@@ -3,7 +3,7 @@
 ARG GO_IMAGE=golang:1.26-trixie
 
 FROM ${GO_IMAGE} AS build
-ENV CGO_ENABLED=0 GOTOOLCHAIN=local GOFLAGS=-trimpath
+ENV CGO_ENABLED=0 GOTOOLCHAIN=local GOFLAGS="-trimpath -gcflags=all=-dwarf=false"
 WORKDIR /src
 
 # Dependencies: see edge.Dockerfile, which begins with the same lines down to the first build. SQLite in Go
@@ -15,15 +15,19 @@ RUN go build net/http github.com/prometheus/client_golang/prometheus/promhttp gi
     github.com/klauspost/compress/zstd github.com/andybalholm/brotli github.com/go-chi/chi/v5 github.com/spf13/cobra
 RUN go build modernc.org/sqlite
 
+COPY LICENSE deploy/package/licenses.sh ./
 COPY cmd cmd
 COPY pkg pkg
 ARG VERSION=dev
 RUN go build -ldflags="-s -w -X main.version=${VERSION}" -o /out/origin ./cmd/origin \
+ && sh licenses.sh ./cmd/origin >/out/copyright \
  && mkdir -p /out/data /out/root/tmp && chmod 1777 /out/root/tmp
 
 FROM scratch
 # The certificates are for origin serve --upstream https://…
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/ca-certificates.crt
+COPY --from=build /usr/share/doc/ca-certificates/copyright /usr/share/doc/ca-certificates/copyright
+COPY --from=build /out/copyright /usr/share/doc/mirrornet/copyright
 COPY LICENSE /LICENSE
 # When a container starts again, the engine gives a tmpfs the mode of the folder beneath it.
 COPY --from=build /out/root /

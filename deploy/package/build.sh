@@ -33,6 +33,13 @@ trap 'rm -rf "$work"' EXIT
 
 compile() { go build -trimpath -ldflags "-w -X main.version=$PACKAGE_VERSION" -o "$1/" ./cmd/edge ./cmd/origin; }
 
+# Another platform links other libraries, so the licences change with the programs.
+cross_compile() (
+  export GOOS=linux GOARCH=$goarch
+  compile "$work/mirrornet/bin"
+  "$here/licenses.sh" ./cmd/edge ./cmd/origin >"$work/mirrornet/share/doc/mirrornet/copyright"
+)
+
 write_tar() {
   "$(command -v gtar || echo tar)" -c -C "$work" --sort=name --owner=root:0 --group=root:0 \
     --mtime="@$SOURCE_DATE_EPOCH" mirrornet | gzip -n >"$work/$name.tar.gz"
@@ -48,7 +55,7 @@ write_deb() (
 
 compile "$work/native"
 "$here/stage.sh" "$work/native" "$work/mirrornet"
-[ "$(go env GOOS)/$(go env GOARCH)" = "linux/$goarch" ] || GOOS=linux GOARCH=$goarch compile "$work/mirrornet/bin"
+[ "$(go env GOOS)/$(go env GOARCH)" = "linux/$goarch" ] || cross_compile
 [[ $formats != *tar* ]] || write_tar
 [[ $formats != *deb* ]] || write_deb
 

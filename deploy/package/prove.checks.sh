@@ -77,8 +77,26 @@ boot() {
   step 'dpkg --purge mirrornet; test ! -e /var/lib/mirrornet; test ! -e /etc/mirrornet'
 }
 
+# has_licences PREFIX: the copyright file names each module that the installed programs link.
+has_licences() {
+  local copyright=$system$1/share/doc/mirrornet/copyright
+  go version -m "$system$1"/bin/{edge,origin} | awk '$1 == "dep" {print "Module:", $2, $3}' | sort -u >"$work/linked"
+  test -s "$work/linked" && grep '^Module: ' "$copyright" | sort | diff "$work/linked" - &&
+    grep -q 'Mozilla Public License,\? [Vv]ersion 2.0' "$copyright" && grep -q 'The Go Authors' "$copyright"
+}
+
+has_manual() { # PREFIX
+  deploy/package/docs.sh "$work/manual" && diff -r --exclude=copyright "$work/manual" "$system$1/share/doc/mirrornet"
+}
+
+documents() { # PREFIX
+  check "$1 has the licence of each linked module" has_licences "$1"
+  check "$1 has the manual and the files that it links to" has_manual "$1"
+}
+
 first_installation() {
   step 'apt-get install -y ./dist/mirrornet_*.deb' || exit 1
+  documents /usr
   check "the edge serves a lookup" lookup
   check "all listeners are on loopback" listeners_are '127.0.0.1:8000 127.0.0.1:8080 127.0.0.1:9080'
   step 'systemctl status edge.socket edge origin'
@@ -217,6 +235,7 @@ archive() {
   run 'rm -r /etc/systemd/system/edge.socket.d; userdel mirrornet-edge; userdel mirrornet-origin'
   port=8080
   step 'tar -xf dist/mirrornet_*.tar.gz && mirrornet/install.sh'
+  documents /usr/local
   step 'systemctl enable --now origin edge'
   check "the archive's edge serves a lookup" eventually lookup
   under_requests 'mirrornet/install.sh; systemctl kill --kill-who=main --signal=USR2 edge

@@ -1,6 +1,6 @@
 #!/bin/sh
 # stage.sh PROGRAMS FOLDER fills FOLDER with the files of the .deb, the tar archive and make install.
-# PROGRAMS is a folder with edge and origin, built for this machine.
+# PROGRAMS is a folder with edge and origin, built from this source for this machine.
 set -eu
 umask 022
 here=$(cd "$(dirname "$0")" && pwd)
@@ -26,6 +26,17 @@ cp "$here/systemd/sysusers.conf" lib/sysusers.d/mirrornet.conf
 cp -R "$root/regions" share/mirrornet/examples
 cp -R "$root/deploy/monitoring" share/mirrornet
 find share/mirrornet -name '*test*' -prune -exec rm -r {} +
-cp -R "$root/README.md" "$root/docs" share/doc/mirrornet
-cp "$root/LICENSE" share/doc/mirrornet/copyright
+"$here/docs.sh" share/doc/mirrornet
+
+# Debian keeps a file of this name even on systems that leave out all other documentation.
+copyright=share/doc/mirrornet/copyright
+if command -v go >/dev/null; then
+  (cd "$root" && CGO_ENABLED=0 "$here/licenses.sh" ./cmd/edge ./cmd/origin) >$copyright
+elif [ -s "$programs/copyright" ]; then # sudo make install, after make build
+  cp "$programs/copyright" $copyright
+else
+  echo "$programs/copyright is missing; run make build as a user who has Go" >&2
+  exit 1
+fi
+
 chmod -R u=rwX,go=rX . # the clone may have any umask

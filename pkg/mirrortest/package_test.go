@@ -35,6 +35,29 @@ var packageChecks = []struct{ name, programs, script string }{
 		ls doc/mirrornet/{copyright,docs/deploy.md} mirrornet/monitoring/*.json
 		ls zsh/site-functions/_{edge,origin} fish/vendor_completions.d/{edge,origin}.fish
 		for program in edge origin; do . bash-completion/completions/$program; complete -p $program; done`},
+	{"licences", "", `
+		copyright=prefix/share/doc/mirrornet/copyright
+		go version -m prefix/bin/{edge,origin} | awk '$1 == "dep" {print "Module:", $2, $3}' | sort -u >linked
+		grep hashicorp/memberlist linked
+		grep '^Module: ' $copyright | sort | diff linked -
+		grep -F "Toolchain: $(go env GOVERSION)," $copyright
+		for text in 'Mozilla Public License' 'The Go Authors' 'Permission is hereby granted' internal/snapref/LICENSE; do
+			grep -qF "$text" $copyright
+		done
+		for notice in $(cd "$root" && find cmd pkg -name node_modules -prune -o -name NOTICE -print); do
+			grep -xF -- "---------- $notice" $copyright
+		done`},
+	{"installation without Go", "", `
+		mkdir built path
+		cp prefix/bin/* built
+		for program in sh cat chmod cp dirname find gzip mkdir rm sed; do ln -s "$(command -v $program)" path; done
+		PATH=$PWD/path "$root/deploy/package/stage.sh" built refused 2>&1 | grep 'run make build'
+		cp prefix/share/doc/mirrornet/copyright built
+		PATH=$PWD/path "$root/deploy/package/stage.sh" built staged
+		diff -r staged/share/doc prefix/share/doc`},
+	{"manual", "", `
+		"$root/deploy/package/docs.sh" manual # TestInstalledLinksResolve in pkg checks its links
+		diff -r --exclude=copyright manual prefix/share/doc/mirrornet`},
 	{"settings", "", `
 		cp -R prefix/etc/mirrornet settings
 		prefix/bin/edge check --config settings/edge.yaml --state state >checked
@@ -87,6 +110,18 @@ var packageChecks = []struct{ name, programs, script string }{
 			dpkg --validate-version $version
 			dpkg --compare-versions $previous lt $version
 			previous=$version
+		done
+		git checkout -q v1.0.0
+		test "$("$root/deploy/package/version.sh")" = 1.0.0`},
+	{"versions follow those of the releases", "git", `
+		git clone -q --shared --no-checkout "$root" releases || exit 0 # an archive has no history
+		cd releases
+		previous=0
+		for commit in $(cat "$root/pkg/mirrortest/compat/released.txt") $(git rev-parse HEAD); do
+			git update-ref --no-deref HEAD $commit || continue # a shallow clone lacks it
+			version=$("$root/deploy/package/version.sh")
+			dpkg --compare-versions $previous le $version
+			previous=$version
 		done`},
 }
 
@@ -105,6 +140,31 @@ func TestPackage(t *testing.T) {
 	for _, c := range packageChecks {
 		t.Run(c.name, func(t *testing.T) { packageScript(t, dir, c.programs, c.script) })
 	}
+}
+
+// TestLicensesOfAModule runs licenses.sh on a program that links one package of one library.
+func TestLicensesOfAModule(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: lists the standard library")
+	}
+
+	packageScript(t, t.TempDir(), "", `
+		mkdir -p 'a folder'/library/{linked/deep,unused}; cd 'a folder'
+		echo 'module example.org/library' >library/go.mod
+		echo 'package deep' >library/linked/deep/license.go
+		printf 'module program\nrequire example.org/library v1.2.3\nreplace example.org/library => ./library\n' >go.mod
+		echo 'package main; import _ "example.org/library/linked/deep"' >main.go
+		for file in LICENSE library/{NOTICE.txt,linked/COPYING,unused/LICENSE}; do echo "text of $file" >$file; done
+
+		not "$root/deploy/package/licenses.sh" . >/dev/null 2>error
+		grep 'example.org/library has no licence file' error
+
+		echo 'text of library/Licence.md' >library/Licence.md
+		"$root/deploy/package/licenses.sh" . >copyright
+		grep -x 'Source: https://pkg.go.dev/example.org/library@v1.2.3' copyright
+		not grep 'package deep' copyright
+		test "$(sed -n 's/^text of //p' copyright | xargs)" = \
+			'LICENSE library/Licence.md library/NOTICE.txt library/linked/COPYING'`)
 }
 
 // TestPackageProofHasDocumentedCommands checks that make prove-package runs the commands that need root and systemd.
