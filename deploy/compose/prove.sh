@@ -6,6 +6,7 @@
 #   PROVE_BASES=DIR                  keeps the base system and Go's build cache there between runs (use sudo -E)
 #   PROVE_SECONDS=1500               time limit of the run
 #   PROVE_PARTS='faults upgrade features'   the parts to run
+#   PROVE_RELEASE=COMMIT             the version to upgrade from; default: the latest release
 #   PROVE_LOGS=DIR                   keeps what the services logged there
 #   PROVE_DUMPS=DIR                  Ensembl dumps for compose.db.yaml; default: those in shared/ beside the repository
 #
@@ -18,6 +19,7 @@ shopt -s inherit_errexit
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(cd "$here/../.." && pwd)
 suite=trixie
+release=${PROVE_RELEASE:-$(tail -n 1 "$root/pkg/mirrortest/compat/released.txt")}
 go_image=golang:1.26-trixie
 memcached_image=memcached:1.6-trixie
 
@@ -67,9 +69,9 @@ prepare() {
   (cd "$work" && npm pack --silent "@ip-location-db/$name@$version" >/dev/null) || die "npm pack failed"
   mv "$work/ip-location-db-$name-$version.tgz" "$work/npm/@ip-location-db/$name/-/$name-$version.tgz"
 
-  say "programs: the released version, and a build cache for the images"
+  say "programs: the released version ${release:0:7}, and a build cache for the images"
   mkdir "$work/released"
-  git -C "$root" archive "$(head -n 1 "$root/pkg/mirrortest/compat/released.txt")" | tar -x -C "$work/released"
+  git -C "$root" archive "$release" | tar -x -C "$work/released"
   compile "$work/released" released
   compile "$work/src" dev
 
@@ -85,7 +87,7 @@ prepare() {
 }
 
 compile() { # FOLDER VERSION, with the flags of the Dockerfiles
-  GOCACHE=$bases/go-build CGO_ENABLED=0 GOFLAGS=-trimpath \
+  GOCACHE=$bases/go-build CGO_ENABLED=0 GOFLAGS='-trimpath -gcflags=all=-dwarf=false' \
     go build -C "$1" -ldflags="-s -w -X main.version=$2" -o bin/ ./cmd/edge ./cmd/origin || die "$2 does not compile"
 }
 
@@ -185,12 +187,27 @@ build() {
     size=$(docker image inspect -f '{{.Size}}' mirrornet/$image:dev)
     check "image mirrornet/$image: $((size / 1000000)) MB, not root, labelled, health-checked" [ \
       "$(docker image inspect -f "$facts" mirrornet/$image:dev)" = "65532:65532 Apache-2.0 $image" ]
+    check "image mirrornet/$image has the licences of its modules, Go and the other files" has_licences $image
   done
 
   echo '// changed' >>"$work/src/cmd/edge/main.go"
   "${compose[@]}" build edge-asia >"$work/rebuild.log" 2>&1 || { tail -30 "$work/rebuild.log"; die "compose build after a change of source failed"; }
   check "after a change of source the dependency layers come from the cache, the program is compiled anew" layers_kept
 }
+has_licences() { # PROGRAM
+  local files=$work/files-$1 id
+  local copyright=$files/usr/share/doc/mirrornet/copyright
+
+  mkdir "$files"
+  id=$(docker create "mirrornet/$1:dev") && docker export "$id" | tar -x -C "$files" && docker rm "$id" >/dev/null || return
+
+  go version -m "$files/usr/local/bin/$1" | awk '$1 == "dep" {print "Module:", $2, $3}' | sort >"$files/linked"
+  test -s "$files/linked" && grep '^Module: ' "$copyright" | sort | diff "$files/linked" - || return
+  grep -q 'The Go Authors' "$copyright" && grep -q 'Apache License' "$copyright" || return
+  test -s "$files/usr/share/doc/ca-certificates/copyright" || return
+  [ "$1" = origin ] || grep -q 'Number Resource Organization' "$files/usr/share/doc/geoip/copyright"
+}
+
 # The line after a step of the classic builder says whether it was taken from the cache.
 layers_kept() {
   grep -A1 'RUN go mod download' "$work/rebuild.log" | grep -q 'Using cache' &&
@@ -251,5 +268,5 @@ report() {
 case ${1:-} in
   --inside) for file in checks upgrade features; do . "$here/prove.$file.sh"; done; inside ;;
   '') outside ;;
-  *) sed -n '2,14s/^# \{0,1\}//p' "$0"; exit 2 ;;
+  *) sed -n '2,15s/^# \{0,1\}//p' "$0"; exit 2 ;;
 esac

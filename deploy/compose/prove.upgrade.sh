@@ -1,6 +1,8 @@
 # shellcheck shell=bash disable=SC2154  # sourced by prove.sh
 # A rolling upgrade from the released version, as README.md describes it, and the way back.
 
+recent='/search/human?q=BRCA2' # one of the newest endpoints, which edges must learn from the upgraded origins
+
 # released_images puts the released programs into copies of the current images.
 released_images() {
   local program
@@ -31,7 +33,7 @@ replace() {
 }
 
 rolling_upgrade() {
-  local region key origin
+  local region key origin before
   released_images
   cd "$work/released/deploy/compose" || return
   mkdir -m 700 secrets
@@ -39,10 +41,11 @@ rolling_upgrade() {
   VERSION=released "${compose[@]}" up -d --no-build >"$work/upgrade.log" 2>&1 ||
     { tail -20 "$work/upgrade.log"; die "compose up of the released version failed"; }
   # shellcheck disable=SC2086  # a list of words
-  check "the released version is healthy, with its own compose.yaml" within 120 healthy $all
+  check "the released version ${release:0:7} is healthy, with its own compose.yaml" within 120 healthy $all
   for region in europe asia useast; do
     check "$region: the released version stores the lookup" within 10 says $region "$lookup" '; hit'
   done
+  before=$(get europe "$recent" -o /dev/null -w '%{http_code}')
 
   cp --remove-destination "$here"/{compose.yaml,edge.yaml,.env} . # as git pull does
   check "the keys service accepts the released keys" quiet "${compose[@]}" run --rm keys
@@ -54,10 +57,11 @@ rolling_upgrade() {
     check "$origin changes to dev, and no request fails" all_answer 8
     wait $!
     check "$origin: is healthy" within 60 healthy $origin
+    check "$origin: runs dev" contains "$(docker exec "$(container $origin)" origin version)" dev
   done
   for region in europe asia useast; do
-    check "$region: serves an endpoint that the released version lacks" \
-      within 20 status_is $region /homology/symbol/human/BRCA2 200
+    check "$region: serves $recent, for which the released version gave $before" \
+      within 20 status_is $region "$recent" 200
   done
   "${compose[@]}" down -v >/dev/null 2>&1
 }
