@@ -80,10 +80,14 @@ func (p *backupPage) restoreNode() {
 	p.expect("edge regions"+atEurope, "All 2 nodes run revision")
 	p.expect("grep asia-1 var/lib/mirrornet/edge/members.json", "")
 
+	p.expect("edge drain asia --for 2h"+atEurope, "drained")
+	p.expect("edge drain"+atAsia, "region asia")
 	p.follow("-czf backup/node.tar.gz")
 	p.follow("install -m 600")
 	p.run(`tar -tf backup/node.tar.gz >names; test -z "$(grep -E 'operator.key|/cache|/invitations' names)"`)
 
+	p.run("edge resume asia" + atEurope)
+	p.expect("! edge drain"+atAsia+" | grep 'region asia'", "")
 	p.run("edge regions export later" + atAsia + "; echo 'serves: {countries: [SA]}' >>later/asia.yaml")
 	p.expect("edge regions apply later --yes --message 'After the backup'"+atEurope, "Confirmed by 2 of 2")
 
@@ -94,6 +98,7 @@ func (p *backupPage) restoreNode() {
 	p.start("europe", serveEurope)
 	p.expect("edge regions history"+atEurope, "After the backup")
 	p.expect("edge purge --all"+atAsia, "Confirmed by 2 of 2")
+	p.run("edge drain" + atEurope + " >drains; ! grep 'region asia' drains")
 
 	// The page applies unchanged files. A change shows that the nodes accept the copy's signature.
 	p.follow("--operator-key-file backup/operator.key")
@@ -105,9 +110,9 @@ func (p *backupPage) restoreNode() {
 
 // restoreData requires the same bytes from the restored folder, also through the edge.
 func (p *backupPage) restoreData() {
-	const path = "/info/assembly/human?content-type=application/json"
+	const path = "/info/species?content-type=application/json"
 
-	p.expect("curl -sf 'http://127.0.0.1:8000"+path+"' >before", "")
+	p.expect("curl -sf 'http://127.0.0.1:8000"+path+"' | tee before", "homo_sapiens")
 	p.follow("-cf backup/data.tar")
 
 	p.kill("origin", "8000")
@@ -126,11 +131,11 @@ func (p *backupPage) restoreMirror() {
 	const (
 		serve = "origin serve --listen 127.0.0.1:8001 --upstream http://127.0.0.1:8000 " +
 			"--cache-dir var/lib/mirrornet/origin/cache"
-		ask = "curl -sf 'http://127.0.0.1:8001/info/assembly/human?content-type=application/json' | cmp - before"
+		ask = "curl -sf 'http://127.0.0.1:8001/info/species?content-type=application/json' | cmp - before"
 	)
 
 	p.start("mirror", serve)
-	p.expect(ask+" && grep -rq info/assembly var/lib/mirrornet/origin/cache", "")
+	p.expect(ask+" && grep -rq info/species var/lib/mirrornet/origin/cache", "")
 	p.follow("-cf backup/mirror.tar")
 
 	p.kill("mirror", "8001")
