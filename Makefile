@@ -177,6 +177,11 @@ readme-picture: ## docs/dashboard.png, from the real genome in ../shared/genomes
 e2e-world: ## five regions, two origins, six clients in network namespaces, with injected failures; as root, 55 minutes (SCENARIOS='GeoIP.*' ROUNDS=1: a short run)
 	go test ./pkg/mirrortest/world -run TestWorld -count=1 -timeout 2h -v -strict -scenarios '$(or $(SCENARIOS),.*)' -rounds $(or $(ROUNDS),0)
 
+.PHONY: soak
+soak: ## five edges under load and mixed faults, each answer checked; as root or with user namespaces (MINUTES=60, SEED=N, RATE=80 requests a second, KEEP=DIR: keep the logs)
+	go test ./pkg/mirrortest/soak -run '^TestSoak$$' -count=1 -timeout 0 -v -strict -minutes 60 $(call option,minutes,MINUTES) \
+		$(call option,seed,SEED) $(call option,rate,RATE) $(if $(call option,keep,KEEP),-keep '$(abspath $(KEEP))')
+
 fuzz: ## each fuzz target for a minute, one on each core (FUZZ=pkg/store: those whose FOLDER/NAME matches; FUZZTIME=10s; JOBS=1)
 	@go build -o bin/fuzz ./.ci/fuzz
 	@exec bin/fuzz $(call option,match,FUZZ) $(call option,jobs,JOBS) $(if $(FUZZTIME),-time $(FUZZTIME))

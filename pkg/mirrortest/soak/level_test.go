@@ -1,0 +1,279 @@
+//go:build linux
+
+package soak
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"text/tabwriter"
+	"time"
+)
+
+const (
+	sampleInterval = 15 * time.Second
+	// judgedFrom is the shortest run whose first half fills all caches and pools.
+	judgedFrom = 20 * time.Minute
+	// tolerance is the share by which a resource may rise.
+	tolerance = 0.1
+)
+
+// A resource is something that a process can leak.
+type resource struct {
+	name  string
+	noise float64 // a rise up to this is always allowed
+}
+
+var (
+	resident    = resource{"resident MiB", 8}
+	liveHeap    = resource{"live heap MiB", 2}
+	descriptors = resource{"descriptors", 10}
+	goroutines  = resource{"goroutines", 15}
+
+	resources = []resource{resident, liveHeap, descriptors, goroutines}
+)
+
+type sample struct {
+	at    time.Duration
+	value float64
+}
+
+type seriesName struct {
+	process  string
+	resource resource
+}
+
+// levels holds the samples of all processes.
+type levels struct {
+	mu     sync.Mutex
+	series map[seriesName][]sample
+}
+
+// trend compares the first and the last third of a run's second half. Medians ignore the peaks that faults cause. A
+// series without samples in one of them is not level.
+func (r resource) trend(series []sample, length time.Duration) (before, after float64, level bool) {
+	before, hasBefore := median(series, length/2, length*2/3)
+	after, hasAfter := median(series, length*5/6, length)
+
+	return before, after, hasBefore && hasAfter && after-before <= max(r.noise, tolerance*before)
+}
+
+func median(series []sample, from, to time.Duration) (value float64, ok bool) {
+	var values []float64
+	for _, s := range series {
+		if s.at >= from && s.at <= to {
+			values = append(values, s.value)
+		}
+	}
+	if len(values) == 0 {
+		return 0, false
+	}
+
+	slices.Sort(values)
+	return values[len(values)/2], true
+}
+
+// sampleAll skips the processes that are down or frozen.
+func (s *soak) sampleAll() {
+	inParallel(layout, func(h host) error {
+		if h.role == memcached {
+			return s.sampleMemcached(s.processes[h.name])
+		}
+		return s.sampleProgram(h)
+	})
+}
+
+func (s *soak) record(h host, r resource, value float64) {
+	at := time.Since(s.began)
+	s.appendTo("samples.csv", fmt.Sprintf("%.0f,%s,%s,%.2f", at.Seconds(), h.name, r.name, value))
+
+	s.levels.mu.Lock()
+	defer s.levels.mu.Unlock()
+
+	if s.levels.series == nil {
+		s.levels.series = map[seriesName][]sample{}
+	}
+	name := seriesName{h.name, r}
+	s.levels.series[name] = append(s.levels.series[name], sample{at, value})
+}
+
+var labelPattern = regexp.MustCompile(`(\w+)="([^"]*)"`)
+
+func (s *soak) sampleProgram(h host) error {
+	// Each profile starts a garbage collection. After two, the heap has neither garbage nor pooled buffers.
+	var profile []byte
+	for range 2 {
+		var err error
+		profile, err = s.get("http://" + h.admin() + "/debug/pprof/heap?gc=1")
+		if err != nil {
+			return err
+		}
+	}
+
+	metrics, err := s.get("http://" + h.admin() + "/metrics")
+	if err != nil {
+		return err
+	}
+
+	for line := range strings.Lines(string(metrics)) {
+		cut := strings.LastIndexByte(line, ' ')
+		value, err := strconv.ParseFloat(strings.TrimSpace(line[cut+1:]), 64)
+		if err != nil || line[0] == '#' {
+			continue
+		}
+
+		name, labels, _ := strings.Cut(line[:cut], "{")
+		s.noteMetric(h, name, labels, value)
+	}
+
+	latest := map[string]string{h.name + ".heap": string(profile), h.name + ".metrics": string(metrics)}
+	return writeFiles(s.path("logs"), latest)
+}
+
+func (s *soak) noteMetric(h host, name, labels string, value float64) {
+	label := func(key string) string {
+		for _, match := range labelPattern.FindAllStringSubmatch(labels, -1) {
+			if match[1] == key {
+				return match[2]
+			}
+		}
+		return ""
+	}
+	counter := h.name + name + labels
+
+	switch name {
+	case "process_resident_memory_bytes":
+		s.record(h, resident, value/(1<<20))
+	case "go_memstats_heap_alloc_bytes":
+		s.record(h, liveHeap, value/(1<<20))
+	case "process_open_fds":
+		s.record(h, descriptors, value)
+	case "go_goroutines":
+		s.record(h, goroutines, value)
+	case "mirrornet_store_evictions_total":
+		s.tally.follow(evictions, label("tier"), counter, int(value))
+	case "mirrornet_fetches_total":
+		if label("result") == "2xx" {
+			s.tally.follow(bySource, sourceName(label("kind"), label("source")), counter, int(value))
+		}
+	}
+}
+
+// sourceName returns an origin's name, or the kind of another source.
+func sourceName(kind, url string) string {
+	for _, h := range layout {
+		if h.role == origin && strings.Contains(url, h.address()) {
+			return h.name
+		}
+	}
+	return kind
+}
+
+func (s *soak) sampleMemcached(p *process) error {
+	folder := fmt.Sprint("/proc/", p.life.Load().group)
+	open, err := os.ReadDir(folder + "/fd")
+	if err != nil {
+		return err
+	}
+	memory, err := os.ReadFile(folder + "/statm")
+	if err != nil {
+		return err
+	}
+
+	var size, pages int
+	fmt.Sscan(string(memory), &size, &pages)
+	s.record(p.host, resident, float64(pages*os.Getpagesize())/(1<<20))
+	s.record(p.host, descriptors, float64(len(open)))
+
+	connection, err := net.DialTimeout("tcp", p.address(), time.Second)
+	if err != nil {
+		return err
+	}
+	defer connection.Close()
+
+	connection.SetDeadline(time.Now().Add(5 * time.Second))
+	io.WriteString(connection, "stats\r\nquit\r\n")
+
+	lines := bufio.NewScanner(connection)
+	for lines.Scan() {
+		var evicted int
+		if _, err := fmt.Sscanf(lines.Text(), "STAT evictions %d", &evicted); err == nil {
+			s.tally.follow(evictions, "memcached", p.name, evicted)
+		}
+	}
+	return lines.Err()
+}
+
+// levelTable describes all processes, and names the survivors' resources that are not level. A restart would hide a
+// leak, so the others are not judged.
+func (s *soak) levelTable(length time.Duration) (table string, rising []string) {
+	s.levels.mu.Lock()
+	defer s.levels.mu.Unlock()
+
+	var text strings.Builder
+	columns := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
+
+	fmt.Fprint(columns, "process\tstarts")
+	for _, r := range resources {
+		fmt.Fprint(columns, "\t", r.name)
+	}
+
+	for _, h := range layout {
+		fmt.Fprintf(columns, "\n%s\t%d", h.name, s.processes[h.name].starts.Load())
+
+		for _, r := range resources {
+			series := s.levels.series[seriesName{h.name, r}]
+			before, after, level := r.trend(series, length)
+			if len(series) == 0 && !h.survivor {
+				fmt.Fprint(columns, "\t-")
+				continue
+			}
+
+			fmt.Fprintf(columns, "\t%.1f > %.1f", before, after)
+			if h.survivor && !level {
+				fmt.Fprint(columns, " rises")
+				rising = append(rising, fmt.Sprintf("%s of %s: from %.1f to %.1f", r.name, h.name, before, after))
+			}
+		}
+	}
+
+	columns.Flush()
+	return text.String(), rising
+}
+
+func TestTrend(t *testing.T) {
+	for name, c := range map[string]struct {
+		value func(minute int) float64 // negative for no sample
+		level bool
+	}{
+		"constant":                  {func(int) float64 { return 100 }, true},
+		"grows in the first half":   {func(m int) float64 { return float64(10 * min(m, 30)) }, true},
+		"peaks":                     {func(m int) float64 { return float64(100 + 900*(m%4/3)) }, true},
+		"falls":                     {func(m int) float64 { return float64(1000 - 10*m) }, true},
+		"noise on a small number":   {func(m int) float64 { return float64(10 + 8*(m/45)) }, true},
+		"one more each minute":      {func(m int) float64 { return float64(100 + m) }, false},
+		"a step in the second half": {func(m int) float64 { return float64(100 + 50*(m/45)) }, false},
+		"a leak below peaks":        {func(m int) float64 { return float64(100 + 2*m + 900*(m%4/3)) }, false},
+		"no samples at the end":     {func(m int) float64 { return float64(45 - m) }, false},
+	} {
+		var series []sample
+		for minute := range 61 {
+			if c.value(minute) >= 0 {
+				series = append(series, sample{time.Duration(minute) * time.Minute, c.value(minute)})
+			}
+		}
+
+		before, after, level := goroutines.trend(series, time.Hour)
+		if level != c.level {
+			t.Errorf("%s: from %v to %v, level is %t", name, before, after, level)
+		}
+	}
+}
