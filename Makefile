@@ -23,6 +23,7 @@ go-version:
 	else exit 0; fi; echo "Install it from https://go.dev/dl/ and put its bin folder first in PATH."; exit 1
 
 build: go-version ## bin/edge and bin/origin
+	@case $$(go env GOARCH) in 386 | arm | mips | mipsle) echo "This needs a 64-bit system, and GOARCH is $$(go env GOARCH)."; exit 1 ;; esac
 	@test -e bin/edge || echo "Building bin/edge and bin/origin. The first time, this downloads and compiles all libraries: up to 5 minutes."
 	@mkdir -p bin
 	go build -ldflags "-X main.version=$(VERSION)" -o bin/ ./cmd/edge ./cmd/origin
