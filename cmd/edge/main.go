@@ -26,6 +26,14 @@ func main() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) }
 
 func run(args []string, stdout, stderr io.Writer) int {
 	root := cli.NewRoot("edge", "Run and operate a node of a mirror network for a read-mostly HTTP API", version)
+	root.Long = `Run and operate a node of a mirror network for a read-mostly HTTP API.
+
+To begin, run one of these:
+
+  edge demo                  three regions on this machine
+  edge serve --origins URL   one cache in front of an API
+  edge init                  the files of a network's first node`
+
 	root.AddCommand(serveCommand())
 	root.AddCommand(ctl.Commands()...)
 	return cli.Run(context.Background(), root, args, stdout, stderr)
