@@ -1,17 +1,21 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 
+	"mirrornet/cmd/origin/internal/replica"
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/origin"
 )
@@ -88,4 +92,70 @@ func TestCacheFolder(t *testing.T) {
 	if w := askMirror(s, apispec.WellKnown, "mirrornet"); w.Code != http.StatusServiceUnavailable {
 		t.Errorf("an edge got a catalogue without a release: %d", w.Code)
 	}
+}
+
+// The folder of an accepted --upstream opens again. An error names the damaged file.
+func FuzzMirrorFile(f *testing.F) {
+	f.Add("HTTPS://Rest.Example.org:443/a/", `{"version":1,"upstream":"http://a","release":{}}`)
+	f.Add("http://:80", `{"version":2}`)
+
+	dir := f.TempDir()
+	open := func(t *testing.T, text []byte) (*cacheFolder, error) {
+		if err := os.WriteFile(filepath.Join(dir, mirrorFile), text, 0o644); err != nil {
+			t.Fatal(err)
+		}
+
+		folder := &cacheFolder{dir: dir}
+		return folder, folder.read()
+	}
+
+	f.Fuzz(func(t *testing.T, flag, text string) {
+		_, err := open(t, []byte(text))
+		if err != nil && !strings.Contains(err.Error(), mirrorFile) {
+			t.Errorf("the error names no file: %v", err)
+		}
+
+		server, err := parseUpstream(flag)
+		if err != nil {
+			return
+		}
+
+		saved, _ := json.Marshal(mirrorRecord{Version: mirrorVersion, Upstream: server.String()})
+		folder, err := open(t, saved)
+		if err != nil || identity(folder.server) != identity(server) {
+			t.Errorf("%s opens as %v, %v", saved, folder.server, err)
+		}
+	})
+}
+
+// The flags with a syntax of their own read back what they have accepted.
+func FuzzFlagValues(f *testing.F) {
+	for _, text := range []string{"500MiB", "999999999999999 TB", "MT = 2", "a=b=11", "human, mouse", "file:///data"} {
+		f.Add(text)
+	}
+
+	f.Fuzz(func(t *testing.T, text string) {
+		var size, again byteSize
+		if size.Set(text) == nil && (size <= 0 || size > maxSize) {
+			t.Errorf("accepted the size %d", size)
+		}
+		if size > 0 && size < 1e15 && (again.Set(size.String()) != nil || again != size) {
+			t.Errorf("the size %d reads back as %d", size, again)
+		}
+
+		var names []string
+		if splitInto(&names)(text) == nil && (len(names) != strings.Count(text, ",")+1 || slices.Contains(names, "")) {
+			t.Errorf("the names are %q", names)
+		}
+
+		config, err := (&genomeFlags{geneticCodes: []string{text}}).complete(load.Config{})
+		if err == nil && config.GeneticCode < 1 && len(config.GeneticCodes) != 1 {
+			t.Error("the genetic code is ignored")
+		}
+
+		source, err := replica.ParseSource(text)
+		if (source == nil) == (err == nil) {
+			t.Errorf("the source is %v, %v", source, err)
+		}
+	})
 }

@@ -57,7 +57,7 @@ func (cfg upstreamFlags) check() error {
 // parseUpstream returns the base URL in the form that identifies a server.
 func parseUpstream(raw string) (*url.URL, error) {
 	base, err := url.Parse(raw)
-	if err != nil || (base.Scheme != "http" && base.Scheme != "https") || base.Host == "" || base.RawQuery != "" {
+	if err != nil || (base.Scheme != "http" && base.Scheme != "https") || base.Hostname() == "" || base.RawQuery != "" {
 		return nil, cli.Configf("--upstream %q is not a base URL; write one like https://rest.ensembl.org", raw)
 	}
 

@@ -4,8 +4,10 @@ import (
 	"crypto/x509"
 	"encoding/pem"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 	"time"
 
@@ -163,14 +165,24 @@ func FuzzRetryDelay(f *testing.F) {
 		"Mon, 01 Jan 2029 01:00:00 GMT": 0,
 	}
 	for value := range known {
-		f.Add(value)
+		f.Add(value, `{"type":"urn:ietf:params:acme:error:badNonce","detail":"again"}`)
+		f.Add(value, "<html>")
 	}
 
-	f.Fuzz(func(t *testing.T, value string) {
+	f.Fuzz(func(t *testing.T, value, body string) {
 		got := retryDelay(http.Header{"Retry-After": {value}}, now)
 		want, isKnown := known[value]
 		if got < 0 || got > maxRetryAfter || (isKnown && got != want) {
 			t.Errorf("%q: %s", value, got)
+		}
+
+		var cause error
+		refusal := fixedResponse{&http.Response{StatusCode: http.StatusTooManyRequests,
+			Header: http.Header{"Retry-After": {value}}, Body: io.NopCloser(strings.NewReader(body))}}
+
+		resp, err := retryAfterTransport{refusal, func(err error) { cause = err }}.RoundTrip(nil)
+		if (resp == nil) != (err != nil) || cause != err {
+			t.Errorf("the response is %v, %v, and the operation ends with %v", resp, err, cause)
 		}
 	})
 }
@@ -206,3 +218,7 @@ func TestRenewalInformation(t *testing.T) {
 		ca.wantTimes("order", time.Minute, "[0s 0s 1h0m0s]")
 	})
 }
+
+type fixedResponse struct{ response *http.Response }
+
+func (f fixedResponse) RoundTrip(*http.Request) (*http.Response, error) { return f.response, nil }

@@ -150,6 +150,7 @@ func TestChallengeWaitsForNameServers(t *testing.T) {
 
 func FuzzRecord(f *testing.F) {
 	f.Add([]byte(`{"kind":"failure","name":"a.test","errors":-1}`))
+	f.Add([]byte(`{"kind":"account","name":"shared","files":{"a.json":"e30=","a.key":"LS0tLS1CRUdJTg=="}}`))
 	f.Add([]byte(`{"kind":"../account","name":"shared"}`))
 	f.Add([]byte(`{"kind":"certificate","name":"a.test","text":""}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
@@ -162,6 +163,12 @@ func FuzzRecord(f *testing.F) {
 		}
 		if now := time.Now(); !r.failedAgain(errBusy, now).Due.After(now) {
 			t.Error("the retry has no delay")
+		}
+
+		holder := registrar{records: &records{byID: map[string]record{recordID(r.Kind, r.Name): r}}}
+		account, found := holder.load()
+		if found && account.PrivateKey == nil {
+			t.Error("the account has no key")
 		}
 	})
 }

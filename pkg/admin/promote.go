@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 
 	"mirrornet/pkg/status"
@@ -22,7 +23,12 @@ func (c Config) servePromote(w http.ResponseWriter, r *http.Request) {
 	var request PromoteRequest
 	body := json.NewDecoder(http.MaxBytesReader(w, r.Body, 4<<10))
 	body.DisallowUnknownFields()
-	if err := body.Decode(&request); err != nil {
+
+	err := body.Decode(&request)
+	if _, next := body.Token(); err == nil && next != io.EOF {
+		err = errors.New("text follows the object")
+	}
+	if err != nil {
 		writeError(w, http.StatusBadRequest, fmt.Errorf(`invalid body: %w; write {"origin": 2} or {}`, err))
 		return
 	}

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"encoding/json"
 	"errors"
 	"net/http"
 	"net/http/httptest"
@@ -37,4 +38,31 @@ func TestPromote(t *testing.T) {
 			t.Errorf("%q: got %d %s, want %d %s", tt.body, w.Code, w.Body, tt.status, tt.want)
 		}
 	}
+}
+
+// A body promotes an origin only if the response says so.
+func FuzzPromote(f *testing.F) {
+	for _, body := range []string{`{}`, `{"origin": 2, "dataset": "grch37"}`, `{"origin": 1e99}`, `null`,
+		`{}{"origin": 2}`} {
+		f.Add(body)
+	}
+
+	f.Fuzz(func(t *testing.T, body string) {
+		promoted := false
+		h := New(Config{Token: "ours", Promote: func(*http.Request, int) (status.Promotion, error) {
+			promoted = true
+			return status.Promotion{}, nil
+		}})
+
+		r, w := httptest.NewRequest("POST", "http://localhost/promote", strings.NewReader(body)), httptest.NewRecorder()
+		r.Header.Set("Authorization", "Bearer ours")
+		h.ServeHTTP(w, r)
+
+		if promoted != (w.Code == http.StatusOK) || w.Code >= http.StatusInternalServerError {
+			t.Errorf("promoted: %v; the response is %d %s", promoted, w.Code, w.Body)
+		}
+		if promoted && !json.Valid([]byte(body)) {
+			t.Errorf("%q is not JSON, and promoted an origin", body)
+		}
+	})
 }

@@ -169,11 +169,18 @@ func TestDefaultClientUsesHTTP1(t *testing.T) {
 func FuzzReadAnswer(f *testing.F) {
 	for _, s := range []string{`{"state":"draining"}`,
 		`{"state":"serving","without":["sequence","lookup"],"process":"a1","release":"115"}`,
+		`{"state":"serving","datasets":{"e115":{"without":["b","a","a"],"no_origin":true},"default":{},"A b":{}}}`,
 		`[]`, `{"state":1}`, `{"without":["", "a b", "\u0000", "x", "x"]}`, ``, "\xff"} {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
 		a := ReadAnswer(body)
+		for name, origins := range a.Datasets {
+			if !name.Valid() || !slices.IsSorted(origins.Without) {
+				t.Errorf("accepted the dataset %q: %+v", name, origins)
+			}
+		}
+
 		if a.State == Draining && !strings.Contains(strings.ToLower(string(body)), "state") {
 			t.Errorf("%q was parsed as draining", body)
 		}

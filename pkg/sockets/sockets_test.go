@@ -2,7 +2,9 @@ package sockets
 
 import (
 	"bytes"
+	"encoding/json"
 	"slices"
+	"strings"
 	"testing"
 
 	"golang.org/x/net/http2"
@@ -52,6 +54,21 @@ func FuzzFramePosition(f *testing.F) {
 			if offset += len(piece); position.allowsNotice() != slices.Contains(allowed, offset) {
 				t.Fatalf("wrong at offset %d; allowed: %v", offset, allowed)
 			}
+		}
+	})
+}
+
+// What a successor has reported is kept, whatever it writes before it ends.
+func FuzzReports(f *testing.F) {
+	for _, rest := range []string{"", `{"Stopping":true}`, `{"Later":[1]} null {"Stopp`, `{"Replaced":7}`} {
+		f.Add(rest)
+	}
+
+	f.Fuzz(func(t *testing.T, rest string) {
+		sum, closed := readReports(json.NewDecoder(strings.NewReader(`{"Replaced":true}` + rest)))
+		withdrawn := strings.Contains(rest, "false")
+		if !closed || (!sum.Replaced && !withdrawn) {
+			t.Errorf("got %+v; closed: %v", sum, closed)
 		}
 	})
 }

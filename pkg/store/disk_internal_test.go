@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"encoding/hex"
 	"fmt"
 	"testing"
 	"testing/synctest"
@@ -60,7 +61,14 @@ func TestRemovalsAreNeverForgotten(t *testing.T) {
 func FuzzLedger(f *testing.F) {
 	f.Add((&ledger{limit: 1 << 30}).appendTo(nil))
 
+	f.Add([]byte("00112233445566778899aabbccddeeff"))
+
 	f.Fuzz(func(t *testing.T, data []byte) {
+		name, ok := parseFileName(string(data), 0)
+		if ok && hex.EncodeToString(name[:]) != string(data) {
+			t.Errorf("the file %q is taken for %x", data, name)
+		}
+
 		var l ledger
 		if l.parse(data) && !bytes.Equal(l.appendTo(nil), data) {
 			t.Error("the ledger changes when it is saved again")

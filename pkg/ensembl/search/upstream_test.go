@@ -1,6 +1,8 @@
 package search
 
 import (
+	"encoding/json"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -160,4 +162,42 @@ func TestPartialOriginForwardsWhatItLacks(t *testing.T) {
 
 	upstream.down = true
 	check(t, partial, "human", []searchCase{{"BRA", "gene " + braf + " symbol…", ""}, {"BRCA9", "", ""}})
+}
+
+// Whatever the upstream server's lookups return, a search sends few of them and blames no fault on this server.
+func FuzzUpstreamResponses(f *testing.F) {
+	const maxRequests = 12
+
+	f.Add("ENSP00000288602", `{"id":"P","object_type":"Translation","Parent":"T","version":2}`, `[]`)
+	f.Add("ENSE1.2", `{"id":"E","object_type":"Exon"}`, `[{"id":"E","Parent":"T"}]`)
+	f.Add("HGNC:1097", `{"error":"unknown"}`, `[{"id":"LRG_1"},{"id":"G"},null]`)
+	f.Add("rs699", `{"name":"rs699","var_class":"SNP","mappings":[{"seq_region_name":"1","start":5,"end":4}]}`, ``)
+	f.Add("chr7:1,000-2k", `{"length":-1}`, ``)
+
+	var object, list string
+	var requests int
+
+	mirror := serve(f, origin.Config{Upstream: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		requests++
+
+		switch {
+		case strings.HasPrefix(r.URL.Path, "/search/"):
+			http.Error(w, `{"error":"page not found"}`, http.StatusNotFound)
+		case strings.HasPrefix(r.URL.Path, "/xrefs/"), strings.HasPrefix(r.URL.Path, "/overlap/"):
+			io.WriteString(w, list)
+		case strings.Contains(object, `"error"`):
+			http.Error(w, object, http.StatusBadRequest)
+		default:
+			io.WriteString(w, object)
+		}
+	})})
+
+	f.Fuzz(func(t *testing.T, text, nextObject, nextList string) {
+		object, list, requests = nextObject, nextList, 0
+
+		w := goldentest.Get(mirror, target("human", text))
+		if w.Code == http.StatusInternalServerError || !json.Valid(w.Body.Bytes()) || requests > maxRequests {
+			t.Errorf("after %d requests: %d %s", requests, w.Code, w.Body)
+		}
+	})
 }

@@ -1,6 +1,7 @@
 package table
 
 import (
+	"encoding/csv"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -234,4 +235,33 @@ func TestDocumentationListsTheColumns(t *testing.T) {
 			}
 		}
 	}
+}
+
+// A request is refused, or gives a table whose rows all have the header's width.
+func FuzzRequests(f *testing.F) {
+	f.Add(uint8(0), "columns=GENE_ID,+synonyms;biotype=protein_coding;region=chr7:1,000-90,000;limit=3", "")
+	f.Add(uint8(1), "canonical=yes;mane=0;external_db=HGNC", "")
+	f.Add(uint8(0), "", `{"ids":["'BRAF'","ENSG00000157764.99","673",null],"columns":["gene_name"],"limit":5}`)
+	f.Add(uint8(1), "input_db=HGNC", `{"ids":["\ufeffHGNC:1097"],"region":"7"}`)
+
+	h := goldentest.Sample(f, Module())
+	subjects := []string{"genes", "transcripts", "xrefs"}
+
+	f.Fuzz(func(t *testing.T, subject uint8, query, body string) {
+		r := newRequest("/table/human/"+subjects[int(subject)%len(subjects)], body)
+		r.URL.RawQuery = query
+		r.Header.Set("Accept", "text/csv")
+
+		w := httptest.NewRecorder()
+		h.ServeHTTP(w, r)
+		if w.Code >= http.StatusInternalServerError || w.Code == http.StatusNotFound {
+			t.Fatalf("%d %s", w.Code, w.Body)
+		}
+
+		if w.Code == http.StatusOK && strings.HasPrefix(w.Header().Get("Content-Type"), "text/csv") {
+			if _, err := csv.NewReader(w.Body).ReadAll(); err != nil {
+				t.Error(err)
+			}
+		}
+	})
 }

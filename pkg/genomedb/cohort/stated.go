@@ -112,6 +112,10 @@ func (s *statedAlleles) read(in info) {
 		total = ref + sum(values)
 	}
 
+	if total < 1 { // it counts no allele, and a division by it could overflow
+		total = 0
+	}
+
 	fromCounts := values != nil && total > 0
 	if !fromCounts {
 		values, ref = in.perAllele("AF"+p.Suffix, p.FrequencyKey)
@@ -155,7 +159,7 @@ func (s *statedAlleles) frequency(allele string, value float64) variation.Freque
 	switch {
 	case s.fromCounts:
 		f.Frequency, f.Count = rounded(value/s.total, infoDigits), new(int64(math.Round(value)))
-	case s.total > 0:
+	case s.total > 0 && value <= 1: // a higher frequency could overflow the count
 		f.Count = new(int64(math.Round(value * s.total)))
 	}
 	return f

@@ -199,9 +199,13 @@ func (s *Snapshot) KeyID() string {
 	if err != nil {
 		return ""
 	}
+	return signerID(s.signatureOf(text))
+}
 
+// signerID returns the key's ID in a minisign signature, or "".
+func signerID(signature []byte) string {
 	// The second line starts with 2 bytes for the algorithm, and 8 for the key.
-	lines := bytes.Split(s.signatureOf(text), []byte("\n"))
+	lines := bytes.Split(signature, []byte("\n"))
 	if len(lines) < 2 {
 		return ""
 	}

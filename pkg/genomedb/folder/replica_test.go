@@ -104,7 +104,14 @@ func TestInvalidReplicaFile(t *testing.T) {
 func FuzzDecodeReplica(f *testing.F) {
 	f.Add(`{"version":1,"states":[{"manifest_sha256":"00","databases":["a"]}]}`)
 
+	f.Add("untrusted comment: a\nRUQBAgMEBQYHCA==\n")
+
 	f.Fuzz(func(t *testing.T, text string) {
+		id := signerID([]byte(text))
+		if id != "" && len(id) != 16 {
+			t.Errorf("the signer's ID is %q", id)
+		}
+
 		states, err := decodeReplica(strings.NewReader(text))
 		if (err == nil) == (len(states) == 0) {
 			t.Errorf("%d states and the error %v", len(states), err)

@@ -64,6 +64,7 @@ func TestEstimateLeavesPipesAlone(t *testing.T) {
 func FuzzDumpPreview(f *testing.F) {
 	f.Add([]byte("1\t1\tspecies.production_name\tape\n2\t\\N\tassembly.default\tv1\n"))
 	f.Add([]byte("\n\t\t\t\t\t\t\\"))
+	f.Add([]byte("\x1f\x8b\x08\x04\x00\x00\x00\x00\x00\xff\x06\x00BC\x02\x00\xff\xff\xff\xff"))
 
 	schema, err := dump.ParseSchema("table.sql", strings.NewReader("CREATE TABLE t (a int, b double, c text);"))
 	if err != nil {
@@ -71,6 +72,11 @@ func FuzzDumpPreview(f *testing.F) {
 	}
 
 	f.Fuzz(func(t *testing.T, text []byte) {
+		_, stated := gzipFrame(bytes.NewReader(text), int64(len(text)))
+		if stated > 2000*float64(len(text)) {
+			t.Errorf("%d bytes cannot unpack to %v", len(text), stated)
+		}
+
 		start := sample{text: text}
 		if shape := sampledShape(&schema.Tables[0], start); !(shape.text >= 1) {
 			t.Errorf("a row of %v bytes", shape.text)

@@ -237,6 +237,10 @@ func (p *partial) recover(ctx context.Context) (done bool, err error) {
 	if len(p.state.Tables) == 0 {
 		return true, nil
 	}
+	if len(p.state.Tables[0].Objects) == 0 {
+		return false, fmt.Errorf("%s is damaged", p.path("state.json"))
+	}
+
 	var n int
 	o := p.state.Tables[0].Objects[0]
 	err = db.conn.QueryRowContext(ctx, "SELECT count(*) FROM sqlite_schema WHERE name = ? AND rootpage = ?", o.Name,

@@ -75,6 +75,9 @@ func set(k *annotation.Known, name, value string) (err error) {
 		k.MinorAllele = value
 	case "minor_allele_freq":
 		k.MinorFrequency, err = strconv.ParseFloat(value, 64)
+		if !isFinite(k.MinorFrequency) {
+			k.MinorFrequency = 0
+		}
 	case "clin_sig":
 		k.ClinicalSignificance = strings.Split(value, ",")
 	case "clin_sig_allele":
@@ -95,11 +98,18 @@ func set(k *annotation.Known, name, value string) (err error) {
 			if err != nil {
 				return err
 			}
+			if !isFinite(f) {
+				continue
+			}
+
 			k.Frequencies = append(k.Frequencies, annotation.Frequency{Population: name, Allele: allele, Frequency: f})
 		}
 	}
 	return err
 }
+
+// isFinite reports whether JSON can express f. Other numbers count as missing.
+func isFinite(f float64) bool { return !math.IsNaN(f) && !math.IsInf(f, 0) }
 
 // lines holds the known variants of an interval as unparsed text. An interval has up to a million, and a request needs
 // only a few.

@@ -130,8 +130,13 @@ func (b *builder) matrix(v storable.Value) *annotation.Motif {
 	rows := v.Get("elements")
 	for i := range rows.Len() {
 		row := rows.Get(strconv.Itoa(i + 1))
-		m.Matrix = append(m.Matrix,
-			weights([4]float64{row.Get("A").Float(), row.Get("C").Float(), row.Get("G").Float(), row.Get("T").Float()}))
+		w := weights([4]float64{row.Get("A").Float(), row.Get("C").Float(), row.Get("G").Float(), row.Get("T").Float()})
+		if !isFinite(w[0] + w[1] + w[2] + w[3]) { // a count is negative or not a number, so nothing can be scored
+			m.Matrix = nil
+			break
+		}
+
+		m.Matrix = append(m.Matrix, w)
 	}
 	return m
 }

@@ -2,6 +2,7 @@ package vepcache
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -303,16 +304,20 @@ func TestReferenceCaches(t *testing.T) {
 }
 
 func FuzzTranscript(f *testing.F) {
-	data, err := unzip("testdata/homo_sapiens/110_GRCh38/7/1-1000000.gz")
-	if err != nil {
-		f.Fatal(err)
+	for _, name := range []string{"1-1000000.gz", "1-1000000_reg.gz"} {
+		data, err := unzip("testdata/homo_sapiens/110_GRCh38/7/" + name)
+		if err != nil {
+			f.Fatal(err)
+		}
+		f.Add(data)
 	}
-	f.Add(data)
+
 	f.Fuzz(func(t *testing.T, data []byte) {
 		doc, err := storable.Read(data)
 		if err != nil {
 			return
 		}
+
 		b := builder{texts: texts{}, matrices: map[any]*matrix{}, refseq: true}
 		for _, chromosome := range doc.Root().Hash {
 			for _, v := range chromosome.Array {
@@ -320,20 +325,57 @@ func FuzzTranscript(f *testing.F) {
 					tr.Predictions(t.Context(), variation.SIFT)
 				}
 			}
+
+			for _, v := range chromosome.Get("RegulatoryFeature").Array {
+				b.regulatory(v)
+			}
+			for _, v := range chromosome.Get("MotifFeature").Array {
+				motif := b.motif(v, map[matrixKey]*annotation.Motif{})
+				if _, err := json.Marshal(motif.Matrix); err != nil {
+					t.Error(err)
+				}
+			}
 		}
 	})
 }
 
+// The index finds each line where parsing places it, and JSON can express its numbers.
 func FuzzKnown(f *testing.F) {
-	f.Add("rs3   1005  A/C/G  C 0.0120 benign,likely_benign 1 123,456 C:0.02,G:0.1 C:0.5")
-	c, err := readColumns(strings.Split("variation_name,failed,somatic,start,end,allele_string,strand,minor_allele,minor_allele_freq,clin_sig,phenotype_or_disease,pubmed,AFR", ","))
+	f.Add("rs3   1005  A/C/G  C 0.0120 benign,likely_benign 1 123,456 C:0.02,G:0.1 C:0.5\nrs4   9 8 -/A\n")
+	f.Add("rs3   1005  A/C  C nan")
+	f.Add("rs3   1005  A/C       C:inf")
+
+	c, err := readColumns(strings.Fields("variation_name failed somatic start end allele_string strand minor_allele " +
+		"minor_allele_freq clin_sig phenotype_or_disease pubmed AFR"))
 	if err != nil {
 		f.Fatal(err)
 	}
-	f.Fuzz(func(t *testing.T, line string) {
-		start, end, err := c.place(line, " ")
-		if k, bad := c.parse(line, " "); bad == nil && err == nil && (k.Start != int(start) || k.End != int(end)) {
-			t.Errorf("%q lies at %d-%d and %v", line, start, end, k.Range)
+
+	f.Fuzz(func(t *testing.T, text string) {
+		index, err := c.index(text, " ")
+		if err != nil {
+			return
+		}
+
+		offset := 0
+		for line := range strings.Lines(text) {
+			at := uint32(offset)
+			offset += len(line)
+			line = strings.TrimSuffix(line, "\n")
+
+			k, err := c.parse(line, " ")
+			if err != nil {
+				continue
+			}
+
+			start, end, _ := c.place(line, " ")
+			found := slices.Contains(index.places.overlapping(k.Start, k.Start), at)
+			if k.Start != int(start) || k.End != int(end) || !found {
+				t.Errorf("%q lies at %d-%d and %v; found: %v", line, start, end, k.Range, found)
+			}
+			if _, err := json.Marshal(k); err != nil {
+				t.Errorf("%q: %v", line, err)
+			}
 		}
 	})
 }

@@ -15,7 +15,7 @@ import (
 	"mirrornet/pkg/region"
 )
 
-func packagedFile(t *testing.T, name string) string {
+func packagedFile(t testing.TB, name string) string {
 	data, err := os.ReadFile(filepath.Join("../../../../deploy/package", name))
 	if err != nil {
 		t.Fatal(err)
@@ -220,4 +220,23 @@ func TestFirstMemcached(t *testing.T) {
 	if got := firstMemcached([]string{filepath.Join(dir, "missing"), other, socket}); got != socket {
 		t.Errorf("got %q", got)
 	}
+}
+
+// edge init replaces the package's edge.yaml. It must notice any setting that it would lose.
+func FuzzPackagedSettings(f *testing.F) {
+	f.Add(packagedFile(f, "etc/mirrornet/edge.yaml"))
+	f.Add(packagedHeading + "\r\nstate: /a\r\ncache:\r\n  memory: 1GiB \r\n")
+
+	f.Fuzz(func(t *testing.T, text string) {
+		kept := readPackaged([]byte(text))
+		for name, value := range kept {
+			if !strings.Contains(text, name+": "+value) {
+				t.Errorf("the file does not set %s to %q", name, value)
+			}
+		}
+
+		if readPackaged([]byte(text+"\nnode: mine\n")) != nil {
+			t.Error("an added setting is not noticed")
+		}
+	})
 }

@@ -279,3 +279,24 @@ func FuzzUnpack(f *testing.F) {
 		}
 	})
 }
+
+// A password appears neither in a source's name nor in an error, whatever surrounds it.
+func FuzzParseSource(f *testing.F) {
+	const secret = "s3cr3t-of-the-publisher"
+
+	f.Add("", "", "example.org/{year}-{month}.mmdb.gz")
+	f.Add("12/", "#", "[::1]:8080?{day}")
+	f.Add("a@", "/", "example.org")
+
+	f.Fuzz(func(t *testing.T, before, after, rest string) {
+		if strings.Contains(before+after+rest, secret) {
+			return
+		}
+
+		source, err := ParseSource("https://user:" + before + secret + after + "@" + rest)
+		shown := fmt.Sprint(source, err)
+		if strings.Contains(shown, secret) {
+			t.Errorf("the password is shown: %s", shown)
+		}
+	})
+}

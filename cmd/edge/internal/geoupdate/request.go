@@ -10,8 +10,9 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
-	"strconv"
 	"time"
+
+	"mirrornet/pkg/rfc9111"
 )
 
 const (
@@ -75,7 +76,9 @@ func (u *Updater) get(ctx context.Context, address string, current edition) (*ht
 	if conditional && response.StatusCode == http.StatusNotModified {
 		return nil, errNotModified
 	}
-	return nil, statusError{response.StatusCode, parseRetryAfter(response.Header.Get("Retry-After"))}
+
+	delay, _ := rfc9111.RetryAfter(response.Header, time.Now())
+	return nil, statusError{response.StatusCode, delay}
 }
 
 var quoted = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
@@ -106,20 +109,6 @@ func (e statusError) Error() string {
 		text += "; check the credentials in the URL"
 	}
 	return text
-}
-
-// parseRetryAfter parses seconds or a date. It returns 0 for anything else.
-func parseRetryAfter(text string) time.Duration {
-	seconds, err := strconv.ParseUint(text, 10, 32)
-	if err == nil {
-		return time.Duration(seconds) * time.Second
-	}
-
-	date, err := http.ParseTime(text)
-	if err != nil {
-		return 0
-	}
-	return time.Until(date)
 }
 
 // A watchedBody reports each arrival of data.

@@ -63,7 +63,9 @@ func ParseSource(text string) (Source, error) {
 
 	// An unescaped / ? or # in a password ends the host early. The password would then be shown as the host.
 	_, afterScheme, _ := strings.Cut(address, "://")
-	if u.User == nil && strings.Contains(u.Host, ":") && strings.Contains(afterScheme, "@") {
+	hostEnd := strings.IndexAny(afterScheme, "/?#")
+	mayHavePassword := u.User != nil || strings.Contains(u.Host, ":")
+	if mayHavePassword && hostEnd >= 0 && strings.Contains(afterScheme[hostEnd:], "@") {
 		return Source{}, errors.New("the URL is ambiguous; write / ? # @ in a password or path as %2F %3F %23 %40")
 	}
 

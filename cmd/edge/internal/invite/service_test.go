@@ -370,13 +370,53 @@ func FuzzRequest(f *testing.F) {
 
 	seed, _ := json.Marshal(request{ID: token.ID, Secret: []byte("wrong"), Application: newcomer})
 	f.Add(seed)
+	f.Add([]byte(`{"inviter":"a","seen":"192.0.2.1","members":["192.0.2.2:7946"],"files":{"a.yaml":""}}`))
+
 	f.Fuzz(func(t *testing.T, body []byte) {
+		if decodeResponse(http.StatusOK, body, new(Offer)) == nil && !json.Valid(body) {
+			t.Errorf("%q is accepted as an offer", body)
+		}
+
 		w := httptest.NewRecorder()
 		s.handler().ServeHTTP(w, httptest.NewRequest(http.MethodPost, redeemPath, bytes.NewReader(body)))
 
 		reply, _ := io.ReadAll(w.Body)
 		if decodeResponse(w.Code, reply, new(Welcome)) == nil || r.admits.Load() > 0 {
 			t.Errorf("admitted without the secret: %s", reply)
+		}
+	})
+}
+
+// No content of its files opens an invitation that has ended or expired.
+func FuzzSavedInvitation(f *testing.F) {
+	const id = "0a1b2c3d"
+	const saved = `{"version":1,"id":"` + id + `","state":"open","expires":"2030-01-01T00:00:00Z"}`
+
+	f.Add(saved, "")
+	f.Add(saved, `{"version":1,"state":"used","node":"a","gossip":"192.0.2.1:7946"}`)
+	f.Add(saved, `{"state":"open"}`)
+
+	s := store{f.TempDir()}
+	now := time.Date(2029, 1, 1, 0, 0, 0, 0, time.UTC)
+
+	f.Fuzz(func(t *testing.T, record, end string) {
+		err := errors.Join(os.WriteFile(s.path(id, recordFile), []byte(record), 0o600),
+			os.RemoveAll(s.path(id, endFile)))
+		if end != "" {
+			err = errors.Join(err, os.WriteFile(s.path(id, endFile), []byte(end), 0o600))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		r, err := s.read(id, now)
+		ended := end != "" || !r.Expires.After(now)
+
+		switch {
+		case err != nil && !strings.Contains(err.Error(), id+recordFile):
+			t.Errorf("the error names no file: %v", err)
+		case err == nil && ended && r.refusal() == nil:
+			t.Errorf("%+v is open", r.Invitation)
 		}
 	})
 }

@@ -61,7 +61,13 @@ func TestPrintedTokenHasNoSecret(t *testing.T) {
 func FuzzParseToken(f *testing.F) {
 	f.Add(sample.Encode())
 	f.Add(tokenPrefix)
+	f.Add(sample.Address)
 	f.Fuzz(func(t *testing.T, text string) {
+		request := Request{Region: "africa", For: time.Hour, Address: text}
+		if request.Check() == nil && strings.ContainsAny(text, " /@\n") {
+			t.Errorf("%q is accepted as an address", text)
+		}
+
 		token, err := ParseToken(text)
 		if err != nil {
 			return

@@ -76,7 +76,11 @@ func (c *checker) apiTarget(ctx context.Context, base request) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	return r.canary()
+}
 
+// canary parses a catalogue, and returns a cacheable request that a healthy origin answers, or "".
+func (r response) canary() (string, error) {
 	var catalogue apispec.Catalogue
 	if r.StatusCode != http.StatusOK || json.Unmarshal(r.body, &catalogue) != nil {
 		return "", fmt.Errorf("the response is %s without a catalogue", r.Status)

@@ -231,6 +231,7 @@ func TestSilentNameServer(t *testing.T) {
 // No response of another machine makes a check panic, or puts a control character into the report.
 func FuzzResponse(f *testing.F) {
 	f.Add(`{"node": "asia-1\u001b[2J", "region": "asia"}`, `europe-1; hit`)
+	f.Add(`{"endpoints": [{"method": "GET", "freshness": {"max_age": 60}, "canaries": ["/a"]}]}`, "")
 	f.Add(`<html>`, `"a,b"; fwd=miss,`)
 
 	f.Fuzz(func(t *testing.T, body, cacheStatus string) {
@@ -243,6 +244,11 @@ func FuzzResponse(f *testing.F) {
 		r := c.judgeVisit(site{url: &url.URL{Host: "europe.example.test"}}, v)
 		if strings.ContainsAny(oneLine(r.Detail), "\x1b\n\t") {
 			t.Errorf("%q", r.Detail)
+		}
+
+		target, _ := v.canary()
+		if target != "" && target[0] != '/' {
+			t.Errorf("%q would change the host of the request", target)
 		}
 	})
 }

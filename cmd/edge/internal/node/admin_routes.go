@@ -2,7 +2,9 @@ package node
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 	"net/http"
 
 	"mirrornet/pkg/admin"
@@ -51,6 +53,9 @@ func readJSON[T any](r *http.Request, limit int64) (value T, err error) {
 
 	if err := body.Decode(&value); err != nil {
 		return value, fmt.Errorf("invalid body: %w", err)
+	}
+	if _, err := body.Token(); err != io.EOF {
+		return value, errors.New("invalid body: text follows the object")
 	}
 	return value, nil
 }

@@ -1,11 +1,14 @@
 package revision
 
 import (
+	"crypto/ed25519"
 	"maps"
 	"path/filepath"
 	"strings"
 	"testing"
 	"unicode/utf16"
+
+	"mirrornet/cmd/edge/internal/pemkey"
 )
 
 // savedForms are the ways in which editors save a text.
@@ -68,11 +71,19 @@ func TestKeyFiles(t *testing.T) {
 	}
 }
 
-func FuzzPublicKeys(f *testing.F) {
-	_, public := NewKeyFiles()
+func FuzzKeyFiles(f *testing.F) {
+	private, public := NewKeyFiles()
 	f.Add(public)
+	f.Add(private)
 
 	f.Fuzz(func(t *testing.T, text []byte) {
+		for _, block := range pemkey.Blocks(text) {
+			key, ok := pemkey.Private(block)
+			if ok && !ed25519.Verify(PublicKey(key), text, ed25519.Sign(key, text)) {
+				t.Error("a private key does not match its public half")
+			}
+		}
+
 		keys, err := ParsePublicKeys(text)
 		if err == nil {
 			want(t, "round trip", string(must(ParsePublicKeys(keys.PEM())).PEM()), string(keys.PEM()))

@@ -2,6 +2,7 @@ package revision
 
 import (
 	"bytes"
+	"crypto/ed25519"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -358,6 +359,44 @@ func FuzzRespond(f *testing.F) {
 		for _, id := range r.view.Load().history.ids() {
 			if !slices.Contains([]ID{valid.ID, joined.ID}, id) {
 				t.Errorf("the unsigned record %s was accepted", id)
+			}
+		}
+	})
+}
+
+// FuzzSignedContent signs its input, so that it reaches what lies behind the signatures.
+func FuzzSignedContent(f *testing.F) {
+	key := newKey()
+	trust := Trust{label, Keys{PublicKey(key)}}
+	grant := must(NewGrant(key, label, "africa", time.Now()))
+
+	f.Add(must(Revision{Number: 1, Files: firstFiles()}.Sign(key, label)).Signed.Content)
+	f.Add(must(json.Marshal(grant)))
+	f.Add([]byte(regionFile("africa")))
+	f.Add([]byte(regionFile("africa") + "serves: {countries: [ZA]}\n"))
+
+	f.Fuzz(func(t *testing.T, content []byte) {
+		var other Grant
+		if json.Unmarshal(content, &other) == nil && trust.CheckGrant(other, "asia") == nil {
+			t.Error("a grant is valid for another region")
+		}
+
+		joined, err := trust.signJoin(grant, content)
+		if err == nil && (joined.join.region.Name != "africa" || len(joined.join.region.Serves.Countries) > 0) {
+			t.Errorf("the grant admits %+v", joined.join.region)
+		}
+
+		record, err := trust.Open(Signed{content, ed25519.Sign(key, content)})
+		if err != nil || record.Revision == nil {
+			return
+		}
+		if _, err := record.Revision.Files.Map(); err != nil {
+			return
+		}
+
+		for name := range record.Revision.Files {
+			if !filepath.IsLocal(name) || filepath.Base(name) != name {
+				t.Errorf("a valid revision has the file %q", name)
 			}
 		}
 	})

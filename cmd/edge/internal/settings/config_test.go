@@ -273,6 +273,10 @@ func FuzzRead(f *testing.F) {
 		"cache: {memcached: [[a]]}", "\xff", "---\n---\n"} {
 		f.Add([]byte(text))
 	}
+	f.Add([]byte(`{node: a, region: asia, origins: [{url: "http://a", timeout: 5s}], invite: {listen: ":7947"},
+		limits: {per_second: 15, per_hour: 0, count: misses, exempt: [10.0.0.0/8]}, geo: {update: dbip},
+		cache: {disk: d, disk_size: 1GiB}, datasets: {e115: {origins: ["http://b#host=c"]}}}`))
+
 	f.Fuzz(func(t *testing.T, data []byte) {
 		var s document
 		problems := s.read("edge.yaml", data)

@@ -277,6 +277,11 @@ func FuzzReadIndex(f *testing.F) {
 			if _, err := g.GeneSet(""); err != nil {
 				t.Errorf("a genome has no default gene set: %v", err)
 			}
+
+			query := normalize(g.ScientificName)
+			if query != "" && g.closenessTo(query) != wholeName {
+				t.Errorf("%q does not find its genome", g.ScientificName)
+			}
 		})
 	})
 }

@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )
 
@@ -244,9 +244,9 @@ func (r *response) isHit() bool {
 }
 
 func (r *response) retryAfter() time.Duration {
-	seconds, _ := strconv.Atoi(r.header.Get("Retry-After"))
+	delay, _ := rfc9111.RetryAfter(r.header, time.Now())
 
-	return time.Duration(max(seconds, 1)) * time.Second
+	return max(delay, time.Second)
 }
 
 // message returns an error's text on one line.

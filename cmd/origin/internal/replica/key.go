@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"strings"
 
 	"aead.dev/minisign"
 
+	"mirrornet/pkg/textfile"
 	"mirrornet/pkg/writefile"
 )
 
@@ -24,7 +24,7 @@ func ParsePublicKey(text string) (PublicKey, error) {
 	}
 
 	// The errors do not quote the input, because it may be a secret key.
-	content, err := os.ReadFile(text)
+	content, err := textfile.Read(text)
 	if err != nil {
 		return key, errors.New("it is neither a public key nor a readable file; write the last line that " +
 			"origin publish prints, which has 56 characters and starts with RW")
@@ -40,7 +40,7 @@ func keyID(id uint64) string { return fmt.Sprintf("%016X", id) }
 
 // loadKey reads a secret key. If the file does not exist, it creates a key.
 func loadKey(path string) (key minisign.PrivateKey, created bool, err error) {
-	text, err := os.ReadFile(path)
+	text, err := textfile.Read(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		key, err = createKey(path)
 		return key, err == nil, err

@@ -3,10 +3,13 @@ package replica
 import (
 	"bytes"
 	"encoding/base64"
+	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -192,3 +195,46 @@ func FuzzFrames(f *testing.F) {
 		}
 	})
 }
+
+// A key file gives a working key or an error without the key. A byte-order mark and CRLF change nothing.
+func FuzzKeyFile(f *testing.F) {
+	path := filepath.Join(f.TempDir(), "key")
+	created, err := createKey(path)
+	must(f, err)
+
+	f.Add(string(read(f, path)))
+	f.Add("untrusted comment: a\n" + publicHalf(created).String() + "\n")
+
+	load := func(t *testing.T, text string) (ids [2]uint64) {
+		must(t, os.WriteFile(path, []byte(text), 0o600))
+
+		public, publicErr := ParsePublicKey(path)
+		if publicErr == nil {
+			ids[0] = public.ID()
+		}
+
+		private, _, privateErr := loadKey(path)
+		if privateErr == nil {
+			ids[1] = private.ID()
+		}
+
+		if base64Run.MatchString(strings.ReplaceAll(fmt.Sprint(publicErr, privateErr), path, "")) {
+			t.Errorf("an error quotes the file: %v; %v", publicErr, privateErr)
+		}
+		return ids
+	}
+
+	f.Fuzz(func(t *testing.T, text string) {
+		plain := load(t, text)
+		if plain == [2]uint64{} || !strings.HasPrefix(text, "un") || strings.Contains(text, "\x00") {
+			return
+		}
+
+		saved := load(t, "\ufeff"+strings.ReplaceAll(text, "\n", "\r\n"))
+		if saved != plain {
+			t.Errorf("as Windows saves it, the file has the keys %x, not %x", saved, plain)
+		}
+	})
+}
+
+var base64Run = regexp.MustCompile(`[A-Za-z0-9+/]{30}`)

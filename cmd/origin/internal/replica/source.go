@@ -11,9 +11,10 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"time"
+
+	"mirrornet/pkg/rfc9111"
 )
 
 // A transfer is given up if it waits stallTime for stallBytes.
@@ -156,8 +157,8 @@ func seek(res *http.Response, body io.Reader, offset int64) error {
 	}
 
 	io.CopyN(io.Discard, body, 4<<10) // keeps the connection
-	seconds, _ := strconv.ParseUint(res.Header.Get("Retry-After"), 10, 31)
-	return &statusError{code: res.StatusCode, retryAfter: time.Duration(seconds) * time.Second}
+	delay, _ := rfc9111.RetryAfter(res.Header, time.Now())
+	return &statusError{code: res.StatusCode, retryAfter: delay}
 }
 
 // statusError is a response without the file.

@@ -1,6 +1,9 @@
 package catalogue
 
 import (
+	"encoding/json"
+	"reflect"
+	"slices"
 	"testing"
 	"time"
 
@@ -32,6 +35,38 @@ func FuzzLeadReport(f *testing.F) {
 		}
 		if got := p.likelyLeader(&peerState{leadReport: report, sibling: true}); got.Name != want {
 			t.Errorf("leader %d is %s, want %s", report.Leader, got.Name, want)
+		}
+	})
+}
+
+// A saved record is taken whole or not at all, and survives the next save. A promotion counts only with its version.
+func FuzzSavedRecord(f *testing.F) {
+	f.Add([]byte(`{"version":1,"leader":"b","replaced":[{"release":"115"}],"awaited":{},"switches":2}`))
+	f.Add([]byte(`{"version":2,"leader":"b"}`))
+	f.Add([]byte(`{"version":1,"id":"p","origin":2,"from":{"release":"115"},"to":{"release":"116"}}`))
+
+	f.Fuzz(func(t *testing.T, text []byte) {
+		p := New(Config{Promotion: func() []byte { return text }}).promotion()
+		if p != nil && (p.Version != promotionVersion || p.ID == "") {
+			t.Errorf("accepted the promotion %+v", p)
+		}
+
+		var l lead
+		if err := l.read(text); err != nil {
+			if !reflect.DeepEqual(l.record, record{}) {
+				t.Errorf("%v, but the record is %+v", err, l.record)
+			}
+			return
+		}
+
+		origins := []*origin{{Source: fetch.Source{Name: "a"}}, {Source: fetch.Source{Name: "b"}}}
+		leader := origins[l.leader(origins)]
+		saved, _ := json.Marshal(l.record)
+
+		var again record
+		err := again.read(saved)
+		if err != nil || again.Leader != leader.Name || !slices.Equal(again.Replaced, l.Replaced) {
+			t.Errorf("%s reads as %+v, %v", saved, again, err)
 		}
 	})
 }

@@ -293,3 +293,26 @@ func TestSizeOfHumanVariants(t *testing.T) {
 		}
 	}
 }
+
+// A feature survives the sorter's file and the blocks.
+func FuzzFeatureRoundTrip(f *testing.F) {
+	f.Add(int64(1), int32(5), int32(4), "rs0699", "-/T", 0.0125)
+	f.Add(int64(math.MinInt64), int32(math.MinInt32), int32(math.MaxInt32), "1234567890123456789",
+		strings.Repeat("A", maxCommonLength+1), -math.MaxFloat64)
+
+	f.Fuzz(func(t *testing.T, id int64, start, end int32, name, alleles string, frequency float64) {
+		if math.IsNaN(frequency) || math.IsInf(frequency, 0) { // the reader of dumps refuses them
+			return
+		}
+
+		want := Feature{ID: id, VariantID: id, Start: int64(start), End: int64(end), Alleles: alleles,
+			Details: Details{Name: name, MinorFrequency: float(frequency)}}
+		table, err := writeFeatures(t, []Feature{want})
+		must(t, err)
+
+		got, err := table.features(t).OfVariant(t.Context(), id)
+		if err != nil || !slices.Equal(got, []Feature{want}) {
+			t.Errorf("got %+v, %v; want %+v", got, err, want)
+		}
+	})
+}

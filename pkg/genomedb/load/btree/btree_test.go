@@ -347,3 +347,41 @@ func TestSorter(t *testing.T) {
 		t.Errorf("left behind: %v", left)
 	}
 }
+
+// A Reader returns each record as it was added. Small pages give deep trees and long chains of overflow pages.
+func FuzzReader(f *testing.F) {
+	f.Add(int64(1), []byte{0, 1, 59, 60, 255})
+	f.Add(int64(-300), bytes.Repeat([]byte{50}, 100))
+	f.Add(int64(math.MaxInt64), []byte{200})
+
+	file, _ := create(f, 512)
+	f.Cleanup(func() { file.Close() })
+	pages := file.Pages()
+
+	f.Fuzz(func(t *testing.T, first int64, sizes []byte) {
+		first = min(first, math.MaxInt64-int64(len(sizes)))
+		record := func(i int) []byte { return bytes.Repeat([]byte{byte(i), 1, 2, 3, 4, 5, 6}, int(sizes[i])+1) }
+
+		err := file.Truncate(pages)
+		table := file.Table()
+		for i := range sizes {
+			err = errors.Join(err, table.Add(first+int64(i), record(i)))
+		}
+
+		root, finishErr := table.Finish()
+		reader, readerErr := file.Reader(root)
+		if err := errors.Join(err, finishErr, readerErr); err != nil {
+			t.Fatal(err)
+		}
+
+		for i := range sizes {
+			got, err := reader.AppendRecord(nil, first+int64(i))
+			if err != nil || !bytes.Equal(got, record(i)) {
+				t.Fatalf("row %d: got %d bytes, %v; want %d", i, len(got), err, len(record(i)))
+			}
+		}
+		if _, err := reader.AppendRecord(nil, first+int64(len(sizes))); err == nil {
+			t.Error("found a row after the last one")
+		}
+	})
+}

@@ -50,6 +50,7 @@ var (
 // CheckNames returns an error if a species or an assembly cannot stand in a URL. Either may be empty.
 func CheckNames(species, assembly string) error {
 	name := speciesName(species)
+	onlyDots := strings.Trim(assemblyName(assembly), ".") == "" // a client would shorten the path
 	reserved := name == "multi" || name == "ancestral_sequences"
 
 	switch {
@@ -58,7 +59,7 @@ func CheckNames(species, assembly string) error {
 	case species != "" && !validSpecies.MatchString(name):
 		return fmt.Errorf("the species is %q: give --species a name that begins with a letter and has only a to z, "+
 			"digits and _, such as homo_sapiens", species)
-	case assembly != "" && !validAssembly.MatchString(assemblyName(assembly)):
+	case assembly != "" && (onlyDots || !validAssembly.MatchString(assemblyName(assembly))):
 		return fmt.Errorf("the assembly is %q: give --assembly a name of letters, digits and . _ - +, such as GRCh38",
 			assembly)
 	}

@@ -2,6 +2,7 @@ package organism
 
 import (
 	"fmt"
+	"net/url"
 	"strings"
 	"testing"
 
@@ -32,4 +33,34 @@ func TestIdentify(t *testing.T) {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}
+}
+
+// The names that come from a FASTA header, a file's name and the flags can stand in a URL.
+func FuzzIdentify(f *testing.F) {
+	f.Add("1 dna:chromosome chromosome:GRCh38:1:1:248956422:1 REF", "Homo_sapiens.GRCh38.115.gtf.gz", "", "")
+	f.Add("NC_000913.3 Escherichia coli chromosome 1, complete", "GCF_000005845.2_ASM584v2_genomic.gff.gz", "", "")
+	f.Add("c [organism=Mus musculus] [gcode=11]", "genes.gff", "E. coli (K-12)", "my assembly")
+	f.Add("", "", "ape", "..")
+
+	f.Fuzz(func(t *testing.T, header, path, species, assembly string) {
+		name, description, _ := strings.Cut(header, " ")
+		fasta := fastatext.Header{Name: name, Description: description}
+		if !strings.Contains(description, fasta.Chromosome()) {
+			t.Errorf("the header does not name the chromosome %q", fasta.Chromosome())
+		}
+
+		id, err := Identify(Clues{Species: species, Assembly: assembly, FASTA: fasta, Paths: []string{path}})
+		if err != nil {
+			if !strings.Contains(err.Error(), "--species") && !strings.Contains(err.Error(), "--assembly") {
+				t.Errorf("the error names no flag: %v", err)
+			}
+			return
+		}
+
+		for _, segment := range []string{id.Name, id.Assembly} {
+			if segment == "" || url.PathEscape(segment) != segment || segment == "." || segment == ".." {
+				t.Errorf("%q is no segment of a path", segment)
+			}
+		}
+	})
 }
