@@ -139,7 +139,7 @@ demo/...: apispec region status github.com/maxmind/mmdbwriter
 bench: genomedb/mariadbtest genomedb/load/loadbench bench/selfsigned github.com/klauspost/compress
 	github.com/andybalholm/brotli github.com/maxmind/mmdbwriter github.com/quic-go/quic-go
 bench/selfsigned:
-bench/genome: bench/internal/generated
+bench/genome: bench/internal/generated github.com/biogo/hts/bgzf
 bench/internal/dumps: genomedb/load/dump
 bench/internal/genemodel:
 bench/internal/generated:

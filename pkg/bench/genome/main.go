@@ -4,7 +4,9 @@
 // bench-genome", which is part of "make bench-origin").
 //
 // Both programs read the same uncompressed files, because gffread reads no compressed FASTA. Neither finds an index or
-// the output of an earlier round. They run alternately, and the fastest round of each counts.
+// the output of an earlier round. They run alternately, and the median round of each counts.
+//
+// The row "variants" measures "origin load --variants", which has no peer.
 package main
 
 import (
@@ -43,7 +45,7 @@ func main() {
 	flag.StringVar(&o.origin, "origin", "bin/origin", "path of the origin binary")
 	flag.StringVar(&o.from, "from", "../shared/genomes", "folder of the real genomes; a missing one is skipped")
 	flag.StringVar(&o.keep, "keep", "", "keep the input files in this `folder`, and reuse those that it has")
-	flag.StringVar(&o.rows, "rows", "yeast,human-chr22,generated", "comma-separated genomes to measure")
+	flag.StringVar(&o.rows, "rows", "yeast,human-chr22,generated,variants", "comma-separated rows to measure")
 	flag.IntVar(&o.transcripts, "transcripts", 500_000,
 		"transcripts of the generated genome; each takes 6,000 bases and about 20 kB of disk space")
 	flag.IntVar(&o.rounds, "rounds", 3, "runs of each program on each genome")
@@ -80,7 +82,12 @@ func bench(ctx context.Context, o options, out io.Writer) error {
 	}
 
 	for row := range strings.SplitSeq(o.rows, ",") {
-		in, err := prepare(ctx, o, row, dir)
+		genome, measure := row, compare
+		if row == "variants" {
+			genome, measure = "yeast", measureVariants
+		}
+
+		in, err := prepare(ctx, o, genome, dir)
 		if errors.Is(err, fs.ErrNotExist) {
 			fmt.Fprintf(out, "%s is skipped: %v\n\n", row, err)
 			continue
@@ -89,7 +96,7 @@ func bench(ctx context.Context, o options, out io.Writer) error {
 			return err
 		}
 
-		if err := compare(ctx, o, in, out); err != nil {
+		if err := measure(ctx, o, in, out); err != nil {
 			return err
 		}
 	}
@@ -113,7 +120,7 @@ func prepare(ctx context.Context, o options, row, dir string) (input, error) {
 
 	annotation, known := realAnnotations[row]
 	if !known {
-		return input{}, fmt.Errorf("-rows %q: write yeast, human-chr22 or generated", row)
+		return input{}, fmt.Errorf("-rows %q: write yeast, human-chr22, generated or variants", row)
 	}
 
 	in := input{row, filepath.Join(dir, row+".gtf"), filepath.Join(dir, row+".fa")}
