@@ -76,8 +76,35 @@ func hasLines(output, want string) error {
 	return nil
 }
 
-// TestDocumentation runs every command of README.md and docs/ against a running network. It also checks the expected
-// outputs and the sample files.
+// shellMarks tells which marks a block of commands may have, and on which pages a test looks for each.
+var shellMarks = []struct{ mark, pages *regexp.Regexp }{
+	{regexp.MustCompile(`^sh( empty-folder)?$`), regexp.MustCompile(``)},
+	{regexp.MustCompile(`^sh tutorial( server)?$`), regexp.MustCompile(`^(README|docs/tutorial-(mirror|genome))\.md$`)},
+	{regexp.MustCompile(`^sh (eventually )?on `), regexp.MustCompile(`^docs/tutorial\.md$`)},
+	{regexp.MustCompile(`^sh backup$`), regexp.MustCompile(`^docs/backup\.md$`)},
+	{regexp.MustCompile(`^sh kubernetes$`), regexp.MustCompile(`^docs/kubernetes\.md$`)},
+}
+
+// TestEveryShellBlockIsRun finds commands that no test would run, because their mark is misspelt or on the wrong page.
+func TestEveryShellBlockIsRun(t *testing.T) {
+	anyShell := regexp.MustCompile(`^(sh|bash|zsh|console)`)
+
+	for page, text := range pages(t, Root(t)) {
+		for _, b := range blocks(page, text) {
+			isRun := false
+			for _, kind := range shellMarks {
+				isRun = isRun || (kind.mark.MatchString(b.language) && kind.pages.MatchString(page))
+			}
+
+			if anyShell.MatchString(b.language) && !isRun {
+				t.Errorf("%s:%d: no test runs a block marked %q here; see CONTRIBUTING.md", page, b.line, b.language)
+			}
+		}
+	}
+}
+
+// TestDocumentation runs the blocks that are marked "sh" against a running network. It also checks the expected outputs
+// and the sample files.
 func TestDocumentation(t *testing.T) {
 	if testing.Short() {
 		t.Skip("-short: starts seven processes")
