@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"reflect"
 	"time"
@@ -52,9 +51,6 @@ func (cfg followFlags) check(db string) error {
 	return err
 }
 
-// errStopped tells that a signal ended the wait for the first pull.
-var errStopped = errors.New("stopped before the first pull had ended")
-
 // openReplica makes the source follow a published folder. If --db cannot be served yet, it waits for the first pull.
 func (s *source) openReplica(ctx context.Context, cfg sourceFlags) error {
 	config, err := cfg.follow.pull.config(cfg.db, cfg.follow.sources)
@@ -65,7 +61,7 @@ func (s *source) openReplica(ctx context.Context, cfg sourceFlags) error {
 	follower := replica.NewFollower(config, cfg.follow.every, s.config.Logger)
 	err = follower.Prepare(ctx)
 	if ctx.Err() != nil {
-		return errStopped
+		return ctx.Err()
 	}
 	if err != nil {
 		return fmt.Errorf("--follow: %w", err)

@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -158,8 +157,8 @@ func serve(ctx context.Context, cfg serveConfig) (err error) {
 	for _, s := range sources {
 		defer s.close()
 	}
-	if errors.Is(err, errStopped) {
-		return nil
+	if ctx.Err() != nil {
+		return nil // a signal during the start is an ordinary stop
 	}
 	if err != nil {
 		return err
