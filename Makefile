@@ -101,6 +101,10 @@ vet:
 staticcheck:
 	go tool staticcheck ./...
 
+.PHONY: deadcode
+deadcode: ## list functions that no program or test calls, unless they are deprecated; it prints nothing if there are none
+	@.ci/deadcode
+
 compat: ## this version against each released one: Go names, commands, flags, settings, fields, stored data
 	go test -count=1 ./pkg/mirrortest/compat
 

@@ -2,9 +2,9 @@ package effect
 
 // A RefSeq transcript has its own sequence. Transcript.RNAEdits lists its differences from the genome.
 
-// OwnBases returns the forward strand of the genome with the transcript's own bases in its exons. It has the genome's
-// positions, so it does not show the bases that an RNA edit inserts or deletes.
-func (p *Prepared) OwnBases(genome Bases) Bases {
+// withOwnBases returns the forward strand of the genome with the transcript's own bases in its exons. It has the
+// genome's positions, so it does not show the bases that an RNA edit inserts or deletes.
+func (p *Prepared) withOwnBases(genome Bases) Bases {
 	if len(p.RNAEdits) == 0 {
 		return genome
 	}

@@ -92,7 +92,7 @@ func (p *Prepared) resolve(n hgvs.Name, genome Bases) (Located, error) {
 		return Located{}, err
 	}
 
-	s := target{name: n, strand: p.Strand, genome: genome, own: p.OwnBases(genome)}
+	s := target{name: n, strand: p.Strand, genome: genome, own: p.withOwnBases(genome)}
 	s.Range = Range{start + n.Start.Offset*p.Strand, end + n.End.Offset*p.Strand}
 	if p.Strand < 0 {
 		s.Start, s.End = s.End, s.Start

@@ -18,7 +18,7 @@ func (p *Prepared) LocateProtein(n hgvs.Name, genome Bases, ambiguous bool) ([]V
 		return nil, unknown
 	}
 
-	places, codons, ok := p.codonsOf(n.Start.Base, n.End.Base, p.OwnBases(genome))
+	places, codons, ok := p.codonsOf(n.Start.Base, n.End.Base, p.withOwnBases(genome))
 	if !ok {
 		return nil, errorf("Unable to find the genomic reference sequence for protein %s", unversioned(n.Reference))
 	}
@@ -171,7 +171,7 @@ func (p *Prepared) replace(places []int, with []byte, genome Bases) (v Variant) 
 
 	v.Alt = string(alt)
 	if v.Ref == v.Alt {
-		v.Ref = forward.read(p.OwnBases(genome), v.Range)
+		v.Ref = forward.read(p.withOwnBases(genome), v.Range)
 	}
 	return v
 }

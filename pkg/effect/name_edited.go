@@ -12,11 +12,11 @@ func (p *Prepared) appendEditedNames(dst []byte, v *Variant, genome Bases) (b []
 
 	own, ok := p.OwnReference(edited.Range)
 	if !ok {
-		return p.appendNormalised(dst, &edited, p.OwnBases(genome))
+		return p.appendNormalised(dst, &edited, p.withOwnBases(genome))
 	}
 	if own != edited.Alt && len(own) == len(edited.Ref) {
 		edited.Ref = own
-		return p.appendNormalised(dst, &edited, p.OwnBases(genome))
+		return p.appendNormalised(dst, &edited, p.withOwnBases(genome))
 	}
 
 	b = p.nameOnCDNA(&edited, own).Append(dst)

@@ -51,7 +51,7 @@ func compare(rec Record, req *http.Request, got *httptest.ResponseRecorder) resu
 	}
 
 	res := compareBody(rec, ourType, got.Body.Bytes())
-	if res.verdict == Equal {
+	if res.verdict == verdictEqual {
 		return res
 	}
 	if corrected, ok := compareCorrected(rec, got.Body.Bytes()); ok {
@@ -68,7 +68,7 @@ func compareBody(rec Record, mediaType string, have []byte) result {
 	}
 
 	if rules := hashOrdersNeeded(rec, have); rules != nil {
-		return result{verdict: Equal, rules: rules}
+		return result{verdict: verdictEqual, rules: rules}
 	}
 
 	// Any permutation passes these checks, so they do not show that the bodies are equal.
@@ -166,7 +166,7 @@ func compareJSON(want, have []byte, unordered bool) result {
 	if canonical(w, false, unordered) != canonical(h, false, unordered) {
 		return differs("%s", firstDifference([]byte(canonical(h, false, unordered)), []byte(canonical(w, false, unordered))))
 	}
-	return result{verdict: Equal, loose: canonical(w, true, unordered) != canonical(h, true, unordered)}
+	return result{verdict: verdictEqual, loose: canonical(w, true, unordered) != canonical(h, true, unordered)}
 }
 
 func decode(b []byte) (v any, err error) {

@@ -28,12 +28,13 @@ func TestSpoiledResponses(t *testing.T) {
 			"first half":     body[:len(body)/2],
 		} {
 			unchanged := bytes.Equal(bytes.TrimSpace(spoiled), bytes.TrimSpace(body))
-			if !unchanged && verdictOn(rec, rec.Status, spoiled) == Equal {
+			if !unchanged && verdictOn(rec, rec.Status, spoiled) == verdictEqual {
 				t.Errorf("%s: the body is equal as %s", rec.ID, name)
 			}
 		}
 
-		if rec.Status == http.StatusOK && verdictOn(rec, http.StatusNotFound, []byte(`{"error":"junk"}`)) != Differs {
+		junk := []byte(`{"error":"junk"}`)
+		if rec.Status == http.StatusOK && verdictOn(rec, http.StatusNotFound, junk) != verdictDiffers {
 			t.Errorf("%s: a 404 passes for the recorded 200", rec.ID)
 		}
 	}
@@ -47,13 +48,13 @@ func TestCorrectionsMaskNothingElse(t *testing.T) {
 		Headers:  map[string]string{"Accept": "application/json"},
 		Response: map[string]string{"content-type": "application/json"}}
 
-	for body, want := range map[string]Verdict{
-		recorded: Equal,
-		`[{"input":"1 5 . A C","start":5,` + warned + `}]`:                              OnPurpose,
-		`[{"input":"1 5 . A C","start":6,` + warned + `}]`:                              Differs,
-		`[{"input":"1 5 . A C","start":5,"warnings":["REF is A"]}]`:                     Differs,
-		`[{"input":"1 5 . A C","start":5,"warnings":["?"],"warning_codes":["wibble"]}]`: Differs,
-		`[]`: Differs,
+	for body, want := range map[string]verdict{
+		recorded: verdictEqual,
+		`[{"input":"1 5 . A C","start":5,` + warned + `}]`:                              verdictOnPurpose,
+		`[{"input":"1 5 . A C","start":6,` + warned + `}]`:                              verdictDiffers,
+		`[{"input":"1 5 . A C","start":5,"warnings":["REF is A"]}]`:                     verdictDiffers,
+		`[{"input":"1 5 . A C","start":5,"warnings":["?"],"warning_codes":["wibble"]}]`: verdictDiffers,
+		`[]`: verdictDiffers,
 	} {
 		if got := verdictOn(rec, http.StatusOK, []byte(body)); got != want {
 			t.Errorf("%s: %s, want %s", body, got, want)
@@ -62,7 +63,7 @@ func TestCorrectionsMaskNothingElse(t *testing.T) {
 }
 
 // verdictOn judges a response that has the recorded type.
-func verdictOn(rec Record, status int, body []byte) Verdict {
+func verdictOn(rec Record, status int, body []byte) verdict {
 	req, got := replay(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", rec.Response["content-type"])
 		w.WriteHeader(status)

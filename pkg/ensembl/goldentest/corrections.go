@@ -129,7 +129,7 @@ func compareCorrected(rec Record, have []byte) (res result, ok bool) {
 		return result{}, false // the bodies differ in something that results do not show
 	}
 
-	res.verdict, res.rules = OnPurpose, nil
+	res.verdict, res.rules = verdictOnPurpose, nil
 	for _, c := range needed {
 		res.rules = append(res.rules, c.name)
 	}

@@ -6,7 +6,7 @@
 // The records are not in the repository, because they are ten megabytes of another project's output. If they are
 // missing (see [Shared]), the tests are skipped.
 //
-// Each record gets a [Verdict]. A deliberate difference (docs/ensembl-differences.md) has a rule in deliberate.go or
+// Each record gets a verdict. A deliberate difference (docs/ensembl-differences.md) has a rule in deliberate.go or
 // corrections_*.go, and a list in random order has one in hash_order.go. pkg/ensembl/all pins the number of records
 // that need each rule, so that a rule cannot hide a new difference.
 package goldentest

@@ -9,9 +9,9 @@ import (
 	"strings"
 )
 
-// Count counts the records whose verdict is not [Differs]. Held treats a decimal string as equal to its number, and
+// Count counts the records that match or differ by a rule. Held treats a decimal string as equal to its number, and
 // Strict does not. Full counts the records with content, because errors and empty responses match even without data.
-// FullHeld counts those of them that are strictly [Equal].
+// FullHeld counts those of them that are strictly equal.
 type Count struct{ Held, Strict, Total, Full, FullHeld int }
 
 func (c *Count) add(full bool, res result) {
@@ -24,7 +24,7 @@ func (c *Count) add(full bool, res result) {
 	}
 	if full {
 		c.Full++
-		if res.strict() && res.verdict == Equal {
+		if res.strict() && res.verdict == verdictEqual {
 			c.FullHeld++
 		}
 	}
@@ -58,53 +58,54 @@ type Report struct {
 	Groups     map[string]*Count // by the records' group
 	HashOrders map[string]*Count // records that match only if a list's order is ignored, by list
 	Diffs      []Diff
-	Rules      map[Rule]int // records by verdict, and by the rules that they needed
 
+	reasons map[reason]int // records by verdict, and by the rules that they needed
 	answers []answer
 }
 
 // answer is the status and body that a record's request got.
 type answer struct{ record, text string }
 
-// Rule is a reason for a verdict. With an empty name it stands for all records of the verdict.
-type Rule struct {
-	Verdict Verdict
-	Name    string
+// reason is a rule that a verdict needed. With an empty name it stands for all records of the verdict.
+type reason struct {
+	verdict verdict
+	name    string
 }
 
 // countRules counts a verdict and its rules. A record of [ByLot] differs on purpose.
 func (r *Report) countRules(rec Record, res result) {
-	if reason := ByLot[rec.ID]; reason != "" && !res.held() {
-		res = onPurpose(reason)
+	rule := ByLot[rec.ID]
+	if rule != "" && !res.held() {
+		res = onPurpose(rule)
 	}
 
-	if r.Rules == nil {
-		r.Rules = map[Rule]int{}
+	if r.reasons == nil {
+		r.reasons = map[reason]int{}
 	}
-	r.Rules[Rule{Verdict: res.verdict}]++
+	r.reasons[reason{verdict: res.verdict}]++
 	for _, name := range res.rules {
-		r.Rules[Rule{res.verdict, name}]++
+		r.reasons[reason{res.verdict, name}]++
 	}
 }
 
 // Verdicts returns the number of records of each verdict. Below each, it lists the rules that they needed.
 func (r Report) Verdicts() string {
-	rules := slices.SortedFunc(maps.Keys(r.Rules), func(a, b Rule) int { return cmp.Compare(a.Name, b.Name) })
+	rules := slices.SortedFunc(maps.Keys(r.reasons), func(a, b reason) int { return cmp.Compare(a.name, b.name) })
 
 	var b strings.Builder
-	for _, verdict := range []Verdict{Equal, OnPurpose, StatusOnly, Differs} {
-		fmt.Fprintf(&b, "%5d %s\n", r.Rules[Rule{Verdict: verdict}], verdict)
+	for _, verdict := range []verdict{verdictEqual, verdictOnPurpose, verdictStatusOnly, verdictDiffers} {
+		fmt.Fprintf(&b, "%5d %s\n", r.reasons[reason{verdict: verdict}], verdict)
 
 		for _, rule := range rules {
-			if rule.Verdict != verdict || rule.Name == "" {
+			if rule.verdict != verdict || rule.name == "" {
 				continue
 			}
 
-			name := rule.Name
-			if verdict == Equal {
+			name := rule.name
+			if verdict == verdictEqual {
 				name = "with " + name + " in any order"
 			}
-			fmt.Fprintf(&b, "      %5d %s\n", r.Rules[rule], name)
+			fmt.Fprintf(&b, "      %5d %s\n", r.reasons[rule], name)
 		}
 	}
 	return b.String()
@@ -121,7 +122,7 @@ func (r *Report) record(rec Record, endpoint string, res result) {
 	}
 
 	r.countRules(rec, res)
-	if res.verdict == Equal {
+	if res.verdict == verdictEqual {
 		for _, list := range res.rules {
 			of(r.HashOrders, list).add(full, res)
 		}
@@ -159,11 +160,11 @@ func (r *Report) Merge(o Report) {
 	r.Count.merge(o.Count)
 	r.Diffs = append(r.Diffs, o.Diffs...)
 
-	if r.Rules == nil {
-		r.Rules = map[Rule]int{}
+	if r.reasons == nil {
+		r.reasons = map[reason]int{}
 	}
-	for rule, count := range o.Rules {
-		r.Rules[rule] += count
+	for rule, count := range o.reasons {
+		r.reasons[rule] += count
 	}
 
 	for from, to := range map[*map[string]*Count]*map[string]*Count{&o.Endpoints: &r.Endpoints, &o.Formats: &r.Formats,

@@ -38,6 +38,8 @@ func Open(ctx context.Context, db *genomedb.Database, a *assembly.Assembly) (*Re
 type Cache struct{}
 
 // Reader calls [Open].
+//
+// Deprecated: Call [Open].
 func (*Cache) Reader(ctx context.Context, _ *genomedb.Registry, db *genomedb.Database,
 	a *assembly.Assembly) (*Reader, error) {
 	return Open(ctx, db, a)

@@ -68,7 +68,7 @@ func covers(v, other effect.Range, percent int) bool {
 
 // FindFor returns the rows for a transcript, if the source is [Source.PerTranscript].
 func (s *Source) FindFor(ctx context.Context, chromosome string, target Target) (rows []Row, err error) {
-	if !s.PerTranscript() || !s.Applies(target) {
+	if !s.PerTranscript() || !s.applies(target) {
 		return nil, nil
 	}
 

@@ -37,8 +37,8 @@ func (s *Source) Values(rows []Row, t Target, param string) []Value {
 	return records[0]
 }
 
-// Applies reports whether the source describes consequences of the target's kind.
-func (s *Source) Applies(t Target) bool {
+// applies reports whether the source describes consequences of the target's kind.
+func (s *Source) applies(t Target) bool {
 	wrongFeature := s.transcripts && t.Transcript == ""
 	wrongTerms := (s.consequences != 0 && s.consequences&t.Terms == 0) || s.except&t.Terms != 0
 	return !wrongFeature && !wrongTerms
@@ -47,7 +47,7 @@ func (s *Source) Applies(t Target) bool {
 // Records returns the values of the rows that match the target. There is at most one record, unless the source is a
 // [Source.List]. param is the value of the request parameter. With "values: any" it lists the columns.
 func (s *Source) Records(rows []Row, t Target, param string) (records [][]Value) {
-	if !s.Applies(t) {
+	if !s.applies(t) {
 		return nil
 	}
 

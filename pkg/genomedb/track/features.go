@@ -32,6 +32,8 @@ func (t *Track) EachRepeat(ctx context.Context, each func(On[Repeat]) error) err
 }
 
 // Repeats collects the results of EachRepeat.
+//
+// Deprecated: Call [Track.EachRepeat], which does not hold all features in memory.
 func (t *Track) Repeats(ctx context.Context) (list []On[Repeat], err error) {
 	err = t.EachRepeat(ctx, func(r On[Repeat]) error {
 		list = append(list, r)
@@ -74,6 +76,8 @@ func (t *Track) EachSimple(ctx context.Context, logic string, each func(On[Simpl
 }
 
 // Simples collects the results of EachSimple.
+//
+// Deprecated: Call [Track.EachSimple], which does not hold all features in memory.
 func (t *Track) Simples(ctx context.Context, logic string) (list []On[Simple], err error) {
 	err = t.EachSimple(ctx, logic, func(f On[Simple]) error {
 		list = append(list, f)

@@ -49,11 +49,9 @@ type Body struct {
 	timeout time.Duration       // applies if Length is known or there is no reader
 }
 
-// New returns an empty Body. length is -1 if unknown.
-func New(length int64) *Body { return NewLimited(length, MaxBuffered) }
-
-// NewLimited is like [New] with a lower limit than [MaxBuffered]. A body of up to [SmallBody] bytes is exempt.
-func NewLimited(length, limit int64) *Body {
+// New returns an empty Body. length is -1 if unknown. limit is at most [MaxBuffered], and a body of up to [SmallBody]
+// bytes is exempt from it.
+func New(length, limit int64) *Body {
 	limit = max(limit, SmallBody)
 	return &Body{Length: length, limit: limit, single: length > limit, windowed: length > limit}
 }

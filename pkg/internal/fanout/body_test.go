@@ -45,7 +45,7 @@ func TestReadersGetTheSameBytes(t *testing.T) {
 		if rapid.Bool().Draw(t, "declared") {
 			length = int64(len(content))
 		}
-		b := New(length)
+		b := New(length, MaxBuffered)
 		half := len(content) / 2
 		write(b, content[:half], piece)
 		results := make(chan []byte, 3)
@@ -84,7 +84,7 @@ func TestReadersGetTheSameBytes(t *testing.T) {
 // long returns a windowed body and a reader at its start.
 func long(t *testing.T) (b *Body, r *Reader) {
 	t.Helper()
-	b = New(-1)
+	b = New(-1, MaxBuffered)
 	r, ok := b.Open(true)
 	if !ok {
 		t.Fatal("not open")
@@ -157,7 +157,7 @@ func TestInTheWay(t *testing.T) {
 	}
 
 	for length, want := range map[int64]bool{2 << 20: false, 12 << 20: true} {
-		b := New(length)
+		b := New(length, MaxBuffered)
 		b.Admit(new(Budget), false)
 		if r, _ := b.Open(true); r.InTheWay() != want {
 			t.Errorf("the reader of %d buffered bytes is in the way: want %t", length, want)
@@ -187,7 +187,7 @@ func TestWriterStopsWithoutReaders(t *testing.T) {
 
 func TestTruncatedBody(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := New(100)
+		b := New(100, MaxBuffered)
 		r, _ := b.Open(true)
 		ctx, cancel := context.WithCancelCause(t.Context())
 		mine := errors.New("mine")

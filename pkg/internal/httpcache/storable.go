@@ -38,7 +38,7 @@ func (l *loader) newResponse(p *Request, s lookup, a *fetch.Answer) *Response {
 		body, f.Rest, f.common = b.Body, b.Rest, f.common && b.Rest == nil
 		tags, transient = append(slices.Clip(tags), b.Tags...), b.Transient
 	} else {
-		f.Stream = fanout.NewLimited(a.Response.ContentLength, l.maxObject())
+		f.Stream = fanout.New(a.Response.ContentLength, l.maxObject())
 	}
 	if len(cookies) > 0 && !rfc9111.StatesLifetime(rfc9111.Response{Status: got.Status, Header: header,
 		ResponseTime: now}) {
