@@ -1,14 +1,30 @@
-// Package pkg_test checks which packages may import which.
+// Package pkg_test checks which packages may import which, and that README.md lists them.
 package pkg_test
 
 import (
 	"go/build"
 	"io/fs"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 )
+
+// layers divides the packages below genomedb and ensembl, lowest layer first. The most specific name counts, so a new
+// package is a reader or a module unless it is listed. A package with a row of its own in the policy is in no layer.
+const layers = `
+FORMATS: genomedb/bgzip genomedb/fasta genomedb/tabix genomedb/vepcache/storable
+	genomedb/internal/coreschema genomedb/internal/variationschema genomedb/internal/loadlog
+	genomedb/internal/idindex genomedb/internal/linked genomedb/internal/packeddna
+	genomedb/load/btree genomedb/load/dump
+	genomedb/load/internal/fastatext genomedb/load/internal/gff genomedb/load/internal/xreftable
+DATABASE: genomedb genomedb/dbserver genomedb/fingerprint genomedb/folder genomedb/internal/sqlitepool
+READERS: genomedb/...
+LOADER: genomedb/load/...
+HELPERS: ensembl ensembl/batch ensembl/internal/...
+MODULES: ensembl/...
+`
 
 // policy lists what each package may import, in the manner of go/build/deps_test.go. Change a row when a better
 // design needs it, never to make a build pass.
@@ -16,11 +32,17 @@ import (
 // Packages are named by their path below pkg/, commands by cmd/…. The standard library and test files are exempt.
 // A row for "name/..." covers name and the packages below it that have no row, and lets them import each other.
 // An indented line continues a row. Commands may import any package below pkg/.
+//
+// A name in capitals is a layer. Its packages may import each other only if its row names the layer itself. Otherwise
+// each may import only its own internal folder, so no module imports another. The modules that predict consequences
+// reach ensembl/vep through ensembl/internal/predict.
 const policy = `
 collapse:
+internal/boolean:
 internal/logtest:
 internal/rawio:
 internal/spill:
+internal/shellquote:
 internal/signature:
 internal/sqlwatch:
 internal/ttlmap:
@@ -52,7 +74,7 @@ health: region rendezvous
 h3: sockets github.com/quic-go/quic-go golang.org/x/net/ipv4 golang.org/x/sys/unix
 proxied: github.com/pires/go-proxyproto
 rtt: region
-route: geo region
+route: geo region internal/boolean
 replay: route geo region textfile
 acme: writefile github.com/caddyserver/certmagic github.com/mholt/acmez/v3
 dns: sockets route region geo github.com/miekg/dns
@@ -95,10 +117,23 @@ phylo:
 spdi:
 effect: genome hgvs
 internal/edit: effect genome
-genomedb/...: cigar collapse genome effect linkage phylo textfile writefile github.com/biogo/hts go.yaml.in/yaml/v4
-	modernc.org/sqlite github.com/go-sql-driver/mysql github.com/go-json-experiment/json github.com/klauspost/compress
-	internal/edit internal/sqlwatch
-ensembl/...: apispec genome effect hgvs linkage phylo spdi genomedb/... internal/edit
+
+genomedb/memory: collapse
+FORMATS: FORMATS effect writefile github.com/biogo/hts modernc.org/sqlite
+DATABASE: DATABASE FORMATS genomedb/memory internal/sqlwatch writefile modernc.org/sqlite
+	github.com/go-sql-driver/mysql github.com/go-json-experiment/json
+READERS: READERS FORMATS genomedb genomedb/memory cigar effect genome linkage phylo textfile
+	internal/boolean internal/edit
+	github.com/go-json-experiment/json github.com/klauspost/compress go.yaml.in/yaml/v4
+LOADER: LOADER READERS DATABASE FORMATS genome textfile github.com/biogo/hts github.com/klauspost/compress
+	internal/shellquote modernc.org/sqlite
+HELPERS: HELPERS READERS genomedb apispec hgvs phylo spdi
+MODULES: HELPERS READERS genomedb genomedb/memory ensembl/internal/predict
+	apispec effect genome hgvs linkage phylo spdi internal/boolean internal/edit
+ensembl/internal/predict: ensembl ensembl/vep genomedb/scores apispec
+ensembl/all: MODULES ensembl genomedb/scores
+genomedb/sample: LOADER READERS FORMATS genomedb cigar effect genome phylo
+
 origin/internal/render: apispec ensembl github.com/go-json-experiment/json
 origin/internal/examples: apispec genomedb genomedb/assembly genomedb/variation
 origin/internal/coverage: apispec ensembl ensembl/batch genomedb
@@ -134,8 +169,11 @@ cmd/origin/internal/replica: aead.dev/minisign github.com/klauspost/compress gol
 	golang.org/x/time
 cmd/origin: cmd/internal/duration cmd/origin/internal/... github.com/spf13 golang.org/x/sync
 
+genomedb/load/loadbench: LOADER genomedb/mariadbtest
+genomedb/mariadbtest: genomedb/load/dump github.com/go-sql-driver/mysql
+genomedb/tabix/tabixtest: genomedb/tabix
 ensembl/goldentest: apispec ensembl genomedb/... origin
-demo/...: apispec region status github.com/maxmind/mmdbwriter
+demo/...: apispec region status internal/shellquote github.com/maxmind/mmdbwriter
 bench: genomedb/mariadbtest genomedb/load/loadbench bench/selfsigned github.com/klauspost/compress
 	github.com/andybalholm/brotli github.com/maxmind/mmdbwriter github.com/quic-go/quic-go
 bench/selfsigned:
@@ -151,7 +189,7 @@ bench/warm:
 bench/isolation: bench/selfsigned github.com/quic-go/quic-go
 bench/vep: bench/internal/genemodel apispec effect ensembl ensembl/vep genome genomedb genomedb/sample
 conformance: bench/selfsigned
-mirrortest/...:
+mirrortest/...: internal/logtest
 mirrortest/collector: go.opentelemetry.io/collector
 mirrortest/internal/editedsample: genomedb/sample
 mirrortest/stableids: genomedb
@@ -164,16 +202,24 @@ var sharedLibraries = []string{"github.com/go-chi/chi/v5", "go.yaml.in/yaml/v4",
 	"github.com/maxmind/mmdbwriter", "github.com/quic-go/quic-go", // the benchmark's database and HTTP/3 client
 	"golang.org/x/net/http2", "golang.org/x/net/http/httpguts",
 	"golang.org/x/sys", "github.com/miekg/dns",
+	"github.com/biogo/hts", "github.com/go-sql-driver/mysql", "modernc.org/sqlite",
 	"github.com/spf13", "golang.org/x/sync", "github.com/go-json-experiment/json"}
 
-func parsePolicy() map[string][]string {
-	rows := map[string][]string{}
-	for line := range strings.Lines(strings.ReplaceAll(policy, "\n\t", " ")) {
-		if name, list, ok := strings.Cut(line, ":"); ok {
-			rows[name] = strings.Fields(list)
+var (
+	rows         = parse(policy)
+	layerMembers = parse(layers)
+)
+
+// parse reads lines of the form "name: word word".
+func parse(text string) map[string][]string {
+	lists := map[string][]string{}
+	for line := range strings.Lines(strings.ReplaceAll(text, "\n\t", " ")) {
+		name, words, ok := strings.Cut(line, ":")
+		if ok {
+			lists[name] = strings.Fields(words)
 		}
 	}
-	return rows
+	return lists
 }
 
 func isLibrary(path string) bool {
@@ -184,20 +230,45 @@ func isLibrary(path string) bool {
 // matches reports whether a name of the policy covers a package.
 func matches(pattern, path string) bool {
 	root, family := strings.CutSuffix(pattern, "/...")
-	return path == root || (family || isLibrary(root)) && strings.HasPrefix(path, root+"/")
+	coversBelow := family || isLibrary(root)
+
+	return path == root || (coversBelow && strings.HasPrefix(path, root+"/"))
 }
 
 // rowOf returns the name of the most specific row that covers a package, or "".
-func rowOf(rows map[string][]string, path string) (row string) {
-	if _, ok := rows[path]; ok {
-		return path
-	}
+func rowOf(path string) (row string) {
+	longest := ""
+
 	for name := range rows {
-		if matches(name, path) && len(name) > len(row) {
-			row = name
+		for _, pattern := range append([]string{name}, layerMembers[name]...) {
+			if pattern == path {
+				return name
+			}
+			if matches(pattern, path) && len(pattern) > len(longest) {
+				row, longest = name, pattern
+			}
 		}
 	}
 	return row
+}
+
+// allows reports whether a package may import another, and by which word of its row. The word is "" if the import
+// needs none.
+func allows(importer, imported string) (word string, ok bool) {
+	row, importedRow := rowOf(importer), rowOf(imported)
+
+	for _, word := range rows[row] {
+		namesLayer := word == importedRow && layerMembers[word] != nil
+		if namesLayer || matches(word, imported) {
+			return word, true
+		}
+	}
+
+	sameFamily := matches(row, imported)
+	ownInternal := row == importedRow && strings.HasPrefix(imported, importer+"/internal/")
+	commandUsesPkg := matches("cmd/...", importer) && !matches("cmd/...", imported) && !isLibrary(imported)
+
+	return "", sameFamily || ownInternal || commandUsesPkg
 }
 
 // imports returns each package's imports, without the standard library.
@@ -232,10 +303,11 @@ func imports(t *testing.T) map[string][]string {
 }
 
 func TestImportsMatchPolicy(t *testing.T) {
-	rows := parsePolicy()
-	used := map[string]map[string]bool{}
-	for name, paths := range imports(t) {
-		row := rowOf(rows, name)
+	packages := imports(t)
+	used := map[string]map[string]bool{} // by row and word
+
+	for name, paths := range packages {
+		row := rowOf(name)
 		if row == "" {
 			t.Errorf("package %s has no row in the policy; it imports %s", name, strings.Join(paths, " "))
 			continue
@@ -243,33 +315,71 @@ func TestImportsMatchPolicy(t *testing.T) {
 		if used[row] == nil {
 			used[row] = map[string]bool{}
 		}
+
 		for _, path := range paths {
-			i := slices.IndexFunc(rows[row], func(pattern string) bool { return matches(pattern, path) })
-			switch {
-			case i >= 0:
-				used[row][rows[row][i]] = true
-			case matches(row, path):
-			case matches("cmd/...", name) && !matches("cmd/...", path) && !isLibrary(path):
-			default:
-				t.Errorf("package %s may not import %s", name, path)
+			word, ok := allows(name, path)
+			if !ok {
+				t.Errorf("package %s may not import %s: see the row %s of the policy", name, path, row)
 			}
+			used[row][word] = true
 		}
 	}
-	for row, patterns := range rows {
+
+	for row, words := range rows {
 		if used[row] == nil {
 			t.Errorf("row %s covers no package; remove it", row)
 		}
-		for _, pattern := range patterns {
-			if !used[row][pattern] {
-				t.Errorf("row %s allows %s, which is not imported; remove it", row, pattern)
+		for _, word := range words {
+			if !used[row][word] {
+				t.Errorf("row %s allows %s, which is not imported; remove it", row, word)
 			}
+		}
+	}
+
+	names := slices.Collect(maps.Keys(packages))
+	for layer, members := range layerMembers {
+		for _, member := range members {
+			if !slices.ContainsFunc(names, func(name string) bool { return matches(member, name) }) {
+				t.Errorf("layer %s lists %s, which is no package; remove it", layer, member)
+			}
+		}
+	}
+}
+
+func TestLayers(t *testing.T) {
+	for _, test := range []struct {
+		importer, imported string
+		allowed            bool
+	}{
+		{"genomedb/tabix", "genomedb/bgzip", true},
+		{"genomedb/tabix", "genomedb", false},
+		{"genomedb/load/internal/gff", "genomedb/load/internal/coredb", false},
+		{"genomedb", "genomedb/internal/genemodel", false},
+		{"genomedb/folder", "genomedb/assembly", false},
+		{"genomedb/newreader", "genomedb/assembly", true},
+		{"genomedb/newreader", "genomedb/dbserver", false},
+		{"genomedb/feature", "genomedb/load", false},
+		{"genomedb/feature", "genomedb/sample", false},
+		{"genomedb/load", "ensembl", false},
+		{"ensembl", "ensembl/lookup", false},
+		{"ensembl/internal/spec", "ensembl/vep", false},
+		{"ensembl/newmodule", "genomedb/feature", true},
+		{"ensembl/newmodule", "ensembl/newmodule/internal/rows", true},
+		{"ensembl/newmodule", "ensembl/lookup", false},
+		{"ensembl/lookup", "genomedb/load", false},
+		{"ensembl/lookup", "genomedb/tabix", false},
+		{"ensembl/lookup", "modernc.org/sqlite", false},
+	} {
+		_, allowed := allows(test.importer, test.imported)
+		if allowed != test.allowed {
+			t.Errorf("%s imports %s: allowed is %t, want %t", test.importer, test.imported, allowed, test.allowed)
 		}
 	}
 }
 
 func TestEachLibraryBelongsToOneRow(t *testing.T) {
 	owner := map[string]string{}
-	for row, patterns := range parsePolicy() {
+	for row, patterns := range rows {
 		for _, library := range patterns {
 			if !isLibrary(library) || slices.Contains(sharedLibraries, library) {
 				continue

@@ -116,22 +116,31 @@ func (h *Health) probe(ctx context.Context, c client, t Target, limit time.Durat
 	return r
 }
 
+// send sends a request to the target's URL. Its error omits the URL, which the target already identifies.
+func send(ctx context.Context, c client, method string, t Target) (*http.Response, error) {
+	req, err := http.NewRequestWithContext(ctx, method, t.URL, nil)
+	if err != nil {
+		return nil, err
+	}
+	req.Host = t.Host
+	req.Header.Set("User-Agent", "mirrornet-health")
+
+	resp, err := c.Do(req)
+
+	var failure *url.Error
+	if errors.As(err, &failure) {
+		return nil, failure.Err
+	}
+	return resp, err
+}
+
 // head sends HEAD to the target's URL. Any response is a success.
 func (h *Health) head(ctx context.Context, c client, t Target) (connected bool, err error) {
 	var got atomic.Bool
 	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { got.Store(true) }}
-	req, err := http.NewRequestWithContext(httptrace.WithClientTrace(ctx, trace), http.MethodHead, t.URL, nil)
+
+	resp, err := send(httptrace.WithClientTrace(ctx, trace), c, http.MethodHead, t)
 	if err != nil {
-		return false, err
-	}
-	req.Host = t.Host
-	req.Header.Set("User-Agent", "mirrornet-health")
-	resp, err := c.Do(req)
-	if err != nil {
-		var u *url.Error
-		if errors.As(err, &u) {
-			err = u.Err // the target already identifies the URL
-		}
 		return got.Load(), err
 	}
 	resp.Body.Close()
@@ -177,18 +186,9 @@ func (h *Health) get(ctx context.Context, c client, t Target) (result, error) {
 		defer mu.Unlock()
 		sent = time.Now()
 	}})
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, t.URL, nil)
+
+	resp, err := send(ctx, c, http.MethodGet, t)
 	if err != nil {
-		return result{}, err
-	}
-	req.Host = t.Host
-	req.Header.Set("User-Agent", "mirrornet-health")
-	resp, err := c.Do(req)
-	if err != nil {
-		var u *url.Error
-		if errors.As(err, &u) {
-			err = u.Err // the target already identifies the URL
-		}
 		return result{}, err
 	}
 	mu.Lock()

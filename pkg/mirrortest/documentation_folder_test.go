@@ -14,6 +14,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"mirrornet/pkg/internal/logtest"
 )
 
 // folderBin names the folder of the programs. It is set only inside the namespaces.
@@ -173,7 +175,7 @@ func (f folder) runBlock(text, want string) {
 // A terminal holds a running server.
 type terminal struct {
 	cmd    *exec.Cmd
-	output lockedBuffer
+	output logtest.Buffer
 	wait   func() error
 }
 

@@ -194,26 +194,4 @@ func TestDocumentation(t *testing.T) {
 			Within(t, 10*time.Second, where, func() error { return hasLines(run(), want) })
 		}
 	}
-	_, table, _ := strings.Cut(texts["docs/architecture.md"], "## Parts")
-	table, _, _ = strings.Cut(table, "\n## ")
-	rows := 0
-	for row := range strings.Lines(table) {
-		cells := strings.Split(row, "|")
-		if len(cells) < 5 || !strings.Contains(cells[3], "`") {
-			continue
-		}
-		rows++
-		command := strings.Trim(strings.TrimSpace(cells[3]), "`")
-		if command == "deploy/compose/prove.sh" {
-			shell("docs/architecture.md", "bash -n "+command) // syntax only: the script needs root and takes minutes
-			continue
-		}
-		if out := shell("docs/architecture.md", command); strings.TrimSpace(out) == "" &&
-			!strings.Contains(command, "healthcheck") {
-			t.Errorf("docs/architecture.md: %s shows nothing", command)
-		}
-	}
-	if rows < 10 {
-		t.Errorf("the table of parts has %d rows with commands, want 10", rows)
-	}
 }

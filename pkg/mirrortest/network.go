@@ -4,7 +4,6 @@ package mirrortest
 
 import (
 	"bufio"
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -17,6 +16,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"mirrornet/pkg/internal/logtest"
 )
 
 // Network is a running network of the three regions of "make run".
@@ -29,28 +30,11 @@ type Network struct {
 	offset int // added to the ports of make run
 	demo   *exec.Cmd
 	done   chan struct{}
-	output lockedBuffer
+	output logtest.Buffer
 
 	mu    sync.Mutex // guards the fields below
 	pids  map[string]int
 	edges map[string]chan struct{} // edges started by Edge, by region; closed on exit
-}
-
-type lockedBuffer struct {
-	mu sync.Mutex
-	b  bytes.Buffer
-}
-
-func (l *lockedBuffer) Write(p []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.Write(p)
-}
-
-func (l *lockedBuffer) String() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.b.String()
 }
 
 // Root finds the repository's root.

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 
 	"mirrornet/pkg/geo"
+	"mirrornet/pkg/internal/boolean"
 	"mirrornet/pkg/region"
 )
 
@@ -226,10 +227,10 @@ func (p *plan) nearer(o *order, a, b *ranked) (key, int) {
 		return rule, c
 	}
 	if !o.placed {
-		if c := before(int(a.index) == p.home, int(b.index) == p.home); c != 0 {
+		if c := boolean.TrueFirst(int(a.index) == p.home, int(b.index) == p.home); c != 0 {
 			return home, c
 		}
-		if c := before(int(a.index) == p.self, int(b.index) == p.self); c != 0 {
+		if c := boolean.TrueFirst(int(a.index) == p.self, int(b.index) == p.self); c != 0 {
 			return here, c
 		}
 	}
@@ -237,17 +238,6 @@ func (p *plan) nearer(o *order, a, b *ranked) (key, int) {
 		return expected, c
 	}
 	return name, cmp.Compare(a.index, b.index) // the Map is sorted by name
-}
-
-// before sorts true before false.
-func before(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return -1
-	}
-	return 1
 }
 
 // ruleText formats the matching serves rule or, if serves is false, the matching avoid rule.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"mirrornet/pkg/internal/boolean"
 	"mirrornet/pkg/region"
 )
 
@@ -194,7 +195,7 @@ func (c *chooser) candidates(d Decision) []Candidate {
 
 // differ compares two regions and returns the deciding key.
 func (c *chooser) differ(d *Decision, a, b *entry) (key, int) {
-	if by := before(a.exclusion == eligible, b.exclusion == eligible); by != 0 {
+	if by := boolean.TrueFirst(a.exclusion == eligible, b.exclusion == eligible); by != 0 {
 		return excluded, by
 	}
 	if a.exclusion != eligible {
@@ -210,7 +211,7 @@ func (c *chooser) differ(d *Decision, a, b *entry) (key, int) {
 		return spill, by
 	}
 	if d.passed >= 0 {
-		if by := before(a.index == d.nearest, b.index == d.nearest); by != 0 {
+		if by := boolean.TrueFirst(a.index == d.nearest, b.index == d.nearest); by != 0 {
 			return measured, by
 		}
 	}

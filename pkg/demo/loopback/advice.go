@@ -2,8 +2,9 @@ package loopback
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
+
+	"mirrornet/pkg/internal/shellquote"
 )
 
 // startCommand returns the command that starts the network.
@@ -38,20 +39,10 @@ func (d *demo) edgeCommand(region string) string {
 	return fmt.Sprintf("%s --offset %d", d.runCommand("region", region), d.Offset)
 }
 
-var plainWord = regexp.MustCompile(`^[\w./:@=+-]+$`)
-
-// shellWord quotes s for a shell if it needs quotes.
-func shellWord(s string) string {
-	if plainWord.MatchString(s) {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
-}
-
 func shellLine(program string, args ...string) string {
-	words := []string{shellWord(program)}
+	words := []string{shellquote.Word(program)}
 	for _, arg := range args {
-		words = append(words, shellWord(arg))
+		words = append(words, shellquote.Word(arg))
 	}
 	return strings.Join(words, " ")
 }

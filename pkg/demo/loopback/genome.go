@@ -7,6 +7,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"syscall"
+
+	"mirrornet/pkg/internal/shellquote"
 )
 
 // Genome selects a genome to load before the network starts. The fields are values for the flags of "origin load".
@@ -64,7 +66,7 @@ func (d *demo) loadGenome(ctx context.Context) error {
 		return ctx.Err()
 	}
 
-	serve := d.runCommand("db", shellWord(d.DB))
+	serve := d.runCommand("db", shellquote.Word(d.DB))
 	if err != nil {
 		return fmt.Errorf("the genome was not loaded (%w); make run takes --species as SPECIES=NAME and --assembly as "+
 			"ASSEMBLY=NAME. For other flags, add them to the command above, and then use %s", err, serve)

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"mirrornet/pkg/internal/shellquote"
 )
 
 func (d *demo) originPlace() place { return place{"origin", 8000 + d.Offset} }
@@ -253,7 +255,7 @@ Explain a client's route, and look it up by DNS (192.0.2.%[7]d stands for asia):
   %[4]s route %[8]s --admin %[5]s
   dig @127.0.0.1 -p %[6]d rest.localhost +subnet=133.39.1.0/24
 `, filepath.Join(d.Dir, "regions"), filepath.Join(d.Dir, "log"), d.builtinRegions()[0].port,
-		shellWord(d.Edge), d.builtinRegions()[0].admin(),
+		shellquote.Word(d.Edge), d.builtinRegions()[0].admin(),
 		d.builtinRegions()[0].port+1400, d.builtinRegions()[1].port%100, japan)
 }
 

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/shellquote"
 )
 
 // japan is an address that the demo's GeoIP database places in Japan.
@@ -81,7 +82,7 @@ func (d *demo) show(ctx context.Context) error {
 		fmt.Fprintln(d.Out,
 			"\nThe data is a sample: real gene names and ids with made-up sequences, positions and structures.")
 		fmt.Fprintf(d.Out, "For real data: %s (made by %s load), or %s\n",
-			d.runCommand("db", "FILE"), shellWord(d.Origin), d.runCommand("upstream", "https://rest.ensembl.org"))
+			d.runCommand("db", "FILE"), shellquote.Word(d.Origin), d.runCommand("upstream", "https://rest.ensembl.org"))
 	}
 	return nil
 }

@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+
+	"mirrornet/pkg/internal/shellquote"
 )
 
 // showGene describes the gene in the response to a lookup. It prints nothing for other responses.
@@ -59,7 +61,8 @@ func (d *demo) showVariant(ctx context.Context, p place) error {
 			break
 		}
 	}
-	fmt.Fprintf(d.Out, "\n$ curl -s %s\n%s\n    the consequence of a variant\n", shellWord(p.url()+target), summary)
+	fmt.Fprintf(d.Out, "\n$ curl -s %s\n%s\n    the consequence of a variant\n",
+		shellquote.Word(p.url()+target), summary)
 	return nil
 }
 

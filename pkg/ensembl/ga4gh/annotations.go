@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/ensembl/internal/optional"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/variation"
 )
@@ -152,7 +153,7 @@ func (s *annotationSearch) add(ctx context.Context, sites []*variation.Site) err
 
 func (s *annotationSearch) annotation(v *variation.Site, effects []gaTranscriptEffect) gaAnnotation {
 	a := gaAnnotation{VariantID: s.core.DB.ReleaseName() + ":" + v.Name, SetID: releaseID(s.core.DB),
-		Created: orNull(s.variants.DB.MetaFirst("tv.timestamp")), Effects: effects, Info: map[string]any{}}
+		Created: optional.NonZero(s.variants.DB.MetaFirst("tv.timestamp")), Effects: effects, Info: map[string]any{}}
 	if v.MinorAllele != nil {
 		a.Info["1KG_minor_allele"], a.Info["1KG_minor_allele_frequency"] = v.MinorAllele, v.Frequency
 	}

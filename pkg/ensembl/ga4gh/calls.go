@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/internal/optional"
 	"mirrornet/pkg/genomedb/vcf"
 )
 
@@ -46,14 +47,14 @@ func newVariant(c *vcf.Collection, r *vcf.Record, samples []int) gaVariant {
 	name := recordName(r)
 	v := gaVariant{ID: c.ID + ":" + name, VariantSetID: c.ID, Names: []string{name}, ReferenceName: r.Chromosome,
 		Start: r.Position - 1, End: r.Position + len(r.Ref) - 1, ReferenceBases: r.Ref, AlternateBases: r.Alts,
-		Created: orNull(c.Created), Updated: orNull(c.Updated), Info: map[string][]*string{},
+		Created: optional.NonZero(c.Created), Updated: optional.NonZero(c.Updated), Info: map[string][]*string{},
 		Calls: make([]gaCall, len(samples))}
 	if c.IsRemapped { // other values may be invalid on the new assembly
 		v.Info = map[string][]*string{"AC": {nil}, "AF": {nil}, "AN": {nil}}
 	}
 	for key, value := range r.InfoFields() {
 		if !c.IsRemapped || v.Info[key] != nil {
-			v.Info[key] = []*string{orNull(value)}
+			v.Info[key] = []*string{optional.NonZero(value)}
 		}
 		if end, err := strconv.Atoi(value); key == "END" && err == nil {
 			v.End = end

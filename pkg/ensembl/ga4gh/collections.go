@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/internal/optional"
 	"mirrornet/pkg/genomedb/vcf"
 )
 
@@ -138,7 +139,8 @@ type gaCallSetPage struct {
 }
 
 func newCallSet(c *vcf.Collection, sample string) gaCallSet {
-	return gaCallSet{c.ID + ":" + sample, sample, sample, []string{c.ID}, orNull(c.Created), orNull(c.Updated),
+	return gaCallSet{c.ID + ":" + sample, sample, sample, []string{c.ID},
+		optional.NonZero(c.Created), optional.NonZero(c.Updated),
 		map[string][]string{"assembly_version": {c.Assembly}, "variantSetName": {c.SourceName}}}
 }
 

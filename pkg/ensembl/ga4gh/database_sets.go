@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/internal/optional"
 	"mirrornet/pkg/genomedb"
 )
 
@@ -130,8 +131,8 @@ func annotationSets(ctx context.Context, r *request, id string) ([]gaAnnotationS
 	}
 	id = releaseID(core.DB)
 	return []gaAnnotationSet{{id, id, id, gaAnalysis{ID: variants.DB.MetaFirst("schema_version"), Name: databaseID,
-		Type: "variant annotation", Software: []string{"VEP"}, Created: orNull(variants.DB.MetaFirst("tv.timestamp")),
-		Info: versions}}}, nil
+		Type: "variant annotation", Software: []string{"VEP"},
+		Created: optional.NonZero(variants.DB.MetaFirst("tv.timestamp")), Info: versions}}}, nil
 }
 
 func getAnnotationSet(ctx context.Context, r *request) (any, error) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/internal/optional"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/track"
@@ -163,7 +164,8 @@ func (s *featureSearch) onTrack(ctx context.Context, t *track.Track) (found []*g
 		for _, x := range transcripts {
 			f := x.Feature
 			found = append(found, newTranscript(&feature.Transcript{ID: f.ID, StableID: f.StableID,
-				Version: orNull(f.Version), At: at(x.Located), Name: f.Name, Biotype: f.Biotype, Source: f.Source}))
+				Version: optional.NonZero(f.Version), At: at(x.Located), Name: f.Name,
+				Biotype: f.Biotype, Source: f.Source}))
 		}
 	}
 	if !s.wants("gene") {
@@ -172,7 +174,7 @@ func (s *featureSearch) onTrack(ctx context.Context, t *track.Track) (found []*g
 	genes, err := t.Genes(ctx, track.Filter{})
 	for _, x := range genes {
 		g := x.Feature
-		found = append(found, newGene(&feature.Gene{ID: g.ID, StableID: g.StableID, Version: orNull(g.Version),
+		found = append(found, newGene(&feature.Gene{ID: g.ID, StableID: g.StableID, Version: optional.NonZero(g.Version),
 			At: at(x.Located), Name: g.Name, Biotype: g.Biotype, Source: g.Source}))
 	}
 	return found, err

@@ -89,14 +89,6 @@ func versioned(stableID string, version *int64) string {
 	return stableID + "." + strconv.FormatInt(*version, 10)
 }
 
-// orNull returns nil for the zero value.
-func orNull[T comparable](v T) *T {
-	if v == *new(T) {
-		return nil
-	}
-	return &v
-}
-
 type gaOntologyTerm struct {
 	ID            *string `json:"id"`
 	Term          string  `json:"term"`

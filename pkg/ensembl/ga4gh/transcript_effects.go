@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"mirrornet/pkg/ensembl/internal/optional"
 	"mirrornet/pkg/genomedb/variation"
 )
 
@@ -59,8 +60,8 @@ func (s *annotationSearch) transcriptEffects(
 			Protein: alleleLocation(e.Protein, e.Reference.Peptide, e.Alternative.Peptide),
 		}
 		for _, term := range e.Terms {
-			out.Effects = append(out.Effects,
-				gaOntologyTerm{ID: orNull(variation.Accession(term)), Term: term, SourceName: new("Sequence Ontology")})
+			out.Effects = append(out.Effects, gaOntologyTerm{ID: optional.NonZero(variation.Accession(term)),
+				Term: term, SourceName: new("Sequence Ontology")})
 		}
 		if e.SIFT.Label != nil {
 			out.Results = append(out.Results, gaAnalysisResult{"SIFT.5.2.2", *e.SIFT.Label, e.SIFT.Score})
@@ -78,5 +79,5 @@ func alleleLocation(at [2]int64, reference, alternate string) *gaAlleleLocation 
 	if at[0] == 0 || alternate == "" {
 		return nil
 	}
-	return &gaAlleleLocation{at[0] - 1, at[1], orNull(reference), alternate}
+	return &gaAlleleLocation{at[0] - 1, at[1], optional.NonZero(reference), alternate}
 }

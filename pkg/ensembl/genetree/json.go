@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/ensembl/internal/member"
+	"mirrornet/pkg/ensembl/internal/optional"
 	"mirrornet/pkg/genomedb/compara"
 	"mirrornet/pkg/genomedb/compara/genetree"
 )
@@ -76,7 +76,7 @@ func (c content) node(n *genetree.Node) geneTreeNode {
 	if text, ok := c.sequences[g]; ok {
 		out.Sequence.Residues = &residues{Aligned: c.aligned, Sequence: text}
 		if c.cigar {
-			out.Sequence.Residues.Cigar = new(member.OrNull(g.Cigar))
+			out.Sequence.Residues.Cigar = new(optional.NonZero(g.Cigar))
 		}
 	}
 	for i, child := range n.Children {

@@ -8,6 +8,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/member"
+	"mirrornet/pkg/ensembl/internal/optional"
 	"mirrornet/pkg/genomedb/compara"
 	"mirrornet/pkg/genomedb/compara/genetree"
 )
@@ -62,7 +63,7 @@ func respondWithTree(ctx context.Context, c ensembl.Call, db *compara.DB,
 	if c.Format == apispec.PhyloXML {
 		return ensembl.Answer{Text: with.phyloXML(t)}, nil
 	}
-	return ensembl.Answer{Value: geneTree{"gene tree", 1, member.OrNull(t.StableID), with.node(t.Root)}}, nil
+	return ensembl.Answer{Value: geneTree{"gene tree", 1, optional.NonZero(t.StableID), with.node(t.Root)}}, nil
 }
 
 // requestedPart reads the tree and applies subtree_node_id, prune_species and prune_taxon.

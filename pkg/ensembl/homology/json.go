@@ -6,6 +6,7 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/member"
+	"mirrornet/pkg/ensembl/internal/optional"
 	"mirrornet/pkg/genomedb/compara"
 	"mirrornet/pkg/genomedb/compara/homology"
 )
@@ -138,7 +139,7 @@ func (l *layout) pair(h *homology.Homology) (out fullHomology, err error) {
 func (l *layout) side(s homology.Side) (out alignedHomologue, err error) {
 	out = alignedHomologue{homologue: homologueOf(s), Taxon: s.Genome.TaxonID, Identity: s.Identity, Positive: s.Positive}
 	if l.cigar {
-		out.Cigar = new(member.OrNull(s.Cigar))
+		out.Cigar = new(optional.NonZero(s.Cigar))
 	}
 	switch {
 	case l.sequence == "none":

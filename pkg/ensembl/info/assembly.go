@@ -6,9 +6,11 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/internal/optional"
 	"mirrornet/pkg/genomedb"
 	model "mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/holdings"
+	"mirrornet/pkg/internal/boolean"
 )
 
 // assembly returns the /info/assembly endpoints.
@@ -129,12 +131,13 @@ func assemblyInfo(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 		}
 	}
 
-	meta := func(key string) *string { return orNil(core.MetaFirst(key)) }
+	meta := func(key string) *string { return optional.NonZero(core.MetaFirst(key)) }
 	return tagged(s, whole{
 		Name: meta("assembly.name"), Date: meta("assembly.date"), Accession: meta("assembly.accession"),
 		Started: meta("genebuild.start_date"), Method: meta("genebuild.method"),
 		InitialRelease: meta("genebuild.initial_release_date"), LastUpdate: meta("genebuild.last_geneset_update"),
-		Default: orNil(s.Assembly), Versions: versions, GoldenPath: goldenPath, Karyotype: names, TopLevel: top,
+		Default:  optional.NonZero(s.Assembly),
+		Versions: versions, GoldenPath: goldenPath, Karyotype: names, TopLevel: top,
 		Sources: sources,
 	}), nil
 }
@@ -241,7 +244,8 @@ func regionInfo(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	}
 	answer := map[string]any{
 		"length": end - start + 1, "coordinate_system": at.On.System.Name, "assembly_name": at.On.System.Version,
-		"is_chromosome": bit(attributes["karyotype_rank"]), "is_circular": bit(attributes["circular_seq"]),
+		"is_chromosome":           boolean.Int(attributes["karyotype_rank"]),
+		"is_circular":             boolean.Int(attributes["circular_seq"]),
 		"assembly_exception_type": "REF",
 	}
 	if attributes["non_ref"] {
@@ -268,11 +272,4 @@ func regionInfo(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 		}
 	}
 	return tagged(s, answer), nil
-}
-
-func bit(b bool) int {
-	if b {
-		return 1
-	}
-	return 0
 }

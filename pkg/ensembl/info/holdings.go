@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/internal/optional"
 	"mirrornet/pkg/genomedb/holdings"
 )
 
@@ -86,11 +87,12 @@ func listSpecies(_ context.Context, c ensembl.Call) (ensembl.Answer, error) {
 		case collection != "" && (hide || !strings.EqualFold(collection, s.StrainCollection)):
 			continue // as in the Perl server, hidden strain fields never match
 		}
-		one := held{Name: s.Name, DisplayName: orNil(s.DisplayName), CommonName: orNil(s.CommonName),
-			TaxonID: orNil(s.TaxonID), Assembly: orNil(s.Assembly), Accession: orNil(s.Accession),
+		one := held{Name: s.Name, DisplayName: optional.NonZero(s.DisplayName),
+			CommonName: optional.NonZero(s.CommonName), TaxonID: optional.NonZero(s.TaxonID),
+			Assembly: optional.NonZero(s.Assembly), Accession: optional.NonZero(s.Accession),
 			Division: s.Division, Release: s.Release, Aliases: orEmpty(s.Aliases), Groups: orEmpty(s.Groups)}
 		if !hide {
-			strain, collection := orNil(s.Strain), orNil(s.StrainCollection)
+			strain, collection := optional.NonZero(s.Strain), optional.NonZero(s.StrainCollection)
 			one.Strain, one.StrainCollection = &strain, &collection
 		}
 		list = append(list, one)

@@ -132,14 +132,6 @@ func tagged(s *genomedb.Species, v any) ensembl.Answer {
 	return ensembl.Answer{Value: v, Tags: []string{"species:" + s.Name}}
 }
 
-// orNil turns "" into JSON null.
-func orNil(s string) *string {
-	if s == "" {
-		return nil
-	}
-	return &s
-}
-
 // numberOrText returns s as an integer if it is one, and unchanged otherwise.
 func numberOrText(s string) any {
 	if n, err := strconv.ParseInt(s, 10, 64); err == nil {

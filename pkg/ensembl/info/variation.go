@@ -7,6 +7,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/internal/optional"
 	"mirrornet/pkg/genomedb"
 	model "mirrornet/pkg/genomedb/variation"
 )
@@ -81,7 +82,7 @@ func variationSources(ctx context.Context, c ensembl.Call) (ensembl.Answer, erro
 	if !ok {
 		return ensembl.Answer{}, ensembl.BadRequest("Variation sources not found for %s", c.Path["species"])
 	}
-	sources, err := model.Sources(ctx, db, optional(c, "filter"))
+	sources, err := model.Sources(ctx, db, optional.Query(c, "filter"))
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -97,15 +98,6 @@ func variationSources(ctx context.Context, c ensembl.Call) (ensembl.Answer, erro
 		list = append(list, source{s.Name, s.Version, s.Description, s.URL, s.Kind, s.Somatic, s.DataTypes})
 	}
 	return tagged(s, list), nil
-}
-
-// optional returns a query parameter, or nil if it is absent.
-func optional(c ensembl.Call, name string) *string {
-	if !c.Query.Has(name) {
-		return nil
-	}
-	v := c.Query.Get(name)
-	return &v
 }
 
 type consequence struct {
@@ -153,7 +145,7 @@ func populations(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 		return ensembl.Answer{}, err
 	}
 	var found []model.Population
-	switch f := optional(c, "filter"); {
+	switch f := optional.Query(c, "filter"); {
 	case f == nil:
 		found, err = model.Populations(ctx, db)
 	case *f == "LD":

@@ -48,8 +48,6 @@ var (
 		Description: "Stable ID of a gene, transcript, protein or exon, with or without version",
 		Examples:    []string{"ENSG00000157764"},
 	}
-	pathSpecies = apispec.Param{Name: "species", In: apispec.InPath, Type: apispec.String, Required: true,
-		Description: "Species name or alias", Examples: []string{"homo_sapiens", "human"}}
 	pathSymbol = apispec.Param{Name: "symbol", In: apispec.InPath, Type: apispec.String, Required: true,
 		Description: "Gene symbol, for example from HGNC", Examples: []string{"BRAF"}}
 )
@@ -103,7 +101,7 @@ var (
 		ID: "lookup_symbol", Group: group, Method: "GET", Path: "/lookup/symbol/{species}/{symbol}",
 		Summary: "Look up a gene by symbol",
 		Aliases: []string{"/lookup/symbol/{species}", "/lookup/symbol", "/lookup/symbol/{species}/{symbol}/{rest...}"},
-		Params:  []apispec.Param{pathSpecies, pathSymbol, spec.Rest, expand, format, mane, utr},
+		Params:  []apispec.Param{spec.Species, pathSymbol, spec.Rest, expand, format, mane, utr},
 		Formats: formats, Freshness: spec.PerRelease, Tags: []string{"lookup", "species:{species}"},
 		Examples: []apispec.Example{
 			{Target: "/lookup/symbol/homo_sapiens/BRAF?expand=1", ContentType: apispec.JSON},
@@ -114,7 +112,7 @@ var (
 		ID: "lookup_symbol_post", Group: group, Method: "POST", Path: "/lookup/symbol/{species}",
 		Summary: "Look up several genes by symbol (unknown symbols are omitted)",
 		Aliases: []string{"/lookup/symbol/{species}/{rest...}", "/lookup/symbol"},
-		Params:  []apispec.Param{pathSpecies, spec.Rest, expand, format, mane, utr},
+		Params:  []apispec.Param{spec.Species, spec.Rest, expand, format, mane, utr},
 		Body: &apispec.Body{ListOf: "symbols", MaxItems: 1000, Safe: true, Fields: []apispec.Param{
 			{Name: "symbols", Type: apispec.String, Required: true, Repeated: true, Description: "Gene symbols"},
 			expand, format, utr},

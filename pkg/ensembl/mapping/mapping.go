@@ -29,8 +29,6 @@ var (
 	dbType = apispec.Param{Name: "db_type", In: apispec.InQuery, Type: apispec.String,
 		Description: "Database type to search", Examples: []string{"core", "otherfeatures"}}
 
-	pathSpecies = apispec.Param{Name: "species", In: apispec.InPath, Type: apispec.String, Required: true,
-		Description: "Species name or alias", Examples: []string{"homo_sapiens", "human"}}
 	from = apispec.Param{Name: "asm_one", In: apispec.InPath, Type: apispec.String, Required: true,
 		Description: "Assembly to convert from", Examples: []string{"GRCh37"}}
 	to = apispec.Param{Name: "asm_two", In: apispec.InPath, Type: apispec.String, Required: true,
@@ -72,7 +70,7 @@ var (
 		Summary: "Convert coordinates from one assembly to another",
 		Aliases: []string{"/map", "/map/{species}", "/map/{species}/{asm_one}", "/map/{species}/{asm_one}/{region}",
 			"/map/{species}/{asm_one}/{region}/{asm_two}/{rest...}"},
-		Params:  []apispec.Param{pathSpecies, from, region, to, spec.Rest, system, target},
+		Params:  []apispec.Param{spec.Species, from, region, to, spec.Rest, system, target},
 		Formats: formats, Freshness: spec.PerRelease, Tags: []string{"map", "species:{species}"},
 		Examples: []apispec.Example{{Target: "/map/human/GRCh37/X:1000000..1000100:1/GRCh38", ContentType: apispec.JSON}},
 	}

@@ -13,6 +13,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/internal/optional"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/ontology"
 )
@@ -124,15 +125,6 @@ func withRelatives(ctx context.Context, c ensembl.Call, r *ontology.Reader, term
 	return out, nil
 }
 
-// optional returns a query parameter, or nil if it is absent.
-func optional(c ensembl.Call, name string) *string {
-	if !c.Query.Has(name) {
-		return nil
-	}
-	v := c.Query.Get(name)
-	return &v
-}
-
 // findTerm opens the database and returns the term named in the path.
 func findTerm(ctx context.Context, c ensembl.Call) (*ontology.Reader, *ontology.Term, error) {
 	r, err := ontology.Open(c.Genome)
@@ -160,7 +152,7 @@ func byName(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	terms, err := r.Named(ctx, c.Path["name"], optional(c, "ontology"))
+	terms, err := r.Named(ctx, c.Path["name"], optional.Query(c, "ontology"))
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
@@ -176,7 +168,7 @@ func ancestors(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	terms, err := r.Ancestors(ctx, t, optional(c, "ontology"))
+	terms, err := r.Ancestors(ctx, t, optional.Query(c, "ontology"))
 	return ensembl.Answer{Value: describeAll(terms)}, err
 }
 
@@ -186,8 +178,8 @@ func descendants(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 		return ensembl.Answer{}, err
 	}
 	terms, err := r.Descendants(ctx, t,
-		ontology.Ascent{Subset: optional(c, "subset"), Closest: c.Query.Bool("closest_terms"),
-			Itself: c.Query.Bool("zero_distance"), Ontology: optional(c, "ontology")})
+		ontology.Ascent{Subset: optional.Query(c, "subset"), Closest: c.Query.Bool("closest_terms"),
+			Itself: c.Query.Bool("zero_distance"), Ontology: optional.Query(c, "ontology")})
 	return ensembl.Answer{Value: describeAll(terms)}, err
 }
 
@@ -196,7 +188,7 @@ func chart(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	links, err := r.Chart(ctx, t, optional(c, "ontology"))
+	links, err := r.Chart(ctx, t, optional.Query(c, "ontology"))
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/internal/jsonlist"
 )
 
 // Fields receives a feature's fields. It either encodes them as JSON or collects them for GFF3.
@@ -110,12 +111,5 @@ func (f *Fields) List(key string, values []string) {
 		return
 	}
 	f.key(key)
-	f.json = append(f.json, '[')
-	for i, v := range values {
-		if i > 0 {
-			f.json = append(f.json, ',')
-		}
-		f.json = ensembl.AppendText(f.json, v)
-	}
-	f.json = append(f.json, ']')
+	f.json = jsonlist.AppendTexts(f.json, values)
 }

@@ -63,8 +63,6 @@ var (
 		Description: "Stable ID of a gene, transcript or exon, with or without version",
 		Examples:    []string{"ENSG00000157764"},
 	}
-	pathSpecies = apispec.Param{Name: "species", In: apispec.InPath, Type: apispec.String, Required: true,
-		Description: "Species name or alias", Examples: []string{"homo_sapiens", "human"}}
 	pathRegion = apispec.Param{
 		Name:        "region",
 		In:          apispec.InPath,
@@ -114,8 +112,8 @@ var (
 	getRegion = apispec.Endpoint{
 		ID: "overlap_region", Group: group, Method: "GET", Path: "/overlap/region/{species}/{region}",
 		Summary: "List features that overlap a region",
-		Params: []apispec.Param{pathSpecies, pathRegion, kinds, biotype, system, systemVersion, dbType, logicName, miscSet,
-			soTerm, from, speciesSet, trimDownstream, trimUpstream, variantSet},
+		Params: []apispec.Param{spec.Species, pathRegion, kinds, biotype, system, systemVersion, dbType, logicName,
+			miscSet, soTerm, from, speciesSet, trimDownstream, trimUpstream, variantSet},
 		Formats: formats, Freshness: spec.PerRelease, Tags: []string{"overlap", "species:{species}"},
 		Canaries: []string{"/overlap/region/human/7:100000-130000?feature=gene;content-type=application/json"},
 		Examples: []apispec.Example{
@@ -154,7 +152,7 @@ func (m *module) getID(ctx context.Context, c ensembl.Call) (ensembl.Answer, err
 		return ensembl.Answer{}, e
 	}
 	o := found[id]
-	at, ok := locationOf(o)
+	at, ok := o.Slice()
 	if !ok {
 		return ensembl.Answer{}, ensembl.BadRequest("%s", id)
 	}
@@ -162,19 +160,6 @@ func (m *module) getID(ctx context.Context, c ensembl.Call) (ensembl.Answer, err
 	q := &query{Call: c, Core: o.Reader, Slice: at, finder: f, genes: &m.genes}
 	q.Species, _ = c.Genome.Resolve(o.Species)
 	return m.answer(ctx, q)
-}
-
-// locationOf returns an object's genomic location. ok is false for a protein.
-func locationOf(o *feature.Object) (at assembly.Slice, ok bool) {
-	switch {
-	case o.Gene != nil:
-		return o.Gene.At, true
-	case o.Transcript != nil:
-		return o.Transcript.At, true
-	case o.Exon != nil:
-		return o.Exon.At, true
-	}
-	return at, false
 }
 
 func (m *module) getRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {

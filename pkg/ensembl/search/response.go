@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/boolean"
 )
 
 type searchResponse struct {
@@ -123,13 +124,13 @@ func idTags(results []searchResult) (tags []string) {
 // compare puts the better result first. Completed names rank equally, and keep the order of the gene index.
 func (f *findings) compare(a, b searchResult) int {
 	if !a.Exact || !b.Exact {
-		return trueFirst(a.Exact, b.Exact)
+		return boolean.TrueFirst(a.Exact, b.Exact)
 	}
 
 	return cmp.Or(
 		cmp.Compare(a.directness(), b.directness()),
-		trueFirst(!a.Alternative, !b.Alternative),
-		trueFirst(a.MatchedText == f.text, b.MatchedText == f.text), // the fly's Dl and dl are different genes
+		boolean.TrueFirst(!a.Alternative, !b.Alternative),
+		boolean.TrueFirst(a.MatchedText == f.text, b.MatchedText == f.text), // the fly's Dl and dl are different genes
 	)
 }
 
@@ -140,16 +141,6 @@ func (r searchResult) directness() int {
 		return 0
 	case r.Matched == bySynonym || r.Matched == byXref:
 		return 2
-	}
-	return 1
-}
-
-func trueFirst(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return -1
 	}
 	return 1
 }

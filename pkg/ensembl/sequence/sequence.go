@@ -60,8 +60,6 @@ var (
 		Description: "Stable ID of a gene, transcript, protein or exon, with or without version",
 		Examples:    []string{"ENSG00000157764"},
 	}
-	pathSpecies = apispec.Param{Name: "species", In: apispec.InPath, Type: apispec.String, Required: true,
-		Description: "Species name or alias", Examples: []string{"homo_sapiens", "human"}}
 	pathRegion = apispec.Param{
 		Name:        "region",
 		In:          apispec.InPath,
@@ -128,7 +126,7 @@ var (
 		ID: "sequence_region", Group: group, Method: "GET", Path: "/sequence/region/{species}/{region}",
 		Summary: "Get the genomic sequence of a region",
 		Aliases: []string{"/sequence/region/{species}", "/sequence/region/{species}/{region}/{rest...}"},
-		Params: []apispec.Param{pathSpecies, pathRegion, spec.Rest, system, systemVersion, three, five, layout, mask,
+		Params: []apispec.Param{spec.Species, pathRegion, spec.Rest, system, systemVersion, three, five, layout, mask,
 			maskFeature},
 		Formats: formats, Refuse415: true, Freshness: spec.PerRelease, Tags: []string{"sequence", "species:{species}"},
 		Examples: []apispec.Example{
@@ -143,7 +141,7 @@ var (
 		ID: "sequence_region_post", Group: group, Method: "POST", Path: "/sequence/region/{species}",
 		Summary: "Get the genomic sequences of several regions (unknown regions are omitted)",
 		Aliases: []string{"/sequence/region/{species}/{rest...}"},
-		Params:  []apispec.Param{pathSpecies, spec.Rest, system, systemVersion, three, five, layout, mask, maskFeature},
+		Params:  []apispec.Param{spec.Species, spec.Rest, system, systemVersion, three, five, layout, mask, maskFeature},
 		Body: &apispec.Body{ListOf: "regions", MaxItems: 50, Safe: true, Fields: []apispec.Param{
 			{Name: "regions", Type: apispec.String, Required: true, Repeated: true, Description: "Regions"},
 			three, five, mask, maskFeature},

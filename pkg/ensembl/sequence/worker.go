@@ -159,7 +159,7 @@ func (w *worker) object(
 		return nil, ensembl.BadRequest("The type '%s' is not understood by this service", w.kind)
 	}
 	if w.trim.wanted {
-		if at, ok := place(o); ok && o.Reader.Assembly.Circular(at.On) {
+		if at, ok := o.Slice(); ok && o.Reader.Assembly.Circular(at.On) {
 			return nil, ensembl.BadRequest("Circular slices aren't supported for sequence trimming at this time")
 		}
 		if w.expands {
@@ -190,19 +190,6 @@ func (w *worker) object(
 			"object requested")
 	}
 	return pieces, nil
-}
-
-// place returns an object's genomic location. ok is false for a protein.
-func place(o *feature.Object) (assembly.Slice, bool) {
-	switch {
-	case o.Gene != nil:
-		return o.Gene.At, true
-	case o.Transcript != nil:
-		return o.Transcript.At, true
-	case o.Exon != nil:
-		return o.Exon.At, true
-	}
-	return assembly.Slice{}, false
 }
 
 // expand adds the requested flanks to s, and validates the mask and the length.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"mirrornet/pkg/ensembl/table/internal/rows"
+	"mirrornet/pkg/internal/boolean"
 )
 
 // column is one column of a table. It sets one of text, number and list.
@@ -49,13 +50,6 @@ func about(of func(*rows.Row) *rows.Feature, columns []column) []column {
 	return columns
 }
 
-func oneIf(set bool) int64 {
-	if set {
-		return 1
-	}
-	return 0
-}
-
 var inputColumns = []column{
 	{name: "input", description: "The ID from the request's list",
 		text: func(r *rows.Row) string { return r.Input }},
@@ -97,7 +91,7 @@ var geneColumns = about(geneOf, []column{
 		details: rows.GeneCanonical,
 		text:    func(r *rows.Row) string { return r.Gene.Canonical }},
 	{name: "on_reference", description: "1 on the reference assembly, 0 on a patch or an alternative haplotype",
-		number: func(r *rows.Row) int64 { return oneIf(r.Gene.Reference) }},
+		number: func(r *rows.Row) int64 { return boolean.Int64(r.Gene.Reference) }},
 })
 
 var transcriptColumns = about(transcriptOf, []column{
@@ -121,7 +115,7 @@ var transcriptColumns = about(transcriptOf, []column{
 	{name: "protein_version", description: "Version of the protein's stable ID", details: rows.TranscriptProtein,
 		number: func(r *rows.Row) int64 { return r.Transcript.ProteinVersion }},
 	{name: "canonical", description: "1 if the transcript represents its gene, otherwise 0",
-		number: func(r *rows.Row) int64 { return oneIf(r.Transcript.Canonical) }},
+		number: func(r *rows.Row) int64 { return boolean.Int64(r.Transcript.Canonical) }},
 	{name: "mane", description: "MANE_Select or MANE_Plus_Clinical, if the transcript is in that set",
 		details: rows.TranscriptMANE,
 		text:    func(r *rows.Row) string { return r.Transcript.MANE }},
@@ -134,10 +128,10 @@ var transcriptColumns = about(transcriptOf, []column{
 		text: func(r *rows.Row) string { return r.Transcript.APPRIS }},
 	{name: "gencode_basic", description: "1 if the transcript is in GENCODE Basic, otherwise 0",
 		details: rows.TranscriptFlags,
-		number:  func(r *rows.Row) int64 { return oneIf(r.Transcript.GencodeBasic) }},
+		number:  func(r *rows.Row) int64 { return boolean.Int64(r.Transcript.GencodeBasic) }},
 	{name: "gencode_primary", description: "1 if the transcript is in GENCODE Primary, otherwise 0",
 		details: rows.TranscriptFlags,
-		number:  func(r *rows.Row) int64 { return oneIf(r.Transcript.GencodePrimary) }},
+		number:  func(r *rows.Row) int64 { return boolean.Int64(r.Transcript.GencodePrimary) }},
 })
 
 func splicedLength(r *rows.Row) (bases int64) {

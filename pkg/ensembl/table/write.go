@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/internal/jsonlist"
 	"mirrornet/pkg/ensembl/internal/spreadsheet"
 	"mirrornet/pkg/ensembl/table/internal/rows"
 )
@@ -199,7 +200,7 @@ func appendJSONCell(b []byte, c *column, row *rows.Row) []byte {
 	switch {
 	case !c.applies(row):
 	case c.list != nil:
-		return appendJSONList(b, c.list(row))
+		return jsonlist.AppendTexts(b, c.list(row))
 	case c.text != nil:
 		text := c.text(row)
 		if text != "" {
@@ -212,15 +213,4 @@ func appendJSONCell(b []byte, c *column, row *rows.Row) []byte {
 		}
 	}
 	return append(b, "null"...)
-}
-
-func appendJSONList(b []byte, values []string) []byte {
-	b = append(b, '[')
-	for i, v := range values {
-		if i > 0 {
-			b = append(b, ',')
-		}
-		b = ensembl.AppendText(b, v)
-	}
-	return append(b, ']')
 }

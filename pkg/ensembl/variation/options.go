@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/internal/optional"
 	"mirrornet/pkg/genomedb/cohort"
 	model "mirrornet/pkg/genomedb/variation"
 )
@@ -72,7 +73,7 @@ func (d *described) ambiguities(ctx context.Context) error {
 	var left []int64
 	for i, k := range d.all {
 		if len(k.Mappings) > 0 {
-			d.list[i].Ambiguity = orNil(model.Ambiguity(k.Mappings[0].Alleles))
+			d.list[i].Ambiguity = optional.NonZero(model.Ambiguity(k.Mappings[0].Alleles))
 		}
 		if d.list[i].Ambiguity == nil {
 			left = append(left, k.ID)
@@ -84,7 +85,7 @@ func (d *described) ambiguities(ctx context.Context) error {
 	seen, err := d.Alleles(ctx, left)
 	for i, id := range d.ids {
 		if d.list[i].Ambiguity == nil {
-			d.list[i].Ambiguity = orNil(model.Ambiguity(strings.Join(seen[id], "/")))
+			d.list[i].Ambiguity = optional.NonZero(model.Ambiguity(strings.Join(seen[id], "/")))
 		}
 	}
 	return err

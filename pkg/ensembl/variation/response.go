@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"mirrornet/pkg/ensembl/internal/optional"
 	model "mirrornet/pkg/genomedb/variation"
 )
 
@@ -59,8 +60,8 @@ type mapping struct {
 func describe(k *model.Known) *variant {
 	v := &variant{
 		summary: summary{Name: k.Name, Source: k.SourceDescription, Failed: strings.Join(k.Failed, ";"),
-			Class: orNil(model.ClassName(k.Class, k.Somatic)), Clinical: k.Clinical},
-		Mappings: []mapping{}, Severe: orNil(k.Consequence()), Synonyms: []string{}, Frequency: k.Frequency,
+			Class: optional.NonZero(model.ClassName(k.Class, k.Somatic)), Clinical: k.Clinical},
+		Mappings: []mapping{}, Severe: optional.NonZero(k.Consequence()), Synonyms: []string{}, Frequency: k.Frequency,
 		Minor:    k.MinorAllele,
 		Evidence: append([]string{}, k.Evidence...),
 	}
@@ -71,14 +72,6 @@ func describe(k *model.Known) *variant {
 		v.Synonyms = append(v.Synonyms, s.Name)
 	}
 	return v
-}
-
-// orNil turns "" into JSON null.
-func orNil(s string) *string {
-	if s == "" {
-		return nil
-	}
-	return &s
 }
 
 type alleleFrequency struct {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 
+	"mirrornet/pkg/ensembl/internal/optional"
 	model "mirrornet/pkg/genomedb/variation"
 )
 
@@ -68,11 +69,11 @@ func describeAllStructural(
 func describeStructural(k *model.KnownStructural, own traits) *structural {
 	s := &structural{
 		summary: summary{Name: k.Name, Source: k.SourceDescription, Failed: strings.Join(k.Failed, ";"),
-			Class: orNil(model.ClassName(k.Class, false)), Clinical: k.Clinical},
+			Class: optional.NonZero(model.ClassName(k.Class, false)), Clinical: k.Clinical},
 		Mappings: []extent{}, CopyNumber: k.CopyNumber, Alias: k.Alias, Validation: k.Validation,
 	}
 	if s.Class == nil {
-		s.Class = orNil(k.Class)
+		s.Class = optional.NonZero(k.Class)
 	}
 	if own != nil {
 		s.Phenotypes = own[k.Name]

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/internal/jsonlist"
 )
 
 // encoded is a result in JSON.
@@ -44,7 +45,7 @@ func (f *fields) number(name string, value *ensembl.Number) {
 
 func (f *fields) texts(name string, values []string) {
 	if len(values) > 0 {
-		*f = appendTexts(append(*f, name...), values)
+		*f = jsonlist.AppendTexts(append(*f, name...), values)
 	}
 }
 
@@ -61,17 +62,6 @@ func (f *fields) other(name string, value any) {
 		text = []byte("null") // unreachable for the types in result
 	}
 	*f = append(append(*f, name...), text...)
-}
-
-func appendTexts(b []byte, values []string) []byte {
-	b = append(b, '[')
-	for i, v := range values {
-		if i > 0 {
-			b = append(b, ',')
-		}
-		b = ensembl.AppendText(b, v)
-	}
-	return append(b, ']')
 }
 
 func appendList[T any](b []byte, name string, list []T, value func(T, []byte) []byte) []byte {
@@ -138,7 +128,7 @@ func (o *featureResult) append(b []byte) []byte {
 
 // appendTerms opens a consequence object. It stops before the value of variant_allele.
 func appendTerms(b []byte, terms []string, impact string) []byte {
-	f := fields(appendTexts(append(b, `{"consequence_terms":`...), terms))
+	f := fields(jsonlist.AppendTexts(append(b, `{"consequence_terms":`...), terms))
 	f.text(`,"impact":`, impact)
 	return append(f, `,"variant_allele":`...)
 }
@@ -169,7 +159,7 @@ func (m *motifResult) append(b []byte) []byte {
 	f.text(`,"motif_feature_id":`, m.ID)
 	f.text(`,"motif_name":`, m.Matrix)
 	if m.Factors != nil {
-		f = appendTexts(append(f, `,"transcription_factors":`...), m.Factors)
+		f = jsonlist.AppendTexts(append(f, `,"transcription_factors":`...), m.Factors)
 	}
 	f.int(`,"strand":`, m.Strand)
 	f.int(`,"motif_pos":`, m.Position)

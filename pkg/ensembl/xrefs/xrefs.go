@@ -38,8 +38,6 @@ var (
 		Description: "Stable ID of a gene, transcript or protein, with or without version",
 		Examples:    []string{"ENSG00000157764"},
 	}
-	pathSpecies = apispec.Param{Name: "species", In: apispec.InPath, Type: apispec.String, Required: true,
-		Description: "Species name or alias", Examples: []string{"homo_sapiens", "human"}}
 	pathName = apispec.Param{Name: "name", In: apispec.InPath, Type: apispec.String, Required: true,
 		Description: "Accession or label in an external database", Examples: []string{"BRCA2"}}
 	pathSymbol = apispec.Param{
@@ -97,14 +95,14 @@ var (
 	getName = apispec.Endpoint{
 		ID: "xref_name", Group: group, Method: "GET", Path: "/xrefs/name/{species}/{name}",
 		Summary: "Look up a cross-reference by external accession or label",
-		Params:  []apispec.Param{pathSpecies, pathName, dbType, externalDB},
+		Params:  []apispec.Param{spec.Species, pathName, dbType, externalDB},
 		Formats: formats, Freshness: spec.PerRelease, Tags: []string{"xrefs", "species:{species}"},
 		Examples: []apispec.Example{{Target: "/xrefs/name/human/BRCA2", ContentType: apispec.JSON}},
 	}
 	getSymbol = apispec.Endpoint{
 		ID: "xref_external", Group: group, Method: "GET", Path: "/xrefs/symbol/{species}/{symbol}",
 		Summary: "Find genes, transcripts and proteins by external symbol",
-		Params: []apispec.Param{pathSpecies, pathSymbol, dbType,
+		Params: []apispec.Param{spec.Species, pathSymbol, dbType,
 			described(externalDB, "Filter by the prefix of an external database name", "HGNC"), repeated(objectType)},
 		Formats: formats, Freshness: spec.PerRelease, Tags: []string{"xrefs", "species:{species}"},
 		Examples: []apispec.Example{

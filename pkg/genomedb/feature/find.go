@@ -27,6 +27,19 @@ type Object struct {
 	Exon       *Exon
 }
 
+// Slice returns the genomic location of a gene, transcript or exon. ok is false for a protein.
+func (o *Object) Slice() (at assembly.Slice, ok bool) {
+	switch {
+	case o.Gene != nil:
+		return o.Gene.At, true
+	case o.Transcript != nil:
+		return o.Transcript.At, true
+	case o.Exon != nil:
+		return o.Exon.At, true
+	}
+	return assembly.Slice{}, false
+}
+
 // Reader returns a Reader for one database of a species. Bad input yields a [genomedb.Refusal].
 func (f *Finder) Reader(ctx context.Context, species, kind string) (*Reader, error) {
 	s, ok := f.Genome.Resolve(species)

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb/load/dump"
+	"mirrornet/pkg/internal/shellquote"
 )
 
 // errMultiSpecies rejects collection databases, in which Ensembl keeps its bacteria and most fungi and protists.
@@ -81,25 +82,15 @@ func collectionError(collection source, m member, target string) error {
 	advice := fmt.Sprintf("To load %[1]s, fetch its files from gff3/%[2]s/ and fasta/%[2]s/dna/ in the folder of the "+
 		"release, and run:\n  origin load --annotation %[3]s.%[4]s.gff3.gz --fasta %[3]s.dna.toplevel.fa.gz "+
 		"--species %[1]s --assembly %[5]s%[6]s --db %[7]s", species, folder, stem, genomes, assembly, release,
-		shellWord(target))
+		shellquote.Word(target))
 	if m.accession != "" {
 		advice += fmt.Sprintf("\nIf \"origin genomes %[1]s\" lists it, this command fetches and loads it:\n"+
-			"  origin load --genome %[1]s --species %[2]s --db %[3]s", m.accession, species, shellWord(target))
+			"  origin load --genome %[1]s --species %[2]s --db %[3]s", m.accession, species, shellquote.Word(target))
 	}
 	return fmt.Errorf("%s is a collection: %w\n%s", collection.dir, errMultiSpecies, advice)
 }
 
-var (
-	plainWord = regexp.MustCompile(`^[\w./+-]+$`)
-	plainName = regexp.MustCompile(`^\w[\w.+-]*$`)
-)
-
-func shellWord(text string) string {
-	if plainWord.MatchString(text) {
-		return text
-	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
-}
+var plainName = regexp.MustCompile(`^\w[\w.+-]*$`)
 
 // maxCollectionMeta limits the text of a collection's meta table, which describes a few hundred genomes.
 const maxCollectionMeta = 16 << 20

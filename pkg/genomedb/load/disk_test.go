@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/genomedb/load/dump"
+	"mirrornet/pkg/internal/shellquote"
 )
 
 func TestNeededDependsOnTheTarget(t *testing.T) {
@@ -86,7 +87,7 @@ func FuzzDumpPreview(f *testing.F) {
 		}
 
 		for _, m := range readMembers(bytes.NewReader(text)) {
-			if names := m.species + m.assembly + m.accession; m.species == "" || shellWord(names) != names {
+			if names := m.species + m.assembly + m.accession; m.species == "" || shellquote.Word(names) != names {
 				t.Errorf("%+v is unfit for a command", m)
 			}
 		}

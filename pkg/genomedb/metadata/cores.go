@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/boolean"
 )
 
 // cores derives metadata from the loaded databases.
@@ -57,7 +58,8 @@ func fromMeta(s *genomedb.Species, core *genomedb.Database) *Genome {
 		Reference: optional("species.strain_group"), Division: s.Division,
 		Genebuild:         cmp.Or(core.MetaFirst("genebuild.version"), dates),
 		AssemblyAccession: optional("assembly.accession"), AssemblyUCSC: optional("assembly.ucsc_alias"),
-		AssemblyName: cmp.Or(s.AssemblyName, s.Assembly), AssemblyDefault: s.Assembly, HasVariations: flag(variants),
+		AssemblyName: cmp.Or(s.AssemblyName, s.Assembly), AssemblyDefault: s.Assembly,
+		HasVariations: boolean.Int(variants),
 	}
 	if g.Division == "" || g.Division == "Ensembl" { // older databases
 		g.Division = "EnsemblVertebrates"
@@ -111,7 +113,8 @@ func (c cores) measure(ctx context.Context, g *Genome) error {
 	if err != nil {
 		return err
 	}
-	g.AssemblyLevel, g.BaseCount, g.HasOtherAlignments = totals.AssemblyLevel, totals.Bases, flag(totals.HasAlignments)
+	g.AssemblyLevel, g.BaseCount = totals.AssemblyLevel, totals.Bases
+	g.HasOtherAlignments = boolean.Int(totals.HasAlignments)
 
 	funcgen, ok := c.Owned(g.Name, "funcgen")
 	if !ok {
@@ -119,7 +122,7 @@ func (c cores) measure(ctx context.Context, g *Genome) error {
 	}
 
 	totals, err = funcgen.Totals(ctx)
-	g.HasMicroarray = flag(totals.HasArrays)
+	g.HasMicroarray = boolean.Int(totals.HasArrays)
 	return err
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/boolean"
 )
 
 // database reads ensembl_metadata_*, which may describe several releases.
@@ -121,7 +122,7 @@ func (db database) readAnalyses(ctx context.Context, g *Genome) error {
 		err := scan(&id, &a.Method, &a.Division, &a.DBName, &a.SetName, &member)
 		if id != last {
 			pan, trees := a.Division == "EnsemblPan", a.Method == "PROTEIN_TREES"
-			a.IsPan, a.IsPeptide, a.IsDNA = flag(pan), flag(trees && !pan), flag(!trees)
+			a.IsPan, a.IsPeptide, a.IsDNA = boolean.Int(pan), boolean.Int(trees && !pan), boolean.Int(!trees)
 			last, g.Compara = id, append(g.Compara, *a)
 		}
 		a = &g.Compara[len(g.Compara)-1]

@@ -214,13 +214,6 @@ func among(name string, list ...string) bool {
 	return slices.ContainsFunc(list, func(s string) bool { return strings.EqualFold(s, name) })
 }
 
-func flag(set bool) int {
-	if set {
-		return 1
-	}
-	return 0
-}
-
 // expandSequences initialises the fields of an expanded genome, and reads its sequences with a query.
 func (g *Genome) expandSequences(ctx context.Context, db *genomedb.Database, query string, args ...any) error {
 	type counts = map[string]map[string]int64

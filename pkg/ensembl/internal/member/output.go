@@ -35,11 +35,3 @@ func Score(v *float64) string {
 	}
 	return phylo.FormatNumber(*v)
 }
-
-// OrNull returns nil for an empty string.
-func OrNull(s string) *string {
-	if s == "" {
-		return nil
-	}
-	return &s
-}

@@ -10,3 +10,7 @@ var PerRelease = apispec.Freshness{MaxAge: 86_400, StaleWhileRevalidate: 86_400,
 
 // Rest is the parameter for extra path segments, which the Perl server ignores.
 var Rest = apispec.Param{Name: "rest", In: apispec.InPath, Type: apispec.String, Description: "Ignored"}
+
+// Species is the path parameter that names a species.
+var Species = apispec.Param{Name: "species", In: apispec.InPath, Type: apispec.String, Required: true,
+	Description: "Species name or alias", Examples: []string{"homo_sapiens", "human"}}

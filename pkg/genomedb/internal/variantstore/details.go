@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"math"
 	"strconv"
+
+	"mirrornet/pkg/internal/boolean"
 )
 
 // Details holds the columns that a variant and its features both have.
@@ -47,8 +49,8 @@ func (d *Details) write(r row) {
 	numbers[nameNumber] = number
 	numbers[sourceNumber] = d.Source
 	numbers[classNumber] = d.Class
-	numbers[somaticNumber] = flag(d.Somatic)
-	numbers[displayedNumber] = flag(d.Displayed)
+	numbers[somaticNumber] = boolean.Int64(d.Somatic)
+	numbers[displayedNumber] = boolean.Int64(d.Displayed)
 	numbers[frequencyDigits], numbers[frequencyDecimals] = packFloat(d.MinorFrequency)
 
 	r.texts[namePrefix] = present(prefix)
@@ -71,13 +73,6 @@ func readDetails(b *block, row int) Details {
 		Clinical:       b.texts[clinicalText].at(row).String,
 		Evidence:       b.texts[evidenceText].at(row).String,
 	}
-}
-
-func flag(set bool) int64 {
-	if set {
-		return 1
-	}
-	return 0
 }
 
 // maxNameDigits limits the number of a name to 40 bits.
