@@ -75,15 +75,37 @@ NOT_QUICK = pkg/(mirrortest/(browser|clients|compat|kubernetes)|genomedb/load/lo
 quick: # fewer garbage collections speed up the linker and the tests
 	GOGC=300 go test -short -vet=off -p 4 ./pkg/ensembl/all $$(go list ./... | grep -vE '$(NOT_QUICK)')
 
-# These tests mostly run SQL, other programs or one goroutine. The race detector would make them several times slower.
-WITHOUT_RACE = cmd/origin|pkg/(mirrortest|ensembl/|genomedb/(load|sample|track|regulation|assembly|variation|phenotype|metadata|scan|xref|archive|annotation/database)|dashboard/internal|route|phylo|conformance|snippet|bench)
-
+# In each of the first two steps, tests that wait for their processes run beside tests that compute. The latter have a
+# lower priority, so they get the CPU time that is left. CPU load would disturb the remaining steps, so they run alone.
 test-all: go-version ## every test whole, with the race detector, browsers, databases and the released version; CI runs test and this
 	@./.ci/tools all
-	go test -race -vet=off -timeout 20m $$(go list ./... | grep -vE '$(WITHOUT_RACE)')
-	go test -vet=off -timeout 20m $$(go list ./... | grep -E '$(WITHOUT_RACE)' | grep -v mirrortest/world)
-	go test -vet=off ./pkg/mirrortest/world # alone, because CPU load looks like a network failure to its 22 processes
-	go test -vet=off -run 'Alloc|Million|Memory' ./pkg/lane ./cmd/edge # the race detector distorts memory use
+	@$(MAKE) --no-print-directory -j2 race-edge race-packages
+	@$(MAKE) --no-print-directory -j2 long-networks long-packages
+	$(LONG_TEST) ./pkg/mirrortest/world
+	$(LONG_TEST) -run 'Alloc|Million|Memory' ./pkg/lane ./cmd/edge # the race detector distorts memory use
+
+.PHONY: race-edge race-packages long-networks long-packages
+
+# These tests mostly run SQL, other programs or one goroutine. The race detector would make them several times slower.
+WITHOUT_RACE = cmd/origin|pkg/(mirrortest|ensembl/|genomedb/(load|sample|track|regulation|assembly|variation|phenotype|metadata|scan|xref|archive|annotation/database)|dashboard/internal|route|phylo|conformance|snippet|bench)
+NETWORKS = cmd/origin$$|pkg/(conformance|bench/mirror|mirrortest(/(browser|clients|compat|kubernetes))?)$$
+ALONE = pkg/mirrortest/world$$
+
+LONG_TEST = go test -vet=off -timeout 20m
+# By default, the race detector makes every process sleep for a second when it exits.
+RACE_TEST = CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(LONG_TEST) -race
+
+race-edge:
+	$(RACE_TEST) ./cmd/edge
+
+race-packages:
+	nice -n 5 env $(RACE_TEST) $$(go list ./... | grep -vE '$(WITHOUT_RACE)|cmd/edge$$')
+
+long-networks: # the longest package starts first
+	$(LONG_TEST) ./pkg/mirrortest/browser $$(go list ./... | grep -E '$(NETWORKS)')
+
+long-packages:
+	nice -n 10 $(LONG_TEST) $$(go list ./... | grep -E '$(WITHOUT_RACE)' | grep -vE '$(NETWORKS)|$(ALONE)')
 	cd pkg/mirrortest/mysql8 && go vet . && go test .
 	$(MAKE) --no-print-directory lint PACKAGES=./.ci/lint # ./... skips this folder
 
@@ -93,7 +115,7 @@ formatted:
 	@unformatted=$$(gofmt -l cmd pkg .ci); test -z "$$unformatted" || { echo "gofmt wants: $$unformatted"; exit 1; }
 
 lint: # vet and staticcheck in one process; without garbage collection it is a fifth faster
-	GOGC=off GOMEMLIMIT=2GiB go run ./.ci/lint $(or $(PACKAGES),./...)
+	GOGC=off GOMEMLIMIT=2GiB nice go run ./.ci/lint $(or $(PACKAGES),./...)
 
 vet:
 	go vet ./...
