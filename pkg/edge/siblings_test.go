@@ -260,10 +260,12 @@ func TestAgeThroughSiblings(t *testing.T) {
 func TestSiblingsPlain(t *testing.T) {
 	f := newFleet(t, testMap(t), []string{"asia-1", "asia-2"}, func(_ string, c *edge.Config) { plainMode(c) })
 	f.origin.set(func(w http.ResponseWriter, r *http.Request) {
+		body := r.Header.Get("Accept-Language") + strings.Repeat(" compressible", 500)
 		w.Header().Set("Cache-Control", "max-age=60")
 		w.Header().Set("Content-Type", "text/plain")
+		w.Header().Set("Content-Length", fmt.Sprint(len(body))) // otherwise, after a pause, it is streamed uncompressed
 		w.Header().Set("Vary", "Accept-Language")
-		io.WriteString(w, r.Header.Get("Accept-Language")+strings.Repeat(" compressible", 500))
+		io.WriteString(w, body)
 	})
 	for i := range 20 {
 		for _, node := range []string{"asia-1", "asia-2"} {
