@@ -57,7 +57,7 @@ type Pages struct {
 
 // New parses the embedded templates and compresses the assets. An error means a bug in this package.
 func New() (*Pages, error) {
-	a, err := newAssets()
+	a, err := sharedAssets()
 	if err != nil {
 		return nil, fmt.Errorf("dashboard: %w", err)
 	}
