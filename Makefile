@@ -67,7 +67,7 @@ tools:
 	@./.ci/tools
 
 compiled: # compiles all packages and tests once, for lint and quick
-	@GOGC=400 go list -export -test -deps ./... ./.ci/lint >/dev/null
+	@GOGC=400 go list -export -test -deps ./... ./.ci/lint ./.ci/fuzz >/dev/null
 
 # Left out: packages without short tests, and the API modules, which pkg/ensembl/all covers.
 NOT_QUICK = pkg/(mirrortest/(browser|clients|compat|kubernetes)|genomedb/load/loadbench|ensembl/[a-z0-9]+)$$
@@ -115,7 +115,7 @@ formatted:
 	@unformatted=$$(gofmt -l cmd pkg .ci); test -z "$$unformatted" || { echo "gofmt wants: $$unformatted"; exit 1; }
 
 lint: # vet and staticcheck in one process; without garbage collection it is a fifth faster
-	GOGC=off GOMEMLIMIT=2GiB nice go run ./.ci/lint $(or $(PACKAGES),./...)
+	GOGC=off GOMEMLIMIT=2GiB nice go run ./.ci/lint $(or $(PACKAGES),./... ./.ci/fuzz)
 
 vet:
 	go vet ./...
