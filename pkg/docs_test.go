@@ -52,7 +52,8 @@ func TestDocs(t *testing.T) {
 
 func TestDocsLinkCheckFindsFaults(t *testing.T) {
 	const page = "# The `a_b` flag, [too](b.md)\n## Twice\n## Twice\n" +
-		"[good](#the-a_b-flag-too) [good](#twice-1) [good](../main.go) [good](https://example.org/#x) `[code](no.md)`\n" +
+		"[good](#the-a_b-flag-too) [good](#twice-1) [good](../main.go) " +
+		"[good](https://example.org/#x) `[code](no.md)`\n" +
 		"```sh\n# Comment\n[code](no.md)\n```\n" +
 		"[bad](#comment) ![bad](no.png) [bad](b.md#twice)\n"
 

@@ -137,7 +137,8 @@ func startPublicServers(f folder, root string) publicServers {
 	go server.ServeTLS(listener, "", "")
 	f.Cleanup(func() { server.Close() })
 
-	f.run(`echo 127.0.0.1 localhost "$(hostname)" "$@" >hosts; mount --bind hosts /etc/hosts`, ensemblHost, publisherHost)
+	f.run(`echo 127.0.0.1 localhost "$(hostname)" "$@" >hosts
+		mount --bind hosts /etc/hosts`, ensemblHost, publisherHost)
 
 	return publicServers{ensembl, filepath.Join(f.dir, "publisher.pub")}
 }
