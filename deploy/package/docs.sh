@@ -18,15 +18,16 @@ copy_page() {
 }
 
 # The rest of deploy/compose is left out: it may hold an operator's keys, and it needs the source.
-find README.md CONTRIBUTING.md SECURITY.md LICENSE docs regions pkg/README.md deploy/compose/README.md \
+files=$(find README.md CONTRIBUTING.md SECURITY.md LICENSE docs regions pkg/README.md deploy/compose/README.md \
   deploy/kubernetes deploy/monitoring deploy/package/systemd \
-  -type f ! -name '.*' ! -name '*_test.*' ! -name '*.key' ! -name '*.token' |
-  while read -r file; do
-    copy=$target/$file
-    [ -d "${copy%/*}" ] || mkdir -p "${copy%/*}"
+  -type f ! -name '.*' ! -name '*_test.*' ! -name '*.key' ! -name '*.token')
 
-    case $file in
-      *.md) copy_page "$file" >"$copy" ;;
-      *) cp "$file" "$copy" ;;
-    esac
-  done
+echo "$files" | while read -r file; do
+  copy=$target/$file
+  [ -d "${copy%/*}" ] || mkdir -p "${copy%/*}"
+
+  case $file in
+    *.md) copy_page "$file" >"$copy" ;;
+    *) cp "$file" "$copy" ;;
+  esac
+done
