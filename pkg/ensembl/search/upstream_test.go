@@ -166,7 +166,7 @@ func TestPartialOriginForwardsWhatItLacks(t *testing.T) {
 
 // Whatever the upstream server's lookups return, a search sends few of them and blames no fault on this server.
 func FuzzUpstreamResponses(f *testing.F) {
-	const maxRequests = 12
+	const maxRequests = 14 // the search, 2 sequences, a symbol, an ID with 3 parents, and an xref with 5 genes
 
 	f.Add("ENSP00000288602", `{"id":"P","object_type":"Translation","Parent":"T","version":2}`, `[]`)
 	f.Add("ENSE1.2", `{"id":"E","object_type":"Exon"}`, `[{"id":"E","Parent":"T"}]`)

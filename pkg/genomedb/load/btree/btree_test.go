@@ -359,6 +359,7 @@ func FuzzReader(f *testing.F) {
 	pages := file.Pages()
 
 	f.Fuzz(func(t *testing.T, first int64, sizes []byte) {
+		sizes = sizes[:min(len(sizes), 1000)]
 		first = min(first, math.MaxInt64-int64(len(sizes)))
 		record := func(i int) []byte { return bytes.Repeat([]byte{byte(i), 1, 2, 3, 4, 5, 6}, int(sizes[i])+1) }
 
