@@ -50,7 +50,8 @@ type Config struct {
 	// Join lists the nodes to join through, as host or host:port. It may include this node, so that all nodes can share
 	// one list. If it is empty, the node waits for others to join it.
 	Join []string
-	// Known lists further nodes that Claim joins once, such as the peers before a restart.
+	// Known lists further nodes that Claim joins once, such as the peers before a restart. If there are any, the
+	// statements of the previous process stay in force until shortly after the start of Run.
 	Known []netip.AddrPort
 	// Remembered optionally returns a new slice with the addresses of the nodes that belong to the network. Claim joins
 	// through them, and Run tries each for as long as no live member has it. Several goroutines call it.

@@ -145,6 +145,10 @@ func (g *Gossip) initTables() {
 		changed: func() { signal(g.stated) },
 		onError: func(err error) { c.Logger.Debug("gossip: malformed message", "err", err) },
 	}
+	if len(c.Known) > 0 {
+		g.delegate.table.Inherit()
+	}
+
 	g.coordinates = newCoordinates()
 	g.members = &members{
 		self: c.Node, coordinates: g.coordinates, log: c.Logger, now: time.Now, nodes: map[string]*Node{},
@@ -229,6 +233,10 @@ func (g *Gossip) Run(ctx context.Context) error {
 	return g.list.Shutdown()
 }
 
+// inheritTime is how long the new process of a handover has to repeat the node's statements, from the start of Run.
+// Without that time, the other nodes would briefly take the node for one without addresses.
+const inheritTime = 3 * time.Second
+
 // dispatch runs the timers, the user's callbacks and other work that must not run under memberlist's lock.
 func (g *Gossip) dispatch(ctx context.Context) {
 	tick := time.NewTicker(time.Second)
@@ -237,6 +245,8 @@ func (g *Gossip) dispatch(ctx context.Context) {
 	defer place.Stop()
 	again := time.NewTimer(0)
 	again.Stop()
+	inherited := time.After(inheritTime)
+
 	for {
 		select {
 		case <-ctx.Done():
@@ -259,6 +269,8 @@ func (g *Gossip) dispatch(ctx context.Context) {
 			again.Reset(repeat * g.interval)
 		case <-again.C:
 			g.queueMeta() // the first may have been lost; see Decisions
+		case <-inherited:
+			g.delegate.do(func(now time.Time, t *statements.Table) { t.EndInheritance(now) })
 		case <-place.C:
 			g.shareCoordinate()
 		case <-tick.C:

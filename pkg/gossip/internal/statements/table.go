@@ -35,6 +35,8 @@ type Table struct {
 	sends   [][]*broadcast // pending and some finished broadcasts, by level, newest last
 	changed map[string]bool
 	refused int // received records that exceeded the limits
+
+	inheriting bool // between Inherit and EndInheritance
 }
 
 type usage struct{ count, bytes int }
@@ -196,7 +198,7 @@ func (t *Table) makeTombstone(e *entry) {
 
 // reclaim handles a record that this node wrote before a restart, and reports whether it superseded the record. If this
 // process has a value for the key, that value gets a higher version. Otherwise a record without expiry is withdrawn,
-// and one with an expiry stays.
+// unless the table inherits it. One with an expiry stays.
 func (t *Table) reclaim(now time.Time, s record, old *entry) bool {
 	switch {
 	case old != nil && old.mine:
@@ -208,7 +210,7 @@ func (t *Table) reclaim(now time.Time, s record, old *entry) bool {
 			}
 		}
 		t.put(now, again, true)
-	case s.withdrawn || s.left > 0:
+	case s.withdrawn || s.left > 0 || t.inheriting:
 		return false
 	default:
 		s.withdrawn, s.value, s.left, s.version = true, nil, tombstoneTime, t.clock+1
@@ -219,6 +221,24 @@ func (t *Table) reclaim(now time.Time, s record, old *entry) bool {
 	}
 	t.queue(s.key)
 	return true
+}
+
+// Inherit leaves the statements of this node's previous process in force on the other nodes, until this process
+// replaces them or calls EndInheritance. List omits them, so that this process writes its own.
+func (t *Table) Inherit() { t.inheriting = true }
+
+// EndInheritance withdraws the inherited statements that this process has not replaced.
+func (t *Table) EndInheritance(now time.Time) {
+	for k, e := range t.entries {
+		if t.isInherited(e) {
+			t.Withdraw(now, k.topic, k.subject)
+		}
+	}
+	t.inheriting = false
+}
+
+func (t *Table) isInherited(e *entry) bool {
+	return t.inheriting && e.writer == t.self && !e.mine && !e.withdrawn && e.end.IsZero()
 }
 
 // SetMember records whether a node is a member. Statements without a TTL are listed only while their writer is one.
@@ -282,7 +302,7 @@ func (e *entry) outgoing(now time.Time) (record, bool) {
 func (t *Table) List(now time.Time, topic string) []Statement {
 	var all []Statement
 	for k, e := range t.entries {
-		if k.topic != topic || e.withdrawn || !e.orphanedAt.IsZero() {
+		if k.topic != topic || e.withdrawn || !e.orphanedAt.IsZero() || t.isInherited(e) {
 			continue
 		}
 		s := Statement{Topic: topic, Subject: k.subject, Writer: e.writer, Version: e.version, Value: e.value}

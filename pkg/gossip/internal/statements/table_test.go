@@ -175,3 +175,43 @@ func TestValidNode(t *testing.T) {
 		}
 	}
 }
+
+// The other nodes see no gap in a statement that the new process of a handover repeats.
+func TestInheritance(t *testing.T) {
+	before, after, other := NewTable("a"), NewTable("a"), NewTable("b")
+	other.SetMember(noon, "a", true)
+	after.Inherit()
+
+	share := func(table *Table, topic, value string) {
+		if err := table.Share(noon, topic, "a", []byte(value), 0); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want := func(when, values string) {
+		pushState(t, noon, other, noon, after)
+		pushState(t, noon, after, noon, other)
+
+		var got []string
+		for _, s := range append(other.List(noon, "node"), other.List(noon, "region")...) {
+			got = append(got, string(s.Value))
+		}
+		if strings.Join(got, " ") != values {
+			t.Errorf("%s, the other node has %q, want %q", when, got, values)
+		}
+	}
+
+	share(before, "node", "address")
+	share(before, "region", "announced")
+	pushState(t, noon, before, noon, other)
+
+	want("after the join", "address announced")
+	if own := after.List(noon, "node"); len(own) > 0 {
+		t.Errorf("the new process lists %v, and may not repeat it", own)
+	}
+
+	share(after, "node", "address")
+	want("after the repetition", "address announced")
+
+	after.EndInheritance(noon)
+	want("in the end", "address")
+}
