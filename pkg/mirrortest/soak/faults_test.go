@@ -65,9 +65,7 @@ func (s *soak) inflict(f fault) error {
 	case stopAndStart:
 		return s.restart(p, syscall.SIGTERM, f.length/4)
 	case handover:
-		p.starts.Add(1)
-		_, err := s.operate(p.host, "restart")
-		return err
+		return s.handOver(p)
 	case freeze:
 		err := p.signal(syscall.SIGSTOP)
 		pause(s.ctx, f.length)
@@ -107,6 +105,20 @@ func (s *soak) restart(p *process, signal syscall.Signal, down time.Duration) er
 		return err
 	}
 	return errors.Join(err, s.launch(p))
+}
+
+// handOver waits for a node that has not finished its previous start.
+func (s *soak) handOver(p *process) (err error) {
+	p.starts.Add(1)
+
+	eventually(s.ctx, func() error {
+		_, err = s.operate(p.host, "restart")
+		if err != nil && strings.Contains(err.Error(), "already restarting") {
+			return err
+		}
+		return nil
+	})
+	return err
 }
 
 var delayedPackets = regexp.MustCompile(`overlimits (\d+)`)
