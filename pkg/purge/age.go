@@ -45,7 +45,7 @@ func (l *Log) StampAgo(age time.Duration) Stamp {
 	return ""
 }
 
-// IssuedWithin reports whether an operator's hard purge that matches s is at most age old. Unlike [Log.StampAgo], it
+// IssuedWithin reports whether an operator's purge that matches s is at most age old. Unlike [Log.StampAgo], it
 // tells the age of a restored purge, but it depends on the issuer's clock.
 func (l *Log) IssuedWithin(age time.Duration, s Subject) bool {
 	selectors := s.selectors(nil)
@@ -53,7 +53,12 @@ func (l *Log) IssuedWithin(age time.Duration, s Subject) bool {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 
-	step := l.index.match(s.Dataset, selectors).hard
+	last := l.index.match(s.Dataset, selectors)
+	return l.stepWithin(last.hard, age) || l.stepWithin(last.soft, age)
+}
+
+// stepWithin reports whether a step is an operator's purge that is at most age old. The caller holds l.mu.
+func (l *Log) stepWithin(step uint64, age time.Duration) bool {
 	i := sort.Search(len(l.records), func(i int) bool { return l.records[i].step >= step })
 	if i == len(l.records) || l.records[i].step != step || l.records[i].Only != "" {
 		return false

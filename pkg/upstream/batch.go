@@ -218,6 +218,9 @@ func (b *batch) fetchMissing(ctx context.Context) (httpcache.Result, error) {
 	if slots, ok := b.slotsOf(wanted, res.Entry, res.Rest == nil); ok {
 		for n, i := range wanted {
 			b.slots[i] = slots[n]
+			if res.Collapsed { // the shared fetch may have begun before an edge's purge
+				b.slots[i].age = q.transport.now().Sub(res.Entry.RequestTime)
+			}
 		}
 		b.fetched = len(wanted)
 		return none, nil

@@ -34,7 +34,7 @@ func (b *batch) join() (*store.Response, bool) {
 	h.Set("Date", b.whole.transport.now().UTC().Format(http.TimeFormat))
 	h.Set("ETag", tag(h.Get("Content-Type"), text))
 	h.Del("Age")
-	if b.fetched < len(b.slots) {
+	if b.fetched < len(b.slots) || age > 0 {
 		h.Set("Age", ageField(age))
 	}
 

@@ -31,7 +31,7 @@ func (t *Transport) reply(r *http.Request, q *call, res httpcache.Result) *http.
 		}
 	}
 	h.Set("Cache-Status", cacheStatus(res).String())
-	if res.FromStore {
+	if res.FromStore || res.Collapsed { // a shared fetch may have begun before an edge's purge
 		h.Set("Age", strconv.FormatInt(int64(rfc9111.CurrentAge(httpcache.ForRules(s), t.now())/time.Second), 10))
 	}
 	resp := &http.Response{StatusCode: s.Status, Status: fmt.Sprintf("%d %s", s.Status, http.StatusText(s.Status)),

@@ -47,7 +47,7 @@ func (c *Cache) Adopt(ctx context.Context, p *Request, outer *fetch.Answer, head
 func (c *Cache) AdoptStatus(
 	ctx context.Context, p *Request, outer *fetch.Answer, status int, header http.Header, body []byte,
 ) *Response {
-	age, cached := cachedFor(header)
+	age, cached := cachedFor(header, c.Settings().Now().Sub(outer.RequestTime))
 	if cached && !outer.Source.Kind.Edge() && p.purgedWithin(age, &store.Response{Tags: p.Tags, Header: header}) {
 		return nil // only a request for the whole batch gets past the origin's own cache
 	}

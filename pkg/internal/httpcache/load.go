@@ -51,7 +51,7 @@ func (l *loader) load(ctx context.Context, sources []fetch.Source, p *Request, s
 			sources = sourcesAfter(sources, a.Source)
 		} else if uncompressed, retry := l.withoutTransform(header, resp); retry {
 			header = uncompressed
-		} else if validating, retry := p.pastOriginCache(header, s, a); retry {
+		} else if validating, retry := p.pastOriginCache(header, s, a, l.Settings().Now()); retry {
 			header = validating
 		} else if notModified && s.response == nil {
 			sources = nil // a 304 to an unconditional request

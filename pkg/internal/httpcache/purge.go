@@ -145,14 +145,15 @@ func (db *storage) renewStamp(ctx context.Context, p *Request, s lookup) {
 // response if its source fails. It removes nothing, so any client may send it.
 const NoFallbackDirective = "stale-if-error=0"
 
-// cachedFor returns an upper bound of the time that a response has spent in another cache.
-func cachedFor(h http.Header) (age time.Duration, cached bool) {
+// cachedFor returns an upper bound of the age of a response from another cache. transit is the time since the request
+// was sent. Age leaves that out, and it is long on a slow link or after a pause.
+func cachedFor(h http.Header, transit time.Duration) (age time.Duration, cached bool) {
 	if len(h["Age"]) == 0 {
 		return 0, false
 	}
 
 	seconds, err := strconv.ParseUint(h.Get("Age"), 10, 32)
-	return time.Duration(seconds+2) * time.Second, err == nil // for the rounding of Age and the time in transit
+	return time.Duration(seconds+2)*time.Second + transit, err == nil // Age and Date are rounded down
 }
 
 // purgedWithin reports whether a purge of the given recent time may match r.
@@ -163,9 +164,9 @@ func (p *Request) purgedWithin(age time.Duration, r *store.Response) bool {
 // pastOriginCache reports whether an origin's own cache has supplied a response that is older than a matching purge.
 // If so, it returns the header for one retry. The result of that retry is accepted, because many caches ignore
 // no-cache, and refusing them would turn a purge into an outage.
-func (p *Request) pastOriginCache(sent http.Header, s lookup, a *fetch.Answer) (http.Header, bool) {
+func (p *Request) pastOriginCache(sent http.Header, s lookup, a *fetch.Answer, now time.Time) (http.Header, bool) {
 	h := a.Response.Header
-	age, cached := cachedFor(h)
+	age, cached := cachedFor(h, now.Sub(a.RequestTime))
 	assembled := h[PurgesField] != nil // a batch, whose elements have been checked
 	if !cached || assembled || a.Source.Kind.Edge() || slices.Contains(sent["Cache-Control"], "no-cache") {
 		return nil, false
@@ -182,6 +183,7 @@ func (p *Request) pastOriginCache(sent http.Header, s lookup, a *fetch.Answer) (
 	sent = sent.Clone()
 	sent.Add("Cache-Control", "no-cache")
 
+	// This holds for a soft purge too, or the edge would store the other cache's old copy as fresh.
 	if !p.Strict && p.purges.IssuedWithin(age, p.subject(r)) {
 		sent.Add("Cache-Control", NoFallbackDirective)
 	}

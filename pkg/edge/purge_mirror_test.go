@@ -1,0 +1,108 @@
+package edge_test
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/mirrortest/standin"
+	"mirrornet/pkg/purge"
+)
+
+// Age does not count the time that a response takes to reach the edge.
+func TestPurgedResponseOfAnOriginCacheArrivesLate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := edgeWithShortLog(t, func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Cache-Control", "max-age=600")
+			if r.Header.Get("Cache-Control") == "no-cache" {
+				io.WriteString(w, "new")
+				return
+			}
+
+			w.Header().Set("Age", "1")
+			io.WriteString(w, "old")
+			time.Sleep(10 * time.Second)
+		})
+
+		mustPurge(t, s.edge, purge.Request{All: true})
+		if got := s.request("GET", "/a", "").Body.String(); got != "new" {
+			t.Errorf("got %q", got)
+		}
+	})
+}
+
+// changingServer answers a GET and a batch of x with its edition at the start of the request.
+type changingServer struct {
+	edition atomic.Int32
+	failing atomic.Bool
+	delay   time.Duration
+}
+
+func (c *changingServer) respond(r standin.Request) *standin.Fault {
+	if !strings.HasPrefix(r.Path, "/thing") {
+		return nil
+	}
+	if c.failing.Load() {
+		return standin.ServiceUnavailable
+	}
+
+	body := fmt.Sprintf(`{"x":{"id":"x","edition":%d}}`, c.edition.Load())
+	time.Sleep(c.delay)
+	return &standin.Fault{Status: http.StatusOK, ContentType: apispec.JSON, Body: body}
+}
+
+// requestsForX return the body of a response.
+var requestsForX = map[string]func(*setup) string{
+	"GET": func(s *setup) string { return s.request("GET", "/thing/x", "").Body.String() },
+	"POST": func(s *setup) string {
+		return s.request("POST", "/thing", `{"ids":["x"]}`, "Content-Type", apispec.JSON).Body.String()
+	},
+}
+
+func TestPurgeOvertakesAFetchOfAMirror(t *testing.T) {
+	for method, request := range requestsForX {
+		server := &changingServer{delay: 5 * time.Second}
+
+		beforeMirror(t, standin.Config{Hook: server.respond}, false, func(t *testing.T, s *setup) {
+			go request(s)
+			time.Sleep(time.Second)
+
+			server.edition.Store(1)
+			mustPurge(t, s.edge, purge.Request{All: true})
+
+			if got := request(s); !strings.Contains(got, `"edition":1`) {
+				t.Errorf("%s: got %s", method, got)
+			}
+		})
+	}
+}
+
+// If the mirror sent its old copy during an outage, the edge would store that as fresh.
+func TestSoftPurgeOutlastsAnOutageBehindAMirror(t *testing.T) {
+	for method, request := range requestsForX {
+		server := &changingServer{}
+
+		beforeMirror(t, standin.Config{Hook: server.respond}, false, func(t *testing.T, s *setup) {
+			request(s)
+			server.edition.Store(1)
+			server.failing.Store(true)
+			mustPurge(t, s.edge, purge.Request{All: true, Soft: true})
+
+			if got := request(s); !strings.Contains(got, `"edition":0`) {
+				t.Errorf("%s: during the outage, got %s", method, got)
+			}
+
+			server.failing.Store(false)
+			time.Sleep(10 * time.Second)
+			if got := request(s); !strings.Contains(got, `"edition":1`) {
+				t.Errorf("%s: after the outage, got %s", method, got)
+			}
+		})
+	}
+}
