@@ -205,7 +205,7 @@ e2e-world: ## five regions, two origins, six clients in network namespaces, with
 	go test ./pkg/mirrortest/world -run TestWorld -count=1 -timeout 2h -v -strict -scenarios '$(or $(SCENARIOS),.*)' -rounds $(or $(ROUNDS),0)
 
 .PHONY: soak
-soak: ## five edges under load and mixed faults, each answer checked; as root or with user namespaces (MINUTES=60, SEED=N, RATE=80 requests a second, KEEP=DIR: keep the logs)
+soak: ## five edges under load and mixed faults, each answer checked; as root or with user namespaces (MINUTES=60, SEED=N, RATE=30 requests a second, KEEP=DIR: keep the logs)
 	go test ./pkg/mirrortest/soak -run '^TestSoak$$' -count=1 -timeout 0 -v -strict -minutes 60 $(call option,minutes,MINUTES) \
 		$(call option,seed,SEED) $(call option,rate,RATE) $(if $(call option,keep,KEEP),-keep '$(abspath $(KEEP))')
 

@@ -4,10 +4,12 @@ package soak
 
 import (
 	"bufio"
+	"errors"
 	"fmt"
 	"io"
 	"net"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -33,12 +35,12 @@ type resource struct {
 }
 
 var (
-	resident    = resource{"resident MiB", 8}
+	anonymous   = resource{"anonymous MiB", 8}
 	liveHeap    = resource{"live heap MiB", 2}
 	descriptors = resource{"descriptors", 10}
 	goroutines  = resource{"goroutines", 15}
 
-	resources = []resource{resident, liveHeap, descriptors, goroutines}
+	resources = []resource{anonymous, liveHeap, descriptors, goroutines}
 )
 
 type sample struct {
@@ -57,16 +59,17 @@ type levels struct {
 	series map[seriesName][]sample
 }
 
-// trend compares the first and the last third of a run's second half. Medians ignore the peaks that faults cause. A
-// series without samples in one of them is not level.
+// trend compares the floors of the first and the last third of a run's second half. Faults cause peaks that last for
+// minutes, but only a leak raises the floor. A series without samples in one of the thirds is not level.
 func (r resource) trend(series []sample, length time.Duration) (before, after float64, level bool) {
-	before, hasBefore := median(series, length/2, length*2/3)
-	after, hasAfter := median(series, length*5/6, length)
+	before, hasBefore := floor(series, length/2, length*2/3)
+	after, hasAfter := floor(series, length*5/6, length)
 
 	return before, after, hasBefore && hasAfter && after-before <= max(r.noise, tolerance*before)
 }
 
-func median(series []sample, from, to time.Duration) (value float64, ok bool) {
+// floor returns the tenth percentile of a period.
+func floor(series []sample, from, to time.Duration) (value float64, ok bool) {
 	var values []float64
 	for _, s := range series {
 		if s.at >= from && s.at <= to {
@@ -78,17 +81,72 @@ func median(series []sample, from, to time.Duration) (value float64, ok bool) {
 	}
 
 	slices.Sort(values)
-	return values[len(values)/2], true
+	return values[len(values)/10], true
 }
 
-// sampleAll skips the processes that are down or frozen.
-func (s *soak) sampleAll() {
-	inParallel(layout, func(h host) error {
-		if h.role == memcached {
-			return s.sampleMemcached(s.processes[h.name])
+// sample skips a process that is down, and waits for one that is frozen.
+func (s *soak) sample(h host) error {
+	p := s.processes[h.name]
+
+	for _, u := range usages() {
+		if u.group == p.life.Load().group {
+			s.record(h, anonymous, u.anonymousMiB)
+			s.record(h, descriptors, float64(u.descriptors))
 		}
-		return s.sampleProgram(h)
-	})
+	}
+
+	if h.role == memcached {
+		return s.sampleMemcached(p)
+	}
+	return s.sampleProgram(h)
+}
+
+// A usage is what the kernel knows about a process. Its memory leaves out mapped files, which the kernel can reclaim.
+type usage struct {
+	group        int
+	anonymousMiB float64
+	descriptors  int
+	cpu          time.Duration // includes its ended children
+}
+
+// usages describes all processes of the namespace.
+func usages() (all []usage) {
+	folders, _ := filepath.Glob("/proc/[0-9]*")
+
+	for _, folder := range folders {
+		stat, statErr := os.ReadFile(folder + "/stat")
+		memory, memoryErr := os.ReadFile(folder + "/statm")
+		open, openErr := os.ReadDir(folder + "/fd")
+		if errors.Join(statErr, memoryErr, openErr) != nil {
+			continue
+		}
+
+		// The fields have the numbers of proc_pid_stat(5). No program of the soak has a space in its name.
+		fields := strings.Fields(string(stat))
+		field := func(number int) int {
+			value, _ := strconv.Atoi(fields[number-1])
+			return value
+		}
+
+		var size, resident, shared int
+		fmt.Sscan(string(memory), &size, &resident, &shared)
+
+		all = append(all, usage{
+			group:        field(5),
+			anonymousMiB: float64((resident-shared)*os.Getpagesize()) / (1 << 20),
+			descriptors:  len(open),
+			cpu:          time.Duration(field(14)+field(15)+field(16)+field(17)) * 10 * time.Millisecond,
+		})
+	}
+	return all
+}
+
+// cpuTime returns the time that the whole soak has used.
+func cpuTime() (sum time.Duration) {
+	for _, u := range usages() {
+		sum += u.cpu
+	}
+	return sum
 }
 
 func (s *soak) record(h host, r resource, value float64) {
@@ -150,12 +208,8 @@ func (s *soak) noteMetric(h host, name, labels string, value float64) {
 	counter := h.name + name + labels
 
 	switch name {
-	case "process_resident_memory_bytes":
-		s.record(h, resident, value/(1<<20))
 	case "go_memstats_heap_alloc_bytes":
 		s.record(h, liveHeap, value/(1<<20))
-	case "process_open_fds":
-		s.record(h, descriptors, value)
 	case "go_goroutines":
 		s.record(h, goroutines, value)
 	case "mirrornet_store_evictions_total":
@@ -178,21 +232,6 @@ func sourceName(kind, url string) string {
 }
 
 func (s *soak) sampleMemcached(p *process) error {
-	folder := fmt.Sprint("/proc/", p.life.Load().group)
-	open, err := os.ReadDir(folder + "/fd")
-	if err != nil {
-		return err
-	}
-	memory, err := os.ReadFile(folder + "/statm")
-	if err != nil {
-		return err
-	}
-
-	var size, pages int
-	fmt.Sscan(string(memory), &size, &pages)
-	s.record(p.host, resident, float64(pages*os.Getpagesize())/(1<<20))
-	s.record(p.host, descriptors, float64(len(open)))
-
 	connection, err := net.DialTimeout("tcp", p.address(), time.Second)
 	if err != nil {
 		return err
@@ -257,6 +296,7 @@ func TestTrend(t *testing.T) {
 		"constant":                  {func(int) float64 { return 100 }, true},
 		"grows in the first half":   {func(m int) float64 { return float64(10 * min(m, 30)) }, true},
 		"peaks":                     {func(m int) float64 { return float64(100 + 900*(m%4/3)) }, true},
+		"a peak of six minutes":     {func(m int) float64 { return float64(100 + 900*(m/55)) }, true},
 		"falls":                     {func(m int) float64 { return float64(1000 - 10*m) }, true},
 		"noise on a small number":   {func(m int) float64 { return float64(10 + 8*(m/45)) }, true},
 		"one more each minute":      {func(m int) float64 { return float64(100 + m) }, false},

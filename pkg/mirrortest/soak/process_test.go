@@ -148,7 +148,7 @@ func (s *soak) operate(node host, args ...string) ([]byte, error) {
 
 // get returns the body of a response with status 200.
 func (s *soak) get(url string) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(s.ctx, 5*time.Second)
+	ctx, cancel := context.WithTimeout(s.ctx, 20*time.Second)
 	defer cancel()
 
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)

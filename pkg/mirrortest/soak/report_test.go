@@ -217,14 +217,17 @@ func message(firstLine string, header map[string][]string, body []byte) string {
 }
 
 func (s *soak) progress() {
-	s.logf("minute %.0f: %d answers checked, %d retries, %d faults, release %d, violations: %s",
-		time.Since(s.began).Minutes(), s.tally.of(totals)[answersChecked], s.tally.sum(retryCauses),
-		s.tally.sum(faultsByKind), s.release.Load(), s.tally.line(violations))
+	elapsed, counts := time.Since(s.began), s.tally.of(totals)
+
+	s.logf("minute %.0f: %d checked, %d held back, %d retries, %d faults, release %d, %.2f cores, violations: %s",
+		elapsed.Minutes(), counts[answersChecked], counts[requestsHeldBack], s.tally.sum(retryCauses),
+		s.tally.sum(faultsByKind), s.release.Load(), (cpuTime()-s.setupCPU).Seconds()/elapsed.Seconds(),
+		s.tally.line(violations))
 }
 
 // checkCoverage fails a run that has left something out.
 func (s *soak) checkCoverage() {
-	s.sampleAll()
+	inParallel(layout, s.sample)
 
 	required := map[topic][]string{
 		byProtocol: protocols,
@@ -270,7 +273,7 @@ func (s *soak) report(length time.Duration) {
 
 	var text strings.Builder
 	fmt.Fprintf(&text, "\nsoak of %s with SEED=%d RATE=%d\n\n", length, s.seed, *rate)
-	fmt.Fprintf(&text, "Medians of the first and the last third of the second half, %s:\n%s\n\n", judgement, table)
+	fmt.Fprintf(&text, "Floors of the first and the last third of the second half, %s:\n%s\n\n", judgement, table)
 	for _, topic := range topics {
 		fmt.Fprintf(&text, "%s\n\t%s\n", topic, s.tally.line(topic))
 	}

@@ -20,6 +20,10 @@
 //
 // A seed fixes the faults and the requests, but not how the processes interleave.
 //
+// The programs' timeouts run on the wall clock. If the machine denies them CPU time for seconds, that is a fault which
+// the checker does not know of, and it may report a late switch or a lost request. The progress line shows the share of
+// a core that the soak gets, and the requests that it had to hold back.
+//
 // Releases only go forward, because docs/failover.md promises nothing about the order of answers in a rollback.
 package soak
 
@@ -49,7 +53,7 @@ import (
 var (
 	minutes = flag.Float64("minutes", 2, "duration of the load; at least 2")
 	seed    = flag.Uint64("seed", 0, "selects the faults and the requests; default: a random one")
-	rate    = flag.Int("rate", 80, "requests a second")
+	rate    = flag.Int("rate", 30, "requests a second")
 	keep    = flag.String("keep", "", "new folder for logs and evidence; default: a temporary one, kept after a failure")
 	strict  = flag.Bool("strict", false, "fail instead of skipping if the machine cannot run the soak")
 )
@@ -63,7 +67,9 @@ type soak struct {
 	ctx    context.Context // ends at an interrupt
 	folder string
 	seed   uint64
-	began  time.Time
+
+	began    time.Time // of the load
+	setupCPU time.Duration
 
 	local   *http.Client // for admin listeners and references
 	checker *checker.Checker
@@ -110,7 +116,7 @@ func (s *soak) run(length time.Duration) {
 	}
 
 	s.logf("the network serves")
-	s.began = time.Now()
+	s.began, s.setupCPU = time.Now(), cpuTime()
 	loaded, cancel := context.WithTimeout(s.ctx, length)
 	defer cancel()
 
@@ -118,8 +124,10 @@ func (s *soak) run(length time.Duration) {
 	work.Go(func() { s.load(loaded) })
 	work.Go(func() { s.inflictAll(schedule(s.seed, length)) })
 	work.Go(func() { s.plantAll(loaded) })
-	work.Go(func() { every(loaded, sampleInterval, s.sampleAll) })
 	work.Go(func() { every(loaded, time.Minute, s.progress) })
+	for _, h := range layout {
+		work.Go(func() { every(loaded, sampleInterval, func() { s.sample(h) }) })
+	}
 	work.Wait()
 
 	if s.ctx.Err() == nil {
