@@ -276,10 +276,15 @@ func (s *soak) levelTable(length time.Duration) (table string, rising []string) 
 				continue
 			}
 
-			fmt.Fprintf(columns, "\t%.1f > %.1f", before, after)
-			if h.survivor && !level {
-				fmt.Fprint(columns, " rises")
-				rising = append(rising, fmt.Sprintf("%s of %s: from %.1f to %.1f", r.name, h.name, before, after))
+			change := fmt.Sprintf("%.1f to %.1f", before, after)
+			if before == 0 || after == 0 {
+				change = "too few samples"
+			}
+
+			fmt.Fprint(columns, "\t", change)
+			if h.survivor && !level && length >= judgedFrom {
+				fmt.Fprint(columns, " (not level)")
+				rising = append(rising, fmt.Sprintf("%s of %s: %s", r.name, h.name, change))
 			}
 		}
 	}

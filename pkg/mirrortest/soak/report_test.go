@@ -266,9 +266,9 @@ func (s *soak) report(length time.Duration) {
 	judgement := fmt.Sprintf("not judged below %s", judgedFrom)
 	if length >= judgedFrom {
 		judgement = "judged for the edges and origins that are never restarted"
-		for _, resource := range rising {
-			s.failf("not level in the second half: %s", resource)
-		}
+	}
+	for _, resource := range rising {
+		s.failf("not level in the second half: %s", resource)
 	}
 
 	var text strings.Builder

@@ -21,8 +21,8 @@
 // A seed fixes the faults and the requests, but not how the processes interleave.
 //
 // The programs' timeouts run on the wall clock. If the machine denies them CPU time for seconds, that is a fault which
-// the checker does not know of, and it may report a late switch or a lost request. The progress line shows the share of
-// a core that the soak gets, and the requests that it had to hold back.
+// the checker does not know of, and it may report a late switch or a lost request. The progress line shows the cores
+// that the soak uses, and the requests that it had to hold back. It needs most of one core.
 //
 // Releases only go forward, because docs/failover.md promises nothing about the order of answers in a rollback.
 package soak
@@ -54,7 +54,7 @@ var (
 	minutes = flag.Float64("minutes", 2, "duration of the load; at least 2")
 	seed    = flag.Uint64("seed", 0, "selects the faults and the requests; default: a random one")
 	rate    = flag.Int("rate", 30, "requests a second")
-	keep    = flag.String("keep", "", "new folder for logs and evidence; default: a temporary one, kept after a failure")
+	keep    = flag.String("keep", "", "new folder for logs and evidence; default: one that only a failure keeps")
 	strict  = flag.Bool("strict", false, "fail instead of skipping if the machine cannot run the soak")
 )
 
@@ -173,8 +173,9 @@ func runIsolated(t *testing.T) {
 	inner.Env = append(os.Environ(), folderVariable+"="+folder, "MIRRORNET_SHARED="+shared)
 	inner.Dir, inner.Stdout, inner.Stderr = folder, os.Stdout, os.Stderr
 
-	runtime.LockOSThread() // the child dies with the thread that has started it
-	defer runtime.UnlockOSThread()
+	// The child inherits this thread's priority, and dies with it. Root can so put the soak before other tests.
+	runtime.LockOSThread()
+	syscall.Setpriority(syscall.PRIO_PROCESS, syscall.Gettid(), -10)
 
 	if err := inner.Run(); err != nil {
 		t.Errorf("the soak with SEED=%d failed: %v", chosen, err)
