@@ -41,7 +41,8 @@ type DiskConfig struct {
 	Now     func() time.Time // nil: time.Now
 }
 
-// Disk is the disk tier. Each record is a file. Several processes may use one folder at the same time.
+// Disk is the disk tier. Each record is a file, because a file is read faster than a row of SQLite. Several processes
+// may use one folder at the same time.
 type Disk struct {
 	config  DiskConfig
 	folder  diskFolder

@@ -53,9 +53,9 @@ type statement struct {
 	text string
 }
 
-// dsn opens a file read-only and maps as much of it as the driver can. "immutable" avoids locking. Only pages beyond
-// the mapping enter the page cache, which keeps its default of 2 MB. No option here makes SQLite parse the schema, as
-// cache_size would.
+// dsn opens a file read-only and maps as much of it as the driver can, which is faster than reading scattered pages.
+// "immutable" avoids locking. Only pages beyond the mapping enter the page cache, which keeps its default of 2 MB. No
+// option here makes SQLite parse the schema, as cache_size would.
 func (f *File) dsn() string {
 	pragmas := []string{"query_only(1)", "temp_store(memory)"}
 	if !f.faulted.Load() {
