@@ -83,6 +83,29 @@ func TestPurgeOvertakesAFetchOfAMirror(t *testing.T) {
 	}
 }
 
+// The fetch that is overtaken here is itself the result of a purge.
+func TestSecondPurgeOvertakesAFetchOfAMirror(t *testing.T) {
+	for method, request := range requestsForX {
+		server := &changingServer{delay: 5 * time.Second}
+
+		beforeMirror(t, standin.Config{Hook: server.respond}, false, func(t *testing.T, s *setup) {
+			request(s)
+
+			server.edition.Store(1)
+			mustPurge(t, s.edge, purge.Request{All: true})
+			go request(s)
+			time.Sleep(time.Second)
+
+			server.edition.Store(2)
+			mustPurge(t, s.edge, purge.Request{All: true})
+
+			if got := request(s); !strings.Contains(got, `"edition":2`) {
+				t.Errorf("%s: got %s", method, got)
+			}
+		})
+	}
+}
+
 // If the mirror sent its old copy during an outage, the edge would store that as fresh.
 func TestSoftPurgeOutlastsAnOutageBehindAMirror(t *testing.T) {
 	for method, request := range requestsForX {

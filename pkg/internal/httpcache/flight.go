@@ -37,13 +37,26 @@ func (c *Cache) join(ctx context.Context, st *Stage, s lookup, alone bool) (Resu
 	)
 	p := st.Request
 	key := c.flightKey(st, s)
+
+	var arrived time.Time
+	if p.NoFallback {
+		arrived = cfg.Now()
+	}
+
 	for range maxRounds {
 		if alone {
 			break
 		}
+
 		f, collapsed, err = c.flights.Share(ctx, key, c.flight(st, s))
 		if err != nil {
 			return Result{}, err
+		}
+
+		// An edge sends NoFallback after a purge, and trusts the result. An earlier fetch may predate that purge.
+		if collapsed && f.Entry.RequestTime.Before(arrived) {
+			key += "\nafter the fetch of " + strconv.FormatInt(f.Entry.RequestTime.UnixNano(), 10)
+			continue
 		}
 		if f.since != st.Request.Since.Stamp() && p.purged(f.since, f.Entry) != purge.Valid {
 			st = st.atCurrentPosition()

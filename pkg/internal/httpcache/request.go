@@ -63,7 +63,8 @@ type Request struct {
 
 	// Lasting keeps a response until it is evicted, and serves it at any age if the sources fail.
 	Lasting bool
-	// NoFallback forbids serving a stored response in place of a failed fetch. See [NoFallbackDirective].
+	// NoFallback forbids serving a stored response in place of a failed fetch, or the result of a fetch that began
+	// before the request. See [NoFallbackDirective].
 	NoFallback bool
 	// StaleAfter, if not zero, replaces [Config.StaleAfter].
 	StaleAfter time.Duration
