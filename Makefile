@@ -88,8 +88,8 @@ test-all: go-version ## every test whole, with the race detector, browsers, data
 
 # These tests mostly run SQL, other programs or one goroutine. The race detector would make them several times slower.
 WITHOUT_RACE = cmd/origin|pkg/(mirrortest|ensembl/|genomedb/(load|sample|track|regulation|assembly|variation|phenotype|metadata|scan|xref|archive|annotation/database)|dashboard/internal|route|phylo|conformance|snippet|bench)
-NETWORKS = cmd/origin$$|pkg/(conformance|bench/mirror|mirrortest(/(browser|clients|compat|kubernetes|soak))?)$$
-ALONE = pkg/mirrortest/world$$
+NETWORKS = cmd/origin$$|pkg/(conformance|bench/mirror|mirrortest(/(browser|clients|compat|kubernetes))?)$$
+BY_NAME = pkg/mirrortest/(world|soak)$$
 
 LONG_TEST = go test -vet=off -timeout 20m
 # By default, the race detector makes every process sleep for a second when it exits.
@@ -101,11 +101,12 @@ race-edge:
 race-packages:
 	nice -n 5 env $(RACE_TEST) $$(go list ./... | grep -vE '$(WITHOUT_RACE)|cmd/edge$$')
 
-long-networks: # the longest packages start first
-	$(LONG_TEST) ./pkg/mirrortest{/browser,,/soak} $$(go list ./... | grep -E '$(NETWORKS)')
+long-networks: # the longest package starts first
+	$(LONG_TEST) ./pkg/mirrortest/browser $$(go list ./... | grep -E '$(NETWORKS)')
+	$(LONG_TEST) ./pkg/mirrortest/soak # it needs most of a core
 
 long-packages:
-	nice -n 10 $(LONG_TEST) $$(go list ./... | grep -E '$(WITHOUT_RACE)' | grep -vE '$(NETWORKS)|$(ALONE)')
+	nice -n 10 $(LONG_TEST) $$(go list ./... | grep -E '$(WITHOUT_RACE)' | grep -vE '$(NETWORKS)|$(BY_NAME)')
 	cd pkg/mirrortest/mysql8 && go vet . && go test .
 	$(MAKE) --no-print-directory lint PACKAGES=./.ci/lint # ./... skips this folder
 
