@@ -1,6 +1,7 @@
 package assembly_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -25,18 +26,34 @@ func TestTypedLocations(t *testing.T) {
 			t.Errorf("%q is %s, %v", text, name(s), err)
 		}
 	}
-	for text, want := range map[string]string{"6:1.080.164-1.080.184": "6:1080164-1080184",
-		"6:1'080'164-1'080'184:1": "6:1080164-1080184:1", "6:999-1_000": "6:999-1000",
-		"6:1_080": "6:1_080", "6:100_200": "6:100_200", "6:1-100": "6:1-100", "KI270742.1:1-100": "KI270742.1:1-100",
-		"6:1.5-2": "6:1.5-2"} {
-		if got := assembly.Normalize(text); got != want {
-			t.Errorf("%q is read as %q, want %q", text, got, want)
-		}
-	}
 	for _, text := range []string{"chromosome:T2:1:15:35:1", "chromosome:T1:N:15:35:1", "1:15\u201335\u20136",
 		"1:1.5-3.5", strings.Repeat("1:", 1<<19)} {
 		if s, err := a.Slice(t.Context(), text, assembly.System{}); err == nil {
 			t.Errorf("%.40q is %s, want an error", text, name(s))
+		}
+	}
+}
+
+// TestGroupedDigits: dots, apostrophes and underscores group digits, unless the Perl server gives them another meaning.
+func TestGroupedDigits(t *testing.T) {
+	for text, want := range map[string]string{
+		"6:1.080.164-1.080.184":   "6 from 1080164 to 1080184",
+		"6:1'080'164-1'080'184:1": "6 from 1080164 to 1080184",
+		"6:999-1_000":             "6 from 999 to 1000",
+		"6:1_080":                 "6 from 1 to 80",
+		"6:100_200":               "6 from 100 to 200",
+		"6:1-100":                 "6 from 1 to 100",
+		"KI270742.1:1-100":        "KI270742.1 from 1 to 100",
+		"6:1.5-2":                 "no location",
+	} {
+		l, ok, err := assembly.ReadLocation(text)
+
+		got := "no location"
+		if ok {
+			got = fmt.Sprintf("%s from %d to %d", l.Name, l.Start.Value, l.End.Value)
+		}
+		if got != want || err != nil {
+			t.Errorf("%q is read as %q, want %q: %v", text, got, want, err)
 		}
 	}
 }

@@ -1,4 +1,0 @@
-package assembly
-
-// Normalize is exported for the tests.
-var Normalize = normalize
