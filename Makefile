@@ -66,11 +66,11 @@ test: go-version ## formatting, vet, staticcheck and a quick case of everything,
 tools:
 	@./.ci/tools
 
-compiled: # compiles all packages and tests once, for lint and quick
-	@GOGC=400 go list -export -test -deps ./... ./.ci/lint ./.ci/fuzz >/dev/null
+compiled: # compiles all packages and tests once, for lint and quick; without garbage collection it is a sixth faster
+	@GOGC=off GOMEMLIMIT=1GiB go list -export -test -deps ./... ./.ci/lint ./.ci/fuzz >/dev/null
 
 # Left out: packages without short tests, and the API modules, which pkg/ensembl/all covers.
-NOT_QUICK = pkg/(mirrortest/(browser|clients|compat|kubernetes)|genomedb/load/loadbench|ensembl/[a-z0-9]+)$$
+NOT_QUICK = pkg/(mirrortest/(browser|clients|compat|kubernetes)|bench/mirror|genomedb/load/loadbench|ensembl/[a-z0-9]+)$$
 
 quick: # fewer garbage collections speed up the linker and the tests
 	GOGC=300 go test -short -vet=off -p 4 ./pkg/ensembl/all $$(go list ./... | grep -vE '$(NOT_QUICK)')
