@@ -59,14 +59,14 @@ uninstall: ## remove what make install wrote, except the settings
 prove-package: ## install, restart, upgrade and remove the packages on a minimal Debian with systemd; as root
 	@deploy/package/prove.sh
 
-test: go-version ## formatting, vet, staticcheck and a quick case of everything, in 5 minutes the first time, then 2; on Debian and Ubuntu it installs what is missing
+test: go-version ## formatting, vet, staticcheck and a quick case of everything, in about 5 minutes after make build; on Debian and Ubuntu it installs what is missing
 	@$(MAKE) --no-print-directory -j3 tools formatted compiled
 	@$(MAKE) --no-print-directory -j2 lint quick # the linter uses the CPU while tests wait
 
 tools:
 	@./.ci/tools
 
-compiled: # compiles all packages and tests once, for lint and quick; without garbage collection it is a sixth faster
+compiled: # compiles all packages and tests once, for lint and quick; without garbage collection it is a little faster
 	@GOGC=off GOMEMLIMIT=1GiB go list -export -test -deps ./... ./.ci/lint ./.ci/fuzz >/dev/null
 
 # Left out: packages without short tests, and the API modules, which pkg/ensembl/all covers.
