@@ -69,8 +69,8 @@ tools:
 compiled: # compiles all packages and tests once, for lint and quick; without garbage collection it is a little faster
 	@GOGC=off GOMEMLIMIT=1GiB go list -export -test -deps ./... ./.ci/lint ./.ci/fuzz >/dev/null
 
-# Left out: packages without short tests, and the API modules, which pkg/ensembl/all covers.
-NOT_QUICK = pkg/(mirrortest/(browser|clients|compat|kubernetes)|bench/mirror|genomedb/load/loadbench|ensembl/[a-z0-9]+)$$
+# Only test-all runs these: the tests of benchmarks and test tools, and the API modules, which pkg/ensembl/all covers.
+NOT_QUICK = pkg/(bench.*|conformance|mirrortest/[a-z0-9]+|genomedb/load/loadbench|ensembl/[a-z0-9]+)$$
 
 quick: # fewer garbage collections speed up the linker and the tests
 	GOGC=300 go test -short -vet=off -p 4 ./pkg/ensembl/all $$(go list ./... | grep -vE '$(NOT_QUICK)')
