@@ -27,7 +27,8 @@ func (d *derived) clear() {
 
 // Derived returns the database's one value of type V, and calls build if there is none yet. Concurrent first calls may
 // each build a value, but all return the same one. The value stays until the database is closed and does not count
-// against the memory budget, so it must be small. It must not refer to another database, which may be replaced.
+// against the memory budget, so it must be small. It must not refer to another database, which may be replaced. If
+// it has a method Clear, closing calls that.
 func Derived[V any](ctx context.Context, d *Database, build func(context.Context, *Database) (V, error)) (V, error) {
 	key := (*V)(nil)
 	kept, ok := d.derived.values.Load(key)

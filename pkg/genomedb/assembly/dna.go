@@ -125,6 +125,21 @@ type pieceKey struct {
 // to read again, and a pass over a genome must not evict other data.
 var recentPieces = memory.New[pieceKey](16 << 20)
 
+// piecesOf is one database's share of recentPieces. The database clears it when it is closed.
+type piecesOf struct{ db *genomedb.Database }
+
+func newPiecesOf(_ context.Context, db *genomedb.Database) (piecesOf, error) {
+	return piecesOf{db}, nil
+}
+
+func (p piecesOf) add(place int64, piece *packeddna.Piece) {
+	recentPieces.Add(pieceKey{p.db, place}, piece, piece.Size())
+}
+
+func (p piecesOf) Clear() {
+	recentPieces.DeleteFunc(func(key pieceKey) bool { return key.db == p.db })
+}
+
 // maxCachedRead is the length of the longest read whose pieces are cached.
 const maxCachedRead = 2 * genomedb.DNAPiece
 
@@ -142,8 +157,12 @@ func (r *dnaRead) fromPackedPieces(ctx context.Context) error {
 
 func (r *dnaRead) queryPackedPieces(ctx context.Context, next, last int64) error {
 	keep := len(r.rest) <= maxCachedRead
+	pieces, err := genomedb.Derived(ctx, r.db, newPiecesOf)
+	if err != nil {
+		return err
+	}
 
-	err := r.db.Each(ctx, `SELECT place, packed FROM {dna} WHERE place BETWEEN ? AND ? ORDER BY place`,
+	err = r.db.Each(ctx, `SELECT place, packed FROM {dna} WHERE place BETWEEN ? AND ? ORDER BY place`,
 		[]any{next, last}, func(scan func(...any) error) error {
 			var data []byte
 			var place int64
@@ -161,7 +180,7 @@ func (r *dnaRead) queryPackedPieces(ctx context.Context, next, last int64) error
 			}
 
 			if keep {
-				recentPieces.Add(pieceKey{r.db, place}, piece, piece.Size())
+				pieces.add(place, piece)
 			}
 			r.copyPacked(piece)
 			return nil

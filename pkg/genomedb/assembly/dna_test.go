@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/genomedb/memory"
 )
 
 const (
@@ -79,6 +80,32 @@ func wholeChromosome(t testing.TB, db string) (*assembly.Assembly, assembly.Slic
 		t.Fatal(err)
 	}
 	return a, s
+}
+
+// An origin that follows releases must not keep the bases of the replaced ones.
+func TestClosingFreesCachedBases(t *testing.T) {
+	db := t.TempDir() + "/folder/"
+	longGenome(t, db)
+	before, _ := memory.Usage()
+
+	var bases int64
+	t.Run("open", func(t *testing.T) {
+		a, s := wholeChromosome(t, db)
+		opened, _ := memory.Usage()
+
+		s.End = 100
+		if _, err := a.Bases(t.Context(), s); err != nil {
+			t.Fatal(err)
+		}
+
+		read, _ := memory.Usage()
+		bases = read - opened
+	})
+
+	after, _ := memory.Usage()
+	if bases < genomedb.DNAPiece/4 || after-before >= genomedb.DNAPiece/4 {
+		t.Errorf("the read cached %d bytes, and %d are left after closing", bases, after-before)
+	}
 }
 
 // A single file and a data folder return the loaded bases exactly, across pieces, contigs and gaps.

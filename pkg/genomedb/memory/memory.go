@@ -194,3 +194,22 @@ func (m *LRU[K]) Clear() {
 
 	shared.shrink(&m.queue, 0)
 }
+
+// DeleteFunc removes the entries whose keys match.
+func (m *LRU[K]) DeleteFunc(matches func(K) bool) {
+	shared.mu.Lock()
+	defer shared.mu.Unlock()
+
+	var doomed []*entry
+	m.mu.RLock()
+	for key, e := range m.entries {
+		if matches(key) {
+			doomed = append(doomed, e)
+		}
+	}
+	m.mu.RUnlock()
+
+	for _, e := range doomed {
+		shared.evict(e)
+	}
+}
