@@ -92,7 +92,7 @@ func New(config Config) *Cache {
 		config.LimitsClients = func() bool { return false }
 	}
 	c := &Cache{Config: config}
-	c.storage = storage{Config: &c.Config, invalidations: newVersions(), writes: newVersions()}
+	c.storage = storage{Config: &c.Config, invalidations: newVersions(maxInvalidations), writes: newVersions(maxWrites)}
 	c.loader.Config = &c.Config
 	return c
 }

@@ -6,13 +6,17 @@ import (
 	"time"
 )
 
-// maxVersions is the number of keys that versions remembers.
-const maxVersions = 1 << 16
+// The numbers of keys that a cache remembers. A write matters only to the requests that are in flight at that moment.
+const (
+	maxInvalidations = 1 << 16
+	maxWrites        = 1 << 12
+)
 
 // versions counts events per key, such as invalidations or writes. It holds hashes of keys. A collision costs an extra
 // lookup or fetch but never causes a wrong response.
 type versions struct {
 	seed   maphash.Seed
+	limit  int          // of counts
 	mu     sync.RWMutex // guards the fields below
 	all    uint64       // events so far
 	counts map[uint64]version
@@ -24,8 +28,8 @@ type version struct {
 	at    time.Time
 }
 
-func newVersions() *versions {
-	return &versions{seed: maphash.MakeSeed(), counts: make(map[uint64]version)}
+func newVersions(limit int) *versions {
+	return &versions{seed: maphash.MakeSeed(), limit: limit, counts: make(map[uint64]version)}
 }
 
 // of returns a key's count, which never decreases.
@@ -48,7 +52,7 @@ func (c *versions) add(key string, at time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.all++
-	if len(c.counts) >= maxVersions {
+	if len(c.counts) >= c.limit {
 		clear(c.counts)
 		c.before = c.all
 	}

@@ -8,7 +8,7 @@ import (
 
 // A key still counts as changed after it is evicted.
 func TestVersions(t *testing.T) {
-	c := newVersions()
+	c := newVersions(maxWrites)
 	c.add("a", time.Time{})
 	a, b := c.of("a"), c.of("b")
 	c.add("a", time.Time{})
@@ -16,10 +16,10 @@ func TestVersions(t *testing.T) {
 		t.Errorf("after a change of a: a %d→%d, b %d→%d", a, c.of("a"), b, c.of("b"))
 	}
 	a = c.of("a")
-	for i := range 2 * maxVersions {
+	for i := range 2 * maxWrites {
 		c.add(strconv.Itoa(i), time.Time{})
 	}
-	if len(c.counts) > maxVersions {
+	if len(c.counts) > maxWrites {
 		t.Errorf("%d are remembered", len(c.counts))
 	}
 	if c.of("a") <= a || c.of("b") <= b {
