@@ -69,7 +69,7 @@ tools:
 compiled: # compiles all packages and tests once, for lint and quick; without garbage collection it is a little faster
 	@GOGC=off GOMEMLIMIT=1GiB go list -export -test -deps ./... ./.ci/lint ./.ci/fuzz >/dev/null
 
-# Only test-all runs these: the tests of benchmarks and test tools, and the API modules, which pkg/ensembl/all covers.
+# Only test-all runs these: the tests of benchmarks, test tools and whole networks, and the API modules, which pkg/ensembl/all covers.
 NOT_QUICK = pkg/(bench.*|conformance|mirrortest/[a-z0-9]+|genomedb/load/loadbench|ensembl/[a-z0-9]+)$$
 
 quick: # fewer garbage collections speed up the linker and the tests

@@ -193,6 +193,9 @@ func (s *soak) sampleProgram(h host) error {
 	}
 
 	latest := map[string]string{h.name + ".heap": string(profile), h.name + ".metrics": string(metrics)}
+	if time.Since(s.began) < s.length/2 {
+		latest[h.name+".halfway.heap"] = string(profile) // the -base for "go tool pprof"
+	}
 	return writeFiles(s.path("logs"), latest)
 }
 

@@ -46,6 +46,7 @@ func (s *soak) launch(p *process) error {
 	defer log.Close()
 
 	cmd := exec.Command(p.command[0], p.command[1:]...)
+	cmd.Env = append(os.Environ(), "GODEBUG=memprofilerate=32768") // heap profiles then show a leak of 100 kB
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if err := cmd.Start(); err != nil {

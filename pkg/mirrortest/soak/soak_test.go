@@ -67,6 +67,7 @@ type soak struct {
 	ctx    context.Context // ends at an interrupt
 	folder string
 	seed   uint64
+	length time.Duration // of the load
 
 	began    time.Time // of the load
 	setupCPU time.Duration
@@ -106,23 +107,31 @@ func TestSoak(t *testing.T) {
 	s := &soak{t: t, ctx: ctx, folder: folder, seed: *seed, began: time.Now()}
 	s.local = &http.Client{Timeout: time.Minute, Transport: &http.Transport{MaxIdleConnsPerHost: 16}}
 	s.checker = checker.New(s.local)
-	s.run(time.Duration(*minutes * float64(time.Minute)))
+	s.length = time.Duration(*minutes * float64(time.Minute))
+	s.run()
 }
 
-func (s *soak) run(length time.Duration) {
+func (s *soak) run() {
 	fmt.Printf("soak: MINUTES=%g SEED=%d RATE=%d, in %s\n", *minutes, s.seed, *rate, s.folder)
 	if err := s.start(); err != nil {
 		s.t.Fatal(err)
 	}
 
 	s.logf("the network serves")
+	if s.length >= judgedFrom {
+		if err := s.fillOrigins(); err != nil {
+			s.t.Fatal(err)
+		}
+		s.logf("the origins' caches are full")
+	}
+
 	s.began, s.setupCPU = time.Now(), cpuTime()
-	loaded, cancel := context.WithTimeout(s.ctx, length)
+	loaded, cancel := context.WithTimeout(s.ctx, s.length)
 	defer cancel()
 
 	var work sync.WaitGroup
 	work.Go(func() { s.load(loaded) })
-	work.Go(func() { s.inflictAll(schedule(s.seed, length)) })
+	work.Go(func() { s.inflictAll(schedule(s.seed, s.length)) })
 	work.Go(func() { s.plantAll(loaded) })
 	work.Go(func() { every(loaded, time.Minute, s.progress) })
 	for _, h := range layout {
@@ -136,7 +145,7 @@ func (s *soak) run(length time.Duration) {
 	} else {
 		s.t.Error("the run was interrupted")
 	}
-	s.report(length)
+	s.report(s.length)
 }
 
 // runIsolated builds the programs, and runs TestSoak in new namespaces.

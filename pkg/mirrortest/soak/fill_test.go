@@ -1,0 +1,58 @@
+//go:build linux
+
+package soak
+
+import (
+	"fmt"
+	"net/url"
+
+	"mirrornet/pkg/mirrortest/soak/internal/checker"
+)
+
+// mirrorFill is a number of long sequences that overfills a mirror's memory tier, a quarter of its --memory.
+const mirrorFill = 150
+
+// fillOrigins fills the caches of the origins that keep both their process and their data. The load would take hours
+// for that, and a cache that fills looks like a leak. The edges' caches are small enough to fill in the first minutes.
+func (s *soak) fillOrigins() error {
+	lasting := hostsWhere(func(h host) bool { return h.role == origin && h.survivor && h.dataset != checker.Default })
+
+	return inParallel(lasting, func(h host) error {
+		targets := s.everyGene()
+		if h.dataset == checker.Mirror {
+			targets = s.longSequences()
+		}
+
+		for _, target := range targets {
+			_, err := s.get("http://" + h.address() + target + "?content-type=application/json")
+			if err != nil {
+				return fmt.Errorf("filling %s: %w", h.name, err)
+			}
+		}
+		return nil
+	})
+}
+
+// everyGene returns targets that make an origin read all genes, with their models and their DNA.
+func (s *soak) everyGene() (targets []string) {
+	for _, species := range s.genomes {
+		for _, g := range species.genes {
+			middle := (g.start + g.end) / 2
+			targets = append(targets,
+				"/lookup/id/"+url.PathEscape(g.id),
+				fmt.Sprintf("/vep/%s/region/%s:%d-%[3]d/-", species.species, g.chromosome, middle))
+		}
+	}
+	return targets
+}
+
+// longSequences returns distinct targets for nearly all of the longest chromosome.
+func (s *soak) longSequences() (targets []string) {
+	species := s.genomes[0]
+	g := species.lastGene()
+
+	for i := range mirrorFill {
+		targets = append(targets, fmt.Sprintf("/sequence/region/%s/%s:%d..%d", species.species, g.chromosome, 1+i, g.end))
+	}
+	return targets
+}
