@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -15,7 +16,12 @@ import (
 	"go.uber.org/goleak"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	// The race detector can crash if timers of one synctest bubble fire on two threads (go.dev/issue/78156).
+	runtime.GOMAXPROCS(1)
+
+	goleak.VerifyTestMain(m)
+}
 
 // network is an in-memory RoundTripper with one handler per host.
 type network struct {
