@@ -79,3 +79,19 @@ func readVersion(response *http.Response, known ...*Version) (*Version, error) {
 	}
 	return version, nil
 }
+
+// firstCopy returns the first known catalogue that equals v, or else v. Origins that switch data together are polled
+// together, and each would otherwise keep its own parsed copy. current may be nil.
+func firstCopy(v, current *Version, origins []*origin) *Version {
+	known := []*Version{current}
+	for _, o := range origins {
+		known = append(known, o.version)
+	}
+
+	for _, other := range known {
+		if other != nil && bytes.Equal(other.Text, v.Text) {
+			return other
+		}
+	}
+	return v
+}

@@ -217,7 +217,7 @@ func (p *poller) pollOrigin(ctx context.Context, o *origin, last origin) {
 
 	o.failed, o.round, o.pull = err != nil, last.round, pullOf(got.header)
 	if err == nil {
-		o.version, o.etag = got.version, got.etag
+		o.version, o.etag = firstCopy(got.version, p.Current(), p.origins), got.etag
 	}
 	p.recordAbsence(o, err)
 
