@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"net/netip"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -52,7 +53,7 @@ func start(t *testing.T, name string, change func(*Config), others ...*peer) *pe
 		Node: name, Region: "europe", Advertise: "http://127.0.0.1:1/" + name, Listen: loopback,
 		Revision: func() string { return *p.revision.Load() },
 		OnChange: func() { signal(p.changed) },
-		Logger:   slog.New(slog.NewTextHandler(p.log, nil)),
+		Logger:   slog.New(slog.NewTextHandler(p, nil)),
 		tune:     quick, joinMin: 10 * time.Millisecond, joinMax: 200 * time.Millisecond,
 	}
 	for _, o := range others {
@@ -75,6 +76,27 @@ func start(t *testing.T, name string, change func(*Config), others ...*peer) *pe
 		}
 	})
 	return p
+}
+
+// Write adds to the log, and wakes untilLogged.
+func (p *peer) Write(line []byte) (int, error) {
+	defer signal(p.changed)
+	return p.log.Write(line)
+}
+
+// untilLogged waits until p's log matches a regular expression. A node logs after its peers may have seen the cause.
+func (p *peer) untilLogged(pattern string) {
+	p.t.Helper()
+	limit := time.After(20 * time.Second)
+	wanted := regexp.MustCompile(pattern)
+
+	for !wanted.MatchString(p.log.String()) {
+		select {
+		case <-p.changed:
+		case <-limit:
+			p.t.Fatalf("%s never logged %s", p.conf.Node, pattern)
+		}
+	}
 }
 
 func (p *peer) setRevision(revision string) { p.revision.Store(&revision) }
@@ -245,8 +267,10 @@ func TestLiveNodeKeepsItsName(t *testing.T) {
 	a.untilState("b", Alive)
 	thief := start(t, "b", func(c *Config) { c.Region = "asia" }, a)
 	thief.untilState("a", Alive)
+	a.untilLogged(`level=ERROR .*TWO NODES HAVE ONE NAME.* claims=` + regexp.QuoteMeta(thief.Addr().String()))
+
 	// Once a later join has spread, so has the claim.
-	c := start(t, "c", nil, a, thief)
+	start(t, "c", nil, a, thief)
 	a.untilState("c", Alive)
 	thief.untilState("c", Alive)
 	for _, p := range []*peer{a, b} {
@@ -254,11 +278,6 @@ func TestLiveNodeKeepsItsName(t *testing.T) {
 			t.Errorf("%s takes the thief for b: %+v", p.conf.Node, n)
 		}
 	}
-	if !strings.Contains(a.log.String(), "level=ERROR") || !strings.Contains(a.log.String(), "TWO NODES HAVE ONE NAME") ||
-		!strings.Contains(a.log.String(), "claims="+thief.Addr().String()) {
-		t.Error("the claim was not logged as an error")
-	}
-	_ = c
 }
 
 // memberlist v0.7.0 loses the second of two quick updates if messages of the same length arrive before the next gossip

@@ -2,7 +2,6 @@ package gossip
 
 import (
 	"net/netip"
-	"strings"
 	"testing"
 	"time"
 
@@ -23,9 +22,7 @@ func TestUnreachableNodeWarns(t *testing.T) {
 		fast(c)
 		c.AdvertiseAddr, c.refutationGap = netip.MustParseAddrPort("127.0.0.9:9"), time.Millisecond
 	}, a)
-	a.until("b", "log the warning", func(Node) bool {
-		return strings.Contains(b.log.String(), "gossip.advertise sets another address\" addr=127.0.0.9:9")
-	})
+	b.untilLogged(`gossip.advertise sets another address" addr=127\.0\.0\.9:9`)
 }
 
 func TestRefutations(t *testing.T) {
