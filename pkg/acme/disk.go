@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -18,13 +19,15 @@ import (
 const saveRetry = 5 * time.Second
 
 // disk keeps each record in a file. Each CA has its own folder, so a staging certificate never counts as a real one.
-// Only warning is safe for concurrent use.
+// After load, it is safe for concurrent use.
 type disk struct {
 	dir     string
 	logger  *slog.Logger
-	saved   map[string]record // by ID
-	failed  time.Time
 	warning atomic.Pointer[string]
+
+	mu     sync.Mutex        // guards the files and the fields below
+	saved  map[string]record // by ID
+	failed time.Time
 }
 
 func newDisk(c Config) *disk {
@@ -56,8 +59,29 @@ func (d *disk) load(s *records) map[string]*tls.Certificate {
 	return others
 }
 
+// saveAndMerge writes r before it adds r to s, so that a restart cannot lose a certificate that clients have seen. If
+// the write fails, r is added all the same, and save reports the failure.
+func (d *disk) saveAndMerge(s *records, r record) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+
+	id := recordID(r.Kind, r.Name)
+	if r.Version <= s.find(id).Version {
+		return
+	}
+
+	err := d.write(r)
+	if err == nil {
+		d.saved[id] = r
+	}
+	s.merge(r)
+}
+
 // save brings the files up to date. Unless force is set, it does nothing for a while after a failure.
 func (d *disk) save(s *records, force bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+
 	if !force && time.Since(d.failed) < saveRetry {
 		return
 	}

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -101,6 +102,26 @@ func TestRestart(t *testing.T) {
 		s.start("a", func(n *testNode) { n.config.Dir, n.config.Directory = first.config.Dir, "https://127.0.0.1/other" })
 		s.after(time.Millisecond, 4) // the previous CA's certificates are in use
 		s.after(10*time.Second, 5)
+	})
+}
+
+func TestCertificateIsSavedBeforeItIsServed(t *testing.T) {
+	simulate(t, func(s *simulation) {
+		offBeat := func(n *testNode) { n.delay += pollEvery / 2 }
+		nodes := []*testNode{s.start("a", offBeat), s.start("b", offBeat)} // one orders, and the other copies
+
+		for range 1000 {
+			time.Sleep(pollEvery / 10)
+			synctest.Wait()
+
+			for _, n := range nodes {
+				_, err := os.Stat(filepath.Join(n.manager.disk.dir, "certificate-a.test.json"))
+				if n.manager.Certificate("a.test") != nil && err != nil {
+					s.t.Fatal("a restart would lose the certificate in use:", err)
+				}
+			}
+		}
+		s.after(0, 2)
 	})
 }
 

@@ -108,11 +108,14 @@ func (o *orderer) exclusive(ctx context.Context) bool {
 func (o *orderer) order(ctx context.Context, name string) bool {
 	limited, cancel := context.WithTimeout(ctx, orderTimeout)
 	defer cancel()
+
 	r, err := o.issuer.issue(limited, name)
 	if err == nil {
-		err = o.records.put(r)
+		r, err = o.records.asLatest(r)
 	}
+
 	if err == nil {
+		o.disk.saveAndMerge(o.records, r)
 		o.config.Logger.Info("acme: obtained a certificate", "name", name, "until", r.pair.Leaf.NotAfter, "renewal", r.Due)
 	} else if ctx.Err() == nil {
 		failure := o.records.failure(name).failedAgain(err, time.Now())

@@ -72,7 +72,7 @@ func (m *Manager) pull(ctx context.Context, peer string) (ordering bool, err err
 		if r, err := decodeRecord(data); err != nil {
 			invalid = errors.Join(invalid, err)
 		} else {
-			m.records.merge(r)
+			m.disk.saveAndMerge(m.records, r)
 		}
 	}
 	return x.Ordering, invalid

@@ -109,12 +109,20 @@ func (s *records) failure(name string) record {
 	return record{Kind: kindFailure, Name: name, Replaces: current}
 }
 
-// put stores r as the latest version, even if this node's clock is behind the previous writer's.
+// asLatest parses r and gives it the highest version, even if this node's clock is behind the previous writer's.
+func (s *records) asLatest(r record) (record, error) {
+	r.Version = max(time.Now().UnixNano(), s.get(r.Kind, r.Name).Version+1)
+	err := r.parse()
+	return r, err
+}
+
+// put stores r as the latest version.
 func (s *records) put(r record) error {
-	if err := r.parse(); err != nil {
+	r, err := s.asLatest(r)
+	if err != nil {
 		return err
 	}
-	r.Version = max(time.Now().UnixNano(), s.get(r.Kind, r.Name).Version+1)
+
 	s.merge(r)
 	return nil
 }
