@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"time"
+	"unicode"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/rfc9111"
@@ -255,9 +256,11 @@ func (r *response) message() string {
 	if json.Unmarshal(r.body, &body) != nil {
 		body.Error = string(r.body)
 	}
-	if body.Error == "" || strings.HasPrefix(strings.TrimSpace(body.Error), "<") {
+
+	words := strings.FieldsFunc(body.Error, func(c rune) bool { return unicode.IsSpace(c) || unicode.IsControl(c) })
+	if len(words) == 0 || strings.HasPrefix(words[0], "<") {
 		return http.StatusText(r.status)
 	}
 
-	return fmt.Sprintf("%.200s", strings.Join(strings.Fields(body.Error), " "))
+	return fmt.Sprintf("%.200s", strings.Join(words, " "))
 }
