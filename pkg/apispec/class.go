@@ -25,12 +25,16 @@ type Canary struct {
 	Target string // path and query
 }
 
-// Canaries returns the first GET canary of each class, in catalogue order.
+// Canaries returns the first GET canary of each class, in catalogue order. It skips a target without a leading slash,
+// which would change the host of the URL that it is appended to.
 func (c *Catalogue) Canaries() (list []Canary) {
 	seen := map[string]bool{}
 	for i := range c.Endpoints {
 		e := &c.Endpoints[i]
-		if class := e.Class(); e.Method == "GET" && len(e.Canaries) > 0 && !seen[class] {
+		class := e.Class()
+
+		usable := e.Method == "GET" && len(e.Canaries) > 0 && strings.HasPrefix(e.Canaries[0], "/")
+		if usable && !seen[class] {
 			seen[class] = true
 			list = append(list, Canary{class, e.Canaries[0]})
 		}

@@ -32,3 +32,10 @@ func TestCanaries(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestCanaryMustBeAPath(t *testing.T) {
+	c := Catalogue{Endpoints: []Endpoint{{Method: "GET", Path: "/info", Canaries: []string{"@other.test/info"}}}}
+	if got := c.Canaries(); got != nil {
+		t.Error(got)
+	}
+}
