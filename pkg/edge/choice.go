@@ -138,9 +138,9 @@ func (dp *dispatcher) choose(w http.ResponseWriter, r *http.Request, x *exchange
 		setChoiceCookie(h, region.Name(chosen), shownMaxAge)
 	}
 
-	to := x.prefix + r.URL.EscapedPath()
+	to := x.prefix + rootedPath(r)
 	if base != "" {
-		to = strings.TrimSuffix(base, "/") + x.regionalPrefix() + r.URL.EscapedPath()
+		to = strings.TrimSuffix(base, "/") + x.regionalPrefix() + rootedPath(r)
 	}
 	if rest != "" {
 		to += "?" + rest

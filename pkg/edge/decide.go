@@ -88,10 +88,11 @@ func (dp *dispatcher) redirect(w http.ResponseWriter, r *http.Request, x *exchan
 	const before = "Your nearest mirror is "
 	to, _ := x.snapshot.Map.Region(x.decision.Region)
 	base, query := to.URLFor(x.scheme)+x.regionalPrefix(), dp.redirectQuery(r, x)
-	text := before + base + r.URL.EscapedPath() + "\n"
+	text := before + base + rootedPath(r) + "\n"
 	if query != "" {
-		text = before + base + r.URL.EscapedPath() + "?" + query + "\n"
+		text = before + base + rootedPath(r) + "?" + query + "\n"
 	}
+
 	h := w.Header()
 	x.clearRoutingCookie(r, h)
 	dp.responder.setMirrorHeaders(h, r, x)

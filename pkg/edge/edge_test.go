@@ -262,6 +262,10 @@ func FuzzTarget(f *testing.F) {
 	f.Add("/thing/x?expand=1;a=b", "rest.test", "text/html", "no-cache", "133.39.1.1")
 	f.Add("//evil.example/%zz?redirect=;", "[::1", "*/*;q=0", "max-age=99999999999999999999", "::ffff:1.2.3.4, x")
 	f.Add("/thing/%00?callback=%22&content-type=text/javascript", "", "text/javascript", "only-if-cached", "")
+	for _, withoutSlash := range []string{"*", "http://rest.test", "http://rest.test?a=b", "mailto:a"} {
+		f.Add(withoutSlash, "rest.test", "text/html", "", "133.39.1.1")
+	}
+
 	var s *setup
 	f.Fuzz(func(t *testing.T, target, host, accept, control, forwarded string) {
 		if s == nil {

@@ -181,14 +181,26 @@ func (pl *planner) target(r *http.Request, query string) string {
 		if strings.HasPrefix(r.RequestURI, "/") {
 			return r.RequestURI
 		}
-		return r.URL.RequestURI()
+
+		withoutHost := r.URL.RequestURI()
+		if strings.HasPrefix(withoutHost, "/") {
+			return withoutHost
+		}
 	}
-	path := r.URL.EscapedPath()
-	if path == "" || path[0] != '/' {
-		path = "/" + path
-	}
+
+	path := rootedPath(r)
 	if query != "" {
 		path += "?" + query
+	}
+	return path
+}
+
+// rootedPath returns the escaped path with a leading slash, so that it can follow a host. The targets "*",
+// "scheme:text" and "http://host" have none.
+func rootedPath(r *http.Request) string {
+	path := r.URL.EscapedPath()
+	if !strings.HasPrefix(path, "/") {
+		return "/" + path
 	}
 	return path
 }

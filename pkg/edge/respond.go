@@ -226,7 +226,7 @@ func (rs *responder) setMirrorHeaders(h http.Header, r *http.Request, x *exchang
 		h["Mirror-Nearest"] = []string{string(d.Nearest)}
 	}
 	if near, ok := x.snapshot.Map.Region(d.Nearest); ok && d.Nearest != d.Region {
-		location := near.URLFor(x.scheme) + x.regionalPrefix() + r.URL.EscapedPath()
+		location := near.URLFor(x.scheme) + x.regionalPrefix() + rootedPath(r)
 		if x.query != "" {
 			location += "?" + linkSafe.Replace(x.query)
 		}

@@ -57,15 +57,25 @@ func (c *Client) prepare(ctx context.Context, t *try, req Request, body *body) *
 		})
 	}
 	k.ctx = httptrace.WithClientTrace(withServerName(ctx, t.source), k.trace())
+
 	src := t.source
 	target := strings.ReplaceAll(req.Target, "#", "%23") // a request target has no fragment, so # is data
-	out, err := http.NewRequestWithContext(k.ctx, req.Method, src.URL.Scheme+"://"+src.URL.Host+src.URL.EscapedPath()+
-		target, body.reader(k.timer.more))
+	sent := src.URL.EscapedPath() + target
+
+	extendsHost := sent != "" && sent[0] != '/' && sent[0] != '?'
+	if extendsHost {
+		k.err = fmt.Errorf("fetch: target %q must begin with a slash", req.Target)
+		return k
+	}
+
+	out, err := http.NewRequestWithContext(k.ctx, req.Method, src.URL.Scheme+"://"+src.URL.Host+sent,
+		body.reader(k.timer.more))
 	if err != nil {
 		k.err = fmt.Errorf("fetch: target %q: %w", req.Target, err)
 		return k
 	}
-	if sent := src.URL.EscapedPath() + target; sent != out.URL.RequestURI() && !strings.HasPrefix(sent, "//") {
+
+	if sent != out.URL.RequestURI() && !strings.HasPrefix(sent, "//") {
 		// net/url would escape characters that the client did not
 		out.URL.Opaque, out.URL.RawQuery, out.URL.ForceQuery = sent, "", false
 	}

@@ -160,6 +160,15 @@ func TestCancellationIsNotReported(t *testing.T) {
 	}
 }
 
+func TestTargetCannotNameAnotherHost(t *testing.T) {
+	chosen, other := source(t, answers(200, "chosen")), source(t, answers(200, "other"))
+
+	_, err := New(Config{}).Do(t.Context(), []Source{chosen}, Request{Method: "GET", Target: "@" + other.URL.Host + "/"})
+	if err == nil || !strings.Contains(err.Error(), "must begin with a slash") {
+		t.Errorf("got %v, want a refusal", err)
+	}
+}
+
 func TestOutgoingRequest(t *testing.T) {
 	var got *http.Request
 	var body []byte
