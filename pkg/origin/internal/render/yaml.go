@@ -68,14 +68,19 @@ func errorYAML(message string) []byte {
 var yamlNonString = regexp.MustCompile(`^(?i:null|true|false|yes|no|on|off|y|n|[0-9][0-9_]*\.[0-9.eE+-]*)$`)
 
 // yamlSpecial matches strings that contain YAML syntax.
-var yamlSpecial = regexp.MustCompile("^[-#\\[\\]{}*&!%@|>^:\"'` ]|: | #|[: ]$|\n")
+var yamlSpecial = regexp.MustCompile("^[-#\\[\\]{}*&!%@|>^:,\"'` ]|: | #|[: ]$|\n")
 
-// yamlValue quotes s as the Perl server does in successful responses.
+// yamlMarker matches strings that would be read as a list item, a complex key, a merge or the end of the document.
+var yamlMarker = regexp.MustCompile(`^(-|\?|<<|\.\.\.)( |$)`)
+
+// yamlValue quotes s as the Perl server does in successful responses, and also where that would not be valid YAML.
 func yamlValue(s string) string {
-	switch dashed := strings.HasPrefix(s, "-") && !strings.HasPrefix(s, "- "); {
+	dashed := strings.HasPrefix(s, "-") && !strings.HasPrefix(s, "- ")
+
+	switch {
 	case s == "" || s == "~" || yamlNonString.MatchString(s):
 		return "'" + s + "'"
-	case strings.ContainsFunc(s, func(c rune) bool { return !unicode.IsPrint(c) }):
+	case strings.ContainsFunc(s, func(c rune) bool { return !unicode.IsPrint(c) }), yamlMarker.MatchString(s):
 		return strconv.Quote(s)
 	case yamlSpecial.MatchString(s) && (!dashed || yamlSpecial.MatchString(s[1:])):
 		return strconv.Quote(s)
