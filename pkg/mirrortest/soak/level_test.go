@@ -59,20 +59,29 @@ type levels struct {
 	series map[seriesName][]sample
 }
 
+// A period is a part of a run.
+type period struct{ from, to time.Duration }
+
+// comparedPeriods returns the first and the last third of a run's second half.
+func comparedPeriods(length time.Duration) (first, last period) {
+	return period{length / 2, length * 2 / 3}, period{length * 5 / 6, length}
+}
+
 // trend compares the floors of the first and the last third of a run's second half. Faults cause peaks that last for
 // minutes, but only a leak raises the floor. A series without samples in one of the thirds is not level.
 func (r resource) trend(series []sample, length time.Duration) (before, after float64, level bool) {
-	before, hasBefore := floor(series, length/2, length*2/3)
-	after, hasAfter := floor(series, length*5/6, length)
+	first, last := comparedPeriods(length)
+	before, hasBefore := floor(series, first)
+	after, hasAfter := floor(series, last)
 
 	return before, after, hasBefore && hasAfter && after-before <= max(r.noise, tolerance*before)
 }
 
 // floor returns the tenth percentile of a period.
-func floor(series []sample, from, to time.Duration) (value float64, ok bool) {
+func floor(series []sample, p period) (value float64, ok bool) {
 	var values []float64
 	for _, s := range series {
-		if s.at >= from && s.at <= to {
+		if s.at >= p.from && s.at <= p.to {
 			values = append(values, s.value)
 		}
 	}
@@ -192,9 +201,19 @@ func (s *soak) sampleProgram(h host) error {
 		s.noteMetric(h, name, labels, value)
 	}
 
-	latest := map[string]string{h.name + ".heap": string(profile), h.name + ".metrics": string(metrics)}
-	if time.Since(s.began) < s.length/2 {
-		latest[h.name+".halfway.heap"] = string(profile) // the -base for "go tool pprof"
+	stacks, err := s.get("http://" + h.admin() + "/debug/pprof/goroutine")
+	if err != nil {
+		return err
+	}
+
+	latest := map[string]string{
+		h.name + ".heap":       string(profile),
+		h.name + ".goroutines": string(stacks),
+		h.name + ".metrics":    string(metrics),
+	}
+	if time.Since(s.began) < s.length/2 { // the -base for "go tool pprof"
+		latest[h.name+".halfway.heap"] = string(profile)
+		latest[h.name+".halfway.goroutines"] = string(stacks)
 	}
 	return writeFiles(s.path("logs"), latest)
 }

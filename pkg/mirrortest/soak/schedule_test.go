@@ -47,6 +47,8 @@ var kinds = []kind{
 const (
 	// longFault outlasts all retries of a client, so only a failover saves its requests.
 	longFault = giveUpAfter + time.Minute
+	// poolsDrain is how long idle connections outlive the fault that has opened them.
+	poolsDrain = 2 * time.Minute
 	// rest lies between two faults of a host, and between those of a dataset's two origins.
 	rest = 5 * time.Second
 	// calmEnd is the end of a run in which no fault is left.
@@ -103,8 +105,10 @@ func schedule(seed uint64, length time.Duration) []fault {
 			waiting = shuffledRound(random, round)
 		}
 
+		mayBeLong := round > 1 && !shiftsFloor(at, length)
+
 		f := fault{at: at, length: between(4, 15)}
-		if round > 1 && random.IntN(120) == 0 {
+		if mayBeLong && random.IntN(50) == 0 {
 			f.length = longFault
 		}
 
@@ -121,7 +125,7 @@ func schedule(seed uint64, length time.Duration) []fault {
 		possible := targets(f.kind, at, faults)
 		f.target = possible[random.IntN(len(possible))]
 
-		if round > 1 && killsLeader(f.kind, faults) {
+		if mayBeLong && killsLeader(f.kind, faults) {
 			f.length = longFault
 		}
 		f.length = min(f.length, length-calmEnd-at)
@@ -133,6 +137,18 @@ func schedule(seed uint64, length time.Duration) []fault {
 		faults = append(faults, f)
 	}
 	return faults
+}
+
+// shiftsFloor reports whether a long fault would reach into a compared period. It would fill most of that period with
+// its connections, and so feign a leak or hide one.
+func shiftsFloor(at, length time.Duration) bool {
+	if length < judgedFrom {
+		return false
+	}
+
+	reaches := func(p period) bool { return at < p.to && at+longFault+poolsDrain > p.from }
+	first, last := comparedPeriods(length)
+	return reaches(first) || reaches(last)
 }
 
 func shuffledRound(random *rand.Rand, round int) []kind {
@@ -230,6 +246,9 @@ func TestLongSchedule(t *testing.T) {
 		}
 		if f.length == longFault {
 			long++
+		}
+		if f.length == longFault && f.at > 22*time.Minute && (f.at < 40*time.Minute || f.at > 42*time.Minute) {
+			t.Errorf("%s at %s reaches into a compared period", f, f.at)
 		}
 
 		for _, earlier := range faults[:i] {
