@@ -32,7 +32,7 @@ var requestKinds = []string{lookup, overlap, lookupBatch, sequence, lookup, cons
 const (
 	popularKeys = 26  // stay in memory
 	hottestKeys = 2   // of the popular ones; they reach the fast path between two purges
-	commonKeys  = 130 // come back from memcached and the disk
+	commonKeys  = 130 // come back from memcached, and sometimes from the disk
 	largeKeys   = 4   // follow the common ones
 	jsonType    = "application/json"
 )

@@ -141,6 +141,12 @@ func (s *soak) run() {
 
 	if s.ctx.Err() == nil {
 		s.checkAgreement()
+
+		err := s.readBackFromDisk()
+		if err != nil {
+			s.failf("after the load: %v", err)
+		}
+
 		s.checkCoverage()
 	} else {
 		s.t.Error("the run was interrupted")
