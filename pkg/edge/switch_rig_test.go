@@ -76,8 +76,10 @@ type switchHost struct {
 	since time.Time // of its present data
 	data  generation
 	hangs bool
-	edge  *edge.Edge // nil for an origin
-	stop  func()
+	// catalogueDelay is the extra time that an origin's catalogue takes.
+	catalogueDelay time.Duration
+	edge           *edge.Edge // nil for an origin
+	stop           func()
 }
 
 func newSwitchNetwork(t *testing.T, nodes, origins string) *switchNetwork {
@@ -126,6 +128,13 @@ func (n *switchNetwork) serve(origin string, g generation) {
 }
 
 func (n *switchNetwork) hang(origin string) { n.put(origin, &switchHost{hangs: true, stop: func() {}}) }
+
+// delayCatalogue makes an origin's catalogue take five seconds, until its data changes. Other responses stay quick.
+func (n *switchNetwork) delayCatalogue(origin string) {
+	slow := *n.host(origin)
+	slow.catalogueDelay = 5 * time.Second
+	n.put(origin, &slow)
+}
 
 func (n *switchNetwork) kill(name string) {
 	h := n.host(name)
@@ -261,7 +270,11 @@ func (l switchLink) RoundTrip(r *http.Request) (*http.Response, error) {
 		}
 	}
 
-	if err := l.travel(ctx, l.delay(to)); err != nil {
+	back := l.delay(to)
+	if r.URL.Path == apispec.WellKnown {
+		back += h.catalogueDelay
+	}
+	if err := l.travel(ctx, back); err != nil {
 		return nil, err
 	}
 

@@ -23,7 +23,8 @@ import (
 var switchSeeds = flag.Int("switch-seeds", 12, "number of random histories in TestNoOldDataAfterNew")
 
 // Each script has the words ORIGIN=GENERATION, ORIGIN=down, ORIGIN=hung, a duration to wait, kill:NODE, start:NODE,
-// forget:NODE, and NODE/ID?GENERATION or NODE/ID?503 for a request with its expected result.
+// forget:NODE, late:ORIGIN for a delayed catalogue, and NODE/ID?GENERATION or NODE/ID?503 for a request with its
+// expected result.
 func TestRegionSwitchesAsOne(t *testing.T) {
 	const warm = "asia-1/x?0 asia-2/x?0 "
 
@@ -45,6 +46,28 @@ func TestRegionSwitchesAsOne(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				n := newSwitchNetwork(t, "asia-1 asia-2", "europe-a asia-b")
+				for word := range strings.FieldsSeq(warm + script) {
+					n.play(word)
+				}
+			})
+		})
+	}
+}
+
+// The leading origin answers misses with new data, while its catalogue is still on the way. It is the nearer origin, so
+// it gets each miss first.
+func TestNewDataWaitsForALateCatalogue(t *testing.T) {
+	const warm = "asia-1/x?0 asia-2/x?0 "
+
+	for name, script := range map[string]string{
+		"release":    "asia-a=2 late:asia-a asia-1/y?0 asia-1/z?0 10s asia-1/x?2 asia-2/w?2",
+		"correction": "asia-a=1 late:asia-a asia-1/y?0 asia-1/z?0 10s asia-1/x?1 asia-2/w?1",
+		"no replica": "asia-a=2 late:asia-a europe-b=down asia-1/y?503 10s asia-1/y?2",
+		"same data":  "late:asia-a europe-b=down 7s asia-1/y?0 asia-2/z?0",
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				n := newSwitchNetwork(t, "asia-1 asia-2", "asia-a europe-b")
 				for word := range strings.FieldsSeq(warm + script) {
 					n.play(word)
 				}
@@ -82,6 +105,8 @@ func (n *switchNetwork) play(word string) {
 		n.start(node)
 	case command == "forget":
 		n.forget(node)
+	case command == "late":
+		n.delayCatalogue(node)
 	default:
 		time.Sleep(duration)
 	}

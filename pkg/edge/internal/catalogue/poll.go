@@ -37,8 +37,12 @@ type origin struct {
 	reachable bool      // by its health checks
 	absence   absence
 	round     int           // in which its last finished poll began
+	demanded  int           // the round whose poll a response with other data has waited for in vain
 	pull      *apispec.Pull // nil unless it pulls a published folder
 }
+
+// owesCatalogue reports whether the origin has responded with other data, and no poll that began later has ended.
+func (o *origin) owesCatalogue() bool { return o.round < o.demanded }
 
 // silent reports whether the last poll has failed or is overdue.
 func (o *origin) silent(now time.Time) bool {
@@ -140,7 +144,7 @@ func (c *Keeper) startPoller(ctx context.Context) *poller {
 
 	c.listOrigins()
 	for _, o := range c.origins {
-		o.round = 0
+		o.round, o.demanded = 0, 0
 	}
 
 	c.poller.Store(p)

@@ -72,7 +72,7 @@ func (c *Keeper) Strict(source fetch.Source) bool {
 
 	o, leader := c.origins[position], c.lead.leader(c.origins)
 	if position == leader {
-		return o.failed // it went away before the node could follow it
+		return o.failed || o.owesCatalogue() // the node cannot follow it yet
 	}
 	return position < leader || o.version == nil || o.version.published() != nil
 }
@@ -109,7 +109,11 @@ func (p *poller) catchUpWithOrigin(name string, got label) {
 	claim := name + " " + got.release + " " + got.fingerprint
 	_, unexplained := p.unexplained.Get(claim, time.Now())
 	if !unexplained && (o.failed || !o.version.explains(got)) {
-		polled := p.awaitPoll(o, p.demandPolls(), time.Now().Add(silentAfter+2*o.Latency))
+		lastRound := p.demandPolls()
+		polled := p.awaitPoll(o, lastRound, time.Now().Add(silentAfter+2*o.Latency))
+		if !polled {
+			o.demanded = max(o.demanded, lastRound+1)
+		}
 
 		// A load balancer's servers may differ, or the catalogue may be unavailable. Not each response must wait for that.
 		// Among replicas, a failed poll is repeated, because it makes the node refuse the response.
