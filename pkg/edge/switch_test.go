@@ -26,8 +26,6 @@ var switchSeeds = flag.Int("switch-seeds", 12, "number of random histories in Te
 // forget:NODE, late:ORIGIN for a delayed catalogue, and NODE/ID?GENERATION or NODE/ID?503 for a request with its
 // expected result.
 func TestRegionSwitchesAsOne(t *testing.T) {
-	const warm = "asia-1/x?0 asia-2/x?0 "
-
 	for name, script := range map[string]string{
 		"a miss reveals a release":    "europe-a=2 asia-b=down asia-1/y?2 asia-1/x?2 asia-2/x?2",
 		"a miss reveals a correction": "europe-a=1 asia-b=down asia-1/y?1 asia-2/x?1 asia-1/x?1",
@@ -43,37 +41,33 @@ func TestRegionSwitchesAsOne(t *testing.T) {
 		"new node":                    "kill:asia-2 forget:asia-2 asia-b=2 europe-a=down 5s europe-a=0 start:asia-2 asia-2/x?2",
 		"rollback":                    "europe-a=2 10s asia-1/x?2 europe-a=0 10s asia-1/x?0 asia-2/x?0",
 	} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				n := newSwitchNetwork(t, "asia-1 asia-2", "europe-a asia-b")
-				for word := range strings.FieldsSeq(warm + script) {
-					n.play(word)
-				}
-			})
-		})
+		t.Run(name, func(t *testing.T) { playScript(t, "europe-a asia-b", script) })
 	}
 }
 
 // The leading origin answers misses with new data, while its catalogue is still on the way. It is the nearer origin, so
 // it gets each miss first.
 func TestNewDataWaitsForALateCatalogue(t *testing.T) {
-	const warm = "asia-1/x?0 asia-2/x?0 "
-
 	for name, script := range map[string]string{
 		"release":    "asia-a=2 late:asia-a asia-1/y?0 asia-1/z?0 10s asia-1/x?2 asia-2/w?2",
 		"correction": "asia-a=1 late:asia-a asia-1/y?0 asia-1/z?0 10s asia-1/x?1 asia-2/w?1",
 		"no replica": "asia-a=2 late:asia-a europe-b=down asia-1/y?503 10s asia-1/y?2",
 		"same data":  "late:asia-a europe-b=down 7s asia-1/y?0 asia-2/z?0",
 	} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				n := newSwitchNetwork(t, "asia-1 asia-2", "asia-a europe-b")
-				for word := range strings.FieldsSeq(warm + script) {
-					n.play(word)
-				}
-			})
-		})
+		t.Run(name, func(t *testing.T) { playScript(t, "asia-a europe-b", script) })
 	}
+}
+
+// playScript runs a script on the two nodes of asia, after both have served x.
+func playScript(t *testing.T, origins, script string) {
+	const warm = "asia-1/x?0 asia-2/x?0 "
+
+	synctest.Test(t, func(t *testing.T) {
+		n := newSwitchNetwork(t, "asia-1 asia-2", origins)
+		for word := range strings.FieldsSeq(warm + script) {
+			n.play(word)
+		}
+	})
 }
 
 func (n *switchNetwork) play(word string) {
