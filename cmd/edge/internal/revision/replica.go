@@ -145,13 +145,14 @@ func (r *Replica) add(list []Signed) (first error) {
 	return first
 }
 
-// publish saves a history and puts it in force. The caller holds r.mu.
+// publish puts a history in force, and then saves it, so that a slow disk does not delay the routing. The caller holds
+// r.mu. A receipt therefore still waits for the disk.
 func (r *Replica) publish(trust Trust, history History) {
-	r.save(history)
-
 	v := newView(trust, history, r.config.Folder.Map(), region.Name(r.config.Self.Region))
 	old := r.view.Swap(v)
 	r.config.OnChange()
+
+	r.save(history)
 	r.Notice()
 
 	if v.applied.ID != "" && v.applied.ID != old.applied.ID {

@@ -89,6 +89,25 @@ func TestReceiptNamesWhatKeptANodeFromApplying(t *testing.T) {
 	})
 }
 
+func TestRoutingDoesNotWaitForTheDisk(t *testing.T) {
+	inNetwork(t, 2, func(t *testing.T, w *network) {
+		receiver := w.nodes[1]
+		saved := func() ID { return Open(receiver.config).Applied() }
+
+		var routedBy, savedByThen ID
+		receiver.kill()
+		receiver.config.OnChange = func() { routedBy, savedByThen = receiver.Applied(), saved() }
+		receiver.start()
+
+		receipt := w.nodes[0].apply(titled(firstFiles(), "first"))
+		want(t, "states", states(receipt), "[confirmed confirmed]")
+
+		want(t, "in force at the change", routedBy, ID(receipt.ID))
+		want(t, "saved at the change", savedByThen, "")
+		want(t, "saved at the receipt", saved(), ID(receipt.ID))
+	})
+}
+
 func TestRefusalsChangeNothing(t *testing.T) {
 	inNetwork(t, 2, func(t *testing.T, w *network) {
 		a := w.nodes[0]
