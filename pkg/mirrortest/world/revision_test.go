@@ -15,7 +15,13 @@ import (
 	"mirrornet/pkg/status"
 )
 
-const routedWithin = time.Second // limit from the start of the command until the last node routes by its revision
+const (
+	// routedWithin is the limit from the start of the command until the last node routes by its revision.
+	routedWithin = time.Second
+	// askEvery is the pause between two questions to a node. It adds to the measured time. A shorter one takes CPU time
+	// from the nodes.
+	askEvery = 50 * time.Millisecond
+)
 
 // revisionApplied takes a region's clients away and gives them back: first by its state, then by another region's rule.
 func revisionApplied(r *round) {
@@ -71,7 +77,7 @@ func (r *round) routedTo(region string, client home, begin time.Time) time.Durat
 	took := make([]time.Duration, len(r.nodes))
 	onAll(r.nodes, func(i int, h *host) {
 		var err error
-		for ; time.Since(begin) < outlast(routedWithin); wait(20 * time.Millisecond) {
+		for ; time.Since(begin) < outlast(routedWithin); wait(askEvery) {
 			var x status.Explanation
 			x, err = r.decision(h, client)
 			if string(x.Region) == region {
