@@ -39,6 +39,10 @@ func (s *soak) inflictAll(faults []fault) {
 
 		running.Go(func() {
 			err := s.inflict(f)
+			if err == nil {
+				err = s.refillAfter(f)
+			}
+
 			switch {
 			case s.ctx.Err() != nil:
 			case err != nil:
