@@ -269,9 +269,11 @@ func TestAliasServesManyTargets(t *testing.T) {
 	c := s.dial(t)
 	s.warm(t, "/alike/warm")
 	until(t, "in the lane", func() bool { c.get("/alike/x"); return len(told) > 0 })
-	for len(told) > 0 {
-		<-told
-	}
+
+	// A hit is reported after its response, so earlier reports may still be on their way.
+	c.get("/alike/last")
+	until(t, "the last hit is reported", func() bool { return len(told) > 0 && strings.Contains(<-told, "/alike/last") })
+
 	calls := s.calls.Load()
 	c.send(get("/alike/1") + get("/alike/22"))
 	for _, target := range []string{"/alike/1", "/alike/22"} {
