@@ -176,12 +176,7 @@ func (l *lead) handOver(s situation, o *origin, awaited bool) *Version {
 		}
 	}
 
-	// The preferred origins were passed over. Their present data must not count as new.
-	for _, preferred := range s.origins[:slices.Index(s.origins, o)] {
-		if preferred.version != nil && !l.awaits(preferred.version.edition()) {
-			l.giveUp(preferred.version.edition())
-		}
-	}
+	l.passOver(s, o)
 
 	l.Replaced = slices.DeleteFunc(l.Replaced, func(e edition) bool { return e == next })
 	l.Replaced = l.Replaced[max(0, len(l.Replaced)-maxReplaced):]
@@ -192,6 +187,26 @@ func (l *lead) handOver(s situation, o *origin, awaited bool) *Version {
 	l.Switches++
 	l.Leader, l.earlierSince, l.awaySince = o.Name, time.Time{}, time.Time{}
 	return o.version
+}
+
+// passOver gives up the data of the origins that precede the new leader, so that it does not count as new. An upgrade
+// spares data that is later still. Giving that up would make the siblings take the upgrade for a rollback.
+func (l *lead) passOver(s situation, leader *origin) {
+	upgrades := s.isLater(leader.version)
+
+	after := s
+	after.current = leader.version
+
+	for _, preferred := range s.origins[:slices.Index(s.origins, leader)] {
+		if preferred.version == nil || l.awaits(preferred.version.edition()) {
+			continue
+		}
+
+		laterStill := upgrades && after.isLater(preferred.version)
+		if !laterStill {
+			l.giveUp(preferred.version.edition())
+		}
+	}
 }
 
 func (l *lead) giveUp(e edition) {

@@ -180,6 +180,8 @@ func TestLeadingOrigin(t *testing.T) {
 		"upgrade, standby first": "a=115 b=116 start 1m ?115 a=down 1s ?115 3s ?116 a=115 1m ?116 " +
 			"a=116 1s roles:leading,same",
 		"upgrade lacks a species": "a=115 b=116- start 1s a=down 10m ?115 roles:leading,other",
+		"upgrade in two steps":    "origins=abc a=115 b=117 c=116 failing=b start 1s a=down 5s ?116 failing= 5s ?117",
+		"promotion between two":   "origins=abc a=117 b=117 c=116 start 1s promote:3 1m ?116 start 1m ?116",
 
 		"timeout": "takeover=1m a=116 b=115 start 1s a=down 59s ?116 3s ?115 start 1m ?115 a=116 1s ?116 " +
 			"a=down 59s ?116",

@@ -121,6 +121,13 @@ func (l *lead) join(s situation, theirs *peerState, leader *origin, responds boo
 		leader.version, leader.etag = theirs.version, ""
 	}
 
+	// The other node may have rolled back from data that this node has never served.
+	for _, preferred := range s.origins[:slices.Index(s.origins, next)] {
+		if preferred.version != nil && slices.Contains(theirs.Replaced, preferred.version.edition()) {
+			l.giveUp(preferred.version.edition())
+		}
+	}
+
 	switches := l.Switches
 	version := l.handOver(s, next, false)
 	if theirs.sibling { // both count it as one switch
