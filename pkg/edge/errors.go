@@ -77,7 +77,7 @@ func classify(r *http.Request, err error) (f *failure, fwd string) {
 		f = &failure{status: 499, message: "the client disconnected"} // only the log sees it
 	case errors.Is(err, httpcache.ErrOtherData):
 		f = &failure{status: http.StatusServiceUnavailable, retryAfter: 5,
-			message: "the origin with the current data is away, and the standby's data differs; try again"}
+			message: "the reachable origins have other data than this mirror serves; try again"}
 	case errors.Is(err, errNotHeld):
 		f = &failure{status: http.StatusServiceUnavailable, retryAfter: 5,
 			message: "the replica lacks this data, and no origin that has it is reachable; try again"}
