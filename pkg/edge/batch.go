@@ -53,7 +53,7 @@ func (p *plan) batchJob(sources []fetch.Source, out fetch.Request) (job assemble
 	}
 	job = assemble.Job{Batch: elements.Split(b.catalogue.Index, b.request, elements.Fields(p.Body)),
 		Keys: b.catalogue.Keys, Request: &p.Request, Outgoing: out, Sources: sources,
-		Send: p.send, Admits: p.dataset.catalogue.View().Admits, Strict: p.dataset.catalogue.Strict}
+		Send: p.send, Admits: p.dataset.catalogue.View().Admits, Strict: p.dataset.catalogue.MustNotMix}
 	// A sibling that owns the batch queries the neighbours itself.
 	if len(sources) > 0 && sources[0].Kind != fetch.Sibling && x.hops < fetch.MaxHops && p.AcceptsCaches() &&
 		!b.queried.Swap(true) {

@@ -102,7 +102,7 @@ func (p *plan) admits(a *fetch.Answer) bool {
 		return true // it says nothing about the data
 	case resp.Header.Get("Content-Type") == elements.MediaType:
 		return true // each element is checked
-	case !p.dataset.catalogue.Screen(a.Source, resp.Header):
+	case !p.dataset.catalogue.Screen(a.Source, resp.Header, p.Leader):
 	case p.dataset.catalogue.View().Admits(a.Source, resp.Header, p.reportsAbsence(resp)):
 		return true
 	}

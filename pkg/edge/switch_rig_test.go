@@ -1,16 +1,19 @@
 package edge_test
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"log/slog"
+	"maps"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -22,6 +25,7 @@ import (
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/health"
+	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/store"
@@ -36,25 +40,55 @@ func (g generation) catalogue() *apispec.Catalogue {
 	c.Fingerprints = apispec.Fingerprints{"all": fmt.Sprint(g), "human": fmt.Sprint(g)}
 	c.Published = &apispec.Published{Key: "K", Serial: int64(g) + 1, Databases: 1}
 	c.Endpoints[0].Freshness = apispec.Freshness{MaxAge: 2, StaleWhileRevalidate: 1, StaleIfError: 3600, Negative: 1}
+	c.Endpoints[1].Freshness = c.Endpoints[0].Freshness
+	c.Endpoints[1].Body.Elements = &apispec.Elements{Get: "thing", Param: "id", Join: apispec.JoinList, Limit: 100}
 	return c
 }
 
-// ServeHTTP is an origin with this generation. The body of each response is the generation's number.
-func (g generation) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	c, h := g.catalogue(), w.Header()
+// header describes a response or an element of this generation.
+func (g generation) header() http.Header {
+	c, h := g.catalogue(), http.Header{}
 	h.Set("Content-Type", apispec.JSON)
 	h.Set("ETag", strconv.Quote(fmt.Sprint(g)))
 	h.Set(apispec.ReleaseField, c.Release)
 	h.Set(apispec.FingerprintField, c.Fingerprints.Field("human"))
+	return h
+}
 
+// ServeHTTP is an origin with this generation. Each ID's result is the generation's number.
+func (g generation) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if r.Method == http.MethodPost {
+		g.serveBatch(w, r)
+		return
+	}
+
+	maps.Copy(w.Header(), g.header())
 	switch {
-	case r.Header.Get("If-None-Match") == h.Get("ETag"):
+	case r.Header.Get("If-None-Match") == w.Header().Get("ETag"):
 		w.WriteHeader(http.StatusNotModified)
 	case r.URL.Path == apispec.WellKnown:
-		json.NewEncoder(w).Encode(c)
+		json.NewEncoder(w).Encode(g.catalogue())
 	default:
 		fmt.Fprint(w, g)
 	}
+}
+
+func (g generation) serveBatch(w http.ResponseWriter, r *http.Request) {
+	var batch struct{ IDs []string }
+	json.NewDecoder(r.Body).Decode(&batch)
+
+	mode := r.Header.Get(elements.Field)
+	if mode == "" || mode == elements.None {
+		maps.Copy(w.Header(), g.header())
+		json.NewEncoder(w).Encode(slices.Repeat([]generation{g}, len(batch.IDs)))
+		return
+	}
+
+	var out elements.Encoder
+	for _, id := range batch.IDs {
+		out.Add(elements.Result{ID: id, Header: g.header(), Body: fmt.Append(nil, g)})
+	}
+	out.Respond(w)
 }
 
 // switchNetwork runs edges with real health checks under synctest. The name of a node or origin begins with its region.
@@ -184,22 +218,44 @@ func (n *switchNetwork) start(name string) {
 	n.put(name, &switchHost{edge: e, stop: func() { cancel(); running.Wait() }})
 }
 
-// get sends a client's request to a node. If the node is killed before it responds, the status is zero.
+// get sends a client's request to a node. IDs that are separated by commas make a batch. If the node is killed before it
+// responds, the status is zero.
 func (n *switchNetwork) get(node, id string) (status int, g generation, detail string) {
 	h := n.host(node)
 	if h == nil {
 		return 0, 0, ""
 	}
 
-	r := httptest.NewRequest(http.MethodGet, "http://"+string(regionOf(node))+".test/thing/"+id, nil)
 	w := httptest.NewRecorder()
-	h.edge.ServeHTTP(final{w}, r)
+	h.edge.ServeHTTP(final{w}, thingRequest(node, strings.Split(id, ",")))
 	if n.host(node) != h {
 		return 0, 0, ""
 	}
 
-	number, _ := strconv.Atoi(w.Body.String())
-	return w.Code, generation(number), fmt.Sprint(w.Header()["Cache-Status"], " ", w.Body)
+	detail = fmt.Sprint(w.Header()["Cache-Status"], " ", w.Body)
+	if w.Code != http.StatusOK {
+		return w.Code, 0, detail
+	}
+
+	results := strings.Split(strings.Trim(w.Body.String(), "[]\n"), ",")
+	if len(slices.Compact(results)) > 1 {
+		n.t.Errorf("%s mixes generations in the batch %s: %s", node, id, detail)
+	}
+
+	number, _ := strconv.Atoi(results[0])
+	return w.Code, generation(number), detail
+}
+
+func thingRequest(node string, ids []string) *http.Request {
+	target := "http://" + string(regionOf(node)) + ".test/thing"
+	if len(ids) == 1 {
+		return httptest.NewRequest(http.MethodGet, target+"/"+ids[0], nil)
+	}
+
+	body, _ := json.Marshal(map[string][]string{"ids": ids})
+	r := httptest.NewRequest(http.MethodPost, target, bytes.NewReader(body))
+	r.Header.Set("Content-Type", apispec.JSON)
+	return r
 }
 
 // switchLink connects one node to the others, and holds its saved files.

@@ -24,7 +24,7 @@ var switchSeeds = flag.Int("switch-seeds", 12, "number of random histories in Te
 
 // Each script has the words ORIGIN=GENERATION, ORIGIN=down, ORIGIN=hung, a duration to wait, kill:NODE, start:NODE,
 // forget:NODE, late:ORIGIN for a delayed catalogue, and NODE/ID?GENERATION or NODE/ID?503 for a request with its
-// expected result.
+// expected result. ID,ID is a batch.
 func TestRegionSwitchesAsOne(t *testing.T) {
 	for name, script := range map[string]string{
 		"a miss reveals a release":    "europe-a=2 asia-b=down asia-1/y?2 asia-1/x?2 asia-2/x?2",
@@ -45,6 +45,58 @@ func TestRegionSwitchesAsOne(t *testing.T) {
 	}
 }
 
+// A node that was down learns from its sibling that the data of a preferred origin was rolled back.
+func TestNodeFollowsAMissedRollback(t *testing.T) {
+	playScript(t, "europe-a europe-b asia-c", "kill:asia-2 europe-a=down europe-b=down asia-c=4 10s asia-1/x?4 "+
+		"asia-c=2 10s europe-b=4 10s asia-1/x?2 start:asia-2 asia-2/y?2 1s asia-2/z?2 10s asia-2/x?2 asia-1/y?2")
+}
+
+// A preferred origin returns with old data, and finishes its pull while its response travels. It then leads again.
+func TestOldResponseOfANewLeaderIsRefused(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newSwitchNetwork(t, "asia-1", "europe-a asia-b")
+		for word := range strings.FieldsSeq("asia-b=3 europe-a=down asia-1/y?3 asia-b=down europe-a=2") {
+			n.play(word)
+		}
+
+		time.AfterFunc(100*time.Millisecond, func() { n.serve("europe-a", 3) })
+		n.play("asia-1/z?503") // no origin had the data when the request began
+		n.play("asia-1/z?3")
+	})
+}
+
+// A miss makes a replica lead while batches are in flight. One element of each batch is stored with the old data.
+func TestBatchDoesNotMixDataDuringASwitch(t *testing.T) {
+	for name, script := range map[string]string{
+		"release":       "europe-b=2",
+		"correction":    "europe-b=1",
+		"stale element": "4s europe-b=2",
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				n := newSwitchNetwork(t, "asia-1", "europe-a europe-b")
+				for word := range strings.FieldsSeq("asia-1/x?0 " + script + " europe-a=down") {
+					n.play(word)
+				}
+
+				var clients sync.WaitGroup
+				clients.Go(func() { n.get("asia-1", "y") })
+
+				for i := range 20 {
+					clients.Go(func() {
+						status, _, detail := n.get("asia-1", fmt.Sprint("x,new", i)) // get reports a mix
+						if status != http.StatusOK {
+							t.Errorf("batch %d: status %d: %s", i, status, detail)
+						}
+					})
+					time.Sleep(25 * time.Millisecond)
+				}
+				clients.Wait()
+			})
+		})
+	}
+}
+
 // The leading origin answers misses with new data, while its catalogue is still on the way. It is the nearer origin, so
 // it gets each miss first.
 func TestNewDataWaitsForALateCatalogue(t *testing.T) {
@@ -53,6 +105,11 @@ func TestNewDataWaitsForALateCatalogue(t *testing.T) {
 		"correction": "asia-a=1 late:asia-a asia-1/y?0 asia-1/z?0 10s asia-1/x?1 asia-2/w?1",
 		"no replica": "asia-a=2 late:asia-a europe-b=down asia-1/y?503 10s asia-1/y?2",
 		"same data":  "late:asia-a europe-b=down 7s asia-1/y?0 asia-2/z?0",
+
+		"new batch":                 "asia-a=2 late:asia-a asia-1/y,z?0 asia-2/v,w?0 10s asia-1/y,z?2",
+		"partly cached batch":       "asia-a=2 late:asia-a asia-1/x,y?0 asia-2/x,z?0 10s asia-1/x,y?2",
+		"batch of a correction":     "asia-a=1 late:asia-a asia-1/x,y?0 asia-2/x,z?0 10s asia-1/x,y?1",
+		"batch without any replica": "asia-a=2 late:asia-a europe-b=down asia-1/x,y?503 10s asia-1/x,y?2",
 	} {
 		t.Run(name, func(t *testing.T) { playScript(t, "asia-a europe-b", script) })
 	}
@@ -201,6 +258,9 @@ func (s *spread) askUntil(ctx context.Context, node string, random *rand.Rand) {
 		id := strconv.Itoa(random.IntN(3))
 		if random.IntN(3) == 0 {
 			id = strconv.Itoa(random.Int()) // a miss
+		}
+		if random.IntN(4) == 0 {
+			id += ",batched" + strconv.Itoa(random.IntN(3))
 		}
 
 		s.check(node, id)

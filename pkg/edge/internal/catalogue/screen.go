@@ -39,7 +39,9 @@ func (s *Version) hasRelease(release string) bool {
 //
 // A response with newer data must not reach a client while the region still serves the old data. Screen therefore
 // makes the region switch first. If it does not switch, the response of a [Keeper.Strict] source is refused.
-func (c *Keeper) Screen(source fetch.Source, h http.Header) bool {
+//
+// leader names the origin that led when the request began, or is empty.
+func (c *Keeper) Screen(source fetch.Source, h http.Header, leader string) bool {
 	current, got := c.Current(), labelOf(h)
 	if current == nil {
 		return true
@@ -52,7 +54,16 @@ func (c *Keeper) Screen(source fetch.Source, h http.Header) bool {
 	}
 
 	view := c.Settled(func() {})
-	return view.Current.explains(got) || !c.Strict(source)
+	if view.Current.explains(got) {
+		return true
+	}
+
+	// The origin may have responded before it got the data with which it leads.
+	tookTheLead := source.Name == view.Leader && source.Name != leader && leader != ""
+	if tookTheLead && c.Replicated() {
+		return false
+	}
+	return !c.Strict(source)
 }
 
 // Strict reports whether clients must never get other data than the catalogue's from a source. That only concerns
@@ -61,6 +72,20 @@ func (c *Keeper) Strict(source fetch.Source) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
+	return c.strict(source)
+}
+
+// MustNotMix reports whether a source's results with other data must stay out of a batch. That includes the leading
+// origin, which may have been a standby when the batch began.
+func (c *Keeper) MustNotMix(source fetch.Source) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	return source.Name == c.lead.Leader || c.strict(source)
+}
+
+// strict is Strict for a caller that holds c.mu.
+func (c *Keeper) strict(source fetch.Source) bool {
 	if !c.Replicated() {
 		return false
 	}
