@@ -164,7 +164,7 @@ func TestStandbyWithOtherData(t *testing.T) {
 		{lookupID, idList("alpha", "beta", "gamma"), 200, corrected},
 		{lookupID, idList("gamma", "alpha"), 200, `"species":"gamma"`},
 
-		{"/lookup/id/gamma_t", "", 503, "standby"},
+		{"/lookup/id/gamma_t", "", 503, "other data than this mirror serves"},
 		{"/lookup/symbol/beta/unknown", "", 503, ""},
 		{"/info/assembly/gamma", "", 503, ""},
 		{lookupID, idList("gamma_t"), 503, ""},
