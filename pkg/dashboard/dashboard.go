@@ -12,7 +12,7 @@
 // Assets are plain ES modules and style sheets with no build step. The browser runs the files as they are in the tree,
 // and building needs only Go.
 //
-// Rendered pages are not cached, because nearly every page is specific to one visitor.
+// Whole pages are not cached, because nearly every page is specific to one visitor.
 //
 // At most half of the CPUs render pages, so a burst of page requests slows pages, not the API.
 package dashboard

@@ -15,17 +15,17 @@ import (
 	_ "embed"
 	"slices"
 	"strings"
-	"sync/atomic"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/dashboard/internal/display"
 	"mirrornet/pkg/status"
 )
 
-// Template defines "body", the content of the page.
-//
 //go:embed explorer.tmpl
-var Template string
+var pageTemplate string
+
+// Template defines "body", the content of the page.
+var Template = listTemplate + pageTemplate
 
 // View is the data of [Template].
 type View struct {
@@ -41,32 +41,15 @@ type View struct {
 	Endpoint *endpointView
 
 	Uncatalogued bool // the API has no endpoint catalogue
+
+	list *endpointList // nil without a catalogue
 }
 
 // maxValues limits the values of one field, and the unknown parameters, that are read from a query.
 const maxValues = 80
 
 // Page builds views. The zero value is ready to use and safe for concurrent use.
-type Page struct{ list atomic.Pointer[endpointList] }
-
-// endpointList is the grouped list of one catalogue. It is shared between requests and read-only.
-type endpointList struct {
-	of     *apispec.Catalogue
-	groups []group
-}
-
-// endpoints returns the grouped list of c. It rebuilds the list only when the catalogue changes.
-func (p *Page) endpoints(c *apispec.Catalogue) []group {
-	if c == nil {
-		return nil
-	}
-	l := p.list.Load()
-	if l == nil || l.of != c {
-		l = &endpointList{c, groups(c)}
-		p.list.Store(l)
-	}
-	return l.groups
-}
+type Page struct{ lists endpointLists }
 
 // View returns the page that query selects.
 func (p *Page) View(v *status.Visit, query apispec.Values) View {
@@ -88,7 +71,9 @@ func (p *Page) View(v *status.Visit, query apispec.Values) View {
 		}
 		x.Missing = x.Endpoint == nil
 	}
-	x.Groups = search(p.endpoints(c), strings.Fields(strings.ToLower(x.Search)))
+
+	x.list = p.lists.of(c)
+	x.Groups = search(x.list.groups, strings.Fields(strings.ToLower(x.Search)))
 	for _, g := range x.Groups {
 		for _, e := range g.Entries {
 			if !e.Hidden {

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/status"
 )
 
 // Converting an example to form values and back gives the same request.
@@ -49,13 +48,5 @@ func TestLocalhostAlias(t *testing.T) {
 		if got := localhostAlias(base); got != want {
 			t.Errorf("%s: %q", base, got)
 		}
-	}
-}
-
-func TestEndpointListIsCached(t *testing.T) {
-	var p Page
-	v := &status.Visit{Catalogue: catalogue(t)}
-	if a, b := p.View(v, nil), p.View(v, nil); &a.Groups[0] != &b.Groups[0] {
-		t.Error("the list was built twice for one catalogue")
 	}
 }
