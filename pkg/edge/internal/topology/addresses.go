@@ -31,21 +31,30 @@ type nodeFacts struct {
 	Datasets bool `json:"datasets,omitempty"`
 }
 
-// readFacts returns the facts of each node. It parses only the statements that have changed.
+// readFacts returns the facts of each node.
 func (tr *Tracker) readFacts() map[string]nodeFacts {
-	statements := tr.Settings().Statements
-	if statements == nil {
+	if tr.Settings().Statements == nil {
 		return nil
 	}
-	byNode, byText := map[string]nodeFacts{}, map[string]nodeFacts{}
-	for _, s := range statements.Statements(NodeTopic) {
-		facts, parsed := tr.parsedFacts[string(s.Value)]
-		if s.Subject == s.Writer && (parsed || json.Unmarshal(s.Value, &facts) == nil) {
-			byNode[s.Writer], byText[string(s.Value)] = facts, facts
+
+	statements := tr.Settings().Statements.Statements(NodeTopic)
+	byNode := map[string]nodeFacts{}
+	for i, facts := range tr.parsedFacts.read(statements, parseNodeFacts) {
+		s := statements[i]
+		if facts != nil && s.Subject == s.Writer {
+			byNode[s.Writer] = *facts
 		}
 	}
-	tr.parsedFacts = byText
 	return byNode
+}
+
+// parseNodeFacts returns nil for a malformed statement.
+func parseNodeFacts(value []byte) *nodeFacts {
+	var facts nodeFacts
+	if json.Unmarshal(value, &facts) != nil {
+		return nil
+	}
+	return &facts
 }
 
 // publishNode publishes this node's facts if they have changed.
@@ -99,11 +108,12 @@ func (tr *Tracker) publishedAddresses() map[string][]netip.Addr {
 	if cfg.Statements == nil {
 		return stated
 	}
-	for _, s := range cfg.Statements.Statements(NodeTopic) {
-		if s.Subject == s.Writer && s.Writer != cfg.Node {
-			if list := readAddresses(s.Value); len(list) > 0 {
-				stated[s.Writer] = list
-			}
+
+	statements := cfg.Statements.Statements(NodeTopic)
+	for i, addresses := range tr.parsedAddresses.read(statements, readAddresses) {
+		s := statements[i]
+		if len(addresses) > 0 && s.Subject == s.Writer && s.Writer != cfg.Node {
+			stated[s.Writer] = addresses
 		}
 	}
 	return stated

@@ -30,25 +30,20 @@ type datasetFacts struct {
 // announcements holds the facts of the nodes that serve one dataset, by node.
 type announcements map[string]datasetFacts
 
-// readAnnouncements returns the announcements of each dataset. The caller holds tr.observing.
+// readAnnouncements returns the announcements of each dataset.
 func (tr *Tracker) readAnnouncements(nodes map[string]nodeFacts) map[region.DatasetName]announcements {
-	statements := tr.Settings().Statements
-	if statements == nil {
+	if tr.Settings().Statements == nil {
 		return nil
 	}
 
-	byDataset, byText := map[region.DatasetName]announcements{}, map[string]datasetFacts{}
-	for _, s := range statements.Statements(DatasetTopic) {
+	statements := tr.Settings().Statements.Statements(DatasetTopic)
+	byDataset := map[region.DatasetName]announcements{}
+	for i, facts := range tr.parsedDatasets.read(statements, parseDatasetFacts) {
+		s := statements[i]
 		name, own := strings.CutPrefix(s.Subject, s.Writer+"/")
 		if !own || !nodes[s.Writer].Datasets {
 			continue
 		}
-
-		facts, parsed := tr.parsedDatasets[string(s.Value)]
-		if !parsed {
-			facts = parseDatasetFacts(s.Value)
-		}
-		byText[string(s.Value)] = facts
 
 		dataset := region.DatasetName(name)
 		if byDataset[dataset] == nil {
@@ -56,8 +51,6 @@ func (tr *Tracker) readAnnouncements(nodes map[string]nodeFacts) map[region.Data
 		}
 		byDataset[dataset][s.Writer] = facts
 	}
-
-	tr.parsedDatasets = byText
 	return byDataset
 }
 

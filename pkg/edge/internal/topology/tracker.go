@@ -118,9 +118,12 @@ type Tracker struct {
 	electorate  electorate
 	published   []byte // the last NodeTopic statement; used by Run only
 
-	observing      sync.Mutex              // guards the fields below; held while snapshots are built
-	parsedFacts    map[string]nodeFacts    // by statement value
-	parsedDatasets map[string]datasetFacts // by statement value
+	observing sync.Mutex // held while snapshots are built
+
+	parsedFacts     parseCache[*nodeFacts]
+	parsedAddresses parseCache[[]netip.Addr]
+	parsedDatasets  parseCache[datasetFacts]
+	parsedVotes     parseCache[*health.Said]
 }
 
 // New returns a Tracker. It has no snapshot until the first Refresh.

@@ -86,8 +86,8 @@ func ownVerdict(t health.TargetStatus, now time.Time) health.State {
 // countVotes returns this node's probe results, and those of all nodes combined. w is the default dataset's snapshot.
 func (tr *Tracker) countVotes(w *Snapshot, now time.Time) (map[string]health.State, map[string]health.Verdict) {
 	cfg := tr.Settings()
-	v := health.Electorate{Self: cfg.Node, Isolated: w.Isolated, Own: map[string]health.State{},
-		Said: map[string]health.Said{}}
+	v := health.Electorate{Self: cfg.Node, Isolated: w.Isolated, Own: map[string]health.State{}, Said: tr.readVotes()}
+
 	for _, n := range w.members {
 		if n.present() || n.Self {
 			v.Nodes = append(v.Nodes, health.Node{Name: n.Node, Region: n.Region})
@@ -96,14 +96,33 @@ func (tr *Tracker) countVotes(w *Snapshot, now time.Time) (map[string]health.Sta
 	for _, n := range tr.observed(w.Map, w.members) {
 		v.Own[n] = ownVerdict(w.health.Status[NodeID(n)], now)
 	}
-	if cfg.Statements != nil {
-		for _, s := range cfg.Statements.Statements(HealthTopic) {
-			if said, ok := health.ReadSaid(s.Value); ok && s.Subject == s.Writer {
-				v.Said[s.Writer] = said
-			}
+	return v.Own, health.Verdicts(v)
+}
+
+// readVotes returns the probe results that each node has published.
+func (tr *Tracker) readVotes() map[string]health.Said {
+	if tr.Settings().Statements == nil {
+		return nil
+	}
+
+	statements := tr.Settings().Statements.Statements(HealthTopic)
+	byNode := map[string]health.Said{}
+	for i, said := range tr.parsedVotes.read(statements, parseVotes) {
+		s := statements[i]
+		if said != nil && s.Subject == s.Writer {
+			byNode[s.Writer] = *said
 		}
 	}
-	return v.Own, health.Verdicts(v)
+	return byNode
+}
+
+// parseVotes returns nil for a malformed statement.
+func parseVotes(value []byte) *health.Said {
+	said, valid := health.ReadSaid(value)
+	if !valid {
+		return nil
+	}
+	return &said
 }
 
 // publishVotes publishes this node's probe results if they have changed.
