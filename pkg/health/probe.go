@@ -20,6 +20,10 @@ import (
 // maxBody limits the bytes read from a probe response.
 const maxBody = 64 << 10
 
+// maxIdlePerHost lets all probes of a server keep their connections. An origin has a target for each endpoint class,
+// and those probes overlap most when it is busy.
+const maxIdlePerHost = 32
+
 // result is one probe's sample and response data.
 type result struct {
 	sample
@@ -67,7 +71,7 @@ func defaultTransport(name string, roots *x509.CertPool) *http.Transport {
 		DialContext:            (&net.Dialer{Timeout: 4 * time.Second}).DialContext,
 		TLSHandshakeTimeout:    4 * time.Second,
 		Protocols:              http1,
-		MaxIdleConnsPerHost:    4, // probes overlap
+		MaxIdleConnsPerHost:    maxIdlePerHost,
 		IdleConnTimeout:        30 * time.Second,
 		MaxResponseHeaderBytes: maxBody,
 		TLSClientConfig:        &tls.Config{ServerName: name, RootCAs: roots, MinVersion: tls.VersionTLS12},

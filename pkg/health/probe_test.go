@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -144,6 +145,42 @@ func TestBodies(t *testing.T) {
 		if got.outcome != tc.want || !strings.Contains(got.err, tc.err) || (tc.err == "") != (got.err == "") {
 			t.Errorf("%s: outcome %d, error %q; want %d, %q", tc.path, got.outcome, got.err, tc.want, tc.err)
 		}
+	}
+}
+
+// An origin is probed once for each endpoint class. The server holds each response until all probes have arrived.
+func TestOverlappingProbesKeepTheirConnections(t *testing.T) {
+	const classes = 16
+
+	var arrived sync.WaitGroup
+	var connections atomic.Int32
+	s := httptest.NewUnstartedServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+		arrived.Done()
+		arrived.Wait()
+	}))
+	s.Config.ConnState = func(_ net.Conn, state http.ConnState) {
+		if state == http.StateNew {
+			connections.Add(1)
+		}
+	}
+	s.Start()
+	defer s.Close()
+
+	h := New(Config{})
+	defer h.client.CloseIdleConnections()
+
+	for range 3 {
+		arrived.Add(classes)
+
+		var probes sync.WaitGroup
+		for range classes {
+			probes.Go(func() { h.probe(t.Context(), h.client, Target{ID: "x", URL: s.URL}, time.Minute) })
+		}
+		probes.Wait()
+	}
+
+	if connections.Load() != classes {
+		t.Errorf("three rounds of %d probes opened %d connections", classes, connections.Load())
 	}
 }
 
