@@ -81,8 +81,13 @@ func testKilled(t *testing.T, c *chromium, v view) {
 var blocked = []string{`ERR_BLOCKED_BY_CLIENT`, `failed: .*inspector`}
 
 // block makes requests for the paths fail on all hosts, then reloads the page.
+//
+// It also ends the simulation of a client address. A page whose poll is late asks other regions, and their CORS rules
+// refuse that header.
 func (p *page) block(from ...string) {
 	p.Helper()
+	send(p, network.SetExtraHTTPHeaders, network.SetExtraHTTPHeadersParams{Headers: network.Headers{}})
+
 	var patterns []*network.BlockPattern
 	for _, path := range from {
 		patterns = append(patterns, &network.BlockPattern{URLPattern: "http://*:*" + path, Block: true})
