@@ -39,9 +39,10 @@ func allSearches() []search {
 // byTreeID searches the requested compara database, or all of them.
 func byTreeID(ctx context.Context, c ensembl.Call) (*compara.DB, *genetree.Entry, error) {
 	owner := member.Option(c, "compara")
-	if owner == "vertebrates" {
+	if strings.EqualFold(owner, "vertebrates") {
 		owner = "multi"
 	}
+
 	failure := ensembl.BadRequest("No GeneTree found for ID %s", c.Path["id"])
 	for _, d := range c.Genome.Databases() {
 		if d.Kind != "compara" || owner != "" && !strings.EqualFold(owner, d.Owner) {

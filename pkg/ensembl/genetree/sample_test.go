@@ -57,6 +57,7 @@ func TestRequests(t *testing.T) {
 		brca2 + "?aligned=1":                         `200 .*-"`,
 		brca2 + "?aligned=1;prune_taxon=9598":        `200 .*"seq":"M[A-Z]+"`,
 		brca2 + "?compara=vertebrates;sequence=cdna": `200 .*"seq":"ATG`,
+		brca2 + "?compara=VERTEBRATES;sequence=cdna": `200 .*"seq":"ATG`,
 		brca2 + ".xml":                               "200 .*<duplications>1<",
 		brca2 + "?content-type=text/x-phyloxml":      "200 .*<phyloxml",
 		brca2 + "?content-type=text/x-orthoxml+xml":  "200 .*<orthologGroup.*<paralogGroup",
