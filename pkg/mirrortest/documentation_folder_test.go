@@ -118,6 +118,13 @@ func rerunIsolated(t *testing.T) {
 	bin := t.TempDir()
 	Build(t, Root(t), bin)
 
+	// The inner run has no network. A workspace needs the go.mod of every module, also of those that nothing builds.
+	graph := exec.Command("go", "mod", "graph")
+	graph.Dir = Root(t)
+	if out, err := graph.CombinedOutput(); err != nil {
+		t.Fatalf("go mod graph: %v\n%s", err, out)
+	}
+
 	// The inner run keeps a selection of subtests.
 	selection := "^" + t.Name() + "$"
 	if _, subtests, ok := strings.Cut(flag.Lookup("test.run").Value.String(), "/"); ok {
