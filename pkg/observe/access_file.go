@@ -55,20 +55,60 @@ func (a *AccessLog) startFile(f *os.File) *logFile {
 // replace directs further writes to f. A write in progress still finishes in the previous file.
 func (l *logFile) replace(f *os.File) { l.current.Swap(f).Close() }
 
-// Write appends lines. If the disk fills up within a line, Write removes the partial line. Otherwise a rotation or
-// another process could separate it from its rest.
+// Write appends lines. If a rotation closes the file first, the rest goes to the new file.
 func (l *logFile) Write(lines []byte) (int, error) {
 	f := l.current.Load()
-	n, err := f.Write(lines)
-	if errors.Is(err, os.ErrClosed) && f != l.current.Load() {
-		more, err := l.Write(lines[n:])
-		return n + more, err
+	written, err := appendLines(f, lines)
+
+	rotated := f != l.current.Load()
+	if errors.Is(err, os.ErrClosed) && rotated {
+		more, err := l.Write(lines[written:])
+		return written + more, err
 	}
-	if whole := bytes.LastIndexByte(lines[:n], '\n') + 1; err != nil && whole < n {
-		end, seekErr := f.Seek(0, io.SeekCurrent)
-		if seekErr == nil && end == fileSize(f) && f.Truncate(end-int64(n-whole)) == nil {
-			n = whole
+
+	return written, err
+}
+
+// appendLines writes lines to f. If the disk fills up within a line, it removes the partial line. Otherwise a rotation
+// or another process could separate that line from its rest.
+func appendLines(f *os.File, lines []byte) (written int, err error) {
+	raw, err := f.SyscallConn()
+	if err != nil {
+		return 0, err
+	}
+
+	// Control keeps the descriptor open for the repair, even if a rotation closes f during the write.
+	controlErr := raw.Control(func(fd uintptr) {
+		written, err = f.Write(lines)
+		if err == nil {
+			return
 		}
+
+		whole := bytes.LastIndexByte(lines[:written], '\n') + 1
+		if whole < written && takeBack(int(fd), written-whole) {
+			written = whole
+		}
+	})
+	if controlErr != nil {
+		return 0, os.ErrClosed // its only cause
 	}
-	return n, err
+
+	return written, err
+}
+
+// takeBack removes the last count bytes written to fd, and reports whether it did. It leaves a file alone to which
+// another process has appended since.
+func takeBack(fd, count int) bool {
+	end, err := syscall.Seek(fd, 0, io.SeekCurrent)
+	if err != nil {
+		return false
+	}
+
+	var info syscall.Stat_t
+	err = syscall.Fstat(fd, &info)
+	if err != nil || info.Size != end {
+		return false
+	}
+
+	return syscall.Ftruncate(fd, end-int64(count)) == nil
 }

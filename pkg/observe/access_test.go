@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"sync"
 	"syscall"
@@ -90,14 +91,69 @@ func TestAccessLogChanges(t *testing.T) {
 	}
 }
 
-// A file size limit acts as a full disk. The rotated file ends with a whole line, and the new file gets the rest.
-func TestAccessLogFullDisk(t *testing.T) {
+// limitFileSize makes writes beyond size fail, as on a full disk. The limit ends with the test, or with a call of lift.
+func limitFileSize(t *testing.T, size uint64) (lift func()) {
 	var before syscall.Rlimit
 	syscall.Getrlimit(syscall.RLIMIT_FSIZE, &before)
-	if err := syscall.Setrlimit(syscall.RLIMIT_FSIZE, &syscall.Rlimit{Cur: 1<<20 + 1, Max: before.Max}); err != nil {
+
+	err := syscall.Setrlimit(syscall.RLIMIT_FSIZE, &syscall.Rlimit{Cur: size, Max: before.Max})
+	if err != nil {
 		t.Skip(err)
 	}
-	defer syscall.Setrlimit(syscall.RLIMIT_FSIZE, &before)
+
+	lift = func() { syscall.Setrlimit(syscall.RLIMIT_FSIZE, &before) }
+	t.Cleanup(lift)
+
+	return lift
+}
+
+// The disk fills up within a line, while a rotation closes the file. The rotated file keeps no part of that line.
+func TestRotationDuringFailedWrite(t *testing.T) {
+	const room = 1 << 20
+	limitFileSize(t, room)
+
+	oneLine := strings.Repeat("x", 9999) + "\n"
+	lines := []byte(strings.Repeat(oneLine, 2*room/len(oneLine)))
+	path := filepath.Join(t.TempDir(), "access.log")
+
+	open := func(path string) *os.File {
+		f, err := openLog(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		return f
+	}
+
+	for round := range 50 {
+		os.Remove(path)
+		rotated, next := open(path), open(os.DevNull)
+
+		var log logFile
+		log.current.Store(rotated)
+
+		var writer sync.WaitGroup
+		writer.Go(func() { log.Write(lines) })
+
+		for fileSize(rotated) == 0 {
+			runtime.Gosched()
+		}
+
+		log.replace(next)
+		writer.Wait()
+		next.Close()
+
+		size := len(content(t, path))
+		if size%len(oneLine) != 0 {
+			t.Fatalf("round %d: %d bytes in lines of %d", round, size, len(oneLine))
+		}
+	}
+}
+
+// After a full disk, the rotated file ends with a whole line, and the new file gets the rest.
+func TestAccessLogFullDisk(t *testing.T) {
+	liftLimit := limitFileSize(t, 1<<20+1)
+
 	synctest.Test(t, func(t *testing.T) {
 		var events bytes.Buffer
 		l := &Logs{Access: &AccessLog{events: NewLogger(&events, true, slog.LevelInfo)}}
@@ -106,11 +162,15 @@ func TestAccessLogFullDisk(t *testing.T) {
 		for range 1000 {
 			l.Access.Log(o)
 		}
+
 		time.Sleep(time.Second)
+		synctest.Wait() // a write in progress would finish in the rotated file, once there is room
+
 		os.Rename(file, file+".1")
 		configure(t, l, file, Combined)
-		syscall.Setrlimit(syscall.RLIMIT_FSIZE, &before)
+		liftLimit()
 		l.Access.close()
+
 		one, dropped := string(new(line).format(Combined, o)), int(l.Access.losses.lines.Load())
 		old, next := content(t, file+".1"), content(t, file)
 		if len(old)%len(one) != 0 || next == "" || old+next != strings.Repeat(one, 1000-dropped) {
