@@ -19,6 +19,9 @@
 // failure. It starts further probes every Config.Fast, each on its own connection. Recovery is probed every
 // Config.Interval.
 //
+// The probes of an origin that responds late do not overlap (busy.go). Otherwise each edge would multiply its probes
+// of every endpoint class, and keep a busy origin overloaded.
+//
 // A slow origin and a hung one look alike until the slow one responds. Clients must not wait that long for a hung
 // origin, so one probe at a time does (slow.go). The origin is unreachable until that probe gets its response.
 //

@@ -152,8 +152,9 @@ type Health struct {
 // target holds the state of one watched Target.
 type target struct {
 	Target
-	stop context.CancelFunc
-	wake chan struct{} // capacity 1: a client request failed
+	server server
+	stop   context.CancelFunc
+	wake   chan struct{} // capacity 1: a client request failed
 
 	// Guarded by Health.mu.
 	machine                 machine
@@ -166,6 +167,7 @@ type target struct {
 	noOrigin, slowOrigin    bool
 	datasets                datasetHealth
 	slowness                slowness
+	busyUntil               time.Time // no probes overlap before this time
 	suspect                 bool      // a successful connect no longer proves health
 	silent                  bool      // the last probe connected but got no response
 	timedOut                bool      // the last failure was a timeout
@@ -275,6 +277,7 @@ func (h *Health) reconcile(ctx context.Context, wg *sync.WaitGroup, want []Targe
 		watched, stop := context.WithCancel(ctx)
 		t := &target{
 			Target:  w,
+			server:  serverOf(w),
 			stop:    stop,
 			wake:    make(chan struct{}, 1),
 			machine: newMachine(h.conf.Failures, h.conf.Successes, w.ConnectOnly, damped, now),

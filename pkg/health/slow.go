@@ -3,7 +3,6 @@ package health
 import (
 	"context"
 	"net/http/httptrace"
-	"net/url"
 	"sync/atomic"
 	"time"
 )
@@ -149,14 +148,8 @@ func (h *Health) inheritSlowness(t *target) {
 	}
 
 	for _, other := range h.targets {
-		if other.slowness.latency > t.slowness.latency && sameServer(t.Target, other.Target) {
+		if other.slowness.latency > t.slowness.latency && other.server == t.server {
 			t.slowness.latency, t.rtt = other.slowness.latency, other.rtt
 		}
 	}
-}
-
-func sameServer(a, b Target) bool {
-	x, errX := url.Parse(a.URL)
-	y, errY := url.Parse(b.URL)
-	return errX == nil && errY == nil && x.Host == y.Host && a.Host == b.Host
 }

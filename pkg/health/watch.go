@@ -20,6 +20,7 @@ type pace struct {
 	interval, fast, timeout time.Duration // from Config; timeout is the upper limit
 	rtt                     time.Duration // 0 if unknown
 	slow                    bool          // the target is slow, so overlapping probes would only add to its load
+	busyUntil               time.Time     // the same holds until this time, because the server responds late
 }
 
 // late returns how long a probe may wait before fast probing starts.
@@ -48,16 +49,22 @@ func (p pace) next(state State, pending bool, last, oldest time.Time, inFlight i
 		return time.Time{}, false
 	case inFlight > 0 && state != Serving && state != Draining:
 		return time.Time{}, false // no client depends on a quick verdict
-	case pending:
-		return last.Add(p.fast), true
-	case inFlight == 0:
-		return last.Add(gap), true
 	}
+
 	at = last.Add(gap)
-	if hurry := later(last.Add(p.fast), oldest.Add(p.late())); hurry.Before(at) {
+	if pending {
+		at = last.Add(p.fast)
+	}
+	if inFlight == 0 {
+		return at, true
+	}
+
+	hurry := later(last.Add(p.fast), oldest.Add(p.late()))
+	if hurry.Before(at) {
 		at = hurry
 	}
-	return at, true
+
+	return later(at, p.busyUntil), true
 }
 
 func later(a, b time.Time) time.Time {
@@ -91,7 +98,12 @@ func (h *Health) watch(ctx context.Context, t *target, spec Target) {
 		case <-ctx.Done():
 			return
 		case <-timer.C:
-			plan := h.planProbe(t, spec, h.paceOf(t, interval).limit(), !waiting)
+			current := h.paceOf(t, interval)
+			if len(inFlight) > 0 && time.Now().Before(current.busyUntil) {
+				break // the server has become busy since the timer was set
+			}
+
+			plan := h.planProbe(t, spec, current.limit(), !waiting)
 			waiting = waiting || plan.patience > 0
 
 			last, gap = plan.began, jitter(interval)
@@ -168,7 +180,7 @@ func (h *Health) paceOf(t *target, interval time.Duration) pace {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return pace{interval: interval, fast: min(h.conf.Fast, interval), timeout: h.conf.Timeout, rtt: t.rtt,
-		slow: t.slowness.slow()}
+		slow: t.slowness.slow(), busyUntil: t.busyUntil}
 }
 
 func (h *Health) verdict(t *target) (s State, pending bool) {
@@ -184,6 +196,8 @@ func (h *Health) probed(t *target, got result, now time.Time) {
 	if h.targets[t.ID] != t {
 		return
 	}
+
+	h.noteBusy(t, got, now)
 
 	if got.slow() {
 		h.probedSlowly(t, got, now)

@@ -1,0 +1,40 @@
+package health
+
+import (
+	"net/url"
+	"time"
+)
+
+// busyFor is how long an origin counts as busy after a late response.
+const busyFor = time.Second
+
+// server identifies the server behind a target. An origin has a target for each endpoint class.
+type server struct {
+	address string // host and port of the URL
+	host    string // Target.Host
+}
+
+func serverOf(t Target) server {
+	u, err := url.Parse(t.URL)
+	if err != nil {
+		return server{address: t.URL, host: t.Host}
+	}
+
+	return server{address: u.Host, host: t.Host}
+}
+
+// noteBusy marks all targets of an origin as busy if got is a late response. Such an origin does not hang, so
+// overlapping probes would only add to its load. The caller holds h.mu.
+func (h *Health) noteBusy(t *target, got result, now time.Time) {
+	usual := pace{timeout: h.conf.Timeout, rtt: t.rtt}
+	respondedLate := got.outcome == succeeded && got.took > usual.late()
+	if t.Kind != Origin || !respondedLate {
+		return
+	}
+
+	for _, other := range h.targets {
+		if other.server == t.server {
+			other.busyUntil = now.Add(busyFor)
+		}
+	}
+}
