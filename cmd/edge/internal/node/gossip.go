@@ -39,7 +39,7 @@ func (n *node) onStatement(topic string) {
 	case topicRegion:
 		n.maps.Notice()
 	default:
-		n.refresh()
+		n.changes.notice()
 	}
 }
 

@@ -52,6 +52,7 @@ type node struct {
 	purgeLog    purgeLog
 	departure   departure
 	stalls      stall.Watcher
+	changes     changes
 
 	regions   *region.Watcher   // the regions folder
 	revisions *revision.Replica // the region files in force: signed ones, or else the folder's
@@ -85,6 +86,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (*node, erro
 		config: c, version: version, logger: logs.Events, accessLog: logs.Access,
 		metrics:   observe.NewMetrics(c.Node, string(c.Region)),
 		transport: fetch.NewPool(c.Roots, c.Timeouts.Connect),
+		changes:   newChanges(),
 	}
 	n.report, n.reloader = &reporter{node: n}, &reloader{node: n}
 	n.memory.setCache(c.Memory)
@@ -164,7 +166,8 @@ func (n *node) openCache() (err error) {
 }
 
 func (n *node) openHealth() error {
-	n.health = health.New(health.Config{Targets: n.targets, Roots: n.config.Roots, Logger: n.logger, OnChange: n.refresh})
+	n.health = health.New(health.Config{Targets: n.targets, Roots: n.config.Roots, Logger: n.logger,
+		OnChange: n.changes.notice})
 	return nil
 }
 

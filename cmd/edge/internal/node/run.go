@@ -75,6 +75,7 @@ func (n *node) start(ctx context.Context, t *tasks, l *listeners) (leave func())
 	}
 	n.refresh() // the first probes must include the nodes that claimName found
 	n.purgeLog.start(t)
+	t.start("network changes", n.followChanges)
 	t.start("health", n.health.Run)
 	t.start("edge", n.edge.Run)
 	t.start("reload", n.reloader.reloadOnHangup)
