@@ -31,8 +31,8 @@ func newNamespace(name string) (*namespace, error) {
 	n := &namespace{name: name, work: make(chan func())}
 	ready := make(chan error)
 	go func() {
-		runtime.LockOSThread()                                          // never unlocked, so the thread exits with this goroutine
-		unix.Setpriority(unix.PRIO_PROCESS, unix.Gettid(), programNice) // best effort
+		runtime.LockOSThread()                             // never unlocked, so the thread exits with this goroutine
+		schedule(unix.Gettid(), programNice, programSlack) // best effort
 		err := n.enter()
 		ready <- err
 		if err != nil {

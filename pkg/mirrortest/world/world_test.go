@@ -51,19 +51,36 @@ var (
 // All packets pass through this process. If the programs could starve it, their retries would only add to its queue.
 const forwarderNice, programNice = -20, -10
 
+// The hosts share a few cores, and each idle Go program wakes thousands of times a second to check its threads. With a
+// timer slack, the kernel joins those wakeups. Timers fire later by at most that time, which counts against the limits.
+const forwarderSlack, programSlack = time.Millisecond, 4 * time.Millisecond
+
 // raisePriority schedules this process and its children before other work. Nodes that get no CPU time look like a
 // network failure.
 func raisePriority(t *testing.T) {
 	debug.SetGCPercent(800) // collections delay packets
+
 	threads, err := os.ReadDir("/proc/self/task")
-	for _, d := range threads {
-		if id, perr := strconv.Atoi(d.Name()); perr == nil {
-			err = errors.Join(err, unix.Setpriority(unix.PRIO_PROCESS, id, forwarderNice))
+	for _, thread := range threads {
+		id, parseErr := strconv.Atoi(thread.Name())
+		if parseErr == nil {
+			err = errors.Join(err, schedule(id, forwarderNice, forwarderSlack))
 		}
 	}
+
 	if err != nil {
 		t.Logf("running at normal priority: %v", err)
 	}
+}
+
+// schedule sets a thread's priority and timer slack. The threads and processes that it starts inherit both.
+func schedule(thread, nice int, slack time.Duration) error {
+	slackFile := fmt.Sprintf("/proc/%d/timerslack_ns", thread)
+
+	return errors.Join(
+		unix.Setpriority(unix.PRIO_PROCESS, thread, nice),
+		os.WriteFile(slackFile, fmt.Append(nil, slack.Nanoseconds()), 0),
+	)
 }
 
 func TestWorld(t *testing.T) {
