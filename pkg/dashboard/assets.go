@@ -31,15 +31,16 @@ type assets struct {
 }
 
 type asset struct {
-	mediaType     string
-	plain, zipped []byte
-	imports       []string // modules that a script imports statically
+	mediaType string
+	plain     []byte
+	zipped    func() []byte // compresses at the first call, so that a node starts sooner
+	imports   []string      // modules that a script imports statically
 }
 
 var mediaTypes = map[string]string{".css": "text/css; charset=utf-8", ".js": "text/javascript; charset=utf-8",
 	".svg": "image/svg+xml"}
 
-// sharedAssets compresses the files once in a process. They never change.
+// sharedAssets reads the files once in a process. They never change.
 var sharedAssets = sync.OnceValues(newAssets)
 
 func newAssets() (*assets, error) {
@@ -59,15 +60,21 @@ func newAssets() (*assets, error) {
 		}
 		name = path.Base(name)
 		fmt.Fprintf(sum, "%s %d\n%s", name, len(text), text)
-		var zipped bytes.Buffer
-		z := newZipper(gzip.BestCompression)
-		z.Reset(&zipped)
-		writeAndClose(z, text)
-		a.files[name] = asset{mediaType, text, zipped.Bytes(), importsOf(text)}
+
+		zipped := sync.OnceValue(func() []byte { return zipAsset(text) })
+		a.files[name] = asset{mediaType, text, zipped, importsOf(text)}
 		return nil
 	})
 	a.base = AssetPath + hex.EncodeToString(sum.Sum(nil)[:8]) + "/"
 	return a, err
+}
+
+func zipAsset(text []byte) []byte {
+	var zipped bytes.Buffer
+	z := newZipper(gzip.BestCompression)
+	z.Reset(&zipped)
+	writeAndClose(z, text)
+	return zipped.Bytes()
 }
 
 var importStatement = regexp.MustCompile(`(?m)^(?:import|import [^;']*from|export [^;'=]*from) '\./([^']+)';`)
@@ -122,7 +129,7 @@ func (a *assets) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	body, tag := f.plain, strings.Trim(strings.TrimPrefix(a.base, AssetPath), "/")
 	if acceptsGzip(r) {
 		h.Set("Content-Encoding", "gzip")
-		body, tag = f.zipped, tag+"-gzip"
+		body, tag = f.zipped(), tag+"-gzip"
 	}
 	h.Set("ETag", `"`+tag+`"`)
 	http.ServeContent(w, r, path.Base(r.URL.Path), time.Time{}, bytes.NewReader(body))

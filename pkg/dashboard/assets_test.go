@@ -67,7 +67,7 @@ func TestAssets(t *testing.T) {
 			t.Errorf("%s: %d %v", url, w.Code, w.Header())
 		}
 		z := get(url, "Accept-Encoding", "br;q=1, gzip;q=0.5")
-		if z.Header().Get("Content-Encoding") != "gzip" || z.Body.String() != string(f.zipped) ||
+		if z.Header().Get("Content-Encoding") != "gzip" || z.Body.String() != string(f.zipped()) ||
 			z.Header().Get("ETag") == w.Header().Get("ETag") {
 			t.Errorf("%s: %v", url, z.Header())
 		}
@@ -108,7 +108,7 @@ func TestNetworkPageSize(t *testing.T) {
 	total := w.Body.Len()
 	for name, a := range p.assets.files {
 		if strings.HasPrefix(name, "network") {
-			total += len(a.zipped)
+			total += len(a.zipped())
 		}
 	}
 	if total > 60_000 {

@@ -133,7 +133,7 @@ func TestAssetBudgets(t *testing.T) {
 
 		size := 0
 		for _, asset := range assetsOf(parsed(t, page)) {
-			size += len(p.assets.files[asset].zipped)
+			size += len(p.assets.files[asset].zipped())
 		}
 
 		t.Logf("%s: %d bytes", name, size)
@@ -144,7 +144,7 @@ func TestAssetBudgets(t *testing.T) {
 
 	size := 0
 	for _, asset := range p.assets.files {
-		size += len(asset.zipped)
+		size += len(asset.zipped())
 	}
 	if size > inAll {
 		t.Errorf("%d bytes of assets, compressed; %d are allowed", size, inAll)
