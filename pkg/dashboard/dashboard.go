@@ -49,13 +49,14 @@ type Pages struct {
 	research          map[string]*template.Template // by the page's name
 	assets            *assets
 	zippers           sync.Pool     // *gzip.Writer
+	buffers           sync.Pool     // *bytes.Buffer, for a page before its compression
 	slots             chan struct{} // semaphore that limits concurrent renders
 	explorerPage      explorer.Page
 	history           *history.Store  // nil hides the graphs
 	credits           func() []Credit // may be nil
 }
 
-// New parses the embedded templates and compresses the assets. An error means a bug in this package.
+// New parses the embedded templates and reads the assets. An error means a bug in this package.
 func New() (*Pages, error) {
 	a, err := sharedAssets()
 	if err != nil {
@@ -63,6 +64,8 @@ func New() (*Pages, error) {
 	}
 	p := &Pages{assets: a, slots: make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2))}
 	p.zippers.New = func() any { return newZipper(gzip.BestSpeed) }
+	p.buffers.New = func() any { return new(bytes.Buffer) }
+
 	if p.explorer, err = p.parse(explorer.Template); err != nil {
 		return nil, fmt.Errorf("dashboard: explorer page: %w", err)
 	}
@@ -182,10 +185,21 @@ func (p *Pages) render(ctx context.Context, t *template.Template, l layout, zipp
 	case <-ctx.Done():
 		return b, ctx.Err()
 	}
-	if err = t.ExecuteTemplate(&b, "layout.tmpl", l); err == nil && zipped {
-		b = p.zip(b.Bytes())
+
+	if !zipped {
+		err = t.ExecuteTemplate(&b, "layout.tmpl", l)
+		return b, err
 	}
-	return b, err
+
+	plain := p.buffers.Get().(*bytes.Buffer)
+	defer p.buffers.Put(plain)
+	plain.Reset()
+
+	err = t.ExecuteTemplate(plain, "layout.tmpl", l)
+	if err != nil {
+		return b, err
+	}
+	return p.zip(plain.Bytes()), nil
 }
 
 func stamp(t time.Time) string {
