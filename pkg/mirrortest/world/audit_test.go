@@ -59,7 +59,7 @@ func (r *round) startAudit() *audit {
 	for _, h := range r.nodes {
 		for i, k := range a.document.keys[:2] {
 			wg.Go(func() {
-				for ; ctx.Err() == nil; wait(sampleEvery) {
+				for ; ctx.Err() == nil; wait(pause(sampleEvery)) {
 					a.record(r.sample(h, k, i == 0))
 				}
 			})

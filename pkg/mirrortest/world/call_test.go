@@ -95,7 +95,7 @@ func (w *World) repeat(client *http.Client, nodes []*host, next func(n int) call
 		loops.Go(func() {
 			for n := i; ctx.Err() == nil; n += len(nodes) {
 				replies[i] = append(replies[i], send(client, h, next(n)))
-				wait(sampleEvery)
+				wait(pause(sampleEvery))
 			}
 		})
 	}

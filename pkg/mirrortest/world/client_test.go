@@ -90,7 +90,7 @@ func (w *World) startTraffic() *traffic {
 				return http.ErrUseLastResponse
 			},
 				Transport: &http.Transport{DialContext: c.dial, DisableKeepAlives: kind == navigate, MaxIdleConnsPerHost: 2}}
-			t.wg.Go(func() { c.loop(ctx, time.Duration(3*i+j)*pace/18) })
+			t.wg.Go(func() { c.loop(ctx, time.Duration(3*i+j)*pause(pace)/18) })
 		}
 	}
 	return t
@@ -155,7 +155,7 @@ func (c *client) loop(ctx context.Context, first time.Duration) {
 			return
 		case <-timer.C:
 		}
-		timer.Reset(pace)
+		timer.Reset(pause(pace))
 		if n%20 == 19 {
 			c.http.CloseIdleConnections() // so that names are resolved now and then
 		}

@@ -120,10 +120,7 @@ func newWorld(t testing.TB, s setup) *World {
 		return h
 	}
 	for _, s := range append(sites[:len(sites):len(sites)], oceania) {
-		for i, addr := range s.nodes {
-			if addr == "" {
-				continue
-			}
+		for i, addr := range s.addresses() {
 			h := add(fmt.Sprintf("%s-%d", s.region, i+1), addr, s.lat, s.lon)
 			if h.region = s.region; s.region == oceania.region {
 				w.added = h
@@ -247,8 +244,7 @@ func until(limit time.Duration, try func() error) (time.Duration, error) {
 	}
 }
 
-// settled waits until every running node sees every region serving with both
-// its nodes.
+// settled waits until every running node sees every region serving with all its nodes.
 func (w *World) settled(limit time.Duration) time.Duration {
 	w.t.Helper()
 	return w.within(limit, "every node sees all nodes serving", func() error {
@@ -261,7 +257,8 @@ func (w *World) settled(limit time.Duration) time.Duration {
 				return fmt.Errorf("%s has no catalogue", h.name)
 			}
 			for _, g := range r.Regions {
-				if g.Name != "oceania" && (g.State != "serving" || g.Nodes != 2) {
+				complete := g.State == "serving" && g.Nodes == len(siteOf(string(g.Name)).addresses())
+				if g.Name != "oceania" && !complete {
 					return fmt.Errorf("%s sees %s %s, with %d nodes: %s", h.name, g.Name, g.State, g.Nodes, g.Why)
 				}
 			}

@@ -35,6 +35,17 @@ var sites = []site{
 	{"africa", "ZA", -26.2023, 28.0436, []string{"AF"}, [2]string{"146.141.1.11", "146.141.1.12"}},
 }
 
+// addresses returns the addresses of the nodes that run. The short suite needs a second node only in two regions.
+func (s site) addresses() []string {
+	short := *which == shortSuite && !*strict
+	needsTwo := s.region == "europe" || s.region == "asia"
+
+	if s.nodes[1] == "" || short && !needsTwo {
+		return s.nodes[:1]
+	}
+	return s.nodes[:]
+}
+
 // oceania is the region that a scenario adds. It has one node.
 var oceania = site{"oceania", "AU", -33.8678, 151.2073, []string{"OC"}, [2]string{"150.203.1.11"}}
 

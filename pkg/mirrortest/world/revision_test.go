@@ -61,7 +61,7 @@ func revisionApplied(r *round) {
 		// A client that was redirected just before a drain is proxied to the drained region's neighbour.
 		r.t.expecting(step.expected)
 		r.t.ended(time.Now())
-		r.undisturbed(2 * pace)
+		r.undisturbed(2 * pause(pace))
 		r.noFailures("clients failed", r.f.outs[earlier:], func(o outcome) bool { return o.begin.After(begin) })
 	}
 }
@@ -77,7 +77,7 @@ func (r *round) routedTo(region string, client home, begin time.Time) time.Durat
 	took := make([]time.Duration, len(r.nodes))
 	onAll(r.nodes, func(i int, h *host) {
 		var err error
-		for ; time.Since(begin) < outlast(routedWithin); wait(askEvery) {
+		for ; time.Since(begin) < outlast(routedWithin); wait(pause(askEvery)) {
 			var x status.Explanation
 			x, err = r.decision(h, client)
 			if string(x.Region) == region {

@@ -31,7 +31,7 @@ type round struct {
 const (
 	failover = 3 * time.Second // limit for a failed region to leave all decisions
 	hold     = 6 * time.Second // duration of a fault
-	patience = 3               // factor on the limits without -strict
+	patience = 3               // factor on limits and on pauses between requests, without -strict
 	heal     = 2 * time.Minute // allows for flap damping, which lasts a minute after a fault
 )
 
@@ -276,6 +276,14 @@ func allowed(limit time.Duration) time.Duration {
 		return limit
 	}
 	return patience * limit
+}
+
+// pause returns the time between two requests of a loop, extended without -strict.
+func pause(usual time.Duration) time.Duration {
+	if *strict {
+		return usual
+	}
+	return patience * usual
 }
 
 func (r *round) logf(format string, args ...any) {

@@ -34,7 +34,7 @@ func askOnce(r *round) {
 		want[1] = 1
 	}
 	r.awaitShields(int(want[0] + want[1]))
-	wait(2 * time.Duration(len(targets)) * pace)
+	wait(2 * time.Duration(len(targets)) * pause(pace))
 	r.t.ended(time.Now())
 	metric := func() (sum int64) {
 		for _, h := range r.nodes {

@@ -36,7 +36,7 @@ func (w *World) watch(nodes []*host, clients []home) (end func() []decision) {
 	var all []decision
 	for _, h := range nodes {
 		wg.Go(func() {
-			tick := time.NewTicker(pollEvery)
+			tick := time.NewTicker(pause(pollEvery))
 			defer tick.Stop()
 			for i := 0; ; i++ {
 				select {

@@ -5,7 +5,7 @@
 // distance.
 //
 //	make e2e-world                                            all scenarios
-//	go test ./pkg/mirrortest/world                            four of them, one round each
+//	go test ./pkg/mirrortest/world                            four of them with seven nodes, one round each
 //	go test ./pkg/mirrortest/world -v -scenarios 'GeoIP.*' -rounds 1
 //
 // TestTutorial uses the same hosts to run docs/tutorial.md.
@@ -16,6 +16,9 @@
 // therefore cleans up even after a crashed test.
 //
 // The forwarder runs in the test's process, so a function call controls it.
+//
+// The short suite has fewer nodes and requests, because ten nodes need most of a core even without clients. On a machine
+// with full CPUs, nodes miss their probes, and flap damping then excludes them for a minute.
 //
 // Routing decisions are sampled from inside each node's namespace, so the figures exclude the delay of the sampling.
 //
@@ -39,12 +42,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+// shortSuite names the scenarios that CI runs.
+const shortSuite = "node killed|region killed|revision applied|purge in a partition"
+
 var (
-	which = flag.String("scenarios", "node killed|region killed|revision applied|purge in a partition",
-		"regular expression of the scenarios to run; .* for all")
+	which    = flag.String("scenarios", shortSuite, "regular expression of the scenarios to run; .* for all")
 	rounds   = flag.Int("rounds", 1, "rounds of each scenario; 0: the scenario's full number")
 	dir      = flag.String("dir", "", "folder that keeps the nodes' files and logs; default: a temporary folder")
-	strict   = flag.Bool("strict", false, "enforce the exact time limits; without it they are tripled, for busy machines")
+	strict   = flag.Bool("strict", false, "use the exact time limits and the full load; the default suits slow machines")
 	recovery = flag.Bool("recovery", true, "with -strict, wait until all nodes serve again; about a minute per scenario")
 )
 
@@ -85,7 +90,7 @@ func schedule(thread, nice int, slack time.Duration) error {
 
 func TestWorld(t *testing.T) {
 	if testing.Short() {
-		t.Skip("-short: starts 22 processes")
+		t.Skip("-short: starts a whole network")
 	}
 	if why := skipReason(); why != "" {
 		t.Skip(why)
