@@ -20,7 +20,8 @@
 // Config.Interval.
 //
 // The probes of an origin that responds late do not overlap (busy.go). Otherwise each edge would multiply its probes
-// of every endpoint class, and keep a busy origin overloaded.
+// of every endpoint class, and keep a busy origin overloaded. When an origin responds to no probe at all, its first
+// timeout starts the probes of all its classes (hang.go).
 //
 // A slow origin and a hung one look alike until the slow one responds. Clients must not wait that long for a hung
 // origin, so one probe at a time does (slow.go). The origin is unreachable until that probe gets its response.

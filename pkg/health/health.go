@@ -154,7 +154,7 @@ type target struct {
 	Target
 	server server
 	stop   context.CancelFunc
-	wake   chan struct{} // capacity 1: a client request failed
+	wake   chan struct{} // capacity 1: a client request or another class failed
 
 	// Guarded by Health.mu.
 	machine                 machine
@@ -168,6 +168,7 @@ type target struct {
 	datasets                datasetHealth
 	slowness                slowness
 	busyUntil               time.Time // no probes overlap before this time
+	hurried                 bool      // another class has timed out, so the next probe is due
 	suspect                 bool      // a successful connect no longer proves health
 	silent                  bool      // the last probe connected but got no response
 	timedOut                bool      // the last failure was a timeout

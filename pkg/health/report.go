@@ -33,10 +33,8 @@ func (h *Health) ReportFailure(id string, err error) {
 		changed := h.step(t, sample{outcome: failed, request: true, err: text}, time.Now())
 		h.publishOne(t, changed)
 	}
-	select {
-	case t.wake <- struct{}{}:
-	default:
-	}
+
+	t.wakeWatcher()
 }
 
 // connected reports whether a failed request had a connection. The failure may then be specific to that request,

@@ -186,7 +186,7 @@ func (h *Health) paceOf(t *target, interval time.Duration) pace {
 func (h *Health) verdict(t *target) (s State, pending bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return t.machine.state, t.machine.pending()
+	return t.machine.state, t.machine.pending() || t.hurried
 }
 
 // probed records a probe's result.
@@ -197,7 +197,9 @@ func (h *Health) probed(t *target, got result, now time.Time) {
 		return
 	}
 
+	t.hurried = false
 	h.noteBusy(t, got, now)
+	h.noteSilence(t, got)
 
 	if got.slow() {
 		h.probedSlowly(t, got, now)

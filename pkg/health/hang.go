@@ -1,0 +1,38 @@
+package health
+
+// noteSilence hurries the probes of all endpoint classes of an origin if got is a timeout, and the origin has responded
+// to no probe meanwhile. An origin counts as hung only when every class does, so clients would otherwise wait for the
+// class whose turn comes last. The caller holds h.mu.
+func (h *Health) noteSilence(t *target, got result) {
+	isNews := t.Kind == Origin && got.timedOut && t.machine.state == Serving
+	if !isNews {
+		return
+	}
+
+	var classes []*target
+	for _, other := range h.targets {
+		if other.server != t.server {
+			continue
+		}
+		if other.answered.After(got.began) || other.slowness.slow() {
+			return
+		}
+
+		classes = append(classes, other)
+	}
+
+	for _, class := range classes {
+		if class != t && class.machine.state == Serving {
+			class.hurried = true
+			class.wakeWatcher()
+		}
+	}
+}
+
+// wakeWatcher makes the target's watcher plan its next probe again. It does not block.
+func (t *target) wakeWatcher() {
+	select {
+	case t.wake <- struct{}{}:
+	default:
+	}
+}
