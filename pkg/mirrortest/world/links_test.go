@@ -18,7 +18,7 @@ func regionIsolated(r *round) {
 	wait(time.Second)
 	r.collect()
 	foreign := homes
-	outer, inner := r.watch(r.except(victim), its), r.watch(nodes, foreign)
+	outer, inner := r.watch(r.except(victim), its), r.watchIsolated(nodes, foreign)
 	broken := time.Now()
 	mend := r.fw.apply(effect{from: inside, to: r.outside(inside), both: true, block: true})
 	r.t.side.Store(&inside)

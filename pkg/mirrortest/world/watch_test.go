@@ -23,13 +23,26 @@ type decision struct {
 	nearest  string
 	action   string
 	region   string // where the request would go
-	isolated bool   // the node reported isolation just before
+	isolated bool   // the node reported isolation just before; only watchIsolated sets it
 }
 
 const pollEvery = 100 * time.Millisecond
 
 // watch samples how nodes route page loads of clients. end stops the sampling and returns the decisions.
 func (w *World) watch(nodes []*host, clients []home) (end func() []decision) {
+	return w.sampleRoutes(nodes, clients, func(*host) bool { return false })
+}
+
+// watchIsolated is like watch, and also sets decision.isolated. That takes a whole status report for each sample. For all
+// nodes, those reports would take a quarter of the world's CPU time.
+func (w *World) watchIsolated(nodes []*host, clients []home) (end func() []decision) {
+	return w.sampleRoutes(nodes, clients, func(h *host) bool {
+		report, err := w.report(h)
+		return err == nil && report.Isolated
+	})
+}
+
+func (w *World) sampleRoutes(nodes []*host, clients []home, isIsolated func(*host) bool) (end func() []decision) {
 	ctx, stop := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
 	var mu sync.Mutex
@@ -44,15 +57,18 @@ func (w *World) watch(nodes []*host, clients []home) (end func() []decision) {
 					return
 				case <-tick.C:
 				}
+
 				c := clients[i%len(clients)]
-				state, _ := w.report(h)
+				isolated := isIsolated(h)
+
 				var x status.Explanation
 				at := time.Now()
 				if w.ask(h, "/route?"+url.Values{"addr": {c.addr}, "navigate": {"1"}}.Encode(), &x) != nil {
 					continue // the node is not running
 				}
+
 				mu.Lock()
-				all = append(all, decision{at, h.name, c.continent, string(x.Nearest), x.Action, string(x.Region), state.Isolated})
+				all = append(all, decision{at, h.name, c.continent, string(x.Nearest), x.Action, string(x.Region), isolated})
 				mu.Unlock()
 			}
 		})
