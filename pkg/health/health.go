@@ -67,6 +67,8 @@ type TargetStatus struct {
 	Err    string    // the last error, until a success clears it
 	// RTT is the smoothed duration of successful probes, or 0 before the first.
 	RTT time.Duration
+	// LastRTT is the duration of the last successful probe, or 0 before the first.
+	LastRTT time.Duration
 	// Release and Tag are the Ensembl-Release and ETag headers from the last successful probe.
 	Release, Tag string
 	// Catalogue is the hash of an origin's catalogue, from the Mirror-Catalogue header. It may be empty.
@@ -108,7 +110,7 @@ type View struct {
 	Status map[string]TargetStatus // by Target.ID
 	// Generation increases with each change that can affect routing: a target was added, removed or redefined,
 	// or its State, Back, Slow, Release, Tag, Catalogue, Without, NoOrigin, SlowOrigin or Datasets changed.
-	// LastOK, RTT and Latency do not affect it.
+	// LastOK, RTT, LastRTT and Latency do not affect it.
 	Generation uint64
 }
 
@@ -158,7 +160,7 @@ type target struct {
 
 	// Guarded by Health.mu.
 	machine                 machine
-	rtt                     time.Duration
+	rtt, lastRTT            time.Duration
 	lastGoodStart           time.Time // start of the last successful probe
 	answered                time.Time // arrival of the last successful response
 	release, tag, catalogue string
@@ -367,7 +369,7 @@ func (t *target) status() TargetStatus {
 		RTT: t.rtt, Release: t.release, Tag: t.tag, Catalogue: t.catalogue, Without: t.lost.Now(), NoOrigin: t.noOrigin,
 		Back: m.back, Slow: t.slowness.slow(), Latency: max(t.rtt, t.slowness.latency), SlowOrigin: t.slowOrigin,
 		Silent: t.silent && m.state == Unreachable, OneByOne: t.profile.oneByOne, TimedOut: t.timedOut &&
-			m.state == Unreachable, settled: m.settled(), Datasets: t.datasets.current,
+			m.state == Unreachable, settled: m.settled(), Datasets: t.datasets.current, LastRTT: t.lastRTT,
 	}
 }
 

@@ -192,6 +192,22 @@ func TestAlternatingResultsChangeNothing(t *testing.T) {
 	}, edge("a"))
 }
 
+func TestLastRTTForgetsALateProbe(t *testing.T) {
+	const late, usual = 400 * time.Millisecond, 2 * time.Millisecond
+
+	run(t, Config{}, func(f *fixture) {
+		f.net.set("a", far(late, respond(200, "")))
+		f.until("a", Serving, 2*time.Second)
+
+		f.net.set("a", far(usual, respond(200, "")))
+		f.pass(1500 * time.Millisecond)
+
+		if s := f.View().Status["a"]; s.LastRTT != usual || s.RTT < 10*usual {
+			t.Errorf("the last time is %s and the smoothed one %s", s.LastRTT, s.RTT)
+		}
+	}, edge("a"))
+}
+
 // A slow target is probed as often as a fast one.
 func TestIntervalCountsFromProbeStart(t *testing.T) {
 	run(t, Config{}, func(f *fixture) {

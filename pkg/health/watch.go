@@ -226,7 +226,7 @@ func (h *Health) probed(t *target, got result, now time.Time) {
 
 	changed := h.step(t, got.sample, now)
 	if got.outcome == succeeded {
-		t.answered = now
+		t.answered, t.lastRTT = now, got.took
 		if t.rtt == 0 {
 			t.rtt = got.took
 		}

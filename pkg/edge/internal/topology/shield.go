@@ -108,11 +108,14 @@ func nearestToOrigin(rtts map[region.Name]time.Duration, home region.Name) regio
 func (s *shieldState) update(view *health.View, now time.Time) {
 	rtts := make(map[string]steadyRTT, len(view.Status))
 	for id, t := range view.Status {
-		if t.RTT > 0 {
-			rtts[id] = s.rtts[id].next(t.RTT, now)
+		// The smoothed time would remember one late probe, such as the first of a cold origin, for ten more probes.
+		sample := min(t.RTT, cmp.Or(t.LastRTT, t.RTT))
+		if sample > 0 {
+			rtts[id] = s.rtts[id].next(sample, now)
 		}
 	}
 	s.rtts = rtts
+
 	maps.DeleteFunc(s.up, func(id string, up cancellable) bool {
 		t, probed := view.Status[id]
 		lost := t.State == health.Unreachable && !t.Back
