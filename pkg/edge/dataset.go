@@ -30,6 +30,7 @@ type dataset struct {
 	topology  *topology.View
 	catalogue *catalogue.Keeper
 	gate      turns.Gate // a slow origin delays only the misses of its own dataset
+	searches  searchSlots
 
 	redirects atomic.Pointer[observe.Series] // the metrics series of the last redirect
 }
@@ -43,7 +44,7 @@ func (ds *dataset) nameIn(h http.Header) {
 
 // newDefaultDataset returns the dataset of Config.Origins. It also creates e.topology.
 func (e *Edge) newDefaultDataset() *dataset {
-	ds := &dataset{name: region.DefaultDataset}
+	ds := &dataset{name: region.DefaultDataset, searches: newSearchSlots()}
 	ds.catalogue = e.newKeeper(ds, e.catalogueSettings)
 
 	view := e.viewConfig(ds)
@@ -59,7 +60,8 @@ func (e *Edge) newDefaultDataset() *dataset {
 // newDataset returns a dataset of the region map, and announces that this node serves it.
 func (e *Edge) newDataset(declared region.Dataset) *dataset {
 	name := declared.Name
-	ds := &dataset{name: name, namespace: string(name), prefix: name.Prefix(), field: []string{string(name)}}
+	ds := &dataset{name: name, namespace: string(name), prefix: name.Prefix(), field: []string{string(name)},
+		searches: newSearchSlots()}
 	ds.declared.Store(&declared)
 
 	settings := func() catalogue.Settings { return ds.separate(e.catalogueSettings()) }

@@ -1,11 +1,13 @@
 package edge_test
 
 import (
+	"fmt"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -279,5 +281,45 @@ func TestWaitForARegionEndsWhenItLosesItsOrigin(t *testing.T) {
 
 	if w := s.request("GET", "/thing/x", ""); w.Code != http.StatusServiceUnavailable {
 		t.Errorf("got %d, want 503", w.Code)
+	}
+}
+
+// Without an origin anywhere, only a few misses at once search the caches of other regions.
+func TestBurstOfMissesInAnOutage(t *testing.T) {
+	const misses, searches = 50, 32
+
+	for hasOrigin, want := range map[bool]int32{true: misses, false: searches} {
+		synctest.Test(t, func(t *testing.T) {
+			n := newLineNetwork(t, func(c *edge.Config) { c.ShieldDetour = 0 }, "europe-1", "asia-1")
+
+			var asked atomic.Int32
+			n.handlers.Store("europe-1", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+				asked.Add(1)
+				time.Sleep(100 * time.Millisecond)
+				w.WriteHeader(http.StatusServiceUnavailable)
+			}))
+			n.handlers.Delete("origin")
+
+			n.nodes["asia-1"].world.mu.Lock()
+			n.nodes["asia-1"].world.states[topology.NodeID("europe-1")] = health.TargetStatus{State: health.Serving,
+				NoOrigin: !hasOrigin, LastOK: time.Now().Add(time.Hour)}
+			n.nodes["asia-1"].world.mu.Unlock()
+			n.probe("asia-1", lineOrigin, health.Unreachable, 200)
+
+			var requests sync.WaitGroup
+			for i := range misses {
+				requests.Go(func() {
+					w := n.request("asia-1", "GET", fmt.Sprintf("/thing/k%d", i), "")
+					if w.Code != http.StatusServiceUnavailable {
+						t.Errorf("got %d, want 503", w.Code)
+					}
+				})
+			}
+			requests.Wait()
+
+			if asked.Load() != want {
+				t.Errorf("europe has an origin: %t; it got %d requests, want %d", hasOrigin, asked.Load(), want)
+			}
+		})
 	}
 }

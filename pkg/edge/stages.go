@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -147,7 +148,17 @@ func (p *plan) Do(ctx context.Context, sources []fetch.Source, r fetch.Request) 
 		return nil, &fetch.Error{Unsent: true}
 	}
 
-	if len(sources) > 0 && sources[0].Kind == fetch.Region && p.isLateOutage() {
+	if len(sources) == 0 || sources[0].Kind != fetch.Region {
+		return p.do(ctx, sources, r)
+	}
+
+	leave, ok := p.dataset.searches.enter(ctx, p.latestOutlook)
+	if !ok {
+		return nil, cmp.Or[error](context.Cause(ctx), &fetch.Error{Unsent: true})
+	}
+	defer leave()
+
+	if p.isLateOutage() {
 		return p.doWhileUseful(ctx, sources, r)
 	}
 	return p.do(ctx, sources, r)
