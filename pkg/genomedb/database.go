@@ -36,6 +36,12 @@ type Database struct {
 	vcf        *linked.File
 }
 
+// OnServer reports whether the database is on a database server. Otherwise it is in an SQLite file.
+func (d *Database) OnServer() bool {
+	_, onServer := d.engine.(*server)
+	return onServer
+}
+
 // Query runs a query. Table names are written in braces, as in {gene}. Values are int64, float64, string, []byte (BLOB
 // columns) or nil. The caller closes the rows.
 func (d *Database) Query(ctx context.Context, query string, args ...any) (*sql.Rows, error) {

@@ -23,7 +23,7 @@ const (
 type dnaFormat uint8
 
 const (
-	wholeSequences dnaFormat = iota // Ensembl's table, on a database server
+	wholeSequences dnaFormat = iota // Ensembl's table: on a database server, and in the sample
 	textPieces                      // in a single file
 	packedPieces                    // in a data folder
 )
@@ -94,13 +94,17 @@ func (r *dnaRead) copyText(text []byte) {
 }
 
 func (r *dnaRead) fromWholeSequence(ctx context.Context) error {
-	return r.db.Each(ctx, `SELECT substr(sequence, ?, ?) FROM {dna} WHERE seq_region_id = ?`,
-		[]any{r.offset + 1, len(r.rest), r.sequence}, func(scan func(...any) error) error {
-			var text sql.RawBytes
-			err := scan(&text)
-			r.copyText(text)
-			return err
-		})
+	query := `SELECT substr(sequence, ?, ?) FROM {dna} WHERE seq_region_id = ?`
+	if !r.db.OnServer() { // in text, SQLite would count all characters before the offset
+		query = `SELECT substr(CAST(sequence AS BLOB), ?, ?) FROM {dna} WHERE seq_region_id = ?`
+	}
+
+	return r.db.Each(ctx, query, []any{r.offset + 1, len(r.rest), r.sequence}, func(scan func(...any) error) error {
+		var text sql.RawBytes
+		err := scan(&text)
+		r.copyText(text)
+		return err
+	})
 }
 
 func (r *dnaRead) fromTextPieces(ctx context.Context) error {
