@@ -144,6 +144,7 @@ type Health struct {
 	slots  chan struct{}
 	dirty  chan struct{} // capacity 1: OnChange is due
 	view   atomic.Pointer[View]
+	behind atomic.Bool // view lacks the times of some probes
 
 	mu      sync.Mutex // guards the fields below and writes to view
 	targets map[string]*target
@@ -354,12 +355,24 @@ func (h *Health) publish(changed bool) {
 		v.Status[id] = t.status()
 	}
 	h.view.Store(v)
+	h.behind.Store(false)
+
 	if changed {
 		select {
 		case h.dirty <- struct{}{}:
 		default:
 		}
 	}
+}
+
+// publishProbe publishes after a probe. Most probes change only times, and each View is a copy of all targets, so those
+// are left to the next call of View. The caller holds h.mu.
+func (h *Health) publishProbe(t *target, changed bool) {
+	if changed || h.view.Load().Status[t.ID].settled != t.machine.settled() {
+		h.publish(changed)
+		return
+	}
+	h.behind.Store(true)
 }
 
 func (t *target) status() TargetStatus {
@@ -373,5 +386,17 @@ func (t *target) status() TargetStatus {
 	}
 }
 
-// View returns the current snapshot, which is never nil. It costs one atomic load.
-func (h *Health) View() *View { return h.view.Load() }
+// View returns the current snapshot, which is never nil. The first call after a probe may have to build it.
+func (h *Health) View() *View {
+	if !h.behind.Load() {
+		return h.view.Load()
+	}
+
+	h.mu.Lock()
+	defer h.mu.Unlock()
+
+	if h.behind.Load() {
+		h.publish(false)
+	}
+	return h.view.Load()
+}

@@ -49,7 +49,7 @@ func connected(err error) bool {
 // HTTP probes. It does not block, and costs one atomic load while the target is healthy.
 func (h *Health) ReportSuccess(id string) {
 	now := time.Now()
-	s, ok := h.View().Status[id]
+	s, ok := h.view.Load().Status[id]
 	if !ok || s.settled && now.Sub(s.LastOK) < h.conf.Interval {
 		return
 	}
@@ -64,7 +64,7 @@ func (h *Health) ReportSuccess(id string) {
 // publishOne publishes after a client request, unless the View is recent enough. Requests are frequent, and each
 // View is a full copy.
 func (h *Health) publishOne(t *target, changed bool) {
-	old, now := h.View().Status[t.ID], t.status()
+	old, now := h.view.Load().Status[t.ID], t.status()
 	if changed || old.settled != now.settled || (old.Err == "") != (now.Err == "") ||
 		now.LastOK.Sub(old.LastOK) >= h.conf.Interval/4 {
 		h.publish(changed)

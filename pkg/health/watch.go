@@ -238,7 +238,7 @@ func (h *Health) probed(t *target, got result, now time.Time) {
 
 	changed = h.endSlowness(t, got) || changed
 	changed = t.readResponse(got, now) || changed
-	h.publish(changed)
+	h.publishProbe(t, changed)
 }
 
 // readResponse records what the newest successful probe says about the target, and reports whether that has changed.
