@@ -39,7 +39,9 @@ type originState struct {
 func OriginID(base *url.URL) string { return "origin " + base.String() }
 
 // ClassID returns the probe target ID of one endpoint class at an origin.
-func ClassID(base *url.URL, class string) string { return OriginID(base) + " " + class }
+func ClassID(base *url.URL, class string) string { return classID(OriginID(base), class) }
+
+func classID(originID, class string) string { return originID + " " + class }
 
 // originTargets returns the probes of the origins. Results of real requests count for each origin's first target.
 func (v *View) originTargets() (targets []health.Target) {
@@ -67,19 +69,24 @@ func (v *View) originTargets() (targets []health.Target) {
 // unreachable by the damped state, which isolation depends on.
 func (v *View) observeOrigins(w *Snapshot, view *health.View) (unreached bool) {
 	origins, canaries := v.probedOrigins(), v.config.Canaries()
-	var all []health.TargetStatus // for every origin and class
-	for _, o := range origins {
-		all = append(all, classStatus(view, o, canaries)...)
+
+	byOrigin := make([][]health.TargetStatus, len(origins))
+	for i, o := range origins {
+		byOrigin[i] = classStatus(view, o, canaries)
 	}
-	losers := map[string]int{}
-	for _, o := range origins {
+
+	losers, reached := map[string]int{}, false
+	for n, o := range origins {
 		t := view.Status[OriginID(o.name())]
 		s := originState{source: o.source(), state: fetchState(t),
 			busy: t.TimedOut && (t.OneByOne || v.tracker.OriginWorks(o.name().String())) ||
 				!t.Failed.IsZero() && t.LastOK.After(t.Failed)}
 
-		classes := classStatus(view, o, canaries)
+		classes := byOrigin[n]
+		reached = reached || t.State != health.Unreachable
+
 		for i, c := range classes {
+			reached = reached || c.State == health.Serving
 			if c.Answers() {
 				s.state = health.Serving
 			}
@@ -88,13 +95,17 @@ func (v *View) observeOrigins(w *Snapshot, view *health.View) (unreached bool) {
 			case class == "":
 			case c.Slow:
 				s.slowClasses = append(s.slowClasses, class)
-			case classLost(c, all):
+			case classLost(c, byOrigin):
 				s.lost = append(s.lost, class)
 				losers[class]++
 			}
 		}
 
-		s.observeSpeed(append(classes, t)) // t is the only probe of an origin without canaries
+		if len(classes) == 0 {
+			classes = []health.TargetStatus{t} // the only probe of an origin without canaries
+		}
+		s.observeSpeed(classes)
+
 		if v.config.Excluded != nil && v.config.Excluded(s.source.Name) {
 			s = originState{source: s.source, state: health.Unreachable}
 		}
@@ -114,12 +125,7 @@ func (v *View) observeOrigins(w *Snapshot, view *health.View) (unreached bool) {
 		slices.Sort(w.LostClasses)
 	}
 
-	return !w.Slow && !slices.ContainsFunc(origins, func(o origin) bool {
-		return view.Status[OriginID(o.name())].State != health.Unreachable ||
-			slices.ContainsFunc(classStatus(view, o, canaries), func(c health.TargetStatus) bool {
-				return c.State == health.Serving
-			})
-	})
+	return !w.Slow && !reached
 }
 
 // fetchState returns an origin's state without damping. Clients are never redirected to an origin, so flapping is
@@ -133,12 +139,13 @@ func fetchState(t health.TargetStatus) health.State {
 
 // classStatus returns the status of each canary at one origin.
 func classStatus(view *health.View, o origin, catalogue []apispec.Canary) []health.TargetStatus {
-	canaries := o.canaries(catalogue)
+	canaries, originID := o.canaries(catalogue), OriginID(o.name())
+
 	list := make([]health.TargetStatus, len(canaries))
 	for i, c := range canaries {
-		id := ClassID(o.name(), c.Class)
-		if i == 0 {
-			id = OriginID(o.name())
+		id := originID
+		if i > 0 {
+			id = classID(originID, c.Class)
 		}
 		list[i] = view.Status[id]
 	}
@@ -148,9 +155,16 @@ func classStatus(view *health.View, o origin, catalogue []apispec.Canary) []heal
 // classLost reports whether a canary fails while another succeeds both before and after. When an origin stops or
 // restarts, its canaries change one by one. That must not count as a lost class, which would move clients away
 // for a minute.
-func classLost(c health.TargetStatus, all []health.TargetStatus) bool {
-	return c.State == health.Unreachable && !c.Back && slices.ContainsFunc(all, func(o health.TargetStatus) bool {
+func classLost(c health.TargetStatus, byOrigin [][]health.TargetStatus) bool {
+	if c.State != health.Unreachable || c.Back {
+		return false
+	}
+
+	succeedsMeanwhile := func(o health.TargetStatus) bool {
 		return o.State == health.Serving && !o.Slow && o.LastOK.After(c.Since) && c.Failed.After(o.Since)
+	}
+	return slices.ContainsFunc(byOrigin, func(classes []health.TargetStatus) bool {
+		return slices.ContainsFunc(classes, succeedsMeanwhile)
 	})
 }
 
