@@ -94,10 +94,12 @@ func (r *dnaRead) copyText(text []byte) {
 }
 
 func (r *dnaRead) fromWholeSequence(ctx context.Context) error {
-	query := `SELECT substr(sequence, ?, ?) FROM {dna} WHERE seq_region_id = ?`
+	bases := "sequence"
 	if !r.db.OnServer() { // in text, SQLite would count all characters before the offset
-		query = `SELECT substr(CAST(sequence AS BLOB), ?, ?) FROM {dna} WHERE seq_region_id = ?`
+		bases = "CAST(sequence AS BLOB)"
 	}
+
+	query := fmt.Sprintf(`SELECT substr(%s, ?, ?) FROM {dna} WHERE seq_region_id = ?`, bases)
 
 	return r.db.Each(ctx, query, []any{r.offset + 1, len(r.rest), r.sequence}, func(scan func(...any) error) error {
 		var text sql.RawBytes
