@@ -22,7 +22,7 @@ type searchSlots chan struct{}
 
 func newSearchSlots() searchSlots { return make(searchSlots, maxSearches) }
 
-// outlook is what a snapshot says about asking other regions.
+// outlook says what other regions can offer a request that this node's origins have failed.
 type outlook int
 
 const (

@@ -386,7 +386,8 @@ func (t *target) status() TargetStatus {
 	}
 }
 
-// View returns the current snapshot, which is never nil. The first call after a probe may have to build it.
+// View returns the current snapshot, which is never nil. The first call after a probe takes a lock and builds it.
+// Other calls cost two atomic loads.
 func (h *Health) View() *View {
 	if !h.behind.Load() {
 		return h.view.Load()

@@ -108,7 +108,7 @@ func nearestToOrigin(rtts map[region.Name]time.Duration, home region.Name) regio
 func (s *shieldState) update(view *health.View, now time.Time) {
 	rtts := make(map[string]steadyRTT, len(view.Status))
 	for id, t := range view.Status {
-		// The smoothed time would remember one late probe, such as the first of a cold origin, for ten more probes.
+		// One late probe, such as the first of a cold origin, keeps the smoothed time high. The last probe corrects that.
 		sample := min(t.RTT, cmp.Or(t.LastRTT, t.RTT))
 		if sample > 0 {
 			rtts[id] = s.rtts[id].next(sample, now)
