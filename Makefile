@@ -202,7 +202,7 @@ screenshots: ## each page and state, light and dark, wide and narrow, as picture
 readme-picture: ## docs/dashboard.png, from the real genome in ../shared/genomes/demo
 	go test ./pkg/mirrortest/browser -run TestReadmePicture -count=1 -v -readme-picture $(CURDIR)/docs/dashboard.png
 
-e2e-world: ## five regions, two origins, six clients in network namespaces, with injected failures; as root, 55 minutes (SCENARIOS='GeoIP.*' ROUNDS=1: a short run)
+e2e-world: ## five regions, two origins, six clients in network namespaces, with injected failures; as root, about an hour (SCENARIOS='GeoIP.*' ROUNDS=1: a short run)
 	go test ./pkg/mirrortest/world -run TestWorld -count=1 -timeout 2h -v -strict -scenarios '$(or $(SCENARIOS),.*)' -rounds $(or $(ROUNDS),0)
 
 .PHONY: soak
