@@ -45,6 +45,20 @@ func TestRegionSwitchesAsOne(t *testing.T) {
 	}
 }
 
+// A node starts with the old data in its state folder, and the leading origin cannot tell it of the new.
+func TestNodeStartsWhileTheLeaderHangs(t *testing.T) {
+	const missedSwitch = "kill:asia-2 europe-a=2 10s asia-1/x?2 "
+
+	for name, script := range map[string]string{
+		"replica has the new data": "asia-b=2 europe-a=hung 5s start:asia-2 asia-2/x?2 asia-2/y?2",
+		"hang begins at the start": "asia-b=2 europe-a=hung start:asia-2 asia-2/x?2 asia-2/y?2",
+		"replica is behind":        "europe-a=hung 5s start:asia-2 asia-2/y?503",
+		"replica hangs too":        "europe-a=hung asia-b=hung 5s start:asia-2 asia-2/y?503",
+	} {
+		t.Run(name, func(t *testing.T) { playScript(t, "europe-a asia-b", missedSwitch+script) })
+	}
+}
+
 // A node that was down learns from its sibling that the data of a preferred origin was rolled back.
 func TestNodeFollowsAMissedRollback(t *testing.T) {
 	playScript(t, "europe-a europe-b asia-c", "kill:asia-2 europe-a=down europe-b=down asia-c=4 10s asia-1/x?4 "+
