@@ -36,6 +36,7 @@ func second(n int) time.Time { return time.Unix(1_000_000+int64(n), 0) }
 //	0 to 200 b-1 is down
 //	300      a-1 delivers release 2
 //	400-410  a-2 is frozen
+//	500-510  an origin is frozen
 func newChecker(t *testing.T) *checker.Checker {
 	c := checker.New(http.DefaultClient)
 
@@ -64,6 +65,7 @@ func newChecker(t *testing.T) *checker.Checker {
 
 	c.AddOutage(checker.Outage{Process: "b-1"}, second(0))(second(200))
 	c.AddOutage(checker.Outage{Process: "a-2", Delays: true}, second(400))(second(410))
+	c.AddOutage(checker.Outage{Process: "origin", Delays: true}, second(500))(second(510))
 
 	first := answerOf(checker.Default, "/other", "a-1", 299, "/other_soakR00002_soakR00002", "Ensembl-Release: 2")
 	if verdict, err := c.Check(first); verdict.Violation != "" || err != nil {
@@ -164,6 +166,7 @@ func TestChecker(t *testing.T) {
 		"old in the same region":         {oldRelease("a-2", 301), checker.MixedRelease},
 		"old just after a freeze":        {oldRelease("a-2", 411), right},
 		"old long after a freeze":        {oldRelease("a-2", 420), checker.MixedRelease},
+		"old while an origin is frozen":  {oldRelease("a-2", 505), checker.MixedRelease},
 		"old from the node that was new": {oldRelease("a-1", 405), checker.MixedRelease},
 
 		"before the receipt":      {mirrored("/purged", "a-1", 99, old+old), right},

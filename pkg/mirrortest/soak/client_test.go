@@ -343,6 +343,7 @@ func (s *soak) countAnswer(c call, answer checker.Answer, verdict checker.Verdic
 	}
 	if verdict.Exempt != "" {
 		s.tally.add(exemptions, verdict.Exempt)
+		s.appendTo("excused.log", verdict.Exempt+": "+describe(c, answer, verdict)+"\n")
 	}
 	if verdict.AfterPurge {
 		s.tally.add(effects, checkedAfterPurge)

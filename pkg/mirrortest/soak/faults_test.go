@@ -93,7 +93,7 @@ func (s *soak) beginOutage(p *process, a action) (end func()) {
 	p.faulty.Lock()
 	s.turns[group] <- struct{}{}
 
-	outage := checker.Outage{Process: p.name, Delays: !a.restarts(), Origin: p.dataset == checker.Default}
+	outage := checker.Outage{Process: p.name, Delays: !a.restarts()}
 	record := s.checker.AddOutage(outage, time.Now())
 
 	return func() {

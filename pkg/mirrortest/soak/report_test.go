@@ -188,10 +188,15 @@ func (s *soak) failf(format string, args ...any) {
 	}
 }
 
-func (s *soak) violateWith(c call, answer checker.Answer, verdict checker.Verdict) {
-	description := fmt.Sprintf("%s\n%s %s %s of %s at %s, from %s to %s\nCache-Status: %s", verdict.Reason,
+// describe returns the verdict's reason, and what is needed to find the answer in the logs.
+func describe(c call, answer checker.Answer, verdict checker.Verdict) string {
+	return fmt.Sprintf("%s\n%s %s %s of %s at %s, from %s to %s\nCache-Status: %s", verdict.Reason,
 		c.protocol, c.Method(), c.Target, c.Dataset, answer.Node, answer.Begin.Format(clock), answer.End.Format(clock),
 		strings.Join(answer.Header.Values("Cache-Status"), ", "))
+}
+
+func (s *soak) violateWith(c call, answer checker.Answer, verdict checker.Verdict) {
+	description := describe(c, answer, verdict)
 
 	content, err := answer.Content()
 	if err != nil {

@@ -13,6 +13,8 @@
 //   - a kind of fault or request, a protocol, a cache tier or a source was never used,
 //   - memory, descriptors or goroutines grow in the second half of a run of 20 minutes or more.
 //
+// An old answer that the manual allows does not fail the run. The folder's excused.log describes each.
+//
 // # Decisions
 //
 // The test runs itself again in new network, mount and process namespaces. It can then slow links and fill disks

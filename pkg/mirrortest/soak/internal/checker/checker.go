@@ -107,8 +107,8 @@ const (
 
 // A Verdict is the judgement of one answer.
 type Verdict struct {
-	Violation Kind // empty if the answer is right
-	Reason    string
+	Violation Kind      // empty if the answer is right
+	Reason    string    // what is wrong with the answer, or old about an exempt one
 	Reference *Response // nil if there is none for the answer's release
 
 	AfterPurge bool // a purge covered the request and bound its node

@@ -77,17 +77,21 @@ func (c *Checker) checkPurges(a Answer, content []byte, verdict *Verdict) {
 		bound := c.binds(p, a)
 		verdict.AfterPurge = verdict.AfterPurge || bound
 
+		if !evidence.precedes(p) {
+			continue
+		}
+
+		verdict.Reason = fmt.Sprintf("%s; the purge %s%s%s (soft: %t, edition %d) of %s had %v confirm by %s",
+			evidence, p.URL, p.Prefix, p.Tag, p.Soft, p.Edition, p.Issued.Format(clock), p.Confirmed,
+			p.Received.Format(clock))
+
 		switch {
-		case !evidence.precedes(p):
 		case !bound:
 			verdict.Exempt = "the node had not confirmed the purge"
 		case p.Soft && isStale(a.Header):
 			verdict.Exempt = "stale after a soft purge"
 		default:
 			verdict.Violation = Purged
-			verdict.Reason = fmt.Sprintf("%s; the purge %s%s%s (soft: %t, edition %d) of %s had %v confirm by %s",
-				evidence, p.URL, p.Prefix, p.Tag, p.Soft, p.Edition, p.Issued.Format(clock), p.Confirmed,
-				p.Received.Format(clock))
 			return
 		}
 	}
@@ -140,8 +144,6 @@ type Outage struct {
 	Process string
 	// Delays means that the process runs, but is frozen or has a slow link.
 	Delays bool
-	// Origin means that the process is an origin of Default.
-	Origin bool
 }
 
 type outage struct {
@@ -179,8 +181,8 @@ type sighting struct {
 	at           time.Time
 }
 
-// checkOrder applies "A region switches as one" of docs/failover.md. Its exceptions never excuse a node that returns to
-// an older release itself.
+// checkOrder applies "A region switches as one" of docs/failover.md. It only excuses two nodes that could not reach
+// each other in time. A slow origin is no excuse. A node that returns to an older release itself is never excused.
 func (c *Checker) checkOrder(a Answer, verdict *Verdict) {
 	release := number(a.Header.Get("Ensembl-Release"))
 
@@ -192,16 +194,17 @@ func (c *Checker) checkOrder(a Answer, verdict *Verdict) {
 			continue
 		}
 
-		delayed := func(o *outage) bool { return o.Delays && (o.Origin || o.Process == s.node || o.Process == a.Node) }
-		if s.node != a.Node && c.hadOutage(a.Begin.Add(-aftermath), a.End, delayed) {
-			verdict.Exempt = "a frozen or slow process delayed the region's switch"
-			continue
-		}
-
-		verdict.Violation = MixedRelease
 		verdict.Reason = fmt.Sprintf("release %d, although %s had delivered %d at %s",
 			release, s.node, s.release, s.at.Format(clock))
-		return
+
+		delaysEither := func(o *outage) bool { return o.Delays && (o.Process == s.node || o.Process == a.Node) }
+		wereCutOff := s.node != a.Node && c.hadOutage(a.Begin.Add(-aftermath), a.End, delaysEither)
+		if !wereCutOff {
+			verdict.Violation = MixedRelease
+			return
+		}
+
+		verdict.Exempt = "a frozen or slow node delayed the region's switch"
 	}
 
 	i := slices.IndexFunc(c.sightings, func(s sighting) bool { return s.node == a.Node && s.release == release })
