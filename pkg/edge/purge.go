@@ -165,12 +165,15 @@ func (c *Config) observePeers() {
 	}
 }
 
-// catchingUp reports whether the fast path must leave requests to the handler, which waits for missed purges.
+// catchingUp reports whether the fast path must leave requests to the handler, which waits for missed purges
+// and switches of data.
 func (al *aliases) catchingUp(now time.Time) bool {
 	if al.clock != nil {
 		now = time.Now()
 	}
-	return al.purges().Behind(now)
+
+	purges := al.purges()
+	return purges.Behind(now) || purges.Recovering(now)
 }
 
 // reportPurges tells a requesting edge which purges the response takes into account.

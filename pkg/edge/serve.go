@@ -34,7 +34,12 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 	x := exchangeOf(r)
 	r = srv.planner.withoutIgnored(r, x)
 	srv.hosts.add(r.Host)
+
 	srv.purges().Wait(r.Context())
+	if srv.purges().Recovering(time.Now()) {
+		x.dataset.catalogue.CompareWithSiblings(x.sendProcessing)
+	}
+
 	p := srv.planner.plan(r, x)
 	reportPurges(w, x, p.Since.History())
 	if p.Endpoint != nil {

@@ -27,6 +27,7 @@ import (
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/observe"
+	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/store"
 )
@@ -103,6 +104,8 @@ type switchNetwork struct {
 	mu    sync.Mutex // guards the fields below
 	hosts map[string]*switchHost
 	blobs map[string][]byte // the nodes' saved files, by node and name
+	// backlogged holds the nodes whose listener for other nodes has a full queue. Clients use another listener.
+	backlogged map[string]bool
 }
 
 // switchHost is one run of a node or origin.
@@ -114,12 +117,14 @@ type switchHost struct {
 	catalogueDelay time.Duration
 	edge           *edge.Edge // nil for an origin
 	stop           func()
+	// pause makes a node miss its own ticks for a time, as a frozen process does.
+	pause func(time.Duration)
 }
 
 func newSwitchNetwork(t *testing.T, nodes, origins string) *switchNetwork {
 	n := &switchNetwork{t: t, names: strings.Fields(nodes), origins: strings.Fields(origins),
 		stores: map[region.Name]store.Store{}, logger: slog.New(slog.DiscardHandler),
-		hosts: map[string]*switchHost{}, blobs: map[string][]byte{}}
+		hosts: map[string]*switchHost{}, blobs: map[string][]byte{}, backlogged: map[string]bool{}}
 	if testing.Verbose() {
 		n.logger = slog.New(slog.NewTextHandler(t.Output(), nil))
 	}
@@ -178,6 +183,21 @@ func (n *switchNetwork) kill(name string) {
 	}
 }
 
+// freeze pauses a node for a minute. Other nodes cannot reach it from then on.
+func (n *switchNetwork) freeze(node string) {
+	n.mu.Lock()
+	n.backlogged[node] = true
+	n.mu.Unlock()
+
+	n.host(node).pause(time.Minute)
+}
+
+func (n *switchNetwork) isBacklogged(name string) bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.backlogged[name]
+}
+
 // forget deletes the saved files of a node.
 func (n *switchNetwork) forget(node string) {
 	n.mu.Lock()
@@ -194,9 +214,11 @@ func (n *switchNetwork) start(name string) {
 	prober := health.New(health.Config{Client: &http.Client{Transport: link}, OnChange: func() { e.Refresh() },
 		Targets: func() []health.Target { return e.Targets() }})
 
+	purges := purge.New(purge.Config{Self: purge.Peer{Node: name}, Peers: func() []purge.Peer { return nil }})
+
 	c := edge.Config{Node: name, Region: regionOf(name), Maps: m1{testMap(n.t)}, Members: link, Health: prober,
 		Locator: &testWorld{}, Copies: link, Store: n.stores[regionOf(name)], Transport: link,
-		Metrics: observe.NewMetrics(name, "r"), Logger: n.logger.With("node", name),
+		Metrics: observe.NewMetrics(name, "r"), Logger: n.logger.With("node", name), Purges: purges,
 		HopKeys: func() *fetch.HopKeys { return keys }}
 	for _, origin := range n.origins {
 		c.Origins = append(c.Origins, &url.URL{Scheme: "http", Host: origin})
@@ -213,9 +235,27 @@ func (n *switchNetwork) start(name string) {
 	var running sync.WaitGroup
 	running.Go(func() { prober.Run(ctx) })
 	running.Go(func() { e.Run(ctx) })
+
+	pauses := make(chan time.Duration)
+	running.Go(func() { keepAwake(ctx, purges, pauses) })
 	synctest.Wait()
 
-	n.put(name, &switchHost{edge: e, stop: func() { cancel(); running.Wait() }})
+	n.put(name, &switchHost{edge: e, stop: func() { cancel(); running.Wait() },
+		pause: func(length time.Duration) { pauses <- length; time.Sleep(length) }})
+}
+
+// keepAwake replaces purges.Run, which cannot be paused.
+func keepAwake(ctx context.Context, purges *purge.Network, pauses <-chan time.Duration) {
+	for ctx.Err() == nil {
+		purges.Wait(ctx)
+
+		select {
+		case length := <-pauses:
+			time.Sleep(length)
+		case <-time.After(250 * time.Millisecond):
+		case <-ctx.Done():
+		}
+	}
 }
 
 // get sends a client's request to a node. IDs that are separated by commas make a batch. If the node is killed before it
@@ -312,7 +352,7 @@ func (l switchLink) RoundTrip(r *http.Request) (*http.Response, error) {
 	switch {
 	case h == nil:
 		return nil, &net.OpError{Op: "dial", Err: errors.New("connection refused")}
-	case h.hangs:
+	case h.hangs, l.isBacklogged(to):
 		<-ctx.Done()
 		return nil, context.Cause(ctx)
 	case h.edge == nil:

@@ -23,8 +23,8 @@ import (
 var switchSeeds = flag.Int("switch-seeds", 12, "number of random histories in TestNoOldDataAfterNew")
 
 // Each script has the words ORIGIN=GENERATION, ORIGIN=down, ORIGIN=hung, a duration to wait, kill:NODE, start:NODE,
-// forget:NODE, late:ORIGIN for a delayed catalogue, and NODE/ID?GENERATION or NODE/ID?503 for a request with its
-// expected result. ID,ID is a batch.
+// forget:NODE, freeze:NODE, late:ORIGIN for a delayed catalogue, and NODE/ID?GENERATION or NODE/ID?503 for a request
+// with its expected result. ID,ID is a batch.
 func TestRegionSwitchesAsOne(t *testing.T) {
 	for name, script := range map[string]string{
 		"a miss reveals a release":    "europe-a=2 asia-b=down asia-1/y?2 asia-1/x?2 asia-2/x?2",
@@ -56,6 +56,18 @@ func TestNodeStartsWhileTheLeaderHangs(t *testing.T) {
 		"replica hangs too":        "europe-a=hung asia-b=hung 5s start:asia-2 asia-2/y?503",
 	} {
 		t.Run(name, func(t *testing.T) { playScript(t, "europe-a asia-b", missedSwitch+script) })
+	}
+}
+
+// After a freeze, a node serves clients while its sibling's requests still wait behind dead connections.
+func TestNodeFollowsASwitchAfterAFreeze(t *testing.T) {
+	for name, wait := range map[string]string{"at once": "0s", "soon": "5s", "late": "15s"} {
+		for _, next := range []string{"1", "2"} {
+			script := fmt.Sprintf("freeze:asia-2 %s asia-2/x?0 asia-2/x?0 europe-a=%[2]s asia-b=down "+
+				"asia-1/y?%[2]s asia-2/x?%[2]s", wait, next)
+
+			t.Run(name+" to "+next, func(t *testing.T) { playScript(t, "europe-a asia-b", script) })
+		}
 	}
 }
 
@@ -170,6 +182,8 @@ func (n *switchNetwork) play(word string) {
 		n.start(node)
 	case command == "forget":
 		n.forget(node)
+	case command == "freeze":
+		n.freeze(node)
 	case command == "late":
 		n.delayCatalogue(node)
 	default:

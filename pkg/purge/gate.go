@@ -14,13 +14,17 @@ const (
 	maxHold = 2 * time.Second
 	// absentHold replaces maxHold for a node that is known to be away.
 	absentHold = 500 * time.Millisecond
+	// maxRecovery limits the time that a process is given for the connections that have queued during a pause.
+	maxRecovery = 20 * time.Second
 )
 
 // gate holds requests back while the node catches up.
 type gate struct {
 	// awakeUntil is in Unix nanoseconds, because the monotonic clock stops while a machine is suspended.
 	awakeUntil atomic.Int64
-	waking     sync.Mutex // serializes updates of awakeUntil
+	// recoversUntil is in Unix nanoseconds too. It is updated before awakeUntil.
+	recoversUntil atomic.Int64
+	waking        sync.Mutex // serializes updates of both
 
 	mu     sync.Mutex // guards opened and changes of holds
 	holds  atomic.Int32
@@ -48,6 +52,13 @@ func (n *Network) Behind(now time.Time) bool {
 	return now.UnixNano() > n.gate.awakeUntil.Load() || n.gate.holds.Load() > 0
 }
 
+// Recovering reports whether other nodes may still be unable to reach this one after a pause of over a second. That
+// takes up to 20 seconds, and less after a short pause. It only knows of a pause once [Network.Wait] or
+// [Network.Run] has noticed it. now is the result of time.Now.
+func (n *Network) Recovering(now time.Time) bool {
+	return now.UnixNano() < n.gate.recoversUntil.Load()
+}
+
 // Wait returns when the node has caught up after a start, a pause or a reconnection, or after two seconds.
 func (n *Network) Wait(ctx context.Context) {
 	if n.config.Peers == nil || !n.Behind(time.Now()) {
@@ -72,25 +83,45 @@ func (n *Network) stayAwake() {
 	if n.config.Peers == nil {
 		return
 	}
+
 	n.gate.waking.Lock()
 	defer n.gate.waking.Unlock()
-	now := time.Now()
-	if until := n.gate.awakeUntil.Load(); now.UnixNano() > until {
-		for _, l := range n.currentLinks() {
-			// A node that was lost before the pause would only make requests wait for a timeout.
-			s, _ := n.state(l)
-			if s.failed && !s.heard.After(time.Unix(0, until).Add(-maxPause-beatTimeout)) {
-				continue
-			}
 
-			hold := maxHold
-			if s.peer.Absence != "" {
-				hold = absentHold
-			}
-			n.catchUp(l, hold, func() {})
+	now, until := time.Now(), n.gate.awakeUntil.Load()
+	if now.UnixNano() > until {
+		lastTick := time.Unix(0, until).Add(-maxPause)
+		n.catchUpWithAll(lastTick)
+
+		hasJustStarted := until == 0
+		if !hasJustStarted {
+			n.gate.recoverFrom(now.Sub(lastTick), now)
 		}
 	}
+
 	n.gate.awakeUntil.Store(now.Add(maxPause).UnixNano())
+}
+
+// recoverFrom makes the recovery last as long as the pause, up to maxRecovery. It never shortens one that is under way.
+func (g *gate) recoverFrom(pause time.Duration, now time.Time) {
+	end := now.Add(min(pause, maxRecovery)).UnixNano()
+	g.recoversUntil.Store(max(end, g.recoversUntil.Load()))
+}
+
+// catchUpWithAll holds requests until the other nodes have sent their purges.
+func (n *Network) catchUpWithAll(lastTick time.Time) {
+	for _, l := range n.currentLinks() {
+		// A node that was lost before the pause would only make requests wait for a timeout.
+		s, _ := n.state(l)
+		if s.failed && !s.heard.After(lastTick.Add(-beatTimeout)) {
+			continue
+		}
+
+		hold := maxHold
+		if s.peer.Absence != "" {
+			hold = absentHold
+		}
+		n.catchUp(l, hold, func() {})
+	}
 }
 
 // Observe takes the result of a health probe. If a lost node has become reachable, requests wait for its purges.

@@ -194,6 +194,31 @@ func TestDeadNodeDoesNotProlongAPause(t *testing.T) {
 	})
 }
 
+func TestRecoveryAfterAPause(t *testing.T) {
+	for pause, want := range map[time.Duration]time.Duration{
+		time.Second:     0,
+		3 * time.Second: 3 * time.Second,
+		time.Hour:       20 * time.Second,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			a := newWires().add("a", "key")
+
+			a.Wait(t.Context())
+			if a.Recovering(time.Now()) {
+				t.Error("a start counts as a pause")
+			}
+
+			time.Sleep(pause) // without Run, this is a pause
+			a.Wait(t.Context())
+
+			end := time.Now().Add(want)
+			if a.Recovering(end) || a.Recovering(end.Add(-time.Millisecond)) != (want > 0) {
+				t.Errorf("after a pause of %v, the recovery does not last %v", pause, want)
+			}
+		})
+	}
+}
+
 func TestAbsentNodeDelaysNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWires()

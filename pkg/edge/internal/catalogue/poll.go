@@ -96,6 +96,7 @@ type poller struct {
 	pollEnded chan struct{}      // closed and replaced when a poll ends
 	told      map[string]edition // by sibling: the last data of this node that it has learnt of
 	agreeing  bool               // siblings that have missed a switch are being told
+	compared  *comparison        // the latest; may be nil
 
 	confirmUntil time.Time // zero if the catalogue needs no comparison with another node's
 	peersDue     bool      // the peers have not been polled in this round
