@@ -18,7 +18,7 @@
 //   - A replica's response with other data is refused if the node does not switch to it (screen.go).
 //
 // The invariant does not cover a rollback, a sibling or catalogue that is silent for two seconds, siblings whose
-// leading origins differ, or a standby that serves no published folder.
+// leading origins differ, the two processes of a handover, or a standby that serves no published folder.
 //
 // # Decisions
 //
