@@ -113,6 +113,8 @@ type Config struct {
 	Copies    Copies // may be nil
 	// Purges replicates purges; the caller runs it. The default keeps them in this process only.
 	Purges *purge.Network
+	// Relatives is [purge.Relatives.Processes], or nil. The caller serves [Edge.RelativeHandler] at their URLs.
+	Relatives func() (self string, others []purge.Peer)
 	// PrivateClients also measures round-trip times of private and loopback addresses.
 	PrivateClients bool
 	// Aliases is the table of the fast path; see [Edge.Lane]. Nil disables the fast path.

@@ -94,6 +94,7 @@ func (e *Edge) newKeeper(ds *dataset, settings func() catalogue.Settings) *catal
 		Reachable:    func() []fetch.Source { return ds.topology.Snapshot().ReachableOrigins("") },
 		Peers:        func() []fetch.Source { return ds.topology.Snapshot().Peers() },
 		Siblings:     func() []fetch.Source { return ds.topology.Siblings() },
+		Relatives:    func() (string, []fetch.Source) { return e.relatives(ds) },
 		Promotion:    func() []byte { return e.promotion(ds) },
 		Changed:      e.aliases.invalidate,
 		RolesChanged: func() { e.topology.Refresh() },

@@ -49,11 +49,8 @@ func (st *site) catalogue(w http.ResponseWriter, r *http.Request) {
 	s, lead := x.dataset.catalogue.Current(), ""
 
 	if x.hops > 0 {
-		sibling := r.Header.Get(catalogue.SwitchField)
-		if sibling != "" {
-			x.dataset.catalogue.FollowSibling(r.Context(), sibling)
-		}
-		s, lead = x.dataset.catalogue.Report()
+		s, lead = followAndReport(r, x.dataset.catalogue)
+		x.dataset.catalogue.AgreeWithRelatives(r.Context()) // after the report, so that they have at least its data
 	}
 
 	if s == nil {
@@ -61,14 +58,20 @@ func (st *site) catalogue(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
+	st.responder.setMirrorHeaders(w.Header(), r, x)
+	writeCatalogue(w, r, s, lead)
+}
+
+// writeCatalogue responds with a catalogue. lead is the value of [catalogue.LeadField], or empty.
+func writeCatalogue(w http.ResponseWriter, r *http.Request, s *catalogue.Version, lead string) {
 	h := w.Header()
 	if lead != "" {
 		h.Set(catalogue.LeadField, lead)
 	}
+
 	h.Set("Content-Type", apispec.JSON)
 	h.Set("ETag", strconv.Quote(s.Hash))
 	h.Set("Cache-Control", "no-cache")
-	st.responder.setMirrorHeaders(h, r, x)
 	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(s.Text))
 }
 

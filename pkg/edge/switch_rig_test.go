@@ -198,6 +198,35 @@ func (n *switchNetwork) isBacklogged(name string) bool {
 	return n.backlogged[name]
 }
 
+// A node's old process is the host NODE-old. Each process has the host PROCESS-loopback for the other.
+const (
+	oldProcess = "-old"
+	loopback   = "-loopback"
+)
+
+// restart starts a second process of a node. The old one goes on answering its clients, but other nodes reach the new.
+func (n *switchNetwork) restart(node string) {
+	old := n.host(node)
+	n.put(node+oldProcess, old)
+	n.t.Cleanup(old.stop)
+
+	n.start(node)
+}
+
+// relatives returns the name of a process, and the node's other process.
+func (n *switchNetwork) relatives(node string, process *edge.Edge) (self string, others []purge.Peer) {
+	old := n.host(node + oldProcess)
+	if old == nil {
+		return node, nil
+	}
+
+	self, other := node+loopback, node+oldProcess+loopback
+	if old.edge == process {
+		self, other = other, self
+	}
+	return self, []purge.Peer{{Node: other, URL: "http://" + other}}
+}
+
 // forget deletes the saved files of a node.
 func (n *switchNetwork) forget(node string) {
 	n.mu.Lock()
@@ -219,7 +248,8 @@ func (n *switchNetwork) start(name string) {
 	c := edge.Config{Node: name, Region: regionOf(name), Maps: m1{testMap(n.t)}, Members: link, Health: prober,
 		Locator: &testWorld{}, Copies: link, Store: n.stores[regionOf(name)], Transport: link,
 		Metrics: observe.NewMetrics(name, "r"), Logger: n.logger.With("node", name), Purges: purges,
-		HopKeys: func() *fetch.HopKeys { return keys }}
+		HopKeys:   func() *fetch.HopKeys { return keys },
+		Relatives: func() (string, []purge.Peer) { return n.relatives(name, e) }}
 	for _, origin := range n.origins {
 		c.Origins = append(c.Origins, &url.URL{Scheme: "http", Host: origin})
 		// Without a path, the first probes would dial the network instead of using the link.
@@ -343,7 +373,8 @@ func (l switchLink) travel(ctx context.Context, d time.Duration) error {
 }
 
 func (l switchLink) RoundTrip(r *http.Request) (*http.Response, error) {
-	ctx, to := r.Context(), r.URL.Host
+	ctx := r.Context()
+	to, fromRelative := strings.CutSuffix(r.URL.Host, loopback)
 	if err := l.travel(ctx, l.delay(to)); err != nil {
 		return nil, err
 	}
@@ -355,6 +386,8 @@ func (l switchLink) RoundTrip(r *http.Request) (*http.Response, error) {
 	case h.hangs, l.isBacklogged(to):
 		<-ctx.Done()
 		return nil, context.Cause(ctx)
+	case fromRelative:
+		h.edge.RelativeHandler().ServeHTTP(w, r)
 	case h.edge == nil:
 		h.data.ServeHTTP(w, r)
 	default:

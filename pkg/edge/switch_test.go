@@ -23,8 +23,8 @@ import (
 var switchSeeds = flag.Int("switch-seeds", 12, "number of random histories in TestNoOldDataAfterNew")
 
 // Each script has the words ORIGIN=GENERATION, ORIGIN=down, ORIGIN=hung, a duration to wait, kill:NODE, start:NODE,
-// forget:NODE, freeze:NODE, late:ORIGIN for a delayed catalogue, and NODE/ID?GENERATION or NODE/ID?503 for a request
-// with its expected result. ID,ID is a batch.
+// restart:NODE, forget:NODE, freeze:NODE, late:ORIGIN for a delayed catalogue, and NODE/ID?GENERATION or NODE/ID?503
+// for a request with its expected result. ID,ID is a batch.
 func TestRegionSwitchesAsOne(t *testing.T) {
 	for name, script := range map[string]string{
 		"a miss reveals a release":    "europe-a=2 asia-b=down asia-1/y?2 asia-1/x?2 asia-2/x?2",
@@ -65,6 +65,25 @@ func TestNodeFollowsASwitchAfterAFreeze(t *testing.T) {
 		for _, next := range []string{"1", "2"} {
 			script := fmt.Sprintf("freeze:asia-2 %s asia-2/x?0 asia-2/x?0 europe-a=%[2]s asia-b=down "+
 				"asia-1/y?%[2]s asia-2/x?%[2]s", wait, next)
+
+			t.Run(name+" to "+next, func(t *testing.T) { playScript(t, "europe-a asia-b", script) })
+		}
+	}
+}
+
+// During a handover, the old process still answers on its open connections.
+func TestProcessesOfAHandoverSwitchTogether(t *testing.T) {
+	for name, script := range map[string]string{
+		"old process first":   "asia-2-old/y?N asia-2/x?N asia-1/x?N",
+		"new process first":   "asia-2/y?N asia-2-old/x?N asia-1/x?N",
+		"other node first":    "asia-1/y?N asia-2-old/x?N asia-2/x?N",
+		"old, then the other": "asia-2-old/y?N asia-1/x?N",
+		"only node, old":      "kill:asia-1 asia-2-old/y?N asia-2/x?N",
+		"only node, new":      "kill:asia-1 asia-2/y?N asia-2-old/x?N",
+	} {
+		for _, next := range []string{"1", "2"} {
+			const handover = "restart:asia-2 1s asia-2/x?0 asia-2-old/x?0 europe-a=N asia-b=down "
+			script := strings.ReplaceAll(handover+script, "N", next)
 
 			t.Run(name+" to "+next, func(t *testing.T) { playScript(t, "europe-a asia-b", script) })
 		}
@@ -180,6 +199,8 @@ func (n *switchNetwork) play(word string) {
 		n.kill(node)
 	case command == "start":
 		n.start(node)
+	case command == "restart":
+		n.restart(node)
 	case command == "forget":
 		n.forget(node)
 	case command == "freeze":

@@ -21,6 +21,7 @@ type Relatives struct {
 	network *Network   // nil until the first restart
 	key     []byte
 	stop    func()
+	other   http.Handler // may be nil
 }
 
 // Invitation lets a new process join the [Relatives] of the old one. It contains a secret.
@@ -38,12 +39,46 @@ func (r *Relatives) Invite() (*Invitation, error) {
 	if err != nil {
 		return nil, err
 	}
-	invitation := &Invitation{Key: key, Processes: []Peer{n.config.Self}}
+
+	_, others := r.Processes()
+	return &Invitation{Key: key, Processes: append([]Peer{n.config.Self}, others...)}, nil
+}
+
+// Processes returns the name of this process, and the others. One that has exited stays listed for some seconds.
+func (r *Relatives) Processes() (self string, others []Peer) {
+	r.mu.Lock()
+	n := r.network
+	r.mu.Unlock()
+
+	if n == nil {
+		return r.log.issuer, nil
+	}
+
 	for _, l := range n.currentLinks() {
 		s, _ := n.state(l)
-		invitation.Processes = append(invitation.Processes, s.peer)
+		others = append(others, s.peer)
 	}
-	return invitation, nil
+	return r.log.issuer, others
+}
+
+// Handle makes h serve the requests at this process's URL that are not about purges. They carry no signature.
+func (r *Relatives) Handle(h http.Handler) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.other = h
+}
+
+// serve handles a request on the loopback listener.
+func (r *Relatives) serve(w http.ResponseWriter, q *http.Request) {
+	r.mu.Lock()
+	n, other := r.network, r.other
+	r.mu.Unlock()
+
+	if other == nil || IsMessage(q) {
+		n.ServeHTTP(w, q)
+		return
+	}
+	other.ServeHTTP(w, q)
 }
 
 // Join copies the purges of the older processes and subscribes to their later ones.
@@ -76,7 +111,7 @@ func (r *Relatives) listen(key []byte) (*Network, []byte, error) {
 	}
 	n := New(Config{Self: Peer{Node: r.log.issuer, URL: "http://" + socket.Addr().String()}, Log: r.log,
 		Keys: func() [][]byte { return [][]byte{key} }, Transport: &r.transport})
-	server := &http.Server{Handler: n, ReadHeaderTimeout: reconcileTimeout}
+	server := &http.Server{Handler: http.HandlerFunc(r.serve), ReadHeaderTimeout: reconcileTimeout}
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() { server.Serve(socket) })

@@ -233,6 +233,7 @@ func (n *node) openEdge() (err error) {
 		Events: n.live.Events(), History: n.history, Tracer: n.tracer,
 		Metrics: n.metrics, Logger: n.logger, Access: n.accessLog, Purges: n.purgeLog.network,
 		TakeoverTimeout: c.Timeouts.Takeover,
+		Relatives:       n.purgeLog.relatives.Processes,
 		Complete:        func(r status.Report) status.Report { return n.live.Complete(n.withAbsent(r)) },
 	}
 	if n.cache.memcached != nil {
@@ -249,8 +250,14 @@ func (n *node) openEdge() (err error) {
 	if c.OriginKeyFile != "" {
 		cfg.ClientKeys = n.keys.origin.Load
 	}
+
 	n.edge, err = edge.New(cfg)
-	return err
+	if err != nil {
+		return err
+	}
+
+	n.purgeLog.relatives.Handle(n.edge.RelativeHandler())
+	return nil
 }
 
 // refresh notifies the edge and the dashboard of a change in the network. Parts may call it before the edge exists.

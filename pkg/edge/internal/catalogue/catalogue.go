@@ -36,6 +36,8 @@ type Config struct {
 	Peers func() []fetch.Source
 	// Siblings returns the other nodes of this region, reachable or not. It may be nil.
 	Siblings func() []fetch.Source
+	// Relatives returns the name of this process, and the node's other processes during a handover. It may be nil.
+	Relatives func() (self string, others []fetch.Source)
 	// Promotion returns the operators' latest promotion as JSON, or nil.
 	Promotion func() []byte
 

@@ -10,15 +10,16 @@
 // its old data in one step: in memory, in memcached, on disk, on the fast path and as a stale copy.
 //
 // The invariant: once a node has delivered new data, no request that begins later at a node of its region gets the old
-// data. Four rules keep it.
+// data. Five rules keep it.
 //
 //   - A node that switches, or starts, holds its requests until each sibling serves the same data (siblings.go).
+//   - The processes of a handover are siblings too, and agree before either speaks for the node (relatives.go).
 //   - A node that recovers from a freeze asks its siblings before it answers (recover.go).
 //   - A response with newer data than the catalogue's waits until the node has switched (screen.go).
 //   - A replica's response with other data is refused if the node does not switch to it (screen.go).
 //
 // The invariant does not cover a rollback, a sibling or catalogue that is silent for two seconds, siblings whose
-// leading origins differ, the two processes of a handover, or a standby that serves no published folder.
+// leading origins differ, or a standby that serves no published folder.
 //
 // # Decisions
 //

@@ -105,11 +105,13 @@ func (p *poller) pauseForSiblings() {
 	})
 }
 
+// siblings returns the other processes that answer for this region, including those of this node.
 func (c *Keeper) siblings() []fetch.Source {
+	_, relatives := c.relatives()
 	if c.Siblings == nil {
-		return nil
+		return relatives
 	}
-	return c.Siblings()
+	return slices.Concat(relatives, c.Siblings())
 }
 
 // startAgreeing contacts the reachable siblings that have missed the last switch. The caller holds p.mu.
@@ -138,13 +140,29 @@ func (p *poller) startAgreeing() {
 }
 
 func (c *Keeper) reaches(node fetch.Source) bool {
-	return slices.ContainsFunc(c.Peers(), func(peer fetch.Source) bool { return peer.Name == node.Name })
+	probed := slices.ContainsFunc(c.Peers(), func(peer fetch.Source) bool { return peer.Name == node.Name })
+	return probed || c.isRelative(node)
 }
 
+// agreeWithAll begins with this node's other processes. A node that is asked to follow may get its answer from them.
 func (p *poller) agreeWithAll(siblings []fetch.Source) {
 	ctx, cancel := context.WithTimeout(p.ctx, maxPause)
 	defer cancel()
 
+	var relatives, nodes []fetch.Source
+	for _, sibling := range siblings {
+		if p.isRelative(sibling) {
+			relatives = append(relatives, sibling)
+		} else {
+			nodes = append(nodes, sibling)
+		}
+	}
+
+	p.agreeWithEach(ctx, relatives)
+	p.agreeWithEach(ctx, nodes)
+}
+
+func (p *poller) agreeWithEach(ctx context.Context, siblings []fetch.Source) {
 	var all sync.WaitGroup
 	for _, sibling := range siblings {
 		all.Go(func() { p.agreeWith(ctx, sibling) })
@@ -173,7 +191,7 @@ func (p *poller) agreeWith(ctx context.Context, sibling fetch.Source) {
 	}
 
 	if theirs != nil && theirs.version.edition() != current.edition() {
-		_, err = p.ask(ctx, sibling, maxPause, http.Header{SwitchField: {p.Settings().Node}})
+		_, err = p.ask(ctx, sibling, maxPause, http.Header{SwitchField: {p.nameAt(sibling)}})
 		if err != nil {
 			p.Settings().Logger.Warn("a sibling has not confirmed the switch to other data",
 				"sibling", sibling.Name, "release", current.edition().Release, "error", err)

@@ -1,0 +1,45 @@
+package catalogue
+
+import (
+	"context"
+	"slices"
+
+	"mirrornet/pkg/fetch"
+)
+
+// relatives returns the name of this process, and the node's other processes. There are some only during a handover.
+func (c *Keeper) relatives() (self string, others []fetch.Source) {
+	if c.Relatives == nil {
+		return "", nil
+	}
+	return c.Relatives()
+}
+
+func (c *Keeper) isRelative(node fetch.Source) bool {
+	_, others := c.relatives()
+	return slices.ContainsFunc(others, func(other fetch.Source) bool { return other.Name == node.Name })
+}
+
+// nameAt returns the name by which a sibling knows this process.
+func (c *Keeper) nameAt(sibling fetch.Source) string {
+	if !c.isRelative(sibling) {
+		return c.Settings().Node
+	}
+
+	self, _ := c.relatives()
+	return self
+}
+
+// AgreeWithRelatives returns once the node's other processes serve the same data as this one, have declined to, or are
+// overdue. Another node reaches only one process, and takes its report for the whole node's.
+func (c *Keeper) AgreeWithRelatives(ctx context.Context) {
+	p := c.poller.Load()
+	_, others := c.relatives()
+	if p == nil || len(others) == 0 {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, maxPause)
+	defer cancel()
+	p.agreeWithEach(ctx, others)
+}
