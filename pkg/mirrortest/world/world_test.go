@@ -68,8 +68,14 @@ func raisePriority(t *testing.T) {
 	threads, err := os.ReadDir("/proc/self/task")
 	for _, thread := range threads {
 		id, parseErr := strconv.Atoi(thread.Name())
-		if parseErr == nil {
-			err = errors.Join(err, schedule(id, forwarderNice, forwarderSlack))
+		if parseErr != nil {
+			continue
+		}
+
+		refused := schedule(id, forwarderNice, forwarderSlack)
+		ended := errors.Is(refused, unix.ESRCH) || errors.Is(refused, os.ErrNotExist)
+		if !ended {
+			err = errors.Join(err, refused)
 		}
 	}
 
