@@ -50,7 +50,10 @@ func (st *site) catalogue(w http.ResponseWriter, r *http.Request) {
 
 	if x.hops > 0 {
 		s, lead = followAndReport(r, x.dataset.catalogue)
-		x.dataset.catalogue.AgreeWithRelatives(r.Context()) // after the report, so that they have at least its data
+
+		// This follows the report, so that the relatives have at least the reported data.
+		switched := r.Header.Get(catalogue.SwitchField) != ""
+		x.dataset.catalogue.AgreeWithRelatives(r.Context(), switched)
 	}
 
 	if s == nil {

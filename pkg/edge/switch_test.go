@@ -90,6 +90,24 @@ func TestProcessesOfAHandoverSwitchTogether(t *testing.T) {
 	}
 }
 
+// A process of a handover that hangs does not keep the other from switching with the region's nodes.
+func TestHungRelativeDoesNotHoldBackSiblings(t *testing.T) {
+	for cause, change := range map[string]string{
+		"new data at the leader": "europe-a=2 asia-b=down",
+		"new data at a standby":  "asia-b=2 europe-a=down",
+	} {
+		for name, requests := range map[string]string{
+			"this node first":  "asia-2/y?2 asia-1/x?2",
+			"other node first": "asia-1/y?2 asia-2/x?2",
+		} {
+			const handover = "restart:asia-2 4s asia-1/x?0 asia-2/x?0 asia-2-old=hung " // x has just been stored
+			script := handover + change + " " + requests
+
+			t.Run(cause+", "+name, func(t *testing.T) { playScript(t, "europe-a asia-b", script) })
+		}
+	}
+}
+
 // A node that was down learns from its sibling that the data of a preferred origin was rolled back.
 func TestNodeFollowsAMissedRollback(t *testing.T) {
 	playScript(t, "europe-a europe-b asia-c", "kill:asia-2 europe-a=down europe-b=down asia-c=4 10s asia-1/x?4 "+

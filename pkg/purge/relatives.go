@@ -21,7 +21,7 @@ type Relatives struct {
 	network *Network   // nil until the first restart
 	key     []byte
 	stop    func()
-	other   http.Handler // may be nil
+	handler http.Handler // for requests that are not about purges; may be nil
 }
 
 // Invitation lets a new process join the [Relatives] of the old one. It contains a secret.
@@ -65,20 +65,20 @@ func (r *Relatives) Processes() (self string, others []Peer) {
 func (r *Relatives) Handle(h http.Handler) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.other = h
+	r.handler = h
 }
 
 // serve handles a request on the loopback listener.
 func (r *Relatives) serve(w http.ResponseWriter, q *http.Request) {
 	r.mu.Lock()
-	n, other := r.network, r.other
+	n, handler := r.network, r.handler
 	r.mu.Unlock()
 
-	if other == nil || IsMessage(q) {
+	if handler == nil || IsMessage(q) {
 		n.ServeHTTP(w, q)
 		return
 	}
-	other.ServeHTTP(w, q)
+	handler.ServeHTTP(w, q)
 }
 
 // Join copies the purges of the older processes and subscribes to their later ones.

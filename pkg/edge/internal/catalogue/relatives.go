@@ -31,15 +31,22 @@ func (c *Keeper) nameAt(sibling fetch.Source) string {
 }
 
 // AgreeWithRelatives returns once the node's other processes serve the same data as this one, have declined to, or are
-// overdue. Another node reaches only one process, and takes its report for the whole node's.
-func (c *Keeper) AgreeWithRelatives(ctx context.Context) {
+// overdue. Call it before this process reports to another node, which assumes that the report holds for all processes.
+//
+// switched tells that the other node has announced a switch. Otherwise it may be about to, and must not be held up.
+func (c *Keeper) AgreeWithRelatives(ctx context.Context, switched bool) {
 	p := c.poller.Load()
 	_, others := c.relatives()
 	if p == nil || len(others) == 0 {
 		return
 	}
 
+	wait := relativeWait
+	if switched {
+		wait = maxPause
+	}
+
 	ctx, cancel := context.WithTimeout(ctx, maxPause)
 	defer cancel()
-	p.agreeWithEach(ctx, others)
+	p.agreeWithEach(ctx, others, wait)
 }

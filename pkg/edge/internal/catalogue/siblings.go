@@ -24,6 +24,8 @@ const (
 	maxPause = 2 * time.Second
 	// unprobedWait limits the wait for the first response of a sibling that is not known to be reachable.
 	unprobedWait = 500 * time.Millisecond
+	// relativeWait is how long a relative that hangs can delay another node. It leaves room within unprobedWait.
+	relativeWait = 300 * time.Millisecond
 	// originWait is how long a node that follows another waits for its own origins. It leaves room within maxPause.
 	originWait = time.Second
 
@@ -144,7 +146,8 @@ func (c *Keeper) reaches(node fetch.Source) bool {
 	return probed || c.isRelative(node)
 }
 
-// agreeWithAll begins with this node's other processes. A node that is asked to follow may get its answer from them.
+// agreeWithAll gives the relatives a head start over the other nodes. A node that is asked to follow requests this
+// node's catalogue, and a relative may be the process that responds.
 func (p *poller) agreeWithAll(siblings []fetch.Source) {
 	ctx, cancel := context.WithTimeout(p.ctx, maxPause)
 	defer cancel()
@@ -158,23 +161,34 @@ func (p *poller) agreeWithAll(siblings []fetch.Source) {
 		}
 	}
 
-	p.agreeWithEach(ctx, relatives)
-	p.agreeWithEach(ctx, nodes)
+	relativesDone := make(chan struct{})
+	go func() {
+		defer close(relativesDone)
+		p.agreeWithEach(ctx, relatives, maxPause)
+	}()
+
+	select {
+	case <-relativesDone:
+	case <-time.After(relativeWait):
+	}
+
+	p.agreeWithEach(ctx, nodes, maxPause)
+	<-relativesDone
 }
 
-func (p *poller) agreeWithEach(ctx context.Context, siblings []fetch.Source) {
+func (p *poller) agreeWithEach(ctx context.Context, siblings []fetch.Source, wait time.Duration) {
 	var all sync.WaitGroup
 	for _, sibling := range siblings {
-		all.Go(func() { p.agreeWith(ctx, sibling) })
+		all.Go(func() { p.agreeWith(ctx, sibling, wait) })
 	}
 	all.Wait()
 }
 
-// agreeWith follows a sibling that is ahead of this node. Otherwise it asks the sibling to follow.
-func (p *poller) agreeWith(ctx context.Context, sibling fetch.Source) {
-	wait := maxPause
+// agreeWith follows a sibling that is ahead of this node. Otherwise it asks the sibling to follow. wait limits the
+// time until the sibling's first response.
+func (p *poller) agreeWith(ctx context.Context, sibling fetch.Source, wait time.Duration) {
 	if !p.reaches(sibling) {
-		wait = unprobedWait
+		wait = min(wait, unprobedWait)
 	}
 
 	theirs, err := p.ask(ctx, sibling, wait, nil)
