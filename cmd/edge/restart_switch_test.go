@@ -43,15 +43,15 @@ func switchingOrigin(t *testing.T, current *atomic.Int64) string {
 	return s.URL
 }
 
-// geneClient opens a connection to the process that accepts now. The result sends a request for a gene on it.
-func (r *restartRig) geneClient() (releaseOf func(gene string) string) {
+// geneClient opens a connection to the process that accepts now. The result sends a request for a gene to host on it.
+func (r *restartRig) geneClient(host string) (releaseOf func(gene string) string) {
 	conn, err := net.Dial("tcp", r.config.HTTP)
 	r.check(err)
 	r.t.Cleanup(func() { conn.Close() })
 
 	replies := bufio.NewReader(conn)
 	return func(gene string) string {
-		fmt.Fprintf(conn, "GET /gene/%s HTTP/1.1\r\nHost: asia.example.test\r\nAccept: application/json\r\n\r\n", gene)
+		fmt.Fprintf(conn, "GET /gene/%s HTTP/1.1\r\nHost: %s\r\nAccept: application/json\r\n\r\n", gene, host)
 
 		response, err := http.ReadResponse(replies, nil)
 		r.check(err)
@@ -66,8 +66,11 @@ func (r *restartRig) geneClient() (releaseOf func(gene string) string) {
 func TestBothProcessesOfAHandoverSwitchRelease(t *testing.T) {
 	r := newLoneRig(t, false)
 
-	var release atomic.Int64
+	var release, furtherRelease atomic.Int64
 	release.Store(115)
+	furtherRelease.Store(75)
+
+	r.write("network.yaml", restartRegions["network.yaml"]+"\n"+declareOld(switchingOrigin(t, &furtherRelease)))
 
 	settings, err := os.ReadFile(r.file)
 	r.check(err)
@@ -76,19 +79,25 @@ func TestBothProcessesOfAHandoverSwitchRelease(t *testing.T) {
 	r.check(os.WriteFile(r.file, []byte(withCatalogue.Replace(string(settings))), 0o644))
 	r.handOver()
 
+	r.switchDuringHandovers("asia.example.test", &release)
+	r.switchDuringHandovers(oldHost, &furtherRelease)
+}
+
+// switchDuringHandovers raises the release of the dataset at host twice. Each process gets the first miss once.
+func (r *restartRig) switchDuringHandovers(host string, release *atomic.Int64) {
 	expect := func(what, got string) {
-		t.Helper()
+		r.t.Helper()
 		if got != strconv.FormatInt(release.Load(), 10) {
-			t.Errorf("%s: got %q, want release %d", what, got, release.Load())
+			r.t.Errorf("%s, %s: got %q, want release %d", host, what, got, release.Load())
 		}
 	}
 
 	for _, missAt := range []string{"old", "new"} {
-		processes := map[string]func(string) string{"old": r.geneClient()}
+		processes := map[string]func(string) string{"old": r.geneClient(host)}
 		expect("before the restart", processes["old"]("cached"))
 
 		r.handOver()
-		processes["new"] = r.geneClient()
+		processes["new"] = r.geneClient(host)
 		expect("after the restart", processes["new"]("cached"))
 
 		release.Add(1)
