@@ -66,14 +66,16 @@ test: go-version ## formatting, vet, staticcheck and a quick case of everything,
 tools:
 	@./.ci/tools
 
-compiled: # compiles all packages and tests once, for lint and quick; without garbage collection it is a little faster
-	@GOGC=off GOMEMLIMIT=1GiB go list -export -test -deps ./... ./.ci/lint ./.ci/fuzz >/dev/null
-
 # Only test-all runs these: the tests of benchmarks, test tools and whole networks, and the API modules, which pkg/ensembl/all covers.
 NOT_QUICK = pkg/(bench.*|conformance|mirrortest/[a-z0-9]+|genomedb/load/loadbench|ensembl/[a-z0-9]+)$$
+QUICK = ./pkg/ensembl/all $$(go list ./... | grep -vE '$(NOT_QUICK)')
+
+# Compilers use less CPU time with one thread each and without garbage collection.
+compiled: # compiles once what both lint and quick need
+	@GOGC=off GOMEMLIMIT=1GiB go list -toolexec 'env GOMAXPROCS=1' -export -test -deps $(QUICK) ./.ci/lint >/dev/null
 
 quick: # fewer garbage collections speed up the linker and the tests
-	GOGC=300 go test -short -vet=off -p 4 ./pkg/ensembl/all $$(go list ./... | grep -vE '$(NOT_QUICK)')
+	GOGC=300 go test -short -vet=off -p 4 $(QUICK)
 
 # In each of the first two steps, tests that wait for their processes run beside tests that compute. The latter have a
 # lower priority, so they get the CPU time that is left. CPU load would disturb the remaining steps, so they run alone.
@@ -108,7 +110,8 @@ long-networks: # the longest package starts first
 long-packages:
 	nice -n 10 $(LONG_TEST) $$(go list ./... | grep -E '$(WITHOUT_RACE)' | grep -vE '$(NETWORKS)|$(BY_NAME)')
 	cd pkg/mirrortest/mysql8 && go vet . && go test .
-	$(MAKE) --no-print-directory lint PACKAGES=./.ci/lint # ./... skips this folder
+	$(LONG_TEST) ./.ci/lint # ./... skips this folder
+	$(MAKE) --no-print-directory lint PACKAGES=./.ci/lint
 
 check: formatted lint ## formatting, vet and staticcheck, by tools that go.mod pins
 
@@ -116,7 +119,7 @@ formatted:
 	@unformatted=$$(gofmt -l cmd pkg .ci); test -z "$$unformatted" || { echo "gofmt wants: $$unformatted"; exit 1; }
 
 lint: # vet and staticcheck in one process; without garbage collection it is a fifth faster
-	GOGC=off GOMEMLIMIT=2GiB nice go run ./.ci/lint $(or $(PACKAGES),./... ./.ci/fuzz)
+	GOGC=off GOMEMLIMIT=2GiB nice go run ./.ci/lint -go $(GO_NEEDED) $(or $(PACKAGES),./... ./.ci/fuzz)
 
 vet:
 	go vet ./...

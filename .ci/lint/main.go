@@ -4,6 +4,7 @@ package main
 
 import (
 	"go/build"
+	"log"
 	"os"
 	"path/filepath"
 
@@ -17,8 +18,27 @@ import (
 )
 
 func main() {
+	log.SetFlags(0)
+
+	if os.Getenv(driverVariable) != "" {
+		err := runDriver(os.Args[1:], os.Stdin, os.Stdout)
+		if err != nil {
+			log.Fatal(err)
+		}
+		return
+	}
+
+	err := useDriver()
+	if err != nil {
+		log.Fatal(err)
+	}
+	lint()
+}
+
+func lint() {
 	cmd := lintcmd.NewCommand("lint")
 	cmd.ParseFlags(os.Args[1:])
+
 	cmd.AddAnalyzers(simple.Analyzers...)
 	cmd.AddAnalyzers(staticcheck.Analyzers...)
 	cmd.AddAnalyzers(stylecheck.Analyzers...)
@@ -26,6 +46,7 @@ func main() {
 	for _, a := range vet.Suite { // the list that cmd/vet runs
 		cmd.AddBareAnalyzers(withFiles(a))
 	}
+
 	cmd.Run()
 }
 
