@@ -43,11 +43,10 @@ func mapRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
+
 	out := make([]conversion, len(parts))
 	for i, p := range parts {
-		original := s
-		original.Start, original.End = s.Start+p.Start-1, s.Start+p.End-1
-		out[i] = conversion{Mapped: side(p.To), Original: side(original)}
+		out[i] = conversion{Mapped: side(p.To), Original: side(p.Original(s))}
 		out[i].Mapped.Strand.text = p.Same && l.StrandText
 	}
 	return ensembl.Answer{Value: mappings[conversion]{out}, Tags: []string{"species:" + r.DB.Owner}}, nil

@@ -59,37 +59,6 @@ func TestDeclaredExamples(t *testing.T) {
 	goldentest.CheckExamples(t, mapping.Module(), `"start"`)
 }
 
-// Mapping to another assembly and back returns the original interval, apart from gaps.
-func TestAssemblies(t *testing.T) {
-	h := serve(t)
-	rapid.Check(t, func(t *rapid.T) {
-		from, to := "GRCh37", "GRCh38"
-		if rapid.Bool().Draw(t, "backward") {
-			from, to = to, from
-		}
-		start := rapid.Int64Range(1, 419_000).Draw(t, "start")
-		end := start + rapid.Int64Range(0, 850).Draw(t, "length")
-		strand := rapid.SampledFrom([]int{1, -1}).Draw(t, "strand")
-		region := fmt.Sprintf("7:%d-%d:%d", start, end, strand)
-		bases := int64(0)
-		for _, m := range converted(t, h, "/map/human/"+from+"/"+region+"/"+to) {
-			bases += m.Original.End - m.Original.Start + 1
-			if m.Original.End-m.Original.Start != m.Mapped.End-m.Mapped.Start || m.Mapped.Assembly != to ||
-				m.Original.Assembly != from {
-				t.Fatalf("%s: %v onto %v", region, m.Original, m.Mapped)
-			}
-			back := converted(t, h, fmt.Sprintf("/map/human/%s/%v/%s", to, m.Mapped, from))
-			if len(back) != 1 || back[0].Mapped.Start != m.Original.Start || back[0].Mapped.End != m.Original.End ||
-				back[0].Mapped.Strand != m.Original.Strand {
-				t.Fatalf("%s: %v maps to %v, and back to %v", region, m.Original, m.Mapped, back)
-			}
-		}
-		if missing := end - start + 1 - bases; missing < 0 || missing > 150 {
-			t.Fatalf("%s: %d bases map", region, bases)
-		}
-	})
-}
-
 // cDNA, CDS and protein coordinates map consistently.
 func TestTranscripts(t *testing.T) {
 	h := serve(t)

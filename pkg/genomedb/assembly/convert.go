@@ -9,13 +9,23 @@ import (
 	"mirrornet/pkg/genomedb"
 )
 
-// Converted is a part of a slice and its position in another coordinate system. As in Ensembl's API, Start and End are
-// positions on the borrowed sequence (see [Assembly.Resolve]), relative to the slice's start.
+// Converted is a part of a slice and its position in another coordinate system.
 type Converted struct {
+	// Start and End count the slice's bases from 1 along its strand. If Same is true, they count along the forward strand.
 	Start, End int64
 	To         Slice
 	// Same is true if no mapping was needed. To is then the slice, clipped to its sequence.
 	Same bool
+}
+
+// Original returns the part of s that c maps. s is the slice that was converted.
+func (c Converted) Original(s Slice) Slice {
+	if s.Forward() || c.Same {
+		s.Start, s.End = s.Start+c.Start-1, s.Start+c.End-1
+	} else {
+		s.Start, s.End = s.End-c.End+1, s.End-c.Start+1
+	}
+	return s
 }
 
 // Convert maps a slice onto the requested coordinate system and omits unmapped parts. If the system is unknown, it
@@ -31,53 +41,71 @@ func (a *Assembly) Convert(ctx context.Context, s Slice, to System) ([]Converted
 	default:
 		system = a.SystemNamed(name, to.Version)
 	}
+
 	if system == nil && !top {
 		return nil, genomedb.Refuse("Cannot project to unknown coordinate system [%s %s]", name, to.Version)
 	}
 	if system == s.On.System {
 		return a.identity(s), nil
 	}
-	borrowed, err := a.Resolve(ctx, s)
+
+	segments, err := a.Resolve(ctx, s)
 	if err != nil {
 		return nil, err
 	}
+
 	var out []Converted
-	for _, seg := range borrowed {
+	for _, segment := range segments {
 		var parts []Mapped
 		if top {
-			parts, err = a.mapTop(ctx, seg.To)
+			parts, err = a.mapTop(ctx, segment.To)
 		} else {
-			parts, err = a.mapSlice(ctx, seg.To, system)
+			parts, err = a.mapSlice(ctx, segment.To, system)
 		}
 		if err != nil {
 			return nil, err
 		}
-		for _, p := range parts {
-			if p.Gap {
+
+		for _, part := range parts {
+			if part.Gap {
 				continue
 			}
-			on, err := a.Sequence(ctx, p.Mapped.ID)
+
+			on, err := a.Sequence(ctx, part.Mapped.ID)
 			if err != nil {
 				return nil, err
 			}
-			if on.System == seg.To.On.System { // already at the top level
+			if on.System == segment.To.On.System { // already at the top level
 				return a.identity(s), nil
 			}
-			c := Converted{Start: p.Original.Start - s.Start + 1, End: p.Original.End - s.Start + 1,
-				To: Slice{on, p.Mapped.Start, p.Mapped.End, int(p.Mapped.Strand)}}
-			if c.To.Strand == 0 {
-				c.To.Strand = 1
-			}
-			if !s.Forward() {
-				c.Start, c.End = s.End-p.Original.End+1, s.End-p.Original.Start+1
-			}
-			if c.End > on.Length && a.Circular(on) {
-				c.End -= on.Length
-			}
-			out = append(out, c)
+
+			out = append(out, a.converted(segment, part, on))
 		}
 	}
 	return out, nil
+}
+
+// converted describes a part of a segment that maps onto a sequence. The segment may be borrowed from another sequence
+// than the slice's, so the part's position is counted from the segment's.
+func (a *Assembly) converted(segment Segment, part Mapped, on *Sequence) Converted {
+	skipped := part.Original.Start - segment.To.Start
+	if !segment.To.Forward() {
+		skipped = segment.To.End - part.Original.End
+	}
+
+	c := Converted{
+		Start: segment.Start + skipped,
+		End:   segment.Start + skipped + part.Original.End - part.Original.Start,
+		To:    Slice{on, part.Mapped.Start, part.Mapped.End, int(part.Mapped.Strand)},
+	}
+
+	if c.To.Strand == 0 {
+		c.To.Strand = 1
+	}
+	if c.End > on.Length && a.Circular(on) {
+		c.End -= on.Length
+	}
+	return c
 }
 
 // identity maps a slice onto itself, clipped to its sequence.

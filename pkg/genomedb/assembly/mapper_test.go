@@ -144,7 +144,10 @@ func TestConvert(t *testing.T) {
 		{"1:45-60", assembly.System{"scaffold", "T1"}, []string{"7-16 scaffold:T1:s:1:10:1"}},
 		{"k.1:1-10", assembly.System{"toplevel", ""}, []string{"1-10 chromosome:T1:1:51:60:1"}},
 		{"1:1-10:-1", assembly.System{"CHROMOSOME", "t1"}, []string{"1-10 chromosome:T1:1:1:10:-1"}},
-		{"Y:9-12", assembly.System{"contig", ""}, []string{"23-24 contig::b.1:21:22:-1"}}, // counted on 1, as the reference does
+		{"Y:9-12", assembly.System{"contig", ""}, []string{"3-4 contig::b.1:21:22:-1"}}, // borrowed from 1
+		{"Y:9-12:-1", assembly.System{"contig", ""}, []string{"1-2 contig::b.1:21:22:1"}},
+		{"P:52-55", assembly.System{"contig", ""}, []string{"1-2 contig::p.1:12:13:1", "3-4 contig::k.1:1:2:1"}},
+		{"P:52-55:-1", assembly.System{"contig", ""}, []string{"1-2 contig::k.1:1:2:-1", "3-4 contig::p.1:12:13:-1"}},
 		{"1:1-10", assembly.System{"chromosome", "T0"}, nil},
 	}
 	for _, tt := range tests {
