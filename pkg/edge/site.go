@@ -51,7 +51,7 @@ func (st *site) catalogue(w http.ResponseWriter, r *http.Request) {
 	if x.hops > 0 {
 		s, lead = followAndReport(r, x.dataset.catalogue)
 
-		// This follows the report, so that the relatives have at least the reported data.
+		// The report is read first. The relatives then have the reported data or newer.
 		switched := r.Header.Get(catalogue.SwitchField) != ""
 		x.dataset.catalogue.AgreeWithRelatives(r.Context(), switched)
 	}

@@ -33,7 +33,8 @@ func (c *Keeper) nameAt(sibling fetch.Source) string {
 // AgreeWithRelatives returns once the node's other processes serve the same data as this one, have declined to, or are
 // overdue. Call it before this process reports to another node, which assumes that the report holds for all processes.
 //
-// switched tells that the other node has announced a switch. Otherwise it may be about to, and must not be held up.
+// switched tells that the other node has announced a switch. A relative then has maxPause to respond. Without a switch
+// it has only relativeWait, because the other node may still need the time to announce one.
 func (c *Keeper) AgreeWithRelatives(ctx context.Context, switched bool) {
 	p := c.poller.Load()
 	_, others := c.relatives()

@@ -24,7 +24,8 @@ const (
 	maxPause = 2 * time.Second
 	// unprobedWait limits the wait for the first response of a sibling that is not known to be reachable.
 	unprobedWait = 500 * time.Millisecond
-	// relativeWait is how long a relative that hangs can delay another node. It leaves room within unprobedWait.
+	// relativeWait is how long a relative that hangs can delay a request of another node that announces no switch.
+	// It leaves room within unprobedWait.
 	relativeWait = 300 * time.Millisecond
 	// originWait is how long a node that follows another waits for its own origins. It leaves room within maxPause.
 	originWait = time.Second
