@@ -10,6 +10,9 @@ COMPILER_FLAGS = -trimpath -gcflags=all=-dwarf=false
 export GOFLAGS := $(COMPILER_FLAGS) $(filter-out $(COMPILER_FLAGS),$(shell cd / && go env GOFLAGS 2>/dev/null))
 export CGO_ENABLED := 0
 
+# Property tests draw the same cases in each run, so a new failure comes from a change. "make properties" draws others.
+export RAPID_SEED ?= 1
+
 .PHONY: help go-version build package install uninstall prove-package bin/demo run edge test quick test-all check tools formatted compiled lint vet staticcheck compat conformance keys oracle restarts bench bench-origin bench-genome bench-vep bench-release bench-batch bench-purge bench-pull bench-warm bench-mirror bench-isolation screenshots e2e-world fuzz cover clean
 
 help: ## print this list
@@ -105,7 +108,7 @@ race-packages:
 
 long-networks: # the longest package starts first
 	$(LONG_TEST) ./pkg/mirrortest/browser $$(go list ./... | grep -E '$(NETWORKS)')
-	$(LONG_TEST) ./pkg/mirrortest/soak # it needs most of a core
+	$(LONG_TEST) ./pkg/mirrortest/soak -seed 1 # it needs most of a core
 
 long-packages:
 	nice -n 10 $(LONG_TEST) $$(go list ./... | grep -E '$(WITHOUT_RACE)' | grep -vE '$(NETWORKS)|$(BY_NAME)')
@@ -143,6 +146,11 @@ conformance: build pkg/conformance/node_modules ## the public HTTP cache tests a
 
 restarts: ## 20 restarts of a node under 1,000 requests a second, by handover and by socket activation
 	go test ./cmd/edge -run TestRestartUnderLoad -count 1 -v -restarts 20
+
+.PHONY: properties
+CHECKS ?= 2000
+properties: ## each property test with CHECKS (default 2,000) new random cases (SEED=N: the cases of a seed that a failure has printed)
+	@RAPID_CHECKS=$(CHECKS) RAPID_SEED=$(or $(SEED),0) .ci/properties
 
 PAIRS ?= 1000000
 keys: ## PAIRS (default a million) cases of equal and unequal requests through an edge, with the origin as oracle; a twentieth of them in three datasets

@@ -13,8 +13,6 @@ import (
 const (
 	// pairsPerDatasetCase makes both parts of TestKeys send about the same number of requests.
 	pairsPerDatasetCase = 20
-	// defaultDatasetSeed is for runs without -pairs and -seed. Its first 1,000 cases take every path.
-	defaultDatasetSeed = 2
 	// laneRepeats is the number of equal requests of which the last takes the fast path: a miss, two hits and an alias.
 	laneRepeats = 4
 )

@@ -21,7 +21,7 @@ import (
 //	go test ./pkg/mirrortest/keys -run TestKeys -pairs 1000000 -timeout 1h -v
 var (
 	pairs = flag.Int("pairs", 0, "how many pairs to try; 0: 20,000, or 2,000 under the race detector")
-	seeds = flag.Uint64("seed", 0, "seed of the cases; 0: use the current time")
+	seeds = flag.Uint64("seed", 0, "seed of the cases; 0: a fixed one, or with -pairs the current time")
 	only  = flag.Int("only", -1, "run only the case with this number")
 )
 
@@ -29,6 +29,9 @@ const (
 	round          = 20_000 // pairs that share an edge
 	minSharedRatio = 0.40   // of the pairs share a key
 	minOKRatio     = 0.50   // of the requests are answered with 200
+
+	// defaultSeed is for runs without -pairs and -seed. Its first 1,000 cases in three datasets take every path.
+	defaultSeed = 2
 )
 
 type counts struct {
@@ -58,7 +61,12 @@ func TestKeys(t *testing.T) {
 			n /= 10
 		}
 	}
-	if seed == 0 {
+
+	switch {
+	case seed != 0:
+	case *pairs == 0:
+		seed = defaultSeed
+	default:
 		seed = uint64(time.Now().UnixNano())
 	}
 	t.Logf("seed %d", seed)
@@ -71,13 +79,8 @@ func TestKeys(t *testing.T) {
 		first, n, datasetCases = *only, *only+1, *only+1
 	}
 
-	datasetSeed := seed
-	if *pairs == 0 && *seeds == 0 {
-		datasetSeed = defaultDatasetSeed
-	}
-
 	t.Run("one dataset", func(t *testing.T) { w.checkPairs(t, v, seed, first, n) })
-	t.Run("three datasets", func(t *testing.T) { w.checkDatasets(t, v, datasetSeed, first, datasetCases) })
+	t.Run("three datasets", func(t *testing.T) { w.checkDatasets(t, v, seed, first, datasetCases) })
 }
 
 // checkPairs tries the cases from first to n-1.
