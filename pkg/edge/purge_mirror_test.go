@@ -3,6 +3,7 @@ package edge_test
 import (
 	"fmt"
 	"io"
+	"log/slog"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -126,6 +127,55 @@ func TestSoftPurgeOutlastsAnOutageBehindAMirror(t *testing.T) {
 			if got := request(s); !strings.Contains(got, `"edition":1`) {
 				t.Errorf("%s: after the outage, got %s", method, got)
 			}
+		})
+	}
+}
+
+// dropStoredResponses makes an edge read a damaged purge log, as it may at a restart.
+func dropStoredResponses(t *testing.T, s *setup) {
+	t.Helper()
+
+	folder := purge.Folder(t.TempDir())
+	err := folder.Save(t.Context(), "purges-recent", []byte("damaged"))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	log := s.edge.Purges.Log()
+	before := log.Position().Stamp()
+
+	purge.OpenArchive(t.Context(), purge.ArchiveConfig{Log: log, Folder: folder, Logger: slog.New(slog.DiscardHandler)})
+	if log.Check(before, purge.Subject{Target: "/thing/x"}) != purge.Hard {
+		t.Fatal("the edge has kept its responses")
+	}
+}
+
+// A node that drops its responses must neither forget an operator's purge nor invent one.
+func TestDamagedPurgeLogDuringAnOutageBehindAMirror(t *testing.T) {
+	tests := []struct {
+		method string
+		purged bool
+	}{{"GET", true}, {"GET", false}, {"POST", true}, {"POST", false}}
+
+	for _, test := range tests {
+		t.Run(fmt.Sprintf("%+v", test), func(t *testing.T) {
+			server, request := &changingServer{}, requestsForX[test.method]
+
+			beforeMirror(t, standin.Config{Hook: server.respond}, false, func(t *testing.T, s *setup) {
+				request(s)
+				server.failing.Store(true)
+
+				if test.purged {
+					mustPurge(t, s.edge, purge.Request{Prefixes: []string{"/thing"}})
+				}
+				dropStoredResponses(t, s)
+
+				got := request(s)
+				gotOldCopy := strings.Contains(got, `"edition":0`)
+				if gotOldCopy == test.purged {
+					t.Errorf("got %s", got)
+				}
+			})
 		})
 	}
 }

@@ -53,20 +53,18 @@ func (l *Log) IssuedWithin(age time.Duration, s Subject) bool {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 
-	last := l.index.match(s.Dataset, selectors)
-	return l.stepWithin(last.hard, age) || l.stepWithin(last.soft, age)
+	issued := l.index.match(s.Dataset, selectors).issued
+	return issued != 0 && time.Since(time.UnixMilli(issued)) <= age
 }
 
-// stepWithin reports whether a step is an operator's purge that is at most age old. The caller holds l.mu.
-func (l *Log) stepWithin(step uint64, age time.Duration) bool {
-	i := sort.Search(len(l.records), func(i int) bool { return l.records[i].step >= step })
-	if i == len(l.records) || l.records[i].step != step || l.records[i].Only != "" {
-		return false
+// operatorTime returns when an operator issued the purge, in Unix milliseconds. It returns zero for the purge with
+// which a node drops its own responses.
+func (a applied) operatorTime() int64 {
+	switch {
+	case a.Only != "":
+		return 0
+	case a.Time == 0:
+		return a.at.UnixMilli()
 	}
-
-	issued := l.records[i].at
-	if l.records[i].Time != 0 {
-		issued = time.UnixMilli(l.records[i].Time)
-	}
-	return time.Since(issued) <= age
+	return a.Time
 }

@@ -30,3 +30,39 @@ func TestIssuedWithinOutlastsARestart(t *testing.T) {
 		}
 	})
 }
+
+func TestNoOtherRecordHidesARecentPurge(t *testing.T) {
+	now := time.Now()
+	lookups := Request{Prefixes: []string{"/lookup/"}}
+
+	recent := record{Request: lookups, Time: now.UnixMilli()}
+	old := record{Request: lookups, Time: now.Add(-24 * time.Hour).UnixMilli()}
+	oldAll := record{Request: Request{All: true}, Time: old.Time}
+	recentAll := record{Request: Request{All: true}, Time: recent.Time}
+	ownDrop := record{Request: Request{All: true}, Time: recent.Time, Only: "a"}
+
+	tests := []struct {
+		name    string
+		records []record
+		want    bool
+	}{
+		{"the node drops its responses", []record{ownDrop}, false},
+		{"it does so after an old purge", []record{old, ownDrop}, false},
+		{"it does so after a recent purge", []record{recent, ownDrop}, true},
+		{"it does so after a recent purge of everything", []record{recentAll, ownDrop}, true},
+		{"an old purge arrives late", []record{recent, old}, true},
+		{"an old purge of everything arrives late", []record{recent, oldAll}, true},
+	}
+
+	for _, test := range tests {
+		l := NewLog(LogConfig{Node: "a"})
+		for _, r := range test.records {
+			l.append(&r)
+		}
+
+		got := l.IssuedWithin(time.Hour, Subject{Target: "/lookup/id/A"})
+		if got != test.want {
+			t.Errorf("%s: got %v, want %v", test.name, got, test.want)
+		}
+	}
+}

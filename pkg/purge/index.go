@@ -24,8 +24,12 @@ type scoped struct {
 	selector
 }
 
-// lastPurge holds the steps of the latest purges of a selector. Zero means never.
-type lastPurge struct{ hard, soft uint64 }
+// lastPurge describes the latest purges of a selector. Zero means never.
+type lastPurge struct {
+	hard, soft uint64 // steps
+	// issued is the latest [applied.operatorTime]. It may belong to an earlier step, because purges arrive in any order.
+	issued int64
+}
 
 // index finds the latest purges of a response, in a time that does not depend on the number of purges.
 type index struct {
@@ -35,17 +39,22 @@ type index struct {
 
 func newIndex() index { return index{map[scoped]lastPurge{}, map[int]int{}} }
 
-func (x index) add(r Request, step uint64) {
-	for _, s := range r.selectors() {
+func (x index) add(a applied) {
+	issued := a.operatorTime()
+
+	for _, s := range a.Request.selectors() {
 		last, known := x.last[s]
 		if !known && s.kind == byPrefix {
 			x.lengths[len(s.text)]++
 		}
-		if r.Soft {
-			last.soft = step
+
+		if a.Soft {
+			last.soft = a.step
 		} else {
-			last.hard = step
+			last.hard = a.step
 		}
+		last.issued = max(last.issued, issued)
+
 		x.last[s] = last
 	}
 }
@@ -69,7 +78,9 @@ func (x index) match(dataset string, selectors []selector) (latest lastPurge) {
 	latest = x.last[scoped{selector: selector{kind: everything}}]
 	try := func(s selector) {
 		last := x.last[scoped{dataset, s}]
-		latest = lastPurge{max(latest.hard, last.hard), max(latest.soft, last.soft)}
+		latest.hard = max(latest.hard, last.hard)
+		latest.soft = max(latest.soft, last.soft)
+		latest.issued = max(latest.issued, last.issued)
 	}
 
 	for _, s := range selectors {

@@ -157,7 +157,7 @@ func (l *Log) append(r *record) {
 	a := applied{r, l.step, l.digest.stamp(), time.Now()}
 	l.records, l.steps[a.stamp] = append(l.records, a), a.step
 	if r.Only == "" || r.Only == l.config.Node {
-		l.index.add(r.Request, a.step)
+		l.index.add(a)
 	}
 	l.stats.Applied++
 	for l.stats.Bytes += r.weight(); l.stats.Bytes > l.config.Bytes; {
