@@ -10,7 +10,7 @@ COMPILER_FLAGS = -trimpath -gcflags=all=-dwarf=false
 export GOFLAGS := $(COMPILER_FLAGS) $(filter-out $(COMPILER_FLAGS),$(shell cd / && go env GOFLAGS 2>/dev/null))
 export CGO_ENABLED := 0
 
-# Property tests draw the same cases in each run, so a new failure comes from a change. "make properties" draws others.
+# Property tests draw the same cases in each run. "make properties" draws others.
 export RAPID_SEED ?= 1
 
 .PHONY: help go-version build package install uninstall prove-package bin/demo run edge test quick test-all check tools formatted compiled lint vet staticcheck compat conformance keys oracle restarts bench bench-origin bench-genome bench-vep bench-release bench-batch bench-purge bench-pull bench-warm bench-mirror bench-isolation screenshots e2e-world fuzz cover clean
@@ -103,8 +103,13 @@ RACE_TEST = CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(LONG_TEST) -race
 race-edge:
 	$(RACE_TEST) ./cmd/edge
 
+# The race detector can crash if timers of one synctest bubble fire on two threads at once (go.dev/issue/78156).
+# Packages whose tests import testing/synctest therefore run on one thread.
+RACE_IMPORTS = go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' $$(go list ./... | grep -vE '$(WITHOUT_RACE)|cmd/edge$$')
+
 race-packages:
-	nice -n 5 env $(RACE_TEST) $$(go list ./... | grep -vE '$(WITHOUT_RACE)|cmd/edge$$')
+	nice -n 5 env $(RACE_TEST) -cpu 1 $$($(RACE_IMPORTS) | grep testing/synctest | cut -d' ' -f1)
+	nice -n 5 env $(RACE_TEST) $$($(RACE_IMPORTS) | grep -v testing/synctest | cut -d' ' -f1)
 
 long-networks: # the longest package starts first
 	$(LONG_TEST) ./pkg/mirrortest/browser $$(go list ./... | grep -E '$(NETWORKS)')

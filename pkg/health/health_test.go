@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -17,9 +16,6 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	// The race detector can crash if timers of one synctest bubble fire on two threads (go.dev/issue/78156).
-	runtime.GOMAXPROCS(1)
-
 	goleak.VerifyTestMain(m)
 }
 
