@@ -46,10 +46,20 @@ func mapRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 
 	out := make([]conversion, len(parts))
 	for i, p := range parts {
-		out[i] = conversion{Mapped: side(p.To), Original: side(p.Original(s))}
+		out[i] = conversion{Mapped: side(p.To), Original: side(originalOf(s, p))}
 		out[i].Mapped.Strand.text = p.Same && l.StrandText
 	}
 	return ensembl.Answer{Value: mappings[conversion]{out}, Tags: []string{"species:" + r.DB.Owner}}, nil
+}
+
+// originalOf returns the bases of s that a converted part comes from.
+func originalOf(s assembly.Slice, part assembly.Converted) assembly.Slice {
+	if s.Forward() || part.Same {
+		s.Start, s.End = s.Start+part.Start-1, s.Start+part.End-1
+	} else {
+		s.Start, s.End = s.End-part.End+1, s.End-part.Start+1
+	}
+	return s
 }
 
 // orChromosome returns s, or "chromosome" if s is false in Perl.

@@ -18,16 +18,6 @@ type Converted struct {
 	Same bool
 }
 
-// Original returns the part of s that c maps. s is the slice that was converted.
-func (c Converted) Original(s Slice) Slice {
-	if s.Forward() || c.Same {
-		s.Start, s.End = s.Start+c.Start-1, s.Start+c.End-1
-	} else {
-		s.Start, s.End = s.End-c.End+1, s.End-c.Start+1
-	}
-	return s
-}
-
 // Convert maps a slice onto the requested coordinate system and omits unmapped parts. If the system is unknown, it
 // returns a [genomedb.Refusal].
 func (a *Assembly) Convert(ctx context.Context, s Slice, to System) ([]Converted, error) {
@@ -85,8 +75,8 @@ func (a *Assembly) Convert(ctx context.Context, s Slice, to System) ([]Converted
 	return out, nil
 }
 
-// converted describes a part of a segment that maps onto a sequence. The segment may be borrowed from another sequence
-// than the slice's, so the part's position is counted from the segment's.
+// converted builds the result for one mapped part of a segment. A borrowed segment lies on another sequence than the
+// slice. Start and End therefore come from the part's offset within the segment.
 func (a *Assembly) converted(segment Segment, part Mapped, on *Sequence) Converted {
 	skipped := part.Original.Start - segment.To.Start
 	if !segment.To.Forward() {
