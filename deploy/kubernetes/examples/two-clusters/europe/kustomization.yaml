@@ -5,7 +5,7 @@ kind: Kustomization
 namespace: mirrornet
 
 resources:
-  - ../common
+  - ../network
 
 configMapGenerator:
   - name: edge-settings
