@@ -2,6 +2,8 @@ package region
 
 import (
 	"bytes"
+	"crypto/sha256"
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -33,9 +35,28 @@ func isYAML(extension string) bool {
 	return extension == "yaml" || extension == "yml"
 }
 
-// read returns the YAML files and the misnamed region files in dir. If dir cannot be read, it returns one entry
-// with that error.
+// maxRereads limits the work on a folder that never stops changing.
+const maxRereads = 5
+
+// read repeats [readOnce] until two results in a row agree. If the folder changes during one pass, that pass can
+// return files that never existed together, or an error for a file that was just removed.
 func read(dir string) []file {
+	files := readOnce(dir)
+
+	for range maxRereads {
+		again := readOnce(dir)
+		if sum(again) == sum(files) {
+			break
+		}
+		files = again
+	}
+
+	return files
+}
+
+// readOnce returns the YAML files and the misnamed region files in dir. If dir cannot be read, it returns one entry
+// with that error.
+func readOnce(dir string) []file {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return []file{{path: dir, err: err}}
@@ -54,6 +75,17 @@ func read(dir string) []file {
 		files = append(files, f)
 	}
 	return files
+}
+
+// sum hashes the input of parse.
+func sum(files []file) (out [sha256.Size]byte) {
+	h := sha256.New()
+	for _, f := range files {
+		fmt.Fprintf(h, "%q %d %q\n", f.path, len(f.data), fmt.Sprint(f.err))
+		h.Write(f.data)
+	}
+	h.Sum(out[:0])
+	return out
 }
 
 // backupExtensions mark copies left by editors, package managers and operators.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
-	"fmt"
 	"log/slog"
 	"strings"
 	"sync"
@@ -88,41 +87,57 @@ func (w *Watcher) Reload() error {
 	if w.cfg.Dir == "" { // see Fixed
 		return nil
 	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	files := read(w.cfg.Dir)
 	now := sum(files)
 	if now == w.seen {
 		return w.Refused().err()
 	}
 	w.seen = now
+
 	m, err := parse(w.cfg.Dir, files)
-	old := w.current.Load()
-	if problems, bad := errors.AsType[Problems](err); bad {
-		w.count.Add(1)
-		w.refused.Store(&problems)
-		if text := problems.Error(); text != w.logged {
-			w.logged = text
-			lines := make([]string, len(problems))
-			for i, p := range problems {
-				lines[i] = p.String()
-			}
-			w.cfg.Logger.Error("regions refused; keeping the previous map", "revision", old.Revision(), "problems", lines)
-		}
+	problems, invalid := errors.AsType[Problems](err)
+	if invalid {
+		w.refuse(problems)
 		return err
 	}
+
 	w.logged = ""
 	w.refused.Store(nil)
 	w.warn(m.Unread())
+
+	old := w.current.Load()
 	if m.Revision() == old.Revision() {
 		return nil
 	}
+
 	w.current.Store(m)
 	w.cfg.Logger.Info("regions changed", "revision", m.Revision(), "was", old.Revision(), "regions", len(m.Regions()))
 	if w.cfg.OnChange != nil {
 		w.cfg.OnChange(old, m)
 	}
 	return nil
+}
+
+// refuse records an invalid version of the folder. It logs the problems unless they were the last ones logged.
+func (w *Watcher) refuse(problems Problems) {
+	w.count.Add(1)
+	w.refused.Store(&problems)
+
+	text := problems.Error()
+	if text == w.logged {
+		return
+	}
+	w.logged = text
+
+	lines := make([]string, len(problems))
+	for i, p := range problems {
+		lines[i] = p.String()
+	}
+	w.cfg.Logger.Error("regions refused; keeping the previous map", "revision", w.Map().Revision(), "problems", lines)
 }
 
 // warn logs the misnamed files whenever their list changes.
@@ -170,15 +185,4 @@ func (w *Watcher) Run(ctx context.Context) error {
 			w.Reload()
 		}
 	}
-}
-
-// sum hashes the input of parse.
-func sum(files []file) (out [sha256.Size]byte) {
-	h := sha256.New()
-	for _, f := range files {
-		fmt.Fprintf(h, "%q %d %q\n", f.path, len(f.data), fmt.Sprint(f.err))
-		h.Write(f.data)
-	}
-	h.Sum(out[:0])
-	return out
 }

@@ -2,10 +2,12 @@ package region
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -230,5 +232,40 @@ func TestRunPolls(t *testing.T) {
 	replace(t, dir, "africa.yaml", strings.ReplaceAll(asia, "asia", "africa"))
 	if c := next(t, changes); len(c.new.Regions()) != 3 {
 		t.Errorf("%d regions in the new folder", len(c.new.Regions()))
+	}
+}
+
+// A reload that overlaps the removal of a file must not report that file as unreadable.
+func TestReloadDuringRemoval(t *testing.T) {
+	dir := t.TempDir()
+	unpack(t, dir, txtar.Parse([]byte(start)).Files)
+
+	// These files are read first, which widens the time between listing the last file and reading it.
+	for i := range 20 {
+		name := fmt.Sprint("a", i)
+		replace(t, dir, name+".yaml", strings.ReplaceAll(asia, "asia", name))
+	}
+
+	w, err := NewWatcher(Config{Dir: dir, Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for round := range 100 {
+		replace(t, dir, "west.yaml", asia)
+
+		var removal sync.WaitGroup
+		removal.Go(func() {
+			err := os.Remove(filepath.Join(dir, "west.yaml"))
+			if err != nil {
+				t.Error(err)
+			}
+		})
+
+		err := w.Reload()
+		removal.Wait()
+		if err != nil {
+			t.Fatalf("round %d: %v", round, err)
+		}
 	}
 }
