@@ -27,7 +27,8 @@ type scoped struct {
 // lastPurge describes the latest purges of a selector. Zero means never.
 type lastPurge struct {
 	hard, soft uint64 // steps
-	// issued is the latest [applied.operatorTime]. It may belong to an earlier step, because purges arrive in any order.
+	// issued is when an operator last issued a purge of the selector, in Unix milliseconds. That purge need not be
+	// the one that arrived last.
 	issued int64
 }
 
