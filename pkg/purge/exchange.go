@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"slices"
 	"syscall"
 	"time"
 )
@@ -69,6 +70,9 @@ func (n *Network) exchange(ctx context.Context, l *link, out message) (message, 
 		out.Delta = &delta{Version: own.version}
 	default:
 		out.Delta = n.log.since(*s.version, out.Limit)
+		if out.omitRelayed {
+			out.Delta.Records = slices.DeleteFunc(out.Delta.Records, n.log.isLargeAndForeign)
+		}
 	}
 	in, err := n.send(ctx, s.peer, out)
 	if err == nil {

@@ -262,6 +262,11 @@ func (l *Log) since(other version, limit int) *delta {
 	return d
 }
 
+// isLargeAndForeign reports whether r is a large purge that another process issued.
+func (l *Log) isLargeAndForeign(r *record) bool {
+	return r.Issuer != l.issuer && r.weight() > largeRecord
+}
+
 // merge applies the purges of d that come next in their issuer's order.
 func (l *Log) merge(d *delta) {
 	l.mu.Lock()

@@ -123,12 +123,15 @@ func (n *Network) push(ctx context.Context, l *link, wanted version) (err error)
 		case round == maxRounds:
 			return errors.New("the node is still catching up")
 		}
-		err = n.requestConfirmation(ctx, l)
+
+		// A node's version is up to a heartbeat old, so it usually has the purges of other issuers already. Sending large
+		// ones again would delay this purge. If the node does lack them, its reply says so and the next round has them.
+		err = n.requestConfirmation(ctx, l, message{Limit: allRecords, Confirm: true, omitRelayed: round == 0})
 	}
 }
 
-func (n *Network) requestConfirmation(ctx context.Context, l *link) error {
-	in, err := n.exchange(ctx, l, message{Limit: allRecords, Confirm: true})
+func (n *Network) requestConfirmation(ctx context.Context, l *link, request message) error {
+	in, err := n.exchange(ctx, l, request)
 	if err != nil {
 		return err
 	}
