@@ -70,8 +70,8 @@ func (n *Network) exchange(ctx context.Context, l *link, out message) (message, 
 		out.Delta = &delta{Version: own.version}
 	default:
 		out.Delta = n.log.since(*s.version, out.Limit)
-		if out.omitRelayed {
-			out.Delta.Records = slices.DeleteFunc(out.Delta.Records, n.log.isLargeAndForeign)
+		if out.omitLargeRelayed {
+			out.Delta.Records = slices.DeleteFunc(out.Delta.Records, n.log.isLargeRelayed)
 		}
 	}
 	in, err := n.send(ctx, s.peer, out)

@@ -262,8 +262,8 @@ func (l *Log) since(other version, limit int) *delta {
 	return d
 }
 
-// isLargeAndForeign reports whether r is a large purge that another process issued.
-func (l *Log) isLargeAndForeign(r *record) bool {
+// isLargeRelayed reports whether r is a large purge that another process issued.
+func (l *Log) isLargeRelayed(r *record) bool {
 	return r.Issuer != l.issuer && r.weight() > largeRecord
 }
 

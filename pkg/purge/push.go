@@ -124,9 +124,9 @@ func (n *Network) push(ctx context.Context, l *link, wanted version) (err error)
 			return errors.New("the node is still catching up")
 		}
 
-		// A node's version is up to a heartbeat old, so it usually has the purges of other issuers already. Sending large
-		// ones again would delay this purge. If the node does lack them, its reply says so and the next round has them.
-		err = n.requestConfirmation(ctx, l, message{Limit: allRecords, Confirm: true, omitRelayed: round == 0})
+		// The known version of a node is up to a heartbeat old, so the node usually has the purges of other issuers
+		// already. Relaying large ones would delay this purge. If the node lacks them, the next round sends them.
+		err = n.requestConfirmation(ctx, l, message{Limit: allRecords, Confirm: true, omitLargeRelayed: round == 0})
 	}
 }
 

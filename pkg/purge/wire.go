@@ -47,8 +47,8 @@ type message struct {
 	Unpacks bool `json:"unpacks,omitempty"`
 
 	pack bool // the receiver reads the packed form
-	// omitRelayed leaves out the large purges of other issuers.
-	omitRelayed bool
+	// omitLargeRelayed leaves out the large purges of other issuers.
+	omitLargeRelayed bool
 }
 
 // IsMessage reports whether r is for [Network.ServeHTTP].
