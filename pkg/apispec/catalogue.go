@@ -78,13 +78,6 @@ type Catalogue struct {
 	Upstream *Upstream `json:"upstream,omitempty"`
 }
 
-// Upstream describes the server to which an origin forwards what it cannot answer.
-type Upstream struct {
-	Host string `json:"host"`
-	// NoForward lists the endpoints whose requests never go there, by the first segment of their paths.
-	NoForward []string `json:"no_forward,omitempty"`
-}
-
 // ReleaseField is the response header that names [Catalogue.Release] or one of [Catalogue.OtherReleases].
 const ReleaseField = "Ensembl-Release"
 

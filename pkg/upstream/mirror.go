@@ -42,6 +42,22 @@ type MirrorConfig struct {
 	Changed func(Release)
 	// Offline serves only what is stored, and contacts nothing. A miss gets 504.
 	Offline bool
+	// Pinned, if not empty, is the only release that the mirror serves. A server with another one counts as down.
+	Pinned string
+}
+
+// Status returns what a mirror knows of its server. The owner of the store adds the stored answers.
+func (t *Transport) Status() apispec.UpstreamStatus {
+	stats := t.QueueStats()
+	status := apispec.UpstreamStatus{State: apispec.UpstreamUp, Waiting: stats.Waiting}
+
+	switch {
+	case t.mirror != nil && t.mirror.Offline:
+		status.State = apispec.UpstreamOffline
+	case stats.Down || t.Down():
+		status.State, status.Reason = apispec.UpstreamDown, "it does not answer"
+	}
+	return status
 }
 
 // Release returns the release that a mirror serves.
