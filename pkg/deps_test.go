@@ -163,6 +163,7 @@ cmd/edge/internal/ctl: cmd/edge/internal/adminapi cmd/edge/internal/invite cmd/e
 cmd/edge: cmd/edge/internal/... github.com/spf13
 cmd/origin/internal/bgzf: github.com/klauspost/compress
 cmd/origin/internal/memlimit: genomedb/memory
+cmd/origin/internal/mirror:
 cmd/origin/internal/organisms:
 cmd/origin/internal/prefetch:
 cmd/origin/internal/replica: aead.dev/minisign github.com/klauspost/compress golang.org/x/sync golang.org/x/sys

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 	"golang.org/x/sync/errgroup"
 
+	"mirrornet/cmd/origin/internal/mirror"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/genomedb"
@@ -56,7 +57,7 @@ func (s *source) openFallback(ctx context.Context, cfg sourceFlags) error {
 	}
 	s.closers = append(s.closers, m.Close)
 
-	s.config.Fallback, s.config.UpstreamHost = m.Handler(), m.host
+	s.config.Fallback, s.config.UpstreamHost = m.Handler(), m.Host()
 	h, err := origin.New(s.config)
 	if err != nil {
 		return err
@@ -93,7 +94,7 @@ func (s *source) openFallback(ctx context.Context, cfg sourceFlags) error {
 }
 
 // checkAgainst returns an error if a species has another release or assembly on the upstream server.
-func checkAgainst(ctx context.Context, m *mirror, h *origin.Handler, genome *genomedb.Registry) error {
+func checkAgainst(ctx context.Context, m *mirror.Mirror, h *origin.Handler, genome *genomedb.Registry) error {
 	ctx, cancel := context.WithTimeout(ctx, compareWithin)
 	defer cancel()
 

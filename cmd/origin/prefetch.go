@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirrornet/cmd/origin/internal/mirror"
 	"mirrornet/cmd/origin/internal/prefetch"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cli"
@@ -135,7 +136,7 @@ func (cfg prefetchConfig) readList(ctx context.Context, files []string) (*prefet
 		return nil, err
 	}
 
-	cfg.list.Upstream, err = parseUpstream(cfg.upstream.url)
+	cfg.list.Upstream, err = mirror.ParseURL(cfg.upstream.url)
 	if err != nil {
 		return nil, err
 	}
@@ -182,7 +183,7 @@ func (cfg prefetchConfig) readFile(ctx context.Context, list *prefetch.List, nam
 }
 
 // fillMirror stops if the release changes, because the mirror serves only the current release's responses.
-func fillMirror(ctx context.Context, m *mirror, list *prefetch.List, report *prefetchReport) error {
+func fillMirror(ctx context.Context, m *mirror.Mirror, list *prefetch.List, report *prefetchReport) error {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 
@@ -212,7 +213,7 @@ func fillMirror(ctx context.Context, m *mirror, list *prefetch.List, report *pre
 		stop(m.Follow(ctx))
 	}()
 
-	report.begin(cmp.Or(release, apispec.NoRelease), m.folder.disk.Stats)
+	report.begin(cmp.Or(release, apispec.NoRelease), m.DiskStats)
 	result, err := prefetch.Fetch(ctx, m.Handler(), list, report.show)
 
 	stop(nil)

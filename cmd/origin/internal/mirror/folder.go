@@ -1,16 +1,13 @@
-package main
+package mirror
 
 import (
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
-	"log/slog"
 	"net/url"
 	"os"
 	"path/filepath"
-	"regexp"
-	"strconv"
 
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/store"
@@ -40,13 +37,13 @@ type cacheFolder struct {
 }
 
 // openFolder opens --cache-dir, or creates it. server is nil without --upstream.
-func (cfg upstreamFlags) openFolder(server *url.URL, logger *slog.Logger) (*cacheFolder, error) {
-	f := &cacheFolder{dir: cfg.cacheDir, server: server}
+func openFolder(c Config, server *url.URL) (*cacheFolder, error) {
+	f := &cacheFolder{dir: c.Dir, server: server}
 
 	err := f.read()
 	isNew := errors.Is(err, fs.ErrNotExist)
 	switch {
-	case isNew && cfg.offline:
+	case isNew && c.Offline:
 		return nil, cli.Configf("--cache-dir %s has no %s; give a whole folder that origin prefetch or "+
 			"origin serve --upstream has filled", f.dir, mirrorFile)
 	case isNew:
@@ -56,15 +53,15 @@ func (cfg upstreamFlags) openFolder(server *url.URL, logger *slog.Logger) (*cach
 		return nil, cli.Configf("--cache-dir %s: %w", f.dir, err)
 	}
 
-	f.disk, err = store.OpenDisk(store.DiskConfig{Dir: f.dir, Bytes: int64(cfg.cacheSize), Synchronous: true,
-		ReadOnly: cfg.offline, Logger: logger})
+	f.disk, err = store.OpenDisk(store.DiskConfig{Dir: f.dir, Bytes: c.Bytes, Synchronous: true,
+		ReadOnly: c.Offline, Logger: c.Upstream.Logger})
 	if err != nil {
 		return nil, cli.Configf("--cache-dir %s: %w", f.dir, err)
 	}
 
 	if isNew {
 		if err := f.remember(upstream.Release{}); err != nil {
-			logger.Error("cannot write to the cache folder", "error", err)
+			c.Upstream.Logger.Error("cannot write to the cache folder", "error", err)
 		}
 	}
 	return f, nil
@@ -84,7 +81,7 @@ func (f *cacheFolder) read() error {
 			record.Version)
 	}
 
-	server, invalid := parseUpstream(record.Upstream)
+	server, invalid := ParseURL(record.Upstream)
 	if err != nil || invalid != nil || record.Version < 1 {
 		return fmt.Errorf("%s is damaged; restore it from a copy, or delete it and start with --upstream", mirrorFile)
 	}
@@ -111,43 +108,3 @@ func (f *cacheFolder) remember(r upstream.Release) error {
 	}
 	return writefile.Replace(filepath.Join(f.dir, mirrorFile), append(text, '\n'), 0o644)
 }
-
-// byteSize is the value of --cache-size or --memory.
-type byteSize int64
-
-var (
-	sizeText  = regexp.MustCompile(`^([0-9]{1,15}) ?(B|[KMGT]i?B)?$`)
-	sizeUnits = map[string]int64{"": 1, "B": 1, "KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30, "TiB": 1 << 40,
-		"KB": 1e3, "MB": 1e6, "GB": 1e9, "TB": 1e12}
-)
-
-const maxSize = 1 << 50
-
-// parseSize reads a size with an optional unit. The result for a size above maxSize is also above it, but not exact.
-func parseSize(text string) (bytes int64, ok bool) {
-	parts := sizeText.FindStringSubmatch(text)
-	if parts == nil {
-		return 0, false
-	}
-
-	number, _ := strconv.ParseInt(parts[1], 10, 64) // 15 digits fit
-	unit := sizeUnits[parts[2]]
-	return min(number, maxSize/unit+1) * unit, true
-}
-
-func (s *byteSize) Set(text string) error {
-	bytes, ok := parseSize(text)
-	if !ok {
-		return errors.New("write a size like 500MiB or 50GiB")
-	}
-	if bytes > maxSize || bytes < store.MinDiskBytes {
-		return errors.New("write a size from 4MiB to 1024TiB")
-	}
-
-	*s = byteSize(bytes)
-	return nil
-}
-
-func (s *byteSize) String() string { return strconv.FormatInt(int64(*s), 10) }
-
-func (*byteSize) Type() string { return "size" }
