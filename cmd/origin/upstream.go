@@ -68,6 +68,7 @@ func (cfg upstreamFlags) open(ctx context.Context, hc origin.Config, labels map[
 		return nil, err
 	}
 
+	observeStatus(m.Status, hc.Metrics, labels)
 	if cfg.cacheDir != "" {
 		hc.Metrics.Gauge("mirrornet_upstream_cache_bytes", "Space that the cache folder takes.", labels,
 			func() float64 { return float64(m.DiskStats().Bytes) })

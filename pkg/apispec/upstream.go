@@ -37,6 +37,11 @@ type UpstreamStatus struct {
 
 	// Outage is the current outage, or else the latest one. It is nil if there was none since the start.
 	Outage *UpstreamOutage `json:"outage,omitempty"`
+
+	// Started is when the mirror's origin started. It tells mirrors apart without naming their addresses.
+	Started time.Time `json:"started,omitzero"`
+	// LocalData is set if the origin has data of its own, and needs the server only for the rest.
+	LocalData bool `json:"local_data,omitempty"`
 }
 
 // UpstreamQuota is the number of requests that the server allows until Reset.

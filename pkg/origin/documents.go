@@ -75,6 +75,11 @@ func serveIcon(w http.ResponseWriter, r *http.Request) {
 
 // serveCatalogue serves the catalogue. Its ETag is the hash that health probes see, so edges can revalidate cheaply.
 func (h *Handler) serveCatalogue(w http.ResponseWriter, r *http.Request) {
+	upstream := h.upstreamStatus()
+	if upstream != nil { // a mirror that starts in an outage has no catalogue to give, but can tell why
+		w.Header().Set(apispec.UpstreamField, upstream.Field())
+	}
+
 	if h.withholdCatalogue(w, r) {
 		return
 	}

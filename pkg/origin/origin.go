@@ -40,6 +40,8 @@ type Config struct {
 	// UpstreamHost names the server behind Upstream or Fallback in the catalogue, so that clients can tell their users
 	// where a request would go. It is optional.
 	UpstreamHost string
+	// UpstreamStatus, if set, returns the state of that server and of the mirror's store. Edges show it.
+	UpstreamStatus func() apispec.UpstreamStatus
 	// Hosts holds the handlers of other databases by hostname, in lower case and without a port. They get all public
 	// requests for their hostname, including health checks.
 	Hosts map[string]*Handler

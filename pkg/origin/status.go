@@ -42,13 +42,16 @@ type Status struct {
 	UptimeS    int64            `json:"uptime_s"`
 	State      string           `json:"state"` // serving or draining
 	Pull       *apispec.Pull    `json:"pull,omitempty"`
+
+	Upstream *apispec.UpstreamStatus `json:"upstream,omitempty"` // nil unless the origin mirrors a server
 }
 
 // Status returns the current status. It omits endpoints that have had no request.
 func (h *Handler) Status() Status {
 	s := h.state.Load()
 	st := Status{Requests: h.counts.total.Load(), ByEndpoint: map[string]int64{}, Release: s.catalogue.Release,
-		Catalogue: s.hash, UptimeS: int64(time.Since(h.counts.start).Seconds()), State: "serving", Pull: h.pull()}
+		Catalogue: s.hash, UptimeS: int64(time.Since(h.counts.start).Seconds()), State: "serving", Pull: h.pull(),
+		Upstream: h.upstreamStatus()}
 	if h.stopping.Load() {
 		st.State = "draining"
 	}
@@ -58,6 +61,22 @@ func (h *Handler) Status() Status {
 		}
 	}
 	return st
+}
+
+// upstreamStatus returns the public status of the mirrored server, or nil.
+func (h *Handler) upstreamStatus() *apispec.UpstreamStatus {
+	if h.cfg.UpstreamStatus == nil {
+		return nil
+	}
+
+	status := h.cfg.UpstreamStatus()
+	status.Started, status.LocalData = h.counts.start, h.cfg.Fallback != nil
+
+	public, ok := status.Public()
+	if !ok {
+		return nil
+	}
+	return &public
 }
 
 func (h *Handler) serveStatus(w http.ResponseWriter, r *http.Request) {

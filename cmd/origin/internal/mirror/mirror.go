@@ -46,7 +46,8 @@ func ParseURL(raw string) (*url.URL, error) {
 type Mirror struct {
 	transport *upstream.Transport
 	handler   http.Handler
-	host      string       // of the server; empty with --offline
+	host      string // of the server; empty with --offline
+	memory    *store.Memory
 	folder    *cacheFolder // nil without --cache-dir
 	logger    *slog.Logger
 	pending   atomic.Bool // the listeners have not yet heard of a release
@@ -69,7 +70,8 @@ func Open(ctx context.Context, c Config) (*Mirror, error) {
 	}
 
 	m := &Mirror{logger: c.Upstream.Logger, failure: make(chan error, 1)}
-	var entries store.Store = store.NewMemory(store.MemoryConfig{Bytes: c.Memory})
+	m.memory = store.NewMemory(store.MemoryConfig{Bytes: c.Memory})
+	var entries store.Store = m.memory
 	if c.Dir != "" {
 		m.folder, err = openFolder(c, base)
 		if err != nil {
