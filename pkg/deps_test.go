@@ -103,6 +103,7 @@ admin: drain purge status textfile github.com/go-chi/chi/v5
 dashboard/...: apispec geo history region snippet status
 edge/internal/assemble: apispec cachekey fetch internal/elements internal/httpcache rfc9111 store
 edge/internal/catalogue: apispec cachekey collapse internal/ttlmap fetch status writefile
+edge/internal/outage: status
 edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status
 edge/internal/warm: internal/signature store golang.org/x/time
 edge: edge/internal/... apispec cachekey fetch geo health internal/fanout internal/httpcache internal/ttlmap lane

@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/edge/internal/outage"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/turns"
@@ -31,6 +32,7 @@ type dataset struct {
 	catalogue *catalogue.Keeper
 	gate      turns.Gate // a slow origin delays only the misses of its own dataset
 	searches  searchSlots
+	outages   outage.Counter
 
 	redirects atomic.Pointer[observe.Series] // the metrics series of the last redirect
 }

@@ -20,7 +20,7 @@ func (e *Edge) Status() status.Report {
 	}
 
 	for _, ds := range all {
-		s.Datasets = append(s.Datasets, ds.summary())
+		s.Datasets = append(s.Datasets, e.summary(ds))
 	}
 	return s
 }
@@ -40,14 +40,25 @@ func (e *Edge) reportOn(ds *dataset) status.Report {
 
 	ds.topology.Snapshot().Describe(&s, announced)
 	ds.catalogue.View().Describe(s.Origins)
+	e.describeUpstreams(ds, s.Origins)
 	return s
 }
 
+// describeUpstreams adds the mirrored servers to the origins of a dataset.
+func (e *Edge) describeUpstreams(ds *dataset, origins []status.Origin) {
+	ds.catalogue.DescribeUpstreams(origins)
+
+	if e.Metrics != nil {
+		ds.outages.Describe(origins, e.Now(), func() uint64 { return e.Metrics.DatasetHits(ds.namespace) })
+	}
+}
+
 // summary returns the dataset's entry in a report.
-func (ds *dataset) summary() status.Dataset {
+func (e *Edge) summary(ds *dataset) status.Dataset {
 	w, view := ds.topology.Snapshot(), ds.catalogue.View()
 	d := status.Dataset{Name: ds.name, URL: w.Map.DatasetURL(ds.name), Origins: w.DescribeOrigins()}
 	view.Describe(d.Origins)
+	e.describeUpstreams(ds, d.Origins)
 
 	declared := ds.declared.Load()
 	if declared != nil {

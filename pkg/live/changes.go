@@ -8,7 +8,8 @@ import (
 	"mirrornet/pkg/status"
 )
 
-// Changes returns the events between two reports: membership changes, then region changes, then node changes.
+// Changes returns the events between two reports: membership changes, then region changes, then node changes,
+// then changes of mirrored servers.
 // Seq and Detail are not set. A change to "unknown", or from "unknown" to "serving", is not an event.
 func Changes(prev, cur *status.Report) []status.Event {
 	c := changes{prev: prev, cur: cur, before: byName(prev), now: byName(cur)}
@@ -20,6 +21,7 @@ func Changes(prev, cur *status.Report) []status.Event {
 			c.node(before, n)
 		}
 	}
+	c.upstreams()
 	return c.events
 }
 
@@ -227,12 +229,13 @@ func carry(prev, cur *status.Report) {
 			n.Figures = before.Figures
 		case before.Figures != nil:
 			f := *n.Figures
-			f.Origins = slices.Clone(f.Origins)
-			for i := range f.Origins {
-				o := &f.Origins[i]
-				if j := slices.IndexFunc(before.Figures.Origins,
-					func(old status.Origin) bool { return old.Order == o.Order }); o.State == unknown && j >= 0 {
-					o.State = before.Figures.Origins[j].State
+			f.Origins = carryOrigins(before.Figures.Origins, f.Origins)
+
+			f.Datasets = slices.Clone(f.Datasets)
+			for i, d := range f.Datasets {
+				j := slices.IndexFunc(before.Figures.Datasets, func(old status.Dataset) bool { return old.Name == d.Name })
+				if j >= 0 {
+					f.Datasets[i].Origins = carryOrigins(before.Figures.Datasets[j].Origins, d.Origins)
 				}
 			}
 			n.Figures = &f
@@ -241,4 +244,24 @@ func carry(prev, cur *status.Report) {
 	if cur.Catalogue == nil {
 		cur.Catalogue = prev.Catalogue
 	}
+}
+
+// carryOrigins is carry for the origins of one dataset. It returns a copy of now.
+func carryOrigins(before, now []status.Origin) []status.Origin {
+	now = slices.Clone(now)
+
+	for i, o := range now {
+		j := slices.IndexFunc(before, func(old status.Origin) bool { return old.Order == o.Order })
+		if j < 0 {
+			continue
+		}
+
+		if o.State == unknown {
+			now[i].State = before[j].State
+		}
+		if o.Upstream == nil {
+			now[i].Upstream = before[j].Upstream
+		}
+	}
+	return now
 }

@@ -55,6 +55,11 @@ func bounded(f *status.Figures) *status.Figures {
 	for _, d := range f.Decisions[:min(len(f.Decisions), maxDecisions)] {
 		out.Decisions = append(out.Decisions, status.Count{Reason: printable(d.Reason), N: d.N})
 	}
+	if f.Failures != nil {
+		failures := *f.Failures
+		failures.Failed = min(failures.Failed, failures.Of)
+		out.Failures = &failures
+	}
 	if f.GeoIP != nil {
 		out.GeoIP = &status.GeoIP{Type: printable(f.GeoIP.Type), Built: f.GeoIP.Built.UTC()}
 	}

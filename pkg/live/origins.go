@@ -37,7 +37,7 @@ func boundedOrigins(origins []status.Origin) []status.Origin {
 		o.State, o.Release = printable(o.State), printable(o.Release)
 		o.Role = status.Role(printable(string(o.Role)))
 		o.Without = printableWords(o.Without, maxWithout)
-		o.Published = boundedPublished(o.Published)
+		o.Published, o.Upstream = boundedPublished(o.Published), boundedUpstream(o.Upstream)
 
 		if o.Pull != nil {
 			o.Pull = &apispec.Pull{Serial: nonNegative(o.Pull.Serial), Done: nonNegative(o.Pull.Done),
@@ -46,6 +46,18 @@ func boundedOrigins(origins []status.Origin) []status.Origin {
 		list = append(list, o)
 	}
 	return list
+}
+
+func boundedUpstream(u *status.Upstream) *status.Upstream {
+	if u == nil {
+		return nil
+	}
+
+	public, ok := u.Public()
+	if !ok {
+		return nil
+	}
+	return &status.Upstream{UpstreamStatus: public, EdgeHits: u.EdgeHits}
 }
 
 func boundedPublished(p *status.Published) *status.Published {

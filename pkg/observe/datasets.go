@@ -54,6 +54,17 @@ func (m *Metrics) DatasetRegion(dataset, region string, serving bool, without in
 	m.datasets.without.WithLabelValues(dataset, region).Set(float64(without))
 }
 
+// DatasetHits returns the number of cache hits in a dataset, which is named as in [Outcome].
+func (m *Metrics) DatasetHits(dataset string) (hits uint64) {
+	for _, v := range m.series.Range {
+		s := v.(*Series)
+		if s.of.dataset == dataset && s.of.cache == "hit" && !s.of.failed {
+			hits += s.count.Load()
+		}
+	}
+	return hits
+}
+
 // NoDataset deletes the gauges of a dataset that was removed from the map.
 func (m *Metrics) NoDataset(dataset string) { m.datasets.delete(prometheus.Labels{"dataset": dataset}) }
 

@@ -111,6 +111,7 @@ type labels struct {
 	action, cache, tier, endpoint, why string
 	class                              int // status / 100
 	dataset                            string
+	failed                             bool // status 5xx or 429; like why, it is not exported
 }
 
 // Series holds the counters for one combination of labels. Hot paths keep it to avoid the lookup.
@@ -124,7 +125,8 @@ type Series struct {
 
 // Series returns the counters for the labels of o.
 func (m *Metrics) Series(o Outcome) *Series {
-	l := labels{o.Action, o.Cache, o.Tier, o.Endpoint, o.Why, o.Status / 100, o.Dataset}
+	failed := o.Status >= 500 || o.Status == http.StatusTooManyRequests
+	l := labels{o.Action, o.Cache, o.Tier, o.Endpoint, o.Why, o.Status / 100, o.Dataset, failed}
 	if s, ok := m.series.Load(l); ok {
 		return s.(*Series)
 	}

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"slices"
 	"sync"
 	"time"
 )
@@ -20,6 +21,11 @@ type Window struct {
 	Hits     map[string]uint64 // cache hits among API, by tier
 	Reasons  map[string]uint64 // Requests by [Outcome].Why
 	P50, P99 time.Duration     // time to the end of the response; 0 without requests
+
+	// Answered and Failed divide the Requests that were neither pages nor redirects. Status 5xx and 429 count as failed.
+	Answered, Failed uint64
+	// Failing is set if most of these failed between the latest two samples that have any between them.
+	Failing bool
 }
 
 // windows keeps samples, the oldest first.
@@ -53,7 +59,16 @@ func (m *Metrics) Sample(now time.Time) Window {
 	for len(w.samples) > 2 && now.Sub(w.samples[1].At) >= windowLength {
 		w.samples = w.samples[1:]
 	}
-	return s.since(w.samples[0])
+
+	window := s.since(w.samples[0])
+	for _, earlier := range slices.Backward(w.samples) {
+		answered, failed := s.Answered-earlier.Answered, s.Failed-earlier.Failed
+		if answered+failed > 0 {
+			window.Failing = failed > answered
+			break
+		}
+	}
+	return window
 }
 
 func (m *Metrics) sample(now time.Time) sample {
@@ -68,6 +83,13 @@ func (m *Metrics) sample(now time.Time) sample {
 		s.Requests += n
 		if c.of.class == 5 {
 			s.errors += n
+		}
+		switch {
+		case c.of.action == "page", c.of.action == "redirect":
+		case c.of.failed:
+			s.Failed += n
+		default:
+			s.Answered += n
 		}
 		if c.of.why != "" {
 			s.Reasons[c.of.why] += n
@@ -107,7 +129,8 @@ func (m *Metrics) distribution() (d buckets) {
 // since returns the difference between s and first.
 func (s sample) since(first sample) Window {
 	w := Window{At: s.At, Span: s.At.Sub(first.At), Requests: s.Requests - first.Requests, API: s.API - first.API,
-		Hits: subtract(s.Hits, first.Hits), Reasons: subtract(s.Reasons, first.Reasons)}
+		Hits: subtract(s.Hits, first.Hits), Reasons: subtract(s.Reasons, first.Reasons),
+		Answered: s.Answered - first.Answered, Failed: s.Failed - first.Failed}
 	d := s.durations.subtract(first.durations)
 	w.P50, w.P99 = d.quantile(0.5), d.quantile(0.99)
 	return w

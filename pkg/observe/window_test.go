@@ -95,3 +95,36 @@ func TestTotals(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 }
+
+func TestWindowNoticesFailuresAfterManySuccesses(t *testing.T) {
+	m, at := NewMetrics("asia-1", "asia"), time.Unix(1e9, 0)
+	m.Sample(at)
+
+	for _, step := range []struct {
+		action           string
+		status, n        int
+		answered, failed uint64
+		failing          bool
+	}{
+		{"serve", 400, 1000, 1000, 0, false},
+		{"serve", 503, 2, 1000, 2, true},
+		{"page", 200, 50, 1000, 2, true},
+		{"serve", 200, 1, 1001, 2, false},
+		{"refuse", 429, 1, 1001, 3, true},
+	} {
+		for range step.n {
+			m.Request(Outcome{Action: step.action, Status: step.status})
+		}
+
+		at = at.Add(SampleEvery)
+		w := m.Sample(at)
+		if w.Answered != step.answered || w.Failed != step.failed || w.Failing != step.failing {
+			t.Errorf("after %+v: %+v", step, w)
+		}
+	}
+
+	m.Sample(at.Add(time.Second))
+	if w := m.Sample(at.Add(2 * time.Minute)); w.Failing || w.Failed != 0 {
+		t.Errorf("after two quiet minutes: %+v", w)
+	}
+}

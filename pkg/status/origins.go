@@ -1,5 +1,14 @@
 package status
 
+import "mirrornet/pkg/apispec"
+
+// Upstream is what an origin reports about the server that it mirrors.
+type Upstream struct {
+	apispec.UpstreamStatus
+	// EdgeHits counts this node's cache hits during the Outage. They never reach the mirror, so its count lacks them.
+	EdgeHits uint64 `json:"edge_hits"`
+}
+
 // Role says how an origin's data relates to the data that a node serves.
 type Role string
 

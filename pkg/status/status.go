@@ -65,6 +65,7 @@ const (
 	Revision      EventKind = "revision"       // a node runs another revision of the region map
 	Release       EventKind = "release"        // the data release or the catalogue changed
 	ConfigRefused EventKind = "config refused" // region files are invalid; the previous ones stay in use
+	UpstreamState EventKind = "upstream"       // a mirrored server changed its state
 )
 
 // Figures holds a node's request statistics over the last Window and its current state.
@@ -86,6 +87,16 @@ type Figures struct {
 	Version   string             `json:"version,omitempty"` // software version
 	// Datasets holds the name, release and origins of each dataset, as seen by that node.
 	Datasets []Dataset `json:"datasets,omitempty"`
+	// Failures is nil if no request has failed.
+	Failures *Failures `json:"failures,omitempty"`
+}
+
+// Failures counts the responses with status 5xx or 429 among a node's responses to API requests.
+type Failures struct {
+	Failed uint64 `json:"failed"`
+	Of     uint64 `json:"of"`
+	// Ongoing is set if most of the latest requests have failed.
+	Ongoing bool `json:"ongoing,omitempty"`
 }
 
 // Count is the number of routing decisions with one reason.
@@ -186,6 +197,8 @@ type Origin struct {
 	Near      bool          `json:"near,omitempty"`
 	Published *Published    `json:"published,omitempty"` // nil unless it serves a published folder
 	Pull      *apispec.Pull `json:"pull,omitempty"`      // nil unless a pull runs or fails
+	// Upstream is nil unless the origin mirrors another server and has responded to the last poll.
+	Upstream *Upstream `json:"upstream,omitempty"`
 }
 
 // Explanation is a routing decision with all of its inputs.

@@ -23,6 +23,9 @@ func (n *reporter) figures(ctx context.Context) status.Figures {
 	if w.Span > 0 {
 		f.Requests = float64(w.Requests) / w.Span.Seconds()
 	}
+	if w.Failed > 0 {
+		f.Failures = &status.Failures{Failed: w.Failed, Of: w.Answered + w.Failed, Ongoing: w.Failing}
+	}
 	if w.API > 0 {
 		for _, tier := range []string{"lane", "memory", "memcached"} {
 			f.Hits[tier] = float64(w.Hits[tier]) / float64(w.API)

@@ -6,6 +6,7 @@ import (
 	"mirrornet/pkg/announce"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/region"
+	"mirrornet/pkg/status"
 	"mirrornet/pkg/store"
 )
 
@@ -49,6 +50,8 @@ func (n *reporter) registerMetrics() {
 		func() float64 { return float64(n.edge.SpilledBytes()) })
 	m.Gauge("mirrornet_origins_differing", "Responding origins that have other data than this node serves.", nil,
 		n.differingOrigins)
+	m.Gauge("mirrornet_upstream_outage_edge_hits", "Cache hits during the latest outage of a mirrored server.", nil,
+		n.outageHits)
 	if n.cert != nil {
 		n.cert.registerMetrics(m)
 	}
@@ -175,4 +178,24 @@ func (n *reporter) versions() (rows [][]string) {
 		}
 	}
 	return rows
+}
+
+// outageHits adds up the cache hits of each dataset during the latest outage of its mirrored server.
+func (n *reporter) outageHits() (sum float64) {
+	report := n.edge.Status()
+	datasets := report.Datasets
+	if len(datasets) == 0 {
+		datasets = []status.Dataset{{Origins: report.Origins}}
+	}
+
+	for _, d := range datasets {
+		var hits uint64 // each mirror of a dataset counts the same hits
+		for _, o := range d.Origins {
+			if o.Upstream != nil {
+				hits = max(hits, o.Upstream.EdgeHits)
+			}
+		}
+		sum += float64(hits)
+	}
+	return sum
 }

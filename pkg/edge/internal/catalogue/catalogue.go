@@ -52,6 +52,8 @@ type Keeper struct {
 	wake    chan struct{}          // holds one pending PollNow
 	noticed atomic.Pointer[string] // the last argument of Notice
 
+	upstreams sync.Map // origin's name → apispec.UpstreamStatus; outside the view, because each poll changes it
+
 	poller atomic.Pointer[poller]        // nil unless Run is active; written under mu
 	pause  atomic.Pointer[chan struct{}] // closed when the siblings have followed a switch; nil if none is pending
 

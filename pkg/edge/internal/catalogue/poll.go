@@ -221,6 +221,7 @@ func (p *poller) pollOrigin(ctx context.Context, o *origin, last origin) {
 	}
 
 	o.failed, o.round, o.pull = err != nil, last.round, pullOf(got.header)
+	p.recordUpstream(o.Name, got.header)
 	if err == nil {
 		o.version, o.etag = firstCopy(got.version, p.Current(), p.origins), got.etag
 	}
