@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/dashboard/internal/display"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
@@ -149,6 +150,30 @@ func problems(v *status.Visit) (list []string) {
 			"regions.")
 	}
 	return list
+}
+
+// upstreamProblems tells the visitors of other pages than the network's that no origin gets answers from its server.
+func upstreamProblems(s *status.Report) []string {
+	var down *status.Upstream
+	for _, o := range s.Origins {
+		switch {
+		case o.Upstream != nil && o.Upstream.State == apispec.UpstreamDown:
+			down = o.Upstream
+		case o.State == "serving":
+			return nil
+		}
+	}
+
+	if down == nil {
+		return nil
+	}
+
+	served := "Stored answers"
+	if down.LocalData {
+		served = "Local data and stored answers"
+	}
+	return []string{"The mirrored server has been down since " + display.Moment(s.Time, down.Since) + ". " + served +
+		" are still served. Other requests fail."}
 }
 
 // unavailableNearer returns the nearest region that would be chosen if it were serving, or "".

@@ -16,6 +16,7 @@ import (
 func (p *Pages) Explorer(w http.ResponseWriter, r *http.Request, v status.Visit) {
 	query := apispec.ParseQuery(r.URL.RawQuery)
 	l := newLayout(&v, query)
+	l.Problems = append(l.Problems, upstreamProblems(&v.Report)...)
 
 	if l.Research != nil && l.Research.Page.Name != "" {
 		p.serveResearch(w, r, &v, l)

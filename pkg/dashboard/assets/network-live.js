@@ -133,8 +133,8 @@ function onReport(kind, text, found) {
     found.events?.[0]?.seq,
     found.operators,
     found.regions.map((r) => [r.name, r.state, r.why, r.nodes, r.announced, r.drained]),
-    found.nodes.map((n) => [n.name, n.state, n.membership, n.revision, n.drained, n.votes]),
-    found.origins.map((o) => [o.state, o.slow, o.release, o.published?.serial, !!o.pull]),
+    found.nodes.map((n) => [n.name, n.state, n.membership, n.revision, n.drained, n.votes, n.figures?.failures?.ongoing]),
+    found.origins.map((o) => [o.state, o.slow, o.release, o.published?.serial, !!o.pull, o.upstream?.state]),
     found.datasets?.map((d) => [d.name, d.release, d.regions, d.origins?.map((o) => o.state)]),
   ]);
   if (refreshing) return; // the next report picks up this change
@@ -173,13 +173,16 @@ function connection(kind, text, time) {
   }
 }
 
-// changes announces changed region states to screen readers.
+// changes announces changed states of regions and mirrored servers to screen readers.
 function changes(before, after) {
   if (!before) return;
   const was = new Map(before.regions.map((r) => [r.name, r.state]));
   const now = after.regions
     .filter((r) => was.has(r.name) && was.get(r.name) !== r.state)
     .map((r) => `${r.name} is now ${r.state}.`);
+  const latest = after.events?.[0];
+  const isNews = latest?.kind === 'upstream' && after.node === before.node && latest.seq !== before.events?.[0]?.seq;
+  if (isNews) now.push(`${latest.text}.`);
   if (now.length) say(now.join(' '));
 }
 
@@ -228,7 +231,7 @@ function outline(found) {
   const bad = list.filter((r) => r.state !== 'serving').map((r) => ` ${r.name} is ${r.state}.`);
   const all = list.length === 1 ? '1 region' : `${list.length} regions`;
   const summary = document.getElementById('summary');
-  summary.className = `summary ${bad.length ? 'bad' : ''}`;
+  summary.className = `summary ${bad.length ? 'bad' : 'warn'}`; // this page's own node does not respond
   summary.replaceChildren(
     Object.assign(document.createElement('p'), {
       textContent: `${well.length} of ${all} serving, as seen from ${found.region}.${bad.join('')}`,

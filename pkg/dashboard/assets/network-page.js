@@ -62,6 +62,9 @@ async function load(url) {
 }
 
 function merge(page) {
+  // The page of a single region has other parts.
+  if (!page.getElementById('map') !== !document.getElementById('map')) return location.reload();
+
   for (const id of ['problems', ...[...page.querySelectorAll('[data-live]')].map((e) => e.id)]) {
     const from = document.getElementById(id),
       to = page.getElementById(id);

@@ -3,8 +3,9 @@ import './base.js';
 import './network-graphs.js';
 import {follow} from './network-live.js';
 import {refresh, show} from './network-page.js';
-import './network-route.js';
+import {offerRouting} from './network-route.js';
 
+if (document.getElementById('ask')) offerRouting();
 if (document.getElementById('drain')) import('./network-operate.js');
 if (document.getElementById('purge')) import('./network-purge.js');
 

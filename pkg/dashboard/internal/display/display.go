@@ -59,6 +59,15 @@ func Ago(now, t time.Time) string {
 	return strconv.Itoa(int(d.Hours()/24)) + " days"
 }
 
+// Moment formats t as in "14:05 UTC". It adds the date if that differs from now's.
+func Moment(now, t time.Time) string {
+	now, t = now.UTC(), t.UTC()
+	if t.YearDay() == now.YearDay() && t.Year() == now.Year() {
+		return t.Format("15:04 UTC")
+	}
+	return t.Format("2 Jan 15:04 UTC")
+}
+
 // CanonicalURL returns the base URL of the visit's dataset on the canonical name, or "" if there is none.
 func CanonicalURL(v *status.Visit) string {
 	base := Origin(v.StayURL)

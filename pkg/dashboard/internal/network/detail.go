@@ -105,6 +105,10 @@ func (d *detail) facts(r *status.Report) {
 	if d.NoIPv6 {
 		add("Unreachable", "over IPv6")
 	}
+	if len(r.Regions) == 1 {
+		return
+	}
+
 	serves := 0
 	for _, n := range r.Nearest {
 		if n == d.Name {

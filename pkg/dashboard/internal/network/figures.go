@@ -170,7 +170,7 @@ func worstOrigin(list []*status.Figures) (c cell) {
 		if len(f.Origins) == 0 {
 			continue
 		}
-		text, state := "unreachable", "unreachable"
+		text, state, more := "unreachable", "unreachable", ""
 		for i, o := range f.Origins {
 			if o.State == "serving" {
 				text, state = "serving", "serving"
@@ -180,6 +180,7 @@ func worstOrigin(list []*status.Figures) (c cell) {
 				if o.Slow {
 					text += ", slow"
 				}
+				more = upstreamNote(o)
 				if len(o.Without) > 0 {
 					text += ", except " + strings.Join(o.Without, ", ")
 				}
@@ -187,7 +188,7 @@ func worstOrigin(list []*status.Figures) (c cell) {
 			}
 		}
 		if !seen || state == "unreachable" {
-			c = cell{Text: text, Sign: state, State: true}
+			c = cell{Text: text, More: more, Sign: state, State: true}
 		}
 		seen = true
 	}

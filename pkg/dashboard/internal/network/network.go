@@ -1,5 +1,5 @@
-// Package network builds the network page: the map, the graphs, the tables of regions and nodes, and the operators'
-// controls.
+// Package network builds the network page: the mirrored server, the map, the graphs, the tables of regions and nodes,
+// and the operators' controls.
 //
 // # Decisions
 //
@@ -35,6 +35,7 @@ type View struct {
 	Base     string      // path of the pages below Prefix
 	Selected region.Name // the region shown in detail
 	Missing  bool        // the requested region does not exist
+	Single   bool        // the network has one region, so the page omits the map and routing
 	Now      time.Time
 	Summary  summary
 	Map      mapView
@@ -87,7 +88,10 @@ func NewView(q url.Values, v *status.Visit, o *status.Operators) *View {
 	}
 	n.nodes = nodesByRegion(&v.Report)
 	n.Summary = summarise(&v.Report)
-	n.Map = n.drawMap(v)
+	n.Single = len(v.Report.Regions) == 1
+	if !n.Single {
+		n.Map = n.drawMap(v)
+	}
 	n.rows()
 	n.Detail = newDetail(&v.Report, n.Selected, n.Ops)
 	return n

@@ -24,12 +24,17 @@ func summarise(r *status.Report) (s summary) {
 	var list problems
 	serving, regions := list.checkRegions(r)
 	healthy, nodes := list.checkNodes(r)
+	list.checkUpstreams(r)
+	list.checkFailures(r)
 	list.checkAbsent(r)
 	list.checkOrigins(r)
 	list.checkDatasets(r)
 	slices.SortStableFunc(list, func(a, b problem) int { return b.weight - a.weight })
 	s.Counts = fmt.Sprintf("%d of %s serving, %d of %s.", serving, counted(regions, "region", "regions"), healthy,
 		counted(nodes, "node", "nodes"))
+	if len(r.Regions) == 1 {
+		s.Counts = fmt.Sprintf("%d of %s serving.", healthy, counted(nodes, "node", "nodes"))
+	}
 	for i, w := range list {
 		if i == 0 {
 			s.Worst = map[bool]string{true: "bad", false: "warn"}[w.weight >= 4]
@@ -79,6 +84,36 @@ func (p *problems) checkRegions(r *status.Report) (serving, regions int) {
 		}
 	}
 	return serving, regions
+}
+
+// notableFailures is the share of failed requests from which a node is listed. The alert has the same threshold.
+const notableFailures = 0.05
+
+// checkFailures adds the nodes whose requests fail, whatever the cause.
+func (p *problems) checkFailures(r *status.Report) {
+	var ongoing, recent []string
+	var failed, of uint64
+
+	for _, n := range r.Nodes {
+		if n.Figures == nil || n.Figures.Failures == nil {
+			continue
+		}
+
+		switch f := n.Figures.Failures; {
+		case f.Ongoing:
+			ongoing = append(ongoing, n.Name)
+		case float64(f.Failed) > notableFailures*float64(f.Of):
+			recent = append(recent, n.Name)
+			failed, of = failed+f.Failed, of+f.Of
+		}
+	}
+
+	if len(ongoing) > 0 {
+		p.add(4, "Most of the latest requests to %s have failed.", listed(ongoing))
+	}
+	if len(recent) > 0 {
+		p.add(2, "In the last minute, %s of %s requests to %s failed.", large(failed), large(of), listed(recent))
+	}
 }
 
 // checkAbsent adds the nodes that are missing from the network.

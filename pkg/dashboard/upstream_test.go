@@ -1,0 +1,115 @@
+package dashboard
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/dashboard/internal/network"
+	"mirrornet/pkg/status"
+)
+
+// lab returns the visit to a single edge in front of a mirror.
+func lab(state apispec.UpstreamState) status.Visit {
+	v := full()
+	r := &v.Report
+
+	r.Regions, r.Region = r.Regions[:1], r.Regions[0].Name
+	r.Nodes = []status.Node{{Name: r.Node, Region: r.Region, Self: true, Membership: "alive", State: "serving",
+		Revision: r.Revision, Figures: &status.Figures{}}}
+
+	upstream := apispec.UpstreamStatus{State: state, Since: noon.Add(-25 * time.Minute), StoredAnswers: 4321,
+		Quota: &apispec.UpstreamQuota{Left: 54321, Limit: 55000}, Waiting: 987,
+		Outage: &apispec.UpstreamOutage{Began: noon.Add(-25 * time.Minute), Answered: 34, Failed: 5}}
+	r.Origins = []status.Origin{{Order: 1, State: "serving",
+		Upstream: &status.Upstream{UpstreamStatus: upstream, EdgeHits: 1200}}}
+	return v
+}
+
+func TestBannerOfALab(t *testing.T) {
+	failures := func(f status.Failures) func(*status.Report) {
+		return func(r *status.Report) { r.Nodes[0].Figures.Failures = &f }
+	}
+
+	for name, tt := range map[string]struct {
+		state  apispec.UpstreamState
+		change func(*status.Report)
+		want   string
+	}{
+		"up":      {apispec.UpstreamUp, nil, ""},
+		"offline": {apispec.UpstreamOffline, nil, ""},
+		"slow":    {apispec.UpstreamSlow, nil, "warn"},
+		"down":    {apispec.UpstreamDown, nil, "bad"},
+		"down behind local data": {apispec.UpstreamDown,
+			func(r *status.Report) { r.Origins[0].Upstream.LocalData = true }, "warn"},
+		"down in another dataset": {apispec.UpstreamDown, func(r *status.Report) {
+			r.Datasets, r.Origins = []status.Dataset{{Name: "grch37", Origins: r.Origins}}, nil
+		}, "warn"},
+		"little quota":             {apispec.UpstreamUp, func(r *status.Report) { r.Origins[0].Upstream.Quota.Left = 5000 }, "warn"},
+		"a rare failure":           {apispec.UpstreamUp, failures(status.Failures{Failed: 1, Of: 100}), ""},
+		"most requests had failed": {apispec.UpstreamUp, failures(status.Failures{Failed: 2, Of: 3}), "warn"},
+		"requests begin to fail": {apispec.UpstreamUp,
+			failures(status.Failures{Failed: 2, Of: 9000, Ongoing: true}), "bad"},
+	} {
+		v := lab(tt.state)
+		if tt.change != nil {
+			tt.change(&v.Report)
+		}
+
+		if got := network.NewView(nil, &v, nil).Summary; got.Worst != tt.want {
+			t.Errorf("%s: %+v, want %q", name, got, tt.want)
+		}
+	}
+}
+
+func TestPageOfALab(t *testing.T) {
+	v := lab(apispec.UpstreamDown)
+	v.Report.Origins[0].Upstream.Reason = "it says <script>"
+
+	p, _ := networkAt(t, "", v, nil)
+	for _, text := range []string{"11:35 UTC", "4,321", "54,321", "987", "1,234", "it says <script>"} {
+		p.contains(t, text)
+	}
+	p.lacks(t, "countries")
+}
+
+func TestNodesThatShareAMirrorAddUpTheirHits(t *testing.T) {
+	v := lab(apispec.UpstreamDown)
+	shared := v.Report.Origins[0]
+
+	other := *shared.Upstream
+	other.State, other.Started = apispec.UpstreamUp, noon
+	for _, o := range []status.Origin{shared, {Order: 1, State: "serving", Upstream: &other}} {
+		v.Report.Nodes = append(v.Report.Nodes, status.Node{Region: "europe", Membership: "alive", State: "serving",
+			Figures: &status.Figures{Origins: []status.Origin{o}}})
+	}
+
+	cards := network.NewView(nil, &v, nil).Upstreams().Cards
+	if len(cards) != 2 || cards[0].State != apispec.UpstreamDown || cards[0].Tiles[1].Value != "2,434" {
+		t.Errorf("%+v", cards)
+	}
+}
+
+func TestOtherPagesTellOfAnOutage(t *testing.T) {
+	pages, err := New()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	covered := lab(apispec.UpstreamDown)
+	covered.Report.Origins = append(covered.Report.Origins, status.Origin{Order: 2, State: "serving"})
+
+	for name, v := range map[string]status.Visit{
+		"down": lab(apispec.UpstreamDown), "up": lab(apispec.UpstreamUp), "another origin serves": covered,
+	} {
+		w := httptest.NewRecorder()
+		pages.Explorer(w, httptest.NewRequest(http.MethodGet, "http://x.example/", nil), v)
+
+		if told := strings.Contains(w.Body.String(), "11:35 UTC"); told != (name == "down") {
+			t.Errorf("%s: the page tells of an outage: %v", name, told)
+		}
+	}
+}
