@@ -17,26 +17,38 @@ const datasetField = "Mirror-Dataset"
 
 // checkAPI checks the default dataset.
 func (c *checker) checkAPI(ctx context.Context) []Result {
-	result, path := c.tryAPI(ctx, "")
+	result, path := c.tryAPI(ctx, "", originGroup{states: c.Node.Origins})
 	return []Result{result.of("api", path)}
 }
 
 // checkDatasets checks each declared dataset below its path prefix.
 func (c *checker) checkDatasets(ctx context.Context) []Result {
 	return each(c.setup.Datasets, func(d adminapi.Dataset) Result {
-		result, _ := c.tryAPI(ctx, d.Name.Prefix())
+		origins := originGroup{dataset: d.Name}
+		for _, seen := range c.Node.Datasets {
+			if seen.Name == d.Name {
+				origins.states = seen.Origins
+			}
+		}
+
+		result, _ := c.tryAPI(ctx, d.Name.Prefix(), origins)
 		return result.of("dataset", string(d.Name))
 	})
 }
 
 // tryAPI sends one API request below prefix twice. The second response should come from the cache. It returns the
 // request's path, if there was one.
-func (c *checker) tryAPI(ctx context.Context, prefix string) (result Result, path string) {
+func (c *checker) tryAPI(ctx context.Context, prefix string, origins originGroup) (result Result, path string) {
 	base, found := c.apiBase()
 	if !found {
 		return skipped("the region does not respond at its URL"), ""
 	}
 	base.url += prefix
+
+	upstream := origins.mirrorState()
+	if upstream == apispec.UpstreamOffline && c.Path == "" {
+		return c.tryOfflineMirror(ctx, base), releasePath
+	}
 
 	target, err := c.apiTarget(ctx, base)
 	if err != nil {
@@ -51,7 +63,33 @@ func (c *checker) tryAPI(ctx context.Context, prefix string) (result Result, pat
 	}
 
 	path, _, _ = strings.Cut(target, "?")
-	return c.judgeAPI(ctx, base, target), path
+	result = c.judgeAPI(ctx, base, target)
+
+	if result.State == Failed && upstream == apispec.UpstreamOffline {
+		result = result.advise("The mirror is offline. Add the request with origin prefetch.")
+	} else if result.State == Failed && upstream != apispec.UpstreamUp {
+		result = result.advise("The mirrored server is %s. To try a stored answer, name it with --path.", upstream)
+	}
+	return result, path
+}
+
+// releasePath is the one request that a mirror answers without its server and its store.
+const releasePath = "/info/data"
+
+// tryOfflineMirror checks the way to a mirror that has only prefetched answers, which need not include a canary.
+func (c *checker) tryOfflineMirror(ctx context.Context, q request) Result {
+	q.url += releasePath + "?content-type=application/json&redirect=no"
+
+	r, err := c.get(ctx, q)
+	switch {
+	case err != nil:
+		return failed("%s", c.cause(err)).advise("Check the origins' load, or give a longer --timeout.")
+	case r.StatusCode == http.StatusGatewayTimeout: // a mirror of several releases needs the stored answer
+		return skipped("the offline mirror lacks this request; name a prefetched one with --path")
+	case r.StatusCode != http.StatusOK:
+		return failed("the response is %s", r.Status).advise("Read the logs of the node and the origin.")
+	}
+	return ok("200 in %s from the offline mirror; to try a stored answer, name it with --path", r.took())
 }
 
 // apiBase returns the way to the API: the regional URL if it works, else the node's own listener.

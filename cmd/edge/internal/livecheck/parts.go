@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirrornet/cmd/edge/internal/adminapi"
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
@@ -186,6 +187,9 @@ func (c *checker) judgeOrigins(group originGroup, origins []adminapi.Origin) (re
 			subject = fmt.Sprintf("%s (%s)", base, group.dataset)
 		}
 		results = append(results, c.judgeOrigin(group, o, base).of("origin", subject))
+		if o.Upstream != nil {
+			results = append(results, judgeUpstream(group, o.Upstream).of("upstream", subject))
+		}
 	}
 	return results
 }
@@ -215,6 +219,9 @@ func (c *checker) judgeOrigin(group originGroup, o status.Origin, base string) R
 	case len(o.Without) > 0:
 		return warning("it fails requests below /%s", strings.Join(o.Without, ", /")).
 			advise("Read the origin's log and check its database.")
+
+	case o.Upstream != nil && o.Upstream.State == apispec.UpstreamDown:
+		return warning("it runs, but its mirrored server is down").advise("The check upstream tells since when.")
 
 	case o.Slow:
 		return warning("it responds slowly").advise("Check the origin's load and its database.")
