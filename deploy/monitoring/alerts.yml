@@ -176,6 +176,28 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot update its GeoIP database."
 
+      - alert: MirrornetUpstreamDown
+        # The value is the time since which the server has been down.
+        expr: mirrornet_upstream_state_since_seconds and mirrornet_upstream_down == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "The server that {{ $labels.instance }} mirrors has been down since {{ $value | humanizeTimestamp }}."
+
+      - alert: MirrornetUpstreamSlow
+        expr: mirrornet_upstream_state_since_seconds and mirrornet_upstream_slow == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The server that {{ $labels.instance }} mirrors has been slow since {{ $value | humanizeTimestamp }}."
+
+      - alert: MirrornetUpstreamQuotaLow
+        expr: mirrornet_upstream_quota_left < mirrornet_upstream_quota_limit / 10
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The server that {{ $labels.instance }} mirrors allows only {{ $value }} more requests."
+
       - alert: MirrornetUpstreamPaused
         expr: mirrornet_upstream_paused_until_seconds > time()
         for: 5m

@@ -435,3 +435,49 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, dataset: grch37, of: asia}
             exp_annotations: {summary: "The origins of region asia fail for some endpoints of dataset grch37."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_upstream_down{instance="a"}
+        values: 1+0x20 0+0x20
+      - series: mirrornet_upstream_slow{instance="a"}
+        values: 0+0x20 1+0x20
+      - series: mirrornet_upstream_state_since_seconds{instance="a"}
+        values: 60+0x20 1260+0x20
+      - series: mirrornet_upstream_down{instance="b"}
+        values: 0+0x40
+      - series: mirrornet_upstream_state_since_seconds{instance="b"}
+        values: 60+0x40
+    alert_rule_test:
+      - {alertname: MirrornetUpstreamDown, eval_time: 1m}
+      - alertname: MirrornetUpstreamDown
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations: {summary: "The server that a mirrors has been down since 1970-01-01 00:01:00 +0000 UTC."}
+      - {alertname: MirrornetUpstreamSlow, eval_time: 15m}
+      - {alertname: MirrornetUpstreamSlow, eval_time: 30m}
+      - {alertname: MirrornetUpstreamDown, eval_time: 35m}
+      - alertname: MirrornetUpstreamSlow
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "The server that a mirrors has been slow since 1970-01-01 00:21:00 +0000 UTC."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_upstream_quota_left{instance="a"}
+        values: 5500+0x5 900+0x10
+      - series: mirrornet_upstream_quota_limit{instance="a"}
+        values: 55000+0x15
+      - series: mirrornet_upstream_quota_left{instance="without quota"}
+        values: NaN NaN NaN NaN NaN NaN NaN NaN NaN
+      - series: mirrornet_upstream_quota_limit{instance="without quota"}
+        values: NaN NaN NaN NaN NaN NaN NaN NaN NaN
+    alert_rule_test:
+      - {alertname: MirrornetUpstreamQuotaLow, eval_time: 5m}
+      - alertname: MirrornetUpstreamQuotaLow
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "The server that a mirrors allows only 900 more requests."}
