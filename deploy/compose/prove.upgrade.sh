@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154  # sourced by prove.sh
 # A rolling upgrade from the released version, as README.md describes it, and the way back.
 
-recent='/search/human?q=BRCA2' # one of the newest endpoints, which edges must learn from the upgraded origins
+recent='/search/human?q=BRCA2' # if the released origins lack it, edges must learn it from the upgraded ones
 
 # released_images puts the released programs into copies of the current images.
 released_images() {

@@ -51,7 +51,7 @@ func broken(old, new map[string]*types.Package) (problems []string) {
 // exported loads the packages of a source tree that other modules may import.
 func exported(t *testing.T, source string) map[string]*types.Package {
 	t.Helper()
-	mode := packages.NeedName | packages.NeedTypes | packages.NeedImports | packages.NeedDeps
+	mode := packages.NeedName | packages.NeedTypes // with NeedDeps, it would check the source of every library
 	config := &packages.Config{Mode: mode, Dir: source,
 		BuildFlags: []string{"-trimpath"}, Env: append(os.Environ(), "CGO_ENABLED=0")} // shares the compiled packages
 

@@ -190,22 +190,17 @@ func compareStoredData(t *testing.T, before, now version) {
 	stopOrigin()
 
 	m.startConverted(now)
-	for target, want := range map[string]string{sequence: wantSequence, lookup: wantLookup} {
-		_, got := m.get(m.origin + target)
-		if got != want {
-			t.Errorf("the converted genome file gives another %s:\n%s\nwant\n%s", target, got, want)
-		}
-	}
+	m.wantBodies(m.origin, map[string]string{sequence: wantSequence, lookup: wantLookup})
 }
 
-// startConverted converts the genome file into a data folder, and serves that until the test ends.
-func (m *machine) startConverted(v version) {
+// startConverted converts the genome file into a data folder, and serves that until stop is called.
+func (m *machine) startConverted(v version) (stop func()) {
 	convert := exec.Command(v.origin, "data", "convert", "genome.sqlite", "--db", "data")
 	convert.Dir = m.dir
 	if out, err := convert.CombinedOutput(); err != nil {
 		m.t.Fatalf("%v\n%s", err, out)
 	}
-	m.start("http://"+m.origin+"/info/ping", v.origin, "serve", "--listen", m.origin, "--db", "data")
+	return m.start("http://"+m.origin+"/info/ping", v.origin, "serve", "--listen", m.origin, "--db", "data")
 }
 
 // waitForHit repeats a request until it is a hit. An edge stores a response only after sending it.

@@ -41,6 +41,8 @@ func TestDatasetsBesideReleasedNodes(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: builds a released version; run by make compat")
 	}
+	t.Parallel()
+
 	now, nowErr := current()
 	before, beforeErr := released(beforeDatasets)
 	if err := errors.Join(nowErr, beforeErr); err != nil {

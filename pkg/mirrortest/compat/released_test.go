@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -26,8 +27,14 @@ type version struct {
 	sample       string // writes a genome file; of the released version alone
 }
 
+// building keeps parallel tests from building the same release.
+var building sync.Mutex
+
 // released builds a released commit, unless the user's cache folder holds it.
 func released(commit string) (version, error) {
+	building.Lock()
+	defer building.Unlock()
+
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		cache = os.TempDir()
@@ -153,17 +160,23 @@ func TestMain(m *testing.M) {
 
 // eachRelease compares this version with each released one, in a subtest.
 func eachRelease(t *testing.T, compare func(t *testing.T, before, now version)) {
-	t.Helper()
+	eachReleaseFrom(t, strings.Fields(releasedCommits)[0], compare)
+}
+
+// eachReleaseFrom leaves out the releases before the commit first.
+func eachReleaseFrom(t *testing.T, first string, compare func(t *testing.T, before, now version)) {
 	if testing.Short() {
 		t.Skip("long: builds the released versions; run by make compat")
 	}
+	t.Parallel()
 
 	now, err := current()
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	for commit := range strings.FieldsSeq(releasedCommits) {
+	commits := strings.Fields(releasedCommits)
+	for _, commit := range commits[slices.Index(commits, first):] {
 		t.Run(commit[:7], func(t *testing.T) {
 			before, err := released(commit)
 			if err != nil {

@@ -43,10 +43,17 @@ var releasedSettings = map[string]string{
 	"EDGE_TIMEOUTS_CONNECT": "2s", "EDGE_TIMEOUTS_UNSAFE_ANSWER": "40s", "EDGE_TRACING_HEADERS_FILE": "DIR/headers",
 	"EDGE_TRACING_ENDPOINT": "http://127.0.0.1:14318", "EDGE_TRACING_SAMPLE_RATIO": "0.5",
 	"EDGE_TRACING_TRUSTED": "127.0.0.0/8",
+
+	"EDGE_CACHE_DISK": "DIR/cache", "EDGE_CACHE_DISK_SIZE": "64MiB", "EDGE_CACHE_SPILL": "1GiB",
+	"EDGE_DATASETS": "grch37=http://127.0.0.1:18001", "EDGE_FAST_PATH": "false", "EDGE_GEO_UPDATE": "",
+	"EDGE_GOSSIP_LEAVE_AT_STOP": "true", "EDGE_INVITE_LISTEN": "127.0.0.1:17948", "EDGE_LIMITS_COUNT": "misses",
+	"EDGE_LIMITS_EXEMPT": "127.0.0.0/8", "EDGE_LIMITS_PER_HOUR": "55000", "EDGE_LIMITS_PER_SECOND": "15",
+	"EDGE_LIMITS_TAKE_TURNS": "false", "EDGE_LISTEN_HTTPS_ACME_PROFILE": "", "EDGE_OPERATOR_KEY_FILE": "",
+	"EDGE_OPERATOR_PUBLIC_KEY_FILE": "", "EDGE_TIMEOUTS_SEND": "40s", "EDGE_TIMEOUTS_TAKEOVER": "10m",
 }
 
 // settingCounts is the number of settings of each released commit. testdata has an edge.yaml for each.
-var settingCounts = map[string]int{"7a028b2": 32, "fe82b11": 58}
+var settingCounts = map[string]int{"7a028b2": 32, "fe82b11": 58, "4f7cb88": 76}
 
 // TestSettings checks that every released setting is accepted as a flag, as a variable and in edge.yaml.
 func TestSettings(t *testing.T) { eachRelease(t, compareSettings) }

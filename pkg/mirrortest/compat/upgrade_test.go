@@ -44,6 +44,8 @@ func TestRollingUpgrade(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: builds a released version; run by make compat")
 	}
+	t.Parallel()
+
 	now, nowErr := current()
 	before, beforeErr := released(beforeRevisions)
 	if err := errors.Join(nowErr, beforeErr); err != nil {
@@ -94,6 +96,43 @@ func TestRollingUpgrade(t *testing.T) {
 
 	asia.replace(now)
 	asia.wantTitle(third, "Third")
+}
+
+// TestMixedNetwork runs this version beside released nodes that apply revisions. Purges and revisions pass both ways.
+func TestMixedNetwork(t *testing.T) { eachReleaseFrom(t, firstWithFolders, compareMembers) }
+
+func compareMembers(t *testing.T, before, now version) {
+	origin := freeAddress(t)
+	all := newMembers(t, origin, "europe-1", "asia-1", "useast-1")
+	defer stopTogether(all)
+	europe, asia, useast := all[0], all[1], all[2]
+
+	europe.run(before, "keys", "operator")
+	for _, name := range []string{"operator.key", "operator.pub"} {
+		key, err := os.ReadFile(filepath.Join(europe.dir, name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		asia.put(name, string(key))
+		useast.put(name, string(key))
+	}
+
+	europe.start("http://"+origin+"/info/ping", before.origin, "serve", "--listen", origin)
+	europe.stop, asia.stop, useast.stop = europe.startEdge(before), asia.startEdge(now), useast.startEdge(before)
+	wantMembers(t, all)
+
+	asia.get(asia.edge + geneLookup)
+	asia.wantPurgeConfirmed(now)
+	europe.wantPurgeConfirmed(before)
+
+	asia.wantTitle(europe.apply(before, "First"), "First")
+	second := asia.apply(now, "Second")
+	useast.wantTitle(second, "Second")
+
+	// No other node is left to tell the revision, so it comes from the released version's state folder.
+	stopTogether(all)
+	useast.stop = useast.startEdge(now)
+	useast.wantTitle(second, "Second")
 }
 
 // startMembers starts an origin, and the nodes of europe, asia and useast.
