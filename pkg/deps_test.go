@@ -55,7 +55,7 @@ textfile: golang.org/x/text
 keyfile: textfile
 rendezvous: github.com/cespare/xxhash/v2
 vouch: internal/signature
-observe: github.com/prometheus/client_golang
+observe: github.com/prometheus/client_golang golang.org/x/sys
 tracing: textfile go.opentelemetry.io/otel/attribute go.opentelemetry.io/otel/codes
 	go.opentelemetry.io/otel/propagation go.opentelemetry.io/otel/trace
 tracing/otlp: observe textfile tracing go.opentelemetry.io google.golang.org/protobuf

@@ -12,6 +12,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 const (
@@ -79,7 +81,8 @@ func NewBuffer(w io.Writer) *Buffer {
 		if endsWithinLine(f) {
 			b.queue = append(b.queue, '\n')
 		}
-		b.w, b.stream = appending(f), isStream(f)
+		setAppend(f)
+		b.stream = isStream(f)
 	}
 	return b
 }
@@ -252,18 +255,19 @@ func fileSize(w io.Writer) int64 {
 	return 0
 }
 
-// appending reopens a regular file with O_APPEND. Without that flag, logrotate's copytruncate leaves a hole of zero
-// bytes before the next line. If f is not a regular file or cannot be reopened, appending returns f.
-func appending(f *os.File) *os.File {
+// setAppend makes each write to a regular file go to its end, as if the shell had opened it with >>. Without that,
+// logrotate's copytruncate leaves a hole of zero bytes before the next line. The flag also holds for the descriptors
+// that 2>&1 has duplicated, so they do not overwrite the log.
+func setAppend(f *os.File) {
 	info, err := f.Stat()
 	if err != nil || !info.Mode().IsRegular() {
-		return f
+		return
 	}
-	a, err := os.OpenFile(fmt.Sprintf("/proc/self/fd/%d", f.Fd()), os.O_WRONLY|os.O_APPEND, 0)
-	if err != nil {
-		return f
+
+	flags, err := unix.FcntlInt(f.Fd(), unix.F_GETFL, 0)
+	if err == nil {
+		_, _ = unix.FcntlInt(f.Fd(), unix.F_SETFL, flags|unix.O_APPEND) // the log works without it
 	}
-	return a
 }
 
 // endsWithinLine reports whether a log file ends with a partial line, as after a full disk. It returns false if it

@@ -227,9 +227,6 @@ func BenchmarkBuffer(b *testing.B) {
 
 // logrotate's copytruncate empties a log that a shell opened by > and not >>.
 func TestBufferAfterTruncation(t *testing.T) {
-	if _, err := os.Stat("/proc/self/fd"); err != nil {
-		t.Skip("this system has no /proc/self/fd")
-	}
 	path := filepath.Join(t.TempDir(), "log")
 	f, err := os.Create(path)
 	if err != nil {
@@ -246,5 +243,41 @@ func TestBufferAfterTruncation(t *testing.T) {
 	b.flush()
 	if got, err := os.ReadFile(path); string(got) != "after\n" {
 		t.Errorf("%q, %v; want the line at the log's beginning", got, err)
+	}
+}
+
+func TestLogsShareFileWithStdout(t *testing.T) {
+	for redirection, open := range map[string]func(*os.File) (*os.File, error){
+		">log 2>&1": func(f *os.File) (*os.File, error) {
+			fd, err := syscall.Dup(int(f.Fd()))
+			return os.NewFile(uintptr(fd), f.Name()), err
+		},
+		">log 2>log": func(f *os.File) (*os.File, error) { return os.Create(f.Name()) },
+	} {
+		stdout, err := os.Create(filepath.Join(t.TempDir(), "log"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		stderr, err := open(stdout)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		original := os.Stdout
+		os.Stdout = stdout
+		l := OpenLogs(stderr, stderr, false, slog.LevelInfo)
+		os.Stdout = original
+
+		l.Events.Info("first")
+		l.Close()
+		stdout.WriteString("serving\n")
+		stderr.WriteString("error\n")
+		stdout.Close()
+		stderr.Close()
+
+		text, _ := os.ReadFile(stdout.Name())
+		if !bytes.HasPrefix(text, []byte("{")) || !bytes.HasSuffix(text, []byte("}\nserving\nerror\n")) {
+			t.Errorf("%s: %q", redirection, text)
+		}
 	}
 }

@@ -43,6 +43,10 @@ const outageMessage = "the access log cannot be written; lines are dropped once 
 // SIGPIPE, so a closed pipe is only a write error.
 func OpenLogs(events, requests io.Writer, terminal bool, level slog.Level) *Logs {
 	signal.Ignore(syscall.SIGPIPE)
+	if sameOutput(events, os.Stdout) { // >log 2>log opens the file twice
+		setAppend(os.Stdout)
+	}
+
 	l := &Logs{events: NewBuffer(events)}
 	l.events.terminal = terminal
 	l.Events = NewLogger(prompt{l.events}, terminal, level)
