@@ -111,6 +111,7 @@ func FuzzDecode(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		_, _, _ = decode(b)
 		_, _, _ = parseManifest(b)
+		_ = keyIn(b)
 		if len(b) < 4 {
 			return
 		}

@@ -35,6 +35,14 @@ type DiskConfig struct {
 	Synchronous bool
 	// ReadOnly leaves the folder unchanged. Put and Delete only hide the stored record from this process.
 	ReadOnly bool
+	// KeepOlder leaves a key's record in place if a newer one cannot be written. By default it is removed as outdated.
+	KeepOlder bool
+	// NoEviction rejects a record for which others would have to go.
+	NoEviction bool
+	// BeforeWrite lets the owner keep its own files in Dir up to date. It gets the keys of the records that are about
+	// to be written, and an error fails those writes. It is also called without keys, every second and for
+	// [Disk.Flush]. The calls come from one goroutine.
+	BeforeWrite func(keys []string) error
 	// Timeout limits a read, and the wait of Delete. The default is 500 ms, or 5 s if Synchronous or ReadOnly is set.
 	Timeout time.Duration
 	Logger  *slog.Logger     // nil: no log
@@ -185,6 +193,8 @@ func (d *Disk) Put(_ context.Context, r *Response, keep time.Duration) {
 
 	if !accepted {
 		d.dropped.Add(1)
+	}
+	if !accepted && !d.config.KeepOlder {
 		d.queue.remove(name)
 	}
 }

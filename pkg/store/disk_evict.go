@@ -35,6 +35,9 @@ type victim struct {
 // hardLimit leaves room for growing directories and blobs.
 func (w *diskWriter) hardLimit() int64 { return w.ledger.limit - w.ledger.limit/100 - 4*diskBlock }
 
+// trimTarget is the size down to which trim evicts.
+func (w *diskWriter) trimTarget() int64 { return w.hardLimit() - w.ledger.limit/50 }
+
 // makeRoom evicts records until size more bytes fit. A tier that is above its limit only stops growing, because
 // shrinking it takes long and is left to trim.
 func (w *diskWriter) makeRoom(size, limit int64) bool {
@@ -52,7 +55,7 @@ func (w *diskWriter) evictDownTo(bytes int64) bool {
 
 // trim keeps some room free, so that a burst of writes does not wait for evictions. It reports whether more remains.
 func (w *diskWriter) trim() (more bool) {
-	target := w.hardLimit() - w.ledger.limit/50
+	target := w.trimTarget()
 
 	wanted := w.roomWanted.Swap(0)
 	if wanted > 0 {
@@ -73,7 +76,7 @@ func (w *diskWriter) trim() (more bool) {
 // evict takes one step towards removing the least recently used record. It reports false if none can be removed.
 func (w *diskWriter) evict() bool {
 	shard, ok := w.ledger.leastRecent()
-	if !ok {
+	if !ok || w.config.NoEviction {
 		return false
 	}
 	if len(w.victims[shard]) == 0 {

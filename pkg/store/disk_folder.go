@@ -60,6 +60,7 @@ func parseFileName(text string, shard int) (name fileName, ok bool) {
 type diskFolder struct {
 	root   string
 	access readAccess
+	mode   fs.FileMode // of the root's parent, which gets it again after a deletion
 	// owner is set if root writes to the folder of another user, who must be able to replace the files.
 	owner *unix.Stat_t
 }
@@ -69,20 +70,23 @@ func openDiskFolder(dir string, readOnly bool) (diskFolder, error) {
 	if err != nil {
 		return diskFolder{}, err
 	}
-	f := diskFolder{root: filepath.Join(dir, diskRoot)}
+	f := diskFolder{root: filepath.Join(dir, diskRoot), mode: 0o750}
 
 	if readOnly {
 		f.access = cacheAccess(dir)
 		return f, checkReadable(dir, f.root)
 	}
 
-	if err := os.MkdirAll(dir, 0o750); err != nil && !isFull(err) {
+	if err := os.MkdirAll(dir, f.mode); err != nil && !isFull(err) {
 		return f, err
 	}
 	f.access = cacheAccess(dir)
 
 	var info unix.Stat_t
-	if os.Geteuid() == 0 && unix.Stat(dir, &info) == nil && info.Uid != 0 {
+	if unix.Stat(dir, &info) == nil {
+		f.mode = fs.FileMode(info.Mode).Perm()
+	}
+	if os.Geteuid() == 0 && info.Uid != 0 {
 		f.owner = &info
 	}
 
@@ -170,7 +174,7 @@ func (f diskFolder) create(path string, flags int) (*os.File, error) {
 }
 
 func (f diskFolder) makeDirectories(dir string) error {
-	if err := os.MkdirAll(filepath.Dir(f.root), 0o750); err != nil {
+	if err := os.MkdirAll(filepath.Dir(f.root), f.mode); err != nil {
 		return err
 	}
 

@@ -200,13 +200,14 @@ func (q *diskQueue) next() (writes []*diskWrite, removals []removal) {
 	return writes, removals
 }
 
-func (q *diskQueue) finishWrite(w *diskWrite, stored bool) {
+// finishWrite takes a write from the queue. It queues the removal of the file, unless that is usable.
+func (q *diskQueue) finishWrite(w *diskWrite, usable bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
 	switch {
 	case q.writes[w.name] != w: // a later change is queued
-	case stored:
+	case usable:
 		q.bytes -= w.bytes
 		delete(q.writes, w.name)
 	default:

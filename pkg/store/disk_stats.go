@@ -18,6 +18,7 @@ type DiskStats struct {
 	Damaged  uint64 // files that failed their checks
 	TooLarge uint64 // records over MaxBody, or over a quarter of Limit
 	Refused  uint64 // records for which the file system had no room
+	NoRoom   uint64 // records for which Limit had no room, with NoEviction
 	Dropped  uint64 // writes dropped because the queue was full
 	Queued   int    // writes in the queue now
 
@@ -30,6 +31,7 @@ type diskCounters struct {
 	hits, misses, stores, evictions atomic.Uint64
 	errs, timeouts, damaged         atomic.Uint64
 	tooLarge, refused, dropped      atomic.Uint64
+	noRoom                          atomic.Uint64
 
 	entries, bytes, limit atomic.Int64
 	warned                atomic.Int64 // Unix time of the last warning
@@ -41,7 +43,7 @@ func (d *Disk) Stats() DiskStats {
 		Hits: d.hits.Load(), Misses: d.misses.Load(), Stores: d.stores.Load(), Evictions: d.evictions.Load(),
 		Errors: d.errs.Load(), Timeouts: d.timeouts.Load(), Damaged: d.damaged.Load(),
 		TooLarge: d.tooLarge.Load(), Refused: d.refused.Load(), Dropped: d.dropped.Load(), Queued: d.queue.len(),
-		Entries: int(d.entries.Load()), Bytes: d.bytes.Load(), Limit: d.limit.Load(),
+		Entries: int(d.entries.Load()), Bytes: d.bytes.Load(), Limit: d.limit.Load(), NoRoom: d.noRoom.Load(),
 	}
 }
 

@@ -19,6 +19,8 @@ const (
 	forgetEvery = 600
 )
 
+var errAtLimit = errors.New("store: the disk tier is full")
+
 // diskWriter is the only goroutine of a process that changes records. A hung disk therefore blocks one thread.
 type diskWriter struct {
 	*Disk
@@ -110,7 +112,7 @@ func (w *diskWriter) step() (more bool) {
 	for _, r := range removals {
 		w.queue.finishRemoval(r, w.remove(r.name))
 	}
-	w.storeAll(writes, err)
+	w.storeAll(writes, cmp.Or(w.tellOwner(writes), err))
 
 	if file != nil {
 		more = w.upkeep()
@@ -155,8 +157,22 @@ func (w *diskWriter) lock() (*os.File, error) {
 		w.ledger.overhead = w.folder.overhead()
 	}
 
-	w.ledger.limit = cmp.Or(w.config.Bytes, w.ledger.limit, DefaultDiskBytes)
+	w.ledger.limit = cmp.Or(w.config.Bytes, w.ledger.limit)
+	if w.ledger.limit == 0 {
+		w.ledger.limit = w.firstLimit()
+	}
 	return file, nil
+}
+
+// firstLimit returns the size of a tier that has none on record. It is large enough for the records that are there, so
+// the loss of the ledger evicts nothing.
+func (w *diskWriter) firstLimit() int64 {
+	for shard := range diskShards {
+		if w.ledger.shards[shard].state != 0 {
+			w.count(shard)
+		}
+	}
+	return max(DefaultDiskBytes, w.ledger.bytes()+w.ledger.bytes()/16)
 }
 
 func (w *diskWriter) save(file *os.File, l *ledger) error {
@@ -207,8 +223,20 @@ func (w *diskWriter) announce(file *os.File, writes []*diskWrite, removals []rem
 	return w.save(file, &marked)
 }
 
-// storeAll writes records, unless the ledger has failed.
-func (w *diskWriter) storeAll(writes []*diskWrite, ledgerErr error) {
+func (w *diskWriter) tellOwner(writes []*diskWrite) error {
+	if w.config.BeforeWrite == nil {
+		return nil
+	}
+
+	keys := make([]string, len(writes))
+	for i, write := range writes {
+		keys[i] = write.response.Key
+	}
+	return w.config.BeforeWrite(keys)
+}
+
+// storeAll writes records, unless their preparation has failed.
+func (w *diskWriter) storeAll(writes []*diskWrite, prepareErr error) {
 	if len(writes) == 0 {
 		return
 	}
@@ -219,7 +247,7 @@ func (w *diskWriter) storeAll(writes []*diskWrite, ledgerErr error) {
 	}
 
 	for _, write := range writes {
-		err := ledgerErr
+		err := prepareErr
 		if err == nil {
 			err = w.store(write, limit)
 		}
@@ -230,13 +258,15 @@ func (w *diskWriter) storeAll(writes []*diskWrite, ledgerErr error) {
 			w.stores.Add(1)
 		case errors.Is(err, errTooLarge):
 			w.tooLarge.Add(1)
+		case errors.Is(err, errAtLimit):
+			w.noRoom.Add(1)
 		case isFull(err):
 			w.fail(&w.refused, "the file system of the disk cache is full", err)
 		default:
 			w.fail(&w.errs, "cannot write to the disk cache", err)
 		}
 
-		w.queue.finishWrite(write, err == nil)
+		w.queue.finishWrite(write, err == nil || w.config.KeepOlder)
 		w.queue.beat()
 	}
 }
@@ -246,6 +276,9 @@ func (w *diskWriter) store(write *diskWrite, limit int64) error {
 	size := wholeBlocks(int64(len(write.record)))
 	if size > min(w.ledger.limit/4, maxDiskRecord) {
 		return errTooLarge
+	}
+	if w.config.NoEviction && w.ledger.bytes()+size+diskBlock > w.trimTarget() { // another process would trim
+		return errAtLimit
 	}
 	if size > limit/2 || !w.makeRoom(size, limit) {
 		return syscall.ENOSPC

@@ -120,8 +120,11 @@ func (db *storage) put(ctx context.Context, p *Request, f *Response, resp *store
 	resp.Tags = withStamp(resp.Tags, p.Since.Stamp())
 	if p.ByVary && len(f.vary) > 0 {
 		variants, _, ok := cfg.Store.Get(ctx, p.Key)
-		if !ok || variants.Status != 0 || !slices.Equal(variants.Vary, f.vary) {
+		isNew := !ok || variants.Status != 0 || !slices.Equal(variants.Vary, f.vary)
+		if isNew {
 			variants = &store.Response{Key: p.Key, Vary: f.vary, ResponseTime: resp.ResponseTime}
+		}
+		if isNew || p.Lasting { // only the memory tier may have it, after a failed write
 			cfg.Store.Put(ctx, variants, keep)
 		}
 		resp.Key = variantKey(variants, f.variant)
