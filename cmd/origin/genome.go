@@ -22,8 +22,8 @@ import (
 
 // serverFlags are the flags that select a database server.
 type serverFlags struct {
-	dsn, passwordFile    string
-	release, connections int
+	dsn, passwordFile string
+	connections       int
 }
 
 // passwordEnv is the environment variable that is read if no password file is given.
@@ -36,7 +36,6 @@ func (s *serverFlags) add(f *pflag.FlagSet) {
 		"user@unix(/socket)/ or mysql://user@host:3306/")
 	f.StringVar(&s.passwordFile, "dsn-password-file", "", "file with the password for --dsn (default: $"+passwordEnv+
 		", if set)")
-	f.IntVar(&s.release, "release", 0, "Ensembl release to serve from --dsn (default: the newest)")
 	f.IntVar(&s.connections, "dsn-connections", defaultConnections, "maximum number of connections to the database server")
 }
 
@@ -45,8 +44,6 @@ func (s *serverFlags) check() error {
 	const message = "%[1]s requires --dsn; add --dsn or remove %[1]s"
 	switch {
 	case s.dsn != "":
-	case s.release != 0:
-		return cli.Usagef(message, "--release")
 	case s.connections != defaultConnections:
 		return cli.Usagef(message, "--dsn-connections")
 	case s.passwordFile != "":
@@ -84,8 +81,14 @@ type genome struct {
 func (cfg sourceFlags) openGenome(ctx context.Context, logger *slog.Logger) (_ *genome, err error) {
 	reload := make(chan struct{}, 1)
 	g := &genome{hangup: make(chan os.Signal, 1)}
+
+	release := 0 // beside --db, the flag belongs to the upstream server alone
+	if cfg.server.dsn != "" {
+		release = cfg.upstream.release
+	}
+
 	c := genomedb.FollowConfig{
-		Config: genomedb.Config{SQLite: cfg.db, DSN: cfg.server.dsn, Release: cfg.server.release,
+		Config: genomedb.Config{SQLite: cfg.db, DSN: cfg.server.dsn, Release: release,
 			Connections: cfg.server.connections, Logger: logger}, Reload: reload,
 	}
 	defer func() {

@@ -1,10 +1,8 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"log/slog"
 	"os"
@@ -18,14 +16,11 @@ import (
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/origin"
-	"mirrornet/pkg/upstream"
 )
 
 const (
 	exitUnknownIDs  = 3
 	exitInterrupted = 130
-
-	releaseAttempts = 3 // further requests for the release, if the first fails
 )
 
 // prefetchConfig holds the flags of origin prefetch.
@@ -53,6 +48,9 @@ standard input is read. Without --endpoint, an ID's form selects the request:
 What the folder holds is skipped, so the same command resumes after Ctrl-C.
 Lines that are not stored are listed on standard output.
 
+The command drops no stored response. It stops if the folder is full, or if the
+server has another release than the folder. --release then confirms the change.
+
 The exit code is 0 if all is stored, 3 if only unknown IDs are missing, 1 after
 another failure, and 130 after Ctrl-C.`,
 		Example: `  origin prefetch --upstream https://rest.ensembl.org --cache-dir mirror ids.txt
@@ -63,6 +61,8 @@ another failure, and 130 after Ctrl-C.`,
 	f := c.Flags()
 	cfg.upstream.add(f)
 	f.MarkHidden("offline")
+	f.IntVar(&cfg.upstream.release, "release", 0,
+		"the only release to fetch; needed to add another release to a folder (default: the folder's)")
 	f.StringVar(&cfg.list.Species, "species", "homo_sapiens", "species of symbols and rsIDs, spelled as your scripts do")
 	f.StringArrayVar(&cfg.list.Endpoints, "endpoint", nil,
 		"request for each ID, like '/sequence/id/{id}?type=cds'; may be repeated")
@@ -116,13 +116,7 @@ func (cfg prefetchConfig) run(ctx context.Context, files []string) error {
 	}
 
 	logger := observe.NewLogger(cfg.stderr, true, slog.LevelError) // the report lists failed requests
-	m, err := cfg.upstream.open(ctx, origin.Config{Logger: logger, Metrics: observe.NewMetrics("origin", "")}, nil)
-	if err != nil {
-		return err
-	}
-	defer m.Close()
-
-	return fillMirror(ctx, m, list, report)
+	return fillMirror(ctx, cfg.upstream, logger, list, report)
 }
 
 func (cfg prefetchConfig) readList(ctx context.Context, files []string) (*prefetch.List, error) {
@@ -180,44 +174,4 @@ func (cfg prefetchConfig) readFile(ctx context.Context, list *prefetch.List, nam
 	defer file.Close()
 
 	return list.Read(ctx, name, file)
-}
-
-// fillMirror stops if the release changes, because the mirror serves only the current release's responses.
-func fillMirror(ctx context.Context, m *mirror.Mirror, list *prefetch.List, report *prefetchReport) error {
-	ctx, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
-
-	for range releaseAttempts {
-		if m.ReleasePending() {
-			m.Check(ctx)
-		}
-	}
-	if m.ReleasePending() {
-		return errors.New("the upstream server does not answer at /info/data; check --upstream, or try later")
-	}
-
-	release := m.Release().Name
-	err := m.OnRelease(func(r upstream.Release) error {
-		if r.Name != release {
-			stop(fmt.Errorf("the upstream server went from release %s to %s", release, r.Name))
-		}
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-
-	followed := make(chan struct{})
-	go func() {
-		defer close(followed)
-		stop(m.Follow(ctx))
-	}()
-
-	report.begin(cmp.Or(release, apispec.NoRelease), m.DiskStats)
-	result, err := prefetch.Fetch(ctx, m.Handler(), list, report.show)
-
-	stop(nil)
-	<-followed
-
-	return report.end(result, err)
 }

@@ -67,7 +67,7 @@ SIGINT or SIGTERM starts a graceful shutdown. A second signal exits immediately.
   origin serve --db grch38/ --host grch37.example.org --db grch37/
   origin serve --upstream https://rest.ensembl.org --cache-dir /var/cache/ensembl
   origin serve --db data/ --upstream https://rest.ensembl.org --no-forward vep,variant_recoder
-  origin serve --offline --cache-dir /data/ensembl-mirror`}
+  origin serve --offline --cache-dir /data/ensembl-mirror --release 115`}
 	cfg.addFlags(c.Flags())
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		cfg.stdout, cfg.stderr = c.OutOrStdout(), c.ErrOrStderr()

@@ -39,6 +39,8 @@ func (cfg *sourceFlags) add(f *pflag.FlagSet) {
 	f.BoolVar(&cfg.offer, "offer", false, "serve the published files of the --db folder below /data/, for origin pull")
 	cfg.server.add(f)
 	cfg.upstream.add(f)
+	f.IntVar(&cfg.upstream.release, "release", 0,
+		"the only Ensembl release to serve from --dsn, --upstream or --offline (default: the newest)")
 	cfg.noForward.add(f)
 	cfg.vep.add(f)
 	f.StringVar(&cfg.scores, "scores", "",
@@ -66,6 +68,9 @@ func (cfg sourceFlags) check() error {
 	}
 	if cfg.offer && !cfg.follow.given() && !folder.Is(cfg.db) {
 		return cli.Usagef("--offer requires a data folder; write --db DIR/")
+	}
+	if cfg.upstream.release != 0 && cfg.server.dsn == "" && !cfg.upstream.given() {
+		return cli.Usagef("--release requires --dsn, --upstream or --offline; add one or remove --release")
 	}
 	if err := cfg.noForward.check(cfg.upstream.given()); err != nil {
 		return err

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"strconv"
 
 	"github.com/spf13/pflag"
 
@@ -15,12 +16,15 @@ import (
 
 // upstreamFlags describe the server that an origin mirrors.
 type upstreamFlags struct {
-	url       string
-	cacheDir  string
-	cacheSize byteSize // zero if it is not given
-	memory    int64    // bytes of responses to keep in memory; zero for the store's default
-	offline   bool
-	queue     queueFlags
+	url        string
+	cacheDir   string
+	cacheSize  byteSize // zero if it is not given
+	memory     int64    // bytes of responses to keep in memory; zero for the store's default
+	offline    bool
+	release    int  // the only one to serve; zero follows the server
+	// filling is the release that origin prefetch adds to the folder; nil for origin serve.
+	filling *upstream.Release
+	queue      queueFlags
 }
 
 func (cfg *upstreamFlags) add(f *pflag.FlagSet) {
@@ -33,11 +37,25 @@ func (cfg *upstreamFlags) add(f *pflag.FlagSet) {
 	cfg.queue.add(f)
 }
 
+// pinned returns the name of the only release to serve, or "".
+func (cfg upstreamFlags) pinned() string {
+	switch {
+	case cfg.filling != nil:
+		return cfg.filling.Name
+	case cfg.release != 0:
+		return strconv.Itoa(cfg.release)
+	default:
+		return ""
+	}
+}
+
 // given reports whether the flags ask for a mirror.
 func (cfg upstreamFlags) given() bool { return cfg.url != "" || cfg.offline }
 
 func (cfg upstreamFlags) check() error {
 	switch {
+	case cfg.release < 0:
+		return cli.Usagef("--release %d: releases are numbers such as 115", cfg.release)
 	case cfg.offline && cfg.cacheDir == "":
 		return cli.Usagef("--offline needs --cache-dir; give the folder that origin prefetch has filled")
 	case cfg.cacheSize != 0 && cfg.cacheDir == "":
@@ -61,6 +79,7 @@ func (cfg upstreamFlags) open(ctx context.Context, hc origin.Config, labels map[
 
 	m, err := mirror.Open(ctx, mirror.Config{
 		URL: cfg.url, Dir: cfg.cacheDir, Bytes: int64(cfg.cacheSize), Memory: cfg.memory, Offline: cfg.offline,
+		Pinned: cfg.pinned(), NoEviction: cfg.filling != nil,
 		Upstream:     upstream.Config{Catalogue: index, Logger: hc.Logger},
 		NewTransport: func(c upstream.Config) *upstream.Transport { return cfg.queue.open(c, hc.Metrics, labels) },
 	})

@@ -1,110 +1,189 @@
 package mirror
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
-	"io/fs"
+	"log/slog"
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
+	"sync/atomic"
+	"time"
 
-	"mirrornet/pkg/cli"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/upstream"
 	"mirrornet/pkg/writefile"
 )
 
 const (
-	// mirrorFile says whose responses a cache folder holds.
-	mirrorFile    = "mirror.json"
-	mirrorVersion = 1
+	folderMode = 0o700 // the entries show what users have asked for
+	// saveWithin limits how long a switch of the release waits for the disk.
+	saveWithin = time.Second
 )
 
-// mirrorRecord is the content of mirrorFile.
-type mirrorRecord struct {
-	Version  int              `json:"version"`
-	Upstream string           `json:"upstream"`
-	Release  upstream.Release `json:"release"`
-}
-
-// A cacheFolder is the open folder of --cache-dir.
+// A cacheFolder is the open folder of --cache-dir. It has one rule: before each write of responses, and every second,
+// it writes whatever its index lacks. Releases are only added, so several processes may share the folder.
 type cacheFolder struct {
 	dir     string
 	server  *url.URL
 	release upstream.Release // when the folder was opened
+	pinned  bool
+	logger  *slog.Logger
 	disk    *store.Disk
+	named   atomic.Pointer[upstream.Release] // by the server, and not yet in mirrorFile
+
+	// The fields below belong to the disk's writer.
+	releases releases
+	failing  bool
 }
 
 // openFolder opens --cache-dir, or creates it. server is nil without --upstream.
-func openFolder(c Config, server *url.URL) (*cacheFolder, error) {
-	f := &cacheFolder{dir: c.Dir, server: server}
-
-	err := f.read()
-	isNew := errors.Is(err, fs.ErrNotExist)
-	switch {
-	case isNew && c.Offline:
-		return nil, cli.Configf("--cache-dir %s has no %s; give a whole folder that origin prefetch or "+
-			"origin serve --upstream has filled", f.dir, mirrorFile)
-	case isNew:
-		err = os.MkdirAll(f.dir, 0o700) // the entries show what users have asked for
-	}
+func openFolder(ctx context.Context, c Config, server *url.URL) (*cacheFolder, error) {
+	held, err := readContents(ctx, c, server)
 	if err != nil {
-		return nil, cli.Configf("--cache-dir %s: %w", f.dir, err)
+		return nil, err
 	}
 
-	f.disk, err = store.OpenDisk(store.DiskConfig{Dir: f.dir, Bytes: c.Bytes, Synchronous: true,
-		ReadOnly: c.Offline, Logger: c.Upstream.Logger})
+	f := &cacheFolder{dir: c.Dir, server: held.server, pinned: c.Pinned != "", logger: c.Upstream.Logger,
+		releases: held.releases}
+	f.release, err = held.start(c)
 	if err != nil {
-		return nil, cli.Configf("--cache-dir %s: %w", f.dir, err)
+		return nil, err
 	}
 
-	if isNew {
-		if err := f.remember(upstream.Release{}); err != nil {
-			c.Upstream.Logger.Error("cannot write to the cache folder", "error", err)
+	if !c.Offline {
+		if err := os.MkdirAll(f.dir, folderMode); err != nil {
+			return nil, err
 		}
+	}
+
+	f.disk, err = store.OpenDisk(store.DiskConfig{Dir: f.dir, Bytes: c.Bytes, Synchronous: true, ReadOnly: c.Offline,
+		KeepOlder: true, NoEviction: c.NoEviction, BeforeWrite: f.keepIndex, Logger: f.logger})
+	if err != nil {
+		return nil, err
 	}
 	return f, nil
 }
 
-// read loads mirrorFile, and refuses the folder of another server.
-func (f *cacheFolder) read() error {
-	text, err := os.ReadFile(filepath.Join(f.dir, mirrorFile))
+// remember saves a release that the server has named.
+func (f *cacheFolder) remember(r upstream.Release) {
+	f.named.Store(&r)
+
+	ctx, cancel := context.WithTimeout(context.Background(), saveWithin)
+	defer cancel()
+	_ = f.disk.Flush(ctx) // a slow writer saves it later
+}
+
+// keepIndex brings the index up to date. It returns an error if responses with these keys could not be found again.
+func (f *cacheFolder) keepIndex(keys []string) error {
+	for _, key := range keys {
+		_, r, ok := parseKey(key)
+		if ok {
+			f.releases.add(r)
+		}
+	}
+
+	// A pinned release joins the folder with its first response, so a wrong --release hides nothing.
+	named := f.named.Load()
+	if named != nil && !f.pinned {
+		f.releases.add(*named)
+	}
+
+	found, err := readIndex(f.dir)
+	if err == nil && found.server != nil && identity(found.server) != identity(f.server) {
+		err = otherServer(found.server.String(), f.server)
+	}
 	if err != nil {
+		f.report(err)
 		return err
 	}
 
-	var record mirrorRecord
-	err = json.Unmarshal(text, &record)
-	if record.Version > mirrorVersion {
-		return fmt.Errorf("a newer program has written %s (version %d); upgrade, or give another folder", mirrorFile,
-			record.Version)
+	for _, r := range found.all() {
+		f.releases.add(r)
 	}
 
-	server, invalid := ParseURL(record.Upstream)
-	if err != nil || invalid != nil || record.Version < 1 {
-		return fmt.Errorf("%s is damaged; restore it from a copy, or delete it and start with --upstream", mirrorFile)
+	markersErr := f.writeMarkers(found)
+	recordErr := f.writeRecord(found, named)
+	f.report(errors.Join(recordErr, markersErr))
+
+	if markersErr == nil {
+		return nil
+	}
+	return recordErr
+}
+
+func (f *cacheFolder) writeMarkers(found index) error {
+	err := os.MkdirAll(f.dir, folderMode)
+
+	for _, r := range f.releases {
+		if !found.markers.has(r) {
+			err = errors.Join(err, os.WriteFile(filepath.Join(f.dir, markerName(r)), nil, 0o644))
+		}
+	}
+	return err
+}
+
+// writeRecord writes mirrorFile, unless it is up to date.
+func (f *cacheFolder) writeRecord(found index, named *upstream.Release) error {
+	// Only the server and mirrorFile tell the releases of single species.
+	latest := f.releases.latest()
+	isNamed := named != nil && compareReleases(*named, latest) == 0
+	isSaved := found.server != nil && compareReleases(found.release, latest) == 0
+	switch {
+	case isNamed:
+		latest = *named
+	case isSaved:
+		latest = found.release
+	}
+	if len(f.releases) > 0 {
+		f.releases[len(f.releases)-1] = latest
 	}
 
-	if f.server == nil {
-		f.server = server
-	}
-	if identity(f.server) != identity(server) {
-		return fmt.Errorf("the folder holds responses of %s, not of %s; give each server its own folder", server, f.server)
+	if !isSaved || !slices.Equal(found.release.Others, latest.Others) {
+		text, err := json.MarshalIndent(mirrorRecord{mirrorVersion, f.server.String(), latest}, "", "  ")
+		if err != nil {
+			return err
+		}
+		if err := writefile.Replace(filepath.Join(f.dir, mirrorFile), append(text, '\n'), 0o644); err != nil {
+			return err
+		}
 	}
 
-	f.release = record.Release
+	if isNamed {
+		f.named.CompareAndSwap(named, nil)
+	}
 	return nil
 }
 
-// identity omits the scheme, which does not change the data.
-func identity(server *url.URL) string { return server.Host + server.Path }
-
-// remember saves the release that the folder's current entries belong to.
-func (f *cacheFolder) remember(r upstream.Release) error {
-	text, err := json.MarshalIndent(mirrorRecord{mirrorVersion, f.server.String(), r}, "", "  ")
-	if err != nil {
-		return err
+// report logs the first of a run of failures.
+func (f *cacheFolder) report(err error) {
+	if err != nil && !f.failing {
+		f.logger.Error("cannot save the release in the cache folder; trying again every second", "folder", f.dir,
+			"error", err)
 	}
-	return writefile.Replace(filepath.Join(f.dir, mirrorFile), append(text, '\n'), 0o644)
+	f.failing = err != nil
+}
+
+// watchForRelease tells the operator of an offline mirror when a prefetch adds a release. It returns when ctx ends.
+func (f *cacheFolder) watchForRelease(ctx context.Context) {
+	tick := time.NewTicker(time.Minute)
+	defer tick.Stop()
+
+	for known := f.release; ; {
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+			return
+		}
+
+		found, _ := readIndex(f.dir) // the reads of responses report a failing disk
+		latest := found.all().latest()
+		if compareReleases(latest, known) > 0 {
+			known = latest
+			f.logger.Warn("the cache folder has got another release; restart the origin to serve it",
+				"serving", f.release.Name, "release", latest.Name)
+		}
+	}
 }

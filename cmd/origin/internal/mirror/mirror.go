@@ -23,6 +23,9 @@ type Config struct {
 	Bytes   int64  // --cache-size; zero for the folder's last size
 	Memory  int64  // bytes of responses to keep in memory; zero for the store's default
 	Offline bool
+	Pinned  string // --release; empty follows the server
+	// NoEviction keeps every stored response. Those that do not fit into the folder are not stored.
+	NoEviction bool
 
 	// Upstream needs a Catalogue and a Logger. Open sets its Prefix, Store and Mirror.
 	Upstream upstream.Config
@@ -69,13 +72,13 @@ func Open(ctx context.Context, c Config) (*Mirror, error) {
 		}
 	}
 
-	m := &Mirror{logger: c.Upstream.Logger, failure: make(chan error, 1)}
+	m := &Mirror{logger: c.Upstream.Logger, failure: make(chan error, 1), release: upstream.Release{Name: c.Pinned}}
 	m.memory = store.NewMemory(store.MemoryConfig{Bytes: c.Memory})
 	var entries store.Store = m.memory
 	if c.Dir != "" {
-		m.folder, err = openFolder(c, base)
+		m.folder, err = openFolder(ctx, c, base)
 		if err != nil {
-			return nil, err
+			return nil, cli.Configf("--cache-dir %s: %w", c.Dir, err)
 		}
 		base, m.release = m.folder.server, m.folder.release
 		entries = store.NewTiered(entries, m.folder.disk)
@@ -89,7 +92,8 @@ func Open(ctx context.Context, c Config) (*Mirror, error) {
 		c.NewTransport = upstream.New
 	}
 	c.Upstream.Prefix, c.Upstream.Store = base.Path, entries
-	c.Upstream.Mirror = &upstream.MirrorConfig{URL: base, Release: m.release, Changed: m.setRelease, Offline: c.Offline}
+	c.Upstream.Mirror = &upstream.MirrorConfig{URL: base, Release: m.release, Changed: m.setRelease, Offline: c.Offline,
+		Pinned: c.Pinned}
 	m.transport = c.NewTransport(c.Upstream)
 	m.handler = upstream.NewHandler(upstream.HandlerConfig{URL: base, Transport: m.transport, Logger: m.logger})
 
@@ -143,6 +147,9 @@ func (m *Mirror) Follow(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go m.transport.FollowRelease(ctx)
+	if m.host == "" && !m.folder.pinned {
+		go m.folder.watchForRelease(ctx)
+	}
 
 	select {
 	case err := <-m.failure:
@@ -157,6 +164,10 @@ func (m *Mirror) setRelease(r upstream.Release) {
 	defer m.mu.Unlock()
 	defer m.pending.Store(false)
 
+	if m.folder != nil {
+		m.folder.remember(r)
+	}
+
 	if r.Name == "" {
 		m.logger.Warn("the upstream server names no release at /info/data, so a new release will go unnoticed")
 		return
@@ -165,13 +176,6 @@ func (m *Mirror) setRelease(r upstream.Release) {
 		m.logger.Info("serving a release of the upstream server", "release", r.Name, "before", m.release.Name)
 	}
 	m.release = r
-
-	if m.folder != nil {
-		if err := m.folder.remember(r); err != nil {
-			m.logger.Error("cannot save the release, so a restart during an outage will not find its responses",
-				"error", err)
-		}
-	}
 
 	for _, f := range m.listeners {
 		if err := f(r); err != nil && len(m.failure) == 0 {

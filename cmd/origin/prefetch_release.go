@@ -1,0 +1,168 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+
+	"mirrornet/cmd/origin/internal/mirror"
+	"mirrornet/cmd/origin/internal/prefetch"
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/observe"
+	"mirrornet/pkg/origin"
+	"mirrornet/pkg/upstream"
+)
+
+// releaseAttempts is the number of further requests for the release, if the first fails.
+const releaseAttempts = 3
+
+// fillMirror fetches the list through a mirror that is pinned to one release and evicts nothing. So the folder goes on
+// serving all that it holds, unless --release names another release.
+func fillMirror(
+	ctx context.Context, flags upstreamFlags, logger *slog.Logger, list *prefetch.List, report *prefetchReport,
+) error {
+	folder := mirror.Config{URL: flags.url, Dir: flags.cacheDir, Upstream: upstream.Config{Logger: logger}}
+	stored, err := mirror.Inspect(ctx, folder)
+	if err != nil {
+		return err
+	}
+
+	// The folder keeps its size for the next mirror, which leaves some of it free.
+	needed := min(stored.Limit, stored.Bytes+stored.Bytes/20)
+	if flags.cacheSize != 0 && int64(flags.cacheSize) < needed {
+		return fmt.Errorf("the folder holds %d MiB, and a mirror would drop responses to fit --cache-size; "+
+			"omit the flag, or write --cache-size %dMiB or more", stored.Bytes>>20, (stored.Bytes*3/2)>>20+1)
+	}
+
+	release, err := askRelease(ctx, flags, logger)
+	if err != nil {
+		return err
+	}
+	if err := checkRelease(flags.pinned(), stored.Release, release); err != nil {
+		return err
+	}
+
+	flags.filling = &release
+	m, err := flags.open(ctx, origin.Config{Logger: logger, Metrics: observe.NewMetrics("origin", "")}, nil)
+	if err != nil {
+		return err
+	}
+	defer m.Close()
+
+	report.begin(cmp.Or(release.Name, apispec.NoRelease), m.DiskStats)
+	result, stopped := fetchList(ctx, m, list, report)
+	outcome := report.end(result, stopped)
+	if ctx.Err() != nil {
+		return outcome
+	}
+
+	// To a pinned mirror, a server that has switched is down. Running the command again would not help.
+	if stopped != nil || result.Failed+result.FailedBatches > 0 {
+		now, err := askRelease(ctx, flags, logger)
+		if err == nil && now.Name != release.Name {
+			return fmt.Errorf("the upstream server went from release %s to %s during the run. %s",
+				cmp.Or(release.Name, "none"), cmp.Or(now.Name, "none"), releaseAdvice(release, now))
+		}
+	}
+
+	filled, err := mirror.Inspect(ctx, folder)
+	if err == nil && filled.Release.Name != "" && filled.Release.Name != release.Name {
+		report.progress.printLine("the folder still serves release %s; for %[2]s, write origin serve --release %[2]s",
+			filled.Release.Name, release.Name)
+	}
+	return outcome
+}
+
+// askRelease returns the release that the server has now.
+func askRelease(ctx context.Context, flags upstreamFlags, logger *slog.Logger) (upstream.Release, error) {
+	withoutFolder := upstreamFlags{url: flags.url, queue: flags.queue}
+	m, err := withoutFolder.open(ctx, origin.Config{Logger: logger, Metrics: observe.NewMetrics("origin", "")}, nil)
+	if err != nil {
+		return upstream.Release{}, err
+	}
+	defer m.Close()
+
+	for range releaseAttempts {
+		if m.ReleasePending() {
+			m.Check(ctx)
+		}
+	}
+	if m.ReleasePending() {
+		return upstream.Release{}, errors.New("the upstream server does not answer at /info/data; " +
+			"check --upstream, or try later")
+	}
+	return m.Release(), nil
+}
+
+// checkRelease returns an error unless the server has the wanted release, or without one, the stored release.
+func checkRelease(wanted string, stored, server upstream.Release) error {
+	switch {
+	case wanted != "" && server.Name == "":
+		return errors.New("the upstream server names no release at /info/data; remove --release")
+	case wanted != "" && wanted != server.Name:
+		return fmt.Errorf("the upstream server has release %s, not %s; write --release %[1]s, or name the archive of "+
+			"release %[2]s in --upstream and give it a new --cache-dir", server.Name, wanted)
+	case stored.Name == "":
+		return nil
+	case stored.Name == server.Name && stored.Data != server.Data:
+		return fmt.Errorf("the upstream server has other data of release %s than the folder, such as a sample; "+
+			"give a new --cache-dir", server.Name)
+	case wanted == "" && stored.Name != server.Name:
+		return fmt.Errorf("the folder holds release %s, but the upstream server has %s; nothing was changed. %s",
+			stored.Name, cmp.Or(server.Name, "none"), releaseAdvice(stored, server))
+	default:
+		return nil
+	}
+}
+
+func releaseAdvice(stored, server upstream.Release) string {
+	if server.Name == "" {
+		return "Check --upstream, or give a new --cache-dir"
+	}
+
+	return fmt.Sprintf(`Choose one:
+  to add release %[2]s to this folder, run the command with --release %[2]s
+    (origin serve --release %[1]s still serves the stored responses)
+  to leave this folder at release %[1]s, run the command with a new --cache-dir
+    (for more of release %[1]s, also name its archive in --upstream)`, cmp.Or(stored.Name, "none"), server.Name)
+}
+
+// fetchList stops early if the folder is full, or if the responses would go under other keys.
+func fetchList(
+	ctx context.Context, m *mirror.Mirror, list *prefetch.List, report *prefetchReport,
+) (prefetch.Result, error) {
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+
+	release := m.Release()
+	err := m.OnRelease(func(r upstream.Release) error {
+		if r.Generation != release.Generation {
+			stop(errors.New("the upstream server has changed its data"))
+		}
+		return nil
+	})
+	if err != nil {
+		return prefetch.Result{}, err
+	}
+
+	followed := make(chan struct{})
+	go func() {
+		defer close(followed)
+		stop(m.Follow(ctx))
+	}()
+
+	result, err := prefetch.Fetch(ctx, m.Handler(), list, func(counts prefetch.Counts) {
+		report.show(counts)
+
+		stats := m.DiskStats()
+		if stats.NoRoom > 0 {
+			stop(fmt.Errorf("the cache of %d MiB is full; %s", stats.Limit>>20, report.sizeAdvice(stats)))
+		}
+	})
+
+	stop(nil)
+	<-followed
+	return result, err
+}

@@ -1,0 +1,116 @@
+package main
+
+import (
+	"crypto/rand"
+	"encoding/hex"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"mirrornet/pkg/mirrortest/standin"
+)
+
+// releaseServer answers each request with its release, and with the given number of random bytes.
+type releaseServer struct {
+	*standin.Server
+	release atomic.Int64
+}
+
+func startReleaseServer(t *testing.T, padding int64, hook func(standin.Request) *standin.Fault) *releaseServer {
+	s := &releaseServer{}
+	answer := func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		fmt.Fprintf(w, `["release %d","`, s.release.Load())
+		io.CopyN(hex.NewEncoder(w), rand.Reader, padding)
+		io.WriteString(w, `"]`)
+	}
+
+	s.Server = standin.Start(standin.Config{Origin: http.HandlerFunc(answer), Hook: hook, PerSecond: -1})
+	t.Cleanup(s.Close)
+	s.moveTo(115)
+	return s
+}
+
+func (s *releaseServer) moveTo(release int) {
+	s.release.Store(int64(release))
+	s.SetRelease(release, nil)
+}
+
+// storedReleases returns the release of each ID's stored response, or "-".
+func storedReleases(t *testing.T, dir string, pinned int, ids ...string) string {
+	s, err := openTestMirror(t, upstreamFlags{offline: true, cacheDir: dir, release: pinned})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.close()
+
+	var releases []string
+	for _, id := range ids {
+		release := "-"
+		fmt.Sscanf(askMirror(s, "/xrefs/id/"+id, "").Body.String(), `["release %3s`, &release)
+		releases = append(releases, release)
+	}
+	return strings.Join(releases, " ")
+}
+
+func TestPrefetchChangesReleaseOnlyIfTold(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: starts several origins")
+	}
+
+	server, dir := startReleaseServer(t, 0, nil), t.TempDir()
+	for _, step := range []struct {
+		server          int
+		id, flag        string
+		code            int
+		says            string
+		served, only115 string // for the IDs A, B and C
+	}{
+		{115, "A", "0", 0, "1 fetched", "115 - -", "115 - -"},
+		{116, "B", "0", 1, "--release 116", "115 - -", "115 - -"},
+		{116, "B", "115", 1, "116, not 115", "115 - -", "115 - -"},
+		{116, "B", "116", 0, "1 fetched", "- 116 -", "115 - -"},
+		{115, "C", "0", 1, "--release 115", "- 116 -", "115 - -"},
+		{115, "C", "115", 0, "still serves release 116", "- 116 -", "115 - 115"},
+	} {
+		server.moveTo(step.server)
+
+		code, output := prefetchFrom(t.Context(), server.Server, dir, "/xrefs/id/"+step.id, "--release", step.flag)
+		served, only115 := storedReleases(t, dir, 0, "A", "B", "C"), storedReleases(t, dir, 115, "A", "B", "C")
+		if code != step.code || !strings.Contains(output, step.says) || served != step.served || only115 != step.only115 {
+			t.Fatalf("%+v: exit code %d, serves %q and %q:\n%s", step, code, served, only115, output)
+		}
+	}
+}
+
+func TestPrefetchEvictsNothing(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: waits for the upstream server's rate limit")
+	}
+
+	server, dir := startReleaseServer(t, 300_000, nil), t.TempDir()
+	ids := strings.Split("A B C D E F G H I J K L M N O P Q R S T", " ")
+	first := ids[:9]
+
+	for _, step := range []struct {
+		ids  []string
+		size string
+		code int
+	}{
+		{first, "8MiB", 0},
+		{ids[9:10], "4MiB", 1}, // less than the folder holds
+		{ids, "8MiB", 1},
+	} {
+		input := "/xrefs/id/" + strings.Join(step.ids, "\n/xrefs/id/")
+		code, output := prefetchFrom(t.Context(), server.Server, dir, input, "--cache-size", step.size)
+
+		advised := strings.Contains(output, "write --cache-size")
+		served := storedReleases(t, dir, 0, first...)
+		if code != step.code || advised != (code != 0) || strings.Contains(served, "-") {
+			t.Fatalf("%+v: exit code %d, serves %q:\n%s", step, code, served, output)
+		}
+	}
+}
