@@ -47,6 +47,7 @@ internal/signature:
 internal/sqlwatch:
 internal/ttlmap:
 internal/turns:
+internal/urlpath:
 ratelimit:
 spool:
 sockets: github.com/coreos/go-systemd/v22 golang.org/x/net/http2
@@ -107,7 +108,7 @@ edge/internal/outage: status
 edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status
 edge/internal/warm: internal/signature store golang.org/x/time
 edge: edge/internal/... apispec cachekey fetch geo health internal/fanout internal/httpcache internal/ttlmap lane
-	internal/spill internal/turns ratelimit golang.org/x/sync
+	internal/spill internal/turns internal/urlpath ratelimit golang.org/x/sync
 	purge internal/elements observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
 
 genome:
@@ -140,7 +141,7 @@ origin/internal/examples: apispec genomedb genomedb/assembly genomedb/variation
 origin/internal/coverage: apispec ensembl ensembl/batch genomedb
 origin/internal/describe: apispec ensembl origin/internal/render snippet go.yaml.in/yaml/v4
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
-	internal/elements internal/turns ensembl/batch genomedb/fingerprint
+	internal/elements internal/turns internal/urlpath ensembl/batch genomedb/fingerprint
 	observe ratelimit sockets spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync
 
 cmd/internal/duration: github.com/spf13

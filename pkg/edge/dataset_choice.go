@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/urlpath"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/respond"
 )
@@ -45,12 +47,6 @@ func (dp *dispatcher) chooseDataset(r *http.Request, x *exchange) (*http.Request
 			return r, table.notFound("the path has more than one dataset prefix")
 		}
 		chosen, prefix = named, name.Prefix()
-	}
-
-	// Datasets may share a server and differ only in the path of their origins' URLs.
-	if (byHost || prefix != "") && hasParentSegment(rest.URL.Path) {
-		return r, &failure{status: http.StatusBadRequest,
-			message: `the path of a dataset must not have a ".." segment; write the path that it stands for`}
 	}
 
 	x.dataset, x.prefix = chosen, prefix
@@ -143,19 +139,15 @@ func cutDatasetPrefix(r *http.Request) (region.DatasetName, *http.Request) {
 	return region.DatasetName(name), &rest
 }
 
-// hasParentSegment reports whether any server could read ".." as a segment of a decoded path. Some take a backslash
-// for a slash, or end a segment's name at a semicolon.
-func hasParentSegment(path string) bool {
-	if !strings.Contains(path, "..") {
+// leavesPrefix reports whether a request could leave a path that a source's URL puts before it. Towards other nodes,
+// a further dataset always has such a path.
+func (x *exchange) leavesPrefix(r *http.Request) bool {
+	if !urlpath.HasParentSegment(r.URL.Path) {
 		return false
 	}
 
-	for segment := range strings.SplitSeq(strings.ReplaceAll(path, `\`, "/"), "/") {
-		if name, _, _ := strings.Cut(segment, ";"); name == ".." {
-			return true
-		}
-	}
-	return false
+	hasPath := func(s fetch.Source) bool { return strings.Trim(s.URL.Path, "/") != "" }
+	return x.prefix != "" || x.dataset.prefix != "" || slices.ContainsFunc(x.dataset.topology.Sources(), hasPath)
 }
 
 // regionalPrefix returns the prefix that keeps a link to another hostname inside the dataset. The default dataset has

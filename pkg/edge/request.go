@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/geo"
 	"mirrornet/pkg/internal/spill"
 	"mirrornet/pkg/internal/ttlmap"
+	"mirrornet/pkg/internal/urlpath"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"
@@ -98,6 +99,11 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, sent *http.Request) {
 		x := dp.newExchange(w, sent)
 		r, refusal := dp.chooseDataset(sent, x)
+		if refusal == nil && x.leavesPrefix(r) {
+			refusal = &failure{status: http.StatusBadRequest, message: urlpath.Refusal}
+			r, x.dataset, x.prefix = sent, dp.datasets.standard, ""
+		}
+
 		x.snapshot, x.outcome.Dataset = x.dataset.topology.Snapshot(), x.dataset.namespace
 		x.dataset.nameIn(w.Header())
 
