@@ -27,3 +27,30 @@ func TestMirrorWithoutFreeSlots(t *testing.T) {
 		t.Errorf("within the limit: %d", first.Code)
 	}
 }
+
+// Clients that wait for a slow server must not make the mirror fail its probes.
+func TestMirrorKeepsSlotsForProbes(t *testing.T) {
+	const canary = "/thing/a"
+
+	var h *Handler
+	waiting := 0
+
+	h = newHandler(t, func(c *Config) {
+		c.Upstream = knownMirror{func(w http.ResponseWriter, r *http.Request) {
+			waiting++
+			switch {
+			case r.UserAgent() == probeAgent:
+			case waiting < 2*canarySlots:
+				w.WriteHeader(request(h, "GET", canary, "").Code)
+			default:
+				w.WriteHeader(request(h, "GET", canary, "", "User-Agent", probeAgent).Code)
+			}
+			w.Write(nil)
+		}}
+	})
+	h.state.Load().canaries[canary] = true
+
+	if w := request(h, "GET", canary, ""); w.Code != 200 || waiting <= 2*canarySlots {
+		t.Errorf("%d with %d requests", w.Code, waiting)
+	}
+}

@@ -18,7 +18,8 @@ import (
 )
 
 const (
-	// surveyTimeout limits one comparison of the local species with the fallback's.
+	// surveyTimeout limits one comparison of the local species with the fallback's. While the origin serves, a slow
+	// server gets as long as for a client's request.
 	surveyTimeout = 20 * time.Second
 	// surveyEvery is how often the comparison is repeated. The fallback's cache answers most of them.
 	surveyEvery = time.Minute
@@ -48,7 +49,7 @@ func (h *Handler) SetFallbackRelease(release, data string, others []string) {
 // CheckFallback returns an error if a species of genome has another release or assembly at [Config.Fallback]. If the
 // fallback cannot tell at the moment, CheckFallback returns nil.
 func (h *Handler) CheckFallback(ctx context.Context, genome *genomedb.Registry) error {
-	complete, err := h.survey(ctx, genome)
+	complete, err := h.survey(ctx, genome, surveyTimeout)
 	if err != nil {
 		h.cfg.Logger.Warn("cannot compare the local species with the upstream server's yet", "err", err)
 		return nil
@@ -84,8 +85,10 @@ func (h *Handler) FollowFallback(ctx context.Context) error {
 }
 
 // survey returns what the fallback has of genome's species. It fails if the fallback cannot tell.
-func (h *Handler) survey(ctx context.Context, genome *genomedb.Registry) (coverage.Complete, error) {
-	ctx, cancel := context.WithTimeout(ctx, surveyTimeout)
+func (h *Handler) survey(
+	ctx context.Context, genome *genomedb.Registry, timeout time.Duration,
+) (coverage.Complete, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
 	complete := h.state.Load().coverage.Complete
@@ -106,7 +109,7 @@ func (h *Handler) compare(ctx context.Context) error {
 		s := h.use()
 		defer s.leave()
 
-		found, err := h.survey(context.Background(), s.genome)
+		found, err := h.survey(context.Background(), s.genome, s.upstreamTimeout(surveyTimeout))
 		if err != nil {
 			return nil, err
 		}

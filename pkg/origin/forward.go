@@ -5,9 +5,12 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/urlpath"
 )
 
 // Response headers of an origin that has an upstream server.
@@ -19,6 +22,20 @@ const (
 )
 
 const fromLocal, fromUpstream = "local", "upstream"
+
+// errParentSegment refuses a path that could leave the path of the upstream server's URL.
+var errParentSegment = &ensembl.Error{Status: http.StatusBadRequest, Message: urlpath.Refusal}
+
+// forwards reports whether the origin has an upstream server.
+func (h *Handler) forwards() bool { return h.cfg.Upstream != nil || h.cfg.Fallback != nil }
+
+// upstreamTimeout returns how long work that needs the upstream server may take. It is at least least.
+func (s *state) upstreamTimeout(least time.Duration) time.Duration {
+	if s.catalogue.Upstream == nil {
+		return least
+	}
+	return max(least, time.Duration(s.catalogue.Upstream.TimeoutSeconds)*time.Second)
+}
 
 // serveWithFallback answers a request from the local data if that is complete. Otherwise it forwards the request.
 func (h *Handler) serveWithFallback(w http.ResponseWriter, r *http.Request, s *state, m match) {

@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/urlpath"
 	"mirrornet/pkg/origin/internal/render"
 )
 
@@ -76,6 +77,10 @@ func (h *Handler) serveAPI(w http.ResponseWriter, r *http.Request) {
 	defer s.leave()
 	m := matchOf(s, r)
 	rec := &recorder{ResponseWriter: w}
+	if h.forwards() {
+		rec.pauseWriteTimeout()
+	}
+
 	r, span := h.startSpan(r)
 	id := m.id()
 	if m.ok {
@@ -129,6 +134,11 @@ func (m match) id() string {
 
 // serveMatch passes a request to the modules or the upstream.
 func (h *Handler) serveMatch(w http.ResponseWriter, r *http.Request, s *state, m match) {
+	if h.forwards() && urlpath.HasParentSegment(r.URL.Path) {
+		writeError(w, r, s, apispec.JSON, errParentSegment)
+		return
+	}
+
 	if h.fallback != nil {
 		h.serveWithFallback(w, r, s, m)
 		return
@@ -150,6 +160,9 @@ func (h *Handler) serveMatch(w http.ResponseWriter, r *http.Request, s *state, m
 // enter takes a slot for a request, which leave gives back. If none is free, enter responds.
 func (h *Handler) enter(w http.ResponseWriter, r *http.Request, s *state, m match) (leave func(), ok bool) {
 	id, canary, client := m.id(), s.canaries[r.RequestURI], turns.ClientFrom(r.Context())
+	if h.cfg.Upstream != nil { // clients that wait for a slow server must not take the probes' slots
+		canary = canary && r.UserAgent() == probeAgent
+	}
 
 	if !h.dispatcher.admission.enter(id, canary, client) {
 		w.Header().Set("Retry-After", "1")
@@ -171,9 +184,26 @@ type recorder struct {
 	http.ResponseWriter
 	status int
 	bytes  int64
+	paused bool // the write timeout begins with the response
+}
+
+// pauseWriteTimeout keeps the wait for an upstream server from using up the time for sending the response.
+func (r *recorder) pauseWriteTimeout() {
+	r.paused = true
+	_ = http.NewResponseController(r.ResponseWriter).SetWriteDeadline(time.Time{}) // not every writer has deadlines
+}
+
+func (r *recorder) resumeWriteTimeout() {
+	if r.paused {
+		r.paused = false
+		_ = http.NewResponseController(r.ResponseWriter).SetWriteDeadline(time.Now().Add(writeTimeout))
+	}
 }
 
 func (r *recorder) WriteHeader(status int) {
+	if status >= 200 {
+		r.resumeWriteTimeout()
+	}
 	if r.status == 0 || r.status < 200 {
 		r.status = status
 	}
@@ -181,6 +211,7 @@ func (r *recorder) WriteHeader(status int) {
 }
 
 func (r *recorder) Write(b []byte) (int, error) {
+	r.resumeWriteTimeout()
 	if r.status == 0 {
 		r.status = http.StatusOK
 	}

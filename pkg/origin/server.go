@@ -30,7 +30,7 @@ type ServeConfig struct {
 }
 
 // Server is an HTTP server with open listeners. It allows 10 s and 64 KiB for a request header, 30 s for a request, 60
-// s for a response and 120 s for an idle connection.
+// s for a response and 120 s for an idle connection. The wait for an upstream server does not count.
 type Server struct {
 	cfg          ServeConfig
 	public       net.Listener

@@ -13,6 +13,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/urlpath"
 	"mirrornet/pkg/origin/internal/render"
 )
 
@@ -163,7 +164,7 @@ func (sub *substitution) compute(e *ensembl.Endpoint) (answer ensembl.Answer, bo
 		return answer, nil, err
 	}
 
-	ctx, cancel := context.WithTimeout(sub.request.Context(), cfg.Timeout)
+	ctx, cancel := context.WithTimeout(sub.request.Context(), sub.state.upstreamTimeout(cfg.Timeout))
 	defer cancel()
 
 	answer, err = e.Substitute(ctx, call, sub.get)
@@ -184,6 +185,9 @@ func (sub *substitution) get(ctx context.Context, target string, value any) erro
 	r.RequestURI, r.RemoteAddr = target, sub.request.RemoteAddr
 	r.Header.Set("Accept", apispec.JSON)
 
+	if urlpath.HasParentSegment(r.URL.Path) { // the target holds what the client wrote
+		return errParentSegment
+	}
 	if sub.handler.keeps(r, matchOf(sub.state, r)) {
 		return unavailable("This server cannot answer: it needs /" + firstSegment(r.URL.Path) + ". " + keptAdvice)
 	}
