@@ -45,15 +45,39 @@ func (p *plan) planBatch(current *catalogue.Version, req apispec.Request) {
 	p.batch.whole.Store(p.batch.mode == elements.None || rfc9111.Request{Header: p.ClientHeader}.NoStore())
 }
 
+// elementsJob returns a job without sources, which can only read the store. ok is false if p has no elements.
+func (p *plan) elementsJob(out fetch.Request) (job assemble.Job, ok bool) {
+	b := p.batch
+	if b == nil {
+		return job, false
+	}
+
+	job = assemble.Job{Batch: elements.Split(b.catalogue.Index, b.request, elements.Fields(p.Body)),
+		Keys: b.catalogue.Keys, Request: &p.Request, Outgoing: out}
+	return job, job.Batch != nil
+}
+
+// hasAllElements reports whether the store has each element of a batch that may be split.
+func (p *plan) hasAllElements(ctx context.Context) bool {
+	if p.batch == nil || p.batch.whole.Load() {
+		return false
+	}
+
+	job, ok := p.elementsJob(fetch.Request{})
+	return ok && p.planner.assembler.HasAll(ctx, job)
+}
+
 // batchJob returns the job that gets the elements from sources. ok is false if the batch cannot be split.
 func (p *plan) batchJob(sources []fetch.Source, out fetch.Request) (job assemble.Job, ok bool) {
 	b, x := p.batch, p.exchange
 	if b.whole.Load() {
 		return job, false
 	}
-	job = assemble.Job{Batch: elements.Split(b.catalogue.Index, b.request, elements.Fields(p.Body)),
-		Keys: b.catalogue.Keys, Request: &p.Request, Outgoing: out, Sources: sources,
-		Send: p.send, Admits: p.dataset.catalogue.View().Admits, Strict: p.dataset.catalogue.MustNotMix}
+
+	job, ok = p.elementsJob(out)
+	job.Sources, job.Send = sources, p.send
+	job.Admits, job.Strict = p.dataset.catalogue.View().Admits, p.dataset.catalogue.MustNotMix
+
 	// A sibling that owns the batch queries the neighbours itself.
 	if len(sources) > 0 && sources[0].Kind != fetch.Sibling && x.hops < fetch.MaxHops && p.AcceptsCaches() &&
 		!b.queried.Swap(true) {
@@ -63,7 +87,7 @@ func (p *plan) batchJob(sources []fetch.Source, out fetch.Request) (job assemble
 			return n.Name == x.hop.Node || n.Name == sources[0].Name
 		})
 	}
-	return job, job.Batch != nil
+	return job, ok
 }
 
 // fetchBatch is like [fetch.Client.Do], but sends only the elements that no store has.
@@ -134,7 +158,7 @@ func (srv *apiServer) serveElements(w http.ResponseWriter, r *http.Request, x *e
 	stages := p.Stages(true)
 	st := stages[len(stages)-1] // the parent and the origins
 	job, ok := p.batchJob(slices.Concat(st.Nodes, st.Origins), fetch.Request{Method: p.Method, Header: p.Header,
-		Repeatable: true, Client: p.Client, Total: cmp.Or(st.Timeout, srv.timeout())})
+		Repeatable: true, Client: p.Client, Total: cmp.Or(st.Timeout, p.Patience, srv.timeout())})
 	var a *assemble.Assembly
 	err := assemble.ErrWhole
 	if job.StoredOnly = mode == elements.Stored; ok {

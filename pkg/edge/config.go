@@ -141,7 +141,8 @@ type Config struct {
 	AccessLog *slog.Logger       // if not nil, gets a record for each request; Access is faster
 	Logger    *slog.Logger
 	Transport http.RoundTripper // defaults to a fetch.Pool
-	// Timeout is the response header timeout for all sources together. The default is 30 s.
+	// Timeout is the response header timeout for all sources together. The default is 30 s, or as long as a dataset's
+	// origins say that they may wait for an upstream server.
 	Timeout time.Duration
 	// UnsafeTimeout replaces Timeout for a request that must not be repeated. The default is the greater of Timeout and
 	// 60 s.
@@ -156,6 +157,7 @@ type Config struct {
 	Now func() time.Time // defaults to time.Now
 
 	reconfigured *atomic.Pointer[Settings] // holds nil until [Edge.Reconfigure] is called
+	unset        unsetTimeouts
 }
 
 func (c *Config) setDefaults() {
@@ -164,6 +166,7 @@ func (c *Config) setDefaults() {
 	s := c.settings()
 	s.setDefaults()
 	c.Timeout, c.UnsafeTimeout, c.BodyTimeout = s.Timeout, s.UnsafeTimeout, s.BodyTimeout
+	c.unset = s.unset
 	if c.Purges == nil {
 		c.Purges = purge.New(purge.Config{Self: purge.Peer{Node: c.Node, Region: string(c.Region)}})
 	}

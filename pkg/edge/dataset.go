@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync/atomic"
+	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/catalogue"
@@ -33,6 +34,7 @@ type dataset struct {
 	gate      turns.Gate // a slow origin delays only the misses of its own dataset
 	searches  searchSlots
 	outages   outage.Counter
+	patience  func(limit time.Duration, repeatable bool) time.Duration // see [Config.patience]
 
 	redirects atomic.Pointer[observe.Series] // the metrics series of the last redirect
 }
@@ -46,7 +48,7 @@ func (ds *dataset) nameIn(h http.Header) {
 
 // newDefaultDataset returns the dataset of Config.Origins. It also creates e.topology.
 func (e *Edge) newDefaultDataset() *dataset {
-	ds := &dataset{name: region.DefaultDataset, searches: newSearchSlots()}
+	ds := &dataset{name: region.DefaultDataset, searches: newSearchSlots(), patience: e.patience}
 	ds.catalogue = e.newKeeper(ds, e.catalogueSettings)
 
 	view := e.viewConfig(ds)
@@ -63,7 +65,7 @@ func (e *Edge) newDefaultDataset() *dataset {
 func (e *Edge) newDataset(declared region.Dataset) *dataset {
 	name := declared.Name
 	ds := &dataset{name: name, namespace: string(name), prefix: name.Prefix(), field: []string{string(name)},
-		searches: newSearchSlots()}
+		searches: newSearchSlots(), patience: e.patience}
 	ds.declared.Store(&declared)
 
 	settings := func() catalogue.Settings { return ds.separate(e.catalogueSettings()) }

@@ -188,7 +188,7 @@ func (e *Edge) inBackground(f func(context.Context)) bool {
 		return false
 	}
 	e.refreshing.Go(func() {
-		ctx, cancel := context.WithTimeout(ctx, e.settings().Timeout)
+		ctx, cancel := context.WithTimeout(ctx, e.longestTimeout())
 		defer cancel()
 		f(ctx)
 	})

@@ -130,5 +130,11 @@ func (x *exchange) fromEdge() bool { return x.hop.Node != "" }
 
 // AwaitTurn implements [httpcache.Backend].
 func (p *plan) AwaitTurn(ctx context.Context) (turns.Turn, error) {
-	return p.planner.admission.awaitTurn(ctx, p.exchange)
+	ad, x := p.planner.admission, p.exchange
+
+	// A batch of stored elements must not queue behind the client's requests to a slow server.
+	if p.FromMirror && x.dataset.gate.HasUsedShare(turns.ClientOf(x.client)) && p.hasAllElements(ctx) {
+		return turns.Turn{}, ad.count(ctx, ad.rules.Load(), x)
+	}
+	return ad.awaitTurn(ctx, x)
 }

@@ -97,7 +97,7 @@ func (srv *apiServer) forward(ctx context.Context, x *exchange, p *plan,
 		fetch.KeepsAuthorization(req.Header, regions) && p.KeepsCredentials(regions...)
 	if useRegions && !p.HasParts() && x.snapshot.RegionsFirst(class) {
 		remote, remoteErr := p.screened(srv.fromRegions(ctx, x.dataset, regions, forRegions(req, regions), nil))
-		if remoteErr == nil && remote.Response.StatusCode < 500 {
+		if remoteErr == nil && (remote.Response.StatusCode < 500 || remote.TimedOut) {
 			return nil, remote, nil
 		}
 		a, err = srv.fromOrigins(ctx, p, origins, req)
@@ -116,7 +116,8 @@ func (srv *apiServer) forward(ctx context.Context, x *exchange, p *plan,
 		}
 	}
 	failed := err != nil || httpcache.Unusable(a.Response.StatusCode) && !srv.cache.ClientLimited(a.Response.StatusCode)
-	if failed && useRegions && ctx.Err() == nil {
+	outOfTime := err == nil && a.TimedOut
+	if failed && !outOfTime && useRegions && ctx.Err() == nil {
 		remote, remoteErr := p.screened(srv.fromRegions(ctx, x.dataset, regions, forRegions(req, regions), nil))
 		a, err = better(a, err, remote, remoteErr)
 	}

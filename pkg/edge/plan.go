@@ -73,6 +73,9 @@ func (pl *planner) plan(r *http.Request, x *exchange) *plan {
 		p.Release = current.Index.Catalogue().Release
 		p.OtherReleases = current.Index.Catalogue().OtherReleases
 		p.Fingerprints = current.Index.Catalogue().Fingerprints
+
+		limit, forwards := view.Upstream()
+		p.FromMirror, p.Patience = forwards, p.dataset.patience(limit, true)
 		pl.keyByCatalogue(p, r, current)
 	}
 	p.NeedsFullBody = p.callback != "" || r.Method == http.MethodGet && first(p.ClientHeader["Range"]) != ""

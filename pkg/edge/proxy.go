@@ -57,7 +57,7 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, x *exchange)
 	var fetchErr *fetch.Error
 	switch {
 	case r.Context().Err() != nil:
-	case err == nil && req.Repeatable && unavailable(a.Response.StatusCode):
+	case err == nil && req.Repeatable && unavailable(a.Response.StatusCode) && !a.TimedOut:
 		a.Response.Body.Close()
 		fallthrough
 	case err != nil && (req.Repeatable || errors.As(err, &fetchErr) && fetchErr.Unsent):

@@ -193,7 +193,7 @@ var errPurged = errors.New("edge: the other region has not applied a purge")
 // fromRegions sends a request that bypasses this node's cache to other regions. body is its body, if that is buffered.
 func (srv *apiServer) fromRegions(ctx context.Context, ds *dataset, regions []fetch.Source, req fetch.Request,
 	body []byte) (*fetch.Answer, error) {
-	a, err := srv.fetcher.Do(ctx, regions, req)
+	a, err := srv.fetcher.Do(ctx, ds.withPatience(regions, req), req)
 	if err != nil || !req.Repeatable {
 		return a, err
 	}

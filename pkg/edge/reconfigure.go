@@ -24,12 +24,20 @@ type Settings struct {
 	Timeout, UnsafeTimeout, BodyTimeout time.Duration
 
 	TakeoverTimeout time.Duration
+
+	unset unsetTimeouts
 }
+
+// unsetTimeouts names the timeouts that got their defaults. Only those follow a catalogue.
+type unsetTimeouts struct{ answer, unsafe bool }
+
+const defaultTimeout = 30 * time.Second
 
 var errNoOrigins = errors.New("edge: origins is empty; name at least one")
 
 func (s *Settings) setDefaults() {
-	s.Timeout = cmp.Or(s.Timeout, 30*time.Second)
+	s.unset = unsetTimeouts{answer: s.Timeout == 0, unsafe: s.UnsafeTimeout == 0}
+	s.Timeout = cmp.Or(s.Timeout, defaultTimeout)
 	s.BodyTimeout = cmp.Or(s.BodyTimeout, s.Timeout)
 	s.UnsafeTimeout = cmp.Or(s.UnsafeTimeout, max(s.Timeout, 60*time.Second))
 }
@@ -63,7 +71,7 @@ func (c *Config) settings() Settings {
 	return Settings{Origins: c.Origins, OriginOptions: c.OriginOptions, TrustedProxies: c.TrustedProxies,
 		IgnoreQuery: c.IgnoreQuery, MaxObject: c.MaxObject, PurgeFrom: c.PurgeFrom, Limits: c.Limits,
 		DatasetOrigins: c.DatasetOrigins, TakeoverTimeout: c.TakeoverTimeout,
-		Timeout: c.Timeout, UnsafeTimeout: c.UnsafeTimeout, BodyTimeout: c.BodyTimeout}
+		Timeout: c.Timeout, UnsafeTimeout: c.UnsafeTimeout, BodyTimeout: c.BodyTimeout, unset: c.unset}
 }
 
 // Every request reads the next two settings. A copy of all settings would cost more than their use.

@@ -91,6 +91,15 @@ func newProbedNetwork(t *testing.T, delay time.Duration, change func(*edge.Confi
 	n.a.setDelay(delay)
 	n.handlers.Store("a", http.HandlerFunc(n.a.ServeHTTP))
 	n.handlers.Store("b", http.HandlerFunc(n.b.ServeHTTP))
+	n.addProbed(twoClassCatalogue(), change, nodes...)
+
+	time.Sleep(delay + noticeTime)
+	return n
+}
+
+// addProbed starts nodes with real health checks, and with a saved catalogue.
+func (n *lineNetwork) addProbed(catalogue []byte, change func(*edge.Config), nodes ...string) {
+	t := n.t
 
 	var running sync.WaitGroup
 	t.Cleanup(running.Wait)
@@ -102,7 +111,7 @@ func newProbedNetwork(t *testing.T, delay time.Duration, change func(*edge.Confi
 			Targets: func() []health.Target { return e.Targets() }, OnChange: func() { e.Refresh() }})
 
 		n.change = func(c *edge.Config) {
-			c.Health, c.Copies, c.Origins = probes, savedCatalogue(twoClassCatalogue()), nil
+			c.Health, c.Copies, c.Origins = probes, savedCatalogue(catalogue), nil
 			for _, host := range origins {
 				c.Origins = append(c.Origins, &url.URL{Scheme: "http", Host: string(host)})
 			}
@@ -114,9 +123,6 @@ func newProbedNetwork(t *testing.T, delay time.Duration, change func(*edge.Confi
 		e.WarmUp(t.Context(), nil)
 		running.Go(func() { probes.Run(t.Context()) })
 	}
-
-	time.Sleep(delay + noticeTime)
-	return n
 }
 
 // expect sends a request and checks its status and duration. It returns the body.

@@ -197,12 +197,18 @@ func (p *plan) doWhileUseful(ctx context.Context, sources []fetch.Source, r fetc
 	return nil, &fetch.Error{}
 }
 
-func (p *plan) do(ctx context.Context, sources []fetch.Source, r fetch.Request) (*fetch.Answer, error) {
+func (p *plan) do(ctx context.Context, sources []fetch.Source, r fetch.Request) (a *fetch.Answer, err error) {
 	r.RegionFailed = p.exchange.triedShield.Load() // other regions follow the shield only if it has failed
 	if p.batch != nil {
-		return p.fetchBatch(ctx, sources, r)
+		a, err = p.fetchBatch(ctx, sources, r)
+	} else {
+		a, err = p.send(ctx, sources, r)
 	}
-	return p.send(ctx, sources, r)
+
+	if err != nil || p.Method != http.MethodPost {
+		return a, err
+	}
+	return p.keepStoredResults(ctx, a, r)
 }
 
 // isLateOutage reports whether a client's origins were lost during its request. Its stages then come from an earlier

@@ -54,7 +54,7 @@ func (p *plan) sendInOrder(ctx context.Context, sources []fetch.Source, r fetch.
 			r.Total = lastResortTimeout
 		}
 
-		a, err := p.withoutMisdirected(pl.fetcher.Do(ctx, usable, r))
+		a, err := p.withoutMisdirected(pl.fetcher.Do(ctx, p.dataset.withPatience(usable, r), r))
 		switch {
 		case err != nil && refused && ctx.Err() == nil:
 			return nil, httpcache.ErrOtherData

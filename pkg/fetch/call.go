@@ -50,8 +50,12 @@ func (c *Client) prepare(ctx context.Context, t *try, req Request, body *body) *
 	if t.source.Kind == Origin {
 		k.timer.watch(func(waited time.Duration) {
 			since := time.Now().Add(-waited)
-			if waited < silence && !c.silent.worksSince(t.source.Name, since) ||
-				waited >= silence && c.silent.note(t.source.Name, since) {
+			suspect := !c.silent.worksSince(t.source.Name, since)
+			if waited >= silence && t.source.Patience == 0 {
+				suspect = c.silent.note(t.source.Name, since)
+			}
+
+			if suspect {
 				c.report(Attempt{Source: t.source, Err: ErrWaiting, Duration: time.Since(t.began)})
 			}
 		})
@@ -184,7 +188,7 @@ func (k *call) send() (got outcome, err error) {
 		return got, k.err
 	}
 	stop := func() bool { return true }
-	if up := k.try.source.Up; up != nil && k.req.Repeatable {
+	if up := k.try.source.Up; up != nil && (k.req.Repeatable || k.try.source.Patience > 0) {
 		stop = context.AfterFunc(up, func() { cancel(errUnreachable) })
 	}
 	resp, err := tracing.RoundTrip(k.transport, k.out, string(k.try.source.Kind), errorType)

@@ -35,6 +35,9 @@ func (c *Client) Do(ctx context.Context, sources []Source, req Request) (*Answer
 		w.limit = req.Wait
 	case w.total == 0:
 		w.total = w.limit // several sources that hang cost no more than one
+		for _, s := range sources {
+			w.total = max(w.total, s.Patience)
+		}
 	}
 	w.hedgeAfter = min(silence, w.limit/4)
 	if w.total > 0 {
@@ -150,6 +153,10 @@ func (w *walk) run() (*Answer, error) {
 // start tries the next source. It returns false if no time is left.
 func (w *walk) start() bool {
 	t := &try{source: w.sources[len(w.tries)], began: time.Now(), at: w.now(), wait: w.limit}
+	shortened := w.req.Repeatable && w.req.Wait > 0
+	if t.source.Patience > 0 && !shortened {
+		t.wait = t.source.Patience
+	}
 	if t.source.Timeout > 0 {
 		t.wait = min(t.wait, t.source.Timeout)
 	}
@@ -218,9 +225,10 @@ func (w *walk) mayRunParallel(s Source) bool {
 }
 
 // mayHedge reports whether the latest attempt may be hedged. Requests to edges are not hedged, because an edge
-// reports progress itself; see [Source.Life].
+// reports progress itself; see [Source.Life]. Nor are those to a source with [Source.Patience].
 func (w *walk) mayHedge() bool {
-	return w.req.Repeatable && w.body.replayable() && w.sources[len(w.tries)-1].Kind == Origin
+	latest := w.sources[len(w.tries)-1]
+	return w.req.Repeatable && w.body.replayable() && latest.Kind == Origin && latest.Patience == 0
 }
 
 // nextCheck returns a channel that fires when hedging is considered next, or nil if there is nothing to hedge.
@@ -263,7 +271,7 @@ func (w *walk) untilHedge() time.Duration {
 func (w *walk) score(r result, answer *Answer) {
 	won := answer != nil && r.resp != nil && r.resp.StatusCode < 500
 	for _, t := range w.tries {
-		if won && !t.ended && !t.trial && t.source.Kind == Origin && t.began.Before(r.began) {
+		if won && !t.ended && !t.trial && t.source.Kind == Origin && t.source.Patience == 0 && t.began.Before(r.began) {
 			w.silent.lose(t.source.Name, t.began, time.Now())
 		}
 	}
@@ -325,8 +333,11 @@ func (w *walk) take(r result) (*Answer, error) {
 // accept returns a response to the caller. It holds back a 5xx or 421 response while another source may do better.
 func (w *walk) accept(r result) (*Answer, error) {
 	answer := &Answer{Response: r.resp, Source: r.source, RequestTime: r.at}
+	patience := r.source.Patience
+	answer.TimedOut = r.resp.StatusCode == http.StatusGatewayTimeout && patience > 0 && r.took > patience/2
+
 	misdirected := r.resp.StatusCode == http.StatusMisdirectedRequest
-	final := r.resp.StatusCode < 500 && !misdirected
+	final := (r.resp.StatusCode < 500 && !misdirected) || answer.TimedOut
 	if final || !w.req.Repeatable {
 		answer.Attempts = w.fail.Attempts
 		return answer, nil

@@ -53,6 +53,9 @@ type Source struct {
 	HostIsServerName bool
 	// Timeout, if not zero, shortens the response header timeout for this source.
 	Timeout time.Duration
+	// Patience, if not zero, replaces the timeouts of [Config] for a source that may wait for a slow server itself.
+	// Such a source is not hedged and never counts as silent. Only Up tells that it hangs, so Up ends any request.
+	Patience time.Duration
 	// Latency is how long the source takes to respond to health checks, or zero if that is unknown. Hedging allows
 	// for it.
 	Latency time.Duration
@@ -113,6 +116,9 @@ type Answer struct {
 	Source      Source
 	RequestTime time.Time // start of the successful attempt (RFC 9111 §4.2.3)
 	Attempts    []Attempt
+	// TimedOut marks a 504 for which the source took most of [Source.Patience]. Another source would only start the
+	// slow server's work again, with less time.
+	TimedOut bool
 }
 
 // Error means that no source responded.

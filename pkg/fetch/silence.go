@@ -99,9 +99,15 @@ func (s *originTracker) order(sources []Source, repeatable bool, now time.Time) 
 	if len(sources) < 2 || len(s.of) == 0 {
 		return sources, false
 	}
+
+	isSilent := func(src Source) bool {
+		o := s.of[src.Name]
+		return src.Kind == Origin && src.Patience == 0 && o != nil && o.silent
+	}
+
 	var silent []Source
 	for _, src := range sources {
-		if o := s.of[src.Name]; src.Kind == Origin && o != nil && o.silent {
+		if isSilent(src) {
 			silent = append(silent, src)
 		}
 	}
@@ -113,7 +119,7 @@ func (s *originTracker) order(sources []Source, repeatable bool, now time.Time) 
 		return sources, true
 	}
 	for _, src := range sources {
-		if o := s.of[src.Name]; src.Kind != Origin || o == nil || !o.silent {
+		if !isSilent(src) {
 			ordered = append(ordered, src)
 		}
 	}

@@ -129,6 +129,9 @@ func (c *Cache) Get(ctx context.Context, p *Request) (Result, error) {
 		p.fallback = s
 		return Result{}, ErrPass // the response will be incomplete, so other requests cannot share it
 	}
+	if p.FromMirror && s.staleIfError() {
+		return c.revalidateBriefly(ctx, p, s)
+	}
 	return c.miss(ctx, p, s)
 }
 
@@ -150,6 +153,8 @@ func (c *Cache) staleHit(p *Request, s lookup) *Response {
 		return s.hit("origin is slow")
 	case p.Overloaded && !p.Strict:
 		return s.hit("overloaded")
+	case p.FromMirror && c.isRevalidating(p.Key):
+		return s.hit("origin is slow")
 	}
 	if negative, ok := c.awaitsConfirmation(p, c.Settings().Now()); ok {
 		return s.hit(negative.detail())
@@ -171,7 +176,7 @@ func (c *Cache) miss(ctx context.Context, p *Request, s lookup) (Result, error) 
 	staleAfter := cmp.Or(p.StaleAfter, c.StaleAfter)
 	if p.OriginsSlow && s.staleIfError() {
 		c.revalidateInBackground(p, s) // keeps the flight alive after this client has left it
-		staleAfter = slowOriginWait
+		staleAfter = BriefWait
 	}
 
 	limited := staleAfter > 0 && s.staleIfError()
@@ -182,10 +187,7 @@ func (c *Cache) miss(ctx context.Context, p *Request, s lookup) (Result, error) 
 	}
 
 	res, err := c.fetch(ctx, p, s)
-	if res.Combined() {
-		turn.turn.ReleaseWaiters()
-	}
-	turn.leave(err == nil && !res.Hit)
+	turn.finish(res, err)
 
 	switch {
 	case res.Reader != nil && p.NeedsFullBody:
@@ -205,6 +207,39 @@ func (c *Cache) miss(ctx context.Context, p *Request, s lookup) (Result, error) 
 	return res, err
 }
 
+// revalidateBriefly is like miss, but serves the stale response after [BriefWait]. That includes the wait for a turn.
+func (c *Cache) revalidateBriefly(ctx context.Context, p *Request, s lookup) (Result, error) {
+	brief, cancel := context.WithTimeout(ctx, BriefWait)
+	defer cancel()
+
+	// The revalidation joins the flight, and keeps it alive after this client has left.
+	takeOver := time.AfterFunc(BriefWait/2, func() { c.revalidateInBackground(p, s) })
+	defer takeOver.Stop()
+
+	var res Result
+	turn, err := c.awaitTurn(brief, p)
+	if err == nil {
+		res, err = c.fetch(brief, p, s)
+		turn.finish(res, err)
+	}
+
+	switch {
+	case res.Reader != nil && p.NeedsFullBody:
+		return res.buffer(ctx)
+	case err == nil, errors.Is(err, ErrPass), ctx.Err() != nil:
+		return res, err
+	}
+
+	s = p.afterPurges(s, c.Settings().Now)
+	switch {
+	case !s.staleIfError():
+		return c.miss(ctx, p, s)
+	case brief.Err() != nil:
+		return Result{Response: p.staleResponse(s, nil, "origin is slow")}, nil
+	}
+	return Result{Response: p.staleAfterError(s, nil, err)}, nil
+}
+
 // Invalidate deletes the responses stored under key (RFC 9111 §4.4).
 func (c *Cache) Invalidate(ctx context.Context, key string) {
 	cfg := c.Settings()
@@ -219,6 +254,9 @@ func (c *Config) maxObject() int64 {
 	}
 	return MaxBody
 }
+
+// timeout returns the response header timeout of p, for all stages together.
+func (c *Config) timeout(p *Request) time.Duration { return cmp.Or(p.Patience, c.Settings().Timeout) }
 
 // fits reports whether body is short enough to store.
 func (c *Config) fits(body store.Body) bool { return int64(body.Len()) <= c.maxObject() }

@@ -124,7 +124,7 @@ func (c *Cache) flightKey(st *Stage, s lookup) string {
 
 // share runs or joins a flight on behalf of a background revalidation.
 func (c *Cache) share(ctx context.Context, st *Stage, s lookup) (*Response, error) {
-	st.wait = c.Settings().Timeout
+	st.wait = c.timeout(st.Request)
 	f, collapsed, err := c.flights.Share(ctx, c.flightKey(st, s), c.flight(st, s))
 	if err == nil && !collapsed && f.Rest != nil {
 		f.Rest.Close()

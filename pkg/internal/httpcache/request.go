@@ -69,6 +69,12 @@ type Request struct {
 	// StaleAfter, if not zero, replaces [Config.StaleAfter].
 	StaleAfter time.Duration
 
+	// FromMirror means that an origin may wait for another server. If a stale response would do, the client waits
+	// only briefly, and the fetch continues in the background.
+	FromMirror bool
+	// Patience, if not zero, replaces [Settings.Timeout] because the origins need that long.
+	Patience time.Duration
+
 	Backend     Backend
 	OriginsDown bool // every origin is known to be unreachable
 	OriginsSlow bool // every origin that responds is known to be slow

@@ -42,6 +42,7 @@ type Response struct {
 	common     bool // it may be shared even though it is not storable
 	replaces   bool // the stored response must be deleted even if this one is not storable
 	lastResort bool // too stale to use unless every origin fails
+	timedOut   bool // see [fetch.Answer.TimedOut]
 	vary       []string
 	variant    string         // rfc9111.VaryKey of the request that was sent
 	in         *download      // feeds Stream; owned by the flight

@@ -32,7 +32,7 @@ func (c *Cache) FetchRest(ctx context.Context, f *Response, have *Progress) (io.
 	cfg := c.Settings()
 	cfg.Metrics.Unshared()
 
-	req := f.request.outgoing(f.request.Header, time.Now().Add(cfg.Timeout))
+	req := f.request.outgoing(f.request.Header, time.Now().Add(c.timeout(f.request)))
 	req.Interim = nil
 
 	var a *fetch.Answer

@@ -29,6 +29,9 @@ func (c *Cache) fetchStage(ctx context.Context, st *Stage, s lookup) (*Response,
 		}
 	case Regions:
 		f, err := c.loader.load(ctx, st.Nodes, st.Request, lookup{reuse: s.reuse}, st.wait)
+		if err == nil && f.timedOut && !s.staleIfError() {
+			return f, nil
+		}
 		if err == nil && usable(f) && !s.outranks(f) && (!f.lastResort || f.in == nil) {
 			return f, nil
 		}
@@ -45,8 +48,8 @@ func (c *Cache) fetchFromOrigins(ctx context.Context, st *Stage, s lookup) (*Res
 		began, limit := time.Now(), wait/2
 
 		// A shield waits for the origin, so starting again would only delay a slow response. A parent gets as long if
-		// this node's origins could not use the time.
-		patient := st.shielded() || st.Request.OriginsSlow || st.Request.OriginsDown
+		// this node's origins could not use the time, or if it waits for a mirror.
+		patient := st.shielded() || st.Request.OriginsSlow || st.Request.OriginsDown || st.Request.Patience > 0
 		if patient {
 			limit = wait
 		}
@@ -58,7 +61,7 @@ func (c *Cache) fetchFromOrigins(ctx context.Context, st *Stage, s lookup) (*Res
 		}
 	}
 	p := st.Request
-	f, err := c.loader.load(ctx, st.origins(s), p, s, min(cmp.Or(st.timeout(s), wait), c.Settings().Timeout))
+	f, err := c.loader.load(ctx, st.origins(s), p, s, min(cmp.Or(st.timeout(s), wait), c.timeout(p)))
 	s = p.afterPurges(s, c.Settings().Now)
 	switch {
 	case err == nil && usable(f) && s.outranks(f):
@@ -102,7 +105,8 @@ func (c *Cache) fetchFromCaches(ctx context.Context, st *Stage, s lookup, wait t
 		accepted, lastResort = false, false // an older version of the edge stored it for another client
 	}
 
-	skipOrigins := st.Request.OriginsDown || (st.Request.OriginsSlow && !f.Purged())
+	mayBeSlow := st.Request.OriginsSlow || st.Request.FromMirror
+	skipOrigins := st.Request.OriginsDown || (mayBeSlow && !f.Purged())
 	f.lastResort = lastResort && !skipOrigins
 	if !accepted && (!lastResort || (f.lastResort && f.in != nil)) {
 		f.discard()
@@ -119,7 +123,7 @@ func (c *Cache) fetchFromCaches(ctx context.Context, st *Stage, s lookup, wait t
 func (p *Request) accepts(s lookup, f *Response) (accepted, lastResort bool) {
 	switch {
 	case !usable(f):
-		return false, false
+		return f.timedOut && !s.staleIfError(), false
 	case f.Purged():
 		return false, true
 	case p.Endpoint != nil && s.response != nil && s.response.Status == http.StatusOK &&

@@ -9,8 +9,8 @@ import (
 	"mirrornet/pkg/fetch"
 )
 
-// slowOriginWait is how long a strict cache waits for slow origins before it serves a stale response.
-const slowOriginWait = 900 * time.Millisecond
+// BriefWait is how long a client waits for origins that may be slow, if a stale response would do.
+const BriefWait = 900 * time.Millisecond
 
 // StageKind is the type of source that a Stage uses. Requests are collapsed separately for each kind.
 // A request from another edge only uses Origins stages, so two nodes never wait for each other.
@@ -91,7 +91,7 @@ func (c *Cache) fetch(ctx context.Context, p *Request, s lookup) (Result, error)
 		if lastResort != nil && st.Kind == Regions {
 			break // the sibling's copy is as good as a local one
 		}
-		if st.wait = st.timeLeft(cfg.Timeout, time.Since(began), s); st.wait <= 0 {
+		if st.wait = st.timeLeft(c.timeout(p), time.Since(began), s); st.wait <= 0 {
 			continue
 		}
 		res, err := c.join(ctx, st, s, alone)
@@ -121,7 +121,12 @@ func (c *Cache) fetch(ctx context.Context, p *Request, s lookup) (Result, error)
 
 // isFinal reports whether f goes to the client without trying further stages.
 func (c *Cache) isFinal(f *Response) bool {
-	return f.FromStore || usable(f) || f.Stream != nil || c.ClientLimited(f.FwdStatus)
+	return f.FromStore || usable(f) || f.timedOut || f.Stream != nil || c.ClientLimited(f.FwdStatus)
+}
+
+func (c *Cache) isRevalidating(key string) bool {
+	_, running := c.revalidating.Load(key)
+	return running
 }
 
 // revalidateInBackground starts a revalidation, unless one is running for the key.

@@ -50,10 +50,13 @@ func (c *Cache) mayShare(p *Request) bool {
 	return !alone && !p.rules().NoStore()
 }
 
-// leave ends the turn. answered is true if a source responded.
-func (t fetchTurn) leave(answered bool) {
+// finish ends the turn, given the result of its fetch.
+func (t fetchTurn) finish(res Result, err error) {
+	if res.Combined() {
+		t.turn.ReleaseWaiters()
+	}
 	if t.cache != nil {
 		t.cache.fetching.Delete(t.key)
 	}
-	t.turn.Leave(answered)
+	t.turn.Leave(err == nil && !res.Hit)
 }

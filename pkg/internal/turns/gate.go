@@ -72,6 +72,15 @@ func (g *Gate) Enter(ctx context.Context, client Client) (Turn, error) {
 	return turn, nil
 }
 
+// HasUsedShare reports whether the client's next request may have to wait.
+func (g *Gate) HasUsedShare(client Client) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+
+	a := g.table.accounts[client]
+	return a != nil && a.held >= Share
+}
+
 // wait returns when w holds a place, or ctx ends. The caller holds g.mu, which wait releases while it blocks.
 func (g *Gate) wait(ctx context.Context, w *waiter) error {
 	a, deadline := w.account, time.Now().Add(MaxWait)

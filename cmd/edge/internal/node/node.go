@@ -219,12 +219,13 @@ func (n *node) openDashboard() (err error) {
 
 func (n *node) openEdge() (err error) {
 	c := n.config
+	answer, unsafeAnswer := c.AnswerTimeouts()
 	cfg := edge.Config{
 		Node: c.Node, Region: c.Region, Version: n.version, Addresses: c.Addresses, State: c.State,
 		IgnoreQuery: c.IgnoreQuery, MaxObject: c.MaxObject, PurgeFrom: c.PurgeFrom,
 		ShieldDetour: c.ShieldDetour, WarmStart: warmStart(n),
 		Origins: c.Origins, OriginOptions: c.OriginOptions, Catalogue: c.Catalogue, Transport: n.transport,
-		Timeout: c.Timeouts.Answer, UnsafeTimeout: c.Timeouts.UnsafeAnswer, BodyTimeout: c.Timeouts.Body,
+		Timeout: answer, UnsafeTimeout: unsafeAnswer, BodyTimeout: c.Timeouts.Body,
 		SpillBytes: c.Spill, DatasetOrigins: c.DatasetOrigins,
 		TrustedProxies: c.TrustedProxies, PrivateClients: privateNetwork(c.Advertise), Locator: n.geo,
 		Maps: n.maps, Members: n, Drains: n.drained, Announced: n.announced, Health: n.health, Limits: c.Limits,

@@ -64,10 +64,12 @@ func (n *reloader) reloadEdge(next settings.Config) (change, error) {
 	return change{apply: func() {
 		n.transport.SetConnectTimeout(next.Timeouts.Connect)
 		n.stalls.SetTimeout(next.Timeouts.Send)
+
+		answer, unsafeAnswer := next.AnswerTimeouts()
 		_ = n.edge.Reconfigure(edge.Settings{ // cannot fail: valid settings have an origin
 			Origins: next.Origins, OriginOptions: next.OriginOptions, TrustedProxies: next.TrustedProxies,
 			IgnoreQuery: next.IgnoreQuery, MaxObject: next.MaxObject, PurgeFrom: next.PurgeFrom, Limits: next.Limits,
-			Timeout: next.Timeouts.Answer, UnsafeTimeout: next.Timeouts.UnsafeAnswer, BodyTimeout: next.Timeouts.Body,
+			Timeout: answer, UnsafeTimeout: unsafeAnswer, BodyTimeout: next.Timeouts.Body,
 			TakeoverTimeout: next.Timeouts.Takeover, DatasetOrigins: next.DatasetOrigins,
 		})
 	}}, nil

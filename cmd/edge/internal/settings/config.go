@@ -83,6 +83,8 @@ type Config struct {
 	variables map[string]string // maps a setting's path to the environment variable that set it
 	values    map[string]string // each setting as written, by path
 	reread    func() (Config, error)
+
+	answerSet, unsafeAnswerSet bool // these Timeouts are not defaults
 }
 
 // Read merges the defaults, the file, the environment and the flags, in rising order of precedence. The file name may

@@ -43,8 +43,12 @@ func (c Config) Shared() map[string]string {
 
 	// An origin's own timeout is valid only within these two.
 	if slices.ContainsFunc(c.OriginOptions, func(o edge.OriginOptions) bool { return o.Timeout > 0 }) {
-		shared["timeouts-answer"] = c.Timeouts.Answer.String()
-		shared["timeouts-unsafe-answer"] = c.Timeouts.UnsafeAnswer.String()
+		if c.answerSet {
+			shared["timeouts-answer"] = c.Timeouts.Answer.String()
+		}
+		if c.unsafeAnswerSet {
+			shared["timeouts-unsafe-answer"] = c.Timeouts.UnsafeAnswer.String()
+		}
 	}
 	return shared
 }

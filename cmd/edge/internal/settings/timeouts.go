@@ -21,9 +21,10 @@ func (t *timeoutSettings) all() []setting {
 	return []setting{
 		{"timeouts.connect", &t.Connect, false, "timeout for connecting to an origin or another edge; default 3s"},
 		{"timeouts.answer", &t.Answer, false,
-			"timeout for the response header of a GET, HEAD or read-only POST, across all origins; default 30s"},
+			"timeout for the response header of a GET, HEAD or read-only POST, across all origins; " +
+				"default 30s, or as long as a mirror says"},
 		{"timeouts.unsafe_answer", &t.UnsafeAnswer, false,
-			"timeout for the response header of any other request; default 60s"},
+			"timeout for the response header of any other request; default 60s, or as long as a mirror says"},
 		{"timeouts.body", &t.Body, false,
 			"timeout between reads of a cacheable response body, or a request body of up to 4 MiB; default 30s"},
 		{"timeouts.send", &t.Send, false, "time after which a client that reads nothing is dropped; default 60s"},
@@ -35,7 +36,20 @@ func (t *timeoutSettings) all() []setting {
 // Timeouts is the parsed timeouts section.
 type Timeouts struct{ Connect, Answer, UnsafeAnswer, Body, Send, Takeover time.Duration }
 
+// AnswerTimeouts returns the values for Timeout and UnsafeTimeout of edge.Config. They are zero if the edge is to
+// choose, which lets it wait for a mirror.
+func (c Config) AnswerTimeouts() (answer, unsafe time.Duration) {
+	switch {
+	case c.answerSet:
+		return c.Timeouts.Answer, c.Timeouts.UnsafeAnswer
+	case c.unsafeAnswerSet:
+		return 0, c.Timeouts.UnsafeAnswer
+	}
+	return 0, 0
+}
+
 func (s *document) timeouts(c *Config, report reportFunc) {
+	c.answerSet, c.unsafeAnswerSet = s.Timeouts.Answer != "", s.Timeouts.UnsafeAnswer != ""
 	c.Timeouts = Timeouts{Connect: fetch.ConnectTimeout, Answer: 30 * time.Second, UnsafeAnswer: 60 * time.Second,
 		Body: 30 * time.Second, Send: time.Minute}
 	for i, d := range []*time.Duration{&c.Timeouts.Connect, &c.Timeouts.Answer, &c.Timeouts.UnsafeAnswer,

@@ -6,6 +6,24 @@ import (
 	"time"
 )
 
+// The edge follows a mirror's catalogue only for the timeouts that it gets as zero.
+func TestOnlyWrittenAnswerTimeoutsReachTheEdge(t *testing.T) {
+	for _, c := range []struct {
+		flags          map[string]string
+		answer, unsafe time.Duration
+	}{
+		{nil, 0, 0},
+		{map[string]string{"timeouts-answer": "30s"}, 30 * time.Second, time.Minute},
+		{map[string]string{"timeouts-unsafe-answer": "5s"}, 0, 5 * time.Second},
+	} {
+		config, err := Read(minimal, noEnv, c.flags)
+		answer, unsafe := config.AnswerTimeouts()
+		if err != nil || answer != c.answer || unsafe != c.unsafe {
+			t.Errorf("%v: %v and %v, %v", c.flags, answer, unsafe, err)
+		}
+	}
+}
+
 func TestTimeouts(t *testing.T) {
 	c, err := Read(minimal, noEnv, nil)
 	want := Timeouts{3 * time.Second, 30 * time.Second, time.Minute, 30 * time.Second, time.Minute, 0}

@@ -8,6 +8,9 @@
 //
 // An error response to a GET is never used, because it does not tell whether a batch omits the element or fails.
 // Results that only a batch has, such as "unknown", are stored under a second key.
+//
+// A server whose database fails answers batches with nulls. A null that has passed a mirror therefore yields to any
+// stored answer (nulls.go), and a batch with such a null is not stored whole.
 package assemble
 
 import (
@@ -74,6 +77,7 @@ type Assembly struct {
 	answer   *fetch.Answer // from Job.Sources, or nil; its body is closed
 	summary  summary       // of the slots that are prepared
 	standby  bool          // a standby has sent elements with other data, so the batch must not be stored
+	unstored bool          // an element is marked no-store, so the batch is too
 	began    time.Time
 	deadline time.Time
 	size     atomic.Int64 // of the bodies in slots
@@ -102,20 +106,31 @@ const (
 
 // Gather collects the elements. Unless it fails, the caller closes the Assembly.
 func (as *Assembler) Gather(ctx context.Context, job Job) (*Assembly, error) {
-	a := &Assembly{Assembler: as, job: job, slots: make([]slot, len(job.Batch.IDs)), began: as.Cache.Settings().Now(),
-		deadline: time.Now().Add(job.Outgoing.Total)}
-	if err := a.gather(ctx); err != nil {
+	a := as.newAssembly(job)
+	err := a.readStore(ctx, a.positions(missing))
+
+	if err == nil && a.mayServeStale() {
+		a, err = a.refreshOrUseStale(ctx)
+	}
+	if err == nil {
+		err = a.finish(ctx)
+	}
+
+	if err != nil {
 		a.Close()
 		return nil, err
 	}
 	return a, nil
 }
 
-func (a *Assembly) gather(ctx context.Context) error {
-	if err := a.readStore(ctx, a.positions(missing)); err != nil {
-		return err
-	}
-	if !a.job.StoredOnly && !a.complete() && !a.useStaleIfSlow() {
+func (as *Assembler) newAssembly(job Job) *Assembly {
+	return &Assembly{Assembler: as, job: job, slots: make([]slot, len(job.Batch.IDs)), began: as.Cache.Settings().Now(),
+		deadline: time.Now().Add(job.Outgoing.Total)}
+}
+
+// finish fetches the missing elements, and prepares all.
+func (a *Assembly) finish(ctx context.Context) error {
+	if !a.job.StoredOnly && !a.complete() {
 		var preparing sync.WaitGroup
 		known := a.positions(done)
 		preparing.Go(func() { // while the sources work

@@ -33,7 +33,8 @@ func (a *Assembly) fetchOnce(ctx context.Context) error {
 	}
 
 	wait := time.Until(a.deadline)
-	if !a.job.Request.OriginsSlow { // a slow origin could not serve a second fetch in half of the time
+	mayBeSlow := a.job.Request.OriginsSlow || a.job.Request.Patience > 0
+	if !mayBeSlow { // a slow origin could not serve a second fetch in half of the time
 		wait /= 2
 	}
 

@@ -162,6 +162,10 @@ func (a *Assembly) adopt(ctx context.Context, answer *fetch.Answer, results []el
 		if date := answer.Response.Header["Date"]; r.Header["Date"] == nil && date != nil {
 			r.Header["Date"] = date
 		}
+		if a.takeNull(ctx, s, answer, r) {
+			continue
+		}
+
 		f := a.Cache.Adopt(ctx, p, answer, r.Header, bytes.Clone(r.Body)) // the store must not retain the other results
 		switch {
 		case f != nil && f.Standby && s.found == nil && a.job.Strict(answer.Source):
@@ -179,6 +183,9 @@ func (a *Assembly) adopt(ctx context.Context, answer *fetch.Answer, results []el
 		case f.Reuse.TTL > 0:
 			s.state = done
 			a.Split.Peer++
+		case a.job.Request.FromMirror && !f.Purged(): // a slow fetch can outlast the lifetime
+			s.state = done
+			a.Split.Stale++
 		case !f.Reuse.StaleIfError:
 			continue
 		}

@@ -20,11 +20,7 @@ import (
 
 // Join returns the response that the origin would give to the whole batch.
 func (a *Assembly) Join() (*fetch.Answer, error) {
-	results := make([][]byte, len(a.slots))
-	for i := range a.slots {
-		results[i] = a.slots[i].body
-	}
-	body, ok := a.job.Batch.Join(results)
+	body, ok := a.joinBodies()
 	if !ok {
 		return nil, ErrWhole
 	}
@@ -39,6 +35,9 @@ func (a *Assembly) Join() (*fetch.Answer, error) {
 		h.Set(sourceField, a.summary.source)
 	}
 	h.Set("Cache-Control", a.job.Request.Endpoint.Freshness.CacheControl(http.StatusOK))
+	if a.unstored {
+		h.Set("Cache-Control", "no-store")
+	}
 	h.Set("Content-Length", strconv.Itoa(len(body)))
 	h.Set("Date", a.began.UTC().Format(http.TimeFormat))
 	h.Set("Etag", etag(body))
@@ -54,8 +53,16 @@ func (a *Assembly) Join() (*fetch.Answer, error) {
 	out.RequestTime = a.began
 	out.Response = &http.Response{StatusCode: http.StatusOK, Header: h, ContentLength: int64(len(body)),
 		Body: &httpcache.Buffered{Body: store.NewBody(body), Tags: slices.Clip(a.summary.ids),
-			Transient: a.Split.Stale > 0 || a.standby}}
+			Transient: a.Split.Stale > 0 || a.standby || a.hasDoubtfulNull()}}
 	return &out, nil
+}
+
+func (a *Assembly) joinBodies() (body []byte, ok bool) {
+	results := make([][]byte, len(a.slots))
+	for i := range a.slots {
+		results[i] = a.slots[i].body
+	}
+	return a.job.Batch.Join(results)
 }
 
 // etag returns the validator that the origin computes for a JSON body.

@@ -1,28 +1,78 @@
 package assemble
 
-import "context"
+import (
+	"context"
+	"errors"
+	"time"
 
-// useStaleIfSlow completes the batch with stale responses if the origins are slow and every missing element has one.
-// It then fetches those elements in the background.
-func (a *Assembly) useStaleIfSlow() bool {
-	if !a.job.Request.OriginsSlow || a.job.refresh || !a.useStale() {
-		return false
+	"mirrornet/pkg/internal/httpcache"
+)
+
+// mayServeStale reports whether the origins may be slow, and stale responses would complete the batch.
+func (a *Assembly) mayServeStale() bool {
+	mayBeSlow := a.job.Request.OriginsSlow || a.job.Request.FromMirror
+	return mayBeSlow && !a.job.StoredOnly && !a.job.refresh && !a.complete() && a.hasAll()
+}
+
+// refreshOrUseStale fetches the stale elements in the background. It returns that Assembly if it is ready soon, or else
+// a with its stale responses. It does not wait for origins that are known to be slow.
+func (a *Assembly) refreshOrUseStale(ctx context.Context) (*Assembly, error) {
+	type result struct {
+		refreshed *Assembly
+		err       error
 	}
+	results, left := make(chan result), make(chan struct{})
+	defer close(left)
 
 	assembler, job := a.Assembler, a.job
 	job.refresh, job.Whole, job.Outgoing.Interim = true, false, nil
 	job.Outgoing.Header = job.Outgoing.Header.Clone()
 
-	a.Cache.Background(func(ctx context.Context) {
+	started := a.Cache.Background(func(ctx context.Context) {
 		refreshed, err := assembler.Gather(ctx, job)
-		if err != nil {
-			return // the next batch tries again
+		if err == nil && refreshed.Other != nil { // the source fails
+			refreshed.Other.Response.Body.Close()
+			refreshed.Close()
+			refreshed = nil
 		}
 
-		if refreshed.Other != nil {
-			refreshed.Other.Response.Body.Close()
+		select {
+		case results <- result{refreshed, err}:
+		case <-left:
+			if refreshed != nil {
+				refreshed.Close()
+			}
 		}
-		refreshed.Close()
 	})
-	return true
+
+	switch {
+	case a.job.Request.OriginsSlow:
+	case !started:
+		return a, nil
+	default:
+		select {
+		case r := <-results:
+			if r.refreshed != nil {
+				a.Close()
+				return r.refreshed, nil
+			}
+			if errors.Is(r.err, ErrWhole) {
+				return a, ErrWhole
+			}
+		case <-time.After(httpcache.BriefWait):
+		case <-ctx.Done():
+			return a, context.Cause(ctx)
+		}
+	}
+
+	a.useStale()
+	return a, nil
+}
+
+// HasAll reports whether the store has a fresh or stale response for each element of a job.
+func (as *Assembler) HasAll(ctx context.Context, job Job) bool {
+	a := as.newAssembly(job)
+	defer a.Close()
+
+	return a.readStore(ctx, a.positions(missing)) == nil && a.hasAll()
 }

@@ -3,6 +3,7 @@ package assemble
 import (
 	"context"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -39,8 +40,12 @@ func (a *Assembly) readStore(ctx context.Context, positions []int) error {
 		return ErrWhole
 	}
 	for _, i := range positions {
-		if a.slots[i].state == done {
+		switch s := &a.slots[i]; {
+		case s.state != done:
+		case s.found.Reuse.Verdict == rfc9111.Fresh:
 			a.Split.Store++
+		default:
+			a.Split.Stale++
 		}
 	}
 	return nil
@@ -67,6 +72,10 @@ func (a *Assembly) lookUp(ctx context.Context, p *httpcache.Request, i int) int6
 		s.second.InBatch.AnySpecies = true // any species may have gained the element
 		a.Cache.SetKey(s.second, a.job.Keys.Get(b.Get, p.Target, secondType))
 		s.offer(a.Cache.Peek(ctx, s.second), true)
+
+		if s.found != nil && a.isDoubtful(s.found.Entry.Header, s.found.Entry.Body.Len()) {
+			a.useStoredAnswer(ctx, s)
+		}
 	}
 	if s.found == nil {
 		return 0
@@ -87,14 +96,18 @@ func (s *slot) offer(f *httpcache.Response, batchOnly bool) {
 	}
 }
 
+// hasAll reports whether every missing element has a stale response.
+func (a *Assembly) hasAll() bool {
+	return !slices.ContainsFunc(a.positions(missing), func(i int) bool { return a.slots[i].found == nil })
+}
+
 // useStale completes the batch with stale responses, if every missing element has one.
 func (a *Assembly) useStale() bool {
-	wanted := a.positions(missing)
-	for _, i := range wanted {
-		if a.slots[i].found == nil {
-			return false
-		}
+	if !a.hasAll() {
+		return false
 	}
+
+	wanted := a.positions(missing)
 	for _, i := range wanted {
 		a.slots[i].state = done
 	}

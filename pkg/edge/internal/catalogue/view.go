@@ -35,6 +35,7 @@ type standing struct {
 	covers             bool     // it has all the data in use, and perhaps more
 	replica            *replica // nil unless it serves a published folder
 	pull               *apispec.Pull
+	upstream           *apispec.Upstream // nil unless it forwards requests to another server
 }
 
 func (l *lead) view(current *Version, origins []*origin, now time.Time) *View {
@@ -47,7 +48,7 @@ func (l *lead) view(current *Version, origins []*origin, now time.Time) *View {
 		s := standing{name: o.Name, role: l.role(o, current), answers: o.answers(now), replica: newReplica(o.version)}
 		if o.version != nil {
 			e, want := o.version.edition(), current.edition()
-			s.release, s.pull = e.Release, o.pull
+			s.release, s.pull, s.upstream = e.Release, o.pull, o.version.Index.Catalogue().Upstream
 			s.lacking, s.differing = o.version.compareSpecies(current)
 
 			comparable := e.Fingerprint != "" && len(current.Index.Catalogue().Fingerprints) > 1

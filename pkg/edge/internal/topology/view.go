@@ -31,6 +31,7 @@ type View struct {
 
 	current  atomic.Pointer[Snapshot]
 	contexts originContexts
+	nodes    originContexts // by node; see NodeUp
 
 	// Guarded by Tracker.observing.
 	lost    health.Losses // endpoint classes that no origin of this node serves
@@ -94,8 +95,10 @@ func (v *View) replace(w *Snapshot) {
 		w.nearest = sync.OnceValue(func() map[string]region.Name { return NearestByCountry(w.Router) })
 	}
 
+	v.nodes.markNodes(w)
 	v.current.Store(w)
 	v.contexts.endLost()
+	v.nodes.endLost()
 	v.config.Updated(w, !same)
 	updateMetrics(v.tracker.Settings().Metrics, old, w)
 }

@@ -1,0 +1,107 @@
+package edge
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"io"
+	"net/http"
+
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/httpcache"
+)
+
+var errLostResults = &failure{status: http.StatusServiceUnavailable, retryAfter: 5,
+	message: "the upstream server has left out results that it gave before, so its database may be failing; try again"}
+
+// keepStoredResults passes on a mirror's response to a whole batch, unless it lacks results that this node has stored.
+// Then it returns the stored elements if they are complete, or else an error, for which the cache serves its stale copy.
+func (p *plan) keepStoredResults(ctx context.Context, a *fetch.Answer, r fetch.Request) (*fetch.Answer, error) {
+	resp := a.Response
+	isBatch := p.Body != nil && p.Endpoint.Body != nil && p.Endpoint.Body.ListOf != ""
+	fromMirror := p.FromMirror || resp.Header.Get("Ensembl-Source") == "upstream"
+	_, joined := resp.Body.(*httpcache.Buffered)
+	mayLack := resp.StatusCode == http.StatusOK || resp.StatusCode == http.StatusNotFound
+	if !isBatch || !fromMirror || joined || !mayLack {
+		return a, nil
+	}
+
+	// What do the stored elements and the stored batch hold?
+	var ofElements, ofBatch []byte
+	var complete *fetch.Answer
+	if job, ok := p.elementsJob(r); ok {
+		ofElements, complete = p.planner.assembler.StoredAnswers(ctx, job)
+	}
+
+	whole := p.Request
+	if f := p.planner.cache.Peek(ctx, &whole); f != nil && f.Entry.Status == http.StatusOK && f.Reuse.StaleIfError {
+		ofBatch, _ = f.Entry.Body.Identity() // a damaged copy counts as none
+	}
+
+	stored := max(countResults(ofElements), countResults(ofBatch))
+	if stored <= 0 {
+		return a, nil
+	}
+
+	// A 404 says that no element has a result.
+	sent := 0
+	if resp.StatusCode == http.StatusOK {
+		sent = countResults(peekBody(a, r))
+	}
+	if sent < 0 || sent >= stored {
+		return a, nil
+	}
+
+	resp.Body.Close()
+	if complete == nil {
+		return nil, errLostResults
+	}
+	return complete, nil
+}
+
+// peekBody returns the start of a response's content, and leaves the body unread for the caller.
+func peekBody(a *fetch.Answer, r fetch.Request) []byte {
+	var read bytes.Buffer
+	length := a.Response.ContentLength
+
+	a.Within(r.Total)
+	a.Through(func(body io.ReadCloser) (io.ReadCloser, bool) {
+		var rest io.Reader = body
+		if _, err := read.ReadFrom(io.LimitReader(body, elements.MaxBytes)); err != nil {
+			rest = errorReader{err}
+		}
+
+		return struct {
+			io.Reader
+			io.Closer
+		}{io.MultiReader(bytes.NewReader(read.Bytes()), rest), body}, true
+	})
+	a.Within(0)
+
+	a.Response.ContentLength = length
+	return read.Bytes()
+}
+
+// countResults returns the number of members of a JSON object or list that are not null. It is -1 for any other body.
+func countResults(body []byte) int {
+	var list []json.RawMessage
+	if json.Unmarshal(body, &list) != nil { // null is an empty list
+		var object map[string]json.RawMessage
+		if json.Unmarshal(body, &object) != nil {
+			return -1
+		}
+
+		for _, member := range object {
+			list = append(list, member)
+		}
+	}
+
+	n := 0
+	for _, member := range list {
+		if string(member) != "null" {
+			n++
+		}
+	}
+	return n
+}

@@ -1,0 +1,34 @@
+package topology
+
+import (
+	"context"
+
+	"mirrornet/pkg/health"
+)
+
+// NodeUp returns a context that ends when a node becomes unreachable. It returns nil if the node is so already.
+func (v *View) NodeUp(node string) context.Context {
+	v.nodes.mu.Lock()
+	defer v.nodes.mu.Unlock()
+
+	return v.nodes.up[node].Context
+}
+
+// markNodes tracks the other nodes of a new snapshot. A draining node keeps its requests, because it finishes them.
+func (o *originContexts) markNodes(w *Snapshot) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+
+	responds := make(map[string]bool, len(w.members))
+	for _, n := range w.members {
+		probe := w.health.Status[NodeID(n.Node)]
+		if !n.Self && (probe.Answers() || probe.State == health.Draining) {
+			responds[n.Node] = true
+			o.track(n.Node, true)
+		}
+	}
+
+	for node := range o.up {
+		o.track(node, responds[node])
+	}
+}
