@@ -50,7 +50,11 @@ func (s *Server) application(ctx context.Context, request *Request) (*response, 
 		strings.HasPrefix(path, "/search/") || strings.HasPrefix(path, "/table/") || path == "/openapi.json"
 	limit := s.maxPost(path)
 
+	fails, err := s.databaseFails(ctx, path)
+
 	switch {
+	case err != nil:
+		return nil, err
 	case onlyInMirrornet:
 		return jsonResponse(http.StatusNotFound, `{"error":"page not found. Please check your uri and refer to our `+
 			`documentation https://rest.ensembl.org/"}`), nil
@@ -61,6 +65,8 @@ func (s *Server) application(ctx context.Context, request *Request) (*response, 
 		return jsonResponse(http.StatusOK, `{"releases":[%d]}`, release), nil
 	case release != 0 && path == "/info/software":
 		return jsonResponse(http.StatusOK, `{"release":%d}`, release), nil
+	case fails:
+		return withoutDatabase(ctx, origin, request, 0)
 	default:
 		return askOrigin(ctx, origin, request)
 	}
@@ -72,7 +78,7 @@ func (s *Server) maxPost(path string) int {
 		return s.config.MaxPost
 	case strings.HasPrefix(path, "/sequence/"):
 		return 50
-	case strings.HasPrefix(path, "/vep/"):
+	case strings.HasPrefix(path, "/vep/"), strings.HasPrefix(path, "/variation/"):
 		return 200
 	default:
 		return 1000

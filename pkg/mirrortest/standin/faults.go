@@ -30,6 +30,9 @@ var (
 	VEPCacheError = &Fault{400, "application/json", `{"error":"ERROR: Cache directory /vep/homo_sapiens not found"}`}
 	SpeciesError  = &Fault{400, "application/json", `{"error":"Can not find internal name for species 'human'"}`}
 
+	// DatabaseLost gives a batch the results of only its first half. A GET gets DatabaseError.
+	DatabaseLost = &Fault{Body: "the database fails in the middle of the request"}
+
 	BrokenConnection = &Fault{Body: "the connection breaks before the response"}
 	TruncatedBody    = &Fault{Body: "the connection breaks after half of the right body"}
 )

@@ -107,6 +107,9 @@ func readRequest(r *http.Request) (*Request, error) {
 	return request, nil
 }
 
+// listNames are the fields that can hold the elements of a POST.
+var listNames = []string{"ids", "id", "symbols", "regions", "variants", "hgvs_notations"}
+
 // batchElements returns the list in a POST's body. The origin judges a body that has none.
 func batchElements(body []byte) []string {
 	var fields map[string]json.RawMessage
@@ -114,7 +117,7 @@ func batchElements(body []byte) []string {
 		return nil
 	}
 
-	for _, name := range []string{"ids", "id", "symbols", "regions", "variants", "hgvs_notations"} {
+	for _, name := range listNames {
 		var elements []string
 		if json.Unmarshal(fields[name], &elements) == nil {
 			return elements

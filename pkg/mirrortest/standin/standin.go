@@ -1,8 +1,9 @@
 // Package standin makes an origin behave like rest.ensembl.org, for tests and benchmarks.
 //
 // A [Server] removes the origin's own headers and catalogue. It adds the public server's rate limits, limits of POST
-// requests, delays and failures, and logs each request. [Start] listens on loopback. A Server from [New] is an
-// http.Handler and an http.RoundTripper, so it also works without sockets, as testing/synctest requires.
+// requests, delays and failures, also those of its databases, and logs each request. [Start] listens on loopback. A
+// Server from [New] is an http.Handler and an http.RoundTripper, so it also works without sockets, as testing/synctest
+// requires.
 package standin
 
 import (
@@ -30,7 +31,7 @@ type Config struct {
 	PerSecond int           // requests that pass in each second of the clock; the default is 16, and -1 is no limit
 	PerHour   int           // the default is 55,000
 	HourLeft  time.Duration // when the first hour ends; the default is an hour
-	MaxPost   int           // elements in a POST; the default is 1000, but 200 for /vep and 50 for /sequence
+	MaxPost   int           // elements in a POST; by default 1000, 200 for /vep and /variation, 50 for /sequence
 
 	Delay        time.Duration // before each response, except refusals
 	ElementDelay time.Duration // added for each element of a POST
@@ -65,7 +66,9 @@ type Server struct {
 	origin   http.Handler
 	release  int // replaces the origin's release, unless it is 0
 	state    State
-	changed  chan struct{} // closed when the state changes
+	database Database
+	changed  chan struct{} // closed when the state or the database changes
+	delay    time.Duration
 	throttle throttle
 	random   *rand.Rand
 	faults   []*Fault // for the next requests
@@ -77,6 +80,7 @@ func New(c Config) *Server {
 	return &Server{
 		config:  c,
 		origin:  c.Origin,
+		delay:   c.Delay,
 		changed: make(chan struct{}),
 		random:  rand.New(rand.NewPCG(c.Seed, 1)),
 		throttle: throttle{
@@ -118,8 +122,21 @@ func (s *Server) SetState(state State) {
 	defer s.mu.Unlock()
 
 	s.state = state
+	s.announceChange()
+}
+
+// announceChange wakes the requests that wait. The caller holds s.mu.
+func (s *Server) announceChange() {
 	close(s.changed)
 	s.changed = make(chan struct{})
+}
+
+// SetDelay replaces [Config.Delay] for the requests that follow.
+func (s *Server) SetDelay(delay time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	s.delay = delay
 }
 
 // SetRelease changes the release that /info/data and /info/software name. If origin is not nil, it supplies the data
@@ -247,6 +264,7 @@ func (s *Server) admit(ctx context.Context, request *Request) (*response, error)
 
 	s.mu.Lock()
 	limits, refusal := s.throttle.count(start)
+	delay := s.delay
 	s.mu.Unlock()
 
 	if refusal != nil {
@@ -254,7 +272,6 @@ func (s *Server) admit(ctx context.Context, request *Request) (*response, error)
 		return refusal, nil
 	}
 
-	delay := s.config.Delay
 	if request.Method == http.MethodPost {
 		delay += time.Duration(len(request.IDs)) * s.config.ElementDelay
 	}
@@ -293,6 +310,12 @@ func (s *Server) answer(ctx context.Context, request *Request) (*response, error
 	switch fault {
 	case nil:
 		return s.application(ctx, request)
+	case DatabaseLost:
+		s.mu.Lock()
+		origin := s.origin
+		s.mu.Unlock()
+
+		return withoutDatabase(ctx, origin, request, len(request.IDs)/2)
 	case BrokenConnection:
 		return nil, errBroken
 	case TruncatedBody:
