@@ -58,6 +58,7 @@ func (s *source) openFallback(ctx context.Context, cfg sourceFlags) error {
 	s.closers = append(s.closers, m.Close)
 
 	s.config.Fallback, s.config.UpstreamHost = m.Handler(), m.Host()
+	s.config.UpstreamTimeout = m.Transport().Timeout()
 	s.config.UpstreamStatus = m.Status
 	h, err := origin.New(s.config)
 	if err != nil {

@@ -148,6 +148,7 @@ func (s *source) openMirror(ctx context.Context, cfg sourceFlags) error {
 	s.closers = append(s.closers, m.Close)
 
 	s.config.Upstream, s.config.UpstreamHost = m.Handler(), m.Host()
+	s.config.UpstreamTimeout = m.Transport().Timeout()
 	s.config.UpstreamStatus = m.Status
 	s.handler, err = origin.New(s.config)
 	if err != nil {

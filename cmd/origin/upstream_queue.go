@@ -11,21 +11,24 @@ import (
 	"mirrornet/pkg/upstream"
 )
 
-// longestQueueWait leaves the upstream server some of upstream.FetchTime.
-const longestQueueWait = 40 * time.Second
+// longestUpstreamTime limits --upstream-timeout and --upstream-wait.
+const longestUpstreamTime = 24 * time.Hour
 
 // queueFlags control how requests go out to the upstream server.
 type queueFlags struct {
+	timeout     time.Duration
 	wait        time.Duration
 	perSecond   int
 	concurrency int
 	combine     bool
 }
 
-var defaultQueueFlags = queueFlags{wait: upstream.DefaultMaxWait, concurrency: upstream.DefaultMaxConcurrent,
-	combine: true}
+var defaultQueueFlags = queueFlags{timeout: upstream.DefaultTimeout, wait: upstream.DefaultMaxWait,
+	concurrency: upstream.DefaultMaxConcurrent, combine: true}
 
 func (q *queueFlags) add(f *pflag.FlagSet) {
+	duration.Var(f, &q.timeout, "upstream-timeout", defaultQueueFlags.timeout,
+		"how long a request may take the upstream server, with its wait in the queue and its retries")
 	duration.Var(f, &q.wait, "upstream-wait", defaultQueueFlags.wait,
 		"how long a request may wait in the queue for the upstream server; a longer queue answers 429")
 	f.IntVar(&q.perSecond, "upstream-per-second", defaultQueueFlags.perSecond,
@@ -42,10 +45,12 @@ func (q queueFlags) check(address string) error {
 	case q == queueFlags{}, q == defaultQueueFlags:
 		return nil
 	case address == "":
-		return cli.Usagef("--upstream-wait, --upstream-per-second, --upstream-concurrent and --upstream-combine " +
-			"need --upstream")
-	case q.wait <= 0 || q.wait > longestQueueWait:
-		return cli.Usagef("--upstream-wait is %s; write a time above 0 and up to %s", q.wait, longestQueueWait)
+		return cli.Usagef("--upstream-timeout, --upstream-wait, --upstream-per-second, --upstream-concurrent and " +
+			"--upstream-combine need --upstream")
+	case q.timeout < time.Second || q.timeout > longestUpstreamTime:
+		return cli.Usagef("--upstream-timeout is %s; write a time from 1s to 24h, such as 10m", q.timeout)
+	case q.wait <= 0 || q.wait > longestUpstreamTime:
+		return cli.Usagef("--upstream-wait is %s; write a time above 0 and up to 24h, such as 20s", q.wait)
 	case q.perSecond < 0:
 		return cli.Usagef("--upstream-per-second is %d; write 1 or more", q.perSecond)
 	case q.concurrency < 1:
@@ -57,7 +62,8 @@ func (q queueFlags) check(address string) error {
 
 // open returns a Transport with the flags' queue, and registers the queue's metrics.
 func (q queueFlags) open(c upstream.Config, metrics *observe.Metrics, labels map[string]string) *upstream.Transport {
-	c.MaxWait, c.PerSecond, c.MaxConcurrent, c.NoCombine = q.wait, q.perSecond, q.concurrency, !q.combine
+	c.Timeout, c.MaxWait = q.timeout, q.wait
+	c.PerSecond, c.MaxConcurrent, c.NoCombine = q.perSecond, q.concurrency, !q.combine
 	transport := upstream.New(c)
 	observeQueue(transport, metrics, labels)
 

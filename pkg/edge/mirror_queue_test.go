@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -37,9 +38,10 @@ func (m mirrorOrigin) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // beforeMirror runs an edge before a mirror. If combines is set, the mirror takes /thing for /lookup/id.
 func beforeMirror(t *testing.T, server standin.Config, combines bool, test func(*testing.T, *setup)) {
-	catalogue := testCatalogue()
+	catalogue, thing := testCatalogue(), "/thing"
 	if combines {
-		catalogue.Endpoints[0].ID = "lookup_id"
+		thing = "/lookup/id"
+		catalogue.Endpoints[0].Path = thing + "/{id}"
 	}
 
 	ix, err := apispec.NewIndex(catalogue)
@@ -67,10 +69,16 @@ func beforeMirror(t *testing.T, server standin.Config, combines bool, test func(
 			Mirror: &upstream.MirrorConfig{URL: address}})
 		mirror.CheckRelease(t.Context())
 
+		handler := upstream.NewHandler(upstream.HandlerConfig{URL: address, Transport: mirror})
+		renaming := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			r = r.Clone(r.Context())
+			r.URL.Path = strings.Replace(r.URL.Path, "/thing", thing, 1)
+			handler.ServeHTTP(w, r)
+		})
+
 		test(t, newSyncEdge(t, nil, func(c *edge.Config) {
 			c.Origins = []*url.URL{mustURL("http://a.test")}
-			c.Transport = mirrorOrigin{upstream.NewHandler(upstream.HandlerConfig{URL: address, Transport: mirror}),
-				catalogueText(t)}
+			c.Transport = mirrorOrigin{renaming, catalogueText(t)}
 		}))
 
 		mirror.Close()

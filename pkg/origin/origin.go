@@ -40,6 +40,8 @@ type Config struct {
 	// UpstreamHost names the server behind Upstream or Fallback in the catalogue, so that clients can tell their users
 	// where a request would go. It is optional.
 	UpstreamHost string
+	// UpstreamTimeout is how long a request may wait for that server. Edges read it in the catalogue, and wait as long.
+	UpstreamTimeout time.Duration
 	// UpstreamStatus, if set, returns the state of that server and of the mirror's store. Edges show it.
 	UpstreamStatus func() apispec.UpstreamStatus
 	// Hosts holds the handlers of other databases by hostname, in lower case and without a port. They get all public
@@ -185,7 +187,8 @@ func Catalogue(cfg Config) (*apispec.Catalogue, error) {
 		c.Version = ensembl.Version
 	}
 	if cfg.UpstreamHost != "" {
-		c.Upstream = &apispec.Upstream{Host: cfg.UpstreamHost, NoForward: cfg.NoForward}
+		c.Upstream = &apispec.Upstream{Host: cfg.UpstreamHost, NoForward: cfg.NoForward,
+			TimeoutSeconds: int((cfg.UpstreamTimeout + time.Second - 1) / time.Second)}
 	}
 
 	for _, m := range cfg.Modules {

@@ -1,7 +1,6 @@
 package upstream
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"net/http"
@@ -16,6 +15,7 @@ import (
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
+	"mirrornet/pkg/upstream/internal/batches"
 )
 
 const (
@@ -23,6 +23,8 @@ const (
 	batchOnlyType = apispec.JSON + ";batch"
 	// storeWorkers is the number of elements that a batch reads or writes at a time.
 	storeWorkers = 16
+	// maxRounds limits how often a batch is sent if the server omits results that it has.
+	maxRounds = 3
 )
 
 // errWhole means that a batch must be forwarded and stored as a whole.
@@ -32,8 +34,8 @@ var errWhole = errors.New("upstream: the batch cannot be built from its elements
 type batch struct {
 	*elements.Batch
 	whole   *call
-	rule    splitRule
-	sharing bool // see splitRule.sharesWithGet
+	rule    *batches.Rule
+	sharing bool // see [batches.Rule.SharesWithGet]
 
 	slots   []slot // one for each of IDs
 	fetched int
@@ -41,7 +43,7 @@ type batch struct {
 
 // slot holds one element.
 type slot struct {
-	portion
+	batches.Portion
 	header  http.Header // nil if there is no result yet
 	age     time.Duration
 	current bool // fresh or just fetched
@@ -53,8 +55,8 @@ func (t *Transport) newBatch(q *call) *batch {
 		return nil
 	}
 
-	rule, ok := splitRules[q.endpoint.Path]
-	if !ok || !elements.Declared(q.canonical.Request) {
+	rule := batches.RuleOf(q.endpoint.Path)
+	if rule == nil || !elements.Declared(q.canonical.Request) {
 		return nil
 	}
 
@@ -62,7 +64,7 @@ func (t *Transport) newBatch(q *call) *batch {
 	if split == nil {
 		return nil
 	}
-	return &batch{Batch: split, whole: q, rule: rule, sharing: rule.sharesWithGet(split),
+	return &batch{Batch: split, whole: q, rule: rule, sharing: rule.SharesWithGet(split.Request.Query),
 		slots: make([]slot, len(split.IDs))}
 }
 
@@ -84,11 +86,12 @@ func (t *Transport) serveBatch(r *http.Request, q *call) (*http.Response, error)
 
 func (b *batch) serve(r *http.Request, mode string) (*http.Response, error) {
 	t, ctx := b.whole.transport, r.Context()
-	if !b.readStore(ctx) {
-		return nil, errWhole
+
+	other, err := b.fill(ctx)
+	for round := 1; round < maxRounds && errors.Is(err, errFalseAbsence); round++ {
+		other, err = b.fill(ctx)
 	}
 
-	other, err := b.fetchMissing(ctx)
 	switch {
 	case err != nil:
 		return nil, err
@@ -104,7 +107,7 @@ func (b *batch) serve(r *http.Request, mode string) (*http.Response, error) {
 		return nil, errWhole
 	}
 
-	guessed := slices.ContainsFunc(b.slots, func(s slot) bool { return s.guessed })
+	guessed := slices.ContainsFunc(b.slots, func(s slot) bool { return s.Guessed })
 	if guessed && ok {
 		b.keepWhole(ctx, joined)
 	}
@@ -132,197 +135,129 @@ func (b *batch) request(i int, accept string) *httpcache.Request {
 	return p
 }
 
+// keys returns the types under which an element may be stored.
+func (b *batch) keys() []string {
+	if b.sharing {
+		return []string{apispec.JSON, batchOnlyType}
+	}
+	return []string{batchOnlyType}
+}
+
 // readStore fills the slots. It returns false if the results are too long.
 func (b *batch) readStore(ctx context.Context) bool {
 	var size atomic.Int64
 
 	inParallel(len(b.slots), func(i int) {
-		if size.Load() > elements.MaxBytes {
-			return
+		s := &b.slots[i]
+		for _, accept := range b.keys() {
+			if !s.current && size.Load() <= elements.MaxBytes {
+				s.offer(b.whole.transport.cache.Peek(ctx, b.request(i, accept)), accept)
+			}
 		}
-
-		s, cache := &b.slots[i], b.whole.transport.cache
-		if b.sharing {
-			s.offer(cache.Peek(ctx, b.request(i, apispec.JSON)), false)
-		}
-		if !s.current {
-			s.offer(cache.Peek(ctx, b.request(i, batchOnlyType)), true)
-		}
-		size.Add(int64(len(s.body)))
+		size.Add(int64(len(s.Body)))
 	})
 
 	return size.Load() <= elements.MaxBytes
 }
 
-// offer takes a stored response if it is better than the slot's. f may be nil. An error response to a GET is never
-// used, because it does not tell whether a batch omits the element or fails.
-func (s *slot) offer(f *httpcache.Response, batchOnly bool) {
-	if f == nil || f.Entry.Status != http.StatusOK {
+// offer takes a stored response if it is better than the slot's. f may be nil. A result of any age is better than an
+// absence. An error response to a GET is never used, because it does not tell whether a batch omits the element or
+// fails.
+func (s *slot) offer(f *httpcache.Response, accept string) {
+	if f == nil || f.Entry.Status != http.StatusOK || (len(s.Body) > 0 && f.Entry.Body.Len() == 0) {
 		return
 	}
 
 	fresh := f.Reuse.Verdict == rfc9111.Fresh
-	newest := s.header == nil || f.Reuse.Age < s.age
-	if !fresh && !(f.Reuse.StaleIfError && newest) {
-		return
-	}
-
-	body, err := f.Entry.Body.Identity()
-	if err == nil {
-		*s = slot{portion: portion{body: body, batchOnly: batchOnly}, header: f.Entry.Header, age: f.Reuse.Age, current: fresh}
+	better := len(s.Body) == 0 || f.Reuse.Age < s.age
+	if fresh || (f.Reuse.StaleIfError && better) {
+		s.take(f, accept)
+		s.current = fresh && s.header != nil
 	}
 }
 
-// fetchMissing asks the server for the elements that are not fresh. If it fails, stale elements will do. The result is
-// empty, or a response of the server that applies to the whole batch.
-func (b *batch) fetchMissing(ctx context.Context) (httpcache.Result, error) {
+func (s *slot) take(f *httpcache.Response, accept string) {
+	body, err := f.Entry.Body.Identity()
+	if err == nil {
+		*s = slot{Portion: batches.Portion{Body: body, BatchOnly: accept == batchOnlyType}, header: f.Entry.Header,
+			age: f.Reuse.Age}
+	}
+}
+
+// storedAnswer returns the stored result of element i. Its header is nil if there is none.
+func (b *batch) storedAnswer(ctx context.Context, i int) (s slot) {
+	for _, accept := range b.keys() {
+		f := b.whole.storedAnswer(ctx, http.MethodGet, getName(b.Targets[i], accept))
+		if f != nil {
+			s.take(f, accept)
+			break
+		}
+	}
+
+	return s
+}
+
+// fill reads the store, and asks the server for the elements that are not fresh. If that fails, stale elements will do.
+// The result is empty, or a response of the server that applies to the whole batch.
+func (b *batch) fill(ctx context.Context) (httpcache.Result, error) {
 	var none httpcache.Result
+	if !b.readStore(ctx) {
+		return none, errWhole
+	}
+
 	var wanted []int
-	var absent []string
+	var lacking []string
 	for i, s := range b.slots {
 		if !s.current {
 			wanted = append(wanted, i)
 		}
 		if s.header == nil {
-			absent = append(absent, b.IDs[i])
+			lacking = append(lacking, b.IDs[i])
 		}
 	}
 
-	q, canFallBack := b.whole, len(absent) == 0
+	q, canFallBack := b.whole, len(lacking) == 0
+	waiting := ctx
 	switch {
 	case len(wanted) == 0, canFallBack && q.OriginsDown:
 		return none, nil
 	case q.transport.mirror.Offline:
-		return none, &missingElements{absent, len(b.IDs)}
+		return none, missingElements(lacking, len(b.IDs))
 	case canFallBack:
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, q.patience())
+		waiting, cancel = context.WithTimeout(ctx, q.patience())
 		defer cancel()
 	}
 
-	part, err := b.newPart(ctx, wanted)
+	p := &part{batch: b, wanted: wanted, renewal: canFallBack}
+	call, err := p.newCall(ctx)
 	if err != nil {
 		return none, err
 	}
 
-	res, err := q.transport.cache.Get(ctx, &part.Request)
-	failed := err != nil || httpcache.Unusable(res.Entry.Status)
+	res, err := q.transport.cache.Get(waiting, &call.Request)
+	if err == nil && res.Rest == nil {
+		split := p.fillSlots(ctx, res.Entry)
+		if split {
+			return none, nil
+		}
+	}
+
+	sameRequest := len(wanted) == len(b.IDs) && call.name == partName(q.name)
 	switch {
-	case failed && canFallBack && !errors.Is(err, errOtherRelease):
+	case canFallBack && !errors.Is(err, errOtherRelease):
 		discard(res)
 		return none, nil
-	case failed:
+	case err != nil || httpcache.Unusable(res.Entry.Status):
 		return res, err
-	}
-
-	if slots, ok := b.slotsOf(wanted, res.Entry, res.Rest == nil); ok {
-		for n, i := range wanted {
-			b.slots[i] = slots[n]
-			if res.Collapsed { // the shared fetch may have begun before an edge's purge
-				b.slots[i].age = q.transport.now().Sub(res.Entry.RequestTime)
-			}
-		}
-		b.fetched = len(wanted)
-		return none, nil
-	}
-
-	sameRequest := len(wanted) == len(b.IDs) && part.name == partName(q.name)
-	if !sameRequest {
+	case !sameRequest:
 		discard(res)
 		return none, errWhole
-	}
-	if res.Rest == nil {
+	case res.Rest == nil:
 		b.keepWhole(ctx, res.Entry)
 	}
 	return res, nil
 }
-
-func partName(name string) string { return "part " + name }
-
-// newPart returns the call for some elements. Its response is not stored, but its elements are.
-func (b *batch) newPart(ctx context.Context, wanted []int) (*call, error) {
-	address, err := b.whole.request.URL.Parse(b.Request.Target())
-	if err != nil {
-		return nil, err
-	}
-
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, address.String(), bytes.NewReader(b.Body(wanted)))
-	if err != nil {
-		return nil, err
-	}
-	r.Header = http.Header{"Accept": {apispec.JSON}, "Content-Type": {apispec.JSON}}
-
-	part, err := b.whole.transport.newCall(r)
-	if err != nil {
-		return nil, err
-	}
-	if part.endpoint == nil {
-		return nil, errWhole
-	}
-
-	part.release, part.deadline = b.whole.release, b.whole.deadline
-	part.setKey(partName(part.name))
-	part.keep = func(response *store.Response) { b.keepElements(context.WithoutCancel(ctx), wanted, response) }
-	return part, nil
-}
-
-// slotsOf splits the server's response for the wanted elements.
-func (b *batch) slotsOf(wanted []int, response *store.Response, complete bool) (slots []slot, ok bool) {
-	text, err := response.Body.Identity()
-	if err != nil || !complete || response.Status != http.StatusOK {
-		return nil, false
-	}
-
-	ids := make([]string, len(wanted))
-	for n, i := range wanted {
-		ids[n] = b.IDs[i]
-	}
-
-	portions, ok := b.rule.split(b.Request.Endpoint.Body.Elements, ids, text)
-	if !ok {
-		return nil, false
-	}
-
-	for _, s := range portions {
-		h := response.Header.Clone()
-		h.Del("Content-Length")
-		h.Del("Cache-Status")
-		h.Set("ETag", tag(h.Get("Content-Type"), s.body))
-		if len(s.body) == 0 && h.Get("Cache-Control") != "no-store" {
-			h.Set("Cache-Control", b.Get.Freshness.CacheControl(http.StatusNotFound))
-		}
-
-		s.batchOnly = s.batchOnly || !b.sharing || len(s.body) == 0
-		slots = append(slots, slot{portion: s, header: h, current: true})
-	}
-	return slots, true
-}
-
-// keepElements stores the elements of the server's response. It runs even if the client has left.
-func (b *batch) keepElements(ctx context.Context, wanted []int, response *store.Response) {
-	slots, _ := b.slotsOf(wanted, response, true)
-	cache := b.whole.transport.cache
-
-	inParallel(len(slots), func(n int) {
-		s, i := slots[n], wanted[n]
-		if s.guessed {
-			return
-		}
-
-		accept, outdated := apispec.JSON, batchOnlyType
-		if s.batchOnly {
-			accept, outdated = outdated, accept
-		}
-		cache.Adopt(ctx, b.request(i, accept), answerAt(response.RequestTime), s.header, bytes.Clone(s.body))
-
-		old := b.request(i, outdated)
-		if b.sharing && isSuccess(cache.Peek(ctx, old)) {
-			cache.Invalidate(ctx, old.Key)
-		}
-	})
-}
-
-func isSuccess(f *httpcache.Response) bool { return f != nil && f.Entry.Status == http.StatusOK }
 
 // keepWhole stores a response under the key of the whole batch.
 func (b *batch) keepWhole(ctx context.Context, response *store.Response) {

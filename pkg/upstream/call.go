@@ -19,7 +19,6 @@ import (
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/rfc9111"
-	"mirrornet/pkg/store"
 )
 
 // call is one request to the API. It is its Request's [httpcache.Backend]. An empty Key bypasses the cache.
@@ -30,22 +29,18 @@ type call struct {
 	// endpoint is kept out of Request, because the edges in front of this server confirm 404 responses.
 	endpoint *apispec.Endpoint
 	callback string
-	deadline time.Time
-	// abandoned is closed when no client waits for the response. It takes the request out of the queue.
-	abandoned <-chan struct{}
-	// probe marks a check of the API itself, which goes ahead of the queue.
-	probe bool
+	arrival  time.Time
 
 	canonical cachekey.Canonical // valid if endpoint is set
 	release   Release            // of a mirror, when the request arrived
 	name      string             // the part of the key that does not depend on the release
-	// keep, if not nil, stores a complete response in place of the cache.
-	keep func(*store.Response)
+	// part is set if the request is for some elements of a batch. They are stored in place of its response.
+	part *part
 }
 
 // newCall builds the canonical request and its key.
 func (t *Transport) newCall(r *http.Request) (*call, error) {
-	q := &call{transport: t, request: r, deadline: t.now().Add(FetchTime), release: t.Release()}
+	q := &call{transport: t, request: r, arrival: t.now(), release: t.Release()}
 	q.Request = httpcache.Request{Method: r.Method, ClientHeader: r.Header, Backend: q, ShareErrors: true,
 		Policy: rfc9111.Policy{StaleIfError: httpcache.DefaultStaleIfError}}
 	var body []byte
@@ -129,63 +124,9 @@ func (q *call) OriginStage() httpcache.Stage {
 	return httpcache.Stage{Kind: httpcache.Origins, Request: &q.Request, Origins: apiSource}
 }
 
-// Do fetches a response for the cache. It buffers the body, because the ETag is computed from it.
-func (q *call) Do(flight context.Context, sources []fetch.Source, r fetch.Request) (*fetch.Answer, error) {
-	t := q.transport
-	if err := q.awaitRelease(flight); err != nil {
-		return nil, err
-	}
-
-	// Once sent, the request counts against the rate limit, so its response is stored even if the client leaves.
-	ctx, arrived, cancel := t.withDeadline(context.WithoutCancel(q.request.Context()), q)
-	sent, began := *q, t.now()
-	sent.request = q.request.WithContext(ctx)
-	sent.request.Header = r.Header
-	sent.abandoned = flight.Done()
-	resp, err := t.send(ctx, &sent)
-	if err != nil {
-		cancel()
-		return nil, err
-	}
-	source := &cancelOnClose{resp.Body, cancel}
-	text, err := io.ReadAll(io.LimitReader(source, httpcache.MaxBody+1))
-	if err != nil {
-		source.Close()
-		return nil, fmt.Errorf("upstream: reading the response body: %w", err)
-	}
-	if len(text) > httpcache.MaxBody {
-		arrived()
-	} else {
-		source.Close()
-	}
-
-	h := resp.Header
-	fetch.DropRateLimits(h)
-	if q.endpoint != nil {
-		httpcache.DefaultFreshness(q.endpoint, resp)
-		h.Set("Vary", "Accept, Content-Type")
-		h.Del("Set-Cookie") // a catalogue endpoint has the same response for every client
-	}
-	if err := q.checkRelease(context.WithoutCancel(ctx), resp, text); err != nil {
-		source.Close()
-		return nil, err
-	}
-
-	body := &httpcache.Buffered{Body: store.NewBody(text)}
-	switch {
-	case len(text) > httpcache.MaxBody:
-		body.Rest = source
-	case h.Get("ETag") == "" && resp.StatusCode == http.StatusOK:
-		h.Set("ETag", tag(h.Get("Content-Type"), text))
-	}
-
-	if q.keep != nil && body.Rest == nil {
-		body.Transient = true
-		q.keep(&store.Response{Status: resp.StatusCode, Header: h, Body: body.Body, RequestTime: began})
-	}
-
-	resp.Body = body
-	return &fetch.Answer{Response: resp, Source: sources[0], RequestTime: began}, nil
+// timeLeft returns how much longer q may take.
+func (q *call) timeLeft() time.Duration {
+	return q.transport.sender.timeout - q.transport.now().Sub(q.arrival)
 }
 
 // patience returns how long q waits for the API if a stale response would do.

@@ -1,18 +1,27 @@
 // Package upstream caches an existing API. It provides an http.RoundTripper that follows RFC 9111, and a handler that
 // serves through it.
 //
-// Identical concurrent requests are collapsed. If the API fails, a stale response is served. The endpoint catalogue
-// supplies the lifetimes and cache keys that the API does not declare. Misses wait in a fair queue, within the API's
-// rate limits (send.go). Reads are repeated after a passing error. If the API refuses requests (429 or 403), all
-// requests pause, and no client sees the refusal.
+// A request passes through these files:
 //
-// With [Config.Mirror], entries belong to the API's release (release.go, follow.go, mirror.go), and batches are stored
-// by element (batch.go, split.go, join.go).
+//	handler.go    takes it from a client
+//	transport.go  looks in the cache; call.go builds the key from the endpoint catalogue
+//	batch.go      reads the stored elements of a batch; part.go asks for the others, and join.go builds the response
+//	fetch.go      fetches a miss, also after its client has left
+//	send.go       waits for a turn in the queue, and repeats a read after a passing error
+//	together.go   sends GETs that wait together as one POST
+//	exchange.go   makes one attempt; redirect.go follows a moved API, and outcome.go describes a failure
+//	trust.go      decides whether the response may be stored, and what it may replace
+//
+// check.go pings an API that seems to fail. With [Config.Mirror], entries belong to the API's release (mirror.go),
+// which follow.go and release.go keep track of.
 //
 // # Decisions
 //
-// Only a mirror answers a full queue with 429, and sends waiting GETs as one POST (together.go). Both rely on how
-// Ensembl's server and its clients behave. The packages below internal/ explain the pacing and the combining.
+// Only a mirror stores batches by element, answers a full queue with 429, and combines GETs. These rely on how
+// Ensembl's server and its clients behave. The packages below internal/ explain the pacing, the batches and the API's
+// state.
+//
+// If the API refuses requests (429 or 403), all requests pause, and no client sees the refusal.
 //
 // For a path outside the catalogue, the cache key includes the usual content negotiation headers. A response that
 // varies by another header is not stored. This is stricter than RFC 9111 §4.1 and needs no second lookup.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -11,96 +12,78 @@ import (
 
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/tracing"
+	"mirrornet/pkg/upstream/internal/monitor"
 	"mirrornet/pkg/upstream/internal/pace"
 	"mirrornet/pkg/upstream/internal/queue"
 	"mirrornet/pkg/upstream/internal/verdict"
 )
 
-// outcome is the result of one attempt. Unless again is set, it has a response or an error.
-type outcome struct {
-	resp    *http.Response
-	body    []byte // of a buffered job, unless it is too long
-	verdict verdict.Verdict
-	err     error
-	// again means that the job needs another turn, although it has not failed.
-	again bool
-}
-
-func (o outcome) failed() bool { return o.err != nil || o.verdict.Failed() }
-
-func (o outcome) discard() {
-	if o.resp != nil {
-		o.resp.Body.Close()
-	}
-}
-
-// failure returns what the client gets if the last attempt has failed.
-func (o outcome) failure(r *http.Request) (*http.Response, error) {
-	switch {
-	case o.err != nil:
-		return nil, o.err
-	case o.verdict == verdict.DatabaseError:
-		o.discard()
-		return errorResponse(r, http.StatusServiceUnavailable, "the upstream API's database failed; try again", 5), nil
-	case o.verdict == verdict.WrongFormat:
-		o.discard()
-		return errorResponse(r, http.StatusBadGateway, fmt.Sprintf("the upstream API sent something else than was "+
-			"asked for (status %d, type %q); try again", o.resp.StatusCode, o.resp.Header.Get("Content-Type")), 5), nil
-	}
-
-	o.resp.Header.Set("Cache-Control", "no-store")
-	return o.resp, nil
-}
-
-// exchange uses a turn for one request, and judges the response.
+// exchange uses a turn for one request, and tells the monitor how it went.
 func (s *sender) exchange(ctx context.Context, turn *queue.Turn[*job], j *job) outcome {
 	defer s.queue.Leave(turn)
 
-	r, from := s.location.outgoing(ctx, j)
-	resp, err := s.roundTrip(r, j)
-	if err != nil {
-		s.pacer.Finish(turn.Permit, nil, false, time.Now())
-		return s.record(ctx, j, outcome{err: cmp.Or(context.Cause(ctx), err)})
+	ctx, revoke := context.WithCancelCause(ctx)
+	defer context.AfterFunc(turn.Revoked, func() { revoke(queue.ErrAbandoned) })()
+
+	suspect := func() { s.startCheck(j.request.URL, pingEvery) }
+	finish := s.monitor.Sent(j.kind, suspect)
+	o, refused := s.roundTrip(ctx, turn.Permit, j)
+
+	cause := context.Cause(ctx)
+	givenUp := o.err != nil && cause != nil && !errors.Is(cause, context.DeadlineExceeded)
+
+	var seen *monitor.Outcome
+	switch {
+	case refused, o.verdict == verdict.Doubtful:
+		seen = &monitor.Outcome{Endpoint: j.endpoint, NoData: true}
+	case givenUp, o.again:
+	case o.failed():
+		ownFault := o.resp != nil && o.resp.StatusCode == http.StatusInternalServerError
+		seen = &monitor.Outcome{Endpoint: j.endpoint, Failure: o.reason(), OwnFault: ownFault}
+	default:
+		seen = &monitor.Outcome{Endpoint: j.endpoint}
 	}
 
-	refused := s.refuses(ctx, j, resp, turn.Permit.Trial)
-	if s.pacer.Finish(turn.Permit, resp, refused, time.Now()) {
-		s.logPause()
+	needsPing := finish(seen)
+	if needsPing {
+		suspect()
+	}
+
+	if errors.Is(o.err, queue.ErrAbandoned) { // the queue decides whether it gets another turn
+		return outcome{again: true}
+	}
+	return o
+}
+
+// roundTrip sends a request and judges the response. refused means that the API rejects all requests.
+func (s *sender) roundTrip(ctx context.Context, permit *pace.Permit, j *job) (_ outcome, refused bool) {
+	r, from := s.location.outgoing(ctx, j)
+
+	s.sent.Add(1)
+	resp, err := tracing.RoundTrip(s.base, r, "upstream", nil)
+	if err != nil {
+		s.pacer.Finish(permit, nil, false, time.Now())
+		return outcome{err: cmp.Or(context.Cause(ctx), err)}, false
+	}
+
+	refused = s.refuses(j, resp, permit.Trial)
+	pauseChanged := s.pacer.Finish(permit, resp, refused, time.Now())
+	if pauseChanged {
+		s.notePause()
 	}
 	if refused && resp.StatusCode != http.StatusServiceUnavailable {
 		drain(resp)
-		return outcome{again: true}
+		return outcome{again: true}, true
 	}
 
 	followed, err := s.location.follow(j, from, r, resp)
 	if followed || err != nil {
 		drain(resp)
-		if err != nil {
-			s.logger.Warn("cannot follow the API's redirect", "error", err)
-			return outcome{resp: errorResponse(j.request, http.StatusBadGateway, err.Error(), 0)}
-		}
-		return outcome{again: true}
+		return outcome{again: followed, err: err}, false
 	}
 
-	o := judge(ctx, j, resp)
-	if refused { // the pause deals with it
-		return o
-	}
-	return s.record(ctx, j, o)
-}
-
-// roundTrip sends a request. If the API stays silent meanwhile, it starts a check.
-func (s *sender) roundTrip(r *http.Request, j *job) (*http.Response, error) {
-	began := time.Now()
-	watch := time.AfterFunc(suspectSilence, func() {
-		if !s.outage.heardSince(began) {
-			s.startCheck(j)
-		}
-	})
-	defer watch.Stop()
-
-	s.sent.Add(1)
-	return tracing.RoundTrip(s.base, r, "upstream", nil)
+	resp.Request = r
+	return judge(ctx, j, resp), refused
 }
 
 func judge(ctx context.Context, j *job, resp *http.Response) outcome {
@@ -126,7 +109,7 @@ func judge(ctx context.Context, j *job, resp *http.Response) outcome {
 	if j.format != "" {
 		o.verdict = verdict.Of(resp, start, whole, j.format)
 	}
-	if o.verdict == verdict.Doubtful {
+	if o.verdict != verdict.Answer {
 		resp.Header.Set("Cache-Control", "no-store")
 	}
 
@@ -140,7 +123,7 @@ func drain(resp *http.Response) {
 
 // refuses reports whether resp rejects all of this server's requests rather than one. After a 403 for a path outside
 // the catalogue or for a combined POST, it asks for /info/ping to find out.
-func (s *sender) refuses(ctx context.Context, j *job, resp *http.Response, trial bool) bool {
+func (s *sender) refuses(j *job, resp *http.Response, trial bool) bool {
 	switch {
 	case !pace.Refuses(resp):
 		return false
@@ -154,18 +137,25 @@ func (s *sender) refuses(ctx context.Context, j *job, resp *http.Response, trial
 		return true
 	}
 
-	s.ping(ctx, j)
+	s.ping(j.request.URL)
 	_, refusal := s.pacer.Paused()
 	return refusal == http.StatusForbidden
 }
 
-func (s *sender) logPause() {
+// notePause reports that a pause has begun or ended. A server that only enforces its rate limit is not down.
+func (s *sender) notePause() {
 	until, status := s.pacer.Paused()
+
+	reason := ""
+	if !until.IsZero() && status != http.StatusTooManyRequests {
+		reason = fmt.Sprintf("it refuses all requests with status %d", status)
+	}
+	s.monitor.Exclude(monitor.Refusal, reason)
+
 	if until.IsZero() {
 		s.logger.Info("the API accepts requests again")
 		return
 	}
-
 	s.logger.Warn("the API refuses requests; pausing and serving cached responses",
 		"status", status, "until", until.Format(time.RFC3339))
 }

@@ -1,11 +1,11 @@
 package upstream
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"slices"
@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/upstream/internal/monitor"
 )
 
 const (
@@ -25,8 +26,7 @@ const (
 	idleInterval = time.Minute
 	// unknownInterval applies while the server has never answered.
 	unknownInterval = time.Second
-	checkTimeout    = 10 * time.Second
-	// checkPatience is how long a response waits for a check. A server that takes longer counts as down.
+	// checkPatience is how long a response waits for a check.
 	checkPatience = 2 * time.Second
 )
 
@@ -42,9 +42,6 @@ type follower struct {
 	// announcing is set while Changed runs. The check has its result then, and Changed may itself send requests.
 	announcing atomic.Bool
 
-	ctx     context.Context // ends with Close
-	stop    context.CancelFunc
-	checks  sync.WaitGroup
 	voting  sync.Mutex // held while the belief is replaced and Changed runs
 	mu      sync.Mutex // guards the fields below
 	began   time.Time  // of the last check
@@ -53,21 +50,33 @@ type follower struct {
 
 func newFollower(t *Transport, c MirrorConfig) *follower {
 	f := &follower{MirrorConfig: c, transport: t}
-	f.ctx, f.stop = context.WithCancel(context.Background())
-	f.belief.Store(&belief{Release: c.Release, known: c.Release.Name != "" || c.Offline})
+
+	start := belief{Release: c.Release, known: c.Release.Name != "" || c.Offline}
+	if c.Pinned != "" {
+		start.known, start.pinned = true, true
+	}
+	if c.Pinned != "" && c.Release.Name != c.Pinned {
+		start.Release = Release{Name: c.Pinned, Generation: c.Release.Generation}
+	}
+
+	f.belief.Store(&start)
 	return f
 }
 
+// close waits for the checks. The sender has stopped, so no further one starts.
 func (f *follower) close() {
 	f.mu.Lock()
-	f.stop()
+	running := f.running
 	f.mu.Unlock()
 
-	f.checks.Wait()
+	if running != nil {
+		<-running
+	}
 }
 
-// run checks the release until ctx ends.
+// run checks the release and the server until ctx ends.
 func (f *follower) run(ctx context.Context) {
+	s, began := f.transport.sender, time.Now()
 	tick := time.NewTicker(unknownInterval)
 	defer tick.Stop()
 
@@ -78,6 +87,17 @@ func (f *follower) run(ctx context.Context) {
 			interval = f.interval()
 		}
 		f.check(interval)
+
+		// The release comes from the server's memory, so only a ping shows an idle mirror that the database has failed.
+		s.monitor.Refresh()
+		idle := time.Since(began) >= idleInterval && time.Since(s.monitor.HeardData()) >= idleInterval
+		switch {
+		case f.Offline, b.away() != "":
+		case s.monitor.State() != apispec.UpstreamUp:
+			s.startCheck(f.URL, busyInterval)
+		case idle:
+			s.startCheck(f.URL, idleInterval)
+		}
 
 		select {
 		case <-tick.C:
@@ -106,43 +126,34 @@ func (f *follower) check(maxAge time.Duration) <-chan struct{} {
 
 	now := f.transport.now()
 	recent := now.Sub(f.began).Abs() < maxAge
-	if f.running != nil || recent || f.Offline || f.ctx.Err() != nil {
+	if f.running != nil || recent || f.Offline || f.transport.sender.lifetime.Err() != nil {
 		return f.running
 	}
 
 	done := make(chan struct{})
 	f.began, f.running = now, done
-	f.checks.Go(func() {
+	go func() {
 		f.poll()
 
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		f.running = nil
 		close(done)
-	})
+	}()
 	return done
 }
 
-// await is check, and waits for the result for at most checkPatience.
-func (f *follower) await(ctx context.Context, maxAge time.Duration) {
+// await is check, and waits for the result for at most patience.
+func (f *follower) await(ctx context.Context, maxAge, patience time.Duration) {
 	done := f.check(maxAge)
-	if done == nil || f.announcing.Load() {
-		return
-	}
-
-	timer := time.NewTimer(checkPatience)
-	defer timer.Stop()
-
-	select {
-	case <-done:
-	case <-timer.C:
-	case <-ctx.Done():
+	if !f.announcing.Load() {
+		_ = await(ctx, done, patience) // the caller notices the end of ctx itself
 	}
 }
 
-// down reports whether the server is known not to answer.
-func (f *follower) down() bool {
-	if f.Offline || f.failed.Load() {
+// stalled reports whether the last check has failed, or the running one is overdue.
+func (f *follower) stalled() bool {
+	if f.failed.Load() {
 		return true
 	}
 
@@ -153,32 +164,41 @@ func (f *follower) down() bool {
 	return overdue && !f.announcing.Load()
 }
 
+// prompt reports whether the server seems to answer at once, so that an expired response may wait for its renewal.
+func (f *follower) prompt() bool {
+	return !f.Offline && f.transport.sender.monitor.State() == apispec.UpstreamUp && !f.stalled()
+}
+
+// sendsNothing reports whether a request would fail without being sent.
+func (f *follower) sendsNothing() bool {
+	return f.Offline || f.belief.Load().away() != "" || f.transport.sender.monitor.Unreachable()
+}
+
 // poll asks for the release once, or several times if it is in doubt.
 func (f *follower) poll() {
 	for range quickVotes {
 		answer, err := f.ask()
-		if errors.Is(err, errNoReleases) && f.belief.Load().Name == "" {
+		switch {
+		case f.transport.sender.lifetime.Err() != nil:
+			return
+		case errors.Is(err, errNoReleases) && f.Pinned != "":
+			answer, err = Release{Name: apispec.NoRelease}, nil
+		case errors.Is(err, errNoReleases) && f.belief.Load().Name == "":
 			err = nil
 		}
-		if f.ctx.Err() != nil {
+
+		failedBefore := f.failed.Swap(err != nil)
+		if err != nil && !failedBefore {
+			f.transport.logger.Warn("cannot check the release of the upstream server", "error", err)
+		}
+		if err != nil {
 			return
 		}
 
-		f.noteResult(err)
-		if err != nil || !f.vote(answer) {
+		inDoubt := f.vote(answer)
+		if !inDoubt || (f.Pinned != "" && answer.Name != f.Pinned) {
 			return
 		}
-	}
-}
-
-func (f *follower) noteResult(err error) {
-	failedBefore := f.failed.Swap(err != nil)
-
-	switch {
-	case err != nil && !failedBefore:
-		f.transport.logger.Warn("the upstream server does not answer; serving what is stored", "error", err)
-	case err == nil && failedBefore:
-		f.transport.logger.Info("the upstream server answers again")
 	}
 }
 
@@ -191,7 +211,10 @@ func (f *follower) vote(answer Release) (inDoubt bool) {
 	next := old.after(answer, f.transport.now())
 	f.belief.Store(&next)
 
-	if next.disputed && !old.disputed {
+	if next.away() != old.away() {
+		f.transport.sender.monitor.Exclude(monitor.OtherRelease, next.away())
+	}
+	if next.disputed && !old.disputed && !next.pinned {
 		f.transport.logger.Warn("the upstream server's machines disagree about the release; only stored responses are "+
 			"served until they agree", "release", next.Name, "answer", answer.Name)
 	}
@@ -207,33 +230,21 @@ func (f *follower) vote(answer Release) (inDoubt bool) {
 
 // ask gets the release from the server, past the cache.
 func (f *follower) ask() (Release, error) {
-	ctx, cancel := context.WithTimeout(f.ctx, checkTimeout)
-	defer cancel()
+	s := f.transport.sender
 
-	address := url.URL{Scheme: f.URL.Scheme, Host: f.URL.Host, Path: releasePath}
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, address.String(), nil)
+	o, err := s.probe(s.lifetime, func() *job {
+		j := ownJob(f.URL, http.MethodGet, &url.URL{Path: releasePath})
+		j.kind, j.urgent, j.attempts = monitor.Info, true, maxAttempts
+		j.endpoint, j.format = releasePath, apispec.JSON
+		return j
+	})
+	o.discard()
+
+	err = cmp.Or(err, o.error())
 	if err != nil {
 		return Release{}, err
 	}
-	r.Header.Set("Accept", apispec.JSON)
-
-	q, err := f.transport.newCall(r)
-	if err != nil {
-		return Release{}, err
-	}
-	q.probe = true
-
-	resp, err := f.transport.send(ctx, q)
-	if err != nil {
-		return Release{}, err
-	}
-	defer resp.Body.Close()
-
-	text, err := io.ReadAll(io.LimitReader(resp.Body, 1<<20))
-	if err != nil {
-		return Release{}, err
-	}
-	return parseRelease(resp.StatusCode, resp.Header, text)
+	return parseRelease(o.resp.StatusCode, o.resp.Header, o.body)
 }
 
 // parseRelease reads a response to releasePath.

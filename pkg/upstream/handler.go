@@ -32,8 +32,7 @@ type handler struct {
 }
 
 // NewHandler returns a handler that proxies to an API through a Transport. It sends the API's own Host and no
-// cookies. It
-// evaluates conditional and range requests itself.
+// cookies. It evaluates conditional and range requests itself.
 func NewHandler(c HandlerConfig) http.Handler {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
@@ -55,7 +54,7 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.ContentLength == 0 {
 		out.Body = http.NoBody
 	}
-	resp, err := h.Transport.RoundTrip(out)
+	resp, err := h.roundTrip(w, out)
 	if err != nil {
 		h.fail(w, r, err)
 		return
@@ -87,6 +86,18 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if _, err := io.Copy(w, resp.Body); err != nil && r.Context().Err() == nil {
 		panic(http.ErrAbortHandler) // a truncated body must not look complete
 	}
+}
+
+// roundTrip keeps the wait for the API out of the server's write timeout.
+func (h *handler) roundTrip(w http.ResponseWriter, r *http.Request) (*http.Response, error) {
+	server, _ := r.Context().Value(http.ServerContextKey).(*http.Server)
+	if server != nil && server.WriteTimeout > 0 {
+		control := http.NewResponseController(w) // not every writer supports deadlines
+		_ = control.SetWriteDeadline(time.Time{})
+		defer func() { _ = control.SetWriteDeadline(time.Now().Add(server.WriteTimeout)) }()
+	}
+
+	return h.Transport.RoundTrip(r)
 }
 
 func (h *handler) head(w http.ResponseWriter, resp *http.Response) {

@@ -19,13 +19,17 @@ func (b *batch) join() (*store.Response, bool) {
 	lead, age := b.slots[0], time.Duration(0)
 
 	for i, s := range b.slots {
-		results[i], age = s.body, max(age, s.age)
-		if len(lead.body) == 0 || (len(s.body) > 0 && s.age < lead.age) { // the newest may be on probation
+		results[i], age = s.Body, max(age, s.age)
+		if len(lead.Body) == 0 || (len(s.Body) > 0 && s.age < lead.age) { // the newest may be on probation
 			lead = s
 		}
 	}
 
+	status := http.StatusOK
 	text, ok := b.Join(results)
+	if len(lead.Body) == 0 && b.rule.NoResults != "" {
+		status, text, ok = http.StatusNotFound, []byte(b.rule.NoResults), true
+	}
 	if !ok {
 		return nil, false
 	}
@@ -39,15 +43,18 @@ func (b *batch) join() (*store.Response, bool) {
 	}
 
 	b.joinLabels(h)
-	return &store.Response{Status: http.StatusOK, Header: h, Body: store.NewBody(text)}, true
+	return &store.Response{Status: status, Header: h, Body: store.NewBody(text)}, true
 }
 
-// joinLabels sets the headers in which elements differ if the server is itself an origin.
+// joinLabels sets the headers in which elements may differ.
 func (b *batch) joinLabels(h http.Header) {
 	var tags []string
 	seen := map[string]bool{"": true}
 
 	for _, s := range b.slots {
+		if s.header.Get("Cache-Control") == "no-store" {
+			h.Set("Cache-Control", "no-store")
+		}
 		if s.header.Get(apispec.ReleaseField) != h.Get(apispec.ReleaseField) {
 			h.Set(apispec.ReleaseField, b.whole.release.Name)
 		}
@@ -75,7 +82,7 @@ func (b *batch) separately(r *http.Request) *http.Response {
 		if s.age > 0 {
 			h.Set("Age", ageField(s.age))
 		}
-		out.Add(elements.Result{ID: b.IDs[i], BatchOnly: s.batchOnly, Header: h, Body: s.body})
+		out.Add(elements.Result{ID: b.IDs[i], BatchOnly: s.BatchOnly, Header: h, Body: s.Body})
 	}
 
 	h := http.Header{"Content-Type": {elements.MediaType}, "Cache-Control": {"no-store"}}
@@ -100,19 +107,15 @@ func (b *batch) cacheStatus() rfc9111.CacheStatus {
 
 func ageField(d time.Duration) string { return strconv.FormatInt(int64(d/time.Second), 10) }
 
-// missingElements is the error of an offline mirror that lacks a part of a batch.
-type missingElements struct {
-	ids   []string
-	total int
-}
-
-func (e *missingElements) Error() string {
+// missingElements returns the error of an offline mirror that lacks a part of a batch.
+func missingElements(ids []string, total int) *failure {
 	const named = 10
 
-	list := strings.Join(e.ids[:min(len(e.ids), named)], ", ")
-	if len(e.ids) > named {
+	list := strings.Join(ids[:min(len(ids), named)], ", ")
+	if len(ids) > named {
 		list += ", …"
 	}
-	return fmt.Sprintf("%d of %d elements are not in the mirror, which is offline: %s. Add them with origin prefetch.",
-		len(e.ids), e.total, list)
+
+	return &failure{status: http.StatusGatewayTimeout, message: fmt.Sprintf("%d of %d elements are not in the mirror, "+
+		"which is offline: %s. Add them with origin prefetch.", len(ids), total, list)}
 }

@@ -125,6 +125,9 @@ func TestMaxWait(t *testing.T) {
 			if got := get(t, tr, "/thing/x").StatusCode; got != want {
 				t.Errorf("MaxWait %s: %d, want %d", maxWait, got, want)
 			}
+
+			tr.Close()
+			time.Sleep(time.Minute) // the ping ends
 		})
 	}
 }

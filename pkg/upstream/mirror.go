@@ -17,19 +17,25 @@ import (
 )
 
 const (
-	// mirrorStaleAfter replaces staleAfter. It is below the time that an edge gives an origin that seems down.
+	// mirrorStaleAfter replaces staleAfter while the server answers promptly. It is below the time that an edge gives
+	// an origin that seems down.
 	mirrorStaleAfter = 750 * time.Millisecond
 	// doubtWait is how long a miss waits while the release is in doubt.
 	doubtWait = 20 * time.Second
 	doubtPoll = 100 * time.Millisecond
 	// probeAgent is the User-Agent of the edges' health probes.
 	probeAgent = "mirrornet-health"
+
+	changingRelease = "the upstream server is changing its release"
 )
 
 var (
-	errOtherRelease = errors.New("upstream: the release has changed during the request")
-	errInDoubt      = errors.New("upstream: the server's machines disagree about the release")
-	errOffline      = errors.New("upstream: the response is not in the mirror")
+	// errOtherRelease means that the release has changed during a request. Scripts retry only after a 429.
+	errOtherRelease = &failure{http.StatusTooManyRequests, changingRelease, busyInterval}
+	// errInDoubt means that the server's machines disagree about the release.
+	errInDoubt = &failure{http.StatusTooManyRequests, changingRelease, busyInterval}
+	errOffline = &failure{status: http.StatusGatewayTimeout,
+		message: "This request is not in the mirror, which is offline. Add it with origin prefetch."}
 )
 
 // MirrorConfig makes a [Transport] the mirror of one Ensembl REST server. Its entries then belong to a release and
@@ -46,20 +52,6 @@ type MirrorConfig struct {
 	Pinned string
 }
 
-// Status returns what a mirror knows of its server. The owner of the store adds the stored answers.
-func (t *Transport) Status() apispec.UpstreamStatus {
-	stats := t.QueueStats()
-	status := apispec.UpstreamStatus{State: apispec.UpstreamUp, Waiting: stats.Waiting}
-
-	switch {
-	case t.mirror != nil && t.mirror.Offline:
-		status.State = apispec.UpstreamOffline
-	case stats.Down || t.Down():
-		status.State, status.Reason = apispec.UpstreamDown, "it does not answer"
-	}
-	return status
-}
-
 // Release returns the release that a mirror serves.
 func (t *Transport) Release() Release {
 	if t.mirror == nil {
@@ -68,13 +60,10 @@ func (t *Transport) Release() Release {
 	return t.mirror.belief.Load().Release
 }
 
-// Down reports whether a mirror is offline, or its last check of the release got no answer.
-func (t *Transport) Down() bool { return t.mirror != nil && t.mirror.down() }
-
 // CheckRelease makes a mirror ask for the release now. It waits for the result for at most two seconds.
 func (t *Transport) CheckRelease(ctx context.Context) {
 	if t.mirror != nil {
-		t.mirror.await(ctx, 0)
+		t.mirror.await(ctx, 0, checkPatience)
 	}
 }
 
@@ -82,13 +71,6 @@ func (t *Transport) CheckRelease(ctx context.Context) {
 func (t *Transport) FollowRelease(ctx context.Context) {
 	if t.mirror != nil {
 		t.mirror.run(ctx)
-	}
-}
-
-// Close ends a mirror's checks.
-func (t *Transport) Close() {
-	if t.mirror != nil {
-		t.mirror.close()
 	}
 }
 
@@ -104,17 +86,19 @@ func (t *Transport) serveMirror(r *http.Request, q *call) (*http.Response, error
 	}
 
 	resp, err := t.serve(r, q)
-	for errors.Is(err, errOtherRelease) && t.now().Before(q.deadline) {
+	for errors.Is(err, errOtherRelease) && q.timeLeft() > 0 {
 		q = q.again()
 		resp, err = t.serve(r, q)
 	}
 
-	if (err != nil || httpcache.Unusable(resp.StatusCode)) && q.asksForKnownRelease() {
+	own := q.ownAnswer(resp, err)
+	if own != "" {
 		if err == nil {
 			resp.Body.Close()
 		}
-		resp, err = ownResponse(r, `{"releases":[`+q.release.Name+`]}`), nil
+		resp, err = ownResponse(r, own), nil
 	}
+	t.sender.monitor.CountResponse(err == nil && !httpcache.Unusable(resp.StatusCode))
 
 	if err != nil {
 		resp, err = failed(r, err)
@@ -125,11 +109,19 @@ func (t *Transport) serveMirror(r *http.Request, q *call) (*http.Response, error
 	return resp, err
 }
 
-// asksForKnownRelease reports whether the checks of the release have already got the response to q.
-func (q *call) asksForKnownRelease() bool {
-	onlyRelease := q.release.Name != "" && len(q.release.Others) == 0
-	asks := q.endpoint != nil && q.endpoint.Path == releasePath && q.canonical.Request.Format == apispec.JSON
-	return onlyRelease && asks
+// ownAnswer returns the JSON that replaces a failed response, or "". A mirror knows its release, and an offline one is
+// as alive as it is meant to be.
+func (q *call) ownAnswer(resp *http.Response, err error) string {
+	answered := err == nil && !httpcache.Unusable(resp.StatusCode)
+
+	switch {
+	case answered, q.endpoint == nil, q.canonical.Request.Format != apispec.JSON:
+	case q.endpoint.Path == releasePath && q.release.Name != "":
+		return q.release.list()
+	case q.endpoint.Path == pingPath && q.transport.mirror.Offline:
+		return `{"ping":1}`
+	}
+	return ""
 }
 
 // ownResponse returns JSON that does not come from the server or the store.
@@ -141,7 +133,7 @@ func ownResponse(r *http.Request, text string) *http.Response {
 // again returns a copy of q under the current release. A fetch may still use q.
 func (q *call) again() *call {
 	next := &call{transport: q.transport, request: q.request, endpoint: q.endpoint, callback: q.callback,
-		deadline: q.deadline, canonical: q.canonical, release: q.transport.Release()}
+		arrival: q.arrival, canonical: q.canonical, release: q.transport.Release()}
 	next.Request = httpcache.Request{Method: q.Method, ClientHeader: q.ClientHeader, Backend: next, ShareErrors: true,
 		Policy: q.Policy, Body: q.Body, KeyHeaders: q.KeyHeaders}
 	next.setKey(q.name)
@@ -158,7 +150,7 @@ func (q *call) setKey(name string) {
 	}
 
 	t.cache.SetKey(&q.Request, q.keyOf(name))
-	q.Lasting, q.OriginsDown = true, t.mirror.down()
+	q.Lasting, q.OriginsDown = true, !t.mirror.prompt()
 
 	directives := strings.Join(q.ClientHeader["Cache-Control"], ",")
 	q.NoFallback = strings.Contains(directives, httpcache.NoFallbackDirective)
@@ -198,12 +190,18 @@ func (q *call) awaitRelease(ctx context.Context) error {
 		return nil
 	case f.Offline:
 		return errOffline
-	case !f.belief.Load().known:
-		f.await(ctx, unknownInterval)
+	case !f.belief.Load().known && f.failed.Load():
+		f.await(ctx, unknownInterval, checkPatience)
+	case !f.belief.Load().known: // a slow server is worth the wait, because no response can be stored without it
+		f.await(ctx, unknownInterval, q.timeLeft())
 	}
 
 	limit := time.Now().Add(doubtWait)
 	for f.belief.Load().inDoubt {
+		away := f.belief.Load().away()
+		if away != "" {
+			return &failure{http.StatusServiceUnavailable, "the upstream API is away: " + away, idleInterval}
+		}
 		if time.Now().After(limit) {
 			return errInDoubt
 		}
@@ -232,13 +230,19 @@ func (q *call) checkRelease(ctx context.Context, resp *http.Response, text []byt
 	named := h.Get(apispec.ReleaseField)
 	foreign := named != "" && !q.release.has(named)
 
+	// A pinned mirror would keep another release's response for ever, so it waits for a slow check too.
+	pinned, patience := f.Pinned != "", checkPatience
+	if pinned {
+		patience = q.timeLeft()
+	}
+
 	switch {
-	case q.showsOtherRelease(resp, text):
-		f.await(ctx, 0)
+	case q.showsOtherRelease(resp, text), foreign && pinned:
+		f.await(ctx, 0, patience)
 	case foreign:
-		f.await(ctx, unknownInterval)
-	case f.belief.Load().known && !f.down():
-		f.await(ctx, f.interval())
+		f.await(ctx, unknownInterval, patience)
+	case pinned, f.belief.Load().known && !f.stalled():
+		f.await(ctx, f.interval(), patience)
 	}
 
 	b := f.belief.Load()
@@ -247,7 +251,7 @@ func (q *call) checkRelease(ctx context.Context, resp *http.Response, text []byt
 	}
 
 	switch {
-	case foreign, !b.known:
+	case foreign, !b.known, pinned && f.failed.Load():
 		h.Set("Cache-Control", "no-store") // no cache can tell under which release to keep it
 	case resp.StatusCode == http.StatusOK && q.transport.now().Before(b.probationUntil) && q.isLongLived():
 		h.Set("Cache-Control", probationFreshness)
@@ -270,21 +274,4 @@ func (q *call) showsOtherRelease(resp *http.Response, text []byte) bool {
 	}
 	q.transport.mirror.vote(answer)
 	return true
-}
-
-// mirrorFailure returns the response for one of a mirror's errors, or nil.
-func mirrorFailure(r *http.Request, err error) *http.Response {
-	var missing *missingElements
-
-	switch {
-	case errors.As(err, &missing):
-		return errorResponse(r, http.StatusGatewayTimeout, missing.Error(), 0)
-	case errors.Is(err, errOffline):
-		return errorResponse(r, http.StatusGatewayTimeout,
-			"This request is not in the mirror, which is offline. Add it with origin prefetch.", 0)
-	case errors.Is(err, errInDoubt), errors.Is(err, errOtherRelease): // scripts retry only 429
-		return errorResponse(r, http.StatusTooManyRequests,
-			"The upstream server is changing its release. Try again later.", int(busyInterval/time.Second))
-	}
-	return nil
 }

@@ -257,7 +257,7 @@ func TestMirrorOutlastsAnOutage(t *testing.T) {
 					l.Errorf("a purged response got %d", w.Code)
 				}
 				l.want(l.lookUp("A", "Cache-Control", "no-cache"), "115")
-				l.wantAsked("A unknown B unknown")
+				l.wantAsked("A unknown B unknown unknown")
 			})
 		})
 	}
@@ -298,61 +298,18 @@ func TestMirrorSplitsBatches(t *testing.T) {
 		if err != nil || len(results) != 2 || results[0].BatchOnly || !results[1].BatchOnly {
 			l.Errorf("an edge got %+v, %v", results, err)
 		}
-		l.wantAsked("A B unknown C")
+		l.wantAsked("A B unknown unknown C")
 	})
 }
 
-func TestSplit(t *testing.T) {
-	list := &apispec.Elements{Join: apispec.JoinList}
-	named := &apispec.Elements{Join: apispec.JoinObject, NameField: "name"}
-
-	for _, c := range []struct {
-		path       string
-		declared   *apispec.Elements
-		text, want string // want has the portions of a and b; ? marks a guess, and ! one that is no GET's response
-	}{
-		{"/sequence/id", list, `[{"query":"b"}]`, `|{"query":"b"}|`},
-		{"/sequence/id", list, `[{"query":"a"},{"query":"a"}]`, `![{"query":"a"},{"query":"a"}]||`},
-		{"/sequence/id", list, `{"error":"x"}`, ""},
-		{"/vep/{species}/id", list, `[{"input":"a"}]`, `[{"input":"a"}]||`},
-		{"/archive/id", list, `[{"id":"a"},{"id":"a"}]`, ""},
-		{"/archive/id", list, `[{"id":"c"}]`, ""},
-		{"/archive/id", list, `null`, "||"},
-		{"/variation/{species}", named, `{"a":{},"c":{"name":"c"}}`, `{}|?{"name":"c"}|`},
-		{"/variation/{species}", named, `{"a":{}}`, `{}|?|`},
-		{"/variation/{species}", named, `{}`, `||`},
-		{"/variation/{species}", named, `{"error":"x"}`, ""},
-	} {
-		got := ""
-		portions, ok := splitRules[c.path].split(c.declared, []string{"a", "b"}, []byte(c.text))
-		for _, p := range portions {
-			got += map[bool]string{true: "?"}[p.guessed] + map[bool]string{true: "!"}[p.batchOnly] + string(p.body) + "|"
-		}
-
-		if ok != (c.want != "") || (ok && got != c.want) {
-			t.Errorf("%s %s: got %s, %v", c.path, c.text, got, ok)
-		}
-	}
-}
-
-func FuzzMirrorResponses(f *testing.F) {
-	for _, seed := range []string{`{"releases":[115]}`, `{"a":{},"c":null}`, `[{"query":"a"},1]`} {
+func FuzzParseRelease(f *testing.F) {
+	for _, seed := range []string{`{"releases":[115]}`, `{"releases":[0,"x"]}`, `{"error":"x"}`} {
 		f.Add([]byte(seed))
 	}
 
 	f.Fuzz(func(t *testing.T, text []byte) {
 		if r, err := parseRelease(http.StatusOK, http.Header{}, text); err == nil && r.Name == "" {
 			t.Error("a release without a name")
-		}
-
-		for _, join := range []apispec.Join{apispec.JoinList, apispec.JoinObject} {
-			declared := &apispec.Elements{Join: join, NameField: "name"}
-			portions, _ := splitRules["/sequence/id"].split(declared, []string{"a", "b"}, text)
-			for _, p := range portions {
-				if len(p.body) > 0 && !json.Valid(p.body) {
-					t.Errorf("invalid JSON %s", p.body)
-				}
-			}
 		}
 	})
 }

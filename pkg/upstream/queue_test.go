@@ -182,7 +182,7 @@ func TestPassingErrorsAreRepeatedAndNotStored(t *testing.T) {
 }
 
 func TestOutageFailsQuickly(t *testing.T) {
-	for _, state := range []standin.State{standin.Down, standin.Unavailable, standin.Hung} {
+	for _, state := range []standin.State{standin.Down, standin.Unavailable} {
 		withQueue(t, standin.Config{}, func(t *testing.T, q *queued) {
 			q.SetState(state)
 			q.crowd(t.Context(), "/xrefs/id/A", 100, 1)

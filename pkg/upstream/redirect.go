@@ -23,16 +23,30 @@ type site struct {
 	expires              time.Time // zero if it is permanent
 }
 
-// location follows the redirects with which a whole API moves, as Ensembl's archives do. Such a redirect keeps the
-// request's path. Any other redirect is the response to its request.
+// location follows the redirects with which an API or a part of it moves, as Ensembl's archives do. Such a redirect
+// keeps the request's path. Any other redirect is the response to its request.
+//
+// A redirect speaks only of its own request (RFC 9110 §15.4.9), but following each one would double the requests to an
+// archive. So an endpoint's redirect is remembered for that endpoint. A mirror also requires that the check of the
+// release has led to the same place, which shows that the whole API has moved.
 type location struct {
 	prefix string // as configured
+	mirror bool
 
 	mu    sync.Mutex
-	moved map[string]site // by the scheme and host that requests name
+	moved map[route]site
 }
 
-func (j *job) authority() string { return j.request.URL.Scheme + "://" + j.request.URL.Host }
+// route is an endpoint of the server that requests name.
+type route struct{ authority, endpoint string }
+
+func (j *job) route() route {
+	return route{j.request.URL.Scheme + "://" + j.request.URL.Host, j.endpoint}
+}
+
+func isPermanent(status int) bool {
+	return status == http.StatusMovedPermanently || status == http.StatusPermanentRedirect
+}
 
 // siteOf returns where a job goes next.
 func (l *location) siteOf(j *job) site {
@@ -43,12 +57,20 @@ func (l *location) siteOf(j *job) site {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	moved, known := l.moved[j.authority()]
+	moved, known := l.moved[j.route()]
 	if known && (moved.expires.IsZero() || time.Now().Before(moved.expires)) {
 		return moved
 	}
 
 	return site{scheme: j.request.URL.Scheme, host: j.request.URL.Host, prefix: l.prefix}
+}
+
+// remembers reports whether later jobs for j's endpoint go where j was redirected.
+func (l *location) remembers(j *job) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	return l.moved[j.route()] == *j.site
 }
 
 // forget lets the configured server say again where the API is.
@@ -88,8 +110,7 @@ func (l *location) outgoing(ctx context.Context, j *job) (*http.Request, site) {
 
 // follow reports whether resp moves the API. If so, the job's next attempt goes there.
 func (l *location) follow(j *job, from site, sent *http.Request, resp *http.Response) (bool, error) {
-	status := resp.StatusCode
-	permanent := status == http.StatusMovedPermanently || status == http.StatusPermanentRedirect
+	status, permanent := resp.StatusCode, isPermanent(resp.StatusCode)
 	if !permanent && status != http.StatusFound && status != http.StatusTemporaryRedirect {
 		return false, nil
 	}
@@ -109,11 +130,12 @@ func (l *location) follow(j *job, from site, sent *http.Request, resp *http.Resp
 	j.hops++
 	switch {
 	case from.scheme == "https" && target.Scheme == "http":
-		return false, fmt.Errorf("the upstream API redirects from HTTPS to http://%s%s; "+
-			"configure that address if you trust it", target.Host, prefix)
+		return false, &failure{status: http.StatusBadGateway, message: fmt.Sprintf("the upstream API redirects from "+
+			"HTTPS to http://%s%s; configure that address if you trust it", target.Host, prefix)}
 	case j.hops > maxHops:
 		l.forget()
-		return false, fmt.Errorf("the upstream API redirects more than %d times", maxHops)
+		return false, &failure{status: http.StatusBadGateway,
+			message: fmt.Sprintf("the upstream API redirects more than %d times", maxHops)}
 	}
 
 	to := site{scheme: target.Scheme, host: target.Host, prefix: prefix, expires: from.expires}
@@ -123,18 +145,24 @@ func (l *location) follow(j *job, from site, sent *http.Request, resp *http.Resp
 
 	j.site = &to
 	if j.endpoint != "" { // another path may have moved by itself
-		l.remember(j.authority(), to)
+		l.remember(j.route(), to)
 	}
 
 	return true, nil
 }
 
-func (l *location) remember(authority string, to site) {
+func (l *location) remember(r route, to site) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	if l.moved == nil {
-		l.moved = map[string]site{}
+	api := l.moved[route{r.authority, releasePath}]
+	withAPI := api.scheme == to.scheme && api.host == to.host && api.prefix == to.prefix
+	if l.mirror && r.endpoint != releasePath && !withAPI {
+		return
 	}
-	l.moved[authority] = to
+
+	if l.moved == nil {
+		l.moved = map[route]site{}
+	}
+	l.moved[r] = to
 }

@@ -128,7 +128,10 @@ func TestHangingAPI(t *testing.T) {
 		api := &refusing{}
 		api.hangs.Store(true)
 		u, _ := url.Parse("http://api.test")
-		h := NewHandler(HandlerConfig{URL: u, Transport: New(Config{Base: api, Catalogue: index(t)})})
+		transport := New(Config{Base: api, Catalogue: index(t)})
+		defer transport.Close()
+
+		h := NewHandler(HandlerConfig{URL: u, Transport: transport})
 		var clients sync.WaitGroup
 		for _, target := range []string{"/thing/x", "/thing/x", "/other", "/thing/y"} {
 			for _, method := range []string{"GET", "POST", "DELETE"} {

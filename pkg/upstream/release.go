@@ -1,8 +1,11 @@
 package upstream
 
 import (
+	"encoding/json"
+	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -34,6 +37,21 @@ func (r Release) sameData(other Release) bool { return r.Name == other.Name && r
 
 func (r Release) has(name string) bool { return name == r.Name || slices.Contains(r.Others, name) }
 
+// list returns the response to releasePath. A release without a number is 0.
+func (r Release) list() string {
+	var numbers []int
+	for _, name := range append([]string{r.Name}, r.Others...) {
+		number, err := strconv.Atoi(name)
+		if err == nil || name == r.Name {
+			numbers = append(numbers, number)
+		}
+	}
+	slices.Sort(numbers)
+
+	text, _ := json.Marshal(map[string][]int{"releases": numbers}) // numbers cannot fail
+	return string(text)
+}
+
 // label names the release in a response's header, unless the server has done so.
 func (r Release) label(h http.Header) {
 	if r.Name == "" {
@@ -59,6 +77,9 @@ type belief struct {
 	disputed       bool // the answers have differed from each other
 	probationUntil time.Time
 
+	pinned bool   // the name of the release never changes
+	other  string // the release that the server of a pinned mirror has named; the doubt lasts until it names the right one
+
 	// The latest run of equal answers.
 	candidate Release
 	votes     int
@@ -72,6 +93,9 @@ func (b belief) after(answer Release, now time.Time) belief {
 	switch {
 	case !b.known:
 		return belief{Release: answer, known: true}
+	case b.pinned && answer.Name != b.Name:
+		b.inDoubt, b.disputed, b.other, b.candidate = true, true, answer.Name, answer
+		return b
 	case !b.inDoubt && answer.sameData(b.Release):
 		b.Release = answer
 		return b
@@ -92,13 +116,22 @@ func (b belief) after(answer Release, now time.Time) belief {
 		return b
 	}
 
-	next := belief{Release: answer, known: true, probationUntil: b.probationUntil}
+	next := belief{Release: answer, known: true, pinned: b.pinned, probationUntil: b.probationUntil}
 	next.Generation = b.Generation
 	if !answer.sameData(b.Release) {
 		next.Generation++ // the old entries stay unused after a rollback, because the last of them may be of this release
 		next.probationUntil = now.Add(probationTime)
 	}
 	return next
+}
+
+// away says why the server of a pinned mirror is of no use, or returns "".
+func (b belief) away() string {
+	if b.other == "" {
+		return ""
+	}
+
+	return fmt.Sprintf("it has release %.20s, and the mirror is pinned to %s", b.other, b.Name)
 }
 
 // precedes compares release numbers.

@@ -31,7 +31,7 @@ func (t *Transport) reply(r *http.Request, q *call, res httpcache.Result) *http.
 		}
 	}
 	h.Set("Cache-Status", cacheStatus(res).String())
-	if res.FromStore || res.Collapsed { // a shared fetch may have begun before an edge's purge
+	if res.FromStore || res.Collapsed || q.predates(s) { // a shared fetch may have begun before an edge's purge
 		h.Set("Age", strconv.FormatInt(int64(rfc9111.CurrentAge(httpcache.ForRules(s), t.now())/time.Second), 10))
 	}
 	resp := &http.Response{StatusCode: s.Status, Status: fmt.Sprintf("%d %s", s.Status, http.StatusText(s.Status)),
@@ -47,6 +47,11 @@ func (t *Transport) reply(r *http.Request, q *call, res httpcache.Result) *http.
 		resp.Body = http.NoBody
 	}
 	return resp
+}
+
+// predates reports whether a response comes from a fetch that began before q arrived.
+func (q *call) predates(s *store.Response) bool {
+	return !s.RequestTime.IsZero() && s.RequestTime.Before(q.arrival)
 }
 
 func cacheStatus(res httpcache.Result) rfc9111.CacheStatus {
@@ -65,18 +70,13 @@ func cacheStatus(res httpcache.Result) rfc9111.CacheStatus {
 	return cs
 }
 
-// failed turns a *busy error or a mirror's error into a response. It returns other errors unchanged.
+// failed turns a *failure into a response. It returns other errors unchanged.
 func failed(r *http.Request, err error) (*http.Response, error) {
-	resp := mirrorFailure(r, err)
-	if resp != nil {
-		return resp, nil
-	}
-
-	var b *busy
-	if !errors.As(err, &b) {
+	var f *failure
+	if !errors.As(err, &f) {
 		return nil, err
 	}
-	return b.response(r), nil
+	return f.response(r), nil
 }
 
 // errorResponse builds a JSON error response.

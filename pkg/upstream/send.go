@@ -18,13 +18,16 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/rfc9111"
-	"mirrornet/pkg/upstream/internal/combine"
+	"mirrornet/pkg/upstream/internal/batches"
+	"mirrornet/pkg/upstream/internal/monitor"
 	"mirrornet/pkg/upstream/internal/pace"
 	"mirrornet/pkg/upstream/internal/queue"
 )
 
 const (
-	// DefaultMaxWait is a mirror's default of [Config.MaxWait]. It leaves the API some of an edge's 30 s.
+	// DefaultTimeout is a mirror's default of [Config.Timeout]. A batch of variants can take the server minutes.
+	DefaultTimeout = 10 * time.Minute
+	// DefaultMaxWait is a mirror's default of [Config.MaxWait].
 	DefaultMaxWait = 20 * time.Second
 	// plainMaxWait is the default without [Config.Mirror].
 	plainMaxWait = 2 * time.Second
@@ -42,13 +45,18 @@ type sender struct {
 	index   *apispec.Index // may be nil
 	mirror  bool           // the API and its clients behave as Ensembl's do
 	maxWait time.Duration
+	timeout time.Duration
 	logger  *slog.Logger
+
+	lifetime context.Context // ends with [Transport.Close]
+	stop     context.CancelFunc
 
 	pacer    *pace.Pacer
 	queue    *queue.Queue[*job]
 	location location
-	outage   outage
-	batches  batches
+	monitor  *monitor.Monitor
+	pings    pings
+	posts    postRecords
 
 	sent, combined, retried, turnedAway atomic.Uint64
 }
@@ -57,69 +65,24 @@ func newSender(c Config) *sender {
 	s := &sender{base: c.Base, index: c.Catalogue, mirror: c.Mirror != nil,
 		logger: cmp.Or(c.Logger, slog.New(slog.DiscardHandler))}
 
-	maxWait, places, newPacer := plainMaxWait, math.MaxInt32/2, pace.NewTrusting
+	s.lifetime, s.stop = context.WithCancel(context.Background())
+	s.monitor = monitor.New(s.logger)
+
+	maxWait, timeout, places, newPacer := plainMaxWait, FetchTime, math.MaxInt32/2, pace.NewTrusting
 	if s.mirror {
-		maxWait, places, newPacer = DefaultMaxWait, DefaultMaxConcurrent, pace.New
+		maxWait, timeout, places, newPacer = DefaultMaxWait, DefaultTimeout, DefaultMaxConcurrent, pace.New
 	}
 
-	s.maxWait, s.pacer = cmp.Or(c.MaxWait, maxWait), newPacer(c.PerSecond)
+	s.maxWait, s.timeout, s.pacer = cmp.Or(c.MaxWait, maxWait), cmp.Or(c.Timeout, timeout), newPacer(c.PerSecond)
 	s.queue = queue.New[*job](s.pacer, cmp.Or(c.MaxConcurrent, places))
-	s.location.prefix = strings.TrimSuffix(c.Prefix, "/")
-	s.batches.off = c.NoCombine || !s.mirror
+	s.location.prefix, s.location.mirror = strings.TrimSuffix(c.Prefix, "/"), s.mirror
+	s.posts.off = c.NoCombine || !s.mirror
 
 	if s.base == nil {
-		s.base = keepingConnections(cmp.Or(c.MaxConcurrent, DefaultMaxConcurrent))
+		s.base = defaultBase(cmp.Or(c.MaxConcurrent, DefaultMaxConcurrent))
 	}
 
 	return s
-}
-
-// keepingConnections returns http.DefaultTransport with room for n idle connections to the API.
-func keepingConnections(n int) http.RoundTripper {
-	standard, ok := http.DefaultTransport.(*http.Transport)
-	if !ok {
-		return http.DefaultTransport
-	}
-
-	own := standard.Clone()
-	own.MaxIdleConnsPerHost = n
-	return own
-}
-
-// QueueStats describes the requests between a [Transport]'s cache and the API.
-type QueueStats struct {
-	Waiting    int    // in the queue now
-	Down       bool   // the API fails, so requests are not sent
-	Sent       uint64 // requests to the API
-	Combined   uint64 // GETs that were answered from a shared POST
-	Retried    uint64 // requests to the API that failed and were repeated
-	TurnedAway uint64 // requests that found the queue full
-}
-
-// QueueStats returns the state of the queue, and its counts since the start.
-func (t *Transport) QueueStats() QueueStats {
-	s := t.sender
-	return QueueStats{Waiting: s.queue.Waiting(), Down: s.outage.isDown(), Sent: s.sent.Load(),
-		Combined: s.combined.Load(), Retried: s.retried.Load(), TurnedAway: s.turnedAway.Load()}
-}
-
-// PausedUntil returns the end of the pause that follows a refusal by the API, or zero.
-func (t *Transport) PausedUntil() time.Time {
-	until, _ := t.sender.pacer.Paused()
-	return until
-}
-
-// busy is the error for a request that cannot be sent yet.
-type busy struct {
-	status     int
-	reason     string
-	retryAfter time.Duration
-}
-
-func (b *busy) Error() string { return "upstream: " + b.reason }
-
-func (b *busy) response(r *http.Request) *http.Response {
-	return errorResponse(r, b.status, b.reason+"; try again later", int((b.retryAfter+time.Second-1)/time.Second))
 }
 
 // job is a request on its way to the API, through all its attempts.
@@ -131,8 +94,10 @@ type job struct {
 	format   string // that the response must have, or "" if unknown
 	buffered bool   // the response's body is read as part of the attempt
 	attempts int    // at most
+	kind     monitor.Kind
 	urgent   bool
-	renewal  bool // the client can get a stored response
+	renewal  bool            // the client can get a stored response
+	interest *queue.Interest // nil if the job ends with its context
 	arrival  time.Time
 	queued   time.Duration // the time that it has spent in the queue
 
@@ -140,53 +105,65 @@ type job struct {
 	hops int
 
 	combined    bool             // it is the POST for other jobs
-	element     *combine.Element // nil if it goes alone
+	element     *batches.Element // nil if it goes alone
 	group       string
 	failedPosts int
 	share       chan share // receives its part of a combined request
 }
 
-// send sends a request when its turn comes, and repeats it after a passing error. It returns a *busy error if the turn
-// would come too late, or the API is down. A failure is never returned as a storable response.
-func (t *Transport) send(ctx context.Context, q *call) (*http.Response, error) {
-	j, err := t.sender.newJob(q)
+// send sends r, the request of a call, when its turn comes, and repeats it after a passing error. The outcome has a
+// response, which may be the API's own 5xx. Other failures are errors.
+func (s *sender) send(ctx context.Context, q *call, r *http.Request, interest *queue.Interest) (outcome, error) {
+	j, err := s.newJob(q, r)
 	if err != nil {
-		return nil, err
+		return outcome{}, err
+	}
+	j.interest = interest
+
+	o, err := s.run(ctx, j)
+	if err != nil {
+		return outcome{}, err
+	}
+	if o.verdict.Failed() {
+		o.resp.Header.Set("Cache-Control", "no-store")
 	}
 
-	waiting, leave := context.WithCancel(ctx)
-	defer leave()
+	return o, o.error()
+}
 
-	// A client that gets the stored response leaves early, but that response still needs renewal.
-	if q.abandoned != nil && !j.renewal {
-		go func() {
-			select {
-			case <-q.abandoned:
-				leave()
-			case <-waiting.Done():
-			}
-		}()
+// limit returns a context that ends after a timeout, or with the sender. Calling arrived lifts the timeout, so that a
+// long body can stream at the client's pace.
+func (s *sender) limit(ctx context.Context, timeout time.Duration) (_ context.Context, arrived, cancel func()) {
+	ctx, end := context.WithCancelCause(ctx)
+	timer := time.AfterFunc(timeout, func() { end(context.DeadlineExceeded) })
+	release := context.AfterFunc(s.lifetime, func() { end(nil) })
+
+	cancel = func() {
+		timer.Stop()
+		release()
+		end(nil)
 	}
-
-	return t.sender.run(ctx, waiting, j)
+	return ctx, func() { timer.Stop() }, cancel
 }
 
-// revalidates reports whether the cache has a response that it can serve if the call fails.
-func revalidates(q *call) bool {
-	return q.endpoint != nil && !q.NoFallback && q.request.Header.Get("If-None-Match") != ""
-}
+func (s *sender) newJob(q *call, r *http.Request) (*job, error) {
+	revalidates := q.endpoint != nil && !q.NoFallback && r.Header.Get("If-None-Match") != ""
+	j := &job{request: r, body: q.Body, attempts: 1, arrival: time.Now(), buffered: q.Key != "" || q.endpoint != nil,
+		renewal: revalidates || (q.part != nil && q.part.renewal)}
 
-func (s *sender) newJob(q *call) (*job, error) {
-	r := q.request
-	j := &job{request: r, body: q.Body, attempts: 1, urgent: q.probe, renewal: revalidates(q), arrival: time.Now(),
-		buffered: q.Key != "" || q.endpoint != nil || q.probe}
+	switch {
+	case r.Method != http.MethodGet:
+		j.kind = monitor.Batch
+	case q.endpoint == nil || strings.HasPrefix(q.endpoint.Path, "/info/"):
+		j.kind = monitor.Info
+	}
 
 	repeatable := r.Method == http.MethodGet || r.Method == http.MethodHead || q.endpoint != nil
 	if repeatable && !j.renewal {
 		j.attempts = maxAttempts
 	}
 
-	if s.index != nil && (q.endpoint != nil || q.probe) {
+	if q.endpoint != nil {
 		s.describe(j)
 	}
 
@@ -202,11 +179,11 @@ func (s *sender) describe(j *job) {
 	}
 
 	j.endpoint, j.format = resolved.Endpoint.ID, resolved.Format
-	if r.Method != http.MethodGet || j.urgent {
+	if r.Method != http.MethodGet {
 		return
 	}
 
-	j.element = combine.ElementOf(resolved)
+	j.element = batches.ElementOf(resolved)
 	if j.element != nil {
 		j.group, j.share = j.element.Group, make(chan share, 1)
 	}
@@ -245,58 +222,60 @@ func rejoin(start []byte, rest io.ReadCloser) io.ReadCloser {
 	}{io.MultiReader(bytes.NewReader(start), rest), rest}
 }
 
-// run makes a job's attempts. The end of waiting stops it between attempts, and the end of ctx also during one.
-func (s *sender) run(ctx, waiting context.Context, j *job) (*http.Response, error) {
+// run makes a job's attempts, and returns the outcome of the last one. An error means that the job got no turn.
+func (s *sender) run(ctx context.Context, j *job) (outcome, error) {
 	allowance := s.maxWait
 	lastRetry := j.arrival.Add(s.maxWait + s.maxWait/4)
 
 	for failures := 0; ; {
-		o, err := s.attempt(ctx, waiting, j, allowance-j.queued)
+		o, err := s.attempt(ctx, j, allowance-j.queued)
 		if err != nil {
-			return nil, err
+			return outcome{}, err
 		}
 		allowance = s.maxWait + s.maxWait/4 // a job that has had a turn should not lose its work
 
 		switch {
 		case o.again && j.oneShot:
-			return nil, s.turnAway(time.Second)
+			return outcome{}, s.turnAway(time.Second)
 		case o.again:
 			continue
 		case !o.failed():
-			return o.resp, nil
+			return o, nil
 		}
 
+		// A slow server may use up the time for retries with the first attempt.
 		failures++
 		wait := o.backOff(failures)
-		inTime := time.Now().Add(wait).Before(lastRetry) && waiting.Err() == nil
-		if failures >= j.attempts || !inTime || !s.outage.worthRetrying(j.endpoint) {
-			return o.failure(j.request)
+		inTime := time.Now().Add(wait).Before(lastRetry) || (failures == 1 && wait <= firstBackOff)
+		maySucceed := ctx.Err() == nil && !o.final() && s.monitor.WorthRetrying(j.endpoint)
+		if failures >= j.attempts || !inTime || !maySucceed {
+			return o, nil
 		}
 
 		o.discard()
 		s.retried.Add(1)
-		if err := s.rest(waiting, wait); err != nil {
-			return nil, err
+		if err := s.rest(ctx, wait); err != nil {
+			return outcome{}, err
 		}
 	}
 }
 
 // attempt waits at most patience for a turn. It then sends the job, alone or with others.
-func (s *sender) attempt(ctx, waiting context.Context, j *job, patience time.Duration) (outcome, error) {
+func (s *sender) attempt(ctx context.Context, j *job, patience time.Duration) (outcome, error) {
 	if !j.urgent {
-		if err := s.admit(waiting, j); err != nil {
+		if err := s.admit(ctx, j); err != nil {
 			return outcome{}, err
 		}
 	}
 
 	began := time.Now()
 	place := queue.Request[*job]{Value: j, Client: turns.ClientFrom(ctx), Urgent: j.urgent, Background: j.renewal,
-		Arrival: j.arrival, Deadline: began.Add(patience), GroupLimit: s.batches.limit(j)}
+		Interest: j.interest, Arrival: j.arrival, Deadline: began.Add(patience), GroupLimit: s.posts.limit(j)}
 	if place.GroupLimit > 1 {
 		place.Group = j.group
 	}
 
-	turn, err := s.queue.Wait(waiting, place)
+	turn, err := s.queue.Wait(ctx, place)
 	j.queued += time.Since(began)
 
 	var full *queue.Full
@@ -312,16 +291,16 @@ func (s *sender) attempt(ctx, waiting context.Context, j *job, patience time.Dur
 		go s.sendTogether(context.WithoutCancel(ctx), turn)
 	}
 
-	return s.awaitShare(ctx, waiting, j)
+	return s.awaitShare(ctx, j)
 }
 
 // turnAway returns the error for a request whose turn would come too late.
-func (s *sender) turnAway(retryAfter time.Duration) *busy {
+func (s *sender) turnAway(retryAfter time.Duration) *failure {
 	retryAfter = max(retryAfter, time.Second)
 
 	_, refusal := s.pacer.Paused()
 	if refusal != 0 && refusal != http.StatusTooManyRequests {
-		return &busy{http.StatusServiceUnavailable, "the upstream API is not accepting requests", retryAfter}
+		return &failure{http.StatusServiceUnavailable, "the upstream API is not accepting requests", retryAfter}
 	}
 
 	s.turnedAway.Add(1)
@@ -330,7 +309,7 @@ func (s *sender) turnAway(retryAfter time.Duration) *busy {
 	if s.mirror { // scripts for Ensembl wait and retry only after a 429
 		status = http.StatusTooManyRequests
 	}
-	return &busy{status, "the queue for the upstream API's rate limit is full", retryAfter}
+	return &failure{status, "the queue for the upstream API is full", retryAfter}
 }
 
 // backOff returns the wait after a job's nth failure.
@@ -353,7 +332,7 @@ func (s *sender) rest(ctx context.Context, wait time.Duration) error {
 		return context.Cause(ctx)
 	}
 
-	return await(ctx, s.outage.checking(), pingTime)
+	return await(ctx, s.pings.current(), checkPings*pingEvery)
 }
 
 type cancelOnClose struct {

@@ -17,6 +17,8 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/upstream/internal/batches"
+	"mirrornet/pkg/upstream/internal/monitor"
 	"mirrornet/pkg/upstream/internal/queue"
 )
 
@@ -37,16 +39,16 @@ var postLimit = regexp.MustCompile(`POST message too large.*a limit of ([0-9]{1,
 var noSuchPost = []int{http.StatusForbidden, http.StatusNotFound, http.StatusMethodNotAllowed,
 	http.StatusNotImplemented}
 
-// batches holds what the API has shown about its POST endpoints.
-type batches struct {
+// postRecords holds what the API has shown about its POST endpoints.
+type postRecords struct {
 	off     bool
 	divided atomic.Uint64 // names the parts of failed POSTs
 
 	mu         sync.Mutex
-	byEndpoint map[string]batchRecord // by the ID of the GET endpoint
+	byEndpoint map[string]postRecord // by the ID of the GET endpoint
 }
 
-type batchRecord struct {
+type postRecord struct {
 	limit      int // the API's, or 0 if unknown
 	useless    int // POSTs in a row
 	suspended  time.Time
@@ -54,7 +56,7 @@ type batchRecord struct {
 }
 
 // limit returns how many requests may share a job's turn.
-func (b *batches) limit(j *job) int {
+func (b *postRecords) limit(j *job) int {
 	if b.off || j.element == nil {
 		return 1
 	}
@@ -74,7 +76,7 @@ func (b *batches) limit(j *job) int {
 }
 
 // learn records whether a POST had results, and the limit that its response names, if any.
-func (b *batches) learn(endpoint string, useful bool, limit int) {
+func (b *postRecords) learn(endpoint string, useful bool, limit int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
@@ -83,16 +85,16 @@ func (b *batches) learn(endpoint string, useful bool, limit int) {
 
 	switch {
 	case limit > 0:
-		record = batchRecord{limit: limit}
+		record = postRecord{limit: limit}
 	case useful:
-		record = batchRecord{limit: record.limit}
+		record = postRecord{limit: record.limit}
 	case record.useless >= uselessPosts:
 		record.suspension = min(max(2*record.suspension, shortestSuspension), longestSuspension)
 		record.useless, record.suspended = 0, time.Now().Add(record.suspension)
 	}
 
 	if b.byEndpoint == nil {
-		b.byEndpoint = map[string]batchRecord{}
+		b.byEndpoint = map[string]postRecord{}
 	}
 	b.byEndpoint[endpoint] = record
 }
@@ -100,6 +102,7 @@ func (b *batches) learn(endpoint string, useful bool, limit int) {
 // share is what one job gets from a combined request. The zero share sends it back to the queue as it was.
 type share struct {
 	resp    *http.Response
+	body    []byte
 	alone   bool   // it needs a GET of its own
 	part    string // the POST was of no use, and this is the job's smaller group
 	passing bool   // the same POST may succeed later
@@ -107,49 +110,59 @@ type share struct {
 
 // sendTogether sends the jobs of a turn as one POST, and gives each its share.
 func (s *sender) sendTogether(ctx context.Context, turn *queue.Turn[*job]) {
-	ctx, cancel := context.WithTimeout(ctx, FetchTime)
+	ctx, _, cancel := s.limit(ctx, s.timeout)
 	defer cancel()
 
 	jobs := turn.Values
-	post := combinedJob(jobs)
-	o := s.exchange(ctx, turn, post)
-	o.discard() // its body is in o.body
-
-	for i, share := range s.shares(jobs, o) {
-		jobs[i].hops = max(jobs[i].hops, post.hops) // bounds a loop of redirects
-		jobs[i].share <- share
-	}
-}
-
-func combinedJob(jobs []*job) *job {
 	ids := make([]string, len(jobs))
 	for i, j := range jobs {
 		ids[i] = j.element.ID
 	}
+	ids = slices.Compact(slices.Sorted(slices.Values(ids)))
 
-	first := jobs[0]
+	post := combinedJob(jobs[0], ids)
+	o := s.exchange(ctx, turn, post)
+	o.discard() // its body is in o.body
+
+	for i, share := range s.shares(jobs, ids, o) {
+		jobs[i].hops = max(jobs[i].hops, post.hops) // bounds a loop of redirects
+		share.alone = share.alone || (post.site != nil && !s.location.remembers(post))
+		jobs[i].share <- share
+	}
+}
+
+func combinedJob(first *job, ids []string) *job {
 	target, _ := url.ParseRequestURI(first.element.Target) // it comes from a canonical request
 
-	post := first.sibling(http.MethodPost, target)
+	post := ownJob(first.request.URL, http.MethodPost, target)
 	post.request.Header.Set("Content-Type", apispec.JSON)
 	post.body, post.endpoint, post.format = first.element.Body(ids), "POST "+first.endpoint, apispec.JSON
-	post.hops, post.combined = first.hops, true
+	post.hops, post.combined, post.kind = first.hops, true, monitor.Batch
 
 	return post
 }
 
-func (s *sender) shares(jobs []*job, o outcome) []share {
+func (s *sender) shares(jobs []*job, ids []string, o outcome) []share {
 	first, shares := jobs[0], make([]share, len(jobs))
 	if o.again {
 		return shares
 	}
 
-	var results map[string][]byte
-	answered := !o.failed() && o.resp.StatusCode == http.StatusOK
-	if answered {
-		var err error
-		results, err = first.element.Split(o.body)
-		answered = err == nil
+	var portions []batches.Portion
+	if !o.failed() {
+		portions, _ = first.element.Rule.Split(ids, o.resp.StatusCode, o.body)
+	}
+	answered := portions != nil
+
+	// A GET without a result goes alone, because only its own response can say "not found" (trust.go).
+	results := map[string][]byte{}
+	for i, p := range portions {
+		if p.AnswersGet() {
+			results[ids[i]] = p.Body
+		}
+	}
+	if len(results) > 0 {
+		s.monitor.GotResults()
 	}
 
 	limit := 0
@@ -157,7 +170,7 @@ func (s *sender) shares(jobs []*job, o outcome) []share {
 	if found != nil && !answered {
 		limit, _ = strconv.Atoi(string(found[1]))
 	}
-	s.batches.learn(first.endpoint, len(results) > 0, limit)
+	s.posts.learn(first.endpoint, len(results) > 0, limit)
 
 	if limit > 0 && limit < len(jobs) {
 		return shares
@@ -166,17 +179,17 @@ func (s *sender) shares(jobs []*job, o outcome) []share {
 		s.retried.Add(1)
 	}
 
-	// Dividing cannot help if there is no such POST, or /sequence has found nothing.
-	pointless := !o.failed() && slices.Contains(noSuchPost, o.resp.StatusCode)
-	division := s.batches.divided.Add(1)
+	// Dividing cannot help if there is no such POST.
+	noPost := !o.failed() && slices.Contains(noSuchPost, o.resp.StatusCode)
+	division := s.posts.divided.Add(1)
 
 	for i, j := range jobs {
 		body, found := results[j.element.ID]
 		switch {
 		case found:
 			s.combined.Add(1)
-			shares[i].resp = elementResponse(j.request, o.resp.Header, body)
-		case answered, pointless:
+			shares[i] = share{resp: elementResponse(j.request, o.resp.Header, body), body: bytes.Clone(body)}
+		case answered, noPost:
 			shares[i].alone = true
 		default:
 			part := fmt.Sprintf("%s %d/%d", j.element.Group, division, i*failedParts/len(jobs))
@@ -199,7 +212,7 @@ func elementResponse(r *http.Request, header http.Header, body []byte) *http.Res
 }
 
 // awaitShare waits for the POST that carries a job. Its failure does not count as one of the job's attempts.
-func (s *sender) awaitShare(ctx, waiting context.Context, j *job) (outcome, error) {
+func (s *sender) awaitShare(ctx context.Context, j *job) (outcome, error) {
 	var got share
 	select {
 	case got = <-j.share:
@@ -209,7 +222,7 @@ func (s *sender) awaitShare(ctx, waiting context.Context, j *job) (outcome, erro
 
 	switch {
 	case got.resp != nil:
-		return outcome{resp: got.resp}, nil
+		return outcome{resp: got.resp, body: got.body}, nil
 	case got.alone:
 		j.element = nil
 	case got.passing && j.failedPosts == 0:
@@ -219,7 +232,7 @@ func (s *sender) awaitShare(ctx, waiting context.Context, j *job) (outcome, erro
 	}
 
 	if got.passing {
-		return outcome{again: true}, s.rest(waiting, firstBackOff/2)
+		return outcome{again: true}, s.rest(ctx, firstBackOff/2)
 	}
 	return outcome{again: true}, nil
 }

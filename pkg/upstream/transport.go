@@ -23,8 +23,7 @@ const (
 	staleAfter = 3 * time.Second
 )
 
-// FetchTime is the timeout for one request to the API. It is shorter than the origin server's write timeout, so that a
-// client gets 504 rather than a closed connection.
+// FetchTime is the default of [Config.Timeout] without [Config.Mirror].
 const FetchTime = 50 * time.Second
 
 // Config configures a [Transport].
@@ -35,6 +34,9 @@ type Config struct {
 	Catalogue *apispec.Index
 	// Prefix is prepended to each request's path.
 	Prefix string
+	// Timeout limits a request, with its wait in the queue and its retries. The default is [FetchTime], or
+	// [DefaultTimeout] for a mirror.
+	Timeout time.Duration
 	// MaxWait is how long a request may wait in the queue. The default is 2 s, or [DefaultMaxWait] for a mirror.
 	MaxWait time.Duration
 	// PerSecond limits the requests to the API. The default is 15, unless the API shows that it allows more, or
@@ -63,12 +65,14 @@ type Transport struct {
 	now     func() time.Time
 	logger  *slog.Logger
 	sender  *sender
+	orphans orphans
 	changes atomic.Uint64 // counts unsafe requests; part of each non-catalogue key (RFC 9111 §4.4)
 }
 
 // New makes a Transport.
 func New(c Config) *Transport {
 	t := &Transport{prefix: strings.TrimSuffix(c.Prefix, "/"), now: c.Now, logger: c.Logger, sender: newSender(c)}
+	t.orphans.byName = map[string]*orphan{}
 	if c.Store == nil {
 		c.Store = store.NewMemory(store.MemoryConfig{})
 	}
@@ -84,21 +88,29 @@ func New(c Config) *Transport {
 	if t.logger == nil {
 		t.logger = slog.New(slog.DiscardHandler)
 	}
-	settings := httpcache.Settings{Store: c.Store, Now: t.now, Logger: t.logger, Timeout: FetchTime,
+	settings := httpcache.Settings{Store: c.Store, Now: t.now, Logger: t.logger, Timeout: t.sender.timeout,
 		Metrics: httpcache.NoMetrics{}}
 	t.cache = httpcache.New(httpcache.Config{
 		Settings:   func() httpcache.Settings { return settings },
 		StaleAfter: staleAfter, IgnoreOnlyIfCached: true,
 		AlwaysCollapse: true, // each request counts against the API's rate limit
 		Background: func(revalidate func(context.Context)) bool {
-			if t.Down() { // the checks of the release notice the end of the outage
+			if t.mirror != nil && t.mirror.sendsNothing() { // its checks notice the end of the outage
 				return false
 			}
-			go revalidate(context.Background()) // ends within FetchTime
+			go revalidate(context.Background()) // ends within the timeout
 			return true
 		},
 	})
 	return t
+}
+
+// Close ends the checks of the API, and all requests to it.
+func (t *Transport) Close() {
+	t.sender.stop()
+	if t.mirror != nil {
+		t.mirror.close()
+	}
 }
 
 // RoundTrip serves a request from the cache or the API. If the queue is full, or the API fails or refuses requests, it
@@ -143,7 +155,7 @@ func (t *Transport) serve(r *http.Request, q *call) (*http.Response, error) {
 	if errors.Is(res.Err, errOtherRelease) && q.outdated() {
 		return nil, res.Err
 	}
-	if res.Err != nil {
+	if res.Err != nil && t.sender.monitor.State() == apispec.UpstreamUp { // otherwise the monitor has said why
 		t.logger.Warn("upstream failed; serving a stale response", "target", q.request.URL.RequestURI(), "error", res.Err)
 	}
 	return t.reply(r, q, res), nil
@@ -156,14 +168,17 @@ func (t *Transport) pass(r *http.Request, q *call) (*http.Response, error) {
 	}
 	q.release = t.Release()
 
-	ctx, arrived, cancel := t.withDeadline(r.Context(), q)
-	resp, err := t.send(ctx, q)
+	ctx, arrived, cancel := t.sender.limit(r.Context(), q.timeLeft())
+	o, err := t.sender.send(ctx, q, q.request, nil)
 	if err != nil {
 		cancel()
 		return nil, err
 	}
 	arrived()
+
+	resp := o.resp
 	resp.Body = &cancelOnClose{resp.Body, cancel}
+
 	// A mirror's server has no data that a request could change, and a client must not be able to empty the mirror.
 	if t.mirror == nil && rfc9111.Invalidates(r.Method, resp.StatusCode) {
 		t.changes.Add(1)
@@ -172,12 +187,4 @@ func (t *Transport) pass(r *http.Request, q *call) (*http.Response, error) {
 	resp.Header.Add("Cache-Status", rfc9111.CacheStatus{Cache: "origin", Fwd: "bypass",
 		FwdStatus: resp.StatusCode}.String())
 	return resp, nil
-}
-
-// withDeadline returns a context that ends at the call's deadline. Calling arrived lifts the deadline, so that
-// a long body can stream at the client's pace.
-func (t *Transport) withDeadline(ctx context.Context, q *call) (_ context.Context, arrived, cancel func()) {
-	ctx, end := context.WithCancelCause(ctx)
-	timer := time.AfterFunc(q.deadline.Sub(t.now()), func() { end(context.DeadlineExceeded) })
-	return ctx, func() { timer.Stop() }, func() { timer.Stop(); end(nil) }
 }

@@ -17,6 +17,8 @@ import (
 	"strconv"
 	"sync"
 	"time"
+
+	"mirrornet/pkg/apispec"
 )
 
 // published is the number of requests that Ensembl allows in a second.
@@ -70,7 +72,7 @@ func (p *Pacer) Take(now time.Time) (*Permit, time.Duration) {
 	switch {
 	case wait > 0:
 		return nil, wait
-	case p.pause.trying:
+	case p.pause.trying && now.Sub(p.last) < trialWait:
 		return nil, time.Second
 	}
 
@@ -96,6 +98,19 @@ func (p *Pacer) Outlook(now time.Time) (hold, interval time.Duration) {
 	}
 
 	return p.hold(now), p.interval()
+}
+
+// Quota returns what is left of the server's quota, or nil if it states none.
+func (p *Pacer) Quota(now time.Time) *apispec.UpstreamQuota {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	p.quota.hold(now) // starts the next window, if that is due
+	if p.quota.end.IsZero() || p.quota.limit == 0 {
+		return nil
+	}
+
+	return &apispec.UpstreamQuota{Left: max(0, p.quota.remaining), Limit: p.quota.limit, Reset: p.quota.end}
 }
 
 func (p *Pacer) hold(now time.Time) time.Duration {

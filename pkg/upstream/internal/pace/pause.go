@@ -13,6 +13,8 @@ const (
 	longestBan  = 15 * time.Minute
 	// longestWait caps Retry-After.
 	longestWait = 24 * time.Hour
+	// trialWait is how long a trial request goes alone. The server may take minutes for one that it accepts.
+	trialWait = 5 * time.Second
 )
 
 // pause is the state after a refusal. No request is sent until it ends. One trial request then decides whether to

@@ -2,6 +2,8 @@
 //
 // Each client has a line, and the lines are served in rotation. A request whose turn has come takes the other waiting
 // requests of its group with it, from all lines. No request ever waits for a group to fill.
+//
+// A turn goes on if its clients leave, but such turns get only a share of the places (unattended.go).
 package queue
 
 import (
@@ -34,8 +36,10 @@ type Request[T any] struct {
 	Client turns.Client
 	// Urgent requests get every second turn.
 	Urgent bool
-	// Background requests share one line, whatever their clients.
+	// Background requests share one line, whatever their clients. No client needs their responses.
 	Background bool
+	// Interest may be nil if the request is never abandoned.
+	Interest *Interest
 	// Group, if not empty, is equal for requests that may share a turn. At most GroupLimit do so.
 	Group      string
 	GroupLimit int
@@ -49,8 +53,13 @@ type Turn[T any] struct {
 	Permit *pace.Permit
 	// Values are those of the requests that share the turn. The holder's is the first.
 	Values []T
+	// Revoked ends if the holder must give up its request, because no client waits for it.
+	Revoked context.Context
 
-	began time.Time
+	revoke     context.CancelCauseFunc
+	began      time.Time
+	interests  []*Interest // of the requests that share the turn and are not Background
+	background bool        // all of them are
 }
 
 // Queue is safe for concurrent use.
@@ -65,8 +74,8 @@ type Queue[T any] struct {
 	urgentLast bool                  // the last turn went to an urgent request
 	groups     map[string]*list.List // of *waiter
 	waiting    int
-	running    int
-	usual      time.Duration // moving average of the length of a turn
+	running    map[*Turn[T]]bool // false if the turn is revoked
+	usual      time.Duration     // moving average of the length of a turn
 	timer      *time.Timer
 }
 
@@ -103,11 +112,12 @@ type waiter[T any] struct {
 
 // New returns a Queue that lets at most places turns run at a time.
 func New[T any](pacer *pace.Pacer, places int) *Queue[T] {
-	return &Queue[T]{pacer: pacer, places: places, lines: map[owner]*line{}, groups: map[string]*list.List{}}
+	return &Queue[T]{pacer: pacer, places: places, lines: map[owner]*line{}, groups: map[string]*list.List{},
+		running: map[*Turn[T]]bool{}}
 }
 
 // Wait waits for the request's turn. It returns nil, nil if the request shares another's turn. It returns a [*Full]
-// error as soon as it is clear that the deadline cannot be met.
+// error as soon as it is clear that the deadline cannot be met, and [ErrAbandoned] if the client has left.
 func (q *Queue[T]) Wait(ctx context.Context, r Request[T]) (*Turn[T], error) {
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
@@ -136,7 +146,8 @@ func (q *Queue[T]) Leave(turn *Turn[T]) {
 	defer q.mu.Unlock()
 
 	now := time.Now()
-	q.running--
+	delete(q.running, turn)
+	turn.revoke(nil)
 	q.usual += (now.Sub(turn.began) - q.usual) / 16
 
 	hold, _ := q.pacer.Outlook(now)
@@ -162,11 +173,24 @@ func (q *Queue[T]) Waiting() int {
 	return q.waiting
 }
 
+// Running returns the number of turns that have not ended.
+func (q *Queue[T]) Running() int {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
+	return len(q.running)
+}
+
 func (q *Queue[T]) enter(w *waiter[T]) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
 	q.add(w)
+	if w.Interest.isAbandoned() && !w.Background {
+		q.finish(w, ErrAbandoned)
+		return
+	}
+
 	q.dispatch()
 	if w.line == nil {
 		return
@@ -174,7 +198,7 @@ func (q *Queue[T]) enter(w *waiter[T]) {
 
 	now := time.Now()
 	hold, interval := q.pacer.Outlook(now)
-	if q.running >= q.places {
+	if len(q.running) >= q.places {
 		interval = max(interval, q.usual/time.Duration(q.places))
 	}
 
@@ -234,7 +258,6 @@ func (q *Queue[T]) dispatch() {
 			return
 		}
 
-		q.running++
 		q.urgentLast = next == &q.urgent
 		if !q.urgentLast {
 			q.rotation.MoveToBack(next.place)
@@ -259,14 +282,19 @@ func (q *Queue[T]) dispatchAfter(wait time.Duration) {
 
 // nextLine returns the line whose turn it is, or nil.
 func (q *Queue[T]) nextLine() *line {
-	urgentFits := q.urgent.waiters.Len() > 0 && q.running < q.places+urgentPlaces
-	clientFits := q.rotation.Len() > 0 && q.running < q.places
+	next := q.rotation.Front()
+	if next != nil && next.Value == q.lines[owner{background: true}] && len(q.unattended()) >= q.unattendedPlaces() {
+		next = next.Next()
+	}
+
+	urgentFits := q.urgent.waiters.Len() > 0 && len(q.running) < q.places+urgentPlaces
+	clientFits := next != nil && len(q.running) < q.places
 
 	switch {
 	case urgentFits && (!clientFits || !q.urgentLast):
 		return &q.urgent
 	case clientFits:
-		return q.rotation.Front().Value.(*line)
+		return next.Value.(*line)
 	}
 
 	return nil
@@ -275,20 +303,30 @@ func (q *Queue[T]) nextLine() *line {
 // grant gives a turn to w, and lets the oldest requests of its group share it.
 func (q *Queue[T]) grant(w *waiter[T], turn *Turn[T]) {
 	group := q.groups[w.Group]
-	turn.Values = []T{w.Value}
+	turn.Revoked, turn.revoke = context.WithCancelCause(context.Background())
+	turn.background = true
+	turn.add(w)
+	q.running[turn] = true
 	q.remove(w)
 
 	if group != nil {
 		size := min(w.GroupLimit, max(smallBatch, group.Len()/2))
 		for group.Len() > 0 && len(turn.Values) < size {
 			other := group.Front().Value.(*waiter[T])
-			turn.Values = append(turn.Values, other.Value)
+			turn.add(other)
 			q.finish(other, nil)
 		}
 	}
 
 	w.turn = turn
 	close(w.done)
+}
+
+func (t *Turn[T]) add(w *waiter[T]) {
+	t.Values = append(t.Values, w.Value)
+	if !w.Background {
+		t.interests, t.background = append(t.interests, w.Interest), false
+	}
 }
 
 func (q *Queue[T]) finish(w *waiter[T], err error) {
@@ -300,6 +338,9 @@ func (q *Queue[T]) finish(w *waiter[T], err error) {
 func (q *Queue[T]) add(w *waiter[T]) {
 	q.waiting++
 	w.line = q.lineOf(w)
+	if w.Interest != nil && !w.Background {
+		w.Interest.leaveQueue = func() { q.finish(w, ErrAbandoned) }
+	}
 
 	before := w.line.waiters.Back()
 	for before != nil && before.Value.(*waiter[T]).Arrival.After(w.Arrival) {
@@ -344,6 +385,9 @@ func (q *Queue[T]) remove(w *waiter[T]) {
 	l := w.line
 	w.line = nil
 	q.waiting--
+	if w.Interest != nil {
+		w.Interest.leaveQueue = nil
+	}
 
 	l.waiters.Remove(w.inLine)
 	if !w.rides {

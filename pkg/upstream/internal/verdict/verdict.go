@@ -25,6 +25,8 @@ const (
 	DatabaseError
 	// WrongFormat is something else than was asked for, such as a maintenance page.
 	WrongFormat
+	// Redirected is a redirect to something else than the same request, as a retired archive sends.
+	Redirected
 )
 
 // Failed reports whether the next attempt may get a better response.
@@ -47,8 +49,8 @@ var (
 const (
 	// ensemblPage starts Ensembl's answer in HTML. It also sends that for a format that it does not know.
 	ensemblPage = "<html><title>EnsEMBL::REST</title>"
-	// searched is the length of a body's start in which messages are looked for.
-	searched = 4 << 10
+	// searched is the length of a body's start in which messages are looked for. The cause may follow a long statement.
+	searched = 32 << 10
 )
 
 // OfStatus judges a response by its status alone.
@@ -74,7 +76,7 @@ func Of(resp *http.Response, body []byte, whole bool, format string) Verdict {
 	case status == http.StatusGone: // /info/ping without a database
 		return DatabaseError
 	case status/100 == 3 && status != http.StatusNotModified:
-		return WrongFormat
+		return Redirected
 	case !succeeded && !rejected:
 		return OfStatus(status)
 	case (rejected || bytes.HasPrefix(start, []byte(`{"error"`))) && serverTrouble.Match(start):
@@ -83,6 +85,8 @@ func Of(resp *http.Response, body []byte, whole bool, format string) Verdict {
 		return Doubtful
 	case succeeded && format == apispec.JSON && ensemblText.Match(start):
 		return Doubtful
+	case succeeded && resp.Request != nil && resp.Request.Method == http.MethodGet && string(body) == "null":
+		return Doubtful // the handlers of /phenotype swallow errors
 	case succeeded && format == apispec.JSON && whole:
 		return ofJSON(body)
 	case pageStart.Match(start) || strings.HasPrefix(resp.Header.Get("Content-Type"), apispec.HTML):

@@ -35,7 +35,7 @@ func TestOf(t *testing.T) {
 		{200, apispec.JSON, page, WrongFormat},
 		{200, apispec.FASTA, page, WrongFormat},
 		{404, apispec.JSON, page, WrongFormat},
-		{302, apispec.JSON, ``, WrongFormat},
+		{302, apispec.JSON, ``, Redirected},
 		{502, apispec.JSON, page, ServerError},
 	} {
 		if got := Of(response(tt.status, tt.format), []byte(tt.body), true, tt.format); got != tt.want {

@@ -1,4 +1,4 @@
-package combine
+package batches
 
 import (
 	"encoding/json"
@@ -29,8 +29,8 @@ func samePost(ix *apispec.Index, e *Element, record goldentest.Record) bool {
 
 	recorded, _ := decode([]byte(*record.Body)).(map[string]any)
 	own := decode(e.Body(nil)).(map[string]any)
-	ids, _ := recorded[e.rule.list].([]any)
-	own[e.rule.list] = ids
+	ids, _ := recorded[e.Rule.list].([]any)
+	own[e.Rule.list] = ids
 
 	return slices.Contains(ids, any(e.ID)) && reflect.DeepEqual(recorded, own)
 }
@@ -61,7 +61,12 @@ func TestRulesAgainstRecordings(t *testing.T) {
 		}
 	}
 
-	shown := map[string]bool{}
+	type usage struct {
+		rule   *Rule
+		option string
+	}
+
+	shown := map[usage]bool{}
 	for _, get := range gets {
 		path, query, _ := strings.Cut(get.Path, "?")
 		r, _, ok := ix.Resolve("GET", path, query, http.Header{"Content-Type": {apispec.JSON}})
@@ -75,15 +80,20 @@ func TestRulesAgainstRecordings(t *testing.T) {
 				continue
 			}
 
-			results, _ := e.Split([]byte(*post.Text))
-			switch result := results[e.ID]; {
-			case result == nil:
-			case !reflect.DeepEqual(decode(result), decode([]byte(*get.Text))):
+			ids := e.Rule.Elements([]byte(*post.Body))
+			portions, _ := e.Rule.Split(ids, post.Status, []byte(*post.Text))
+			if portions == nil {
+				continue
+			}
+
+			switch portion := portions[slices.Index(ids, e.ID)]; {
+			case !portion.AnswersGet():
+			case !reflect.DeepEqual(decode(portion.Body), decode([]byte(*get.Text))):
 				t.Errorf("%s differs from its part of %s", get.ID, post.ID)
 			default:
-				shown[r.Endpoint.ID+" "] = true
+				shown[usage{e.Rule, ""}] = true
 				for _, option := range r.Query {
-					shown[r.Endpoint.ID+" "+option.Name+"="+option.Value] = true
+					shown[usage{e.Rule, option.Name + "=" + option.Value}] = true
 				}
 			}
 		}
@@ -91,7 +101,7 @@ func TestRulesAgainstRecordings(t *testing.T) {
 
 	for id, rule := range rules {
 		for _, option := range slices.Concat([]string{""}, rule.inBody, rule.inQuery) {
-			if !shown[id+" "+option] {
+			if rule.combines != nil && !shown[usage{rule, option}] {
 				t.Errorf("no recording shows that %s %s can be combined", id, option)
 			}
 		}
@@ -108,15 +118,53 @@ func TestOnlyShortIntervalsAreCombined(t *testing.T) {
 	}
 }
 
+func TestSplit(t *testing.T) {
+	for _, c := range []struct {
+		path       string
+		status     int
+		text, want string // want has the portions of a and b; ? marks a guess, and ! one that is no GET's response
+		exact      bool
+	}{
+		{"/lookup/id", 200, `{"a":{"id":"a"},"b":null}`, `{"id":"a"}||`, true},
+		{"/lookup/id", 200, `{"a":{"id":"a"}}`, `{"id":"a"}||`, false},
+		{"/lookup/id", 200, `{"a":{"error":"x"},"b":null}`, `||`, false},
+		{"/lookup/id", 400, `{"a":null,"b":null}`, ``, false},
+		{"/sequence/id", 200, `[{"query":"b"}]`, `|{"query":"b"}|`, true},
+		{"/sequence/id", 200, `[{"query":"a"},{"query":"a"}]`, `![{"query":"a"},{"query":"a"}]||`, true},
+		{"/sequence/id", 200, `{"error":"x"}`, "", false},
+		{"/sequence/id", 404, `{"error":"No results found"}`, "||", true},
+		{"/sequence/id", 404, `{"error":"page not found"}`, "", false},
+		{"/vep/{species}/id", 200, `[{"input":"a"}]`, `[{"input":"a"}]||`, true},
+		{"/archive/id", 200, `[{"id":"a"},{"id":"a"}]`, `?{"id":"a"}|?|`, false},
+		{"/archive/id", 200, `[{"id":"c"}]`, "?|?|", false},
+		{"/archive/id", 200, `null`, "||", true},
+		{"/variation/{species}", 200, `{"a":{"name":"a"},"c":{"name":"c"}}`, `{"name":"a"}|?{"name":"c"}|`, true},
+		{"/variation/{species}", 200, `{"a":{"name":"a"}}`, `{"name":"a"}|?|`, true},
+		{"/variation/{species}", 200, `{}`, `||`, true},
+		{"/variation/{species}", 200, `{"error":"x"}`, "", false},
+	} {
+		got := ""
+		portions, exact := RuleOf(c.path).Split([]string{"a", "b"}, c.status, []byte(c.text))
+		for _, p := range portions {
+			got += map[bool]string{true: "?"}[p.Guessed] + map[bool]string{true: "!"}[p.BatchOnly] + string(p.Body) + "|"
+		}
+
+		if exact != c.exact || got != c.want {
+			t.Errorf("%s %s: got %s, %v", c.path, c.text, got, exact)
+		}
+	}
+}
+
 func FuzzSplit(f *testing.F) {
-	f.Add([]byte(`{"a":{"id":"a"},"b":null}`))
+	f.Add([]byte(`{"a":{"id":"a"},"b":null,"ids":["a","a"]}`))
 	f.Add([]byte(`[{"id":"a","query":"a","input":"a"},7]`))
+
 	f.Fuzz(func(t *testing.T, body []byte) {
 		for _, rule := range rules {
-			results, _ := (&Element{rule: rule}).Split(body)
-			for id, result := range results {
-				if !json.Valid(result) {
-					t.Errorf("%q: %q", id, result)
+			portions, _ := rule.Split(append(rule.Elements(body), "z"), http.StatusOK, body)
+			for _, p := range portions {
+				if len(p.Body) > 0 && !json.Valid(p.Body) {
+					t.Errorf("invalid JSON %q", p.Body)
 				}
 			}
 		}

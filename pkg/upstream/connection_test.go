@@ -1,0 +1,83 @@
+package upstream
+
+import (
+	"context"
+	"net"
+	"net/http"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// pipeListener accepts connections in memory.
+type pipeListener struct {
+	connections chan net.Conn
+	closed      <-chan struct{}
+}
+
+func (l pipeListener) Accept() (net.Conn, error) {
+	select {
+	case c := <-l.connections:
+		return c, nil
+	case <-l.closed:
+		return nil, net.ErrClosed
+	}
+}
+
+func (pipeListener) Close() error   { return nil }
+func (pipeListener) Addr() net.Addr { return &net.TCPAddr{} }
+
+// droppable loses what is written to it once it is dropped.
+type droppable struct {
+	net.Conn
+	dropped atomic.Bool
+}
+
+func (c *droppable) Write(b []byte) (int, error) {
+	if c.dropped.Load() {
+		return len(b), nil
+	}
+	return c.Conn.Write(b)
+}
+
+func TestSilentHTTP2ConnectionIsReplaced(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var h2 http.Protocols
+		h2.SetUnencryptedHTTP2(true)
+
+		listener := pipeListener{make(chan net.Conn), t.Context().Done()}
+		server := &http.Server{Protocols: &h2, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/thing/slow" {
+				time.Sleep(5 * time.Minute)
+			}
+			w.Write([]byte("{}"))
+		})}
+		go server.Serve(listener)
+		t.Cleanup(func() { server.Close() })
+
+		var opened []*droppable
+		base := defaultBase(1).(*http.Transport)
+		base.Protocols, base.Proxy = &h2, nil
+		base.DialContext = func(context.Context, string, string) (net.Conn, error) {
+			near, far := net.Pipe()
+			listener.connections <- far
+			opened = append(opened, &droppable{Conn: near})
+			return opened[len(opened)-1], nil
+		}
+
+		transport := New(Config{Base: base, Catalogue: index(t), Timeout: DefaultTimeout})
+		defer transport.Close()
+
+		if status := get(t, transport, "/thing/slow").StatusCode; status != http.StatusOK || len(opened) != 1 {
+			t.Fatalf("a slow answer: status %d on %d connections", status, len(opened))
+		}
+
+		opened[0].dropped.Store(true)
+		began := time.Now()
+		status := get(t, transport, "/thing/x").StatusCode
+		if status != http.StatusOK || time.Since(began) > 20*time.Second {
+			t.Errorf("status %d after %s", status, time.Since(began))
+		}
+	})
+}

@@ -1,0 +1,147 @@
+package batches
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"net/http"
+	"slices"
+
+	"mirrornet/pkg/internal/elements"
+)
+
+// A Portion is one element's part of a response.
+type Portion struct {
+	Body      []byte // empty if the element has no result
+	BatchOnly bool   // the GET has another response
+	// Guessed means that the portion completes this batch, but may belong to another of its elements.
+	Guessed bool
+}
+
+// AnswersGet reports whether the portion is certain to be the response to the element's GET, given the right options.
+func (p Portion) AnswersGet() bool { return len(p.Body) > 0 && !p.BatchOnly && !p.Guessed }
+
+// Elements returns the distinct elements in the body of a POST, or nil if it has no list of strings.
+func (rule *Rule) Elements(body []byte) []string {
+	var listed []string
+	if json.Unmarshal(elements.Fields(body)[rule.list], &listed) != nil {
+		return nil
+	}
+
+	seen := make(map[string]bool, len(listed))
+	return slices.DeleteFunc(listed, func(element string) bool {
+		repeated := seen[element]
+		seen[element] = true
+		return repeated
+	})
+}
+
+// Split returns the portion of each of the distinct ids in a JSON response, or nil if the response holds no results in
+// the usual form. exact means that the portions make up the whole response.
+func (rule *Rule) Split(ids []string, status int, text []byte) (portions []Portion, exact bool) {
+	switch {
+	case status == http.StatusNotFound && rule.NoResults != "" && string(bytes.TrimSpace(text)) == rule.NoResults:
+		return make([]Portion, len(ids)), true
+	case status != http.StatusOK:
+		return nil, false
+	case rule.echo == "":
+		return rule.splitObject(ids, text)
+	}
+
+	return rule.splitList(ids, text)
+}
+
+func (rule *Rule) splitList(ids []string, text []byte) (portions []Portion, exact bool) {
+	var items []json.RawMessage
+	if json.Unmarshal(text, &items) != nil {
+		return nil, false
+	}
+
+	exact = true
+	byID := make(map[string][][]byte, len(ids))
+	for _, item := range items {
+		var id string
+		if json.Unmarshal(resultFields(item)[rule.echo], &id) != nil {
+			exact = false
+			continue
+		}
+		byID[id] = append(byID[id], item)
+	}
+
+	portions = make([]Portion, len(ids))
+	for i, id := range ids {
+		own := byID[id]
+		delete(byID, id)
+
+		switch {
+		case len(own) == 0:
+		case len(own) > 1 && !rule.several: // another spelling of the ID is in the batch
+			portions[i], exact = Portion{Body: own[0], Guessed: true}, false
+		case len(own) > 1 || rule.asList:
+			list := slices.Concat([]byte("["), bytes.Join(own, []byte(",")), []byte("]"))
+			portions[i] = Portion{Body: list, BatchOnly: !rule.asList}
+		default:
+			portions[i].Body = own[0]
+		}
+	}
+
+	exact = exact && len(byID) == 0
+	if !exact { // the server has changed the spelling of some IDs
+		guess(portions, nil)
+	}
+	return portions, exact
+}
+
+func (rule *Rule) splitObject(ids []string, text []byte) (portions []Portion, exact bool) {
+	var members map[string]json.RawMessage
+	if json.Unmarshal(text, &members) != nil || members == nil || members["error"] != nil {
+		return nil, false
+	}
+
+	mayRename := rule.renames && len(members) > 0
+
+	portions, exact = make([]Portion, len(ids)), true
+	for i, id := range ids {
+		value, found := members[id]
+		delete(members, id)
+
+		switch {
+		case resultFields(value) != nil:
+			portions[i].Body = value
+		case found && string(value) != "null", !found && rule.nulls:
+			exact = false
+		}
+	}
+
+	unclaimed := slices.Collect(maps.Values(members))
+	if mayRename {
+		unclaimed = guess(portions, unclaimed)
+	}
+	return portions, exact && len(unclaimed) == 0
+}
+
+// guess marks the portions without a result as guessed, and hands out results to them. It returns those that are left.
+func guess(portions []Portion, results []json.RawMessage) []json.RawMessage {
+	for i := range portions {
+		if len(portions[i].Body) > 0 {
+			continue
+		}
+
+		portions[i].Guessed = true
+		if len(results) > 0 && resultFields(results[0]) != nil {
+			portions[i].Body, results = results[0], results[1:]
+		}
+	}
+
+	return results
+}
+
+// resultFields returns the fields of a member or item, or nil if it is no result.
+func resultFields(value []byte) map[string]json.RawMessage {
+	fields := elements.Fields(value)
+	if len(fields) == 0 || fields["error"] != nil {
+		return nil
+	}
+
+	return fields
+}

@@ -1,0 +1,121 @@
+package upstream
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"time"
+
+	"mirrornet/pkg/upstream/internal/verdict"
+)
+
+// failure is the error for a request that the API has not answered. It becomes the client's response.
+type failure struct {
+	status     int
+	message    string
+	retryAfter time.Duration // zero if a retry would fail too
+}
+
+// passing returns a failure that may soon be over.
+func passing(status int, message string) *failure { return &failure{status, message, 5 * time.Second} }
+
+func (f *failure) Error() string { return f.message }
+
+func (f *failure) response(r *http.Request) *http.Response {
+	if f.retryAfter == 0 {
+		return errorResponse(r, f.status, f.message, 0)
+	}
+
+	return errorResponse(r, f.status, f.message+"; try again later", int((f.retryAfter+time.Second-1)/time.Second))
+}
+
+// outcome is the result of one attempt. Unless again is set, it has a response or an error.
+type outcome struct {
+	resp    *http.Response
+	body    []byte // of a buffered job, unless it is too long
+	verdict verdict.Verdict
+	err     error
+	// again means that the job needs another turn, although it has not failed.
+	again bool
+}
+
+func (o outcome) failed() bool { return o.err != nil || o.verdict.Failed() }
+
+// final reports whether a failed attempt would fail again.
+func (o outcome) final() bool {
+	f := o.failure()
+	return f != nil && f.retryAfter == 0
+}
+
+func (o outcome) discard() {
+	if o.resp != nil {
+		o.resp.Body.Close()
+	}
+}
+
+// reason describes a failed attempt, as a clause about the server. The public sees it, so it omits network errors.
+func (o outcome) reason() string {
+	var redirect *failure
+
+	switch {
+	case errors.As(o.err, &redirect):
+		return "it sends a redirect that cannot be followed"
+	case errors.Is(o.err, context.DeadlineExceeded):
+		return "it does not answer in time"
+	case o.err != nil:
+		return "it does not answer"
+	case o.verdict == verdict.DatabaseError:
+		return "its database fails"
+	case o.verdict == verdict.Redirected:
+		return "it redirects to " + redirectTarget(o.resp)
+	case o.verdict == verdict.WrongFormat:
+		return "it sends something else than was asked for"
+	}
+
+	return fmt.Sprintf("it responds with status %d", o.resp.StatusCode)
+}
+
+// failure returns what a client gets in place of a response that only looks like an answer, or nil.
+func (o outcome) failure() *failure {
+	var known *failure
+
+	switch {
+	case errors.As(o.err, &known):
+		return known
+	case o.verdict == verdict.DatabaseError:
+		return passing(http.StatusServiceUnavailable, "the upstream API's database failed")
+	case o.verdict == verdict.Redirected && isPermanent(o.resp.StatusCode):
+		return &failure{status: http.StatusBadGateway, message: "the upstream API redirects to " + redirectTarget(o.resp) +
+			" for good, as a retired archive does; only stored responses can be served"}
+	case o.verdict == verdict.Redirected:
+		return passing(http.StatusBadGateway, "the upstream API redirects to "+redirectTarget(o.resp))
+	case o.verdict == verdict.WrongFormat:
+		return passing(http.StatusBadGateway, fmt.Sprintf("the upstream API sent something else than was asked for "+
+			"(status %d, type %q)", o.resp.StatusCode, o.resp.Header.Get("Content-Type")))
+	}
+
+	return nil
+}
+
+// error returns the error of a last attempt. It is nil if the client gets the API's own response, which may be a 5xx.
+func (o outcome) error() error {
+	f := o.failure()
+	if f == nil {
+		return o.err
+	}
+
+	o.discard()
+	return f
+}
+
+// redirectTarget returns where a redirect leads, without credentials and query.
+func redirectTarget(resp *http.Response) string {
+	target, err := resp.Location()
+	if err != nil {
+		return "an invalid address"
+	}
+
+	return fmt.Sprintf("%.200s", &url.URL{Scheme: target.Scheme, Host: target.Host, Path: target.Path})
+}

@@ -1,0 +1,94 @@
+package upstream
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"mirrornet/pkg/mirrortest/standin"
+)
+
+// redirecting puts a server before the stand-in. It redirects each request for which to returns an address.
+func redirecting(status int, to func(*http.Request) string, redirects, elsewhere *atomic.Int32) func(*Config) {
+	return func(c *Config) {
+		server := c.Base
+		c.Base = roundTrip(func(r *http.Request) (*http.Response, error) {
+			if r.URL.Host != "api.test" {
+				elsewhere.Add(1)
+				return server.RoundTrip(r)
+			}
+			if to(r) == "" {
+				return server.RoundTrip(r)
+			}
+
+			redirects.Add(1)
+			w := httptest.NewRecorder()
+			http.Redirect(w, r, to(r), status)
+			return w.Result(), nil
+		})
+	}
+}
+
+func TestRedirectMovesOnlyWhatItNames(t *testing.T) {
+	var redirects, elsewhere atomic.Int32
+	mouse := func(r *http.Request) string {
+		if strings.HasPrefix(r.URL.Path, "/lookup/symbol/mouse") {
+			return "http://other.test" + r.URL.RequestURI()
+		}
+		return ""
+	}
+
+	withMirror(t, standin.Config{}, redirecting(308, mouse, &redirects, &elsewhere), func(m *mirrored) {
+		var clients sync.WaitGroup
+		for i := range 10 {
+			clients.Go(func() { m.wantResults(m.get(fmt.Sprint("/lookup/symbol/mouse/G", i)), 1) })
+		}
+		clients.Wait()
+
+		elsewhere.Store(0)
+		m.wantResults(m.get("/lookup/symbol/human/G"), 1)
+		m.wantResults(m.get("/lookup/id/G"), 1)
+		if elsewhere.Load() > 0 {
+			m.Errorf("%d other requests went to the other host", elsewhere.Load())
+		}
+	})
+}
+
+func TestArchiveIsAskedOnceForEachEndpoint(t *testing.T) {
+	var redirects, elsewhere atomic.Int32
+	all := func(r *http.Request) string { return "http://other.test" + r.URL.RequestURI() }
+
+	withMirror(t, standin.Config{}, redirecting(301, all, &redirects, &elsewhere), func(m *mirrored) {
+		for i := range 10 {
+			m.wantResults(m.get(fmt.Sprint("/lookup/id/G", i)), 1)
+			m.wantResults(m.post(batchEndpoints[0], fmt.Sprint("H", i)), 1)
+		}
+		if n := redirects.Load(); n != 3 {
+			m.Errorf("%d redirects, want one each for the release, the GET and the POST", n)
+		}
+	})
+}
+
+func TestRetiredArchiveIsNamed(t *testing.T) {
+	const help = "https://www.example.org/help/archives"
+
+	for status, final := range map[int]bool{http.StatusMovedPermanently: true, http.StatusFound: false} {
+		var redirects, elsewhere atomic.Int32
+		toHelp := func(*http.Request) string { return help + "?session=secret" }
+
+		withMirror(t, standin.Config{}, redirecting(status, toHelp, &redirects, &elsewhere), func(m *mirrored) {
+			for i := range 10 {
+				w := m.get(fmt.Sprint("/lookup/id/G", i))
+				named := strings.Contains(w.Body.String(), help) && !strings.Contains(w.Body.String(), "secret")
+				if w.Code < 500 || !named || (w.Header().Get("Retry-After") == "") != final {
+					m.Errorf("%d: %d %v %s", status, w.Code, w.Header(), w.Body)
+				}
+			}
+			m.wantState("down", help)
+		})
+	}
+}

@@ -1,0 +1,235 @@
+package upstream
+
+import (
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/mirrortest/standin"
+)
+
+// pastExpiry is longer than a response is fresh, or is served while it is renewed.
+const pastExpiry = 49 * time.Hour
+
+// expire lets time pass without the checks of an idle mirror, which would take long to simulate.
+func expire(c *Config) func() {
+	var ahead atomic.Int64
+	c.Now = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
+	return func() { ahead.Add(int64(pastExpiry)) }
+}
+
+// forEachBatch runs a test on each endpoint whose batches are stored by element, with and without options that keep
+// them apart from GETs.
+func forEachBatch(t *testing.T, c standin.Config, test func(m *mirrored, e batchEndpoint, expire func())) {
+	withOptions := []batchEndpoint{{"/lookup/id?phenotypes=1", "ids"}, {"/variation/human?pops=1", "ids"}}
+
+	for _, e := range append(withOptions, batchEndpoints...) {
+		t.Run(e.path, func(t *testing.T) {
+			var later func()
+			withMirror(t, c, func(c *Config) { later = expire(c) }, func(m *mirrored) { test(m, e, later) })
+		})
+	}
+}
+
+func TestFailingDatabaseErasesNothing(t *testing.T) {
+	for _, state := range []standin.Database{standin.DatabaseStopped, standin.DatabaseFrozen} {
+		forEachBatch(t, standin.Config{}, func(m *mirrored, e batchEndpoint, expire func()) {
+			m.wantResults(m.post(e, "A B"), 2)
+			m.SetDatabase(state)
+
+			m.wantResults(m.post(e, "A B", "Cache-Control", "no-cache"), 2)
+			expire()
+			for range 3 {
+				m.wantResults(m.post(e, "B A"), 2)
+				m.wantResults(m.post(e, "A"), 1)
+				time.Sleep(10 * time.Second)
+			}
+			if !strings.Contains(e.path, "?") {
+				m.wantResults(m.get(e.path+"/A"), 1)
+			}
+
+			// What is not stored fails, and is right as soon as the database is back.
+			for _, ids := range []string{"C", "A C"} {
+				if w := m.post(e, ids); w.Code < http.StatusInternalServerError {
+					m.Errorf("%s: %d %s", ids, w.Code, w.Body)
+				}
+			}
+			m.SetDatabase(standin.DatabaseUp)
+			m.wantResults(m.post(e, "A C"), 2)
+		})
+	}
+}
+
+func TestPingIsNoEvidence(t *testing.T) {
+	withMirror(t, standin.Config{}, nil, func(m *mirrored) {
+		m.SetDatabase(standin.DatabaseHalfStopped)
+		m.wantStatus(m.post(batchEndpoints[0], "A U"), http.StatusServiceUnavailable)
+		m.wantStatus(m.get("/lookup/id/A"), http.StatusServiceUnavailable)
+		m.wantState("down", "database")
+
+		m.wantResults(m.get("/lookup/symbol/human/A"), 1) // its database works
+	})
+}
+
+func TestConfirmedAbsenceIsStored(t *testing.T) {
+	forEachBatch(t, standin.Config{}, func(m *mirrored, e batchEndpoint, expire func()) {
+		unknown := m.post(e, "U1 U2")
+		if strings.HasPrefix(e.path, "/vep/") { // that was an error, which says nothing about each element
+			m.post(e, "U1 U2 B")
+		}
+
+		m.ResetLog()
+		m.wantResults(m.post(e, "A U1"), 1)
+		if asked := m.Log().IDs(); len(asked) != 1 {
+			m.Errorf("the server was asked for %v, want only A", asked)
+		}
+
+		expire()
+		m.SetDatabase(standin.DatabaseStopped)
+		m.wantResults(m.post(e, "U2 A"), 1)
+		m.wantStatus(m.post(e, "U1 U2"), unknown.Code)
+	})
+}
+
+func TestBatchThatLosesItsDatabaseIsCompleted(t *testing.T) {
+	forEachBatch(t, standin.Config{}, func(m *mirrored, e batchEndpoint, _ func()) {
+		m.FailNext(standin.DatabaseLost)
+		m.wantResults(m.post(e, "A B C D"), 4)
+	})
+}
+
+// The GET says that the IDs exist, so the batch's nulls are known to be false.
+func TestBatchThatNeverHasResultsFails(t *testing.T) {
+	empty := func(r standin.Request) *standin.Fault {
+		if r.Method == http.MethodPost {
+			return &standin.Fault{Status: http.StatusOK, ContentType: "application/json", Body: `{"A":null}`}
+		}
+		return nil
+	}
+
+	withMirror(t, standin.Config{Hook: empty}, nil, func(m *mirrored) {
+		m.wantStatus(m.post(batchEndpoints[0], "A"), http.StatusServiceUnavailable)
+		m.wantResults(m.get("/lookup/id/A"), 1)
+		m.wantResults(m.post(batchEndpoints[0], "A"), 1)
+	})
+}
+
+// The server responds to some odd IDs with 500. Such an ID does not fail its batch, and proves nothing.
+func TestUnprovenAbsenceIsNotStored(t *testing.T) {
+	crash := func(r standin.Request) *standin.Fault {
+		if r.Path == "/lookup/id/U" {
+			return standin.InternalError
+		}
+		return nil
+	}
+
+	withMirror(t, standin.Config{Hook: crash}, nil, func(m *mirrored) {
+		w := m.post(batchEndpoints[0], "A U")
+		m.wantResults(w, 1)
+		if w.Header().Get("Cache-Control") != "no-store" {
+			m.Errorf("an edge may store it: %v", w.Header())
+		}
+
+		m.SetState(standin.Down)
+		m.wantResults(m.post(batchEndpoints[0], "A"), 1)
+		m.wantStatus(m.post(batchEndpoints[0], "A U"), http.StatusServiceUnavailable)
+	})
+}
+
+func TestWholeBatchesOutlastAFailingDatabase(t *testing.T) {
+	for _, c := range []struct{ target, body, accept string }{
+		{"/lookup/id", `{"ids":["A","B"],"undeclared":1}`, "application/json"},
+		{"/sequence/id", `{"ids":["A","B"]}`, "text/x-fasta"},
+		{"/vep/human/region", `{"variants":["A","B"]}`, "application/json"},
+	} {
+		var later func()
+		withMirror(t, standin.Config{}, func(c *Config) { later = expire(c) }, func(m *mirrored) {
+			post := func(body string) (status, results int) {
+				w := m.send(m.Context(), http.MethodPost, c.target, body, "Accept", c.accept)
+				return w.Code, strings.Count(w.Body.String(), `"found"`)
+			}
+
+			post(c.body)
+			later()
+			m.transport.CheckRelease(m.Context())
+			m.FailNext(standin.DatabaseLost)
+			_, afterLoss := post(c.body)
+
+			m.SetDatabase(standin.DatabaseStopped)
+			_, inOutage := post(c.body)
+			other, _ := post(strings.Replace(c.body, "B", "C", 1))
+			if afterLoss != 2 || inOutage != 2 || other != http.StatusServiceUnavailable {
+				m.Errorf("%s: %d and %d results, and %d for another batch", c.target, afterLoss, inOutage, other)
+			}
+		})
+	}
+}
+
+func TestDoubtfulResponseDoesNotReplaceAnAnswer(t *testing.T) {
+	for _, fault := range []*standin.Fault{standin.SpeciesError, standin.PerlError, standin.MaintenancePage,
+		{Status: http.StatusOK, ContentType: "application/json", Body: "null"}} {
+		withMirror(t, standin.Config{}, nil, func(m *mirrored) {
+			m.get("/phenotype/accession/human/A")
+			m.FailNext(fault)
+			m.wantResults(m.get("/phenotype/accession/human/A", "Cache-Control", "no-cache"), 1)
+			m.wantResults(m.get("/phenotype/accession/human/A"), 1)
+		})
+	}
+}
+
+func TestCombinedGETsOutlastAFailingDatabase(t *testing.T) {
+	var later func()
+	withMirror(t, standin.Config{}, func(c *Config) { later = expire(c) }, func(m *mirrored) {
+		askAll := func(prefix string, status int) {
+			var clients sync.WaitGroup
+			for _, id := range "ABCDEFGH" {
+				clients.Go(func() { m.wantStatus(m.get("/lookup/id/"+prefix+string(id)), status) })
+			}
+			clients.Wait()
+		}
+
+		askAll("G", http.StatusOK)
+		later()
+		m.SetDatabase(standin.DatabaseHalfStopped)
+		askAll("G", http.StatusOK)
+		askAll("N", http.StatusServiceUnavailable)
+		askAll("G", http.StatusOK)
+	})
+}
+
+func TestWhatEndsAStoredAnswer(t *testing.T) {
+	for name, end := range map[string]func(*mirrored){
+		"its own GET": func(m *mirrored) { m.get("/lookup/id/A", "Cache-Control", "no-cache") },
+		"a purge": func(m *mirrored) {
+			m.post(batchEndpoints[0], "A B", "Cache-Control", "no-cache, "+httpcache.NoFallbackDirective)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var removed atomic.Bool
+			hook := func(r standin.Request) *standin.Fault {
+				switch {
+				case !removed.Load() || len(r.IDs) == 0:
+					return nil
+				case r.Method == http.MethodGet:
+					return &standin.Fault{Status: 400, ContentType: "application/json", Body: `{"error":"not found"}`}
+				}
+				return &standin.Fault{Status: 200, ContentType: "application/json",
+					Body: `{"` + strings.Join(r.IDs, `":null,"`) + `":null}`}
+			}
+
+			withMirror(t, standin.Config{Hook: hook}, nil, func(m *mirrored) {
+				m.post(batchEndpoints[0], "A B")
+				removed.Store(true)
+				m.wantResults(m.post(batchEndpoints[0], "A B", "Cache-Control", "no-cache"), 2)
+
+				end(m)
+				m.wantResults(m.post(batchEndpoints[0], "A"), 0)
+				m.wantStatus(m.get("/lookup/id/A"), http.StatusBadRequest)
+			})
+		})
+	}
+}
