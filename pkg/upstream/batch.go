@@ -74,7 +74,7 @@ func (t *Transport) serveBatch(r *http.Request, q *call) (*http.Response, error)
 	resp, err := (*http.Response)(nil), errWhole
 
 	b := t.newBatch(q)
-	if b != nil && t.cache.Peek(r.Context(), &q.Request) == nil { // a batch is stored only if its elements are not
+	if b != nil && !b.isStoredWhole(r.Context()) {
 		resp, err = b.serve(r, mode)
 	}
 
@@ -82,6 +82,22 @@ func (t *Transport) serveBatch(r *http.Request, q *call) (*http.Response, error)
 		return newResponse(r, http.StatusNoContent, http.Header{"Cache-Control": {"no-store"}}, store.Body{}), nil
 	}
 	return resp, err
+}
+
+// isStoredWhole reports whether a stored response to the whole batch applies. A batch is stored only if its elements
+// cannot be. An error such as "no variant found" gives way to a result that has been stored since.
+func (b *batch) isStoredWhole(ctx context.Context) bool {
+	stored := b.whole.transport.cache.Peek(ctx, &b.whole.Request)
+	if stored == nil || stored.Entry.Status == http.StatusOK {
+		return stored != nil
+	}
+
+	for i := range b.IDs {
+		if b.storedAnswer(ctx, i).header != nil {
+			return false
+		}
+	}
+	return true
 }
 
 func (b *batch) serve(r *http.Request, mode string) (*http.Response, error) {

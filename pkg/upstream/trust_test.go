@@ -233,3 +233,15 @@ func TestWhatEndsAStoredAnswer(t *testing.T) {
 		})
 	}
 }
+
+func TestStoredErrorOfABatchHidesNoResult(t *testing.T) {
+	withMirror(t, standin.Config{}, nil, func(m *mirrored) {
+		vep := batchEndpoint{"/vep/human/id", "ids"}
+		m.FailNext(&standin.Fault{Status: 400, ContentType: "application/json", Body: `{"error":"No variant found"}`})
+		m.wantStatus(m.post(vep, "rs1"), http.StatusBadRequest)
+		m.wantStatus(m.post(vep, "rs1"), http.StatusBadRequest)
+
+		m.wantResults(m.get("/vep/human/id/rs1"), 1)
+		m.wantResults(m.post(vep, "rs1"), 1)
+	})
+}
