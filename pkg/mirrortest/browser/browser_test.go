@@ -19,6 +19,10 @@ func TestBrowser(t *testing.T) {
 	t.Run("detection", func(t *testing.T) { testDetection(t, c) })
 	t.Run("hostile", func(t *testing.T) { testHostile(t, c, desk) })
 	t.Run("parallel", func(t *testing.T) {
+		t.Run("lab", func(t *testing.T) { // first, because it mostly waits for the edge's polls
+			t.Parallel()
+			testLab(t, c)
+		})
 		for _, v := range []view{desk, phone} {
 			for _, s := range []step{{"requests", testRequests}, {"example", testExample},
 				{"stable buttons", testStableButtons}, {"consequences", testConsequences}, {"compare", testCompare},

@@ -21,6 +21,12 @@ func testOnlyUpstream(t *testing.T, c *chromium) {
 	mirror := &chromium{ctx: c.ctx, n: mirrortest.Start(t, "-upstream", server.URL), hosts: maps.Clone(c.hosts)}
 	mirror.hosts[hostOf(mirror.url(europe, "/"))] = true
 
+	status := mirror.open(t, desk, "")
+	status.visit(mirror.url(europe, "/network"))
+	status.shows("[data-upstream=up]", "stored answers")
+	status.checkLooks(axeSource(t), "network-mirror")
+	status.pictureLooks("network-mirror")
+
 	p := mirror.open(t, desk, "")
 	find := func(text, query string) {
 		t.Helper()

@@ -73,7 +73,9 @@ func newDetail(r *status.Report, name region.Name, o *operators) *detail {
 	d.addNodeRows(r)
 	d.addRequestRows(sum)
 	d.addBackendRows(r, sum)
-	d.addDecisionRows(sum)
+	if len(r.Regions) > 1 {
+		d.addDecisionRows(sum)
+	}
 	if o != nil {
 		d.begin("For operators")
 		d.row("Address", cell{Text: "–"}, func(n status.Node) cell { return cell{Text: o.Addresses[n.Name]} })
@@ -139,6 +141,22 @@ func (d *detail) addNodeRows(r *status.Report) {
 		s := nodeState(n)
 		return cell{Text: s, Sign: display.StateClass(s), State: true, Node: n.Name}
 	})
+	if len(r.Nodes) > 1 {
+		d.addPeerRows(r)
+	}
+	d.row("Revision", d.same(func(n status.Node) string {
+		if !n.Self && !r.Settled(&n) {
+			return ""
+		}
+		return n.Revision
+	}), func(n status.Node) cell { return cell{Text: n.Revision, Differs: r.Differs(&n)} })
+	d.figure("Release", d.same(release), func(f *status.Figures) cell {
+		return cell{Text: f.Release, Differs: r.Catalogue != nil && f.Release != "" && f.Release != r.Catalogue.Release}
+	})
+}
+
+// addPeerRows adds how the nodes see each other.
+func (d *detail) addPeerRows(r *status.Report) {
 	d.row("Membership", cell{Text: "–"}, func(n status.Node) cell {
 		age := display.Ago(r.Time, n.Since)
 		if age != "just now" {
@@ -157,15 +175,6 @@ func (d *detail) addNodeRows(r *status.Report) {
 			return cell{Text: "–"} // a node does not vote on itself
 		}
 		return known(n.Votes != "", n.Votes)
-	})
-	d.row("Revision", d.same(func(n status.Node) string {
-		if !n.Self && !r.Settled(&n) {
-			return ""
-		}
-		return n.Revision
-	}), func(n status.Node) cell { return cell{Text: n.Revision, Differs: r.Differs(&n)} })
-	d.figure("Release", d.same(release), func(f *status.Figures) cell {
-		return cell{Text: f.Release, Differs: r.Catalogue != nil && f.Release != "" && f.Release != r.Catalogue.Release}
 	})
 }
 

@@ -197,8 +197,13 @@ func (m *mirror) sentence(server string, now time.Time) string {
 		return "The mirror runs offline and contacts no server. " + served + " are served, and other requests fail."
 	}
 
-	text := fmt.Sprintf("%s has been %s since %s (%s)%s.", server, m.State, display.Moment(now, m.Since),
-		display.Ago(now, m.Since), after(": ", m.Reason))
+	age := display.Ago(now, m.Since)
+	if age != "just now" {
+		age = "for " + age
+	}
+
+	text := fmt.Sprintf("%s has been %s since %s (%s)%s.", server, m.State, display.Moment(now, m.Since), age,
+		after(": ", m.Reason))
 	switch m.State {
 	case apispec.UpstreamSlow:
 		text += " " + served + " come at once. Other requests wait."
