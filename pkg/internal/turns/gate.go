@@ -85,6 +85,11 @@ func (g *Gate) HasUsedShare(client Client) bool {
 func (g *Gate) wait(ctx context.Context, w *waiter) error {
 	a, deadline := w.account, time.Now().Add(MaxWait)
 
+	// With a server this slow, the queue would start out of turn anyway. It would only delay the server's stored answers.
+	if 2*g.capacity.baseline >= MaxWait {
+		g.table.closeAccount(a)
+	}
+
 	for w.place != nil {
 		released := a.released
 		timer := time.NewTimer(min(max(stallTime, 2*g.capacity.baseline), time.Until(deadline)))
