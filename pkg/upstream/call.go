@@ -85,6 +85,13 @@ func (t *Transport) newCall(r *http.Request) (*call, error) {
 				q.request.Method = http.MethodGet
 				q.Method = http.MethodGet
 			}
+
+			// Ensembl's server takes the format of a GET from Content-Type. With Accept alone, some formats fail.
+			oneFormat := !strings.ContainsAny(c.Accept, ",*")
+			if t.mirror != nil && q.Method == http.MethodGet && oneFormat {
+				q.request.Header.Set("Content-Type", c.Accept)
+			}
+
 			q.Policy.StaleIfError = max(q.Policy.StaleIfError, q.endpoint.Freshness.StaleFor())
 			return q, nil
 		}

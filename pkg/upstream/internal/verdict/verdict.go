@@ -39,8 +39,10 @@ var (
 		`max_user_connections|lock wait timeout|deadlock found|query execution was interrupted|unknown database .|` +
 		`marked as crashed|shutdown in progress|connection (refused|reset|timed out)|out of memory|` +
 		`cannot allocate memory|no space left|too many open files|unblessed reference|cache directory .* not found`)
-	// unsure matches a hidden exception, and a message that a broken worker also sends for a valid species.
-	unsure    = regexp.MustCompile(`something bad has happened|Can not find internal name for species`)
+	// unsure matches a hidden exception, and messages for an unknown species that a broken worker also sends for a valid
+	// one.
+	unsure = regexp.MustCompile(`something bad has happened|Can not find internal name for species|` +
+		`Cannot connect to core database for \S+!`)
 	pageStart = regexp.MustCompile(`(?i)^\s*<(!doctype html|html)`)
 	// ensemblText matches what Ensembl sends with status 200 if it cannot read a request's body or format.
 	ensemblText = regexp.MustCompile(`^(Content-Type \S+ had a problem with your request|` + ensemblPage + `)`)
@@ -79,10 +81,10 @@ func Of(resp *http.Response, body []byte, whole bool, format string) Verdict {
 		return Redirected
 	case !succeeded && !rejected:
 		return OfStatus(status)
-	case (rejected || bytes.HasPrefix(start, []byte(`{"error"`))) && serverTrouble.Match(start):
-		return DatabaseError
 	case rejected && unsure.Match(start):
 		return Doubtful
+	case (rejected || bytes.HasPrefix(start, []byte(`{"error"`))) && serverTrouble.Match(start):
+		return DatabaseError
 	case succeeded && format == apispec.JSON && ensemblText.Match(start):
 		return Doubtful
 	case succeeded && resp.Request != nil && resp.Request.Method == http.MethodGet && string(body) == "null":
