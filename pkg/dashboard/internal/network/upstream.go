@@ -229,8 +229,8 @@ func (m *mirror) tiles(now time.Time) []tile {
 		}
 	}
 
-	queue := tile{Name: "Waiting in the queue", Value: display.Thousands(m.Waiting),
-		More: []string{display.Thousands(m.Running) + " more at the server"}}
+	queue := tile{Name: "In the queue", Value: display.Thousands(m.Waiting),
+		More: []string{display.Thousands(m.Running) + " at the server"}}
 
 	outage := tile{Name: "Last outage", Value: "none", More: []string{"since the mirror started"}}
 	if o := m.Outage; o != nil {
