@@ -133,7 +133,15 @@ function onReport(kind, text, found) {
     found.events?.[0]?.seq,
     found.operators,
     found.regions.map((r) => [r.name, r.state, r.why, r.nodes, r.announced, r.drained]),
-    found.nodes.map((n) => [n.name, n.state, n.membership, n.revision, n.drained, n.votes, n.figures?.failures?.ongoing]),
+    found.nodes.map((n) => [
+      n.name,
+      n.state,
+      n.membership,
+      n.revision,
+      n.drained,
+      n.votes,
+      n.figures?.failures?.ongoing,
+    ]),
     found.origins.map((o) => [o.state, o.slow, o.release, o.published?.serial, !!o.pull, o.upstream?.state]),
     found.datasets?.map((d) => [d.name, d.release, d.regions, d.origins?.map((o) => o.state)]),
   ]);
