@@ -27,6 +27,7 @@ func testKilled(t *testing.T, c *chromium, v view) {
 	region := regionAt(port)
 	p, own := c.open(t, v, ""), c.open(t, v, "")
 	own.expect(connectionErrors...)
+	own.expect(`status of 503 .*/-/events`) // the stream may reconnect while the edge starts again
 	p.visit(c.url(europe, "/network"))
 	own.visit(c.url(port, "/network"))
 	for _, q := range []*page{p, own} {
