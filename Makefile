@@ -170,11 +170,11 @@ bench: build ## the cache beside HAProxy, nginx and Varnish (BENCH='-rows 1kB,30
 	@go build -o bin/bench ./pkg/bench
 	@exec bin/bench $(BENCH)
 
-bench-origin: build ## the origin over SQLite and MariaDB, on one core (BENCH='-rows lookup -profile': one row with a profile)
+bench-origin: build ## the origin over SQLite and MariaDB, on one core (PEER=URL: beside another server; BENCH='-rows lookup -profile': one row with a profile)
 	@go build -o bin/bench ./pkg/bench
-	@bin/bench api $(BENCH)
-	@echo; $(if $(BENCH),true,bin/bench load) # beside mariadb-import
-	@echo; $(if $(BENCH),true,go run ./pkg/bench/genome) # beside gffread
+	@bin/bench api $(if $(PEER),-peer '$(PEER)') $(BENCH)
+	@echo; $(if $(BENCH)$(PEER),true,bin/bench load) # beside mariadb-import
+	@echo; $(if $(BENCH)$(PEER),true,go run ./pkg/bench/genome) # beside gffread
 
 bench-genome: build ## the last part of bench-origin: loading GFF3 and GTF beside gffread (BENCH='-transcripts 20000': a short run; BENCH=-h: all flags)
 	@go build -o bin/bench-genome ./pkg/bench/genome

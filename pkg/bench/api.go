@@ -3,6 +3,8 @@
 package main
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -26,6 +28,9 @@ type apiOptions struct {
 	program string // path of the origin binary
 	from    string // folder of dumps
 	profile bool
+
+	peer        string // address of another server of the same API
+	connections int    // to each server, if there is a peer
 }
 
 // apiMain measures the origin on one core, with SQLite and with MariaDB. MariaDB shares the other core with the
@@ -39,6 +44,8 @@ func apiMain(args []string) error {
 		"directory of Ensembl's test databases; if it is missing, the sample genome is used")
 	f.Func("baseline", "also measure `DIR`/origin, another version, with SQLite and print the ratio",
 		o.baselineFlag("origin"))
+	f.Func("peer", "measure the server at this `URL` beside the origin, and print the ratios", o.peerFlag)
+	f.IntVar(&o.connections, "connections", 4, "connections to each server, with -peer")
 	f.DurationVar(&o.duration, "d", 3*time.Second, "length of one measurement, in whole seconds")
 	f.IntVar(&o.rounds, "rounds", 3, "measurements of each row")
 	f.StringVar(&rows, "rows", "", "comma-separated name prefixes of the rows to measure; the default is all")
@@ -62,6 +69,9 @@ func benchAPI(ctx context.Context, o apiOptions, out io.Writer) error {
 	if err := common.check(); err != nil {
 		return err
 	}
+	if o.connections < 1 {
+		return errors.New("-connections: write 1 or more")
+	}
 	r, err := newRig(ctx, common, io.Discard)
 	if err != nil {
 		return err
@@ -82,6 +92,10 @@ func benchAPI(ctx context.Context, o apiOptions, out io.Writer) error {
 		return err
 	}
 	fmt.Fprintf(out, "a plain net/http server answering 1 kB: %.0f/s\n\n", scale)
+	if o.peer != "" {
+		dataset.onlyKnown = true // the Perl server searches every database for an unknown ID
+		return r.compareWithPeer(ctx, o, dataset.rows(), backends)
+	}
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(table, "row\tSQLite/s\t(range)\tCPU µs\tp99 ms\tgoal\tverdict\tMariaDB/s\tof SQLite\t")
 	var short []string
@@ -227,29 +241,11 @@ func (r *rig) measureAPI(ctx context.Context, b backend, row apiRow) (sample, er
 // workingTargets returns the targets with a successful response, because some genes of the test databases are
 // incomplete. At least half of the targets must work.
 func workingTargets(ctx context.Context, b backend, row apiRow) (good []string, err error) {
-	method := http.MethodGet
-	if row.body != "" {
-		method = http.MethodPost
-	}
 	var last error
 	for _, target := range row.targets {
-		req, err := http.NewRequestWithContext(ctx, method, "http://"+b.addr+target, strings.NewReader(row.body))
-		if err != nil {
-			return nil, err
-		}
-		req.Header.Set("Accept", row.accept)
-		resp, err := http.DefaultClient.Do(req)
-		if err != nil {
-			return nil, err
-		}
-		text, err := io.ReadAll(resp.Body)
-		resp.Body.Close()
-		switch {
-		case err != nil:
-			return nil, err
-		case resp.StatusCode != http.StatusOK || len(text) == 0 || !strings.Contains(string(text), row.contains):
-			last = fmt.Errorf("%s %s: %s: %.300s", method, target, resp.Status, text)
-		default:
+		if _, err := row.fetch(ctx, http.DefaultClient, b.addr, target); err != nil {
+			last = err
+		} else {
 			good = append(good, target)
 		}
 	}
@@ -257,6 +253,35 @@ func workingTargets(ctx context.Context, b backend, row apiRow) (good []string, 
 		return nil, fmt.Errorf("%d of %d targets failed; %w", len(row.targets)-len(good), len(row.targets), last)
 	}
 	return good, nil
+}
+
+// fetch requests one target and returns the body. A response that is not the row's is an error.
+func (row apiRow) fetch(ctx context.Context, client *http.Client, addr, target string) ([]byte, error) {
+	method := http.MethodGet
+	if row.body != "" {
+		method = http.MethodPost
+	}
+
+	req, err := http.NewRequestWithContext(ctx, method, "http://"+addr+target, strings.NewReader(row.body))
+	if err != nil {
+		return nil, err
+	}
+	req.Header.Set("Accept", row.accept)
+	if row.body != "" {
+		req.Header.Set("Content-Type", "application/json")
+	}
+
+	resp, err := client.Do(req)
+	if err != nil {
+		return nil, err
+	}
+	defer resp.Body.Close()
+
+	text, err := io.ReadAll(resp.Body)
+	if err == nil && (resp.StatusCode != http.StatusOK || len(text) == 0 || !bytes.Contains(text, []byte(row.contains))) {
+		err = fmt.Errorf("%s %s: %s: %.300s", method, target, resp.Status, text)
+	}
+	return text, err
 }
 
 func (r *rig) loadAPI(ctx context.Context, addr string, row apiRow, length time.Duration) (load, error) {
@@ -274,8 +299,8 @@ func (r *rig) loadAPI(ctx context.Context, addr string, row apiRow, length time.
 	if err := os.WriteFile(targets, []byte(strings.Join(row.targets, "\n")+"\n"), 0o644); err != nil {
 		return load{}, err
 	}
-	args := []string{"-t1", "-c32", fmt.Sprintf("-d%d", int(length.Seconds())), "--latency", "--timeout", "30s", "-s",
-		script, "http://" + addr, "--", addr, targets, row.accept}
+	args := []string{"-t1", fmt.Sprintf("-c%d", cmp.Or(row.connections, 32)), fmt.Sprintf("-d%d", int(length.Seconds())),
+		"--latency", "--timeout", "30s", "-s", script, "http://" + addr, "--", addr, targets, row.accept}
 	if row.body != "" {
 		file := filepath.Join(r.dir, name+".body")
 		if err := os.WriteFile(file, []byte(row.body), 0o644); err != nil {

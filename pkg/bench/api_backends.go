@@ -55,12 +55,21 @@ func (r *rig) startBackends(ctx context.Context, o apiOptions, out io.Writer) (d
 	if err := db.LoadAll(ctx, o.from); err != nil {
 		return dataset, nil, end, err
 	}
-	if output, err := exec.CommandContext(ctx, "taskset", "-a", "-p", "-c", fmt.Sprint(r.o.loadCore),
-		fmt.Sprint(db.Pid())).CombinedOutput(); err != nil {
-		return dataset, nil, end, fmt.Errorf("taskset: %w\n%s", err, output)
+	if err := pinProcess(ctx, db.Pid(), r.o.loadCore); err != nil {
+		return dataset, nil, end, err
 	}
 	maria, err := r.startBackend(ctx, mariaDBName, "--dsn", db.DSN(), variantFilesFlag(o.from))
 	return dataset, append(list, maria), end, err
+}
+
+// pinProcess binds all threads of a running process to one core.
+func pinProcess(ctx context.Context, pid, core int) error {
+	output, err := exec.CommandContext(ctx, "taskset", "-a", "-p", "-c", fmt.Sprint(core), fmt.Sprint(pid)).
+		CombinedOutput()
+	if err != nil {
+		return fmt.Errorf("taskset: %w\n%s", err, output)
+	}
+	return nil
 }
 
 func variantFilesFlag(dumps string) string {

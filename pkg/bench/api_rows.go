@@ -21,6 +21,7 @@ type apiRow struct {
 	body        string  // of a POST
 	goal        float64 // requests per second with SQLite on one core; 0: no goal
 	contains    string  // text that every response must contain
+	connections int     // 0: 32
 }
 
 // data holds the IDs and the region that the rows request.
@@ -30,6 +31,7 @@ type data struct {
 	aligned                 string   // species/region?query
 	homologies, trees       []string // stable IDs of human genes and of gene trees, with any query
 	region, species         string   // the region is 1 Mb long
+	onlyKnown               bool     // the batch has no unknown IDs
 }
 
 // rows returns all rows. A goal is 30 times the Perl server's throughput per worker, measured with two workers.
@@ -73,13 +75,13 @@ func (d data) rows() []apiRow {
 	}
 }
 
-// batch returns a POST body with 1,000 different IDs, padded with unknown IDs if necessary.
+// batch returns a POST body with 1,000 different IDs, padded with unknown IDs if necessary and allowed.
 func (d data) batch() string {
 	ids := slices.Clone(d.genes)
-	for i := 0; len(ids) < 1000; i++ {
+	for i := 0; len(ids) < 1000 && !d.onlyKnown; i++ {
 		ids = append(ids, fmt.Sprintf("ENSG%011d", 99_000_000_000+i))
 	}
-	text, _ := json.Marshal(map[string][]string{"ids": ids[:1000]}) // cannot fail for strings
+	text, _ := json.Marshal(map[string][]string{"ids": ids[:min(len(ids), 1000)]}) // cannot fail for strings
 	return string(text)
 }
 
