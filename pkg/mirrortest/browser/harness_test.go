@@ -31,6 +31,11 @@ type chromium struct {
 	hosts map[string]bool
 }
 
+// unusedFeatures begins with the two that chromedp disables. The others load parts of the address bar as web pages, in
+// each new window. That doubles the CPU time of opening a profile.
+const unusedFeatures = "Translate,BlinkGenPropertyTrees," +
+	"WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,InitialWebUI,WebUIReloadButton,PreloadTopChromeWebUI"
+
 // launch starts a Chromium that resolves only loopback names.
 func launch(t *testing.T, n *mirrortest.Network) *chromium {
 	t.Helper()
@@ -40,7 +45,7 @@ func launch(t *testing.T, n *mirrortest.Network) *chromium {
 	}
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(program), chromedp.NoSandbox,
 		chromedp.Flag("disable-quic", true), chromedp.Flag("disable-component-update", true),
-		chromedp.Flag("no-proxy-server", true),
+		chromedp.Flag("no-proxy-server", true), chromedp.Flag("disable-features", unusedFeatures),
 		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE *.localhost, EXCLUDE 127.0.0.1"))
 	ctx, end := chromedp.NewExecAllocator(context.Background(), options...)
 	t.Cleanup(end)
