@@ -15,6 +15,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/mariadbtest"
+	"mirrornet/pkg/mirrortest"
 )
 
 // release is the SQL that creates a small core database. Its argument is the release number.
@@ -45,9 +46,8 @@ func TestServeDSN(t *testing.T) {
 		t.Fatal(err)
 	}
 	bin := filepath.Join(t.TempDir(), "origin")
-	if out, err := exec.Command("go", "build", "-o", bin, ".").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	mirrortest.Build(t, mirrortest.Root(t), filepath.Dir(bin))
+
 	c := exec.Command(bin, "serve", "--listen", "127.0.0.1:0", "--dsn", s.DSN(), "--dsn-password-file", password)
 	var log strings.Builder
 	c.Stderr = &log

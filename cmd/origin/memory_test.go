@@ -18,6 +18,7 @@ import (
 	_ "modernc.org/sqlite"
 
 	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/mirrortest"
 )
 
 const (
@@ -34,9 +35,8 @@ func TestMemoryOfLongResponse(t *testing.T) {
 	dir := t.TempDir()
 	file, bin := filepath.Join(dir, "dense.sqlite"), filepath.Join(dir, "origin")
 	region := writeDense(t, file)
-	if out, err := exec.Command("go", "build", "-o", bin, ".").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	mirrortest.Build(t, mirrortest.Root(t), dir)
+
 	for _, format := range []string{"application/json", "text/xml", "text/x-gff3", "text/x-bed"} {
 		t.Run(format, func(t *testing.T) {
 			ctx, stop := context.WithCancel(t.Context())

@@ -5,6 +5,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"mirrornet/pkg/mirrortest"
 )
 
 // The current edge must pass every test that passes in testdata.
@@ -24,9 +26,8 @@ func TestSuite(t *testing.T) {
 		}
 	}
 	edge := filepath.Join(t.TempDir(), "edge")
-	if out, err := exec.Command("go", "build", "-o", edge, "../../cmd/edge").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	mirrortest.Build(t, mirrortest.Root(t), filepath.Dir(edge))
+
 	if err := run(t.Context(), []string{"-edge", edge, "-home", "."}); err != nil {
 		t.Fatal(err)
 	}

@@ -54,13 +54,39 @@ func Root(t testing.TB) string {
 	return ""
 }
 
-// Build builds edge, origin and demo into the folder bin.
+// Build builds edge, origin and demo into the folder bin. Linking them takes seconds, and Go does not cache it. All
+// tests therefore copy them from bin/test below root, where Go links them again only if they are out of date.
 func Build(t testing.TB, root, bin string) {
 	t.Helper()
-	cmd := exec.Command("go", "build", "-o", bin+string(filepath.Separator), "./cmd/edge", "./cmd/origin", "./pkg/demo")
-	cmd.Dir = root
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("go build: %v\n%s", err, out)
+
+	linked := filepath.Join(root, "bin", "test")
+	err := errors.Join(os.MkdirAll(linked, 0o755), os.MkdirAll(bin, 0o755))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	lock, err := os.Open(linked)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer lock.Close()
+
+	err = syscall.Flock(int(lock.Fd()), syscall.LOCK_EX)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	build := exec.Command("go", "build", "-o", linked, "./cmd/edge", "./cmd/origin", "./pkg/demo")
+	build.Dir, build.Env = root, append(os.Environ(), "CGO_ENABLED=0")
+
+	// If this process wrote the copies, a child that it starts meanwhile could keep them busy (go.dev/issue/22315).
+	copyAll := exec.Command("cp", linked+"/edge", linked+"/origin", linked+"/demo", bin)
+
+	for _, cmd := range []*exec.Cmd{build, copyAll} {
+		out, err := cmd.CombinedOutput()
+		if err != nil {
+			t.Fatalf("%s: %v\n%s", cmd, err, out)
+		}
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"mirrornet/pkg/mirrortest"
 )
 
 // All conditions except the speed hold for fewer IDs and more errors.
@@ -17,10 +19,7 @@ func TestShortRun(t *testing.T) {
 	}
 
 	bin := t.TempDir()
-	output, err := exec.Command("go", "build", "-o", bin, "mirrornet/cmd/edge", "mirrornet/cmd/origin").CombinedOutput()
-	if err != nil {
-		t.Fatalf("%v: %s", err, output)
-	}
+	mirrortest.Build(t, mirrortest.Root(t), bin)
 
 	var table strings.Builder
 	o := options{bin: bin, ids: 1000, jobs: 200, sample: 3, errors: 0.1, delay: 20 * time.Millisecond, seed: 1,

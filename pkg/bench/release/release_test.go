@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/bench/internal/dumps"
+	"mirrornet/pkg/mirrortest"
 )
 
 // The rows run on the smallest data, and all their answers are right. Times are not judged. The row many-species is
@@ -38,9 +39,7 @@ func TestTinyRun(t *testing.T) {
 	o := options{origin: filepath.Join(t.TempDir(), "origin"), dir: t.TempDir(), from: from,
 		scale: 0.001, rows: strings.Replace(rowNames(), "many-species,", "", 1), keys: 2, starts: 1,
 		matching: "pmcid|variantannotations"} // the row memory asks the other endpoints
-	if output, err := exec.Command("go", "build", "-o", o.origin, "mirrornet/cmd/origin").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, output)
-	}
+	mirrortest.Build(t, mirrortest.Root(t), filepath.Dir(o.origin))
 
 	var tables strings.Builder
 	if err := run(t.Context(), o, &tables, io.Discard); err != nil {

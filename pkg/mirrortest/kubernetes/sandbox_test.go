@@ -70,10 +70,7 @@ func rerunInSandbox(t *testing.T) {
 	}
 
 	dir := t.TempDir()
-	build := exec.Command("go", "build", "-o", filepath.Join(dir, "bin")+"/", "./cmd/edge", "./cmd/origin")
-	build.Dir = mirrortest.Root(t)
-	build.Env = append(os.Environ(), "CGO_ENABLED=0") // as in the images
-	run(t, build)
+	mirrortest.Build(t, mirrortest.Root(t), filepath.Join(dir, "bin"))
 
 	cmd := sandboxed(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$", "-test.v", "-test.timeout=15m",
 		"-test.parallel=2")

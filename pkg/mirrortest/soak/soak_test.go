@@ -172,12 +172,7 @@ func runIsolated(t *testing.T) {
 	defer stop()
 
 	root, folder := mirrortest.Root(t), newFolder(t)
-	bin := filepath.Join(folder, "bin") + "/"
-	build := exec.CommandContext(ctx, "go", "build", "-o", bin, "./cmd/edge", "./cmd/origin")
-	build.Dir = root
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("go build: %v\n%s", err, out)
-	}
+	mirrortest.Build(t, root, filepath.Join(folder, "bin"))
 
 	shared, err := filepath.Abs(cmp.Or(os.Getenv("MIRRORNET_SHARED"), filepath.Join(root, "..", "shared")))
 	if err != nil {

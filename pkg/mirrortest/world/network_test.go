@@ -108,11 +108,8 @@ func newWorld(t testing.TB, s setup) *World {
 		w.dir = t.TempDir()
 	}
 	w.signer = newOperatorKey(t)
-	build := exec.Command("go", "build", "-o", w.bin+"/", "./cmd/edge", "./cmd/origin")
-	build.Dir = mirrortest.Root(t)
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("go build: %v\n%s", err, out)
-	}
+	mirrortest.Build(t, mirrortest.Root(t), w.bin)
+
 	var ends []*endpoint
 	add := func(name, addr string, lat, lon float64) *host {
 		h := newHost(t, name, addr, lat, lon)
