@@ -198,6 +198,28 @@ func TestMirrorLeavesForeignFolderAlone(t *testing.T) {
 	}
 }
 
+func TestPinning(t *testing.T) {
+	inRig(t, func(r *rig) {
+		withTwoReleases(r)
+
+		r.start(Config{Pinned: "115"})
+		time.Sleep(3 * lifetime)
+		r.want("OLD", "115")
+		r.want("NEW", "")
+
+		// A release that the server does not have leaves no trace.
+		r.start(Config{Pinned: "161"})
+		r.want("NEW", "")
+		r.start(Config{Offline: true})
+		r.want("NEW", "116")
+
+		_, err := r.open(Config{Offline: true, Pinned: "161"})
+		if err == nil || !strings.Contains(err.Error(), "115, 116") {
+			r.t.Fatalf("got %v, want the folder's releases", err)
+		}
+	})
+}
+
 // The index reads any files. It reads back the servers and releases that a mirror writes.
 func FuzzIndex(f *testing.F) {
 	f.Add("HTTPS://Rest.Example.org:443/a/", `{"version":1,"upstream":"http://a","release":{}}`)

@@ -27,8 +27,9 @@ import (
 )
 
 const (
-	serverURL = "https://server.invalid"
-	lifetime  = time.Minute // of a response; it may be stale for as long again
+	serverURL  = "https://server.invalid"
+	lifetime   = time.Minute           // of a response; it may be stale for as long again
+	usualDelay = 50 * time.Millisecond // of the server; GETs that arrive meanwhile are combined
 	// unknownID is the only ID that the server does not have.
 	unknownID = "ENSG99999999999"
 )
@@ -91,7 +92,7 @@ func newRig(t tester) *rig {
 	r.must(syscall.Getrlimit(syscall.RLIMIT_FSIZE, &r.room))
 	r.dir = filepath.Join(parent, "cache")
 
-	r.server = standin.New(standin.Config{Origin: http.HandlerFunc(r.answer), Delay: 50 * time.Millisecond})
+	r.server = standin.New(standin.Config{Origin: http.HandlerFunc(r.answer), Delay: usualDelay})
 	r.setRelease(115)
 	return r
 }
