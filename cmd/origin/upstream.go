@@ -16,15 +16,15 @@ import (
 
 // upstreamFlags describe the server that an origin mirrors.
 type upstreamFlags struct {
-	url        string
-	cacheDir   string
-	cacheSize  byteSize // zero if it is not given
-	memory     int64    // bytes of responses to keep in memory; zero for the store's default
-	offline    bool
-	release    int  // the only one to serve; zero follows the server
+	url       string
+	cacheDir  string
+	cacheSize byteSize // zero if it is not given
+	memory    int64    // bytes of responses to keep in memory; zero for the store's default
+	offline   bool
+	release   int // the only one to serve; zero follows the server
 	// filling is the release that origin prefetch adds to the folder; nil for origin serve.
 	filling *upstream.Release
-	queue      queueFlags
+	queue   queueFlags
 }
 
 func (cfg *upstreamFlags) add(f *pflag.FlagSet) {
@@ -37,16 +37,12 @@ func (cfg *upstreamFlags) add(f *pflag.FlagSet) {
 	cfg.queue.add(f)
 }
 
-// pinned returns the name of the only release to serve, or "".
+// pinned returns the value of --release, or "".
 func (cfg upstreamFlags) pinned() string {
-	switch {
-	case cfg.filling != nil:
-		return cfg.filling.Name
-	case cfg.release != 0:
-		return strconv.Itoa(cfg.release)
-	default:
+	if cfg.release == 0 {
 		return ""
 	}
+	return strconv.Itoa(cfg.release)
 }
 
 // given reports whether the flags ask for a mirror.
@@ -77,12 +73,17 @@ func (cfg upstreamFlags) open(ctx context.Context, hc origin.Config, labels map[
 		return nil, err
 	}
 
-	m, err := mirror.Open(ctx, mirror.Config{
+	c := mirror.Config{
 		URL: cfg.url, Dir: cfg.cacheDir, Bytes: int64(cfg.cacheSize), Memory: cfg.memory, Offline: cfg.offline,
-		Pinned: cfg.pinned(), NoEviction: cfg.filling != nil,
+		Pinned:       cfg.pinned(),
 		Upstream:     upstream.Config{Catalogue: index, Logger: hc.Logger},
 		NewTransport: func(c upstream.Config) *upstream.Transport { return cfg.queue.open(c, hc.Metrics, labels) },
-	})
+	}
+	if cfg.filling != nil {
+		c.Pinned, c.PinnedData, c.NoEviction = cfg.filling.Name, cfg.filling.Data, true
+	}
+
+	m, err := mirror.Open(ctx, c)
 	if err != nil {
 		return nil, err
 	}

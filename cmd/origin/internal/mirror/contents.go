@@ -140,9 +140,11 @@ func (c contents) start(config Config) (upstream.Release, error) {
 	case config.Offline:
 		return pinned, fmt.Errorf("the folder has no release %s for --release; its releases are: %s", config.Pinned,
 			c.releases)
-	case len(c.releases) == 0:
-		return upstream.Release{Name: config.Pinned}, nil
-	default:
-		return upstream.Release{Name: config.Pinned, Generation: c.releases.latest().Generation + 1}, nil
 	}
+
+	added := upstream.Release{Name: config.Pinned, Data: config.PinnedData}
+	if len(c.releases) > 0 {
+		added.Generation = c.releases.latest().Generation + 1
+	}
+	return added, nil
 }

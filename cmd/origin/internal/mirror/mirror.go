@@ -24,6 +24,8 @@ type Config struct {
 	Memory  int64  // bytes of responses to keep in memory; zero for the store's default
 	Offline bool
 	Pinned  string // --release; empty follows the server
+	// PinnedData is the Data of the pinned release, if the caller has asked the server.
+	PinnedData string
 	// NoEviction keeps every stored response. Those that do not fit into the folder are not stored.
 	NoEviction bool
 
