@@ -79,9 +79,15 @@ func (db *storage) lookUp(ctx context.Context, p *Request) (s lookup) {
 
 // mayEverBeStale reports whether the directives of a response allow serving it just after it has expired.
 func (p *Request) mayEverBeStale(r *store.Response) bool {
-	lifetime, _ := rfc9111.FreshnessLifetime(ForRules(r))
-	expiry := r.ResponseTime.Add(lifetime - rfc9111.CurrentAge(ForRules(r), r.ResponseTime) + time.Second)
-	return rfc9111.Evaluate(p.rules(), ForRules(r), p.Policy, expiry).StaleIfError
+	// A response may arrive long expired, as from a slow server or another cache. So its age is left out.
+	young := rfc9111.Response{Status: r.Status, Header: r.Header.Clone(), ResponseTime: r.ResponseTime}
+	young.Header.Del("Age")
+	if date, ok := rfc9111.ParseDate(r.Header.Get("Date")); ok {
+		young.ResponseTime = date
+	}
+
+	lifetime, _ := rfc9111.FreshnessLifetime(young)
+	return rfc9111.Evaluate(p.rules(), young, p.Policy, young.ResponseTime.Add(lifetime+time.Second)).StaleIfError
 }
 
 // anonymous tags a response that has no explicit lifetime and was requested without credentials. Earlier versions also
