@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync"
+	"time"
 
 	"mirrornet/cmd/origin/internal/mirror"
 	"mirrornet/cmd/origin/internal/prefetch"
@@ -58,13 +60,11 @@ func fillMirror(
 		return outcome
 	}
 
-	// To a pinned mirror, a server that has switched is down. Running the command again would not help.
-	if stopped != nil || result.Failed+result.FailedBatches > 0 {
-		now, err := askRelease(ctx, flags, logger)
-		if err == nil && now.Name != release.Name {
-			return fmt.Errorf("the upstream server went from release %s to %s during the run. %s",
-				cmp.Or(release.Name, "none"), cmp.Or(now.Name, "none"), releaseAdvice(release, now))
-		}
+	// Running the command again does not help after a switch.
+	other := m.Transport().OtherRelease()
+	if other != "" {
+		return fmt.Errorf("the upstream server went from release %s to %s during the run. %s", release.Name, other,
+			releaseAdvice(release.Name, other))
 	}
 
 	filled, err := mirror.Inspect(ctx, folder)
@@ -111,14 +111,14 @@ func checkRelease(wanted string, stored, server upstream.Release) error {
 			"give a new --cache-dir", server.Name)
 	case wanted == "" && stored.Name != server.Name:
 		return fmt.Errorf("the folder holds release %s, but the upstream server has %s; nothing was changed. %s",
-			stored.Name, cmp.Or(server.Name, "none"), releaseAdvice(stored, server))
+			stored.Name, cmp.Or(server.Name, apispec.NoRelease), releaseAdvice(stored.Name, server.Name))
 	default:
 		return nil
 	}
 }
 
-func releaseAdvice(stored, server upstream.Release) string {
-	if server.Name == "" {
+func releaseAdvice(stored, server string) string {
+	if server == "" || server == apispec.NoRelease {
 		return "Check --upstream, or give a new --cache-dir"
 	}
 
@@ -126,10 +126,10 @@ func releaseAdvice(stored, server upstream.Release) string {
   to add release %[2]s to this folder, run the command with --release %[2]s
     (origin serve --release %[1]s still serves the stored responses)
   to leave this folder at release %[1]s, run the command with a new --cache-dir
-    (for more of release %[1]s, also name its archive in --upstream)`, cmp.Or(stored.Name, "none"), server.Name)
+    (for more of release %[1]s, also name its archive in --upstream)`, stored, server)
 }
 
-// fetchList stops early if the folder is full, or if the responses would go under other keys.
+// fetchList stops early if the folder is full, or if the server changes its release or its data.
 func fetchList(
 	ctx context.Context, m *mirror.Mirror, list *prefetch.List, report *prefetchReport,
 ) (prefetch.Result, error) {
@@ -147,11 +147,9 @@ func fetchList(
 		return prefetch.Result{}, err
 	}
 
-	followed := make(chan struct{})
-	go func() {
-		defer close(followed)
-		stop(m.Follow(ctx))
-	}()
+	var watching sync.WaitGroup
+	watching.Go(func() { stop(m.Follow(ctx)) })
+	watching.Go(func() { stop(awaitOtherRelease(ctx, m)) })
 
 	result, err := prefetch.Fetch(ctx, m.Handler(), list, func(counts prefetch.Counts) {
 		report.show(counts)
@@ -163,6 +161,21 @@ func fetchList(
 	})
 
 	stop(nil)
-	<-followed
+	watching.Wait()
 	return result, err
+}
+
+// awaitOtherRelease returns an error when the server names another release than the pinned one, or nil when ctx ends.
+func awaitOtherRelease(ctx context.Context, m *mirror.Mirror) error {
+	tick := time.NewTicker(time.Second / 10)
+	defer tick.Stop()
+
+	for m.Transport().OtherRelease() == "" {
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+			return nil
+		}
+	}
+	return errors.New("the upstream server has changed its release")
 }

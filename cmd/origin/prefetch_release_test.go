@@ -86,6 +86,29 @@ func TestPrefetchChangesReleaseOnlyIfTold(t *testing.T) {
 	}
 }
 
+func TestPrefetchStopsAtSwitch(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: waits for the upstream server's rate limit")
+	}
+
+	var server *releaseServer
+	server = startReleaseServer(t, 0, func(r standin.Request) *standin.Fault {
+		if r.Path == "/xrefs/id/C" {
+			server.moveTo(116)
+		}
+		return nil
+	})
+
+	dir := t.TempDir()
+	prefetchFrom(t.Context(), server.Server, dir, "/xrefs/id/A")
+	code, output := prefetchFrom(t.Context(), server.Server, dir, "/xrefs/id/A\n/xrefs/id/C")
+
+	served := storedReleases(t, dir, 0, "A", "C")
+	if code != 1 || !strings.Contains(output, "from release 115 to 116") || served != "115 -" {
+		t.Errorf("exit code %d, serves %q:\n%s", code, served, output)
+	}
+}
+
 func TestPrefetchEvictsNothing(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: waits for the upstream server's rate limit")

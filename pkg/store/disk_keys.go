@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"encoding/hex"
 	"os"
 	"strings"
 )
@@ -9,9 +10,19 @@ import (
 // Keys calls visit with the key of each record in the folder. It opens every file, and skips those with a damaged key.
 // Unlike Get, it waits for a slow disk.
 func (d *Disk) Keys(ctx context.Context, visit func(key string)) error {
-	head := make([]byte, diskBlock)
+	shards, err := os.ReadDir(d.folder.root)
+	if err != nil && !isAbsent(err) {
+		return err
+	}
 
-	for shard := range diskShards {
+	head := make([]byte, diskBlock)
+	for _, entry := range shards {
+		number, err := hex.DecodeString(entry.Name())
+		if err != nil || len(number) != 1 {
+			continue
+		}
+
+		shard := int(number[0])
 		files, err := os.ReadDir(d.folder.shardPath(shard))
 		if err != nil && !isAbsent(err) {
 			return err

@@ -40,7 +40,8 @@ type follower struct {
 	belief    atomic.Pointer[belief]
 	failed    atomic.Bool // the last check got no answer
 	// announcing is set while Changed runs. The check has its result then, and Changed may itself send requests.
-	announcing atomic.Bool
+	announcing  atomic.Bool
+	unconfirmed unconfirmedStore // unused if the mirror is pinned
 
 	voting  sync.Mutex // held while the belief is replaced and Changed runs
 	mu      sync.Mutex // guards the fields below
@@ -177,6 +178,7 @@ func (f *follower) sendsNothing() bool {
 // poll asks for the release once, or several times if it is in doubt.
 func (f *follower) poll() {
 	for range quickVotes {
+		sent := time.Now()
 		answer, err := f.ask()
 		switch {
 		case f.transport.sender.lifetime.Err() != nil:
@@ -195,6 +197,10 @@ func (f *follower) poll() {
 			return
 		}
 
+		if answer.sameData(f.belief.Load().Release) {
+			f.unconfirmed.confirm(sent)
+		}
+
 		inDoubt := f.vote(answer)
 		if !inDoubt || (f.Pinned != "" && answer.Name != f.Pinned) {
 			return
@@ -209,6 +215,11 @@ func (f *follower) vote(answer Release) (inDoubt bool) {
 
 	old := f.belief.Load()
 	next := old.after(answer, f.transport.now())
+
+	var doubtful []put
+	if old.known && !next.sameData(old.Release) {
+		doubtful = f.unconfirmed.take()
+	}
 	f.belief.Store(&next)
 
 	if next.away() != old.away() {
@@ -224,6 +235,10 @@ func (f *follower) vote(answer Release) (inDoubt bool) {
 		f.announcing.Store(true)
 		defer f.announcing.Store(false)
 		f.Changed(next.Release)
+	}
+
+	for _, p := range doubtful {
+		f.unconfirmed.Delete(context.Background(), p.key)
 	}
 	return next.inDoubt
 }

@@ -60,6 +60,14 @@ func (t *Transport) Release() Release {
 	return t.mirror.belief.Load().Release
 }
 
+// OtherRelease returns the release that the server of a pinned mirror has instead of the pinned one, or "".
+func (t *Transport) OtherRelease() string {
+	if t.mirror == nil {
+		return ""
+	}
+	return t.mirror.belief.Load().other
+}
+
 // CheckRelease makes a mirror ask for the release now. It waits for the result for at most two seconds.
 func (t *Transport) CheckRelease(ctx context.Context) {
 	if t.mirror != nil {
@@ -230,19 +238,17 @@ func (q *call) checkRelease(ctx context.Context, resp *http.Response, text []byt
 	named := h.Get(apispec.ReleaseField)
 	foreign := named != "" && !q.release.has(named)
 
-	// A pinned mirror would keep another release's response for ever, so it waits for a slow check too.
-	pinned, patience := f.Pinned != "", checkPatience
-	if pinned {
-		patience = q.timeLeft()
-	}
+	otherRelease, unconfirmed := q.showsOtherRelease(resp, text), false
 
 	switch {
-	case q.showsOtherRelease(resp, text), foreign && pinned:
-		f.await(ctx, 0, patience)
+	case f.Pinned != "":
+		unconfirmed = !f.awaitNextCheck(ctx)
+	case otherRelease:
+		f.await(ctx, 0, checkPatience)
 	case foreign:
-		f.await(ctx, unknownInterval, patience)
-	case pinned, f.belief.Load().known && !f.stalled():
-		f.await(ctx, f.interval(), patience)
+		f.await(ctx, unknownInterval, checkPatience)
+	case f.belief.Load().known && !f.stalled():
+		f.await(ctx, f.interval(), checkPatience)
 	}
 
 	b := f.belief.Load()
@@ -251,7 +257,7 @@ func (q *call) checkRelease(ctx context.Context, resp *http.Response, text []byt
 	}
 
 	switch {
-	case foreign, !b.known, pinned && f.failed.Load():
+	case foreign, !b.known, unconfirmed:
 		h.Set("Cache-Control", "no-store") // no cache can tell under which release to keep it
 	case resp.StatusCode == http.StatusOK && q.transport.now().Before(b.probationUntil) && q.isLongLived():
 		h.Set("Cache-Control", probationFreshness)

@@ -82,6 +82,9 @@ func New(c Config) *Transport {
 	if c.Mirror != nil {
 		t.mirror = newFollower(t, *c.Mirror)
 	}
+	if c.Mirror != nil && c.Mirror.Pinned == "" {
+		t.mirror.unconfirmed.Store, c.Store = c.Store, &t.mirror.unconfirmed
+	}
 	if t.now == nil {
 		t.now = time.Now
 	}

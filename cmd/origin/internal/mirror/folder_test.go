@@ -1,6 +1,7 @@
 package mirror
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -27,7 +28,7 @@ func withTwoReleases(r *rig) {
 var damages = map[string]func(*rig){
 	"no mirror.json":    func(r *rig) { r.remove(mirrorFile) },
 	"no markers":        func(r *rig) { r.remove("release,*") },
-	"only responses":    func(r *rig) { r.remove("*,*"); r.remove("*.json"); r.remove("*/usage") },
+	"only responses":    func(r *rig) { r.remove("*[,.]*"); r.remove("*/usage") },
 	"empty mirror.json": func(r *rig) { r.writeRecord("") },
 	"cut mirror.json":   func(r *rig) { r.writeRecord(`{"version":1,"upstr`) },
 	"older mirror.json": func(r *rig) { r.writeRecord(record(`{"name":"115"}`)) },
@@ -217,6 +218,36 @@ func TestPinning(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), "115, 116") {
 			r.t.Fatalf("got %v, want the folder's releases", err)
 		}
+	})
+}
+
+// A response from the moment between the server's switch and the mirror's next check is of the new release.
+func TestPinnedMirrorServesNoLaterData(t *testing.T) {
+	for _, pinned := range []string{"", "115"} {
+		inRig(t, func(r *rig) {
+			r.start(Config{Pinned: pinned})
+			r.want("OLD", "115")
+			r.mirror.Check(context.Background())
+
+			r.setRelease(116)
+			ask(r.mirror, "", "NEW")
+			time.Sleep(2 * time.Minute)
+
+			r.start(Config{Offline: true, Pinned: "115"})
+			r.want("OLD", "115")
+			r.want("NEW", "")
+		})
+	}
+}
+
+func TestResponseThatArrivesExpiredOutlastsOutage(t *testing.T) {
+	inRig(t, func(r *rig) {
+		r.start(Config{})
+		r.server.SetDelay(3 * lifetime)
+		r.want("A", "115")
+
+		r.start(Config{Offline: true})
+		r.want("A", "115")
 	})
 }
 

@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -22,12 +21,8 @@ import (
 	"mirrornet/pkg/upstream"
 )
 
-const (
-	// afterPurge is the Cache-Control with which an edge fetches a purged response.
-	afterPurge = "no-cache, stale-if-error=0"
-	// unnoticed is how long the server's new data may be stored under its old release, unless the mirror is pinned.
-	unnoticed = 10 * time.Second
-)
+// afterPurge is the Cache-Control with which an edge fetches a purged response.
+const afterPurge = "no-cache, stale-if-error=0"
 
 var (
 	ids = []string{"ENSG00000000001", "ENSG00000000002", "ENSG00000000003", "ENSG00000000004", "ENSG00000000005",
@@ -51,6 +46,12 @@ func TestStoredAnswersStayAvailable(t *testing.T) {
 			defer s.close()
 
 			s.start(Config{})
+
+			var err error
+			s.disk, err = store.OpenDisk(store.DiskConfig{Dir: s.dir, ReadOnly: true})
+			s.must(err)
+			defer s.disk.Close()
+
 			s.request(t, "", ids[:rapid.IntRange(1, 3).Draw(t, "first")])
 			s.observe(t)
 
@@ -67,10 +68,8 @@ func TestStoredAnswersStayAvailable(t *testing.T) {
 			// At the end, the folder is the only copy.
 			s.kill()
 			s.server.SetState(standin.Down)
-			s.startAgain(t, Config{Offline: rapid.Bool().Draw(t, "offline")})
-			for _, id := range ids {
-				s.request(t, "", []string{id})
-			}
+			s.startAgain(t, Config{Offline: len(s.stored) > 0 && rapid.Bool().Draw(t, "offline")})
+			s.request(t, "", slices.Collect(slices.Chunk(ids, 1))...)
 		})
 	})
 }
@@ -78,9 +77,11 @@ func TestStoredAnswersStayAvailable(t *testing.T) {
 // A story is a rig, and what the test knows about it.
 type story struct {
 	*rig
-	stored   map[storedID]bool // the answers that have been seen on the disk
-	latest   upstream.Release  // that the folder has got
-	switches []time.Time       // of the server
+	disk   *store.Disk       // reads the folder past the mirror
+	stored map[storedID]bool // the answers that have been seen on the disk
+	latest upstream.Release  // that the folder has got
+	// offered has the pinned releases that the server had. The folder gets one even if its first answer finds no room.
+	offered releases
 }
 
 type storedID struct {
@@ -93,13 +94,9 @@ type storedID struct {
 func (s *story) observe(t *rapid.T) {
 	synctest.Wait()
 
-	disk, err := store.OpenDisk(store.DiskConfig{Dir: s.dir, ReadOnly: true})
-	s.must(err)
-	defer disk.Close()
-
-	present := map[storedID]bool{}
-	s.must(disk.Keys(context.Background(), func(key string) {
-		response, _, found := disk.Get(context.Background(), key)
+	before, present := s.latest, map[storedID]bool{}
+	s.must(s.disk.Keys(context.Background(), func(key string) {
+		response, _, found := s.disk.Get(context.Background(), key)
 		if !found {
 			return
 		}
@@ -114,16 +111,20 @@ func (s *story) observe(t *rapid.T) {
 		}
 	}))
 
+	serving := s.mirror.Release()
+	if s.believed() != "" {
+		s.noteRelease(serving)
+	} else if serving.Name == fmt.Sprint(s.release.Load()) {
+		s.offered.add(serving)
+	}
+
 	for answer := range s.stored {
-		if !present[answer] {
+		justEnded := before.Generation <= answer.generation && answer.generation < s.latest.Generation
+		if !present[answer] && !justEnded {
 			t.Fatalf("%v has left the disk", answer)
 		}
 	}
 	s.stored = present
-
-	if !s.pinned.Load() {
-		s.noteRelease(s.mirror.Release())
-	}
 }
 
 func (s *story) noteRelease(r upstream.Release) {
@@ -147,11 +148,8 @@ func (s *story) askOnce(t *rapid.T) {
 func (s *story) askTogether(t *rapid.T) {
 	cacheControl, further := drawRequest(t)
 
-	requests := [][]string{further}
-	for _, id := range ids {
-		requests = append(requests, []string{id})
-	}
-	s.request(t, cacheControl, requests...)
+	gets := slices.Collect(slices.Chunk(ids, 1))
+	s.request(t, cacheControl, append(gets, further)...)
 }
 
 // request sends requests at the same time, and checks the responses.
@@ -185,7 +183,7 @@ func (s *story) request(t *rapid.T, cacheControl string, requests ...[]string) {
 		genes := readGenes(w, wanted)
 		for _, id := range wanted {
 			if genes[id] != nil {
-				s.checkRelease(t, *genes[id], w.Header().Get(apispec.ReleaseField))
+				checkRelease(t, *genes[id], w.Header().Get(apispec.ReleaseField))
 			} else if isStored(id) {
 				t.Fatalf("%s is stored, and was not found: %d %s", id, w.Code, w.Body)
 			}
@@ -206,14 +204,10 @@ func readGenes(w *httptest.ResponseRecorder, wanted []string) map[string]*gene {
 	return genes
 }
 
-func (s *story) checkRelease(t *rapid.T, g gene, label string) {
-	justSwitched := slices.ContainsFunc(s.switches, func(at time.Time) bool {
-		return !g.Made.Before(at) && g.Made.Sub(at) <= unnoticed
-	})
-
-	excused := label == "" || (justSwitched && !g.ForPinned)
-	if g.Release != label && !excused {
-		t.Fatalf("%+v was served as release %s", g, label)
+// checkRelease allows for a mirror without a pin that has not yet noticed the server's switch.
+func checkRelease(t *rapid.T, g gene, label string) {
+	if label != g.Release && label != g.Believed {
+		t.Fatalf("%+v was served as release %q", g, label)
 	}
 }
 
@@ -242,7 +236,7 @@ func (s *story) startAgain(t *rapid.T, c Config) {
 	s.start(c)
 	got := s.mirror.Release()
 
-	kept := got.Name == s.latest.Name && got.Generation == s.latest.Generation
+	kept := compareReleases(got, s.latest) == 0 || (compareReleases(got, s.latest) > 0 && s.offered.has(got))
 	followed := got.Name == fmt.Sprint(s.release.Load()) && got.Generation > s.latest.Generation
 	switch {
 	case c.Pinned != "" && got.Name != c.Pinned:
@@ -281,19 +275,20 @@ func (s *story) recoverServer(*rapid.T) {
 // changeRelease makes the server go on, or roll back.
 func (s *story) changeRelease(t *rapid.T) {
 	synctest.Wait()
-	s.switches = append(s.switches, time.Now())
 	s.setRelease(rapid.IntRange(115, 117).Draw(t, "release"))
 }
 
 func (s *story) changeDisk(t *rapid.T) {
-	switch change := rapid.SampledFrom([]string{"full", "full", "free", mirrorFile, "*/usage", "."}).Draw(t, "disk"); change {
+	change := rapid.SampledFrom([]string{"full", "full", "free", mirrorFile, "*/usage", "."}).Draw(t, "disk")
+
+	switch change {
 	case "full", "free":
 		s.setFull(change == "full")
 	case ".":
 		s.remove(change)
 		clear(s.stored)
 		time.Sleep(time.Second)
-	default:
+	default: // a file to delete
 		s.remove(change)
 	}
 }

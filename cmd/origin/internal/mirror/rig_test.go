@@ -72,17 +72,17 @@ type rig struct {
 	mirror *Mirror
 	stop   func() // ends the mirror; nil while it is stopped
 
-	release atomic.Int64 // of the server
-	pinned  atomic.Bool  // the mirror is
-	room    syscall.Rlimit
+	release   atomic.Int64           // of the server
+	following atomic.Pointer[Mirror] // the mirror, unless it is pinned
+	room      syscall.Rlimit
 }
 
 // A gene is the server's answer for an ID. It tells where it comes from.
 type gene struct {
-	ID        string `json:"id"`
-	Release   string
-	Made      time.Time
-	ForPinned bool
+	ID      string `json:"id"`
+	Release string
+	// Believed is the release that a mirror without a pin served when the answer was made.
+	Believed string
 }
 
 func newRig(t tester) *rig {
@@ -127,7 +127,7 @@ func (r *rig) answer(w http.ResponseWriter, request *http.Request) {
 		if id == unknownID {
 			return nil
 		}
-		return &gene{id, fmt.Sprint(r.release.Load()), time.Now(), r.pinned.Load()}
+		return &gene{id, fmt.Sprint(r.release.Load()), r.believed()}
 	}
 
 	w.Header().Set("Content-Type", apispec.JSON)
@@ -153,6 +153,14 @@ func (r *rig) answer(w http.ResponseWriter, request *http.Request) {
 	}
 }
 
+func (r *rig) believed() string {
+	m := r.following.Load()
+	if m == nil {
+		return ""
+	}
+	return m.Release().Name
+}
+
 func (r *rig) setRelease(release int) {
 	r.release.Store(int64(release))
 	r.server.SetRelease(release, nil)
@@ -176,7 +184,8 @@ func (r *rig) open(c Config) (*Mirror, error) {
 		c.URL = serverURL
 	}
 	c.Dir, c.Memory = r.dir, 1<<20
-	c.Upstream = upstream.Config{Base: r.server, Catalogue: index, Logger: slog.New(slog.DiscardHandler)}
+	c.Upstream = upstream.Config{Base: r.server, Catalogue: index, Timeout: 4 * lifetime,
+		Logger: slog.New(slog.DiscardHandler)}
 	return Open(context.Background(), c)
 }
 
@@ -184,10 +193,14 @@ func (r *rig) open(c Config) (*Mirror, error) {
 func (r *rig) start(c Config) {
 	r.t.Helper()
 	r.shutDown()
-	r.pinned.Store(c.Pinned != "")
+	r.following.Store(nil)
 
 	m, err := r.open(c)
 	r.must(err)
+
+	if c.Pinned == "" {
+		r.following.Store(m)
+	}
 
 	ctx, cancel := context.WithCancel(context.Background())
 	go m.Follow(ctx)
@@ -271,8 +284,9 @@ func (r *rig) want(id, release string) {
 	}
 }
 
-// moveTo changes the server's release, and waits until a mirror has followed.
+// moveTo changes the server's release after the mirror's next check, and waits until the mirror has followed.
 func (r *rig) moveTo(release int) {
+	r.mirror.Check(context.Background())
 	r.setRelease(release)
 	time.Sleep(2 * time.Minute)
 }

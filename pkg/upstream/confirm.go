@@ -1,0 +1,85 @@
+package upstream
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"mirrornet/pkg/store"
+)
+
+// Ensembl's responses name no release. So a response is known to be of a release only when a later check has named it.
+// A pinned mirror waits for that check. Any other mirror stores the response at once, and deletes it if the release
+// ends first, because a mirror may be pinned to that release afterwards.
+
+const (
+	// confirmInterval is the time between the checks of a pinned mirror that has further requests to send.
+	confirmInterval = time.Second
+	// maxUnconfirmed limits the keys that are remembered while checks fail.
+	maxUnconfirmed = 1 << 17
+)
+
+// awaitNextCheck reports whether a check that began after the call has got an answer.
+func (f *follower) awaitNextCheck(ctx context.Context) bool {
+	t := f.transport
+	called := t.now()
+
+	f.mu.Lock()
+	running, next := f.running, f.began.Add(confirmInterval)
+	f.mu.Unlock()
+
+	if running != nil && !f.announcing.Load() && await(ctx, running, t.Timeout()) != nil {
+		return false
+	}
+
+	// Many responses share one check, so the checks take little of the rate limit.
+	if t.sender.queue.Waiting()+t.sender.queue.Running() > 0 {
+		select {
+		case <-time.After(min(next.Sub(t.now()), confirmInterval)):
+		case <-ctx.Done():
+		}
+	}
+
+	f.await(ctx, t.now().Sub(called), t.Timeout())
+	return ctx.Err() == nil && !f.failed.Load()
+}
+
+// unconfirmedStore remembers the keys that were stored since the last check.
+type unconfirmedStore struct {
+	store.Store
+
+	mu   sync.Mutex
+	puts []put // oldest first
+}
+
+type put struct {
+	key string
+	at  time.Time
+}
+
+func (s *unconfirmedStore) Put(ctx context.Context, r *store.Response, keep time.Duration) {
+	s.mu.Lock()
+	s.puts = append(s.puts[max(0, len(s.puts)-maxUnconfirmed):], put{r.Key, time.Now()})
+	s.mu.Unlock()
+
+	s.Store.Put(ctx, r, keep)
+}
+
+// confirm forgets the keys that were stored before a check was sent.
+func (s *unconfirmedStore) confirm(sent time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	s.puts = slices.DeleteFunc(s.puts, func(p put) bool { return !p.at.After(sent) })
+}
+
+// take returns the remembered keys, and forgets them.
+func (s *unconfirmedStore) take() []put {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	puts := s.puts
+	s.puts = nil
+	return puts
+}
