@@ -19,7 +19,7 @@ var (
 	errWorseThanStored = passing(http.StatusServiceUnavailable,
 		"the upstream API's response is doubtful, and does not replace the stored one")
 	errFalseAbsence = passing(http.StatusServiceUnavailable,
-		"the upstream API's batch lacks results that it has")
+		"the upstream API's batch omits IDs that it knows; if this lasts, send smaller batches or single GETs")
 	errUnprovenAbsence = passing(http.StatusServiceUnavailable,
 		"the upstream API's batch has no result, and its database may have failed")
 )
@@ -111,11 +111,11 @@ func (q *call) checkTrust(ctx context.Context, o outcome, began time.Time) error
 		return nil
 	case exists && q.part != nil:
 		return errFalseAbsence
-	case len(found) == 0 || status > http.StatusInternalServerError:
+	case status > http.StatusInternalServerError, len(found) == 0 && !rejected:
 		return errUnprovenAbsence
 	}
 
-	// The database has given results, and the server cannot tell more about that element.
+	// Nothing shows a failure of the database, but the GET proves nothing either, as for an unknown species.
 	o.resp.Header.Set("Cache-Control", "no-store")
 	return nil
 }

@@ -245,3 +245,19 @@ func TestStoredErrorOfABatchHidesNoResult(t *testing.T) {
 		m.wantResults(m.post(vep, "rs1"), 1)
 	})
 }
+
+func TestBatchOfAnUnknownSpeciesGetsTheServersAnswer(t *testing.T) {
+	unknownSpecies := func(r standin.Request) *standin.Fault {
+		if r.Method == http.MethodGet && len(r.IDs) > 0 {
+			return standin.SpeciesError
+		}
+		return nil
+	}
+
+	withMirror(t, standin.Config{Hook: unknownSpecies}, nil, func(m *mirrored) {
+		w := m.post(batchEndpoint{"/lookup/symbol/wibble", "symbols"}, "U")
+		if w.Body.String() != "{}" || w.Header().Get("Cache-Control") != "no-store" {
+			m.Errorf("%d %v %s", w.Code, w.Header(), w.Body)
+		}
+	})
+}

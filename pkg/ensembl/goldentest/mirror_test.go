@@ -119,6 +119,8 @@ func kindOfDifference(want, got Record) (kind, why string) {
 	switch {
 	case got.Status == http.StatusServiceUnavailable && isRetriedCrash(want):
 		return "on purpose: a 503 for a crash that the server reports as 400", ""
+	case got.Status == http.StatusServiceUnavailable && bytes.Contains(got.responseBody(), []byte("omits IDs")):
+		return "on purpose: a 503 for a batch that omits IDs whose GETs succeed", ""
 	case want.Path == "/favicon.ico" && got.Status == http.StatusOK:
 		return "on purpose: the mirror's own icon", ""
 	case want.Status != got.Status:

@@ -39,10 +39,10 @@ var (
 		`max_user_connections|lock wait timeout|deadlock found|query execution was interrupted|unknown database .|` +
 		`marked as crashed|shutdown in progress|connection (refused|reset|timed out)|out of memory|` +
 		`cannot allocate memory|no space left|too many open files|unblessed reference|cache directory .* not found`)
-	// unsure matches a hidden exception, and messages for an unknown species that a broken worker also sends for a valid
-	// one.
+	// unsure matches a hidden exception, a statement that bad input has broken, and the messages for an unknown species,
+	// which a broken worker also sends for a valid one.
 	unsure = regexp.MustCompile(`something bad has happened|Can not find internal name for species|` +
-		`Cannot connect to core database for \S+!`)
+		`Cannot connect to core database for \S+!|error in your SQL syntax|Unknown column`)
 	pageStart = regexp.MustCompile(`(?i)^\s*<(!doctype html|html)`)
 	// ensemblText matches what Ensembl sends with status 200 if it cannot read a request's body or format.
 	ensemblText = regexp.MustCompile(`^(Content-Type \S+ had a problem with your request|` + ensemblPage + `)`)
