@@ -45,6 +45,13 @@ standard input is read. Without --endpoint, an ID's form selects the request:
   rs699             /variation/{species}/{id}
   BRAF              /lookup/symbol/{species}/{id}
 
+A name that the server does not know as a symbol is tried as a stable ID, and
+the other way round. A gene is also stored under its stable ID. Batches of the
+listed IDs work too, with the same options and in any grouping.
+
+The dashboard shows the summary of a stored gene. --pages stores the rest of
+its page, for about 12 requests of the server's quota.
+
 What the folder holds is skipped, so the same command resumes after Ctrl-C.
 Lines that are not stored are listed on standard output.
 
@@ -55,6 +62,7 @@ The exit code is 0 if all is stored, 3 if only unknown IDs are missing, 1 after
 another failure, and 130 after Ctrl-C.`,
 		Example: `  origin prefetch --upstream https://rest.ensembl.org --cache-dir mirror ids.txt
   origin prefetch --upstream https://rest.ensembl.org --cache-dir mirror access.log.gz
+  origin prefetch --upstream https://rest.ensembl.org --cache-dir mirror --pages genes.txt
   origin prefetch --upstream https://rest.ensembl.org --cache-dir mirror \
     --column gene_id --endpoint '/lookup/id/{id}?expand=1' genes.csv`}
 
@@ -66,6 +74,7 @@ another failure, and 130 after Ctrl-C.`,
 	f.StringVar(&cfg.list.Species, "species", "homo_sapiens", "species of symbols and rsIDs, spelled as your scripts do")
 	f.StringArrayVar(&cfg.list.Endpoints, "endpoint", nil,
 		"request for each ID, like '/sequence/id/{id}?type=cds'; may be repeated")
+	f.BoolVar(&cfg.list.Pages, "pages", false, "also store all that the dashboard's page of each listed gene shows")
 	f.StringVar(&cfg.list.Column, "column", "", "heading or number of the column of IDs in a CSV, TSV or VCF file")
 
 	c.RunE = func(c *cobra.Command, files []string) error {

@@ -118,13 +118,20 @@ func (r *prefetchReport) end(result prefetch.Result, stopped error) error {
 	r.progress.end()
 	r.printProblems(result.Problems)
 
+	if result.Pages > 0 {
+		r.progress.printLine("pages of genes stored: %d", result.Pages)
+	}
+
 	failed := result.Failed + result.FailedBatches + len(r.list.Problems)
 	r.progress.printLine("release %s: %d fetched, %d already stored, %d unknown, %d failed, in %v", r.release,
 		result.Fetched, result.Present, result.Unknown, failed, time.Since(r.progress.start).Round(time.Second/10))
 
+	left := len(r.list.Requests) - result.Done()
+	if stopped != nil && left == 0 {
+		return fmt.Errorf("%w; batches are left; run the same command again to resume", stopped)
+	}
 	if stopped != nil {
-		return fmt.Errorf("%w; %d requests are left; run the same command again to resume", stopped,
-			len(r.list.Requests)-result.Done())
+		return fmt.Errorf("%w; %d requests are left; run the same command again to resume", stopped, left)
 	}
 	if err := r.checkDisk(); err != nil {
 		return err

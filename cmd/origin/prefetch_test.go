@@ -6,21 +6,16 @@ import (
 	"encoding/hex"
 	"fmt"
 	"io"
-	"log/slog"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/spf13/pflag"
-
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/mirrortest/standin"
-	"mirrornet/pkg/observe"
 	"mirrornet/pkg/origin"
 )
 
@@ -106,19 +101,7 @@ func TestPrefetchThenServeOffline(t *testing.T) {
 }
 
 func checkOffline(t *testing.T, dir string) {
-	var flags upstreamFlags
-	set := pflag.NewFlagSet("", pflag.ContinueOnError)
-	flags.add(set)
-	if err := set.Parse([]string{"--offline", "--cache-dir", dir}); err != nil {
-		t.Fatal(err)
-	}
-
-	config := origin.Config{Logger: slog.New(slog.NewTextHandler(t.Output(), nil)), Metrics: observe.NewMetrics("origin", "")}
-	m, err := flags.open(t.Context(), config, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer m.Close()
+	offline := openOffline(t, dir)
 
 	for _, c := range []struct{ method, target, body, want string }{
 		{"GET", "/lookup/id/ENSG00000157764", "", `"BRAF"`},
@@ -129,11 +112,7 @@ func checkOffline(t *testing.T, dir string) {
 		{"GET", "/lookup/symbol/homo_sapiens/BRAF", "", `"ENSG00000157764"`},
 		{"GET", "/lookup/id/ENSG00000139618", "", "not in th"},
 	} {
-		r := httptest.NewRequest(c.method, c.target, strings.NewReader(c.body))
-		r.Header.Set("Content-Type", "application/json")
-
-		w := httptest.NewRecorder()
-		m.Handler().ServeHTTP(w, r)
+		w := askJSON(offline, c.target, c.body)
 		if !strings.Contains(w.Body.String(), c.want) {
 			t.Errorf("%s %s: %d %s", c.method, c.target, w.Code, w.Body)
 		}

@@ -4,16 +4,11 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
-	"unicode"
-
-	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/rfc9111"
-	"mirrornet/pkg/store"
 )
 
 const (
@@ -23,17 +18,12 @@ const (
 	// Only maxReading requests are younger than readTime. Hits then do not crowd the disk, while misses still add up.
 	maxReading = 8
 	readTime   = 2 * time.Millisecond
-
-	attempts = 3 // after a server error; the mirror also retries each attempt
-	// maxFailures is the number of requests that fail in a row before the server counts as down.
-	maxFailures = 50
-	maxMessage  = 4096 // bytes of an error's body
 )
 
 // ErrServerDown ends a run in which requests keep failing.
 var ErrServerDown = errors.New("the upstream server keeps failing")
 
-// Counts holds the number of finished requests by outcome.
+// Counts holds the number of a list's finished requests by outcome. The further requests for a name do not count.
 type Counts struct {
 	Fetched int
 	Present int // the cache had them
@@ -48,27 +38,30 @@ func (c Counts) Done() int { return c.Fetched + c.Present + c.Unknown + c.Failed
 type Result struct {
 	Counts
 	FailedBatches int
+	Pages         int       // genes whose page is stored
 	Problems      []Problem // for each unknown or failed request
 }
 
-// Fetch sends a list's requests to a caching handler, and then its batches. It calls progress after each, one call at a
-// time. If it ends early, the result covers the finished requests.
+// Fetch sends a list's requests to a caching handler, and then their IDs as batches. It calls progress after each of
+// the list's requests, one call at a time. If it ends early, the result covers the finished requests.
 func Fetch(ctx context.Context, mirror http.Handler, list *List, progress func(Counts)) (Result, error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 
-	f := &fetcher{mirror: mirror, progress: progress, stop: stop}
-	f.fetchAll(ctx, list.Requests, maxPending)
-	f.fetchAll(ctx, list.Batches(), maxPendingBatches)
+	f := &fetcher{mirror: mirror, list: list, progress: progress, stop: stop, groups: map[string]*group{}}
+	f.databases = sync.OnceValues(func() (map[string][]string, error) { return f.fetchSpecies(ctx) })
+
+	fetchAll(ctx, list.Requests, maxPending, f.fetchLine)
+	fetchAll(ctx, f.batches(), maxPendingBatches, f.fetchBatch)
 
 	return f.result, context.Cause(ctx)
 }
 
-func (f *fetcher) fetchAll(ctx context.Context, requests []Request, limit int) {
+func fetchAll[T any](ctx context.Context, items []T, limit int, fetch func(context.Context, T)) {
 	pending, reading := make(chan struct{}, limit), make(chan struct{}, maxReading)
 
 	var running sync.WaitGroup
-	for _, request := range requests {
+	for _, item := range items {
 		pending <- struct{}{}
 		reading <- struct{}{}
 		if ctx.Err() != nil {
@@ -79,7 +72,7 @@ func (f *fetcher) fetchAll(ctx context.Context, requests []Request, limit int) {
 			hasRead := sync.OnceFunc(func() { <-reading })
 			timer := time.AfterFunc(readTime, hasRead)
 
-			f.fetch(ctx, request)
+			fetch(ctx, item)
 
 			timer.Stop()
 			hasRead()
@@ -90,177 +83,125 @@ func (f *fetcher) fetchAll(ctx context.Context, requests []Request, limit int) {
 }
 
 type fetcher struct {
-	mirror   http.Handler
-	progress func(Counts)
-	stop     context.CancelCauseFunc
+	mirror    http.Handler
+	list      *List
+	progress  func(Counts)
+	stop      context.CancelCauseFunc
+	databases func() (map[string][]string, error) // see fetchSpecies
+	failures  atomic.Int64                        // server errors since the server's last good response
 
-	mu       sync.Mutex // guards the fields below
-	result   Result
-	failures int // server errors since the server's last good response
+	mu     sync.Mutex // guards the fields below
+	result Result
+	groups map[string]*group // by target
 }
 
-// fetch repeats a request while the queue is full, and a few times after a server error.
-func (f *fetcher) fetch(ctx context.Context, request Request) {
-	for attempt := 1; ; {
-		r := f.send(ctx, request, true)
-		if r.isRejection() && r.isHit() { // the server sometimes rejects a right request, so an old rejection expires
-			r = f.send(ctx, request, false)
-		}
+// fetchLine fetches one request of the list, and records the outcome.
+func (f *fetcher) fetchLine(ctx context.Context, request Request) {
+	var r *response
+	var hasPage bool
+	var err error
 
-		switch {
-		case ctx.Err() != nil:
-			return
-		case r.status == http.StatusTooManyRequests:
-		case r.status >= http.StatusInternalServerError && attempt < attempts:
-			attempt++
-		default:
-			f.record(request, r)
-			return
-		}
-
-		select {
-		case <-time.After(r.retryAfter()):
-		case <-ctx.Done():
-			return
-		}
+	if request.name == "" {
+		r, err = f.getElement(ctx, request.Position, call{target: request.Target})
+	} else {
+		r, hasPage, err = f.fetchName(ctx, request)
 	}
-}
-
-// send accepts a stored response of any age if anyAge is set. The mirror serves only those of the current release.
-func (f *fetcher) send(ctx context.Context, wanted Request, anyAge bool) (r *response) {
-	r = &response{header: http.Header{}}
-
-	method := http.MethodGet
-	if wanted.Body != "" {
-		method = http.MethodPost
+	if ctx.Err() != nil {
+		return
 	}
 
-	request, err := http.NewRequestWithContext(ctx, method, wanted.Target, strings.NewReader(wanted.Body))
-	if err != nil {
-		return &response{status: http.StatusBadRequest, body: []byte(err.Error())}
-	}
-	request.Header, request.RequestURI, request.RemoteAddr = acceptJSON(), wanted.Target, "127.0.0.1:0"
-	if anyAge {
-		request.Header.Set("Cache-Control", "max-stale")
-	}
-	if wanted.Body != "" {
-		request.Header.Set("Content-Type", apispec.JSON)
-	}
-
-	defer func() {
-		switch cause := recover(); cause {
-		case nil:
-		case http.ErrAbortHandler:
-			r = &response{status: http.StatusBadGateway, body: []byte("the response broke off")}
-		default:
-			panic(cause)
-		}
-	}()
-	f.mirror.ServeHTTP(r, request)
-
-	return r
-}
-
-func (f *fetcher) record(request Request, r *response) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
-	problem := ""
-	rejected := r.isRejection()
-
 	switch {
-	case request.Body != "" && (rejected || r.status == http.StatusOK): // the GET requests have told the outcome
-		f.failures = 0
-	case request.Body != "":
-		f.result.FailedBatches++
-		problem = fmt.Sprintf("the POST for the IDs from this line on: status %d: %s", r.status, r.message())
-	case rejected:
+	case err != nil:
+		f.result.Failed++
+		f.result.Problems = append(f.result.Problems, Problem{request.Position, err.Error()})
+	case r.isRejection():
 		f.result.Unknown++
-		problem = r.message()
-	case r.status != http.StatusOK:
-		f.result.Failed++
-		problem = fmt.Sprintf("status %d: %s", r.status, r.message())
-	case r.size > store.MaxBody:
-		f.result.Failed++
-		problem = fmt.Sprintf("the response is too long to store: the limit is %d MiB", store.MaxBody>>20)
-	case strings.Contains(r.header.Get("Cache-Control"), "no-store"):
-		f.result.Failed++
-		problem = "responses of this endpoint are never stored"
+		f.result.Problems = append(f.result.Problems, Problem{request.Position, request.Target + ": " + r.message()})
 	case r.isHit():
 		f.result.Present++
 	default:
 		f.result.Fetched++
-		f.failures = 0
 	}
 
-	if problem != "" {
-		f.result.Problems = append(f.result.Problems, Problem{request.Position, request.Target + ": " + problem})
+	if hasPage {
+		f.result.Pages++
 	}
 	f.progress(f.result.Counts)
-
-	if r.status > http.StatusInternalServerError { // Ensembl responds with 500 to some wrong IDs
-		f.failures++
-	}
-	if f.failures >= maxFailures {
-		f.stop(ErrServerDown)
-	}
 }
 
-// response is an http.ResponseWriter that keeps only the start of an error's body.
-type response struct {
-	status int
-	header http.Header
-	size   int64
-	body   []byte
-}
+// fetchName stores the lookups by which a script or a page may ask for a name. It returns the response that found the
+// name, or else the first rejection.
+func (f *fetcher) fetchName(ctx context.Context, request Request) (r *response, hasPage bool, err error) {
+	lookups := f.list.lookups(request.name)
+	isVariant := variantID.MatchString(request.name)
 
-func (r *response) Header() http.Header { return r.header }
+	for i, target := range lookups {
+		answer, err := f.getElement(ctx, request.Position, call{target: target, wantsBody: !isVariant})
+		if err != nil {
+			return nil, false, err
+		}
 
-func (r *response) WriteHeader(status int) {
-	if r.status == 0 {
-		r.status = status
-	}
-}
-
-func (r *response) Write(data []byte) (int, error) {
-	r.WriteHeader(http.StatusOK)
-	r.size += int64(len(data))
-
-	if r.status != http.StatusOK {
-		r.body = append(r.body, data[:min(len(data), maxMessage-len(r.body))]...)
+		if i == 0 || !answer.isRejection() {
+			r = answer
+		}
+		if !answer.isRejection() {
+			break
+		}
 	}
 
-	return len(data), nil
-}
-
-func (r *response) isRejection() bool {
-	return r.status == http.StatusBadRequest || r.status == http.StatusNotFound
-}
-
-// isHit reads the last member of Cache-Status, which is the mirror's own.
-func (r *response) isHit() bool {
-	members := strings.Join(r.header.Values("Cache-Status"), ",")
-
-	return strings.Contains(members[strings.LastIndex(members, ",")+1:], "; hit")
-}
-
-func (r *response) retryAfter() time.Duration {
-	delay, _ := rfc9111.RetryAfter(r.header, time.Now())
-
-	return max(delay, time.Second)
-}
-
-// message returns an error's text on one line.
-func (r *response) message() string {
-	var body struct{ Error string }
-	if json.Unmarshal(r.body, &body) != nil {
-		body.Error = string(r.body)
+	var found feature
+	if r.isRejection() || json.Unmarshal(r.body, &found) != nil || found.ID == "" {
+		return r, false, nil
 	}
 
-	words := strings.FieldsFunc(body.Error, func(c rune) bool { return unicode.IsSpace(c) || unicode.IsControl(c) })
-	if len(words) == 0 || strings.HasPrefix(words[0], "<") {
-		return http.StatusText(r.status)
+	// Scripts and pages go on with the stable ID. A gene without a name may have that ID as its symbol.
+	further := []string{f.list.expand(byID, found.ID)}
+	if strings.EqualFold(found.Name, request.name) {
+		further = append(further, f.list.expand(bySymbol, request.name))
 	}
 
-	return fmt.Sprintf("%.200s", strings.Join(words, " "))
+	for _, target := range further {
+		if target == request.Target {
+			continue
+		}
+		if _, err := f.getElement(ctx, request.Position, call{target: target}); err != nil {
+			return nil, false, err
+		}
+	}
+
+	if !f.list.options.Pages || found.Type != "Gene" {
+		return r, false, nil
+	}
+	err = f.fetchPage(ctx, found)
+
+	return r, err == nil, err
+}
+
+// get returns a response that the mirror has stored: a success or a rejection.
+func (f *fetcher) get(ctx context.Context, c call) (*response, error) {
+	r := f.fetch(ctx, c)
+
+	switch {
+	case r.isRejection():
+		return r, nil
+	case r.failure() != "":
+		return nil, errors.New(c.target + ": " + r.failure())
+	case strings.Contains(r.header.Get("Cache-Control"), "no-store"):
+		return nil, errors.New(c.target + ": responses of this endpoint are never stored")
+	default:
+		return r, nil
+	}
+}
+
+// getElement is like get, and also notes the request's ID for the batches.
+func (f *fetcher) getElement(ctx context.Context, at Position, c call) (*response, error) {
+	r, err := f.get(ctx, c)
+	if err == nil {
+		f.addToGroup(at, c.target, !r.isRejection())
+	}
+
+	return r, err
 }

@@ -31,11 +31,16 @@ type Position struct {
 	Line int
 }
 
-// Request is a request, with the first line that asks for it.
+func (p Position) compare(other Position) int {
+	return cmp.Or(cmp.Compare(p.File, other.File), cmp.Compare(p.Line, other.Line))
+}
+
+// Request is a GET request, with the first line that asks for it.
 type Request struct {
 	Position
 	Target string
-	Body   string // empty for GET
+	// name is the line's ID or symbol, if Target is its likeliest lookup. The server's answer may lead to further ones.
+	name string
 }
 
 // Problem tells why a line is not in the cache.
@@ -49,7 +54,7 @@ func (p Problem) String() string { return fmt.Sprintf("%s:%d: %s", p.File, p.Lin
 // Sort orders problems by file and line.
 func Sort(problems []Problem) {
 	slices.SortFunc(problems, func(a, b Problem) int {
-		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Text, b.Text))
+		return cmp.Or(a.Position.compare(b.Position), cmp.Compare(a.Text, b.Text))
 	})
 }
 
@@ -60,6 +65,7 @@ type Options struct {
 	Species   string
 	Endpoints []string // requested for each ID; by default, the ID's form selects one
 	Column    string   // the name or number of a table's column of IDs; may be empty
+	Pages     bool     // also fetch what the dashboard's page of each listed gene needs
 }
 
 // List collects the different requests of several files.
@@ -71,15 +77,13 @@ type List struct {
 
 	options   Options
 	templates []string
-	seen      map[string]bool
+	seen      map[string]int               // the positions in Requests
 	posts     map[string]*apispec.Endpoint // see batchEndpoints
-	batches   map[string]*batch            // by target
 }
 
 // NewList returns an empty list. An error describes a wrong option.
 func NewList(o Options) (*List, error) {
-	l := &List{options: o, seen: map[string]bool{}, posts: batchEndpoints(o.Index.Catalogue()),
-		batches: map[string]*batch{}}
+	l := &List{options: o, seen: map[string]int{}, posts: batchEndpoints(o.Index.Catalogue())}
 
 	for _, endpoint := range o.Endpoints {
 		template, err := l.template(endpoint)
@@ -216,8 +220,8 @@ func (l *List) addListLine(at Position, line string, t *table) error {
 	return err
 }
 
-// add ignores a request that the list holds in any spelling.
-func (l *List) add(at Position, target string) error {
+// add ignores a request that the list holds in any spelling. See [Request] for name.
+func (l *List) add(at Position, target, name string) error {
 	if !utf8.ValidString(target) {
 		return errors.New("the line is not UTF-8; " + textfile.Advice)
 	}
@@ -228,10 +232,15 @@ func (l *List) add(at Position, target string) error {
 	}
 
 	key := request.Format + " " + request.Target()
-	if !l.seen[key] {
-		l.seen[key] = true
+	i, seen := l.seen[key]
+	if !seen {
+		i = len(l.Requests)
+		l.seen[key] = i
 		l.Requests = append(l.Requests, Request{Position: at, Target: strings.Clone(target)})
-		l.addToBatch(at, request)
+	}
+
+	if name != "" {
+		l.Requests[i].name = strings.Clone(name)
 	}
 
 	return nil

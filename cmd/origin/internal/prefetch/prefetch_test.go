@@ -84,6 +84,11 @@ var files = []struct {
 	{"xlsx", Options{}, "PK\x03\x04", "f: this is a spreadsheet…"},
 	{"date", Options{}, "1-Mar", `f:1: "1-Mar" is a date…`},
 	{"table", Options{}, "BRAF\t0.5", "f:1: the line has several columns…"},
+	{"odd symbols", Options{}, "ARG5,6\nPIP2;1\nPP2A-B'\n'SEPT2\n'y'", "1/lookup/symbol/human/ARG5%2C6 " +
+		"2/lookup/symbol/human/PIP2%3B1 3/lookup/symbol/human/PP2A-B%27 4/lookup/symbol/human/SEPT2 " +
+		"5/lookup/symbol/human/y"},
+	{"comma in the only column", Options{Column: "gene"}, "gene\nARG5,6", "2/lookup/symbol/human/ARG5%2C6"},
+	{"symbol and count", Options{Column: "1"}, "TP53,6\nRB1,7", "1/lookup/symbol/human/TP53 2/lookup/symbol/human/RB1"},
 	{"named column", Options{Column: "snp"}, "Title\nnote;SNP\n\"a;b\";rs1\nc", "3/variation/human/rs1 f:4: the line…"},
 	{"VCF", Options{Column: "ID"}, "##x\n#CHROM\tPOS\tID\n1\t5\t.\n1\t6\trs1", "4/variation/human/rs1"},
 	{"column by number", Options{Column: "2"}, "n,gene_id\n1,A/B", "2/lookup/symbol/human/A%2FB"},
@@ -139,7 +144,7 @@ func numbered(count int) *List {
 		requests[i] = Request{Position: Position{"f", i + 1}, Target: fmt.Sprint("/", i+1)}
 	}
 
-	return &List{Requests: requests}
+	return &List{Requests: requests, options: Options{Index: index()}}
 }
 
 func TestOutcomes(t *testing.T) {
@@ -164,7 +169,7 @@ func TestOutcomes(t *testing.T) {
 		result, err := Fetch(t.Context(), mirror, numbered(4), func(Counts) {})
 		Sort(result.Problems)
 
-		const want = "{{1 1 1 1} 0 [f:3: /3: not found f:4: /4: status 502: the response broke off]}"
+		const want = "{{1 1 1 1} 0 0 [f:3: /3: not found f:4: /4: status 502: the response broke off]}"
 		if err != nil || fmt.Sprint(result) != want {
 			t.Errorf("%v, %v; want %s", result, err, want)
 		}

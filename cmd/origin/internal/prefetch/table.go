@@ -14,6 +14,9 @@ import (
 // heading matches the usual names of a column of IDs.
 var heading = regexp.MustCompile(`(?i)^((.*[ _.])?(id|symbol|name)|gene|transcript|rsid|snp|variant|url)s?$`)
 
+// nameWithSeparator matches symbols such as yeast's ARG5,6 and the plants' PIP2;1.
+var nameWithSeparator = regexp.MustCompile(`^[A-Za-z][\w.-]*\d[,;]\d\d?[A-Za-z]?$`)
+
 // table finds the IDs in the rows of one file.
 type table struct {
 	column    string // a name, a number, or empty
@@ -31,11 +34,18 @@ func checkColumn(column string) error {
 	return nil
 }
 
-// clean removes the spaces and quotes around a value.
+// clean removes the spaces and quotes around a value. It keeps the prime of a symbol such as the fly's PP2A-B'.
 func clean(value string) string {
-	return strings.TrimFunc(value, func(r rune) bool {
-		return unicode.IsSpace(r) || strings.ContainsRune("\"'“”‘’\u200b", r)
+	value = strings.TrimFunc(value, func(r rune) bool {
+		return unicode.IsSpace(r) || strings.ContainsRune("\"“”\u200b", r)
 	})
+
+	unquoted := strings.TrimLeft(value, "'‘’")
+	if unquoted == value {
+		return value
+	}
+
+	return strings.TrimSpace(strings.TrimRight(unquoted, "'‘’"))
 }
 
 // values returns the IDs or URLs of a row.
@@ -54,6 +64,14 @@ func (t *table) values(line string) ([]string, error) {
 	if t.number == 0 {
 		t.number, _ = strconv.Atoi(t.column)
 	}
+
+	// Without a chosen column, or below rows of one column, ARG5,6 is one name.
+	isList := t.column == "" || (t.separator == 0 && t.rows > 0)
+	if isList && nameWithSeparator.MatchString(clean(line)) {
+		t.rows++
+		return []string{clean(line)}, nil
+	}
+
 	if t.separator == 0 && t.number > 0 {
 		t.separator = separatorOf(line)
 	}

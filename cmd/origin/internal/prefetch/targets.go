@@ -17,19 +17,32 @@ import (
 var (
 	stableID  = regexp.MustCompile(`(?i)^(ENS[A-Z]*\d{6,}|LRG_\d+\w*|FB(gn|tr|pp)\d+|WBGene\d+|AT[1-5CM]G\d{5})(\.\d+)?$`)
 	variantID = regexp.MustCompile(`^(rs\d+|R[Ss]\d\d+|(COS[MV]|[en]sv)\d+)$`) // RS1 is a gene
+	// Only Ensembl's own IDs have versions. AT1G01010.2 is a transcript.
+	withVersion = regexp.MustCompile(`(?i)^(ENS[A-Z]*\d{6,})\.\d+$`)
 	// Spreadsheets turn symbols such as MARCH1 and SEPT2 into dates.
 	date = regexp.MustCompile(`^(\d\d?[-. ]+(Mar|Sep|Dec|Oct)|(Mar|Sep|Dec|Oct)-\d\d|\d+[-/.]\d+[-/.]\d+)$`)
 )
 
-// defaultTemplate returns the endpoint that the form of an ID suggests.
-func defaultTemplate(id string) string {
+const (
+	byID      = "/lookup/id/{id}"
+	bySymbol  = "/lookup/symbol/{species}/{id}"
+	byVariant = "/variation/{species}/{id}"
+)
+
+// lookups returns the requests that may find a name, the likeliest first. No pattern tells a stable ID from a symbol
+// in every species: YFL039C is one, and CDC28 the other.
+func (l *List) lookups(name string) []string {
+	versioned := withVersion.FindStringSubmatch(name)
+
 	switch {
-	case stableID.MatchString(id):
-		return "/lookup/id/{id}"
-	case variantID.MatchString(id):
-		return "/variation/{species}/{id}"
+	case variantID.MatchString(name):
+		return []string{l.expand(byVariant, name)}
+	case versioned != nil:
+		return []string{l.expand(byID, name), l.expand(byID, versioned[1])}
+	case stableID.MatchString(name):
+		return []string{l.expand(byID, name), l.expand(bySymbol, name)}
 	default:
-		return "/lookup/symbol/{species}/{id}"
+		return []string{l.expand(bySymbol, name), l.expand(byID, name)}
 	}
 }
 
@@ -71,18 +84,17 @@ func (l *List) addID(at Position, id string) error {
 		return fmt.Errorf("%.60q is not an ID or a URL; write one on each line, or begin a comment with #", id)
 	}
 
-	templates := l.templates
-	if len(templates) == 0 {
-		templates = []string{defaultTemplate(id)}
-	}
-
-	for _, template := range templates {
-		if err := l.add(at, l.expand(template, id)); err != nil {
+	for _, template := range l.templates {
+		if err := l.add(at, l.expand(template, id), ""); err != nil {
 			return err
 		}
 	}
 
-	return nil
+	if len(l.templates) > 0 && !l.options.Pages {
+		return nil
+	}
+
+	return l.add(at, l.lookups(id)[0], id)
 }
 
 func isURL(text string) bool {
@@ -110,7 +122,7 @@ func (l *List) addURL(at Position, text string) error {
 		target = target[len(prefix):]
 	}
 
-	return l.add(at, target)
+	return l.add(at, target, "")
 }
 
 func isEnsembl(u *url.URL) bool {

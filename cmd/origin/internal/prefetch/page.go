@@ -1,0 +1,206 @@
+package prefetch
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/url"
+	"slices"
+)
+
+// This file repeats the requests of gene.js in pkg/dashboard/assets. TestPrefetchedPage in pkg/mirrortest/browser
+// fails if the page sends another one.
+
+const (
+	variantsPart = 100_000 // bases in one part of the list of known variants
+	mostLetters  = 100     // bases that the view of a short gene is widened to
+	mostBases    = 200     // a longer view has no track of bases
+	basesTile    = 1 << 12
+)
+
+// layers lists the tracks, as tracks.js does.
+var layers = []struct {
+	query     string
+	database  string // the kind of database without which the page has no such track
+	sizes     []int  // of tiles, ascending
+	mostTiles int    // the widest view, in the largest tiles
+}{
+	{"feature=gene", "", []int{1 << 20, 1 << 22}, 16},
+	{"feature=regulatory", "funcgen", []int{1 << 18}, 4},
+	{"feature=variation", "variation", []int{1 << 13}, 4},
+	{"feature=cds&feature=exon&feature=transcript", "", []int{1 << 17}, 4},
+}
+
+// feature is a response of /lookup.
+type feature struct {
+	ID       string `json:"id"`
+	Name     string `json:"display_name"`
+	Type     string `json:"object_type"`
+	Species  string `json:"species"`
+	Sequence string `json:"seq_region_name"`
+	Start    int    `json:"start"`
+	End      int    `json:"end"`
+
+	Transcripts []transcript `json:"Transcript"`
+}
+
+type transcript struct {
+	ID          string    `json:"id"`
+	Canonical   int       `json:"is_canonical"`
+	Translation *struct{} `json:"Translation"`
+}
+
+// read fetches a response and decodes it. It leaves value as it is if the server rejects the request.
+func (f *fetcher) read(ctx context.Context, target string, value any) error {
+	r, err := f.get(ctx, call{target: target, wantsBody: true})
+	if err != nil || r.isRejection() {
+		return err
+	}
+
+	if err := json.Unmarshal(r.body, value); err != nil {
+		return fmt.Errorf("%s: the response has an unknown form: %w", target, err)
+	}
+
+	return nil
+}
+
+// fetchSpecies returns the kinds of database of each species that the server lists.
+func (f *fetcher) fetchSpecies(ctx context.Context) (map[string][]string, error) {
+	var list struct {
+		Species []struct {
+			Name   string
+			Groups []string
+		}
+	}
+	err := f.read(ctx, "/info/species?division=", &list)
+
+	databases := map[string][]string{}
+	for _, species := range list.Species {
+		databases[species.Name] = species.Groups
+	}
+
+	return databases, err
+}
+
+// fetchPage stores what the page of a gene shows when each of its panels is opened.
+func (f *fetcher) fetchPage(ctx context.Context, gene feature) error {
+	species, id := url.PathEscape(gene.Species), url.PathEscape(gene.ID)
+	ofSpecies := "species=" + url.QueryEscape(gene.Species)
+
+	bySpecies, err := f.databases()
+	if err != nil {
+		return err
+	}
+
+	databases := bySpecies[gene.Species]
+	if databases == nil {
+		var sources []struct{}
+		if err := f.read(ctx, "/info/variation/"+species, &sources); err != nil {
+			return err
+		}
+		if len(sources) > 0 {
+			databases = []string{"variation"}
+		}
+	}
+
+	if err := f.read(ctx, "/lookup/id/"+id+"?expand=1&mane=1&"+ofSpecies, &gene); err != nil {
+		return err
+	}
+
+	var sequence struct{ Length int }
+	if err := f.read(ctx, "/info/assembly/"+species+"/"+url.PathEscape(gene.Sequence), &sequence); err != nil {
+		return err
+	}
+
+	// Of a gene that crosses the origin of a circular sequence, the page shows the part after the origin.
+	if gene.Start > gene.End {
+		gene.Start = 1
+	}
+
+	targets := []string{
+		"/lookup/id/" + id + "?" + ofSpecies, // for /search
+		"/xrefs/id/" + id + "?all_levels=1&" + ofSpecies,
+		"/homology/id/" + species + "/" + id + "?cigar_line=0&sequence=none",
+		"/genetree/member/id/" + species + "/" + id + "?sequence=none",
+	}
+	if gene.Name != "" {
+		targets = append(targets, "/lookup/symbol/"+species+"/"+url.PathEscape(gene.Name))
+	}
+	if slices.Contains(databases, "variation") {
+		firstPart := gene.place(gene.Start, min(gene.End, gene.Start+variantsPart))
+		targets = append(targets, "/phenotype/gene/"+species+"/"+id+"?include_associated=1",
+			"/overlap/region/"+firstPart+"?feature=variation")
+	}
+
+	for _, target := range slices.Concat(targets, gene.sequenceTargets(), gene.tileTargets(sequence.Length, databases)) {
+		if _, err := f.get(ctx, call{target: target}); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+// place writes the species and an interval of the gene's sequence as path segments.
+func (gene feature) place(start, end int) string {
+	return fmt.Sprintf("%s/%s:%d-%d", url.PathEscape(gene.Species), url.PathEscape(gene.Sequence), start, end)
+}
+
+// sequenceTargets asks for the protein or cDNA of the canonical transcript. Without one, the page may select any.
+func (gene feature) sequenceTargets() []string {
+	selected := gene.Transcripts
+	canonical := slices.IndexFunc(selected, func(t transcript) bool { return t.Canonical == 1 })
+	if canonical >= 0 {
+		selected = selected[canonical : canonical+1]
+	}
+
+	var targets []string
+	for _, t := range selected {
+		query := url.Values{"content-type": {"text/x-fasta"}, "species": {gene.Species}, "type": {"cdna"}}
+		if t.Translation != nil {
+			query.Set("type", "protein")
+		}
+		if t.ID == gene.ID {
+			query.Set("object_type", "transcript")
+		}
+
+		targets = append(targets, "/sequence/id/"+url.PathEscape(t.ID)+"?"+query.Encode())
+	}
+
+	return targets
+}
+
+// tileTargets asks for the tiles of the first view of the tracks.
+func (gene feature) tileTargets(sequenceLength int, databases []string) []string {
+	length := gene.End - gene.Start + 1
+	flank := max(length/20, (mostLetters-length)/2)
+	start, end := max(gene.Start-flank, 1), min(gene.End+flank, sequenceLength)
+	view := end - start + 1
+
+	var targets []string
+	addTiles := func(endpoint, query string, size int) {
+		for i := (start - 1) / size; i*size < end; i++ {
+			targets = append(targets, endpoint+gene.place(i*size+1, min((i+1)*size+1, sequenceLength))+query)
+		}
+	}
+
+	if view <= mostBases {
+		addTiles("/sequence/region/", "", basesTile)
+	}
+
+	for _, layer := range layers {
+		size := layer.sizes[len(layer.sizes)-1]
+		isLoaded := layer.database == "" || slices.Contains(databases, layer.database)
+		if !isLoaded || view > size*layer.mostTiles {
+			continue
+		}
+
+		fitting := slices.IndexFunc(layer.sizes, func(size int) bool { return view <= 4*size })
+		if fitting >= 0 {
+			size = layer.sizes[fitting]
+		}
+		addTiles("/overlap/region/", "?"+layer.query, size)
+	}
+
+	return targets
+}
