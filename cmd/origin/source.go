@@ -49,8 +49,8 @@ func (cfg *sourceFlags) add(f *pflag.FlagSet) {
 		"JSON `file` that lists VCF files of genotypes and frequencies, like Ensembl's vcf_config.json; repeatable")
 	f.StringVar(&cfg.referenceSets, "ga4gh-references", "",
 		"JSON `file` that lists GA4GH reference sets, like Ensembl's ga_references.json")
-	f.StringVar(&cfg.site, "site", "https://rest.ensembl.org",
-		"public URL of the API, used in the examples on the documentation pages")
+	f.StringVar(&cfg.site, "site", "",
+		"public `URL` of the API, for the examples on the documentation pages (default: the address that the reader uses)")
 }
 
 // hasLocal reports whether --db or --dsn is given.
@@ -96,11 +96,19 @@ func (cfg sourceFlags) check() error {
 	if cfg.referenceSets != "" && cfg.onlyMirrors() {
 		return cli.Usagef("--ga4gh-references needs --db or --dsn beside --upstream: the upstream server handles /ga4gh")
 	}
-	if u, err := url.Parse(cfg.site); err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" ||
-		u.RawQuery != "" || u.Fragment != "" {
+	if cfg.site != "" && !isBaseURL(cfg.site) {
 		return cli.Configf("--site %q is not a base URL; write one like https://rest.example.org", cfg.site)
 	}
 	return nil
+}
+
+func isBaseURL(text string) bool {
+	u, err := url.Parse(text)
+	if err != nil {
+		return false
+	}
+
+	return (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" && u.RawQuery == "" && u.Fragment == ""
 }
 
 // A source is an open genome or upstream server with its handler.
@@ -118,7 +126,7 @@ type source struct {
 
 func (s *source) open(ctx context.Context, cfg sourceFlags) (err error) {
 	s.config.Modules, s.config.Site = all.Modules(), cfg.site
-	s.config.NoForward = cfg.noForward
+	s.config.NoForward, s.config.Offline = cfg.noForward, cfg.upstream.offline
 	if cfg.onlyMirrors() {
 		return s.openMirror(ctx, cfg)
 	}

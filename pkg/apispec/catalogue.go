@@ -76,6 +76,8 @@ type Catalogue struct {
 	Published *Published `json:"published,omitempty"`
 	// Upstream is nil unless the origin forwards requests to a server that it names. It is not part of cache keys.
 	Upstream *Upstream `json:"upstream,omitempty"`
+	// Offline is set if the origin serves stored responses in place of an upstream server. It is not part of cache keys.
+	Offline bool `json:"offline,omitempty"`
 }
 
 // ReleaseField is the response header that names [Catalogue.Release] or one of [Catalogue.OtherReleases].
@@ -118,6 +120,8 @@ type Endpoint struct {
 	Examples []Example `json:"examples,omitempty"`
 	// NoData is set if no example works on the served data.
 	NoData bool `json:"no_data,omitempty"`
+	// Unavailable tells users why a mirror cannot be expected to answer at this endpoint. Pages then do not offer it.
+	Unavailable string `json:"unavailable,omitempty"`
 }
 
 // Type is the type of a parameter's value.
@@ -232,7 +236,7 @@ func streamed(mediaType string) bool {
 func (e *Endpoint) Hash() string {
 	plain := *e
 	plain.Group, plain.Summary, plain.Description = "", "", ""
-	plain.Canaries, plain.Examples, plain.NoData = nil, nil, false
+	plain.Canaries, plain.Examples, plain.NoData, plain.Unavailable = nil, nil, false, ""
 	plain.Columns = nil // the default ones are in Params, and edges that ignore the field must compute the same keys
 	plain.Params = withoutDocs(e.Params)
 	if e.Body != nil {

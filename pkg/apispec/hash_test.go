@@ -28,6 +28,7 @@ func TestHash(t *testing.T) {
 		"examples": func(e *Endpoint) { e.Examples = []Example{{Target: "/a/1"}} }, "canaries": func(e *Endpoint) {
 			e.Canaries = []string{"/a/1"}
 		}, "no data": func(e *Endpoint) { e.NoData = true },
+		"unavailable":               func(e *Endpoint) { e.Unavailable = "No." },
 		"a parameter's description": func(e *Endpoint) { e.Params[0].Description, e.Params[0].Examples = "", nil },
 		"a field's description":     func(e *Endpoint) { e.Body.Fields[0].Description, e.Body.Fields[0].Examples = "", nil },
 	} {

@@ -22,7 +22,7 @@ func (h *Handler) serveHome(w http.ResponseWriter, r *http.Request) {
 		serveDocument(w, r, s, apispec.JSON, etag(apispec.JSON, s.json), s.json)
 		return
 	}
-	servePage(w, r, s, describe.HomePage(linkRoot(r), s.catalogue))
+	servePage(w, r, s, describe.HomePage(linkRoot(r), s.catalogue), render.PagePolicy)
 }
 
 // serveEndpointPage serves an endpoint's documentation, by its ID or by its page name at rest.ensembl.org. If the
@@ -31,7 +31,8 @@ func (h *Handler) serveEndpointPage(w http.ResponseWriter, r *http.Request) {
 	s := h.state.Load()
 	name := chi.URLParam(r, "name")
 	show := func(e *apispec.Endpoint) {
-		servePage(w, r, s, describe.EndpointPage(h.cfg.Site, linkRoot(r), s.catalogue.Data, e))
+		page, policy := describe.EndpointPage(h.cfg.Site, linkRoot(r), s.catalogue.Data, e)
+		servePage(w, r, s, page, policy)
 	}
 	for i := range s.catalogue.Endpoints {
 		if e := &s.catalogue.Endpoints[i]; e.ID == name || ensembl.PageName(e) == name {
@@ -50,7 +51,8 @@ func (h *Handler) serveEndpointPage(w http.ResponseWriter, r *http.Request) {
 			show(e)
 			return
 		}
-		servePage(w, r, s, describe.UnservedPage(d, linkRoot(r), s.catalogue.Data, h.cfg.Upstream != nil))
+		page := describe.UnservedPage(d, linkRoot(r), s.catalogue.Data, h.cfg.Upstream != nil)
+		servePage(w, r, s, page, render.PagePolicy)
 		return
 	}
 	w.Header().Set("Cache-Control", "public, max-age=60")
@@ -58,8 +60,8 @@ func (h *Handler) serveEndpointPage(w http.ResponseWriter, r *http.Request) {
 		ensembl.NotFound("This documentation page does not exist. See the list of all endpoints."))
 }
 
-func servePage(w http.ResponseWriter, r *http.Request, s *state, body []byte) {
-	w.Header().Set("Content-Security-Policy", render.PagePolicy)
+func servePage(w http.ResponseWriter, r *http.Request, s *state, body []byte, policy string) {
+	w.Header().Set("Content-Security-Policy", policy)
 	varyByRoot(w.Header(), linkRoot(r))
 	serveDocument(w, r, s, apispec.HTML, etag(apispec.HTML, body), body)
 }
@@ -89,11 +91,25 @@ func (h *Handler) serveCatalogue(w http.ResponseWriter, r *http.Request) {
 	serveDocument(w, r, s, apispec.JSON, `"`+s.hash+`"`, s.json)
 }
 
-// alwaysFails reports whether an endpoint of the catalogue can only return an error. genome is nil with an upstream,
-// which is taken to lack tables as rest.ensembl.org does.
+// whyUnavailable returns [apispec.Endpoint.Unavailable] for an origin without local data. Its upstream server is taken
+// to lack tables, as rest.ensembl.org does.
+func (cfg *Config) whyUnavailable(e *apispec.Endpoint) string {
+	name := firstSegment(e.Path)
+
+	switch {
+	case slices.Contains(cfg.NoForward, name):
+		return "This server has no data of its own, and its operator does not forward /" + name + " to another server."
+	case e.IsTable():
+		return "Tables need local data, and this server only mirrors another one."
+	default:
+		return ""
+	}
+}
+
+// alwaysFails reports whether an endpoint of the catalogue can only return an error. genome is nil with an upstream.
 func (cfg *Config) alwaysFails(e apispec.Endpoint, genome *genomedb.Registry) bool {
 	if genome == nil {
-		return e.IsTable() || slices.Contains(cfg.NoForward, firstSegment(e.Path))
+		return e.Unavailable != ""
 	}
 
 	needed := ensembl.Endpoint{Needs: describe.Needs(e.ID)}

@@ -44,6 +44,8 @@ type Config struct {
 	UpstreamTimeout time.Duration
 	// UpstreamStatus, if set, returns the state of that server and of the mirror's store. Edges show it.
 	UpstreamStatus func() apispec.UpstreamStatus
+	// Offline tells in the catalogue that Upstream or Fallback serves only stored responses.
+	Offline bool
 	// Hosts holds the handlers of other databases by hostname, in lower case and without a port. They get all public
 	// requests for their hostname, including health checks.
 	Hosts map[string]*Handler
@@ -59,7 +61,8 @@ type Config struct {
 	// Release is the data release. The default is that of Genome. See [Handler.SetRelease].
 	Release string
 	Limits  ensembl.Limits
-	// Site is the base URL in example programs and error messages. The default is "https://rest.ensembl.org".
+	// Site is the base URL in example programs and error messages. By default the programs call the address at which
+	// the reader has opened their page, and the messages name https://rest.ensembl.org.
 	Site string
 	// Rate is the rate limit per client.
 	Rate LimitConfig
@@ -113,9 +116,6 @@ func (cfg *Config) setDefaults() {
 	}
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
-	}
-	if cfg.Site == "" {
-		cfg.Site = defaultSite
 	}
 	cfg.Limits = cfg.Limits.WithDefaults()
 	if cfg.Release == "" && cfg.Genome != nil {
@@ -186,6 +186,7 @@ func Catalogue(cfg Config) (*apispec.Catalogue, error) {
 	if c.Version == "" {
 		c.Version = ensembl.Version
 	}
+	c.Offline = cfg.Offline
 	if cfg.UpstreamHost != "" {
 		c.Upstream = &apispec.Upstream{Host: cfg.UpstreamHost, NoForward: cfg.NoForward,
 			TimeoutSeconds: int((cfg.UpstreamTimeout + time.Second - 1) / time.Second)}
@@ -206,7 +207,10 @@ func Catalogue(cfg Config) (*apispec.Catalogue, error) {
 			if e.Available != nil && len(cfg.ReferenceSets) > 0 {
 				spec.Tags = append(slices.Clone(spec.Tags), "references:"+cfg.ReferenceSets.Version())
 			}
-			if cfg.Upstream != nil && slices.Contains(cfg.NoForward, firstSegment(spec.Path)) { // it always fails
+			if cfg.Upstream != nil {
+				spec.Unavailable = cfg.whyUnavailable(&spec)
+			}
+			if spec.Unavailable != "" {
 				spec.Canaries = nil
 			}
 			c.Endpoints = append(c.Endpoints, spec)
@@ -246,6 +250,3 @@ func (h *Handler) Stop() {
 		other.Stop()
 	}
 }
-
-// defaultSite is the default of Config.Site. The request's Host header is not trusted.
-const defaultSite = "https://rest.ensembl.org/"

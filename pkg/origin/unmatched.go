@@ -1,6 +1,7 @@
 package origin
 
 import (
+	"cmp"
 	"net/http"
 	"regexp"
 	"slices"
@@ -94,7 +95,7 @@ func (d *dispatcher) noEndpoint(r *http.Request, s *state) *ensembl.Error {
 			what, describe.EnsemblSite)
 	}
 	return ensembl.NotFound("page not found. Please check your uri and refer to our documentation %s/",
-		strings.TrimSuffix(d.cfg.Site, "/"))
+		strings.TrimSuffix(cmp.Or(d.cfg.Site, describe.EnsemblSite), "/"))
 }
 
 // serveUnmatched handles a request whose path or method matches no endpoint.

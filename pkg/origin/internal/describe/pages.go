@@ -1,10 +1,12 @@
 package describe
 
 import (
+	"crypto/sha256"
+	"encoding/base64"
 	"html/template"
 	"net/http"
+	"strconv"
 	"strings"
-	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
@@ -12,12 +14,27 @@ import (
 	"mirrornet/pkg/snippet"
 )
 
+// A page is cached for all readers, and the Host of one request says nothing about the others. So unless the operator
+// names a site, siteScript replaces placeholderSite by the address in the reader's browser.
+const (
+	placeholderSite = "http://localhost:8000"
+	siteScript      = `for (const program of document.querySelectorAll('pre')) ` +
+		`program.textContent = program.textContent.replaceAll('` + placeholderSite + `', () => location.origin);`
+)
+
+// scriptPolicy is the Content-Security-Policy of a page with siteScript.
+var scriptPolicy = func() string {
+	sum := sha256.Sum256([]byte(siteScript))
+	return render.PagePolicy + "; script-src 'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
+}()
+
 var docs = template.Must(template.New("").Parse(render.Layout + `
 {{define "params"}}<div class="t" tabindex="0"><table><tr><th>Name<th>Type<th>Description
 {{range .}}<tr><td><code>{{.Name}}</code>{{if .Required}}<br><small>required</small>{{end}}<td>{{.Type}}{{if .Repeated}}, repeatable{{end}}{{if .Default}}<br><small>default <code>{{.Default}}</code></small>{{end}}
 <td>{{.Description}}{{if .Allowed}}<br><small>one of {{range .Allowed}}<code>{{.}}</code> {{end}}</small>{{end}}{{if .Examples}}<br><small>for example {{range .Examples}}<code>{{.}}</code> {{end}}</small>{{end}}{{if .Aliases}}<br><small>alias {{range .Aliases}}<code>{{.}}</code> {{end}}</small>{{end}}
 {{end}}</table></div>{{end}}
 {{define "endpoint"}}{{template "head" .}}<p>{{.E.Summary}}.</p>{{if .E.Description}}<p>{{.E.Description}}</p>{{end}}
+{{with .E.Unavailable}}<p class="b" role="note">{{.}}</p>{{end}}
 <nav><a href="{{$.Root}}/">All endpoints</a><a href="{{$.Root}}/openapi.json">OpenAPI</a></nav>
 {{if .Path}}<h2>Path parameters</h2>{{template "params" .Path}}{{end}}
 {{if .Query}}<h2>Query parameters</h2>{{template "params" .Query}}{{end}}
@@ -25,11 +42,12 @@ var docs = template.Must(template.New("").Parse(render.Layout + `
 <h2>Formats</h2><p>Choose a format with the <code>Accept</code> header{{if not .E.Body}}, the <code>Content-Type</code> header or the <code>content-type</code> parameter{{end}}. The default is <code>{{index .E.Formats 0}}</code>.</p>
 <ul class="f">{{range .E.Formats}}<li><code>{{.}}</code>{{end}}</ul>
 {{if .Aliases}}<h2>Alternative paths</h2><ul>{{range .Aliases}}<li><code>{{.}}</code>{{end}}</ul>{{end}}
-<h2>Examples</h2>{{if .E.NoData}}<p>This server has no data for this example.</p>{{end}}{{range $i, $x := .Examples}}<h3>{{if $x.Link}}<a href="{{$.Root}}{{$x.Link}}"><code>{{$x.Target}}</code></a>{{else}}<code>{{$.E.Method}} {{$x.Target}}</code>{{end}}</h3><p>{{$x.ContentType}}</p>
+<h2>Examples</h2>{{if .Script}}<noscript><p>Replace <code>` + placeholderSite + `</code> by the address of this server.</p></noscript>{{end}}
+{{if .E.NoData}}<p>This server has no data for this example.</p>{{end}}{{range $i, $x := .Examples}}<h3>{{if $x.Link}}<a href="{{$.Root}}{{$x.Link}}"><code>{{$x.Target}}</code></a>{{else}}<code>{{$.E.Method}} {{$x.Target}}</code>{{end}}</h3><p>{{$x.ContentType}}</p>
 {{range $j, $s := $x.Programs}}<details{{if not $i}}{{if not $j}} open{{end}}{{end}}><summary>{{$s.Language}}</summary><pre tabindex="0">{{$s.Text}}</pre></details>
 {{end}}{{end}}
 {{if .MaxAge}}<h2>Caching</h2><p>Responses may be cached for {{.MaxAge}}. Equivalent requests get the same ETag.</p>{{end}}
-</main></html>
+</main>{{with .Script}}<script>{{.}}</script>{{end}}</html>
 {{end}}
 {{define "unserved"}}{{template "head" .}}<p>This endpoint belongs to the Ensembl REST API. {{if .Forwarded}}This server forwards it to an upstream server.
 {{- else}}This server does not serve it.{{end}}</p>
@@ -55,6 +73,7 @@ type endpointPage struct {
 	Aliases     []string
 	Examples    []examplePage
 	MaxAge      string
+	Script      template.JS
 }
 
 // unservedPage is the template data for an Ensembl endpoint that is not in the catalogue.
@@ -78,10 +97,16 @@ func displayPath(path string) string {
 	return strings.NewReplacer("{", ":", "}", "").Replace(strings.TrimPrefix(path, "/"))
 }
 
-// EndpointPage returns the documentation page of e. site is the base URL for example programs, root is the
-// path that links begin with, and data is [apispec.Catalogue.Data].
-func EndpointPage(site, root, data string, e *apispec.Endpoint) []byte {
+// EndpointPage returns the documentation page of e, and its Content-Security-Policy. site is the base URL for example
+// programs, or empty for the reader's. root is the path that links begin with, and data is [apispec.Catalogue.Data].
+func EndpointPage(site, root, data string, e *apispec.Endpoint) (page []byte, policy string) {
 	p := endpointPage{Root: root, Data: data, Title: e.Method + " " + displayPath(e.Path), E: e}
+
+	policy = render.PagePolicy
+	if site == "" {
+		site, p.Script, policy = placeholderSite+root, siteScript, scriptPolicy
+	}
+
 	for _, q := range e.Params {
 		q.Required = route{endpoint: e}.requires(q)
 
@@ -112,9 +137,21 @@ func EndpointPage(site, root, data string, e *apispec.Endpoint) []byte {
 		p.Examples = append(p.Examples, page)
 	}
 	if e.Freshness.MaxAge > 0 {
-		p.MaxAge = (time.Duration(e.Freshness.MaxAge) * time.Second).String()
+		p.MaxAge = lifetime(e.Freshness.MaxAge)
 	}
-	return renderDocs("endpoint", p)
+	return renderDocs("endpoint", p), policy
+}
+
+// lifetime writes seconds in the largest unit of which they are two or more whole ones.
+func lifetime(seconds int) string {
+	switch {
+	case seconds > 3600 && seconds%3600 == 0:
+		return strconv.Itoa(seconds/3600) + " hours"
+	case seconds > 60 && seconds%60 == 0:
+		return strconv.Itoa(seconds/60) + " minutes"
+	default:
+		return strconv.Itoa(seconds) + " seconds"
+	}
 }
 
 type homePage struct {
@@ -141,6 +178,10 @@ func HomePage(root string, c *apispec.Catalogue) []byte {
 	at := map[string]int{}
 	for i := range c.Endpoints {
 		e := &c.Endpoints[i]
+		if e.Unavailable != "" {
+			continue
+		}
+
 		n, ok := at[e.Group]
 		if !ok {
 			n = len(p.Groups)
