@@ -212,7 +212,7 @@ bench-purge: ## a hit after 10,000 unrelated purges, beside a hit without purges
 
 screenshots: ## each page and state, light and dark, wide and narrow, as pictures in run/screenshots
 	@rm -rf run/screenshots
-	go test ./pkg/mirrortest/browser -run 'TestScreenshots|TestResearch' -count=1 -timeout 30m -screenshots $(CURDIR)/run/screenshots
+	go test ./pkg/mirrortest/browser -run 'TestScreenshots|TestResearch|TestPrefetchedPage' -count=1 -timeout 30m -screenshots $(CURDIR)/run/screenshots
 
 .PHONY: readme-picture
 readme-picture: ## docs/dashboard.png, from the real genome in ../shared/genomes/demo

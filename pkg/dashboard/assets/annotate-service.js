@@ -190,7 +190,7 @@ async function readCatalogue(signal) {
 
 /** findService returns the service for a species. It sends no variants. */
 export async function findService(species, signal) {
-  const {endpoints, upstream} = await readCatalogue(signal);
+  const {endpoints, upstream, offline} = await readCatalogue(signal);
   const endpoint = endpoints.find(({id}) => id === 'vep_region_post');
   if (!endpoint) throw new Error('This server does not annotate variants.');
 
@@ -207,6 +207,7 @@ export async function findService(species, signal) {
     }
   }
 
+  if (offline) throw new Error('This mirror is offline, and has no data of its own with which to annotate variants.');
   if (forbidden) throw new Error(`This server has no data of its own, and may not send variants to ${upstream.host}.`);
   return batches(species, upstream?.host ?? 'an unnamed upstream server', Math.min(endpoint.body.max_items, 200));
 }

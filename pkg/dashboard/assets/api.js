@@ -46,17 +46,25 @@ export function releaseIn(response) {
 /** has reports whether the API has an endpoint. */
 export const has = (id) => Object.hasOwn(data.routes ?? {}, id);
 
+/** withholds reports whether a page or an endpoint cannot work on this server, so that nothing should lead to it. */
+export const withholds = (name) => data.withheld?.includes(name) ?? false;
+
+/** offline tells that the server is a mirror that contacts no other server. */
+export const offline = data.offline ?? false;
+
 /** endpoint returns an entry of the catalogue, if the page embeds it. */
 export const endpoint = (id) => data.endpoints?.[id];
 
 /** ApiError is a failed call. Its message is a sentence for the visitor. */
 export class ApiError extends Error {
-  constructor(message, {status = 0, notLoaded = false, retryAfter = 0} = {}) {
+  constructor(message, {status = 0, notLoaded = false, notStored = false, retryAfter = 0} = {}) {
     super(message);
     this.name = 'ApiError';
     this.status = status; // 0 if no response arrived
     this.notLoaded = notLoaded; // the server lacks the database or the endpoint
+    this.notStored = notStored; // a mirror lacks the response, and cannot get it from its upstream server
     this.retryAfter = retryAfter; // seconds
+    this.target = ''; // of a GET that got a response, with its format
   }
 }
 
@@ -123,6 +131,23 @@ export function explorerLink(call) {
   return `${prefix}/?${pageQuery([['endpoint', call.endpoint], ...pairs, ['content-type', call.accept ?? JSON_TYPE]])}`;
 }
 
+/**
+ * firstStored resolves to the first response that a mirror has stored for some calls, after error has told that it
+ * lacks a better one. It throws error if that has another cause, or if no response is stored.
+ */
+export async function firstStored(error, calls, ask = request) {
+  if (!error.notStored) throw error;
+
+  for (const call of calls) {
+    try {
+      return await ask(call);
+    } catch (failure) {
+      if (!failure.notStored && failure.status !== 400) throw failure;
+    }
+  }
+  throw error;
+}
+
 // messageIn returns the API's message in an error response, or ''.
 async function messageIn(response) {
   const text = await response.text().catch(() => '');
@@ -141,6 +166,13 @@ async function errorOf(response) {
   const retryAfter = Number(response.headers.get('Retry-After')) || 0;
   const told = await messageIn(response);
   const when = retryAfter > 0 ? `in ${Math.ceil(retryAfter)} s` : 'later';
+
+  if (status === 503 && told.includes('--no-forward')) return new ApiError(told, {status, notLoaded: true});
+
+  if (status >= 502 && response.headers.get('Ensembl-Source') === 'upstream') {
+    const cause = offline ? 'it is offline' : `${data.upstream ?? 'its upstream server'} does not answer`;
+    return new ApiError(`This mirror has not stored this, and ${cause}.`, {status, notStored: true, retryAfter});
+  }
 
   let message = told || `The server refused the request with status ${status}.`;
   if (status === 429) {
@@ -183,6 +215,8 @@ export async function send(call, {signal, headers: extra} = {}) {
       if (response.ok) return response;
 
       const error = await errorOf(response);
+      if (method === 'GET') error.target = accept === JSON_TYPE ? target : responseLink(target, accept);
+
       const isBrief = error.status === 429 && error.retryAfter <= MAX_RETRY_WAIT_S;
       if (!isBrief || retries === MAX_RETRIES) throw error;
 

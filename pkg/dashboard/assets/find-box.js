@@ -92,7 +92,7 @@ async function suggest() {
       message = found.notes.join(' ') || `No suggestion in ${species.display_name}. Press Enter to search further.`;
     }
   } catch (error) {
-    message = error.message;
+    if (!error.notStored) message = error.message;
   }
 
   const tasks = taskMatches(text, species);

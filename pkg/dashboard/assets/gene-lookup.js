@@ -1,4 +1,6 @@
 // Finds the gene that a page's address names.
+import {firstStored} from './api.js';
+import {plainLookups} from './matches.js';
 import {text} from './picture-data.js';
 import {search} from './result.js';
 import {currentSpecies} from './species.js';
@@ -11,11 +13,33 @@ export const lookupCall = (id, species) => ({endpoint: 'lookup_id', params: {id,
 
 /**
  * findGene resolves to {notes} and one of: gene (the response of /lookup, with the transcript that the subject names),
- * candidates (results of /search), otherSpecies (the name of the gene's species), or nothing.
+ * candidates (results of /search), otherSpecies (the name of the gene's species, perhaps with its id), or nothing.
+ * If a mirror has stored only the gene's summary, gene lacks its transcripts, and summaryOnly is set.
  */
 export async function findGene(p, species, subject) {
   if (subject === '') throw new Error('The address names no gene. Enter a symbol or a stable ID in the search box.');
 
+  try {
+    return await findWhole(p, species, subject);
+  } catch (error) {
+    return findStored(p, species, subject, error);
+  }
+}
+
+// findStored finds a gene at a mirror that cannot ask its upstream server.
+async function findStored(p, species, subject, error) {
+  const ask = (call) => p.request(call);
+  const gene = await firstStored(error, plainLookups(subject, species), ask);
+  if (gene.object_type !== 'Gene') throw error;
+
+  const owner = await currentSpecies(text(gene.species));
+  if (owner.name !== species.name) return {notes: [], otherSpecies: owner.name, id: text(gene.id)};
+
+  const whole = await firstStored(error, [lookupCall(text(gene.id), species.name)], ask).catch(() => null);
+  return {notes: [], gene: whole ?? gene, summaryOnly: !whole};
+}
+
+async function findWhole(p, species, subject) {
   const [, id, version] = ensemblGeneID.exec(subject) ?? [];
   const found = id ? await byID(p, species, id.toUpperCase(), version) : await byName(p, species, subject);
   if (found.gene || found.candidates) return found;

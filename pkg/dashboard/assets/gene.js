@@ -1,10 +1,10 @@
 // The page of a gene.
 import {pageLink, query} from './api.js';
 import {el} from './base.js';
-import {findGene} from './gene-lookup.js';
+import {findGene, lookupCall} from './gene-lookup.js';
 import {listHomologues, listPhenotypes, listReferences, showTree} from './gene-related.js';
 import {proteinLink, sequencesPanel, transcriptsOf, transcriptsPanel} from './gene-transcripts.js';
-import {panel} from './panel.js';
+import {adviseStoring, panel} from './panel.js';
 import {facts, number, strandName, text, words} from './picture-data.js';
 import {fromLookup} from './picture-features.js';
 import {listVariants} from './result-variants.js';
@@ -12,28 +12,41 @@ import {addPanels, factList, intervalLink, notice, setHeading, startPage, subjec
 import {flanked, openSequence, tracksPanel} from './tracks.js';
 
 const species = await startPage();
+const isDefault = species.name === 'homo_sapiens';
+const storePage = `origin prefetch --pages${isDefault ? '' : ` --species ${species.name}`}`;
+
 addPanels(panel({id: 'summary', title: 'Summary', species, load}));
 
 async function load(p) {
   const subject = subjectOf('gene');
-  const found = await findGene(p, species, subject);
+  const found = await findGene(p, species, subject).catch((error) => {
+    adviseStoring(subject, storePage);
+    throw error;
+  });
   const notes = found.notes.map((note) => notice(note));
 
   if (found.otherSpecies) {
-    location.replace(pageLink({...Object.fromEntries(query), species: found.otherSpecies}));
+    location.replace(pageLink({...Object.fromEntries(query), gene: found.id ?? subject, species: found.otherSpecies}));
     return notice(`${subject} is a gene of ${words(found.otherSpecies)}.`);
   }
   if (found.candidates) return [...notes, ...candidateList(subject, found.candidates)];
   if (!found.gene) return [...notes, notFound(subject)];
 
   const gene = geneOf(found.gene);
+  setHeading(gene.name, species);
+
+  if (found.summaryOnly) {
+    adviseStoring(gene.id, storePage);
+    addPanels(tracksOf(gene), absentTranscripts(gene), ...relatedTo(gene));
+    return summaryOf(gene);
+  }
+
   const wanted = query.get('transcript')?.trim() || found.transcript;
   const chosen = wanted && gene.transcripts.find((t) => t.isNamed(wanted));
   if (wanted && !chosen) notes.push(notice(`${gene.name} has no transcript ${wanted}.`));
 
   const selected = chosen || gene.transcripts[0];
-  setHeading(gene.name, species);
-  addPanels(...detailsOf(gene, selected, Boolean(chosen)));
+  addPanels(tracksOf(gene), transcriptsPanel(gene, chosen || null), sequencesPanel(gene, selected), ...relatedTo(gene));
   return [...notes, ...summaryOf(gene, selected)];
 }
 
@@ -47,6 +60,7 @@ function geneOf(response) {
     sequence: text(response.seq_region_name),
     start: number(response.start),
     end: number(response.end),
+    crossesOrigin: number(response.start) > number(response.end),
     transcripts: transcriptsOf(response),
   };
 }
@@ -68,7 +82,6 @@ function candidateList(subject, candidates) {
 function summaryOf(gene, selected) {
   const {response} = gene;
   const location = intervalLink(species, gene.sequence, {start: gene.start, end: gene.end});
-  const crossesOrigin = gene.start > gene.end;
 
   const list = factList([
     ['Description', withoutSource(response.description)],
@@ -76,7 +89,7 @@ function summaryOf(gene, selected) {
     ['Biotype', words(response.biotype)],
     [
       'Location',
-      crossesOrigin ? `${location.textContent}, across the origin` : location,
+      gene.crossesOrigin ? `${location.textContent}, across the origin` : location,
       `, ${strandName(number(response.strand))}`,
     ],
   ]);
@@ -86,30 +99,38 @@ function summaryOf(gene, selected) {
   return [list, el('p', {class: 'tools'}, proteinLink(gene, selected), source)];
 }
 
-function detailsOf(gene, selected, markSelected) {
-  const lazy = (id, title, load) => panel({id, title, species, lazy: true, load: (p) => load(p, gene)});
+// Of a gene that crosses the origin of a circular sequence, the page first shows the part after the origin.
+function intervalOf(gene) {
+  return {start: gene.crossesOrigin ? 1 : gene.start, end: gene.end};
+}
 
-  // Of a gene that crosses the origin of a circular sequence, the tracks first show the part after the origin.
-  const crossesOrigin = gene.start > gene.end;
-  const interval = {start: crossesOrigin ? 1 : gene.start, end: gene.end};
-
-  const tracks = tracksPanel({
+function tracksOf(gene) {
+  return tracksPanel({
     species,
     open: () => openSequence(species, gene.sequence),
-    interval: flanked(interval),
-    ownTranscripts: crossesOrigin ? [] : ownTranscripts(gene),
+    interval: flanked(intervalOf(gene)),
+    ownTranscripts: gene.crossesOrigin ? [] : ownTranscripts(gene),
   });
+}
 
-  function listOwnVariants(p) {
-    return listVariants(p, species, gene.sequence, interval).then((list) =>
-      crossesOrigin ? [notice('The list has only the part of the gene after the origin.'), list].flat() : list,
-    );
+// absentTranscripts returns the panel of a gene whose transcripts a mirror lacks. When they arrive, the page reloads.
+function absentTranscripts(gene) {
+  async function load(p) {
+    await p.request(lookupCall(gene.id, species.name));
+    location.reload();
+  }
+  return panel({id: 'transcripts', title: 'Transcripts', species, load});
+}
+
+function relatedTo(gene) {
+  const lazy = (id, title, load) => panel({id, title, species, lazy: true, load: (p) => load(p, gene)});
+
+  async function listOwnVariants(p) {
+    const list = await listVariants(p, species, gene.sequence, intervalOf(gene));
+    return gene.crossesOrigin ? [notice('The list has only the part of the gene after the origin.'), list].flat() : list;
   }
 
   return [
-    tracks,
-    transcriptsPanel(gene, markSelected ? selected : null),
-    sequencesPanel(gene, selected),
     lazy('references', 'Cross-references', listReferences),
     lazy('homologues', 'Orthologues and paralogues', listHomologues),
     lazy('tree', 'Gene tree', showTree),

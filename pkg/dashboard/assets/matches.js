@@ -1,7 +1,7 @@
 // Finds what a search text may mean: features of the genome, tasks and endpoints.
 //
 // A match is {name, kind, detail, href, exact, certain}. A certain match is exact, and no other is as good.
-import {has, pageLink, prefix, request} from './api.js';
+import {firstStored, has, pageLink, prefix, request, withholds} from './api.js';
 import {pasted, tidy} from './list.js';
 
 /** cleaned returns a search text without typographic characters, surrounding quotes and extra spaces. */
@@ -63,7 +63,7 @@ export function taskMatches(text, species) {
     const phrases = [task.name.toLowerCase(), ...task.phrases];
     const known = phrases.flatMap(wordsOf);
     const fits = wordsOf(typed).every((word) => known.some((one) => one.startsWith(word)));
-    const isOffered = !task.endpoint || has(task.endpoint);
+    const isOffered = (!task.endpoint || has(task.endpoint)) && !withholds(task.page ?? task.endpoint);
     if (!fits || !isOffered) continue;
 
     matches.push({
@@ -150,9 +150,12 @@ function matchOf(result, species) {
  * the server finds only whole names. ask sends a call.
  */
 export async function searchGenome(text, species, limit, ask = request) {
+  const exactly = (results) => ({results, notes: [], unambiguous: true, exact_only: true});
+  const stored = async (error) => exactly([geneResult(await firstStored(error, plainLookups(text, species), ask))]);
+
   const found = has('search')
-    ? await ask({endpoint: 'search', params: {species: species.name, q: text, limit}})
-    : {results: await exactResults(text, species, ask), notes: [], unambiguous: true, exact_only: true};
+    ? await ask({endpoint: 'search', params: {species: species.name, q: text, limit}}).catch(stored)
+    : exactly(await exactResults(text, species, ask));
 
   const matches = found.results.map((result) => matchOf(result, species));
 
@@ -160,6 +163,22 @@ export async function searchGenome(text, species, limit, ask = request) {
   if (matches.length > 0) matches[0].certain = found.unambiguous && found.notes.length === 0;
 
   return {matches, notes: found.notes, exactOnly: found.exact_only};
+}
+
+/** plainLookups returns the calls under which origin prefetch stores a symbol or an ID, the likeliest first. */
+export function plainLookups(name, species) {
+  const byID = (id) => ({endpoint: 'lookup_id', params: {id}});
+  const bySymbol = (symbol) => ({endpoint: 'lookup_symbol', params: {species: species.name, symbol}});
+
+  const upper = name.toUpperCase();
+  if (/^ENS[A-Z]*\d{6,}(\.\d+)?$/.test(upper)) return [byID(upper.replace(/\.\d+$/, ''))];
+
+  return [...new Set([name, upper])].flatMap((spelling) => [bySymbol(spelling), byID(spelling)]);
+}
+
+// geneResult turns a response of /lookup into a result of /search. The page of a gene takes any stable ID.
+function geneResult({id, display_name: name, description, species}) {
+  return {type: 'gene', id, name, description, species, exact: true};
 }
 
 // exactResults stands in for /search on a server that lacks it. It finds only whole names.
@@ -181,8 +200,7 @@ async function exactResults(text, species, ask) {
 
   for (const call of calls) {
     try {
-      const {id, display_name: name, description, species: owner} = await ask(call);
-      return [{type: 'gene', id, name, description, species: owner, exact: true}]; // the gene page takes any stable ID
+      return [geneResult(await ask(call))];
     } catch (error) {
       const isUnknown = error.status === 400 || error.status === 404;
       if (!isUnknown) throw error;

@@ -1,6 +1,6 @@
 // A section of a page that loads its content from the API. It shows progress and failures, names the release, and
 // offers its calls as code.
-import {has, releaseIn, releaseOf, request} from './api.js';
+import {has, offline, prefix, releaseIn, releaseOf, request} from './api.js';
 import {el} from './base.js';
 import {codeExamples} from './code.js';
 
@@ -9,6 +9,26 @@ const MAX_CALLS = 8; // most calls that one panel shows as code
 /** NotLoaded tells that the server lacks a panel's data. It is shown as a notice, not as a failure. */
 export class NotLoaded extends Error {
   notLoaded = true;
+}
+
+let wanted; // see adviseStoring
+
+/** adviseStoring makes all panels of an offline mirror recommend a command that stores the whole page. */
+export function adviseStoring(what, command) {
+  wanted = {what, command};
+}
+
+// notStoredNotice returns the content of a panel whose response a mirror lacks.
+function notStoredNotice(error) {
+  const {what, command} = wanted ?? {what: error.target, command: 'origin prefetch'};
+
+  let advice = [];
+  if (!offline) {
+    advice = [' The ', el('a', {href: `${prefix}/network`}, 'network page'), ' shows when that server is back.'];
+  } else if (what) {
+    advice = [' Its operator can add ', el('code', {}, what), ' with ', el('code', {}, command), '.'];
+  }
+  return el('p', {class: 'notice'}, error.message, ...advice);
 }
 
 /**
@@ -149,6 +169,12 @@ class Panel {
       (this.#fold?.firstChild ?? this.#heading).focus();
       this.run();
     });
+
+    if (error.notStored) {
+      this.body.replaceChildren(notStoredNotice(error), ...(offline ? [] : [again]));
+      this.#setState('not-stored');
+      return;
+    }
 
     const message = isBug ? 'This page could not display the response.' : error.message;
     this.body.replaceChildren(el('p', {class: 'problem', role: 'alert'}, message), again);

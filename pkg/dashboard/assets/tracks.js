@@ -1,5 +1,5 @@
 // The panel with the tracks of a sequence, which loads tiles as the reader moves.
-import {pageLink, request} from './api.js';
+import {offline, pageLink, request} from './api.js';
 import {panel} from './panel.js';
 import {button, choice} from './picture-controls.js';
 import {count, facts, number} from './picture-data.js';
@@ -88,6 +88,7 @@ function remarkOf({state, error}, tiles) {
     case 'too long':
       return `zoom in to ${count(tiles.widest, 'base')} to see all`;
     case 'failed':
+      if (error.notStored) return 'not stored in this mirror';
       return error.notLoaded ? 'not loaded on this server' : `failed: ${error.message}`;
   }
 }
@@ -150,7 +151,7 @@ class TileSource {
     const tracks = this.types().map((type) => {
       const tiles = this.opened.tiles[type];
       const found = tiles.read(interval);
-      const failed = found.state === 'failed' && !found.error.notLoaded;
+      const failed = found.state === 'failed' && !found.error.notLoaded && !(found.error.notStored && offline);
       const {title, namedRows} = layers[type];
       return {type, title, namedRows, features: found.features, remark: remarkOf(found, tiles), failed};
     });

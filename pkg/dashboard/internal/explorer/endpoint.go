@@ -75,7 +75,9 @@ func newEndpointView(v *status.Visit, e *apispec.Endpoint, query apispec.Values)
 	x := &endpointView{E: e, Path: segmentsOf(e.Path), MaxAge: durationText(e.Freshness.MaxAge),
 		Stale: durationText(e.Freshness.StaleIfError)}
 	for _, p := range shownPaths(e)[1:] {
-		x.Others = append(x.Others, DisplayPath(p))
+		if !isCutOff(e, p) {
+			x.Others = append(x.Others, DisplayPath(p))
+		}
 	}
 	x.Anywhere = cmp.Or(display.CanonicalURL(v), v.Prefix)
 	given, wanted, unknown := fill(e, query)
@@ -103,6 +105,14 @@ func newEndpointView(v *status.Visit, e *apispec.Endpoint, query apispec.Values)
 	x.Open = len(x.Optional) < 3
 	x.addRequest(v, given)
 	return x
+}
+
+// isCutOff reports whether an alias lacks a required parameter of the main path. It then only gives an error.
+func isCutOff(e *apispec.Endpoint, alias string) bool {
+	return slices.ContainsFunc(namesIn(e.Path), func(name string) bool {
+		p, _ := e.Param(name)
+		return p.Required && !slices.Contains(namesIn(alias), name)
+	})
 }
 
 // chooseFormat sets the format lists and returns the selected media type.

@@ -60,7 +60,7 @@ func (p *Page) View(v *status.Visit, query apispec.Values) View {
 			Missing: id != "", Asked: display.Truncate(id)}
 	}
 	x := View{API: c.Title, Version: c.Version, Search: display.Prefix(display.Clean(query.Get("q"))),
-		Total: len(c.Endpoints), Prefix: v.Prefix}
+		Prefix: v.Prefix}
 	if x.API == "" {
 		x.API = "mirrornet"
 	}
@@ -75,6 +75,7 @@ func (p *Page) View(v *status.Visit, query apispec.Values) View {
 	x.list = p.lists.of(c)
 	x.Groups = search(x.list.groups, strings.Fields(strings.ToLower(x.Search)))
 	for _, g := range x.Groups {
+		x.Total += len(g.Entries)
 		for _, e := range g.Entries {
 			if !e.Hidden {
 				x.Found++

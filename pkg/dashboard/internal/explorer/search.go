@@ -34,6 +34,10 @@ func groups(c *apispec.Catalogue) (list []group) {
 	at := map[string]int{}
 	for i := range c.Endpoints {
 		e := &c.Endpoints[i]
+		if e.Unavailable != "" {
+			continue
+		}
+
 		n, ok := at[e.Group]
 		if !ok {
 			n = len(list)

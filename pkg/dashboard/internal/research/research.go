@@ -126,7 +126,7 @@ type Gene struct{ Species, Symbol string }
 // adapts to its data.
 func (v *View) Example() Gene {
 	lookup := v.Endpoint("lookup_symbol")
-	if lookup == nil || lookup.NoData || len(lookup.Examples) == 0 {
+	if !isOffered(lookup) || lookup.NoData || len(lookup.Examples) == 0 {
 		return Gene{}
 	}
 
@@ -141,6 +141,20 @@ func (v *View) Example() Gene {
 
 // Endpoint returns the catalogue's endpoint with an ID, or nil.
 func (v *View) Endpoint(id string) *apispec.Endpoint { return endpointOf(v.visit.Catalogue, id) }
+
+// Offline reports whether the server has only stored responses in place of an upstream server.
+func (v *View) Offline() bool { return v.visit.Catalogue.Offline }
+
+// Annotates reports whether the page for annotation can work. Offline that takes local data, which offers streams.
+func (v *View) Annotates() bool {
+	e := v.Endpoint("vep_region_post")
+	return isOffered(e) && (e.Offers(apispec.TSV) || !v.Offline())
+}
+
+// HasTables reports whether the page for tables can work.
+func (v *View) HasTables() bool { return isOffered(v.Endpoint("table_genes")) }
+
+func isOffered(e *apispec.Endpoint) bool { return e != nil && e.Unavailable == "" }
 
 // Call returns a link to the JSON response of the API path with these segments.
 func (v *View) Call(segments ...string) string {

@@ -18,6 +18,11 @@ type ScriptData struct {
 	Release         string            `json:"release"`
 	SpeciesReleases map[string]string `json:"species_releases,omitempty"`
 
+	Offline  bool   `json:"offline,omitempty"`
+	Upstream string `json:"upstream,omitempty"` // the hostname of the mirrored server
+	// Withheld lists the pages, by name, and the endpoints, by ID, that cannot work on this server.
+	Withheld []string `json:"withheld,omitempty"`
+
 	Routes    map[string]string           `json:"routes"` // "GET /lookup/id/{id}", by endpoint ID
 	Endpoints map[string]apispec.Endpoint `json:"endpoints,omitempty"`
 	Suffixes  []string                    `json:"suffixes"`
@@ -39,12 +44,28 @@ func (v *View) ScriptData() ScriptData {
 	}
 	data.Base, data.Canonical = display.RequestURLs(v.visit)
 
+	data.Offline = catalogue.Offline
+	if catalogue.Upstream != nil {
+		data.Upstream = catalogue.Upstream.Host
+	}
+
+	if !v.Annotates() {
+		data.Withheld = append(data.Withheld, "annotate")
+	}
+	if !v.HasTables() {
+		data.Withheld = append(data.Withheld, "tables")
+	}
+
 	if v.Page.Name != "" { // the home page shows no code
 		data.Languages = snippet.Languages()
 	}
 
 	for _, e := range catalogue.Endpoints {
 		data.Routes[e.ID] = e.Method + " " + e.Path
+
+		if e.Unavailable != "" {
+			data.Withheld = append(data.Withheld, e.ID)
+		}
 
 		if v.Page.embeds != "" && strings.HasPrefix(e.ID, v.Page.embeds) {
 			e.Examples, e.Canaries = nil, nil
