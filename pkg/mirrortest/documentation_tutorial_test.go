@@ -26,6 +26,7 @@ const (
 
 // TestTutorialsOnOneMachine runs the blocks that are marked "sh tutorial", as written and each once. Those of a page
 // share a folder. A block that is marked "sh tutorial server" runs until another one starts the same program.
+// Ensembl is down while a block that is marked "sh tutorial outage" runs.
 func TestTutorialsOnOneMachine(t *testing.T) {
 	bin := isolate(t)
 	if bin == "" {
@@ -40,7 +41,7 @@ func TestTutorialsOnOneMachine(t *testing.T) {
 		f := folder{t, t.TempDir(), bin}
 		f.run(`ln -s "$1" bin; cp "$2"/cmd/origin/testdata/genome/* "$3" .`, bin, root, public.keyFile)
 
-		servers := f.follow("README.md", texts)
+		servers := f.follow("README.md", texts, public)
 		f.expect("curl -s http://127.0.0.1:8000/lookup/id/ENSG00000157764", `"display_name":"BRAF"`)
 		servers["origin"].interrupt()
 
@@ -52,25 +53,27 @@ func TestTutorialsOnOneMachine(t *testing.T) {
 
 	t.Run("mirror", func(t *testing.T) {
 		f := folder{t, t.TempDir(), bin}
-		f.follow("docs/tutorial-mirror.md", texts)
+		f.follow("docs/tutorial-mirror.md", texts, public)
 		f.expect("curl -s -H 'Accept: text/html' http://127.0.0.1:8080/", "Search the genome")
 
-		// The page only rehearses an outage. This is a real one.
+		// The page asks the reader to open these in the outage.
 		public.ensembl.SetState(standin.Down)
-		f.expect("python3 gene_ids.py BRAF BRCA2 IRAK1", "IRAK1 ENSG00000184216")
-		f.expect("curl -si http://127.0.0.1:8000/lookup/symbol/homo_sapiens/TP53", "HTTP/1.1 503")
+		defer public.ensembl.SetState(standin.Up)
+		f.expect("curl -s -H 'Accept: text/html' 'http://localhost:8080/?gene=BRCA2'", "Gene")
+		f.expect("curl -s 'http://localhost:8080/lookup/id/ENSG00000139618.json?expand=1&mane=1&species=homo_sapiens'",
+			`"Transcript":`)
 	})
 
 	t.Run("genome", func(t *testing.T) {
 		f := folder{t, t.TempDir(), bin}
-		f.follow("docs/tutorial-genome.md", texts)
+		f.follow("docs/tutorial-genome.md", texts, public)
 		f.expect("curl -s -H 'Accept: text/html' http://127.0.0.1:8080/", "Search the genome")
 		f.expect("curl -s http://127.0.0.1:8080/lookup/id/g1", "abcA")
 	})
 }
 
 // follow runs the tutorial blocks of a page. It returns the servers that still run, by the name of their program.
-func (f folder) follow(page string, texts map[string]string) map[string]*terminal {
+func (f folder) follow(page string, texts map[string]string, public publicServers) map[string]*terminal {
 	servers := map[string]*terminal{}
 	steps := 0
 
@@ -80,8 +83,13 @@ func (f folder) follow(page string, texts map[string]string) map[string]*termina
 		want := expectedOutput(list, i)
 
 		switch b.language {
-		case "sh tutorial":
+		case "sh tutorial", "sh tutorial outage":
+			if b.language == "sh tutorial outage" {
+				public.ensembl.SetState(standin.Down)
+			}
 			out, err := f.command(b.text).CombinedOutput()
+			public.ensembl.SetState(standin.Up)
+
 			if err != nil {
 				f.Fatalf("%s: %v\n%s", where, err, out)
 			}
