@@ -84,9 +84,14 @@ func askRelease(ctx context.Context, flags upstreamFlags, logger *slog.Logger) (
 	}
 	defer m.Close()
 
-	for range releaseAttempts {
-		if m.ReleasePending() {
-			m.Check(ctx)
+	// Check does not wait long. A late answer is no failure, so the time limit is that of any other request.
+	ctx, cancel := context.WithTimeout(ctx, m.Transport().Timeout())
+	defer cancel()
+
+	for failures := 0; m.ReleasePending() && failures < releaseAttempts && ctx.Err() == nil; {
+		m.Check(ctx)
+		if m.Transport().Down() {
+			failures++
 		}
 	}
 	if m.ReleasePending() {

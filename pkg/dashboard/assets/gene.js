@@ -127,7 +127,9 @@ function relatedTo(gene) {
 
   async function listOwnVariants(p) {
     const list = await listVariants(p, species, gene.sequence, intervalOf(gene));
-    return gene.crossesOrigin ? [notice('The list has only the part of the gene after the origin.'), list].flat() : list;
+    return gene.crossesOrigin
+      ? [notice('The list has only the part of the gene after the origin.'), list].flat()
+      : list;
   }
 
   return [
