@@ -50,7 +50,7 @@ the other way round. A gene is also stored under its stable ID. Batches of the
 listed IDs work too, with the same options and in any grouping.
 
 The dashboard shows the summary of a stored gene. --pages stores the rest of
-its page, for about 12 requests of the server's quota.
+its page, for about 15 requests of the server's quota.
 
 What the folder holds is skipped, so the same command resumes after Ctrl-C.
 Lines that are not stored are listed on standard output.
