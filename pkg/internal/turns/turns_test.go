@@ -234,3 +234,28 @@ func TestGateRefusesBeyondAFullQueue(t *testing.T) {
 		}
 	})
 }
+
+// Such a server may be a mirror, which has some of the answers at once.
+func TestGateQueuesNobodyForAVerySlowServer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var g Gate
+		var jobs sync.WaitGroup
+		ask := func() {
+			began := time.Now()
+			turn, _ := g.Enter(t.Context(), Client{})
+			if waited := time.Since(began); waited > 0 {
+				t.Errorf("waited %v", waited)
+			}
+
+			time.Sleep(25 * time.Second)
+			turn.Leave(true)
+		}
+
+		for _, atOnce := range append(slices.Repeat([]int{Share}, baselineSamples), 2*burstLimit) {
+			for range atOnce {
+				jobs.Go(ask)
+			}
+			jobs.Wait()
+		}
+	})
+}
