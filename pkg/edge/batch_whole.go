@@ -16,7 +16,7 @@ var errLostResults = &failure{status: http.StatusServiceUnavailable, retryAfter:
 	message: "the upstream server has left out results that it gave before, so its database may be failing; try again"}
 
 // keepStoredResults passes on a mirror's response to a whole batch, unless it lacks results that this node has stored.
-// Then it returns the stored elements if they are complete, or else an error, for which the cache serves its stale copy.
+// Then it returns the stored elements if they are complete. Otherwise it fails, and the cache may serve a stale copy.
 func (p *plan) keepStoredResults(ctx context.Context, a *fetch.Answer, r fetch.Request) (*fetch.Answer, error) {
 	resp := a.Response
 	isBatch := p.Body != nil && p.Endpoint.Body != nil && p.Endpoint.Body.ListOf != ""
