@@ -73,53 +73,69 @@ tools:
 NOT_QUICK = pkg/(bench.*|conformance|mirrortest/[a-z0-9]+|genomedb/load/loadbench|ensembl/[a-z0-9]+)$$
 QUICK = ./pkg/ensembl/all $$(go list ./... | grep -vE '$(NOT_QUICK)')
 
+# $(TIMED) COMMAND prints how long a step took, and how much of that it computed.
+TIMED = TIMEFORMAT='$@ took %0lR, with %P%% of a core'; time
+
 # Compilers use less CPU time with one thread each and without garbage collection.
 compiled: # compiles once what both lint and quick need
-	@GOGC=off GOMEMLIMIT=1GiB go list -toolexec 'env GOMAXPROCS=1' -export -test -deps $(QUICK) ./.ci/lint >/dev/null
+	@$(TIMED) GOGC=off GOMEMLIMIT=1GiB go list -toolexec 'env GOMAXPROCS=1' -export -test -deps $(QUICK) ./.ci/lint >/dev/null
 
 quick: # fewer garbage collections speed up the linker and the tests
-	GOGC=300 go test -short -vet=off -p 4 $(QUICK)
+	@$(TIMED) GOGC=300 go test -short -vet=off -p 4 $(QUICK)
 
-# In each of the first two steps, tests that wait for their processes run beside tests that compute. The latter have a
-# lower priority, so they get the CPU time that is left. CPU load would disturb the remaining steps, so they run alone.
-test-all: go-version ## every test whole, with the race detector, browsers, databases and the released version; CI runs test and this
+# Tests that wait for their processes run beside tests that compute. The latter have a lower priority, so they get the
+# CPU time that is left. CPU load would disturb the last two steps, so they run alone.
+test-all: go-version ## every test whole, with the race detector, browsers, databases and the released versions; CI runs test and this
 	@./.ci/tools all
-	@$(MAKE) --no-print-directory -j2 race-edge race-packages
-	@$(MAKE) --no-print-directory -j2 long-networks long-packages
-	$(LONG_TEST) ./pkg/mirrortest/world
-	$(LONG_TEST) -run 'Alloc|Million|Memory' ./pkg/lane ./cmd/edge # the race detector distorts memory use
+	@$(MAKE) --no-print-directory -j3 long-soak long-packages
+	@$(MAKE) --no-print-directory -j1 long-world long-memory
 
-.PHONY: race-edge race-packages long-networks long-packages
+.PHONY: race-edge race-packages long-networks long-browser long-soak long-packages long-world long-memory
+
+# The order of the steps. The browser and the soak each need most of a core, and the race detector needs the rest.
+long-networks: race-edge
+long-browser long-packages: race-packages
+long-soak: long-browser long-networks
 
 # These tests mostly run SQL, other programs or one goroutine. The race detector would make them several times slower.
 WITHOUT_RACE = cmd/origin|pkg/(mirrortest|ensembl/|genomedb/(load|sample|track|regulation|assembly|variation|phenotype|metadata|scan|xref|archive|annotation/database)|dashboard/internal|route|phylo|conformance|snippet|bench)
-NETWORKS = cmd/origin$$|pkg/(conformance|bench/mirror|mirrortest(/(browser|clients|compat|kubernetes))?)$$
-BY_NAME = pkg/mirrortest/(world|soak)$$
+NETWORKS = cmd/origin$$|pkg/(conformance|bench/mirror|mirrortest(/(clients|compat|kubernetes))?)$$
+BY_NAME = pkg/mirrortest/(browser|world|soak)$$
 
 LONG_TEST = go test -vet=off -timeout 20m
 # By default, the race detector makes every process sleep for a second when it exits.
 RACE_TEST = CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(LONG_TEST) -race
 
 race-edge:
-	$(RACE_TEST) ./cmd/edge
+	@$(TIMED) $(RACE_TEST) ./cmd/edge
 
 # The race detector can crash if timers of one synctest bubble fire on two threads at once (go.dev/issue/78156).
 # Packages whose tests import testing/synctest therefore run on one thread.
 RACE_IMPORTS = go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' $$(go list ./... | grep -vE '$(WITHOUT_RACE)|cmd/edge$$')
 
-race-packages:
-	nice -n 5 env $(RACE_TEST) -cpu 1 $$($(RACE_IMPORTS) | grep testing/synctest | cut -d' ' -f1)
-	nice -n 5 env $(RACE_TEST) $$($(RACE_IMPORTS) | grep -v testing/synctest | cut -d' ' -f1)
+race-packages: # the longest package starts first
+	@$(TIMED) nice -n 5 env $(RACE_TEST) -cpu 1 ./pkg/edge $$($(RACE_IMPORTS) | grep testing/synctest | cut -d' ' -f1)
+	@$(TIMED) nice -n 5 env $(RACE_TEST) $$($(RACE_IMPORTS) | grep -v testing/synctest | cut -d' ' -f1)
 
-long-networks: # the longest package starts first
-	$(LONG_TEST) ./pkg/mirrortest/browser $$(go list ./... | grep -E '$(NETWORKS)')
-	$(LONG_TEST) ./pkg/mirrortest/soak -seed 1 # it needs most of a core
+long-networks:
+	@$(TIMED) $(LONG_TEST) ./pkg/mirrortest $$(go list ./... | grep -E '$(NETWORKS)')
 
-long-packages:
-	nice -n 10 $(LONG_TEST) $$(go list ./... | grep -E '$(WITHOUT_RACE)' | grep -vE '$(NETWORKS)|$(BY_NAME)')
-	cd pkg/mirrortest/mysql8 && go vet . && go test .
-	$(LONG_TEST) ./.ci/lint # ./... skips this folder
-	$(MAKE) --no-print-directory lint PACKAGES=./.ci/lint
+long-browser:
+	@$(TIMED) $(LONG_TEST) ./pkg/mirrortest/browser
+
+long-soak:
+	@$(TIMED) $(LONG_TEST) ./pkg/mirrortest/soak -seed 1
+
+long-packages: # ./... skips .ci/lint
+	@$(TIMED) nice -n 10 $(LONG_TEST) $$(go list ./... | grep -E '$(WITHOUT_RACE)' | grep -vE '$(NETWORKS)|$(BY_NAME)') ./.ci/lint
+	cd pkg/mirrortest/mysql8 && nice go vet . && nice go test .
+	@$(MAKE) --no-print-directory lint PACKAGES=./.ci/lint
+
+long-world:
+	@$(TIMED) $(LONG_TEST) ./pkg/mirrortest/world
+
+long-memory: # the race detector distorts memory use
+	@$(TIMED) $(LONG_TEST) -run 'Alloc|Million|Memory' ./pkg/lane ./cmd/edge
 
 check: formatted lint ## formatting, vet and staticcheck, by tools that go.mod pins
 
@@ -127,7 +143,7 @@ formatted:
 	@unformatted=$$(gofmt -l cmd pkg .ci); test -z "$$unformatted" || { echo "gofmt wants: $$unformatted"; exit 1; }
 
 lint: # vet and staticcheck in one process; without garbage collection it is a fifth faster
-	GOGC=off GOMEMLIMIT=2GiB nice go run ./.ci/lint -go $(GO_NEEDED) $(or $(PACKAGES),./... ./.ci/fuzz)
+	@$(TIMED) GOGC=off GOMEMLIMIT=2GiB nice go run ./.ci/lint -go $(GO_NEEDED) $(or $(PACKAGES),./... ./.ci/fuzz)
 
 vet:
 	go vet ./...
