@@ -127,7 +127,8 @@ long-soak:
 	@$(TIMED) $(LONG_TEST) ./pkg/mirrortest/soak -seed 1
 
 long-packages: # ./... skips .ci/lint
-	@$(TIMED) nice -n 10 $(LONG_TEST) $$(go list ./... | grep -E '$(WITHOUT_RACE)' | grep -vE '$(NETWORKS)|$(BY_NAME)') ./.ci/lint
+	@$(TIMED) GOGC=300 nice -n 10 $(LONG_TEST) $$(go list ./... | grep -E '$(WITHOUT_RACE)' | grep -vE '$(NETWORKS)|$(BY_NAME)') ./.ci/lint
+	@$(TIMED) nice -n 10 $(LONG_TEST) -run Million ./cmd/edge # under the race detector it tries fewer cases
 	cd pkg/mirrortest/mysql8 && nice go vet . && nice go test .
 	@$(MAKE) --no-print-directory lint PACKAGES=./.ci/lint
 
@@ -135,7 +136,7 @@ long-world:
 	@$(TIMED) $(LONG_TEST) ./pkg/mirrortest/world
 
 long-memory: # the race detector distorts memory use
-	@$(TIMED) $(LONG_TEST) -run 'Alloc|Million|Memory' ./pkg/lane ./cmd/edge
+	@$(TIMED) $(LONG_TEST) -run 'Alloc|Memory' ./pkg/lane ./cmd/edge
 
 check: formatted lint ## formatting, vet and staticcheck, by tools that go.mod pins
 

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"runtime"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -165,6 +166,8 @@ func TestBatchMemory(t *testing.T) {
 	if testing.Short() {
 		lengths = []int{1000, 3000}
 	}
+	defer debug.SetGCPercent(debug.SetGCPercent(100)) // the peak includes garbage
+
 	server := httptest.NewServer(goldentest.Sample(t, vep.Module()))
 	defer server.Close()
 	peak := func(count int) uint64 {

@@ -39,7 +39,7 @@ func peakMemory(t *testing.T, size int64) int64 {
 		t.Fatal(err)
 	}
 	child := exec.Command(os.Args[0], "-test.run=^$")
-	child.Env = append(os.Environ(), "LOAD_TEST_CHILD="+string(config))
+	child.Env = append(os.Environ(), "LOAD_TEST_CHILD="+string(config), "GOGC=100") // the peak includes garbage
 	if out, err := child.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
