@@ -20,7 +20,7 @@ import (
 //
 //	go test ./pkg/mirrortest/keys -run TestKeys -pairs 1000000 -timeout 1h -v
 var (
-	pairs = flag.Int("pairs", 0, "how many pairs to try; 0: 20,000, or 2,000 under the race detector")
+	pairs = flag.Int("pairs", 0, "how many pairs to try; 0: 5,000, or fewer in short runs")
 	seeds = flag.Uint64("seed", 0, "seed of the cases; 0: a fixed one, or with -pairs the current time")
 	only  = flag.Int("only", -1, "run only the case with this number")
 )
@@ -29,6 +29,9 @@ const (
 	round          = 20_000 // pairs that share an edge
 	minSharedRatio = 0.40   // of the pairs share a key
 	minOKRatio     = 0.50   // of the requests are answered with 200
+
+	// defaultPairs limits the pairs in one dataset for runs without -pairs. "make keys" tries a million.
+	defaultPairs = 5000
 
 	// defaultSeed is for runs without -pairs and -seed. Its first 1,000 cases in three datasets take every path.
 	defaultSeed = 2
@@ -75,6 +78,9 @@ func TestKeys(t *testing.T) {
 	v := newValues(t, w)
 
 	first, datasetCases := 0, n/pairsPerDatasetCase
+	if *pairs == 0 {
+		n = min(n, defaultPairs)
+	}
 	if *only >= 0 {
 		first, n, datasetCases = *only, *only+1, *only+1
 	}
