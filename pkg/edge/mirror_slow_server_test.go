@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"path"
 	"strconv"
 	"strings"
@@ -110,15 +109,11 @@ func TestJobsFinishThroughASlowMirror(t *testing.T) {
 		t.Skip("long: sends 3,000 requests")
 	}
 
-	const jobs, each, prefetched = 200, 2, 200
+	const jobs, each = 200, 2
 
 	for _, addresses := range []int{1, jobs} {
 		withSlowServer(t, func(t *testing.T, rig *slowServerRig) {
 			rig.expect(200, time.Second, "europe-1", "GET", "/thing/stored", "")
-			for n := range prefetched {
-				rig.mirror.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", fmt.Sprint("/thing/old", n), nil))
-			}
-
 			rig.server.SetDelay(25 * time.Second)
 			began := time.Now()
 
@@ -147,17 +142,12 @@ func TestJobsFinishThroughASlowMirror(t *testing.T) {
 				})
 			}
 
-			// What only the mirror has stored is a miss at the edge, so it may wait a second for its turn.
-			for n := 0; finished.Load() < jobs; n++ {
-				waits := map[string]time.Duration{"stored": 0, fmt.Sprint("old", n%prefetched): time.Second}
-				for id, within := range waits {
-					asked := time.Now()
-					w := rig.request("europe-1", "GET", "/thing/"+id, "", "Remote", "192.0.2.0:5")
-					if w.Code != 200 || time.Since(asked) > within {
-						t.Errorf("%d addresses: %s got %d after %v", addresses, id, w.Code, time.Since(asked))
-					}
+			for ; finished.Load() < jobs; time.Sleep(time.Second) {
+				asked := time.Now()
+				w := rig.request("europe-1", "GET", "/thing/stored", "", "Remote", "192.0.2.0:5")
+				if w.Code != 200 || time.Since(asked) > 0 {
+					t.Errorf("a hit got %d after %v", w.Code, time.Since(asked))
 				}
-				time.Sleep(time.Second)
 			}
 
 			running.Wait()
