@@ -54,7 +54,7 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.ContentLength == 0 {
 		out.Body = http.NoBody
 	}
-	resp, err := h.roundTrip(w, out)
+	resp, err := h.Transport.RoundTrip(out)
 	if err != nil {
 		h.fail(w, r, err)
 		return
@@ -86,18 +86,6 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if _, err := io.Copy(w, resp.Body); err != nil && r.Context().Err() == nil {
 		panic(http.ErrAbortHandler) // a truncated body must not look complete
 	}
-}
-
-// roundTrip keeps the wait for the API out of the server's write timeout.
-func (h *handler) roundTrip(w http.ResponseWriter, r *http.Request) (*http.Response, error) {
-	server, _ := r.Context().Value(http.ServerContextKey).(*http.Server)
-	if server != nil && server.WriteTimeout > 0 {
-		control := http.NewResponseController(w) // not every writer supports deadlines
-		_ = control.SetWriteDeadline(time.Time{})
-		defer func() { _ = control.SetWriteDeadline(time.Now().Add(server.WriteTimeout)) }()
-	}
-
-	return h.Transport.RoundTrip(r)
 }
 
 func (h *handler) head(w http.ResponseWriter, resp *http.Response) {

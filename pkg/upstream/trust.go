@@ -10,6 +10,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/urlpath"
 	"mirrornet/pkg/upstream/internal/batches"
 	"mirrornet/pkg/upstream/internal/monitor"
 	"mirrornet/pkg/upstream/internal/verdict"
@@ -140,7 +141,8 @@ func (q *call) storedAnswer(ctx context.Context, method, name string) *httpcache
 // askAlone sends the GET for one element of q's batch, past the cache. It goes ahead of the queue, because the batch
 // has had its turn.
 func (q *call) askAlone(ctx context.Context, element string) (outcome, error) {
-	if strings.Contains(element, "/") || strings.Trim(element, ".") == "" { // it would lead to another path
+	isSegment := element != "" && element != "." && !strings.Contains(element, "/")
+	if !isSegment || urlpath.HasParentSegment(element) { // the server needs its database to reject any ID
 		element = "no_such_id"
 	}
 

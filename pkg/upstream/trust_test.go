@@ -261,3 +261,18 @@ func TestBatchOfAnUnknownSpeciesGetsTheServersAnswer(t *testing.T) {
 		}
 	})
 }
+
+func TestElementOfABatchNeverBecomesAnotherPath(t *testing.T) {
+	for _, element := range []string{"..", ".", "../../private", `..\\private`, "%2e%2e", "..;x"} {
+		withMirror(t, standin.Config{}, nil, func(m *mirrored) {
+			m.FailNext(&standin.Fault{Status: http.StatusOK, ContentType: "application/json", Body: "{}"})
+			m.post(batchEndpoint{"/lookup/symbol/human", "symbols"}, element)
+
+			for _, r := range m.Log().Under("/lookup/") {
+				if strings.ContainsAny(r.Path, ".%") {
+					m.Errorf("%q led to %s", element, r.Target)
+				}
+			}
+		})
+	}
+}
