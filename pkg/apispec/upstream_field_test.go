@@ -8,8 +8,9 @@ import (
 	"unicode"
 )
 
-var downStatus = UpstreamStatus{State: UpstreamDown, Since: time.Unix(1800000000, 5).UTC(), Reason: "its database fails",
-	Quota: &UpstreamQuota{Left: 3, Limit: 55000}, Waiting: 2, StoredAnswers: 1 << 40, LocalData: true,
+var downStatus = UpstreamStatus{State: UpstreamDown, Since: time.Unix(1800000000, 5).UTC(),
+	Reason: "its database fails",
+	Quota:  &UpstreamQuota{Left: 3, Limit: 55000}, Waiting: 2, StoredAnswers: 1 << 40, LocalData: true,
 	Outage: &UpstreamOutage{Began: time.Unix(1800000000, 0).UTC(), Answered: 7, Failed: 1}}
 
 func TestParseUpstreamStatus(t *testing.T) {
