@@ -92,12 +92,17 @@ func (b *batch) isStoredWhole(ctx context.Context) bool {
 		return stored != nil
 	}
 
+	return !b.hasAnyAnswer(ctx)
+}
+
+// hasAnyAnswer reports whether a result is stored for one of the elements.
+func (b *batch) hasAnyAnswer(ctx context.Context) bool {
 	for i := range b.IDs {
 		if b.storedAnswer(ctx, i).header != nil {
-			return false
+			return true
 		}
 	}
-	return true
+	return false
 }
 
 func (b *batch) serve(r *http.Request, mode string) (*http.Response, error) {

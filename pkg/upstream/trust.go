@@ -53,6 +53,11 @@ func (q *call) checkTrust(ctx context.Context, o outcome, began time.Time) error
 		}
 	}
 
+	// The client would take the error for that of every element, also of those that are stored.
+	if o.verdict == verdict.Doubtful && q.part != nil && q.part.batch.hasAnyAnswer(ctx) {
+		return errWorseThanStored
+	}
+
 	rule := batches.RuleOf(q.endpoint.Path)
 	mayLackResults := o.resp.StatusCode == http.StatusOK || o.resp.StatusCode == http.StatusNotFound
 	if q.Method != http.MethodPost || rule == nil || !mayLackResults || o.verdict == verdict.Doubtful {

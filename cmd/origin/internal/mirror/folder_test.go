@@ -251,6 +251,19 @@ func TestResponseThatArrivesExpiredOutlastsOutage(t *testing.T) {
 	})
 }
 
+func TestDoubtfulErrorDoesNotDenyStoredElement(t *testing.T) {
+	inRig(t, func(r *rig) {
+		r.start(Config{})
+		r.want(ids[0], "115")
+
+		r.server.FailNext(slices.Repeat([]*standin.Fault{standin.SpeciesError}, 20)...)
+		w := ask(r.mirror, "", ids[0], ids[1])
+		if w.Code < http.StatusInternalServerError {
+			r.t.Fatalf("%d %s", w.Code, w.Body)
+		}
+	})
+}
+
 // The index reads any files. It reads back the servers and releases that a mirror writes.
 func FuzzIndex(f *testing.F) {
 	f.Add("HTTPS://Rest.Example.org:443/a/", `{"version":1,"upstream":"http://a","release":{}}`)

@@ -57,7 +57,8 @@ func TestStoredAnswersStayAvailable(t *testing.T) {
 
 			actions := map[string]func(*rapid.T){
 				"ask": s.askOnce, "ask together": s.askTogether, "wait": s.wait, "restart": s.restart,
-				"server": s.changeServer, "recover": s.recoverServer, "release": s.changeRelease, "disk": s.changeDisk,
+				"server": s.changeServer, "fail and ask": s.failAndAsk, "recover": s.recoverServer,
+				"release": s.changeRelease, "disk": s.changeDisk,
 			}
 			names := slices.Sorted(maps.Keys(actions))
 			for range rapid.IntRange(5, 25).Draw(t, "steps") {
@@ -80,6 +81,7 @@ type story struct {
 	disk   *store.Disk       // reads the folder past the mirror
 	stored map[storedID]bool // the answers that have been seen on the disk
 	latest upstream.Release  // that the folder has got
+	served releases          // all that it has got
 	// offered has the pinned releases that the server had. The folder gets one even if its first answer finds no room.
 	offered releases
 }
@@ -128,6 +130,7 @@ func (s *story) observe(t *rapid.T) {
 }
 
 func (s *story) noteRelease(r upstream.Release) {
+	s.served.add(r)
 	if r.Generation >= s.latest.Generation {
 		s.latest = r
 	}
@@ -163,7 +166,7 @@ func (s *story) request(t *rapid.T, cacheControl string, requests ...[]string) {
 	}
 	running.Wait()
 
-	ended := s.mirror.Release().Generation != before.Generation
+	ended := s.mirror.Release().Generation != before.Generation || cacheControl == afterPurge
 	isStored := func(id string) bool { return !ended && s.stored[storedID{before.Name, before.Generation, id}] }
 
 	for i, w := range responses {
@@ -171,7 +174,7 @@ func (s *story) request(t *rapid.T, cacheControl string, requests ...[]string) {
 		t.Logf("%v: %d %s %s", wanted, w.Code, w.Header().Get("Cache-Status"), w.Body)
 
 		lacksOne := slices.ContainsFunc(wanted, func(id string) bool { return !isStored(id) })
-		if w.Code != http.StatusOK && !lacksOne && cacheControl != afterPurge {
+		if w.Code != http.StatusOK && !lacksOne {
 			t.Fatalf("%v is stored, and got %d %s", wanted, w.Code, w.Body)
 		}
 
@@ -245,10 +248,9 @@ func (s *story) startAgain(t *rapid.T, c Config) {
 		t.Fatalf("the mirror went from %+v to %+v", s.latest, got)
 	}
 
-	for answer := range s.stored {
-		if answer.release == c.Pinned && answer.generation > got.Generation {
-			t.Fatalf("%+v does not find %v", got, answer)
-		}
+	known, wasServed := s.served.find(c.Pinned)
+	if c.Pinned != "" && wasServed && known.Generation != got.Generation && !s.offered.has(got) {
+		t.Fatalf("the pinned mirror has %+v, and the folder %+v", got, known)
 	}
 }
 
@@ -264,6 +266,12 @@ func (s *story) changeServer(t *rapid.T) {
 	case "delay":
 		s.server.SetDelay(rapid.SampledFrom(delays).Draw(t, "delay"))
 	}
+}
+
+// failAndAsk sends a request before the mirror's checks have noticed the failure.
+func (s *story) failAndAsk(t *rapid.T) {
+	s.changeServer(t)
+	s.askOnce(t)
 }
 
 func (s *story) recoverServer(*rapid.T) {
