@@ -2,6 +2,7 @@ package upstream
 
 import (
 	"context"
+	"net/http"
 	"slices"
 	"sync"
 	"time"
@@ -19,6 +20,9 @@ const (
 	// maxUnconfirmed limits the keys that are remembered while checks fail.
 	maxUnconfirmed = 1 << 17
 )
+
+var errUnconfirmed = passing(http.StatusServiceUnavailable,
+	"the upstream API does not name its release, and the mirror is pinned to one")
 
 // awaitNextCheck reports whether a check that began after the call has got an answer.
 func (f *follower) awaitNextCheck(ctx context.Context) bool {

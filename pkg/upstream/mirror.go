@@ -257,7 +257,9 @@ func (q *call) checkRelease(ctx context.Context, resp *http.Response, text []byt
 	}
 
 	switch {
-	case foreign, !b.known, unconfirmed:
+	case unconfirmed:
+		return errUnconfirmed
+	case foreign, !b.known:
 		h.Set("Cache-Control", "no-store") // no cache can tell under which release to keep it
 	case resp.StatusCode == http.StatusOK && q.transport.now().Before(b.probationUntil) && q.isLongLived():
 		h.Set("Cache-Control", probationFreshness)

@@ -240,6 +240,18 @@ func TestPinnedMirrorServesNoLaterData(t *testing.T) {
 	}
 }
 
+func TestPinnedMirrorPassesOnNoUnconfirmedData(t *testing.T) {
+	inRig(t, func(r *rig) {
+		r.start(Config{Pinned: "115"})
+		r.setRelease(116)
+
+		// The response arrives, and the check after it fails.
+		r.server.FailNext(nil)
+		r.server.FailNext(slices.Repeat([]*standin.Fault{standin.MaintenancePage}, 20)...)
+		r.want("A", "")
+	})
+}
+
 func TestResponseThatArrivesExpiredOutlastsOutage(t *testing.T) {
 	inRig(t, func(r *rig) {
 		r.start(Config{})

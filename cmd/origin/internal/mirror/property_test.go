@@ -121,7 +121,8 @@ func (s *story) observe(t *rapid.T) {
 	}
 
 	for answer := range s.stored {
-		justEnded := before.Generation <= answer.generation && answer.generation < s.latest.Generation
+		// A switch deletes the answers that no check has confirmed.
+		justEnded := max(before.Generation, answer.generation) < s.latest.Generation
 		if !present[answer] && !justEnded {
 			t.Fatalf("%v has left the disk", answer)
 		}
