@@ -249,8 +249,10 @@ func (s *story) startAgain(t *rapid.T, c Config) {
 		t.Fatalf("the mirror went from %+v to %+v", s.latest, got)
 	}
 
+	// A later generation of the release may have come and gone within one step.
 	known, wasServed := s.served.find(c.Pinned)
-	if c.Pinned != "" && wasServed && known.Generation != got.Generation && !s.offered.has(got) {
+	found := known.Generation <= got.Generation && got.Generation <= s.latest.Generation
+	if c.Pinned != "" && wasServed && !found && !s.offered.has(got) {
 		t.Fatalf("the pinned mirror has %+v, and the folder %+v", got, known)
 	}
 }
