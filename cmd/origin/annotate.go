@@ -73,6 +73,7 @@ line has a warning or an error. No output file is written then.`,
 	f.StringVar(&cfg.source.scores, "scores", "",
 		"YAML file that lists score tables; all are used unless --option names some")
 	cfg.source.server.add(f)
+	f.IntVar(&cfg.source.upstream.release, "release", 0, "Ensembl release to read from --dsn (default: the newest)")
 	cfg.memory.add(f)
 	cfg.options.add(f)
 
