@@ -102,7 +102,7 @@ func (h *handler) fail(w http.ResponseWriter, r *http.Request, err error) {
 		return // the client has disconnected
 	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &timeout) && timeout.Timeout():
 		status, text = http.StatusGatewayTimeout, "the upstream API timed out; try again"
-	case errors.As(err, &op), errors.Is(err, io.EOF):
+	case errors.As(err, &op), errors.Is(err, io.EOF), h.Transport.mirror != nil: // HTTP/2 has errors of its own
 		status, text = http.StatusServiceUnavailable, "the upstream API is unreachable; try again"
 	}
 	h.Logger.Warn("upstream failed", "target", r.URL.RequestURI(), "error", err)

@@ -97,7 +97,8 @@ func (q *call) checkTrust(ctx context.Context, o outcome, began time.Time) error
 		absentIDs[i] = ids[n]
 	}
 
-	alone, err := q.askAlone(ctx, rule.Witness(absentIDs))
+	witness := rule.Witness(absentIDs)
+	alone, err := q.askAlone(ctx, witness)
 	if err != nil {
 		return err
 	}
@@ -108,6 +109,10 @@ func (q *call) checkTrust(ctx context.Context, o outcome, began time.Time) error
 	notFound := answered && (rejected || string(alone.body) == "[]")
 	exists := answered && status == http.StatusOK && !notFound
 	maybeInBatch := portions[absent[0]].Guessed // under another name, or in a format that is not read
+
+	if notFound {
+		portions[slices.Index(ids, witness)].Guessed = false
+	}
 
 	switch {
 	case notFound, exists && maybeInBatch:

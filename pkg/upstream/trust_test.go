@@ -95,6 +95,17 @@ func TestConfirmedAbsenceIsStored(t *testing.T) {
 	})
 }
 
+// A variant without a result may be a synonym of another one in the batch. Its own GET rules that out.
+func TestUnknownVariantBesideKnownOnesIsStored(t *testing.T) {
+	withMirror(t, standin.Config{}, nil, func(m *mirrored) {
+		variation := batchEndpoint{"/variation/human", "ids"}
+		m.post(variation, "A U")
+
+		m.SetDatabase(standin.DatabaseStopped)
+		m.wantResults(m.post(variation, "U A"), 1)
+	})
+}
+
 func TestBatchThatLosesItsDatabaseIsCompleted(t *testing.T) {
 	forEachBatch(t, standin.Config{}, func(m *mirrored, e batchEndpoint, _ func()) {
 		m.FailNext(standin.DatabaseLost)

@@ -100,6 +100,7 @@ func (rule *Rule) splitObject(ids []string, text []byte) (portions []Portion, ex
 
 	mayRename := rule.renames && len(members) > 0
 
+	var lacking []int
 	portions, exact = make([]Portion, len(ids)), true
 	for i, id := range ids {
 		value, found := members[id]
@@ -110,11 +111,18 @@ func (rule *Rule) splitObject(ids []string, text []byte) (portions []Portion, ex
 			portions[i].Body = value
 		case found && string(value) != "null", !found && rule.nulls:
 			exact = false
+		default:
+			lacking = append(lacking, i)
 		}
 	}
 
 	unclaimed := slices.Collect(maps.Values(members))
-	if mayRename {
+	oneSynonym := len(lacking) == 1 && len(unclaimed) == 1 && resultFields(unclaimed[0]) != nil
+
+	switch {
+	case mayRename && oneSynonym:
+		portions[lacking[0]], unclaimed = Portion{Body: unclaimed[0], BatchOnly: true}, nil
+	case mayRename:
 		unclaimed = guess(portions, unclaimed)
 	}
 	return portions, exact && len(unclaimed) == 0
