@@ -42,6 +42,8 @@ type UpstreamStatus struct {
 	Started time.Time `json:"started,omitzero"`
 	// LocalData is set if the origin has data of its own, and needs the server only for the rest.
 	LocalData bool `json:"local_data,omitempty"`
+	// TimeoutSeconds repeats [Upstream.TimeoutSeconds], because a mirror gives no catalogue before it knows its release.
+	TimeoutSeconds int `json:"timeout_s,omitempty"`
 }
 
 // UpstreamQuota is the number of requests that the server allows until Reset.

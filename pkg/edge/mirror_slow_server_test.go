@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/edge"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/mirrortest/standin"
 	"mirrornet/pkg/origin"
@@ -155,4 +156,29 @@ func TestJobsFinishThroughASlowMirror(t *testing.T) {
 			rig.server.SetDelay(0)
 		})
 	}
+}
+
+// A mirror that starts while its server is slow has no catalogue to give for some time.
+func TestSlowMirrorWithoutACatalogue(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		rig := probedNetwork{lineNetwork: newLineNetwork(t, nil)}
+		rig.handlers.Store("a", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			switch r.URL.Path {
+			case apispec.WellKnown:
+				status := apispec.UpstreamStatus{State: apispec.UpstreamSlow, TimeoutSeconds: 600}
+				w.Header().Set(apispec.UpstreamField, status.Field())
+				w.WriteHeader(http.StatusServiceUnavailable)
+			case "/thing/x":
+				time.Sleep(50 * time.Second)
+				serveThings(w, r)
+			default:
+				serveThings(w, r)
+			}
+		}))
+		probeByHTTP := func(c *edge.Config) { c.OriginOptions = []edge.OriginOptions{{HealthPath: "/info/ping"}} }
+		rig.addProbed(nil, probeByHTTP, "europe-1:a")
+		time.Sleep(noticeTime)
+
+		rig.expect(200, 51*time.Second, "europe-1", "GET", "/thing/x", "")
+	})
 }

@@ -73,11 +73,11 @@ func (pl *planner) plan(r *http.Request, x *exchange) *plan {
 		p.Release = current.Index.Catalogue().Release
 		p.OtherReleases = current.Index.Catalogue().OtherReleases
 		p.Fingerprints = current.Index.Catalogue().Fingerprints
-
-		limit, forwards := view.Upstream()
-		p.FromMirror, p.Patience = forwards, p.dataset.patience(limit, true)
 		pl.keyByCatalogue(p, r, current)
 	}
+
+	limit, forwards := p.dataset.catalogue.View().Upstream()
+	p.FromMirror, p.Patience = forwards && !p.Strict, p.dataset.patience(limit, true)
 	p.NeedsFullBody = p.callback != "" || r.Method == http.MethodGet && first(p.ClientHeader["Range"]) != ""
 	return p
 }

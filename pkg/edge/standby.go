@@ -37,7 +37,7 @@ func (p *plan) send(ctx context.Context, sources []fetch.Source, r fetch.Request
 func (p *plan) sendInOrder(ctx context.Context, sources []fetch.Source, r fetch.Request) (*fetch.Answer, error) {
 	pl := p.planner
 	if p.dataset.catalogue.Current() == nil {
-		return p.withoutMisdirected(pl.fetcher.Do(ctx, sources, r))
+		return p.withoutMisdirected(pl.fetcher.Do(ctx, p.dataset.withPatience(sources, r), r))
 	}
 
 	body, rewinds := r.Body.(*bytes.Reader)

@@ -189,7 +189,7 @@ func Catalogue(cfg Config) (*apispec.Catalogue, error) {
 	c.Offline = cfg.Offline
 	if cfg.UpstreamHost != "" {
 		c.Upstream = &apispec.Upstream{Host: cfg.UpstreamHost, NoForward: cfg.NoForward,
-			TimeoutSeconds: int((cfg.UpstreamTimeout + time.Second - 1) / time.Second)}
+			TimeoutSeconds: cfg.upstreamSeconds()}
 	}
 
 	for _, m := range cfg.Modules {
@@ -249,4 +249,9 @@ func (h *Handler) Stop() {
 	for _, other := range h.cfg.Hosts {
 		other.Stop()
 	}
+}
+
+// upstreamSeconds returns UpstreamTimeout, rounded up.
+func (cfg *Config) upstreamSeconds() int {
+	return int((cfg.UpstreamTimeout + time.Second - 1) / time.Second)
 }

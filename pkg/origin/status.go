@@ -71,6 +71,7 @@ func (h *Handler) upstreamStatus() *apispec.UpstreamStatus {
 
 	status := h.cfg.UpstreamStatus()
 	status.Started, status.LocalData = h.counts.start, h.cfg.Fallback != nil
+	status.TimeoutSeconds = h.cfg.upstreamSeconds()
 
 	public, ok := status.Public()
 	if !ok {

@@ -36,9 +36,10 @@ type origin struct {
 	pending   time.Time // start of the running poll; zero if none runs
 	reachable bool      // by its health checks
 	absence   absence
-	round     int           // in which its last finished poll began
-	demanded  int           // the round whose poll a response with other data has waited for in vain
-	pull      *apispec.Pull // nil unless it pulls a published folder
+	round     int               // in which its last finished poll began
+	demanded  int               // the round whose poll a response with other data has waited for in vain
+	pull      *apispec.Pull     // nil unless it pulls a published folder
+	upstream  *apispec.Upstream // what a mirror has said beside its catalogue, or in place of it; nil for other origins
 }
 
 // owesCatalogue reports whether the origin has responded with other data, and no poll that began later has ended.
@@ -221,7 +222,7 @@ func (p *poller) pollOrigin(ctx context.Context, o *origin, last origin) {
 	}
 
 	o.failed, o.round, o.pull = err != nil, last.round, pullOf(got.header)
-	p.recordUpstream(o.Name, got.header)
+	p.recordUpstream(o, got.header)
 	if err == nil {
 		o.version, o.etag = firstCopy(got.version, p.Current(), p.origins), got.etag
 	}

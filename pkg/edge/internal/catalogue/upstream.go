@@ -8,12 +8,13 @@ import (
 )
 
 // recordUpstream keeps what an origin's response says about the server that it mirrors. h is nil without a response.
-func (c *Keeper) recordUpstream(origin string, h http.Header) {
+func (c *Keeper) recordUpstream(o *origin, h http.Header) {
 	upstream, ok := apispec.ParseUpstreamStatus(h.Get(apispec.UpstreamField))
 	if ok {
-		c.upstreams.Store(origin, upstream)
+		c.upstreams.Store(o.Name, upstream)
+		o.upstream = &apispec.Upstream{TimeoutSeconds: upstream.TimeoutSeconds}
 	} else {
-		c.upstreams.Delete(origin)
+		c.upstreams.Delete(o.Name)
 	}
 }
 

@@ -13,12 +13,10 @@ const maxUpstreamSeconds = 24 * 60 * 60
 // Upstream reports whether any origin in use forwards requests to another server. limit is the longest time that such
 // an origin may take, or zero if none has stated one.
 func (v *View) Upstream() (limit time.Duration, forwards bool) {
-	if v.Current == nil {
-		return 0, false
+	if v.Current != nil {
+		own := v.Current.Index.Catalogue().Upstream
+		limit, forwards = limitOf(own), own != nil
 	}
-
-	own := v.Current.Index.Catalogue().Upstream
-	limit, forwards = limitOf(own), own != nil
 
 	for i := range v.origins {
 		s := &v.origins[i]

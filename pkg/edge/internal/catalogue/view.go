@@ -40,7 +40,12 @@ type standing struct {
 
 func (l *lead) view(current *Version, origins []*origin, now time.Time) *View {
 	v := &View{Current: current, Leader: l.Leader, tags: map[string]bool{}}
-	if current == nil {
+	if current == nil { // a mirror that waits for the release of a slow server already takes requests
+		for _, o := range origins {
+			if o.upstream != nil {
+				v.origins = append(v.origins, standing{name: o.Name, upstream: o.upstream})
+			}
+		}
 		return v
 	}
 
