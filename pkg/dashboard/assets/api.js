@@ -131,6 +131,27 @@ export function explorerLink(call) {
   return `${prefix}/?${pageQuery([['endpoint', call.endpoint], ...pairs, ['content-type', call.accept ?? JSON_TYPE]])}`;
 }
 
+// A mirror may wait minutes for a slow or hung server. Once a response was late, the page expects no better of others.
+let patience = 5000;
+
+/** promptly is like the promise of a call, but fails as if nothing were stored if a mirror is late. The call goes on. */
+export function promptly(call) {
+  if (!data.upstream) return call;
+
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => {
+      patience = 1000;
+      reject(new ApiError(`${data.upstream} is slow.`, {notStored: true}));
+    }, patience);
+
+    call.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
+}
+
+/** orStored resolves to the result of a call. If that fails or is late, findStored(error) may supply a lesser one. */
+export const orStored = (call, findStored) =>
+  promptly(call).catch((error) => Promise.any([call, findStored(error)]).catch(() => call));
+
 /**
  * firstStored resolves to the first response that a mirror has stored for some calls, after error has told that it
  * lacks a better one. It throws error if that has another cause, or if no response is stored.
@@ -140,7 +161,7 @@ export async function firstStored(error, calls, ask = request) {
 
   for (const call of calls) {
     try {
-      return await ask(call);
+      return await promptly(ask(call));
     } catch (failure) {
       if (!failure.notStored && failure.status !== 400) throw failure;
     }

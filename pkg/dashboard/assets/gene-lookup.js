@@ -1,5 +1,5 @@
 // Finds the gene that a page's address names.
-import {firstStored} from './api.js';
+import {firstStored, orStored} from './api.js';
 import {plainLookups} from './matches.js';
 import {text} from './picture-data.js';
 import {search} from './result.js';
@@ -19,11 +19,7 @@ export const lookupCall = (id, species) => ({endpoint: 'lookup_id', params: {id,
 export async function findGene(p, species, subject) {
   if (subject === '') throw new Error('The address names no gene. Enter a symbol or a stable ID in the search box.');
 
-  try {
-    return await findWhole(p, species, subject);
-  } catch (error) {
-    return findStored(p, species, subject, error);
-  }
+  return orStored(findWhole(p, species, subject), (error) => findStored(p, species, subject, error));
 }
 
 // findStored finds a gene at a mirror that cannot ask its upstream server.

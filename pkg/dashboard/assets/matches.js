@@ -1,7 +1,7 @@
 // Finds what a search text may mean: features of the genome, tasks and endpoints.
 //
 // A match is {name, kind, detail, href, exact, certain}. A certain match is exact, and no other is as good.
-import {firstStored, has, pageLink, prefix, request, withholds} from './api.js';
+import {firstStored, has, orStored, pageLink, prefix, request, withholds} from './api.js';
 import {pasted, tidy} from './list.js';
 
 /** cleaned returns a search text without typographic characters, surrounding quotes and extra spaces. */
@@ -154,7 +154,7 @@ export async function searchGenome(text, species, limit, ask = request) {
   const stored = async (error) => exactly([geneResult(await firstStored(error, plainLookups(text, species), ask))]);
 
   const found = has('search')
-    ? await ask({endpoint: 'search', params: {species: species.name, q: text, limit}}).catch(stored)
+    ? await orStored(ask({endpoint: 'search', params: {species: species.name, q: text, limit}}), stored)
     : exactly(await exactResults(text, species, ask));
 
   const matches = found.results.map((result) => matchOf(result, species));

@@ -1,5 +1,5 @@
 // The dataset's species, and the visitor's choice among them.
-import {query, request} from './api.js';
+import {promptly, query, request} from './api.js';
 import {el, recall, remember} from './base.js';
 
 const REMEMBERED = 'mirror_species';
@@ -15,7 +15,7 @@ export function allSpecies() {
 async function loadSpecies() {
   try {
     // Without the empty division, the API lists only vertebrates.
-    const {species} = await request({endpoint: 'info_species', rawQuery: 'division='});
+    const {species} = await promptly(request({endpoint: 'info_species', rawQuery: 'division='}));
 
     return species
       .map((entry) => ({...entry, display_name: entry.display_name || spelledOut(entry.name)}))

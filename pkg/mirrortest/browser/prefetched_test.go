@@ -37,7 +37,7 @@ func TestPrefetchedPage(t *testing.T) {
 			t.Fatalf("%v: %s", err, out)
 		}
 	}
-	prefetch("BRCA2")
+	prefetch("BRCA2\nBRAF")
 
 	online := c.startMirror(t, 8001, 8084, "--upstream", server.URL, "--cache-dir", folder, "--no-forward", "vep")
 	offline := c.startMirror(t, 9084, 9484, "--offline", "--cache-dir", folder)
@@ -51,7 +51,15 @@ func TestPrefetchedPage(t *testing.T) {
 		p.shows("details[open] pre", p.base+"/lookup/id/")
 	})
 
+	server.SetDatabase(standin.DatabaseFrozen)
+	t.Run("summary while the server hangs", func(t *testing.T) {
+		p := online.open(t)
+		p.visit(p.base + "/?gene=BRAF")
+		p.shows("#summary", "protein coding")
+	})
+
 	server.SetState(standin.Unavailable)
+	server.SetDatabase(standin.DatabaseUp)
 	t.Run("summary in an outage", func(t *testing.T) { testStoredSummary(online.open(t), "outage") })
 
 	server.SetState(standin.Up)
