@@ -108,7 +108,8 @@ func (q *call) checkTrust(ctx context.Context, o outcome, began time.Time) error
 	rejected := status == http.StatusBadRequest || status == http.StatusNotFound
 	notFound := answered && (rejected || string(alone.body) == "[]")
 	exists := answered && status == http.StatusOK && !notFound
-	maybeInBatch := portions[absent[0]].Guessed // under another name, or in a format that is not read
+	// Its result may be there under another name, or in a format that is not read.
+	maybeInBatch := portions[absent[0]].Guessed && o.resp.StatusCode == http.StatusOK
 
 	if notFound {
 		portions[slices.Index(ids, witness)].Guessed = false
@@ -120,7 +121,7 @@ func (q *call) checkTrust(ctx context.Context, o outcome, began time.Time) error
 			q.part.keep(ctx, absent, portions, o.resp.Header, began)
 		}
 		return nil
-	case exists && q.part != nil:
+	case exists && (q.part != nil || len(found) == 0):
 		return errFalseAbsence
 	case status > http.StatusInternalServerError, len(found) == 0 && !rejected:
 		return errUnprovenAbsence
