@@ -23,8 +23,10 @@ const (
 	batchOnlyType = apispec.JSON + ";batch"
 	// storeWorkers is the number of elements that a batch reads or writes at a time.
 	storeWorkers = 16
-	// maxRounds limits how often a batch is sent if the server omits results that it has.
+	// maxRounds limits how often a batch is sent if the server omits results that it may have.
 	maxRounds = 3
+	// outageBytes replaces [elements.MaxBytes] while the server cannot be asked for the whole batch instead.
+	outageBytes = 128 << 20
 )
 
 // errWhole means that a batch must be forwarded and stored as a whole.
@@ -39,6 +41,7 @@ type batch struct {
 
 	slots   []slot // one for each of IDs
 	fetched int
+	limit   int // of the total length of the results
 }
 
 // slot holds one element.
@@ -108,8 +111,18 @@ func (b *batch) hasAnyAnswer(ctx context.Context) bool {
 func (b *batch) serve(r *http.Request, mode string) (*http.Response, error) {
 	t, ctx := b.whole.transport, r.Context()
 
+	b.limit = elements.MaxBytes
+	if b.whole.OriginsDown && mode != elements.Part {
+		b.limit = outageBytes
+	}
+
 	other, err := b.fill(ctx)
-	for round := 1; round < maxRounds && errors.Is(err, errFalseAbsence); round++ {
+	for round := 1; round < maxRounds && t.sender.monitor.WorthRetrying(""); round++ {
+		if !errors.Is(err, errFalseAbsence) && !errors.Is(err, errUnprovenAbsence) {
+			break
+		}
+
+		_ = t.sender.rest(ctx, firstBackOff<<round) // fill notices the end of ctx
 		other, err = b.fill(ctx)
 	}
 
@@ -137,7 +150,7 @@ func (b *batch) serve(r *http.Request, mode string) (*http.Response, error) {
 	switch {
 	case guessed && mode == elements.Part:
 		return nil, errWhole
-	case !guessed && (mode == elements.Part || mode == elements.Whole):
+	case !guessed && (mode == elements.Part || (mode == elements.Whole && joined.Body.Len() <= elements.MaxBytes)):
 		resp = b.separately(r)
 	default:
 		resp = t.reply(r, b.whole, httpcache.Result{Response: &httpcache.Response{Entry: joined, Stored: true}})
@@ -171,14 +184,14 @@ func (b *batch) readStore(ctx context.Context) bool {
 	inParallel(len(b.slots), func(i int) {
 		s := &b.slots[i]
 		for _, accept := range b.keys() {
-			if !s.current && size.Load() <= elements.MaxBytes {
+			if !s.current && size.Load() <= int64(b.limit) {
 				s.offer(b.whole.transport.cache.Peek(ctx, b.request(i, accept)), accept)
 			}
 		}
 		size.Add(int64(len(s.Body)))
 	})
 
-	return size.Load() <= elements.MaxBytes
+	return size.Load() <= int64(b.limit)
 }
 
 // offer takes a stored response if it is better than the slot's. f may be nil. A result of any age is better than an
@@ -238,16 +251,11 @@ func (b *batch) fill(ctx context.Context) (httpcache.Result, error) {
 	}
 
 	q, canFallBack := b.whole, len(lacking) == 0
-	waiting := ctx
 	switch {
-	case len(wanted) == 0, canFallBack && q.OriginsDown:
+	case len(wanted) == 0, canFallBack && q.transport.mirror.sendsNothing():
 		return none, nil
 	case q.transport.mirror.Offline:
 		return none, missingElements(lacking, len(b.IDs))
-	case canFallBack:
-		var cancel context.CancelFunc
-		waiting, cancel = context.WithTimeout(ctx, q.patience())
-		defer cancel()
 	}
 
 	p := &part{batch: b, wanted: wanted, renewal: canFallBack}
@@ -256,7 +264,25 @@ func (b *batch) fill(ctx context.Context) (httpcache.Result, error) {
 		return none, err
 	}
 
-	res, err := q.transport.cache.Get(waiting, &call.Request)
+	// A renewal goes on after the wait for it has ended.
+	ask := func(ctx context.Context) (httpcache.Result, error) {
+		if canFallBack {
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithTimeout(ctx, q.patience())
+			defer cancel()
+		}
+		return q.transport.cache.Get(ctx, &call.Request)
+	}
+
+	if canFallBack && q.OriginsDown {
+		go func() {
+			res, _ := ask(context.WithoutCancel(ctx))
+			discard(res)
+		}()
+		return none, nil
+	}
+
+	res, err := ask(ctx)
 	if err == nil && res.Rest == nil {
 		split := p.fillSlots(ctx, res.Entry)
 		if split {

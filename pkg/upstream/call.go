@@ -43,22 +43,11 @@ func (t *Transport) newCall(r *http.Request) (*call, error) {
 	q := &call{transport: t, request: r, arrival: t.now(), release: t.Release()}
 	q.Request = httpcache.Request{Method: r.Method, ClientHeader: r.Header, Backend: q, ShareErrors: true,
 		Policy: rfc9111.Policy{StaleIfError: httpcache.DefaultStaleIfError}}
-	var body []byte
-	if r.Method == http.MethodPost && r.Body != nil && r.ContentLength >= 0 && r.ContentLength <= maxPost {
-		var err error
-		body, err = io.ReadAll(io.LimitReader(r.Body, maxPost))
-		r.Body.Close()
-		if err != nil {
-			return nil, fmt.Errorf("upstream: reading the request body: %w", err)
-		}
-		q.request = r.Clone(r.Context())
-		if text := apispec.UTF8(body); len(text) != len(body) && strings.Contains(r.Header.Get("Content-Type"), "json") {
-			body = text
-			q.request.Header.Set("Content-Type", apispec.JSON) // drop the old charset
-		}
-		q.request.Body = io.NopCloser(bytes.NewReader(body))
-		q.Body = body
+	if err := q.readBody(); err != nil {
+		return nil, err
 	}
+
+	body := q.Body
 	if r.Header.Get("Authorization") != "" {
 		return q, nil
 	}
@@ -106,6 +95,36 @@ func (t *Transport) newCall(r *http.Request) (*call, error) {
 		}
 	}
 	return q, nil
+}
+
+// readBody sets q.Body if the request is a POST whose body is short enough to be part of a key.
+func (q *call) readBody() error {
+	r := q.request
+	if r.Method != http.MethodPost || r.Body == nil || r.ContentLength > maxPost {
+		return nil
+	}
+
+	body, err := io.ReadAll(io.LimitReader(r.Body, maxPost+1))
+	if err != nil {
+		r.Body.Close()
+		return fmt.Errorf("upstream: reading the request body: %w", err)
+	}
+
+	q.request = r.Clone(r.Context())
+	if len(body) > maxPost { // its length was unknown
+		q.request.Body = rejoin(body, r.Body)
+		return nil
+	}
+	r.Body.Close()
+
+	text := apispec.UTF8(body)
+	if len(text) != len(body) && strings.Contains(r.Header.Get("Content-Type"), "json") {
+		body = text
+		q.request.Header.Set("Content-Type", apispec.JSON) // drop the old charset
+	}
+
+	q.Body, q.request.Body = body, io.NopCloser(bytes.NewReader(body))
+	return nil
 }
 
 // negotiated are the headers in the key of a request that has no catalogue entry.

@@ -18,8 +18,9 @@ import (
 // A fetching is a request to the API whose response may be stored. It can outlast its clients, because the API has
 // begun the work and has counted it against the rate limit.
 type fetching struct {
-	interest queue.Interest
-	began    time.Time
+	interest   queue.Interest
+	began      time.Time
+	background bool // it renews a response that the client has already got
 
 	done chan struct{} // closed when resp or err is set
 	resp *http.Response
@@ -53,7 +54,7 @@ func (q *call) Do(flight context.Context, sources []fetch.Source, r fetch.Reques
 			f = t.adopt(name)
 		}
 		if f == nil {
-			f = q.startFetch(r.Header)
+			f = q.startFetch(r.Header, flight.Value(inBackground{}) != nil)
 		}
 
 		select {
@@ -120,8 +121,8 @@ func (t *Transport) awaitOrphan(name string, f *fetching) (adopted bool) {
 	}
 }
 
-func (q *call) startFetch(header http.Header) *fetching {
-	f := &fetching{began: q.transport.now(), done: make(chan struct{})}
+func (q *call) startFetch(header http.Header, background bool) *fetching {
+	f := &fetching{began: q.transport.now(), background: background, done: make(chan struct{})}
 
 	go func() {
 		defer close(f.done)
@@ -149,7 +150,7 @@ func (q *call) fetch(f *fetching, header http.Header) (_ *http.Response, err err
 
 	r := q.request.WithContext(ctx)
 	r.Header = header
-	o, err := t.sender.send(ctx, q, r, &f.interest)
+	o, err := t.sender.send(ctx, q, r, f)
 	if err != nil {
 		return nil, err
 	}

@@ -26,7 +26,7 @@ func (b *batch) join() (*store.Response, bool) {
 	}
 
 	status := http.StatusOK
-	text, ok := b.Join(results)
+	text, ok := b.JoinWithin(b.limit, results)
 	if len(lead.Body) == 0 && b.rule.NoResults != "" {
 		status, text, ok = http.StatusNotFound, []byte(b.rule.NoResults), true
 	}

@@ -73,12 +73,15 @@ func (p *part) keep(ctx context.Context, chosen []int, portions []batches.Portio
 		if s.BatchOnly {
 			accept = batchOnlyType
 		}
-		stored := cache.Adopt(ctx, b.request(i, accept), answerAt(began), s.header, bytes.Clone(s.Body))
-
-		if stored != nil && absent && b.sharing && b.whole.NoFallback {
-			cache.Invalidate(ctx, b.request(i, apispec.JSON).Key)
-		}
+		cache.Adopt(ctx, b.request(i, accept), answerAt(began), s.header, bytes.Clone(s.Body))
 	})
+}
+
+// forget deletes the stored result of element n.
+func (p *part) forget(ctx context.Context, n int) {
+	for _, accept := range p.batch.keys() {
+		p.batch.whole.transport.cache.Settings().Store.Delete(ctx, p.batch.request(p.wanted[n], accept).Key)
+	}
 }
 
 // slot returns the slot for a portion of a response.
@@ -116,7 +119,7 @@ func (p *part) fillSlots(ctx context.Context, response *store.Response) bool {
 	}
 
 	for n, i := range p.wanted {
-		if len(portions[n].Body) == 0 {
+		if len(portions[n].Body) == 0 && !b.whole.NoFallback {
 			b.slots[i] = b.storedAnswer(ctx, i)
 			if b.slots[i].header != nil {
 				continue

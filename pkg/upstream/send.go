@@ -22,6 +22,7 @@ import (
 	"mirrornet/pkg/upstream/internal/monitor"
 	"mirrornet/pkg/upstream/internal/pace"
 	"mirrornet/pkg/upstream/internal/queue"
+	"mirrornet/pkg/upstream/internal/verdict"
 )
 
 const (
@@ -96,6 +97,7 @@ type job struct {
 	attempts int    // at most
 	kind     monitor.Kind
 	urgent   bool
+	witness  bool            // it tests the database, so a failure of that is its result
 	renewal  bool            // the client can get a stored response
 	interest *queue.Interest // nil if the job ends with its context
 	arrival  time.Time
@@ -113,12 +115,11 @@ type job struct {
 
 // send sends r, the request of a call, when its turn comes, and repeats it after a passing error. The outcome has a
 // response, which may be the API's own 5xx. Other failures are errors.
-func (s *sender) send(ctx context.Context, q *call, r *http.Request, interest *queue.Interest) (outcome, error) {
-	j, err := s.newJob(q, r)
+func (s *sender) send(ctx context.Context, q *call, r *http.Request, f *fetching) (outcome, error) {
+	j, err := s.newJob(q, r, f)
 	if err != nil {
 		return outcome{}, err
 	}
-	j.interest = interest
 
 	o, err := s.run(ctx, j)
 	if err != nil {
@@ -146,10 +147,10 @@ func (s *sender) limit(ctx context.Context, timeout time.Duration) (_ context.Co
 	return ctx, func() { timer.Stop() }, cancel
 }
 
-func (s *sender) newJob(q *call, r *http.Request) (*job, error) {
+func (s *sender) newJob(q *call, r *http.Request, f *fetching) (*job, error) {
 	revalidates := q.endpoint != nil && !q.NoFallback && r.Header.Get("If-None-Match") != ""
 	j := &job{request: r, body: q.Body, attempts: 1, arrival: time.Now(), buffered: q.Key != "" || q.endpoint != nil,
-		renewal: revalidates || (q.part != nil && q.part.renewal)}
+		interest: &f.interest, renewal: revalidates || f.background || (q.part != nil && q.part.renewal)}
 
 	switch {
 	case r.Method != http.MethodGet:
@@ -247,7 +248,8 @@ func (s *sender) run(ctx context.Context, j *job) (outcome, error) {
 		failures++
 		wait := o.backOff(failures)
 		inTime := time.Now().Add(wait).Before(lastRetry) || (failures == 1 && wait <= firstBackOff)
-		maySucceed := ctx.Err() == nil && !o.final() && s.monitor.WorthRetrying(j.endpoint)
+		final := o.final() || (j.witness && o.verdict == verdict.DatabaseError)
+		maySucceed := ctx.Err() == nil && !final && s.monitor.WorthRetrying(j.endpoint)
 		if failures >= j.attempts || !inTime || !maySucceed {
 			return o, nil
 		}

@@ -44,6 +44,23 @@ func TestSlowServerIsNotDown(t *testing.T) {
 	}
 }
 
+func TestBatchIsRenewedWhileTheServerIsSlow(t *testing.T) {
+	withMirror(t, standin.Config{Delay: 25 * time.Second}, nil, func(m *mirrored) {
+		m.post(batchEndpoints[0], "A U")
+		time.Sleep(10 * time.Minute) // the null expires
+
+		m.ResetLog()
+		began := time.Now()
+		m.wantResults(m.post(batchEndpoints[0], "A U"), 1)
+		waited := time.Since(began)
+
+		time.Sleep(time.Minute)
+		if waited > 0 || m.dataRequests() != 2 {
+			m.Errorf("waited %s; %d requests, want the batch of U and its GET", waited, m.dataRequests())
+		}
+	})
+}
+
 func TestFetchEndsAtTheTimeout(t *testing.T) {
 	withMirror(t, standin.Config{}, func(c *Config) { c.Timeout = 3 * time.Minute }, func(m *mirrored) {
 		m.SetDatabase(standin.DatabaseFrozen)
@@ -113,11 +130,14 @@ func TestFetchesWithoutClientsHoldAQuarterOfTheSlots(t *testing.T) {
 		}
 
 		crowd("stored", time.Minute)
+		crowd("Unknown", time.Minute)
 		later()
 		m.SetDelay(2 * time.Minute)
 
 		crowd("stored", time.Minute)
 		wantRunning("renewals")
+		crowd("Unknown", time.Minute)
+		wantRunning("renewals of errors")
 		crowd("new", 10*time.Second)
 		wantRunning("abandoned misses")
 

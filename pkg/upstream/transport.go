@@ -69,6 +69,9 @@ type Transport struct {
 	changes atomic.Uint64 // counts unsafe requests; part of each non-catalogue key (RFC 9111 §4.4)
 }
 
+// inBackground is the key that marks the context of a renewal for which no client waits.
+type inBackground struct{}
+
 // New makes a Transport.
 func New(c Config) *Transport {
 	t := &Transport{prefix: strings.TrimSuffix(c.Prefix, "/"), now: c.Now, logger: c.Logger, sender: newSender(c)}
@@ -101,7 +104,7 @@ func New(c Config) *Transport {
 			if t.mirror != nil && t.mirror.sendsNothing() { // its checks notice the end of the outage
 				return false
 			}
-			go revalidate(context.Background()) // ends within the timeout
+			go revalidate(context.WithValue(context.Background(), inBackground{}, true))
 			return true
 		},
 	})
@@ -172,7 +175,7 @@ func (t *Transport) pass(r *http.Request, q *call) (*http.Response, error) {
 	q.release = t.Release()
 
 	ctx, arrived, cancel := t.sender.limit(r.Context(), q.timeLeft())
-	o, err := t.sender.send(ctx, q, q.request, nil)
+	o, err := t.sender.send(ctx, q, q.request, &fetching{})
 	if err != nil {
 		cancel()
 		return nil, err

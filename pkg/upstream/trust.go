@@ -22,7 +22,7 @@ var (
 	errFalseAbsence = passing(http.StatusServiceUnavailable,
 		"the upstream API's batch omits IDs that it knows; if this lasts, send smaller batches or single GETs")
 	errUnprovenAbsence = passing(http.StatusServiceUnavailable,
-		"the upstream API's batch has no result, and its database may have failed")
+		"the upstream API's batch lacks results, and its database seems to have failed")
 )
 
 // checkTrust decides what a mirror makes of a response. Every response that may be stored passes through it.
@@ -30,115 +30,116 @@ var (
 // While its database fails, Ensembl's server answers a batch as if no ID existed, but names the failure in the response
 // to a GET. So only a GET can say "not found":
 //
-//   - A doubtful response never replaces a stored answer, and neither does a batch that has lost results.
-//   - An element that has a stored answer keeps it, whatever a batch says.
+//   - No other error or doubtful response replaces a stored answer, and neither does a batch that has lost results.
+//   - An element that has a stored answer keeps it, whatever a batch says. After a purge, its own GET decides.
 //   - The absence of other elements is believed if the GET of one of them agrees.
 //
-// Combined GETs follow from this: one without a result is sent alone. After a purge, nothing counts as stored.
+// Combined GETs follow from this: one without a result is sent alone.
 //
 // checkTrust stores the elements of a part. It marks a response that must not be stored, and returns an error for one
 // that the client must not get.
 func (q *call) checkTrust(ctx context.Context, o outcome, began time.Time) error {
-	hasContent := o.resp.StatusCode != http.StatusNotModified && !httpcache.Unusable(o.resp.StatusCode)
-	if q.transport.mirror == nil || q.endpoint == nil || !hasContent {
+	status := o.resp.StatusCode
+	if q.transport.mirror == nil || q.endpoint == nil || status == http.StatusNotModified || httpcache.Unusable(status) {
 		return nil
 	}
 
-	isWholeBatch := q.Method == http.MethodPost && q.part == nil
-	if o.verdict == verdict.Doubtful || isWholeBatch {
-		stored := q.storedAnswer(ctx, q.Method, q.name)
-		succeeded := o.resp.StatusCode == http.StatusOK && o.verdict == verdict.Answer
-		if stored != nil && (!succeeded || len(o.body) < stored.Entry.Body.Len()) {
-			return errWorseThanStored
-		}
+	isBatch, certain := q.Method == http.MethodPost, o.verdict == verdict.Answer
+	succeeded := certain && status == http.StatusOK
+	if !isBatch && (succeeded || (certain && verdict.SaysNotFound(o.body))) {
+		return nil
 	}
 
-	// The client would take the error for that of every element, also of those that are stored.
-	if o.verdict == verdict.Doubtful && q.part != nil && q.part.batch.hasAnyAnswer(ctx) {
+	stored := q.storedAnswer(ctx, q.Method, q.name)
+	worse := stored != nil && (!succeeded || len(o.body) < stored.Entry.Body.Len())
+	hidesElements := !certain && q.part != nil && q.part.batch.hasAnyAnswer(ctx)
+	if (worse || hidesElements) && !q.NoFallback {
 		return errWorseThanStored
 	}
 
 	rule := batches.RuleOf(q.endpoint.Path)
-	mayLackResults := o.resp.StatusCode == http.StatusOK || o.resp.StatusCode == http.StatusNotFound
-	if q.Method != http.MethodPost || rule == nil || !mayLackResults || o.verdict == verdict.Doubtful {
+	mayLackResults := certain && (status == http.StatusOK || status == http.StatusNotFound)
+	if !isBatch || rule == nil || !mayLackResults {
 		return nil
 	}
+	return q.checkAbsences(ctx, rule, o, began)
+}
 
-	// Store the results. In another format than JSON, any element may be absent.
+// checkAbsences is checkTrust for a batch that may lack results.
+func (q *call) checkAbsences(ctx context.Context, rule *batches.Rule, o outcome, began time.Time) error {
+	// In another format than JSON, any element may be absent.
 	ids := rule.Elements(q.Body)
 	portions, exact := rule.Split(ids, o.resp.StatusCode, o.body)
 	if portions == nil {
 		portions = slices.Repeat([]batches.Portion{{Guessed: true}}, len(ids))
 	}
 
-	var found, absent []int
+	keep := func(chosen []int) {
+		if q.part != nil && exact {
+			q.part.keep(ctx, chosen, portions, o.resp.Header, began)
+		}
+	}
+
+	// Store the results, and choose the elements whose GETs must agree.
+	var found, absent, witnesses []int
+	var absentIDs []string
 	for n, p := range portions {
 		switch {
 		case len(p.Body) > 0:
 			found = append(found, n)
 		case q.part == nil || !q.part.hasAnswer(ctx, n):
-			absent = append(absent, n)
+			absent, absentIDs = append(absent, n), append(absentIDs, ids[n])
+		case q.NoFallback:
+			witnesses = append(witnesses, n)
 		}
 	}
 
+	keep(found)
 	if len(found) > 0 {
 		q.transport.sender.monitor.GotResults()
 	}
-	if q.part != nil && exact {
-		q.part.keep(ctx, found, portions, o.resp.Header, began)
-	}
-	if len(absent) == 0 {
-		return nil
+	if len(absent) > 0 {
+		witnesses = append(witnesses, slices.Index(ids, rule.Witness(absentIDs)))
 	}
 
-	// Ask for one of the absent elements alone.
-	absentIDs := make([]string, len(absent))
-	for i, n := range absent {
-		absentIDs[i] = ids[n]
-	}
-
-	witness := rule.Witness(absentIDs)
-	alone, err := q.askAlone(ctx, witness)
-	if err != nil {
-		return err
-	}
-
-	status := alone.resp.StatusCode
-	answered := alone.verdict == verdict.Answer
-	rejected := status == http.StatusBadRequest || status == http.StatusNotFound
-	notFound := answered && (rejected || string(alone.body) == "[]")
-	exists := answered && status == http.StatusOK && !notFound
-	// Its result may be there under another name, or in a format that is not read.
-	maybeInBatch := portions[absent[0]].Guessed && o.resp.StatusCode == http.StatusOK
-
-	if notFound {
-		portions[slices.Index(ids, witness)].Guessed = false
-	}
-
-	switch {
-	case notFound, exists && maybeInBatch:
-		if q.part != nil && exact {
-			q.part.keep(ctx, absent, portions, o.resp.Header, began)
+	for _, n := range witnesses {
+		alone, err := q.askAlone(ctx, ids[n])
+		if err != nil {
+			return err
 		}
-		return nil
-	case exists && (q.part != nil || len(found) == 0):
-		return errFalseAbsence
-	case status > http.StatusInternalServerError, len(found) == 0 && !rejected:
-		return errUnprovenAbsence
+
+		status, certain := alone.resp.StatusCode, alone.verdict == verdict.Answer
+		rejected := status == http.StatusBadRequest || status == http.StatusNotFound
+		notFound := certain && (rejected || string(alone.body) == "[]")
+		exists := certain && status == http.StatusOK && !notFound
+		// Its result may be there under another name, or in a format that is not read.
+		maybeInBatch := portions[n].Guessed && o.resp.StatusCode == http.StatusOK
+
+		switch {
+		case notFound:
+			portions[n].Guessed = false
+			if q.part != nil && q.NoFallback {
+				q.part.forget(ctx, n)
+			}
+			keep([]int{n})
+		case exists && maybeInBatch:
+		case exists && (q.part != nil || len(found) == 0):
+			return errFalseAbsence
+		case status > http.StatusInternalServerError, len(found) == 0 && !rejected:
+			return errUnprovenAbsence
+		default: // nothing shows a failure of the database, but the GET proves nothing, as for an unknown species
+			o.resp.Header.Set("Cache-Control", "no-store")
+			return nil
+		}
 	}
 
-	// Nothing shows a failure of the database, but the GET proves nothing either, as for an unknown species.
-	o.resp.Header.Set("Cache-Control", "no-store")
+	keep(slices.DeleteFunc(absent, func(n int) bool { return slices.Contains(witnesses, n) }))
 	return nil
 }
 
 // storedAnswer returns the stored response of a name if it holds a result, whatever its age and the client's
-// directives. It returns nil after a purge.
+// directives.
 func (q *call) storedAnswer(ctx context.Context, method, name string) *httpcache.Response {
-	if q.NoFallback {
-		return nil
-	}
-
 	cache, p := q.transport.cache, &httpcache.Request{Method: method, Policy: q.Policy, Lasting: true}
 	cache.SetKey(p, q.keyOf(name))
 
@@ -162,7 +163,7 @@ func (q *call) askAlone(ctx context.Context, element string) (outcome, error) {
 		RawQuery: batch.RawQuery}
 
 	j := ownJob(batch, http.MethodGet, target)
-	j.kind, j.urgent, j.attempts = monitor.Data, true, maxAttempts
+	j.kind, j.urgent, j.witness, j.attempts = monitor.Data, true, true, maxAttempts
 	j.endpoint, j.format = "GET "+q.endpoint.ID, apispec.JSON
 
 	o, err := q.transport.sender.run(ctx, j)
@@ -171,5 +172,8 @@ func (q *call) askAlone(ctx context.Context, element string) (outcome, error) {
 	}
 
 	o.discard()
+	if o.verdict == verdict.DatabaseError { // a later answer would say nothing about the time of the batch
+		return o, errUnprovenAbsence
+	}
 	return o, o.error()
 }

@@ -1,13 +1,16 @@
 package upstream
 
 import (
+	"io"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/mirrortest/standin"
 )
@@ -286,4 +289,78 @@ func TestElementOfABatchNeverBecomesAnotherPath(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestOnlyNotFoundReplacesAnAnswer(t *testing.T) {
+	for _, fault := range []*standin.Fault{
+		{Status: 404, ContentType: "text/plain", Body: "404 page not found"},
+		{Status: 404, ContentType: "application/json", Body: `{"error":"page not found. Please check your uri"}`},
+		{Status: 400, ContentType: "application/json", Body: `{"error":"Can't call method on an undefined value"}`},
+	} {
+		withMirror(t, standin.Config{}, nil, func(m *mirrored) {
+			m.get("/xrefs/id/A")
+			m.FailNext(fault)
+			m.wantResults(m.get("/xrefs/id/A", "Cache-Control", "no-cache"), 1)
+			m.wantResults(m.get("/xrefs/id/A"), 1)
+		})
+	}
+}
+
+// The unknown ID's "not found" comes after the restart, so it says nothing about the batch.
+func TestBriefRestartOfTheDatabaseLeavesNoNulls(t *testing.T) {
+	withMirror(t, standin.Config{}, nil, func(m *mirrored) {
+		m.SetDatabase(standin.DatabaseHalfStopped)
+		time.AfterFunc(500*time.Millisecond, func() { m.SetDatabase(standin.DatabaseUp) })
+
+		m.wantResults(m.post(batchEndpoints[0], "A B U"), 2)
+	})
+}
+
+func TestPurgedBatchErasesNoAnswerThatExists(t *testing.T) {
+	withMirror(t, standin.Config{}, nil, func(m *mirrored) {
+		m.post(batchEndpoints[0], "A B U")
+		m.FailNext(standin.DatabaseLost)
+		m.wantResults(m.post(batchEndpoints[0], "A B U", "Cache-Control", "no-cache, "+httpcache.NoFallbackDirective), 2)
+	})
+}
+
+func TestUnusualBatchesAreCheckedToo(t *testing.T) {
+	withMirror(t, standin.Config{}, nil, func(m *mirrored) {
+		m.post(batchEndpoints[0], "A")
+		m.SetDatabase(standin.DatabaseStopped)
+
+		m.FailNext(&standin.Fault{Status: 200, ContentType: "application/json", Body: `{"B":null,"7":null}`})
+		m.wantStatus(m.send(m.Context(), http.MethodPost, "/lookup/id", `{"ids":["B",7]}`), http.StatusServiceUnavailable)
+
+		chunked := httptest.NewRequest(http.MethodPost, "/lookup/id", io.MultiReader(strings.NewReader(`{"ids":["A"]}`)))
+		chunked.Header.Set("Content-Type", "application/json")
+		w := httptest.NewRecorder()
+		m.handler.ServeHTTP(w, chunked)
+		m.wantResults(w, 1)
+	})
+}
+
+func TestLongBatchIsJoinedInAnOutage(t *testing.T) {
+	long := func(r standin.Request) *standin.Fault {
+		if len(r.IDs) == 0 {
+			return nil
+		}
+		return &standin.Fault{Status: 200, ContentType: "application/json",
+			Body: `{"found":"` + strings.Repeat("x", elements.MaxBytes/2) + `"}`}
+	}
+
+	withMirror(t, standin.Config{Hook: long}, nil, func(m *mirrored) {
+		m.get("/lookup/id/A")
+		m.get("/lookup/id/B")
+		m.SetState(standin.Down)
+		m.get("/lookup/id/C")
+		time.Sleep(10 * time.Second)
+
+		for _, mode := range []string{"", elements.Whole, elements.None} {
+			w := m.post(batchEndpoints[0], "A B", elements.Field, mode)
+			if w.Code != http.StatusOK || w.Header().Get("Content-Type") != "application/json" {
+				m.Errorf("mode %q: %d %v", mode, w.Code, w.Header())
+			}
+		}
+	})
 }

@@ -11,12 +11,15 @@ import (
 
 // Join returns the origin's JSON response to the batch. results holds the JSON for each of IDs, and is empty for an
 // element without a result. If ok is false, only the origin knows the response.
-func (b *Batch) Join(results [][]byte) (body []byte, ok bool) {
+func (b *Batch) Join(results [][]byte) (body []byte, ok bool) { return b.JoinWithin(MaxBytes, results) }
+
+// JoinWithin is Join with another limit on the length.
+func (b *Batch) JoinWithin(limit int, results [][]byte) (body []byte, ok bool) {
 	size := 2
 	for _, i := range b.order {
 		size += len(results[i]) + len(b.IDs[i]) + len(`"":null,`)
 	}
-	if size > MaxBytes {
+	if size > limit {
 		return nil, false
 	}
 	// Each member starts with a comma. The opening bracket replaces the first one.

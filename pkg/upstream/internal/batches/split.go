@@ -21,11 +21,18 @@ type Portion struct {
 // AnswersGet reports whether the portion is certain to be the response to the element's GET, given the right options.
 func (p Portion) AnswersGet() bool { return len(p.Body) > 0 && !p.BatchOnly && !p.Guessed }
 
-// Elements returns the distinct elements in the body of a POST, or nil if it has no list of strings.
+// Elements returns the distinct elements in the body of a POST, or nil if it has no list.
 func (rule *Rule) Elements(body []byte) []string {
-	var listed []string
-	if json.Unmarshal(elements.Fields(body)[rule.list], &listed) != nil {
+	var items []json.RawMessage
+	if json.Unmarshal(elements.Fields(body)[rule.list], &items) != nil {
 		return nil
+	}
+
+	listed := make([]string, len(items))
+	for i, item := range items {
+		if json.Unmarshal(item, &listed[i]) != nil { // Perl takes a number for a string
+			listed[i] = string(item)
+		}
 	}
 
 	seen := make(map[string]bool, len(listed))

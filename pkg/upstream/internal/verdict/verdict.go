@@ -93,11 +93,23 @@ func Of(resp *http.Response, body []byte, whole bool, format string) Verdict {
 		return ofJSON(body)
 	case pageStart.Match(start) || strings.HasPrefix(resp.Header.Get("Content-Type"), apispec.HTML):
 		return ofPage(resp, start, format)
+	case rejected && format == apispec.JSON && !json.Valid(body): // such as the 404 of a proxy without its backend
+		return Doubtful
 	case succeeded && whole && strings.HasSuffix(format, "xml") && !bytes.HasSuffix(bytes.TrimSpace(body), []byte(">")):
 		return Doubtful
 	}
 
 	return Answer
+}
+
+// absence matches the ways in which the server says that something does not exist.
+var absence = regexp.MustCompile(`(?i)not found|no [a-z ]+ found|` +
+	`(could not|cannot|unable to) (find|get|fetch)|not exist`)
+
+// SaysNotFound reports whether the body of a rejection says that the subject of the request does not exist.
+func SaysNotFound(body []byte) bool {
+	start := body[:min(len(body), searched)]
+	return absence.Match(start) && !bytes.Contains(bytes.ToLower(start), []byte("page not found"))
 }
 
 func ofJSON(body []byte) Verdict {

@@ -38,6 +38,7 @@ func TestOf(t *testing.T) {
 		{200, apispec.JSON, page, WrongFormat},
 		{200, apispec.FASTA, page, WrongFormat},
 		{404, apispec.JSON, page, WrongFormat},
+		{404, apispec.JSON, `404 page not found`, Doubtful},
 		{302, apispec.JSON, ``, Redirected},
 		{502, apispec.JSON, page, ServerError},
 	} {
