@@ -83,7 +83,7 @@ compiled: # compiles once what both lint and quick need
 quick: # fewer garbage collections speed up the linker and the tests
 	@$(TIMED) GOGC=300 go test -short -vet=off -p 4 $(QUICK)
 
-# Tests that wait for their processes run beside tests that compute. The latter have a lower priority, so they get the
+# Tests that wait for their processes run beside tests that compute. Those of long-packages have a lower priority, and get the
 # CPU time that is left. CPU load would disturb the last two steps, so they run alone.
 test-all: go-version ## every test whole, with the race detector, browsers, databases and the released versions; CI runs test and this
 	@./.ci/tools all
@@ -114,8 +114,8 @@ race-edge:
 RACE_IMPORTS = go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' $$(go list ./... | grep -vE '$(WITHOUT_RACE)|cmd/edge$$')
 
 race-packages: # the longest package starts first
-	@$(TIMED) nice -n 5 env $(RACE_TEST) -cpu 1 ./pkg/edge $$($(RACE_IMPORTS) | grep testing/synctest | cut -d' ' -f1)
-	@$(TIMED) nice -n 5 env $(RACE_TEST) $$($(RACE_IMPORTS) | grep -v testing/synctest | cut -d' ' -f1)
+	@$(TIMED) $(RACE_TEST) -cpu 1 ./pkg/edge $$($(RACE_IMPORTS) | grep testing/synctest | cut -d' ' -f1)
+	@$(TIMED) $(RACE_TEST) $$($(RACE_IMPORTS) | grep -v testing/synctest | cut -d' ' -f1)
 
 long-networks:
 	@$(TIMED) $(LONG_TEST) ./pkg/mirrortest $$(go list ./... | grep -E '$(NETWORKS)')

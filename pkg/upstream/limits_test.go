@@ -115,7 +115,7 @@ func TestMaxWait(t *testing.T) {
 				time.Sleep(8 * time.Second)
 
 				resp := reply200(r)
-				if refusals > 0 {
+				if r.URL.Path != pingPath && refusals > 0 {
 					refusals--
 					resp.StatusCode, resp.Header = 429, http.Header{"Retry-After": {"5"}}
 				}
