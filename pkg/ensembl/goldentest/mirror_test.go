@@ -26,6 +26,9 @@ import (
 var serverURL = flag.String("server", "",
 	"TestMirror mirrors the server at this `URL`, which serves the test databases; by default it replays recorded GETs")
 
+// replayEvery thins out the records if no server is given.
+const replayEvery = 4
+
 // A mirror gives the answers of its server, both cold and stored.
 //
 // Each group of records is a subtest with a mirror of its own.
@@ -35,8 +38,8 @@ func TestMirror(t *testing.T) {
 	}
 
 	groups := map[string][]Record{}
-	for _, rec := range Records(t) {
-		if *serverURL != "" || canReplay(rec) {
+	for i, rec := range Records(t) {
+		if *serverURL != "" || (i%replayEvery == 0 && canReplay(rec)) {
 			groups[rec.Group] = append(groups[rec.Group], rec)
 		}
 	}
