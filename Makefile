@@ -83,12 +83,12 @@ compiled: # compiles once what both lint and quick need
 quick: # fewer garbage collections speed up the linker and the tests
 	@$(TIMED) GOGC=300 go test -short -vet=off -p 4 $(QUICK)
 
-# Tests that wait for their processes run beside tests that compute. Those of long-packages have a lower priority, and get the
-# CPU time that is left. CPU load would disturb the last two steps, so they run alone.
+# Tests that wait for their processes run beside tests that compute. long-packages has the lowest priority, so it gets
+# the CPU time that is left. CPU load would disturb the last step, so it runs alone.
 test-all: go-version ## every test whole, with the race detector, browsers, databases and the released versions; CI runs test and this
 	@./.ci/tools all
-	@$(MAKE) --no-print-directory -j3 long-soak long-packages
-	@$(MAKE) --no-print-directory -j1 long-world long-memory
+	@$(MAKE) --no-print-directory -j3 long-world long-packages
+	@$(MAKE) --no-print-directory long-memory
 
 .PHONY: race-edge race-packages long-networks long-browser long-soak long-packages long-world long-memory
 
@@ -96,6 +96,7 @@ test-all: go-version ## every test whole, with the race detector, browsers, data
 long-networks: race-edge
 long-browser long-packages: race-packages
 long-soak: long-browser long-networks
+long-world: long-soak
 
 # These tests mostly run SQL, other programs or one goroutine. The race detector would make them several times slower.
 WITHOUT_RACE = cmd/origin|pkg/(mirrortest|ensembl/|genomedb/(load|sample|track|regulation|assembly|variation|phenotype|metadata|scan|xref|archive|annotation/database)|dashboard/internal|route|phylo|conformance|snippet|bench)
@@ -127,9 +128,9 @@ long-soak:
 	@$(TIMED) $(LONG_TEST) ./pkg/mirrortest/soak -seed 1
 
 long-packages: # ./... skips .ci/lint
-	@$(TIMED) GOGC=300 nice -n 10 $(LONG_TEST) $$(go list ./... | grep -E '$(WITHOUT_RACE)' | grep -vE '$(NETWORKS)|$(BY_NAME)') ./.ci/lint
-	@$(TIMED) nice -n 10 $(LONG_TEST) -run Million ./cmd/edge # under the race detector it tries fewer cases
-	cd pkg/mirrortest/mysql8 && nice go vet . && nice go test .
+	@$(TIMED) GOGC=300 nice -n 19 $(LONG_TEST) $$(go list ./... | grep -E '$(WITHOUT_RACE)' | grep -vE '$(NETWORKS)|$(BY_NAME)') ./.ci/lint
+	@$(TIMED) nice -n 19 $(LONG_TEST) -run Million ./cmd/edge # under the race detector it tries fewer cases
+	cd pkg/mirrortest/mysql8 && nice -n 19 go vet . && nice -n 19 go test .
 	@$(MAKE) --no-print-directory lint PACKAGES=./.ci/lint
 
 long-world:
