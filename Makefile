@@ -184,7 +184,7 @@ SAMPLE ?= 10
 oracle: ## CASES (default a million) random alleles on two real genomes, beside an independent oracle (SEED=N: other alleles; SAMPLE=1: all spellings of each allele, not of one in 10)
 	go test ./pkg/mirrortest/oracle -run TestProperties -count 1 -timeout 4h -v -cases $(CASES) -sample $(SAMPLE) $(call option,seed,SEED)
 
-bench: build ## the cache beside HAProxy, nginx and Varnish (BENCH='-rows 1kB,304 -rounds 1': a short run; BENCH=-h: all flags)
+bench: build ## the cache on real traffic, beside nginx, HAProxy and Varnish (BENCH='-quick -rows first,miss': a short run; BENCH=-h: all flags)
 	@go build -o bin/bench ./pkg/bench
 	@exec bin/bench $(BENCH)
 

@@ -178,7 +178,7 @@ genomedb/tabix/tabixtest: genomedb/tabix
 ensembl/goldentest: apispec ensembl genomedb/... origin
 demo/...: apispec region status internal/shellquote github.com/maxmind/mmdbwriter
 bench: genomedb/mariadbtest genomedb/load/loadbench bench/selfsigned github.com/klauspost/compress
-	github.com/andybalholm/brotli github.com/maxmind/mmdbwriter github.com/quic-go/quic-go
+	golang.org/x/sys github.com/andybalholm/brotli github.com/maxmind/mmdbwriter github.com/quic-go/quic-go
 bench/selfsigned:
 bench/genome: bench/internal/generated github.com/biogo/hts/bgzf
 bench/internal/dumps: genomedb/load/dump

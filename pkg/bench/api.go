@@ -25,9 +25,9 @@ import (
 // apiOptions are the flags of "bench api".
 type apiOptions struct {
 	options
-	program string // path of the origin binary
-	from    string // folder of dumps
-	profile bool
+	program    string // path of the origin binary
+	from       string // folder of dumps
+	profileAll bool
 
 	peer        string // address of another server of the same API
 	connections int    // to each server, if there is a peer
@@ -51,7 +51,7 @@ func apiMain(args []string) error {
 	f.StringVar(&rows, "rows", "", "comma-separated name prefixes of the rows to measure; the default is all")
 	f.IntVar(&o.serverCore, "server-core", 0, "core of the origin")
 	f.IntVar(&o.loadCore, "load-core", 1, "core of the load generator and MariaDB")
-	f.BoolVar(&o.profile, "profile", false, "print a CPU profile of every row, and not only of those that miss their goal")
+	f.BoolVar(&o.profileAll, "profile", false, "print a CPU profile of every row, and not only of those that miss their goal")
 	f.Parse(args)
 	o.rows = words(rows)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -65,7 +65,7 @@ const minMariaDBRatio = 0.3
 func benchAPI(ctx context.Context, o apiOptions, out io.Writer) error {
 	common := o.options
 	common.edge = o.program
-	common.entries, common.rows = 1, nil // check validates these for the cache rows
+	common.entries, common.requests, common.rows = 1, 100, nil // check validates these for the cache rows
 	if err := common.check(); err != nil {
 		return err
 	}
@@ -181,7 +181,7 @@ func apiLine(result Result) string {
 func (o apiOptions) needsProfile(b backend, result Result) bool {
 	switch b.name {
 	case sqliteName:
-		return o.profile || result.Verdict == "short"
+		return o.profileAll || result.Verdict == "short"
 	case mariaDBName:
 		return result.Ratio < minMariaDBRatio
 	}

@@ -59,10 +59,10 @@ func TestParseWrk(t *testing.T) {
 
 func TestParseStat(t *testing.T) {
 	s, err := parseStat([]byte("42 (a) (b c) S 7 42 42 0 -1 4194560 100 0 0 0 250 50 9 9 20 0 4 0 100 1 2 3"))
-	if err != nil || s.Parent != 7 || s.CPU != 3*time.Second {
+	if err != nil || s.Parent != 7 || s.Runnable {
 		t.Errorf("%+v, %v", s, err)
 	}
-	for _, line := range []string{"", "42 (a", "42 (a) S x 42 42 0 -1 4194560 100 0 0 0 250 50", "42 (a) S 7"} {
+	for _, line := range []string{"", "42 (a", "42 (a) S x 42 42 0 -1 4194560 100 0 0 0 250 50", "42 (a) S"} {
 		if s, err := parseStat([]byte(line)); err == nil {
 			t.Errorf("%q: %+v", line, s)
 		}
@@ -208,14 +208,15 @@ func TestOrigin(t *testing.T) {
 }
 
 func TestOptions(t *testing.T) {
-	good := options{duration: time.Second, rounds: 1, loadCore: 1, entries: 1}
+	good := options{duration: time.Second, rounds: 1, loadCore: 1, entries: 1, requests: 100}
 	if err := good.check(); err != nil {
 		t.Error(err)
 	}
 	for flag, change := range map[string]func(*options){
 		"-rows": func(o *options) { o.rows = []string{"2kB"} }, "-peers": func(o *options) { o.peers = []string{"edge"} },
 		"-d": func(o *options) { o.duration = 1500 * time.Millisecond }, "-rounds": func(o *options) { o.rounds = 0 },
-		"-entries": func(o *options) { o.entries = 0 }, "-load-core": func(o *options) { o.loadCore = 0 },
+		"-requests": func(o *options) { o.requests = 0 },
+		"-entries":  func(o *options) { o.entries = 0 }, "-load-core": func(o *options) { o.loadCore = 0 },
 	} {
 		o := good
 		change(&o)
@@ -275,7 +276,8 @@ func TestConfigurations(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: starts the peers")
 	}
-	for _, change := range []setup{{}, {Large: true, Logs: true}, {Memcached: true}, {Redirects: true}} {
+	for _, change := range []setup{{}, {Large: true, Logs: true}, {Memcached: true}, {Redirects: true},
+		{Real: true, Stale: true}} {
 		change.CacheMB = 64
 		dir := t.TempDir()
 		s := &server{setup: change, Dir: dir, Addr: "127.0.0.1:8080", Host: "127.0.0.1", Port: "8080",

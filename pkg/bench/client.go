@@ -120,24 +120,3 @@ func fillRange(ctx context.Context, addr string, row row, from, n int) error {
 	wg.Wait()
 	return context.Cause(ctx)
 }
-
-// preload fills memcached in the format that nginx reads: the key is the target, and the value is the body.
-func preload(socket string, row row, n int) error {
-	conn, err := net.Dial("unix", socket)
-	if err != nil {
-		return err
-	}
-	defer conn.Close()
-	conn.SetDeadline(time.Now().Add(time.Minute))
-	responses := bufio.NewReader(conn)
-	for i := range n {
-		b := body(row.target(i), row.size)
-		if _, err := fmt.Fprintf(conn, "set %s 0 0 %d\r\n%s\r\n", row.target(i), len(b), b); err != nil {
-			return err
-		}
-		if line, err := responses.ReadString('\n'); err != nil || line != "STORED\r\n" {
-			return fmt.Errorf("memcached: set %s: %q, %v", row.target(i), line, err)
-		}
-	}
-	return nil
-}

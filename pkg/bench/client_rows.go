@@ -10,6 +10,9 @@ import (
 // clientsGroup is the value of -rows that selects clientRows and the cleartext rows that they are compared with.
 const clientsGroup = "clients"
 
+// allGroup is the value of -rows that selects every row.
+const allGroup = "all"
+
 // counter in a header value stands for a number that differs in each request.
 const counter = "{n}"
 
@@ -53,9 +56,6 @@ func clientRows() []row {
 		// No peer revalidates at a client's request.
 		{name: "max-age-0", title: "Cache-Control: max-age=0", kind: budget, revalidates: true, goal: 30,
 			headers: []string{"Cache-Control: max-age=0"}, only: []string{floorName}},
-		// HAProxy serves nothing stale, and nginx ignores the Age that makes the response stale.
-		{name: staleRow, title: "a stale response during revalidation", kind: budget, setup: setup{Stale: true},
-			goal: 30, only: []string{"varnish", floorName}},
 		{name: "tls-new", title: "a full TLS handshake for each request", setup: https, reconnect: true, goal: 0.8},
 		{name: "tls-resumed", title: "a resumed TLS handshake for each request", setup: https, reconnect: true,
 			resume: true, goal: 0.8},
@@ -68,6 +68,17 @@ func clientRows() []row {
 
 // selects reports whether -rows includes a row.
 func (o options) selects(r row) bool {
-	inGroup := r.client || slices.Contains([]string{"1kB", "10kB", "304", "500", "logs", "miss", "miss-32"}, r.name)
-	return len(o.rows) == 0 || slices.Contains(o.rows, r.name) || inGroup && slices.Contains(o.rows, clientsGroup)
+	names := []string{r.name, allGroup}
+	if r.kind == traffic {
+		names = append(names, realGroup)
+	}
+	if r.client || slices.Contains([]string{"1kB", "10kB", "304", "500", "logs", "miss-1", "miss-32"}, r.name) {
+		names = append(names, clientsGroup)
+	}
+	return len(o.rows) == 0 || slices.ContainsFunc(o.rows, func(name string) bool { return slices.Contains(names, name) })
+}
+
+// selectsMadeUp reports whether -rows includes a row with made-up bodies.
+func (o options) selectsMadeUp() bool {
+	return slices.ContainsFunc(rows(), func(r row) bool { return r.kind != traffic && o.selects(r) })
 }

@@ -39,7 +39,6 @@ func TestWrongResponsesFailVerification(t *testing.T) {
 	for want, r := range map[string]row{
 		"protocol":       {size: 1000, setup: setup{HTTP2: true}},
 		"instead of 206": {size: 1000, setup: setup{Range: true}},
-		"not stale":      {size: 1000, setup: setup{Stale: true}},
 		"body":           {size: 999},
 	} {
 		w := httptest.NewRecorder()

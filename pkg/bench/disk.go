@@ -62,11 +62,7 @@ func (r *rig) prepareDisk(ctx context.Context, s *server, row row) error {
 		}
 	}
 
-	old := s.processes[0]
-	if err := old.cmd.Process.Kill(); err != nil {
-		return err
-	}
-	r.stop(old)
+	r.kill(s.processes...)
 	s.processes = nil
 
 	began := time.Now()
@@ -83,7 +79,7 @@ func (s *server) poll(ctx context.Context, done func() bool) error {
 	defer cancel()
 
 	for !done() {
-		if err := s.processes[0].exitError(); err != nil {
+		if err := s.processes[len(s.processes)-1].exitError(); err != nil {
 			return err
 		}
 

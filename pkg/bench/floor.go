@@ -35,7 +35,7 @@ func floorMain(args []string) error {
 func floorHandler(row row) http.HandlerFunc {
 	status, text := http.StatusOK, body(row.target(0), row.size)
 	header := http.Header{"Content-Type": {"application/json"}, "Cache-Control": {"public, max-age=86400"},
-		"Etag": {tag(row.target(0))}, "Age": {staleAge}}
+		"Etag": {tag(row.target(0))}, "Age": {"60"}}
 	if row.setup.Range {
 		status, text = http.StatusPartialContent, text[:rangeSize]
 		header.Set("Content-Range", fmt.Sprintf("bytes 0-%d/%d", rangeSize-1, row.size))

@@ -4,13 +4,18 @@
 // api" measures the origin, and "bench load" the loading of dumps. With -baseline, another version of the edge
 // or the origin takes part in the same run.
 //
-// Each server runs alone on one core. The load generator (wrk, h2load or a built-in one) and the origin
-// share another. Each round measures every server once, in rotating order. The report shows medians and ranges.
-// The load generator saturates before the fastest servers do, so servers are compared by CPU time per request.
+// The rows of real traffic are the default; traffic.go measures them. The origin program answers a mix of requests
+// for real genomes. All servers share one core and take turns. Each body is compared with the origin's, and the
+// headers of each response must show the kind of hit or miss that the row is about.
 //
-// Every measurement is verified: hits must not reach the origin, misses must, and bodies must match. Over HTTPS,
-// all servers use one ECDSA P-256 certificate, TLS 1.3, X25519 and AES-128-GCM. Varnish runs behind hitch.
-// Caddy is the peer for HTTP/3 only. It has no cache, so it serves a constant response.
+// The other rows measure protocols and headers with made-up bodies. Each server runs alone on one core. The load
+// generator (wrk, h2load or a built-in one) and the origin share another. Each round measures every server once, in
+// rotating order. Hits must not reach the origin, misses must, and bodies must match. Over HTTPS, all servers use one
+// ECDSA P-256 certificate, TLS 1.3, X25519 and AES-128-GCM. Varnish runs behind hitch. Caddy is the peer for HTTP/3
+// only. It has no cache, so it serves a constant response.
+//
+// The report shows medians and ranges. The load generator saturates before the fastest servers do, so servers are
+// compared by CPU time per request.
 //
 // All servers use loopback and a temporary directory in memory. They are stopped at exit, on Ctrl-C and after
 // -limit.
@@ -33,15 +38,19 @@ import (
 // options are the flags.
 type options struct {
 	edge       string        // path of the binary
+	origin     string        // path of the binary
 	baseline   string        // absolute path of another version's binary, or empty
 	duration   time.Duration // of one measurement, in whole seconds
 	rounds     int
+	requests   int      // in a round of real traffic
+	genomes    string   // folder of real genomes
+	profile    string   // folder for CPU profiles, or empty
 	rows       []string // empty: all
 	peers      []string
 	geoIP      string // path of a database, or empty
 	serverCore int
 	loadCore   int
-	entries    int    // responses to store in the rows memory and disk
+	entries    int    // responses to store in the rows memory and disk-full
 	diskDir    string // parent of the disk caches, or empty
 	out        string
 	keep       bool // keep the temporary directory
@@ -65,17 +74,29 @@ func main() {
 	var rows, peers string
 	var limit time.Duration
 	flag.StringVar(&o.edge, "edge", "bin/edge", "path of the edge binary")
-	flag.Func("baseline", "also measure `DIR`/edge, another version, and print the ratio", o.baselineFlag("edge"))
-	flag.DurationVar(&o.duration, "d", 3*time.Second, "length of one measurement, in whole seconds")
+	flag.StringVar(&o.origin, "origin", "bin/origin", "path of the origin binary")
+	flag.Func("baseline", "also measure `DIR`/edge and DIR/origin, another version, and print the ratio",
+		o.baselineFlag("edge"))
+	flag.StringVar(&o.genomes, "genomes", "../shared/genomes",
+		"`DIR` with the genomes yeast and human-chr22; if it is missing, the sample genome is used")
+	flag.IntVar(&o.requests, "requests", 4000, "different requests in a round of real traffic")
+	flag.BoolFunc("quick", "a few seconds for each row: the same as -rounds 3 -requests 1000 -d 1s", func(string) error {
+		o.rounds, o.requests, o.duration = 3, 1000, time.Second
+		return nil
+	})
+	flag.StringVar(&o.profile, "profile", "", "write CPU profiles of the edge or mirror under real traffic to this "+
+		"`DIR`;\ngo tool pprof DIR/ROW-* adds them up")
+	flag.DurationVar(&o.duration, "d", 3*time.Second, "length of one measurement with made-up bodies, in whole seconds")
 	flag.IntVar(&o.rounds, "rounds", 5, "measurements of each server in each row")
-	flag.StringVar(&rows, "rows", "", "comma-separated rows to measure; the default is all of\n"+strings.Join(rowNames(),
-		",")+"\nthe group "+clientsGroup+" selects 1kB,10kB,304,500,logs,miss,miss-32 and all rows from https on")
+	flag.StringVar(&rows, "rows", realGroup, "comma-separated rows to measure, of\n"+strings.Join(rowNames(), ",")+
+		"\nthe group "+realGroup+" selects the rows up to replay, and "+allGroup+" selects every row;\nthe group "+
+		clientsGroup+" selects 1kB,10kB,304,500,logs,miss-1,miss-32 and all rows from https on")
 	flag.StringVar(&peers, "peers", "haproxy,nginx,varnish,caddy",
 		"servers to compare with; trafficserver is also supported")
 	flag.StringVar(&o.geoIP, "geoip", "", "GeoIP database for the balancer row; the default is a generated one")
 	flag.IntVar(&o.serverCore, "server-core", 0, "core of the server that is measured")
 	flag.IntVar(&o.loadCore, "load-core", 1, "core of the load generator and the origin")
-	flag.IntVar(&o.entries, "entries", 1_000_000, "responses to store in the rows memory and disk")
+	flag.IntVar(&o.entries, "entries", 1_000_000, "responses to store in the rows memory and disk-full")
 	flag.StringVar(&o.diskDir, "disk", "", "keep the caches of the rows with a disk in this `DIR` instead of /dev/shm")
 	flag.StringVar(&o.out, "o", "", "also write the results to this file with .json and .md added")
 	flag.BoolVar(&o.keep, "keep", false, "keep the directory with configurations and logs")
@@ -99,9 +120,10 @@ func words(list string) []string {
 
 // check validates the options.
 func (o options) check() error {
+	names := append([]string{realGroup, clientsGroup, allGroup}, rowNames()...)
 	for _, r := range o.rows {
-		if r != clientsGroup && !slices.Contains(rowNames(), r) {
-			return fmt.Errorf("-rows: unknown row %s; choose from %s, %s", r, clientsGroup, strings.Join(rowNames(), ", "))
+		if !slices.Contains(names, r) {
+			return fmt.Errorf("-rows: unknown row %s; choose from %s", r, strings.Join(names, ", "))
 		}
 	}
 	for _, p := range o.peers {
@@ -114,6 +136,8 @@ func (o options) check() error {
 		return errors.New("-d: wrk counts in whole seconds; write a duration such as 3s")
 	case o.rounds < 1:
 		return errors.New("-rounds: write 1 or more")
+	case o.requests < 100:
+		return errors.New("-requests: write 100 or more")
 	case o.entries < 1:
 		return errors.New("-entries: write 1 or more")
 	case o.serverCore == o.loadCore:
@@ -133,15 +157,26 @@ func bench(ctx context.Context, o options, out io.Writer) error {
 		return err
 	}
 	defer r.close()
-	if err := r.setUpTLS(); err != nil {
-		return err
-	}
-	if err := r.startOrigin(ctx); err != nil {
-		return err
-	}
+
 	report := Report{Machine: r.machine(), Date: time.Now().UTC().Format(time.RFC3339), Duration: o.duration.String(),
-		Rounds: o.rounds}
+		Rounds: o.rounds, Versions: r.versions}
 	fmt.Fprint(out, report.Machine)
+
+	if o.selectsMadeUp() {
+		if err := errors.Join(r.setUpTLS(), r.startOrigin(ctx)); err != nil {
+			return err
+		}
+	}
+	if slices.ContainsFunc(trafficRows(), o.selects) {
+		if err := r.startRealOrigin(ctx); err != nil {
+			return err
+		}
+		defer r.real.aged.Close()
+
+		report.Data = r.real.data
+		fmt.Fprintf(out, "The origin serves %s.\n", report.Data)
+	}
+
 	var failed []string
 	for _, row := range rows() {
 		if !o.selects(row) {

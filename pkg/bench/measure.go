@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"time"
 )
@@ -41,6 +40,12 @@ func (r *rig) measureRow(ctx context.Context, row row) Result {
 	result := Result{Row: row.name, Title: row.title, Goal: row.goal, Stretch: row.stretch, kind: row.kind}
 	if _, ok := r.versions["memcached"]; !ok && row.setup.Memcached {
 		result.Notes = append(result.Notes, "skipped: memcached is not installed")
+		return result
+	}
+	if row.kind == traffic {
+		result.peer = row.peer
+		r.measureTraffic(ctx, row, &result)
+		result.judge()
 		return result
 	}
 	if row.kind == memory {
@@ -143,11 +148,6 @@ func (r *rig) prepare(ctx context.Context, s *server, row row) error {
 		}
 		return s.verifyTargets(ctx, row, n)
 	}
-	if s.Memcached && !isEdge(s.name) {
-		if err := preload(s.Socket, row, n); err != nil {
-			return err
-		}
-	}
 	tick := time.NewTicker(50 * time.Millisecond) // a server may store responses asynchronously
 	defer tick.Stop()
 	var fetches int64
@@ -239,7 +239,7 @@ func (r *rig) measure(ctx context.Context, s *server, row row) (sample, error) {
 		return sample{}, fmt.Errorf("%d of %d requests reached the origin: not all were misses", used.fetches, l.Requests)
 	case row.kind == redirects && isEdge(s.name) && used.sent < l.Requests:
 		return sample{}, fmt.Errorf("%d of %d page loads were redirected", used.sent, l.Requests)
-	case !row.kind.allMiss() && !row.revalidates && used.fetches > l.Requests/hitsPerAllowedMiss(s):
+	case !row.kind.allMiss() && !row.revalidates && used.fetches > 0:
 		return sample{}, fmt.Errorf("%d of %d requests reached the origin: not all were hits", used.fetches, l.Requests)
 	}
 
@@ -264,18 +264,6 @@ func (s *server) logBytes() int64 {
 		return 0
 	}
 	return folderSize(s.Dir)
-}
-
-// hitsPerAllowedMiss returns the number of hits that excuse one miss. A memcached timeout counts as a miss,
-// and timeouts happen occasionally on a shared core.
-func hitsPerAllowedMiss(s *server) int64 {
-	if s.Memcached {
-		return 1000
-	}
-	if s.Stale { // background revalidations
-		return 50
-	}
-	return math.MaxInt64
 }
 
 func micros(d time.Duration) float64 { return float64(d) / float64(time.Microsecond) }

@@ -12,7 +12,6 @@ import (
 	"strconv"
 	"strings"
 	"sync/atomic"
-	"time"
 )
 
 // alphabet holds the characters that JSON need not escape. Bodies use all of them, so that compression gains
@@ -42,14 +41,6 @@ func seed(target string) uint64 {
 	return h.Sum64()
 }
 
-// Responses for staleRow are stale on arrival. Their revalidation is slow, so nearly all requests arrive during one.
-const (
-	staleRow      = "stale"
-	staleLifetime = 1 // seconds
-	staleAge      = "60"
-	staleDelay    = 200 * time.Millisecond
-)
-
 // origin serves /b/SIZE/ANYTHING with a body of that size, cacheable for a day. /count returns the number of
 // those requests.
 type origin struct{ fetches atomic.Int64 }
@@ -70,11 +61,6 @@ func (o *origin) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	o.fetches.Add(1)
 	h.Set("Cache-Control", "public, max-age=86400")
-	if strings.Contains(rest, "/"+staleRow+"/") {
-		h.Set("Cache-Control", fmt.Sprintf("public, max-age=%d, stale-while-revalidate=86400", staleLifetime))
-		h.Set("Age", staleAge)
-		time.Sleep(staleDelay)
-	}
 	h.Set("ETag", tag(r.URL.Path))
 	h.Set("Content-Type", "application/json")
 	if r.Header.Get("If-None-Match") == tag(r.URL.Path) {

@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 // tick is the unit of CPU times in /proc: USER_HZ is 100 on every Linux.
@@ -18,23 +20,21 @@ const tick = 10 * time.Millisecond
 
 // stat holds the needed fields of /proc/PID/stat.
 type stat struct {
-	Parent int
-	CPU    time.Duration // utime and stime
+	Parent   int
+	Runnable bool // it runs, or waits for a core or a disk
 }
 
 func parseStat(line []byte) (stat, error) {
 	_, rest, ok := cutLast(line, ") ") // the name in parentheses may hold anything
 	f := strings.Fields(string(rest))
-	if !ok || len(f) < 13 {
+	if !ok || len(f) < 2 {
 		return stat{}, fmt.Errorf("malformed /proc/PID/stat: %q", line)
 	}
 	parent, err := strconv.Atoi(f[1])
-	user, uerr := strconv.ParseInt(f[11], 10, 64)
-	system, serr := strconv.ParseInt(f[12], 10, 64)
-	if err != nil || uerr != nil || serr != nil {
+	if err != nil {
 		return stat{}, fmt.Errorf("malformed /proc/PID/stat: %q", line)
 	}
-	return stat{parent, time.Duration(user+system) * tick}, nil
+	return stat{parent, f[0] == "R" || f[0] == "D"}, nil
 }
 
 func cutLast(b []byte, sep string) (before, after []byte, found bool) {
@@ -73,13 +73,28 @@ func processTree(roots []int) []int {
 // cpuTime returns the total CPU time of processes. It fails if one has exited, because its time is lost.
 func cpuTime(pids []int) (sum time.Duration, err error) {
 	for _, pid := range pids {
-		s, err := readStat(pid)
-		if err != nil {
-			return 0, err
+		var t unix.Timespec
+		clock := int32(^pid<<3 | 2) // as clock_getcpuclockid(3) computes it; /proc counts only hundredths of a second
+		if err := unix.ClockGettime(clock, &t); err != nil {
+			return 0, fmt.Errorf("CPU time of process %d: %w", pid, err)
 		}
-		sum += s.CPU
+		sum += time.Duration(t.Nano())
 	}
 	return sum, nil
+}
+
+// runnable reports whether a thread of the processes has work to do.
+func runnable(pids []int) bool {
+	for _, pid := range pids {
+		threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", pid))
+		for _, file := range threads {
+			line, _ := os.ReadFile(file) // the thread may have exited
+			if s, err := parseStat(line); err == nil && s.Runnable {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // coreTime is how long a core was busy since the machine started.

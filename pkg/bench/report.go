@@ -20,6 +20,8 @@ type Report struct {
 	Date     string
 	Duration string // of one measurement
 	Rounds   int
+	Data     string            `json:",omitempty"` // what the origin of real traffic serves
+	Versions map[string]string `json:",omitempty"`
 	Rows     []Result
 }
 
@@ -37,6 +39,7 @@ type Result struct {
 	Baseline   *Change `json:",omitempty"`
 	Notes      []string
 	kind       kind
+	peer       string // that real traffic is compared with
 }
 
 // ServerResult holds the measurements of one server in one row.
@@ -54,6 +57,8 @@ type sample struct {
 	Late      float64 `json:",omitempty"` // p99 of the generator's own lateness
 	Others    float64 // share of the server's core that other processes used
 	Fetches   float64 `json:",omitempty"` // requests to the origin per response
+	OriginCPU float64 `json:",omitempty"` // the origin's part of CPU, in a replay
+	Hits      float64 `json:",omitempty"` // share of the responses, in a replay
 	Bytes     float64 `json:",omitempty"` // memory for each stored response
 	Counted   float64 `json:",omitempty"` // the same, by the server's own count
 	Lost      float64 `json:",omitempty"` // share of stored responses that were evicted
@@ -121,6 +126,9 @@ func (r *Result) judge() {
 	r.Baseline = compareVersions(edge, r.server(baselineName), r.kind)
 	value := func(s ServerResult) float64 { return s.median(cpu).Mid }
 	switch r.kind {
+	case traffic:
+		r.judgeTraffic()
+		return
 	case misses:
 		direct := r.server(originName)
 		if direct == nil || len(direct.Samples) == 0 {

@@ -34,6 +34,7 @@ type rig struct {
 	self, wrk string // paths of the binaries
 	dir       string
 	origin    string            // address
+	real      *realOrigin       // nil without rows of real traffic
 	installed []string          // server names, starting with the edge
 	versions  map[string]string // by server name
 	running   []*process
@@ -49,14 +50,22 @@ func newRig(ctx context.Context, o options, out io.Writer) (*rig, error) {
 	if r.o.edge, err = filepath.Abs(o.edge); err != nil {
 		return nil, err
 	}
-	for name, hint := range map[string]string{"wrk": "apt-get install wrk", "taskset": "apt-get install util-linux"} {
-		if _, err := exec.LookPath(name); err != nil {
-			return nil, fmt.Errorf("%s is not installed; on Debian and Ubuntu: %s", name, hint)
-		}
-	}
-	if r.wrk, err = exec.LookPath("wrk"); err != nil {
+	if r.o.origin, err = filepath.Abs(o.origin); err != nil {
 		return nil, err
 	}
+	if _, err := exec.LookPath("taskset"); err != nil {
+		return nil, errors.New("taskset is not installed; on Debian and Ubuntu: apt-get install util-linux")
+	}
+
+	helpers := []string{"memcached"}
+	peers := slices.DeleteFunc(slices.Clone(o.peers), func(name string) bool { return labels[name] == "" })
+	if o.selectsMadeUp() {
+		helpers, peers = append(helpers, "hitch", "h2load"), o.peers
+		if r.wrk, err = exec.LookPath("wrk"); err != nil {
+			return nil, errors.New("wrk is not installed; on Debian and Ubuntu: apt-get install wrk")
+		}
+	}
+
 	for _, core := range []int{o.serverCore, o.loadCore} {
 		if _, err := coreTime(core); err != nil {
 			return nil, fmt.Errorf("%w; see -server-core and -load-core", err)
@@ -64,7 +73,7 @@ func newRig(ctx context.Context, o options, out io.Writer) (*rig, error) {
 	}
 	all := programs()
 	var missing []string
-	for _, name := range slices.Concat(o.edges(), []string{"memcached", "hitch", "h2load"}, o.peers) {
+	for _, name := range slices.Concat(o.edges(), helpers, peers) {
 		p := all[name]
 		binary := p.binary
 		if isEdge(name) {

@@ -2,7 +2,10 @@
 
 package main
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // kind is what a row measures.
 type kind int
@@ -16,6 +19,7 @@ const (
 	budget                // server CPU time for each request, with a goal in µs
 	missCost              // server CPU time for each miss, by wrk
 	diskHits              // server CPU time for each hit on disk, by wrk
+	traffic               // server CPU time for each request of real traffic
 )
 
 // allMiss reports whether every request must reach the origin.
@@ -36,6 +40,8 @@ type row struct {
 	goal    float64
 	stretch float64 // a second, higher goal, or 0
 
+	scenario // of real traffic
+
 	client      bool     // one of clientRows
 	headers     []string // request headers, as "Name: value"
 	revalidates bool     // every request may reach the origin
@@ -45,9 +51,12 @@ type row struct {
 
 // setup holds the server settings of a row.
 type setup struct {
+	Real      bool // the origin program answers, and the edge uses its catalogue
+	Repeats   bool // real traffic asks for the same responses many times
+	Mirror    bool // origin serve --upstream takes the place of the edge
 	Large     bool // bodies of 64 kB and more
 	Logs      bool // each server writes its access log
-	Memcached bool // memcached is the only store
+	Memcached bool // memcached is a tier, and nginx's only store
 	CacheMB   int  // capacity
 	DiskMB    int  // capacity on disk; 0 without a disk tier
 	Redirects bool // another region is nearer to every client
@@ -68,7 +77,7 @@ func rows() []row {
 		change(&s)
 		return s
 	}
-	return append([]row{
+	return slices.Concat(trafficRows(), []row{
 		{name: "1kB", title: "hits, 1 kB, one key", size: 1000, conns: 32, setup: ordinary, goal: 1.2},
 		{name: "10kB", title: "hits, 10 kB, one key", size: 10_000, conns: 32, setup: ordinary, goal: 1.1},
 		{name: "100kB", title: "hits, 100 kB, one key", size: 100_000, conns: 32,
@@ -77,16 +86,13 @@ func rows() []row {
 			conns: 32, setup: ordinary, goal: 1.1},
 		{name: "304", title: "If-None-Match, answered 304", size: 1000, conns: 32, tagged: true, setup: ordinary, goal: 1.1},
 		{name: "500", title: "hits, 1 kB, 500 connections", size: 1000, conns: 500, setup: ordinary, goal: 1.2},
-		{name: "memcached", title: "hits, 1 kB, Zipf over 1000 keys, from memcached alone, its CPU time included",
-			size: 1000, keys: 1000, conns: 32,
-			setup: with(func(s *setup) { s.Memcached = true }), only: []string{"nginx"}, goal: 0.8},
 		{name: "zipf-disk", title: "the row zipf with a disk tier below the memory", size: 1000, keys: zipfKeys,
 			conns: 32, setup: with(func(s *setup) { s.DiskMB = 1024 }), only: []string{"nginx"}, goal: 1.1},
-		{name: "disk", kind: diskHits, size: 1000, conns: 32, only: []string{"nginx"}, goal: 1.5}, // see withEntries
+		{name: "disk-full", kind: diskHits, size: 1000, conns: 32, only: []string{"nginx"}, goal: 1.5}, // see withEntries
 		{name: "logs", title: "hits, 1 kB, access logs on", size: 1000, conns: 32, setup: with(func(s *setup) {
 			s.Logs = true
 		}), goal: 1.2},
-		{name: "miss", title: "misses, 1 kB, 1 connection", kind: misses, size: 1000, conns: 1, setup: ordinary,
+		{name: "miss-1", title: "misses, 1 kB, 1 connection", kind: misses, size: 1000, conns: 1, setup: ordinary,
 			only: []string{"nginx"}, goal: 1.2},
 		{name: "miss-4", title: "misses, 1 kB, 4 connections", kind: misses, size: 1000, conns: 4, setup: ordinary,
 			only: []string{"nginx"}, goal: 1.2},
@@ -107,7 +113,7 @@ func rows() []row {
 		{name: "redirect-same", title: "page loads sent to another region, all for one target", kind: redirects, keys: 1,
 			conns: 32,
 			setup: with(func(s *setup) { s.Redirects = true }), only: []string{constant, bare}, goal: 0.9},
-	}, clientRows()...)
+	}, clientRows())
 }
 
 func rowNames() (names []string) {

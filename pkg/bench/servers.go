@@ -90,7 +90,7 @@ type server struct {
 
 // startServer starts a server for a row. The caller must call stopServer, even after an error.
 func (r *rig) startServer(ctx context.Context, name string, row row) (*server, error) {
-	s := &server{name: name, setup: row.setup, Node: "bench-1", Region: "bench", Origin: r.origin,
+	s := &server{name: name, setup: row.setup, Node: "bench-1", Region: "bench", Origin: r.originOf(row),
 		Dir: filepath.Join(r.dir, row.name+"-"+name), Root: os.Geteuid() == 0, row: row, Cert: r.certFile()}
 	err := os.Mkdir(s.Dir, 0o755)
 	addresses := []*string{&s.Addr, &s.Admin, &s.TLSAddr}
@@ -112,7 +112,7 @@ func (r *rig) startServer(ctx context.Context, name string, row row) (*server, e
 		return s, err
 	}
 	s.KeptOpen = s.Files - min(s.Files/2, 13000) // the rest are for connections
-	if s.row.kind == diskHits {
+	if s.row.kind == diskHits || (s.Real && !s.Repeats) {
 		s.KeptOpen = 0 // few requests would find their file open
 	}
 	if s.DiskMB > 0 {
@@ -202,6 +202,9 @@ func (s *server) startMemcached(ctx context.Context, r *rig) error {
 }
 
 func startEdge(_ context.Context, r *rig, s *server) (err error) {
+	if s.Mirror {
+		return startMirror(r, s)
+	}
 	if s.Balancer {
 		s.GeoIP, err = r.geoDatabase()
 		if err != nil {
@@ -226,6 +229,16 @@ func startEdge(_ context.Context, r *rig, s *server) (err error) {
 	return s.run(r, r.binary(s.name), "serve", "--config", filepath.Join(s.Dir, "edge.yaml"))
 }
 
+// startMirror starts the origin program of the current version or of the baseline, as a mirror.
+func startMirror(r *rig, s *server) error {
+	program := r.o.origin
+	if s.name == baselineName {
+		program = filepath.Join(filepath.Dir(r.o.baseline), "origin")
+	}
+	return s.run(r, program, "serve", "--listen", s.Addr, "--admin", s.Admin, "--upstream", "http://"+s.Origin,
+		"--cache-dir", s.Disk, "--upstream-per-second", "100000", "--upstream-combine=false")
+}
+
 func startHAProxy(_ context.Context, r *rig, s *server) error {
 	file := filepath.Join(s.Dir, "haproxy.cfg")
 	if err := write(file, "haproxy.cfg", s); err != nil {
@@ -240,7 +253,7 @@ func startNginx(_ context.Context, r *rig, s *server) error {
 		return err
 	}
 	s.folders = append(s.folders, filepath.Join(s.Dir, "cache"))
-	return s.run(r, "nginx", "-p", s.Dir, "-c", file)
+	return s.run(r, "nginx", "-e", "stderr", "-p", s.Dir, "-c", file)
 }
 
 func startVarnish(ctx context.Context, r *rig, s *server) error {

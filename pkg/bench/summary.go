@@ -8,10 +8,30 @@ import (
 	"strings"
 )
 
-// summary returns a Markdown table of all rows.
+// summary returns Markdown tables of all rows: one for real traffic, and one for made-up bodies.
 func (r Report) summary() string {
-	var names []string
+	var real, madeUp []Result
 	for _, row := range r.Rows {
+		if row.kind == traffic {
+			real = append(real, row)
+		} else {
+			madeUp = append(madeUp, row)
+		}
+	}
+
+	var tables []string
+	if len(real) > 0 {
+		tables = append(tables, r.trafficTable(real))
+	}
+	if len(madeUp) > 0 {
+		tables = append(tables, madeUpTable(madeUp))
+	}
+	return strings.Join(tables, "\n")
+}
+
+func madeUpTable(rows []Result) string {
+	var names []string
+	for _, row := range rows {
 		for _, s := range row.Servers {
 			if s.Server != originName && !slices.Contains(names, s.Server) {
 				names = append(names, s.Server)
@@ -22,7 +42,7 @@ func (r Report) summary() string {
 	b.WriteString("Medians in µs of server CPU time per request, unless the row names another measure.\n\n")
 	fmt.Fprintf(&b, "| row | %s | ratio | goal | met |\n|---|%s---|---|---|\n", strings.Join(names, " | "),
 		strings.Repeat("---:|", len(names)))
-	for _, row := range r.Rows {
+	for _, row := range rows {
 		line := func(measure string, value func(sample) float64, ratio float64) {
 			cells := []string{"`" + row.Row + "`: " + row.Title + measure}
 			for _, name := range names {

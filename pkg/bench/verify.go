@@ -69,7 +69,6 @@ func (r row) checkResponse(resp *http.Response, target string) error {
 	if r.setup.Range {
 		status, want = http.StatusPartialContent, want[:rangeSize]
 	}
-	age, _ := strconv.Atoi(resp.Header.Get("Age"))
 	got, err := decodedBody(resp)
 	switch {
 	case err != nil:
@@ -80,8 +79,6 @@ func (r row) checkResponse(resp *http.Response, target string) error {
 		return fmt.Errorf("status %d instead of %d", resp.StatusCode, status)
 	case !bytes.Equal(got, want):
 		return fmt.Errorf("a body of %d bytes that is not the origin's", len(got))
-	case r.setup.Stale && age <= staleLifetime:
-		return fmt.Errorf("the response is not stale: Age is %d", age)
 	}
 	return nil
 }

@@ -6,8 +6,8 @@ listen: {http: {{.Addr}}{{if .TLS}}, https: {listen: {{.TLSAddr}}, cert_file: {{
 admin: {listen: {{.Admin}}}
 advertise: http://{{.Addr}}
 origins: [http://{{.Origin}}]
-catalogue: none
-cache: {memory: {{if .Memcached}}"0"{{else}}{{.CacheMB}}MiB{{end}}, memcached: [{{if .Memcached}}{{.Socket}}{{end}}]
+catalogue: {{if .Real}}auto{{else}}none{{end}}
+cache: {memory: {{.CacheMB}}MiB, memcached: [{{if .Memcached}}{{.Socket}}{{end}}]
 {{- if .DiskMB}}, disk: {{.Disk}}, disk_size: {{.DiskMB}}MiB{{end}}}
 gossip: {listen: "{{.Gossip}}", join: [{{.Join}}]}
 access_log: {{.Logs}}
