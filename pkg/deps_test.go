@@ -86,7 +86,7 @@ cachekey: apispec github.com/go-json-experiment/json
 internal/elements: apispec respond store github.com/go-json-experiment/json
 store/...: rendezvous writefile github.com/bradfitz/gomemcache github.com/maypok86/otter/v2 github.com/sony/gobreaker/v2
 	github.com/klauspost/compress golang.org/x/sys
-respond: rfc9111 store apispec github.com/klauspost/compress github.com/andybalholm/brotli
+respond: rfc9111 store apispec github.com/klauspost/compress
 fetch: internal/rawio tracing vouch internal/signature
 lane: internal/rawio internal/spill rfc9111
 lane/h2: lane golang.org/x/net/http2 golang.org/x/net/http/httpguts

@@ -13,7 +13,7 @@ ARG GOPROXY=https://proxy.golang.org,direct
 COPY go.mod go.sum ./
 RUN go mod download
 RUN go build net/http github.com/prometheus/client_golang/prometheus/promhttp github.com/maypok86/otter/v2 \
-    github.com/klauspost/compress/zstd github.com/andybalholm/brotli github.com/go-chi/chi/v5 github.com/spf13/cobra
+    github.com/klauspost/compress/zstd github.com/klauspost/compress/gzip github.com/go-chi/chi/v5 github.com/spf13/cobra
 RUN go build github.com/hashicorp/memberlist github.com/miekg/dns github.com/oschwald/geoip2-golang/v2 go.yaml.in/yaml/v4 \
     github.com/caddyserver/certmagic github.com/quic-go/quic-go/http3 go.opentelemetry.io/otel/sdk/trace
 

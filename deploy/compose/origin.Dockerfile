@@ -12,7 +12,7 @@ ARG GOPROXY=https://proxy.golang.org,direct
 COPY go.mod go.sum ./
 RUN go mod download
 RUN go build net/http github.com/prometheus/client_golang/prometheus/promhttp github.com/maypok86/otter/v2 \
-    github.com/klauspost/compress/zstd github.com/andybalholm/brotli github.com/go-chi/chi/v5 github.com/spf13/cobra
+    github.com/klauspost/compress/zstd github.com/klauspost/compress/gzip github.com/go-chi/chi/v5 github.com/spf13/cobra
 RUN go build modernc.org/sqlite
 
 COPY LICENSE deploy/package/licenses.sh ./

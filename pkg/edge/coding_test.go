@@ -90,7 +90,7 @@ func TestOneFetchForAllCodings(t *testing.T) {
 		for _, accepted := range []string{"identity", "gzip", "br", "gzip, deflate, br", "zstd", "", "gzip;q=0.5", "*",
 			"deflate"} {
 			w := s.request("GET", "/a", "", "Accept-Encoding", accepted)
-			if got, ok := contentOf(w, accepted); !ok || got != content && w.Header().Get("Content-Encoding") != "br" {
+			if got, ok := contentOf(w, accepted); !ok || got != content {
 				t.Errorf("%s, Accept-Encoding %q: %.40q %v", name, accepted, got, w.Header())
 			}
 		}

@@ -269,7 +269,7 @@ func TestSiblingsPlain(t *testing.T) {
 	})
 	for i := range 20 {
 		for _, node := range []string{"asia-1", "asia-2"} {
-			for _, coding := range []string{"gzip", "br", "zstd"} {
+			for _, coding := range []string{"gzip", "zstd"} {
 				for _, language := range []string{"en", "de"} {
 					w := f.request(node, "GET", fmt.Sprintf("/a%d", i), "", "Accept-Encoding", coding, "Accept-Language", language)
 					if w.Code != 200 || w.Header().Get("Content-Encoding") != coding {

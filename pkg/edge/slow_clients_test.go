@@ -212,7 +212,7 @@ func TestPausedClientsHoldLittleMemory(t *testing.T) {
 				liveHeap()
 				return liveHeap()
 			}
-			store.NewBody(text).Zstd() // the shared encoder allocates its tables
+			store.NewBody(text).Gzip() // the pooled writer allocates its tables
 			before := unpooledHeap()
 
 			var last *pausedClient

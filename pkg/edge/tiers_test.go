@@ -106,8 +106,8 @@ func TestForgedBody(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if i := strings.Index(string(it.Value), "\x28\xb5\x2f\xfd"); i > 0 { // the start of a zstd frame
-			copy(it.Value[i+6:], "forged by somebody")
+		if i := strings.Index(string(it.Value), "\x1f\x8b\x08"); i > 0 { // the start of a gzip member
+			copy(it.Value[i+12:], "forged by somebody")
 			sum := len(it.Value) - 4
 			binary.BigEndian.PutUint32(it.Value[sum:], crc32.Checksum(it.Value[:sum], crc32.MakeTable(crc32.Castagnoli)))
 			if err := raw.Set(&memcache.Item{Key: name, Value: it.Value}); err != nil {

@@ -3,8 +3,6 @@ package respond
 import (
 	"net/http"
 	"strconv"
-
-	"mirrornet/pkg/rfc9111"
 )
 
 // Begin writes the header of s for a body that the caller streams. length is the body length, or -1 if unknown. Headers
@@ -15,7 +13,7 @@ func Begin(w http.ResponseWriter, r *http.Request, s Source, length int64, extra
 	a := response{w: w, r: r, h: w.Header(), status: s.Status}
 	a.setHeader(s.Header, extra, o)
 	a.tag, _, _ = scanTag(a.h.Get("Etag"))
-	if a.h.Get("Content-Encoding") == "" && compressible(a.h.Get("Content-Type")) && !rfc9111.NoTransform(a.h) {
+	if codable(a.h) {
 		a.vary("Accept-Encoding") // the coding is negotiated once the response is stored
 	}
 	if a.status == http.StatusOK && (r.Method == http.MethodGet || r.Method == http.MethodHead) {

@@ -3,12 +3,10 @@ package respond
 import (
 	"io"
 	"net/http"
+	"sync"
 
-	"github.com/andybalholm/brotli"
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
-
-	"mirrornet/pkg/rfc9111"
 )
 
 // BeginCoded is like [Begin] for a body of unknown length, and compresses it in the client's preferred coding. s must
@@ -18,11 +16,9 @@ import (
 func BeginCoded(w http.ResponseWriter, r *http.Request, s Source, extra http.Header, o Options) (body io.WriteCloser,
 	done bool) {
 	coding := ""
-	if h := w.Header(); h.Get("Content-Encoding") == "" && compressible(h.Get("Content-Type")) && !rfc9111.NoTransform(h) {
-		(&response{h: h}).vary("Accept-Encoding")
-		if !rfc9111.NoTransform(r.Header) {
-			coding = chooseCoding(r.Header["Accept-Encoding"])
-		}
+	if codable(w.Header()) {
+		(&response{h: w.Header()}).vary("Accept-Encoding")
+		coding = chooseCoding(r.Header, "")
 	}
 	if coding != "" {
 		w.Header().Set("Content-Encoding", coding)
@@ -30,22 +26,26 @@ func BeginCoded(w http.ResponseWriter, r *http.Request, s Source, extra http.Hea
 	if Begin(w, r, s, -1, extra, o) {
 		return nil, true
 	}
+	return newCoder(coding, w), false
+}
+
+// gzipWriters are pooled because each allocates several hundred kilobytes.
+var gzipWriters = sync.Pool{New: func() any { w, _ := gzip.NewWriterLevel(nil, 5); return w }}
+
+// newCoder returns a writer that encodes to w. The coding may be "".
+func newCoder(coding string, w io.Writer) io.WriteCloser {
 	switch coding {
 	case codingZstd:
 		// NewWriter fails only for invalid options.
 		z, _ := zstd.NewWriter(w, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1),
 			zstd.WithWindowSize(streamWindow), zstd.WithLowerEncoderMem(true))
-		return z, false
-	case codingBrotli:
-		b := brotliWriters.Get().(*brotli.Writer)
-		b.Reset(w)
-		return pooled{b, func() { brotliWriters.Put(b) }}, false
+		return z
 	case codingGzip:
 		g := gzipWriters.Get().(*gzip.Writer)
 		g.Reset(w)
-		return pooled{g, func() { gzipWriters.Put(g) }}, false
+		return pooled{g, func() { g.Reset(nil); gzipWriters.Put(g) }}
 	}
-	return pooled{nopCloser{w}, func() {}}, false
+	return pooled{nopCloser{w}, func() {}}
 }
 
 // streamWindow is the zstd window size, which bounds the encoder's memory.

@@ -2,63 +2,63 @@ package respond
 
 import (
 	"bytes"
-	"io"
 	"net/http"
 	"strconv"
 	"strings"
 	"sync"
 
-	"github.com/andybalholm/brotli"
-	"github.com/klauspost/compress/gzip"
-
 	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/store"
 )
 
-// Content codings, in order of preference.
+// Content codings.
 const (
-	codingZstd   = "zstd"
-	codingBrotli = "br"
-	codingGzip   = "gzip"
+	codingGzip = "gzip"
+	codingZstd = "zstd"
 )
 
-func isCoding(s string) bool { return s == codingZstd || s == codingBrotli || s == codingGzip }
-
-// minCompress is the minimum body length that is worth compressing.
-const minCompress = 256
+// isCoding reports whether s is the suffix of a coding's entity tag. Clients may hold tags of older nodes that sent br.
+func isCoding(s string) bool { return s == codingGzip || s == codingZstd || s == "br" }
 
 // negotiate chooses the content coding of a full response and adds Accept-Encoding to Vary.
 func (a *response) negotiate() {
-	// ranges are never re-encoded
-	if a.body.Len() < minCompress || !bodyAllowed(a.status) || a.status == http.StatusPartialContent ||
-		a.h.Get("Content-Encoding") != "" ||
-		!compressible(a.h.Get("Content-Type")) || rfc9111.NoTransform(a.h) {
+	partial := a.status == http.StatusPartialContent // ranges are never re-encoded
+	if a.body.Len() < store.CompressFrom || !bodyAllowed(a.status) || partial || !codable(a.h) {
 		return
 	}
+
 	a.vary("Accept-Encoding")
-	if !rfc9111.NoTransform(a.r.Header) {
-		a.coding = chooseCoding(a.r.Header["Accept-Encoding"])
-	}
+	a.coding = chooseCoding(a.r.Header, a.body.Coding())
 }
 
-// chooseCoding returns the coding with the highest weight, or "" for identity (RFC 9110 §12.5.3). Ties go to the
-// preferred coding, and invalid members are skipped. If no coding is acceptable, it chooses identity. "*" stands only
-// for gzip, which every client can decode.
-func chooseCoding(lines []string) string {
-	const unset = -1
+// codable reports whether a response with header h may be compressed.
+func codable(h http.Header) bool {
+	return first(h, "Content-Encoding") == "" && compressible(first(h, "Content-Type")) && !rfc9111.NoTransform(h)
+}
+
+// chooseCoding returns the coding for a request, or "" for identity (RFC 9110 §12.5.3). A coding is acceptable unless it
+// weighs nothing or less than identity. The stored coding wins if it is acceptable. Otherwise the higher weight wins, and
+// zstd wins a tie because it is faster. Invalid members are skipped. "*" stands only for gzip, which every client can
+// decode.
+func chooseCoding(request http.Header, stored string) string {
+	if rfc9111.NoTransform(request) {
+		return ""
+	}
+
 	// Weights are in thousandths. If identity is not listed, it has the lowest priority.
-	zstdQ, brQ, gzipQ, identityQ, anyQ := unset, unset, unset, unset, unset
-	for _, line := range lines {
+	const unset = -1
+	zstdQ, gzipQ, identityQ, anyQ := unset, unset, unset, unset
+	for _, line := range request["Accept-Encoding"] {
 		for member := range strings.SplitSeq(line, ",") {
 			name, params, _ := strings.Cut(member, ";")
 			q, ok := weight(params)
 			if !ok {
 				continue
 			}
-			switch strings.ToLower(strings.Trim(name, " \t")) {
+
+			switch strings.ToLower(strings.TrimSpace(name)) {
 			case codingZstd:
 				zstdQ = q
-			case codingBrotli:
-				brQ = q
 			case codingGzip, "x-gzip":
 				gzipQ = q
 			case "identity":
@@ -71,20 +71,25 @@ func chooseCoding(lines []string) string {
 	if gzipQ == unset {
 		gzipQ = anyQ
 	}
-	best, coding := max(identityQ, 0), ""
-	for _, c := range []struct {
-		name string
-		q    int
-	}{{codingGzip, gzipQ}, {codingBrotli, brQ}, {codingZstd, zstdQ}} {
-		if c.q > 0 && c.q >= best {
-			best, coding = c.q, c.name
-		}
+
+	least := max(identityQ, 1)
+	switch {
+	case stored == codingGzip && gzipQ >= least, stored == codingZstd && zstdQ >= least:
+		return stored
+	case zstdQ >= max(gzipQ, least):
+		return codingZstd
+	case gzipQ >= least:
+		return codingGzip
 	}
-	return coding
+	return ""
 }
 
 // weight parses the q parameter in thousandths. The default is 1000. It returns false if the value is invalid.
 func weight(params string) (int, bool) {
+	if params == "" {
+		return 1000, true
+	}
+
 	for p := range strings.SplitSeq(params, ";") {
 		name, value, _ := strings.Cut(p, "=")
 		if !strings.EqualFold(strings.Trim(name, " \t"), "q") {
@@ -124,12 +129,7 @@ func mediaType(contentType string) string {
 	return strings.ToLower(strings.TrimSpace(t))
 }
 
-var (
-	buffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
-
-	brotliWriters = sync.Pool{New: func() any { return brotli.NewWriterLevel(nil, 4) }}
-	gzipWriters   = sync.Pool{New: func() any { w, _ := gzip.NewWriterLevel(nil, 5); return w }}
-)
+var buffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 
 // maxPooled is the largest buffer that is returned to the pool.
 const maxPooled = 1 << 20
@@ -141,25 +141,4 @@ func putBuffer(b *bytes.Buffer) {
 		b.Reset()
 		buffers.Put(b)
 	}
-}
-
-// encode compresses body into an empty buffer with brotli or gzip. Writes to a buffer cannot fail.
-func encode(to *bytes.Buffer, coding string, body []byte) {
-	w, release := coderOf(coding, to)
-	defer release()
-	_, _ = w.Write(body)
-	_ = w.Close()
-}
-
-// coderOf returns a brotli or gzip writer that is valid until release is called. Writers are pooled because each
-// allocates several hundred kilobytes.
-func coderOf(coding string, to io.Writer) (w io.WriteCloser, release func()) {
-	if coding == codingBrotli {
-		w := brotliWriters.Get().(*brotli.Writer)
-		w.Reset(to)
-		return w, func() { w.Reset(nil); brotliWriters.Put(w) }
-	}
-	g := gzipWriters.Get().(*gzip.Writer)
-	g.Reset(to)
-	return g, func() { g.Reset(nil); gzipWriters.Put(g) }
 }

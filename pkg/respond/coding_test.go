@@ -2,21 +2,22 @@ package respond
 
 import (
 	"bytes"
+	"crypto/rand"
+	"net/http/httptest"
 	"testing"
-
-	"github.com/klauspost/compress/zstd"
 
 	"mirrornet/pkg/store"
 )
 
 func TestCodings_RFC9110_12_5_3(t *testing.T) {
 	for ae, want := range map[string]string{
-		"zstd, br, gzip": "zstd", "gzip, br": "br", "gzip": "gzip", "GZIP": "gzip", "x-gzip": "gzip",
+		"zstd, br, gzip": "gzip", "gzip, br": "gzip", "gzip": "gzip", "GZIP": "gzip", "x-gzip": "gzip",
 		"": "", "deflate": "", "identity": "", "*": "gzip", "br;q=0.1, *": "gzip", "*;q=0": "",
-		"zstd;q=0.5, gzip": "gzip", "zstd;q=0.5, gzip;q=0.5": "zstd", "zstd;q=0": "", "zstd;q=0.000, br;q=0.001": "br",
+		"zstd;q=0.5, gzip": "gzip", "zstd, gzip;q=0.5": "gzip", "zstd;q=0": "", "gzip;q=0.000, zstd;q=0.001": "zstd",
+		"br": "", "zstd": "zstd", "zstd, identity;q=0.7, gzip;q=0.5": "zstd",
 		"gzip;q=0.5, identity": "", "gzip;q=0.5, identity;q=0.5": "gzip", "identity;q=0": "",
 		"identity;q=0, gzip;q=0.1": "gzip",
-		"gzip;q=2":                 "", "gzip;q=x, br;q=0.2": "br", "gzip;q=0.1234": "", "gzip;q=1.001": "",
+		"gzip;q=2":                 "", "gzip;q=x, zstd;q=0.2": "zstd", "gzip;q=0.1234": "", "gzip;q=1.001": "",
 		"gzip ; Q=1.000": "gzip",
 		"gzip;a=b;q=0":   "",
 	} {
@@ -39,50 +40,70 @@ func TestCodings_RFC9110_12_5_3(t *testing.T) {
 			t.Errorf("%q: another body", ae)
 		}
 	}
-	if w := write(t, request("GET", "Accept-Encoding: gzip;q=0.2", "Accept-Encoding: br"), stored(large), nil,
-		Options{}); w.Header().Get("Content-Encoding") != "br" {
+	if w := write(t, request("GET", "Accept-Encoding: br", "Accept-Encoding: gzip"), stored(large), nil,
+		Options{}); w.Header().Get("Content-Encoding") != "gzip" {
 		t.Error("lines are not joined")
 	}
 }
 
-// A client that accepts zstd gets the stored bytes without recompression.
+// A client gets the stored bytes if it accepts their coding, and the right content in any case.
 func TestStoredFormIsSent(t *testing.T) {
-	s := stored(large)
-	s.Body = keptBody(t, s)
-	if _, plain := s.Body.Plain(); plain {
-		t.Fatal("the body was stored uncompressed")
-	}
-	frame, _ := s.Body.Zstd()
-	w := write(t, request("GET", "Accept-Encoding: zstd"), s, nil, Options{})
-	if !bytes.Equal(w.Body.Bytes(), frame) || w.Header().Get("ETag") != `"abc-zstd"` {
-		t.Errorf("%v", w.Header())
-	}
-	var h zstd.Header
-	if err := h.Decode(frame); err != nil || h.FrameContentSize != uint64(len(large)) || h.WindowSize > 8<<20 {
-		t.Errorf("%+v %v", h, err)
+	for _, content := range [][]byte{large, bytes.Repeat(large, 1+longBody/len(large))} {
+		s := stored(content)
+		older, err := store.Unmarshal(store.Marshal(&store.Response{Body: s.Body}))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		current := keptBody(t, s)
+		member, _ := current.Gzip()
+		frame, _ := older.Body.Zstd()
+
+		for _, c := range []struct {
+			body           store.Body
+			accept, coding string
+			exactly        []byte
+		}{
+			{current, "gzip, deflate, br, zstd", "gzip", member},
+			{current, "zstd", "zstd", nil},
+			{current, "br", "", content},
+			{older.Body, "gzip, deflate, br, zstd", "zstd", frame},
+			{older.Body, "gzip", "gzip", nil},
+			{older.Body, "", "", content},
+		} {
+			s.Body = c.body
+			w := httptest.NewRecorder()
+			if _, _, err := Write(w, request("GET", "Accept-Encoding: "+c.accept), s, nil, Options{}); err != nil {
+				t.Fatal(err)
+			}
+
+			got := w.Body.Bytes()
+			recoded := c.exactly != nil && !bytes.Equal(got, c.exactly)
+			if w.Header().Get("Content-Encoding") != c.coding || recoded || !bytes.Equal(decode(t, c.coding, got), content) {
+				t.Errorf("%d bytes as %s for %q: %v", len(content), c.body.Coding(), c.accept, w.Header())
+			}
+		}
 	}
 }
 
 func TestNoCoding(t *testing.T) {
 	encoded := stored([]byte("as stored"), "Content-Encoding: br")
-	random := bytes.Repeat([]byte("x"), 300)
-	for i := range random {
-		random[i] = byte(i*i*i>>3) ^ byte(i*167)
-	}
+	random := make([]byte, 2000)
+	rand.Read(random)
 	for name, c := range map[string]struct {
 		s    Source
 		req  string
 		o    Options
 		vary string
 	}{
-		"small":                   {stored(large[:255]), "", Options{}, ""},
+		"small":                   {stored(large[:store.CompressFrom-1]), "", Options{}, ""},
 		"no-transform":            {stored(large, "Cache-Control: no-transform"), "", Options{}, ""},
 		"request no-transform":    {stored(large), "Cache-Control: no-transform", Options{}, "Accept-Encoding"},
 		"type":                    {stored(large, "Content-Type: image/png"), "", Options{}, ""},
 		"encoded already":         {encoded, "", Options{}, ""},
 		"not smaller in any form": {stored(random), "", Options{}, "Accept-Encoding"},
 	} {
-		w := write(t, request("GET", "Accept-Encoding: zstd", c.req), c.s, nil, c.o)
+		w := write(t, request("GET", "Accept-Encoding: gzip, zstd", c.req), c.s, nil, c.o)
 		if h := w.Header(); h.Get("ETag") != `"abc"` || h.Get("Content-Encoding") != c.s.Header.Get("Content-Encoding") ||
 			h.Get("Vary") != c.vary ||
 			!store.NewBody(w.Body.Bytes()).Equal(c.s.Body) {

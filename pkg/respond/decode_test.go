@@ -11,10 +11,9 @@ import (
 func TestDecodeReusesReaders(t *testing.T) {
 	for _, word := range []string{"gene", "exon", "transcript"} {
 		want := bytes.Repeat([]byte(word), 500)
-		var zipped bytes.Buffer
-		encode(&zipped, codingGzip, want)
+		zipped, _ := store.NewBody(want).Gzip()
 		frame, _ := store.NewBody(want).Zstd()
-		for coding, coded := range map[string][]byte{codingGzip: zipped.Bytes(), codingZstd: frame} {
+		for coding, coded := range map[string][]byte{codingGzip: zipped, codingZstd: frame} {
 			read := func(b []byte) ([]byte, error) {
 				r, _ := Decode(coding, io.NopCloser(bytes.NewReader(b)))
 				defer r.Close()

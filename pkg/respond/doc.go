@@ -3,7 +3,10 @@
 //
 // # Decisions
 //
-// Ranges always refer to the identity coding, and each coding has its own entity tag ("abc" becomes "abc-zstd"). This
+// A client that accepts the stored coding gets the stored bytes, even if it prefers another coding. Bodies shorter than
+// [store.CompressFrom] are never compressed.
+//
+// Ranges always refer to the identity coding, and each coding has its own entity tag ("abc" becomes "abc-gzip"). This
 // keeps clients from joining parts of different codings. Preconditions match the tag of any coding.
 //
 // JSONP wraps only valid JSON with status 200. Other content would run as a script. Errors stay plain JSON, as on

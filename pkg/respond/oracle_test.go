@@ -146,7 +146,7 @@ func FuzzAcceptEncoding(f *testing.F) {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {
-		c := chooseCoding([]string{s})
+		c := chooseCoding(http.Header{"Accept-Encoding": {s}}, codingGzip)
 		if c != "" && !isCoding(c) {
 			t.Fatalf("coding %q", c)
 		}
@@ -172,7 +172,7 @@ func FuzzTags(f *testing.F) {
 }
 
 func BenchmarkWrite(b *testing.B) {
-	for _, ae := range []string{"identity", "zstd", "br", "gzip"} {
+	for _, ae := range []string{"identity", "zstd", "gzip"} {
 		b.Run(ae, func(b *testing.B) {
 			r, s := request("GET", "Accept-Encoding: "+ae), stored(bytes.Repeat(large, 60))
 			b.SetBytes(int64(s.Body.Len()))

@@ -148,32 +148,39 @@ func (a *response) writeFull() (int, int64, error) {
 		a.w.WriteHeader(a.status)
 		return a.status, 0, nil
 	}
-	compress := a.coding != "" && a.body.Compressible() // if zstd cannot shrink it, no other coding will
-	if compress && a.coding == codingZstd {
-		if frame, ok := a.body.Zstd(); ok {
-			return a.sendCoded(frame)
-		}
-		compress = false
+
+	coded := a.coding != "" && a.body.Compressible()
+	long := a.body.Len() > longBody
+	if coded && long && a.coding != a.body.Coding() {
+		return a.stream(true)
 	}
-	if a.r.Method == http.MethodHead && !compress {
+	if coded {
+		if body, ok := a.coded(); ok {
+			return a.sendCoded(body)
+		}
+	}
+
+	if a.r.Method == http.MethodHead {
 		return a.head(a.status, a.body.Len())
 	}
-	if _, plain := a.body.Plain(); a.body.Len() > longBody && (compress || !plain) {
-		return a.stream(compress)
+	if _, plain := a.body.Plain(); long && !plain {
+		return a.stream(false)
 	}
+
 	body, release, err := a.identity()
 	if err != nil {
 		return 0, 0, err
 	}
 	defer release()
-	if compress {
-		buf := getBuffer()
-		defer putBuffer(buf)
-		if encode(buf, a.coding, body); buf.Len() < len(body) {
-			return a.sendCoded(buf.Bytes())
-		}
-	}
 	return a.send(a.status, body)
+}
+
+// coded returns the body in the negotiated coding, unless that saves too little.
+func (a *response) coded() (body []byte, ok bool) {
+	if a.coding == codingZstd {
+		return a.body.Zstd()
+	}
+	return a.body.Gzip()
 }
 
 func (a *response) sendCoded(body []byte) (int, int64, error) {
@@ -251,6 +258,14 @@ func (a *response) dropDigests() {
 	for _, name := range []string{"Content-Digest", "Content-Md5", "Digest", "Repr-Digest"} {
 		a.h.Del(name)
 	}
+}
+
+// first is like h.Get for a name in canonical form, and faster.
+func first(h http.Header, name string) string {
+	if values := h[name]; len(values) > 0 {
+		return values[0]
+	}
+	return ""
 }
 
 func bodyAllowed(status int) bool {

@@ -14,7 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/andybalholm/brotli"
 	"github.com/google/go-cmp/cmp"
 	"github.com/klauspost/compress/zstd"
 
@@ -23,7 +22,7 @@ import (
 
 var (
 	t0    = time.Date(2026, 11, 24, 12, 0, 0, 0, time.UTC)
-	large = []byte(`{"seq":"` + strings.Repeat("ACGTACGTTTGA", 100) + `"}`)
+	large = []byte(`{"seq":"` + strings.Repeat("ACGTACGTTTGA", 150) + `"}`)
 )
 
 func at(seconds int) string {
@@ -123,8 +122,6 @@ func decode(t *testing.T, coding string, body []byte) []byte {
 			defer d.Close()
 			r = d
 		}
-	case "br":
-		r = brotli.NewReader(r)
 	case "gzip":
 		r, err = gzip.NewReader(r)
 	case "":
@@ -214,7 +211,7 @@ func TestSharedSource(t *testing.T) {
 	var wg sync.WaitGroup
 	for i := range 8 {
 		wg.Go(func() {
-			for _, ae := range []string{"zstd", "br", "gzip", ""} {
+			for _, ae := range []string{"zstd", "gzip", ""} {
 				w := httptest.NewRecorder()
 				if _, _, err := Write(w, request("GET", "Accept-Encoding: "+ae), s, nil, Options{}); err != nil {
 					t.Error(err)

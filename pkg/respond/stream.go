@@ -27,8 +27,8 @@ func (a *response) stream(coded bool) (status int, written int64, err error) {
 	}
 	to := &counter{to: a.w}
 	if coded {
-		coder, release := coderOf(a.coding, to)
-		defer release()
+		coder := newCoder(a.coding, to)
+		// A corrupt body must not end like a complete one.
 		if _, err = a.body.WriteTo(coder); err == nil {
 			err = coder.Close()
 		}

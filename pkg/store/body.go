@@ -2,43 +2,55 @@ package store
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
-
-	"github.com/klauspost/compress/zstd"
 )
 
-// compressFrom is the minimum content length that is worth compressing.
-const compressFrom = 256
+// CompressFrom is the minimum content length that is worth compressing. A shorter body fits into one packet anyway.
+const CompressFrom = 1400
 
 var errBody = errors.New("store: corrupt body")
 
-// Body is the content of a stored response. It is stored as a zstd frame if that saves at least a tenth, and
-// uncompressed otherwise. A Body is immutable and may be shared. The zero Body is empty.
+// Body is the content of a stored response. It is stored as gzip if that saves at least a tenth, and uncompressed
+// otherwise. A record of version 2 may hold zstd instead. A Body is immutable and may be shared. The zero Body is empty.
 type Body struct {
-	plain []byte     // nil if only frame is held
-	frame []byte     // the content as a zstd frame
-	size  int        // uncompressed length
-	lazy  *lazyFrame // set by NewBody if the content is long enough to compress
+	plain  []byte    // nil if only frame is held
+	frame  []byte    // the compressed content
+	size   int       // uncompressed length
+	coding byte      // of frame
+	lazy   *lazyForm // the gzip of plain, or the content of frame; nil if that is not kept
 }
 
-// lazyFrame is the zstd frame of a new body. It is computed once, on first use.
-type lazyFrame struct {
-	once  sync.Once
-	frame []byte // nil if compression saves too little
+// lazyForm is a second form of a body. It is computed once, on first use.
+type lazyForm struct {
+	once sync.Once
+	data []byte // nil if compression saves too little, or the frame is corrupt
 }
 
 // NewBody returns a Body that takes ownership of content.
 func NewBody(content []byte) Body {
 	b := Body{plain: content, size: len(content)}
-	if len(content) >= compressFrom {
-		b.lazy = new(lazyFrame)
+	if len(content) >= CompressFrom {
+		b.lazy = new(lazyForm)
+	}
+	return b
+}
+
+// NewGzipBody is like [NewBody] for content that was decoded from the gzip stream gzipped, which may be nil. The body
+// uses that stream instead of compressing again, unless it has several members: some clients read only the first.
+func NewGzipBody(content, gzipped []byte) Body {
+	b := NewBody(content)
+
+	// A member ends with the length of its content.
+	n := len(gzipped)
+	oneMember := n >= 4 && binary.LittleEndian.Uint32(gzipped[n-4:]) == uint32(len(content))
+	if b.lazy != nil && oneMember && worthwhile(n, len(content)) {
+		b.lazy.once.Do(func() { b.lazy.data = gzipped })
 	}
 	return b
 }
@@ -49,26 +61,40 @@ func (b Body) Len() int { return b.size }
 // Identity returns the uncompressed content, which the caller must not modify. It returns an error if the stored frame
 // is corrupt.
 func (b Body) Identity() ([]byte, error) {
-	if b.frame == nil || b.plain != nil {
-		return b.plain, nil
+	if content, ok := b.held(); ok {
+		return content, nil
 	}
 	return b.AppendIdentity(make([]byte, 0, b.size))
 }
 
+// held returns the uncompressed content if the body keeps it.
+func (b Body) held() (content []byte, ok bool) {
+	if b.frame == nil {
+		return b.plain, true
+	}
+	if b.lazy == nil {
+		return nil, false
+	}
+
+	b.lazy.once.Do(func() {
+		content := make([]byte, b.size)
+		if decompress(content, b.coding, b.frame) == nil {
+			b.lazy.data = content
+		}
+	})
+	return b.lazy.data, b.lazy.data != nil
+}
+
 // AppendIdentity appends the uncompressed content to dst.
 func (b Body) AppendIdentity(dst []byte) ([]byte, error) {
-	if b.frame == nil || b.plain != nil {
-		return append(dst, b.plain...), nil
+	if content, ok := b.held(); ok {
+		return append(dst, content...), nil
 	}
+
 	before := len(dst)
-	dst = slices.Grow(dst, b.size)
-	// The capacity limits decoding to b.size bytes, even if the frame claims more.
-	dst, err := zstdDecoder.DecodeAll(b.frame, dst[:before:before+b.size])
-	if err != nil {
-		return dst[:before], fmt.Errorf("%w: %w", errBody, err)
-	}
-	if len(dst)-before != b.size {
-		return dst[:before], errBody
+	dst = slices.Grow(dst, b.size)[:before+b.size]
+	if err := decompress(dst[before:], b.coding, b.frame); err != nil {
+		return dst[:before], err
 	}
 	return dst, nil
 }
@@ -79,18 +105,19 @@ func (b Body) heapBytes() int { return len(b.plain) + len(b.frame) }
 // WriteTo writes the uncompressed content to w, decoding it incrementally. It returns an error if w fails or the stored
 // frame is corrupt.
 func (b Body) WriteTo(w io.Writer) (int64, error) {
-	if content, ok := b.Plain(); ok {
+	if content, ok := b.held(); ok {
 		n, err := w.Write(content)
 		return int64(n), err
 	}
-	d := streamDecoders.Get().(*zstd.Decoder)
-	defer streamDecoders.Put(d)
-	defer d.Reset(nil)
-	if err := d.Reset(bytes.NewReader(b.frame)); err != nil {
-		return 0, fmt.Errorf("%w: %w", errBody, err)
+
+	d, err := openFrame(b.coding, b.frame)
+	if err != nil {
+		return 0, err
 	}
+	defer d.release()
+
 	n, err := io.Copy(w, io.LimitReader(d, int64(b.size)))
-	if err == nil && n != int64(b.size) {
+	if err == nil && (n != int64(b.size) || !d.atEnd()) {
 		err = errBody
 	}
 	return n, err
@@ -104,21 +131,80 @@ func (b Body) Plain() (content []byte, ok bool) {
 	return b.plain, true
 }
 
-// Zstd returns the content as one zstd frame. ok is false if compression saves too little. Only the first call on a
-// body from [NewBody] compresses.
-func (b Body) Zstd() (frame []byte, ok bool) {
-	if b.lazy != nil {
-		b.lazy.once.Do(func() { b.lazy.frame = compress(b.plain) })
-		return b.lazy.frame, b.lazy.frame != nil
+// Coding returns the content coding that needs no recoding: "gzip", "zstd", or "" if the body is not
+// [Body.Compressible]. It does not compress.
+func (b Body) Coding() string {
+	switch {
+	case b.coding == bodyZstd:
+		return "zstd"
+	case b.Compressible():
+		return "gzip"
 	}
-	return b.frame, b.frame != nil
+	return ""
+}
+
+// Gzip returns the content as one gzip member. ok is false if the body is short or corrupt, or compression saves too
+// little. Only the first call on a body from [NewBody] compresses. A body that is stored as zstd is recoded each time.
+func (b Body) Gzip() (member []byte, ok bool) {
+	b = b.withoutZstd()
+
+	switch {
+	case b.coding == bodyGzip:
+		member = b.frame
+	case b.coding == bodyPlain && b.lazy != nil:
+		b.lazy.once.Do(func() { b.lazy.data = compressGzip(b.plain) })
+		member = b.lazy.data
+	}
+	return member, member != nil
+}
+
+// Zstd returns the content as one zstd frame. ok is false if the body is corrupt, or compression saves too little. Each
+// call compresses, unless the body is stored as zstd.
+func (b Body) Zstd() (frame []byte, ok bool) {
+	if b.coding == bodyZstd {
+		return b.frame, true
+	}
+
+	content, err := b.Identity()
+	if err != nil {
+		return nil, false
+	}
+	frame = compressZstd(content)
+	return frame, frame != nil
+}
+
+// withoutZstd returns a body that is stored as zstd as [NewBody] would. Any other body, or a corrupt one, is unchanged.
+func (b Body) withoutZstd() Body {
+	if b.coding != bodyZstd {
+		return b
+	}
+
+	content, err := b.Identity()
+	if err != nil {
+		return b
+	}
+	return NewBody(content)
+}
+
+// inVersion2 returns the body in a form that a record of version 2 can hold.
+func (b Body) inVersion2() Body {
+	if !b.Compressible() {
+		return b
+	}
+	if frame, ok := b.Zstd(); ok {
+		return Body{frame: frame, size: b.size, coding: bodyZstd}
+	}
+	if content, err := b.Identity(); err == nil {
+		return Body{plain: content, size: b.size}
+	}
+	return b // the reader detects the damage
 }
 
 // Packed returns the body in its stored form, given the response header h. If that form is compressed, the result drops
 // the uncompressed content. Storing the result needs no further compression.
 func (b Body) Packed(h http.Header) Body {
-	if coding, kept := b.storedForm(h); coding == bodyZstd {
-		return Body{frame: kept, size: b.size}
+	if coding, kept := b.storedForm(h); coding != bodyPlain {
+		return Body{frame: kept, size: b.size, coding: coding}
 	}
 	return Body{plain: b.plain, size: b.size}
 }
@@ -135,9 +221,12 @@ func (b Body) Equal(other Body) bool {
 
 // storedForm returns the coding and the bytes to store, given the response header h.
 func (b Body) storedForm(h http.Header) (coding byte, kept []byte) {
-	if b.lazy == nil || !alreadyCompressed(h) {
-		if frame, ok := b.Zstd(); ok {
-			return bodyZstd, frame
+	if b.frame != nil {
+		return b.coding, b.frame
+	}
+	if b.lazy != nil && !alreadyCompressed(h) {
+		if member, ok := b.Gzip(); ok {
+			return bodyGzip, member
 		}
 	}
 	return bodyPlain, b.plain
@@ -162,77 +251,4 @@ func alreadyCompressed(h http.Header) bool {
 		return true
 	}
 	return strings.HasPrefix(t, "image/") || strings.HasPrefix(t, "video/") || strings.HasPrefix(t, "audio/")
-}
-
-// compress returns content as a zstd frame, or nil if that saves less than a tenth.
-func compress(content []byte) []byte {
-	if len(content) >= longBody {
-		b := longEncoder.EncodeAll(content, make([]byte, 0, len(content)/3))
-		return worthwhile(b, content)
-	}
-	buf := frames.Get().(*[]byte)
-	defer frames.Put(buf)
-	b := zstdEncoder.EncodeAll(content, (*buf)[:0])
-	if cap(b) <= maxPooledFrame {
-		*buf = b
-	}
-	return worthwhile(b, content)
-}
-
-// worthwhile returns a copy of frame without spare capacity, or nil if frame saves less than a tenth.
-func worthwhile(frame, content []byte) []byte {
-	if len(frame) > len(content)-len(content)/10 {
-		return nil
-	}
-	return bytes.Clone(frame)
-}
-
-// longBody is the minimum length for longEncoder. A separate encoder keeps short bodies from waiting for long ones.
-const longBody = 256 << 10
-
-const maxPooledFrame = 256 << 10
-
-var frames = sync.Pool{New: func() any { return new([]byte) }}
-
-// The encoders and the decoder are shared, because each holds several hundred kilobytes of tables per CPU. They are
-// created at start-up. With lazy creation, their channels could belong to a test's synctest bubble.
-var (
-	zstdEncoder = newEncoder(runtime.GOMAXPROCS(0), 1<<20)
-	longEncoder = newEncoder(max(1, runtime.GOMAXPROCS(0)-1), longWindow) // leave one CPU for requests
-	zstdDecoder = newDecoder()
-)
-
-// longWindow is the zstd window of long bodies. Each client without zstd support costs this much memory while it reads.
-const longWindow = 256 << 10
-
-// streamDecoders decode long bodies incrementally on the calling goroutine.
-var streamDecoders = sync.Pool{New: func() any {
-	d, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true),
-		zstd.WithDecoderMaxMemory(MaxBody+1))
-	if err != nil {
-		panic(err)
-	}
-	return d
-}}
-
-// newEncoder returns a zstd encoder. The window bounds its memory and must not exceed the 8 MiB that clients are
-// required to support (RFC 9659).
-func newEncoder(concurrency, window int) *zstd.Encoder {
-	e, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderCRC(false),
-		zstd.WithWindowSize(window),
-		zstd.WithEncoderConcurrency(concurrency))
-	if err != nil {
-		panic(err) // unreachable: the options are constant
-	}
-	e.EncodeAll([]byte{0}, nil)
-	return e
-}
-
-func newDecoder() *zstd.Decoder {
-	d, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(0), zstd.WithDecoderMaxMemory(MaxBody+1),
-		zstd.WithDecodeAllCapLimit(true))
-	if err != nil {
-		panic(err)
-	}
-	return d
 }

@@ -15,20 +15,25 @@ import (
 //	status, request time, response time,
 //	number of field lines, of tags, of variant fields,
 //	field lines (name, value) by name, tags, variant fields,
-//	body coding (0 none, 1 zstd), body length without coding, body to the end
+//	body coding (0 none, 1 zstd, 2 gzip), body length without coding, body to the end
 //
 // A header name is its 1-based index in fieldNames, or 0 followed by a string. A header value is either 2×length
 // followed by bytes, or 2×i+1 for fieldValues[i].
 //
 // A record in memcached or on disk has magic, version, expiry time, key, content and a CRC-32C of all these. Any
-// change to this format requires a new recordVersion. Records of other versions are misses. An offline mirror
+// change to this format requires a new version. Records of other versions are misses. An offline mirror
 // cannot fetch them again, so the disk tier must go on reading every released version.
+//
+// Version 3 adds gzip. A record without gzip has version 2, so that nodes which know only that version can read it.
+// Such a node takes version 3 for a miss and overwrites it with version 2, which then serves both.
 const (
 	recordMagic   = "MNR"
 	recordVersion = 2
+	gzipVersion   = 3
 	recordSum     = crc32.Size
 	bodyPlain     = 0
 	bodyZstd      = 1
+	bodyGzip      = 2
 )
 
 var (
@@ -43,8 +48,13 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 // encode returns the memcached record for r.
 func encode(r *Response, until time.Time) []byte {
 	coding, body := r.Body.storedForm(r.Header)
+	version := byte(recordVersion)
+	if coding == bodyGzip {
+		version = gzipVersion
+	}
+
 	b := make([]byte, 0, 512+len(r.Key)+len(body))
-	b = append(append(b, recordMagic...), recordVersion)
+	b = append(append(b, recordMagic...), version)
 	b = appendString(appendTime(b, until), r.Key)
 	b = append(appendHead(b, r, coding), body...)
 	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
@@ -55,7 +65,7 @@ func decode(b []byte) (r *Response, until time.Time, err error) {
 	if len(b) < len(recordMagic)+1+recordSum || string(b[:len(recordMagic)]) != recordMagic {
 		return nil, until, errForeign
 	}
-	if b[len(recordMagic)] != recordVersion {
+	if version := b[len(recordMagic)]; version != recordVersion && version != gzipVersion {
 		return nil, until, errVersion
 	}
 	sum := len(b) - recordSum
@@ -159,8 +169,8 @@ func (r *reader) response() (*Response, error) {
 		return nil, errLengths
 	case coding == bodyPlain && uint64(len(body)) == size:
 		out.Body = Body{plain: body, size: len(body)}
-	case coding == bodyZstd && size > 0 && len(body) > 0:
-		out.Body = Body{frame: body, size: int(size)}
+	case (coding == bodyGzip || coding == bodyZstd) && size > 0 && len(body) > 0:
+		out.Body = Body{frame: body, size: int(size), coding: coding}
 	default:
 		return nil, errBody
 	}

@@ -58,7 +58,7 @@ func TestCodecDamage(t *testing.T) {
 			t.Errorf("byte %d changed: accepted", i)
 		}
 	}
-	b[3]++
+	b[3] = 99
 	if _, _, err := decode(b); !errors.Is(err, errVersion) {
 		t.Errorf("another version: %v", err)
 	}

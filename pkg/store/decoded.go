@@ -10,7 +10,7 @@ import (
 // most.
 const maxDecoded = 16 << 10
 
-// decodedRecords holds popular records in decoded form, so that a hit needs no parsing and no decompression. A slot is
+// decodedRecords holds popular records in decoded form, so that they are parsed and decompressed once. A slot is
 // valid only for the record that it was decoded from. Writes and deletions therefore need not update it.
 type decodedRecords [256]decodedSlot
 
@@ -43,10 +43,10 @@ func (d *decodedRecords) response(digest Key, key string, content []byte, clockS
 	}
 	r.Key, r.ClockSet = key, clockSet
 	if repeated && len(key)+len(content)+r.Body.Len() <= maxDecoded {
-		if plain, err := r.Body.Identity(); err == nil { // the caller detects a corrupt body when it uses it
-			r.Body.plain = plain
-			slot.held.Store(&decodedRecord{stringOf(content), r})
+		if r.Body.frame != nil {
+			r.Body.lazy = new(lazyForm)
 		}
+		slot.held.Store(&decodedRecord{stringOf(content), r})
 	}
 	return r, nil
 }

@@ -55,7 +55,7 @@ func (d *Disk) SaveBlob(ctx context.Context, name string, data []byte) error {
 
 	var record []byte
 	if data != nil {
-		record = encode(&Response{Key: blobKey(name), Body: NewBody(data)}, time.Unix(0, 0))
+		record = encode(blobRecord(name, data), time.Unix(0, 0))
 	}
 	save := func() error { return d.replaceBlob(name, record) }
 

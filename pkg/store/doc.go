@@ -21,5 +21,7 @@
 // An entry weighs the allocator's size class of its record plus a measured constant, so that cache.memory limits real
 // heap use.
 //
-// A body is compressed once, on first use. Long bodies are compressed in the background if the tier's Run is running.
+// A body is stored as gzip, because nearly every client accepts those bytes as they are. It is compressed once, on first
+// use. Long bodies are compressed in the background if the tier's Run is running. The lower tiers may hold zstd from
+// older nodes. It stays there, so that those nodes can read it, and the memory tier recodes its own copy.
 package store

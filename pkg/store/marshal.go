@@ -2,8 +2,12 @@ package store
 
 import "time"
 
-// Marshal encodes a response for another process. It omits ClockSet. A compressed body stays compressed.
-func Marshal(r *Response) []byte { return encode(r, time.Unix(0, 0)) }
+// Marshal encodes a response for a process of any version. It omits ClockSet. A body is compressed as zstd.
+func Marshal(r *Response) []byte {
+	portable := *r
+	portable.Body = r.Body.inVersion2()
+	return encode(&portable, time.Unix(0, 0))
+}
 
 // Unmarshal parses the result of [Marshal]. The response shares memory with b.
 func Unmarshal(b []byte) (*Response, error) {

@@ -174,7 +174,12 @@ func (m *Memcached) GetBlob(ctx context.Context, name string) ([]byte, bool) {
 
 // PutBlob stores up to MaxBody bytes for up to a year. The caller must not modify data afterwards.
 func (m *Memcached) PutBlob(ctx context.Context, name string, data []byte) {
-	m.Put(ctx, &Response{Key: blobKey(name), Body: NewBody(data)}, 365*24*time.Hour)
+	m.Put(ctx, blobRecord(name, data), 365*24*time.Hour)
+}
+
+// blobRecord returns a record of version 2. An older node would take any other for a damaged blob.
+func blobRecord(name string, data []byte) *Response {
+	return &Response{Key: blobKey(name), Body: NewBody(data).inVersion2()}
 }
 
 // blobKey returns the key of a blob. No request key begins with a zero byte.

@@ -108,7 +108,7 @@ func TestForeignItems(t *testing.T) {
 func TestRecordOfAnotherVersion(t *testing.T) {
 	p := plant(t)
 	future := p.record("k")
-	future[3]++
+	future[3] = 99
 	p.set(p.name("k"), future)
 	p.refused("a future record", "k")
 	if st := p.Stats(); st.Versions != 1 {

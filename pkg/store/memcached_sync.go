@@ -23,7 +23,7 @@ func (m *Memcached) LoadBlob(ctx context.Context, name string) ([]byte, error) {
 
 // SaveBlob is like [Memcached.PutBlob], but waits for the server.
 func (m *Memcached) SaveBlob(ctx context.Context, name string, data []byte) error {
-	r := &Response{Key: blobKey(name), Body: NewBody(data)}
+	r := blobRecord(name, data)
 	return m.write(ctx, &operation{key: r.Key, response: r, until: m.now().Add(365 * 24 * time.Hour)})
 }
 

@@ -152,6 +152,12 @@ func (m *Memory) Put(_ context.Context, r *Response, keep time.Duration) {
 	if r.Key == "" || keep <= 0 {
 		return
 	}
+	if r.Body.coding == bodyZstd { // recode it once, and not for each client
+		recoded := *r
+		recoded.Body = r.Body.withoutZstd()
+		r = &recoded
+	}
+
 	now, set := m.clock()
 	p := pending{r, now + int64(min(keep, forever)), int64((set - r.ClockSet) / time.Second), ""}
 	if m.postpone(r) {
@@ -199,7 +205,8 @@ type pending struct {
 // postpone reports whether r should be compressed in the background. If so, it reserves room in the backlog.
 func (m *Memory) postpone(r *Response) bool {
 	n := int64(r.Body.Len())
-	if r.Body.lazy == nil || n < backlogFrom || n > MaxBody || n+64<<10 > m.limit.Load() || alreadyCompressed(r.Header) {
+	uncompressed := r.Body.frame == nil && r.Body.lazy != nil
+	if !uncompressed || n < backlogFrom || n > MaxBody || n+64<<10 > m.limit.Load() || alreadyCompressed(r.Header) {
 		return false
 	}
 	m.mu.Lock()
