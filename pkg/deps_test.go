@@ -88,7 +88,8 @@ store/...: rendezvous writefile github.com/bradfitz/gomemcache github.com/maypok
 	github.com/klauspost/compress golang.org/x/sys
 respond: rfc9111 store apispec github.com/klauspost/compress
 fetch: internal/rawio tracing vouch internal/signature
-lane: internal/rawio internal/spill rfc9111
+lane: internal/rawio internal/spill lane/internal/http1 rfc9111
+lane/internal/http1: golang.org/x/net/http/httpguts
 lane/h2: lane golang.org/x/net/http2 golang.org/x/net/http/httpguts
 internal/fanout: store
 internal/httpcache: purge tracing apispec collapse fetch internal/fanout internal/ttlmap respond rfc9111 store
@@ -141,7 +142,7 @@ origin/internal/examples: apispec genomedb genomedb/assembly genomedb/variation
 origin/internal/coverage: apispec ensembl ensembl/batch genomedb
 origin/internal/describe: apispec ensembl origin/internal/render snippet go.yaml.in/yaml/v4
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
-	internal/elements internal/turns internal/urlpath ensembl/batch genomedb/fingerprint
+	internal/elements internal/turns internal/urlpath ensembl/batch genomedb/fingerprint lane
 	observe ratelimit sockets spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync
 
 cmd/internal/duration: github.com/spf13

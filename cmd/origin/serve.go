@@ -33,6 +33,7 @@ type serveConfig struct {
 	gff3Source     string
 	notice, drain  time.Duration
 	access, debug  bool
+	fastPath       bool
 	stdout, stderr io.Writer
 }
 
@@ -92,6 +93,7 @@ func (cfg *serveConfig) addFlags(f *pflag.FlagSet) {
 	f.StringVar(&cfg.gff3Source, "gff3-source", ".", "GFF3 source column for features whose source is unknown")
 	duration.Var(f, &cfg.notice, "notice", 0, "at shutdown, how long to report not ready before refusing connections")
 	duration.Var(f, &cfg.drain, "drain", 10*time.Second, "at shutdown, how long to wait for requests in flight")
+	f.BoolVar(&cfg.fastPath, "fast-path", true, "serve plain GET and HEAD requests with less work than Go's HTTP server")
 	f.BoolVar(&cfg.access, "access-log", false, "log each request")
 	f.BoolVar(&cfg.debug, "debug", false, "log debug messages")
 }
@@ -170,7 +172,7 @@ func serve(ctx context.Context, cfg serveConfig) (err error) {
 func (cfg serveConfig) listenAndServe(ctx context.Context, sources []*source, logger *slog.Logger) error {
 	h := sources[0].handler
 	s, err := origin.Listen(origin.ServeConfig{Listen: cfg.listen, Admin: cfg.admin, Handler: h, Logger: logger,
-		Notice: cfg.notice, Drain: cfg.drain, Systemd: true})
+		Notice: cfg.notice, Drain: cfg.drain, Systemd: true, NoFastPath: !cfg.fastPath})
 	if err != nil {
 		return fmt.Errorf("%w; choose another address or stop the process that uses it", err)
 	}

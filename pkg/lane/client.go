@@ -35,7 +35,7 @@ type Match struct {
 // would block the connection's other streams.
 func (client *Client) Find(request []byte, now time.Time) (Match, bool) {
 	c := &client.c
-	if c.l.Disabled {
+	if c.l.Disabled || c.l.Table == nil {
 		return Match{}, false
 	}
 

@@ -14,7 +14,8 @@ import (
 // minBuffer is the smallest Read buffer that the lane accepts as net/http's request buffer.
 const minBuffer = 512
 
-// missLimit is the number of consecutive misses after which a connection bypasses the lane for about as many requests.
+// missLimit is the number of consecutive requests for net/http after which a connection bypasses the lane for about as
+// many requests.
 // A lookup costs a tenth of what a hit saves, and some clients never hit, for example because they send credentials.
 const missLimit = 32
 
@@ -42,7 +43,7 @@ type conn struct {
 	armed   bool // net/http has set the idle deadline since StateIdle
 	full    int  // size of net/http's read buffer; 0: unknown, -1: too small
 
-	misses int // consecutive reads without a hit
+	misses int // consecutive reads in which the lane served nothing
 	skip   int // number of requests that will bypass the lane
 
 	class          uint32
@@ -61,6 +62,7 @@ type conn struct {
 	ours bool
 	out  error
 
+	caller
 	platform
 }
 
@@ -88,9 +90,9 @@ func (c *conn) SetReadDeadline(t time.Time) error {
 	return c.TCPConn.SetReadDeadline(t)
 }
 
-// Read serves hits and returns all other bytes to net/http. If net/http passes its entire buffer between requests, that
-// buffer is empty and the next byte starts a request.
-func (c *conn) Read(p []byte) (int, error) {
+// Read serves the requests that it can, and returns all other bytes to net/http. If net/http passes its entire buffer
+// between requests, that buffer is empty and the next byte starts a request.
+func (c *conn) Read(p []byte) (n int, err error) {
 	if !c.between || c.idle && !c.armed {
 		return c.read(p)
 	}
@@ -111,15 +113,18 @@ func (c *conn) Read(p []byte) (int, error) {
 	if len(p) != c.full || !c.phase.move(inHTTP, waiting) {
 		return c.read(p)
 	}
-	n, err := c.run(p)
+	defer func() { // also after a handler's panic, which net/http recovers
+		if !c.leaveLane() {
+			n, err = 0, io.EOF
+		}
+	}()
+
+	n, err = c.run(p)
 	if c.misses++; c.ours {
 		c.misses = 0
 	}
 	if c.misses >= missLimit {
 		c.skip = missLimit - c.misses%5 // a fixed interval could always meet the same request of a client's loop
-	}
-	if !c.leaveLane() {
-		return 0, io.EOF
 	}
 	return n, err
 }
@@ -135,7 +140,7 @@ func (c *conn) read(p []byte) (int, error) {
 // Write sends net/http's bytes on a cleartext connection.
 func (c *conn) Write(p []byte) (int, error) { return c.cleartext.Write(p) }
 
-// run serves hits until other bytes arrive, and returns those bytes in p.
+// run serves requests until other bytes arrive, and returns those bytes in p.
 func (c *conn) run(p []byte) (int, error) {
 	timeout := c.l.head
 	if c.idle {
@@ -147,8 +152,13 @@ func (c *conn) run(p []byte) (int, error) {
 	defer func() { c.p = nil }()
 	for !c.l.draining.Load() { // checked after each SetReadDeadline, which may overwrite drain's deadline
 		c.out = io.EOF
-		err := c.receive()
+		err := c.advance()
 		switch {
+		case c.exchange != nil:
+			if !c.call() {
+				return 0, io.EOF
+			}
+			continue
 		case err == nil:
 			return c.n, c.out
 		case errors.Is(err, os.ErrDeadlineExceeded) && c.early():
@@ -161,7 +171,8 @@ func (c *conn) run(p []byte) (int, error) {
 	return 0, io.EOF
 }
 
-// received processes m new bytes. It reports whether Read should now return c.n bytes and c.out to net/http.
+// received processes m new bytes. It returns true if c.exchange is ready for a call, or if Read should now return c.n
+// bytes and c.out to net/http.
 func (c *conn) received(fd uintptr, m int) (done bool) {
 	c.n += m
 	if !c.phase.move(waiting, responding) {
@@ -178,6 +189,9 @@ func (c *conn) received(fd uintptr, m int) (done bool) {
 	c.n = copy(c.p, c.p[used:c.n])
 	if used > 0 {
 		c.ours = true
+	}
+	if rest == leave && c.takeRequest() {
+		return true
 	}
 	switch {
 	case rest == leave && (c.n >= peeked || !c.ours) || c.n == len(c.p):
@@ -230,10 +244,10 @@ func (c *conn) early() bool {
 	return true
 }
 
-// Responding reports whether the lane is writing a response. net/http considers such a connection idle.
+// Responding reports whether the lane is serving a request. net/http considers such a connection idle.
 func (c *conn) Responding() bool { return c.phase.is(responding) }
 
-// Close closes the connection. If the lane is writing a response, the connection closes after it.
+// Close closes the connection. If the lane is serving a request, the connection closes after the response.
 func (c *conn) Close() error {
 	if !c.phase.close() {
 		return nil

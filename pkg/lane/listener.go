@@ -17,7 +17,10 @@ import (
 
 // Config configures [Wrap].
 type Config struct {
-	Table *Table // required, unless Disabled is set
+	Table *Table // required, unless Disabled or CallHandler is set
+	// CallHandler lets the lane call the server's handler for a plain GET or HEAD that has no alias. Such a handler
+	// cannot hijack the connection, and must not keep the response's header map after it has returned.
+	CallHandler bool
 	// Disabled passes all requests to net/http without parsing them.
 	Disabled bool
 	// Generation is read for each request. Aliases of other generations are ignored. If it is nil, the generation is
@@ -42,7 +45,7 @@ type Config struct {
 	Log func(client netip.AddrPort, a *Alias, head []byte, bytes int64)
 	// Closing, if not nil, is called before a connection is closed, unless its socket leads to a proxy.
 	Closing func(*net.TCPConn)
-	// Suspended, if not nil, is called for each request. If it returns true, net/http handles the request.
+	// Suspended, if not nil, is called for each request. If it returns true, the handler gets the request.
 	Suspended func(now time.Time) bool
 	// Spill, if not nil, takes the rest of a long response from a slow client's connection. [mirrornet/pkg/edge] sets it.
 	Spill *spill.Disk
@@ -56,9 +59,11 @@ type Config struct {
 type Listener struct {
 	net.Listener
 	Config
-	https             *http.Server  // nil for cleartext
-	head, idle, write time.Duration // the server's timeouts; 0: no timeout
-	buffers           sync.Pool     // *responseBatch
+	server            *http.Server
+	connState         func(net.Conn, http.ConnState) // the server's own hook
+	https             *http.Server                   // nil for cleartext
+	head, idle, write time.Duration                  // the server's timeouts; 0: no timeout
+	buffers           sync.Pool                      // *responseBatch
 	bypassed          atomic.Bool
 	draining          atomic.Bool
 	left              chan struct{} // signaled when a connection leaves the lane while draining
@@ -67,11 +72,11 @@ type Listener struct {
 	conns map[*conn]struct{}
 }
 
-// Wrap returns a listener for srv.Serve. It copies srv's timeouts, wraps srv.ConnState and registers a shutdown hook.
-// srv must be fully configured and not yet serving. The caller must call [Listener.Drain] after srv.Shutdown or
-// srv.Close. The lane is inactive under ServeTLS or another wrapping listener; see [WrapTLS].
+// Wrap returns a listener for srv.Serve. It copies srv's timeouts, wraps srv.ConnState and srv.ConnContext, and
+// registers a shutdown hook. srv must be fully configured and not yet serving. The caller must call [Listener.Drain]
+// after srv.Shutdown or srv.Close. The lane is inactive under ServeTLS or another wrapping listener; see [WrapTLS].
 func Wrap(ln net.Listener, srv *http.Server, c Config) (*Listener, error) {
-	if c.Table == nil && !c.Disabled {
+	if c.Table == nil && !c.Disabled && !c.CallHandler {
 		return nil, errors.New("lane: Table is required")
 	}
 	if srv.Protocols != nil && srv.Protocols.UnencryptedHTTP2() {
@@ -90,21 +95,34 @@ func Wrap(ln net.Listener, srv *http.Server, c Config) (*Listener, error) {
 		idle:  timeoutOr(srv.IdleTimeout, srv.ReadTimeout),
 		write: max(0, srv.WriteTimeout), left: make(chan struct{}, 1), conns: map[*conn]struct{}{}}
 	l.buffers.New = func() any { return new(responseBatch) }
-	next := srv.ConnState
+
+	l.server, l.connState = srv, srv.ConnState
+	if l.connState == nil {
+		l.connState = func(net.Conn, http.ConnState) {}
+	}
 	srv.ConnState = func(nc net.Conn, state http.ConnState) {
-		c, _ := nc.(*conn)
-		if secure, ok := nc.(*secureConn); ok {
-			c = secure.c
-		}
-		if c != nil && c.l == l {
+		if c := l.own(nc); c != nil {
 			c.stateChanged(state)
 		}
-		if next != nil {
-			next(nc, state)
-		}
+		l.connState(nc, state)
+	}
+	if c.CallHandler {
+		l.keepContexts(srv)
 	}
 	srv.RegisterOnShutdown(l.drain)
 	return l, nil
+}
+
+// own returns the connection behind nc if l has accepted it, or nil.
+func (l *Listener) own(nc net.Conn) *conn {
+	c, _ := nc.(*conn)
+	if secure, ok := nc.(*secureConn); ok {
+		c = secure.c
+	}
+	if c == nil || c.l != l {
+		return nil
+	}
+	return c
 }
 
 // timeoutOr returns a, or b if a is zero. As in net/http, a negative value means no timeout.
@@ -144,8 +162,8 @@ func (l *Listener) Accept() (net.Conn, error) {
 // Bypass passes all later requests to net/http, whose handler can then add "Connection: close". It closes nothing.
 func (l *Listener) Bypass() { l.bypassed.Store(true) }
 
-// Drain stops the lane and waits for its responses in progress. If ctx is done first, Drain closes their connections
-// and returns ctx.Err(). It does not wait for requests that net/http is handling.
+// Drain stops the lane and waits for the requests that it is serving. If ctx is done first, Drain closes their
+// connections and returns ctx.Err(). It does not wait for requests that net/http is handling.
 func (l *Listener) Drain(ctx context.Context) error {
 	l.drain()
 	for l.each(func(c *conn) bool { return c.phase.inLane() }) {

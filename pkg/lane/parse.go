@@ -2,7 +2,8 @@ package lane
 
 import (
 	"bytes"
-	"encoding/binary"
+
+	"mirrornet/pkg/lane/internal/http1"
 )
 
 // verdict is the result of parsing the buffered bytes.
@@ -48,7 +49,7 @@ func parse(h *head[[]byte], b []byte) (n int, v verdict) {
 			return 0, leave
 		}
 		value := line[colon+1:]
-		if !printable(value) {
+		if !http1.Printable(value) {
 			return 0, leave
 		}
 		value = trim(value)
@@ -120,24 +121,4 @@ func trim(b []byte) []byte {
 		b = b[:len(b)-1]
 	}
 	return b
-}
-
-// printable reports whether b has no control characters except tabs, as net/http requires of header values. It checks
-// eight bytes at a time.
-func printable(b []byte) bool {
-	const ones, high = 0x0101010101010101, 0x8080808080808080
-	for len(b) >= 8 {
-		v := binary.LittleEndian.Uint64(b)
-		d := v ^ 0x7f*ones
-		if ((v-' '*ones)&^v|(d-ones)&^d)&high != 0 { // a byte below SP, or a DEL
-			break
-		}
-		b = b[8:]
-	}
-	for _, c := range b {
-		if c < ' ' && c != '\t' || c == 0x7f {
-			return false
-		}
-	}
-	return true
 }

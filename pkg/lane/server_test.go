@@ -201,7 +201,7 @@ type server struct {
 }
 
 // serve starts a server; setup may change the server and the lane's Config. If the test's name contains
-// OverTLS, the server and its clients use TLS.
+// OverTLS, the server and its clients use TLS. If it contains Calling, the lane calls the handler.
 func serve(t testing.TB, withLane bool, setup func(*http.Server, *Config)) *server {
 	t.Helper()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
@@ -213,6 +213,7 @@ func serve(t testing.TB, withLane bool, setup func(*http.Server, *Config)) *serv
 	s.http = &http.Server{Handler: s.site, ErrorLog: log.New(io.Discard, "", 0)}
 	c := Config{Table: NewTable(64 << 20), Generation: new(atomic.Uint64), Now: func() time.Time { return epoch },
 		Hit: func(_ netip.AddrPort, _ *Alias, _ []byte, n int64) { s.hits.Add(1); s.sent.Add(n) }}
+	c.CallHandler = strings.Contains(t.Name(), "Calling")
 	wrap := Wrap
 	if s.secure = strings.Contains(t.Name(), "OverTLS"); s.secure {
 		wrap, s.http.TLSConfig = WrapTLS, serverTLS()

@@ -43,6 +43,10 @@ type hit struct {
 // serveHits serves the hits at the start of b and returns the number of bytes consumed. rest is more if the remaining
 // bytes are empty or a partial request, and leave otherwise.
 func (c *conn) serveHits(fd uintptr, b []byte, now time.Time) (used int, rest verdict, err error) {
+	if c.l.Table == nil {
+		return 0, leave, nil
+	}
+
 	s := c.l.buffers.Get().(*responseBatch)
 	at := now
 	if c.l.Now != nil {

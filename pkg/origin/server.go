@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"time"
 
+	"mirrornet/pkg/lane"
 	"mirrornet/pkg/sockets"
 )
 
@@ -27,6 +28,8 @@ type ServeConfig struct {
 	Drain time.Duration
 	// Systemd enables socket activation and readiness notification.
 	Systemd bool
+	// NoFastPath leaves all requests to net/http. By default, package lane calls Handler for a plain GET or HEAD.
+	NoFastPath bool
 }
 
 // Server is an HTTP server with open listeners. It allows 10 s and 64 KiB for a request header, 30 s for a request, 60
@@ -34,7 +37,8 @@ type ServeConfig struct {
 type Server struct {
 	cfg          ServeConfig
 	public       net.Listener
-	admin        net.Listener // may be nil
+	lane         *lane.Listener // wraps public
+	admin        net.Listener   // may be nil
 	publicServer *http.Server
 	adminServer  *http.Server
 	sockets      *sockets.Set
@@ -75,6 +79,15 @@ func Listen(cfg ServeConfig) (*Server, error) {
 	if s.sockets.Activated() {
 		s.connections.Track(s.publicServer)
 		s.public = s.connections.Pausable(s.public)
+	}
+
+	s.lane, err = lane.Wrap(s.public, s.publicServer, lane.Config{CallHandler: true, Disabled: cfg.NoFastPath})
+	if err != nil {
+		s.public.Close()
+		if s.admin != nil {
+			s.admin.Close()
+		}
+		return nil, fmt.Errorf("origin: %w", err)
 	}
 	return s, nil
 }
@@ -117,7 +130,7 @@ func (s *Server) Run(ctx context.Context) error {
 	served := make(chan struct{})
 	go func() {
 		defer close(served)
-		failed <- s.publicServer.Serve(s.public)
+		failed <- s.publicServer.Serve(s.lane)
 	}()
 	if s.adminServer != nil {
 		running++
@@ -157,9 +170,9 @@ func (s *Server) Run(ctx context.Context) error {
 		<-served
 		_ = s.connections.Drain(drain, sockets.ExitGrace)
 	}
-	errs := []error{first, s.stop(drain, s.publicServer)}
+	errs := []error{first, s.stop(drain, s.publicServer, s.lane)}
 	if s.adminServer != nil { // last, so that operators can watch the drain
-		errs = append(errs, s.stop(drain, s.adminServer))
+		errs = append(errs, s.stop(drain, s.adminServer, nil))
 	}
 	for range running {
 		if err := <-failed; !errors.Is(err, http.ErrServerClosed) && !errors.Is(err, net.ErrClosed) {
@@ -169,8 +182,14 @@ func (s *Server) Run(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-func (s *Server) stop(ctx context.Context, srv *http.Server) error {
-	if err := srv.Shutdown(ctx); err != nil {
+// stop waits for the requests of srv and of its fast path, which may be nil.
+func (s *Server) stop(ctx context.Context, srv *http.Server, fast *lane.Listener) error {
+	err := srv.Shutdown(ctx)
+	if fast != nil {
+		err = errors.Join(err, fast.Drain(ctx))
+	}
+
+	if err != nil {
 		s.cfg.Logger.Warn("requests in flight were cut off", "after", s.cfg.Drain)
 		return srv.Close()
 	}

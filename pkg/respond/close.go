@@ -13,6 +13,10 @@ func CloseAfter(w http.ResponseWriter) {
 		CloseAfter(wrapper.Unwrap())
 		return
 	}
+	if own, ok := w.(interface{ CloseAfter() }); ok { // package lane's ResponseWriter
+		own.CloseAfter()
+		return
+	}
 	// net/http offers this only as the effect of an exceeded limit.
 	io.Copy(io.Discard, http.MaxBytesReader(w, io.NopCloser(strings.NewReader("-")), 0))
 }

@@ -23,7 +23,7 @@ type listeners struct {
 	http, https, admin *httpListener
 	http3              *http3Listener
 	dns                *dns.Server
-	lane, secureLane   *lane.Listener      // serve cache hits in front of http and https
+	lane, secureLane   *lane.Listener      // the fast path in front of http and https
 	public             []*watchedListener  // the sockets of http and https
 	connections        sockets.Connections // of http, https and admin
 }
@@ -41,7 +41,7 @@ func (l *listeners) open(n *node) (err error) {
 	if l.http, err = l.openPublic(n, c.HTTP); err != nil {
 		return fmt.Errorf("listen.http: %w", err)
 	}
-	if l.lane, err = lane.Wrap(l.http.socket, l.http.server, n.edge.Lane()); err != nil {
+	if l.lane, err = lane.Wrap(l.http.socket, l.http.server, laneConfig(n)); err != nil {
 		return fmt.Errorf("listen.http: %w", err)
 	}
 	if n.cert != nil {
@@ -70,11 +70,17 @@ func (l *listeners) open(n *node) (err error) {
 	return nil
 }
 
+func laneConfig(n *node) lane.Config {
+	c := n.edge.Lane()
+	c.CallHandler = true
+	return c
+}
+
 // configureTLS adds the certificates, HTTP/2 and the lane to l.https.
 func (l *listeners) configureTLS(n *node) (err error) {
 	server := l.https.server
 	server.TLSConfig = n.cert.tls()
-	if l.secureLane, err = lane.WrapTLS(l.https.socket, server, n.edge.Lane()); err != nil {
+	if l.secureLane, err = lane.WrapTLS(l.https.socket, server, laneConfig(n)); err != nil {
 		return err
 	}
 	layer, err := h2.New(server, l.secureLane)

@@ -1,0 +1,194 @@
+package http1
+
+import (
+	"context"
+	"errors"
+	"os"
+	"sync"
+	"time"
+)
+
+// watchDelay is how long a handler runs, after it has first consulted its context, before the connection is watched.
+// The wait can be up to twice as long.
+const watchDelay = 20 * time.Millisecond
+
+// requestContext ends when the handler returns or the client leaves. It costs nothing until Done or Err is called.
+type requestContext struct {
+	parent context.Context
+
+	mu       sync.Mutex // guards the fields below
+	watcher  *watcher   // nil once it was asked to watch, or the context has ended
+	canceled bool
+	// standard is made by the first call of Done. Derived contexts find it through Value, so they need no goroutine.
+	standard       context.Context
+	cancelStandard context.CancelFunc
+}
+
+func (x *requestContext) Deadline() (time.Time, bool) { return x.parent.Deadline() }
+
+func (x *requestContext) Done() <-chan struct{} {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+
+	x.watch()
+	if x.standard == nil {
+		x.standard, x.cancelStandard = context.WithCancel(x.parent)
+		if x.canceled {
+			x.cancelStandard()
+		}
+	}
+	return x.standard.Done()
+}
+
+func (x *requestContext) Err() error {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+
+	x.watch()
+	switch {
+	case x.standard != nil:
+		return x.standard.Err()
+	case x.canceled:
+		return context.Canceled
+	}
+	return x.parent.Err()
+}
+
+func (x *requestContext) Value(key any) any {
+	x.mu.Lock()
+	values := x.standard
+	x.mu.Unlock()
+
+	if values == nil {
+		values = x.parent
+	}
+	return values.Value(key)
+}
+
+// watch asks the watcher, once, to notice that the client leaves. The caller holds x.mu.
+func (x *requestContext) watch() {
+	if x.watcher != nil {
+		x.watcher.want()
+		x.watcher = nil
+	}
+}
+
+func (x *requestContext) cancel() {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+
+	x.canceled, x.watcher = true, nil
+	if x.standard != nil {
+		x.cancelStandard()
+	}
+}
+
+// watcher reads from the connection while a slow handler runs, and cancels the request if that read fails. Like
+// net/http's background read, it ends at the first bytes of another request.
+//
+// The end of a request does not stop the timer, so a busy connection sets it only once in watchDelay.
+type watcher struct {
+	mu      sync.Mutex // guards the fields below
+	conn    *Conn
+	request *requestContext // nil between requests
+	spare   []byte
+	wanted  bool // the handler has consulted the context
+	expires bool // the handler has set a read deadline
+
+	timer     *time.Timer
+	ticking   bool
+	inherited bool // the timer was set for an earlier request
+
+	received chan int // gets the length of the read; nil unless one has begun
+}
+
+func (w *watcher) begin(c *Conn, request *requestContext, spare []byte) {
+	w.mu.Lock()
+	w.conn, w.request, w.spare, w.inherited = c, request, spare, true
+	w.mu.Unlock()
+}
+
+// want starts the read after watchDelay, unless the request ends first.
+func (w *watcher) want() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	w.wanted = true
+	if !w.ticking {
+		w.setTimer()
+	}
+}
+
+// setTimer starts the delay for the current request. The caller holds w.mu.
+func (w *watcher) setTimer() {
+	w.ticking, w.inherited = true, false
+	if w.timer == nil {
+		w.timer = time.AfterFunc(watchDelay, w.tick)
+	} else {
+		w.timer.Reset(watchDelay)
+	}
+}
+
+func (w *watcher) tick() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	w.ticking = false
+	switch {
+	case !w.wanted || w.received != nil:
+	case w.inherited:
+		w.setTimer()
+	default:
+		w.conn.Socket.SetReadDeadline(time.Time{})
+		w.start()
+	}
+}
+
+// setDeadline cancels the request at t, unless the client sends something first.
+func (w *watcher) setDeadline(t time.Time) error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	w.expires = !t.IsZero()
+	err := w.conn.Socket.SetReadDeadline(t)
+	if w.received == nil {
+		w.start()
+	}
+	return err
+}
+
+// start begins the read. The caller holds w.mu.
+func (w *watcher) start() {
+	received, request, spare, stream := make(chan int, 1), w.request, w.spare, w.conn.Stream
+	w.received = received
+
+	go func() {
+		n, err := stream.Read(spare)
+
+		w.mu.Lock()
+		interrupted := errors.Is(err, os.ErrDeadlineExceeded) && !w.expires // by the server, not by the handler
+		w.mu.Unlock()
+
+		if err != nil && !interrupted {
+			request.cancel()
+		}
+		received <- n
+	}()
+}
+
+// end stops the read, if one has begun, and returns its length. The request's context must have been canceled.
+func (w *watcher) end() (n int, watched bool) {
+	w.mu.Lock()
+	received, socket := w.received, w.conn.Socket
+	w.request, w.spare, w.received, w.wanted, w.expires = nil, nil, nil, false, false
+	w.mu.Unlock()
+
+	if received == nil {
+		return 0, false
+	}
+
+	socket.SetReadDeadline(time.Unix(1, 0))
+	n = <-received
+	socket.SetReadDeadline(time.Time{})
+	return n, true
+}
