@@ -150,33 +150,30 @@ func overlaps(spans []span) (n int) {
 
 // partial writes a 206 (§15.3.7), in several parts if there are several spans.
 func (a *response) partial(spans []span) (int, int64, error) {
-	body, release, err := a.identity()
-	if err != nil {
-		return 0, 0, err
-	}
-	defer release()
 	a.h.Del("Content-Md5")
 	a.h.Del("Content-Digest")
-	size := len(body)
+
+	size := a.body.Len()
 	if len(spans) == 1 {
-		s := spans[0]
-		a.h.Set("Content-Range", s.contentRange(size))
-		return a.send(http.StatusPartialContent, body[s.start:s.start+s.length])
+		a.h.Set("Content-Range", spans[0].contentRange(size))
+		return a.sendPieces(http.StatusPartialContent, piece{span: spans[0]})
 	}
+
 	boundary := rand.Text()
 	typ := ""
 	if t := a.h.Get("Content-Type"); t != "" {
 		typ = "Content-Type: " + t + "\r\n"
 	}
 	a.h.Set("Content-Type", "multipart/byteranges; boundary="+boundary)
-	var parts [][]byte
+
+	var pieces []piece
 	for i, s := range spans {
 		head := "\r\n--" + boundary + "\r\n" + typ + "Content-Range: " + s.contentRange(size) + "\r\n\r\n"
 		if i == 0 {
 			head = head[2:]
 		}
-		parts = append(parts, []byte(head), body[s.start:s.start+s.length])
+		pieces = append(pieces, piece{head, s})
 	}
-	parts = append(parts, []byte("\r\n--"+boundary+"--\r\n"))
-	return a.send(http.StatusPartialContent, parts...)
+	pieces = append(pieces, piece{text: "\r\n--" + boundary + "--\r\n"})
+	return a.sendPieces(http.StatusPartialContent, pieces...)
 }

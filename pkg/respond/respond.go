@@ -163,6 +163,9 @@ func (a *response) writeFull() (int, int64, error) {
 	if a.r.Method == http.MethodHead {
 		return a.head(a.status, a.body.Len())
 	}
+	if a.body.Source() != nil {
+		return a.sendPieces(a.status, piece{span: span{0, a.body.Len()}})
+	}
 	if _, plain := a.body.Plain(); long && !plain {
 		return a.stream(false)
 	}
@@ -203,25 +206,18 @@ func (a *response) identity() (body []byte, release func(), err error) {
 	return body, func() { putBuffer(buf) }, err
 }
 
-// send writes the head and the parts of the body.
-func (a *response) send(status int, parts ...[]byte) (int, int64, error) {
-	length := 0
-	for _, p := range parts {
-		length += len(p)
-	}
-	a.head(status, length)
-	var written int64
+// send writes the head and the body.
+func (a *response) send(status int, body []byte) (int, int64, error) {
+	a.head(status, len(body))
 	if a.r.Method == http.MethodHead {
 		return status, 0, nil
 	}
-	for _, p := range parts {
-		n, err := a.w.Write(p)
-		written += int64(n)
-		if err != nil {
-			return status, written, fmt.Errorf("respond: body of %s: %w", a.r.URL.Path, err)
-		}
+
+	n, err := a.w.Write(body)
+	if err != nil {
+		err = fmt.Errorf("respond: body of %s: %w", a.r.URL.Path, err)
 	}
-	return status, written, nil
+	return status, int64(n), err
 }
 
 func (a *response) head(status, length int) (int, int64, error) {

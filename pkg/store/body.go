@@ -24,6 +24,7 @@ type Body struct {
 	size   int       // uncompressed length
 	coding byte      // of frame
 	lazy   *lazyForm // the gzip of plain, or the content of frame; nil if that is not kept
+	source Opener    // of a [LongBody], which has only a size besides
 }
 
 // lazyForm is a second form of a body. It is computed once, on first use.
@@ -59,10 +60,13 @@ func NewGzipBody(content, gzipped []byte) Body {
 func (b Body) Len() int { return b.size }
 
 // Identity returns the uncompressed content, which the caller must not modify. It returns an error if the stored frame
-// is corrupt.
+// is corrupt, or a [LongBody] exceeds [MaxBody].
 func (b Body) Identity() ([]byte, error) {
 	if content, ok := b.held(); ok {
 		return content, nil
+	}
+	if b.source != nil {
+		return b.appendLong(nil)
 	}
 	return b.AppendIdentity(make([]byte, 0, b.size))
 }
@@ -70,7 +74,7 @@ func (b Body) Identity() ([]byte, error) {
 // held returns the uncompressed content if the body keeps it.
 func (b Body) held() (content []byte, ok bool) {
 	if b.frame == nil {
-		return b.plain, true
+		return b.plain, b.source == nil
 	}
 	if b.lazy == nil {
 		return nil, false
@@ -89,6 +93,9 @@ func (b Body) held() (content []byte, ok bool) {
 func (b Body) AppendIdentity(dst []byte) ([]byte, error) {
 	if content, ok := b.held(); ok {
 		return append(dst, content...), nil
+	}
+	if b.source != nil {
+		return b.appendLong(dst)
 	}
 
 	before := len(dst)
@@ -109,6 +116,9 @@ func (b Body) WriteTo(w io.Writer) (int64, error) {
 		n, err := w.Write(content)
 		return int64(n), err
 	}
+	if b.source != nil {
+		return b.writeLong(w)
+	}
 
 	d, err := openFrame(b.coding, b.frame)
 	if err != nil {
@@ -123,9 +133,9 @@ func (b Body) WriteTo(w io.Writer) (int64, error) {
 	return n, err
 }
 
-// Plain returns the content if the body is not stored compressed.
+// Plain returns the content if the body holds it uncompressed.
 func (b Body) Plain() (content []byte, ok bool) {
-	if b.frame != nil {
+	if b.frame != nil || b.source != nil {
 		return nil, false
 	}
 	return b.plain, true
@@ -206,7 +216,7 @@ func (b Body) Packed(h http.Header) Body {
 	if coding, kept := b.storedForm(h); coding != bodyPlain {
 		return Body{frame: kept, size: b.size, coding: coding}
 	}
-	return Body{plain: b.plain, size: b.size}
+	return Body{plain: b.plain, size: b.size, source: b.source}
 }
 
 // Compressible reports whether compression may shrink the body. It does not compress.

@@ -29,6 +29,7 @@ type DiskConfig struct {
 	Dir string
 	// Bytes limits the space that the tier takes, as du counts it. It is at least MinDiskBytes. Zero means the size with
 	// which the folder was last used, or DefaultDiskBytes. A record larger than a quarter of Bytes is rejected.
+	// [Disk.CreateBody] has its own rule.
 	Bytes int64
 	// Synchronous makes Put wait until the record is in its file, where it survives a kill of the process. Put then
 	// drops a record only if the disk fails or hangs.
@@ -163,7 +164,7 @@ func (d *Disk) find(ctx context.Context, key string) (*Response, time.Time) {
 	return nil, time.Time{}
 }
 
-// Put implements [Store]. It waits for the disk only if the tier is Synchronous.
+// Put implements [Store]. It waits for the disk only if the tier is Synchronous, or r has a new long body.
 func (d *Disk) Put(_ context.Context, r *Response, keep time.Duration) {
 	if r.Key == "" || keep <= 0 {
 		return
@@ -174,13 +175,14 @@ func (d *Disk) Put(_ context.Context, r *Response, keep time.Duration) {
 		d.queue.remove(name)
 		return
 	}
-	if r.Body.Len() > MaxBody {
-		d.tooLarge.Add(1)
+
+	write, err := d.newWrite(name, r, keep)
+	if err != nil {
+		d.countFailedWrite(err)
 		d.queue.remove(name)
 		return
 	}
 
-	write := &diskWrite{name: name, response: r, until: d.config.Now().Add(min(keep, forever))}
 	accepted := d.queue.add(write)
 	if d.config.Synchronous {
 		if !accepted {
@@ -197,6 +199,24 @@ func (d *Disk) Put(_ context.Context, r *Response, keep time.Duration) {
 	if !accepted && !d.config.KeepOlder {
 		d.queue.remove(name)
 	}
+}
+
+// newWrite prepares a record. A long body gets its final name first, so that no record refers to a missing one.
+func (d *Disk) newWrite(name fileName, r *Response, keep time.Duration) (*diskWrite, error) {
+	write := &diskWrite{name: name, response: r, until: d.config.Now().Add(min(keep, forever))}
+	if r.Body.fitsRecord() {
+		return write, nil
+	}
+
+	body, err := d.ownBody(name, r.Body)
+	if err != nil {
+		return nil, err
+	}
+
+	stored := *r
+	stored.Body = LongBody(body, body.length)
+	write.response, write.body = &stored, body
+	return write, nil
 }
 
 // Delete implements [Store]. It waits until the file is gone, unless the disk hangs.

@@ -154,6 +154,7 @@ func (w *diskWriter) recordUses() {
 // diskUses collects the records that were used. The writer marks their files, because that may block.
 type diskUses struct {
 	oldest atomic.Int64 // time of the last use of the least recently used record
+	sparse atomic.Bool  // the tier is so empty that all its records are among the last to be evicted
 	seen   atomic.Pointer[keyFilter]
 
 	mu    sync.Mutex // guards names
@@ -193,6 +194,10 @@ func (u *diskUses) note(key string) {
 
 // recent reports whether a record that was last used at the given time is among the last to be evicted.
 func (u *diskUses) recent(used int64) bool {
+	if u.sparse.Load() {
+		return true
+	}
+
 	now, oldest := time.Now().UnixNano(), u.oldest.Load()
 	return oldest != 0 && used <= now && now-used < (now-oldest)/useResolution
 }
@@ -208,7 +213,7 @@ func (u *diskUses) take() []fileName {
 
 // NoteUse postpones the eviction of a record that was served from elsewhere. [NewTiered] calls it for the upper tier.
 func (d *Disk) NoteUse(key string) {
-	if !d.config.ReadOnly {
+	if !d.config.ReadOnly && !d.uses.sparse.Load() {
 		d.uses.note(key)
 	}
 }

@@ -20,6 +20,8 @@ import (
 //	responses-v1/NAME.blob     a blob
 //	responses-v1/ab/ab01…ef    a record, in the format of the memcached tier
 //	responses-v1/ab/incoming   a record that is being written
+//	responses-v1/b0/b0d1e501…  the long body of a record
+//	responses-v1/b0/b0d1e500…  a long body that is being written
 //
 // The modification time of a record is the time of its last use.
 const (

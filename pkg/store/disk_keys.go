@@ -34,7 +34,7 @@ func (d *Disk) Keys(ctx context.Context, visit func(key string)) error {
 			}
 
 			name, ok := parseFileName(file.Name(), shard)
-			if !ok {
+			if !ok || name.isBody() {
 				continue
 			}
 
@@ -66,6 +66,7 @@ func readKey(path string, head []byte) string {
 
 // keyIn returns a copy of the key at the start of a record, or "".
 func keyIn(record []byte) string {
+	_, record, _ = cutReference(record)
 	in := reader{rest: record[min(len(record), len(recordMagic)+1):]}
 	in.time()
 	return strings.Clone(in.string())

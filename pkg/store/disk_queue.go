@@ -23,9 +23,17 @@ type diskWrite struct {
 	name     fileName
 	response *Response
 	until    time.Time
+	body     *bodyFile // nil unless the response has a long body
 
 	bytes  int64  // contribution to diskQueue.bytes
 	record []byte // set by the writer
+}
+
+func (w *diskWrite) encode() []byte {
+	if w.body != nil {
+		return encodeWithReference(w.response, w.until, w.body.reference)
+	}
+	return encode(w.response, w.until)
 }
 
 // removal is a file that waits to be removed.
@@ -67,6 +75,7 @@ type diskQueue struct {
 	writes   map[fileName]*diskWrite
 	order    []fileName // oldest first; may name writes that were replaced or removed
 	bytes    int64
+	jobs     []*diskJob
 	removals map[fileName]uint64
 	failed   map[fileName]uint64 // removals to retry
 	count    uint64              // of removals so far
@@ -126,6 +135,28 @@ func (q *diskQueue) add(w *diskWrite) bool {
 	q.bytes += w.bytes
 	q.signal()
 	return true
+}
+
+// addJob reports false if the tier is closed or the disk hangs.
+func (q *diskQueue) addJob(job *diskJob) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
+	if q.closed || q.stalledFor() > diskPatience {
+		return false
+	}
+	q.jobs = append(q.jobs, job)
+	q.signal()
+	return true
+}
+
+func (q *diskQueue) takeJobs() []*diskJob {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
+	jobs := q.jobs
+	q.jobs = nil
+	return jobs
 }
 
 // remove queues the removal of a file in place of any earlier change.
@@ -279,7 +310,7 @@ func (q *diskQueue) len() int {
 func (q *diskQueue) empty() bool {
 	q.mu.RLock()
 	defer q.mu.RUnlock()
-	return len(q.order) == 0 && len(q.removals) == 0
+	return len(q.order) == 0 && len(q.removals) == 0 && len(q.jobs) == 0
 }
 
 func (q *diskQueue) close() {

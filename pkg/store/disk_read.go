@@ -45,7 +45,8 @@ func (d *Disk) read(ctx context.Context, name fileName, key string) (*Response, 
 		return nil, time.Time{}
 	}
 
-	r, until, err := decode(data)
+	long, record, isLong := cutReference(data)
+	r, until, err := decode(record)
 	if err == nil && r.Key != key {
 		err = errKey
 	}
@@ -57,6 +58,9 @@ func (d *Disk) read(ctx context.Context, name fileName, key string) (*Response, 
 		return nil, time.Time{}
 	}
 
+	if isLong && !d.attachBody(ctx, r, &bodyFile{long, d, name}) {
+		return nil, time.Time{}
+	}
 	if !d.uses.recent(used) {
 		d.NoteUse(key)
 	}

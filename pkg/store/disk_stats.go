@@ -2,6 +2,7 @@ package store
 
 import (
 	"cmp"
+	"errors"
 	"sync/atomic"
 	"time"
 )
@@ -16,13 +17,13 @@ type DiskStats struct {
 	Errors   uint64 // failed reads, writes and removals
 	Timeouts uint64 // reads that were abandoned or skipped because the disk was slow
 	Damaged  uint64 // files that failed their checks
-	TooLarge uint64 // records over MaxBody, or over a quarter of Limit
+	TooLarge uint64 // records over MaxBody or a quarter of Limit, and long bodies over half of it
 	Refused  uint64 // records for which the file system had no room
-	NoRoom   uint64 // records for which Limit had no room, with NoEviction
+	NoRoom   uint64 // records for which Limit had no room, with NoEviction or beside running downloads
 	Dropped  uint64 // writes dropped because the queue was full
 	Queued   int    // writes in the queue now
 
-	Entries int   // of all processes that use the folder
+	Entries int   // files of all processes that use the folder; a long body has its own
 	Bytes   int64 // as du counts them
 	Limit   int64 // upper limit of Bytes
 }
@@ -52,9 +53,23 @@ func (d *Disk) publish(l *ledger) {
 	d.entries.Store(l.entries())
 	d.bytes.Store(l.bytes())
 	d.limit.Store(cmp.Or(d.config.Bytes, l.limit, DefaultDiskBytes))
+	d.uses.sparse.Store(d.bytes.Load() < d.limit.Load()/useResolution)
 
 	if shard, ok := l.leastRecent(); ok {
 		d.uses.oldest.Store(l.shards[shard].oldest)
+	}
+}
+
+func (d *Disk) countFailedWrite(err error) {
+	switch {
+	case errors.Is(err, errTooLarge):
+		d.tooLarge.Add(1)
+	case errors.Is(err, errAtLimit):
+		d.noRoom.Add(1)
+	case isFull(err):
+		d.fail(&d.refused, "the file system of the disk cache is full", err)
+	default:
+		d.fail(&d.errs, "cannot write to the disk cache", err)
 	}
 }
 

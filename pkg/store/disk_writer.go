@@ -94,10 +94,12 @@ func (w *diskWriter) step() (more bool) {
 	w.queue.beat()
 	writes, removals := w.queue.next()
 	for _, write := range writes {
-		write.record = encode(write.response, write.until)
+		write.record = write.encode()
 		w.queue.beat()
 	}
 	w.recordUses()
+	jobs := w.queue.takeJobs()
+	changes := len(writes) + len(removals) + len(jobs)
 
 	// Without the ledger nothing is written, but outdated records must still go.
 	file, err := w.lock()
@@ -105,19 +107,20 @@ func (w *diskWriter) step() (more bool) {
 		defer file.Close()
 	}
 
-	if err == nil && len(writes)+len(removals) > 0 {
-		err = w.announce(file, writes, removals)
+	if err == nil && changes > 0 {
+		err = w.announce(file, writes, removals, len(jobs) > 0)
 	}
 
 	for _, r := range removals {
 		w.queue.finishRemoval(r, w.remove(r.name))
 	}
 	w.storeAll(writes, cmp.Or(w.tellOwner(writes), err))
+	w.runJobs(jobs, err)
 
 	if file != nil {
 		more = w.upkeep()
 
-		changed := w.ledger != w.saved || len(writes)+len(removals) > 0
+		changed := w.ledger != w.saved || changes > 0
 		if changed && w.save(file, &w.ledger) != nil {
 			more = false // the shards stay marked, and counting them again can wait
 		}
@@ -188,6 +191,7 @@ func (w *diskWriter) survey(state shardState) {
 	for shard := range diskShards {
 		w.inspect(shard, state)
 	}
+	w.longBodies() // removes the downloads of killed processes
 }
 
 func (w *diskWriter) inspect(shard int, state shardState) {
@@ -198,8 +202,9 @@ func (w *diskWriter) inspect(shard int, state shardState) {
 }
 
 // announce marks the shards of a batch in the ledger's file, in case the process is killed.
-func (w *diskWriter) announce(file *os.File, writes []*diskWrite, removals []removal) error {
+func (w *diskWriter) announce(file *os.File, writes []*diskWrite, removals []removal, bodies bool) error {
 	var affected [diskShards]bool
+	affected[bodyShard] = bodies
 	for _, write := range writes {
 		affected[write.name.shard()] = true
 	}
@@ -211,7 +216,7 @@ func (w *diskWriter) announce(file *os.File, writes []*diskWrite, removals []rem
 		if affected[shard] {
 			w.inspect(shard, shardEstimated)
 		}
-		if len(writes) > 0 && w.ledger.shards[shard].state == shardUnknown {
+		if (len(writes) > 0 || bodies) && w.ledger.shards[shard].state == shardUnknown {
 			w.count(shard)
 		}
 	}
@@ -219,6 +224,9 @@ func (w *diskWriter) announce(file *os.File, writes []*diskWrite, removals []rem
 	marked := w.ledger
 	for _, write := range writes {
 		marked.shards[write.name.shard()].state = shardUnknown
+	}
+	if bodies {
+		marked.shards[bodyShard].state = shardUnknown
 	}
 	return w.save(file, &marked)
 }
@@ -241,11 +249,7 @@ func (w *diskWriter) storeAll(writes []*diskWrite, prepareErr error) {
 		return
 	}
 
-	limit := w.hardLimit()
-	if spare, known := w.folder.spare(); known {
-		limit = min(limit, w.ledger.bytes()+spare)
-	}
-
+	limit := w.limitOnDisk(w.hardLimit())
 	for _, write := range writes {
 		err := prepareErr
 		if err == nil {
@@ -253,22 +257,24 @@ func (w *diskWriter) storeAll(writes []*diskWrite, prepareErr error) {
 		}
 		write.record = nil
 
-		switch {
-		case err == nil:
+		if err == nil {
 			w.stores.Add(1)
-		case errors.Is(err, errTooLarge):
-			w.tooLarge.Add(1)
-		case errors.Is(err, errAtLimit):
-			w.noRoom.Add(1)
-		case isFull(err):
-			w.fail(&w.refused, "the file system of the disk cache is full", err)
-		default:
-			w.fail(&w.errs, "cannot write to the disk cache", err)
+		} else {
+			w.countFailedWrite(err)
 		}
 
 		w.queue.finishWrite(write, err == nil || w.config.KeepOlder)
 		w.queue.beat()
 	}
+}
+
+// limitOnDisk lowers a limit of the tier to what the file system has room for.
+func (w *diskWriter) limitOnDisk(limit int64) int64 {
+	spare, known := w.folder.spare()
+	if !known {
+		return limit
+	}
+	return min(limit, w.ledger.bytes()+spare)
 }
 
 // store writes one record, and keeps the tier within limit.
@@ -303,6 +309,9 @@ func (w *diskWriter) store(write *diskWrite, limit int64) error {
 		return err
 	}
 	w.account(write.name.shard(), old, usageAt(path))
+	if old.regular && write.body == nil {
+		w.removeBodyOf(write.name)
+	}
 
 	w.written += size
 	if w.written > w.ledger.limit/useResolution {
@@ -312,7 +321,7 @@ func (w *diskWriter) store(write *diskWrite, limit int64) error {
 	return nil
 }
 
-// remove reports whether the record is gone.
+// remove reports whether the record is gone. Its long body goes with it.
 func (w *diskWriter) remove(name fileName) bool {
 	defer w.queue.beat()
 
@@ -322,6 +331,7 @@ func (w *diskWriter) remove(name fileName) bool {
 	err := unix.Unlink(path)
 	if err == nil {
 		w.account(name.shard(), old, fileUsage{})
+		w.removeBodyOf(name)
 		return true
 	}
 	if isAbsent(err) {

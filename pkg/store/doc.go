@@ -16,7 +16,8 @@
 // writes synchronously, so omitting Run only costs latency.
 //
 // The disk tier uses plain files. Two processes share its folder in a handover, which bbolt, Pebble and Badger forbid.
-// Damage to a file costs one record, and the folder can be copied while it is in use.
+// Damage to a file costs one record, and the folder can be copied while it is in use. A long body has a file of its own,
+// with a checksum for each block. Clients read it while it grows, and no upper tier gets a copy.
 //
 // An entry weighs the allocator's size class of its record plus a measured constant, so that cache.memory limits real
 // heap use.

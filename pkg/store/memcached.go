@@ -139,7 +139,7 @@ func (m *Memcached) Put(ctx context.Context, r *Response, keep time.Duration) {
 	if r.Key == "" || keep <= 0 {
 		return
 	}
-	if r.Body.Len() > MaxBody {
+	if !r.Body.fitsRecord() {
 		m.tooLarge.Add(1)
 		m.Delete(ctx, r.Key) // the previous version is outdated
 		return

@@ -169,7 +169,7 @@ func (m *Memory) Put(_ context.Context, r *Response, keep time.Duration) {
 	}
 	coding, body := r.Body.storedForm(r.Header)
 	record := m.record(p, coding, body)
-	if allocated(len(record))+entryBytes > int(m.limit.Load()) || r.Body.Len() > MaxBody {
+	if allocated(len(record))+entryBytes > int(m.limit.Load()) || !r.Body.fitsRecord() {
 		m.refused.Add(1)
 		m.cache.Invalidate(KeyOf(r.Key)) // the previous version is outdated
 		return

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// MaxBody is the maximum length of a stored body in bytes.
+// MaxBody is the maximum length of a body in a record, in bytes. For longer ones, see [Disk.CreateBody].
 const MaxBody = 16 << 20
 
 // Key is the SHA-256 of a key text. It gives every key a name of fixed length. A memcached record also holds the text,

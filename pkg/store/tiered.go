@@ -20,11 +20,11 @@ func NewTiered(upper, lower Store) Store {
 	case lower == nil:
 		return upper
 	}
-	return &tiered{upper, lower, diskOf(lower)}
+	return &tiered{upper, lower, DiskOf(lower)}
 }
 
-// diskOf returns the disk tier at the bottom of s, or nil.
-func diskOf(s Store) *Disk {
+// DiskOf returns the disk tier at the bottom of s, or nil.
+func DiskOf(s Store) *Disk {
 	switch t := s.(type) {
 	case *Disk:
 		return t
@@ -71,7 +71,7 @@ func (t *tiered) get(ctx context.Context, key string) (*Response, time.Duration,
 		return r, left, from, true
 	}
 	r, left, from, ok := getWithTTL(ctx, t.lower, key)
-	if ok {
+	if ok && r.Body.source == nil {
 		t.upper.Put(ctx, r, left)
 	}
 	return r, left, from, ok
@@ -86,6 +86,12 @@ func getWithTTL(ctx context.Context, s Store, key string) (*Response, time.Durat
 }
 
 func (t *tiered) Put(ctx context.Context, r *Response, keep time.Duration) {
+	if r.Body.source != nil { // only a disk tier can have it
+		t.lower.Put(ctx, r, keep)
+		t.upper.Delete(ctx, r.Key)
+		return
+	}
+
 	t.upper.Put(ctx, r, keep)
 	t.lower.Put(ctx, r, keep)
 }

@@ -1,0 +1,71 @@
+package respond
+
+import (
+	"fmt"
+	"io"
+
+	"mirrornet/pkg/store"
+)
+
+// piece is a text, followed by a span of the body. Either may be empty.
+type piece struct {
+	text string
+	span
+}
+
+// sendPieces writes a response to GET that consists of pieces.
+func (a *response) sendPieces(status int, pieces ...piece) (int, int64, error) {
+	blocks, err := a.openBlocks()
+	if err != nil {
+		return 0, 0, err
+	}
+	defer blocks.Close()
+
+	length := 0
+	for _, p := range pieces {
+		length += len(p.text) + p.length
+	}
+	a.head(status, length)
+
+	to := &counter{to: a.w}
+	for _, p := range pieces {
+		if p.text != "" {
+			_, err = io.WriteString(to, p.text)
+		}
+		if err == nil {
+			_, err = store.CopyBlocks(to, blocks, int64(p.start), int64(p.length))
+		}
+		if err != nil {
+			return status, to.n, fmt.Errorf("respond: body of %s: %w", a.r.URL.Path, err)
+		}
+	}
+	return status, to.n, nil
+}
+
+// openBlocks returns a reader of the uncompressed body.
+func (a *response) openBlocks() (store.Blocks, error) {
+	if source := a.body.Source(); source != nil {
+		return source.Open()
+	}
+
+	content, release, err := a.identity()
+	return inMemory{content, release}, err
+}
+
+// inMemory is a body in one block.
+type inMemory struct {
+	content []byte
+	release func()
+}
+
+func (m inMemory) From(offset int64) ([]byte, error) {
+	if offset >= int64(len(m.content)) {
+		return nil, io.EOF
+	}
+	return m.content[offset:], nil
+}
+
+func (m inMemory) Close() error {
+	m.release()
+	return nil
+}

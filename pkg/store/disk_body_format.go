@@ -1,0 +1,104 @@
+package store
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"hash/crc32"
+	"io"
+	"math"
+	"sync"
+	"time"
+)
+
+// A long body has a file of its own, so that its record can be renewed without it.
+//
+// The file consists of magic, version, a random ID and the blocks. A block is blockBytes of content, or fewer at the
+// end, and a CRC-32C. That also covers the ID and the block's number, so a block is valid only in its own place.
+//
+// The record is preceded by a reference: magic, version, the ID, the body's length in eight bytes, and a CRC-32C. The
+// record itself has an empty body. Versions without long bodies take the file for a foreign one, which is a miss.
+const (
+	bodyMagic      = "MNB\x01"
+	referenceMagic = "MNL\x01"
+
+	blockBytes     = 64 << 10
+	bodyHeader     = len(bodyMagic) + len(bodyID{})
+	referenceBytes = len(referenceMagic) + len(bodyID{}) + 8 + crc32.Size
+)
+
+var errBlock = errors.New("store: a block of a long body is damaged or missing")
+
+// bodyID tells a body from earlier ones of the same key.
+type bodyID [12]byte
+
+func (id bodyID) header() []byte { return append([]byte(bodyMagic), id[:]...) }
+
+func (id bodyID) checksum(number int64, content []byte) uint32 {
+	seed := binary.BigEndian.Uint32(id[:]) ^ uint32(number)
+	return crc32.Update(seed, castagnoli, content)
+}
+
+// bodyFileBytes returns the size of the file for a body of the given length.
+func bodyFileBytes(length int64) int64 {
+	blocks := (length + blockBytes - 1) / blockBytes
+	return int64(bodyHeader) + length + blocks*crc32.Size
+}
+
+// blockBuffer holds a block with its checksum.
+type blockBuffer [blockBytes + crc32.Size]byte
+
+var blockBuffers = sync.Pool{New: func() any { return new(blockBuffer) }}
+
+// readBlock returns the checked content from offset to the end of its block. length is the content in the file.
+func readBlock(file io.ReaderAt, id bodyID, length, offset int64, buffer *blockBuffer) ([]byte, error) {
+	if offset < 0 || offset >= length {
+		return nil, io.EOF
+	}
+
+	number := offset / blockBytes
+	start := number * blockBytes
+	size := min(blockBytes, length-start)
+
+	n, err := file.ReadAt(buffer[:size+crc32.Size], bodyFileBytes(start))
+	if err != nil && err != io.EOF {
+		return nil, err
+	}
+
+	content := buffer[:size]
+	if int64(n) < size+crc32.Size || id.checksum(number, content) != binary.BigEndian.Uint32(buffer[size:]) {
+		return nil, errBlock
+	}
+	return content[offset-start:], nil
+}
+
+// reference names the body of a record.
+type reference struct {
+	id     bodyID
+	length int64
+}
+
+// encodeWithReference returns the file of a record whose body is elsewhere.
+func encodeWithReference(r *Response, until time.Time, to reference) []byte {
+	b := append([]byte(referenceMagic), to.id[:]...)
+	b = binary.BigEndian.AppendUint64(b, uint64(to.length))
+	b = binary.BigEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
+
+	head := *r
+	head.Body = Body{}
+	return append(b, encode(&head, until)...)
+}
+
+// cutReference splits a record's file. If that has no intact reference, record is all of it.
+func cutReference(file []byte) (to reference, record []byte, found bool) {
+	if len(file) < referenceBytes || !bytes.HasPrefix(file, []byte(referenceMagic)) {
+		return reference{}, file, false
+	}
+
+	fields, sum := file[len(referenceMagic):], referenceBytes-crc32.Size
+	length := binary.BigEndian.Uint64(fields[len(to.id):])
+	if crc32.Checksum(file[:sum], castagnoli) != binary.BigEndian.Uint32(file[sum:]) || length > math.MaxInt64/2 {
+		return reference{}, file, false
+	}
+	return reference{bodyID(fields), int64(length)}, file[referenceBytes:], true
+}
