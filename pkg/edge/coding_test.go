@@ -61,10 +61,50 @@ func contentOf(w *httptest.ResponseRecorder, accepted string) (string, bool) {
 	}
 	r, ok := respond.Decode(coding, io.NopCloser(w.Body))
 	if !ok {
-		return "in " + coding, coding == "br"
+		return "in " + coding, false
 	}
 	content, err := io.ReadAll(r)
 	return string(content), err == nil
+}
+
+// A source's gzip reaches clients as it is, whether it was buffered or streamed. Several members become one.
+func TestSourceGzipIsKept(t *testing.T) {
+	short, long := strings.Repeat("gene ", 500), strings.Repeat("transcript ", fanout.SmallBody)
+
+	for name, c := range map[string]struct {
+		content string
+		sent    []byte
+		kept    bool
+	}{
+		"short":       {short, zipped(short), true},
+		"long":        {long, zipped(long), true},
+		"two members": {short + short, append(zipped(short), zipped(short)...), false},
+		"empty last":  {short, append(zipped(short), zipped("")...), false},
+	} {
+		c.sent[9] = 42 // no compressor names this operating system
+
+		s := newEdge(t, plainMode)
+		s.origin.set(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Content-Type", "text/plain")
+			w.Header().Set("Cache-Control", "max-age=60")
+			w.Header().Set("Content-Encoding", "gzip")
+			w.Write(c.sent)
+		})
+
+		var w *httptest.ResponseRecorder
+		until(t, func() bool {
+			w = s.request("GET", "/a", "", "Accept-Encoding", "gzip, br, zstd")
+			return strings.Contains(w.Header().Get("Cache-Status"), "; hit")
+		})
+
+		kept := bytes.Equal(w.Body.Bytes(), c.sent)
+		if got, ok := contentOf(w, "gzip"); !ok || got != c.content || kept != c.kept {
+			t.Errorf("%s: %d bytes of content, kept %v: %v", name, len(got), kept, w.Header())
+		}
+		if got := s.request("GET", "/a", "").Body.String(); got != c.content {
+			t.Errorf("%s: %d bytes without gzip", name, len(got))
+		}
+	}
 }
 
 // Clients with different Accept-Encoding share one compressed fetch.

@@ -42,16 +42,17 @@ func NewBody(content []byte) Body {
 	return b
 }
 
-// NewGzipBody is like [NewBody] for content that was decoded from the gzip stream gzipped, which may be nil. The body
-// uses that stream instead of compressing again, unless it has several members: some clients read only the first.
-func NewGzipBody(content, gzipped []byte) Body {
+// NewGzipBody is like [NewBody] for content that was decoded from coded. If that is one gzip member, the body uses it
+// instead of compressing again. Several members will not do, because some clients read only the first.
+func NewGzipBody(content, coded []byte) Body {
 	b := NewBody(content)
 
-	// A member ends with the length of its content.
-	n := len(gzipped)
-	oneMember := n >= 4 && binary.LittleEndian.Uint32(gzipped[n-4:]) == uint32(len(content))
+	// A member starts with two fixed bytes, and ends with the length of its content.
+	n := len(coded)
+	oneMember := n >= 4 && string(coded[:2]) == "\x1f\x8b" &&
+		binary.LittleEndian.Uint32(coded[n-4:]) == uint32(len(content))
 	if b.lazy != nil && oneMember && worthwhile(n, len(content)) {
-		b.lazy.once.Do(func() { b.lazy.data = gzipped })
+		b.lazy.once.Do(func() { b.lazy.data = coded })
 	}
 	return b
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strings"
 	"time"
 
 	"mirrornet/pkg/internal/httpcache"
@@ -59,6 +60,13 @@ func (s *sender) exchange(ctx context.Context, turn *queue.Turn[*job], j *job) o
 func (s *sender) roundTrip(ctx context.Context, permit *pace.Permit, j *job) (_ outcome, refused bool) {
 	r, from := s.location.outgoing(ctx, j)
 
+	// net/http would ask for gzip too, but would drop the compressed bytes.
+	whole := r.Method != http.MethodHead && r.Header["Range"] == nil
+	asksForGzip := j.buffered && whole && r.Header["Accept-Encoding"] == nil
+	if asksForGzip {
+		r.Header.Set("Accept-Encoding", "gzip")
+	}
+
 	s.sent.Add(1)
 	resp, err := tracing.RoundTrip(s.base, r, "upstream", nil)
 	if err != nil {
@@ -83,7 +91,28 @@ func (s *sender) roundTrip(ctx context.Context, permit *pace.Permit, j *job) (_ 
 	}
 
 	resp.Request = r
-	return judge(ctx, j, resp), refused
+
+	var decoder *httpcache.Decoder
+	if asksForGzip {
+		decoder = gunzip(resp)
+	}
+
+	o := judge(ctx, j, resp)
+	o.decoder = decoder
+	return o, refused
+}
+
+// gunzip makes resp a response without a content coding if it has gzip. It returns nil otherwise.
+func gunzip(resp *http.Response) *httpcache.Decoder {
+	if !strings.EqualFold(resp.Header.Get("Content-Encoding"), "gzip") {
+		return nil
+	}
+
+	decoder, _ := httpcache.NewDecoder("gzip", resp.Body)
+	resp.Body, resp.ContentLength, resp.Uncompressed = decoder, -1, true
+	resp.Header.Del("Content-Encoding")
+	resp.Header.Del("Content-Length")
+	return decoder
 }
 
 func judge(ctx context.Context, j *job, resp *http.Response) outcome {

@@ -156,7 +156,7 @@ func (q *call) fetch(f *fetching, header http.Header) (_ *http.Response, err err
 	}
 
 	resp, h := o.resp, o.resp.Header
-	body := &httpcache.Buffered{Body: store.NewBody(o.body), Transient: q.part != nil}
+	body := &httpcache.Buffered{Body: o.decoder.Body(o.body), Transient: q.part != nil}
 	tooLong := o.body == nil
 	if tooLong {
 		start, _ := io.ReadAll(io.LimitReader(resp.Body, httpcache.MaxBody+1)) // these bytes are in memory

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"time"
 
+	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/upstream/internal/verdict"
 )
 
@@ -34,7 +35,8 @@ func (f *failure) response(r *http.Request) *http.Response {
 // outcome is the result of one attempt. Unless again is set, it has a response or an error.
 type outcome struct {
 	resp    *http.Response
-	body    []byte // of a buffered job, unless it is too long
+	body    []byte             // of a buffered job, unless it is too long
+	decoder *httpcache.Decoder // has read body, or is nil
 	verdict verdict.Verdict
 	err     error
 	// again means that the job needs another turn, although it has not failed.

@@ -111,6 +111,7 @@ func (c *Cache) pump(ctx context.Context, p *Request, f *Response) {
 		if !b.Windowed() {
 			continue
 		}
+		f.decoder.forget()
 		if !noted && b.Size() > c.maxObject() {
 			noted = true
 			c.unshared.Put(p.collapseKey(), unshared{long: true}, cfg.Now().Add(unsharedFor), cfg.Now())
@@ -130,7 +131,7 @@ func (c *Cache) pump(ctx context.Context, p *Request, f *Response) {
 	b.Finish(io.EOF) // before storing, which may be slow
 	var body store.Body
 	if f.storable && c.storage.isCurrent(p) {
-		body = store.NewBody(b.Bytes()).Packed(f.Entry.Header)
+		body = f.decoder.Body(b.Bytes()).Packed(f.Entry.Header)
 	}
 	c.keep(ctx, p, f, body)
 }

@@ -10,13 +10,12 @@ import (
 	"time"
 
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/respond"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )
 
-// The cache requests compressed responses regardless of the client's Accept-Encoding. It stores one decoded
-// copy, which is encoded for each client later. Clients with different encodings therefore share one fetch.
+// The cache requests compressed responses regardless of the client's Accept-Encoding. It stores one copy, with
+// the headers of the decoded content. Clients with different encodings therefore share one fetch.
 
 // verbatimFor is how long compression stays off after a source sends a compressed response with no-transform. Such a
 // response may not be decoded (RFC 9110 §7.7), and not every client can read it.
@@ -39,7 +38,7 @@ func (c *Cache) AcceptEncoding(target string) string {
 	case ".gz", ".tgz", ".bgz", ".svgz", ".zst", ".br", ".bz2", ".xz", ".zip", ".7z":
 		return ""
 	}
-	return respond.AcceptEncoding
+	return "gzip, zstd;q=0.5" // gzip is stored as it arrives
 }
 
 // withoutTransform reports whether resp is compressed and has no-transform. If so, it returns the header for
@@ -56,17 +55,28 @@ func (l *loader) withoutTransform(asked http.Header, resp *http.Response) (http.
 	return asked, true
 }
 
-// decode decompresses a response and removes the headers that describe the compressed bytes.
-func (p *Request) decode(a *fetch.Answer) {
+// decode decompresses a response and removes the headers that describe the compressed bytes. It returns nil if it
+// leaves the body as it is.
+func (p *Request) decode(a *fetch.Answer) (d *Decoder) {
 	if !p.ByVary {
-		return
+		return nil
 	}
+
 	h := a.Response.Header
-	if coding := h.Get("Content-Encoding"); coding != "" && a.Response.StatusCode != http.StatusNotModified {
-		if p.Header.Get("Accept-Encoding") == "" || isArchive(h.Get("Content-Type")) || rfc9111.NoTransform(h) ||
-			!a.Through(func(b io.ReadCloser) (io.ReadCloser, bool) { return respond.Decode(coding, b) }) {
-			return
+	coding := h.Get("Content-Encoding")
+	if coding != "" && a.Response.StatusCode != http.StatusNotModified {
+		if p.Header.Get("Accept-Encoding") == "" || isArchive(h.Get("Content-Type")) || rfc9111.NoTransform(h) {
+			return nil
 		}
+
+		known := a.Through(func(body io.ReadCloser) (_ io.ReadCloser, ok bool) {
+			d, ok = NewDecoder(coding, body)
+			return d, ok
+		})
+		if !known {
+			return nil
+		}
+
 		a.Response.Uncompressed = true
 		h.Del("Content-Encoding")
 		h.Del("Content-Length")
@@ -75,7 +85,9 @@ func (p *Request) decode(a *fetch.Answer) {
 			h.Set("Etag", withoutSuffix(tag))
 		}
 	}
+
 	dropEncodingFromVary(h) // sources always get the same Accept-Encoding
+	return d
 }
 
 // DigestFields describe the bytes of a body. They are wrong after a change of its coding.

@@ -112,7 +112,7 @@ func (l *loader) readStart(p *Request, f *Response, in *download, deadline time.
 	in.close()
 	f.Stream.Release()
 	if complete {
-		f.Entry.Body, f.Stream = store.NewBody(f.Stream.Bytes()), nil
+		f.Entry.Body, f.Stream = f.decoder.Body(f.Stream.Bytes()), nil
 		f.Trailer = in.trailer()
 	}
 	return err

@@ -45,6 +45,7 @@ type Response struct {
 	timedOut   bool // see [fetch.Answer.TimedOut]
 	vary       []string
 	variant    string         // rfc9111.VaryKey of the request that was sent
+	decoder    *Decoder       // of a compressed source, or nil; owned by the flight
 	in         *download      // feeds Stream; owned by the flight
 	request    *Request       // that fetched Stream
 	sources    []fetch.Source // that can send Stream again

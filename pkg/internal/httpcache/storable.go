@@ -16,7 +16,7 @@ func (l *loader) newResponse(p *Request, s lookup, a *fetch.Answer) *Response {
 	now, header := l.Settings().Now(), a.Response.Header
 	f := &Response{FwdStatus: a.Response.StatusCode, Source: a.Source.Name, Fwd: forwardReason(s),
 		Standby: p.fromStandby(a), timedOut: a.TimedOut}
-	p.decode(a)
+	f.decoder = p.decode(a)
 	if l.Adapt != nil {
 		l.Adapt(p, a, now)
 	}

@@ -76,6 +76,7 @@ func (p Pull) open(ctx context.Context, q request, keys signature.Keys) (*http.R
 			return nil, err
 		}
 		r.Host, r.Header = p.Host, http.Header{requestField: {q.sign(keys)}, "User-Agent": {"mirrornet"}}
+		r.Header.Set(recordsField, "3")
 		resp, err := p.Transport.RoundTrip(r)
 		if err != nil || resp.StatusCode == http.StatusOK {
 			return resp, err

@@ -21,8 +21,14 @@ type link struct {
 }
 
 func (link) Get(_ context.Context, key string) ([]*store.Response, bool) {
-	return []*store.Response{{Key: key, Status: 200, Body: store.NewBody([]byte("secret"))}}, key != "secret stale"
+	body := store.NewBody([]byte("secret"))
+	if key == "long" {
+		body = longBody
+	}
+	return []*store.Response{{Key: key, Status: 200, Body: body}}, key != "secret stale"
 }
+
+var longBody = store.NewBody(bytes.Repeat([]byte("secret"), 500))
 
 func (link) Invalidated(string) bool { return false }
 
@@ -72,6 +78,34 @@ func TestStream(t *testing.T) {
 	}
 }
 
+// olderReceiver does not say which records it reads.
+type olderReceiver struct{ link }
+
+func (o olderReceiver) RoundTrip(r *http.Request) (*http.Response, error) {
+	r.Header.Del(recordsField)
+	return o.link.RoundTrip(r)
+}
+
+func TestOlderReceiverGetsNoGzip(t *testing.T) {
+	s := &Server{Usage: NewUsage(64), Token: "token", Bandwidth: 1 << 30, Now: time.Now,
+		Keys: func() [][]byte { return nil }, Export: func() Export { return link{} }}
+	s.Usage.Add("long", 1)
+
+	current := link{server: s}
+	for want, transport := range map[string]http.RoundTripper{"gzip": current, "zstd": olderReceiver{current}} {
+		var got Entry
+		p := Pull{Limits: Limits{time.Minute, 1 << 30, 1 << 20}, URL: "http://donor", Token: "token",
+			Transport: transport, Now: time.Now, Receive: func(e Entry, _ int64, _ time.Time) { got = e }}
+		if err := p.Run(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+
+		if got.Body.Coding() != want || !got.Body.Equal(longBody) {
+			t.Errorf("%d bytes as %q, want %s", got.Body.Len(), got.Body.Coding(), want)
+		}
+	}
+}
+
 func TestUsageFollowsPopularKeys(t *testing.T) {
 	u, zipf := NewUsage(512), rand.NewZipf(rand.New(rand.NewPCG(1, 2)), 1.1, 1, 100_000)
 	for _, period := range []string{"old", "new"} {
@@ -92,7 +126,7 @@ func TestUsageFollowsPopularKeys(t *testing.T) {
 
 // FuzzStream feeds each parser both raw and authenticated input.
 func FuzzStream(f *testing.F) {
-	f.Add(Entry{Response: &store.Response{Key: "k", Status: 200, Header: http.Header{"A": {"b"}}}, Uses: 3}.encode())
+	f.Add(Entry{Response: &store.Response{Key: "k", Status: 200, Header: http.Header{"A": {"b"}}}, Uses: 3}.encode(store.Marshal))
 	f.Add([]byte("v=1; t=1; ns=2; rate=3; bytes=4; nonce=N"))
 	keys, _ := deriveKeys("token", nil)
 	framer := func() *framer { f, _ := newFramer(keys[0], "salt"); return f }
@@ -109,7 +143,7 @@ func FuzzStream(f *testing.F) {
 			t.Fatalf("opened %q, %v", content, err)
 		}
 		if e, err := parseEntry(content); err == nil {
-			if again, err := parseEntry(e.encode()); err != nil || again.Key != e.Key || again.Uses != e.Uses {
+			if again, err := parseEntry(e.encode(store.Marshal)); err != nil || again.Key != e.Key || again.Uses != e.Uses {
 				t.Fatalf("%+v became %+v, %v", e, again, err)
 			}
 		}

@@ -1,0 +1,71 @@
+package httpcache
+
+import (
+	"bytes"
+	"io"
+
+	"mirrornet/pkg/respond"
+	"mirrornet/pkg/store"
+)
+
+// Decoder decompresses a source's body. It keeps the bytes that it has read, so that gzip is not compressed again.
+type Decoder struct {
+	io.ReadCloser // the content
+
+	source keeper
+	length int // of the content so far
+	ended  bool
+}
+
+// NewDecoder returns false for an unknown coding.
+func NewDecoder(coding string, body io.ReadCloser) (d *Decoder, ok bool) {
+	d = &Decoder{source: keeper{ReadCloser: body, kept: new(bytes.Buffer)}}
+	d.ReadCloser, ok = respond.Decode(coding, &d.source)
+	return d, ok
+}
+
+func (d *Decoder) Read(p []byte) (int, error) {
+	n, err := d.ReadCloser.Read(p)
+	d.length, d.ended = d.length+n, err == io.EOF
+
+	if d.length > store.MaxBody {
+		d.forget()
+	}
+	return n, err
+}
+
+// forget drops the compressed bytes of a body that will not be stored from memory. d may be nil.
+func (d *Decoder) forget() {
+	if d != nil {
+		d.source.kept = nil
+	}
+}
+
+// Body returns the body for the complete content. It has the source's gzip if d has read all of it. d may be nil.
+func (d *Decoder) Body(content []byte) store.Body {
+	if d == nil || d.source.kept == nil || !d.ended || d.length != len(content) {
+		return store.NewBody(content)
+	}
+
+	coded := d.source.kept.Bytes()
+	d.forget()
+	return store.NewGzipBody(content, coded)
+}
+
+// keeper copies what it reads, unless kept is nil.
+type keeper struct {
+	io.ReadCloser
+	kept *bytes.Buffer
+}
+
+func (k *keeper) Read(p []byte) (int, error) {
+	n, err := k.ReadCloser.Read(p)
+
+	if k.kept != nil && k.kept.Len() > store.MaxBody { // empty blocks can go on for ever
+		k.kept = nil
+	}
+	if k.kept != nil {
+		k.kept.Write(p[:n])
+	}
+	return n, err
+}
