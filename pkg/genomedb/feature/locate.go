@@ -3,6 +3,7 @@ package feature
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/genomedb"
@@ -120,6 +121,14 @@ func searchListed(ctx context.Context, reg *genomedb.Registry, ids []string, f F
 // searchSpecies locates those IDs that out lacks in one species, or in all if species is nil.
 func searchSpecies(ctx context.Context, reg *genomedb.Registry, ids []string, f Filter, species *genomedb.Species,
 	out map[string]Location) error {
+	ids = slices.DeleteFunc(slices.Clone(ids), func(id string) bool {
+		l, listed := out[id]
+		return listed && isLoaded(reg, l)
+	})
+	if len(ids) == 0 {
+		return nil
+	}
+
 	unloaded := map[string]Location{}
 	setAside := false
 
@@ -151,11 +160,16 @@ func searchSpecies(ctx context.Context, reg *genomedb.Registry, ids []string, f 
 // species, and a genome from annotation files may hold their IDs under another name.
 func setAsideUnloaded(reg *genomedb.Registry, located, unloaded map[string]Location) {
 	for id, l := range located {
-		if _, loaded := reg.Resolve(l.Species); !loaded {
+		if !isLoaded(reg, l) {
 			unloaded[id] = l
 			delete(located, id)
 		}
 	}
+}
+
+func isLoaded(reg *genomedb.Registry, l Location) bool {
+	_, loaded := reg.Resolve(l.Species)
+	return loaded
 }
 
 func missing[T any](ids []string, out map[string]T) (rest []string) {
@@ -214,7 +228,12 @@ func searchIndex(ctx context.Context, index *genomedb.Database, text string, ids
 // then without their versions.
 func searchStableIDs(ctx context.Context, db *genomedb.Database, ids []string, f Filter, aliases bool,
 	out map[string]Location) error {
-	if err := searchDatabase(ctx, db, db.Owner, missing(ids, out), f, false, out); err != nil {
+	ids = missing(ids, out)
+	if len(ids) == 0 {
+		return nil
+	}
+
+	if err := searchDatabase(ctx, db, ids, f, false, out); err != nil {
 		return err
 	}
 
@@ -224,13 +243,14 @@ func searchStableIDs(ctx context.Context, db *genomedb.Database, ids []string, f
 		}
 	}
 
-	return searchDatabase(ctx, db, db.Owner, missing(ids, out), f, true, out)
+	return searchDatabase(ctx, db, missing(ids, out), f, true, out)
 }
 
-// searchDatabase looks up IDs in one database. If stems is true, it strips their versions first.
-func searchDatabase(ctx context.Context, db *genomedb.Database, species string, ids []string, f Filter, stems bool,
+// searchDatabase looks up IDs in one database. The first table that has an ID decides, so later ones are not asked for
+// it. If stems is true, searchDatabase strips the versions first.
+func searchDatabase(ctx context.Context, db *genomedb.Database, ids []string, f Filter, stems bool,
 	out map[string]Location) error {
-	byKey, keys := map[string][]string{}, []string{}
+	wanted, keys := map[string][]string{}, []string{} // wanted holds the IDs that are not found yet, by folded key
 	for _, id := range ids {
 		key := strings.TrimRight(id, " ")
 		if stems {
@@ -239,35 +259,44 @@ func searchDatabase(ctx context.Context, db *genomedb.Database, species string, 
 				continue
 			}
 		}
-		byKey[fold(key)] = append(byKey[fold(key)], id)
+
+		folded := fold(key)
+		wanted[folded] = append(wanted[folded], id)
 		keys = append(keys, key)
 	}
+
 	for _, t := range types {
-		if len(keys) == 0 {
+		if len(wanted) == 0 {
 			return nil
 		}
-		if f.Type != "" && !strings.EqualFold(f.Type, t.name) || !db.HasColumn(t.table, "stable_id") {
+
+		otherType := f.Type != "" && !strings.EqualFold(f.Type, t.name)
+		if otherType || !db.HasColumn(t.table, "stable_id") {
 			continue
 		}
-		name := t.name
-		if f.Type != "" {
-			name = f.Type
-		}
+
+		here := Location{db.Owner, db.Kind, cmp.Or(f.Type, t.name)}
+		before := len(wanted)
 		err := eachID(ctx, db, "SELECT stable_id FROM {"+t.table+"} WHERE stable_id IN (%s)", keys,
 			func(scan func(...any) error) error {
-				var id string
-				if err := scan(&id); err != nil {
+				var key string
+				if err := scan(&key); err != nil {
 					return err
 				}
-				for _, requested := range byKey[fold(id)] {
-					if _, ok := out[requested]; !ok {
-						out[requested] = Location{species, db.Kind, name}
-					}
+
+				key = fold(key)
+				for _, id := range wanted[key] {
+					out[id] = here
 				}
+				delete(wanted, key)
 				return nil
 			})
 		if err != nil {
 			return err
+		}
+
+		if len(wanted) < before {
+			keys = slices.DeleteFunc(keys, func(key string) bool { return wanted[fold(key)] == nil })
 		}
 	}
 	return nil

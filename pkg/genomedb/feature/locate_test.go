@@ -127,3 +127,49 @@ func TestIndexOfIDs(t *testing.T) {
 		}
 	}
 }
+
+func TestSearchEndsWhereAnIDIsFound(t *testing.T) {
+	file := loadIDs(t, filepath.Join(t.TempDir(), "single.sqlite"))
+	folder := loadIDs(t, t.TempDir())
+
+	// A statement is shown as the species' last letter, the table and the IDs. "file" lists the statements that only
+	// a source without an index needs first.
+	for _, c := range []struct{ ids, types, file, folder string }{
+		{"AG00001", "Gene", "", "a.gene(AG00001)"},
+		{"AE00001", "Exon", "", "a.gene(AE00001) a.exon(AE00001)"},
+		{"SHARED0001", "Gene", "", "a.gene(SHARED0001)"}, // also a gene and a transcript of later species
+		{"AG00001.3", "Gene", "", "a.gene(AG00001.3) a.exon(AG00001.3) a.gene(AG00001)"},
+		{"AG00001 ag00001 AE00001", "Gene Gene Exon", "", "a.gene(AG00001,ag00001,AE00001) a.exon(AE00001)"},
+		{"BG00001 BP1", "Gene Translation", "a.gene(BG00001,BP1) a.exon(BG00001,BP1) ",
+			"b.gene(BG00001,BP1) b.transcript(BP1) b.translation(BP1)"},
+		{"BG00001.1", "Transcript", "a.gene(BG00001.1) a.exon(BG00001.1) a.gene(BG00001) a.exon(BG00001) ",
+			"b.gene(BG00001.1) b.transcript(BG00001.1)"}, // also a gene with a version
+	} {
+		for reg, want := range map[*genomedb.Registry]string{file: c.file + c.folder, folder: c.folder} {
+			var statements, types []string
+			stop := sqlwatch.Start(func(s sqlwatch.Statement) {
+				var asked []string
+				for _, id := range slices.Compact(slices.Clone(s.Args)) { // lists are padded
+					asked = append(asked, id.(string))
+				}
+
+				species, _, _ := strings.Cut(s.Database, "_core")
+				table := s.Query[strings.Index(s.Query, "{")+1 : strings.Index(s.Query, "}")]
+				statements = append(statements,
+					fmt.Sprintf("%s.%s(%s)", species[len(species)-1:], table, strings.Join(asked, ",")))
+			})
+			found := locate(t, reg, feature.Filter{}, strings.Fields(c.ids)...)
+			stop()
+
+			for _, id := range strings.Fields(c.ids) {
+				types = append(types, found[id].Type)
+			}
+			if got := strings.Join(types, " "); got != c.types {
+				t.Errorf("%s: the types are %s, want %s", c.ids, got, c.types)
+			}
+			if got := strings.Join(statements, " "); got != want {
+				t.Errorf("%s: the statements are\n%s, want\n%s", c.ids, got, want)
+			}
+		}
+	}
+}
