@@ -79,7 +79,7 @@ func main() {
 		o.baselineFlag("edge"))
 	flag.StringVar(&o.genomes, "genomes", "../shared/genomes",
 		"`DIR` with the genomes yeast and human-chr22; if it is missing, the sample genome is used")
-	flag.IntVar(&o.requests, "requests", 4000, "different requests in a round of real traffic")
+	flag.IntVar(&o.requests, "requests", 3000, "different requests in a round of real traffic")
 	flag.BoolFunc("quick", "a few seconds for each row: the same as -rounds 3 -requests 1000 -d 1s", func(string) error {
 		o.rounds, o.requests, o.duration = 3, 1000, time.Second
 		return nil
