@@ -51,7 +51,8 @@ func apiMain(args []string) error {
 	f.StringVar(&rows, "rows", "", "comma-separated name prefixes of the rows to measure; the default is all")
 	f.IntVar(&o.serverCore, "server-core", 0, "core of the origin")
 	f.IntVar(&o.loadCore, "load-core", 1, "core of the load generator and MariaDB")
-	f.BoolVar(&o.profileAll, "profile", false, "print a CPU profile of every row, and not only of those that miss their goal")
+	f.BoolVar(&o.profileAll, "profile", false,
+		"print a CPU profile of every row, and not only of those that miss their goal")
 	f.Parse(args)
 	o.rows = words(rows)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
