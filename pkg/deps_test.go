@@ -93,7 +93,7 @@ lane/internal/http1: golang.org/x/net/http/httpguts
 lane/h2: lane golang.org/x/net/http2 golang.org/x/net/http/httpguts
 internal/fanout: store
 internal/httpcache: purge tracing apispec collapse fetch internal/fanout internal/ttlmap respond rfc9111 store
-	internal/spill internal/turns
+	internal/spill
 upstream: tracing apispec cachekey fetch internal/httpcache internal/turns rfc9111 store respond
 	internal/elements internal/urlpath upstream/internal/... golang.org/x/sys
 upstream/internal/...: apispec internal/elements internal/turns rfc9111 upstream/internal/...
@@ -103,8 +103,10 @@ live: apispec region status
 history: observe region writefile
 admin: drain purge status textfile github.com/go-chi/chi/v5
 dashboard/...: apispec geo history region snippet status
-edge/internal/assemble: apispec cachekey fetch internal/elements internal/httpcache rfc9111 store
+edge/internal/assemble: edge/internal/catalogue apispec cachekey fetch internal/elements internal/httpcache rfc9111 store
 edge/internal/catalogue: apispec cachekey collapse internal/ttlmap fetch status writefile
+edge/internal/miss: edge/internal/assemble edge/internal/catalogue edge/internal/topology apispec fetch internal/elements
+	internal/httpcache internal/ttlmap internal/turns observe purge rfc9111 tracing
 edge/internal/outage: status
 edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status
 edge/internal/warm: internal/signature store golang.org/x/time

@@ -6,10 +6,10 @@ import (
 	"os"
 	"path/filepath"
 	"sync/atomic"
-	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/edge/internal/miss"
 	"mirrornet/pkg/edge/internal/outage"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
@@ -32,9 +32,8 @@ type dataset struct {
 	topology  *topology.View
 	catalogue *catalogue.Keeper
 	gate      turns.Gate // a slow origin delays only the misses of its own dataset
-	searches  searchSlots
+	misses    *miss.Fetcher
 	outages   outage.Counter
-	patience  func(limit time.Duration, repeatable bool) time.Duration // see [Config.patience]
 
 	redirects atomic.Pointer[observe.Series] // the metrics series of the last redirect
 }
@@ -48,7 +47,7 @@ func (ds *dataset) nameIn(h http.Header) {
 
 // newDefaultDataset returns the dataset of Config.Origins. It also creates e.topology.
 func (e *Edge) newDefaultDataset() *dataset {
-	ds := &dataset{name: region.DefaultDataset, searches: newSearchSlots(), patience: e.patience}
+	ds := &dataset{name: region.DefaultDataset}
 	ds.catalogue = e.newKeeper(ds, e.catalogueSettings)
 
 	view := e.viewConfig(ds)
@@ -64,8 +63,7 @@ func (e *Edge) newDefaultDataset() *dataset {
 // newDataset returns a dataset of the region map, and announces that this node serves it.
 func (e *Edge) newDataset(declared region.Dataset) *dataset {
 	name := declared.Name
-	ds := &dataset{name: name, namespace: string(name), prefix: name.Prefix(), field: []string{string(name)},
-		searches: newSearchSlots(), patience: e.patience}
+	ds := &dataset{name: name, namespace: string(name), prefix: name.Prefix(), field: []string{string(name)}}
 	ds.declared.Store(&declared)
 
 	settings := func() catalogue.Settings { return ds.separate(e.catalogueSettings()) }
@@ -82,11 +80,17 @@ func (e *Edge) newDataset(declared region.Dataset) *dataset {
 		return ds.declared.Load().Origins
 	}
 	ds.topology = e.topology.Add(name, view)
+	ds.misses = e.newMisses(ds)
 
 	if e.Catalogue != None {
 		ds.catalogue.Restore()
 	}
 	return ds
+}
+
+func (e *Edge) newMisses(ds *dataset) *miss.Fetcher {
+	return miss.New(miss.Config{Cache: e.cache, Network: e.fetcher, Topology: ds.topology, Catalogue: ds.catalogue,
+		Purges: live(&e.Purges), Metrics: live(&e.Metrics), Patience: e.patience})
 }
 
 // newKeeper returns the catalogue keeper of a dataset. The keeper must not be used before ds.topology is set.

@@ -52,15 +52,6 @@ func (t *datasetTable) byName(name region.DatasetName) (*dataset, bool) {
 // further returns all datasets except the default one.
 func (t *datasetTable) further() []*dataset { return t.list[1:] }
 
-// pollNow makes a dataset's keeper poll its origins. It ignores a dataset that has been removed.
-func (d *datasets) pollNow(namespace string) {
-	for _, ds := range d.all() {
-		if ds.namespace == namespace {
-			ds.catalogue.PollNow()
-		}
-	}
-}
-
 // notice makes Run follow a map that a snapshot has found before [Edge.Refresh] was called.
 func (d *datasets) notice(m *region.Map) {
 	if m != d.table.Load().m {

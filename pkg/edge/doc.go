@@ -3,14 +3,27 @@
 //
 // An API request passes through these files in order:
 //
-//	routes.go   separates API requests from the node's own paths (site.go)
-//	request.go  identifies the client (client.go, hop.go, steer.go) and chooses the dataset (dataset_choice.go)
-//	decide.go   redirects, refuses, proxies (proxy.go) or continues
-//	serve.go    calls the remaining steps and the cache, package httpcache
-//	plan.go     builds the cache key; a request without a key goes to pass.go
-//	stages.go   lists the sources for a miss
-//	respond.go  writes the response; errors.go maps errors to status codes
-//	lane.go     records a repeated hit for the fast path, package lane
+//	routes.go      separates API requests from the node's own paths (site.go)
+//	request.go     identifies the client (client.go, hop.go, steer.go) and chooses the dataset (dataset_choice.go)
+//	decide.go      redirects, refuses, proxies (proxy.go) or continues
+//	serve.go       calls the remaining steps
+//	plan.go        builds the canonical request and its cache key; a request without a key goes to pass.go
+//	httpcache      looks in memory, memcached and on disk; a fresh hit goes straight to respond.go
+//	internal/miss  gets any other response
+//	respond.go     writes the response; errors.go maps errors to status codes
+//	lane.go        records a repeated hit for the fast path, package lane
+//
+// A miss makes one list of sources (sources.go), and one loop tries them (walk.go):
+//
+//	the sibling that owns the key
+//	near replicas, and the parent region or the shield
+//	the origins
+//	a stale copy
+//	other regions; they come second if the origins are known to fail
+//
+// Identical requests share each attempt. One function accepts or refuses each response (accept.go): by its status, by
+// the purges that its source knows, by its data and by its age. An accepted response is stored and delivered. After a
+// refusal, the loop goes on.
 //
 // Gossip, health checks, GeoIP and the store are passed in through the interfaces in [Config]. Each step gets the
 // fields of Config that it reads (edge.go).
@@ -34,7 +47,4 @@
 //
 // Mode [None] follows plain RFC 9111. Set-Cookie is stored, credentials follow §3.5, and a stale response replaces an
 // error only after the request has tried an origin.
-//
-// A request from another edge never goes to a sibling or another region, only to a parent or an origin. Parents form
-// no cycle, so two nodes never wait for each other.
 package edge

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/edge/internal/assemble"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/fanout"
@@ -66,6 +65,7 @@ func New(c Config) (*Edge, error) {
 	e.fetcher = e.newFetcher()
 	e.datasets = newDatasets(e.newDefaultDataset())
 	e.cache = e.newCache()
+	e.datasets.standard.misses = e.newMisses(e.datasets.standard)
 	e.buildRequestPath()
 
 	if e.Catalogue != None {
@@ -92,8 +92,7 @@ func (e *Edge) newCache() *httpcache.Cache {
 	return httpcache.New(httpcache.Config{
 		Settings: e.cacheSettings, Purges: e.Purges.Log(),
 		Background: e.inBackground, LimitsClients: e.limitsClients,
-		OtherRelease: func(r *httpcache.Request) { e.datasets.pollNow(r.Dataset) },
-		Budget:       &e.bodies, Resumer: e.fetcher, Report: e.topology.Report,
+		Budget: &e.bodies, Resumer: e.fetcher, Report: e.topology.Report,
 		OwnHeaders: []string{"Cache-Status", "Via", "Server-Timing", "Mirror-Region", "Mirror-Nearest", "Server",
 			httpcache.PurgesField, fetch.DatasetField},
 		Adapt: func(r *httpcache.Request, a *fetch.Answer, now time.Time) {
@@ -139,15 +138,13 @@ func (e *Edge) buildRequestPath() {
 	e.aliases.datasets, e.aliases.admission = e.datasets, e.admission
 
 	e.planner = &planner{
-		node: node, region: region, mode: mode, ignoreQuery: e.ignoreQuery, purges: purges, metrics: metrics, now: now,
+		node: node, region: region, mode: mode, ignoreQuery: e.ignoreQuery, purges: purges,
 		admission: e.admission, cache: e.cache, fetcher: e.fetcher,
-		assembler: &assemble.Assembler{Cache: e.cache, Fetcher: e.fetcher},
 	}
 
 	e.api = &apiServer{
 		node: node, region: region, mode: mode, purges: purges, now: now,
-		timeout: func() time.Duration { return e.settings().Timeout },
-		planner: e.planner, cache: e.cache, fetcher: e.fetcher, responder: e.responder, aliases: e.aliases,
+		planner: e.planner, cache: e.cache, responder: e.responder, aliases: e.aliases,
 	}
 
 	e.dispatcher = &dispatcher{

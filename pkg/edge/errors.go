@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/edge/internal/miss"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/rfc9111"
 )
 
@@ -65,20 +65,23 @@ func classify(r *http.Request, err error) (f *failure, fwd string) {
 	switch {
 	case errors.As(err, &f):
 		return f, "" // the request was not forwarded (RFC 9211 §2.2)
-	case errors.Is(err, httpcache.ErrNotCached):
+	case errors.Is(err, miss.ErrNotCached):
 		return &failure{status: http.StatusGatewayTimeout,
 			message: "the request has only-if-cached, but no usable response is cached"}, ""
-	case errors.Is(err, httpcache.ErrOverloaded): // the random delay spreads out the retries
+	case errors.Is(err, miss.ErrOverloaded): // the random delay spreads out the retries
 		return &failure{status: http.StatusServiceUnavailable, retryAfter: 5 + rand.IntN(10),
 			message: "this mirror is overloaded and has no cached response; try again, or use another mirror"}, ""
 	case errors.Is(err, fetch.ErrRequestBody) && errors.Is(err, os.ErrDeadlineExceeded): // this also cancels the context
 		f = &failure{status: http.StatusRequestTimeout, message: "timed out reading the request body; send it again"}
 	case r.Context().Err() != nil:
 		f = &failure{status: 499, message: "the client disconnected"} // only the log sees it
-	case errors.Is(err, httpcache.ErrOtherData):
+	case errors.Is(err, miss.ErrOtherData):
 		f = &failure{status: http.StatusServiceUnavailable, retryAfter: 5,
 			message: "the reachable origins have other data than this mirror serves; try again"}
-	case errors.Is(err, errNotHeld):
+	case errors.Is(err, miss.ErrLostResults):
+		return &failure{status: http.StatusServiceUnavailable, retryAfter: 5, message: "the upstream server has left " +
+			"out results that it gave before, so its database may be failing; try again"}, ""
+	case errors.Is(err, miss.ErrNotHeld):
 		f = &failure{status: http.StatusServiceUnavailable, retryAfter: 5,
 			message: "the replica lacks this data, and no origin that has it is reachable; try again"}
 	case errors.Is(err, fetch.ErrRequestBody):

@@ -46,6 +46,14 @@ func (dp *dispatcher) verifyHop(r *http.Request, x *exchange) {
 	}
 }
 
+// maxHops returns how many edges the request may have passed. The hop to a shield is extra, because it is the last.
+func (x *exchange) maxHops() int {
+	if x.lastHop {
+		return fetch.MaxHops + 1
+	}
+	return fetch.MaxHops
+}
+
 // rejectHop counts an invalid hop and logs it at a limited rate.
 func (dp *dispatcher) rejectHop(r *http.Request, x *exchange, err error) {
 	result, about := "form", r.RemoteAddr

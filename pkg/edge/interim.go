@@ -42,6 +42,20 @@ func (i *interim) send(status int, h http.Header) {
 	maps.Copy(out, final)
 }
 
+// sendProcessing sends 102 (Processing) to a requesting edge. That edge can then tell a slow origin from a dead node.
+func (x *exchange) sendProcessing() {
+	if !x.waits {
+		return
+	}
+	x.waits = false
+
+	h := x.meter.Header()
+	kept := h.Clone() // the interim response must not carry the final headers
+	clear(h)
+	x.meter.WriteHeader(http.StatusProcessing)
+	maps.Copy(h, kept)
+}
+
 // end stops forwarding, so that the final response can be written.
 func (i *interim) end() {
 	i.mu.Lock()

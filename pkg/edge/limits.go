@@ -128,12 +128,18 @@ func (ad *admission) count(ctx context.Context, rules *admissionRules, x *exchan
 // fromEdge reports whether a member of the network has signed the request. Any client can forge x.hops.
 func (x *exchange) fromEdge() bool { return x.hop.Node != "" }
 
-// AwaitTurn implements [httpcache.Backend].
-func (p *plan) AwaitTurn(ctx context.Context) (turns.Turn, error) {
-	ad, x := p.planner.admission, p.exchange
+// caller implements [miss.Caller].
+type caller struct {
+	admission *admission
+	exchange  *exchange
+}
 
-	// A batch of stored elements must not queue behind the client's requests to a slow server.
-	if p.FromMirror && x.dataset.gate.HasUsedShare(turns.ClientOf(x.client)) && p.hasAllElements(ctx) {
+func (c caller) Processing() { c.exchange.sendProcessing() }
+
+func (c caller) AwaitTurn(ctx context.Context, allStored func(context.Context) bool) (turns.Turn, error) {
+	ad, x := c.admission, c.exchange
+
+	if allStored != nil && x.dataset.gate.HasUsedShare(turns.ClientOf(x.client)) && allStored(ctx) {
 		return turns.Turn{}, ad.count(ctx, ad.rules.Load(), x)
 	}
 	return ad.awaitTurn(ctx, x)

@@ -1,10 +1,9 @@
 package edge
 
 import (
-	"context"
 	"net/http"
 
-	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/edge/internal/miss"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/respond"
@@ -12,45 +11,28 @@ import (
 )
 
 // pass forwards a request that the cache cannot serve and streams the response to the client.
-func (srv *apiServer) pass(w http.ResponseWriter, r *http.Request, x *exchange, p *plan, interim *interim) {
+func (srv *apiServer) pass(w http.ResponseWriter, r *http.Request, x *exchange, p *plan, stored httpcache.Lookup,
+	interim *interim) {
 	if p.OnlyIfCached(srv.now()) {
 		srv.responder.fail(w, r, &failure{status: http.StatusGatewayTimeout,
 			message: "the request has only-if-cached, but it is not cacheable"})
 		return
 	}
-	if p.Overloaded {
-		srv.responder.fail(w, r, httpcache.ErrOverloaded)
-		return
-	}
 
-	ctx, fwd := r.Context(), passReason(r, p)
-	turn, err := p.AwaitTurn(ctx)
-	if err != nil {
-		srv.responder.fail(w, r, err)
-		return
-	}
-
-	p.BeforeFetch()
-	p.Prepare()
-	cached, a, err := srv.forward(ctx, x, p, srv.passRequest(r, p))
-	turn.Leave(err == nil)
+	fwd := passReason(r, p)
+	got, err := srv.forward(r, x, p, stored)
 	interim.end()
-	if cached == nil && ctx.Err() == nil && (err != nil || httpcache.Unusable(a.Response.StatusCode)) {
-		if cached = p.Fallback(); cached != nil && err == nil {
-			cached.FwdStatus, cached.Source = a.Response.StatusCode, a.Source.Name
-			a.Response.Body.Close()
-		}
-	}
+
 	switch {
-	case cached != nil:
-		srv.responder.write(w, r, x, p, httpcache.Result{Response: cached})
 	case err != nil:
 		srv.responder.fail(w, r, err)
+	case got.Answer == nil:
+		srv.responder.write(w, r, x, p, got.Result)
 	default:
 		if !isRead(r) && !srv.planner.isSafePost(x.dataset, r) {
-			srv.planner.invalidate(ctx, x.dataset, r, a.Response)
+			srv.planner.invalidate(r.Context(), x.dataset, r, got.Answer.Response)
 		}
-		srv.responder.relay(w, r, x, a, fwd, srv.record(r, p, a))
+		srv.responder.relay(w, r, x, got.Answer, fwd, srv.record(r, p, got.Answer))
 	}
 }
 
@@ -77,83 +59,31 @@ func (srv *apiServer) passRequest(r *http.Request, p *plan) fetch.Request {
 	if p.stream != nil && r.ContentLength != 0 {
 		req.Body, req.Trailer = requestTrailer(r, p.stream)
 	}
-	if p.OriginsDown {
-		req.Wait = downTimeout
-	}
 	return req
 }
 
-// forward sends req to the origins and, if they fail and req is repeatable, to other regions.
-// If the source's response completes a stored partial response, forward returns the combination instead.
-func (srv *apiServer) forward(ctx context.Context, x *exchange, p *plan,
-	req fetch.Request) (combined *httpcache.Response, a *fetch.Answer, err error) {
-	class := apispec.ClassOf(p.Target)
-	stage := p.originStage(&p.Request, x.snapshot, x.hops)
-	p.preferReplicas(&stage)
-	origins := stage.Origins
+// forward gets the response to a request that bypasses the cache. If a part of it is stored, forward asks for the rest
+// and returns the combination.
+func (srv *apiServer) forward(r *http.Request, x *exchange, p *plan, stored httpcache.Lookup) (miss.Reply, error) {
+	request := srv.planner.toSources(r, x, p)
+	got, err := x.dataset.misses.Pass(r.Context(), request, stored, srv.passRequest(r, p))
+	if err != nil || got.Answer == nil {
+		return got, err
+	}
+	adaptHeader(got.Answer, srv.now())
 
-	regions := x.snapshot.RegionSources(class, p.OwnerKey())
-	useRegions := len(regions) > 0 && p.repeatable && x.hops == 0 && req.Body == nil &&
-		fetch.KeepsAuthorization(req.Header, regions) && p.KeepsCredentials(regions...)
-	if useRegions && !p.HasParts() && x.snapshot.RegionsFirst(class) {
-		remote, remoteErr := p.screened(srv.fromRegions(ctx, x.dataset, regions, forRegions(req, regions), nil))
-		if remoteErr == nil && (remote.Response.StatusCode < 500 || remote.TimedOut) {
-			return nil, remote, nil
-		}
-		a, err = srv.fromOrigins(ctx, p, origins, req)
-		a, err = better(a, err, remote, remoteErr)
-		return nil, a, err
+	_, completing := p.MissingRange()
+	if !completing || got.Answer.Response.StatusCode == http.StatusOK {
+		return got, nil
 	}
-	a, err = srv.fromOrigins(ctx, p, origins, req)
-	if _, completing := p.MissingRange(); completing && (err != nil || a.Response.StatusCode != http.StatusOK) {
-		if combined = srv.cache.Complete(ctx, &p.Request, a); combined != nil {
-			return combined, nil, nil
-		}
-		p.IgnoreParts()
-		if req.Header = p.PassHeader(); err == nil {
-			a.Response.Body.Close()
-			a, err = srv.fromOrigins(ctx, p, origins, req)
-		}
-	}
-	failed := err != nil || httpcache.Unusable(a.Response.StatusCode) && !srv.cache.ClientLimited(a.Response.StatusCode)
-	outOfTime := err == nil && a.TimedOut
-	if failed && !outOfTime && useRegions && ctx.Err() == nil {
-		remote, remoteErr := p.screened(srv.fromRegions(ctx, x.dataset, regions, forRegions(req, regions), nil))
-		a, err = better(a, err, remote, remoteErr)
-	}
-	return nil, a, err
-}
 
-func (srv *apiServer) fromOrigins(ctx context.Context, p *plan, origins []fetch.Source,
-	req fetch.Request) (*fetch.Answer, error) {
-	a, err := p.send(ctx, origins, req)
-	if err == nil {
-		adaptHeader(a, srv.now())
+	if combined := srv.cache.Complete(r.Context(), &p.Request, got.Answer); combined != nil {
+		return miss.Reply{Result: httpcache.Result{Response: combined}}, nil
 	}
-	return a, err
-}
 
-// forRegions adapts a request for other regions.
-func forRegions(req fetch.Request, regions []fetch.Source) fetch.Request {
-	req.Header = fetch.WithoutCredentials(req.Header, regions)
-	req.Wait = 0 // the short timeout only applies to unreachable origins
-	return req
-}
-
-// better returns the other region's response if it is usable or the only one, or else the origin's. It closes the
-// unused response.
-func better(a *fetch.Answer, err error, remote *fetch.Answer, remoteErr error) (*fetch.Answer, error) {
-	switch {
-	case remoteErr != nil:
-		return a, err
-	case err != nil:
-		return remote, nil
-	case remote.Response.StatusCode < 500:
-		a.Response.Body.Close()
-		return remote, nil
-	}
-	remote.Response.Body.Close()
-	return a, nil
+	got.Answer.Response.Body.Close()
+	p.IgnoreParts()
+	return srv.forward(r, x, p, stored)
 }
 
 // record returns a Recorder if the response can be stored, or nil. A POST response that represents its target
@@ -166,7 +96,7 @@ func (srv *apiServer) record(r *http.Request, p *plan, a *fetch.Answer) *httpcac
 		if rfc9111.AnswersGet(targetOf(r), got) {
 			req = &httpcache.Request{Method: http.MethodGet, Header: p.Header, ClientHeader: p.ClientHeader,
 				Policy: p.Policy, ByVary: true, Strict: true, Target: p.Target, Since: p.Since, Dataset: p.Dataset}
-			srv.cache.SetKey(req, srv.planner.plainKey(r, p.exchange.query)) // after the POST's own invalidation
+			srv.cache.SetKey(req, srv.planner.plainKey(r, exchangeOf(r).query)) // after the POST's own invalidation
 		}
 	}
 	return srv.cache.Record(r.Context(), req, a)

@@ -5,15 +5,12 @@ import (
 	"io"
 	"net/http"
 	"strings"
-	"time"
 
-	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
-	"mirrornet/pkg/edge/internal/assemble"
 	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/edge/internal/miss"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/httpcache"
-	"mirrornet/pkg/observe"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/rfc9111"
@@ -29,76 +26,81 @@ type planner struct {
 	mode        func() Mode
 	ignoreQuery func() []string
 	purges      func() *purge.Network
-	metrics     func() *observe.Metrics
-	now         func() time.Time
 
 	admission *admission
 	cache     *httpcache.Cache
 	fetcher   *fetch.Client
-	assembler *assemble.Assembler
 }
 
 // plan describes how to serve one API request. An empty Key bypasses the cache.
-// A plan is its Request's [httpcache.Backend]; see stages.go.
 type plan struct {
 	httpcache.Request
-	planner  *planner
-	dataset  *dataset
-	incoming *http.Request
-	exchange *exchange
-	batch    *batchPlan // nil unless the elements of a POST may be cached separately
+	view   *catalogue.View // when the request arrived
+	batch  *miss.Batch     // nil unless the elements of a POST may be cached separately
+	accept string          // of the canonical request, or empty if there is none
 
 	stream     io.Reader // the body of a request that bypasses the cache
 	callback   string    // for JSONP
 	repeatable bool      // safe to send twice
 }
 
+// noCatalogue is the view of a request that no catalogue applies to.
+var noCatalogue = &catalogue.View{}
+
 func (pl *planner) plan(r *http.Request, x *exchange) *plan {
-	p := &plan{planner: pl, dataset: x.dataset, incoming: r, exchange: x,
-		stream: r.Body, repeatable: isRead(r)}
+	p := &plan{view: noCatalogue, stream: r.Body, repeatable: isRead(r)}
 	p.Request = httpcache.Request{
 		Dataset: x.dataset.namespace,
 		Method:  r.Method, Target: pl.target(r, x.query), Client: x.client, ClientHeader: selectingHeader(r.Header),
 		Policy: rfc9111.Policy{StaleIfError: httpcache.DefaultStaleIfError}, Strict: pl.mode() != Auto,
-		Since:   pl.purges().Log().Position(),
-		Backend: p, OriginsDown: x.snapshot.Down, OriginsSlow: x.snapshot.Slow,
-		Overloaded: x.snapshot.Status[pl.region()].Overloaded,
-	}
-	if p.Strict {
-		p.Policy.AllowSetCookie, p.Policy.StoreParts, p.Policy.StoreCORS = true, true, true
-		pl.keyByURL(p, r)
-	} else if view := p.dataset.catalogue.Settled(x.sendProcessing); view.Current != nil {
-		current := view.Current
-		p.Leader = view.Leader
-		p.Release = current.Index.Catalogue().Release
-		p.OtherReleases = current.Index.Catalogue().OtherReleases
-		p.Fingerprints = current.Index.Catalogue().Fingerprints
-		pl.keyByCatalogue(p, r, current)
+		Since: pl.purges().Log().Position(),
 	}
 
-	limit, forwards := p.dataset.catalogue.View().Upstream()
-	p.FromMirror, p.Patience = forwards && !p.Strict, p.dataset.patience(limit, true)
-	p.NeedsFullBody = p.callback != "" || r.Method == http.MethodGet && first(p.ClientHeader["Range"]) != ""
+	if p.Strict {
+		p.Policy.AllowSetCookie, p.Policy.StoreParts, p.Policy.StoreCORS = true, true, true
+		pl.keyByURL(p, r, x)
+	} else if view := x.dataset.catalogue.Settled(x.sendProcessing); view.Current != nil {
+		p.view, p.Data = view, view.Current
+		pl.keyByCatalogue(p, r, x)
+	}
+
+	wantsRange := r.Method == http.MethodGet && first(p.ClientHeader["Range"]) != ""
+	p.NeedsFullBody = p.callback != "" || wantsRange
 	return p
+}
+
+// toSources completes a plan for package miss. A fresh hit skips this work.
+func (pl *planner) toSources(r *http.Request, x *exchange, p *plan) miss.Request {
+	if p.Header == nil {
+		p.Header = pl.sourceHeader(r, x, p)
+	}
+
+	_, buffered := p.stream.(*bytes.Reader)
+	replayable := buffered || p.stream == nil || r.ContentLength == 0
+
+	return miss.Request{Request: &p.Request, Caller: caller{pl.admission, x}, Batch: p.batch,
+		Arrived: x.start, Snapshot: x.snapshot, View: p.view, Hops: x.hops, Sender: x.hop.Node, LastHop: x.lastHop,
+		Safe: p.repeatable || pl.isSafePost(x.dataset, r), Repeatable: p.repeatable,
+		Resendable: p.repeatable && replayable}
 }
 
 func isRead(r *http.Request) bool { return r.Method == http.MethodGet || r.Method == http.MethodHead }
 
 // keyByCatalogue sets the canonical key and request. Sources receive only the values in the key, so nothing else
 // can influence a stored response.
-func (pl *planner) keyByCatalogue(p *plan, r *http.Request, current *catalogue.Version) {
-	keys := current.Keys
+func (pl *planner) keyByCatalogue(p *plan, r *http.Request, x *exchange) {
+	keys := p.view.Current.Keys
 	if endpoint, ok := keys.Streams(r); ok {
 		p.Endpoint, p.repeatable = endpoint, endpoint.Body != nil && endpoint.Body.Safe
 		return
 	}
 	c, ok := keys.Canonical(r, p.readPost(r)) // drops steering parameters that the endpoint does not declare
 	if !ok {
-		pl.keyByURL(p, r)
+		pl.keyByURL(p, r, x)
 		return
 	}
 	p.Endpoint = c.Request.Endpoint
-	if x := p.exchange; x.query != r.URL.RawQuery && declaresSteering(p.Endpoint) {
+	if x.query != r.URL.RawQuery && declaresSteering(p.Endpoint) {
 		x.query = r.URL.RawQuery
 		p.Target = pl.target(r, x.query)
 	}
@@ -113,16 +115,11 @@ func (pl *planner) keyByCatalogue(p *plan, r *http.Request, current *catalogue.V
 	p.Target, p.Tags, p.callback, p.stream = c.Target, c.Tags(), c.Callback, nil
 	p.Policy.Anonymous, p.ShareErrors, p.repeatable = true, true, true
 	p.Policy.StaleIfError = max(p.Policy.StaleIfError, p.Endpoint.Freshness.StaleFor())
-	p.Header = http.Header{"Accept": {c.Accept}}
-	for _, name := range [...]string{"Traceparent", "Tracestate", "Cdn-Loop"} {
-		if v := r.Header.Values(name); len(v) > 0 {
-			p.Header[name] = v
-		}
-	}
+	p.accept = c.Accept
+
 	if r.Method == http.MethodPost {
 		p.Body, p.Policy.StoreUnsafe = c.Body, true
-		p.Header.Set("Content-Type", apispec.JSON)
-		p.planBatch(current, c.Request)
+		p.batch = miss.NewBatch(p.view.Current, c.Request, p.ClientHeader, x.hops > 0)
 	} else {
 		p.Method = http.MethodGet // HEAD is served from the GET response
 	}
@@ -150,14 +147,14 @@ func (f errorReader) Read([]byte) (int, error) {
 
 // keyByURL sets the RFC 9111 key of a request that has no catalogue entry. In catalogue mode, requests with Range or
 // Authorization get no key.
-func (pl *planner) keyByURL(p *plan, r *http.Request) {
+func (pl *planner) keyByURL(p *plan, r *http.Request, x *exchange) {
 	if !isRead(r) || r.ContentLength != 0 { // the URL does not identify a GET that has a body
 		return
 	}
 	if !p.Strict && (r.Header.Get("Range") != "" || r.Header.Get("Authorization") != "") {
 		return
 	}
-	pl.cache.SetKey(&p.Request, pl.plainKey(r, p.exchange.query))
+	pl.cache.SetKey(&p.Request, pl.plainKey(r, x.query))
 	p.ByVary, p.stream = true, nil
 }
 
@@ -214,6 +211,7 @@ func (pl *planner) asSent(r *http.Request, x *exchange, p *plan) *plan {
 		return p
 	}
 	q := *p
+	q.batch = nil
 	q.Method, q.Target, q.Header = r.Method, r.URL.EscapedPath(), pl.forwardedHeader(r, x)
 	if x.query != "" {
 		q.Target += "?" + x.query

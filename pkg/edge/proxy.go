@@ -51,7 +51,7 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, x *exchange)
 		return
 	}
 
-	a, err := srv.fromRegions(r.Context(), x.dataset, sources, req, buffered)
+	a, err := x.dataset.misses.Proxy(r.Context(), x.dataset.namespace, sources, req, buffered)
 	turn.Leave(err == nil)
 	interim.end()
 	var fetchErr *fetch.Error

@@ -3,7 +3,6 @@ package edge
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -13,7 +12,6 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
 	"mirrornet/pkg/edge/internal/topology"
-	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/purge"
@@ -185,34 +183,4 @@ func reportPurges(w http.ResponseWriter, x *exchange, history string) {
 	default:
 		w.Header().Set(httpcache.PurgesField, history)
 	}
-}
-
-// errPurged means that another region sent a response that this node has purged.
-var errPurged = errors.New("edge: the other region has not applied a purge")
-
-// fromRegions sends a request that bypasses this node's cache to other regions. body is its body, if that is buffered.
-func (srv *apiServer) fromRegions(ctx context.Context, ds *dataset, regions []fetch.Source, req fetch.Request,
-	body []byte) (*fetch.Answer, error) {
-	a, err := srv.fetcher.Do(ctx, ds.withPatience(regions, req), req)
-	if err != nil || !req.Repeatable {
-		return a, err
-	}
-	srv.purges().Wait(ctx)
-	log, h := srv.purges().Log(), a.Response.Header
-	stamp := log.Latest(h.Get(httpcache.PurgesField))
-	if stamp == log.Position().Stamp() || h.Get("Cache-Status") == "" { // pages do not come from a cache
-		return a, nil
-	}
-	subject := purge.Subject{Dataset: ds.namespace, Target: req.Target, Body: body, Header: h}
-	if u, err := purge.ParseURL(req.Target); err == nil && ds.catalogue.Keys() != nil {
-		r := &http.Request{Method: req.Method, URL: u, Header: req.Header}
-		if c, ok := ds.catalogue.Keys().Canonical(r, body); ok {
-			subject.Target, subject.Tags = c.Target, c.Tags()
-		}
-	}
-	if log.Check(stamp, subject) != purge.Valid {
-		a.Response.Body.Close()
-		return nil, errPurged
-	}
-	return a, nil
 }

@@ -10,7 +10,6 @@ import (
 	"runtime/debug"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"mirrornet/pkg/edge/internal/topology"
@@ -51,8 +50,7 @@ type dispatcher struct {
 	warned    ttlmap.Map[bool] // recently logged hop errors
 }
 
-// exchange is the state of one request. The request's goroutine owns it. Background fetches read only dataset,
-// snapshot, hops and lastHop, which begin sets once.
+// exchange is the state of one request. The request's goroutine owns it.
 type exchange struct {
 	start time.Time
 	// generation and version validate a fast-path alias. Each is read before the state that it covers: the
@@ -85,8 +83,6 @@ type exchange struct {
 	span       *tracing.Span    // nil if the request is not traced
 	meter      meter
 	sender     *spill.Writer // holds the rest of the body for a slow client; may be nil
-
-	triedShield atomic.Bool // set by fetches on other goroutines
 }
 
 type exchangeKey struct{}

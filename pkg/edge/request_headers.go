@@ -5,12 +5,13 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/rfc9111"
 )
 
-// selectingHeader returns h without hop-by-hop headers and the network's own cookies. Sources never see those,
-// so they must
-// not select a stored response.
+// selectingHeader returns h without hop-by-hop headers and the network's own cookies. Sources never see those, so they
+// must not select a stored response.
 func selectingHeader(h http.Header) http.Header {
 	sent, own := h, false
 	for _, v := range h["Connection"] {
@@ -42,6 +43,39 @@ func dropOwnCookies(h http.Header) {
 	}
 }
 
+// sourceHeader returns the header with which a plan's response is fetched.
+func (pl *planner) sourceHeader(r *http.Request, x *exchange, p *plan) http.Header {
+	if canonical := p.Key != "" && !p.ByVary; canonical {
+		h := http.Header{"Accept": {p.accept}}
+		if p.Method == http.MethodPost {
+			h.Set("Content-Type", apispec.JSON)
+		}
+
+		for _, name := range [...]string{"Traceparent", "Tracestate", "Cdn-Loop"} {
+			if values := r.Header[name]; len(values) > 0 {
+				h[name] = values
+			}
+		}
+		return h
+	}
+
+	h := pl.forwardedHeader(r, x)
+	if !p.ByVary {
+		return h
+	}
+
+	for _, name := range httpcache.ConditionalHeaders {
+		h.Del(name) // evaluated here, against the complete response
+	}
+	h.Del("X-Forwarded-For") // other clients share the response
+
+	h.Del("Accept-Encoding")
+	if coding := pl.cache.AcceptEncoding(p.Target); coding != "" {
+		h.Set("Accept-Encoding", coding)
+	}
+	return h
+}
+
 // forwardedHeader returns the header to send to a source. It drops hop-by-hop and routing headers and adds the client's
 // address.
 func (pl *planner) forwardedHeader(r *http.Request, x *exchange) http.Header {
@@ -63,9 +97,8 @@ func (pl *planner) forwardedHeader(r *http.Request, x *exchange) http.Header {
 	return h
 }
 
-// isProxyHeader reports whether origins expect the header to come from a proxy. Underscores count as hyphens,
-// as they do in
-// CGI.
+// isProxyHeader reports whether origins expect the header to come from a proxy. Underscores count as hyphens, as they
+// do in CGI.
 func isProxyHeader(name string) bool {
 	name = http.CanonicalHeaderKey(strings.ReplaceAll(name, "_", "-"))
 	switch name {

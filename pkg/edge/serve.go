@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
@@ -14,22 +13,20 @@ import (
 
 // apiServer gets the response to an API request: from the cache, from the origins or from another region.
 type apiServer struct {
-	node    func() string
-	region  func() region.Name
-	mode    func() Mode
-	timeout func() time.Duration
-	purges  func() *purge.Network
-	now     func() time.Time
+	node   func() string
+	region func() region.Name
+	mode   func() Mode
+	purges func() *purge.Network
+	now    func() time.Time
 
 	planner   *planner
 	cache     *httpcache.Cache
-	fetcher   *fetch.Client
 	responder *responder
 	aliases   *aliases
 	hosts     seenHosts
 }
 
-// serve handles an API request in this region: plan it, get the response from the cache and write it.
+// serve handles an API request in this region: plan it, look it up, fetch it if need be, and write it.
 func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 	x := exchangeOf(r)
 	r = srv.planner.withoutIgnored(r, x)
@@ -45,33 +42,46 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 	if p.Endpoint != nil {
 		x.outcome.Endpoint = p.Endpoint.ID
 	}
+
 	interim := forwardInterim(w, r, p)
 	defer interim.end()
+
 	if p.callback != "" && !apispec.ValidCallback(p.callback) {
 		srv.responder.fail(w, r, &failure{status: http.StatusBadRequest, message: apispec.BadCallback})
 		return
 	}
 	if p.Key == "" {
-		srv.pass(w, r, x, p, interim)
+		srv.pass(w, r, x, p, httpcache.Lookup{}, interim)
 		return
 	}
-	if p.batch != nil && srv.serveElements(w, r, x, p, interim) {
+	if p.batch.WantsElements() && srv.serveElements(w, r, x, p, interim) {
 		return
 	}
+
 	began := srv.now()
 	x.version = srv.aliases.writes.of(p.Key).Load()
-	res, err := srv.cache.Get(r.Context(), &p.Request)
+
+	var res httpcache.Result
+	var err error
+	stored := srv.cache.LookUp(r.Context(), &p.Request)
+	if stored.Fresh() {
+		res.Response = stored.Hit("")
+	} else {
+		res, err = x.dataset.misses.Get(r.Context(), srv.planner.toSources(r, x, p), stored)
+	}
 	x.fetched = srv.now().Sub(began)
+
 	if errors.Is(err, httpcache.ErrPass) {
-		srv.pass(w, r, x, srv.planner.asSent(r, x, p), interim)
+		srv.pass(w, r, x, srv.planner.asSent(r, x, p), stored, interim)
 		return
 	}
+
 	interim.end()
 	if err != nil {
 		srv.responder.fail(w, r, err)
 		return
 	}
+
 	defer res.Close()
-	res.Response = p.batch.describe(res.Response)
 	srv.responder.write(w, r, x, p, res)
 }

@@ -112,7 +112,7 @@ func (b *batch) serve(r *http.Request, mode string) (*http.Response, error) {
 	t, ctx := b.whole.transport, r.Context()
 
 	b.limit = elements.MaxBytes
-	if b.whole.OriginsDown && mode != elements.Part {
+	if b.whole.serverSlow && mode != elements.Part {
 		b.limit = outageBytes
 	}
 
@@ -271,10 +271,10 @@ func (b *batch) fill(ctx context.Context) (httpcache.Result, error) {
 			ctx, cancel = context.WithTimeout(ctx, q.patience())
 			defer cancel()
 		}
-		return q.transport.cache.Get(ctx, &call.Request)
+		return call.get(ctx)
 	}
 
-	if canFallBack && q.OriginsDown {
+	if canFallBack && q.serverSlow {
 		go func() {
 			res, _ := ask(context.WithoutCancel(ctx))
 			discard(res)
@@ -318,7 +318,7 @@ func (b *batch) keepWhole(ctx context.Context, response *store.Response) {
 }
 
 func answerAt(requested time.Time) *fetch.Answer {
-	return &fetch.Answer{Response: &http.Response{}, Source: apiSource[0], RequestTime: requested}
+	return &fetch.Answer{Response: &http.Response{}, Source: apiSource, RequestTime: requested}
 }
 
 // discard closes the body of an unused result.

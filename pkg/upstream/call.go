@@ -3,7 +3,6 @@ package upstream
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -15,13 +14,11 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
-	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/httpcache"
-	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/rfc9111"
 )
 
-// call is one request to the API. It is its Request's [httpcache.Backend]. An empty Key bypasses the cache.
+// call is one request to the API. An empty Key bypasses the cache.
 type call struct {
 	httpcache.Request
 	transport *Transport
@@ -31,9 +28,11 @@ type call struct {
 	callback string
 	arrival  time.Time
 
-	canonical cachekey.Canonical // valid if endpoint is set
-	release   Release            // of a mirror, when the request arrived
-	name      string             // the part of the key that does not depend on the release
+	canonical  cachekey.Canonical // valid if endpoint is set
+	release    Release            // of a mirror, when the request arrived
+	name       string             // the part of the key that does not depend on the release
+	serverSlow bool               // a mirror's server is slow or down, so a stale response is served at once
+	staleAfter time.Duration      // replaces the constant if it is not zero
 	// part is set if the request is for some elements of a batch. They are stored in place of its response.
 	part *part
 }
@@ -41,7 +40,7 @@ type call struct {
 // newCall builds the canonical request and its key.
 func (t *Transport) newCall(r *http.Request) (*call, error) {
 	q := &call{transport: t, request: r, arrival: t.now(), release: t.Release()}
-	q.Request = httpcache.Request{Method: r.Method, ClientHeader: r.Header, Backend: q, ShareErrors: true,
+	q.Request = httpcache.Request{Method: r.Method, ClientHeader: r.Header, ShareErrors: true,
 		Policy: rfc9111.Policy{StaleIfError: httpcache.DefaultStaleIfError}}
 	if err := q.readBody(); err != nil {
 		return nil, err
@@ -130,33 +129,13 @@ func (q *call) readBody() error {
 // negotiated are the headers in the key of a request that has no catalogue entry.
 var negotiated = []string{"Accept", "Accept-Language", "Content-Type"}
 
-// apiSource stands for the only source. Do takes its address from the request.
-var apiSource = []fetch.Source{{Kind: fetch.Origin, Name: "upstream"}}
-
-func (q *call) Prepare() {
-	if q.Header = q.request.Header; q.Header == nil {
-		q.Header = http.Header{}
-	}
-}
-
-func (q *call) BeforeFetch() {}
-
-// AwaitTurn does not wait, because the queue decides when a request is sent.
-func (q *call) AwaitTurn(context.Context) (turns.Turn, error) { return turns.Turn{}, nil }
-
-func (q *call) Stages(bool) []httpcache.Stage { return []httpcache.Stage{q.OriginStage()} }
-
-func (q *call) OriginStage() httpcache.Stage {
-	return httpcache.Stage{Kind: httpcache.Origins, Request: &q.Request, Origins: apiSource}
-}
-
 // timeLeft returns how much longer q may take.
 func (q *call) timeLeft() time.Duration {
 	return q.transport.sender.timeout - q.transport.now().Sub(q.arrival)
 }
 
 // patience returns how long q waits for the API if a stale response would do.
-func (q *call) patience() time.Duration { return cmp.Or(q.StaleAfter, staleAfter) }
+func (q *call) patience() time.Duration { return cmp.Or(q.staleAfter, staleAfter) }
 
 func tag(contentType string, body []byte) string {
 	sum := sha256.New()

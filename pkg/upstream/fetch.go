@@ -38,9 +38,9 @@ type orphan struct {
 	adopted chan struct{}
 }
 
-// Do fetches a response for the cache. flight ends when no client waits any more. Do then goes on waiting, so that the
-// cache stores the response, unless a later call takes the fetch over.
-func (q *call) Do(flight context.Context, sources []fetch.Source, r fetch.Request) (*fetch.Answer, error) {
+// send is the cache's [httpcache.Sender]. flight ends when no client waits any more. send then goes on waiting, so that
+// the cache stores the response, unless a later call takes the fetch over.
+func (q *call) send(flight context.Context, r fetch.Request) (*fetch.Answer, error) {
 	if err := q.awaitRelease(flight); err != nil {
 		return nil, err
 	}
@@ -71,7 +71,7 @@ func (q *call) Do(flight context.Context, sources []fetch.Source, r fetch.Reques
 		case f.err != nil:
 			return nil, f.err
 		default:
-			return &fetch.Answer{Response: f.resp, Source: sources[0], RequestTime: f.began}, nil
+			return &fetch.Answer{Response: f.resp, Source: apiSource, RequestTime: f.began}, nil
 		}
 	}
 }

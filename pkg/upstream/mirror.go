@@ -142,7 +142,7 @@ func ownResponse(r *http.Request, text string) *http.Response {
 func (q *call) again() *call {
 	next := &call{transport: q.transport, request: q.request, endpoint: q.endpoint, callback: q.callback,
 		arrival: q.arrival, canonical: q.canonical, release: q.transport.Release()}
-	next.Request = httpcache.Request{Method: q.Method, ClientHeader: q.ClientHeader, Backend: next, ShareErrors: true,
+	next.Request = httpcache.Request{Method: q.Method, ClientHeader: q.ClientHeader, ShareErrors: true,
 		Policy: q.Policy, Body: q.Body, KeyHeaders: q.KeyHeaders}
 	next.setKey(q.name)
 	return next
@@ -158,12 +158,12 @@ func (q *call) setKey(name string) {
 	}
 
 	t.cache.SetKey(&q.Request, q.keyOf(name))
-	q.Lasting, q.OriginsDown = true, !t.mirror.prompt()
+	q.Lasting, q.serverSlow = true, !t.mirror.prompt()
 
 	directives := strings.Join(q.ClientHeader["Cache-Control"], ",")
 	q.NoFallback = strings.Contains(directives, httpcache.NoFallbackDirective)
 	if directives == "" {
-		q.StaleAfter = mirrorStaleAfter
+		q.staleAfter = mirrorStaleAfter
 	}
 }
 

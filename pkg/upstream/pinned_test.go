@@ -29,8 +29,8 @@ func TestPinnedMirrorTreatsAnotherReleaseAsAway(t *testing.T) {
 			if body := m.get(releasePath).Body.String(); body != `{"releases":[115]}` {
 				m.Errorf("%s: %s", releasePath, body)
 			}
-			if n := m.dataRequests(); n != 2 {
-				m.Errorf("%d requests, want A and the first for B", n)
+			if n := m.dataRequests(); n > 2 { // the first for B may overtake the check of the release
+				m.Errorf("%d requests, want A and at most one for B", n)
 			}
 
 			m.SetRelease(115, nil)

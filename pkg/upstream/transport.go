@@ -97,8 +97,7 @@ func New(c Config) *Transport {
 	settings := httpcache.Settings{Store: c.Store, Now: t.now, Logger: t.logger, Timeout: t.sender.timeout,
 		Metrics: httpcache.NoMetrics{}}
 	t.cache = httpcache.New(httpcache.Config{
-		Settings:   func() httpcache.Settings { return settings },
-		StaleAfter: staleAfter, IgnoreOnlyIfCached: true,
+		Settings:       func() httpcache.Settings { return settings },
 		AlwaysCollapse: true, // each request counts against the API's rate limit
 		Background: func(revalidate func(context.Context)) bool {
 			if t.mirror != nil && t.mirror.sendsNothing() { // its checks notice the end of the outage
@@ -153,7 +152,7 @@ func (t *Transport) serve(r *http.Request, q *call) (*http.Response, error) {
 		}
 	}
 
-	res, err := t.cache.Get(r.Context(), &q.Request)
+	res, err := q.get(r.Context())
 	if err != nil {
 		return nil, err
 	}

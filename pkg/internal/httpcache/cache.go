@@ -1,7 +1,6 @@
 package httpcache
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -14,22 +13,17 @@ import (
 	"mirrornet/pkg/internal/fanout"
 	"mirrornet/pkg/internal/ttlmap"
 	"mirrornet/pkg/purge"
-	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
-	"mirrornet/pkg/tracing"
 )
 
 // MaxBody is the size of the largest body that can be stored.
 const MaxBody = fanout.MaxBuffered
 
-// Errors of [Cache.Get], in addition to those of [Backend.Do].
 var (
 	// ErrPass means that the caller must forward the request itself.
 	ErrPass = errors.New("httpcache: the request must bypass the cache")
-	// ErrNotCached means that an only-if-cached request missed.
-	ErrNotCached = errors.New("httpcache: no stored response for only-if-cached")
-	// ErrOverloaded means that a request missed while [Request.Overloaded] forbade a fetch.
-	ErrOverloaded = errors.New("httpcache: miss during overload")
+	// ErrTruncated means that a body broke off before any client had got a part of it.
+	ErrTruncated = errors.New("httpcache: the body broke off")
 )
 
 // Settings are the values that the owner of a [Cache] may replace after New.
@@ -38,7 +32,7 @@ type Settings struct {
 	Now     func() time.Time
 	Logger  *slog.Logger
 	Metrics Metrics
-	// Timeout is the response header timeout for all stages together.
+	// Timeout is the response header timeout for all sources together.
 	Timeout time.Duration
 	// BodyTimeout limits each read of a streamed body.
 	BodyTimeout time.Duration
@@ -50,9 +44,7 @@ type Settings struct {
 type Config struct {
 	Settings func() Settings // called at each use
 	Purges   *purge.Log      // may be nil
-	// StaleAfter, if not zero, limits the wait for a fetch when a stale response could be served instead.
-	StaleAfter time.Duration
-	// Background runs a revalidation on another goroutine. It returns false if it declines to.
+	// Background runs a renewal on another goroutine. It returns false if it declines to.
 	Background func(func(context.Context)) bool
 	// Adapt, if not nil, edits a source's response header before the cache evaluates it.
 	Adapt func(*Request, *fetch.Answer, time.Time)
@@ -60,10 +52,6 @@ type Config struct {
 	OwnHeaders []string
 	// LimitsClients reports whether the origins rate-limit each client rather than this server. Nil means no.
 	LimitsClients func() bool
-	// OtherRelease is called when a response does not match [Request.Release].
-	OtherRelease func(*Request)
-	// IgnoreOnlyIfCached makes an only-if-cached miss fetch like any other miss.
-	IgnoreOnlyIfCached bool
 	// AlwaysCollapse collapses requests even if the last response for their key could not be shared.
 	AlwaysCollapse bool
 
@@ -77,13 +65,11 @@ type Config struct {
 // Cache is a shared HTTP cache. It is safe for concurrent use.
 type Cache struct {
 	Config
-	storage      storage
-	loader       loader
-	flights      collapse.Group[string, *Response]
-	unshared     ttlmap.Map[unshared]
-	unconfirmed  ttlmap.Map[unconfirmed]
-	fetching     sync.Map // keys for which a request holds a turn
-	revalidating sync.Map // keys with a background revalidation in progress
+	storage  storage
+	loader   loader
+	flights  collapse.Group[string, *Response]
+	unshared ttlmap.Map[unshared]
+	renewing sync.Map // keys with a renewal in progress
 }
 
 // New returns a Cache.
@@ -107,137 +93,64 @@ func (c *Cache) SetKey(p *Request, key string) {
 	p.version, p.invalidated = c.storage.invalidations.last(p.Key)
 }
 
-// Get returns a stored response, or fetches and stores one. Unless it fails, the caller closes the Result.
-func (c *Cache) Get(ctx context.Context, p *Request) (Result, error) {
+// LookUp reads the response that a request selects, and evaluates its freshness.
+func (c *Cache) LookUp(ctx context.Context, p *Request) Lookup {
 	s := c.storage.lookUp(ctx, p)
-	if s.fresh() {
+	if s.Fresh() {
 		c.storage.renewStamp(ctx, p, s)
-		return Result{Response: s.hit("")}, nil
 	}
-	p.span = tracing.FromContext(ctx)
-	p.Backend.Prepare()
-	if f := c.staleHit(p, s); f != nil {
-		return Result{Response: f}, nil
-	}
-	if f := p.fromParts(s); f != nil {
-		return Result{Response: f}, nil
-	}
-	if !c.IgnoreOnlyIfCached && p.OnlyIfCached(c.Settings().Now()) {
-		return Result{}, ErrNotCached
-	}
-	if p.Method == http.MethodHead || p.needsPartial(s) {
-		p.fallback = s
-		return Result{}, ErrPass // the response will be incomplete, so other requests cannot share it
-	}
-	if p.FromMirror && s.staleIfError() {
-		return c.revalidateBriefly(ctx, p, s)
-	}
-	return c.miss(ctx, p, s)
+	return s
 }
 
-// staleHit returns the stale response if it may be served without waiting for a source, or else nil.
-func (c *Cache) staleHit(p *Request, s lookup) *Response {
-	switch {
-	case !s.found():
+// LookUpAgain returns a stored response for a request that has missed and then failed, or nil. A read of the store that
+// times out looks like a miss.
+func (c *Cache) LookUpAgain(ctx context.Context, p *Request, missed Lookup) *Response {
+	if missed.response != nil || ctx.Err() != nil {
 		return nil
-	case s.reuse.Verdict == rfc9111.StaleWhileRevalidate:
-		c.revalidateInBackground(p, s)
-		return s.hit("stale-while-revalidate")
-	case !s.reuse.StaleIfError:
-		return nil
-	case p.OriginsDown && !p.Strict: // a strict cache is only disconnected after a failed attempt (§4.2.4)
-		c.revalidateInBackground(p, s)
-		return s.hit("no origin answers")
-	case p.OriginsSlow && !p.Strict:
-		c.revalidateInBackground(p, s)
-		return s.hit("origin is slow")
-	case p.Overloaded && !p.Strict:
-		return s.hit("overloaded")
-	case p.FromMirror && c.isRevalidating(p.Key):
-		return s.hit("origin is slow")
 	}
-	if negative, ok := c.awaitsConfirmation(p, c.Settings().Now()); ok {
-		return s.hit(negative.detail())
+
+	switch s := c.storage.lookUp(ctx, p); {
+	case s.Fresh():
+		return s.Hit("")
+	case s.StaleIfError():
+		return p.Stale(s, "no origin answers")
 	}
 	return nil
 }
 
-// miss fetches the response and falls back to the store if that fails.
-func (c *Cache) miss(ctx context.Context, p *Request, s lookup) (Result, error) {
-	turn, err := c.awaitTurn(ctx, p)
-	if err != nil {
-		p.fallback = s
-		if stale := p.Fallback(); stale != nil {
-			return Result{Response: stale}, nil
-		}
-		return Result{}, err
+// MustPass reports whether a request that has missed must be forwarded by the caller. Its response would be incomplete,
+// or too long for the caller to wait for.
+func (c *Cache) MustPass(p *Request, s Lookup) bool {
+	if p.Method == http.MethodHead || p.needsPartial(s) {
+		return true
+	}
+	if !p.NeedsFullBody {
+		return false
 	}
 
-	staleAfter := cmp.Or(p.StaleAfter, c.StaleAfter)
-	if p.OriginsSlow && s.staleIfError() {
-		c.revalidateInBackground(p, s) // keeps the flight alive after this client has left it
-		staleAfter = BriefWait
-	}
-
-	limited := staleAfter > 0 && s.staleIfError()
-	if limited {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, staleAfter)
-		defer cancel()
-	}
-
-	res, err := c.fetch(ctx, p, s)
-	turn.finish(res, err)
-
-	switch {
-	case res.Reader != nil && p.NeedsFullBody:
-		return res.buffer(ctx)
-	case err == nil, errors.Is(err, ErrPass):
-	case limited:
-		return Result{Response: p.staleAfterError(s, nil, err)}, nil
-	case s.response == nil && ctx.Err() == nil:
-		// A memcached read that times out looks like a miss. Read again before the client gets an error.
-		if s = c.storage.lookUp(ctx, p); s.fresh() {
-			return Result{Response: s.hit("")}, nil
-		}
-		if s.staleIfError() {
-			return Result{Response: p.staleResponse(s, nil, "no origin answers")}, nil
-		}
-	}
-	return res, err
+	last, _ := c.unshared.Get(p.collapseKey(), c.Settings().Now())
+	return last.long
 }
 
-// revalidateBriefly is like miss, but serves the stale response after [BriefWait]. That includes the wait for a turn.
-func (c *Cache) revalidateBriefly(ctx context.Context, p *Request, s lookup) (Result, error) {
-	brief, cancel := context.WithTimeout(ctx, BriefWait)
-	defer cancel()
-
-	// The revalidation joins the flight, and keeps it alive after this client has left.
-	takeOver := time.AfterFunc(BriefWait/2, func() { c.revalidateInBackground(p, s) })
-	defer takeOver.Stop()
-
-	var res Result
-	turn, err := c.awaitTurn(brief, p)
-	if err == nil {
-		res, err = c.fetch(brief, p, s)
-		turn.finish(res, err)
+// Renew runs renew in the background, unless a renewal of the key is running.
+func (c *Cache) Renew(key string, renew func(context.Context)) {
+	if _, running := c.renewing.LoadOrStore(key, true); running {
+		return
 	}
 
-	switch {
-	case res.Reader != nil && p.NeedsFullBody:
-		return res.buffer(ctx)
-	case err == nil, errors.Is(err, ErrPass), ctx.Err() != nil:
-		return res, err
+	started := c.Background(func(ctx context.Context) {
+		defer c.renewing.Delete(key)
+		renew(ctx)
+	})
+	if !started {
+		c.renewing.Delete(key)
 	}
+}
 
-	s = p.afterPurges(s, c.Settings().Now)
-	switch {
-	case !s.staleIfError():
-		return c.miss(ctx, p, s)
-	case brief.Err() != nil:
-		return Result{Response: p.staleResponse(s, nil, "origin is slow")}, nil
-	}
-	return Result{Response: p.staleAfterError(s, nil, err)}, nil
+// Renewing reports whether a renewal of the key is running.
+func (c *Cache) Renewing(key string) bool {
+	_, running := c.renewing.Load(key)
+	return running
 }
 
 // Invalidate deletes the responses stored under key (RFC 9111 §4.4).
@@ -254,9 +167,6 @@ func (c *Config) maxObject() int64 {
 	}
 	return MaxBody
 }
-
-// timeout returns the response header timeout of p, for all stages together.
-func (c *Config) timeout(p *Request) time.Duration { return cmp.Or(p.Patience, c.Settings().Timeout) }
 
 // fits reports whether body is short enough to store.
 func (c *Config) fits(body store.Body) bool { return int64(body.Len()) <= c.maxObject() }

@@ -2,7 +2,6 @@ package httpcache_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -17,7 +16,6 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/fanout"
 	"mirrornet/pkg/internal/httpcache"
-	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/store"
 )
 
@@ -58,27 +56,41 @@ func (s *site) RoundTrip(r *http.Request) (*http.Response, error) {
 	return resp, nil
 }
 
-type request struct {
-	httpcache.Request
-	*fetch.Client
-}
+// get is the plainest caller: it has one origin, and prefers a stale response to an error.
+func (s *site) get(ctx context.Context, r httpcache.Request) (httpcache.Result, error) {
+	r.Method, r.Target, r.ByVary, r.Header = "GET", "/", true, http.Header{}
+	s.cache.SetKey(&r, "key")
 
-func (r *request) Prepare()                                      { r.Header = http.Header{} }
-func (r *request) AwaitTurn(context.Context) (turns.Turn, error) { return turns.Turn{}, nil }
+	stored := s.cache.LookUp(ctx, &r)
+	if stored.Fresh() {
+		return httpcache.Result{Response: stored.Hit("")}, nil
+	}
 
-func (r *request) BeforeFetch()                  {}
-func (r *request) Stages(bool) []httpcache.Stage { return []httpcache.Stage{r.OriginStage()} }
+	origins := []fetch.Source{{Kind: fetch.Origin, Name: "origin", URL: &url.URL{Scheme: "http", Host: "origin.test"}}}
+	send := func(ctx context.Context, out fetch.Request) (*fetch.Answer, error) {
+		return s.client.Do(ctx, origins, out)
+	}
 
-func (r *request) OriginStage() httpcache.Stage {
-	origin := fetch.Source{Kind: fetch.Origin, Name: "origin", URL: &url.URL{Scheme: "http", Host: "origin.test"}}
-	return httpcache.Stage{Kind: httpcache.Origins, Request: &r.Request, Origins: []fetch.Source{origin}}
-}
+	load := func(ctx context.Context, p *httpcache.Request, stored httpcache.Lookup) (*httpcache.Response, error) {
+		got, err := s.cache.Ask(ctx, p, stored, time.Minute, send)
+		if err != nil {
+			return nil, err
+		}
 
-func (s *site) get(ctx context.Context, base httpcache.Request) (httpcache.Result, error) {
-	r := &request{base, s.client}
-	r.Method, r.Target, r.ByVary, r.Backend = "GET", "/", true, r
-	s.cache.SetKey(&r.Request, "key")
-	return s.cache.Get(ctx, &r.Request)
+		if status := got.Response.FwdStatus; httpcache.Unusable(status) && stored.StaleIfError() {
+			got.Close()
+			stale := p.Stale(stored, "")
+			stale.FwdStatus = status
+			return stale, nil
+		}
+		return s.cache.Read(ctx, got, origins, time.Minute)
+	}
+
+	res, err := s.cache.Join(ctx, httpcache.Flight{Request: &r, Stored: stored, Fetch: load})
+	if res.Reader != nil && r.NeedsFullBody {
+		return res.Buffer(ctx)
+	}
+	return res, err
 }
 
 func TestLifeCycle(t *testing.T) {
@@ -127,15 +139,12 @@ func TestOnlySharedResponsesAreCollapsed(t *testing.T) {
 	}
 }
 
-func TestMissesThatDoNotFetch(t *testing.T) {
-	for want, r := range map[error]httpcache.Request{
-		httpcache.ErrNotCached:  {ClientHeader: http.Header{"Cache-Control": {"only-if-cached"}}},
-		httpcache.ErrOverloaded: {Overloaded: true},
-		httpcache.ErrPass:       {Strict: true, ClientHeader: http.Header{"Range": {"bytes=0-1"}}},
-	} {
-		s := newSite("max-age=60")
-		if _, err := s.get(t.Context(), r); !errors.Is(err, want) || s.requests.Load() != 0 {
-			t.Errorf("got %v after %d origin requests, want %v", err, s.requests.Load(), want)
-		}
+func TestARangeThatMissesIsPassedOn(t *testing.T) {
+	cache := newSite("max-age=60").cache
+	r := &httpcache.Request{Method: "GET", Strict: true, ClientHeader: http.Header{"Range": {"bytes=0-1"}}}
+	cache.SetKey(r, "key")
+
+	if !cache.MustPass(r, cache.LookUp(t.Context(), r)) {
+		t.Error("the request would start a flight")
 	}
 }

@@ -27,8 +27,8 @@ func (b InBatch) subject(dataset string) purge.Subject {
 // Peek returns the stored response, fresh or stale, or nil. It never fetches.
 func (c *Cache) Peek(ctx context.Context, p *Request) *Response {
 	s := c.storage.lookUp(ctx, p)
-	if p.writes = s.writes; s.found() {
-		return s.hit("")
+	if p.writes = s.writes; s.Found() {
+		return s.Hit("")
 	}
 	return nil
 }
@@ -38,7 +38,7 @@ func (c *Cache) StoredSincePeek(p *Request) bool { return c.storage.writes.of(p.
 
 // Adopt stores a 200 response to p that arrived inside another response. It takes ownership of header and body.
 // It returns nil if the response is not storable or is purged. A softly purged one is returned as stale.
-// A standby's response is returned but not stored.
+// A response with other data is returned but not stored.
 func (c *Cache) Adopt(ctx context.Context, p *Request, outer *fetch.Answer, header http.Header, body []byte) *Response {
 	return c.AdoptStatus(ctx, p, outer, http.StatusOK, header, body)
 }
@@ -57,8 +57,8 @@ func (c *Cache) AdoptStatus(
 	if history := outer.Response.Header[PurgesField]; history != nil {
 		header[PurgesField] = history
 	}
-	f := c.loader.admitted(p, lookup{}, &a)
-	if f == nil || (!f.storable && !f.Purged() && !f.Standby) {
+	f := c.loader.admitted(p, Lookup{}, &a)
+	if f == nil || (!f.storable && !f.Purged() && !f.OtherData) {
 		return nil
 	}
 	c.keep(ctx, p, f, f.Entry.Body)

@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"time"
 
-	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/collapse"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/purge"
@@ -26,17 +25,34 @@ type unshared struct {
 	long bool // the body was too long
 }
 
-// join gets a stage's response from a shared flight. If alone is set or the response cannot be shared, it starts a
-// private flight.
-func (c *Cache) join(ctx context.Context, st *Stage, s lookup, alone bool) (Result, error) {
+// Flight is a fetch that identical requests share.
+type Flight struct {
+	Request *Request
+	Stored  Lookup
+	// Route names the sources. Only flights with the same route are shared.
+	Route string
+	// Fetch gets the response with [Cache.Ask] and [Cache.Read]. It runs on another goroutine, and may outlast the
+	// request. Its arguments are Request and Stored, unless a purge has outdated them. All waiters get its error.
+	Fetch func(context.Context, *Request, Lookup) (*Response, error)
+}
+
+// Collapses reports whether a request may share its response with others. If not, other caches cannot help it either.
+func (c *Cache) Collapses(p *Request) bool {
+	_, alone := c.unshared.Get(p.collapseKey(), c.Settings().Now())
+	return !alone && !p.rules().NoStore()
+}
+
+// Join runs a flight or joins a running one, which stores its response. If the response cannot be shared, Join starts a
+// private flight. Unless it fails, the caller closes the Result.
+func (c *Cache) Join(ctx context.Context, flight Flight) (Result, error) {
 	cfg := c.Settings()
 	var (
 		f         *Response
 		collapsed bool
 		err       error
 	)
-	p := st.Request
-	key := c.flightKey(st, s)
+	p := flight.Request
+	key, alone := c.flightKey(flight), !c.Collapses(p)
 
 	var arrived time.Time
 	if p.NoFallback {
@@ -48,7 +64,7 @@ func (c *Cache) join(ctx context.Context, st *Stage, s lookup, alone bool) (Resu
 			break
 		}
 
-		f, collapsed, err = c.flights.Share(ctx, key, c.flight(st, s))
+		f, collapsed, err = c.flights.Share(ctx, key, c.run(flight))
 		if err != nil {
 			return Result{}, err
 		}
@@ -58,9 +74,9 @@ func (c *Cache) join(ctx context.Context, st *Stage, s lookup, alone bool) (Resu
 			key += "\nafter the fetch of " + strconv.FormatInt(f.Entry.RequestTime.UnixNano(), 10)
 			continue
 		}
-		if f.since != st.Request.Since.Stamp() && p.purged(f.since, f.Entry) != purge.Valid {
-			st = st.atCurrentPosition()
-			s, key = p.afterPurges(s, cfg.Now), key+"\nafter "+string(st.Request.Since.Stamp())
+		if f.since != flight.Request.Since.Stamp() && p.purged(f.since, f.Entry) != purge.Valid {
+			flight.Request, flight.Stored = p.atCurrentPosition(), p.AfterPurges(flight.Stored, cfg.Now)
+			key += "\nafter " + string(flight.Request.Since.Stamp())
 			continue
 		}
 		if p.ByVary && collapsed && rfc9111.VaryKey(f.vary, p.ClientHeader) != f.variant {
@@ -90,7 +106,7 @@ func (c *Cache) join(ctx context.Context, st *Stage, s lookup, alone bool) (Resu
 	}
 	cfg.Metrics.Unshared()
 	var own collapse.Group[string, *Response]
-	if f, _, err = own.Share(ctx, "", c.flight(st, s)); err != nil {
+	if f, _, err = own.Share(ctx, "", c.run(flight)); err != nil {
 		return Result{}, err
 	}
 	if f.Stream != nil {
@@ -104,43 +120,41 @@ func (c *Cache) join(ctx context.Context, st *Stage, s lookup, alone bool) (Resu
 }
 
 // flightKey is equal for interchangeable fetches.
-func (c *Cache) flightKey(st *Stage, s lookup) string {
-	// a request never joins a flight from before an invalidation or a change of data; join checks for purges
-	key := st.Request.collapseKey() + "\n" + strconv.FormatUint(c.storage.invalidations.of(st.Request.Key), 10) +
-		" " + st.Request.Since.Group() + " " + st.Request.Fingerprints[apispec.AllData]
-	switch {
-	case st.Kind == Sibling:
-		key += "\nsibling"
-	case st.Kind == Regions:
-		key += "\nregions"
-	case len(st.Nodes) > 0: // a request that needs the origin must not join a flight to the parent
-		key += "\nparent"
+func (c *Cache) flightKey(flight Flight) string {
+	p, s := flight.Request, flight.Stored
+
+	var data, variant string
+	if p.Data != nil {
+		data = p.Data.Fingerprint()
 	}
 	if s.variants {
-		key += "\n" + rfc9111.VaryKey(s.response.Vary, st.Request.ClientHeader)
+		variant = rfc9111.VaryKey(s.response.Vary, p.ClientHeader)
 	}
-	return key
+
+	// A request never joins a flight from before an invalidation or a change of data. Join checks for purges.
+	invalidations := strconv.FormatUint(c.storage.invalidations.of(p.Key), 10)
+	return p.collapseKey() + "\n" + invalidations + " " + p.Since.Group() + " " + data + "\n" + flight.Route + "\n" +
+		variant
 }
 
-// share runs or joins a flight on behalf of a background revalidation.
-func (c *Cache) share(ctx context.Context, st *Stage, s lookup) (*Response, error) {
-	st.wait = c.timeout(st.Request)
-	f, collapsed, err := c.flights.Share(ctx, c.flightKey(st, s), c.flight(st, s))
+// Await is Join for a renewal, which no client waits for. The caller must not read the body of the response.
+func (c *Cache) Await(ctx context.Context, flight Flight) (*Response, error) {
+	f, collapsed, err := c.flights.Share(ctx, c.flightKey(flight), c.run(flight))
 	if err == nil && !collapsed && f.Rest != nil {
 		f.Rest.Close()
 	}
 	return f, err
 }
 
-// flight returns the function that fetches and stores a response once for all waiters. It publishes a long response
-// as soon as the body starts.
-func (c *Cache) flight(st *Stage, s lookup) func(context.Context, func(*Response)) (*Response, error) {
+// run returns the function that fetches and stores a response once for all waiters. It publishes a long response as
+// soon as the body starts.
+func (c *Cache) run(flight Flight) func(context.Context, func(*Response)) (*Response, error) {
 	cfg := c.Settings()
-	p := st.Request
+	p, s := flight.Request, flight.Stored
 	return func(ctx context.Context, publish func(*Response)) (*Response, error) {
-		if !s.found() && c.storage.writes.of(p.Key) != s.writes { // another flight stored a response after the lookup
-			if again := c.storage.lookUp(ctx, p); again.fresh() {
-				hit := p.staleResponse(again, nil, "")
+		if !s.Found() && c.storage.writes.of(p.Key) != s.writes { // another flight stored a response after the lookup
+			if again := c.storage.lookUp(ctx, p); again.Fresh() {
+				hit := p.Stale(again, "")
 				hit.Hit, hit.Fwd, hit.since = true, "", p.Since.Stamp()
 				return hit, nil
 			}
@@ -150,13 +164,13 @@ func (c *Cache) flight(st *Stage, s lookup) func(context.Context, func(*Response
 			kept.response = nil
 		}
 		cfg.Metrics.Flight()
-		f, err := c.fetchStage(ctx, st, kept)
+		f, err := flight.Fetch(ctx, p, kept)
 		if err != nil {
 			return nil, err
 		}
 		f.leader, f.since = tracing.FromContext(ctx), p.Since.Stamp()
 		if f.Rest != nil && ctx.Err() != nil { // no client is left to close it
-			f.discard()
+			f.Discard()
 			return nil, context.Cause(ctx)
 		}
 		if !c.AlwaysCollapse && !f.shared && !f.FromStore && !f.common && !c.ClientLimited(f.FwdStatus) {
@@ -190,7 +204,7 @@ func (c *Cache) keep(ctx context.Context, p *Request, f *Response, body store.Bo
 			c.storage.put(context.WithoutCancel(ctx), p, f, &resp)
 			c.storage.writes.add(p.Key, time.Time{})
 		}
-	case f.replaces:
+	case f.Replaces:
 		c.Settings().Store.Delete(ctx, p.Key)
 	}
 }

@@ -2,6 +2,7 @@ package httpcache
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"io"
 	"maps"
@@ -23,64 +24,90 @@ const (
 	streamPause = 30 * time.Millisecond
 )
 
-// loader gets one response from a list of sources. It does not use the store.
+// loader turns a source's response into a Response. It does not use the store.
 type loader struct {
 	*Config
 	verbatim verbatim
 }
 
-// load returns the first complete response, or the start of a long one. The caller must pump or discard the latter.
-// If s holds a response, the request is conditional.
-func (l *loader) load(ctx context.Context, sources []fetch.Source, p *Request, s lookup, wait time.Duration) (*Response,
-	error) {
-	header := p.Header
-	if s.response != nil && s.response.Status != 0 {
+// Sender sends a request and returns a source's response, like [fetch.Client.Do].
+type Sender func(context.Context, fetch.Request) (*fetch.Answer, error)
+
+// Fetched is a source's response whose body is not yet read. The caller either reads or closes it.
+type Fetched struct {
+	Answer *fetch.Answer
+	// Response is nil if the cache can make no use of Answer. That is so if it is purged, or a 304 without a reason.
+	Response *Response
+
+	request  *Request
+	sent     fetch.Request
+	deadline time.Time
+}
+
+// Ask sends p, and evaluates the header of the response. If s holds a response, the request is conditional. Ask sends
+// it again with other headers if only these keep the cache from using the response.
+func (c *Cache) Ask(ctx context.Context, p *Request, s Lookup, wait time.Duration, send Sender) (Fetched, error) {
+	l, header := &c.loader, p.Header
+	if s.Found() {
 		header = header.Clone()
 		maps.Copy(header, rfc9111.ConditionalHeader(ForRules(s.response)))
 	}
-	all, deadline := sources, time.Now().Add(wait)
+
+	deadline := time.Now().Add(wait)
 	for {
-		req := p.outgoing(header, deadline)
-		a, err := p.Backend.Do(ctx, sources, req)
+		sent := p.outgoing(header, deadline)
+		a, err := send(ctx, sent)
 		if err != nil {
-			return nil, err
+			return Fetched{}, err
 		}
-		resp, fromCache := a.Response, a.Source.Kind == fetch.Sibling || a.Source.Kind == fetch.Parent
-		notModified := resp.StatusCode == http.StatusNotModified
-		if fromCache && p.otherRelease(resp.Header) {
-			sources = sourcesAfter(sources, a.Source)
-		} else if uncompressed, retry := l.withoutTransform(header, resp); retry {
+
+		got := Fetched{Answer: a, request: p, sent: sent, deadline: deadline}
+		uncompressed, mustNotDecode := l.withoutTransform(header, a.Response)
+		validating, predatesPurge := p.pastOriginCache(header, s, a, l.Settings().Now())
+		notModified := a.Response.StatusCode == http.StatusNotModified
+
+		switch {
+		case mustNotDecode:
 			header = uncompressed
-		} else if validating, retry := p.pastOriginCache(header, s, a, l.Settings().Now()); retry {
+		case predatesPurge:
 			header = validating
-		} else if notModified && s.response == nil {
-			sources = nil // a 304 to an unconditional request
-		} else if notModified && !validates(resp.Header, s.response) {
-			s, header = lookup{reuse: s.reuse}, p.Header // retry without validators
-		} else if f := l.admitted(p, s, a); f == nil {
-			sources = sourcesAfter(sources, a.Source)
-		} else {
-			if f.Stream == nil {
-				return f, nil
-			}
-			switch err := l.readStart(p, f, &download{Answer: a, sources: all, req: req}, deadline); {
-			case err == nil:
-				return f, nil
-			case ctx.Err() != nil:
-				return nil, context.Cause(ctx)
-			case time.Until(deadline) <= 0:
-				return nil, fetch.ErrTime
-			default:
-				l.Report(fetch.Attempt{Source: a.Source, Err: err})
-				sources = sourcesAfter(sources, a.Source)
-				resp.Body = http.NoBody // readStart has closed it
-			}
+		case notModified && s.response == nil:
+			return got, nil
+		case notModified && !validates(a.Response.Header, s.response):
+			s, header = s.WithoutResponse(), p.Header
+		default:
+			got.Response = l.admitted(p, s, a)
+			return got, nil
 		}
-		resp.Body.Close()
-		if len(sources) == 0 {
-			return nil, &fetch.Error{Attempts: a.Attempts, Unusable: true}
-		}
+		a.Response.Body.Close()
 	}
+}
+
+// Close drops the response.
+func (got Fetched) Close() { got.Answer.Response.Body.Close() }
+
+// Read reads a short body completely, so that another source can be tried before the client sees any of it. Of a longer
+// body it reads the start, and the flight reads the rest. If that breaks off, one of the spares resumes it, within
+// wait.
+func (c *Cache) Read(ctx context.Context, got Fetched, spares []fetch.Source, wait time.Duration) (*Response, error) {
+	f := got.Response
+	if f.Stream == nil {
+		return f, nil
+	}
+
+	f.wait = cmp.Or(wait, c.Settings().Timeout)
+	err := c.loader.readStart(got.request, f, &download{Answer: got.Answer, sources: spares, req: got.sent}, got.deadline)
+	switch {
+	case err == nil:
+		return f, nil
+	case ctx.Err() != nil:
+		return nil, context.Cause(ctx)
+	case time.Until(got.deadline) <= 0:
+		return nil, fetch.ErrTime
+	}
+
+	c.Report(fetch.Attempt{Source: got.Answer.Source, Err: err})
+	return nil, ErrTruncated
 }
 
 // outgoing builds the request for one attempt.
@@ -99,8 +126,7 @@ func validates(h http.Header, stored *store.Response) bool {
 	return rfc9111.Updates(ForRules(stored), rfc9111.Response{Status: http.StatusNotModified, Header: h})
 }
 
-// readStart reads a small body completely, so that a failure can be retried before the client sees any of it.
-// For a longer body it leaves the open download in f.
+// readStart leaves the open download in f if the body is long.
 func (l *loader) readStart(p *Request, f *Response, in *download, deadline time.Time) error {
 	in.Within(max(1, time.Until(deadline)))
 	f.Stream.Admit(l.Budget, IsEventStream(in.Response.Header))

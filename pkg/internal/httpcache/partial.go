@@ -11,10 +11,9 @@ import (
 )
 
 // needsPartial reports whether the request must be forwarded with a Range header (RFC 9111 §3.3, §3.4). Either
-// the client
-// wants a range of an uncached response, or only a part of the wanted response is stored.
-func (p *Request) needsPartial(s lookup) bool {
-	if !p.Strict || s.found() {
+// the client wants a range of an uncached response, or only a part of the wanted response is stored.
+func (p *Request) needsPartial(s Lookup) bool {
+	if !p.Strict || s.Found() {
 		return false
 	}
 	if len(p.ClientHeader["Range"]) > 0 {
@@ -31,8 +30,8 @@ func (p *Request) needsPartial(s lookup) bool {
 	return p.parts != nil
 }
 
-// fromParts serves a range from a fresh incomplete response. It returns nil if the range is not stored.
-func (p *Request) fromParts(s lookup) *Response {
+// FromParts serves a range from a fresh incomplete response. It returns nil if the range is not stored.
+func (p *Request) FromParts(s Lookup) *Response {
 	if s.parts == nil || s.reuse.Verdict != rfc9111.Fresh || p.Method != http.MethodGet {
 		return nil
 	}

@@ -57,7 +57,7 @@ func (p *Request) purged(stamp purge.Stamp, r *store.Response) purge.Verdict {
 
 // admitted is newResponse for a source that may be another edge, which may be behind this one. It returns nil if the
 // response is purged. A softly purged one is kept as a last resort, unless s has a response.
-func (l *loader) admitted(p *Request, s lookup, a *fetch.Answer) *Response {
+func (l *loader) admitted(p *Request, s Lookup, a *fetch.Answer) *Response {
 	if p.purges == nil || !a.Source.Kind.Edge() {
 		return l.newResponse(p, s, a)
 	}
@@ -73,7 +73,7 @@ func (l *loader) admitted(p *Request, s lookup, a *fetch.Answer) *Response {
 		return nil
 	}
 	f.Entry.Tags = withStamp(f.Entry.Tags, stamp)
-	f.storable, f.FromStore, f.lastResort, f.Detail, f.EarlierHops = false, true, true, softPurge, nil
+	f.storable, f.FromStore, f.Detail, f.EarlierHops = false, true, softPurge, nil
 	return f
 }
 
@@ -93,15 +93,15 @@ func (p *Request) asStale(r *store.Response, actual rfc9111.Reuse, now time.Time
 	return reuse
 }
 
-// afterPurges returns what is left of a lookup after the purges so far.
-func (p *Request) afterPurges(s lookup, now func() time.Time) lookup {
-	if !s.found() {
+// AfterPurges returns what is left of a lookup after the purges so far.
+func (p *Request) AfterPurges(s Lookup, now func() time.Time) Lookup {
+	if !s.Found() {
 		return s
 	}
 	switch verdict := p.purged(StampOf(s.response), s.response); {
 	case verdict == purge.Valid:
 	case verdict == purge.Hard, s.response.Status == http.StatusPartialContent:
-		return lookup{}
+		return Lookup{}
 	case s.reuse.Detail != softPurge:
 		s.reuse = p.asStale(s.response, s.reuse, now())
 	}
@@ -128,7 +128,7 @@ func (p *Request) needsNewStamp(r *store.Response) bool {
 }
 
 // renewStamp records that a fresh hit has survived all purges so far.
-func (db *storage) renewStamp(ctx context.Context, p *Request, s lookup) {
+func (db *storage) renewStamp(ctx context.Context, p *Request, s Lookup) {
 	if !p.needsNewStamp(s.response) || !db.isCurrent(p) || db.writes.of(p.Key) != s.writes {
 		return
 	}
@@ -164,7 +164,7 @@ func (p *Request) purgedWithin(age time.Duration, r *store.Response) bool {
 // pastOriginCache reports whether an origin's own cache has supplied a response that is older than a matching purge.
 // If so, it returns the header for one retry. The result of that retry is accepted, because many caches ignore
 // no-cache, and refusing them would turn a purge into an outage.
-func (p *Request) pastOriginCache(sent http.Header, s lookup, a *fetch.Answer, now time.Time) (http.Header, bool) {
+func (p *Request) pastOriginCache(sent http.Header, s Lookup, a *fetch.Answer, now time.Time) (http.Header, bool) {
 	h := a.Response.Header
 	age, cached := cachedFor(h, now.Sub(a.RequestTime))
 	assembled := h[PurgesField] != nil // a batch, whose elements have been checked
@@ -173,7 +173,7 @@ func (p *Request) pastOriginCache(sent http.Header, s lookup, a *fetch.Answer, n
 	}
 
 	r := &store.Response{Tags: p.Tags, Header: h}
-	if a.Response.StatusCode == http.StatusNotModified && s.found() {
+	if a.Response.StatusCode == http.StatusNotModified && s.Found() {
 		r = s.response
 	}
 	if !p.purgedWithin(age, r) {
@@ -190,10 +190,10 @@ func (p *Request) pastOriginCache(sent http.Header, s lookup, a *fetch.Answer, n
 	return sent, true
 }
 
-// atCurrentPosition returns a copy of st for a fetch that starts now. All requests that have waited for a purged
+// atCurrentPosition returns a copy of p for a fetch that starts now. All requests that have waited for a purged
 // response can share that fetch. The caller must check its lookup again.
-func (st *Stage) atCurrentPosition() *Stage {
-	next, p := *st, *st.Request
-	p.Since, next.Request = p.purges.Position(), &p
+func (p *Request) atCurrentPosition() *Request {
+	next := *p
+	next.Since = p.purges.Position()
 	return &next
 }

@@ -95,7 +95,7 @@ func (k *Recorder) Commit(ctx context.Context) {
 	got, body := k.got, k.body
 	if got.Status == http.StatusPartialContent {
 		s := k.cache.storage.lookUp(ctx, k.request)
-		if s.found() {
+		if s.Found() {
 			return // a complete response was stored in the meantime
 		}
 		got.Header["Range"] = k.request.ClientHeader["Range"] // lets the same Range match again

@@ -6,6 +6,9 @@ import (
 	"context"
 	"io"
 	"net/http"
+	"slices"
+	"strings"
+	"time"
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/fanout"
@@ -35,22 +38,24 @@ type Response struct {
 	Hit         bool
 	FromStore   bool // a hit, or a stale response after a failed fetch
 	Stored      bool // this fetch stored the response
-	Standby     bool // it has a standby's other data, so it must not replace a stored response
+	OtherData   bool // it does not match [Request.Data], so it is not stored
 
-	storable   bool
-	shared     bool // requests that are waiting for the same key may use it
-	common     bool // it may be shared even though it is not storable
-	replaces   bool // the stored response must be deleted even if this one is not storable
-	lastResort bool // too stale to use unless every origin fails
-	timedOut   bool // see [fetch.Answer.TimedOut]
-	vary       []string
-	variant    string         // rfc9111.VaryKey of the request that was sent
-	decoder    *Decoder       // of a compressed source, or nil; owned by the flight
-	in         *download      // feeds Stream; owned by the flight
-	request    *Request       // that fetched Stream
-	sources    []fetch.Source // that can send Stream again
-	since      purge.Stamp    // of the request that started the flight
-	leader     *tracing.Span  // of the request that started the flight; may be nil
+	// [Flight.Fetch] may set these two.
+	Reserve  bool // it only serves if no other source does better
+	Replaces bool // the stored response must be deleted even if this one is not storable
+
+	storable bool
+	shared   bool // requests that are waiting for the same key may use it
+	common   bool // it may be shared even though it is not storable
+	vary     []string
+	variant  string         // rfc9111.VaryKey of the request that was sent
+	decoder  *Decoder       // of a compressed source, or nil; owned by the flight
+	in       *download      // feeds Stream; owned by the flight
+	request  *Request       // that fetched Stream
+	sources  []fetch.Source // that can send Stream again
+	wait     time.Duration  // for the header of such a source
+	since    purge.Stamp    // of the request that started the flight
+	leader   *tracing.Span  // of the request that started the flight; may be nil
 }
 
 // Result is one request's view of a Response.
@@ -67,8 +72,8 @@ func (r Result) Close() {
 	}
 }
 
-// buffer waits for the complete body. If it is too long, buffer returns ErrPass, so that the origin serves the range.
-func (r Result) buffer(ctx context.Context) (Result, error) {
+// Buffer waits for the complete body. If it is too long, buffer returns ErrPass, so that the origin serves the range.
+func (r Result) Buffer(ctx context.Context) (Result, error) {
 	body, err := r.Reader.ReadAll(ctx)
 	if err != nil {
 		r.Close()
@@ -91,10 +96,8 @@ func (r Result) buffer(ctx context.Context) (Result, error) {
 // Unusable reports whether status describes a failing or rate-limited source rather than the resource.
 func Unusable(status int) bool { return status >= 500 || status == http.StatusTooManyRequests }
 
-func usable(f *Response) bool { return !Unusable(f.FwdStatus) }
-
-// discard closes the body of an unused response. f may be nil.
-func (f *Response) discard() {
+// Discard closes the body of an unused response. f may be nil.
+func (f *Response) Discard() {
 	if f != nil && f.in != nil {
 		f.in.close()
 	}
@@ -103,35 +106,29 @@ func (f *Response) discard() {
 	}
 }
 
-// staleResponse returns the stored response in place of the source's response f, which may be nil.
-func (p *Request) staleResponse(s lookup, f *Response, detail string) *Response {
-	in := &Response{Entry: s.response, FromStore: true, Tier: s.tier, Fwd: cmp.Or(s.reuse.Fwd, "stale"), Detail: detail,
+// Storable reports whether the rules of caching allow storing a fetched response.
+func (f *Response) Storable() bool { return f.storable }
+
+// CombinedDetail is the detail in Cache-Status with which a mirror says that it fetched a response along with others.
+const CombinedDetail = "combined"
+
+// Combined reports whether the source of a fetched response sent [CombinedDetail]. f may be nil.
+func (f *Response) Combined() bool {
+	return f != nil && slices.ContainsFunc(f.EarlierHops["Cache-Status"], func(member string) bool {
+		return strings.Contains(member, "; detail="+CombinedDetail)
+	})
+}
+
+// Stale returns the stored response in place of a source's. detail goes into Cache-Status.
+func (p *Request) Stale(s Lookup, detail string) *Response {
+	f := &Response{Entry: s.response, FromStore: true, Tier: s.tier, Fwd: cmp.Or(s.reuse.Fwd, "stale"), Detail: detail,
 		Reuse: s.reuse}
-	if f != nil {
-		in.FwdStatus, in.Source = f.FwdStatus, f.Source
-	}
-	in.vary, _ = rfc9111.VaryFields(s.response.Header)
-	in.variant = rfc9111.VaryKey(in.vary, p.ClientHeader)
-	return in
+	f.vary, _ = rfc9111.VaryFields(s.response.Header)
+	f.variant = rfc9111.VaryKey(f.vary, p.ClientHeader)
+	return f
 }
 
-// staleAfterError returns the stored response in place of an unusable response f or an error.
-func (p *Request) staleAfterError(s lookup, f *Response, err error) *Response {
-	stale := p.staleResponse(s, f, "stale-if-error")
-	stale.Err = err
-	return stale
-}
-
-// Fallback returns the stale response to serve if forwarding fails after [ErrPass], or nil.
-// The caller may modify it.
-func (p *Request) Fallback() *Response {
-	if !p.fallback.staleIfError() || p.purged(StampOf(p.fallback.response), p.fallback.response) == purge.Hard {
-		return nil
-	}
-	return p.staleAfterError(p.fallback, nil, nil)
-}
-
-// Buffered is a response body that is already in memory. If [Backend.Do] returns one, the cache does not copy it.
+// Buffered is a response body that is already in memory. If a [Sender] returns one, the cache does not copy it.
 type Buffered struct {
 	Body store.Body
 	// Rest is the unread remainder of a body longer than MaxBody, or nil. Such a body is neither stored nor shared.

@@ -32,7 +32,7 @@ func (c *Cache) FetchRest(ctx context.Context, f *Response, have *Progress) (io.
 	cfg := c.Settings()
 	cfg.Metrics.Unshared()
 
-	req := f.request.outgoing(f.request.Header, time.Now().Add(c.timeout(f.request)))
+	req := f.request.outgoing(f.request.Header, time.Now().Add(f.wait))
 	req.Interim = nil
 
 	var a *fetch.Answer

@@ -12,16 +12,15 @@ import (
 )
 
 // newResponse evaluates a source's response header. It closes the source's body unless Stream or Rest needs it.
-func (l *loader) newResponse(p *Request, s lookup, a *fetch.Answer) *Response {
+func (l *loader) newResponse(p *Request, s Lookup, a *fetch.Answer) *Response {
 	now, header := l.Settings().Now(), a.Response.Header
-	f := &Response{FwdStatus: a.Response.StatusCode, Source: a.Source.Name, Fwd: forwardReason(s),
-		Standby: p.fromStandby(a), timedOut: a.TimedOut}
+	f := &Response{FwdStatus: a.Response.StatusCode, Source: a.Source.Name, Fwd: forwardReason(s)}
 	f.decoder = p.decode(a)
 	if l.Adapt != nil {
 		l.Adapt(p, a, now)
 	}
 	// A catalogue request contains nothing specific to a client, so its errors apply to all clients.
-	f.common = DefaultFreshness(p.Endpoint, a.Response) && f.FwdStatus >= 400 || p.ShareErrors && !usable(f)
+	f.common = DefaultFreshness(p.Endpoint, a.Response) && f.FwdStatus >= 400 || p.ShareErrors && Unusable(f.FwdStatus)
 	if l.LimitsClients() {
 		f.common = f.common && !l.ClientLimited(f.FwdStatus)
 		f.RateLimits = fetch.RateLimits(header)
@@ -40,6 +39,7 @@ func (l *loader) newResponse(p *Request, s lookup, a *fetch.Answer) *Response {
 	} else {
 		f.Stream = fanout.New(a.Response.ContentLength, l.maxObject())
 	}
+	f.OtherData = p.hasOtherData(got.Header)
 	if len(cookies) > 0 && !rfc9111.StatesLifetime(rfc9111.Response{Status: got.Status, Header: header,
 		ResponseTime: now}) {
 		f.Detail = "Set-Cookie in a 304 without explicit freshness"
@@ -59,7 +59,7 @@ func (l *loader) newResponse(p *Request, s lookup, a *fetch.Answer) *Response {
 	f.Entry = &store.Response{Key: p.Key, Status: got.Status, Body: body, Tags: tags,
 		RequestTime: got.RequestTime, ResponseTime: got.ResponseTime}
 	if !f.storable {
-		if f.Standby { // a batch needs the age of its elements
+		if f.OtherData { // a batch needs the age of its elements
 			f.Reuse = rfc9111.Evaluate(p.rules(), got, p.Policy, now)
 		}
 		f.Entry.Header = l.dropOwnHeaders(f.unstoredHeader(got.Header, cookies))
@@ -72,7 +72,7 @@ func (l *loader) newResponse(p *Request, s lookup, a *fetch.Answer) *Response {
 }
 
 // forwardReason returns the fwd parameter of Cache-Status (RFC 9211 §2.2).
-func forwardReason(s lookup) string {
+func forwardReason(s Lookup) string {
 	switch {
 	case s.variants:
 		return "vary-miss"
@@ -95,15 +95,14 @@ func DefaultFreshness(endpoint *apispec.Endpoint, resp *http.Response) bool {
 }
 
 // checkStorable sets f.storable, or puts the reason against storing into f.Detail.
-func (l *loader) checkStorable(p *Request, s lookup, f *Response, got rfc9111.Response) {
+func (l *loader) checkStorable(p *Request, s Lookup, f *Response, got rfc9111.Response) {
 	switch {
 	case f.Rest != nil, f.Stream != nil && f.Stream.Length > l.maxObject():
 		f.Detail = "too long to store"
 	case f.FwdStatus >= 500 && (s.response != nil || s.variants || p.Endpoint != nil):
 		f.Detail = "an error does not replace an answer"
-	case p.otherRelease(got.Header): // it would be stored under the wrong release's key
+	case f.OtherData: // it would be stored under the wrong release's key
 		f.Detail, f.common = "another release than the catalogue's", p.Endpoint != nil
-		l.OtherRelease(p)
 	case !p.keyCovers(got.Header):
 		f.Detail = "varies by a header outside the key"
 	default:

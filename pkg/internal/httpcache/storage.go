@@ -24,8 +24,8 @@ type storage struct {
 	writes        *versions // counts fetches that stored a response
 }
 
-// lookup is the result of reading the store.
-type lookup struct {
+// Lookup is the result of reading the store.
+type Lookup struct {
 	response *store.Response // nil on a miss
 	tier     store.Tier
 	reuse    rfc9111.Reuse
@@ -34,19 +34,38 @@ type lookup struct {
 	writes   uint64          // the key's write count before the read
 }
 
-func (s lookup) found() bool        { return s.response != nil && !s.variants }
-func (s lookup) fresh() bool        { return s.found() && s.reuse.Verdict == rfc9111.Fresh }
-func (s lookup) staleIfError() bool { return s.found() && s.reuse.StaleIfError }
+// Found reports whether a complete response is stored, fresh or stale.
+func (s Lookup) Found() bool { return s.response != nil && !s.variants }
 
-// outranks reports whether the stored response, though stale, is better than f.
-func (s lookup) outranks(f *Response) bool { return f.Standby && s.staleIfError() }
+// Fresh reports whether the stored response may be served as it is.
+func (s Lookup) Fresh() bool { return s.Found() && s.reuse.Verdict == rfc9111.Fresh }
 
-func (s lookup) hit(detail string) *Response {
+// StaleWhileRevalidate reports whether the stored response may be served while it is renewed.
+func (s Lookup) StaleWhileRevalidate() bool {
+	return s.Found() && s.reuse.Verdict == rfc9111.StaleWhileRevalidate
+}
+
+// StaleIfError reports whether the stored response may be served in place of an error.
+func (s Lookup) StaleIfError() bool { return s.Found() && s.reuse.StaleIfError }
+
+// Status returns the status of the stored response, or 0.
+func (s Lookup) Status() int {
+	if !s.Found() {
+		return 0
+	}
+	return s.response.Status
+}
+
+// WithoutResponse returns the Lookup of a request that must not be conditional.
+func (s Lookup) WithoutResponse() Lookup { return Lookup{reuse: s.reuse} }
+
+// Hit returns the stored response, for a request that no source has seen. detail goes into Cache-Status.
+func (s Lookup) Hit(detail string) *Response {
 	return &Response{Entry: s.response, Hit: true, FromStore: true, Tier: s.tier, Reuse: s.reuse, Detail: detail}
 }
 
 // lookUp reads the response that the request selects and evaluates its freshness.
-func (db *storage) lookUp(ctx context.Context, p *Request) (s lookup) {
+func (db *storage) lookUp(ctx context.Context, p *Request) (s Lookup) {
 	cfg := db.Settings()
 	defer func(ended uint64) { s.writes = ended }(db.writes.of(p.Key))
 	resp, tier, ok := cfg.Store.Get(ctx, p.Key)
@@ -54,24 +73,24 @@ func (db *storage) lookUp(ctx context.Context, p *Request) (s lookup) {
 		variants := resp
 		resp, tier, ok = cfg.Store.Get(ctx, variantKey(variants, rfc9111.VaryKey(variants.Vary, p.ClientHeader)))
 		if !ok {
-			return lookup{response: variants, variants: true}
+			return Lookup{response: variants, variants: true}
 		}
 	}
-	if !ok || resp.Status == 0 || resp.ResponseTime.Before(p.invalidated) || p.otherRelease(resp.Header) ||
+	if !ok || resp.Status == 0 || resp.ResponseTime.Before(p.invalidated) || p.hasOtherData(resp.Header) ||
 		p.ByVary && !safeToShare(resp) {
-		return lookup{}
+		return Lookup{}
 	}
-	s = lookup{response: resp, tier: tier}
+	s = Lookup{response: resp, tier: tier}
 	s.reuse = rfc9111.Evaluate(p.rules(), ForRules(resp), p.Policy, cfg.Now())
 	if s.reuse.Verdict == rfc9111.Miss {
-		return lookup{reuse: s.reuse}
+		return Lookup{reuse: s.reuse}
 	}
 	if p.NoFallback {
 		s.reuse.StaleIfError = false
 	} else if p.Lasting && !s.reuse.StaleIfError {
 		s.reuse.StaleIfError = p.mayEverBeStale(resp)
 	}
-	if s = p.afterPurges(s, cfg.Now); s.found() && resp.Status == http.StatusPartialContent {
+	if s = p.AfterPurges(s, cfg.Now); s.Found() && resp.Status == http.StatusPartialContent {
 		s.response, s.parts, s.reuse.Fwd = nil, resp, "partial"
 	}
 	return s
@@ -162,7 +181,7 @@ func (db *storage) updateByHead(ctx context.Context, p *Request, head rfc9111.Re
 	get := *p
 	get.Method = http.MethodGet
 	s := db.lookUp(ctx, &get)
-	if !s.found() || s.response.Status != http.StatusOK || s.reuse.Detail == softPurge {
+	if !s.Found() || s.response.Status != http.StatusOK || s.reuse.Detail == softPurge {
 		return
 	}
 	alignETag(s.response, head.Header)

@@ -21,7 +21,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/cachekey"
+	"mirrornet/pkg/edge/internal/catalogue"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/httpcache"
@@ -29,6 +29,16 @@ import (
 
 // ErrWhole means that the caller must forward the batch as a whole.
 var ErrWhole = errors.New("assemble: the batch cannot be built from its elements")
+
+// Incomplete is the error after a source's response has lacked some elements.
+type Incomplete struct {
+	Answer    *fetch.Answer // its body is closed
+	OtherData bool          // the source is a standby with other data
+}
+
+func (e *Incomplete) Error() string {
+	return "assemble: elements are missing from " + e.Answer.Source.Name
+}
 
 // Assembler holds the state that all batches share. It is safe for concurrent use.
 type Assembler struct {
@@ -40,24 +50,31 @@ type Assembler struct {
 
 // Job describes one attempt to get a batch's elements.
 type Job struct {
-	Batch    *elements.Batch
-	Keys     *cachekey.Keys
-	Request  *httpcache.Request // of the whole batch
-	Outgoing fetch.Request      // the request that would fetch the whole batch
+	Batch     *elements.Batch
+	Catalogue *catalogue.Version
+	Request   *httpcache.Request // of the whole batch
+	Outgoing  fetch.Request      // the request that would fetch the whole batch
 
 	Neighbours    []fetch.Source // only their stores are queried
 	NeighbourWait time.Duration
 	Sources       []fetch.Source // they supply the remaining elements
-	// Send is like [fetch.Client.Do], for Sources.
-	Send func(context.Context, []fetch.Source, fetch.Request) (*fetch.Answer, error)
-	// Admits reports whether a client may get an element from a standby with other data.
-	Admits func(standby fetch.Source, h http.Header, notFound bool) bool
+	// Send returns the first response of Sources.
+	Send httpcache.Sender
+	// Judge is [catalogue.Keeper.Judge] for an element.
+	Judge func(source fetch.Source, h http.Header, absence bool) catalogue.Verdict
 	// Strict reports whether a source must not add elements with other data. The batch is then forwarded whole.
 	Strict func(fetch.Source) bool
 	// Whole lets a source send the ordinary response if no element is known.
 	Whole bool
 	// StoredOnly accepts an incomplete result and contacts no other server.
 	StoredOnly bool
+
+	// UseStale prefers stale elements to Sources, if they complete the batch.
+	UseStale bool
+
+	FromMirror bool // an origin may wait for another server
+	Patient    bool // such an origin has a longer timeout
+	Slow       bool // the origins are known to be slow
 
 	refresh bool // no client waits for the result
 }

@@ -21,10 +21,7 @@ type claim struct{ source, key string }
 // fetchOnce gets the missing elements. It first fetches those that no other batch is fetching, and then waits for the
 // others. A waiting batch therefore holds no claims. It fetches what the others have failed to store.
 func (a *Assembly) fetchOnce(ctx context.Context) error {
-	if len(a.job.Sources) == 0 {
-		return &fetch.Error{}
-	}
-	if !a.job.Request.AcceptsCaches() {
+	if len(a.job.Sources) == 0 || !a.job.Request.AcceptsCaches() {
 		return a.fetchMissing(ctx)
 	}
 	others, err := a.fetchUnclaimed(ctx)
@@ -33,7 +30,7 @@ func (a *Assembly) fetchOnce(ctx context.Context) error {
 	}
 
 	wait := time.Until(a.deadline)
-	mayBeSlow := a.job.Request.OriginsSlow || a.job.Request.Patience > 0
+	mayBeSlow := a.job.Slow || a.job.Patient
 	if !mayBeSlow { // a slow origin could not serve a second fetch in half of the time
 		wait /= 2
 	}

@@ -6,77 +6,51 @@ import (
 	"errors"
 	"io"
 	"net/http"
-	"slices"
 	"time"
 
+	"mirrornet/pkg/edge/internal/catalogue"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/httpcache"
 )
 
-// fetchMissing tries the neighbours, then the sources, then stale responses.
+// fetchMissing asks the neighbours for the missing elements, and then the sources.
 func (a *Assembly) fetchMissing(ctx context.Context) error {
-	if a.queryNeighbours(ctx); a.complete() || a.job.Request.OriginsDown && a.useStale() {
+	a.queryNeighbours(ctx)
+	if a.complete() || (a.job.UseStale && a.useStale()) {
 		return nil
 	}
-	sources := a.job.Sources
-	err := a.fetchFrom(ctx, sources)
-	failed := err != nil && !errors.Is(err, ErrWhole) || a.Other != nil && httpcache.Unusable(a.Other.Response.StatusCode)
-	if !failed || beforeOrigins(sources[len(sources)-1]) || ctx.Err() != nil || !a.useStale() {
+	if len(a.job.Sources) == 0 {
+		return &fetch.Error{}
+	}
+
+	wanted, mode := a.positions(missing), elements.Part
+	if a.job.Whole && len(wanted) == len(a.slots) {
+		mode = elements.Whole
+	}
+
+	answer, err := a.job.Send(ctx, a.request(wanted, mode))
+	if err != nil {
 		return err
 	}
-	if a.Other != nil {
-		a.Other.Response.Body.Close()
-		a.Other = nil
-	}
-	return nil
-}
 
-// beforeOrigins reports whether the origins are tried after s.
-func beforeOrigins(s fetch.Source) bool { return s.Kind == fetch.Sibling || s.Kind == fetch.Parent }
-
-// fetchFrom requests the missing elements. If a response is truncated or incomplete, it tries the next source.
-func (a *Assembly) fetchFrom(ctx context.Context, sources []fetch.Source) error {
-	for len(sources) > 0 {
-		wanted, mode := a.positions(missing), elements.Part
-		if a.job.Whole && len(wanted) == len(a.slots) {
-			mode = elements.Whole
-		}
-		answer, err := a.job.Send(ctx, sources, a.request(wanted, mode))
-		if err != nil && a.standby && ctx.Err() == nil {
-			return httpcache.ErrOtherData
-		}
-		if err != nil {
-			return err
-		}
-		if !hasResults(answer) && (mode == elements.Whole || httpcache.Unusable(answer.Response.StatusCode)) {
-			a.Other = answer
-			return nil
-		}
-		results, err := a.read(answer)
-		if err == nil {
-			err = a.adopt(ctx, answer, results)
-		}
-		if a.complete() || errors.Is(err, ErrWhole) {
-			a.answer = answer
-			return err
-		}
-		sources = a.remaining(sources, answer.Source)
+	status := answer.Response.StatusCode
+	failed := httpcache.Unusable(status) || status == http.StatusMisdirectedRequest
+	if !hasResults(answer) && (mode == elements.Whole || failed) {
+		a.Other = answer
+		return nil
 	}
 
-	if a.standby {
-		return httpcache.ErrOtherData
+	results, err := a.read(answer)
+	if err == nil {
+		err = a.adopt(ctx, answer, results)
 	}
-	return &fetch.Error{Unusable: true}
-}
+	if !a.complete() && !errors.Is(err, ErrWhole) {
+		return &Incomplete{Answer: answer, OtherData: a.standby}
+	}
 
-// remaining returns the sources to try after an incomplete response from one of them.
-func (a *Assembly) remaining(sources []fetch.Source, tried fetch.Source) []fetch.Source {
-	i := slices.IndexFunc(sources, func(s fetch.Source) bool { return s.Name == tried.Name })
-	if a.standby { // an earlier source may only have been slower
-		return slices.Concat(sources[:i], sources[i+1:])
-	}
-	return sources[i+1:]
+	a.answer = answer
+	return err
 }
 
 // queryNeighbours sends one request to each neighbour at the same time. It ignores failures.
@@ -167,23 +141,30 @@ func (a *Assembly) adopt(ctx context.Context, answer *fetch.Answer, results []el
 		}
 
 		f := a.Cache.Adopt(ctx, p, answer, r.Header, bytes.Clone(r.Body)) // the store must not retain the other results
+
+		data := catalogue.Expected
+		if f != nil && f.OtherData {
+			data = a.job.Judge(answer.Source, f.Entry.Header, len(r.Body) == 0)
+		}
+		standby := data == catalogue.Standby || data == catalogue.Refused
+
 		switch {
-		case f != nil && f.Standby && s.found == nil && a.job.Strict(answer.Source):
+		case standby && s.found == nil && a.job.Strict(answer.Source):
 			return ErrWhole
-		case (f == nil || f.Standby) && answer.Source.Kind.Edge(): // that edge is behind or ahead of this one
+		case (f == nil || f.OtherData) && answer.Source.Kind.Edge(): // that edge is behind or ahead of this one
 			continue
-		case f == nil: // for example, it is of another release
+		case standby:
+			a.useStandby(s, data, f, r)
+			continue
+		case f == nil, f.OtherData: // the leading origin's data may have changed
 			return ErrWhole
-		case f.Standby:
-			a.useStandby(s, answer.Source, f, r)
-			continue
 		case !answer.Source.Kind.Edge():
 			s.state = done
 			a.Split.Origin++
 		case f.Reuse.TTL > 0:
 			s.state = done
 			a.Split.Peer++
-		case a.job.Request.FromMirror && !f.Purged(): // a slow fetch can outlast the lifetime
+		case a.job.FromMirror && !f.Purged(): // a slow fetch can outlast the lifetime
 			s.state = done
 			a.Split.Stale++
 		case !f.Reuse.StaleIfError:
@@ -195,14 +176,14 @@ func (a *Assembly) adopt(ctx context.Context, answer *fetch.Answer, results []el
 }
 
 // useStandby fills a slot for which a standby has sent other data. A stored result is better, even if it is stale.
-func (a *Assembly) useStandby(s *slot, standby fetch.Source, f *httpcache.Response, r elements.Result) {
+func (a *Assembly) useStandby(s *slot, data catalogue.Verdict, f *httpcache.Response, r elements.Result) {
 	a.standby = true
 
 	switch {
 	case s.found != nil:
 		s.state = done
 		a.Split.Stale++
-	case a.job.Admits(standby, f.Entry.Header, len(r.Body) == 0):
+	case data != catalogue.Refused:
 		s.state, s.found, s.batchOnly = done, f, r.BatchOnly
 		a.Split.Origin++
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/edge/internal/catalogue"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/httpcache"
@@ -19,7 +20,7 @@ const fromUpstream = "upstream"
 
 // isDoubtful reports whether an element is a null that has passed a mirror.
 func (a *Assembly) isDoubtful(h http.Header, length int) bool {
-	return length == 0 && (a.job.Request.FromMirror || h.Get(sourceField) == fromUpstream)
+	return length == 0 && (a.job.FromMirror || h.Get(sourceField) == fromUpstream)
 }
 
 func (a *Assembly) hasDoubtfulNull() bool {
@@ -47,7 +48,7 @@ func (a *Assembly) takeNull(ctx context.Context, s *slot, answer *fetch.Answer, 
 	}
 
 	noStore := strings.Contains(r.Header.Get("Cache-Control"), "no-store")
-	if !noStore || !a.job.Admits(answer.Source, r.Header, true) {
+	if !noStore || a.job.Judge(answer.Source, r.Header, true) == catalogue.Refused {
 		return false
 	}
 

@@ -4,13 +4,14 @@ import (
 	"context"
 	"errors"
 	"time"
-
-	"mirrornet/pkg/internal/httpcache"
 )
+
+// BriefWait is how long a client waits for origins that may be slow, if stale responses would do.
+const BriefWait = 900 * time.Millisecond
 
 // mayServeStale reports whether the origins may be slow, and stale responses would complete the batch.
 func (a *Assembly) mayServeStale() bool {
-	mayBeSlow := a.job.Request.OriginsSlow || a.job.Request.FromMirror
+	mayBeSlow := (a.job.Slow || a.job.FromMirror) && len(a.job.Sources) > 0
 	return mayBeSlow && !a.job.StoredOnly && !a.job.refresh && !a.complete() && a.hasAll()
 }
 
@@ -46,7 +47,7 @@ func (a *Assembly) refreshOrUseStale(ctx context.Context) (*Assembly, error) {
 	})
 
 	switch {
-	case a.job.Request.OriginsSlow:
+	case a.job.Slow:
 	case !started:
 		return a, nil
 	default:
@@ -59,7 +60,7 @@ func (a *Assembly) refreshOrUseStale(ctx context.Context) (*Assembly, error) {
 			if errors.Is(r.err, ErrWhole) {
 				return a, ErrWhole
 			}
-		case <-time.After(httpcache.BriefWait):
+		case <-time.After(BriefWait):
 		case <-ctx.Done():
 			return a, context.Cause(ctx)
 		}

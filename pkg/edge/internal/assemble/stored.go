@@ -54,9 +54,8 @@ func (a *Assembly) readStore(ctx context.Context, positions []int) error {
 // newRequest returns the part of a GET request that all elements share.
 func (a *Assembly) newRequest() *httpcache.Request {
 	whole := a.job.Request
-	return &httpcache.Request{Method: http.MethodGet, Endpoint: a.job.Batch.Get, Release: whole.Release,
-		ClientHeader: whole.ClientHeader, Policy: whole.Policy, Since: whole.Since, Fingerprints: whole.Fingerprints,
-		OtherReleases: whole.OtherReleases, Leader: whole.Leader, Dataset: whole.Dataset,
+	return &httpcache.Request{Method: http.MethodGet, Endpoint: a.job.Batch.Get, Data: whole.Data,
+		ClientHeader: whole.ClientHeader, Policy: whole.Policy, Since: whole.Since, Dataset: whole.Dataset,
 		InBatch: httpcache.InBatch{Target: whole.Target}}
 }
 
@@ -64,13 +63,13 @@ func (a *Assembly) newRequest() *httpcache.Request {
 func (a *Assembly) lookUp(ctx context.Context, p *httpcache.Request, i int) int64 {
 	s, b := &a.slots[i], a.job.Batch
 	s.found, p.Target, p.InBatch.ID = nil, b.Targets[i], b.IDs[i]
-	a.Cache.SetKey(p, a.job.Keys.Get(b.Get, p.Target, apispec.JSON))
+	a.Cache.SetKey(p, a.job.Catalogue.Keys.Get(b.Get, p.Target, apispec.JSON))
 	if s.offer(a.Cache.Peek(ctx, p), false); s.state != done {
 		s.get = new(*p)
 		s.get.Tags = cachekey.Canonical{Request: b.GetRequest(i), Endpoint: b.Get}.Tags()
 		s.second = new(*s.get)
 		s.second.InBatch.AnySpecies = true // any species may have gained the element
-		a.Cache.SetKey(s.second, a.job.Keys.Get(b.Get, p.Target, secondType))
+		a.Cache.SetKey(s.second, a.job.Catalogue.Keys.Get(b.Get, p.Target, secondType))
 		s.offer(a.Cache.Peek(ctx, s.second), true)
 
 		if s.found != nil && a.isDoubtful(s.found.Entry.Header, s.found.Entry.Body.Len()) {

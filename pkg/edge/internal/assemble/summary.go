@@ -36,9 +36,9 @@ func (a *Assembly) prepare(positions []int) error {
 		}
 		s.body, s.prepared = body, true
 		a.summary.addAge(s, lifetime)
-		a.summary.addRelease(s, a.job.Request.Release)
+		a.summary.addRelease(s, a.job.Catalogue.Index.Catalogue().Release)
 		a.summary.addSource(s.found.Entry.Header.Get(sourceField))
-		a.summary.addFingerprint(s.found.Entry.Header.Get(apispec.FingerprintField), a.job.Request.Fingerprints)
+		a.summary.addFingerprint(s.found.Entry.Header.Get(apispec.FingerprintField), a.job.Catalogue.Index.Catalogue().Fingerprints)
 		a.summary.addTags(s.found.Entry.Header.Get("Cache-Tag"), a.job.Batch.IDs[i])
 	}
 	return nil

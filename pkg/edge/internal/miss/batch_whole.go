@@ -1,4 +1,4 @@
-package edge
+package miss
 
 import (
 	"bytes"
@@ -12,30 +12,36 @@ import (
 	"mirrornet/pkg/internal/httpcache"
 )
 
-var errLostResults = &failure{status: http.StatusServiceUnavailable, retryAfter: 5,
-	message: "the upstream server has left out results that it gave before, so its database may be failing; try again"}
+// isListPost reports whether the request is a POST of a list, even one that cannot be split.
+func (m *miss) isListPost() bool {
+	return m.Body != nil && m.Endpoint.Body != nil && m.Endpoint.Body.ListOf != ""
+}
 
 // keepStoredResults passes on a mirror's response to a whole batch, unless it lacks results that this node has stored.
 // Then it returns the stored elements if they are complete. Otherwise it fails, and the cache may serve a stale copy.
-func (p *plan) keepStoredResults(ctx context.Context, a *fetch.Answer, r fetch.Request) (*fetch.Answer, error) {
+func (m *miss) keepStoredResults(ctx context.Context, r fetch.Request, a *fetch.Answer, err error) (*fetch.Answer,
+	error) {
+	if err != nil {
+		return nil, err
+	}
+
 	resp := a.Response
-	isBatch := p.Body != nil && p.Endpoint.Body != nil && p.Endpoint.Body.ListOf != ""
-	fromMirror := p.FromMirror || resp.Header.Get("Ensembl-Source") == "upstream"
+	fromMirror := m.fromMirror || resp.Header.Get("Ensembl-Source") == "upstream"
 	_, joined := resp.Body.(*httpcache.Buffered)
 	mayLack := resp.StatusCode == http.StatusOK || resp.StatusCode == http.StatusNotFound
-	if !isBatch || !fromMirror || joined || !mayLack {
+	if !m.isListPost() || !fromMirror || joined || !mayLack {
 		return a, nil
 	}
 
 	// What do the stored elements and the stored batch hold?
 	var ofElements, ofBatch []byte
 	var complete *fetch.Answer
-	if job, ok := p.elementsJob(r); ok {
-		ofElements, complete = p.planner.assembler.StoredAnswers(ctx, job)
+	if job, ok := m.storeJob(m.Request.Request, r); ok {
+		ofElements, complete = m.assembler.StoredAnswers(ctx, job)
 	}
 
-	whole := p.Request
-	if f := p.planner.cache.Peek(ctx, &whole); f != nil && f.Entry.Status == http.StatusOK && f.Reuse.StaleIfError {
+	whole := *m.Request.Request
+	if f := m.Cache.Peek(ctx, &whole); f != nil && f.Entry.Status == http.StatusOK && f.Reuse.StaleIfError {
 		ofBatch, _ = f.Entry.Body.Identity() // a damaged copy counts as none
 	}
 
@@ -55,7 +61,7 @@ func (p *plan) keepStoredResults(ctx context.Context, a *fetch.Answer, r fetch.R
 
 	resp.Body.Close()
 	if complete == nil {
-		return nil, errLostResults
+		return nil, ErrLostResults
 	}
 	return complete, nil
 }
@@ -82,6 +88,10 @@ func peekBody(a *fetch.Answer, r fetch.Request) []byte {
 	a.Response.ContentLength = length
 	return read.Bytes()
 }
+
+type errorReader struct{ err error }
+
+func (f errorReader) Read([]byte) (int, error) { return 0, f.err }
 
 // countResults returns the number of members of a JSON object or list that are not null. It is -1 for any other body.
 func countResults(body []byte) int {

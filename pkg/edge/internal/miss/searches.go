@@ -1,10 +1,9 @@
-package edge
+package miss
 
 import (
 	"context"
 	"time"
 
-	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/topology"
 )
 
@@ -70,9 +69,4 @@ func (s searchSlots) enter(ctx context.Context, latest func() outlook) (leave fu
 		}
 	}
 	return withoutSlot, true
-}
-
-// latestOutlook judges other regions by the latest snapshot, which may be newer than the request's.
-func (p *plan) latestOutlook() outlook {
-	return outlookOf(p.dataset.topology.Snapshot(), apispec.ClassOf(p.Target))
 }

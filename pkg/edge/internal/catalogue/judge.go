@@ -35,45 +35,81 @@ func (s *Version) hasRelease(release string) bool {
 	return release == spec.Release || slices.Contains(spec.OtherReleases, release)
 }
 
-// Screen reports whether a source's response with the header h may go on to [View.Admits].
-//
-// A response with newer data must not reach a client while the region still serves the old data. Screen therefore
-// makes the region switch first. If it does not switch, the response of a [Keeper.Strict] source is refused.
-//
-// leader names the origin that led when the request began, or is empty.
-func (c *Keeper) Screen(source fetch.Source, h http.Header, leader string) bool {
-	current, got := c.Current(), labelOf(h)
-	if current == nil {
-		return true
+// Verdict says what a response's data means for a request.
+type Verdict int
+
+const (
+	Expected Verdict = iota // the data of the request's catalogue
+	Changed                 // other data of the leading origin; the client gets it, but it is not stored
+	Standby                 // other data of another source; a stale copy is better
+	Refused                 // the client must not get it
+)
+
+// CatchUp returns once the region has decided whether to switch to the data of a source's response. Newer data must not
+// reach a client while the region still serves the old data.
+func (c *Keeper) CatchUp(source fetch.Source, h http.Header) {
+	current, got, p := c.Current(), labelOf(h), c.poller.Load()
+	if current == nil || p == nil || current.explains(got) {
+		return
 	}
 
-	p := c.poller.Load()
 	older := newer(current.edition().Release, got.release) && !current.hasRelease(got.release)
-	if p != nil && !older && !current.explains(got) {
+	if !older {
 		p.catchUp(source, got)
 	}
+}
 
-	view := c.Settled(func() {})
-	if view.Current.explains(got) {
+// Judge returns the verdict on a source's response with the header h, for a request that arrived under the view asked.
+// absence means that the response says, or may say, that something does not exist.
+func (c *Keeper) Judge(asked *View, source fetch.Source, h http.Header, absence bool) Verdict {
+	latest := c.Settled(func() {})
+	if latest.Current == nil {
+		return Expected
+	}
+
+	// Among replicas, a source with other data is merely early or late, so clients never get that data. An origin that has
+	// taken the lead may have responded before it got the data with which it leads.
+	if !latest.Current.explains(labelOf(h)) && c.Replicated() {
+		tookTheLead := source.Name == latest.Leader && source.Name != asked.Leader && asked.Leader != ""
+
+		c.mu.Lock()
+		strict := c.strict(source)
+		c.mu.Unlock()
+
+		if tookTheLead || strict {
+			return Refused
+		}
+	}
+
+	if !latest.Admits(source, h, absence) {
+		return Refused
+	}
+	return asked.Compare(source, h)
+}
+
+// Compare is the part of [Keeper.Judge] that never refuses.
+func (v *View) Compare(source fetch.Source, h http.Header) Verdict {
+	switch {
+	case v.Current == nil, v.Current.Matches(h):
+		return Expected
+	case v.Leader == "", v.Leader == source.Name:
+		return Changed
+	}
+	return Standby
+}
+
+// Matches reports whether a response with the header h has the release and the content of s. One that names no release
+// does.
+func (s *Version) Matches(h http.Header) bool {
+	spec, got := s.Index.Catalogue(), labelOf(h)
+	if got.release == "" || spec.Release == "" {
 		return true
 	}
-
-	// The origin may have responded before it got the data with which it leads.
-	tookTheLead := source.Name == view.Leader && source.Name != leader && leader != ""
-	if tookTheLead && c.Replicated() {
-		return false
-	}
-	return !c.Strict(source)
+	return s.hasRelease(got.release) && spec.Fingerprints.Match(got.fingerprint)
 }
 
-// Strict reports whether clients must never get other data than the catalogue's from a source. That only concerns
-// networks with published folders, in which a source with other data is merely early or late.
-func (c *Keeper) Strict(source fetch.Source) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-
-	return c.strict(source)
-}
+// Fingerprint returns the fingerprint of all the data.
+func (s *Version) Fingerprint() string { return s.Index.Catalogue().Fingerprints[apispec.AllData] }
 
 // MustNotMix reports whether a source's results with other data must stay out of a batch. That includes the leading
 // origin, which may have been a standby when the batch began.
@@ -84,7 +120,7 @@ func (c *Keeper) MustNotMix(source fetch.Source) bool {
 	return source.Name == c.lead.Leader || c.strict(source)
 }
 
-// strict is Strict for a caller that holds c.mu.
+// strict reports whether clients must never get other data than the catalogue's from a source. The caller holds c.mu.
 func (c *Keeper) strict(source fetch.Source) bool {
 	if !c.Replicated() {
 		return false
@@ -92,7 +128,7 @@ func (c *Keeper) strict(source fetch.Source) bool {
 
 	position := slices.IndexFunc(c.origins, func(o *origin) bool { return o.Name == source.Name })
 	if position < 0 {
-		return source.Kind == fetch.Region // the cache itself skips a sibling or parent with other data
+		return source.Kind == fetch.Region // a sibling or parent with other data is skipped anyway
 	}
 
 	o, leader := c.origins[position], c.lead.leader(c.origins)
@@ -115,7 +151,7 @@ func (p *poller) catchUp(source fetch.Source, got label) {
 	case fetch.Origin:
 		p.catchUpWithOrigin(source.Name, got)
 	case fetch.Region:
-		if p.Strict(source) {
+		if p.Replicated() {
 			p.catchUpWithRegion(source, got)
 		}
 	}

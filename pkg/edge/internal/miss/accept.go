@@ -1,0 +1,160 @@
+package miss
+
+import (
+	"errors"
+	"net/http"
+	"strings"
+
+	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/rfc9111"
+)
+
+// staleIfError is the detail in Cache-Status of a stale copy that replaces an error.
+const staleIfError = "stale-if-error"
+
+// Reasons for which a response is refused, in addition to the exported errors.
+var (
+	errInvalid     = &fetch.Error{Unusable: true}
+	errFailing     = errors.New("miss: the source responded with an error")
+	errPurged      = errors.New("miss: the other node has not applied a purge")
+	errTooStale    = errors.New("miss: the other node's copy is too stale")
+	errUnconfirmed = errors.New("miss: the source denies a stored response")
+)
+
+// refusal is the error of an attempt whose response was not accepted.
+type refusal struct {
+	reason error // what the client learns if no source does better
+	source string
+	status int
+
+	othersMayHelp bool   // the step goes on with its other sources
+	detail        string // for Cache-Status, if the response was refused in favour of a stale copy
+}
+
+func (r *refusal) Error() string { return r.source + ": " + r.reason.Error() }
+func (r *refusal) Unwrap() error { return r.reason }
+
+// refuse returns the refusal after which the step's other sources are asked.
+func refuse(a *fetch.Answer, reason error) *refusal {
+	return &refusal{reason: reason, source: a.Source.Name, status: a.Response.StatusCode, othersMayHelp: true}
+}
+
+// preferCopy returns the refusal that ends a step, because a stale copy is better than the response.
+func preferCopy(a *fetch.Answer, reason error, detail string) *refusal {
+	return &refusal{reason: reason, source: a.Source.Name, status: a.Response.StatusCode, detail: detail}
+}
+
+// accept decides whether the client gets a source's response. An error refuses it. reserve means that it only serves if
+// no later step does better. cached is nil if the request bypasses the cache.
+func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (reserve bool, err error) {
+	resp, status := a.Response, a.Response.StatusCode
+	fromCache := at.kind == sibling || at.kind == parent
+	fromOrigin := at.kind == origins || at.kind == retry
+
+	// Did the source respond at all to the request? A partial replica declines with 421, which would tell a client to
+	// use another connection (RFC 9110 §15.5.20). Other servers send it for a wrong hostname.
+	mayBeReplica := !m.Strict && (m.Catalogue.Current() == nil || m.Catalogue.Replicated())
+	if status == http.StatusMisdirectedRequest && mayBeReplica {
+		return false, ErrNotHeld
+	}
+
+	// Does it know this node's purges?
+	switch {
+	case cached != nil && cached.Response == nil:
+		return false, refuse(a, errInvalid)
+	case cached == nil && at.kind == regions && m.isPurged(m.Request.Request, resp.Header):
+		return false, errPurged
+	}
+
+	// Is it failing? Its error then says nothing about the data.
+	if httpcache.Unusable(status) {
+		stored := m.AfterPurges(at.stored, m.now)
+		switch {
+		case stored.StaleIfError() || (fromOrigin && at.otherCopy.exists()):
+			return false, preferCopy(a, errFailing, staleIfError)
+		case a.TimedOut: // another source would only start the slow server's work again
+			return false, nil
+		case at.kind == origins:
+			return !m.Cache.ClientLimited(status), nil
+		case at.kind == regions && cached == nil:
+			return true, nil
+		}
+		return false, errFailing
+	}
+
+	// Does it have the right data? The elements of a joined batch have been judged one by one.
+	var data catalogue.Verdict
+	if _, joined := resp.Body.(*httpcache.Buffered); joined {
+		data = m.View.Compare(a.Source, resp.Header)
+	} else {
+		m.Catalogue.CatchUp(a.Source, resp.Header)
+		data = m.judge(a.Source, resp.Header, m.reportsAbsence(resp))
+	}
+
+	isCache := a.Source.Kind == fetch.Sibling || a.Source.Kind == fetch.Parent
+	switch {
+	case !m.Safe: // the source may have carried out the request, so the client must learn the result
+	case data == catalogue.Refused, data != catalogue.Expected && isCache:
+		return false, refuse(a, ErrOtherData)
+	case data == catalogue.Standby && at.hasCopy() && at.kind != staleElements:
+		return false, preferCopy(a, ErrOtherData, "the standby has other data")
+	}
+	if cached == nil || at.kind == staleElements {
+		return false, nil
+	}
+
+	// Is another node's copy fresh enough? One without an age was fetched for this request.
+	f := cached.Response
+	isCopy := fromCache && len(f.Entry.Header["Age"]) > 0
+	expired := isCopy && f.Storable() && f.Reuse.TTL < 0 && f.Reuse.Verdict != rfc9111.StaleWhileRevalidate
+
+	switch {
+	case isCopy && !f.Storable() && !m.CanReuse(f, m.now()): // an older version of the edge stored it for another client
+		return false, errTooStale
+	case expired && (!f.Reuse.StaleIfError || at.stored.Found()):
+		return false, errTooStale
+	case f.Purged():
+		return !fromCache || !m.Snapshot.Down, nil
+	case expired:
+		originsWouldNotHelp := m.Snapshot.Down || m.Snapshot.Slow || m.fromMirror
+		return !originsWouldNotHelp, nil
+	}
+
+	// May it replace a stored 200?
+	if m.Endpoint == nil || at.stored.Status() != http.StatusOK || at.kind == regions || data == catalogue.Standby {
+		return false, nil
+	}
+	if fromCache && isDenial(status) { // it only repeats one origin's response
+		return false, errUnconfirmed
+	}
+	return false, m.confirm(at, a, f)
+}
+
+// judge is [catalogue.Keeper.Judge] for this request. It has the catalogue polled if the source may be ahead of it.
+func (m *miss) judge(source fetch.Source, h http.Header, absence bool) catalogue.Verdict {
+	verdict := m.Catalogue.Judge(m.View, source, h, absence)
+	if verdict != catalogue.Expected {
+		m.Catalogue.PollNow()
+	}
+	return verdict
+}
+
+// reportsAbsence reports whether a response says that something does not exist, or may say so in its body.
+func (m *miss) reportsAbsence(resp *http.Response) bool {
+	if isDenial(resp.StatusCode) || resp.StatusCode == http.StatusGone {
+		return true
+	}
+	if resp.StatusCode != http.StatusOK {
+		return false
+	}
+
+	namesSpecies := m.Endpoint != nil && strings.Contains(m.Endpoint.Path, "{species}")
+	if namesSpecies || catalogue.Species(resp.Header) != "" { // the source holds the species
+		return false
+	}
+
+	emptyList := resp.ContentLength >= 0 && resp.ContentLength <= int64(len("[]\n"))
+	return emptyList || m.Method == http.MethodPost // a batch leaves out what it does not find
+}

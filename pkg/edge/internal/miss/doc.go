@@ -1,0 +1,17 @@
+// Package miss gets the responses that an edge has not stored fresh. A request passes through these files in order:
+//
+//	miss.go     serves a stale copy at once if that will do, or else waits for the client's turn
+//	sources.go  lists the sources, in steps; replicas.go says which replicas are worth asking
+//	walk.go     tries each step until a response is accepted
+//	try.go      makes one attempt, which identical requests share; batch.go asks only for a batch's missing elements
+//	send.go     sends the request to the sources of a step; package fetch hedges them and returns the first response
+//	accept.go   accepts the response, keeps it in reserve or refuses it
+//
+// # Decisions
+//
+// Identical requests share each attempt, not the whole walk. A request from another edge has no step for a sibling or
+// for other regions, so it never joins such an attempt. Parents form no cycle. Two nodes therefore never wait for each
+// other.
+//
+// A request that bypasses the cache takes the same way, without the sibling and the parent.
+package miss

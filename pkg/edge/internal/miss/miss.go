@@ -1,0 +1,280 @@
+package miss
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/edge/internal/assemble"
+	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/edge/internal/topology"
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/ttlmap"
+	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/observe"
+	"mirrornet/pkg/purge"
+	"mirrornet/pkg/tracing"
+)
+
+// Errors of a [Fetcher], in addition to those of [fetch.Client.Do] and [httpcache.ErrPass].
+var (
+	ErrNotCached   = errors.New("miss: no stored response for only-if-cached")
+	ErrOverloaded  = errors.New("miss: the region is overloaded")
+	ErrOtherData   = errors.New("miss: only sources with other data responded")
+	ErrNotHeld     = errors.New("miss: only replicas that lack the data responded")
+	ErrLostResults = errors.New("miss: a mirror has left out results that it gave before")
+)
+
+// Config configures a [Fetcher].
+type Config struct {
+	Cache     *httpcache.Cache
+	Network   *fetch.Client
+	Topology  *topology.View
+	Catalogue *catalogue.Keeper
+	Purges    func() *purge.Network
+	Metrics   func() *observe.Metrics
+	// Patience returns the response header timeout for an origin that may take limit, or zero if limit is zero.
+	Patience func(limit time.Duration, repeatable bool) time.Duration
+}
+
+// Fetcher serves the misses of one dataset. It is safe for concurrent use.
+type Fetcher struct {
+	Config
+	assembler   *assemble.Assembler
+	searches    searchSlots
+	unconfirmed ttlmap.Map[denial]
+	fetching    sync.Map // keys for which a request holds a turn
+}
+
+// New returns a Fetcher.
+func New(c Config) *Fetcher {
+	return &Fetcher{Config: c, assembler: &assemble.Assembler{Cache: c.Cache, Fetcher: c.Network},
+		searches: newSearchSlots()}
+}
+
+// Request is a request that has missed, and what the edge knew when it arrived. Fetches that outlast it still read it.
+type Request struct {
+	*httpcache.Request
+	Caller   Caller
+	Batch    *Batch // nil unless the elements of a POST may be cached separately
+	Arrived  time.Time
+	Snapshot *topology.Snapshot
+	View     *catalogue.View // its Current is nil without a catalogue
+
+	Hops    int    // the number of edges that have forwarded the request
+	Sender  string // the last of them, if it has signed the request
+	LastHop bool   // the sender uses this node as its shield
+
+	Safe       bool // the request changes nothing at its source
+	Repeatable bool // see [fetch.Request.Repeatable]
+	Resendable bool // it is repeatable, and its body can be read again
+}
+
+// Caller is the client that waits for a response. Only the request's own goroutine uses it.
+type Caller interface {
+	// AwaitTurn waits until the client may use a source. A request that needs none, according to allStored, does not
+	// wait behind the client's other requests. allStored may be nil.
+	AwaitTurn(ctx context.Context, allStored func(context.Context) bool) (turns.Turn, error)
+	// Processing tells the client that its response will take some time.
+	Processing()
+}
+
+// miss is a Request on its way through the sources. It does not change.
+type miss struct {
+	*Fetcher
+	Request
+	class      string        // of the endpoint
+	fromMirror bool          // an origin may wait for another server
+	patience   time.Duration // how long such an origin may take, or zero
+	span       *tracing.Span // the parent of background work; may be nil
+	renewal    bool          // no client waits for the result
+}
+
+func (f *Fetcher) newMiss(ctx context.Context, r Request) *miss {
+	limit, forwards := f.Catalogue.View().Upstream()
+	return &miss{Fetcher: f, Request: r, class: apispec.ClassOf(r.Target), span: tracing.FromContext(ctx),
+		fromMirror: forwards && !r.Strict, patience: f.Patience(limit, true)}
+}
+
+func (m *miss) now() time.Time { return m.Cache.Settings().Now() }
+
+// timeout returns the response header timeout for all steps together.
+func (m *miss) timeout() time.Duration { return cmp.Or(m.patience, m.Cache.Settings().Timeout) }
+
+// overloaded reports whether only the store and the siblings may be used.
+func (m *miss) overloaded() bool { return m.Snapshot.Status[m.Snapshot.Self].Overloaded }
+
+// Get returns the response to a request with a key, for which nothing fresh is stored. Unless it fails, the caller
+// closes the result.
+func (f *Fetcher) Get(ctx context.Context, r Request, stored httpcache.Lookup) (httpcache.Result, error) {
+	m := f.newMiss(ctx, r)
+
+	if stale := m.staleHit(stored); stale != nil {
+		return httpcache.Result{Response: stale}, nil
+	}
+	if part := m.FromParts(stored); part != nil {
+		return httpcache.Result{Response: part}, nil
+	}
+	if m.OnlyIfCached(m.now()) {
+		return httpcache.Result{}, ErrNotCached
+	}
+	if m.Cache.MustPass(m.Request.Request, stored) {
+		return httpcache.Result{}, httpcache.ErrPass
+	}
+
+	var res httpcache.Result
+	var err error
+	if mayBeSlow := m.fromMirror || m.Snapshot.Slow; mayBeSlow && stored.StaleIfError() {
+		res, err = m.fetchBriefly(ctx, stored)
+	} else {
+		res, err = m.fetch(ctx, stored)
+	}
+
+	switch {
+	case err != nil:
+		return res, err
+	case res.Reader != nil && m.NeedsFullBody:
+		return res.Buffer(ctx)
+	}
+
+	res.Response = m.Batch.describe(res.Response)
+	return res, nil
+}
+
+// staleHit returns the stored response if the client need not wait for a source, or else nil.
+func (m *miss) staleHit(stored httpcache.Lookup) *httpcache.Response {
+	// A strict cache counts as disconnected only after a failed attempt (RFC 9111 §4.2.4).
+	lenient := !m.Strict
+
+	switch {
+	case stored.StaleWhileRevalidate():
+		m.renew(stored)
+		return stored.Hit("stale-while-revalidate")
+	case !stored.StaleIfError():
+		return nil
+	case lenient && m.Snapshot.Down:
+		m.renew(stored)
+		return stored.Hit("no origin answers")
+	case lenient && m.Snapshot.Slow:
+		m.renew(stored)
+		return stored.Hit("origin is slow")
+	case lenient && m.overloaded():
+		return stored.Hit("overloaded")
+	case m.fromMirror && m.Cache.Renewing(m.Key):
+		return stored.Hit("origin is slow")
+	}
+
+	if denied, recent := m.recentDenial(); recent {
+		return stored.Hit(notConfirmed(denied))
+	}
+	return nil
+}
+
+// fetch waits for the client's turn, and then walks through the sources.
+func (m *miss) fetch(ctx context.Context, stored httpcache.Lookup) (httpcache.Result, error) {
+	collapses := m.Cache.Collapses(m.Request.Request)
+
+	// A request that will share another's fetch needs no turn. It does not share a place in a queue, so that no client
+	// waits behind another's requests.
+	var turn turns.Turn
+	if _, running := m.fetching.Load(m.Key); !running || !collapses {
+		var err error
+		turn, err = m.Caller.AwaitTurn(ctx, m.allStored())
+		if err != nil {
+			return m.staleInsteadOf(err, stored)
+		}
+
+		if _, running := m.fetching.LoadOrStore(m.Key, true); !running {
+			defer m.fetching.Delete(m.Key)
+		}
+	}
+
+	m.Caller.Processing()
+	got, err := m.walk(ctx, m.sources(collapses), stored, m.tryShared)
+
+	if got.Combined() {
+		turn.ReleaseWaiters()
+	}
+	turn.Leave(err == nil && !got.Hit)
+
+	if err != nil && !errors.Is(err, httpcache.ErrPass) {
+		if again := m.Cache.LookUpAgain(ctx, m.Request.Request, stored); again != nil {
+			return httpcache.Result{Response: again}, nil
+		}
+	}
+	return got.Result, err
+}
+
+// staleInsteadOf returns the stored response if it may replace an error, or else the error.
+func (m *miss) staleInsteadOf(err error, stored httpcache.Lookup) (httpcache.Result, error) {
+	stored = m.AfterPurges(stored, m.now)
+	if !stored.StaleIfError() {
+		return httpcache.Result{}, err
+	}
+	return httpcache.Result{Response: m.Stale(stored, staleIfError)}, nil
+}
+
+// fetchBriefly is like fetch, but serves the stale response after [assemble.BriefWait]. That includes the wait for a
+// turn.
+func (m *miss) fetchBriefly(ctx context.Context, stored httpcache.Lookup) (httpcache.Result, error) {
+	brief, cancel := context.WithTimeout(ctx, assemble.BriefWait)
+	defer cancel()
+
+	// The renewal joins the flight, and keeps it alive after this client has left.
+	takeOver := time.AfterFunc(assemble.BriefWait/2, func() { m.renew(stored) })
+	defer takeOver.Stop()
+
+	res, err := m.fetch(brief, stored)
+	if err == nil || errors.Is(err, httpcache.ErrPass) || ctx.Err() != nil {
+		return res, err
+	}
+
+	stored = m.AfterPurges(stored, m.now)
+	switch {
+	case !stored.StaleIfError():
+		return m.fetch(ctx, stored)
+	case brief.Err() != nil:
+		return httpcache.Result{Response: m.Stale(stored, "origin is slow")}, nil
+	}
+	return m.staleInsteadOf(err, stored)
+}
+
+// renew fetches a stale response again in the background, unless that is under way.
+func (m *miss) renew(stored httpcache.Lookup) {
+	m.Cache.Renew(m.Key, func(ctx context.Context) {
+		background := *m
+		background.renewal = true
+		background.walkInBackground(ctx, background.sources(true), stored)
+	})
+}
+
+func (m *miss) walkInBackground(ctx context.Context, steps []step, stored httpcache.Lookup) {
+	span := m.span.Child("revalidate")
+	defer span.End()
+
+	_, _ = m.walk(span.Context(ctx), steps, stored, m.tryShared) // the flights store what they get
+}
+
+// Pass forwards a request that bypasses the cache. The reply has an Answer, or else the stale response of stored.
+func (f *Fetcher) Pass(ctx context.Context, r Request, stored httpcache.Lookup, out fetch.Request) (Reply, error) {
+	m := f.newMiss(ctx, r)
+	if m.overloaded() {
+		return Reply{}, ErrOverloaded
+	}
+
+	turn, err := m.Caller.AwaitTurn(ctx, nil)
+	if err != nil {
+		return Reply{}, err
+	}
+
+	m.Caller.Processing()
+	got, err := m.walk(ctx, m.sourcesToPass(out), stored, func(ctx context.Context, at attempt) (Reply, error) {
+		return m.tryPassing(ctx, at, out)
+	})
+	turn.Leave(err == nil)
+	return got, err
+}

@@ -1,0 +1,64 @@
+package miss
+
+import (
+	"cmp"
+	"slices"
+
+	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/fetch"
+)
+
+// nearReplicas returns a new list of the near replicas that may have the data.
+func (m *miss) nearReplicas() []fetch.Source {
+	return slices.DeleteFunc(m.Snapshot.NearReplicas(m.class), func(replica fetch.Source) bool {
+		return !m.mayHold(replica)
+	})
+}
+
+// mayHold reports whether a replica may have the data. It must be certain to if no other source can follow.
+func (m *miss) mayHold(replica fetch.Source) bool {
+	prospect := m.Catalogue.View().Prospect(replica.Name, m.Method, m.Target, m.Header)
+	return prospect == catalogue.Certain || (prospect == catalogue.Possible && m.Resendable)
+}
+
+// allowForPartialReplicas adapts the origins' step. A partial replica passes its health checks, but may answer 421.
+func (m *miss) allowForPartialReplicas(st *step) {
+	w := m.Snapshot
+	reachable := w.ReachableOrigins(m.class)
+	if !slices.ContainsFunc(reachable, w.IsPartial) {
+		return
+	}
+
+	var first, doubtful []fetch.Source
+	for _, origin := range reachable {
+		if w.IsPartial(origin) && !m.Resendable && !m.mayHold(origin) {
+			doubtful = append(doubtful, origin)
+		} else {
+			first = append(first, origin)
+		}
+	}
+
+	unreachable := st.sources[len(reachable):]
+	if w.OnlyPartial && m.Repeatable {
+		unreachable = m.asInOutage(unreachable)
+		st.reachableOnly = true
+	}
+	st.sources = slices.Concat(first, doubtful, unreachable)
+}
+
+// asInOutage gives unreachable origins the timeouts of an outage. It leaves them out if another region has an origin.
+func (m *miss) asInOutage(unreachable []fetch.Source) []fetch.Source {
+	timeout := downTimeout
+	switch {
+	case m.Hops > 0:
+		timeout = downForwardedTimeout
+	case m.Snapshot.OtherRegionHasOrigin(m.class):
+		return nil
+	}
+
+	limited := slices.Clone(unreachable)
+	for i, origin := range limited {
+		limited[i].Timeout = min(timeout, cmp.Or(origin.Timeout, timeout))
+	}
+	return limited
+}

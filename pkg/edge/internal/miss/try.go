@@ -1,0 +1,129 @@
+package miss
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"slices"
+	"time"
+
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/httpcache"
+)
+
+var errOtherVariant = errors.New("miss: the response is for clients without a cookie")
+
+// tryShared makes an attempt in a flight, which identical requests share and which stores the response.
+func (m *miss) tryShared(ctx context.Context, at attempt) (Reply, error) {
+	flight := httpcache.Flight{Request: m.Request.Request, Stored: at.stored, Route: at.route}
+	flight.Fetch = func(ctx context.Context, p *httpcache.Request, stored httpcache.Lookup) (*httpcache.Response, error) {
+		return m.load(ctx, at, p, stored)
+	}
+
+	lostCookie := false
+	if at.kind == regions {
+		flight.Request, lostCookie = m.withoutCredentials(at.sources)
+	}
+
+	if m.renewal {
+		f, err := m.Cache.Await(ctx, flight)
+		return Reply{Result: httpcache.Result{Response: f}, reserve: err == nil && f.Reserve}, err
+	}
+
+	res, err := m.Cache.Join(ctx, flight)
+	if err != nil {
+		return Reply{}, err
+	}
+	if lostCookie && !m.CanReuse(res.Response, m.now()) {
+		res.Close()
+		return Reply{}, errOtherVariant
+	}
+	return Reply{Result: res, reserve: res.Reserve}, nil
+}
+
+// load is the work of a flight: send the request, accept the response and read it.
+func (m *miss) load(ctx context.Context, at attempt, p *httpcache.Request, stored httpcache.Lookup) (*httpcache.Response,
+	error) {
+	at.stored = stored
+	if at.kind == regions || at.kind == staleElements { // neither validates this node's copy
+		stored = stored.WithoutResponse()
+	}
+
+	got, err := m.Cache.Ask(ctx, p, stored, time.Until(at.deadline),
+		func(ctx context.Context, out fetch.Request) (*fetch.Answer, error) {
+			if m.Batch != nil || m.isListPost() {
+				return m.sendBatch(ctx, at, p, out)
+			}
+			return m.send(ctx, at, out)
+		})
+	if err != nil {
+		return nil, m.asOutage(ctx, err)
+	}
+
+	reserve, err := m.accept(at, got.Answer, &got)
+	if err != nil {
+		got.Close()
+		return nil, err
+	}
+
+	f, err := m.Cache.Read(ctx, got, slices.Concat(at.sources, at.origins), m.timeout())
+	if errors.Is(err, httpcache.ErrTruncated) {
+		return nil, refuse(got.Answer, errInvalid)
+	}
+	if err != nil {
+		return nil, m.asOutage(ctx, err)
+	}
+
+	// A long body is not downloaded just in case.
+	isCopy := reserve && !httpcache.Unusable(f.FwdStatus)
+	if isCopy && f.Stream != nil {
+		f.Discard()
+		return nil, errTooStale
+	}
+
+	f.Reserve = reserve && f.Stream == nil
+	return f, nil
+}
+
+// asOutage hides a timeout that was shortened because the origins are down.
+func (m *miss) asOutage(ctx context.Context, err error) error {
+	var refused *refusal
+	if m.Snapshot.Down && ctx.Err() == nil && !errors.As(err, &refused) {
+		return &fetch.Error{}
+	}
+	return err
+}
+
+// tryPassing makes an attempt for a request that bypasses the cache. Package fetch limits its time, because that
+// depends on the method and on the progress of an upload.
+func (m *miss) tryPassing(ctx context.Context, at attempt, out fetch.Request) (Reply, error) {
+	if body, buffered := out.Body.(*bytes.Reader); buffered {
+		_, _ = body.Seek(0, io.SeekStart) // cannot fail; an earlier attempt has copied the bytes
+	}
+
+	switch {
+	case at.kind == regions:
+		out.Header = fetch.WithoutCredentials(out.Header, at.sources)
+	case at.kind == retry:
+		out.Total = max(1, time.Until(at.deadline))
+	case m.Snapshot.Down:
+		out.Wait = downTimeout
+	}
+
+	a, err := m.send(ctx, at, out)
+	if err != nil {
+		return Reply{}, err
+	}
+	return m.acceptUnread(at, a)
+}
+
+// acceptUnread is accept for a response that the cache does not see.
+func (m *miss) acceptUnread(at attempt, a *fetch.Answer) (Reply, error) {
+	reserve, err := m.accept(at, a, nil)
+	if err != nil {
+		a.Response.Body.Close()
+		return Reply{}, err
+	}
+	return Reply{Answer: a, reserve: reserve}, nil
+}

@@ -1,0 +1,297 @@
+package miss
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"mirrornet/pkg/edge/internal/assemble"
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/httpcache"
+)
+
+const (
+	// lastResortTimeout limits the wait for origins that are unreachable or have just failed.
+	lastResortTimeout = 900 * time.Millisecond
+	// hungWait is the least time that a request has waited if its origins were lost because they hang.
+	hungWait = 2 * time.Second
+)
+
+// Reply is a response that was not refused. One of its first three fields is set.
+type Reply struct {
+	httpcache.Result                    // from the cache
+	Answer           *fetch.Answer      // unread, for a request that bypasses the cache
+	Elements         *assemble.Assembly // for another edge
+
+	reserve bool // it only serves if no later step does better
+}
+
+func (r Reply) exists() bool { return r.Response != nil || r.Answer != nil }
+
+// origin returns the source's name and status. r is a Result or an Answer.
+func (r Reply) origin() (source string, status int) {
+	if r.Answer != nil {
+		return r.Answer.Source.Name, r.Answer.Response.StatusCode
+	}
+	return r.Source, r.FwdStatus
+}
+
+// drop closes a reply that was kept in reserve.
+func (r Reply) drop() {
+	r.Close()
+	if r.Answer != nil {
+		r.Answer.Response.Body.Close()
+	}
+}
+
+// attempt is a step, or what refusals have left of it, and the state of the walk so far.
+type attempt struct {
+	step
+	route    string    // names the attempt among those for its key
+	deadline time.Time // of the step
+	refused  *refusal  // the step's first refusal, or nil
+	progress
+}
+
+// progress is what the earlier steps of a walk have brought.
+type progress struct {
+	began      time.Time
+	stored     httpcache.Lookup
+	hasRegions bool // the list has a step for other regions
+
+	parentWaited bool      // the parent's step could use all the time
+	shieldFailed bool      // so the other regions need not be tried one after the other
+	originsEnded time.Time // when the origins' step failed
+
+	otherCopy Reply // another node's stale copy
+	failure   Reply // a source's error response
+	err       error // why the origins gave no response
+}
+
+// hasCopy reports whether a stale copy can replace an error.
+func (p *progress) hasCopy() bool { return p.stored.StaleIfError() || p.otherCopy.exists() }
+
+// walk tries the steps in order, and returns the first response that is accepted. Without one, it returns a stale copy,
+// an error response or an error, in this order.
+func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup,
+	try func(context.Context, attempt) (Reply, error)) (Reply, error) {
+	so := progress{began: time.Now(), stored: stored}
+	so.hasRegions = slices.ContainsFunc(steps, func(st step) bool { return st.kind == regions })
+
+	var at attempt
+	for repeats := false; repeats || len(steps) > 0; {
+		if !repeats {
+			at, steps = m.begin(steps[0], so), steps[1:]
+		}
+		repeats = false
+
+		if at.kind == staleCopy {
+			so.stored = m.AfterPurges(so.stored, m.now)
+			if so.hasCopy() {
+				defer so.failure.drop()
+				return m.bestCopy(so), nil
+			}
+			continue
+		}
+		if !m.isWorthTrying(at) {
+			continue
+		}
+
+		got, err := try(ctx, at)
+
+		accepted := err == nil && !got.reserve
+		otherWay := errors.Is(err, httpcache.ErrPass) || errors.Is(err, assemble.ErrWhole)
+		if accepted || otherWay || (err != nil && ctx.Err() != nil) {
+			so.failure.drop()
+			return got, err
+		}
+
+		// After a refusal, the step goes on with its other sources.
+		var refused *refusal
+		if errors.As(err, &refused) && refused.othersMayHelp && m.Resendable {
+			at = m.after(refused, at)
+			repeats = len(at.sources) > 0
+		}
+		if err != nil && at.refused != nil { // it tells more than the failure of the remaining sources
+			err = at.refused
+		}
+
+		so.record(at, got, err)
+	}
+
+	switch {
+	case so.otherCopy.exists():
+		so.failure.drop()
+		return so.otherCopy, nil
+	case so.failure.exists():
+		return so.failure, nil
+	case m.overloaded():
+		return Reply{}, ErrOverloaded
+	}
+	return Reply{}, cmp.Or[error](so.err, &fetch.Error{Unsent: true})
+}
+
+// record notes the result of an attempt that has not ended the walk.
+func (p *progress) record(at attempt, got Reply, err error) {
+	switch at.kind {
+	case parent:
+		p.parentWaited, p.shieldFailed = at.timeout == 0, p.shieldFailed || at.isShielded()
+	case origins:
+		p.originsEnded, p.err = time.Now(), err
+	}
+	if !got.exists() {
+		return
+	}
+
+	_, status := got.origin()
+	switch {
+	case !httpcache.Unusable(status):
+		p.otherCopy = got
+	case at.kind == origins || !p.failure.exists():
+		p.failure.drop()
+		p.failure = got
+	default:
+		got.drop()
+	}
+}
+
+func (st *step) isShielded() bool { return len(st.sources) > 0 && st.sources[len(st.sources)-1].Shield }
+
+// begin returns the first attempt of a step, with its share of the time.
+func (m *miss) begin(st step, so progress) attempt {
+	at := attempt{step: st, route: string(st.kind), progress: so}
+
+	staleWillDo := so.stored.StaleIfError()
+	if staleWillDo && st.timeout == 0 {
+		at.timeout = st.staleTimeout
+	}
+	if staleWillDo && st.reachableOnly {
+		at.sources = m.onlyReachable(st.sources)
+	}
+
+	now, total := time.Now(), m.timeout()
+	left := total - now.Sub(so.began)
+
+	switch st.kind {
+	case parent:
+		// A shield waits for the origin, so starting again would only delay a slow response. A parent gets as long if
+		// this node's origins could not use the time, or if it waits for a mirror.
+		left = max(left, total/2)
+		patient := st.isShielded() || m.Snapshot.Slow || m.Snapshot.Down || m.patience > 0
+		if !patient {
+			at.timeout = left / 2
+		}
+	case origins:
+		if so.parentWaited {
+			left = max(left, total/10)
+		} else {
+			left = max(left, total/2)
+		}
+	case retry:
+		left = lastResortTimeout - now.Sub(so.originsEnded)
+		at.route += " " + st.sources[0].Name
+	case staleElements:
+		left = total
+	}
+
+	at.deadline = now.Add(min(left, cmp.Or(at.timeout, left)))
+	return at
+}
+
+// after returns the attempt that follows a refusal within a step. It may have no sources.
+func (m *miss) after(refused *refusal, at attempt) attempt {
+	at.sources = without(at.sources, fetch.Source{Name: refused.source})
+	at.route += " without " + refused.source
+	at.refused = cmp.Or(at.refused, refused)
+
+	if refused.reason == errUnconfirmed {
+		at.sources = m.onlyReachable(at.sources)
+		at.deadline = time.Now().Add(min(confirmWait, m.timeout()))
+	}
+	return at
+}
+
+func (m *miss) onlyReachable(origins []fetch.Source) []fetch.Source {
+	reachable := m.Snapshot.ReachableOrigins(m.class)
+	return slices.DeleteFunc(slices.Clone(origins), func(s fetch.Source) bool { return !includes(reachable, s) })
+}
+
+// isWorthTrying checks an attempt against what has happened since the list was made.
+func (m *miss) isWorthTrying(at attempt) bool {
+	if at.kind == staleElements {
+		return true
+	}
+	if !time.Now().Before(at.deadline) {
+		return false
+	}
+
+	// A client whose origins have hung must not wait again. The step for other regions includes the shield.
+	if m.originsHung() {
+		if at.kind == regions {
+			return m.Topology.Snapshot().OtherRegionHasOrigin(m.class)
+		}
+		if at.hasRegions {
+			return false
+		}
+	}
+
+	switch at.kind {
+	case parent:
+		reachable := m.Snapshot.ReachableOrigins(m.class)
+		allLost := len(reachable) > 0 && !slices.ContainsFunc(reachable, isUp)
+		return !allLost || !at.isShielded()
+
+	case retry:
+		var refused *refusal
+		copyPreferred := errors.As(at.err, &refused) && refused.detail != ""
+		if at.err == nil || copyPreferred {
+			return false
+		}
+
+		// An excluded replica may have pulled the data since its last poll. Another origin may have come back since its
+		// last health check, or its attempt was ended by a response with other data.
+		origin, view := at.sources[0], m.Catalogue.View()
+		if view.Excludes(origin.Name) {
+			published, _ := view.Published(origin.Name)
+			return published != nil
+		}
+		return !isUp(origin) || errors.Is(at.err, ErrOtherData)
+	}
+	return true
+}
+
+// isUp reports whether no health check has found a source unreachable since the request arrived.
+func isUp(s fetch.Source) bool { return s.Up == nil || s.Up.Err() == nil }
+
+// lostOrigins reports whether a client's origins were lost during its request. Its steps then come from an earlier
+// snapshot, so they lack the short timeouts.
+func (m *miss) lostOrigins() bool {
+	if m.Snapshot.Down || m.Hops > 0 {
+		return false
+	}
+
+	latest := m.Topology.Snapshot()
+	return latest.Down && !latest.Busy
+}
+
+func (m *miss) originsHung() bool { return m.lostOrigins() && m.now().Sub(m.Arrived) >= hungWait }
+
+// bestCopy returns this node's stale copy, or else another node's.
+func (m *miss) bestCopy(so progress) Reply {
+	if !so.stored.StaleIfError() {
+		return so.otherCopy
+	}
+
+	stale := m.Stale(so.stored, staleIfError)
+
+	var refused *refusal
+	if errors.As(so.err, &refused) && refused.detail != "" {
+		stale.Source, stale.FwdStatus, stale.Detail = refused.source, refused.status, refused.detail
+	}
+	if errors.Is(so.err, errUnconfirmed) {
+		m.Metrics().Negative("held")
+	}
+	return Reply{Result: httpcache.Result{Response: stale}}
+}
