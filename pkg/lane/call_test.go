@@ -326,7 +326,7 @@ func TestCallOutlastsDeadlines(t *testing.T) {
 	}
 }
 
-// The server's share of a call is the request line, the URL, the header's text, map and values, and the exchange.
+// The server's share of a call is the request line, the header's text, map and values, and the exchange.
 func TestAllocationsOfCall(t *testing.T) {
 	if raceEnabled {
 		t.Skip("sync.Pool drops items")
@@ -345,7 +345,7 @@ func TestAllocationsOfCall(t *testing.T) {
 		x, _ := c.Parse(request)
 		c.Serve(x, request)
 	})
-	if allocations > 7 {
+	if allocations > 6 {
 		t.Errorf("%v allocations", allocations)
 	}
 }

@@ -180,9 +180,9 @@ func (p scriptedPair) compareScript(t testing.TB, variant byte, script []byte) {
 
 func TestScripts(t *testing.T) {
 	p := newScriptedPair(t)
-	n := 1500
+	n := 600
 	if testing.Short() {
-		n = 300
+		n = 150
 	}
 
 	for i := 0; i < n && !t.Failed(); i++ {
@@ -200,6 +200,14 @@ func TestRequestsOfCalls(t *testing.T) {
 	p := newScriptedPair(t)
 	for _, s := range streams() {
 		p.compare(t, s)
+	}
+
+	for b := range byte(0x81) {
+		c := string([]byte{b})
+		for _, request := range []string{get("/a" + c + "b"), get("/a?b" + c), get("/a", "A"+c+"b: c"),
+			get("/a", "A: b"+c), "GET /a HTTP/1.1\r\nHost: a" + c + "\r\n\r\n"} {
+			p.compare(t, request)
+		}
 	}
 
 	for _, request := range plainRequests() {

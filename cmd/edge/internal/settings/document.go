@@ -164,7 +164,7 @@ func (s *document) all() []setting {
 		{"tracing.sample_ratio", &s.Tracing.SampleRatio, false, "share of requests to trace, from 0 to 1; default 0.01"},
 		{"tracing.headers_file", &s.Tracing.HeadersFile, true, "file with headers for the receiver, one per line"},
 		{"tracing.trusted", &s.Tracing.Trusted, false, "networks of clients whose traces are continued"},
-		{"fast_path", &s.FastPath, false, "serve repeated hits and redirects from recorded responses; default true"},
+		{"fast_path", &s.FastPath, false, "serve plain GET and HEAD requests with less work; default true"},
 		{"access_log", &s.AccessLog, false, "log every request"},
 		{"access_log_file", &s.AccessLogFile, true, "file of the access log, reopened on SIGHUP; default standard output"},
 		{"access_log_format", &s.AccessLogFormat, false, "format of the access log: json (default) or combined"},

@@ -11,8 +11,14 @@ import (
 	"golang.org/x/net/http/httpguts"
 )
 
+// maxNames is the number of field names beyond which a head forgets them.
+const maxNames = 32
+
 // head is a copy of a response's header. It allocates nothing once its slices have grown.
 type head struct {
+	// names holds the field names of earlier responses, sorted. Looking them up is cheaper than sorting each header.
+	names []string
+
 	fields   []field  // sorted by name
 	trailers []string // the names that Trailer declares
 
@@ -26,15 +32,44 @@ type field struct{ name, value string }
 
 func (h *head) reset() {
 	clear(h.fields)
-	*h = head{fields: h.fields[:0]}
+	*h = head{names: h.names, fields: h.fields[:0]}
 }
 
 func (h *head) copyFrom(header http.Header, status int) {
-	for name, values := range header {
-		if !httpguts.ValidHeaderFieldName(name) {
-			h.hasTrailers = h.hasTrailers || strings.HasPrefix(name, http.TrailerPrefix)
+	if !h.copyKnown(header) {
+		h.reset()
+		h.learnNames(header)
+		h.copyKnown(header)
+	}
+
+	h.switchesProtocol = status == http.StatusSwitchingProtocols && header.Get("Upgrade") != "" &&
+		httpguts.HeaderValuesContainsToken(header["Connection"], "Upgrade")
+}
+
+// learnNames adds the valid names of header to h.names. No other name is sent.
+func (h *head) learnNames(header http.Header) {
+	if len(h.names) > maxNames {
+		h.names = nil
+	}
+
+	for name := range header {
+		at, known := slices.BinarySearch(h.names, name)
+		if !known && httpguts.ValidHeaderFieldName(name) {
+			h.names = slices.Insert(h.names, at, strings.Clone(name)) // name may point into a stored response
+		}
+		h.hasTrailers = h.hasTrailers || strings.HasPrefix(name, http.TrailerPrefix)
+	}
+}
+
+// copyKnown copies the fields that h.names lists, and reports whether header has no others.
+func (h *head) copyKnown(header http.Header) bool {
+	missing := len(header)
+	for _, name := range h.names {
+		values, ok := header[name]
+		if !ok {
 			continue
 		}
+		missing--
 
 		first := ""
 		if len(values) > 0 {
@@ -61,15 +96,7 @@ func (h *head) copyFrom(header http.Header, status int) {
 			h.fields = append(h.fields, field{name, value})
 		}
 	}
-
-	slices.SortStableFunc(h.fields, func(a, b field) int {
-		if a.name[0] != b.name[0] { // decides most comparisons without a call
-			return int(a.name[0]) - int(b.name[0])
-		}
-		return strings.Compare(a.name, b.name)
-	})
-	h.switchesProtocol = status == http.StatusSwitchingProtocols && header.Get("Upgrade") != "" &&
-		httpguts.HeaderValuesContainsToken(header["Connection"], "Upgrade")
+	return missing == 0
 }
 
 func (h *head) declareTrailers(lists []string) {

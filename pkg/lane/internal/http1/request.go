@@ -11,10 +11,11 @@ import (
 	"golang.org/x/net/http/httpguts"
 )
 
-// Exchange is a request with its context and its ResponseWriter, in one allocation. It is never reused, because a
-// handler may keep the request after it has returned.
+// Exchange is a request with its URL, its context and its ResponseWriter, in one allocation. It is never reused,
+// because a handler may keep the request after it has returned.
 type Exchange struct {
 	request  http.Request
+	url      url.URL
 	context  requestContext
 	response response
 }
@@ -39,9 +40,8 @@ func (c *Conn) Parse(b []byte) (x *Exchange, length int) {
 
 	r := http.Request{Method: method, RequestURI: target, Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
 		Body: http.NoBody, RemoteAddr: c.RemoteAddr, TLS: c.TLS}
-	var err error
-	r.URL, err = url.ParseRequestURI(target)
-	if err != nil || !parseHeader(&r, lines) {
+	u, ok := parseTarget(target)
+	if !ok || !parseHeader(&r, lines) {
 		return nil, 0
 	}
 
@@ -51,14 +51,44 @@ func (c *Conn) Parse(b []byte) (x *Exchange, length int) {
 	}
 	r.Host = c.host
 
-	x = &Exchange{context: requestContext{parent: c.Context, watcher: &c.watcher}}
+	x = &Exchange{url: u, context: requestContext{parent: c.Context, watcher: &c.watcher}}
+	r.URL = &x.url
 	x.request = *r.WithContext(&x.context) // the call is inlined, so its copy stays on the stack
 	return x, end + len("\r\n\r\n")
 }
 
+// literal marks the bytes that a path holds without escaping.
+var literal = func() (table [256]bool) {
+	for _, c := range "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.~$&+,/:;=@" {
+		table[c] = true
+	}
+	return table
+}()
+
+// parseTarget is url.ParseRequestURI for a target that begins with a slash. The usual one needs no allocation.
+func parseTarget(target string) (url.URL, bool) {
+	path, query, hasQuery := strings.Cut(target, "?")
+	usual := true
+	for i := range len(path) {
+		usual = usual && literal[path[i]]
+	}
+	for i := range len(query) {
+		usual = usual && query[i] > ' ' && query[i] < 0x7f
+	}
+	if usual {
+		return url.URL{Path: path, RawQuery: query, ForceQuery: hasQuery && query == ""}, true
+	}
+
+	u, err := url.ParseRequestURI(target)
+	if err != nil {
+		return url.URL{}, false
+	}
+	return *u, true
+}
+
 // parseHeader sets r.Header, r.Host and r.Close. Each line of raw ends with LF.
 func parseHeader(r *http.Request, raw []byte) bool {
-	lines := string(raw) // all names and values point into it
+	lines := string(raw)                          // all names and values point into it
 	count := max(0, strings.Count(lines, "\n")-1) // without Host
 	r.Header = make(http.Header, count)
 	values := make([]string, 0, count)
