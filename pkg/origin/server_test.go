@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -106,6 +107,35 @@ func TestServerCutsOffAfterDrain(t *testing.T) {
 	stop()
 	if err := <-ended; err != nil {
 		t.Error(err)
+	}
+}
+
+func TestServerFastPath(t *testing.T) {
+	h, err := New(Config{Upstream: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, strings.Contains(string(debug.Stack()), "mirrornet/pkg/lane."))
+	})})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, off := range []bool{false, true} {
+		s, err := Listen(ServeConfig{Listen: "127.0.0.1:0", Handler: h, NoFastPath: off})
+		if err != nil {
+			t.Fatal(err)
+		}
+		ended := make(chan error)
+		go func() { ended <- s.Run(t.Context()) }()
+		t.Cleanup(func() { <-ended })
+
+		res, err := http.Get(fmt.Sprintf("http://%s/x", s.Addr()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		inLane, _ := io.ReadAll(res.Body)
+		res.Body.Close()
+		if string(inLane) != fmt.Sprint(!off) {
+			t.Errorf("NoFastPath is %v, and the lane called the handler: %s", off, inLane)
+		}
 	}
 }
 
