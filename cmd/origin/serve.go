@@ -140,7 +140,7 @@ func serve(ctx context.Context, cfg serveConfig) (err error) {
 	logger := logs.Events
 	slog.SetDefault(logger) // for packages that use the default logger
 	hc := origin.Config{Limits: cfg.limits, GFF3Source: cfg.gff3Source,
-		MaxBodies: cfg.memory.bytes() / 4, MemoryShort: governor.Short,
+		Budget: origin.NewBudget(cfg.memory.bytes() / 4), MemoryShort: governor.Short,
 		Logger: logger, Metrics: observe.NewMetrics("origin", "")}
 	publishMemory(hc.Metrics, governor)
 	logs.Publish(hc.Metrics)

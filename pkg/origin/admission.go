@@ -8,9 +8,8 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"golang.org/x/sync/semaphore"
-
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/turns"
 )
 
@@ -20,10 +19,9 @@ type admission struct {
 	all       pool
 	endpoints map[string]pool // by endpoint ID
 	canaries  pool
-	// long counts the bytes of long bodies that clients have not yet received.
-	long         *semaphore.Weighted
-	maxBytes     int64
-	waitingBytes atomic.Int64 // of the bodies that wait for long
+
+	memory       *budget.Budget
+	waitingBytes atomic.Int64 // of the responses that wait for memory
 
 	processShort func() bool                 // Config.MemoryShort
 	gates        map[string]*turns.Semaphore // by endpoint ID; see permit.start
@@ -80,19 +78,14 @@ func (s *slots) release(client turns.Client) {
 	}
 }
 
-const (
-	canarySlots = 64
-	// longBody is the largest body that needs no reservation.
-	longBody = 1 << 20
-)
+const canarySlots = 64
 
 func newAdmission(cfg Config, endpoints []apispec.Endpoint) *admission {
 	a := &admission{
 		all:       newPool(cfg.MaxConcurrent, cfg.Workers),
 		endpoints: make(map[string]pool, len(endpoints)),
 		canaries:  newPool(canarySlots, max(2, runtime.GOMAXPROCS(0))),
-		long:      semaphore.NewWeighted(cfg.MaxBodies),
-		maxBytes:  cfg.MaxBodies,
+		memory:    &cfg.Budget.memory,
 
 		processShort: cfg.MemoryShort,
 		gates:        make(map[string]*turns.Semaphore, len(endpoints)),
@@ -101,8 +94,6 @@ func newAdmission(cfg Config, endpoints []apispec.Endpoint) *admission {
 		a.endpoints[endpoints[i].ID] = newPool((cfg.MaxConcurrent+1)/2, (cfg.Workers+1)/2)
 		a.gates[endpoints[i].ID] = turns.NewSemaphore(1)
 	}
-
-	a.endpoints[offerID] = newPool(min(maxDownloads, (cfg.MaxConcurrent+1)/2), 1)
 	return a
 }
 
@@ -186,29 +177,4 @@ func (p *permit) leave() {
 		held.workers.Release(p.client)
 	}
 	p.held = nil
-}
-
-// reserve waits until there is memory for a body of n bytes. The caller must pass the result to unreserve.
-func (a *admission) reserve(ctx context.Context, n int) (reserved int64, err error) {
-	if n <= longBody {
-		return 0, nil
-	}
-	reserved = min(int64(n), a.maxBytes)
-	if a.long.TryAcquire(reserved) {
-		return reserved, nil
-	}
-
-	a.waitingBytes.Add(reserved)
-	defer a.waitingBytes.Add(-reserved)
-
-	if err := a.long.Acquire(ctx, reserved); err != nil {
-		return 0, err
-	}
-	return reserved, nil
-}
-
-func (a *admission) unreserve(reserved int64) {
-	if reserved > 0 {
-		a.long.Release(reserved)
-	}
 }

@@ -8,7 +8,6 @@ import (
 	"sync"
 	"testing"
 	"testing/synctest"
-	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
@@ -82,48 +81,6 @@ func TestOneEndpointLeavesRoomForOthers(t *testing.T) {
 	if w := request(h, "GET", "/cheap", ""); w.Code != http.StatusOK {
 		t.Errorf("afterwards: %d %s", w.Code, w.Body)
 	}
-}
-
-// slowClient blocks writes until the test releases it.
-type slowClient struct {
-	*httptest.ResponseRecorder
-	take <-chan bool
-}
-
-func (c slowClient) Write(b []byte) (int, error) {
-	<-c.take
-	return len(b), nil
-}
-
-func TestLongBodiesAreBounded(t *testing.T) {
-	h, err := New(Config{Modules: []ensembl.Module{busyModule(nil, nil)}, Genome: tiny(t), MaxBodies: 4 << 20})
-	if err != nil {
-		t.Fatal(err)
-	}
-	synctest.Test(t, func(t *testing.T) {
-		take := make(chan bool)
-		var slow sync.WaitGroup
-		for range 2 {
-			slow.Go(func() {
-				r := httptest.NewRequest("GET", "/long?content-type=text/plain", nil)
-				h.ServeHTTP(slowClient{httptest.NewRecorder(), take}, r)
-			})
-		}
-		synctest.Wait()
-		start := time.Now()
-		w := request(h, "GET", "/long?content-type=text/plain", "")
-		if w.Code != http.StatusServiceUnavailable || time.Since(start) != 30*time.Second {
-			t.Errorf("a third body: %d after %s", w.Code, time.Since(start))
-		}
-		if w := request(h, "GET", "/cheap", ""); w.Code != http.StatusOK {
-			t.Errorf("a short body: %d", w.Code)
-		}
-		close(take)
-		slow.Wait()
-		if w := request(h, "GET", "/long?content-type=text/plain", ""); w.Code != http.StatusOK {
-			t.Errorf("after the clients have read: %d", w.Code)
-		}
-	})
 }
 
 // One client fills an endpoint's queue. Another client is admitted, and gets the next worker but one.

@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/origin/internal/render"
 	"mirrornet/pkg/spool"
 )
@@ -60,7 +61,7 @@ func (d *dispatcher) serve(
 	}
 
 	m, err := d.execute(w, r, s, req)
-	defer d.admission.unreserve(m.reserved)
+	defer m.reserved.Release()
 	if m.after != nil {
 		defer m.after()
 	}
@@ -97,13 +98,12 @@ type result struct {
 	ensembl.Answer
 	body     []byte // nil if Stream writes the body
 	tag      string
-	reserved int64  // bytes reserved by admission.reserve
-	begun    bool   // the response header has been sent
-	after    func() // if not nil, runs after the response is sent
+	reserved *budget.Claim // of a long response
+	begun    bool          // the response header has been sent
+	after    func()        // if not nil, runs after the response is sent
 }
 
-// execute waits for a worker, calls the module and renders the body. It reads the request body first, so that a slow
-// client does not occupy a worker.
+// execute waits for a worker, calls the module and renders the body.
 //
 // A stream of known length is generated here only to hash it. With a strong ETag, an edge can resume an interrupted
 // download.
@@ -175,7 +175,7 @@ func (d *dispatcher) execute(
 		return m, err
 	}
 	m.Value = nil // free the memory while the body is sent
-	if m.reserved, err = d.admission.reserve(ctx, len(m.body)); err == nil {
+	if m.reserved, err = d.admission.reserve(ctx, budget.Response, len(m.body)); err == nil {
 		m.tag = etag(req.Format, m.body)
 	}
 	return m, err

@@ -10,6 +10,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/origin/internal/render"
 )
@@ -59,7 +60,7 @@ func (d *dispatcher) serveElements(
 		return nil
 	}
 	if err == nil {
-		m.reserved, err = d.admission.reserve(ctx, len(out.Bytes))
+		m.reserved, err = d.admission.reserve(ctx, budget.Response, len(out.Bytes))
 	}
 	if m.begun = err == nil; m.begun {
 		t.leave()

@@ -69,7 +69,10 @@ func FuzzLines(f *testing.F) {
 
 	f.Fuzz(func(t *testing.T, body string) {
 		_, linesErr := readElements(strings.NewReader(body))
-		_, batchErr := readLines(nil, strings.NewReader(body), &apispec.Endpoint{Body: &apispec.Body{ListOf: "ids"}})
+		batch, batchErr := readLines(nil, strings.NewReader(body), &apispec.Endpoint{Body: &apispec.Body{ListOf: "ids"}})
+		if batchErr == nil {
+			batchErr = batch.readObject()
+		}
 		for _, err := range []error{linesErr, batchErr} {
 			if err != nil && !errors.As(err, new(*ensembl.Error)) {
 				t.Fatalf("the client is not told the cause: %v", err)

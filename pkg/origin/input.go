@@ -17,6 +17,9 @@ import (
 // MaxBody is the maximum size of a POST body in bytes.
 const MaxBody = 4 << 20
 
+// maxValues limits the names and values of a POST body. Each takes many times its length once it is parsed.
+const maxValues = 250_000
+
 // checkParams validates a request against its endpoint's parameters. Clients rely on these rules: an empty value, or 0
 // for an enum, counts as absent; the first of several values wins; unknown parameters are ignored.
 func checkParams(req apispec.Request) error {
@@ -81,7 +84,35 @@ func readBody(r *http.Request) (map[string]json.RawMessage, error) {
 		}
 		return nil, ensembl.BadRequest("The POST body ended before its stated length")
 	}
+	return parseRequest(b)
+}
+
+// parseRequest is parseBody within the limits of a shared server.
+func parseRequest(b []byte) (map[string]json.RawMessage, error) {
+	if len(b) > MaxBody {
+		return nil, errTooLong
+	}
+	if len(b) > 2*maxValues && hasTooManyValues(apispec.UTF8(b)) {
+		return nil, ensembl.BadRequest("POST message too large. The body may have %d names and values. "+
+			"Request smaller regions or lists of IDs", maxValues)
+	}
 	return parseBody(b)
+}
+
+// hasTooManyValues reports whether a JSON text has more than maxValues separators outside its strings.
+func hasTooManyValues(b []byte) bool {
+	separators, inString := 0, false
+	for i := 0; i < len(b); i++ {
+		switch c := b[i]; {
+		case c == '"':
+			inString = !inString
+		case c == '\\':
+			i++
+		case !inString && (c == ',' || c == ':'):
+			separators++
+		}
+	}
+	return separators >= maxValues
 }
 
 // duplicateKey returns a key that occurs twice in one object of the JSON text, or "".

@@ -6,11 +6,14 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"strings"
 	"sync/atomic"
 	"time"
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/origin/internal/render"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/spool"
@@ -27,6 +30,8 @@ const (
 	stuckAfter = time.Second
 	// spoolBytes limits the total size of all spool files.
 	spoolBytes = 4 << 30
+	// zstdWindow is the most memory that the decoder of a request body takes.
+	zstdWindow = 9 << 20
 )
 
 // serveLines responds to a batch of lines while its lines arrive. It sets m.begun when it sends the header.
@@ -55,11 +60,35 @@ func (d *dispatcher) serveLines(
 		in.Close()
 	}()
 
+	if strings.EqualFold(strings.TrimSpace(r.Header.Get("Content-Encoding")), "zstd") {
+		window, err := d.admission.reserve(ctx, budget.Decoder, zstdWindow)
+		if err != nil {
+			return err
+		}
+		defer window.Release()
+	}
+
 	lines, err := readLines(r.Header, in, call.Endpoint)
 	if err != nil {
 		return err
 	}
 	defer lines.release()
+
+	if lines.isObject {
+		body, err := d.cfg.intake().Receive(ctx, turns.ClientFrom(ctx), lines.in, -1)
+		if errors.Is(err, budget.ErrFull) {
+			w.Header().Set("Retry-After", "5")
+			return unavailable(noMemoryMessage)
+		}
+		if err != nil {
+			return readError(err)
+		}
+		defer body.Close()
+
+		if lines.object, err = parseRequest(body.Bytes); err != nil {
+			return err
+		}
+	}
 	call.Body = lines.object
 
 	partial := attemptOf(ctx)
@@ -84,7 +113,7 @@ func (d *dispatcher) serveLines(
 	if lines.object != nil {
 		lines = &lineReader{given: answers.Given}
 	}
-	if m.reserved, err = d.admission.reserve(ctx, longCost); err != nil {
+	if m.reserved, err = d.admission.reserve(ctx, budget.Batch, longCost); err != nil {
 		return err
 	}
 

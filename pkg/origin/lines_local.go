@@ -56,6 +56,10 @@ func (b Batch) Run(ctx context.Context, cfg Config, in io.Reader, out io.Writer)
 		return inputError(ctx, err)
 	}
 	defer lines.release()
+
+	if err := lines.readObject(); err != nil {
+		return inputError(ctx, err)
+	}
 	call.Body, lines.limit = lines.object, maxLocalVerbatim
 
 	answers, err := d.endpoints[call.Endpoint.ID].Lines(ctx, call)
@@ -80,7 +84,8 @@ func (b Batch) Run(ctx context.Context, cfg Config, in io.Reader, out io.Writer)
 // open returns a dispatcher without the limits that protect a shared server, and the call of the batch.
 func (b Batch) open(cfg Config) (d *dispatcher, call ensembl.Call, err error) {
 	workers := 2 * runtime.GOMAXPROCS(0)
-	cfg.Workers, cfg.MaxBodies, cfg.Timeout, cfg.Limits.PostVEP = 2*workers, math.MaxInt64, time.Hour, MaxBody
+	cfg.Workers, cfg.Timeout, cfg.Limits.PostVEP = 2*workers, time.Hour, MaxBody
+	cfg.Budget = NewBudget(math.MaxInt64 / 4) // the budget doubles its room
 	cfg.setDefaults()
 
 	catalogue, err := Catalogue(cfg)

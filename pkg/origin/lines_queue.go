@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/turns"
 )
 
 const (
@@ -19,7 +21,7 @@ const (
 	// lineWorkerCost is the memory reserved for a worker: its output, its lines and their parsed form. One very long
 	// line or result can exceed it. longCost covers the first worker of a batch.
 	lineWorkerCost = lineBufferSize + 2*groupBytes
-	// maxLineWorkers keeps one batch from reserving much of Config.MaxBodies on a machine with many cores.
+	// maxLineWorkers keeps one batch from reserving much of Config.Budget on a machine with many cores.
 	maxLineWorkers = 16
 )
 
@@ -103,14 +105,24 @@ func (q *queue) next(g *group) bool {
 
 	if g.err != nil {
 		q.lines = nil
-	} else if q.unstarted > 0 && q.admission.long.TryAcquire(lineWorkerCost) {
-		q.unstarted--
-		q.running.Go(func() {
-			defer q.admission.unreserve(lineWorkerCost)
-			q.newWorker().work()
-		})
+	} else if q.unstarted > 0 {
+		q.addWorker()
 	}
 	return true
+}
+
+// addWorker starts another worker if the client has memory for it. The caller holds q.mu.
+func (q *queue) addWorker() {
+	claim := q.admission.memory.Try(turns.ClientFrom(q.ctx), budget.Batch, lineWorkerCost)
+	if claim == nil {
+		return
+	}
+
+	q.unstarted--
+	q.running.Go(func() {
+		defer claim.Release()
+		q.newWorker().work()
+	})
 }
 
 // resize sets the size of later groups from the output size of some lines. A group should fit into one chunk, because a

@@ -14,9 +14,9 @@ import (
 
 // If its client stops reading, a batch holds no permit and buffers only as much as it has reserved.
 func TestLinesStalledMemory(t *testing.T) {
-	for extra := range int64(2) { // workers that fit into MaxBodies, besides the first
+	for extra, limit := range map[int64]int64{1: lineWorkerCost, 2: 4 * lineWorkerCost} { // workers besides the first
 		synctest.Test(t, func(t *testing.T) {
-			cfg := Config{MaxBodies: extra*lineWorkerCost + 1, Timeout: time.Second}
+			cfg := Config{Budget: NewBudget(limit), Timeout: time.Second}
 			a := newAdmission(cfg, []apispec.Endpoint{{ID: "echo"}})
 			var buffered atomic.Int64
 			answers := ensembl.Lines{Prepare: func(context.Context, []ensembl.Line) (ensembl.AppendLine, error) {
@@ -33,12 +33,12 @@ func TestLinesStalledMemory(t *testing.T) {
 			if got := buffered.Load(); got <= extra*lineChunkSize || got > (extra+1)*lineChunkSize {
 				t.Errorf("%d bytes are buffered, want one chunk for each of %d workers", got, extra+1)
 			}
-			if a.all.workers.Held() > 0 || a.long.TryAcquire(2) {
+			if a.all.workers.Held() > 0 || a.memory.Used() != extra*lineWorkerCost {
 				t.Error("a stalled worker must release its permit and keep its reservation")
 			}
 			cancel()
 			q.running.Wait()
-			if !a.long.TryAcquire(cfg.MaxBodies) {
+			if a.memory.Used() != 0 {
 				t.Error("memory is still reserved after the batch")
 			}
 		})

@@ -30,12 +30,13 @@ const (
 
 // lineReader reads the elements of a batch of lines.
 type lineReader struct {
-	in     *bufio.Reader
-	pooled *bufio.Reader              // in, or the reader below its decoders
-	object map[string]json.RawMessage // the body, if it is a JSON batch instead of lines
-	given  []string                   // the elements, if in is nil
-	lines  int                        // lines read, including blank lines and comments
-	some   bool                       // at least one element was read
+	in       *bufio.Reader
+	pooled   *bufio.Reader              // in, or the reader below its decoders
+	isObject bool                       // the body is a JSON batch instead of lines
+	object   map[string]json.RawMessage // that batch, once it is read
+	given    []string                   // the elements, if in is nil
+	lines    int                        // lines read, including blank lines and comments
+	some     bool                       // at least one element was read
 
 	// scale multiplies groupBytes. If it is above 1, the reader also waits for the lines that fill a group.
 	scale int
@@ -103,7 +104,7 @@ func readLines(header http.Header, body io.Reader, e *apispec.Endpoint) (*lineRe
 	}
 	l := &lineReader{in: in, pooled: pooled}
 	if e.Body != nil && bytes.HasPrefix(bytes.TrimLeft(begin, " \t\r\n"), []byte("{")) {
-		return l, l.readObject(e.Body.ListOf)
+		l.isObject = l.startsObject(e.Body.ListOf)
 	}
 	return l, nil
 }
@@ -123,17 +124,25 @@ func markOf(begin []byte) (mark string, other bool) {
 	return "", false
 }
 
-// readObject sets l.object if the body is a JSON batch: an object that has the key list or spans several lines.
-func (l *lineReader) readObject(list string) error {
+// startsObject reports whether the body is a JSON batch: an object that has the key list or spans several lines.
+func (l *lineReader) startsObject(list string) bool {
 	line := l.first()
+
 	var object map[string]json.RawMessage
-	if json.Unmarshal(line, &object) == nil {
-		if _, ok := object[list]; !ok {
-			return nil
-		}
-	} else if bytes.HasSuffix(line, []byte("}")) {
-		return nil // a malformed line
+	if json.Unmarshal(line, &object) != nil {
+		return !bytes.HasSuffix(line, []byte("}")) // otherwise the line is malformed
 	}
+
+	_, hasList := object[list]
+	return hasList
+}
+
+// readObject sets l.object if the body is a JSON batch. It draws on no budget.
+func (l *lineReader) readObject() error {
+	if !l.isObject {
+		return nil
+	}
+
 	whole, err := io.ReadAll(io.LimitReader(l.in, MaxBody+1))
 	switch {
 	case err != nil:

@@ -228,10 +228,10 @@ func TestLinesByteByByte(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := ""
-		if l.object != nil {
+		if l.isObject {
 			got = "object"
 		}
-		for list, err := l.next(nil, 9); l.object == nil && err == nil; list, err = l.next(nil, 9) {
+		for list, err := l.next(nil, 9); !l.isObject && err == nil; list, err = l.next(nil, 9) {
 			for _, line := range list {
 				got += fmt.Sprintf("%d:%s ", line.Number, line.Text)
 			}

@@ -1,6 +1,10 @@
 package origin
 
-import "context"
+import (
+	"context"
+
+	"mirrornet/pkg/internal/budget"
+)
 
 // maxVerbatim limits a line, and the header, of a batch whose response repeats them.
 const maxVerbatim = 16 << 20
@@ -9,23 +13,23 @@ const maxVerbatim = 16 << 20
 type wideMemory struct {
 	*dispatcher
 	ctx      context.Context
-	reserved int64
+	reserved *budget.Claim
 }
 
 // reserve waits for the memory, unless the batch has it. The wait is limited, because the batch holds other memory.
 func (w *wideMemory) reserve() (err error) {
-	if w.reserved > 0 {
+	if w.reserved != nil {
 		return nil
 	}
 
 	ctx, cancel := context.WithTimeout(w.ctx, w.cfg.Timeout)
 	defer cancel()
 
-	w.reserved, err = w.admission.reserve(ctx, 2*maxVerbatim) // the input and the output
+	w.reserved, err = w.admission.reserve(ctx, budget.Line, 2*maxVerbatim) // the input and the output
 	if err != nil {
 		return unavailable("The server has no memory for lines of this length at the moment. Try again later.")
 	}
 	return nil
 }
 
-func (w *wideMemory) release() { w.admission.unreserve(w.reserved) }
+func (w *wideMemory) release() { w.reserved.Release() }

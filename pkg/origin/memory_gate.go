@@ -15,7 +15,7 @@ func (a *admission) memoryShort() bool {
 	if a.processShort == nil {
 		return false
 	}
-	return a.processShort() || a.waitingBytes.Load() >= a.maxBytes/4
+	return a.processShort() || a.waitingBytes.Load() >= a.memory.Limit/4
 }
 
 // start takes a request's first worker. While memory is short, the requests of an endpoint start one at a time.

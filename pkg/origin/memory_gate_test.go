@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/budget"
 )
 
 func TestShortMemoryStartsRequestsOneAtATime(t *testing.T) {
@@ -65,21 +66,20 @@ func TestShortMemoryStartsRequestsOneAtATime(t *testing.T) {
 
 func TestWaitingBodiesMakeMemoryShort(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a := newAdmission(Config{MaxBodies: 2 * longCost, MemoryShort: func() bool { return false }}, nil)
+		a := newAdmission(Config{Budget: NewBudget(2 * longCost), MemoryShort: func() bool { return false }}, nil)
 
-		for range 2 {
-			if _, err := a.reserve(t.Context(), longCost); err != nil || a.memoryShort() {
-				t.Fatalf("a body that fits: %v, short %v", err, a.memoryShort())
-			}
+		first, err := a.reserve(t.Context(), budget.Response, longCost)
+		if err != nil || a.memoryShort() {
+			t.Fatalf("a body that fits: %v, short %v", err, a.memoryShort())
 		}
 
-		go a.reserve(t.Context(), longCost)
+		go a.reserve(t.Context(), budget.Response, longCost)
 		synctest.Wait()
 		if !a.memoryShort() {
 			t.Error("memory is not short while a body waits")
 		}
 
-		a.unreserve(longCost)
+		first.Release()
 		synctest.Wait()
 		if a.memoryShort() {
 			t.Error("memory is still short after the wait")

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/spill"
 	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/origin/internal/render"
 )
@@ -16,10 +18,10 @@ import (
 const (
 	// offerPrefix is the path below which the published files are served.
 	offerPrefix = "/data/"
-	// offerID stands for an endpoint's ID in the limits, metrics and logs of downloads.
+	// offerID stands for an endpoint's ID in the metrics and logs of downloads.
 	offerID = "published_file"
-	// maxDownloads limits the files that are sent at once.
-	maxDownloads = 64
+	// downloadBytes is the memory of a download: its buffer and its connection.
+	downloadBytes = 48 << 10
 )
 
 // serveOffered sends a file of the published folder.
@@ -35,16 +37,11 @@ func (h *Handler) serveOffered(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	client := turns.ClientOf(address)
-	if !h.dispatcher.admission.enter(offerID, false, client) {
-		rec.Header().Set("Retry-After", "5")
-		writeOwnError(rec, r, unavailable("The server is at its limit of downloads. Try again in a few seconds."))
-		return
-	}
-	defer h.dispatcher.admission.leave(offerID, false, client)
-
-	err := h.sendOffered(rec, r, strings.TrimPrefix(r.URL.Path, offerPrefix))
+	err := h.sendOffered(rec, r, turns.ClientOf(address), strings.TrimPrefix(r.URL.Path, offerPrefix))
 	switch {
+	case errors.Is(err, errManyDownloads):
+		rec.Header().Set("Retry-After", "5")
+		writeOwnError(rec, r, errManyDownloads)
 	case errors.Is(err, fs.ErrNotExist):
 		writeOwnError(rec, r, ensembl.NotFound("No such file is published here. To copy the data, give origin pull "+
 			"the URL that ends in %s", offerPrefix))
@@ -54,8 +51,10 @@ func (h *Handler) serveOffered(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+var errManyDownloads = unavailable("The server is at its limit of downloads. Try again in a few seconds.")
+
 // sendOffered sends a file or the requested ranges of it. If it returns an error, it has sent nothing.
-func (h *Handler) sendOffered(w http.ResponseWriter, r *http.Request, path string) error {
+func (h *Handler) sendOffered(w http.ResponseWriter, r *http.Request, client turns.Client, path string) error {
 	s := h.use()
 	f, err := s.genome.OpenPublished(path)
 	s.leave() // a long download must not keep a replaced release open
@@ -67,6 +66,15 @@ func (h *Handler) sendOffered(w http.ResponseWriter, r *http.Request, path strin
 	info, err := f.Stat()
 	if err != nil {
 		return err
+	}
+
+	// A short file is sent at once. So the signature passes even if its client shares an address with paused downloads.
+	if info.Size() > spill.ShortBody {
+		claim := h.cfg.Budget.memory.Try(client, budget.Download, downloadBytes+budget.HeaderBytes(r))
+		if claim == nil {
+			return errManyDownloads
+		}
+		defer claim.Release()
 	}
 
 	head := w.Header()

@@ -80,14 +80,15 @@ type Config struct {
 	// workers, and canaries have separate ones. The default, four per CPU, is enough for SQLite.
 	Workers int
 	// MaxConcurrent limits the API requests in progress. One endpoint may use half of the limit. Further requests get
-	// 503, but clients with few requests may exceed it by a quarter. The default is 512, or 8192 with Upstream.
-	// With a [Mirror], the status is 429.
+	// 503, but clients with few requests may exceed it by a quarter. The default is 512. With Upstream, it is one
+	// for each 32 KiB of the Budget, up to 8192. With a [Mirror], the status is 429.
 	MaxConcurrent int
-	// MaxBodies limits the bytes of long responses that are held for slow clients. Further long responses wait. The
-	// default is 256 MiB.
+	// MaxBodies is the size of the default Budget. The default is 256 MiB.
 	MaxBodies int64
+	// Budget limits the memory of request bodies and unread responses. The handlers of one process should share it.
+	Budget *Budget
 	// MemoryShort, if set, reports whether the process is near its memory limit. The requests of each endpoint
-	// then start one at a time. If it is set, they also do so while many long responses wait for MaxBodies.
+	// then start one at a time. If it is set, they also do so while many long responses wait for the Budget.
 	MemoryShort func() bool
 	// Timeout limits the time to compute one response. The default is 30 s.
 	Timeout time.Duration
@@ -102,14 +103,17 @@ func (cfg *Config) setDefaults() {
 	if cfg.Workers == 0 {
 		cfg.Workers = 4 * runtime.GOMAXPROCS(0)
 	}
-	if cfg.MaxConcurrent == 0 && cfg.Upstream != nil {
-		cfg.MaxConcurrent = 8192 // most of them only wait in the upstream's queue
+	if cfg.MaxBodies == 0 {
+		cfg.MaxBodies = 256 << 20
+	}
+	if cfg.Budget == nil {
+		cfg.Budget = NewBudget(cfg.MaxBodies)
+	}
+	if cfg.MaxConcurrent == 0 && cfg.Upstream != nil { // most of them only wait in the upstream's queue
+		cfg.MaxConcurrent = int(min(8192, cfg.Budget.memory.Limit/(32<<10)))
 	}
 	if cfg.MaxConcurrent == 0 {
 		cfg.MaxConcurrent = 512
-	}
-	if cfg.MaxBodies == 0 {
-		cfg.MaxBodies = 256 << 20
 	}
 	if cfg.Timeout == 0 {
 		cfg.Timeout = 30 * time.Second

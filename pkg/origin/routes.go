@@ -108,7 +108,7 @@ func (h *Handler) serveAPI(w http.ResponseWriter, r *http.Request) {
 	}
 
 	r = r.WithContext(turns.WithClient(r.Context(), turns.ClientOf(address)))
-	h.serveMatch(rec, r, s, m)
+	h.serveWithinBudget(rec, r, s, m)
 	returned = true
 }
 

@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/origin/internal/render"
 	"mirrornet/pkg/respond"
 )
@@ -156,7 +157,7 @@ func (d *delivery) send() error {
 
 func (d *delivery) begin() error {
 	var err error
-	if d.m.reserved, err = d.admission.reserve(d.ctx, longCost); err != nil {
+	if d.m.reserved, err = d.admission.reserve(d.ctx, budget.Response, longCost); err != nil {
 		return err
 	}
 	if !d.late.Stop() {
@@ -230,6 +231,9 @@ type deadlineWriter struct {
 	http.ResponseWriter
 	c *http.ResponseController
 }
+
+// Unwrap lets http.ResponseController reach the connection.
+func (p deadlineWriter) Unwrap() http.ResponseWriter { return p.ResponseWriter }
 
 func (p deadlineWriter) Write(b []byte) (written int, err error) {
 	for part := range slices.Chunk(b, chunkSize) {

@@ -84,14 +84,14 @@ func (w *Writer) Header() http.Header {
 // WriteHeader sends the header, unless the body has begun.
 func (w *Writer) WriteHeader(status int) {
 	if w.done == nil {
-		detach(w.client.Header())
+		Detach(w.client.Header())
 		w.client.WriteHeader(status)
 	}
 }
 
-// detach replaces all strings in h with copies. Those of a stored response point into the record that holds its body,
+// Detach replaces all strings in h with copies. Those of a stored response point into the record that holds its body,
 // and the server keeps them until the response ends.
-func detach(h http.Header) {
+func Detach(h http.Header) {
 	original := h.Clone()
 	clear(h)
 
