@@ -39,6 +39,7 @@ MODULES: ensembl/...
 const policy = `
 collapse:
 internal/boolean:
+internal/budget: internal/spill internal/turns
 internal/logtest:
 internal/rawio:
 internal/spill:
@@ -91,7 +92,7 @@ fetch: internal/rawio tracing vouch internal/signature
 lane: internal/rawio internal/spill lane/internal/http1 rfc9111
 lane/internal/http1: golang.org/x/net/http/httpguts
 lane/h2: lane golang.org/x/net/http2 golang.org/x/net/http/httpguts
-internal/fanout: store
+internal/fanout: internal/budget
 internal/httpcache: purge tracing apispec collapse fetch internal/fanout internal/ttlmap respond rfc9111 store
 	internal/spill
 upstream: tracing apispec cachekey fetch internal/httpcache internal/turns rfc9111 store respond
@@ -111,7 +112,7 @@ edge/internal/outage: status
 edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status
 edge/internal/warm: internal/signature store golang.org/x/time
 edge: edge/internal/... apispec cachekey fetch geo health internal/fanout internal/httpcache internal/ttlmap lane
-	internal/spill internal/turns internal/urlpath ratelimit golang.org/x/sync
+	internal/budget internal/spill internal/turns internal/urlpath ratelimit
 	purge internal/elements observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
 
 genome:
@@ -144,7 +145,8 @@ origin/internal/examples: apispec genomedb genomedb/assembly genomedb/variation
 origin/internal/coverage: apispec ensembl ensembl/batch genomedb
 origin/internal/describe: apispec ensembl origin/internal/render snippet go.yaml.in/yaml/v4
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
-	internal/elements internal/turns internal/urlpath ensembl/batch genomedb/fingerprint lane
+	internal/budget internal/elements internal/spill internal/turns internal/urlpath ensembl/batch
+	genomedb/fingerprint lane
 	observe ratelimit sockets spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync
 
 cmd/internal/duration: github.com/spf13

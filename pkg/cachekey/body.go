@@ -11,15 +11,19 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// maxDepth limits the nesting of a body, because each object copies its content once.
-const maxDepth = 32
+// These limits keep the memory for a canonical form near the size of its body.
+const (
+	maxDepth   = 32        // each object copies its content once
+	maxMembers = 1024      // of one object
+	maxEscaped = 256 << 10 // characters that take six bytes in the canonical form
+)
 
 // canonicalJSON re-encodes a JSON object with sorted names and no whitespace. It preserves number literals and array
 // order. It returns false if body is not an object or if parsers could disagree on it, because of invalid Unicode or
-// names that differ only in case.
+// names that differ only in case. It also returns false beyond the limits above.
 func canonicalJSON(body []byte) ([]byte, bool) {
 	d := jsontext.NewDecoder(bytes.NewBuffer(body))
-	if d.PeekKind() != '{' {
+	if d.PeekKind() != '{' || hasManyEscaped(body) {
 		return nil, false
 	}
 	out, ok := appendObject(make([]byte, 0, len(body)), d)
@@ -27,6 +31,11 @@ func canonicalJSON(body []byte) ([]byte, bool) {
 		return nil, false
 	}
 	return out, true
+}
+
+func hasManyEscaped(body []byte) bool {
+	return len(body) > maxEscaped &&
+		bytes.Count(body, []byte("<"))+bytes.Count(body, []byte(">"))+bytes.Count(body, []byte("&")) > maxEscaped
 }
 
 func appendValue(b []byte, d *jsontext.Decoder) ([]byte, bool) {
@@ -96,7 +105,7 @@ func readMembers(d *jsontext.Decoder) (members []member, ok bool) {
 		}
 		m := member{name: token.String()}
 		folded := strings.ToLower(strings.ToUpper(m.name))
-		if seen[folded] {
+		if seen[folded] || len(members) == maxMembers {
 			return nil, false
 		}
 		m.value, ok = appendValue(nil, d)

@@ -76,6 +76,9 @@ type Config struct {
 	// SpillBytes limits the temporary files that hold responses for slow clients. They are in State, or else in the
 	// system's temporary folder. The default is 16 GiB, and a negative value allows none.
 	SpillBytes int64
+	// BudgetBytes limits the memory for clients: requests that wait, their bodies, and responses in transit. The
+	// default is [DefaultBudgetBytes].
+	BudgetBytes int64
 	// ShieldDetour, if positive, sends misses through the region nearest to the origin. It is the round-trip time
 	// that this may add.
 	ShieldDetour time.Duration

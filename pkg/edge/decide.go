@@ -38,6 +38,19 @@ func (dp *dispatcher) decide(next http.Handler) http.Handler {
 		if !x.decided {
 			dp.route(r, x)
 		}
+
+		forwards := x.decision.Action != route.Redirect && x.decision.Action != route.Refuse
+		if forwards && r.ContentLength != 0 {
+			received, err := dp.admission.receive(r, x)
+			if err != nil {
+				x.outcome.Action = "refuse"
+				dp.responder.fail(w, r, err)
+				return
+			}
+			defer x.held.dropBody()
+			r = received
+		}
+
 		switch x.decision.Action {
 		case route.Redirect:
 			dp.redirect(w, r, x)

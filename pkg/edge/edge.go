@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"hash/maphash"
@@ -11,7 +12,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/fanout"
+	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/httpcache"
 )
 
@@ -25,7 +26,7 @@ type Edge struct {
 	topology *topology.Tracker
 	datasets *datasets
 	cache    *httpcache.Cache
-	bodies   fanout.Budget // memory for bodies in transit
+	bodies   budget.Budget // memory for clients
 	warmer   warmer
 
 	// The request path, in call order.
@@ -55,6 +56,7 @@ func New(c Config) (*Edge, error) {
 	e := &Edge{Config: c}
 	e.setDefaults()
 	e.started = e.Now()
+	e.bodies.Limit = cmp.Or(c.BudgetBytes, DefaultBudgetBytes)
 
 	e.clients = &clientResolver{trustedProxies: e.trustedProxies}
 	e.aliases = e.newAliases()
@@ -129,11 +131,12 @@ func (e *Edge) buildRequestPath() {
 		limitsClients: e.limitsClients,
 		aliases:       e.aliases, bodies: &e.bodies, cache: e.cache,
 		fixed: newFixedHeaders(e.Node, e.Region, e.ClientKeys != nil),
-		slow:  newSlowClients(e.State, e.SpillBytes, e.Logger),
+		slow:  newSlowClients(&e.bodies, e.State, e.SpillBytes, e.Logger),
 	}
 	e.responder.stopping, e.responder.stop = context.WithCancel(context.Background())
 
-	e.admission = &admission{metrics: metrics, now: now}
+	e.admission = &admission{metrics: metrics, now: now,
+		intake: budget.Intake{Budget: &e.bodies, Disk: &e.responder.slow.disk, Max: maxPost, Copies: bodyCopies}}
 	e.admission.apply(e.Limits)
 	e.aliases.datasets, e.aliases.admission = e.datasets, e.admission
 

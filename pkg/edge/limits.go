@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/ratelimit"
@@ -32,6 +33,7 @@ type Limits struct {
 type admission struct {
 	metrics func() *observe.Metrics
 	now     func() time.Time
+	intake  budget.Intake
 
 	rules atomic.Pointer[admissionRules]
 }
@@ -85,6 +87,10 @@ func (ad *admission) admitRequest(ctx context.Context, x *exchange) error {
 func (ad *admission) awaitTurn(ctx context.Context, x *exchange) (turns.Turn, error) {
 	rules := ad.rules.Load()
 	if err := ad.count(ctx, rules, x); err != nil {
+		return turns.Turn{}, err
+	}
+
+	if err := ad.claimMiss(x); err != nil {
 		return turns.Turn{}, err
 	}
 

@@ -82,6 +82,7 @@ type exchange struct {
 	page       http.HandlerFunc // replaces a 404 from the API; may be nil
 	span       *tracing.Span    // nil if the request is not traced
 	meter      meter
+	held       heldMemory
 	sender     *spill.Writer // holds the rest of the body for a slow client; may be nil
 }
 
@@ -105,6 +106,7 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 
 		defer dp.end(sent, x)
 		defer dp.recoverPanic(x, sent)
+		defer x.held.release()
 		defer x.finishSending()
 		dp.startSpan(r, x)
 
@@ -131,7 +133,7 @@ func (dp *dispatcher) newExchange(w http.ResponseWriter, r *http.Request) *excha
 		x = new(exchange)
 	}
 	x.generation, x.start = dp.aliases.generation.Load(), dp.now()
-	x.meter.ResponseWriter = w
+	x.meter.ResponseWriter, x.held.request = w, r
 
 	x.client, x.hops = dp.clients.of(r), fetch.Hops(r.Header)
 	dp.verifyHop(r, x)

@@ -61,8 +61,8 @@ func (rs *responder) write(w http.ResponseWriter, r *http.Request, x *exchange, 
 
 	length := int64(f.Entry.Body.Len())
 	direct := length <= spill.ShortBody || r.Method == http.MethodHead
-	if !direct && length <= mediumBody && rs.slow.direct.TryAcquire(2*length) { // the body and its converted form
-		defer rs.slow.direct.Release(2 * length)
+	if !direct && length <= mediumBody && rs.slow.tryDirect(2*length) { // the body and its converted form
+		defer rs.slow.endDirect(2 * length)
 		direct = true
 	}
 	if direct {

@@ -3,13 +3,12 @@ package edge
 import (
 	"log/slog"
 	"net/http"
-	"sync"
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sync/semaphore"
-
+	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/spill"
+	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/store"
 )
 
@@ -23,13 +22,8 @@ const (
 	// coderBytes is about the memory of a decoder and an encoder for a longer body.
 	coderBytes = 2 << 20
 
-	// The memory for all conversions of medium and of longer bodies. They are separate, so that a medium body never
-	// waits for a long one.
-	mediumConversions = 8 << 20
-	longConversions   = 16 << 20
-
-	// directBytes is the memory for medium bodies that are written straight to their clients, which is cheaper than a
-	// spill.Writer. Slow clients may hold all of it.
+	// directBytes is the part of the budget for medium bodies that are written straight to their clients, which is
+	// cheaper than a spill.Writer. Slow clients may hold all of it.
 	directBytes = 4 << 20
 
 	spillWarningEvery = 10 * time.Minute
@@ -37,17 +31,32 @@ const (
 
 // slowClients keeps slow clients from holding memory and sources.
 type slowClients struct {
-	disk                 spill.Disk
-	direct, medium, long *semaphore.Weighted
+	disk   spill.Disk
+	budget *budget.Budget
+	direct atomic.Int64 // bytes in use
 }
 
-func newSlowClients(folder string, limit int64, logger *slog.Logger) *slowClients {
+func newSlowClients(memory *budget.Budget, folder string, limit int64, logger *slog.Logger) *slowClients {
 	return &slowClients{
 		disk:   spill.Disk{Folder: folder, Limit: limit, Failed: warnAboutSpill(logger)},
-		direct: semaphore.NewWeighted(directBytes),
-		medium: semaphore.NewWeighted(mediumConversions),
-		long:   semaphore.NewWeighted(longConversions),
+		budget: memory,
 	}
+}
+
+// tryDirect reserves n bytes for a body that is written straight to its client. It takes no lock.
+func (s *slowClients) tryDirect(n int64) bool {
+	if s.direct.Add(n) <= directBytes && s.budget.Reserve(n, n) {
+		return true
+	}
+
+	s.direct.Add(-n)
+	return false
+}
+
+// endDirect undoes tryDirect.
+func (s *slowClients) endDirect(n int64) {
+	s.direct.Add(-n)
+	s.budget.Release(n)
 }
 
 // warnAboutSpill returns a function that logs an error of the spill files, at most once in spillWarningEvery.
@@ -87,32 +96,37 @@ func (x *exchange) finishSending() {
 // convert waits for the memory that sending body may need for decoding and encoding. The caller calls release at least
 // once. If the request had to wait, the patience is zero, because others are waiting too.
 func (s *slowClients) convert(r *http.Request, body store.Body, jsonp bool) (patience time.Duration, release func()) {
-	pool, cost := s.conversionCost(r, body, jsonp)
-	release = sync.OnceFunc(func() { pool.Release(cost) })
-
-	if cost == 0 || pool.TryAcquire(cost) {
-		return spill.Patience, release
+	cost := conversionCost(r, body, jsonp)
+	if cost == 0 {
+		return spill.Patience, func() {}
 	}
-	if pool.Acquire(r.Context(), cost) != nil {
+
+	client := turns.ClientOf(exchangeOf(r).client)
+	if claim := s.budget.Try(client, budget.Response, cost); claim != nil {
+		return spill.Patience, claim.Release
+	}
+
+	claim, err := s.budget.Acquire(r.Context(), client, budget.Response, cost)
+	if err != nil {
 		panic(http.ErrAbortHandler) // the client has left
 	}
-	return 0, release
+	return 0, claim.Release
 }
 
-func (s *slowClients) conversionCost(r *http.Request, body store.Body, jsonp bool) (*semaphore.Weighted, int64) {
+func conversionCost(r *http.Request, body store.Body, jsonp bool) int64 {
 	length := int64(body.Len())
 	_, plain := body.Plain()
 	mayEncode := body.Compressible() && len(r.Header["Accept-Encoding"]) > 0
 
 	switch {
 	case plain && !mayEncode && !jsonp:
-		return s.medium, 0
+		return 0
 	case length <= mediumBody:
-		return s.medium, 2 * length
+		return 2 * length
 	case jsonp:
-		return s.long, min(3*length, longConversions)
+		return 3 * length
 	case len(r.Header["Range"]) > 0: // the whole body is decoded
-		return s.long, min(length, longConversions)
+		return length
 	}
-	return s.long, coderBytes
+	return coderBytes
 }

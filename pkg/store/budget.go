@@ -3,8 +3,7 @@ package store
 // A process with a memory tier of N bytes should use at most 1.25 × N + 128 MiB. The extra quarter is headroom for the
 // garbage collector. The 128 MiB cover the budgets below, connections, and about 40 MiB of code, tables and encoders.
 const (
-	// FetchBytes limits the total size of responses that are being fetched, buffered, or read from memory by the client
-	// that caused the fetch.
+	// FetchBytes is about the room for responses that are being fetched, within an edge's memory for its clients.
 	FetchBytes = 32 << 20
 	// compressBytes limits the total size of bodies that await compression in the memory tier.
 	compressBytes = 8 << 20

@@ -83,7 +83,7 @@ func (r *Reader) InTheWay() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
-	if b.cost > 0 && b.budget.scarce() {
+	if b.cost > 0 && b.budget.Scarce(MaxBuffered) {
 		return true
 	}
 

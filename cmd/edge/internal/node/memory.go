@@ -4,6 +4,8 @@ import (
 	"os"
 	"runtime/debug"
 	"sync"
+
+	"mirrornet/pkg/edge"
 )
 
 // collectorPercent is the GOGC value below the memory limit. It exceeds Go's default because that memory is reserved
@@ -19,6 +21,9 @@ func MemoryLimit(cache int64, getenv func(string) string) int64 {
 	}
 	return cache + cache/4 + 128<<20
 }
+
+// budgetBytes returns the memory for clients beside a memory tier of the given size. It is a part of MemoryLimit.
+func budgetBytes(cache int64) int64 { return edge.DefaultBudgetBytes + cache/8 }
 
 // programBytes is the resident size of the executable, which Go's limit does not count, and a margin for the heap's
 // growth during a collection.

@@ -226,7 +226,7 @@ func (n *node) openEdge() (err error) {
 		ShieldDetour: c.ShieldDetour, WarmStart: warmStart(n),
 		Origins: c.Origins, OriginOptions: c.OriginOptions, Catalogue: c.Catalogue, Transport: n.transport,
 		Timeout: answer, UnsafeTimeout: unsafeAnswer, BodyTimeout: c.Timeouts.Body,
-		SpillBytes: c.Spill, DatasetOrigins: c.DatasetOrigins,
+		SpillBytes: c.Spill, BudgetBytes: budgetBytes(c.Memory), DatasetOrigins: c.DatasetOrigins,
 		TrustedProxies: c.TrustedProxies, PrivateClients: privateNetwork(c.Advertise), Locator: n.geo,
 		Maps: n.maps, Members: n, Drains: n.drained, Announced: n.announced, Health: n.health, Limits: c.Limits,
 		Store: n.cache.store, Aliases: n.cache.laneTable(), AliasHeads: n.cache.memory == nil,
