@@ -4,6 +4,7 @@ import (
 	"math"
 	"net/http"
 	"strconv"
+	"time"
 
 	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/spill"
@@ -30,6 +31,13 @@ type sender struct {
 	claim   *budget.Claim
 	spilled *spill.Writer // nil while the response goes straight to the client
 	cut     bool          // neither the file nor the budget had room
+}
+
+func (s *sender) Header() http.Header {
+	if s.spilled != nil {
+		return s.spilled.Header()
+	}
+	return s.ResponseWriter.Header()
 }
 
 func (s *sender) WriteHeader(status int) {
@@ -94,6 +102,14 @@ func (s *sender) FlushError() error {
 		return s.spilled.FlushError()
 	}
 	return http.NewResponseController(s.ResponseWriter).Flush()
+}
+
+// SetWriteDeadline leaves the deadline to the goroutine that sends the file, if there is one.
+func (s *sender) SetWriteDeadline(deadline time.Time) error {
+	if s.spilled != nil {
+		return nil
+	}
+	return http.NewResponseController(s.ResponseWriter).SetWriteDeadline(deadline)
 }
 
 // Unwrap lets http.ResponseController reach the connection.

@@ -1,0 +1,136 @@
+package edge_test
+
+import (
+	"bytes"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// crowd sends requests to an edge whose origin answers /wait only when the crowd ends.
+type crowd struct {
+	*setup
+	running          sync.WaitGroup
+	waiting, refused atomic.Int32 // at the origin; with 429 and Retry-After
+}
+
+func newCrowd(t *testing.T) *crowd {
+	c, ended := new(crowd), make(chan bool)
+	c.setup = newSyncEdge(t, origins{"a.test": func(r *http.Request) (int, string) {
+		if r.URL.Path == "/wait" {
+			c.waiting.Add(1)
+			<-ended
+		}
+		return http.StatusOK, "{}"
+	}}, plainMode, withTimeout(time.Hour))
+
+	t.Cleanup(func() {
+		close(ended)
+		c.running.Wait()
+	})
+	return c
+}
+
+// send starts a request of the client 192.0.2.1, and returns when it waits or has ended.
+func (c *crowd) send(r *http.Request) {
+	c.running.Go(func() {
+		w := httptest.NewRecorder()
+		c.edge.ServeHTTP(w, r)
+		if w.Code == http.StatusTooManyRequests && w.Header().Get("Retry-After") != "" {
+			c.refused.Add(1)
+		}
+	})
+	synctest.Wait()
+}
+
+// expectPrompt fails unless a POST of that length is answered without a wait.
+func (c *crowd) expectPrompt(t *testing.T, from string, length int) {
+	t.Helper()
+
+	began := time.Now()
+	w := c.request("POST", "/other", strings.Repeat("x", length), "X-Forwarded-For", from)
+	if w.Code != http.StatusOK || time.Since(began) > 2*time.Second {
+		t.Errorf("%d bytes from %s: %d after %s", length, from, w.Code, time.Since(began))
+	}
+}
+
+func TestUnfinishedUploadsHoldNoMemory(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, piece := newCrowd(t), make([]byte, 1<<20)
+		before := liveHeap()
+
+		for range 40 {
+			body, client := io.Pipe()
+			defer client.CloseWithError(io.ErrUnexpectedEOF)
+
+			r := httptest.NewRequest("POST", "/other", body)
+			r.ContentLength = 4 << 20
+			c.send(r)
+			client.Write(piece)
+		}
+
+		if grown := liveHeap() - before; grown > 10<<20 {
+			t.Errorf("40 MiB of unfinished uploads hold %d MiB", grown>>20)
+		}
+		c.expectPrompt(t, "192.0.2.1", 4<<20)
+	})
+}
+
+func TestUploadsForASlowOriginLeaveRoom(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, body := newCrowd(t), make([]byte, 2<<20)
+		for range 12 {
+			c.send(httptest.NewRequest("POST", "/wait", bytes.NewReader(body)))
+		}
+		time.Sleep(time.Second)
+
+		c.expectPrompt(t, "192.0.2.1", 100<<10)
+		c.expectPrompt(t, "192.0.2.2", 3<<20)
+
+		time.Sleep(time.Minute)
+		if c.waiting.Load() != 2 || c.refused.Load() != 10 {
+			t.Errorf("%d uploads are at the origin and %d were refused, want 2 and 10", c.waiting.Load(), c.refused.Load())
+		}
+	})
+}
+
+func TestWaitingRequestsAreBounded(t *testing.T) {
+	long := strings.Repeat("x", 60<<10)
+
+	for name, newRequest := range map[string]func(i int) *http.Request{
+		"long headers": func(i int) *http.Request {
+			r := httptest.NewRequest("GET", "/wait?"+strconv.Itoa(i), nil)
+			r.Header.Set("Cookie", long)
+			return r
+		},
+		"long headers that share a fetch": func(int) *http.Request {
+			r := httptest.NewRequest("GET", "/wait", nil)
+			r.Header.Set("Referer", long)
+			return r
+		},
+		"chunked bodies": func(int) *http.Request {
+			return httptest.NewRequest("POST", "/wait", io.MultiReader(strings.NewReader(long)))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := newCrowd(t)
+				for i := range 300 {
+					c.send(newRequest(i))
+				}
+
+				if refused := c.refused.Load(); refused < 100 || refused > 250 {
+					t.Errorf("%d of 300 requests were refused", refused)
+				}
+				c.expectPrompt(t, "192.0.2.2", 1<<20)
+			})
+		})
+	}
+}

@@ -1,0 +1,86 @@
+package origin
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"sync"
+	"testing"
+	"testing/synctest"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/genomedb/load"
+)
+
+func TestSingleFilePublishesNothing(t *testing.T) {
+	h := newHandler(t, func(cfg *Config) { cfg.Offer = true })
+
+	if w := request(h, http.MethodGet, offerPrefix+folder.SignatureName, ""); w.Code != http.StatusNotFound {
+		t.Errorf("%d %s", w.Code, w.Body)
+	}
+}
+
+// offering returns a handler with a small budget that publishes files of the given lengths.
+func offering(t *testing.T, lengths map[string]int) *Handler {
+	dir := t.TempDir()
+	if _, err := load.Run(t.Context(), load.Config{From: "testdata/dump", DB: dir}); err != nil {
+		t.Fatal(err)
+	}
+
+	if err := os.MkdirAll(filepath.Join(dir, "published"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	for name, length := range lengths {
+		path := filepath.Join(dir, name)
+		if err := os.WriteFile(path, make([]byte, length), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	genome, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: dir})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { genome.Close() })
+
+	return newHandler(t, func(cfg *Config) { cfg.Offer, cfg.Genome, cfg.MaxBodies = true, genome, 8<<20 })
+}
+
+func TestPausedDownloadsLeaveRoom(t *testing.T) {
+	const file = "published/0123456789abcdef.zst"
+	h := offering(t, map[string]int{file: 100 << 10, folder.SignatureName: 300})
+
+	synctest.Test(t, func(t *testing.T) {
+		take := make(chan bool)
+		var downloads sync.WaitGroup
+		defer downloads.Wait()
+		defer close(take)
+
+		for range 120 {
+			downloads.Go(func() {
+				h.ServeHTTP(slowClient{httptest.NewRecorder(), take}, httptest.NewRequest("GET", offerPrefix+file, nil))
+			})
+		}
+		synctest.Wait()
+
+		for _, tc := range []struct {
+			from, target string
+			status       int
+		}{
+			{"192.0.2.1", offerPrefix + file, http.StatusServiceUnavailable},
+			{"192.0.2.1", offerPrefix + folder.SignatureName, http.StatusOK},
+			{"192.0.2.1", "/thing/a", http.StatusOK},
+			{"192.0.2.2", offerPrefix + file, http.StatusOK},
+		} {
+			w, r := httptest.NewRecorder(), httptest.NewRequest("GET", tc.target, nil)
+			r.RemoteAddr = tc.from + ":1"
+			h.ServeHTTP(w, r)
+
+			if w.Code != tc.status || (w.Code != http.StatusOK && w.Header().Get("Retry-After") == "") {
+				t.Errorf("%s from %s: %d %v, want %d", tc.target, tc.from, w.Code, w.Header(), tc.status)
+			}
+		}
+	})
+}
