@@ -32,6 +32,25 @@ type heldMemory struct {
 	body    *budget.Body  // nil unless the body was read in full
 }
 
+// content returns the request body, or nil if there is none or it is passed on while it arrives.
+func (h *heldMemory) content() []byte {
+	if h.body == nil {
+		return nil
+	}
+	return h.body.Bytes
+}
+
+// postBody returns the body of a POST that is short enough for a key, or nil.
+func (h *heldMemory) postBody(r *http.Request) []byte {
+	switch {
+	case r.Method != http.MethodPost:
+		return nil
+	case r.ContentLength == 0:
+		return []byte{}
+	}
+	return h.content()
+}
+
 // dropBody frees the request body, which a slow reader of the response then does not hold.
 func (h *heldMemory) dropBody() {
 	if h.body != nil {

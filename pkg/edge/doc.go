@@ -5,7 +5,7 @@
 //
 //	routes.go      separates API requests from the node's own paths (site.go)
 //	request.go     identifies the client (client.go, hop.go, steer.go) and chooses the dataset (dataset_choice.go)
-//	decide.go      redirects, refuses, proxies (proxy.go) or continues
+//	decide.go      redirects, refuses, proxies (proxy.go) or continues; budget.go receives a request body first
 //	serve.go       calls the remaining steps
 //	plan.go        builds the canonical request and its cache key; a request without a key goes to pass.go
 //	httpcache      looks in memory, memcached and on disk; a fresh hit goes straight to respond.go

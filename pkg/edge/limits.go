@@ -142,6 +142,8 @@ type caller struct {
 
 func (c caller) Processing() { c.exchange.sendProcessing() }
 
+func (c caller) ClaimMemory() error { return c.admission.claimMiss(c.exchange) }
+
 func (c caller) AwaitTurn(ctx context.Context, allStored func(context.Context) bool) (turns.Turn, error) {
 	ad, x := c.admission, c.exchange
 

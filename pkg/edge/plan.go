@@ -94,7 +94,13 @@ func (pl *planner) keyByCatalogue(p *plan, r *http.Request, x *exchange) {
 		p.Endpoint, p.repeatable = endpoint, endpoint.Body != nil && endpoint.Body.Safe
 		return
 	}
-	c, ok := keys.Canonical(r, p.readPost(r)) // drops steering parameters that the endpoint does not declare
+
+	body := x.held.postBody(r)
+	if body != nil {
+		p.stream = bytes.NewReader(body)
+	}
+
+	c, ok := keys.Canonical(r, body) // drops steering parameters that the endpoint does not declare
 	if !ok {
 		pl.keyByURL(p, r, x)
 		return
@@ -123,26 +129,6 @@ func (pl *planner) keyByCatalogue(p *plan, r *http.Request, x *exchange) {
 	} else {
 		p.Method = http.MethodGet // HEAD is served from the GET response
 	}
-}
-
-// readPost returns the body of a POST that is short enough for a key, or nil. p.stream replays the bytes read.
-func (p *plan) readPost(r *http.Request) []byte {
-	if r.Method != http.MethodPost || r.ContentLength < 0 || r.ContentLength > maxPost {
-		return nil
-	}
-	body, err := io.ReadAll(r.Body)
-	if err != nil {
-		p.stream = io.MultiReader(bytes.NewReader(body), errorReader{err})
-		return nil
-	}
-	p.stream = bytes.NewReader(body)
-	return body
-}
-
-type errorReader struct{ err error }
-
-func (f errorReader) Read([]byte) (int, error) {
-	return 0, f.err
 }
 
 // keyByURL sets the RFC 9111 key of a request that has no catalogue entry. In catalogue mode, requests with Range or

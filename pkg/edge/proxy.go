@@ -3,7 +3,6 @@ package edge
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
 
@@ -31,16 +30,11 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, x *exchange)
 	if r.ProtoAtLeast(1, 1) {
 		req.Interim = interim.send
 	}
-	var buffered []byte // the body, if it can be sent again
-	switch n := r.ContentLength; {
-	case n > 0 && n <= maxPost:
-		var err error
-		if buffered, err = io.ReadAll(r.Body); err != nil {
-			srv.responder.fail(w, r, fmt.Errorf("%w: %w", fetch.ErrRequestBody, err))
-			return
-		}
+	buffered := x.held.content() // the body, if it can be sent again
+	switch {
+	case buffered != nil:
 		req.Body = bytes.NewReader(buffered)
-	case n != 0:
+	case r.ContentLength != 0:
 		req.Repeatable = false
 		req.Body, req.Trailer = requestTrailer(r, r.Body)
 	}

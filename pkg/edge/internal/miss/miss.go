@@ -76,6 +76,8 @@ type Request struct {
 
 // Caller is the client that waits for a response. Only the request's own goroutine uses it.
 type Caller interface {
+	// ClaimMemory fails if the client has no memory for a further request that waits.
+	ClaimMemory() error
 	// AwaitTurn waits until the client may use a source. A request that needs none, according to allStored, does not
 	// wait behind the client's other requests. allStored may be nil.
 	AwaitTurn(ctx context.Context, allStored func(context.Context) bool) (turns.Turn, error)
@@ -176,6 +178,9 @@ func (m *miss) staleHit(stored httpcache.Lookup) *httpcache.Response {
 
 // fetch waits for the client's turn, and then walks through the sources.
 func (m *miss) fetch(ctx context.Context, stored httpcache.Lookup) (httpcache.Result, error) {
+	if err := m.Caller.ClaimMemory(); err != nil {
+		return m.staleInsteadOf(err, stored)
+	}
 	collapses := m.Cache.Collapses(m.Request.Request)
 
 	// A request that will share another's fetch needs no turn. It does not share a place in a queue, so that no client
