@@ -2,7 +2,9 @@ package httpcache
 
 import (
 	"context"
+	"maps"
 	"net/http"
+	"slices"
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/purge"
@@ -47,20 +49,105 @@ func (c *Cache) Adopt(ctx context.Context, p *Request, outer *fetch.Answer, head
 func (c *Cache) AdoptStatus(
 	ctx context.Context, p *Request, outer *fetch.Answer, status int, header http.Header, body []byte,
 ) *Response {
+	return (&Adopter{cache: c, outer: outer, status: status}).Adopt(ctx, p, header, body)
+}
+
+// Adopter adopts the elements of one response. It judges a header once for a run of elements that share it.
+type Adopter struct {
+	cache  *Cache
+	outer  *fetch.Answer
+	status int
+
+	verdict *Response   // of the last storable element that was judged, or nil
+	judged  http.Header // that element's header as it arrived
+	edited  []string    // the names that were removed or changed for storing
+}
+
+// NewAdopter returns an Adopter for 200 responses. Their requests must differ only in the element.
+func (c *Cache) NewAdopter(outer *fetch.Answer) *Adopter {
+	return &Adopter{cache: c, outer: outer, status: http.StatusOK}
+}
+
+// Adopt is [Cache.Adopt] for one of the elements.
+func (ad *Adopter) Adopt(ctx context.Context, p *Request, header http.Header, body []byte) *Response {
+	c, outer := ad.cache, ad.outer
+
 	age, cached := cachedFor(header, c.Settings().Now().Sub(outer.RequestTime))
 	if cached && !outer.Source.Kind.Edge() && p.purgedWithin(age, &store.Response{Tags: p.Tags, Header: header}) {
 		return nil // only a request for the whole batch gets past the origin's own cache
 	}
 
-	a := *outer
-	a.Response = &http.Response{StatusCode: status, Header: header, Body: &Buffered{Body: store.NewBody(body)}}
-	if history := outer.Response.Header[PurgesField]; history != nil {
-		header[PurgesField] = history
+	f := ad.likeLast(p, header, body)
+	if f == nil {
+		f = ad.judge(p, header, body)
 	}
-	f := c.loader.admitted(p, Lookup{}, &a)
 	if f == nil || (!f.storable && !f.Purged() && !f.OtherData) {
 		return nil
 	}
+
 	c.keep(ctx, p, f, f.Entry.Body)
 	return f
+}
+
+// judge evaluates an element like any response of a source.
+func (ad *Adopter) judge(p *Request, header http.Header, body []byte) *Response {
+	arrived := maps.Clone(header)
+	if history := ad.outer.Response.Header[PurgesField]; history != nil {
+		header[PurgesField] = history
+	}
+
+	a := *ad.outer
+	a.Response = &http.Response{StatusCode: ad.status, Header: header, Body: &Buffered{Body: store.NewBody(body)}}
+	f := ad.cache.loader.admitted(p, Lookup{}, &a)
+
+	if f == nil || !f.storable {
+		return f
+	}
+
+	ad.judged, ad.verdict, ad.edited = arrived, f, ad.edited[:0]
+	for _, h := range [...]http.Header{arrived, f.Entry.Header} {
+		for name := range h {
+			if !slices.Equal(arrived[name], f.Entry.Header[name]) {
+				ad.edited = append(ad.edited, name)
+			}
+		}
+	}
+	return f
+}
+
+// elementFields differ from element to element. No rule for storing depends on their values.
+var elementFields = []string{"Cache-Tag", "Content-Length", "Etag"}
+
+// likeLast returns the last verdict with this element in it, and edits header likewise. It returns nil if the element
+// needs its own verdict.
+func (ad *Adopter) likeLast(p *Request, header http.Header, body []byte) *Response {
+	if ad.verdict == nil || len(header) != len(ad.judged) {
+		return nil
+	}
+	for name, values := range header {
+		was, present := ad.judged[name]
+		if !present || (!slices.Equal(values, was) && !slices.Contains(elementFields, name)) {
+			return nil
+		}
+	}
+
+	f, entry := *ad.verdict, *ad.verdict.Entry
+	f.Entry, entry.Key, entry.Tags, entry.Body, entry.Header = &entry, p.Key, p.Tags, store.NewBody(body), header
+
+	if p.purges != nil && ad.outer.Source.Kind.Edge() { // that edge may have missed a purge of this element
+		stamp := p.purges.Latest(ad.outer.Response.Header.Get(PurgesField))
+		if p.purged(stamp, &entry) != purge.Valid {
+			return nil
+		}
+	}
+
+	stored := ad.verdict.Entry.Header
+	for _, name := range ad.edited {
+		if values, kept := stored[name]; kept {
+			header[name] = values
+		} else {
+			delete(header, name)
+		}
+	}
+	return &f
 }

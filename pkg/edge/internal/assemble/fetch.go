@@ -123,6 +123,7 @@ func (a *Assembly) read(answer *fetch.Answer) ([]elements.Result, error) {
 
 // adopt stores the results for missing elements and fills their slots.
 func (a *Assembly) adopt(ctx context.Context, answer *fetch.Answer, results []elements.Result) error {
+	adopter := a.Cache.NewAdopter(answer)
 	for _, r := range results {
 		i, ok := a.job.Batch.Index(r.ID)
 		if !ok || a.slots[i].state != missing {
@@ -140,7 +141,7 @@ func (a *Assembly) adopt(ctx context.Context, answer *fetch.Answer, results []el
 			continue
 		}
 
-		f := a.Cache.Adopt(ctx, p, answer, r.Header, bytes.Clone(r.Body)) // the store must not retain the other results
+		f := adopter.Adopt(ctx, p, r.Header, bytes.Clone(r.Body)) // the store must not retain the other results
 
 		data := catalogue.Expected
 		if f != nil && f.OtherData {
