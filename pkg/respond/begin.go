@@ -12,7 +12,7 @@ import (
 func Begin(w http.ResponseWriter, r *http.Request, s Source, length int64, extra http.Header, o Options) (done bool) {
 	a := response{w: w, r: r, h: w.Header(), status: s.Status}
 	a.setHeader(s.Header, extra, o)
-	a.tag, _, _ = scanTag(a.h.Get("Etag"))
+	a.tag, _, _ = scanTag(first(a.h, "Etag"))
 	if codable(a.h) {
 		a.vary("Accept-Encoding") // the coding is negotiated once the response is stored
 	}
@@ -27,7 +27,7 @@ func Begin(w http.ResponseWriter, r *http.Request, s Source, length int64, extra
 		}
 	}
 	if length >= 0 && bodyAllowed(a.status) {
-		a.h.Set("Content-Length", strconv.FormatInt(length, 10))
+		a.set("Content-Length", strconv.FormatInt(length, 10))
 	}
 	w.WriteHeader(a.status)
 	return r.Method == http.MethodHead || !bodyAllowed(a.status)

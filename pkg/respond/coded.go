@@ -30,7 +30,7 @@ func BeginCoded(w http.ResponseWriter, r *http.Request, s Source, extra http.Hea
 }
 
 // gzipWriters are pooled because each allocates several hundred kilobytes.
-var gzipWriters = sync.Pool{New: func() any { w, _ := gzip.NewWriterLevel(nil, 5); return w }}
+var gzipWriters = sync.Pool{New: func() any { w, _ := gzip.NewWriterLevel(nil, gzip.BestSpeed); return w }}
 
 // newCoder returns a writer that encodes to w. The coding may be "".
 func newCoder(coding string, w io.Writer) io.WriteCloser {

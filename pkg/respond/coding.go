@@ -41,7 +41,7 @@ func codable(h http.Header) bool {
 // zstd wins a tie because it is faster. Invalid members are skipped. "*" stands only for gzip, which every client can
 // decode.
 func chooseCoding(request http.Header, stored string) string {
-	if rfc9111.NoTransform(request) {
+	if len(request["Accept-Encoding"]) == 0 || rfc9111.NoTransform(request) {
 		return ""
 	}
 

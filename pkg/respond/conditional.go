@@ -13,7 +13,6 @@ import (
 // continue. ifRange handles If-Range.
 func (a *response) precondition() int {
 	in := a.r.Header
-	modified, known := rfc9111.ParseDate(a.h.Get("Last-Modified"))
 
 	if lines := in["If-Match"]; present(lines) {
 		list := parseTags(lines)
@@ -22,8 +21,10 @@ func (a *response) precondition() int {
 		if !list.any && !slices.ContainsFunc(list.tags, match) {
 			return http.StatusPreconditionFailed
 		}
-	} else if t, ok := parseSingleDate(in["If-Unmodified-Since"]); ok && known && modified.After(t) {
-		return http.StatusPreconditionFailed
+	} else if t, ok := parseSingleDate(in["If-Unmodified-Since"]); ok {
+		if modified, known := a.date("Last-Modified"); known && modified.After(t) {
+			return http.StatusPreconditionFailed
+		}
 	}
 
 	if lines := in["If-None-Match"]; present(lines) {
@@ -33,14 +34,24 @@ func (a *response) precondition() int {
 		}
 		return 0
 	}
-	if !known { // a cache falls back on Date (RFC 9111 §4.3.2)
-		modified, known = rfc9111.ParseDate(a.h.Get("Date"))
+
+	t, ok := parseSingleDate(in["If-Modified-Since"])
+	if !ok {
+		return 0
 	}
-	if t, ok := parseSingleDate(in["If-Modified-Since"]); ok && known && !modified.After(t) {
+
+	modified, known := a.date("Last-Modified")
+	if !known { // a cache falls back on Date (RFC 9111 §4.3.2)
+		modified, known = a.date("Date")
+	}
+	if known && !modified.After(t) {
 		return http.StatusNotModified
 	}
 	return 0
 }
+
+// date parses a header of the response.
+func (a *response) date(name string) (time.Time, bool) { return rfc9111.ParseDate(first(a.h, name)) }
 
 // notModified writes a 304 with the headers of §15.4.5. It sends the entity tag of the coding that the client has
 // cached.
@@ -61,11 +72,11 @@ func (a *response) notModified() (int, int64, error) {
 	for _, name := range []string{"Accept-Ranges", "Content-Disposition", "Content-Encoding", "Content-Language",
 		"Content-Length",
 		"Content-Range", "Content-Type"} {
-		a.h.Del(name)
+		delete(a.h, name)
 	}
 	a.dropDigests()
 	if a.tag.opaque != "" {
-		a.h.Del("Last-Modified")
+		delete(a.h, "Last-Modified")
 	}
 	a.w.WriteHeader(http.StatusNotModified)
 	return http.StatusNotModified, 0, nil

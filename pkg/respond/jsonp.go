@@ -12,7 +12,7 @@ import (
 // wrap turns a JSON body into a call of callback. It leaves other bodies unchanged, because they are unsafe to run as a
 // script.
 func (a *response) wrap(callback string) error {
-	if a.status != http.StatusOK || a.h.Get("Content-Encoding") != "" || !jsonType(a.h.Get("Content-Type")) {
+	if a.status != http.StatusOK || first(a.h, "Content-Encoding") != "" || !jsonType(first(a.h, "Content-Type")) {
 		return nil
 	}
 	body, err := a.body.Identity()
@@ -27,8 +27,8 @@ func (a *response) wrap(callback string) error {
 	b = append(append(b, callback...), '(')
 	b = append(append(b, body...), ");"...)
 	a.body = store.NewBody(b)
-	a.h.Set("Content-Type", "text/javascript; charset=UTF-8")
-	a.h.Set("X-Content-Type-Options", "nosniff")
+	a.set("Content-Type", "text/javascript; charset=UTF-8")
+	a.set("X-Content-Type-Options", "nosniff")
 	a.dropDigests()
 	if a.tag.opaque != "" {
 		a.tag.opaque += "-jsonp-" + callback

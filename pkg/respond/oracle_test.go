@@ -171,18 +171,27 @@ func FuzzTags(f *testing.F) {
 	})
 }
 
+// BenchmarkWrite sends stored bodies with the headers of an edge.
 func BenchmarkWrite(b *testing.B) {
-	for _, ae := range []string{"identity", "zstd", "gzip"} {
-		b.Run(ae, func(b *testing.B) {
-			r, s := request("GET", "Accept-Encoding: "+ae), stored(bytes.Repeat(large, 60))
-			b.SetBytes(int64(s.Body.Len()))
-			b.ReportAllocs()
-			for b.Loop() {
-				if _, _, err := Write(discard{http.Header{}}, r, s, nil, Options{}); err != nil {
-					b.Fatal(err)
+	extra := http.Header{"Age": {"5"}, "Via": {"1.1 europe-1"}, "Cache-Status": {"europe-1; hit; ttl=55"},
+		"Mirror-Region": {"europe"}, "Access-Control-Allow-Origin": {"*"}, "Server-Timing": {"route;dur=0.00"}}
+
+	for name, content := range map[string][]byte{"small": large[:400], "large": bytes.Repeat(large, 5)} {
+		s := stored(content, "Vary: Accept, Content-Type", "Cache-Control: public, max-age=3600, stale-if-error=86400")
+		s.Body = s.Body.Packed(s.Header)
+
+		for _, accepted := range []string{"identity", "gzip, deflate"} {
+			b.Run(name+"/"+accepted, func(b *testing.B) {
+				r, w := request("GET", "Accept-Encoding: "+accepted), discard{http.Header{}}
+				b.ReportAllocs()
+				for b.Loop() {
+					clear(w.h)
+					if _, _, err := Write(w, r, s, extra, Options{}); err != nil {
+						b.Fatal(err)
+					}
 				}
-			}
-		})
+			})
+		}
 	}
 }
 

@@ -55,8 +55,8 @@ func (a *response) ifRange() bool {
 		return strings.TrimSpace(rest) == "" && a.tag.opaque != "" && !t.weak && t == a.tag
 	}
 	t, ok := rfc9111.ParseDate(lines[0])
-	modified, known := rfc9111.ParseDate(a.h.Get("Last-Modified"))
-	generated, dated := rfc9111.ParseDate(a.h.Get("Date"))
+	modified, known := a.date("Last-Modified")
+	generated, dated := a.date("Date")
 	// Last-Modified is a weak validator if it is within a second of Date (§8.8.2.2).
 	return ok && known && dated && t.Equal(modified) && generated.Sub(modified) >= time.Second
 }

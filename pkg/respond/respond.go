@@ -36,7 +36,7 @@ func Write(w http.ResponseWriter, r *http.Request, s Source, extra http.Header, 
 			o.Callback, apispec.MaxCallback)
 	}
 	a.setHeader(s.Header, extra, o)
-	a.tag, _, _ = scanTag(a.h.Get("Etag"))
+	a.tag, _, _ = scanTag(first(a.h, "Etag"))
 	if o.Callback != "" {
 		if err := a.wrap(o.Callback); err != nil {
 			return 0, 0, fmt.Errorf("respond: %w", err)
@@ -58,7 +58,7 @@ func Write(w http.ResponseWriter, r *http.Request, s Source, extra http.Header, 
 			case rangePartial:
 				return a.partial(spans)
 			case rangeUnsatisfiable:
-				a.h.Set("Content-Range", "bytes */"+strconv.Itoa(a.body.Len()))
+				a.set("Content-Range", "bytes */"+strconv.Itoa(a.body.Len()))
 				return a.fail(http.StatusRequestedRangeNotSatisfiable, "the requested range is outside the content")
 			}
 		}
@@ -78,8 +78,19 @@ type response struct {
 	h      http.Header // w.Header()
 	status int
 	body   store.Body
-	tag    tag    // entity tag of the identity coding, if any
-	coding string // coding for a full response; "": identity
+	tag    tag      // entity tag of the identity coding, if any
+	coding string   // coding for a full response; "": identity
+	values []string // backs the values of the headers that set adds
+}
+
+// set is like h.Set for a name in canonical form. A response's calls share one allocation.
+func (a *response) set(name, value string) {
+	if len(a.values) == 0 {
+		a.values = make([]string, 4)
+	}
+
+	a.values[0] = value
+	a.h[name], a.values = a.values[:1:1], a.values[1:]
 }
 
 // setHeader merges source and extra into the response header. It clips the value slices so that a later Add cannot
@@ -104,38 +115,39 @@ func (a *response) setHeader(source, extra http.Header, o Options) {
 		a.vary(line)
 	}
 	if _, ok := a.h["Date"]; !ok && !o.Now.IsZero() {
-		a.h.Set("Date", o.Now.UTC().Format(http.TimeFormat))
+		a.set("Date", o.Now.UTC().Format(http.TimeFormat))
 	}
 	if _, ok := a.h["Content-Type"]; !ok {
 		a.h["Content-Type"] = nil // disable content sniffing
 	}
 }
 
-// vary merges the names in line into the Vary header.
+// vary merges the names in line into the Vary header, which becomes one line.
 func (a *response) vary(line string) {
-	have := a.h["Vary"]
+	have := strings.Join(a.h["Vary"], ", ")
 	for name := range strings.SplitSeq(line, ",") {
 		name = strings.TrimSpace(name)
-		if name != "" && !listed(have, name) {
-			have = append(slices.Clip(have), name)
+
+		switch {
+		case name == "", listed(have, name):
+		case have == "":
+			have = name
+		default:
+			have += ", " + name
 		}
 	}
-	if len(have) > 1 {
-		have = []string{strings.Join(have, ", ")}
-	}
-	if len(have) > 0 {
-		a.h["Vary"] = have
+
+	if have != "" {
+		a.set("Vary", have)
 	}
 }
 
-// listed reports whether lines contain name or "*".
-func listed(lines []string, name string) bool {
-	for _, line := range lines {
-		for have := range strings.SplitSeq(line, ",") {
-			have = strings.TrimSpace(have)
-			if have == "*" || strings.EqualFold(have, name) {
-				return true
-			}
+// listed reports whether line contains name or "*".
+func listed(line, name string) bool {
+	for have := range strings.SplitSeq(line, ",") {
+		have = strings.TrimSpace(have)
+		if have == "*" || strings.EqualFold(have, name) {
+			return true
 		}
 	}
 	return false
@@ -144,7 +156,7 @@ func listed(lines []string, name string) bool {
 // writeFull writes the complete response in the negotiated coding.
 func (a *response) writeFull() (int, int64, error) {
 	if !bodyAllowed(a.status) {
-		a.h.Del("Content-Length")
+		delete(a.h, "Content-Length")
 		a.w.WriteHeader(a.status)
 		return a.status, 0, nil
 	}
@@ -187,7 +199,7 @@ func (a *response) coded() (body []byte, ok bool) {
 }
 
 func (a *response) sendCoded(body []byte) (int, int64, error) {
-	a.h.Set("Content-Encoding", a.coding)
+	a.set("Content-Encoding", a.coding)
 	a.setTag(a.tag.of(a.coding))
 	a.dropDigests()
 	return a.send(a.status, body)
@@ -221,7 +233,7 @@ func (a *response) send(status int, body []byte) (int, int64, error) {
 }
 
 func (a *response) head(status, length int) (int, int64, error) {
-	a.h.Set("Content-Length", strconv.Itoa(length))
+	a.set("Content-Length", strconv.Itoa(length))
 	a.w.WriteHeader(status)
 	return status, 0, nil
 }
@@ -231,11 +243,11 @@ func (a *response) fail(status int, message string) (int, int64, error) {
 	for _, name := range []string{"Age", "Cdn-Cache-Control", "Content-Disposition", "Content-Encoding",
 		"Content-Language",
 		"Content-Location", "Expires"} {
-		a.h.Del(name)
+		delete(a.h, name)
 	}
 	a.dropDigests()
-	a.h.Set("Cache-Control", "no-store")
-	a.h.Set("Content-Type", "application/json")
+	a.set("Cache-Control", "no-store")
+	a.set("Content-Type", "application/json")
 	return a.send(status, []byte(`{"error":"`+message+`"}`))
 }
 
@@ -243,16 +255,16 @@ func (a *response) fail(status int, message string) (int, int64, error) {
 // different bodies.
 func (a *response) setTag(t tag) {
 	if t.opaque == "" {
-		a.h.Del("Etag")
+		delete(a.h, "Etag")
 		return
 	}
-	a.h.Set("Etag", t.String())
+	a.set("Etag", t.String())
 }
 
 // dropDigests removes the digest headers, which are wrong once the body is transformed.
 func (a *response) dropDigests() {
 	for _, name := range []string{"Content-Digest", "Content-Md5", "Digest", "Repr-Digest"} {
-		a.h.Del(name)
+		delete(a.h, name)
 	}
 }
 

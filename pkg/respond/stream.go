@@ -14,12 +14,12 @@ const longBody = 256 << 10
 // stream writes a long body, in the negotiated coding if coded is true.
 func (a *response) stream(coded bool) (status int, written int64, err error) {
 	if coded { // the length is not known in advance
-		a.h.Set("Content-Encoding", a.coding)
+		a.set("Content-Encoding", a.coding)
 		a.setTag(a.tag.of(a.coding))
 		a.dropDigests()
-		a.h.Del("Content-Length")
+		delete(a.h, "Content-Length")
 	} else {
-		a.h.Set("Content-Length", strconv.Itoa(a.body.Len()))
+		a.set("Content-Length", strconv.Itoa(a.body.Len()))
 	}
 	a.w.WriteHeader(a.status)
 	if a.r.Method == http.MethodHead {
