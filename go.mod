@@ -6,7 +6,6 @@ tool honnef.co/go/tools/cmd/staticcheck
 
 require (
 	aead.dev/minisign v0.3.0
-	github.com/andybalholm/brotli v1.2.8
 	github.com/aymanbagabas/go-udiff v0.4.1
 	github.com/biogo/hts v1.4.5
 	github.com/bradfitz/gomemcache v0.0.0-20260422231931-4d751bb6e37c

@@ -85,7 +85,8 @@ purge: internal/signature writefile
 rfc9111: github.com/dunglas/httpsfv
 cachekey: apispec github.com/go-json-experiment/json
 internal/elements: apispec respond store github.com/go-json-experiment/json
-store/...: rendezvous writefile github.com/bradfitz/gomemcache github.com/maypok86/otter/v2 github.com/sony/gobreaker/v2
+store/...: rendezvous writefile internal/rawio github.com/bradfitz/gomemcache github.com/maypok86/otter/v2
+	github.com/sony/gobreaker/v2
 	github.com/klauspost/compress golang.org/x/sys
 respond: rfc9111 store apispec github.com/klauspost/compress
 fetch: internal/rawio tracing vouch internal/signature
@@ -183,7 +184,7 @@ genomedb/tabix/tabixtest: genomedb/tabix
 ensembl/goldentest: apispec ensembl genomedb/... origin
 demo/...: apispec region status internal/shellquote github.com/maxmind/mmdbwriter
 bench: genomedb/mariadbtest genomedb/load/loadbench bench/selfsigned github.com/klauspost/compress
-	golang.org/x/sys github.com/andybalholm/brotli github.com/maxmind/mmdbwriter github.com/quic-go/quic-go
+	golang.org/x/sys github.com/maxmind/mmdbwriter github.com/quic-go/quic-go
 bench/selfsigned:
 bench/genome: bench/internal/generated github.com/biogo/hts/bgzf
 bench/internal/dumps: genomedb/load/dump
@@ -206,7 +207,7 @@ mirrortest/mysql8: vitess.io/vitess
 
 // sharedLibraries may appear in several rows. Every other library belongs to one row.
 var sharedLibraries = []string{"github.com/go-chi/chi/v5", "go.yaml.in/yaml/v4", "github.com/klauspost/compress",
-	"github.com/andybalholm/brotli", "golang.org/x/time",
+	"golang.org/x/time",
 	"github.com/maxmind/mmdbwriter", "github.com/quic-go/quic-go", // the benchmark's database and HTTP/3 client
 	"golang.org/x/net/http2", "golang.org/x/net/http/httpguts",
 	"golang.org/x/sys", "github.com/miekg/dns",

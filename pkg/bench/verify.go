@@ -14,7 +14,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/andybalholm/brotli"
 	"github.com/klauspost/compress/zstd"
 	"github.com/quic-go/quic-go/http3"
 )
@@ -91,8 +90,6 @@ func decodedBody(resp *http.Response) ([]byte, error) {
 			return nil, err
 		}
 		return io.ReadAll(r)
-	case "br":
-		return io.ReadAll(brotli.NewReader(resp.Body))
 	case "zstd":
 		r, err := zstd.NewReader(resp.Body)
 		if err != nil {

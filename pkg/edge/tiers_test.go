@@ -76,7 +76,8 @@ func TestFreshEdgeBesideWarmMemcached(t *testing.T) {
 	if w := fresh.request("GET", "/thing/x?expand=1", "", "If-None-Match", `"v1"`); w.Code != http.StatusNotModified {
 		t.Errorf("validation: %d", w.Code)
 	}
-	if n, hits := fresh.origin.total(), shared.Stats().Hits; n != 0 || hits != 2 {
+	fresh.request("GET", "/thing/x?expand=1", "") // the second hit has filled the memory tier
+	if n, hits := fresh.origin.total(), shared.Stats().Hits; n != 0 || hits != 3 {
 		t.Errorf("the origin got %d requests, memcached had %d: the memory tier is not filled", n, hits)
 	}
 

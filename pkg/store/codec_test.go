@@ -47,7 +47,7 @@ func TestCodecRoundTrip(t *testing.T) {
 // Every record that lost or changed a byte is refused.
 func TestCodecDamage(t *testing.T) {
 	b := encode(&Response{Key: "k", Status: 200, Header: http.Header{"A": {"b"}},
-		Body: NewBody(bytes.Repeat([]byte("x"), 1000)), Tags: []string{"t"}}, time.Unix(1, 0))
+		Body: NewBody(bytes.Repeat([]byte("x"), 2000)), Tags: []string{"t"}}, time.Unix(1, 0))
 	for i := range b {
 		if _, _, err := decode(b[:i]); err == nil {
 			t.Errorf("cut at %d: accepted", i)
@@ -80,6 +80,43 @@ func TestRecordFormatIsStable(t *testing.T) {
 	}
 }
 
+// Only a record with gzip has version 3. Older nodes must be able to read short bodies, blobs and marshalled records.
+func TestRecordVersions(t *testing.T) {
+	long := bytes.Repeat([]byte("gene "), CompressFrom/5)
+	response := func(content []byte) *Response { return &Response{Key: "k", Body: NewBody(content)} }
+
+	for name, c := range map[string]struct {
+		record, content []byte
+		version         byte
+		coding          string
+	}{
+		"long":       {encode(response(long), time.Time{}), long, 3, "gzip"},
+		"short":      {encode(response(long[1:]), time.Time{}), long[1:], 2, ""},
+		"blob":       {encode(blobRecord("b", long), time.Time{}), long, 2, "zstd"},
+		"marshalled": {Marshal(&Response{Body: NewBody(long).Packed(nil)}), long, 2, "zstd"},
+	} {
+		r, _, err := decode(c.record)
+		if err != nil || c.record[3] != c.version || r.Body.Coding() != c.coding || !r.Body.Equal(NewBody(c.content)) {
+			t.Errorf("%s: version %d, %+v, %v", name, c.record[3], r, err)
+		}
+	}
+}
+
+// Memory recodes an older node's zstd. A record that is written again for the lower tiers keeps it.
+func TestZstdRecord(t *testing.T) {
+	content := NewBody(bytes.Repeat([]byte("gene "), 1000))
+	older, _ := Unmarshal(Marshal(&Response{Key: "k", Body: content}))
+	if version := encode(older, time.Time{})[3]; version != 2 {
+		t.Errorf("it is written again as version %d", version)
+	}
+
+	m := NewMemory(MemoryConfig{})
+	m.Put(t.Context(), older, time.Hour)
+	if r, _, ok := m.Get(t.Context(), "k"); !ok || r.Body.Coding() != "gzip" || !r.Body.Equal(content) {
+		t.Errorf("memory has %+v", r)
+	}
+}
+
 func TestExpiration(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0)
 	for _, tc := range []struct {
@@ -102,7 +139,8 @@ func TestExpiration(t *testing.T) {
 // length and must survive a round trip.
 func FuzzDecode(f *testing.F) {
 	f.Add(encode(&Response{Key: "k", Status: 200, Header: http.Header{"A": {"b", "c"}},
-		Body: NewBody(bytes.Repeat([]byte("xyz"), 200)), Tags: []string{"t"}}, time.Unix(9, 9)))
+		Body: NewBody(bytes.Repeat([]byte("xyz"), 500)), Tags: []string{"t"}}, time.Unix(9, 9)))
+	f.Add(Marshal(&Response{Key: "k", Body: NewBody(bytes.Repeat([]byte("xyz"), 500))}))
 	f.Add(encode(&Response{Key: "k", Status: 200, Header: http.Header{"Etag": {"b"}, "Vary": {"Accept", "X"}},
 		Body: NewBody([]byte("plain"))}, time.Unix(9, 9)))
 	f.Add(encode(&Response{Key: "v", Vary: []string{"Accept"}}, time.Time{}))
@@ -178,5 +216,13 @@ func TestBodyWriteTo(t *testing.T) {
 	damaged.size++
 	if _, err := damaged.WriteTo(io.Discard); err == nil {
 		t.Error("a frame with the wrong length was accepted")
+	}
+
+	damaged = packed
+	damaged.frame = bytes.Clone(packed.frame)
+	damaged.frame[len(damaged.frame)-5]++
+	_, streamErr := damaged.WriteTo(io.Discard)
+	if _, err := damaged.Identity(); err == nil || streamErr == nil {
+		t.Error("a frame with the wrong checksum was accepted")
 	}
 }

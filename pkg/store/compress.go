@@ -12,7 +12,8 @@ import (
 )
 
 const (
-	gzipLevel = 5
+	// gzipLevel is two to three times as fast as the middle levels on long bodies, for about a tenth more bytes.
+	gzipLevel = gzip.BestSpeed
 	// longBody is the length from which a body waits for its turn to be compressed.
 	longBody = 256 << 10
 	// zstdWindow bounds the memory of an encoder, and of each reader of its frames.

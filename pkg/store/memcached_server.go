@@ -16,6 +16,8 @@ import (
 
 	"github.com/bradfitz/gomemcache/memcache"
 	"github.com/sony/gobreaker/v2"
+
+	"mirrornet/pkg/internal/rawio"
 )
 
 const (
@@ -56,7 +58,7 @@ func newServer(name string, timeout time.Duration, concurrency int, log *slog.Lo
 		if err != nil {
 			return nil, err
 		}
-		return &exchangeConn{Conn: c, timeout: timeout, replied: true}, nil
+		return &exchangeConn{Conn: c, io: rawio.New(c), timeout: timeout, replied: true}, nil
 	}
 	s := &server{
 		name:   name,
@@ -184,6 +186,7 @@ func refused(err error) error {
 // The client library would restart the deadline for each item.
 type exchangeConn struct {
 	net.Conn
+	io      io.ReadWriter // reads and writes Conn
 	timeout time.Duration
 	replied bool // the next Write starts a round trip
 }
@@ -198,12 +201,12 @@ func (c *exchangeConn) Write(b []byte) (int, error) {
 			return 0, err
 		}
 	}
-	return c.Conn.Write(b)
+	return c.io.Write(b)
 }
 
 func (c *exchangeConn) Read(b []byte) (int, error) {
 	c.replied = true
-	return c.Conn.Read(b)
+	return c.io.Read(b)
 }
 
 // isTimeout reports whether err is an I/O or dial timeout.

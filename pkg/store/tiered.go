@@ -2,6 +2,8 @@ package store
 
 import (
 	"context"
+	"hash/maphash"
+	"sync/atomic"
 	"time"
 )
 
@@ -9,7 +11,8 @@ import (
 const fillKeep = time.Hour
 
 // NewTiered combines two stores. Get tries upper, then lower. It copies a hit in lower to upper for the record's
-// remaining lifetime. Put and Delete go to both. Either store may be nil. If both are, every Get misses.
+// remaining lifetime. A [Memory] gets a record of memcached or the disk on its second hit there, because most records of
+// a long tail get no second hit. Put and Delete go to both. Either store may be nil. If both are, every Get misses.
 func NewTiered(upper, lower Store) Store {
 	upper, lower = untypedNil(upper), untypedNil(lower)
 	switch {
@@ -20,7 +23,12 @@ func NewTiered(upper, lower Store) Store {
 	case lower == nil:
 		return upper
 	}
-	return &tiered{upper, lower, DiskOf(lower)}
+
+	t := &tiered{upper: upper, lower: lower, disk: DiskOf(lower)}
+	if _, ok := upper.(*Memory); ok {
+		t.recent = new(recentKeys)
+	}
+	return t
 }
 
 // DiskOf returns the disk tier at the bottom of s, or nil.
@@ -55,7 +63,20 @@ func untypedNil(s Store) Store {
 
 type tiered struct {
 	upper, lower Store
-	disk         *Disk // learns of the hits in upper; may be nil
+	disk         *Disk       // learns of the hits in upper; may be nil
+	recent       *recentKeys // of the hits in lower; nil if each is copied to upper
+}
+
+// recentKeys remembers hashes of keys. A new one replaces the one in its slot.
+type recentKeys [1 << 16]atomic.Uint32
+
+var recentSeed = maphash.MakeSeed()
+
+// again remembers key, and reports whether it was known.
+func (r *recentKeys) again(key string) bool {
+	hash := maphash.String(recentSeed, key)
+	mark := uint32(hash) | 1
+	return r[hash>>48].Swap(mark) == mark
 }
 
 func (t *tiered) Get(ctx context.Context, key string) (*Response, Tier, bool) {
@@ -71,10 +92,14 @@ func (t *tiered) get(ctx context.Context, key string) (*Response, time.Duration,
 		return r, left, from, true
 	}
 	r, left, from, ok := getWithTTL(ctx, t.lower, key)
-	if ok && r.Body.source == nil {
+	if !ok || r.Body.source != nil {
+		return r, left, from, ok
+	}
+
+	if t.recent == nil || from == TierMemory || t.recent.again(key) {
 		t.upper.Put(ctx, r, left)
 	}
-	return r, left, from, ok
+	return r, left, from, true
 }
 
 func getWithTTL(ctx context.Context, s Store, key string) (*Response, time.Duration, Tier, bool) {

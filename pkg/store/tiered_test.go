@@ -23,6 +23,18 @@ func TestTieredFills(t *testing.T) {
 	storetest.Absent(t, upper, "k")
 }
 
+func TestSecondHitFillsMemory(t *testing.T) {
+	disk := diskOn(t, store.DiskConfig{})
+	s := store.NewTiered(store.NewMemory(store.MemoryConfig{}), disk)
+	disk.Put(t.Context(), storetest.Sample("k", 10), time.Hour)
+
+	for i, want := range []store.Tier{store.TierDisk, store.TierDisk, store.TierMemory} {
+		if _, got, _ := s.Get(t.Context(), "k"); got != want {
+			t.Errorf("hit %d is from %q, want %s", i+1, got, want)
+		}
+	}
+}
+
 func TestTieredWithoutTiers(t *testing.T) {
 	var none *store.Memcached
 	var noMemory *store.Memory

@@ -1,4 +1,4 @@
-// Package rawio reads and writes short messages on a TCP connection without notifying Go's scheduler.
+// Package rawio reads and writes short messages on a TCP or Unix stream without notifying Go's scheduler.
 //
 // The first ordinary system call after an idle moment wakes the runtime's monitor thread. A proxy is idle twice per
 // request, so these wake-ups are a large part of its CPU time. A non-blocking socket does not need the monitor.
@@ -20,7 +20,7 @@ import (
 const maxShort = 4 << 10
 
 // New returns the Read and Write methods to use for c. Their results, errors and deadlines are those of c. If c is not
-// a [*net.TCPConn] on Linux, New returns c.
+// a [*net.TCPConn] or [*net.UnixConn] on Linux, New returns c.
 func New(c net.Conn) io.ReadWriter { return wrap(c, maxShort) }
 
 // NewBelowTLS is like [New] but ignores the length of buffers. crypto/tls reads even a short record into a long buffer,

@@ -13,7 +13,7 @@ import (
 )
 
 type socket struct {
-	conn    *net.TCPConn
+	conn    net.Conn
 	raw     syscall.RawConn
 	limit   int // longest buffer for a raw system call
 	in, out transfer
@@ -30,15 +30,17 @@ type transfer struct {
 }
 
 func wrap(c net.Conn, limit int) io.ReadWriter {
-	tcp, ok := c.(*net.TCPConn)
-	if !ok {
+	switch c.(type) {
+	case *net.TCPConn, *net.UnixConn:
+	default: // a wrapper may have its own Read and Write
 		return c
 	}
-	raw, err := tcp.SyscallConn()
+
+	raw, err := c.(syscall.Conn).SyscallConn()
 	if err != nil {
 		return c
 	}
-	s := &socket{conn: tcp, raw: raw, limit: limit}
+	s := &socket{conn: c, raw: raw, limit: limit}
 	s.in.step, s.out.step = s.in.receive, s.out.send
 	return s
 }
@@ -71,8 +73,8 @@ func (s *socket) run(op string, t *transfer, poll func(func(uintptr) bool) error
 	if failed, ok := errors.AsType[*net.OpError](err); ok {
 		failed.Op = op
 	} else if err == nil && t.errno != 0 {
-		err = &net.OpError{Op: op, Net: "tcp", Source: s.conn.LocalAddr(), Addr: s.conn.RemoteAddr(),
-			Err: os.NewSyscallError(op, t.errno)}
+		err = &net.OpError{Op: op, Net: s.conn.LocalAddr().Network(), Source: s.conn.LocalAddr(),
+			Addr: s.conn.RemoteAddr(), Err: os.NewSyscallError(op, t.errno)}
 	}
 	return t.n, err
 }
