@@ -75,8 +75,7 @@ func (c *conn) stateChanged(s http.ConnState) {
 		c.between, c.idle, c.armed = true, true, false
 	case http.StateActive:
 		c.between = false // a body read can use a buffer of the same size
-	case http.StateHijacked, http.StateClosed:
-		c.between = false
+	case http.StateHijacked, http.StateClosed: // net/http's background read may still run, so no field may change
 		c.l.forget(c)
 	}
 }
