@@ -26,6 +26,10 @@ func worthwhile(compressed, plain int) bool { return compressed <= plain-plain/1
 // longTurns leaves one CPU for requests. It also bounds the memory of compressors, which short bodies hold only briefly.
 var longTurns = make(chan struct{}, max(1, runtime.GOMAXPROCS(0)-1))
 
+// shortTurns limits the compressors in use for other bodies than long ones. In a burst of misses, each preempted
+// goroutine would otherwise hold one.
+var shortTurns = make(chan struct{}, 2*runtime.GOMAXPROCS(0))
+
 // compressor is pooled, because a gzip writer holds several hundred kilobytes of tables.
 type compressor struct {
 	writer *gzip.Writer
@@ -42,6 +46,9 @@ func compressGzip(content []byte) (member []byte) {
 	if len(content) >= longBody {
 		longTurns <- struct{}{}
 		defer func() { <-longTurns }()
+	} else {
+		shortTurns <- struct{}{}
+		defer func() { <-shortTurns }()
 	}
 
 	c := compressors.Get().(*compressor)
