@@ -90,7 +90,7 @@ store/...: rendezvous writefile internal/rawio github.com/bradfitz/gomemcache gi
 	github.com/klauspost/compress golang.org/x/sys
 respond: rfc9111 store apispec github.com/klauspost/compress
 fetch: internal/rawio tracing vouch internal/signature
-lane: internal/rawio internal/spill lane/internal/http1 rfc9111
+lane: internal/budget internal/rawio internal/spill internal/turns lane/internal/http1 rfc9111
 lane/internal/http1: golang.org/x/net/http/httpguts
 lane/h2: lane golang.org/x/net/http2 golang.org/x/net/http/httpguts
 internal/fanout: internal/budget

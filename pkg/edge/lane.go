@@ -92,6 +92,7 @@ func (e *Edge) Lane() lane.Config {
 	return lane.Config{Table: e.aliases.table, Generation: &e.aliases.generation, Class: e.aliases.class,
 		Hit: e.aliases.countHit, Log: e.aliases.logHit, Closing: e.Closing, Now: e.aliases.clock,
 		Suspended: e.aliases.catchingUp, Disabled: e.aliases.table == nil, Spill: &e.responder.slow.disk,
+		Budget: &e.bodies,
 		Trusts: e.clients.trustsPeer, ForwardedFor: e.clients.forwardedForBytes}
 }
 

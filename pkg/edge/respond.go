@@ -70,15 +70,15 @@ func (rs *responder) write(w http.ResponseWriter, r *http.Request, x *exchange, 
 		return
 	}
 
-	patience, converted := rs.slow.convert(r, f.Entry.Body, p.callback != "")
-	defer converted()
-
 	uncounted := func() {}
 	if !f.Hit { // the store does not count this memory
 		rs.bodies.Add(length)
 		uncounted = sync.OnceFunc(func() { rs.bodies.Release(length) })
 		defer uncounted()
 	}
+
+	patience, converted := rs.slow.convert(r, f.Entry.Body, p.callback != "")
+	defer converted()
 
 	sender := rs.slow.writer(w, x, patience)
 	sender.Blocked = func() bool { // the disk is full, and others must not wait for this client

@@ -43,6 +43,8 @@ type conn struct {
 	armed   bool // net/http has set the idle deadline since StateIdle
 	full    int  // size of net/http's read buffer; 0: unknown, -1: too small
 
+	arriving arrivingHead
+
 	misses int // consecutive reads in which the lane served nothing
 	skip   int // number of requests that will bypass the lane
 
@@ -68,6 +70,8 @@ type conn struct {
 
 // stateChanged is called from net/http's ConnState hook.
 func (c *conn) stateChanged(s http.ConnState) {
+	c.arriving.reset(s == http.StateNew || s == http.StateIdle)
+
 	switch s {
 	case http.StateNew:
 		c.between = true
@@ -93,7 +97,7 @@ func (c *conn) SetReadDeadline(t time.Time) error {
 // between requests, that buffer is empty and the next byte starts a request.
 func (c *conn) Read(p []byte) (n int, err error) {
 	if !c.between || c.idle && !c.armed {
-		return c.read(p)
+		return c.readMore(p)
 	}
 	c.between = false
 	if c.full == 0 { // the connection's first Read

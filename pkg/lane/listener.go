@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/rawio"
 	"mirrornet/pkg/internal/spill"
 )
@@ -49,6 +50,8 @@ type Config struct {
 	Suspended func(now time.Time) bool
 	// Spill, if not nil, takes the rest of a long response from a slow client's connection. [mirrornet/pkg/edge] sets it.
 	Spill *spill.Disk
+	// Budget, if not nil, limits the memory of long request heads while they arrive. Edges and origins set it.
+	Budget *budget.Budget
 	// Now is called once for all requests of one read. The default is time.Now. Connection deadlines always use
 	// time.Now.
 	Now func() time.Time

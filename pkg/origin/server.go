@@ -81,7 +81,8 @@ func Listen(cfg ServeConfig) (*Server, error) {
 		s.public = s.connections.Pausable(s.public)
 	}
 
-	s.lane, err = lane.Wrap(s.public, s.publicServer, lane.Config{CallHandler: true, Disabled: cfg.NoFastPath})
+	s.lane, err = lane.Wrap(s.public, s.publicServer, lane.Config{CallHandler: true, Disabled: cfg.NoFastPath,
+		Budget: &cfg.Handler.cfg.Budget.memory})
 	if err != nil {
 		s.public.Close()
 		if s.admin != nil {

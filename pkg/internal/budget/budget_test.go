@@ -51,6 +51,18 @@ func TestClientsLeaveRoomForOthers(t *testing.T) {
 	}
 }
 
+func TestNewClientPassesACrowd(t *testing.T) {
+	b := &Budget{Limit: 16 * mib}
+	for n := range 10 {
+		takeAll(b, client(n), Miss, RequestBytes)
+	}
+	b.Add(b.Limit - b.Used())
+
+	if got := takeAll(b, client(10), Miss, RequestBytes); got != RequestBytes {
+		t.Errorf("a new client gets %d bytes of a full budget, want one request", got)
+	}
+}
+
 func TestOneClaimBeyondTheLimitPasses(t *testing.T) {
 	b := &Budget{Limit: 8 * mib}
 

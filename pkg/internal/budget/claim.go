@@ -11,7 +11,8 @@ import (
 type Kind int
 
 const (
-	Upload   Kind = iota // a long header, and the buffers in which a body arrives
+	Head     Kind = iota // a long request head while it arrives
+	Upload               // a long header, and the buffers in which a body arrives
 	Decoder              // the window of a compressed request body
 	Content              // a whole request body, with its parsed forms
 	Miss                 // a request that waits for another server
@@ -145,6 +146,9 @@ func (b *Budget) fits(c *Claim) bool {
 	}
 
 	left := room - c.bytes
+	if a.held == 0 && c.bytes <= 2*RequestBytes { // an ordinary request of a new client passes a crowd
+		return left+limit/4 >= 0
+	}
 	if a.held == 0 {
 		return left >= 0
 	}
