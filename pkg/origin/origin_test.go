@@ -352,7 +352,7 @@ func TestCodings(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	id := strings.Repeat("a", 400)
+	id := strings.Repeat("a", 1400)
 	request := func(fields ...string) *httptest.ResponseRecorder {
 		r := httptest.NewRequest(http.MethodGet, "/thing/"+id, nil)
 		r.Header.Set("Accept", "application/json")

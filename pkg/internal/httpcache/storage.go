@@ -134,7 +134,7 @@ func (db *storage) isCurrent(p *Request) bool { return p.version == db.invalidat
 
 func (db *storage) put(ctx context.Context, p *Request, f *Response, resp *store.Response) {
 	cfg := db.Settings()
-	lifetime, _ := rfc9111.FreshnessLifetime(ForRules(resp))
+	lifetime := f.Reuse.Age + f.Reuse.TTL
 	keep := lifetime + keepStale
 	if p.Lasting {
 		keep = keepLasting
