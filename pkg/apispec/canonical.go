@@ -1,7 +1,7 @@
 package apispec
 
 import (
-	"maps"
+	"bytes"
 	"slices"
 	"strings"
 )
@@ -23,6 +23,10 @@ func canonicalPath(e *Endpoint, path map[string]string) map[string]string {
 // canonicalQuery normalises a query as [Index.Resolve] describes. It keeps undeclared parameters and the order of
 // repeated ones.
 func canonicalQuery(e *Endpoint, sent Values) Values {
+	if len(sent) == 0 {
+		return Values{}
+	}
+
 	query := make(Values, 0, len(sent))
 	for _, v := range sent {
 		p, declared := e.Param(v.Name)
@@ -110,7 +114,7 @@ func (r Request) Value(name string) string {
 // Target returns the path and query in normal form (RFC 3986 §6.2.2). Equivalent requests have the same target. It does
 // not include the media type.
 func (r Request) Target() string {
-	b := []byte(r.TargetPath())
+	b := r.appendPath(make([]byte, 0, 256))
 	for i, v := range r.Query {
 		b = append(b, "?&"[min(i, 1)])
 		b = escape(b, v.Name)
@@ -121,8 +125,10 @@ func (r Request) Target() string {
 }
 
 // TargetPath is Target without the query.
-func (r Request) TargetPath() string {
-	b := make([]byte, 0, 128)
+func (r Request) TargetPath() string { return string(r.appendPath(make([]byte, 0, 128))) }
+
+// appendPath writes the path into the empty slice b.
+func (r Request) appendPath(b []byte) []byte {
 	for seg := range strings.SplitSeq(strings.TrimPrefix(r.pattern(), "/"), "/") {
 		b = append(b, '/')
 		if name, ok := paramSegment(seg); ok {
@@ -131,37 +137,49 @@ func (r Request) TargetPath() string {
 		}
 		b = escape(b, seg)
 	}
-	return string(guardSuffix(b))
+	return guardSuffix(b)
 }
 
 // pattern returns the first of the endpoint's paths and aliases that has exactly the request's path parameters.
 func (r Request) pattern() string {
-	var want []string
-	for _, p := range append([]string{r.Endpoint.Path}, r.Endpoint.Aliases...) {
-		names := pathNames(p)
-		if len(names) != len(r.Path) {
-			continue
-		}
-		slices.Sort(names)
-		if want == nil {
-			want = slices.Sorted(maps.Keys(r.Path))
-		}
-		if slices.Equal(names, want) {
-			return p
+	if len(r.Endpoint.Aliases) == 0 || r.fills(r.Endpoint.Path) {
+		return r.Endpoint.Path
+	}
+
+	for _, alias := range r.Endpoint.Aliases {
+		if r.fills(alias) {
+			return alias
 		}
 	}
 	return r.Endpoint.Path
 }
 
+// fills reports whether a pattern has exactly the request's path parameters.
+func (r Request) fills(pattern string) bool {
+	n := 0
+	for seg := range strings.SplitSeq(pattern, "/") {
+		name, isParam := paramSegment(seg)
+		if !isParam {
+			continue
+		}
+		if _, sent := r.Path[name]; !sent {
+			return false
+		}
+		n++
+	}
+	return n == len(r.Path)
+}
+
 // guardSuffix escapes the last dot if the path looks as if it had a format suffix, as an ID ending in ".json" does.
 // Otherwise the origin would strip the suffix.
 func guardSuffix(path []byte) []byte {
-	cut, _ := CutExtension(string(path), "", nil)
-	if len(cut) == len(path) {
+	dot := bytes.LastIndexByte(path, '.')
+	if dot < 0 || extensions[string(path[dot+1:])] == "" {
 		return path
 	}
-	suffix := string(path[len(cut)+1:])
-	return append(append(path[:len(cut)], "%2E"...), suffix...)
+
+	suffix := string(path[dot+1:])
+	return append(append(path[:dot], "%2E"...), suffix...)
 }
 
 // escapeTwice escapes a path value. It escapes percent signs, slashes and zero bytes twice, because [DecodePath]
@@ -176,7 +194,7 @@ func escapeTwice(b []byte, s string) []byte {
 		case 0:
 			b = append(b, "%2500"...)
 		default:
-			b = escape(b, s[i:i+1])
+			b = escapeByte(b, c)
 		}
 	}
 	return b
@@ -187,14 +205,21 @@ const upperHex = "0123456789ABCDEF"
 // escape appends s, percent-encoding all but unreserved characters, ":", "," and "@".
 func escape(b []byte, s string) []byte {
 	for i := range len(s) {
-		c := s[i]
-		switch {
-		case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z', '0' <= c && c <= '9',
-			c == '-', c == '.', c == '_', c == '~', c == ':', c == ',', c == '@':
-			b = append(b, c)
-		default:
-			b = append(b, '%', upperHex[c>>4], upperHex[c&15])
-		}
+		b = escapeByte(b, s[i])
 	}
 	return b
 }
+
+func escapeByte(b []byte, c byte) []byte {
+	if unescaped[c] {
+		return append(b, c)
+	}
+	return append(b, '%', upperHex[c>>4], upperHex[c&15])
+}
+
+var unescaped = func() (set [256]bool) {
+	for _, c := range []byte("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~:,@") {
+		set[c] = true
+	}
+	return set
+}()

@@ -1,7 +1,9 @@
 package apispec
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"net/url"
 	"slices"
 	"strconv"
@@ -104,40 +106,23 @@ func (ix *Index) Match(method, escapedPath string) (e *Endpoint, params map[stri
 	if method == "HEAD" {
 		method = "GET"
 	}
-	segs, ok := DecodePath(escapedPath)
+
+	var room [2][8]string // keeps the usual path off the heap
+	segs, ok := appendDecoded(room[0][:0], escapedPath)
 	if !ok {
 		return nil, nil, nil
 	}
-	var values []string
-	var found map[string]leaf
-	var walk func(n *node, rest, vals []string) bool
-	walk = func(n *node, rest, vals []string) bool {
-		if len(rest) == 0 {
-			if n.leaf == nil {
-				return false
-			}
-			if _, ok := n.leaf[method]; ok || found == nil {
-				found, values = n.leaf, slices.Clone(vals)
-			}
-			return found[method].endpoint != nil
-		}
-		if next := n.literal[rest[0]]; next != nil && walk(next, rest[1:], vals) {
-			return true
-		}
-		if n.param != nil && walk(n.param, rest[1:], append(vals, rest[0])) {
-			return true
-		}
-		return n.rest != nil && walk(n.rest, nil, append(vals, strings.Join(rest, "/")))
+
+	end, values := ix.root.find(method, segs, room[1][:0])
+	if end == nil {
+		return nil, nil, nil
 	}
-	walk(&ix.root, segs, make([]string, 0, 4))
-	l, ok := found[method]
+
+	l, ok := end.leaf[method]
 	if !ok {
-		for m := range found {
-			methods = append(methods, m)
-		}
-		slices.Sort(methods)
-		return nil, nil, methods
+		return nil, nil, slices.Sorted(maps.Keys(end.leaf))
 	}
+
 	params = make(map[string]string, len(values))
 	for i, name := range l.names {
 		params[name] = values[i]
@@ -145,19 +130,55 @@ func (ix *Index) Match(method, escapedPath string) (e *Endpoint, params map[stri
 	return l.endpoint, params, nil
 }
 
+// find returns the first node below n at which the segments end and which has the method, and appends the values of the
+// parameters on its way. If there is none, it returns the first such node with other methods, or nil.
+func (n *node) find(method string, segs, values []string) (end *node, _ []string) {
+	if len(segs) == 0 {
+		if n.leaf == nil {
+			return nil, nil
+		}
+		return n, values
+	}
+
+	var withOtherMethods *node
+	for _, next := range [...]*node{n.literal[segs[0]], n.param, n.rest} {
+		var found []string
+		switch next {
+		case nil:
+			continue
+		case n.param:
+			end, found = next.find(method, segs[1:], append(values, segs[0]))
+		case n.rest:
+			end, found = next.find(method, nil, append(values, strings.Join(segs, "/")))
+		default:
+			end, found = next.find(method, segs[1:], values)
+		}
+
+		if end != nil && end.leaf[method].endpoint != nil {
+			return end, found
+		}
+		withOtherMethods = cmp.Or(withOtherMethods, end)
+	}
+	return withOtherMethods, nil
+}
+
 // DecodePath splits an escaped path into segments as the Perl server does. It decodes the path before splitting, so %2F
 // is a separator, and then decodes each segment again. A zero byte ends the path. Leading and trailing slashes are
 // ignored. ok is false for an invalid escape or invalid UTF-8.
-func DecodePath(escapedPath string) (segs []string, ok bool) {
+func DecodePath(escapedPath string) (segs []string, ok bool) { return appendDecoded(nil, escapedPath) }
+
+// appendDecoded is [DecodePath] with room for the result in the empty slice segs.
+func appendDecoded(segs []string, escapedPath string) (_ []string, ok bool) {
 	if strings.IndexByte(escapedPath, '%') < 0 {
-		return segments(escapedPath), utf8.ValidString(escapedPath)
+		return appendSegments(segs, escapedPath), utf8.ValidString(escapedPath)
 	}
 	path, err := url.PathUnescape(escapedPath)
 	if err != nil {
 		return nil, false
 	}
 	path, _, _ = strings.Cut(path, "\x00")
-	segs = segments(path)
+
+	segs = appendSegments(segs, path)
 	for i, s := range segs {
 		if segs[i] = unescapeAgain(s); !utf8.ValidString(segs[i]) {
 			return nil, false
@@ -186,10 +207,14 @@ func unescapeAgain(s string) string {
 }
 
 // segments splits a path, ignoring leading and trailing slashes.
-func segments(path string) []string {
+func segments(path string) []string { return appendSegments(nil, path) }
+
+func appendSegments(segs []string, path string) []string {
 	path = strings.Trim(path, "/")
-	if path == "" {
-		return nil
+	for more := path != ""; more; {
+		var seg string
+		seg, path, more = strings.Cut(path, "/")
+		segs = append(segs, seg)
 	}
-	return strings.Split(path, "/")
+	return segs
 }

@@ -19,21 +19,28 @@ type weightedType struct {
 // Asked returns the requested media types in order of preference, without "*/*". suffixType is the type of the path's
 // suffix, or "".
 func Asked(method, parameter, suffixType string, h http.Header) (types []string) {
-	var list []weightedType
+	return appendAsked(nil, method, parameter, suffixType, h)
+}
+
+func appendAsked(types []string, method, parameter, suffixType string, h http.Header) []string {
+	list := make([]weightedType, 0, 4)
 	add := func(t string, weight float64) {
 		if t != "" && !slices.ContainsFunc(list, func(w weightedType) bool { return w.name == t }) {
 			list = append(list, weightedType{t, weight})
 		}
 	}
-	accept, contentType := 1.0, 3.0
+
+	accept, ofContent := 1.0, 3.0
 	if method == "POST" {
-		accept, contentType = 3, 2
+		accept, ofContent = 3, 2
 	}
-	sent, _, _ := strings.Cut(h.Get("Content-Type"), ";")
+
+	sent, _, _ := strings.Cut(contentType(h), ";")
 	if suffixType != "" {
 		sent = suffixType
 	}
-	add(lower(strings.TrimSpace(sent)), contentType)
+	add(lower(strings.TrimSpace(sent)), ofContent)
+
 	isFileFormat := streamed(parameter) || parameter == CSV
 	switch {
 	case method == "POST" && isFileFormat: // our extension; a POST otherwise ignores the parameter
@@ -41,15 +48,22 @@ func Asked(method, parameter, suffixType string, h http.Header) (types []string)
 	case method != "POST" && parameter != "0":
 		add(parameter, 2)
 	}
+
 	places := 0.0
-	for _, member := range members(strings.Join(h.Values("Accept"), ",")) {
-		weight, ok := member.weight()
-		if !ok {
+	for rest := strings.Join(h["Accept"], ","); rest != ""; {
+		var m member
+		m, rest = nextMember(rest)
+
+		switch {
+		case m.name == "":
+		case m.hasQ:
+			add(m.name, m.q)
+		default:
 			places++
-			weight = accept - places/1000
+			add(m.name, accept-places/1000)
 		}
-		add(member[0], weight)
 	}
+
 	slices.SortStableFunc(list, func(a, b weightedType) int {
 		switch {
 		case a.weight > b.weight:
@@ -59,6 +73,7 @@ func Asked(method, parameter, suffixType string, h http.Header) (types []string)
 		}
 		return 0
 	})
+
 	for _, w := range list {
 		if w.name != "*/*" {
 			types = append(types, w.name)
@@ -67,53 +82,52 @@ func Asked(method, parameter, suffixType string, h http.Header) (types []string)
 	return types
 }
 
-// member is one element of a header list, as alternating names and values. The first pair is the element, and the
-// others are its parameters. Names are in lower case.
-type member []string
-
-// weight returns the q value. ok is false unless q is the first parameter.
-func (m member) weight() (weight float64, ok bool) {
-	if len(m) < 4 || m[2] != "q" {
-		return 0, false
+func contentType(h http.Header) string {
+	if lines := h["Content-Type"]; len(lines) > 0 {
+		return lines[0]
 	}
-	weight, _ = strconv.ParseFloat(decimal.FindString(m[3]), 64) // 0 if not a number
-	return weight, true
+	return ""
+}
+
+// member is one element of an Accept header.
+type member struct {
+	name string // in lower case
+	q    float64
+	hasQ bool // q counts only as the first parameter
 }
 
 var decimal = regexp.MustCompile(`^\d*\.?\d{0,9}`)
 
-// members splits a header value into its elements.
-func members(field string) (list []member) {
-	var m member
-	end := func() {
-		if m != nil {
-			list = append(list, m)
+// nextMember parses a header value up to the end of its first element. That may be empty.
+func nextMember(field string) (m member, rest string) {
+	for place := 0; ; place++ {
+		field = strings.TrimLeft(field, " \t;=")
+		if field == "" {
+			return m, ""
 		}
-		m = nil
-	}
-	for field != "" {
-		switch c := field[0]; {
-		case c == ',':
-			end()
-			field = field[1:]
-			continue
-		case strings.IndexByte(" \t;=", c) >= 0:
-			field = field[1:]
-			continue
+		if field[0] == ',' {
+			return m, field[1:]
 		}
+
 		n := strings.IndexAny(field, " \t;=,")
 		if n < 0 {
 			n = len(field)
 		}
+
 		name, value := lower(field[:n]), ""
 		field = strings.TrimLeft(field[n:], " \t")
-		if rest, ok := strings.CutPrefix(field, "="); ok {
-			value, field = quotedOrPlain(strings.TrimLeft(rest, " \t"))
+		if after, ok := strings.CutPrefix(field, "="); ok {
+			value, field = quotedOrPlain(strings.TrimLeft(after, " \t"))
 		}
-		m = append(m, name, value)
+
+		switch {
+		case place == 0:
+			m.name = name
+		case place == 1 && name == "q":
+			m.q, _ = strconv.ParseFloat(decimal.FindString(value), 64) // 0 if not a number
+			m.hasQ = true
+		}
 	}
-	end()
-	return list
 }
 
 func quotedOrPlain(s string) (value, rest string) {

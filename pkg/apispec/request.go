@@ -109,7 +109,7 @@ func Extensions() []string { return slices.Sorted(maps.Keys(extensions)) }
 // has a Content-Type header or a content-type parameter, the path stays unchanged, as in the Perl server.
 func CutExtension(escapedPath, rawQuery string, h http.Header) (path, mediaType string) {
 	dot := strings.LastIndexByte(escapedPath, '.')
-	if dot <= strings.LastIndexByte(escapedPath, '/') || h.Get("Content-Type") != "" {
+	if dot <= strings.LastIndexByte(escapedPath, '/') || contentType(h) != "" {
 		return escapedPath, ""
 	}
 	if t, ok := extensions[escapedPath[dot+1:]]; ok && !namesType(rawQuery) {
@@ -141,7 +141,8 @@ func (ix *Index) Resolve(method, escapedPath, rawQuery string, h http.Header) (r
 	if e == nil || !ValidQuery(query) {
 		return Request{}, methods, false
 	}
-	asked := Asked(method, query.Get("content-type"), suffixType, h)
+
+	asked := appendAsked(make([]string, 0, 4), method, query.Get("content-type"), suffixType, h)
 	req = Request{Endpoint: e, Path: canonicalPath(e, params), Query: canonicalQuery(e, query),
 		ErrorFormat: ErrorFormat(asked),
 		Data:        ix.catalogue.Data}

@@ -78,7 +78,9 @@ func (k *Keys) Canonical(r *http.Request, body []byte) (Canonical, bool) {
 	default:
 		return Canonical{}, false
 	}
-	req, _, ok := k.index.Resolve(r.Method, r.URL.EscapedPath(), r.URL.RawQuery, r.Header)
+
+	sentPath := r.URL.EscapedPath()
+	req, _, ok := k.index.Resolve(r.Method, sentPath, r.URL.RawQuery, r.Header)
 	if !ok {
 		return Canonical{}, false
 	}
@@ -86,17 +88,25 @@ func (k *Keys) Canonical(r *http.Request, body []byte) (Canonical, bool) {
 	if req.Streams() { // see Streams
 		return Canonical{}, false
 	}
-	for _, v := range req.Path {
-		if v == "." || v == ".." { // an intermediary may resolve it
+
+	c := Canonical{Request: req, Endpoint: e, Target: req.Target()}
+	path, _, _ := strings.Cut(c.Target, "?")
+
+	if strings.Contains(path, "/.") {
+		for _, v := range req.Path {
+			if v == "." || v == ".." { // an intermediary may resolve it
+				return Canonical{}, false
+			}
+		}
+	}
+
+	// After case folding or alias resolution, a value may equal a literal segment of another endpoint's path.
+	if path != sentPath {
+		if matched, _, _ := k.index.Match(r.Method, path); matched != e {
 			return Canonical{}, false
 		}
 	}
-	c := Canonical{Request: req, Endpoint: e, Target: req.Target()}
-	// After case folding or alias resolution, a value may equal a literal segment of another endpoint's path.
-	path, _, _ := strings.Cut(c.Target, "?")
-	if matched, _, _ := k.index.Match(r.Method, path); matched != e {
-		return Canonical{}, false
-	}
+
 	if c.Accept, ok = k.accept(r.Method, c.Target, req); !ok {
 		return Canonical{}, false
 	}
@@ -131,7 +141,7 @@ func (k *Keys) Get(e *apispec.Endpoint, target, accept string) string {
 
 // key joins the parts of a key. Only the last part can contain a space.
 func (k *Keys) key(e *apispec.Endpoint, method, target, digest, accept string) string {
-	return strings.Join([]string{"c1", k.index.Hash(e), method, target, digest, accept}, " ")
+	return "c1 " + k.index.Hash(e) + " " + method + " " + target + " " + digest + " " + accept
 }
 
 // Plain returns the cache key for an API without a catalogue: the lower-case host, then the path and query as sent. It
@@ -195,6 +205,10 @@ func (k *Keys) accept(method, target string, req apispec.Request) (string, bool)
 		format = apispec.JSON
 	}
 
+	if format == apispec.JSON && req.ErrorFormat == apispec.JSON && e.Offers(apispec.JSON) {
+		return format, true // the common case
+	}
+
 	path, _, _ := strings.Cut(target, "?")
 	h := http.Header{}
 	if method == http.MethodPost {
@@ -202,9 +216,6 @@ func (k *Keys) accept(method, target string, req apispec.Request) (string, bool)
 	}
 
 	for _, try := range [...]string{format, req.ErrorFormat + "," + format, format + "," + req.ErrorFormat, "*/*"} {
-		if try == apispec.JSON && req.ErrorFormat == apispec.JSON && e.Offers(apispec.JSON) {
-			return try, true // fast path for the common case
-		}
 		h.Set("Accept", try)
 		got, _, ok := k.index.Resolve(method, path, "", h)
 		if ok && got.Endpoint == e && got.Format == format && got.ErrorFormat == req.ErrorFormat &&

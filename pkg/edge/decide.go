@@ -120,7 +120,7 @@ func (dp *dispatcher) redirect(w http.ResponseWriter, r *http.Request, x *exchan
 		io.WriteString(w, text)
 	}
 
-	x.series = x.dataset.redirects.Load()
+	x.series, x.reusable = x.dataset.redirects.Load(), true
 	if x.series == nil || x.series.Why() != x.outcome.Why {
 		o := x.outcome
 		o.Status = http.StatusTemporaryRedirect

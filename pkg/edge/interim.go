@@ -17,8 +17,10 @@ type interim struct {
 }
 
 // forwardInterim enables 1xx forwarding for a request without a catalogue entry.
-func forwardInterim(w http.ResponseWriter, r *http.Request, p *plan) *interim {
-	i := &interim{w: w}
+func (x *exchange) forwardInterim(w http.ResponseWriter, r *http.Request, p *plan) *interim {
+	i := &x.interim
+	i.w = w
+
 	if p.Endpoint == nil && r.ProtoAtLeast(1, 1) {
 		p.Interim = i.send
 	}

@@ -35,9 +35,9 @@ type planner struct {
 // plan describes how to serve one API request. An empty Key bypasses the cache.
 type plan struct {
 	httpcache.Request
-	view   *catalogue.View // when the request arrived
-	batch  *miss.Batch     // nil unless the elements of a POST may be cached separately
-	accept string          // of the canonical request, or empty if there is none
+	view      *catalogue.View    // when the request arrived
+	batch     *miss.Batch        // nil unless the elements of a POST may be cached separately
+	canonical cachekey.Canonical // valid if the key comes from the catalogue
 
 	stream     io.Reader // the body of a request that bypasses the cache
 	callback   string    // for JSONP
@@ -48,7 +48,8 @@ type plan struct {
 var noCatalogue = &catalogue.View{}
 
 func (pl *planner) plan(r *http.Request, x *exchange) *plan {
-	p := &plan{view: noCatalogue, stream: r.Body, repeatable: isRead(r)}
+	p := &x.plan
+	*p = plan{view: noCatalogue, stream: r.Body, repeatable: isRead(r)}
 	p.Request = httpcache.Request{
 		Dataset: x.dataset.namespace,
 		Method:  r.Method, Target: pl.target(r, x.query), Client: x.client, ClientHeader: selectingHeader(r.Header),
@@ -74,6 +75,9 @@ func (pl *planner) toSources(r *http.Request, x *exchange, p *plan) miss.Request
 	if p.Header == nil {
 		p.Header = pl.sourceHeader(r, x, p)
 	}
+	if p.isCanonical() {
+		p.Tags = p.canonical.Tags()
+	}
 
 	_, buffered := p.stream.(*bytes.Reader)
 	replayable := buffered || p.stream == nil || r.ContentLength == 0
@@ -83,6 +87,8 @@ func (pl *planner) toSources(r *http.Request, x *exchange, p *plan) miss.Request
 		Safe: p.repeatable || pl.isSafePost(x.dataset, r), Repeatable: p.repeatable,
 		Resendable: p.repeatable && replayable}
 }
+
+func (p *plan) isCanonical() bool { return p.canonical.Endpoint != nil }
 
 func isRead(r *http.Request) bool { return r.Method == http.MethodGet || r.Method == http.MethodHead }
 
@@ -118,10 +124,9 @@ func (pl *planner) keyByCatalogue(p *plan, r *http.Request, x *exchange) {
 	}
 
 	pl.cache.SetKey(&p.Request, c.Key)
-	p.Target, p.Tags, p.callback, p.stream = c.Target, c.Tags(), c.Callback, nil
+	p.canonical, p.Target, p.callback, p.stream = c, c.Target, c.Callback, nil
 	p.Policy.Anonymous, p.ShareErrors, p.repeatable = true, true, true
 	p.Policy.StaleIfError = max(p.Policy.StaleIfError, p.Endpoint.Freshness.StaleFor())
-	p.accept = c.Accept
 
 	if r.Method == http.MethodPost {
 		p.Body, p.Policy.StoreUnsafe = c.Body, true

@@ -82,6 +82,9 @@ type exchange struct {
 	page       http.HandlerFunc // replaces a 404 from the API; may be nil
 	span       *tracing.Span    // nil if the request is not traced
 	meter      meter
+	plan       plan
+	interim    interim
+	reusable   bool // no fetch has seen the request, so no other goroutine can hold the exchange
 	held       heldMemory
 	sender     *spill.Writer // holds the rest of the body for a slow client; may be nil
 }
@@ -180,7 +183,8 @@ func (dp *dispatcher) end(r *http.Request, x *exchange) {
 	if dp.logsRequests() {
 		dp.logRequest(r, x)
 	}
-	if o.Action == string(route.Redirect) && x.series != nil { // no other goroutine holds x
+
+	if x.reusable {
 		*x = exchange{}
 		dp.exchanges.Put(x)
 	}

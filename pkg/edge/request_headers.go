@@ -45,8 +45,8 @@ func dropOwnCookies(h http.Header) {
 
 // sourceHeader returns the header with which a plan's response is fetched.
 func (pl *planner) sourceHeader(r *http.Request, x *exchange, p *plan) http.Header {
-	if canonical := p.Key != "" && !p.ByVary; canonical {
-		h := http.Header{"Accept": {p.accept}}
+	if p.isCanonical() {
+		h := http.Header{"Accept": {p.canonical.Accept}}
 		if p.Method == http.MethodPost {
 			h.Set("Content-Type", apispec.JSON)
 		}

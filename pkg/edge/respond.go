@@ -11,7 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/internal/fanout"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/internal/spill"
@@ -154,7 +153,7 @@ func (rs *responder) setCacheHeaders(extra http.Header, w http.ResponseWriter, r
 	}
 
 	own := x.withPrefix(f.Entry.Header)
-	if stay := w.Header().Values("Set-Cookie"); len(stay) > 0 { // the routing cookie makes the response private
+	if stay := w.Header()["Set-Cookie"]; len(stay) > 0 { // the routing cookie makes the response private
 		extra.Set("Cache-Control", "private, no-store")
 		extra["Set-Cookie"] = append(slices.Clone(stay), own["Set-Cookie"]...)
 	}
@@ -237,13 +236,21 @@ func (rs *responder) setMirrorHeaders(h http.Header, r *http.Request, x *exchang
 // linkSafe escapes the characters that would end a Link target (RFC 8288 §3).
 var linkSafe = strings.NewReplacer("<", "%3C", ">", "%3E", `"`, "%22", " ", "%20")
 
+// appendMilliseconds appends d with two decimals.
+func appendMilliseconds(b []byte, d time.Duration) []byte {
+	hundredths := int64(max(0, d)+5*time.Microsecond) / int64(10*time.Microsecond)
+
+	b = strconv.AppendInt(b, hundredths/100, 10)
+	return append(b, '.', byte('0'+hundredths/10%10), byte('0'+hundredths%10))
+}
+
 // serverTiming formats Server-Timing. For a hit it names the store tier as a metric without a duration. f may be nil.
 func serverTiming(x *exchange, cache string, f *httpcache.Response) string {
 	var buf [80]byte
 	b := append(buf[:0], "route;dur="...)
-	b = strconv.AppendFloat(b, topology.Milliseconds(x.located), 'f', 2, 64)
+	b = appendMilliseconds(b, x.located)
 	b = append(append(append(b, `, cache;desc="`...), cache...), `";dur=`...)
-	b = strconv.AppendFloat(b, topology.Milliseconds(x.fetched), 'f', 2, 64)
+	b = appendMilliseconds(b, x.fetched)
 	if f != nil && f.Hit && f.Tier != "" {
 		b = append(append(b, ", "...), f.Tier...)
 	}

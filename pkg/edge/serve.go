@@ -43,7 +43,7 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 		x.outcome.Endpoint = p.Endpoint.ID
 	}
 
-	interim := forwardInterim(w, r, p)
+	interim := x.forwardInterim(w, r, p)
 	defer interim.end()
 
 	if p.callback != "" && !apispec.ValidCallback(p.callback) {
@@ -64,9 +64,9 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 	var res httpcache.Result
 	var err error
 	stored := srv.cache.LookUp(r.Context(), &p.Request)
-	if stored.Fresh() {
-		res.Response = stored.Hit("")
-	} else {
+	res.Response = srv.cache.Hit(&p.Request, stored)
+	x.reusable = res.Response != nil
+	if res.Response == nil {
 		res, err = x.dataset.misses.Get(r.Context(), srv.planner.toSources(r, x, p), stored)
 	}
 	x.fetched = srv.now().Sub(began)

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -221,11 +222,29 @@ func parseResponse(h http.Header) responseDirectives {
 			return r
 		}
 	}
+
+	lines := h["Cache-Control"]
+	if last := lastControl.Load(); last != nil && len(lines) == 1 && lines[0] == last.text {
+		return last.directives
+	}
+
 	var r responseDirectives
-	for d := range directives(h["Cache-Control"]) {
+	for d := range directives(lines) {
 		r.add(d)
 	}
+
+	if len(lines) == 1 && r.hidden == nil { // hidden would point into a long record
+		lastControl.Store(&parsedControl{strings.Clone(lines[0]), r})
+	}
 	return r
+}
+
+// lastControl is the last Cache-Control of a response. Most responses of an API have the same one.
+var lastControl atomic.Pointer[parsedControl]
+
+type parsedControl struct {
+	text       string
+	directives responseDirectives
 }
 
 func (r *responseDirectives) add(d directive) {

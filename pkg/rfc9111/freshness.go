@@ -47,7 +47,7 @@ func freshnessLifetime(resp Response, d responseDirectives) (time.Duration, bool
 // CurrentAge estimates the time since the origin generated or validated resp (§4.2.3). The result is never negative.
 func CurrentAge(resp Response, now time.Time) time.Duration {
 	var apparent, delay time.Duration
-	if t, ok := ParseDate(resp.Header.Get("Date")); ok {
+	if t, ok := ParseDate(first(resp.Header, "Date")); ok {
 		apparent = max(0, resp.ResponseTime.Sub(t))
 	}
 	if !resp.RequestTime.IsZero() {
@@ -65,14 +65,22 @@ func ageValue(h http.Header) time.Duration {
 	if len(lines) == 0 {
 		return 0
 	}
-	first, _, _ := strings.Cut(lines[0], ",")
-	age, _ := deltaSeconds(strings.Trim(first, " \t"))
+	member, _, _ := strings.Cut(lines[0], ",")
+	age, _ := deltaSeconds(strings.Trim(member, " \t"))
 	return age
+}
+
+// first is like h.Get for a name in canonical form, and faster.
+func first(h http.Header, name string) string {
+	if values := h[name]; len(values) > 0 {
+		return values[0]
+	}
+	return ""
 }
 
 // date returns the Date of resp, or the time of receipt if Date is missing or invalid (RFC 9110 §6.6.1).
 func date(resp Response) time.Time {
-	if t, ok := ParseDate(resp.Header.Get("Date")); ok {
+	if t, ok := ParseDate(first(resp.Header, "Date")); ok {
 		return t
 	}
 	return resp.ResponseTime

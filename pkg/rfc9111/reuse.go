@@ -62,7 +62,7 @@ func Evaluate(req Request, resp Response, p Policy, now time.Time) Reuse {
 	default:
 		return r.forward(Miss, "method", "")
 	}
-	if _, any := VaryFields(resp.Header); any {
+	if variesByAll(resp.Header) {
 		return r.forward(Miss, "vary-miss", "Vary: *")
 	}
 	if name := d.personal(req, resp, lifetime, explicit, p); name != "" {

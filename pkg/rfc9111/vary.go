@@ -17,12 +17,25 @@ func VaryFields(h http.Header) (fields []string, any bool) {
 			case "*":
 				any = true
 			default:
+				if fields == nil {
+					fields = make([]string, 0, 4)
+				}
 				fields = append(fields, http.CanonicalHeaderKey(name))
 			}
 		}
 	}
 	slices.Sort(fields)
 	return slices.Compact(fields), any
+}
+
+// variesByAll reports whether Vary contains "*".
+func variesByAll(h http.Header) bool {
+	if !slices.ContainsFunc(h["Vary"], func(line string) bool { return strings.Contains(line, "*") }) {
+		return false
+	}
+
+	_, all := VaryFields(h)
+	return all
 }
 
 // VaryKey returns a secondary cache key that is equal for requests that match in the named headers (§4.1). The order

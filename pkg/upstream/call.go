@@ -58,26 +58,10 @@ func (t *Transport) newCall(r *http.Request) (*call, error) {
 				q.setKey(canonicalName(c))
 			}
 			q.canonical, q.endpoint, q.callback = c, c.Endpoint, c.Callback
-			q.request = r.WithContext(r.Context()) // a shallow copy; URL and Header are replaced
-			u, err := r.URL.Parse(c.Target)
-			if err != nil {
-				return nil, fmt.Errorf("upstream: target %q: %w", c.Target, err)
-			}
-			q.request.URL = u
-			q.request.Header = http.Header{"Accept": {c.Accept}, "User-Agent": {"mirrornet"}}
 			if r.Method == http.MethodPost {
-				q.Policy.StoreUnsafe = true
-				q.Body = c.Body
-				q.request.Header.Set("Content-Type", apispec.JSON)
+				q.Policy.StoreUnsafe, q.Body = true, c.Body
 			} else {
-				q.request.Method = http.MethodGet
 				q.Method = http.MethodGet
-			}
-
-			// Ensembl's server takes the format of a GET from Content-Type. With Accept alone, some formats fail.
-			oneFormat := !strings.ContainsAny(c.Accept, ",*")
-			if t.mirror != nil && q.Method == http.MethodGet && oneFormat {
-				q.request.Header.Set("Content-Type", c.Accept)
 			}
 
 			q.Policy.StaleIfError = max(q.Policy.StaleIfError, q.endpoint.Freshness.StaleFor())
@@ -94,6 +78,38 @@ func (t *Transport) newCall(r *http.Request) (*call, error) {
 		}
 	}
 	return q, nil
+}
+
+// prepare builds the request for the API, which a hit does not need.
+func (q *call) prepare() error {
+	if q.endpoint == nil {
+		q.Header = q.request.Header
+		if q.Header == nil {
+			q.Header = http.Header{}
+		}
+		return nil
+	}
+
+	c := q.canonical
+	address, err := q.request.URL.Parse(c.Target)
+	if err != nil {
+		return fmt.Errorf("upstream: target %q: %w", c.Target, err)
+	}
+
+	q.Header = http.Header{"Accept": {c.Accept}, "User-Agent": {"mirrornet"}}
+
+	// Ensembl's server takes the format of a GET from Content-Type. With Accept alone, some formats fail.
+	oneFormat := !strings.ContainsAny(c.Accept, ",*")
+	switch {
+	case q.Method == http.MethodPost:
+		q.Header.Set("Content-Type", apispec.JSON)
+	case q.transport.mirror != nil && oneFormat:
+		q.Header.Set("Content-Type", c.Accept)
+	}
+
+	q.request = q.request.WithContext(q.request.Context()) // a shallow copy
+	q.request.Method, q.request.URL, q.request.Header = q.Method, address, q.Header
+	return nil
 }
 
 // readBody sets q.Body if the request is a POST whose body is short enough to be part of a key.

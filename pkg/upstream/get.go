@@ -2,7 +2,6 @@ package upstream
 
 import (
 	"context"
-	"net/http"
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/httpcache"
@@ -16,13 +15,12 @@ func (q *call) get(ctx context.Context) (httpcache.Result, error) {
 	cache := q.transport.cache
 
 	stored := cache.LookUp(ctx, &q.Request)
-	if stored.Fresh() {
-		return httpcache.Result{Response: stored.Hit("")}, nil
+	if hit := cache.Hit(&q.Request, stored); hit != nil {
+		return httpcache.Result{Response: hit}, nil
 	}
 
-	q.Header = q.request.Header
-	if q.Header == nil {
-		q.Header = http.Header{}
+	if err := q.prepare(); err != nil {
+		return httpcache.Result{}, err
 	}
 
 	flight := httpcache.Flight{Request: &q.Request, Stored: stored, Fetch: q.load}
@@ -31,7 +29,7 @@ func (q *call) get(ctx context.Context) (httpcache.Result, error) {
 	switch {
 	case stored.StaleWhileRevalidate():
 		cache.Renew(q.Key, renew)
-		return httpcache.Result{Response: stored.Hit("stale-while-revalidate")}, nil
+		return httpcache.Result{Response: stored.Hit(httpcache.WhileRevalidating)}, nil
 
 	case stored.StaleIfError() && q.serverSlow:
 		cache.Renew(q.Key, renew)

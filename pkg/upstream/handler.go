@@ -11,6 +11,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"time"
 
 	"mirrornet/pkg/apispec"
@@ -41,16 +42,11 @@ func NewHandler(c HandlerConfig) http.Handler {
 }
 
 func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	out := r.Clone(r.Context())
+	out := r.WithContext(r.Context()) // a shallow copy
 	out.URL = &url.URL{Scheme: h.URL.Scheme, Host: h.URL.Host, Path: r.URL.Path, RawPath: r.URL.RawPath,
 		RawQuery: r.URL.RawQuery}
 	out.RequestURI, out.Host = "", ""
-	rfc9111.RemoveHopByHop(out.Header)
-	for _, name := range [...]string{"Cookie", "Forwarded", "X-Forwarded-Host", "Range", "If-Range", "If-None-Match",
-		"If-Modified-Since", "If-Match",
-		"If-Unmodified-Since", "Accept-Encoding"} {
-		out.Header.Del(name)
-	}
+	out.Header = headerForAPI(r.Header)
 	if r.ContentLength == 0 {
 		out.Body = http.NoBody
 	}
@@ -86,6 +82,22 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if _, err := io.Copy(w, resp.Body); err != nil && r.Context().Err() == nil {
 		panic(http.ErrAbortHandler) // a truncated body must not look complete
 	}
+}
+
+// headerForAPI returns a client's header without what is private, or evaluated by the handler.
+func headerForAPI(client http.Header) http.Header {
+	h := make(http.Header)
+	for name, values := range client {
+		switch name {
+		case "Cookie", "Forwarded", "X-Forwarded-Host", "Accept-Encoding":
+		case "Range", "If-Range", "If-None-Match", "If-Modified-Since", "If-Match", "If-Unmodified-Since":
+		default:
+			h[name] = slices.Clip(values)
+		}
+	}
+
+	rfc9111.RemoveHopByHop(h)
+	return h
 }
 
 func (h *handler) head(w http.ResponseWriter, resp *http.Response) {

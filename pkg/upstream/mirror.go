@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
 	"time"
 
@@ -170,7 +171,12 @@ func (q *call) setKey(name string) {
 // keyOf returns a mirror's cache key for a response of q's release. m1 is the version of the format.
 func (q *call) keyOf(name string) string {
 	t, r := q.transport, q.release
-	return fmt.Sprintf("m1 %s%s %q %q %d %s", t.mirror.URL.Host, t.prefix, r.Name, r.Data, r.Generation, name)
+
+	key := append(make([]byte, 0, 256), "m1 "+t.mirror.URL.Host+t.prefix+" "...)
+	key = append(strconv.AppendQuote(key, r.Name), ' ')
+	key = append(strconv.AppendQuote(key, r.Data), ' ')
+	key = append(strconv.AppendInt(key, int64(r.Generation), 10), ' ')
+	return string(append(key, name...))
 }
 
 // outdated reports whether the keys have changed since q arrived.

@@ -3,7 +3,6 @@ package upstream
 import (
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
@@ -34,7 +33,7 @@ func (t *Transport) reply(r *http.Request, q *call, res httpcache.Result) *http.
 	if res.FromStore || res.Collapsed || q.predates(s) { // a shared fetch may have begun before an edge's purge
 		h.Set("Age", strconv.FormatInt(int64(rfc9111.CurrentAge(httpcache.ForRules(s), t.now())/time.Second), 10))
 	}
-	resp := &http.Response{StatusCode: s.Status, Status: fmt.Sprintf("%d %s", s.Status, http.StatusText(s.Status)),
+	resp := &http.Response{StatusCode: s.Status, Status: statusLine(s.Status),
 		Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
 		Header: h, Request: r, ContentLength: int64(body.Len()), Body: &httpcache.Buffered{Body: body, Rest: res.Rest}}
 	if res.Rest != nil {
@@ -90,8 +89,15 @@ func errorResponse(r *http.Request, status int, message string, retryAfter int) 
 	return newResponse(r, status, h, store.NewBody(text))
 }
 
+func statusLine(status int) string {
+	if status == http.StatusOK {
+		return "200 OK"
+	}
+	return strconv.Itoa(status) + " " + http.StatusText(status)
+}
+
 func newResponse(r *http.Request, status int, h http.Header, body store.Body) *http.Response {
-	return &http.Response{StatusCode: status, Status: fmt.Sprintf("%d %s", status, http.StatusText(status)),
+	return &http.Response{StatusCode: status, Status: statusLine(status),
 		Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
 		Header: h, Request: r, ContentLength: int64(body.Len()), Body: &httpcache.Buffered{Body: body}}
 }

@@ -102,6 +102,21 @@ func (c *Cache) LookUp(ctx context.Context, p *Request) Lookup {
 	return s
 }
 
+// Hit returns the stored response if it may be served and nothing else is to be done, or else nil. A stale one needs a
+// running renewal for that.
+func (c *Cache) Hit(p *Request, s Lookup) *Response {
+	switch {
+	case s.Fresh():
+		return s.Hit("")
+	case s.StaleWhileRevalidate() && c.Renewing(p.Key):
+		return s.Hit(WhileRevalidating)
+	}
+	return nil
+}
+
+// WhileRevalidating is the detail in Cache-Status of a response that is served while it is renewed.
+const WhileRevalidating = "stale-while-revalidate"
+
 // LookUpAgain returns a stored response for a request that has missed and then failed, or nil. A read of the store that
 // times out looks like a miss.
 func (c *Cache) LookUpAgain(ctx context.Context, p *Request, missed Lookup) *Response {

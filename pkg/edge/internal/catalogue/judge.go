@@ -13,8 +13,14 @@ import (
 // label is what a response says about its data.
 type label struct{ release, fingerprint string }
 
-func labelOf(h http.Header) label {
-	return label{h.Get(apispec.ReleaseField), h.Get(apispec.FingerprintField)}
+func labelOf(h http.Header) (l label) {
+	if values := h[apispec.ReleaseField]; len(values) > 0 {
+		l.release = values[0]
+	}
+	if values := h[apispec.FingerprintField]; len(values) > 0 {
+		l.fingerprint = values[0]
+	}
+	return l
 }
 
 // explains reports whether a response may come from the data of s. A nil s explains nothing.

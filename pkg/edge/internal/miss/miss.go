@@ -155,7 +155,7 @@ func (m *miss) staleHit(stored httpcache.Lookup) *httpcache.Response {
 	switch {
 	case stored.StaleWhileRevalidate():
 		m.renew(stored)
-		return stored.Hit("stale-while-revalidate")
+		return stored.Hit(httpcache.WhileRevalidating)
 	case !stored.StaleIfError():
 		return nil
 	case lenient && m.Snapshot.Down:
