@@ -25,8 +25,10 @@ var responseHeaders = strings.Fields(`Accept-Ranges Age Alt-Svc Cache-Status Cac
 
 // reviewedUses are the uses of skipped request headers that cannot change the response to a hit.
 var reviewedUses = map[string][]string{
-	"Accept-Charset": {"pkg/rfc9111"},                                    // only if Vary names it
-	"Cookie":         {"pkg/edge", "pkg/internal/httpcache", "pkg/lane"}, // its presence, and Alias.Cookie
+	"Accept-Charset": {"pkg/rfc9111"}, // only if Vary names it
+
+	// Its presence, Alias.Cookie and requests to sources.
+	"Cookie": {"pkg/edge", "pkg/edge/internal/miss", "pkg/internal/httpcache", "pkg/lane"},
 
 	// For logs, traces and the node's own requests.
 	"Referer":    {"pkg/edge"},
