@@ -13,7 +13,7 @@ export CGO_ENABLED := 0
 # Property tests draw the same cases in each run. "make properties" draws others.
 export RAPID_SEED ?= 1
 
-.PHONY: help go-version build package install uninstall prove-package bin/demo run edge test quick test-all check tools formatted compiled lint vet staticcheck compat conformance keys oracle restarts bench bench-origin bench-genome bench-vep bench-release bench-batch bench-purge bench-pull bench-warm bench-mirror bench-isolation screenshots e2e-world fuzz cover clean
+.PHONY: help go-version build package install uninstall prove-package bin/demo run edge test quick test-all check tools formatted compiled lint vet staticcheck compat conformance keys oracle restarts bench bench-origin bench-genome bench-vep bench-release bench-batch bench-purge bench-pull bench-file bench-warm bench-mirror bench-isolation screenshots e2e-world fuzz cover clean
 
 help: ## print this list
 	@grep -E '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9-]+):.*## /\1\t/' | awk -F'\t' '{printf "  make %-13s %s\n", $$1, $$2}'
@@ -209,6 +209,10 @@ bench-release: build ## the origin on generated data of a release's size, each k
 bench-pull: build ## origin pull of 2 GB on loopback, beside curl, zstd -d and sha256sum (BENCH='-mb 100': a short run; BENCH=-h: all flags)
 	@go build -o bin/bench-pull ./pkg/bench/pull
 	@exec bin/bench-pull $(BENCH)
+
+bench-file: build ## CPU time for a stored file of 1 GiB, beside nginx without sendfile (BENCH='-mb 100': a short run; BENCH=-h: all flags)
+	@go build -o bin/bench-file ./pkg/bench/file
+	@exec bin/bench-file $(BENCH)
 
 bench-warm: build ## hit ratio of a node in its first minute, with and without a warm start (BENCH=-h: all flags)
 	@go build -o bin/bench-warm ./pkg/bench/warm

@@ -194,6 +194,7 @@ bench/release/...: bench/internal/dumps bench/internal/genemodel effect genome g
 	genomedb/folder golang.org/x/sync golang.org/x/sys
 bench/mirror: bench/internal/generated mirrortest/standin
 bench/pull: bench/internal/generated genomedb/folder
+bench/file:
 bench/warm:
 bench/isolation: bench/selfsigned github.com/quic-go/quic-go
 bench/vep: bench/internal/genemodel apispec effect ensembl ensembl/vep genome genomedb genomedb/sample

@@ -71,7 +71,8 @@ type Config struct {
 	DatasetOrigins map[region.DatasetName][]region.Origin
 	// IgnoreQuery lists the query parameters to remove from API requests. A final "*" matches any suffix.
 	IgnoreQuery []string
-	// MaxObject is the size of the largest body that is stored. The default and maximum is [store.MaxBody].
+	// MaxObject is the size of the largest body that is stored. By default only the tiers limit it: the disk
+	// tier of Store to half of its size, and the others to [store.MaxBody].
 	MaxObject int64
 	// SpillBytes limits the temporary files that hold responses for slow clients. They are in State, or else in the
 	// system's temporary folder. The default is 16 GiB, and a negative value allows none.

@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/store"
 )
 
 // Edge is the HTTP handler of a node. It is safe for concurrent use.
@@ -27,6 +28,7 @@ type Edge struct {
 	datasets *datasets
 	cache    *httpcache.Cache
 	bodies   budget.Budget // memory for clients
+	disk     *store.Disk   // the tier of Store that takes long bodies, or nil
 	warmer   warmer
 
 	// The request path, in call order.
@@ -61,6 +63,7 @@ func New(c Config) (*Edge, error) {
 	e.clients = &clientResolver{trustedProxies: e.trustedProxies}
 	e.aliases = e.newAliases()
 	e.aliases.clock = c.Now // nil unless the caller has set it
+	e.disk = store.DiskOf(c.Store)
 	e.Store = countingStore{e.warmer.watchUse(e, c.Store), &e.aliases.writes}
 	e.Purges.Log().OnChange(e.aliases.invalidate)
 
@@ -94,7 +97,7 @@ func (e *Edge) newCache() *httpcache.Cache {
 	return httpcache.New(httpcache.Config{
 		Settings: e.cacheSettings, Purges: e.Purges.Log(),
 		Background: e.inBackground, LimitsClients: e.limitsClients,
-		Budget: &e.bodies, Resumer: e.fetcher, Report: e.topology.Report,
+		Budget: &e.bodies, Disk: e.disk, Resumer: e.fetcher, Report: e.topology.Report,
 		OwnHeaders: []string{"Cache-Status", "Via", "Server-Timing", "Mirror-Region", "Mirror-Nearest", "Server",
 			httpcache.PurgesField, fetch.DatasetField},
 		Adapt: func(r *httpcache.Request, a *fetch.Answer, now time.Time) {

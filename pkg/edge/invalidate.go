@@ -48,6 +48,12 @@ func (pl *planner) plainKeys(target string) []string {
 	if !pl.mode().opensCORS() {
 		list = append(list, list[0]+forWebsites, list[1]+forWebsites)
 	}
+
+	if pl.cache.Disk != nil {
+		for _, key := range list {
+			list = append(list, fileKey(key))
+		}
+	}
 	return list
 }
 

@@ -65,8 +65,10 @@ func (pl *planner) plan(r *http.Request, x *exchange) *plan {
 		pl.keyByCatalogue(p, r, x)
 	}
 
-	wantsRange := r.Method == http.MethodGet && first(p.ClientHeader["Range"]) != ""
-	p.NeedsFullBody = p.callback != "" || wantsRange
+	if r.Method == http.MethodGet {
+		p.Range = first(p.ClientHeader["Range"])
+	}
+	p.NeedsFullBody = p.callback != "" || p.Range != ""
 	return p
 }
 
@@ -136,17 +138,30 @@ func (pl *planner) keyByCatalogue(p *plan, r *http.Request, x *exchange) {
 	}
 }
 
-// keyByURL sets the RFC 9111 key of a request that has no catalogue entry. In catalogue mode, requests with Range or
+// keyByURL sets the RFC 9111 key of a request that has no catalogue entry. In catalogue mode, requests with
 // Authorization get no key.
 func (pl *planner) keyByURL(p *plan, r *http.Request, x *exchange) {
 	if !isRead(r) || r.ContentLength != 0 { // the URL does not identify a GET that has a body
 		return
 	}
-	if !p.Strict && (r.Header.Get("Range") != "" || r.Header.Get("Authorization") != "") {
+	if !p.Strict && r.Header.Get("Authorization") != "" {
 		return
 	}
-	pl.cache.SetKey(&p.Request, pl.plainKey(r, x.query))
+
+	key := pl.plainKey(r, x.query)
+	pl.cache.SetKey(&p.Request, key)
+	if pl.cache.Disk != nil {
+		pl.cache.SetFileKey(&p.Request, fileKey(key))
+	}
 	p.ByVary, p.stream = true, nil
+}
+
+// fileKey removes the host from an RFC 9111 key. Origins never see that host, and a file must be fetched once although
+// clients and other edges reach a node under several names.
+func fileKey(plainKey string) string {
+	scheme, _, _ := strings.Cut(plainKey, " ")
+	_, target, _ := strings.Cut(plainKey, "/")
+	return scheme + " file /" + target
 }
 
 func (pl *planner) plainKey(r *http.Request, query string) string {

@@ -57,6 +57,10 @@ func (rs *responder) write(w http.ResponseWriter, r *http.Request, x *exchange, 
 		rs.stream(w, r, x, res, extra)
 		return
 	}
+	if f.Entry.Body.Source() != nil {
+		rs.sendFile(w, r, x, p, res, extra)
+		return
+	}
 
 	length := int64(f.Entry.Body.Len())
 	direct := length <= spill.ShortBody || r.Method == http.MethodHead

@@ -71,6 +71,10 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 	}
 	x.fetched = srv.now().Sub(began)
 
+	if err == nil && p.callback != "" && res.Entry.Body.Len() > httpcache.MaxBody { // JSONP is wrapped in memory
+		res.Close()
+		stored, err = httpcache.Lookup{}, httpcache.ErrPass
+	}
 	if errors.Is(err, httpcache.ErrPass) {
 		srv.pass(w, r, x, srv.planner.asSent(r, x, p), stored, interim)
 		return

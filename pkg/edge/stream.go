@@ -17,6 +17,21 @@ import (
 // errStopping ends event streams at shutdown.
 var errStopping = errors.New("edge: shutting down")
 
+// sendFile writes a response whose body is in a file of the disk tier. A slow client holds one block of it.
+func (rs *responder) sendFile(w http.ResponseWriter, r *http.Request, x *exchange, p *plan, f httpcache.Result,
+	extra http.Header) {
+	src := respond.Source{Status: f.Entry.Status, Header: x.withPrefix(f.Entry.Header), Body: f.Entry.Body}
+	status, _, err := respond.Write(w, r, src, extra, respond.Options{Callback: p.callback, Now: rs.now()})
+
+	switch {
+	case err != nil && status == 0:
+		rs.fail(w, r, &failure{status: http.StatusServiceUnavailable, retryAfter: 1,
+			message: "the cached response has just been removed; try again"})
+	case err != nil: // a truncated body must not look complete
+		panic(http.ErrAbortHandler)
+	}
+}
+
 // stream writes a response whose body is still being downloaded.
 func (rs *responder) stream(w http.ResponseWriter, r *http.Request, x *exchange, f httpcache.Result,
 	extra http.Header) {
@@ -32,7 +47,7 @@ func (rs *responder) stream(w http.ResponseWriter, r *http.Request, x *exchange,
 		defer cancel(nil)
 		defer context.AfterFunc(rs.stopping, func() { cancel(errStopping) })()
 		err = copyStream(ctx, w, f.Reader, nil)
-	case f.Stream.Length > spill.DefaultAhead: // this client has a fetch of its own, which no file could finish
+	case f.Stream.Exclusive() && f.Stream.Length > spill.DefaultAhead: // no temporary file could free the source
 		err = copyStream(r.Context(), w, f.Reader, nil)
 	default:
 		sender := rs.slow.writer(w, x, spill.Patience)
@@ -54,11 +69,19 @@ func (rs *responder) streamAhead(ctx context.Context, w *spill.Writer, f httpcac
 	var sent httpcache.Progress
 	w.Blocked = f.Reader.InTheWay
 
-	err := copyStream(ctx, w, f.Reader, func(written []byte) {
-		sent.Add(written)
-		if f.Reader.Shared() {
+	adjust := func() {
+		switch {
+		case f.Stream.Filed(): // the download does not wait for this client
+			w.Ahead = 0
+		case f.Reader.Shared():
 			w.Ahead = sharedAhead
 		}
+	}
+
+	adjust()
+	err := copyStream(ctx, w, f.Reader, func(written []byte) {
+		sent.Add(written)
+		adjust()
 	})
 	if err != spill.ErrBlocked {
 		return err

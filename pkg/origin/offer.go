@@ -29,8 +29,7 @@ func (h *Handler) serveOffered(w http.ResponseWriter, r *http.Request) {
 	rec := &recorder{ResponseWriter: w}
 	defer h.observe(rec, r, offerID, time.Now())
 
-	// The signature changes. The other files are large and rarely fetched, so they would only evict responses.
-	rec.Header().Set("Cache-Control", "no-store, no-transform")
+	rec.Header().Set("Cache-Control", "no-store, no-transform") // for errors and signatures
 
 	address, edge := h.limiter.client(r)
 	if !h.limiter.admit(rec, r, address, edge) {
@@ -81,6 +80,11 @@ func (h *Handler) sendOffered(w http.ResponseWriter, r *http.Request, client tur
 	head.Set("Content-Type", "application/octet-stream")
 	head.Set("X-Content-Type-Options", "nosniff")
 	head.Set("ETag", fmt.Sprintf(`"%x-%x"`, info.ModTime().UnixNano(), info.Size()))
+
+	// Every other file has the hash of its content in its name.
+	if !strings.HasSuffix(path, ".minisig") {
+		head.Set("Cache-Control", "max-age=31536000, immutable, no-transform")
+	}
 
 	// Last-Modified is omitted, because the signature may change twice in a second.
 	http.ServeContent(deadlineWriter{w, http.NewResponseController(w)}, r, "", time.Time{}, f)

@@ -5,6 +5,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -46,6 +47,20 @@ func offering(t *testing.T, lengths map[string]int) *Handler {
 	t.Cleanup(func() { genome.Close() })
 
 	return newHandler(t, func(cfg *Config) { cfg.Offer, cfg.Genome, cfg.MaxBodies = true, genome, 8<<20 })
+}
+
+func TestOnlySignaturesOfAPublicationChange(t *testing.T) {
+	const file, signature = "published/0123456789abcdef.zst", "published/manifest.0123456789abcdef.json.minisig"
+	h := offering(t, map[string]int{file: 100, signature: 100, folder.SignatureName: 100})
+
+	for path, immutable := range map[string]bool{
+		file: true, signature: false, folder.SignatureName: false, "published/ffffffffffffffff.zst": false,
+	} {
+		got := request(h, http.MethodGet, offerPrefix+path, "").Header().Get("Cache-Control")
+		if strings.Contains(got, "immutable") != immutable || strings.Contains(got, "no-store") == immutable {
+			t.Errorf("%s: Cache-Control %q", path, got)
+		}
+	}
 }
 
 func TestPausedDownloadsLeaveRoom(t *testing.T) {

@@ -3,6 +3,7 @@ package respond
 import (
 	"fmt"
 	"io"
+	"net/http"
 
 	"mirrornet/pkg/store"
 )
@@ -26,6 +27,10 @@ func (a *response) sendPieces(status int, pieces ...piece) (int, int64, error) {
 		length += len(p.text) + p.length
 	}
 	a.head(status, length)
+
+	if a.body.Source() != nil { // its bytes may not have arrived yet
+		_ = http.NewResponseController(a.w).Flush() // after a failure, the first write fails too
+	}
 
 	to := &counter{to: a.w}
 	for _, p := range pieces {

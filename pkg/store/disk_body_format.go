@@ -8,6 +8,7 @@ import (
 	"io"
 	"math"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -49,6 +50,51 @@ func bodyFileBytes(length int64) int64 {
 type blockBuffer [blockBytes + crc32.Size]byte
 
 var blockBuffers = sync.Pool{New: func() any { return new(blockBuffer) }}
+
+const (
+	// maxBlockHolders is the number of readers that may keep a whole block while their clients are slow.
+	maxBlockHolders = 128
+	// pieceBytes is what each further reader keeps. It reads a block again for each piece.
+	pieceBytes = 8 << 10
+)
+
+var blockHolders atomic.Int32
+
+// readerMemory is the memory of one reader: a block or a piece.
+type readerMemory struct {
+	block *blockBuffer
+	piece []byte
+}
+
+func newReaderMemory() readerMemory {
+	if blockHolders.Add(1) <= maxBlockHolders {
+		return readerMemory{block: blockBuffers.Get().(*blockBuffer)}
+	}
+
+	blockHolders.Add(-1)
+	return readerMemory{piece: make([]byte, pieceBytes)}
+}
+
+// fill returns the result of read, or its start.
+func (m *readerMemory) fill(read func(*blockBuffer) ([]byte, error)) ([]byte, error) {
+	if m.block != nil {
+		return read(m.block)
+	}
+
+	block := blockBuffers.Get().(*blockBuffer)
+	defer blockBuffers.Put(block)
+
+	content, err := read(block)
+	return m.piece[:copy(m.piece, content)], err
+}
+
+func (m *readerMemory) release() {
+	if m.block != nil {
+		blockBuffers.Put(m.block)
+		blockHolders.Add(-1)
+		m.block = nil
+	}
+}
 
 // readBlock returns the checked content from offset to the end of its block. length is the content in the file.
 func readBlock(file io.ReaderAt, id bodyID, length, offset int64, buffer *blockBuffer) ([]byte, error) {

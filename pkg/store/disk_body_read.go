@@ -77,7 +77,7 @@ func (b *bodyFile) Open() (Blocks, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &bodyReader{body: b, file: file, buffer: blockBuffers.Get().(*blockBuffer)}, nil
+	return &bodyReader{body: b, file: file, memory: newReaderMemory()}, nil
 }
 
 // drop removes the record of an unreadable body, so that the next request fetches it again.
@@ -90,11 +90,13 @@ func (b *bodyFile) drop(why error) {
 type bodyReader struct {
 	body   *bodyFile
 	file   *os.File
-	buffer *blockBuffer
+	memory readerMemory
 }
 
 func (r *bodyReader) From(offset int64) ([]byte, error) {
-	content, err := readBlock(r.file, r.body.id, r.body.length, offset, r.buffer)
+	content, err := r.memory.fill(func(block *blockBuffer) ([]byte, error) {
+		return readBlock(r.file, r.body.id, r.body.length, offset, block)
+	})
 	if err != nil && err != io.EOF {
 		r.body.drop(err)
 	}
@@ -102,9 +104,6 @@ func (r *bodyReader) From(offset int64) ([]byte, error) {
 }
 
 func (r *bodyReader) Close() error {
-	if r.buffer != nil {
-		blockBuffers.Put(r.buffer)
-		r.buffer = nil
-	}
+	r.memory.release()
 	return r.file.Close()
 }

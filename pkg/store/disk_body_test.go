@@ -160,6 +160,27 @@ func TestOnlyDownloadsOfDeadProcessesAreRemoved(t *testing.T) {
 	}
 }
 
+func TestManyReadersOfALongBodyHoldLittleMemory(t *testing.T) {
+	d, content := diskOn(t, store.DiskConfig{Dir: t.TempDir()}), noise(6, 200_000)
+	must(t, putLong(t, d, "key", content))
+	r, _, _ := d.Get(t.Context(), "key")
+
+	held := 0
+	for range 200 {
+		blocks, err := r.Body.Source().Open()
+		must(t, err)
+		defer blocks.Close()
+
+		block, err := blocks.From(0)
+		must(t, err)
+		held += cap(block)
+	}
+
+	if held > 9<<20 || !hasLong(t, d, "key", content) {
+		t.Errorf("200 readers hold %d bytes, or the next one fails", held)
+	}
+}
+
 func TestDamagedLongBodyIsDropped(t *testing.T) {
 	const block = 64<<10 + 4
 	content := noise(5, 300_000)

@@ -149,29 +149,37 @@ func (b *BodyWriter) Damaged() bool {
 
 // Open returns a reader of the bytes that have been written. It does not wait for more. It never fails.
 func (b *BodyWriter) Open() (Blocks, error) {
-	return &follower{b, blockBuffers.Get().(*blockBuffer)}, nil
+	return &follower{b, newReaderMemory()}, nil
 }
 
 // follower is the [Blocks] of a BodyWriter.
 type follower struct {
 	body   *BodyWriter
-	buffer *blockBuffer
+	memory readerMemory
 }
 
 func (r *follower) From(offset int64) ([]byte, error) {
-	b := r.body
+	return r.memory.fill(func(block *blockBuffer) ([]byte, error) { return r.body.read(offset, block) })
+}
 
+func (r *follower) Close() error {
+	r.memory.release()
+	return nil
+}
+
+// read returns the content from offset to the end of its block.
+func (b *BodyWriter) read(offset int64, block *blockBuffer) ([]byte, error) {
 	b.mu.Lock()
 	flushed, n := b.flushed, 0
 	if offset >= flushed && offset < flushed+int64(len(b.tail)) {
-		n = copy(r.buffer[:], b.tail[offset-flushed:])
+		n = copy(block[:], b.tail[offset-flushed:])
 	}
 	b.mu.Unlock()
 	if n > 0 {
-		return r.buffer[:n], nil
+		return block[:n], nil
 	}
 
-	content, err := readBlock(b.file, b.id, flushed, offset, r.buffer)
+	content, err := readBlock(b.file, b.id, flushed, offset, block)
 	if err == nil || err == io.EOF {
 		return content, err
 	}
@@ -186,14 +194,6 @@ func (r *follower) From(offset int64) ([]byte, error) {
 		b.disk.fail(&b.disk.damaged, "a file of the disk cache is damaged", err)
 	}
 	return nil, err
-}
-
-func (r *follower) Close() error {
-	if r.buffer != nil {
-		blockBuffers.Put(r.buffer)
-		r.buffer = nil
-	}
-	return nil
 }
 
 // ownBody returns the file in which a record's long body is, or an error if this tier has none.

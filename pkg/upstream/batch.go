@@ -130,7 +130,7 @@ func (b *batch) serve(r *http.Request, mode string) (*http.Response, error) {
 	case err != nil:
 		return nil, err
 	case other.Response != nil && mode == elements.Part && !httpcache.Unusable(other.Entry.Status):
-		discard(other)
+		other.Close()
 		return nil, errWhole
 	case other.Response != nil:
 		return t.reply(r, b.whole, other), nil
@@ -277,13 +277,13 @@ func (b *batch) fill(ctx context.Context) (httpcache.Result, error) {
 	if canFallBack && q.serverSlow {
 		go func() {
 			res, _ := ask(context.WithoutCancel(ctx))
-			discard(res)
+			res.Close()
 		}()
 		return none, nil
 	}
 
 	res, err := ask(ctx)
-	if err == nil && res.Rest == nil {
+	if err == nil && res.Stream == nil {
 		split := p.fillSlots(ctx, res.Entry)
 		if split {
 			return none, nil
@@ -293,14 +293,14 @@ func (b *batch) fill(ctx context.Context) (httpcache.Result, error) {
 	sameRequest := len(wanted) == len(b.IDs) && call.name == partName(q.name)
 	switch {
 	case canFallBack && !errors.Is(err, errOtherRelease):
-		discard(res)
+		res.Close()
 		return none, nil
 	case err != nil || httpcache.Unusable(res.Entry.Status):
 		return res, err
-	case !sameRequest:
-		discard(res)
+	case !sameRequest, res.Stream != nil && q.transport.cache.Disk != nil: // a part's long body is not stored
+		res.Close()
 		return none, errWhole
-	case res.Rest == nil:
+	case res.Stream == nil:
 		b.keepWhole(ctx, res.Entry)
 	}
 	return res, nil
@@ -319,13 +319,6 @@ func (b *batch) keepWhole(ctx context.Context, response *store.Response) {
 
 func answerAt(requested time.Time) *fetch.Answer {
 	return &fetch.Answer{Response: &http.Response{}, Source: apiSource, RequestTime: requested}
-}
-
-// discard closes the body of an unused result.
-func discard(res httpcache.Result) {
-	if res.Response != nil && res.Rest != nil {
-		res.Rest.Close()
-	}
 }
 
 // inParallel calls f for each number below n.

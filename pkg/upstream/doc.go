@@ -10,6 +10,7 @@
 //	send.go       waits for a turn in the queue, and repeats a read after a passing error
 //	together.go   sends GETs that wait together as one POST
 //	exchange.go   makes one attempt; redirect.go follows a moved API, and outcome.go describes a failure
+//	long.go       serves a long body while it arrives, and passes on a range that misses
 //	trust.go      decides whether the response may be stored, and what it may replace
 //
 // check.go pings an API that seems to fail. With [Config.Mirror], entries belong to the API's release (mirror.go),

@@ -121,13 +121,18 @@ func judge(ctx context.Context, j *job, resp *http.Response) outcome {
 		return o
 	}
 
-	start, err := io.ReadAll(io.LimitReader(resp.Body, httpcache.MaxBody+1))
+	declaredLong, wanted := resp.ContentLength > httpcache.MaxBody, int64(httpcache.MaxBody+1)
+	if declaredLong {
+		wanted = verdict.Searched
+	}
+
+	start, err := io.ReadAll(io.LimitReader(resp.Body, wanted))
 	if err != nil {
 		resp.Body.Close()
 		return outcome{err: fmt.Errorf("upstream: reading the response body: %w", cmp.Or(context.Cause(ctx), err))}
 	}
 
-	whole := len(start) <= httpcache.MaxBody
+	whole := !declaredLong && len(start) <= httpcache.MaxBody
 	if whole {
 		resp.Body.Close()
 		o.body, resp.Body = start, io.NopCloser(bytes.NewReader(start))

@@ -2,16 +2,15 @@ package upstream
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"sync"
 	"time"
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/httpcache"
-	"mirrornet/pkg/store"
 	"mirrornet/pkg/upstream/internal/queue"
 )
 
@@ -156,16 +155,16 @@ func (q *call) fetch(f *fetching, header http.Header) (_ *http.Response, err err
 	}
 
 	resp, h := o.resp, o.resp.Header
-	body := &httpcache.Buffered{Body: o.decoder.Body(o.body), Transient: q.part != nil}
-	tooLong := o.body == nil
-	if tooLong {
-		start, _ := io.ReadAll(io.LimitReader(resp.Body, httpcache.MaxBody+1)) // these bytes are in memory
-		body = &httpcache.Buffered{Body: store.NewBody(start), Rest: &cancelOnClose{resp.Body, cancel}}
+	identity := o.body
+	if o.body == nil {
+		long := httpcache.NewLong(&cancelOnClose{resp.Body, cancel}, cancel)
+		resp.Body, long.Transient = long, q.part != nil
+		identity = []byte(rand.Text()) // the header precedes the content, so the tag names this download
 		arrived()
 	} else {
+		resp.Body = &httpcache.Buffered{Body: o.decoder.Body(o.body), Transient: q.part != nil}
 		defer cancel()
 	}
-	resp.Body = body
 
 	fetch.DropRateLimits(h)
 	if q.endpoint != nil {
@@ -173,16 +172,16 @@ func (q *call) fetch(f *fetching, header http.Header) (_ *http.Response, err err
 		h.Set("Vary", "Accept, Content-Type")
 		h.Del("Set-Cookie") // a catalogue endpoint has the same response for every client
 	}
-	if !tooLong && h.Get("ETag") == "" && resp.StatusCode == http.StatusOK {
-		h.Set("ETag", tag(h.Get("Content-Type"), o.body))
+	if h.Get("ETag") == "" && resp.StatusCode == http.StatusOK {
+		h.Set("ETag", tag(h.Get("Content-Type"), identity))
 	}
 
 	err = q.checkRelease(ctx, resp, o.body)
-	if err == nil && !tooLong {
+	if err == nil && (o.body != nil || q.part == nil) {
 		err = q.checkTrust(ctx, o, f.began)
 	}
 	if err != nil {
-		body.Close()
+		resp.Body.Close()
 		return nil, err
 	}
 

@@ -19,6 +19,13 @@ func (q *call) get(ctx context.Context) (httpcache.Result, error) {
 		return httpcache.Result{Response: hit}, nil
 	}
 
+	if part, ok := cache.FromDownload(ctx, &q.Request); ok {
+		return part, nil
+	}
+	if q.Range != "" && q.endpoint == nil && !stored.Found() {
+		return httpcache.Result{}, httpcache.ErrPass
+	}
+
 	if err := q.prepare(); err != nil {
 		return httpcache.Result{}, err
 	}

@@ -18,7 +18,6 @@ import (
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/rfc9111"
-	"mirrornet/pkg/store"
 )
 
 // HandlerConfig configures [NewHandler].
@@ -42,7 +41,7 @@ func NewHandler(c HandlerConfig) http.Handler {
 }
 
 func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	out := r.WithContext(r.Context()) // a shallow copy
+	out := r.WithContext(withRange(r)) // a shallow copy
 	out.URL = &url.URL{Scheme: h.URL.Scheme, Host: h.URL.Host, Path: r.URL.Path, RawPath: r.URL.RawPath,
 		RawQuery: r.URL.RawQuery}
 	out.RequestURI, out.Host = "", ""
@@ -61,27 +60,7 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	respond.LocalURLs(resp.Header, &url.URL{Scheme: h.URL.Scheme, Host: h.URL.Host, Path: h.Transport.prefix})
 	resp.Header.Set("Access-Control-Allow-Origin", "*")
 	resp.Header.Add("Via", "1.1 origin")
-	if b, ok := resp.Body.(*httpcache.Buffered); ok && b.Rest == nil || resp.Body == http.NoBody {
-		var body store.Body
-		if ok {
-			body = b.Body
-		}
-		if r.Method == http.MethodHead && !ok {
-			h.head(w, resp)
-			return
-		}
-		resp.Header.Del("Content-Length")
-		if _, _, err := respond.Write(w, r, respond.Source{Status: resp.StatusCode, Header: resp.Header, Body: body}, nil,
-			respond.Options{Now: time.Now()}); err != nil && r.Context().Err() == nil {
-			h.Logger.Debug("cannot write the response", "target", r.URL.RequestURI(), "error", err)
-		}
-		return
-	}
-	maps.Copy(w.Header(), resp.Header)
-	w.WriteHeader(resp.StatusCode)
-	if _, err := io.Copy(w, resp.Body); err != nil && r.Context().Err() == nil {
-		panic(http.ErrAbortHandler) // a truncated body must not look complete
-	}
+	h.write(w, r, resp)
 }
 
 // headerForAPI returns a client's header without what is private, or evaluated by the handler.
@@ -100,9 +79,41 @@ func headerForAPI(client http.Header) http.Header {
 	return h
 }
 
-func (h *handler) head(w http.ResponseWriter, resp *http.Response) {
-	maps.Copy(w.Header(), resp.Header)
-	w.WriteHeader(resp.StatusCode)
+// write sends a response of the Transport.
+func (h *handler) write(w http.ResponseWriter, r *http.Request, resp *http.Response) {
+	source, options := respond.Source{Status: resp.StatusCode, Header: resp.Header}, respond.Options{Now: time.Now()}
+	buffered, isBuffered := resp.Body.(*httpcache.Buffered)
+	running, isRunning := resp.Body.(*download)
+
+	status, err := resp.StatusCode, error(nil)
+	switch {
+	case isBuffered:
+		source.Body = buffered.Body
+		status, _, err = respond.Write(w, r, source, nil, options)
+	case isRunning && running.Stream == nil:
+		source.Body = running.Entry.Body
+		status, _, err = respond.Write(w, r, source, nil, options)
+	case isRunning:
+		if !respond.Begin(w, r, source, resp.ContentLength, nil, options) {
+			_, err = io.Copy(w, running)
+		}
+	case resp.Body == http.NoBody && r.Method != http.MethodHead:
+		status, _, err = respond.Write(w, r, source, nil, options)
+	default:
+		maps.Copy(w.Header(), resp.Header)
+		w.WriteHeader(resp.StatusCode)
+		_, err = io.Copy(w, resp.Body)
+	}
+
+	switch {
+	case err == nil:
+	case status == 0:
+		clear(w.Header())
+		h.fail(w, r, err)
+	default:
+		h.Logger.Debug("cannot write the response", "target", r.URL.RequestURI(), "error", err)
+		panic(http.ErrAbortHandler) // a truncated body must not look complete
+	}
 }
 
 func (h *handler) fail(w http.ResponseWriter, r *http.Request, err error) {

@@ -35,11 +35,15 @@ func (t *Transport) reply(r *http.Request, q *call, res httpcache.Result) *http.
 	}
 	resp := &http.Response{StatusCode: s.Status, Status: statusLine(s.Status),
 		Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
-		Header: h, Request: r, ContentLength: int64(body.Len()), Body: &httpcache.Buffered{Body: body, Rest: res.Rest}}
-	if res.Rest != nil {
-		resp.ContentLength = -1
-	} else {
-		h.Set("Content-Length", strconv.Itoa(body.Len()))
+		Header: h, Request: r, ContentLength: int64(body.Len()), Body: &httpcache.Buffered{Body: body}}
+	if res.Reader != nil {
+		resp.Body = &download{ctx: r.Context(), Result: res}
+	}
+	if res.Stream != nil {
+		resp.ContentLength = res.Stream.Length
+	}
+	if resp.ContentLength >= 0 {
+		h.Set("Content-Length", strconv.FormatInt(resp.ContentLength, 10))
 	}
 	if r.Method == http.MethodHead {
 		resp.Body.Close()

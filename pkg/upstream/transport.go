@@ -79,6 +79,7 @@ func New(c Config) *Transport {
 	if c.Store == nil {
 		c.Store = store.NewMemory(store.MemoryConfig{})
 	}
+	disk := store.DiskOf(c.Store)
 	if c.Catalogue != nil {
 		t.index, t.keys = c.Catalogue, cachekey.New(c.Catalogue)
 	}
@@ -95,9 +96,10 @@ func New(c Config) *Transport {
 		t.logger = slog.New(slog.DiscardHandler)
 	}
 	settings := httpcache.Settings{Store: c.Store, Now: t.now, Logger: t.logger, Timeout: t.sender.timeout,
-		Metrics: httpcache.NoMetrics{}}
+		BodyTimeout: t.sender.timeout, Metrics: httpcache.NoMetrics{}}
 	t.cache = httpcache.New(httpcache.Config{
 		Settings:       func() httpcache.Settings { return settings },
+		Disk:           disk,
 		AlwaysCollapse: true, // each request counts against the API's rate limit
 		Background: func(revalidate func(context.Context)) bool {
 			if t.mirror != nil && t.mirror.sendsNothing() { // its checks notice the end of the outage
@@ -152,7 +154,10 @@ func (t *Transport) serve(r *http.Request, q *call) (*http.Response, error) {
 		}
 	}
 
-	res, err := q.get(r.Context())
+	res, err := q.getRange(r.Context())
+	if errors.Is(err, httpcache.ErrPass) {
+		return t.pass(r, q.forRange())
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -51,7 +51,8 @@ func (q *call) checkTrust(ctx context.Context, o outcome, began time.Time) error
 	}
 
 	stored := q.storedAnswer(ctx, q.Method, q.name)
-	worse := stored != nil && (!succeeded || len(o.body) < stored.Entry.Body.Len())
+	shorter := stored != nil && o.body != nil && len(o.body) < stored.Entry.Body.Len()
+	worse := shorter || (stored != nil && !succeeded)
 	hidesElements := !certain && q.part != nil && q.part.batch.hasAnyAnswer(ctx)
 	if (worse || hidesElements) && !q.NoFallback {
 		return errWorseThanStored

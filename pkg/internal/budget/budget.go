@@ -72,6 +72,9 @@ func (b *Budget) Reserve(n, length int64) bool {
 // Scarce reports whether a long body of n bytes would not fit.
 func (b *Budget) Scarce(n int64) bool { return b.Used()+n >= b.limit()-b.limit()/4 }
 
+// Has reports whether n bytes are free.
+func (b *Budget) Has(n int64) bool { return b.Used()+n <= b.limit() }
+
 // Add counts n bytes that are already allocated, even beyond the limit.
 func (b *Budget) Add(n int64) { b.used.Add(n) }
 

@@ -5,6 +5,8 @@ import (
 	"io"
 	"sync"
 	"time"
+
+	"mirrornet/pkg/store"
 )
 
 // MaxBuffered is the size of the largest body that is held in memory in full.
@@ -27,12 +29,12 @@ var (
 // read it, each at its own speed.
 type Body struct {
 	Length int64 // Content-Length, or -1
-	single bool  // only one reader is allowed: an event stream, or Length exceeds limit
 	limit  int64 // a longer body is windowed
 
 	mu       sync.Mutex // guards the fields below
 	budget   *Budget    // nil means unlimited
 	cost     int64      // bytes reserved for the leading chunks
+	single   bool       // only one reader is allowed: an event stream, or a long body without a file
 	taken    bool       // a reader has been opened
 	chunks   [][]byte   // the last one grows within its capacity
 	free     [][]byte   // window chunks for reuse
@@ -45,6 +47,12 @@ type Body struct {
 	readers  []*Reader
 	changed  chan struct{} // closed on any change; nil without waiters
 
+	file    *store.BodyWriter // has the first filed bytes; nil if there is none, or it is closed
+	filed   int64
+	filing  bool   // the file has all bytes so far, and there are no chunks
+	kept    bool   // the file is completed without readers
+	scratch []byte // for Space while filing
+
 	within  func(time.Duration) // sets the source's read timeout; nil while the source is not read
 	timeout time.Duration       // applies if Length is known or there is no reader
 }
@@ -55,6 +63,9 @@ func New(length, limit int64) *Body {
 	limit = max(limit, SmallBody)
 	return &Body{Length: length, limit: limit, single: length > limit, windowed: length > limit}
 }
+
+// NewLong is like [New] for a body that is known to be too long for memory.
+func NewLong(length int64) *Body { return &Body{Length: length, single: true, windowed: true} }
 
 // Admit reserves memory for the body, or makes it windowed if the budget is exhausted. Set events for an event
 // stream, which is windowed and has one reader.
@@ -77,6 +88,9 @@ func (b *Body) Admit(m *Budget, events bool) {
 func (b *Body) Space() []byte {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	if b.filing {
+		return b.scratch
+	}
 	if n := len(b.chunks); n > 0 {
 		if last := b.chunks[n-1]; len(last) < cap(last) {
 			return last[len(last):cap(last)]
@@ -119,14 +133,23 @@ func (b *Body) Grow(n int) {
 	if n == 0 {
 		return
 	}
+	if b.filing { // only the writer changes it
+		b.appendToFile(b.scratch[:n])
+		return
+	}
+
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	last := &b.chunks[len(b.chunks)-1]
 	*last = (*last)[:len(*last)+n]
 	b.end += int64(n)
 	b.windowed = b.windowed || b.end > b.limit
+	b.grown()
+}
 
-	if len(b.readers) > 0 { // a download that nobody awaits gets no more time
+// grown announces new bytes. The caller holds b.mu.
+func (b *Body) grown() {
+	if b.isWanted() { // a download that nobody awaits gets no more time
 		b.updateTimeout()
 	}
 	b.notify()
@@ -147,13 +170,28 @@ func (b *Body) Finish(why error) {
 func (b *Body) Release() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.done = true
-	b.releaseMemory()
+	b.done, b.scratch = true, nil
+	b.release()
 }
 
-// releaseMemory returns an unused body's memory to the budget. The caller holds b.mu.
+// release frees the memory and the file of an unused body. The caller holds b.mu.
+func (b *Body) release() {
+	if !b.done || len(b.readers) > 0 {
+		return
+	}
+	b.releaseMemory()
+
+	switch {
+	case b.taken:
+		b.closeFile()
+	case b.file != nil: // the first reader may still come
+		time.AfterFunc(openTimeout, b.closeUnreadFile)
+	}
+}
+
+// releaseMemory returns the chunks' memory to the budget. The caller holds b.mu.
 func (b *Body) releaseMemory() {
-	if b.done && len(b.readers) == 0 && b.cost > 0 {
+	if b.cost > 0 {
 		b.budget.Release(b.cost)
 		b.cost = 0
 	}
@@ -168,13 +206,14 @@ func (b *Body) SetTimeout(bound func(time.Duration), timeout time.Duration) {
 }
 
 // updateTimeout sets the source's read timeout. A body of unknown length may be idle while it has readers. A
-// windowed body
-// is aborted when its last reader leaves. The caller holds b.mu.
+// body that is not in memory is aborted when its last reader leaves. The caller holds b.mu.
 func (b *Body) updateTimeout() {
 	switch {
 	case b.within == nil:
 	case len(b.readers) > 0 && b.Length < 0:
 		b.within(0)
+	case b.filing && !b.isWanted():
+		b.within(linger)
 	case b.windowed && b.taken && len(b.readers) == 0:
 		b.within(1)
 	default:
@@ -182,12 +221,15 @@ func (b *Body) updateTimeout() {
 	}
 }
 
-// Abandoned reports whether the body is windowed and has no reader.
+// Abandoned reports whether the body is not in memory, and nobody wants it.
 func (b *Body) Abandoned() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.windowed && len(b.readers) == 0
+	return b.windowed && !b.isWanted()
 }
+
+// isWanted reports whether the body has readers, or is fetched for its file alone. The caller holds b.mu.
+func (b *Body) isWanted() bool { return len(b.readers) > 0 || (b.filing && (b.kept || !b.taken)) }
 
 // notify wakes all waiters. The caller holds b.mu.
 func (b *Body) notify() {
@@ -223,19 +265,20 @@ func (b *Body) Bytes() []byte {
 	return whole
 }
 
-// Windowed reports whether the body is not held in full and therefore cannot be stored.
+// Windowed reports whether the body is held in full neither in memory nor in a file, and therefore cannot be stored.
 func (b *Body) Windowed() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.windowed
+	return b.windowed && !b.filing
 }
 
-// UnstoredReason returns the metric label for why the body is windowed. It is empty for buffered bodies and
-// event streams.
+// UnstoredReason returns the metric label for why the body is windowed. It is empty for other bodies and event
+// streams.
 func (b *Body) UnstoredReason() string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	switch {
+	case b.filing:
 	case b.refused:
 		return "memory"
 	case b.Length > b.limit || b.end > b.limit:
@@ -262,4 +305,8 @@ func (b *Body) Err() error {
 }
 
 // Exclusive reports whether the body allows only one reader.
-func (b *Body) Exclusive() bool { return b.single }
+func (b *Body) Exclusive() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.single
+}

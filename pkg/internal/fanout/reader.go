@@ -3,6 +3,8 @@ package fanout
 import (
 	"context"
 	"io"
+
+	"mirrornet/pkg/store"
 )
 
 // Reader is one client's position in a Body. body.mu guards its fields.
@@ -10,6 +12,8 @@ type Reader struct {
 	body *Body
 	at   int64 // offset of the last slice returned
 	took int64 // length of that slice
+
+	blocks store.Blocks // of the body's file, once it is read; only the reader's goroutine uses it
 }
 
 // Open returns a reader at the first byte. It returns false if that byte is gone or the body has failed. An
@@ -17,7 +21,9 @@ type Reader struct {
 func (b *Body) Open(leader bool) (*Reader, bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.start > 0 || b.single && (b.taken || !leader) || b.state != nil && b.state != io.EOF {
+
+	failed := (b.state != nil && b.state != io.EOF) || (b.file != nil && b.file.Damaged())
+	if failed || !b.admitsReaders() || (b.single && !leader) {
 		return nil, false
 	}
 	b.taken = true
@@ -28,6 +34,15 @@ func (b *Body) Open(leader bool) (*Reader, bool) {
 	return r, true
 }
 
+// admitsReaders reports whether a new reader would find the first byte. After the failure of a file, only the first
+// reader is admitted, because a later one would hold up the others. The caller holds b.mu.
+func (b *Body) admitsReaders() bool {
+	if b.file != nil {
+		return b.filing || !b.taken
+	}
+	return b.start == 0 && !(b.single && b.taken)
+}
+
 // Next returns the next bytes, which are valid until the next call to Next or Close. If no bytes are ready and wait
 // is false, it returns nil, nil.
 func (r *Reader) Next(ctx context.Context, wait bool) ([]byte, error) {
@@ -36,11 +51,16 @@ func (r *Reader) Next(ctx context.Context, wait bool) ([]byte, error) {
 		b.mu.Lock()
 		if r.took > 0 {
 			r.at, r.took = r.at+r.took, 0
-			if b.windowed {
+			if b.windowed && !b.filing {
 				b.notify() // the writer may be in WaitForRoom
 			}
 		}
 		switch {
+		case r.at < b.filed && b.file != nil:
+			return r.readFile()
+		case r.at < b.start: // only after From has gone back
+			b.mu.Unlock()
+			return nil, ErrTruncated
 		case r.at < b.end:
 			p := b.from(r.at)
 			r.took = int64(len(p))
@@ -76,7 +96,7 @@ func (b *Body) from(at int64) []byte {
 	return nil
 }
 
-// ReadAll waits for the complete body. It returns ErrTooLong if the body is windowed.
+// ReadAll waits for the complete body. It returns ErrTooLong if the body is not in memory.
 func (r *Reader) ReadAll(ctx context.Context) ([]byte, error) {
 	b := r.body
 	for {
@@ -104,6 +124,11 @@ func (r *Reader) ReadAll(ctx context.Context) ([]byte, error) {
 
 // Close detaches the reader from its Body. Later calls have no effect.
 func (r *Reader) Close() {
+	if r.blocks != nil {
+		r.blocks.Close()
+		r.blocks = nil
+	}
+
 	b := r.body
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -111,7 +136,7 @@ func (r *Reader) Close() {
 		if b.readers[i] == r {
 			b.readers = append(b.readers[:i], b.readers[i+1:]...)
 			b.updateTimeout()
-			b.releaseMemory()
+			b.release()
 			break
 		}
 	}

@@ -9,6 +9,16 @@ import (
 // WindowChunk is the chunk size of a windowed body, which holds two chunks.
 const WindowChunk = 16 << 10
 
+// MustWait reports whether the writer must call WaitForRoom before it reads on.
+func (b *Body) MustWait() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.windowed && !b.fileHasRoom()
+}
+
+// fileHasRoom reports whether the body goes to a file and may grow. The caller holds b.mu.
+func (b *Body) fileHasRoom() bool { return b.filing && (b.isWanted() || b.end == b.Length) }
+
 // WaitForRoom blocks the writer of a windowed body until the readers catch up. It returns false if no reader is left.
 func (b *Body) WaitForRoom(ctx context.Context) bool {
 	for {
@@ -22,12 +32,15 @@ func (b *Body) WaitForRoom(ctx context.Context) bool {
 		}
 		b.drop(slowest)
 
-		if !unread && b.end-slowest <= WindowChunk {
+		if b.fileHasRoom() || (!unread && b.end-slowest <= WindowChunk) {
 			b.mu.Unlock()
 			return true
 		}
 
-		mayOpen := b.start == 0 && !(b.single && b.taken)
+		mayOpen, patience := b.admitsReaders(), openTimeout
+		if b.filing {
+			patience = linger
+		}
 		change := b.change()
 		b.mu.Unlock()
 
@@ -35,7 +48,7 @@ func (b *Body) WaitForRoom(ctx context.Context) bool {
 		if unread && !mayOpen {
 			return false
 		} else if unread {
-			giveUp = time.After(openTimeout)
+			giveUp = time.After(patience)
 		}
 
 		select {
@@ -64,6 +77,7 @@ func (b *Body) drop(offset int64) {
 		b.start += int64(len(c))
 		b.chunks[0] = nil
 		b.chunks = b.chunks[1:]
+		b.closeFile() // all readers have passed its end
 	}
 }
 
@@ -73,7 +87,7 @@ func (r *Reader) Shared() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
-	return len(b.readers) > 1 && (b.windowed || b.Length < 0)
+	return len(b.readers) > 1 && !b.filing && (b.windowed || b.Length < 0)
 }
 
 // InTheWay reports whether the reader harms others while it does not read. Either a faster reader waits for it, or it
@@ -83,10 +97,10 @@ func (r *Reader) InTheWay() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
-	if b.cost > 0 && b.budget.Scarce(MaxBuffered) {
+	if b.cost > 0 && !b.filing && b.budget.Scarce(MaxBuffered) {
 		return true
 	}
 
-	paces := b.windowed && b.state == nil
+	paces := b.windowed && !b.filing && b.state == nil
 	return paces && slices.ContainsFunc(b.readers, func(other *Reader) bool { return other.at > r.at })
 }

@@ -16,7 +16,7 @@ import (
 	"mirrornet/pkg/store"
 )
 
-// MaxBody is the size of the largest body that can be stored.
+// MaxBody is the size of the largest body that can be held in memory.
 const MaxBody = fanout.MaxBuffered
 
 var (
@@ -36,7 +36,7 @@ type Settings struct {
 	Timeout time.Duration
 	// BodyTimeout limits each read of a streamed body.
 	BodyTimeout time.Duration
-	// MaxObject, if positive, lowers [MaxBody].
+	// MaxObject, if positive, limits the bodies that are stored.
 	MaxObject int64
 }
 
@@ -58,18 +58,21 @@ type Config struct {
 	// The remaining fields apply to streamed bodies. They are unused if every body is [Buffered].
 
 	Budget  *fanout.Budget
-	Resumer *fetch.Client       // continues an interrupted download
-	Report  func(fetch.Attempt) // is called for each interrupted download
+	Disk    *store.Disk         // the tier of Settings.Store that takes long bodies; may be nil
+	Resumer *fetch.Client       // continues an interrupted download; may be nil
+	Report  func(fetch.Attempt) // is called for each interrupted download; may be nil
 }
 
 // Cache is a shared HTTP cache. It is safe for concurrent use.
 type Cache struct {
 	Config
-	storage  storage
-	loader   loader
-	flights  collapse.Group[string, *Response]
-	unshared ttlmap.Map[unshared]
-	renewing sync.Map // keys with a renewal in progress
+	storage   storage
+	loader    loader
+	flights   collapse.Group[string, *Response]
+	unshared  ttlmap.Map[struct{}] // keys whose last response could not be shared
+	long      ttlmap.Map[struct{}] // keys whose last body was too long for memory
+	downloads sync.Map             // the *Response that is being written to a file, by the key of a flight without a route
+	renewing  sync.Map             // keys with a renewal in progress
 }
 
 // New returns a Cache.
@@ -77,6 +80,10 @@ func New(config Config) *Cache {
 	if config.LimitsClients == nil {
 		config.LimitsClients = func() bool { return false }
 	}
+	if config.Report == nil {
+		config.Report = func(fetch.Attempt) {}
+	}
+
 	c := &Cache{Config: config}
 	c.storage = storage{Config: &c.Config, invalidations: newVersions(maxInvalidations), writes: newVersions(maxWrites)}
 	c.loader.Config = &c.Config
@@ -139,12 +146,12 @@ func (c *Cache) MustPass(p *Request, s Lookup) bool {
 	if p.Method == http.MethodHead || p.needsPartial(s) {
 		return true
 	}
-	if !p.NeedsFullBody {
+	if !p.NeedsFullBody || s.Found() {
 		return false
 	}
 
-	last, _ := c.unshared.Get(p.collapseKey(), c.Settings().Now())
-	return last.long
+	_, long := c.long.Get(p.collapseKey(), c.Settings().Now())
+	return long
 }
 
 // Renew runs renew in the background, unless a renewal of the key is running.
@@ -175,16 +182,13 @@ func (c *Cache) Invalidate(ctx context.Context, key string) {
 	cfg.Store.Delete(ctx, key)
 }
 
-// maxObject returns the size of the largest body that is stored.
-func (c *Config) maxObject() int64 {
-	if limit := c.Settings().MaxObject; limit > 0 {
-		return min(limit, MaxBody)
-	}
-	return MaxBody
-}
-
 // fits reports whether body is short enough to store.
-func (c *Config) fits(body store.Body) bool { return int64(body.Len()) <= c.maxObject() }
+func (c *Config) fits(body store.Body) bool {
+	if body.Source() != nil {
+		return int64(body.Len()) <= c.maxObject()
+	}
+	return int64(body.Len()) <= c.maxInMemory()
+}
 
 // ClientLimited reports whether status is a rate limit response that applies to one client only.
 func (c *Config) ClientLimited(status int) bool {

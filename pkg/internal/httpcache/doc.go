@@ -11,6 +11,7 @@
 //	[Cache.Ask]     sends the request with validators (load.go), and decides what may be stored or shared (storable.go)
 //	[Cache.Read]    reads a short body, or the start of a long one; the flight reads the rest (download.go)
 //
+// long.go moves a body that has no room in memory to a file of the disk tier.
 // partial.go and recorder.go store responses to requests that the caller forwards itself.
 // elements.go reads and stores the elements of a batch.
 //

@@ -21,10 +21,11 @@ const maxResumes = 8
 // download is a source's response whose body is still being read. The flight's goroutine owns it.
 type download struct {
 	*fetch.Answer
-	sources []fetch.Source // candidates for resuming
-	req     fetch.Request
-	resumes int
-	late    chan readResult // the pending read after readWithin timed out, or nil
+	sources   []fetch.Source // candidates for resuming
+	req       fetch.Request
+	resumes   int
+	triedFile bool
+	late      chan readResult // the pending read after readWithin timed out, or nil
 }
 
 type readResult struct {
@@ -61,7 +62,10 @@ func (in *download) readWithin(p []byte, wait time.Duration) (n int, err error, 
 	}
 }
 
-func (in *download) close() { in.Response.Body.Close() }
+func (in *download) close() {
+	in.Within(0)
+	in.Response.Body.Close()
+}
 
 // trailer returns the trailer section of a complete body.
 func (in *download) trailer() http.Header {
@@ -71,11 +75,25 @@ func (in *download) trailer() http.Header {
 	return in.Response.Trailer
 }
 
-// pump downloads the rest of the body while clients read it, then stores it. A buffered body is completed even if
-// all clients leave. A windowed body is read only while it has a reader.
+// prepareDownload completes a streamed response before it is published.
+func (c *Cache) prepareDownload(p *Request, f *Response) {
+	b := f.Stream
+	c.moveToFile(p, f)
+	c.noteLength(p, b)
+
+	if f.storable && b.Exclusive() && !IsEventStream(f.Entry.Header) {
+		f.storable, f.shared, f.Detail = false, false, tooLong
+	}
+	f.Stored = f.storable && b.Length >= 0 && !b.Windowed() && c.storage.mayStore(p, f)
+	f.request, f.sources = p, f.in.sources
+}
+
+// pump downloads the rest of the body while clients read it, then stores it. A body in memory is completed even if all
+// clients leave. Any other is read only while it is wanted.
 func (c *Cache) pump(ctx context.Context, p *Request, f *Response) {
 	cfg, b, in := c.Settings(), f.Stream, f.in
 	why := fanout.ErrTruncated
+
 	defer b.Release()
 	defer func() {
 		in.close()
@@ -88,34 +106,34 @@ func (c *Cache) pump(ctx context.Context, p *Request, f *Response) {
 			cfg.Metrics.Unstored(reason)
 		}
 	}()
+
 	b.SetTimeout(in.Within, cfg.BodyTimeout)
 	for noted := b.Exclusive(); ; {
 		n, err := in.read(b.Space)
 		b.Grow(n)
+		c.moveToFile(p, f)
+
 		if err == io.EOF {
 			break
 		}
-		if err != nil {
-			if b.Abandoned() {
-				why = fanout.ErrAbandoned
-				return
-			}
-			if ctx.Err() != nil || !c.loader.resume(ctx, f, err) {
-				return
-			}
-			continue
+		if err != nil && b.Abandoned() {
+			why = fanout.ErrAbandoned
+			return
 		}
+		if err != nil && (ctx.Err() != nil || !c.loader.resume(ctx, f, err)) {
+			return
+		}
+
 		if b.Size() > fanout.SmallBody {
 			spill.Yield()
 		}
-		if !b.Windowed() {
+		if !b.MustWait() {
 			continue
 		}
+
 		f.decoder.forget()
-		if !noted && b.Size() > c.maxObject() {
-			noted = true
-			c.unshared.Put(p.collapseKey(), unshared{long: true}, cfg.Now().Add(unsharedFor), cfg.Now())
-		}
+		noted = noted || c.noteLength(p, b)
+
 		b.SetTimeout(nil, 0)
 		in.Within(0) // waiting for slow clients is not a source timeout
 		if !b.WaitForRoom(ctx) {
@@ -125,15 +143,20 @@ func (c *Cache) pump(ctx context.Context, p *Request, f *Response) {
 		b.SetTimeout(in.Within, cfg.BodyTimeout)
 	}
 	why, f.Trailer = io.EOF, in.trailer()
-	if b.Windowed() {
-		return
+
+	switch {
+	case b.Filed():
+		if body, err := b.FinishFile(); err == nil {
+			c.keep(ctx, p, f, body)
+		}
+	case !b.Windowed():
+		b.Finish(io.EOF) // before compressing, which is slow
+		var body store.Body
+		if f.storable && c.storage.isCurrent(p) {
+			body = f.decoder.Body(b.Bytes()).Packed(f.Entry.Header)
+		}
+		c.keep(ctx, p, f, body)
 	}
-	b.Finish(io.EOF) // before storing, which may be slow
-	var body store.Body
-	if f.storable && c.storage.isCurrent(p) {
-		body = f.decoder.Body(b.Bytes()).Packed(f.Entry.Header)
-	}
-	c.keep(ctx, p, f, body)
 }
 
 // resume continues a truncated body from any source that has the same strong ETag. It reports whether it succeeded.
@@ -144,7 +167,7 @@ func (l *loader) resume(ctx context.Context, f *Response, why error) bool {
 	in.close()
 	l.Report(fetch.Attempt{Source: in.Source, Err: why})
 	etag := f.Entry.Header.Get("ETag")
-	if !isStrong(etag) || in.resumes == maxResumes {
+	if l.Resumer == nil || !isStrong(etag) || in.resumes == maxResumes {
 		cfg.Metrics.Broken("cut")
 		return false
 	}

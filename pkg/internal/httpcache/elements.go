@@ -36,7 +36,9 @@ func (c *Cache) Peek(ctx context.Context, p *Request) *Response {
 }
 
 // StoredSincePeek reports whether a fetch may have stored a response to p since the last Peek.
-func (c *Cache) StoredSincePeek(p *Request) bool { return c.storage.writes.of(p.Key) != p.writes }
+func (c *Cache) StoredSincePeek(p *Request) bool {
+	return c.storage.writes.of(p.fetchKey()) != p.writes
+}
 
 // Adopt stores a 200 response to p that arrived inside another response. It takes ownership of header and body.
 // It returns nil if the response is not storable or is purged. A softly purged one is returned as stale.

@@ -20,11 +20,6 @@ const (
 	maxRounds = 3
 )
 
-// unshared marks a key whose last response could not be shared.
-type unshared struct {
-	long bool // the body was too long
-}
-
 // Flight is a fetch that identical requests share.
 type Flight struct {
 	Request *Request
@@ -83,7 +78,12 @@ func (c *Cache) Join(ctx context.Context, flight Flight) (Result, error) {
 			key += "\n" + rfc9111.VaryKey(f.vary, p.ClientHeader) // each variant gets its own flight
 			continue
 		}
-		if collapsed && !p.canShare(f, cfg.Now()) {
+
+		mayShare := !collapsed || p.canShare(f, cfg.Now())
+		if !mayShare && f.Stream != nil && f.Stream.Filed() {
+			mayShare = c.stillValid(ctx, flight, f)
+		}
+		if !mayShare {
 			break // all waiters now fetch in parallel
 		}
 		if collapsed {
@@ -132,16 +132,16 @@ func (c *Cache) flightKey(flight Flight) string {
 	}
 
 	// A request never joins a flight from before an invalidation or a change of data. Join checks for purges.
-	invalidations := strconv.FormatUint(c.storage.invalidations.of(p.Key), 10)
+	invalidations := strconv.FormatUint(c.storage.invalidations.of(p.fetchKey()), 10)
 	return p.collapseKey() + "\n" + invalidations + " " + p.Since.Group() + " " + data + "\n" + flight.Route + "\n" +
 		variant
 }
 
 // Await is Join for a renewal, which no client waits for. The caller must not read the body of the response.
 func (c *Cache) Await(ctx context.Context, flight Flight) (*Response, error) {
-	f, collapsed, err := c.flights.Share(ctx, c.flightKey(flight), c.run(flight))
-	if err == nil && !collapsed && f.Rest != nil {
-		f.Rest.Close()
+	f, _, err := c.flights.Share(ctx, c.flightKey(flight), c.run(flight))
+	if err == nil && f.Stream != nil {
+		f.Stream.Keep()
 	}
 	return f, err
 }
@@ -152,7 +152,7 @@ func (c *Cache) run(flight Flight) func(context.Context, func(*Response)) (*Resp
 	cfg := c.Settings()
 	p, s := flight.Request, flight.Stored
 	return func(ctx context.Context, publish func(*Response)) (*Response, error) {
-		if !s.Found() && c.storage.writes.of(p.Key) != s.writes { // another flight stored a response after the lookup
+		if !s.Found() && c.storage.writes.of(p.fetchKey()) != s.writes { // another flight stored a response after the lookup
 			if again := c.storage.lookUp(ctx, p); again.Fresh() {
 				hit := p.Stale(again, "")
 				hit.Hit, hit.Fwd, hit.since = true, "", p.Since.Stamp()
@@ -169,22 +169,33 @@ func (c *Cache) run(flight Flight) func(context.Context, func(*Response)) (*Resp
 			return nil, err
 		}
 		f.leader, f.since = tracing.FromContext(ctx), p.Since.Stamp()
-		if f.Rest != nil && ctx.Err() != nil { // no client is left to close it
-			f.Discard()
-			return nil, context.Cause(ctx)
+		if f.in != nil {
+			c.prepareDownload(p, f)
 		}
-		if !c.AlwaysCollapse && !f.shared && !f.FromStore && !f.common && !c.ClientLimited(f.FwdStatus) {
+
+		replacesFile := s.Found() && s.response.Body.Source() != nil && f.storable && !f.hasFile()
+		if replacesFile && p.fileKey != "" {
+			cfg.Store.Delete(ctx, s.response.Key)
+		}
+
+		// A file is shared in any case, if need be after a validation.
+		shared := f.shared || f.FromStore || f.common || f.hasFile()
+		if !c.AlwaysCollapse && !shared && !c.ClientLimited(f.FwdStatus) {
 			now := cfg.Now()
-			long := f.Stream != nil && f.Stream.Length > c.maxObject()
-			c.unshared.Put(p.collapseKey(), unshared{long}, now.Add(unsharedFor), now)
+			c.unshared.Put(p.collapseKey(), struct{}{}, now.Add(unsharedFor), now)
 		}
+
 		if f.in == nil {
 			f.Stored = f.storable && c.fits(f.Entry.Body) && c.storage.mayStore(p, f)
 			c.keep(ctx, p, f, f.Entry.Body)
 			return f, nil
 		}
-		f.Stored = f.storable && f.Stream.Length >= 0 && !f.Stream.Windowed() && c.storage.mayStore(p, f)
-		f.request, f.sources = p, f.in.sources
+
+		if f.hasFile() {
+			key := c.flightKey(Flight{Request: p})
+			c.downloads.Store(key, f)
+			defer c.downloads.CompareAndDelete(key, f)
+		}
 		publish(f)
 		c.pump(ctx, p, f)
 		return f, nil
@@ -195,14 +206,14 @@ func (c *Cache) run(flight Flight) func(context.Context, func(*Response)) (*Resp
 func (c *Cache) keep(ctx context.Context, p *Request, f *Response, body store.Body) {
 	switch {
 	case f.storable:
-		if f.shared {
+		if f.shared || body.Source() != nil {
 			c.unshared.Delete(p.collapseKey())
 		}
 		if c.storage.mayStore(p, f) {
 			resp := *f.Entry
 			resp.Body = body
 			c.storage.put(context.WithoutCancel(ctx), p, f, &resp)
-			c.storage.writes.add(p.Key, time.Time{})
+			c.storage.writes.add(p.fetchKey(), time.Time{})
 		}
 	case f.Replaces:
 		c.Settings().Store.Delete(ctx, p.Key)

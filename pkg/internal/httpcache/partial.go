@@ -13,7 +13,7 @@ import (
 // needsPartial reports whether the request must be forwarded with a Range header (RFC 9111 §3.3, §3.4). Either
 // the client wants a range of an uncached response, or only a part of the wanted response is stored.
 func (p *Request) needsPartial(s Lookup) bool {
-	if !p.Strict || s.Found() {
+	if (!p.Strict && !p.ByVary) || s.Found() {
 		return false
 	}
 	if len(p.ClientHeader["Range"]) > 0 {
@@ -23,6 +23,13 @@ func (p *Request) needsPartial(s Lookup) bool {
 	if s.parts == nil {
 		return false
 	}
+
+	// Parts are joined in memory, so a long body is fetched whole.
+	at, _ := rfc9111.ParseContentRange(s.parts.Header.Get("Content-Range"))
+	if at.Length > MaxBody {
+		return false
+	}
+
 	p.parts = s.parts
 	if _, ok := p.MissingRange(); !ok {
 		p.parts = nil

@@ -129,10 +129,10 @@ func (p *Request) needsNewStamp(r *store.Response) bool {
 
 // renewStamp records that a fresh hit has survived all purges so far.
 func (db *storage) renewStamp(ctx context.Context, p *Request, s Lookup) {
-	if !p.needsNewStamp(s.response) || !db.isCurrent(p) || db.writes.of(p.Key) != s.writes {
+	if !p.needsNewStamp(s.response) || !db.isCurrent(p) || db.writes.of(p.fetchKey()) != s.writes {
 		return
 	}
-	db.writes.add(p.Key, time.Time{}) // concurrent hits need not write too
+	db.writes.add(p.fetchKey(), time.Time{}) // concurrent hits need not write too
 	r := *s.response
 	if StampOf(&r) != "" {
 		r.Tags = r.Tags[:len(r.Tags)-1]

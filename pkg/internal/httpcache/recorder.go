@@ -24,7 +24,7 @@ type Recorder struct {
 // Record returns a Recorder for the response to a forwarded request, or nil if it is not storable.
 // A response to HEAD needs no Recorder: it updates the stored response at once.
 func (c *Cache) Record(ctx context.Context, p *Request, a *fetch.Answer) *Recorder {
-	if !p.Strict || p.Key == "" || a.Response.ContentLength > c.maxObject() {
+	if !p.Strict || p.Key == "" || a.Response.ContentLength > c.maxInMemory() {
 		return nil
 	}
 	got := rfc9111.Response{Status: a.Response.StatusCode, Header: a.Response.Header.Clone(),
@@ -64,7 +64,7 @@ func (k *Recorder) record(b []byte) {
 		return
 	}
 	need := len(k.body) + len(b)
-	if int64(need) > k.cache.maxObject() {
+	if int64(need) > k.cache.maxInMemory() {
 		k.Close()
 		return
 	}

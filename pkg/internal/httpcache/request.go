@@ -1,6 +1,7 @@
 package httpcache
 
 import (
+	"cmp"
 	"net/http"
 	"net/netip"
 	"slices"
@@ -45,9 +46,10 @@ type Request struct {
 	Data          Data              // nil accepts any
 	Tags          []string
 	Policy        rfc9111.Policy
-	Strict        bool // follow RFC 9111 only, without the mirror network's own rules
-	ShareErrors   bool // collapsed requests share a 5xx or 429 response
-	NeedsFullBody bool // the caller cannot use a stream, as for a range or JSONP
+	Strict        bool   // follow RFC 9111 only, without the mirror network's own rules
+	ShareErrors   bool   // collapsed requests share a 5xx or 429 response
+	NeedsFullBody bool   // the caller cannot use a stream, as for a range or JSONP
+	Range         string // that the client of a GET wants, or empty
 	// ByVary stores variants under the key, selected by Vary. Otherwise the key alone determines the response.
 	ByVary bool
 
@@ -57,6 +59,7 @@ type Request struct {
 	// before the request. See [NoFallbackDirective].
 	NoFallback bool
 
+	fileKey     string // set by [Cache.SetFileKey]
 	purges      *purge.Log
 	version     uint64          // of the key when the request arrived
 	writes      uint64          // of the key before [Cache.Peek]
@@ -113,18 +116,23 @@ func (p *Request) hasOtherData(h http.Header) bool { return p.Data != nil && !p.
 // collapseKey groups the requests that may wait for each other. Requests with credentials form their own groups, so
 // that their private responses do not disable collapsing for other clients.
 func (p *Request) collapseKey() string {
+	key := p.fetchKey()
+
 	switch {
 	case p.rules().NoStore():
-		return p.Key + "\nno-store"
+		return key + "\nno-store"
 	case p.NoFallback:
-		return p.Key + "\nno fallback"
+		return key + "\nno fallback"
 	case p.ClientHeader.Get("Authorization") != "":
-		return p.Key + "\nauthorized"
+		return key + "\nauthorized"
 	case p.ByVary && rfc9111.CredentialField(p.ClientHeader) != "":
-		return p.Key + "\ncredentials"
+		return key + "\ncredentials"
 	}
-	return p.Key
+	return key
 }
+
+// fetchKey is equal for requests that the sources cannot tell apart.
+func (p *Request) fetchKey() string { return cmp.Or(p.fileKey, p.Key) }
 
 // canShare reports whether f, which was obtained for another request, may also serve p (RFC 9111 §4).
 func (p *Request) canShare(f *Response, now time.Time) bool {

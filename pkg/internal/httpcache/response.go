@@ -1,7 +1,6 @@
 package httpcache
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"io"
@@ -21,8 +20,7 @@ import (
 // Response is a stored or fetched response. Collapsed requests share it, so callers must not modify it.
 type Response struct {
 	Entry  *store.Response
-	Stream *fanout.Body  // the body while it is being downloaded; Entry has no body then
-	Rest   io.ReadCloser // see [Buffered]; the caller closes it
+	Stream *fanout.Body // the body while it is being downloaded; Entry has no body then
 	Reuse  rfc9111.Reuse
 	// Trailer is the source's trailer section. If Stream is not nil, read it only after the end of the body.
 	Trailer http.Header
@@ -86,11 +84,22 @@ func (r Result) Buffer(ctx context.Context) (Result, error) {
 	case err != nil:
 		return Result{}, &fetch.Error{Unusable: true}
 	}
-	entry, complete := *r.Entry, *r.Response
-	entry.Body = store.NewBody(body)
-	complete.Entry, complete.Stream = &entry, nil
-	r.Response = &complete
-	return r, nil
+
+	complete := r.withBody(store.NewBody(body))
+	complete.Trailer = r.Trailer
+	return complete, nil
+}
+
+// withBody returns a streamed result as if it were complete.
+func (r Result) withBody(body store.Body) Result {
+	entry := *r.Entry
+	entry.Body = body
+
+	// Trailer is left out, because the flight may still set it.
+	f := r.Response
+	r.Response = &Response{Entry: &entry, Reuse: f.Reuse, Source: f.Source, Fwd: f.Fwd, FwdStatus: f.FwdStatus,
+		Detail: f.Detail, RateLimits: f.RateLimits, EarlierHops: f.EarlierHops, Stored: f.Stored, OtherData: f.OtherData}
+	return r
 }
 
 // Unusable reports whether status describes a failing or rate-limited source rather than the resource.
@@ -100,10 +109,12 @@ func Unusable(status int) bool { return status >= 500 || status == http.StatusTo
 func (f *Response) Discard() {
 	if f != nil && f.in != nil {
 		f.in.close()
+		f.Stream.Release()
 	}
-	if f != nil && f.Rest != nil {
-		f.Rest.Close()
-	}
+}
+
+func (f *Response) hasFile() bool {
+	return f.Entry.Body.Source() != nil || (f.Stream != nil && f.Stream.Filed())
 }
 
 // Storable reports whether the rules of caching allow storing a fetched response.
@@ -128,36 +139,51 @@ func (p *Request) Stale(s Lookup, detail string) *Response {
 	return f
 }
 
-// Buffered is a response body that is already in memory. If a [Sender] returns one, the cache does not copy it.
+// Buffered is a response body that is complete. If a [Sender] returns one, the cache does not copy it.
 type Buffered struct {
 	Body store.Body
-	// Rest is the unread remainder of a body longer than MaxBody, or nil. Such a body is neither stored nor shared.
-	Rest io.ReadCloser
 	// Tags are stored in addition to [Request.Tags].
 	Tags []string
 	// Transient marks a response that waiting requests share but that is not stored.
 	Transient bool
-	reader    io.Reader
+
+	blocks store.Blocks // of Body, after the first Read
+	unread []byte       // of the last block
+	offset int64        // of the next block
 }
 
-// Read decodes Body on first use and continues with Rest.
-func (b *Buffered) Read(p []byte) (int, error) {
-	if b.reader == nil {
-		text, err := b.Body.Identity()
-		if err != nil {
-			return 0, err
-		}
-		if b.reader = bytes.NewReader(text); b.Rest != nil {
-			b.reader = io.MultiReader(b.reader, b.Rest)
-		}
+// Read decodes or opens Body on first use.
+func (b *Buffered) Read(p []byte) (n int, err error) {
+	if len(b.unread) == 0 {
+		b.unread, err = b.nextBlock()
+		b.offset += int64(len(b.unread))
 	}
-	return b.reader.Read(p)
+
+	n = copy(p, b.unread)
+	b.unread = b.unread[n:]
+	return n, err
 }
 
-// Close closes Rest.
+func (b *Buffered) nextBlock() (_ []byte, err error) {
+	switch {
+	case b.offset == int64(b.Body.Len()):
+		return nil, io.EOF
+	case b.Body.Source() == nil:
+		return b.Body.Identity()
+	case b.blocks == nil:
+		b.blocks, err = b.Body.Source().Open()
+	}
+
+	if err != nil {
+		return nil, err
+	}
+	return b.blocks.From(b.offset)
+}
+
+// Close closes the file of a long body.
 func (b *Buffered) Close() error {
-	if b.Rest == nil {
+	if b.blocks == nil {
 		return nil
 	}
-	return b.Rest.Close()
+	return b.blocks.Close()
 }

@@ -11,7 +11,10 @@ import (
 	"mirrornet/pkg/store"
 )
 
-// newResponse evaluates a source's response header. It closes the source's body unless Stream or Rest needs it.
+// tooLong is a detail in Cache-Status.
+const tooLong = "too long to store"
+
+// newResponse evaluates a source's response header. It closes the source's body unless Stream needs it.
 func (l *loader) newResponse(p *Request, s Lookup, a *fetch.Answer) *Response {
 	now, header := l.Settings().Now(), a.Response.Header
 	f := &Response{FwdStatus: a.Response.StatusCode, Source: a.Source.Name, Fwd: forwardReason(s)}
@@ -34,10 +37,12 @@ func (l *loader) newResponse(p *Request, s Lookup, a *fetch.Answer) *Response {
 		got = rfc9111.Update(ForRules(s.response), got, p.Policy)
 		body, cookies = s.response.Body, header["Set-Cookie"]
 	} else if b, ok := a.Response.Body.(*Buffered); ok {
-		body, f.Rest, f.common = b.Body, b.Rest, f.common && b.Rest == nil
+		body = b.Body
 		tags, transient = append(slices.Clip(tags), b.Tags...), b.Transient
+	} else if long, ok := a.Response.Body.(*Long); ok {
+		f.Stream, transient = fanout.NewLong(a.Response.ContentLength), long.Transient
 	} else {
-		f.Stream = fanout.New(a.Response.ContentLength, l.maxObject())
+		f.Stream = fanout.New(a.Response.ContentLength, l.maxInMemory())
 	}
 	f.OtherData = p.hasOtherData(got.Header)
 	if len(cookies) > 0 && !rfc9111.StatesLifetime(rfc9111.Response{Status: got.Status, Header: header,
@@ -97,8 +102,8 @@ func DefaultFreshness(endpoint *apispec.Endpoint, resp *http.Response) bool {
 // checkStorable sets f.storable, or puts the reason against storing into f.Detail.
 func (l *loader) checkStorable(p *Request, s Lookup, f *Response, got rfc9111.Response) {
 	switch {
-	case f.Rest != nil, f.Stream != nil && f.Stream.Length > l.maxObject():
-		f.Detail = "too long to store"
+	case f.Stream != nil && f.Stream.Length > l.maxObject():
+		f.Detail = tooLong
 	case f.FwdStatus >= 500 && (s.response != nil || s.variants || p.Endpoint != nil):
 		f.Detail = "an error does not replace an answer"
 	case f.OtherData: // it would be stored under the wrong release's key

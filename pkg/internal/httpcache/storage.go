@@ -65,13 +65,25 @@ func (s Lookup) Hit(detail string) *Response {
 }
 
 // lookUp reads the response that the request selects and evaluates its freshness.
-func (db *storage) lookUp(ctx context.Context, p *Request) (s Lookup) {
-	cfg := db.Settings()
-	defer func(ended uint64) { s.writes = ended }(db.writes.of(p.Key))
-	resp, tier, ok := cfg.Store.Get(ctx, p.Key)
+func (db *storage) lookUp(ctx context.Context, p *Request) Lookup {
+	cfg, writes := db.Settings(), db.writes.of(p.fetchKey())
+
+	s := p.lookUpIn(ctx, cfg.Store, p.Key, cfg.Now)
+	if !s.Found() && p.fileKey != "" {
+		if long := p.lookUpIn(ctx, db.Disk, p.fileKey, cfg.Now); long.Found() {
+			s = long
+		}
+	}
+
+	s.writes = writes
+	return s
+}
+
+func (p *Request) lookUpIn(ctx context.Context, from store.Store, key string, now func() time.Time) (s Lookup) {
+	resp, tier, ok := from.Get(ctx, key)
 	if ok && p.ByVary && resp.Status == 0 {
 		variants := resp
-		resp, tier, ok = cfg.Store.Get(ctx, variantKey(variants, rfc9111.VaryKey(variants.Vary, p.ClientHeader)))
+		resp, tier, ok = from.Get(ctx, variantKey(variants, rfc9111.VaryKey(variants.Vary, p.ClientHeader)))
 		if !ok {
 			return Lookup{response: variants, variants: true}
 		}
@@ -81,7 +93,7 @@ func (db *storage) lookUp(ctx context.Context, p *Request) (s Lookup) {
 		return Lookup{}
 	}
 	s = Lookup{response: resp, tier: tier}
-	s.reuse = rfc9111.Evaluate(p.rules(), ForRules(resp), p.Policy, cfg.Now())
+	s.reuse = rfc9111.Evaluate(p.rules(), ForRules(resp), p.Policy, now())
 	if s.reuse.Verdict == rfc9111.Miss {
 		return Lookup{reuse: s.reuse}
 	}
@@ -90,7 +102,7 @@ func (db *storage) lookUp(ctx context.Context, p *Request) (s Lookup) {
 	} else if p.Lasting && !s.reuse.StaleIfError {
 		s.reuse.StaleIfError = p.mayEverBeStale(resp)
 	}
-	if s = p.AfterPurges(s, cfg.Now); s.Found() && resp.Status == http.StatusPartialContent {
+	if s = p.AfterPurges(s, now); s.Found() && resp.Status == http.StatusPartialContent {
 		s.response, s.parts, s.reuse.Fwd = nil, resp, "partial"
 	}
 	return s
@@ -143,13 +155,21 @@ func (db *storage) put(ctx context.Context, p *Request, f *Response, resp *store
 		resp.Tags = []string{anonymous} // with credentials it would not have been storable
 	}
 	resp.Tags = withStamp(resp.Tags, p.Since.Stamp())
+
+	key, long := p.Key, resp.Body.Source() != nil
+	if long && p.fileKey != "" {
+		defer cfg.Store.Delete(ctx, p.Key) // it would hide the file
+		key = p.fileKey
+	}
+	resp.Key = key
+
 	if p.ByVary && len(f.vary) > 0 {
-		variants, _, ok := cfg.Store.Get(ctx, p.Key)
+		variants, _, ok := cfg.Store.Get(ctx, key)
 		isNew := !ok || variants.Status != 0 || !slices.Equal(variants.Vary, f.vary)
 		if isNew {
-			variants = &store.Response{Key: p.Key, Vary: f.vary, ResponseTime: resp.ResponseTime}
+			variants = &store.Response{Key: key, Vary: f.vary, ResponseTime: resp.ResponseTime}
 		}
-		if isNew || p.Lasting { // only the memory tier may have it, after a failed write
+		if isNew || p.Lasting || long { // only the memory tier may have it, after a failed write
 			cfg.Store.Put(ctx, variants, keep)
 		}
 		resp.Key = variantKey(variants, f.variant)

@@ -36,11 +36,12 @@ func primaryKey(key string) string {
 	return key
 }
 
-// Get returns the response stored under key, or nil. A variant is preceded by its index.
+// Get returns the response stored under key, or nil. A variant is preceded by its index. A body in a file
+// is not exported.
 func (x *Export) Get(ctx context.Context, key string) (entries []*store.Response, fresh bool) {
 	r, _, ok := x.from.Get(ctx, key)
 	_, invalidated := x.invalidations.last(primaryKey(key))
-	if !ok || r.Variants() || r.ResponseTime.Before(invalidated) {
+	if !ok || r.Variants() || r.Body.Source() != nil || r.ResponseTime.Before(invalidated) {
 		return nil, false
 	}
 	if key != primaryKey(key) {

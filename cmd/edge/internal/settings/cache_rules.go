@@ -13,11 +13,13 @@ import (
 func (s *document) cacheRules(c *Config, report reportFunc) {
 	if text := s.Cache.MaxObject; text != "" {
 		var err error
-		if c.MaxObject, err = parseSize(text); err != nil || c.MaxObject < 1<<10 {
-			report("cache.max_object", "%q is not a size between 1KiB and %dMiB; write one like 4MiB", text, store.MaxBody>>20)
-		} else if c.MaxObject > store.MaxBody {
-			report("cache.max_object", "%q exceeds the cache's limit; write at most %dMiB (larger responses are served, "+
-				"but not stored)", text, store.MaxBody>>20)
+		c.MaxObject, err = parseSize(text)
+
+		switch {
+		case err != nil || c.MaxObject < 1<<10:
+			report("cache.max_object", "%q is not a size of at least 1KiB; write one like 4MiB", text)
+		case c.MaxObject > store.MaxBody && s.Cache.Disk == "":
+			report("cache.max_object", "%q needs a disk tier; set cache.disk, or write at most %dMiB", text, store.MaxBody>>20)
 		}
 	}
 	if text := s.Cache.Spill; text != "" {

@@ -152,8 +152,8 @@ func (r *response) failure() string {
 	switch {
 	case r.status != http.StatusOK:
 		return fmt.Sprintf("status %d: %s", r.status, r.message())
-	case r.size > store.MaxBody:
-		return fmt.Sprintf("the response is too long to store: the limit is %d MiB", store.MaxBody>>20)
+	case r.wanted && r.size > store.MaxBody:
+		return fmt.Sprintf("the response is too long to read: the limit is %d MiB", store.MaxBody>>20)
 	default:
 		return ""
 	}

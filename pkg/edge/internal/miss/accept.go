@@ -64,7 +64,7 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 	switch {
 	case cached != nil && cached.Response == nil:
 		return false, refuse(a, errInvalid)
-	case cached == nil && at.kind == regions && m.isPurged(m.Request.Request, resp.Header):
+	case cached == nil && a.Source.Kind.Edge() && m.isPurged(m.Request.Request, resp.Header):
 		return false, errPurged
 	}
 

@@ -121,6 +121,9 @@ func (f *Fetcher) Get(ctx context.Context, r Request, stored httpcache.Lookup) (
 	if part := m.FromParts(stored); part != nil {
 		return httpcache.Result{Response: part}, nil
 	}
+	if part, ok := m.Cache.FromDownload(ctx, m.Request.Request); ok {
+		return part, nil
+	}
 	if m.OnlyIfCached(m.now()) {
 		return httpcache.Result{}, ErrNotCached
 	}

@@ -51,8 +51,8 @@ var (
 const (
 	// ensemblPage starts Ensembl's answer in HTML. It also sends that for a format that it does not know.
 	ensemblPage = "<html><title>EnsEMBL::REST</title>"
-	// searched is the length of a body's start in which messages are looked for. The cause may follow a long statement.
-	searched = 32 << 10
+	// Searched is the length of a body's start in which messages are looked for. The cause may follow a long statement.
+	Searched = 32 << 10
 )
 
 // OfStatus judges a response by its status alone.
@@ -70,7 +70,7 @@ func OfStatus(status int) Verdict {
 // Of judges the response of a catalogue endpoint. format is the media type that was asked for. If whole is false, body
 // is only the start.
 func Of(resp *http.Response, body []byte, whole bool, format string) Verdict {
-	status, start := resp.StatusCode, body[:min(len(body), searched)]
+	status, start := resp.StatusCode, body[:min(len(body), Searched)]
 	succeeded := status == http.StatusOK
 	rejected := status == http.StatusBadRequest || status == http.StatusNotFound
 
@@ -108,7 +108,7 @@ var absence = regexp.MustCompile(`(?i)not found|no [a-z ]+ found|` +
 
 // SaysNotFound reports whether the body of a rejection says that the subject of the request does not exist.
 func SaysNotFound(body []byte) bool {
-	start := body[:min(len(body), searched)]
+	start := body[:min(len(body), Searched)]
 	return absence.Match(start) && !bytes.Contains(bytes.ToLower(start), []byte("page not found"))
 }
 

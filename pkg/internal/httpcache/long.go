@@ -1,0 +1,161 @@
+package httpcache
+
+import (
+	"context"
+	"io"
+	"math"
+	"net/http"
+	"time"
+
+	"mirrornet/pkg/internal/fanout"
+	"mirrornet/pkg/purge"
+	"mirrornet/pkg/rfc9111"
+)
+
+// A body that has no room in memory moves to a file of the disk tier. Its flight stays open until the file is stored,
+// so late requests join it and read the file from its start. The download ends with its last client, unless it renews
+// a stored response.
+
+// maxObject returns the size of the largest body that may be stored. The disk tier has a limit of its own.
+func (c *Config) maxObject() int64 {
+	limit := int64(math.MaxInt64)
+	if c.Disk == nil {
+		limit = MaxBody
+	}
+
+	if own := c.Settings().MaxObject; own > 0 {
+		return min(limit, own)
+	}
+	return limit
+}
+
+// maxInMemory returns the size of the largest body that is stored without a file of its own.
+func (c *Config) maxInMemory() int64 { return min(c.maxObject(), MaxBody) }
+
+// SetFileKey gives a request a second key, which it shares with requests that differ only in their hostname. Their
+// fetches are collapsed, and a long body is stored once, under this key. The caller has called SetKey, and invalidates
+// both keys together.
+func (c *Cache) SetFileKey(p *Request, key string) {
+	p.fileKey = KeyIn(p.Dataset, key)
+
+	if _, invalidated := c.storage.invalidations.last(p.fileKey); invalidated.After(p.invalidated) {
+		p.invalidated = invalidated
+	}
+}
+
+// moveToFile gives a download a file if it needs one and will be stored. The flight calls it between two reads.
+func (c *Cache) moveToFile(p *Request, f *Response) {
+	b := f.Stream
+	if c.Disk == nil || !f.storable || f.in.triedFile || !b.NeedsFile() {
+		return
+	}
+	f.in.triedFile = true
+
+	if IsEventStream(f.Entry.Header) || b.Size() > c.maxObject() || !c.storage.mayStore(p, f) {
+		return
+	}
+	if file, err := c.Disk.CreateBody(b.Length, c.maxObject()); err == nil { // the tier counts its failures
+		b.MoveToFile(file)
+	}
+}
+
+// noteLength remembers for a while that a key's body is too long for memory. Ranges then do not wait for it. If it has
+// no file either, requests do not wait for each other.
+func (c *Cache) noteLength(p *Request, b *fanout.Body) (noted bool) {
+	if max(b.Length, b.Size()) <= c.maxInMemory() {
+		return false
+	}
+
+	now := c.Settings().Now()
+	c.long.Put(p.collapseKey(), struct{}{}, now.Add(unsharedFor), now)
+	if b.Windowed() && !c.AlwaysCollapse {
+		c.unshared.Put(p.collapseKey(), struct{}{}, now.Add(unsharedFor), now)
+	}
+	return true
+}
+
+// stillValid asks the source whether a download may serve another request, as for a stored response that is stale.
+func (c *Cache) stillValid(ctx context.Context, flight Flight, f *Response) bool {
+	hasValidator := len(rfc9111.ConditionalHeader(ForRules(f.Entry))) > 0
+	if !hasValidator || !flight.Request.CanReuse(f, c.Settings().Now()) {
+		return false
+	}
+
+	stale := Lookup{response: f.Entry, reuse: rfc9111.Reuse{Verdict: rfc9111.Validate}}
+	answer, err := flight.Fetch(ctx, flight.Request, stale)
+	answer.Discard()
+	return err == nil && answer.FwdStatus == http.StatusNotModified
+}
+
+// FromDownload serves a range from a running download. Unless it returns false, the caller closes the Result.
+func (c *Cache) FromDownload(ctx context.Context, p *Request) (Result, bool) {
+	if p.Range == "" || !p.AcceptsCaches() {
+		return Result{}, false
+	}
+
+	running, _ := c.downloads.Load(c.flightKey(Flight{Request: p}))
+	f, ok := running.(*Response)
+	if !ok || !f.soonHas(p.Range) {
+		return Result{}, false
+	}
+
+	otherVariant := p.ByVary && rfc9111.VaryKey(f.vary, p.ClientHeader) != f.variant
+	if otherVariant || p.purged(f.since, f.Entry) != purge.Valid || !p.canShare(f, c.Settings().Now()) {
+		return Result{}, false
+	}
+
+	reader, ok := f.Stream.Open(false)
+	if !ok {
+		return Result{}, false
+	}
+	return Result{f, true, reader}.withBody(reader.Whole(ctx)), true
+}
+
+// soonHas reports whether a range is worth waiting for. It must be a single one, in a file of known length. The bytes
+// that are missing before it must be fewer than its own, or than MaxBody.
+func (f *Response) soonHas(field string) bool {
+	b := f.Stream
+	wanted, ok := rfc9111.ParseRange(http.Header{"Range": {field}})
+	if !ok || b.Length < 0 || !b.Filed() {
+		return false
+	}
+
+	start, end := wanted.First, b.Length
+	switch {
+	case start < 0:
+		start = b.Length - wanted.Last
+	case wanted.Last >= 0:
+		end = min(wanted.Last, b.Length)
+	}
+	return start-b.Size() <= max(end-start, MaxBody)
+}
+
+// Long is a response body that is known to be longer than MaxBody. A [Sender] without a [fetch.Client] returns it in
+// place of a [Buffered] one.
+type Long struct {
+	io.ReadCloser
+	// Transient is as in [Buffered].
+	Transient bool
+
+	timeout *time.Timer
+}
+
+// NewLong returns a Long. cancel must end a pending Read.
+func NewLong(body io.ReadCloser, cancel func()) *Long {
+	l := &Long{ReadCloser: body, timeout: time.AfterFunc(math.MaxInt64, cancel)}
+	l.timeout.Stop()
+	return l
+}
+
+// Within is like [fetch.Answer.Within], also for a [Long] body.
+func (in *download) Within(d time.Duration) {
+	long, ok := in.Response.Body.(*Long)
+	switch {
+	case !ok:
+		in.Answer.Within(d)
+	case d > 0:
+		long.timeout.Reset(d)
+	default:
+		long.timeout.Stop()
+	}
+}

@@ -1,0 +1,236 @@
+package mirrortest
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+	"time"
+)
+
+var longMB = flag.Int64("long-mb", 40, "size of the file in the tests of long bodies, in MiB; at least 40")
+
+// edgeMemory is the bound of docs/sizing.md for a cache.memory of 16 MiB.
+const edgeMemory = (20 + 128) << 20
+
+func buildPrograms(t *testing.T) (bin string) {
+	if testing.Short() {
+		t.Skip("long: builds and starts programs")
+	}
+
+	bin = t.TempDir()
+	Build(t, Root(t), bin)
+	return bin
+}
+
+// awaitShield waits until the edges fetch through each other.
+func awaitShield(t *testing.T, site *downloadSite, edges []*fileServer) {
+	const files = 10
+
+	Within(t, time.Minute, "one request for all edges", func() error {
+		before := site.short.Load()
+		for range files {
+			path := fmt.Sprint("/short/", site.short.Load())
+			for _, e := range edges {
+				if err := e.touch(path); err != nil {
+					return err
+				}
+			}
+		}
+
+		if n := site.short.Load() - before; n != files {
+			return fmt.Errorf("%d requests for %d files", n, files)
+		}
+		return nil
+	})
+}
+
+// tenClients downloads a file from the servers in turn. Some clients are late, slow or want a range.
+func tenClients(t *testing.T, site *downloadSite, servers []*fileServer, path string) {
+	size, next := site.size, 0
+	begin := func(start, end int64) *download {
+		next++
+		return beginDownload(t, site, servers[next%len(servers)].url+path, start, end)
+	}
+
+	// The slow clients read nothing until all others have finished.
+	release := site.hold(t)
+	fast := []*download{begin(0, size), begin(0, size), begin(0, size)}
+	slow := []*download{begin(0, size), begin(0, size)}
+	inParallel(fast, func(d *download) { d.mustReach(size * 2 / 3) })
+
+	begin(size/3, size/2).finish()
+	fast = append(fast, begin(0, size), begin(0, size), begin(size/2, size), begin(size*3/4, size*3/4+1000))
+
+	release()
+	inParallel(fast, (*download).finish)
+	inParallel(slow, (*download).finish)
+
+	if sent := site.sent.Load(); sent != size {
+		t.Errorf("the site sent %d bytes of a file of %d", sent, size)
+	}
+}
+
+// afterKill kills the site and the servers, and expects the file from each server alone.
+func afterKill(t *testing.T, site *downloadSite, servers []*fileServer, path, key string) {
+	for _, s := range servers {
+		s.awaitStored(t, key)
+		s.kill()
+	}
+	site.Close()
+
+	for _, s := range servers {
+		s.start(t)
+		beginDownload(t, site, s.url+path, 0, site.size).finish()
+		beginDownload(t, site, s.url+path, site.size-70_000, site.size).finish()
+		s.kill()
+	}
+}
+
+func TestLongBodyInTwoRegions(t *testing.T) {
+	const path = "/pub/genome.fa.gz"
+	bin, site := buildPrograms(t), newDownloadSite(t, *longMB<<20+17)
+	edges := startEdges(t, bin, t.TempDir(), site, "europe-1", "asia-1", "asia-2")
+	awaitShield(t, site, edges)
+
+	tenClients(t, site, edges, path)
+	for _, e := range edges {
+		peak := e.peakMemory()
+		t.Logf("%s: peak memory %d MiB", e.url, peak>>20)
+		if peak > edgeMemory {
+			t.Errorf("want at most %d MiB", edgeMemory>>20)
+		}
+	}
+
+	// A range that misses gets its bytes alone, and from the shield if that has the file.
+	beginDownload(t, site, edges[0].url+"/pub/other", 0, site.size).finish()
+	edges[0].awaitStored(t, "/pub/other")
+	site.sent.Store(0)
+
+	for _, e := range edges[1:] {
+		beginDownload(t, site, e.url+"/pub/other", 5, 1005).finish()
+	}
+	beginDownload(t, site, edges[1].url+"/pub/third", 0, 1000).finish()
+	if sent := site.sent.Load(); sent != 1000 {
+		t.Errorf("the site sent %d bytes for a range of 1,000", sent)
+	}
+
+	// The stored start of a file does not keep the whole from being stored.
+	beginDownload(t, site, edges[1].url+"/pub/third", 0, site.size).finish()
+	Within(t, time.Minute, "the whole file", func() error {
+		if n := len(edges[1].files(true)); n != 2 {
+			return fmt.Errorf("%d files", n)
+		}
+		return nil
+	})
+
+	afterKill(t, site, edges, path, path)
+}
+
+func TestLongBodyInAMirror(t *testing.T) {
+	const key = "/sequence/region/human/1"
+	const path = key + "?content-type=text/plain"
+	bin, site := buildPrograms(t), newDownloadSite(t, *longMB<<20+17)
+
+	listen := fmt.Sprint("127.0.0.1:", freeOffset(t)+8000)
+	mirror := &fileServer{url: "http://" + listen, disk: t.TempDir(), ready: "/-/healthz"}
+	mirror.args = []string{filepath.Join(bin, "origin"), "serve", "--upstream", site.URL, "--cache-dir", mirror.disk,
+		"--listen", listen}
+	mirror.start(t)
+
+	tenClients(t, site, []*fileServer{mirror}, path)
+	t.Logf("peak memory %d MiB", mirror.peakMemory()>>20)
+
+	beginDownload(t, site, mirror.url+"/sequence/region/human/2?content-type=text/plain", 5, 1005).finish()
+	if n := len(mirror.files(true)); n != 1 {
+		t.Errorf("%d files after a range", n)
+	}
+
+	afterKill(t, site, []*fileServer{mirror}, path, key)
+}
+
+func TestLongBodyAfterDamage(t *testing.T) {
+	const path = "/pub/genome.fa.gz"
+	bin, site := buildPrograms(t), newDownloadSite(t, *longMB<<20+17)
+	edge := startEdges(t, bin, t.TempDir(), site, "europe-1")[0]
+	whole := func() *download { return beginDownload(t, site, edge.url+path, 0, site.size) }
+
+	// A kill during the download leaves nothing behind.
+	release := site.hold(t)
+	d := whole()
+	d.mustReach(site.size / 2)
+	edge.kill()
+	release()
+	if d.readTo(site.size) == nil || len(edge.files(false)) != 1 {
+		t.Error("the download was not interrupted")
+	}
+
+	edge.start(t)
+	whole().finish()
+	edge.awaitStored(t, path)
+	if left := edge.files(false); len(left) > 0 {
+		t.Errorf("%q remain", left)
+	}
+
+	// A changed byte aborts one response, and the next request fetches the file again.
+	file, err := os.OpenFile(edge.files(true)[0], os.O_RDWR, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+
+	one := []byte{0}
+	file.ReadAt(one, site.size/2)
+	file.WriteAt([]byte{one[0] ^ 1}, site.size/2)
+
+	if whole().readTo(site.size) == nil {
+		t.Error("the damaged file was sent")
+	}
+	whole().finish()
+}
+
+// The disk fills during the download, and is then too small for the file.
+func TestLongBodyOnAFullDisk(t *testing.T) {
+	bin := isolate(t)
+	if bin == "" {
+		return
+	}
+
+	disk := t.TempDir()
+	if out, err := exec.Command("mount", "-t", "tmpfs", "-o", "size=100m", "tmpfs", disk).CombinedOutput(); err != nil {
+		t.Fatalf("mount: %v %s", err, out)
+	}
+	t.Cleanup(func() { exec.Command("umount", "--lazy", disk).Run() })
+
+	site := newDownloadSite(t, 40<<20)
+	edge := startEdges(t, bin, disk, site, "europe-1")[0]
+	whole := func() *download { return beginDownload(t, site, edge.url+"/pub/file", 0, site.size) }
+
+	release := site.hold(t)
+	fast, slow := whole(), whole()
+	fast.mustReach(site.size / 2)
+
+	filler := filepath.Join(disk, "filler")
+	if os.WriteFile(filler, make([]byte, 100<<20), 0o644) == nil {
+		t.Fatal("the disk is not full")
+	}
+	release()
+
+	fast.finish()
+	slow.finish()
+	whole().finish()
+	if stored := edge.files(true); len(stored) > 0 {
+		t.Errorf("%q were stored", stored)
+	}
+
+	os.Remove(filler)
+	Within(t, time.Minute, "the file on disk", func() error {
+		whole().finish()
+		if len(edge.files(true)) == 0 {
+			return os.ErrNotExist
+		}
+		return nil
+	})
+}
