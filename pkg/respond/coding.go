@@ -36,10 +36,10 @@ func codable(h http.Header) bool {
 	return first(h, "Content-Encoding") == "" && compressible(first(h, "Content-Type")) && !rfc9111.NoTransform(h)
 }
 
-// chooseCoding returns the coding for a request, or "" for identity (RFC 9110 §12.5.3). A coding is acceptable unless it
-// weighs nothing or less than identity. The stored coding wins if it is acceptable. Otherwise the higher weight wins, and
-// zstd wins a tie because it is faster. Invalid members are skipped. "*" stands only for gzip, which every client can
-// decode.
+// chooseCoding returns the coding for a request, or "" for identity (RFC 9110 §12.5.3). A coding is acceptable unless
+// it weighs nothing or less than identity. The stored coding wins if it is acceptable. Otherwise the higher weight
+// wins, and zstd wins a tie because it is faster. Invalid members are skipped. "*" stands only for gzip, which every
+// client can decode.
 func chooseCoding(request http.Header, stored string) string {
 	if len(request["Accept-Encoding"]) == 0 || rfc9111.NoTransform(request) {
 		return ""

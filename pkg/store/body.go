@@ -17,7 +17,8 @@ const CompressFrom = 1400
 var errBody = errors.New("store: corrupt body")
 
 // Body is the content of a stored response. It is stored as gzip if that saves at least a tenth, and uncompressed
-// otherwise. A record of version 2 may hold zstd instead. A Body is immutable and may be shared. The zero Body is empty.
+// otherwise. A record of version 2 may hold zstd instead. A Body is immutable and may be shared. The zero Body is
+// empty.
 type Body struct {
 	plain  []byte    // nil if only frame is held
 	frame  []byte    // the compressed content

@@ -23,7 +23,8 @@ const (
 // worthwhile reports whether a compressed length saves at least a tenth.
 func worthwhile(compressed, plain int) bool { return compressed <= plain-plain/10 }
 
-// longTurns leaves one CPU for requests. It also bounds the memory of compressors, which short bodies hold only briefly.
+// longTurns leaves one CPU for requests. It also bounds the memory of compressors, which short bodies hold only
+// briefly.
 var longTurns = make(chan struct{}, max(1, runtime.GOMAXPROCS(0)-1))
 
 // shortTurns limits the compressors in use for other bodies than long ones. In a burst of misses, each preempted

@@ -16,13 +16,13 @@
 // writes synchronously, so omitting Run only costs latency.
 //
 // The disk tier uses plain files. Two processes share its folder in a handover, which bbolt, Pebble and Badger forbid.
-// Damage to a file costs one record, and the folder can be copied while it is in use. A long body has a file of its own,
-// with a checksum for each block. Clients read it while it grows, and no upper tier gets a copy.
+// Damage to a file costs one record, and the folder can be copied while it is in use. A long body has a file of its
+// own, with a checksum for each block. Clients read it while it grows, and no upper tier gets a copy.
 //
 // An entry weighs the allocator's size class of its record plus a measured constant, so that cache.memory limits real
 // heap use.
 //
-// A body is stored as gzip, because nearly every client accepts those bytes as they are. It is compressed once, on first
-// use. Long bodies are compressed in the background if the tier's Run is running. The lower tiers may hold zstd from
-// older nodes. It stays there, so that those nodes can read it, and the memory tier recodes its own copy.
+// A body is stored as gzip, because nearly every client accepts those bytes as they are. It is compressed once, on
+// first use. Long bodies are compressed in the background if the tier's Run is running. The lower tiers may hold zstd
+// from older nodes. It stays there, so that those nodes can read it, and the memory tier recodes its own copy.
 package store

@@ -11,8 +11,8 @@ import (
 const fillKeep = time.Hour
 
 // NewTiered combines two stores. Get tries upper, then lower. It copies a hit in lower to upper for the record's
-// remaining lifetime. A [Memory] gets a record of memcached or the disk on its second hit there, because most records of
-// a long tail get no second hit. Put and Delete go to both. Either store may be nil. If both are, every Get misses.
+// remaining lifetime. A [Memory] gets a record of memcached or the disk on its second hit there, because most records
+// of a long tail get no second hit. Put and Delete go to both. Either store may be nil. If both are, every Get misses.
 func NewTiered(upper, lower Store) Store {
 	upper, lower = untypedNil(upper), untypedNil(lower)
 	switch {

@@ -126,7 +126,8 @@ func TestUsageFollowsPopularKeys(t *testing.T) {
 
 // FuzzStream feeds each parser both raw and authenticated input.
 func FuzzStream(f *testing.F) {
-	f.Add(Entry{Response: &store.Response{Key: "k", Status: 200, Header: http.Header{"A": {"b"}}}, Uses: 3}.encode(store.Marshal))
+	seed := Entry{Response: &store.Response{Key: "k", Status: 200, Header: http.Header{"A": {"b"}}}, Uses: 3}
+	f.Add(seed.encode(store.Marshal))
 	f.Add([]byte("v=1; t=1; ns=2; rate=3; bytes=4; nonce=N"))
 	keys, _ := deriveKeys("token", nil)
 	framer := func() *framer { f, _ := newFramer(keys[0], "salt"); return f }
