@@ -93,7 +93,7 @@ fetch: internal/rawio tracing vouch internal/signature
 lane: internal/budget internal/rawio internal/spill internal/turns lane/internal/http1 rfc9111
 lane/internal/http1: golang.org/x/net/http/httpguts
 lane/h2: lane golang.org/x/net/http2 golang.org/x/net/http/httpguts
-internal/fanout: internal/budget
+internal/fanout: internal/budget store
 internal/httpcache: purge tracing apispec collapse fetch internal/fanout internal/ttlmap respond rfc9111 store
 	internal/spill
 upstream: tracing apispec cachekey fetch internal/httpcache internal/turns rfc9111 store respond
