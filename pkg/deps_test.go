@@ -97,7 +97,7 @@ internal/fanout: internal/budget store
 internal/httpcache: purge tracing apispec collapse fetch internal/fanout internal/ttlmap respond rfc9111 store
 	internal/spill
 upstream: tracing apispec cachekey fetch internal/httpcache internal/turns rfc9111 store respond
-	internal/elements internal/urlpath upstream/internal/... golang.org/x/sys
+	internal/budget internal/elements internal/urlpath upstream/internal/... golang.org/x/sys
 upstream/internal/...: apispec internal/elements internal/turns rfc9111 upstream/internal/...
 
 status: apispec region

@@ -75,6 +75,12 @@ func (h *Handler) serveWithinBudget(w http.ResponseWriter, r *http.Request, s *s
 	out := &sender{ResponseWriter: w, budget: h.cfg.Budget, client: client, forwards: h.forwards()}
 	defer out.finish()
 
+	if h.forwards() {
+		scope := &budget.Scope{Context: r.Context(), Budget: &h.cfg.Budget.memory, Disk: &h.cfg.Budget.disk}
+		defer scope.End()
+		r = r.WithContext(scope)
+	}
+
 	if hasBody {
 		body, err := h.cfg.intake().Receive(r.Context(), client, r.Body, r.ContentLength)
 		switch {

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/tracing"
 	"mirrornet/pkg/upstream/internal/monitor"
@@ -126,7 +127,7 @@ func judge(ctx context.Context, j *job, resp *http.Response) outcome {
 		wanted = verdict.Searched
 	}
 
-	start, err := io.ReadAll(io.LimitReader(resp.Body, wanted))
+	start, err := budget.ReadFetched(ctx, resp.Body, wanted)
 	if err != nil {
 		resp.Body.Close()
 		return outcome{err: fmt.Errorf("upstream: reading the response body: %w", cmp.Or(context.Cause(ctx), err))}

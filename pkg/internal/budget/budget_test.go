@@ -202,3 +202,37 @@ func TestOnlyCompleteBodiesTakeRoom(t *testing.T) {
 		}
 	})
 }
+
+func TestFetchedBodiesWaitForMemory(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b, disk, content := &Budget{Limit: 4 * mib}, &spill.Disk{Folder: t.TempDir()}, make([]byte, mib)
+		first := &Scope{Context: t.Context(), Budget: b, Disk: disk}
+		second := &Scope{Context: t.Context(), Budget: b, Disk: disk}
+
+		read := func(scope *Scope, length int) time.Duration {
+			began := time.Now()
+			if got, err := ReadFetched(scope, bytes.NewReader(content[:length]), 2*mib); len(got) != length || err != nil {
+				t.Errorf("%d of %d bytes: %v", len(got), length, err)
+			}
+			return time.Since(began).Round(time.Second)
+		}
+
+		read(first, mib)
+		if waited := read(second, freeFetch-1); waited != 0 {
+			t.Errorf("a short body waits %s", waited)
+		}
+
+		time.AfterFunc(time.Second, first.End)
+		if waited := read(second, mib); waited != time.Second {
+			t.Errorf("a long body waits %s for a request that ends after a second", waited)
+		}
+		if waited := read(second, mib); waited != fetchedHold {
+			t.Errorf("a request waits %s for itself", waited)
+		}
+
+		second.End()
+		if b.Used() != 0 {
+			t.Errorf("%d bytes are still in use", b.Used())
+		}
+	})
+}

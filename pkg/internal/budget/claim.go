@@ -16,6 +16,7 @@ const (
 	Decoder              // the window of a compressed request body
 	Content              // a whole request body, with its parsed forms
 	Miss                 // a request that waits for another server
+	Fetched              // a response that a mirror has read in full
 	Download             // the buffer of a file that is being sent
 	Batch                // the workers of a streamed batch
 	Line                 // a very long line of such a batch

@@ -56,6 +56,8 @@ type Intake struct {
 	Copies int64 // how many times its length a body takes while it is handled
 	// PerValue is the further memory for each comma of a body, if its values are parsed one by one.
 	PerValue int64
+
+	fetched bool // the bodies are responses; see ReadFetched
 }
 
 // Body is a request body in memory. Close drops it and releases its claim.
@@ -159,10 +161,14 @@ func (in Intake) receiveLong(
 
 // claim waits for the memory of a body.
 func (in Intake) claim(ctx context.Context, client turns.Client, length, values int64) (*Claim, error) {
+	cost := min(in.Copies*length+in.PerValue*values, in.Budget.limit())
+	if in.fetched {
+		return in.Budget.Acquire(ctx, client, Fetched, cost)
+	}
+
 	limited, cancel := context.WithTimeout(ctx, MaxWait)
 	defer cancel()
 
-	cost := min(in.Copies*length+in.PerValue*values, in.Budget.limit())
 	claim, err := in.Budget.Acquire(limited, client, Content, cost)
 	if err != nil && ctx.Err() == nil {
 		return nil, ErrFull

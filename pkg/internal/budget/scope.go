@@ -1,0 +1,81 @@
+package budget
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"sync"
+	"time"
+
+	"mirrornet/pkg/internal/spill"
+	"mirrornet/pkg/internal/turns"
+)
+
+const (
+	// freeFetch is the length up to which a fetched body needs no claim. The number of fetches limits such bodies.
+	freeFetch = 256 << 10
+	// fetchedCopies counts a fetched body, its compressed form and its record in the store.
+	fetchedCopies = 3
+	// fetchedHold limits the time for which a fetched body counts. Storing and sending it takes far less. Without the
+	// limit, a request that needs several bodies could wait for itself.
+	fetchedHold = 2 * time.Second
+)
+
+// Scope is the context of a request whose fetches draw on a budget.
+type Scope struct {
+	context.Context
+	Budget *Budget
+	Disk   *spill.Disk
+
+	mu     sync.Mutex
+	bodies []*Body
+}
+
+type scopeKey struct{}
+
+// Value implements [context.Context].
+func (s *Scope) Value(key any) any {
+	if key == (scopeKey{}) {
+		return s
+	}
+	return s.Context.Value(key)
+}
+
+// End releases the claims of the bodies that have been fetched.
+func (s *Scope) End() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	for _, body := range s.bodies {
+		body.Close()
+	}
+	s.bodies = nil
+}
+
+// ReadFetched reads up to most bytes of a response. Within a [Scope], a long body arrives in a file, and then waits for
+// its client's memory until ctx ends.
+func ReadFetched(ctx context.Context, source io.Reader, most int64) ([]byte, error) {
+	scope, _ := ctx.Value(scopeKey{}).(*Scope)
+	if scope == nil || most <= freeFetch {
+		return io.ReadAll(io.LimitReader(source, most))
+	}
+
+	first, err := io.ReadAll(io.LimitReader(source, freeFetch))
+	if err != nil || len(first) < freeFetch {
+		return first, err
+	}
+
+	in := Intake{Budget: scope.Budget, Disk: scope.Disk, Max: most - 1, Copies: fetchedCopies, fetched: true}
+	body, err := in.Receive(ctx, turns.ClientFrom(ctx), io.MultiReader(bytes.NewReader(first), source), -1)
+	if err != nil {
+		return nil, err
+	}
+	content := body.Bytes
+
+	scope.mu.Lock()
+	defer scope.mu.Unlock()
+
+	scope.bodies = append(scope.bodies, body)
+	time.AfterFunc(fetchedHold, func() { body.Close() })
+	return content, nil
+}
