@@ -76,9 +76,7 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 			return false, preferCopy(a, errFailing, staleIfError)
 		case a.TimedOut: // another source would only start the slow server's work again
 			return false, nil
-		case at.kind == origins:
-			return !m.Cache.ClientLimited(status), nil
-		case at.kind == regions && cached == nil:
+		case at.kind == origins, at.kind == regions && cached == nil:
 			return true, nil
 		}
 		return false, errFailing

@@ -41,6 +41,12 @@ type step struct {
 	timeout, staleTimeout time.Duration
 	// reachableOnly leaves out the unreachable origins while a stale response would do.
 	reachableOnly bool
+
+	// The remaining fields are set once the step has begun.
+
+	route    string // names the step's next attempt among those for its key
+	deadline time.Time
+	refused  *refusal // the step's first refusal, or nil
 }
 
 // sources lists the steps of a miss. If shared is false, other caches cannot help.

@@ -115,6 +115,10 @@ func (m *miss) tryPassing(ctx context.Context, at attempt, out fetch.Request) (R
 	if err != nil {
 		return Reply{}, err
 	}
+
+	if at.kind == regions { // the response may name purges that this node is still getting
+		m.Purges().Wait(ctx)
+	}
 	return m.acceptUnread(at, a)
 }
 

@@ -30,12 +30,15 @@ type Reply struct {
 
 func (r Reply) exists() bool { return r.Response != nil || r.Answer != nil }
 
-// origin returns the source's name and status. r is a Result or an Answer.
-func (r Reply) origin() (source string, status int) {
-	if r.Answer != nil {
-		return r.Answer.Source.Name, r.Answer.Response.StatusCode
+// status returns the source's status, or 0.
+func (r Reply) status() int {
+	switch {
+	case r.Answer != nil:
+		return r.Answer.Response.StatusCode
+	case r.Response != nil:
+		return r.FwdStatus
 	}
-	return r.Source, r.FwdStatus
+	return 0
 }
 
 // drop closes a reply that was kept in reserve.
@@ -49,9 +52,6 @@ func (r Reply) drop() {
 // attempt is a step, or what refusals have left of it, and the state of the walk so far.
 type attempt struct {
 	step
-	route    string    // names the attempt among those for its key
-	deadline time.Time // of the step
-	refused  *refusal  // the step's first refusal, or nil
 	progress
 }
 
@@ -80,12 +80,9 @@ func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup,
 	so := progress{began: time.Now(), stored: stored}
 	so.hasRegions = slices.ContainsFunc(steps, func(st step) bool { return st.kind == regions })
 
-	var at attempt
-	for repeats := false; repeats || len(steps) > 0; {
-		if !repeats {
-			at, steps = m.begin(steps[0], so), steps[1:]
-		}
-		repeats = false
+	for len(steps) > 0 {
+		at := attempt{step: m.begin(steps[0], so), progress: so}
+		steps = steps[1:]
 
 		if at.kind == staleCopy {
 			so.stored = m.AfterPurges(so.stored, m.now)
@@ -111,13 +108,19 @@ func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup,
 		// After a refusal, the step goes on with its other sources.
 		var refused *refusal
 		if errors.As(err, &refused) && refused.othersMayHelp && m.Resendable {
-			at = m.after(refused, at)
-			repeats = len(at.sources) > 0
+			if rest := m.after(refused, at.step); len(rest.sources) > 0 {
+				steps = slices.Insert(steps, 0, rest)
+				so.record(at, got, rest.refused)
+				continue
+			}
 		}
+
 		if err != nil && at.refused != nil { // it tells more than the failure of the remaining sources
 			err = at.refused
 		}
-
+		if at.kind == origins && errors.Is(err, errUnconfirmed) {
+			m.Metrics().Negative("held")
+		}
 		so.record(at, got, err)
 	}
 
@@ -145,9 +148,8 @@ func (p *progress) record(at attempt, got Reply, err error) {
 		return
 	}
 
-	_, status := got.origin()
 	switch {
-	case !httpcache.Unusable(status):
+	case !httpcache.Unusable(got.status()):
 		p.otherCopy = got
 	case at.kind == origins || !p.failure.exists():
 		p.failure.drop()
@@ -159,16 +161,19 @@ func (p *progress) record(at attempt, got Reply, err error) {
 
 func (st *step) isShielded() bool { return len(st.sources) > 0 && st.sources[len(st.sources)-1].Shield }
 
-// begin returns the first attempt of a step, with its share of the time.
-func (m *miss) begin(st step, so progress) attempt {
-	at := attempt{step: st, route: string(st.kind), progress: so}
+// begin gives a step its share of the time, unless it has begun already.
+func (m *miss) begin(st step, so progress) step {
+	if st.route != "" {
+		return st
+	}
+	st.route = string(st.kind)
 
 	staleWillDo := so.stored.StaleIfError()
 	if staleWillDo && st.timeout == 0 {
-		at.timeout = st.staleTimeout
+		st.timeout = st.staleTimeout
 	}
 	if staleWillDo && st.reachableOnly {
-		at.sources = m.onlyReachable(st.sources)
+		st.sources = m.onlyReachable(st.sources)
 	}
 
 	now, total := time.Now(), m.timeout()
@@ -181,7 +186,7 @@ func (m *miss) begin(st step, so progress) attempt {
 		left = max(left, total/2)
 		patient := st.isShielded() || m.Snapshot.Slow || m.Snapshot.Down || m.patience > 0
 		if !patient {
-			at.timeout = left / 2
+			st.timeout = left / 2
 		}
 	case origins:
 		if so.parentWaited {
@@ -191,26 +196,26 @@ func (m *miss) begin(st step, so progress) attempt {
 		}
 	case retry:
 		left = lastResortTimeout - now.Sub(so.originsEnded)
-		at.route += " " + st.sources[0].Name
+		st.route += " " + st.sources[0].Name
 	case staleElements:
 		left = total
 	}
 
-	at.deadline = now.Add(min(left, cmp.Or(at.timeout, left)))
-	return at
+	st.deadline = now.Add(min(left, cmp.Or(st.timeout, left)))
+	return st
 }
 
-// after returns the attempt that follows a refusal within a step. It may have no sources.
-func (m *miss) after(refused *refusal, at attempt) attempt {
-	at.sources = without(at.sources, fetch.Source{Name: refused.source})
-	at.route += " without " + refused.source
-	at.refused = cmp.Or(at.refused, refused)
+// after returns what a refusal leaves of a step. It may have no sources.
+func (m *miss) after(refused *refusal, st step) step {
+	st.sources = without(st.sources, fetch.Source{Name: refused.source})
+	st.route += " without " + refused.source
+	st.refused = cmp.Or(st.refused, refused)
 
 	if refused.reason == errUnconfirmed {
-		at.sources = m.onlyReachable(at.sources)
-		at.deadline = time.Now().Add(min(confirmWait, m.timeout()))
+		st.sources = m.onlyReachable(st.sources)
+		st.deadline = time.Now().Add(min(confirmWait, m.timeout()))
 	}
-	return at
+	return st
 }
 
 func (m *miss) onlyReachable(origins []fetch.Source) []fetch.Source {
@@ -242,6 +247,9 @@ func (m *miss) isWorthTrying(at attempt) bool {
 		reachable := m.Snapshot.ReachableOrigins(m.class)
 		allLost := len(reachable) > 0 && !slices.ContainsFunc(reachable, isUp)
 		return !allLost || !at.isShielded()
+
+	case regions: // they must not get round the origins' limit for a client
+		return !m.Cache.ClientLimited(at.failure.status())
 
 	case retry:
 		var refused *refusal
@@ -289,9 +297,6 @@ func (m *miss) bestCopy(so progress) Reply {
 	var refused *refusal
 	if errors.As(so.err, &refused) && refused.detail != "" {
 		stale.Source, stale.FwdStatus, stale.Detail = refused.source, refused.status, refused.detail
-	}
-	if errors.Is(so.err, errUnconfirmed) {
-		m.Metrics().Negative("held")
 	}
 	return Reply{Result: httpcache.Result{Response: stale}}
 }
