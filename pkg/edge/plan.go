@@ -121,7 +121,7 @@ func (pl *planner) keyByCatalogue(p *plan, r *http.Request, x *exchange) {
 
 	// The canonical request would lose the client's order to keep the body from an upstream server.
 	limitsForwarding := r.Method == http.MethodPost && r.Header.Get("Ensembl-Forward") != ""
-	if r.Header.Get("Authorization") != "" || c.Unsafe || limitsForwarding {
+	if first(r.Header["Authorization"]) != "" || c.Unsafe || limitsForwarding {
 		return
 	}
 

@@ -135,13 +135,20 @@ func Navigation(method string, h http.Header) bool {
 	if method != http.MethodGet && method != http.MethodHead {
 		return false
 	}
-	if mode := h.Get("Sec-Fetch-Mode"); mode != "" {
+	if mode := first(h["Sec-Fetch-Mode"]); mode != "" {
 		return strings.EqualFold(mode, "navigate")
 	}
-	if h.Get("X-Requested-With") != "" {
+	if first(h["X-Requested-With"]) != "" {
 		return false
 	}
-	accepted, _, _ := strings.Cut(h.Get("Accept"), ",")
+	accepted, _, _ := strings.Cut(first(h["Accept"]), ",")
 	accepted, _, _ = strings.Cut(accepted, ";")
 	return strings.EqualFold(strings.TrimSpace(accepted), "text/html")
+}
+
+func first(values []string) string {
+	if len(values) == 0 {
+		return ""
+	}
+	return values[0]
 }

@@ -2,6 +2,7 @@ package spill
 
 import (
 	"errors"
+	"fmt"
 	"maps"
 	"net/http"
 	"strings"
@@ -218,6 +219,14 @@ func (w *Writer) send() {
 
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	defer signal(w.taken)
+
+	// net/http recovers only its own goroutines, and a ResponseWriter may abort with a panic.
+	defer func() {
+		if v := recover(); v != nil {
+			w.err = fmt.Errorf("spill: panic while sending: %v", v)
+		}
+	}()
 
 	for w.err == nil {
 		switch {
@@ -234,7 +243,6 @@ func (w *Writer) send() {
 			w.mu.Lock()
 		}
 	}
-	signal(w.taken)
 }
 
 // The next methods are called with w.mu held. They release it while they wait for the client.
