@@ -143,7 +143,8 @@ func TestReceiveKeepsEveryByte(t *testing.T) {
 	}
 
 	disks := map[string]int64{"room": 0, "no files": -1, "full after a block": 64 << 10}
-	lengths := []int{0, 1, Light + 1, spill.ShortBody, spill.ShortBody + 1, 2*spill.ShortBody + 2, most, most + 1, 2 * most}
+	lengths := []int{0, 1, Light + 1, spill.ShortBody, spill.ShortBody + 1, 2*spill.ShortBody + 2,
+		most, most + 1, 2 * most}
 
 	for name, diskLimit := range disks {
 		for _, length := range lengths {
