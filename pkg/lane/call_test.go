@@ -353,3 +353,39 @@ func TestAllocationsOfCall(t *testing.T) {
 type discarding struct{ io.Reader }
 
 func (discarding) Write(p []byte) (int, error) { return len(p), nil }
+
+// net/http starts the ReadTimeout of its first request when the connection opens. The lane may serve that connection
+// for much longer before it passes a request on.
+func TestUploadOnOldConnection(t *testing.T) {
+	t.Parallel()
+	const timeout = time.Second
+	s := serve(t, true, func(srv *http.Server, c *Config) {
+		c.CallHandler = true
+		srv.ReadTimeout, srv.ReadHeaderTimeout, srv.IdleTimeout = timeout, time.Hour, time.Hour
+		srv.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.Method == http.MethodGet {
+				<-time.After(timeout)
+			}
+			body, err := io.ReadAll(r.Body)
+			fmt.Fprint(w, string(body), " ", errors.Is(err, os.ErrDeadlineExceeded))
+		})
+	})
+
+	for name, k := range map[string]struct{ sent, want string }{
+		"complete": {"abcd", "abcd false"},
+		"stalled":  {"ab", "ab true"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := s.dial(t)
+			c.get("/slow")
+
+			c.send("POST /a HTTP/1.1\r\nHost: a\r\nContent-Length: 4\r\nExpect: 100-continue\r\n\r\n")
+			c.answer("POST") // 100 (Continue)
+			c.send(k.sent)
+			if _, got := c.answer("POST"); got != k.want {
+				t.Errorf("got %q, want %q", got, k.want)
+			}
+		})
+	}
+}

@@ -15,8 +15,8 @@ import (
 const minBuffer = 512
 
 // missLimit is the number of consecutive requests for net/http after which a connection bypasses the lane for about as
-// many requests.
-// A lookup costs a tenth of what a hit saves, and some clients never hit, for example because they send credentials.
+// many requests. A lookup costs a tenth of what a hit saves, and some clients never hit, for example because they only
+// send POST.
 const missLimit = 32
 
 // peeked is the number of bytes that net/http peeks before it reads a subsequent request. If the stream ends earlier,
@@ -70,17 +70,28 @@ type conn struct {
 
 // stateChanged is called from net/http's ConnState hook.
 func (c *conn) stateChanged(s http.ConnState) {
-	c.arriving.reset(s == http.StateNew || s == http.StateIdle)
-
 	switch s {
 	case http.StateNew:
-		c.between = true
+		c.between, c.arriving.open = true, true
 	case http.StateIdle:
-		c.between, c.idle, c.armed = true, true, false
+		c.between, c.arriving.open = true, true
+		c.idle, c.armed = true, false
 	case http.StateActive:
 		c.between = false // a body read can use a buffer of the same size
+		c.arriving.end()
+		c.restartReadTimeout()
 	case http.StateHijacked, http.StateClosed: // net/http's background read may still run, so no field may change
+		c.arriving.claim.Release()
 		c.l.forget(c)
+	}
+}
+
+// restartReadTimeout gives the body of net/http's first request the server's ReadTimeout. net/http counts that time
+// from the start of the connection, so the requests that the lane has served since may have used it up.
+func (c *conn) restartReadTimeout() {
+	followsLane := c.ours && !c.idle
+	if timeout := c.l.server.ReadTimeout; followsLane && timeout > 0 {
+		c.TCPConn.SetReadDeadline(time.Now().Add(timeout))
 	}
 }
 
@@ -102,7 +113,8 @@ func (c *conn) Read(p []byte) (n int, err error) {
 	c.between = false
 	if c.full == 0 { // the connection's first Read
 		c.identify()
-		if c.full = len(p); len(p) < minBuffer {
+		c.full = len(p)
+		if c.full < minBuffer {
 			c.full = -1
 		}
 	}
@@ -123,7 +135,8 @@ func (c *conn) Read(p []byte) (n int, err error) {
 	}()
 
 	n, err = c.run(p)
-	if c.misses++; c.ours {
+	c.misses++
+	if c.ours {
 		c.misses = 0
 	}
 	if c.misses >= missLimit {

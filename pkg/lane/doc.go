@@ -52,6 +52,7 @@
 //   - The bufio.Reader slides its data before it fills, so a Read into the entire buffer means that the buffer is
 //     empty.
 //   - The header deadline of a new connection is set before the first Read.
+//   - The deadline for a request's body is set before StateActive.
 //   - After StateIdle there is exactly one SetReadDeadline before the wait for the next request, and one more before
 //     the head is read.
 //   - Timeouts, EOF and net.OpErrors with Op "read" do not cause a 400.

@@ -20,10 +20,10 @@ type arrivingHead struct {
 	claim *budget.Claim
 }
 
-// reset ends a head. open tells whether another one follows.
-func (h *arrivingHead) reset(open bool) {
+// end releases the memory of a head that net/http has read.
+func (h *arrivingHead) end() {
 	h.claim.Release()
-	*h = arrivingHead{open: open}
+	*h = arrivingHead{}
 }
 
 // readMore reads for net/http within a request. A long head first waits for its client's memory, and meanwhile stays

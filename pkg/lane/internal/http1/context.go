@@ -135,7 +135,7 @@ func (w *watcher) tick() {
 
 	w.ticking = false
 	switch {
-	case !w.wanted || w.received != nil:
+	case !w.wanted || w.received != nil: // no read is needed, or it has begun
 	case w.inherited:
 		w.setTimer()
 	default:

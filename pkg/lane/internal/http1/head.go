@@ -170,7 +170,7 @@ func (o *output) chooseFraming() {
 		h.drop("Content-Length")
 	case !allowsBody(o.status):
 		h.drop("Content-Length")
-	case o.isHead || hasLength:
+	case o.isHead || hasLength: // the head tells where the response ends
 	case coding == "identity":
 		o.closes = true
 	default:

@@ -43,7 +43,7 @@ func (w *response) Header() http.Header {
 func (w *response) WriteHeader(status int) {
 	o := w.out
 	switch {
-	case o == nil:
+	case o == nil: // the handler has returned
 	case o.status != 0:
 		o.conn.logf("http: superfluous response.WriteHeader call with status %d", status)
 	case status < 100 || status > 999:
