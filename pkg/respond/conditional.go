@@ -70,8 +70,7 @@ func (a *response) notModified() (int, int64, error) {
 		a.setTag(form)
 	}
 	for _, name := range []string{"Accept-Ranges", "Content-Disposition", "Content-Encoding", "Content-Language",
-		"Content-Length",
-		"Content-Range", "Content-Type"} {
+		"Content-Length", "Content-Range", "Content-Type"} {
 		delete(a.h, name)
 	}
 	a.dropDigests()

@@ -241,8 +241,7 @@ func (a *response) head(status, length int) (int, int64, error) {
 // fail writes an uncacheable error in the API's JSON format. It keeps the validators, which the client needs to retry.
 func (a *response) fail(status int, message string) (int, int64, error) {
 	for _, name := range []string{"Age", "Cdn-Cache-Control", "Content-Disposition", "Content-Encoding",
-		"Content-Language",
-		"Content-Location", "Expires"} {
+		"Content-Language", "Content-Location", "Expires"} {
 		delete(a.h, name)
 	}
 	a.dropDigests()

@@ -258,8 +258,7 @@ func alreadyCompressed(h http.Header) bool {
 	case "image/svg+xml", "image/bmp":
 		return false
 	case "application/gzip", "application/x-gzip", "application/zip", "application/zstd", "application/x-bzip2",
-		"application/x-xz",
-		"application/x-7z-compressed", "application/vnd.rar", "font/woff", "font/woff2":
+		"application/x-xz", "application/x-7z-compressed", "application/vnd.rar", "font/woff", "font/woff2":
 		return true
 	}
 	return strings.HasPrefix(t, "image/") || strings.HasPrefix(t, "video/") || strings.HasPrefix(t, "audio/")
