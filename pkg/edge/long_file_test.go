@@ -210,6 +210,23 @@ func TestLongBodyBeyondALimitIsStreamed(t *testing.T) {
 	}
 }
 
+func TestSlowClientHoldsUpNobodyOnceTheFileIsFull(t *testing.T) {
+	s, rest := newFileSetup(t, 36<<20), make(chan struct{})
+	s.text = content(40 << 20)
+	s.offer("max-age=60", false, func(w http.ResponseWriter) {
+		w.Write(s.text[:17<<20])
+		<-rest
+		w.Write(s.text[17<<20:])
+	})
+
+	_, finishFast := s.begin(longThing, 17<<20-8192)
+	_, finishSlow := s.begin(longThing, 1)
+	close(rest)
+	finishFast()
+	finishSlow()
+	until(t, func() bool { return s.files() == 0 })
+}
+
 func TestLongDownloadResumesIntoItsFile(t *testing.T) {
 	s := newFileSetup(t, 64<<20)
 	s.offer("max-age=60", true, func(w http.ResponseWriter) {

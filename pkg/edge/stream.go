@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -14,8 +15,12 @@ import (
 	"mirrornet/pkg/rfc9111"
 )
 
-// errStopping ends event streams at shutdown.
-var errStopping = errors.New("edge: shutting down")
+var (
+	// errStopping ends event streams at shutdown.
+	errStopping = errors.New("edge: shutting down")
+	// errMoved means that a download has got or lost its file.
+	errMoved = errors.New("edge: the download has moved")
+)
 
 // sendFile writes a response whose body is in a file of the disk tier. A slow client holds one block of it.
 func (rs *responder) sendFile(w http.ResponseWriter, r *http.Request, x *exchange, p *plan, f httpcache.Result,
@@ -50,8 +55,10 @@ func (rs *responder) stream(w http.ResponseWriter, r *http.Request, x *exchange,
 	case f.Stream.Exclusive() && f.Stream.Length > spill.DefaultAhead: // no temporary file could free the source
 		err = copyStream(r.Context(), w, f.Reader, nil)
 	default:
-		sender := rs.slow.writer(w, x, spill.Patience)
-		w, err = sender, rs.streamAhead(r.Context(), sender, f)
+		err = rs.streamShared(r.Context(), w, x, f)
+		if x.sender != nil {
+			w = x.sender
+		}
 	}
 
 	switch err {
@@ -63,32 +70,45 @@ func (rs *responder) stream(w http.ResponseWriter, r *http.Request, x *exchange,
 	}
 }
 
-// streamAhead copies a download to w. If w has no more room and others would suffer, the client leaves the download and
-// continues with a fetch of its own. The result is io.EOF at the end of the download, and nil at the end of that fetch.
-func (rs *responder) streamAhead(ctx context.Context, w *spill.Writer, f httpcache.Result) error {
+// streamShared copies a download to w without holding up its other clients. A download with a file does not wait for
+// any client. Otherwise the client gets a temporary file. If that has no more room and others would suffer, the client
+// leaves the download and continues with a fetch of its own.
+//
+// The result is io.EOF at the end of the download, and nil at the end of that fetch.
+func (rs *responder) streamShared(ctx context.Context, w http.ResponseWriter, x *exchange, f httpcache.Result) error {
 	var sent httpcache.Progress
-	w.Blocked = f.Reader.InTheWay
+	f.Reader.AllowFallingBehind()
 
-	adjust := func() {
-		switch {
-		case f.Stream.Filed(): // the download does not wait for this client
-			w.Ahead = 0
-		case f.Reader.Shared():
-			w.Ahead = sharedAhead
+	to, err := w, errMoved
+	for err == errMoved {
+		x.finishSending()
+		to = w
+
+		filed := f.Stream.Filed()
+		if !filed {
+			to = rs.slow.writer(w, x, spill.Patience)
+			x.sender.Blocked = f.Reader.InTheWay
 		}
-	}
 
-	adjust()
-	err := copyStream(ctx, w, f.Reader, func(written []byte) {
-		sent.Add(written)
-		adjust()
-	})
-	if err != spill.ErrBlocked {
+		err = copyStream(ctx, to, f.Reader, func(written []byte) error {
+			sent.Add(written)
+			if f.Stream.Filed() != filed {
+				return errMoved
+			}
+			if !filed && f.Reader.Shared() {
+				x.sender.Ahead = sharedAhead
+			}
+			return nil
+		})
+	}
+	if err != spill.ErrBlocked && err != fanout.ErrBehind {
 		return err
 	}
 
 	f.Reader.Close()
-	w.Blocked = nil
+	if x.sender != nil {
+		x.sender.Blocked = nil
+	}
 
 	rest, err := rs.cache.FetchRest(ctx, f.Response, &sent)
 	if err != nil {
@@ -96,11 +116,12 @@ func (rs *responder) streamAhead(ctx context.Context, w *spill.Writer, f httpcac
 	}
 	defer rest.Close()
 
-	return copyBody(flusher{w, http.NewResponseController(w)}, rest)
+	return copyBody(flusher{to, http.NewResponseController(to)}, rest)
 }
 
-// copyStream copies a download to w until an error occurs, which is io.EOF at the end. wrote may be nil.
-func copyStream(ctx context.Context, w http.ResponseWriter, from *fanout.Reader, wrote func([]byte)) error {
+// copyStream copies a download to w until an error occurs, which is io.EOF at the end. wrote may be nil, and may end
+// the copy with an error.
+func copyStream(ctx context.Context, w http.ResponseWriter, from *fanout.Reader, wrote func([]byte) error) error {
 	control := http.NewResponseController(w)
 	for {
 		chunk, err := from.Next(ctx, false)
@@ -116,7 +137,7 @@ func copyStream(ctx context.Context, w http.ResponseWriter, from *fanout.Reader,
 
 		n, err := w.Write(chunk)
 		if wrote != nil {
-			wrote(chunk[:n])
+			err = cmp.Or(err, wrote(chunk[:n]))
 		}
 		if err != nil {
 			return err

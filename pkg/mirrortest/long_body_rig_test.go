@@ -169,7 +169,7 @@ func startEdges(t *testing.T, bin, disks string, site *downloadSite, names ...st
 		e.args = []string{filepath.Join(bin, "edge"), "serve", "--node", name, "--region", region, "--regions", regions,
 			"--catalogue=none", "--origins", site.URL, "--listen-http", listen, "--advertise", e.url, "--admin-listen=",
 			"--gossip-listen", fmt.Sprint("127.0.0.1:", offset+7941+i), "--cache-disk", e.disk, "--cache-memory=16MiB",
-			"--cache-warm-time=0", "--cache-spill=0"}
+			"--cache-warm-time=0", "--cache-spill=0", "--timeouts-body=10m", "--timeouts-send=10m"}
 		if i > 0 {
 			e.args = append(e.args, "--gossip-join", fmt.Sprint("127.0.0.1:", offset+7941))
 		}

@@ -22,6 +22,7 @@ const (
 var (
 	ErrTruncated = errors.New("fanout: the source truncated the body")
 	ErrTooLong   = errors.New("fanout: the body is too long to buffer")
+	ErrBehind    = errors.New("fanout: the other readers have gone on")
 	ErrAbandoned = errors.New("fanout: all readers have left")
 )
 
@@ -51,6 +52,7 @@ type Body struct {
 	filed   int64
 	filing  bool   // the file has all bytes so far, and there are no chunks
 	kept    bool   // the file is completed without readers
+	hurried bool   // the file has failed, and its readers have had their time to catch up
 	scratch []byte // for Space while filing
 
 	within  func(time.Duration) // sets the source's read timeout; nil while the source is not read

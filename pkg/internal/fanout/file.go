@@ -13,6 +13,8 @@ const (
 	// linger is how long the download of a file pauses for another reader after its last one has left. Requests that
 	// waited together open their readers one after the other.
 	linger = 100 * time.Millisecond
+	// catchUp is how long a window waits for the readers of a file that has failed.
+	catchUp = 500 * time.Millisecond
 	// fileChunk is the size of one read from the source for a file.
 	fileChunk = 64 << 10
 	// fileMemory is what a download to a file holds: that chunk and an unfinished block.
@@ -65,8 +67,25 @@ func (b *Body) appendToFile(p []byte) {
 	b.start, b.end = b.filed, b.end+int64(len(p))
 	if err != nil {
 		b.filing, b.chunks = false, [][]byte{slices.Clip(bytes.Clone(p[n:]))}
+		time.AfterFunc(catchUp, b.hurry)
 	}
 	b.grown()
+}
+
+func (b *Body) hurry() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	b.hurried = true
+	b.notify()
+}
+
+// AllowFallingBehind lets the others go on without this reader if the file fails while it is slow. It then gets
+// [ErrBehind] at the end of the file. So it may wait for its client as long as the body is [Body.Filed].
+func (r *Reader) AllowFallingBehind() {
+	r.body.mu.Lock()
+	defer r.body.mu.Unlock()
+	r.mayFallBehind = true
 }
 
 // Keep makes the download of a file go on when its last reader leaves.

@@ -13,6 +13,8 @@ type Reader struct {
 	at   int64 // offset of the last slice returned
 	took int64 // length of that slice
 
+	mayFallBehind bool
+
 	blocks store.Blocks // of the body's file, once it is read; only the reader's goroutine uses it
 }
 
@@ -58,9 +60,9 @@ func (r *Reader) Next(ctx context.Context, wait bool) ([]byte, error) {
 		switch {
 		case r.at < b.filed && b.file != nil:
 			return r.readFile()
-		case r.at < b.start: // only after From has gone back
+		case r.at < b.start:
 			b.mu.Unlock()
-			return nil, ErrTruncated
+			return nil, ErrBehind
 		case r.at < b.end:
 			p := b.from(r.at)
 			r.took = int64(len(p))

@@ -23,13 +23,7 @@ func (b *Body) fileHasRoom() bool { return b.filing && (b.isWanted() || b.end ==
 func (b *Body) WaitForRoom(ctx context.Context) bool {
 	for {
 		b.mu.Lock()
-		slowest, unread := b.end, len(b.readers) == 0
-		for _, r := range b.readers {
-			slowest = min(slowest, r.at)
-		}
-		if unread {
-			slowest = b.start
-		}
+		slowest, unread := b.slowest(), len(b.readers) == 0
 		b.drop(slowest)
 
 		if b.fileHasRoom() || (!unread && b.end-slowest <= WindowChunk) {
@@ -61,7 +55,24 @@ func (b *Body) WaitForRoom(ctx context.Context) bool {
 	}
 }
 
-// drop frees the full chunks before an offset. The caller holds b.mu.
+// slowest returns the first offset that a reader still needs, or the start if no reader counts. The caller holds b.mu.
+func (b *Body) slowest() int64 {
+	slowest, counted := b.end, false
+	for _, r := range b.readers {
+		leftBehind := b.hurried && r.mayFallBehind && r.at < b.start
+		if !leftBehind {
+			slowest, counted = min(slowest, r.at), true
+		}
+	}
+
+	if !counted {
+		return b.start
+	}
+	return slowest
+}
+
+// drop frees the full chunks before an offset, and a failed file that all readers have passed.
+// The caller holds b.mu.
 func (b *Body) drop(offset int64) {
 	for len(b.chunks) > 0 {
 		c := b.chunks[0]
@@ -77,7 +88,10 @@ func (b *Body) drop(offset int64) {
 		b.start += int64(len(c))
 		b.chunks[0] = nil
 		b.chunks = b.chunks[1:]
-		b.closeFile() // all readers have passed its end
+
+		if b.file != nil && !slices.ContainsFunc(b.readers, func(r *Reader) bool { return r.at < b.filed }) {
+			b.closeFile()
+		}
 	}
 }
 
