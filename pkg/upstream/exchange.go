@@ -113,6 +113,9 @@ func gunzip(resp *http.Response) *httpcache.Decoder {
 	resp.Body, resp.ContentLength, resp.Uncompressed = decoder, -1, true
 	resp.Header.Del("Content-Encoding")
 	resp.Header.Del("Content-Length")
+	for _, name := range httpcache.DigestFields {
+		resp.Header.Del(name)
+	}
 	return decoder
 }
 

@@ -27,6 +27,7 @@ func TestGzipOfTheAPIIsKept(t *testing.T) {
 		w.Header().Set("Content-Type", "application/json")
 		w.Header().Set("Cache-Control", "max-age=60")
 		w.Header().Set("Content-Encoding", "gzip")
+		w.Header().Set("Content-Digest", "sha-256=:of the gzip:")
 		w.Write(sent.Bytes())
 	}))}
 	defer a.Close()
@@ -39,8 +40,35 @@ func TestGzipOfTheAPIIsKept(t *testing.T) {
 		}
 
 		w = f.request("GET", target, "")
-		if w.Header().Get("Content-Encoding") != "" || w.Body.String() != content {
+		describesGzip := w.Header().Get("Content-Encoding") != "" || w.Header().Get("Content-Digest") != ""
+		if describesGzip || w.Body.String() != content {
 			t.Errorf("%s without gzip: %v", target, w.Header())
+		}
+	}
+}
+
+// A HEAD for a cached response gets the status and the header that a GET would get.
+func TestHeadIsNegotiatedLikeGet(t *testing.T) {
+	a := &api{Server: httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		w.Header().Set("Cache-Control", "max-age=60")
+		io.WriteString(w, `{"seq":"`+strings.Repeat("ACGT", 1000)+`"}`)
+	}))}
+	defer a.Close()
+
+	f := newFront(t, a, index(t))
+	tag := f.request("GET", "/thing/x", "").Header().Get("Etag")
+
+	for _, fields := range [][]string{nil, {"Accept-Encoding", "gzip"}, {"If-None-Match", tag}} {
+		get, head := f.request("GET", "/thing/x", "", fields...), f.request("HEAD", "/thing/x", "", fields...)
+		if head.Code != get.Code || head.Body.Len() > 0 {
+			t.Errorf("%v: status %d with %d bytes, want %d", fields, head.Code, head.Body.Len(), get.Code)
+		}
+
+		for _, name := range []string{"Accept-Ranges", "Content-Encoding", "Content-Length", "Etag", "Vary"} {
+			if got, want := head.Header().Get(name), get.Header().Get(name); got != want {
+				t.Errorf("%v: %s is %q, want %q", fields, name, got, want)
+			}
 		}
 	}
 }

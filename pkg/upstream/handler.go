@@ -84,11 +84,15 @@ func (h *handler) write(w http.ResponseWriter, r *http.Request, resp *http.Respo
 	source, options := respond.Source{Status: resp.StatusCode, Header: resp.Header}, respond.Options{Now: time.Now()}
 	buffered, isBuffered := resp.Body.(*httpcache.Buffered)
 	running, isRunning := resp.Body.(*download)
+	head, isOmitted := resp.Body.(omitted)
 
 	status, err := resp.StatusCode, error(nil)
 	switch {
 	case isBuffered:
 		source.Body = buffered.Body
+		status, _, err = respond.Write(w, r, source, nil, options)
+	case isOmitted:
+		source.Body = head.content
 		status, _, err = respond.Write(w, r, source, nil, options)
 	case isRunning && running.Stream == nil:
 		source.Body = running.Entry.Body

@@ -3,6 +3,7 @@ package upstream
 import (
 	"encoding/json"
 	"errors"
+	"io"
 	"net/http"
 	"slices"
 	"strconv"
@@ -48,8 +49,17 @@ func (t *Transport) reply(r *http.Request, q *call, res httpcache.Result) *http.
 	if r.Method == http.MethodHead {
 		resp.Body.Close()
 		resp.Body = http.NoBody
+		if res.Stream == nil {
+			resp.Body = omitted{http.NoBody, body}
+		}
 	}
 	return resp
+}
+
+// omitted is the empty body of a response to HEAD. The handler derives the header from what a GET would get.
+type omitted struct {
+	io.ReadCloser
+	content store.Body
 }
 
 // predates reports whether a response comes from a fetch that began before q arrived.
