@@ -74,10 +74,13 @@ func (pl *planner) plan(r *http.Request, x *exchange) *plan {
 
 // toSources completes a plan for package miss. A fresh hit skips this work.
 func (pl *planner) toSources(r *http.Request, x *exchange, p *plan) miss.Request {
+	x.reusable = false
+
+	// A second call changes nothing, because a fetch may still read the request.
 	if p.Header == nil {
 		p.Header = pl.sourceHeader(r, x, p)
 	}
-	if p.isCanonical() {
+	if p.isCanonical() && p.Tags == nil {
 		p.Tags = p.canonical.Tags()
 	}
 

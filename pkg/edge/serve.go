@@ -54,6 +54,8 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 		srv.pass(w, r, x, p, httpcache.Lookup{}, interim)
 		return
 	}
+
+	x.reusable = true // until toSources hands the request to a fetch
 	if p.batch.WantsElements() && srv.serveElements(w, r, x, p, interim) {
 		return
 	}
@@ -65,7 +67,6 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 	var err error
 	stored := srv.cache.LookUp(r.Context(), &p.Request)
 	res.Response = srv.cache.Hit(&p.Request, stored)
-	x.reusable = res.Response != nil
 	if res.Response == nil {
 		res, err = x.dataset.misses.Get(r.Context(), srv.planner.toSources(r, x, p), stored)
 	}
