@@ -45,6 +45,9 @@ func (a *Assembly) fetchMissing(ctx context.Context) error {
 	if err == nil {
 		err = a.adopt(ctx, answer, results)
 	}
+	if err == nil && answer.Source.Kind == fetch.Region { // its elements are stale only if it has no origin either
+		a.useStale()
+	}
 	if !a.complete() && !errors.Is(err, ErrWhole) {
 		return &Incomplete{Answer: answer, OtherData: a.standby}
 	}

@@ -46,21 +46,31 @@ func preferCopy(a *fetch.Answer, reason error, detail string) *refusal {
 	return &refusal{reason: reason, source: a.Source.Name, status: a.Response.StatusCode, detail: detail}
 }
 
+// copyPreferred returns the refusal in err if [preferCopy] has made it, or else nil.
+func copyPreferred(err error) *refusal {
+	var refused *refusal
+	if errors.As(err, &refused) && refused.detail != "" {
+		return refused
+	}
+	return nil
+}
+
 // accept decides whether the client gets a source's response. An error refuses it. reserve means that it only serves if
 // no later step does better. cached is nil if the request bypasses the cache.
 func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (reserve bool, err error) {
 	resp, status := a.Response, a.Response.StatusCode
-	fromCache := at.kind == sibling || at.kind == parent
-	fromOrigin := at.kind == origins || at.kind == retry
+	cacheStep := at.kind == sibling || at.kind == parent
+	originStep := at.kind == origins || at.kind == retry
+	at.stored = m.AfterPurges(at.stored, m.now)
 
-	// Did the source respond at all to the request? A partial replica declines with 421, which would tell a client to
-	// use another connection (RFC 9110 §15.5.20). Other servers send it for a wrong hostname.
+	// Has a partial replica declined? Its 421 would tell a client to use another connection (RFC 9110 §15.5.20). Other
+	// servers send that status for a wrong hostname.
 	mayBeReplica := !m.Strict && (m.Catalogue.Current() == nil || m.Catalogue.Replicated())
 	if status == http.StatusMisdirectedRequest && mayBeReplica {
 		return false, ErrNotHeld
 	}
 
-	// Does it know this node's purges?
+	// Is the response valid, and does its source know this node's purges?
 	switch {
 	case cached != nil && cached.Response == nil:
 		return false, refuse(a, errInvalid)
@@ -68,11 +78,10 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 		return false, errPurged
 	}
 
-	// Is it failing? Its error then says nothing about the data.
+	// Is the source failing? Its error then says nothing about the data.
 	if httpcache.Unusable(status) {
-		stored := m.AfterPurges(at.stored, m.now)
 		switch {
-		case stored.StaleIfError() || (fromOrigin && at.otherCopy.exists()):
+		case at.stored.StaleIfError() || (originStep && at.otherCopy.exists()):
 			return false, preferCopy(a, errFailing, staleIfError)
 		case a.TimedOut: // another source would only start the slow server's work again
 			return false, nil
@@ -91,10 +100,10 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 		data = m.judge(a.Source, resp.Header, m.reportsAbsence(resp))
 	}
 
-	isCache := a.Source.Kind == fetch.Sibling || a.Source.Kind == fetch.Parent
+	fromCache := a.Source.Kind == fetch.Sibling || a.Source.Kind == fetch.Parent
 	switch {
 	case !m.Safe: // the source may have carried out the request, so the client must learn the result
-	case data == catalogue.Refused, data != catalogue.Expected && isCache:
+	case data == catalogue.Refused, data != catalogue.Expected && fromCache:
 		return false, refuse(a, ErrOtherData)
 	case data == catalogue.Standby && at.hasCopy() && at.kind != staleElements:
 		return false, preferCopy(a, ErrOtherData, "the standby has other data")
@@ -105,7 +114,7 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 
 	// Is another node's copy fresh enough? One without an age was fetched for this request.
 	f := cached.Response
-	isCopy := fromCache && len(f.Entry.Header["Age"]) > 0
+	isCopy := cacheStep && len(f.Entry.Header["Age"]) > 0
 	expired := isCopy && f.Storable() && f.Reuse.TTL < 0 && f.Reuse.Verdict != rfc9111.StaleWhileRevalidate
 
 	switch {
@@ -114,7 +123,7 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 	case expired && (!f.Reuse.StaleIfError || at.stored.Found()):
 		return false, errTooStale
 	case f.Purged():
-		return !fromCache || !m.Snapshot.Down, nil
+		return !cacheStep || !m.Snapshot.Down, nil
 	case expired:
 		originsWouldNotHelp := m.Snapshot.Down || m.Snapshot.Slow || m.fromMirror
 		return !originsWouldNotHelp, nil
@@ -124,7 +133,7 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 	if m.Endpoint == nil || at.stored.Status() != http.StatusOK || at.kind == regions || data == catalogue.Standby {
 		return false, nil
 	}
-	if fromCache && isDenial(status) { // it only repeats one origin's response
+	if cacheStep && isDenial(status) { // it only repeats one origin's response
 		return false, errUnconfirmed
 	}
 	return false, m.confirm(at, a, f)

@@ -103,10 +103,10 @@ func (m *miss) allStored() func(context.Context) bool {
 }
 
 // gather gets the elements from the store and from the sources of an attempt. The error is [assemble.ErrWhole] if the
-// batch cannot be split. plain allows an ordinary response while no element is known.
+// batch cannot be split. See [assemble.Job.Whole] for allowWhole.
 func (m *miss) gather(ctx context.Context, at attempt, p *httpcache.Request, out fetch.Request,
-	plain bool) (*assemble.Assembly, error) {
-	if !m.Batch.splits() {
+	allowWhole bool) (*assemble.Assembly, error) {
+	if !m.Batch.splits() && at.kind != staleElements { // they also replace a batch that has failed as a whole
 		return nil, assemble.ErrWhole
 	}
 	job, ok := m.storeJob(p, out)
@@ -114,7 +114,7 @@ func (m *miss) gather(ctx context.Context, at attempt, p *httpcache.Request, out
 		return nil, assemble.ErrWhole
 	}
 
-	job.Sources, job.Whole = at.sources, plain
+	job.Sources, job.Whole = at.sources, allowWhole
 	job.Judge, job.Strict = m.judge, m.Catalogue.MustNotMix
 	job.Slow, job.Patient = m.Snapshot.Slow, m.patience > 0
 	job.UseStale = m.Snapshot.Down || at.kind == staleElements

@@ -13,6 +13,6 @@
 // for other regions, so it never joins such an attempt. Parents form no cycle. Two nodes therefore never wait for each
 // other.
 //
-// A request that bypasses the cache takes the same way, without the sibling and the parent unless it is
-// for a range.
+// A request that bypasses the cache takes the same steps. It skips the sibling and the parent, unless it is for a
+// range.
 package miss

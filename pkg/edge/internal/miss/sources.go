@@ -148,7 +148,7 @@ func (m *miss) regionsStep() (st step, ok bool) {
 	onlyCaches := (w.Down || w.OnlyPartial) && !w.OtherRegionHasOrigin(m.class)
 
 	switch {
-	case m.renewal:
+	case m.renewal: // no client waits
 	case onlyCaches:
 		st.timeout = downTimeout
 	default:

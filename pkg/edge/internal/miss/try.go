@@ -32,6 +32,16 @@ func (m *miss) tryShared(ctx context.Context, at attempt) (Reply, error) {
 	}
 
 	res, err := m.Cache.Join(ctx, flight)
+
+	// The request that led the flight may have preferred a stale copy that this one cannot use.
+	if copyPreferred(err) != nil {
+		flight.Stored = m.AfterPurges(at.stored, m.now)
+		if !flight.Stored.StaleIfError() && !at.otherCopy.exists() {
+			flight.Route += " without a copy"
+			res, err = m.Cache.Join(ctx, flight)
+		}
+	}
+
 	if err != nil {
 		return Reply{}, err
 	}

@@ -19,7 +19,7 @@ const (
 	hungWait = 2 * time.Second
 )
 
-// Reply is a response that was not refused. One of its first three fields is set.
+// Reply is a response that was not refused. It has a Result, an Answer or Elements.
 type Reply struct {
 	httpcache.Result                    // from the cache
 	Answer           *fetch.Answer      // unread, for a request that bypasses the cache
@@ -61,8 +61,8 @@ type progress struct {
 	stored     httpcache.Lookup
 	hasRegions bool // the list has a step for other regions
 
-	parentWaited bool      // the parent's step could use all the time
-	shieldFailed bool      // so the other regions need not be tried one after the other
+	parentWaited bool      // the parent's step had the whole timeout, so the origins get little
+	shieldFailed bool      // the other regions are then tried in parallel
 	originsEnded time.Time // when the origins' step failed
 
 	otherCopy Reply // another node's stale copy
@@ -77,18 +77,18 @@ func (p *progress) hasCopy() bool { return p.stored.StaleIfError() || p.otherCop
 // an error response or an error, in this order.
 func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup,
 	try func(context.Context, attempt) (Reply, error)) (Reply, error) {
-	so := progress{began: time.Now(), stored: stored}
-	so.hasRegions = slices.ContainsFunc(steps, func(st step) bool { return st.kind == regions })
+	soFar := progress{began: time.Now(), stored: stored}
+	soFar.hasRegions = slices.ContainsFunc(steps, func(st step) bool { return st.kind == regions })
 
 	for len(steps) > 0 {
-		at := attempt{step: m.begin(steps[0], so), progress: so}
+		at := attempt{step: m.begin(steps[0], soFar), progress: soFar}
 		steps = steps[1:]
 
 		if at.kind == staleCopy {
-			so.stored = m.AfterPurges(so.stored, m.now)
-			if so.hasCopy() {
-				defer so.failure.drop()
-				return m.bestCopy(so), nil
+			soFar.stored = m.AfterPurges(soFar.stored, m.now)
+			if soFar.hasCopy() {
+				defer soFar.failure.drop()
+				return m.bestCopy(soFar), nil
 			}
 			continue
 		}
@@ -99,9 +99,9 @@ func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup,
 		got, err := try(ctx, at)
 
 		accepted := err == nil && !got.reserve
-		otherWay := errors.Is(err, httpcache.ErrPass) || errors.Is(err, assemble.ErrWhole)
-		if accepted || otherWay || (err != nil && ctx.Err() != nil) {
-			so.failure.drop()
+		callerForwards := errors.Is(err, httpcache.ErrPass) || errors.Is(err, assemble.ErrWhole)
+		if accepted || callerForwards || (err != nil && ctx.Err() != nil) {
+			soFar.failure.drop()
 			return got, err
 		}
 
@@ -110,7 +110,7 @@ func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup,
 		if errors.As(err, &refused) && refused.othersMayHelp && m.Resendable {
 			if rest := m.after(refused, at.step); len(rest.sources) > 0 {
 				steps = slices.Insert(steps, 0, rest)
-				so.record(at, got, rest.refused)
+				soFar.record(at, got, rest.refused)
 				continue
 			}
 		}
@@ -121,19 +121,19 @@ func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup,
 		if at.kind == origins && errors.Is(err, errUnconfirmed) {
 			m.Metrics().Negative("held")
 		}
-		so.record(at, got, err)
+		soFar.record(at, got, err)
 	}
 
 	switch {
-	case so.otherCopy.exists():
-		so.failure.drop()
-		return so.otherCopy, nil
-	case so.failure.exists():
-		return so.failure, nil
+	case soFar.otherCopy.exists():
+		soFar.failure.drop()
+		return soFar.otherCopy, nil
+	case soFar.failure.exists():
+		return soFar.failure, nil
 	case m.overloaded():
 		return Reply{}, ErrOverloaded
 	}
-	return Reply{}, cmp.Or[error](so.err, &fetch.Error{Unsent: true})
+	return Reply{}, cmp.Or[error](soFar.err, &fetch.Error{Unsent: true})
 }
 
 // record notes the result of an attempt that has not ended the walk.
@@ -162,13 +162,13 @@ func (p *progress) record(at attempt, got Reply, err error) {
 func (st *step) isShielded() bool { return len(st.sources) > 0 && st.sources[len(st.sources)-1].Shield }
 
 // begin gives a step its share of the time, unless it has begun already.
-func (m *miss) begin(st step, so progress) step {
+func (m *miss) begin(st step, soFar progress) step {
 	if st.route != "" {
 		return st
 	}
 	st.route = string(st.kind)
 
-	staleWillDo := so.stored.StaleIfError()
+	staleWillDo := soFar.stored.StaleIfError()
 	if staleWillDo && st.timeout == 0 {
 		st.timeout = st.staleTimeout
 	}
@@ -177,7 +177,7 @@ func (m *miss) begin(st step, so progress) step {
 	}
 
 	now, total := time.Now(), m.timeout()
-	left := total - now.Sub(so.began)
+	left := total - now.Sub(soFar.began)
 
 	switch st.kind {
 	case parent:
@@ -189,13 +189,13 @@ func (m *miss) begin(st step, so progress) step {
 			st.timeout = left / 2
 		}
 	case origins:
-		if so.parentWaited {
+		if soFar.parentWaited {
 			left = max(left, total/10)
 		} else {
 			left = max(left, total/2)
 		}
 	case retry:
-		left = lastResortTimeout - now.Sub(so.originsEnded)
+		left = lastResortTimeout - now.Sub(soFar.originsEnded)
 		st.route += " " + st.sources[0].Name
 	case staleElements:
 		left = total
@@ -252,9 +252,7 @@ func (m *miss) isWorthTrying(at attempt) bool {
 		return !m.Cache.ClientLimited(at.failure.status())
 
 	case retry:
-		var refused *refusal
-		copyPreferred := errors.As(at.err, &refused) && refused.detail != ""
-		if at.err == nil || copyPreferred {
+		if at.err == nil || copyPreferred(at.err) != nil {
 			return false
 		}
 
@@ -287,15 +285,13 @@ func (m *miss) lostOrigins() bool {
 func (m *miss) originsHung() bool { return m.lostOrigins() && m.now().Sub(m.Arrived) >= hungWait }
 
 // bestCopy returns this node's stale copy, or else another node's.
-func (m *miss) bestCopy(so progress) Reply {
-	if !so.stored.StaleIfError() {
-		return so.otherCopy
+func (m *miss) bestCopy(soFar progress) Reply {
+	if !soFar.stored.StaleIfError() {
+		return soFar.otherCopy
 	}
 
-	stale := m.Stale(so.stored, staleIfError)
-
-	var refused *refusal
-	if errors.As(so.err, &refused) && refused.detail != "" {
+	stale := m.Stale(soFar.stored, staleIfError)
+	if refused := copyPreferred(soFar.err); refused != nil {
 		stale.Source, stale.FwdStatus, stale.Detail = refused.source, refused.status, refused.detail
 	}
 	return Reply{Result: httpcache.Result{Response: stale}}
