@@ -114,7 +114,7 @@ func TestPrefetchEvictsNothing(t *testing.T) {
 		t.Skip("long: waits for the upstream server's rate limit")
 	}
 
-	server, dir := startReleaseServer(t, 300_000, nil), t.TempDir()
+	server, dir := startReleaseServer(t, 550_000, nil), t.TempDir()
 	ids := strings.Split("A B C D E F G H I J K L M N O P Q R S T", " ")
 	first := ids[:9]
 
