@@ -13,12 +13,7 @@ type clientResolver struct {
 	trustedProxies func() []netip.Prefix
 }
 
-// trusts reports whether the peer is a trusted proxy.
-func (cr *clientResolver) trusts(remoteAddr string) bool {
-	peer, err := netip.ParseAddrPort(remoteAddr)
-	return err == nil && cr.trustsPeer(peer)
-}
-
+// trustsPeer reports whether the peer is a trusted proxy.
 func (cr *clientResolver) trustsPeer(peer netip.AddrPort) bool {
 	return cr.isProxy(normalizeAddr(peer.Addr()))
 }
@@ -29,15 +24,18 @@ func (cr *clientResolver) isProxy(peer netip.Addr) bool {
 
 // Client returns the client's address: from X-Forwarded-For if the peer is a trusted proxy, or else the peer's own.
 // The result is invalid if the address is unknown.
-func (e *Edge) Client(r *http.Request) netip.Addr { return e.clients.of(r) }
+func (e *Edge) Client(r *http.Request) netip.Addr {
+	client, _ := e.clients.of(r)
+	return client
+}
 
-// of implements [Edge.Client].
-func (cr *clientResolver) of(r *http.Request) netip.Addr {
+// of implements [Edge.Client]. viaProxy means that the peer is a trusted proxy.
+func (cr *clientResolver) of(r *http.Request) (client netip.Addr, viaProxy bool) {
 	peer := parseAddress(r.RemoteAddr)
 	if !cr.isProxy(peer) {
-		return peer
+		return peer, false
 	}
-	return cr.forwardedFor(strings.Join(r.Header["X-Forwarded-For"], ","))
+	return cr.forwardedFor(strings.Join(r.Header["X-Forwarded-For"], ",")), true
 }
 
 // forwardedFor walks X-Forwarded-For from the right and returns the first address that is not a trusted proxy. An

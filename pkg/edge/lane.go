@@ -139,18 +139,18 @@ func (al *aliases) key(r *http.Request, x *exchange, p *plan, f *httpcache.Respo
 	case al.headsOnly() && r.ProtoMajor == 2 && needsBody(r): // the lane reads no stored body for HTTP/2
 		return nil
 	}
-	vary, any := rfc9111.VaryFields(f.Entry.Header)
-	if any {
-		return nil
-	}
+
 	var buffer [512]byte
-	key, ok := lane.AppendForwardedKey(buffer[:0], x.asSent(r), vary, al.clients.trusts(r.RemoteAddr))
-	if !ok {
+	key, ok := lane.AppendForwardedKey(buffer[:0], x.asSent(r), nil, x.viaProxy)
+	class := al.classOf(x)
+	if !ok || !table.Again(key, class) {
 		return nil
 	}
 
-	class := al.classOf(x)
-	if !table.Again(key, class) {
+	// Most requests are not repeated, so Vary is read only now. It does not change the key, but may rule it out.
+	vary, all := rfc9111.VaryFields(f.Entry.Header)
+	key, ok = lane.AppendForwardedKey(buffer[:0], x.asSent(r), vary, x.viaProxy)
+	if !ok || all {
 		return nil
 	}
 

@@ -27,7 +27,7 @@ func (al *aliases) addRedirect(r *http.Request, x *exchange, h http.Header, text
 	}
 
 	class := al.classOf(x)
-	key, ok := lane.AppendForwardedAnyKey(make([]byte, 0, 256), r, al.clients.trusts(r.RemoteAddr))
+	key, ok := lane.AppendForwardedAnyKey(make([]byte, 0, 256), r, x.viaProxy)
 	if !ok || !table.Again(key, class) {
 		return
 	}

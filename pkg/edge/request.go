@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/geo"
+	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/internal/spill"
 	"mirrornet/pkg/internal/ttlmap"
 	"mirrornet/pkg/internal/urlpath"
@@ -61,6 +62,7 @@ type exchange struct {
 	snapshot   *topology.Snapshot // of dataset
 	prefix     string             // "/datasets/NAME" if the path began with it; later steps get the request without it
 	client     netip.Addr
+	viaProxy   bool   // the peer is a trusted proxy
 	scheme     string // the client's: http or https
 	place      geo.Place
 	query      string // without steering parameters
@@ -82,7 +84,9 @@ type exchange struct {
 	page       http.HandlerFunc // replaces a 404 from the API; may be nil
 	span       *tracing.Span    // nil if the request is not traced
 	meter      meter
+	request    http.Request // the copy that later steps get
 	plan       plan
+	hit        httpcache.Response
 	interim    interim
 	reusable   bool // no fetch has seen the request, so no other goroutine can hold the exchange
 	held       heldMemory
@@ -118,7 +122,9 @@ func (dp *dispatcher) begin(next http.Handler) http.Handler {
 			return
 		}
 
-		r = r.WithContext(context.WithValue(x.span.Context(r.Context()), exchangeKey{}, x))
+		x.request = *r.WithContext(context.WithValue(x.span.Context(r.Context()), exchangeKey{}, x))
+		r = &x.request
+
 		switch {
 		case refusal == nil:
 			next.ServeHTTP(&x.meter, r)
@@ -138,10 +144,11 @@ func (dp *dispatcher) newExchange(w http.ResponseWriter, r *http.Request) *excha
 	x.generation, x.start = dp.aliases.generation.Load(), dp.now()
 	x.meter.ResponseWriter, x.held.request = w, r
 
-	x.client, x.hops = dp.clients.of(r), fetch.Hops(r.Header)
+	x.client, x.viaProxy = dp.clients.of(r)
+	x.hops = fetch.Hops(r.Header)
 	dp.verifyHop(r, x)
 	x.lastHop = x.hops > 0 && len(r.Header[fetch.LastHopField]) > 0
-	x.scheme = dp.clients.scheme(r, x.hop.Proto)
+	x.scheme = x.clientScheme(r)
 	x.steering, x.query = dp.steer(r)
 
 	o := &x.outcome

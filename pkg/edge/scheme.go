@@ -7,13 +7,13 @@ import (
 	"mirrornet/pkg/status"
 )
 
-// scheme returns the scheme that the client used. hopScheme comes from a verified Mirror-Hop header, or is empty.
-func (cr *clientResolver) scheme(r *http.Request, hopScheme string) string {
-	if hopScheme != "" {
-		return hopScheme
+// clientScheme returns the scheme that the client used.
+func (x *exchange) clientScheme(r *http.Request) string {
+	if x.hop.Proto != "" {
+		return x.hop.Proto
 	}
 
-	proxiedTLS := r.Header.Get("X-Forwarded-Proto") == "https" && cr.trusts(r.RemoteAddr)
+	proxiedTLS := x.viaProxy && r.Header.Get("X-Forwarded-Proto") == "https"
 	if r.TLS != nil || proxiedTLS {
 		return "https"
 	}

@@ -63,11 +63,13 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 	began := srv.now()
 	x.version = srv.aliases.writes.of(p.Key).Load()
 
-	var res httpcache.Result
-	var err error
 	stored := srv.cache.LookUp(r.Context(), &p.Request)
-	res.Response = srv.cache.Hit(&p.Request, stored)
-	if res.Response == nil {
+	hit, ok := srv.cache.Hit(&p.Request, stored)
+	x.hit = hit
+
+	var err error
+	res := httpcache.Result{Response: &x.hit}
+	if !ok {
 		res, err = x.dataset.misses.Get(r.Context(), srv.planner.toSources(r, x, p), stored)
 	}
 	x.fetched = srv.now().Sub(began)

@@ -98,13 +98,13 @@ func (a *response) set(name, value string) {
 func (a *response) setHeader(source, extra http.Header, o Options) {
 	vary := slices.Clip(a.h["Vary"])
 	for name, values := range source {
-		name = http.CanonicalHeaderKey(name)
+		name = canonical(name)
 		if !rfc9111.HopByHop(name) && name != "Content-Length" {
 			a.h[name] = slices.Clip(values)
 		}
 	}
 	for name, values := range extra {
-		name = http.CanonicalHeaderKey(name)
+		name = canonical(name)
 		if len(values) == 0 {
 			delete(a.h, name)
 		} else {
@@ -120,6 +120,18 @@ func (a *response) setHeader(source, extra http.Header, o Options) {
 	if _, ok := a.h["Content-Type"]; !ok {
 		a.h["Content-Type"] = nil // disable content sniffing
 	}
+}
+
+// canonical is [http.CanonicalHeaderKey]. It does not scan the names that nearly every response has.
+func canonical(name string) string {
+	switch name {
+	case "Access-Control-Allow-Origin", "Access-Control-Expose-Headers", "Age", "Cache-Control", "Cache-Status",
+		"Cache-Tag", "Content-Length", "Content-Type", "Date", "Etag", "Mirror-Nearest", "Mirror-Region",
+		"Server-Timing", "Timing-Allow-Origin", "Vary", "Via", "X-Content-Type-Options",
+		apispec.FingerprintField, apispec.ReleaseField:
+		return name
+	}
+	return http.CanonicalHeaderKey(name)
 }
 
 // vary merges the names in line into the Vary header, which becomes one line.

@@ -1,6 +1,8 @@
 package store
 
 import (
+	"unsafe"
+
 	"golang.org/x/sys/unix"
 )
 
@@ -29,32 +31,38 @@ const (
 
 // readCached reads a file from the kernel's caches, and never waits for the disk. That saves the switch to another
 // goroutine. It returns errNotCached if readWhole must do the work.
+//
+// The calls cannot block, so they bypass the scheduler. An ordinary one would wake its monitor thread.
 func readCached(path string, access readAccess) (data []byte, used int64, err error) {
-	fd, err := unix.Openat2(unix.AT_FDCWD, path, &unix.OpenHow{
-		Flags:   unix.O_RDONLY | unix.O_CLOEXEC | unix.O_NOFOLLOW | unix.O_NONBLOCK | unix.O_NOATIME,
-		Resolve: resolveCached,
-	})
-	if err == unix.ENOENT {
-		return nil, 0, err
+	how := unix.OpenHow{Flags: unix.O_RDONLY | unix.O_CLOEXEC | unix.O_NOFOLLOW | unix.O_NONBLOCK | unix.O_NOATIME}
+	readFlags := 0
+	if access == pageCache { // tmpfs never waits. It refuses RWF_NOWAIT, and does not cache the absence of a file.
+		how.Resolve, readFlags = resolveCached, unix.RWF_NOWAIT
 	}
-	if err != nil {
+
+	name, here := append(append(make([]byte, 0, 256), path...), 0), unix.AT_FDCWD
+	fd, _, errno := unix.RawSyscall6(unix.SYS_OPENAT2, uintptr(here), uintptr(unsafe.Pointer(&name[0])),
+		uintptr(unsafe.Pointer(&how)), unix.SizeofOpenHow, 0, 0)
+	if errno == unix.ENOENT {
+		return nil, 0, errno
+	}
+	if errno != 0 {
 		return nil, 0, errNotCached
 	}
-	defer unix.Close(fd)
+	defer unix.RawSyscall(unix.SYS_CLOSE, fd, 0, 0)
 
 	var info unix.Stat_t
-	if unix.Fstat(fd, &info) != nil || !usageFrom(&info).regular || info.Size > maxCachedRead {
+	_, _, errno = unix.RawSyscall(unix.SYS_FSTAT, fd, uintptr(unsafe.Pointer(&info)), 0)
+	if errno != 0 || !usageFrom(&info).regular || info.Size == 0 || info.Size > maxCachedRead {
 		return nil, 0, errNotCached
-	}
-
-	flags := unix.RWF_NOWAIT
-	if access == inMemory {
-		flags = 0 // tmpfs refuses the flag
 	}
 
 	data = make([]byte, info.Size)
-	n, err := unix.Preadv2(fd, [][]byte{data}, 0, flags)
-	if err != nil || n != len(data) {
+	into := unix.Iovec{Base: &data[0]}
+	into.SetLen(len(data))
+
+	n, _, errno := unix.RawSyscall6(unix.SYS_PREADV2, fd, uintptr(unsafe.Pointer(&into)), 1, 0, 0, uintptr(readFlags))
+	if errno != 0 || int(n) != len(data) {
 		return nil, 0, errNotCached
 	}
 	return data, info.Mtim.Nano(), nil

@@ -15,8 +15,8 @@ func (q *call) get(ctx context.Context) (httpcache.Result, error) {
 	cache := q.transport.cache
 
 	stored := cache.LookUp(ctx, &q.Request)
-	if hit := cache.Hit(&q.Request, stored); hit != nil {
-		return httpcache.Result{Response: hit}, nil
+	if hit, ok := cache.Hit(&q.Request, stored); ok {
+		return httpcache.Result{Response: new(hit)}, nil
 	}
 
 	if part, ok := cache.FromDownload(ctx, &q.Request); ok {

@@ -109,16 +109,16 @@ func (c *Cache) LookUp(ctx context.Context, p *Request) Lookup {
 	return s
 }
 
-// Hit returns the stored response if it may be served and nothing else is to be done, or else nil. A stale one needs a
-// running renewal for that.
-func (c *Cache) Hit(p *Request, s Lookup) *Response {
+// Hit returns the stored response if it may be served and nothing else is to be done. A stale one needs a running
+// renewal for that.
+func (c *Cache) Hit(p *Request, s Lookup) (_ Response, ok bool) {
 	switch {
 	case s.Fresh():
-		return s.Hit("")
+		return *s.Hit(""), true
 	case s.StaleWhileRevalidate() && c.Renewing(p.Key):
-		return s.Hit(WhileRevalidating)
+		return *s.Hit(WhileRevalidating), true
 	}
-	return nil
+	return Response{}, false
 }
 
 // WhileRevalidating is the detail in Cache-Status of a response that is served while it is renewed.
