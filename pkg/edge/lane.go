@@ -121,12 +121,12 @@ func (al *aliases) countHit(peer netip.AddrPort, a *lane.Alias, target []byte, s
 	t.series.Add(0, sent)
 }
 
-// key returns the alias key for a response, or nil. The response must be a fresh hit, be requested repeatedly and
+// key returns the alias key for a response, or nil. The response must be a hit, be requested repeatedly and
 // depend only on the headers that the lane compares.
 func (al *aliases) key(r *http.Request, x *exchange, p *plan, f *httpcache.Response) []byte {
 	table := al.table
 	switch {
-	case table == nil, !f.Hit, f.Reuse.Verdict != rfc9111.Fresh, f.Reuse.TTL < time.Second:
+	case table == nil, !f.Hit, aliasLifetime(x, p, f) < time.Second:
 		return nil
 	case !al.headsOnly() && !table.Fits(int64(f.Entry.Body.Len())):
 		return nil
@@ -159,6 +159,23 @@ func (al *aliases) key(r *http.Request, x *exchange, p *plan, f *httpcache.Respo
 		return nil
 	}
 	return append([]byte(nil), key...)
+}
+
+// aliasLifetime returns how long a hit may be repeated. A stale one is repeated for a second, so that the handler soon
+// starts another validation if the running one fails.
+func aliasLifetime(x *exchange, p *plan, f *httpcache.Response) time.Duration {
+	switch f.Reuse.Verdict {
+	case rfc9111.Fresh:
+		return f.Reuse.TTL
+
+	case rfc9111.StaleWhileRevalidate:
+		request := rfc9111.Request{Method: p.Method, Header: p.ClientHeader}
+		later := rfc9111.Evaluate(request, httpcache.ForRules(f.Entry), p.Policy, x.start.Add(time.Second))
+		if later.Verdict == rfc9111.StaleWhileRevalidate {
+			return time.Second
+		}
+	}
+	return 0
 }
 
 // needsBody reports whether r is a GET that cannot get a 304.
@@ -202,7 +219,7 @@ func (al *aliases) addHit(c *recorder, x *exchange, p *plan, f *httpcache.Respon
 	if len(c.head["Age"]) == 0 { // a 416 has no age, but an alias would add one
 		return
 	}
-	detail = strings.TrimLeft(detail, "0123456789")
+	detail = strings.TrimLeft(detail, "-0123456789")
 	head := append(make([]byte, 0, 1024), "HTTP/1.1 "+strconv.Itoa(c.status)+" "+http.StatusText(c.status)+"\r\n"...)
 	for _, name := range slices.Sorted(maps.Keys(c.head)) {
 		switch name {
@@ -243,8 +260,8 @@ func (al *aliases) addHit(c *recorder, x *exchange, p *plan, f *httpcache.Respon
 			[]byte(detail + "\r\nServer-Timing: " + laneTiming + "\r\n\r\n"),
 		},
 		Body: body, Fetch: fetch, Cookie: sharesHit, Status: c.status,
-		At: now, Age: rfc9111.CurrentAge(httpcache.ForRules(f.Entry), now), TTL: f.Reuse.TTL, Until: now.Add(f.Reuse.TTL),
-		Data: t, DataBytes: size,
+		At: now, Age: rfc9111.CurrentAge(httpcache.ForRules(f.Entry), now), TTL: f.Reuse.TTL,
+		Until: x.start.Add(aliasLifetime(x, p, f)), Data: t, DataBytes: size,
 	})
 }
 

@@ -223,6 +223,42 @@ func TestLaneUpdatesAge(t *testing.T) {
 	}
 }
 
+// Without Run, nothing renews the response.
+func TestLaneRepeatsAStaleHitForASecond(t *testing.T) {
+	l := newLaneEdge(t)
+	l.origin.set(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Cache-Control", "max-age=60, stale-while-revalidate=600")
+		io.WriteString(w, "x")
+	})
+
+	c := l.client("127.0.0.1")
+	c.request("GET", "/thing/x")
+	l.clock.Add(int64(100 * time.Second))
+
+	var a answer
+	until(t, func() bool {
+		a = c.request("GET", "/thing/x")
+		return a.lane
+	})
+
+	var ttl int
+	var detail string
+	fmt.Sscanf(a.header.Get("Cache-Status"), "europe-1; hit; ttl=%d; detail=%s", &ttl, &detail)
+	if ttl > -40 || ttl < -60 || detail != "stale-while-revalidate" || a.body != "x" {
+		t.Errorf("after 100 of 60 seconds: %v %q", a.header, a.body)
+	}
+
+	l.clock.Add(int64(time.Second))
+	if c.request("GET", "/thing/x").lane {
+		t.Error("the alias has outlasted its second")
+	}
+
+	l.clock.Add(int64(600 * time.Second))
+	if a := c.request("GET", "/thing/x"); !strings.Contains(a.header.Get("Cache-Status"), "fwd=stale") {
+		t.Errorf("after stale-while-revalidate: %v", a.header)
+	}
+}
+
 // The lane does not serve requests whose response depends on the client.
 func TestLaneSkipsClientSpecificRequests(t *testing.T) {
 	l := newLaneEdge(t)

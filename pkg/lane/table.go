@@ -27,7 +27,7 @@ type Alias struct {
 	// Fetch, if not nil, supplies the body of each response instead of Body. It may block. If it returns false,
 	// the handler gets the request. The body must have the length stated in Head. The lane does not modify it.
 	Fetch func() ([]byte, bool)
-	// Age and TTL are the response's age and remaining freshness at the time At.
+	// Age and TTL are the response's age and remaining freshness at the time At. A stale response has a negative TTL.
 	Age, TTL time.Duration
 	At       time.Time
 	Until    time.Time // expiry of the alias
@@ -49,7 +49,11 @@ func (a *Alias) appendHead(b []byte, now time.Time) []byte {
 	b = append(b, a.Head[0]...)
 	b = appendSeconds(b, a.Age+passed)
 	b = append(b, a.Head[1]...)
-	b = appendSeconds(b, a.TTL-passed)
+	if a.TTL < 0 {
+		b = strconv.AppendInt(b, int64((a.TTL-passed)/time.Second), 10)
+	} else {
+		b = appendSeconds(b, a.TTL-passed)
+	}
 	return append(b, a.Head[2]...)
 }
 
