@@ -209,7 +209,7 @@ type download struct {
 func beginDownload(t *testing.T, site *downloadSite, url string, start, end int64) *download {
 	t.Helper()
 
-	ctx, cancel := context.WithTimeout(t.Context(), 40*time.Second+time.Duration(site.size>>20)*time.Second/4)
+	ctx, cancel := context.WithTimeout(t.Context(), 40*time.Second+time.Duration(site.size>>20)*time.Second/8)
 	t.Cleanup(cancel)
 
 	r, _ := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)

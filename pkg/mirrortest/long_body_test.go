@@ -59,7 +59,7 @@ func tenClients(t *testing.T, site *downloadSite, servers []*fileServer, path st
 	release := site.hold(t)
 	fast := []*download{begin(0, size), begin(0, size), begin(0, size)}
 	slow := []*download{begin(0, size), begin(0, size)}
-	inParallel(fast, func(d *download) { d.mustReach(size * 2 / 3) })
+	inParallel(fast, func(d *download) { d.mustReach(size*3/4 - 1<<20) })
 
 	begin(size/3, size/2).finish()
 	fast = append(fast, begin(0, size), begin(0, size), begin(size/2, size), begin(size*3/4, size*3/4+1000))
