@@ -193,6 +193,10 @@ func (rs *responder) relay(w http.ResponseWriter, r *http.Request, x *exchange, 
 	h.Add("Server-Timing", serverTiming(x, fwd, nil))
 	w.WriteHeader(resp.StatusCode)
 
+	if resp.StatusCode == http.StatusPartialContent && a.Source.Kind.Edge() { // its download may not have the range yet
+		_ = http.NewResponseController(w).Flush() // after a failure, the first write fails too
+	}
+
 	// A file frees the source, unless the body is endless or too long for it.
 	fitsFile := resp.ContentLength > spill.ShortBody && resp.ContentLength <= spill.DefaultAhead
 	if fitsFile || (resp.ContentLength < 0 && !httpcache.IsEventStream(resp.Header)) {

@@ -193,7 +193,7 @@ func (c *Cache) run(flight Flight) func(context.Context, func(*Response)) (*Resp
 
 		if f.hasFile() {
 			key := c.flightKey(Flight{Request: p})
-			c.downloads.Store(key, f)
+			c.downloads.LoadOrStore(key, f) // an earlier one is further ahead
 			defer c.downloads.CompareAndDelete(key, f)
 		}
 		publish(f)

@@ -87,15 +87,17 @@ func (c *Cache) stillValid(ctx context.Context, flight Flight, f *Response) bool
 	return err == nil && answer.FwdStatus == http.StatusNotModified
 }
 
-// FromDownload serves a range from a running download. Unless it returns false, the caller closes the Result.
+// FromDownload serves a request from the file of a running download. Unlike a flight, that is shared even if the sources
+// have changed since it began. Unless FromDownload returns false, the caller closes the Result.
 func (c *Cache) FromDownload(ctx context.Context, p *Request) (Result, bool) {
-	if p.Range == "" || !p.AcceptsCaches() {
+	wholeInMemory := p.NeedsFullBody && p.Range == ""
+	if c.Disk == nil || wholeInMemory || !p.AcceptsCaches() {
 		return Result{}, false
 	}
 
 	running, _ := c.downloads.Load(c.flightKey(Flight{Request: p}))
 	f, ok := running.(*Response)
-	if !ok || !f.soonHas(p.Range) {
+	if !ok || (p.Range != "" && !f.soonHas(p.Range)) {
 		return Result{}, false
 	}
 
@@ -108,7 +110,13 @@ func (c *Cache) FromDownload(ctx context.Context, p *Request) (Result, bool) {
 	if !ok {
 		return Result{}, false
 	}
-	return Result{f, true, reader}.withBody(reader.Whole(ctx)), true
+	c.Settings().Metrics.Collapsed()
+
+	res := Result{f, true, reader}
+	if p.Range != "" {
+		res = res.withBody(reader.Whole(ctx))
+	}
+	return res, true
 }
 
 // soonHas reports whether a range is worth waiting for. It must be a single one, in a file of known length. The bytes
