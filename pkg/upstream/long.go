@@ -45,7 +45,7 @@ func (q *call) forRange() *call {
 	return &call{transport: q.transport, request: r, arrival: q.arrival, release: q.release}
 }
 
-// download is the body of a response that is still arriving. Without a Stream, Entry has a body for cutting ranges from.
+// download is the body of a response that is still arriving. Without a Stream, Entry has the body for a range.
 type download struct {
 	httpcache.Result
 	ctx    context.Context

@@ -141,8 +141,8 @@ func (r *Reader) readFile() ([]byte, error) {
 	return p, err
 }
 
-// Whole returns a body of known length as a [store.LongBody], for ranges. Reading it waits for the download. It is valid
-// until the Reader is closed.
+// Whole returns a body of known length as a [store.LongBody], for ranges. Reading it waits for the download. It is
+// valid until the Reader is closed.
 func (r *Reader) Whole(ctx context.Context) store.Body {
 	return store.LongBody(seeker{ctx, r}, r.body.Length)
 }

@@ -87,8 +87,8 @@ func (c *Cache) stillValid(ctx context.Context, flight Flight, f *Response) bool
 	return err == nil && answer.FwdStatus == http.StatusNotModified
 }
 
-// FromDownload serves a request from the file of a running download. Unlike a flight, that is shared even if the sources
-// have changed since it began. Unless FromDownload returns false, the caller closes the Result.
+// FromDownload serves a request from the file of a running download. Unlike a flight, that is shared even if the
+// sources have changed since it began. Unless FromDownload returns false, the caller closes the Result.
 func (c *Cache) FromDownload(ctx context.Context, p *Request) (Result, bool) {
 	wholeInMemory := p.NeedsFullBody && p.Range == ""
 	if c.Disk == nil || wholeInMemory || !p.AcceptsCaches() {

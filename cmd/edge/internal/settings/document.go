@@ -137,7 +137,7 @@ func (s *document) all() []setting {
 		{"cache.memcached", &s.Cache.Memcached, false, "memcached servers, each host:port or a Unix socket path"},
 		{"cache.disk", &s.Cache.Disk, true, "folder for a cache on disk, which survives restarts"},
 		{"cache.disk_size", &s.Cache.DiskSize, false, "size of the cache on disk; default 10GiB"},
-		{"cache.max_object", &s.Cache.MaxObject, false, "size of the largest body to store; default half of the disk tier, or else 16MiB"},
+		{"cache.max_object", &s.Cache.MaxObject, false, "largest body to store; default half of the disk tier, or 16MiB"},
 		{"cache.spill", &s.Cache.Spill, false, "disk space for the responses of slow clients; default 16GiB"},
 		{"cache.ignore_query", &s.Cache.IgnoreQuery, false, "query parameters to remove from requests, like fbclid,utm_*"},
 		{"cache.purge_from", &s.Cache.PurgeFrom, false, "networks that may send PURGE requests, with catalogue none"},
