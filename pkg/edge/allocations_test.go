@@ -17,8 +17,8 @@ func TestAllocationsPerRequest(t *testing.T) {
 		targets           int
 		limit             float64
 	}{
-		{"hit", "; hit", 1, 25},
-		{"miss", "; stored", 501, 156},
+		{"hit", "; hit", 1, 14},
+		{"miss", "; stored", 501, 150},
 	} {
 		requests := make([]*http.Request, c.targets)
 		for i := range requests {
