@@ -29,6 +29,7 @@ var errNoMemory = &failure{status: http.StatusTooManyRequests, retryAfter: 5,
 type heldMemory struct {
 	request *http.Request // as it was sent
 	claim   *budget.Claim // for the request itself, from its upload or its miss on
+	buffers *budget.Claim // of a body that is passed on, if it could wait for them
 	body    *budget.Body  // nil unless the body was read in full
 }
 
@@ -58,44 +59,59 @@ func (h *heldMemory) dropBody() {
 	}
 }
 
-func (h *heldMemory) release() { h.claim.Release() }
+func (h *heldMemory) release() {
+	h.buffers.Release()
+	h.claim.Release()
+}
 
 // receive returns r with its body in memory, if the body is short enough for a key or a retry. Another body is passed
 // on while it arrives. The caller calls x.held.dropBody after a success.
 func (ad *admission) receive(r *http.Request, x *exchange) (*http.Request, error) {
-	client := turns.ClientOf(x.client)
+	intake, client := ad.intake, turns.ClientOf(x.client)
+	if x.fromEdge() {
+		intake.Hops = x.hops
+	}
+
+	// With HTTP/1, a body that waits stays in the kernel. Another edge's request must not wait in a circle.
 	passed := r.ContentLength < 0 || r.ContentLength > maxPost
+	awaitsBuffers := passed && r.ProtoMajor == 1 && !x.fromEdge()
 
 	cost := budget.HeaderBytes(r)
 	switch {
-	case passed && r.ProtoMajor == 3:
-		cost += passedBodyBytesHTTP3
-	case passed:
-		cost += passedBodyBytes
-	default:
+	case !passed:
 		cost += budget.BufferBytes(r.ContentLength)
+	case r.ProtoMajor == 3:
+		cost += passedBodyBytesHTTP3
+	case !awaitsBuffers:
+		cost += passedBodyBytes
 	}
 
-	if cost > budget.Light {
-		x.held.claim = ad.intake.Budget.Try(client, budget.Upload, budget.RequestBytes+cost)
+	if passed || cost > budget.Light {
+		x.held.claim = intake.Budget.Try(client, budget.Upload, budget.RequestBytes+cost)
 		if x.held.claim == nil {
 			return nil, ad.refuseForMemory()
 		}
 	}
-	if passed {
+
+	var err error
+	switch {
+	case awaitsBuffers:
+		x.held.buffers, err = intake.Budget.Await(r.Context(), client, budget.Passed, passedBodyBytes)
+	case !passed:
+		x.held.body, err = intake.Receive(r.Context(), client, r.Body, r.ContentLength)
+	}
+
+	switch {
+	case errors.Is(err, budget.ErrFull):
+		return nil, ad.refuseForMemory()
+	case err != nil:
+		return nil, fmt.Errorf("%w: %w", fetch.ErrRequestBody, err)
+	case passed:
 		return r, nil
 	}
 
-	body, err := ad.intake.Receive(r.Context(), client, r.Body, r.ContentLength)
-	if errors.Is(err, budget.ErrFull) {
-		return nil, ad.refuseForMemory()
-	}
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", fetch.ErrRequestBody, err)
-	}
-
 	received := *r
-	received.Body, x.held.body = body, body
+	received.Body = x.held.body
 	return &received, nil
 }
 

@@ -214,3 +214,14 @@ func TestBodyWithTooManyValuesIsRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyABudgetLowersAMirrorsSlots(t *testing.T) {
+	for want, cfg := range map[int]Config{8192: {MaxBodies: 1 << 20}, 1024: {Budget: NewBudget(32 << 20)}} {
+		cfg.Upstream = http.NotFoundHandler()
+		cfg.setDefaults()
+
+		if cfg.MaxConcurrent != want {
+			t.Errorf("a mirror has %d slots, want %d", cfg.MaxConcurrent, want)
+		}
+	}
+}

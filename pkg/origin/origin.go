@@ -80,8 +80,8 @@ type Config struct {
 	// workers, and canaries have separate ones. The default, four per CPU, is enough for SQLite.
 	Workers int
 	// MaxConcurrent limits the API requests in progress. One endpoint may use half of the limit. Further requests get
-	// 503, but clients with few requests may exceed it by a quarter. The default is 512. With Upstream, it is one
-	// for each 32 KiB of the Budget, up to 8192. With a [Mirror], the status is 429.
+	// 503, but clients with few requests may exceed it by a quarter. The default is 512. With Upstream, it is 8192,
+	// but at most one for each 32 KiB of a Budget that is set. With a [Mirror], the status is 429.
 	MaxConcurrent int
 	// MaxBodies is the size of the default Budget. The default is 256 MiB.
 	MaxBodies int64
@@ -106,11 +106,14 @@ func (cfg *Config) setDefaults() {
 	if cfg.MaxBodies == 0 {
 		cfg.MaxBodies = 256 << 20
 	}
+	if cfg.MaxConcurrent == 0 && cfg.Upstream != nil { // most of them only wait in the upstream's queue
+		cfg.MaxConcurrent = 8192
+		if cfg.Budget != nil {
+			cfg.MaxConcurrent = int(min(8192, cfg.Budget.memory.Limit/(32<<10)))
+		}
+	}
 	if cfg.Budget == nil {
 		cfg.Budget = NewBudget(cfg.MaxBodies)
-	}
-	if cfg.MaxConcurrent == 0 && cfg.Upstream != nil { // most of them only wait in the upstream's queue
-		cfg.MaxConcurrent = int(min(8192, cfg.Budget.memory.Limit/(32<<10)))
 	}
 	if cfg.MaxConcurrent == 0 {
 		cfg.MaxConcurrent = 512

@@ -237,3 +237,26 @@ func TestFetchedBodiesWaitForMemory(t *testing.T) {
 		}
 	})
 }
+
+func TestWithoutFilesBodiesCountTheirOwnLength(t *testing.T) {
+	const length = 40 << 10
+
+	for _, announced := range []int64{length, -1} {
+		synctest.Test(t, func(t *testing.T) {
+			in := Intake{Budget: new(Budget), Disk: &spill.Disk{Limit: -1}, Max: 4 * mib, Copies: 4}
+
+			body, err := in.Receive(t.Context(), client(1), bytes.NewReader(make([]byte, length)), announced)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if used := in.Budget.Used(); used != 4*length || cap(body.Bytes) > 2*length {
+				t.Errorf("announced as %d, a body counts %d bytes and takes %d", announced, used, cap(body.Bytes))
+			}
+
+			body.Close()
+			if used := in.Budget.Used(); used != 0 {
+				t.Errorf("announced as %d, a closed body counts %d bytes", announced, used)
+			}
+		})
+	}
+}

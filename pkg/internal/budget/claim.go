@@ -11,16 +11,20 @@ import (
 type Kind int
 
 const (
-	Head     Kind = iota // a long request head while it arrives
-	Upload               // a long header, and the buffers in which a body arrives
-	Decoder              // the window of a compressed request body
-	Content              // a whole request body, with its parsed forms
-	Miss                 // a request that waits for another server
-	Fetched              // a response that a mirror has read in full
-	Download             // the buffer of a file that is being sent
-	Batch                // the workers of a streamed batch
-	Line                 // a very long line of such a batch
-	Response             // a response that is being encoded or sent
+	Head      Kind = iota // a long request head while it arrives
+	Upload                // a long header, and the buffers in which a body arrives
+	Passed                // the buffers of a body that is passed on while it arrives
+	Decoder               // the window of a compressed request body
+	Content               // a whole request body, with its parsed forms
+	firstHop              // Content that one edge has forwarded; see Intake.Hops
+	secondHop             // Content that two edges have forwarded
+	lastHop               // Content that more edges have forwarded
+	Miss                  // a request that waits for another server
+	Fetched               // a response that a mirror has read in full
+	Download              // the buffer of a file that is being sent
+	Batch                 // the workers of a streamed batch
+	Line                  // a very long line of such a batch
+	Response              // a response that is being encoded or sent
 
 	kinds
 )
@@ -109,6 +113,18 @@ func (c *Claim) Release() {
 	if b.waiting.Load() > 0 {
 		b.serveWaiters()
 	}
+}
+
+// shrink gives back all but n bytes of a granted claim.
+func (c *Claim) shrink(n int64) {
+	b := c.budget
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	surplus := max(c.bytes-max(n, 1), 0)
+	c.bytes -= surplus
+	b.count(c.account, -surplus)
+	b.serveWaiters()
 }
 
 // The caller of the methods below holds b.mu.

@@ -18,7 +18,7 @@ const (
 	RequestBytes = 16 << 10
 	// Light is the size up to which a header or a body is part of RequestBytes.
 	Light = 4 << 10
-	// MaxWait is how long a body that has arrived waits for memory.
+	// MaxWait is how long a request waits for memory.
 	MaxWait = 20 * time.Second
 
 	// fieldBytes is the memory of a header field besides its text.
@@ -56,6 +56,9 @@ type Intake struct {
 	Copies int64 // how many times its length a body takes while it is handled
 	// PerValue is the further memory for each comma of a body, if its values are parsed one by one.
 	PerValue int64
+	// Hops is the number of edges that have forwarded the bodies. Each number has its own accounts, so two edges that
+	// forward to each other cannot wait for each other.
+	Hops int
 
 	fetched bool // the bodies are responses; see ReadFetched
 }
@@ -105,7 +108,7 @@ func (in Intake) Receive(ctx context.Context, client turns.Client, source io.Rea
 	switch {
 	case err != nil:
 	case !ended:
-		err = in.receiveLong(ctx, client, body, first, source)
+		err = in.receiveLong(ctx, client, body, first, source, length)
 	case len(first) > Light:
 		body.Bytes = first
 		body.claim, err = in.claim(ctx, client, int64(len(first)), commas(first))
@@ -121,7 +124,7 @@ func (in Intake) Receive(ctx context.Context, client turns.Client, source io.Rea
 
 // receiveLong reads into body the bytes of piece and the rest of source.
 func (in Intake) receiveLong(
-	ctx context.Context, client turns.Client, body *Body, piece []byte, source io.Reader,
+	ctx context.Context, client turns.Client, body *Body, piece []byte, source io.Reader, announced int64,
 ) error {
 	file := in.Disk.NewQueue()
 	defer file.Close()
@@ -142,34 +145,51 @@ func (in Intake) receiveLong(
 		values += commas(piece)
 	}
 
-	length := in.Max + 1
-	if ended {
+	length := in.Max + 1 // at most
+	switch {
+	case ended:
 		length = file.Len() + int64(len(piece))
+	case announced >= 0:
+		length = min(announced, length)
 	}
+
 	body.claim, err = in.claim(ctx, client, length, values)
 	if err != nil {
 		return err
 	}
 
-	parts := []io.Reader{file, bytes.NewReader(piece)}
-	if !ended {
-		parts = append(parts, source)
+	arrived := io.MultiReader(file, bytes.NewReader(piece))
+	if ended {
+		body.Bytes, _, err = fill(make([]byte, 0, length), arrived)
+		return err
 	}
-	body.Bytes, _, err = fill(make([]byte, 0, length), io.MultiReader(parts...))
+
+	body.Bytes, err = io.ReadAll(io.MultiReader(arrived, source))
+	body.claim.shrink(in.cost(int64(len(body.Bytes)), commas(body.Bytes)))
 	return err
+}
+
+// cost returns the memory of a body while it is handled.
+func (in Intake) cost(length, values int64) int64 {
+	return min(in.Copies*length+in.PerValue*values, in.Budget.limit())
 }
 
 // claim waits for the memory of a body.
 func (in Intake) claim(ctx context.Context, client turns.Client, length, values int64) (*Claim, error) {
-	cost := min(in.Copies*length+in.PerValue*values, in.Budget.limit())
 	if in.fetched {
-		return in.Budget.Acquire(ctx, client, Fetched, cost)
+		return in.Budget.Acquire(ctx, client, Fetched, in.cost(length, values))
 	}
 
+	byHops := [...]Kind{Content, firstHop, secondHop, lastHop}
+	return in.Budget.Await(ctx, client, byHops[min(in.Hops, len(byHops)-1)], in.cost(length, values))
+}
+
+// Await is like [Budget.Acquire], but returns ErrFull after MaxWait.
+func (b *Budget) Await(ctx context.Context, client turns.Client, kind Kind, n int64) (*Claim, error) {
 	limited, cancel := context.WithTimeout(ctx, MaxWait)
 	defer cancel()
 
-	claim, err := in.Budget.Acquire(limited, client, Content, cost)
+	claim, err := b.Acquire(limited, client, kind, n)
 	if err != nil && ctx.Err() == nil {
 		return nil, ErrFull
 	}
