@@ -141,7 +141,7 @@ func judge(ctx context.Context, j *job, resp *http.Response) outcome {
 		resp.Body.Close()
 		o.body, resp.Body = start, io.NopCloser(bytes.NewReader(start))
 	} else {
-		resp.Body = rejoin(start, resp.Body)
+		resp.Body = budget.PutBack(ctx, start, resp.Body)
 	}
 
 	if j.format != "" {

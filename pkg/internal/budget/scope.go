@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"net/http"
 	"sync"
 	"time"
 
@@ -78,4 +79,60 @@ func ReadFetched(ctx context.Context, source io.Reader, most int64) ([]byte, err
 	scope.bodies = append(scope.bodies, body)
 	time.AfterFunc(fetchedHold, func() { body.Close() })
 	return content, nil
+}
+
+// PutBack returns a response body that begins with start and continues with rest. Within a [Scope], a long start waits
+// in a file, because a slow client may need far longer for it than it counts. What the file has no room for stays in
+// memory.
+func PutBack(ctx context.Context, start []byte, rest io.ReadCloser) io.ReadCloser {
+	scope, _ := ctx.Value(scopeKey{}).(*Scope)
+	if scope == nil || len(start) <= freeFetch {
+		return joinedBody{io.MultiReader(bytes.NewReader(start), rest), rest.Close}
+	}
+
+	file := &filedStart{queue: scope.Disk.NewQueue()}
+	written, _ := file.queue.Write(start) // the Disk reports its failures
+	unfiled := append([]byte(nil), start[written:]...)
+
+	return joinedBody{io.MultiReader(file, bytes.NewReader(unfiled), rest), func() error {
+		file.close()
+		return rest.Close()
+	}}
+}
+
+type joinedBody struct {
+	io.Reader
+	close func() error
+}
+
+func (b joinedBody) Close() error { return b.close() }
+
+// filedStart is the start of a body in a file, which is deleted once it has been read.
+type filedStart struct {
+	mu     sync.Mutex // a body may be closed during a read
+	queue  *spill.Queue
+	closed bool
+}
+
+func (f *filedStart) Read(p []byte) (int, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+
+	if f.closed {
+		return 0, http.ErrBodyReadAfterClose
+	}
+
+	n, err := f.queue.Read(p)
+	if err == io.EOF {
+		f.queue.Close()
+	}
+	return n, err
+}
+
+func (f *filedStart) close() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+
+	f.queue.Close()
+	f.closed = true
 }
