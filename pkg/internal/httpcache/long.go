@@ -38,7 +38,9 @@ func (c *Config) maxInMemory() int64 { return min(c.maxObject(), MaxBody) }
 func (c *Cache) SetFileKey(p *Request, key string) {
 	p.fileKey = KeyIn(p.Dataset, key)
 
-	if _, invalidated := c.storage.invalidations.last(p.fileKey); invalidated.After(p.invalidated) {
+	version, invalidated := c.storage.invalidations.last(p.fileKey)
+	p.version = max(p.version, version)
+	if invalidated.After(p.invalidated) {
 		p.invalidated = invalidated
 	}
 }

@@ -61,7 +61,7 @@ type Request struct {
 
 	fileKey     string // set by [Cache.SetFileKey]
 	purges      *purge.Log
-	version     uint64          // of the key when the request arrived
+	version     uint64          // the later of the two keys' versions when the request arrived
 	writes      uint64          // of the key before [Cache.Peek]
 	invalidated time.Time       // older responses are invalid, even if a tier failed to delete them
 	parts       *store.Response // an incomplete response stored under the key

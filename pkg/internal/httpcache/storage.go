@@ -141,8 +141,14 @@ func ForRules(r *store.Response) rfc9111.Response {
 		ClockSet: r.ClockSet}
 }
 
-// isCurrent reports whether the key has not been invalidated since the request arrived.
-func (db *storage) isCurrent(p *Request) bool { return p.version == db.invalidations.of(p.Key) }
+// isCurrent reports whether none of the request's keys has been invalidated since it arrived.
+func (db *storage) isCurrent(p *Request) bool {
+	version := db.invalidations.of(p.Key)
+	if p.fileKey != "" {
+		version = max(version, db.invalidations.of(p.fileKey))
+	}
+	return version == p.version
+}
 
 func (db *storage) put(ctx context.Context, p *Request, f *Response, resp *store.Response) {
 	cfg := db.Settings()

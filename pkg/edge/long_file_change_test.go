@@ -1,0 +1,106 @@
+package edge_test
+
+import (
+	"bytes"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+
+	"mirrornet/pkg/purge"
+)
+
+// An invalidation is remembered only until the process ends, so an outdated download must not reach the disk.
+func TestChangeUnderAnotherHostnameKeepsARunningDownloadFromTheDisk(t *testing.T) {
+	s, rest := newFileSetup(t, 64<<20), make(chan struct{})
+	s.offer("max-age=60", true, s.sendMost(rest))
+	_, finish := s.begin(longFile, 1<<20)
+
+	s.origin.set(func(w http.ResponseWriter, r *http.Request) { io.WriteString(w, "short") })
+	s.request("PUT", longFile, "short", "Host", "rest.test")
+	close(rest)
+	finish()
+
+	until(t, func() bool { return s.files() == 0 || s.disk.Stats().Stores > 0 })
+	if s.files() != 0 {
+		t.Error("the outdated body is stored")
+	}
+}
+
+func TestPurgeAppliesToALongBody(t *testing.T) {
+	for name, tc := range map[string]struct {
+		request          purge.Request
+		running          bool
+		whole, unchanged int32
+	}{
+		"by URL":             {purge.Request{URLs: []string{longFile}}, false, 2, 0},
+		"soft":               {purge.Request{Prefixes: []string{"/data/"}, Soft: true}, false, 1, 1},
+		"by prefix, running": {purge.Request{Prefixes: []string{"/data/"}}, true, 2, 0},
+		"soft, running":      {purge.Request{URLs: []string{longFile}, Soft: true}, true, 1, 1},
+		"another prefix":     {purge.Request{Prefixes: []string{"/other/"}}, true, 1, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, rest := newFileSetup(t, 64<<20), make(chan struct{})
+			s.offer("max-age=60", true, s.sendMost(rest))
+			_, finish := s.begin(longFile, 1<<20)
+
+			if tc.running {
+				s.edge.Purges.Purge(t.Context(), tc.request)
+			}
+			close(rest)
+			finish()
+			until(t, func() bool { return s.files() == 0 || s.disk.Stats().Stores > 0 })
+			if !tc.running {
+				s.edge.Purges.Purge(t.Context(), tc.request)
+			}
+
+			s.getWhole(longFile)
+			s.expect(tc.whole, 0, tc.unchanged)
+		})
+	}
+}
+
+func TestLongBodyOfOneClientIsNotGivenToAnother(t *testing.T) {
+	for name, tc := range map[string]struct{ request, response []string }{
+		"private":       {nil, []string{"Cache-Control", "private, max-age=60"}},
+		"Vary":          {[]string{"X-Team", "a"}, []string{"Vary", "X-Team"}},
+		"Vary: *":       {nil, []string{"Vary", "*"}},
+		"Authorization": {[]string{"Authorization", "Bearer a"}, []string{"X-User", "a"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, rest := newFileSetup(t, 64<<20, plainMode), make(chan struct{})
+			s.offer("max-age=60", true, func(w http.ResponseWriter) {
+				w.Header().Set(tc.response[0], tc.response[1])
+				s.sendMost(rest)(w)
+			})
+
+			first, _ := http.NewRequest("GET", s.base+longFile, nil)
+			if tc.request != nil {
+				first.Header.Set(tc.request[0], tc.request[1])
+			}
+			resp, err := http.DefaultClient.Do(first)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer resp.Body.Close()
+
+			s.origin.set(func(w http.ResponseWriter, r *http.Request) {
+				w.Header().Set("Cache-Control", "no-store")
+				io.WriteString(w, "other")
+			})
+			askOther := func(when string) {
+				w := s.request("GET", longFile, "", "Range", "bytes=0-")
+				if !strings.HasPrefix(w.Body.String(), "other") {
+					t.Errorf("%s: %d with %d bytes", when, w.Code, w.Body.Len())
+				}
+			}
+
+			askOther("during the download")
+			close(rest)
+			if body, err := io.ReadAll(resp.Body); err != nil || !bytes.Equal(body, s.text) {
+				t.Errorf("the first client got %d bytes: %v", len(body), err)
+			}
+			askOther("after the download")
+		})
+	}
+}
