@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"mirrornet/pkg/internal/fanout"
+	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/internal/spill"
 	"mirrornet/pkg/region"
@@ -31,7 +31,7 @@ type responder struct {
 	now           func() time.Time
 
 	aliases  *aliases
-	bodies   *fanout.Budget
+	bodies   *budget.Budget
 	cache    *httpcache.Cache
 	slow     *slowClients
 	fixed    fixedHeaders

@@ -6,11 +6,16 @@ import (
 	"sync"
 	"time"
 
+	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/store"
 )
 
-// MaxBuffered is the size of the largest body that is held in memory in full.
-const MaxBuffered = 16 << 20
+const (
+	// MaxBuffered is the size of the largest body that is held in memory in full.
+	MaxBuffered = 16 << 20
+	// SmallBody is the size up to which a body may use the last quarter of the budget.
+	SmallBody = budget.Short
+)
 
 const (
 	// openTimeout is how long a windowed body waits for a reader.
@@ -32,14 +37,14 @@ type Body struct {
 	Length int64 // Content-Length, or -1
 	limit  int64 // a longer body is windowed
 
-	mu       sync.Mutex // guards the fields below
-	budget   *Budget    // nil means unlimited
-	cost     int64      // bytes reserved for the leading chunks
-	single   bool       // only one reader is allowed: an event stream, or a long body without a file
-	taken    bool       // a reader has been opened
-	chunks   [][]byte   // the last one grows within its capacity
-	free     [][]byte   // window chunks for reuse
-	start    int64      // offset of the first chunk; zero unless windowed
+	mu       sync.Mutex     // guards the fields below
+	budget   *budget.Budget // nil means unlimited
+	cost     int64          // bytes reserved for the leading chunks
+	single   bool           // only one reader is allowed: an event stream, or a long body without a file
+	taken    bool           // a reader has been opened
+	chunks   [][]byte       // the last one grows within its capacity
+	free     [][]byte       // window chunks for reuse
+	start    int64          // offset of the first chunk; zero unless windowed
 	end      int64
 	state    error // nil while growing, io.EOF when complete, or the error
 	done     bool  // the writer has called Release
@@ -71,15 +76,15 @@ func NewLong(length int64) *Body { return &Body{Length: length, single: true, wi
 
 // Admit reserves memory for the body, or makes it windowed if the budget is exhausted. Set events for an event
 // stream, which is windowed and has one reader.
-func (b *Body) Admit(m *Budget, events bool) {
+func (b *Body) Admit(memory *budget.Budget, events bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.budget = m
+	b.budget = memory
 	switch {
 	case events:
 		b.single, b.windowed = true, true
 	case b.windowed || b.Length < 0: // Space reserves as needed
-	case m.Reserve(b.Length+1, b.Length):
+	case memory.Reserve(b.Length+1, b.Length):
 		b.cost = b.Length + 1
 	default:
 		b.windowed, b.refused = true, true

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"mirrornet/pkg/internal/budget"
 )
 
 // write puts p into the body as a source would, in pieces of at most n.
@@ -158,7 +160,7 @@ func TestInTheWay(t *testing.T) {
 
 	for length, want := range map[int64]bool{2 << 20: false, 12 << 20: true} {
 		b := New(length, MaxBuffered)
-		b.Admit(new(Budget), false)
+		b.Admit(new(budget.Budget), false)
 		if r, _ := b.Open(true); r.InTheWay() != want {
 			t.Errorf("the reader of %d buffered bytes is in the way: want %t", length, want)
 		}

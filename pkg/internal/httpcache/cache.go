@@ -10,6 +10,7 @@ import (
 
 	"mirrornet/pkg/collapse"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/fanout"
 	"mirrornet/pkg/internal/ttlmap"
 	"mirrornet/pkg/purge"
@@ -57,7 +58,7 @@ type Config struct {
 
 	// The remaining fields apply to streamed bodies. They are unused if every body is [Buffered].
 
-	Budget  *fanout.Budget
+	Budget  *budget.Budget
 	Disk    *store.Disk         // the tier of Settings.Store that takes long bodies; may be nil
 	Resumer *fetch.Client       // continues an interrupted download; may be nil
 	Report  func(fetch.Attempt) // is called for each interrupted download; may be nil

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/internal/fanout"
+	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/store"
 )
@@ -36,7 +36,7 @@ func newSite(cacheControl string) *site {
 	settings := httpcache.Settings{Store: store.NewMemory(store.MemoryConfig{}), Now: time.Now,
 		Timeout: time.Minute, BodyTimeout: time.Minute, Metrics: httpcache.NoMetrics{}}
 	s.cache = httpcache.New(httpcache.Config{Settings: func() httpcache.Settings { return settings },
-		Budget: new(fanout.Budget)})
+		Budget: new(budget.Budget)})
 	return s
 }
 
