@@ -12,6 +12,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"mirrornet/pkg/internal/budget"
 )
 
 // crowd sends requests to an edge whose origin answers /wait only when the crowd ends.
@@ -125,11 +127,12 @@ func TestWaitingRequestsAreBounded(t *testing.T) {
 				for i := range 300 {
 					c.send(newRequest(i))
 				}
+				c.expectPrompt(t, "192.0.2.2", 1<<20)
 
+				time.Sleep(budget.MaxWait + time.Second) // chunked bodies first wait for their turn
 				if refused := c.refused.Load(); refused < 100 || refused > 250 {
 					t.Errorf("%d of 300 requests were refused", refused)
 				}
-				c.expectPrompt(t, "192.0.2.2", 1<<20)
 			})
 		})
 	}
