@@ -4,8 +4,11 @@ import (
 	"bytes"
 	"io"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"mirrornet/pkg/purge"
 )
@@ -102,5 +105,50 @@ func TestLongBodyOfOneClientIsNotGivenToAnother(t *testing.T) {
 			}
 			askOther("after the download")
 		})
+	}
+}
+
+func TestLongBodyThatChangesBeforeItIsResumedIsAborted(t *testing.T) {
+	s := newFileSetup(t, 64<<20)
+	s.offer("max-age=60", true, func(w http.ResponseWriter) {
+		s.origin.set(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("ETag", `"v2"`)
+			http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(make([]byte, len(s.text))))
+		})
+		w.Write(s.text[:3<<20])
+		panic(http.ErrAbortHandler)
+	})
+
+	if _, body, err := get(t, s.base+longFile); err == nil || !bytes.HasPrefix(s.text, body) {
+		t.Errorf("%d bytes, %v", len(body), err)
+	}
+	until(t, func() bool { return s.files() == 0 })
+}
+
+func TestRunningDownloadsStayWithinTheTier(t *testing.T) {
+	const limit = 48 << 20 // for two of the bodies
+	s, rest := newFileSetup(t, limit), make(chan struct{})
+	s.offer("max-age=60", true, s.sendMost(rest))
+
+	var finishes []func()
+	for _, path := range []string{"/data/a", "/data/b", "/data/c"} {
+		_, finish := s.begin(path, len(s.text)-5)
+		finishes = append(finishes, finish)
+	}
+
+	var used int64
+	files, _ := filepath.Glob(filepath.Join(s.dir, "*", "*", "*"))
+	for _, file := range files {
+		if info, err := os.Stat(file); err == nil {
+			used += info.Size()
+		}
+	}
+	if used > limit || used < int64(len(s.text)) {
+		t.Errorf("the files take %d of %d bytes", used, limit)
+	}
+
+	close(rest)
+	for _, finish := range finishes {
+		finish()
 	}
 }
