@@ -95,7 +95,7 @@ lane/internal/http1: golang.org/x/net/http/httpguts
 lane/h2: lane golang.org/x/net/http2 golang.org/x/net/http/httpguts
 internal/fanout: internal/budget store
 internal/httpcache: purge tracing apispec collapse fetch internal/fanout internal/ttlmap respond rfc9111 store
-	internal/spill
+	internal/budget internal/spill
 upstream: tracing apispec cachekey fetch internal/httpcache internal/turns rfc9111 store respond
 	internal/budget internal/elements internal/urlpath upstream/internal/... golang.org/x/sys
 upstream/internal/...: apispec internal/elements internal/turns rfc9111 upstream/internal/...
