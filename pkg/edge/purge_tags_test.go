@@ -53,6 +53,8 @@ func TestPurgeItemsAreResolvedOrWarnedAbout(t *testing.T) {
 		purged     bool
 		warning    string
 	}{
+		{"prefixes", "/data/", false, ""},
+		{"urls", "/data/published/x.zst", false, ""},
 		{"tags", "species:homo_sapiens", true, ""},
 		{"tags", "Species:Homo_sapiens", true, ""},
 		{"tags", "species:Human", true, ""},

@@ -13,6 +13,9 @@ import (
 // maxPurgeWarnings limits the warnings in a receipt. Further ones are only counted.
 const maxPurgeWarnings = 20
 
+// publishedPrefix is where an origin offers its published files. They are cached, but are no endpoint.
+const publishedPrefix = "/data/"
+
 // purgeWarnings collects the items of a purge that may match no response.
 type purgeWarnings struct {
 	texts   []string
@@ -53,7 +56,7 @@ func (pl *planner) urlWarning(ds *dataset, text string, u *url.URL) string {
 	}
 
 	index := pl.purgeIndex(ds)
-	if index == nil {
+	if index == nil || strings.HasPrefix(u.Path, publishedPrefix) {
 		return ""
 	}
 
@@ -72,7 +75,7 @@ func (pl *planner) prefixWarning(ds *dataset, prefix string) string {
 	}
 
 	index := pl.purgeIndex(ds)
-	if index == nil {
+	if index == nil || strings.HasPrefix(prefix, publishedPrefix) {
 		return ""
 	}
 
