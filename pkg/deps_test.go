@@ -85,8 +85,8 @@ purge: internal/signature writefile
 rfc9111: github.com/dunglas/httpsfv
 cachekey: apispec github.com/go-json-experiment/json
 internal/elements: apispec respond store github.com/go-json-experiment/json
-store/...: rendezvous writefile internal/rawio github.com/bradfitz/gomemcache github.com/maypok86/otter/v2
-	github.com/sony/gobreaker/v2
+store/...: rendezvous writefile internal/budget internal/rawio github.com/bradfitz/gomemcache
+	github.com/maypok86/otter/v2 github.com/sony/gobreaker/v2
 	github.com/klauspost/compress golang.org/x/sys
 respond: rfc9111 store apispec github.com/klauspost/compress
 fetch: internal/rawio tracing vouch internal/signature

@@ -1,14 +1,20 @@
 package edge_test
 
 import (
+	"bytes"
+	"crypto/rand"
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"runtime"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
+	"mirrornet/pkg/edge"
 	"mirrornet/pkg/store"
 )
 
@@ -74,6 +80,67 @@ func TestLongResponsesShareOneBudget(t *testing.T) {
 			}
 		})
 	}
+}
+
+// stalledClient takes no byte of its response until resume is closed.
+type stalledClient struct {
+	*httptest.ResponseRecorder
+	resume   <-chan struct{}
+	received int
+}
+
+func (c *stalledClient) Write(b []byte) (int, error) {
+	<-c.resume
+	c.received += len(b)
+	return len(b), nil
+}
+
+// Without room for temporary files, a client that does not read holds the record that was read for it.
+func TestLongHitsOnDiskShareTheBudget(t *testing.T) {
+	const clients, size = 30, 4 << 20
+
+	synctest.Test(t, func(t *testing.T) {
+		disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Bytes: 1 << 30, Synchronous: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer disk.Close()
+
+		text := make([]byte, size)
+		rand.Read(text)
+		origin := roundTripper(func(*http.Request) (*http.Response, error) {
+			return &http.Response{StatusCode: http.StatusOK, Header: http.Header{"Cache-Control": {"max-age=60"}},
+				Body: io.NopCloser(bytes.NewReader(text)), ContentLength: size}, nil
+		})
+		s := newSyncEdge(t, origins{"a.test": nil}, plainMode, func(c *edge.Config) {
+			c.Transport, c.Store, c.SpillBytes = origin, disk, 1
+		})
+
+		s.request("GET", "/long", "")
+		synctest.Wait()
+		before := liveHeap()
+
+		var running sync.WaitGroup
+		resume := make(chan struct{})
+		for range clients {
+			running.Go(func() {
+				c := &stalledClient{ResponseRecorder: httptest.NewRecorder(), resume: resume}
+				s.edge.ServeHTTP(c, benchRequest("/long"))
+
+				if status := c.Header().Get("Cache-Status"); c.received != size || !strings.Contains(status, "; hit") {
+					t.Errorf("%d bytes with %q, want a whole hit", c.received, status)
+				}
+			})
+		}
+
+		synctest.Wait()
+		if grown := liveHeap() - before; grown > edge.DefaultBudgetBytes {
+			t.Errorf("%d clients: the heap has grown by %d MiB", clients, grown>>20)
+		}
+
+		close(resume)
+		running.Wait()
+	})
 }
 
 func liveHeap() int64 {

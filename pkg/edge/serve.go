@@ -6,7 +6,9 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
 )
@@ -63,7 +65,10 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 	began := srv.now()
 	x.version = srv.aliases.writes.of(p.Key).Load()
 
-	stored := srv.cache.LookUp(r.Context(), &p.Request)
+	reading := &budget.Scope{Context: r.Context(), Budget: srv.responder.bodies, Client: turns.ClientOf(x.client)}
+	defer reading.End()
+
+	stored := srv.cache.LookUp(reading, &p.Request)
 	hit, ok := srv.cache.Hit(&p.Request, stored)
 	x.hit = hit
 

@@ -76,7 +76,8 @@ func (h *Handler) serveWithinBudget(w http.ResponseWriter, r *http.Request, s *s
 	defer out.finish()
 
 	if h.forwards() {
-		scope := &budget.Scope{Context: r.Context(), Budget: &h.cfg.Budget.memory, Disk: &h.cfg.Budget.disk}
+		scope := &budget.Scope{Context: r.Context(), Budget: &h.cfg.Budget.memory, Client: client,
+			Disk: &h.cfg.Budget.disk}
 		defer scope.End()
 		r = r.WithContext(scope)
 	}

@@ -3,12 +3,15 @@ package store
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"sync/atomic"
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"mirrornet/pkg/internal/budget"
 )
 
 // maxDiskReads limits the threads that wait for reads of records.
@@ -18,6 +21,11 @@ var (
 	errDiskHangs = errors.New("the disk does not respond")
 	errNotCached = errors.New("store: the file is not in the page cache")
 )
+
+// tooLong is the length of a record that a read has not allowed for.
+type tooLong int64
+
+func (n tooLong) Error() string { return fmt.Sprintf("store: the record has %d bytes", int64(n)) }
 
 // readAccess tells whether a file system can be read on a request's own goroutine.
 type readAccess int
@@ -31,7 +39,15 @@ const (
 // read returns the checked record in a file, or nil.
 func (d *Disk) read(ctx context.Context, name fileName, key string) (*Response, time.Time) {
 	version := d.queue.version(name)
-	data, used, err := d.readFile(ctx, d.folder.recordPath(name))
+	path := d.folder.recordPath(name)
+
+	data, used, err := d.readFile(ctx, path, budget.FreeRead)
+	if length, long := errors.AsType[tooLong](err); long {
+		if budget.AwaitStored(ctx, int64(length)) != nil {
+			return nil, time.Time{}
+		}
+		data, used, err = d.readFile(ctx, path, maxDiskRecord)
+	}
 
 	switch {
 	case err == nil, errors.Is(err, errForeign): // the latter fails to decode
@@ -68,7 +84,7 @@ func (d *Disk) read(ctx context.Context, name fileName, key string) (*Response, 
 }
 
 // readFile returns a file's content and its modification time. A read that may block runs on another goroutine.
-func (d *Disk) readFile(ctx context.Context, path string) ([]byte, int64, error) {
+func (d *Disk) readFile(ctx context.Context, path string, most int64) ([]byte, int64, error) {
 	if d.folder.access != mayBlock {
 		data, used, err := readCached(path, d.folder.access)
 		if err != errNotCached {
@@ -79,7 +95,7 @@ func (d *Disk) readFile(ctx context.Context, path string) ([]byte, int64, error)
 	var data []byte
 	var used int64
 	err := d.calls.do(ctx, func() (err error) {
-		data, used, err = readWhole(path)
+		data, used, err = readUpTo(path, most)
 		return err
 	})
 	if err != nil {
@@ -90,6 +106,11 @@ func (d *Disk) readFile(ctx context.Context, path string) ([]byte, int64, error)
 
 // readWhole returns errForeign for a file that is too long, too short or not regular.
 func readWhole(path string) (data []byte, used int64, err error) {
+	return readUpTo(path, maxDiskRecord)
+}
+
+// readUpTo is like readWhole, but returns a tooLong for a record of more than most bytes.
+func readUpTo(path string, most int64) (data []byte, used int64, err error) {
 	file, err := openFile(path, os.O_RDONLY)
 	if err != nil {
 		return nil, 0, err
@@ -103,6 +124,9 @@ func readWhole(path string) (data []byte, used int64, err error) {
 	usage := usageFrom(&info)
 	if !usage.regular || info.Size > maxDiskRecord {
 		return nil, 0, errForeign
+	}
+	if info.Size > most {
+		return nil, 0, tooLong(info.Size)
 	}
 
 	data = make([]byte, info.Size)

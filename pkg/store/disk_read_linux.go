@@ -4,6 +4,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"mirrornet/pkg/internal/budget"
 )
 
 // cacheAccess returns how the file system of dir can be read without waiting for a disk or a server.
@@ -26,7 +28,7 @@ const (
 	// resolveCached is RESOLVE_CACHED of openat2(2).
 	resolveCached = 0x20
 	// maxCachedRead limits the buffer that is wasted if the content is not cached.
-	maxCachedRead = 256 << 10
+	maxCachedRead = budget.FreeRead
 )
 
 // readCached reads a file from the kernel's caches, and never waits for the disk. That saves the switch to another

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/bradfitz/gomemcache/memcache"
+
+	"mirrornet/pkg/internal/budget"
 )
 
 // A record of up to chunkBytes is stored as one item. A larger record is split into chunks, and its item holds a
@@ -44,8 +46,20 @@ func (m *Memcached) read(ctx context.Context, key string) (*Response, time.Time,
 	if err != nil || item == nil {
 		return nil, time.Time{}, err
 	}
+
 	b := item.Value
-	if digest, size, ok := parseManifest(b); ok {
+	digest, size, chunked := parseManifest(b)
+
+	// A request that must wait for the memory of a long record reads it again afterwards.
+	memory := int64(max(len(b), 2*size)) // the chunks, and the record that is joined from them
+	if !budget.TryStored(ctx, memory) {
+		if budget.AwaitStored(ctx, memory) != nil {
+			return nil, time.Time{}, nil
+		}
+		return m.read(ctx, key)
+	}
+
+	if chunked {
 		if time.Since(began) > m.timeout {
 			return nil, time.Time{}, errSlow
 		}
@@ -53,6 +67,7 @@ func (m *Memcached) read(ctx context.Context, key string) (*Response, time.Time,
 			return nil, time.Time{}, err
 		}
 	}
+
 	r, until, err := decode(b)
 	if err != nil {
 		return nil, until, err
@@ -131,7 +146,10 @@ func parseManifest(b []byte) (digest string, size int, ok bool) {
 		return "", 0, false
 	}
 	size = int(binary.BigEndian.Uint32(b[12:]))
-	return hex.EncodeToString(b[4:12]), size, size > chunkBytes && size <= maxRecord
+	if size <= chunkBytes || size > maxRecord {
+		return "", 0, false
+	}
+	return hex.EncodeToString(b[4:12]), size, true
 }
 
 // expiration converts keep to a memcached expiry: relative seconds up to 30 days, a Unix time beyond. It rounds up,

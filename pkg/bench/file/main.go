@@ -32,7 +32,8 @@ var (
 	rounds  = flag.Int("rounds", 5, "downloads from each server")
 )
 
-const nginxConfig = `daemon off; master_process off; pid nginx.pid; error_log stderr;
+// Without a master process, nginx keeps its user. It still looks up its default group, which some systems lack.
+const nginxConfig = `user root root; daemon off; master_process off; pid nginx.pid; error_log stderr;
 events {}
 http {
 	access_log off; sendfile off;

@@ -19,6 +19,7 @@ const (
 	firstHop              // Content that one edge has forwarded; see Intake.Hops
 	secondHop             // Content that two edges have forwarded
 	lastHop               // Content that more edges have forwarded
+	Stored                // a long record that is read from the disk or from memcached
 	Miss                  // a request that waits for another server
 	Fetched               // a response that a mirror has read in full
 	Download              // the buffer of a file that is being sent

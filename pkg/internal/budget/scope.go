@@ -22,14 +22,17 @@ const (
 	fetchedHold = 2 * time.Second
 )
 
-// Scope is the context of a request whose fetches draw on a budget.
+// Scope is the context of a request whose fetches and long reads of the store draw on a budget.
 type Scope struct {
 	context.Context
 	Budget *Budget
+	Client turns.Client
 	Disk   *spill.Disk
 
-	mu     sync.Mutex
+	mu     sync.Mutex // guards the fields below
 	bodies []*Body
+	stored *Claim
+	ended  bool
 }
 
 type scopeKey struct{}
@@ -42,7 +45,7 @@ func (s *Scope) Value(key any) any {
 	return s.Context.Value(key)
 }
 
-// End releases the claims of the bodies that have been fetched.
+// End releases the claims of the bodies that have been read or fetched.
 func (s *Scope) End() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -50,7 +53,8 @@ func (s *Scope) End() {
 	for _, body := range s.bodies {
 		body.Close()
 	}
-	s.bodies = nil
+	s.stored.Release()
+	s.bodies, s.stored, s.ended = nil, nil, true
 }
 
 // ReadFetched reads up to most bytes of a response. Within a [Scope], a long body arrives in a file, and then waits for
@@ -67,7 +71,7 @@ func ReadFetched(ctx context.Context, source io.Reader, most int64) ([]byte, err
 	}
 
 	in := Intake{Budget: scope.Budget, Disk: scope.Disk, Max: most - 1, Copies: fetchedCopies, fetched: true}
-	body, err := in.Receive(ctx, turns.ClientFrom(ctx), io.MultiReader(bytes.NewReader(first), source), -1)
+	body, err := in.Receive(ctx, scope.Client, io.MultiReader(bytes.NewReader(first), source), -1)
 	if err != nil {
 		return nil, err
 	}
