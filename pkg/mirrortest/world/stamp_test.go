@@ -155,8 +155,8 @@ func (w *World) sample(h *host, k *key, useLane bool) sample {
 	s := sample{node: h.name, begin: time.Now()}
 	header, client := http.Header{"Accept": {"application/json"}}, w.forLane
 	if !useLane {
-		// Traced requests skip the lane. A Cache-Control directive would also skip siblings and the shield.
-		header.Set("Traceparent", "00-11111111111111111111111111111111-1111111111111111-00")
+		// No alias serves a sampled trace. A Cache-Control directive would also skip siblings and the shield.
+		header.Set("Traceparent", "00-11111111111111111111111111111111-1111111111111111-01")
 		client = w.patient
 	}
 	var body stamped
