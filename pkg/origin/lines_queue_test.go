@@ -26,7 +26,7 @@ func TestLinesStalledMemory(t *testing.T) {
 				}, nil
 			}}
 			ctx, cancel := context.WithCancel(t.Context())
-			q := newQueue(ctx, &dispatcher{cfg: &cfg, admission: a}, "echo", answers,
+			q := newQueue(ctx, &dispatcher{cfg: &cfg, admission: a, lineWorkers: 4}, "echo", answers,
 				&lineReader{given: make([]string, 10_000)})
 			q.running.Go(q.begin)
 			synctest.Wait()
