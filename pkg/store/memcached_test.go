@@ -128,11 +128,10 @@ func TestStoppedDaemon(t *testing.T) {
 	}
 
 	d.Resume()
-	eventually(t, "used again", func() bool {
-		_, _, ok := m.Get(t.Context(), "k")
-		return ok
+	eventually(t, "used again", func() bool { // on a busy machine, any single read may miss the short timeout
+		got, _, ok := m.Get(t.Context(), "k")
+		return ok && got.Body.Equal(r.Body)
 	})
-	storetest.Present(t, m, r)
 	if m.Stats().Servers[0].Open {
 		t.Error("the breaker is still open")
 	}
