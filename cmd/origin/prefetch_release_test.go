@@ -2,7 +2,7 @@ package main
 
 import (
 	"crypto/rand"
-	"encoding/hex"
+	"encoding/base64"
 	"fmt"
 	"io"
 	"net/http"
@@ -24,7 +24,7 @@ func startReleaseServer(t *testing.T, padding int64, hook func(standin.Request) 
 	answer := func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		fmt.Fprintf(w, `["release %d","`, s.release.Load())
-		io.CopyN(hex.NewEncoder(w), rand.Reader, padding)
+		io.CopyN(base64.NewEncoder(base64.StdEncoding, w), rand.Reader, padding) // compression saves a quarter at most
 		io.WriteString(w, `"]`)
 	}
 
@@ -114,7 +114,7 @@ func TestPrefetchEvictsNothing(t *testing.T) {
 		t.Skip("long: waits for the upstream server's rate limit")
 	}
 
-	server, dir := startReleaseServer(t, 550_000, nil), t.TempDir()
+	server, dir := startReleaseServer(t, 540_000, nil), t.TempDir()
 	ids := strings.Split("A B C D E F G H I J K L M N O P Q R S T", " ")
 	first := ids[:9]
 
