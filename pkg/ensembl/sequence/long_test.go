@@ -201,11 +201,15 @@ func testStreamMemory(t *testing.T, h http.Handler) {
 	}
 }
 
+// heap returns the live heap. The handler goes on while a slow client is written to, and what it allocates during the
+// collection would count as live.
 func heap() int64 {
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
 	runtime.GC()
-	var m runtime.MemStats
-	runtime.ReadMemStats(&m)
-	return int64(m.HeapAlloc)
+	runtime.ReadMemStats(&after)
+
+	return int64(after.HeapAlloc) - int64(after.TotalAlloc-before.TotalAlloc)
 }
 
 // weigher measures memory use after each megabyte written.
