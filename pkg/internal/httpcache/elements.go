@@ -29,7 +29,9 @@ func (b InBatch) subject(dataset string) purge.Subject {
 // Peek returns the stored response, fresh or stale, or nil. It never fetches.
 func (c *Cache) Peek(ctx context.Context, p *Request) *Response {
 	s := c.storage.lookUp(ctx, p)
-	if p.writes = s.writes; s.Found() {
+	p.writes = s.writes
+
+	if s.Found() {
 		return s.Hit("")
 	}
 	return nil

@@ -102,7 +102,9 @@ func (p *Request) lookUpIn(ctx context.Context, from store.Store, key string, no
 	} else if p.Lasting && !s.reuse.StaleIfError {
 		s.reuse.StaleIfError = p.mayEverBeStale(resp)
 	}
-	if s = p.AfterPurges(s, now); s.Found() && resp.Status == http.StatusPartialContent {
+
+	s = p.AfterPurges(s, now)
+	if s.Found() && resp.Status == http.StatusPartialContent {
 		s.response, s.parts, s.reuse.Fwd = nil, resp, "partial"
 	}
 	return s
