@@ -14,9 +14,9 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
-	"mirrornet/pkg/ensembl/table/internal/rows"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/feature"
+	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/holdings"
 )
 
@@ -25,7 +25,7 @@ const maxIntervals = 100
 
 // request is a checked request for a table.
 type request struct {
-	export  rows.Export
+	export  genetable.Export
 	columns []column
 	format  string
 	raw     bool
@@ -49,7 +49,7 @@ func (t *table) parse(ctx context.Context, c ensembl.Call) (*request, error) {
 		return nil, ensembl.BadRequest("No genes are loaded for the species '%s'", reader.DB.Owner)
 	}
 
-	r := &request{format: c.Format, export: rows.Export{DB: reader.DB, Assembly: reader.Assembly, Level: t.level}}
+	r := &request{format: c.Format, export: genetable.Export{DB: reader.DB, Assembly: reader.Assembly, Level: t.level}}
 	if err := r.readOptions(c); err != nil {
 		return nil, err
 	}
@@ -256,7 +256,7 @@ func (r *request) checkMANE(ctx context.Context) error {
 		return nil
 	}
 
-	found, err := rows.HasMANE(ctx, r.export.DB)
+	found, err := genetable.HasMANE(ctx, r.export.DB)
 	if found || err != nil {
 		return err
 	}

@@ -11,7 +11,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
-	"mirrornet/pkg/ensembl/table/internal/rows"
+	"mirrornet/pkg/genomedb/genetable"
 )
 
 // maxIDs limits the list of a POST. That many versioned stable IDs fit in the origin's largest body.
@@ -20,7 +20,7 @@ const maxIDs = 100_000
 // table is one of the four tables.
 type table struct {
 	name     string
-	level    rows.Level
+	level    genetable.Level
 	subject  string // in summaries
 	row      string // what a row is
 	biotypes string // whose biotype the filter tests: gene or transcript
@@ -32,14 +32,14 @@ type table struct {
 
 var tables = []*table{
 	{
-		name: "genes", level: rows.Genes, subject: "genes", row: "gene", biotypes: "gene",
+		name: "genes", level: genetable.Genes, subject: "genes", row: "gene", biotypes: "gene",
 		filters: []apispec.Param{maneParam},
 		columns: slices.Concat(geneColumns, locationColumns(geneOf, "gene"), geneXrefColumns),
 		defaults: []string{"gene_id", "gene_name", "gene_biotype", "chromosome", "start", "end", "strand",
 			"gene_description"},
 	},
 	{
-		name: "transcripts", level: rows.Transcripts, subject: "transcripts", row: "transcript", biotypes: "transcript",
+		name: "transcripts", level: genetable.Transcripts, subject: "transcripts", row: "transcript", biotypes: "transcript",
 		filters: []apispec.Param{canonicalParam, maneParam},
 		columns: slices.Concat(transcriptColumns, locationColumns(transcriptOf, "transcript"), geneColumns,
 			geneXrefColumns, transcriptXrefColumns),
@@ -47,7 +47,7 @@ var tables = []*table{
 			"chromosome", "start", "end", "strand", "protein_id", "canonical", "mane"},
 	},
 	{
-		name: "exons", level: rows.Exons, subject: "exons", row: "exon of each transcript", biotypes: "transcript",
+		name: "exons", level: genetable.Exons, subject: "exons", row: "exon of each transcript", biotypes: "transcript",
 		filters: []apispec.Param{canonicalParam, maneParam},
 		columns: slices.Concat(exonColumns, locationColumns(exonOf, "exon"), transcriptColumns, geneColumns,
 			geneXrefColumns, transcriptXrefColumns),
@@ -55,7 +55,7 @@ var tables = []*table{
 			"strand"},
 	},
 	{
-		name: "xrefs", level: rows.Xrefs, subject: "cross-references", biotypes: "gene",
+		name: "xrefs", level: genetable.Xrefs, subject: "cross-references", biotypes: "gene",
 		row:     "external record of a gene, transcript or protein",
 		filters: []apispec.Param{externalDBParam, canonicalParam, maneParam},
 		columns: slices.Concat(xrefColumns, geneColumns, locationColumns(geneOf, "gene"), transcriptColumns),

@@ -13,7 +13,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/jsonlist"
 	"mirrornet/pkg/ensembl/internal/spreadsheet"
-	"mirrornet/pkg/ensembl/table/internal/rows"
+	"mirrornet/pkg/genomedb/genetable"
 )
 
 // writeFrom is the number of bytes that are collected before they are written.
@@ -25,7 +25,7 @@ var errLimit = errors.New("the limit of rows is reached")
 // encoder writes a table in one format.
 type encoder interface {
 	appendHeader(b []byte) []byte
-	appendRow(b []byte, row *rows.Row) []byte
+	appendRow(b []byte, row *genetable.Row) []byte
 }
 
 func (r *request) encoder() encoder {
@@ -50,7 +50,7 @@ func (r *request) write(ctx context.Context, w io.Writer) (err error) {
 	}
 
 	count := 0
-	emit := func(row *rows.Row) error {
+	emit := func(row *genetable.Row) error {
 		b = format.appendRow(b, row)
 		count++
 
@@ -77,7 +77,7 @@ func (r *request) write(ctx context.Context, w io.Writer) (err error) {
 }
 
 // applies reports whether a row has the feature that the column describes.
-func (c *column) applies(row *rows.Row) bool { return c.of == nil || c.of(row) != nil }
+func (c *column) applies(row *genetable.Row) bool { return c.of == nil || c.of(row) != nil }
 
 // delimited writes TSV and CSV. Both quote as RFC 4180 does, because R, Python and spreadsheets treat a quote in TSV
 // as they do in CSV.
@@ -100,7 +100,7 @@ func (d delimited) appendHeader(b []byte) []byte {
 	return append(b, '\n')
 }
 
-func (d delimited) appendRow(b []byte, row *rows.Row) []byte {
+func (d delimited) appendRow(b []byte, row *genetable.Row) []byte {
 	start := len(b)
 	for i := range d.columns {
 		if i > 0 {
@@ -115,7 +115,7 @@ func (d delimited) appendRow(b []byte, row *rows.Row) []byte {
 	return append(b, '\n')
 }
 
-func (d delimited) appendCell(b []byte, c *column, row *rows.Row) []byte {
+func (d delimited) appendCell(b []byte, c *column, row *genetable.Row) []byte {
 	switch {
 	case !c.applies(row):
 		return b
@@ -126,7 +126,7 @@ func (d delimited) appendCell(b []byte, c *column, row *rows.Row) []byte {
 	}
 
 	number := c.number(row)
-	if number == rows.None {
+	if number == genetable.None {
 		return b
 	}
 	return strconv.AppendInt(b, number, 10)
@@ -184,7 +184,7 @@ type jsonLines struct{ columns []column }
 
 func (jsonLines) appendHeader(b []byte) []byte { return b }
 
-func (j jsonLines) appendRow(b []byte, row *rows.Row) []byte {
+func (j jsonLines) appendRow(b []byte, row *genetable.Row) []byte {
 	b = append(b, '{')
 	for i := range j.columns {
 		if i > 0 {
@@ -196,7 +196,7 @@ func (j jsonLines) appendRow(b []byte, row *rows.Row) []byte {
 	return append(b, "}\n"...)
 }
 
-func appendJSONCell(b []byte, c *column, row *rows.Row) []byte {
+func appendJSONCell(b []byte, c *column, row *genetable.Row) []byte {
 	switch {
 	case !c.applies(row):
 	case c.list != nil:
@@ -208,7 +208,7 @@ func appendJSONCell(b []byte, c *column, row *rows.Row) []byte {
 		}
 	default:
 		number := c.number(row)
-		if number != rows.None {
+		if number != genetable.None {
 			return strconv.AppendInt(b, number, 10)
 		}
 	}

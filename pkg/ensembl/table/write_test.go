@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 
 	"mirrornet/pkg/ensembl/internal/spreadsheet"
-	"mirrornet/pkg/ensembl/table/internal/rows"
+	"mirrornet/pkg/genomedb/genetable"
 )
 
 // Any text stays one cell of one line, and is no formula or date.
@@ -20,7 +20,7 @@ func FuzzCell(f *testing.F) {
 	}
 
 	f.Fuzz(func(t *testing.T, text string) {
-		row := &rows.Row{Input: cleanInput(text), Match: rows.Match(text)}
+		row := &genetable.Row{Input: cleanInput(text), Match: genetable.Match(text)}
 		want := strings.Map(blankControl, text)
 
 		for _, separator := range []byte{'\t', ','} {
