@@ -41,6 +41,7 @@ collapse:
 internal/boolean:
 internal/budget: internal/spill internal/turns
 internal/logtest:
+internal/martquery:
 internal/rawio:
 internal/refseq:
 internal/spill:
@@ -142,7 +143,7 @@ LOADER: LOADER READERS DATABASE FORMATS advice genome textfile github.com/biogo/
 HELPERS: HELPERS READERS genomedb apispec hgvs phylo spdi textfile
 MODULES: HELPERS READERS advice genomedb genomedb/memory ensembl/vep
 	apispec effect genome hgvs linkage phylo spdi textfile internal/boolean internal/edit
-	internal/refseq internal/typedcase internal/vcffreq
+	internal/martquery internal/refseq internal/typedcase internal/vcffreq
 ensembl/all: MODULES ensembl genomedb/scores
 genomedb/sample: LOADER READERS FORMATS genomedb cigar effect genome phylo
 

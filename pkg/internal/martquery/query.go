@@ -1,0 +1,46 @@
+// Package martquery reads the requests of BioMart's web service, and writes them in a canonical form.
+package martquery
+
+// Query is the XML document of a query, without what does not change its result.
+type Query struct {
+	Format          Format
+	Header          bool // the first line has the attributes' display names
+	UniqueRows      bool
+	Count           bool // the result is the number of genes
+	CompletionStamp bool // the last line is "[success]"
+
+	// Datasets has one element, or two that are joined by orthology.
+	Datasets []Dataset
+}
+
+// Format is the format of a result.
+type Format string
+
+const (
+	TSV   Format = "TSV"
+	CSV   Format = "CSV"
+	FASTA Format = "FASTA"
+)
+
+// Dataset is the part of a query that concerns one dataset.
+type Dataset struct {
+	Name       string
+	Attributes []string // in the order of the columns
+	Filters    []Filter
+}
+
+// Filter restricts the rows. It has either Values or Excluded.
+type Filter struct {
+	Name     string
+	Values   []string // a row must match one
+	Excluded Excluded
+}
+
+// Excluded is the setting of a boolean filter.
+type Excluded int
+
+const (
+	NotSet Excluded = iota
+	Only            // excluded="0" keeps the objects that have the property
+	Others          // excluded="1" keeps those that lack it
+)
