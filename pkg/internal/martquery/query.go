@@ -44,3 +44,15 @@ const (
 	Only            // excluded="0" keeps the objects that have the property
 	Others          // excluded="1" keeps those that lack it
 )
+
+// Metadata is a request for the registry, or for a description of a mart or dataset.
+type Metadata struct {
+	Type    string // registry, version, datasets, attributes, filters or configuration
+	Mart    string // for version and datasets
+	Dataset string // for attributes, filters and configuration
+
+	// Host, Path and Port say where the client reached the service. Only a request for the registry has them.
+	Host string
+	Path string
+	Port int
+}
