@@ -99,6 +99,23 @@ var adviceCases = []adviceCase{
 	{name: "reference sets", covers: "AddReferenceSets", before: loadHuman + "core",
 		get: "/ga4gh/referencesets/GRCh38", gives: "md5checksum"},
 
+	{name: "mart's external IDs", covers: "AddExternalIDs", before: loadGTF,
+		get: martQuery("go_id", "go_linkage_type"), gives: "GO:0005634\tIDA"},
+	{name: "mart's GO terms", before: loadHuman + "core", get: martQuery("go_id", "name_1006"), gives: "\tnucleus"},
+	{name: "GTF and GO terms", before: loadGTF + " --xrefs $FILES/xref.tsv", get: martQuery("name_1006"),
+		gives: "nucleus"},
+	{name: "mart's domains", covers: "AddCoreTables", before: loadGTF + " --release 115", get: martQuery("interpro"),
+		gives: "IPR"},
+	{name: "mart's sequences", covers: "AddDNA", get: martQuery("peptide", "ensembl_gene_id"), gives: "ENSG00000157764",
+		before: "cp -r $FILES/site/pub/release-115/mysql/homo_sapiens_core_115_38 . && rm */dna.txt && " +
+			"origin load --from homo_sapiens_core_115_38 --allow-missing-tables --db data/"},
+	{name: "mart's orthologues", covers: "AddHomologies", before: loadHuman + "core --species mouse",
+		get: martQuery("mmusculus_homolog_ensembl_gene"), says: "--kinds homologies", gives: "ENSMUSG"},
+	{name: "GTF and orthologues", before: loadGTF + " --release 115 && " + strings.Replace(loadHuman, "human", "mouse", 1) +
+		"core", get: martQuery("mmusculus_homolog_ensembl_gene"), says: "--homologies", gives: "ENSMUSG"},
+	{name: "mirror without a mart", covers: "AddMartToMirror", serve: "--upstream $UPSTREAM",
+		get: martQuery("name_1006", "mmusculus_homolog_ensembl_gene"), gives: "\tENSMUSG"},
+
 	{name: "mirror without tables", covers: "AddToMirror", serve: "--upstream $UPSTREAM",
 		get: "/table/human/genes", gives: "ENSG00000157764"},
 	{name: "offline mirror", covers: "Prefetch", before: "echo BRAF | " + prefetchTo,
@@ -133,6 +150,15 @@ const (
 	prefetchTo = "origin prefetch --upstream $UPSTREAM --cache-dir mirror/"
 	loadVibrio = "origin load --from $SITE/ensemblgenomes/pub/bacteria/ --species vibrio_b --db 'my data/'"
 )
+
+// martQuery returns the request for some attributes of all human genes.
+func martQuery(attributes ...string) string {
+	query := `<Query><Dataset name="hsapiens_gene_ensembl">`
+	for _, name := range attributes {
+		query += `<Attribute name="` + name + `"/>`
+	}
+	return "/biomart/martservice?query=" + url.QueryEscape(query+"</Dataset></Query>")
+}
 
 // storeTwoReleases leaves a mirror's folder at release 116, and its upstream server at 115.
 func storeTwoReleases(sh *shell) {

@@ -81,8 +81,7 @@ func (d Data) AddDumps(owner, kind string) string {
 		owner = cmp.Or(d.Division, owner)
 	}
 
-	load := slices.Concat(command{"load"}, d.dumpSource(),
-		command{"--species", owner, "--kinds", kinds, "--db", placeholder(dataFolder)})
+	load := d.loadDumps(kinds, owner)
 
 	switch {
 	case d.Sample:

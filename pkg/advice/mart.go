@@ -1,0 +1,81 @@
+package advice
+
+import (
+	"slices"
+	"strings"
+)
+
+// martKinds are the values of --kinds that give most queries of BioMart their data.
+const martKinds = "core,ontology,homologies"
+
+// AddExternalIDs tells how to give the species IDs of other databases, synonyms, and GO accessions with their evidence
+// codes. The names of GO terms come from AddDumps("multi", "ontology").
+func (d Data) AddExternalIDs() string {
+	hasOwnFiles := d.Annotated && d.Download.Accession == ""
+	if !hasOwnFiles { // a download has taken all that its site had
+		return d.AddCoreTables()
+	}
+
+	return d.reloadWith("a table of these cross-references", "--xrefs", placeholder("TABLE"))
+}
+
+// AddCoreTables tells how to give the species what no annotation file has, such as protein domains and bands.
+func (d Data) AddCoreTables() string {
+	if d.OnServer || d.Sample {
+		return d.AddDumps(d.Species, "core")
+	}
+
+	lead := "Ensembl has none for this species, unless the load of its dump left a table empty. " +
+		"Its operator can then load it again"
+	if d.Annotated {
+		lead = "The genome's files have none. If Ensembl has the species, its operator can replace the genome with " +
+			"the dump"
+	}
+	return recommend(lead+atSource, d.loadDumps("core", d.Species))
+}
+
+// AddDNA tells how to give the species its sequences.
+func (d Data) AddDNA() string {
+	hasOwnFiles := d.Annotated && d.Download.Accession == ""
+	if !hasOwnFiles {
+		return d.AddCoreTables()
+	}
+
+	d.Files = slices.DeleteFunc(slices.Clone(d.Files), func(role string) bool { return role == "fasta" })
+	return d.reloadWith("its sequences", "--fasta", placeholder("FASTA"))
+}
+
+// AddHomologies tells how to load the orthologues between the species and another, which has its production name. For
+// paralogues, other is the species itself.
+func (d Data) AddHomologies(other string) string {
+	species := slices.Compact([]string{d.Species, other})
+	db := placeholder(dataFolder)
+
+	switch {
+	case d.OnServer:
+		return d.AddDumps("multi", "compara")
+	case d.Sample:
+		return recommend("It serves a made-up sample. Its operator can load and serve real data",
+			d.loadDumps(martKinds, species...), command{"serve", "--db", db})
+	case d.Annotated && d.Download.Accession == "":
+		return recommend("Its operator can load Ensembl's files, or a table with their columns"+atSource,
+			command{"load", "--homologies", placeholder("HOMOLOGIES"), "--db", db})
+	}
+	return recommend("Its operator can load Ensembl's homologies"+atSource, d.loadDumps("homologies", species...))
+}
+
+// AddMartToMirror tells how to give a mirror the local data that BioMart needs.
+func AddMartToMirror() string {
+	db := placeholder(dataFolder)
+
+	return recommend("The operator can load genes, GO terms and orthologues",
+		command{"load", "--from", ensemblSite, "--release", placeholder("RELEASE"), "--species", "human,mouse",
+			"--kinds", martKinds, "--db", db},
+		command{"serve", "--db", db, "--upstream", placeholder("UPSTREAM")})
+}
+
+// loadDumps returns the command that adds some kinds of database to the data.
+func (d Data) loadDumps(kinds string, owners ...string) command {
+	return slices.Concat(command{"load"}, d.dumpSource(),
+		command{"--species", strings.Join(owners, ","), "--kinds", kinds, "--db", placeholder(dataFolder)})
+}
