@@ -139,6 +139,15 @@ func (t *Transcript) genomic(start, end int64) (out []assembly.Slice) {
 	return out
 }
 
+// CodingParts returns the translated intervals of the canonical translation, in reading direction.
+func (t *Transcript) CodingParts() []assembly.Slice {
+	start, end, ok := t.Coding()
+	if !ok {
+		return nil
+	}
+	return t.genomic(start, end)
+}
+
 // UTR5 and UTR3 return the untranslated intervals before and after the canonical translation.
 func (t *Transcript) UTR5() []assembly.Slice {
 	if start, _, ok := t.coding(t.Translation); ok && start > 1 {

@@ -121,15 +121,32 @@ func (t *Transcript) lead(p *Translation) int {
 
 // Protein returns the translation's sequence, or nil.
 func (s *Sequences) Protein(ctx context.Context, t *Transcript, p *Translation) ([]byte, error) {
+	residues, _, err := s.protein(ctx, t, p)
+	return residues, err
+}
+
+// ProteinWithStop is like Protein, but a final stop codon becomes *.
+func (s *Sequences) ProteinWithStop(ctx context.Context, t *Transcript, p *Translation) ([]byte, error) {
+	residues, stops, err := s.protein(ctx, t, p)
+	if stops {
+		residues = append(residues, '*')
+	}
+	return residues, err
+}
+
+func (s *Sequences) protein(ctx context.Context, t *Transcript, p *Translation) (out []byte, stops bool, err error) {
 	mrna, err := s.Coding(ctx, t, p)
 	if err != nil || len(mrna) < 3 {
-		return nil, err
+		return nil, false, err
 	}
-	out := translate(s.codons(t), mrna)
+
+	out = translate(s.codons(t), mrna)
+	stops = len(out) < len(mrna)/3
+
 	if p != nil {
 		out = apply(out, edits(p.Attributes, "initial_met", "_selenocysteine", "amino_acid_sub", "_stop_codon_rt"))
 	}
-	return out, nil
+	return out, stops, nil
 }
 
 // translate translates complete codons. It drops a final stop and translates an initial start codon as M.

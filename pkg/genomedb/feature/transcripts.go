@@ -58,6 +58,23 @@ func (r *Reader) TranscriptsOf(ctx context.Context, genes []*Gene) (map[int64][]
 	return out, r.complete(ctx, all, at)
 }
 
+// TranscriptsByKey loads complete transcripts by Transcript.ID.
+func (r *Reader) TranscriptsByKey(ctx context.Context, keys []int64) (map[int64]*Transcript, error) {
+	found, all, at := make(map[int64]*Transcript, len(keys)), []*Transcript{}, places{}
+	keep := func(t *Transcript, _ int64) {
+		if found[t.ID] == nil {
+			found[t.ID] = t
+			all = append(all, t)
+		}
+	}
+
+	const query = transcriptColumns + "FROM {transcript} t" + transcriptJoins + "WHERE t.transcript_id IN (%s)"
+	if err := eachID(ctx, r.DB, query, keys, readTranscript(&at, keep)); err != nil {
+		return nil, err
+	}
+	return found, r.complete(ctx, all, at)
+}
+
 // Protein is a translation with the transcript that it belongs to.
 type Protein struct {
 	*Translation

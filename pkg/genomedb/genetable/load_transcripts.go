@@ -58,7 +58,7 @@ func (p *page) addTranscript(ctx context.Context, t *Transcript) error {
 
 	t.Canonical = t.key == g.canonicalKey
 	g.transcripts = append(g.transcripts, t)
-	p.transcripts[t.key] = t
+	p.transcripts[t.key], t.page = t, p.transcripts
 	return p.place(ctx, &t.Feature, &g.Feature)
 }
 

@@ -89,6 +89,7 @@ type Transcript struct {
 	Xrefs []Xref // its own, and then those of its protein
 
 	geneKey int64
+	page    map[int64]*Transcript // those that were loaded with it
 }
 
 // Exon is an exon at its place in one transcript.
