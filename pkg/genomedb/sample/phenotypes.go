@@ -32,6 +32,8 @@ func ontologies(r *rows) {
 		}
 		ids[t[0]] = id
 	}
+
+	geneOntologyTerms(r)
 }
 
 // phenotypes adds fictional phenotypes to the genes with real names, some variants in genes, and structural

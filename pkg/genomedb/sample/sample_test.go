@@ -342,7 +342,7 @@ func content(t *testing.T, file string) string {
 }
 
 // golden is the hash of the sample's content. After an intended change, copy the new hash from the test output.
-const golden = "c95ccde204626708ce48cd8c479d7193649122030536f6fdf28bf1b0ac9b582d"
+const golden = "9255861f2423bd45eb102c3888bc9df16da19df46c68122a7a9abe17a59f74b7"
 
 func TestDeterministic(t *testing.T) {
 	dir := t.TempDir()

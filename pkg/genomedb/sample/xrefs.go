@@ -12,6 +12,31 @@ var terms = [][3]string{
 	{"GO:0006468", "protein phosphorylation", "IEA"},
 }
 
+// domains holds the root above each of terms: accession and name. The name is also the namespace.
+var domains = [][2]string{
+	{"GO:0003674", "molecular_function"}, {"GO:0005575", "cellular_component"}, {"GO:0008150", "biological_process"},
+}
+
+// geneOntologyTerms adds terms to the ontology database, each directly below its root.
+func geneOntologyTerms(r *rows) {
+	for i, t := range terms {
+		domain := r.add("ontology", "name", "GO", "namespace", domains[i][1])
+
+		add := func(accession, name string, isRoot int) int {
+			id := r.add("term", "ontology_id", domain, "accession", accession, "name", name, "is_root", isRoot,
+				"definition", fmt.Sprintf(`"The sample's %s." [mirrornet:sample]`, name))
+			r.add("closure", "child_term_id", id, "parent_term_id", id, "distance", 0, "ontology_id", domain,
+				"confident_relationship", 1)
+			return id
+		}
+		root, id := add(domains[i][0], domains[i][1], 1), add(t[0], t[1], 0)
+
+		r.add("relation", "child_term_id", id, "parent_term_id", root, "relation_type_id", 1, "ontology_id", domain)
+		r.add("closure", "child_term_id", id, "parent_term_id", root, "subparent_term_id", id, "distance", 1,
+			"ontology_id", domain, "confident_relationship", 1)
+	}
+}
+
 // references adds the protein cross-references of a gene's i-th transcript. Genes with real names get ontology
 // terms and structures. Every transcript but the first gets an aligned, unreviewed record.
 func (a *annotator) references(g gene, translation, i int) {
