@@ -43,6 +43,9 @@ var kindsWithCoreSchema = []string{"core", "otherfeatures", "cdna", "rnaseq", "v
 // martPrefix begins the names of the tables that Ensembl derives for BioMart.
 const martPrefix = "mtmp_"
 
+// subsetMapPrefix begins the names of an ontology database's many maps from terms to subsets.
+const subsetMapPrefix = "aux_"
+
 // isUnread reports whether no endpoint reads a table in a database of this kind.
 func isUnread(kind, table string) bool {
 	if slices.Contains(kindsWithCoreSchema, kind) {
@@ -50,7 +53,8 @@ func isUnread(kind, table string) bool {
 	}
 
 	table = strings.ToLower(table)
-	return strings.HasPrefix(table, martPrefix) || slices.Contains(unreadTables[kind], table)
+	isSubsetMap := kind == "ontology" && strings.HasPrefix(table, subsetMapPrefix)
+	return isSubsetMap || strings.HasPrefix(table, martPrefix) || slices.Contains(unreadTables[kind], table)
 }
 
 // omissions selects the tables that a load leaves out.

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -161,6 +162,26 @@ func TestXrefTables(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestEvidenceCodes(t *testing.T) {
+	header, _, _ := strings.Cut(geneSetTable, "\n")
+
+	for sources, want := range map[string]string{
+		"UniProtKB:P12345:IPI; InterPro:IPR000001:IEA; UniProtKB:P54321:IPI": `"linkage_types":["IEA","IPI"]`,
+		"UniProtKB:P12345:IC; UniProtKB:P12345:IE":                           `"linkage_types":["IC"]`,
+		"TAS":           `"linkage_types":["TAS"]`,
+		"UniProtKB:P12": "",
+	} {
+		table := header + "\nG1|T1|P1|GO:0005515|GO:0005515||GO|DIRECT|" + sources + "||\n"
+		s := serveConfig(t, genomeWithXrefs(t, table, table))
+
+		body := s.okBody(t, "/xrefs/id/T1?external_db=GO")
+		got := regexp.MustCompile(`"linkage_types":\[.*?\]`).FindString(body)
+		if got != want || strings.Count(body, `"dbname"`) != 1 {
+			t.Errorf("%s gives %s", sources, body)
+		}
 	}
 }
 

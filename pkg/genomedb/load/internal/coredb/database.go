@@ -32,6 +32,7 @@ var unusedKeys = map[string][]string{
 	"translation_attrib": {"translation_attribx", "type_val_idx", "val_only_idx"},
 	"xref":               {"info_type_idx"},
 	"object_xref":        {"analysis_idx"},
+	"ontology_xref":      {"object_source_type_idx", "source_idx"},
 }
 
 // Database is the content of one core database, apart from its DNA.

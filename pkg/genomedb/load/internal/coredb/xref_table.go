@@ -72,7 +72,10 @@ func (d *Database) readXrefTable(table *XrefTable, features featureIndex) error 
 			table.UnknownDatabases[database.name]++
 		}
 
-		d.addTableRow(row, database.name, target)
+		d.addTableRow(row, database.name, target, 0)
+		for _, code := range row.Evidence {
+			d.addTableRow(row, database.name, target, int8(d.references.codes.id(code)))
+		}
 		return d.references.rows.Err()
 	})
 	if err != nil {
@@ -98,10 +101,11 @@ func ownerOf(row xreftable.Row, usual objectKind) (objectKind, string) {
 	return geneKind, row.Gene
 }
 
-func (d *Database) addTableRow(row xreftable.Row, database string, target object) {
+func (d *Database) addTableRow(row xreftable.Row, database string, target object, evidence int8) {
 	r := &d.references
 	entry := reference{database, row.Accession, row.Label, row.Description, row.InfoType}
-	linked := link{object: target, ensemblIdentity: row.EnsemblIdentity, xrefIdentity: row.XrefIdentity}
+	linked := link{object: target, ensemblIdentity: row.EnsemblIdentity, xrefIdentity: row.XrefIdentity,
+		evidence: evidence}
 
 	// As in the annotation's entries, only the label has a version.
 	bare := geneset.Unversioned(row.Accession)

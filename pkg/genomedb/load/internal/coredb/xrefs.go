@@ -36,6 +36,13 @@ type link struct {
 	object
 	xref                          int32
 	ensemblIdentity, xrefIdentity int8
+	evidence                      int8 // a number in references.codes, or 0; each code has a link of its own
+}
+
+// evidence is a row of ontology_xref.
+type evidence struct {
+	link int32
+	code int8
 }
 
 // references collects what the xref table's rows are linked to while it is written.
@@ -45,6 +52,8 @@ type references struct {
 	written    map[referenceKey]int32
 	links      []link
 	unlabelled unlabelled
+	codes      numbering
+	evidence   []evidence
 }
 
 type referenceKey struct {
@@ -78,6 +87,7 @@ func (d *Database) xrefTables() []content {
 		{"xref", "external_db_id dbprimary_acc display_label description info_type", d.fillXrefs},
 		{"object_xref", "ensembl_object_type ensembl_id xref_id", d.fillLinks},
 		{"identity_xref", "object_xref_id ensembl_identity xref_identity", d.fillIdentities},
+		{"ontology_xref", "object_xref_id linkage_type", d.fillEvidence},
 		{"external_synonym", "xref_id synonym", d.fillSynonyms},
 	}
 }
@@ -138,11 +148,33 @@ func (d *Database) fillLinks(rows *generate.Rows) error {
 	}
 
 	slices.SortFunc(r.links, func(a, b link) int { return cmp.Or(order(a, b), cmp.Compare(b.xrefIdentity, a.xrefIdentity)) })
-	r.links = slices.CompactFunc(r.links, func(a, b link) bool { return order(a, b) == 0 })
 
+	distinct := r.links[:0]
 	for _, l := range r.links {
-		rows.Add(text(l.kind.String()), number(l.id), number(l.xref))
+		if len(distinct) == 0 || order(distinct[len(distinct)-1], l) != 0 {
+			distinct = append(distinct, l)
+			rows.Add(text(l.kind.String()), number(l.id), number(l.xref))
+		}
+		if l.evidence != 0 {
+			r.evidence = append(r.evidence, evidence{int32(len(distinct)), l.evidence})
+		}
 	}
+
+	r.links = distinct
+	return nil
+}
+
+func (d *Database) fillEvidence(rows *generate.Rows) error {
+	r := &d.references
+	slices.SortFunc(r.evidence, func(a, b evidence) int {
+		return cmp.Or(cmp.Compare(a.link, b.link), cmp.Compare(a.code, b.code))
+	})
+
+	for _, e := range slices.Compact(r.evidence) {
+		rows.Add(number(e.link), text(r.codes.names[e.code-1]))
+	}
+
+	r.evidence = nil
 	return nil
 }
 

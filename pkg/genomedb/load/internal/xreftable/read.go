@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -19,7 +20,8 @@ type Row struct {
 	Gene, Transcript, Protein     string
 	Database, Accession           string
 	Label, Description, InfoType  string
-	EnsemblIdentity, XrefIdentity int8 // percentages, or 0
+	EnsemblIdentity, XrefIdentity int8     // percentages, or 0
+	Evidence                      []string // the codes of a GO term, such as IEA
 }
 
 const maxLine = 1 << 20
@@ -163,10 +165,31 @@ func (l *layout) readRow(fields []string) (Row, error) {
 		return row, errors.New("the row needs a stable ID, an accession (xref_id or xref) and a db_name")
 	}
 
+	if strings.EqualFold(row.Database, "GO") {
+		row.Evidence = evidenceCodes(field("source"))
+	}
+
 	var first, second error
 	row.EnsemblIdentity, first = percentage("ensembl_identity or source_identity", field("ensembl_identity"))
 	row.XrefIdentity, second = percentage("xref_identity", field("xref_identity"))
 	return row, cmp.Or(first, second)
+}
+
+// knownCodes are the Gene Ontology's evidence codes. A list of sources may be cut off anywhere, so no other word counts.
+var knownCodes = strings.Fields(`EXP IDA IPI IMP IGI IEP HTP HDA HMP HGI HEP IBA IBD IKR IRD ISS ISO ISA ISM IGC RCA
+	TAS NAS IC ND IEA NR`)
+
+// evidenceCodes returns the distinct codes of a list such as "UniProtKB:P15056:IDA; InterPro:IPR000719:IEA".
+func evidenceCodes(sources string) (codes []string) {
+	for source := range strings.SplitSeq(sources, ";") {
+		last := source[strings.LastIndexByte(source, ':')+1:]
+
+		known := slices.Index(knownCodes, strings.TrimSpace(last))
+		if known >= 0 && !slices.Contains(codes, knownCodes[known]) {
+			codes = append(codes, knownCodes[known])
+		}
+	}
+	return codes
 }
 
 func percentage(column, text string) (int8, error) {
