@@ -44,7 +44,7 @@ func splitFilesFlag(flags *pflag.FlagSet, first *string, more *[]string, name, u
 }
 
 // globFlags are the flags of origin load that a shell pattern may follow.
-var globFlags = []string{"--variants", "--fasta", "--proteins", "--xrefs", "--annotation"}
+var globFlags = []string{"--variants", "--fasta", "--proteins", "--xrefs", "--annotation", "--homologies"}
 
 // repeatBeforeGlobs turns "--variants a b" into "--variants a --variants b". origin load has no other arguments.
 func repeatBeforeGlobs(args []string) (out []string) {

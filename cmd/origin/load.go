@@ -49,6 +49,9 @@ Collection databases of bacteria, fungi and protists cannot be loaded; with
 Ensembl chain file. Give it with --annotation or --genome, or alone for a
 species that is already loaded.
 
+--homologies adds orthologues and paralogues from Ensembl's TSV files, in the same
+two ways. A pair of species needs the files of both.
+
 --db is a data folder if it is a directory or ends in /. Any other name is a
 single genome file, which is larger and is rewritten by each load. The data in
 --db changes only when the load is complete, and its other databases stay.
@@ -81,7 +84,7 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 	disk.register(c.Flags())
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
-		if cfg.DB == "" || (cfg.From == "" && !genome.given() && len(genome.chains) == 0) {
+		if cfg.DB == "" || (cfg.From == "" && !genome.given() && len(genome.chains)+len(genome.homologies) == 0) {
 			return cli.Usagef("load requires --from DIR|URL and --db DIR/, " +
 				"or --annotation FILE and --db DIR/, or --genome NAME and --db DIR/")
 		}
@@ -94,6 +97,9 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 
 		if genome.given() {
 			return genome.load(c, cfg, disk, output)
+		}
+		if len(genome.homologies) > 0 {
+			return addHomologyFiles(c, cfg.DB, genome.homologies, output)
 		}
 		if len(genome.chains) > 0 {
 			return addChains(c, cfg, genome.chains, output)

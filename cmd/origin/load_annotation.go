@@ -19,6 +19,7 @@ type genomeFlags struct {
 	config       load.GenomeConfig
 	geneticCodes []string
 	chains       []string
+	homologies   []string
 	site         siteFlags
 	own          *pflag.FlagSet
 }
@@ -49,6 +50,7 @@ func (g *genomeFlags) register(all *pflag.FlagSet) {
 	all.AddFlagSet(flags)
 	all.StringArrayVar(&g.chains, "chain", nil,
 		"NAME=FILE: a chain file from the assembly NAME to the loaded one, for liftover; may be repeated")
+	filesFlag(all, &g.homologies, "homologies", "one of Ensembl's Compara.*.homologies.tsv.gz, for BioMart")
 }
 
 // given reports whether the command loads a genome instead of dumps.
@@ -90,7 +92,7 @@ func (g *genomeFlags) complete(shared load.Config) (load.GenomeConfig, error) {
 	if err != nil {
 		return c, err
 	}
-	c.Chains = chains
+	c.Chains, c.Homologies = chains, homologyFiles(g.homologies)
 
 	c.GeneticCodes = map[string]int{}
 	for _, text := range g.geneticCodes {

@@ -57,6 +57,7 @@ func printGenomeReport(w io.Writer, output string, r load.GenomeReport, took tim
 		text.variants(*r.Variants)
 	}
 	text.chains(r.Chains)
+	text.homologies(r.Homologies)
 
 	_, err := io.WriteString(w, text.String())
 	return err

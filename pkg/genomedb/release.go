@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+
+	"mirrornet/pkg/genomedb/internal/homologystore"
 )
 
 // ReleaseKey is the meta key that marks a database built from annotation files. Its value is a release number or
@@ -85,7 +87,8 @@ func (r *Registry) rankSpecies() {
 
 	for _, d := range r.databases {
 		owner := r.byName[d.Owner]
-		if owner != nil && owner.Core().FromAnnotation() {
+		isAnnotated := owner != nil && owner.Core().FromAnnotation()
+		if isAnnotated || d.Kind == homologystore.Kind {
 			continue
 		}
 		if r.main == nil || d.Release() > r.main.Release() {

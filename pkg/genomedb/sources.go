@@ -15,7 +15,7 @@ const SourceKey = "mirrornet.source"
 
 // SourceFile is a file from which a database was loaded.
 type SourceFile struct {
-	Role   string `json:"role"` // annotation, fasta, proteins, xrefs, variants, chain, or table for a file of a dump
+	Role   string `json:"role"` // annotation, fasta, proteins, xrefs, variants, chain, homologies, or table (of a dump)
 	Name   string `json:"name"`
 	URL    string `json:"url,omitempty"` // if the loader downloaded it
 	Bytes  int64  `json:"bytes"`

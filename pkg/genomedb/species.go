@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
 	"slices"
 	"strings"
 
@@ -152,6 +153,17 @@ func (r *Registry) comparaAliases(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// ComparedSpecies returns the sorted names of a compara database's genomes. A replica need not hold the database.
+// The caller must not modify the slice.
+func (d *Database) ComparedSpecies(ctx context.Context) ([]string, error) {
+	type names []string
+
+	return Derived(ctx, d, func(ctx context.Context, d *Database) (names, error) {
+		genomes, err := d.comparedGenomes(ctx)
+		return slices.Sorted(maps.Keys(genomes)), err
+	})
 }
 
 // comparedGenomes returns the assemblies of a compara database by genome name.

@@ -268,11 +268,7 @@ func (g *genomeLoader) writeChains(ctx context.Context) ([]Loaded, error) {
 		return nil, nil
 	}
 
-	// Without an earlier registry, the target is new, or it cannot be served and this load may repair it.
-	var earlier *genomedb.Registry
-	if !g.config.Replace {
-		earlier, _ = genomedb.Open(ctx, genomedb.Config{SQLite: g.config.DB})
-	}
+	earlier := g.openEarlier(ctx)
 	if earlier != nil {
 		defer earlier.Close()
 	}
@@ -293,35 +289,13 @@ func (g *genomeLoader) writeChains(ctx context.Context) ([]Loaded, error) {
 	return g.writeChainTables(ctx, id.Name, id.Assembly, files)
 }
 
-// writeChainTables writes the database of the chains. In a folder, it gets a file of its own.
+// writeChainTables writes the database of the chains.
 func (g *genomeLoader) writeChainTables(ctx context.Context, species, target string,
-	files []*chain.Fitted) (_ []Loaded, err error) {
+	files []*chain.Fitted) ([]Loaded, error) {
 	tables, err := chain.Tables(target, files)
 	if err != nil {
 		return nil, err
 	}
 	e := genomedb.Entry{Name: species + "_" + chainschema.Kind, Owner: species, Kind: chainschema.Kind}
-
-	if g.compact {
-		core := g.partial
-		defer func() {
-			err = errors.Join(err, g.partial.closeFile())
-			g.partial = core
-		}()
-
-		if err := g.startDatabase(ctx, e.Kind); err != nil {
-			return nil, err
-		}
-	}
-
-	for _, table := range tables {
-		if err := g.generate(ctx, e.Name, table); err != nil {
-			return nil, err
-		}
-	}
-
-	if g.compact {
-		err = g.seal(ctx, g.partial, e, nil)
-	}
-	return []Loaded{{Entry: e}}, err
+	return g.writeDatabase(ctx, e, tables)
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"hash"
 
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load/dump"
 	"mirrornet/pkg/genomedb/load/internal/generate"
 )
@@ -59,4 +60,42 @@ func (p *partial) contentOf(database string) hash.Hash {
 		p.generated[database] = sha256.New()
 	}
 	return p.generated[database]
+}
+
+// openEarlier opens the data that a genome's load extends. It returns nil if the target is new, or if it cannot be
+// served and this load may repair it.
+func (g *genomeLoader) openEarlier(ctx context.Context) *genomedb.Registry {
+	if g.config.Replace {
+		return nil
+	}
+
+	earlier, _ := genomedb.Open(ctx, genomedb.Config{SQLite: g.config.DB})
+	return earlier
+}
+
+// writeDatabase writes a database beside the core database. In a folder, it gets a file of its own.
+func (g *genomeLoader) writeDatabase(ctx context.Context, e genomedb.Entry,
+	tables []generate.Table) (_ []Loaded, err error) {
+	if g.compact {
+		core := g.partial
+		defer func() {
+			err = errors.Join(err, g.partial.closeFile())
+			g.partial = core
+		}()
+
+		if err := g.startDatabase(ctx, e.Kind); err != nil {
+			return nil, err
+		}
+	}
+
+	for _, table := range tables {
+		if err := g.generate(ctx, e.Name, table); err != nil {
+			return nil, err
+		}
+	}
+
+	if g.compact {
+		err = g.seal(ctx, g.partial, e, nil)
+	}
+	return []Loaded{{Entry: e}}, err
 }

@@ -45,6 +45,8 @@ type GenomeConfig struct {
 	MoreAnnotations, MoreFASTA, MoreProteins, MoreVariants []string
 	// Chains are optional chain files, as in [ChainsConfig].
 	Chains []ChainFile
+	// Homologies are optional files of homologies, as in [HomologiesConfig].
+	Homologies []HomologyFile
 	// URLs maps the paths of downloaded files to their origins, which the API reports.
 	URLs map[string]string
 
@@ -131,6 +133,8 @@ type genomeLoader struct {
 
 	chains       []chain.File
 	chainReports []ChainReport
+
+	homologyReports []HomologyReport
 }
 
 // lockForGenome keeps other loaders away from the target until discard.
@@ -166,6 +170,11 @@ func (g *genomeLoader) run(ctx context.Context) error {
 		return err
 	}
 
+	homologies, err := g.writeHomologies(ctx)
+	if err != nil {
+		return err
+	}
+
 	variation, err := g.writeVariants(ctx)
 	if err != nil {
 		return err
@@ -185,7 +194,7 @@ func (g *genomeLoader) run(ctx context.Context) error {
 	}
 
 	g.step("the schema and statistics")
-	return g.partial.finish(ctx, slices.Concat([]Loaded{{Entry: core}}, variation, chains), g.note)
+	return g.partial.finish(ctx, slices.Concat([]Loaded{{Entry: core}}, variation, chains, homologies), g.note)
 }
 
 // startCore starts the file of the core database. A single file also gets the variants.

@@ -37,6 +37,9 @@ func (g *genomeLoader) measureInputs() error {
 	for _, chain := range c.Chains {
 		paths = append(paths, chain.Path)
 	}
+	for _, homologies := range c.Homologies {
+		paths = append(paths, homologies.Path)
+	}
 
 	for _, path := range slices.Concat(paths, c.MoreAnnotations, c.MoreFASTA, c.MoreProteins, c.MoreVariants) {
 		if path == "" {

@@ -20,15 +20,16 @@ type GenomeReport struct {
 	Format   string                `json:"format"` // GFF3 or GTF
 	Sources  []genomedb.SourceFile `json:"sources"`
 
-	Sequences   int            `json:"sequences"`
-	Bases       int64          `json:"bases"`
-	Genes       int            `json:"genes"`
-	Biotypes    map[string]int `json:"genes_by_biotype"`
-	Transcripts int            `json:"transcripts"`
-	Proteins    int            `json:"proteins"`
-	Xrefs       int            `json:"xref_rows,omitempty"` // loaded rows of cross-reference tables
-	Variants    *VariantReport `json:"variants,omitempty"`  // nil without GenomeConfig.Variants
-	Chains      []ChainReport  `json:"chains,omitempty"`
+	Sequences   int              `json:"sequences"`
+	Bases       int64            `json:"bases"`
+	Genes       int              `json:"genes"`
+	Biotypes    map[string]int   `json:"genes_by_biotype"`
+	Transcripts int              `json:"transcripts"`
+	Proteins    int              `json:"proteins"`
+	Xrefs       int              `json:"xref_rows,omitempty"` // loaded rows of cross-reference tables
+	Variants    *VariantReport   `json:"variants,omitempty"`  // nil without GenomeConfig.Variants
+	Chains      []ChainReport    `json:"chains,omitempty"`
+	Homologies  []HomologyReport `json:"homologies,omitempty"`
 
 	Inferred   []Finding     `json:"inferred"`
 	Skipped    []Finding     `json:"skipped"`
@@ -84,6 +85,7 @@ func (g *genomeLoader) report() GenomeReport {
 		Xrefs:      g.xrefRows(),
 		Variants:   g.variants,
 		Chains:     g.chainReports,
+		Homologies: g.homologyReports,
 		Inferred:   findings(set.Inferred),
 		Skipped:    findings(set.Skipped),
 		InnerStops: set.InnerStops(),

@@ -4,6 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"strings"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/homologystore"
+	"mirrornet/pkg/genomedb/load/dump"
+	"mirrornet/pkg/genomedb/load/internal/generate"
+	"mirrornet/pkg/genomedb/load/internal/homologytsv"
 )
 
 // HomologyFile is one of Ensembl's TSV files of homologies. It may be plain or gzip.
@@ -54,5 +62,118 @@ func HomologyPaths(species string, release int) []string {
 
 // Homologies adds files of homologies to loaded data. If it fails or ctx is done, c.DB is unchanged.
 func Homologies(ctx context.Context, c HomologiesConfig) (report HomologiesReport, err error) {
-	return report, errors.ErrUnsupported
+	if c.DB == "" || len(c.Files) == 0 {
+		return report, errors.New("both DB (the loaded data) and Files (the homology files) are needed")
+	}
+	if _, err := os.Stat(c.DB); err != nil {
+		return report, fmt.Errorf("homologies need a loaded genome: %w", err)
+	}
+
+	g := &genomeLoader{loader: newLoader(Config{DB: c.DB, Progress: c.Progress}),
+		config: GenomeConfig{DB: c.DB, Homologies: c.Files}}
+	if err := g.measureInputs(); err != nil {
+		return report, err
+	}
+
+	if err := g.lockForGenome(ctx); err != nil {
+		return report, err
+	}
+	defer func() { err = errors.Join(err, g.discard()) }()
+
+	if !g.compact {
+		if err := g.partial.startAnew(ctx, c.DB); err != nil {
+			return report, err
+		}
+	}
+
+	earlier, err := genomedb.Open(ctx, genomedb.Config{SQLite: c.DB})
+	if err != nil {
+		return report, err
+	}
+
+	// An open registry would keep the replaced file of a folder on disk.
+	loaded, err := g.writeHomologyTables(ctx, earlier)
+	if err := errors.Join(err, earlier.Close()); err != nil {
+		return report, err
+	}
+
+	if g.compact {
+		err = g.commit(ctx)
+	} else {
+		err = g.partial.finish(ctx, loaded, g.note)
+	}
+	return HomologiesReport{g.homologyReports, append([]string{}, g.notes...)}, err
+}
+
+// writeHomologies writes the database of the homologies for a genome that is being loaded, if there are such files.
+func (g *genomeLoader) writeHomologies(ctx context.Context) ([]Loaded, error) {
+	if len(g.config.Homologies) == 0 {
+		return nil, nil
+	}
+
+	earlier := g.openEarlier(ctx)
+	if earlier != nil {
+		defer earlier.Close()
+	}
+	return g.writeHomologyTables(ctx, earlier)
+}
+
+// writeHomologyTables writes the rows of the new files, and those in earlier that stay. earlier may be nil.
+func (g *genomeLoader) writeHomologyTables(ctx context.Context, earlier *genomedb.Registry) ([]Loaded, error) {
+	schema, err := dump.ParseSchema("homologies.sql", strings.NewReader(homologystore.SQL))
+	if err != nil {
+		return nil, err
+	}
+
+	var store homologytsv.Writer
+	fillBlocks := func(rows *generate.Rows) error {
+		store.Blocks = rows
+
+		for _, f := range g.config.Homologies {
+			if err := g.readHomologies(ctx, &store, f); err != nil {
+				return err
+			}
+		}
+		return store.Keep(ctx, earlier, g.note)
+	}
+
+	tables := []generate.Table{
+		{Definition: &schema.Tables[0], Columns: homologytsv.BlockColumns, Fill: fillBlocks},
+		{Definition: &schema.Tables[1], Columns: []string{"meta_key", "meta_value"}, Fill: store.FillMeta},
+	}
+	entry := genomedb.Entry{Name: homologystore.Name, Owner: homologystore.Owner, Kind: homologystore.Kind}
+
+	loaded, err := g.writeDatabase(ctx, entry, tables)
+	if err == nil {
+		store.NoteGaps(g.note)
+	}
+	return loaded, err
+}
+
+func (g *genomeLoader) readHomologies(ctx context.Context, store *homologytsv.Writer, f HomologyFile) error {
+	in, err := g.open(ctx, "homologies", f.Path)
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+
+	parts, err := store.Add(homologytsv.Input{Path: f.Path, Species: f.Species, Text: in, Note: g.note,
+		Progress: func() { g.step("reading the homologies") },
+		Source: func() genomedb.SourceFile {
+			source := in.source()
+			source.URL = f.URL
+			return source
+		}})
+
+	for _, part := range parts {
+		report := HomologyReport{Species: part.Species, Collection: part.Collection}
+		for other, rows := range part.Rows {
+			report.Rows += rows
+			if other != part.Species {
+				report.Partners++
+			}
+		}
+		g.homologyReports = append(g.homologyReports, report)
+	}
+	return err
 }

@@ -7,6 +7,7 @@ import (
 
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/internal/chainschema"
+	"mirrornet/pkg/genomedb/internal/homologystore"
 	"mirrornet/pkg/genomedb/load/internal/organism"
 )
 
@@ -39,7 +40,8 @@ func newSelection(c Config) (selection, error) {
 	}
 	for _, kind := range c.Kinds {
 		kind = databaseName(kind)
-		if !slices.Contains(kinds, kind) && kind != chainschema.Kind { // no dump has chains
+		isFromFiles := kind == chainschema.Kind || kind == homologystore.Kind
+		if !slices.Contains(kinds, kind) && !isFromFiles {
 			return s, fmt.Errorf("there is no kind of database %q: the kinds are %s", kind, strings.Join(kinds, ", "))
 		}
 		s.kinds = append(s.kinds, kind)

@@ -63,7 +63,7 @@ func namesOf(files []file) []string {
 }
 
 // sharedKinds are the kinds of database that requests about any species read.
-var sharedKinds = []string{"stable_ids", "ontology", "metadata"}
+var sharedKinds = []string{"stable_ids", "ontology", "metadata", "homologies"}
 
 // lacking returns the databases that a replica of some species and kinds does not hold. It holds the shared kinds, and
 // the core database and the chains of each selected one.

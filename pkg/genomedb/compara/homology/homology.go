@@ -1,6 +1,8 @@
 // Package homology reads the orthologues and paralogues of a gene from a compara database.
 //
 // All homologies of a gene are read and cached together, so requests with different filters share them.
+//
+// A [Reader] gives those of many genes in one other species. It also reads the rows of Ensembl's homology files.
 package homology
 
 import (
@@ -71,7 +73,7 @@ func (f Filter) accepts(h *Homology) bool {
 func Of(ctx context.Context, db *compara.DB, member int64, f Filter) (list []*Homology, err error) {
 	type key int64
 	all, err := compara.Cached(ctx, db, key(member), func(ctx context.Context) ([]*Homology, int64, error) {
-		return read(ctx, db, member)
+		return read(ctx, db, []int64{member}, 0)
 	})
 	for _, h := range all {
 		if f.accepts(h) {

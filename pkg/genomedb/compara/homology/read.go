@@ -13,20 +13,23 @@ import (
 // row is a homology whose references are not yet resolved.
 type row struct {
 	Homology
+	source   int64
 	target   int64
 	ancestor compara.CladeRef
 }
 
-func read(ctx context.Context, db *compara.DB, member int64) (list []*Homology, size int64, err error) {
+// read returns the homologies of some members that one analysis found, or all if onlyAnalysis is 0.
+func read(ctx context.Context, db *compara.DB, sources []int64,
+	onlyAnalysis int64) (list []*Homology, size int64, err error) {
 	if err := db.Require("homology", "homology_member", "species_set", "species_tree_node", "method_link",
 		"method_link_species_set"); err != nil {
 		return nil, 0, err
 	}
-	rows, err := readRows(ctx, db, member)
+	rows, err := readRows(ctx, db, sources, onlyAnalysis)
 	if err != nil {
 		return nil, 0, err
 	}
-	ids, analyses := []int64{member}, map[int64]*analysis{}
+	ids, analyses := slices.Clone(sources), map[int64]*analysis{}
 	for _, r := range rows {
 		ids, analyses[r.analysis] = append(ids, r.target), new(analysis)
 	}
@@ -38,7 +41,7 @@ func read(ctx context.Context, db *compara.DB, member int64) (list []*Homology, 
 		return nil, 0, err
 	}
 	for _, r := range rows {
-		r.Source.Member, r.Target.Member = members[member], members[r.target]
+		r.Source.Member, r.Target.Member = members[r.source], members[r.target]
 		if r.Source.Member == nil || r.Target.Member == nil {
 			continue
 		}
@@ -56,23 +59,26 @@ func read(ctx context.Context, db *compara.DB, member int64) (list []*Homology, 
 	return list, size, nil
 }
 
-func readRows(ctx context.Context, db *compara.DB, member int64) (rows []*row, err error) {
+func readRows(ctx context.Context, db *compara.DB, sources []int64, onlyAnalysis int64) (rows []*row, err error) {
+	first := []any{onlyAnalysis}
+
 	// ROUND makes the rates doubles. The MySQL driver can drop the last decimal of a FLOAT.
-	err = db.Each(ctx, `SELECT h.homology_id, h.method_link_species_set_id, h.description, h.n, h.s,
-		ROUND(h.dn, 5), ROUND(h.ds, 5), ROUND(h.lnl, 3),
+	err = genomedb.EachOf(ctx, db.Database, `SELECT h.homology_id, h.method_link_species_set_id, h.description,
+		h.n, h.s, ROUND(h.dn, 5), ROUND(h.ds, 5), ROUND(h.lnl, 3),
 		h.goc_score, h.wga_coverage, h.is_tree_compliant, h.is_high_confidence,
 		COALESCE(n.root_id, 0), COALESCE(n.node_id, 0), COALESCE(b.seq_member_id, 0),
-		a.cigar_line, a.perc_id, a.perc_pos, b.cigar_line, b.perc_id, b.perc_pos
+		a.cigar_line, a.perc_id, a.perc_pos, b.cigar_line, b.perc_id, b.perc_pos, a.seq_member_id
 		FROM {homology_member} a JOIN {homology} h ON h.homology_id = a.homology_id
 		JOIN {homology_member} b ON b.homology_id = a.homology_id AND b.gene_member_id <> a.gene_member_id
 		LEFT JOIN {species_tree_node} n ON n.node_id = h.species_tree_node_id
-		WHERE a.seq_member_id = ?`, []any{member}, func(scan func(...any) error) error {
+		WHERE ? IN (0, h.method_link_species_set_id + 0)
+		AND a.seq_member_id IN (%s)`, first, sources, func(scan func(...any) error) error {
 		r := new(row)
 		var cigar [2]sql.NullString
 		var identity, positive [2]sql.NullFloat64
 		err := scan(&r.ID, &r.analysis, &r.Type, &r.N, &r.S, &r.DN, &r.DS, &r.LogLikelihood, &r.GeneOrder,
 			&r.GenomeCoverage, &r.TreeCompliant, &r.HighConfidence, &r.ancestor.Root, &r.ancestor.ID, &r.target,
-			&cigar[0], &identity[0], &positive[0], &cigar[1], &identity[1], &positive[1])
+			&cigar[0], &identity[0], &positive[0], &cigar[1], &identity[1], &positive[1], &r.source)
 		for i, s := range []*Side{&r.Source, &r.Target} {
 			s.Cigar, s.Identity, s.Positive = cigar[i].String, identity[i].Float64, positive[i].Float64
 		}

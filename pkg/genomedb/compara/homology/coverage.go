@@ -1,0 +1,178 @@
+package homology
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/homologystore"
+)
+
+// files describes the loaded homology files. The zero value has none.
+type files struct {
+	db    *genomedb.Database
+	parts map[string][]homologystore.Part // by species
+	named []string                        // the species in either column, sorted
+}
+
+func loadedFiles(ctx context.Context, r *genomedb.Registry) (*files, error) {
+	db, found := r.Owned(homologystore.Owner, homologystore.Kind)
+	if !found {
+		return &files{}, nil
+	}
+	if err := db.CheckHeld(ctx); err != nil {
+		return nil, err
+	}
+
+	return genomedb.Derived(ctx, db, func(context.Context, *genomedb.Database) (*files, error) {
+		parts, err := homologystore.Parts(db.Meta)
+		f := &files{db: db, parts: map[string][]homologystore.Part{}}
+
+		named := map[string]bool{}
+		for _, part := range parts {
+			f.parts[part.Species] = append(f.parts[part.Species], part)
+
+			named[part.Species] = true
+			for other := range part.Rows {
+				named[other] = true
+			}
+		}
+
+		f.named = slices.Sorted(maps.Keys(named))
+		return f, err
+	})
+}
+
+// nameOf returns the name under which the files know a species. A genome may have been loaded under another one.
+func (f *files) nameOf(r *genomedb.Registry, name string) string {
+	species, isLoaded := r.Resolve(name)
+	if !isLoaded || slices.Contains(f.named, name) {
+		return name
+	}
+
+	for _, candidate := range f.named {
+		if same, _ := r.Resolve(candidate); same == species {
+			return candidate
+		}
+	}
+	return name
+}
+
+// share returns the parts of a species that tell about another.
+func (f *files) share(species, other string) []homologystore.Part {
+	return slices.DeleteFunc(slices.Clone(f.parts[species]), func(p homologystore.Part) bool {
+		return p.Among != nil && !slices.Contains(p.Among, other)
+	})
+}
+
+// check returns a [genomedb.Refusal] unless the loaded files have all pairs of two species, with the wanted details.
+// A pair may be in the file of either species. So both need the file of each collection that compares them.
+func (f *files) check(r *genomedb.Registry, s *genomedb.Species, own, other string, want Details) error {
+	both := slices.Compact([]string{own, other})
+	subject := "the orthologues of " + own + " in " + other
+	if own == other {
+		subject = "the paralogues of " + own
+	}
+
+	shares := map[string][]homologystore.Part{own: f.share(own, other), other: f.share(other, own)}
+	var loaded []homologystore.Part
+	for _, species := range both {
+		loaded = append(loaded, shares[species]...)
+	}
+
+	// The sets of species whose gene trees have such pairs: default, murinae …
+	var sets []string
+	hasPairs := map[string]bool{} // by collection
+	release := 0
+
+	for _, part := range loaded {
+		if part.Rows[partnerOf(part, own, other)] > 0 {
+			_, set, _ := strings.Cut(part.Collection, "_")
+			sets, hasPairs[part.Collection] = append(sets, set), true
+		}
+		release = cmp.Or(release, part.Release)
+	}
+
+	hasRows := sets != nil
+	if !hasRows || own == other {
+		sets = append(sets, homologystore.DefaultSet)
+	}
+	slices.Sort(sets)
+
+	// Vertebrates also have trees of non-coding genes. Annotation files do not tell the division, but the IDs do.
+	isVertebrate := s.Division == "EnsemblVertebrates" || s.Core().FromAnnotation()
+	for _, part := range loaded {
+		hasOtherIDs := len(part.Rows) > 0 && !part.EnsemblIDs
+		isVertebrate = isVertebrate && !hasOtherIDs
+	}
+
+	var missing []string
+	for _, set := range slices.Compact(sets) {
+		needed := []string{homologystore.Coding + "_" + set}
+
+		nonCoding := homologystore.NonCoding + "_" + set
+		if (isVertebrate && set == homologystore.DefaultSet) || hasPairs[nonCoding] {
+			needed = append(needed, nonCoding)
+		}
+
+		for _, species := range both {
+			for _, collection := range needed {
+				if !hasCollection(shares[species], collection) {
+					missing = append(missing, collection+" of "+species)
+				}
+			}
+		}
+	}
+
+	data := r.Advice(s.Name)
+	addFiles := data.AddHomologies(other)
+
+	switch {
+	case len(loaded) == 0:
+		return genomedb.Refuse("This server lacks %s. %s", subject, addFiles)
+	case missing != nil:
+		return genomedb.Refuse("This server lacks homology files that may hold some of %s: %s. %s", subject,
+			strings.Join(missing, ", "), addFiles)
+	case !hasRows:
+		return genomedb.Refuse("The loaded homology files have none of %s. Ensembl compares species within a division, "+
+			"and strains in collections of their own. %s", subject, addFiles)
+	case want&WithAncestor != 0:
+		return genomedb.Refuse("Ensembl's homology files do not name the last common ancestor, but its compara database "+
+			"does. %s", data.AddDumps("multi", "compara"))
+	}
+
+	columns := map[string]Details{
+		homologystore.Headers[homologystore.GeneOrder]:  WithGeneOrder,
+		homologystore.Headers[homologystore.Coverage]:   WithGenomeCoverage,
+		homologystore.Headers[homologystore.Confidence]: WithConfidence,
+	}
+	for _, part := range loaded {
+		// Releases divide the pairs between the files in different ways.
+		if part.Release != 0 && part.Release != release {
+			return genomedb.Refuse("The homology files with %s are of the releases %d and %d, and must be of one. %s",
+				subject, release, part.Release, addFiles)
+		}
+
+		for _, column := range part.Lacks {
+			if want&columns[column] != 0 {
+				return genomedb.Refuse("The homology file of %s lacks the column %s. %s", part.Species, column, addFiles)
+			}
+		}
+	}
+	return nil
+}
+
+// partnerOf returns that of two species which is not the part's.
+func partnerOf(part homologystore.Part, a, b string) string {
+	if part.Species == a {
+		return b
+	}
+	return a
+}
+
+func hasCollection(parts []homologystore.Part, collection string) bool {
+	return slices.ContainsFunc(parts, func(p homologystore.Part) bool { return p.Collection == collection })
+}
