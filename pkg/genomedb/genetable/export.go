@@ -26,6 +26,10 @@ type Export struct {
 	Canonical, MANE bool
 
 	places []*assembly.Place // where the genes of Intervals are stored
+
+	// These are set by a [Reader].
+	attributes, analyses []string
+	keep                 func(*Gene) bool
 }
 
 // Emit receives a row, which it must not retain. No query is open while it runs.

@@ -134,7 +134,7 @@ func keysOf(parts []inputPart) (genes, transcripts []int64) {
 	return distinct(genes), distinct(transcripts)
 }
 
-func distinct(keys []int64) []int64 {
+func distinct[T cmp.Ordered](keys []T) []T {
 	slices.Sort(keys)
 	return slices.Compact(keys)
 }

@@ -19,6 +19,7 @@ type loader struct {
 
 	attributeCodes map[int64]string // by attrib_type_id; only the needed ones
 	databaseNames  map[int64]string // by external_db_id; only the needed ones
+	analysisNames  map[int64]string // by analysis_id; only the needed ones
 }
 
 func newLoader(ctx context.Context, x *Export) (*loader, error) {
@@ -38,6 +39,9 @@ func newLoader(ctx context.Context, x *Export) (*loader, error) {
 		return nil, err
 	}
 	if err := l.readAttributeCodes(ctx); err != nil {
+		return nil, err
+	}
+	if err := l.readAnalysisNames(ctx); err != nil {
 		return nil, err
 	}
 	if !l.wants(GeneXrefs | TranscriptXrefs | ProteinXrefs) {
@@ -71,24 +75,37 @@ type page struct {
 	keys  []int64
 }
 
+// The scopes of a page.
+const (
+	transcriptsOfGenes = "t.gene_id IN (%s)"
+	listedTranscripts  = "t.transcript_id IN (%s)"
+)
+
 // load returns the current ones of some genes, by key. If transcriptKeys is not nil, the genes get only those
 // transcripts.
 func (l *loader) load(ctx context.Context, geneKeys, transcriptKeys []int64) (map[int64]*Gene, error) {
-	p := &page{loader: l, genes: make(map[int64]*Gene, len(geneKeys)), scope: "t.gene_id IN (%s)", keys: geneKeys}
+	p := &page{loader: l, genes: make(map[int64]*Gene, len(geneKeys)), scope: transcriptsOfGenes, keys: geneKeys}
 	if transcriptKeys != nil {
-		p.scope, p.keys = "t.transcript_id IN (%s)", transcriptKeys
+		p.scope, p.keys = listedTranscripts, transcriptKeys
 	}
 
 	steps := []struct {
 		needed bool
 		run    func(context.Context) error
 	}{
-		{l.wants(GeneSynonyms), p.readSynonyms},
+		{l.keep != nil, p.dropUnwanted},
+		{l.wants(GeneSynonyms | GeneXrefSynonyms), p.readSynonyms},
+		{l.wants(GeneBand), p.readBands},
+		{l.wants(GeneGC), p.readGC},
+		{l.wants(GeneTranscriptCount), p.countTranscripts},
 		{l.Level != Genes || l.MANE, p.readTranscripts},
 		{len(l.attributeCodes) > 0, p.readAttributes},
 		{l.hasFilters(), p.dropFiltered},
 		{l.wants(TranscriptExons), p.readExons},
+		{l.wants(TranscriptCoding), p.divideExons},
 		{len(l.databaseNames) > 0, p.readXrefs},
+		{len(l.analysisNames) > 0, p.readDomains},
+		{l.wants(ProteinInterPro), p.readInterPro},
 	}
 
 	if err := p.readGenes(ctx, geneKeys); err != nil {
@@ -105,6 +122,16 @@ func (l *loader) load(ctx context.Context, geneKeys, transcriptKeys []int64) (ma
 	return p.genes, nil
 }
 
+// dropUnwanted removes the genes that a [Reader] does not keep, so that nothing more of them is read.
+func (p *page) dropUnwanted(context.Context) error {
+	maps.DeleteFunc(p.genes, func(_ int64, g *Gene) bool { return !p.keep(g) })
+
+	if p.scope == transcriptsOfGenes {
+		p.keys = p.geneKeys()
+	}
+	return nil
+}
+
 // dropFiltered removes what the filters reject, so that its exons and cross-references are not read.
 func (p *page) dropFiltered(context.Context) error {
 	maps.DeleteFunc(p.genes, func(_ int64, g *Gene) bool { return !p.keepsGene(g) })
@@ -112,7 +139,7 @@ func (p *page) dropFiltered(context.Context) error {
 		return p.genes[t.geneKey] == nil || !p.keepsTranscript(t)
 	})
 
-	p.scope, p.keys = "t.transcript_id IN (%s)", slices.Sorted(maps.Keys(p.transcripts))
+	p.scope, p.keys = listedTranscripts, slices.Sorted(maps.Keys(p.transcripts))
 	return nil
 }
 
@@ -132,6 +159,12 @@ func (s *statement) addText(column string, target *string) { s.add("COALESCE("+c
 
 func (s *statement) addVersion(alias string, target *int64) {
 	s.add(fmt.Sprintf("COALESCE(%s.version, %d)", alias, None), target)
+}
+
+// addNameSource adds the external database of the cross-reference x.
+func (s *statement) addNameSource(target *string) {
+	s.from += " LEFT JOIN {external_db} d ON d.external_db_id = x.external_db_id"
+	s.addText("d.db_display_name, d.db_name", target)
 }
 
 // addFeature adds all fields of a feature but its version.
@@ -191,6 +224,9 @@ func (p *page) readGenes(ctx context.Context, keys []int64) error {
 	if p.wants(GeneDescription) {
 		s.addText("g.description", &g.Description)
 	}
+	if p.wants(GeneNameSource) {
+		s.addNameSource(&g.NameSource)
+	}
 	if p.wants(GeneCanonical) {
 		s.from += " LEFT JOIN {transcript} c ON c.transcript_id = g.canonical_transcript_id"
 		s.addText("c.stable_id", &g.Canonical)
@@ -211,24 +247,3 @@ func (p *page) readGenes(ctx context.Context, keys []int64) error {
 }
 
 func (p *page) geneKeys() []int64 { return slices.Sorted(maps.Keys(p.genes)) }
-
-func (p *page) readSynonyms(ctx context.Context) error {
-	if !p.DB.HasTable("external_synonym") {
-		return nil
-	}
-
-	var key int64
-	var synonym string
-	s := statement{from: "{gene} g CROSS JOIN {external_synonym} y ON y.xref_id = g.display_xref_id"}
-	s.add("g.gene_id", &key)
-	s.addText("y.synonym", &synonym)
-
-	err := s.each(ctx, p.DB, "g.gene_id IN (%s)", nil, p.geneKeys(), func() {
-		p.genes[key].Synonyms = append(p.genes[key].Synonyms, synonym)
-	})
-
-	for _, g := range p.genes {
-		slices.Sort(g.Synonyms) // databases differ in their collations
-	}
-	return err
-}

@@ -20,14 +20,23 @@ func (p *page) readTranscripts(ctx context.Context) error {
 		s.addText("t.source", &t.Source)
 		s.addVersion("t", &t.Version)
 	}
-	if p.wants(TranscriptName) {
+	if p.wants(TranscriptName | TranscriptNameSource) {
 		s.from += " LEFT JOIN {xref} x ON x.xref_id = t.display_xref_id"
 		s.addText("x.display_label", &t.Name)
+	}
+	if p.wants(TranscriptNameSource) {
+		s.addNameSource(&t.NameSource)
 	}
 	if p.wants(TranscriptProtein) {
 		s.from += " LEFT JOIN {translation} p ON p.translation_id = t.canonical_translation_id"
 		s.addText("p.stable_id", &t.Protein)
 		s.addVersion("p", &t.ProteinVersion)
+	}
+	if p.wants(TranscriptCoding) {
+		s.add("COALESCE(p.start_exon_id, 0)", &t.translation.firstExon)
+		s.add("COALESCE(p.seq_start, 0)", &t.translation.start)
+		s.add("COALESCE(p.end_exon_id, 0)", &t.translation.lastExon)
+		s.add("COALESCE(p.seq_end, 0)", &t.translation.end)
 	}
 
 	const usualTranscripts = 8 // of a gene
@@ -64,21 +73,21 @@ func (p *page) addTranscript(ctx context.Context, t *Transcript) error {
 
 // The codes of transcript attributes.
 const (
-	maneSelect       = "MANE_Select"
-	manePlusClinical = "MANE_Plus_Clinical"
-	supportLevel     = "TSL"
-	appris           = "appris"
-	gencodeBasic     = "gencode_basic"
-	gencodePrimary   = "gencode_primary"
+	MANESelect       = "MANE_Select"
+	MANEPlusClinical = "MANE_Plus_Clinical"
+	SupportLevel     = "TSL"
+	APPRIS           = "appris"
+	GencodeBasic     = "gencode_basic"
+	GencodePrimary   = "gencode_primary"
 )
 
 func (l *loader) readAttributeCodes(ctx context.Context) error {
-	var codes []string
+	codes := slices.Clone(l.attributes)
 	if l.wants(TranscriptMANE) {
-		codes = append(codes, maneSelect, manePlusClinical)
+		codes = append(codes, MANESelect, MANEPlusClinical)
 	}
 	if l.wants(TranscriptFlags) {
-		codes = append(codes, supportLevel, appris, gencodeBasic, gencodePrimary)
+		codes = append(codes, SupportLevel, APPRIS, GencodeBasic, GencodePrimary)
 	}
 	if len(codes) == 0 || !l.DB.HasTable("transcript_attrib") {
 		return nil
@@ -107,7 +116,7 @@ func HasMANE(ctx context.Context, db *genomedb.Database) (bool, error) {
 	return genomedb.Cached(ctx, db, hasMANE{}, func(ctx context.Context) (found bool, size int64, err error) {
 		const query = `SELECT EXISTS (SELECT 1 FROM {attrib_type} y
 			CROSS JOIN {transcript_attrib} a ON a.attrib_type_id = y.attrib_type_id WHERE y.code IN (?, ?))`
-		err = db.QueryRow(ctx, query, maneSelect, manePlusClinical).Scan(&found)
+		err = db.QueryRow(ctx, query, MANESelect, MANEPlusClinical).Scan(&found)
 		return found, 0, err
 	})
 }
@@ -122,28 +131,47 @@ func (p *page) readAttributes(ctx context.Context) error {
 
 	wanted, args := oneOf("a.attrib_type_id", p.attributeCodes)
 	return s.each(ctx, p.DB, wanted+" AND "+p.scope, args, p.keys, func() {
-		t := p.transcripts[key]
-		if t != nil {
-			t.setAttribute(p.attributeCodes[kind], value)
+		t, code := p.transcripts[key], p.attributeCodes[kind]
+		if t == nil {
+			return
+		}
+
+		t.setAttribute(code, value)
+		if slices.Contains(p.attributes, code) {
+			t.addAttribute(Attribute{code, value})
 		}
 	})
+}
+
+func (t *Transcript) addAttribute(a Attribute) {
+	at, found := slices.BinarySearchFunc(t.Attributes, a, func(a, b Attribute) int {
+		return cmp.Or(cmp.Compare(a.Code, b.Code), cmp.Compare(a.Value, b.Value))
+	})
+	if !found {
+		t.Attributes = slices.Insert(t.Attributes, at, a)
+	}
+}
+
+// AttributesOf returns the attributes with a code.
+func (t *Transcript) AttributesOf(code string) []Attribute {
+	return run(t.Attributes, func(a *Attribute) bool { return a.Code == code })
 }
 
 // setAttribute keeps the greatest of several values, because the order of the rows differs between databases.
 func (t *Transcript) setAttribute(code, value string) {
 	switch code {
-	case maneSelect, manePlusClinical:
+	case MANESelect, MANEPlusClinical:
 		if cmp.Or(cmp.Compare(code, t.MANE), cmp.Compare(value, t.MANEMatch)) > 0 {
 			t.MANE, t.MANEMatch = code, value
 		}
-	case supportLevel:
+	case SupportLevel:
 		level, _, _ := strings.Cut(value, " ") // a remark may follow
 		t.SupportLevel = max(t.SupportLevel, strings.TrimPrefix(level, "tsl"))
-	case appris:
+	case APPRIS:
 		t.APPRIS = max(t.APPRIS, value)
-	case gencodeBasic:
+	case GencodeBasic:
 		t.GencodeBasic = true
-	case gencodePrimary:
+	case GencodePrimary:
 		t.GencodePrimary = true
 	}
 }
@@ -159,6 +187,9 @@ func (p *page) readExons(ctx context.Context) error {
 	s.add("l.rank", &e.Rank)
 	s.add("e.phase", &e.Phase)
 	s.add("e.end_phase", &e.EndPhase)
+	if p.wants(TranscriptCoding) {
+		s.add("e.is_constitutive <> 0", &e.Constitutive)
+	}
 
 	err := s.each(ctx, p.DB, p.scope, nil, p.keys, func() {
 		t := p.transcripts[key]

@@ -81,6 +81,12 @@ func (p *page) readXrefsOf(ctx context.Context, owner xrefOwner) error {
 		s.addText("x.description", &x.Description)
 	}
 
+	var evidence string
+	if p.wants(XrefEvidence) && p.DB.HasTable("ontology_xref") {
+		s.from += " LEFT JOIN {ontology_xref} v ON v.object_xref_id = o.object_xref_id"
+		s.addText("v.linkage_type", &evidence)
+	}
+
 	ofGenes := owner.detail == GeneXrefs
 	condition, keys := p.scope, p.keys
 	if ofGenes {
@@ -94,7 +100,10 @@ func (p *page) readXrefsOf(ctx context.Context, owner xrefOwner) error {
 	}
 
 	return s.each(ctx, p.DB, condition, args, keys, func() {
-		x.Database = p.databaseNames[database]
+		x.Database, x.Evidence = p.databaseNames[database], nil
+		if evidence != "" {
+			x.Evidence = []string{evidence}
+		}
 
 		switch {
 		case ofGenes:
@@ -113,7 +122,72 @@ func distinctXrefs(xrefs []Xref) []Xref {
 			cmp.Compare(a.Accession, b.Accession), cmp.Compare(a.Label, b.Label), cmp.Compare(b.Description, a.Description))
 	})
 
-	return slices.CompactFunc(xrefs, func(a, b Xref) bool {
-		return a.ObjectType == b.ObjectType && a.Database == b.Database && a.Accession == b.Accession
-	})
+	kept := xrefs[:0]
+	for _, x := range xrefs {
+		if len(kept) == 0 || !kept[len(kept)-1].sameRecord(&x) {
+			kept = append(kept, x)
+			continue
+		}
+
+		last := &kept[len(kept)-1]
+		last.Evidence = distinct(slices.Concat(last.Evidence, x.Evidence))
+	}
+	return kept
+}
+
+func (x *Xref) sameRecord(other *Xref) bool {
+	return x.ObjectType == other.ObjectType && x.Database == other.Database && x.Accession == other.Accession
+}
+
+// XrefsOf returns the distinct records of an external database that belong to a transcript: its own, its protein's and
+// the gene's. If t is nil, it returns those of the gene and of all its transcripts. The caller must not modify them.
+//
+// Ensembl attaches a database to one kind of feature, but an annotation file may attach it to several.
+func (g *Gene) XrefsOf(t *Transcript, database string) []Xref {
+	transcripts := g.transcripts
+	if t != nil {
+		transcripts = []*Transcript{t}
+	}
+
+	var found []Xref
+	merged := false
+	add := func(xrefs []Xref, objectType string) {
+		more := run(xrefs, func(x *Xref) bool { return x.Database == database && x.ObjectType == objectType })
+
+		switch {
+		case len(found) == 0:
+			found = more
+		case len(more) > 0:
+			found, merged = append(found, more...), true
+		}
+	}
+
+	add(g.Xrefs, "gene")
+	for _, t := range transcripts {
+		add(t.Xrefs, "transcript")
+		add(t.Xrefs, "translation")
+	}
+	if !merged {
+		return found
+	}
+
+	objectType := found[0].ObjectType
+	for i := range found {
+		found[i].ObjectType = objectType
+	}
+	return distinctXrefs(found)
+}
+
+// run returns the first run of matching elements. Appending to it does not change the list.
+func run[T any](list []T, matches func(*T) bool) []T {
+	start := 0
+	for start < len(list) && !matches(&list[start]) {
+		start++
+	}
+
+	end := start
+	for end < len(list) && matches(&list[end]) {
+		end++
+	}
+	return list[start:end:end]
 }

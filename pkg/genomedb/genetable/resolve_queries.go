@@ -12,33 +12,39 @@ const (
 	exonHit       = "COALESCE(t.gene_id, 0), t.transcript_id, e.exon_id, t.seq_region_id"
 )
 
-var stableIDQueries = []string{
-	`SELECT g.stable_id, g.version, ` + geneHit + ` FROM {gene} g WHERE g.is_current = 1 AND g.stable_id IN (%s)`,
+const (
+	genesByID = `SELECT g.stable_id, g.version, ` + geneHit + ` FROM {gene} g
+		WHERE g.is_current = 1 AND g.stable_id IN (%s)`
 
-	`SELECT t.stable_id, t.version, ` + transcriptHit + ` FROM {transcript} t
-		WHERE t.is_current = 1 AND t.stable_id IN (%s)`,
+	transcriptsByID = `SELECT t.stable_id, t.version, ` + transcriptHit + ` FROM {transcript} t
+		WHERE t.is_current = 1 AND t.stable_id IN (%s)`
 
-	`SELECT p.stable_id, p.version, ` + transcriptHit + ` FROM {translation} p
-		CROSS JOIN {transcript} t ON t.transcript_id = p.transcript_id WHERE t.is_current = 1 AND p.stable_id IN (%s)`,
+	proteinsByID = `SELECT p.stable_id, p.version, ` + transcriptHit + ` FROM {translation} p
+		CROSS JOIN {transcript} t ON t.transcript_id = p.transcript_id WHERE t.is_current = 1 AND p.stable_id IN (%s)`
 
-	`SELECT e.stable_id, e.version, ` + exonHit + ` FROM {exon} e CROSS JOIN {exon_transcript} l ON l.exon_id = e.exon_id
-		CROSS JOIN {transcript} t ON t.transcript_id = l.transcript_id WHERE t.is_current = 1 AND e.stable_id IN (%s)`,
-}
+	exonsByID = `SELECT e.stable_id, e.version, ` + exonHit + ` FROM {exon} e
+		CROSS JOIN {exon_transcript} l ON l.exon_id = e.exon_id
+		CROSS JOIN {transcript} t ON t.transcript_id = l.transcript_id WHERE t.is_current = 1 AND e.stable_id IN (%s)`
+
+	genesByName = `SELECT x.display_label, NULL, ` + geneHit + ` FROM {xref} x
+		CROSS JOIN {gene} g ON g.display_xref_id = x.xref_id WHERE g.is_current = 1 AND x.display_label IN (%s)`
+
+	transcriptsByName = `SELECT x.display_label, NULL, ` + transcriptHit + ` FROM {xref} x
+		CROSS JOIN {transcript} t ON t.display_xref_id = x.xref_id WHERE t.is_current = 1 AND x.display_label IN (%s)`
+
+	genesBySynonymOfName = `SELECT y.synonym, NULL, ` + geneHit + ` FROM {external_synonym} y
+		CROSS JOIN {gene} g ON g.display_xref_id = y.xref_id WHERE g.is_current = 1 AND y.synonym IN (%s)`
+
+	xrefsOfSynonyms = "{external_synonym} y CROSS JOIN {xref} x ON x.xref_id = y.xref_id"
+)
 
 func (r *resolver) stableIDs(ctx context.Context, names []string) (map[string][]hit, error) {
-	return r.collect(ctx, stableIDQueries, nil, names)
+	return r.collect(ctx, []string{genesByID, transcriptsByID, proteinsByID, exonsByID}, nil, names)
 }
 
 // symbols finds genes and transcripts by their display names.
 func (r *resolver) symbols(ctx context.Context, names []string) (map[string][]hit, error) {
-	queries := []string{
-		`SELECT x.display_label, NULL, ` + geneHit + ` FROM {xref} x CROSS JOIN {gene} g ON g.display_xref_id = x.xref_id
-			WHERE g.is_current = 1 AND x.display_label IN (%s)`,
-
-		`SELECT x.display_label, NULL, ` + transcriptHit + ` FROM {xref} x
-			CROSS JOIN {transcript} t ON t.display_xref_id = x.xref_id WHERE t.is_current = 1 AND x.display_label IN (%s)`,
-	}
-	return r.collect(ctx, queries, nil, names)
+	return r.collect(ctx, []string{genesByName, transcriptsByName}, nil, names)
 }
 
 // synonyms finds genes by the synonyms of their symbols and other cross-references.
@@ -47,11 +53,9 @@ func (r *resolver) synonyms(ctx context.Context, names []string) (map[string][]h
 		return nil, nil
 	}
 
-	queries := []string{`SELECT y.synonym, NULL, ` + geneHit + ` FROM {external_synonym} y
-		CROSS JOIN {gene} g ON g.display_xref_id = y.xref_id WHERE g.is_current = 1 AND y.synonym IN (%s)`}
+	queries := []string{genesBySynonymOfName}
 	if hasXrefs(r.DB) {
-		const from = "{external_synonym} y CROSS JOIN {xref} x ON x.xref_id = y.xref_id"
-		queries = append(queries, xrefQueries(from, "y.synonym", "")...)
+		queries = append(queries, xrefQueries(xrefsOfSynonyms, "y.synonym", "")...)
 	}
 	return r.collect(ctx, queries, nil, names)
 }
@@ -84,7 +88,7 @@ func (r *resolver) searchXrefs(ctx context.Context, names []string, columns ...s
 }
 
 // xrefQueries returns the queries for the genes, transcripts and proteins of the cross-references x that a column
-// selects. filter is empty, or a further condition with its AND.
+// selects, in this order. filter is empty, or a further condition with its AND.
 func xrefQueries(from, column, filter string) (queries []string) {
 	for _, owner := range []struct{ objectType, hit, join string }{
 		{"Gene", geneHit, "{gene} g ON g.gene_id = o.ensembl_id AND g.is_current = 1"},

@@ -3,9 +3,16 @@
 // An [Export] first lists the genes that it needs. It then loads them a page at a time, each with its transcripts,
 // exons and cross-references, and filters them in memory. So a gene's fields are read once, however many rows repeat
 // them, and no query is open while a client is slow to read.
+//
+// A [Reader] hands out such pages whole, for a caller that makes its own rows. [Choose] and [ChooseIntervals] find the
+// genes for it, and [SummaryOf] tells which fields a database can fill.
 package genetable
 
-import "mirrornet/pkg/genomedb/assembly"
+import (
+	"strconv"
+
+	"mirrornet/pkg/genomedb/assembly"
+)
 
 // Level is the subject of a table's rows.
 type Level int
@@ -34,6 +41,16 @@ const (
 	TranscriptXrefs
 	ProteinXrefs
 	XrefDescription
+	XrefEvidence
+	GeneXrefSynonyms // Gene.Synonyms, from all cross-references of the gene and not only from its name
+	GeneNameSource
+	GeneBand
+	GeneGC
+	GeneTranscriptCount
+	GeneTranscripts      // for a [Reader]; each detail of a transcript implies it
+	TranscriptNameSource // and name
+	TranscriptCoding     // Transcript.CDSLength, Exon.Parts and Exon.Constitutive; implies exons and protein
+	ProteinInterPro
 )
 
 // None stands for a number that is missing, such as the version of an unversioned feature.
@@ -60,18 +77,38 @@ type Feature struct {
 	key, sequence int64
 }
 
+// VersionedID returns the ID with its version, or alone if it has none.
+func (f *Feature) VersionedID() string { return Versioned(f.ID, f.Version) }
+
+// Versioned appends a version to an ID, unless it is [None] or 0.
+func Versioned(id string, version int64) string {
+	if id == "" || version <= 0 {
+		return id
+	}
+	return id + "." + strconv.FormatInt(version, 10)
+}
+
 // Gene is a current gene.
 type Gene struct {
 	Feature
-	Name, Biotype, Source, Description string
-	Canonical                          string // stable ID of the canonical transcript
-	Reference                          bool   // not on a patch or an alternative haplotype
-	Synonyms                           []string
-	Xrefs                              []Xref
+	Name, Biotype, Source string // Name is empty if the gene has none
+	Description           string // with its [Source:…]
+	Canonical             string // stable ID of the canonical transcript
+	Reference             bool   // not on a patch or an alternative haplotype
+	Synonyms              []string
+	Xrefs                 []Xref
+
+	NameSource      string // display name of the external database that gave the name
+	Band            string // of the karyotype, at the gene's start, such as q13.33
+	GC              string // percentage with two decimals; empty if the bases are unknown
+	TranscriptCount int64  // of all current transcripts, chosen or not
 
 	canonicalKey int64
 	transcripts  []*Transcript
 }
+
+// Transcripts returns the transcripts that were read.
+func (g *Gene) Transcripts() []*Transcript { return g.transcripts }
 
 // Transcript is a current transcript.
 type Transcript struct {
@@ -88,20 +125,50 @@ type Transcript struct {
 	Exons []Exon // in reading direction
 	Xrefs []Xref // its own, and then those of its protein
 
-	geneKey int64
-	page    map[int64]*Transcript // those that were loaded with it
+	NameSource string
+	CDSLength  int64       // with the stop codon; 0 without a protein
+	Attributes []Attribute // those of Reader.Attributes, sorted
+	Domains    []Domain    // those of Reader.Analyses, sorted by analysis and position
+	InterPro   []Domain    // the features of any analysis that InterPro lists, under its IDs
+
+	geneKey     int64
+	page        map[int64]*Transcript // those that were loaded with it
+	translation translation
+}
+
+// Attribute is an attribute of a transcript, with its whole value.
+type Attribute struct{ Code, Value string }
+
+// Domain is a feature of a protein.
+type Domain struct {
+	Analysis          string // logic name in lower case, such as pfam; empty for an entry of InterPro
+	ID                string
+	Name, Description string // only of an entry of InterPro
+	Start, End        int64  // in the protein
 }
 
 // Exon is an exon at its place in one transcript.
 type Exon struct {
 	Feature
 	Rank, Phase, EndPhase int64
+	Constitutive          bool
+	Parts                 *ExonParts // not nil if TranscriptCoding was read
 }
+
+// ExonParts divides an exon by the translation of its transcript. All are zero without a protein.
+type ExonParts struct {
+	UTR5, Coding, UTR3 Span // on the genome, with Start ≤ End on either strand
+	InCDNA, InCDS      Span // the coding part
+}
+
+// Span is a range of positions from 1, with both ends. The zero value stands for none.
+type Span struct{ Start, End int64 }
 
 // Xref is a record of an external database.
 type Xref struct {
 	ObjectType                              string // gene, transcript or translation
 	Database, Accession, Label, Description string
+	Evidence                                []string // the codes of an ontology's term, such as IEA; sorted
 }
 
 // Match says how an input was found, or why it has no rows.

@@ -1,0 +1,93 @@
+package genetable
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/assembly"
+)
+
+// Reader reads whole genes. Each gene has its ID, version, place, name, biotype and source. Each transcript has its ID,
+// place, biotype and Canonical. All else is read on request.
+type Reader struct {
+	DB       *genomedb.Database
+	Assembly *assembly.Assembly
+	Details  Details
+
+	// Databases are the external databases to read for [Gene.XrefsOf]. The Reader finds out which features have them,
+	// so Details needs only XrefDescription and XrefEvidence.
+	Databases []string
+	// Attributes are the codes to read for [Transcript.AttributesOf], such as [SupportLevel].
+	Attributes []string
+	// Analyses are those to read for [Transcript.DomainsOf].
+	Analyses []string
+
+	// Keep drops genes before their details and transcripts are read. If it is nil, all are kept.
+	Keep func(*Gene) bool
+}
+
+// ofTranscripts are the details that need the transcripts of a gene.
+const ofTranscripts = GeneTranscripts | TranscriptName | TranscriptNameSource | TranscriptSource | TranscriptProtein |
+	TranscriptMANE | TranscriptFlags | TranscriptExons | TranscriptCoding | TranscriptXrefs | ProteinXrefs |
+	ProteinInterPro
+
+// Pages calls use with the chosen genes, some dozens at a time. A gene has only its chosen transcripts. A nil choice
+// stands for all genes. A page may be empty. use may retain it, and no query is open while use runs.
+func (r Reader) Pages(ctx context.Context, chosen *Choice, use func([]*Gene) error) error {
+	pages, err := r.loader(ctx)
+	if err != nil {
+		return err
+	}
+
+	var keys []int64
+	if chosen != nil {
+		keys = slices.Sorted(maps.Keys(chosen.genes))
+	} else if keys, err = pages.geneKeys(ctx); err != nil {
+		return err
+	}
+
+	for page := range slices.Chunk(keys, pages.size()) {
+		byKey, err := pages.load(ctx, page, chosen.transcriptsOf(page))
+		if err != nil {
+			return err
+		}
+
+		genes := make([]*Gene, 0, len(byKey))
+		for _, key := range page {
+			g := byKey[key]
+			if g != nil {
+				chosen.trim(g)
+				genes = append(genes, g)
+			}
+		}
+
+		if err := use(genes); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r Reader) loader(ctx context.Context) (*loader, error) {
+	x := &Export{DB: r.DB, Assembly: r.Assembly, Level: Genes, Databases: r.Databases,
+		Details:    r.Details &^ (GeneXrefs | TranscriptXrefs | ProteinXrefs),
+		attributes: r.Attributes, analyses: r.Analyses, keep: r.Keep}
+
+	for _, name := range r.Databases {
+		owners, err := ownersOf(ctx, r.DB, name)
+		if err != nil {
+			return nil, err
+		}
+		x.Details |= owners
+	}
+
+	if x.Details&TranscriptCoding != 0 {
+		x.Details |= TranscriptExons | TranscriptProtein
+	}
+	if x.Details&ofTranscripts != 0 || len(r.Attributes) > 0 || len(r.Analyses) > 0 {
+		x.Level = Transcripts
+	}
+	return newLoader(ctx, x)
+}
