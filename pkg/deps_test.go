@@ -41,7 +41,7 @@ collapse:
 internal/boolean:
 internal/budget: internal/spill internal/turns
 internal/logtest:
-internal/martquery:
+internal/martquery: apispec github.com/klauspost/compress
 internal/rawio:
 internal/refseq:
 internal/spill:
@@ -119,7 +119,7 @@ edge/internal/outage: status
 edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status
 edge/internal/warm: internal/signature store golang.org/x/time
 edge: edge/internal/... apispec cachekey fetch geo health internal/fanout internal/httpcache internal/ttlmap lane
-	internal/budget internal/spill internal/turns internal/urlpath ratelimit
+	internal/budget internal/martquery internal/spill internal/turns internal/urlpath ratelimit
 	purge internal/elements observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
 
 genome:
@@ -153,7 +153,7 @@ origin/internal/coverage: apispec ensembl ensembl/batch genomedb
 origin/internal/describe: apispec ensembl origin/internal/render snippet go.yaml.in/yaml/v4
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
 	internal/budget internal/elements internal/spill internal/turns internal/urlpath ensembl/batch
-	genomedb/fingerprint lane
+	genomedb/fingerprint internal/martquery fetch lane
 	observe ratelimit sockets spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync
 
 cmd/internal/duration: github.com/spf13

@@ -31,11 +31,16 @@ type heldMemory struct {
 	claim   *budget.Claim // for the request itself, from its upload or its miss on
 	buffers *budget.Claim // of a body that is passed on, if it could wait for them
 	body    *budget.Body  // nil unless the body was read in full
+
+	translation []byte // replaces body if it is not nil
 }
 
 // content returns the request body, or nil if there is none or it is passed on while it arrives.
 func (h *heldMemory) content() []byte {
-	if h.body == nil {
+	switch {
+	case h.translation != nil:
+		return h.translation
+	case h.body == nil:
 		return nil
 	}
 	return h.body.Bytes
@@ -54,6 +59,7 @@ func (h *heldMemory) postBody(r *http.Request) []byte {
 
 // dropBody frees the request body, which a slow reader of the response then does not hold.
 func (h *heldMemory) dropBody() {
+	h.translation = nil
 	if h.body != nil {
 		h.body.Close()
 	}

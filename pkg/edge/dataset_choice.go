@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/martquery"
 	"mirrornet/pkg/internal/urlpath"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/respond"
@@ -124,6 +125,8 @@ func cutDatasetPrefix(r *http.Request) (region.DatasetName, *http.Request) {
 	if root != datasetsPath {
 		return region.DatasetName(root), r
 	}
+
+	name, sent = martquery.MovePort(name, sent)
 
 	u := *r.URL
 	u.Path, _ = url.PathUnescape(sent)

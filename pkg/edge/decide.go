@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/martquery"
 	"mirrornet/pkg/route"
 )
 
@@ -51,21 +52,30 @@ func (dp *dispatcher) decide(next http.Handler) http.Handler {
 			r = received
 		}
 
-		switch x.decision.Action {
-		case route.Redirect:
-			dp.redirect(w, r, x)
-		case route.Proxy:
-			dp.api.proxy(w, r, x)
-		case route.Refuse:
-			dp.responder.fail(w, r, &failure{status: http.StatusServiceUnavailable, message: x.decision.Reason(), retryAfter: 5})
-		default:
-			if x.steering.redirect == "no" && x.navigation {
-				setRoutingCookie(w.Header(), "no", 24*time.Hour)
-			}
-			x.clearRoutingCookie(r, w.Header())
-			next.ServeHTTP(w, r)
+		if dp.translatesMart(r, x) {
+			dp.serveMart(w, r, x, next)
+			return
 		}
+		dp.act(w, r, x, next)
 	})
+}
+
+// act carries out the routing decision.
+func (dp *dispatcher) act(w http.ResponseWriter, r *http.Request, x *exchange, next http.Handler) {
+	switch x.decision.Action {
+	case route.Redirect:
+		dp.redirect(w, r, x)
+	case route.Proxy:
+		dp.api.proxy(w, r, x)
+	case route.Refuse:
+		dp.responder.fail(w, r, &failure{status: http.StatusServiceUnavailable, message: x.decision.Reason(), retryAfter: 5})
+	default:
+		if x.steering.redirect == "no" && x.navigation {
+			setRoutingCookie(w.Header(), "no", 24*time.Hour)
+		}
+		x.clearRoutingCookie(r, w.Header())
+		next.ServeHTTP(w, r)
+	}
 }
 
 // route locates the client and gets the decision from package route.
@@ -73,14 +83,20 @@ func (dp *dispatcher) route(r *http.Request, x *exchange) {
 	x.place = dp.locator().Locate(x.client)
 	force := x.steering.redirect == "force"
 	stay, prefer := x.steering.redirect == "no", x.steering.prefer
-	x.navigation = route.Navigation(r.Method, r.Header)
+
+	method := r.Method
+	if martquery.IsServicePath(r.URL.Path) { // BioMart's clients must not be redirected, and a POST never is
+		method = http.MethodPost
+	}
+
+	x.navigation = route.Navigation(method, r.Header)
 	if x.steering.redirect == "" {
 		if stay, x.chosen = readRoutingCookie(r); x.chosen != "" && x.navigation { // the cookie does not affect scripts
 			prefer = append(slices.Clip(prefer), x.chosen)
 		}
 	}
 	x.decision = x.snapshot.Router.Decide(route.Query{
-		Client: x.client, Place: x.place, Host: r.Host, Method: r.Method, Class: apispec.ClassOf(r.URL.Path),
+		Client: x.client, Place: x.place, Host: r.Host, Method: method, Class: apispec.ClassOf(r.URL.Path),
 		Navigation: x.navigation, Stay: stay, Force: force,
 		Prefer: prefer, Avoid: x.steering.avoid, Forwarded: x.hops > 0,
 	})

@@ -132,6 +132,8 @@ func (al *aliases) key(r *http.Request, x *exchange, p *plan, f *httpcache.Respo
 		return nil
 	case x.decision.Action != route.Serve, x.steering.present(), x.query != r.URL.RawQuery, x.ignored, x.hops > 0:
 		return nil
+	case x.translated: // the client gets another response than the recorded one
+		return nil
 	case slices.ContainsFunc(r.Header["Cookie"], ownCookie): // the cache saw the request without these cookies
 		return nil
 	case len(r.Header["Range"]) > 0 && (al.headsOnly() || f.Entry.Status != http.StatusOK):

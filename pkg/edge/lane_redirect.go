@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"mirrornet/pkg/internal/martquery"
 	"mirrornet/pkg/lane"
 )
 
@@ -78,6 +79,9 @@ func sharesRedirect(target, cookie []byte) bool {
 	path, query, asked := bytes.Cut(target, []byte("?"))
 	if len(path) == 0 || path[0] != '/' || bytes.HasPrefix(path, []byte("//")) || bytes.HasPrefix(path, []byte("/-/")) ||
 		bytes.HasPrefix(path, []byte("/.well-known/")) || bytes.HasPrefix(path, []byte(datasetsPath)) {
+		return false
+	}
+	if bytes.Contains(path, []byte(martquery.ServicePath)) { // it is never redirected
 		return false
 	}
 	// the normal path trims a trailing separator

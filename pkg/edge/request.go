@@ -67,6 +67,7 @@ type exchange struct {
 	place      geo.Place
 	query      string // without steering parameters
 	ignored    bool   // parameters of Config.IgnoreQuery were removed
+	translated bool   // the request that later steps get is not the client's; see serveMart
 	steering   steering
 	chosen     region.Name // from the routing cookie
 	hops       int         // number of edges that forwarded the request

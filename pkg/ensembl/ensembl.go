@@ -75,6 +75,9 @@ type Endpoint struct {
 	// TakesInputOf lists endpoints whose input this one accepts too, by the first segment of their paths. If the
 	// requests of one may not be forwarded, Substitute answers all that the local data cannot.
 	TakesInputOf []string
+	// NeverForward makes an origin answer from its local data alone, even if it has an upstream server. If it has no
+	// local data, Handle gets a Call without Genome.
+	NeverForward bool
 	// ExampleProbe, if set, maps the target of an example to another one, which has data if the example has. The origin
 	// then tries that target at start-up.
 	ExampleProbe func(target string) string

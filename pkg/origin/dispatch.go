@@ -31,7 +31,7 @@ func newDispatcher(cfg *Config, specs []apispec.Endpoint) (*dispatcher, error) {
 	d.spooled.Limit = spoolBytes
 	for _, m := range cfg.Modules {
 		for _, e := range m.Endpoints {
-			if e.Handle == nil && cfg.Upstream == nil {
+			if e.Handle == nil && (cfg.Upstream == nil || e.NeverForward) {
 				return nil, fmt.Errorf("origin: module %s: endpoint %q has no handler", m.Name, e.Spec.ID)
 			}
 			if e.Lines == nil && cfg.Upstream == nil && e.Spec.Streams(apispec.NDJSON) {
@@ -42,6 +42,12 @@ func newDispatcher(cfg *Config, specs []apispec.Endpoint) (*dispatcher, error) {
 		}
 	}
 	return d, nil
+}
+
+// neverForwards reports whether the endpoint with this ID sets [ensembl.Endpoint.NeverForward].
+func (d *dispatcher) neverForwards(id string) bool {
+	e := d.endpoints[id]
+	return e != nil && e.NeverForward
 }
 
 // serve handles one API request. req, methods and ok are the results of [apispec.Index.Resolve].
@@ -148,6 +154,11 @@ func (d *dispatcher) execute(
 	}
 	if err := partial.after(nil); err != nil {
 		return m, err
+	}
+	if d.neverForwards(t.id) {
+		if err := s.checkUsable(m.Tags); err != nil {
+			return m, err
+		}
 	}
 	m.Elements = nil // it would keep the data in memory while the body is sent
 

@@ -93,13 +93,15 @@ func (h *Handler) serveCatalogue(w http.ResponseWriter, r *http.Request) {
 
 // whyUnavailable returns [apispec.Endpoint.Unavailable] for an origin without local data. Its upstream server is taken
 // to lack tables, as rest.ensembl.org does.
-func (cfg *Config) whyUnavailable(e *apispec.Endpoint) string {
-	name := firstSegment(e.Path)
+func (cfg *Config) whyUnavailable(e *ensembl.Endpoint) string {
+	name := firstSegment(e.Spec.Path)
 
 	switch {
+	case e.NeverForward:
+		return "/" + name + " needs local data, and this server only mirrors another one."
 	case slices.Contains(cfg.NoForward, name):
 		return "This server has no data of its own, and its operator does not forward /" + name + " to another server."
-	case e.IsTable():
+	case e.Spec.IsTable():
 		return "Tables need local data, and this server only mirrors another one."
 	default:
 		return ""

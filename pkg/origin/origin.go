@@ -215,7 +215,7 @@ func Catalogue(cfg Config) (*apispec.Catalogue, error) {
 				spec.Tags = append(slices.Clone(spec.Tags), "references:"+cfg.ReferenceSets.Version())
 			}
 			if cfg.Upstream != nil {
-				spec.Unavailable = cfg.whyUnavailable(&spec)
+				spec.Unavailable = cfg.whyUnavailable(&e)
 			}
 			if spec.Unavailable != "" {
 				spec.Canaries = nil

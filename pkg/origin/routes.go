@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/admin"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/martquery"
 	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/internal/urlpath"
 	"mirrornet/pkg/origin/internal/render"
@@ -102,14 +103,25 @@ func (h *Handler) serveAPI(w http.ResponseWriter, r *http.Request) {
 		endSpan(span, rec)
 	}()
 
+	if m.untranslated {
+		out := martquery.NewWriter(rec, r)
+		h.serveWithinLimits(out, r, s, m)
+		out.Finish()
+	} else {
+		h.serveWithinLimits(rec, r, s, m)
+	}
+	returned = true
+}
+
+// serveWithinLimits applies the client's rate limit, and serves the request.
+func (h *Handler) serveWithinLimits(w http.ResponseWriter, r *http.Request, s *state, m match) {
 	address, edge := h.limiter.client(r)
-	if !h.limiter.admit(rec, r, address, edge) {
+	if !h.limiter.admit(w, r, address, edge) {
 		return
 	}
 
 	r = r.WithContext(turns.WithClient(r.Context(), turns.ClientOf(address)))
-	h.serveWithinBudget(rec, r, s, m)
-	returned = true
+	h.serveWithinBudget(w, r, s, m)
 }
 
 // match holds the results of [apispec.Index.Resolve].
@@ -117,9 +129,15 @@ type match struct {
 	apispec.Request
 	methods []string
 	ok      bool
+
+	untranslated bool // see matchMartService
 }
 
 func matchOf(s *state, r *http.Request) (m match) {
+	if service, ok := matchMartService(s, r); ok {
+		return service
+	}
+
 	m.Request, m.methods, m.ok = s.index.Resolve(r.Method, r.URL.EscapedPath(), r.URL.RawQuery, r.Header)
 	return m
 }
@@ -139,7 +157,13 @@ func (h *Handler) serveMatch(w http.ResponseWriter, r *http.Request, s *state, m
 		return
 	}
 
-	if h.fallback != nil {
+	if m.untranslated {
+		h.serveMartService(w, r, s, m)
+		return
+	}
+
+	mayForward := !h.dispatcher.neverForwards(m.id())
+	if h.fallback != nil && mayForward {
 		h.serveWithFallback(w, r, s, m)
 		return
 	}
@@ -150,9 +174,12 @@ func (h *Handler) serveMatch(w http.ResponseWriter, r *http.Request, s *state, m
 	}
 	defer leave()
 
-	if h.cfg.Upstream != nil {
+	if h.cfg.Upstream != nil && mayForward {
 		h.serveMirror(w, r, s, m)
 		return
+	}
+	if h.forwards() {
+		w.Header().Set(SourceField, fromLocal)
 	}
 	h.dispatcher.serve(w, r, s, m.Request, m.methods, m.ok)
 }

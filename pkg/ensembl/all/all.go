@@ -8,6 +8,7 @@ import (
 	"mirrornet/pkg/ensembl/alignment"
 	"mirrornet/pkg/ensembl/archive"
 	"mirrornet/pkg/ensembl/beacon"
+	"mirrornet/pkg/ensembl/biomart"
 	"mirrornet/pkg/ensembl/ga4gh"
 	"mirrornet/pkg/ensembl/genetree"
 	"mirrornet/pkg/ensembl/haplotypes"
@@ -50,6 +51,7 @@ func Modules() []ensembl.Module {
 		regulation.Module(),
 		sequence.Module(),
 		table.Module(),
+		biomart.Module(),
 		haplotypes.Module(),
 		variation.Module(),
 		vep.Module(),

@@ -1,4 +1,9 @@
 // Package martquery reads the requests of BioMart's web service, and writes them in a canonical form.
+//
+// The service has one path, [ServicePath], and breaks the API's rules: it takes forms, its errors have status 200, and
+// its registry names the client's Host. So that path is no endpoint. The first server that a request reaches, edge or
+// origin, calls [Translate] to get an ordinary request for [QueryPath] or [MetadataPath]. A [Writer] translates the
+// response back. Everything in between, from cache keys to replicas, treats those two endpoints like any other.
 package martquery
 
 // Query is the XML document of a query, without what does not change its result.
@@ -26,13 +31,13 @@ const (
 type Dataset struct {
 	Name       string
 	Attributes []string // in the order of the columns
-	Filters    []Filter
+	Filters    []Filter // sorted by name
 }
 
 // Filter restricts the rows. It has either Values or Excluded.
 type Filter struct {
 	Name     string
-	Values   []string // a row must match one
+	Values   []string // sorted and distinct; a row must match one
 	Excluded Excluded
 }
 

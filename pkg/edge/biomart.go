@@ -1,0 +1,43 @@
+package edge
+
+import (
+	"net/http"
+
+	"mirrornet/pkg/internal/martquery"
+)
+
+// translatesMart reports whether r is a request of BioMart's web service that this node translates. It needs the whole
+// body, and a catalogue with the endpoints. Any other request goes on as it is.
+func (dp *dispatcher) translatesMart(r *http.Request, x *exchange) bool {
+	buffered := r.ContentLength == 0 || x.held.content() != nil
+	if !martquery.IsServiceRequest(r) || dp.mode() != Auto || !buffered {
+		return false
+	}
+
+	current := x.dataset.catalogue.Settled(x.sendProcessing).Current
+	if current == nil {
+		return false
+	}
+
+	endpoint, _, _ := current.Index.Match(http.MethodPost, martquery.QueryPath)
+	return endpoint != nil
+}
+
+// serveMart translates a request of BioMart's web service, serves it, and translates the response back. Other
+// nodes get only the translation, so they need not know the client's Host.
+func (dp *dispatcher) serveMart(w http.ResponseWriter, r *http.Request, x *exchange, next http.Handler) {
+	out := martquery.NewWriter(w, r)
+	arrival := martquery.Arrival{TLS: x.scheme == "https", Prefix: x.prefix, Forwarded: x.hops > 0}
+
+	translated, body, err := martquery.Translate(r, x.held.content(), arrival)
+	if err == nil {
+		x.translated, x.held.translation, x.query = true, body, translated.URL.RawQuery
+		dp.act(out, translated, x, next)
+	} else {
+		x.outcome.Action = "refuse"
+		dp.responder.fail(out, r, &failure{status: http.StatusBadRequest, message: err.Error()})
+	}
+
+	x.finishSending()
+	out.Finish()
+}
