@@ -89,7 +89,8 @@ dns: sockets route region geo github.com/miekg/dns
 
 purge: internal/signature writefile
 rfc9111: github.com/dunglas/httpsfv
-cachekey: apispec github.com/go-json-experiment/json
+internal/idlist: apispec textfile
+cachekey: apispec internal/idlist github.com/go-json-experiment/json
 internal/elements: apispec respond store github.com/go-json-experiment/json
 store/...: rendezvous writefile internal/budget internal/rawio github.com/bradfitz/gomemcache
 	github.com/maypok86/otter/v2 github.com/sony/gobreaker/v2
@@ -152,6 +153,7 @@ origin/internal/examples: apispec genomedb genomedb/assembly genomedb/variation
 origin/internal/coverage: apispec ensembl ensembl/batch genomedb
 origin/internal/describe: apispec ensembl origin/internal/render snippet go.yaml.in/yaml/v4
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
+	internal/idlist
 	internal/budget internal/elements internal/spill internal/turns internal/urlpath ensembl/batch
 	genomedb/fingerprint internal/martquery fetch lane
 	observe ratelimit sockets spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync

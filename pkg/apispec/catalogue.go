@@ -169,6 +169,9 @@ type Body struct {
 	Safe bool `json:"safe,omitempty"`
 	// Elements, if not nil, lets edges cache each element of the batch separately.
 	Elements *Elements `json:"elements,omitempty"`
+	// PlainList means that the body may also be text with an element on each line. It stands for the object that has
+	// only ListOf, and may have MaxItems elements.
+	PlainList bool `json:"plain_list,omitempty"`
 }
 
 // Freshness holds cache lifetimes in seconds. Zero disables the lifetime.
@@ -242,7 +245,8 @@ func (e *Endpoint) Hash() string {
 	if e.Body != nil {
 		b := *e.Body
 		b.Fields = withoutDocs(b.Fields)
-		b.Elements = nil // it changes no response, and edges that ignore it must compute the same keys
+		b.Elements = nil    // it changes no response, and edges that ignore it must compute the same keys
+		b.PlainList = false // likewise; such an edge passes a plain list through
 		plain.Body = &b
 	}
 	return hash(&plain)

@@ -28,6 +28,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/idlist"
 )
 
 // Canonical is the normalized form that equivalent requests share.
@@ -119,8 +120,8 @@ func (k *Keys) Canonical(r *http.Request, body []byte) (Canonical, bool) {
 			c.Unsafe = true
 			return c, true
 		}
-		text, ok := canonicalJSON(body)
-		if !ok || isForm(r.Header) {
+		text, ok := canonicalBody(e.Body, r.Header, body)
+		if !ok {
 			return Canonical{}, false
 		}
 		c.Body = text
@@ -226,7 +227,21 @@ func (k *Keys) accept(method, target string, req apispec.Request) (string, bool)
 	return "", false
 }
 
-// isForm reports whether the body is a form, which the API never parses as JSON.
+// canonicalBody returns the canonical JSON of a POST. A plain list gets that of the equal JSON batch.
+func canonicalBody(spec *apispec.Body, h http.Header, body []byte) (_ []byte, ok bool) {
+	if !spec.PlainList {
+		text, ok := canonicalJSON(body)
+		return text, ok && !isForm(h)
+	}
+
+	batch, err := idlist.AsJSON(spec, h.Get("Content-Type"), body)
+	if err != nil || len(body) == 0 { // an edge passes no body that is too long for a key
+		return nil, false
+	}
+	return canonicalJSON(batch)
+}
+
+// isForm reports whether the body is a form, which the API does not parse as JSON.
 func isForm(h http.Header) bool {
 	t, _, _ := strings.Cut(strings.ToLower(h.Get("Content-Type")), ";")
 	t = strings.TrimSpace(t)

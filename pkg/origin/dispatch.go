@@ -211,7 +211,7 @@ func (d *dispatcher) newCall(r *http.Request, s *state, req apispec.Request) (ca
 	if req.Streams() { // serveLines reads the body
 		return call, nil
 	}
-	call.Body, err = readBody(r)
+	call.Body, err = readBody(r, req.Endpoint.Body)
 	return call, err
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/idlist"
 )
 
 // MaxBody is the maximum size of a POST body in bytes.
@@ -69,13 +70,18 @@ var errTooLong = &ensembl.Error{Status: http.StatusRequestEntityTooLarge,
 	Message: "POST message too large. The body may have " + strconv.Itoa(MaxBody) +
 		" bytes. Request smaller regions or lists of IDs"}
 
-// readBody parses the JSON object of a POST. An empty body counts as an empty object.
-func readBody(r *http.Request) (map[string]json.RawMessage, error) {
-	// forms are ignored
-	if t, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err == nil &&
-		(t == "application/x-www-form-urlencoded" || t == "multipart/form-data") {
+// readBody parses the JSON object of a POST. An empty body counts as an empty object. So does a form, unless the
+// endpoint takes a plain list, which curl sends with a form's type.
+func readBody(r *http.Request, spec *apispec.Body) (map[string]json.RawMessage, error) {
+	contentType := r.Header.Get("Content-Type")
+	t, _, err := mime.ParseMediaType(contentType)
+	isForm := err == nil && (t == "application/x-www-form-urlencoded" || t == "multipart/form-data")
+
+	takesList := spec != nil && spec.PlainList
+	if isForm && !takesList {
 		return map[string]json.RawMessage{}, nil
 	}
+
 	b, err := io.ReadAll(http.MaxBytesReader(nil, r.Body, MaxBody))
 	if err != nil {
 		var tooLong *http.MaxBytesError
@@ -83,6 +89,13 @@ func readBody(r *http.Request) (map[string]json.RawMessage, error) {
 			return nil, errTooLong
 		}
 		return nil, ensembl.BadRequest("The POST body ended before its stated length")
+	}
+
+	if takesList {
+		b, err = idlist.AsJSON(spec, contentType, b)
+		if err != nil {
+			return nil, ensembl.BadRequest("%s", err)
+		}
 	}
 	return parseRequest(b)
 }

@@ -7,7 +7,7 @@ import (
 	"mirrornet/pkg/internal/boolean"
 )
 
-// column is one column of a table. It sets one of text, number and list.
+// column is one column of a table. It sets one of text, number, list and product.
 type column struct {
 	name, description string
 	// of returns the feature that the column describes. If a row has none, the cell is empty. Without of, every row
@@ -16,9 +16,10 @@ type column struct {
 	details  genetable.Details
 	database string // the external database that the column reads
 
-	text   func(*genetable.Row) string
-	number func(*genetable.Row) int64
-	list   func(*genetable.Row) []string
+	text    func(*genetable.Row) string
+	number  func(*genetable.Row) int64
+	list    func(*genetable.Row) []string
+	product genetable.Product
 }
 
 func geneOf(r *genetable.Row) *genetable.Feature {

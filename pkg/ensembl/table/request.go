@@ -31,6 +31,8 @@ type request struct {
 	raw     bool
 	limit   int // negative for none
 
+	sequences []*sequenceCell // FASTA has exactly one
+
 	inputs        []string // nil for the whole table
 	inputDatabase string
 }
@@ -61,7 +63,19 @@ func (t *table) parse(ctx context.Context, c ensembl.Call) (*request, error) {
 			return nil, err
 		}
 	}
-	return r, r.readColumns(c, t)
+	if err := r.readColumns(c, t); err != nil {
+		return nil, err
+	}
+	if t.isFASTA {
+		if err := r.readType(c); err != nil {
+			return nil, err
+		}
+	}
+
+	if len(r.sequences) == 0 {
+		return r, nil
+	}
+	return r, genetable.CheckDNA(ctx, reader.DB)
 }
 
 // checkNames refuses unknown parameters. A misspelt filter would otherwise yield a table that looks right.
@@ -140,7 +154,7 @@ func (r *request) readOptions(c ensembl.Call) (err error) {
 	for _, option := range []struct {
 		name   string
 		target *bool
-	}{{"canonical", &r.export.Canonical}, {"mane", &r.export.MANE}, {"raw", &r.raw}} {
+	}{{"canonical", &r.export.Canonical}, {"mane", &r.export.MANE}, {"coding", &r.export.Coding}, {"raw", &r.raw}} {
 		value := batch.Option(c, option.name)
 
 		switch strings.ToLower(value) {
@@ -181,15 +195,24 @@ func (r *request) readColumns(c ensembl.Call, t *table) error {
 		}
 
 		i := slices.IndexFunc(t.columns, hasName)
+		if i < 0 && slices.ContainsFunc(sequenceColumns, hasName) {
+			return ensembl.BadRequest("Only the table of transcripts has the column %s. There, canonical=1 keeps one "+
+				"row for each gene", name)
+		}
 		if i < 0 {
 			return ensembl.BadRequest("The table of %s has no column '%.100s'. Choose from: %s", t.subject, name,
 				t.columnNames())
 		}
 
-		r.columns = append(r.columns, t.columns[i])
-		r.export.Details |= t.columns[i].details
-		if t.columns[i].database != "" {
-			r.export.Databases = append(r.export.Databases, t.columns[i].database)
+		found := t.columns[i]
+		if found.product != 0 {
+			found.text = r.addSequence(found.product).text
+		}
+
+		r.columns = append(r.columns, found)
+		r.export.Details |= found.details
+		if found.database != "" {
+			r.export.Databases = append(r.export.Databases, found.database)
 		}
 	}
 	return nil
@@ -319,7 +342,7 @@ func (r *request) readInputs(ctx context.Context, c ensembl.Call) error {
 		}
 	}
 	if len(r.inputs) == 0 {
-		return ensembl.BadRequest(`The body has no IDs. Send {"ids": ["BRAF"]} with Content-Type: application/json, ` +
+		return ensembl.BadRequest(`The body has no IDs. Send an ID on each line or {"ids": ["BRAF"]}, ` +
 			"or use GET for the whole table")
 	}
 

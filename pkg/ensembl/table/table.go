@@ -1,5 +1,5 @@
-// Package table serves whole tables of genes, transcripts, exons and cross-references, and converts lists of IDs.
-// Ensembl's own REST API has no such endpoints.
+// Package table serves whole tables of genes, transcripts, exons, cross-references and sequences, and converts lists
+// of IDs. Ensembl's own REST API has no such endpoints.
 package table
 
 import (
@@ -17,7 +17,7 @@ import (
 // maxIDs limits the list of a POST. That many versioned stable IDs fit in the origin's largest body.
 const maxIDs = 100_000
 
-// table is one of the four tables.
+// table is one of the tables.
 type table struct {
 	name     string
 	level    genetable.Level
@@ -25,10 +25,16 @@ type table struct {
 	row      string // what a row is
 	biotypes string // whose biotype the filter tests: gene or transcript
 	filters  []apispec.Param
+	// isFASTA marks the table whose rows are FASTA records. It has its own path, because a POST can choose only a few
+	// formats in its URL, and edges of released versions know no others.
+	isFASTA bool
 
 	columns  []column
 	defaults []string
 }
+
+var ofTranscripts = slices.Concat(transcriptColumns, locationColumns(transcriptOf, "transcript"), geneColumns,
+	geneXrefColumns, transcriptXrefColumns)
 
 var tables = []*table{
 	{
@@ -40,9 +46,8 @@ var tables = []*table{
 	},
 	{
 		name: "transcripts", level: genetable.Transcripts, subject: "transcripts", row: "transcript", biotypes: "transcript",
-		filters: []apispec.Param{canonicalParam, maneParam},
-		columns: slices.Concat(transcriptColumns, locationColumns(transcriptOf, "transcript"), geneColumns,
-			geneXrefColumns, transcriptXrefColumns),
+		filters: []apispec.Param{canonicalParam, maneParam, codingParam},
+		columns: slices.Concat(ofTranscripts, sequenceColumns),
 		defaults: []string{"transcript_id", "transcript_name", "transcript_biotype", "gene_id", "gene_name",
 			"chromosome", "start", "end", "strand", "protein_id", "canonical", "mane"},
 	},
@@ -61,6 +66,13 @@ var tables = []*table{
 		columns: slices.Concat(xrefColumns, geneColumns, locationColumns(geneOf, "gene"), transcriptColumns),
 		defaults: []string{"gene_id", "gene_name", "transcript_id", "protein_id", "external_db", "external_id",
 			"external_name"},
+	},
+	{
+		name: "sequences", level: genetable.Transcripts, subject: "sequences", biotypes: "transcript", isFASTA: true,
+		row:      "transcript that has the sequence, as a FASTA record with the columns in its title",
+		filters:  []apispec.Param{typeParam, canonicalParam, maneParam, codingParam},
+		columns:  ofTranscripts,
+		defaults: []string{"gene_id", "gene_name", "transcript_id"},
 	},
 }
 
@@ -82,6 +94,8 @@ var (
 		Description: "Keep only the canonical transcript of each gene"}
 	maneParam = apispec.Param{Name: "mane", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
 		Description: "Keep only MANE Select and MANE Plus Clinical transcripts, and the genes that have one"}
+	codingParam = apispec.Param{Name: "coding", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
+		Description: "Keep only the transcripts that have a protein"}
 	externalDBParam = apispec.Param{Name: "external_db", In: apispec.InQuery, Type: apispec.String,
 		Description: "Keep the records of these external databases, separated by commas",
 		Examples:    []string{"HGNC", "EntrezGene,Uniprot/SWISSPROT"}}
@@ -100,8 +114,8 @@ func (t *table) get() ensembl.Endpoint {
 	e.Spec.Description = "The table has a row for each " + t.row + ", in the order of the genes' positions."
 
 	path := "/table/human/" + t.name
-	e.Spec.Examples = ensembl.Examples(apispec.TSV, path+"?region=7:1-100000;limit=20")
-	e.Elsewhere = ensembl.Examples(apispec.TSV, path+"?region=6:1000000-2000000;limit=20")
+	e.Spec.Examples = ensembl.Examples(e.Spec.Formats[0], path+"?region=7:1-100000;limit=20")
+	e.Elsewhere = ensembl.Examples(e.Spec.Formats[0], path+"?region=6:1000000-2000000;limit=20")
 	return e
 }
 
@@ -110,16 +124,18 @@ func (t *table) post() ensembl.Endpoint {
 	e.Spec.ID, e.Spec.Method = "table_"+t.name+"_post", "POST"
 	e.Spec.Summary = "Convert a list of IDs or symbols to a table of " + t.subject
 	e.Spec.Description = "The table has a row for each " + t.row + ", in the order of the list. " +
-		"An ID without results has one row, whose column match says why."
+		"An ID without results has one row, whose column match says why. " +
+		"The body may also be plain text or CSV with an ID on each line."
 
 	e.TakesInputOf = []string{"lookup", "xrefs"}
 	e.Spec.Params = append(e.Spec.Params, inputDBParam)
-	e.Spec.Body = &apispec.Body{ListOf: "ids", MaxItems: maxIDs, Safe: true, Fields: []apispec.Param{{
+	e.Spec.Body = &apispec.Body{ListOf: "ids", MaxItems: maxIDs, Safe: true, PlainList: true}
+	e.Spec.Body.Fields = []apispec.Param{{
 		Name: "ids", Type: apispec.String, Required: true, Repeated: true,
 		Description: "Stable IDs of genes, transcripts, proteins or exons; symbols; synonyms; or IDs of external databases",
-	}}}
+	}}
 
-	e.Spec.Examples = []apispec.Example{{Target: "/table/human/" + t.name + "?limit=20", ContentType: apispec.TSV,
+	e.Spec.Examples = []apispec.Example{{Target: "/table/human/" + t.name + "?limit=20", ContentType: e.Spec.Formats[0],
 		Body: `{"ids": ["ENST00000380152", "BRAF"]}`}}
 	return e
 }
@@ -133,13 +149,17 @@ func (t *table) endpoint(fixed []column) ensembl.Endpoint {
 	biotype := apispec.Param{Name: "biotype", In: apispec.InQuery, Type: apispec.String,
 		Description: "Keep these " + t.biotypes + " biotypes, separated by commas", Examples: []string{"protein_coding"}}
 
+	formats, options := []string{apispec.TSV, apispec.CSV, apispec.NDJSON}, []apispec.Param{limitParam, rawParam}
+	if t.isFASTA {
+		formats, options = []string{apispec.FASTA}, []apispec.Param{limitParam}
+	}
+
 	return ensembl.Endpoint{
 		Spec: apispec.Endpoint{
 			Group: "Tables", Path: "/table/{species}/" + t.name,
-			Params: slices.Concat([]apispec.Param{speciesParam, columns, biotype, regionParam}, t.filters,
-				[]apispec.Param{limitParam, rawParam}),
+			Params:    slices.Concat([]apispec.Param{speciesParam, columns, biotype, regionParam}, t.filters, options),
 			Columns:   t.describe(fixed),
-			Formats:   []string{apispec.TSV, apispec.CSV, apispec.NDJSON},
+			Formats:   formats,
 			Freshness: spec.PerRelease, Tags: []string{"table", "species:{species}"},
 		},
 		Handle: t.handle, Reads: ensembl.ReadsGenes, Substitute: explainAbsence,

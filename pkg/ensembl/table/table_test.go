@@ -113,6 +113,10 @@ func TestSampleGenome(t *testing.T) {
 
 func checkColumnsAlone(t *testing.T, h http.Handler) {
 	for _, table := range tables {
+		if table.isFASTA {
+			continue
+		}
+
 		target := "/table/human/" + table.name + "?region=7:1-100000;columns="
 		all := lines(t, h, target+strings.ReplaceAll(table.columnNames(), " ", ""), "")
 		if len(all) == 0 {

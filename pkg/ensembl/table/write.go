@@ -32,6 +32,8 @@ func (r *request) encoder() encoder {
 	switch r.format {
 	case apispec.NDJSON:
 		return jsonLines{r.columns}
+	case apispec.FASTA:
+		return fasta{r.columns, r.sequences[0]}
 	case apispec.CSV:
 		return delimited{r.columns, ',', r.raw}
 	}
@@ -49,8 +51,15 @@ func (r *request) write(ctx context.Context, w io.Writer) (err error) {
 		return err
 	}
 
+	sequences := genetable.NewSequences(r.export.DB, r.export.Assembly)
 	count := 0
 	emit := func(row *genetable.Row) error {
+		for _, cell := range r.sequences {
+			if err := cell.fill(ctx, sequences, row); err != nil {
+				return err
+			}
+		}
+
 		b = format.appendRow(b, row)
 		count++
 

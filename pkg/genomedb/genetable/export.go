@@ -24,6 +24,8 @@ type Export struct {
 	Intervals []assembly.Slice
 	// Canonical and MANE keep such transcripts, and the genes that have one.
 	Canonical, MANE bool
+	// Coding keeps the transcripts that have a protein.
+	Coding bool
 
 	places []*assembly.Place // where the genes of Intervals are stored
 
@@ -139,7 +141,7 @@ func emitXrefs(xrefs []Xref, row *Row, emit Emit) error {
 func (x *Export) filtersGenes() bool { return x.Level == Genes || x.Level == Xrefs }
 
 func (x *Export) hasFilters() bool {
-	return len(x.Biotypes) > 0 || len(x.Intervals) > 0 || x.Canonical || x.MANE
+	return len(x.Biotypes) > 0 || len(x.Intervals) > 0 || x.Canonical || x.MANE || x.Coding
 }
 
 func (x *Export) keepsGene(g *Gene) bool {
@@ -156,7 +158,7 @@ func (x *Export) keepsGene(g *Gene) bool {
 
 func (x *Export) keepsTranscript(t *Transcript) bool {
 	switch {
-	case x.Canonical && !t.Canonical, x.MANE && t.MANE == "":
+	case x.Canonical && !t.Canonical, x.MANE && t.MANE == "", x.Coding && !t.hasProtein:
 		return false
 	case x.filtersGenes():
 		return true

@@ -31,6 +31,9 @@ func newLoader(ctx context.Context, x *Export) (*loader, error) {
 	case Xrefs:
 		l.details |= GeneXrefs | TranscriptXrefs | ProteinXrefs
 	}
+	if x.Coding {
+		l.details |= TranscriptProtein
+	}
 	if x.MANE {
 		l.details |= TranscriptMANE
 	}

@@ -29,6 +29,7 @@ func (p *page) readTranscripts(ctx context.Context) error {
 	}
 	if p.wants(TranscriptProtein) {
 		s.from += " LEFT JOIN {translation} p ON p.translation_id = t.canonical_translation_id"
+		s.add("p.translation_id IS NOT NULL", &t.hasProtein)
 		s.addText("p.stable_id", &t.Protein)
 		s.addVersion("p", &t.ProteinVersion)
 	}

@@ -133,6 +133,7 @@ type Transcript struct {
 
 	geneKey     int64
 	page        map[int64]*Transcript // those that were loaded with it
+	hasProtein  bool
 	translation translation
 }
 

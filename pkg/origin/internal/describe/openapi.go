@@ -24,7 +24,7 @@ func OpenAPI(c *apispec.Catalogue, modules []ensembl.Module) []byte {
 	paths := map[string]obj{}
 	for i := range c.Endpoints {
 		e := &c.Endpoints[i]
-		if e.IsTable() {
+		if e.IsTable() && e.Offers(apispec.NDJSON) {
 			named[rowName(e)] = rowSchema(e)
 		}
 
