@@ -8,12 +8,17 @@ const $ = (id) => document.getElementById(id);
 
 const mediaTypes = {tsv: 'text/tab-separated-values', csv: 'text/csv', ndjson: 'application/x-ndjson'};
 
+// The other formats are FASTA, and are named after their type of sequence. They have their own table.
+const isFASTA = () => !mediaTypes[$('format').value];
+const tableName = () => (isFASTA() ? 'sequences' : $('table').value);
+
 // The columns that a list of IDs gets, unless the visitor has chosen others.
 const conversionColumns = {
   genes: ['gene_id', 'gene_name', 'entrez_id', 'hgnc_id', 'gene_description'],
   transcripts: ['gene_id', 'gene_name', 'transcript_id', 'protein_id', 'canonical', 'refseq_mrna', 'uniprot_id'],
 };
 
+let listedTable; // whose columns the form shows
 let chosenColumns = null; // names; null until the visitor chooses
 
 // A browser takes seconds to lay out a long list in a text area, so such a list is kept here instead.
@@ -26,6 +31,7 @@ export function fillForm(query) {
     select.value = query.get(select.id)?.toLowerCase();
     if (select.selectedIndex < 0) select.selectedIndex = 0;
   }
+  if (isFASTA()) $('table').value = 'transcripts';
 
   for (const {name, input} of parameterControls()) {
     if (input.type === 'checkbox') input.checked = query.get(name) === '1';
@@ -58,12 +64,26 @@ function listColumns() {
       el('p', {class: 'help', id: `about-${name}`}, description),
     );
 
-  $('columns').replaceChildren(...endpoint(`table_${$('table').value}`).columns.map(choice));
+  listedTable = tableName();
+  $('columns').replaceChildren(...endpoint(`table_${listedTable}`).columns.map(choice));
 }
 
-$('table')?.addEventListener('change', () => {
+function followTable() {
+  if (tableName() === listedTable) return;
+
   chosenColumns = null;
   listColumns();
+}
+
+// Only transcripts have FASTA, so each of these controls may change the other.
+$('table')?.addEventListener('change', () => {
+  if (isFASTA()) $('format').value = 'tsv';
+  followTable();
+});
+
+$('format')?.addEventListener('change', () => {
+  if (isFASTA()) $('table').value = 'transcripts';
+  followTable();
 });
 
 $('columns')?.addEventListener('change', () => {
@@ -101,7 +121,7 @@ function keepLongList(list) {
  * for the whole table, and filters are its parameters without the species and the columns.
  */
 export function readForm(species) {
-  const table = $('table').value;
+  const table = tableName();
   const format = $('format').value;
   const ids = readList();
   const spec = endpoint(ids.length > 0 ? `table_${table}_post` : `table_${table}`);
@@ -111,10 +131,13 @@ export function readForm(species) {
   for (const box of $('columns').querySelectorAll('input')) box.checked = columns.includes(box.value);
   $('column-count').textContent = `(${columns.length} of ${$('columns').children.length})`;
 
+  $('fasta-help').hidden = !isFASTA();
+  $('raw-help').hidden = isFASTA();
+
   const call = {
     endpoint: spec.id,
-    params: {species: species.name, ...filters, columns: columns.join(',')},
-    accept: mediaTypes[format],
+    params: {species: species.name, ...(isFASTA() && {type: format}), ...filters, columns: columns.join(',')},
+    accept: mediaTypes[format] ?? 'text/x-fasta',
     body: ids.length > 0 ? {ids} : undefined,
   };
   return {table, format, ids, spec, filters, columns, hasOwnColumns: chosenColumns !== null, call};

@@ -4,6 +4,9 @@ import {copy, count, el, flash, save} from './base.js';
 import {looksLikeDate} from './tables-ids.js';
 
 const mostListed = 1000;
+const mostFASTALines = 5; // of a record
+
+const longSequence = /^([A-Z*]{200})[A-Z*]+$/i; // a cell shows less, and a tooltip cannot hold it all
 
 const cellText = (value) => (Array.isArray(value) ? value.join(', ') : String(value ?? ''));
 
@@ -13,7 +16,7 @@ export function preview(columns, rows, species) {
   const head = (column) => el('th', {scope: 'col', class: alignment(column), title: column.description}, column.name);
 
   function cell(column, row) {
-    const text = cellText(row[column.name]);
+    const text = cellText(row[column.name]).replace(longSequence, '$1…');
     const isGene = column.name === 'gene_id' && text !== '';
     const content = isGene ? el('a', {href: pageLink({gene: text, species})}, text) : text;
 
@@ -27,6 +30,17 @@ export function preview(columns, rows, species) {
     el('tbody', {}, ...rows.map((row) => el('tr', {}, ...columns.map((column) => cell(column, row))))),
   );
   return el('div', {class: 'scroll preview', tabindex: '0', role: 'region', 'aria-label': 'Rows of the table'}, table);
+}
+
+/** fastaPreview returns the first lines of some FASTA records. */
+export function fastaPreview(records) {
+  const shortened = (record) => {
+    const lines = record.trimEnd().split('\n');
+    return (lines.length > mostFASTALines ? [...lines.slice(0, mostFASTALines - 1), '…'] : lines).join('\n');
+  };
+
+  const attributes = {class: 'preview', tabindex: '0', role: 'region', 'aria-label': 'Records of the FASTA file'};
+  return el('pre', attributes, records.map(shortened).join('\n'));
 }
 
 /** emptyColumnsNote returns a note about the columns that have no value in any row, or null. */

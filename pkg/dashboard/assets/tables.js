@@ -7,11 +7,12 @@ import {NotLoaded, panel} from './panel.js';
 import {chooseSpecies} from './species.js';
 import {fillForm, readForm, suggest} from './tables-form.js';
 import {rowsOf, sumUp} from './tables-ids.js';
-import {conversionReport, emptyColumnsNote, preview} from './tables-result.js';
+import {conversionReport, emptyColumnsNote, fastaPreview, preview} from './tables-result.js';
 
 const $ = (id) => document.getElementById(id);
 
 const previewRows = 50;
+const previewRecords = 10;
 const mostIDsInCode = 1000; // a shell limits the length of an argument
 const typingPause = 400; // milliseconds
 const connectionLost = 'The connection was lost before the table was complete.';
@@ -85,7 +86,8 @@ function addressOf({table, format, filters, columns, hasOwnColumns}) {
   return pageLink(parameters);
 }
 
-const fileName = ({table, format}) => `${species.name}.${table}.${format}`;
+const fileName = ({table, format}) =>
+  table === 'sequences' ? `${species.name}.${format}.fa` : `${species.name}.${table}.${format}`;
 
 // offerDownload shows a link for a GET, so that the browser streams the table to disk. A POST needs a button.
 function offerDownload(choice, isPossible) {
@@ -107,25 +109,33 @@ async function load(choice, p, signal) {
   p.showCalls(hasManyIDs ? {...call, body: {ids: ids.slice(0, mostIDsInCode)}} : call);
   check(choice);
 
-  const [rows, summary] = await Promise.all([firstRows(call, signal), ids.length > 0 && summaryOf(choice, signal)]);
+  const isFASTA = choice.table === 'sequences';
+  const [rows, summary] = await Promise.all([
+    isFASTA ? firstRecords(call, signal) : firstRows(call, signal),
+    ids.length > 0 && summaryOf(choice, signal),
+  ]);
   signal.throwIfAborted();
   if (rows.length === 0) return noRows(choice);
 
-  const shown = rows.slice(0, previewRows);
-  const columns = Object.keys(rows[0]).map((name) => spec.columns.find((column) => column.name === name) ?? {name});
+  const [most, unit, whole] = isFASTA ? [previewRecords, 'record', 'file'] : [previewRows, 'row', 'table'];
+  const shown = rows.slice(0, most);
   const total = summary ? ` of ${summary.rowCount.toLocaleString('en')}` : '';
   const extent =
-    rows.length > previewRows
-      ? `The first ${previewRows} rows${total}. The download has all.`
-      : `The table has ${count(rows.length, 'row')}.`;
+    rows.length > most
+      ? `The first ${most} ${unit}s${total}. The download has all.`
+      : `The ${whole} has ${count(rows.length, unit)}.`;
 
   return [
     ...(summary ? conversionReport(summary) : []),
     el('p', {id: 'extent', class: 'soft'}, extent),
-    preview(columns, shown, species.name),
-    emptyColumnsNote(columns, shown),
+    ...(isFASTA ? [fastaPreview(shown)] : tablePreview(shown, spec)),
     hasManyIDs && el('p', {class: 'soft'}, `The API call shows only the first ${count(mostIDsInCode, 'ID')}.`),
   ].filter(Boolean);
+}
+
+function tablePreview(rows, spec) {
+  const columns = Object.keys(rows[0]).map((name) => spec.columns.find((column) => column.name === name) ?? {name});
+  return [preview(columns, rows, species.name), emptyColumnsNote(columns, rows)];
 }
 
 function check({columns, ids, spec}) {
@@ -157,8 +167,21 @@ async function firstRows(call, signal) {
   return rows;
 }
 
+async function firstRecords(call, signal) {
+  const response = await send({...call, params: {...call.params, limit: previewRecords + 1}}, {signal});
+  return (await response.text()).match(/^>.*\n[^>]*/gm) ?? [];
+}
+
+// summaryCall asks for the rows that tell what becomes of each ID. For FASTA, the transcripts tell it without bases.
+function summaryCall({table, call}) {
+  if (table !== 'sequences') return asRows(call, {columns: 'gene_id', raw: null});
+
+  const coding = call.params.type === 'cdna' ? null : 1;
+  return asRows({...call, endpoint: 'table_transcripts_post'}, {columns: 'gene_id', type: null, coding});
+}
+
 async function summaryOf(choice, signal) {
-  const call = asRows(choice.call, {columns: 'gene_id', raw: null});
+  const call = summaryCall(choice);
   const key = JSON.stringify(call);
 
   if (lastSummary?.key !== key) {

@@ -43,6 +43,7 @@ func testTables(t *testing.T, c *chromium) {
 	t.Run("whole", func(t *testing.T) { testWholeTable(t, c) })
 	t.Run("convert", func(t *testing.T) { testConvertIDs(t, c) })
 	t.Run("cross references", func(t *testing.T) { testCrossReferences(t, c) })
+	t.Run("sequences", func(t *testing.T) { testTableOfSequences(t, c) })
 	t.Run("keyboard", func(t *testing.T) { testTablesByKeyboard(t, c) })
 }
 
@@ -119,6 +120,32 @@ func testCrossReferences(t *testing.T, c *chromium) {
 	p.paste("#ids", "BRAF")
 	p.shows("#found", "Found 1 of 1")
 	p.shows("#preview table", "ENSE")
+}
+
+// testTableOfSequences saves the proteins of a list as FASTA, and then shows them as a column.
+func testTableOfSequences(t *testing.T, c *chromium) {
+	const actin = "MDSEVAALVIDNGSGMCKAG"
+
+	p := c.open(t, desk, "")
+	p.visit(c.url(europe, "/?page=tables&species=saccharomyces_cerevisiae&format=cdna"))
+	p.shows("#extent", "The first 10 records")
+
+	p.choose("#format", "protein")
+	p.paste("#ids", "act1\nCDC28\nsnR19\nnosuch1")
+	p.shows("#found", "Found 3 of 4")
+	p.shows("#no-rows summary", "1")
+	p.shows("#preview pre.preview", actin)
+	p.review("tables-fasta")
+
+	file := p.downloadTable("#download-list", "saccharomyces_cerevisiae.protein.fa")
+	if !strings.HasPrefix(file[1], actin) || !strings.Contains(file[len(file)-1], "match=not_found") {
+		t.Errorf("the file is %q", file)
+	}
+
+	p.choose("#format", "tsv")
+	p.click("#column-choice summary")
+	p.click(`#columns [value="protein_sequence"]`)
+	p.shows("#preview table", actin)
 }
 
 // testWholeTable builds a request, opens its address again and downloads the table.
