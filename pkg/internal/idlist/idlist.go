@@ -39,8 +39,12 @@ func AsJSON(spec *apispec.Body, contentType string, body []byte) ([]byte, error)
 		return body, nil
 	case strings.HasPrefix(mediaType, "multipart/") || formField.Match(begin):
 		return nil, errors.New("The body is a form. " + sendFile + ", and put the options in the URL")
-	case bytes.ContainsFunc(text, isBinary):
-		return nil, errors.New("The body is not text; it may be compressed, or a spreadsheet's own format. " + sendFile)
+	}
+
+	at := bytes.IndexFunc(text, isBinary)
+	if at >= 0 {
+		return nil, fmt.Errorf("The body is not text: its line %d has the control character %#02x. It may be compressed, "+
+			"or in a spreadsheet's own format. %s", 1+bytes.Count(text[:at], []byte("\n")), text[at], sendFile)
 	}
 
 	ids, err := read(string(text), spec.MaxItems)
