@@ -55,6 +55,17 @@ ATGTGAGCCAAATAA
 	})
 }
 
+func TestGenomeWithoutDNA(t *testing.T) {
+	const refusal = `400 .*no DNA of homo_sapiens.*Its operator can`
+
+	onAwkwardGenome(t, func(t *testing.T, h http.Handler) {
+		goldentest.CheckResponses(t, h, map[string]string{
+			"/table/human/transcripts?columns=cdna_sequence": refusal,
+			"/table/human/sequences":                         refusal,
+		})
+	})
+}
+
 func TestSequencesEqualThoseOfSequence(t *testing.T) {
 	t.Run("sample", func(t *testing.T) { checkAgainstSequence(t, goldentest.SampleGenome(t)) })
 	t.Run("test databases", func(t *testing.T) {
