@@ -18,6 +18,17 @@ import (
 // run is short, on MariaDB. Databases maps each name to its tables, which are separated by blank lines. A table's first
 // line is its definition, as in "gene (id int, name text)". Each further line is a row with "|" between its values.
 func OnTables(t *testing.T, module ensembl.Module, databases map[string]string, test func(*testing.T, http.Handler)) {
+	OnGenomes(t, databases, func(t *testing.T, genome *genomedb.Registry) {
+		h, err := origin.New(origin.Config{Modules: []ensembl.Module{module}, Genome: genome})
+		if err != nil {
+			t.Fatal(err)
+		}
+		test(t, h)
+	})
+}
+
+// OnGenomes is like [OnTables] for a test that reads the databases itself.
+func OnGenomes(t *testing.T, databases map[string]string, test func(*testing.T, *genomedb.Registry)) {
 	dir := t.TempDir()
 	for name, tables := range databases {
 		writeDump(t, filepath.Join(dir, name), tables)
@@ -28,11 +39,7 @@ func OnTables(t *testing.T, module ensembl.Module, databases map[string]string, 
 			t.Fatal(err)
 		}
 		defer genome.Close()
-		h, err := origin.New(origin.Config{Modules: []ensembl.Module{module}, Genome: genome})
-		if err != nil {
-			t.Fatal(err)
-		}
-		test(t, h)
+		test(t, genome)
 	}
 	onSQLite := func(name string) func(*testing.T) {
 		return func(t *testing.T) {

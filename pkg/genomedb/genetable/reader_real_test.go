@@ -1,0 +1,118 @@
+package genetable_test
+
+import (
+	"encoding/csv"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"mirrornet/pkg/ensembl/goldentest"
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/feature"
+	"mirrornet/pkg/genomedb/genetable"
+	"mirrornet/pkg/genomedb/load"
+)
+
+func TestCountedGCEqualsBioMarts(t *testing.T) {
+	shared := goldentest.Shared(t)
+	file, err := os.Open(filepath.Join(shared, "biomart", "human-gc-22-MT.csv"))
+	if err != nil {
+		t.Skipf("the recorded table is missing: %v", err)
+	}
+	defer file.Close()
+
+	records, err := csv.NewReader(file).ReadAll()
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := map[string]string{}
+	for _, record := range records {
+		want[record[0]] = record[2]
+	}
+
+	from, db := filepath.Join(shared, "genomes", "human-mt"), t.TempDir()
+	_, err = load.Genome(t.Context(), load.GenomeConfig{DB: db, Species: "homo_sapiens", Assembly: "GRCh38",
+		Annotation: filepath.Join(from, "ensembl.gff3.gz"), FASTA: filepath.Join(from, "genome.fa.gz")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	genome, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: db})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer genome.Close()
+
+	r := readerOf(t, genome, "homo_sapiens")
+	r.Details = genetable.GeneGC
+
+	genes := read(t, r, nil)
+	if len(genes) != 37 {
+		t.Errorf("got %d genes, want 37", len(genes))
+	}
+	for _, g := range genes {
+		if g.GC != want[g.ID] {
+			t.Errorf("%s: got %q, want %q", g.ID, g.GC, want[g.ID])
+		}
+	}
+
+	s, err := genetable.SummaryOf(t.Context(), r.DB)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !s.GC || !s.Descriptions || s.Bands || s.Evidence || s.InterPro || len(s.Analyses) > 0 {
+		t.Errorf("the summary of a GFF3 file is %+v", s)
+	}
+}
+
+// Package feature divides transcripts by other code, for /overlap and /sequence.
+func TestExonPartsEqualThoseOfPackageFeature(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: loads the test databases")
+	}
+
+	r := readerOf(t, goldentest.Genome(t), "homo_sapiens")
+	r.Details = genetable.TranscriptCoding
+	features := feature.Reader{DB: r.DB, Assembly: r.Assembly}
+
+	coding := 0
+	for _, g := range read(t, r, nil) {
+		for _, transcript := range g.Transcripts() {
+			models, err := features.TranscriptsByID(t.Context(), []string{transcript.ID})
+			if err != nil {
+				t.Fatal(err)
+			}
+			model := models[transcript.ID]
+
+			var utr5, cds, utr3 []assembly.Span
+			for _, e := range transcript.Exons {
+				utr5, cds, utr3 = with(utr5, e.Parts.UTR5), with(cds, e.Parts.Coding), with(utr3, e.Parts.UTR3)
+			}
+
+			if !sameSpans(utr5, model.UTR5()) || !sameSpans(cds, model.CodingParts()) || !sameSpans(utr3, model.UTR3()) {
+				t.Errorf("%s has the parts %v, %v and %v", transcript.ID, utr5, cds, utr3)
+			}
+			if len(cds) > 0 {
+				coding++
+			}
+		}
+	}
+
+	if coding < 20 {
+		t.Errorf("only %d transcripts are coding", coding)
+	}
+}
+
+func with(spans []assembly.Span, s genetable.Span) []assembly.Span {
+	if s == (genetable.Span{}) {
+		return spans
+	}
+	return append(spans, assembly.Span(s))
+}
+
+func sameSpans(spans []assembly.Span, parts []assembly.Slice) bool {
+	return slices.EqualFunc(spans, parts, func(s assembly.Span, part assembly.Slice) bool {
+		return s.Start == part.Start && s.End == part.End
+	})
+}
