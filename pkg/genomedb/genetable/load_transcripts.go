@@ -80,6 +80,7 @@ const (
 	APPRIS           = "appris"
 	GencodeBasic     = "gencode_basic"
 	GencodePrimary   = "gencode_primary"
+	IsCanonical      = "is_canonical"
 )
 
 func (l *loader) readAttributeCodes(ctx context.Context) error {

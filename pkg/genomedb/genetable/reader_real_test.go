@@ -2,9 +2,11 @@ package genetable_test
 
 import (
 	"encoding/csv"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"mirrornet/pkg/ensembl/goldentest"
@@ -14,6 +16,59 @@ import (
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/load"
 )
+
+func loadAnnotation(t *testing.T, annotation, fasta string) genetable.Reader {
+	db := t.TempDir()
+	_, err := load.Genome(t.Context(), load.GenomeConfig{DB: db, Species: "homo_sapiens", Assembly: "A1",
+		Annotation: annotation, FASTA: fasta})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	genome, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: db})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { genome.Close() })
+	return readerOf(t, genome, "homo_sapiens")
+}
+
+// The file gives its genes an external ID, but for the last one, whose transcript has it.
+func TestXrefOnAnUnusualFeature(t *testing.T) {
+	const genes = 300
+
+	text := "##gff-version 3\n"
+	for i := 1; i <= genes; i++ {
+		onGene, onTranscript := fmt.Sprint(";Dbxref=GeneID:", i), ""
+		if i == genes {
+			onGene, onTranscript = onTranscript, onGene
+		}
+
+		place := fmt.Sprintf("%d\t%d\t.\t+\t.", i, i+9)
+		text += fmt.Sprintf("1\tlab\tgene\t%s\tID=g%d%s\n", place, i, onGene)
+		text += fmt.Sprintf("1\tlab\tncRNA\t%s\tID=t%d;Parent=g%[2]d%s\n", place, i, onTranscript)
+		text += fmt.Sprintf("1\tlab\texon\t%s\tParent=t%d\n", place, i)
+	}
+	text += "##FASTA\n>1\n" + strings.Repeat("ACGT", genes) + "\n"
+
+	file := filepath.Join(t.TempDir(), "genes.gff3")
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	r := loadAnnotation(t, file, "")
+	r.Databases = []string{"EntrezGene"}
+
+	found := read(t, r, choose(t, r, genetable.ByAccession, "EntrezGene", "1", fmt.Sprint(genes)))
+	if len(found) != 2 {
+		t.Fatalf("got %d genes, want 2", len(found))
+	}
+	for _, g := range found {
+		xrefs := g.XrefsOf(nil, "EntrezGene")
+		if len(xrefs) != 1 || "g"+xrefs[0].Accession != g.ID || g.Name != "" {
+			t.Errorf("%s has the name %q and the IDs %v", g.ID, g.Name, xrefs)
+		}
+	}
+}
 
 func TestCountedGCEqualsBioMarts(t *testing.T) {
 	shared := goldentest.Shared(t)
@@ -32,19 +87,8 @@ func TestCountedGCEqualsBioMarts(t *testing.T) {
 		want[record[0]] = record[2]
 	}
 
-	from, db := filepath.Join(shared, "genomes", "human-mt"), t.TempDir()
-	_, err = load.Genome(t.Context(), load.GenomeConfig{DB: db, Species: "homo_sapiens", Assembly: "GRCh38",
-		Annotation: filepath.Join(from, "ensembl.gff3.gz"), FASTA: filepath.Join(from, "genome.fa.gz")})
-	if err != nil {
-		t.Fatal(err)
-	}
-	genome, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: db})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer genome.Close()
-
-	r := readerOf(t, genome, "homo_sapiens")
+	from := filepath.Join(shared, "genomes", "human-mt")
+	r := loadAnnotation(t, filepath.Join(from, "ensembl.gff3.gz"), filepath.Join(from, "genome.fa.gz"))
 	r.Details = genetable.GeneGC
 
 	genes := read(t, r, nil)

@@ -15,8 +15,8 @@ type Summary struct {
 	Databases []ExternalDatabase // those that a gene, transcript or protein refers to, sorted by name
 	Analyses  []Analysis         // those that have protein features, sorted by name
 
-	// Attributes has the codes that any transcript has. The value is false if all their values are empty, as those of
-	// MANESelect may be in a genome from an annotation file.
+	// Attributes has those of this package's codes that any transcript has. The value is false if all their values are
+	// empty, as those of MANESelect may be in a genome from an annotation file.
 	Attributes map[string]bool
 
 	Descriptions, Names, TranscriptNames, Synonyms bool
@@ -35,7 +35,8 @@ type ExternalDatabase struct {
 	// Level is GeneXrefs, TranscriptXrefs or ProteinXrefs: the highest feature that its first records are attached to.
 	Level Details
 
-	keys map[int64]string // its releases, by external_db_id
+	keys        map[int64]string // its releases, by external_db_id
+	firstOwners Details          // the kinds of features that its first records are attached to
 }
 
 // Analysis is a source of protein features.
@@ -119,16 +120,21 @@ func (s *Summary) readAttributes(ctx context.Context, db *genomedb.Database) err
 	}
 
 	// MariaDB would turn EXISTS into a join that reads the whole table. A subquery with LIMIT stays a seek.
-	const first = "(SELECT 1 FROM {transcript_attrib} a WHERE a.attrib_type_id = y.attrib_type_id"
-	const query = "SELECT y.code, " + first + " AND a.value <> '' LIMIT 1) IS NOT NULL FROM {attrib_type} y WHERE " +
-		first + " LIMIT 1) IS NOT NULL"
+	// A genome from annotation files lacks the index, but lists only the codes that it uses.
+	const query = `SELECT y.code,
+		(SELECT 1 FROM {transcript_attrib} a WHERE a.attrib_type_id = y.attrib_type_id LIMIT 1),
+		(SELECT 1 FROM {transcript_attrib} a WHERE a.attrib_type_id = y.attrib_type_id AND a.value <> '' LIMIT 1)
+		FROM {attrib_type} y WHERE y.code IN (%s)`
+	codes := []string{MANESelect, MANEPlusClinical, SupportLevel, APPRIS, GencodeBasic, GencodePrimary, IsCanonical}
 
-	return db.Each(ctx, query, nil, func(scan scanFunc) error {
+	return genomedb.EachOf(ctx, db, query, nil, codes, func(scan scanFunc) error {
 		var code string
-		var hasValues bool
-		err := scan(&code, &hasValues)
+		var first, firstWithValue *int64
+		err := scan(&code, &first, &firstWithValue)
 
-		s.Attributes[code] = hasValues
+		if first != nil {
+			s.Attributes[code] = firstWithValue != nil
+		}
 		return err
 	})
 }
@@ -186,23 +192,26 @@ func (s *Summary) readDatabases(ctx context.Context, db *genomedb.Database) erro
 
 		highest := slices.IndexFunc(xrefOwners, func(o xrefOwner) bool { return owners&o.detail != 0 })
 		if highest >= 0 {
-			d.Level = xrefOwners[highest].detail
+			d.Level, d.firstOwners = xrefOwners[highest].detail, owners
 			s.Databases = append(s.Databases, *d)
 		}
 	}
 	return nil
 }
 
-// ownersOf returns all kinds of features that have records of an external database. It reads these records once, which
-// is too slow to do for every database of a summary.
+// ownersOf returns the kinds of features that have records of an external database.
+//
+// Ensembl checks that a database is attached to one kind, so its first records tell. An annotation file may attach any
+// record to any feature. All records of the database are then read once, which is too slow for a summary.
 func ownersOf(ctx context.Context, db *genomedb.Database, name string) (Details, error) {
 	summary, err := SummaryOf(ctx, db)
 	if err != nil {
 		return 0, err
 	}
 	d, known := summary.Database(name)
-	if !known {
-		return 0, nil
+	fromAnnotation := db.HasTable("stable_id_alias")
+	if !known || !fromAnnotation {
+		return d.firstOwners, nil
 	}
 
 	type ownersKey string
