@@ -3,6 +3,8 @@ package biomart
 import (
 	"context"
 
+	"mirrornet/pkg/advice"
+	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/genetable"
 )
@@ -21,6 +23,7 @@ type dataset struct {
 // before it sends the query, so its user would never see the error that says what to load.
 type schema struct {
 	*dataset
+	summary    *genetable.Summary
 	attributes []*attribute
 	filters    []*filter
 
@@ -29,7 +32,73 @@ type schema struct {
 }
 
 // declarers fill a schema, in the order of the metadata. They run for each request, so they cache what they query.
-var declarers = []func(context.Context, *schema) error{}
+var declarers = []func(context.Context, *schema) error{
+	declareModels,
+	declareLocations,
+	declareOntology,
+	declareDomains,
+	declareExternalIDs,
+	declareUnsupported,
+	declareOldNames,
+}
+
+// schema returns the dataset's attributes and filters.
+func (d *dataset) schema(ctx context.Context) (_ *schema, err error) {
+	core := d.species.Core()
+	if err := core.CheckHeld(ctx); err != nil {
+		return nil, err
+	}
+	if !core.HasTable("gene") || !core.HasTable("transcript") {
+		return nil, ensembl.BadRequest("No genes are loaded for %s. %s", d.species.Name, core.Advice().AddCoreTables())
+	}
+
+	s := &schema{dataset: d}
+	s.summary, err = genetable.SummaryOf(ctx, core)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, declare := range declarers {
+		if err := declare(ctx, s); err != nil {
+			return nil, err
+		}
+	}
+	return s, nil
+}
+
+// attribute returns the attribute with a name, or nil.
+func (s *schema) attribute(name string) *attribute {
+	for _, a := range s.attributes {
+		if a.name == name {
+			return a
+		}
+	}
+	return nil
+}
+
+// filter returns the filter with a name, or nil.
+func (s *schema) filter(name string) *filter {
+	for _, f := range s.filters {
+		if f.name == name {
+			return f
+		}
+	}
+	return nil
+}
+
+// check returns an [*ensembl.Error] that says what to load if a dataset lacks some data.
+type check = func(context.Context, *dataset) error
+
+// needs returns the check for data that the core database may lack. remedy is a method of [advice.Data].
+func needs(isLoaded bool, what string, remedy func(advice.Data) string) check {
+	if isLoaded {
+		return nil
+	}
+
+	return func(_ context.Context, d *dataset) error {
+		return ensembl.BadRequest("This server has no %s of %s. %s", what, d.species.Name, remedy(d.species.Core().Advice()))
+	}
+}
 
 // level is the subject of a row. The deepest level that a query touches gives its rows. A transcript has at most one
 // protein, so proteins need no level of their own.
@@ -65,8 +134,7 @@ type source struct {
 	details genetable.Details // the optional fields that it reads
 	table   *sideTable        // nil if each row has one value
 
-	// check, if set, returns an [*ensembl.Error] that says what to load if the dataset lacks the data.
-	check func(context.Context, *dataset) error
+	check check // nil if the data is always there; it runs before any row is read
 }
 
 // attribute is a column. It has either cell or sequence.
@@ -84,6 +152,8 @@ type attribute struct {
 
 	// pointer marks a name that clients expect among the attributes, but that is the filter of the same name.
 	pointer bool
+	// identifies is set if no two genes share a value, and none is empty.
+	identifies bool
 }
 
 // sequenceReader serves one run of a query.
@@ -99,6 +169,28 @@ type sequenceReader interface {
 type sideTable struct {
 	// open starts one run of a query.
 	open func(context.Context, *dataset) (sideReader, error)
+	// request, if set, asks for records that are read with the genes.
+	request func(*genetable.Reader)
+}
+
+// recordsFunc is a sideReader of records that are read with the genes.
+type recordsFunc func(records []any, r *row) []any
+
+func (f recordsFunc) load(context.Context, []*genetable.Gene) error { return nil }
+func (f recordsFunc) appendRecords(records []any, r *row) []any     { return f(records, r) }
+
+// coreTable returns the side table whose records are the elements of a list. Each record is a *T.
+func coreTable[T any](request func(*genetable.Reader), list func(*row) []T) *sideTable {
+	reader := recordsFunc(func(records []any, r *row) []any {
+		elements := list(r)
+		for i := range elements {
+			records = append(records, &elements[i])
+		}
+		return records
+	})
+
+	open := func(context.Context, *dataset) (sideReader, error) { return reader, nil }
+	return &sideTable{open: open, request: request}
 }
 
 // sideReader serves one run of a query.
@@ -120,8 +212,7 @@ const (
 	booleanListFilter filterType = "boolean_list"
 )
 
-// filter restricts the rows. It has one of cell, test and setting, unless it is a boolean filter with a side table.
-// Such a filter asks whether the feature has any record.
+// filter restricts the rows. A boolean filter with a side table and no cell asks whether a feature has any record.
 type filter struct {
 	name, display, description string
 	kind                       filterType
@@ -135,6 +226,36 @@ type filter struct {
 	// test turns the query's values into a condition.
 	test func(ctx context.Context, d *dataset, values []string) (func(*row) bool, error)
 
+	// choose spares the query a pass over all genes. Without cell and test, all that it finds pass.
+	choose chooser
+
+	// options lists the values that occur.
+	options func(context.Context, *dataset) ([]string, error)
+
 	// setting marks a filter that keeps all rows, and whose values go to [attribute.sequence].
 	setting bool
+}
+
+// chooser finds the features that may pass a filter, through an index. all has the values of all filters, by name.
+type chooser func(ctx context.Context, d *dataset, values []string, all map[string][]string) (*genetable.Choice, error)
+
+func (f *filter) isBoolean() bool { return f.kind == booleanFilter || f.kind == booleanListFilter }
+
+// addIDFilter makes an attribute a filter of the same name. source is that of [genetable.Choose].
+func (s *schema) addIDFilter(a *attribute, display string, by genetable.By, source string) {
+	s.filters = append(s.filters, &filter{name: a.name, display: display, kind: idListFilter,
+		description: "Keeps the rows with any of these values", source: a.source, cell: a.cell,
+		choose: chooseBy(by, source)})
+}
+
+func chooseBy(by genetable.By, source string) chooser {
+	return func(ctx context.Context, d *dataset, values []string, _ map[string][]string) (*genetable.Choice, error) {
+		return genetable.Choose(ctx, d.species.Core(), by, source, values)
+	}
+}
+
+// addPresenceFilter adds the filter that asks whether a feature has any record of a side table.
+func (s *schema) addPresenceFilter(name, display string, of source) {
+	s.filters = append(s.filters, &filter{name: name, display: display, kind: booleanListFilter,
+		description: "Keeps the features that have such a record, or those that have none", source: of})
 }

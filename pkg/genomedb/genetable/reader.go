@@ -36,38 +36,79 @@ const ofTranscripts = GeneTranscripts | TranscriptName | TranscriptNameSource | 
 // Pages calls use with the chosen genes, some dozens at a time. A gene has only its chosen transcripts. A nil choice
 // stands for all genes. A page may be empty. use may retain it, and no query is open while use runs.
 func (r Reader) Pages(ctx context.Context, chosen *Choice, use func([]*Gene) error) error {
-	pages, err := r.loader(ctx)
+	pages, keys, err := r.list(ctx, chosen)
 	if err != nil {
 		return err
 	}
 
-	var keys []int64
-	if chosen != nil {
-		keys = slices.Sorted(maps.Keys(chosen.genes))
-	} else if keys, err = pages.geneKeys(ctx); err != nil {
-		return err
-	}
-
 	for page := range slices.Chunk(keys, pages.size()) {
-		byKey, err := pages.load(ctx, page, chosen.transcriptsOf(page))
+		genes, err := pages.loadChosen(ctx, page, chosen)
 		if err != nil {
 			return err
 		}
-
-		genes := make([]*Gene, 0, len(byKey))
-		for _, key := range page {
-			g := byKey[key]
-			if g != nil {
-				chosen.trim(g)
-				genes = append(genes, g)
-			}
-		}
-
 		if err := use(genes); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// Samples is like [Reader.Pages], but spreads each page evenly over the chosen genes. share is the part of them that
+// the pages so far stand for, up to 1.
+func (r Reader) Samples(ctx context.Context, chosen *Choice, use func(genes []*Gene, share float64) error) error {
+	pages, keys, err := r.list(ctx, chosen)
+	if err != nil {
+		return err
+	}
+
+	count := (len(keys) + pages.size() - 1) / pages.size()
+	for first := range count {
+		var page []int64
+		for i := first; i < len(keys); i += count {
+			page = append(page, keys[i])
+		}
+
+		genes, err := pages.loadChosen(ctx, page, chosen)
+		if err != nil {
+			return err
+		}
+		if err := use(genes, float64(first+1)/float64(count)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// list returns a loader, and the keys of the chosen genes.
+func (r Reader) list(ctx context.Context, chosen *Choice) (*loader, []int64, error) {
+	pages, err := r.loader(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	if chosen != nil {
+		return pages, slices.Sorted(maps.Keys(chosen.genes)), nil
+	}
+
+	keys, err := pages.geneKeys(ctx)
+	return pages, keys, err
+}
+
+// loadChosen returns the current ones of some genes, in order, with their chosen transcripts.
+func (l *loader) loadChosen(ctx context.Context, keys []int64, chosen *Choice) ([]*Gene, error) {
+	byKey, err := l.load(ctx, keys, chosen.transcriptsOf(keys))
+	if err != nil {
+		return nil, err
+	}
+
+	genes := make([]*Gene, 0, len(byKey))
+	for _, key := range keys {
+		g := byKey[key]
+		if g != nil {
+			chosen.trim(g)
+			genes = append(genes, g)
+		}
+	}
+	return genes, nil
 }
 
 func (r Reader) loader(ctx context.Context) (*loader, error) {

@@ -221,6 +221,22 @@ func ownersOf(ctx context.Context, db *genomedb.Database, name string) (Details,
 	})
 }
 
+// HasDescriptions reports whether any record of an external database has a description.
+func HasDescriptions(ctx context.Context, db *genomedb.Database, d ExternalDatabase) (bool, error) {
+	type describedKey string
+	return genomedb.Cached(ctx, db, describedKey(d.Name), func(ctx context.Context) (found bool, _ int64, err error) {
+		const query = "SELECT EXISTS (SELECT 1 FROM {xref} WHERE external_db_id = ? AND description <> '')"
+
+		for key := range d.keys {
+			err = db.QueryRow(ctx, query, key).Scan(&found)
+			if found || err != nil {
+				break
+			}
+		}
+		return found, 0, err
+	})
+}
+
 // These queries return the types of the objects that the records of one external database are attached to.
 const (
 	firstLinks = `SELECT o.ensembl_object_type FROM {xref} x CROSS JOIN {object_xref} o ON o.xref_id = x.xref_id

@@ -1,0 +1,151 @@
+package biomart
+
+import (
+	"context"
+	"errors"
+	"math"
+	"strconv"
+
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/genomedb/genetable"
+	"mirrornet/pkg/internal/martquery"
+)
+
+// maxRows limits the rows of a query, before uniqueRows drops any.
+const maxRows = 50_000_000
+
+func tooManyRows() error {
+	return ensembl.BadRequest("The query multiplies to more than %d rows. Each kind of external ID, term, domain or "+
+		"homologue repeats the rows of the others. Ask for them in separate queries, or add a filter", maxRows)
+}
+
+// result returns the table of a query of one dataset.
+func (p *plan) result(ctx context.Context) (*result, error) {
+	switch {
+	case len(p.columns) == 0:
+		return nil, ensembl.BadRequest("No attributes selected, please select at least one")
+	case p.format == martquery.FASTA && !p.hasSequence():
+		return nil, ensembl.BadRequest("The formatter FASTA needs a sequence among the attributes, such as peptide")
+	}
+	if err := p.checkSize(ctx); err != nil {
+		return nil, err
+	}
+
+	lines := func(ctx context.Context, add addLine, endOfPage func() error) error {
+		return p.eachGene(ctx, endOfPage, func(r *run, g *genetable.Gene) error { return r.lines(ctx, g, add) })
+	}
+	return &result{columns: p.columns, lines: lines, distinct: p.distinctInGene}, nil
+}
+
+// eachGene runs the plan, and calls visit for each gene that it reads.
+func (p *plan) eachGene(ctx context.Context, endOfPage func() error, visit func(*run, *genetable.Gene) error) error {
+	r, err := p.start(ctx)
+	if err != nil {
+		return err
+	}
+	defer r.close()
+
+	return r.pages(ctx, nil, func(genes []*genetable.Gene) error {
+		for _, g := range genes {
+			if err := visit(r, g); err != nil {
+				return err
+			}
+		}
+		return endOfPage()
+	})
+}
+
+// count returns the result whose only line is the number of genes that pass the filters.
+func (p *plan) count() *result {
+	lines := func(ctx context.Context, add addLine, endOfPage func() error) error {
+		var genes int64
+
+		err := p.eachGene(ctx, endOfPage, func(r *run, g *genetable.Gene) error {
+			if r.hasRows(g) {
+				genes++
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		return add(strconv.AppendInt(nil, genes, 10))
+	}
+	return &result{lines: lines, distinct: true}
+}
+
+// errEnough ends a loop that has found what it looks for.
+var errEnough = errors.New("no further rows are needed")
+
+// hasRows reports whether any row of a gene passes the filters.
+func (r *run) hasRows(g *genetable.Gene) bool {
+	return r.eachRow(g, func() error { return errEnough }) != nil
+}
+
+// size returns the number of rows to which a gene multiplies.
+func (r *run) size(g *genetable.Gene) (rows int64) {
+	_ = r.eachRow(g, func() error {
+		rows += r.combinations()
+		return nil
+	})
+	return rows
+}
+
+// checkSize refuses a query that multiplies to more than maxRows, before the response begins.
+//
+// Counting costs as much as answering, so it counts the rows of a growing sample of the genes. It stops when the
+// estimate is far from the limit. The required distance shrinks to nothing as the sample grows to the whole. If the
+// estimate was too low, the run fails when it reaches the limit.
+func (p *plan) checkSize(ctx context.Context) error {
+	r, err := p.start(ctx) // also checks the settings of a sequence
+	if err != nil {
+		return err
+	}
+	defer r.close()
+
+	if p.factors() < 2 || p.hasSequence() {
+		return nil
+	}
+
+	var counted, largest int64
+	err = p.reader.Samples(ctx, p.chosen, func(genes []*genetable.Gene, share float64) error {
+		if err := r.load(ctx, genes); err != nil {
+			return err
+		}
+		for _, g := range genes {
+			rows := r.size(g)
+			counted, largest = counted+rows, max(largest, rows)
+		}
+
+		// One huge gene does not stand for others.
+		atLeast := float64(largest) + float64(counted-largest)/math.Sqrt(share)
+		atMost := float64(max(counted, 1)) / share / math.Sqrt(share)
+
+		switch {
+		case atLeast > maxRows:
+			return tooManyRows()
+		case atMost <= maxRows:
+			return errEnough
+		}
+		return nil
+	})
+
+	if errors.Is(err, errEnough) {
+		return nil
+	}
+	return err
+}
+
+// factors counts the lists that multiply each other. With fewer than two, the rows are about as many as stored records.
+func (p *plan) factors() (count int) {
+	if p.level == exonLevel {
+		count++
+	}
+
+	for _, t := range p.tables {
+		if t.multiplies {
+			count++
+		}
+	}
+	return count
+}
