@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/sample"
 )
 
@@ -50,10 +51,33 @@ func writeSite(t *testing.T, root string) (variantFiles string) {
 	exportDump(t, file, human, filepath.Join(root, "own/homo_sapiens/core"))
 	exportDump(t, file, variation, filepath.Join(root, "own/homo_sapiens/variation"))
 
+	writeHomologies(t, filepath.Join(root, "pub/release-115"))
 	writeGenomeSite(t, filepath.Join(root, "pub/ensemblorganisms"))
 	writeCollection(t, filepath.Join(root, "ensemblgenomes/pub/bacteria/release-62/mysql",
 		"bacteria_0_collection_core_62_115_1"))
 	return variantFiles
+}
+
+// homologyRows has a row for the file of each species' proteins. g1 is the gene of genes.gtf.
+var homologyRows = map[string]string{
+	"homo_sapiens": "g1 t1 homo_sapiens 90 ortholog_one2one ENSMUSG00000041147 P2 mus_musculus 80\n",
+	"mus_musculus": "ENSMUSG00000002413 P3 mus_musculus 70 ortholog_one2one ENSG00000157764 P4 homo_sapiens 60\n",
+}
+
+// writeHomologies writes the files of human and mouse into a release's folder.
+func writeHomologies(t *testing.T, release string) {
+	const header = "gene_stable_id protein_stable_id species identity homology_type homology_gene_stable_id " +
+		"homology_protein_stable_id homology_species homology_identity\n"
+
+	for species, row := range homologyRows {
+		paths := load.HomologyPaths(species, 115)
+
+		for i, text := range []string{header + row, header} {
+			path := filepath.Join(release, strings.TrimSuffix(paths[i], ".gz"))
+			must(t, os.MkdirAll(filepath.Dir(path), 0o755))
+			must(t, os.WriteFile(path, []byte(strings.ReplaceAll(text, " ", "\t")), 0o644))
+		}
+	}
 }
 
 // writeCollection writes a dump with one bacterium. It has the accession of the yeast of writeGenomeSite.

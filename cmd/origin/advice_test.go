@@ -177,6 +177,9 @@ var adviceValues = map[string]string{
 	"ANNOTATION": "$FILES/genes.gtf", "FASTA": "$FILES/genome.fa", "VCF": "$FILES/known.vcf",
 	"CACHE": "$CACHES", "SCORES": "$FILES/scores.yaml", "GENOTYPES": "$GENOTYPES", "REFERENCES": "$FILES/references.json",
 	"UPSTREAM": "$UPSTREAM", "RELEASE": "115", "LIST": "$FILES/ids.txt", "DIR": "new", "WORD": "yeast",
+
+	"TABLE":      "$FILES/xref.tsv",
+	"HOMOLOGIES": "$(ls $FILES/site/pub/release-115/tsv/*/*/*/*.tsv | sed '2,$s/^/--homologies /')",
 }
 
 var adviceFiles = map[string]string{
@@ -185,7 +188,9 @@ var adviceFiles = map[string]string{
 		"7\tx\tCDS\t11\t22\t.\t+\t0\tgene_id \"g1\"; transcript_id \"t1\";\n",
 	"known.vcf":   "##fileformat=VCFv4.2\n#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n7\t14\trs1\tG\tC\t.\t.\t.\n",
 	"scores.yaml": "CADD:\n  file: cadd.tsv.gz\n",
-	"ids.txt":     "ENSG00000139618\n",
+	"xref.tsv": "gene_stable_id\ttranscript_stable_id\txref_id\tdb_name\tsource\n" +
+		"g1\tt1\tGO:0005634\tGO\tUniProtKB:P1:IDA\n",
+	"ids.txt": "ENSG00000139618\n",
 	"references.json": `{"referenceSets": [{"id": "GRCh38", "md5": "3812377a7767211e8f30e096f1615583",
 		"sequences": [{"name": "7", "length": 50, "md5": "a718acaa6135fdca8357d5bfe94211dd"}]}]}`,
 }

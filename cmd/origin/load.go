@@ -45,6 +45,9 @@ with a .sql file and one TABLE.txt[.gz] per table. A CHECKSUMS file is verified.
 Collection databases of bacteria, fungi and protists cannot be loaded; with
 --species, the error gives the command that loads the genome from its GFF3 file.
 
+--kinds core,ontology,homologies loads what BioMart needs: genes, external IDs,
+GO terms, and the orthologues in the release's TSV files of each --species.
+
 --chain adds liftover between another assembly and the loaded one, from a UCSC or
 Ensembl chain file. Give it with --annotation or --genome, or alone for a
 species that is already loaded.
@@ -64,6 +67,8 @@ interruption or an error, run the same command: downloads and dumps resume.`,
   origin load --chain hg19=hg19ToHg38.over.chain.gz --species human --db data/
   origin load --from dumps/ --db data/
   origin load --from https://ftp.ensembl.org/pub/ --release 115 --species human,mouse --kinds core,variation --db data/
+  origin load --from https://ftp.ensembl.org/pub/release-116/ --species human,mouse \
+    --kinds core,ontology,homologies --db data/
   origin load --from https://ftp.ensembl.org/pub/release-115/ --species human --db data/ --dry-run
   origin load --from dumps/ --skip-transcript-variation --db data/ --output json > summary.json`,
 	}
@@ -73,7 +78,7 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 	c.Flags().StringSliceVar(&cfg.Species, "species", nil,
 		"the annotation's species, or those to load from dumps, such as human; multi selects the cross-species databases")
 	c.Flags().StringSliceVar(&cfg.Kinds, "kinds", nil,
-		"load only these kinds of database: core, variation, funcgen, compara, ontology, stable_ids …")
+		"load only these kinds: core, variation, funcgen, compara, ontology, stable_ids …; homologies are loaded only if named")
 	c.Flags().IntVar(&cfg.Release, "release", 0, "the annotation's Ensembl release, or the one to load from dumps")
 	c.Flags().BoolVar(&cfg.AllowMissing, "allow-missing-tables", false,
 		"leave a table empty if its file is missing, instead of failing")

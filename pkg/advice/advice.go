@@ -30,7 +30,7 @@ var meanings = map[placeholder]string{
 	"DUMPS":      "the folder or URL of the dumps",
 	"FASTA":      "the genome's sequences",
 	"GENOTYPES":  "a JSON file that lists VCF files",
-	"HOMOLOGIES": "a file such as Compara.116.protein_default.homologies.tsv.gz",
+	"HOMOLOGIES": "a homologies.tsv file (repeat the flag for the protein and ncRNA files of both species)",
 	"LIST":       "a file with an ID or a URL on each line",
 	"PROTEINS":   "the loaded proteins",
 	"REFERENCES": "a JSON file of reference sets",

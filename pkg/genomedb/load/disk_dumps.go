@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/genomedb/internal/homologystore"
 	"mirrornet/pkg/genomedb/load/dump"
 )
 
@@ -73,6 +74,11 @@ func (l *loader) estimate(c Config) (disk Disk) {
 	for _, s := range append(first, later...) {
 		l.estimateDatabase(&disk, s)
 		names = append(names, s.entry.Name)
+	}
+
+	if len(l.homologySources) > 0 {
+		l.estimateHomologies(&disk, c)
+		names = append(names, homologystore.Name)
 	}
 
 	disk.addTarget(c.DB, c.Replace, names)

@@ -98,9 +98,13 @@ func (r *dumpReader) check() error {
 }
 
 func wrongSum(f file, got site.Sum) error {
+	return checksumError(f, got.String(), "CHECKSUMS", f.sum.String())
+}
+
+func checksumError(f file, got, list, listed string) error {
 	return &dump.Error{File: f.place(), Line: 1,
-		Err: fmt.Errorf("the checksum is %s, but CHECKSUMS says %s: the file is damaged or from another version, "+
-			"fetch it again", got, *f.sum)}
+		Err: fmt.Errorf("the checksum is %s, but %s says %s: the file is damaged or from another version, "+
+			"fetch it again", got, list, listed)}
 }
 
 func (r *dumpReader) Close() error { return r.f.Close() }

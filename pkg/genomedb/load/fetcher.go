@@ -2,6 +2,8 @@ package load
 
 import (
 	"context"
+	"crypto/md5"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"hash/fnv"
@@ -9,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"mirrornet/pkg/genomedb/load/dump"
 	"mirrornet/pkg/genomedb/load/site"
 )
 
@@ -26,42 +29,69 @@ func (l *loader) download(ctx context.Context, database string, f file) (path st
 		return "", err
 	}
 	path = filepath.Join(dir, fmt.Sprintf("%s.%s", f.name, versionName(f.stamp)))
+	return path, l.downloadTo(ctx, path, f)
+}
+
+// downloadTo fetches a file unless path has it, and verifies its checksum.
+func (l *loader) downloadTo(ctx context.Context, path string, f file) error {
 	for attempt := 0; ; attempt++ {
 		if _, err := os.Stat(path); err != nil {
 			if _, err := l.site.Fetch(ctx, f.from, path, nil); err != nil {
-				return "", err
+				return err
 			}
 		}
-		if f.sum == nil {
-			return path, nil
+
+		err := f.verify(path)
+		var mismatch *dump.Error
+		if !errors.As(err, &mismatch) {
+			return err
 		}
-		got, err := sumOf(path)
-		if err != nil {
-			return "", err
-		}
-		if got == *f.sum {
-			return path, nil
-		}
+
 		if err := os.Remove(path); err != nil {
-			return "", err
+			return err
 		}
 		if attempt > 0 { // a second mismatch is not a transfer error
-			return "", wrongSum(f, got)
+			return mismatch
 		}
 	}
 }
 
-func sumOf(path string) (site.Sum, error) {
+// verify compares the copy at path with the file's checksum, if it has one. A mismatch is a *dump.Error.
+func (f file) verify(path string) error {
+	switch {
+	case f.md5 != "":
+		digest := md5.New()
+		if err := copyFileTo(digest, path); err != nil {
+			return err
+		}
+
+		got := hex.EncodeToString(digest.Sum(nil))
+		if got != f.md5 {
+			return checksumError(f, got, "MD5SUM", f.md5)
+		}
+
+	case f.sum != nil:
+		var summer site.Summer
+		if err := copyFileTo(&summer, path); err != nil {
+			return err
+		}
+
+		if summer.Sum() != *f.sum {
+			return wrongSum(f, summer.Sum())
+		}
+	}
+	return nil
+}
+
+func copyFileTo(w io.Writer, path string) error {
 	f, err := os.Open(path)
 	if err != nil {
-		return site.Sum{}, err
+		return err
 	}
 	defer f.Close()
-	var s site.Summer
-	if _, err := io.Copy(&s, f); err != nil {
-		return site.Sum{}, err
-	}
-	return s.Sum(), nil
+
+	_, err = io.Copy(w, f)
+	return err
 }
 
 // ahead limits the number of prefetched files.

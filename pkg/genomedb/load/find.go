@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/homologystore"
 	"mirrornet/pkg/genomedb/load/dump"
 	"mirrornet/pkg/genomedb/load/site"
 )
@@ -42,6 +43,7 @@ type file struct {
 	size  int64    // -1 if unknown
 	stamp string   // differs between versions of the file
 	sum   *site.Sum
+	md5   string // in hexadecimal, or ""
 }
 
 // place returns the file's path or URL for messages.
@@ -71,8 +73,28 @@ var (
 	word = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_]*$`)
 )
 
-// sources returns the dumps to load from a folder or site.
-func (l *loader) sources(ctx context.Context, from string, want selection) ([]source, error) {
+// sources returns the dumps to load from a folder or site, and plans the selected homologies.
+func (l *loader) sources(ctx context.Context, from string, want selection) (dumps []source, err error) {
+	wantsHomologies := slices.Contains(want.kinds, homologystore.Kind)
+	if wantsHomologies && len(want.species) == 0 {
+		return nil, errHomologiesOfWhom
+	}
+
+	if !want.hasOnly(homologystore.Kind) {
+		dumps, err = l.selectDumps(ctx, from, want)
+	}
+	if err != nil || !wantsHomologies {
+		return dumps, err
+	}
+
+	l.homologySources, err = l.findHomologies(ctx, from, want, dumps)
+	for _, h := range l.homologySources {
+		l.progress.BytesTotal += max(h.file.size, 0)
+	}
+	return dumps, err
+}
+
+func (l *loader) selectDumps(ctx context.Context, from string, want selection) ([]source, error) {
 	found, err := l.find(ctx, from, want.withFormerNames())
 	if err != nil {
 		return nil, err
@@ -81,10 +103,34 @@ func (l *loader) sources(ctx context.Context, from string, want selection) ([]so
 	want = want.among(found)
 	found = slices.DeleteFunc(found, func(s source) bool { return !want.matches(s) })
 
+	if want.anyOntology && want.hasOnly("ontology", homologystore.Kind) {
+		want.species = nil // they need no dumps
+	}
+
 	if err := l.refuseCollections(ctx, found, from, want); err != nil {
 		return nil, err
 	}
+	if err := l.checkOntology(found, from, want); err != nil {
+		return nil, err
+	}
 	return checkSources(found, from, want)
+}
+
+// checkOntology reports a selected ontology database that is missing. That fails a load of BioMart's data.
+func (l *loader) checkOntology(found []source, from string, want selection) error {
+	isFound := slices.ContainsFunc(found, func(s source) bool { return s.entry.Kind == "ontology" })
+	if isFound || !slices.Contains(want.kinds, "ontology") {
+		return nil
+	}
+
+	const missing = "there is no dump of the kind ontology in or below %s: leave out that kind, and load it from " +
+		"Ensembl's main site"
+	if slices.Contains(want.kinds, homologystore.Kind) {
+		return fmt.Errorf(missing, from)
+	}
+
+	l.note(missing, from)
+	return nil
 }
 
 func (l *loader) find(ctx context.Context, from string, want selection) ([]source, error) {

@@ -6,7 +6,6 @@ import (
 	"os"
 	"reflect"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -49,7 +48,7 @@ func FuzzXrefTable(f *testing.F) {
 			return
 		}
 		again, againErr := read(strings.ReplaceAll(text, "\n", "\r\n"))
-		if !slices.Equal(again, rows) || fmt.Sprint(againErr) != fmt.Sprint(err) {
+		if !reflect.DeepEqual(again, rows) || fmt.Sprint(againErr) != fmt.Sprint(err) {
 			t.Errorf("with CRLF: got %+v, %v; want %+v, %v", again, againErr, rows, err)
 		}
 	})

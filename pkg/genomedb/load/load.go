@@ -30,7 +30,8 @@ type Config struct {
 	// Species selects species by production name or one of a few common names. "multi" selects the shared databases.
 	// The default is all.
 	Species []string
-	// Kinds selects kinds of database, such as core. The default is all.
+	// Kinds selects kinds of database, such as core. The default is all. The kind ontology goes with any species. The
+	// kind homologies must be named. It selects the TSV files of Species in the release's folder at or below From.
 	Kinds []string
 	// Release selects an Ensembl release. The default is any.
 	Release int
@@ -206,6 +207,12 @@ func (l *loader) intoFile(ctx context.Context, replace bool, want selection) ([]
 	if err := checkDistinct(all); err != nil {
 		return nil, err
 	}
+
+	homologies, err := l.loadHomologies(ctx)
+	if err != nil {
+		return nil, err
+	}
+	all = append(all, homologies...)
 
 	l.announce("", "the schema and statistics")
 	return all, l.partial.finish(ctx, all, l.note)

@@ -27,6 +27,7 @@ type loader struct {
 	logger   *slog.Logger
 	lenient  bool     // tables without a file stay empty
 	compact  bool     // the target is a folder
+	target   string   // Config.DB
 	work     string   // the directory of unfinished work
 	change   *change  // nil unless the target is a folder
 	partial  *partial // the file that is being written
@@ -37,6 +38,8 @@ type loader struct {
 	text     int64 // uncompressed bytes of rows
 	resumed  int
 	notes    []string
+
+	homologySources []homologySource
 
 	skipsEffects bool // see Config.SkipTranscriptVariation
 }
@@ -60,7 +63,7 @@ type plannedTable struct {
 
 func newLoader(c Config) *loader {
 	l := &loader{memory: c.Memory, maxRow: c.MaxRow, site: c.Site, notify: c.Progress, logger: c.Logger,
-		lenient: c.AllowMissing, compact: folder.Is(c.DB), skipsEffects: c.SkipTranscriptVariation}
+		target: c.DB, lenient: c.AllowMissing, compact: folder.Is(c.DB), skipsEffects: c.SkipTranscriptVariation}
 	if l.memory == 0 {
 		l.memory = 96 << 20
 	}
@@ -197,7 +200,7 @@ func sourceHash(s source, t plannedTable) string {
 
 // begin resumes an earlier load of a single file, or starts a new one.
 func (l *loader) begin(ctx context.Context, base string) error {
-	count := 0
+	count := len(l.homologySources) // so that a file without them is not taken for complete
 	for _, s := range l.planned {
 		count += len(s.tables)
 	}
@@ -218,7 +221,11 @@ func unchangedIn(planned []plannedSource) func(tableState) bool {
 			prints[[2]string{s.entry.Name, t.Name}] = t.fingerprint
 		}
 	}
-	return func(t tableState) bool { return prints[[2]string{t.Database, t.Table}] == t.Fingerprint }
+
+	return func(t tableState) bool {
+		planned, isPlanned := prints[[2]string{t.Database, t.Table}]
+		return isPlanned && planned == t.Fingerprint
+	}
 }
 
 // noteResumed counts the tables of an earlier run. why explains any discarded work.

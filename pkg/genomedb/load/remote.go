@@ -38,6 +38,20 @@ type crawler struct {
 
 // findSite returns the selected dumps at and below a URL. It follows folders named release-N, mysql or like a database.
 func findSite(ctx context.Context, from string, client *site.Client, want selection) ([]source, error) {
+	base, err := folderURL(from)
+	if err != nil {
+		return nil, err
+	}
+	e := &crawler{ctx: ctx, client: client, want: want}
+	if err := e.folder(base, 0); err != nil {
+		return nil, err
+	}
+	slices.SortFunc(e.found, func(a, b source) int { return strings.Compare(a.dir, b.dir) })
+	return e.found, nil
+}
+
+// folderURL parses the URL of a folder, and ends it with a slash.
+func folderURL(from string) (*url.URL, error) {
 	base, err := url.Parse(from)
 	if err != nil || base.Host == "" {
 		return nil, fmt.Errorf("%s is not a URL such as https://ftp.ensembl.org/pub/", from)
@@ -48,12 +62,7 @@ func findSite(ctx context.Context, from string, client *site.Client, want select
 	if !strings.HasSuffix(base.Path, "/") {
 		base = base.JoinPath("/")
 	}
-	e := &crawler{ctx: ctx, client: client, want: want}
-	if err := e.folder(base, 0); err != nil {
-		return nil, err
-	}
-	slices.SortFunc(e.found, func(a, b source) int { return strings.Compare(a.dir, b.dir) })
-	return e.found, nil
+	return base, nil
 }
 
 func lastPart(at *url.URL) (base, parent string) {
@@ -104,16 +113,16 @@ const maxUnknown = 50
 // follow returns the subfolders to visit: one release, mysql and the selected databases. If it recognizes no name, it
 // returns all.
 func (e *crawler) follow(at *url.URL, folders []string) (next []string, err error) {
-	var releases []string
-	selected := e.releaseFolder(folders)
+	releases, err := e.want.releaseFolders(at.String(), folders)
+	if err != nil {
+		return nil, err
+	}
+
 	known := false
 	base, _ := lastPart(at)
 	for _, name := range folders {
-		if m := releaseFolder.FindStringSubmatch(name); m != nil {
+		if releaseFolder.MatchString(name) {
 			known = true
-			if selected == "" || name == selected {
-				releases = append(releases, name)
-			}
 			continue
 		}
 		entry, release, genomes, err := identify(name, name, base)
@@ -122,28 +131,31 @@ func (e *crawler) follow(at *url.URL, folders []string) (next []string, err erro
 			next = append(next, name)
 		}
 	}
-	if len(releases) > 1 {
-		return nil, fmt.Errorf("%s has %d releases (%s … %s): select one by its number", at, len(releases), releases[0],
-			releases[len(releases)-1])
-	}
 	if !known && len(folders) <= maxUnknown {
 		next = folders
 	}
 	return append(next, releases...), nil
 }
 
-// releaseFolder returns the folder name of the selected release, or "" if any will do. The Ensembl Genomes site uses
+// releaseFolders returns the selected release's folder among those of at, if there is one. The Ensembl Genomes site uses
 // its own release numbers, so a missing number is converted to that numbering.
-func (e *crawler) releaseFolder(folders []string) string {
-	if e.want.release == 0 {
-		return ""
+func (s selection) releaseFolders(at string, folders []string) ([]string, error) {
+	if s.release != 0 {
+		for _, number := range []int{s.release, s.release - genomesBehind} {
+			name := fmt.Sprintf("release-%d", number)
+			if slices.Contains(folders, name) {
+				return []string{name}, nil
+			}
+		}
+		return nil, nil
 	}
-	name := fmt.Sprintf("release-%d", e.want.release)
-	if genomes := fmt.Sprintf("release-%d", e.want.release-genomesBehind); !slices.Contains(folders, name) &&
-		slices.Contains(folders, genomes) {
-		return genomes
+
+	all := slices.DeleteFunc(slices.Clone(folders), func(name string) bool { return !releaseFolder.MatchString(name) })
+	if len(all) > 1 {
+		return nil, fmt.Errorf("%s has %d releases (%s … %s): select one by its number", at, len(all), all[0],
+			all[len(all)-1])
 	}
-	return name
+	return all, nil
 }
 
 func (e *crawler) dump(at *url.URL, l site.Listing) error {
@@ -165,12 +177,12 @@ func (e *crawler) dump(at *url.URL, l site.Listing) error {
 	}
 
 	for i := range s.schemas {
-		if err := e.version(&s.schemas[i]); err != nil {
+		if err := s.schemas[i].setVersion(e.ctx, e.client); err != nil {
 			return err
 		}
 	}
 	for table, f := range s.tables {
-		if err := e.version(&f); err != nil {
+		if err := f.setVersion(e.ctx, e.client); err != nil {
 			return err
 		}
 		s.tables[table] = f
@@ -179,13 +191,13 @@ func (e *crawler) dump(at *url.URL, l site.Listing) error {
 	return nil
 }
 
-// version sets a file's size and stamp from CHECKSUMS, or else from a HEAD request.
-func (e *crawler) version(f *file) error {
+// setVersion sets a file's size and stamp from CHECKSUMS, or else from a HEAD request.
+func (f *file) setVersion(ctx context.Context, client *site.Client) error {
 	if f.sum != nil {
 		f.size, f.stamp = f.sum.Blocks*1024, f.sum.String()
 		return nil
 	}
-	v, err := e.client.Head(e.ctx, f.from)
+	v, err := client.Head(ctx, f.from)
 	if err != nil {
 		return err
 	}

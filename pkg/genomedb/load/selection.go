@@ -20,6 +20,7 @@ type selection struct {
 	omitted omissions
 	target  string // Config.DB, for messages
 
+	anyOntology bool // selects the ontology database with any species, because it serves them all
 	collections bool // selects only collection databases
 }
 
@@ -42,11 +43,20 @@ func newSelection(c Config) (selection, error) {
 		kind = databaseName(kind)
 		isFromFiles := kind == chainschema.Kind || kind == homologystore.Kind
 		if !slices.Contains(kinds, kind) && !isFromFiles {
-			return s, fmt.Errorf("there is no kind of database %q: the kinds are %s", kind, strings.Join(kinds, ", "))
+			return s, fmt.Errorf("there is no kind of database %q: the kinds are %s, %s", kind, strings.Join(kinds, ", "),
+				homologystore.Kind)
 		}
 		s.kinds = append(s.kinds, kind)
 	}
+
+	s.anyOntology = slices.Contains(s.kinds, "ontology")
 	return s, nil
+}
+
+// hasOnly reports whether some kinds are selected, and all are among these.
+func (s selection) hasOnly(kinds ...string) bool {
+	hasOther := slices.ContainsFunc(s.kinds, func(kind string) bool { return !slices.Contains(kinds, kind) })
+	return len(s.kinds) > 0 && !hasOther
 }
 
 // withFormerNames also selects the species under the names of earlier releases.
@@ -61,6 +71,13 @@ func (s selection) among(found []source) selection {
 	for i, former := range s.former {
 		if former != "" && slices.ContainsFunc(found, func(d source) bool { return isOf(d, former) }) {
 			s.species[i] = former
+		}
+	}
+
+	// An ontology database that is selected by name is the only one.
+	for _, d := range found {
+		if d.entry.Kind == "ontology" && s.names(d) {
+			s.anyOntology = false
 		}
 	}
 	return s
@@ -89,11 +106,16 @@ func (s selection) matches(d source) bool {
 		return false
 	}
 
-	ofSpecies := len(s.species) == 0 || slices.ContainsFunc(s.species, func(name string) bool { return isOf(d, name) })
+	ofSpecies := len(s.species) == 0 || s.names(d) || (s.anyOntology && d.entry.Kind == "ontology")
 	ancestral := slices.Contains(s.kinds, "ancestral") && isOf(d, "ancestral_sequences")
 	ofKind := len(s.kinds) == 0 || slices.Contains(s.kinds, d.entry.Kind) || ancestral
 	ofRelease := s.release == 0 || d.release == 0 || d.release == s.release || d.genomes == s.release
 	return ofSpecies && ofKind && ofRelease
+}
+
+// names reports whether a selected species is the database's owner, or its own name.
+func (s selection) names(d source) bool {
+	return slices.ContainsFunc(s.species, func(name string) bool { return isOf(d, name) })
 }
 
 // isOf reports whether species is the database's owner, or its own name.

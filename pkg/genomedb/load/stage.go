@@ -40,7 +40,12 @@ func (l *loader) intoFolder(ctx context.Context, dir string, want selection) ([]
 	if err := checkDistinct(all); err != nil {
 		return nil, err
 	}
-	return all, l.commit(ctx)
+
+	homologies, err := l.loadHomologies(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return append(all, homologies...), l.commit(ctx)
 }
 
 func (l *loader) commit(ctx context.Context) error {

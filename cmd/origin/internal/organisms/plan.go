@@ -8,12 +8,10 @@ import (
 	"net/url"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"mirrornet/pkg/genomedb/load/site"
-	"mirrornet/pkg/textfile"
 )
 
 // role is what a file holds.
@@ -167,40 +165,10 @@ func (p *planner) sumsOf(ctx context.Context, folder string) (map[string]string,
 		return nil, err
 	}
 
-	sums, err = parseSums(text)
+	sums, err = site.ParseMD5Sums(text)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", at.Redacted(), err)
 	}
 	p.sums[folder] = sums
-	return sums, nil
-}
-
-var sumLine = regexp.MustCompile(`^([[:xdigit:]]{32})\s+\*?(.+)$`)
-
-// parseSums reads the output of md5sum into a map by file name.
-func parseSums(data []byte) (map[string]string, error) {
-	text, err := textfile.Decode(data)
-	if err != nil {
-		return nil, err
-	}
-
-	sums := map[string]string{}
-	for i, line := range strings.Split(string(text), "\n") {
-		line = strings.TrimSpace(line)
-		if line == "" {
-			continue
-		}
-
-		fields := sumLine.FindStringSubmatch(line)
-		if fields == nil {
-			return nil, fmt.Errorf("line %d: expected a checksum and a name as md5sum prints them, found %.60q", i+1, line)
-		}
-
-		// A line may give a whole path. It must not override the line of the folder's own file.
-		folder, name := path.Split(path.Clean(fields[2]))
-		if folder == "" || sums[name] == "" {
-			sums[name] = strings.ToLower(fields[1])
-		}
-	}
 	return sums, nil
 }
