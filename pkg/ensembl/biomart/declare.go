@@ -38,6 +38,7 @@ var declarers = []func(context.Context, *schema) error{
 	declareOntology,
 	declareDomains,
 	declareExternalIDs,
+	declareHomologues,
 	declareUnsupported,
 	declareOldNames,
 }
@@ -171,6 +172,8 @@ type sideTable struct {
 	open func(context.Context, *dataset) (sideReader, error)
 	// request, if set, asks for records that are read with the genes.
 	request func(*genetable.Reader)
+	// species is the production name of the other species whose genes the records describe, or "".
+	species string
 }
 
 // recordsFunc is a sideReader of records that are read with the genes.

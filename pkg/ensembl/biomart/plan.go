@@ -30,6 +30,8 @@ type plan struct {
 
 	// distinctInGene is set if uniqueRows need only compare the lines of each gene.
 	distinctInGene bool
+	// isLinked is set if the query has two datasets, so that the plan gives only a part of each line.
+	isLinked bool
 }
 
 const noTable = -1
@@ -74,7 +76,8 @@ func newPlan(ctx context.Context, d *dataset, q *martquery.Query, asked martquer
 	}
 
 	identifiesGene := slices.ContainsFunc(p.columns, func(a *attribute) bool { return a.identifies })
-	p.distinctInGene = q.UniqueRows && identifiesGene && len(q.Datasets) == 1
+	p.isLinked = len(q.Datasets) > 1
+	p.distinctInGene = q.UniqueRows && identifiesGene && !p.isLinked
 	return p, nil
 }
 

@@ -190,7 +190,7 @@ func (r *run) allLines(ctx context.Context, g *genetable.Gene, add addLine) erro
 		clear(r.current)
 		for more := true; more; more = r.nextCombination() {
 			r.line = r.appendLine(r.line[:0])
-			if len(r.line) == 0 && len(r.columns) == 1 {
+			if len(r.line) == 0 && len(r.columns) == 1 && !r.isLinked {
 				continue
 			}
 			if err := add(r.line); err != nil {

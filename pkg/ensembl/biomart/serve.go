@@ -56,6 +56,19 @@ func metadata(ctx context.Context, c ensembl.Call, r martquery.Metadata) (ensemb
 
 func (d *dataset) tag() string { return "species:" + d.species.Name }
 
+// tags returns the tags of the loaded species that a plan reads.
+func (p *plan) tags() []string {
+	tags := []string{p.tag()}
+
+	for _, t := range p.tables {
+		other, isLoaded := p.genome.Resolve(t.species)
+		if isLoaded {
+			tags = append(tags, "species:"+other.Name)
+		}
+	}
+	return tags
+}
+
 func listDatasets(genome *genomedb.Registry, name string) (ensembl.Answer, error) {
 	var loaded []string
 	for _, m := range marts {
@@ -117,7 +130,7 @@ func answer(ctx context.Context, c ensembl.Call, q *martquery.Query) (ensembl.An
 		if err != nil {
 			return ensembl.Answer{}, err
 		}
-		plans, tags = append(plans, p), append(tags, d.tag())
+		plans, tags = append(plans, p), append(tags, p.tags()...)
 	}
 
 	var t *result
@@ -128,12 +141,13 @@ func answer(ctx context.Context, c ensembl.Call, q *martquery.Query) (ensembl.An
 	case len(plans) == 1:
 		t, err = plans[0].result(ctx)
 	default:
-		err = ensembl.BadRequest("Send one Dataset in a query")
+		t, err = linkedResult(ctx, q, plans[0], plans[1])
 	}
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
 
+	slices.Sort(tags)
 	write := func(ctx context.Context, w io.Writer) error { return t.write(ctx, w, q) }
 	return ensembl.Answer{Stream: &ensembl.Stream{Length: -1, Write: write}, Tags: slices.Compact(tags)}, nil
 }

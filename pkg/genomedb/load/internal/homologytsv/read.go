@@ -247,7 +247,7 @@ func normalize(column int, cell string) (string, error) {
 }
 
 var (
-	releaseInName    = regexp.MustCompile(`(?i)compara\.(\d{2,3})\.`)
+	releaseInName    = regexp.MustCompile(`(?i)compara[._-]?(\d{2,3})\b`)
 	collectionInName = regexp.MustCompile(`(protein|ncrna)_([a-z0-9_]+)\.homologies`)
 	transcriptID     = regexp.MustCompile(`^ENS[A-Z]*T\d{11}`)
 )

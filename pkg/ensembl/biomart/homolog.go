@@ -1,0 +1,222 @@
+package biomart
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/genomedb/compara/homology"
+	"mirrornet/pkg/genomedb/genetable"
+)
+
+// homologColumn is an attribute that each other species has. In the display names, "@" stands for that species.
+type homologColumn struct {
+	suffix                string
+	orthologue, paralogue string // the display names; paralogues lack some columns
+	description           string
+	needs                 homology.Details
+	value                 func(*homology.Homologue) string
+}
+
+var homologColumns = []homologColumn{
+	{"ensembl_gene", "@ gene stable ID", "@ paralogue gene stable ID", "The homologue's stable ID", 0,
+		func(h *homology.Homologue) string { return h.Gene }},
+	{"associated_gene_name", "@ gene name", "@ paralogue associated gene name", "The homologue's name", homology.WithGene,
+		func(h *homology.Homologue) string { return h.Name }},
+	{"ensembl_peptide", "@ protein or transcript stable ID", "@ paralogue protein or transcript ID",
+		"The homologue's protein or transcript that was compared", 0,
+		func(h *homology.Homologue) string { return h.Protein }},
+	{"chromosome", "@ chromosome/scaffold name", "@ paralogue chromosome/scaffold name",
+		"The sequence that has the homologue", homology.WithGene,
+		func(h *homology.Homologue) string { return h.Sequence }},
+	{"chrom_start", "@ chromosome/scaffold start (bp)", "@ paralogue chromosome/scaffold start (bp)",
+		"The homologue's lowest position", homology.WithGene,
+		func(h *homology.Homologue) string { return h.Start }},
+	{"chrom_end", "@ chromosome/scaffold end (bp)", "@ paralogue chromosome/scaffold end (bp)",
+		"The homologue's highest position", homology.WithGene,
+		func(h *homology.Homologue) string { return h.End }},
+	{"canonical_transcript_protein", "Query protein or transcript ID", "Paralogue query protein or transcript ID",
+		"This gene's protein or transcript that was compared", 0,
+		func(h *homology.Homologue) string { return h.QueryProtein }},
+	{"subtype", "Last common ancestor with @", "Paralogue last common ancestor with @",
+		"The taxon in which the two genes diverged", homology.WithAncestor,
+		func(h *homology.Homologue) string { return h.Ancestor }},
+	{"orthology_type", "@ homology type", "@ paralogue homology type", "The relation, such as ortholog_one2one", 0,
+		func(h *homology.Homologue) string { return h.Type }},
+	{"perc_id", "%id. target @ gene identical to query gene", "Paralogue %id. target @ gene identical to query gene",
+		"The identical residues, as a percentage of this gene's sequence", 0,
+		func(h *homology.Homologue) string { return h.QueryIdentity }},
+	{"perc_id_r1", "%id. query gene identical to target @ gene", "Paralogue %id. query gene identical to target @ gene",
+		"The identical residues, as a percentage of the homologue's sequence", 0,
+		func(h *homology.Homologue) string { return h.Identity }},
+	{"goc_score", "@ Gene-order conservation score", "",
+		"The percentage of the four nearest genes whose order is conserved", homology.WithGeneOrder,
+		func(h *homology.Homologue) string { return h.GeneOrder }},
+	{"wga_coverage", "@ Whole-genome alignment coverage", "",
+		"How well the alignment of the genomes covers both genes, as a percentage", homology.WithGenomeCoverage,
+		func(h *homology.Homologue) string { return h.GenomeCoverage }},
+	{"orthology_confidence", "@ orthology confidence [0 low, 1 high]", "",
+		"1 if identity, gene order and genome alignment support the pair", homology.WithConfidence,
+		func(h *homology.Homologue) string { return h.HighConfidence }},
+}
+
+// usualPartners has BioMart's names of the species that scripts ask about most. The metadata lists them even without
+// their homologies, so that a query gets the error that says what to load.
+var usualPartners = map[string]string{
+	"bos_taurus":               "Cow",
+	"caenorhabditis_elegans":   "Caenorhabditis elegans (Nematode, N2)",
+	"canis_lupus_familiaris":   "Dog",
+	"danio_rerio":              "Zebrafish",
+	"drosophila_melanogaster":  "Drosophila melanogaster (Fruit fly)",
+	"gallus_gallus":            "Chicken",
+	"homo_sapiens":             "Human",
+	"macaca_fascicularis":      "Crab-eating macaque",
+	"macaca_mulatta":           "Macaque",
+	"mus_musculus":             "Mouse",
+	"pan_troglodytes":          "Chimpanzee",
+	"rattus_norvegicus":        "Rat",
+	"saccharomyces_cerevisiae": "Saccharomyces cerevisiae",
+	"sus_scrofa":               "Pig",
+	"xenopus_tropicalis":       "Tropical clawed frog",
+}
+
+// partner is a species in which a dataset's genes may have homologues. It need not be loaded.
+type partner struct {
+	name    string // production name
+	display string
+}
+
+// partners returns the loaded species, the usual ones and those that the homologies name, by prefix.
+func (d *dataset) partners(ctx context.Context) (map[string]partner, error) {
+	compared, err := homology.Partners(ctx, d.genome)
+	if err != nil {
+		return nil, err
+	}
+
+	byPrefix, listed := map[string]partner{}, map[string]bool{}
+	for prefix, s := range speciesByPrefix(d.genome) {
+		byPrefix[prefix] = partner{s.Name, cmp.Or(usualPartners[s.Name], s.DisplayName, s.ScientificName, s.Name)}
+		listed[s.Name] = true
+	}
+
+	for _, name := range append(slices.Sorted(maps.Keys(usualPartners)), compared...) {
+		if listed[name] || name == "" {
+			continue
+		}
+		listed[name] = true
+
+		prefix := abbreviate(name)
+		if _, isTaken := byPrefix[prefix]; isTaken {
+			prefix = name
+		}
+
+		scientific := strings.ToUpper(name[:1]) + strings.ReplaceAll(name[1:], "_", " ")
+		byPrefix[prefix] = partner{name, cmp.Or(usualPartners[name], scientific)}
+	}
+	return byPrefix, nil
+}
+
+// declareHomologues declares the paralogues, and the orthologues in each other species.
+func declareHomologues(ctx context.Context, s *schema) error {
+	partners, err := s.partners(ctx)
+	if err != nil {
+		return err
+	}
+
+	for _, prefix := range slices.Sorted(maps.Keys(partners)) {
+		s.declarePartner(prefix, partners[prefix])
+	}
+
+	s.explainers = append(s.explainers, s.explainHomolog)
+	return nil
+}
+
+func (s *schema) declarePartner(prefix string, other partner) {
+	isOwn := other.name == s.species.Name
+
+	stem, relation := prefix+"_homolog", "Orthologous "
+	if isOwn {
+		stem, relation = prefix+"_paralog", "Paralogous "
+	}
+
+	// A schema serves one request. The checks of its query collect the details, before the table is opened.
+	var wanted homology.Details
+
+	table := &sideTable{species: other.name, open: func(ctx context.Context, d *dataset) (sideReader, error) {
+		reader, err := homology.Open(ctx, d.genome, d.species, other.name, wanted)
+		return &homologReader{reader: reader}, err
+	}}
+	sourceOf := func(needs homology.Details) source {
+		return source{level: geneLevel, table: table, check: func(ctx context.Context, d *dataset) error {
+			wanted |= needs
+			_, err := table.open(ctx, d)
+			return err
+		}}
+	}
+
+	for _, column := range homologColumns {
+		display := column.orthologue
+		if isOwn {
+			display = column.paralogue
+		}
+		if display == "" {
+			continue
+		}
+
+		s.attributes = append(s.attributes, &attribute{
+			name:        stem + "_" + column.suffix,
+			display:     strings.Replace(display, "@", other.display, 1),
+			description: column.description,
+			pages:       homologPage,
+			source:      sourceOf(column.needs),
+			cell: func(b []byte, r *row) []byte {
+				return append(b, column.value(r.record.(*homology.Homologue))...)
+			},
+		})
+	}
+
+	s.addPresenceFilter("with_"+stem, relation+other.display+" Genes", sourceOf(0))
+}
+
+// explainHomolog explains a name that asks for the orthologues in a species of which the server knows nothing.
+func (s *schema) explainHomolog(name string) error {
+	prefix, _, isHomolog := strings.Cut(strings.TrimPrefix(name, "with_"), "_homolog")
+	isListed := slices.ContainsFunc(s.filters, func(f *filter) bool { return f.name == "with_"+prefix+"_homolog" })
+
+	if !isHomolog || isListed || prefix == s.prefix {
+		return nil
+	}
+
+	return ensembl.BadRequest("This server knows no species %.40s, and has no orthologues in it. They need the homology "+
+		"files of that species too. %s", prefix, s.genome.Advice(s.species.Name).AddHomologies(s.species.Name))
+}
+
+// homologReader holds the homologues of a page of genes.
+type homologReader struct {
+	reader homology.Reader
+	page   map[string][]homology.Homologue
+}
+
+func (h *homologReader) load(ctx context.Context, genes []*genetable.Gene) (err error) {
+	h.page, err = h.reader.Of(ctx, geneIDs(genes))
+	return err
+}
+
+func geneIDs(genes []*genetable.Gene) []string {
+	ids := make([]string, len(genes))
+	for i, g := range genes {
+		ids[i] = g.ID
+	}
+	return ids
+}
+
+func (h *homologReader) appendRecords(records []any, r *row) []any {
+	list := h.page[r.gene.ID]
+	for i := range list {
+		records = append(records, &list[i])
+	}
+	return records
+}
