@@ -65,14 +65,21 @@ func TestHomologuesEqualTheEndpoint(t *testing.T) {
 			genes := homologLines(h, "", homologDataset("hsapiens", "ensembl_gene_id"))
 			compared := 0
 
+			// The test databases have their homologies in a second compara database.
+			database := ";compara=homology"
+			if name == "sample" {
+				database = ""
+			}
+
 			for stem, target := range map[string]string{
-				"mmusculus_homolog":   "type=orthologues;target_species=mus_musculus",
-				"rnorvegicus_homolog": "type=orthologues;target_species=rattus_norvegicus",
-				"hsapiens_paralog":    "type=paralogues;target_species=homo_sapiens",
+				"mmusculus_homolog":    "type=orthologues;target_species=mus_musculus",
+				"ptroglodytes_homolog": "type=orthologues;target_species=pan_troglodytes",
+				"rnorvegicus_homolog":  "type=orthologues;target_species=rattus_norvegicus",
+				"hsapiens_paralog":     "type=paralogues;target_species=homo_sapiens",
 			} {
 				var want []string
 				for _, gene := range genes {
-					want = append(want, endpointHomologues(h, gene, target)...)
+					want = append(want, endpointHomologues(h, gene, target+database)...)
 				}
 				if len(want) == 0 {
 					continue
@@ -91,7 +98,7 @@ func TestHomologuesEqualTheEndpoint(t *testing.T) {
 			}
 
 			if compared == 0 {
-				t.Errorf("no homologues of %.200q", genes)
+				t.Errorf("none of %d genes has a homologue", len(genes))
 			}
 		})
 	}
@@ -219,7 +226,7 @@ func TestHomologuesFromFiles(t *testing.T) {
 		{"", human("@_goc_score"), "goc_score"},
 		{"", human("@_colour"), "NOT FOUND"},
 		{"", human("ensembl_gene_id") + human("strand"), "two species"},
-		{"", human("cdna") + mouse("strand"), "one Dataset"},
+		{"formatter='FASTA'", human("strand") + mouse("strand"), "one Dataset"},
 	} {
 		got := strings.Join(homologLines(h, c.settings, c.datasets), "\n")
 		if !strings.HasPrefix(got, "Query ERROR") || !strings.Contains(got, c.says) {

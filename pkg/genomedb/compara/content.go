@@ -43,6 +43,16 @@ func (c *Content) Check(ctx context.Context, r *genomedb.Registry) error {
 		strings.Join(c.tables, ", "), r.Advice(first.Owner).AddDumps(first.Owner, "compara"))
 }
 
+// Has reports whether this database has some content.
+func (db *DB) Has(ctx context.Context, c *Content) (bool, error) {
+	type key struct{ *Content }
+
+	return Cached(ctx, db, key{c}, func(ctx context.Context) (bool, int64, error) {
+		found, err := c.isIn(ctx, db.Database)
+		return found, 0, err
+	})
+}
+
 func (c *Content) isIn(ctx context.Context, d *genomedb.Database) (bool, error) {
 	for _, table := range c.tables {
 		if !d.HasTable(table) {

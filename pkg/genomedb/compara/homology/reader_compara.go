@@ -1,7 +1,9 @@
 package homology
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -15,26 +17,59 @@ type comparaReader struct {
 	genome, analysis int64
 }
 
-// openCompara returns nil if no compara database has compared the two species.
+// openCompara returns nil if no compara database has compared the two species. That of the species' division is first.
 func openCompara(ctx context.Context, r *genomedb.Registry, s *genomedb.Species, other string) (Reader, error) {
-	db, err := compara.Choose(ctx, r, s.Name, "")
-	if err == nil {
-		err = compara.Homologies.Check(ctx, r)
-	}
-	if err == nil {
-		err = db.Require("species_set", "method_link", "method_link_species_set")
-	}
+	var candidates []*genomedb.Database
+
+	usual, err := compara.Choose(ctx, r, s.Name, "")
 	switch {
-	case isRefusal(err):
-		return nil, nil
-	case err != nil:
+	case err == nil:
+		candidates = append(candidates, usual.Database)
+	case !isRefusal(err):
 		return nil, err
 	}
 
-	own, target := db.GenomeOf(s), db.GenomeNamed(other)
-	if loaded, found := r.Resolve(other); found && db.GenomeOf(loaded) != nil {
-		target = db.GenomeOf(loaded)
+	for _, d := range r.Databases() {
+		if d.Kind == "compara" && !slices.Contains(candidates, d) {
+			candidates = append(candidates, d)
+		}
 	}
+
+	for _, d := range candidates {
+		reader, err := openAnalysis(ctx, r, d, s, other)
+		if reader != nil || (err != nil && !isRefusal(err)) {
+			return reader, err
+		}
+	}
+	return nil, nil
+}
+
+// openAnalysis returns nil if d lacks the homologies of the two species.
+func openAnalysis(ctx context.Context, r *genomedb.Registry, d *genomedb.Database, s *genomedb.Species,
+	other string) (Reader, error) {
+	db, err := compara.Open(ctx, r, d)
+	if err != nil {
+		return nil, err
+	}
+	if err := db.Require("species_set", "method_link", "method_link_species_set"); err != nil {
+		return nil, err
+	}
+
+	hasHomologies, err := db.Has(ctx, compara.Homologies)
+	if err != nil || !hasHomologies {
+		return nil, err
+	}
+
+	// Stable IDs outlast an assembly, so a genome of another assembly serves too.
+	genome := func(name string) *compara.Genome {
+		loaded, isLoaded := r.Resolve(name)
+		if !isLoaded {
+			return db.GenomeNamed(name)
+		}
+		return cmp.Or(db.GenomeOf(loaded), db.GenomeNamed(loaded.Name))
+	}
+
+	own, target := genome(s.Name), genome(other)
 	if own == nil || target == nil {
 		return nil, nil
 	}
