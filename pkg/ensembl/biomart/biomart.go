@@ -145,8 +145,10 @@ func noMart() string {
 // registryWithoutMart returns the registry of a mirror. biomaRt shows no error text of a registry, so the reason stands
 // in two other places. listMarts shows the display name. useMart warns of a namespace that is no URI, and quotes it.
 func registryWithoutMart(r martquery.Metadata) []byte {
+	text := strings.ReplaceAll(noMart(), " && ", "; ") // the warning would show & as &#38;
+
 	var reason strings.Builder
-	xml.EscapeText(&reason, []byte(noMart())) // a Builder does not fail
+	xml.EscapeText(&reason, []byte(text)) // a Builder does not fail
 
 	const registry = "\n<MartRegistry>\n" +
 		`  <MartURLLocation database="none" default="0" displayName="%[1]s" host="%[2]s" includeDatasets="" ` +

@@ -231,7 +231,7 @@ func (s *schema) appendAttributePage(ctx context.Context, b []byte, p page) ([]b
 		isFirstListing := a.pages&(p.bit-1) == 0
 		switch {
 		case !isFirstListing && slices.Contains(defaultAttributes, a.name):
-			pairs[1], pairs = p.name+"_"+a.name, append(pairs, "pointerAttribute", a.name, "pointerDataset", s.name)
+			continue
 		case slices.Contains(defaultAttributes, a.name):
 			pairs = append(pairs, "default", "true")
 		case a.pointer:
