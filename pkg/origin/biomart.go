@@ -57,7 +57,7 @@ func (s *state) checkUsable(tags []string) error {
 	}
 
 	for _, species := range s.genome.Species() {
-		if slices.Contains(tags, "species:"+species.Name) && s.coverage.Compared() && !s.coverage.Usable(species) {
+		if slices.Contains(tags, "species:"+species.Name) && !s.coverage.Usable(species) {
 			return ensembl.BadRequest("The local data of %s is not used, because it differs from the upstream "+
 				"server's: %s", species.Name, strings.Join(s.coverage.Conflicts(), "; "))
 		}

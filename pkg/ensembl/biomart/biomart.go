@@ -60,14 +60,9 @@ func metadataEndpoint() ensembl.Endpoint {
 }
 
 func queryEndpoint() ensembl.Endpoint {
-	const example = `{"query": "<Query header='1'><Dataset name='hsapiens_gene_ensembl'>` +
-		`<Filter name='ensembl_gene_id' value='%s'/><Attribute name='ensembl_gene_id'/>` +
+	const example = `{"query": "<Query><Dataset name='hsapiens_gene_ensembl'>` +
+		`<Filter name='ensembl_gene_id' value='ENSG00000157764'/><Attribute name='ensembl_gene_id'/>` +
 		`<Attribute name='external_gene_name'/></Dataset></Query>"}`
-
-	examples := func(gene string) []apispec.Example {
-		return []apispec.Example{{Target: martquery.QueryPath, ContentType: apispec.Plain,
-			Body: fmt.Sprintf(example, gene)}}
-	}
 
 	return ensembl.Endpoint{
 		Spec: apispec.Endpoint{
@@ -77,7 +72,7 @@ func queryEndpoint() ensembl.Endpoint {
 			Body: &apispec.Body{Safe: true, Fields: []apispec.Param{{Name: "query", Type: apispec.String,
 				Required: true, Description: "The query's XML document"}}},
 			Formats: []string{apispec.Plain}, Freshness: spec.PerRelease, Tags: []string{"biomart"},
-			Examples: examples("ENSG00000157764"),
+			Examples: []apispec.Example{{Target: martquery.QueryPath, ContentType: apispec.Plain, Body: example}},
 		},
 		Handle: handleQuery, NeverForward: true,
 	}

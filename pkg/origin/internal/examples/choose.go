@@ -35,6 +35,7 @@ func Choose(ctx context.Context, genome *genomedb.Registry, get Get) (list []Val
 		}
 
 		v := Values{"species": species.Name, "assembly": species.Assembly, "accession": species.Accession, "variant": variant}
+		v["dataset"] = species.Name + "_gene_ensembl" // the mart takes production names too
 		v.addGene(ctx, species)
 		v.addSubstitution(get)
 		v.addLiftover(ctx, species, get)

@@ -103,6 +103,12 @@ var templates = map[string][]apispec.Example{
 	"table_exons_post":       tableBatch("exons"),
 	"table_xrefs_post":       tableBatch("xrefs"),
 
+	"biomart_query": {{
+		Target: "/biomart/martservice/query", ContentType: plain,
+		Body: `{"query": "<Query><Dataset name='$dataset'><Filter name='ensembl_gene_id' value='$gene'/>` +
+			`<Attribute name='ensembl_gene_id'/><Attribute name='gene_biotype'/></Dataset></Query>"}`,
+	}},
+
 	"variation_id":   {{Target: "/variation/$species/$variant"}},
 	"variation_post": {{Target: "/variation/$species", Body: `{"ids": ["$variant"]}`}},
 
