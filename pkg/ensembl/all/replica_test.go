@@ -9,6 +9,7 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
@@ -120,7 +121,29 @@ func TestReplicaGivesTheExamplesTheSameBytesOr421(t *testing.T) {
 			questions = append(questions, other)
 		}
 	}
+	questions = append(questions, martQuestions()...)
 	compareReplicas(t, goldentest.Config(t, all.Modules(), goldentest.SampleGenome(t)), dir, questions)
+}
+
+// martQuestions returns requests of BioMart's clients. A replica must not shorten a list, or deny a dataset.
+func martQuestions() (questions []question) {
+	queries := []string{"type=registry", "type=datasets&mart=ensembl"}
+
+	for _, dataset := range []string{"hsapiens_gene_ensembl", "mmusculus_gene_ensembl", "unknown_gene_ensembl"} {
+		for _, kind := range []string{"attributes", "filters", "configuration"} {
+			queries = append(queries, "type="+kind+"&dataset="+dataset)
+		}
+
+		for _, attribute := range []string{"ensembl_gene_id", "name_1006", "mmusculus_homolog_ensembl_gene"} {
+			document := `<Query><Dataset name="` + dataset + `"><Attribute name="` + attribute + `"/></Dataset></Query>`
+			queries = append(queries, "query="+url.QueryEscape(document))
+		}
+	}
+
+	for _, query := range queries {
+		questions = append(questions, question{method: http.MethodGet, target: "/biomart/martservice?" + query})
+	}
+	return questions
 }
 
 // compareReplicas sends questions to an origin that serves a whole folder, and to partial replicas of that folder.

@@ -170,7 +170,7 @@ type martResponse struct {
 }
 
 func (r martResponse) String() string {
-	return fmt.Sprintf("%d %v %.300q %v", r.status, r.header, r.body, r.err)
+	return fmt.Sprintf("%d %q %q %.300q %v", r.status, r.header["Content-Type"], r.header["Cache-Status"], r.body, r.err)
 }
 
 // isText reports whether the response is whole, has status 200 and the service's type, and begins with prefix.
