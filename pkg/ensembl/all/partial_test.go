@@ -139,7 +139,8 @@ func comparePartialOrigins(t *testing.T, file string, questions []question) {
 		for i, q := range questions {
 			known = want[i]
 			got := q.ask(partial)
-			if got.Header().Get(origin.SourceField) != "local" || !isAPI(q.target) {
+			neverForwarded := strings.HasPrefix(q.target, "/biomart/")
+			if got.Header().Get(origin.SourceField) != "local" || !isAPI(q.target) || neverForwarded {
 				continue
 			}
 

@@ -111,6 +111,12 @@ func offerDatasets(genome *genomedb.Registry, unknown string) string {
 			return offer + ". It lacks " + species + ". " + genome.Advice(species).AddDumps(species, "core")
 		}
 	}
+
+	if strings.HasSuffix(unknown, mainSuffix) { // its abbreviation does not tell the species
+		const species = "SPECIES"
+		return offer + ". " + species + " below stands for a name like gallus_gallus. " +
+			genome.Advice(species).AddDumps(species, "core")
+	}
 	return offer
 }
 
