@@ -145,10 +145,13 @@ func registryWithoutMart(r martquery.Metadata) []byte {
 	var reason strings.Builder
 	xml.EscapeText(&reason, []byte(text)) // a Builder does not fail
 
+	// The warning would show & as an entity.
+	namespace := strings.ReplaceAll(reason.String(), " &amp;&amp;", ";")
+
 	const registry = "\n<MartRegistry>\n" +
 		`  <MartURLLocation database="none" default="0" displayName="%[1]s" host="%[2]s" includeDatasets="" ` +
 		`martUser="" name="none" path="%[3]s" port="%[4]d" serverVirtualSchema="default" visible="1" ` +
-		`xmlns:reason="%[1]s" />` + "\n</MartRegistry>\n"
+		`xmlns:reason="%[5]s" />` + "\n</MartRegistry>\n"
 
-	return fmt.Appendf(nil, registry, reason.String(), r.Host, r.Path, r.Port)
+	return fmt.Appendf(nil, registry, reason.String(), r.Host, r.Path, r.Port, namespace)
 }

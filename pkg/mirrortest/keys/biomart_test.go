@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"mirrornet/pkg/advice"
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/info"
 	"mirrornet/pkg/internal/martquery"
@@ -56,6 +58,16 @@ func TestMartQueriesThroughEdges(t *testing.T) {
 		head := n.send(http.MethodHead, n.edges[0]+martService+"?query="+asWget, host, "")
 		if !head.isText("") || n.fetches.Load() != 1 {
 			t.Errorf("%d fetches; HEAD: %v", n.fetches.Load(), head)
+		}
+	})
+
+	t.Run("a result depends on all data, and has tags", func(t *testing.T) {
+		got := n.postForm(n.edges[0], host, geneNames(humanMart, brafID)).header
+		tags := strings.Split(got.Get("Cache-Tag"), ", ")
+
+		hasTags := slices.Contains(tags, "biomart") && slices.Contains(tags, "species:homo_sapiens")
+		if !hasTags || !strings.HasPrefix(got.Get(apispec.FingerprintField), apispec.AllData+"=") {
+			t.Error(got)
 		}
 	})
 
