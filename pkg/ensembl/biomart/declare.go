@@ -39,6 +39,7 @@ var declarers = []func(context.Context, *schema) error{
 	declareDomains,
 	declareExternalIDs,
 	declareHomologues,
+	declareSequences,
 	declareUnsupported,
 	declareOldNames,
 }
@@ -159,8 +160,6 @@ type attribute struct {
 
 // sequenceReader serves one run of a query.
 type sequenceReader interface {
-	// load is called for each page of genes, before their rows.
-	load(ctx context.Context, genes []*genetable.Gene) error
 	// appendSequence appends the letters of a row, or nothing if it has no such sequence.
 	appendSequence(ctx context.Context, b []byte, r *row) ([]byte, error)
 }

@@ -60,11 +60,7 @@ func (r *run) load(ctx context.Context, genes []*genetable.Gene) error {
 			return err
 		}
 	}
-
-	if r.sequence == nil {
-		return nil
-	}
-	return r.sequence.load(ctx, genes)
+	return nil
 }
 
 // eachRow sets r.row and r.records to each of a gene's rows that pass the filters, and calls visit.

@@ -56,7 +56,7 @@ ATGTGAGCCAAATAA
 }
 
 func TestGenomeWithoutDNA(t *testing.T) {
-	const refusal = `400 .*no DNA of homo_sapiens.*Its operator can`
+	const refusal = `400 .*no DNA of homo_sapiens.*operator can`
 
 	onAwkwardGenome(t, func(t *testing.T, h http.Handler) {
 		goldentest.CheckResponses(t, h, map[string]string{

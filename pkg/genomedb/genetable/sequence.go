@@ -40,19 +40,13 @@ func NewSequences(db *genomedb.Database, a *assembly.Assembly) *Sequences {
 
 // CheckDNA returns a [genomedb.Refusal] if a database has no bases. All its sequences would consist of N.
 func CheckDNA(ctx context.Context, db *genomedb.Database) error {
-	type hasDNA struct{}
-	found, err := genomedb.Cached(ctx, db, hasDNA{}, func(ctx context.Context) (found bool, size int64, err error) {
-		if db.HasTable("dna") {
-			err = db.QueryRow(ctx, "SELECT EXISTS (SELECT 1 FROM {dna} LIMIT 1)").Scan(&found)
-		}
-		return found, 0, err
-	})
-	if found || err != nil {
+	summary, err := SummaryOf(ctx, db)
+	if err != nil || summary.DNA {
 		return err
 	}
 
-	return genomedb.Refuse("This server has no DNA of %s, so it has no sequences. They are in the table dna of the "+
-		"core database. %s", db.Owner, db.Advice().AddDumps(db.Owner, "core"))
+	return genomedb.Refuse("This server has no DNA of %s, so it has no sequences. %s", db.Owner,
+		db.Advice().AddDNA())
 }
 
 func (s *Sequences) model(ctx context.Context, t *Transcript) (_ *feature.Transcript, err error) {
