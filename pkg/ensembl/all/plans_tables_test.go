@@ -81,6 +81,9 @@ var allowedScans = []allowedScan{
 	{query: `\{method_link_species_set\}`, step: "(method_link_id=?)"},
 	{query: `^SELECT DISTINCT g.name, l.type FROM \{method_link\}`},
 
+	// The sets of one genome are about as many as the genomes. The result is cached.
+	{query: `FROM \{species_set\} a JOIN`, step: "(genome_db_id=?)"},
+
 	// A whole table lists every gene. The list is cached.
 	{query: `x.gene_id FROM \{gene\} x$`},
 

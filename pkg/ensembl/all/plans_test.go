@@ -36,6 +36,8 @@ func TestQueryPlans(t *testing.T) {
 
 	rare := questionsOf(rareRequests)
 	w.ask(goldentest.SampleGenome(t), rare)
+	w.ask(goldentest.SampleGenome(t), questionsOf(paralogueRequests))
+	w.ask(w.open(sampleWithHomologyFiles(t)), questionsOf(paralogueRequests))
 	annotated := newVCFGenome(t, vcfRecords())
 	w.ask(w.open(annotated.DB), append(questionsOf(slices.Sorted(maps.Keys(vcfAnswers))), rare...))
 	w.ask(w.open(loadDumps(t, metadataDump(t), t.TempDir())), rare)
