@@ -1,6 +1,9 @@
 package biomart
 
-import "context"
+import (
+	"context"
+	"slices"
+)
 
 // oldName is another name of an attribute, of a filter, or of both. Clients tell columns apart by their display names,
 // so it has its own.
@@ -37,7 +40,10 @@ var oldNames = []oldName{
 	{"signal_domain_end", "Signal peptide end", "signalp_end"},
 	{"prosite", "PROSITE pattern", "scanprosite"},
 	{"profile", "PROSITE profile", "pfscan"},
+}
 
+// oldFilterNames are those that are not also names of attributes.
+var oldFilterNames = []oldName{
 	{"go_id", "GO Term Accession(s)", "go"},
 	{"with_go_id", "With GO Term Accession(s)", "with_go"},
 	{"with_transmembrane_domain", "With transmembrane domains", "with_tmhmm"},
@@ -50,23 +56,25 @@ var oldNames = []oldName{
 
 // declareOldNames declares the old names that the dataset does not use for something else.
 func declareOldNames(_ context.Context, s *schema) error {
-	for _, old := range oldNames {
-		description := "Another name of " + old.current
-
+	for _, old := range slices.Concat(oldNames, oldFilterNames) {
 		f := s.filter(old.current)
-		if f != nil && s.filter(old.name) == nil {
-			alias := *f
-			alias.name, alias.display, alias.description = old.name, old.display, description
-			s.filters = append(s.filters, &alias)
+		if f == nil || s.filter(old.name) != nil {
+			continue
 		}
 
+		alias := *f
+		alias.name, alias.display, alias.description = old.name, old.display, "Another name of "+old.current
+		s.filters = append(s.filters, &alias)
+	}
+
+	for _, old := range oldNames {
 		a := s.attribute(old.current)
-		if a == nil || a.identifies || s.attribute(old.name) != nil {
+		if a == nil || s.attribute(old.name) != nil {
 			continue
 		}
 
 		alias := *a
-		alias.name, alias.display, alias.description = old.name, old.display, description
+		alias.name, alias.display, alias.description = old.name, old.display, "Another name of "+old.current
 		if s.hasDisplayName(alias.display) {
 			alias.display += " (" + old.name + ")"
 		}

@@ -3,7 +3,7 @@ package biomart
 import (
 	"cmp"
 	"context"
-	"strings"
+	"slices"
 
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/genomedb/genetable"
@@ -175,6 +175,24 @@ func withDescendants(ctx context.Context, d *dataset, parents []string) ([]strin
 		return nil, err
 	}
 
-	// The query is split at commas, which many names contain.
-	return all.WithDescendants(ctx, append([]string{strings.Join(parents, ",")}, parents...))
+	return all.WithDescendants(ctx, rejoined(parents))
+}
+
+// rejoined returns some values, and the names that they may have been. Many names of terms contain commas, at which a
+// query's values are split and then sorted.
+func rejoined(values []string) []string {
+	const mostPieces = 5
+	if len(values) > mostPieces {
+		return values
+	}
+
+	var names []string
+	for i, first := range values {
+		names = append(names, first)
+
+		for _, rest := range rejoined(slices.Delete(slices.Clone(values), i, i+1)) {
+			names = append(names, first+","+rest, first+", "+rest)
+		}
+	}
+	return names
 }
