@@ -53,7 +53,7 @@ func TestMartsAndDatasets(t *testing.T) {
 	}
 
 	goldentest.OnGenomes(t, databases, func(t *testing.T, genome *genomedb.Registry) {
-		stop := sqlwatch.Watch(func(s sqlwatch.Statement) { t.Errorf("a list queries %s: %s", s.Database, s.Query) })
+		stop := sqlwatch.Start(func(s sqlwatch.Statement) { t.Errorf("a list queries %s: %s", s.Database, s.Query) })
 		defer stop()
 
 		var got strings.Builder
