@@ -207,7 +207,8 @@ func (s *schema) declareDatabase(d externalDatabase) {
 
 	for _, f := range d.attributes() {
 		what := [...]string{accessionPart: "Accession", labelPart: "Name", descriptionPart: "Description"}[f.part]
-		a := s.add(f.name, d.display(f), what+" of a linked record of "+d.name, featurePage, records, f.part.cell)
+		a := s.add(f.name, d.display(f), what+" of a linked record of "+d.name, featurePage,
+			s.withPart(records, d.name, f.part), f.part.cell)
 		if slices.Contains(besideSequences, f.name) {
 			a.pages |= sequencePage
 		}
@@ -217,8 +218,6 @@ func (s *schema) declareDatabase(d externalDatabase) {
 			s.addIDFilter(a, a.display+"(s)", genetable.ByAccession, d.name)
 		case labelPart:
 			s.addIDFilter(a, a.display+"(s)", genetable.ByLabel, d.name)
-		case descriptionPart:
-			a.source = s.withDescriptions(records, d.name)
 		}
 	}
 }
@@ -257,21 +256,25 @@ func (s *schema) lacksDatabase(database string) check {
 	return needs(false, "cross-references to "+database+" for the genes", advice.Data.AddExternalIDs)
 }
 
-// withDescriptions returns a source that also reads the descriptions of a database's records. Some tables of
-// cross-references have only accessions.
-func (s *schema) withDescriptions(records source, database string) source {
+// withPart returns the source of a part of a database's records. Some tables of cross-references have only accessions.
+func (s *schema) withPart(records source, database string, part xrefPart) source {
 	loaded, isLoaded := s.summary.Database(database)
-	if !isLoaded {
+	if !isLoaded || part == accessionPart {
 		return records
 	}
 
-	records.details |= genetable.XrefDescription
+	what, has := "names", genetable.HasLabels
+	if part == descriptionPart {
+		what, has = "descriptions", genetable.HasDescriptions
+		records.details |= genetable.XrefDescription
+	}
+
 	records.check = func(ctx context.Context, d *dataset) error {
-		found, err := genetable.HasDescriptions(ctx, d.species.Core(), loaded)
+		found, err := has(ctx, d.species.Core(), loaded)
 		if found || err != nil {
 			return err
 		}
-		return needs(false, "descriptions of the "+database+" records", advice.Data.AddExternalIDs)(ctx, d)
+		return needs(false, what+" for the "+database+" records", advice.Data.AddExternalIDs)(ctx, d)
 	}
 	return records
 }

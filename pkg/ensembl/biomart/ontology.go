@@ -91,7 +91,7 @@ func declareOntology(_ context.Context, s *schema) error {
 	accession := s.add("goslim_goa_accession", "GOSlim GOA Accession(s)", "Accession of a broad GO term", featurePage,
 		slim, accessionPart.cell)
 	s.add("goslim_goa_description", "GOSlim GOA Description", "Name of a broad GO term", featurePage,
-		s.withDescriptions(slim, goSlim), descriptionPart.cell)
+		s.withPart(slim, goSlim, descriptionPart), descriptionPart.cell)
 
 	s.addIDFilter(&attribute{name: goSlim, source: slim, cell: accession.cell}, "GOSlim GOA ID(s)",
 		genetable.ByAccession, goSlim)
@@ -112,7 +112,7 @@ func (s *schema) declareTerms() {
 	described := annotations.checking(terms.open)
 
 	// Ensembl's cross-references have the names too, so those do without the ontology.
-	inXrefs := s.withDescriptions(annotations, geneOntology)
+	inXrefs := s.withPart(annotations, geneOntology, descriptionPart)
 	named := annotations.checking(func(ctx context.Context, d *dataset) error {
 		err := terms.open(ctx, d)
 		if isUsageError(err) && inXrefs.check(ctx, d) == nil {

@@ -223,9 +223,19 @@ func ownersOf(ctx context.Context, db *genomedb.Database, name string) (Details,
 
 // HasDescriptions reports whether any record of an external database has a description.
 func HasDescriptions(ctx context.Context, db *genomedb.Database, d ExternalDatabase) (bool, error) {
-	type describedKey string
-	return genomedb.Cached(ctx, db, describedKey(d.Name), func(ctx context.Context) (found bool, _ int64, err error) {
-		const query = "SELECT EXISTS (SELECT 1 FROM {xref} WHERE external_db_id = ? AND description <> '')"
+	return d.hasRecord(ctx, db, "description <> ''")
+}
+
+// HasLabels reports whether any record of an external database has a label other than its accession.
+func HasLabels(ctx context.Context, db *genomedb.Database, d ExternalDatabase) (bool, error) {
+	return d.hasRecord(ctx, db, "display_label <> dbprimary_acc")
+}
+
+func (d *ExternalDatabase) hasRecord(ctx context.Context, db *genomedb.Database, condition string) (bool, error) {
+	type recordKey struct{ database, condition string }
+
+	read := func(ctx context.Context) (found bool, _ int64, err error) {
+		query := "SELECT EXISTS (SELECT 1 FROM {xref} WHERE external_db_id = ? AND " + condition + ")"
 
 		for key := range d.keys {
 			err = db.QueryRow(ctx, query, key).Scan(&found)
@@ -234,7 +244,8 @@ func HasDescriptions(ctx context.Context, db *genomedb.Database, d ExternalDatab
 			}
 		}
 		return found, 0, err
-	})
+	}
+	return genomedb.Cached(ctx, db, recordKey{d.Name, condition}, read)
 }
 
 // These queries return the types of the objects that the records of one external database are attached to.
