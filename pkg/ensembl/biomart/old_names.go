@@ -46,6 +46,8 @@ var oldNames = []oldName{
 var oldFilterNames = []oldName{
 	{"go_id", "GO Term Accession(s)", "go"},
 	{"with_go_id", "With GO Term Accession(s)", "with_go"},
+	{"with_ox_refseq_mrna", "With RefSeq mRNA ID(s) (old name)", "with_refseq_mrna"},
+	{"with_ox_refseq_ncrna", "With RefSeq ncRNA ID(s) (old name)", "with_refseq_ncrna"},
 	{"with_transmembrane_domain", "With transmembrane domains", "with_tmhmm"},
 	{"with_signal_domain", "With signal domains", "with_signalp"},
 
