@@ -228,7 +228,7 @@ func wideGenome(t *testing.T, genes, records int) string {
 }
 
 func TestLimitOfRows(t *testing.T) {
-	const genes, records = 260, 21 // 260 × 21⁴ is just above the limit
+	const genes, records = 130, 25 // 130 × 25⁴ is just above the limit
 	const wide = "hgnc_id entrezgene_id mim_gene_accession labstock_2"
 
 	databases := map[string]string{"homo_sapiens_core_115_1": wideGenome(t, genes, records)}
