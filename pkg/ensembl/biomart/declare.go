@@ -225,8 +225,8 @@ type filter struct {
 	// anything if the row has the property.
 	cell func(b []byte, r *row) []byte
 
-	// test turns the query's values into a condition.
-	test func(ctx context.Context, d *dataset, values []string) (func(*row) bool, error)
+	// test replaces the comparison of cell.
+	test tester
 
 	// choose spares the query a pass over all genes. Without cell and test, all that it finds pass.
 	choose chooser
@@ -237,6 +237,9 @@ type filter struct {
 	// setting marks a filter that keeps all rows, and whose values go to [attribute.sequence].
 	setting bool
 }
+
+// tester turns a filter's values into a condition.
+type tester func(ctx context.Context, d *dataset, values []string) (condition, error)
 
 // chooser finds the features that may pass a filter, through an index. all has the values of all filters, by name.
 type chooser func(ctx context.Context, d *dataset, values []string, all map[string][]string) (*genetable.Choice, error)

@@ -102,7 +102,7 @@ func byStrand(_ context.Context, _ *dataset, values []string) (condition, error)
 }
 
 // byBand returns the test that compares a gene with the named bands of its chromosome.
-func byBand(passes func(*genetable.Gene, holdings.Band) bool) func(context.Context, *dataset, []string) (condition, error) {
+func byBand(passes func(*genetable.Gene, holdings.Band) bool) tester {
 	return func(ctx context.Context, d *dataset, values []string) (condition, error) {
 		all, err := holdings.Bands(ctx, d.species.Core())
 

@@ -52,32 +52,32 @@ func TestMartsAndDatasets(t *testing.T) {
 			"\n4|1|assembly.default|A\"1\n5|1|genebuild.last_geneset_update|2024-11"
 	}
 
-	goldentest.OnGenomes(t, databases, func(t *testing.T, genome *genomedb.Registry) {
-		stop := sqlwatch.Start(func(s sqlwatch.Statement) { t.Errorf("a list queries %s: %s", s.Database, s.Query) })
-		defer stop()
+	genome := goldentest.FolderOf(t, databases)
 
-		var got strings.Builder
-		for _, r := range []martquery.Metadata{
-			{Type: "registry", Host: "mart.example.org", Port: 8000, Path: martquery.ServicePath},
-			{Type: "version", Mart: "ensembl"},
-			{Type: "datasets", Mart: "ensembl"},
-			{Type: "datasets", Mart: "plants_mart"},
-			{Type: "datasets", Mart: "fungi_mart"},
-			{Type: "datasets", Mart: "ENSEMBL_MART_SNP"},
-			{Type: "configuration", Dataset: "hsapiens_snp"},
-		} {
-			fmt.Fprintf(&got, "> %s\n%s\n", strings.TrimSpace(r.Type+" "+r.Mart+r.Dataset), metadataText(t, genome, r))
-		}
-		checkGoldenFile(t, "testdata/marts.txt", got.String())
+	stop := sqlwatch.Start(func(s sqlwatch.Statement) { t.Errorf("a list queries %s: %s", s.Database, s.Query) })
+	defer stop()
 
-		for _, m := range marts {
-			for _, d := range m.datasets(genome) {
-				if findDataset(genome, d.name).species != d.species {
-					t.Errorf("%s does not lead to %s", d.name, d.species.Name)
-				}
+	var got strings.Builder
+	for _, r := range []martquery.Metadata{
+		{Type: "registry", Host: "mart.example.org", Port: 8000, Path: martquery.ServicePath},
+		{Type: "version", Mart: "ensembl"},
+		{Type: "datasets", Mart: "ensembl"},
+		{Type: "datasets", Mart: "plants_mart"},
+		{Type: "datasets", Mart: "fungi_mart"},
+		{Type: "datasets", Mart: "ENSEMBL_MART_SNP"},
+		{Type: "configuration", Dataset: "hsapiens_snp"},
+	} {
+		fmt.Fprintf(&got, "> %s\n%s\n", strings.TrimSpace(r.Type+" "+r.Mart+r.Dataset), metadataText(t, genome, r))
+	}
+	checkGoldenFile(t, "testdata/marts.txt", got.String())
+
+	for _, m := range marts {
+		for _, d := range m.datasets(genome) {
+			if findDataset(genome, d.name).species != d.species {
+				t.Errorf("%s does not lead to %s", d.name, d.species.Name)
 			}
 		}
-	})
+	}
 }
 
 // listFields returns the fields of a list of attributes or filters.
@@ -131,7 +131,7 @@ func TestListsAndConfigurationAgree(t *testing.T) {
 	}
 
 	t.Run("sample", func(t *testing.T) { check(t, goldentest.SampleGenome(t)) })
-	t.Run("awkward", func(t *testing.T) { onAwkwardMart(t, check) })
+	t.Run("awkward", func(t *testing.T) { check(t, goldentest.FolderOf(t, awkwardDatabases(t))) })
 }
 
 func checkConfiguration(t *testing.T, text string, displays map[string]string, isBoolean map[string]bool) {

@@ -101,20 +101,20 @@ func checkGoldenFile(t *testing.T, name, got string) {
 	}
 }
 
-// onAwkwardMart runs a test on each kind of database. The genome has a patch, a circular sequence, a retired gene,
-// shared names, a lab's own databases, and text that trips up readers of tables.
-func onAwkwardMart(t *testing.T, test func(*testing.T, *genomedb.Registry)) {
-	goldentest.OnGenomes(t, map[string]string{
+// awkwardDatabases returns a genome with a patch, a circular sequence, a retired gene, shared names, a lab's own
+// external databases, and text that trips up readers of tables.
+func awkwardDatabases(t *testing.T) map[string]string {
+	return map[string]string{
 		"homo_sapiens_core_115_1": fileText(t, "testdata/awkward_core.txt"),
 		"ensembl_ontology_115":    fileText(t, "testdata/awkward_ontology.txt"),
-	}, test)
+	}
 }
 
 // Each line of the golden file that starts with ">" is a query. Its result follows.
 func TestQueries(t *testing.T) {
 	const golden = "testdata/queries.txt"
 
-	onAwkwardMart(t, func(t *testing.T, genome *genomedb.Registry) {
+	goldentest.OnGenomes(t, awkwardDatabases(t), func(t *testing.T, genome *genomedb.Registry) {
 		data := genome.Advice(human)
 		withoutAdvice := strings.NewReplacer(data.AddCoreTables(), "ADVICE")
 
@@ -159,8 +159,7 @@ func TestEveryAttribute(t *testing.T) {
 			column, err := resultOf(t, genome, shortQuery(t, "UNIQUE "+a.name))
 			switch {
 			case err != nil:
-				isExplained := advice.EndsInCommand(err.Error()) || strings.Contains(err.Error(), "whatever is loaded") ||
-					s.species.Core().OnServer()
+				isExplained := advice.EndsInCommand(err.Error()) || strings.Contains(err.Error(), "whatever is loaded")
 				if !isExplained || !strings.Contains(err.Error(), a.name) {
 					t.Errorf("%s: %v", a.name, err)
 				}
@@ -174,7 +173,7 @@ func TestEveryAttribute(t *testing.T) {
 	}
 
 	t.Run("sample", func(t *testing.T) { check(t, goldentest.SampleGenome(t)) })
-	t.Run("awkward", func(t *testing.T) { onAwkwardMart(t, check) })
+	t.Run("awkward", func(t *testing.T) { check(t, goldentest.FolderOf(t, awkwardDatabases(t))) })
 }
 
 func checkFilterFinds(t *testing.T, s *schema, name, value string) {
@@ -232,26 +231,26 @@ func TestLimitOfRows(t *testing.T) {
 	const wide = "hgnc_id entrezgene_id mim_gene_accession labstock_2"
 
 	databases := map[string]string{"homo_sapiens_core_115_1": wideGenome(t, genes, records)}
-	goldentest.OnGenomes(t, databases, func(t *testing.T, genome *genomedb.Registry) {
-		var most []string
-		for g := range maxRows / (records * records * records * records) {
-			most = append(most, fmt.Sprint("G", g+1))
-		}
+	genome := goldentest.FolderOf(t, databases)
 
-		for query, isRefused := range map[string]bool{
-			wide:             true,
-			"UNIQUE " + wide: true,
-			"COUNT " + wide:  false,
-			wide + "; ensembl_gene_id=" + strings.Join(most, ","): false,
-			wide + "; hgnc_id=X1":                      false,
-			"hgnc_id entrezgene_id mim_gene_accession": false,
-		} {
-			_, err := answer(t.Context(), ensembl.Call{Genome: genome}, shortQuery(t, query))
-			if (err != nil) != isRefused || (isRefused && err.Error() != tooManyRows().Error()) {
-				t.Errorf("%.90s: %v", query, err)
-			}
+	var most []string
+	for g := range maxRows / (records * records * records * records) {
+		most = append(most, fmt.Sprint("G", g+1))
+	}
+
+	for query, isRefused := range map[string]bool{
+		wide:             true,
+		"UNIQUE " + wide: true,
+		"COUNT " + wide:  false,
+		wide + "; ensembl_gene_id=" + strings.Join(most, ","): false,
+		wide + "; hgnc_id=X1":                      false,
+		"hgnc_id entrezgene_id mim_gene_accession": false,
+	} {
+		_, err := answer(t.Context(), ensembl.Call{Genome: genome}, shortQuery(t, query))
+		if (err != nil) != isRefused || (isRefused && err.Error() != tooManyRows().Error()) {
+			t.Errorf("%.90s: %v", query, err)
 		}
-	})
+	}
 }
 
 func TestRowsNeedNoAllocation(t *testing.T) {

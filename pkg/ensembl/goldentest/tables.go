@@ -67,6 +67,25 @@ func OnGenomes(t *testing.T, databases map[string]string, test func(*testing.T, 
 	})
 }
 
+// FolderOf loads handwritten databases into a data folder, for a test that does not depend on the kind of database.
+// See [OnTables] for their format. The result is valid until t ends.
+func FolderOf(t *testing.T, databases map[string]string) *genomedb.Registry {
+	dumps, db := t.TempDir(), t.TempDir()+"/data/"
+	for name, tables := range databases {
+		writeDump(t, filepath.Join(dumps, name), tables)
+	}
+	if _, err := load.Run(t.Context(), load.Config{From: dumps, DB: db}); err != nil {
+		t.Fatal(err)
+	}
+
+	genome, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: db})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { genome.Close() })
+	return genome
+}
+
 func writeDump(t *testing.T, dir, tables string) {
 	files := map[string]string{}
 	for table := range strings.SplitSeq(strings.TrimSpace(tables), "\n\n") {
