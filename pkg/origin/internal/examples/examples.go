@@ -94,14 +94,16 @@ var templates = map[string][]apispec.Example{
 	},
 	"sequence_region_post": {{Target: "/sequence/region/$species", Body: `{"regions": ["$sequence:$start..$end:1"]}`}},
 
-	"table_genes":            tableExample("genes"),
-	"table_transcripts":      tableExample("transcripts"),
-	"table_exons":            tableExample("exons"),
-	"table_xrefs":            tableExample("xrefs"),
-	"table_genes_post":       tableBatch("genes"),
-	"table_transcripts_post": tableBatch("transcripts"),
-	"table_exons_post":       tableBatch("exons"),
-	"table_xrefs_post":       tableBatch("xrefs"),
+	"table_genes":            tableExample("genes", apispec.TSV),
+	"table_transcripts":      tableExample("transcripts", apispec.TSV),
+	"table_exons":            tableExample("exons", apispec.TSV),
+	"table_xrefs":            tableExample("xrefs", apispec.TSV),
+	"table_sequences":        tableExample("sequences", apispec.FASTA),
+	"table_genes_post":       tableBatch("genes", apispec.TSV),
+	"table_transcripts_post": tableBatch("transcripts", apispec.TSV),
+	"table_exons_post":       tableBatch("exons", apispec.TSV),
+	"table_xrefs_post":       tableBatch("xrefs", apispec.TSV),
+	"table_sequences_post":   tableBatch("sequences", apispec.FASTA),
 
 	"biomart_query": {{
 		Target: "/biomart/martservice/query", ContentType: plain,
@@ -153,14 +155,14 @@ var templates = map[string][]apispec.Example{
 	}},
 }
 
-func tableExample(name string) []apispec.Example {
+func tableExample(name, format string) []apispec.Example {
 	target := "/table/$species/" + name + "?region=$sequence:$start-$end;limit=20"
-	return []apispec.Example{{Target: target, ContentType: apispec.TSV}}
+	return []apispec.Example{{Target: target, ContentType: format}}
 }
 
-func tableBatch(name string) []apispec.Example {
+func tableBatch(name, format string) []apispec.Example {
 	target := "/table/$species/" + name + "?limit=20"
-	return []apispec.Example{{Target: target, ContentType: apispec.TSV, Body: `{"ids": ["$gene"]}`}}
+	return []apispec.Example{{Target: target, ContentType: format, Body: `{"ids": ["$gene"]}`}}
 }
 
 // For returns the examples of an endpoint for which v has all values. The caller checks that they find data.
