@@ -58,6 +58,9 @@ func writeSite(t *testing.T, root string) (variantFiles string) {
 	return variantFiles
 }
 
+const homologyHeader = "gene_stable_id protein_stable_id species identity homology_type homology_gene_stable_id " +
+	"homology_protein_stable_id homology_species homology_identity"
+
 // homologyRows has a row for the file of each species' proteins. g1 is the gene of genes.gtf.
 var homologyRows = map[string]string{
 	"homo_sapiens": "g1 t1 homo_sapiens 90 ortholog_one2one ENSMUSG00000041147 P2 mus_musculus 80\n",
@@ -66,13 +69,10 @@ var homologyRows = map[string]string{
 
 // writeHomologies writes the files of human and mouse into a release's folder.
 func writeHomologies(t *testing.T, release string) {
-	const header = "gene_stable_id protein_stable_id species identity homology_type homology_gene_stable_id " +
-		"homology_protein_stable_id homology_species homology_identity\n"
-
 	for species, row := range homologyRows {
 		paths := load.HomologyPaths(species, 115)
 
-		for i, text := range []string{header + row, header} {
+		for i, text := range []string{homologyHeader + "\n" + row, homologyHeader + "\n"} {
 			path := filepath.Join(release, strings.TrimSuffix(paths[i], ".gz"))
 			must(t, os.MkdirAll(filepath.Dir(path), 0o755))
 			must(t, os.WriteFile(path, []byte(strings.ReplaceAll(text, " ", "\t")), 0o644))

@@ -101,11 +101,14 @@ var adviceCases = []adviceCase{
 
 	{name: "mart's external IDs", covers: "AddExternalIDs", before: loadGTF,
 		get: martQuery("go_id", "go_linkage_type"), gives: "GO:0005634\tIDA"},
-	{name: "mart's GO terms", before: loadHuman + "core", get: martQuery("go_id", "name_1006"), gives: "\tnucleus"},
+	{name: "mart's evidence codes", covers: "AddEvidenceCodes", get: martQuery("go_linkage_type"), gives: "IDA",
+		before: "cut -f 1-4 $FILES/xref.tsv >bare.tsv && " + loadGTF + " --xrefs bare.tsv",
+		values: map[string]string{"XREFS": "bare.tsv"}},
+	{name: "mart's GO terms", before: loadHuman + "core", get: martQuery("namespace_1003"), gives: "_component"},
 	{name: "GTF and GO terms", before: loadGTF + " --xrefs $FILES/xref.tsv", get: martQuery("name_1006"),
 		gives: "nucleus"},
-	{name: "mart's domains", covers: "AddCoreTables", before: loadGTF + " --release 115", get: martQuery("interpro"),
-		gives: "IPR"},
+	{name: "mart's bands", covers: "AddCoreTables", before: loadGTF + " --release 115", get: martQuery("band"),
+		gives: "q"},
 	{name: "mart's sequences", covers: "AddDNA", get: martQuery("peptide", "ensembl_gene_id"), gives: "ENSG00000157764",
 		before: "cp -r $FILES/site/pub/release-115/mysql/homo_sapiens_core_115_38 . && rm */dna.txt && " +
 			"origin load --from homo_sapiens_core_115_38 --allow-missing-tables --db data/"},

@@ -8,15 +8,25 @@ import (
 // martKinds are the values of --kinds that give most queries of BioMart their data.
 const martKinds = "core,ontology,homologies"
 
-// AddExternalIDs tells how to give the species IDs of other databases, synonyms, and GO accessions with their evidence
-// codes. The names of GO terms come from AddDumps("multi", "ontology").
+// AddExternalIDs tells how to give the species IDs of other databases, and GO accessions. The names of GO terms come
+// from AddDumps("multi", "ontology").
 func (d Data) AddExternalIDs() string {
-	hasOwnFiles := d.Annotated && d.Download.Accession == ""
-	if !hasOwnFiles { // a download has taken all that its site had
+	if !d.hasOwnFiles() { // a download has taken all that its site had
 		return d.AddCoreTables()
 	}
 
 	return d.reloadWith("a table of these cross-references", "--xrefs", placeholder("TABLE"))
+}
+
+// AddEvidenceCodes tells how to give evidence codes to the species' GO accessions.
+func (d Data) AddEvidenceCodes() string {
+	switch {
+	case d.hasOwnFiles():
+		return d.reloadWith("a table whose column source has the codes", "--xrefs", placeholder("TABLE"))
+	case d.Annotated: // Ensembl's table has them, but not every version loads them
+		return d.reloadWith("this version")
+	}
+	return d.AddCoreTables()
 }
 
 // AddCoreTables tells how to give the species what no annotation file has, such as protein domains and bands.
@@ -36,8 +46,7 @@ func (d Data) AddCoreTables() string {
 
 // AddDNA tells how to give the species its sequences.
 func (d Data) AddDNA() string {
-	hasOwnFiles := d.Annotated && d.Download.Accession == ""
-	if !hasOwnFiles {
+	if !d.hasOwnFiles() {
 		return d.AddCoreTables()
 	}
 
@@ -57,7 +66,7 @@ func (d Data) AddHomologies(other string) string {
 	case d.Sample:
 		return recommend("It serves a made-up sample. Its operator can load and serve real data",
 			d.loadDumps(martKinds, species...), command{"serve", "--db", db})
-	case d.Annotated && d.Download.Accession == "":
+	case d.hasOwnFiles():
 		return recommend("Its operator can load Ensembl's files, or a table with their columns"+atSource,
 			command{"load", "--homologies", placeholder("HOMOLOGIES"), "--db", db})
 	}
@@ -73,6 +82,9 @@ func AddMartToMirror() string {
 			"--kinds", martKinds, "--db", db},
 		command{"serve", "--db", db, "--upstream", placeholder("UPSTREAM")})
 }
+
+// hasOwnFiles reports whether the genome is from annotation files that its operator gave.
+func (d Data) hasOwnFiles() bool { return d.Annotated && d.Download.Accession == "" }
 
 // loadDumps returns the command that adds some kinds of database to the data.
 func (d Data) loadDumps(kinds string, owners ...string) command {

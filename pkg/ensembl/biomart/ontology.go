@@ -131,7 +131,8 @@ func (s *schema) declareTerms() {
 	s.add("namespace_1003", "GO domain", "biological_process, cellular_component or molecular_function", featurePage,
 		described, textCell(func(r *row) string { return terms.of(r).Namespace }))
 
-	codes := annotations.checking(needs(s.summary.Evidence, "evidence codes for the GO terms", advice.Data.AddExternalIDs))
+	codes := annotations.checking(
+		needs(s.summary.Evidence, "evidence codes for the GO terms", advice.Data.AddEvidenceCodes))
 	evidence := s.add("go_linkage_type", "GO term evidence code", "Kind of evidence for the term, such as IEA",
 		featurePage, codes, textCell(func(r *row) string { return annotationOf(r).evidence }))
 	s.addListFilter("go_evidence_code", "GO Evidence code", evidence).operators = "=,in"

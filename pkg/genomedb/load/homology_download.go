@@ -230,7 +230,7 @@ func (l *loader) fetchHomologies(ctx context.Context, h homologySource) (Homolog
 }
 
 // Homologies are stored in compressed blocks. These are the stored bytes for each byte of a file.
-const storedPerGzipByte, storedPerPlainByte = 1.0, 0.2
+const storedPerGzipByte, storedPerPlainByte = 0.85, 0.2
 
 // estimateHomologies adds the planned files, which follow the dumps.
 func (l *loader) estimateHomologies(disk *Disk, c Config) {
