@@ -48,6 +48,7 @@ var rows = []row{
 	{"search", (*bench).search},
 	{"search-variants", (*bench).searchVariants},
 	{"tables", (*bench).tables},
+	{"mart", (*bench).mart},
 	{"species", (*bench).species},
 	{"many-species", (*bench).manySpecies},
 	{"memory", (*bench).memory},

@@ -90,6 +90,7 @@ func (s *server) awaitReady(ctx context.Context, stdout io.Reader) error {
 type request struct {
 	path    string
 	body    string   // of a POST
+	form    bool     // the body is a form instead of JSON
 	unknown bool     // the status must be 400 instead of 200
 	want    []string // parts of the answer
 }
@@ -119,6 +120,9 @@ func (s *server) fetch(ctx context.Context, r request) (body []byte, status int,
 		return nil, 0, err
 	}
 	req.Header.Set("Content-Type", "application/json")
+	if r.form {
+		req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	}
 
 	response, err := s.client.Do(req)
 	if err != nil {

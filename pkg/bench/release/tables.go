@@ -90,18 +90,32 @@ func (b *bench) tables(ctx context.Context) error {
 	return nil
 }
 
-// medianExport returns the export with the median CPU time, and the highest peak of all.
-func medianExport(runs int, run func() (export, error)) (last export, err error) {
+// medianExport runs an export several times, and returns [medianOf] them.
+func medianExport(runs int, run func() (export, error)) (export, error) {
+	all := make([]export, runs)
+
+	for i := range all {
+		if i > 0 {
+			all[i-1].text = nil // only the last is needed
+		}
+
+		var err error
+		if all[i], err = run(); err != nil {
+			return export{}, err
+		}
+	}
+	return medianOf(all), nil
+}
+
+// medianOf returns the last export with the median CPU time, and the highest peak of all.
+func medianOf(runs []export) export {
 	var cpu []time.Duration
 	var peak int64
 
-	for range runs {
-		if last, err = run(); err != nil {
-			return last, err
-		}
-		cpu, peak = append(cpu, last.cpu), max(peak, last.peak)
+	for _, e := range runs {
+		cpu, peak = append(cpu, e.cpu), max(peak, e.peak)
 	}
-	return export{median(cpu), peak, last.text}, nil
+	return export{median(cpu), peak, runs[len(runs)-1].text}
 }
 
 func (b *bench) exportFromOrigin(ctx context.Context, dir string, r request) (export, error) {

@@ -209,8 +209,7 @@ func ownersOf(ctx context.Context, db *genomedb.Database, name string) (Details,
 		return 0, err
 	}
 	d, known := summary.Database(name)
-	fromAnnotation := db.HasTable("stable_id_alias")
-	if !known || !fromAnnotation {
+	if !known || !db.FromAnnotation() {
 		return d.firstOwners, nil
 	}
 
