@@ -3,6 +3,7 @@ package all_test
 import (
 	"database/sql"
 	"errors"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -40,6 +41,43 @@ var rareRequests = []string{
 	`/table/human/genes?input_db=HGNC {"ids": ["unknown.1"]}`,
 	"/info/genomes/zea_mays?expand=1",
 	"/info/genomes/accession/U00096",
+
+	// A genome refuses a whole query of the mart if it lacks the data of one name, so each asks for little.
+	martRequest("external_gene_source external_transcript_source_name transcript_count"),
+	martRequest("external_synonym external_synonym=unknown"),
+	martRequest("external_synonym"),
+	martRequest("band"),
+	martRequest("percentage_gene_gc_content chromosomal_region=6:1000000:1100000"),
+	martRequest("cds_length is_constitutive ensembl_exon_id=ENSE00001154485"),
+	martRequest("transcript_tsl"),
+	martRequest("hgnc_symbol"),
+	martRequest("hgnc_id hgnc_symbol=BRAF"),
+	martRequest("entrezgene_id"),
+	martRequest("entrezgene_description"),
+	martRequest("ensembl_gene_id uniprotswissprot=P15056"),
+	martRequest("go_id go_linkage_type"),
+	martRequest("name_1006 go=GO:0004672"),
+	martRequest("go_id go_parent_term=GO:0003674"),
+	martRequest("pfam pfam=PF07714"),
+	martRequest("pfam"),
+	martRequest("interpro_description interpro=IPR001245"),
+	martRequest("interpro_description"),
+	martRequest("ensembl_gene_id chromosomal_region=6:1000000:1100000,ring:100:200"),
+}
+
+// martRequest returns a query of the human dataset. A word is an attribute, or a filter and its values with "=".
+func martRequest(words string) string {
+	query := `<Query><Dataset name="hsapiens_gene_ensembl">`
+
+	for word := range strings.FieldsSeq(words) {
+		name, values, isFilter := strings.Cut(word, "=")
+		if isFilter {
+			query += `<Filter name="` + name + `" value="` + values + `"/>`
+		} else {
+			query += `<Attribute name="` + name + `"/>`
+		}
+	}
+	return "/biomart/martservice?query=" + url.QueryEscape(query+"</Dataset></Query>")
 }
 
 // rareRows are what the test databases lack for rareRequests.
@@ -56,6 +94,9 @@ const rareRows = `
 	INSERT INTO {core.attrib_type} (attrib_type_id, code) VALUES (-1, 'circular_seq') ON CONFLICT DO NOTHING;
 	INSERT INTO {core.seq_region_attrib} SELECT -1, attrib_type_id, 1 FROM {core.attrib_type}
 		WHERE code IN ('circular_seq', 'toplevel');
+
+	INSERT INTO {core.attrib_type} (attrib_type_id, code) VALUES (-2, 'GeneGC') ON CONFLICT DO NOTHING;
+	INSERT INTO {core.gene_attrib} SELECT -1, attrib_type_id, 40 FROM {core.attrib_type} WHERE code = 'GeneGC';
 
 	INSERT INTO {variation.population} (population_id, name) VALUES (-1, 'gnomADe:afr');
 	INSERT INTO {variation.allele} (variation_id, allele_code_id, population_id, frequency)

@@ -25,6 +25,7 @@ var notServing = []string{
 var neverPlanned = []string{
 	// Servers and earlier files lack an index, so these scan once. Their results are cached.
 	"SELECT DISTINCT o.%[1]s FROM %[2]s",
+	"SELECT DISTINCT x.external_db_id, o.ensembl_object_type",
 	"AND seq_region_end >= seq_region_start + ?",
 	// No endpoint asks for the phenotypes of a transcript's gene. Only callers in Go do.
 	"SELECT DISTINCT object_id FROM {phenotype_feature}",

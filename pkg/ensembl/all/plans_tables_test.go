@@ -64,7 +64,7 @@ func (x allowedScan) covers(query, step string, args []any) bool {
 
 var allowedScans = []allowedScan{
 	// These stop after their first rows.
-	{query: `^SELECT EXISTS \(SELECT 1 FROM \{\w+\}\)$`},
+	{query: `^SELECT EXISTS \(SELECT 1 FROM \{\w+\}( LIMIT 1)?\)$`},
 	{query: `^SELECT \w+ FROM \{\w+\} LIMIT \d+$`},
 	{query: `FROM \{gene\} ORDER BY gene_id LIMIT 500\)`, step: ".gene"},
 	{query: `FROM \{variation_feature\} ORDER BY variation_feature_id LIMIT 1$`},
@@ -89,6 +89,21 @@ var allowedScans = []allowedScan{
 
 	// This stops at the first MANE transcript, and is cached.
 	{query: `^SELECT EXISTS \(SELECT 1 FROM \{attrib_type\} y CROSS JOIN \{transcript_attrib\}`},
+
+	// The mart's summary of a species is cached. Each of these stops at its first rows, unless the data lacks the field.
+	{query: `^SELECT EXISTS \(SELECT 1 FROM \{(gene|transcript)\} WHERE (description <> ''|display_xref_id > 0)\)$`},
+	{query: `WHERE g.version > 0 OR t.version > 0\)$`, step: "SCAN g"},
+	{query: `FROM \{gene_attrib\} a WHERE a.attrib_type_id = y.attrib_type_id\)$`, step: "(attrib_type_id=?)"},
+	{query: `a.value <> '' LIMIT 1\) FROM \{attrib_type\} y`},
+	{query: `f.analysis_id = a.analysis_id LIMIT 1\) IS NOT NULL$`, step: "(analysis_id=?)"},
+	{query: `WHERE x.external_db_id = \? LIMIT 100$`, step: "(external_db_id=?)"},
+
+	// These read the records of one external database at most once, when a query of the mart names it.
+	{query: `^SELECT k.kind FROM`, step: "(external_db_id=?)"},
+	{query: `external_db_id = \? AND (description <> ''|display_label <> dbprimary_acc)\)$`, step: "(external_db_id=?)"},
+
+	// This reads the Gene Ontology, and is cached.
+	{query: `CROSS JOIN \{term\} t ON t.ontology_id = o.ontology_id WHERE o.name = \?$`, step: "(ontology_id=?)"},
 
 	// Few sequences have these attributes.
 	{query: `t.code IN \('codon_table', 'non_ref', 'circular_seq'\)$`, step: "(attrib_type_id=?)"},

@@ -25,7 +25,7 @@ import (
 var vcfBases = strings.Repeat("ACGT", 250) + "ATG" + strings.Repeat("GCT", 98) + "TAA" + strings.Repeat("ACGT", 5000)
 
 const vcfGenes = `##gff-version 3
-22	t	gene	1001	1300	.	+	.	ID=g1
+22	t	gene	1001	1300	.	+	.	ID=g1;Dbxref=GeneID:1
 22	t	mRNA	1001	1300	.	+	.	ID=t1;Parent=g1
 22	t	exon	1001	1300	.	+	.	Parent=t1
 22	t	CDS	1001	1300	.	+	0	ID=p1;Parent=t1
