@@ -145,35 +145,35 @@ func humanSchema(t testing.TB, genome *genomedb.Registry) *schema {
 	return s
 }
 
-// Each attribute has a value in some row, or is refused with the reason. Each ID filter finds the rows that show its
-// value.
 func TestEveryAttribute(t *testing.T) {
-	check := func(t *testing.T, genome *genomedb.Registry) {
-		s := humanSchema(t, genome)
+	t.Run("sample", func(t *testing.T) { checkEveryAttribute(t, goldentest.SampleGenome(t)) })
+	t.Run("awkward", func(t *testing.T) { checkEveryAttribute(t, goldentest.FolderOf(t, awkwardDatabases(t))) })
+}
 
-		for _, a := range s.attributes {
-			if a.sequence != nil || a.pointer || a.pages == homologPage {
-				continue
-			}
+// checkEveryAttribute checks that each attribute has a value in some row, or is refused with the reason. An ID filter
+// must find the rows that show its value.
+func checkEveryAttribute(t *testing.T, genome *genomedb.Registry) {
+	s := humanSchema(t, genome)
 
-			column, err := resultOf(t, genome, shortQuery(t, "UNIQUE "+a.name))
-			switch {
-			case err != nil:
-				isExplained := advice.EndsInCommand(err.Error()) || strings.Contains(err.Error(), "whatever is loaded")
-				if !isExplained || !strings.Contains(err.Error(), a.name) {
-					t.Errorf("%s: %v", a.name, err)
-				}
-			case column == "":
-				t.Errorf("%s is empty in all rows", a.name)
-			default:
-				value, _, _ := strings.Cut(column, "\n")
-				checkFilterFinds(t, s, a.name, value)
+	for _, a := range s.attributes {
+		if a.sequence != nil || a.pointer || a.pages == homologPage {
+			continue
+		}
+
+		column, err := resultOf(t, genome, shortQuery(t, "UNIQUE "+a.name))
+		switch {
+		case err != nil:
+			isExplained := advice.EndsInCommand(err.Error()) || strings.Contains(err.Error(), "whatever is loaded")
+			if !isExplained || !strings.Contains(err.Error(), a.name) {
+				t.Errorf("%s: %v", a.name, err)
 			}
+		case column == "":
+			t.Errorf("%s is empty in all rows", a.name)
+		default:
+			value, _, _ := strings.Cut(column, "\n")
+			checkFilterFinds(t, s, a.name, value)
 		}
 	}
-
-	t.Run("sample", func(t *testing.T) { check(t, goldentest.SampleGenome(t)) })
-	t.Run("awkward", func(t *testing.T) { check(t, goldentest.FolderOf(t, awkwardDatabases(t))) })
 }
 
 func checkFilterFinds(t *testing.T, s *schema, name, value string) {
