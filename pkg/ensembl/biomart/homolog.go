@@ -179,6 +179,13 @@ func (s *schema) declarePartner(prefix string, other partner) {
 	}
 
 	s.addPresenceFilter("with_"+stem, relation+other.display+" Genes", sourceOf(0))
+
+	// Earlier releases wrote with_homolog_mmus. Four letters tell only the usual partners apart.
+	if usualPartners[other.name] != "" {
+		lastWord := other.name[strings.LastIndexByte(other.name, '_')+1:]
+		old := "with" + strings.TrimPrefix(stem, prefix) + "_" + other.name[:1] + lastWord[:3]
+		s.addPresenceFilter(old, relation+other.display+" Genes (old name)", sourceOf(0))
+	}
 }
 
 // explainHomolog explains a name that asks for the orthologues in a species of which the server knows nothing.

@@ -2,6 +2,7 @@ package biomart
 
 import (
 	"context"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -55,6 +56,8 @@ var variantNames = []string{
 
 var retiredNames = []string{"status", "transcript_status", "family", "family_description"}
 
+var retiredOfHomologues = regexp.MustCompile(`_(homolog|paralog)_(dn|ds|paralogy_confidence)$`)
+
 // declareUnsupported declares what the mart never has, so that a query for it learns why.
 func declareUnsupported(_ context.Context, s *schema) error {
 	refused := func(message string) source {
@@ -90,12 +93,14 @@ func explainUnsupported(name string) error {
 	isOfVariant := slices.Contains(variantNames, name) || strings.HasPrefix(name, "somatic_") ||
 		strings.HasSuffix(name, "_2076")
 
+	isRetired := slices.Contains(retiredNames, name) || retiredOfHomologues.MatchString(name)
+
 	switch {
 	case isProbe:
 		return ensembl.BadRequest(noProbes)
 	case isOfVariant:
 		return ensembl.BadRequest(noVariants)
-	case slices.Contains(retiredNames, name):
+	case isRetired:
 		return ensembl.BadRequest(retired)
 	}
 	return nil
