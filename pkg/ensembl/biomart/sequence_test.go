@@ -103,6 +103,21 @@ func TestColumnsBesideASequence(t *testing.T) {
 	})
 }
 
+func TestSequencesNeedDNA(t *testing.T) {
+	tables, err := os.ReadFile("../table/testdata/core.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	databases := map[string]string{"homo_sapiens_core_115_1": string(tables)}
+	goldentest.OnTables(t, biomart.Module(), databases, func(t *testing.T, h http.Handler) {
+		got := askForSequences(h, "", "gene_exon_intron")
+		if !strings.HasPrefix(got, "Query ERROR") || !strings.Contains(got, "no DNA") {
+			t.Errorf("got %.200q", got)
+		}
+	})
+}
+
 func TestRefusedSequences(t *testing.T) {
 	h := goldentest.Sample(t, biomart.Module())
 

@@ -5,7 +5,6 @@ package idlist
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"regexp"
 	"strconv"
@@ -20,6 +19,13 @@ import (
 const longestID = 1000
 
 const sendFile = "Send a text file with an ID on each line, as curl does with --data-binary @FILE"
+
+// refusal is a message for the client.
+type refusal string
+
+func (r refusal) Error() string { return string(r) }
+
+func refuse(format string, args ...any) error { return refusal(fmt.Sprintf(format, args...)) }
 
 // formField matches the start of a body that is really a form. curl gives every body that type.
 var formField = regexp.MustCompile(`^[\w\[\]%]+=[^\r\n]*$`)
@@ -38,12 +44,12 @@ func AsJSON(spec *apispec.Body, contentType string, body []byte) ([]byte, error)
 	case strings.HasSuffix(mediaType, "json") || looksLikeJSON:
 		return body, nil
 	case strings.HasPrefix(mediaType, "multipart/") || formField.Match(begin):
-		return nil, errors.New("The body is a form. " + sendFile + ", and put the options in the URL")
+		return nil, refusal("The body is a form. " + sendFile + ", and put the options in the URL")
 	}
 
 	at := bytes.IndexFunc(text, isBinary)
 	if at >= 0 {
-		return nil, fmt.Errorf("The body is not text: its line %d has the control character %#02x. It may be compressed, "+
+		return nil, refuse("The body is not text: its line %d has the control character %#02x. It may be compressed, "+
 			"or in a spreadsheet's own format. %s", 1+bytes.Count(text[:at], []byte("\n")), text[at], sendFile)
 	}
 
@@ -110,7 +116,7 @@ func read(text string, limit int) ([]string, error) {
 		}
 	}
 	if len(rows) > limit {
-		return nil, fmt.Errorf("The list has more than %d IDs. Split it", limit)
+		return nil, refuse("The list has more than %d IDs. Split it", limit)
 	}
 	return idsOf(rows)
 }
@@ -200,11 +206,11 @@ func idsOf(rows []row) ([]string, error) {
 
 		switch {
 		case !utf8.ValidString(id):
-			return nil, fmt.Errorf("Line %d of the list is neither UTF-8 nor UTF-16; %s", r.line, textfile.Advice)
+			return nil, refuse("Line %d of the list is neither UTF-8 nor UTF-16; %s", r.line, textfile.Advice)
 		case strings.Contains(id, "\n"):
-			return nil, fmt.Errorf("Line %d of the list opens a quote that a later line closes. Remove both", r.line)
+			return nil, refuse("Line %d of the list opens a quote that a later line closes. Remove both", r.line)
 		case len(id) > longestID:
-			return nil, fmt.Errorf("Line %d of the list is too long for an ID. curl -d removes the line breaks of a "+
+			return nil, refuse("Line %d of the list is too long for an ID. curl -d removes the line breaks of a "+
 				"file. %s", r.line, sendFile)
 		case id != "":
 			ids = append(ids, id)
@@ -233,7 +239,7 @@ func idColumn(rows []row) (int, error) {
 
 	for i, number := range numbers {
 		if numbers[0] > 1 || number != numbers[0]+i {
-			return 0, errors.New("The first column has numbers and no title, so they may be IDs or numbers of rows. " +
+			return 0, refusal("The first column has numbers and no title, so they may be IDs or numbers of rows. " +
 				"Give it a title if it holds the IDs, and remove it otherwise")
 		}
 	}
