@@ -30,8 +30,8 @@ var spellings = map[string]string{
 	"ElementTree": `<Query datasetConfigVersion="0.6" formatter="TSV" header="1" uniqueRows="1">` +
 		`<Dataset interface="default" name="d"><Attribute name="b" /><Attribute name="a" />` +
 		`<Filter excluded="0" name="with" /><Filter name="id" value="R&amp;D&lt;1,y" /></Dataset></Query>`,
-	"by hand": "\uFEFF\r\n <!-- <Filter name='x'/> -->\r\n<Query client='me' header=\"1\"\r\n\tuniqueRows='true' count=''" +
-		" formatter='tsv' limitSize=''><Dataset name='d' >\r\n<BooleanFilter name='with'/>" +
+	"by hand": "\uFEFF\r\n <!-- <Filter name='x'/> -->\r\n<Query client='me' header=\"1\"\r\n\tuniqueRows='true'" +
+		" count='' formatter='tsv' limitSize=''><Dataset name='d' >\r\n<BooleanFilter name='with'/>" +
 		"<ValueFilter name='id' value='y,y,R&#38;D&#x3c;1,'></ValueFilter><Attribute name='b'></Attribute>" +
 		"<Attribute name='a'/></Dataset ></Query>\r\n",
 }
