@@ -114,8 +114,9 @@ var adviceCases = []adviceCase{
 			"origin load --from homo_sapiens_core_115_38 --allow-missing-tables --db data/"},
 	{name: "mart's orthologues", covers: "AddHomologies", before: loadHuman + "core --species mouse",
 		get: martQuery("mmusculus_homolog_ensembl_gene"), says: "--kinds homologies", gives: "ENSMUSG"},
-	{name: "GTF and orthologues", before: loadGTF + " --release 115 && " + strings.Replace(loadHuman, "human", "mouse", 1) +
-		"core", get: martQuery("mmusculus_homolog_ensembl_gene"), says: "--homologies", gives: "ENSMUSG"},
+	{name: "GTF and orthologues", get: martQuery("mmusculus_homolog_ensembl_gene"), says: "--homologies",
+		before: loadGTF + " --release 115 && " + strings.Replace(loadHuman, "human", "mouse", 1) + "core",
+		gives:  "ENSMUSG"},
 	{name: "mirror without a mart", covers: "AddMartToMirror", serve: "--upstream $UPSTREAM",
 		get: martQuery("name_1006", "mmusculus_homolog_ensembl_gene"), gives: "\tENSMUSG"},
 

@@ -78,7 +78,7 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 	c.Flags().StringSliceVar(&cfg.Species, "species", nil,
 		"the annotation's species, or those to load from dumps, such as human; multi selects the cross-species databases")
 	c.Flags().StringSliceVar(&cfg.Kinds, "kinds", nil,
-		"load only these kinds: core, variation, funcgen, compara, ontology, stable_ids …; homologies are loaded only if named")
+		"load only these kinds: core, variation, funcgen, compara, ontology, stable_ids …; homologies only if named")
 	c.Flags().IntVar(&cfg.Release, "release", 0, "the annotation's Ensembl release, or the one to load from dumps")
 	c.Flags().BoolVar(&cfg.AllowMissing, "allow-missing-tables", false,
 		"leave a table empty if its file is missing, instead of failing")

@@ -35,7 +35,8 @@ func homologyText(pairs ...string) string {
 
 	for i, pair := range pairs {
 		f := strings.Fields(pair)
-		text += fmt.Sprintf("%s P1 %s 90.5 ortholog_one2one %s P2 %s 80 NULL NULL 100 99.00 1 %d\n", f[0], f[1], f[2], f[3], i)
+		text += fmt.Sprintf("%s P1 %s 90.5 ortholog_one2one %s P2 %s 80 NULL NULL 100 99.00 1 %d\n",
+			f[0], f[1], f[2], f[3], i)
 	}
 	return strings.ReplaceAll(text, " ", "\t")
 }

@@ -137,8 +137,8 @@ func (e *crawler) follow(at *url.URL, folders []string) (next []string, err erro
 	return append(next, releases...), nil
 }
 
-// releaseFolders returns the selected release's folder among those of at, if there is one. The Ensembl Genomes site uses
-// its own release numbers, so a missing number is converted to that numbering.
+// releaseFolders returns the selected release's folder among those of at, if there is one. The Ensembl Genomes site
+// uses its own release numbers, so a missing number is converted to that numbering.
 func (s selection) releaseFolders(at string, folders []string) ([]string, error) {
 	if s.release != 0 {
 		for _, number := range []int{s.release, s.release - genomesBehind} {

@@ -175,7 +175,7 @@ func (l *layout) readRow(fields []string) (Row, error) {
 	return row, cmp.Or(first, second)
 }
 
-// knownCodes are the Gene Ontology's evidence codes. A list of sources may be cut off anywhere, so no other word counts.
+// knownCodes are the Gene Ontology's evidence codes. A list may be cut off anywhere, so no other word counts.
 var knownCodes = strings.Fields(`EXP IDA IPI IMP IGI IEP HTP HDA HMP HGI HEP IBA IBD IKR IRD ISS ISO ISA ISM IGC RCA
 	TAS NAS IC ND IEA NR`)
 
