@@ -58,7 +58,9 @@ func (b *bench) mart(ctx context.Context) error {
 	t := &table{title: "BioMart", head: []string{"Query", "Rows", "Size", "CPU", "Peak memory"},
 		note: "Uncompressed TSV, with the median CPU time. Each table comes from a new process. " +
 			"A process converts two lists of different IDs."}
-	for _, measure := range []func(context.Context, string, *table) error{b.martIDs, b.martTranscripts, b.martUniqueRows} {
+
+	parts := []func(context.Context, string, *table) error{b.martIDs, b.martTranscripts, b.martUniqueRows}
+	for _, measure := range parts {
 		if err := measure(ctx, l.dir, t); err != nil {
 			return err
 		}

@@ -62,8 +62,8 @@ func (t *Transcript) divideExons() {
 	}
 }
 
-// onGenome returns the place of some bases of an exon. Like a feature, it ends before it starts if it crosses the origin
-// of a circular sequence.
+// onGenome returns the place of some bases of an exon. Like a feature, it ends before it starts if it crosses the
+// origin of a circular sequence.
 func (e *Exon) onGenome(first, last int64) Span {
 	if first > last {
 		return Span{}

@@ -1,4 +1,4 @@
-// Package genetable reads the rows of the tables of genes, transcripts, exons and cross-references from a core database.
+// Package genetable reads the tables of genes, transcripts, exons and cross-references from a core database.
 //
 // An [Export] first lists the genes that it needs. It then loads them a page at a time, each with its transcripts,
 // exons and cross-references, and filters them in memory. So a gene's fields are read once, however many rows repeat

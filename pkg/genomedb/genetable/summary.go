@@ -258,7 +258,9 @@ const (
 			WHERE x.external_db_id = ?)`
 )
 
-func (d *ExternalDatabase) owners(ctx context.Context, db *genomedb.Database, query string) (owners Details, err error) {
+func (d *ExternalDatabase) owners(ctx context.Context, db *genomedb.Database, query string) (Details, error) {
+	var owners Details
+
 	indexes, err := db.Indexes(ctx, "xref")
 	if err != nil {
 		return 0, err
