@@ -33,6 +33,7 @@ func TestClients(t *testing.T) {
 	}
 	t.Run("recipes", func(t *testing.T) { testRecipes(t, n, hosts) })
 	t.Run("pyEnsemblRest", func(t *testing.T) { testPyEnsemblRest(t, n) })
+	t.Run("biomaRt", func(t *testing.T) { testBiomaRt(t, n) })
 	modules := npm(t)
 	t.Run("published package", func(t *testing.T) { testPackage(t, hosts, modules) })
 	t.Run("generated client", func(t *testing.T) { testGenerated(t, n, hosts, modules) })
