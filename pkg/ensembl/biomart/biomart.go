@@ -140,10 +140,8 @@ func noMart() string {
 // registryWithoutMart returns the registry of a mirror. biomaRt shows no error text of a registry, so the reason stands
 // in two other places. listMarts shows the display name. useMart warns of a namespace that is no URI, and quotes it.
 func registryWithoutMart(r martquery.Metadata) []byte {
-	text := strings.ReplaceAll(noMart(), " && ", "; ") // the warning would show & as &#38;
-
 	var reason strings.Builder
-	xml.EscapeText(&reason, []byte(text)) // a Builder does not fail
+	xml.EscapeText(&reason, []byte(noMart())) // a Builder does not fail
 
 	// The warning would show & as an entity.
 	namespace := strings.ReplaceAll(reason.String(), " &amp;&amp;", ";")

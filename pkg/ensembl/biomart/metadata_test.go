@@ -140,7 +140,6 @@ func checkConfiguration(t *testing.T, text string, displays map[string]string, i
 		Display string `xml:"displayName,attr"`
 		Type    string `xml:"type,attr"`
 		Default bool   `xml:"default,attr"`
-		Pointer string `xml:"pointerAttribute,attr"`
 	}
 	var config struct {
 		Attributes []description `xml:"AttributePage>AttributeGroup>AttributeCollection>AttributeDescription"`
@@ -153,9 +152,10 @@ func checkConfiguration(t *testing.T, text string, displays map[string]string, i
 	configured := map[string]string{}
 	var defaults []string
 	for _, a := range config.Attributes {
-		if a.Pointer == "" {
-			configured[a.Name] = a.Display
-		}
+		configured[a.Name] = a.Display
+
+		// pybiomart keeps the last description of a name.
+		defaults = slices.DeleteFunc(defaults, func(name string) bool { return name == a.Name })
 		if a.Default {
 			defaults = append(defaults, a.Name)
 		}
