@@ -16,7 +16,7 @@ ensembl <- useMart("ensembl", host = host, port = port)
 show("datasets", listDatasets(ensembl)[, c("dataset", "version")])
 
 human <- useDataset("hsapiens_gene_ensembl", ensembl)
-mouse <- useMart("ENSEMBL_MART_ENSEMBL", "mmusculus_gene_ensembl", host = host, port = port)
+mouse <- useMart("ensembl", "mmusculus_gene_ensembl", host = host, port = port)
 
 show("attributes", subset(listAttributes(human), name %in% c("hgnc_symbol", "peptide") & page != "structure"))
 say("filters", intersect(c("biotype", "chromosome_name", "hgnc_symbol", "mgi_symbol"), listFilters(human)$name))
@@ -39,7 +39,7 @@ show("linked", getLDS(attributes = "hgnc_symbol", filters = "hgnc_symbol", value
 refusal <- tryCatch(getBM("ensembl_gene_id", "no_such", "1", human, checkFilters = FALSE), error = conditionMessage)
 say("error", grepl("^Query ERROR.*no_such", refusal))
 
-pinned <- useMart("ensembl", "hsapiens_gene_ensembl", host = host, port = port,
+pinned <- useMart("ENSEMBL_MART_ENSEMBL", "hsapiens_gene_ensembl", host = host, port = port,
                   path = "/datasets/pinned/biomart/martservice")
 show("pinned", getBM("description", filters = "hgnc_symbol", values = "BRAF", mart = pinned))
 
