@@ -83,6 +83,12 @@ func parseRange(values []string) (lowest, highest int64, err error) {
 		}
 		lowest, highest = min(lowest, n), max(highest, n)
 	}
+
+	// A query's values are split at commas, so 1,500,000 arrives as three small numbers.
+	const groupLimit = 1000
+	if len(values) > 1 && highest < groupLimit {
+		return 0, 0, ensembl.BadRequest("Commas separate values. Write one number without them, such as 100000")
+	}
 	return lowest, highest, nil
 }
 

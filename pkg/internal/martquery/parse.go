@@ -168,7 +168,7 @@ func (p *parser) begin(t tag) error {
 	return err
 }
 
-// filter reads a filter. As in BioMart, excluded wins over value, and values are not trimmed.
+// filter reads a filter. As in BioMart, excluded wins over value.
 func (p *parser) filter(name string, t tag) (Filter, error) {
 	f := Filter{Name: name}
 	list, hasValue := t.settings["value"]
@@ -196,6 +196,11 @@ func (p *parser) filter(name string, t tag) (Filter, error) {
 	if slices.ContainsFunc(f.Values, func(v string) bool { return len(v) > MaxValueBytes }) {
 		return f, fmt.Errorf("Filter %.80s has a value of more than %d bytes; separate the values by commas",
 			name, MaxValueBytes)
+	}
+
+	// Spaces beside a value would silently cost its rows. A blank value stays, because an empty filter keeps all rows.
+	for i, value := range f.Values {
+		f.Values[i] = cmp.Or(strings.TrimSpace(value), value)
 	}
 
 	slices.Sort(f.Values)

@@ -54,9 +54,10 @@ func TestValues(t *testing.T) {
 	for written, want := range map[string][]string{
 		"":                      {""},
 		",":                     {""},
-		"b, a":                  {" a", "b"},
+		"b, a":                  {"a", "b"},
+		" ,a ":                  {" ", "a"},
 		"a,A":                   {"A", "a"},
-		"a\r\nb&#10;":           {"a b\n"},
+		"a\r\nb&#10;":           {"a b"},
 		"3'UTR>&quot;":          {`3'UTR>"`},
 		"&amp;lt;":              {"&lt;"},
 		"&own;&#0;&#xD800;&amp": {"&own;&#0;&#xD800;&amp"},
@@ -120,11 +121,12 @@ func TestLimits(t *testing.T) {
 func TestCanonicalFormParsesToItsQuery(t *testing.T) {
 	piece := rapid.SampledFrom([]string{"a", "A", " ", "\t", "\r\n", "&", "&amp;", "&#9;", "<", ">", `"`, "'", "é", "/>"})
 	word := rapid.Map(rapid.SliceOfN(piece, 1, 3), func(pieces []string) string { return strings.Join(pieces, "") })
+	value := word.Filter(func(w string) bool { return w == strings.TrimSpace(w) || strings.TrimSpace(w) == "" })
 
 	filter := rapid.Custom(func(t *rapid.T) Filter {
 		f := Filter{Name: word.Draw(t, "name"), Excluded: Excluded(rapid.IntRange(0, 2).Draw(t, "excluded"))}
 		if f.Excluded == NotSet {
-			f.Values = slices.Sorted(slices.Values(rapid.SliceOfNDistinct(word, 1, 3, rapid.ID).Draw(t, "values")))
+			f.Values = slices.Sorted(slices.Values(rapid.SliceOfNDistinct(value, 1, 3, rapid.ID).Draw(t, "values")))
 		}
 		return f
 	})
