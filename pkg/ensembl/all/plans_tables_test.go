@@ -92,7 +92,8 @@ var allowedScans = []allowedScan{
 
 	// The mart's summary of a species is cached. Each of these stops at its first rows, unless the data lacks the field.
 	{query: `^SELECT EXISTS \(SELECT 1 FROM \{(gene|transcript)\} WHERE (description <> ''|display_xref_id > 0)\)$`},
-	{query: `WHERE g.version > 0 OR t.version > 0\)$`, step: "SCAN g"},
+	{query: `WHERE [gt].version > 0\)$`, step: "SCAN g"},
+	{query: `WHERE p.version > 0\)$`, step: "SCAN p"},
 	{query: `FROM \{gene_attrib\} a WHERE a.attrib_type_id = y.attrib_type_id\)$`, step: "(attrib_type_id=?)"},
 	{query: `a.value <> '' LIMIT 1\) FROM \{attrib_type\} y`},
 	{query: `f.analysis_id = a.analysis_id LIMIT 1\) IS NOT NULL$`, step: "(analysis_id=?)"},

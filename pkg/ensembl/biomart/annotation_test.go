@@ -24,6 +24,14 @@ const (
 1|lab|exon|1|16|.|+|.|Parent=T1
 1|lab|CDS|3|14|.|+|0|ID=P1;Parent=T1
 `
+	refSeqGFF3 = `##gff-version 3
+1|RefSeq|gene|1|16|.|+|.|ID=gene-ALPHA;Name=ALPHA
+1|RefSeq|mRNA|1|16|.|+|.|ID=rna-NM_000001.2;Parent=gene-ALPHA;transcript_id=NM_000001.2
+1|RefSeq|exon|1|16|.|+|.|Parent=rna-NM_000001.2
+1|RefSeq|CDS|3|14|.|+|0|ID=cds-NP_000001.3;Parent=rna-NM_000001.2;protein_id=NP_000001.3
+`
+	nonCodingGTF = `1|lab|exon|1|16|.|+|.|gene_id "G1"; gene_version "4"; transcript_id "T1";
+`
 	// accessionsTable has the columns of a release's entrez.tsv, which has no labels, descriptions or evidence codes.
 	accessionsTable = "gene_stable_id|transcript_stable_id|protein_stable_id|xref|db_name|info_type|" +
 		`source_identity|xref_identity|linkage_type
@@ -85,6 +93,17 @@ func TestWhatAnnotationFilesSupply(t *testing.T) {
 			"ensembl_gene_id; with_go-":              refused,
 			"band":                                   refused,
 		}},
+		{"RefSeq", refSeqGFF3, "", map[string]string{
+			"transcript_version peptide_version": "2\t3\n",
+			"version":                            refused,
+		}},
+		{"no CDS", nonCodingGTF, "", map[string]string{
+			"cdna version":       "CCATGGCCGCCTAAGG\t4\n",
+			"transcript_version": refused,
+			"peptide_version":    refused,
+			"peptide":            refused,
+			"3utr":               refused,
+		}},
 		{"GFF3 and accessions", oneGeneGFF3, accessionsTable, map[string]string{
 			"entrezgene_id go_id":                   "77\tGO:0005515\n",
 			"entrezgene_accession":                  refused,
@@ -112,5 +131,38 @@ func TestWhatAnnotationFilesSupply(t *testing.T) {
 			}
 			checkEveryAttribute(t, genome)
 		})
+	}
+}
+
+func TestNamesOfAnAnnotationAreNoExternalIDs(t *testing.T) {
+	named := strings.ReplaceAll(oneGeneGTF, `gene_name "ALPHA";`, `gene_name "ALPHA"; transcript_name "ALPHA-201";`)
+	s := humanSchema(t, annotatedGenome(t, named, ""))
+
+	for _, name := range []string{"gene_name", "transcript_name"} {
+		if s.attribute(name) != nil || s.filter("with_"+name) != nil {
+			t.Errorf("%s is listed as an external database", name)
+		}
+	}
+}
+
+func TestValuesAsPeopleWriteThem(t *testing.T) {
+	genome := annotatedGenome(t, oneGeneGTF, "")
+
+	for filter, want := range map[string]string{
+		"external_gene_name=BETA, ALPHA ": "G1\n",
+		"chromosome_name=2,\n  1":         "G1\n",
+		"external_gene_name= ,":           "",
+		"end=5,2000":                      "G1\n",
+	} {
+		got, err := resultOf(t, genome, shortQuery(t, "ensembl_gene_id;"+filter))
+		if got != want || err != nil {
+			t.Errorf("%q: got %q and the error %v, want %q", filter, got, err, want)
+		}
+	}
+
+	for _, filter := range []string{"start=1,000,000", "chromosome_name=1;end=50,630,123"} {
+		if got, err := resultOf(t, genome, shortQuery(t, "ensembl_gene_id;"+filter)); err == nil {
+			t.Errorf("%s: got %q, want an error", filter, got)
+		}
 	}
 }

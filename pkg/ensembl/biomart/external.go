@@ -116,6 +116,10 @@ var knownDatabases = []externalDatabase{
 // gene IDs before it asks for sequences.
 var besideSequences = []string{"uniparc", "uniprotswissprot", "uniprotsptrembl"}
 
+// declaredElsewhere are the databases that other attributes read. The last two hold the names that an annotation file
+// gives its genes and transcripts. The accession of a gene's name is the gene's ID, which would pass for its name.
+var declaredElsewhere = []string{geneOntology, goSlim, "gene_name", "transcript_name"}
+
 // declareExternalIDs declares the attributes and filters of the known and the loaded external databases.
 func declareExternalIDs(_ context.Context, s *schema) error {
 	var elsewhere []externalDatabase
@@ -133,7 +137,7 @@ func declareExternalIDs(_ context.Context, s *schema) error {
 		isIt := func(name string) bool { return strings.EqualFold(name, loaded.Name) }
 		isKnown := slices.ContainsFunc(knownDatabases, func(known externalDatabase) bool { return isIt(known.name) })
 
-		if !isKnown && !isIt(geneOntology) && !isIt(goSlim) {
+		if !isKnown && !slices.ContainsFunc(declaredElsewhere, isIt) {
 			s.declareDatabase(s.nameDatabase(loaded))
 		}
 	}

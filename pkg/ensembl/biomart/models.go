@@ -116,13 +116,18 @@ func (s *schema) declareStableIDs() {
 		source{level: exonLevel}, textCell(func(r *row) string { return r.exon.ID }))
 	s.addIDFilter(exon, "Exon ID(s)", genetable.ByExonID, "")
 
-	versions := needsDump(s.summary.Versions, "versions of stable IDs")
-	s.add("version", "Version (gene)", "Version of the gene's ID", allPages, ofGene(0, versions),
+	// RefSeq, for one, has versions of transcripts and proteins, but none of genes.
+	ofGenes := needsDump(s.summary.GeneVersions, "versions for the genes")
+	ofTranscripts := needsDump(s.summary.TranscriptVersions, "versions for the transcripts")
+	ofProteins := needsDump(s.summary.ProteinVersions, "versions for the proteins")
+
+	s.add("version", "Version (gene)", "Version of the gene's ID", allPages, ofGene(0, ofGenes),
 		positiveCell(func(r *row) int64 { return r.gene.Version }))
 	s.add("transcript_version", "Version (transcript)", "Version of the transcript's ID", allPages,
-		ofTranscript(genetable.TranscriptSource, versions), positiveCell(func(r *row) int64 { return r.transcript.Version }))
+		ofTranscript(genetable.TranscriptSource, ofTranscripts),
+		positiveCell(func(r *row) int64 { return r.transcript.Version }))
 	s.add("peptide_version", "Version (protein)", "Version of the protein's ID", allPages,
-		ofTranscript(genetable.TranscriptProtein, versions),
+		ofTranscript(genetable.TranscriptProtein, ofProteins),
 		positiveCell(func(r *row) int64 { return r.transcript.ProteinVersion }))
 }
 

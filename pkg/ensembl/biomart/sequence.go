@@ -71,6 +71,9 @@ func declareSequences(_ context.Context, s *schema) error {
 		if kind.level == geneLevel && kind.product != 0 {
 			a.details = genetable.GeneTranscripts
 		}
+		if kind.product != 0 && kind.product != genetable.CDNA {
+			a.source = a.checking(needsDump(s.summary.Proteins, "proteins"))
+		}
 		s.attributes = append(s.attributes, a)
 	}
 

@@ -104,7 +104,8 @@ func testSummary(t *testing.T, r genetable.Reader) {
 		},
 		Analyses:     []genetable.Analysis{{Name: "pfam", DisplayName: "Pfam"}, {Name: "seg", DisplayName: "seg"}},
 		Attributes:   map[string]bool{genetable.MANESelect: false, genetable.SupportLevel: true},
-		Descriptions: true, Names: true, TranscriptNames: true, Synonyms: true, Versions: true, Bands: true,
+		Descriptions: true, Names: true, TranscriptNames: true, Synonyms: true, Bands: true,
+		GeneVersions: true, TranscriptVersions: true, ProteinVersions: true,
 		Proteins: true, InterPro: true, Evidence: true, DNA: true, GC: true,
 	}
 

@@ -19,12 +19,12 @@ type Summary struct {
 	// empty, as those of MANESelect may be in a genome from an annotation file.
 	Attributes map[string]bool
 
-	Descriptions, Names, TranscriptNames, Synonyms bool
-	Versions                                       bool // of genes or transcripts
-	Bands, Proteins, InterPro                      bool
-	Evidence                                       bool // codes of ontology terms
-	DNA                                            bool
-	GC                                             bool // stored, or to be counted in the DNA
+	Descriptions, Names, TranscriptNames, Synonyms    bool
+	GeneVersions, TranscriptVersions, ProteinVersions bool
+	Bands, Proteins, InterPro                         bool
+	Evidence                                          bool // codes of ontology terms
+	DNA                                               bool
+	GC                                                bool // stored, or to be counted in the DNA
 
 	gcKey int64 // the attrib_type_id of the stored GC content, or 0
 }
@@ -87,7 +87,9 @@ func (s *Summary) readFields(ctx context.Context, db *genomedb.Database) error {
 		{&s.Descriptions, "gene", " WHERE description <> ''"},
 		{&s.Names, "gene", " WHERE display_xref_id > 0"},
 		{&s.TranscriptNames, "transcript", " WHERE display_xref_id > 0"},
-		{&s.Versions, "gene", canonical + " WHERE g.version > 0 OR t.version > 0"},
+		{&s.GeneVersions, "gene", " g WHERE g.version > 0"},
+		{&s.TranscriptVersions, "gene", canonical + " WHERE t.version > 0"},
+		{&s.ProteinVersions, "translation", " p WHERE p.version > 0"},
 		{&s.Synonyms, "external_synonym", ""},
 		{&s.Bands, "karyotype", ""},
 		{&s.Proteins, "translation", ""},
