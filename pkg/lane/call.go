@@ -19,7 +19,7 @@ type caller struct {
 	unseen   int             // bytes at the start of the buffer that follow the last call's request
 }
 
-// keepContexts wraps srv.ConnContext, so that each connection knows the parent of its requests' contexts.
+// keepContexts wraps srv.ConnContext, so that a connection and the parent of its requests' contexts know each other.
 func (l *Listener) keepContexts(srv *http.Server) {
 	next := srv.ConnContext
 	srv.ConnContext = func(ctx context.Context, nc net.Conn) context.Context {
@@ -27,7 +27,11 @@ func (l *Listener) keepContexts(srv *http.Server) {
 			ctx = next(ctx, nc)
 		}
 		if c := l.own(nc); c != nil {
-			c.accepted, c.base = nc, ctx
+			ctx = context.WithValue(ctx, connKey{}, c)
+			c.accepted = nc
+			if l.CallHandler {
+				c.base = ctx
+			}
 		}
 		return ctx
 	}

@@ -75,7 +75,7 @@ type Listener struct {
 	conns map[*conn]struct{}
 }
 
-// Wrap returns a listener for srv.Serve. It copies srv's timeouts, wraps srv.ConnState and srv.ConnContext, and
+// Wrap returns a listener for srv.Serve. It copies srv's timeouts, wraps its Handler, ConnState and ConnContext, and
 // registers a shutdown hook. srv must be fully configured and not yet serving. The caller must call [Listener.Drain]
 // after srv.Shutdown or srv.Close. The lane is inactive under ServeTLS or another wrapping listener; see [WrapTLS].
 func Wrap(ln net.Listener, srv *http.Server, c Config) (*Listener, error) {
@@ -109,9 +109,8 @@ func Wrap(ln net.Listener, srv *http.Server, c Config) (*Listener, error) {
 		}
 		l.connState(nc, state)
 	}
-	if c.CallHandler {
-		l.keepContexts(srv)
-	}
+	l.keepContexts(srv)
+	l.resetUnfinished(srv)
 	srv.RegisterOnShutdown(l.drain)
 	return l, nil
 }
