@@ -133,8 +133,8 @@ func endpointHomologues(h http.Handler, gene, target string) (lines []string) {
 }
 
 // homologGenomes loads a human and a mouse genome from annotations, with a table of their homologies. The genes are
-// named by letters, and the third of each species has no name.
-func homologGenomes(t *testing.T) http.Handler {
+// named by letters, and the third of each species has no name. Each has two transcripts, and the third may have more.
+func homologGenomes(t *testing.T, furtherTranscripts int) http.Handler {
 	dir := t.TempDir()
 	write := func(name, text string) string {
 		path := filepath.Join(dir, name)
@@ -158,10 +158,17 @@ M2 MP2 mus_musculus 60 within_species_paralog M1 MP1 mus_musculus 61 NULL
 			id, place := fmt.Sprint(prefix, i+1), fmt.Sprintf("%d\t%d\t.\t+\t.", 10*i+10, 10*i+15)
 			text += fmt.Sprintf("7\t.\tgene\t%s\tID=%s%s\n", place, id, name)
 
-			for _, transcript := range []string{id + "x", id + "y"} {
-				text += fmt.Sprintf("7\t.\tlnc_RNA\t%[1]s\tID=%[2]s;Parent=%[3]s\n7\t.\texon\t%[1]s\tParent=%[2]s\n", place,
-					transcript, id)
+			transcripts := []string{id + "x", id + "y"}
+			for n := 0; name == "" && n < furtherTranscripts; n++ {
+				transcripts = append(transcripts, fmt.Sprint(id, "z", n))
 			}
+
+			var rows []byte
+			for _, transcript := range transcripts {
+				rows = fmt.Appendf(rows, "7\t.\tlnc_RNA\t%[1]s\tID=%[2]s;Parent=%[3]s\n7\t.\texon\t%[1]s\tParent=%[2]s\n",
+					place, transcript, id)
+			}
+			text += string(rows)
 		}
 		text += "##FASTA\n>7\n" + strings.Repeat("ACGT", 20) + "\n"
 
@@ -181,7 +188,7 @@ M2 MP2 mus_musculus 60 within_species_paralog M1 MP1 mus_musculus 61 NULL
 }
 
 func TestHomologuesFromFiles(t *testing.T) {
-	h := homologGenomes(t)
+	h := homologGenomes(t, 0)
 	human := func(words string) string {
 		return homologDataset("hsapiens", strings.ReplaceAll(words, "@", "mmusculus_homolog"))
 	}
@@ -240,5 +247,22 @@ func TestHomologuesFromFiles(t *testing.T) {
 		if !strings.Contains(fmt.Sprint(header), tag) {
 			t.Errorf("no tag %s in %v", tag, header)
 		}
+	}
+}
+
+func TestLinkedDatasetsAreRefusedBeforeTheyMultiplyTooFar(t *testing.T) {
+	const transcripts = 7100 // the square is just above the limit of rows
+
+	h := homologGenomes(t, transcripts-2)
+	human := homologDataset("hsapiens", "ensembl_transcript_id")
+
+	lines := homologLines(h, "", human+homologDataset("mmusculus", "ensembl_transcript_id"))
+	if len(lines) != 1 || !strings.HasPrefix(lines[0], "Query ERROR") || !strings.Contains(lines[0], "multiplies") {
+		t.Errorf("%d lines, and no refusal", len(lines))
+	}
+
+	lines = homologLines(h, "", human+homologDataset("mmusculus", "ensembl_transcript_id=M3x ensembl_transcript_id"))
+	if len(lines) != transcripts {
+		t.Errorf("with a filter on the second dataset: %d lines", len(lines))
 	}
 }

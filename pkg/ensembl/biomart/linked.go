@@ -38,12 +38,8 @@ func linkedResult(ctx context.Context, q *martquery.Query, first, second *plan) 
 		return nil, err
 	}
 
-	if err := first.checkSize(ctx); err != nil {
-		return nil, err
-	}
-
-	lines := func(ctx context.Context, add addLine, endOfPage func() error) (err error) {
-		j := &linkedRun{orthologues: orthologues, add: add}
+	withRun := func(ctx context.Context, use func(*linkedRun) error) (err error) {
+		j := &linkedRun{orthologues: orthologues}
 
 		j.first, err = first.start(ctx)
 		if err != nil {
@@ -57,12 +53,15 @@ func linkedResult(ctx context.Context, q *martquery.Query, first, second *plan) 
 		}
 		defer j.second.close()
 
-		return j.first.pages(ctx, nil, func(genes []*genetable.Gene) error {
-			if err := j.joinPage(ctx, genes); err != nil {
-				return err
-			}
-			return endOfPage()
-		})
+		return use(j)
+	}
+
+	if err := withRun(ctx, func(j *linkedRun) error { return j.checkSize(ctx) }); err != nil {
+		return nil, err
+	}
+
+	lines := func(ctx context.Context, add addLine, endOfPage func() error) error {
+		return withRun(ctx, func(j *linkedRun) error { return j.lines(ctx, add, endOfPage) })
 	}
 	return &result{columns: columns, lines: lines}, nil
 }
@@ -71,12 +70,34 @@ func linkedResult(ctx context.Context, q *martquery.Query, first, second *plan) 
 type linkedRun struct {
 	first, second *run
 	orthologues   homology.Reader
-	add           addLine
 	line          []byte
 }
 
-// joinPage adds the lines of a page of the first dataset's genes.
-func (j *linkedRun) joinPage(ctx context.Context, genes []*genetable.Gene) error {
+// checkSize refuses a query whose pairs multiply to more than maxRows.
+func (j *linkedRun) checkSize(ctx context.Context) error {
+	return j.first.checkSamples(ctx, func(genes []*genetable.Gene, count func(rows int64)) error {
+		return j.eachPair(ctx, genes, func(first, second *genetable.Gene) error {
+			count(min(j.first.size(first)*j.second.size(second), maxRows+1))
+			return nil
+		})
+	})
+}
+
+func (j *linkedRun) lines(ctx context.Context, add addLine, endOfPage func() error) error {
+	join := func(first, second *genetable.Gene) error { return j.joinGenes(ctx, first, second, add) }
+
+	return j.first.pages(ctx, nil, func(genes []*genetable.Gene) error {
+		if err := j.eachPair(ctx, genes, join); err != nil {
+			return err
+		}
+		return endOfPage()
+	})
+}
+
+// eachPair calls visit for each of a page of the first dataset's genes with each of its orthologues.
+func (j *linkedRun) eachPair(
+	ctx context.Context, genes []*genetable.Gene, visit func(first, second *genetable.Gene) error,
+) error {
 	genes = slices.DeleteFunc(slices.Clone(genes), func(g *genetable.Gene) bool { return !j.first.hasRows(g) })
 
 	found, err := j.orthologues.Of(ctx, geneIDs(genes))
@@ -99,7 +120,7 @@ func (j *linkedRun) joinPage(ctx context.Context, genes []*genetable.Gene) error
 	return j.second.pages(ctx, chosen, func(orthologues []*genetable.Gene) error {
 		for _, orthologue := range orthologues {
 			for _, g := range linked[orthologue.ID] {
-				if err := j.joinGenes(ctx, g, orthologue); err != nil {
+				if err := visit(g, orthologue); err != nil {
 					return err
 				}
 			}
@@ -109,7 +130,7 @@ func (j *linkedRun) joinPage(ctx context.Context, genes []*genetable.Gene) error
 }
 
 // joinGenes adds the lines of two genes. The second run makes one row for each, so its limit of rows is the query's.
-func (j *linkedRun) joinGenes(ctx context.Context, first, second *genetable.Gene) error {
+func (j *linkedRun) joinGenes(ctx context.Context, first, second *genetable.Gene, add addLine) error {
 	if !j.second.hasRows(second) {
 		return nil
 	}
@@ -126,7 +147,7 @@ func (j *linkedRun) joinGenes(ctx context.Context, first, second *genetable.Gene
 			if len(j.line) == 0 { // the only column is empty
 				return nil
 			}
-			return j.add(j.line)
+			return add(j.line)
 		})
 	})
 }

@@ -148,6 +148,29 @@ func sequenceNames(ctx context.Context, d *dataset) (names []string, err error) 
 	return slices.Compact(names), err
 }
 
+// maxSequenceNames limits the sequences that a dataset's filters name, because each is looked up in all its spellings.
+// biomaRt sends at most as many values at a time.
+const maxSequenceNames = 5000
+
+// checkSequenceNames takes the values of all filters, by name.
+func checkSequenceNames(all map[string][]string) error {
+	names := map[string]bool{}
+	for _, name := range all["chromosome_name"] {
+		names[name] = true
+	}
+	for _, text := range all["chromosomal_region"] {
+		if interval, ok := parseRegion(text); ok {
+			names[interval.Name] = true
+		}
+	}
+
+	if len(names) > maxSequenceNames {
+		return ensembl.BadRequest("The filters chromosome_name and chromosomal_region name %d sequences. Send at most "+
+			"%d in each query", len(names), maxSequenceNames)
+	}
+	return nil
+}
+
 // chooseSequences reads only the stretch that the filters start and end leave.
 func chooseSequences(ctx context.Context, d *dataset, names []string,
 	all map[string][]string) (*genetable.Choice, error) {

@@ -66,6 +66,9 @@ func newPlan(ctx context.Context, d *dataset, q *martquery.Query, asked martquer
 		p.settings[f.Name] = append(p.settings[f.Name], f.Values...)
 	}
 
+	if err := checkSequenceNames(p.settings); err != nil {
+		return nil, err
+	}
 	if err := p.addColumns(ctx, s, asked.Attributes, q.Count); err != nil {
 		return nil, err
 	}

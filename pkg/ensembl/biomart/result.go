@@ -82,20 +82,16 @@ func (r *run) hasRows(g *genetable.Gene) bool {
 	return r.eachRow(g, func() error { return errEnough }) != nil
 }
 
-// size returns the number of rows to which a gene multiplies.
+// size returns the number of rows to which a gene multiplies. It stops above maxRows.
 func (r *run) size(g *genetable.Gene) (rows int64) {
 	_ = r.eachRow(g, func() error {
-		rows += r.combinations()
+		rows = min(rows+r.combinations(), maxRows+1)
 		return nil
 	})
 	return rows
 }
 
 // checkSize refuses a query that multiplies to more than maxRows, before the response begins.
-//
-// Counting costs as much as answering, so it counts the rows of a growing sample of the genes. It stops when the
-// estimate is far from the limit. The required distance shrinks to nothing as the sample grows to the whole. If the
-// estimate was too low, the run fails when it reaches the limit.
 func (p *plan) checkSize(ctx context.Context) error {
 	r, err := p.start(ctx) // also checks the settings of a sequence
 	if err != nil {
@@ -107,14 +103,32 @@ func (p *plan) checkSize(ctx context.Context) error {
 		return nil
 	}
 
+	return r.checkSamples(ctx, func(genes []*genetable.Gene, count func(rows int64)) error {
+		for _, g := range genes {
+			count(r.size(g))
+		}
+		return nil
+	})
+}
+
+// measure passes the number of rows of each gene, or each pair of linked genes, to count.
+type measure func(genes []*genetable.Gene, count func(rows int64)) error
+
+// checkSamples returns an error if the rows of all the run's genes are estimated at more than maxRows.
+//
+// Counting costs as much as answering, so it counts the rows of a growing sample of the genes. It stops when the
+// estimate is far from the limit. The required distance shrinks to nothing as the sample grows to the whole. If the
+// estimate was too low, the run fails when it reaches the limit.
+func (r *run) checkSamples(ctx context.Context, measure measure) error {
 	var counted, largest int64
-	err = p.reader.Samples(ctx, p.chosen, func(genes []*genetable.Gene, share float64) error {
+	count := func(rows int64) { counted, largest = counted+rows, max(largest, rows) }
+
+	err := r.reader.Samples(ctx, r.chosen, func(genes []*genetable.Gene, share float64) error {
 		if err := r.load(ctx, genes); err != nil {
 			return err
 		}
-		for _, g := range genes {
-			rows := r.size(g)
-			counted, largest = counted+rows, max(largest, rows)
+		if err := measure(genes, count); err != nil {
+			return err
 		}
 
 		// One huge gene does not stand for others.

@@ -253,6 +253,30 @@ func TestLimitOfRows(t *testing.T) {
 	}
 }
 
+func TestLimitOfSequenceNames(t *testing.T) {
+	genome := goldentest.SampleGenome(t)
+
+	list := func(format string, count int) string {
+		values := make([]string, count)
+		for i := range values {
+			values[i] = fmt.Sprintf(format, i+1)
+		}
+		return strings.Join(values, ",")
+	}
+
+	for filters, isRefused := range map[string]bool{
+		"chromosome_name=" + list("S%d", maxSequenceNames+1):                             true,
+		"chromosomal_region=" + list("S%d:1:9", maxSequenceNames+1):                      true,
+		"chromosome_name=7; chromosomal_region=" + list("S%d:1:9", maxSequenceNames):     true,
+		"chromosome_name=7; chromosomal_region=" + list("7:%d:9000", 2*maxSequenceNames): false,
+	} {
+		_, err := resultOf(t, genome, shortQuery(t, "ensembl_gene_id;"+filters))
+		if (err != nil) != isRefused {
+			t.Errorf("%.60s: %v", filters, err)
+		}
+	}
+}
+
 func TestRowsNeedNoAllocation(t *testing.T) {
 	genome := goldentest.SampleGenome(t)
 	q := shortQuery(t, "UNIQUE ensembl_transcript_id_version description ensembl_exon_id cds_start hgnc_symbol "+
