@@ -165,8 +165,8 @@ M2 MP2 mus_musculus 60 within_species_paralog M1 MP1 mus_musculus 61 NULL
 
 			var rows []byte
 			for _, transcript := range transcripts {
-				rows = fmt.Appendf(rows, "7\t.\tlnc_RNA\t%[1]s\tID=%[2]s;Parent=%[3]s\n7\t.\texon\t%[1]s\tParent=%[2]s\n",
-					place, transcript, id)
+				rows = fmt.Appendf(rows, "7\t.\tlnc_RNA\t%s\tID=%s;Parent=%s\n", place, transcript, id)
+				rows = fmt.Appendf(rows, "7\t.\texon\t%s\tParent=%s\n", place, transcript)
 			}
 			text += string(rows)
 		}
