@@ -16,7 +16,7 @@ import (
 )
 
 func keysCommand() *cobra.Command {
-	c := &cobra.Command{Use: "keys", Short: "Inspect gossip keys, or create the operator's key", Args: cli.NoArgs,
+	c := &cobra.Command{Use: "keys", Short: "List, create and rotate the network's keys", Args: cli.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	list := &cobra.Command{Use: "list", Short: "List each node's gossip keys and the next step of a rotation",
 		Long: `List each node's gossip keys by fingerprint (8 hex digits of the SHA-256).
@@ -57,7 +57,13 @@ To rotate the key, finish each step on all nodes, sending SIGHUP after each edit
 			}
 		})
 	}
-	c.AddCommand(list, operatorKeyCommand())
+	c.AddCommand(list, rotateCommand(), operatorKeyCommand())
+	return c
+}
+
+func rotateCommand() *cobra.Command {
+	c := &cobra.Command{Use: "rotate", Short: "Replace a key on all nodes", Args: cli.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	return c
 }
 
