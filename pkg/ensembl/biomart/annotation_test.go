@@ -95,6 +95,7 @@ func TestWhatAnnotationFilesSupply(t *testing.T) {
 		}},
 		{"RefSeq", refSeqGFF3, "", map[string]string{
 			"transcript_version peptide_version": "2\t3\n",
+			"refseq_mrna refseq_peptide":         "NM_000001\tNP_000001\n",
 			"version":                            refused,
 		}},
 		{"no CDS", nonCodingGTF, "", map[string]string{

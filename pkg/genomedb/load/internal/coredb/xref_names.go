@@ -2,6 +2,7 @@ package coredb
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -49,6 +50,23 @@ func asEnsemblNamesIt(x gff.Xref, symbol string) reference {
 		r.label = cmp.Or(symbol, r.label)
 	}
 	return r
+}
+
+// withOwnAccession adds a feature's ID to its cross-references if that ID is a RefSeq accession. Not every file repeats
+// it in Dbxref.
+func withOwnAccession(xrefs []gff.Xref, id gff.ID) []gff.Xref {
+	prefix, digits, _ := strings.Cut(id.Name, "_")
+	isAccession := refSeqDatabases[prefix] != "" && digits != "" && strings.Trim(digits, "0123456789") == ""
+	repeatsID := func(x gff.Xref) bool { return geneset.Unversioned(x.Accession) == id.Name }
+	if !isAccession || slices.ContainsFunc(xrefs, repeatsID) {
+		return xrefs
+	}
+
+	accession := id.Name
+	if id.Version > 0 {
+		accession = fmt.Sprintf("%s.%d", id.Name, id.Version)
+	}
+	return append(slices.Clip(xrefs), gff.Xref{Database: "RefSeq", Accession: accession})
 }
 
 // symbolOf returns the entry that gives a gene its name.

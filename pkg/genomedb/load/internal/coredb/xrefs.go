@@ -113,9 +113,9 @@ func (d *Database) fillXrefs(rows *generate.Rows) error {
 			r.link(object{transcriptKind, t.id}, t.display)
 		}
 
-		r.linkAll(object{transcriptKind, t.id}, t.Xrefs, t.gene.Symbol)
+		r.linkAll(object{transcriptKind, t.id}, withOwnAccession(t.Xrefs, t.ID), t.gene.Symbol)
 		if t.CDS != nil {
-			r.linkAll(object{translationKind, t.translation}, t.CDS.Xrefs, t.gene.Symbol)
+			r.linkAll(object{translationKind, t.translation}, withOwnAccession(t.CDS.Xrefs, t.CDS.ID), t.gene.Symbol)
 		}
 	}
 
