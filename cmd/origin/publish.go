@@ -35,7 +35,7 @@ line of the output is the public key that replicas need.`,
 	flags.register(c)
 	c.Flags().StringVar(&config.KeyFile, "key-file", "", "the secret key, outside the data folder (required)")
 	c.Flags().Int64Var(&config.Serial, "serial", 0,
-		"raise the folder's serial to this `number`, so that replicas of another folder accept it")
+		"raise the folder's serial to this `number`, above the replicas', after a restore or in a new folder")
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		if config.KeyFile == "" {

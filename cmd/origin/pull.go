@@ -121,7 +121,7 @@ Only missing files are fetched. All are verified before DIR changes, and an orig
 that serves DIR then switches to them. After an interruption or an error, run the
 same command to resume.
 
-With several URLs, the newest publication counts. Each file comes from the first
+With several URLs, the highest serial counts. Each file comes from the first
 source that delivers it intact.
 
 --species and --kinds state all that DIR holds afterwards: other databases are

@@ -106,9 +106,15 @@ func (d *download) round(ctx context.Context) (done bool, _ error) {
 			continue
 		}
 
-		err := d.try(ctx, s)
+		err := d.try(ctx, s, s)
 		if errors.Is(err, errMixed) { // the source deserves an attempt of its own
-			err = d.try(ctx, s)
+			err = d.try(ctx, s, s)
+		}
+
+		// A cache on the way may have kept a damaged copy, or a 404 from before the upload.
+		direct := uncached(s)
+		if direct != s && (errors.Is(err, errDamaged) || errors.Is(err, fs.ErrNotExist)) {
+			err = d.try(ctx, s, direct)
 		}
 
 		switch {
@@ -132,9 +138,10 @@ func (d *download) round(ctx context.Context) (done bool, _ error) {
 var errMixed = errors.New("a resumed download has the wrong SHA-256")
 
 // try completes the part from one source, and verifies it. A part with a wrong hash is discarded.
-func (d *download) try(ctx context.Context, s Source) error {
+// via is s, or its uncached form.
+func (d *download) try(ctx context.Context, s, via Source) error {
 	before := d.part.length
-	err := d.transfer(ctx, s)
+	err := d.transfer(ctx, via)
 
 	switch {
 	case before == 0:

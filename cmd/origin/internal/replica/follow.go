@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"slices"
 	"sync"
 	"time"
 
@@ -76,7 +75,7 @@ func (f *Follower) Prepare(ctx context.Context) error {
 		if err != nil && !temporary {
 			return err
 		}
-		if !f.Status().Failing {
+		if isServable(f.config.Dir) {
 			return nil
 		}
 
@@ -136,13 +135,12 @@ func (f *Follower) poll(ctx context.Context) error {
 		return err
 	}
 
-	f.succeed(report)
-
-	isNewer := func(o offer) bool { return o.err == nil && o.signature.time.After(report.signed) }
-	if slices.ContainsFunc(offers, isNewer) { // its manifest could not be read
-		f.settled = false
-		f.postpone()
+	if len(report.unread) > 0 {
+		f.fail(joinFailures(report.unread))
+		return nil
 	}
+
+	f.succeed(report)
 	return nil
 }
 

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -71,7 +72,7 @@ func readOffer(ctx context.Context, source Source, keys []PublicKey) offer {
 type unavailableError struct{ error }
 
 func readSignature(ctx context.Context, source Source) (*signature, error) {
-	text, err := readSmall(ctx, newMeter(0), source, folder.SignatureName, maxSignature)
+	text, err := readSmall(ctx, newMeter(0), uncached(source), folder.SignatureName, maxSignature)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		const advice = "name the folder for which origin publish has run"
@@ -103,7 +104,7 @@ func sameSignatures(a, b []offer) bool {
 	})
 }
 
-// newest returns the most recently signed publication whose manifest can be fetched. It records failures in offers.
+// newest returns the publication with the highest serial whose manifest can be fetched. It records failures in offers.
 func (p *puller) newest(ctx context.Context, offers []offer) (*publication, error) {
 	var valid []*offer
 	for i := range offers {
@@ -111,16 +112,35 @@ func (p *puller) newest(ctx context.Context, offers []offer) (*publication, erro
 			valid = append(valid, &offers[i])
 		}
 	}
-	slices.SortStableFunc(valid, func(a, b *offer) int { return b.signature.time.Compare(a.signature.time) })
+	slices.SortStableFunc(valid, func(a, b *offer) int {
+		return cmp.Compare(b.signature.highestSerial(), a.signature.highestSerial())
+	})
 
+	var best *publication
 	for _, o := range valid {
-		found, err := p.readPublication(ctx, *o)
-		if err == nil {
-			return found, nil
+		if best != nil && !o.mayExceed(best) {
+			continue
 		}
+
+		found, err := p.readPublication(ctx, *o)
 		o.err = err
+		if err == nil && (best == nil || found.manifest.Serial > best.manifest.Serial) {
+			best = found
+		}
 	}
-	return nil, joinFailures(offers)
+
+	if best == nil {
+		return nil, joinFailures(offers)
+	}
+	return best, nil
+}
+
+// mayExceed reports whether the offer's signature leaves room for a higher serial than that of a publication.
+func (o offer) mayExceed(p *publication) bool {
+	if o.signature == nil || bytes.Equal(o.signature.text, p.signature.text) {
+		return false
+	}
+	return o.signature.highestSerial() > p.manifest.Serial
 }
 
 func (p *puller) readPublication(ctx context.Context, o offer) (*publication, error) {
@@ -129,11 +149,16 @@ func (p *puller) readPublication(ctx context.Context, o offer) (*publication, er
 	// A replica that is up to date has the manifest.
 	text, err := readSmall(ctx, newMeter(0), diskSource(p.Dir), s.file, s.maxSize)
 	if err != nil || s.verify(p.Keys, text) != nil {
-		text, err = readSmall(ctx, p.meter, o.source, s.file, s.maxSize)
+		text, err = readSmall(ctx, p.meter, uncached(o.source), s.file, s.maxSize)
 		if err != nil {
 			return nil, unavailableError{fmt.Errorf("%s: %w", s.file, err)}
 		}
-		if err := s.verify(p.Keys, text); err != nil {
+
+		err = s.verify(p.Keys, text)
+		if err != nil && s.file == folder.ManifestName { // this file changes, and its signature follows later
+			return nil, unavailableError{err}
+		}
+		if err != nil {
 			return nil, err
 		}
 	}

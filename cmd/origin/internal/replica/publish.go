@@ -25,7 +25,7 @@ type PublishConfig struct {
 	Serial  int64  // if it is higher than the folder's serial, the folder gets it
 
 	Progress func(Progress)                   // may be nil
-	Note     func(format string, args ...any) // reports a new key
+	Note     func(format string, args ...any) // reports what replicas need to accept the publication
 }
 
 // PublishReport tells what [Publish] did.
@@ -60,6 +60,9 @@ func Publish(ctx context.Context, c PublishConfig) (_ PublishReport, err error) 
 		c.Note("made the secret key %s; keep a backup of it", c.KeyFile)
 	}
 
+	if own := w.Manifest().Serial; c.Serial > 0 && c.Serial < own {
+		c.Note("--serial %d has no effect, because the folder has the serial %d", c.Serial, own)
+	}
 	if err := completeManifest(ctx, w, c.Serial); err != nil {
 		return PublishReport{}, err
 	}
@@ -227,16 +230,20 @@ func signManifest(ctx context.Context, w *folder.Writer, key minisign.PrivateKey
 		return w.Publish(text, signed)
 	}
 
-	at := time.Now()
+	at, serial := time.Now(), w.Manifest().Serial
 	previous, err := readSignature(ctx, diskSource(c.Dir))
-	if err == nil && !at.After(previous.time) { // replicas refuse an earlier time, and a clock may go back
+	if err != nil && c.Serial == 0 {
+		c.Note("this is the folder's first publication; if it replaces another folder, publish again with a " +
+			"--serial above that of the replicas, also with a new key")
+	}
+	if err == nil && !at.After(previous.time) { // replicas of released versions refuse an earlier time
 		at = previous.time.Add(time.Nanosecond)
 	}
 	if err == nil && previous.parsed.KeyID != key.ID() {
 		c.Note("the previous publication had the key %s; give each replica the new public key",
 			keyID(previous.parsed.KeyID))
 	}
-	return w.Publish(text, sign(key, text, at))
+	return w.Publish(text, sign(key, text, serial, at))
 }
 
 // pathIn returns the absolute path for a path relative to a folder.

@@ -148,7 +148,7 @@ func FuzzSignature(f *testing.F) {
 	must(f, err)
 
 	manifest := []byte("{}")
-	valid, err := parseSignature(sign(key, manifest, time.Unix(1, 2)))
+	valid, err := parseSignature(sign(key, manifest, 1, time.Unix(1, 2)))
 	must(f, err)
 	f.Add(valid.text)
 	f.Add(bytes.Replace(valid.text, []byte("file:"), []byte("file:../"), 1))

@@ -20,7 +20,7 @@ type Config struct {
 
 	Species, Kinds []string // select databases as in origin load; the default is all
 	Bandwidth      int64    // in bytes a second; 0 is no limit
-	AllowOlder     bool     // accepts a publication that is older than the folder's
+	AllowOlder     bool     // accepts a publication whose serial is not above the folder's
 	Replace        bool     // allows to delete databases that were loaded into the folder
 
 	// Both may be nil. Note reports the failure of a source, and must be safe for concurrent use.
@@ -40,7 +40,7 @@ type Report struct {
 	Transferred int64    `json:"transferred_bytes"` // from the sources
 	KeptBytes   int64    `json:"kept_bytes"`        // of replaced files that a running origin still uses
 
-	signed time.Time // when the publication was signed
+	unread []offer // those that may have a higher serial, and whose manifest could not be fetched
 }
 
 const (
@@ -165,6 +165,7 @@ func (c *change) run(ctx context.Context, files []file, offers []offer) (Report,
 	}
 
 	report := c.describe(missing)
+	report.unread = slices.DeleteFunc(offers, func(o offer) bool { return o.err == nil || !o.mayExceed(c.next) })
 	report.Changed = !sameManifest || len(missing) > 0 || !c.sameHoldings()
 	if report.Changed {
 		if err := c.commit(ctx, missing); err != nil {
@@ -182,31 +183,32 @@ func (c *change) run(ctx context.Context, files []file, offers []offer) (Report,
 // checkSuccession fails if the publication must not replace the folder's manifest, whose signature may be nil.
 func (c *change) checkSuccession(signature []byte) error {
 	current, next := c.writer.Manifest(), c.next.manifest
-	if current.Serial == 0 {
+	if c.AllowOlder || next.Serial > current.Serial {
 		return nil
 	}
-
-	signed, err := parseSignature(signature)
-	trusted := false
-	if err == nil {
-		_, err := signed.signer(c.Keys)
-		trusted = err == nil
-	}
-	if !trusted && !c.writer.IsReplica() {
+	if !c.writer.IsReplica() && !c.trusts(signature) {
 		return nil // the serials of unrelated folders say nothing
 	}
 
-	const advice = "wait until the source has caught up, or run origin pull again with --allow-older to go back"
-	switch {
-	case c.AllowOlder:
-	case next.Serial < current.Serial:
-		return fmt.Errorf("the published manifest is older than that of %s: its serial is %d instead of %d; %s",
-			c.Dir, next.Serial, current.Serial, advice)
-	case signed != nil && c.next.signature.time.Before(signed.time):
-		return fmt.Errorf("the published manifest is older than that of %s: it was signed at %s, before %s; %s", c.Dir,
-			c.next.signature.time.UTC().Format(time.RFC3339), signed.time.UTC().Format(time.RFC3339), advice)
+	raise := fmt.Sprintf("run origin publish there with --serial %d", current.Serial+1)
+	if next.Serial == current.Serial {
+		return fmt.Errorf("the published manifest differs from that of %s, but both have the serial %d; "+
+			"if the source is a new folder or a restored backup, %s", c.Dir, next.Serial, raise)
 	}
-	return nil
+	return fmt.Errorf("the published manifest is older than that of %s: its serial is %d instead of %d; "+
+		"if the source is a new folder or a restored backup, %s; otherwise wait until it has caught up, "+
+		"or run origin pull again with --allow-older to go back", c.Dir, next.Serial, current.Serial, raise)
+}
+
+// trusts reports whether one of the keys made a signature.
+func (c *change) trusts(signature []byte) bool {
+	signed, err := parseSignature(signature)
+	if err != nil {
+		return false
+	}
+
+	_, err = signed.signer(c.Keys)
+	return err == nil
 }
 
 // checkOwnData fails if the pull would delete a database that was loaded into the folder.
@@ -239,8 +241,7 @@ func (c *change) sameHoldings() bool {
 func (c *change) describe(fetched []file) Report {
 	m := c.next.manifest
 	report := Report{Serial: m.Serial, Databases: len(m.Databases) - len(c.lacks), Lacking: len(c.lacks),
-		Fetched: namesOf(fetched), Removed: []string{}, Bytes: totalSize(fetched), Transferred: c.meter.bytes.Load(),
-		signed: c.next.signature.time}
+		Fetched: namesOf(fetched), Removed: []string{}, Bytes: totalSize(fetched), Transferred: c.meter.bytes.Load()}
 
 	stays := map[string]bool{}
 	for _, d := range m.Databases {

@@ -94,7 +94,7 @@ func signEdited(t *testing.T, p *publisher, old, replacement string) {
 	key, _, err := loadKey(p.keyFile)
 	must(t, err)
 	must(t, os.WriteFile(filepath.Join(p.dir, folder.PublishedManifestPath(text)), text, 0o644))
-	must(t, os.WriteFile(filepath.Join(p.dir, folder.SignatureName), sign(key, text, time.Now()), 0o644))
+	must(t, os.WriteFile(filepath.Join(p.dir, folder.SignatureName), sign(key, text, 0, time.Now()), 0o644))
 }
 
 func TestBadPublicationsLeaveTheOldData(t *testing.T) {
@@ -180,21 +180,64 @@ func TestOlderPublications(t *testing.T) {
 	wantNames(t, "removed", pull(t, c).Removed, "bos_taurus_core")
 	c.AllowOlder = false
 
-	// Another folder of the same key succeeds the first one if its serial is not lower.
+	// Another folder of the same key succeeds the first one if its serial is higher.
 	successor := &publisher{t: t, dir: t.TempDir(), keyFile: p.keyFile}
 	successor.load("homo_sapiens_core", content(4, 100))
 	successor.publish()
 	c.Sources = []Source{diskSource(successor.dir)}
 	wantRefused(t, c, "its serial is 1 instead of 2")
 
-	raised := successor.config()
-	raised.Serial = 2
-	_, err := Publish(t.Context(), raised)
-	must(t, err)
-	pull(t, c)
+	successor.publishAs(2)
+	wantRefused(t, c, "with --serial 3")
 
-	c.Sources = []Source{diskSource(p.dir)}
-	wantRefused(t, c, "it was signed at")
+	successor.publishAs(3)
+	pull(t, c)
+	wantReplicaOf(t, c.Dir, successor.dir)
+}
+
+func (p *publisher) publishAs(serial int64) {
+	c := p.config()
+	c.Serial = serial
+	_, err := Publish(p.t.Context(), c)
+	must(p.t, err)
+}
+
+// signAt signs the manifest as a released version does, without the serial.
+func (p *publisher) signAt(at time.Time) {
+	key, _, err := loadKey(p.keyFile)
+	must(p.t, err)
+
+	signature := sign(key, read(p.t, p.dir, folder.ManifestName), 0, at)
+	must(p.t, os.WriteFile(filepath.Join(p.dir, folder.SignatureName), signature, 0o644))
+}
+
+func TestTheSerialAloneOrders(t *testing.T) {
+	p := newPublisher(t)
+	backup := &publisher{t: t, dir: p.mirror(), keyFile: p.keyFile}
+	p.load("bos_taurus_core", content(3, 100))
+	p.publish()
+	p.signAt(time.Now().AddDate(1, 0, 0))
+
+	fresh := &publisher{t: t, dir: t.TempDir(), keyFile: p.keyFile + "2"}
+	fresh.load("homo_sapiens_core", content(4, 100))
+	fresh.publish()
+
+	c := p.newReplica()
+	c.Keys = append(c.Keys, fresh.key)
+	c.Sources = []Source{diskSource(fresh.dir), diskSource(backup.dir), diskSource(p.dir)}
+	pull(t, c)
+	wantReplicaOf(t, c.Dir, p.dir)
+
+	backup.publishAs(99)
+	backup.signAt(time.Unix(1, 0))
+	pull(t, c)
+	wantReplicaOf(t, c.Dir, backup.dir)
+
+	c.Sources = c.Sources[:1]
+	wantRefused(t, c, "with --serial 100")
+	fresh.publishAs(100)
+	pull(t, c)
+	wantReplicaOf(t, c.Dir, fresh.dir)
 }
 
 func TestLoadedDataIsNotReplacedUnasked(t *testing.T) {

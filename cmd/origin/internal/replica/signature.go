@@ -2,11 +2,13 @@ package replica
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/ed25519"
 	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -34,12 +36,13 @@ type signature struct {
 	file    string // the path of the manifest
 	maxSize int64  // of the manifest
 	format  int64
+	serial  int64 // of the manifest; 0 if the comment does not state it
 }
 
 // sign returns the text of a signature.
-func sign(key minisign.PrivateKey, manifest []byte, at time.Time) []byte {
-	comment := fmt.Sprintf("timestamp:%d\tnanoseconds:%d\tfile:%s\tsize:%d\tformat:%d\thashed",
-		at.Unix(), at.Nanosecond(), folder.PublishedManifestPath(manifest), len(manifest), format)
+func sign(key minisign.PrivateKey, manifest []byte, serial int64, at time.Time) []byte {
+	comment := fmt.Sprintf("timestamp:%d\tnanoseconds:%d\tfile:%s\tsize:%d\tformat:%d\tserial:%d\thashed",
+		at.Unix(), at.Nanosecond(), folder.PublishedManifestPath(manifest), len(manifest), format, serial)
 
 	hashed := minisign.NewReader(bytes.NewReader(manifest))
 	io.Copy(io.Discard, hashed) // cannot fail
@@ -55,7 +58,7 @@ func parseSignature(text []byte) (*signature, error) {
 
 	var seconds, nanoseconds int64
 	numbers := map[string]*int64{
-		"timestamp": &seconds, "nanoseconds": &nanoseconds, "size": &s.maxSize, "format": &s.format,
+		"timestamp": &seconds, "nanoseconds": &nanoseconds, "size": &s.maxSize, "format": &s.format, "serial": &s.serial,
 	}
 
 	for field := range strings.SplitSeq(s.parsed.TrustedComment, "\t") {
@@ -78,6 +81,9 @@ func parseSignature(text []byte) (*signature, error) {
 	s.maxSize = min(s.maxSize, folder.MaxManifest)
 	return s, nil
 }
+
+// highestSerial returns the highest serial that the signed manifest can have.
+func (s *signature) highestSerial() int64 { return cmp.Or(s.serial, math.MaxInt64) }
 
 // signer returns the one of keys that signed the trusted comment. It needs no manifest, so a forged signature cannot
 // cause a large download.

@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"time"
 
@@ -35,7 +36,7 @@ type Source interface {
 
 // ParseSource reads an http, https or file URL, or the path of a folder.
 func ParseSource(text string) (Source, error) {
-	if text != "" && !strings.Contains(text, "://") {
+	if text != "" && !strings.Contains(text, "://") && !isMistypedURL(text) {
 		return diskSource(text), nil
 	}
 
@@ -48,6 +49,14 @@ func ParseSource(text string) (Source, error) {
 		return &webSource{base: u, client: newClient()}, nil
 	}
 	return nil, errors.New("a source is a URL like https://data.example.org/ensembl/, or the path of a folder")
+}
+
+var secretPart = regexp.MustCompile(`\?|:.*@`)
+
+// isMistypedURL reports whether text names no file, and seems to have a query or a password. Errors print a path whole.
+func isMistypedURL(text string) bool {
+	_, err := os.Stat(text)
+	return err != nil && secretPart.MatchString(text)
 }
 
 // diskSource is the path of a published folder.
@@ -78,8 +87,18 @@ func (s diskSource) open(_ context.Context, path string, offset, _ int64) (io.Re
 
 // webSource is a published folder on a web server.
 type webSource struct {
-	base   *url.URL
-	client *http.Client
+	base    *url.URL
+	client  *http.Client
+	noCache bool
+}
+
+// uncached returns a source whose requests no cache may answer without asking the server (RFC 9111 §5.2.1.4).
+func uncached(s Source) Source {
+	web, ok := s.(*webSource)
+	if !ok {
+		return s
+	}
+	return &webSource{base: web.base, client: web.client, noCache: true}
 }
 
 func newClient() *http.Client {
@@ -87,7 +106,7 @@ func newClient() *http.Client {
 	var protocols http.Protocols
 	protocols.SetHTTP1(true)
 
-	return &http.Client{Transport: &http.Transport{
+	return &http.Client{CheckRedirect: withholdSecrets, Transport: &http.Transport{
 		Proxy:               http.ProxyFromEnvironment,
 		MaxIdleConnsPerHost: parallelFiles,
 		IdleConnTimeout:     time.Minute,
@@ -97,7 +116,7 @@ func newClient() *http.Client {
 
 func (s *webSource) String() string {
 	public := *s.base
-	public.User, public.RawQuery = nil, ""
+	public.User, public.RawQuery, public.Fragment = nil, "", ""
 	return public.String()
 }
 
@@ -128,6 +147,10 @@ func (s *webSource) get(ctx context.Context, path string, offset, length int64) 
 
 	req.Header.Set("User-Agent", "mirrornet-origin-pull")
 	req.Header.Set("Accept-Encoding", "identity")
+	if s.noCache {
+		req.Header.Set("Cache-Control", "no-cache")
+		req.Header.Set("Pragma", "no-cache")
+	}
 	switch {
 	case length > 0:
 		req.Header.Set("Range", fmt.Sprintf("bytes=%d-%d", offset, offset+length-1))
@@ -136,10 +159,7 @@ func (s *webSource) get(ctx context.Context, path string, offset, length int64) 
 	}
 
 	res, err := s.client.Do(req)
-	if withURL, ok := errors.AsType[*url.Error](err); ok { // its query may be a secret
-		err = withURL.Err
-	}
-	return res, err
+	return res, withoutSecrets(err)
 }
 
 // seek checks the status of a response, and leaves its body at an offset of the file.

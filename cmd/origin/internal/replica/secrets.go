@@ -1,0 +1,61 @@
+package replica
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+const maxRedirects = 10
+
+// withholdSecrets prepares a redirected request. The query of a source's URL may be a secret, and is for its host
+// alone. net/http does the same for the password.
+func withholdSecrets(req *http.Request, via []*http.Request) error {
+	if len(via) >= maxRedirects {
+		return fmt.Errorf("stopped after %d redirects", maxRedirects)
+	}
+	req.Header.Del("Referer")
+
+	from, to := via[0].URL, req.URL
+	sameServer := from.Scheme == to.Scheme && strings.EqualFold(from.Host, to.Host)
+	upgraded := from.Scheme == "http" && to.Scheme == "https" && strings.EqualFold(from.Hostname(), to.Hostname())
+	if !sameServer && !upgraded {
+		to.RawQuery = withoutEcho(to.RawQuery, from.RawQuery)
+	}
+	return nil
+}
+
+// withoutEcho removes a query from another that repeats all of it. One that shares only some fields is the server's
+// own, such as a signed link to an object store.
+func withoutEcho(query, own string) string {
+	fields, ownFields := strings.Split(query, "&"), strings.Split(own, "&")
+	for _, field := range ownFields {
+		if !slices.Contains(fields, field) {
+			return query
+		}
+	}
+
+	fields = slices.DeleteFunc(fields, func(field string) bool { return slices.Contains(ownFields, field) })
+	return strings.Join(fields, "&")
+}
+
+var quoted = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
+
+// withoutSecrets removes the URL from an error of net/http, and all that it quotes. A server may repeat the query in a
+// malformed line or header.
+func withoutSecrets(err error) error {
+	withURL, ok := errors.AsType[*url.Error](err)
+	if !ok {
+		return err
+	}
+
+	text := withURL.Err.Error()
+	if !quoted.MatchString(text) {
+		return withURL.Err
+	}
+	return errors.New(quoted.ReplaceAllString(text, `"…"`))
+}
