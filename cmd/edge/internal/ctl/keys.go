@@ -18,15 +18,10 @@ import (
 func keysCommand() *cobra.Command {
 	c := &cobra.Command{Use: "keys", Short: "List, create and rotate the network's keys", Args: cli.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
-	list := &cobra.Command{Use: "list", Short: "List each node's gossip keys and the next step of a rotation",
+	list := &cobra.Command{Use: "list", Short: "List each node's gossip keys",
 		Long: `List each node's gossip keys by fingerprint (8 hex digits of the SHA-256).
-A node encrypts with the first key in its key file.
-
-To rotate the key, finish each step on all nodes, sending SIGHUP after each edit:
-
-  1. Add the new key below the old key.
-  2. Move the new key to the top.
-  3. Remove the old key.`,
+A node sends with one key, and accepts all that it has. Absent members are named,
+because their keys are unknown. edge keys rotate gossip replaces the key.`,
 		Args: cli.NoArgs}
 	a := newClient(list)
 	list.RunE = func(c *cobra.Command, _ []string) error {
@@ -37,8 +32,9 @@ To rotate the key, finish each step on all nodes, sending SIGHUP after each edit
 		rows, advice := keyTable(r.Nodes, r.Keys)
 		v := struct {
 			Nodes  []keyRow `json:"nodes"`
+			Absent []string `json:"absent,omitempty"`
 			Advice []string `json:"advice"`
-		}{rows, advice}
+		}{rows, absentNodes(r.Nodes), advice}
 		return a.print(c.OutOrStdout(), v, func(t *tabwriter.Writer) {
 			fmt.Fprintln(t, "NODE\tUSES\tALSO HAS\tLACKS")
 			for _, k := range rows {
@@ -51,19 +47,23 @@ To rotate the key, finish each step on all nodes, sending SIGHUP after each edit
 				}
 				fmt.Fprintf(t, "%s\t%s\t%s\t%s\n", k.Node, uses, too, cmp.Or(strings.Join(k.Lacks, " "), "-"))
 			}
+			for _, name := range v.Absent {
+				fmt.Fprintf(t, "%s\tabsent\t?\t?\n", name)
+			}
 			fmt.Fprintln(t)
 			for _, line := range advice {
 				fmt.Fprintln(t, line)
 			}
 		})
 	}
-	c.AddCommand(list, rotateCommand(), operatorKeyCommand())
+	c.AddCommand(list, rotateCommand(), exportKeysCommand(), operatorKeyCommand())
 	return c
 }
 
 func rotateCommand() *cobra.Command {
 	c := &cobra.Command{Use: "rotate", Short: "Replace a key on all nodes", Args: cli.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
+	c.AddCommand(rotateGossipCommand())
 	return c
 }
 
@@ -76,11 +76,8 @@ type keyRow struct {
 // keyTable returns the keys that each node has and lacks, and advice on the next step of a key rotation.
 func keyTable(nodes []status.Node, holders []adminapi.KeyHolder) (rows []keyRow, advice []string) {
 	users, owners := map[string][]string{}, map[string]int{}
-	var silent, dead []string
+	var silent []string
 	for _, n := range nodes {
-		if n.Membership == "dead" {
-			dead = append(dead, n.Name)
-		}
 		if n.Membership != "alive" && n.Membership != "suspect" && !n.Self {
 			continue
 		}
@@ -107,7 +104,8 @@ func keyTable(nodes []status.Node, holders []adminapi.KeyHolder) (rows []keyRow,
 			if len(rows[i].Keys) > 0 && !slices.Contains(rows[i].Keys, k) {
 				rows[i].Lacks = append(rows[i].Lacks, k)
 				advice = append(advice,
-					fmt.Sprintf("%s cannot decrypt gossip from %s: add key %s to its gossip.key_file and send it HUP.",
+					fmt.Sprintf("%s cannot decrypt gossip from %s: it lacks key %s. "+
+						"Give it the key file that edge keys export writes there, and run edge reload.",
 						rows[i].Node, strings.Join(users[k], ", "), k))
 			}
 		}
@@ -116,39 +114,41 @@ func keyTable(nodes []status.Node, holders []adminapi.KeyHolder) (rows []keyRow,
 		advice = append(advice, fmt.Sprintf("The keys of %s are not known yet. Do not remove any key.",
 			strings.Join(silent, ", ")))
 	}
-	if dead != nil {
-		advice = append(advice,
-			fmt.Sprintf("%s cannot be reached: down, or sharing no key with the other nodes. "+
-				"Compare the gossip.key_file there before you remove any key.", strings.Join(dead, ", ")))
+	absent := absentNodes(nodes)
+	if absent != nil {
+		advice = append(advice, fmt.Sprintf("The keys of %s are unknown: absent, or sharing no key with the other nodes. "+
+			"Do not change or remove the key in use. For a node that will not return, run: edge members forget NAME",
+			strings.Join(absent, ", ")))
 	}
-	return rows, append(advice, rotationAdvice(owners, used, len(rows), silent == nil)...)
+	return rows, append(advice, rotationAdvice(owners, used, len(rows), silent == nil && absent == nil)...)
+}
+
+// absentNodes returns the members that are stopped or unreachable. Older versions report only the dead ones.
+func absentNodes(nodes []status.Node) (names []string) {
+	for _, n := range nodes {
+		if n.Absent || n.Membership == "dead" {
+			names = append(names, n.Name)
+		}
+	}
+	return names
 }
 
 // rotationAdvice describes the state of a key rotation. owners counts the nodes that have each key, and used lists the
 // keys that nodes encrypt with.
 func rotationAdvice(owners map[string]int, used []string, nodes int, allReported bool) (advice []string) {
-	for _, k := range slices.Sorted(maps.Keys(owners)) {
-		if slices.Contains(used, k) {
-			continue
-		}
-		switch {
-		case owners[k] == nodes:
-			advice = append(advice,
-				fmt.Sprintf("All nodes have %s and none uses it: if it is the new one, "+
-					"move it to the top everywhere and send HUP; if it is the old one, remove it.", k))
-		case allReported:
-			advice = append(advice,
-				fmt.Sprintf("%d of %d nodes have %s and none uses it: if it is the new one, "+
-					"add it to the other nodes before any node uses it.", owners[k], nodes, k))
-		}
-	}
 	switch {
-	case len(used) == 1 && allReported:
-		advice = append(advice, fmt.Sprintf("%s %s.", allNodes(nodes, "use"), used[0]))
 	case len(used) > 1:
-		advice = append(advice,
-			fmt.Sprintf("Nodes use %d keys: a rotation is under way. Do not remove a key until all nodes use the same one.",
-				len(used)))
+		return []string{fmt.Sprintf("Nodes use %d keys: a rotation is under way. "+
+			"Do not remove a key until all nodes use the same one.", len(used))}
+	case allReported:
+		advice = append(advice, fmt.Sprintf("%s %s.", allNodes(nodes, "use"), used[0]))
+	}
+
+	for _, k := range slices.Sorted(maps.Keys(owners)) {
+		if k != used[0] {
+			advice = append(advice, fmt.Sprintf("%s is also accepted, by %s. "+
+				"edge keys rotate gossip brings all nodes to one key.", k, count(owners[k], "node")))
+		}
 	}
 	return advice
 }

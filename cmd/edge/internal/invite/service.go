@@ -293,7 +293,7 @@ func (s *Service) Revoke(id string) (Invitation, error) {
 		return Invitation{}, err
 	case r.State == Used:
 		return Invitation{}, fmt.Errorf("node %s has already used invitation %s and has the gossip key; "+
-			"to shut it out, rotate that key (see edge keys list --help)", r.Node, id)
+			"to shut it out, write a new key into gossip.key_file on all other nodes", r.Node, id)
 	case r.State != Open:
 		return r.Invitation, nil
 	}

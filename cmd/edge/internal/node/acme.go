@@ -36,7 +36,7 @@ func (n acmeNode) openACME() (*acme.Manager, error) {
 	return acme.New(acme.Config{
 		Account: acme.Account(c.ACME), Dir: filepath.Join(c.State, "acme"), Logger: n.logger,
 		Names: n.certificateNames, Challenges: n.challenges, Network: network,
-		Keys: func() [][]byte { return *n.keys.gossip.Load() },
+		Keys: n.gossipKeys,
 		Settled: func() bool {
 			if !n.restarts.inCharge() { // both processes would order, and the old name server lacks the challenge
 				return false

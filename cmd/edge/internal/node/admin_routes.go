@@ -27,6 +27,7 @@ func (n *node) adminRoutes(c admin.Config) http.Handler {
 	add("DELETE /invitations/{id}", jsonRoute(n.revokeInvitation))
 	add("DELETE /members/{name}", jsonRoute(n.forgetNode))
 	add("POST /leave", jsonRoute(n.leaveNetwork))
+	add("POST /keys/gossip/rotate", jsonRoute(n.rotateGossipKey))
 
 	return routes
 }

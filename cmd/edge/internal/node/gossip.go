@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"mirrornet/cmd/edge/internal/gossipkeys"
 	"mirrornet/cmd/edge/internal/roster"
 	"mirrornet/pkg/drain"
 	"mirrornet/pkg/edge"
@@ -54,6 +55,9 @@ func (n *node) onMembers() {
 func (n *node) onExchange(from, topic string, request []byte) []byte {
 	if topic == roster.Topic {
 		return n.roster.Respond(from, request)
+	}
+	if topic == gossipkeys.Topic && n.keys.rotation != nil {
+		return n.keys.rotation.Respond(request)
 	}
 	return n.handleExchange(from, topic, request)
 }

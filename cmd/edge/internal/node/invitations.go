@@ -116,7 +116,13 @@ func (n *node) inviteRequirements(*http.Request) (r invite.Requirements, err err
 }
 
 func (n *node) checkProof(request invite.Request) error {
-	if n.needsProof() && !request.Proves(*n.keys.gossip.Load(), time.Now()) {
+	if !n.needsProof() {
+		return nil
+	}
+
+	// A rotation leaves the old key in the file, and the right to read that file is what counts.
+	keys := slices.Concat(n.gossipKeys(), n.keys.rotation.Store.FileKeys())
+	if !request.Proves(keys, time.Now()) {
 		return errors.New("an invitation hands out the gossip key, so the request must prove that key; " +
 			"run edge invite on the node's machine, after edge reload if the key file has changed")
 	}
@@ -172,7 +178,7 @@ func (i invitingNode) Offer(name region.Name) (invite.Offer, error) {
 	n := i.node
 	current := n.reloader.current()
 	o := invite.Offer{
-		Inviter: n.config.Node, Label: n.config.Label, Encrypted: len(*n.keys.gossip.Load()) > 0,
+		Inviter: n.config.Node, Label: n.config.Label, Encrypted: len(n.gossipKeys()) > 0,
 		Members: []netip.AddrPort{n.gossip.Addr()}, OperatorKeys: n.revisions.Trust().Keys.PEM(),
 		Files: n.revisions.Files(), Settings: current.Shared(), NotCopied: current.Unshared(),
 	}
@@ -230,7 +236,7 @@ func (i invitingNode) Check(name region.Name, grant []byte, a invite.Application
 func (i invitingNode) checkNode(name region.Name, a invite.Application) error {
 	c := i.node.config
 	err := gossip.Check(gossip.Config{Node: a.Node, Region: name, Advertise: a.URL, Listen: a.Gossip,
-		Keys: *i.node.keys.gossip.Load(), Label: c.Label})
+		Keys: i.node.gossipKeys(), Label: c.Label})
 	if err != nil {
 		return err
 	}
@@ -270,7 +276,7 @@ func (i invitingNode) checkAnnounced(joining region.Region) error {
 func (i invitingNode) Admit(ctx context.Context, name region.Name, grant []byte, a invite.Application) (
 	invite.Welcome, error) {
 	n := i.node
-	welcome := invite.Welcome{GossipKeys: *n.keys.gossip.Load()}
+	welcome := invite.Welcome{GossipKeys: n.gossipKeys()}
 	if grant == nil || a.RegionFile == "" {
 		return welcome, nil
 	}

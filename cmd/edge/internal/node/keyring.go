@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"sync/atomic"
 
+	"mirrornet/cmd/edge/internal/gossipkeys"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/keyfile"
 	"mirrornet/pkg/vouch"
@@ -12,6 +13,8 @@ import (
 
 // A keyring holds the keys that a reload can replace.
 type keyring struct {
+	rotation *gossipkeys.Network // nil without gossip.key_file
+
 	gossip atomic.Pointer[[][]byte]
 	hop    atomic.Pointer[fetch.HopKeys] // sign requests between edges
 	origin atomic.Pointer[vouch.Keys]    // sign client addresses in requests to origins

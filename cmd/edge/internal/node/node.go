@@ -147,11 +147,7 @@ func (n *node) openRegions() (err error) {
 }
 
 func (n *node) openKeys() error {
-	keys, err := settings.ReadKeys(n.config.GossipKeyFile)
-	if err == nil {
-		err = n.keys.setGossip(keys)
-	}
-	if err != nil {
+	if err := n.openGossipKeys(); err != nil {
 		return settingError("gossip.key_file", err)
 	}
 	return settingError("origin_key_file", n.keys.loadOrigin(n.config.OriginKeyFile))
@@ -180,7 +176,7 @@ func (n *node) openGossip() (err error) {
 		Node: c.Node, Region: c.Region, Advertise: c.Advertise, Logger: n.logger,
 		Listen: c.Gossip, AdvertiseAddr: c.GossipAdvertise, Join: c.Join,
 		Sockets: &n.sockets, Known: n.restarts.knownPeers(), Remembered: n.rememberedAddrs,
-		Keys: *n.keys.gossip.Load(), Label: c.Label, Allowed: c.Allow,
+		Keys: n.gossipKeys(), Label: c.Label, Allowed: c.Allow,
 		Revision:    func() string { return n.maps.Map().Revision() },
 		Digest:      n.maps.Digest,
 		Answer:      n.handleQuery,
@@ -190,6 +186,9 @@ func (n *node) openGossip() (err error) {
 	})
 	if err != nil {
 		return fmt.Errorf("gossip.listen: %w", err)
+	}
+	if n.keys.rotation != nil {
+		n.keys.rotation.Exchange = n.gossip.Exchange
 	}
 	n.announce()
 	return nil
@@ -246,7 +245,7 @@ func (n *node) openEdge() (err error) {
 		cfg.Copies, cfg.AliasUsed = diskCopies{disk, n.cache.memcached, n.logger}, disk.NoteUse
 	}
 	if n.gossip != nil { // a standalone node trusts no other edge
-		cfg.HopKeys, cfg.Keys, cfg.Statements = n.keys.hop.Load, n.keys.fingerprints, statements{n.gossip}
+		cfg.HopKeys, cfg.Keys, cfg.Statements = n.hopKeys, n.keys.fingerprints, statements{n.gossip}
 	}
 	if c.OriginKeyFile != "" {
 		cfg.ClientKeys = n.keys.origin.Load

@@ -45,7 +45,7 @@ func (n *node) openPurgeLog() error {
 		Log: log, Archive: p.archive, Relatives: p.relatives}
 	if n.gossip != nil {
 		network.Peers, network.Warning = n.knownPeers, n.receiptWarning
-		network.Keys = func() [][]byte { return *n.keys.gossip.Load() }
+		network.Keys = n.gossipKeys
 		network.Transport = fetch.NewTransport(c.Roots)
 	}
 	p.network = purge.New(network)

@@ -89,16 +89,7 @@ func (n *reloader) reloadFiles() error {
 	if n.cert != nil {
 		err = errors.Join(err, n.cert.Reload(time.Now()))
 	}
-	if n.gossip != nil && n.config.GossipKeyFile != "" {
-		keys, kerr := settings.ReadKeys(n.config.GossipKeyFile)
-		if kerr == nil {
-			kerr = n.gossip.SetKeys(keys)
-		}
-		if kerr == nil {
-			kerr = n.keys.setGossip(keys)
-		}
-		err = errors.Join(err, kerr)
-	}
+	err = errors.Join(err, n.reloadGossipKeys())
 	err = errors.Join(err, n.keys.loadOrigin(n.config.OriginKeyFile))
 	n.edge.Refresh()
 	return err

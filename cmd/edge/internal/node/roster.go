@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"os"
 	"os/signal"
+	"slices"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -84,6 +85,9 @@ func (n *node) forgetNode(r *http.Request) (adminapi.Forgotten, error) {
 	result := adminapi.Forgotten{Node: r.PathValue("name")}
 	if err := n.checkMembershipChange(); err != nil {
 		return result, err
+	}
+	if slices.Contains(n.joining(), result.Node) {
+		n.roster.Expect(result.Node)
 	}
 	if err := n.roster.Forget(result.Node); err != nil {
 		return result, err

@@ -17,7 +17,7 @@ func warmStart(n *node) edge.WarmStart {
 	c := n.config
 	return edge.WarmStart{Time: c.WarmTime, Bandwidth: c.WarmBandwidth,
 		Bytes: c.Memory - n.cache.laneShare(c.Memory),
-		Keys:  func() [][]byte { return *n.keys.gossip.Load() }}
+		Keys:  n.gossipKeys}
 }
 
 // serveAndWarmCache starts the listeners and returns when the cache is warm or ctx ends.

@@ -194,6 +194,23 @@ func (r *Roster) Removed(name string) bool {
 	return known != nil && known.removed()
 }
 
+// Knows reports whether the roster has a record of a node, or of its removal.
+func (r *Roster) Knows(name string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	r.observe()
+	return r.records.byName[name] != nil
+}
+
+// Expect adds a node that has never run as an absent one. The node's own record wins over this one.
+func (r *Roster) Expect(name string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	r.records.merge(record{Name: name}, time.Now())
+}
+
 // Forget removes an absent node. Forgetting it twice is no error. [Roster.Spread] waits for the other nodes.
 func (r *Roster) Forget(name string) error {
 	err := r.forget(name)

@@ -1,0 +1,239 @@
+package main
+
+import (
+	"bytes"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"mirrornet/cmd/edge/internal/edgetest"
+	"mirrornet/cmd/edge/internal/gossipkeys"
+	"mirrornet/pkg/keyfile"
+	"mirrornet/pkg/region"
+)
+
+var firstGossipKey = bytes.Repeat([]byte("first key"), 4)[:32]
+
+const allThreeConfirm = "africa-1=confirmed asia-1=confirmed europe-1=confirmed"
+
+// startKeyed starts three nodes that share a key file.
+func startKeyed(t *testing.T) (f *fleet, europe, asia, africa *testNode) {
+	if testing.Short() {
+		t.Skip("long: rotates keys, and stops and starts nodes")
+	}
+	t.Parallel()
+
+	f = newFleet(t)
+	f.label, f.ports = t.Name(), 1000+100*int(memberFleets.Add(1)%50)
+	f.keyFile = filepath.Join(t.TempDir(), "gossip.key")
+	edgetest.WriteFile(t, f.keyFile, []byte(base64.StdEncoding.EncodeToString(firstGossipKey)))
+
+	for _, name := range []region.Name{"europe", "asia", "africa"} {
+		f.start(t, name, threeRegionFiles)
+	}
+	f.expectWhole()
+	return f, f.nodes[0], f.nodes[1], f.nodes[2]
+}
+
+// expectWhole waits until all nodes gossip and accept each other's signatures.
+func (f *fleet) expectWhole() {
+	for _, n := range f.nodes {
+		n.expectAlive(3)
+		n.expectReceipt(allThreeConfirm)
+	}
+}
+
+// expectOnlyKey waits until each node reports one key.
+func (f *fleet) expectOnlyKey(fingerprint string) {
+	for _, n := range f.nodes {
+		n.within(time.Minute, "it has only key "+fingerprint, func() error {
+			for _, h := range n.status().Keys {
+				if h.Node == n.config.Node && slices.Equal(h.Keys, []string{fingerprint}) {
+					return nil
+				}
+			}
+			return fmt.Errorf("%+v", n.status().Keys)
+		})
+	}
+}
+
+// rotateGossip runs the command, which must succeed.
+func (r *testNode) rotateGossip() (p gossipkeys.Progress) {
+	r.t.Helper()
+	out := r.command("keys", "rotate", "gossip", "--yes", "--output", "json")
+	if json.Unmarshal([]byte(out), &p) != nil || !p.Finished || len(p.Nodes) != 3 {
+		r.t.Errorf("the rotation through %s: %s", r.config.Node, out)
+	}
+	return p
+}
+
+// advance takes one step, as a command does that is then killed.
+func (r *testNode) advance(begin bool) (p gossipkeys.Progress) {
+	r.t.Helper()
+	response, err := http.Post("http://"+r.config.Admin+"/keys/gossip/rotate", "application/json",
+		strings.NewReader(fmt.Sprintf(`{"begin": %t}`, begin)))
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	defer response.Body.Close()
+
+	if err := json.NewDecoder(response.Body).Decode(&p); err != nil || len(p.Nodes) != 3 || !p.Complete() {
+		r.t.Fatalf("%+v, %v", p, err)
+	}
+	return p
+}
+
+// expectHeldUp runs the command, which must fail and name a node and the cause.
+func (r *testNode) expectHeldUp(node, cause string) {
+	r.t.Helper()
+	out := r.command("keys", "rotate", "gossip", "--yes")
+	for _, want := range []string{"exit 1", node + " did not confirm", cause} {
+		if err := contains(out, want); err != nil {
+			r.t.Fatal(err)
+		}
+	}
+}
+
+// exportKeys runs edge keys export with the node's files.
+func (r *testNode) exportKeys(to string) {
+	r.t.Helper()
+	settings := filepath.Join(r.t.TempDir(), "edge.yaml")
+	edgetest.WriteFile(r.t, settings, fmt.Appendf(nil, "node: a\nregion: europe\nregions: %s\nstate: %s\n"+
+		"listen: {http: 127.0.0.1:1}\norigins: [http://127.0.0.1:2]\ngossip: {listen: 127.0.0.1:3, key_file: %s}\n",
+		r.config.Regions, r.config.State, r.config.GossipKeyFile))
+
+	var out bytes.Buffer
+	if run([]string{"keys", "export", to, "--config", settings}, &out, &out) != 0 {
+		r.t.Fatal(out.String())
+	}
+}
+
+func TestGossipKeyRotates(t *testing.T) {
+	f, europe, asia, africa := startKeyed(t)
+	asia.expectOutput("give --yes", "keys", "rotate", "gossip")
+
+	var first gossipkeys.Progress
+	rotated := make(chan struct{})
+	go func() {
+		defer close(rotated)
+		first = asia.rotateGossip()
+	}()
+	for busy := true; busy; {
+		select {
+		case <-rotated:
+			busy = false
+		case <-time.After(20 * time.Millisecond):
+			if got := europe.receipt(); got != allThreeConfirm {
+				t.Errorf("a purge during the rotation: %s", got)
+			}
+		}
+	}
+	if first.Resumed || first.ID == keyfile.Fingerprint(firstGossipKey) {
+		t.Fatalf("no new key: %+v", first)
+	}
+
+	// The key file still has the first key, which proves the right to invite.
+	if out := europe.command("invite", "--region", "asia"); !strings.Contains(out, "mnjoin") {
+		t.Errorf("edge invite: %s", out)
+	}
+
+	stopTogether(f.nodes...)
+	for _, n := range f.nodes {
+		n.run()
+	}
+	f.expectOnlyKey(first.ID)
+
+	// A node without its state folder starts with the exported key.
+	africa.stop()
+	africa.config.State, africa.config.GossipKeyFile = t.TempDir(), filepath.Join(t.TempDir(), "gossip.key")
+	europe.exportKeys(africa.config.GossipKeyFile)
+	africa.run()
+	f.expectWhole()
+
+	second := africa.rotateGossip()
+	if second.Resumed || second.ID == first.ID {
+		t.Errorf("no new key: %+v", second)
+	}
+	f.expectOnlyKey(second.ID)
+
+	keys, err := gossipkeys.Read(f.keyFile, europe.config.State)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, n := range f.nodes {
+		shown := n.log.String() + n.get(n.config.Admin, "/status.json") + n.command("keys", "list")
+		if strings.Contains(shown, base64.StdEncoding.EncodeToString(keys[0])) {
+			t.Errorf("%s shows the key", n.config.Node)
+		}
+	}
+	stopTogether(f.nodes...)
+}
+
+func TestGossipKeyRotationIsInterrupted(t *testing.T) {
+	f, europe, asia, africa := startKeyed(t)
+
+	for steps := 1; steps <= 2; steps++ {
+		var begun gossipkeys.Progress
+		for i := range steps {
+			begun = europe.advance(i == 0)
+		}
+
+		africa.stop()
+		europe.expectOutput("africa-1  absent", "keys", "list")
+		europe.expectHeldUp("africa-1", "edge members forget africa-1")
+		africa.run()
+		f.expectWhole()
+
+		if p := asia.rotateGossip(); !p.Resumed || p.ID != begun.ID {
+			t.Errorf("after %d steps towards %s: %+v", steps, begun.ID, p)
+		}
+		f.expectOnlyKey(begun.ID)
+	}
+	stopTogether(f.nodes...)
+}
+
+func TestGossipKeyWaitsForEveryMember(t *testing.T) {
+	f, europe, asia, africa := startKeyed(t)
+	old, state := keyfile.Fingerprint(firstGossipKey), africa.config.State
+
+	africa.stop()
+	europe.expectOutput("africa-1  absent", "keys", "list")
+	europe.expectHeldUp("africa-1", "still uses "+old)
+
+	africa.config.State = ""
+	africa.run() // it has only the old key
+	f.expectWhole()
+	asia.expectHeldUp("africa-1", "write a folder as state")
+
+	africa.stop()
+	africa.config.State = state
+	africa.run()
+	f.expectWhole()
+
+	obstacle := filepath.Join(state, gossipkeys.FileName)
+	if err := os.Mkdir(obstacle, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	asia.expectHeldUp("africa-1", "cannot save")
+	os.Remove(obstacle)
+
+	// Two operators finish it at once.
+	var commands sync.WaitGroup
+	var results [2]gossipkeys.Progress
+	for i, n := range []*testNode{europe, africa} {
+		commands.Go(func() { results[i] = n.rotateGossip() })
+	}
+	commands.Wait()
+
+	f.expectOnlyKey(results[0].ID)
+	f.expectWhole()
+	stopTogether(f.nodes...)
+}
