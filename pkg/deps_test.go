@@ -162,6 +162,7 @@ cmd/internal/duration: github.com/spf13
 cmd/edge/internal/adminapi:
 cmd/edge/internal/edgetest:
 cmd/edge/internal/geoupdate:
+cmd/edge/internal/gossipkeys:
 cmd/edge/internal/invite: cmd/edge/internal/pemkey golang.org/x/net/netutil
 cmd/edge/internal/livecheck: cmd/edge/internal/adminapi github.com/miekg/dns github.com/quic-go/quic-go
 cmd/edge/internal/settings: cmd/edge/internal/adminapi cmd/edge/internal/geoupdate cmd/edge/internal/revision
@@ -172,10 +173,10 @@ cmd/edge/internal/roster:
 cmd/edge/internal/stall: golang.org/x/sys
 cmd/edge/internal/node: cmd/edge/internal/adminapi cmd/edge/internal/geoupdate cmd/edge/internal/invite
 	cmd/edge/internal/revision cmd/edge/internal/roster cmd/edge/internal/settings cmd/edge/internal/stall
-	golang.org/x/sync
+	cmd/edge/internal/gossipkeys golang.org/x/sync
 cmd/edge/internal/ctl: cmd/edge/internal/adminapi cmd/edge/internal/invite cmd/edge/internal/livecheck
 	cmd/edge/internal/revision cmd/edge/internal/settings github.com/aymanbagabas/go-udiff github.com/spf13
-	golang.org/x/net/publicsuffix
+	cmd/edge/internal/gossipkeys golang.org/x/net/publicsuffix
 cmd/edge: cmd/edge/internal/... github.com/spf13
 cmd/origin/internal/bgzf: github.com/klauspost/compress
 cmd/internal/commandtest: github.com/spf13/cobra

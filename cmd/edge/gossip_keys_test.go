@@ -5,12 +5,14 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -236,4 +238,55 @@ func TestGossipKeyWaitsForEveryMember(t *testing.T) {
 	f.expectOnlyKey(results[0].ID)
 	f.expectWhole()
 	stopTogether(f.nodes...)
+}
+
+func TestGossipKeyAndInvitations(t *testing.T) {
+	r := newJoinRig(t)
+	join := func(token, node string) {
+		r.expect(0, "Joined", r.machine(node, "join", token, "--node", node)...)
+	}
+	early, late := r.invite(r.europe, "europe"), r.invite(r.europe, "europe")
+
+	// A machine that has joined holds the old key, although no node has seen it run.
+	join(early, "europe-2")
+	r.europe.expectHeldUp("europe-2", "has not started")
+	r.europe.expectOutput("europe-2 is forgotten", "members", "forget", "europe-2")
+	r.europe.expectOutput("Confirmed by 1 of 1 node", "keys", "rotate", "gossip", "--yes")
+
+	join(late, "europe-3")
+	r.serve("europe-3")
+	r.europe.expectReceipt("europe-1=confirmed europe-3=confirmed")
+	stopTogether(r.fleet.nodes...)
+}
+
+// The old process of a handover serves a download while the key rotates, and a further handover follows.
+func TestGossipKeyAndHandover(t *testing.T) {
+	r := newLoneRig(t, false)
+	r.check(syscall.Kill(r.pid, syscall.SIGTERM))
+	r.notification("STOPPING=1")
+	<-r.exited
+
+	r.fleet.keyFile = filepath.Join(t.TempDir(), "gossip.key")
+	edgetest.WriteFile(t, r.fleet.keyFile, []byte(base64.StdEncoding.EncodeToString(firstGossipKey)))
+	text, err := os.ReadFile(r.file)
+	r.check(err)
+	edgetest.WriteFile(t, r.file, bytes.Replace(text, []byte("label: restart}"),
+		fmt.Appendf(nil, "label: restart, key_file: %q}\nstate: state", r.fleet.keyFile), 1))
+
+	r.startProcess()
+	europe := r.fleet.start(t, "europe", restartRegions)
+	europe.expectAlive(2)
+
+	download, err := r.client(false, false).Get("http://" + r.config.HTTP + "/download")
+	r.check(err)
+	defer download.Body.Close()
+
+	r.restart()
+	europe.expectOutput("Confirmed by 2 of 2 nodes", "keys", "rotate", "gossip", "--yes")
+	r.finishDownload()
+	_, err = io.Copy(io.Discard, download.Body)
+	r.check(err)
+
+	r.restart()
+	europe.expectReceipt("asia-1=confirmed europe-1=confirmed")
 }
