@@ -55,9 +55,9 @@ x-edge: &edge
     - ./secrets:/run/secrets:ro
     - memcached:/run/memcached:ro
     - cache:/var/cache/mirrornet
+    - state:/var/lib/mirrornet
   tmpfs:
     - /tmp:size=16m,mode=1777
-    - /var/lib/mirrornet:size=16m,mode=0700,uid=65532,gid=65532
   mem_limit: 384m
   cpus: 1.0
   stop_grace_period: 45s      # unready, leave the gossip, drain, exit
@@ -129,6 +129,7 @@ services:
       EDGE_ADVERTISE: http://edge-europe:8080
       EDGE_CACHE_MEMCACHED: /run/memcached/europe.sock
       EDGE_CACHE_DISK: /var/cache/mirrornet/europe-1
+      EDGE_STATE: /var/lib/mirrornet/europe-1
     ports: ["127.0.0.1:8081:8080"]
     depends_on: &edge-needs
       <<: *needs-keys
@@ -148,6 +149,7 @@ services:
       EDGE_ADVERTISE: http://edge-asia:8080
       EDGE_CACHE_MEMCACHED: /run/memcached/asia.sock
       EDGE_CACHE_DISK: /var/cache/mirrornet/asia-1
+      EDGE_STATE: /var/lib/mirrornet/asia-1
     ports: ["127.0.0.1:8082:8080"]
     depends_on: *edge-needs
   memcached-asia:
@@ -164,6 +166,7 @@ services:
       EDGE_ADVERTISE: http://edge-useast:8080
       EDGE_CACHE_MEMCACHED: /run/memcached/useast.sock
       EDGE_CACHE_DISK: /var/cache/mirrornet/useast-1
+      EDGE_STATE: /var/lib/mirrornet/useast-1
     ports: ["127.0.0.1:8083:8080"]
     depends_on: *edge-needs
   memcached-useast:
@@ -177,6 +180,8 @@ networks:
 volumes:
   # The edges' disk tiers: a folder of up to 10 GiB for each.
   cache:
+  # The edges' state folders, one for each: rotated keys, revisions and members.
+  state:
   # The sockets between each edge and its memcached: a tmpfs that only the edges' user can read.
   memcached:
     driver_opts: {type: tmpfs, device: tmpfs, o: "size=1m,mode=0700,uid=65532,gid=65532"}

@@ -49,8 +49,8 @@ COPY --from=build /out/copyright /usr/share/doc/mirrornet/copyright
 COPY LICENSE /LICENSE
 # When a container starts again, the engine gives a tmpfs the mode of the folder beneath it.
 COPY --from=build /out/root /
+# A volume mounted on one of these folders begins with its owner.
 COPY --from=build --chown=65532:65532 /out/lib /var/lib
-# A volume mounted here begins with this folder's owner.
 COPY --from=build --chown=65532:65532 /out/cache /var/cache
 COPY --from=geo /out/country.mmdb /usr/share/GeoIP/country.mmdb
 COPY --from=geo /out/copyright /usr/share/doc/geoip/copyright

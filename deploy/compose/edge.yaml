@@ -1,7 +1,6 @@
-# Settings shared by all edges of compose.yaml. Each service block adds EDGE_NODE,
-# EDGE_REGION, EDGE_ADVERTISE, EDGE_CACHE_MEMCACHED and EDGE_CACHE_DISK (environment wins over this file).
+# Settings shared by all edges of compose.yaml. Each service block adds EDGE_NODE, EDGE_REGION,
+# EDGE_ADVERTISE, EDGE_CACHE_MEMCACHED, EDGE_CACHE_DISK and EDGE_STATE (environment wins over this file).
 regions: ./regions
-state: /var/lib/mirrornet
 listen: {http: 0.0.0.0:8080}
 admin: {listen: 127.0.0.1:9080}        # inside the container only: docker compose exec edge-asia edge members
 origins: [http://origin-1:8000, http://origin-2:8000]

@@ -242,7 +242,8 @@ func explainJoin(a netip.AddrPort, err error) error {
 	}
 	for _, known := range [][2]string{
 		{"no installed keys could decrypt",
-			"this node and %v have no gossip key in common: write the same keys into gossip.key_file at both"},
+			"this node and %v have no gossip key in common: write the same keys into gossip.key_file at both; " +
+				"after a rotation, edge keys export writes a member's current keys"},
 		{"remote state is encrypted",
 			"%v has gossip keys and this node has none: write the same keys into gossip.key_file here"},
 		{"remote state is not encrypted",

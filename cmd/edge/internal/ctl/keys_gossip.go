@@ -167,6 +167,11 @@ FILE may be the key file itself. An existing file keeps its owner and mode.`,
 			return errors.New("the settings have no gossip.key_file; name the node's edge.yaml with --config")
 		}
 
+		if cfg.State == "" {
+			fmt.Fprintln(c.ErrOrStderr(), "edge: the settings have no state folder, so no rotated key is found; "+
+				"if the node gets one by a flag, name it in EDGE_STATE")
+		}
+
 		keys, err := gossipkeys.Read(cfg.GossipKeyFile, cfg.State)
 		if err != nil {
 			return fmt.Errorf("cannot read the node's keys: %w", err)
