@@ -143,7 +143,7 @@ func (f *Follower) Outcomes() []region.Outcome { return f.now.Load().outcomes }
 // Text returns the region text that this node announces, or "" if its region has no file.
 func (f *Follower) Text() string {
 	if r, ok := f.cfg.Files.Map().Region(f.cfg.Region); ok {
-		return r.Text()
+		return r.WithoutReplicas().Text()
 	}
 	return ""
 }
@@ -151,7 +151,7 @@ func (f *Follower) Text() string {
 // Digest returns the digest of Text, or "" if Text is empty.
 func (f *Follower) Digest() string {
 	if r, ok := f.cfg.Files.Map().Region(f.cfg.Region); ok {
-		return r.Digest()
+		return r.WithoutReplicas().Digest()
 	}
 	return ""
 }
@@ -269,6 +269,7 @@ func (f *Follower) text(k key) (string, bool) {
 	if files := f.cfg.Files.Map(); f.own == nil || files != f.ownOf {
 		f.own, f.ownOf = map[key]string{}, files
 		for _, r := range files.Regions() {
+			r = r.WithoutReplicas()
 			f.own[key{r.Name, r.Digest()}] = r.Text()
 		}
 	}

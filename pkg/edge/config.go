@@ -63,7 +63,7 @@ type Config struct {
 	Node    string
 	Region  region.Name
 	Version string
-	Origins []*url.URL // of the default dataset, in order of preference
+	Origins []*url.URL // of the default dataset, in order of preference; the region's replicas follow them
 	// OriginOptions holds the options of the origin with the same index. It may be shorter than Origins.
 	OriginOptions []OriginOptions
 	// DatasetOrigins replaces, on this node, the origins that the region map lists for a dataset. An entry for a

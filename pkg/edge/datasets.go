@@ -72,6 +72,7 @@ func (d *datasets) signal() {
 }
 
 // followMap adds and removes datasets until they match the region map. A dataset that stays keeps its state.
+// The default dataset follows the replicas of the node's region.
 func (e *Edge) followMap() {
 	e.datasets.following.Lock()
 	defer e.datasets.following.Unlock()
@@ -108,6 +109,16 @@ func (e *Edge) followMap() {
 			e.topology.Remove(ds.topology)
 		}
 	}
+
+	if old.m != nil && !sameReplicas(old.m, m, e.Region) {
+		e.topology.Refresh()
+		e.datasets.standard.catalogue.PollNow()
+	}
+}
+
+// sameReplicas reports whether two maps give a region the same replicas.
+func sameReplicas(a, b *region.Map, name region.Name) bool {
+	return slices.EqualFunc(a.ReplicasAfter(nil, name), b.ReplicasAfter(nil, name), region.Origin.SameServer)
 }
 
 // keepCatalogues runs the catalogue keeper of each dataset until that is removed or ctx ends.

@@ -177,7 +177,8 @@ func signal(c chan struct{}) {
 func (g *Gossip) meta() []byte {
 	m := meta{
 		Region: g.conf.Region, Advertise: g.conf.Advertise, Revision: g.conf.Revision(), Digest: g.conf.Digest(),
-		Leaving: g.leaving.Load(), Returning: g.returning.Load(),
+		ReadsReplicas: true,
+		Leaving:       g.leaving.Load(), Returning: g.returning.Load(),
 	}
 	if !validDigest(m.Digest) {
 		m.Digest = ""

@@ -51,6 +51,8 @@ type Node struct {
 	Self      bool
 	// Returning is set if the node has left but expects to return, as after a reboot. Older versions never say so.
 	Returning bool
+	// ReadsReplicas is set if the node's version accepts replicas in a region's file.
+	ReadsReplicas bool
 }
 
 // members is the table of nodes, maintained by memberlist's callbacks. The callbacks run under memberlist's lock, so
@@ -104,7 +106,7 @@ func (m *members) put(n *memberlist.Node) {
 	if addr := addrOf(n); node.Addr != addr {
 		node.Addr, node.RTT = addr, 0
 	}
-	node.Returning = metadata.Returning
+	node.Returning, node.ReadsReplicas = metadata.Returning, metadata.ReadsReplicas
 	state := Alive
 	if metadata.Leaving {
 		state = Left

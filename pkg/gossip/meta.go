@@ -33,6 +33,7 @@ const (
 const (
 	flagLeaving   = 1 << 0
 	flagReturning = 1 << 1 // only together with flagLeaving
+	flagReplicas  = 1 << 2
 )
 
 // meta is a node's metadata. Its encoding is a version byte followed by fields: a tag byte, a uvarint length and the
@@ -44,6 +45,8 @@ type meta struct {
 	Leaving   bool
 	Returning bool   // the departure is temporary
 	Digest    string // 12 hex digits or empty
+
+	ReadsReplicas bool
 }
 
 var errVersion = errors.New("gossip: unknown metadata version")
@@ -54,11 +57,18 @@ func (m meta) encode() []byte {
 	b = appendField(b, tagAdvertise, m.Advertise)
 	b = appendField(b, tagRevision, cut(m.Revision, maxRevision))
 	b = appendField(b, tagDigest, m.Digest)
+
+	var flags byte
 	if m.Leaving {
-		flags := byte(flagLeaving)
-		if m.Returning {
-			flags |= flagReturning
-		}
+		flags |= flagLeaving
+	}
+	if m.Leaving && m.Returning {
+		flags |= flagReturning
+	}
+	if m.ReadsReplicas {
+		flags |= flagReplicas
+	}
+	if flags != 0 {
 		b = appendField(b, tagFlags, string([]byte{flags}))
 	}
 	return b
@@ -125,6 +135,7 @@ func decodeMeta(b []byte) (meta, error) {
 		case tagFlags:
 			m.Leaving = value != "" && value[0]&flagLeaving != 0
 			m.Returning = m.Leaving && value[0]&flagReturning != 0
+			m.ReadsReplicas = value != "" && value[0]&flagReplicas != 0
 		}
 	}
 	return m, nil

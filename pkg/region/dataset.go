@@ -45,7 +45,7 @@ func datasetsText(datasets []Dataset) string {
 
 	text := "datasets:\n"
 	for _, d := range datasets {
-		origins := flow(d.Origins, func(o Origin) string { return quote(o.String()) })
+		origins := flow(d.Origins, quoteOrigin)
 		text += fmt.Sprintf("  %s: {title: %s, hostnames: %s, origins: %s}\n",
 			quote(string(d.Name)), quote(cmp.Or(d.Title, string(d.Name))), flow(d.Hostnames, quote), origins)
 	}

@@ -57,6 +57,8 @@ func regionFields() []field {
 		{key: "share", form: percent, help: "Percentage of its clients that a canary region serves. Required for canary."},
 		{key: "http_url", form: baseURL, help: "URL for plain HTTP clients if url is https, with the same hostname.",
 			fallback: "all clients get url"},
+		{key: "replicas", form: origins, help: "Replicas that the region's nodes use after their own origins.",
+			fallback: "none", children: originFields()},
 	}
 }
 

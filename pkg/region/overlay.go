@@ -52,7 +52,7 @@ type Outcome struct {
 //
 // If a region has a local file, its nodes can only drain it, retire it or lower its capacity. Any other region
 // must be valid and allowed by the announced section of network.yaml. Its parent is ignored, as are claims to
-// networks and ASNs that the section does not list.
+// networks and ASNs that the section does not list. The replicas of every announcement are ignored.
 //
 // If a region's nodes disagree, the text with the most nodes wins, then the higher digest.
 func Overlay(m *Map, announcements []Announcement) (*Map, []Outcome) {
@@ -166,8 +166,11 @@ func (o *overlay) validate(a Announcement) (r Region, notes, why []string) {
 		}
 		return r, nil, why
 	}
+	if len(r.Replicas) > 0 {
+		r, notes = r.WithoutReplicas(), []string{"replicas are ignored: an announcement cannot choose a node's origins"}
+	}
 	if _, ok := o.local.Region(a.Region); ok {
-		return r, nil, nil // restrict limits its effect
+		return r, notes, nil // restrict limits its effect
 	}
 	allowed := o.local.network.Announced
 	host := hostname(r.URL)
@@ -191,7 +194,7 @@ func (o *overlay) validate(a Announcement) (r Region, notes, why []string) {
 	if all := claimsAll(r.Serves); all != "" {
 		why = append(why, "serves claims "+all+", which requires a local file")
 	}
-	notes = dropForbidden(&r, allowed)
+	notes = append(notes, dropForbidden(&r, allowed)...)
 	return r, notes, why
 }
 
@@ -316,7 +319,7 @@ func (o *overlay) admit(g group) bool {
 func (g group) restrict(r *Region) (changed bool) {
 	announced := g.winner().region
 	var notes []string
-	if differ := differingFields(*r, announced); len(differ) > 0 {
+	if differ := differingFields(r.WithoutReplicas(), announced); len(differ) > 0 {
 		notes = append(notes, "differs from the local file, which takes precedence: "+strings.Join(differ, ", "))
 	}
 	override := func(format string, args ...any) {

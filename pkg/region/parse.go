@@ -62,6 +62,7 @@ func parseRegion(name Name, file string, data []byte) (parsed[Region], Problems)
 	r.Serves = d.rules(f["serves"], "serves")
 	r.Avoid = d.rules(f["avoid"], "avoid")
 	r.SoftRPS, r.HardRPS = d.capacity(f["capacity"])
+	r.Replicas = d.replicas(f["replicas"])
 	if n := f["parent"]; n != nil {
 		r.Parent = Name(d.text(n, "parent", "europe"))
 	}

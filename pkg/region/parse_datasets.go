@@ -134,7 +134,7 @@ func (d *doc) fits(n *yaml.Node, path string, limit int) bool {
 	return false
 }
 
-// origins parses a dataset's origins.
+// origins parses a list of origins.
 func (d *doc) origins(n *yaml.Node, path string) (list []Origin) {
 	const advice = "write a list: [" + exampleOrigin + "]"
 

@@ -61,6 +61,7 @@ type Region struct {
 	State    State     // defaults to Serving
 	Share    int       // percent of the clients in state Canary; no effect in other states
 	HTTPURL  string    // base URL for plain HTTP clients if URL is https; optional
+	Replicas []Origin  // follow the origins of the region's nodes, for the default dataset; not public
 }
 
 // Network holds the network-wide settings of network.yaml.
@@ -112,6 +113,9 @@ func (r Region) Text() string {
 	fmt.Fprintf(&b, "capacity: {soft_rps: %s, hard_rps: %s}\n", number(r.SoftRPS), number(r.HardRPS))
 	fmt.Fprintf(&b, "parent: %s\nstate: %s\nshare: %d\n", quote(string(r.Parent)),
 		quote(string(cmp.Or(r.State, Serving))), r.Share)
+	if len(r.Replicas) > 0 { // a region without them has the same text in every version
+		fmt.Fprintf(&b, "replicas: %s\n", flow(r.Replicas, quoteOrigin))
+	}
 	if r.HTTPURL != "" {
 		fmt.Fprintf(&b, "%s %s\n", httpURLComment, quote(r.HTTPURL))
 	}
@@ -148,6 +152,7 @@ func flow[T any](list []T, text func(T) string) string {
 // quote returns a double-quoted YAML scalar. Go's escapes are a subset of YAML's.
 func quote(s string) string             { return strconv.QuoteToASCII(s) }
 func quotePrefix(p netip.Prefix) string { return quote(p.String()) }
+func quoteOrigin(o Origin) string       { return quote(o.String()) }
 func quoteASN(n uint32) string          { return strconv.FormatUint(uint64(n), 10) }
 func number(f float64) string           { return strconv.FormatFloat(f, 'f', -1, 64) }
 

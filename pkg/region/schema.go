@@ -138,7 +138,10 @@ func (f field) schema() map[string]any {
 		return s
 	case origins:
 		s := list(map[string]any{"anyOf": []any{text(originText + `(#.*)?$`), object(f.children)}})
-		s["minItems"], s["maxItems"] = 1, maxOrigins
+		s["maxItems"] = maxOrigins
+		if f.required {
+			s["minItems"] = 1
+		}
 		return s
 	case originBase:
 		return text(originText + `$`)

@@ -84,6 +84,14 @@ func checkNodeFiles(w io.Writer, read func() (settings.Config, error)) error {
 func describeMap(m *region.Map) string {
 	text := count(len(m.Regions()), "region")
 
+	replicas := 0
+	for _, r := range m.Regions() {
+		replicas += len(r.Replicas)
+	}
+	if replicas > 0 {
+		text += ", " + count(replicas, "replica")
+	}
+
 	var names []string
 	for _, d := range m.Datasets() {
 		names = append(names, string(d.Name))

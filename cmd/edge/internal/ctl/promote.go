@@ -21,7 +21,8 @@ func promoteCommand() *cobra.Command {
 species. Stored responses that differ from it are no longer used.
 
 ORIGIN is the position in the node's list of origins, from 1, as on /network.
-You can leave it out if only one origin has other data.
+The replicas of the node's region follow its own origins. You can leave ORIGIN
+out if only one origin has other data.
 
 If the leading origin is away, its data returns when it does. If it is running,
 its present data stays out of use until you promote it again.

@@ -51,6 +51,7 @@ func newPlan(base *revision.Base, draft revision.Draft) (plan, error) {
 		p.Notes = append(p.Notes, "warning: "+text)
 	}
 	p.Notes = append(p.Notes, datasetNotes(before, after)...)
+	p.Notes = append(p.Notes, replicaNotes(before, after)...)
 
 	if base.Current.ID == "" {
 		p.Notes = append(p.Notes, "This is the first revision, so it is compared with this node's regions folder. "+
@@ -101,6 +102,22 @@ func datasetNotes(before, after *region.Map) (notes []string) {
 				notes = append(notes, fmt.Sprintf("Clients of %s get dataset %s instead of %s.",
 					hostname, cmp.Or(next, region.DefaultDataset), d.Name))
 			}
+		}
+	}
+	return notes
+}
+
+// replicaNotes names the replicas that each region gains and loses.
+func replicaNotes(before, after *region.Map) (notes []string) {
+	for _, r := range after.Regions() {
+		old, _ := before.Region(r.Name)
+
+		for _, o := range after.ReplicasAfter(old.Replicas, r.Name) {
+			notes = append(notes, fmt.Sprintf("The nodes of %s start to use the replica %s.", r.Name, o.URL))
+		}
+		for _, o := range before.ReplicasAfter(r.Replicas, r.Name) {
+			notes = append(notes, fmt.Sprintf("The nodes of %s stop using the replica %s, unless their origins list it.",
+				r.Name, o.URL))
 		}
 	}
 	return notes

@@ -19,6 +19,7 @@ import (
 	"mirrornet/cmd/edge/internal/revision"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/status"
 )
 
 // reviseTimeout covers the transfer of a revision and the node's wait for confirmations.
@@ -106,6 +107,10 @@ type revised struct {
 
 // revise shows a change and applies it.
 func (r *reviser) revise(base *revision.Base, draft revision.Draft) error {
+	if err := base.CheckReadable(draft.Files, r.oldNodes()); err != nil {
+		return err
+	}
+
 	p, err := newPlan(base, draft)
 	if err != nil {
 		return err
@@ -137,6 +142,17 @@ func (r *reviser) revise(base *revision.Base, draft revision.Draft) error {
 		return err
 	}
 	return r.report(receipt, p)
+}
+
+// oldNodes returns the members that may reject replicas. A node of a released version tells only its own name.
+func (r *reviser) oldNodes() []revision.OldNode {
+	if r.overview.ReadsReplicas {
+		return r.overview.OldNodes
+	}
+
+	var asked status.Report
+	_ = r.fetch(r.command, "/status.json", &asked) // the refusal holds without the name
+	return []revision.OldNode{{Name: cmp.Or(asked.Node, "at the admin address")}}
 }
 
 // firstLine lets a whole commit message serve as the reason.

@@ -210,7 +210,7 @@ func (c *checker) judgeOrigin(group originGroup, o status.Origin, base string) R
 
 	case o.State != string(health.Serving):
 		r := failed("the node does not reach it: %s", c.probeError(base)).
-			advise("Start the origin, let this node through its firewall, or correct origins.")
+			advise("Start the origin, let this node through its firewall, or correct origins or the region's replicas.")
 		if slices.ContainsFunc(group.states, func(o status.Origin) bool { return o.State == string(health.Serving) }) {
 			r.State = Warning
 		}

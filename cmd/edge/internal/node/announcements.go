@@ -53,7 +53,7 @@ func (n *node) announcers() (list []announce.Node) {
 		// Such a node announces a copy from some revision. An older copy must not keep its region drained.
 		own, described := files.Region(g.Region)
 		if described && takesRevisions[g.Name] != "" {
-			digest = own.Digest()
+			digest = own.WithoutReplicas().Digest()
 		}
 
 		list = append(list, announce.Node{Name: g.Name, Region: g.Region, Digest: digest, Self: g.Self,

@@ -176,11 +176,11 @@ func (i invitingNode) running() []gossip.Node {
 
 func (i invitingNode) Offer(name region.Name) (invite.Offer, error) {
 	n := i.node
-	current := n.reloader.current()
+	current, replicas := n.reloader.current().ForNewcomer(name, n.maps.Map(), n.edge.Status().Origins)
 	o := invite.Offer{
 		Inviter: n.config.Node, Label: n.config.Label, Encrypted: len(n.gossipKeys()) > 0,
 		Members: []netip.AddrPort{n.gossip.Addr()}, OperatorKeys: n.revisions.Trust().Keys.PEM(),
-		Files: n.revisions.Files(), Settings: current.Shared(), NotCopied: current.Unshared(),
+		Files: n.revisions.Files(), Settings: current.Shared(), NotCopied: append(current.Unshared(), replicas...),
 	}
 
 	for _, m := range i.running() {

@@ -34,6 +34,7 @@ func (n *node) openRevisions() error {
 		Trust: revision.Trust{Network: c.Label, Keys: keys},
 		State: c.State, Folder: n.regions, Dir: c.Regions,
 		Frozen: n.restarts.drainsFrozen, OnChange: n.filesChanged, Logger: n.logger,
+		OldNodes: n.oldNodes,
 	}
 	if c.Gossip.IsValid() {
 		config.Network = revisionNetwork{n}

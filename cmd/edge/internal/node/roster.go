@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirrornet/cmd/edge/internal/adminapi"
+	"mirrornet/cmd/edge/internal/revision"
 	"mirrornet/cmd/edge/internal/roster"
 	"mirrornet/pkg/purge"
 )
@@ -78,6 +79,16 @@ func (n *node) knownPeers() (peers []purge.Peer) {
 		peers = append(peers, purge.Peer{Node: m.Name, Region: m.Region, URL: m.URL, Absence: m.Absence()})
 	}
 	return peers
+}
+
+// oldNodes returns the members that may reject replicas in a region's file.
+func (n *node) oldNodes() (list []revision.OldNode) {
+	for _, m := range n.remembered() {
+		if !m.ReadsReplicas {
+			list = append(list, revision.OldNode{Name: m.Name, Absent: m.Absent})
+		}
+	}
+	return list
 }
 
 // forgetNode handles DELETE /members/NAME.

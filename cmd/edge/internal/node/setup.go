@@ -5,7 +5,7 @@ import "mirrornet/cmd/edge/internal/adminapi"
 // setup returns the settings in effect, for edge check --live. Of those, a reload applies only the origins.
 func (n *reporter) setup() adminapi.Setup {
 	s := n.config.Setup()
-	s.Origins = n.reloader.current().Setup().Origins
+	s.Origins = n.reloader.current().OriginSetup(n.maps.Map())
 	s.Datasets = n.reloader.current().DatasetSetup(n.maps.Map())
 	return s
 }

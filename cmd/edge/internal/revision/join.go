@@ -74,7 +74,17 @@ func (t Trust) signJoin(g Grant, file []byte) (Record, error) {
 		return Record{}, errors.New("the grant has no key")
 	}
 
-	signed, err := sign(g.Key, joinContent{header{format, joinKind, t.Network}, g.Certificate, string(file)})
+	var c certificate
+	if _, err := verify(t, g.Certificate, grantKind, &c); err != nil {
+		return Record{}, err
+	}
+
+	_, text, err := parseJoining(c.Region, file)
+	if err != nil {
+		return Record{}, err
+	}
+
+	signed, err := sign(g.Key, joinContent{header{format, joinKind, t.Network}, g.Certificate, text})
 	if err != nil {
 		return Record{}, err
 	}
@@ -96,30 +106,36 @@ func (t Trust) openJoin(s Signed) (Record, error) {
 		return Record{}, err
 	}
 
-	r, err := parseJoining(c.Region, []byte(content.File))
+	r, text, err := parseJoining(c.Region, []byte(content.File))
 	if err != nil {
 		return Record{}, err
 	}
 
-	j := &join{grant: content.Certificate.hash()[:16], granted: c.Time, region: r, file: content.File}
+	j := &join{grant: content.Certificate.hash()[:16], granted: c.Time, region: r, file: text}
 	return Record{ID: ID("join-" + s.hash()[:32]), Signed: s, Signer: operator, join: j}, nil
 }
 
 // parseJoining parses the file of a joining region. Rules that take clients from other regions are the operator's.
-func parseJoining(name region.Name, file []byte) (region.Region, error) {
+// So are replicas: the returned text lacks them, so that no export or later revision takes them over.
+func parseJoining(name region.Name, file []byte) (_ region.Region, text string, _ error) {
 	if len(file) > maxJoinFile {
-		return region.Region{}, fmt.Errorf("the file of region %s has more than %d bytes", name, maxJoinFile)
+		return region.Region{}, "", fmt.Errorf("the file of region %s has more than %d bytes", name, maxJoinFile)
 	}
 
 	r, err := region.ParseRegion(name, FileName(name), file)
 	if err != nil {
-		return region.Region{}, err
+		return region.Region{}, "", err
 	}
 
 	rules := len(r.Serves.Continents) + len(r.Serves.Countries) + len(r.Serves.Networks) + len(r.Serves.ASNs)
 	if rules > 0 || r.Parent != "" {
-		return region.Region{}, errors.New("a joining region cannot set serves or parent; " +
+		return region.Region{}, "", errors.New("a joining region cannot set serves or parent; " +
 			"add them afterwards with edge regions apply")
 	}
-	return r, nil
+
+	if region.HasReplicasKey(file) {
+		r = r.WithoutReplicas()
+		return r, r.Text(), nil
+	}
+	return r, string(file), nil
 }

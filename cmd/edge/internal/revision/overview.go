@@ -18,12 +18,16 @@ type Overview struct {
 	Announced Files `json:"announced,omitempty"`
 	// Inhabited lists the regions of the known nodes.
 	Inhabited []region.Name `json:"inhabited"`
+	// ReadsReplicas is false if the node itself has a released version. Otherwise OldNodes lists the members that may.
+	ReadsReplicas bool      `json:"reads_replicas"`
+	OldNodes      []OldNode `json:"old_nodes,omitempty"`
 }
 
 // Overview describes the node. withAnnounced is the Map with the regions that other nodes announce.
 func (r *Replica) Overview(withAnnounced *region.Map) Overview {
 	v := r.view.Load()
 	o := Overview{Trust: v.trust, History: v.history.entries(), Announced: Files{}}
+	o.ReadsReplicas, o.OldNodes = true, r.config.OldNodes()
 
 	for _, record := range v.history.essential() {
 		o.Records = append(o.Records, record.Signed)

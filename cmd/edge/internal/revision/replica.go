@@ -15,7 +15,7 @@ import (
 	"mirrornet/pkg/region"
 )
 
-// Config configures [Open]. All fields but State and Network are required.
+// Config configures [Open]. All fields but State, Network and OldNodes are required.
 type Config struct {
 	Self  purge.Peer
 	Trust Trust
@@ -26,6 +26,8 @@ type Config struct {
 	Dir    string
 
 	Network Network // nil for a node without gossip
+	// OldNodes lists the members that may reject replicas in a region's file.
+	OldNodes func() []OldNode
 	// Frozen returns an error while the node cannot accept records.
 	Frozen func() error
 	// OnChange is called after the records or the Map may have changed. Calls do not overlap.
@@ -50,6 +52,10 @@ type Replica struct {
 
 // Open loads the saved records. It logs those that are invalid, and the node fetches them again.
 func Open(c Config) *Replica {
+	if c.OldNodes == nil {
+		c.OldNodes = func() []OldNode { return nil }
+	}
+
 	r := &Replica{config: c, folder: folderIn(c.State), notice: make(chan struct{}, 1), saved: map[ID]bool{}}
 	r.baseline.Store(new(r.folder.baseline()))
 
@@ -251,6 +257,10 @@ func (r *Replica) acceptRevisions(list []Signed) (ID, error) {
 		}
 		previous = record
 	}
+
+	if err := checkReadable(v.history.Current(), previous.Revision.Files, r.config.OldNodes()); err != nil {
+		return "", err
+	}
 	return previous.ID, r.add(list)
 }
 
@@ -275,7 +285,7 @@ func checkSuccessor(current, next Record) error {
 
 // CanAdmit returns an error unless a region with this file can join.
 func (r *Replica) CanAdmit(name region.Name, file []byte) error {
-	joining, err := parseJoining(name, file)
+	joining, _, err := parseJoining(name, file)
 	if err != nil {
 		return err
 	}

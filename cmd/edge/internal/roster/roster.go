@@ -57,6 +57,8 @@ type Member struct {
 	Absent       bool           // gossip does not list it as alive or suspect
 	Stopped      bool           // it announced its absence
 	Since        time.Time      // when its absence was noticed
+
+	ReadsReplicas bool // see [gossip.Node]; for an absent member, as far as this node knows
 }
 
 // Roster is this node's list of members. It is safe for concurrent use.
@@ -102,11 +104,12 @@ func (r *Roster) observe() map[string]gossip.Node {
 	}
 
 	for name, known := range r.records.byName {
-		_, present := living[name]
+		n, present := living[name]
 		switch {
 		case known.removed():
 		case present:
 			r.records.noteAbsence(known, time.Time{}, false)
+			r.records.noteVersion(known, n)
 		case known.Since.IsZero():
 			r.records.noteAbsence(known, now, false)
 		}
@@ -171,13 +174,14 @@ func (r *Roster) members() []Member {
 	var members []Member
 	for _, n := range living {
 		if !n.Self {
-			members = append(members, Member{Name: n.Name, Region: string(n.Region), Addr: n.Addr, URL: n.Advertise})
+			members = append(members, Member{Name: n.Name, Region: string(n.Region), Addr: n.Addr, URL: n.Advertise,
+				ReadsReplicas: n.ReadsReplicas})
 		}
 	}
 	for name, known := range r.records.byName {
 		if _, present := living[name]; !present && !known.removed() {
 			members = append(members, Member{Name: name, Region: known.Region, Addr: known.Addr, URL: known.URL,
-				Absent: true, Stopped: known.Stopped, Since: known.Since})
+				Absent: true, Stopped: known.Stopped, Since: known.Since, ReadsReplicas: known.ReadsReplicas})
 		}
 	}
 

@@ -35,6 +35,8 @@ type record struct {
 	// These are one node's observations. They take no part in the order of records or in the digest.
 	Since   time.Time `json:"absent_since,omitzero"`
 	Stopped bool      `json:"stopped,omitempty"`
+	// ReadsReplicas is what gossip last said. Released versions drop it, so a record that they pass on denies it.
+	ReadsReplicas bool `json:"reads_replicas,omitempty"`
 
 	stored time.Time // when this process got the record
 }
@@ -47,7 +49,8 @@ type contact struct {
 }
 
 func recordOf(n gossip.Node) record {
-	return record{Name: n.Name, contact: contact{Region: string(n.Region), Addr: n.Addr, URL: n.Advertise}}
+	return record{Name: n.Name, contact: contact{Region: string(n.Region), Addr: n.Addr, URL: n.Advertise},
+		ReadsReplicas: n.ReadsReplicas}
 }
 
 func (r *record) removed() bool { return r.Removed != 0 }
@@ -134,6 +137,14 @@ func (t *table) dropOldestRemoval() {
 func (t *table) noteAbsence(r *record, since time.Time, stopped bool) {
 	if !r.Since.Equal(since) || r.Stopped != stopped {
 		r.Since, r.Stopped = since, stopped
+		t.unsaved = true
+	}
+}
+
+// noteVersion records what a live node's version can do.
+func (t *table) noteVersion(r *record, n gossip.Node) {
+	if r.ReadsReplicas != n.ReadsReplicas {
+		r.ReadsReplicas = n.ReadsReplicas
 		t.unsaved = true
 	}
 }

@@ -84,8 +84,8 @@ func (c Config) originsOf(d region.Dataset) (field string, origins []region.Orig
 	return declaredOriginsField(d.Name), d.Origins
 }
 
-// DatasetWarnings returns the likely mistakes in how this node's settings meet the datasets of m. They are no errors,
-// because network.yaml changes apart from edge.yaml.
+// DatasetWarnings returns the likely mistakes in how this node's settings meet the datasets and replicas of m. They
+// are no errors, because the region files change apart from edge.yaml.
 func (c Config) DatasetWarnings(m *region.Map) (list []string) {
 	for _, name := range slices.Sorted(maps.Keys(c.DatasetOrigins)) {
 		_, declared := m.Dataset(name)
@@ -97,8 +97,15 @@ func (c Config) DatasetWarnings(m *region.Map) (list []string) {
 		list = append(list, publicServerWarnings(ownOriginsField(name), c.DatasetOrigins[name])...)
 	}
 
+	replicas := c.replicas(m)
+	for _, o := range replicas {
+		for _, problem := range c.timeoutProblems(o) {
+			list = append(list, replicasField(c.Region)+": "+problem)
+		}
+	}
+
 	users := map[string]region.DatasetName{} // by origin
-	for _, o := range c.defaultOrigins() {
+	for _, o := range slices.Concat(c.defaultOrigins(), replicas) {
 		users[serverOf(o)] = region.DefaultDataset
 	}
 

@@ -23,6 +23,9 @@ func RegionWarnings(m *region.Map) []string {
 	for _, d := range m.Datasets() {
 		list = append(list, publicServerWarnings(declaredOriginsField(d.Name), d.Origins)...)
 	}
+	for _, r := range m.Regions() {
+		list = append(list, publicServerWarnings(replicasField(r.Name), r.Replicas)...)
+	}
 	return list
 }
 

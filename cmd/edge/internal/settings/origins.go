@@ -65,9 +65,7 @@ func (s *document) origins(c *Config, report reportFunc) {
 	}
 
 	for _, o := range c.parseOrigins("origins", s.Origins, report) {
-		c.Origins = append(c.Origins, o.URL)
-		c.OriginOptions = append(c.OriginOptions,
-			edge.OriginOptions{Host: o.Host, HealthPath: o.HealthPath, Timeout: o.Timeout})
+		c.addOrigin(o)
 	}
 
 	if c.Catalogue != edge.Auto && c.Catalogue != edge.None {

@@ -31,23 +31,22 @@ type origin struct {
 	ownCanaries []apispec.Canary   // of such an origin; the catalogue's may need a database that it lacks
 }
 
-func (s Settings) origins() []origin {
-	list := make([]origin, len(s.Origins))
+// origins returns the default dataset's origins: the node's own, and then the replicas of its region.
+func (s Settings) origins() []region.Origin {
+	own := make([]region.Origin, len(s.Origins))
 	for i, base := range s.Origins {
-		list[i].base = base
+		var o OriginOptions
 		if i < len(s.OriginOptions) {
-			list[i].OriginOptions = s.OriginOptions[i]
+			o = s.OriginOptions[i]
 		}
+		own[i] = region.Origin{URL: base, Host: o.Host, HealthPath: o.HealthPath, Timeout: o.Timeout}
 	}
-	return list
+
+	return append(own, s.Maps.Map().ReplicasAfter(own, s.Region)...)
 }
 
 // origins returns the dataset's origins in order of preference.
 func (v *View) origins() []origin {
-	if v.name == "" {
-		return v.tracker.Settings().origins()
-	}
-
 	var list []origin
 	for _, o := range v.config.Origins() {
 		options := OriginOptions{Host: o.Host, HealthPath: o.HealthPath, Timeout: o.Timeout}
@@ -55,9 +54,6 @@ func (v *View) origins() []origin {
 	}
 	return list
 }
-
-// Sources returns the default dataset's origins in the configured order, whatever their health.
-func (s Settings) Sources() []fetch.Source { return sourcesOf(s.origins()) }
 
 func sourcesOf(origins []origin) (sources []fetch.Source) {
 	for _, o := range origins {

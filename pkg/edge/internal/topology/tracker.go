@@ -133,7 +133,7 @@ func New(c Config) *Tracker {
 
 	tr.defaultView.tracker = tr
 	tr.defaultView.config = ViewConfig{Canaries: c.Canaries, Excluded: c.Excluded, Metered: c.Metered,
-		Published: c.Published, Updated: c.Updated}
+		Published: c.Published, Updated: c.Updated, Origins: func() []region.Origin { return tr.Settings().origins() }}
 	return tr
 }
 

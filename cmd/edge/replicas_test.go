@@ -1,0 +1,85 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// awaitOrigins waits until a node has these origins, in this order.
+func (r *testNode) awaitOrigins(want ...string) {
+	r.t.Helper()
+	r.within(time.Minute, "its origins", func() error {
+		text := r.get(r.config.Admin, "/status.json")
+		_, setup, _ := strings.Cut(text, `"setup"`)
+
+		var got []string
+		for _, rest := range strings.Split(setup, `"url": "`)[1:] {
+			got = append(got, rest[:strings.Index(rest, `"`)])
+		}
+		if probed := len(r.status().Origins); !slices.Equal(got, want) || probed != len(want) {
+			return fmt.Errorf("it lists %v and probes %d, want %v", got, probed, want)
+		}
+		return nil
+	})
+}
+
+// An edit of the file takes effect by itself. The announcement of the region does not carry it.
+func TestReplicaInAnEditedFile(t *testing.T) {
+	f, replica := newFleet(t), namedOrigin(t, "replica")
+	files := map[string]string{"network.yaml": networkFile, "europe.yaml": europeFile}
+	europe := f.start(t, "europe", files)
+	files["asia.yaml"] = asiaFile
+	asia := f.start(t, "asia", files)
+	defer stopTogether(europe, asia)
+
+	asia.write("asia.yaml", fmt.Sprintf("%stitle: Edited\nreplicas: [%s, %s]\n", asiaFile, replica, f.origin))
+	asia.awaitOrigins(f.origin.String(), replica)
+
+	europe.within(time.Minute, "the announcement", func() error {
+		return contains(europe.get(europe.config.Admin, "/status.json"), "Edited")
+	})
+	europe.awaitOrigins(f.origin.String())
+	if text := europe.get(europe.config.Admin, "/revisions"); strings.Contains(text, replica) {
+		t.Errorf("europe has learnt of the replica: %s", text)
+	}
+
+	asia.write("asia.yaml", asiaFile)
+	asia.awaitOrigins(f.origin.String())
+}
+
+func TestJoinGetsOwnReplicas(t *testing.T) {
+	r, replica := newJoinRig(t), namedOrigin(t, "replica")
+	europe, leader := r.europe, r.fleet.origin.String()
+	defer func() { stopTogether(r.fleet.nodes...) }()
+
+	// The inviting node still lists the replica in its settings.
+	europe.stop()
+	europe.config.Origins = append(europe.config.Origins, mustParse(t, replica))
+	europe.run()
+
+	o := operator{t, filepath.Join(r.dir, "europe"), t.TempDir()}
+	o.expect(europe.command("regions", "export", o.at), "europe.yaml")
+	file, err := os.ReadFile(filepath.Join(o.at, "europe.yaml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	o.write("europe.yaml", fmt.Sprintf("%sreplicas: [%s]\n", file, replica))
+	o.expect(o.revise(europe, "apply", o.at), "start to use the replica "+replica, "Confirmed by 1 of 1")
+	europe.awaitOrigins(leader, replica)
+
+	r.expect(0, "a replica of region europe", r.machine("asia", "join", r.invite(europe, "asia"),
+		"--node", "asia-1", "--url", "http://asia.example.test", "--country", "SG")...)
+	r.serve("asia").awaitOrigins(leader)
+
+	r.expect(0, "", r.machine("second", "join", r.invite(europe, "europe"), "--node", "europe-2")...)
+	second := r.serve("second")
+	second.awaitOrigins(leader, replica)
+
+	o.expect(o.revise(europe, "rollback"), "stop using the replica "+replica)
+	second.awaitOrigins(leader)
+}

@@ -1,0 +1,3 @@
+url: https://asia.example.org
+location: {lat: 1.35, lon: 103.82}
+replicas: http://10.1.0.7:8000
