@@ -2,6 +2,8 @@ package main
 
 import (
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -82,4 +84,38 @@ func TestJoinGetsOwnReplicas(t *testing.T) {
 
 	o.expect(o.revise(europe, "rollback"), "stop using the replica "+replica)
 	second.awaitOrigins(leader)
+}
+
+func TestRemovedReplicaFinishesItsRequests(t *testing.T) {
+	arrived, removed := make(chan struct{}), make(chan struct{})
+	replica := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		close(arrived)
+		select {
+		case <-removed:
+			fmt.Fprint(w, "from the replica")
+		case <-r.Context().Done():
+		}
+	}))
+	t.Cleanup(replica.Close)
+
+	f := newFleet(t)
+	f.origin = mustParse(t, "http://"+f.free(t)) // the leading origin is away
+	europe := f.start(t, "europe", map[string]string{"network.yaml": networkFile,
+		"europe.yaml": europeFile + "replicas: [" + replica.URL + "]\n"})
+
+	response := make(chan string, 1)
+	go func() { response <- europe.get(europe.config.HTTP, "/slow") }()
+	select {
+	case <-arrived:
+	case early := <-response:
+		t.Fatalf("the replica was not asked: %s", early)
+	}
+
+	europe.write("europe.yaml", europeFile)
+	europe.awaitOrigins(f.origin.String())
+	close(removed)
+
+	if got := <-response; got != "from the replica" {
+		t.Errorf("the request in flight got %q", got)
+	}
 }
