@@ -23,6 +23,7 @@ type Reload struct {
 	OK           bool     `json:"ok"`
 	Applied      []string `json:"applied"` // nil if the node's version does not reload settings
 	NeedsRestart []string `json:"needs_restart,omitempty"`
+	Warnings     []string `json:"warnings,omitempty"`
 }
 
 // NodeInfo is the statement that a node gossips about itself: its public addresses and the fingerprints of its gossip

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"mirrornet/cmd/edge/internal/revision"
 	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/region"
@@ -76,6 +77,10 @@ func checkNodeFiles(w io.Writer, read func() (settings.Config, error)) error {
 
 	now := time.Now()
 	warnings := warningLines(append(cfg.Warnings(m, os.Environ(), now), cfg.GeoWarnings(now)...))
+	if cfg.Regions != "" {
+		warnings += warningLines(revision.KeyWarnings(cfg.State, cfg.Label, cfg.OperatorPublicKeyFile))
+	}
+
 	_, err = fmt.Fprintf(w, "good: node %s in region %s, %s\nlisten: %s%s%s\n",
 		cfg.Node, cfg.Region, regions, cfg.Listeners(), settings.UnreadFiles(m), warnings+cfg.FailoverAdvice(m))
 	return err

@@ -137,7 +137,7 @@ func signGrant(a *client, name region.Name) ([]byte, error) {
 		return nil, nil
 	}
 
-	key, err := revision.ReadPrivateKey(cfg.OperatorKeyFile)
+	key, err := readSigningKey(cfg.OperatorKeyFile, overview.Trust.Keys)
 	if err == nil && !overview.Trust.Keys.Has(revision.PublicKey(key)) {
 		err = fmt.Errorf("the node does not trust the key in %s", cfg.OperatorKeyFile)
 	}

@@ -63,7 +63,7 @@ because their keys are unknown. edge keys rotate gossip replaces the key.`,
 func rotateCommand() *cobra.Command {
 	c := &cobra.Command{Use: "rotate", Short: "Replace a key on all nodes", Args: cli.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
-	c.AddCommand(rotateGossipCommand())
+	c.AddCommand(rotateGossipCommand(), rotateOperatorCommand())
 	return c
 }
 

@@ -4,23 +4,33 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
+	"net/http"
 	"os"
 	"path/filepath"
+	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
+	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/cmd/edge/internal/revision"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/writefile"
 )
 
-const operatorKeyAdvice = `wrote %s (secret; only its owner can read it)
-wrote %s (fingerprint %s)
+const operatorKeyAdvice = `wrote %[1]s (secret; only its owner can read it)
+wrote %[2]s (fingerprint %[3]s)
 
 Next:
-  1. Copy %s beside the edge.yaml of each node, and run edge reload on each.
-  2. Keep a copy of %s in a safe place. No node needs it.
-  3. Run edge regions apply DIR.
+  1. Keep a copy of operator.key in a safe place. No node needs it.
+  2. If the network has no key yet, copy operator.pub beside the edge.yaml of each node, and run edge reload there.
+     To replace a lost or stolen key, copy operator.pub to any folder of each node, and run there:
+       edge keys operator trust operator.pub
+  3. Sign the region files with the new key:
+       edge regions export DIR
+       edge regions apply DIR --operator-key-file %[4]s
+
+If you still have the old key and nobody else has, edge keys rotate operator replaces it in one step.
 `
 
 func operatorKeyCommand() *cobra.Command {
@@ -36,7 +46,8 @@ The command never replaces a file.`,
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		cfg, _ := read() // only the location of the file matters here
 		if *dir == "" && cfg.OperatorPublicKeyFile != "" {
-			return fmt.Errorf("the node has the operator's key %s already; for a second key, name another folder with --dir",
+			return fmt.Errorf("the node has the operator's key %s already; edge keys rotate operator replaces it; "+
+				"if it is lost, name a folder for a new one with --dir",
 				cfg.OperatorPublicKeyFile)
 		}
 
@@ -58,7 +69,130 @@ The command never replaces a file.`,
 		}
 
 		_, err = fmt.Fprintf(c.OutOrStdout(), operatorKeyAdvice, privatePath, publicPath, revision.Fingerprint(keys[0]),
-			revision.PublicKeyFile, revision.PrivateKeyFile)
+			scalar(privatePath))
+		return err
+	}
+
+	c.AddCommand(trustOperatorCommand(), showOperatorCommand())
+	return c
+}
+
+func trustOperatorCommand() *cobra.Command {
+	c := &cobra.Command{Use: "trust FILE", Short: "Make this machine's node trust a new operator's key alone",
+		Long: `Make this machine's node trust the public keys in FILE, and no others. Run it on
+each node if the operator's key is lost or stolen. The current revision and the
+history stay. FILE is a new operator.pub, or - for the standard input.
+
+The command writes to the node's state folder, so it needs the rights of the
+node's user or of root. The keys win over the node's operator.pub until that file
+changes. A stopped node uses them when it starts.`,
+		Args: cli.Args(cobra.ExactArgs(1))}
+
+	a := newClient(c, "state")
+	c.RunE = func(c *cobra.Command, args []string) error {
+		if err := a.check(); err != nil {
+			return err
+		}
+
+		keys, err := readPublicKeys(c, args[0])
+		if err != nil {
+			return err
+		}
+
+		cfg, err := a.config()
+		if cfg.State == "" || (cfg.File == "" && cfg.Regions == "" && !a.given("state")) {
+			return errors.Join(errors.New("the node's state folder is not known; run the command on the node's machine "+
+				"with --config or --state, or replace operator.pub on a node that has no such folder"), err)
+		}
+
+		o, err := fetchOverview(a)
+		if err == nil && !o.Rotates {
+			return errors.New("the node's version cannot keep a key; upgrade it, or append the key to its operator.pub")
+		}
+		if err := revision.Choose(cfg.State, keys); err != nil {
+			return fmt.Errorf("state: %w\nRun the command on the node's machine, as root or as the node's user", err)
+		}
+
+		running, err := awaitTrust(a, cfg.State, keys)
+		if err != nil {
+			return err
+		}
+
+		result := struct {
+			Keys    []string `json:"keys"`
+			Running bool     `json:"running"`
+		}{Running: running}
+		for _, key := range keys {
+			result.Keys = append(result.Keys, revision.Fingerprint(key))
+		}
+
+		return a.print(c.OutOrStdout(), result, func(t *tabwriter.Writer) {
+			fmt.Fprintf(t, "The node trusts only %s%s. Its revisions stay.\n", keys,
+				when(!running, " from its next start or reload; it does not respond now"))
+			fmt.Fprintln(t, "When all nodes trust the new key, run edge regions apply with it.")
+		})
+	}
+	return c
+}
+
+func readPublicKeys(c *cobra.Command, file string) (revision.Keys, error) {
+	switch file {
+	case "":
+		return nil, cli.Usagef("the file's name is empty; name the new operator.pub")
+	case "-":
+		text, err := io.ReadAll(io.LimitReader(c.InOrStdin(), 1<<20))
+		if err != nil {
+			return nil, err
+		}
+		return revision.ParsePublicKeys(text)
+	}
+	return revision.ReadPublicKeys(file)
+}
+
+// awaitTrust reloads the node, and returns an error unless it then trusts exactly these keys.
+func awaitTrust(a *client, state string, keys revision.Keys) (running bool, err error) {
+	// A reload also fails for files that do not matter here.
+	reloadErr := a.change(a.command, http.MethodPost, "/reload", nil, new(adminapi.Reload))
+
+	o, err := fetchOverview(a)
+	switch {
+	case errors.Is(err, errNotRunning):
+		return false, nil
+	case err != nil:
+		return true, fmt.Errorf("the key is in %s, and applies from the next reload: %w", state, err)
+	case !o.Trust.Keys.Same(keys):
+		return true, errors.Join(fmt.Errorf("the node trusts %s, and not %s alone; check that %s is its state folder, "+
+			"and that no rotation has replaced the key", cmp.Or(o.Trust.Keys.String(), "no key"), keys, state), reloadErr)
+	}
+	return true, nil
+}
+
+func showOperatorCommand() *cobra.Command {
+	c := &cobra.Command{Use: "show", Short: "Print the operator's public keys that a node trusts, as an operator.pub",
+		Args: cli.NoArgs}
+
+	a := newClient(c)
+	c.Flags().Lookup("output").Hidden = true
+	all := c.Flags().Bool("all", false, "also print the replaced keys that signed the node's revisions")
+
+	c.RunE = func(c *cobra.Command, _ []string) error {
+		o, err := fetchOverview(a)
+		if err != nil {
+			return err
+		}
+
+		keys := o.Trust.Keys
+		if *all {
+			keys = o.AllKeys()
+		}
+		if len(keys) == 0 {
+			return errors.New("the node has no operator's public key; edge keys operator makes one")
+		}
+
+		for _, key := range keys {
+			_, err = fmt.Fprintf(c.OutOrStdout(), "# %s%s\n%s", revision.Fingerprint(key),
+				when(!o.Trust.Keys.Has(key), ", replaced"), revision.Keys{key}.PEM())
+		}
 		return err
 	}
 	return c

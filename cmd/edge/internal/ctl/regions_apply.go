@@ -92,6 +92,9 @@ is the one before the current revision. Regions that have joined since then stay
 		}
 
 		earlier, err := fetchRevision(r.client, r.overview, r.trusted, wanted)
+		if errors.Is(err, revision.ErrUnknownSigner) {
+			return r.unknownSigner(err)
+		}
 		if err != nil {
 			return err
 		}

@@ -40,8 +40,9 @@ func fetchOverview(a *client) (o revision.Overview, err error) {
 	return o, err
 }
 
-// fetchRevision returns the revision with the given ID or number, if one of the keys signed it.
-func fetchRevision(a *client, o revision.Overview, keys revision.Keys, wanted string) (revision.Record, error) {
+// fetchRevision returns the revision with the given ID or number, if it can be verified.
+func fetchRevision(a *client, o revision.Overview, trusted revision.Verifier, wanted string) (
+	revision.Record, error) {
 	var found []string
 	for _, entry := range o.History {
 		id := string(entry.ID)
@@ -63,7 +64,13 @@ func fetchRevision(a *client, o revision.Overview, keys revision.Keys, wanted st
 		return revision.Record{}, err
 	}
 
-	record, err := revision.Trust{Network: o.Trust.Network, Keys: keys}.Open(signed)
+	record, err := trusted.Open(signed)
+	claimed, invalid := o.Verifier().Open(signed)
+
+	if err != nil && invalid == nil {
+		return record, fmt.Errorf("the key %s signed %s: %w", revision.Fingerprint(claimed.Signer), claimed.ID,
+			revision.ErrUnknownSigner)
+	}
 	if err == nil && (record.Revision == nil || string(record.ID) != found[0]) {
 		err = fmt.Errorf("the node sent %s instead of %s", record.ID, found[0])
 	}
@@ -132,14 +139,14 @@ func filesToExport(a *client, wanted string) (revision.Files, error) {
 	}
 
 	if wanted != "" {
-		record, err := fetchRevision(a, o, o.Trust.Keys, wanted)
+		record, err := fetchRevision(a, o, o.Verifier(), wanted)
 		if err != nil {
 			return nil, err
 		}
 		return record.Revision.Files, nil
 	}
 
-	base, err := o.Verify(o.Trust.Keys)
+	base, err := o.Verify(o.Verifier())
 	if err != nil {
 		return nil, err
 	}

@@ -35,7 +35,7 @@ type reviser struct {
 	// base sets these fields.
 	overview revision.Overview
 	key      ed25519.PrivateKey // nil in a dry run
-	trusted  revision.Keys
+	trusted  revision.Verifier
 }
 
 func newReviser(c *cobra.Command) *reviser {
@@ -54,7 +54,7 @@ func (r *reviser) base() (*revision.Base, error) {
 		return nil, err
 	}
 
-	r.trusted = r.overview.Trust.Keys
+	r.trusted = r.overview.Verifier()
 	if !r.dryRun {
 		if err := r.readKeys(); err != nil {
 			return nil, err
@@ -63,40 +63,33 @@ func (r *reviser) base() (*revision.Base, error) {
 
 	base, err := r.overview.Verify(r.trusted)
 	if err != nil {
-		return nil, fmt.Errorf("cannot verify the node's current revision: %w\n"+
-			"If another key signed it, name the network's public keys with --operator-public-key-file", err)
+		return nil, r.unknownSigner(fmt.Errorf("cannot verify the node's current revision: %w", err))
 	}
 	return base, nil
 }
 
-// readKeys reads the keys on this machine. A signing command does not take the node's word for them.
+// readKeys reads the keys on this machine.
 func (r *reviser) readKeys() error {
-	nodeKeys := r.overview.Trust.Keys
-	if len(nodeKeys) == 0 {
-		return errors.New("the node has no operator's public key; edge keys operator makes the key and says where it goes")
+	file, err := r.keyFile()
+	if err != nil {
+		return err
 	}
 
-	cfg, _ := r.config() // only the key files matter here
-	if cfg.OperatorKeyFile == "" {
-		return fmt.Errorf("the operator's private key is needed; run the command on the machine that has %s, "+
-			"or give --operator-key-file", revision.PrivateKeyFile)
-	}
-
-	var err error
-	r.key, err = revision.ReadPrivateKey(cfg.OperatorKeyFile)
+	r.key, err = readSigningKey(file, r.overview.Trust.Keys)
 	if err != nil {
 		return fmt.Errorf("operator.key_file: %w", err)
 	}
-
-	own := revision.PublicKey(r.key)
-	if !nodeKeys.Has(own) {
-		return fmt.Errorf("%s is not this network's key: its fingerprint is %s, and the node trusts %s; nothing was applied",
-			cfg.OperatorKeyFile, revision.Fingerprint(own), revision.Fingerprint(nodeKeys[0]))
+	if err := r.checkKey(file); err != nil {
+		return err
 	}
 
-	r.trusted, err = revision.ReadPublicKeys(cfg.OperatorPublicKeyFile)
-	r.trusted = append(r.trusted, own)
-	return err
+	change, err := r.keyChange()
+	if err != nil {
+		return err
+	}
+
+	r.trusted = change.Verifier
+	return nil
 }
 
 // revised is the JSON output. A dry run has no receipt.
@@ -125,15 +118,23 @@ func (r *reviser) revise(base *revision.Base, draft revision.Draft) error {
 	}
 
 	draft.Author, draft.Message, draft.Time = author(), cmp.Or(firstLine(r.message), draft.Message), time.Now()
-	records, err := base.Sign(r.key, draft)
-	if err != nil {
-		return err
-	}
-
 	if r.output != "json" {
 		p.print(out)
 	}
 	if err := r.askToApply(p); err != nil {
+		return err
+	}
+
+	r.adopt()
+	if base.Current.Exhausting() && r.overview.Unvouched { // the nodes have just dropped it
+		base, err = r.base()
+		if err != nil {
+			return err
+		}
+	}
+
+	records, err := base.Sign(r.key, draft)
+	if err != nil {
 		return err
 	}
 
@@ -173,6 +174,15 @@ func author() string {
 }
 
 func (r *reviser) askToApply(p plan) error {
+	asks := !r.yes && cli.IsTerminal(r.command.InOrStdin())
+	if asks && r.output == "json" {
+		p.print(r.command.ErrOrStderr())
+	}
+	return r.ask("Apply this to all nodes?")
+}
+
+// ask returns an error unless the user agrees.
+func (r *reviser) ask(question string) error {
 	if r.yes {
 		return nil
 	}
@@ -181,11 +191,8 @@ func (r *reviser) askToApply(p plan) error {
 	if !cli.IsTerminal(in) {
 		return cli.Usagef("there is no terminal to ask on; give --yes to apply this change")
 	}
-	if r.output == "json" {
-		p.print(prompts)
-	}
 
-	fmt.Fprint(prompts, "Apply this to all nodes? [y/N] ")
+	fmt.Fprint(prompts, question+" [y/N] ")
 	reply, _ := bufio.NewReader(in).ReadString('\n') // the end of the input means no
 
 	reply = strings.ToLower(strings.TrimSpace(reply))

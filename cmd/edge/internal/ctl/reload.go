@@ -36,6 +36,9 @@ If edge.yaml is invalid, the node keeps all its settings and the command fails.`
 			if len(r.NeedsRestart) > 0 {
 				fmt.Fprintln(t, "needs a restart:", strings.Join(r.NeedsRestart, ", "))
 			}
+			for _, text := range r.Warnings {
+				fmt.Fprintln(t, "warning:", text)
+			}
 		})
 	}
 	return c

@@ -20,6 +20,7 @@ func (n *node) adminRoutes(c admin.Config) http.Handler {
 	add("GET /revisions", jsonRoute(n.revisionOverview))
 	add("GET /revisions/{id}", jsonRoute(n.findRevision))
 	add("POST /revisions", jsonRoute(n.applyRevisions))
+	add("POST /keys/operator", jsonRoute(n.handOverOperatorKey))
 
 	add("GET /invitations", jsonRoute(n.listInvitations))
 	add("GET /invitations/requirements", jsonRoute(n.inviteRequirements))

@@ -40,6 +40,7 @@ func (n *reloader) reload() (adminapi.Reload, error) {
 	if err = errors.Join(err, n.reloadFiles()); err != nil {
 		n.logger.Error("reload failed; keeping the previous version of the invalid files", "error", err)
 	}
+	result.Warnings = n.revisions.KeyWarnings()
 	n.live.Notice()
 	return result, err
 }

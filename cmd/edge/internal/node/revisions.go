@@ -25,19 +25,22 @@ func (n *node) openRevisions() error {
 	c := n.config
 
 	keys, err := operatorKeys(c)
-	if err != nil {
+	if err != nil && !revision.RemembersKeys(c.State) {
 		return settingError("operator.public_key_file", err)
 	}
 
 	config := revision.Config{
 		Self:  purge.Peer{Node: c.Node, Region: string(c.Region)},
-		Trust: revision.Trust{Network: c.Label, Keys: keys},
+		Trust: revision.Trust{Network: c.Label, Keys: keys}, KeyError: err,
 		State: c.State, Folder: n.regions, Dir: c.Regions,
 		Frozen: n.restarts.drainsFrozen, OnChange: n.filesChanged, Logger: n.logger,
 		OldNodes: n.oldNodes,
 	}
 	if c.Gossip.IsValid() {
 		config.Network = revisionNetwork{n}
+	}
+	if c.Regions == "" { // a single edge ignores what a network has left in its state folder
+		config.State = ""
 	}
 	n.revisions = revision.Open(config)
 
@@ -60,6 +63,7 @@ func (n *reloader) reloadOperatorKeys() error {
 
 	keys, err := operatorKeys(c)
 	if err != nil {
+		n.revisions.KeepKeys(err)
 		return fmt.Errorf("operator.public_key_file: %w", err)
 	}
 
@@ -127,6 +131,23 @@ func (n *node) findRevision(r *http.Request) (revision.Signed, error) {
 		return signed, errors.New("this node has no such revision; edge regions history lists them")
 	}
 	return signed, nil
+}
+
+func (n *node) handOverOperatorKey(r *http.Request) (purge.Receipt, error) {
+	signed, err := readJSON[revision.Signed](r, maxRevisionsBody)
+	if err != nil {
+		return purge.Receipt{}, err
+	}
+
+	receipt, err := n.revisions.HandOver(r.Context(), signed)
+	if err != nil {
+		n.logger.Warn("refused a change of the operator's keys", "client", r.RemoteAddr, "error", err)
+		return receipt, err
+	}
+
+	n.logger.Info("change of the operator's keys sent", "id", receipt.ID, "client", r.RemoteAddr,
+		"unconfirmed", receipt.Missing())
+	return receipt, nil
 }
 
 func (n *node) applyRevisions(r *http.Request) (purge.Receipt, error) {

@@ -43,16 +43,20 @@ type Network interface {
 }
 
 // A request either delivers Records and asks for the state of Confirm, or asks for the records that Have lacks.
+// Deliveries and replies carry the sender's handover, which the records may need.
 type request struct {
-	Records []Signed `json:"records,omitempty"`
-	Confirm ID       `json:"confirm,omitempty"`
-	Have    []ID     `json:"have,omitempty"`
+	Handover *Signed  `json:"handover,omitempty"`
+	Records  []Signed `json:"records,omitempty"`
+	Confirm  ID       `json:"confirm,omitempty"`
+	Have     []ID     `json:"have,omitempty"`
 }
 
 type reply struct {
-	Records []Signed    `json:"records,omitempty"`
-	State   purge.State `json:"state,omitempty"`
-	Detail  string      `json:"detail,omitempty"`
+	Rotates  bool        `json:"rotates,omitempty"` // the node's version knows handovers
+	Handover *Signed     `json:"handover,omitempty"`
+	Records  []Signed    `json:"records,omitempty"`
+	State    purge.State `json:"state,omitempty"`
+	Detail   string      `json:"detail,omitempty"`
 }
 
 // Digest summarizes the node's records. It is empty if the node has no key, and so takes no part.
@@ -76,8 +80,9 @@ func (r *Replica) Respond(node string, body []byte) []byte {
 	case in.Confirm != "":
 		out = r.receive(node, in)
 	default:
-		out.Records = r.missingFrom(in.Have)
+		out.Handover, out.Records = r.view.Load().handover.signed, r.missingFrom(in.Have)
 	}
+	out.Rotates = true
 
 	text, _ := json.Marshal(out) // has only strings and bytes
 	return text
@@ -90,7 +95,14 @@ func (r *Replica) receive(node string, in request) reply {
 	if err := r.config.Frozen(); err != nil {
 		return reply{State: purge.Unconfirmed, Detail: "the node is restarting, and catches up afterwards"}
 	}
-	if err := r.add(in.Records); err != nil {
+
+	keysErr := r.addHandover(in.Handover)
+	err := r.add(in.Records)
+	if in.Confirm.isHandover() {
+		err = keysErr
+	}
+
+	if err != nil {
 		r.config.Logger.Warn("refused a revision", "from", node, "error", err)
 		return reply{State: Refused, Detail: oneLine(err)}
 	}
@@ -230,6 +242,9 @@ func (c *catchUp) fetch(ctx context.Context, node string) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
+	if err := r.addHandover(in.Handover); err != nil {
+		r.config.Logger.Warn("refused a change of the operator's keys", "from", node, "error", err)
+	}
 	if err := r.add(in.Records); err != nil {
 		r.config.Logger.Warn("refused a revision", "from", node, "error", err)
 	}

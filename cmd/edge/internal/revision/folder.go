@@ -30,15 +30,15 @@ func folderIn(state string) folder {
 
 func (f folder) path(name string) string { return filepath.Join(string(f), name) }
 
-// load returns the valid records, and the errors of the others.
-func (f folder) load(trust Trust) (records []Record, err error) {
+// load returns the valid records, and the names and errors of the others.
+func (f folder) load(trust Verifier) (records []Record, ignored []ID, err error) {
 	if f == "" {
-		return nil, nil
+		return nil, nil, nil
 	}
 
 	entries, err := os.ReadDir(string(f))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
+		return nil, nil, nil
 	}
 
 	for _, entry := range entries {
@@ -49,14 +49,15 @@ func (f folder) load(trust Trust) (records []Record, err error) {
 		record, invalid := f.read(trust, entry.Name())
 		if invalid != nil {
 			err = errors.Join(err, fmt.Errorf("%s: %w", f.path(entry.Name()), invalid))
+			ignored = append(ignored, ID(strings.TrimSuffix(entry.Name(), recordExtension)))
 			continue
 		}
 		records = append(records, record)
 	}
-	return records, err
+	return records, ignored, err
 }
 
-func (f folder) read(trust Trust, name string) (Record, error) {
+func (f folder) read(trust Verifier, name string) (Record, error) {
 	text, err := os.ReadFile(f.path(name))
 	if err != nil {
 		return Record{}, err

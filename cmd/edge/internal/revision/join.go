@@ -55,7 +55,12 @@ func NewGrant(operator ed25519.PrivateKey, network string, name region.Name, now
 // CheckGrant returns an error unless the grant is valid for the region.
 func (t Trust) CheckGrant(g Grant, name region.Name) error {
 	var c certificate
-	if _, err := verify(t, g.Certificate, grantKind, &c); err != nil {
+	_, err := verify(t, g.Certificate, grantKind, &c)
+	if errors.Is(err, errSignature) {
+		return errors.New("its signature is by a key that has been replaced, or that this node never trusted; " +
+			"run edge invite again with the network's " + PrivateKeyFile)
+	}
+	if err != nil {
 		return err
 	}
 

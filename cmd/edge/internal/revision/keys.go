@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"mirrornet/cmd/edge/internal/pemkey"
 	"mirrornet/pkg/textfile"
@@ -39,6 +40,26 @@ func (keys Keys) PEM() (text []byte) {
 // Has reports whether key is one of the keys.
 func (keys Keys) Has(key ed25519.PublicKey) bool {
 	return slices.ContainsFunc(keys, func(k ed25519.PublicKey) bool { return k.Equal(key) })
+}
+
+// String lists the fingerprints.
+func (keys Keys) String() string {
+	var list []string
+	for _, key := range keys {
+		list = append(list, Fingerprint(key))
+	}
+	return strings.Join(list, " and ")
+}
+
+// Same reports whether both have the same keys, in any order.
+func (keys Keys) Same(other Keys) bool {
+	return !slices.ContainsFunc(slices.Concat(keys, other), func(key ed25519.PublicKey) bool {
+		return !keys.Has(key) || !other.Has(key)
+	})
+}
+
+func (keys Keys) valid() bool {
+	return !slices.ContainsFunc(keys, func(key ed25519.PublicKey) bool { return len(key) != ed25519.PublicKeySize })
 }
 
 // Fingerprint returns 8 hex digits of the key's SHA-256.

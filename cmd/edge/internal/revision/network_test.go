@@ -171,7 +171,10 @@ func (n *node) Exchange(ctx context.Context, name string, request []byte) ([]byt
 	return other.Respond(n.config.Self.Node, request), nil
 }
 
-func (n *node) base() *Base { return must(n.Overview(n.Map()).Verify(n.Trust().Keys)) }
+func (n *node) base() *Base {
+	o := n.Overview(n.Map())
+	return must(o.Verify(o.Verifier()))
+}
 
 func (n *node) sign(key ed25519.PrivateKey, files Files) []Signed {
 	return must(n.base().Sign(key, Draft{Files: files, Author: "operator", Time: time.Now()}))

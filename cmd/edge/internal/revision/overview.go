@@ -21,13 +21,21 @@ type Overview struct {
 	// ReadsReplicas is false if the node itself has a released version. Otherwise OldNodes lists the members that may.
 	ReadsReplicas bool      `json:"reads_replicas"`
 	OldNodes      []OldNode `json:"old_nodes,omitempty"`
+
+	Rotates  bool    `json:"rotates,omitempty"` // the node's version knows handovers
+	Handover *Signed `json:"handover,omitempty"`
+	// Kept lists the node's records whose key signs no more. Unvouched is set if the handover lacks one of them.
+	Kept      Kept `json:"kept,omitempty"`
+	Unvouched bool `json:"unvouched,omitempty"`
 }
 
 // Overview describes the node. withAnnounced is the Map with the regions that other nodes announce.
 func (r *Replica) Overview(withAnnounced *region.Map) Overview {
 	v := r.view.Load()
-	o := Overview{Trust: v.trust, History: v.history.entries(), Announced: Files{}}
+	o := Overview{Trust: v.trust, History: v.history.entries(), Announced: Files{},
+		Rotates: true, Handover: v.handover.signed, Kept: keptOf(v.history, v.trust.Keys)}
 	o.ReadsReplicas, o.OldNodes = true, r.config.OldNodes()
+	o.Unvouched = slices.ContainsFunc(v.history.records(), func(record Record) bool { return !v.vouchesFor(record) })
 
 	for _, record := range v.history.essential() {
 		o.Records = append(o.Records, record.Signed)
@@ -64,11 +72,25 @@ type Base struct {
 	history  History
 }
 
-// Verify checks the records against keys, so that a node cannot make the operator sign files of its own.
-func (o Overview) Verify(keys Keys) (*Base, error) {
+// AllKeys returns the keys that may sign, and then the others that signed the node's records.
+func (o Overview) AllKeys() Keys {
+	keys := slices.Clone(o.Trust.Keys)
+	for _, hash := range slices.Sorted(maps.Keys(o.Kept)) {
+		if !keys.Has(o.Kept[hash]) {
+			keys = append(keys, o.Kept[hash])
+		}
+	}
+	return keys
+}
+
+// Verifier returns the node's own word on what is valid.
+func (o Overview) Verifier() Verifier { return Verifier{o.Trust, o.Kept} }
+
+// Verify checks the records, so that a node cannot make the operator sign files of its own.
+func (o Overview) Verify(trusted Verifier) (*Base, error) {
 	var records []Record
 	for _, signed := range o.Records {
-		record, err := Trust{o.Trust.Network, keys}.Open(signed)
+		record, err := trusted.Open(signed)
 		if err != nil {
 			return nil, err
 		}

@@ -34,13 +34,14 @@ func (r *Replica) spread(ctx context.Context, id ID, records []Signed) purge.Rec
 		peers, warning = r.config.Network.Peers(), r.config.Network.Warning()
 	}
 
+	out := request{Handover: r.view.Load().handover.signed, Records: records, Confirm: id}
 	began := time.Now()
 	results := make([]purge.NodeResult, len(peers), len(peers)+1)
 
 	var pushes sync.WaitGroup
 	for i, peer := range peers {
 		pushes.Go(func() {
-			in := r.push(ctx, peer, request{Records: records, Confirm: id})
+			in := r.push(ctx, peer, out)
 			results[i] = result(peer, in, time.Since(began))
 		})
 	}
@@ -49,6 +50,9 @@ func (r *Replica) spread(ctx context.Context, id ID, records []Signed) purge.Rec
 	own := r.confirm(id)
 	if warning != "" {
 		own.Detail = strings.TrimSuffix(warning+"; "+own.Detail, "; ")
+	}
+	if warning != "" && id.isHandover() { // the old key must stay for the nodes that the receipt lacks
+		own.State = purge.Unconfirmed
 	}
 
 	results = append(results, result(r.config.Self, own, 0))
@@ -62,7 +66,11 @@ func (r *Replica) push(ctx context.Context, peer purge.Peer, out request) reply 
 	}
 
 	in, err := r.exchange(ctx, peer.Node, out)
+	tooOld := errors.Is(err, ErrUnsupported) || (err == nil && !in.Rotates)
+
 	switch {
+	case tooOld && out.Confirm.isHandover():
+		return reply{State: purge.Unsupported, Detail: "its version cannot rotate the operator's key; upgrade it"}
 	case errors.Is(err, ErrUnsupported):
 		return reply{State: purge.Unsupported, Detail: err.Error()}
 	case errors.Is(err, context.DeadlineExceeded):
@@ -87,8 +95,12 @@ func result(p purge.Peer, in reply, took time.Duration) purge.NodeResult {
 		Milliseconds: float64(took.Microseconds()) / 1000}
 }
 
-// confirm reports whether a record is in force on this node.
+// confirm reports whether a record or a handover is in force on this node.
 func (r *Replica) confirm(id ID) reply {
+	if id.isHandover() {
+		return r.confirmHandover(id)
+	}
+
 	v := r.view.Load()
 	record, known := v.history.find(id)
 

@@ -15,11 +15,13 @@ import (
 	"mirrornet/pkg/region"
 )
 
-// Config configures [Open]. All fields but State, Network and OldNodes are required.
+// Config configures [Open]. All fields but KeyError, State, Network and OldNodes are required.
 type Config struct {
 	Self  purge.Peer
-	Trust Trust
-	State string // the node's state folder; if empty, records are kept in memory
+	Trust Trust // with the keys of the key file
+	// KeyError tells why the key file cannot be read. The saved keys then apply.
+	KeyError error
+	State    string // the node's state folder; if empty, records are kept in memory
 
 	// Folder supplies the files in Dir, which apply until the first revision.
 	Folder interface{ Map() *region.Map }
@@ -46,11 +48,12 @@ type Replica struct {
 	unsaved  atomic.Pointer[error]  // nil if all records are saved
 	baseline atomic.Pointer[string] // see baselineFile
 
-	mu    sync.Mutex // serializes changes; guards saved
+	mu    sync.Mutex // serializes changes; guards keys and saved
+	keys  keyring
 	saved map[ID]bool
 }
 
-// Open loads the saved records. It logs those that are invalid, and the node fetches them again.
+// Open loads the saved keys and records. It logs the records that are invalid, and the node fetches them again.
 func Open(c Config) *Replica {
 	if c.OldNodes == nil {
 		c.OldNodes = func() []OldNode { return nil }
@@ -59,23 +62,24 @@ func Open(c Config) *Replica {
 	r := &Replica{config: c, folder: folderIn(c.State), notice: make(chan struct{}, 1), saved: map[ID]bool{}}
 	r.baseline.Store(new(r.folder.baseline()))
 
-	history := History{}.With(r.load(c.Trust)...)
-	r.view.Store(newView(c.Trust, history, c.Folder.Map(), region.Name(c.Self.Region)))
+	var history History
+	r.keys, history = openKeyring(c.State, c.Trust, c.KeyError)
+	r.noteLoaded()
+
+	r.view.Store(r.newView(r.keys.state.authority(c.Trust.Network), history))
+	r.saveKeys()
+	r.keys.removeChosen()
+	r.logKeyWarnings()
 	return r
 }
 
-// load returns the saved records that trust accepts. The others stay on disk, because the key file may be at fault.
-func (r *Replica) load(trust Trust) []Record {
-	records, err := r.folder.load(trust)
-	if err != nil {
-		r.config.Logger.Warn("ignoring saved revisions", "error", err)
-	}
+// newView also notes which records must outlast their key. The caller holds r.mu.
+func (r *Replica) newView(a authority, history History) *view {
+	r.keys.state.Kept = keptOf(history, a.trust.Keys)
 
-	clear(r.saved)
-	for _, record := range records {
-		r.saved[record.ID] = true
-	}
-	return records
+	v := newView(a, history, r.config.Folder.Map(), region.Name(r.config.Self.Region))
+	v.keyWarnings = r.keys.warnings(a, history)
+	return v
 }
 
 // Map returns the regions in force, without those that other nodes only announce.
@@ -108,22 +112,7 @@ func (r *Replica) Refresh() {
 	defer r.mu.Unlock()
 
 	v := r.view.Load()
-	r.publish(v.trust, v.history)
-}
-
-// SetKeys replaces the operator's public keys. Records that they do not vouch for no longer apply.
-func (r *Replica) SetKeys(keys Keys) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-
-	v := r.view.Load()
-	trust := Trust{v.trust.Network, keys}
-	if string(keys.PEM()) == string(v.trust.Keys.PEM()) {
-		return
-	}
-
-	kept := slices.DeleteFunc(v.history.records(), func(record Record) bool { return !keys.Has(record.Signer) })
-	r.publish(trust, History{}.With(append(kept, r.load(trust)...)...))
+	r.publish(v.authority, v.history)
 }
 
 // add verifies and adds records. It returns the first error, but adds the valid ones. The caller holds r.mu.
@@ -132,7 +121,7 @@ func (r *Replica) add(list []Signed) (first error) {
 
 	var records []Record
 	for _, signed := range list {
-		record, err := v.trust.Open(signed)
+		record, err := v.verifier().Open(signed)
 		if err == nil {
 			records = append(records, record)
 			continue
@@ -145,16 +134,16 @@ func (r *Replica) add(list []Signed) (first error) {
 	}
 
 	history := v.history.With(records...)
-	if history.digest() != v.digest {
-		r.publish(v.trust, history)
+	if history.digest() != v.history.digest() {
+		r.publish(v.authority, history)
 	}
 	return first
 }
 
 // publish puts a history in force, and then saves it, so that a slow disk does not delay the routing. The caller holds
 // r.mu. A receipt therefore still waits for the disk.
-func (r *Replica) publish(trust Trust, history History) {
-	v := newView(trust, history, r.config.Folder.Map(), region.Name(r.config.Self.Region))
+func (r *Replica) publish(a authority, history History) {
+	v := r.newView(a, history)
 	old := r.view.Swap(v)
 	r.config.OnChange()
 
@@ -168,13 +157,28 @@ func (r *Replica) publish(trust Trust, history History) {
 		r.baseline.Store(new(v.folder.Revision()))
 		r.folder.saveBaseline(v.folder.Revision())
 	}
+	if !v.trust.Keys.Same(old.trust.Keys) {
+		r.config.Logger.Info("operator's keys changed", "keys", v.trust.Keys.String(), "were", old.trust.Keys.String())
+	}
 	if !maps.Equal(v.joined, old.joined) {
 		r.config.Logger.Info("joined regions changed", "regions", v.joined.Regions())
 	}
 }
 
-// save makes the folder hold the history. The caller holds r.mu.
+// saveKeys reports whether the state folder holds the keys. The caller holds r.mu.
+func (r *Replica) saveKeys() bool {
+	err := r.keys.save()
+	if err != nil {
+		r.unsaved.Store(&err)
+	}
+	return err == nil
+}
+
+// save makes the folder hold the keys and the history. The keys come first, because they verify the records after a
+// restart. The caller holds r.mu.
 func (r *Replica) save(history History) {
+	keysSaved := r.saveKeys()
+
 	for _, record := range history.records() {
 		if r.saved[record.ID] {
 			continue
@@ -186,7 +190,9 @@ func (r *Replica) save(history History) {
 		}
 		r.saved[record.ID] = true
 	}
-	r.unsaved.Store(nil)
+	if keysSaved {
+		r.unsaved.Store(nil)
+	}
 
 	kept := history.ids()
 	for id := range r.saved {
@@ -200,12 +206,14 @@ func (r *Replica) save(history History) {
 // Warnings returns the conditions that need an operator's attention.
 func (r *Replica) Warnings() (list []string) {
 	v := r.view.Load()
+	list = slices.Clone(v.keyWarnings)
 
 	if v.unusable != nil {
 		list = append(list, oneLine(v.unusable))
 	}
 	if err := r.unsaved.Load(); err != nil {
-		list = append(list, "state: cannot save a revision, so a restart may undo it for a while: "+oneLine(*err))
+		list = append(list, "state: cannot save a revision or the operator's keys, so a restart may undo a change: "+
+			oneLine(*err))
 	}
 	if v.removed(region.Name(r.config.Self.Region)) {
 		list = append(list, fmt.Sprintf("region %s was removed from the network; run edge members leave, or stop this node",

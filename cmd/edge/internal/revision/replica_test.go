@@ -254,7 +254,7 @@ func TestKeysCanBeReplaced(t *testing.T) {
 		want(t, "the same files", n.apply(files).ID, first.ID)
 
 		n.SetKeys(nil)
-		want(t, "without a key", n.Map(), n.watcher.Map())
+		want(t, "without a key", n.Applied(), ID(first.ID))
 
 		n.SetKeys(Keys{PublicKey(old), PublicKey(next)})
 		want(t, "with both keys", n.Applied(), ID(first.ID))

@@ -7,6 +7,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strconv"
+	"strings"
 )
 
 const (
@@ -29,6 +31,9 @@ const (
 	revisionKind kind = "mirrornet revision"
 	grantKind    kind = "mirrornet grant"
 	joinKind     kind = "mirrornet join"
+
+	successionKind kind = "mirrornet succession"
+	handoverKind   kind = "mirrornet handover"
 )
 
 // header begins each signed content.
@@ -122,6 +127,27 @@ type Record struct {
 
 // An ID names a record. That of a revision is its number and 12 hex digits of its hash: 3-1a2b3c4d5e6f.
 type ID string
+
+// number returns the number of a revision, and -1 for any other ID.
+func (id ID) number() int {
+	digits, _, _ := strings.Cut(string(id), "-")
+
+	number, err := strconv.Atoi(digits)
+	if err != nil {
+		return -1
+	}
+	return number
+}
+
+func (id ID) isHandover() bool { return strings.HasPrefix(string(id), "keys-") }
+
+// name describes the record in a message.
+func (r Record) name() string {
+	if r.join != nil {
+		return "the joined region " + string(r.join.region.Name)
+	}
+	return "revision " + string(r.ID)
+}
 
 // Open verifies a record.
 func (t Trust) Open(s Signed) (Record, error) {

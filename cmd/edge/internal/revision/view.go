@@ -10,7 +10,9 @@ import (
 
 // A view is the result of a node's records and its regions folder. It is immutable.
 type view struct {
-	trust   Trust
+	authority
+	keyWarnings []string
+
 	history History
 	digest  string
 	folder  *region.Map
@@ -23,8 +25,9 @@ type view struct {
 }
 
 // newView combines the sources. The node's own region is named self.
-func newView(trust Trust, history History, folder *region.Map, self region.Name) *view {
-	v := &view{trust: trust, history: history, digest: history.digest(), folder: folder, m: folder}
+func newView(a authority, history History, folder *region.Map, self region.Name) *view {
+	v := &view{authority: a, history: history, folder: folder, m: folder}
+	v.digest = history.digest() + string(a.handover.id())
 
 	var settled []string
 	for _, r := range history.revisions {

@@ -59,7 +59,9 @@ func (c Config) checkFiles() (m *region.Map, problems cli.Problems) {
 	_, err = ReadKeys(c.OriginKeyFile)
 	report("origin_key_file", err)
 	_, err = revision.ReadPublicKeys(c.OperatorPublicKeyFile)
-	report("operator.public_key_file", err)
+	if !revision.RemembersKeys(c.State) { // otherwise the node starts, and warns
+		report("operator.public_key_file", err)
+	}
 	if len(c.Memcached) > 0 {
 		_, err := store.NewMemcached(store.MemcachedConfig{Servers: c.Memcached})
 		report("cache.memcached", err)

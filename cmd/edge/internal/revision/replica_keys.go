@@ -1,0 +1,167 @@
+package revision
+
+import (
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"fmt"
+	"slices"
+
+	"mirrornet/pkg/purge"
+)
+
+// SetKeys takes in the content of the key file, and the keys of [Choose]. The node's records stay.
+func (r *Replica) SetKeys(keys Keys) { r.reloadKeys(keys, nil) }
+
+// KeepKeys is like SetKeys for a key file that cannot be read.
+func (r *Replica) KeepKeys(cause error) { r.reloadKeys(nil, cause) }
+
+func (r *Replica) reloadKeys(keys Keys, fileErr error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	v := r.view.Load()
+	r.keys.readFiles(keys, fileErr)
+	next := r.keys.state.authority(v.trust.Network)
+
+	history := v.history
+	if !next.trust.Keys.Same(v.trust.Keys) {
+		history = history.With(r.keys.load(v.verifier())...)
+		r.noteLoaded()
+	}
+	r.publish(next, history)
+
+	if r.config.Frozen() == nil { // otherwise the next process has yet to read it
+		r.keys.removeChosen()
+	}
+	r.logKeyWarnings()
+}
+
+// noteLoaded takes in what the keyring has found on disk. The caller holds r.mu.
+func (r *Replica) noteLoaded() {
+	if r.keys.loadErr != nil {
+		r.config.Logger.Warn("ignoring saved revisions", "error", r.keys.loadErr)
+	}
+
+	for _, id := range r.keys.ignored {
+		delete(r.saved, id)
+	}
+	for _, id := range r.keys.loaded {
+		r.saved[id] = true
+	}
+}
+
+// KeyWarnings returns those of the Warnings that concern the operator's keys.
+func (r *Replica) KeyWarnings() []string { return r.view.Load().keyWarnings }
+
+func (r *Replica) logKeyWarnings() {
+	for _, text := range r.KeyWarnings() {
+		r.config.Logger.Warn("operator's key", "warning", text)
+	}
+}
+
+// HandOver puts a change of keys in force on all nodes. A node confirms only what it has saved. After an error, nothing
+// has changed.
+func (r *Replica) HandOver(ctx context.Context, signed Signed) (purge.Receipt, error) {
+	id, err := r.acceptHandover(signed)
+	if err != nil {
+		return purge.Receipt{}, err
+	}
+	return r.spread(ctx, id, nil), nil
+}
+
+var errChangedMeanwhile = errors.New("the network has changed meanwhile, so run the command again")
+
+func (r *Replica) acceptHandover(signed Signed) (ID, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	if err := r.config.Frozen(); err != nil {
+		return "", err
+	}
+
+	v := r.view.Load()
+	h, err := openHandover(v.trust.Network, signed)
+	if err != nil {
+		return "", err
+	}
+
+	omitted := slices.ContainsFunc(v.history.records(), func(record Record) bool {
+		return v.trust.Keys.Has(record.Signer) && h.Retired.Has(record.Signer) && !h.keeps(record)
+	})
+	if omitted || h.Number != v.handover.Number+1 {
+		return "", errChangedMeanwhile
+	}
+	return h.id(), r.addHandover(&signed)
+}
+
+// addHandover puts a handover in force if it is later than the node's, and follows from the keys that may sign now. It
+// ends the records that no key vouches for any more. signed may be nil. The caller holds r.mu.
+func (r *Replica) addHandover(signed *Signed) error {
+	v := r.view.Load()
+	if signed == nil {
+		return nil
+	}
+
+	h, err := openHandover(v.trust.Network, *signed)
+	if err == nil && h.Number <= v.handover.Number {
+		return nil
+	}
+
+	state := r.keys.state
+	state.Handover = signed
+	next := state.authority(v.trust.Network)
+
+	// The key file may still hold a retired key. What that key says must not count again.
+	allowed := h.follow(v.trust.Keys)
+	revives := slices.ContainsFunc(next.trust.Keys, func(key ed25519.PublicKey) bool { return !allowed.Has(key) })
+
+	switch {
+	case err != nil:
+	case len(v.trust.Keys) == 0:
+		err = errNoKey
+	case next.handover.signed == nil || revives:
+		err = fmt.Errorf("the change of keys does not follow from the keys that this node trusts, %s; "+
+			"run edge keys operator trust there", v.trust.Keys)
+	}
+	if err != nil {
+		r.refused.Add(1)
+		return err
+	}
+
+	var staying []Record
+	for _, record := range v.history.records() {
+		if next.vouchesFor(record) {
+			staying = append(staying, record)
+			continue
+		}
+		r.config.Logger.Warn("dropped a record of a replaced key, because the new key does not vouch for it",
+			"id", record.ID, "key", Fingerprint(record.Signer))
+	}
+
+	r.keys.state, r.keys.stateErr = state, nil
+	r.publish(next, History{}.With(staying...))
+	return nil
+}
+
+// confirmHandover reports whether a handover is in force on this node, and would be so after a restart.
+func (r *Replica) confirmHandover(id ID) reply {
+	v := r.view.Load()
+	if v.handover.id() != id {
+		return reply{State: Superseded, Detail: fmt.Sprintf("the node has the change of keys %s", v.handover.id())}
+	}
+
+	for _, record := range v.history.essential() {
+		if v.handover.outgoing(record.Signer) && !v.handover.keeps(record) {
+			return reply{State: purge.Unconfirmed, Detail: "the node has " + record.name() + ", which is still spreading"}
+		}
+	}
+
+	if r.folder == "" {
+		return reply{State: purge.Unconfirmed, Detail: "the node cannot save the key; write a folder as state in edge.yaml"}
+	}
+	if err := r.unsaved.Load(); err != nil {
+		return reply{State: purge.Unconfirmed, Detail: "the node cannot save the key: " + oneLine(*err)}
+	}
+	return reply{State: purge.Confirmed}
+}
