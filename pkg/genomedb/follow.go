@@ -22,16 +22,17 @@ type FollowConfig struct {
 	Switch func(context.Context, *Registry) (unused <-chan struct{}, err error)
 	// Reload triggers an immediate check. It may be nil.
 	Reload <-chan struct{}
-	// Every is the polling interval for a folder or file. The default is 250 ms.
+	// Every is the polling interval for a folder or file, and the unit of the waits between retries. The default is
+	// 250 ms.
 	Every time.Duration
-	// Looked, if not nil, is called with the result of each attempt to switch.
+	// Looked, if not nil, is called with the result of each attempt to switch, except a retry that fails.
 	Looked func(error)
 }
 
 // Follower switches to new data without interrupting requests. It reopens a folder when its manifest changes or is
 // signed, and unchanged species keep their connections and derived data. It reopens a single file when another file is
 // renamed over it. It follows symbolic links. It rescans a server only on Reload. If the new data is unusable, the
-// Follower logs that once and keeps the current data.
+// Follower logs that once, keeps the current data, and tries again.
 type Follower struct {
 	FollowConfig
 	logger    *slog.Logger
@@ -40,14 +41,19 @@ type Follower struct {
 	seen      os.FileInfo // the last file or manifest tried, even if it failed to open
 	changed   os.FileInfo // a new one that may still be growing
 	signature os.FileInfo // of a folder, at the previous check
-	retryIn   int         // checks until an incomplete folder is tried again; 0 if there is none
+	retryIn   int         // checks until a failed switch is tried again; 0 if there is none
+	retryWait int         // the value with which retryIn began
+	failure   string      // the error of that switch, as it was logged
 	closing   chan struct{}
 	former    sync.WaitGroup // previous registries that are still in use
 }
 
-// incompleteRetry is the number of checks between attempts to open an incomplete folder. A copy from another machine
-// may bring the manifest before its files.
-const incompleteRetry = 8
+// The number of checks between the attempts at a failed switch doubles from firstRetry to lastRetry. It stays at
+// firstRetry for an incomplete folder, because a copy from another machine may bring the manifest before its files.
+const (
+	firstRetry = 8
+	lastRetry  = 128
+)
 
 // OpenFollower opens the databases. Call Run to follow changes, and Close after the last use.
 func OpenFollower(ctx context.Context, c FollowConfig) (*Follower, error) {
@@ -74,19 +80,16 @@ func (f *Follower) Current() *Registry { return f.current }
 
 // Run watches for new releases until ctx is done.
 func (f *Follower) Run(ctx context.Context) error {
-	var tick <-chan time.Time
-	if f.SQLite != "" {
-		t := time.NewTicker(f.Every)
-		defer t.Stop()
-		tick = t.C
-	}
+	tick := time.NewTicker(f.Every)
+	defer tick.Stop()
+
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-f.Reload:
 			f.check(ctx, true)
-		case <-tick:
+		case <-tick.C:
 			f.check(ctx, false)
 		}
 	}
@@ -124,27 +127,31 @@ func (f *Follower) check(ctx context.Context, forced bool) {
 	now := f.watched()
 	fresh := forced || f.settled(now) || f.signedAnew()
 	if fresh {
-		f.seen, f.changed = now, nil
-	} else if !f.retryDue() {
+		f.seen, f.changed, f.retryWait, f.failure = now, nil, 0, ""
+	} else if !sameFile(now, f.seen) || !f.retryDue() { // a new file is tried once it has settled
 		return
 	}
 
 	err := f.open(ctx)
-
-	f.retryIn = 0
-	if errors.Is(err, folder.ErrIncomplete) {
-		f.retryIn = incompleteRetry
-		if !fresh { // it has been reported
-			return
-		}
-	}
-
-	if f.Looked != nil {
+	if f.Looked != nil && (fresh || err == nil) {
 		f.Looked(err)
 	}
-	if err != nil && ctx.Err() == nil {
-		f.logger.Error("the new release is not used, the previous one is still served; correct the data, or send "+
-			"SIGHUP to retry", "release", f.current.ReleaseName(), "err", err)
+
+	switch {
+	case err == nil || ctx.Err() != nil:
+		f.retryIn = 0
+		return
+	case errors.Is(err, folder.ErrIncomplete):
+		f.retryWait = firstRetry
+	default:
+		f.retryWait = min(max(2*f.retryWait, firstRetry), lastRetry)
+	}
+	f.retryIn = f.retryWait
+
+	if err.Error() != f.failure {
+		f.failure = err.Error()
+		f.logger.Error("the new release is not used, the previous one is still served; the switch is tried again",
+			"release", f.current.ReleaseName(), "err", err)
 	}
 }
 
@@ -171,13 +178,23 @@ func (f *Follower) signedAnew() bool {
 	if sameFile(now, f.signature) {
 		return false
 	}
+
+	// Without a free file descriptor, the manifest would seem unsigned. The next check then looks again.
+	if now != nil && !canOpen(filepath.Join(f.SQLite, folder.SignatureName)) {
+		return false
+	}
 	f.signature = now
 
 	key := snapshot.KeyID() // "" once a later manifest is published
 	return key != "" && key != f.current.keyID
 }
 
-// retryDue counts one check, and reports whether it is time to try an incomplete folder again.
+func canOpen(path string) bool {
+	file, err := os.Open(path)
+	return err == nil && file.Close() == nil
+}
+
+// retryDue counts one check, and reports whether it is time to try a failed switch again.
 func (f *Follower) retryDue() bool {
 	if f.retryIn == 0 {
 		return false

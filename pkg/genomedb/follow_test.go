@@ -159,6 +159,31 @@ func TestFollowFile(t *testing.T) {
 	}
 }
 
+func TestFailedSwitchIsTriedAgain(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "genome.sqlite")
+	if err := sample.Write(t.Context(), file); err != nil {
+		t.Fatal(err)
+	}
+
+	f := follow(t, genomedb.Config{SQLite: file})
+	attempts := 0
+	f.refuse = func(*genomedb.Registry) error {
+		attempts++
+		if attempts == 2 {
+			f.refuse = nil
+		}
+		return errors.New("too many open files")
+	}
+
+	f.reload <- struct{}{}
+	f.next("too many open files")
+	f.next("")
+	f.end()
+	if n := strings.Count(f.log.String(), "too many open files"); n != 1 {
+		t.Errorf("logged %d times:\n%s", n, &f.log)
+	}
+}
+
 // A load replaces the file, and the Follower notices.
 func TestFollowLoad(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "genome.sqlite")

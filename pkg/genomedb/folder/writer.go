@@ -31,7 +31,9 @@ type Writer struct {
 }
 
 // Lock creates a folder if needed, and becomes its Writer. The caller closes the Writer.
-func Lock(dir string) (*Writer, error) {
+func Lock(dir string) (*Writer, error) { return lockAndRead(dir, (*Writer).readCurrent) }
+
+func lockAndRead(dir string, read func(*Writer) error) (*Writer, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, err
 	}
@@ -49,7 +51,7 @@ func Lock(dir string) (*Writer, error) {
 	}
 
 	w := &Writer{root: r, lock: lock}
-	if err := w.readCurrent(); err != nil {
+	if err := read(w); err != nil {
 		return nil, errors.Join(err, w.Close())
 	}
 	return w, nil

@@ -18,7 +18,8 @@ const (
 	progressLogInterval = 30 * time.Second
 )
 
-// Follower keeps a replica up to date. Between publications, it fetches only the signatures.
+// Follower keeps a replica up to date. Between publications, it fetches only the signatures, and files that
+// were lost or changed.
 type Follower struct {
 	config Config
 	every  time.Duration
@@ -26,6 +27,7 @@ type Follower struct {
 
 	offers    []offer // of the last pull
 	settled   bool    // that pull has left nothing to do
+	stamps    stamps
 	retryWait time.Duration
 	retryAt   time.Time
 
@@ -44,11 +46,11 @@ type Status struct {
 
 // NewFollower returns a Follower that asks the sources at an interval. It sets c.Progress and c.Note.
 func NewFollower(c Config, every time.Duration, logger *slog.Logger) *Follower {
-	f := &Follower{every: every, logger: logger, logged: map[string]bool{}}
+	f := &Follower{every: every, logger: logger, stamps: stamps{}, logged: map[string]bool{}}
 
 	c.Progress = f.advance
 	c.Note = func(format string, args ...any) {
-		f.logOnce(slog.LevelWarn, "a source of the replica has a problem", fmt.Sprintf(format, args...))
+		f.logOnce(slog.LevelWarn, "the replica or a source has a problem", fmt.Sprintf(format, args...))
 	}
 	f.config = c
 	return f
@@ -116,17 +118,20 @@ func (f *Follower) Run(ctx context.Context) error {
 	}
 }
 
-// poll pulls if a signature has changed, or if a retry is due.
+// poll pulls if a signature or a file of the folder has changed, or if a retry is due.
 func (f *Follower) poll(ctx context.Context) error {
 	offers := readOffers(ctx, f.config.Sources, f.config.Keys)
 	if !sameSignatures(offers, f.offers) {
 		f.offers, f.settled, f.retryWait, f.retryAt = offers, false, 0, time.Time{}
 	}
+	if f.settled && f.stamps.changed(f.config.Dir) {
+		f.settled = false
+	}
 	if f.settled || time.Now().Before(f.retryAt) {
 		return nil
 	}
 
-	report, err := pullOffers(ctx, f.config, offers)
+	report, err := pullOffers(ctx, f.config, offers, f.stamps)
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
@@ -162,6 +167,7 @@ func (f *Follower) fail(err error) {
 
 func (f *Follower) succeed(report Report) {
 	f.settled = report.KeptBytes == 0 // otherwise the next pull deletes the replaced files
+	f.retryWait = 0
 
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -105,3 +105,84 @@ func TestPrepare(t *testing.T) {
 	must(t, prepare(c))
 	wantReplicaOf(t, c.Dir, p.dir)
 }
+
+func TestFollowerMendsItsFolder(t *testing.T) {
+	damages := map[string]func(t *testing.T, path string){
+		"lost":      func(t *testing.T, path string) { must(t, os.Remove(path)) },
+		"truncated": func(t *testing.T, path string) { must(t, os.Truncate(path, 10)) },
+		"replaced": func(t *testing.T, path string) {
+			must(t, os.WriteFile(path+".new", make([]byte, sizeOf(path)), 0o644))
+			must(t, os.Chtimes(path+".new", time.Time{}, time.Unix(1, 0)))
+			must(t, os.Rename(path+".new", path))
+		},
+	}
+
+	synctest.Test(t, func(t *testing.T) {
+		p := newPublisher(t)
+		c := p.newReplica()
+		c.Species = []string{"mouse"}
+		pull(t, c)
+
+		f := NewFollower(c, time.Second, slog.New(slog.DiscardHandler))
+		must(t, f.poll(t.Context()))
+
+		for _, name := range filesBelow(t, c.Dir) {
+			if name == ".lock" {
+				continue
+			}
+			path := c.Dir + "/" + name
+			want := read(t, path)
+
+			for kind, damage := range damages {
+				damage(t, path)
+				err := f.poll(t.Context())
+
+				got, _ := os.ReadFile(path)
+				if err != nil || !bytes.Equal(got, want) {
+					t.Fatalf("%s is still %s; the error is %v", name, kind, err)
+				}
+			}
+		}
+
+		must(t, os.RemoveAll(c.Dir))
+		must(t, f.poll(t.Context()))
+		wantReplicaOf(t, c.Dir, p.dir)
+	})
+}
+
+func TestPullMendsAFileThatWasWrittenLater(t *testing.T) {
+	p := newPublisher(t)
+	f := p.load("mus_musculus_core", content(3, 100))
+	p.publish()
+	c := p.newReplica()
+	pull(t, c)
+
+	path := c.Dir + "/" + f.Path
+	must(t, os.Chtimes(path, time.Time{}, time.Now().Add(time.Hour)))
+	wantNames(t, "a touched file", pull(t, c).Fetched)
+
+	edit(t, path, flipLastByte)
+	must(t, os.Chtimes(path, time.Time{}, time.Now().Add(time.Hour)))
+	wantNames(t, "a changed file", pull(t, c).Fetched, "mus_musculus_core")
+	wantReplicaOf(t, c.Dir, p.dir)
+}
+
+func TestRootPullsForTheOwner(t *testing.T) {
+	if os.Geteuid() != 0 {
+		t.Skip("needs root")
+	}
+
+	c := newPublisher(t).newReplica()
+	service := owner{uid: 12345, gid: 12346}
+	must(t, os.Chown(c.Dir, service.uid, service.gid))
+	c.Dir += "/new/"
+	pull(t, c)
+
+	for _, path := range []string{".", ".lock", "databases", "published", folder.ManifestName} {
+		info, err := os.Stat(c.Dir + path)
+		must(t, err)
+		if ownerOf(info) != service {
+			t.Errorf("%s belongs to %v", path, ownerOf(info))
+		}
+	}
+}

@@ -54,20 +54,22 @@ const (
 // puller is one pull.
 type puller struct {
 	Config
-	meter *meter
+	meter  *meter
+	stamps stamps
 }
 
 // Pull makes a folder a replica of the newest publication of some sources. Readers see the change at once, after all
 // files are verified. After an error, the next Pull resumes the downloads.
 func Pull(ctx context.Context, c Config) (Report, error) {
-	return pullOffers(ctx, c, readOffers(ctx, c.Sources, c.Keys))
+	return pullOffers(ctx, c, readOffers(ctx, c.Sources, c.Keys), stamps{})
 }
 
-func pullOffers(ctx context.Context, c Config, offers []offer) (Report, error) {
+// pullOffers pulls the newest of some offers. It updates known.
+func pullOffers(ctx context.Context, c Config, offers []offer, known stamps) (Report, error) {
 	if c.Note == nil {
 		c.Note = func(string, ...any) {}
 	}
-	p := &puller{Config: c, meter: newMeter(c.Bandwidth)}
+	p := &puller{Config: c, meter: newMeter(c.Bandwidth), stamps: known}
 
 	for pass := 1; ; pass++ {
 		report, err := p.pass(ctx, slices.Clone(offers))
@@ -116,14 +118,22 @@ func (p *puller) pass(ctx context.Context, offers []offer) (_ Report, err error)
 		return Report{}, err
 	}
 
-	w, err := folder.Lock(p.Dir)
+	heir, inherits := heirOf(p.Dir)
+	w, err := folder.LockToPull(p.Dir)
 	if err != nil {
-		return Report{}, err
+		return Report{}, explainPermission(err, p.Dir)
 	}
 	defer func() { err = errors.Join(err, w.Close()) }()
 
 	c := &change{puller: p, writer: w, next: next, lacks: lacks}
-	return c.run(ctx, files, offers)
+	report, err := c.run(ctx, files, offers)
+
+	if inherits {
+		if err := heir.handOver(p.Dir); err != nil {
+			p.Note("the owner of %s may be unable to pull updates: %v", p.Dir, err)
+		}
+	}
+	return report, explainPermission(err, p.Dir)
 }
 
 // change brings a locked folder to a publication.
@@ -156,10 +166,10 @@ func (c *change) run(ctx context.Context, files []file, offers []offer) (Report,
 		return Report{}, err
 	}
 
-	missing := slices.DeleteFunc(files, func(f file) bool {
-		_, err := c.writer.Stat(f.File)
-		return err == nil
-	})
+	missing, err := c.missingFiles(ctx, files)
+	if err != nil {
+		return Report{}, err
+	}
 	if err := c.fetchAll(ctx, missing, offers); err != nil {
 		return Report{}, explainFullDisk(err)
 	}
@@ -177,6 +187,8 @@ func (c *change) run(ctx context.Context, files []file, offers []offer) (Report,
 	if err != nil {
 		return report, fmt.Errorf("%s has the new data, but: %w", c.Dir, explainFullDisk(err))
 	}
+
+	c.renewStamps(files, missing)
 	return report, nil
 }
 
@@ -223,7 +235,8 @@ func (c *change) checkOwnData() error {
 	}
 
 	for _, d := range c.writer.Manifest().Databases {
-		if !stays[d.File] {
+		_, err := c.writer.Stat(d.File)
+		if !stays[d.File] && !errors.Is(err, folder.ErrIncomplete) {
 			return fmt.Errorf("%s is no replica, and the pull would delete its database %s; choose another folder, "+
 				"or run origin pull again with --replace", c.Dir, d.Name)
 		}

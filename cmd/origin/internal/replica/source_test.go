@@ -3,6 +3,7 @@ package replica
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -57,6 +58,7 @@ func TestParseSource(t *testing.T) {
 	for text, want := range map[string]string{
 		"https://example.org/data/": "https://example.org/data/", "file:///mnt/disk": "/mnt/disk", "../data": "../data",
 		"": "", "ftp://example.org": "", "http://": "", "file://host/disk": "", "http://a b": "",
+		"example.org/?token=secret": "", "https:/me:secret@example.org": "",
 	} {
 		source, err := ParseSource(text)
 		if (err != nil) != (want == "") || (err == nil && source.String() != want) {
@@ -123,4 +125,59 @@ func TestStalledSources(t *testing.T) {
 			t.Errorf("the pull took %v", time.Since(start))
 		}
 	})
+}
+
+func TestStaleCache(t *testing.T) {
+	p := newPublisher(t)
+	stale := p.mirror()
+	c := p.newReplica()
+
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		dir := stale
+		if r.Header.Get("Cache-Control") == "no-cache" {
+			dir = p.dir
+		}
+		http.FileServer(http.Dir(dir)).ServeHTTP(w, r)
+	}))
+	defer server.Close()
+
+	source, err := ParseSource(server.URL)
+	must(t, err)
+	c.Sources = []Source{source}
+
+	// The cache has the old signature and manifest, a wrong copy of the database, and a 404 for the index.
+	f := p.load("mus_musculus_core", content(3, 100))
+	p.publish()
+	forge(t, stale, f)
+	pull(t, c)
+	wantReplicaOf(t, c.Dir, p.dir)
+}
+
+func TestSecretsStayWithTheirHost(t *testing.T) {
+	p := newPublisher(t)
+	other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.Contains(fmt.Sprint(r.URL, r.Header), "secret") {
+			t.Errorf("another host gets %s with %v", r.URL, r.Header)
+		}
+		http.FileServer(http.Dir(p.dir)).ServeHTTP(w, r)
+	}))
+	defer other.Close()
+
+	for target, works := range map[string]bool{other.URL: true, "http://[broken": false} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Location", target+r.RequestURI)
+			w.WriteHeader(http.StatusFound)
+		}))
+		defer server.Close()
+
+		source, err := ParseSource(server.URL + "/?token=secret#secret")
+		must(t, err)
+		c := p.newReplica()
+		c.Sources = []Source{source}
+
+		_, err = Pull(t.Context(), c)
+		if (err == nil) != works || strings.Contains(fmt.Sprint(err), "secret") {
+			t.Errorf("%s: %v", target, err)
+		}
+	}
 }

@@ -1,0 +1,107 @@
+package replica
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+
+	"mirrornet/pkg/genomedb/folder"
+)
+
+// stamps describes the files of a replica as they were when a pull last found them intact. Its keys are paths in the
+// folder. A file that still has its stamp need not be read.
+type stamps map[string]os.FileInfo
+
+// changed reports whether a file has lost its stamp.
+func (s stamps) changed(dir string) bool {
+	for path, stamp := range s {
+		now, err := os.Stat(filepath.Join(dir, path))
+		if err != nil || !sameStamp(stamp, now) {
+			return true
+		}
+	}
+	return false
+}
+
+func sameStamp(a, b os.FileInfo) bool {
+	return os.SameFile(a, b) && a.Size() == b.Size() && a.ModTime().Equal(b.ModTime())
+}
+
+// missingFiles returns the files that the folder lacks. It deletes those with wrong bytes, so that none is served.
+func (c *change) missingFiles(ctx context.Context, files []file) (missing []file, _ error) {
+	manifest, _ := os.Stat(pathIn(c.writer, folder.ManifestName)) // nil in a new folder
+
+	for _, f := range files {
+		info, err := c.writer.Stat(f.File)
+		if err != nil {
+			missing = append(missing, f)
+			continue
+		}
+
+		// A pull writes the manifest last.
+		touched := manifest != nil && info.ModTime().After(manifest.ModTime())
+		if stamp := c.stamps[f.Path]; stamp != nil {
+			touched = !sameStamp(stamp, info)
+		}
+
+		intact := true
+		if touched {
+			intact, err = hasSum(ctx, c.writer.Path(f.File), f.File)
+			if err != nil {
+				return nil, err
+			}
+		}
+		if intact {
+			c.stamps[f.Path] = info
+			continue
+		}
+
+		c.Note("the file of %s in %s is damaged; fetching it again", f.name, c.Dir)
+		if err := os.Remove(c.writer.Path(f.File)); err != nil {
+			return nil, err
+		}
+		missing = append(missing, f)
+	}
+	return missing, nil
+}
+
+// hasSum reports whether the file at path has the SHA-256 of f. A file that cannot be read to its end has not.
+func hasSum(ctx context.Context, path string, f folder.File) (bool, error) {
+	in, err := os.Open(path)
+	if err != nil {
+		return false, err
+	}
+	defer in.Close()
+
+	sum := sha256.New()
+	for ctx.Err() == nil {
+		if _, err := io.CopyN(sum, in, blockSize); err != nil {
+			return hex.EncodeToString(sum.Sum(nil)) == f.SHA256, nil
+		}
+	}
+	return false, context.Cause(ctx)
+}
+
+// renewStamps stamps the files that the pull has written, and forgets those that the folder no longer needs.
+func (c *change) renewStamps(files, fetched []file) {
+	kept := stamps{}
+	for _, f := range files {
+		kept[f.Path] = c.stamps[f.Path]
+	}
+
+	published := folder.PublishedManifestPath(c.next.text)
+	written := []string{folder.ManifestName, folder.SignatureName, published, published + ".minisig", "replica.json"}
+	for _, f := range fetched {
+		written = append(written, f.Path)
+	}
+	for _, path := range written {
+		kept[path], _ = os.Stat(pathIn(c.writer, path)) // nil equals no file, so the next poll pulls again
+	}
+
+	clear(c.stamps)
+	maps.Copy(c.stamps, kept)
+}
