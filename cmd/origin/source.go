@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/spf13/pflag"
 
@@ -123,6 +124,8 @@ type source struct {
 	// follow switches the handler to each new release until ctx ends.
 	follow  func(ctx context.Context, h *origin.Handler) error
 	closers []func()
+
+	switchFails atomic.Bool // the latest data is not served
 }
 
 func (s *source) open(ctx context.Context, cfg sourceFlags) (err error) {
@@ -140,6 +143,10 @@ func (s *source) open(ctx context.Context, cfg sourceFlags) (err error) {
 	if err := s.openData(ctx, cfg); err != nil {
 		return err
 	}
+
+	s.config.Metrics.Gauge("mirrornet_switch_failing", "1 while the origin fails to switch to its new data.", s.labels,
+		func() float64 { return oneIf(s.switchFails.Load()) })
+
 	if cfg.upstream.given() {
 		return s.openFallback(ctx, cfg)
 	}
@@ -205,6 +212,7 @@ func (s *source) openData(ctx context.Context, cfg sourceFlags) error {
 		hc.Workers = min(hc.Workers, int(max(s.memory, minMemory)/workerMemory))
 	}
 	s.genome = genome
+	genome.Looked = func(err error) { s.switchFails.Store(err != nil) }
 	s.follow = func(ctx context.Context, h *origin.Handler) error {
 		genome.Switch = h.Switch
 		return genome.Run(ctx)

@@ -92,6 +92,8 @@ func (cfg upstreamFlags) open(ctx context.Context, hc origin.Config, labels map[
 	if cfg.cacheDir != "" {
 		hc.Metrics.Gauge("mirrornet_upstream_cache_bytes", "Space that the cache folder takes.", labels,
 			func() float64 { return float64(m.DiskStats().Bytes) })
+		hc.Metrics.Gauge("mirrornet_disk_failing", "1 while the latest write or read of the disk tier has failed.",
+			labels, func() float64 { return oneIf(m.Status().DiskFailing) })
 	}
 	return m, nil
 }

@@ -16,12 +16,7 @@ func observeStatus(read func() apispec.UpstreamStatus, metrics *observe.Metrics,
 	}
 
 	is := func(state apispec.UpstreamState) func(status) float64 {
-		return func(s status) float64 {
-			if s.State == state {
-				return 1
-			}
-			return 0
-		}
+		return func(s status) float64 { return oneIf(s.State == state) }
 	}
 	gauge("mirrornet_upstream_down", "1 if the upstream server fails, so that misses get 503 at once.",
 		is(apispec.UpstreamDown))
@@ -87,4 +82,12 @@ func observeQueue(t *upstream.Transport, metrics *observe.Metrics, labels map[st
 		func() float64 { return float64(t.QueueStats().Retried) })
 	metrics.Counter("mirrornet_upstream_queue_full_total", "Requests that found the queue full.", labels,
 		func() float64 { return float64(t.QueueStats().TurnedAway) })
+}
+
+// oneIf returns the value of a gauge for a condition.
+func oneIf(condition bool) float64 {
+	if condition {
+		return 1
+	}
+	return 0
 }

@@ -101,6 +101,35 @@ groups:
         annotations:
           summary: "The origins of {{ $labels.instance }} have different data."
 
+      - alert: MirrornetOriginLimitsDiffer
+        expr: mirrornet_origins_other_limits > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The origins of {{ $labels.instance }} have different limits."
+
+      - alert: MirrornetReplicaBehind
+        expr: mirrornet_replicas_behind > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "An origin of {{ $labels.instance }} lacks the newest publication."
+
+      - alert: MirrornetReplicaFailing
+        # Edges report the first metric, and replicas the second.
+        expr: mirrornet_replicas_failing > 0 or mirrornet_pull_failing == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} reports a replica that fails to update."
+
+      - alert: MirrornetSwitchFailing
+        expr: mirrornet_switch_failing == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot switch to its new data."
+
       - alert: MirrornetEndpointsUnavailable
         expr: max by (of) (mirrornet_region_lost_classes) > 0
         for: 5m
@@ -126,6 +155,7 @@ groups:
         expr: >-
           sum by (instance) (rate(mirrornet_store_errors_total{tier="disk"}[5m])) > 0.02
           or max by (instance) (mirrornet_disk_unusable) == 1
+          or max by (instance) (mirrornet_disk_failing) == 1
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -364,6 +364,80 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: mirrornet_origins_other_limits{instance="a"}
+        values: 1+0x90
+      - series: mirrornet_origins_other_limits{instance="recovers"}
+        values: 1+0x5 0+0x85
+    alert_rule_test:
+      - {alertname: MirrornetOriginLimitsDiffer, eval_time: 14m}
+      - alertname: MirrornetOriginLimitsDiffer
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "The origins of a have different limits."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_replicas_behind{instance="a"}
+        values: 1+0x90
+      - series: mirrornet_replicas_behind{instance="recovers"}
+        values: 1+0x5 0+0x85
+    alert_rule_test:
+      - {alertname: MirrornetReplicaBehind, eval_time: 29m}
+      - alertname: MirrornetReplicaBehind
+        eval_time: 33m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "An origin of a lacks the newest publication."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_replicas_failing{instance="a"}
+        values: 1+0x90
+      - series: mirrornet_pull_failing{instance="b"}
+        values: 1+0x90
+      - series: mirrornet_replicas_failing{instance="recovers"}
+        values: 1+0x5 0+0x85
+    alert_rule_test:
+      - {alertname: MirrornetReplicaFailing, eval_time: 9m}
+      - alertname: MirrornetReplicaFailing
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a reports a replica that fails to update."}
+          - exp_labels: {severity: warning, instance: b}
+            exp_annotations: {summary: "b reports a replica that fails to update."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_switch_failing{instance="a"}
+        values: 1+0x90
+      - series: mirrornet_switch_failing{instance="recovers"}
+        values: 1+0x5 0+0x85
+    alert_rule_test:
+      - {alertname: MirrornetSwitchFailing, eval_time: 9m}
+      - alertname: MirrornetSwitchFailing
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a cannot switch to its new data."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_disk_failing{instance="a"}
+        values: 1+0x90
+      - series: mirrornet_disk_failing{instance="recovers"}
+        values: 1+0x5 0+0x85
+    alert_rule_test:
+      - {alertname: MirrornetDiskFailing, eval_time: 9m}
+      - alertname: MirrornetDiskFailing
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "The disk tier fails on a."}
+
+  - interval: 1m
+    input_series:
       - series: mirrornet_origins_differing{instance="a"}
         values: 1+0x90
       - series: mirrornet_origins_differing{instance="b"} # a rolling upgrade

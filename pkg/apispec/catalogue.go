@@ -78,6 +78,9 @@ type Catalogue struct {
 	Upstream *Upstream `json:"upstream,omitempty"`
 	// Offline is set if the origin serves stored responses in place of an upstream server. It is not part of cache keys.
 	Offline bool `json:"offline,omitempty"`
+	// Limits holds the limits of one request by the names of their flags, such as max-sequence. It may be empty. It is
+	// not part of cache keys.
+	Limits map[string]int64 `json:"limits,omitempty"`
 }
 
 // ReleaseField is the response header that names [Catalogue.Release] or one of [Catalogue.OtherReleases].

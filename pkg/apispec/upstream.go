@@ -34,6 +34,8 @@ type UpstreamStatus struct {
 
 	StoredAnswers int64 `json:"stored_answers"`
 	StoredBytes   int64 `json:"stored_bytes"`
+	// DiskFailing is set while the mirror cannot write to its cache folder, or read from it.
+	DiskFailing bool `json:"disk_failing,omitempty"`
 
 	// Outage is the current outage, or else the latest one. It is nil if there was none since the start.
 	Outage *UpstreamOutage `json:"outage,omitempty"`

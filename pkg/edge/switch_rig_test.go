@@ -113,6 +113,8 @@ type switchHost struct {
 	since time.Time // of its present data
 	data  generation
 	hangs bool
+	// handler, if set, answers in place of data.
+	handler http.Handler
 	// catalogueDelay is the extra time that an origin's catalogue takes.
 	catalogueDelay time.Duration
 	edge           *edge.Edge // nil for an origin
@@ -388,6 +390,8 @@ func (l switchLink) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, context.Cause(ctx)
 	case fromRelative:
 		h.edge.RelativeHandler().ServeHTTP(w, r)
+	case h.handler != nil:
+		h.handler.ServeHTTP(w, r)
 	case h.edge == nil:
 		h.data.ServeHTTP(w, r)
 	default:

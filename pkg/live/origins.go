@@ -12,6 +12,7 @@ const (
 	maxWithout = 32
 	maxSpecies = 32
 	maxKinds   = 8
+	maxLimits  = 16
 )
 
 // datasetFigures returns the part of the datasets that differs from node to node.
@@ -36,7 +37,7 @@ func boundedOrigins(origins []status.Origin) []status.Origin {
 	for _, o := range leading(origins, maxOrigins) {
 		o.State, o.Release = printable(o.State), printable(o.Release)
 		o.Role = status.Role(printable(string(o.Role)))
-		o.Without = printableWords(o.Without, maxWithout)
+		o.Without, o.OtherLimits = printableWords(o.Without, maxWithout), printableWords(o.OtherLimits, maxLimits)
 		o.Published, o.Upstream = boundedPublished(o.Published), boundedUpstream(o.Upstream)
 
 		if o.Pull != nil {

@@ -121,7 +121,7 @@ func (h *Handler) buildState(
 	if err != nil {
 		return nil, err
 	}
-	c.Data, c.OtherReleases = data, others
+	c.Data, c.OtherReleases, c.Limits = data, others, describeLimits(cfg.Limits.WithDefaults())
 	all := c
 	if genome != nil {
 		c.Data = genome.Data()
@@ -142,4 +142,13 @@ func (h *Handler) buildState(
 
 	s.document(cfg.Modules, func(e apispec.Endpoint) bool { return cfg.alwaysFails(e, genome) })
 	return s, nil
+}
+
+// describeLimits returns the value of [apispec.Catalogue.Limits].
+func describeLimits(l ensembl.Limits) map[string]int64 {
+	return map[string]int64{
+		"max-sequence": l.Sequence, "max-overlap": l.Overlap, "max-alignment": l.Alignment,
+		"max-post": int64(l.Post), "max-post-sequence": int64(l.PostSequence), "max-post-vep": int64(l.PostVEP),
+		"max-sv-size": l.StructuralVariant,
+	}
 }

@@ -193,6 +193,8 @@ type Origin struct {
 	// These count the node's species that the origin lacks, and those for which it has other data.
 	LackingSpecies   int `json:"lacking_species,omitempty"`
 	DifferingSpecies int `json:"differing_species,omitempty"`
+	// OtherLimits names the limits, such as max-sequence, that differ from those of the leading origin.
+	OtherLimits []string `json:"other_limits,omitempty"`
 	// Near is set if the origin is close enough to count as part of the node's region.
 	Near      bool          `json:"near,omitempty"`
 	Published *Published    `json:"published,omitempty"` // nil unless it serves a published folder

@@ -51,13 +51,17 @@ func (d *Disk) read(ctx context.Context, name fileName, key string) (*Response, 
 
 	switch {
 	case err == nil, errors.Is(err, errForeign): // the latter fails to decode
-	case isAbsent(err), errors.Is(err, errCanceled):
+		d.noteWorkingRead()
+	case isAbsent(err):
+		d.noteWorkingRead()
+		return nil, time.Time{}
+	case errors.Is(err, errCanceled):
 		return nil, time.Time{}
 	case errors.Is(err, errDiskHangs):
-		d.fail(&d.timeouts, "the disk cache is too slow, so requests bypass it", err)
+		d.readFailure.Store(d.fail(&d.timeouts, "the disk cache is too slow, so requests bypass it", err))
 		return nil, time.Time{}
 	default:
-		d.fail(&d.errs, "cannot read from the disk cache", err)
+		d.readFailure.Store(d.fail(&d.errs, "cannot read from the disk cache", err))
 		return nil, time.Time{}
 	}
 

@@ -3,6 +3,7 @@ package store
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"sync/atomic"
 	"time"
 )
@@ -36,6 +37,8 @@ type diskCounters struct {
 
 	entries, bytes, limit atomic.Int64
 	warned                atomic.Int64 // Unix time of the last warning
+
+	writeFailure, readFailure atomic.Pointer[error] // nil if the latest write or read has worked
 }
 
 // Stats returns the current counters.
@@ -67,18 +70,39 @@ func (d *Disk) countFailedWrite(err error) {
 	case errors.Is(err, errAtLimit):
 		d.noRoom.Add(1)
 	case isFull(err):
-		d.fail(&d.refused, "the file system of the disk cache is full", err)
+		d.writeFailure.Store(d.fail(&d.refused, "the file system of the disk cache is full", err))
 	default:
-		d.fail(&d.errs, "cannot write to the disk cache", err)
+		d.writeFailure.Store(d.fail(&d.errs, "cannot write to the disk cache", err))
 	}
 }
 
-// fail counts a failure. It logs at most one a minute.
-func (d *Disk) fail(counter *atomic.Uint64, message string, err error) {
+// fail counts a failure, and returns it with its message. It logs at most one a minute.
+func (d *Disk) fail(counter *atomic.Uint64, message string, err error) *error {
 	counter.Add(1)
 
 	now, last := time.Now().Unix(), d.warned.Load()
 	if now-last >= 60 && d.warned.CompareAndSwap(last, now) {
 		d.config.Logger.Warn(message, "folder", d.config.Dir, "error", err)
+	}
+	return new(fmt.Errorf("%s: %w", message, err))
+}
+
+// Failure tells why the latest write or read has failed, or that the disk hangs. It is nil if the tier works.
+func (d *Disk) Failure() error {
+	failure := cmp.Or(d.writeFailure.Load(), d.readFailure.Load())
+
+	switch {
+	case failure != nil:
+		return *failure
+	case d.queue.stalledFor() > diskPatience:
+		return errDiskHangs
+	}
+	return nil
+}
+
+// noteWorkingRead ends a failure of reads. It usually writes nothing, because all readers share that memory.
+func (d *Disk) noteWorkingRead() {
+	if d.readFailure.Load() != nil {
+		d.readFailure.Store(nil)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -252,6 +253,28 @@ func BenchmarkDisk(b *testing.B) {
 }
 
 // The records show what clients have asked for, and the operator's folder may be open to all users.
+func TestDiskReportsFailureUntilItWorks(t *testing.T) {
+	var broken atomic.Bool
+	disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true, BeforeWrite: func([]string) error {
+		if broken.Load() {
+			return syscall.EIO
+		}
+		return nil
+	}})
+	must(t, err)
+	defer disk.Close()
+
+	for _, fails := range []bool{false, true, false} {
+		broken.Store(fails)
+		putMany(t, disk, "key", 1, 100)
+		disk.Get(t.Context(), "another key")
+
+		if err := disk.Failure(); (err != nil) != fails {
+			t.Errorf("writes fail: %v, and the failure is %v", fails, err)
+		}
+	}
+}
+
 func TestDiskIsClosedToOtherUsers(t *testing.T) {
 	dir := t.TempDir()
 	must(t, os.Chmod(dir, 0o755))

@@ -259,6 +259,7 @@ func (w *diskWriter) storeAll(writes []*diskWrite, prepareErr error) {
 
 		if err == nil {
 			w.stores.Add(1)
+			w.writeFailure.Store(nil)
 		} else {
 			w.countFailedWrite(err)
 		}

@@ -21,6 +21,7 @@ import (
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
+	"mirrornet/pkg/store"
 )
 
 // State is the outcome of a check.
@@ -49,6 +50,7 @@ type Node struct {
 	Geo      geoip.Info            `json:"geo"`
 	Health   []health.TargetStatus `json:"health"`
 	Gossip   []gossip.Node         `json:"gossip"`
+	Disk     *store.DiskStats      `json:"disk"`
 	Warnings []string              `json:"warnings"`
 }
 
@@ -91,7 +93,8 @@ func Run(ctx context.Context, cfg Config) []Result {
 	checks := []check{
 		c.checkState, c.checkNames, c.checkURLs, c.checkCertificates,
 		c.checkListeners, c.checkHTTP3, c.checkNameServer, c.checkGossip, c.checkAdvertise, c.checkAdmin,
-		c.checkClock, c.checkMemcached, c.checkGeoIP, c.checkOrigins, c.checkAPI, c.checkDatasets, c.checkWarnings,
+		c.checkClock, c.checkMemcached, c.checkDisk, c.checkGeoIP,
+		c.checkOrigins, c.checkAPI, c.checkDatasets, c.checkWarnings,
 	}
 	results := slices.Concat(each(checks, func(run check) []Result { return run(ctx) })...)
 

@@ -16,6 +16,7 @@ import (
 	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/cmd/edge/internal/edgetest"
 	"mirrornet/cmd/edge/internal/geoupdate"
+	"mirrornet/cmd/edge/internal/originfault"
 	"mirrornet/pkg/admin"
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/status"
@@ -150,6 +151,22 @@ func TestFailedDownloadGetsAdvice(t *testing.T) {
 	c := newChecker()
 	c.Node.Warnings = geoupdate.Status{Source: "dbip", Failures: 1, Error: "no route"}.Warnings()
 	expect(t, c.checkGeoIP(t.Context())[0], Warning, "check geo.update")
+}
+
+func TestFaultsHaveOneRowEach(t *testing.T) {
+	c := newChecker()
+	c.setup.Origins = []adminapi.Origin{{URL: "http://a.test"}, {URL: "http://b.test"}}
+	c.Node.Origins = []status.Origin{
+		{Order: 1, State: "serving", Published: &status.Published{Serial: 5}},
+		{Order: 2, State: "serving", Published: &status.Published{Serial: 4}},
+	}
+	c.Node.Warnings = []string{"cache.disk: it is full; free space", originfault.InReport(c.Node.Report)[0].Warning()}
+
+	origins := c.checkOrigins(t.Context())
+	expect(t, origins[0], OK, "")
+	expect(t, origins[1], Warning, "serial 4")
+	expect(t, c.checkDisk(t.Context())[0], Warning, "free space")
+	expect(t, c.checkWarnings(t.Context())[0], OK, "")
 }
 
 func TestAddressFamilySeenByOtherNodes(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirrornet/cmd/edge/internal/adminapi"
+	"mirrornet/cmd/edge/internal/originfault"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/region"
@@ -102,6 +103,21 @@ func (c *checker) memcachedUsage(ctx context.Context, server string) (store.Usag
 	return tier.Usage(ctx)
 }
 
+func isDiskWarning(text string) bool { return strings.HasPrefix(text, "cache.disk: ") }
+
+// checkDisk reports the disk tier as the node's own reads and writes find it.
+func (c *checker) checkDisk(context.Context) []Result {
+	r := skipped("cache.disk is not set")
+	if disk := c.Node.Disk; disk != nil {
+		r = ok("%d of %d MiB in use", disk.Bytes>>20, disk.Limit>>20)
+	}
+
+	if i := slices.IndexFunc(c.Node.Warnings, isDiskWarning); i >= 0 {
+		r = nodeWarning(c.Node.Warnings[i])
+	}
+	return []Result{r.of("disk", "")}
+}
+
 func isGeoWarning(text string) bool { return strings.HasPrefix(text, "geo.") }
 
 const downloadAdvice = "If the download fails, check geo.update, the route to that server, and the free disk space. " +
@@ -131,7 +147,8 @@ func (c *checker) checkGeoIP(context.Context) (results []Result) {
 // checkWarnings repeats the node's own warnings.
 func (c *checker) checkWarnings(context.Context) (results []Result) {
 	for _, text := range c.Node.Warnings {
-		if !isGeoWarning(text) {
+		hasOwnCheck := isGeoWarning(text) || isDiskWarning(text) || originfault.IsWarning(text)
+		if !hasOwnCheck {
 			results = append(results, nodeWarning(text).of("warnings", ""))
 		}
 	}
@@ -179,6 +196,8 @@ type originGroup struct {
 }
 
 func (c *checker) judgeOrigins(group originGroup, origins []adminapi.Origin) (results []Result) {
+	faults := originfault.Find(group.dataset, group.states)
+
 	for i, o := range group.states[:min(len(group.states), len(origins))] {
 		base := origins[i].URL
 
@@ -186,7 +205,18 @@ func (c *checker) judgeOrigins(group originGroup, origins []adminapi.Origin) (re
 		if group.dataset != "" {
 			subject = fmt.Sprintf("%s (%s)", base, group.dataset)
 		}
-		results = append(results, c.judgeOrigin(group, o, base).of("origin", subject))
+
+		var found []Result
+		for _, fault := range faults {
+			if fault.Order == o.Order {
+				found = append(found, warning("%s", fault.Detail).advise("%s", fault.Advice).of("origin", subject))
+			}
+		}
+		if r := c.judgeOrigin(group, o, base); r.State != OK || len(found) == 0 {
+			found = append(found, r.of("origin", subject))
+		}
+		results = append(results, found...)
+
 		if o.Upstream != nil {
 			results = append(results, judgeUpstream(group, o.Upstream).of("upstream", subject))
 		}

@@ -43,10 +43,17 @@ func (t *tiers) close(logger *slog.Logger) {
 }
 
 func (t *tiers) warnings() []string {
-	if t.diskError == nil {
+	if t.diskError != nil {
+		return []string{"cache.disk: " + t.diskError.Error() + "; repair the folder and restart the node"}
+	}
+	if t.disk == nil {
 		return nil
 	}
-	return []string{"cache.disk: " + t.diskError.Error() + "; repair the folder and restart the node"}
+
+	if err := t.disk.Failure(); err != nil {
+		return []string{"cache.disk: " + err.Error() + "; free space, or repair the folder or its disk"}
+	}
+	return nil
 }
 
 // diskCopies keeps the catalogue beside the responses, which cannot be found without it.
@@ -83,6 +90,14 @@ func (c diskCopies) PutBlob(ctx context.Context, name string, data []byte) {
 }
 
 func registerDiskMetrics(m *observe.Metrics, disk *store.Disk) {
+	m.Gauge("mirrornet_disk_failing", "1 while the latest write or read of the disk tier has failed.", nil,
+		func() float64 {
+			if disk.Failure() == nil {
+				return 0
+			}
+			return 1
+		})
+
 	storeGauge(m, "disk", "bytes", func() float64 { return float64(disk.Stats().Bytes) })
 	storeGauge(m, "disk", "entries", func() float64 { return float64(disk.Stats().Entries) })
 	storeGauge(m, "disk", "queued", func() float64 { return float64(disk.Stats().Queued) })

@@ -57,6 +57,7 @@ func (n *reporter) registerMetrics() {
 	}
 	m.Gauge("mirrornet_settings_warnings", "Changed settings that need a restart, plus 1 after a failed reload.",
 		nil, func() float64 { return float64(len(n.reloader.warnings())) })
+	n.registerOriginMetrics(m)
 	n.registerGeoMetrics(m)
 	n.registerLoadMetrics(m)
 	n.registerMemberMetrics(m)

@@ -79,7 +79,8 @@ func (n *reporter) adminStatus() any {
 // warnings returns the conditions that need an operator's attention.
 func (n *reporter) warnings() []string {
 	return slices.Concat(n.geoWarnings(), n.reloader.warnings(), n.certificateWarnings(), n.edge.Warnings(),
-		n.revisions.Warnings(), n.cache.warnings(), n.memberWarnings(), n.gossipKeyWarnings(), n.datasetWarnings())
+		n.revisions.Warnings(), n.cache.warnings(), n.memberWarnings(), n.gossipKeyWarnings(), n.datasetWarnings(),
+		n.originWarnings())
 }
 
 func (n *reporter) ready() error {

@@ -9,6 +9,7 @@ func (m *Mirror) Status() apispec.UpstreamStatus {
 	if m.folder != nil {
 		disk := m.DiskStats()
 		status.StoredAnswers, status.StoredBytes = int64(disk.Entries), disk.Bytes
+		status.DiskFailing = m.folder.disk.Failure() != nil
 		return status
 	}
 

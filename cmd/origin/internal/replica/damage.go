@@ -86,22 +86,18 @@ func hasSum(ctx context.Context, path string, f folder.File) (bool, error) {
 	return false, context.Cause(ctx)
 }
 
-// renewStamps stamps the files that the pull has written, and forgets those that the folder no longer needs.
-func (c *change) renewStamps(files, fetched []file) {
-	kept := stamps{}
+// stamp notes files that the pull has just written.
+func (c *change) stamp(paths ...string) {
+	for _, path := range paths {
+		c.stamps[path], _ = os.Stat(pathIn(c.writer, path)) // nil equals no file, so the next poll pulls again
+	}
+}
+
+// keepStamps forgets all but some files.
+func (c *change) keepStamps(files []file) {
+	needed := map[string]bool{}
 	for _, f := range files {
-		kept[f.Path] = c.stamps[f.Path]
+		needed[f.Path] = true
 	}
-
-	published := folder.PublishedManifestPath(c.next.text)
-	written := []string{folder.ManifestName, folder.SignatureName, published, published + ".minisig", "replica.json"}
-	for _, f := range fetched {
-		written = append(written, f.Path)
-	}
-	for _, path := range written {
-		kept[path], _ = os.Stat(pathIn(c.writer, path)) // nil equals no file, so the next poll pulls again
-	}
-
-	clear(c.stamps)
-	maps.Copy(c.stamps, kept)
+	maps.DeleteFunc(c.stamps, func(path string, _ os.FileInfo) bool { return !needed[path] })
 }

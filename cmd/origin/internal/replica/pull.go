@@ -183,12 +183,13 @@ func (c *change) run(ctx context.Context, files []file, offers []offer) (Report,
 		}
 	}
 
+	c.keepStamps(files)
+	c.stamp(folder.ManifestName, "replica.json")
+
 	report.KeptBytes, err = c.finish(ctx)
 	if err != nil {
 		return report, fmt.Errorf("%s has the new data, but: %w", c.Dir, explainFullDisk(err))
 	}
-
-	c.renewStamps(files, missing)
 	return report, nil
 }
 
@@ -274,6 +275,7 @@ func (c *change) commit(ctx context.Context, fetched []file) error {
 		if err := c.writer.AddPulled(c.staged(f), f.File); err != nil {
 			return err
 		}
+		c.stamp(f.Path)
 	}
 
 	if err := ctx.Err(); err != nil {
@@ -287,5 +289,9 @@ func (c *change) finish(ctx context.Context) (kept int64, err error) {
 	if err := errors.Join(c.pruneStaged(nil), c.writer.Publish(c.next.text, c.next.signature.text)); err != nil {
 		return 0, err
 	}
+
+	published := folder.PublishedManifestPath(c.next.text)
+	c.stamp(folder.SignatureName, published, published+".minisig")
+
 	return c.writer.Clean(ctx, readerWait)
 }

@@ -35,6 +35,7 @@ type standing struct {
 	covers             bool     // it has all the data in use, and perhaps more
 	replica            *replica // nil unless it serves a published folder
 	pull               *apispec.Pull
+	limits             map[string]int64
 	upstream           *apispec.Upstream // nil unless it forwards requests to another server
 }
 
@@ -54,6 +55,7 @@ func (l *lead) view(current *Version, origins []*origin, now time.Time) *View {
 		if o.version != nil {
 			e, want := o.version.edition(), current.edition()
 			s.release, s.pull, s.upstream = e.Release, o.pull, o.version.Index.Catalogue().Upstream
+			s.limits = o.version.Index.Catalogue().Limits
 			s.lacking, s.differing = o.version.compareSpecies(current)
 
 			comparable := e.Fingerprint != "" && len(current.Index.Catalogue().Fingerprints) > 1
@@ -184,6 +186,7 @@ func (v *View) Describe(origins []status.Origin) {
 
 		o.Role, o.Release = s.role, cmp.Or(s.release, o.Release)
 		o.Published, o.Pull = s.replica.summary(), s.pull
+		o.OtherLimits = v.otherLimits(s)
 		if s.role.Differs() {
 			o.LackingSpecies, o.DifferingSpecies = s.lacking, s.differing
 		}

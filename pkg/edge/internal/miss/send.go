@@ -25,7 +25,7 @@ func (m *miss) send(ctx context.Context, at attempt, out fetch.Request) (*fetch.
 	case at.kind == retry:
 		origin := sources[0]
 		origin.Up = nil // its health checks may be behind
-		return m.Network.Do(ctx, []fetch.Source{origin}, out)
+		return m.askOrigins(ctx, []fetch.Source{origin}, out)
 
 	case m.Catalogue.Current() != nil:
 		reachable := m.Topology.Snapshot().ReachableOrigins(m.class)
@@ -44,7 +44,7 @@ func (m *miss) send(ctx context.Context, at attempt, out fetch.Request) (*fetch.
 		}
 	}
 
-	return m.Network.Do(ctx, m.withPatience(sources, out), out)
+	return m.askOrigins(ctx, m.withPatience(sources, out), out)
 }
 
 // orderByData is [catalogue.View.Order], but leaves the near replicas at the start of the list. One that is behind in

@@ -1,0 +1,34 @@
+package node
+
+import (
+	"mirrornet/cmd/edge/internal/originfault"
+	"mirrornet/pkg/observe"
+)
+
+// originWarnings describes the faults of origins that still respond.
+func (n *reporter) originWarnings() (warnings []string) {
+	for _, fault := range originfault.InReport(n.edge.Status()) {
+		warnings = append(warnings, fault.Warning())
+	}
+	return warnings
+}
+
+func (n *reporter) registerOriginMetrics(m *observe.Metrics) {
+	gauge := func(name, help string, kind originfault.Kind) {
+		m.Gauge(name, help, nil, func() (count float64) {
+			for _, fault := range originfault.InReport(n.edge.Status()) {
+				if fault.Kind == kind {
+					count++
+				}
+			}
+			return count
+		})
+	}
+
+	gauge("mirrornet_replicas_behind", "Responding origins with a lower serial than another of their dataset.",
+		originfault.Behind)
+	gauge("mirrornet_replicas_failing", "Responding replicas that fail to pull or to serve a publication.",
+		originfault.PullFails)
+	gauge("mirrornet_origins_other_limits", "Responding origins with other limits than the leading origin.",
+		originfault.OtherLimits)
+}
