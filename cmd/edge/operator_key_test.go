@@ -157,6 +157,10 @@ func TestRotateOperatorKey(t *testing.T) {
 
 // The command loses its node before and after each of its requests. That leaves what a kill would.
 func TestInterruptedRotationOfOperatorKey(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: rotates the key some dozen times")
+	}
+
 	w := newSignedNetwork(t, "europe")
 	n := w.nodes[0]
 
@@ -248,6 +252,10 @@ func TestLostOperatorKey(t *testing.T) {
 }
 
 func TestChangedOperatorKeyFileKeepsTheRevision(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: restarts a node four times")
+	}
+
 	w := newSignedNetwork(t, "europe")
 	n, file := w.nodes[0], w.nodes[0].config.OperatorPublicKeyFile
 

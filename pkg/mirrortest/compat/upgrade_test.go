@@ -126,6 +126,16 @@ func compareMembers(t *testing.T, before, now version) {
 	europe.wantPurgeConfirmed(before)
 
 	asia.wantTitle(europe.apply(before, "First"), "First")
+
+	// The released nodes hold back a rotation, and go on getting revisions that they can verify.
+	mirrortest.Within(t, time.Minute, "the receipt names both released nodes", func() error {
+		out, err := asia.command(now, "keys", "rotate", "operator", "--yes")
+		if err == nil || bytes.Count(out, []byte(purge.Unsupported)) != 2 {
+			return fmt.Errorf("the command ended with %v:\n%s", err, out)
+		}
+		return nil
+	})
+
 	second := asia.apply(now, "Second")
 	useast.wantTitle(second, "Second")
 

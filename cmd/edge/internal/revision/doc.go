@@ -15,5 +15,13 @@
 // The issuer sends a record to each node directly, because gossip's broadcasts are too small and too slow. They carry
 // only a digest of each node's records. A node that sees another digest asks for the records that it lacks.
 //
+// A handover changes the operator's keys. It holds all successions so far, in each of which a key signs the next. It
+// names the retired keys, and lists their records by hash, so that these stay valid and no new ones do. A node keeps
+// only the latest handover. A rotation takes two: one introduces the new key, and one retires the old key when all
+// nodes have saved the first.
+//
+// A record that a node has accepted outlasts its key on that node. Only a handover that omits it ends it, so an
+// accident with a key file costs no revision.
+//
 // Revisions stay in the state folder. An installed node cannot write to its settings folder.
 package revision
