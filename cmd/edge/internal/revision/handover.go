@@ -1,10 +1,12 @@
 package revision
 
 import (
+	"cmp"
 	"crypto/ed25519"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 )
 
@@ -81,6 +83,12 @@ func (h handover) id() ID {
 		return ""
 	}
 	return ID(fmt.Sprintf("keys-%d-%s", h.Number, h.signed.hash()[:12]))
+}
+
+// laterThan orders handovers. A retirement wins over whatever a node was given before it heard of that.
+func (h handover) laterThan(other handover) bool {
+	return cmp.Or(cmp.Compare(len(h.Retired), len(other.Retired)), cmp.Compare(h.Number, other.Number),
+		cmp.Compare(h.id(), other.id())) > 0
 }
 
 // follow returns the keys that may sign after the handover, for somebody who trusted these before.
@@ -219,9 +227,7 @@ func (r Record) Exhausting() bool { return r.Revision != nil && r.Revision.Numbe
 func joinKept(lists ...Kept) Kept {
 	all := Kept{}
 	for _, list := range lists {
-		for hash, key := range list {
-			all[hash] = key
-		}
+		maps.Copy(all, list)
 	}
 	return all
 }

@@ -201,6 +201,23 @@ func TestRetirementWaitsForARevisionThatCameBetween(t *testing.T) {
 	})
 }
 
+func TestRetirementReachesANodeThatRepeatedTheFirstStep(t *testing.T) {
+	inNetwork(t, 2, func(t *testing.T, w *network) {
+		a, b, next := w.nodes[0], w.nodes[1], newKey()
+		a.introduce(w.key, next)
+
+		b.moveTo(1)
+		must(a.HandOver(t.Context(), a.draftKeys(next, func(c *KeyChange) { c.Retire(PublicKey(next)) })))
+		b.introduce(w.key, next)
+		b.introduce(w.key, next)
+
+		b.moveTo(0)
+		w.settle()
+		a.wantKeys(next)
+		b.wantKeys(next)
+	})
+}
+
 func TestReplacedKeyIsShutOut(t *testing.T) {
 	ways := map[string]func(*node, Keys){
 		"by the key file": func(n *node, keys Keys) { n.config.Trust.Keys = keys },

@@ -104,7 +104,7 @@ func (r *Replica) addHandover(signed *Signed) error {
 	}
 
 	h, err := openHandover(v.trust.Network, *signed)
-	if err == nil && h.Number <= v.handover.Number {
+	if err == nil && !h.laterThan(v.handover) {
 		return nil
 	}
 
