@@ -42,7 +42,7 @@ func checkReadable(current Record, files Files, old []OldNode) error {
 		problems = append(problems, n.problem())
 	}
 
-	advice := fmt.Errorf("nothing was applied; until then, remove replicas from %s and list them in origins of edge.yaml",
+	advice := fmt.Errorf("nothing was applied; until then, move replicas from %s to origins in edge.yaml",
 		strings.Join(unreadable, ", "))
 	return errors.Join(append(problems, advice)...)
 }
