@@ -62,7 +62,7 @@ writefile:
 textfile: golang.org/x/text
 keyfile: textfile
 rendezvous: github.com/cespare/xxhash/v2
-vouch: internal/signature
+vouch: internal/signature keyfile
 observe: github.com/prometheus/client_golang golang.org/x/sys
 tracing: textfile go.opentelemetry.io/otel/attribute go.opentelemetry.io/otel/codes
 	go.opentelemetry.io/otel/propagation go.opentelemetry.io/otel/trace

@@ -7,7 +7,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"mirrornet/pkg/cli"
-	"mirrornet/pkg/keyfile"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/ratelimit"
 	"mirrornet/pkg/store"
@@ -50,16 +49,10 @@ func (l *limitFlags) config(logger *slog.Logger) (c origin.LimitConfig, err erro
 	if (len(c.Edges) > 0) != (l.edgeKeyFile != "") {
 		return c, cli.Usagef("--edges and --edge-key-file require each other; give both or neither")
 	}
-	var secret []byte
 	if l.edgeKeyFile != "" {
-		secrets, err := keyfile.Read(l.edgeKeyFile)
-		if err != nil {
+		if c.EdgeKeyFile, err = vouch.OpenFile(l.edgeKeyFile); err != nil {
 			return c, cli.Configf("--edge-key-file: %w", err)
 		}
-		if c.EdgeKeys, err = vouch.New(secrets); err != nil {
-			return c, cli.Configf("--edge-key-file: %w", err)
-		}
-		secret = secrets[0]
 	}
 	windows := ratelimit.Ensembl(l.perHour, l.perSecond)
 	if len(windows) == 0 {
@@ -68,13 +61,16 @@ func (l *limitFlags) config(logger *slog.Logger) (c origin.LimitConfig, err erro
 		}
 		return c, nil
 	}
-	rc := ratelimit.Config{Windows: windows, Secret: secret}
+	rc := ratelimit.Config{Windows: windows}
 	if len(l.memcached) > 0 {
 		counters, err := store.NewCounters(store.MemcachedConfig{Servers: l.memcached, Prefix: "rl:", Logger: logger})
 		if err != nil {
 			return c, cli.Configf("--memcached: %w", err)
 		}
 		rc.Shared = counters
+		if c.EdgeKeyFile != nil { // origins that started before and after a new key must agree on the counters' names
+			rc.CurrentSecret = c.EdgeKeyFile.Secret
+		}
 	}
 	if c.Limiter, err = ratelimit.New(rc); err != nil {
 		return c, err

@@ -153,6 +153,11 @@ func serve(ctx context.Context, cfg serveConfig) (err error) {
 	if hc.Rate, err = cfg.rate.config(logger); err != nil {
 		return err
 	}
+	if hc.Rate.EdgeKeyFile != nil {
+		following, stop := context.WithCancel(ctx)
+		defer stop()
+		go hc.Rate.EdgeKeyFile.Follow(following, logger)
+	}
 	stopTracing, err := cfg.tracing.start(&hc)
 	if err != nil {
 		return err

@@ -30,6 +30,8 @@ type Config struct {
 	// Token is required as "Authorization: Bearer …" for all methods except GET and HEAD. If it is empty, only loopback
 	// clients may use those methods.
 	Token string
+	// CurrentToken, if not nil, replaces Token. It is called for each request that may need the token.
+	CurrentToken func() string
 	// GuardReads requires Token for GET and HEAD too, except on /livez and /readyz. For reads only, browsers may send
 	// it as a Basic password.
 	GuardReads bool
@@ -213,8 +215,17 @@ func (c Config) check(r *http.Request) error {
 			return errSite
 		}
 	}
-	if r.Method == http.MethodGet || r.Method == http.MethodHead {
-		if c.GuardReads && !isProbe(r) && !c.hasBearer(r) && !c.hasPassword(r) {
+
+	reads := r.Method == http.MethodGet || r.Method == http.MethodHead
+	if reads && (!c.GuardReads || isProbe(r)) {
+		return nil
+	}
+
+	if c.CurrentToken != nil {
+		c.Token = c.CurrentToken()
+	}
+	if reads {
+		if !c.hasBearer(r) && !c.hasPassword(r) {
 			return errRead
 		}
 		return nil

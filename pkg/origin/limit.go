@@ -25,12 +25,15 @@ type LimitConfig struct {
 	// edge's own requests are not counted.
 	Edges    []netip.Prefix
 	EdgeKeys *vouch.Keys
-	Now      func() time.Time // nil: time.Now
+	// EdgeKeyFile, if not nil, replaces EdgeKeys.
+	EdgeKeyFile *vouch.File
+	Now         func() time.Time // nil: time.Now
 }
 
 // limiter responds with 429 to clients that exceed the rate limit.
 type limiter struct {
 	LimitConfig
+	verify func(field string, now time.Time) (netip.Addr, error) // nil without keys
 	logger *slog.Logger
 	warned atomic.Int64 // Unix time of the last warning
 }
@@ -39,7 +42,15 @@ func newLimiter(c LimitConfig, logger *slog.Logger) *limiter {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
-	return &limiter{LimitConfig: c, logger: logger}
+
+	l := &limiter{LimitConfig: c, logger: logger}
+	switch {
+	case c.EdgeKeyFile != nil:
+		l.verify = c.EdgeKeyFile.Verify
+	case c.EdgeKeys != nil:
+		l.verify = c.EdgeKeys.Verify
+	}
+	return l
 }
 
 // client returns the client's address and reports whether the request is an edge's own. It always removes the signed
@@ -52,7 +63,7 @@ func (l *limiter) client(r *http.Request) (client netip.Addr, edge bool) {
 		return netip.Addr{}, false
 	}
 	from := peer.Addr().Unmap()
-	if l.EdgeKeys == nil || !within(l.Edges, from) {
+	if l.verify == nil || !within(l.Edges, from) {
 		return from, false
 	}
 	if len(fields) == 0 {
@@ -65,7 +76,7 @@ func (l *limiter) client(r *http.Request) (client netip.Addr, edge bool) {
 	if len(fields) > 1 {
 		field = ""
 	}
-	who, err := l.EdgeKeys.Verify(field, l.Now())
+	who, err := l.verify(field, l.Now())
 	if err != nil {
 		l.warn(from, err.Error())
 		return from, false

@@ -71,7 +71,9 @@ type Config struct {
 	Shared Counter
 	// Secret is the key for hashing addresses. Processes that share a counter need the same secret. It may be empty.
 	Secret []byte
-	Now    func() time.Time // nil: time.Now
+	// CurrentSecret, if not nil, replaces Secret. After a change, all counts start again.
+	CurrentSecret func() []byte
+	Now           func() time.Time // nil: time.Now
 }
 
 // Limiter enforces rate limits. It is safe for concurrent use.
@@ -159,7 +161,13 @@ func (l *Limiter) name(client netip.Addr) string {
 			client = p.Addr()
 		}
 	}
-	m := hmac.New(sha256.New, l.Secret)
+
+	secret := l.Secret
+	if l.CurrentSecret != nil {
+		secret = l.CurrentSecret()
+	}
+
+	m := hmac.New(sha256.New, secret)
 	raw := client.As16()
 	m.Write(raw[:])
 	return base64.RawURLEncoding.EncodeToString(m.Sum(nil)[:12])

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"os"
 	"regexp"
 	"slices"
@@ -29,6 +30,20 @@ const requestTimeout = 3 * time.Second
 
 // errNotRunning means that no admin listener could be reached.
 var errNotRunning = errors.New("no running node found")
+
+// adminClient takes the token to the named listener and nowhere else. It follows no redirect.
+var adminClient = &http.Client{
+	Transport:     &http.Transport{Proxy: tunnelOnly, IdleConnTimeout: time.Minute},
+	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+}
+
+// tunnelOnly uses a proxy only for HTTPS, where the proxy cannot read the request.
+func tunnelOnly(r *http.Request) (*url.URL, error) {
+	if r.URL.Scheme != "https" {
+		return nil, nil
+	}
+	return http.ProxyFromEnvironment(r)
+}
 
 // send makes a request to an admin listener and decodes the JSON response into v.
 func send(ctx context.Context, method, admin, path, token string, body []byte, v any) error {
@@ -51,7 +66,7 @@ func send(ctx context.Context, method, admin, path, token string, body []byte, v
 	if token != "" {
 		req.Header.Set("Authorization", "Bearer "+token)
 	}
-	resp, err := http.DefaultClient.Do(req)
+	resp, err := adminClient.Do(req)
 	if err != nil {
 		return fmt.Errorf("%w at %s: %v\nStart the node, or select another one with --admin", errNotRunning, admin, err)
 	}

@@ -37,7 +37,8 @@ func healthcheckCommand() *cobra.Command {
 		if err != nil {
 			return cli.Usagef("%w", err)
 		}
-		resp, err := http.DefaultClient.Do(req)
+		client := http.Client{Transport: adminClient.Transport}
+		resp, err := client.Do(req)
 		if err != nil {
 			return err
 		}

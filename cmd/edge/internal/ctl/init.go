@@ -25,6 +25,9 @@ type setup struct {
 	values  map[string]string // the accepted values, by flag name
 	network *region.Map       // the existing regions; nil for a new network
 
+	journal *journal
+	written bool // an earlier run of the same command was killed after its last file
+
 	installation installation
 	invitation   *invitation // nil for edge init
 	memcached    string      // the server that was found on this machine, if any
@@ -34,7 +37,7 @@ func initCommand() *cobra.Command {
 	c := &cobra.Command{Use: "init", Short: "Create edge.yaml, the region files and the keys of a node", Args: cli.NoArgs,
 		Long: `Create edge.yaml, the region files and the keys of a network's first node. If a
 required flag is missing, the command prompts for the values. It leaves no files
-behind if the result fails edge check.
+behind if the result fails edge check. If it is killed, run it again.
 
 With --dir /etc/mirrornet, root sets up the installed service. The command then
 replaces the package's unchanged edge.yaml, and no other file.
@@ -46,11 +49,14 @@ To add nodes, run edge invite on this node and edge join on the new machine.`,
 
 	s := newSetup(c, "the working directory")
 	c.RunE = func(c *cobra.Command, _ []string) error {
-		if err := s.chooseFolder(c, false); err != nil {
+		s.readFlags(c)
+		if err := s.chooseFolder(c, ""); err != nil {
 			return err
 		}
+		if s.written {
+			return s.finishEarlierRun(c)
+		}
 
-		s.readFlags(c)
 		if s.installation.service {
 			s.findMemcached(c)
 		}

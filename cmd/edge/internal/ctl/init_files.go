@@ -188,15 +188,22 @@ func (s *setup) settingsText(key, token bool) string {
 	}
 
 	v, kept := s.values, s.installation.kept
+	state := cmp.Or(v["state"], "state")
+
+	disk, diskSize := filepath.Join(state, "cache"), packagedDiskSize
+	if s.installation.packaged != nil {
+		disk, diskSize = kept["disk"], kept["disk_size"]
+	}
+
 	return "# edge serve --help lists all settings. Paths are relative to this file.\n" +
 		line("node", v["node"]) + line("region", v["region"]) + line("regions", "regions") +
-		line("state", cmp.Or(v["state"], "state")) +
+		line("state", state) +
 		list("origins", v["origins"]) + line("catalogue", v["catalogue"]) +
 		section("listen", line("http", v["listen-http"])) +
 		section("admin", line("listen", v["admin-listen"]), line("token_file", when(token, tokenFile)),
 			when(token, "guard_reads: true\n")) +
 		section("cache", line("memory", kept["memory"]), list("memcached", v["cache-memcached"]),
-			line("disk", kept["disk"]), line("disk_size", kept["disk_size"]), list("ignore_query", v["cache-ignore-query"])) +
+			line("disk", disk), line("disk_size", diskSize), list("ignore_query", v["cache-ignore-query"])) +
 		section("timeouts", line("answer", v["timeouts-answer"]), line("unsafe_answer", v["timeouts-unsafe-answer"])) +
 		section("geo", line("database", v["geo-database"]), line("update", v["geo-update"])) +
 		line("advertise", v["advertise"]) +

@@ -25,10 +25,11 @@ import (
 
 // These values are those of deploy/package.
 const (
-	packagedHeading = "# Settings of edge.service;"
-	packagedHTTP    = "127.0.0.1:8080"
-	packagedState   = "/var/lib/mirrornet/edge"
-	serviceUser     = "mirrornet-edge"
+	packagedHeading  = "# Settings of edge.service;"
+	packagedHTTP     = "127.0.0.1:8080"
+	packagedState    = "/var/lib/mirrornet/edge"
+	packagedDiskSize = "10GiB"
+	serviceUser      = "mirrornet-edge"
 
 	socketDropIn = "/etc/systemd/system/edge.socket.d/listen.conf"
 	dropInStart  = "# Written by edge init or edge join. The address must equal listen.http in edge.yaml.\n" +
@@ -102,22 +103,33 @@ func defaultFolder(installed string, joins bool, notes io.Writer) (string, error
 	return ".", nil
 }
 
-// chooseFolder sets the target folder, and reads what the package has put there.
-func (s *setup) chooseFolder(c *cobra.Command, joins bool) (err error) {
+// chooseFolder sets the target folder, and reads what the package has put there. It removes the files of a killed run.
+// invitationID is empty for edge init.
+func (s *setup) chooseFolder(c *cobra.Command, invitationID string) (err error) {
 	installed := settings.InstalledFolder()
 	if s.dir == "" {
-		s.dir, err = defaultFolder(installed, joins, c.ErrOrStderr())
+		s.dir, err = defaultFolder(installed, invitationID != "", c.ErrOrStderr())
 		if err != nil {
 			return err
 		}
 	}
+
+	s.journal, err = readJournal(s.dir)
+	if err != nil {
+		return err
+	}
+
+	command := digest(fmt.Appendf(nil, "%q %q", invitationID, s.given))
+	repeated := s.journal.Command == command
+	s.journal.Command = command
 
 	i := &s.installation
 	file := s.existing(settings.DefaultFile)
 	if file != "" {
 		i.packaged, _ = os.ReadFile(file)
 		i.kept = readPackaged(i.packaged)
-		if i.kept == nil {
+		s.written = i.kept == nil
+		if s.written && !repeated {
 			return fmt.Errorf("%s already exists; edit it, or name another folder with --dir", file)
 		}
 	}
@@ -129,20 +141,25 @@ func (s *setup) chooseFolder(c *cobra.Command, joins bool) (err error) {
 			i.kept = map[string]string{"state": packagedState}
 		}
 	}
-	return nil
+
+	if s.written {
+		return nil
+	}
+	return s.journal.removeLeftovers()
 }
 
 // checkInstalled returns nil if this process can set up the installed service.
 func checkInstalled(dir string) error {
 	file := filepath.Join(dir, settings.DefaultFile)
 	text, err := os.ReadFile(file)
+	_, noJournal := os.Stat(filepath.Join(dir, journalFile))
 
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return err
 	case os.Geteuid() != 0:
 		return fmt.Errorf("only root can set up the service in %s; use sudo", dir)
-	case err != nil || readPackaged(text) == nil:
+	case err != nil || (readPackaged(text) == nil && noJournal != nil):
 		return fmt.Errorf("%s has settings of its own, which are never replaced; edit it", file)
 	}
 	return nil

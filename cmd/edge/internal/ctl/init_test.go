@@ -44,9 +44,10 @@ func TestReadPackaged(t *testing.T) {
 
 func TestConstantsOfThePackage(t *testing.T) {
 	for file, want := range map[string]string{
-		"systemd/edge.socket":  "ListenStream=" + packagedHTTP + "\n",
-		"systemd/edge.service": "User=" + serviceUser + "\n",
-		"debian/postrm":        socketDropIn + "\n  if grep -qs '^" + dropInStart[:len("# Written by edge init")] + "'",
+		"etc/mirrornet/edge.yaml": "disk: " + packagedState + "/cache\n  disk_size: " + packagedDiskSize + "\n",
+		"systemd/edge.socket":     "ListenStream=" + packagedHTTP + "\n",
+		"systemd/edge.service":    "User=" + serviceUser + "\n",
+		"debian/postrm":           socketDropIn + "\n  if grep -qs '^" + dropInStart[:len("# Written by edge init")] + "'",
 	} {
 		if !strings.Contains(packagedFile(t, file), want) {
 			t.Errorf("%s lacks %q", file, want)

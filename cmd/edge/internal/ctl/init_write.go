@@ -42,10 +42,16 @@ type writer struct {
 	group   *int     // of the service; nil without one
 	undo    []func() // in the order of the changes
 	written []string // a description of each file
+
+	journal     *journal
+	keepJournal bool // after an error too, because its claim may have redeemed the token
 }
 
+// draftFile holds the settings while they are checked.
+const draftFile = ".edge.yaml.draft"
+
 // write creates the files and checks them. It then calls finish, if that is not nil. After an error, it restores the
-// folder.
+// folder. edge.yaml comes last, so a killed run leaves no node that could start.
 func (s *setup) write(c *cobra.Command, finish func(*writer) error) (err error) {
 	files, err := s.files()
 	if err != nil {
@@ -57,7 +63,7 @@ func (s *setup) write(c *cobra.Command, finish func(*writer) error) (err error) 
 	defer signal.Stop(held)
 
 	out := c.OutOrStdout()
-	w := &writer{dir: s.dir, group: s.installation.group}
+	w := &writer{dir: s.dir, group: s.installation.group, journal: s.journal, keepJournal: s.journal.found}
 	defer func() {
 		if err != nil {
 			w.restore()
@@ -65,26 +71,83 @@ func (s *setup) write(c *cobra.Command, finish func(*writer) error) (err error) 
 		}
 	}()
 
-	for _, f := range files {
+	lock, err := w.begin()
+	if err != nil {
+		return err
+	}
+	defer lock.Close()
+
+	last := files[len(files)-1]
+	draft := newFile{name: draftFile, data: last.data, mode: ownerMode}
+	for _, f := range append(files[:len(files)-1], draft) {
 		if err := w.add(f); err != nil {
 			return err
 		}
 	}
 
-	cfg, m, err := checkSettings(filepath.Join(s.dir, settings.DefaultFile), nil)
+	cfg, m, err := checkSettings(filepath.Join(s.dir, draftFile), nil)
 	if err != nil {
 		return err
 	}
+	if err := os.Remove(cfg.File); err != nil {
+		return err
+	}
+	cfg.File = filepath.Join(filepath.Dir(cfg.File), last.name)
+
 	if finish != nil {
 		if err := finish(w); err != nil {
 			return err
 		}
 	}
+	if err := w.add(last); err != nil {
+		return err
+	}
 
 	fmt.Fprintf(out, "wrote %s\n", strings.Join(w.written, "\nwrote "))
 	s.printWarnings(out, cfg, m)
 	s.printNextSteps(out, cfg, m, s.installation.prepareStart(c.Context(), cfg))
+	os.Remove(s.journal.path()) // beside edge.yaml, a journal does no harm
 	return nil
+}
+
+// finishEarlierRun does the steps that follow the last file.
+func (s *setup) finishEarlierRun(c *cobra.Command) error {
+	file := filepath.Join(s.dir, settings.DefaultFile)
+	cfg, _, err := checkSettings(file, nil)
+	if err != nil {
+		return err
+	}
+
+	info, err := os.Stat(file)
+	if err == nil && s.installation.group != nil {
+		err = (&writer{group: s.installation.group}).share(file, info.Mode().Perm())
+	}
+	if err != nil {
+		return err
+	}
+
+	fmt.Fprintf(c.OutOrStdout(), "An earlier run has written all files of node %s.\nStart the node: %s\n",
+		cfg.Node, s.installation.prepareStart(c.Context(), cfg))
+	return os.Remove(s.journal.path())
+}
+
+// begin creates and locks the folder.
+func (w *writer) begin() (*os.File, error) {
+	if err := w.makeFolder(w.dir); err != nil {
+		return nil, fmt.Errorf("cannot create %s: %w", w.dir, err)
+	}
+
+	lock, err := lockFolder(w.dir)
+	if err != nil {
+		return nil, err
+	}
+
+	w.undo = append(w.undo, func() {
+		if !w.keepJournal {
+			os.Remove(w.journal.path())
+		}
+	})
+	return lock, nil
 }
 
 // add creates a file. It keeps an equal file that the user has copied into place.
@@ -116,28 +179,40 @@ func (w *writer) add(f newFile) error {
 		ownerMode:   " (secret; only its owner can read it)",
 		serviceMode: " (secret; only its owner and the service can read it)",
 	}[f.mode]
-	if !slices.Contains(w.written, path+note) {
+	if f.name != draftFile && !slices.Contains(w.written, path+note) {
 		w.written = append(w.written, path+note)
 	}
 	return w.share(path, f.mode)
 }
 
 func (w *writer) create(path string, f newFile) error {
-	folders := missingFolders(filepath.Dir(path))
-	for _, folder := range folders {
-		w.undo = append(w.undo, func() { os.Remove(folder) })
+	if err := w.makeFolder(filepath.Dir(path)); err != nil {
+		return err
 	}
-
+	if err := w.journal.note(f); err != nil {
+		return err
+	}
 	if err := writefile.Create(path, f.data, f.mode); err != nil {
 		return err
 	}
-	w.undo = append(w.undo, func() { os.Remove(path) })
 
-	if w.group == nil {
-		return nil
-	}
-	for _, folder := range folders { // root's umask must not lock the service out
-		if err := os.Chmod(folder, 0o755); err != nil {
+	w.undo = append(w.undo, func() { os.Remove(path) })
+	return nil
+}
+
+func (w *writer) makeFolder(dir string) error {
+	for _, folder := range missingFolders(dir) {
+		if err := os.Mkdir(folder, 0o755); err != nil {
+			return err
+		}
+		w.undo = append(w.undo, func() { os.Remove(folder) })
+
+		if w.group != nil { // root's umask must not lock the service out
+			if err := os.Chmod(folder, 0o755); err != nil {
+				return err
+			}
+		}
+		if err := writefile.SyncFolder(filepath.Dir(folder)); err != nil {
 			return err
 		}
 	}
@@ -148,6 +223,11 @@ func (w *writer) replace(path string, f newFile) error {
 	info, err := os.Stat(path)
 	if err != nil {
 		return err
+	}
+	if w.journal.Files[f.name] != nil { // this run has created it
+		if err := w.journal.note(f); err != nil {
+			return err
+		}
 	}
 	if err := writefile.Replace(path, f.data, f.mode); err != nil {
 		return err
@@ -176,6 +256,7 @@ func (w *writer) restore() {
 
 // missingFolders lists dir and its parents if they do not exist, outermost first.
 func missingFolders(dir string) []string {
+	dir = filepath.Clean(dir)
 	if _, err := os.Lstat(dir); !os.IsNotExist(err) || dir == filepath.Dir(dir) {
 		return nil
 	}

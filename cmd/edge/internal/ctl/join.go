@@ -24,7 +24,8 @@ To keep it out of the shell's history, write - and paste it, or use --token-file
 The command verifies the inviting node, and fetches the keys, the origins and the
 region files from it. It finds this machine's address and a local memcached. The
 inviting node checks that it reaches this machine's ports. After an error,
-nothing is written and the token stays valid.
+nothing is written and the token stays valid. If the command is killed, run it
+again within an hour.
 
 The flags are those of edge init, and override what the command finds. A new
 region needs --url and --country. A further node of a region needs no flag.`,
@@ -41,12 +42,17 @@ region needs --url and --country. A further node of a region needs no flag.`,
 		if err != nil {
 			return err
 		}
-		if err := s.chooseFolder(c, true); err != nil {
-			return err
-		}
 
 		s.readFlags(c)
+		if err := s.chooseFolder(c, token.ID); err != nil {
+			return err
+		}
+		if s.written {
+			return s.finishEarlierRun(c)
+		}
+
 		client := invite.NewClient(token)
+		client.Claim = s.journal.Claim
 		s.invitation, err = fetchInvitation(c.Context(), client)
 		if err != nil {
 			return err
@@ -120,15 +126,17 @@ func promptForToken(in io.Reader, prompts io.Writer) (text string, err error) {
 	return text, lines.Err()
 }
 
-// redeem uses up the token, and writes the gossip keys. All other files are in place and have passed edge check.
+// redeem uses up the token, and writes the gossip keys. The other files have passed edge check.
 func (s *setup) redeem(c *cobra.Command, client *invite.Client, w *writer) error {
 	welcome, err := client.Redeem(c.Context(), s.application())
 	if errors.Is(err, invite.ErrLost) {
-		return fmt.Errorf("%w\nRun the command again. If the token then counts as used, ask for a new one", err)
+		w.keepJournal = true
+		return fmt.Errorf("%w\nRun the command again within an hour", err)
 	} else if err != nil {
 		return err
 	}
 
+	w.keepJournal = true
 	s.invitation.warnings = welcome.Warnings
 	if s.invitation.standInKey == nil {
 		return nil
@@ -141,7 +149,7 @@ func (s *setup) redeem(c *cobra.Command, client *invite.Client, w *writer) error
 
 	err = w.add(newFile{keyFile, keys, serviceMode, s.invitation.standInKey})
 	if err != nil {
-		return fmt.Errorf("%w\nThe token is used up; run edge invite again for a new one", err)
+		return fmt.Errorf("%w\nCorrect that, and run the command again within an hour", err)
 	}
 	return nil
 }

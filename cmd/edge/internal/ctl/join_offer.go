@@ -49,13 +49,11 @@ func fetchInvitation(ctx context.Context, client *invite.Client) (*invitation, e
 func (s *setup) invited(q question) question {
 	i := s.invitation
 	switch q.flag {
-	case "url", "country":
+	case "url", "country", "lat", "lon", "title":
 		if s.repeatsRegion(q.flag) {
 			q.unused, q.required, q.prompt = "", false, ""
 			q.check = func(string) error { return nil }
 		}
-		return q
-	case "lat", "lon":
 		return q
 	case "region":
 		q.preset, q.check = string(i.Region), exactly(string(i.Region), "the token is for region")
@@ -82,10 +80,13 @@ func (s *setup) invited(q question) question {
 }
 
 // repeatsRegion reports whether a flag repeats what the file of the node's region says. The command that worked for a
-// region's first node then works for its second one too.
+// region's first node then works for its second one too. After a killed join, the file came from these flags.
 func (s *setup) repeatsRegion(flag string) bool {
 	r, known := s.invitation.regions.Region(s.invitation.Region)
 	value := map[string]string{"url": r.URL, "country": r.Country}[flag]
+	if value == "" {
+		return known && s.invitation.Resumed
+	}
 	return known && strings.EqualFold(strings.TrimSuffix(s.given[flag], "/"), value)
 }
 

@@ -112,7 +112,8 @@ func removeCommand() *cobra.Command {
 	c := &cobra.Command{Use: "remove NAME", Short: "Remove a region from the network",
 		Long: `Apply a revision without the region. No node sends it clients any more, and its
 nodes cannot announce it again. They stay members until you run edge members leave
-on them, or edge members forget on another node.`,
+on them, or edge members forget on another node. Each node revokes the open
+invitations that it has issued for the region.`,
 		Args: cli.Args(cobra.ExactArgs(1))}
 
 	r := newReviser(c)
@@ -135,6 +136,8 @@ on them, or edge members forget on another node.`,
 
 		r.afterwards = fmt.Sprintf("Delete %s from the folder that you apply. Run edge members leave on the region's nodes.",
 			revision.FileName(name))
+		r.afterwards += "\nEach node that confirms revokes its open invitations for the region. " +
+			"On a node of an earlier version, use edge invite list and edge invite revoke."
 		return r.revise(base, revision.Draft{Files: files, Remove: []region.Name{name}, Message: "remove " + args[0]})
 	}
 	return c

@@ -23,6 +23,9 @@ var ErrLost = errors.New("the connection to the inviting node was lost")
 
 // A Client talks to the node that issued a token.
 type Client struct {
+	// Claim is a random secret of the newcomer. Whoever has redeemed a token with it may do so again for a while.
+	Claim []byte
+
 	token Token
 	local netip.Addr
 }
@@ -95,7 +98,7 @@ func (c *Client) post(ctx context.Context, path string, a Application, result an
 	ctx, cancel := context.WithTimeout(ctx, requestTime)
 	defer cancel()
 
-	body, err := json.Marshal(request{ID: c.token.ID, Secret: c.token.Secret[:], Application: a})
+	body, err := json.Marshal(request{ID: c.token.ID, Secret: c.token.Secret[:], Claim: c.Claim, Application: a})
 	if err != nil {
 		return err
 	}

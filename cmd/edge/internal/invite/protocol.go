@@ -31,6 +31,7 @@ const (
 type request struct {
 	ID          string      `json:"id"`
 	Secret      []byte      `json:"secret"`
+	Claim       []byte      `json:"claim,omitempty"` // see [Client.Claim]
 	Application Application `json:"application,omitzero"`
 }
 
@@ -44,6 +45,8 @@ type Offer struct {
 	Inviter string      `json:"inviter"` // the name of the inviting node
 	Region  region.Name `json:"region"`
 	Seen    netip.Addr  `json:"seen"` // the address from which the newcomer connects
+	// Resumed means that this newcomer has redeemed the token before. Files may then have its region.
+	Resumed bool `json:"resumed,omitempty"`
 
 	Label      string           `json:"label"`
 	Encrypted  bool             `json:"encrypted"` // gossip has keys

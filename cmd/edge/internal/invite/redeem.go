@@ -2,6 +2,8 @@ package invite
 
 import (
 	"context"
+	"crypto/hmac"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,6 +18,7 @@ type call struct {
 	invitation  Invitation
 	application Application
 	from        netip.Addr
+	claim       []byte
 }
 
 func (s *Service) handler() http.Handler {
@@ -26,7 +29,7 @@ func (s *Service) handler() http.Handler {
 	return mux
 }
 
-// guard calls step only for the token of an open invitation.
+// guard calls step only for a token that can be redeemed.
 func (s *Service) guard(step func(context.Context, call) (any, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		var body request
@@ -36,14 +39,17 @@ func (s *Service) guard(step func(context.Context, call) (any, error)) http.Hand
 		}
 
 		peer, _ := netip.ParseAddrPort(r.RemoteAddr)
-		c := call{application: body.Application, from: peer.Addr().Unmap()}
+		c := call{application: body.Application, from: peer.Addr().Unmap(), claim: body.Claim}
 
-		var err error
-		c.invitation, err = s.store.authenticate(body.ID, body.Secret, s.config.now())
+		saved, err := s.store.authenticate(body.ID, body.Secret, s.config.now())
 		if errors.Is(err, errUnknown) { // a stranger must not fill the log
 			respond(w, http.StatusForbidden, failure{"the inviting node does not know this token, " +
 				"or it ended over a week ago; run edge invite again for a new one"})
 			return
+		}
+
+		if err == nil {
+			c.invitation, err = s.redeemable(saved.ID, c.claim)
 		}
 
 		var result any
@@ -59,6 +65,42 @@ func (s *Service) guard(step func(context.Context, call) (any, error)) http.Hand
 		}
 		respond(w, http.StatusOK, result)
 	}
+}
+
+// redeemable returns an invitation that is open, or that the sender of the claim has just used.
+func (s *Service) redeemable(id string, claim []byte) (Invitation, error) {
+	s.EndRemoved()
+
+	now := s.config.now()
+	r, err := s.store.read(id, now)
+	if err != nil {
+		return Invitation{}, err
+	}
+
+	sameNewcomer := slices.ContainsFunc(s.claimHashes(claim), func(h []byte) bool { return hmac.Equal(h, r.claimHash) })
+	if r.State == Used && r.needsPort(now) && sameNewcomer {
+		return r.Invitation, nil
+	}
+	return r.Invitation, r.refusal()
+}
+
+// claimHashes binds a claim to each gossip key. So a claim cannot fetch the key that was written to shut its holder out.
+func (s *Service) claimHashes(claim []byte) (hashes [][]byte) {
+	if len(claim) == 0 {
+		return nil
+	}
+
+	keys := s.config.Network.GossipKeys()
+	if len(keys) == 0 {
+		keys = [][]byte{nil}
+	}
+
+	for _, key := range keys {
+		mac := hmac.New(sha256.New, key)
+		fmt.Fprintf(mac, "mirrornet claim 1\n%s", claim)
+		hashes = append(hashes, mac.Sum(nil))
+	}
+	return hashes
 }
 
 // describeRefusal says whose file an error is about. The newcomer would otherwise search its own disk.
@@ -82,8 +124,8 @@ func (s *Service) offer(_ context.Context, c call) (any, error) {
 		return nil, err
 	}
 
-	o.Region, o.Seen = c.invitation.Region, c.from
-	for _, i := range s.justUsed() {
+	o.Region, o.Seen, o.Resumed = c.invitation.Region, c.from, c.invitation.State == Used
+	for _, i := range s.justUsed(c.invitation.ID) {
 		if i.Gossip.Addr() != c.from {
 			o.TakenNames = append(o.TakenNames, i.Node)
 		}
@@ -91,10 +133,12 @@ func (s *Service) offer(_ context.Context, c call) (any, error) {
 	return o, nil
 }
 
-// justUsed returns the invitations whose nodes may not have started yet.
-func (s *Service) justUsed() []Invitation {
+// justUsed returns the other invitations whose nodes may not have started yet.
+func (s *Service) justUsed(own string) []Invitation {
 	now := s.config.now()
-	return slices.DeleteFunc(s.List(), func(i Invitation) bool { return i.State != Used || !i.needsPort(now) })
+	return slices.DeleteFunc(s.List(), func(i Invitation) bool {
+		return i.ID == own || i.State != Used || !i.needsPort(now)
+	})
 }
 
 // admissible returns an error if the newcomer cannot join, or else the invitation's grant.
@@ -104,7 +148,11 @@ func (s *Service) admissible(c call) (grant []byte, err error) {
 	}
 
 	a := c.application
-	for _, i := range s.justUsed() {
+	if used := c.invitation; used.State == Used && used.Node != a.Node {
+		return nil, fmt.Errorf("--node: this machine has used the token as node %s; give that name", used.Node)
+	}
+
+	for _, i := range s.justUsed(c.invitation.ID) {
 		if i.Node == a.Node && i.Gossip != a.Gossip {
 			return nil, fmt.Errorf("--node: a node named %s has just joined at %s; choose another name", a.Node, i.Gossip)
 		}
@@ -142,28 +190,35 @@ func (s *Service) redeem(ctx context.Context, c call) (any, error) {
 	s.redeeming.Lock()
 	defer s.redeeming.Unlock()
 
-	now := s.config.now().UTC()
-	current, err := s.store.read(c.invitation.ID, now) // another request may have had the lock
-	if err == nil {
-		err = current.refusal()
-	}
+	i, err := s.redeemable(c.invitation.ID, c.claim) // another request may have had the lock
 	if err != nil {
 		return nil, err
 	}
 
+	c.invitation = i
 	grant, err := s.admissible(c)
 	if err != nil {
 		return nil, err
 	}
 
-	i, a := c.invitation, c.application
-	if err := s.store.end(i.ID, ending{State: Used, Time: now, Node: a.Node, Gossip: a.Gossip}); err != nil {
-		return nil, err
+	a, first := c.application, i.State == Open
+	if first {
+		used := ending{State: Used, Time: s.config.now().UTC(), Node: a.Node, Gossip: a.Gossip}
+		if hashes := s.claimHashes(c.claim); len(hashes) > 0 {
+			used.ClaimHash = hashes[0]
+		}
+
+		if err := s.store.end(i.ID, used); err != nil {
+			return nil, err
+		}
 	}
 
 	welcome, err := s.config.Network.Admit(ctx, i.Region, grant, a)
+	if err != nil && first {
+		err = errors.Join(err, s.store.reopen(i.ID))
+	}
 	if err != nil {
-		return nil, errors.Join(err, s.store.reopen(i.ID))
+		return nil, err
 	}
 
 	s.store.dropGrant(i.ID)

@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -45,6 +46,10 @@ type Network interface {
 	Admit(ctx context.Context, name region.Name, grant []byte, a Application) (Welcome, error)
 	// Members returns the gossip addresses of the known nodes.
 	Members() []netip.AddrPort
+	// GossipKeys returns the accepted keys, beginning with the one in use.
+	GossipKeys() [][]byte
+	// Removed reports whether the operator has removed a region, and it has not returned.
+	Removed(region.Name) bool
 	// Busy returns an error while the node cannot change anything.
 	Busy() error
 }
@@ -132,6 +137,8 @@ func (p *port) close() {
 
 // refresh removes old invitations, and opens or closes the port for the others.
 func (s *Service) refresh(accept bool) {
+	s.EndRemoved()
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -249,7 +256,7 @@ func (s *Service) Issue(r Request) (Issued, error) {
 	s.port.start()
 
 	i := Invitation{Region: r.Region, State: Open, Created: now, Expires: now.Add(r.For), Port: s.port.number()}
-	token, err := s.store.add(i, r.Grant)
+	token, err := s.store.add(i, r.Grant, s.config.Network.Removed(r.Region))
 	if err != nil {
 		return Issued{}, fmt.Errorf("state: cannot save the invitation: %w", err)
 	}
@@ -306,4 +313,32 @@ func (s *Service) Revoke(id string) (Invitation, error) {
 	s.config.Logger.Info("revoked an invitation", "id", id, "region", string(r.Region))
 	r.State, r.Ended = Revoked, now
 	return r.Invitation, nil
+}
+
+// EndRemoved revokes the open invitations whose regions were removed after their issue. It takes no lock, so the
+// [Network] may call it at any time.
+func (s *Service) EndRemoved() {
+	for _, i := range s.List() {
+		if i.State != Open {
+			continue
+		}
+
+		mark := s.store.path(i.ID, returnFile)
+		if !s.config.Network.Removed(i.Region) {
+			os.Remove(mark) // the next removal counts
+			continue
+		}
+		if _, err := os.Stat(mark); err == nil {
+			continue
+		}
+
+		err := s.store.end(i.ID, ending{State: Revoked, Time: s.config.now().UTC(), RegionRemoved: true})
+		if err != nil {
+			s.config.Logger.Warn("cannot revoke an invitation of a removed region", "id", i.ID, "error", err)
+			continue
+		}
+
+		s.store.dropGrant(i.ID)
+		s.config.Logger.Info("revoked an invitation of a removed region", "id", i.ID, "region", string(i.Region))
+	}
 }

@@ -40,12 +40,16 @@ type rig struct {
 	elapsed atomic.Int64 // added to the clock
 	admits  atomic.Int32
 	failing atomic.Bool // Admit fails
+	removed atomic.Bool // the region of the invitations
+	newKey  atomic.Bool // the gossip key was replaced
 	members []netip.AddrPort
 }
 
 func (r *rig) Offer(region.Name) (Offer, error)             { return Offer{Inviter: "europe-1"}, nil }
 func (r *rig) Check(region.Name, []byte, Application) error { return nil }
 func (r *rig) Members() []netip.AddrPort                    { return r.members }
+func (r *rig) Removed(region.Name) bool                     { return r.removed.Load() }
+func (r *rig) GossipKeys() [][]byte                         { return [][]byte{fmt.Append(nil, r.newKey.Load())} }
 func (r *rig) Busy() error                                  { return nil }
 
 func (r *rig) Admit(_ context.Context, _ region.Name, grant []byte, _ Application) (Welcome, error) {

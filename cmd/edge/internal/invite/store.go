@@ -29,6 +29,8 @@ const (
 	recordFile = ".json"
 	grantFile  = ".grant"
 	endFile    = ".end"
+	// returnFile is empty. It marks an invitation that was issued after its region's removal, until the region is back.
+	returnFile = ".return"
 
 	// recentFor is how long the port stays open after an invitation has ended, so that its token is told why it fails.
 	recentFor = time.Hour
@@ -57,6 +59,8 @@ type Invitation struct {
 	Ended   time.Time      `json:"ended,omitzero"`  // zero while it is open
 	Node    string         `json:"node,omitempty"`  // the node that used it
 	Gossip  netip.AddrPort `json:"gossip,omitzero"` // that node's address
+
+	RegionRemoved bool `json:"region_removed,omitempty"` // that is why it was revoked
 }
 
 // needsPort reports whether the node must listen for the invitation's token.
@@ -69,12 +73,14 @@ func (i Invitation) refusal() error {
 	const remedy = "run edge invite again for a new one"
 	at := i.Ended.UTC().Format(time.RFC3339)
 
-	switch i.State {
-	case Open:
+	switch {
+	case i.State == Open:
 		return nil
-	case Used:
+	case i.RegionRemoved:
+		return fmt.Errorf("the token was revoked at %s, because region %s was removed; %s", at, i.Region, remedy)
+	case i.State == Used:
 		return fmt.Errorf("the token was already used by node %s at %s; %s", i.Node, at, remedy)
-	case Expired:
+	case i.State == Expired:
 		return fmt.Errorf("the token expired at %s; %s", at, remedy)
 	default:
 		return fmt.Errorf("the token was revoked at %s; %s", at, remedy)
@@ -86,6 +92,8 @@ type record struct {
 	Version int `json:"version"`
 	Invitation
 	SecretHash []byte `json:"secret_sha256"`
+
+	claimHash []byte // of the ending
 }
 
 // An ending records that an invitation was used or revoked.
@@ -95,6 +103,9 @@ type ending struct {
 	Time    time.Time      `json:"time"`
 	Node    string         `json:"node,omitempty"`
 	Gossip  netip.AddrPort `json:"gossip,omitzero"`
+
+	ClaimHash     []byte `json:"claim_sha256,omitempty"`
+	RegionRemoved bool   `json:"region_removed,omitempty"`
 }
 
 var (
@@ -115,15 +126,21 @@ type store struct{ dir string }
 func (s store) path(id, extension string) string { return filepath.Join(s.dir, id+extension) }
 
 // add saves an open invitation under a new ID. The result lacks the address and the pin.
-func (s store) add(i Invitation, grant []byte) (Token, error) {
+func (s store) add(i Invitation, grant []byte, returns bool) (Token, error) {
 	var id [idBytes]byte
 	rand.Read(id[:])
 	t := Token{ID: hex.EncodeToString(id[:]), Expires: i.Expires}
 	rand.Read(t.Secret[:])
 
+	if returns {
+		if err := writefile.Replace(s.path(t.ID, returnFile), nil, 0o600); err != nil {
+			return Token{}, err
+		}
+	}
+
 	i.ID, i.State = t.ID, Open
 	hash := sha256.Sum256(t.Secret[:])
-	if err := s.create(i.ID, recordFile, record{storeVersion, i, hash[:]}); err != nil {
+	if err := s.create(i.ID, recordFile, record{Version: storeVersion, Invitation: i, SecretHash: hash[:]}); err != nil {
 		return Token{}, err
 	}
 	if len(grant) == 0 {
@@ -172,6 +189,7 @@ func (s store) read(id string, now time.Time) (record, error) {
 			e.State = Revoked
 		}
 		r.State, r.Ended, r.Node, r.Gossip = e.State, cmp.Or(e.Time, r.Expires), e.Node, e.Gossip
+		r.claimHash, r.RegionRemoved = e.ClaimHash, e.RegionRemoved
 	case !errors.Is(err, fs.ErrNotExist):
 		return record{}, err
 	case !now.Before(r.Expires):
@@ -180,18 +198,18 @@ func (s store) read(id string, now time.Time) (record, error) {
 	return r, nil
 }
 
-// authenticate returns the open invitation of a token. Only the right secret learns why an invitation has ended.
-func (s store) authenticate(id string, secret []byte, now time.Time) (Invitation, error) {
+// authenticate returns the invitation of a token. Only the right secret learns why an invitation has ended.
+func (s store) authenticate(id string, secret []byte, now time.Time) (record, error) {
 	r, err := s.read(id, now)
 	if err != nil {
-		return Invitation{}, err
+		return record{}, err
 	}
 
 	hash := sha256.Sum256(secret)
 	if subtle.ConstantTimeCompare(hash[:], r.SecretHash) != 1 {
-		return Invitation{}, errSecret
+		return record{}, errSecret
 	}
-	return r.Invitation, r.refusal()
+	return r, nil
 }
 
 // grant returns nil if the invitation has none.
@@ -255,6 +273,7 @@ func (s store) prune(i Invitation, now time.Time) {
 	}
 
 	s.dropGrant(i.ID)
+	os.Remove(s.path(i.ID, returnFile))
 	if now.Sub(i.Ended) > listedFor && os.Remove(s.path(i.ID, recordFile)) == nil {
 		os.Remove(s.path(i.ID, endFile))
 	}

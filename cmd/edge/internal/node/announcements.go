@@ -66,6 +66,9 @@ func (n *node) announcers() (list []announce.Node) {
 func (n *node) filesChanged() {
 	n.maps.Refresh()
 	n.announce()
+	if n.invitations != nil {
+		n.invitations.EndRemoved()
+	}
 }
 
 // announce publishes the digest of this node's region, both in its gossip metadata and as a statement. A changed region

@@ -160,6 +160,10 @@ type invitingNode struct{ node *node }
 
 func (i invitingNode) Busy() error { return i.node.restarts.drainsFrozen() }
 
+func (i invitingNode) GossipKeys() [][]byte { return *i.node.keys.gossip.Load() }
+
+func (i invitingNode) Removed(name region.Name) bool { return i.node.revisions.Removed(name) }
+
 func (i invitingNode) Members() (list []netip.AddrPort) {
 	for _, m := range i.node.gossip.Nodes() {
 		list = append(list, m.Addr)

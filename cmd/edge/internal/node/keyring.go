@@ -7,8 +7,6 @@ import (
 
 	"mirrornet/cmd/edge/internal/gossipkeys"
 	"mirrornet/pkg/fetch"
-	"mirrornet/pkg/keyfile"
-	"mirrornet/pkg/vouch"
 )
 
 // A keyring holds the keys that a reload can replace.
@@ -17,7 +15,6 @@ type keyring struct {
 
 	gossip atomic.Pointer[[][]byte]
 	hop    atomic.Pointer[fetch.HopKeys] // sign requests between edges
-	origin atomic.Pointer[vouch.Keys]    // sign client addresses in requests to origins
 }
 
 // setGossip stores the gossip keys and derives the hop keys from them.
@@ -26,22 +23,6 @@ func (r *keyring) setGossip(gossip [][]byte) error {
 	if err == nil {
 		r.hop.Store(keys)
 		r.gossip.Store(&gossip)
-	}
-	return err
-}
-
-// loadOrigin reads the origin keys from file, unless file is empty.
-func (r *keyring) loadOrigin(file string) error {
-	if file == "" {
-		return nil
-	}
-	secrets, err := keyfile.Read(file)
-	if err != nil {
-		return err
-	}
-	keys, err := vouch.New(secrets)
-	if err == nil {
-		r.origin.Store(keys)
 	}
 	return err
 }

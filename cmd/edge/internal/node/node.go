@@ -32,6 +32,7 @@ import (
 	"mirrornet/pkg/sockets"
 	"mirrornet/pkg/status"
 	"mirrornet/pkg/tracing"
+	"mirrornet/pkg/vouch"
 )
 
 // node holds the parts of a running edge.
@@ -71,6 +72,8 @@ type node struct {
 	live    *live.Hub
 	edge    *edge.Edge
 
+	originKeys *vouch.File // nil without origin_key_file
+
 	memory     memoryBudget
 	geoUpdates *geoupdate.Updater // nil without geo.update
 
@@ -99,6 +102,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (*node, erro
 		n.openAnnouncements,
 		n.openGeoIP,
 		n.openKeys,
+		n.openOriginKeys,
 		n.openCache,
 		n.openTLS,
 		n.openHealth,
@@ -150,7 +154,7 @@ func (n *node) openKeys() error {
 	if err := n.openGossipKeys(); err != nil {
 		return settingError("gossip.key_file", err)
 	}
-	return settingError("origin_key_file", n.keys.loadOrigin(n.config.OriginKeyFile))
+	return nil
 }
 
 func (n *node) openCache() (err error) {
@@ -248,7 +252,7 @@ func (n *node) openEdge() (err error) {
 		cfg.HopKeys, cfg.Keys, cfg.Statements = n.hopKeys, n.keys.fingerprints, statements{n.gossip}
 	}
 	if c.OriginKeyFile != "" {
-		cfg.ClientKeys = n.keys.origin.Load
+		cfg.ClientKeys = n.originKeys.Keys
 	}
 
 	n.edge, err = edge.New(cfg)

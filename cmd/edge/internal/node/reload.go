@@ -91,7 +91,9 @@ func (n *reloader) reloadFiles() error {
 		err = errors.Join(err, n.cert.Reload(time.Now()))
 	}
 	err = errors.Join(err, n.reloadGossipKeys())
-	err = errors.Join(err, n.keys.loadOrigin(n.config.OriginKeyFile))
+	if n.originKeys != nil {
+		err = errors.Join(err, n.originKeys.Reload())
+	}
 	n.edge.Refresh()
 	return err
 }

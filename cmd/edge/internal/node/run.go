@@ -86,6 +86,7 @@ func (n *node) start(ctx context.Context, t *tasks, l *listeners) (leave func())
 		membership = t.startExclusive("gossip", n.gossip.Run)
 		n.startRoster(ctx, t)
 	}
+	n.followOriginKeys(t)
 	n.startInvitations(t)
 	warmUp(n)
 	serveAndWarmCache(ctx, n, t, l)

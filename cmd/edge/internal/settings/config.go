@@ -34,6 +34,7 @@ type Config struct {
 	DNS             DNS
 	Addresses       []netip.Addr
 	Admin, Token    string
+	TokenFile       string
 	GuardReads      bool
 	Advertise       string
 	Origins         []*url.URL

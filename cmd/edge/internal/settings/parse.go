@@ -127,15 +127,28 @@ func (s *document) admin(c *Config, report reportFunc) {
 		}
 	}
 	if s.Admin.TokenFile != "" {
-		token, err := textfile.Read(s.Admin.TokenFile)
-		if c.Token = strings.TrimSpace(string(token)); err != nil {
+		token, err := ReadToken(s.Admin.TokenFile)
+		if err != nil {
 			report("admin.token_file", "%v", err)
-		} else if len(c.Token) < 16 {
-			report("admin.token_file", "%s holds fewer than 16 characters; write a longer random text", s.Admin.TokenFile)
 		}
+		c.Token, c.TokenFile = token, s.Admin.TokenFile
 	}
 	if c.GuardReads = s.Admin.GuardReads; c.GuardReads && s.Admin.TokenFile == "" {
 		report("admin.guard_reads",
 			"needs a token; write the path of a file that holds a long random text as admin.token_file")
 	}
+}
+
+// ReadToken reads the file of an admin token.
+func ReadToken(file string) (string, error) {
+	text, err := textfile.Read(file)
+	if err != nil {
+		return "", err
+	}
+
+	token := strings.TrimSpace(string(text))
+	if len(token) < 16 {
+		return "", fmt.Errorf("%s holds fewer than 16 characters; write a longer random text", file)
+	}
+	return token, nil
 }

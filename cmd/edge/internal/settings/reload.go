@@ -50,8 +50,6 @@ func (c Config) Changes(next Config) (reload, restart []string) {
 // contentDiffers reports whether a setting names a file that is used only at start-up, and its content differs in next.
 func (c Config) contentDiffers(next Config, path string) bool {
 	switch path {
-	case "admin.token_file":
-		return c.Token != next.Token
 	case "advertise_ca_file":
 		return !c.Roots.Equal(next.Roots)
 	case "listen.https.acme.ca_file":
