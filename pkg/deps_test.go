@@ -56,6 +56,7 @@ internal/urlpath:
 internal/vcffreq:
 internal/vepfault:
 ratelimit:
+redact:
 spool:
 sockets: github.com/coreos/go-systemd/v22 golang.org/x/net/http2
 writefile:
@@ -63,17 +64,17 @@ textfile: golang.org/x/text
 keyfile: textfile
 rendezvous: github.com/cespare/xxhash/v2
 vouch: internal/signature keyfile
-observe: github.com/prometheus/client_golang golang.org/x/sys
+observe: redact github.com/prometheus/client_golang golang.org/x/sys
 tracing: textfile go.opentelemetry.io/otel/attribute go.opentelemetry.io/otel/codes
 	go.opentelemetry.io/otel/propagation go.opentelemetry.io/otel/trace
 tracing/otlp: observe textfile tracing go.opentelemetry.io google.golang.org/protobuf
-cli: observe github.com/spf13 golang.org/x/term
+cli: observe redact github.com/spf13 golang.org/x/term
 apispec:
 snippet: apispec
 
 geo:
 geoip: geo github.com/oschwald/geoip2-golang/v2 github.com/oschwald/maxminddb-golang/v2
-region: geo textfile writefile go.yaml.in/yaml/v4 github.com/fsnotify/fsnotify
+region: redact geo textfile writefile go.yaml.in/yaml/v4 github.com/fsnotify/fsnotify
 announce: region
 drain: writefile
 gossip/internal/statements:
@@ -110,7 +111,7 @@ upstream/internal/...: apispec internal/elements internal/turns rfc9111 upstream
 status: apispec region
 live: apispec region status
 history: observe region writefile
-admin: drain purge status textfile github.com/go-chi/chi/v5
+admin: drain purge redact status textfile github.com/go-chi/chi/v5
 dashboard/...: apispec geo history region snippet status textfile
 edge/internal/assemble: edge/internal/catalogue apispec cachekey fetch internal/elements internal/httpcache rfc9111 store
 edge/internal/catalogue: apispec cachekey collapse internal/ttlmap fetch status writefile
@@ -139,7 +140,7 @@ DATABASE: DATABASE FORMATS advice genomedb/memory internal/sqlwatch writefile mo
 READERS: READERS FORMATS advice genomedb genomedb/memory cigar effect genome linkage phylo textfile
 	internal/boolean internal/edit internal/refseq internal/typedcase internal/vcffreq
 	github.com/go-json-experiment/json github.com/klauspost/compress go.yaml.in/yaml/v4
-LOADER: LOADER READERS DATABASE FORMATS advice genome textfile github.com/biogo/hts github.com/klauspost/compress
+LOADER: LOADER READERS DATABASE FORMATS advice genome redact textfile github.com/biogo/hts github.com/klauspost/compress
 	internal/refseq internal/vcffreq modernc.org/sqlite
 HELPERS: HELPERS READERS genomedb apispec hgvs phylo spdi textfile
 MODULES: HELPERS READERS advice genomedb genomedb/memory ensembl/vep

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -235,4 +236,72 @@ func TestJoinNamesClosedPorts(t *testing.T) {
 	if err := contains(string(body), "must prove that key"); err != nil {
 		t.Error(err)
 	}
+}
+
+// The copy is the folder as a kill during the use of the token would leave it.
+func TestKilledJoinIsRepeated(t *testing.T) {
+	r := newJoinRig(t)
+
+	front, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer front.Close()
+
+	out := r.europe.command("invite", "--config", r.europe.config.File, "--region", "africa",
+		"--address", front.Addr().String())
+	place := []string{regexp.MustCompile(`mnjoin\S+`).FindString(out), "--node", "africa-1", "--title", "Cape",
+		"--url", "http://cape.elsewhere.test", "--country", "ZA", "--lat", "-33", "--lon", "18"}
+	spare := r.invite(r.europe, "africa")
+
+	folder, killed := filepath.Join(r.dir, "africa"), filepath.Join(r.dir, "killed")
+	copied := make(chan error, 1)
+	go func() {
+		for number := 1; ; number++ {
+			client, err := front.Accept()
+			if err != nil {
+				return
+			}
+			if number == 3 { // the request that uses the token
+				copied <- os.CopyFS(killed, os.DirFS(folder))
+			}
+
+			server, err := net.Dial("tcp", r.europe.config.InviteListen.String())
+			if err != nil {
+				client.Close()
+				continue
+			}
+			go func() { io.Copy(server, client); server.Close() }()
+			go func() { io.Copy(client, server); client.Close() }()
+		}
+	}()
+
+	join := r.machine("africa", "join", place...)
+	r.expect(0, "Joined", join...)
+	if err := errors.Join(<-copied, os.RemoveAll(folder), os.Rename(killed, folder)); err != nil {
+		t.Fatal(err)
+	}
+
+	journal := r.read("africa/.unfinished-setup")
+	r.expect(78, "edge.yaml", "check", "--config", filepath.Join(folder, "edge.yaml"))
+	r.refused(1, "already used", place...)
+	r.expect(0, "Joined", join...)
+	if r.read("africa/gossip.key") != r.read("europe/gossip.key") || r.read("africa/.unfinished-setup") != "" {
+		t.Error("the key is not the network's, or the journal is left")
+	}
+
+	// A kill after the last file leaves only the journal.
+	if err := os.WriteFile(filepath.Join(folder, ".unfinished-setup"), []byte(journal), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	r.expect(0, "Start the node", join...)
+	r.expect(1, "already exists", join...)
+
+	// A removal also ends an invitation that another node has issued.
+	africa := r.serve("africa")
+	r.agree(2)
+	foreign := r.invite(africa, "africa")
+	r.expect(0, "invitations", "regions", "remove", "africa", "--yes", "--config", r.europe.config.File)
+	r.refused(1, "region africa was removed", spare)
+	r.refused(1, "region africa was removed", foreign)
 }

@@ -15,6 +15,7 @@ import (
 	"mirrornet/cmd/origin/internal/organisms"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/genomedb/load/site"
+	"mirrornet/pkg/redact"
 )
 
 func genomesCommand() *cobra.Command {
@@ -74,7 +75,7 @@ func addSiteFlag(flags *pflag.FlagSet, address *string) {
 func openSite(address string, stderr io.Writer) (*organisms.Site, *progress, error) {
 	at, err := url.Parse(strings.TrimSuffix(address, organisms.IndexName))
 	if err != nil || at.Host == "" || (at.Scheme != "http" && at.Scheme != "https") {
-		return nil, nil, cli.Usagef("--site %q: write an http(s) URL, like %s", address, organisms.DefaultURL)
+		return nil, nil, cli.Usagef("--site %q: write an http(s) URL, like %s", redact.URL(address), organisms.DefaultURL)
 	}
 
 	p := newProgress(stderr)

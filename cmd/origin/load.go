@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/load/dump"
 	"mirrornet/pkg/genomedb/load/site"
+	"mirrornet/pkg/redact"
 )
 
 func loadCommand() *cobra.Command {
@@ -121,7 +122,8 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 
 func checkLoad(cfg load.Config, output string) error {
 	if scheme, _, is := strings.Cut(cfg.From, "://"); is && scheme != "http" && scheme != "https" {
-		return cli.Usagef("--from %q: write a folder or an http(s) URL, like https://ftp.ensembl.org/pub/", cfg.From)
+		return cli.Usagef("--from %q: write a folder or an http(s) URL, like https://ftp.ensembl.org/pub/",
+			redact.URL(cfg.From))
 	}
 	if err := checkParent(cfg.DB); err != nil {
 		return err

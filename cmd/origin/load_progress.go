@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/redact"
 )
 
 // progress prints the progress of a command. On a terminal it redraws one line. Otherwise it prints a line for each
@@ -89,7 +90,7 @@ func (p *progress) printLine(format string, args ...any) {
 	p.end()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	fmt.Fprintf(p.w, format+"\n", args...)
+	fmt.Fprintln(p.w, redact.Text(fmt.Sprintf(format, args...)))
 }
 
 // end erases the progress line.

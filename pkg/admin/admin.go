@@ -13,12 +13,14 @@ import (
 	"net/http/pprof"
 	"net/netip"
 	"net/url"
+	"os"
 	"strings"
 
 	"github.com/go-chi/chi/v5"
 
 	"mirrornet/pkg/drain"
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/redact"
 	"mirrornet/pkg/status"
 )
 
@@ -113,12 +115,26 @@ func New(c Config) http.Handler {
 		get("/-/events", c.Events.ServeHTTP)
 	}
 	c.addActions(r)
-	get("/debug/pprof/cmdline", pprof.Cmdline)
+	get("/debug/pprof/cmdline", serveCommandLine)
 	get("/debug/pprof/profile", pprof.Profile)
 	get("/debug/pprof/symbol", pprof.Symbol)
 	get("/debug/pprof/trace", pprof.Trace)
 	get("/debug/pprof/*", pprof.Index)
 	return r
+}
+
+// serveCommandLine is pprof.Cmdline without the secrets that a URL in a flag may hold.
+func serveCommandLine(w http.ResponseWriter, _ *http.Request) {
+	var args []string
+	for _, arg := range os.Args {
+		if strings.Contains(arg, "://") {
+			arg = redact.URL(arg)
+		}
+		args = append(args, arg)
+	}
+
+	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
+	fmt.Fprint(w, strings.Join(args, "\x00"))
 }
 
 // addActions adds the routes that change something.

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/term"
 
 	"mirrornet/pkg/observe"
+	"mirrornet/pkg/redact"
 )
 
 const (
@@ -115,6 +116,6 @@ func Run(ctx context.Context, root *cobra.Command, args []string, stdout, stderr
 	} else if own, ok := errors.AsType[codeError](err); ok {
 		code = own.code
 	}
-	observe.PrintError(stderr, text)
+	observe.PrintError(stderr, redact.Text(text))
 	return code
 }

@@ -5,12 +5,15 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net/url"
 	"os"
 	"os/signal"
 	"reflect"
 	"sync"
 	"syscall"
 	"time"
+
+	"mirrornet/pkg/redact"
 )
 
 // NewLogger returns a logger that writes text if terminal is true, and JSON otherwise.
@@ -19,11 +22,25 @@ func NewLogger(w io.Writer, terminal bool, level slog.Level) *slog.Logger {
 }
 
 func newHandler(w io.Writer, terminal bool, level slog.Level) slog.Handler {
-	opts := &slog.HandlerOptions{Level: level}
+	opts := &slog.HandlerOptions{Level: level, ReplaceAttr: hideSecrets}
 	if terminal {
 		return slog.NewTextHandler(w, opts)
 	}
 	return slog.NewJSONHandler(w, opts)
+}
+
+// hideSecrets applies [redact.Text] to strings, errors and URLs.
+func hideSecrets(_ []string, a slog.Attr) slog.Attr {
+	switch a.Value.Kind() {
+	case slog.KindString:
+		a.Value = slog.StringValue(redact.Text(a.Value.String()))
+	case slog.KindAny:
+		switch value := a.Value.Any().(type) {
+		case error, *url.URL:
+			a.Value = slog.StringValue(redact.Text(fmt.Sprint(value)))
+		}
+	}
+	return a
 }
 
 // Logs holds a server's event log and access log. Logging never blocks on the output; see [Buffer].
@@ -57,7 +74,7 @@ func OpenLogs(events, requests io.Writer, terminal bool, level slog.Level) *Logs
 			l.Events.Error(outageMessage, "error", err)
 		}
 	}
-	l.Requests = NewLogger(l.requests, false, slog.LevelInfo)
+	l.Requests = slog.New(slog.NewJSONHandler(l.requests, nil))
 	l.Access = &AccessLog{events: l.Events, standard: l.requests}
 	ctx, stop := context.WithCancel(context.Background())
 	l.stop = stop

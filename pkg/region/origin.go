@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"time"
+
+	"mirrornet/pkg/redact"
 )
 
 // minTimeout is the shortest timeout that an origin may have.
@@ -64,7 +66,7 @@ func originURL(text string) (*url.URL, error) {
 
 	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
 	if !isHTTP || u.Host == "" || u.RawQuery != "" || u.User != nil || strings.Contains(text, "#") {
-		return nil, fmt.Errorf("%q is not a base URL; write one like http://127.0.0.1:8000", text)
+		return nil, fmt.Errorf("%q is not a base URL; write one like http://127.0.0.1:8000", redact.URL(text))
 	}
 
 	u.ForceQuery = false

@@ -32,10 +32,18 @@ func (c Config) greeting() time.Duration { return cmp.Or(c.Greeting, 10*time.Sec
 // driverConfig parses the DSN and sets the options that this package needs.
 func (c Config) driverConfig() (*mysql.Config, error) {
 	dsn, err := fromURL(c.DSN)
+	if err != nil && mayHavePassword(c.DSN) {
+		return nil, errUnquotable
+	}
 	if err != nil {
 		return nil, err
 	}
+
 	m, err := mysql.ParseDSN(dsn)
+	misread := err != nil || strings.Contains(m.DBName, "@")
+	if misread && mayHavePassword(c.DSN) {
+		return nil, errUnquotable
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%w; write user@tcp(host:3306)/ or mysql://user@host:3306/", err)
 	}
@@ -60,6 +68,15 @@ func (c Config) driverConfig() (*mysql.Config, error) {
 	m.Collation = "utf8mb4_general_ci" // MySQL and MariaDB both have it
 	m.Logger = &mysql.NopLogger{}      // the driver also returns the errors that it logs
 	return m, nil
+}
+
+// errUnquotable replaces a parser's error, which may quote a part of the password.
+var errUnquotable = errors.New("the DSN is not valid; write user@tcp(host:3306)/ or mysql://user@host:3306/, " +
+	"and give the password separately")
+
+func mayHavePassword(dsn string) bool {
+	user := dsn[:max(0, strings.LastIndex(dsn, "@"))]
+	return strings.Contains(strings.Replace(user, "://", "", 1), ":")
 }
 
 // fromURL converts a URL such as mysql://user@host:3306/?tls=true to the driver's DSN format.

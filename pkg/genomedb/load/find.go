@@ -19,6 +19,7 @@ import (
 	"mirrornet/pkg/genomedb/internal/homologystore"
 	"mirrornet/pkg/genomedb/load/dump"
 	"mirrornet/pkg/genomedb/load/site"
+	"mirrornet/pkg/redact"
 )
 
 // source is the local or remote folder of one database's dump.
@@ -49,7 +50,7 @@ type file struct {
 // place returns the file's path or URL for messages.
 func (f file) place() string {
 	if f.from != nil {
-		return f.from.String()
+		return redact.URL(f.from.String())
 	}
 	return f.path
 }

@@ -225,7 +225,7 @@ func (l *loader) fetchHomologies(ctx context.Context, h homologySource) (Homolog
 		return HomologyFile{}, err
 	}
 
-	fetched := HomologyFile{Path: filepath.Join(dir, h.file.name), Species: h.species, URL: h.file.from.Redacted()}
+	fetched := HomologyFile{Path: filepath.Join(dir, h.file.name), Species: h.species, URL: h.file.place()}
 	return fetched, l.downloadTo(ctx, fetched.Path, h.file)
 }
 

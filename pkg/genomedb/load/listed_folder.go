@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb/load/site"
+	"mirrornet/pkg/redact"
 )
 
 // listedFolder is a folder on a site, or a local one.
@@ -71,7 +72,7 @@ func (l *loader) describeFile(ctx context.Context, at, name string) (file, error
 		return file{name: name, path: at, size: info.Size()}, nil
 	}
 
-	address, err := url.Parse(at)
+	address, err := parseURL(at)
 	if err != nil {
 		return file{}, err
 	}
@@ -105,11 +106,20 @@ func (l *loader) readSmallFile(ctx context.Context, at string) ([]byte, error) {
 		return os.ReadFile(at)
 	}
 
-	address, err := url.Parse(at)
+	address, err := parseURL(at)
 	if err != nil {
 		return nil, err
 	}
 
 	text, _, err := l.site.Get(ctx, address, maxSums)
 	return text, err
+}
+
+// parseURL omits the error of url.Parse, which may quote a part of a password.
+func parseURL(text string) (*url.URL, error) {
+	address, err := url.Parse(text)
+	if err != nil {
+		return nil, fmt.Errorf("%s is not a valid URL; percent-encode special characters", redact.URL(text))
+	}
+	return address, nil
 }

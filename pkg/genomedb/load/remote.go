@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb/load/site"
+	"mirrornet/pkg/redact"
 )
 
 // isSite reports whether from is an http or https URL.
@@ -54,10 +55,10 @@ func findSite(ctx context.Context, from string, client *site.Client, want select
 func folderURL(from string) (*url.URL, error) {
 	base, err := url.Parse(from)
 	if err != nil || base.Host == "" {
-		return nil, fmt.Errorf("%s is not a URL such as https://ftp.ensembl.org/pub/", from)
+		return nil, fmt.Errorf("%s is not a URL such as https://ftp.ensembl.org/pub/", redact.URL(from))
 	}
 	if base.RawQuery != "" || base.Fragment != "" {
-		return nil, fmt.Errorf("%s: a folder URL must not have a query or fragment", from)
+		return nil, fmt.Errorf("%s: a folder URL must not have a query or fragment", redact.URL(from))
 	}
 	if !strings.HasSuffix(base.Path, "/") {
 		base = base.JoinPath("/")

@@ -367,7 +367,7 @@ func TestLongRequestIsRefused(t *testing.T) {
 func FuzzRequest(f *testing.F) {
 	r := &rig{dir: f.TempDir()}
 	s := New(r.config())
-	token, err := s.store.add(Invitation{Region: "africa", Expires: time.Now().Add(time.Hour)}, nil)
+	token, err := s.store.add(Invitation{Region: "africa", Expires: time.Now().Add(time.Hour)}, nil, false)
 	if err != nil {
 		f.Fatal(err)
 	}

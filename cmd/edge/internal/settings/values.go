@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"mirrornet/pkg/redact"
 )
 
 func validPort(s string) bool {
@@ -19,7 +21,7 @@ func httpURL(s string) (*url.URL, error) {
 	u, err := url.Parse(s)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.RawQuery != "" ||
 		u.Fragment != "" || u.User != nil {
-		return nil, fmt.Errorf("%q is not a base URL; write one like http://127.0.0.1:8000", s)
+		return nil, fmt.Errorf("%q is not a base URL; write one like http://127.0.0.1:8000", redact.URL(s))
 	}
 	u.Path = strings.TrimSuffix(u.Path, "/")
 	return u, nil

@@ -12,6 +12,7 @@ import (
 
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/origin"
+	"mirrornet/pkg/redact"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/upstream"
 )
@@ -39,7 +40,8 @@ type Config struct {
 func ParseURL(raw string) (*url.URL, error) {
 	base, err := url.Parse(raw)
 	if err != nil || (base.Scheme != "http" && base.Scheme != "https") || base.Hostname() == "" || base.RawQuery != "" {
-		return nil, cli.Configf("--upstream %q is not a base URL; write one like https://rest.ensembl.org", raw)
+		return nil, cli.Configf("--upstream %q is not a base URL; write one like https://rest.ensembl.org",
+			redact.URL(raw))
 	}
 
 	defaultPort := map[string]string{"http": ":80", "https": ":443"}[base.Scheme]

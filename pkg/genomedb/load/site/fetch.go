@@ -1,6 +1,7 @@
 package site
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -13,6 +14,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"mirrornet/pkg/redact"
 )
 
 // Client downloads files with retries. It is safe for concurrent use.
@@ -242,10 +245,19 @@ func (c *Client) do(ctx context.Context, method string, at *url.URL, head http.H
 	}
 	req.Header.Set("Accept-Encoding", "identity") // dump files are already compressed
 	req.Header.Set("User-Agent", "mirrornet-origin-load")
-	if c.HTTP != nil {
-		return c.HTTP.Do(req)
-	}
-	return http.DefaultClient.Do(req)
+
+	client := *cmp.Or(c.HTTP, http.DefaultClient)
+	client.Transport = withoutReferer{cmp.Or(client.Transport, http.DefaultTransport)}
+	return client.Do(req)
+}
+
+// withoutReferer keeps a redirect from passing a key in the URL to the next server.
+type withoutReferer struct{ next http.RoundTripper }
+
+func (w withoutReferer) RoundTrip(r *http.Request) (*http.Response, error) {
+	r = r.Clone(r.Context())
+	r.Header.Del("Referer")
+	return w.next.RoundTrip(r)
 }
 
 func newStatusError(at *url.URL, res *http.Response) error {
@@ -295,7 +307,7 @@ func (c *Client) retry(ctx context.Context, what string,
 			if cause := context.Cause(ctx); err != nil && cause != nil {
 				err = cause
 			}
-			return progressed, err
+			return progressed, redact.Error(err)
 		}()
 		if err == nil {
 			return nil
@@ -318,7 +330,7 @@ func (c *Client) retry(ctx context.Context, what string,
 			pause = max(pause, refusal.after)
 		}
 		if c.Retrying != nil {
-			c.Retrying(what, err, pause)
+			c.Retrying(redact.URL(what), err, pause)
 		}
 		select {
 		case <-ctx.Done():
