@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load/dump"
 	"mirrornet/pkg/genomedb/load/site"
+	"mirrornet/pkg/redact"
 )
 
 // loader holds the state of one run.
@@ -86,7 +87,7 @@ func (l *loader) reportProgress(rows, done int64) {
 }
 
 func (l *loader) note(format string, args ...any) {
-	n := fmt.Sprintf(format, args...)
+	n := redact.Text(fmt.Sprintf(format, args...))
 	l.notes = append(l.notes, n)
 	l.logger.Warn(n)
 }

@@ -139,7 +139,7 @@ func (w *writer) begin() (*os.File, error) {
 
 	lock, err := lockFolder(w.dir)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("cannot create the files: %w", err)
 	}
 
 	w.undo = append(w.undo, func() {
