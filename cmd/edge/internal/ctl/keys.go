@@ -116,9 +116,9 @@ func keyTable(nodes []status.Node, holders []adminapi.KeyHolder) (rows []keyRow,
 	}
 	absent := absentNodes(nodes)
 	if absent != nil {
-		advice = append(advice, fmt.Sprintf("The keys of %s are unknown: absent, or sharing no key with the other nodes. "+
-			"Do not change or remove the key in use. For a node that will not return, run: edge members forget NAME",
-			strings.Join(absent, ", ")))
+		advice = append(advice, fmt.Sprintf("The keys of %s are unknown: absent, or sharing no key with the others. "+
+			"Do not change or remove the key in use. "+
+			"For a node that will not return, run: edge members forget NAME", strings.Join(absent, ", ")))
 	}
 	return rows, append(advice, rotationAdvice(owners, used, len(rows), silent == nil && absent == nil)...)
 }

@@ -12,8 +12,8 @@ import (
 	"mirrornet/pkg/purge"
 )
 
-// The test walks all orders in which three rotations can reach three nodes. A step may arrive at any time after all nodes
-// have taken the one before, and any number of times. That covers interruptions, delays and operators who compete.
+// The test walks all orders in which three rotations can reach three nodes. A step may arrive at any time after all
+// nodes have taken the one before, and any number of times. That covers interruptions, delays and competing operators.
 func TestNoOrderOfStepsSplitsTheNetwork(t *testing.T) {
 	targets := []key{named('b', 1), named('c', 1), named('a', 2)}
 	steps := []Step{Add, Use, Retire}

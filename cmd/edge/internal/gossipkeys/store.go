@@ -155,10 +155,12 @@ func (s *Store) Reload() error {
 	switch {
 	case s.saved == nil:
 	case s.saved.winsOver(file):
-		s.config.Logger.Info("using the rotated gossip key in place of gossip.key_file", "key", s.ring()[0].fingerprint())
+		s.config.Logger.Info("using the rotated gossip key in place of gossip.key_file",
+			"key", s.ring()[0].fingerprint())
 	default:
 		s.saved = nil
-		s.config.Logger.Warn("gossip.key_file has changed, and replaces the rotated keys", "key", s.ring()[0].fingerprint())
+		s.config.Logger.Warn("gossip.key_file has changed, and replaces the rotated keys",
+			"key", s.ring()[0].fingerprint())
 
 		// They would win again if the key file got its former keys back.
 		if err := os.Remove(s.path()); err != nil && !errors.Is(err, fs.ErrNotExist) {
