@@ -1,7 +1,6 @@
 package ctl
 
 import (
-	"bufio"
 	"context"
 	"encoding/base64"
 	"errors"
@@ -14,7 +13,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/cmd/edge/internal/gossipkeys"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/keyfile"
@@ -53,7 +51,7 @@ Every member gets the new key. To shut one out, write a new key file on the othe
 			return err
 		}
 		if !*yes {
-			if err := askToRotateGossip(a); err != nil {
+			if err := askToAgree(c, "Replace the gossip key on all nodes?"); err != nil {
 				return err
 			}
 		}
@@ -65,27 +63,6 @@ Every member gets the new key. To shut one out, write a new key file on the othe
 		return reportGossipRotation(a, p)
 	}
 	return c
-}
-
-func askToRotateGossip(a *client) error {
-	c := a.command
-	if !cli.IsTerminal(c.InOrStdin()) {
-		return cli.Usagef("there is no terminal to ask on; give --yes to rotate the key")
-	}
-
-	var r adminapi.Status
-	if err := a.status(c, &r); err != nil {
-		return err
-	}
-
-	fmt.Fprintf(c.ErrOrStderr(), "Replace the gossip key on %s? [y/N] ", count(len(r.Nodes), "node"))
-	reply, _ := bufio.NewReader(c.InOrStdin()).ReadString('\n') // the end of the input means no
-
-	reply = strings.ToLower(strings.TrimSpace(reply))
-	if reply != "y" && reply != "yes" {
-		return errors.New("nothing was changed")
-	}
-	return nil
 }
 
 // rotateGossip asks the node for one step after another, until the rotation is finished or a member holds it up.

@@ -186,8 +186,11 @@ func (r *reviser) ask(question string) error {
 	if r.yes {
 		return nil
 	}
+	return askToAgree(r.command, question)
+}
 
-	in, prompts := r.command.InOrStdin(), r.command.ErrOrStderr()
+func askToAgree(c *cobra.Command, question string) error {
+	in, prompts := c.InOrStdin(), c.ErrOrStderr()
 	if !cli.IsTerminal(in) {
 		return cli.Usagef("there is no terminal to ask on; give --yes to apply this change")
 	}
