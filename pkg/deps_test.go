@@ -166,6 +166,8 @@ cmd/edge/internal/geoupdate:
 cmd/edge/internal/gossipkeys:
 cmd/edge/internal/invite: cmd/edge/internal/pemkey golang.org/x/net/netutil
 cmd/edge/internal/livecheck: cmd/edge/internal/adminapi github.com/miekg/dns github.com/quic-go/quic-go
+	cmd/edge/internal/originfault
+cmd/edge/internal/originfault:
 cmd/edge/internal/settings: cmd/edge/internal/adminapi cmd/edge/internal/geoupdate cmd/edge/internal/revision
 	cmd/internal/duration github.com/spf13 go.yaml.in/yaml/v4
 cmd/edge/internal/pemkey:
@@ -174,7 +176,7 @@ cmd/edge/internal/roster:
 cmd/edge/internal/stall: golang.org/x/sys
 cmd/edge/internal/node: cmd/edge/internal/adminapi cmd/edge/internal/geoupdate cmd/edge/internal/invite
 	cmd/edge/internal/revision cmd/edge/internal/roster cmd/edge/internal/settings cmd/edge/internal/stall
-	cmd/edge/internal/gossipkeys golang.org/x/sync
+	cmd/edge/internal/gossipkeys cmd/edge/internal/originfault golang.org/x/sync
 cmd/edge/internal/ctl: cmd/edge/internal/adminapi cmd/edge/internal/invite cmd/edge/internal/livecheck
 	cmd/edge/internal/revision cmd/edge/internal/settings github.com/aymanbagabas/go-udiff github.com/spf13
 	cmd/edge/internal/gossipkeys golang.org/x/net/publicsuffix
