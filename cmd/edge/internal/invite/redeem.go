@@ -84,7 +84,7 @@ func (s *Service) redeemable(id string, claim []byte) (Invitation, error) {
 	return r.Invitation, r.refusal()
 }
 
-// claimHashes binds a claim to each gossip key. So a claim cannot fetch the key that was written to shut its holder out.
+// claimHashes binds a claim to each gossip key. So it cannot fetch a key that was written to shut its holder out.
 func (s *Service) claimHashes(claim []byte) (hashes [][]byte) {
 	if len(claim) == 0 {
 		return nil
