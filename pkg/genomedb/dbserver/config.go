@@ -32,9 +32,6 @@ func (c Config) greeting() time.Duration { return cmp.Or(c.Greeting, 10*time.Sec
 // driverConfig parses the DSN and sets the options that this package needs.
 func (c Config) driverConfig() (*mysql.Config, error) {
 	dsn, err := fromURL(c.DSN)
-	if err != nil && mayHavePassword(c.DSN) {
-		return nil, errUnquotable
-	}
 	if err != nil {
 		return nil, err
 	}
@@ -87,6 +84,11 @@ func fromURL(dsn string) (string, error) {
 	}
 	u, err := url.Parse(dsn)
 	if err != nil {
+		if mayHavePassword(dsn) {
+			return "", errors.New("the DSN is not a valid URL; write mysql://user@host:3306/, " +
+				"and give the password separately")
+		}
+
 		var inner *url.Error
 		if errors.As(err, &inner) { // url.Error would print the URL with its password
 			err = inner.Err
