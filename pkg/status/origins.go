@@ -39,4 +39,6 @@ type Promotion struct {
 	// StandIn means that the leading origin is away. Nodes that reach theirs ignore the order, and the
 	// others return to From when an origin has it again.
 	StandIn bool `json:"stand_in"`
+	// Serial is that of From, or zero. A node that serves a later publication ignores the order.
+	Serial int64 `json:"serial,omitempty"`
 }

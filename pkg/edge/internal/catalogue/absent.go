@@ -59,7 +59,7 @@ func (a absence) after(err error, now time.Time) absence {
 	return a
 }
 
-// recordAbsence updates o.absence after a poll, and logs a new warning. The caller holds c.mu.
+// recordAbsence updates o.absence after a poll, and logs a new warning.
 func (c *Keeper) recordAbsence(o *origin, err error) {
 	if o.version != nil && err != nil { // it has had a catalogue, so the response comes from something in between
 		return
@@ -77,39 +77,31 @@ func (c *Keeper) recordAbsence(o *origin, err error) {
 // warning returns advice about a server without a catalogue, or "".
 func (o *origin) warning(current *Version) string {
 	advice := fmt.Sprintf(`to mirror Ensembl's server, run "origin serve --upstream %s --cache-dir DIR" `+
-		"and list that in origins", o.Name)
+		"and list that in origins", o.name)
 
 	switch {
 	case o.absence.interval == 0:
 		return ""
 	case current == nil:
 		return fmt.Sprintf("origins: %s has no endpoint catalogue, so this edge caches nothing; %s; "+
-			"for an API that sends Cache-Control, write catalogue: none", o.Name, advice)
+			"for an API that sends Cache-Control, write catalogue: none", o.name, advice)
 	case o.absence.metered:
-		return fmt.Sprintf("origins: %s has no endpoint catalogue and limits its requests; %s", o.Name, advice)
+		return fmt.Sprintf("origins: %s has no endpoint catalogue and limits its requests; %s", o.name, advice)
 	default:
 		return ""
 	}
 }
 
 // Warnings returns advice about the origins that have no catalogue.
-func (v *View) Warnings() []string { return v.warnings }
-
-// Metered reports whether an origin has no catalogue and a rate limit. Probes of its endpoints would use up the limit.
-func (v *View) Metered(origin string) bool { return v.metered[origin] }
-
-// describeAbsences completes a new view. The caller holds c.mu.
-func (c *Keeper) describeAbsences(v *View) {
-	v.metered = map[string]bool{}
-
-	for _, o := range c.origins {
-		if o.absence.metered {
-			v.metered[o.Name] = true
-		}
-
-		warning := o.warning(v.Current)
+func (v *View) Warnings() (warnings []string) {
+	for i := range v.origins {
+		warning := v.origins[i].warning(v.Current)
 		if warning != "" {
-			v.warnings = append(v.warnings, warning)
+			warnings = append(warnings, warning)
 		}
 	}
+	return warnings
 }
+
+// Metered reports whether an origin has no catalogue and a rate limit. Probes of its endpoints would use up the limit.
+func (v *View) Metered(origin string) bool { return v.standing(origin).absence.metered }

@@ -2,10 +2,7 @@ package catalogue
 
 import (
 	"bytes"
-	"context"
 	"log/slog"
-	"maps"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -51,22 +48,22 @@ type Keeper struct {
 	view    atomic.Pointer[View]
 	wake    chan struct{}          // holds one pending PollNow
 	noticed atomic.Pointer[string] // the last argument of Notice
+	round   atomic.Int64           // counts the rounds of polls
 
-	upstreams sync.Map // origin's name → apispec.UpstreamStatus; outside the view, because each poll changes it
-
-	poller atomic.Pointer[poller]        // nil unless Run is active; written under mu
+	poller atomic.Pointer[poller]        // nil unless Run is active
 	pause  atomic.Pointer[chan struct{}] // closed when the siblings have followed a switch; nil if none is pending
 
-	mu      sync.Mutex // guards the fields below
-	origins []*origin  // in the configured order
-	lead    lead
-	saved   []byte // the record as last saved
+	// Only Run uses these, and Restore before it. All other goroutines read the view.
+	state       state
+	origins     []*origin // in the configured order
+	savedRecord []byte
+	savedHash   string // of the catalogue
 }
 
 // New returns a Keeper without a catalogue.
 func New(c Config) *Keeper {
 	k := &Keeper{Config: c, wake: make(chan struct{}, 1)}
-	k.view.Store(&View{})
+	k.view.Store(&View{outdated: make(chan struct{})})
 	return k
 }
 
@@ -100,6 +97,7 @@ type Version struct {
 	Hash  string
 	since time.Time // when it was installed
 
+	data     data
 	canaries []apispec.Canary
 }
 
@@ -113,7 +111,8 @@ func parse(text []byte) (*Version, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Version{Index: ix, Keys: cachekey.New(ix), Text: text, Hash: spec.Hash(), canaries: spec.Canaries()}, nil
+	return &Version{Index: ix, Keys: cachekey.New(ix), Text: text, Hash: spec.Hash(), data: dataOf(spec),
+		canaries: spec.Canaries()}, nil
 }
 
 // Summary describes the catalogue for a status report. It returns nil if s is nil.
@@ -126,70 +125,28 @@ func (s *Version) Summary() *status.Catalogue {
 		Since: s.since}
 }
 
-// review applies the rules of [lead] to the latest polls. The caller holds c.mu.
-func (c *Keeper) review(ctx context.Context, order *status.Promotion) {
-	c.listOrigins()
+// publish replaces the view with that of the state. from names the source of its catalogue.
+func (c *Keeper) publish(e event, from string) {
+	old, next := c.View(), c.state.current
 
-	before, s := c.lead.Leader, c.situation()
-	s.order = order
-
-	next, why := c.lead.choose(s)
-	c.install(ctx, next, before, why)
-}
-
-// situation returns the input of a decision, without the operators' promotion. The caller holds c.mu.
-func (c *Keeper) situation() situation {
-	cfg := c.Settings()
-	return situation{current: c.Current(), origins: c.origins, takeover: cfg.Takeover, now: cfg.Now()}
-}
-
-// leader returns the leading origin. The caller holds c.mu.
-func (c *Keeper) leader() *origin { return c.origins[c.lead.leader(c.origins)] }
-
-// install publishes and saves the result of a decision. If another origin leads than before, why states the reason.
-// The caller holds c.mu.
-func (c *Keeper) install(ctx context.Context, next *Version, before, why string) {
-	if why != "" && before != "" && c.lead.Leader != before {
-		c.Settings().Logger.Warn("another origin leads", "origin", c.lead.Leader, "before", before, "reason", why,
-			"release", next.edition().Release)
-	}
-
-	changed := c.publish(next, c.lead.Leader)
-	c.saveRecord(ctx)
-	if changed {
-		c.saveCatalogue(ctx)
-	}
-}
-
-// publish replaces the view, and reports whether next is a different catalogue. next may be nil. The caller holds c.mu.
-func (c *Keeper) publish(next *Version, from string) (changed bool) {
-	cfg, old := c.Settings(), c.View()
-
-	changed = next != nil && (old.Current == nil || old.Current.Hash != next.Hash)
 	current := old.Current
+	changed := next != nil && (current == nil || current.Hash != next.Hash)
 	if changed {
 		current = new(*next)
-		current.since = cfg.Now()
-		cfg.Logger.Info("catalogue in use", "hash", next.Hash, "release", next.edition().Release,
-			"endpoints", len(next.Index.Catalogue().Endpoints), "fingerprint", next.edition().Fingerprint, "from", from)
+		current.since = e.now
+		c.Settings().Logger.Info("catalogue in use", "hash", next.Hash, "release", next.data.Release,
+			"endpoints", len(next.Index.Catalogue().Endpoints), "fingerprint", next.data.Fingerprint, "from", from)
 	}
 
-	p := c.poller.Load()
-	switches := changed && (old.Current == nil || old.Current.edition() != next.edition())
-	if switches && p != nil {
-		p.pauseForSiblings()
-	}
-
-	view := c.lead.view(current, c.origins, cfg.Now())
-	c.describeAbsences(view)
+	view := newView(current, c.state, e, c.origins)
 	c.view.Store(view)
+	close(old.outdated)
 
 	if changed {
 		c.Changed()
 	}
-	if !view.excludesAs(old) || !maps.Equal(view.metered, old.metered) {
+	if !view.routesAs(old) {
 		c.RolesChanged()
 		c.PollNow() // the origin's health counts again
 	}
-	return changed
 }

@@ -1,32 +1,26 @@
-// Package catalogue keeps an edge's last valid endpoint catalogue, and decides whose data the edge follows.
+// Package catalogue keeps an edge's last valid endpoint catalogue, and decides whose data the edge serves.
 //
-// Every origin is polled for its catalogue (poll.go). One origin leads, and its catalogue is in use (lead.go). The
-// others are standbys, whose responses are checked against that catalogue (view.go). If the origins are down at
-// start-up, the catalogue comes from the state folder, from memcached (saved.go) or from another node.
+// The decision is [step], a pure function of a state and an event. Only [Keeper.Run] calls it, and publishes each result
+// as a [View]. A request asks the view. It may send Run an event, and wait for the next view.
 //
-// # Switching data
+// Of two publications, the higher serial is later. Other data is ordered by its release alone (edition.go).
 //
-// Cache keys contain the catalogue's release, and stored responses must match its fingerprints. A node therefore leaves
-// its old data in one step: in memory, in memcached, on disk, on the fast path and as a stale copy.
+// One origin leads, and the others are standbys. The state says what the leading origin does (lead.go):
 //
-// The invariant: once a node has delivered new data, no request that begins later at a node of its region gets the old
-// data. Five rules keep it.
+//	state       the leading origin                   the node leaves the state when
+//	empty       has sent no catalogue yet            an origin or another node sends one
+//	following   responds with the data in use        that origin changes its data, or goes away
+//	going back  responds with earlier data           two seconds have passed: this is a rollback
+//	away        does not respond, or is unhealthy    it returns, or a standby or another node has later data
+//	lagging     has yet to get the data in use       it has that data, or as when it is away
 //
-//   - A node that switches, or starts, holds its requests until each sibling serves the same data (siblings.go).
-//   - The processes of a handover are siblings too, and agree before either speaks for the node (relatives.go).
-//   - A node that recovers from a freeze asks its siblings before it answers (recover.go).
-//   - A response with newer data than the catalogue's waits until the node has switched (screen.go).
-//   - A replica's response with other data is refused if the node does not switch to it (screen.go).
+// It can only lag behind a publication that the node has borrowed from another node. Unless the leading origin is going
+// back, a promotion or a preferred origin with new data takes the lead too. record.go says when left data may return.
 //
-// The invariant does not cover a rollback, a sibling or catalogue that is silent for two seconds, siblings whose
-// leading origins differ, or a standby that serves no published folder.
+// Once a node has delivered new data, no request that begins later in its region gets the old data. docs/failover.md has
+// the exceptions. Cache keys and stored responses follow the catalogue, so a node leaves its old data in one step.
 //
-// # Decisions
-//
-// An origin keeps the lead while it is away. Otherwise a rollback with a restart would look like a standby's old data.
-//
-// Fingerprints have no order. Of two editions of one release, only the leading origin can say which is right, unless
-// both are published: serials have an order (order.go).
-//
-// Siblings tell each other over HTTP, because a switch must wait for their answers, and gossip gives none.
+//   - A node that switches, starts or recovers from a freeze holds its requests until its siblings agree (meet.go).
+//   - Siblings, and the processes of a handover, use HTTP for that, because gossip gives no answers (siblings.go).
+//   - A response with other data waits for the decision. A replica's is refused unless the node switches (judge.go).
 package catalogue

@@ -26,7 +26,7 @@ func (c *Keeper) download(
 ) (got downloaded, err error) {
 	defer func() {
 		if err != nil {
-			c.Settings().Logger.Debug("no catalogue", "source", o.Name, "error", err)
+			c.Settings().Logger.Debug("no catalogue", "source", o.source.Name, "error", err)
 		}
 	}()
 	ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -38,7 +38,7 @@ func (c *Keeper) download(
 		h.Set("If-None-Match", o.etag)
 	}
 
-	a, err := c.Fetcher.Do(ctx, []fetch.Source{o.Source}, fetch.Request{Method: http.MethodGet,
+	a, err := c.Fetcher.Do(ctx, []fetch.Source{o.source}, fetch.Request{Method: http.MethodGet,
 		Target: apispec.WellKnown, Header: h, Repeatable: true})
 	if err != nil {
 		return got, err
@@ -52,7 +52,7 @@ func (c *Keeper) download(
 		got.version, got.etag = o.version, o.etag
 		return got, nil
 	case code != http.StatusOK:
-		return got, classify(a.Response, fmt.Errorf("%s%s returned status %d", o.Name, apispec.WellKnown, code))
+		return got, classify(a.Response, fmt.Errorf("%s%s returned status %d", o.source.Name, apispec.WellKnown, code))
 	}
 
 	got.etag = got.header.Get("ETag")

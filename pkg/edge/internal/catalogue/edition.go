@@ -6,15 +6,55 @@ import (
 	"mirrornet/pkg/apispec"
 )
 
-// edition identifies the data that a catalogue describes.
+// edition identifies the content that a catalogue describes.
 type edition struct {
 	Release     string `json:"release"`
 	Fingerprint string `json:"fingerprint"` // of all data; empty if the origin has no fingerprints
 }
 
-func (s *Version) edition() edition {
-	c := s.Index.Catalogue()
-	return edition{c.Release, c.Fingerprints[apispec.AllData]}
+// data is an edition and the serial of its publication. An undone change has an earlier edition and a higher serial.
+type data struct {
+	edition
+	Serial int64 `json:"serial,omitempty"` // zero if it is not known to be published
+}
+
+func dataOf(c *apispec.Catalogue) data {
+	d := data{edition: edition{c.Release, c.Fingerprints[apispec.AllData]}}
+	if c.Published != nil {
+		d.Serial = max(c.Published.Serial, 0)
+	}
+	return d
+}
+
+func bothPublished(a, b data) bool { return a.Serial > 0 && b.Serial > 0 }
+
+// is reports whether both have the same content, and are not known to be different publications.
+func (d data) is(other data) bool {
+	return d.edition == other.edition && (d.Serial == other.Serial || !bothPublished(d, other))
+}
+
+// follows reports whether d is later. The serial decides, or else the release. Fingerprints have no order.
+func (d data) follows(other data) bool {
+	if bothPublished(d, other) && d.Serial != other.Serial {
+		return d.Serial > other.Serial
+	}
+	return newer(d.Release, other.Release)
+}
+
+// precedes reports whether d is earlier. Of two releases without an order, each precedes the other.
+func (d data) precedes(other data) bool {
+	if bothPublished(d, other) && d.Serial != other.Serial {
+		return d.Serial < other.Serial
+	}
+	return d.Release != other.Release && !newer(d.Release, other.Release)
+}
+
+// published describes the published folder behind a catalogue. It is nil if there is none, or if s is nil.
+func (s *Version) published() *apispec.Published {
+	if s == nil {
+		return nil
+	}
+	return s.Index.Catalogue().Published
 }
 
 // newer reports whether release a is known to follow b. Only numbers have an order: "none" neither precedes nor follows
@@ -31,9 +71,6 @@ func newer(a, b string) bool {
 	y, err := strconv.Atoi(b)
 	return err == nil && x > y
 }
-
-// notOlder reports whether release a equals or follows b.
-func notOlder(a, b string) bool { return a == b || newer(a, b) }
 
 // compareSpecies counts the species of current that s lacks, and those for which it has other data. Without
 // fingerprints, s tells nothing about its species.

@@ -13,14 +13,8 @@ import (
 // label is what a response says about its data.
 type label struct{ release, fingerprint string }
 
-func labelOf(h http.Header) (l label) {
-	if values := h[apispec.ReleaseField]; len(values) > 0 {
-		l.release = values[0]
-	}
-	if values := h[apispec.FingerprintField]; len(values) > 0 {
-		l.fingerprint = values[0]
-	}
-	return l
+func labelOf(h http.Header) label {
+	return label{h.Get(apispec.ReleaseField), h.Get(apispec.FingerprintField)}
 }
 
 // explains reports whether a response may come from the data of s. A nil s explains nothing.
@@ -59,35 +53,37 @@ func (c *Keeper) CatchUp(source fetch.Source, h http.Header) {
 		return
 	}
 
-	older := newer(current.edition().Release, got.release) && !current.hasRelease(got.release)
-	if !older {
-		p.catchUp(source, got)
+	switch {
+	case source.Kind == fetch.Region && c.Replicated():
+		p.catchUpWithRegion(source, got)
+	case source.Kind != fetch.Origin:
+	case c.Replicated() || !newer(current.data.Release, got.release) || current.hasRelease(got.release):
+		p.catchUpWithOrigin(source.Name, got) // a higher serial may have an older release
 	}
 }
 
 // Judge returns the verdict on a source's response with the header h, for a request that arrived under the view asked.
 // absence means that the response says, or may say, that something does not exist.
 func (c *Keeper) Judge(asked *View, source fetch.Source, h http.Header, absence bool) Verdict {
-	latest := c.Settled(func() {})
-	if latest.Current == nil {
+	return c.Settled(func() {}).judge(asked, source, h, absence)
+}
+
+// judge is [Keeper.Judge] under the latest view.
+func (v *View) judge(asked *View, source fetch.Source, h http.Header, absence bool) Verdict {
+	if v.Current == nil {
 		return Expected
 	}
 
 	// Among replicas, a source with other data is merely early or late, so clients never get that data. An origin that has
 	// taken the lead may have responded before it got the data with which it leads.
-	if !latest.Current.explains(labelOf(h)) && c.Replicated() {
-		tookTheLead := source.Name == latest.Leader && source.Name != asked.Leader && asked.Leader != ""
-
-		c.mu.Lock()
-		strict := c.strict(source)
-		c.mu.Unlock()
-
-		if tookTheLead || strict {
+	if !v.Current.explains(labelOf(h)) && v.replicated() {
+		tookTheLead := source.Name == v.Leader && source.Name != asked.Leader && asked.Leader != ""
+		if tookTheLead || v.strict(source) {
 			return Refused
 		}
 	}
 
-	if !latest.Admits(source, h, absence) {
+	if !v.Admits(source, h, absence) {
 		return Refused
 	}
 	return asked.Compare(source, h)
@@ -108,79 +104,53 @@ func (v *View) Compare(source fetch.Source, h http.Header) Verdict {
 // does.
 func (s *Version) Matches(h http.Header) bool {
 	spec, got := s.Index.Catalogue(), labelOf(h)
-	if got.release == "" || spec.Release == "" {
-		return true
-	}
-	return s.hasRelease(got.release) && spec.Fingerprints.Match(got.fingerprint)
+	unnamed := got.release == "" || spec.Release == ""
+	return unnamed || (s.hasRelease(got.release) && spec.Fingerprints.Match(got.fingerprint))
 }
 
 // Fingerprint returns the fingerprint of all the data.
-func (s *Version) Fingerprint() string { return s.Index.Catalogue().Fingerprints[apispec.AllData] }
+func (s *Version) Fingerprint() string { return s.data.Fingerprint }
 
 // MustNotMix reports whether a source's results with other data must stay out of a batch. That includes the leading
 // origin, which may have been a standby when the batch began.
 func (c *Keeper) MustNotMix(source fetch.Source) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-
-	return source.Name == c.lead.Leader || c.strict(source)
+	view := c.View()
+	return source.Name == view.Leader || (view.replicated() && view.strict(source))
 }
 
-// strict reports whether clients must never get other data than the catalogue's from a source. The caller holds c.mu.
-func (c *Keeper) strict(source fetch.Source) bool {
-	if !c.Replicated() {
-		return false
-	}
+// strict reports whether, among replicas, clients must never get other data than the catalogue's from a source.
+func (v *View) strict(source fetch.Source) bool {
+	o := v.standing(source.Name)
 
-	position := slices.IndexFunc(c.origins, func(o *origin) bool { return o.Name == source.Name })
-	if position < 0 {
-		return source.Kind == fetch.Region // a sibling or parent with other data is skipped anyway
+	switch {
+	case o == &unlisted: // a sibling or parent with other data is skipped anyway
+		return source.Kind == fetch.Region || source.Kind == fetch.Origin
+	case o.name == v.Leader: // the node cannot follow it yet
+		return o.failed || o.round < o.owed || v.state.Borrowed
 	}
-
-	o, leader := c.origins[position], c.lead.leader(c.origins)
-	if position == leader {
-		return o.failed || o.owesCatalogue() // the node cannot follow it yet
-	}
-	return position < leader || o.version == nil || o.version.published() != nil
+	return o.version == nil || o.replica != nil || v.state.prefers(v.event, o.sighting)
 }
 
 // Replicated reports whether the data in use, or that of any origin, comes from a published folder.
-func (c *Keeper) Replicated() bool {
-	view := c.View()
-	return view.Current.published() != nil ||
-		slices.ContainsFunc(view.origins, func(s standing) bool { return s.replica != nil })
+func (c *Keeper) Replicated() bool { return c.View().replicated() }
+
+func (v *View) replicated() bool {
+	published := func(o sighting) bool { return o.version.published() != nil }
+	return v.Current != nil && (v.Current.published() != nil || slices.ContainsFunc(v.event.origins, published))
 }
 
-// catchUp returns once the node has decided whether to switch to the data of a response.
-func (p *poller) catchUp(source fetch.Source, got label) {
-	switch source.Kind {
-	case fetch.Origin:
-		p.catchUpWithOrigin(source.Name, got)
-	case fetch.Region:
-		if p.Replicated() {
-			p.catchUpWithRegion(source, got)
-		}
-	}
-}
-
+// catchUpWithOrigin has an origin polled, and tells Run if a miss needs its data.
 func (p *poller) catchUpWithOrigin(name string, got label) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-
-	position := slices.IndexFunc(p.origins, func(o *origin) bool { return o.Name == name })
-	if position < 0 {
-		return
+	o, since := p.View().standing(name), p.round.Load()
+	if o == &unlisted { // the list has just changed
+		o = p.send(message{}).standing(name)
 	}
-	o, since := p.origins[position], p.round
 
 	claim := name + " " + got.release + " " + got.fingerprint
 	_, unexplained := p.unexplained.Get(claim, time.Now())
 	if !unexplained && (o.failed || !o.version.explains(got)) {
-		lastRound := p.demandPolls()
-		polled := p.awaitPoll(o, lastRound, time.Now().Add(silentAfter+2*o.Latency))
-		if !polled {
-			o.demanded = max(o.demanded, lastRound+1)
-		}
+		polled := p.awaitPoll(name, since, time.Now().Add(silentAfter+2*o.source.Latency))
+		o = p.View().standing(name)
 
 		// A load balancer's servers may differ, or the catalogue may be unavailable. Not each response must wait for that.
 		// Among replicas, a failed poll is repeated, because it makes the node refuse the response.
@@ -191,19 +161,29 @@ func (p *poller) catchUpWithOrigin(name string, got label) {
 		}
 	}
 
-	if !p.lead.mayOvertake(p.situation(), o) {
-		return
+	view := p.View()
+	leads, ifAway := view.mayLeadForMiss(name)
+	if ifAway {
+		latency := view.standing(view.Leader).source.Latency
+		leads = !p.awaitPoll(view.Leader, since, time.Now().Add(originWait+2*latency))
+	}
+	if leads {
+		p.send(message{needed: name})
+	}
+}
+
+// mayLeadForMiss reports whether a standby leads if a miss needs it: now, or only if the leading origin proves to be
+// away.
+func (v *View) mayLeadForMiss(name string) (now, ifAway bool) {
+	s, e, o := v.state, v.event, v.standing(name)
+	if name == v.Leader || !o.answers() || !v.replicated() {
+		return false, false
 	}
 
-	leader := p.leader()
-	stays := !p.lead.prefers(p.situation(), o) && !leader.away(p.Settings().Now()) &&
-		p.awaitPoll(leader, since, time.Now().Add(originWait+2*leader.Latency))
-	if stays || !p.lead.mayOvertake(p.situation(), o) {
-		return
-	}
-
-	before := p.lead.Leader
-	p.install(p.ctx, p.lead.handOver(p.situation(), o, false), before, "it has answered a request with newer data")
+	e.needed = name
+	succeeds := o.replica != nil && s.succeeds(o.sighting)
+	now = s.returns(e, o.sighting) || (succeeds && s.isAway(s.leader(e)))
+	return now, succeeds && !now
 }
 
 // catchUpWithRegion follows a node of another region. All requests that have got the same data from it share one call.
@@ -211,10 +191,7 @@ func (p *poller) catchUpWithRegion(node fetch.Source, got label) {
 	key := node.Name + " " + got.release + " " + got.fingerprint
 
 	_, _, _ = p.consulting.Do(p.ctx, key, func(ctx context.Context) (struct{}, error) {
-		theirs, err := p.ask(ctx, node, silentAfter, nil)
-		if theirs != nil {
-			p.follow(theirs, false)
-		}
+		_, err := p.consult(ctx, node, silentAfter, false)
 		return struct{}{}, err
 	})
 }

@@ -1,6 +1,7 @@
 package catalogue
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -11,105 +12,315 @@ const (
 	// rollbackDelay applies if the leading origin returns to earlier data. It may be a load balancer whose servers
 	// differ.
 	rollbackDelay = 2 * time.Second
-	// upgradeDelay is how long the leading origin must be away before a newer release takes over.
+	// upgradeDelay is how long the leading origin must be away before later data takes over without a miss.
 	upgradeDelay = 2 * time.Second
-	// maxReplaced is the number of replaced editions that a node remembers.
-	maxReplaced = 16
 )
 
-// record is the part of [lead] that outlasts a restart.
-type record struct {
-	Version int    `json:"version"`
-	Leader  string `json:"leader"`
-	// Replaced lists the editions that were given up on purpose, oldest first. They never return by themselves.
-	Replaced []edition `json:"replaced,omitempty"`
-	// Awaited is the edition that was given up because its origin was away. It takes over when it returns.
-	Awaited *edition `json:"awaited,omitempty"`
-	// Promotion is the ID of the last promotion that was carried out.
-	Promotion string `json:"promotion,omitempty"`
-	// Switches counts the region's changes of data. It tells which of two siblings has decided last.
-	Switches int `json:"switches,omitempty"`
-}
-
-// lead decides which origin leads, and which catalogue is in use.
-type lead struct {
+// state is all that a node knows about its own choice of data. The package's comment has the table of states.
+type state struct {
 	record
-	earlierSince time.Time // when the leader began to publish earlier data; zero if it does not
-	awaySince    time.Time // zero if the leader is not away
+	current      *Version  // the catalogue in use; nil before the first
+	awaySince    time.Time // zero unless the leading origin is away or lags
+	earlierSince time.Time // zero unless the leading origin is going back
 }
 
-// situation is the input of a decision.
-type situation struct {
-	current  *Version  // may be nil
-	origins  []*origin // in the configured order; not empty
-	order    *status.Promotion
-	takeover time.Duration
+// event is what a node sees at one moment. Without needed and peer, it says only that a poll has ended, the list of
+// origins has changed, or time has passed.
+type event struct {
 	now      time.Time
+	origins  []sighting // in the configured order; not empty
+	takeover time.Duration
+	order    *status.Promotion // the operators' latest; may be nil
+
+	needed string // the origin that has answered a miss with other data
+	peer   *peer  // what another node serves
+}
+
+// sighting is the result of an origin's polls and health checks.
+type sighting struct {
+	name      string
+	version   *Version  // its last catalogue; nil before the first
+	polled    time.Time // when its last poll ended
+	silent    bool      // its last poll has failed, or the next is overdue
+	reachable bool      // by its health checks
+}
+
+// effects are what a node must do after a step.
+type effects struct {
+	hold      bool   // the data has changed, so requests wait until the siblings have followed
+	reason    string // why another origin leads; may be empty
+	pollAfter time.Duration
+}
+
+// step is the state machine. It changes neither argument, and reads nothing else.
+func step(before state, e event) (state, effects) {
+	s, do := before, effects{pollAfter: pollInterval}
+
+	s.keepListed(e)
+	if e.peer != nil {
+		do.reason = s.meet(e, e.peer)
+	}
+	if s.current == nil {
+		s.start(e)
+	}
+	if s.current == nil {
+		return s, effects{pollAfter: retryInterval}
+	}
+
+	do.reason = cmp.Or(s.choose(e), do.reason)
+	s.ByStandby = e.position(s.Leader) > 0
+
+	differs := func(o sighting) bool { return o.version != nil && !s.hasContent(o) }
+	switch {
+	case !s.earlierSince.IsZero():
+		do.pollAfter = retryInterval
+	case !s.awaySince.IsZero() && slices.ContainsFunc(e.origins, differs):
+		do.pollAfter = awayInterval
+	}
+
+	do.hold = before.current == nil || !before.Data.is(s.Data)
+	return s, do
+}
+
+// keepListed gives the lead to the first origin if the leading one is no longer listed. An operator who removes the
+// first origin asks for the next one's data, even if that is older. A standby that had the lead merely leaves.
+func (s *state) keepListed(e event) {
+	if e.position(s.Leader) < 0 {
+		s.lead(e.origins[0].name)
+		s.Borrowed = s.ByStandby && s.Data.Serial > 0
+	}
+}
+
+// start takes the catalogue of the first origin that is not silent.
+func (s *state) start(e event) {
+	i := slices.IndexFunc(e.origins, func(o sighting) bool { return !o.silent })
+	if i >= 0 && e.origins[i].answers() {
+		o := e.origins[i]
+		s.Leader, s.current, s.Data = o.name, o.version, o.version.data
+	}
+}
+
+// choose decides among the node's own origins. If another origin leads with other data, it returns the reason.
+func (s *state) choose(e event) (reason string) {
+	leader := s.leader(e)
+	away := s.isAway(leader)
+	s.awaySince = since(s.awaySince, away, e.now)
+
+	// A promotion is spent once the node has left its data in any way.
+	if e.order != nil && s.hasLeft(data{edition: edition(e.order.From)}) {
+		s.Promotion = e.order.ID
+	}
+
+	if leader.answers() && !leader.has(s.Data) && !s.lags(leader) {
+		s.follow(e, leader)
+		return ""
+	}
+	s.earlierSince = time.Time{}
+
+	if o := s.promoted(e); o != nil {
+		s.Promotion = e.order.ID
+		s.handOver(e, *o, fateOf(e.order.StandIn, true))
+		return "an operator promoted it"
+	}
+	if o := e.first(func(o sighting) bool { return s.returns(e, o) }); o != nil {
+		s.handOver(e, *o, replaced)
+		return "it is back, or is preferred and has new data"
+	}
+
+	// Later data waits for upgradeDelay, unless a miss needs it or only its serial is new.
+	unserved := e.first(func(o sighting) bool { return o.reachable && s.hasContent(o) }) == nil
+	successor := e.latest(func(o sighting) bool {
+		due := o.name == e.needed || s.hasContent(o) || (o.reachable && unserved && s.awayFor(upgradeDelay, e.now))
+		return away && due && s.succeeds(o)
+	})
+	if successor != nil {
+		s.handOver(e, *successor, replaced)
+		return "the leading origin is away, and this one has newer data"
+	}
+
+	overdue := unserved && e.takeover > 0 && s.awayFor(e.takeover, e.now)
+	if o := e.latest(func(o sighting) bool { return overdue && !s.hasContent(o) }); o != nil {
+		s.handOver(e, *o, awaited)
+		return "the leading origin has been away for longer than timeouts.takeover"
+	}
+
+	s.stay(e)
+	return ""
+}
+
+// stay keeps the data. The first origin that has it supplies the catalogue, whose endpoints may have changed.
+func (s *state) stay(e event) {
+	for _, o := range e.origins {
+		if s.Data.Serial == 0 && o.has(s.Data) { // the leading origin may serve a publication's content from MariaDB
+			s.Data.Serial = o.version.data.Serial
+		}
+	}
+
+	holder := e.first(func(o sighting) bool { return o.has(s.Data) })
+	if holder == nil {
+		return
+	}
+
+	s.current = holder.version
+	if s.prefers(e, *holder) {
+		s.lead(holder.name)
+	}
+	if holder.name == s.Leader {
+		s.Borrowed = false
+	}
+}
+
+// follow handles a change of the leading origin's own data.
+func (s *state) follow(e event, leader sighting) {
+	next := leader.version.data
+
+	// An origin that cannot reach its upstream server may not know the release. The stored responses stay in use.
+	sameAPI := leader.version.Index.Catalogue().Title == s.current.Index.Catalogue().Title
+	if sameAPI && next == (data{}) && s.Data.Release != "" {
+		s.earlierSince = time.Time{}
+		return
+	}
+
+	goesBack := !next.follows(s.Data) && (next.precedes(s.Data) || s.hasLeft(next))
+	s.earlierSince = since(s.earlierSince, goesBack, e.now)
+	if !goesBack || leader.polled.Sub(s.earlierSince) >= rollbackDelay {
+		s.handOver(e, leader, replaced)
+	}
+}
+
+// promoted returns the origin that has the data of an operator's promotion, if the promotion applies to this node.
+func (s *state) promoted(e event) *sighting {
+	order := e.order
+	if order == nil || order.ID == s.Promotion || edition(order.From) != s.Data.edition || order.From == order.To {
+		return nil
+	}
+
+	republished := s.Data.follows(data{s.Data.edition, order.Serial})
+	leaderIsBack := order.StandIn && s.awaySince.IsZero() // or only the operator's node had lost it
+	if republished || leaderIsBack {
+		return nil
+	}
+	return e.first(func(o sighting) bool { return o.version.data.edition == edition(order.To) })
+}
+
+// returns reports whether a standby takes the lead even from an origin that responds. It has the awaited data, or it is
+// preferred and has data that the node has not had.
+func (s *state) returns(e event, o sighting) bool {
+	d := o.version.data
+	if s.awaits(d) {
+		return o.reachable
+	}
+
+	isNew := !d.is(s.Data) && !d.precedes(s.Data) && !s.hasLeft(d)
+	return isNew && s.prefers(e, o) && (o.reachable || o.name == e.needed)
+}
+
+// succeeds reports whether a standby may replace a leading origin that is away. A publication needs only a higher
+// serial. Other data needs every species, in a newer release that the node has never left.
+func (s *state) succeeds(o sighting) bool {
+	d := o.version.data
+	if !d.follows(s.Data) || s.bars(d) {
+		return false
+	}
+	if bothPublished(d, s.Data) {
+		return true
+	}
+
+	lacking, _ := o.version.compareSpecies(s.current)
+	return lacking == 0 && !slices.ContainsFunc(s.Left, func(f former) bool { return f.Release == d.Release })
+}
+
+// handOver makes o lead with its own data.
+func (s *state) handOver(e event, o sighting, old fate) {
+	s.switchTo(e, o.name, o.version, o.version.data, old)
+}
+
+// switchTo puts other data in use. old is the fate of the data in use until now.
+func (s *state) switchTo(e event, leader string, version *Version, next data, old fate) {
+	forward := next.follows(s.Data)
+	if forward {
+		old = replaced
+	}
+
+	switch {
+	case old != awaited && s.Awaited != (data{}) && !next.precedes(s.Awaited):
+		s.leave(former{data: s.Awaited})
+		s.Awaited = data{}
+	case old == awaited && s.Awaited == (data{}): // after a second stand-in, the first leader is still awaited
+		s.Awaited = s.Data
+	}
+
+	// The origins before the new leader must not take the lead back with what they have now, unless that is later still.
+	passed := []data{s.Data}
+	for _, o := range e.origins[:e.position(leader)] {
+		if o.version != nil && !(forward && o.version.data.follows(next)) {
+			passed = append(passed, o.version.data)
+		}
+	}
+	for _, d := range passed {
+		s.leave(former{data: d, Barred: old == barred})
+	}
+
+	s.lead(leader)
+	s.current, s.Data, s.Borrowed = version, next, false
+	s.Switches++
+	s.tidy(next)
+}
+
+func (s *state) lead(origin string) {
+	s.Leader, s.awaySince, s.earlierSince = origin, time.Time{}, time.Time{}
+}
+
+func (s *state) leader(e event) sighting { return e.origins[e.position(s.Leader)] }
+
+// lags reports whether the leading origin responds, but has yet to get the data in use.
+func (s *state) lags(leader sighting) bool {
+	return s.Borrowed && leader.answers() && leader.version.data.precedes(s.Data)
+}
+
+// isAway reports whether the leading origin cannot serve the data in use.
+func (s *state) isAway(leader sighting) bool {
+	return leader.silent || !leader.reachable || s.lags(leader)
+}
+
+func (s *state) awayFor(d time.Duration, now time.Time) bool {
+	return !s.awaySince.IsZero() && now.Sub(s.awaySince) >= d
+}
+
+// prefers reports whether o precedes the leading origin in the settings.
+func (s *state) prefers(e event, o sighting) bool { return e.position(o.name) < e.position(s.Leader) }
+
+// hasContent reports whether o's last catalogue has the content in use, under any serial.
+func (s *state) hasContent(o sighting) bool { return o.version.data.edition == s.Data.edition }
+
+// answers reports whether o.version is up to date.
+func (o sighting) answers() bool { return o.version != nil && !o.silent }
+
+func (o sighting) has(d data) bool { return o.answers() && o.version.data.is(d) }
+
+// position returns -1 for an origin that is not listed.
+func (e event) position(origin string) int {
+	return slices.IndexFunc(e.origins, func(o sighting) bool { return o.name == origin })
 }
 
 // first returns the first origin that answers and matches, or nil.
-func (s situation) first(match func(*origin) bool) *origin {
-	for _, o := range s.origins {
-		if o.answers(s.now) && match(o) {
-			return o
+func (e event) first(match func(sighting) bool) *sighting {
+	for i, o := range e.origins {
+		if o.answers() && match(o) {
+			return &e.origins[i]
 		}
 	}
 	return nil
 }
 
-// leader returns the position of the leading origin. If the settings no longer list it, the first origin leads.
-func (l *lead) leader(origins []*origin) int {
-	i := max(0, slices.IndexFunc(origins, func(o *origin) bool { return o.Name == l.Leader }))
-	l.Leader = origins[i].Name
-	return i
-}
-
-// choose returns the catalogue to use, or nil if there is none. If other data takes over together with its origin, why
-// states the reason.
-func (l *lead) choose(s situation) (next *Version, why string) {
-	if s.current == nil {
-		return l.start(s), ""
-	}
-
-	position := l.leader(s.origins)
-	leader, current := s.origins[position], s.current.edition()
-	l.awaySince = since(l.awaySince, leader.away(s.now), s.now)
-
-	if s.order != nil && !s.order.StandIn && edition(s.order.To) == current { // it has followed a sibling
-		l.Promotion = s.order.ID
-	}
-
-	if leader.answers(s.now) && leader.version.edition() != current {
-		return l.follow(s, leader), ""
-	}
-	l.earlierSince = time.Time{}
-
-	if o := l.promoted(s); o != nil {
-		l.Promotion = s.order.ID
-		return l.handOver(s, o, s.order.StandIn), "an operator promoted it"
-	}
-	if o := l.returned(s, s.origins[:position]); o != nil {
-		return l.handOver(s, o, false), "it is back, or is preferred and has new data"
-	}
-
-	same := func(o *origin) bool { return o.version.edition() == current }
-	if s.first(func(o *origin) bool { return o.reachable && same(o) }) == nil {
-		if o := l.upgraded(s); o != nil {
-			return l.handOver(s, o, false), "the leading origin is away, and this one has a newer release"
-		}
-		if o := l.overdue(s); o != nil {
-			return l.handOver(s, o, true), "the leading origin has been away for longer than timeouts.takeover"
+// latest is like first, but prefers later data.
+func (e event) latest(match func(sighting) bool) (best *sighting) {
+	for i, o := range e.origins {
+		if o.answers() && match(o) && (best == nil || o.version.data.follows(best.version.data)) {
+			best = &e.origins[i]
 		}
 	}
-
-	o := s.first(same) // its endpoints may have changed
-	if o == nil {
-		return s.current, ""
-	}
-	if slices.Contains(s.origins[:position], o) {
-		l.Leader, l.awaySince = o.Name, time.Time{}
-	}
-	return o.version, ""
+	return best
 }
 
 // since returns when a condition began to hold, or zero if it does not hold.
@@ -121,175 +332,4 @@ func since(began time.Time, holds bool, now time.Time) time.Time {
 		return now
 	}
 	return began
-}
-
-// start chooses the first catalogue: that of the first origin that has not failed.
-func (l *lead) start(s situation) *Version {
-	for _, o := range s.origins {
-		if o.answers(s.now) {
-			l.Leader = o.Name
-			return o.version
-		}
-		if !o.silent(s.now) {
-			break
-		}
-	}
-	return nil
-}
-
-// follow handles a change of the leading origin's own data.
-func (l *lead) follow(s situation, leader *origin) *Version {
-	current, next := s.current.edition(), leader.version.edition()
-
-	// An origin that cannot reach its upstream server may not know the release. The stored responses stay in use.
-	sameAPI := leader.version.Index.Catalogue().Title == s.current.Index.Catalogue().Title
-	if sameAPI && next == (edition{}) && current.Release != "" {
-		l.earlierSince = time.Time{}
-		return s.current
-	}
-
-	replaced := next.Release == current.Release && slices.Contains(l.Replaced, next)
-	earlier := replaced || !notOlder(next.Release, current.Release)
-	l.earlierSince = since(l.earlierSince, earlier, s.now)
-	if earlier && s.now.Sub(l.earlierSince) < rollbackDelay {
-		return s.current
-	}
-
-	return l.handOver(s, leader, false)
-}
-
-// handOver makes o lead with its data. If awaited is set, the current edition may return with its origin,
-// unless its release is older.
-func (l *lead) handOver(s situation, o *origin, awaited bool) *Version {
-	current, next := s.current.edition(), o.version.edition()
-	awaited = awaited && !newer(next.Release, current.Release)
-
-	switch {
-	case awaited && l.Awaited == nil:
-		l.Awaited = &current
-	case awaited: // a second stand-in; the first leader is still the one to wait for
-	default:
-		l.giveUp(current)
-		if l.Awaited != nil && notOlder(next.Release, l.Awaited.Release) {
-			l.giveUp(*l.Awaited)
-			l.Awaited = nil
-		}
-	}
-
-	l.passOver(s, o)
-
-	l.Replaced = slices.DeleteFunc(l.Replaced, func(e edition) bool { return e == next })
-	l.Replaced = l.Replaced[max(0, len(l.Replaced)-maxReplaced):]
-	if l.awaits(next) {
-		l.Awaited = nil
-	}
-
-	l.Switches++
-	l.Leader, l.earlierSince, l.awaySince = o.Name, time.Time{}, time.Time{}
-	return o.version
-}
-
-// passOver gives up the data of the origins that precede the new leader, so that it does not count as new. An upgrade
-// spares data that is later still. Giving that up would make the siblings take the upgrade for a rollback.
-func (l *lead) passOver(s situation, leader *origin) {
-	upgrades := s.isLater(leader.version)
-
-	after := s
-	after.current = leader.version
-
-	for _, preferred := range s.origins[:slices.Index(s.origins, leader)] {
-		if preferred.version == nil || l.awaits(preferred.version.edition()) {
-			continue
-		}
-
-		laterStill := upgrades && after.isLater(preferred.version)
-		if !laterStill {
-			l.giveUp(preferred.version.edition())
-		}
-	}
-}
-
-func (l *lead) giveUp(e edition) {
-	l.Replaced = append(slices.DeleteFunc(l.Replaced, func(old edition) bool { return old == e }), e)
-}
-
-func (l *lead) awaits(e edition) bool { return l.Awaited != nil && *l.Awaited == e }
-
-// promoted returns the origin that has the data of an operator's promotion, if the promotion applies to this node.
-func (l *lead) promoted(s situation) *origin {
-	p := s.order
-	if p == nil || p.ID == l.Promotion || edition(p.From) != s.current.edition() || p.From == p.To {
-		return nil
-	}
-	if p.StandIn && l.awaySince.IsZero() { // it is back, or only the operator's node had lost it
-		return nil
-	}
-	return s.first(func(o *origin) bool { return o.version.edition() == edition(p.To) })
-}
-
-// returned returns an origin with the awaited data, or a preferred origin with data that is neither older nor replaced.
-func (l *lead) returned(s situation, preferred []*origin) *origin {
-	return s.first(func(o *origin) bool {
-		hasNewData := slices.Contains(preferred, o) && l.isUnseen(s, o.version)
-		return o.reachable && (l.awaits(o.version.edition()) || hasNewData)
-	})
-}
-
-// upgraded returns a standby that may replace an absent leader by itself. It has every species, in a newer release that
-// was never rolled back.
-func (l *lead) upgraded(s situation) *origin {
-	if !l.awayFor(upgradeDelay, s.now) {
-		return nil
-	}
-
-	return s.first(func(o *origin) bool {
-		lacking, _ := o.version.compareSpecies(s.current)
-		isNewer := newer(o.version.edition().Release, s.current.edition().Release)
-		return o.reachable && isNewer && lacking == 0 && !l.rolledBack(s, o.version)
-	})
-}
-
-// overdue returns the standby with the newest release, if the leader has been away for longer than the operator allows.
-func (l *lead) overdue(s situation) (best *origin) {
-	if s.takeover <= 0 || !l.awayFor(s.takeover, s.now) {
-		return nil
-	}
-
-	for _, o := range s.origins {
-		if !o.answers(s.now) || o.version.edition() == s.current.edition() {
-			continue
-		}
-		if best == nil || newer(o.version.edition().Release, best.version.edition().Release) {
-			best = o
-		}
-	}
-	return best
-}
-
-func (l *lead) awayFor(d time.Duration, now time.Time) bool {
-	return !l.awaySince.IsZero() && now.Sub(l.awaySince) >= d
-}
-
-// confirm compares a node's first catalogue with another node's, and returns the one to use. It keeps a new node from
-// serving data that the network has left.
-func (l *lead) confirm(s situation, theirs *Version) *Version {
-	if s.current == nil {
-		l.Leader = s.origins[0].Name
-		return theirs
-	}
-
-	current, other := s.current.edition(), theirs.edition()
-	holder := s.first(func(o *origin) bool { return o.version.edition() == other })
-	standsIn := l.leader(s.origins) > 0
-
-	switch {
-	case other == current:
-	case l.Promotion != "": // the other node may not have followed the operator yet
-	case holder != nil && newer(other.Release, current.Release):
-		return l.handOver(s, holder, false)
-	case holder == nil && standsIn && notOlder(other.Release, current.Release):
-		l.Leader = s.origins[0].Name
-		return theirs
-	}
-	return s.current
 }

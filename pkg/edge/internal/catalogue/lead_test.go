@@ -22,14 +22,21 @@ import (
 	"mirrornet/pkg/status"
 )
 
-// spec returns the catalogue of data such as "115", "115x" (corrected) or "115-" (without chicken).
+// spec returns the catalogue of data such as "115", "115x" (corrected) or "115-" (without chicken). "115#3"
+// is published with serial 3, and "115#3k" under another key.
 func spec(data string) apispec.Catalogue {
+	data, publication, published := strings.Cut(data, "#")
 	c := apispec.Catalogue{Title: "test", Version: "1", Release: strings.TrimRight(data, "xy-"),
 		Endpoints: []apispec.Endpoint{{ID: "ping", Group: "G", Method: "GET", Path: "/ping",
 			Formats: []string{apispec.JSON}}},
 		Fingerprints: apispec.Fingerprints{"all": data, "human": strings.TrimSuffix(data, "-")}}
 	if !strings.HasSuffix(data, "-") {
 		c.Fingerprints["chicken"] = c.Release
+	}
+	if published {
+		digits, otherKey := strings.CutSuffix(publication, "k")
+		serial, _ := strconv.ParseInt(digits, 10, 64)
+		c.Published = &apispec.Published{Key: strconv.FormatBool(otherKey), Serial: serial, Databases: 1}
 	}
 	if data == "unknown" { // an older origin that cannot reach its upstream server
 		c.Release, c.Fingerprints = "", nil
@@ -141,6 +148,10 @@ func (s *story) play(word string) {
 		text, _ := json.Marshal(status.Promotion{Version: 1, ID: word, From: edition(part[0]), To: edition(part[1]),
 			StandIn: len(part) > 2})
 		s.set("promotion", string(text))
+	case command == "miss": // that origin has answered one
+		c := spec(s.get(argument))
+		s.CatchUp(sources(argument, fetch.Origin)[0],
+			http.Header{apispec.ReleaseField: {c.Release}, apispec.FingerprintField: {c.Fingerprints.Field("human")}})
 	case command == "roles":
 		origins := make([]status.Origin, 2)
 		s.View().Describe(origins)
@@ -205,6 +216,20 @@ func TestLeadingOrigin(t *testing.T) {
 		"new node":                   "a=down b=115 start 3s ?115 p=116 1s ?116 1m ?116 roles:leading,excluded",
 		"new node, alone":            "a=down b=115- start 1m ?115- a=115 1s ?115",
 		"new node during an upgrade": "a=115 b=116 p=116 start 1m ?116",
+
+		"undone change":    "a=115#1 b=115#1 start 1s a=115x#2 b=115x#2 1s a=down b=115#3 miss:b ?115",
+		"new key":          "a=115#1 b=115#1 start 1s a=down b=115x#2k miss:b ?115x",
+		"restored backup":  "a=116#2 b=116#2 start 1s b=115#3 miss:b ?116 a=down miss:b ?115 a=116#2 1m ?115",
+		"backup at leader": "a=116#2 b=116#2 start 1s a=115#3 200ms ?115",
+		"ahead, no miss":   "a=115#1 b=115x#2 start 1m ?115 a=down 1s ?115 3s ?115x",
+		"skipped change":   "a=115#1 b=115#3 start 1s a=down 1s a=115x#2 1m ?115 a=115y#4 1s ?115y",
+		"leader lags": "origins=a a=down p=116#2 start 1s a=115#1 1m ?116 start 1m ?116 a=116#2 1s " +
+			"a=115#1 3s ?115",
+		"lagging leader promoted": "origins=a a=down p=116#2 start 1s a=115#1 1s promote 1m ?115",
+		"lower serial at leader":  "a=116#2 b=116#2 start 1s a=115#1 1m miss:b ?115 a=down miss:b ?116",
+		"barred serial":           "a=116#2 b=115#1 start 1s promote b=down 1m miss:a ?115 a=116#3 1s ?116",
+		"leading replica dropped": "a=115#1 b=116#2 start 1s a=down miss:b origins=a a=115#1 1m ?116",
+		"first origin removed":    "a=116#2 b=115#1 start 1s origins=b 3s ?115",
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -3,7 +3,6 @@ package catalogue
 import (
 	"cmp"
 	"context"
-	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -13,6 +12,7 @@ import (
 	"mirrornet/pkg/collapse"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/ttlmap"
+	"mirrornet/pkg/status"
 )
 
 const (
@@ -23,137 +23,101 @@ const (
 	// An origin counts as silent after silentAfter. Its poll goes on until pollTimeout, because it may only be slow.
 	silentAfter = 2 * time.Second
 	pollTimeout = 10 * time.Second
-	// confirmWithin is how long a node that starts without a catalogue looks for another node to compare with.
-	confirmWithin = 30 * time.Second
+	// adviceWithin is how long a node that starts without a catalogue looks for another node to compare with.
+	adviceWithin = 30 * time.Second
 )
 
 // origin holds the results of polling one origin.
 type origin struct {
-	fetch.Source
-	version   *Version // its last catalogue; nil before the first
-	etag      string
-	failed    bool      // the last poll failed
-	pending   time.Time // start of the running poll; zero if none runs
-	reachable bool      // by its health checks
-	absence   absence
-	round     int               // in which its last finished poll began
-	demanded  int               // the round whose poll a response with other data has waited for in vain
-	pull      *apispec.Pull     // nil unless it pulls a published folder
-	upstream  *apispec.Upstream // what a mirror has said beside its catalogue, or in place of it; nil for other origins
+	sighting
+	source  fetch.Source
+	etag    string
+	failed  bool      // the last poll failed
+	late    bool      // a request has waited in vain for a poll, and none has ended since
+	pending time.Time // start of the running poll; zero if none runs
+	round   int64     // in which its last finished poll began
+	owed    int64     // the round whose poll a request has waited for in vain
+	absence absence
+
+	replica *replica                // nil unless it serves a published folder
+	pull    *apispec.Pull           // nil unless it pulls one
+	mirror  *apispec.UpstreamStatus // what a mirror has said beside its catalogue, or in place of it
+	// upstream is the last limit that a mirror has stated in that way. It outlasts a failed poll.
+	upstream *apispec.Upstream
 }
-
-// owesCatalogue reports whether the origin has responded with other data, and no poll that began later has ended.
-func (o *origin) owesCatalogue() bool { return o.round < o.demanded }
-
-// silent reports whether the last poll has failed or is overdue.
-func (o *origin) silent(now time.Time) bool {
-	overdue := !o.pending.IsZero() && now.Sub(o.pending) >= silentAfter+2*o.Latency
-	return o.failed || overdue
-}
-
-// answers reports whether o.version is up to date.
-func (o *origin) answers(now time.Time) bool { return o.version != nil && !o.silent(now) }
-
-// away reports whether the origin is known not to serve.
-func (o *origin) away(now time.Time) bool { return o.silent(now) || !o.reachable }
 
 // tag returns the value by which the origin names its catalogue to health probes.
 func (o *origin) tag() string { return cmp.Or(strings.Trim(o.etag, `"`), o.version.Hash) }
 
-// listOrigins updates c.origins from the settings and the health checks. The caller holds c.mu.
-func (c *Keeper) listOrigins() {
-	known, reachable := c.origins, c.Reachable()
-
-	c.origins = nil
-	for _, source := range c.Origins() {
-		o := &origin{}
-		if i := slices.IndexFunc(known, func(o *origin) bool { return o.Name == source.Name }); i >= 0 {
-			o = known[i]
-		}
-
-		o.Source = source
-		o.Up = nil // a poll must also reach an origin that fails its health checks
-
-		probed := slices.IndexFunc(reachable, func(s fetch.Source) bool { return s.Name == source.Name })
-		o.reachable = probed >= 0
-		if o.reachable {
-			o.Latency = reachable[probed].Latency
-		}
-
-		c.origins = append(c.origins, o)
-	}
+// message is what other goroutines send to Run. The zero value asks for a fresh view.
+type message struct {
+	needed string            // see [event]
+	peer   *peer             // see [event]
+	order  *status.Promotion // replaces the one that other nodes have sent
+	note   func()            // records a result; Run calls it before the step
+	done   chan struct{}
 }
 
-// poller is the state of one call of Run. Keeper.mu guards the fields after finished.
+// poller is the state of one call of Run.
 type poller struct {
 	*Keeper
 	ctx         context.Context // of Run
+	messages    chan message
 	running     sync.WaitGroup
 	consulting  collapse.Group[string, struct{}] // calls to other regions' nodes
 	unexplained ttlmap.Map[bool]                 // labels of responses that a poll could not confirm
-	finished    chan struct{}                    // holds one signal that a poll has ended
 
-	round     int                // counts the rounds of polls
-	pollEnded chan struct{}      // closed and replaced when a poll ends
-	told      map[string]edition // by sibling: the last data of this node that it has learnt of
-	agreeing  bool               // siblings that have missed a switch are being told
-	compared  *comparison        // the latest; may be nil
+	// Only Run uses these.
+	adviceUntil time.Time // zero if the catalogue needs no comparison with another node's
+	peersDue    bool      // the peers have not been polled in this round
+	peersBusy   bool
 
-	confirmUntil time.Time // zero if the catalogue needs no comparison with another node's
-	peersDue     bool      // the peers have not been polled in this round
-	peersBusy    bool
+	mu         sync.Mutex      // guards the fields below
+	told       map[string]data // by sibling: the last data of this node that it has learnt of
+	agreeing   bool            // siblings that have missed a switch are being told
+	comparison context.Context // the latest with the siblings; may be nil
+	comparedAt time.Time
 }
 
-// Run polls for the catalogues until ctx ends. A silent origin delays no other.
+// Run polls for the catalogues until ctx ends, and makes every step. A silent origin delays no other.
 func (c *Keeper) Run(ctx context.Context) {
-	p := c.startPoller(ctx)
+	p := &poller{Keeper: c, ctx: ctx, messages: make(chan message), told: map[string]data{}}
+	if c.Current() == nil && len(c.Origins()) > 1 {
+		p.adviceUntil = time.Now().Add(adviceWithin)
+	}
+
+	c.poller.Store(p)
 	defer p.stop()
+
+	if len(c.siblings()) > 0 { // the region may have switched while this node was down
+		p.agreeThen(p.holdRequests())
+	}
 
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 
-	var round time.Time // when the last polls began
-	woken := false
+	var began time.Time // of the last round
+	interval, woken := pollInterval, false
 	for {
 		select {
 		case <-timer.C:
-			round, woken = time.Now(), false
-			p.startRound(ctx)
+			began, woken = time.Now(), false
+			p.startRound()
+			interval = p.handle(message{})
+		case m := <-p.messages:
+			interval = p.handle(m)
+			close(m.done)
 		case <-c.wake:
 			woken = true
-		case <-p.finished:
 		case <-ctx.Done():
 			return
 		}
 
-		interval := minInterval // responses with other data would otherwise cause a busy loop
-		if !woken {
-			interval = p.interval()
+		if woken { // responses with other data would otherwise cause a busy loop
+			interval = minInterval
 		}
-		timer.Reset(interval - time.Since(round))
+		timer.Reset(interval - time.Since(began))
 	}
-}
-
-func (c *Keeper) startPoller(ctx context.Context) *poller {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-
-	p := &poller{Keeper: c, ctx: ctx, finished: make(chan struct{}, 1), pollEnded: make(chan struct{}),
-		told: map[string]edition{}}
-	if c.Current() == nil && len(c.Origins()) > 1 {
-		p.confirmUntil = time.Now().Add(confirmWithin)
-	}
-
-	c.listOrigins()
-	for _, o := range c.origins {
-		o.round, o.demanded = 0, 0
-	}
-
-	c.poller.Store(p)
-	if len(c.siblings()) > 0 { // the region may have switched while this node was down
-		p.pauseForSiblings()
-	}
-	return p
 }
 
 // stop waits for the poller's goroutines.
@@ -163,150 +127,200 @@ func (p *poller) stop() {
 	p.mu.Unlock()
 
 	p.running.Wait()
+	for _, o := range p.origins {
+		o.pending = time.Time{}
+	}
 }
 
-// interval returns the time from one round of polls to the next.
-func (p *poller) interval() time.Duration {
-	p.mu.Lock()
-	defer p.mu.Unlock()
+// send returns the view once Run has handled a message, or has ended.
+func (p *poller) send(m message) *View {
+	m.done = make(chan struct{})
 
-	standsIn := time.Now().Before(p.confirmUntil) && p.Current() != nil && p.lead.leader(p.origins) > 0
-	switch {
-	case p.Current() == nil, standsIn, !p.lead.earlierSince.IsZero():
-		return retryInterval
-	case !p.lead.awaySince.IsZero() && p.View().differ:
-		return awayInterval
+	select {
+	case p.messages <- m:
+		<-m.done
+	case <-p.ctx.Done():
 	}
-	return pollInterval
+	return p.View()
+}
+
+// handle makes one step and carries out its effects. It returns the time from one round of polls to the next.
+func (p *poller) handle(m message) time.Duration {
+	if p.ctx.Err() != nil { // a cancelled poll says nothing about its origin
+		return pollInterval
+	}
+	if m.note != nil {
+		m.note()
+	}
+
+	e := p.observe(p.Reachable())
+	if len(e.origins) == 0 {
+		return retryInterval
+	}
+	e.needed, e.peer, e.order = m.needed, m.peer, cmp.Or(m.order, p.promotion())
+
+	next, do := step(p.state, e)
+	if do.reason != "" && p.state.current != nil && next.Leader != p.state.Leader {
+		p.Settings().Logger.Warn("another origin leads", "origin", next.Leader, "before", p.state.Leader,
+			"reason", do.reason, "release", next.Data.Release)
+	}
+	p.state = next
+
+	if do.hold { // the siblings are told after the save, so a restart cannot return to the old data
+		defer p.agreeThen(p.holdRequests())
+	}
+	p.publish(e, next.Leader)
+	p.saveState(p.ctx)
+	p.startPeers(e.now)
+
+	if next.ByStandby && time.Now().Before(p.adviceUntil) {
+		return retryInterval
+	}
+	return do.pollAfter
+}
+
+// observe updates the list of origins, and returns it as an event.
+func (c *Keeper) observe(reachable []fetch.Source) event {
+	cfg, known := c.Settings(), c.origins
+	e := event{now: cfg.Now(), takeover: cfg.Takeover}
+
+	c.origins = nil
+	for _, source := range c.Origins() {
+		o := &origin{}
+		if i := slices.IndexFunc(known, func(o *origin) bool { return o.name == source.Name }); i >= 0 {
+			o = known[i]
+		}
+
+		o.name, o.source = source.Name, source
+		o.source.Up = nil // a poll must also reach an origin that fails its health checks
+
+		probed := slices.IndexFunc(reachable, func(s fetch.Source) bool { return s.Name == source.Name })
+		o.reachable = probed >= 0
+		if o.reachable {
+			o.source.Latency = reachable[probed].Latency
+		}
+
+		overdue := !o.pending.IsZero() && e.now.Sub(o.pending) >= silentAfter+2*o.source.Latency
+		o.silent = o.failed || o.late || overdue
+
+		c.origins, e.origins = append(c.origins, o), append(e.origins, o.sighting)
+	}
+	return e
 }
 
 // startRound polls each origin, unless its last poll is still running or it is known to have no catalogue.
-func (p *poller) startRound(ctx context.Context) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
+func (p *poller) startRound() {
+	now, round := p.observe(p.Reachable()).now, p.round.Add(1)
 
-	p.listOrigins()
-	p.round++
-
-	skipped := false
 	for _, o := range p.origins {
 		if !o.pending.IsZero() || time.Now().Before(o.absence.nextPoll) {
-			skipped = true
 			continue
 		}
 
-		o.pending = p.Settings().Now()
+		o.pending = now
 		last := *o
-		last.round = p.round
-		p.running.Go(func() { p.pollOrigin(ctx, o, last) })
+		p.running.Go(func() {
+			got, err := p.download(p.ctx, last, pollTimeout+2*last.source.Latency, nil)
+			p.send(message{note: func() { p.recordPoll(o, round, got, err) }})
+		})
 	}
 
 	p.startAgreeing()
 	p.peersDue = true
-	if skipped { // there may be no result to react to
-		p.review(ctx, p.promotion())
-		p.startPeers(ctx)
-	}
 }
 
-// pollOrigin updates o. last is a copy of o, which may be read without the lock.
-func (p *poller) pollOrigin(ctx context.Context, o *origin, last origin) {
-	got, err := p.download(ctx, last, pollTimeout+2*last.Latency, nil)
+func (p *poller) recordPoll(o *origin, round int64, got downloaded, err error) {
+	o.pending, o.polled, o.round = time.Time{}, p.Settings().Now(), round
+	o.failed, o.late = err != nil, false
 
-	p.mu.Lock()
-	defer p.mu.Unlock()
-
-	o.pending = time.Time{}
-	if ctx.Err() != nil {
-		return
+	o.pull, o.mirror = nil, nil
+	if pull, ok := apispec.ParsePull(got.header.Get(apispec.PullField)); ok {
+		o.pull = &pull
+	}
+	if mirror, ok := apispec.ParseUpstreamStatus(got.header.Get(apispec.UpstreamField)); ok {
+		o.mirror, o.upstream = &mirror, &apispec.Upstream{TimeoutSeconds: mirror.TimeoutSeconds}
 	}
 
-	o.failed, o.round, o.pull = err != nil, last.round, pullOf(got.header)
-	p.recordUpstream(o, got.header)
+	if err == nil && got.version != o.version {
+		o.version = firstCopy(got.version, p.Current(), p.origins)
+		o.replica = newReplica(o.version)
+
+		if o.version.Hash == p.savedHash {
+			p.savedHash = "" // memcached may have lost its copy
+		}
+	}
 	if err == nil {
-		o.version, o.etag = firstCopy(got.version, p.Current(), p.origins), got.etag
+		o.etag = got.etag
 	}
 	p.recordAbsence(o, err)
-
-	p.review(ctx, p.promotion())
-	if err == nil && got.version != last.version && got.version.Hash == p.currentHash() {
-		p.saveCatalogue(ctx) // memcached may have lost its copy
-	}
-	p.startPeers(ctx)
-
-	close(p.pollEnded)
-	p.pollEnded = make(chan struct{})
-	signal(p.finished)
 }
 
-// pullOf returns the progress of the pull that a catalogue's response reports, or nil.
-func pullOf(h http.Header) *apispec.Pull {
-	pull, ok := apispec.ParsePull(h.Get(apispec.PullField))
-	if !ok {
-		return nil
+// awaitPoll waits for a poll of an origin that begins after the round since. It reports whether the origin has sent its
+// catalogue. One that misses the deadline counts as silent.
+func (p *poller) awaitPoll(name string, since int64, deadline time.Time) bool {
+	overdue := time.NewTimer(time.Until(deadline))
+	defer overdue.Stop()
+
+	for {
+		view := p.View()
+		o := view.standing(name)
+
+		switch {
+		case o.round > since:
+			return !o.failed
+		case o.name == "", time.Now().Before(o.absence.nextPoll):
+			return false
+		case o.pending.IsZero(): // a round skips an origin whose earlier poll still runs
+			p.PollNow()
+		}
+
+		select {
+		case <-view.outdated:
+		case <-p.ctx.Done():
+			return false
+		case <-overdue.C:
+			p.send(message{note: func() { p.recordLate(name, since) }})
+			return false
+		}
 	}
-	return &pull
 }
 
-func (c *Keeper) currentHash() string {
-	if s := c.Current(); s != nil {
-		return s.Hash
+func (p *poller) recordLate(name string, since int64) {
+	for _, o := range p.origins {
+		if o.name == name && o.round <= since {
+			o.late, o.owed = true, max(o.owed, since+1)
+		}
 	}
-	return ""
 }
 
-// startPeers polls the other nodes, if no origin has supplied a catalogue or the first one needs confirmation. The
-// caller holds p.mu.
-func (p *poller) startPeers(ctx context.Context) {
-	now := p.Settings().Now()
+// startPeers asks the other nodes for advice, if no origin has supplied a catalogue or the node is new.
+func (p *poller) startPeers(now time.Time) {
 	waiting := slices.ContainsFunc(p.origins, func(o *origin) bool {
 		return !o.pending.IsZero() && now.Sub(o.pending) < silentAfter
 	})
-	needed := p.Current() == nil || time.Now().Before(p.confirmUntil)
+	needed := p.Current() == nil || time.Now().Before(p.adviceUntil)
 	if !needed || waiting || !p.peersDue || p.peersBusy {
 		return
 	}
 
 	p.peersDue, p.peersBusy = false, true
-	p.running.Go(func() { p.pollPeers(ctx) })
-}
-
-// pollPeers uses the first node that has a catalogue.
-func (p *poller) pollPeers(ctx context.Context) {
-	var theirs *Version
-	var from string
-	for _, peer := range p.Peers() {
-		got, err := p.download(ctx, origin{Source: peer}, silentAfter, nil)
-		if err == nil {
-			theirs, from = got.version, peer.Name
-			break
+	p.running.Go(func() {
+		for _, node := range p.Peers() {
+			got, err := p.download(p.ctx, origin{source: node}, silentAfter, nil)
+			if err == nil {
+				adviser := &peer{name: node.Name, version: got.version, adviser: true}
+				p.send(message{peer: adviser, note: func() { p.peersBusy, p.adviceUntil = false, time.Time{} }})
+				return
+			}
 		}
-	}
-
-	p.mu.Lock()
-	defer p.mu.Unlock()
-
-	p.peersBusy = false
-	if theirs == nil || ctx.Err() != nil {
-		return
-	}
-
-	p.confirmUntil = time.Time{}
-	next := p.lead.confirm(p.situation(), theirs)
-	if p.publish(next, from) {
-		p.saveRecord(ctx)
-		p.saveCatalogue(ctx)
-	}
-	signal(p.finished)
+		p.send(message{note: func() { p.peersBusy = false }})
+	})
 }
 
 // PollNow makes Run poll without waiting for the interval.
-func (c *Keeper) PollNow() { signal(c.wake) }
-
-// signal sends to a channel with room for one value, unless a signal is already pending.
-func signal(c chan struct{}) {
+func (c *Keeper) PollNow() {
 	select {
-	case c <- struct{}{}:
+	case c.wake <- struct{}{}:
 	default:
 	}
 }

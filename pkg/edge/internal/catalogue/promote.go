@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"time"
+	"slices"
 
 	"mirrornet/pkg/status"
 )
@@ -25,61 +25,50 @@ func (c *Keeper) promotion() *status.Promotion {
 
 // Promote makes this node follow the data of an origin. Origins count from 1. Zero selects the only one that has other
 // data. The caller passes the result to the other nodes.
-func (c *Keeper) Promote(ctx context.Context, number int) (status.Promotion, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-
-	if c.Current() == nil {
+func (c *Keeper) Promote(_ context.Context, number int) (status.Promotion, error) {
+	p := c.poller.Load()
+	if p == nil || c.Current() == nil {
 		return status.Promotion{}, errors.New("this node has no catalogue, so it follows no origin's data")
 	}
-	c.review(ctx, nil)
 
-	now := c.Settings().Now()
-	number, err := c.candidate(number, now)
+	order, err := p.send(message{}).promotion(number, rand.Text())
 	if err != nil {
-		return status.Promotion{}, err
+		return order, err
 	}
 
-	from, to := c.Current().edition(), c.origins[number-1].version.edition()
-	p := status.Promotion{Version: promotionVersion, ID: rand.Text(), Origin: number,
-		From: status.Edition(from), To: status.Edition(to),
-		StandIn: !c.lead.awaySince.IsZero() && !newer(to.Release, from.Release)}
-
-	c.review(ctx, &p)
-	if c.lead.Promotion != p.ID {
-		return p, errors.New("the leading origin has just changed; look at /network and try again")
+	view := p.send(message{order: &order})
+	if view.state.Promotion != order.ID {
+		return order, errors.New("the leading origin has just changed; look at /network and try again")
 	}
-	return p, nil
+	return order, nil
 }
 
-// candidate checks the number of an origin to promote, or finds it if it is zero.
-func (c *Keeper) candidate(number int, now time.Time) (int, error) {
-	differs := func(o *origin) bool { return o.answers(now) && o.version.edition() != c.Current().edition() }
-
-	if number == 0 {
-		var found []int
-		for i, o := range c.origins {
-			if differs(o) {
-				found = append(found, i+1)
-			}
+// promotion returns the order that promotes an origin.
+func (v *View) promotion(number int, id string) (order status.Promotion, err error) {
+	var differing []int
+	for i, o := range v.event.origins {
+		if o.answers() && !v.state.hasContent(o) {
+			differing = append(differing, i+1)
 		}
-
-		switch len(found) {
-		case 0:
-			return 0, errors.New("no origin responds with other data than this node serves")
-		case 1:
-			return found[0], nil
-		}
-		return 0, fmt.Errorf("the origins %v have other data; name one of them by its number", found)
 	}
 
 	switch {
-	case number < 0 || number > len(c.origins):
-		return 0, fmt.Errorf("there is no origin %d; write a number from 1 to %d", number, len(c.origins))
-	case !c.origins[number-1].answers(now):
-		return 0, fmt.Errorf("origin %d does not send its catalogue; start it, or name another", number)
-	case !differs(c.origins[number-1]):
-		return 0, fmt.Errorf("origin %d has the data that this node serves already", number)
+	case number == 0 && len(differing) == 0:
+		return order, errors.New("no origin responds with other data than this node serves")
+	case number == 0 && len(differing) > 1:
+		return order, fmt.Errorf("the origins %v have other data; name one of them by its number", differing)
+	case number == 0:
+		number = differing[0]
+	case number < 0 || number > len(v.origins):
+		return order, fmt.Errorf("there is no origin %d; write a number from 1 to %d", number, len(v.origins))
+	case !v.origins[number-1].answers():
+		return order, fmt.Errorf("origin %d does not send its catalogue; start it, or name another", number)
+	case !slices.Contains(differing, number):
+		return order, fmt.Errorf("origin %d has the data that this node serves already", number)
 	}
-	return number, nil
+
+	from, to := v.state.Data, v.origins[number-1].version.data
+	return status.Promotion{Version: promotionVersion, ID: id, Origin: number, Serial: from.Serial,
+		From: status.Edition(from.edition), To: status.Edition(to.edition),
+		StandIn: !v.state.awaySince.IsZero() && !to.follows(from)}, nil
 }

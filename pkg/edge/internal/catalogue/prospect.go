@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/status"
 )
 
 // Prospect tells whether a replica will answer a request with the data of the catalogue in use.
@@ -108,8 +109,8 @@ func (r *replica) holds(req apispec.Request) (species string, p Prospect) {
 }
 
 // compareData judges a replica by its fingerprints. species may be empty or an alias. A stream reads no other species.
-func (v *View) compareData(from standing, species string, streams bool) Prospect {
-	if from.replica.version.edition() == v.Current.edition() {
+func (v *View) compareData(from *standing, species string, streams bool) Prospect {
+	if from.version.data.edition == v.Current.data.edition {
 		return Certain
 	}
 
@@ -127,4 +128,29 @@ func (v *View) compareData(from standing, species string, streams bool) Prospect
 		return Certain
 	}
 	return Possible
+}
+
+// maxListedSpecies limits the species of one origin in a status report. The origin's catalogue has them all.
+const maxListedSpecies = 12
+
+// summary describes the replica's folder for a status report. It returns nil if r is nil.
+func (r *replica) summary() *status.Published {
+	if r == nil {
+		return nil
+	}
+
+	p := r.version.published()
+	summary := &status.Published{Serial: p.Serial, Databases: p.Databases, Lacking: p.Lacking}
+	for _, owner := range p.Owners {
+		switch {
+		case owner.Group:
+		case len(summary.Species) == maxListedSpecies:
+			summary.MoreSpecies++
+		case len(owner.Lacks) == 0:
+			summary.Species = append(summary.Species, status.HeldSpecies{Name: owner.Name})
+		default:
+			summary.Species = append(summary.Species, status.HeldSpecies{Name: owner.Name, Kinds: owner.Holds})
+		}
+	}
+	return summary
 }

@@ -49,5 +49,5 @@ func (c *Keeper) AgreeWithRelatives(ctx context.Context, switched bool) {
 
 	ctx, cancel := context.WithTimeout(ctx, maxPause)
 	defer cancel()
-	p.agreeWithEach(ctx, others, wait)
+	forEach(others, func(relative fetch.Source) { p.agreeWith(ctx, relative, wait) })
 }

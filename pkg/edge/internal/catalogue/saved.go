@@ -26,11 +26,8 @@ type Copies interface {
 }
 
 // Restore loads the catalogue that an earlier run saved, and which origin led. Without the latter, the first origin
-// leads.
+// leads. Call it before Run.
 func (c *Keeper) Restore() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-
 	var version *Version
 	from := c.load(catalogueFile, func(text []byte) (err error) {
 		version, err = parse(text)
@@ -40,15 +37,23 @@ func (c *Keeper) Restore() {
 		return
 	}
 
-	c.load(recordFile, c.lead.read)
+	var saved record
+	c.load(recordFile, saved.read)
 
-	var origins []*origin // health checks have not begun
-	for _, source := range c.Origins() {
-		origins = append(origins, &origin{Source: source})
+	c.state = restored(saved, version)
+	e := c.observe(nil) // health checks have not begun
+	if len(e.origins) > 0 {
+		c.state.keepListed(e)
 	}
-	c.origins = origins
-	c.lead.leader(origins)
-	c.publish(version, from)
+	c.publish(e, from)
+}
+
+// restored returns the state of a node that has saved a record and a catalogue.
+func restored(r record, version *Version) state {
+	if r.Data.edition != version.data.edition { // a released version wrote the record, or a crash came between the files
+		r.Data = version.data
+	}
+	return state{record: r, current: version}
 }
 
 func (r *record) read(text []byte) error {
@@ -99,20 +104,26 @@ func (c *Keeper) load(name string, use func([]byte) error) (from string) {
 	return "cache"
 }
 
-// saveRecord saves the record if it has changed. It precedes saveCatalogue, so that after a crash between the two the
-// node follows the new leader. The caller holds c.mu.
-func (c *Keeper) saveRecord(ctx context.Context) {
-	c.lead.Version = recordVersion
-	text, _ := json.Marshal(c.lead.record) // it holds only strings and numbers
-	if c.Current() == nil || bytes.Equal(text, c.saved) {
+// saveState saves what has changed. The record comes first, so that after a crash between the two files the node
+// follows the new leader.
+func (c *Keeper) saveState(ctx context.Context) {
+	current, r := c.Current(), c.state.record
+	if current == nil {
 		return
 	}
 
-	c.saved = text
-	c.save(ctx, recordFile, text)
-}
+	r.Version = recordVersion
+	text, _ := json.Marshal(r) // it holds only strings and numbers
+	if !bytes.Equal(text, c.savedRecord) {
+		c.savedRecord = text
+		c.save(ctx, recordFile, text)
+	}
 
-func (c *Keeper) saveCatalogue(ctx context.Context) { c.save(ctx, catalogueFile, c.Current().Text) }
+	if current.Hash != c.savedHash {
+		c.savedHash = current.Hash
+		c.save(ctx, catalogueFile, current.Text)
+	}
+}
 
 // save writes a file to memcached and the state folder.
 func (c *Keeper) save(ctx context.Context, name string, text []byte) {

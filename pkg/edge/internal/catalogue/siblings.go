@@ -15,7 +15,7 @@ import (
 const (
 	// SwitchField names a sibling that has switched to other data. The receiver follows it before it responds.
 	SwitchField = "Mirror-Switch"
-	// LeadField holds a [leadReport] as JSON.
+	// LeadField holds a [report] as JSON.
 	LeadField = "Mirror-Lead"
 )
 
@@ -30,43 +30,25 @@ const (
 	// originWait is how long a node that follows another waits for its own origins. It leaves room within maxPause.
 	originWait = time.Second
 
-	leadReportVersion = 1
+	reportVersion = 1
 )
 
-// leadReport tells another node how this one came to its data. It is public, so it names no origin's address.
-type leadReport struct {
-	Version  int       `json:"version"`
-	Leader   int       `json:"leader"` // the leading origin's number, from 1
-	Switches int       `json:"switches"`
-	Replaced []edition `json:"replaced,omitempty"`
-}
-
-// peerState is the data that another node serves.
-type peerState struct {
-	leadReport
-	name    string
-	sibling bool
-	version *Version
-}
-
-func parseLeadReport(field string) (report leadReport, ok bool) {
-	err := json.Unmarshal([]byte(field), &report)
-	valid := report.Version == leadReportVersion && report.Leader >= 1 && report.Switches >= 0
-	return report, err == nil && valid
+func parseReport(field string) (r report, ok bool) {
+	err := json.Unmarshal([]byte(field), &r)
+	valid := r.Version == reportVersion && r.Leader >= 1 && r.Switches >= 0 && r.Serial >= 0
+	return r, err == nil && valid
 }
 
 // Report returns the catalogue in use, or nil, and the value of [LeadField] that belongs to it.
 func (c *Keeper) Report() (current *Version, field string) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	view := c.View()
+	text, _ := json.Marshal(view.report()) // it holds only strings and numbers
+	return view.Current, string(text)
+}
 
-	report := leadReport{Version: leadReportVersion, Leader: 1, Switches: c.lead.Switches, Replaced: c.lead.Replaced}
-	if len(c.origins) > 0 {
-		report.Leader += c.lead.leader(c.origins)
-	}
-
-	text, _ := json.Marshal(report) // it holds only strings and numbers
-	return c.Current(), string(text)
+func (v *View) report() report {
+	return report{Version: reportVersion, Leader: 1 + max(0, v.event.position(v.Leader)), Serial: v.state.Data.Serial,
+		Away: !v.standing(v.Leader).has(v.state.Data), past: v.state.past}
 }
 
 // Settled is like View, but first waits until the siblings have followed a switch to other data. It calls waiting
@@ -84,27 +66,28 @@ func (c *Keeper) Settled(waiting func()) *View {
 	}
 }
 
-// pauseForSiblings makes requests wait until each sibling serves the same data, has declined to, or is overdue. The
-// caller holds p.mu.
-func (p *poller) pauseForSiblings() {
+// holdRequests makes requests wait until resume is called, and at most for maxPause.
+func (p *poller) holdRequests() (resume func()) {
 	pause := make(chan struct{})
 	p.pause.Store(&pause)
 
-	resume := sync.OnceFunc(func() {
+	end := sync.OnceFunc(func() {
 		p.pause.CompareAndSwap(&pause, nil)
 		close(pause)
 	})
+	overdue := time.AfterFunc(maxPause, end)
 
+	return func() {
+		overdue.Stop()
+		end()
+	}
+}
+
+// agreeThen calls done in the background, once each sibling serves the same data, has declined to, or is overdue.
+func (p *poller) agreeThen(done func()) {
 	p.running.Go(func() {
-		defer resume()
-		overdue := time.AfterFunc(maxPause, resume)
-		defer overdue.Stop()
-
-		p.mu.Lock() // the new catalogue is saved by now, so a restart cannot return to the old one
-		siblings := p.siblings()
-		p.mu.Unlock()
-
-		p.agreeWithAll(siblings)
+		defer done()
+		p.agreeWithAll(p.siblings())
 	})
 }
 
@@ -117,16 +100,18 @@ func (c *Keeper) siblings() []fetch.Source {
 	return slices.Concat(relatives, c.Siblings())
 }
 
-// startAgreeing contacts the reachable siblings that have missed the last switch. The caller holds p.mu.
+// startAgreeing contacts the reachable siblings that have missed the last switch.
 func (p *poller) startAgreeing() {
-	current := p.Current()
-	if current == nil || p.agreeing || p.pause.Load() != nil {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	if p.state.current == nil || p.agreeing || p.pause.Load() != nil {
 		return
 	}
 
 	missed := slices.DeleteFunc(p.siblings(), func(sibling fetch.Source) bool {
 		told, known := p.told[sibling.Name]
-		return (known && told == current.edition()) || !p.reaches(sibling)
+		return (known && told == p.state.Data) || !p.reaches(sibling)
 	})
 	if len(missed) == 0 {
 		return
@@ -153,19 +138,14 @@ func (p *poller) agreeWithAll(siblings []fetch.Source) {
 	ctx, cancel := context.WithTimeout(p.ctx, maxPause)
 	defer cancel()
 
-	var relatives, nodes []fetch.Source
-	for _, sibling := range siblings {
-		if p.isRelative(sibling) {
-			relatives = append(relatives, sibling)
-		} else {
-			nodes = append(nodes, sibling)
-		}
-	}
+	nodes := slices.DeleteFunc(slices.Clone(siblings), p.isRelative)
+	relatives := slices.DeleteFunc(siblings, func(sibling fetch.Source) bool { return !p.isRelative(sibling) })
+	agree := func(sibling fetch.Source) { p.agreeWith(ctx, sibling, maxPause) }
 
 	relativesDone := make(chan struct{})
 	go func() {
 		defer close(relativesDone)
-		p.agreeWithEach(ctx, relatives, maxPause)
+		forEach(relatives, agree)
 	}()
 
 	select {
@@ -173,14 +153,15 @@ func (p *poller) agreeWithAll(siblings []fetch.Source) {
 	case <-time.After(relativeWait):
 	}
 
-	p.agreeWithEach(ctx, nodes, maxPause)
+	forEach(nodes, agree)
 	<-relativesDone
 }
 
-func (p *poller) agreeWithEach(ctx context.Context, siblings []fetch.Source, wait time.Duration) {
+// forEach calls do for all nodes at once, and waits for them.
+func forEach(nodes []fetch.Source, do func(fetch.Source)) {
 	var all sync.WaitGroup
-	for _, sibling := range siblings {
-		all.Go(func() { p.agreeWith(ctx, sibling, wait) })
+	for _, node := range nodes {
+		all.Go(func() { do(node) })
 	}
 	all.Wait()
 }
@@ -192,37 +173,31 @@ func (p *poller) agreeWith(ctx context.Context, sibling fetch.Source, wait time.
 		wait = min(wait, unprobedWait)
 	}
 
-	theirs, err := p.ask(ctx, sibling, wait, nil)
-	if err != nil {
-		return
-	}
-	if theirs != nil {
-		p.follow(theirs, false)
-	}
-
-	current := p.Current()
-	if current == nil {
+	theirs, err := p.consult(ctx, sibling, wait, false)
+	view := p.View()
+	if err != nil || view.Current == nil {
 		return
 	}
 
-	if theirs != nil && theirs.version.edition() != current.edition() {
+	mine := view.state.Data
+	if theirs != nil && !theirs.data().is(mine) {
 		_, err = p.ask(ctx, sibling, maxPause, http.Header{SwitchField: {p.nameAt(sibling)}})
 		if err != nil {
 			p.Settings().Logger.Warn("a sibling has not confirmed the switch to other data",
-				"sibling", sibling.Name, "release", current.edition().Release, "error", err)
+				"sibling", sibling.Name, "release", mine.Release, "error", err)
 			return
 		}
 	}
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.told[sibling.Name] = current.edition()
+	p.told[sibling.Name] = mine
 }
 
 // ask returns the state of another node. It is nil if that node has no catalogue or does not report its lead.
-func (c *Keeper) ask(ctx context.Context, node fetch.Source, wait time.Duration, h http.Header) (*peerState, error) {
+func (c *Keeper) ask(ctx context.Context, node fetch.Source, wait time.Duration, h http.Header) (*peer, error) {
 	node.Life = 0 // the node sends nothing while it follows
-	known := origin{Source: node, version: c.Current()}
+	known := origin{source: node, sighting: sighting{version: c.Current()}}
 	if known.version != nil {
 		known.etag = `"` + known.version.Hash + `"`
 	}
@@ -232,11 +207,11 @@ func (c *Keeper) ask(ctx context.Context, node fetch.Source, wait time.Duration,
 		return nil, err
 	}
 
-	report, ok := parseLeadReport(got.header.Get(LeadField))
+	r, ok := parseReport(got.header.Get(LeadField))
 	if err != nil || !ok {
 		return nil, nil
 	}
-	return &peerState{leadReport: report, name: node.Name, sibling: node.Kind == fetch.Sibling, version: got.version}, nil
+	return &peer{report: r, name: node.Name, sibling: node.Kind == fetch.Sibling, version: got.version}, nil
 }
 
 // FollowSibling returns once this node has decided whether to serve the same data as the named sibling. The name is
@@ -252,69 +227,46 @@ func (c *Keeper) FollowSibling(ctx context.Context, name string) {
 			continue
 		}
 
-		theirs, _ := c.ask(ctx, sibling, unprobedWait, nil)
+		theirs, _ := p.consult(ctx, sibling, unprobedWait, true)
 		if theirs != nil {
-			p.follow(theirs, true)
 			return
 		}
 	}
 
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.listOrigins()
-	p.awaitPoll(p.leader(), p.demandPolls(), time.Now().Add(originWait))
+	p.awaitPoll(p.send(message{}).state.Leader, p.round.Load(), time.Now().Add(originWait))
 }
 
-// likelyLeader returns the origin of this node that leads at another node. Siblings list the same origins. Another
-// region may not, so its choice only counts among origins that are away. The caller holds p.mu.
-func (p *poller) likelyLeader(theirs *peerState) *origin {
-	own, now := p.leader(), p.Settings().Now()
-	if theirs.Leader > len(p.origins) {
-		return own
+// consult asks another node what it serves, and tells Run. If that may replace this node's data, it first has the origins
+// polled. If switched is set, the other node has just changed its data, so the leading origin is polled in any case.
+func (p *poller) consult(ctx context.Context, node fetch.Source, wait time.Duration, switched bool) (*peer, error) {
+	theirs, err := p.ask(ctx, node, wait, nil)
+	if theirs == nil {
+		return nil, err
 	}
 
-	named := p.origins[theirs.Leader-1]
-	if theirs.sibling || (own.silent(now) && named.silent(now)) {
-		return named
-	}
-	return own
-}
+	view := p.send(message{})
+	since, deadline := p.round.Load(), time.Now().Add(originWait)
+	s, wanted := view.state, theirs.data()
 
-// follow switches to another node's data if that has replaced this node's. If switched is set, the other node has
-// just changed its data, so the leading origin is polled in any case.
-func (p *poller) follow(theirs *peerState, switched bool) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
+	switch {
+	case len(view.origins) == 0, s.current != nil && wanted.is(s.Data):
+	case s.current == nil || s.trails(theirs, false):
+		named := s.leaderAt(view.event, theirs).name
+		p.awaitPoll(named, since, deadline)
 
-	p.listOrigins()
-	current := p.Current()
-	if current != nil && current.edition() == theirs.version.edition() {
-		p.lead.noteSwitches(theirs)
-		return
-	}
-
-	behind := current == nil || p.lead.trails(p.situation(), theirs)
-	if !behind && !switched {
-		return
-	}
-
-	since, deadline := p.demandPolls(), time.Now().Add(originWait)
-	leader := p.leader()
-	if behind {
-		leader = p.likelyLeader(theirs)
-	}
-	responds := p.awaitPoll(leader, since, deadline)
-
-	// Another origin may have the data.
-	for _, o := range p.origins {
-		if p.Current() != nil && p.lead.trails(p.situation(), theirs) && !o.silent(p.Settings().Now()) {
-			p.awaitPoll(o, since, deadline)
+		// Another origin may have the data, or may still stand behind this node's.
+		for _, o := range view.event.origins {
+			latest := p.View()
+			confirmed := latest.standing(named).has(wanted) && !s.hasLeft(wanted)
+			open := latest.Current != nil && !latest.state.Data.is(wanted) && !confirmed
+			if open && !latest.standing(o.name).silent {
+				p.awaitPoll(o.name, since, deadline)
+			}
 		}
+	case switched:
+		p.awaitPoll(s.Leader, since, deadline)
 	}
 
-	before := p.lead.Leader
-	next := p.lead.join(p.situation(), theirs, leader, responds)
-	if next != nil {
-		p.install(p.ctx, next, before, "node "+theirs.name+" has switched to its data")
-	}
+	p.send(message{peer: theirs})
+	return theirs, nil
 }

@@ -5,9 +5,6 @@ import (
 	"reflect"
 	"slices"
 	"testing"
-	"time"
-
-	"mirrornet/pkg/fetch"
 )
 
 // Whatever another node reports, it selects one of this node's origins.
@@ -18,23 +15,22 @@ func FuzzLeadReport(f *testing.F) {
 	f.Add(`{"version":2,"leader":1}`)
 
 	f.Fuzz(func(t *testing.T, field string) {
-		report, ok := parseLeadReport(field)
+		report, ok := parseReport(field)
 		if !ok {
 			return
 		}
-		if report.Version != leadReportVersion {
+		if report.Version != reportVersion {
 			t.Fatalf("accepted version %d", report.Version)
 		}
 
-		p := &poller{Keeper: New(Config{Settings: func() Settings { return Settings{Now: time.Now} }})}
-		p.origins = []*origin{{Source: fetch.Source{Name: "a"}}, {Source: fetch.Source{Name: "b"}}}
+		s, e := state{record: record{Leader: "a"}}, event{origins: []sighting{{name: "a"}, {name: "b"}}}
 
 		want := "a"
 		if report.Leader == 2 {
 			want = "b"
 		}
-		if got := p.likelyLeader(&peerState{leadReport: report, sibling: true}); got.Name != want {
-			t.Errorf("leader %d is %s, want %s", report.Leader, got.Name, want)
+		if got := s.leaderAt(e, &peer{report: report, sibling: true}); got.name != want {
+			t.Errorf("leader %d is %s, want %s", report.Leader, got.name, want)
 		}
 	})
 }
@@ -51,7 +47,7 @@ func FuzzSavedRecord(f *testing.F) {
 			t.Errorf("accepted the promotion %+v", p)
 		}
 
-		var l lead
+		var l state
 		if err := l.read(text); err != nil {
 			if !reflect.DeepEqual(l.record, record{}) {
 				t.Errorf("%v, but the record is %+v", err, l.record)
@@ -59,13 +55,12 @@ func FuzzSavedRecord(f *testing.F) {
 			return
 		}
 
-		origins := []*origin{{Source: fetch.Source{Name: "a"}}, {Source: fetch.Source{Name: "b"}}}
-		leader := origins[l.leader(origins)]
+		l, _ = step(l, event{origins: []sighting{{name: "a"}, {name: "b"}}})
 		saved, _ := json.Marshal(l.record)
 
 		var again record
 		err := again.read(saved)
-		if err != nil || again.Leader != leader.Name || !slices.Equal(again.Replaced, l.Replaced) {
+		if err != nil || (again.Leader != "a" && again.Leader != "b") || !slices.Equal(again.Left, l.Left) {
 			t.Errorf("%s reads as %+v, %v", saved, again, err)
 		}
 	})

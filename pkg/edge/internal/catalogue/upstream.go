@@ -1,34 +1,60 @@
 package catalogue
 
 import (
-	"net/http"
+	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/status"
 )
 
-// recordUpstream keeps what an origin's response says about the server that it mirrors. h is nil without a response.
-func (c *Keeper) recordUpstream(o *origin, h http.Header) {
-	upstream, ok := apispec.ParseUpstreamStatus(h.Get(apispec.UpstreamField))
-	if ok {
-		c.upstreams.Store(o.Name, upstream)
-		o.upstream = &apispec.Upstream{TimeoutSeconds: upstream.TimeoutSeconds}
-	} else {
-		c.upstreams.Delete(o.Name)
+// maxUpstreamSeconds bounds the time that a catalogue can ask for.
+const maxUpstreamSeconds = 24 * 60 * 60
+
+// Upstream reports whether any origin in use forwards requests to another server. limit is the longest time that such
+// an origin may take, or zero if none has stated one.
+func (v *View) Upstream() (limit time.Duration, forwards bool) {
+	if v.Current != nil {
+		own := v.Current.Index.Catalogue().Upstream
+		limit, forwards = limitOf(own), own != nil
 	}
+
+	for i := range v.origins {
+		s := &v.origins[i]
+		if s.upstream != nil && s.role != status.Excluded {
+			limit, forwards = max(limit, limitOf(s.upstream)), true
+		}
+	}
+	return limit, forwards
+}
+
+// UpstreamLimit returns the time that one origin may take while it waits for another server, or zero. The catalogue in
+// use stands in for that of an origin which has not been polled yet.
+func (v *View) UpstreamLimit(origin string) time.Duration {
+	s := v.standing(origin)
+	if s.upstream == nil && v.Current != nil && (s.role == "" || s.role == status.Leading) {
+		return limitOf(v.Current.Index.Catalogue().Upstream)
+	}
+	return limitOf(s.upstream)
+}
+
+func limitOf(u *apispec.Upstream) time.Duration {
+	if u == nil {
+		return 0
+	}
+	return time.Duration(min(max(u.TimeoutSeconds, 0), maxUpstreamSeconds)) * time.Second
 }
 
 // DescribeUpstreams adds the mirrored servers to a report's origins, which are in the configured order.
 func (c *Keeper) DescribeUpstreams(origins []status.Origin) {
-	sources := c.Origins()
-	if len(origins) != len(sources) { // the settings have just changed
+	view := c.View()
+	if len(origins) != len(view.origins) { // the settings have just changed
 		return
 	}
 
-	for i, source := range sources {
-		upstream, known := c.upstreams.Load(source.Name)
-		if known && origins[i].State != "unreachable" {
-			origins[i].Upstream = &status.Upstream{UpstreamStatus: upstream.(apispec.UpstreamStatus)}
+	for i := range origins {
+		mirror := view.origins[i].mirror
+		if mirror != nil && origins[i].State != "unreachable" {
+			origins[i].Upstream = &status.Upstream{UpstreamStatus: *mirror}
 		}
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
@@ -17,94 +16,89 @@ type View struct {
 	Current *Version // nil without a catalogue
 	Leader  string   // the name of the leading origin
 
-	origins []standing      // in the configured order
-	differ  bool            // an origin was last seen with other data
-	tags    map[string]bool // of the origins' catalogues; true for the one in use
-
-	warnings []string
-	metered  map[string]bool // by origin
+	state    state
+	event    event           // the last one
+	origins  []standing      // in the configured order
+	differ   bool            // an origin was last seen with other data
+	tags     map[string]bool // of the origins' catalogues; true for the one in use
+	outdated chan struct{}   // closed when the next view is in use
 }
 
 // standing describes one origin's data.
 type standing struct {
-	name               string
+	origin
 	role               status.Role // empty if its catalogue is unknown
-	answers            bool
-	release            string
-	lacking, differing int      // species
-	covers             bool     // it has all the data in use, and perhaps more
-	replica            *replica // nil unless it serves a published folder
-	pull               *apispec.Pull
+	lacking, differing int         // species
+	covers             bool        // it has all the data in use, and perhaps more
 	limits             map[string]int64
-	upstream           *apispec.Upstream // nil unless it forwards requests to another server
 }
 
-func (l *lead) view(current *Version, origins []*origin, now time.Time) *View {
-	v := &View{Current: current, Leader: l.Leader, tags: map[string]bool{}}
-	if current == nil { // a mirror that waits for the release of a slow server already takes requests
-		for _, o := range origins {
-			if o.upstream != nil {
-				v.origins = append(v.origins, standing{name: o.Name, upstream: o.upstream})
-			}
-		}
-		return v
-	}
+func newView(current *Version, s state, e event, origins []*origin) *View {
+	v := &View{Current: current, state: s, event: e, origins: make([]standing, len(origins)), tags: map[string]bool{},
+		outdated: make(chan struct{})}
 
-	for _, o := range origins {
-		s := standing{name: o.Name, role: l.role(o, current), answers: o.answers(now), replica: newReplica(o.version)}
-		if o.version != nil {
-			e, want := o.version.edition(), current.edition()
-			s.release, s.pull, s.upstream = e.Release, o.pull, o.version.Index.Catalogue().Upstream
-			s.limits = o.version.Index.Catalogue().Limits
-			s.lacking, s.differing = o.version.compareSpecies(current)
-
-			comparable := e.Fingerprint != "" && len(current.Index.Catalogue().Fingerprints) > 1
-			s.covers = comparable && e != want && s.lacking+s.differing == 0
-			v.tags[o.tag()] = o.version.Hash == current.Hash
+	for i, o := range origins {
+		from := &v.origins[i]
+		from.origin = *o
+		if current == nil { // a mirror that waits for the release of a slow server already takes requests
+			continue
 		}
 
-		v.differ = v.differ || s.role.Differs()
-		v.origins = append(v.origins, s)
+		v.Leader, from.role, from.upstream = s.Leader, s.role(o.sighting), nil
+		v.differ = v.differ || from.role.Differs()
+		if o.version == nil {
+			continue
+		}
+
+		from.upstream, from.limits = o.version.Index.Catalogue().Upstream, o.version.Index.Catalogue().Limits
+		from.lacking, from.differing = o.version.compareSpecies(current)
+
+		comparable := o.version.data.Fingerprint != "" && len(current.Index.Catalogue().Fingerprints) > 1
+		from.covers = comparable && !s.hasContent(o.sighting) && from.lacking+from.differing == 0
+		v.tags[o.tag()] = o.version.Hash == current.Hash
 	}
 	return v
 }
 
-func (l *lead) role(o *origin, current *Version) status.Role {
+// role treats a leading origin that lags as a standby.
+func (s *state) role(o sighting) status.Role {
 	switch {
-	case o.Name == l.Leader:
+	case o.name == s.Leader && (!s.lags(o) || s.hasContent(o)):
 		return status.Leading
 	case o.version == nil:
 		return ""
+	case s.hasContent(o):
+		return status.SameData
 	}
 
-	e, want := o.version.edition(), current.edition()
-	rolledBack := slices.Contains(l.Replaced, e)
-	switch {
-	case e == want:
-		return status.SameData
-	case e.Release == want.Release, l.awaits(e), newer(e.Release, want.Release) && !rolledBack:
+	d := o.version.data
+	mayLead := s.awaits(d) || s.succeeds(o) || (d.follows(s.Data) && !s.hasLeft(d))
+	if mayLead || d.Release == s.Data.Release {
 		return status.OtherData
 	}
 	return status.Excluded
 }
 
-// standing returns the zero value for a source that is not an origin.
-func (v *View) standing(name string) standing {
-	for _, s := range v.origins {
-		if s.name == name {
-			return s
+// unlisted is the standing of a source that is not an origin.
+var unlisted standing
+
+// standing never returns nil. The caller must not modify the result.
+func (v *View) standing(name string) *standing {
+	for i := range v.origins {
+		if v.origins[i].name == name {
+			return &v.origins[i]
 		}
 	}
-	return standing{}
+	return &unlisted
 }
 
 // Excludes reports whether an origin must get no requests, because its release is older or was rolled back.
 func (v *View) Excludes(origin string) bool { return v.standing(origin).role == status.Excluded }
 
-// excludesAs reports whether both views exclude the same origins.
-func (v *View) excludesAs(other *View) bool {
-	return !slices.ContainsFunc(slices.Concat(v.origins, other.origins), func(s standing) bool {
-		return v.Excludes(s.name) != other.Excludes(s.name)
+// routesAs reports whether both views exclude and meter the same origins.
+func (v *View) routesAs(other *View) bool {
+	return !slices.ContainsFunc(slices.Concat(v.event.origins, other.event.origins), func(o sighting) bool {
+		return v.Excludes(o.name) != other.Excludes(o.name) || v.Metered(o.name) != other.Metered(o.name)
 	})
 }
 
@@ -174,18 +168,20 @@ func releasesOf(spec *apispec.Catalogue, species string) []string {
 
 // Describe adds the roles to a report's origins, which are in the configured order.
 func (v *View) Describe(origins []status.Origin) {
-	if len(origins) != len(v.origins) { // the settings have just changed
+	if v.Current == nil || len(origins) != len(v.origins) { // the settings may have just changed
 		return
 	}
 
 	for i, s := range v.origins {
 		o := &origins[i]
-		if !s.answers && s.role != status.Leading { // it may come back with any data
+		if !s.answers() && s.role != status.Leading { // it may come back with any data
 			continue
 		}
 
-		o.Role, o.Release = s.role, cmp.Or(s.release, o.Release)
-		o.Published, o.Pull = s.replica.summary(), s.pull
+		o.Role, o.Published = s.role, s.replica.summary()
+		if s.version != nil {
+			o.Release, o.Pull = cmp.Or(s.version.data.Release, o.Release), s.pull
+		}
 		o.OtherLimits = v.otherLimits(s)
 		if s.role.Differs() {
 			o.LackingSpecies, o.DifferingSpecies = s.lacking, s.differing

@@ -1,0 +1,77 @@
+package catalogue
+
+import (
+	"encoding/json"
+	"slices"
+	"testing"
+	"time"
+)
+
+// releasedPast has the fields that released versions read from a record or a report.
+type releasedPast struct {
+	Version  int       `json:"version"`
+	Replaced []edition `json:"replaced"`
+	Awaited  *edition  `json:"awaited"`
+	Switches int       `json:"switches"`
+}
+
+func TestRecordOfAReleasedVersion(t *testing.T) {
+	var saved record
+	err := saved.read([]byte(`{"version":1,"leader":"b","replaced":[{"release":"100","fingerprint":"0"}],` +
+		`"awaited":{"release":"101","fingerprint":"2"},"promotion":"p","switches":2}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	books := library{}
+	inUse, awaited := books.get(publication{2, 1, 0}).version, books.get(publication{3, 2, 0}).version
+	s := restored(saved, inUse)
+
+	text, _ := json.Marshal(s.record)
+	var old releasedPast
+	err = json.Unmarshal(text, &old)
+	if err != nil || old.Version != 1 || old.Switches != 2 || old.Awaited == nil || *old.Awaited != awaited.data.edition ||
+		!slices.Equal(old.Replaced, []edition{{"100", "0"}}) {
+		t.Errorf("a released version reads %s as %+v, %v", text, old, err)
+	}
+
+	e := event{now: time.Now(), origins: []sighting{{name: "a", silent: true}, {name: "b", version: inUse, reachable: true}}}
+	s, _ = step(s, e)
+	if s.Leader != "b" || s.Data != inUse.data {
+		t.Errorf("after the start: %+v", s.record)
+	}
+
+	e.origins[0] = sighting{name: "a", version: awaited, reachable: true}
+	s, _ = step(s, e)
+	if s.Leader != "a" || s.Data != awaited.data {
+		t.Errorf("after the awaited data has returned: %+v", s.record)
+	}
+}
+
+// The report of a released version names no serials. The node has served the contents 0, 1 and 0 again.
+func TestSiblingOfAReleasedVersion(t *testing.T) {
+	books := library{}
+	first, second := books.get(publication{1, 0, 0}).version, books.get(publication{2, 1, 0}).version
+	undone, next := books.get(publication{3, 0, 0}).version, books.get(publication{4, 1, 0}).version
+
+	r, ok := parseReport(`{"version":1,"leader":1,"switches":9,"replaced":[{"release":"100","fingerprint":"0"}]}`)
+	if !ok {
+		t.Fatal("the report is refused")
+	}
+
+	var s state
+	for _, version := range []*Version{first, second, undone} {
+		s, _ = step(s, event{now: time.Now(), origins: []sighting{{name: "a", version: version, reachable: true}}})
+	}
+	if len(s.Left) != 1 || s.Left[0].edition != second.data.edition {
+		t.Errorf("the sibling would learn that the node has left %+v", s.Left)
+	}
+
+	for theirs, want := range map[*Version]*Version{second: undone, next: next} {
+		got, _ := step(s, event{now: time.Now(), origins: []sighting{{name: "a", version: undone, silent: true}},
+			peer: &peer{report: r, version: theirs, sibling: true}})
+		if got.Data != want.data {
+			t.Errorf("beside %+v, the node serves %+v", theirs.data, got.Data)
+		}
+	}
+}
