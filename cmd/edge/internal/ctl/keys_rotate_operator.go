@@ -248,8 +248,8 @@ func (r *operatorRotation) reportRotation(result operatorRotated, consequence st
 			return
 		}
 
-		fmt.Fprintf(t, "The operator's key is now %s. The old key %s signs nothing new, and its open invitations have ended.\n",
-			result.NewKey, result.OldKey)
+		fmt.Fprintf(t, "The operator's key is now %s.\n", result.NewKey)
+		fmt.Fprintf(t, "The old key %s signs nothing new, and its open invitations have ended.\n", result.OldKey)
 		fmt.Fprintf(t, "Replace your copies of the old key with %s.\n", result.KeyFile)
 	})
 	if err != nil || result.Finished {

@@ -29,7 +29,8 @@ func readSigningKey(file string, trusted revision.Keys) (ed25519.PrivateKey, err
 // keyFile returns the path of the operator's private key.
 func (r *reviser) keyFile() (string, error) {
 	if len(r.overview.Trust.Keys) == 0 {
-		return "", errors.New("the node has no operator's public key; edge keys operator makes the key and says where it goes")
+		return "", errors.New("the node has no operator's public key; " +
+			"edge keys operator makes the key and says where it goes")
 	}
 
 	cfg, _ := r.config() // only the key files matter here
