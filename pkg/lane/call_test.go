@@ -277,7 +277,7 @@ func TestDeadlinesOfCalls(t *testing.T) {
 		handle       func(http.ResponseWriter, *http.Request) error
 		want         error
 	}{
-		{"the server's for writing", short, flood, os.ErrDeadlineExceeded},
+		{"the server's for writing", time.Second, flood, os.ErrDeadlineExceeded}, // it also limits a TLS handshake
 		{"the handler's for writing", time.Hour, func(w http.ResponseWriter, r *http.Request) error {
 			http.NewResponseController(w).SetWriteDeadline(time.Now().Add(short))
 			return flood(w, r)
