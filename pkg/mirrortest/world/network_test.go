@@ -320,8 +320,10 @@ gossip: {listen: %[3]s:7946, join: [%[5]s], key_file: ./gossip.keys}
 access_log: true
 `
 
-// remembered names the state through which a scenario would change the regions and receipts of later ones.
-var remembered = []string{"state/revisions", "state/members.json"}
+// remembered names the state through which a scenario would change the regions, receipts and keys of later ones.
+var remembered = []string{"state/revisions", "state/members.json", "state/operator-keys.json", gossipKeysFile}
+
+const gossipKeysFile = "state/gossip-keys.json"
 
 // write creates the folder of a stopped node, with region files for the sites in known.
 func (w *World) write(h *host, known []site) {

@@ -86,7 +86,7 @@ func geoSwapped(r *round) {
 	r.noFailures("clients failed", r.collect(), anybody)
 }
 
-// keysRotated replaces the gossip key on all nodes.
+// keysRotated replaces the gossip key by hand, in the key files of all nodes.
 func keysRotated(r *round) {
 	r.collect()
 	old, fresh := strings.TrimSpace(r.keys), newKey()

@@ -62,8 +62,12 @@ func (w *World) regionsFolder(changed map[string]string) string {
 }
 
 // revise runs a subcommand of edge regions that makes a revision. It checks the receipt's form and the exit status.
-func (r *round) revise(issuer *host, args ...string) (receipt purge.Receipt) {
-	flags := []string{"--yes", "--output", "json", "--operator-key-file", r.signer.privateFile}
+func (r *round) revise(issuer *host, args ...string) purge.Receipt {
+	return r.reviseWithKey(issuer, r.signer.privateFile, args...)
+}
+
+func (r *round) reviseWithKey(issuer *host, keyFile string, args ...string) (receipt purge.Receipt) {
+	flags := []string{"--yes", "--output", "json", "--operator-key-file", keyFile}
 	out, err := r.command(issuer, slices.Concat([]string{"regions"}, args, flags)...)
 	if json.Unmarshal([]byte(out), &receipt) != nil {
 		r.failf("%s printed no receipt: %q (%v)", issuer.name, out, err)
@@ -113,16 +117,20 @@ func confirmed(receipt purge.Receipt, h *host) bool {
 
 // appliedRevision returns the ID of the revision in force on a node.
 func (w *World) appliedRevision(h *host) (string, error) {
-	body, _, err := localRequest(w.patient, h, adminURL+"/status.json", http.Header{}, nil)
-	if err != nil {
-		return "", err
-	}
-
 	var report struct {
 		Applied string `json:"applied_revision"`
 	}
-	err = json.Unmarshal(body, &report)
+	err := w.askPatiently(h, "/status.json", &report)
 	return report.Applied, err
+}
+
+// askPatiently is like ask, and waits longer for a busy node.
+func (w *World) askPatiently(h *host, path string, v any) error {
+	body, _, err := localRequest(w.patient, h, adminURL+path, http.Header{}, nil)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(body, v)
 }
 
 // hasHistory checks that a node's history holds the wanted revisions. want maps an ID to its state.

@@ -56,18 +56,31 @@ func (w *World) startEdge(h *host) {
 
 // command runs an edge command on a node, and returns its standard output.
 func (w *World) command(h *host, args ...string) (string, error) {
+	_, result := w.startCommand(h, args...)
+	return result()
+}
+
+// startCommand is like command, and returns at once. result waits for the command's end.
+func (w *World) startCommand(h *host, args ...string) (p *process, result func() (string, error)) {
 	var out, messages bytes.Buffer
 	cmd := exec.Command(filepath.Join(w.bin, "edge"), append(args, "--config", w.at(h, "edge.yaml"))...)
 	cmd.Stdout, cmd.Stderr = &out, &messages
 
-	err := h.ns.start(cmd)
-	if err == nil {
-		err = cmd.Wait()
+	p = &process{cmd: cmd, done: make(chan struct{}), err: h.ns.start(cmd)}
+	go func() {
+		defer close(p.done)
+		if p.err == nil {
+			p.err = cmd.Wait()
+		}
+	}()
+
+	return p, func() (string, error) {
+		<-p.done
+		if p.err != nil {
+			return out.String(), fmt.Errorf("edge %s at %s: %w: %s%s", strings.Join(args, " "), h.name, p.err, &out, &messages)
+		}
+		return out.String(), nil
 	}
-	if err != nil {
-		err = fmt.Errorf("edge %s at %s: %w: %s%s", strings.Join(args, " "), h.name, err, &out, &messages)
-	}
-	return out.String(), err
 }
 
 // process returns the host's current process.

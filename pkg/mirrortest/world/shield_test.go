@@ -75,7 +75,7 @@ func askOnce(r *round) {
 	}
 }
 
-// metric returns the sum of a counter's series on a node.
+// metric returns the sum of a counter's series on a node. name is a regular expression.
 func (w *World) metric(h *host, name string) (sum int64) {
 	text, _, err := localRequest(w.patient, h, adminURL+"/metrics", http.Header{}, nil)
 	if err != nil {

@@ -43,6 +43,7 @@ type tutorial struct {
 	*testing.T
 	machines map[string]*machine
 	tokens   []string // as edge invite printed them; nothing else passes between the machines
+	secrets  []string // the lines of europe-1's private keys, before and after their rotation
 }
 
 // TestTutorial runs the blocks of docs/tutorial.md as written, on machines that share no folder. Each machine boots a
@@ -65,12 +66,16 @@ func TestTutorial(t *testing.T) {
 	u := &tutorial{T: t, machines: bootMachines(t, machineRow.FindAllStringSubmatch(string(page), -1))}
 	t.Cleanup(u.printJournals)
 	for _, block := range shellBlock.FindAllStringSubmatch(string(page), -1) {
+		if strings.Contains(block[2], "edge keys rotate") {
+			u.noteSecrets()
+		}
 		u.runBlock(block[1], block[2], block[3])
 	}
 
 	if len(u.tokens) != 2 {
 		t.Fatalf("the page printed %d invitations, want 2", len(u.tokens))
 	}
+	u.checkRotatedKeys()
 	u.checkMachines()
 }
 
@@ -130,20 +135,53 @@ func hasLines(output, want string) error {
 	return nil
 }
 
-// checkMachines checks what the page does not show: where the secrets are, and how the services ran.
-func (u *tutorial) checkMachines() {
-	output := func(m *machine, commands string) string {
-		out, err := m.shell(commands)
-		if err != nil {
-			u.Fatalf("%s: %v", commands, err)
-		}
-		return out
+// output runs commands that must succeed.
+func (u *tutorial) output(m *machine, commands string) string {
+	out, err := m.shell(commands)
+	if err != nil {
+		u.Fatalf("%s: %v", commands, err)
+	}
+	return out
+}
+
+func (u *tutorial) noteSecrets() {
+	keys := u.output(u.machines["europe-1"], "edge keys export -; grep -v '^[-#]' /etc/mirrornet/operator.key")
+	u.secrets = append(u.secrets, strings.Fields(keys)...)
+}
+
+// checkRotatedKeys starts asia-1 while no other node runs. It must have the new keys, though its files have the old.
+func (u *tutorial) checkRotatedKeys() {
+	europe, asia := u.machines["europe-1"], u.machines["asia-1"]
+	gossip := strings.Fields(u.output(europe, "edge keys export -"))
+	operator := publicKeyText.FindAllString(u.output(europe, "cat /etc/mirrornet/operator.pub"), -1)
+	if len(gossip) != 1 || len(operator) != 1 {
+		u.Fatalf("europe-1 has %d gossip keys and %d operator's keys, want one each", len(gossip), len(operator))
 	}
 
-	keys := output(u.machines["europe-1"], "cd /etc/mirrornet; grep -hv '^[-#]' gossip.key operator.key")
-	secrets := slices.Concat(u.tokens, strings.Fields(keys))
+	files := u.output(asia, "cat /etc/mirrornet/gossip.key /etc/mirrornet/operator.pub")
+	if strings.Contains(files, gossip[0]) || strings.Contains(files, operator[0]) {
+		u.Error("a key file of asia-1 has a current key, so it was changed or the key did not rotate")
+	}
+
+	u.output(europe, "systemctl stop edge.socket edge")
+	u.output(asia, "systemctl restart edge")
+
+	trusted := publicKeyText.FindAllString(u.output(asia, "edge keys operator show"), -1)
+	if !slices.Equal(trusted, operator) {
+		u.Errorf("asia-1 trusts %v, want %v", trusted, operator)
+	}
+	if err := hasLines(u.output(asia, "edge keys list"), "asia-1 "+prints(gossip)[0]+" - -"); err != nil {
+		u.Error(err)
+	}
+}
+
+// checkMachines checks what the page does not show: where the secrets are, and how the services ran.
+func (u *tutorial) checkMachines() {
+	u.noteSecrets()
+	secrets := slices.Concat(u.tokens, u.secrets)
+
 	for name, m := range u.machines {
-		journal := output(m, "journalctl --sync; journalctl --no-pager --all -u edge")
+		journal := u.output(m, "journalctl --sync; journalctl --no-pager --all -u edge")
 		if !strings.Contains(journal, `"msg":"serving"`) {
 			u.Errorf("the journal of %s lacks the edge's log", name)
 		}
@@ -151,15 +189,15 @@ func (u *tutorial) checkMachines() {
 			u.Errorf("the journal of %s holds a secret", name)
 		}
 
-		output(m, "grep 127.0.0.1:11211 /etc/mirrornet/edge.yaml")
-		output(m, `test "$(systemctl show --property=NRestarts --value edge)" = 0`)
+		u.output(m, "grep 127.0.0.1:11211 /etc/mirrornet/edge.yaml")
+		u.output(m, `test "$(systemctl show --property=NRestarts --value edge)" = 0`)
 		if name != "europe-1" {
-			output(m, "test ! -e /etc/mirrornet/operator.key")
+			u.output(m, "test ! -e /etc/mirrornet/operator.key")
 		}
 	}
 
 	asia := u.machines["asia-1"]
-	output(asia, `cd /proc/$(systemctl show --property=MainPID --value edge)
+	u.output(asia, `cd /proc/$(systemctl show --property=MainPID --value edge)
 		grep "^Uid:.$(id -u mirrornet-edge)" status
 		test ! -w root/etc/mirrornet`)
 
