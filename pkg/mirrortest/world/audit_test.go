@@ -49,7 +49,10 @@ type audit struct {
 }
 
 // startAudit returns when all nodes have stored a new document, and every tier has served it.
-func (r *round) startAudit() *audit {
+func (r *round) startAudit() *audit { return r.startAuditEvery(sampleEvery) }
+
+// startAuditEvery is like startAudit, with another pause between two samples.
+func (r *round) startAuditEvery(interval time.Duration) *audit {
 	a := &audit{round: r, document: r.stamper.newDocument(6, 100*time.Millisecond)}
 	r.fill(a.document.keys)
 	ctx, cancel := context.WithCancel(r.World.t.Context())
@@ -59,7 +62,7 @@ func (r *round) startAudit() *audit {
 	for _, h := range r.nodes {
 		for i, k := range a.document.keys[:2] {
 			wg.Go(func() {
-				for ; ctx.Err() == nil; wait(pause(sampleEvery)) {
+				for ; ctx.Err() == nil; wait(pause(interval)) {
 					a.record(r.sample(h, k, i == 0))
 				}
 			})

@@ -38,7 +38,7 @@ func (o *rotation) wantOldGossipKeysRefused() {
 
 	o.within(heal, "every seed refuses a node with the old key", func() error {
 		log, err := os.ReadFile(o.at(o.added, "edge.log"))
-		if err == nil && bytes.Count(log, []byte("gossip: cannot join")) < len(sites) {
+		if err == nil && bytes.Count(log, []byte("no gossip key in common")) < len(sites) {
 			return errors.New(string(o.logTail(o.added, 2000)))
 		}
 		return err

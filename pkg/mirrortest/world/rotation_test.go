@@ -27,6 +27,9 @@ const (
 
 var keyKinds = []keyKind{gossipKind, operatorKind}
 
+// loadEvery is the pause in each loop of a rotation's load. It leaves CPU time for the many commands.
+const loadEvery = 200 * time.Millisecond
+
 // A rotation is a round in which keys change under load. The load is that of the clients, of an audit, and of a stream
 // of misses on each node. The nodes' key files never change.
 type rotation struct {
@@ -95,7 +98,7 @@ func keysRotateWithNodeStopped(r *round) {
 // keysRotateWithCommandKilled kills one rotation at each moment. The network must work until the same command finishes
 // it. The first run that finishes shows how many steps there are.
 func keysRotateWithCommandKilled(r *round) {
-	o := r.startRotation(r.in("africa")[0])
+	o := r.startRotation(r.in("europe")[0])
 
 	for _, kind := range keyKinds {
 		o.interrupt(kind, moment{beforeStep, 1})
@@ -119,7 +122,7 @@ func keysRotateWithCommandKilled(r *round) {
 // startRotation starts the load, and applies a first revision. The scenario may stop the nodes in unsteady.
 func (r *round) startRotation(issuer *host, unsteady ...*host) *rotation {
 	r.awaitShields(1)
-	o := &rotation{audit: r.startAudit(), issuer: issuer, steady: allBut(r.nodes, unsteady...)}
+	o := &rotation{audit: r.startAuditEvery(loadEvery), issuer: issuer, steady: allBut(r.nodes, unsteady...)}
 
 	// Later scenarios need the network's own key.
 	key, err := os.ReadFile(r.signer.privateFile)
@@ -134,7 +137,7 @@ func (r *round) startRotation(issuer *host, unsteady ...*host) *rotation {
 	r.t.ended(time.Now())
 	r.collect()
 	o.misses = r.repeat(r.patient, o.steady, func(int) call {
-		wait(2 * pause(sampleEvery)) // the misses near the origin would otherwise take most of the CPU time
+		wait(pause(loadEvery))
 		return call{target: r.stamper.newDocument(1, 0).keys[0].target}
 	})
 
@@ -207,11 +210,11 @@ func (o *rotation) complete(kind keyKind, at func(moment)) int {
 		o.failf("%s has %d %s keys after the rotation; unchanged: %v", o.issuer.name, len(want), kind, unchanged)
 	}
 
-	for _, h := range allBut(o.nodes, o.issuer) {
+	onAll(allBut(o.nodes, o.issuer), func(_ int, h *host) {
 		if !slices.Equal(o.keys(kind, h), want) {
 			o.failf("%s has other %s keys than %s after the rotation", h.name, kind, o.issuer.name)
 		}
-	}
+	})
 	return len(s.requests)
 }
 
