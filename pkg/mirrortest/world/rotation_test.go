@@ -108,11 +108,12 @@ func keysRotateWithCommandKilled(r *round) {
 		}
 
 		for step := 1; step <= steps; step++ {
-			for _, p := range []phase{duringStep, afterStep} {
-				o.interrupt(kind, moment{p, step})
-				o.purgeAndRevise()
-				o.complete(kind, nil)
-			}
+			o.interrupt(kind, moment{duringStep, step})
+			o.purgeAndRevise() // the nodes may now be a step apart
+			o.complete(kind, nil)
+
+			o.interrupt(kind, moment{afterStep, step})
+			o.complete(kind, nil)
 		}
 		r.logf("the %s key: killed at %d moments of %d steps", kind, 1+2*steps, steps)
 	}
