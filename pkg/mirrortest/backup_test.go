@@ -84,7 +84,7 @@ func (p *backupPage) restoreNode() {
 	p.expect("edge drain"+atAsia, "region asia")
 	p.follow("-czf backup/node.tar.gz")
 	p.follow("install -m 600")
-	p.run(`tar -tf backup/node.tar.gz >names; test -z "$(grep -E 'operator.key|/cache|/invitations' names)"`)
+	p.run(`tar -tf backup/node.tar.gz >names; test -z "$(grep -E 'operator\.key|/cache|/invitations' names)"`)
 
 	p.run("edge resume asia" + atEurope)
 	p.expect("! edge drain"+atAsia+" | grep 'region asia'", "")
