@@ -1,7 +1,7 @@
 // Package catalogue keeps an edge's last valid endpoint catalogue, and decides whose data the edge serves.
 //
-// The decision is [step], a pure function of a state and an event. Only [Keeper.Run] calls it, and publishes each result
-// as a [View]. A request asks the view. It may send Run an event, and wait for the next view.
+// The decision is [step], a pure function of a state and an event. Only [Keeper.Run] calls it, and publishes each
+// result as a [View]. A request asks the view. It may send Run an event, and wait for the next view.
 //
 // Of two publications, the higher serial is later. Other data is ordered by its release alone (edition.go).
 //
@@ -15,10 +15,10 @@
 //	lagging     has yet to get the data in use       it has that data, or as when it is away
 //
 // It can only lag behind a publication that the node has borrowed from another node. Unless the leading origin is going
-// back, a promotion or a preferred origin with new data takes the lead too. record.go says when left data may return.
+// back, a promotion or a preferred origin with new data takes the lead too. record.go says when old data may return.
 //
-// Once a node has delivered new data, no request that begins later in its region gets the old data. docs/failover.md has
-// the exceptions. Cache keys and stored responses follow the catalogue, so a node leaves its old data in one step.
+// Once a node has delivered new data, no request that begins later in its region gets the old data. docs/failover.md
+// has the exceptions. Cache keys and stored responses follow the catalogue, so a node leaves its old data in one step.
 //
 //   - A node that switches, starts or recovers from a freeze holds its requests until its siblings agree (meet.go).
 //   - Siblings, and the processes of a handover, use HTTP for that, because gossip gives no answers (siblings.go).

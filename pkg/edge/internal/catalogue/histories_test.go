@@ -41,9 +41,10 @@ type layout struct{ origins, firstContent int }
 
 func newHistory(books library, l layout) history {
 	first := books.get(publication{serial: 1, content: l.firstContent})
-	h := history{floor: [2]int{1, 1}, network: network{library: books, now: time.Unix(1, 0), published: []*served{first},
-		origins: [2]modelOrigin{{served: first}, {served: first}},
-		nodes:   [4]modelNode{{origins: 2}, {origins: 2}, {origins: l.origins}, {origins: l.origins}}}}
+	h := history{floor: [2]int{1, 1}, network: network{library: books, now: time.Unix(1, 0),
+		published: []*served{first},
+		origins:   [2]modelOrigin{{served: first}, {served: first}},
+		nodes:     [4]modelNode{{origins: 2}, {origins: 2}, {origins: l.origins}, {origins: l.origins}}}}
 
 	for node := range h.nodes {
 		h.pollAll(node)

@@ -74,8 +74,8 @@ func (v *View) judge(asked *View, source fetch.Source, h http.Header, absence bo
 		return Expected
 	}
 
-	// Among replicas, a source with other data is merely early or late, so clients never get that data. An origin that has
-	// taken the lead may have responded before it got the data with which it leads.
+	// Among replicas, a source with other data is merely early or late, so clients never get that data. An origin that
+	// has taken the lead may have responded before it got the data with which it leads.
 	if !v.Current.explains(labelOf(h)) && v.replicated() {
 		tookTheLead := source.Name == v.Leader && source.Name != asked.Leader && asked.Leader != ""
 		if tookTheLead || v.strict(source) {
@@ -152,7 +152,7 @@ func (p *poller) catchUpWithOrigin(name string, got label) {
 		polled := p.awaitPoll(name, since, time.Now().Add(silentAfter+2*o.source.Latency))
 		o = p.View().standing(name)
 
-		// A load balancer's servers may differ, or the catalogue may be unavailable. Not each response must wait for that.
+		// A load balancer's servers may differ, or the catalogue may be unavailable. Not each response must wait.
 		// Among replicas, a failed poll is repeated, because it makes the node refuse the response.
 		repeats := o.failed && p.Replicated()
 		hopeless := (polled && !o.version.explains(got)) || (!polled && !repeats)

@@ -250,7 +250,7 @@ func (s *state) switchTo(e event, leader string, version *Version, next data, ol
 		s.Awaited = s.Data
 	}
 
-	// The origins before the new leader must not take the lead back with what they have now, unless that is later still.
+	// The origins before the new leader must not take the lead back with their present data, unless it is later still.
 	passed := []data{s.Data}
 	for _, o := range e.origins[:e.position(leader)] {
 		if o.version != nil && !(forward && o.version.data.follows(next)) {

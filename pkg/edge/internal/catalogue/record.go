@@ -5,7 +5,7 @@ import "slices"
 // maxLeft is the length of [past.Left].
 const maxLeft = 16
 
-// record is the part of [state] that outlasts a restart. Released versions read it too, and ignore the fields they lack.
+// record is the part of [state] that outlasts a restart. Released versions read the fields that they know.
 type record struct {
 	Version int    `json:"version"`
 	Leader  string `json:"leader"`

@@ -2,7 +2,7 @@ package catalogue
 
 import (
 	"encoding/json"
-	"slices"
+	"reflect"
 	"testing"
 	"time"
 )
@@ -30,12 +30,13 @@ func TestRecordOfAReleasedVersion(t *testing.T) {
 	text, _ := json.Marshal(s.record)
 	var old releasedPast
 	err = json.Unmarshal(text, &old)
-	if err != nil || old.Version != 1 || old.Switches != 2 || old.Awaited == nil || *old.Awaited != awaited.data.edition ||
-		!slices.Equal(old.Replaced, []edition{{"100", "0"}}) {
+	want := releasedPast{Version: 1, Replaced: []edition{{"100", "0"}}, Awaited: &awaited.data.edition, Switches: 2}
+	if err != nil || !reflect.DeepEqual(old, want) {
 		t.Errorf("a released version reads %s as %+v, %v", text, old, err)
 	}
 
-	e := event{now: time.Now(), origins: []sighting{{name: "a", silent: true}, {name: "b", version: inUse, reachable: true}}}
+	e := event{now: time.Now(),
+		origins: []sighting{{name: "a", silent: true}, {name: "b", version: inUse, reachable: true}}}
 	s, _ = step(s, e)
 	if s.Leader != "b" || s.Data != inUse.data {
 		t.Errorf("after the start: %+v", s.record)

@@ -236,8 +236,8 @@ func (c *Keeper) FollowSibling(ctx context.Context, name string) {
 	p.awaitPoll(p.send(message{}).state.Leader, p.round.Load(), time.Now().Add(originWait))
 }
 
-// consult asks another node what it serves, and tells Run. If that may replace this node's data, it first has the origins
-// polled. If switched is set, the other node has just changed its data, so the leading origin is polled in any case.
+// consult asks another node what it serves, and tells Run. If that may replace this node's data, it first has the
+// origins polled. switched tells that the other node has just changed its data. The leading origin is then polled too.
 func (p *poller) consult(ctx context.Context, node fetch.Source, wait time.Duration, switched bool) (*peer, error) {
 	theirs, err := p.ask(ctx, node, wait, nil)
 	if theirs == nil {
