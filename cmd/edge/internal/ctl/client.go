@@ -31,9 +31,10 @@ const requestTimeout = 3 * time.Second
 // errNotRunning means that no admin listener could be reached.
 var errNotRunning = errors.New("no running node found")
 
-// adminClient takes the token to the named listener and nowhere else. It follows no redirect.
+// adminClient takes the token to the named listener and nowhere else. It follows no redirect. It keeps no
+// connection, because after a handover that would lead to the old process.
 var adminClient = &http.Client{
-	Transport:     &http.Transport{Proxy: tunnelOnly, IdleConnTimeout: time.Minute},
+	Transport:     &http.Transport{Proxy: tunnelOnly, DisableKeepAlives: true},
 	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 }
 
