@@ -89,6 +89,10 @@ func TestJoinGetsOwnReplicas(t *testing.T) {
 func TestRemovedReplicaFinishesItsRequests(t *testing.T) {
 	arrived, removed := make(chan struct{}), make(chan struct{})
 	replica := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/slow" { // a probe or a poll
+			return
+		}
+
 		close(arrived)
 		select {
 		case <-removed:
