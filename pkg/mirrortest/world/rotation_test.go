@@ -40,21 +40,33 @@ type rotation struct {
 	keyFile string  // the operator's private key, which the command replaces
 	misses  func() []reply
 
+	keyPEM    string   // the public half of keyFile
 	revisions []string // their IDs, the oldest first
 	oldGossip []string // the gossip keys that have been in use
 	withheld  []byte   // a revision that the first operator's key signed, and that no node has seen
 }
 
-// keysRotate replaces both keys while all nodes run. A purge and a revision overlap each step.
+// keysRotate replaces both keys while all nodes run. A purge and a revision meet each step.
 func keysRotate(r *round) {
 	o := r.startRotation(r.in("asia")[0])
 
+	changes := map[keyKind][]moment{
+		gossipKind: {{duringStep, 1}, {duringStep, 2}, {duringStep, 3}},
+		// A revision of the old key outdates a step that is already signed, and the command repeats that step.
+		operatorKind: {{beforeStep, 1}, {beforeStep, 3}, {duringStep, 4}},
+	}
+
 	for _, kind := range keyKinds {
+		earlier := len(o.revisions)
 		o.complete(kind, func(m moment) {
-			if m.phase == duringStep {
+			if slices.Contains(changes[kind], m) {
 				o.purgeAndRevise()
 			}
 		})
+
+		if met := len(o.revisions) - earlier; met != len(changes[kind]) {
+			r.failf("the %s key: the command reached only %d of the moments %v", kind, met, changes[kind])
+		}
 	}
 	o.conclude()
 }
@@ -125,7 +137,8 @@ func (r *round) startRotation(issuer *host, unsteady ...*host) *rotation {
 	r.awaitShields(1)
 	o := &rotation{audit: r.startAuditEvery(loadEvery), issuer: issuer, steady: allBut(r.nodes, unsteady...)}
 
-	// Later scenarios need the network's own key.
+	// Later scenarios need the network's own key, so the command gets a copy.
+	o.keyPEM = r.signer.public
 	key, err := os.ReadFile(r.signer.privateFile)
 	if err == nil {
 		o.keyFile = filepath.Join(r.World.t.TempDir(), "operator.key")
@@ -216,6 +229,10 @@ func (o *rotation) complete(kind keyKind, at func(moment)) int {
 			o.failf("%s has other %s keys than %s after the rotation", h.name, kind, o.issuer.name)
 		}
 	})
+
+	if kind == operatorKind {
+		o.keyPEM = want[0]
+	}
 	return len(s.requests)
 }
 
@@ -264,11 +281,10 @@ func (w *World) folderWithTitle(title string) string {
 // signingKey returns the file of the old key until the issuer has retired that. The new key waits beside it until the
 // command ends.
 func (o *rotation) signingKey() string {
-	next := o.keyFile + ".new"
-	if _, err := os.Stat(next); err == nil && len(o.keys(operatorKind, o.issuer)) == 1 {
-		return next
+	if slices.Contains(o.keys(operatorKind, o.issuer), o.keyPEM) {
+		return o.keyFile
 	}
-	return o.keyFile
+	return o.keyFile + ".new"
 }
 
 // conclude checks the network after the rotations, and all requests since their start.

@@ -182,23 +182,40 @@ func (r *operatorRotation) checkKeys() error {
 	return nil
 }
 
-// step sends one handover, which starts from what the node has now.
+// step sends one handover, which starts from what the node has now. A handover lists the node's revisions, so the step
+// is repeated if one has come between.
 func (r *operatorRotation) step(edit func(*revision.KeyChange) error) (receipt purge.Receipt, err error) {
 	r.overview, err = fetchOverview(r.client)
 	if err != nil {
 		return receipt, unfinished(err)
 	}
 
-	change, err := r.keyChange()
-	if err != nil {
-		return receipt, err
-	}
-	if err := edit(change); err != nil {
-		return receipt, err
-	}
+	for {
+		change, err := r.keyChange()
+		if err != nil {
+			return receipt, err
+		}
+		if err := edit(change); err != nil {
+			return receipt, err
+		}
 
-	receipt, err = r.handOver(change, r.next)
-	return receipt, unfinished(err)
+		receipt, err = r.handOver(change, r.next)
+		if err == nil && receipt.Complete() {
+			return receipt, nil
+		}
+
+		later, fetchErr := fetchOverview(r.client)
+		if fetchErr != nil || sameRecords(r.overview, later) {
+			return receipt, unfinished(err)
+		}
+		r.overview = later
+	}
+}
+
+// sameRecords reports whether a node has got no revision and no joined region between two overviews.
+func sameRecords(earlier, later revision.Overview) bool {
+	sameID := func(a, b revision.Entry) bool { return a.ID == b.ID }
+	return slices.EqualFunc(earlier.History, later.History, sameID) && len(earlier.Records) == len(later.Records)
 }
 
 func unfinished(err error) error {
