@@ -150,9 +150,12 @@ func (s *state) choose(e event) (reason string) {
 
 // stay keeps the data. The first origin that has it supplies the catalogue, whose endpoints may have changed.
 func (s *state) stay(e event) {
+	// A leading origin that serves a publication's content from MariaDB has no serial. Its replicas supply the latest.
+	leader := s.leader(e)
+	unpublished := leader.has(s.Data) && leader.version.data.Serial == 0
 	for _, o := range e.origins {
-		if s.Data.Serial == 0 && o.has(s.Data) { // the leading origin may serve a publication's content from MariaDB
-			s.Data.Serial = o.version.data.Serial
+		if (unpublished || s.Data.Serial == 0) && o.answers() && s.hasContent(o) {
+			s.Data.Serial = max(s.Data.Serial, o.version.data.Serial)
 		}
 	}
 

@@ -209,6 +209,7 @@ func TestLeadingOrigin(t *testing.T) {
 		"told once":          "a=116 b=115 start 1s a=down told:116,115,away 6s ?115 a=116 1s a=down start 1m ?116",
 		"told, leader is up": "a=116 b=115 told:116,115,away start 1m ?116 told:116,115 6s ?115",
 		"on a new node":      "a=116 b=115 start 1s promote ?115 p=116 1m ?115",
+		"promoted back":      "a=116 b=115 start 1s told:116,115 6s ?115 promote:1 1m ?116",
 		"told of other data": "a=117 b=115 start 1s a=down told:116,115,away 1m ?117",
 
 		"leader removed":             "a=116 b=115 start 1s origins=b 3s ?115",
@@ -229,7 +230,9 @@ func TestLeadingOrigin(t *testing.T) {
 		"lower serial at leader":  "a=116#2 b=116#2 start 1s a=115#1 1m miss:b ?115 a=down miss:b ?116",
 		"barred serial":           "a=116#2 b=115#1 start 1s promote b=down 1m miss:a ?115 a=116#3 1s ?116",
 		"leading replica dropped": "a=115#1 b=116#2 start 1s a=down miss:b origins=a a=115#1 1m ?116",
-		"first origin removed":    "a=116#2 b=115#1 start 1s origins=b 3s ?115",
+		"undone in MariaDB": "origins=abc a=115 b=115#1 c=115x#2 start 1s b=115#3 1s " +
+			"b=down 1s a=down 1m miss:c ?115",
+		"first origin removed": "a=116#2 b=115#1 start 1s origins=b 3s ?115",
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

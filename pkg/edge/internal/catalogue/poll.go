@@ -71,6 +71,7 @@ type poller struct {
 	adviceUntil time.Time // zero if the catalogue needs no comparison with another node's
 	peersDue    bool      // the peers have not been polled in this round
 	peersBusy   bool
+	superseded  string // the ID of the shared promotion that one made on this node has replaced
 
 	mu         sync.Mutex      // guards the fields below
 	told       map[string]data // by sibling: the last data of this node that it has learnt of
@@ -157,7 +158,7 @@ func (p *poller) handle(m message) time.Duration {
 	if len(e.origins) == 0 {
 		return retryInterval
 	}
-	e.needed, e.peer, e.order = m.needed, m.peer, cmp.Or(m.order, p.promotion())
+	e.needed, e.peer, e.order = m.needed, m.peer, cmp.Or(m.order, p.sharedOrder())
 
 	next, do := step(p.state, e)
 	if do.reason != "" && p.state.current != nil && next.Leader != p.state.Leader {
@@ -166,6 +167,9 @@ func (p *poller) handle(m message) time.Duration {
 	}
 	p.state = next
 
+	if m.order != nil && next.Promotion == m.order.ID {
+		p.supersedeSharedOrder()
+	}
 	if do.hold { // the siblings are told after the save, so a restart cannot return to the old data
 		defer p.agreeThen(p.holdRequests())
 	}
