@@ -118,6 +118,27 @@ func (r *testNode) exportKeys(to string) {
 	}
 }
 
+func TestExportWarnsOfAFileThatAllCanRead(t *testing.T) {
+	dir := t.TempDir()
+	settings, to := filepath.Join(dir, "edge.yaml"), filepath.Join(dir, "copy.key")
+	edgetest.WriteFile(t, filepath.Join(dir, "gossip.key"), []byte(base64.StdEncoding.EncodeToString(firstGossipKey)))
+	edgetest.WriteFile(t, settings, []byte("node: a\nregion: europe\nregions: .\nstate: .\nlisten: {http: 127.0.0.1:1}\n"+
+		"origins: [http://127.0.0.1:2]\ngossip: {listen: 127.0.0.1:3, key_file: gossip.key}\n"))
+	edgetest.WriteFile(t, to, nil)
+
+	for mode, warns := range map[os.FileMode]bool{0o600: false, 0o640: false, 0o644: true} {
+		if err := os.Chmod(to, mode); err != nil {
+			t.Fatal(err)
+		}
+
+		var stderr bytes.Buffer
+		exit := run([]string{"keys", "export", to, "--config", settings}, io.Discard, &stderr)
+		if exit != 0 || strings.Contains(stderr.String(), "chmod") != warns {
+			t.Errorf("mode %o: exit %d, %s", mode, exit, &stderr)
+		}
+	}
+}
+
 func TestGossipKeyRotates(t *testing.T) {
 	f, europe, asia, africa := startKeyed(t)
 	asia.expectOutput("give --yes", "keys", "rotate", "gossip")
@@ -253,9 +274,13 @@ func TestGossipKeyAndInvitations(t *testing.T) {
 	r.europe.expectOutput("europe-2 is forgotten", "members", "forget", "europe-2")
 	r.europe.expectOutput("Confirmed by 1 of 1 node", "keys", "rotate", "gossip", "--yes")
 
-	join(late, "europe-3")
-	r.serve("europe-3")
-	r.europe.expectReceipt("europe-1=confirmed europe-3=confirmed")
+	// So does another machine that takes the forgotten name.
+	r.expect(0, "Joined", r.machine("replacement", "join", late, "--node", "europe-2")...)
+	r.europe.expectHeldUp("europe-2", "edge members forget europe-2")
+
+	r.serve("replacement")
+	r.europe.expectReceipt("europe-1=confirmed europe-2=confirmed")
+	r.europe.expectOutput("Confirmed by 2 of 2 nodes", "keys", "rotate", "gossip", "--yes")
 	stopTogether(r.fleet.nodes...)
 }
 

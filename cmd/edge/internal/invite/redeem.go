@@ -133,11 +133,18 @@ func (s *Service) offer(_ context.Context, c call) (any, error) {
 	return o, nil
 }
 
-// justUsed returns the other invitations whose nodes may not have started yet.
+// justUsed returns the other invitations whose nodes may not have started yet. A name belongs to the machine that took
+// it last, until it is forgotten.
 func (s *Service) justUsed(own string) []Invitation {
-	now := s.config.now()
-	return slices.DeleteFunc(s.List(), func(i Invitation) bool {
-		return i.ID == own || i.State != Used || !i.needsPort(now)
+	now, all := s.config.now(), s.List()
+
+	return slices.DeleteFunc(slices.Clone(all), func(i Invitation) bool {
+		if i.ID == own || i.State != Used || !i.needsPort(now) {
+			return true
+		}
+
+		takenOver := slices.ContainsFunc(all, func(o Invitation) bool { return o.Node == i.Node && o.Ended.After(i.Ended) })
+		return takenOver || s.config.Network.Forgotten(i.Node)
 	})
 }
 

@@ -50,6 +50,8 @@ type Network interface {
 	GossipKeys() [][]byte
 	// Removed reports whether the operator has removed a region, and it has not returned.
 	Removed(region.Name) bool
+	// Forgotten reports whether a node was forgotten or has left for good.
+	Forgotten(node string) bool
 	// Busy returns an error while the node cannot change anything.
 	Busy() error
 }

@@ -48,9 +48,11 @@ type rig struct {
 func (r *rig) Offer(region.Name) (Offer, error)             { return Offer{Inviter: "europe-1"}, nil }
 func (r *rig) Check(region.Name, []byte, Application) error { return nil }
 func (r *rig) Members() []netip.AddrPort                    { return r.members }
-func (r *rig) Removed(region.Name) bool                     { return r.removed.Load() }
-func (r *rig) GossipKeys() [][]byte                         { return [][]byte{fmt.Append(nil, r.newKey.Load())} }
-func (r *rig) Busy() error                                  { return nil }
+func (*rig) Forgotten(string) bool                          { return false }
+
+func (r *rig) Removed(region.Name) bool { return r.removed.Load() }
+func (r *rig) GossipKeys() [][]byte     { return [][]byte{fmt.Append(nil, r.newKey.Load())} }
+func (r *rig) Busy() error              { return nil }
 
 func (r *rig) Admit(_ context.Context, _ region.Name, grant []byte, _ Application) (Welcome, error) {
 	if r.failing.Load() {

@@ -164,6 +164,8 @@ func (i invitingNode) GossipKeys() [][]byte { return *i.node.keys.gossip.Load() 
 
 func (i invitingNode) Removed(name region.Name) bool { return i.node.revisions.Removed(name) }
 
+func (i invitingNode) Forgotten(node string) bool { return i.node.roster.Removed(node) }
+
 func (i invitingNode) Members() (list []netip.AddrPort) {
 	for _, m := range i.node.gossip.Nodes() {
 		list = append(list, m.Addr)
@@ -279,27 +281,38 @@ func (i invitingNode) checkAnnounced(joining region.Region) error {
 
 func (i invitingNode) Admit(ctx context.Context, name region.Name, grant []byte, a invite.Application) (
 	invite.Welcome, error) {
-	n := i.node
-	welcome := invite.Welcome{GossipKeys: n.gossipKeys()}
+	warnings, err := i.addRegion(ctx, name, grant, a)
+	if err != nil {
+		return invite.Welcome{}, err
+	}
+
+	// A rotation must know of the newcomer before that gets the keys.
+	i.node.roster.Recall(a.Node)
+	return invite.Welcome{GossipKeys: i.node.gossipKeys(), Warnings: warnings}, nil
+}
+
+// addRegion gives all nodes the newcomer's region, if the invitation is signed and the region is new.
+func (i invitingNode) addRegion(ctx context.Context, name region.Name, grant []byte, a invite.Application) (
+	warnings []string, _ error) {
 	if grant == nil || a.RegionFile == "" {
-		return welcome, nil
+		return nil, nil
 	}
 
-	opened, err := n.openGrant(name, grant)
+	opened, err := i.node.openGrant(name, grant)
 	if err != nil {
-		return invite.Welcome{}, err
+		return nil, err
 	}
 
-	receipt, err := n.revisions.Admit(ctx, opened, []byte(a.RegionFile))
+	receipt, err := i.node.revisions.Admit(ctx, opened, []byte(a.RegionFile))
 	if err != nil {
-		return invite.Welcome{}, err
+		return nil, err
 	}
 
 	for _, result := range receipt.Nodes {
 		if result.State != purge.Confirmed {
-			welcome.Warnings = append(welcome.Warnings,
+			warnings = append(warnings,
 				fmt.Sprintf("node %s has not confirmed region %s: %s", result.Node, name, result.Detail))
 		}
 	}
-	return welcome, nil
+	return warnings, nil
 }

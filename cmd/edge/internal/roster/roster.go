@@ -153,6 +153,7 @@ func (r *Roster) observePeer(n gossip.Node, now time.Time) {
 			r.records.put(observed, now)
 		}
 	case known.removed():
+	case known.contact == contact{}: // gossip speaks of an earlier node of that name
 	case leftForGood:
 		r.records.remove(known, now)
 	default:
@@ -213,6 +214,19 @@ func (r *Roster) Expect(name string) {
 	defer r.mu.Unlock()
 
 	r.records.merge(record{Name: name}, time.Now())
+}
+
+// Recall makes a removed node an absent member again, because a new machine is about to start under its name.
+func (r *Roster) Recall(name string) {
+	r.mu.Lock()
+	r.observe()
+	if known := r.records.byName[name]; known != nil && known.removed() {
+		r.records.put(record{Name: name, Generation: min(known.Generation+1, maxGeneration)}, time.Now())
+	}
+	r.mu.Unlock()
+
+	r.save()
+	r.Notice()
 }
 
 // Forget removes an absent node. Forgetting it twice is no error. [Roster.Spread] waits for the other nodes.

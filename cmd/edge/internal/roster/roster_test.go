@@ -279,6 +279,33 @@ func TestForgottenNodeReturns(t *testing.T) {
 	}
 }
 
+func TestRecalledNameIsAbsentUntilItStarts(t *testing.T) {
+	for _, state := range []gossip.State{gossip.Dead, gossip.Left} {
+		inNetwork(t, func(t *testing.T, w *network) {
+			a, b, c := w.start("a"), w.start("b"), w.start("c")
+			settle()
+			c.stop(state, false)
+			a.forgets("c")
+			settle()
+
+			a.Recall("c")
+			a.Recall("unknown")
+			settle()
+			b.expect("a (c)")
+
+			b.forgets("c")
+			settle()
+			a.expect("b")
+
+			a.Recall("c")
+			w.startIn(t.TempDir(), "c")
+			settle()
+			a.expect("b c")
+			b.expect("a c")
+		})
+	}
+}
+
 func TestForgetRefusals(t *testing.T) {
 	inNetwork(t, func(t *testing.T, w *network) {
 		a := w.start("a")

@@ -41,7 +41,7 @@ type record struct {
 	stored time.Time // when this process got the record
 }
 
-// contact tells where a node is. It is empty in a removal.
+// contact tells where a node is. It is empty in a removal, and for a node that has yet to start.
 type contact struct {
 	Region string         `json:"region,omitempty"`
 	Addr   netip.AddrPort `json:"gossip,omitzero"`
