@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"runtime/pprof"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -142,21 +143,37 @@ func TestFailureIsShared(t *testing.T) {
 		panic(http.ErrAbortHandler)
 	})
 	var wg sync.WaitGroup
-	var bad, waiting atomic.Int32
+	var bad atomic.Int32
 	for range 1000 {
 		wg.Go(func() {
-			waiting.Add(1)
 			if w := s.request("GET", "/thing/x", ""); w.Code == 502 || w.Code == 503 {
 				bad.Add(1)
 			}
 		})
 	}
-	until(t, func() bool { return waiting.Load() == 1000 && s.origin.total() > 0 })
+	until(t, func() bool { return requestsInFlights() >= 1000 && s.origin.total() > 0 })
 	close(release)
 	wg.Wait()
 	if n := s.origin.total(); bad.Load() != 1000 || n > 10 {
 		t.Errorf("%d of 1000 were told, origin got %d requests", bad.Load(), n)
 	}
+}
+
+// requestsInFlights counts the goroutines that wait for a shared fetch.
+func requestsInFlights() (count int) {
+	var profile strings.Builder
+	_ = pprof.Lookup("goroutine").WriteTo(&profile, 1)
+
+	_, stacks, _ := strings.Cut(profile.String(), "\n")
+	for stack := range strings.SplitSeq(stacks, "\n\n") {
+		var goroutines int
+		_, _ = fmt.Sscan(stack, &goroutines)
+
+		if strings.Contains(stack, "collapse.(*Group[...]).Share+") {
+			count += goroutines
+		}
+	}
+	return count
 }
 
 // Each request gets its own stale variant when the origin is down.
