@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/edge/internal/catalogue"
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
@@ -39,14 +40,13 @@ func (e *Edge) reportOn(ds *dataset) status.Report {
 	}
 
 	ds.topology.Snapshot().Describe(&s, announced)
-	ds.catalogue.View().Describe(s.Origins)
-	e.describeUpstreams(ds, s.Origins)
+	e.describeOrigins(ds, ds.catalogue.View(), s.Origins)
 	return s
 }
 
-// describeUpstreams adds the mirrored servers to the origins of a dataset.
-func (e *Edge) describeUpstreams(ds *dataset, origins []status.Origin) {
-	ds.catalogue.DescribeUpstreams(origins)
+// describeOrigins adds the roles, the mirrored servers and their outages to the origins of a dataset.
+func (e *Edge) describeOrigins(ds *dataset, view *catalogue.View, origins []status.Origin) {
+	view.Describe(origins)
 
 	if e.Metrics != nil {
 		ds.outages.Describe(origins, e.Now(), func() uint64 { return e.Metrics.DatasetHits(ds.namespace) })
@@ -57,8 +57,7 @@ func (e *Edge) describeUpstreams(ds *dataset, origins []status.Origin) {
 func (e *Edge) summary(ds *dataset) status.Dataset {
 	w, view := ds.topology.Snapshot(), ds.catalogue.View()
 	d := status.Dataset{Name: ds.name, URL: w.Map.DatasetURL(ds.name), Origins: w.DescribeOrigins()}
-	view.Describe(d.Origins)
-	e.describeUpstreams(ds, d.Origins)
+	e.describeOrigins(ds, view, d.Origins)
 
 	declared := ds.declared.Load()
 	if declared != nil {

@@ -55,43 +55,31 @@ func (c *Keeper) download(
 		return got, classify(a.Response, fmt.Errorf("%s%s returned status %d", o.source.Name, apispec.WellKnown, code))
 	}
 
-	got.etag = got.header.Get("ETag")
-	got.version, err = readVersion(a.Response, o.version, c.Current())
-	return got, err
+	text, err := io.ReadAll(io.LimitReader(a.Response.Body, apispec.MaxBytes+1))
+	if err != nil {
+		return got, err
+	}
+
+	got.version, got.etag = c.View().known(text), got.header.Get("ETag")
+	if got.version == nil {
+		got.version, err = parse(text)
+	}
+	if err != nil {
+		return got, classify(a.Response, err)
+	}
+	return got, nil
 }
 
-// readVersion parses the catalogue in a response, unless it equals a known one. Those may be nil.
-func readVersion(response *http.Response, known ...*Version) (*Version, error) {
-	text, err := io.ReadAll(io.LimitReader(response.Body, apispec.MaxBytes+1))
-	if err != nil {
-		return nil, err
+// known returns the parsed copy of a catalogue, or nil. Origins with the same data share one copy.
+func (v *View) known(text []byte) *Version {
+	if v.Current != nil && bytes.Equal(v.Current.Text, text) {
+		return v.Current
 	}
 
-	for _, version := range known {
-		if version != nil && bytes.Equal(version.Text, text) {
-			return version, nil
+	for _, o := range v.event.origins {
+		if o.version != nil && bytes.Equal(o.version.Text, text) {
+			return o.version
 		}
 	}
-
-	version, err := parse(text)
-	if err != nil {
-		return nil, classify(response, err)
-	}
-	return version, nil
-}
-
-// firstCopy returns the first known catalogue that equals v, or else v. Origins that switch data together are polled
-// together, and each would otherwise keep its own parsed copy. current may be nil.
-func firstCopy(v, current *Version, origins []*origin) *Version {
-	known := []*Version{current}
-	for _, o := range origins {
-		known = append(known, o.version)
-	}
-
-	for _, other := range known {
-		if other != nil && bytes.Equal(other.Text, v.Text) {
-			return other
-		}
-	}
-	return v
+	return nil
 }

@@ -2,20 +2,18 @@ package catalogue
 
 import "testing"
 
-func TestFirstCopy(t *testing.T) {
+func TestEqualCataloguesShareOneCopy(t *testing.T) {
 	version := func(text string) *Version { return &Version{Text: []byte(text)} }
-	current, next, unknown := version("115"), version("116"), version("117")
-	origins := []*origin{{}}
-	for _, v := range []*Version{version("115"), next, version("116")} {
-		origins = append(origins, &origin{sighting: sighting{version: v}})
+	current, next := version("115"), version("116")
+
+	view := &View{Current: current}
+	for _, v := range []*Version{nil, version("115"), next, version("116")} {
+		view.event.origins = append(view.event.origins, sighting{version: v})
 	}
 
-	for _, want := range []*Version{current, next} {
-		if firstCopy(version(string(want.Text)), current, origins) != want {
-			t.Errorf("catalogue %s is kept twice", want.Text)
+	for text, want := range map[string]*Version{"115": current, "116": next, "117": nil} {
+		if got := view.known([]byte(text)); got != want {
+			t.Errorf("catalogue %s: got %p, want %p", text, got, want)
 		}
-	}
-	if firstCopy(unknown, nil, origins) != unknown {
-		t.Error("a new catalogue is replaced")
 	}
 }

@@ -158,7 +158,12 @@ func (p *poller) handle(m message) time.Duration {
 	if len(e.origins) == 0 {
 		return retryInterval
 	}
-	e.needed, e.peer, e.order = m.needed, m.peer, cmp.Or(m.order, p.sharedOrder())
+
+	shared := p.promotion()
+	if shared != nil && shared.ID == p.superseded { // the caller of Promote has yet to share its successor
+		shared = nil
+	}
+	e.needed, e.peer, e.order = m.needed, m.peer, cmp.Or(m.order, shared)
 
 	next, do := step(p.state, e)
 	if do.reason != "" && p.state.current != nil && next.Leader != p.state.Leader {
@@ -167,8 +172,8 @@ func (p *poller) handle(m message) time.Duration {
 	}
 	p.state = next
 
-	if m.order != nil && next.Promotion == m.order.ID {
-		p.supersedeSharedOrder()
+	if shared != nil && m.order != nil && next.Promotion == m.order.ID {
+		p.superseded = shared.ID
 	}
 	if do.hold { // the siblings are told after the save, so a restart cannot return to the old data
 		defer p.agreeThen(p.holdRequests())
@@ -246,7 +251,7 @@ func (p *poller) recordPoll(o *origin, round int64, got downloaded, err error) {
 	}
 
 	if err == nil && got.version != o.version {
-		o.version = firstCopy(got.version, p.Current(), p.origins)
+		o.version = cmp.Or(p.View().known(got.version.Text), got.version) // another poll may have parsed it too
 		o.replica = newReplica(o.version)
 
 		if o.version.Hash == p.savedHash {

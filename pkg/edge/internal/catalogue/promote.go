@@ -23,22 +23,6 @@ func (c *Keeper) promotion() *status.Promotion {
 	return &p
 }
 
-// sharedOrder returns the operators' latest promotion, or nil if this node has made a later one. The caller of Promote
-// shares that one only afterwards, and no step in between may obey its predecessor.
-func (p *poller) sharedOrder() *status.Promotion {
-	order := p.promotion()
-	if order != nil && order.ID == p.superseded {
-		return nil
-	}
-	return order
-}
-
-func (p *poller) supersedeSharedOrder() {
-	if order := p.promotion(); order != nil {
-		p.superseded = order.ID
-	}
-}
-
 // Promote makes this node follow the data of an origin. Origins count from 1. Zero selects the only one that has other
 // data. The caller passes the result to the other nodes.
 func (c *Keeper) Promote(_ context.Context, number int) (status.Promotion, error) {

@@ -43,18 +43,3 @@ func limitOf(u *apispec.Upstream) time.Duration {
 	}
 	return time.Duration(min(max(u.TimeoutSeconds, 0), maxUpstreamSeconds)) * time.Second
 }
-
-// DescribeUpstreams adds the mirrored servers to a report's origins, which are in the configured order.
-func (c *Keeper) DescribeUpstreams(origins []status.Origin) {
-	view := c.View()
-	if len(origins) != len(view.origins) { // the settings have just changed
-		return
-	}
-
-	for i := range origins {
-		mirror := view.origins[i].mirror
-		if mirror != nil && origins[i].State != "unreachable" {
-			origins[i].Upstream = &status.Upstream{UpstreamStatus: *mirror}
-		}
-	}
-}

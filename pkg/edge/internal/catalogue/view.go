@@ -166,15 +166,18 @@ func releasesOf(spec *apispec.Catalogue, species string) []string {
 	return append([]string{spec.Release}, spec.OtherReleases...)
 }
 
-// Describe adds the roles to a report's origins, which are in the configured order.
+// Describe adds the roles and the mirrored servers to a report's origins, which are in the configured order.
 func (v *View) Describe(origins []status.Origin) {
-	if v.Current == nil || len(origins) != len(v.origins) { // the settings may have just changed
+	if len(origins) != len(v.origins) { // the settings may have just changed
 		return
 	}
 
 	for i, s := range v.origins {
 		o := &origins[i]
-		if !s.answers() && s.role != status.Leading { // it may come back with any data
+		if s.mirror != nil && o.State != "unreachable" {
+			o.Upstream = &status.Upstream{UpstreamStatus: *s.mirror}
+		}
+		if v.Current == nil || (!s.answers() && s.role != status.Leading) { // it may come back with any data
 			continue
 		}
 
