@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/netip"
 	"net/url"
 	"os"
 	"regexp"
@@ -67,6 +68,12 @@ func send(ctx context.Context, method, admin, path, token string, body []byte, v
 	if token != "" {
 		req.Header.Set("Authorization", "Bearer "+token)
 	}
+
+	ip, _ := netip.ParseAddr(req.URL.Hostname()) // a name gives the zero value
+	if ip.IsUnspecified() {
+		req.Host = "localhost" // 0.0.0.0 leads to this machine, and every listener accepts this name
+	}
+
 	resp, err := adminClient.Do(req)
 	if err != nil {
 		return fmt.Errorf("%w at %s: %v\nStart the node, or select another one with --admin", errNotRunning, admin, err)

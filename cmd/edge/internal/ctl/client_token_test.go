@@ -3,6 +3,7 @@ package ctl
 import (
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 )
 
@@ -24,5 +25,19 @@ func TestTokenGoesOnlyToTheListener(t *testing.T) {
 	proxy, err := choose(httptest.NewRequest(http.MethodPost, "http://0.0.0.0:9080/purge", nil))
 	if proxy != nil || err != nil {
 		t.Errorf("the token would go to %v (%v)", proxy, err)
+	}
+}
+
+func TestUnspecifiedAddressMeansThisMachine(t *testing.T) {
+	listener := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, _ = w.Write([]byte(`"` + r.Host + `"`))
+	}))
+	defer listener.Close()
+
+	var host string
+	address := strings.Replace(listener.URL, "127.0.0.1", "0.0.0.0", 1)
+	err := send(t.Context(), http.MethodGet, address, "/", "", nil, &host)
+	if err != nil || host != "localhost" {
+		t.Errorf("the listener got the Host %q (%v)", host, err)
 	}
 }
