@@ -189,7 +189,7 @@ func TestKeysList(t *testing.T) {
 		t.Fatal(out)
 	}
 	asia.within(10*time.Second, "one has the new key", func() error {
-		return contains(asia.command("keys", "list"), "1 of 2 nodes have")
+		return contains(asia.command("keys", "list"), "f6d527e6 is also accepted, by 1 node")
 	})
 }
 
