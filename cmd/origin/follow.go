@@ -74,8 +74,5 @@ func (s *source) openReplica(ctx context.Context, cfg sourceFlags) error {
 		pull := apispec.Pull{Serial: now.Serial, Done: now.Done, Total: now.Total, Failing: failing}
 		return pull, now.Pulling || failing
 	}
-
-	s.config.Metrics.Gauge("mirrornet_pull_failing", "1 while the latest pull of --follow has failed.", s.labels,
-		func() float64 { return oneIf(follower.Status().Failing) })
 	return nil
 }

@@ -131,22 +131,23 @@ type source struct {
 func (s *source) open(ctx context.Context, cfg sourceFlags) (err error) {
 	s.config.Modules, s.config.Site = all.Modules(), cfg.site
 	s.config.NoForward, s.config.Offline = cfg.noForward, cfg.upstream.offline
-	if cfg.onlyMirrors() {
-		return s.openMirror(ctx, cfg)
-	}
-
 	if cfg.follow.given() {
 		if err := s.openReplica(ctx, cfg); err != nil {
 			return err
 		}
 	}
-	if err := s.openData(ctx, cfg); err != nil {
-		return err
-	}
 
+	s.config.Metrics.Gauge("mirrornet_pull_failing", "1 while the latest pull of --follow has failed.", s.labels,
+		func() float64 { return oneIf(s.replica != nil && s.replica.Status().Failing) })
 	s.config.Metrics.Gauge("mirrornet_switch_failing", "1 while the origin fails to switch to its new data.", s.labels,
 		func() float64 { return oneIf(s.switchFails.Load()) })
 
+	if cfg.onlyMirrors() {
+		return s.openMirror(ctx, cfg)
+	}
+	if err := s.openData(ctx, cfg); err != nil {
+		return err
+	}
 	if cfg.upstream.given() {
 		return s.openFallback(ctx, cfg)
 	}
