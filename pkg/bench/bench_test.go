@@ -229,6 +229,9 @@ func TestOptions(t *testing.T) {
 // The generator keeps its rate, counts latency from the time a request was due, and fails on an unexpected
 // status.
 func TestGenerator(t *testing.T) {
+	defer func(usual time.Duration) { responseWait = usual }(responseWait)
+	responseWait = 2 * time.Minute
+
 	var responses atomic.Int64
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		n := responses.Add(1)

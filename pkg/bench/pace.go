@@ -141,6 +141,9 @@ func (g *generator) connect(addr string, body int) error {
 		&syscall.EpollEvent{Events: syscall.EPOLLIN, Fd: int32(len(g.conns) - 1)})
 }
 
+// responseWait is how long a run waits for responses after its planned end. Tests on busy cores raise it.
+var responseWait = 5 * time.Second
+
 // run sends n requests, each when it is due. If due is nil, it sends as fast as possible for the given length.
 // At a fixed rate, the first tenth warms up the connections and is not counted.
 func (g *generator) run(n int, due func(i int) time.Duration, length time.Duration) (pace, error) {
@@ -158,7 +161,7 @@ func (g *generator) run(n int, due func(i int) time.Duration, length time.Durati
 				break
 			}
 		}
-		if now > length+5*time.Second {
+		if now > length+responseWait {
 			return pace{}, fmt.Errorf("%d of %d requests got no response", n-answered, n)
 		}
 		waited := false // a wait for a connection is not the generator's delay
