@@ -179,7 +179,7 @@ func checkConfiguration(t *testing.T, text string, displays map[string]string, i
 func recordedList(t *testing.T, name string, width int) [][]string {
 	f, err := os.Open(filepath.Join(goldentest.Shared(t), "biomart", name))
 	if err != nil {
-		t.Skip(err)
+		t.Skipf("put the recorded lists in shared/biomart: %v", err)
 	}
 	defer f.Close()
 

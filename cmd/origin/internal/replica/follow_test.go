@@ -169,7 +169,7 @@ func TestPullMendsAFileThatWasWrittenLater(t *testing.T) {
 
 func TestRootPullsForTheOwner(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("needs root")
+		t.Skip("run this test as root: it changes the owner of files")
 	}
 
 	c := newPublisher(t).newReplica()
