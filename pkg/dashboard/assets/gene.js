@@ -109,6 +109,7 @@ function tracksOf(gene) {
     species,
     open: () => openSequence(species, gene.sequence),
     interval: flanked(intervalOf(gene)),
+    gene,
     ownTranscripts: gene.crossesOrigin ? [] : ownTranscripts(gene),
   });
 }

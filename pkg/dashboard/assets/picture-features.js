@@ -21,8 +21,15 @@ function featureOf(v) {
   };
 }
 
+// partOf is a lighter featureOf for exons and coding parts, of which a gene may have tens of thousands.
+function partOf(v) {
+  const [start, end] = [number(v.start), number(v.end)];
+  return {start: Math.min(start, end), end: Math.max(start, end), strand: number(v.strand), phase: number(v.phase)};
+}
+
 const isPlaced = (f) => Number.isInteger(f.start) && Number.isInteger(f.end);
 const featuresOf = (v) => objects(v).map(featureOf).filter(isPlaced);
+const partsOf = (v) => objects(v).map(partOf).filter(isPlaced);
 
 /** extent returns the interval that covers all features. */
 export const extent = (features) => ({
@@ -33,8 +40,8 @@ export const extent = (features) => ({
 /** fromLookup returns an expanded gene and its transcripts, or one expanded transcript. */
 export function fromLookup(v) {
   const transcripts = objects(v.Exon ? v : v.Transcript).map((t) => {
-    const exons = featuresOf(t.Exon);
-    const {start, end} = extent(featuresOf(t.Translation));
+    const exons = partsOf(t.Exon);
+    const {start, end} = extent(partsOf(t.Translation));
     const coding = exons.map((e) => ({start: Math.max(e.start, start), end: Math.min(e.end, end)}));
     return {...featureOf(t), exons, coding: coding.filter((c) => c.start <= c.end)};
   });
@@ -43,19 +50,25 @@ export function fromLookup(v) {
 
 /** fromOverlap returns the features of a list, with exons and coding parts joined into their transcripts. */
 export function fromOverlap(list) {
-  const all = featuresOf(list);
-  const isPart = (f) => f.parent && (f.type === 'exon' || f.type === 'cds');
-  const parts = groupBy(all.filter(isPart), (f) => f.parent);
-  const features = all.filter((f) => !isPart(f));
+  const items = objects(list);
+  const isPart = (v) => (v.feature_type === 'exon' || v.feature_type === 'cds') && Boolean(v.Parent);
+  const parts = new Map();
+  for (const [parent, own] of groupBy(items.filter(isPart), (v) => v.Parent)) parts.set(text(parent), own);
+
+  const features = featuresOf(items.filter((v) => !isPart(v)));
   const listed = new Set(features.map((f) => f.id));
-  for (const [id, own] of parts)
-    if (!listed.has(id))
-      features.push({...own[0], ...extent(own), key: id, type: 'transcript', id, name: id, inferred: true});
-  const [hasExons, hasCoding] = ['exon', 'cds'].map((type) => all.some((f) => f.type === type));
+  for (const [id, own] of parts) {
+    if (listed.has(id)) continue;
+
+    const span = extent(partsOf(own));
+    features.push({...featureOf(own[0]), ...span, key: id, type: 'transcript', id, name: id, inferred: true});
+  }
+
+  const [hasExons, hasCoding] = ['exon', 'cds'].map((type) => items.some((v) => v.feature_type === type));
   for (const f of features.filter((f) => f.type === 'transcript')) {
     const own = parts.get(f.id) ?? [];
-    if (hasExons) f.exons = own.filter((p) => p.type === 'exon');
-    if (hasCoding) f.coding = own.filter((p) => p.type === 'cds');
+    if (hasExons) f.exons = partsOf(own.filter((v) => v.feature_type === 'exon'));
+    if (hasCoding) f.coding = partsOf(own.filter((v) => v.feature_type === 'cds'));
   }
-  return features;
+  return features.filter(isPlaced);
 }

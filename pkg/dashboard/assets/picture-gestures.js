@@ -4,9 +4,9 @@ const leastDrag = 5; // pixels; a shorter movement is a click
 
 /**
  * followGestures connects a picture's frame to the view that currentView returns, if that view can move. See browse
- * in picture-tracks.js for grab and zoomAt.
+ * in picture-tracks.js for grab and zoomAt. hold(true) runs when a drag begins, and hold(false) when it ends.
  */
-export function followGestures(frame, currentView) {
+export function followGestures(frame, currentView, hold) {
   let drag = null;
   let dragged = false;
 
@@ -24,12 +24,18 @@ export function followGestures(frame, currentView) {
     if (drag?.pointer !== event.pointerId) return;
 
     const distance = event.clientX - drag.from;
-    dragged ||= Math.abs(distance) >= leastDrag;
+    const begins = !dragged && Math.abs(distance) >= leastDrag;
+    if (begins) hold(true);
+
+    dragged ||= begins;
     if (dragged) drag.moveBy(distance);
   });
 
   frame.addEventListener('lostpointercapture', (event) => {
-    if (event.target === frame) drag = null;
+    if (event.target !== frame) return;
+
+    drag = null;
+    if (dragged) hold(false);
   });
 
   // The click at the end of a drag selects nothing.

@@ -22,17 +22,22 @@ export function isProtein(sequence) {
 
 /**
  * residuePainter draws the legend, and returns a function that draws a row of letters, 16 pixels high. That function
- * does not colour the letters that equal those of except.
+ * does not colour the letters that equal those of except. With onPaint(name, colour), the caller keeps the legend.
  */
-export function residuePainter(sheet, protein, step, {legend = true} = {}) {
+export function residuePainter(sheet, protein, step, {onPaint} = {}) {
   const groups = (protein ? aminoAcids : bases).map(([letters, hue, name]) => [letters, sheet.tint(hue, 0.38), name]);
-  const colours = new Map(groups.flatMap(([letters, colour]) => Array.from(letters, (letter) => [letter, colour])));
-  if (legend) sheet.legend(groups.map(([letters, colour, name]) => [name ?? letters, colour]));
+  const entries = groups.map(([letters, colour, name]) => [name ?? letters, colour]);
+  const entryOf = new Map(groups.flatMap(([letters], i) => Array.from(letters, (letter) => [letter, entries[i]])));
+  if (!onPaint) sheet.legend(entries);
+
   return (letters, x, y, except = '') => {
     for (let i = 0; i < letters.length; i++) {
       const letter = letters[i].toUpperCase();
-      if (colours.has(letter) && letter !== except[i]?.toUpperCase())
-        sheet.box(colours.get(letter), x + i * step, y, step, 15);
+      if (!entryOf.has(letter) || letter === except[i]?.toUpperCase()) continue;
+
+      const [name, colour] = entryOf.get(letter);
+      sheet.box(colour, x + i * step, y, step, 15);
+      onPaint?.(name, colour);
     }
     sheet.letters(letters, x, y + 8, step);
   };

@@ -6,6 +6,7 @@ const palette = {
   paper: ['#ffffff', '#11161e'],
   ink: ['#17202e', '#e4e8ef'],
   soft: ['#505c70', '#a3aec0'],
+  grey: ['#858f9f', '#717d92'],
   grid: ['#e3e7ed', '#2a3240'],
   blue: ['#0072b2', '#56b4e9'],
   red: ['#c74a00', '#ff8f52'],
@@ -94,6 +95,7 @@ export class Sheet {
       swatch: [x - 6, y - 6, 'h12v12h-12'],
       bar: [x - 6, y - 3, 'h12v6h-12'],
       rule: [x - 6, y - 0.5, 'h12v1h-12'],
+      posts: [x - 4, y - 6, 'h1v12h-1zm7 0h1v12h-1'],
       dot: [x - 2.5, y, 'a2.5 2.5 0 0 1 5 0a2.5 2.5 0 0 1-5 0'],
       diamond: [x, y - 5, 'l5 5-5 5-5-5'],
       up: [x, y - 5, 'l5 9h-10'],
@@ -151,7 +153,8 @@ export class Sheet {
 
   /**
    * mark makes an area selectable. Options: act runs on Enter; key identifies the area after a redraw; sides has the
-   * keys that Left and Right lead to; reveal scrolls to the area; link returns the {href, label} of its page.
+   * keys that Left and Right lead to; reveal scrolls to the area; link returns the {href, label} of its page;
+   * isButton makes the first click act.
    */
   mark(x, y, width, height, describe, options) {
     this.marks.push({x, y, width, height, describe, ...options});

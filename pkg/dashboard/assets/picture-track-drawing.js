@@ -2,63 +2,57 @@
 import {capital, clamp, count, facts, grouped, range, roundStep, strandName} from './picture-data.js';
 import {residuePainter} from './picture-residues.js';
 import {margin, measure, shorten} from './picture-sheet.js';
+import {Legend} from './picture-track-legend.js';
+import {drawFeature, isGenic, letterWidth, nounOf, styleOf} from './picture-track-shapes.js';
 
 const mostFeatures = 500; // a track with more features in view shows their density
 const mostNamedRows = 12; // a taller track omits the names, except those of genes and transcripts
+const mostRows = 30; // a taller track shows its other rows on request
+const namedRow = 31; // pixels
+const numbersRow = 13; // pixels above a transcript, for the numbers of its residues
 
-/** letterWidth is the number of pixels that a base needs for its letter. */
-export const letterWidth = 8;
-
-const isGenic = (f) => f.type === 'gene' || f.type === 'transcript';
-
-function colourOf(f) {
-  if (!isGenic(f)) return 'green';
-  if (!f.kind) return 'soft';
-  return f.kind === 'protein coding' ? 'blue' : 'purple';
-}
-
-/** fullLegend explains all symbols of genes and transcripts. */
-export const fullLegend = [
-  ['protein coding', 'blue'],
-  ['other biotype', 'purple'],
-  ['coding sequence', 'soft'],
-  ['UTR or non-coding exon', 'soft', 'bar'],
-  ['intron', 'soft', 'rule'],
-];
-
-/** legendOf explains the symbols that some features need. */
-export function legendOf(features) {
-  const [proteinCoding, otherBiotype, codingSequence, untranslated, intron] = fullLegend;
-  const genic = features.filter(isGenic);
-  const hasExons = genic.some((f) => f.exons);
-  const hasCoding = genic.some((f) => f.coding);
-
-  return [
-    genic.some((f) => colourOf(f) === 'blue') && proteinCoding,
-    genic.some((f) => colourOf(f) === 'purple') && otherBiotype,
-    hasCoding && codingSequence,
-    hasExons && (hasCoding ? untranslated : ['exon', 'soft', 'bar']),
-    hasExons && intron,
-  ].filter(Boolean);
-}
-
-/** drawTracks draws the ruler and the tracks. It returns a sentence for each thing that it omits. */
-export function drawTracks(sheet, view, tracks) {
+/** drawTracks draws the ruler, the tracks and their legend. It returns the sentences for the caption. */
+export function drawTracks(sheet, place, tracks) {
+  const view = {...place, legend: new Legend(), fitsCodons: (3 * place.width) / place.span >= letterWidth};
   const ticks = drawRuler(sheet, view);
   const top = sheet.y;
 
-  const omissions = tracks.map((track) => {
+  const notes = tracks.map((track) => {
+    const id = track.id ?? track.type;
     sheet.y += 8;
-    return track.type === 'bases' ? drawBases(sheet, view, track) : drawTrack(sheet, view, track);
+
+    // During a drag, each track keeps its height. A track that is loading does not shrink.
+    const before = sheet.y + (view.heights.get(id) ?? 0);
+    const floor = view.isHeld ? before : Infinity;
+    const from = sheet.y;
+
+    const note = (track.type === 'bases' ? drawBases : drawTrack)(sheet, {...view, floor}, {...track, id});
+
+    if (view.isHeld) sheet.y = before;
+    else if (track.isLoading) sheet.y = Math.max(sheet.y, before);
+    view.heights.set(id, sheet.y - from);
+    return note;
   });
 
   for (const tick of ticks) sheet.line('grid', 'M', tick, top, 'V', sheet.y);
   if (view.highlight && view.has(view.highlight)) {
     const left = view.x(view.highlight.start);
     const right = view.x(view.highlight.end + 1);
-    sheet.line('red', 'M', left, top, 'V', sheet.y, 'M', right, top, 'V', sheet.y);
+    const colour = view.legend.use({colour: 'red'}, view.highlight.label, 'posts');
+    sheet.line(colour, 'M', left, top, 'V', sheet.y, 'M', right, top, 'V', sheet.y);
   }
-  return omissions.filter(Boolean);
+
+  view.legend.draw(sheet);
+  return [...new Set(notes.flat().filter(Boolean))];
+}
+
+// drawAbsent draws a band in place of a track that has nothing to show yet, so that it does not look empty.
+function drawAbsent(sheet, title, remark) {
+  const top = sheet.y;
+  sheet.y += 6;
+  sheet.paragraph(`${title} (${remark})`, {italic: true});
+  sheet.y += 2;
+  sheet.box('grid', margin / 2, top, sheet.width - margin, sheet.y - top);
 }
 
 // drawRuler returns the x of each tick.
@@ -82,14 +76,15 @@ function drawRuler(sheet, view) {
 // drawBases draws the letters of the forward strand. Each feature is {start, end, letters}.
 function drawBases(sheet, view, {features, title, remark}) {
   if (remark) {
-    sheet.paragraph(`${title} (${remark})`, {bold: true});
+    drawAbsent(sheet, title, remark);
     return '';
   }
 
   const step = view.width / view.span;
   if (step < letterWidth) return 'Zoom in to see the bases.';
 
-  const paint = residuePainter(sheet, false, step, {legend: false});
+  const onPaint = (name, colour) => view.legend.use({group: 'Bases', colour}, name);
+  const paint = residuePainter(sheet, false, step, {onPaint});
   for (const {start, letters} of features.filter(view.has)) {
     const from = Math.max(start, view.start);
     paint(letters.slice(from - start, view.end - start + 1), view.x(from), sheet.y);
@@ -134,62 +129,84 @@ function pack(view, features, withNames) {
     const free = rows.findIndex((row) => isFree(row, place));
     put(place, free < 0 ? rows.length : free);
   }
-  return rows.filter(Boolean);
+  return view.isHeld ? Array.from(rows, (row) => row ?? []) : rows.filter(Boolean);
 }
 
-// drawTrack returns a note for the caption if it omits something.
-function drawTrack(sheet, view, {type, features: all, title = capital(type), remark, namedRows = mostNamedRows}) {
-  const canonicalFirst = (a, b) => Number(b.canonical) - Number(a.canonical) || a.start - b.start;
-  const features = all.filter(view.has).sort(canonicalFirst);
-  sheet.paragraph(`${title} (${remark ?? grouped(features.length)})`, {bold: true});
+// countOf returns the number of features for a track's title. A transcript across the origin has two parts.
+function countOf(features, {type, total}) {
+  const n = type === 'transcript' ? new Set(features.map((f) => f.id)).size : features.length;
+  return total > n ? `${grouped(n)} of ${grouped(total)}` : grouped(n);
+}
 
+// drawTrack returns notes for the caption.
+function drawTrack(sheet, view, track) {
+  const {type, title = capital(type), remark, namedRows = mostNamedRows} = track;
+  const features = track.features.filter(view.has);
+
+  if (remark && features.length === 0) {
+    drawAbsent(sheet, title, remark);
+    return [];
+  }
+  sheet.paragraph(`${title} (${remark ?? countOf(features, track)})`, {bold: true});
+
+  if (features.length === 0) {
+    sheet.text('None in this view', margin, sheet.y + 10, {colour: 'soft', size: 11});
+    sheet.y += namedRow; // a drag may bring a feature into view
+    return [];
+  }
   if (features.length > mostFeatures) {
     drawDensity(sheet, view, features);
-    return `The ${type} track shows density; zoom in to ${mostFeatures} features or fewer to see each.`;
+    return [`The ${type} track shows density; zoom in to ${mostFeatures} features or fewer to see each.`];
   }
 
+  features.sort((a, b) => Number(b.canonical) - Number(a.canonical) || a.start - b.start);
   const named = pack(view, features, true);
   const withNames = named.length <= namedRows || isGenic(features[0]);
-  const rows = withNames ? named : pack(view, features, false);
-  const height = withNames ? 31 : 13;
+  drawRows(sheet, view, track, withNames ? named : pack(view, features, false), withNames ? namedRow : 13);
 
-  rows.forEach((row, i) => {
+  const hasProteins = features.some((f) => f.protein && f.coding.some(view.has));
+  return [
+    !withNames && `Zoom in to see names in the ${type} track.`,
+    hasProteins && (view.fitsCodons ? 'Numbers count the amino acids.' : 'Zoom in to see the amino acids.'),
+    track.note,
+  ];
+}
+
+function drawRows(sheet, view, track, rows, height) {
+  const shown = view.unfolded.has(track.id) ? rows : rows.slice(0, mostRows);
+
+  for (const [i, row] of shown.entries()) {
+    const isNumbered = view.fitsCodons && row.some(({f}) => f.protein);
+    const top = sheet.y + (isNumbered ? numbersRow : 0);
+    if (i > 0 && top + height > view.floor + 0.5) return; // the row appears when the drag ends
+
     for (const {f, label, left, right} of row.sort((a, b) => a.left - b.left)) {
       view.rows.set(f.key, i);
-      drawFeature(sheet, view, f, sheet.y + 6);
-      if (label) sheet.text(label, left, sheet.y + 20, {size: 11});
+      const hasCodons = drawFeature(sheet, view, f, top + 6);
+      if (label) sheet.text(label, left, top + (hasCodons ? 22 : 20), {size: 11});
 
+      // Codons have marks of their own, so their transcript is selected by its name.
+      const covered = hasCodons ? 16 : 0;
       const options = {key: f.key, act: () => view.zoomTo(f), link: () => view.link?.(f)};
-      sheet.mark(left - 2, sheet.y - 2, right - left + 4, height, () => describe(f), options);
+      sheet.mark(left - 2, top - 2 + covered, right - left + 4, height - covered, () => describe(f), options);
     }
-    sheet.y += height;
-  });
-  return withNames ? '' : `Zoom in to see names in the ${type} track.`;
+    sheet.y = top + height;
+  }
+
+  const hidden = rows.slice(shown.length).flat().length;
+  if (hidden === 0 || sheet.y + 20 > view.floor + 0.5) return;
+
+  const label = `Show ${grouped(hidden)} more`;
+  sheet.text(label, margin, sheet.y + 8, {colour: 'blue', bold: true});
+  const options = {key: `more ${track.id}`, act: () => view.unfold(track.id), isButton: true};
+  sheet.mark(margin - 2, sheet.y, 1.15 * measure(label) + 4, 18, () => `${label}: press Enter`, options);
+  sheet.y += 20;
 }
 
 function describe(f) {
   const place = `${f.region}:${range(f.start, f.end)}`;
   const exons = f.exons && !f.tiled && `${count(f.exons.length, 'exon')} in the response`;
   return facts(...new Set([f.name, f.id]), f.type, f.kind, place, strandName(f.strand), exons);
-}
-
-function drawFeature(sheet, view, f, y) {
-  const colour = colourOf(f);
-  const block = (part, height) => {
-    const x = view.x(part.start);
-    if (view.has(part)) sheet.box(colour, x, y - height / 2, Math.max(1.5, view.x(part.end + 1) - x), height);
-  };
-  if (!f.exons && !f.coding) {
-    block(f, 8);
-    return;
-  }
-  const [left, right] = [view.x(f.start), view.x(f.end + 1)];
-  const point = 3 * Math.sign(f.strand);
-  sheet.line(colour, 'M', left, y, 'H', right);
-  for (let x = left + 16; point && x < right - 8; x += 32)
-    sheet.line(colour, 'M', x, y - 2.5, 'l', point, 2.5, -point, 2.5);
-  for (const exon of f.exons ?? []) block(exon, 6);
-  for (const part of f.coding ?? []) block(part, 12);
 }
 
 // drawDensity draws the number of features that overlap each bin.
@@ -199,14 +216,20 @@ function drawDensity(sheet, view, features) {
   const binOf = (position) => clamp(Math.floor((position - view.start) / size), 0, bins.length - 1);
   for (const f of features) for (let i = binOf(f.start), last = binOf(f.end); i <= last; i++) bins[i]++;
   const peak = Math.max(...bins);
-  sheet.paragraph(`Highest bar: ${grouped(peak)} in ${count(size, 'base')}`, {colour: 'soft'});
+
+  const style = isGenic(features[0]) ? {colour: 'soft'} : styleOf(features[0]);
+  const label = `${nounOf(features[0])}s in ${count(size, 'base')}, up to ${grouped(peak)}`;
+  const colour = view.legend.use(style, label);
+  const room = clamp(view.floor - sheet.y - 4, 4, 48);
+
   bins.forEach((n, i) => {
     const bin = {start: view.start + i * size, end: Math.min(view.end, view.start + (i + 1) * size - 1)};
     const x = view.x(bin.start);
-    const [width, height] = [view.x(bin.end + 1) - x, n && Math.max(1, (48 * n) / peak)];
-    sheet.box(isGenic(features[0]) ? 'soft' : 'green', x, sheet.y + 48 - height, width * 0.85, height);
+    const [width, height] = [view.x(bin.end + 1) - x, n && Math.max(1, (room * n) / peak)];
+    sheet.box(colour, x, sheet.y + room - height, width * 0.85, height);
+
     const describe = () => `${count(n, 'feature')} in ${range(bin.start, bin.end)}`;
-    sheet.mark(x, sheet.y, width, 48, describe, {act: () => view.zoomTo(bin)});
+    sheet.mark(x, sheet.y, width, room, describe, {act: () => view.zoomTo(bin)});
   });
-  sheet.y += 52;
+  sheet.y += room + 4;
 }

@@ -3,7 +3,7 @@ import {button, enable, steps} from './picture-controls.js';
 import {capital, clamp, count, facts, groupBy, isObject, objects, range} from './picture-data.js';
 import {extent, fromLookup, fromOverlap} from './picture-features.js';
 import {margin} from './picture-sheet.js';
-import {drawTracks, legendOf} from './picture-track-drawing.js';
+import {drawTracks} from './picture-track-drawing.js';
 
 const mostTracks = 30;
 const leastSpan = 20; // bases in view
@@ -49,7 +49,6 @@ function sourceOf(features, whole) {
     sequence: features[0].region,
     bounds: whole,
     home: {...whole, label: 'All'},
-    legend: legendOf(features),
     notes: notes.filter(Boolean),
     tracks: () => tracks.slice(0, mostTracks),
   };
@@ -93,16 +92,19 @@ class Viewport {
  *
  *   sequence, bounds   the name of the sequence, and the interval that the reader cannot leave
  *   home               the first interval, with the label of the button that returns to it
- *   legend, notes      entries for Sheet.legend, and sentences for the caption
- *   tracks(interval)   a list of {type, features}, with an optional title, a remark in place of the number of
- *                      features, and namedRows: a taller track omits the names
+ *   notes              sentences for the caption
+ *   tracks(interval)   a list of {type, features}. A track may also have: id, if several have one type; title; total,
+ *                      the number of its features in and out of view; remark, which says why it is incomplete;
+ *                      isLoading; note, for the caption; and namedRows: a taller track omits the names
  *
- * It may also have controls, highlight (an interval), link(feature) and moved(interval).
+ * It may also have controls, highlight (an interval with a label), link(feature) and moved(interval).
  */
 export function browse(source, redraw) {
   const viewport = new Viewport(source.bounds, source.home);
   const homeView = new Viewport(source.bounds, source.home);
   const rows = new Map(); // the row of each feature, which stays the same while the view pans
+  const heights = new Map(); // of each track, as it was last drawn
+  const unfolded = new Set(); // the tracks that show all their rows
   let width = 1; // of the tracks, in pixels
 
   function move(change) {
@@ -117,6 +119,11 @@ export function browse(source, redraw) {
   const pan = (fraction) => move(() => viewport.pan(fraction));
   const zoom = (factor, fraction) => move(() => viewport.zoom(factor, fraction));
   const zoomTo = (feature) => move(() => viewport.fit(feature, 1.2));
+
+  function unfold(id) {
+    unfolded.add(id);
+    redraw();
+  }
 
   const left = button('←', () => pan(-0.5), {'aria-label': 'Move left'});
   const right = button('→', () => pan(0.5), {'aria-label': 'Move right'});
@@ -142,7 +149,7 @@ export function browse(source, redraw) {
     return (pixels) => move(() => viewport.place(start - (pixels * span) / width, 0, span));
   }
 
-  function draw(sheet) {
+  function draw(sheet, {isHeld = false} = {}) {
     const {start, end, span} = viewport;
     enable(left, start > source.bounds.start);
     enable(right, end < source.bounds.end);
@@ -156,13 +163,14 @@ export function browse(source, redraw) {
 
     const x = (position) => margin + width * clamp((position - start) / span, 0, 1);
     const has = (feature) => feature.end >= start && feature.start <= end;
-    const view = {start, end, span, width, x, has, rows, zoomTo, link: source.link, highlight: source.highlight};
+    const {link, highlight} = source;
+    const layout = {rows, heights, unfolded, unfold, isHeld};
+    const view = {start, end, span, width, x, has, zoomTo, link, highlight, ...layout};
 
-    sheet.legend(source.legend);
-    const omissions = drawTracks(sheet, view, source.tracks({start, end}));
+    const notes = drawTracks(sheet, view, source.tracks({start, end}));
 
     const place = `${source.sequence}:${range(start, end)}, ${count(span, 'base')}.`;
-    return [place, 'Arrows show the strand.', ...omissions, ...source.notes].join(' ');
+    return [place, 'Arrows show the strand.', ...notes, ...source.notes].join(' ');
   }
 
   return {

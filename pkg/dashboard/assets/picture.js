@@ -11,7 +11,8 @@ import {Sheet, svg} from './picture-sheet.js';
 
 const mostSubjects = 1000;
 const savedWidth = 900;
-const gutter = 18; // room for the border and the scroll bar
+const border = 2;
+const scrollBar = 16; // a view that moves has none, because its frame fits it
 const dark = matchMedia('(prefers-color-scheme: dark)');
 const directions = {ArrowLeft: [-1, 0], ArrowRight: [1, 0], ArrowUp: [0, -1], ArrowDown: [0, 1]};
 
@@ -31,7 +32,6 @@ function eachFigure(act) {
 const fitAll = () => eachFigure((f) => f.fit());
 dark.addEventListener('change', () => eachFigure((f) => f.draw()));
 addEventListener('resize', fitAll);
-addEventListener('toggle', fitAll, {capture: true}); // the window may have changed while a panel was closed
 
 /** figure returns an element that shows a parsed response and fits into container, or null if it is empty. */
 export async function figure(kind, value, parameters, container, sample) {
@@ -101,7 +101,12 @@ export class Figure {
     this.element = el('figure', {class: 'picture'}, tools, this.frame, this.detail, this.caption);
     figures.set(this.element, this);
 
-    followGestures(this.frame, () => this.view);
+    followGestures(
+      this.frame,
+      () => this.view,
+      (isHeld) => this.hold(isHeld),
+    );
+    new ResizeObserver(() => requestAnimationFrame(() => this.fit())).observe(this.element);
     this.frame.addEventListener('keydown', (event) => this.press(event));
     this.frame.addEventListener('click', (event) => this.click(event));
     this.open(subjects[0]);
@@ -118,7 +123,16 @@ export class Figure {
 
   render(sheet) {
     sheet.paragraph(this.title, {bold: true});
-    return this.view.draw(sheet);
+    return this.view.draw(sheet, {isHeld: this.isHeld});
+  }
+
+  // hold keeps the figure's height during a drag, so that the page does not move under the pointer.
+  hold(isHeld) {
+    this.isHeld = isHeld;
+    for (const part of [this.element, this.frame]) {
+      part.style.height = isHeld ? `${part.getBoundingClientRect().height}px` : '';
+    }
+    if (!isHeld) this.draw();
   }
 
   fit() {
@@ -128,6 +142,7 @@ export class Figure {
 
   draw({top} = {}) {
     this.width = this.container.clientWidth;
+    const gutter = this.view.grab ? border : border + scrollBar;
     const sheet = new Sheet(Math.max(260, this.width - gutter), dark.matches);
     setText(this.caption, this.render(sheet));
     this.frame.replaceChildren(sheet.finish(this.title));
@@ -192,13 +207,14 @@ export class Figure {
       const distance = Math.max(m.x - x, x - m.x - m.width, m.y - y, y - m.y - m.height);
       if (distance < least) [best, least] = [m, distance];
     }
-    if (best && best === this.selected) best.act?.();
+    if (best && (best.isButton || best === this.selected)) best.act?.();
     else this.select(best);
   }
 
-  // save downloads the current view with its caption. The file is for print, so it ignores the theme and screen width.
+  // save downloads the current view with its caption. The file is for print, so it ignores the theme.
+  // What a view that moves can show depends on its width, so its file is no narrower than the screen.
   save() {
-    const sheet = new Sheet(savedWidth, false);
+    const sheet = new Sheet(Math.max(savedWidth, this.view.grab ? this.width - border : 0), false);
     const caption = this.render(sheet);
     sheet.y += 8;
     sheet.paragraph(caption, {colour: 'soft'});

@@ -39,10 +39,11 @@ export function splitAtOrigin(item, sequenceLength) {
   const crosses = number(item.start) > number(item.end) + 1; // an insertion starts at its end + 1
   if (!crosses) return [item];
 
-  return [
+  const parts = [
     {...item, end: sequenceLength},
     {...item, start: 1},
   ];
+  return number(item.strand) < 0 ? parts.reverse() : parts; // from 5′ to 3′
 }
 
 // allowedSize returns the largest tile size below the limit that an error names, or NaN.

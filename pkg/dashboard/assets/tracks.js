@@ -4,14 +4,16 @@ import {panel} from './panel.js';
 import {button, choice} from './picture-controls.js';
 import {count, facts, number} from './picture-data.js';
 import {fromOverlap} from './picture-features.js';
-import {fullLegend, letterWidth} from './picture-track-drawing.js';
+import {letterWidth} from './picture-track-shapes.js';
 import {browse} from './picture-tracks.js';
 import {Figure} from './picture.js';
+import {Proteins} from './proteins.js';
 import {hasVariants, isSample, refuseMissing} from './result.js';
-import {Tiles, lengthOf, locationOf} from './tiles.js';
+import {Tiles, lengthOf, locationOf, overlaps} from './tiles.js';
 
 const settleTime = 200; // milliseconds without a movement before tiles are fetched
 const mostBases = 200; // a longer view has no track of bases
+const mostTranslated = 400; // a longer view has no amino acids
 
 const overlap = (feature) => (species, region) => ({endpoint: 'overlap_region', params: {species, region, feature}});
 
@@ -86,12 +88,16 @@ function remarkOf({state, error}, tiles) {
     case 'loading':
       return 'loading…';
     case 'too long':
-      return `zoom in to ${count(tiles.widest, 'base')} to see all`;
+      return `not drawn at this scale: zoom in to ${count(tiles.widest, 'base')} or fewer`;
+    case 'edited':
+      return 'the protein differs in length from its coding exons';
     case 'failed':
       if (error.notStored) return 'not stored in this mirror';
       return error.notLoaded ? 'not loaded on this server' : `failed: ${error.message}`;
   }
 }
+
+const canRetry = ({state, error}) => state === 'failed' && !error.notLoaded && !(error.notStored && offline);
 
 // linkOf returns the link to a feature's page, if it has one.
 function linkOf(species, feature) {
@@ -102,14 +108,14 @@ function linkOf(species, feature) {
 
 /** TileSource is the source of a picture of tracks. See browse in picture-tracks.js. */
 class TileSource {
-  legend = fullLegend;
   #timer;
 
   constructor(sequence, options, owner) {
-    const {species, interval, highlight, ownTranscripts} = options;
+    const {species, interval, highlight, gene} = options;
     this.opened = sequence;
     this.options = options;
     this.panel = owner;
+    this.proteins = new Proteins(species);
 
     this.sequence = sequence.name;
     this.bounds = {start: 1, end: sequence.length};
@@ -119,9 +125,9 @@ class TileSource {
 
     const absent = Object.keys(layers).filter((type) => !sequence.tiles[type]);
     this.notes = absent.map((type) => `${layers[type].title} are not loaded on this server.`);
-    if (highlight) this.notes.unshift(`Red lines mark ${highlight.label}.`);
 
-    this.transcripts = choice('Transcripts', ['canonical', 'all'], () => this.redraw(), ownTranscripts ? 1 : 0);
+    const choices = gene ? ['canonical', 'all of this gene', 'all'] : ['canonical', 'all'];
+    this.transcripts = choice('Transcripts', choices, () => this.refresh(), gene ? 1 : 0);
     this.retry = button('Try again', () => this.loadAgain(), {hidden: true, 'data-retry': true});
     this.controls = [this.transcripts, this.retry];
   }
@@ -148,26 +154,70 @@ class TileSource {
   tracks(interval) {
     this.interval = interval;
 
-    const tracks = this.types().map((type) => {
+    const tracks = this.types().flatMap((type) => {
       const tiles = this.opened.tiles[type];
       const found = tiles.read(interval);
-      const failed = found.state === 'failed' && !found.error.notLoaded && !(found.error.notStored && offline);
       const {title, namedRows} = layers[type];
-      return {type, title, namedRows, features: found.features, remark: remarkOf(found, tiles), failed};
+      const status = {remark: remarkOf(found, tiles), isLoading: found.state === 'loading', failed: canRetry(found)};
+      const track = {type, title, namedRows, features: found.features, ...status};
+
+      if (type === 'gene') return {...track, features: track.features.map((f) => this.setApart(f, f.id))};
+      if (type !== 'transcript') return track;
+      return this.transcriptTracks(track).map((part) => this.withProteins(part, interval));
     });
 
     this.retry.hidden = !tracks.some((track) => track.failed);
-    return tracks.map((track) => (track.type === 'transcript' ? this.chosenTranscripts(track) : track));
+    return tracks;
   }
 
-  // The page's own transcripts need no tiles, so they also show in a gene that is too long for tiles.
-  chosenTranscripts(track) {
-    const own = this.options.ownTranscripts ?? [];
-    const ownIDs = new Set(own.map((f) => f.id));
-    const all = [...own, ...track.features.filter((f) => !ownIDs.has(f.id))];
+  setApart(feature, geneID) {
+    const {gene} = this.options;
+    return gene && geneID !== gene.id ? {...feature, isNeighbour: true} : feature;
+  }
 
-    if (this.transcripts.control.value === 'all') return {...track, features: all};
-    return {...track, title: 'Canonical transcripts', features: all.filter((f) => f.canonical)};
+  // transcriptTracks returns the chosen transcripts. On a gene's page, those of other genes have a track of their own.
+  transcriptTracks(track) {
+    const {gene, ownTranscripts = []} = this.options;
+    const wanted = this.transcripts.control.value;
+    const chosen = (features, showsAll) => features.filter((f) => showsAll || f.canonical);
+
+    const title = wanted === 'all' ? 'Transcripts' : 'Canonical transcripts';
+    const features = chosen(track.features, wanted === 'all').map((f) => this.setApart(f, f.parent));
+    if (!gene) return [{...track, title, features}];
+
+    // The gene's own transcripts need no tiles, so they show at any scale. Only a tile has the phase of a coding part.
+    const tiled = track.features.filter((f) => f.parent === gene.id);
+    const codingOf = new Map(tiled.map((f) => [f.id, f.coding]));
+    const withPhase = (f) => (codingOf.has(f.id) ? {...f, coding: codingOf.get(f.id)} : {...f, lacksPhase: true});
+
+    const own =
+      ownTranscripts.length > 0
+        ? {type: track.type, features: ownTranscripts.map(withPhase), total: ownTranscripts.length}
+        : {...track, features: tiled};
+
+    return [
+      {...own, id: 'own', title: `Transcripts of ${gene.name}`, features: chosen(own.features, wanted !== 'canonical')},
+      {...track, title: `${title} of other genes`, features: features.filter((f) => f.isNeighbour)},
+    ];
+  }
+
+  // withProteins gives each transcript of a short view its protein. translated lists those that need one.
+  withProteins(track, interval) {
+    if (lengthOf(interval) > mostTranslated) return track;
+
+    const result = {...track, translated: []};
+    result.features = track.features.map((f) => {
+      if (f.lacksPhase || !f.coding.some((part) => overlaps(part, interval))) return f;
+      result.translated.push(f);
+
+      const found = this.proteins.read(f);
+      const isMissing = found.state === 'failed' || found.state === 'edited';
+      if (isMissing) result.note ??= `${f.name} is drawn without amino acids (${remarkOf(found)}).`;
+      result.failed ||= canRetry(found);
+
+      return {...f, protein: found.letters};
+    });
+    return result;
   }
 
   moved(interval) {
@@ -183,19 +233,34 @@ class TileSource {
     const {start, end} = this.interval;
     const types = this.types();
     this.figure.element.ariaBusy = 'true';
-    this.panel.showCalls(...types.flatMap((type) => this.opened.calls(type, {start, end}).slice(0, 1)));
+    const calls = types.flatMap((type) => this.opened.calls(type, {start, end}).slice(0, 1));
+    this.panel.showCalls(...calls);
 
-    await Promise.all(types.map((type) => this.opened.tiles[type].load({start, end})));
+    const isInView = () => this.interval.start === start && this.interval.end === end;
+    const loading = Object.fromEntries(types.map((type) => [type, this.opened.tiles[type].load({start, end})]));
 
-    const stillInView = this.interval.start === start && this.interval.end === end;
-    if (stillInView) this.figure.element.ariaBusy = 'false';
+    await loading.transcript;
+    const translated = isInView() ? this.tracks({start, end}).flatMap((track) => track.translated ?? []) : [];
+
+    if (translated.length > 0) {
+      this.panel.showCalls(...calls, this.proteins.call(translated[0]));
+      await Promise.all(translated.map((f) => this.proteins.load(f)));
+      this.redraw();
+    }
+
+    await Promise.all(Object.values(loading));
+    if (isInView()) this.figure.element.ariaBusy = 'false';
+  }
+
+  refresh() {
+    this.load();
+    this.redraw();
   }
 
   loadAgain() {
-    for (const tiles of Object.values(this.opened.tiles)) tiles.forgetFailures();
+    for (const store of [...Object.values(this.opened.tiles), this.proteins]) store.forgetFailures();
     this.figure.frame.focus();
-    this.load();
-    this.redraw();
+    this.refresh();
   }
 }
 
@@ -205,7 +270,8 @@ class TileSource {
  *   species, interval   the species' entry, and the first interval in view
  *   open()              resolves to the result of openSequence
  *   highlight           an interval to mark, with a label (optional)
- *   ownTranscripts      features that are drawn at any zoom (optional)
+ *   gene                the {id, name} of the page's gene, from which the others are set apart (optional)
+ *   ownTranscripts      that gene's features that are drawn at any zoom (optional)
  *   onMove(interval)    runs when the view has come to rest (optional)
  */
 export function tracksPanel(options) {

@@ -16,6 +16,10 @@ const (
 	mostLetters  = 100     // bases that the view of a short gene is widened to
 	mostBases    = 200     // a longer view has no track of bases
 	basesTile    = 1 << 12
+
+	mostTranslated  = 400 // a longer view has no amino acids
+	transcriptTile  = 1 << 17
+	transcriptParts = "feature=cds&feature=exon&feature=transcript"
 )
 
 // layers lists the tracks, as tracks.js does.
@@ -28,7 +32,7 @@ var layers = []struct {
 	{"feature=gene", "", []int{1 << 20, 1 << 22}, 16},
 	{"feature=regulatory", "funcgen", []int{1 << 18}, 4},
 	{"feature=variation", "variation", []int{1 << 13}, 4},
-	{"feature=cds&feature=exon&feature=transcript", "", []int{1 << 17}, 4},
+	{transcriptParts, "", []int{transcriptTile}, 4},
 }
 
 // feature is a response of /lookup.
@@ -132,7 +136,13 @@ func (f *fetcher) fetchPage(ctx context.Context, gene feature) error {
 			"/overlap/region/"+firstPart+"?feature=variation")
 	}
 
-	for _, target := range slices.Concat(targets, gene.sequenceTargets(), gene.tileTargets(sequence.Length, databases)) {
+	proteins, err := f.proteinTargets(ctx, gene, sequence.Length)
+	if err != nil {
+		return err
+	}
+
+	tiles := gene.tileTargets(sequence.Length, databases)
+	for _, target := range slices.Concat(targets, gene.sequenceTargets(), tiles, proteins) {
 		if _, err := f.get(ctx, call{target: target}); err != nil {
 			return err
 		}
@@ -170,17 +180,68 @@ func (gene feature) sequenceTargets() []string {
 	return targets
 }
 
-// tileTargets asks for the tiles of the first view of the tracks.
-func (gene feature) tileTargets(sequenceLength int, databases []string) []string {
+// firstView returns the interval that the tracks show at first.
+func (gene feature) firstView(sequenceLength int) (start, end int) {
 	length := gene.End - gene.Start + 1
 	flank := max(length/20, (mostLetters-length)/2)
-	start, end := max(gene.Start-flank, 1), min(gene.End+flank, sequenceLength)
+
+	return max(gene.Start-flank, 1), min(gene.End+flank, sequenceLength)
+}
+
+// tiles returns the places of the tiles of one size that cover the first view.
+func (gene feature) tiles(size, sequenceLength int) []string {
+	start, end := gene.firstView(sequenceLength)
+
+	var places []string
+	for i := (start - 1) / size; i*size < end; i++ {
+		places = append(places, gene.place(i*size+1, min((i+1)*size+1, sequenceLength)))
+	}
+
+	return places
+}
+
+// proteinTargets asks for the proteins whose amino acids the first view of a short gene shows.
+func (f *fetcher) proteinTargets(ctx context.Context, gene feature, sequenceLength int) ([]string, error) {
+	start, end := gene.firstView(sequenceLength)
+	if end-start+1 > mostTranslated {
+		return nil, nil
+	}
+
+	query := url.Values{"object_type": {"transcript"}, "species": {gene.Species}, "type": {"protein"}}
+	var targets []string
+
+	for _, place := range gene.tiles(transcriptTile, sequenceLength) {
+		var parts []struct {
+			Type       string `json:"feature_type"`
+			Parent     string
+			Start, End int
+		}
+		if err := f.read(ctx, "/overlap/region/"+place+"?"+transcriptParts, &parts); err != nil {
+			return nil, err
+		}
+
+		for _, part := range parts {
+			crossesOrigin := part.Start > part.End
+			inView := crossesOrigin || (part.End >= start && part.Start <= end)
+			if part.Type == "cds" && inView {
+				targets = append(targets, "/sequence/id/"+url.PathEscape(part.Parent)+"?"+query.Encode())
+			}
+		}
+	}
+
+	slices.Sort(targets)
+	return slices.Compact(targets), nil
+}
+
+// tileTargets asks for the tiles of the first view of the tracks.
+func (gene feature) tileTargets(sequenceLength int, databases []string) []string {
+	start, end := gene.firstView(sequenceLength)
 	view := end - start + 1
 
 	var targets []string
 	addTiles := func(endpoint, query string, size int) {
-		for i := (start - 1) / size; i*size < end; i++ {
-			targets = append(targets, endpoint+gene.place(i*size+1, min((i+1)*size+1, sequenceLength))+query)
+		for _, place := range gene.tiles(size, sequenceLength) {
+			targets = append(targets, endpoint+place+query)
 		}
 	}
 
