@@ -72,6 +72,9 @@ type Endpoint struct {
 	// Substitute, if set, answers in place of an upstream server that lacks the endpoint. It may ask that server's other
 	// endpoints. The Call has no Body, and its Genome may be nil.
 	Substitute func(context.Context, Call, Upstream) (Answer, error)
+	// Mistaken, if set, is part of the 400 of an upstream server that lacks the endpoint and takes its path for that of
+	// another. Substitute then answers, as it does after a 404.
+	Mistaken string
 	// TakesInputOf lists endpoints whose input this one accepts too, by the first segment of their paths. If the
 	// requests of one may not be forwarded, Substitute answers all that the local data cannot.
 	TakesInputOf []string
@@ -84,7 +87,7 @@ type Endpoint struct {
 }
 
 // Upstream requests a path and query from the upstream server, and decodes its JSON into value. If the status is not
-// 200, it returns an [*Error] with the server's status and message.
+// 200, it returns an [*Error] with the server's status and message. It is safe for concurrent use.
 type Upstream func(ctx context.Context, target string, value any) error
 
 // Lacks reports whether genome lacks the kind of database that e needs.

@@ -64,17 +64,19 @@ func (h *Handler) forward(w http.ResponseWriter, r *http.Request, s *state, m ma
 		return
 	}
 
-	first := &failureCatcher{client: w, header: http.Header{}}
+	first := &failureCatcher{client: w, header: http.Header{}, mayBeMistaken: e.Mistaken != ""}
 	upstream.ServeHTTP(first, r)
 
 	switch {
 	case first.failure == nil:
-	case first.failure.status != http.StatusNotFound: // a mirror may have stored what the substitute needs
+	case first.failure.status >= http.StatusInternalServerError: // a mirror may have stored what the substitute needs
 		sub.respond(w, e, first.failure)
+	case first.says(http.StatusNotFound, "page not found"), first.says(http.StatusBadRequest, e.Mistaken):
+		h.lacked.add(e.Spec.ID)
+		sub.respond(w, e, nil)
+	case first.failure.status == http.StatusBadRequest:
+		first.failure.replay(w)
 	default:
-		if bytes.Contains(first.failure.body.Bytes(), []byte("page not found")) {
-			h.lacked.add(e.Spec.ID)
-		}
 		sub.respond(w, e, nil)
 	}
 }
@@ -85,6 +87,14 @@ type failureCatcher struct {
 	header  http.Header
 	begun   bool
 	failure *recording // nil if the client gets the response
+
+	// mayBeMistaken also holds back what another endpoint would say of the request's path or format.
+	mayBeMistaken bool
+}
+
+// says reports whether the failure has a status and a text.
+func (c *failureCatcher) says(status int, text string) bool {
+	return c.failure.status == status && bytes.Contains(c.failure.body.Bytes(), []byte(text))
 }
 
 func (c *failureCatcher) Header() http.Header { return c.header }
@@ -95,7 +105,9 @@ func (c *failureCatcher) WriteHeader(status int) {
 	}
 	c.begun = true
 
-	if status == http.StatusNotFound || status >= http.StatusInternalServerError {
+	refused := status == http.StatusBadRequest || status == http.StatusNotAcceptable ||
+		status == http.StatusUnsupportedMediaType
+	if status == http.StatusNotFound || status >= http.StatusInternalServerError || (refused && c.mayBeMistaken) {
 		c.failure = &recording{status: status, header: c.header}
 		return
 	}
@@ -128,6 +140,7 @@ type substitution struct {
 	state    *state
 	match    match
 
+	mu     sync.Mutex  // guards header while the substitute runs
 	header http.Header // what the response takes over from the upstream server's
 }
 
@@ -210,6 +223,9 @@ func (sub *substitution) get(ctx context.Context, target string, value any) erro
 
 // adoptHeaders notes the release of a response, and how it limits caching and retries.
 func (sub *substitution) adoptHeaders(response *recording) {
+	sub.mu.Lock()
+	defer sub.mu.Unlock()
+
 	for _, name := range []string{apispec.ReleaseField, apispec.DataField, "Retry-After"} {
 		value := response.header.Get(name)
 		if value != "" {

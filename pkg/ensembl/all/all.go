@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/ensembl/biomart"
 	"mirrornet/pkg/ensembl/ga4gh"
 	"mirrornet/pkg/ensembl/genetree"
+	"mirrornet/pkg/ensembl/genevariants"
 	"mirrornet/pkg/ensembl/haplotypes"
 	"mirrornet/pkg/ensembl/homology"
 	"mirrornet/pkg/ensembl/info"
@@ -54,6 +55,7 @@ func Modules() []ensembl.Module {
 		biomart.Module(),
 		haplotypes.Module(),
 		variation.Module(),
+		genevariants.Module(),
 		vep.Module(),
 		beacon.Module(),
 		ga4gh.Module(),

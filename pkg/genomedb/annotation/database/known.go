@@ -57,6 +57,7 @@ type variant struct {
 	annotation.Known
 	feature, id         int64 // primary keys
 	cited, hasFrequency bool
+	displayed           bool
 }
 
 // first returns the first base that v touches.
@@ -124,7 +125,7 @@ func (s *shared) knownInStore(ctx context.Context, f *lookups, at assembly.Slice
 }
 
 func newVariant(f *lookups, row *variantstore.Feature) variant {
-	v := variant{feature: row.ID, id: row.VariantID}
+	v := variant{feature: row.ID, id: row.VariantID, displayed: row.Displayed}
 	v.Known = annotation.Known{Name: row.Name, Range: effect.Range{Start: int(row.Start), End: int(row.End)},
 		Strand: row.Strand, Alleles: tidy(row.Alleles), Somatic: row.Somatic, MinorAllele: row.MinorAllele.String,
 		MinorFrequency: row.MinorFrequency.Float64}

@@ -98,7 +98,8 @@ func (s *shared) readWindow(ctx context.Context, f *lookups, at assembly.Slice) 
 
 	query := `SELECT x.variation_feature_id, x.variation_id, COALESCE(x.variation_name, ''), x.seq_region_start,
 		x.seq_region_end, x.seq_region_strand, COALESCE(x.allele_string, ''), x.somatic, x.minor_allele,
-		x.minor_allele_freq, COALESCE(x.clinical_significance, ''), COALESCE(x.evidence_attribs, ''), ` + f.failed + `
+		x.minor_allele_freq, COALESCE(x.clinical_significance, ''), COALESCE(x.evidence_attribs, ''),
+		COALESCE(x.display, 0) = 1, ` + f.failed + `
 		FROM {variation_feature} x
 		WHERE x.seq_region_id = ? AND x.seq_region_start >= ? AND x.seq_region_start <= ? AND x.seq_region_end >= ?`
 	args := []any{at.On.ID, at.Start - 1 - longest, at.End + maxInsertionGap, at.Start - maxInsertionGap}
@@ -107,7 +108,7 @@ func (s *shared) readWindow(ctx context.Context, f *lookups, at assembly.Slice) 
 	var failed bool
 	err = s.known.Each(ctx, query, args, func(scan func(...any) error) error {
 		err := scan(&row.ID, &row.VariantID, &row.Name, &row.Start, &row.End, &row.Strand, &row.Alleles, &row.Somatic,
-			&row.MinorAllele, &row.MinorFrequency, &row.Clinical, &row.Evidence, &failed)
+			&row.MinorAllele, &row.MinorFrequency, &row.Clinical, &row.Evidence, &row.Displayed, &failed)
 		if err != nil || !touches(row.Start, row.End, at) {
 			return err
 		}

@@ -75,6 +75,11 @@ func readDetails(b *block, row int) Details {
 	}
 }
 
+func isDisplayedGermline(b *block, row int) bool {
+	numbers := b.numbers[len(b.numbers)-detailNumbers:]
+	return numbers[displayedNumber].at(row) != 0 && numbers[somaticNumber].at(row) == 0
+}
+
 // maxNameDigits limits the number of a name to 40 bits.
 const maxNameDigits = 12
 

@@ -108,6 +108,26 @@ func (s *Features) Overlapping(ctx context.Context, sequence, from, to int64, ea
 	return s.byPosition.search(ctx, low, high, func(leaf *block, row int) error { return each(readFeature(leaf, row)) })
 }
 
+// CountDisplayed counts the displayed germline features that neither start before from nor end after to. It reads only
+// their positions and flags.
+func (s *Features) CountDisplayed(ctx context.Context, sequence, from, to int64) (count int, err error) {
+	if !validSequence(sequence) {
+		return 0, nil
+	}
+
+	low, high := positionKey(sequence, from), positionKey(sequence, to)
+	err = s.byPosition.search(ctx, low, high+1, func(leaf *block, row int) error { // an insertion may start after to
+		start := leaf.numbers[featurePosition].at(row)
+		within := start >= low && start+leaf.numbers[featureExtent].at(row) <= high
+
+		if within && isDisplayedGermline(leaf, row) {
+			count++
+		}
+		return nil
+	})
+	return count, err
+}
+
 // OfVariant returns the features of a variant, sorted by ID.
 func (s *Features) OfVariant(ctx context.Context, variantID int64) ([]Feature, error) {
 	numbers, err := s.rowsByVariant.values(ctx, variantID)

@@ -112,6 +112,7 @@ var templates = map[string][]apispec.Example{
 	}},
 
 	"variation_id":   {{Target: "/variation/$species/$variant"}},
+	"variation_gene": {{Target: "/variation/$species/gene/$symbol"}},
 	"variation_post": {{Target: "/variation/$species", Body: `{"ids": ["$variant"]}`}},
 
 	"vep_region_get": {
