@@ -127,8 +127,9 @@ func describe(t *feature.Transcript) transcript {
 	if mane, ok := t.MANE(); ok {
 		d.setMANE(mane.Code, mane.Value)
 	}
-	if start, end, ok := t.Coding(); ok {
-		d.CDS = &interval{int(start), int(end)}
+	if parts := t.CodingParts(); len(parts) > 0 {
+		first, last := parts[0], parts[len(parts)-1]
+		d.CDS = &interval{int(min(first.Start, last.Start)), int(max(first.End, last.End))}
 	}
 	return d
 }
