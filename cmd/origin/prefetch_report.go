@@ -29,6 +29,9 @@ type prefetchReport struct {
 func newPrefetchReport(list *prefetch.List, stdout, stderr io.Writer) *prefetchReport {
 	r := &prefetchReport{list: list, stdout: stdout, progress: newProgress(stderr)}
 
+	for _, heading := range list.Headings {
+		r.progress.printLine("%s", heading)
+	}
 	if list.Posts > 0 {
 		r.progress.printLine("warning: %d POST requests are left out, because a log lacks their IDs", list.Posts)
 	}

@@ -3,6 +3,7 @@ import {bytes, el} from './base.js';
 import './search.js';
 import {absent, absentVariants} from './absent.js';
 import {keepInHistory, keptValues, updateMenus} from './address.js';
+import {cutHeading, rowsIn, skippedNote} from './heading.js';
 import {entries, lines, pasted} from './list.js';
 import {responseLink, bodyOf, limitOf, validate, permalink, program, target} from './request.js';
 import {failed, pictureOf, send, show, waiting} from './response.js';
@@ -340,7 +341,9 @@ if (form) {
     const field = fields.get(box.closest?.('[data-field]')?.dataset.field);
     if (!field || !box.matches('textarea, input')) return;
     const text = event.clipboardData.getData('text');
-    const list = pasted(text, endpoint.versions);
+    const {rows, skipped, separator} = field === batch ? cutHeading(rowsIn(text)) : {skipped: []};
+    const below = skipped.length > 0 && rows.map((line) => (separator ? line.split(separator)[0] : line)).join('\n');
+    const list = pasted(below || text, endpoint.versions);
 
     // Spaces and commas are a part of some entries, such as VCF lines.
     const isWhole = (entry) => /^[a-z]+[0-9]+$|^[^:]+:[cgmnpr]\..+/i.test(entry);
@@ -354,7 +357,15 @@ if (form) {
     event.preventDefault();
     box.setRangeText(written, box.selectionStart, box.selectionEnd, 'end');
     box.dispatchEvent(new Event('input', {bubbles: true}));
+    if (below) tellUntilInput(box, skippedNote(skipped));
   });
+
+  function tellUntilInput(box, sentence) {
+    const note = el('p', {class: 'help skipped'}, sentence);
+    box.after(note);
+    $('said').textContent = sentence;
+    box.addEventListener('input', () => note.remove(), {once: true});
+  }
 
   // The server has filled in the form, except for a body that it never saw. The browser may have restored values too.
   const bodyFields = endpoint.fields.filter((f) => f.in === 'body');

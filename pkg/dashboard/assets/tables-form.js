@@ -1,6 +1,7 @@
 // The form of the tables page. The catalogue says which columns and filters each table has.
 import {endpoint, request} from './api.js';
 import {count, el} from './base.js';
+import {skippedNote} from './heading.js';
 import {pasted} from './list.js';
 import {readIDs} from './tables-ids.js';
 
@@ -144,9 +145,10 @@ export function readForm(species) {
 }
 
 function readList() {
-  const {ids, firstColumnOnly} = longList ?? readIDs($('ids').value);
+  const {ids, firstColumnOnly, skipped} = longList ?? readIDs($('ids').value);
   const source = firstColumnOnly ? ', from the first column' : '';
-  const sentence = ids.length > 0 ? `${count(ids.length, 'ID')}${source}.` : '';
+  const amount = ids.length > 0 ? `${count(ids.length, 'ID')}${source}.` : '';
+  const sentence = `${amount} ${skippedNote(skipped)}`.trim();
 
   if ($('ids-count').textContent !== sentence) $('ids-count').textContent = sentence;
   return ids;

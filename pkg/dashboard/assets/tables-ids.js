@@ -1,14 +1,30 @@
 // Reads a pasted list of IDs, and sums up what /table found for them. This module does not use the DOM.
+import {cutHeading, headingLines, rowsIn} from './heading.js';
 import {tidy} from './list.js';
 
-/** readIDs returns {ids, firstColumnOnly}. Of a pasted table, it takes the first column. */
+/** readIDs returns {ids, firstColumnOnly, skipped}. Of a pasted table, it takes the first column below the heading. */
 export function readIDs(pasted) {
   const text = tidy(pasted).replace(/^\s*(?:\[|c\()([^]*)[\])]\s*$/, '$1'); // a list of Python or R
-  const rows = text.split(/[\r\n]+/).filter((row) => /[^\s,;"]/.test(row));
+  const {rows, skipped, separator: ofHeading} = cutHeading(withoutRowNumbers(rowsIn(text)));
 
-  const separator = columnSeparator(rows);
+  const separator = ofHeading || columnSeparator(rows);
   const cells = separator ? rows.map((row) => row.split(separator)[0]) : rows;
-  return {ids: cells.flatMap(idsIn), firstColumnOnly: separator !== ''};
+
+  // Only now is it known that spaces separate the headings of "gene count".
+  if (separator === ' ' && headingLines(cells.slice(0, 1)) > 0) {
+    skipped.push(rows[0]);
+    cells.shift();
+  }
+  return {ids: cells.flatMap(idsIn), firstColumnOnly: separator !== '', skipped};
+}
+
+// withoutRowNumbers removes the column without a heading in which R and pandas number the rows.
+function withoutRowNumbers(rows) {
+  const cells = rows.map((row) => /^"?([0-9]*)"?[\t,;]/.exec(row));
+  const first = Number(cells[1]?.[1]);
+
+  const isNumbered = first <= 1 && cells.every((cell, i) => cell?.[1] === (i === 0 ? '' : String(first + i - 1)));
+  return isNumbered ? rows.map((row, i) => row.slice(cells[i][0].length)) : rows;
 }
 
 // columnSeparator returns '' unless the rows are a table. Its other columns must not be read as IDs, because a count

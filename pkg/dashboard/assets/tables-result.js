@@ -46,7 +46,7 @@ export function fastaPreview(records) {
 /** emptyColumnsNote returns a note about the columns that have no value in any row, or null. */
 export function emptyColumnsNote(columns, rows) {
   const empty = columns.filter((column) => rows.every((row) => cellText(row[column.name]) === ''));
-  const onlyInputs = rows.every((row) => ['not_found', 'no_rows', 'too_many'].includes(row.match));
+  const onlyInputs = rows.every((row) => ['not_found', 'heading', 'no_rows', 'too_many'].includes(row.match));
   if (empty.length === 0 || onlyInputs) return null;
 
   const names = empty.map((column) => column.name).join(', ');
@@ -57,14 +57,16 @@ export function emptyColumnsNote(columns, rows) {
 export function conversionReport({inputCount, byMatch, ambiguous}) {
   const matching = (match) => byMatch.get(match) ?? [];
   const notFound = matching('not_found');
-  const found = (inputCount - notFound.length).toLocaleString('en');
+  const headings = matching('heading');
+  const idCount = inputCount - headings.length;
+  const found = (idCount - notFound.length).toLocaleString('en');
 
   const date = notFound.find(looksLikeDate);
   const advice = 'Check the species and the dataset. IDs of other databases need loaded cross references.';
   const dateAdvice = date ? ` “${date}” looks like a symbol that a spreadsheet has turned into a date.` : '';
 
   return [
-    el('p', {id: 'found', role: 'status'}, `Found ${found} of ${count(inputCount, 'distinct ID')}.`),
+    el('p', {id: 'found', role: 'status'}, `Found ${found} of ${count(idCount, 'distinct ID')}.`),
     inputList('not-found', 'Not found', notFound, advice + dateAdvice),
     inputList(
       'no-rows',
@@ -72,6 +74,7 @@ export function conversionReport({inputCount, byMatch, ambiguous}) {
       matching('no_rows'),
       'The filters or this table have none for them.',
     ),
+    inputList('headings', 'Skipped as a heading', headings, 'These are no IDs.'),
     inputList('too-many', 'Too broad', matching('too_many'), 'These name too many features, so they have no rows.'),
     inputList('ambiguous', 'With several genes', ambiguous, 'The table has rows for each of these genes.'),
     inputList('synonyms', 'Found as a synonym', matching('synonym'), 'These genes now have another symbol.'),

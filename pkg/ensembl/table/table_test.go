@@ -108,7 +108,33 @@ func TestSampleGenome(t *testing.T) {
 		checkAgainstLookup(t, h, goldentest.Serve(t, lookup.Module(), genome))
 	})
 	t.Run("a list of all IDs gives the whole table", func(t *testing.T) { checkListsOfAll(t, h) })
+	t.Run("headings", func(t *testing.T) { checkHeadings(t, h) })
 	t.Run("limits", func(t *testing.T) { checkLimits(t, h) })
+}
+
+func checkHeadings(t *testing.T, h http.Handler) {
+	for body, want := range map[string]string{
+		"\ufeff\"Gene name\"\r\nBRAF\r\n":            "heading symbol",
+		"Hits of May\n\nensembl_gene_id,n\nBRAF,1\n": "heading heading symbol",
+		"Targets of TP53\nsymbol\nBRAF\nsymbol":      "heading heading symbol not_found",
+		"BRAF\nNOSUCH1":                              "symbol not_found",
+		"NOSUCH1\nBRAF":                              "not_found symbol",
+	} {
+		r := httptest.NewRequest(http.MethodPost, "/table/human/genes?columns=gene_id", strings.NewReader(body))
+		r.Header.Set("Content-Type", "text/plain")
+		w := httptest.NewRecorder()
+		h.ServeHTTP(w, r)
+
+		var got []string
+		for line := range strings.Lines(w.Body.String()) {
+			_, cells, _ := strings.Cut(line, "\t")
+			match, _, _ := strings.Cut(cells, "\t")
+			got = append(got, match)
+		}
+		if strings.Join(got, " ") != "match "+want {
+			t.Errorf("%q gives %q, want %s", body, w.Body, want)
+		}
+	}
 }
 
 func checkColumnsAlone(t *testing.T, h http.Handler) {

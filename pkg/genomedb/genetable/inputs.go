@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"slices"
+
+	"mirrornet/pkg/textfile"
 )
 
 // inputsAtOnce is the number of inputs that are resolved together.
@@ -22,6 +24,8 @@ func (x *Export) ForInputs(ctx context.Context, inputs []string, inputDatabase s
 	}
 
 	w := &inputWriter{loader: pages, emit: emit}
+	headings := textfile.HeadingLines(inputs)
+
 	for group := range slices.Chunk(inputs, inputsAtOnce) {
 		results, err := names.resolve(ctx, group)
 		if err != nil {
@@ -29,6 +33,13 @@ func (x *Export) ForInputs(ctx context.Context, inputs []string, inputDatabase s
 		}
 
 		for i, input := range group {
+			// A genome may have a gene of any name. A heading that is only a synonym or a label is still a heading.
+			isName := results[i].match == bySymbol || results[i].match == byStableID
+			if headings > 0 && !isName {
+				results[i] = result{match: heading}
+			}
+			headings--
+
 			if err := w.add(ctx, input, results[i]); err != nil {
 				return err
 			}

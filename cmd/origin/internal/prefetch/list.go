@@ -72,6 +72,7 @@ type Options struct {
 type List struct {
 	Requests []Request
 	Problems []Problem // lines that cannot be understood
+	Headings []Problem // titles and headings, which are skipped
 	Posts    int       // logged POST requests, whose bodies no log holds
 	Ignored  int       // other lines of logs without a usable request
 
@@ -208,7 +209,12 @@ func (l *List) addListLine(at Position, line string, t *table) error {
 		return l.addURL(at, bare)
 	}
 
+	known := len(t.headings)
 	values, err := t.values(line)
+	for _, heading := range t.headings[known:] {
+		l.Headings = append(l.Headings, Problem{at, fmt.Sprintf("skipped the heading %.60q", heading)})
+	}
+
 	for _, value := range values {
 		if isURL(value) {
 			err = cmp.Or(err, l.addURL(at, value))

@@ -78,6 +78,8 @@ var files = []struct {
 	{"kinds of ID", Options{}, "ENSG00000157764.3\nrs699\nBRAF\nRS1\nBRAF",
 		"1/lookup/id/ENSG00000157764.3 2/variation/human/rs699 3/lookup/symbol/human/BRAF 4/lookup/symbol/human/RS1"},
 	{"saved by Excel", Options{}, "\ufeffGene stable ID,\r\n,\r\n\"rs1\u00a0\",\r\n# note\r\n", "3/variation/human/rs1"},
+	{"title and heading", Options{}, "My genes\n\nhgnc_symbol\nBRAF", "4/lookup/symbol/human/BRAF"},
+	{"symbol like a heading", Options{}, "IDS\nID", "1/lookup/symbol/human/IDS 2/lookup/symbol/human/ID"},
 	{"UTF-16 with CR", Options{}, "\xff\xfer\x00s\x001\x00\r\x00r\x00s\x002\x00", "1/variation/human/rs1 2/var…"},
 	{"gzip", Options{}, compressed("rs1, rs2"), "1/variation/human/rs1 1/variation/human/rs2"},
 	{"truncated gzip", Options{}, compressed("rs1")[:20], "f: unexpected EOF"},

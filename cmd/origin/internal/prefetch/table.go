@@ -9,10 +9,9 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
-)
 
-// heading matches the usual names of a column of IDs.
-var heading = regexp.MustCompile(`(?i)^((.*[ _.])?(id|symbol|name)|gene|transcript|rsid|snp|variant|url)s?$`)
+	"mirrornet/pkg/textfile"
+)
 
 // nameWithSeparator matches symbols such as yeast's ARG5,6 and the plants' PIP2;1.
 var nameWithSeparator = regexp.MustCompile(`^[A-Za-z][\w.-]*\d[,;]\d\d?[A-Za-z]?$`)
@@ -23,6 +22,7 @@ type table struct {
 	number    int    // of the column; 0 until it is known
 	separator rune   // 0 until a row has one
 	rows      int
+	headings  []string // the first rows, if they are a title or a heading
 }
 
 func checkColumn(column string) error {
@@ -83,7 +83,9 @@ func (t *table) values(line string) ([]string, error) {
 	}
 
 	t.rows++
-	if t.rows == 1 && len(values) == 1 && heading.MatchString(values[0]) {
+	isAtTop := t.rows == len(t.headings)+1 && len(values) == 1
+	if isAtTop && textfile.HeadingLines(slices.Concat(t.headings, values)) == t.rows {
+		t.headings = append(t.headings, values[0])
 		return nil, nil
 	}
 
