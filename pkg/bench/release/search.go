@@ -5,6 +5,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 )
 
@@ -30,6 +31,9 @@ var geneSearches = []searchKind{
 	{"a RefSeq ID", searchFor("{dbprimary_acc}", `"matched":"xref"`, xrefs.where("dbprimary_acc", "NM_"))},
 	{"an interval", searchFor("chr{1kb}", `"id":"{1kb}"`, genes)},
 	{"an HGVS name", searchFor("{stable_id}:c.4del", `"matched":"notation"`, mRNAs)},
+	{"a word that all descriptions have", searchFor("{word}", `"matched":"description"`, commonWords)},
+	{"several words", searchFor("prot+family+{family}", `family {family}"`, families)},
+	{"a misspelt symbol", searchFor("{misspelt}", `"suggestions":[`, misspellings)},
 	unknownName,
 }
 
@@ -55,6 +59,36 @@ func beginnings(k keyring, n int) ([]key, error) {
 	for _, own := range keys {
 		symbol := own["display_label"]
 		own["beginning"] = symbol[:len(symbol)-2]
+	}
+	return keys, err
+}
+
+// commonWords returns the words that match the most genes.
+func commonWords(keyring, int) (keys []key, _ error) {
+	for _, word := range []string{"invented", "protein", "family"} {
+		for length := 3; length <= len(word); length++ {
+			keys = append(keys, key{"word": word[:length]})
+		}
+	}
+	return keys, nil
+}
+
+// families returns the numbers with which the descriptions end.
+func families(k keyring, n int) ([]key, error) {
+	keys, err := genes(k, n)
+	for _, own := range keys {
+		description, _, _ := strings.Cut(own["description"], " [")
+		own["family"] = description[strings.LastIndex(description, " ")+1:]
+	}
+	return keys, err
+}
+
+// misspellings returns symbols with their second and third letters swapped.
+func misspellings(k keyring, n int) ([]key, error) {
+	keys, err := symbols(k, n)
+	for _, own := range keys {
+		symbol := own["display_label"]
+		own["misspelt"] = symbol[:1] + symbol[2:3] + symbol[1:2] + symbol[3:]
 	}
 	return keys, err
 }

@@ -37,10 +37,12 @@ function highlight(index) {
 }
 
 function optionFor(match, index) {
+  const name = el('strong', {}, match.name);
+
   return el(
     'li',
     {id: `find-option-${index}`, role: 'option'},
-    el('strong', {}, match.name),
+    match.isGuess ? el('span', {}, 'Did you mean ', name, '?') : name,
     el('span', {class: 'type'}, match.kind),
     match.detail ? el('small', {}, match.detail) : null,
   );
@@ -83,11 +85,13 @@ async function suggest() {
   const species = await shownSpecies();
   let message = 'Press Enter to look up the exact name.';
   let features;
+  let guesses = [];
 
   try {
     if (has('search') && !exactOnlySpecies.has(species.name)) {
       const found = await searchGenome(text, species, MAX_SUGGESTIONS, (call) => request(call, {signal}));
       features = found.matches;
+      guesses = found.suggestions;
       if (found.exactOnly) exactOnlySpecies.add(species.name);
       message = found.notes.join(' ') || `No suggestion in ${species.display_name}. Press Enter to search further.`;
     }
@@ -96,8 +100,8 @@ async function suggest() {
   }
 
   const tasks = taskMatches(text, species);
-  const found = ordered([...(features ?? []), ...tasks]).slice(0, MAX_SUGGESTIONS);
-  if (found.length === 0) found.push(...(await endpointMatches(text)).slice(0, MAX_ENDPOINTS));
+  const found = ordered([...(features ?? []), ...tasks, ...guesses]).slice(0, MAX_SUGGESTIONS);
+  if (found.every((match) => match.isGuess)) found.push(...(await endpointMatches(text)).slice(0, MAX_ENDPOINTS));
   if (signal.aborted) return;
 
   show(found, message);

@@ -1,7 +1,8 @@
 // Entry point of the results page. It opens an exact match, and otherwise lists what the text may mean.
 import {query} from './api.js';
 import {count, el} from './base.js';
-import {certain, cleaned, endpointMatches, searchGenome, taskMatches} from './matches.js';
+import {listOf, section} from './match-list.js';
+import {certain, cleaned, endpointMatches, isByName, searchGenome, taskMatches} from './matches.js';
 import {panel} from './panel.js';
 import {allSpecies, currentSpecies} from './species.js';
 
@@ -13,22 +14,6 @@ const MAX_RESULTS_ELSEWHERE = 5;
 
 const text = cleaned(query.get('find'));
 
-function listOf(matches) {
-  const item = (match) =>
-    el(
-      'li',
-      {},
-      el('a', {href: match.href}, match.name),
-      ' ',
-      el('span', {class: 'type'}, match.kind),
-      match.detail ? el('small', {}, match.detail) : null,
-    );
-
-  return el('ul', {class: 'matches'}, ...matches.map(item));
-}
-
-const section = (title, matches) => (matches.length > 0 ? [el('h3', {}, title), listOf(matches)] : []);
-
 async function otherSpecies(species) {
   const all = await allSpecies();
   if (all.length > MAX_SPECIES) return [];
@@ -37,23 +22,24 @@ async function otherSpecies(species) {
     .filter((other) => other.name !== species.name)
     .map(async (other) => {
       const {matches} = await searchGenome(text, other, MAX_RESULTS_ELSEWHERE).catch(() => ({matches: []}));
-      return section(`In ${other.display_name}`, matches);
+      return section(`In ${other.display_name}`, matches.filter(isByName));
     });
 
   return (await Promise.all(searches)).flat();
 }
 
-function summary({matches: features, exactOnly}, species) {
+function summary({matches: features, suggestions, exactOnly}, species) {
   const where = `“${text}” in ${species.display_name}`;
 
   if (features.length === 0) {
     const advice = exactOnly ? 'This server finds only whole names.' : 'Check the spelling and the species.';
-    return el('p', {class: 'notice', role: 'status'}, `No gene, variant or interval matches ${where}. ${advice}`);
+    const sentences = [`No gene, variant or interval matches ${where}.`, suggestions.length === 0 && advice];
+    return el('p', {class: 'notice', role: 'status'}, sentences.filter(Boolean).join(' '));
   }
 
   const sentence =
     features.length === MAX_RESULTS
-      ? `The first ${MAX_RESULTS} results for ${where}. Type more of the name to narrow them.`
+      ? `The first ${MAX_RESULTS} results for ${where}. Type more to narrow them.`
       : `${count(features.length, 'result')} for ${where}.`;
   return el('p', {role: 'status'}, sentence);
 }
@@ -64,7 +50,7 @@ async function search(run, species, opensMatch) {
   // A task needs no data, so it is found even if the search fails.
   const found = await searchGenome(text, species, MAX_RESULTS, run.request).catch((error) => {
     if (!certain(tasks)) throw error;
-    return {matches: [], notes: []};
+    return {matches: [], suggestions: [], notes: []};
   });
   const features = found.matches;
 
@@ -75,16 +61,21 @@ async function search(run, species, opensMatch) {
   }
 
   const [elsewhere, endpoints] = await Promise.all([
-    features.length === 0 && !found.exactOnly ? otherSpecies(species) : [],
+    !features.some(isByName) && !found.exactOnly ? otherSpecies(species) : [],
     endpointMatches(text),
   ]);
+
+  const byName = features.filter(isByName);
+  const byWords = features.filter((feature) => !isByName(feature));
 
   return [
     summary(found, species),
     ...found.notes.map((note) => el('p', {class: 'warning'}, note)),
-    features.length > 0 && listOf(features),
+    ...section('Did you mean', found.suggestions),
+    byName.length > 0 && listOf(byName),
     ...elsewhere,
     ...section('Tasks', tasks),
+    ...section('Genes with these words in their description', byWords),
     ...section('API endpoints', endpoints),
   ];
 }

@@ -1,6 +1,7 @@
 // Finds the gene that a page's address names.
-import {firstStored, orStored} from './api.js';
-import {plainLookups} from './matches.js';
+import {firstStored, has, orStored, request} from './api.js';
+import {section} from './match-list.js';
+import {isByName, plainLookups, searchGenome} from './matches.js';
 import {text} from './picture-data.js';
 import {search} from './result.js';
 import {currentSpecies} from './species.js';
@@ -20,6 +21,22 @@ export async function findGene(p, species, subject) {
   if (subject === '') throw new Error('The address names no gene. Enter a symbol or a stable ID in the search box.');
 
   return orStored(findWhole(p, species, subject), (error) => findStored(p, species, subject, error));
+}
+
+/** similarGenes resolves to the elements that list what an unknown name may mean. A failed search lists nothing. */
+export async function similarGenes(species, subject, signal) {
+  const MOST = 5;
+  if (!has('search') || ensemblGeneID.test(subject)) return [];
+
+  const found = await searchGenome(subject, species, MOST, (call) => request(call, {signal})).catch(() => null);
+  if (!found) return [];
+
+  const genes = found.matches.filter((match) => match.kind === 'gene');
+  const candidates = [...found.suggestions, ...genes];
+  return section(
+    candidates.some(isByName) ? 'Did you mean' : 'Genes with these words in their description',
+    candidates,
+  );
 }
 
 // findStored finds a gene at a mirror that cannot ask its upstream server.

@@ -1,7 +1,7 @@
 // The page of a gene.
 import {pageLink, query} from './api.js';
 import {el, shellWord} from './base.js';
-import {findGene, lookupCall} from './gene-lookup.js';
+import {findGene, lookupCall, similarGenes} from './gene-lookup.js';
 import {listHomologues, listPhenotypes, listReferences, showTree} from './gene-related.js';
 import {proteinLink, sequencesPanel, transcriptsOf, transcriptsPanel} from './gene-transcripts.js';
 import {adviseStoring, panel} from './panel.js';
@@ -30,7 +30,7 @@ async function load(p) {
     return notice(`${subject} is a gene of ${words(found.otherSpecies)}.`);
   }
   if (found.candidates) return [...notes, ...candidateList(subject, found.candidates)];
-  if (!found.gene) return [...notes, notFound(subject)];
+  if (!found.gene) return [...notes, notFound(subject), ...(await similarGenes(species, subject, p.signal))];
 
   const gene = geneOf(found.gene);
   setHeading(gene.name, species);

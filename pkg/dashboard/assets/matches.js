@@ -1,6 +1,7 @@
 // Finds what a search text may mean: features of the genome, tasks and endpoints.
 //
-// A match is {name, kind, detail, href, exact, certain}. A certain match is exact, and no other is as good.
+// A match is {name, kind, detail, href, exact, certain, byWords, isGuess}. A certain match is exact, and no other is as
+// good. byWords marks a gene that was found by its description, and isGuess one that has a similar name.
 import {firstStored, has, orStored, pageLink, prefix, request, withholds} from './api.js';
 import {pasted, tidy} from './list.js';
 
@@ -142,12 +143,13 @@ function matchOf(result, species) {
     detail: [...new Set(details)].filter((detail) => detail && detail !== name).join(' · '),
     href: pageLink({...pageOf(result), species: result.species ?? species.name}),
     exact: result.exact,
+    byWords: result.matched === 'description',
   };
 }
 
 /**
- * searchGenome finds genes, variants and intervals. It resolves to {matches, notes, exactOnly}; exactOnly tells that
- * the server finds only whole names. ask sends a call.
+ * searchGenome finds genes, variants and intervals. It resolves to {matches, suggestions, notes, exactOnly}. exactOnly
+ * tells that the server finds only whole names. ask sends a call.
  */
 export async function searchGenome(text, species, limit, ask = request) {
   const exactly = (results) => ({results, notes: [], unambiguous: true, exact_only: true});
@@ -162,7 +164,8 @@ export async function searchGenome(text, species, limit, ask = request) {
   // A note, such as one about another version of the ID, must be read before the page is opened.
   if (matches.length > 0) matches[0].certain = found.unambiguous && found.notes.length === 0;
 
-  return {matches, notes: found.notes, exactOnly: found.exact_only};
+  const suggestions = (found.suggestions ?? []).map((result) => ({...matchOf(result, species), isGuess: true}));
+  return {matches, suggestions, notes: found.notes, exactOnly: found.exact_only};
 }
 
 /** plainLookups returns the calls under which origin prefetch stores a symbol or an ID, the likeliest first. */
@@ -218,5 +221,10 @@ export function certain(matches) {
   return best?.certain ? best : undefined;
 }
 
-/** ordered puts the exact matches first, and otherwise keeps the order. */
-export const ordered = (matches) => matches.toSorted((a, b) => Number(Boolean(b.exact)) - Number(Boolean(a.exact)));
+export const isByName = (match) => !match.byWords;
+
+/** ordered puts the exact matches first and those of descriptions last, and otherwise keeps the order. */
+export function ordered(matches) {
+  const rank = (match) => (match.exact ? 0 : match.byWords ? 2 : 1);
+  return matches.toSorted((a, b) => rank(a) - rank(b));
+}

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -24,30 +25,34 @@ type localSearch struct {
 }
 
 func serveLocal(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
-	q, err := readQuery(c)
+	s, err := searchLocally(ctx, c)
 	if err != nil {
 		return ensembl.Answer{}, err
+	}
+	return s.answer(false), nil
+}
+
+func searchLocally(ctx context.Context, c ensembl.Call) (*localSearch, error) {
+	q, err := readQuery(c)
+	if err != nil {
+		return nil, err
 	}
 
 	finder := feature.Finder{Genome: c.Genome}
 	reader, err := finder.Reader(ctx, c.Path["species"], "core")
 	if err != nil {
-		return ensembl.Answer{}, err
+		return nil, err
 	}
 
 	genes, err := geneindex.Of(ctx, reader.DB, reader.Assembly)
 	if err != nil {
-		return ensembl.Answer{}, err
+		return nil, err
 	}
 
 	species, _ := c.Genome.Resolve(c.Path["species"]) // the finder has checked it
 	s := &localSearch{findings: findings{query: q, species: species.Name},
 		genome: species, core: reader.DB, assembly: reader.Assembly, genes: genes}
-
-	if err := s.run(ctx); err != nil {
-		return ensembl.Answer{}, err
-	}
-	return s.answer(false), nil
+	return s, s.run(ctx)
 }
 
 func (s *localSearch) run(ctx context.Context) (err error) {
@@ -65,11 +70,34 @@ func (s *localSearch) run(ctx context.Context) (err error) {
 		return err
 	}
 
+	var described []geneindex.Gene
+	if s.wantsMore() {
+		described = s.genes.Described(s.text, s.limit)
+	}
+	isDescribed := len(described) > 0
+
 	if s.settled() {
-		return s.findBesideGenes(ctx)
+		err = s.findBesideGenes(ctx)
+	} else {
+		err = s.findWholeName(ctx, isDescribed)
+	}
+	if err != nil {
+		return err
 	}
 
-	s.addNotation(s.sequence)
+	if !s.settled() {
+		if err := s.suggest(ctx, isDescribed); err != nil {
+			return err
+		}
+	}
+	return s.addDescribed(ctx, described)
+}
+
+// findWholeName reads a text with which no gene's name begins.
+func (s *localSearch) findWholeName(ctx context.Context, isDescribed bool) error {
+	if !isDescribed { // "histone H2A" has the form of "BRAF V600E"
+		s.addNotation(s.sequence)
+	}
 
 	steps := []func(context.Context) error{
 		s.findVariantID, s.findStableID, s.findAlias, s.findXref, s.findOnOtherSequence, s.findVariantName,
@@ -121,21 +149,25 @@ func (s *localSearch) findGenes(ctx context.Context) error {
 	s.results = make([]searchResult, 0, len(matches))
 
 	for _, m := range matches {
-		r, err := s.geneResult(ctx, m.Gene)
+		r, err := s.matchResult(ctx, m)
 		if err != nil {
 			return err
 		}
-
-		r.Matched, r.MatchedText, r.Exact = matchKinds[m.Kind], m.Name, m.Exact
 		s.add(r)
 	}
 	return nil
 }
 
+func (s *localSearch) matchResult(ctx context.Context, m geneindex.Match) (searchResult, error) {
+	r, err := s.geneResult(ctx, m.Gene)
+	r.Matched, r.MatchedText, r.Exact = matchKinds[m.Kind], m.Name, m.Exact
+	return r, err
+}
+
 func (s *localSearch) geneResult(ctx context.Context, g geneindex.Gene) (searchResult, error) {
 	location, err := s.location(ctx, g.Sequence, g.Start, g.End)
-	return searchResult{Type: geneType, ID: g.ID, Name: g.Symbol, Description: g.Description, Biotype: g.Biotype,
-		Location: location, Alternative: g.Alternative}, err
+	return searchResult{Type: geneType, ID: g.ID, Name: cmp.Or(g.Symbol, g.ID), Description: g.Description,
+		Biotype: g.Biotype, Location: location, Alternative: g.Alternative}, err
 }
 
 // location returns "" if the database lacks the sequence.

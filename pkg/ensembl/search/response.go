@@ -18,6 +18,7 @@ type searchResponse struct {
 	ExactOnly   bool           `json:"exact_only"`
 	Notes       []string       `json:"notes"`
 	Results     []searchResult `json:"results"`
+	Suggestions []searchResult `json:"suggestions,omitempty"`
 }
 
 type searchResult struct {
@@ -51,12 +52,13 @@ const (
 type matchKind string
 
 const (
-	byID       matchKind = "id"
-	bySymbol   matchKind = "symbol"
-	bySynonym  matchKind = "synonym"
-	byXref     matchKind = "xref"
-	byNotation matchKind = "notation"
-	byLocation matchKind = "location"
+	byID          matchKind = "id"
+	bySymbol      matchKind = "symbol"
+	bySynonym     matchKind = "synonym"
+	byXref        matchKind = "xref"
+	byNotation    matchKind = "notation"
+	byLocation    matchKind = "location"
+	byDescription matchKind = "description"
 )
 
 // findings collects the results and notes for a query.
@@ -64,8 +66,9 @@ type findings struct {
 	query
 	species string
 
-	results []searchResult
-	notes   []string
+	results     []searchResult
+	suggestions []searchResult
+	notes       []string
 }
 
 func (f *findings) add(r searchResult) {
@@ -93,7 +96,7 @@ func (f *findings) answer(exactOnly bool) ensembl.Answer {
 
 	response := searchResponse{
 		Species: f.species, Query: f.text, ExactOnly: exactOnly,
-		Notes: append([]string{}, f.notes...), Results: []searchResult{},
+		Notes: append([]string{}, f.notes...), Results: []searchResult{}, Suggestions: f.suggestions,
 	}
 
 	if len(f.results) > 0 {
@@ -101,7 +104,7 @@ func (f *findings) answer(exactOnly bool) ensembl.Answer {
 		response.Unambiguous = f.results[0].Exact && !hasRival
 		response.Results = f.results[:min(len(f.results), f.limit)]
 	}
-	return ensembl.Answer{Value: response, Tags: idTags(response.Results)}
+	return ensembl.Answer{Value: response, Tags: idTags(slices.Concat(response.Results, f.suggestions))}
 }
 
 // idTags lets the purge of an ID remove the searches that show it.
@@ -121,7 +124,7 @@ func idTags(results []searchResult) (tags []string) {
 	return tags
 }
 
-// compare puts the better result first. Completed names rank equally, and keep the order of the gene index.
+// compare puts the better result first. Results that are not exact keep the order of the gene index.
 func (f *findings) compare(a, b searchResult) int {
 	if !a.Exact || !b.Exact {
 		return boolean.TrueFirst(a.Exact, b.Exact)

@@ -8,6 +8,8 @@
 //
 // A gene wins over a variant ID of the same form, because CA2 and RS1 are genes.
 //
+// A guess at a misspelt name is a suggestion and no result, so a script that takes the first result never gets one.
+//
 // A variant's notation is parsed, but not compared with the genome. /vep does that, and explains what is wrong.
 package search
 
@@ -45,14 +47,16 @@ func Module() ensembl.Module {
 var declaration = apispec.Endpoint{
 	ID: "search", Group: "Lookup", Method: "GET", Path: "/search/{species}",
 	Summary: "Search for a gene, transcript, protein, variant or interval",
-	Description: "Genes are found by the first letters of a symbol, synonym or stable ID. Everything else is found " +
-		"by its whole name. Exact matches come first.",
+	Description: "Genes are found by the first letters of a symbol, synonym or stable ID, and by words of their " +
+		"description. Everything else is found by its whole name. Exact matches come first. A misspelt name gets " +
+		"suggestions.",
 	Params: []apispec.Param{
 		{Name: "species", In: apispec.InPath, Type: apispec.String, Required: true,
 			Description: "Species name or alias", Examples: []string{"homo_sapiens", "human"}},
 		{Name: "q", In: apispec.InQuery, Type: apispec.String, Required: true,
-			Description: "Symbol, synonym, stable ID, external ID, variant ID, variant notation or interval, in any case",
-			Examples:    []string{"BRAF", "rs699", "chr7:1,000-2,000"}},
+			Description: "Symbol, synonym, stable ID, external ID, variant ID, variant notation, interval, or words of " +
+				"a description, in any case",
+			Examples: []string{"BRAF", "rs699", "chr7:1,000-2,000"}},
 		{Name: "limit", In: apispec.InQuery, Type: apispec.Integer, Default: strconv.Itoa(defaultLimit),
 			Description: "Maximum number of results, from 1 to " + strconv.Itoa(maxLimit)},
 	},

@@ -161,6 +161,9 @@ func TestSample(t *testing.T) {
 		{"HGNC:1097.2", "gene " + braf + " xref!", "Version 2"},
 		{"NC_000007:5-6", "interval 7:5-6 location!", ""},
 		{"BR_F", "", ""},
+		{"kinase", "gene " + irak1 + " description…, gene " + braf + " description…", ""},
+		{"Repair, DNA", "gene " + brca2 + " description…", ""},
+		{"Source", "", ""},
 	})
 
 	for _, text := range []string{"ENST00000288602", "ENSP00000288602"} {
@@ -300,7 +303,7 @@ func TestBeginningsAgreeWithSQL(t *testing.T) {
 
 		var found []string
 		for _, r := range all {
-			if r.Type == geneType {
+			if r.Type == geneType && r.Matched != byDescription {
 				found = append(found, r.ID)
 			}
 		}
@@ -349,7 +352,8 @@ func TestBackendsGiveTheSameBytes(t *testing.T) {
 	}
 
 	texts := strings.Fields(`f FOX foxc1 r RP11- e ENSG00000176515.1 ENST00000314040 ensp00000320396 ENSE00001271861
-		FKHL7 Q12948 NM_001453 FOXC1-001 GO:0005515 rs2299222 esv93078 CA1 6 chr6:1,000-2,000 X AL359852.20 unknown1 é fóx`)
+		FKHL7 Q12948 NM_001453 FOXC1-001 GO:0005515 rs2299222 esv93078 CA1 6 chr6:1,000-2,000 X AL359852.20 unknown1 é fóx
+		forkhead protein fxoc1`)
 
 	file := serve(t, origin.Config{Genome: goldentest.Genome(t)})
 	for name, open := range map[string]func(testing.TB) *genomedb.Registry{

@@ -30,6 +30,13 @@ func serveFromUpstream(ctx context.Context, c ensembl.Call, upstream ensembl.Ups
 	if err := s.run(ctx); err != nil {
 		return ensembl.Answer{}, err
 	}
+
+	if !s.settled() {
+		guesses := localGuesses(ctx, c)
+		if guesses != nil {
+			return guesses.answer(false), nil
+		}
+	}
 	return s.answer(true), nil
 }
 

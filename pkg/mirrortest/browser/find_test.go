@@ -19,6 +19,8 @@ func testFind(t *testing.T, c *chromium) {
 		{"suggestions", testSuggestions},
 		{"late response", testLateSuggestions},
 		{"results", testFindResults},
+		{"words and slips", testFindForgives},
+		{"pasted heading", testPastedHeading},
 		{"failure", testFindFailure},
 		{"menus", testMenusKeepPage},
 		{"without the endpoint", testFindWithoutEndpoint},
@@ -151,6 +153,51 @@ func testFindResults(p *page) {
 
 	p.visit(p.c.url(europe, "/?find="+url.QueryEscape(markup)))
 	p.shows("#matches", "onerror=alert(1)")
+}
+
+// Neither a description nor a similar name opens a gene, even if only one gene has it.
+func testFindForgives(p *page) {
+	p.openHome("")
+	p.fill("#find", "shnak3")
+	p.shows("#find-list li", "Did you mean SHANK3?")
+	p.review("home-slip")
+
+	p.keys(kb.Enter)
+	p.shows("#matches[data-state=ready] h3", "Did you mean")
+	p.review("find-slip")
+	p.click("#matches .matches a")
+	p.arrives("gene=" + shank3)
+
+	p.expect("status of 400")
+	p.visit(p.c.url(europe, "/?gene=shnak3&species=human"))
+	p.shows("#summary .matches", "SHANK3")
+	p.review("gene-slip")
+
+	// Of the loaded genomes, only the sample has descriptions.
+	p.c.hosts[fmt.Sprintf("pinned.rest.localhost:%d", p.c.n.Port(europe))] = true
+	p.visit(p.c.url(europe, "/?find=dna+repair&species=human"))
+	p.click(".dataset-choice a")
+	p.shows("footer", "dataset pinned")
+	p.shows("#matches .matches", "BRCA2")
+
+	p.fill("#find", "kinas")
+	p.shows("#find-list", "IRAK1")
+	p.review("find-words")
+}
+
+func testPastedHeading(p *page) {
+	p.visit(p.c.url(europe, "/?page=tables&species=human"))
+	p.shows("#extent", "rows")
+	p.paste("#ids", "Gene name\r\nSHANK3\r\nARSA\r\n")
+	p.shows("#found", "Found 2 of 2")
+	p.shows("#ids-count", "Gene name")
+	p.review("tables-heading")
+
+	p.visit(p.c.url(europe, "/?endpoint=lookup_post"))
+	p.fill("#request textarea", "")
+	p.paste("#request textarea", "Gene stable ID\tGene name\n"+shank3+"\tSHANK3\n")
+	p.shows("#request .skipped", "Gene stable ID")
+	p.until("the list has the ID alone", `document.querySelector('#request textarea').value.trim() === `+quote(shank3))
 }
 
 func testFindFailure(p *page) {

@@ -1,4 +1,5 @@
-// Package geneindex finds genes by the first letters of their symbols, synonyms and stable IDs.
+// Package geneindex finds genes by the first letters of their symbols, synonyms and stable IDs, by the words of
+// their descriptions, and by misspelt names.
 //
 // # Decisions
 //
@@ -44,10 +45,15 @@ type Index struct {
 	text  string
 	genes []storedGene // by row
 	tiers [tierCount][]name
+
+	described wordIndex
+	spellings []spelling // sorted
 }
 
 // span is a part of Index.text.
 type span struct{ start, end uint32 }
+
+func (s span) length() int { return int(s.end - s.start) }
 
 type storedGene struct {
 	id, symbol, description, biotype span
@@ -90,10 +96,7 @@ const MaxExact = 100
 func (ix *Index) Search(text string, limit int) []Match {
 	var remaining [tierCount][]name // of each tier, the names from text on
 	for tier, names := range ix.tiers {
-		first, _ := slices.BinarySearchFunc(names, text, func(n name, text string) int {
-			return compareFolded(ix.at(n.span), text)
-		})
-		remaining[tier] = names[first:]
+		remaining[tier] = ix.from(names, text)
 	}
 
 	matches := make([]Match, 0, limit)
@@ -122,6 +125,14 @@ func (ix *Index) Search(text string, limit int) []Match {
 		collect(kind, false, limit)
 	}
 	return matches
+}
+
+// from returns the names of a tier that do not sort before a text.
+func (ix *Index) from(names []name, text string) []name {
+	first, _ := slices.BinarySearchFunc(names, text, func(n name, text string) int {
+		return compareFolded(ix.at(n.span), text)
+	})
+	return names[first:]
 }
 
 // Gene returns the gene with a gene_id.
@@ -157,6 +168,10 @@ func fits(name, text string, exact bool) bool {
 // compareFolded compares bytes, and ignores the case of ASCII letters.
 func compareFolded(a, b string) int {
 	for i := range min(len(a), len(b)) {
+		if a[i] == b[i] {
+			continue
+		}
+
 		x, y := lower(a[i]), lower(b[i])
 		if x != y {
 			return cmp.Compare(x, y)

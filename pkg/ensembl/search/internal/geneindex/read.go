@@ -117,7 +117,7 @@ func (b *builder) addSynonym(row int64, synonym string) {
 }
 
 func (b *builder) addName(kind Kind, text span, gene int) {
-	if text.start == text.end {
+	if text.length() == 0 {
 		return
 	}
 
@@ -131,7 +131,7 @@ func (b *builder) addText(text string) span {
 	return span{uint32(start), uint32(len(b.text))}
 }
 
-// finish sorts the names. It copies all lists, to free their spare capacity.
+// finish sorts the names, and indexes words and spellings. It copies all lists, to free their spare capacity.
 func (b *builder) finish() *Index {
 	ix := &Index{text: string(b.text), genes: slices.Clone(b.genes)}
 
@@ -139,6 +139,9 @@ func (b *builder) finish() *Index {
 		slices.SortFunc(names, ix.compareNames)
 		ix.tiers[tier] = slices.Clone(names)
 	}
+	*b = builder{} // the collector may free the copied lists now
+
+	ix.described, ix.spellings = ix.indexWords(), ix.indexSpellings()
 	return ix
 }
 
@@ -163,5 +166,8 @@ func (ix *Index) size() int64 {
 	for _, names := range ix.tiers {
 		size += len(names) * int(unsafe.Sizeof(name{}))
 	}
+
+	w := &ix.described
+	size += 4*(len(w.ranked)+len(w.starts)+len(w.ranks)) + 8*(len(w.words)+len(ix.spellings))
 	return int64(size)
 }

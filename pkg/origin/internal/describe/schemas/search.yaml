@@ -9,6 +9,7 @@ schemas:
       exact_only: True if the results come from the lookups of an upstream server, which finds only whole names.
       notes: Sentences for the user, such as why the text has no result.
       results: The matches, best first.
+      suggestions: Up to five genes with a similar name, if the text matches no name. They are never exact.
   SearchResult:
     go: search.searchResult
     description: One match of a search.
@@ -27,6 +28,6 @@ schemas:
       transcript_id: Stable ID of the transcript itself, of a translation's transcript, or of one that has the exon.
       matched:
         description: What the text is to this result. xref is an ID of another database, or a transcript's name.
-        enum: [id, symbol, synonym, xref, notation, location]
-      matched_text: The whole name that matched, such as the synonym.
-      exact: True if the text is the whole name, apart from case. False if it is only its beginning.
+        enum: [id, symbol, synonym, xref, notation, location, description]
+      matched_text: The whole name that matched, such as the synonym, or the description.
+      exact: True if the text is the whole name, apart from case. False for its beginning, and for a description.
