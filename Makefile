@@ -232,6 +232,10 @@ bench-batch: ## 1,000 IDs of which the edge has 950, beside the other 50 alone, 
 bench-purge: ## a hit after 10,000 unrelated purges, beside a hit without purges
 	@go test ./pkg/mirrortest/keys -run '^$$' -bench HitAfterPurges -benchtime 3s
 
+.PHONY: bench-gene-page
+bench-gene-page: ## the browser's longest task on the page of a gene, also with ten times its variants (PAGE=URL of that page)
+	@go test ./pkg/mirrortest/browser -run GenePageSpeed -count=1 -v -gene-page '$(PAGE)'
+
 screenshots: ## each page and state, light and dark, wide and narrow, as pictures in run/screenshots
 	@rm -rf run/screenshots
 	go test ./pkg/mirrortest/browser -run 'TestScreenshots|TestResearch|TestPrefetchedPage' -count=1 -timeout 30m -screenshots $(CURDIR)/run/screenshots

@@ -4,10 +4,10 @@ import {el, shellWord} from './base.js';
 import {findGene, lookupCall, similarGenes} from './gene-lookup.js';
 import {listHomologues, listPhenotypes, listReferences, showTree} from './gene-related.js';
 import {proteinLink, sequencesPanel, transcriptsOf, transcriptsPanel} from './gene-transcripts.js';
+import {variantsPanel} from './gene-variants.js';
 import {adviseStoring, panel} from './panel.js';
 import {facts, number, strandName, text, words} from './picture-data.js';
 import {fromLookup} from './picture-features.js';
-import {listVariants} from './result-variants.js';
 import {addPanels, factList, intervalLink, notice, setHeading, startPage, subjectOf, withoutSource} from './result.js';
 import {flanked, openSequence, tracksPanel} from './tracks.js';
 
@@ -37,7 +37,7 @@ async function load(p) {
 
   if (found.summaryOnly) {
     adviseStoring(gene.id, storePage);
-    addPanels(tracksOf(gene), absentTranscripts(gene), ...relatedTo(gene));
+    addPanels(tracksOf(gene), variantsPanel(gene, intervalOf(gene)), absentTranscripts(gene), ...relatedTo(gene));
     return summaryOf(gene);
   }
 
@@ -46,7 +46,8 @@ async function load(p) {
   if (wanted && !chosen) notes.push(notice(`${gene.name} has no transcript ${wanted}.`));
 
   const selected = chosen || gene.transcripts[0];
-  addPanels(tracksOf(gene), transcriptsPanel(gene, chosen || null), sequencesPanel(gene, selected), ...relatedTo(gene));
+  addPanels(tracksOf(gene), variantsPanel(gene, intervalOf(gene), chosen));
+  addPanels(transcriptsPanel(gene, chosen || null), sequencesPanel(gene, selected), ...relatedTo(gene));
   return [...notes, ...summaryOf(gene, selected)];
 }
 
@@ -126,19 +127,11 @@ function absentTranscripts(gene) {
 function relatedTo(gene) {
   const lazy = (id, title, load) => panel({id, title, species, lazy: true, load: (p) => load(p, gene)});
 
-  async function listOwnVariants(p) {
-    const list = await listVariants(p, species, gene.sequence, intervalOf(gene));
-    return gene.crossesOrigin
-      ? [notice('The list has only the part of the gene after the origin.'), list].flat()
-      : list;
-  }
-
   return [
     lazy('references', 'Cross-references', listReferences),
     lazy('homologues', 'Orthologues and paralogues', listHomologues),
     lazy('tree', 'Gene tree', showTree),
     lazy('phenotypes', 'Phenotypes', listPhenotypes),
-    lazy('variants', 'Known variants', listOwnVariants),
   ];
 }
 

@@ -1,6 +1,7 @@
 // Lists the known variants of a gene or an interval.
 import {pageLink, request} from './api.js';
 import {el} from './base.js';
+import {rankOf} from './consequence-terms.js';
 import {button, enable} from './picture-controls.js';
 import {grouped, number, objects, text, words} from './picture-data.js';
 import {table} from './result-table.js';
@@ -47,7 +48,11 @@ const columnsOf = (species) => [
   {name: 'Variant', text: (v) => text(v.id), href: (v) => pageLink({variant: text(v.id), species: species.name})},
   {name: 'Position', numeric: true, text: (v) => grouped(number(v.start))},
   {name: 'Alleles', text: (v) => text(strings(v.alleles).join('/'))},
-  {name: 'Most severe consequence', text: (v) => words(v.consequence_type)},
+  {
+    name: 'Most severe consequence in any gene',
+    text: (v) => words(v.consequence_type),
+    rank: (v) => rankOf(v.consequence_type),
+  },
   {name: 'Clinical significance', text: (v) => strings(v.clinical_significance).join(', ')},
   {name: 'Source', text: (v) => text(v.source)},
 ];

@@ -36,8 +36,8 @@ type chromium struct {
 const unusedFeatures = "Translate,BlinkGenPropertyTrees," +
 	"WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,InitialWebUI,WebUIReloadButton,PreloadTopChromeWebUI"
 
-// launch starts a Chromium that resolves only loopback names.
-func launch(t *testing.T, n *mirrortest.Network) *chromium {
+// startChromium starts a Chromium that resolves only loopback names.
+func startChromium(t *testing.T) *chromium {
 	t.Helper()
 	program, err := exec.LookPath("chromium")
 	if err != nil {
@@ -54,7 +54,15 @@ func launch(t *testing.T, n *mirrortest.Network) *chromium {
 	if err := chromedp.Do(ctx); err != nil {
 		t.Fatalf("chromium does not start: %v", err)
 	}
-	c := &chromium{ctx: ctx, n: n, hosts: map[string]bool{}}
+	return &chromium{ctx: ctx, hosts: map[string]bool{}}
+}
+
+// launch starts a Chromium whose pages may contact a network.
+func launch(t *testing.T, n *mirrortest.Network) *chromium {
+	t.Helper()
+	c := startChromium(t)
+	c.n = n
+
 	for _, port := range []int{europe, asia, useast} {
 		for _, name := range []string{"rest", regionAt(port)} {
 			c.hosts[fmt.Sprintf("%s.localhost:%d", name, n.Port(port))] = true

@@ -27,6 +27,7 @@ var researchSteps = []struct {
 }{
 	{"find", testFind},
 	{"gene", testGene},
+	{"gene variants", testGeneVariants},
 	{"variant", testVariant},
 	{"interval", testInterval},
 	{"result faults", testResultFaults},

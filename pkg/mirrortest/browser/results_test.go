@@ -107,7 +107,9 @@ func testGene(t *testing.T, c *chromium) {
 	p.unfold("homologues", "ready", "orthologue")
 	p.unfold("tree", "ready", "duplication")
 	p.unfold("phenotypes", "ready", "association")
-	p.unfold("variants", "ready", "missense variant")
+	p.shows("#variants tbody", "missense variant")
+	p.says("#variants svg", "Missense or in-frame")
+	p.says("#variants svg", "Coding sequence")
 	p.unfold("sequences", "ready", "amino acids")
 	p.review("gene-sample")
 
@@ -245,13 +247,13 @@ func checkTiles(p *page) {
 }
 
 // otherServer imitates what the test network lacks: a symbol of two genes, an origin that omits variants, and, if the
-// address has the parameter "old", a catalogue without /search.
+// address has the parameter "old", a catalogue without /search and the variants of a gene.
 const otherServer = `{
 	const parse = JSON.parse, original = fetch;
 
 	JSON.parse = (...input) => {
 		const value = parse(...input);
-		if (location.search.includes('&old')) delete value?.routes?.search;
+		for (const id of location.search.includes('&old') ? ['search', 'variation_gene'] : []) delete value?.routes?.[id];
 		return value;
 	};
 
@@ -277,7 +279,7 @@ func testOtherServer(t *testing.T, c *chromium) {
 	p.result(sampleData + "/?gene=ENSP00000288602&old" + ofHuman)
 	p.shows("#transcripts tbody tr", "ENST00000288602 selected")
 	p.says("#tracks svg", "Known variants (not loaded on this server)")
-	p.unfold("variants", "not-loaded", "not loaded")
+	p.shows("#variants[data-state=not-loaded]", "not loaded")
 }
 
 // markedNames adds markup to the names and descriptions in all responses. While window.down is set, tiles fail.

@@ -43,6 +43,8 @@ func testOnlyUpstream(t *testing.T, c *chromium) {
 	find("BRAF", "gene=ENSG00000157764")
 	p.shows("#transcripts", "ENST00000288602")
 	p.says("#tracks svg", "BRAF")
+	p.until("the variants cost no quota yet", `document.querySelector('#variants[data-state=idle]')`)
+	p.unfold("variants", "ready", "most severe in any gene")
 
 	find("rs56116432", "variant=rs56116432")
 	p.shows("#consequences", "ENST")

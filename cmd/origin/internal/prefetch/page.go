@@ -131,6 +131,10 @@ func (f *fetcher) fetchPage(ctx context.Context, gene feature) error {
 		targets = append(targets, "/lookup/symbol/"+species+"/"+url.PathEscape(gene.Name))
 	}
 	if slices.Contains(databases, "variation") {
+		if err := f.fetchVariants(ctx, gene); err != nil {
+			return err
+		}
+
 		firstPart := gene.place(gene.Start, min(gene.End, gene.Start+variantsPart))
 		targets = append(targets, "/phenotype/gene/"+species+"/"+id+"?include_associated=1",
 			"/overlap/region/"+firstPart+"?feature=variation")

@@ -1,0 +1,192 @@
+// The known variants of a gene: a picture along one transcript, and a table whose filters the picture follows.
+import {has, isMirror, pageLink} from './api.js';
+import {el} from './base.js';
+import {rankOf} from './consequence-terms.js';
+import {allelesText, classes, frequencyText, readListing, significanceText} from './gene-variants-data.js';
+import {variantsPicture} from './gene-variants-picture.js';
+import {panel} from './panel.js';
+import {capital, count, groupBy, grouped, words} from './picture-data.js';
+import {table} from './result-table.js';
+import {listVariants} from './result-variants.js';
+import {hasVariants, intervalLink, notLoaded, notice} from './result.js';
+
+// The groups of samples that the field frequency_in names, in the API's order of preference.
+const projects = {
+  af: 'the 1000 Genomes Project',
+  gnomade: 'gnomAD’s exomes',
+  gnomadg: 'gnomAD’s genomes',
+  cohort: 'the loaded VCF file',
+};
+
+/** variantsPanel shows the variants of a gene's interval. Without a chosen transcript, the server chooses one. */
+export function variantsPanel(gene, interval, chosen) {
+  const {species} = gene;
+  const load = (p) => showVariants(p, gene, interval, chosen);
+  const variants = panel({id: 'variants', title: 'Known variants', species, lazy: true, load});
+
+  // A mirror pays for the list with its quota, so it waits until the reader asks.
+  if (!isMirror && species.groups?.includes('variation')) variants.open();
+  return variants;
+}
+
+async function showVariants(p, gene, interval, chosen) {
+  const {species} = gene;
+  if (!has('variation_gene') || gene.crossesOrigin) return listInParts(p, gene, interval);
+  if (!(await hasVariants(species))) throw notLoaded('Known variants', species);
+
+  const params = {species: species.name, gene: gene.id, transcript: chosen?.id};
+  let response;
+  try {
+    response = await p.request({endpoint: 'variation_gene', params});
+  } catch (error) {
+    // The server may refuse a table that is too long. A mirror may have stored only the plain list.
+    const isRefused = error.status === 400 && !error.notLoaded;
+    if (!isRefused && !error.notStored) throw error;
+
+    return [isRefused && notice(error.message), ...(await listInParts(p, gene, interval))];
+  }
+
+  return contentOf(await readListing(response, gene), interval, p.body);
+}
+
+function contentOf(listing, interval, container) {
+  const {gene} = listing;
+  const intronic = intronicNote(listing, interval);
+
+  if (listing.variants.length === 0) {
+    return notice(`No known variant lies in ${listedPart(listing)}. `, ...intronic);
+  }
+
+  const linkOf = (v) => pageLink({variant: v.id, species: gene.species.name});
+  const picture = variantsPicture(listing, container, linkOf);
+  const options = {filter: classFilter(listing.variants), filtered: picture.show, saved: savedColumns(listing)};
+
+  const list = table('variant', listing.variants, columnsOf(listing, linkOf), options);
+  list.classList.add('gene-variants');
+
+  return [
+    listing.inAnyGene && anyGeneWarning(gene),
+    ...listing.notes.map((note) => notice(note)),
+    picture.element,
+    el('p', {class: 'about'}, `The table lists the variants in ${listedPart(listing)}. `, ...intronic),
+    el('p', {class: 'about'}, columnNotes(listing).join(' ')),
+    list,
+  ];
+}
+
+// listInParts stands in if the server has no table of the gene.
+async function listInParts(p, gene, interval) {
+  const list = await listVariants(p, gene.species, gene.sequence, interval);
+  return [gene.crossesOrigin && notice('The list has only the part of the gene after the origin.'), list].flat();
+}
+
+const listedPart = ({gene, flank}) => `the exons of ${gene.name} or within ${count(flank, 'base')} of them`;
+
+function intronicNote({gene, intronic}, interval) {
+  if (intronic === 0) return [];
+
+  const link = intervalLink(gene.species, gene.sequence, interval);
+  if (Number.isNaN(intronic)) return ['For those deeper in introns, see ', link, '.'];
+
+  return [`${count(intronic, 'variant')} ${intronic === 1 ? 'lies' : 'lie'} deeper in introns: see `, link, '.'];
+}
+
+function anyGeneWarning(gene) {
+  return el(
+    'p',
+    {class: 'warning'},
+    `Each consequence here is the most severe in any gene, so it may be that in a neighbour of ${gene.name}. `,
+    'A variant’s page names the gene.',
+  );
+}
+
+// columnNotes says what the consequences refer to, and why a column is absent.
+function columnNotes({gene, variants, loaded, inAnyGene}) {
+  const notes = inAnyGene ? [] : [`Each consequence is the most severe in any transcript of ${gene.name}.`];
+  const absent = inAnyGene ? ['protein changes'] : [];
+
+  const used = new Set(variants.map((v) => v.frequencyIn));
+  const sources = Object.entries(projects).flatMap(([id, name]) => (used.has(id) ? [name] : []));
+  if (sources.length > 0) notes.push(`Frequencies are those of ${sources.join(', or else of ')}.`);
+
+  for (const [field, plural, singular, textOf] of [
+    ['frequency', 'frequencies', 'a frequency', frequencyText],
+    ['clinical_significance', 'clinical significances', 'a clinical significance', significanceText],
+  ]) {
+    if (!loaded.includes(field)) absent.push(plural);
+    else if (!variants.some(textOf)) notes.push(`The data on this server gives none of these variants ${singular}.`);
+  }
+
+  const list = new Intl.ListFormat('en-GB').format(absent);
+  return list ? [...notes, `${capital(list)} are not loaded on this server.`] : notes;
+}
+
+// classFilter returns a checkbox for each class that has variants.
+function classFilter(variants) {
+  const byClass = groupBy(variants, (v) => v.class);
+  const boxes = new Map();
+  const element = el('div', {class: 'choices', role: 'group', 'aria-label': 'Consequences to show'});
+
+  for (const c of classes.filter((c) => byClass.has(c))) {
+    boxes.set(c, el('input', {type: 'checkbox', checked: true, value: c.id}));
+    element.append(el('label', {}, boxes.get(c), `${c.name} (${grouped(byClass.get(c).length)})`));
+  }
+  return {element, keeps: (v) => boxes.get(v.class).checked};
+}
+
+function columnsOf({inAnyGene, strand}, linkOf) {
+  const changeParts = (v) => [v.hgvsp, v.hgvsc, v.otherTranscript && `in ${v.otherTranscript}`].filter(Boolean);
+
+  function changeCell(v) {
+    const [first, ...others] = changeParts(v);
+    return [first, ...others.flatMap((part) => [' ', el('span', {class: 'soft'}, part)])];
+  }
+
+  // Protein changes come first, by residue. The other names follow in the direction of the gene.
+  function changeRank(v) {
+    const residue = /\d+/.exec(v.hgvsp);
+    if (residue) return Number(residue[0]);
+    return v.hgvsc ? 1e12 + v.start * (strand < 0 ? -1 : 1) : NaN;
+  }
+
+  return [
+    {name: 'Variant', text: (v) => v.id, href: linkOf},
+    {name: 'Position', numeric: true, text: (v) => grouped(v.start), rank: (v) => v.start},
+    {name: 'Change', text: (v) => changeParts(v).join(' '), cell: changeCell, rank: changeRank},
+    {
+      name: inAnyGene ? 'Most severe consequence in any gene' : 'Consequence',
+      text: (v) => words(v.consequence),
+      rank: (v) => rankOf(v.consequence),
+    },
+    {name: 'Frequency', numeric: true, text: frequencyText, rank: (v) => v.frequency},
+    {name: 'Clinical significance', text: significanceText},
+    {name: 'Alleles', text: allelesText},
+    {name: 'Other IDs', text: (v) => v.otherIDs.join(', ')},
+  ];
+}
+
+// savedColumns are those of the API's TSV, which omits what is not loaded.
+function savedColumns({gene, loaded, inAnyGene}) {
+  const numberText = (n) => (Number.isNaN(n) ? '' : String(n));
+
+  const fields = {
+    id: (v) => v.id,
+    other_ids: (v) => v.otherIDs.join('|'),
+    seq_region_name: () => gene.sequence,
+    start: (v) => numberText(v.start),
+    end: (v) => numberText(v.end),
+    ref: (v) => v.ref,
+    alt: (v) => v.alt,
+    consequence: (v) => v.consequence,
+    consequence_in: () => (inAnyGene ? 'any_gene' : 'gene'),
+    transcript_id: (v) => v.transcriptID,
+    hgvsc: (v) => v.hgvsc,
+    hgvsp: (v) => v.hgvsp,
+    ...(loaded.includes('frequency') && {
+      frequency: (v) => numberText(v.frequency),
+      frequency_in: (v) => v.frequencyIn,
+    }),
+    ...(loaded.includes('clinical_significance') && {clinical_significance: (v) => v.significance.join('|')}),
+  };
+  return Object.entries(fields).map(([name, text]) => ({name, text}));
+}
