@@ -127,7 +127,7 @@ func (r *reader) onSequence(ctx context.Context, in hgvs.Input) ([]*variant, err
 }
 
 // onTranscripts resolves a c., n. or p. name on the first transcript that matches. With ambiguous_hgvs it uses all
-// transcripts, in genomic order.
+// transcripts, in genomic order, and returns each allele once.
 func (r *reader) onTranscripts(ctx context.Context, in hgvs.Input, ref hgvsReference) ([]*variant, error) {
 	transcripts := ref.transcripts
 	switch {
@@ -161,9 +161,9 @@ func (r *reader) onTranscripts(ctx context.Context, in hgvs.Input, ref hgvsRefer
 
 	switch {
 	case len(list) > 0:
-		return list, nil
+		return r.distinctAlleles(ctx, list)
 	case len(misfits) > 0:
-		return misfits, nil
+		return r.distinctAlleles(ctx, misfits)
 	}
 
 	// The reason is that of the most preferred transcript whose protein is long enough.
