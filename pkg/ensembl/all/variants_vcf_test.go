@@ -134,6 +134,8 @@ var vcfAnswers = map[string][]string{
 
 	`/variation/homo_sapiens {"ids":["old1","sv1","no"]}`: {`"rs1":{`, "22:902-15901"},
 
+	"/info/variation/homo_sapiens?loaded=1": {`"loaded":["clinical_significance"]`},
+
 	"/overlap/id/g1?feature=variation":                     {`"rs1"`, "missense_variant", `"source":"v.vcf.gz"`},
 	"/overlap/translation/p1?feature=transcript_variation": {`"rs1"`, "A/T/S", "Gct/Act/Tct"},
 

@@ -9,6 +9,8 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/optional"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/annotation"
+	"mirrornet/pkg/genomedb/annotation/database"
 	model "mirrornet/pkg/genomedb/variation"
 )
 
@@ -21,7 +23,9 @@ func variation() []ensembl.Endpoint {
 	list := []ensembl.Endpoint{
 		get("info_variation", "/info/variation/{species}", "List the variant sources of a species", variationSources,
 			[]source{}, func(e *apispec.Endpoint) {
-				e.Params = []apispec.Param{filter("Filter by source name", "dbSNP")}
+				e.Params = []apispec.Param{filter("Filter by source name", "dbSNP"),
+					{Name: "loaded", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
+						Description: "Tell whether the species has frequencies and clinical significance"}}
 				ofSpecies(e)
 				e.Examples = example("/info/variation/homo_sapiens", "/info/variation/homo_sapiens?filter=dbSNP")
 			}),
@@ -72,6 +76,7 @@ type source struct {
 	Type        *string   `json:"type,omitempty"`
 	Somatic     *string   `json:"somatic_status,omitempty"`
 	DataTypes   []*string `json:"data_types,omitempty"`
+	Loaded      []string  `json:"loaded,omitzero"`
 }
 
 func variationSources(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
@@ -93,11 +98,46 @@ func variationSources(ctx context.Context, c ensembl.Call) (ensembl.Answer, erro
 		}
 		sources = sources[:1]
 	}
+
+	var loaded []string
+	if c.Query.Bool("loaded") {
+		loaded, err = loadedEvidence(ctx, c.Genome, s, db)
+		if err != nil {
+			return ensembl.Answer{}, err
+		}
+	}
+
 	list := []source{}
 	for _, s := range sources {
-		list = append(list, source{s.Name, s.Version, s.Description, s.URL, s.Kind, s.Somatic, s.DataTypes})
+		list = append(list, source{s.Name, s.Version, s.Description, s.URL, s.Kind, s.Somatic, s.DataTypes, loaded})
 	}
 	return tagged(s, list), nil
+}
+
+// loadedEvidence lists what the variants of a species come with. db is its variation database.
+func loadedEvidence(ctx context.Context, reg *genomedb.Registry, s *genomedb.Species, db *genomedb.Database) ([]string,
+	error) {
+	known, err := new(database.Cache).Source(ctx, reg, s, annotation.Ensembl)
+	if err != nil {
+		return nil, err
+	}
+	frequencies, clinical, err := known.HasEvidence(ctx)
+	if err != nil {
+		return nil, err
+	}
+	populations, err := model.Populations(ctx, db) // /variation also reports those that /vep leaves out
+	if err != nil {
+		return nil, err
+	}
+
+	loaded := []string{}
+	if frequencies || len(populations) > 0 {
+		loaded = append(loaded, "frequency")
+	}
+	if clinical {
+		loaded = append(loaded, "clinical_significance")
+	}
+	return loaded, nil
 }
 
 type consequence struct {

@@ -165,6 +165,7 @@ schemas:
       type: chip for a genotyping array, or lsdb for a locus-specific database.
       somatic_status: Whether its variants are germline, somatic or mixed.
       data_types: Kinds of data that it provides, such as variation or phenotype_feature.
+      loaded: With loaded=1, which of frequency and clinical_significance the species has, from any source.
 
   Population:
     go: info.peoples
