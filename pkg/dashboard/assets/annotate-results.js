@@ -2,13 +2,21 @@
 //
 // There can be millions of rows, so a row is only an index. Its cells stay one string until it is shown or saved. The
 // filters read objects that many rows share: the row's result, its effect and its feature.
-import {rankOf, terms} from './consequence-terms.js';
+import {orderOf, ordinary, preferenceOf, rankOf, terms} from './consequence-terms.js';
 import {unescapeCell} from './spreadsheet.js';
 
 /** errorCode stands for the lines that were not annotated, beside the codes of warnings. */
 export const errorCode = 'error';
 
 const mostExamples = 3;
+
+/** rolesIn returns the cells that mark a MANE or canonical transcript, with the field names of /vep's JSON. */
+export const rolesIn = (cells) => ({
+  canonical: cells.CANONICAL,
+  mane: cells.MANE?.split(','),
+  mane_select: cells.MANE_SELECT,
+  mane_plus_clinical: cells.MANE_PLUS_CLINICAL,
+});
 
 export class Results {
   done = 0; // variants of the input that were answered
@@ -21,7 +29,7 @@ export class Results {
   rows = [];
   resultOf = [];
   effectOf = []; // {terms, rank, impact}
-  featureOf = []; // {id, gene, names, isMain}
+  featureOf = []; // {id, gene, names, preference, isMain}
 
   #effects = new Map();
   #features = new Map();
@@ -68,7 +76,7 @@ export class Results {
       this.resultOf.push(result);
       this.effectOf.push(this.#effect(consequence, impact));
       this.featureOf.push(this.#features.get(feature) ?? this.#newFeature(feature, row));
-      if (this.#isWorse(row, result.worstRow)) result.worstRow = row;
+      if (this.severityOf(row) < this.severityOf(result.worstRow)) result.worstRow = row;
     }
 
     const sentences = warnings.split(' | ');
@@ -86,21 +94,22 @@ export class Results {
 
   #newFeature(key, row) {
     const cells = this.cells(row);
+    const preference = preferenceOf(rolesIn(cells));
     const feature = {
       id: cells.Feature,
       gene: cells.SYMBOL || cells.Gene,
       names: [cells.SYMBOL, cells.Gene, cells.Feature].filter(Boolean).map((name) => name.toLowerCase()),
-      isMain: cells.Feature_type !== 'Transcript' || Boolean(cells.CANONICAL || cells.MANE || cells.MANE_SELECT),
+      preference,
+      isMain: cells.Feature_type !== 'Transcript' || preference < ordinary,
     };
 
     this.#features.set(key, feature);
     return feature;
   }
 
-  #isWorse(row, other) {
-    const difference = this.effectOf[row].rank - this.effectOf[other].rank;
-    if (difference !== 0) return difference < 0;
-    return this.featureOf[row].isMain && !this.featureOf[other].isMain;
+  /** severityOf returns the sort key of a row. Of equally severe rows, that of a MANE transcript comes first. */
+  severityOf(row) {
+    return orderOf(this.effectOf[row].rank, this.featureOf[row].preference);
   }
 
   #addProblem(code, {line}, sentence) {

@@ -1,5 +1,6 @@
 // Shows the rows of an annotated file in the table of consequences.js. It has no links, because no variant of the file
 // may enter a URL.
+import {rolesIn} from './annotate-results.js';
 import {inputOf} from './annotate-save.js';
 import {el} from './base.js';
 import {impactRank} from './consequence-terms.js';
@@ -35,8 +36,7 @@ function lineOf(results, row) {
     gene_id: cells.Gene,
     transcript_id: cells.Feature,
     biotype: cells.BIOTYPE,
-    canonical: cells.CANONICAL,
-    mane_select: cells.MANE_SELECT,
+    ...rolesIn(cells),
     impact: cells.IMPACT,
     distance: cells.DISTANCE || undefined,
     amino_acids: cells.Amino_acids,
@@ -89,7 +89,7 @@ const sortKeys = {
   Variant: positionKey,
   Gene: (results) => (row) => results.featureOf[row].gene,
   Transcript: (results) => (row) => results.featureOf[row].id,
-  Consequence: (results) => (row) => results.effectOf[row].rank,
+  Consequence: (results) => (row) => results.severityOf(row),
   Impact: (results) => (row) => impactRank(results.effectOf[row].impact),
   'SIFT, PolyPhen': (results) => numberKey(results.column('SIFT')),
   [frequencyColumn.name]: (results) => numberKey(results.column('MAX_AF')),

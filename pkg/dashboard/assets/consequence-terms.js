@@ -31,3 +31,35 @@ export function impactOf(term) {
   if (rank <= rankOf('protein_altering_variant') || term === 'TFBS_ablation') return 'MODERATE';
   return rank <= rankOf('synonymous_variant') ? 'LOW' : 'MODIFIER';
 }
+
+/** consequenceLists names the fields of a result of /vep that list consequences. */
+export const consequenceLists = [
+  'transcript_consequences',
+  'regulatory_feature_consequences',
+  'motif_feature_consequences',
+  'intergenic_consequences',
+];
+
+// A genome from GTF marks its MANE transcripts in the list "mane", and lacks their RefSeq IDs.
+const isMarked = (c, mark) => Array.isArray(c.mane) && c.mane.includes(mark);
+
+const roles = [
+  {name: 'MANE Select', holds: (c) => c.mane_select || isMarked(c, 'MANE_Select')},
+  {name: 'canonical', holds: (c) => c.canonical},
+  {name: 'MANE Plus Clinical', holds: (c) => c.mane_plus_clinical || isMarked(c, 'MANE_Plus_Clinical')},
+];
+
+/** rolesOf returns what sets the transcript of a consequence apart from the others of its gene, MANE Select first. */
+export const rolesOf = (c) => roles.filter(({holds}) => holds(c)).map(({name}) => name);
+
+/** ordinary is the preference of a transcript without a role. */
+export const ordinary = roles.length;
+
+/** preferenceOf returns 0 for a consequence in a MANE Select transcript, and more for one of less interest. */
+export function preferenceOf(c) {
+  const place = roles.findIndex(({holds}) => holds(c));
+  return place < 0 ? ordinary : place;
+}
+
+/** orderOf returns the sort key of a consequence: the rank of its term decides, and then its transcript's preference. */
+export const orderOf = (rank, preference) => rank * (ordinary + 1) + preference;

@@ -1,14 +1,16 @@
 // Displays a /vep response as a table with one row per consequence. The response is untrusted: any field may have any
 // type, and all values are shown as text.
 import {count, el} from './base.js';
-import {impactRank, impacts, rankOf, terms} from './consequence-terms.js';
-
-const kinds = [
-  'transcript_consequences',
-  'regulatory_feature_consequences',
-  'motif_feature_consequences',
-  'intergenic_consequences',
-];
+import {
+  consequenceLists,
+  impactRank,
+  impacts,
+  orderOf,
+  preferenceOf,
+  rankOf,
+  rolesOf,
+  terms,
+} from './consequence-terms.js';
 
 const isObject = (v) => v !== null && typeof v === 'object' && !Array.isArray(v);
 const list = (v) => (Array.isArray(v) ? v : []);
@@ -24,7 +26,10 @@ export const isConsequences = (value) =>
   Array.isArray(value) &&
   value.length > 0 &&
   value.every(
-    (v) => isObject(v) && 'input' in v && ('error' in v || 'most_severe_consequence' in v || kinds.some((k) => k in v)),
+    (v) =>
+      isObject(v) &&
+      'input' in v &&
+      ('error' in v || 'most_severe_consequence' in v || consequenceLists.some((k) => k in v)),
   );
 
 // linesOf returns one row per consequence. A variant without consequences also gets a row.
@@ -46,7 +51,7 @@ function linesOf(value) {
       lines.at(-1).rank = -1; // errors sort first
       continue;
     }
-    for (const kind of kinds) for (const c of list(v[kind])) if (isObject(c)) add(v, c);
+    for (const kind of consequenceLists) for (const c of list(v[kind])) if (isObject(c)) add(v, c);
     if (lines.length === before) add(v, {consequence_terms: [v.most_severe_consequence]});
   }
   return lines;
@@ -108,22 +113,27 @@ const prediction = (name, word, score) =>
   (text(word) || text(score)) &&
   el('span', {}, el('span', {class: 'type'}, `${name} `), joined(text(word).replaceAll('_', ' '), score));
 
-/** columns have a cell renderer and a sort key. A line has the variant v, its consequence c and the terms found. */
+// linked returns a name as a link if it has a URL.
+const linked = (name, href) => (name && href ? el('a', {href}, name) : name);
+
+/**
+ * columns have a cell renderer and a sort key. A line has the variant v, its consequence c and the terms found. On a
+ * variant's page, it also has the URLs geneLink and transcriptLink.
+ */
 export const columns = [
   {name: 'Variant', cell: variant, key: ({v, c}) => joined(v.seq_region_name, v.start, c.variant_allele) || named(v)},
   {
     name: 'Gene',
-    cell: ({c}) => [text(c.gene_symbol ?? c.gene_id), c.gene_symbol && small(c.gene_id)],
+    cell: ({c, geneLink}) => [linked(text(c.gene_symbol ?? c.gene_id), geneLink), c.gene_symbol && small(c.gene_id)],
     key: ({c}) => text(c.gene_symbol ?? c.gene_id),
   },
   {
     name: 'Transcript',
-    cell: ({c}) => [
-      feature(c),
+    cell: ({c, transcriptLink}) => [
+      linked(feature(c), transcriptLink),
+      rolesOf(c).length > 0 && el('b', {class: 'role'}, rolesOf(c).join(', ')),
       small(
         text(c.biotype).replaceAll('_', ' '),
-        c.canonical && 'canonical',
-        c.mane_select && 'MANE Select',
         c.motif_name,
         list(c.transcription_factors).map(text).join(', '),
         c.pick && 'picked',
@@ -142,7 +152,7 @@ export const columns = [
             small(c.amino_acids, c.amino_acids && c.protein_start ? `at ${text(c.protein_start)}` : '', c.codons),
           ],
     severe: true,
-    key: ({rank}) => rank,
+    key: ({rank, c}) => orderOf(rank, preferenceOf(c)),
   },
   {
     name: 'Impact',
@@ -155,7 +165,7 @@ export const columns = [
   {
     name: 'HGVS',
     spare: true,
-    cell: ({c}) => [c.hgvsc, c.hgvsp].map((name) => text(name) && breakable(text(name))),
+    cell: ({c}) => [c.hgvsc, c.hgvsp].map((name) => text(name) && breakable(text(name).replaceAll('%3D', '='))),
     key: ({c}) => text(c.hgvsc),
   },
   {
@@ -197,14 +207,15 @@ export function sortedBy(items, keyOf, descending = false) {
 /**
  * consequenceTable returns {element, refresh} for a table of some columns. It renders piece rows at a time.
  * arrange(column, descending) returns the sorted lines as {length, line(index), about}. refresh calls it again.
+ * With ownOrder, which describes it, the table opens without a sort column.
  */
-export function consequenceTable({shown, arrange, page, piece}) {
+export function consequenceTable({shown, arrange, page, piece, ownOrder}) {
   const caption = el('caption', {'aria-live': 'polite'});
   const body = el('tbody');
   const rest = el('button', {type: 'button', class: 'rest'});
   const heads = new Map(shown.map((column) => [column, head(column)]));
 
-  let sortColumn = shown.find((column) => column.severe);
+  let sortColumn = ownOrder ? undefined : shown.find((column) => column.severe);
   let descending = false;
   let lines;
 
@@ -246,11 +257,12 @@ export function consequenceTable({shown, arrange, page, piece}) {
 
   function refresh() {
     for (const th of heads.values()) th.removeAttribute('aria-sort');
-    heads.get(sortColumn).setAttribute('aria-sort', descending ? 'descending' : 'ascending');
+    heads.get(sortColumn)?.setAttribute('aria-sort', descending ? 'descending' : 'ascending');
 
     lines = arrange(sortColumn, descending);
-    const bySeverity = sortColumn.severe && !descending && lines.length > 0;
-    caption.textContent = `${lines.about}${bySeverity ? ', most severe first' : ''}.`;
+    const bySeverity = sortColumn?.severe && !descending && lines.length > 0;
+    const sorting = sortColumn ? bySeverity && 'most severe first' : ownOrder;
+    caption.textContent = sorting ? `${lines.about}, ${sorting}.` : `${lines.about}.`;
 
     body.replaceChildren();
     more();
@@ -273,9 +285,10 @@ export function consequenceTable({shown, arrange, page, piece}) {
   return {element: el('div', {}, frame, rest), refresh};
 }
 
-/** consequences returns the table for a /vep response. page returns the URL of a variant's page, if any. */
-export function consequences(value, page) {
-  const lines = sortedBy(linesOf(value), ({rank}) => rank);
+const severity = columns.find((column) => column.severe).key;
+
+// tableOf returns the table for some lines of a response.
+function tableOf(value, lines, {offered = columns, ...options}) {
   const isNeeded = (column) => !column.spare || lines.some((line) => column.cell(line).some(Boolean));
 
   const errors = value.filter((v) => 'error' in v).length;
@@ -283,9 +296,33 @@ export function consequences(value, page) {
   const about = errors > 0 ? `${found} and ${count(errors, 'error')}` : found;
 
   function arrange(column, descending) {
-    const sorted = sortedBy(lines, column.key, descending);
+    const sorted = column ? sortedBy(lines, column.key, descending) : lines;
     return {about, length: sorted.length, line: (i) => sorted[i]};
   }
 
-  return consequenceTable({shown: columns.filter(isNeeded), arrange, page, piece: 200}).element;
+  return consequenceTable({shown: offered.filter(isNeeded), arrange, piece: 200, ...options}).element;
+}
+
+/** consequences returns the table for a /vep response. page returns the URL of a variant's page, if any. */
+export const consequences = (value, page) => tableOf(value, sortedBy(linesOf(value), severity), {page});
+
+/**
+ * ownConsequences returns the table for a variant's page. names maps the result of each allele to its name, which is
+ * shown only if there are several. The consequences in leading come first. linkOf(c, transcript) returns a gene's URL.
+ */
+export function ownConsequences({names, leading, linkOf}) {
+  const value = [...names.keys()];
+  const withLinks = (line) => ({
+    ...line,
+    geneLink: linkOf(line.c),
+    transcriptLink: linkOf(line.c, text(line.c.transcript_id)),
+  });
+
+  const bySeverity = sortedBy(linesOf(value).map(withLinks), severity);
+  const lines = sortedBy(bySeverity, ({c}) => (leading.has(c) ? 0 : 1));
+  const ownOrder = leading.size > 0 && 'MANE or canonical first, then the most severe';
+
+  const allele = {name: 'Variant', cell: ({v}) => [breakable(names.get(v))], key: ({v}) => names.get(v)};
+  const offered = [...(value.length > 1 ? [allele] : []), ...columns.slice(1)];
+  return tableOf(value, lines, {offered, ownOrder, piece: 15});
 }

@@ -5,9 +5,8 @@ import {panel} from './panel.js';
 import {grouped, isObject, number, objects, text, words} from './picture-data.js';
 import {table} from './result-table.js';
 import {factList, hasVariants, notLoaded, notice, sentence, strings} from './result.js';
+import {frequencyOf, populationName} from './variant-evidence.js';
 
-const significant = new Intl.NumberFormat('en', {maximumSignificantDigits: 4}).format;
-const frequencyOf = (v) => (Number.isNaN(number(v)) ? '' : significant(number(v)));
 const entriesOf = (v) => (isObject(v) ? Object.entries(v) : []);
 
 const frequencyColumns = [
@@ -18,13 +17,13 @@ const frequencyColumns = [
 ];
 
 /** knownPanels returns the panels about the known variants in a prediction of /vep. */
-export function knownPanels(species, {call, results, omitsKnown}) {
+export function knownPanels(species, {call, results, omitsKnown}, alleles) {
   const colocated = results.flatMap((result) => objects(result.colocated_variants));
   const known = [...new Map(colocated.map((v) => [text(v.id), v])).values()];
 
   async function listKnown(p) {
     p.showCalls(call);
-    if (known.length > 0) return [knownTable(species, known), ...cachedFrequencies(known)];
+    if (known.length > 0) return [knownTable(species, known), ...cachedFrequencies(alleles)];
     if (omitsKnown || !(await hasVariants(species))) throw notLoaded('Known variants and their frequencies', species);
     return notice('No known variant on this server has these alleles, so there are no frequencies or phenotypes.');
   }
@@ -45,24 +44,26 @@ export function knownPanels(species, {call, results, omitsKnown}) {
 
 function knownTable(species, known) {
   const minorAllele = (v) => text(v.minor_allele) && `${text(v.minor_allele)} ${frequencyOf(v.minor_allele_freq)}`;
+  const byAllele = (v) => sentence(v.clin_sig_allele).replaceAll('_', ' ').replaceAll(':', ': ').replaceAll(';', '; ');
+  const isByAllele = (v) => text(v.allele_string).split('/').length > 2 && /^[^:]+:/.test(byAllele(v));
+  const significance = (v) => (isByAllele(v) ? byAllele(v) : strings(v.clin_sig).map(words).join(', '));
+
   return table('known variant', known, [
     {name: 'ID', text: (v) => text(v.id), href: (v) => pageLink({variant: text(v.id), species: species.name})},
     {name: 'Alleles', text: (v) => text(v.allele_string)},
     {name: 'Origin', text: (v) => (v.somatic ? 'somatic' : '')},
     {name: 'Minor allele and frequency', text: minorAllele},
-    {name: 'Clinical significance', text: (v) => strings(v.clin_sig).map(words).join(', ')},
+    {name: 'Clinical significance', text: significance},
     {name: 'Publications', numeric: true, text: (v) => text(strings(v.pubmed).length || '')},
   ]);
 }
 
 // cachedFrequencies returns the table of the frequencies that /vep sends, if it sends any.
-function cachedFrequencies(known) {
+function cachedFrequencies(alleles) {
   const rows = [];
-  for (const variant of known) {
-    for (const [allele, populations] of entriesOf(variant.frequencies)) {
-      for (const [population, frequency] of entriesOf(populations)) {
-        rows.push({id: text(variant.id), allele, population, frequency});
-      }
+  for (const {id, theirs, frequencies} of alleles.flatMap(({known}) => known)) {
+    for (const {population, frequency} of frequencies) {
+      rows.push({id, allele: theirs, population: populationName(population), frequency});
     }
   }
 

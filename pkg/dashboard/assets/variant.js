@@ -1,24 +1,15 @@
 // The page of a variant.
-import {pageLink, request} from './api.js';
-import {el} from './base.js';
-import {consequences} from './consequences.js';
+import {request} from './api.js';
+import {rolesOf} from './consequence-terms.js';
+import {ownConsequences} from './consequences.js';
 import {panel} from './panel.js';
-import {count, number, objects, text, words} from './picture-data.js';
-import {
-  addPanels,
-  factList,
-  hasVariants,
-  intervalLink,
-  notLoaded,
-  notice,
-  omits,
-  setHeading,
-  startPage,
-  strings,
-  subjectOf,
-} from './result.js';
+import {objects, text} from './picture-data.js';
+import {addPanels, hasVariants, notLoaded, omits, setHeading, startPage, subjectOf} from './result.js';
 import {flanked, openSequence, tracksPanel} from './tracks.js';
+import {allelesOf} from './variant-alleles.js';
+import {evidenceReader} from './variant-evidence.js';
 import {knownPanels, notationsPanel} from './variant-known.js';
+import {featureLink, intervalOf, mainFirst, nameOf, summary} from './variant-summary.js';
 
 const options = {canonical: 1, hgvs: 1, mane: 1, variant_class: 1, vcf_string: 1};
 
@@ -34,7 +25,10 @@ async function load(p) {
   const {results} = prediction;
   if (results.length === 0) throw new Error(`“${subject}” has no position on the genome of ${species.display_name}.`);
 
-  const [first] = results;
+  const residue = residueOf(subject);
+  const alleles = mainFirst(allelesOf(results), residue);
+
+  const first = alleles[0].result;
   const tracks = tracksPanel({
     species,
     open: () => openSequence(species, text(first.seq_region_name)),
@@ -42,19 +36,13 @@ async function load(p) {
     highlight: {...intervalOf(first), label: 'the variant'},
   });
   addPanels(
-    consequencesPanel(prediction),
-    ...knownPanels(species, prediction),
+    consequencesPanel(prediction.call, alleles),
+    ...knownPanels(species, prediction, alleles),
     tracks,
     notationsPanel(species, subject),
   );
 
-  const warnings = [...new Set(results.flatMap((result) => strings(result.warnings)))];
-  const several = `“${subject}” stands for ${count(results.length, 'variant')}. The tracks show the first.`;
-  return [
-    ...warnings.map((warning) => el('p', {class: 'warning'}, el('strong', {}, 'Warning: '), warning)),
-    ...(results.length > 1 ? [notice(several)] : []),
-    ...results.map(summaryOf),
-  ];
+  return summary({species, subject, residue, alleles, evidenceOf: evidenceReader(p, species, prediction)});
 }
 
 // callOf chooses the endpoint for a notation. An origin reads any notation on each, but the Perl server does not.
@@ -73,6 +61,12 @@ function callOf(notation) {
 // isProtein reports whether a notation names a change of amino acids, which several changes of bases can cause.
 function isProtein(notation) {
   return /p\.|\s[A-Z][a-z]{0,2}\d+[A-Z*]/.test(notation) && !/[cgmn]\.[-*\d]/.test(notation);
+}
+
+// residueOf returns the position that a protein change names, or NaN for other notations.
+function residueOf(notation) {
+  const [, position] = /(?:p\.\(?|\s)[A-Za-z*]{1,3}(\d+)/.exec(notation) ?? [];
+  return isProtein(notation) ? Number(position) : NaN;
 }
 
 // asVCF returns the call for a notation such as 7-43810-C-A as a line of VCF, or null for other notations.
@@ -118,42 +112,16 @@ function lacksIDs() {
   return error;
 }
 
-// intervalOf returns a variant's bases, or the two bases around an insertion.
-function intervalOf(result) {
-  const positions = [number(result.start), number(result.end)];
-  return {start: Math.max(1, Math.min(...positions)), end: Math.max(...positions)};
-}
+function consequencesPanel(call, alleles) {
+  const main = alleles.flatMap(({genes}) => genes.map((gene) => gene.main));
 
-function summaryOf(result) {
-  const isInsertion = number(result.start) > number(result.end);
-  const [reference, ...alternatives] = strings(result.allele_string).join('').split('/');
-  const hasReference = alternatives.length > 0; // a structural variant has only a type
-  const strand = number(result.strand) < 0 && ' (on the reverse strand)';
-  const allele = (bases) => (bases === '-' ? 'none' : text(bases) + (bases.length > 200 ? '…' : ''));
-
-  return factList([
-    ['Location', isInsertion && 'between ', intervalLink(species, text(result.seq_region_name), intervalOf(result))],
-    ['Reference allele', hasReference && allele(reference), hasReference && strand],
-    [alternatives.length > 1 ? 'Alternative alleles' : 'Alternative allele', alternatives.map(allele).join(', ')],
-    ['Class', words(result.variant_class) || (!hasReference && words(reference))],
-    ['As in VCF', strings(result.vcf_string).map(text).join(', ')],
-    ['Most severe consequence', words(result.most_severe_consequence)],
-    ['Genes', ...geneLinks(result)],
-  ]);
-}
-
-function geneLinks(result) {
-  const genes = objects(result.transcript_consequences).filter((c) => text(c.gene_id));
-  const names = new Map(genes.map((c) => [text(c.gene_id), text(c.gene_symbol) || text(c.gene_id)]));
-
-  const links = Array.from(names, ([gene, name]) => el('a', {href: pageLink({gene, species: species.name})}, name));
-  return links.flatMap((link, i) => (i > 0 ? [', ', link] : [link]));
-}
-
-function consequencesPanel({call, results}) {
   async function showTable(p) {
     p.showCalls(call);
-    return consequences(results, (id) => (id === subject ? '' : pageLink({variant: id, species: species.name})));
+    return ownConsequences({
+      names: new Map(alleles.map((allele) => [allele.result, nameOf(allele)])),
+      leading: new Set(main.filter((c) => rolesOf(c).length > 0)),
+      linkOf: (c, transcript) => featureLink(species, c, transcript),
+    });
   }
   return panel({id: 'consequences', title: 'Consequences', species, load: showTable});
 }

@@ -29,6 +29,7 @@ var researchSteps = []struct {
 	{"gene", testGene},
 	{"gene variants", testGeneVariants},
 	{"variant", testVariant},
+	{"variant summary", testVariantSummary},
 	{"interval", testInterval},
 	{"result faults", testResultFaults},
 	{"other server", testOtherServer},

@@ -146,6 +146,7 @@ func testVariant(t *testing.T, c *chromium) {
 	p.result("/?variant=" + url.QueryEscape("SHANK3:c.100del") + ofHuman)
 	p.shows("#summary", "frameshift variant")
 	p.shows("#known[data-state=not-loaded]", "not loaded")
+	p.hasEvidence("not-loaded not-loaded")
 
 	// The first base of yeast's chromosome I is C.
 	p.result("/?variant=I-1-G-T" + ofYeast)

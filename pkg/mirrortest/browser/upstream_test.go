@@ -51,7 +51,8 @@ func testOnlyUpstream(t *testing.T, c *chromium) {
 	p.shows("#known", "rs56116432")
 
 	find("7:g.43810C>A", "variant=7:g.43810C>A")
-	p.shows("#summary", "BRAF")
+	p.hasFacts("Gene", "BRAF")
+	p.hasEvidence("value value")
 
 	find("chr7:40,000-60,000", "interval=7:40000-60000")
 	p.shows("#genes", "BRAF")
