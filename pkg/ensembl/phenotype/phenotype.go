@@ -129,10 +129,16 @@ func refuseWithoutPhenotypes(data advice.Data, species string) error {
 		data.AddDumps(species, "variation"))
 }
 
+// hasPhenotypes reports whether a variation database can tell that something has no phenotype. One that was loaded from
+// a VCF file has only empty tables of them.
+func hasPhenotypes(db *genomedb.Database) bool {
+	return len(db.VariantFiles()) == 0 && db.HasTable("phenotype_feature")
+}
+
 // variationOf finds the variation database of a species.
 func variationOf(ctx context.Context, s *genomedb.Species) (*genomedb.Database, error) {
 	db, ok := s.Database("variation")
-	if !ok || !db.HasTable("phenotype_feature") {
+	if !ok || !hasPhenotypes(db) {
 		return nil, refuseWithoutPhenotypes(s.Core().Advice(), s.Name)
 	}
 	return db, db.CheckHeld(ctx)

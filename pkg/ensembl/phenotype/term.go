@@ -148,7 +148,7 @@ func checkAnyPhenotypes(ctx context.Context, c ensembl.Call) error {
 		case !ok:
 		case !db.Held():
 			absent = db
-		case db.HasTable("phenotype_feature"):
+		case hasPhenotypes(db):
 			return nil
 		}
 	}
