@@ -9,7 +9,6 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/origin/internal/describe"
 	"mirrornet/pkg/origin/internal/render"
 )
@@ -106,16 +105,6 @@ func (cfg *Config) whyUnavailable(e *ensembl.Endpoint) string {
 	default:
 		return ""
 	}
-}
-
-// alwaysFails reports whether an endpoint of the catalogue can only return an error. genome is nil with an upstream.
-func (cfg *Config) alwaysFails(e apispec.Endpoint, genome *genomedb.Registry) bool {
-	if genome == nil {
-		return e.Unavailable != ""
-	}
-
-	needed := ensembl.Endpoint{Needs: describe.Needs(e.ID)}
-	return e.NoData && needed.Lacks(genome)
 }
 
 func (h *Handler) serveOpenAPI(w http.ResponseWriter, r *http.Request) {

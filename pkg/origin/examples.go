@@ -70,6 +70,11 @@ func (d *dispatcher) tryExamples(
 			fallbacks := fallbacksOf(e.ID, elsewhere[e.ID], values)
 			d.selectExamples(ctx, s, e, fallbacks)
 			e.Canaries = d.tryCanaries(ctx, s, e, fallbacks)
+
+			needed := ensembl.Endpoint{Needs: describe.Needs(e.ID)}
+			if e.NoData && needed.Lacks(genome) {
+				e.Unavailable = "This endpoint needs the " + needed.Needs + " database, which is not loaded on this server."
+			}
 		})
 	}
 	wg.Wait()

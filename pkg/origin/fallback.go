@@ -230,7 +230,7 @@ func (h *Handler) joinCatalogues(local *state, cov *coverage.Coverage) *apispec.
 	c.Endpoints = slices.Clone(c.Endpoints)
 	for i := range c.Endpoints {
 		e := &c.Endpoints[i]
-		e.NoData = false
+		e.NoData, e.Unavailable = false, ""
 		e.Canaries = slices.DeleteFunc(slices.Clone(e.Canaries), func(target string) bool {
 			a := &attempt{coverage: cov, endpoint: h.dispatcher.endpoints[e.ID]}
 			h.dispatcher.canary(withAttempt(context.Background(), a), local, target)

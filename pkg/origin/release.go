@@ -140,7 +140,7 @@ func (h *Handler) buildState(
 		return nil, fmt.Errorf("origin: %w", err)
 	}
 
-	s.document(cfg.Modules, func(e apispec.Endpoint) bool { return cfg.alwaysFails(e, genome) })
+	s.document(cfg.Modules, func(e apispec.Endpoint) bool { return e.Unavailable != "" })
 	return s, nil
 }
 

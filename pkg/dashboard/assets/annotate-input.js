@@ -245,7 +245,7 @@ export async function readInput(blob, signal) {
   if (input.variants.every(({isWithheld}) => isWithheld)) {
     throw new Error(
       `This input is neither VCF nor a list of variants: line ${input.variants[0].line} is no variant. ` +
-        'Write one on each line, such as 7-43810-C-A, an rsID or an HGVS name.',
+        'Write one on each line, as chromosome-position-REF-ALT, an rsID or an HGVS name.',
     );
   }
   return input;

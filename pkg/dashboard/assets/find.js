@@ -2,8 +2,8 @@
 import {query} from './api.js';
 import {count, el} from './base.js';
 import {listOf, section} from './match-list.js';
-import {certain, cleaned, endpointMatches, isByName, searchGenome, taskMatches} from './matches.js';
-import {panel} from './panel.js';
+import {certain, cleaned, endpointMatches, isByName, searchGenome, taskMatches, withheldTasks} from './matches.js';
+import {panel, sampleAdvice} from './panel.js';
 import {allSpecies, currentSpecies} from './species.js';
 
 const MAX_RESULTS = 50;
@@ -73,6 +73,8 @@ async function search(run, species, opensMatch) {
     ...found.notes.map((note) => el('p', {class: 'warning'}, note)),
     ...section('Did you mean', found.suggestions),
     byName.length > 0 && listOf(byName),
+    ...withheldTasks(text).map(({name}) => el('p', {class: 'notice'}, `“${name}” needs data that is not loaded here.`)),
+    ...(features.length + tasks.length === 0 ? sampleAdvice() : []),
     ...elsewhere,
     ...section('Tasks', tasks),
     ...section('Genes with these words in their description', byWords),

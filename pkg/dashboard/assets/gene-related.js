@@ -32,7 +32,8 @@ export async function listReferences(p, gene) {
 // The API's messages for a species that no comparative database covers.
 const lacksSpecies = /suitable compara|does not include|lacks the tables/;
 
-async function requestComparative(p, call, what, species) {
+// requestLoaded is like the request of a panel, but names the data that the server lacks.
+async function requestLoaded(p, call, what, species) {
   try {
     return await p.request(call);
   } catch (error) {
@@ -43,7 +44,7 @@ async function requestComparative(p, call, what, species) {
 export async function listHomologues(p, gene) {
   const params = {species: gene.species.name, id: gene.id, sequence: 'none', cigar_line: 0};
   const call = {endpoint: 'homology_species_gene_id', params};
-  const [entry] = objects((await requestComparative(p, call, 'Homologues', gene.species)).data);
+  const [entry] = objects((await requestLoaded(p, call, 'Homologues', gene.species)).data);
   if (!entry) throw new NotLoaded(`The comparative data on this server does not include ${gene.name}.`);
 
   const identity = (v) => number(v.target?.perc_id) || 0;
@@ -75,7 +76,7 @@ export async function showTree(p, gene) {
   const none = notice(`No gene tree on this server includes ${gene.name}.`);
 
   try {
-    const tree = await requestComparative(
+    const tree = await requestLoaded(
       p,
       {endpoint: 'genetree_species_member_id', params},
       'Gene trees',
@@ -93,7 +94,7 @@ export async function listPhenotypes(p, gene) {
   if (!(await hasVariants(species))) throw notLoaded('Phenotypes', species);
 
   const params = {species: species.name, gene: gene.id, include_associated: 1};
-  const found = objects(await p.request({endpoint: 'phenotype_gene', params}));
+  const found = objects(await requestLoaded(p, {endpoint: 'phenotype_gene', params}, 'Phenotypes', species));
   if (found.length === 0) return notice(`The data on this server links no phenotype to ${gene.name}.`);
 
   const phenotype = (v) => sentence(v.description);

@@ -5,7 +5,7 @@ import {findGene, lookupCall, similarGenes} from './gene-lookup.js';
 import {listHomologues, listPhenotypes, listReferences, showTree} from './gene-related.js';
 import {proteinLink, sequencesPanel, transcriptsOf, transcriptsPanel} from './gene-transcripts.js';
 import {variantsPanel} from './gene-variants.js';
-import {adviseStoring, panel} from './panel.js';
+import {adviseStoring, panel, sampleAdvice} from './panel.js';
 import {facts, number, strandName, text, words} from './picture-data.js';
 import {fromLookup} from './picture-features.js';
 import {addPanels, factList, intervalLink, notice, setHeading, startPage, subjectOf, withoutSource} from './result.js';
@@ -30,7 +30,9 @@ async function load(p) {
     return notice(`${subject} is a gene of ${words(found.otherSpecies)}.`);
   }
   if (found.candidates) return [...notes, ...candidateList(subject, found.candidates)];
-  if (!found.gene) return [...notes, notFound(subject), ...(await similarGenes(species, subject, p.signal))];
+  if (!found.gene) {
+    return [...notes, notFound(subject), ...(await similarGenes(species, subject, p.signal)), ...sampleAdvice()];
+  }
 
   const gene = geneOf(found.gene);
   setHeading(gene.name, species);

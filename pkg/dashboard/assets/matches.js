@@ -48,6 +48,12 @@ const tasks = [
   },
 ];
 
+const isOffered = (task) => (!task.endpoint || has(task.endpoint)) && !withholds(task.page ?? task.endpoint);
+
+/** withheldTasks returns the tasks that a text names exactly, but that cannot work on this server. */
+export const withheldTasks = (text) =>
+  tasks.filter((task) => task.phrases.includes(text.toLowerCase()) && !isOffered(task));
+
 const wordsOf = (text) => text.toLowerCase().split(' ').filter(Boolean);
 
 // Shorter texts begin too many words.
@@ -64,8 +70,7 @@ export function taskMatches(text, species) {
     const phrases = [task.name.toLowerCase(), ...task.phrases];
     const known = phrases.flatMap(wordsOf);
     const fits = wordsOf(typed).every((word) => known.some((one) => one.startsWith(word)));
-    const isOffered = (!task.endpoint || has(task.endpoint)) && !withholds(task.page ?? task.endpoint);
-    if (!fits || !isOffered) continue;
+    if (!fits || !isOffered(task)) continue;
 
     matches.push({
       name: task.name,
@@ -88,7 +93,7 @@ async function loadEndpointRows() {
     home = new DOMParser().parseFromString(await response.text(), 'text/html');
   }
 
-  return Array.from(home.querySelectorAll('[data-words]'), (row) => ({
+  return Array.from(home.querySelectorAll('[data-words]:not([data-no-data])'), (row) => ({
     id: row.querySelector('a').dataset.endpoint,
     name: row.cells[0].textContent,
     summary: row.cells[1].textContent,

@@ -11,6 +11,9 @@ export class NotLoaded extends Error {
   notLoaded = true;
 }
 
+/** sampleAdvice returns the nodes that tell what works on the sample genome. There are none for real data. */
+export const sampleAdvice = () => [...(document.getElementById('sample-advice')?.content.cloneNode(true).children ?? [])];
+
 let wanted; // see adviseStoring
 
 /** adviseStoring makes all panels of an offline mirror recommend the flags that store the whole page. */
@@ -182,7 +185,10 @@ class Panel {
 
     const message = isBug ? 'This page could not display the response.' : error.message;
     const isRefused = error.status === 400; // the same request would be refused again
+    const lacksSubject = this.element.id === 'summary' && !isBug && (isRefused || error.status === undefined);
+
     this.body.replaceChildren(el('p', {class: 'problem', role: 'alert'}, message), ...(isRefused ? [] : [again]));
+    if (lacksSubject) this.body.prepend(...sampleAdvice());
     this.#setState('failed');
   }
 

@@ -90,13 +90,22 @@ export async function hasVariants(species) {
   if (species.groups) return species.groups.includes('variation');
 
   // An origin with an upstream server does not list its own genomes.
+  return hasSource(species, () => true);
+}
+
+// hasSource reports whether a source of a species' variants passes a test.
+async function hasSource(species, test) {
   try {
-    return objects(await request({endpoint: 'info_variation', params: {species: species.name}})).length > 0;
+    return objects(await request({endpoint: 'info_variation', params: {species: species.name}})).some(test);
   } catch (error) {
     if (error.status === 400 || error.notLoaded) return false;
     throw error;
   }
 }
+
+/** hasPhenotypes reports whether the server has any phenotypes of a species. Variants from a VCF file have none. */
+export const hasPhenotypes = (species) =>
+  hasSource(species, (source) => strings(source.data_types).includes('phenotype_feature'));
 
 /** notLoaded returns the error for data that the server lacks. what is a plural, such as "Phenotypes". */
 export const notLoaded = (what, species) =>

@@ -1,10 +1,10 @@
 // What is known of a variant: its IDs, frequencies, phenotypes and other notations.
 import {pageLink} from './api.js';
 import {el} from './base.js';
-import {panel} from './panel.js';
+import {NotLoaded, panel} from './panel.js';
 import {grouped, isObject, number, objects, text, words} from './picture-data.js';
 import {table} from './result-table.js';
-import {factList, hasVariants, notLoaded, notice, sentence, strings} from './result.js';
+import {factList, hasPhenotypes, hasVariants, notLoaded, notice, sentence, strings} from './result.js';
 import {frequencyOf, populationName} from './variant-evidence.js';
 
 const entriesOf = (v) => (isObject(v) ? Object.entries(v) : []);
@@ -76,7 +76,7 @@ async function listFrequencies(p, species, id) {
 
   const variant = await p.request({endpoint: 'variation_id', params: {species: species.name, id, pops: 1}});
   const rows = objects(variant.populations);
-  if (rows.length === 0) return notice(`The data on this server has no population frequencies of ${id}.`);
+  if (rows.length === 0) throw new NotLoaded(`Population frequencies of ${id} are not loaded on this server.`);
   return table('frequency value', rows, frequencyColumns);
 }
 
@@ -85,6 +85,7 @@ async function listPhenotypes(p, species, id) {
 
   const variant = await p.request({endpoint: 'variation_id', params: {species: species.name, id, phenotypes: 1}});
   const rows = objects(variant.phenotypes);
+  if (rows.length === 0 && !(await hasPhenotypes(species))) throw notLoaded('Phenotypes', species);
   if (rows.length === 0) return notice(`The data on this server links no phenotype to ${id}.`);
 
   return table('association', rows, [

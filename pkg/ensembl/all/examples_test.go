@@ -51,9 +51,16 @@ func testExamples(t *testing.T, genome *genomedb.Registry) {
 		if len(e.Examples) == 0 {
 			t.Errorf("%s shows no example", e.ID)
 		}
-		if e.NoData {
-			t.Errorf("%s is marked NoData", e.ID)
+
+		// The test databases map nothing between their assemblies.
+		noLiftover := e.ID == "assembly_map" && genome.Data() != apispec.SampleData
+		if e.NoData != noLiftover {
+			t.Errorf("%s: NoData is %t", e.ID, e.NoData)
 		}
+		if e.NoData {
+			continue
+		}
+
 		if got, want := len(e.Examples), len(stated[e.ID].Examples); got < want {
 			t.Errorf("%s: %d examples of %d declared; fallbacks are missing", e.ID, got, want)
 		}

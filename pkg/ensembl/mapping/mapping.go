@@ -51,8 +51,7 @@ var (
 func Module() ensembl.Module {
 	return ensembl.Module{Name: "mapping", Endpoints: []ensembl.Endpoint{
 		{Spec: regions, Handle: mapRegion, Reads: regionReads,
-			Answer: mappings[conversion]{}, Elsewhere: ensembl.Examples(apispec.JSON,
-				"/map/human/GRCh37/6:1000000..1000100:1/NCBI36", "/map/human/GRCh37/6:1000000..1000100:1/GRCh37")},
+			Answer: mappings[conversion]{}},
 		{Spec: cds, Handle: mapCDS, Reads: ensembl.ReadsGenes,
 			Answer:    ensembl.Either{mappings[*place]{}, mappings[pair]{}},
 			Elsewhere: ensembl.Examples(apispec.JSON, "/map/cds/ENST00000314040/1..1000")},

@@ -17,6 +17,7 @@ import (
 // endpointView is the page of one endpoint.
 type endpointView struct {
 	E        *apispec.Endpoint
+	Works    bool // the examples work on this server
 	Path     []segment
 	Others   []string // alias paths
 	MaxAge   string
@@ -49,7 +50,7 @@ type example struct {
 	apispec.Example
 	Name  string // name of the format
 	Brief string // start of the body
-	Page  string // permalink; "" if the form cannot represent the example
+	Page  string // permalink; "" if the example cannot work, or the form cannot represent it
 }
 
 type program struct {
@@ -72,10 +73,10 @@ func formatName(mediaType string) string {
 }
 
 func newEndpointView(v *status.Visit, e *apispec.Endpoint, query apispec.Values) *endpointView {
-	x := &endpointView{E: e, Path: segmentsOf(e.Path), MaxAge: durationText(e.Freshness.MaxAge),
+	x := &endpointView{E: e, Works: display.Works(e), Path: segmentsOf(e.Path), MaxAge: durationText(e.Freshness.MaxAge),
 		Stale: durationText(e.Freshness.StaleIfError)}
 	for _, p := range shownPaths(e)[1:] {
-		if !isCutOff(e, p) {
+		if isUsable(e, p) {
 			x.Others = append(x.Others, DisplayPath(p))
 		}
 	}
@@ -85,7 +86,7 @@ func newEndpointView(v *status.Visit, e *apispec.Endpoint, query apispec.Values)
 	submitted := len(given) > 0 || wanted != ""
 	for i, sample := range e.Examples {
 		shown := example{Example: sample, Name: formatName(sample.ContentType), Brief: display.Truncate(sample.Body)}
-		if held, ok := exampleValues(e, sample); ok {
+		if held, ok := exampleValues(e, sample); ok && x.Works {
 			shown.Page = withBodyInQuery(permalink(e, held, sample.ContentType))
 			if i == 0 && !submitted {
 				given, wanted = held, sample.ContentType
@@ -107,11 +108,16 @@ func newEndpointView(v *status.Visit, e *apispec.Endpoint, query apispec.Values)
 	return x
 }
 
-// isCutOff reports whether an alias lacks a required parameter of the main path. It then only gives an error.
-func isCutOff(e *apispec.Endpoint, alias string) bool {
-	return slices.ContainsFunc(namesIn(e.Path), func(name string) bool {
-		p, _ := e.Param(name)
-		return p.Required && !slices.Contains(namesIn(alias), name)
+// isUsable reports whether an alias is known to work: it has the parameters of the main path, or an example uses it.
+// Most other aliases exist only to give the Perl server's error.
+func isUsable(e *apispec.Endpoint, alias string) bool {
+	if slices.Equal(namesIn(alias), namesIn(e.Path)) {
+		return true
+	}
+
+	return slices.ContainsFunc(e.Examples, func(x apispec.Example) bool {
+		path, _, _ := strings.Cut(x.Target, "?")
+		return strings.HasPrefix(e.Path, alias) && strings.Count(path, "/") == strings.Count(alias, "/")
 	})
 }
 

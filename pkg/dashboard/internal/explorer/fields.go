@@ -18,7 +18,9 @@ type field struct {
 	Values  []string // never empty; a repeated field ends with a blank value for the next input
 	Options []option
 	Fault   string
-	Either  bool // the API accepts the field in the query or in the body
+	Tried   []string // values that work on the served data
+	Untried []string // the other Examples, which only show the form of a value
+	Either  bool     // the API accepts the field in the query or in the body
 }
 
 type option struct {
@@ -30,7 +32,18 @@ type option struct {
 func (f field) ID() string { return "f-" + f.Key }
 
 func (x *endpointView) addFields(given values, submitted bool) {
+	tried := x.E.ExampleValues()
+
 	add := func(f field, filled bool) {
+		switch {
+		case len(x.E.Examples) == 0: // the API has tried nothing
+			f.Tried = f.Examples
+		case len(f.Examples) > 0 && x.Works:
+			f.Tried = tried[f.Key]
+		}
+		f.Untried = slices.DeleteFunc(slices.Clone(f.Examples), func(v string) bool { return slices.Contains(f.Tried, v) })
+		f.Examples = slices.Concat(f.Tried, f.Untried)
+
 		if submitted {
 			f.Fault = f.validate()
 		}

@@ -20,6 +20,7 @@ type entry struct {
 	Path                []segment
 	Words               string // search keywords that are not in the visible text
 	Hidden              bool
+	NoData              bool // no example works on the served data
 
 	all string // visible text plus Words
 }
@@ -47,6 +48,7 @@ func groups(c *apispec.Catalogue) (list []group) {
 		g := &list[n]
 		seen := strings.ToLower(e.Method + " " + DisplayPath(e.Path) + " " + e.Summary)
 		line := entry{ID: e.ID, Method: e.Method, Summary: e.Summary, Path: segmentsOf(e.Path), Words: keywords(e, seen)}
+		line.NoData = e.NoData
 		line.all = seen + " " + line.Words
 		g.Entries = append(g.Entries, line)
 	}

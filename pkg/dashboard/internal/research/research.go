@@ -116,27 +116,7 @@ func (v *View) Query(name string) string {
 
 // SpeciesOrDefault returns the species for links that must work without a script.
 func (v *View) SpeciesOrDefault() string {
-	return cmp.Or(v.Species, v.Example().Species, "homo_sapiens")
-}
-
-// Gene names a gene.
-type Gene struct{ Species, Symbol string }
-
-// Example returns a gene that the server has, or the zero Gene. It comes from the catalogue, whose examples the origin
-// adapts to its data.
-func (v *View) Example() Gene {
-	lookup := v.Endpoint("lookup_symbol")
-	if !isOffered(lookup) || lookup.NoData || len(lookup.Examples) == 0 {
-		return Gene{}
-	}
-
-	target, err := url.Parse(lookup.Examples[0].Target)
-	if err != nil {
-		return Gene{}
-	}
-
-	species, symbol, _ := strings.Cut(strings.TrimPrefix(target.Path, "/lookup/symbol/"), "/")
-	return Gene{species, symbol}
+	return cmp.Or(v.Species, v.exampleValue("lookup_symbol", "species"), "homo_sapiens")
 }
 
 // Endpoint returns the catalogue's endpoint with an ID, or nil.

@@ -20,7 +20,7 @@ type ScriptData struct {
 
 	Offline  bool   `json:"offline,omitempty"`
 	Upstream string `json:"upstream,omitempty"` // the hostname of the mirrored server
-	// Withheld lists the pages, by name, and the endpoints, by ID, that cannot work on this server.
+	// Withheld lists the pages, by name, and the endpoints, by ID, that are not known to work on this server.
 	Withheld []string `json:"withheld,omitempty"`
 
 	Routes    map[string]string           `json:"routes"` // "GET /lookup/id/{id}", by endpoint ID
@@ -63,7 +63,7 @@ func (v *View) ScriptData() ScriptData {
 	for _, e := range catalogue.Endpoints {
 		data.Routes[e.ID] = e.Method + " " + e.Path
 
-		if e.Unavailable != "" {
+		if !display.Works(&e) {
 			data.Withheld = append(data.Withheld, e.ID)
 		}
 

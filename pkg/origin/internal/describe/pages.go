@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"html/template"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -31,19 +32,19 @@ var scriptPolicy = func() string {
 var docs = template.Must(template.New("").Parse(render.Layout + `
 {{define "params"}}<div class="t" tabindex="0"><table><tr><th>Name<th>Type<th>Description
 {{range .}}<tr><td><code>{{.Name}}</code>{{if .Required}}<br><small>required</small>{{end}}<td>{{.Type}}{{if .Repeated}}, repeatable{{end}}{{if .Default}}<br><small>default <code>{{.Default}}</code></small>{{end}}
-<td>{{.Description}}{{if .Allowed}}<br><small>one of {{range .Allowed}}<code>{{.}}</code> {{end}}</small>{{end}}{{if .Examples}}<br><small>for example {{range .Examples}}<code>{{.}}</code> {{end}}</small>{{end}}{{if .Aliases}}<br><small>alias {{range .Aliases}}<code>{{.}}</code> {{end}}</small>{{end}}
+<td>{{.Description}}{{if .Allowed}}<br><small>one of {{range .Allowed}}<code>{{.}}</code> {{end}}</small>{{end}}{{with .Tried}}<br><small>for example {{range .}}<code>{{.}}</code> {{end}}</small>{{end}}{{if .Examples}}<br><small>not tried on this server: {{range .Examples}}<code>{{.}}</code> {{end}}</small>{{end}}{{if .Aliases}}<br><small>alias {{range .Aliases}}<code>{{.}}</code> {{end}}</small>{{end}}
 {{end}}</table></div>{{end}}
 {{define "endpoint"}}{{template "head" .}}<p>{{.E.Summary}}.</p>{{if .E.Description}}<p>{{.E.Description}}</p>{{end}}
 {{with .E.Unavailable}}<p class="b" role="note">{{.}}</p>{{end}}
 <nav><a href="{{$.Root}}/">All endpoints</a><a href="{{$.Root}}/openapi.json">OpenAPI</a></nav>
 {{if .Path}}<h2>Path parameters</h2>{{template "params" .Path}}{{end}}
 {{if .Query}}<h2>Query parameters</h2>{{template "params" .Query}}{{end}}
-{{if .E.Body}}<h2>Request body</h2><p>A JSON object{{if .E.Body.MaxItems}} with at most {{.E.Body.MaxItems}} <code>{{.E.Body.ListOf}}</code>{{end}}.</p>{{template "params" .E.Body.Fields}}{{end}}
+{{if .E.Body}}<h2>Request body</h2><p>A JSON object{{if .E.Body.MaxItems}} with at most {{.E.Body.MaxItems}} <code>{{.E.Body.ListOf}}</code>{{end}}.</p>{{template "params" .Body}}{{end}}
 <h2>Formats</h2><p>Choose a format with the <code>Accept</code> header{{if not .E.Body}}, the <code>Content-Type</code> header or the <code>content-type</code> parameter{{end}}. The default is <code>{{index .E.Formats 0}}</code>.</p>
 <ul class="f">{{range .E.Formats}}<li><code>{{.}}</code>{{end}}</ul>
 {{if .Aliases}}<h2>Alternative paths</h2><ul>{{range .Aliases}}<li><code>{{.}}</code>{{end}}</ul>{{end}}
 <h2>Examples</h2>{{if .Script}}<noscript><p>Replace <code>` + placeholderSite + `</code> by the address of this server.</p></noscript>{{end}}
-{{if .E.NoData}}<p>This server has no data for this example.</p>{{end}}{{range $i, $x := .Examples}}<h3>{{if $x.Link}}<a href="{{$.Root}}{{$x.Link}}"><code>{{$x.Target}}</code></a>{{else}}<code>{{$.E.Method}} {{$x.Target}}</code>{{end}}</h3><p>{{$x.ContentType}}</p>
+{{if .E.NoData}}<p class="b" role="note">This server has no data for this example. It only shows how a request is written.</p>{{end}}{{range $i, $x := .Examples}}<h3>{{if $x.Link}}<a href="{{$.Root}}{{$x.Link}}"><code>{{$x.Target}}</code></a>{{else}}<code>{{$.E.Method}} {{$x.Target}}</code>{{end}}</h3><p>{{$x.ContentType}}</p>
 {{range $j, $s := $x.Programs}}<details{{if not $i}}{{if not $j}} open{{end}}{{end}}><summary>{{$s.Language}}</summary><pre tabindex="0">{{$s.Text}}</pre></details>
 {{end}}{{end}}
 {{if .MaxAge}}<h2>Caching</h2><p>Responses may be cached for {{.MaxAge}}. Equivalent requests get the same ETag.</p>{{end}}
@@ -58,7 +59,7 @@ var docs = template.Must(template.New("").Parse(render.Layout + `
 <nav><a href="{{$.Root}}/openapi.json">OpenAPI</a><a href="{{.Root}}` + apispec.WellKnown + `">Catalogue</a></nav>
 <nav aria-label="Topics">{{range .Groups}}<a href="#{{.Anchor}}">{{.Name}}</a>{{end}}</nav>
 {{range .Groups}}<h2 id="{{.Anchor}}">{{.Name}}</h2><table class="h">
-{{range .Endpoints}}<tr><td><a href="{{$.Root}}/documentation/info/{{.Page}}"><code>{{.Method}}&nbsp;{{.Path}}</code></a><td>{{.Summary}}
+{{range .Endpoints}}<tr><td><a href="{{$.Root}}/documentation/info/{{.Page}}"><code>{{.Method}}&nbsp;{{.Path}}</code></a><td>{{.Summary}}{{if .NoData}} <small>(data not loaded for its examples)</small>{{end}}
 {{end}}</table>{{end}}
 </main></html>
 {{end}}`))
@@ -69,11 +70,18 @@ type endpointPage struct {
 	Data        string // Catalogue.Data
 	Root        string // the path that links begin with
 	E           *apispec.Endpoint
-	Path, Query []apispec.Param
+	Path, Query []paramRow
+	Body        []paramRow
 	Aliases     []string
 	Examples    []examplePage
 	MaxAge      string
 	Script      template.JS
+}
+
+// paramRow is a parameter in a table.
+type paramRow struct {
+	apispec.Param
+	Tried []string // values that work on the served data; Examples has the others
 }
 
 // unservedPage is the template data for an Ensembl endpoint that is not in the catalogue.
@@ -107,14 +115,27 @@ func EndpointPage(site, root, data string, e *apispec.Endpoint) (page []byte, po
 		site, p.Script, policy = placeholderSite+root, siteScript, scriptPolicy
 	}
 
-	for _, q := range e.Params {
-		q.Required = route{endpoint: e}.requires(q)
+	tried := e.ExampleValues()
+	for _, declared := range e.Params {
+		q := paramRow{Param: declared}
+		q.Required = route{endpoint: e}.requires(declared)
+
+		if len(q.Examples) > 0 {
+			q.Tried = tried[q.Name]
+			q.Examples = slices.DeleteFunc(slices.Clone(q.Examples), func(v string) bool { return slices.Contains(q.Tried, v) })
+		}
 
 		switch {
 		case q.In == apispec.InQuery:
 			p.Query = append(p.Query, q)
 		case strings.Contains(e.Path, "{"+q.Name+"}"):
 			p.Path = append(p.Path, q)
+		}
+	}
+
+	if e.Body != nil {
+		for _, field := range e.Body.Fields {
+			p.Body = append(p.Body, paramRow{Param: field})
 		}
 	}
 
@@ -131,7 +152,7 @@ func EndpointPage(site, root, data string, e *apispec.Endpoint) (page []byte, po
 				Body: x.Body}
 			page.Programs = append(page.Programs, program{l.Name, l.Program(r)})
 		}
-		if e.Method == http.MethodGet {
+		if e.Method == http.MethodGet && !e.NoData && e.Unavailable == "" {
 			page.Link = ExampleTarget(x)
 		}
 		p.Examples = append(p.Examples, page)
@@ -166,7 +187,10 @@ type homeGroup struct {
 	Endpoints    []homeEndpoint
 }
 
-type homeEndpoint struct{ Page, Method, Path, Summary string }
+type homeEndpoint struct {
+	Page, Method, Path, Summary string
+	NoData                      bool
+}
 
 // HomePage returns the page that lists all endpoints.
 func HomePage(root string, c *apispec.Catalogue) []byte {
@@ -189,7 +213,8 @@ func HomePage(root string, c *apispec.Catalogue) []byte {
 			p.Groups = append(p.Groups, homeGroup{Name: e.Group, Anchor: strings.ReplaceAll(strings.ToLower(e.Group), " ", "-")})
 		}
 		g := &p.Groups[n]
-		g.Endpoints = append(g.Endpoints, homeEndpoint{ensembl.PageName(e), e.Method, displayPath(e.Path), e.Summary})
+		g.Endpoints = append(g.Endpoints,
+			homeEndpoint{ensembl.PageName(e), e.Method, displayPath(e.Path), e.Summary, e.NoData})
 	}
 	return renderDocs("home", p)
 }

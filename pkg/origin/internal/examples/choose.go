@@ -51,11 +51,10 @@ func Choose(ctx context.Context, genome *genomedb.Registry, get Get) (list []Val
 // geneQuery prefers a coding gene with a symbol. It considers only the first genes, to be quick on any genome.
 const geneQuery = `
 SELECT g.stable_id, COALESCE(g.version, 0), t.stable_id, COALESCE(p.stable_id, ''), COALESCE(x.display_label, ''),
-	r.name, c.name, g.seq_region_start, g.seq_region_end
+	r.name, g.seq_region_start, g.seq_region_end
 FROM (SELECT * FROM {gene} ORDER BY gene_id LIMIT 500) g
 JOIN {transcript} t ON t.transcript_id = g.canonical_transcript_id
 JOIN {seq_region} r ON r.seq_region_id = g.seq_region_id
-JOIN {coord_system} c ON c.coord_system_id = r.coord_system_id
 LEFT JOIN {translation} p ON p.translation_id = t.canonical_translation_id
 LEFT JOIN {xref} x ON x.xref_id = g.display_xref_id
 WHERE g.seq_region_start <= g.seq_region_end AND g.stable_id IS NOT NULL AND t.stable_id IS NOT NULL
@@ -68,16 +67,16 @@ func (v Values) addGene(ctx context.Context, species *genomedb.Species) {
 		return
 	}
 
-	var gene, transcript, protein, symbol, sequence, system string
+	var gene, transcript, protein, symbol, sequence string
 	var version, start, end int
 	err := core.QueryRow(ctx, geneQuery).
-		Scan(&gene, &version, &transcript, &protein, &symbol, &sequence, &system, &start, &end)
+		Scan(&gene, &version, &transcript, &protein, &symbol, &sequence, &start, &end)
 	if err != nil {
 		return
 	}
 
 	v["gene"], v["transcript"], v["protein"], v["symbol"] = gene, transcript, protein, symbol
-	v["sequence"], v["system"] = sequence, system
+	v["sequence"] = sequence
 	v["version"] = strconv.Itoa(version)
 	v["start"] = strconv.Itoa(start)
 	v["end"] = strconv.Itoa(min(end, start+maxInterval-1))
@@ -105,7 +104,7 @@ func (v Values) addSubstitution(get Get) {
 	}
 }
 
-// addLiftover finds the gene in another assembly. If there is none, the example maps the assembly onto itself.
+// addLiftover finds the gene in another assembly.
 func (v Values) addLiftover(ctx context.Context, species *genomedb.Species, get Get) {
 	liftover, err := assembly.LiftoverOf(ctx, species)
 	if err != nil {
@@ -137,7 +136,6 @@ func (v Values) addLiftover(ctx context.Context, species *genomedb.Species, get 
 		v["otherstart"], v["otherend"] = strconv.Itoa(mapped.Start), strconv.Itoa(mapped.End)
 		return
 	}
-	v["itself"] = species.Assembly
 }
 
 // knownVariant returns the name of one of a species' variants, or "".

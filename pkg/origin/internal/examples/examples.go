@@ -62,8 +62,6 @@ var templates = map[string][]apispec.Example{
 	"assembly_map": {
 		{Target: "/map/$species/$other/$othersequence:$otherstart..$otherend:1/$assembly"},
 		{Target: "/map/$species/$assembly/$sequence:$start..$end:1/$other"},
-		{Target: "/map/$species/$assembly/$sequence:$start..$end:1/$itself?coord_system=$system;" +
-			"target_coord_system=$system"},
 	},
 	"assembly_cds":         {{Target: "/map/cds/$transcript/1..60"}},
 	"assembly_cdna":        {{Target: "/map/cdna/$transcript/1..60"}},
