@@ -107,7 +107,7 @@ func (c *chromium) startMirror(t *testing.T, originPort, edgePort int, flags ...
 
 	c.n.Process(filepath.Join(c.n.Bin, "origin"), append([]string{"serve", "--listen", address(originPort)}, flags...)...)
 	c.n.Process(filepath.Join(c.n.Bin, "edge"), "serve", "--origins", "http://"+address(originPort),
-		"--listen-http", address(edgePort), "--admin-listen", "", "--state", t.TempDir())
+		"--listen-http", address(edgePort), "--admin-listen", "", "--state", filepath.Join(c.n.Dir, fmt.Sprint("edge-", edgePort)))
 
 	mirrortest.Within(t, timeout, "the edge has a catalogue", func() error {
 		reply, err := c.n.Ask(http.MethodGet, edgePort, "/", "", "Accept", apispec.HTML)

@@ -64,12 +64,15 @@ func TestResearch(t *testing.T) {
 	}
 }
 
+func sharedFolder(t *testing.T) string {
+	return cmp.Or(os.Getenv("MIRRORNET_SHARED"), filepath.Join(mirrortest.Root(t), "../shared"))
+}
+
 // genomeFile returns the path of a file below shared/genomes. It skips the test if the file is missing.
 func genomeFile(t *testing.T, name string) string {
 	t.Helper()
 
-	shared := cmp.Or(os.Getenv("MIRRORNET_SHARED"), filepath.Join(mirrortest.Root(t), "../shared"))
-	file := filepath.Join(shared, "genomes", name)
+	file := filepath.Join(sharedFolder(t), "genomes", name)
 
 	if _, err := os.Stat(file); err != nil {
 		t.Skipf("the pages are not tested on real genomes: %v", err)
