@@ -49,6 +49,7 @@ internal/shellquote:
 advice: internal/shellquote
 internal/signature:
 internal/sqlwatch:
+internal/tried: apispec
 internal/ttlmap:
 internal/turns:
 internal/typedcase:
@@ -112,7 +113,7 @@ status: apispec region
 live: apispec region status
 history: observe region writefile
 admin: drain purge redact status textfile github.com/go-chi/chi/v5
-dashboard/...: apispec geo history region snippet status textfile
+dashboard/...: apispec geo history internal/tried region snippet status textfile
 edge/internal/assemble: edge/internal/catalogue apispec cachekey fetch internal/elements internal/httpcache rfc9111 store
 edge/internal/catalogue: apispec cachekey collapse internal/ttlmap fetch status writefile
 edge/internal/miss: edge/internal/assemble edge/internal/catalogue edge/internal/topology apispec fetch internal/elements
@@ -152,7 +153,7 @@ genomedb/sample: LOADER READERS FORMATS genomedb cigar effect genome phylo
 origin/internal/render: apispec ensembl github.com/go-json-experiment/json
 origin/internal/examples: apispec genomedb genomedb/assembly genomedb/variation
 origin/internal/coverage: apispec ensembl ensembl/batch genomedb
-origin/internal/describe: apispec ensembl origin/internal/render snippet go.yaml.in/yaml/v4
+origin/internal/describe: apispec ensembl internal/tried origin/internal/render snippet go.yaml.in/yaml/v4
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
 	internal/idlist
 	internal/budget internal/elements internal/spill internal/turns internal/urlpath ensembl/batch

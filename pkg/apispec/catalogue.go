@@ -123,7 +123,7 @@ type Endpoint struct {
 	Examples []Example `json:"examples,omitempty"`
 	// NoData is set if no example works on the served data.
 	NoData bool `json:"no_data,omitempty"`
-	// Unavailable tells users why the server cannot be expected to answer at this endpoint. Pages then do not offer it.
+	// Unavailable tells users why a mirror cannot be expected to answer at this endpoint. Pages then do not offer it.
 	Unavailable string `json:"unavailable,omitempty"`
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/dashboard/internal/display"
+	"mirrornet/pkg/internal/tried"
 )
 
 type field struct {
@@ -32,14 +33,14 @@ type option struct {
 func (f field) ID() string { return "f-" + f.Key }
 
 func (x *endpointView) addFields(given values, submitted bool) {
-	tried := x.E.ExampleValues()
+	working := tried.Values(x.E)
 
 	add := func(f field, filled bool) {
 		switch {
 		case len(x.E.Examples) == 0: // the API has tried nothing
 			f.Tried = f.Examples
 		case len(f.Examples) > 0 && x.Works:
-			f.Tried = tried[f.Key]
+			f.Tried = working[f.Key]
 		}
 		f.Untried = slices.DeleteFunc(slices.Clone(f.Examples), func(v string) bool { return slices.Contains(f.Tried, v) })
 		f.Examples = slices.Concat(f.Tried, f.Untried)

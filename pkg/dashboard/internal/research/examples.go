@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/dashboard/internal/display"
+	"mirrornet/pkg/internal/tried"
 )
 
 // Example is a text for the search box, and the page that it opens.
@@ -52,7 +53,7 @@ func (v *View) exampleValue(endpoint, parameter string) string {
 		return ""
 	}
 
-	values := e.ExampleValues()[parameter]
+	values := tried.Values(e)[parameter]
 	if len(values) == 0 {
 		return ""
 	}

@@ -65,12 +65,13 @@
       await submit(`the suggestion ${option.value} of ${url}`, endpoint, query);
     }
 
-    // Another path takes the values of the first example.
+    // Another path takes its values from the first example that has them.
     const others = all(page, 'dt').find((term) => term.textContent === 'Other paths')?.nextElementSibling;
     for (const {textContent: shown} of others && !isMarked ? all(others, 'code') : []) {
       const path = `/${shown.replace(/:(\w+)/g, '{$1}')}`;
       const fields = endpoint.fields.filter((f) => f.in !== 'path' || path.includes(`{${f.name}}`));
-      await submit(`the other path ${shown}`, {...endpoint, fields, paths: [path]}, examples[0]);
+      const fills = (query) => fields.every((f) => f.in !== 'path' || query.has(f.key));
+      await submit(`the other path ${shown}`, {...endpoint, fields, paths: [path]}, examples.find(fills) ?? examples[0]);
     }
   }
 

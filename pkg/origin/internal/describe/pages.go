@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/tried"
 	"mirrornet/pkg/origin/internal/render"
 	"mirrornet/pkg/snippet"
 )
@@ -115,13 +116,13 @@ func EndpointPage(site, root, data string, e *apispec.Endpoint) (page []byte, po
 		site, p.Script, policy = placeholderSite+root, siteScript, scriptPolicy
 	}
 
-	tried := e.ExampleValues()
+	working := tried.Values(e)
 	for _, declared := range e.Params {
 		q := paramRow{Param: declared}
 		q.Required = route{endpoint: e}.requires(declared)
 
 		if len(q.Examples) > 0 {
-			q.Tried = tried[q.Name]
+			q.Tried = working[q.Name]
 			q.Examples = slices.DeleteFunc(slices.Clone(q.Examples), func(v string) bool { return slices.Contains(q.Tried, v) })
 		}
 
