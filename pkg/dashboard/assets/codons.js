@@ -5,21 +5,15 @@ import {lengthOf} from './tiles.js';
 // An incomplete first codon lacks some bases. A part's phase is the number of bases before its first whole codon.
 const missingBases = (coding) => (3 - (coding[0].phase || 0)) % 3;
 
-/** fits reports whether coding parts have a codon for each residue, and at most a stop codon more. */
-export function fits(coding, protein) {
-  const bases = coding.reduce((sum, part) => sum + lengthOf(part), missingBases(coding));
-  const codons = Math.floor(bases / 3);
-
-  // The poly(A) tail completes the last codon of some mitochondrial transcripts.
-  return protein.length >= codons - 1 && protein.length <= Math.ceil(bases / 3);
-}
+/** codingLength returns the length of the CDS that some coding parts give, with the bases that its start lacks. */
+export const codingLength = (coding) => coding.reduce((sum, part) => sum + lengthOf(part), missingBases(coding));
 
 /**
  * codonsIn returns {start, end, number, letter} for each codon that touches an interval. coding lists all coding parts
- * of a transcript from 5′ to 3′. A codon that an intron splits has an entry for each piece. The stop codon's letter is *.
+ * of a transcript from 5′ to 3′. A codon that an intron splits has an entry for each piece. A stop has the letter *.
  */
 export function codonsIn(interval, coding, protein) {
-  const total = coding.reduce((sum, part) => sum + lengthOf(part), missingBases(coding));
+  const total = codingLength(coding);
   const codons = [];
   let before = missingBases(coding); // bases of the CDS before this part
 

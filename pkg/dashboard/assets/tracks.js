@@ -90,7 +90,7 @@ function remarkOf({state, error}, tiles) {
     case 'too long':
       return `not drawn at this scale: zoom in to ${count(tiles.widest, 'base')} or fewer`;
     case 'edited':
-      return 'the protein differs in length from its coding exons';
+      return 'an edit adds or removes bases of its CDS';
     case 'failed':
       if (error.notStored) return 'not stored in this mirror';
       return error.notLoaded ? 'not loaded on this server' : `failed: ${error.message}`;

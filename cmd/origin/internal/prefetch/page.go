@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/url"
 	"slices"
 )
@@ -18,6 +19,7 @@ const (
 	basesTile    = 1 << 12
 
 	mostTranslated  = 400 // a longer view has no amino acids
+	tailLength      = 12  // bases at the end of a CDS that are compared with the genome
 	transcriptTile  = 1 << 17
 	transcriptParts = "feature=cds&feature=exon&feature=transcript"
 )
@@ -204,37 +206,59 @@ func (gene feature) tiles(size, sequenceLength int) []string {
 	return places
 }
 
-// proteinTargets asks for the proteins whose amino acids the first view of a short gene shows.
+// codingPart is a CDS feature of /overlap.
+type codingPart struct {
+	Type               string `json:"feature_type"`
+	Parent             string
+	Start, End, Strand int
+}
+
+// tail returns the last bases of the part.
+func (part codingPart) tail() (start, end int) {
+	if part.Strand < 0 {
+		return part.Start, min(part.End, part.Start+tailLength-1)
+	}
+
+	return max(part.Start, part.End-tailLength+1), part.End
+}
+
+// proteinTargets asks for all that proteins.js may need for the amino acids in the first view of a short gene.
 func (f *fetcher) proteinTargets(ctx context.Context, gene feature, sequenceLength int) ([]string, error) {
 	start, end := gene.firstView(sequenceLength)
 	if end-start+1 > mostTranslated {
 		return nil, nil
 	}
 
-	query := url.Values{"object_type": {"transcript"}, "species": {gene.Species}, "type": {"protein"}}
-	var targets []string
+	inView := map[string]bool{} // by transcript
+	last := map[string]codingPart{}
 
 	for _, place := range gene.tiles(transcriptTile, sequenceLength) {
-		var parts []struct {
-			Type       string `json:"feature_type"`
-			Parent     string
-			Start, End int
-		}
+		var parts []codingPart
 		if err := f.read(ctx, "/overlap/region/"+place+"?"+transcriptParts, &parts); err != nil {
 			return nil, err
 		}
 
 		for _, part := range parts {
+			if part.Type != "cds" {
+				continue
+			}
+			last[part.Parent] = part
+
 			crossesOrigin := part.Start > part.End
-			inView := crossesOrigin || (part.End >= start && part.Start <= end)
-			if part.Type == "cds" && inView {
-				targets = append(targets, "/sequence/id/"+url.PathEscape(part.Parent)+"?"+query.Encode())
+			if crossesOrigin || (part.End >= start && part.Start <= end) {
+				inView[part.Parent] = true
 			}
 		}
 	}
 
-	slices.Sort(targets)
-	return slices.Compact(targets), nil
+	var targets []string
+	for _, id := range slices.Sorted(maps.Keys(inView)) {
+		call := "/sequence/id/" + url.PathEscape(id) + "?object_type=transcript&species=" + url.QueryEscape(gene.Species)
+		tail := fmt.Sprintf("/sequence/region/%s:%d", gene.place(last[id].tail()), last[id].Strand)
+		targets = append(targets, call+"&type=protein", call+"&type=cds", tail)
+	}
+
+	return targets, nil
 }
 
 // tileTargets asks for the tiles of the first view of the tracks.
