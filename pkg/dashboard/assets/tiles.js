@@ -1,6 +1,6 @@
 // Loads features in tiles. A tile's size is a power of two, and its position a multiple of that size. All visitors
 // therefore send the same requests, and share cache entries. This module does not use the DOM.
-import {number, objects, text} from './picture-data.js';
+import {number, objects} from './picture-data.js';
 
 const mostKept = 32; // tiles in memory, for each layer
 
@@ -28,10 +28,14 @@ export function cover(interval, size, sequenceLength) {
   return tiles;
 }
 
-// unique keeps one copy of each feature that is in several tiles. An exon is a feature of each of its transcripts.
-function unique(items) {
-  const keyOf = (v) => [v.feature_type, v.id, v.Parent, v.start, v.end].map(text).join('\n');
-  return [...new Map(items.map((v) => [keyOf(v), v])).values()];
+// keyOf is the same for the copies of a feature in several tiles. An exon is a feature of each of its transcripts.
+const keyOf = (v) => JSON.stringify([v.feature_type, v.id, v.Parent, v.start, v.end]);
+
+// unique returns one copy of each item of some tiles.
+function unique(tiles) {
+  const all = new Map();
+  for (const tile of tiles) tile.items.forEach((item, key) => all.set(key, item));
+  return [...all.values()];
 }
 
 /** splitAtOrigin returns a feature of the API, or its two parts if it crosses the origin of a circular sequence. */
@@ -130,7 +134,7 @@ export class Tiles {
 
     tile.done ??= this.fetchTile(place).then(
       (items) => {
-        tile.items = objects(items);
+        tile.items = new Map(objects(items).map((item) => [keyOf(item), item]));
       },
       (error) => {
         if (allowedSize(error) < size) this.#largest = Math.min(this.#largest, allowedSize(error));
@@ -146,7 +150,7 @@ export class Tiles {
     const same = last.items && last.tiles.length === tiles.length && tiles.every((tile, i) => tile === last.tiles[i]);
     if (same) return last;
 
-    const items = unique(tiles.flatMap((tile) => tile.items));
+    const items = unique(tiles);
     const features = this.layer.convert(items.flatMap((item) => splitAtOrigin(item, this.sequenceLength)));
     this.#merged = {tiles, items, features};
     return this.#merged;
