@@ -102,7 +102,7 @@ const perlServer = `{
 
 	window.fetch = async (address, options) => {
 		const response = await original(address, options);
-		if (!address.includes('/vep/')) return response;
+		if (!address.includes('/vep/') || options.method === 'POST') return response;
 
 		const results = JSON.parse(await response.text(), (key, value) => (key === 'frequencies' ? undefined : value));
 		return Response.json([...results, ...results]);
