@@ -31,12 +31,13 @@ MODULES: ensembl/...
 //
 // Packages are named by their path below pkg/, commands by cmd/…. The standard library and test files are exempt.
 // A row for "name/..." covers name and the packages below it that have no row, and lets them import each other.
-// An indented line continues a row. Commands may import any package below pkg/.
+// An indented line continues a row. Commands may import any package below pkg/, and every package may import words.
 //
 // A name in capitals is a layer. Its packages may import each other only if its row names the layer itself. Otherwise
 // each may import only its own internal folder, so no module imports another. The exception is ensembl/vep, whose
 // Predictor gives consequences to the others.
 const policy = `
+words:
 collapse:
 internal/boolean:
 internal/budget: internal/spill internal/turns
@@ -293,7 +294,7 @@ func allows(importer, imported string) (word string, ok bool) {
 	ownInternal := row == importedRow && strings.HasPrefix(imported, importer+"/internal/")
 	commandUsesPkg := matches("cmd/...", importer) && !matches("cmd/...", imported) && !isLibrary(imported)
 
-	return "", sameFamily || ownInternal || commandUsesPkg
+	return "", sameFamily || ownInternal || commandUsesPkg || imported == "words"
 }
 
 // imports returns each package's imports, without the standard library.

@@ -22,6 +22,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/origin"
+	"mirrornet/pkg/words"
 )
 
 // annotateConfig holds the flags of origin annotate.
@@ -203,7 +204,7 @@ func (cfg *annotateConfig) annotate(ctx context.Context, data origin.Config, for
 	}
 
 	if common.Load() > 0 && !cfg.quiet {
-		cfg.note("--filter_common left out %s", countLines(int(common.Load())))
+		cfg.note("--filter_common left out %s", words.Count(common.Load(), "line"))
 	}
 	report.print(species, data.Genome.Data())
 	if err := report.verdict(cfg.options.strict()); err != nil {

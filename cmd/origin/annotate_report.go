@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/words"
 )
 
 const (
@@ -64,14 +65,14 @@ func (r *annotateReport) count(lines int) {
 }
 
 func (r *annotateReport) progressLine(lines int, took time.Duration) string {
-	text := fmt.Sprintf("%d lines  %.0f a second", lines, float64(lines)/took.Seconds())
+	text := fmt.Sprintf("%s  %.0f a second", words.Count(lines, "line"), float64(lines)/took.Seconds())
 	if r.in.info == nil || r.in.info.Size() == 0 {
 		return text
 	}
 
 	share := min(float64(r.in.done.Load())/float64(r.in.info.Size()), 1)
 	left := time.Duration(float64(took) * (1 - share) / share)
-	return fmt.Sprintf("%3.0f %%  %s  %v left", 100*share, text, left.Round(time.Second))
+	return fmt.Sprintf("%3.0f %%  %s  %v left", 100*share, text, words.Duration(left.Round(time.Second)))
 }
 
 // note counts a warning or an error.
@@ -110,8 +111,8 @@ func (r *annotateReport) print(species *genomedb.Species, data string) {
 	}
 
 	assembly := species.Core().MetaFirst("assembly.default")
-	fmt.Fprintf(r.w, "Read %s in %.1f s, for %s %s.\n", countLines(r.lines), time.Since(r.progress.start).Seconds(),
-		species.Name, assembly)
+	fmt.Fprintf(r.w, "Read %s in %.1f s, for %s %s.\n", words.Count(r.lines, "line"),
+		time.Since(r.progress.start).Seconds(), species.Name, assembly)
 	if data == apispec.SampleData {
 		fmt.Fprintln(r.w, "This is the sample genome. Its sequences and positions are invented.")
 	}
@@ -130,7 +131,7 @@ func (r *annotateReport) print(species *genomedb.Species, data string) {
 
 func (r *annotateReport) printCode(code string) {
 	t := r.codes[code]
-	fmt.Fprintf(r.w, "\n%s: %s\n", code, countLines(t.lines))
+	fmt.Fprintf(r.w, "\n%s: %s\n", code, words.Count(t.lines, "line"))
 
 	for i, n := range t.examples {
 		if i > 0 && n.Message == t.examples[i-1].Message {
@@ -159,18 +160,11 @@ func shortened(message string) string {
 	return string(letters[:exampleLength/3]) + "…" + string(letters[len(letters)-exampleLength*2/3:])
 }
 
-func countLines(n int) string {
-	if n == 1 {
-		return "1 line"
-	}
-	return fmt.Sprint(n, " lines")
-}
-
 // verdict returns an error if the output must not pass for a success.
 func (r *annotateReport) verdict(strict bool) error {
 	switch failed := r.failed(); {
 	case strict && failed > 0:
-		return fmt.Errorf("--strict refuses %s", countLines(failed))
+		return fmt.Errorf("--strict refuses %s", words.Count(failed, "line"))
 	case failed > 0 && failed == r.lines:
 		return errors.New("no line could be annotated")
 	}

@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/words"
 )
 
 // dataList is the result of origin data list.
@@ -115,8 +116,8 @@ func (l *dataList) print(w io.Writer) error {
 	fmt.Fprintf(t, "%s in all\n", formatBytes(l.Bytes))
 
 	if l.Replica {
-		fmt.Fprintf(t, "a replica of serial %d, with %d of %d databases\n", l.Serial, len(l.Databases),
-			len(l.Databases)+len(l.Lacking))
+		fmt.Fprintf(t, "a replica of serial %d, with %d of %s\n", l.Serial, len(l.Databases),
+			words.Count(len(l.Databases)+len(l.Lacking), "database"))
 	}
 
 	for _, d := range l.Databases {

@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/words"
 )
 
 // verification is the result of origin data verify.
@@ -65,7 +66,8 @@ damaged. Nothing is changed. A partial replica is checked for what it holds.`,
 			return err
 		}
 		if len(result.Problems) > 0 {
-			return fmt.Errorf("%s: missing or damaged: %d of %d files", flags.dir, len(result.Problems), result.Files)
+			return fmt.Errorf("%s: missing or damaged: %d of %s", flags.dir, len(result.Problems),
+				words.Count(result.Files, "file"))
 		}
 		return nil
 	}
@@ -140,7 +142,8 @@ func (v verification) print(w io.Writer, output string) error {
 		fmt.Fprintf(&text, "%s: %s\n", p.Error, p.Remedy)
 	}
 	if len(v.Problems) == 0 {
-		fmt.Fprintf(&text, "all %d files are intact (%s)\n", v.Files, formatBytes(v.Bytes))
+		fmt.Fprintf(&text, "%s (%s)\n", words.Count(v.Files, "file is intact", "files are intact"),
+			formatBytes(v.Bytes))
 	}
 
 	_, err := io.WriteString(w, text.String())

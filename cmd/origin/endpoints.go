@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/origin"
+	"mirrornet/pkg/words"
 )
 
 func endpointsCommand() *cobra.Command {
@@ -35,7 +36,8 @@ data it has.`,
 			fmt.Fprintln(t, "METHOD\tPATH\tFRESH\tSUMMARY")
 			for _, e := range catalogue.Endpoints {
 				for _, path := range append([]string{e.Path}, e.Aliases...) {
-					fmt.Fprintf(t, "%s\t%s\t%s\t%s\n", e.Method, path, time.Duration(e.Freshness.MaxAge)*time.Second, e.Summary)
+					fmt.Fprintf(t, "%s\t%s\t%s\t%s\n", e.Method, path,
+						words.Duration(time.Duration(e.Freshness.MaxAge)*time.Second), e.Summary)
 				}
 			}
 			return t.Flush()

@@ -12,6 +12,7 @@ import (
 	"mirrornet/cmd/origin/internal/replica"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cli"
+	"mirrornet/pkg/words"
 )
 
 const (
@@ -44,7 +45,8 @@ func (cfg followFlags) check(db string) error {
 	case db == "":
 		return cli.Usagef("--follow requires --db DIR, the folder of the replica")
 	case cfg.every < minFollowInterval:
-		return cli.Configf("--follow-interval %v: write %v or more", cfg.every, minFollowInterval)
+		return cli.Configf("--follow-interval %v: write %v or more", words.Setting(cfg.every),
+			words.Setting(minFollowInterval))
 	}
 
 	_, err := cfg.pull.config(db, cfg.sources)

@@ -19,6 +19,7 @@ import (
 	"mirrornet/pkg/genomedb/load/dump"
 	"mirrornet/pkg/genomedb/load/site"
 	"mirrornet/pkg/redact"
+	"mirrornet/pkg/words"
 )
 
 func loadCommand() *cobra.Command {
@@ -227,12 +228,13 @@ func printReport(w io.Writer, output string, report load.Report, took time.Durat
 	}
 	err := t.Flush()
 
-	line := fmt.Sprintf("%.1f MB of text in %v", float64(report.TextBytes)/1e6, took.Round(time.Second/10))
+	line := fmt.Sprintf("%.1f MB of text in %v", float64(report.TextBytes)/1e6,
+		words.Duration(took.Round(time.Second/10)))
 	if report.TextBytes == 0 { // as in a conversion
-		line = fmt.Sprintf("done in %v", took.Round(time.Second/10))
+		line = fmt.Sprintf("done in %v", words.Duration(took.Round(time.Second/10)))
 	}
 	if report.Resumed > 0 {
-		line += fmt.Sprintf("; %d tables were reused from an earlier run", report.Resumed)
+		line += fmt.Sprintf("; %s reused from an earlier run", words.Count(report.Resumed, "table was", "tables were"))
 	}
 
 	_, err2 := fmt.Fprintln(w, line)

@@ -12,6 +12,7 @@ import (
 
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/words"
 )
 
 // parseChains parses the values of --chain.
@@ -74,9 +75,9 @@ func addChains(c *cobra.Command, shared load.Config, values []string, output str
 func (t *reportText) chains(files []load.ChainReport) {
 	for _, f := range files {
 		t.heading("Liftover from and to " + f.Assembly)
-		t.count(f.Chains, fmt.Sprintf("chains of %d aligned bases", f.Bases))
+		t.count(f.Chains, words.Noun(f.Chains, "chain")+" of "+words.Count(f.Bases, "aligned base"))
 		if f.Skipped > 0 {
-			t.count(f.Skipped, "chains skipped, on sequences that the genome lacks")
+			t.count(f.Skipped, words.Noun(f.Skipped, "chain")+" skipped, on sequences that the genome lacks")
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/words"
 )
 
 func homologyFiles(paths []string) (files []load.HomologyFile) {
@@ -60,7 +61,7 @@ func addHomologyFiles(c *cobra.Command, db string, paths []string, output string
 func (t *reportText) homologies(parts []load.HomologyReport) {
 	for _, p := range parts {
 		t.heading(fmt.Sprintf("Homologies of %s, %s", p.Species, p.Collection))
-		t.count(int(p.Rows), "pairs of genes")
+		t.count(int(p.Rows), words.Noun(p.Rows, "pair")+" of genes")
 		t.count(p.Partners, "other species")
 	}
 }

@@ -3,12 +3,14 @@ package main
 import (
 	"fmt"
 	"io"
+	"strings"
 	"sync"
 	"time"
 
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/redact"
+	"mirrornet/pkg/words"
 )
 
 // progress prints the progress of a command. On a terminal it redraws one line. Otherwise it prints a line for each
@@ -53,36 +55,32 @@ func (p *progress) update(database string, text func(took time.Duration) string)
 	}
 }
 
-// progressLine formats the percentage, the speed and the estimated time left.
+// progressLine formats the percentage, the speed, the estimated time left and the current step. The percentage counts
+// bytes of input, so it says nothing about the work that follows the last of them.
 func progressLine(now load.Progress, took time.Duration) string {
-	percent := int64(100)
-	if now.BytesTotal > 0 {
-		percent = 100 * now.BytesDone / now.BytesTotal
+	step := strings.TrimSpace(now.Database + "  " + now.Doing)
+	if now.BytesDone >= now.BytesTotal {
+		state := "finishing"
+		if now.BytesTotal == 0 {
+			state = "working"
+		}
+		return strings.TrimSpace(fmt.Sprintf("%s  %s so far  %s", state, words.Duration(took.Round(time.Second)), step))
 	}
-	line := fmt.Sprintf("%3d %%", percent)
-	if done := now.BytesDone - now.BytesResumed; done > 0 && took > time.Second/2 {
+
+	line := fmt.Sprintf("%3d %%", 100*now.BytesDone/now.BytesTotal)
+
+	done := now.BytesDone - now.BytesResumed
+	if done > 0 && took > time.Second/2 {
 		rate := float64(done) / took.Seconds()
 		left := time.Duration(float64(now.BytesTotal-now.BytesDone) / rate * float64(time.Second))
-		line += fmt.Sprintf("  %.1f MB/s  %v left", rate/1e6, left.Round(time.Second))
+		line += fmt.Sprintf("  %.1f MB/s  %s left", rate/1e6, words.Duration(left.Round(time.Second)))
 	}
-	if now.Database != "" {
-		line += "  " + now.Database
-	}
-	if now.Table != "" {
-		line += "." + now.Table
-	}
-	if now.Rows > 0 {
-		line += fmt.Sprintf("  %d rows", now.Rows)
-	}
-	if now.Doing != "" {
-		line += "  " + now.Doing
-	}
-	return line
+	return strings.TrimRight(line+"  "+step, " ")
 }
 
 // retrying reports a failed attempt to download.
 func (p *progress) retrying(_ string, err error, wait time.Duration) {
-	p.printLine("%v; trying again in %v", err, wait.Round(time.Second/10))
+	p.printLine("%v; trying again in %v", err, words.Duration(wait.Round(time.Second/10)))
 }
 
 // printLine prints a message on its own line.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/words"
 )
 
 // printGenomeReport prints what the load of an annotation did.
@@ -25,14 +26,14 @@ func printGenomeReport(w io.Writer, output string, r load.GenomeReport, took tim
 	var text reportText
 	text.warnings(r)
 	fmt.Fprintf(&text, "Loaded %s, assembly %s, from %s in %v\n", r.Species, r.Assembly, r.Format,
-		took.Round(time.Second/100))
-	text.count(r.Sequences, fmt.Sprintf("sequences of %d bases", r.Bases))
-	text.count(r.Genes, "genes")
-	text.count(r.Transcripts, "transcripts")
-	text.count(r.Proteins, "proteins")
-	text.list(r.InnerStops, "proteins with inner stops")
+		words.Duration(took.Round(time.Second/100)))
+	text.count(r.Sequences, words.Noun(r.Sequences, "sequence")+" of "+words.Count(r.Bases, "base"))
+	text.count(r.Genes, words.Noun(r.Genes, "gene"))
+	text.count(r.Transcripts, words.Noun(r.Transcripts, "transcript"))
+	text.count(r.Proteins, words.Noun(r.Proteins, "protein"))
+	text.list(r.InnerStops, words.Noun(len(r.InnerStops), "protein")+" with inner stops")
 	if r.Xrefs > 0 {
-		text.count(r.Xrefs, "cross-references from the table")
+		text.count(r.Xrefs, words.Noun(r.Xrefs, "cross-reference")+" from the table")
 	}
 
 	text.heading("Genes by biotype")
@@ -111,7 +112,11 @@ func (t *reportText) findings(title string, findings []load.Finding) {
 		t.heading(title)
 	}
 	for _, f := range findings {
-		t.count(f.Count, fmt.Sprintf("%s (first in line %d)", f.What, f.FirstLine))
+		what := fmt.Sprintf("%s (first in line %d)", f.What, f.FirstLine)
+		if f.Count == 1 { // What is a plural
+			what = fmt.Sprintf("case of %s (line %d)", f.What, f.FirstLine)
+		}
+		t.count(f.Count, what)
 	}
 }
 
@@ -133,11 +138,11 @@ func (t *reportText) variants(v load.VariantReport) {
 	if v.Files > 1 {
 		t.count(v.Files, "files")
 	}
-	some(v.Short, "short variants")
-	some(v.Structural, "structural variants")
+	some(v.Short, words.Noun(v.Short, "short variant"))
+	some(v.Structural, words.Noun(v.Structural, "structural variant"))
 	some(v.Unnamed, "without an ID, named by position and alleles")
 	some(v.Failed, "failed a filter")
 	some(v.WrongRef, "with a REF that differs from the genome")
-	some(v.WithoutAlt, "records skipped: no alternative allele")
-	some(v.OtherSequences, "records skipped: on sequences that the genome lacks")
+	some(v.WithoutAlt, words.Noun(v.WithoutAlt, "record")+" skipped: no alternative allele")
+	some(v.OtherSequences, words.Noun(v.OtherSequences, "record")+" skipped: on sequences that the genome lacks")
 }

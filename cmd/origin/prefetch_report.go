@@ -10,6 +10,7 @@ import (
 	"mirrornet/cmd/origin/internal/prefetch"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/store"
+	"mirrornet/pkg/words"
 )
 
 // sizeSample is the number of stored responses from which the size of the whole list is estimated.
@@ -33,13 +34,16 @@ func newPrefetchReport(list *prefetch.List, stdout, stderr io.Writer) *prefetchR
 		r.progress.printLine("%s", heading)
 	}
 	if list.Posts > 0 {
-		r.progress.printLine("warning: %d POST requests are left out, because a log lacks their IDs", list.Posts)
+		r.progress.printLine("warning: %s left out, because a log lacks the IDs",
+			words.Count(list.Posts, "POST request is", "POST requests are"))
 	}
 	if list.Ignored > 0 {
-		r.progress.printLine("%d lines of the log hold no valid GET request of the API", list.Ignored)
+		r.progress.printLine("%s no valid GET request of the API",
+			words.Count(list.Ignored, "line of the log holds", "lines of the log hold"))
 	}
 	if len(list.Problems) > 0 {
-		r.progress.printLine("warning: %d lines cannot be read; the first is %s", len(list.Problems), list.Problems[0])
+		r.progress.printLine("warning: %s cannot be read; the first is %s", words.Count(len(list.Problems), "line"),
+			list.Problems[0])
 	}
 
 	return r
@@ -48,7 +52,7 @@ func newPrefetchReport(list *prefetch.List, stdout, stderr io.Writer) *prefetchR
 func (r *prefetchReport) begin(release string, disk func() store.DiskStats) {
 	r.release, r.disk = release, disk
 	r.progress.start, r.progress.shown = time.Now(), time.Now()
-	r.progress.printLine("%d requests for release %s", len(r.list.Requests), release)
+	r.progress.printLine("%s for release %s", words.Count(len(r.list.Requests), "request"), release)
 }
 
 // show redraws one line on a terminal. Otherwise it prints a line every ten seconds.
@@ -74,7 +78,7 @@ func (r *prefetchReport) show(counts prefetch.Counts) {
 	} else if counts.Fetched > 0 {
 		rate := float64(counts.Done()-counts.Present) / time.Since(p.start).Seconds()
 		left := time.Duration(float64(total-counts.Done())/rate) * time.Second
-		line += fmt.Sprintf("  %.0f a second  %v left", rate, left)
+		line += fmt.Sprintf("  %.0f a second  %v left", rate, words.Duration(left))
 	}
 
 	if p.redraw {
@@ -127,14 +131,16 @@ func (r *prefetchReport) end(result prefetch.Result, stopped error) error {
 
 	failed := result.Failed + result.FailedBatches + len(r.list.Problems)
 	r.progress.printLine("release %s: %d fetched, %d already stored, %d unknown, %d failed, in %v", r.release,
-		result.Fetched, result.Present, result.Unknown, failed, time.Since(r.progress.start).Round(time.Second/10))
+		result.Fetched, result.Present, result.Unknown, failed,
+		words.Duration(time.Since(r.progress.start).Round(time.Second/10)))
 
 	left := len(r.list.Requests) - result.Done()
 	if stopped != nil && left == 0 {
 		return fmt.Errorf("%w; batches are left; run the same command again to resume", stopped)
 	}
 	if stopped != nil {
-		return fmt.Errorf("%w; %d requests are left; run the same command again to resume", stopped, left)
+		return fmt.Errorf("%w; %s left; run the same command again to resume", stopped,
+			words.Count(left, "request is", "requests are"))
 	}
 	if err := r.checkDisk(); err != nil {
 		return err
@@ -157,11 +163,11 @@ func (r *prefetchReport) checkDisk() error {
 
 	switch {
 	case unwritten > 0:
-		return fmt.Errorf("%d writes to the cache folder failed; check its free space and permissions, and run the "+
-			"same command again", unwritten)
+		return fmt.Errorf("%s to the cache folder failed; check its free space and permissions, and run the "+
+			"same command again", words.Count(unwritten, "write"))
 	case stats.Evictions+stats.TooLarge > 0:
-		return fmt.Errorf("the cache of %d MiB is full and has dropped %d responses, which the list may need; %s",
-			stats.Limit>>20, stats.Evictions+stats.TooLarge, r.sizeAdvice(stats))
+		return fmt.Errorf("the cache of %d MiB is full and has dropped %s, which the list may need; %s",
+			stats.Limit>>20, words.Count(stats.Evictions+stats.TooLarge, "response"), r.sizeAdvice(stats))
 	default:
 		return nil
 	}

@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/cmd/origin/internal/replica"
 	"mirrornet/pkg/cli"
+	"mirrornet/pkg/words"
 )
 
 // maxSerial keeps serials exact in all JSON readers.
@@ -66,7 +67,8 @@ func printPublished(w io.Writer, output string, report replica.PublishReport) er
 		return json.NewEncoder(w).Encode(report)
 	}
 
-	_, err := fmt.Fprintf(w, "published serial %d: %d files, %s, compressed to %s\nThe public key is:\n%s\n",
-		report.Serial, report.Files, formatBytes(report.Bytes), formatBytes(report.CompressedBytes), report.PublicKey)
+	_, err := fmt.Fprintf(w, "published serial %d: %s, %s, compressed to %s\nThe public key is:\n%s\n",
+		report.Serial, words.Count(report.Files, "file"), formatBytes(report.Bytes),
+		formatBytes(report.CompressedBytes), report.PublicKey)
 	return err
 }

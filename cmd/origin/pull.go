@@ -15,6 +15,7 @@ import (
 	"mirrornet/cmd/origin/internal/replica"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/words"
 )
 
 // pullFlags are the flags that origin pull and origin serve --follow share.
@@ -181,8 +182,8 @@ func printPulled(w io.Writer, output string, report replica.Report) error {
 			formatBytes(report.KeptBytes))
 	}
 
-	state := fmt.Sprintf("serial %d, %d of %d databases", report.Serial, report.Databases,
-		report.Databases+report.Lacking)
+	state := fmt.Sprintf("serial %d, %d of %s", report.Serial, report.Databases,
+		words.Count(report.Databases+report.Lacking, "database"))
 	if report.Changed {
 		fmt.Fprintf(&text, "pulled %s: %s in %s of traffic\n", state, formatBytes(report.Bytes),
 			formatBytes(report.Transferred))

@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/upstream"
+	"mirrornet/pkg/words"
 )
 
 // longestUpstreamTime limits --upstream-timeout and --upstream-wait.
@@ -48,9 +49,11 @@ func (q queueFlags) check(address string) error {
 		return cli.Usagef("--upstream-timeout, --upstream-wait, --upstream-per-second, --upstream-concurrent and " +
 			"--upstream-combine need --upstream")
 	case q.timeout < time.Second || q.timeout > longestUpstreamTime:
-		return cli.Usagef("--upstream-timeout is %s; write a time from 1s to 24h, such as 10m", q.timeout)
+		return cli.Usagef("--upstream-timeout is %s; write a time from 1s to 24h, such as 10m",
+			words.Setting(q.timeout))
 	case q.wait <= 0 || q.wait > longestUpstreamTime:
-		return cli.Usagef("--upstream-wait is %s; write a time above 0 and up to 24h, such as 20s", q.wait)
+		return cli.Usagef("--upstream-wait is %s; write a time above 0 and up to 24h, such as 20s",
+			words.Setting(q.wait))
 	case q.perSecond < 0:
 		return cli.Usagef("--upstream-per-second is %d; write 1 or more", q.perSecond)
 	case q.concurrency < 1:

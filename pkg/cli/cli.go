@@ -106,7 +106,7 @@ func Run(ctx context.Context, root *cobra.Command, args []string, stdout, stderr
 	if err == nil {
 		return 0
 	}
-	text, code := fmt.Sprintf("%s: %v", root.Name(), err), exitFailure
+	text, code := withProgram(root.Name(), err.Error()), exitFailure
 	if problems, ok := errors.AsType[Problems](err); ok {
 		text, code = problems.Error(), exitConfig
 	} else if errors.As(err, new(usageError)) {
@@ -118,4 +118,13 @@ func Run(ctx context.Context, root *cobra.Command, args []string, stdout, stderr
 	}
 	observe.PrintError(stderr, redact.Text(text))
 	return code
+}
+
+// withProgram begins a message with the program's name, once. The package of that name begins its errors with it too.
+func withProgram(name, message string) string {
+	prefix := name + ": "
+	for strings.HasPrefix(message, prefix) {
+		message = message[len(prefix):]
+	}
+	return prefix + message
 }

@@ -22,6 +22,8 @@ func TestRun(t *testing.T) {
 		{"version", nil, 0, "tool 1.2\n", ""},
 		{"--version", nil, 0, "tool 1.2\n", ""},
 		{"do", errors.New("disk full"), 1, "", "tool: disk full\n"},
+		{"do", errors.New("tool: tool: port in use"), 1, "", "tool: port in use\n"},
+		{"do", cli.Configf("tool: no data"), 78, "", "tool: no data\n"},
 		{"do", cli.CheckOutput("xml"), 2, "", `tool: --output "xml"; write table or json` + hint},
 		{"do --fast", nil, 2, "", "tool: unknown flag: --fast" + hint},
 		{"do more", nil, 2, "", `tool: unknown command "more" for "tool do"` + hint},

@@ -24,6 +24,8 @@ import (
 	"time"
 	"unicode"
 	"unicode/utf8"
+
+	"mirrornet/pkg/words"
 )
 
 // Topic is the gossip topic of drain statements.
@@ -154,7 +156,7 @@ func (d *Drains) Drain(kind Kind, name string, duration time.Duration, why strin
 	}
 	if duration < shortest || duration > longest {
 		return k, fmt.Errorf("for %s; give between %s and %s (for longer, write state: draining into the region's file)",
-			duration, "1m", "168h")
+			words.Setting(duration), "1m", "168h")
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/words"
 )
 
 // maxPurgeWarnings limits the warnings in a receipt. Further ones are only counted.
@@ -37,7 +38,7 @@ func (w *purgeWarnings) list() []string {
 	if w.omitted == 0 {
 		return w.texts
 	}
-	return append(w.texts, fmt.Sprintf("%d more items may match nothing", w.omitted))
+	return append(w.texts, fmt.Sprintf("%s may match nothing", words.Count(w.omitted, "more item")))
 }
 
 // purgeIndex returns nil if no catalogue describes the API.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/hgvs"
+	"mirrornet/pkg/words"
 )
 
 // target is a name at its genomic interval. The bases of the name are on strand.
@@ -59,8 +60,8 @@ func (s *target) fitLength() (ambiguity string, err error) {
 	case stated == 0 || stated == length:
 		return "", nil
 	case s.name.Start != s.name.End:
-		return "", contradictionf("The name states %d bases, but its positions span %d bases of the genome. Correct the "+
-			"positions or the bases", stated, length)
+		return "", contradictionf("The name states %d bases, but its positions span %s. Correct the "+
+			"positions or the bases", stated, words.Count(length, "base of the genome", "bases of the genome"))
 	}
 
 	s.Range = s.first(stated)
@@ -210,8 +211,9 @@ func (s target) repeat() (Located, error) {
 	case n.Ref != "" && length == len(unit):
 		length = whole
 	case length != whole:
-		found.Ambiguity = fmt.Sprintf("The genome has %d copies of %s, but the positions cover %d. Only those were "+
-			"replaced by %d copies", whole/len(unit), shortened(unit), length/len(unit), n.Count)
+		found.Ambiguity = fmt.Sprintf("The genome has %s %s, but the positions cover %d. Only those were "+
+			"replaced by %s", words.Count(whole/len(unit), "copy of", "copies of"), shortened(unit), length/len(unit),
+			words.Count(n.Count, "copy", "copies"))
 	}
 
 	s.Range = s.first(length)

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/hgvs"
+	"mirrornet/pkg/words"
 )
 
 // LocateProtein returns the smallest nucleotide changes that cause the protein change n, ordered by alternative codon.
@@ -23,7 +24,8 @@ func (p *Prepared) LocateProtein(n hgvs.Name, genome Bases, ambiguous bool) ([]V
 	if !ok {
 		length := ""
 		if p.protein != "" {
-			length = fmt.Sprintf(". The protein of %s has %d residues", p.ID, len(strings.TrimSuffix(p.protein, "*")))
+			length = fmt.Sprintf(". The protein of %s has %s", p.ID,
+				words.Count(len(strings.TrimSuffix(p.protein, "*")), "residue"))
 		}
 		return nil, errorf("Unable to find the genomic reference sequence for protein %s%s", unversioned(n.Reference),
 			length)
@@ -81,7 +83,8 @@ func (p *Prepared) hasResidue(position int, codon string, residue byte) bool {
 // deleteResidues returns the variant of a protein deletion, whose residues have the given codons.
 func (p *Prepared) deleteResidues(n hgvs.Name, codons string, genome Bases) ([]Variant, error) {
 	if len(n.Ref) > len(codons)/3 {
-		return nil, contradictionf("The name states %d residues, but its positions span %d", len(n.Ref), len(codons)/3)
+		return nil, contradictionf("The name states %s, but its positions span %d", words.Count(len(n.Ref), "residue"),
+			len(codons)/3)
 	}
 
 	for i := range len(n.Ref) {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/signature"
+	"mirrornet/pkg/words"
 )
 
 // HopField is the header in which an edge names the client of a request to another edge:
@@ -94,7 +95,7 @@ type SkewError struct {
 }
 
 func (e *SkewError) Error() string {
-	return fmt.Sprintf("fetch: the clock of %s differs by %s", e.Node, e.By)
+	return fmt.Sprintf("fetch: the clock of %s differs by %s", e.Node, words.Duration(e.By))
 }
 
 // Verify parses a Mirror-Hop value and checks its signature and time. With [ErrHopUnsigned], it returns the

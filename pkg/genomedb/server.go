@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/genomedb/dbserver"
+	"mirrornet/pkg/words"
 )
 
 const (
@@ -93,8 +94,8 @@ func chooseRelease(names []string, want int, logger *slog.Logger) ([]Entry, int,
 	release := want
 	switch {
 	case len(releases) == 0:
-		return nil, 0, fmt.Errorf("none of the %d databases visible to this user is a core database with a name like "+
-			"homo_sapiens_core_115_38", len(names))
+		return nil, 0, fmt.Errorf("this user sees %s, and no core database with a name like "+
+			"homo_sapiens_core_115_38", words.Count(len(names), "database"))
 	case want == 0 || releases[len(releases)-1] == 0: // the highest is 0 only if no name has a release
 		release = releases[len(releases)-1]
 	case cores[want] == 0:

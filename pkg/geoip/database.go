@@ -12,6 +12,7 @@ import (
 	"github.com/oschwald/maxminddb-golang/v2"
 
 	"mirrornet/pkg/geo"
+	"mirrornet/pkg/words"
 )
 
 const (
@@ -131,8 +132,8 @@ func (db *database) chooseLayout() error {
 	if len(fitting) == 0 {
 		return failed
 	}
-	return fmt.Errorf("no %s in the first %d records; the record of %s is %s", db.kind, len(first), first[0].Prefix(),
-		describe(first[0]))
+	return fmt.Errorf("no %s in the first %s; the record of %s is %s", db.kind, words.Count(len(first), "record"),
+		first[0].Prefix(), describe(first[0]))
 }
 
 // describe shows the beginning of a record.
@@ -249,7 +250,8 @@ func (db *database) checkCoverage(old *database) error {
 
 	now, before := db.coverage(), old.coverage()
 	if 2*now < before {
-		return fmt.Errorf("covers %d sample addresses, but the current database covers %d", now, before)
+		return fmt.Errorf("covers %s, but the current database covers %d",
+			words.Count(now, "sample address", "sample addresses"), before)
 	}
 	return nil
 }

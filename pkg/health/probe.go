@@ -15,6 +15,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"mirrornet/pkg/words"
 )
 
 // maxBody limits the bytes read from a probe response.
@@ -42,7 +44,7 @@ type result struct {
 func (r result) slow() bool { return r.outcome == succeeded && r.slowAfter > 0 && r.took > r.slowAfter }
 
 func noResponse(limit time.Duration) error {
-	return fmt.Errorf("no response within %v", limit.Round(time.Millisecond))
+	return fmt.Errorf("no response within %v", words.Duration(limit.Round(time.Millisecond)))
 }
 
 // client sends the probes of one target.

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/textfile"
+	"mirrornet/pkg/words"
 )
 
 // Read reads and parses a key file. Errors include the file name.
@@ -52,8 +53,8 @@ func Parse(data []byte) ([][]byte, error) {
 			continue
 		}
 		if len(key) != 16 && len(key) != 24 && len(key) != 32 {
-			errs = append(errs, fmt.Errorf("keys: line %d: %d bytes; a key has 16, 24 or 32: openssl rand -base64 32", n,
-				len(key)))
+			errs = append(errs, fmt.Errorf("keys: line %d: %s; a key has 16, 24 or 32: openssl rand -base64 32", n,
+				words.Count(len(key), "byte")))
 			continue
 		}
 		if slices.ContainsFunc(keys, func(k []byte) bool { return bytes.Equal(k, key) }) {

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"mirrornet/pkg/status"
+	"mirrornet/pkg/words"
 )
 
 // Changes returns the events between two reports: membership changes, then region changes, then node changes,
@@ -169,7 +170,8 @@ func (c *changes) node(before, n *status.Node) {
 		case now.Refused == 1:
 			c.add(e, "%s rejected its region files (1 error); the previous configuration stays in use", n.Name)
 		default:
-			c.add(e, "%s rejected its region files (%d errors); the previous configuration stays in use", n.Name, now.Refused)
+			c.add(e, "%s rejected its region files (%s); the previous configuration stays in use", n.Name,
+				words.Count(now.Refused, "error"))
 		}
 	}
 }

@@ -3,7 +3,6 @@ package origin
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/fingerprint"
 	"mirrornet/pkg/origin/internal/coverage"
+	"mirrornet/pkg/words"
 )
 
 const (
@@ -61,7 +61,8 @@ func (h *Handler) CheckFallback(ctx context.Context, genome *genomedb.Registry) 
 		return nil
 	}
 	if len(conflicts) > 3 {
-		conflicts = append(conflicts[:3], fmt.Sprintf("%d more species differ", len(conflicts)-3))
+		conflicts = append(conflicts[:3],
+			words.Count(len(conflicts)-3, "more species differs", "more species differ"))
 	}
 	return errors.New(strings.Join(conflicts, "; "))
 }

@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/urlpath"
+	"mirrornet/pkg/origin/internal/render"
 )
 
 // Response headers of an origin that has an upstream server.
@@ -120,6 +121,8 @@ func (h *Handler) serveMirror(w http.ResponseWriter, r *http.Request, s *state, 
 		w.Header().Set(SourceField, fromLocal)
 		writeError(w, r, s, apispec.JSON,
 			unavailable("This server cannot answer: it has no local data, and the request has Ensembl-Forward: never."))
+	case h.isOfflinePing(m):
+		writePing(w, r, s, m.Request)
 	case !h.keeps(r, m):
 		h.forward(w, r, s, m, h.cfg.Upstream)
 	case m.ok:
@@ -129,6 +132,29 @@ func (h *Handler) serveMirror(w http.ResponseWriter, r *http.Request, s *state, 
 		w.Header().Set(SourceField, fromLocal)
 		h.dispatcher.serveUnmatched(w, r, s, m.methods)
 	}
+}
+
+// isOfflinePing reports whether a request pings an offline mirror, in a format that only the origin can write. The
+// mirror answers in JSON itself.
+func (h *Handler) isOfflinePing(m match) bool {
+	isPing := m.ok && m.Endpoint.ID == "ping"
+	badCallback := m.Callback != "" && !apispec.ValidCallback(m.Callback)
+	if !isPing || badCallback || m.Format == apispec.JSON {
+		return false
+	}
+
+	upstream := h.upstreamStatus()
+	return upstream != nil && upstream.State == apispec.UpstreamOffline
+}
+
+func writePing(w http.ResponseWriter, r *http.Request, s *state, req apispec.Request) {
+	answer := ensembl.Answer{Value: map[string]int{"ping": 1}}
+	body, _ := render.Body(req, answer) // every format of the endpoint can hold a number
+
+	setSuccessHeaders(w, s, req, answer, etag(req.Format, body))
+	w.Header().Set("Cache-Control", "no-store")
+	w.Header().Set(SourceField, fromLocal)
+	write(w, r, http.StatusOK, body)
 }
 
 // forwarded labels the upstream server's response.

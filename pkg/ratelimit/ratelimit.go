@@ -23,6 +23,8 @@ import (
 	"net/netip"
 	"strconv"
 	"time"
+
+	"mirrornet/pkg/words"
 )
 
 // Window is one limit.
@@ -43,8 +45,8 @@ func Ensembl(perHour, perSecond int) (windows []Window) {
 	}
 	if perSecond > 0 {
 		windows = append(windows, Window{Period: time.Second, Requests: perSecond, Penalty: time.Second,
-			Message: fmt.Sprintf("You have exceeded the limit of %d requests per second; please reduce your concurrent "+
-				"connections", perSecond)})
+			Message: fmt.Sprintf("You have exceeded the limit of %s per second; please reduce your concurrent "+
+				"connections", words.Count(perSecond, "request"))})
 	}
 	return windows
 }
@@ -90,8 +92,8 @@ func New(c Config) (*Limiter, error) {
 	}
 	for i, w := range c.Windows {
 		if w.Requests < 1 || w.Period < time.Second || w.Period%time.Second != 0 {
-			return nil, fmt.Errorf("ratelimit: window %d: %d requests in %s; want at least 1 request and a period in "+
-				"whole seconds", i+1, w.Requests, w.Period)
+			return nil, fmt.Errorf("ratelimit: window %d: %s in %s; want at least 1 request and a period in "+
+				"whole seconds", i+1, words.Count(w.Requests, "request"), words.Duration(w.Period))
 		}
 	}
 	if c.Now == nil {

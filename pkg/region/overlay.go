@@ -6,6 +6,8 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+
+	"mirrornet/pkg/words"
 )
 
 const (
@@ -253,9 +255,9 @@ func claimsAll(r Rules) string {
 	}
 	switch {
 	case len(r.Continents) >= wideContinents:
-		return fmt.Sprintf("%d continents", len(r.Continents))
+		return words.Count(len(r.Continents), "continent")
 	case len(r.Countries) >= wideCountries:
-		return fmt.Sprintf("%d countries", len(r.Countries))
+		return words.Count(len(r.Countries), "country", "countries")
 	}
 	return ""
 }
@@ -282,8 +284,8 @@ func (o *overlay) ballots() (groups []group) {
 		for _, b := range g.ballots[1:] {
 			for _, out := range b.outcomes {
 				out.Use = Outvoted
-				out.Notes = append(out.Notes, fmt.Sprintf("differs from %s, which won with %d of %d nodes",
-					g.winner().digest, g.nodes(), all))
+				out.Notes = append(out.Notes, fmt.Sprintf("differs from %s, which won with %d of %s",
+					g.winner().digest, g.nodes(), words.Count(all, "node")))
 			}
 		}
 	}

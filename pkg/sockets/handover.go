@@ -13,6 +13,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"mirrornet/pkg/words"
 )
 
 // A successor starts with handoverVariable set. Descriptor linkFD is a Unix socket to its predecessor, and the
@@ -60,7 +62,8 @@ func (s *Set) HandOver(ctx context.Context, state []byte) (pid int, err error) {
 		return 0, fmt.Errorf("cannot start the new process: %w", err)
 	}
 
-	ctx, cancel := context.WithTimeoutCause(ctx, StartTimeout, fmt.Errorf("it was not ready after %s", StartTimeout))
+	ctx, cancel := context.WithTimeoutCause(ctx, StartTimeout,
+		fmt.Errorf("it was not ready after %s", words.Duration(StartTimeout)))
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { link.SetDeadline(time.Now()) })()
 

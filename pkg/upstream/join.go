@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
+	"mirrornet/pkg/words"
 )
 
 // join returns the server's response to the whole batch. It is as old as its oldest element.
@@ -117,6 +118,7 @@ func missingElements(ids []string, total int) *failure {
 		list += ", …"
 	}
 
-	return &failure{status: http.StatusGatewayTimeout, message: fmt.Sprintf("%d of %d elements are not in the mirror, "+
-		"which is offline: %s. %s", len(ids), total, list, advice.Prefetch())}
+	return &failure{status: http.StatusGatewayTimeout, message: fmt.Sprintf("%d of %s not in the mirror, "+
+		"which is offline: %s. %s", len(ids), words.Count(total, "element is", "elements are"), list,
+		advice.Prefetch())}
 }

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/signature"
+	"mirrornet/pkg/words"
 )
 
 // Field is the request header:
@@ -43,7 +44,7 @@ var (
 type SkewError struct{ By time.Duration }
 
 func (e *SkewError) Error() string {
-	return fmt.Sprintf("vouch: the edge's clock differs by %s", e.By)
+	return fmt.Sprintf("vouch: the edge's clock differs by %s", words.Duration(e.By))
 }
 
 // Keys sign and verify. They are immutable and safe for concurrent use.

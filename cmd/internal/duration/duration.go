@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+
+	"mirrornet/pkg/words"
 )
 
 const day = 24 * time.Hour
@@ -72,6 +74,6 @@ func (v *value) String() string {
 	case d > 0 && d%day == 0:
 		return fmt.Sprintf("%dd", d/day)
 	default:
-		return d.String()
+		return words.Setting(d)
 	}
 }

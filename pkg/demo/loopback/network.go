@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/shellquote"
+	"mirrornet/pkg/words"
 )
 
 func (d *demo) originPlace() place { return place{"origin", 8000 + d.Offset} }
@@ -286,7 +287,8 @@ func (d *demo) waitFor(ctx context.Context, url string, limit time.Duration, goo
 			if errors.Is(ctx.Err(), context.Canceled) {
 				return ctx.Err()
 			}
-			return fmt.Errorf("%s was not ready after %s; look at %s", url, limit, filepath.Join(d.Dir, "log"))
+			return fmt.Errorf("%s was not ready after %s; look at %s", url, words.Duration(limit),
+				filepath.Join(d.Dir, "log"))
 		}
 	}
 }

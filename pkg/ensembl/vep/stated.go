@@ -206,8 +206,13 @@ func (r *reader) warnOfRef(ctx context.Context, v *variant) error {
 		cause = " The alleles may be those of the other strand."
 	}
 
-	v.warn(refMismatch, "The reference allele is given as %s, but %s has %s at %s:%s.%s The variant was annotated as "+
-		"written", shortened(stated), r.version, shortened(found), v.sequence, places(at.Start, at.End), cause)
+	outcome := "The variant was annotated as written"
+	if r.strict {
+		outcome = "Check the alleles and the assembly"
+	}
+
+	v.warn(refMismatch, "The reference allele is given as %s, but %s has %s at %s:%s.%s %s", shortened(stated),
+		r.version, shortened(found), v.sequence, places(at.Start, at.End), cause, outcome)
 	return nil
 }
 

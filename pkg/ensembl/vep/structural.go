@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/effect"
+	"mirrornet/pkg/words"
 )
 
 // This file holds the types of structural variants and the limit of their size. structural_vcf.go reads them from VCF.
@@ -138,8 +139,8 @@ func (q *request) whyTooLarge(v *variant) string {
 		limit = max(limit, defaultMaxSize)
 	}
 	if v.End-v.Start > limit { // as in VEP, one base more than the limit passes
-		return fmt.Sprintf("The variant spans %d bases, and the limit is %d. Raise it with --max-sv-size of origin "+
-			"annotate, or ask the server's operator to", v.End-v.Start+1, limit)
+		return fmt.Sprintf("The variant spans %s, and the limit is %d. Raise it with --max-sv-size of origin "+
+			"annotate, or ask the server's operator to", words.Count(v.End-v.Start+1, "base"), limit)
 	}
 	return ""
 }

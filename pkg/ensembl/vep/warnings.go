@@ -80,12 +80,14 @@ func (q *request) warningsOf(v *variant) (warnings, error) {
 	return list, nil
 }
 
-// strictError returns the error that replaces the warnings of an input.
+// strictError returns the error that replaces the warnings of an input. It quotes the warning as such, because many
+// tell what was done with the input.
 func strictError(input string, list warnings) error {
 	first := list[0]
 	verdict := slices.IndexFunc(list, func(w warning) bool { return w.code == otherAssembly })
 	if verdict > 0 {
 		first.sentence += ". " + list[verdict].sentence
 	}
-	return ensembl.BadRequest("strict=1 refuses '%s' (%s): %s", input, first.code, first.sentence)
+	return ensembl.BadRequest("strict=1 refuses '%s' (%s): its result would have this warning: %s", input, first.code,
+		first.sentence)
 }

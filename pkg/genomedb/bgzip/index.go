@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"math"
 	"sort"
+
+	"mirrornet/pkg/words"
 )
 
 // Index holds the compressed and uncompressed offset of each block.
@@ -22,7 +24,8 @@ func ReadIndex(data []byte) (*Index, error) {
 	}
 	n := binary.LittleEndian.Uint64(data)
 	if data = data[8:]; n != uint64(len(data)/16) || len(data)%16 != 0 {
-		return nil, fmt.Errorf("the index declares %d blocks of 16 bytes, but has %d bytes of entries", n, len(data))
+		return nil, fmt.Errorf("the index declares %s of 16 bytes, but has %d bytes of entries",
+			words.Count(n, "block"), len(data))
 	}
 	x := &Index{make([]block, 1, n+1)}
 	for ; len(data) > 0; data = data[16:] {

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/go-sql-driver/mysql"
+
+	"mirrornet/pkg/words"
 )
 
 var (
@@ -69,7 +71,7 @@ type handshakeTimeoutError struct {
 
 func (e *handshakeTimeoutError) Error() string {
 	return fmt.Sprintf("%s did not %s within %v: is a MySQL or MariaDB server at this address?", e.address, e.missed,
-		e.waited)
+		words.Duration(e.waited))
 }
 
 // Timeout and Temporary implement [net.Error].

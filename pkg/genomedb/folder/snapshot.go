@@ -14,6 +14,7 @@ import (
 	"syscall"
 
 	"mirrornet/pkg/genomedb/internal/linked"
+	"mirrornet/pkg/words"
 )
 
 var (
@@ -64,7 +65,8 @@ func (r root) Stat(f File) (os.FileInfo, error) {
 	case !info.Mode().IsRegular():
 		return nil, fmt.Errorf("%w: %s is not a file", ErrIncomplete, path)
 	case info.Size() != f.Size:
-		return nil, fmt.Errorf("%w: %s has %d bytes instead of %d", ErrIncomplete, path, info.Size(), f.Size)
+		return nil, fmt.Errorf("%w: %s has %s instead of %d", ErrIncomplete, path, words.Count(info.Size(), "byte"),
+			f.Size)
 	}
 	return info, nil
 }

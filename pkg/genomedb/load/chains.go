@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/genomedb/internal/chainschema"
 	"mirrornet/pkg/genomedb/load/internal/chain"
 	"mirrornet/pkg/genomedb/load/internal/organism"
+	"mirrornet/pkg/words"
 )
 
 // ChainFile is a UCSC or Ensembl chain file from another assembly to the loaded one. It may be plain or gzip.
@@ -253,8 +254,8 @@ func (g *genomeLoader) reportChains(path string, f *chain.Fitted) {
 	g.chainReports = append(g.chainReports, ChainReport{f.Assembly, f.Kept, f.Bases(), f.Skipped})
 
 	if f.Skipped > 0 {
-		g.note("%s: skipped %d chains to %d sequences that the genome lacks: %s", path, f.Skipped, len(f.Lacking),
-			firstOf(f.Lacking))
+		g.note("%s: skipped %s to %s that the genome lacks: %s", path, words.Count(f.Skipped, "chain"),
+			words.Count(len(f.Lacking), "sequence"), firstOf(f.Lacking))
 	}
 	if f.OtherMitochondrion.Name != "" {
 		g.note("%s: %s of %d bases is not the genome's mitochondrion", path, f.OtherMitochondrion.Name,

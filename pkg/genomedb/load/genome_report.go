@@ -7,6 +7,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load/internal/geneset"
 	"mirrornet/pkg/genomedb/load/internal/gff"
+	"mirrornet/pkg/words"
 )
 
 // GenomeReport tells what [Genome] did.
@@ -120,8 +121,9 @@ func (g *genomeLoader) doubts(r GenomeReport) []string {
 		doubts = append(doubts, "the annotation has no CDS, so no variant will have a coding consequence")
 	}
 	if slices.ContainsFunc(r.Warnings, func(w Warning) bool { return w.Code == geneset.InnerStopsCode }) {
-		doubts = append(doubts, fmt.Sprintf("%d of %d proteins have inner stops: the FASTA file is probably of another "+
-			"assembly, or the species needs --genetic-code", len(r.InnerStops), r.Proteins))
+		doubts = append(doubts, fmt.Sprintf("%d of %s inner stops: the FASTA file is probably of another "+
+			"assembly, or the species needs --genetic-code", len(r.InnerStops),
+			words.Count(r.Proteins, "protein has", "proteins have")))
 	}
 	return append(doubts, g.xrefDoubts()...)
 }

@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/genomedb/load/internal/generate"
 	"mirrornet/pkg/genomedb/load/internal/geneset"
 	"mirrornet/pkg/genomedb/load/internal/vcfscan"
+	"mirrornet/pkg/words"
 )
 
 // VariantReport counts what the VCF files hold.
@@ -160,11 +161,11 @@ func (g *genomeLoader) reportVariants(file vcfscan.File) {
 		g.note("%s: AF is served as the frequency in %s", path, s.Project.Describe())
 	}
 	if s.OtherSequences > 0 {
-		g.note("%s: skipped %d records on sequences that the genome lacks, such as %s", path, s.OtherSequences,
-			strings.Join(s.OtherNames, ", "))
+		g.note("%s: skipped %s on sequences that the genome lacks, such as %s", path,
+			words.Count(s.OtherSequences, "record"), strings.Join(s.OtherNames, ", "))
 	}
 	if s.WrongRef > 0 {
-		g.note("%s: REF differs from the genome in %d records: %s", path, s.WrongRef, s.FirstWrongRef)
+		g.note("%s: REF differs from the genome in %s: %s", path, words.Count(s.WrongRef, "record"), s.FirstWrongRef)
 	}
 }
 

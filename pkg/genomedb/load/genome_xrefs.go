@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb/load/internal/coredb"
+	"mirrornet/pkg/words"
 )
 
 // xrefFiles returns the paths of all tables of cross-references, each once.
@@ -63,13 +64,13 @@ func (g *genomeLoader) xrefDoubts() (doubts []string) {
 			doubts = append(doubts, table.File+" has a header, but no rows")
 		}
 		if table.UnknownRows > 0 {
-			doubts = append(doubts, fmt.Sprintf("%s: skipped %d rows whose stable ID is not in the annotation",
-				table.File, table.UnknownRows))
+			doubts = append(doubts, fmt.Sprintf("%s: skipped %s whose stable ID is not in the annotation",
+				table.File, words.Count(table.UnknownRows, "row")))
 		}
 
 		var unknown []string
 		for _, name := range slices.Sorted(maps.Keys(table.UnknownDatabases)) {
-			unknown = append(unknown, fmt.Sprintf("%q (%d rows)", name, table.UnknownDatabases[name]))
+			unknown = append(unknown, fmt.Sprintf("%q (%s)", name, words.Count(table.UnknownDatabases[name], "row")))
 		}
 		if len(unknown) > mostNamed {
 			unknown = append(unknown[:mostNamed], fmt.Sprintf("and %d more", len(unknown)-mostNamed))

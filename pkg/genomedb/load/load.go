@@ -63,7 +63,7 @@ type Progress struct {
 	BytesDone    int64 // file bytes of all tables, before decompression
 	BytesTotal   int64
 	BytesResumed int64  // the part of BytesDone from an earlier run
-	Doing        string // the current step, unless it is reading rows: "index stable_id", "fetching"
+	Doing        string // the current step, unless it is reading rows: "indexing", "fetching"
 }
 
 // Report summarizes a finished load.

@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/genomedb/load/dump"
 	"mirrornet/pkg/genomedb/load/site"
 	"mirrornet/pkg/redact"
+	"mirrornet/pkg/words"
 )
 
 // loader holds the state of one run.
@@ -239,7 +240,7 @@ func (l *loader) noteResumed(why string) {
 	case resumed == 0:
 		l.note("cannot resume the earlier run in %s: %s", l.partial.dir, why)
 	default:
-		l.note("resuming the earlier run in %s with only %d tables: %s", l.partial.dir, resumed, why)
+		l.note("resuming the earlier run in %s with only %s: %s", l.partial.dir, words.Count(resumed, "table"), why)
 	}
 }
 

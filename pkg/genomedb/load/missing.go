@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"mirrornet/pkg/words"
 )
 
 // requiredTables are the tables that the API needs for correct responses. A dump in a species/kind folder needs only
@@ -64,7 +66,7 @@ func (l *loader) missing(s plannedSource) error {
 func shortList(tables []string) string {
 	const most = 8
 	if len(tables) > most {
-		return fmt.Sprintf("%s and %d more tables", strings.Join(tables[:most], ", "), len(tables)-most)
+		return fmt.Sprintf("%s and %s", strings.Join(tables[:most], ", "), words.Count(len(tables)-most, "more table"))
 	}
 	return strings.Join(tables, ", ")
 }

@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load/dump"
+	"mirrornet/pkg/words"
 )
 
 // rowReader decodes and validates the rows of a table's file.
@@ -68,7 +69,7 @@ func (r *rowReader) decode() error {
 			r.surplus++
 			fields = fields[:len(r.values)]
 		case n < r.most:
-			return r.rows.Errorf("%d fields, but earlier rows have %d", n, r.most)
+			return r.rows.Errorf("%s, but earlier rows have %d", words.Count(n, "field"), r.most)
 		default:
 			if err := r.rows.Missing(r.table.Table); err != nil {
 				return err
@@ -127,7 +128,8 @@ func (r *rowReader) unterminated(last dump.Field) error {
 func (r *rowReader) onlyEmpty(fields []dump.Field) error {
 	for _, f := range fields[len(r.values):] {
 		if f.Null || len(bytes.TrimSpace(f.Data)) > 0 {
-			return r.rows.Errorf("%d fields, but table %s has %d columns", len(fields), r.table.Name, len(r.values))
+			return r.rows.Errorf("%s, but table %s has %s", words.Count(len(fields), "field"), r.table.Name,
+				words.Count(len(r.values), "column"))
 		}
 	}
 	return nil
@@ -187,15 +189,16 @@ func (l *loader) rows(ctx context.Context, t plannedTable, do func([]dump.Value)
 		return err
 	}
 	if r.short > 0 {
-		l.note("%s: %d rows have fewer fields than the %d columns, the rest are defaults", t.file.place(), r.short,
-			len(r.values))
+		l.note("%s: %s fewer fields than the %s, the rest are defaults", t.file.place(),
+			words.Count(r.short, "row has", "rows have"), words.Count(len(r.values), "column"))
 	}
 	if r.open {
 		l.note("%s:%d: the last row has no newline; if the file was cut, its last value is too short", t.file.place(),
 			r.rows.Line())
 	}
 	if r.surplus > 0 {
-		l.note("%s: %d rows have empty fields beyond the %d columns, ignored", t.file.place(), r.surplus, len(r.values))
+		l.note("%s: %s empty fields beyond the %s, ignored", t.file.place(),
+			words.Count(r.surplus, "row has", "rows have"), words.Count(len(r.values), "column"))
 	}
 	l.done = start + max(t.file.size, 0)
 	l.reportProgress(int64(r.count), l.done)

@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load/btree"
 	"mirrornet/pkg/genomedb/load/dump"
+	"mirrornet/pkg/words"
 )
 
 // table loads a table. It first assumes that the rows are in primary key order. MyISAM dumps rows in insertion order,
@@ -58,7 +59,8 @@ func (l *loader) table(ctx context.Context, database string, t plannedTable) (ta
 		return state, errors.Join(err, l.rewind(state))
 	}
 	if state.Ignored > 0 {
-		l.note("%s: ignored %d rows that repeat a unique key", t.file.place(), state.Ignored)
+		l.note("%s: ignored %s a unique key", t.file.place(),
+			words.Count(state.Ignored, "row that repeats", "rows that repeat"))
 	}
 	state.Notes = slices.Clone(l.notes[notes:])
 	if t.has && t.file.from != nil {
@@ -227,7 +229,7 @@ func (b *builder) finish(ctx context.Context) error {
 	b.state.Objects = append(b.state.Objects, object{"table", b.state.Database + "." + b.table.Name, root, create})
 	for i := range b.indexes {
 		x := &b.indexes[i]
-		b.l.doing("index " + x.key.Name)
+		b.l.doing("indexing")
 		root, err := x.entries.Build(b.l.partial.file)
 		var d *btree.Duplicate
 		if errors.As(err, &d) {

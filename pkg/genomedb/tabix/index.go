@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb/bgzip"
+	"mirrornet/pkg/words"
 )
 
 // Columns describes where a line stores its position. Column numbers are 1-based.
@@ -111,10 +112,12 @@ func readIndex(data []byte) (*index, error) {
 		return nil, c.err
 	}
 	if len(x.names) != len(x.sequences) {
-		return nil, fmt.Errorf("it has %d sequences and %d names", len(x.sequences), len(x.names))
+		return nil, fmt.Errorf("it has %s and %s", words.Count(len(x.sequences), "sequence"),
+			words.Count(len(x.names), "name"))
 	}
 	if x.Sequence < 1 || x.Start < 1 || x.End < 0 || x.Skip < 0 {
-		return nil, fmt.Errorf("its columns are %d, %d and %d, after %d lines", x.Sequence, x.Start, x.End, x.Skip)
+		return nil, fmt.Errorf("its columns are %d, %d and %d, after %s", x.Sequence, x.Start, x.End,
+			words.Count(x.Skip, "line"))
 	}
 	sum := sha256.Sum256(data)
 	x.version = hex.EncodeToString(sum[:8])

@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/hex"
 	"fmt"
+
+	"mirrornet/pkg/words"
 )
 
 // call is a sample ID and a genotype code.
@@ -98,7 +100,8 @@ func readCalls(b []byte) (calls []call, err error) {
 		sample, hasSample := next()
 		genotype, hasGenotype := next()
 		if !hasSample || !hasGenotype {
-			return nil, fmt.Errorf("packed genotypes are truncated after %d entries", len(calls))
+			return nil, fmt.Errorf("packed genotypes are truncated after %s",
+				words.Count(len(calls), "entry", "entries"))
 		}
 		calls = append(calls, call{sample, genotype})
 	}

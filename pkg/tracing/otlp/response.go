@@ -4,6 +4,8 @@ import (
 	"fmt"
 
 	"google.golang.org/protobuf/encoding/protowire"
+
+	"mirrornet/pkg/words"
 )
 
 // Field numbers of ExportTraceServiceResponse and ExportTracePartialSuccess. Their generated package imports gRPC.
@@ -20,7 +22,7 @@ type partialSuccess struct {
 }
 
 func (p partialSuccess) Error() string {
-	return fmt.Sprintf("%d spans rejected: %.500s", p.rejected, p.message)
+	return fmt.Sprintf("%s rejected: %.500s", words.Count(p.rejected, "span"), p.message)
 }
 
 // responseError returns the [partialSuccess] in the body of a successful response, or nil.

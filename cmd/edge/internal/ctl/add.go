@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/geo"
 	"mirrornet/pkg/region"
+	"mirrornet/pkg/words"
 )
 
 // regionDraft holds the fields of a new region file as the user typed them.
@@ -206,7 +207,7 @@ func (a *regionDraft) add(w io.Writer, dir string, name region.Name) error {
 	}
 
 	path := filepath.Join(dir, string(name)+".yaml")
-	fmt.Fprintf(w, "wrote %s: %s, revision %s\n%s\n", path, count(len(m.Regions()), "region"), m.Revision(), text)
+	fmt.Fprintf(w, "wrote %s: %s, revision %s\n%s\n", path, words.Count(len(m.Regions()), "region"), m.Revision(), text)
 	fmt.Fprintf(w, addSteps, scalar(dir), name)
 
 	r, _ := m.Region(name)

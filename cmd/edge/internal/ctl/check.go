@@ -14,6 +14,7 @@ import (
 	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/region"
+	"mirrornet/pkg/words"
 )
 
 func checkCommand() *cobra.Command {
@@ -87,14 +88,14 @@ func checkNodeFiles(w io.Writer, read func() (settings.Config, error)) error {
 }
 
 func describeMap(m *region.Map) string {
-	text := count(len(m.Regions()), "region")
+	text := words.Count(len(m.Regions()), "region")
 
 	replicas := 0
 	for _, r := range m.Regions() {
 		replicas += len(r.Replicas)
 	}
 	if replicas > 0 {
-		text += ", " + count(replicas, "replica")
+		text += ", " + words.Count(replicas, "replica")
 	}
 
 	var names []string
@@ -102,7 +103,7 @@ func describeMap(m *region.Map) string {
 		names = append(names, string(d.Name))
 	}
 	if len(names) > 0 {
-		text += fmt.Sprintf(", %s (%s)", count(len(names), "dataset"), strings.Join(names, ", "))
+		text += fmt.Sprintf(", %s (%s)", words.Count(len(names), "dataset"), strings.Join(names, ", "))
 	}
 
 	return text + ", revision " + m.Revision()

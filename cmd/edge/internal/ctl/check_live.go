@@ -18,6 +18,7 @@ import (
 	"mirrornet/cmd/edge/internal/livecheck"
 	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/cli"
+	"mirrornet/pkg/words"
 )
 
 // liveFlags holds the flags of edge check --live.
@@ -42,7 +43,7 @@ func (l *liveFlags) add(f *pflag.FlagSet) {
 func (l *liveFlags) config() (cfg livecheck.Config, err error) {
 	cfg.Timeout, cfg.Path = *l.timeout, l.path
 	if cfg.Timeout <= 0 || cfg.Timeout > time.Hour {
-		return cfg, cli.Usagef("--timeout %s; write a duration of up to an hour, like 10s", cfg.Timeout)
+		return cfg, cli.Usagef("--timeout %s; write a duration of up to an hour, like 10s", words.Setting(cfg.Timeout))
 	}
 	if l.path != "" && !strings.HasPrefix(l.path, "/") {
 		return cfg, cli.Usagef("--path %q; write a path like /info/data", l.path)
@@ -104,7 +105,7 @@ func (a *client) checkLive(c *cobra.Command, flags *liveFlags) error {
 		return err
 	}
 	if !report.OK {
-		return fmt.Errorf("%s failed", count(failures, "check"))
+		return fmt.Errorf("%s failed", words.Count(failures, "check"))
 	}
 	return nil
 }
@@ -183,5 +184,5 @@ func (r liveReport) table(t *tabwriter.Writer) {
 	}
 
 	fmt.Fprintf(t, "\n%d ok, %s, %d failed, %d skipped\n", r.count(livecheck.OK),
-		count(r.count(livecheck.Warning), "warning"), r.count(livecheck.Failed), r.count(livecheck.Skipped))
+		words.Count(r.count(livecheck.Warning), "warning"), r.count(livecheck.Failed), r.count(livecheck.Skipped))
 }

@@ -245,14 +245,6 @@ func sameListener(address, listen string) bool {
 	return listen != "" && livecheck.LocalAddress(address) == livecheck.LocalAddress(listen)
 }
 
-// count returns a number with its noun, like "1 region" or "3 regions".
-func count(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
-}
-
 func (a *client) print(w io.Writer, v any, table func(*tabwriter.Writer)) error {
 	if a.output == "json" {
 		e := json.NewEncoder(w)

@@ -13,6 +13,7 @@ import (
 	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/status"
+	"mirrornet/pkg/words"
 )
 
 func keysCommand() *cobra.Command {
@@ -147,7 +148,7 @@ func rotationAdvice(owners map[string]int, used []string, nodes int, allReported
 	for _, k := range slices.Sorted(maps.Keys(owners)) {
 		if k != used[0] {
 			advice = append(advice, fmt.Sprintf("%s is also accepted, by %s. "+
-				"edge keys rotate gossip brings all nodes to one key.", k, count(owners[k], "node")))
+				"edge keys rotate gossip brings all nodes to one key.", k, words.Count(owners[k], "node")))
 		}
 	}
 	return advice

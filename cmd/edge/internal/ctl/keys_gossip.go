@@ -16,6 +16,7 @@ import (
 	"mirrornet/cmd/edge/internal/gossipkeys"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/keyfile"
+	"mirrornet/pkg/words"
 )
 
 const (
@@ -166,7 +167,7 @@ FILE may be the key file itself. An existing file keeps its owner and mode.`,
 		if err := overwriteKeyFile(args[0], text); err != nil {
 			return err
 		}
-		fmt.Fprintf(c.OutOrStdout(), "Wrote %s to %s. The node uses %s.\n", count(len(keys), "key"), args[0],
+		fmt.Fprintf(c.OutOrStdout(), "Wrote %s to %s. The node uses %s.\n", words.Count(len(keys), "key"), args[0],
 			keyfile.Fingerprint(keys[0]))
 
 		info, err := os.Stat(args[0])

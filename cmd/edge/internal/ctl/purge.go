@@ -14,6 +14,7 @@ import (
 
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/words"
 )
 
 // purgeTimeout covers the upload of a long list and the node's wait for confirmations.
@@ -88,5 +89,5 @@ func printReceipt(t *tabwriter.Writer, r purge.Receipt, subject string) {
 		fmt.Fprintf(t, "%s\t%s\t%s\t%.1f ms\t%s\n", n.Node, n.Region, n.State, n.Milliseconds, cmp.Or(n.Detail, "-"))
 	}
 	fmt.Fprintf(t, "Confirmed by %d of %s (%s %s).\n",
-		len(r.Nodes)-len(r.Missing()), count(len(r.Nodes), "node"), subject, r.ID)
+		len(r.Nodes)-len(r.Missing()), words.Count(len(r.Nodes), "node"), subject, r.ID)
 }

@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/drain"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
+	"mirrornet/pkg/words"
 )
 
 func regionsCommand() *cobra.Command {
@@ -138,7 +139,7 @@ func revisionsTable(t *tabwriter.Writer, r adminapi.Status) {
 		return
 	case len(order) == 1:
 		fmt.Fprintf(t, "\nRevision %s is on %s; the revision of %s is not known yet.\n",
-			r.Revision, count(same, "node"), strings.Join(unknown, ", "))
+			r.Revision, words.Count(same, "node"), strings.Join(unknown, ", "))
 		return
 	}
 

@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/replay"
 	"mirrornet/pkg/rtt"
+	"mirrornet/pkg/words"
 )
 
 func replayCommand() *cobra.Command {
@@ -125,14 +126,14 @@ func replayTable(t *tabwriter.Writer, v replayResult) {
 	if !v.From.IsZero() {
 		period = ", " + v.From.UTC().Format(time.RFC3339) + " to " + v.To.UTC().Format(time.RFC3339)
 	}
-	fmt.Fprintf(t, "%s of %s%s; revision %s against %s\n", count(v.Requests, "request"), count(v.Clients, "client"),
-		period, v.Before, v.After)
+	fmt.Fprintf(t, "%s of %s%s; revision %s against %s\n", words.Count(v.Requests, "request"),
+		words.Count(v.Clients, "client"), period, v.Before, v.After)
 	if v.Unlocated > 0 {
-		fmt.Fprintf(t, "%s from unknown locations\n", count(v.Unlocated, "request"))
+		fmt.Fprintf(t, "%s from unknown locations\n", words.Count(v.Unlocated, "request"))
 	}
 	if l := v.Lines; l.Forwarded+l.Other+l.Broken > 0 {
 		fmt.Fprintf(t, "left out: %s that another edge forwarded, %s of other kinds, %d broken\n",
-			count(l.Forwarded, "request"), count(l.Other, "line"), l.Broken)
+			words.Count(l.Forwarded, "request"), words.Count(l.Other, "line"), l.Broken)
 		if l.Unread != nil {
 			fmt.Fprintf(t, "the first line that cannot be read is %s\n", l.Unread)
 		}
@@ -140,8 +141,9 @@ func replayTable(t *tabwriter.Writer, v replayResult) {
 	if len(v.Moves) == 0 {
 		fmt.Fprintln(t, "No client moves.")
 	} else {
-		fmt.Fprintf(t, "%s (%s) with %s (%s) would move to another region\n\n", count(v.Moved.Clients, "client"),
-			share(v.Moved.Clients, v.Clients), count(v.Moved.Requests, "request"), share(v.Moved.Requests, v.Requests))
+		fmt.Fprintf(t, "%s (%s) with %s (%s) would move to another region\n\n", words.Count(v.Moved.Clients, "client"),
+			share(v.Moved.Clients, v.Clients), words.Count(v.Moved.Requests, "request"),
+			share(v.Moved.Requests, v.Requests))
 		fmt.Fprintln(t, "FROM\tTO\tCLIENTS\tREQUESTS\tKM\tROUND TRIP\tEXAMPLE")
 		row := func(from, to, example string, m replay.Moved) {
 			km, trip := "-", "-"
@@ -149,7 +151,8 @@ func replayTable(t *tabwriter.Writer, v replayResult) {
 				km = fmt.Sprintf("%.0f → %.0f", m.KmBefore, m.KmAfter)
 			}
 			if m.RTTKnown > 0 {
-				trip = fmt.Sprintf("%s → %s", m.RTTBefore.Round(time.Millisecond), m.RTTAfter.Round(time.Millisecond))
+				trip = fmt.Sprintf("%s → %s", words.Duration(m.RTTBefore.Round(time.Millisecond)),
+					words.Duration(m.RTTAfter.Round(time.Millisecond)))
 			}
 			fmt.Fprintf(t, "%s\t%s\t%d\t%d\t%s\t%s\t%s\n", from, to, m.Clients, m.Requests, km, trip, example)
 		}

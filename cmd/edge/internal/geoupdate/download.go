@@ -11,6 +11,8 @@ import (
 	"net/http"
 	"os"
 	"time"
+
+	"mirrornet/pkg/words"
 )
 
 // limits bound one download.
@@ -61,7 +63,8 @@ func (u *Updater) fetch(ctx context.Context, address string) error {
 		return nil
 	}
 
-	ctx, cancel := context.WithTimeoutCause(ctx, u.limits.total, fmt.Errorf("it took longer than %v", u.limits.total))
+	ctx, cancel := context.WithTimeoutCause(ctx, u.limits.total,
+		fmt.Errorf("it took longer than %v", words.Duration(u.limits.total)))
 	defer cancel()
 
 	partial := u.cfg.Database + ".part" // the lock protects it; a fixed name leaves one file at most after crashes
@@ -101,7 +104,7 @@ func (u *Updater) download(ctx context.Context, address string, current edition,
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 
-	stalled := fmt.Errorf("the server sent nothing for %v", u.limits.stall)
+	stalled := fmt.Errorf("the server sent nothing for %v", words.Duration(u.limits.stall))
 	stall := time.AfterFunc(u.limits.stall, func() { cancel(stalled) })
 	defer stall.Stop()
 

@@ -11,6 +11,7 @@ import (
 	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/words"
 )
 
 // datasetField is the response header that names a dataset other than the default one.
@@ -90,7 +91,8 @@ func (c *checker) tryOfflineMirror(ctx context.Context, q request) Result {
 	case r.StatusCode != http.StatusOK:
 		return failed("the response is %s", r.Status).advise("Read the logs of the node and the origin.")
 	}
-	return ok("200 in %s from the offline mirror; to try a stored answer, name it with --path", r.took())
+	return ok("200 in %s from the offline mirror; to try a stored answer, name it with --path",
+		words.Duration(r.took()))
 }
 
 // apiBase returns the way to the API: the regional URL if it works, else the node's own listener.
@@ -158,7 +160,7 @@ func (c *checker) judgeAPI(ctx context.Context, q request, target string) Result
 		return warning("the second response is not from the cache (Cache-Status: %s)", cacheStatus).
 			advise("Check the origin's Cache-Control header, and the node's cache settings.")
 	}
-	return ok("200 in %s, then a cache hit in %s", replies[0].took(), replies[1].took())
+	return ok("200 in %s, then a cache hit in %s", words.Duration(replies[0].took()), words.Duration(replies[1].took()))
 }
 
 func (r response) took() time.Duration { return r.received.Sub(r.sent).Round(100 * time.Microsecond) }

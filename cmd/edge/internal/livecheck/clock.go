@@ -13,6 +13,7 @@ import (
 	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/words"
 )
 
 // maxDrift is the difference of clocks that the graphs and the ages of responses tolerate.
@@ -94,7 +95,8 @@ func judgeClock(node Reading, witnesses []witness) Result {
 		if ahead < 0 {
 			direction = "behind"
 		}
-		differences = append(differences, fmt.Sprintf("%s %s %s", ahead.Abs().Round(time.Second), direction, w.name))
+		differences = append(differences,
+			fmt.Sprintf("%s %s %s", words.Duration(ahead.Abs().Round(time.Second)), direction, w.name))
 
 		if w.signed && certain > fetch.HopWindow {
 			state = Failed

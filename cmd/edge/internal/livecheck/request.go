@@ -17,6 +17,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/status"
+	"mirrornet/pkg/words"
 )
 
 const (
@@ -121,7 +122,7 @@ func (c *checker) connect(ctx context.Context, address string) (netip.AddrPort, 
 // cause describes a failed exchange in a few words.
 func (c *checker) cause(err error) string {
 	if timedOut(err) {
-		return fmt.Sprintf("no response within %s", c.Timeout)
+		return fmt.Sprintf("no response within %s", words.Duration(c.Timeout))
 	}
 	if errno, found := errors.AsType[syscall.Errno](err); found {
 		return errno.Error()

@@ -8,6 +8,7 @@ import (
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
+	"mirrornet/pkg/words"
 )
 
 // detourMs is the extra round-trip time, in milliseconds, from which a rule counts as a detour.
@@ -33,7 +34,7 @@ func detours(m *region.Map) (list []string) {
 		if d := found[r.Name]; d != nil {
 			countries := "1 country"
 			if d.count > 1 {
-				countries = fmt.Sprintf("%d countries", d.count)
+				countries = words.Count(d.count, "country", "countries")
 			}
 			list = append(list,
 				fmt.Sprintf("region %s: its serves rules take clients of %s for which another region is faster (%s); "+

@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/textfile"
+	"mirrornet/pkg/words"
 )
 
 // originList holds the origins in the form of flags and variables: URL#key=value#key=value. A base URL cannot contain
@@ -98,7 +99,7 @@ func (c Config) timeoutProblems(o region.Origin) (problems []string) {
 	check := func(setting string, limit time.Duration) {
 		if o.Timeout > limit {
 			problems = append(problems, fmt.Sprintf("timeout %[1]s exceeds %[2]s (%[3]s), which limits all origins; "+
-				"write at most %[3]s, or set %[2]s to %[1]s", o.Timeout, setting, limit))
+				"write at most %[3]s, or set %[2]s to %[1]s", words.Setting(o.Timeout), setting, words.Setting(limit)))
 		}
 	}
 

@@ -13,6 +13,7 @@ import (
 	"slices"
 
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/words"
 )
 
 // Request selects the files to download.
@@ -210,7 +211,7 @@ func (f file) verify(ctx context.Context, path string, report func(doing string)
 	if f.md5 == "" {
 		size, err := local.Seek(0, io.SeekEnd)
 		if err == nil && f.size >= 0 && size != f.size {
-			err = fmt.Errorf("%s has %d bytes instead of %d", path, size, f.size)
+			err = fmt.Errorf("%s has %s instead of %d", path, words.Count(size, "byte"), f.size)
 		}
 		return err
 	}

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/words"
 )
 
 // A transfer is given up if it waits stallTime for stallBytes.
@@ -206,7 +207,7 @@ func isFinal(err error) bool {
 	return errors.Is(err, errDamaged) || errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission)
 }
 
-var errStalled = fmt.Errorf("the server sent less than %d KiB in %v", stallBytes>>10, stallTime)
+var errStalled = fmt.Errorf("the server sent less than %d KiB in %v", stallBytes>>10, words.Duration(stallTime))
 
 // watchedBody cancels a request that stalls. The time between two reads does not count, so a bandwidth limit or a slow
 // disk is no stall.

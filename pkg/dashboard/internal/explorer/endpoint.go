@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/dashboard/internal/display"
 	"mirrornet/pkg/snippet"
 	"mirrornet/pkg/status"
+	"mirrornet/pkg/words"
 )
 
 // endpointView is the page of one endpoint.
@@ -272,24 +273,10 @@ func exampleValues(e *apispec.Endpoint, x apispec.Example) (v values, ok bool) {
 	return v, true
 }
 
-// durationText formats seconds as words, such as "an hour". It returns "" for zero.
+// durationText formats seconds as words, such as "1 hour". It returns "" for zero.
 func durationText(seconds int) string {
-	d := time.Duration(seconds) * time.Second
-	count := func(n int, unit string) string {
-		if n == 1 {
-			return "a " + unit
-		}
-		return strconv.Itoa(n) + " " + unit + "s"
-	}
-	switch {
-	case seconds <= 0:
+	if seconds <= 0 {
 		return ""
-	case d%(24*time.Hour) == 0:
-		return count(int(d/(24*time.Hour)), "day")
-	case d%time.Hour == 0:
-		return strings.Replace(count(int(d/time.Hour), "hour"), "a h", "an h", 1)
-	case d%time.Minute == 0:
-		return count(int(d/time.Minute), "minute")
 	}
-	return count(seconds, "second")
+	return words.Duration(time.Duration(seconds) * time.Second)
 }

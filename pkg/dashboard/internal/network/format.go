@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/dashboard/internal/display"
+	"mirrornet/pkg/words"
 )
 
 func degrees(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }
@@ -31,10 +32,7 @@ func listed(names []string) string {
 }
 
 func counted(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return display.Thousands(n) + " " + many
+	return display.Thousands(n) + " " + words.Noun(n, one, many)
 }
 
 func ordinal(n int) string {

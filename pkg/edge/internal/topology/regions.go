@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"
+	"mirrornet/pkg/words"
 )
 
 // observeRegions records the status and the nodes of each region.
@@ -97,7 +98,8 @@ func (tr *Tracker) observeNode(w *Snapshot, n Member, now time.Time) (lost []str
 	case v.State == health.Serving:
 		return w.unprobedLosses(n), ""
 	case v.State == health.Unreachable && t.State == health.Serving && own == health.Unreachable:
-		return nil, fmt.Sprintf("%s has not answered for %s", n.Node, now.Sub(t.LastOK).Round(time.Second))
+		return nil, fmt.Sprintf("%s has not answered for %s", n.Node,
+			words.Duration(now.Sub(t.LastOK).Round(time.Second)))
 	case v.Of > 1:
 		return nil, fmt.Sprintf("%s is %s, %s", n.Node, stateName(v.State), describeVotes(v))
 	}

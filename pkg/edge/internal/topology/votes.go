@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/region"
+	"mirrornet/pkg/words"
 )
 
 // HealthTopic is the statement topic for a node's probe results. The value is a health.Said.
@@ -170,5 +171,5 @@ func describeVotes(v health.Verdict) string {
 	if v.For == 1 {
 		verb = "sees"
 	}
-	return fmt.Sprintf("%d of %d nodes %s it", v.For, v.Of, verb)
+	return fmt.Sprintf("%d of %s %s it", v.For, words.Count(v.Of, "node"), verb)
 }

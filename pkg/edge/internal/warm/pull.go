@@ -13,12 +13,13 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/signature"
+	"mirrornet/pkg/words"
 )
 
 // idleTimeout limits the wait for a donor's next bytes.
 const idleTimeout = 2 * time.Second
 
-var errIdle = errors.New("warm: the node sent nothing for " + idleTimeout.String())
+var errIdle = errors.New("warm: the node sent nothing for " + words.Duration(idleTimeout))
 
 // Pull describes one transfer from a donor.
 type Pull struct {

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"sync/atomic"
 	"time"
+
+	"mirrornet/pkg/words"
 )
 
 // ErrReplaced means that the path of a pinned file names another file now.
@@ -178,7 +180,7 @@ func (f *File) check() error {
 	}
 
 	if err == nil && now.Size() != f.size {
-		return fmt.Errorf("%s has %d bytes instead of %d", f.path, now.Size(), f.size)
+		return fmt.Errorf("%s has %s instead of %d", f.path, words.Count(now.Size(), "byte"), f.size)
 	}
 	return err
 }

@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/internal/linked"
 	"mirrornet/pkg/genomedb/vcf"
+	"mirrornet/pkg/words"
 )
 
 // Store reads the variants of one species. It is safe for concurrent use.
@@ -62,7 +63,7 @@ func readFiles(ctx context.Context, db *genomedb.Database) (files []File, err er
 		return nil, err
 	}
 	if len(files) != len(sources) {
-		return nil, fmt.Errorf("%s has %d VCF files instead of %d", db.Name, len(files), len(sources))
+		return nil, fmt.Errorf("%s has %s instead of %d", db.Name, words.Count(len(files), "VCF file"), len(sources))
 	}
 
 	for i := range files {

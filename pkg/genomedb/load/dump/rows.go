@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"unicode/utf8"
+
+	"mirrornet/pkg/words"
 )
 
 // maxRow limits what is held of a row. Only chromosomes are longer, and those are read in parts.
@@ -229,8 +231,8 @@ func (r *Rows) Missing(t *Table) error {
 	}
 	for _, c := range t.Columns[len(r.fields):] {
 		if c.NotNull && c.Default == nil && c.Affinity() != Text {
-			return r.Errorf("%d fields, but table %s has %d columns, and %s has no default", len(r.fields), t.Name,
-				len(t.Columns), c.Name)
+			return r.Errorf("%s, but table %s has %s, and %s has no default", words.Count(len(r.fields), "field"),
+				t.Name, words.Count(len(t.Columns), "column"), c.Name)
 		}
 	}
 	return nil

@@ -5,6 +5,8 @@ import (
 	"io"
 	"strconv"
 	"strings"
+
+	"mirrornet/pkg/words"
 )
 
 // Sum is a file's checksum and size as BSD's sum prints them, which is what
@@ -33,8 +35,8 @@ func ParseChecksums(text []byte) (map[string]Sum, error) {
 			continue
 		}
 		if len(fields) != 3 {
-			return nil, &LineError{n, fmt.Errorf("%d words, expected SUM BLOCKS NAME as printed by the sum command",
-				len(fields))}
+			return nil, &LineError{n, fmt.Errorf("%s, expected SUM BLOCKS NAME as printed by the sum command",
+				words.Count(len(fields), "word"))}
 		}
 		check, err := strconv.ParseUint(fields[0], 10, 16)
 		if err != nil {

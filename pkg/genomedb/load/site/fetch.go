@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/redact"
+	"mirrornet/pkg/words"
 )
 
 // Client downloads files with retries. It is safe for concurrent use.
@@ -114,7 +115,8 @@ func (c *Client) Get(ctx context.Context, at *url.URL, limit int64) (body []byte
 		}
 		body, err = io.ReadAll(io.LimitReader(&activityReader{res.Body, alive}, limit+1))
 		if err == nil && int64(len(body)) > limit {
-			err = &statusError{url: at.String(), status: fmt.Sprintf("more than %d bytes", limit), code: http.StatusForbidden}
+			err = &statusError{url: at.String(), status: fmt.Sprintf("more than %s", words.Count(limit, "byte")),
+				code: http.StatusForbidden}
 		}
 		final = res.Request.URL
 		return false, err
@@ -194,7 +196,7 @@ func (c *Client) transfer(ctx context.Context, at *url.URL, path string, receive
 		return v, err
 	}
 	if v.Size >= 0 && have+n != v.Size {
-		return v, fmt.Errorf("%s: received %d bytes, expected %d", at, have+n, v.Size)
+		return v, fmt.Errorf("%s: received %s, expected %d", at, words.Count(have+n, "byte"), v.Size)
 	}
 	err = errors.Join(f.Close(), os.Rename(part, path), os.Remove(note))
 	f = nil
@@ -301,7 +303,8 @@ func (c *Client) retry(ctx context.Context, what string,
 		progressed, err := func() (bool, error) {
 			ctx, cancel := context.WithCancelCause(ctx)
 			defer cancel(nil)
-			timer := time.AfterFunc(idle, func() { cancel(fmt.Errorf("%s: no data received for %v", what, idle)) })
+			timer := time.AfterFunc(idle,
+				func() { cancel(fmt.Errorf("%s: no data received for %v", what, words.Duration(idle))) })
 			defer timer.Stop()
 			progressed, err := attempt(ctx, func() { timer.Reset(idle) })
 			if cause := context.Cause(ctx); err != nil && cause != nil {
@@ -322,7 +325,7 @@ func (c *Client) retry(ctx context.Context, what string,
 			return err
 		}
 		if failed >= attempts {
-			return fmt.Errorf("%w (%d attempts; run the same command again to resume)", err, failed)
+			return fmt.Errorf("%w (%s; run the same command again to resume)", err, words.Count(failed, "attempt"))
 		}
 		pause := wait/2 + rand.N(wait/2+1)
 		var refusal *statusError

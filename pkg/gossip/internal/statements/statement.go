@@ -9,6 +9,8 @@ import (
 	"time"
 	"unicode"
 	"unicode/utf8"
+
+	"mirrornet/pkg/words"
 )
 
 // A Statement is a value that one node published to all nodes. For each topic and subject, the statement with the
@@ -98,7 +100,7 @@ func (s *record) check() error {
 	case s.version == 0 || s.version > maxVersion:
 		return fmt.Errorf("version %d", s.version)
 	case s.left < 0 || s.left > MaxTTL || s.withdrawn && s.left == 0:
-		return fmt.Errorf("time left %v: at most %v", s.left, MaxTTL)
+		return fmt.Errorf("time left %v: at most %v", words.Duration(s.left), words.Duration(MaxTTL))
 	case ownTopic(s.topic) && !ownSubject(s.subject, s.writer):
 		return fmt.Errorf("%s of %q cannot be shared by node %s", s.topic, s.subject, s.writer)
 	}

@@ -6,14 +6,15 @@ import (
 	"html/template"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
+	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/internal/tried"
 	"mirrornet/pkg/origin/internal/render"
 	"mirrornet/pkg/snippet"
+	"mirrornet/pkg/words"
 )
 
 // A page is cached for all readers, and the Host of one request says nothing about the others. So unless the operator
@@ -159,21 +160,9 @@ func EndpointPage(site, root, data string, e *apispec.Endpoint) (page []byte, po
 		p.Examples = append(p.Examples, page)
 	}
 	if e.Freshness.MaxAge > 0 {
-		p.MaxAge = lifetime(e.Freshness.MaxAge)
+		p.MaxAge = words.Duration(time.Duration(e.Freshness.MaxAge) * time.Second)
 	}
 	return renderDocs("endpoint", p), policy
-}
-
-// lifetime writes seconds in the largest unit of which they are two or more whole ones.
-func lifetime(seconds int) string {
-	switch {
-	case seconds > 3600 && seconds%3600 == 0:
-		return strconv.Itoa(seconds/3600) + " hours"
-	case seconds > 60 && seconds%60 == 0:
-		return strconv.Itoa(seconds/60) + " minutes"
-	default:
-		return strconv.Itoa(seconds) + " seconds"
-	}
 }
 
 type homePage struct {

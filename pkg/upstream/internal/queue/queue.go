@@ -15,6 +15,7 @@ import (
 
 	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/upstream/internal/pace"
+	"mirrornet/pkg/words"
 )
 
 const (
@@ -28,7 +29,9 @@ const (
 // Full is the error for a request whose turn would come after its deadline.
 type Full struct{ RetryAfter time.Duration }
 
-func (f *Full) Error() string { return fmt.Sprintf("the queue is full for another %s", f.RetryAfter) }
+func (f *Full) Error() string {
+	return fmt.Sprintf("the queue is full for another %s", words.Duration(f.RetryAfter))
+}
 
 // Request describes one wait in the queue.
 type Request[T any] struct {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"mirrornet/pkg/genomedb/load/internal/gff"
+	"mirrornet/pkg/words"
 )
 
 // proteinSigns gathers the proteins that suggest a misread annotation.
@@ -63,13 +64,15 @@ func (s *Set) check(annotation *gff.Annotation) {
 
 	signs := &s.signs
 	s.warnings = signs.joined.Warn(s.warnings, gff.JoinedCopies,
-		"proteins begin again at the start of an exon, so they may join copies", gff.SeparateCopies)
+		"protein begins again at the start of an exon, so it may join copies",
+		"proteins begin again at the start of an exon, so they may join copies",
+		gff.SeparateCopies)
 
 	// Some gene sets have a few fragments, and a small extract may have only those.
 	const fewProteins = 10
 	if signs.incomplete.Count > fewProteins && 2*signs.incomplete.Count > s.Proteins {
-		s.warnings = signs.incomplete.Warn(s.warnings, gff.Invented,
-			fmt.Sprintf("of %d proteins lack a start or stop codon, so they may be pieces of genes", s.Proteins),
+		many := fmt.Sprintf("of %d proteins lack a start or stop codon, so they may be pieces of genes", s.Proteins)
+		s.warnings = signs.incomplete.Warn(s.warnings, gff.Invented, many, many,
 			"let the CDS rows of one protein name the same Parent or transcript_id")
 	}
 
@@ -81,8 +84,9 @@ func (s *Set) check(annotation *gff.Annotation) {
 	}
 
 	if 2*unplaced.Count > len(annotation.Genes) {
-		s.warnings = unplaced.Warn(s.warnings, gff.DroppedRows,
-			fmt.Sprintf("of %d genes lie on sequences that the FASTA file lacks", len(annotation.Genes)), useSameAssembly)
+		of := "of " + words.Count(len(annotation.Genes), "gene")
+		s.warnings = unplaced.Warn(s.warnings, gff.DroppedRows, of+" lies on a sequence that the FASTA file lacks",
+			of+" lie on sequences that the FASTA file lacks", useSameAssembly)
 	}
 }
 
@@ -99,7 +103,8 @@ func (s *Set) Warnings() []gff.Warning {
 		return s.warnings
 	}
 
-	return stopped.Warn(s.warnings, InnerStopsCode, fmt.Sprintf("of %d proteins have inner stops", s.Proteins),
+	of := "of " + words.Count(s.Proteins, "protein")
+	return stopped.Warn(s.warnings, InnerStopsCode, of+" has inner stops", of+" have inner stops",
 		"the FASTA file is probably of another assembly, or the species needs --genetic-code")
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"mirrornet/pkg/genomedb/load/internal/gff"
+	"mirrornet/pkg/words"
 )
 
 const useSameAssembly = "use the FASTA file of the annotation's assembly"
@@ -62,15 +63,16 @@ func (s *Set) unplacedError(unplaced []*gff.Gene, genes int) error {
 		alternative = "give the sequences the same names in both files"
 	}
 
-	return fmt.Errorf("%s: %d of %d genes lie on %s, but %s has %s: %s, or %s", s.at(unplaced[0].Line),
-		len(unplaced), genes, examples(wanted), s.fastaFile, examples(present), useSameAssembly, alternative)
+	return fmt.Errorf("%s: %d of %s on %s, but %s has %s: %s, or %s", s.at(unplaced[0].Line),
+		len(unplaced), words.Count(genes, "gene lies", "genes lie"), examples(wanted), s.fastaFile, examples(present),
+		useSameAssembly, alternative)
 }
 
 func withLength(name string, length int) string {
 	if length == 0 {
 		return fmt.Sprintf("%q", name)
 	}
-	return fmt.Sprintf("%q (%d bases)", name, length)
+	return fmt.Sprintf("%q (%s)", name, words.Count(length, "base"))
 }
 
 func (s *Set) noteBareSequences() {
@@ -108,15 +110,17 @@ func (s *Set) checkLength(sequence *Sequence) error {
 		// Some programs declare the extent of the features instead of the sequence's length.
 		declaresExtent := annotated.Length == extent && fits
 		if annotated.Length != 0 && annotated.Length != sequence.Length && !declaresExtent {
-			return fmt.Errorf("%s: %q has %d bases, but %q in %s has %d: %s", s.at(annotated.Line),
-				annotated.Name, annotated.Length, sequence.Name, s.fastaFile, sequence.Length, useSameAssembly)
+			return fmt.Errorf("%s: %q has %s, but %q in %s has %d: %s", s.at(annotated.Line),
+				annotated.Name, words.Count(annotated.Length, "base"), sequence.Name, s.fastaFile, sequence.Length,
+				useSameAssembly)
 		}
 	}
 
 	if !fits {
-		return fmt.Errorf("%s: the gene %s ends at %d of %q, but %q in %s has %d bases: %s, or add "+
+		return fmt.Errorf("%s: the gene %s ends at %d of %q, but %q in %s has %s: %s, or add "+
 			"[topology=circular] to the FASTA header of a circular sequence", s.at(last.Line), last.ID.Name,
-			extent, last.Sequence.Name, sequence.Name, s.fastaFile, sequence.Length, useSameAssembly)
+			extent, last.Sequence.Name, sequence.Name, s.fastaFile, words.Count(sequence.Length, "base"),
+			useSameAssembly)
 	}
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 
 	"mirrornet/pkg/genomedb/internal/omitted"
 	"mirrornet/pkg/genomedb/load/internal/gff"
+	"mirrornet/pkg/words"
 )
 
 // A load is refused if it leaves out more transcripts than both of these.
@@ -48,15 +49,16 @@ func (s *Set) placeOmitted(c Config) error {
 
 	tooMany := count > maxOmitted && 100*count > maxOmittedPercent*total
 	if tooMany && !c.AllowOmitted {
-		return fmt.Errorf("%s: %s: %s; %d of %d transcripts have such faults: correct them, or leave them out with "+
-			"--allow-faulty-transcripts", s.at(first.Line), first.ID, first.Cause, count, total)
+		return fmt.Errorf("%s: %s: %s; %d of %s such faults: correct them, or leave them out with "+
+			"--allow-faulty-transcripts", s.at(first.Line), first.ID, first.Cause, count,
+			words.Count(total, "transcript has", "transcripts have"))
 	}
 
 	s.warnings = append(s.warnings, gff.Warning{
 		Code: "transcripts_omitted", Count: count, FirstLine: first.Line,
-		Message: fmt.Sprintf("%d of %d transcripts were left out for faults in their rows (first %s in line %d): "+
-			"correct them and load again; until then, variants in their spans get a warning", count, total, first.ID,
-			first.Line),
+		Message: fmt.Sprintf("%d of %s left out for faults in their rows (first %s in line %d): "+
+			"correct them and load again; until then, variants in their spans get a warning", count,
+			words.Count(total, "transcript was", "transcripts were"), first.ID, first.Line),
 	})
 
 	return nil

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"mirrornet/pkg/words"
 )
 
 // Codes of warnings.
@@ -34,12 +36,13 @@ func (c *Cases) Add(t *Transcript) {
 }
 
 // Warn appends a warning if there are cases. what reads well after their number.
-func (c *Cases) Warn(to []Warning, code, what, advice string) []Warning {
+func (c *Cases) Warn(to []Warning, code, one, many, advice string) []Warning {
 	if c.Count == 0 {
 		return to
 	}
 
-	message := fmt.Sprintf("%d %s (first %s in line %d): %s", c.Count, what, c.first.ID.Name, c.first.Line, advice)
+	message := fmt.Sprintf("%s (first %s in line %d): %s", words.Count(c.Count, one, many), c.first.ID.Name,
+		c.first.Line, advice)
 
 	return append(to, Warning{Code: code, Message: message, Count: c.Count, FirstLine: c.first.Line})
 }
@@ -106,42 +109,67 @@ func (r *reader) warnings() (list []Warning) {
 	c := &r.check
 
 	twins := r.twins()
-	list = twins.Warn(list, Invented, "transcripts were made up, and repeat the CDS of a transcript that the file "+
-		"declares", "let each CDS row name only its transcript as the parent")
+	list = twins.Warn(list, Invented,
+		"transcript was made up, and repeats the CDS of a transcript that the file declares",
+		"transcripts were made up, and repeat the CDS of a transcript that the file declares",
+		"let each CDS row name only its transcript as the parent")
 
 	doubles := r.doubles()
-	list = doubles.Warn(list, Invented, "transcripts were made up at the very place of a transcript row that has no "+
-		"exons", "write the same IDs in the rows of a gene, its transcripts and their exons")
+	list = doubles.Warn(list, Invented,
+		"transcript was made up at the very place of a transcript row that has no exons",
+		"transcripts were made up at the very place of a transcript row that has no exons",
+		"write the same IDs in the rows of a gene, its transcripts and their exons")
 
 	if c.geneRows+c.transcriptRows > 0 {
-		list = c.invented.Warn(list, Invented, "transcripts and their genes were made up for rows whose parent is not in "+
-			"the file", "correct their Parent, add the parent's row, or remove them")
+		list = c.invented.Warn(list, Invented,
+			"transcript and its gene were made up for rows whose parent is not in the file",
+			"transcripts and their genes were made up for rows whose parent is not in the file",
+			"correct their Parent, add the parent's row, or remove them")
 	}
 
 	if c.geneRows > 0 {
-		list = c.withoutGene.Warn(list, Invented, fmt.Sprintf("transcripts name none of the file's %d genes, so theirs "+
-			"were made up", c.geneRows), "correct their Parent, or add the gene's row")
+		genes := words.Count(c.geneRows, "gene")
+		list = c.withoutGene.Warn(list, Invented,
+			"transcript names none of the file's "+genes+", so its gene was made up",
+			"transcripts name none of the file's "+genes+", so theirs were made up",
+			"correct their Parent, or add the gene's row")
 	}
 
-	list = c.repeatedCodons.Warn(list, JoinedCopies, "transcripts have several start or stop codons, so they may join "+
-		"copies", SeparateCopies)
-	list = c.repeatedNumbers.Warn(list, JoinedCopies, "transcripts repeat an exon number, so they may join copies",
+	list = c.repeatedCodons.Warn(list, JoinedCopies,
+		"transcript has several start or stop codons, so it may join copies",
+		"transcripts have several start or stop codons, so they may join copies",
 		SeparateCopies)
-	list = c.repeatedExons.Warn(list, JoinedCopies, "transcripts repeat a run of exons and introns, so they may join "+
-		"copies", SeparateCopies)
-	list = c.outsideParent.Warn(list, JoinedCopies, "transcripts have exons far outside their own row or their gene's",
+	list = c.repeatedNumbers.Warn(list, JoinedCopies,
+		"transcript repeats an exon number, so it may join copies",
+		"transcripts repeat an exon number, so they may join copies",
+		SeparateCopies)
+	list = c.repeatedExons.Warn(list, JoinedCopies,
+		"transcript repeats a run of exons and introns, so it may join copies",
+		"transcripts repeat a run of exons and introns, so they may join copies",
+		SeparateCopies)
+	list = c.outsideParent.Warn(list, JoinedCopies,
+		"transcript has exons far outside its own row or its gene's",
+		"transcripts have exons far outside their own row or their gene's",
 		"correct the positions, or "+SeparateCopies)
-	list = c.gaps.Warn(list, JoinedCopies, "transcripts join distant places that no row spans",
+	list = c.gaps.Warn(list, JoinedCopies,
+		"transcript joins distant places that no row spans",
+		"transcripts join distant places that no row spans",
 		SeparateCopies+", or add a transcript row that spans the exons")
-	list = c.spreadGenes.Warn(list, JoinedCopies, "genes have transcripts that are over 2 Mb apart", SeparateCopies)
-	list = c.reshaped.Warn(list, ChangedExons, "transcripts have other exons than their exon rows, which overlap or do "+
-		"not fit the CDS rows", "correct the rows, or give each isoform an ID of its own")
+	list = c.spreadGenes.Warn(list, JoinedCopies,
+		"gene has transcripts that are over 2 Mb apart",
+		"genes have transcripts that are over 2 Mb apart",
+		SeparateCopies)
+	list = c.reshaped.Warn(list, ChangedExons,
+		"transcript has other exons than its exon rows, which overlap or do not fit the CDS rows",
+		"transcripts have other exons than their exon rows, which overlap or do not fit the CDS rows",
+		"correct the rows, or give each isoform an ID of its own")
 
 	// The genes at the ends of an extract may have lost their CDS.
 	manyBarren := c.barren.Count > 10 && 10*c.barren.Count > c.barren.Count+c.coding
 	if manyBarren || c.barren.Count >= c.coding {
-		list = c.barren.Warn(list, MissingProteins, fmt.Sprintf("of %d genes that seem to code have no protein",
-			c.barren.Count+c.coding), "give them rows of type CDS that name their transcript, or a gene_biotype")
+		of := "of " + words.Count(c.barren.Count+c.coding, "gene that seems", "genes that seem") + " to code"
+		list = c.barren.Warn(list, MissingProteins, of+" has no protein", of+" have no protein",
+			"give them rows of type CDS that name their transcript, or a gene_biotype")
 	}
 
 	return append(list, r.droppedRows()...)

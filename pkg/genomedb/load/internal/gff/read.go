@@ -13,6 +13,8 @@ import (
 	"fmt"
 	"io"
 	"slices"
+
+	"mirrornet/pkg/words"
 )
 
 const (
@@ -248,7 +250,8 @@ func (r *reader) noGenes() error {
 		return r.errorAt(first.Line, fmt.Errorf("%s: %s; no transcript of the file is sound", first.ID, first.Cause))
 	case len(r.result.Skipped) > 0:
 		commonest := slices.MaxFunc(r.result.Skipped, func(a, b Finding) int { return a.Count - b.Count })
-		return fmt.Errorf("%s has no genes, but %d %s: %s", r.name, commonest.Count, commonest.What, advice)
+		return fmt.Errorf("%s has no genes, but %s: %s", r.name,
+			words.Count(commonest.Count, "case of "+commonest.What, commonest.What), advice)
 	case r.result.FASTALine > 0:
 		return r.errorAt(r.result.FASTALine, errors.New("FASTA sequences begin before any gene: "+advice))
 	default:

@@ -30,6 +30,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb/internal/homologystore"
+	"mirrornet/pkg/words"
 )
 
 const (
@@ -178,8 +179,8 @@ func IsProductionName(name string) bool { return productionName.MatchString(name
 // parse fills r, which holds the previous row.
 func (l *layout) parse(cells []string, r *Record) (err error) {
 	if len(cells) != l.width {
-		return fmt.Errorf("the line has %d columns, and the header %d: if the file is cut off, fetch it again",
-			len(cells), l.width)
+		return fmt.Errorf("the line has %s, and the header %d: if the file is cut off, fetch it again",
+			words.Count(len(cells), "column"), l.width)
 	}
 
 	for _, name := range []string{cells[l.species], cells[l.otherSpecies]} {

@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/genomedb/load/btree"
 	"mirrornet/pkg/genomedb/vcf"
 	"mirrornet/pkg/internal/refseq"
+	"mirrornet/pkg/words"
 )
 
 const (
@@ -310,8 +311,8 @@ func (s *scanner) checkWhole() error {
 	case !s.hasHeader:
 		return fmt.Errorf("%s: %w", s.Path, errNoHeader)
 	case s.tooManyWrongRefs():
-		return fmt.Errorf("%s: REF differs from the genome in %d of %d records (%s): %s",
-			s.Path, s.WrongRef, s.compared, s.FirstWrongRef, otherAssembly)
+		return fmt.Errorf("%s: REF differs from the genome in %d of %s (%s): %s",
+			s.Path, s.WrongRef, words.Count(s.compared, "record"), s.FirstWrongRef, otherAssembly)
 	}
 	return nil
 }

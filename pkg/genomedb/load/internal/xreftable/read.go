@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"mirrornet/pkg/words"
 )
 
 // Row is one cross-reference. At least one of Gene, Transcript and Protein is set.
@@ -140,7 +142,7 @@ func (l *layout) split(line string) []string {
 
 func (l *layout) readRow(fields []string) (Row, error) {
 	if len(fields) > l.width && strings.TrimSpace(strings.Join(fields[l.width:], "")) != "" {
-		return Row{}, fmt.Errorf("the row has %d fields, but the header has %d", len(fields), l.width)
+		return Row{}, fmt.Errorf("the row has %s, but the header has %d", words.Count(len(fields), "field"), l.width)
 	}
 
 	field := func(name string) string {
