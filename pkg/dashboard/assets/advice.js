@@ -1,5 +1,6 @@
 // Suggests what to do after an error response.
 import {el} from './base.js';
+import {plainly} from './causes.js';
 import {validate} from './request.js';
 
 // advise returns hints for an error response to the request r. say shows an error at a field.
@@ -46,6 +47,8 @@ export function advise(data, r, got, message, say) {
       ),
     );
   }
+  if (plainly(message) !== message) list.unshift(el('li', {}, plainly(message)));
+
   const wait = Number(got.headers.get('Retry-After'));
   if (got.status === 429)
     list.push(

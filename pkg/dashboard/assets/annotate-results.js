@@ -2,6 +2,7 @@
 //
 // There can be millions of rows, so a row is only an index. Its cells stay one string until it is shown or saved. The
 // filters read objects that many rows share: the row's result, its effect and its feature.
+import {plainly} from './causes.js';
 import {orderOf, ordinary, preferenceOf, rankOf, terms} from './consequence-terms.js';
 import {unescapeCell} from './spreadsheet.js';
 
@@ -80,7 +81,7 @@ export class Results {
     }
 
     const sentences = warnings.split(' | ');
-    for (const [i, code] of problemsOf(result).entries()) this.#addProblem(code, variant, error || sentences[i]);
+    for (const [i, code] of problemsOf(result).entries()) this.#addProblem(code, variant, error ? plainly(error) : sentences[i]);
   }
 
   #effect(consequence, impact) {

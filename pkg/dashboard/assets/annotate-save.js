@@ -2,6 +2,7 @@
 // it has the columns that were never sent.
 import {lineGroups, pacer} from './annotate-file.js';
 import {commentOf, fixedColumns, recordCells} from './annotate-input.js';
+import {count} from './base.js';
 import {escapeCell, unescapeCell} from './spreadsheet.js';
 
 const rowsPerPart = 2000;
@@ -47,7 +48,8 @@ export async function tableFile(results, rows) {
   }
 
   if (!isComplete) {
-    parts.push(`ERROR\t\tThis file is incomplete: it covers ${done} of ${input.variants.length} variants\n`);
+    const total = count(input.variants.length, 'variant');
+    parts.push(`ERROR\t\tThis file is incomplete: it covers ${done} of ${total}\n`);
   }
   return new Blob(parts, {type: 'text/tab-separated-values'});
 }

@@ -3,6 +3,7 @@
 import {rolesIn} from './annotate-results.js';
 import {inputOf} from './annotate-save.js';
 import {el} from './base.js';
+import {plainly} from './causes.js';
 import {impactRank} from './consequence-terms.js';
 import {columns, consequenceTable, sortedBy} from './consequences.js';
 
@@ -28,7 +29,7 @@ function lineOf(results, row) {
     start,
     allele_string: ref && [ref, ...alt.split(',')].map(shorten).join('/'),
     colocated_variants: cells.Existing_variation.split(',').map((known) => ({id: known})),
-    ...(result.error && {error: result.error}),
+    ...(result.error && {error: plainly(result.error)}),
   };
   const consequence = {
     variant_allele: shorten(cells.Allele),
@@ -95,6 +96,21 @@ const sortKeys = {
   [frequencyColumn.name]: (results) => numberKey(results.column('MAX_AF')),
 };
 
+// hideEmptyColumns hides the columns that are empty in every row shown. The sort column stays, and so does one whose
+// button has the focus.
+function hideEmptyColumns(element) {
+  const heads = [...element.querySelectorAll('thead th')];
+  const rows = [...element.querySelectorAll('tbody tr')];
+
+  for (const [i, head] of heads.entries()) {
+    const cells = rows.map((row) => row.cells[i]);
+    const isEmpty = cells.length > 0 && cells.every((cell) => cell.textContent === '');
+    const isInUse = head.hasAttribute('aria-sort') || head.contains(document.activeElement);
+
+    for (const cell of [head, ...cells]) cell.hidden = isEmpty && !isInUse;
+  }
+}
+
 /** resultTable returns {element, refresh, rows}. selection() returns the rows to show, and a sentence about them. */
 export function resultTable(results, selection) {
   const hasData = ({name}) => name !== 'SIFT, PolyPhen' || results.fields.includes('SIFT');
@@ -116,5 +132,11 @@ export function resultTable(results, selection) {
     page: () => '',
     piece: 50,
   });
+
+  // Filters, sorting and the button for more rows all change the rows.
+  const hideEmpty = () => hideEmptyColumns(table.element);
+  new MutationObserver(hideEmpty).observe(table.element.querySelector('tbody'), {childList: true});
+  hideEmpty();
+
   return {...table, rows: () => sorted};
 }

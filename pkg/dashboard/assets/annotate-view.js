@@ -20,6 +20,9 @@ const problemTitles = {
   cache_incomplete: "The server's data has a gap",
 };
 
+// Coding variants are few beside the others, so each group of the chart has its own scale.
+const chartGroupOf = (term) => (rankOf(term) <= rankOf('coding_sequence_variant') ? 'chart-coding' : 'chart-other');
+
 const typingPause = 200; // milliseconds
 
 function describeSource({species, release, fields}, upstream) {
@@ -133,10 +136,15 @@ export class ResultsView {
 
   showChart() {
     const {byTerm} = this.selection;
-    const most = Math.max(1, ...[...byTerm.values()].map((tally) => tally.count));
+    const longest = new Map();
+    for (const [term, tally] of byTerm) {
+      const group = chartGroupOf(term);
+      longest.set(group, Math.max(longest.get(group) ?? 1, tally.count));
+    }
 
     for (const [term, tally] of byTerm) {
       const button = this.bars.get(term) ?? this.addBar(term);
+      const most = longest.get(chartGroupOf(term));
 
       button.setAttribute('aria-pressed', this.chosenTerms.has(term));
       button.querySelector('.num').textContent = tally.count.toLocaleString('en');
@@ -158,9 +166,11 @@ export class ResultsView {
       this.update();
     });
 
-    const chart = this.part('chart');
-    const milder = [...chart.children].find((other) => rankOf(other.dataset.term) > rankOf(term));
-    chart.insertBefore(button, milder ?? null);
+    const group = this.part(chartGroupOf(term));
+    const milder = [...group.querySelectorAll('button')].find((other) => rankOf(other.dataset.term) > rankOf(term));
+    group.insertBefore(button, milder ?? null);
+    group.hidden = false;
+
     this.bars.set(term, button);
     return button;
   }

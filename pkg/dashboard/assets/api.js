@@ -3,6 +3,7 @@
 // A call is {endpoint, params, accept, body, contentType}. endpoint is an ID of the catalogue. params fill the path,
 // and the rest of them form the query. body is a string, or an object to send as JSON. A call without params may give
 // rawQuery instead, which can hold an empty value.
+import {plainly} from './causes.js';
 import {responseLink, target} from './request.js';
 
 const JSON_TYPE = 'application/json';
@@ -198,7 +199,7 @@ async function errorOf(response) {
     return new ApiError(`This mirror has not stored this, and ${cause}.`, {status, notStored: true, retryAfter});
   }
 
-  let message = told || `The server refused the request with status ${status}.`;
+  let message = plainly(told) || `The server refused the request with status ${status}.`;
   if (status === 429) {
     message = `Your network has exceeded the API’s rate limit. Try again ${when}.`;
   } else if (status >= 502) {

@@ -33,6 +33,7 @@ func testAnnotate(t *testing.T, c *chromium) {
 	}{
 		{"reading", testAnnotateReading},
 		{"missense", testAnnotateMissense},
+		{"other species", testAnnotateOtherSpecies},
 		{"samples", testAnnotateSamples},
 		{"list", testAnnotateList},
 		{"failures", testAnnotateFailures},
@@ -165,6 +166,20 @@ func testAnnotateMissense(t *testing.T, c *chromium) {
 
 	p.upload("hg002.vcf.gz", bgzipped(vcf))
 	p.shows("#job", "Annotated ")
+	p.until("the longest coding bar fills its scale, and a single variant is far shorter", `(() => {
+		const bars = [...document.querySelectorAll('#chart-coding .bar')];
+		const shares = bars.map((bar) => bar.offsetWidth / bar.parentElement.offsetWidth);
+		return Math.max(...shares) > 0.95 && Math.min(...shares) < 0.2;
+	})()`)
+	p.until("no column is empty in all rows", `[...document.querySelectorAll('#table thead th')].every((head, i) =>
+		!head.checkVisibility() || [...document.querySelectorAll('#table tbody tr')].some((r) => r.cells[i].textContent))`)
+	p.until("no word of an ID is broken", `[...document.querySelectorAll('#table tbody span')].every((span) =>
+		[...span.childNodes].filter((node) => /^[\w.]+:?$/.test(node.data ?? '')).every((word) => {
+			const range = new Range();
+			range.selectNode(word);
+			return new Set([...range.getClientRects()].map((box) => box.top)).size <= 1;
+		}))`)
+
 	p.click(`[data-term=missense_variant]`)
 	p.click("#save-tsv")
 
@@ -189,6 +204,14 @@ func testAnnotateMissense(t *testing.T, c *chromium) {
 
 	p.choose("#filter-transcripts", "worst")
 	p.until("each variant has one row", `/^([\d,]+) rows of \1 /.test(document.querySelector('caption').textContent)`)
+}
+
+func testAnnotateOtherSpecies(t *testing.T, c *chromium) {
+	p := openAnnotate(t, c, "", "saccharomyces_cerevisiae")
+	p.drop("human.vcf", vcfColumns+"\nI\t1807\t.\tA\tC\t.\t.\t.\n22\t50524353\t.\tC\tG\t.\t.\t.\n")
+
+	p.shows("#warnings", "no chromosome or sequence “22”")
+	p.shows("#table", "no chromosome or sequence “22”")
 }
 
 // Samples, IDs and comments stay in the browser, and return in the saved VCF. Markup stays text.

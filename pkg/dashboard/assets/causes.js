@@ -1,0 +1,20 @@
+// Says in plain words what the errors mean that the API words as Ensembl's server does. This module does not use the DOM.
+
+const unknownSequence = /^'?(?:Could not fetch slice for chromosome|No slice found for(?: location)?) ([^\s:]+)/;
+const pastTheEnd = /^Cannot request a slice whose start \((\d+)\) is greater than (\d+) for (\S+?)\.?$/;
+const reversed = /^Cannot (?:request|map) a slice whose start is greater than its end/;
+
+const grouped = (digits) => Number(digits).toLocaleString('en');
+
+/** plainly returns an error of the API in plain words. Any other message stays as it is. */
+export function plainly(message) {
+  const [, name] = unknownSequence.exec(message) ?? [];
+  if (name) return `This genome has no chromosome or sequence “${name}”. Check the name, and the chosen species.`;
+
+  const [, start, length, sequence] = pastTheEnd.exec(message) ?? [];
+  if (sequence) {
+    return `Sequence ${sequence} ends at ${grouped(length)}, before ${grouped(start)}. Check the species and assembly.`;
+  }
+
+  return reversed.test(message) ? 'The start lies after the end. Write the lower position first.' : message;
+}
