@@ -268,7 +268,7 @@ func TestCheckLive(t *testing.T) {
 		{name: "one of two addresses is closed", fault: func(t *testing.T) { r.point(t, "127.0.0.1", frontIP) },
 			lines: []liveLine{{fails, "url", frontIP + " port " + r.port + ": connection refused"}}},
 		{name: "a port never responds", fault: func(t *testing.T) { r.listenInFront(t) }, flags: []string{"--timeout", "1s"},
-			lines: []liveLine{{fails, "url", "no response within 1s"}, {good, "api", "cache hit"}}},
+			lines: []liveLine{{fails, "url", "no response within 1 second"}, {good, "api", "cache hit"}}},
 		{name: "another server", fault: func(t *testing.T) { r.serveInFront(t, valid, http.NotFoundHandler()) },
 			lines: []liveLine{{fails, "url", "not a mirrornet node"}}},
 		{name: "another region", fault: func(t *testing.T) { r.serveInFront(t, valid, proxyTo(r.asia)) },

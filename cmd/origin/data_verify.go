@@ -142,8 +142,8 @@ func (v verification) print(w io.Writer, output string) error {
 		fmt.Fprintf(&text, "%s: %s\n", p.Error, p.Remedy)
 	}
 	if len(v.Problems) == 0 {
-		fmt.Fprintf(&text, "%s (%s)\n", words.Count(v.Files, "file is intact", "files are intact"),
-			formatBytes(v.Bytes))
+		intact := words.Noun(v.Files, "the only file is", fmt.Sprintf("all %d files are", v.Files))
+		fmt.Fprintf(&text, "%s intact (%s)\n", intact, formatBytes(v.Bytes))
 	}
 
 	_, err := io.WriteString(w, text.String())

@@ -189,3 +189,27 @@ func TestPrefetchFindsNamesInEitherForm(t *testing.T) {
 		}
 	}
 }
+
+func TestOfflineMirrorAnswersPingInEveryFormat(t *testing.T) {
+	dir := t.TempDir()
+	code, output := prefetchFrom(t.Context(), startSampleServer(t, unlimited), dir, "ENSG00000157764")
+	if code != 0 {
+		t.Fatalf("exit code %d:\n%s", code, output)
+	}
+	offline := openOffline(t, dir)
+
+	for format, want := range map[string]string{
+		"application/json":           `{"ping":1}`,
+		"text/xml":                   `ping="1"`,
+		"text/html":                  "ping&#34;",
+		"text/plain":                 "ping: 1",
+		"text/javascript&callback=f": `f({"ping":1})`,
+	} {
+		w := httptest.NewRecorder()
+		offline.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/info/ping?content-type="+format, nil))
+
+		if w.Code != http.StatusOK || !strings.Contains(w.Body.String(), want) {
+			t.Errorf("%s: %d %s", format, w.Code, w.Body)
+		}
+	}
+}

@@ -212,7 +212,7 @@ func TestStalledProberStopsRedirects(t *testing.T) {
 			LastOK: time.Now().Add(-topology.MaxProbeAge - time.Second)})
 	}
 	st := s.regionStatus("asia")
-	if st.Serving || !strings.Contains(st.Why, "has not answered for 4s") {
+	if st.Serving || !strings.Contains(st.Why, "has not answered for 4 seconds") {
 		t.Errorf("%+v", st)
 	}
 }

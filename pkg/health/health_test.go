@@ -244,7 +244,8 @@ func TestSlowTargetsDoNotDelayOthers(t *testing.T) {
 		if s := f.View().Status["a"]; time.Since(s.LastOK) > 1200*time.Millisecond {
 			t.Errorf("last confirmed %v ago", time.Since(s.LastOK))
 		}
-		if s := f.View().Status["slow1"]; s.State != Unreachable || !strings.Contains(s.Err, "no response within 2s") {
+		if s := f.View().Status["slow1"]; s.State != Unreachable || !strings.Contains(s.Err,
+			"no response within 2 seconds") {
 			t.Errorf("slow1: %+v", s)
 		}
 	}, append(targets, edge("a"))...)

@@ -135,7 +135,7 @@ func TestBodies(t *testing.T) {
 	}{
 		{"/endless", succeeded, ""},
 		{"/cut", failed, "incomplete response"},
-		{"/stalled", failed, "no response within 200ms"},
+		{"/stalled", failed, "no response within 200 ms"},
 		{"/redirect", failed, "status 302 Found"},
 		{"/drains", drains, ""},
 		{"/busy", failed, "status 503 Service Unavailable"},

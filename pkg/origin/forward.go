@@ -148,6 +148,7 @@ func (h *Handler) isOfflinePing(m match) bool {
 }
 
 func writePing(w http.ResponseWriter, r *http.Request, s *state, req apispec.Request) {
+	req.Root = linkRoot(r)
 	answer := ensembl.Answer{Value: map[string]int{"ping": 1}}
 	body, _ := render.Body(req, answer) // every format of the endpoint can hold a number
 

@@ -88,6 +88,9 @@ func TestWarningsAndStrict(t *testing.T) {
 			if status != http.StatusBadRequest || !strings.Contains(results[0].Error, want) {
 				t.Errorf("%s: a list with %q gives %d %+v", strict, line, status, results)
 			}
+			if strings.Contains(results[0].Error, "was annotated") {
+				t.Errorf("%s: the refusal claims a result: %s", strict, results[0].Error)
+			}
 
 			results = postStream(t, server, strict, line, rightRefLine)
 			if !strings.Contains(results[0].Error, want) || results[1].Error != "" {

@@ -34,7 +34,7 @@ func TestSilentServer(t *testing.T) {
 	defer db.Close()
 	_, err = db.QueryContext(t.Context(), "SHOW DATABASES")
 	if !errors.Is(err, dbserver.ErrUnavailable) ||
-		!strings.Contains(err.Error(), l.Addr().String()+" did not greet within 100ms") {
+		!strings.Contains(err.Error(), l.Addr().String()+" did not greet within 100 ms") {
 		t.Errorf("error %v", err)
 	}
 }
@@ -68,7 +68,7 @@ func TestSilentAfterLogin(t *testing.T) {
 	defer db.Close()
 	_, err = db.QueryContext(t.Context(), "SHOW DATABASES")
 	if !errors.Is(err, dbserver.ErrUnavailable) ||
-		!strings.Contains(err.Error(), l.Addr().String()+" did not answer after the login within 200ms") {
+		!strings.Contains(err.Error(), l.Addr().String()+" did not answer after the login within 200 ms") {
 		t.Errorf("error %v", err)
 	}
 }

@@ -215,7 +215,7 @@ func TestVerifyAndRepair(t *testing.T) {
 	file := put(t, w, "mouse", "m1")
 	s := open(t, dir)
 
-	for content, want := range map[string]string{"m2": "is damaged", "m": "has 1 bytes instead of 2"} {
+	for content, want := range map[string]string{"m2": "is damaged", "m": "has 1 byte instead of 2"} {
 		must(t, os.WriteFile(s.Path(file), []byte(content), 0o644))
 		wantError(t, s.Verify(t.Context(), file), want)
 	}

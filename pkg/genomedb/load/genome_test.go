@@ -215,7 +215,7 @@ func TestGenomeRefusalsLeaveTheFileWhole(t *testing.T) {
 	before, _ := os.ReadFile(existing.DB)
 
 	for want, wrong := range map[string]genomeTexts{
-		`1 of 1 genes lie on "1", but genome.fa has "scaffold7" (4 bases)`: {fasta: ">scaffold7\nACGT\n"},
+		`1 of 1 gene lies on "1", but genome.fa has "scaffold7" (4 bases)`: {fasta: ">scaffold7\nACGT\n"},
 		`the gene p ends at 9 of "1", but "chr1" in genome.fa has 7 bases`: {fasta: ">chr1\nATGAAAT\n"},
 		`genome.fa:3: the sequence "1" has the name of the one in line 1`:  {fasta: good.fasta + good.fasta},
 

@@ -35,7 +35,7 @@ func TestRepeatedVariantNameIsIgnored(t *testing.T) {
 	dumps.addSNV(3, null, "rs3", 30)
 
 	target, report, err := loadVariants(t, tree(t, dumps), "data/")
-	if err != nil || !strings.Contains(strings.Join(report.Notes, " "), "ignored 1 rows") {
+	if err != nil || !strings.Contains(strings.Join(report.Notes, " "), "ignored 1 row that") {
 		t.Fatalf("%v, %v", report.Notes, err)
 	}
 

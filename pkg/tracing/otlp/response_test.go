@@ -46,7 +46,7 @@ func TestPartialSuccess(t *testing.T) {
 		"some rejected":  {"\x0a\x09\x08\x02\x12\x05quota", 4, "2 spans rejected: quota"},
 		"more than sent": {"\x0a\x02\x08\x7f", 6, "rejected spans"},
 		"only a warning": {"\x0a\x05\x12\x03old", 0, "with a warning"},
-		"unknown fields": {"\x10\x01\x0a\x04\x18\x09\x08\x01", 2, "1 spans rejected"},
+		"unknown fields": {"\x10\x01\x0a\x04\x18\x09\x08\x01", 2, "1 span rejected"},
 	} {
 		c, log := uploadTwice(t, test.body)
 

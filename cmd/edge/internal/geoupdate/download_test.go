@@ -108,8 +108,8 @@ func TestFailuresKeepTheDatabase(t *testing.T) {
 		{"redirect loop", redirects(""), "redirected more than", nil},
 		{"invalid redirect", redirects("http://[::1"), "Location", nil},
 		{"not HTTP", echoes, "malformed HTTP", nil},
-		{"stall", hangs, "sent nothing for 50ms", func(p process) { p.limits.stall = 50 * time.Millisecond }},
-		{"too slow", hangs, "longer than 50ms", func(p process) { p.limits.total = 50 * time.Millisecond }},
+		{"stall", hangs, "sent nothing for 50 ms", func(p process) { p.limits.stall = 50 * time.Millisecond }},
+		{"too slow", hangs, "longer than 50 ms", func(p process) { p.limits.total = 50 * time.Millisecond }},
 		{"full disk", sends(good), "no space left", func(p process) { os.Symlink("/dev/full", p.cfg.Database+".part") }},
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -238,7 +238,7 @@ func TestSilentNameServer(t *testing.T) {
 	c := newChecker()
 	c.Timeout, c.Local, c.region.Host = 50*time.Millisecond, true, "europe.example.test"
 	c.setup.DNS, c.Resolver = socket.LocalAddr().String(), socket.LocalAddr().String()
-	expect(t, c.judgeNameServer(t.Context()), Failed, "over udp: no response within 50ms")
+	expect(t, c.judgeNameServer(t.Context()), Failed, "over udp: no response within 50 ms")
 
 	s := site{url: &url.URL{Host: c.region.Host}}
 	s.addresses, s.err = c.resolve(t.Context(), c.region.Host)
