@@ -1,4 +1,4 @@
-// Says in plain words what the errors mean that the API words as Ensembl's server does. This module does not use the DOM.
+// Explains the errors that the API words as Ensembl's server does. This module does not use the DOM.
 
 const unknownSequence = /^'?(?:Could not fetch slice for chromosome|No slice found for(?: location)?) ([^\s:]+)/;
 const pastTheEnd = /^Cannot request a slice whose start \((\d+)\) is greater than (\d+) for (\S+?)\.?$/;

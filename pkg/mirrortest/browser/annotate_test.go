@@ -179,6 +179,8 @@ func testAnnotateMissense(t *testing.T, c *chromium) {
 			range.selectNode(word);
 			return new Set([...range.getClientRects()].map((box) => box.top)).size <= 1;
 		}))`)
+	p.until("no word wraps in a variant's name", `[...document.querySelectorAll('#table tbody th :is(b, span) > span')]
+		.every((name) => new Set([...name.getClientRects()].map((box) => box.top)).size === 1)`)
 
 	p.click(`[data-term=missense_variant]`)
 	p.click("#save-tsv")
