@@ -81,7 +81,8 @@ export class Results {
     }
 
     const sentences = warnings.split(' | ');
-    for (const [i, code] of problemsOf(result).entries()) this.#addProblem(code, variant, error ? plainly(error) : sentences[i]);
+    for (const [i, code] of problemsOf(result).entries())
+      this.#addProblem(code, variant, error ? plainly(error) : sentences[i]);
   }
 
   #effect(consequence, impact) {
