@@ -10,6 +10,8 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"mirrornet/cmd/origin/internal/mirror"
+	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/mirrortest/standin"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/origin"
@@ -196,7 +198,13 @@ func TestOfflineMirrorAnswersPingInEveryFormat(t *testing.T) {
 	if code != 0 {
 		t.Fatalf("exit code %d:\n%s", code, output)
 	}
-	offline := openOffline(t, dir)
+
+	stored := openOffline(t, dir).(*mirror.Mirror)
+	offline, err := origin.New(origin.Config{Modules: all.Modules(), Upstream: stored.Handler(),
+		UpstreamStatus: stored.Status, Release: "115"})
+	if err != nil {
+		t.Fatal(err)
+	}
 
 	for format, want := range map[string]string{
 		"application/json":           `{"ping":1}`,

@@ -137,7 +137,7 @@ func (h *Handler) serveMirror(w http.ResponseWriter, r *http.Request, s *state, 
 // isOfflinePing reports whether a request pings an offline mirror, in a format that only the origin can write. The
 // mirror answers in JSON itself.
 func (h *Handler) isOfflinePing(m match) bool {
-	isPing := m.ok && m.Endpoint.ID == "ping"
+	isPing := m.ok && m.Endpoint.Path == "/info/ping"
 	badCallback := m.Callback != "" && !apispec.ValidCallback(m.Callback)
 	if !isPing || badCallback || m.Format == apispec.JSON {
 		return false
