@@ -5,8 +5,6 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-
-	"mirrornet/pkg/words"
 )
 
 // locus is an interval as it was typed.
@@ -118,14 +116,13 @@ func (f *findings) addInterval(l locus, sequence string, length int64) {
 
 	switch {
 	case start > length:
-		f.note("The sequence %s has %s. Write a position before its end, or check the assembly.", sequence,
-			words.Count(length, "base"))
+		f.note("The sequence %s has %d bases. Write a position before its end, or check the assembly.", sequence, length)
 		return
 	case end < start:
 		f.note("The interval ends at %d, before its start at %d. Write the lower position first.", end, start)
 		return
 	case end > length:
-		f.note("The sequence %s has %s, so the interval ends there.", sequence, words.Count(length, "base"))
+		f.note("The sequence %s has %d bases, so the interval ends there.", sequence, length)
 		end = length
 	}
 

@@ -15,7 +15,7 @@ func TestSignsOfJoinedCopies(t *testing.T) {
 1 . CDS 101 106 . + 0 Parent=t
 1 . start_codon 101 103 . + 0 Parent=t
 `,
-		"repeat an exon number": `1 . ncRNA 1 109 . + . ID=t
+		"an exon number": `1 . ncRNA 1 109 . + . ID=t
 1 . exon 1 9 . + . Parent=t;exon_number=1
 1 . exon 101 109 . + . Parent=t;exon_number=1
 `,
