@@ -273,7 +273,7 @@ func TestSearch(t *testing.T) {
 		"MULTIPLE_sequences": {"sequence_id"},
 		"text/x-bed":         {"overlap_id", "overlap_region", "overlap_translation"},
 		"introns combined":   {"sequence_id", "sequence_id_post", "sequence_region", "sequence_region_post"},
-		"BRAF":               {"lookup_symbol", "phenotype_gene", "variant_recoder"},
+		"BRAF":               {"lookup_symbol", "phenotype_gene", "variant_recoder", "variation_gene"},
 		"nothing like it":    {},
 	} {
 		body, w := renderExplorer(t, p, v, "q="+url.QueryEscape(search))
