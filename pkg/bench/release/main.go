@@ -48,6 +48,7 @@ var rows = []row{
 	{"search", (*bench).search},
 	{"search-variants", (*bench).searchVariants},
 	{"tables", (*bench).tables},
+	{"long-gene", (*bench).longGene},
 	{"mart", (*bench).mart},
 	{"species", (*bench).species},
 	{"many-species", (*bench).manySpecies},

@@ -49,7 +49,7 @@ func TestTinyRun(t *testing.T) {
 	_, goals, _ := strings.Cut(tables.String(), "### Goals")
 	for _, name := range []string{"scattered variants", "against bcftools", "HGVS and known", "two cores", "new keys",
 		"ready with 3 species", "idle memory", "unknown ID", "disk for", "memory under all", "a suggestion",
-		"table of transcripts", "IDs through the mart", "transcripts through the mart", "uniqueRows"} {
+		"table of transcripts", "IDs through the mart", "transcripts through the mart", "uniqueRows", "a long gene"} {
 		if !strings.Contains(goals, name) {
 			t.Errorf("no goal has %q:%s", name, goals)
 		}

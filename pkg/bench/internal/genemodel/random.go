@@ -48,6 +48,18 @@ func (r Random) Gene(biotype string) (Gene, []byte) {
 		utr5, utr3 = r.LogNormal(150, 0.7, 20, 800), r.LogNormal(900, 0.9, 60, 8000)
 	}
 
+	return r.build(g, exons, utr5, utr3, func() int { return r.LogNormal(1600, 1.6, 80, 200_000) })
+}
+
+// LongGene is like Gene, for a coding gene whose introns all have the same length.
+func (r Random) LongGene(exons, intron int) (Gene, []byte) {
+	return r.build(Gene{Biotype: Coding, Strand: r.Strand()}, exons, 200, 2700, func() int { return intron })
+}
+
+// build gives a gene its first transcript, and returns its sequence too. intron draws the length of an intron.
+func (r Random) build(g Gene, exons, utr5, utr3 int, intron func() int) (Gene, []byte) {
+	coding := g.Biotype == Coding
+
 	lengths := make([]int, exons)
 	for i := range lengths {
 		lengths[i] = r.LogNormal(125, 0.45, 30, 3000)
@@ -67,10 +79,10 @@ func (r Random) Gene(biotype string) (Gene, []byte) {
 	}
 
 	var seq []byte
-	full := Transcript{Biotype: biotype}
+	full := Transcript{Biotype: g.Biotype}
 	for i, n := range lengths {
 		if i > 0 {
-			seq = r.AppendBases(append(seq, "GT"...), r.LogNormal(1600, 1.6, 80, 200_000))
+			seq = r.AppendBases(append(seq, "GT"...), intron())
 			seq = append(seq, "AG"...)
 		}
 		full.Exons = append(full.Exons, Span{len(seq), len(seq) + n})
