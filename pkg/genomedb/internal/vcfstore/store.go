@@ -118,27 +118,34 @@ func (s *Store) unusable(source linked.Source, err error) error {
 	return fmt.Errorf("%w (%w)", &genomedb.Refusal{Status: http.StatusServiceUnavailable, Message: message}, err)
 }
 
-// Each calls each for the variants that touch an interval, ordered by start. An insertion touches both flanking
-// bases. No query is open during a call.
-func (s *Store) Each(ctx context.Context, on *assembly.Sequence, start, end int64, each func(*Variant) error) error {
+// place is the interval of a chunk.
+type place struct{ id, first, last int64 }
+
+// chunksOn returns the chunks that touch an interval, ordered by start.
+func (s *Store) chunksOn(ctx context.Context, on *assembly.Sequence, start, end int64) (chunks []place, err error) {
 	if err := s.Check(ctx); err != nil {
-		return err
+		return nil, err
 	}
 
-	type place struct{ id, first int64 }
-	var chunks []place
-	err := s.db.Each(ctx, `SELECT c.chunk_id, c.first_base FROM `+widths+` w CROSS JOIN {vcf_chunk} c
+	err = s.db.Each(ctx, `SELECT c.chunk_id, c.first_base, c.last_base FROM `+widths+` w CROSS JOIN {vcf_chunk} c
 		WHERE c.seq_region_id = ? AND c.width = w.column1 AND c.first_base BETWEEN ? - w.column1 AND ?
 		AND c.last_base >= ?`, []any{on.ID, start, end, start}, func(scan func(...any) error) error {
 		var chunk place
-		err := scan(&chunk.id, &chunk.first)
+		err := scan(&chunk.id, &chunk.first, &chunk.last)
 		chunks = append(chunks, chunk)
 		return err
 	})
+	slices.SortFunc(chunks, func(a, b place) int { return cmp.Compare(a.first, b.first) })
+	return chunks, err
+}
+
+// Each calls each for the variants that touch an interval, ordered by start. An insertion touches both flanking
+// bases. No query is open during a call.
+func (s *Store) Each(ctx context.Context, on *assembly.Sequence, start, end int64, each func(*Variant) error) error {
+	chunks, err := s.chunksOn(ctx, on, start, end)
 	if err != nil {
 		return err
 	}
-	slices.SortFunc(chunks, func(a, b place) int { return cmp.Compare(a.first, b.first) })
 
 	// Chunks overlap, so a variant waits until no later chunk can have one that precedes it.
 	var waiting []*Variant
@@ -254,26 +261,31 @@ func (s *Store) chunks(ctx context.Context, query string, args ...any) (ids []in
 	return ids, err
 }
 
-// read returns the variants of a chunk.
-func (s *Store) read(ctx context.Context, chunk int64) ([]Variant, error) {
-	var sequence int64
+// lines returns the text of a chunk, with its file and the ID of its sequence.
+func (s *Store) lines(ctx context.Context, chunk int64) (text []byte, file *File, sequence int64, err error) {
 	var part linked.Part
 	var deflated []byte
-	err := s.db.QueryRow(ctx, `SELECT seq_region_id, file_offset, bytes, crc, deflated FROM {vcf_chunk}
+	err = s.db.QueryRow(ctx, `SELECT seq_region_id, file_offset, bytes, crc, deflated FROM {vcf_chunk}
 		WHERE chunk_id = ?`, chunk).Scan(&sequence, &part.Offset, &part.Length, &part.CRC, &deflated)
 	if err != nil {
-		return nil, err
+		return nil, nil, 0, err
 	}
 
+	file, err = s.fileOf(ctx, chunk)
+	if err != nil {
+		return nil, nil, 0, err
+	}
+	text, err = s.text(ctx, file.Source, part, deflated)
+	return text, file, sequence, err
+}
+
+// read returns the variants of a chunk.
+func (s *Store) read(ctx context.Context, chunk int64) ([]Variant, error) {
+	text, file, sequence, err := s.lines(ctx, chunk)
+	if err != nil {
+		return nil, err
+	}
 	on, err := s.assembly.Sequence(ctx, sequence)
-	if err != nil {
-		return nil, err
-	}
-	file, err := s.fileOf(ctx, chunk)
-	if err != nil {
-		return nil, err
-	}
-	text, err := s.text(ctx, file.Source, part, deflated)
 	if err != nil {
 		return nil, err
 	}

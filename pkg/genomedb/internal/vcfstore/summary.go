@@ -2,6 +2,7 @@ package vcfstore
 
 import (
 	"context"
+	"strings"
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
@@ -10,13 +11,56 @@ import (
 // CountWithin counts the short variants that passed their filters, and neither start before an interval nor end after
 // it.
 func (s *Store) CountWithin(ctx context.Context, on *assembly.Sequence, start, end int64) (count int, err error) {
-	err = s.Each(ctx, on, start, end, func(v *Variant) error {
-		if v.Start >= start && v.End <= end && !v.Structural() && v.Failed == "" {
-			count++
+	chunks, err := s.chunksOn(ctx, on, start, end)
+	if err != nil {
+		return 0, err
+	}
+
+	for _, chunk := range chunks {
+		if chunk.first > start && chunk.last < end { // no record needs parsing
+			text, _, _, err := s.lines(ctx, chunk.id)
+			if err != nil {
+				return 0, err
+			}
+			count += countPassedShort(text)
+			continue
 		}
-		return nil
-	})
-	return count, err
+
+		all, err := s.read(ctx, chunk.id)
+		if err != nil {
+			return 0, err
+		}
+		for i := range all {
+			v := &all[i]
+			if v.Start >= start && v.End <= end && !v.Structural() && v.Failed == "" {
+				count++
+			}
+		}
+	}
+	return count, nil
+}
+
+// countPassedShort counts the valid records of which [Append] makes a short variant that has not failed.
+func countPassedShort(text []byte) (count int) {
+	const refColumn, altColumn, filterColumn = 3, 4, 6
+
+	for line := range strings.Lines(string(text)) {
+		var columns [filterColumn + 1]string
+		for i := range columns {
+			columns[i], line, _ = strings.Cut(line, "\t")
+		}
+		if !passes(columns[filterColumn]) {
+			continue
+		}
+
+		for alt := range strings.SplitSeq(columns[altColumn], ",") {
+			if isBases(strings.ToUpper(alt)) && !strings.EqualFold(alt, columns[refColumn]) {
+				count++
+				break
+			}
+		}
+	}
+	return count
 }
 
 // EachFirst calls each for the variants in the first chunk of each file.

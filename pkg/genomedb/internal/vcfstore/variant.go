@@ -60,7 +60,7 @@ func Append(dst []Variant, r *vcf.Record, on *assembly.Sequence) ([]Variant, err
 
 	common := Variant{On: on, Start: int64(r.Position), Names: ids(r), ref: r.Ref, alts: r.Alts, info: r.Info}
 	common.Unnamed = len(common.Names) == 0
-	if r.Filter != "." && !strings.EqualFold(r.Filter, "PASS") {
+	if !passes(r.Filter) {
 		common.Failed = r.Filter
 	}
 
@@ -72,6 +72,8 @@ func Append(dst []Variant, r *vcf.Record, on *assembly.Sequence) ([]Variant, err
 	}
 	return dst, nil
 }
+
+func passes(filter string) bool { return filter == "." || strings.EqualFold(filter, "PASS") }
 
 // placeholders are the values of ALT that describe no change at the record's position.
 var placeholders = []string{".", "*", "<*>", "<NON_REF>", "<X>"}
