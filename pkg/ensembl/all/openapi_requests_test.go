@@ -100,7 +100,7 @@ func TestOpenAPIOmitsUnforwarded(t *testing.T) {
 	}
 }
 
-// An origin without data lists only what rest.ensembl.org has, and /search, which it builds from other endpoints.
+// An origin without data lists only what rest.ensembl.org has, and what it builds from other endpoints.
 func TestOpenAPIOfMirrorOmitsAdditions(t *testing.T) {
 	h := newOrigin(t, origin.Config{Modules: all.Modules(), Upstream: http.NotFoundHandler()})
 	index, err := apispec.NewIndex(h.Catalogue())
@@ -110,7 +110,7 @@ func TestOpenAPIOfMirrorOmitsAdditions(t *testing.T) {
 
 	const undocumented = "references_bases" // the Perl server has it too
 
-	served := map[string]bool{"search": true, undocumented: true}
+	served := map[string]bool{"search": true, "variation_gene": true, undocumented: true}
 	for _, d := range ensembl.AllDocumented() {
 		e, _, _ := index.Match(d.Method, strings.ReplaceAll(d.Path, ":", ""))
 		if e != nil {
