@@ -205,7 +205,7 @@ func frequencyIn(project string, k *annotation.Known, alt string) (frequency flo
 	return math.Round((1-k.MinorFrequency)*1e6) / 1e6, k.Alleles == k.MinorAllele+"/"+alt
 }
 
-// addClinical adds the clinical significance of an allele of k. If k does not tell its alleles apart, all have the same.
+// addClinical adds the clinical significance of an allele of k. That may be the same for all its alleles.
 func (r *row) addClinical(k *annotation.Known, alt string) {
 	terms := k.ClinicalSignificance
 
