@@ -37,8 +37,9 @@ func HeadingLines(cells []string) (lines int) {
 	for i, cell := range cells[:min(len(cells), mostHeadingLines)] {
 		cell = strings.Trim(cell, " \t\"'\ufeff")
 		isPhrase := strings.Contains(cell, " ")
+		hasGene := slices.ContainsFunc(strings.Fields(cell), geneLikeHeading.MatchString)
 
-		isHeading := columnName.MatchString(cell) && !slices.ContainsFunc(strings.Fields(cell), geneLikeHeading.MatchString)
+		isHeading := columnName.MatchString(cell) && !hasGene
 		isTitle := isPhrase && titleWord.MatchString(cell) && !symbolLike.MatchString(cell)
 
 		switch {

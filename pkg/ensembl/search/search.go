@@ -54,8 +54,8 @@ var declaration = apispec.Endpoint{
 		{Name: "species", In: apispec.InPath, Type: apispec.String, Required: true,
 			Description: "Species name or alias", Examples: []string{"homo_sapiens", "human"}},
 		{Name: "q", In: apispec.InQuery, Type: apispec.String, Required: true,
-			Description: "Symbol, synonym, stable ID, external ID, variant ID, variant notation, interval, or words of " +
-				"a description, in any case",
+			Description: "Symbol, synonym, stable ID, external ID, variant ID, variant notation, interval, or " +
+				"words of a description, in any case",
 			Examples: []string{"BRAF", "rs699", "chr7:1,000-2,000"}},
 		{Name: "limit", In: apispec.InQuery, Type: apispec.Integer, Default: strconv.Itoa(defaultLimit),
 			Description: "Maximum number of results, from 1 to " + strconv.Itoa(maxLimit)},

@@ -90,8 +90,9 @@ func TestHeadingsAgree(t *testing.T) {
 	for lines, lists := range []string{
 		0: "IDS|Ids|ids|Snp|ID1|ID-2|GENE1|ORF1ab|SET|REST|NAMPT|MGI:1|HGNC:5|BRAF\ngene|ARSA IDS|BRAF TP53|" +
 			"Genes: BRAF|wingless hedgehog|ENSG01|gene:b0001|gene_1|",
-		1: "Gene name|Gene stable ID version|symbol|ensembl_gene_id|\ufeff\"GeneID\"|IDs|Hugo_Symbol|#gene|SNP|probe_id|" +
-			"NCBI gene (formerly Entrezgene) ID|UniProtKB/Swiss-Prot ID|Probe Set ID|Table S1|My genes\nBRAF TP53|gene\nID",
+		1: "Gene name|Gene stable ID version|symbol|ensembl_gene_id|\ufeff\"GeneID\"|IDs|Hugo_Symbol|#gene|" +
+			"SNP|probe_id|NCBI gene (formerly Entrezgene) ID|UniProtKB/Swiss-Prot ID|Probe Set ID|" +
+			"Table S1|My genes\nBRAF TP53|gene\nID",
 		2: "Targets of TP53\nGene name|Supplementary Table 2\nUpregulated genes",
 	} {
 		for list := range strings.SplitSeq(lists, "|") {

@@ -46,8 +46,9 @@ type Index struct {
 	genes []storedGene // by row
 	tiers [tierCount][]name
 
-	described wordIndex
-	spellings []spelling // sorted
+	described  wordIndex
+	spellings  []spelling // sorted
+	mayBeSpelt filter
 }
 
 // span is a part of Index.text.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 )
 
@@ -82,7 +83,9 @@ func TestSimilarNames(t *testing.T) {
 			"shnak3": "SHANK3", "hank3": "SHANK3", "shankk3": "SHANK3", "shamk 3": "SHANK3", "shank": "SHANK2 SHANK3",
 			"porsap2": "SHANK3", "fxq1": "FOXQ1", "brac1": "BRCA1 BRAC2", "shnka3": "", "hb": "", "ENSG00000000099": "",
 		}},
-		{"Mentioned", genes.Mentioned, map[string]string{"the arsa gene": "ARSA", "HBB, HLA-A": "HBB HLA-A", "ars b": ""}},
+		{"Mentioned", genes.Mentioned, map[string]string{
+			"the arsa gene": "ARSA", "HBB, HLA-A": "HBB HLA-A", "ars b": "",
+		}},
 	} {
 		for text, want := range c.cases {
 			var got []string
@@ -100,6 +103,15 @@ func TestSimilarNames(t *testing.T) {
 	}
 }
 
+// cpuTime returns the nanoseconds that the process has used.
+func cpuTime(b *testing.B) int64 {
+	var usage syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
+		b.Fatal(err)
+	}
+	return usage.Utime.Nano() + usage.Stime.Nano()
+}
+
 // BenchmarkIndex measures the genes of a human release, and ten times as many.
 func BenchmarkIndex(b *testing.B) {
 	for _, count := range []int{73_000, 730_000} {
@@ -112,14 +124,16 @@ func BenchmarkIndex(b *testing.B) {
 		ix := indexOf(rows)
 		run := func(name string, f func()) {
 			b.Run(fmt.Sprint(count, "/", name), func(b *testing.B) {
+				before := cpuTime(b)
 				for b.Loop() {
 					f()
 				}
+
+				b.ReportMetric(float64(cpuTime(b)-before)/float64(b.N), "CPU-ns/op")
 				b.ReportMetric(float64(ix.size())/(1<<20), "MiB")
 			})
 		}
 
-		run("build", func() { indexOf(rows) })
 		run("words and spellings", func() { ix.indexWords(); ix.indexSpellings() })
 		run("common words", func() { ix.Described("prot family 12", 10) })
 		run("slip", func() { ix.Mistyped("GNE79190") })

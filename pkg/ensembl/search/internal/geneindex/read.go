@@ -142,6 +142,7 @@ func (b *builder) finish() *Index {
 	*b = builder{} // the collector may free the copied lists now
 
 	ix.described, ix.spellings = ix.indexWords(), ix.indexSpellings()
+	ix.mayBeSpelt = filterOf(ix.spellings)
 	return ix
 }
 
@@ -168,6 +169,6 @@ func (ix *Index) size() int64 {
 	}
 
 	w := &ix.described
-	size += 4*(len(w.ranked)+len(w.starts)+len(w.ranks)) + 8*(len(w.words)+len(ix.spellings))
+	size += 4*(len(w.ranked)+len(w.starts)+len(w.ranks)) + 8*(len(w.words)+len(ix.spellings)+len(ix.mayBeSpelt))
 	return int64(size)
 }

@@ -54,6 +54,28 @@ func (ix *Index) indexSpellings() []spelling {
 	return spellings
 }
 
+// filter has a bit for the hash of each spelling. It spares most of a slip's hundreds of guesses the binary search.
+type filter []uint64
+
+func filterOf(spellings []spelling) filter {
+	f := make(filter, len(spellings)/4+1)
+	for _, s := range spellings {
+		word, bit := f.place(s)
+		f[word] |= bit
+	}
+	return f
+}
+
+func (f filter) place(s spelling) (word, bit uint64) {
+	hash := uint64(s >> 32)
+	return (hash * uint64(len(f))) >> 32, 1 << (hash % 64)
+}
+
+func (f filter) has(s spelling) bool {
+	word, bit := f.place(s)
+	return f[word]&bit != 0
+}
+
 func (ix *Index) nameOf(s spelling) (Kind, name) {
 	tier := uint32(s) >> positionBits
 	return Kind(tier / tiersPerKind), ix.tiers[tier][s&(1<<positionBits-1)]
@@ -66,6 +88,10 @@ func (ix *Index) spelt(skeletons iter.Seq[[]byte]) (matches []Match) {
 
 	for skeleton := range skeletons {
 		hash := hashOf(skeleton)
+		if !ix.mayBeSpelt.has(hash) {
+			continue
+		}
+
 		first, _ := slices.BinarySearch(ix.spellings, hash)
 
 		for _, s := range ix.spellings[first:min(first+MaxExact, len(ix.spellings))] {
