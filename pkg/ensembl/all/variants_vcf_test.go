@@ -136,6 +136,8 @@ var vcfAnswers = map[string][]string{
 
 	"/info/variation/homo_sapiens?loaded=1": {`"loaded":["clinical_significance"]`},
 
+	"/variation/homo_sapiens/gene/g1": {`"id":"rs1"`, "missense_variant", `["likely_benign"]`},
+
 	"/overlap/id/g1?feature=variation":                     {`"rs1"`, "missense_variant", `"source":"v.vcf.gz"`},
 	"/overlap/translation/p1?feature=transcript_variation": {`"rs1"`, "A/T/S", "Gct/Act/Tct"},
 
