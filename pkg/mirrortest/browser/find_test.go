@@ -193,7 +193,7 @@ func testPastedHeading(p *page) {
 	p.shows("#ids-count", "Gene name")
 	p.review("tables-heading")
 
-	p.visit(p.c.url(europe, "/?endpoint=lookup_post"))
+	p.visit(p.c.url(europe, "/?endpoint=lookup_id_post"))
 	p.fill("#request textarea", "")
 	p.paste("#request textarea", "Gene stable ID\tGene name\n"+shank3+"\tSHANK3\n")
 	p.shows("#request .skipped", "Gene stable ID")
