@@ -61,5 +61,5 @@ export function preferenceOf(c) {
   return place < 0 ? ordinary : place;
 }
 
-/** orderOf returns the sort key of a consequence: the rank of its term decides, and then its transcript's preference. */
+/** orderOf returns the sort key of a consequence: first its term's rank, then its transcript's preference. */
 export const orderOf = (rank, preference) => rank * (ordinary + 1) + preference;
