@@ -2,7 +2,7 @@
 //
 // A call is {endpoint, params, accept, body, contentType}. endpoint is an ID of the catalogue. params fill the path,
 // and the rest of them form the query. body is a string, or an object to send as JSON. A call without params may give
-// rawQuery instead, which can hold an empty value.
+// rawQuery instead, which can hold an empty value. A call may have read(response), which replaces the usual parsing.
 import {plainly} from './causes.js';
 import {responseLink, target} from './request.js';
 
@@ -259,6 +259,8 @@ export async function request(call, {signal, onResponse} = {}) {
   onResponse?.(response);
 
   try {
+    if (call.read) return await call.read(response);
+
     const isJSON = (call.accept ?? JSON_TYPE) === JSON_TYPE;
     return await (isJSON ? response.json() : response.text());
   } catch (error) {

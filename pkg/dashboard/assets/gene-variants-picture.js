@@ -5,6 +5,7 @@ import {clamp, count, facts, groupBy, grouped, largest, range, strandName, words
 import {margin, measure, shorten} from './picture-sheet.js';
 import {Figure} from './picture.js';
 import {isSample} from './result.js';
+import {mapInSlices} from './slices.js';
 
 const gapLength = 40; // bases that the middle of an intron shrinks to
 const leastSpan = 60; // bases in view
@@ -69,17 +70,17 @@ class Axis {
   }
 }
 
-/** variantsPicture returns {element, show}. show(variants) draws only those. linkOf returns a variant's page. */
-export function variantsPicture(listing, container, linkOf) {
+/** variantsPicture resolves to {element, show}. show(variants) draws only those. linkOf returns a variant's page. */
+export async function variantsPicture(listing, container, linkOf) {
   const {gene, transcript, variants} = listing;
   if (transcript.exons.length === 0) return {};
 
   const axis = new Axis(listing);
-  for (const variant of variants) {
+  await mapInSlices(variants, (variant) => {
     const {at, inGap} = axis.place(variant);
     variant.at = at;
     variant.lane = inGap ? elsewhere : variant.class;
-  }
+  });
 
   const all = groupBy(variants, (v) => v.lane);
   const lanes = [...classes, elsewhere].filter((lane) => all.has(lane));

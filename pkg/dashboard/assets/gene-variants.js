@@ -9,6 +9,7 @@ import {capital, count, groupBy, grouped, words} from './picture-data.js';
 import {table} from './result-table.js';
 import {listVariants} from './result-variants.js';
 import {hasVariants, intervalLink, notLoaded, notice} from './result.js';
+import {parseInSlices} from './slices.js';
 
 // The groups of samples that the field frequency_in names, in the API's order of preference.
 const projects = {
@@ -37,7 +38,7 @@ async function showVariants(p, gene, interval, chosen) {
   const params = {species: species.name, gene: gene.id, transcript: chosen?.id};
   let response;
   try {
-    response = await p.request({endpoint: 'variation_gene', params});
+    response = await p.request({endpoint: 'variation_gene', params, read: (r) => parseInSlices(r, 'variants')});
   } catch (error) {
     // The server may refuse a table that is too long. A mirror may have stored only the plain list.
     const isRefused = error.status === 400 && !error.notLoaded;
@@ -49,7 +50,7 @@ async function showVariants(p, gene, interval, chosen) {
   return contentOf(await readListing(response, gene), interval, p.body);
 }
 
-function contentOf(listing, interval, container) {
+async function contentOf(listing, interval, container) {
   const {gene} = listing;
   const intronic = intronicNote(listing, interval);
 
@@ -58,7 +59,7 @@ function contentOf(listing, interval, container) {
   }
 
   const linkOf = (v) => pageLink({variant: v.id, species: gene.species.name});
-  const picture = variantsPicture(listing, container, linkOf);
+  const picture = await variantsPicture(listing, container, linkOf);
   const options = {filter: classFilter(listing.variants), filtered: picture.show, saved: savedColumns(listing)};
 
   const list = table('variant', listing.variants, columnsOf(listing, linkOf), options);
@@ -95,7 +96,7 @@ function anyGeneWarning(gene) {
   return el(
     'p',
     {class: 'warning'},
-    `Each consequence here is the most severe in any gene, so it may be that in a neighbour of ${gene.name}. `,
+    `Each consequence here is the most severe in any gene, so it may belong to a neighbour of ${gene.name}. `,
     'A variant’s page names the gene.',
   );
 }

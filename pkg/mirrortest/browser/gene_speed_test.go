@@ -112,7 +112,8 @@ func (p *page) measure(name string, step func()) {
 		p.Fatal(err)
 	}
 
-	config := tracing.TraceConfig{IncludedCategories: []string{"toplevel"}, ExcludedCategories: []string{"*"}}
+	config := tracing.TraceConfig{IncludedCategories: []string{"disabled-by-default-devtools.timeline"},
+		ExcludedCategories: []string{"*"}}
 	send(p, tracing.Start, tracing.StartParams{TraceConfig: &config})
 	step()
 	p.settle()

@@ -104,7 +104,7 @@ func testGeneVariants(t *testing.T, c *chromium) {
 	p.shows("#variants .detail", "p.Val70Glu, missense variant, frequency 2.00e-5")
 	p.shows("#variants .detail a", "rs9")
 
-	// These rows are sorted in several slices.
+	// These rows are parsed and sorted in several slices.
 	p.result(pageOfBRAF + "&dense&mirror")
 	p.shows("#variants .warning", "most severe in any gene")
 	p.says("#variants svg", "Missense or in-frame: density")
