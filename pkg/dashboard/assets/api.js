@@ -50,7 +50,7 @@ export const has = (id) => Object.hasOwn(data.routes ?? {}, id);
 /** withholds reports whether a page or an endpoint cannot work on this server, so that nothing should lead to it. */
 export const withholds = (name) => data.withheld?.includes(name) ?? false;
 
-/** isMirror tells that the server mirrors another one. */
+/** isMirror tells that the server may ask another one. An offline mirror does not. */
 export const isMirror = Boolean(data.upstream);
 
 /** offline tells that the server is a mirror that contacts no other server. */
