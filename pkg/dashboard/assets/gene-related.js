@@ -76,12 +76,7 @@ export async function showTree(p, gene) {
   const none = notice(`No gene tree on this server includes ${gene.name}.`);
 
   try {
-    const tree = await requestLoaded(
-      p,
-      {endpoint: 'genetree_species_member_id', params},
-      'Gene trees',
-      gene.species,
-    );
+    const tree = await requestLoaded(p, {endpoint: 'genetree_species_member_id', params}, 'Gene trees', gene.species);
     return (await figure('tree', tree, params, p.body, isSample())) ?? none;
   } catch (error) {
     if (/No GeneTree found|Could not fetch a Gene/.test(error.message)) return none;

@@ -12,7 +12,9 @@ export class NotLoaded extends Error {
 }
 
 /** sampleAdvice returns the nodes that tell what works on the sample genome. There are none for real data. */
-export const sampleAdvice = () => [...(document.getElementById('sample-advice')?.content.cloneNode(true).children ?? [])];
+export const sampleAdvice = () => [
+  ...(document.getElementById('sample-advice')?.content.cloneNode(true).children ?? []),
+];
 
 let wanted; // see adviseStoring
 

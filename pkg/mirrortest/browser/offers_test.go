@@ -3,11 +3,13 @@ package browser
 import (
 	_ "embed"
 	"fmt"
+	"net/http"
 	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp/kb"
@@ -40,6 +42,8 @@ func TestOffers(t *testing.T) {
 	}
 
 	t.Run("sample", func(t *testing.T) {
+		t.Parallel()
+
 		p := labMirror{c, c.url(europe, "")}.open(t)
 		p.followOffers()
 
@@ -55,6 +59,8 @@ func TestOffers(t *testing.T) {
 	})
 
 	t.Run("human-chr22", func(t *testing.T) {
+		t.Parallel()
+
 		p := serve(t, 8002, "--species", "homo_sapiens", "--assembly", "GRCh38", "--release", "111",
 			"--annotation", genomeFile(t, "human-chr22/ensembl111.gtf.gz"),
 			"--fasta", genomeFile(t, "human-chr22/genome.fa.gz"),
@@ -82,6 +88,8 @@ func TestOffers(t *testing.T) {
 	})
 
 	t.Run("test databases", func(t *testing.T) {
+		t.Parallel()
+
 		dumps := filepath.Join(sharedFolder(t), "ensembl/test-genome-DBs")
 		if _, err := os.Stat(dumps); err != nil {
 			t.Skipf("the offers are not followed on Ensembl's test databases: %v", err)
@@ -90,13 +98,26 @@ func TestOffers(t *testing.T) {
 	})
 
 	t.Run("mirror", func(t *testing.T) {
+		t.Parallel()
+
 		sample := standin.Proxy(fmt.Sprintf("http://127.0.0.1:%d", c.n.Port(origin)))
-		server := standin.Start(standin.Config{Origin: sample, PerSecond: -1, PerHour: 1e9})
+		server := standin.Start(standin.Config{Origin: sample, PerSecond: -1, PerHour: 1e9, Hook: lackGeneVariants})
 		t.Cleanup(server.Close)
 
 		flags := []string{"--upstream", server.URL, "--upstream-per-second", "1000", "--cache-dir", root + "/cache"}
 		c.startMirror(t, 8001, 8084, flags...).open(t).followOffers()
 	})
+}
+
+// lackGeneVariants responds as Ensembl does, which takes "gene" for the ID of a variant.
+func lackGeneVariants(r standin.Request) *standin.Fault {
+	parts := strings.Split(r.Path, "/")
+	if len(parts) < 5 || parts[1] != "variation" || parts[3] != "gene" {
+		return nil
+	}
+
+	body := `{"error":"gene not found for ` + parts[2] + `"}`
+	return &standin.Fault{Status: http.StatusBadRequest, ContentType: "application/json", Body: body}
 }
 
 // followOffers begins at the home page, and follows all that it and the pages behind it offer.

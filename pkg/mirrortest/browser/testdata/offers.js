@@ -9,7 +9,10 @@
   const sent = new Set();
   const all = (root, selector) => [...root.querySelectorAll(selector)];
   const hrefs = (root, selector) => all(root, selector).map((link) => link.getAttribute('href'));
-  const menuOf = (root) => all(root, 'nav[aria-label=Pages] a').map((link) => link.textContent + link.pathname).join();
+  const menuOf = (root) =>
+    all(root, 'nav[aria-label=Pages] a')
+      .map((link) => link.textContent + link.pathname)
+      .join();
 
   async function send(offer, url, options) {
     const key = JSON.stringify([url, options]);
@@ -71,7 +74,11 @@
       const path = `/${shown.replace(/:(\w+)/g, '{$1}')}`;
       const fields = endpoint.fields.filter((f) => f.in !== 'path' || path.includes(`{${f.name}}`));
       const fills = (query) => fields.every((f) => f.in !== 'path' || query.has(f.key));
-      await submit(`the other path ${shown}`, {...endpoint, fields, paths: [path]}, examples.find(fills) ?? examples[0]);
+      await submit(
+        `the other path ${shown}`,
+        {...endpoint, fields, paths: [path]},
+        examples.find(fills) ?? examples[0],
+      );
     }
   }
 
