@@ -167,6 +167,11 @@ func TestVariantsFromVCF(t *testing.T) {
 		expectParts(t, h, "/variation/homo_sapiens/rs3", 400, "not found")
 		expectParts(t, h, "/info/variation/homo_sapiens", 200, "Variants from v.vcf.gz")
 
+		// An empty list would say that there are none.
+		for _, subject := range []string{"gene/homo_sapiens/g1", "region/homo_sapiens/22:1-2000", "accession/human/EFO:1"} {
+			expectParts(t, h, "/phenotype/"+subject, 400, "with phenotypes")
+		}
+
 		// An insertion counts if both of its flanking bases are in the interval.
 		for interval, want := range map[string]int{"1-20000": 1504, "10080-10179": 299, "1013-1013": 0} {
 			type feature struct{ Start int }

@@ -68,8 +68,8 @@ func testFindByEnter(p *page) {
 	p.arrives("interval=VI:53000-55000&species=saccharomyces_cerevisiae")
 
 	for query, want := range map[string]string{
-		"find=liftover": "endpoint=assembly_map",
-		"find=BioMart":  "page=tables&species=saccharomyces_cerevisiae", // the last choice
+		"find=fasta":   "endpoint=sequence_region",
+		"find=BioMart": "page=tables&species=saccharomyces_cerevisiae", // the last choice
 		"species=Homo+sapiens&find=" + url.QueryEscape(" “SHANK3”\u00a0"): "gene=" + shank3,
 	} {
 		p.visit(p.c.url(europe, "/?"+query))
@@ -92,8 +92,8 @@ func testSuggestions(p *page) {
 	p.until("the list closes, and the text stays",
 		`document.querySelector('#find[aria-expanded=false]')?.value === 'mapk'`)
 
-	p.fill("#find", "lifto")
-	p.shows("#find-list", "Lift coordinates")
+	p.fill("#find", "biomar")
+	p.shows("#find-list", "Download a table")
 
 	p.fill("#find", "zzzz")
 	p.shows("#find-status", "No suggestion in")
