@@ -28,7 +28,9 @@
     const response = await fetch(url, {headers: {Accept: 'text/html'}});
     if (!response.ok) faults.push(`the page ${url} gives ${response.status}`);
 
-    const page = new DOMParser().parseFromString(await response.text(), 'text/html');
+    // The policy of this page forbids the documentation's own styles.
+    const html = (await response.text()).replace(/<style>.*?<\/style>/gs, '');
+    const page = new DOMParser().parseFromString(html, 'text/html');
     for (const problem of all(page, '.problem')) faults.push(`the page ${url} says: ${problem.textContent}`);
     return page;
   }
