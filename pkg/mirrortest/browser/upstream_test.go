@@ -44,7 +44,7 @@ func testOnlyUpstream(t *testing.T, c *chromium) {
 	p.shows("#transcripts", "ENST00000288602")
 	p.says("#tracks svg", "BRAF")
 	p.until("the variants cost no quota yet", `document.querySelector('#variants[data-state=idle]')`)
-	p.unfold("variants", "ready", "most severe in any gene")
+	p.unfold("variants", "ready", "Missense or in-frame")
 
 	find("rs56116432", "variant=rs56116432")
 	p.shows("#consequences", "ENST")
