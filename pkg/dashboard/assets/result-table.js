@@ -109,14 +109,7 @@ export function table(noun, rows, allColumns, {filter, filtered, saved} = {}) {
   const hasSearch = rows.length >= leastFiltered || filter;
   const saveButton = button('Save as TSV', saveShown, {'aria-label': `Save as TSV: ${noun}s`, 'data-save-table': true});
   const tools = el('span', {class: 'tools'}, hasSearch ? el('label', {}, 'Filter', search) : null, saveButton);
-  return el(
-    'div',
-    {class: 'result-table'},
-    filter?.element,
-    el('p', {class: 'above'}, status, tools),
-    box,
-    more,
-  );
+  return el('div', {class: 'result-table'}, filter?.element, el('p', {class: 'above'}, status, tools), box, more);
 }
 
 function rowOf(row, columns) {

@@ -45,7 +45,7 @@ export async function parseInSlices(response, field) {
   try {
     const value = JSON.parse(`${source.slice(0, start)}]}`);
 
-    for (let from = start; from < source.length - 2; ) {
+    for (let from = start; from < source.length - 2;) {
       const border = source.indexOf('},{"id":', from + textLength);
       const to = border < 0 ? source.length - 2 : border + 1;
 
