@@ -9,7 +9,8 @@
 // Consequences are predicted, even if the database stores some. A stored one is the most severe of all alleles in all
 // genes.
 //
-// A symbol that several genes have means the gene that /lookup/symbol returns.
+// A symbol that several genes have means the gene that /lookup/symbol returns. A note names the others. A mirror
+// has no such note, because /lookup does not tell of them.
 package genevariants
 
 import (

@@ -42,7 +42,7 @@ func (m *module) localTable(ctx context.Context, c ensembl.Call, species *genome
 	if err != nil {
 		return nil, err
 	}
-	gene, err := findGene(ctx, core, strings.TrimSpace(c.Path["gene"]))
+	gene, onName, err := findGene(ctx, core, strings.TrimSpace(c.Path["gene"]))
 	if err != nil {
 		return nil, err
 	}
@@ -59,11 +59,11 @@ func (m *module) localTable(ctx context.Context, c ensembl.Call, species *genome
 	if err != nil {
 		return nil, err
 	}
-	transcripts, notes, err := transcriptsOf(ctx, core, gene, predictor)
+	transcripts, onTranscripts, err := transcriptsOf(ctx, core, gene, predictor)
 	if err != nil {
 		return nil, err
 	}
-	head.Notes = notes
+	head.Notes = append(onName, onTranscripts...)
 
 	t, listed, err := newTable(c, head, transcripts)
 	if err != nil {
@@ -80,19 +80,47 @@ func (m *module) localTable(ctx context.Context, c ensembl.Call, species *genome
 	return t, t.countIntronic(ctx, known, gene.At.On, listed)
 }
 
-func findGene(ctx context.Context, core *feature.Reader, name string) (*feature.Gene, error) {
+// findGene returns the gene with an ID or symbol, and a note if other genes have that symbol too.
+func findGene(ctx context.Context, core *feature.Reader, name string) (gene *feature.Gene, notes []string, err error) {
 	byID, err := core.GenesByID(ctx, []string{name})
 	if byID[name] != nil || err != nil {
-		return byID[name], err
+		return byID[name], nil, err
 	}
 
 	bySymbol, err := core.GenesByLabel(ctx, []string{name})
-	if bySymbol[name] != nil || err != nil {
-		return bySymbol[name], err
+	if err != nil {
+		return nil, nil, err
+	}
+	gene = bySymbol[name]
+	if gene == nil {
+		genomedb.TraceOf(ctx).Miss(name)
+		return nil, nil, unknownGene(name)
 	}
 
-	genomedb.TraceOf(ctx).Miss(name)
-	return nil, unknownGene(name)
+	namesakes, err := core.AllGenesByLabel(ctx, []string{name})
+	return gene, sharedSymbolNote(gene, namesakes[name]), err
+}
+
+// sharedSymbolNote names the other genes with a gene's symbol. Hundreds of human genes are called Y_RNA.
+func sharedSymbolNote(gene *feature.Gene, namesakes []*feature.Gene) []string {
+	const named = 10
+
+	var others []string
+	for _, g := range namesakes {
+		if g.ID != gene.ID {
+			others = append(others, g.StableID)
+		}
+	}
+	if len(others) == 0 {
+		return nil
+	}
+
+	list := strings.Join(others[:min(len(others), named)], ", ")
+	if len(others) > named {
+		list += fmt.Sprintf(" and %d more", len(others)-named)
+	}
+	return []string{fmt.Sprintf("%d genes have the symbol %s. This table is of %s. For another, write its ID: %s.",
+		len(others)+1, gene.Name, gene.StableID, list)}
 }
 
 // transcriptsOf returns the transcripts of a gene that have consequences, and a note on each other one.

@@ -42,22 +42,14 @@ func (r *Reader) genesByStableID(ctx context.Context, ids []string) (map[string]
 // GenesByLabel finds a current gene for each display label. If several match, it prefers the typed case, and then the
 // reference assembly. The result is keyed by the requested labels.
 func (r *Reader) GenesByLabel(ctx context.Context, labels []string) (map[string]*Gene, error) {
-	found, at := map[string][]*Gene{}, places{}
-	err := eachID(ctx, r.DB, geneColumns+"FROM {xref} l JOIN {gene} g ON g.display_xref_id = l.xref_id"+geneJoins+
-		"WHERE l.display_label IN (%s) AND g.is_current = 1 ORDER BY g.gene_id", trimmed(labels),
-		readGene(&at, func(g *Gene) { found[fold(g.Name)] = append(found[fold(g.Name)], g) }))
+	all, err := r.AllGenesByLabel(ctx, labels)
 	if err != nil {
 		return nil, err
 	}
-	if err := at.resolve(ctx, r.Assembly); err != nil {
-		return nil, err
-	}
+
 	out := map[string]*Gene{}
-	for _, label := range labels {
-		genes := typedcase.Prefer(found[fold(label)], strings.TrimRight(label, " "), func(g *Gene) string { return g.Name })
-		if len(genes) > 0 {
-			out[label] = r.primaryCopy(genes)
-		}
+	for label, genes := range all {
+		out[label] = r.primaryCopy(genes)
 	}
 
 	// Many annotation files give a gene its ID as its name, and people use either.
@@ -70,6 +62,30 @@ func (r *Reader) GenesByLabel(ctx context.Context, labels []string) (map[string]
 			if out[label] == nil {
 				out[label] = g
 			}
+		}
+	}
+	return out, nil
+}
+
+// AllGenesByLabel finds the current genes that have each display label, in the typed case if any has that. The result
+// is keyed by the requested labels and omits unknown ones.
+func (r *Reader) AllGenesByLabel(ctx context.Context, labels []string) (map[string][]*Gene, error) {
+	found, at := map[string][]*Gene{}, places{}
+	err := eachID(ctx, r.DB, geneColumns+"FROM {xref} l JOIN {gene} g ON g.display_xref_id = l.xref_id"+geneJoins+
+		"WHERE l.display_label IN (%s) AND g.is_current = 1 ORDER BY g.gene_id", trimmed(labels),
+		readGene(&at, func(g *Gene) { found[fold(g.Name)] = append(found[fold(g.Name)], g) }))
+	if err != nil {
+		return nil, err
+	}
+	if err := at.resolve(ctx, r.Assembly); err != nil {
+		return nil, err
+	}
+
+	out := map[string][]*Gene{}
+	for _, label := range labels {
+		genes := typedcase.Prefer(found[fold(label)], strings.TrimRight(label, " "), func(g *Gene) string { return g.Name })
+		if len(genes) > 0 {
+			out[label] = genes
 		}
 	}
 	return out, nil

@@ -39,7 +39,7 @@ type geneTable struct {
 	}
 	Flank         int
 	ConsequenceIn string `json:"consequence_in"`
-	Loaded        []string
+	Loaded, Notes []string
 	Intronic      *int `json:"intronic_count"`
 	Variants      []geneRow
 }
@@ -261,7 +261,12 @@ func TestGeneVariantRows(t *testing.T) {
 	s.expect(t, path+"n", 200, `"strand":-1`, `"hgvsc":"n.28T`, "non_coding_transcript_exon_variant")
 
 	ofSymbol := get[struct{ ID string }](t, s, "/lookup/symbol/"+species+"/TWIN")
-	s.expect(t, path+"twin", 200, `"gene_id":"`+ofSymbol.ID+`"`)
+	other := map[string]string{"g": "n", "n": "g"}[ofSymbol.ID]
+	s.expect(t, path+"twin", 200, `"gene_id":"`+ofSymbol.ID+`"`, `"notes":["2 genes`, ": "+other+".")
+	if len(table.Notes) > 0 {
+		t.Errorf("an ID means one gene, but its table has the notes %q", table.Notes)
+	}
+
 	s.expect(t, path+"g?transcript=nt", 400, "'nt'")
 	s.expect(t, path+"none", 400, "'none'")
 
