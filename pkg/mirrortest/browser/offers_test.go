@@ -3,13 +3,11 @@ package browser
 import (
 	_ "embed"
 	"fmt"
-	"net/http"
 	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp/kb"
@@ -101,23 +99,12 @@ func TestOffers(t *testing.T) {
 		t.Parallel()
 
 		sample := standin.Proxy(fmt.Sprintf("http://127.0.0.1:%d", c.n.Port(origin)))
-		server := standin.Start(standin.Config{Origin: sample, PerSecond: -1, PerHour: 1e9, Hook: lackGeneVariants})
+		server := standin.Start(standin.Config{Origin: sample, PerSecond: -1, PerHour: 1e9})
 		t.Cleanup(server.Close)
 
 		flags := []string{"--upstream", server.URL, "--upstream-per-second", "1000", "--cache-dir", root + "/cache"}
 		c.startMirror(t, 8001, 8084, flags...).open(t).followOffers()
 	})
-}
-
-// lackGeneVariants responds as Ensembl does, which takes "gene" for the ID of a variant.
-func lackGeneVariants(r standin.Request) *standin.Fault {
-	parts := strings.Split(r.Path, "/")
-	if len(parts) < 5 || parts[1] != "variation" || parts[3] != "gene" {
-		return nil
-	}
-
-	body := `{"error":"gene not found for ` + parts[2] + `"}`
-	return &standin.Fault{Status: http.StatusBadRequest, ContentType: "application/json", Body: body}
 }
 
 // followOffers begins at the home page, and follows all that it and the pages behind it offer.

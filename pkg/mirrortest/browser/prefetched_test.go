@@ -78,6 +78,11 @@ func TestPrefetchedPage(t *testing.T) {
 			p.shows("#transcripts", "ENST")
 			p.until("no panel has failed", `!document.querySelector('.panel:is([data-state=failed],[data-state=not-stored])')`)
 
+			if gene != "IRAK1" {
+				p.shows("#variants .warning", "most severe in any gene")
+				p.shows("#variants .gene-variants", "missense")
+			}
+
 			unstored := eval[[]string](p.page, `performance.getEntriesByType('resource')
 				.filter((r) => r.responseStatus >= 500).map((r) => r.name)`)
 			if len(unstored) > 0 {

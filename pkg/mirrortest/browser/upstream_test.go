@@ -12,7 +12,7 @@ import (
 )
 
 // testOnlyUpstream uses a network whose origin has no data. Its upstream server has the sample genome, and lacks
-// /search and /table.
+// /search, /table and the table of a gene's variants.
 func testOnlyUpstream(t *testing.T, c *chromium) {
 	sample := standin.Proxy(fmt.Sprintf("http://127.0.0.1:%d%s", c.n.Port(europe), sampleData))
 	server := standin.Start(standin.Config{Origin: sample})
@@ -44,7 +44,8 @@ func testOnlyUpstream(t *testing.T, c *chromium) {
 	p.shows("#transcripts", "ENST00000288602")
 	p.says("#tracks svg", "BRAF")
 	p.until("the variants cost no quota yet", `document.querySelector('#variants[data-state=idle]')`)
-	p.unfold("variants", "ready", "Missense or in-frame")
+	p.unfold("variants", "ready", "most severe in any gene")
+	p.shows("#variants", "Missense or in-frame")
 
 	find("rs56116432", "variant=rs56116432")
 	p.shows("#consequences", "ENST")

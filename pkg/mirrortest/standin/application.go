@@ -2,10 +2,12 @@ package standin
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httputil"
 	"net/url"
+	"regexp"
 	"strings"
 )
 
@@ -39,6 +41,9 @@ func Archive(server string) http.Handler {
 	})
 }
 
+// geneVariants matches the table of a gene's variants. Ensembl lacks it, and takes "gene" for the ID of a variant.
+var geneVariants = regexp.MustCompile(`^/variation/([^/]+)/gene/.`)
+
 // application responds as Ensembl's application does. It leaves the data to the origin.
 func (s *Server) application(ctx context.Context, request *Request) (*response, error) {
 	s.mu.Lock()
@@ -48,6 +53,7 @@ func (s *Server) application(ctx context.Context, request *Request) (*response, 
 	path := request.Path
 	onlyInMirrornet := strings.HasPrefix(path, "/.well-known/") || strings.HasPrefix(path, "/-/") ||
 		strings.HasPrefix(path, "/search/") || strings.HasPrefix(path, "/table/") || path == "/openapi.json"
+	ofGene := geneVariants.FindStringSubmatch(path)
 	limit := s.maxPost(path)
 
 	fails, err := s.databaseFails(ctx, path)
@@ -58,6 +64,9 @@ func (s *Server) application(ctx context.Context, request *Request) (*response, 
 	case onlyInMirrornet:
 		return jsonResponse(http.StatusNotFound, `{"error":"page not found. Please check your uri and refer to our `+
 			`documentation https://rest.ensembl.org/"}`), nil
+	case ofGene != nil:
+		message, _ := json.Marshal("gene not found for " + ofGene[1])
+		return jsonResponse(http.StatusBadRequest, `{"error":%s}`, message), nil
 	case len(request.IDs) > limit:
 		return jsonResponse(http.StatusBadRequest, `{"error":"POST message too large. You have submitted %d elements `+
 			`but a limit of %d is in place. Request smaller regions or lists of IDs"}`, len(request.IDs), limit), nil

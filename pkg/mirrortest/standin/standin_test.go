@@ -62,6 +62,8 @@ func TestResponses(t *testing.T) {
 		{s.URL + "/lookup/id/A?a=1;b=2", "", nil, 200, "/lookup/id/A?a=1;b=2"},
 		{archive.URL + "/lookup/id/B", "", nil, 200, "/lookup/id/B"},
 		{s.URL + "/.well-known/catalogue.json", "", nil, 404, "page not found"},
+		{s.URL + "/variation/human/gene/BRAF", "", nil, 400, "gene not found for human"},
+		{s.URL + "/variation/human/rs699", "", nil, 200, "rs699"},
 		{s.URL + "/info/data", "", nil, 200, `{"releases":[116]}`},
 		{s.URL + "/lookup/id", `{"ids":["C","D","E"]}`, nil, 400, "3 elements but a limit of 2"},
 		{s.URL + "/info/ping", "", DatabaseError, 400, "Could not connect"},
