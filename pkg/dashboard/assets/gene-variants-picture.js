@@ -15,8 +15,11 @@ const mostStacked = 4; // a lane that needs more rows of symbols shows density
 const barWidth = 6;
 const inset = margin + 16; // leaves room for the names of the transcript's ends
 
-// The lane of the variants that are far from the drawn exons. In a class's lane, they would pile up in the introns.
-const elsewhere = {id: 'elsewhere', name: 'At exons of other transcripts', colour: 'purple'};
+// Each class has a second lane for variants far from the drawn exons. They pile up in the short introns, and would
+// dwarf the bars of the first lane.
+const elsewhere = new Map(
+  classes.map((c) => [c, {id: `${c.id}-elsewhere`, name: `${c.name}, at other exons`, colour: c.colour}]),
+);
 
 /** Axis maps positions to a line on which exons and their flanks keep their length, and all else is short. */
 class Axis {
@@ -79,11 +82,11 @@ export async function variantsPicture(listing, container, linkOf) {
   await mapInSlices(variants, (variant) => {
     const {at, inGap} = axis.place(variant);
     variant.at = at;
-    variant.lane = inGap ? elsewhere : variant.class;
+    variant.lane = inGap ? elsewhere.get(variant.class) : variant.class;
   });
 
   const all = groupBy(variants, (v) => v.lane);
-  const lanes = [...classes, elsewhere].filter((lane) => all.has(lane));
+  const lanes = [...classes, ...elsewhere.values()].filter((lane) => all.has(lane));
   let shown = all;
   let [from, span] = [0, axis.length];
 
@@ -117,6 +120,7 @@ export async function variantsPicture(listing, container, linkOf) {
       `${part}${count(variants.length, 'variant')} along ${facts(transcript.id, strandName(listing.strand))}.`,
       listing.inAnyGene && 'The consequence is the most severe in any gene.',
       transcript.exons.length > 1 && 'Introns are shortened.',
+      lanes.some((lane) => !classes.includes(lane)) && `Other exons are those of other transcripts of ${gene.name}.`,
       drawn.some((lane) => lane.isDense) && 'Bars show density, and each lane has its own scale.',
     ]
       .filter(Boolean)

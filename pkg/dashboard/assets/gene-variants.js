@@ -53,9 +53,10 @@ async function showVariants(p, gene, interval, chosen) {
 async function contentOf(listing, interval, container) {
   const {gene} = listing;
   const intronic = intronicNote(listing, interval);
+  const notes = listing.notes.map((note) => notice(note));
 
   if (listing.variants.length === 0) {
-    return notice(`No known variant lies in ${listedPart(listing)}. `, ...intronic);
+    return [...notes, notice(`No known variant lies in ${listedPart(listing)}. `, ...intronic)];
   }
 
   const linkOf = (v) => pageLink({variant: v.id, species: gene.species.name});
@@ -67,7 +68,7 @@ async function contentOf(listing, interval, container) {
 
   return [
     listing.inAnyGene && anyGeneWarning(gene),
-    ...listing.notes.map((note) => notice(note)),
+    ...notes,
     picture.element,
     el('p', {class: 'about'}, `The table lists the variants in ${listedPart(listing)}. `, ...intronic),
     el('p', {class: 'about'}, columnNotes(listing).join(' ')),

@@ -156,7 +156,7 @@ function drawTrack(sheet, view, track) {
   }
   if (features.length > mostFeatures) {
     drawDensity(sheet, view, features);
-    return [`The ${type} track shows density; zoom in to ${mostFeatures} features or fewer to see each.`];
+    return [`The track “${title}” shows density; zoom in to ${mostFeatures} features or fewer to see each.`];
   }
 
   features.sort((a, b) => Number(b.canonical) - Number(a.canonical) || a.start - b.start);
@@ -166,7 +166,7 @@ function drawTrack(sheet, view, track) {
 
   const hasProteins = features.some((f) => f.protein && f.coding.some(view.has));
   return [
-    !withNames && `Zoom in to see names in the ${type} track.`,
+    !withNames && `Zoom in to see names in the track “${title}”.`,
     hasProteins && (view.fitsCodons ? 'Numbers count the amino acids.' : 'Zoom in to see the amino acids.'),
     track.note,
   ];

@@ -10,7 +10,8 @@ import (
 )
 
 // madeUpVariants answers for a gene's variants with two exons of the sample's BRAF, and a variant between them. The
-// address may have "dense", which adds 12,000 variants, "mirror", or "old" for a catalogue without the endpoint.
+// address may have "dense", which adds 12,000 variants, "mirror", "empty", or "old" for a catalogue without the
+// endpoint.
 var madeUpVariants = `{
 	const parse = JSON.parse, original = fetch, asks = (name) => new URLSearchParams(location.search).has(name);
 
@@ -38,6 +39,8 @@ var madeUpVariants = `{
 		consequence_in: asks('mirror') ? 'any_gene' : 'gene',
 		transcript: {id: 'T1', name: 'BRAF-201', mane: 'MANE Select', exons, cds: {start: 43000, end: 45050}},
 	};
+	if (asks('empty')) Object.assign(listing, {variants: [], notes: ['T2 cannot be predicted.']});
+
 	const isListing = (address) => /\/variation\/\w+\/gene\//.test(address);
 	window.fetch = async (to, options) => (isListing(to) ? Response.json(listing) : original(to, options));
 }`
@@ -61,7 +64,7 @@ func testGeneVariants(t *testing.T, c *chromium) {
 	p.result(pageOfBRAF)
 	p.shows("#variants", "1,234 variants lie deeper in introns")
 	p.shows("#variants", "Clinical significances are not loaded")
-	p.says("#variants svg", "At exons of other transcripts (1)")
+	p.says("#variants svg", "Predicted loss of function, at other exons (1)")
 	p.shows("#variants tbody", markup)
 	p.listsVariants("rs10", "rs9", "=1+1", "rs200")
 
@@ -115,6 +118,10 @@ func testGeneVariants(t *testing.T, c *chromium) {
 	p.until("the frequencies ascend", `[...document.querySelectorAll('#variants [data-name=Frequency]')]
 		.slice(1).every((cell, i) => Number(cell.textContent) === (i + 1) / 20000)`)
 	p.review("gene-variants-dense")
+
+	p.result(pageOfBRAF + "&empty")
+	p.shows("#variants", "No known variant")
+	p.shows("#variants", "T2 cannot be predicted")
 
 	p.result(pageOfBRAF + "&old")
 	p.shows("#variants thead", "Most severe consequence in any gene")
