@@ -59,7 +59,7 @@ func TestChooseRelease(t *testing.T) {
 		{[]string{"aedes_aegypti_lvpagwg_core_62_115_3", "aedes_aegypti_lvpagwg_core_61_114_3"}, 114,
 			"aedes_aegypti_lvpagwg_core_61_114_3", 114},
 		{all, 116, "no core database of release 116; the server has release 114 115", 0},
-		{all[:1], 0, "sees 1 database,", 0},
+		{all[:1], 0, "this user sees 1 database,", 0},
 		{[]string{"multi_ontology", "homo_sapiens_core"}, 0, "homo_sapiens_core multi_ontology", 0},
 		{[]string{"multi_ontology", "homo_sapiens_core"}, 115, "homo_sapiens_core multi_ontology", 0},
 	} {

@@ -45,10 +45,12 @@ func TestDocs(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer genome.Close()
-	nothing := func(context.Context, ensembl.Call) (ensembl.Answer, error) { return ensembl.Answer{}, nil }
+	found := func(context.Context, ensembl.Call) (ensembl.Answer, error) {
+		return ensembl.Answer{Value: map[string]string{"id": "A"}}, nil
+	}
 	h, err := New(Config{Genome: genome, Site: "https://api.example/",
 		Modules: []ensembl.Module{{Name: "m", Endpoints: []ensembl.Endpoint{
-			{Spec: spec, Handle: nothing}, {Spec: own, Handle: nothing}}}}})
+			{Spec: spec, Handle: found}, {Spec: own, Handle: found}}}}})
 	if err != nil {
 		t.Fatal(err)
 	}
