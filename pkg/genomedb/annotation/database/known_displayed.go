@@ -5,6 +5,7 @@ package database
 
 import (
 	"context"
+	"database/sql"
 	"slices"
 
 	"mirrornet/pkg/genomedb"
@@ -52,7 +53,7 @@ func (s *Source) CountDisplayed(ctx context.Context, at assembly.Slice) (count i
 }
 
 // HasEvidence reports whether the known variants come with frequencies and with clinical significance. It judges a VCF
-// file by its first records.
+// file, and a database that does not list ClinVar, by the first records.
 func (s *Source) HasEvidence(ctx context.Context) (frequencies, clinical bool, err error) {
 	if vcfstore.Holds(s.known) {
 		e, err := genomedb.Derived(ctx, s.known, s.readFileEvidence)
@@ -63,7 +64,27 @@ func (s *Source) HasEvidence(ctx context.Context) (frequencies, clinical bool, e
 	if err != nil {
 		return false, false, err
 	}
-	return len(f.populations) > 0, f.clinVar != 0, nil
+	if f.clinVar != 0 {
+		return len(f.populations) > 0, true, nil
+	}
+
+	stated, err := genomedb.Derived(ctx, s.known, readStatesSignificance)
+	return len(f.populations) > 0, bool(stated), err
+}
+
+// statesSignificance tells whether any of a database's first variants has a clinical significance.
+type statesSignificance bool
+
+func readStatesSignificance(ctx context.Context, db *genomedb.Database) (stated statesSignificance, err error) {
+	const query = "SELECT clinical_significance FROM {variation_feature} LIMIT 10000"
+
+	err = db.Each(ctx, query, nil, func(scan func(...any) error) error {
+		var terms sql.NullString
+		err := scan(&terms)
+		stated = stated || terms.String != ""
+		return err
+	})
+	return stated, err
 }
 
 // fileEvidence tells what VCF files state about their variants.
