@@ -3,6 +3,7 @@
 // Of a VCF record, only the position, the alleles and the extent of a structural variant are sent. Comments and titles
 // of columns hold the names of samples, so they are never sent.
 import {lineGroups, mostBytes, NotUnicode, TooLarge} from './annotate-file.js';
+import {headingLines} from './heading.js';
 import {isComment} from './list.js';
 
 /** mostVariants limits an input. All results are held in memory. */
@@ -92,7 +93,9 @@ const isWholeVariant = (cell) => knownID.test(cell) || notation.test(cell);
 
 // variantOf returns the part of a line that states a variant, if the line is no VCF record.
 function variantOf(line) {
-  const text = unquote(line.trim()).replace(genotypes, '');
+  const trimmed = line.trim();
+  const hasQuotedCells = trimmed.slice(1, -1).replaceAll('""', '').includes('"');
+  const text = (hasQuotedCells ? trimmed : unquote(trimmed)).replace(genotypes, '');
 
   // A second variant is sent too, so that the server warns of it.
   const separator = /^"?rs\d/i.test(text) ? /[\s,;]+/ : /[\t;]|,(?!\d{3})/;
@@ -171,9 +174,20 @@ function columnsOf(line) {
 const isBlank = (line) => /^[\s,;"]*$|^sep=.$/.test(line);
 const isTitle = (line) => title.test(line.replace(/^\s*"/, '')) && !/^\S+?[\s,;"]+\d+\b/.test(line);
 
+// isHeading tells a title or heading from a variant, and from a mistyped one, which must get its error.
+function isHeading(line) {
+  const cells = line.split(/[\t,;]/, 1);
+  const hasOnlyWords = /\p{Ll}/u.test(line) && !/[\d>]/.test(line);
+
+  // A heading such as variant_name looks like the name of a known variant.
+  if (!fromList(line).isWithheld) return /^\W*uploaded_variation|_(?:id|name)\W*$/i.test(cells[0]) && hasOnlyWords;
+  return hasOnlyWords || headingLines(cells) > 0;
+}
+
 class Input {
   header = {comments: [], columns: null, lines: 0};
   variants = []; // each has its line's number, the text that is sent, and for a record its columns CHROM to ALT
+  headings = []; // lines above the variants that are skipped, other than the usual titles of columns
   referenceRecords = 0; // records without an alternative allele
 
   constructor(bytes, encoding) {
@@ -199,8 +213,13 @@ class Input {
     if (!comment && !columns && !isTitle(line)) {
       const mayBeTable = !this.header.columns && this.variants.length < mostTitleRows;
       if (mayBeTable) checkColumnOrder(line, number);
-      this.addVariant(line, number);
-      return;
+
+      const mayBeHeading = inHeader && !this.header.columns && this.headings.length < mostTitleRows;
+      if (!mayBeHeading || !isHeading(line)) {
+        this.addVariant(line, number);
+        return;
+      }
+      this.headings.push(unquote(line.split(/[\t,;]/, 1)[0].trim()) || line.trim());
     }
 
     if (!inHeader) return;

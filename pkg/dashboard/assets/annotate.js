@@ -6,6 +6,7 @@ import {findService, options} from './annotate-service.js';
 import {ResultsView} from './annotate-view.js';
 import {url} from './api.js';
 import {count, shellWord} from './base.js';
+import {skippedNote} from './heading.js';
 import {chooseSpecies} from './species.js';
 
 const mostRows = 4_000_000;
@@ -100,6 +101,7 @@ function summary({annotated, skipped, problems, input}) {
 
   if (failed) sentences.push(`${count(failed, 'line')} could not be annotated.`);
   if (without) sentences.push(`Skipped ${count(without, 'line')} without an alternative allele.`);
+  if (input.headings.length > 0) sentences.push(skippedNote(input.headings));
   return sentences.join(' ');
 }
 

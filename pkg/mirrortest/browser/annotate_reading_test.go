@@ -61,6 +61,10 @@ func testAnnotateReading(t *testing.T, c *chromium) {
 		"spellings": {[]byte("APP V717I\nm.3243del\nNC_1.2:9:C:\n7:5-9:1/DUP\n"),
 			"APP V717I|m.3243del|NC_1.2:9:C:|7:5-9:1/DUP"},
 
+		"title above VCF": {[]byte("Table S1\n" + vcf), sent},
+		"quoted cells":    {[]byte(`"rs1",3,"Ann"` + "\n" + `"7","100","A","C","0/1"`), "rs1|7 100 A C"},
+		"VEP's heading":   {[]byte("Uploaded_variation\nrs1\n"), "rs1"},
+
 		"sample first":      {[]byte("Sample\tChr\tPos\tRef\tAlt\nAnn\t7\t100\tA\tG\n"), "a column before the chromosome"},
 		"no titles":         {[]byte("NA12878\t7\t100\tA\tG\n"), "a column before the chromosome"},
 		"cut gzip":          {gzipped(vcf, nil)[:60], "damaged or incomplete"},

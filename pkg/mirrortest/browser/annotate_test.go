@@ -288,9 +288,9 @@ func testAnnotateList(t *testing.T, c *chromium) {
 	p.click("[data-code=error] button")
 	p.shows("caption", "1 row of 1 variant")
 
-	p.drop("markers.csv", "Marker,SECRET\nrs699,AG\n")
-	p.shows("#job", "Annotated 1 variant.")
-	p.shows("[data-code=error]", "Line 1: This line is no variant")
+	p.drop("markers.csv", "Marker,SECRET\nrs699,AG\nTotal,SECRET\n")
+	p.shows("#job", "Annotated 1 variant. 1 line could not be annotated. Skipped the heading “Marker”.")
+	p.shows("[data-code=error]", "Line 3: This line is no variant")
 	if strings.Contains(p.bodies(), "SECRET") {
 		t.Error("the name of a sample was sent")
 	}
