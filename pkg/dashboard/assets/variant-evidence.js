@@ -78,6 +78,20 @@ function frequencyLines(list) {
   return [...whole.map((f) => line(f)), !whole.includes(top) && line(top, 'highest ')];
 }
 
+// minorAlleleLines returns the frequency of another allele of the same variant, often that of the reference.
+function minorAlleleLines({known}) {
+  const stated = known.filter(({record}) => text(record.minor_allele) && number(record.minor_allele_freq) >= 0);
+
+  return stated.map(({id, record}) =>
+    el(
+      'div',
+      {},
+      soft(`Not stated for this allele. The minor allele of ${id}, ${text(record.minor_allele)}, has `),
+      frequencyOf(record.minor_allele_freq),
+    ),
+  );
+}
+
 function significanceLines({known}) {
   const named = (terms) => [...new Set(terms.map((term) => words(term).toLowerCase()))].join(', ');
   const own = named(known.flatMap((k) => k.own));
@@ -107,9 +121,11 @@ export function evidenceReader(p, species, {omitsKnown}) {
   async function without(kind, {known}) {
     loaded ??= omitsKnown ? Promise.resolve([]) : promptly(loadedKinds(species));
 
-    const isLoaded = (await loaded).includes(kind);
-    if (!isLoaded) return cell('not-loaded', soft('Not loaded on this server'));
-    return cell('absent', known.length > 0 ? 'None recorded for this allele' : 'Not among the known variants');
+    const kinds = await loaded;
+    if (kinds && !kinds.includes(kind)) return cell('not-loaded', soft('Not loaded on this server'));
+    if (known.length === 0) return cell('absent', 'Not among the known variants');
+    if (!kinds) return cell('unknown', soft('Not given. The server does not tell whether it has such data.'));
+    return cell('absent', 'None recorded for this allele');
   }
 
   async function frequency(allele) {
@@ -118,7 +134,10 @@ export function evidenceReader(p, species, {omitsKnown}) {
     for (const known of allele.known.filter((k) => k.theirs && !k.record.somatic)) {
       if (list.length === 0) list = fromVariation(await variantOf(known.id), known);
     }
-    return list.length > 0 ? cell('value', ...frequencyLines(list)) : without('frequency', allele);
+    if (list.length > 0) return cell('value', ...frequencyLines(list));
+
+    const lines = minorAlleleLines(allele);
+    return lines.length > 0 ? cell('value', ...lines) : without('frequency', allele);
   }
 
   async function significance(allele) {
@@ -132,11 +151,11 @@ export function evidenceReader(p, species, {omitsKnown}) {
   ];
 }
 
-// loadedKinds resolves to the kinds of evidence that the server has for a species.
-async function loadedKinds(species) {
+/** loadedKinds resolves to the kinds of evidence that the server has for a species, or to null if it does not tell. */
+export async function loadedKinds(species) {
   if (!(await hasVariants(species))) return [];
 
   // The Perl server and earlier origins ignore the parameter.
   const [source] = objects(await request({endpoint: 'info_variation', params: {species: species.name, loaded: 1}}));
-  return Array.isArray(source?.loaded) ? strings(source.loaded) : ['frequency', 'clinical_significance'];
+  return Array.isArray(source?.loaded) ? strings(source.loaded) : null;
 }

@@ -1,11 +1,11 @@
 // What is known of a variant: its IDs, frequencies, phenotypes and other notations.
 import {pageLink} from './api.js';
 import {el} from './base.js';
-import {NotLoaded, panel} from './panel.js';
+import {panel} from './panel.js';
 import {grouped, isObject, number, objects, text, words} from './picture-data.js';
 import {table} from './result-table.js';
 import {factList, hasPhenotypes, hasVariants, notLoaded, notice, sentence, strings} from './result.js';
-import {frequencyOf, populationName} from './variant-evidence.js';
+import {frequencyOf, loadedKinds, populationName} from './variant-evidence.js';
 
 const entriesOf = (v) => (isObject(v) ? Object.entries(v) : []);
 
@@ -25,7 +25,7 @@ export function knownPanels(species, {call, results, omitsKnown}, alleles) {
     p.showCalls(call);
     if (known.length > 0) return [knownTable(species, known), ...cachedFrequencies(alleles)];
     if (omitsKnown || !(await hasVariants(species))) throw notLoaded('Known variants and their frequencies', species);
-    return notice('No known variant on this server has these alleles, so there are no frequencies or phenotypes.');
+    return notice('No known variant on this server has these alleles.');
   }
 
   const list = panel({id: 'known', title: 'Known variants', species, load: listKnown});
@@ -76,8 +76,12 @@ async function listFrequencies(p, species, id) {
 
   const variant = await p.request({endpoint: 'variation_id', params: {species: species.name, id, pops: 1}});
   const rows = objects(variant.populations);
-  if (rows.length === 0) throw new NotLoaded(`Population frequencies of ${id} are not loaded on this server.`);
-  return table('frequency value', rows, frequencyColumns);
+  if (rows.length > 0) return table('frequency value', rows, frequencyColumns);
+
+  const kinds = await loadedKinds(species);
+  if (!kinds) return notice(`The server gives no frequencies of ${id}, and does not tell whether it has such data.`);
+  if (!kinds.includes('frequency')) throw notLoaded('Population frequencies', species);
+  return notice(`The studies on this server list no population for ${id}.`);
 }
 
 async function listPhenotypes(p, species, id) {

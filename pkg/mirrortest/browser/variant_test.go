@@ -116,6 +116,23 @@ const withoutClinVar = `{
 		address.includes('loaded=1') ? Response.json([{loaded: ['frequency']}]) : original(address, options);
 }`
 
+// silentOnLoaded imitates a server that ignores the parameter loaded.
+const silentOnLoaded = `{
+	const original = fetch;
+	window.fetch = (address, options) => original(address.replace('loaded=1', 'loaded=0'), options);
+}`
+
+// minorReference imitates a record that has only the frequency of its reference allele.
+const minorReference = `{
+	const original = fetch;
+	const withMinor = (_, v) => (v?.id === 'rs5' ? {...v, minor_allele: 'A', minor_allele_freq: 0.34} : v);
+
+	window.fetch = async (address, options) => {
+		const response = await original(address, options);
+		return address.includes('/id/rs5') ? Response.json(JSON.parse(await response.text(), withMinor)) : response;
+	};
+}`
+
 func testVariantSummary(t *testing.T, network *chromium) {
 	c, base := serveKnownVariants(t, network, knownVariants)
 	p := c.open(t, phone, "")
@@ -189,8 +206,17 @@ func testVariantSummary(t *testing.T, network *chromium) {
 	open("rs5")
 	p.hasEvidence("absent not-loaded")
 
+	p.beforeScripts(silentOnLoaded)
+	open("rs5")
+	p.hasEvidence("unknown unknown")
+
+	p.beforeScripts(minorReference)
+	open("rs5")
+	p.hasFacts("Frequency", "Not stated for this allele. The minor allele of rs5, A, has 0.34")
+
 	p.visit(base + "/?page=annotate" + ofHuman)
-	p.paste("#variants", "22 50524353 . C G")
+	p.paste("#variants", "Table S1\nMutation\n22 50524353 . C G")
 	p.click("#annotate")
+	p.shows("#job-message", "Annotated 1 variant. Skipped the heading “Table S1” and “Mutation”.")
 	p.shows(".consequences tbody tr", "MANE Select")
 }
