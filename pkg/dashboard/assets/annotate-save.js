@@ -49,7 +49,7 @@ export async function tableFile(results, rows) {
 
   if (!isComplete) {
     const total = count(input.variants.length, 'variant');
-    parts.push(`ERROR\t\tThis file is incomplete: it covers ${done} of ${total}\n`);
+    parts.push(`ERROR\t\tThis file is incomplete: it covers ${done.toLocaleString('en')} of ${total}\n`);
   }
   return new Blob(parts, {type: 'text/tab-separated-values'});
 }

@@ -319,7 +319,7 @@ func testAnnotateFailures(t *testing.T, c *chromium) {
 	p.until("the VCF cannot be saved", `document.querySelector('#save-vcf').disabled`)
 
 	p.click("#save-tsv")
-	if !strings.HasSuffix(p.saved("lost.incomplete.tsv"), "incomplete: it covers 2000 of 4500 variants\n") {
+	if !strings.HasSuffix(p.saved("lost.incomplete.tsv"), "incomplete: it covers 2,000 of 4,500 variants\n") {
 		t.Error("a part of the table looks complete")
 	}
 
