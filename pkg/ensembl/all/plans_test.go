@@ -42,9 +42,6 @@ func TestQueryPlans(t *testing.T) {
 	w.ask(w.open(annotated.DB), append(questionsOf(slices.Sorted(maps.Keys(vcfAnswers))), rare...))
 	w.ask(w.open(loadDumps(t, metadataDump(t), t.TempDir())), rare)
 
-	// Without the rare rows, the test databases do not list ClinVar.
-	w.ask(goldentest.Genome(t), questionsOf([]string{"/info/variation/human?loaded=1"}))
-
 	dumps := filepath.Join(goldentest.Shared(t), "ensembl", "test-genome-DBs")
 	file, folder := loadDumps(t, dumps, filepath.Join(t.TempDir(), "single.sqlite")), t.TempDir()
 	addRareRows(t, file)

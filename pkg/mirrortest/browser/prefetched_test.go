@@ -111,6 +111,11 @@ func (c *chromium) startMirror(t *testing.T, originPort, edgePort int, flags ...
 	address := func(port int) string { return fmt.Sprintf("127.0.0.1:%d", c.n.Port(port)) }
 
 	c.n.Process(filepath.Join(c.n.Bin, "origin"), append([]string{"serve", "--listen", address(originPort)}, flags...)...)
+	mirrortest.Within(t, timeout, "the origin listens", func() error {
+		_, err := c.n.Ask(http.MethodGet, originPort, apispec.WellKnown, "")
+		return err
+	})
+
 	c.n.Process(filepath.Join(c.n.Bin, "edge"), "serve", "--origins", "http://"+address(originPort),
 		"--listen-http", address(edgePort), "--admin-listen", "", "--state", filepath.Join(c.n.Dir, fmt.Sprint("edge-", edgePort)))
 

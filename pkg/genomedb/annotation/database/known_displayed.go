@@ -5,7 +5,6 @@ package database
 
 import (
 	"context"
-	"database/sql"
 	"slices"
 
 	"mirrornet/pkg/genomedb"
@@ -53,7 +52,7 @@ func (s *Source) CountDisplayed(ctx context.Context, at assembly.Slice) (count i
 }
 
 // HasEvidence reports whether the known variants come with frequencies and with clinical significance. It judges a VCF
-// file, and a database that does not list ClinVar, by the first records.
+// file by its first records. A database states the significance with each variant that has one.
 func (s *Source) HasEvidence(ctx context.Context) (frequencies, clinical bool, err error) {
 	if vcfstore.Holds(s.known) {
 		e, err := genomedb.Derived(ctx, s.known, s.readFileEvidence)
@@ -64,27 +63,7 @@ func (s *Source) HasEvidence(ctx context.Context) (frequencies, clinical bool, e
 	if err != nil {
 		return false, false, err
 	}
-	if f.clinVar != 0 {
-		return len(f.populations) > 0, true, nil
-	}
-
-	stated, err := genomedb.Derived(ctx, s.known, readStatesSignificance)
-	return len(f.populations) > 0, bool(stated), err
-}
-
-// statesSignificance tells whether any of a database's first variants has a clinical significance.
-type statesSignificance bool
-
-func readStatesSignificance(ctx context.Context, db *genomedb.Database) (stated statesSignificance, err error) {
-	const query = "SELECT clinical_significance FROM {variation_feature} LIMIT 10000"
-
-	err = db.Each(ctx, query, nil, func(scan func(...any) error) error {
-		var terms sql.NullString
-		err := scan(&terms)
-		stated = stated || terms.String != ""
-		return err
-	})
-	return stated, err
+	return len(f.populations) > 0, true, nil
 }
 
 // fileEvidence tells what VCF files state about their variants.
