@@ -24,7 +24,7 @@ func healthcheckCommand() *cobra.Command {
 		Args:  cli.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			u, err := url.Parse(target)
-			if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+			if err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https") {
 				return cli.Usagef("--url %q; write an absolute URL, like http://127.0.0.1:8000/-/healthz", target)
 			}
 			return healthcheck(c.Context(), target, timeout)

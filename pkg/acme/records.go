@@ -141,6 +141,6 @@ func (s *records) expire(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	maps.DeleteFunc(s.byID, func(_ string, r record) bool {
-		return r.pair != nil && now.Sub(r.pair.Leaf.NotAfter) > keepFor || r.Kind == kindFailure && now.Sub(r.Due) > keepFor
+		return (r.pair != nil && now.Sub(r.pair.Leaf.NotAfter) > keepFor) || (r.Kind == kindFailure && now.Sub(r.Due) > keepFor)
 	})
 }

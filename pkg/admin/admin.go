@@ -263,7 +263,7 @@ func (c Config) check(r *http.Request) error {
 
 // isProbe reports whether r is a liveness or readiness probe. Those responses reveal only the node's health.
 func isProbe(r *http.Request) bool {
-	return r.URL.Path == "/livez" || r.URL.Path == "/readyz" && !r.URL.Query().Has("verbose")
+	return r.URL.Path == "/livez" || (r.URL.Path == "/readyz" && !r.URL.Query().Has("verbose"))
 }
 
 // hasBearer reports whether r carries the token as a bearer token.

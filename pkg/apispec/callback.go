@@ -19,7 +19,7 @@ func ValidCallback(s string) bool {
 		return false
 	}
 	for name := range strings.SplitSeq(s, ".") {
-		if name == "" || '0' <= name[0] && name[0] <= '9' {
+		if name == "" || ('0' <= name[0] && name[0] <= '9') {
 			return false
 		}
 		for i := range len(name) {

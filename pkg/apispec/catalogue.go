@@ -218,7 +218,7 @@ func (f Freshness) StaleFor() time.Duration { return time.Duration(f.StaleIfErro
 func (e *Endpoint) Param(name string) (*Param, bool) {
 	for i := range e.Params {
 		p := &e.Params[i]
-		if p.Name == name || p.In == InQuery && slices.Contains(p.Aliases, name) {
+		if p.Name == name || (p.In == InQuery && slices.Contains(p.Aliases, name)) {
 			return p, true
 		}
 	}
@@ -320,7 +320,7 @@ func (c *Catalogue) Validate() error {
 					report("path %q names {%s}, which params does not declare in path", p, name)
 				}
 			}
-			if !strings.HasPrefix(p, "/") || strings.HasSuffix(p, "/") && p != "/" {
+			if !strings.HasPrefix(p, "/") || (strings.HasSuffix(p, "/") && p != "/") {
 				report("path %q; start it with a slash and end it without one", p)
 			}
 		}

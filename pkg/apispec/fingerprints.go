@@ -17,5 +17,5 @@ func (f Fingerprints) Field(scope string) string { return scope + "=" + f[scope]
 // Match reports whether a [FingerprintField] value belongs to this data. If f is empty, every value does.
 func (f Fingerprints) Match(field string) bool {
 	scope, value, _ := strings.Cut(field, "=")
-	return len(f) == 0 || value != "" && f[scope] == value
+	return len(f) == 0 || (value != "" && f[scope] == value)
 }

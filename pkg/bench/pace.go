@@ -68,7 +68,7 @@ func paceMain(args []string) error {
 
 func runGenerator(addr, target, tag string, rate float64, conns int, length time.Duration) (pace, error) {
 	n := int(rate * length.Seconds())
-	if rate > 0 && n < 10 || conns < 1 {
+	if (rate > 0 && n < 10) || conns < 1 {
 		return pace{}, fmt.Errorf("%d requests over %d connections are too few", n, conns)
 	}
 	c, err := dial(addr)

@@ -47,6 +47,6 @@ func matchesName(pair string, patterns []string) bool {
 	}
 	return slices.ContainsFunc(patterns, func(pattern string) bool {
 		prefix, wildcard := strings.CutSuffix(pattern, "*")
-		return name == pattern || wildcard && strings.HasPrefix(name, prefix)
+		return name == pattern || (wildcard && strings.HasPrefix(name, prefix))
 	})
 }

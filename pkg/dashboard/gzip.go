@@ -14,7 +14,7 @@ func acceptsGzip(r *http.Request) bool {
 		if strings.EqualFold(strings.TrimSpace(coding), "gzip") {
 			q, ok := strings.CutPrefix(strings.ReplaceAll(weight, " ", ""), "q=")
 			f, err := strconv.ParseFloat(q, 64)
-			return !ok || err == nil && f > 0
+			return !ok || (err == nil && f > 0)
 		}
 	}
 	return false

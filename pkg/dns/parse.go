@@ -91,7 +91,7 @@ func (q *query) parse(packet []byte) (rcode int, reply bool) {
 			return rcode, true
 		}
 	}
-	if off != len(packet) || counts[0] == 0 && q.cookie == nil {
+	if off != len(packet) || (counts[0] == 0 && q.cookie == nil) {
 		return dns.RcodeFormatError, true
 	}
 	if q.version != 0 {
@@ -162,7 +162,7 @@ func (q *query) additional(packet []byte, off int) (end, rcode int) {
 			good = !q.subnet.sent && q.subnet.read(value)
 		case dns.EDNS0COOKIE:
 			// RFC 7873 §5.2.2 gives the lengths. The first of several cookies counts (§5.2).
-			if good = len(value) == 8 || len(value) >= 16 && len(value) <= 40; good && q.cookie == nil {
+			if good = len(value) == 8 || (len(value) >= 16 && len(value) <= 40); good && q.cookie == nil {
 				q.cookie = value
 			}
 		case dns.EDNS0NSID:

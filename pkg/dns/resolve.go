@@ -42,7 +42,7 @@ func (w *worker) respond(packet []byte, from netip.Addr, tcp bool, now time.Time
 		w.counts.ignored.Add(1)
 		return nil
 	}
-	verified := tcp || q.cookie != nil && w.cookies.good(q.cookie, from, now)
+	verified := tcp || (q.cookie != nil && w.cookies.good(q.cookie, from, now))
 	limited := !verified && !w.limit.Load().take(from, now)
 	// Half of the limited queries are dropped. The others get a truncated response, so real clients retry over TCP.
 	if limited && q.id%2 == 0 {

@@ -137,7 +137,7 @@ func (d *Drains) share(k Drain, left time.Duration) error {
 }
 
 func (d Drain) check() error {
-	if d.Kind != Region && d.Kind != Node || d.Name == "" || len(d.Name) > 64 ||
+	if (d.Kind != Region && d.Kind != Node) || d.Name == "" || len(d.Name) > 64 ||
 		strings.ContainsFunc(d.Name, func(r rune) bool { return r <= ' ' || r > '~' }) {
 		return fmt.Errorf("%q is neither a region nor a node", d.Subject())
 	}

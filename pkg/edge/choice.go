@@ -111,7 +111,7 @@ func (dp *dispatcher) choose(w http.ResponseWriter, r *http.Request, x *exchange
 	}
 	h := w.Header()
 	h["Cache-Control"], h["Vary"] = dp.responder.fixed.private, dp.responder.fixed.varyRedirect
-	if _, ok := x.snapshot.Map.Region(region.Name(wish)); wish != "" && !ok || !plainName(chosen) {
+	if _, ok := x.snapshot.Map.Region(region.Name(wish)); (wish != "" && !ok) || !plainName(chosen) {
 		http.Error(w, fmt.Sprintf("%s: there is no region %.40q; write one of %s, or nothing for the nearest",
 			chooseParam, wish+chosen, names(x.snapshot.Map.Regions())), http.StatusBadRequest)
 		return true

@@ -282,7 +282,7 @@ func (al *aliases) storedBody(was *store.Response) func() ([]byte, bool) {
 
 // plainField reports whether net/http would write the header unchanged.
 func plainField(name, value string) bool {
-	control := func(r rune) bool { return r < ' ' && r != '\t' || r == 0x7f }
+	control := func(r rune) bool { return (r < ' ' && r != '\t') || r == 0x7f }
 	return name != "" && !strings.ContainsFunc(name, func(r rune) bool { return r <= ' ' || r >= 0x7f || r == ':' }) &&
 		!strings.ContainsFunc(value, control) && value == strings.Trim(value, " \t")
 }

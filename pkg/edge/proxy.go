@@ -18,7 +18,7 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, x *exchange)
 	header := srv.planner.forwardedHeader(r, x)
 	// Dropping credentials would change the request. Cookies count as credentials only without a catalogue.
 	cookies := len(fetch.WithoutCredentials(header, sources)["Cookie"]) == len(header["Cookie"])
-	if len(sources) == 0 || !fetch.KeepsAuthorization(header, sources) || srv.mode() == None && !cookies {
+	if len(sources) == 0 || !fetch.KeepsAuthorization(header, sources) || (srv.mode() == None && !cookies) {
 		srv.serveLocally(w, r, x)
 		return
 	}
@@ -54,7 +54,7 @@ func (srv *apiServer) proxy(w http.ResponseWriter, r *http.Request, x *exchange)
 	case err == nil && req.Repeatable && unavailable(a.Response.StatusCode) && !a.TimedOut:
 		a.Response.Body.Close()
 		fallthrough
-	case err != nil && (req.Repeatable || errors.As(err, &fetchErr) && fetchErr.Unsent):
+	case err != nil && (req.Repeatable || (errors.As(err, &fetchErr) && fetchErr.Unsent)):
 		if buffered != nil {
 			r.Body = io.NopCloser(bytes.NewReader(buffered))
 		}

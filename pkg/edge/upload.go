@@ -85,7 +85,7 @@ func (u *upload) linger(expectsContinue bool) bool {
 	if u.ended.Load() {
 		return u.complete.Load()
 	}
-	if expectsContinue && !u.begun.Load() || u.conn.Flush() != nil {
+	if (expectsContinue && !u.begun.Load()) || u.conn.Flush() != nil {
 		return false
 	}
 	defer u.conn.SetReadDeadline(time.Time{})

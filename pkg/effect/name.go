@@ -139,7 +139,7 @@ func inside(r, in Range) bool {
 
 // versioned appends the version to id, unless id already includes one.
 func versioned(id string, version int) string {
-	if i := strings.LastIndexByte(id, '.'); version == 0 || strings.Contains(id, "LRG") || i >= 0 && digits(id[i+1:]) {
+	if i := strings.LastIndexByte(id, '.'); version == 0 || strings.Contains(id, "LRG") || (i >= 0 && digits(id[i+1:])) {
 		return id
 	}
 	return id + "." + strconv.Itoa(version)
@@ -233,7 +233,7 @@ func (p *Prepared) position(place int) (at hgvs.Position) {
 		left, right := p.exons[i-1].End, p.exons[i].Start
 		before, after := place-left, right-place
 		switch {
-		case before < after || before == after && p.Strand > 0:
+		case before < after || (before == after && p.Strand > 0):
 			at = hgvs.Position{Base: p.cdna(left, i-1), Offset: before * p.Strand}
 		default:
 			at = hgvs.Position{Base: p.cdna(right, i), Offset: -after * p.Strand}

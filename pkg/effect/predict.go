@@ -174,8 +174,8 @@ func (s *site) regionTerms(covers, unknown bool) (t Terms) {
 	switch {
 	case p.CodingStart > 0:
 		if read {
-			five := s.insertion && r.Start == p.coding.Start || overlaps(r, Range{p.Start, p.coding.Start - 1})
-			three := s.insertion && r.End == p.coding.End || overlaps(r, Range{p.coding.End + 1, p.End})
+			five := (s.insertion && r.Start == p.coding.Start) || overlaps(r, Range{p.Start, p.coding.Start - 1})
+			three := (s.insertion && r.End == p.coding.End) || overlaps(r, Range{p.coding.End + 1, p.End})
 			if p.Strand < 0 {
 				five, three = three, five
 			}

@@ -71,7 +71,7 @@ func (s *site) changed(yield func(Range) bool) {
 // site's inner edge counts.
 func within(r, in Range) bool {
 	return overlaps(r, Range{in.Start + 2, in.End - 2}) ||
-		r.Start > r.End && (r.Start == in.Start+2 || r.End == in.End-2)
+		(r.Start > r.End && (r.Start == in.Start+2 || r.End == in.End-2))
 }
 
 // add records the overlaps of the changed segment r with an intron.
@@ -92,7 +92,7 @@ func (e *splice) add(r, in Range) {
 	e.region = e.region ||
 		overlaps(r, Range{in.Start - 3, in.Start - 1}) || overlaps(r, Range{in.Start + 2, in.Start + 7}) ||
 		overlaps(r, Range{in.End - 7, in.End - 2}) || overlaps(r, Range{in.End + 1, in.End + 3}) ||
-		r.Start > r.End && (r.Start == in.Start || r.End == in.End || r.Start == in.Start+2 || r.End == in.End-2)
+		(r.Start > r.End && (r.Start == in.Start || r.End == in.End || r.Start == in.Start+2 || r.End == in.End-2))
 }
 
 // terms returns the splice terms for a transcript on the strand.

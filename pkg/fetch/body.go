@@ -73,7 +73,7 @@ func (b *body) rewind(sent bool) bool {
 
 // untouched reports whether the body is still unread or fully buffered.
 func (b *body) untouched() bool {
-	return b.once == nil || !b.begun && (b.used == nil || b.used.n.Load() == 0)
+	return b.once == nil || (!b.begun && (b.used == nil || b.used.n.Load() == 0))
 }
 
 // firstBytes is how much of a long body is remembered. The transport reads that much before it notices that the

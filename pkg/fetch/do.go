@@ -188,7 +188,7 @@ func (w *walk) start() bool {
 		got, err := c.send()
 		w.results <- result{t, got, err, time.Since(t.began)}
 	}
-	if w.parallel || w.running > 1 || len(w.tries) < len(w.sources) && w.mayHedge() {
+	if w.parallel || w.running > 1 || (len(w.tries) < len(w.sources) && w.mayHedge()) {
 		go send()
 	} else {
 		send()
@@ -233,7 +233,7 @@ func (w *walk) mayHedge() bool {
 
 // nextCheck returns a channel that fires when hedging is considered next, or nil if there is nothing to hedge.
 func (w *walk) nextCheck() <-chan time.Time {
-	if !w.mayHedge() || w.running == 1 && len(w.results) == 1 {
+	if !w.mayHedge() || (w.running == 1 && len(w.results) == 1) {
 		return nil
 	}
 	return time.After(w.untilHedge())
@@ -288,7 +288,7 @@ func (w *walk) take(r result) (*Answer, error) {
 		r.discard()
 		return nil, context.Cause(w.ctx)
 	}
-	if r.last && (errors.Is(r.err, errHeaderTimeout) || errors.Is(r.err, errNoLife) && r.wait <= r.source.Life) {
+	if r.last && (errors.Is(r.err, errHeaderTimeout) || (errors.Is(r.err, errNoLife) && r.wait <= r.source.Life)) {
 		w.over = true
 		if w.req.Total > 0 { // the caller's timeout does not count against the source
 			return nil, nil
@@ -318,7 +318,7 @@ func (w *walk) take(r result) (*Answer, error) {
 		w.fail.cause = r.err
 		w.fail.Unusable = w.fail.Unusable || !unanswered(r.err)
 		timedOut := errors.Is(r.err, errHeaderTimeout) || errors.Is(r.err, errNoLife)
-		w.fail.Late = w.over || timedOut && (!w.req.Repeatable || r.wait == r.source.Timeout)
+		w.fail.Late = w.over || (timedOut && (!w.req.Repeatable || r.wait == r.source.Timeout))
 		if w.fail.Unsafe = !w.req.Repeatable && r.sent; w.fail.Unsafe || !w.body.rewind(r.sent) {
 			return nil, w.fail
 		}

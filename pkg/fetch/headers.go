@@ -33,7 +33,7 @@ func (s Source) Confidential() bool { return s.URL.Scheme == "https" || isLoopba
 
 func isLoopbackURL(u *url.URL) bool {
 	ip := net.ParseIP(u.Hostname())
-	return u.Hostname() == "localhost" || ip != nil && ip.IsLoopback()
+	return u.Hostname() == "localhost" || (ip != nil && ip.IsLoopback())
 }
 
 // RateLimits returns the rate limit headers of h, or nil.

@@ -7,7 +7,7 @@ import "net/netip"
 func (l *Locator) Network(client netip.Addr) netip.Prefix {
 	places, asns := l.places.current.Load(), l.asns.current.Load()
 	client = client.Unmap().WithZone("")
-	if places == nil && asns == nil || !client.IsValid() {
+	if (places == nil && asns == nil) || !client.IsValid() {
 		return netip.Prefix{}
 	}
 	if inside, before := embedded(client); before > 0 {

@@ -98,7 +98,7 @@ func asnText(result maxminddb.Result) (geo.Place, error) {
 // withPoint gives place its coordinates, if the record has any. A point at exactly
 // 0°, 0° stands for "unknown" in some databases.
 func withPoint(place geo.Place, latitude, longitude *float64, radius int, subdivided bool) geo.Place {
-	if latitude == nil || longitude == nil || *latitude == 0 && *longitude == 0 {
+	if latitude == nil || longitude == nil || (*latitude == 0 && *longitude == 0) {
 		return place
 	}
 	point, err := geo.At(*latitude, *longitude)

@@ -236,7 +236,7 @@ func chooseAddr(addrs []net.Addr, v4only bool) netip.Addr {
 			continue
 		}
 		a := p.Addr().Unmap()
-		if !a.IsGlobalUnicast() || v4only && !a.Is4() {
+		if !a.IsGlobalUnicast() || (v4only && !a.Is4()) {
 			continue
 		}
 		if !best.IsValid() || rank(a) > rank(best) {

@@ -63,7 +63,7 @@ func splitJoin(s string) (host string, port uint16, err error) {
 // neverInHost reports whether c is an ASCII character that no hostname or address contains. It catches a list written
 // as one value.
 func neverInHost(c rune) bool {
-	return c <= ' ' || c < utf8.RuneSelf && strings.ContainsRune("!\"#$%&'()*+,/;<=>?@[\\]^`{|}~\x7f", c)
+	return c <= ' ' || (c < utf8.RuneSelf && strings.ContainsRune("!\"#$%&'()*+,/;<=>?@[\\]^`{|}~\x7f", c))
 }
 
 // join keeps this node in the network until ctx ends. Each round tries the join addresses that no live member has. If
@@ -110,7 +110,7 @@ func (g *Gossip) join(ctx context.Context) {
 		if again > 0 && len(living) > 0 {
 			pause = g.conf.joinMax / 5
 		}
-		if failed || contested || len(living) == 0 && len(seeds) > 0 {
+		if failed || contested || (len(living) == 0 && len(seeds) > 0) {
 			pause = wait
 			wait = min(2*wait, g.conf.joinMax)
 		} else {
@@ -262,9 +262,9 @@ func explainJoin(a netip.AddrPort, err error) error {
 
 func (g *Gossip) isSelf(a netip.AddrPort) bool {
 	listen := g.conf.Listen.Addr()
-	return a == g.addr || a.Addr().IsUnspecified() && int(a.Port()) == g.transport.GetAutoBindPort() ||
-		int(a.Port()) == g.transport.GetAutoBindPort() &&
-			(a.Addr() == listen || a.Addr().IsLoopback() && listen.IsUnspecified())
+	return a == g.addr || (a.Addr().IsUnspecified() && int(a.Port()) == g.transport.GetAutoBindPort()) ||
+		(int(a.Port()) == g.transport.GetAutoBindPort() &&
+			(a.Addr() == listen || (a.Addr().IsLoopback() && listen.IsUnspecified())))
 }
 
 // resolve looks up the addresses of s.

@@ -269,7 +269,7 @@ func (m *members) address(name string) (netip.AddrPort, bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	n := m.nodes[name]
-	if n == nil || n.State != Alive && n.State != Suspect {
+	if n == nil || (n.State != Alive && n.State != Suspect) {
 		return netip.AddrPort{}, false
 	}
 	return n.Addr, true

@@ -36,7 +36,7 @@ func (u *refutations) add(now time.Time) bool {
 		u.times = u.times[1:]
 	}
 	if len(u.times) < maxRefutations || now.Sub(u.times[0]) > refutationWindow ||
-		!u.warned.IsZero() && now.Sub(u.warned) < adviceTime {
+		(!u.warned.IsZero() && now.Sub(u.warned) < adviceTime) {
 		return false
 	}
 	u.warned = now

@@ -74,7 +74,7 @@ func (g *Gossip) settle(ctx context.Context, c claim) {
 		newcomer = newcomer || g.ping(c.name, c.other)
 	}
 	// If a firewall drops UDP to the holder, failed pings prove nothing, so try TCP.
-	if !newcomer || !held() || g.members.roundTrip(c.name) == 0 && g.acceptsTCP(c.holder) {
+	if !newcomer || !held() || (g.members.roundTrip(c.name) == 0 && g.acceptsTCP(c.holder)) {
 		return
 	}
 	g.log.Warn("gossip: a node has moved to a new address", "node", c.name, "old", c.holder, "new", c.other)

@@ -137,7 +137,7 @@ func (m *machine) success(now time.Time) {
 	if m.state == Unreachable && m.good >= m.m && !m.back {
 		m.back, m.badRequests = true, 0
 	}
-	if m.state == Unknown || m.good >= m.m && now.Sub(m.goodAt) >= m.hold() && m.mayRecover(now) {
+	if m.state == Unknown || (m.good >= m.m && now.Sub(m.goodAt) >= m.hold() && m.mayRecover(now)) {
 		if m.served {
 			m.recovered = now
 		}
@@ -217,7 +217,7 @@ func (m *machine) enter(s State, now time.Time) {
 
 // pending reports whether the target has failures that more probes could turn into a verdict.
 func (m *machine) pending() bool {
-	return m.state != Unreachable && (m.bad > 0 || m.badRequests > 0 && !m.weak)
+	return m.state != Unreachable && (m.bad > 0 || (m.badRequests > 0 && !m.weak))
 }
 
 // answers reports whether the target passes its probes, even if its hold time has not ended.

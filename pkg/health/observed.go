@@ -60,7 +60,7 @@ func observes(o, n Node, nodes []Node) bool {
 		if other.Region == n.Region || other.Name == o.Name {
 			continue
 		}
-		if s := rendezvous.Score(key, other.Name); s > mine || s == mine && strings.Compare(other.Name, o.Name) < 0 {
+		if s := rendezvous.Score(key, other.Name); s > mine || (s == mine && strings.Compare(other.Name, o.Name) < 0) {
 			if before++; before == Observers {
 				return false
 			}

@@ -50,7 +50,7 @@ func connected(err error) bool {
 func (h *Health) ReportSuccess(id string) {
 	now := time.Now()
 	s, ok := h.view.Load().Status[id]
-	if !ok || s.settled && now.Sub(s.LastOK) < h.conf.Interval {
+	if !ok || (s.settled && now.Sub(s.LastOK) < h.conf.Interval) {
 		return
 	}
 	h.mu.Lock()

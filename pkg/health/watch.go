@@ -129,7 +129,7 @@ func (h *Health) watch(ctx context.Context, t *target, spec Target) {
 			oldest = inFlight[0]
 		}
 		state, pending := h.verdict(t)
-		pending = pending || spec.ConnectOnly && state == Serving && h.isSuspect(t)
+		pending = pending || (spec.ConnectOnly && state == Serving && h.isSuspect(t))
 		if at, ok := h.paceOf(t, interval).next(state, pending, last, oldest, len(inFlight), gap); ok {
 			timer.Reset(max(0, time.Until(at)))
 		} else {

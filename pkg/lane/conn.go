@@ -107,7 +107,7 @@ func (c *conn) SetReadDeadline(t time.Time) error {
 // Read serves the requests that it can, and returns all other bytes to net/http. If net/http passes its entire buffer
 // between requests, that buffer is empty and the next byte starts a request.
 func (c *conn) Read(p []byte) (n int, err error) {
-	if !c.between || c.idle && !c.armed {
+	if !c.between || (c.idle && !c.armed) {
 		return c.readMore(p)
 	}
 	c.between = false
@@ -179,7 +179,7 @@ func (c *conn) run(p []byte) (int, error) {
 			return c.n, c.out
 		case errors.Is(err, os.ErrDeadlineExceeded) && c.early():
 			continue
-		case err != io.EOF || c.ours && c.n < peeked:
+		case err != io.EOF || (c.ours && c.n < peeked):
 			c.n = 0 // net/http responds to a partial head only after EOF
 		}
 		return c.n, err
@@ -210,7 +210,7 @@ func (c *conn) received(fd uintptr, m int) (done bool) {
 		return true
 	}
 	switch {
-	case rest == leave && (c.n >= peeked || !c.ours) || c.n == len(c.p):
+	case (rest == leave && (c.n >= peeked || !c.ours)) || c.n == len(c.p):
 		if c.ours { // net/http continues under this head's deadline
 			if began {
 				c.due = after(now, c.l.head)

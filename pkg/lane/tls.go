@@ -49,7 +49,7 @@ func (s *secureConn) ConnectionState() tls.ConnectionState {
 		c.TCPConn.SetDeadline(after(time.Now(), handshakeTimeout(c.l.https)))
 		err := c.tls.Handshake()
 		c.TCPConn.SetDeadline(time.Time{})
-		if protocol := c.tls.ConnectionState().NegotiatedProtocol; err != nil || protocol != "" && protocol != "http/1.1" {
+		if protocol := c.tls.ConnectionState().NegotiatedProtocol; err != nil || (protocol != "" && protocol != "http/1.1") {
 			s.handOver()
 		}
 	})

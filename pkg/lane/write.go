@@ -101,7 +101,7 @@ func (c *conn) find(s *responseBatch, now time.Time) *Alias {
 	s.request.transport, s.request.trusted = c.transport, c.trusted
 	s.key = s.request.appendKey(s.key[:0])
 	a, cookie := c.l.Table.Get(s.key, s.from.class, s.from.generation, now), s.request.cookie
-	if a != nil && (cookie == nil || a.Cookie != nil && a.Cookie(cookie)) {
+	if a != nil && (cookie == nil || (a.Cookie != nil && a.Cookie(cookie))) {
 		return a
 	}
 	if c.l.Table.alike.Load() == 0 {

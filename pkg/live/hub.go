@@ -241,8 +241,8 @@ func (h *Hub) poll(before *snapshot, withEvents, last bool) *snapshot {
 	}
 	now.published = withoutTimings(report)
 	if before != nil && !last && (reflect.DeepEqual(before.published, now.published) ||
-		now.at.Sub(before.at) < figuresEvery && reflect.DeepEqual(withoutFigures(before.published),
-			withoutFigures(now.published))) {
+		(now.at.Sub(before.at) < figuresEvery && reflect.DeepEqual(withoutFigures(before.published),
+			withoutFigures(now.published)))) {
 		now.published, now.at = before.published, before.at
 		return now
 	}

@@ -40,7 +40,7 @@ func (s *stream) enter(client netip.Addr) (leave func(), ok bool) {
 	prefix, _ := client.Prefix(bits) // invalid if the address is unknown
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.watchers.Load() >= s.limit || prefix.IsValid() && int64(s.clients[prefix]) >= max(1, s.limit/4) {
+	if s.watchers.Load() >= s.limit || (prefix.IsValid() && int64(s.clients[prefix]) >= max(1, s.limit/4)) {
 		return nil, false
 	}
 	s.watchers.Add(1)

@@ -45,7 +45,7 @@ func (d *dispatcher) serveElements(
 	ctx context.Context, w http.ResponseWriter, r *http.Request, s *state, call ensembl.Call, m *result, t *permit,
 ) error {
 	mode := r.Header.Get(elements.Field)
-	if call.Body == nil || mode != elements.Whole && mode != elements.Part {
+	if call.Body == nil || (mode != elements.Whole && mode != elements.Part) {
 		return nil
 	}
 	out, err := d.encodeElements(ctx, s, call, mode)

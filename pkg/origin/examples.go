@@ -117,8 +117,8 @@ func fallbacksOf(id string, declared []apispec.Example, values func() []examples
 
 // lacksData reports whether a database, table or file that e requires is missing. A failed query does not count.
 func (d *dispatcher) lacksData(ctx context.Context, e *ensembl.Endpoint, genome *genomedb.Registry) bool {
-	return e.Unserved || e.Lacks(genome) || e.Available != nil && !e.Available(d.cfg.call(genome)) ||
-		e.CheckTables != nil && errors.As(e.CheckTables(ctx, genome), new(*ensembl.Error))
+	return e.Unserved || e.Lacks(genome) || (e.Available != nil && !e.Available(d.cfg.call(genome))) ||
+		(e.CheckTables != nil && errors.As(e.CheckTables(ctx, genome), new(*ensembl.Error)))
 }
 
 // selectExamples replaces the examples of e that find no data with fallbacks that do. A 5xx or a replica's 421 says

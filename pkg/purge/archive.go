@@ -265,7 +265,7 @@ func (a *Archive) refresh(ctx context.Context, s *savedLog, withBase bool) {
 
 func (a *Archive) load(ctx context.Context, s *savedLog, withBase bool) error {
 	recent, err := s.storage.Load(ctx, recentPart)
-	if err != nil || s.loaded && !withBase && bytes.Equal(recent, s.recent) {
+	if err != nil || (s.loaded && !withBase && bytes.Equal(recent, s.recent)) {
 		return err
 	}
 	base, err := s.storage.Load(ctx, basePart)

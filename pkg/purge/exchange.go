@@ -44,7 +44,7 @@ func (n *Network) reconcile(ctx context.Context, l *link) {
 	first, err := n.exchange(ctx, l, message{Limit: fewRecords})
 	done := func(in message, err error) bool {
 		return err != nil || in.Delta == nil ||
-			in.Delta.Version.covers(own) && n.log.Position().version.covers(first.Delta.Version)
+			(in.Delta.Version.covers(own) && n.log.Position().version.covers(first.Delta.Version))
 	}
 	if done(first, err) {
 		return

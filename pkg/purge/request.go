@@ -116,7 +116,7 @@ func urlProblem(text string) string {
 		return problem
 	}
 	if u, err := ParseURL(text); err != nil ||
-		text[0] != '/' && (u.Host == "" || u.Scheme != "http" && u.Scheme != "https") {
+		(text[0] != '/' && (u.Host == "" || (u.Scheme != "http" && u.Scheme != "https"))) {
 		return fmt.Sprintf("%.80q is not a URL; write an http or https URL, or a path like %s", text, example)
 	}
 	return ""

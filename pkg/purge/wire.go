@@ -148,7 +148,7 @@ func seal(keys signature.Keys, h http.Header, m message, role string) []byte {
 
 func open(keys signature.Keys, h http.Header, from io.Reader, role string) (m message, err error) {
 	text, sum, _, err := signature.Split(h.Get(signatureField))
-	if err != nil || len(keys) > 0 && !keys.Verify(text, sum, role) {
+	if err != nil || (len(keys) > 0 && !keys.Verify(text, sum, role)) {
 		return m, errSignature
 	}
 	digits, _, _ := strings.Cut(text, " ")

@@ -29,7 +29,7 @@ func (d *doc) baseURL(n *yaml.Node, path, example string) (base, host string) {
 // advice may hold a corrected URL.
 func parseBase(text string) (base, host, what, advice string) {
 	u, err := url.Parse(text)
-	if err != nil || u.Opaque != "" && u.Scheme != "http" && u.Scheme != "https" || u.Scheme == "" {
+	if err != nil || (u.Opaque != "" && u.Scheme != "http" && u.Scheme != "https") || u.Scheme == "" {
 		if h := strings.ToLower(text); validHost(h) {
 			advice = "https://" + h
 		}
@@ -45,10 +45,10 @@ func parseBase(text string) (base, host, what, advice string) {
 	if !validHost(name) {
 		return "", "", "has no usable hostname (international names in their xn-- form)", ""
 	}
-	if port == "" && strings.HasSuffix(u.Host, ":") || !validPort(port) {
+	if (port == "" && strings.HasSuffix(u.Host, ":")) || !validPort(port) {
 		return "", "", "has no usable port", u.Scheme + "://" + name
 	}
-	if u.Scheme == "http" && port == "80" || u.Scheme == "https" && port == "443" {
+	if (u.Scheme == "http" && port == "80") || (u.Scheme == "https" && port == "443") {
 		port = ""
 	}
 	host = name
@@ -59,7 +59,7 @@ func parseBase(text string) (base, host, what, advice string) {
 		host += ":" + port
 	}
 	base = u.Scheme + "://" + host
-	if u.User != nil || u.Path != "" && u.Path != "/" || u.RawQuery != "" || u.ForceQuery || strings.Contains(text, "#") {
+	if u.User != nil || (u.Path != "" && u.Path != "/") || u.RawQuery != "" || u.ForceQuery || strings.Contains(text, "#") {
 		return "", "", "has more than scheme, host and port", base
 	}
 	return base, host, "", ""
@@ -78,7 +78,7 @@ func validHost(name string) bool {
 			return false
 		}
 		for _, c := range []byte(label) {
-			if !(c >= 'a' && c <= 'z' || c >= '0' && c <= '9' || c == '-' || c == '_') {
+			if !((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_') {
 				return false
 			}
 		}

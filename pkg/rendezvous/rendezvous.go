@@ -26,7 +26,7 @@ func Pick[T ~string](key string, nodes []T) (best T, ok bool) {
 	best = nodes[0]
 	top := mix(k, best)
 	for _, n := range nodes[1:] {
-		if s := mix(k, n); s > top || s == top && n < best {
+		if s := mix(k, n); s > top || (s == top && n < best) {
 			best, top = n, s
 		}
 	}

@@ -97,7 +97,7 @@ func weight(params string) (int, bool) {
 		}
 		value = strings.Trim(value, " \t")
 		whole, fraction, _ := strings.Cut(value, ".")
-		if whole != "0" && whole != "1" || len(fraction) > 3 {
+		if (whole != "0" && whole != "1") || len(fraction) > 3 {
 			return 0, false
 		}
 		n, err := strconv.ParseUint(whole+(fraction + "000")[:3], 10, 16)

@@ -102,7 +102,7 @@ func (s upstream) reference(ref string) string {
 		return ref
 	}
 	local, below := strings.CutPrefix(path, s.prefix)
-	if !below || local != "" && !strings.ContainsRune("/?#", rune(local[0])) || leavesPath(local) {
+	if !below || (local != "" && !strings.ContainsRune("/?#", rune(local[0]))) || leavesPath(local) {
 		if authority == "" {
 			return s.base.Scheme + "://" + s.host + path
 		}

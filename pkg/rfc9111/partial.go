@@ -121,11 +121,11 @@ func parts(h http.Header, body []byte) ([]part, bool) {
 	var out []part
 	for i, line := range lines {
 		at, ok := ParseContentRange(line)
-		if !ok || len(out) > 0 && (at.Length != out[0].at.Length || at.First <= out[i-1].at.Last) {
+		if !ok || (len(out) > 0 && (at.Length != out[0].at.Length || at.First <= out[i-1].at.Last)) {
 			return nil, false
 		}
 		n := min(at.Last-at.First+1, int64(len(body)))
-		if n == 0 || n <= at.Last-at.First && len(lines) > 1 { // only a single part may be short
+		if n == 0 || (n <= at.Last-at.First && len(lines) > 1) { // only a single part may be short
 			return nil, false
 		}
 		out = append(out, part{at, body[:n]})

@@ -24,7 +24,7 @@ func RetryAfter(h http.Header, now time.Time) (delay time.Duration, ok bool) {
 		return min(max(at.Sub(now), 0), maxDelay), true
 	}
 	seconds, fraction, decimal := strings.Cut(value, ".")
-	if !digits(seconds) || decimal && !digits(fraction) {
+	if !digits(seconds) || (decimal && !digits(fraction)) {
 		return 0, false
 	}
 	if seconds = strings.TrimLeft(seconds, "0"); len(seconds) > 9 {

@@ -73,7 +73,7 @@ func Evaluate(req Request, resp Response, p Policy, now time.Time) Reuse {
 	if q.staleIfError.set && d.mayBeStale() && !d.sMaxAge.set {
 		window = q.staleIfError.d
 	}
-	r.StaleIfError = fresh && !d.noCache || d.mayBeStale() && window > 0 && staleness <= window
+	r.StaleIfError = (fresh && !d.noCache) || (d.mayBeStale() && window > 0 && staleness <= window)
 
 	refused := "stale"
 	if fresh {

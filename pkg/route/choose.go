@@ -148,11 +148,11 @@ func (c *chooser) substitute() int {
 	var bestPenalty penalty
 	for i := range c.order.ranked {
 		e := &c.order.ranked[i]
-		if why := c.exclude(e); why != eligible && why != excludedFamily || int(e.index) == c.r.plan.self {
+		if why := c.exclude(e); (why != eligible && why != excludedFamily) || int(e.index) == c.r.plan.self {
 			continue
 		}
 		m, s := c.penalty(e), &c.r.states[e.index]
-		if best < 0 || m < bestPenalty || m == bestPenalty && s.rtt > 0 && s.rtt < c.r.states[best].rtt {
+		if best < 0 || m < bestPenalty || (m == bestPenalty && s.rtt > 0 && s.rtt < c.r.states[best].rtt) {
 			best, bestPenalty = int(e.index), m
 		}
 	}
@@ -176,7 +176,7 @@ func (c *chooser) exclude(e *ranked) exclusion {
 	case s.region.State == region.Canary && !drawn(s.seeds.canary, c.network, s.region.Share) &&
 		!slices.Contains(c.q.Prefer, s.region.Name):
 		return excludedCanary
-	case s.family && (s.NoV4 && c.q.Client.Is4() || s.NoV6 && c.q.Client.Is6()):
+	case s.family && ((s.NoV4 && c.q.Client.Is4()) || (s.NoV6 && c.q.Client.Is6())):
 		return excludedFamily
 	}
 	return eligible

@@ -33,7 +33,7 @@ type ranges struct {
 // u128 is an address as a number.
 type u128 struct{ hi, lo uint64 }
 
-func (a u128) less(b u128) bool { return a.hi < b.hi || a.hi == b.hi && a.lo < b.lo }
+func (a u128) less(b u128) bool { return a.hi < b.hi || (a.hi == b.hi && a.lo < b.lo) }
 
 func number(a netip.Addr) u128 {
 	if a.Is4() {

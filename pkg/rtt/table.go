@@ -156,7 +156,7 @@ func networkOf(a netip.Addr) (network, bool) {
 	return 0, false
 }
 
-func (n network) valid() bool { return n < 1<<24 || n >= ipv6Flag && n < 2*ipv6Flag }
+func (n network) valid() bool { return n < 1<<24 || (n >= ipv6Flag && n < 2*ipv6Flag) }
 
 // part returns the index of the digest that holds n.
 func (n network) part() int { return int(uint64(n) * 0x9e3779b97f4a7c15 >> 61) }
@@ -212,11 +212,11 @@ func decode(b []byte, each func(network, code)) error {
 	at, first := network(0), true
 	for b = b[1:]; len(b) > 0; first = false {
 		more, n := binary.Uvarint(b)
-		if n <= 0 || n >= len(b) || n > 1 && b[n-1] == 0 || more > uint64(2*ipv6Flag) {
+		if n <= 0 || n >= len(b) || (n > 1 && b[n-1] == 0) || more > uint64(2*ipv6Flag) {
 			return errDigest
 		}
 		at += network(more)
-		if !at.valid() || !first && more == 0 || b[n] == 0 {
+		if !at.valid() || (!first && more == 0) || b[n] == 0 {
 			return errDigest
 		}
 		each(at, code(b[n]))

@@ -48,7 +48,7 @@ func (c *connection) busy() bool {
 		return true
 	}
 	below, ok := c.Conn.(interface{ Responding() bool })
-	return http.ConnState(c.state.Load()) == http.StateActive || ok && below.Responding()
+	return http.ConnState(c.state.Load()) == http.StateActive || (ok && below.Responding())
 }
 
 // Track wraps the Handler and ConnState of a server that is not serving yet.

@@ -213,7 +213,7 @@ func (c *exchangeConn) Read(b []byte) (int, error) {
 func isTimeout(err error) bool {
 	var timeout net.Error
 	var dial *memcache.ConnectTimeoutError // does not implement net.Error
-	return errors.As(err, &timeout) && timeout.Timeout() || errors.As(err, &dial)
+	return (errors.As(err, &timeout) && timeout.Timeout()) || errors.As(err, &dial)
 }
 
 // address is a configured server address that implements memcache.ServerSelector. It is resolved on each dial, so a

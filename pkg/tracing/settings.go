@@ -32,7 +32,7 @@ func ParseEndpoint(text string) (string, error) {
 	}
 	u, err := url.Parse(text)
 	switch { // the errors omit the text, which may contain a password
-	case err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "":
+	case err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Hostname() == "":
 		return "", errors.New("is not the URL of an OTLP/HTTP receiver; write one like http://127.0.0.1:4318")
 	case u.User != nil || strings.ContainsAny(text, "?#"):
 		return "", errors.New("has a user name, query or fragment; remove it, and send credentials as a header")

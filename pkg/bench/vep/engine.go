@@ -41,7 +41,7 @@ func engine(ctx context.Context, db, variants string, to io.Writer) error {
 		if more = lines.Scan(); more && lines.Bytes()[0] != '#' {
 			pending = append(pending, ensembl.Line{Text: lines.Text()})
 		}
-		if len(pending) < batch && more || len(pending) == 0 {
+		if (len(pending) < batch && more) || len(pending) == 0 {
 			continue
 		}
 		annotate, err := prepare(ctx, pending)

@@ -105,7 +105,7 @@ func (r *rig) compare(ctx context.Context) error {
 		theirs, n := map[genemodel.Change]worstTerms{}, 0
 		for line := range bytes.Lines(text) {
 			switch {
-			case line[0] == '#' || p.name != theEngine && bytes.Count(line, []byte{'\t'}) < 7: // SnpEff also prints log lines
+			case line[0] == '#' || (p.name != theEngine && bytes.Count(line, []byte{'\t'}) < 7): // SnpEff also prints log lines
 			case p.name == theEngine:
 				s, err := readJSON(line)
 				if err != nil {

@@ -118,7 +118,7 @@ func (r *response) newick(root *alignment.Node) string {
 	}
 	nameAll := r.lengths && r.Set.InfersAncestors()
 	return string(phylo.AppendNewick(text, root, r.lengths, func(n *alignment.Node) string {
-		if nameAll || n.IsLeaf() && n != root {
+		if nameAll || (n.IsLeaf() && n != root) {
 			return n.Data.Name
 		}
 		return ""

@@ -169,7 +169,7 @@ func list(c ensembl.Call) (ids []string, err error) {
 		case e[0] == '{' || e[0] == '[':
 		case json.Unmarshal(e, &text) == nil && text != "":
 			ids = append(ids, text)
-		case e[0] == '-' || e[0] >= '0' && e[0] <= '9':
+		case e[0] == '-' || (e[0] >= '0' && e[0] <= '9'):
 			ids = append(ids, string(e))
 		}
 	}

@@ -111,7 +111,7 @@ func (s *annotationSearch) addBatch(ctx context.Context, sites []*variation.Site
 
 // skips reports whether a variant lacks one of the requested effects, or is not from dbSNP or COSMIC.
 func (s *annotationSearch) skips(v *variation.Site) bool {
-	return !strings.Contains(v.Name, "rs") && !strings.Contains(v.Name, "COS") ||
+	return (!strings.Contains(v.Name, "rs") && !strings.Contains(v.Name, "COS")) ||
 		slices.ContainsFunc(s.terms, func(term string) bool { return !slices.Contains(v.Consequences, term) })
 }
 

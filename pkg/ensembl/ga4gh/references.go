@@ -123,7 +123,7 @@ func servedName(all refset.Sets, core *genomedb.Database, md5 string) (string, e
 	served := core.MetaFirst("assembly.default")
 	for i, set := range all {
 		name, _, _ := strings.Cut(set.ID, ".p") // a patch release has the same chromosomes
-		if _, s := all[i : i+1].Sequence(md5); s != nil && (name == served || set.Name != nil && *set.Name == served) {
+		if _, s := all[i : i+1].Sequence(md5); s != nil && (name == served || (set.Name != nil && *set.Name == served)) {
 			return s.Name, nil
 		}
 	}

@@ -72,7 +72,7 @@ func searchVariants(ctx context.Context, r *request) (any, error) {
 			list = append(list, newVariant(c, record, samples))
 			p.room--
 		}
-		if p.done() || name != "" && len(list) > 0 {
+		if p.done() || (name != "" && len(list) > 0) {
 			return vcf.ErrStop
 		}
 		return nil

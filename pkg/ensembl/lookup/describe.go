@@ -115,7 +115,7 @@ func describeOne(
 ) (*entry, error) {
 	d := describer{options: o, at: object.Location, software: object.Reader.DB.SoftwareRelease()}
 	prepare := func(within assembly.Slice) (err error) {
-		if d.expand || object.Protein != nil && d.full {
+		if d.expand || (object.Protein != nil && d.full) {
 			d.sequences, err = object.Reader.Sequences(ctx, within)
 		}
 		return err

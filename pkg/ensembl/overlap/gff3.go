@@ -107,7 +107,7 @@ func appendAttributes(b []byte, term Term, fields []kept) []byte {
 	}
 	for _, key := range named {
 		i := slices.IndexFunc(fields, func(k kept) bool { return k.key == key })
-		if i < 0 || fields[i].list == nil && (fields[i].text == "" || fields[i].text == "0") {
+		if i < 0 || (fields[i].list == nil && (fields[i].text == "" || fields[i].text == "0")) {
 			continue
 		}
 		k := fields[i]

@@ -81,7 +81,7 @@ func (m *module) answer(ctx context.Context, q *query) (ensembl.Answer, error) {
 
 func (m *module) find(ctx context.Context, q *query) ([]featureGroup, error) {
 	wanted := q.Query.All("feature")
-	if len(wanted) == 0 || len(wanted) == 1 && (wanted[0] == "" || wanted[0] == "0") {
+	if len(wanted) == 0 || (len(wanted) == 1 && (wanted[0] == "" || wanted[0] == "0")) {
 		return nil, ensembl.BadRequest("No feature given. Please specify a feature to retrieve from this service")
 	}
 	var all []featureGroup
@@ -132,7 +132,7 @@ func (q *query) trim(ctx context.Context, all features) (features, error) {
 	var kept features = func(ctx context.Context, yield func(Feature) error) error {
 		return all.each(ctx, func(f Feature) error {
 			p := f.Place()
-			if low && p.Start < q.Slice.Start || high && p.End > q.Slice.End {
+			if (low && p.Start < q.Slice.Start) || (high && p.End > q.Slice.End) {
 				return nil
 			}
 			return yield(f)

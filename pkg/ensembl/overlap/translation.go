@@ -154,7 +154,7 @@ func domains(ctx context.Context, p *protein) ([]residueFeature, error) {
 			// A database name selects the last analysis of that database.
 			database := logic
 			for _, d := range found {
-				if d.Database == nil && database == "" || d.Database != nil && strings.ToLower(*d.Database) == database {
+				if (d.Database == nil && database == "") || (d.Database != nil && strings.ToLower(*d.Database) == database) {
 					logic = strings.ToLower(d.Logic)
 				}
 			}
@@ -288,7 +288,7 @@ const longestPattern = 1000
 func (p *protein) ofType(found []*variation.Effect) ([]*variation.Effect, error) {
 	asked := p.Query.All("type")
 	switch {
-	case len(found) == 0 || len(asked) == 0 || len(asked) == 1 && (asked[0] == "" || asked[0] == "0"):
+	case len(found) == 0 || len(asked) == 0 || (len(asked) == 1 && (asked[0] == "" || asked[0] == "0")):
 		return found, nil
 	case len(asked) > 1: // as in the Perl server, several values match nothing
 		return nil, nil

@@ -16,7 +16,7 @@ func perElement(
 	return ensembl.Answer{Elements: func(ctx context.Context, add func(ensembl.Element) error) error {
 		for _, item := range items {
 			pieces, err := one(item)
-			if errors.As(err, new(batchError)) || err != nil && !errors.As(err, new(*ensembl.Error)) {
+			if errors.As(err, new(batchError)) || (err != nil && !errors.As(err, new(*ensembl.Error))) {
 				return err
 			}
 			if err != nil || len(pieces) == 0 {

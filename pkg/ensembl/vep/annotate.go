@@ -96,7 +96,7 @@ func (an *annotator) consequences(ctx context.Context, v *variant, genome *windo
 			if i&(checkedRounds-1) == 1 && ctx.Err() != nil { // a variant with one allele takes little time
 				return nil, context.Cause(ctx)
 			}
-			if (unfiltered && !t.Uncurated || an.wants(t)) && a.mate == "" && an.near(t, a.Range) {
+			if ((unfiltered && !t.Uncurated) || an.wants(t)) && a.mate == "" && an.near(t, a.Range) {
 				touched[i] = true
 				an.onTranscript(&free[0], t, a, genome)
 				all = append(all, &free[0])
@@ -178,7 +178,7 @@ func (o *options) near(t *annotation.Transcript, r effect.Range) bool {
 
 // wants reports whether a transcript passes the request's filters.
 func (o *options) wants(t *annotation.Transcript) bool {
-	if t.Uncurated || o.transcript != "" && t.ID != o.transcript {
+	if t.Uncurated || (o.transcript != "" && t.ID != o.transcript) {
 		return false
 	}
 	has := func(code string) bool {

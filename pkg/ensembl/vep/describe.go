@@ -106,7 +106,7 @@ func (an *annotator) common(v *variant, c *consequence, f *featureResult) {
 		f.Allele = forward(c.moved.Alt, v.strand)
 	}
 	indel := (c.moved.Ref == "") != (c.moved.Alt == "")
-	if an.shiftGenomic && (c.transcript != nil && !c.allele.isStructural() || c.intergenic() && indel && an.shift) {
+	if an.shiftGenomic && ((c.transcript != nil && !c.allele.isStructural()) || (c.intergenic() && indel && an.shift)) {
 		at := v.Range
 		if v.structural {
 			at = c.allele.Range

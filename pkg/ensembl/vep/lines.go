@@ -194,7 +194,7 @@ func element(line ensembl.Line, list string) (string, error) {
 		}
 		return "", ensembl.BadRequest("The line has more than %d bytes", ensembl.MaxLine)
 	}
-	if text == "" || text[0] != '{' && text[0] != '"' && text[0] != '[' {
+	if text == "" || (text[0] != '{' && text[0] != '"' && text[0] != '[') {
 		return line.Text, nil
 	}
 	name := strings.TrimSuffix(list, "s")

@@ -179,7 +179,7 @@ func (r *reader) locate(ctx context.Context, v *variant) (ok bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if len(parts) != 1 || parts[0].Same && !v.stored || parts[0].To.Strand < 0 {
+	if len(parts) != 1 || (parts[0].Same && !v.stored) || parts[0].To.Strand < 0 {
 		return false, r.rejectUncovered(ctx, v)
 	}
 	v.name = v.identity()

@@ -129,7 +129,7 @@ func serveGetID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if !ok {
 		return ensembl.Answer{}, ensembl.BadRequest("ID '%s' not found", id)
 	}
-	if !xref.Has(at.Type) || c.Query.Bool("all_levels") && strings.HasPrefix(strings.ToLower(at.Type), "operon") {
+	if !xref.Has(at.Type) || (c.Query.Bool("all_levels") && strings.HasPrefix(strings.ToLower(at.Type), "operon")) {
 		return withoutXrefs(ctx, c, id, at, filter)
 	}
 	db, err := database(c.Genome, at.Species, at.Kind)
@@ -201,7 +201,7 @@ func entriesOf(ctx context.Context, r xref.Reader, o xref.Object, c ensembl.Call
 		}
 	}
 	own, err := r.Of(ctx, o.Kind, []int64{o.ID}, f)
-	if err != nil || !c.Query.Bool("all_levels") || o.Kind != "Gene" && o.Kind != "Transcript" {
+	if err != nil || !c.Query.Bool("all_levels") || (o.Kind != "Gene" && o.Kind != "Transcript") {
 		return own[o.ID], err
 	}
 	below, err := r.Below(ctx, o)

@@ -13,8 +13,8 @@ var (
 
 // Curated reports whether a transcript's ID or display name is a RefSeq identifier.
 func Curated(id, displayName, chromosome string) bool {
-	return accession.MatchString(id) || chromosome == "MT" && mitochondrial.MatchString(id) ||
-		accession.MatchString(displayName) || len(displayName) == 4 && isNumber(displayName)
+	return accession.MatchString(id) || (chromosome == "MT" && mitochondrial.MatchString(id)) ||
+		accession.MatchString(displayName) || (len(displayName) == 4 && isNumber(displayName))
 }
 
 func isNumber(s string) bool {

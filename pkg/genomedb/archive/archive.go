@@ -167,7 +167,7 @@ func (h *history) versioned(id, version, kind string) *Record {
 	}
 	var last *event
 	for _, e := range h.events[fold(id)] {
-		if (sameID(e.old.id, id) && e.old.version == n || sameID(e.new.id, id) && e.new.version == n) && e.later(last) {
+		if ((sameID(e.old.id, id) && e.old.version == n) || (sameID(e.new.id, id) && e.new.version == n)) && e.later(last) {
 			last = e
 		}
 	}

@@ -136,7 +136,7 @@ func (a *Assembly) mapTop(ctx context.Context, s Slice) ([]Mapped, error) {
 		if err != nil {
 			return nil, err
 		}
-		if len(parts) > 1 || len(parts) == 1 && !parts[0].Gap {
+		if len(parts) > 1 || (len(parts) == 1 && !parts[0].Gap) {
 			return parts, nil
 		}
 	}

@@ -74,7 +74,7 @@ func (cs *coordSystems) mappingPath(from, to *CoordSystem) *mapping {
 // adjacent reports whether a one-step mapping joins x and y.
 func (cs *coordSystems) adjacent(x, y *CoordSystem) bool {
 	return slices.ContainsFunc(cs.mappings, func(m mapping) bool {
-		return m.steps() == 1 && (m.first() == x && m.last() == y || m.first() == y && m.last() == x)
+		return m.steps() == 1 && ((m.first() == x && m.last() == y) || (m.first() == y && m.last() == x))
 	})
 }
 

@@ -35,8 +35,8 @@ func (r *Reader) Known(ctx context.Context, s assembly.Slice) (Known, error) {
 // if no variant matches.
 func (k Known) Match(rec *vcf.Record, byName bool) *variation.Variant {
 	for _, v := range slices.Concat(k[int64(rec.Position)], k[int64(rec.Position)+1]) {
-		if byName && slices.ContainsFunc(rec.IDs, func(id string) bool { return v.Name == id || v.Name == "ss"+id }) ||
-			!byName && cmp.Or(Alleles(v, rec)...) != "" {
+		if (byName && slices.ContainsFunc(rec.IDs, func(id string) bool { return v.Name == id || v.Name == "ss"+id })) ||
+			(!byName && cmp.Or(Alleles(v, rec)...) != "") {
 			return v
 		}
 	}

@@ -43,7 +43,7 @@ func (db *DB) readTaxa(ctx context.Context, ids map[int64]int) (map[int64]Taxon,
 			case class == "ensembl timetree mya" && name != "0":
 				t.Age = name
 			case rank < 0:
-			case t.CommonName == "" || rank < best[id] || rank == best[id] && len(name) < len(t.CommonName):
+			case t.CommonName == "" || rank < best[id] || (rank == best[id] && len(name) < len(t.CommonName)):
 				first, size := utf8.DecodeRuneInString(name)
 				t.CommonName, best[id] = string(unicode.ToUpper(first))+name[size:], rank
 			}

@@ -193,7 +193,7 @@ func inLatin1(args []driver.NamedValue) (plain []driver.NamedValue, ok bool) {
 			continue
 		}
 		t := strings.Map(func(c rune) rune {
-			if c < 0x80 || c > 0xA0 && c <= 0xFF {
+			if c < 0x80 || (c > 0xA0 && c <= 0xFF) {
 				return c
 			}
 			return substitute

@@ -30,7 +30,7 @@ func (r *Reader) Metadata(ctx context.Context, table string, ids []int64) (map[i
 		out[id].Created, out[id].Modified = unixTime(text(created)), unixTime(text(modified))
 		return nil
 	})
-	if err != nil || table != "gene" && table != "transcript" {
+	if err != nil || (table != "gene" && table != "transcript") {
 		return out, err
 	}
 	query = `SELECT v.%[1]s_id, t.name, v.value FROM {%[1]s_attrib} v

@@ -64,7 +64,7 @@ func (w *walker) walk(ctx context.Context, number uint32, depth int) error {
 	if leaf {
 		pointers = page[8:]
 	}
-	if !leaf && page[0] != tableInterior || 2*cells > len(pointers) {
+	if (!leaf && page[0] != tableInterior) || 2*cells > len(pointers) {
 		return errPage
 	}
 	for i := 0; i < cells && err == nil; i++ {
@@ -98,7 +98,7 @@ func (w *walker) row(cell []byte, depth int) error {
 		}
 	}
 	end, rest := n+m+local, int(length)-local
-	if end > len(cell) || rest > 0 && end+4 > len(cell) {
+	if end > len(cell) || (rest > 0 && end+4 > len(cell)) {
 		return errPage
 	}
 	w.sum.Write(cell[:end])

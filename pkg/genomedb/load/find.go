@@ -444,7 +444,7 @@ func releasesOf(numbers string, shared bool) (release, genomes int) {
 		n, _ := strconv.Atoi(s) // 0 if s is not a number
 		return n
 	}
-	if shared && len(parts) > 1 || len(parts) > 2 {
+	if (shared && len(parts) > 1) || len(parts) > 2 {
 		return number(parts[1]), number(parts[0])
 	}
 	return number(parts[0]), 0

@@ -128,7 +128,7 @@ func (e *crawler) follow(at *url.URL, folders []string) (next []string, err erro
 		}
 		entry, release, genomes, err := identify(name, name, base)
 		known = known || err == nil || name == "mysql"
-		if name == "mysql" || err == nil && e.want.matches(source{entry: entry, release: release, genomes: genomes}) {
+		if name == "mysql" || (err == nil && e.want.matches(source{entry: entry, release: release, genomes: genomes})) {
 			next = append(next, name)
 		}
 	}

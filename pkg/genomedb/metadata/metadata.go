@@ -176,7 +176,7 @@ func (r *Reader) Named(_ context.Context, name string) ([]*Genome, error) {
 		return found, nil
 	}
 	species, loaded := r.registry.Resolve(name)
-	return r.filter(func(g *Genome) bool { return loaded && g.Name == species.Name || among(name, g.aliases...) }), nil
+	return r.filter(func(g *Genome) bool { return (loaded && g.Name == species.Name) || among(name, g.aliases...) }), nil
 }
 
 // InDivision finds genomes by a division's name or abbreviation, such as EnsemblPlants or EPl.

@@ -45,7 +45,7 @@ func (r *Reader) related(ctx context.Context, terms []*Term, relation, near, far
 		var id int64
 		var kind string
 		t, err := scan(row, &id, &kind)
-		if err != nil || relation != "" && relation != kind {
+		if err != nil || (relation != "" && relation != kind) {
 			return err
 		}
 		for _, of := range by[id] {
@@ -120,7 +120,7 @@ func (r *Reader) Descendants(ctx context.Context, t *Term, a Ascent) ([]*Term, e
 		if nearest == 0 { // the term itself and its parents both count as nearest
 			nearest = distance
 		}
-		if done = done || a.Closest && distance != nearest; done {
+		if done = done || (a.Closest && distance != nearest); done {
 			return false
 		}
 		return t.copyOntology(found, distance)

@@ -155,7 +155,7 @@ func (r *Reader) eachOfPhenotype(ctx context.Context, phenotype int64, source st
 			var id int64
 			var from *int64
 			err := scan(&id, &from)
-			if source == "" || from != nil && fold(r.facts.sources[*from]) == source {
+			if source == "" || (from != nil && fold(r.facts.sources[*from]) == source) {
 				ids = append(ids, id)
 			}
 			return err

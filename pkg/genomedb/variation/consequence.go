@@ -23,7 +23,7 @@ func worse(a, b string) bool {
 		return len(ranks) + 1
 	}
 	x, y := of(a), of(b)
-	return x < y || x == y && a < b
+	return x < y || (x == y && a < b)
 }
 
 // MostSevere returns the most severe term of a comma-separated list. For an empty list it returns

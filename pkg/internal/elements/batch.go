@@ -44,7 +44,7 @@ type Batch struct {
 func Declared(req apispec.Request) bool {
 	body := req.Endpoint.Body
 	return body != nil && body.Safe && body.Elements != nil &&
-		(req.Format == apispec.JSON || req.Format == apispec.JSONP && req.Callback != "")
+		(req.Format == apispec.JSON || (req.Format == apispec.JSONP && req.Callback != ""))
 }
 
 // Twin returns the GET endpoint of a batch endpoint that declares elements. It returns nil if the declaration is
@@ -105,8 +105,8 @@ func (b *Batch) setTargets(ix *apispec.Index) bool {
 // isPlain reports whether s needs no escaping in a path or in JSON. It accepts a dot before a digit, as in a version.
 func isPlain(s string) bool {
 	for i, c := range []byte(s) {
-		if !(isDigit(c) || 'A' <= c && c <= 'Z' || 'a' <= c && c <= 'z' || c == '_' || c == '-' ||
-			c == '.' && i+1 < len(s) && isDigit(s[i+1])) {
+		if !(isDigit(c) || ('A' <= c && c <= 'Z') || ('a' <= c && c <= 'z') || c == '_' || c == '-' ||
+			(c == '.' && i+1 < len(s) && isDigit(s[i+1]))) {
 			return false
 		}
 	}
@@ -125,7 +125,7 @@ func (b *Batch) readOptions(ix *apispec.Index, req apispec.Request, body map[str
 		}
 		value, ok := scalar(raw)
 		listed := slices.ContainsFunc(e.Body.Fields, func(p apispec.Param) bool { return p.Name == name })
-		if !ok || !listed && !b.rule.AnyOption || !declares(e, name) || req.Query.Has(name) {
+		if !ok || (!listed && !b.rule.AnyOption) || !declares(e, name) || req.Query.Has(name) {
 			return false
 		}
 		req.Query = append(req.Query, apispec.Value{Name: name, Value: value})

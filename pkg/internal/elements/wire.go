@@ -140,7 +140,7 @@ func Decode(b []byte, limit int) (results []Result, err error) {
 			}
 		}
 		if err != nil || len(results) == limit || len(header) > maxFields ||
-			kind != kindBatch && (kind != kindGet || len(body) == 0) {
+			(kind != kindBatch && (kind != kindGet || len(body) == 0)) {
 			return nil, errMalformed
 		}
 		results = append(results, Result{id, kind == kindBatch, header, body})

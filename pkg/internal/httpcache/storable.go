@@ -23,7 +23,7 @@ func (l *loader) newResponse(p *Request, s Lookup, a *fetch.Answer) *Response {
 		l.Adapt(p, a, now)
 	}
 	// A catalogue request contains nothing specific to a client, so its errors apply to all clients.
-	f.common = DefaultFreshness(p.Endpoint, a.Response) && f.FwdStatus >= 400 || p.ShareErrors && Unusable(f.FwdStatus)
+	f.common = (DefaultFreshness(p.Endpoint, a.Response) && f.FwdStatus >= 400) || (p.ShareErrors && Unusable(f.FwdStatus))
 	if l.LimitsClients() {
 		f.common = f.common && !l.ClientLimited(f.FwdStatus)
 		f.RateLimits = fetch.RateLimits(header)

@@ -89,7 +89,7 @@ func (p *Request) lookUpIn(ctx context.Context, from store.Store, key string, no
 		}
 	}
 	if !ok || resp.Status == 0 || resp.ResponseTime.Before(p.invalidated) || p.hasOtherData(resp.Header) ||
-		p.ByVary && !safeToShare(resp) {
+		(p.ByVary && !safeToShare(resp)) {
 		return Lookup{}
 	}
 	s = Lookup{response: resp, tier: tier}

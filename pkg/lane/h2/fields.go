@@ -39,13 +39,13 @@ func (b *fieldBlock) decode(fragment []byte, last bool) {
 		return
 	}
 	_, err := b.decoder.Write(fragment)
-	b.broken = err != nil || last && b.decoder.Close() != nil
+	b.broken = err != nil || (last && b.decoder.Close() != nil)
 }
 
 // add collects a field. One oversized field replaces all fields past the limit, so that the server responds with 431.
 func (b *fieldBlock) add(f hpack.HeaderField) {
 	b.regular = b.regular || !f.IsPseudo()
-	if !httpguts.ValidHeaderFieldValue(f.Value) || b.regular && !validName(f.Name) {
+	if !httpguts.ValidHeaderFieldValue(f.Value) || (b.regular && !validName(f.Name)) {
 		b.malformed = true
 		b.decoder.SetEmitEnabled(false)
 	} else if b.size += int(f.Size()); b.exceeded() {

@@ -201,7 +201,7 @@ func Present(t testing.TB, s store.Store, want *store.Response) {
 		t.Fatalf("%.40q was returned without a tier", want.Key)
 	case got.Key != want.Key || got.Status != want.Status || !got.Body.Equal(want.Body) ||
 		!got.RequestTime.Equal(want.RequestTime) || !got.ResponseTime.Equal(want.ResponseTime) ||
-		len(got.Header)+len(want.Header) > 0 && !reflect.DeepEqual(got.Header, want.Header) ||
+		(len(got.Header)+len(want.Header) > 0 && !reflect.DeepEqual(got.Header, want.Header)) ||
 		!reflect.DeepEqual(got.Tags, want.Tags) || !reflect.DeepEqual(got.Vary, want.Vary):
 		g, w := *got, *want
 		g.Body, w.Body = store.Body{}, store.Body{}

@@ -30,7 +30,7 @@ func healthcheckCommand() *cobra.Command {
 
 		ctx, cancel := context.WithTimeout(c.Context(), requestTimeout)
 		defer cancel()
-		if u, err := url.Parse(*target); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+		if u, err := url.Parse(*target); err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https") {
 			return cli.Usagef("--url %q; write an absolute URL, like http://127.0.0.1:8080%s", *target, edge.HealthPath)
 		}
 		req, err := http.NewRequestWithContext(ctx, http.MethodGet, *target, nil)

@@ -95,7 +95,7 @@ func (a *client) currentMap(c *cobra.Command) (*region.Map, *rtt.Map, error) {
 		return s.Parse()
 	}
 	var problems cli.Problems // other settings may be invalid if the regions folder is given
-	if !errors.Is(err, errNotRunning) && !errors.As(err, &problems) || a.admin != "" {
+	if (!errors.Is(err, errNotRunning) && !errors.As(err, &problems)) || a.admin != "" {
 		return nil, nil, err
 	}
 	cfg, err := a.config()

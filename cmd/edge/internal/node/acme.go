@@ -42,7 +42,7 @@ func (n acmeNode) openACME() (*acme.Manager, error) {
 				return false
 			}
 			age := time.Since(started)
-			return network == nil || age > joinTimeout || age > dnsSettle && (len(c.Join) == 0 || len(network.Peers()) > 0)
+			return network == nil || age > joinTimeout || (age > dnsSettle && (len(c.Join) == 0 || len(network.Peers()) > 0))
 		},
 	})
 }

@@ -51,7 +51,7 @@ type restarts struct {
 // inCharge reports whether the predecessor, if any, has had time to stop acting for the node.
 func (r *restarts) inCharge() bool {
 	ready := r.ready.Load()
-	return r.inherited == nil || ready != nil && time.Since(*ready) > handoverOverlap
+	return r.inherited == nil || (ready != nil && time.Since(*ready) > handoverOverlap)
 }
 
 // drainsFrozen returns an error once the drains are copied for a successor, which would miss a later change.

@@ -42,7 +42,7 @@ func checkMemcached(server string) error {
 	if err != nil {
 		host = strings.Trim(server, "[]")
 	}
-	if _, err := netip.ParseAddr(host); err == nil || host != "" && !strings.ContainsAny(host, ":, ") {
+	if _, err := netip.ParseAddr(host); err == nil || (host != "" && !strings.ContainsAny(host, ":, ")) {
 		example = net.JoinHostPort(host, "11211")
 	}
 	return fmt.Errorf("%q is neither host:port nor a socket path; write one like %s", server, example)
@@ -88,5 +88,5 @@ func covers(host, other string) bool {
 	}
 	a, err := netip.ParseAddr(other)
 	return err == nil && a.Unmap().Is4() &&
-		(host == "0.0.0.0" || host == "localhost" && a == netip.AddrFrom4([4]byte{127, 0, 0, 1}))
+		(host == "0.0.0.0" || (host == "localhost" && a == netip.AddrFrom4([4]byte{127, 0, 0, 1})))
 }

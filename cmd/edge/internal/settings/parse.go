@@ -121,7 +121,7 @@ func (s *document) admin(c *Config, report reportFunc) {
 		switch {
 		case err != nil || !validPort(port):
 			report("admin.listen", "%q is not an address with a port; write one like 127.0.0.1:9080", s.Admin.Listen)
-		case s.Admin.TokenFile == "" && !(host == "localhost" || ipErr == nil && ip.IsLoopback()):
+		case s.Admin.TokenFile == "" && !(host == "localhost" || (ipErr == nil && ip.IsLoopback())):
 			report("admin.token_file", "is required since admin.listen %s is not loopback; "+
 				"write the path of a file that holds a long random text", s.Admin.Listen)
 		}

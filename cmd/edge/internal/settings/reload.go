@@ -24,7 +24,7 @@ func Reloadable(path string) bool {
 // Reread reads edge.yaml again, with the same flags and variables. It returns c if there is no file, or if the file is
 // a pipe, which can be read only once.
 func (c Config) Reread() (Config, error) {
-	if info, err := os.Stat(c.File); c.File == "" || err == nil && !info.Mode().IsRegular() {
+	if info, err := os.Stat(c.File); c.File == "" || (err == nil && !info.Mode().IsRegular()) {
 		return c, nil
 	}
 	return c.reread()

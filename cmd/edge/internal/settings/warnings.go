@@ -53,7 +53,7 @@ func publicServerWarnings(field string, origins []region.Origin) (list []string)
 
 func loopback(host string) bool {
 	ip, err := netip.ParseAddr(host)
-	return host == "localhost" || err == nil && ip.Unmap().IsLoopback()
+	return host == "localhost" || (err == nil && ip.Unmap().IsLoopback())
 }
 
 // kubernetesVariable matches the variables that Kubernetes sets in every container if a service is named edge.
@@ -122,7 +122,7 @@ func (c Config) certificateWarnings(m *region.Map, now time.Time) (list []string
 	var missing []string
 	for _, base := range bases {
 		u, err := url.Parse(base)
-		if err != nil || u.Scheme != "https" || c.ACME.Enabled() && slices.Contains(c.CertificateNames(m), publicName(base)) {
+		if err != nil || u.Scheme != "https" || (c.ACME.Enabled() && slices.Contains(c.CertificateNames(m), publicName(base))) {
 			continue
 		}
 		if name := u.Hostname(); pair.Leaf.VerifyHostname(name) != nil && !slices.Contains(missing, name) {

@@ -62,7 +62,7 @@ func (x *endpointView) addFields(given values, submitted bool) {
 			continue
 		}
 		f := field{Param: p, Key: p.Name, Values: given[p.Name], Either: inBoth(x.E, p.Name)}
-		if len(f.Values) == 0 || p.Repeated && f.Values[len(f.Values)-1] != "" {
+		if len(f.Values) == 0 || (p.Repeated && f.Values[len(f.Values)-1] != "") {
 			f.Values = append(slices.Clip(f.Values), "")
 		}
 		if !p.Repeated {
@@ -172,7 +172,7 @@ func (f field) validateValue(given string) string {
 	case f.Type == apispec.Float && !number[apispec.Float].MatchString(given):
 		return "Enter a number" + hint + "."
 	case f.Type == apispec.Enum && !slices.ContainsFunc(f.Allowed, func(a string) bool {
-		return a == given || f.CaseBlind && strings.EqualFold(a, given)
+		return a == given || (f.CaseBlind && strings.EqualFold(a, given))
 	}):
 		return "Choose one of " + strings.Join(f.Allowed, ", ") + "."
 	}

@@ -104,7 +104,7 @@ func separate(spots []*spot) (compared int) {
 			for j, b := range spots[:i] {
 				dx, dy := a.x-b.x, a.y-b.y
 				d := math.Hypot(dx, dy)
-				if d >= least || a.fixed && b.fixed {
+				if d >= least || (a.fixed && b.fixed) {
 					continue
 				}
 				if d < 0.01 { // same position: pick a fixed direction per pair
@@ -155,7 +155,7 @@ func place(spots, labelled []*spot, size labelSize, of func(*spot) *label) (comp
 			word bool
 			far  float64
 		}{{true, size.far}, {false, size.far}, {true, 2 * size.far}, {false, 3 * size.far}} {
-			if try.word && (s.word == "" || size.brief && s.word == "serving" && len(spots) > fewSpots) {
+			if try.word && (s.word == "" || (size.brief && s.word == "serving" && len(spots) > fewSpots)) {
 				continue
 			}
 			if s.put(l, size, try.word, try.far, &taken) {

@@ -157,7 +157,7 @@ func (v *View) drawRegions(
 			k.Pips = nil // too many to read; the node table lists them
 		}
 		k.pips = len(k.Pips)
-		if trouble := g.State == "unreachable" || g.State == "draining"; k.Selected || trouble && troubled < maxTroubled {
+		if trouble := g.State == "unreachable" || g.State == "draining"; k.Selected || (trouble && troubled < maxTroubled) {
 			k.important = true
 			troubled++
 		}
@@ -186,7 +186,7 @@ func (v *View) drawClients(m *mapView, visit *status.Visit, where map[region.Nam
 		d                *status.Explanation
 		point            *status.Location
 	}{{"you", "you", "you", &visit.Decision, nil}, {"asked", "asked", v.Asked.Name, v.Asked.Explanation, v.Asked.Point}} {
-		if c.d == nil || c.key == "you" && v.Ops != nil {
+		if c.d == nil || (c.key == "you" && v.Ops != nil) {
 			continue
 		}
 		at := placePoint(c.d.Place)

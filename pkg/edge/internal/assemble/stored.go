@@ -36,7 +36,7 @@ func (a *Assembly) readStore(ctx context.Context, positions []int) error {
 		})
 	}
 	wg.Wait()
-	if size := a.size.Load(); size > elements.MaxBytes || size > before && !a.reserve(size-before) {
+	if size := a.size.Load(); size > elements.MaxBytes || (size > before && !a.reserve(size-before)) {
 		return ErrWhole
 	}
 	for _, i := range positions {
@@ -90,7 +90,7 @@ func (s *slot) offer(f *httpcache.Response, batchOnly bool) {
 	if f.Reuse.Verdict == rfc9111.Fresh {
 		s.state = done
 	}
-	if s.state == done || s.found == nil && f.Reuse.StaleIfError {
+	if s.state == done || (s.found == nil && f.Reuse.StaleIfError) {
 		s.found, s.batchOnly = f, batchOnly
 	}
 }

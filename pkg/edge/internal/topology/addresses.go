@@ -182,11 +182,11 @@ func (tr *Tracker) addressTargets(m *region.Map, members []Member) (targets []he
 func isDocumentationAddr(a netip.Addr) bool {
 	if !a.Is4() {
 		b := a.As16()
-		return b[0] == 0x20 && b[1] == 1 && b[2] == 0xd && b[3] == 0xb8 || b[0] == 0x3f && b[1] == 0xff && b[2] < 0x10
+		return (b[0] == 0x20 && b[1] == 1 && b[2] == 0xd && b[3] == 0xb8) || (b[0] == 0x3f && b[1] == 0xff && b[2] < 0x10)
 	}
 	b := a.As4()
-	return b[0] == 192 && b[1] == 0 && b[2] == 2 || b[0] == 198 && b[1] == 51 && b[2] == 100 ||
-		b[0] == 203 && b[1] == 0 && b[2] == 113
+	return (b[0] == 192 && b[1] == 0 && b[2] == 2) || (b[0] == 198 && b[1] == 51 && b[2] == 100) ||
+		(b[0] == 203 && b[1] == 0 && b[2] == 113)
 }
 
 // family returns 4 or 6.
@@ -227,7 +227,7 @@ func (tr *Tracker) observeAddresses(w *Snapshot, view *health.View) {
 	known := map[region.Name]map[int]bool{} // per family, whether a serving node is reachable
 	for _, n := range w.members {
 		list := stated[n.Node]
-		if !n.Self && !n.present() || len(list) == 0 {
+		if (!n.Self && !n.present()) || len(list) == 0 {
 			continue
 		}
 		serving := slices.Contains(w.servingNodes[n.Region], n.Node)

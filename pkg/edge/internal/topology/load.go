@@ -110,7 +110,7 @@ func inSteps(share float64, before int) int {
 
 // isOver reports whether a region is above its hard limit.
 func isOver(load, hard float64, before bool) bool {
-	return hard > 0 && (load > hard || before && load > hard*relief)
+	return hard > 0 && (load > hard || (before && load > hard*relief))
 }
 
 // UpdateLoad samples and publishes this node's load and totals each region's. It reports whether routing is affected.
@@ -138,8 +138,8 @@ func (tr *Tracker) UpdateLoad(now time.Time) (changed bool) {
 		known[cfg.Region] = l
 	}
 	urgent := own.Spill != m.published.Spill || own.Over != m.published.Over
-	if cfg.Statements != nil && (urgent || now.Sub(m.publishedAt) >= publishInterval(len(w.members)) &&
-		(m.publishedAt.IsZero() || own.moved(m.published))) {
+	if cfg.Statements != nil && (urgent || (now.Sub(m.publishedAt) >= publishInterval(len(w.members)) &&
+		(m.publishedAt.IsZero() || own.moved(m.published)))) {
 		if text, err := json.Marshal(own); err == nil && cfg.Statements.Share(LoadTopic, cfg.Node, text) == nil {
 			m.publishedAt, m.published = now, own
 		}

@@ -79,8 +79,8 @@ func (v *View) observeOrigins(w *Snapshot, view *health.View) (unreached bool) {
 	for n, o := range origins {
 		t := view.Status[OriginID(o.name())]
 		s := originState{source: o.source(), state: fetchState(t),
-			busy: t.TimedOut && (t.OneByOne || v.tracker.OriginWorks(o.name().String())) ||
-				!t.Failed.IsZero() && t.LastOK.After(t.Failed)}
+			busy: (t.TimedOut && (t.OneByOne || v.tracker.OriginWorks(o.name().String()))) ||
+				(!t.Failed.IsZero() && t.LastOK.After(t.Failed))}
 
 		classes := byOrigin[n]
 		reached = reached || t.State != health.Unreachable
@@ -241,8 +241,8 @@ func (o *originContexts) mark(w *Snapshot) {
 	maps.DeleteFunc(o.up, func(name string, _ cancellable) bool { // a removed origin finishes its requests
 		return name != anyOrigin && !slices.ContainsFunc(w.origins, func(s originState) bool { return s.source.Name == name })
 	})
-	others := w.OtherRegionHasOrigin("") || !w.Down && !w.Busy
-	usable := func(s originState) bool { return s.state != health.Unreachable || !others && s.busy }
+	others := w.OtherRegionHasOrigin("") || (!w.Down && !w.Busy)
+	usable := func(s originState) bool { return s.state != health.Unreachable || (!others && s.busy) }
 	last := o.track(anyOrigin, slices.ContainsFunc(w.origins, usable))
 	for i, s := range w.origins {
 		w.origins[i].source.Up = cmp.Or(o.track(s.source.Name, usable(s)), last)

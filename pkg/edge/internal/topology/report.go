@@ -77,7 +77,7 @@ func (w *Snapshot) DescribeOrigins() (origins []status.Origin) {
 // hasDrainingNode reports whether a live node of the region is draining.
 func (w *Snapshot) hasDrainingNode(r region.Name) bool {
 	return slices.ContainsFunc(w.members, func(n Member) bool {
-		if n.Region != r || !n.present() && !n.Self {
+		if n.Region != r || (!n.present() && !n.Self) {
 			return false
 		}
 		_, drained := w.drained["node "+n.Node]

@@ -142,7 +142,7 @@ func byRTT(a, b Member) int {
 	switch {
 	case a.RTT == b.RTT:
 		return 0
-	case a.RTT == 0 || b.RTT != 0 && b.RTT < a.RTT:
+	case a.RTT == 0 || (b.RTT != 0 && b.RTT < a.RTT):
 		return 1
 	}
 	return -1

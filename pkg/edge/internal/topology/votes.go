@@ -34,7 +34,7 @@ func (tr *Tracker) observed(m *region.Map, members []Member) []string {
 	cfg := tr.Settings()
 	var nodes []health.Node
 	for _, n := range members {
-		if n.Self || n.State != "left" && n.Advertise != "" {
+		if n.Self || (n.State != "left" && n.Advertise != "") {
 			nodes = append(nodes, health.Node{Name: n.Node, Region: n.Region})
 		}
 	}

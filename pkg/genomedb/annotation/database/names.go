@@ -255,7 +255,7 @@ func (s *shared) newest(ctx context.Context, db *genomedb.Database, name string)
 
 func placeAll(all ...*feature.Transcript) (n placed) {
 	for _, t := range all {
-		if t == nil || n.sequence != "" && n.sequence != t.At.On.Name {
+		if t == nil || (n.sequence != "" && n.sequence != t.At.On.Name) {
 			continue
 		}
 

@@ -76,7 +76,7 @@ func (q *Query) windowOf(ref *Fragment, h hit) (window, error) {
 	line, err := q.parse(ref)
 	w := window{to: line.Columns(), strand: ref.Strand * h.strand}
 	head, tail := int(h.start-ref.Start), int(ref.End-h.end)
-	if err != nil || head < 0 && tail < 0 && !strings.Contains(ref.cigar, "X") {
+	if err != nil || (head < 0 && tail < 0 && !strings.Contains(ref.cigar, "X")) {
 		return w, err // a block inside the interval keeps the gaps at its ends
 	}
 	if ref.Strand < 0 {

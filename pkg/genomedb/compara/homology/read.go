@@ -47,7 +47,7 @@ func read(ctx context.Context, db *compara.DB, sources []int64,
 		}
 		a := analyses[r.analysis]
 		r.Method, r.genomes = a.method, a.genomes
-		if r.DS == nil || a.maxDS != nil && *r.DS > *a.maxDS {
+		if r.DS == nil || (a.maxDS != nil && *r.DS > *a.maxDS) {
 			r.DN, r.DS = nil, nil
 		}
 		if r.Ancestor, err = db.Clade(ctx, r.ancestor); err != nil {

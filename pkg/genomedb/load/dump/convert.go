@@ -169,7 +169,7 @@ func (c *Column) set(s string) (string, error) {
 		m, ok := c.member(part)
 		if !ok {
 			n, err := strconv.ParseUint(s, 10, 64)
-			if err != nil || len(c.Values) < 64 && n>>len(c.Values) != 0 {
+			if err != nil || (len(c.Values) < 64 && n>>len(c.Values) != 0) {
 				return "", fmt.Errorf("%q is not one of '%s'", clip(part), strings.Join(c.Values, "','"))
 			}
 			bits = n

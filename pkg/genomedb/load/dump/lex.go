@@ -143,7 +143,7 @@ func (l *lexer) next() (token, error) {
 
 func wordByte(c byte) bool {
 	return c == '_' || c == '$' || c == '.' || c == '@' || c >= 0x80 ||
-		c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
+		(c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
 }
 
 // quoted reads a quoted token. A doubled quote is a literal quote. Strings may contain backslash escapes.

@@ -89,7 +89,7 @@ func (p *parser) expect(word string) error {
 
 func (p *parser) identifier(what string) (string, error) {
 	t := p.tok
-	if t.kind != name && t.kind != word || t.text == "" {
+	if (t.kind != name && t.kind != word) || t.text == "" {
 		return "", p.errorf(t.line, "found %s, expected the name of a %s", t, what)
 	}
 	if strings.ContainsAny(t.text, "\x00\"") {
@@ -214,7 +214,7 @@ func (p *parser) options(t *Table) error {
 	}
 	for i := range t.Columns {
 		c := &t.Columns[i]
-		c.Binary = c.Binary || binary && c.Affinity() == Text
+		c.Binary = c.Binary || (binary && c.Affinity() == Text)
 	}
 	if p.tok.kind == end {
 		return nil

@@ -71,7 +71,7 @@ func permanent(err error) bool {
 	var e *statusError
 	if !errors.As(err, &e) {
 		var u *url.Error
-		return errors.Is(err, errLocal) || errors.As(err, &u) && strings.Contains(u.Err.Error(), "unsupported protocol")
+		return errors.Is(err, errLocal) || (errors.As(err, &u) && strings.Contains(u.Err.Error(), "unsupported protocol"))
 	}
 	return e.code < 500 && e.code != http.StatusTooManyRequests && e.code != http.StatusRequestTimeout &&
 		e.code != http.StatusPartialContent && e.code != http.StatusRequestedRangeNotSatisfiable

@@ -95,11 +95,11 @@ func (s *record) check() error {
 		return fmt.Errorf("subject %q: 1 to %d bytes of text", s.subject, MaxSubject)
 	case !ValidNode(s.writer):
 		return fmt.Errorf("writer %q is not a node name", s.writer)
-	case len(s.value) > MaxValue || s.withdrawn && len(s.value) > 0:
+	case len(s.value) > MaxValue || (s.withdrawn && len(s.value) > 0):
 		return fmt.Errorf("value of %d bytes: at most %d", len(s.value), MaxValue)
 	case s.version == 0 || s.version > maxVersion:
 		return fmt.Errorf("version %d", s.version)
-	case s.left < 0 || s.left > MaxTTL || s.withdrawn && s.left == 0:
+	case s.left < 0 || s.left > MaxTTL || (s.withdrawn && s.left == 0):
 		return fmt.Errorf("time left %v: at most %v", words.Duration(s.left), words.Duration(MaxTTL))
 	case ownTopic(s.topic) && !ownSubject(s.subject, s.writer):
 		return fmt.Errorf("%s of %q cannot be shared by node %s", s.topic, s.subject, s.writer)
@@ -136,8 +136,8 @@ func (s *record) after(o *record) bool {
 // letter or digit. memberlist accepts any name, but HTTP headers and join addresses do not.
 func ValidNode(s string) bool {
 	for i, c := range []byte(s) {
-		alnum := c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9'
-		if !alnum && (i == 0 || c != '.' && c != '-' && c != '_') {
+		alnum := (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9')
+		if !alnum && (i == 0 || (c != '.' && c != '-' && c != '_')) {
 			return false
 		}
 	}

@@ -73,7 +73,7 @@ func (t *Table) Share(now time.Time, topic, name string, value []byte, ttl time.
 func (t *Table) Withdraw(now time.Time, topic, name string) {
 	s := record{key: key{topic, name}, writer: t.self, version: t.clock + 1, withdrawn: true, left: tombstoneTime}
 	old := t.entries[s.key]
-	if s.check() != nil || old != nil && old.withdrawn && !old.expired || !t.fits(&s, old) {
+	if s.check() != nil || (old != nil && old.withdrawn && !old.expired) || !t.fits(&s, old) {
 		return
 	}
 	t.put(now, s, true)
@@ -98,7 +98,7 @@ func (t *Table) put(now time.Time, s record, mine bool) {
 	}
 	t.account(&s, 1)
 	t.entries[s.key] = e
-	if !e.withdrawn || old != nil && !old.withdrawn {
+	if !e.withdrawn || (old != nil && !old.withdrawn) {
 		t.changed[s.topic] = true
 	}
 }
@@ -279,7 +279,7 @@ func (t *Table) Prune(now time.Time) {
 		switch {
 		case (over || forgotten) && now.Before(e.tombstoneUntil):
 			t.makeTombstone(e)
-		case forgotten || over && now.Sub(e.end) >= keepExpired:
+		case forgotten || (over && now.Sub(e.end) >= keepExpired):
 			t.account(&e.record, -1)
 			delete(t.entries, k)
 			t.unqueue(k)

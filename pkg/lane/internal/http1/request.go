@@ -150,7 +150,7 @@ func Printable(b []byte) bool {
 		b = b[8:]
 	}
 	for _, c := range b {
-		if c < ' ' && c != '\t' || c == 0x7f {
+		if (c < ' ' && c != '\t') || c == 0x7f {
 			return false
 		}
 	}

@@ -134,7 +134,7 @@ func highlight(src []byte) string {
 				class = "k"
 			}
 			out.WriteString(`<span class="` + class + `">` + template.HTMLEscapeString(string(src[i:end])) + `</span>`)
-		case c == '-' || c >= '0' && c <= '9' || c >= 'a' && c <= 'z':
+		case c == '-' || (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z'):
 			for end < len(src) && !strings.ContainsRune(",]} \n", rune(src[end])) {
 				end++
 			}

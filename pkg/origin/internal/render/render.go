@@ -144,7 +144,7 @@ func Error(format, data, root string, e *ensembl.Error) (body []byte, mediaType 
 // conversion.
 func Incremental(format string, a ensembl.Answer) bool {
 	_, long := a.Value.(ensembl.LongText)
-	return long || a.Series != nil || a.Stream != nil && (a.Stream.Length < 0 || format == apispec.HTML)
+	return long || a.Series != nil || (a.Stream != nil && (a.Stream.Length < 0 || format == apispec.HTML))
 }
 
 // Write renders an [Incremental] answer to w, without holding all of it in memory.

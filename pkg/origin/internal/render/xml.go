@@ -153,7 +153,7 @@ func xmlName(s string) string {
 			return c
 		}, s)
 	}
-	if s == "" || s[0] == '-' || s[0] == '.' || s[0] >= '0' && s[0] <= '9' {
+	if s == "" || s[0] == '-' || s[0] == '.' || (s[0] >= '0' && s[0] <= '9') {
 		return "_" + s
 	}
 	return s
@@ -169,7 +169,7 @@ func escapeXML(s string) string {
 		return s
 	}
 	return xmlEscaper.Replace(strings.Map(func(c rune) rune {
-		if c < ' ' && c != '\t' && c != '\n' && c != '\r' || c == 0xFFFE || c == 0xFFFF {
+		if (c < ' ' && c != '\t' && c != '\n' && c != '\r') || c == 0xFFFE || c == 0xFFFF {
 			return -1
 		}
 		return c

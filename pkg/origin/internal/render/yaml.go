@@ -92,8 +92,8 @@ func yamlErrorValue(s string) string {
 	if strings.ContainsFunc(s, func(c rune) bool { return !unicode.IsPrint(c) }) {
 		return strconv.Quote(s)
 	}
-	plain := s != "" && (s[0] == '_' || s[0] == '/' || s[0] == '(' || s[0] >= '0' && s[0] <= '9' ||
-		s[0]|0x20 >= 'a' && s[0]|0x20 <= 'z') &&
+	plain := s != "" && (s[0] == '_' || s[0] == '/' || s[0] == '(' || (s[0] >= '0' && s[0] <= '9') ||
+		(s[0]|0x20 >= 'a' && s[0]|0x20 <= 'z')) &&
 		!strings.HasSuffix(s, " ") && !strings.HasSuffix(s, ":") && !strings.Contains(s, ": ") && !strings.Contains(s, " #")
 	if plain && !yamlNonString.MatchString(s) {
 		return s
