@@ -100,7 +100,8 @@ func (r *replicator) step(ctx context.Context) {
 			next = peer
 		}
 	}
-	if r.pulled = pulled; next == "" {
+	r.pulled = pulled
+	if next == "" {
 		return
 	}
 	if _, err := r.pull(ctx, next); err != nil {

@@ -294,7 +294,8 @@ func (f *Follower) fetch(ctx context.Context, node string, r *record) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	delete(f.fetching, r.key)
-	if r.err = err; err == nil {
+	r.err = err
+	if err == nil {
 		f.texts[r.key] = string(text)
 	} else {
 		r.wait = min(max(2*r.wait, minBackoff), maxBackoff)

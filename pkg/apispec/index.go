@@ -180,7 +180,8 @@ func appendDecoded(segs []string, escapedPath string) (_ []string, ok bool) {
 
 	segs = appendSegments(segs, path)
 	for i, s := range segs {
-		if segs[i] = unescapeAgain(s); !utf8.ValidString(segs[i]) {
+		segs[i] = unescapeAgain(s)
+		if !utf8.ValidString(segs[i]) {
 			return nil, false
 		}
 	}

@@ -68,7 +68,8 @@ func (r *rig) compareWithPeer(ctx context.Context, o apiOptions, rows []apiRow, 
 		if err != nil {
 			notes = append(notes, fmt.Sprintf("left out of %s: %v\n", row.name, err))
 		}
-		if row.targets = same; len(same) == 0 {
+		row.targets = same
+		if len(same) == 0 {
 			continue
 		}
 

@@ -109,7 +109,8 @@ func testData(dir string) (data, error) {
 		{"translation", "ENSP0"}} {
 		ids, rerr := idsIn(filepath.Join(dir, "homo_sapiens", "core", kind.table+".txt"), kind.prefix)
 		err = errors.Join(err, rerr)
-		if d.sequences = append(d.sequences, ids...); kind.table == "gene" {
+		d.sequences = append(d.sequences, ids...)
+		if kind.table == "gene" {
 			d.genes, d.xrefs = ids, ids
 		}
 	}

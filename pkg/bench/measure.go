@@ -162,7 +162,8 @@ func (r *rig) prepare(ctx context.Context, s *server, row row) error {
 		if err != nil {
 			return err
 		}
-		if quiet++; now > fetches {
+		quiet++
+		if now > fetches {
 			quiet = 0
 		}
 		fetches = now

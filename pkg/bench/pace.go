@@ -157,7 +157,8 @@ func (g *generator) run(n int, due func(i int) time.Duration, length time.Durati
 	for answered < n {
 		now := time.Since(start)
 		if due == nil && now >= length {
-			if n = sent; answered == n {
+			n = sent
+			if answered == n {
 				break
 			}
 		}
@@ -172,7 +173,8 @@ func (g *generator) run(n int, due func(i int) time.Duration, length time.Durati
 			}
 			c := g.free[len(g.free)-1]
 			g.free = g.free[:len(g.free)-1]
-			if c.due = time.Since(start); due != nil {
+			c.due = time.Since(start)
+			if due != nil {
 				if sent > skip && !waited {
 					g.late = append(g.late, c.due-due(sent))
 				}
@@ -195,7 +197,8 @@ func (g *generator) run(n int, due func(i int) time.Duration, length time.Durati
 			if !complete {
 				continue
 			}
-			if answered++; answered > skip {
+			answered++
+			if answered > skip {
 				g.took = append(g.took, time.Since(start)-c.due)
 			}
 			g.free = append(g.free, c)
@@ -221,7 +224,8 @@ func (c *link) read(status []byte) (bool, error) {
 	case k == 0:
 		return false, errors.New("the server closed a connection")
 	}
-	if c.have += k; c.have >= len(status) && !bytes.HasPrefix(c.in, status) {
+	c.have += k
+	if c.have >= len(status) && !bytes.HasPrefix(c.in, status) {
 		return false, fmt.Errorf("the server answered %.40q", c.in[:c.have])
 	}
 	head := bytes.Index(c.in[:c.have], headEnd)

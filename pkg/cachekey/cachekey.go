@@ -108,7 +108,8 @@ func (k *Keys) Canonical(r *http.Request, body []byte) (Canonical, bool) {
 		}
 	}
 
-	if c.Accept, ok = k.accept(r.Method, c.Target, req); !ok {
+	c.Accept, ok = k.accept(r.Method, c.Target, req)
+	if !ok {
 		return Canonical{}, false
 	}
 	if req.Format == apispec.JSONP {

@@ -71,7 +71,8 @@ func AppendParsed(line Line, text string) (Line, error) {
 		if digits == 0 {
 			count = 1
 		}
-		if total += count; total > MaxLength {
+		total += count
+		if total > MaxLength {
 			return nil, fmt.Errorf("the counts of the CIGAR line exceed the limit of %d at character %d", MaxLength, i+1)
 		}
 		if count > 0 {

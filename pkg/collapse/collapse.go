@@ -108,7 +108,8 @@ func (g *Group[K, V]) Share(ctx context.Context, key K, fn func(ctx context.Cont
 func (g *Group[K, V]) leave(key K, c *call[V]) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if c.waiters--; c.waiters == 0 && !c.delivered {
+	c.waiters--
+	if c.waiters == 0 && !c.delivered {
 		g.forget(key, c)
 		c.cancel(ErrAbandoned)
 	}

@@ -87,7 +87,8 @@ func (q *query) parse(packet []byte) (rcode int, reply bool) {
 		return rcode, true
 	}
 	for range counts[3] {
-		if off, rcode = q.additional(packet, off); rcode != 0 {
+		off, rcode = q.additional(packet, off)
+		if rcode != 0 {
 			return rcode, true
 		}
 	}
@@ -112,14 +113,16 @@ func (q *query) unlessUnsupported(rcode int) int {
 // must its response (RFC 6891 §6.1.1).
 func (q *query) findOPT(packet []byte, off, others, additional int) {
 	for range others {
-		if off, _ = skipName(packet, off, true); off < 0 || len(packet) < off+10 {
+		off, _ = skipName(packet, off, true)
+		if off < 0 || len(packet) < off+10 {
 			return
 		}
 		off += 10 + int(binary.BigEndian.Uint16(packet[off+8:]))
 	}
 	for range additional {
 		var rcode int
-		if off, rcode = q.additional(packet, off); rcode != 0 {
+		off, rcode = q.additional(packet, off)
+		if rcode != 0 {
 			return
 		}
 	}
@@ -128,12 +131,14 @@ func (q *query) findOPT(packet []byte, off, others, additional int) {
 // additional reads one record of the additional section. It skips all types but OPT (RFC 6891 §6.1).
 func (q *query) additional(packet []byte, off int) (end, rcode int) {
 	name := off
-	if off, _ = skipName(packet, off, true); off < 0 || len(packet) < off+10 {
+	off, _ = skipName(packet, off, true)
+	if off < 0 || len(packet) < off+10 {
 		return 0, dns.RcodeFormatError
 	}
 	rr := packet[off : off+10] // type, class, TTL, length
 	off += 10
-	if end = off + int(binary.BigEndian.Uint16(rr[8:])); end > len(packet) {
+	end = off + int(binary.BigEndian.Uint16(rr[8:]))
+	if end > len(packet) {
 		return 0, dns.RcodeFormatError
 	}
 	if binary.BigEndian.Uint16(rr) != dns.TypeOPT {
@@ -153,7 +158,8 @@ func (q *query) additional(packet []byte, off int) (end, rcode int) {
 			return 0, dns.RcodeFormatError
 		}
 		code, length := binary.BigEndian.Uint16(data), int(binary.BigEndian.Uint16(data[2:]))
-		if data = data[4:]; length > len(data) {
+		data = data[4:]
+		if length > len(data) {
 			return 0, dns.RcodeFormatError
 		}
 		good := true
@@ -162,7 +168,8 @@ func (q *query) additional(packet []byte, off int) (end, rcode int) {
 			good = !q.subnet.sent && q.subnet.read(value)
 		case dns.EDNS0COOKIE:
 			// RFC 7873 §5.2.2 gives the lengths. The first of several cookies counts (§5.2).
-			if good = len(value) == 8 || (len(value) >= 16 && len(value) <= 40); good && q.cookie == nil {
+			good = len(value) == 8 || (len(value) >= 16 && len(value) <= 40)
+			if good && q.cookie == nil {
 				q.cookie = value
 			}
 		case dns.EDNS0NSID:
@@ -211,7 +218,8 @@ func skipName(packet []byte, off int, compressed bool) (end, labels int) {
 	for off < len(packet) {
 		switch n := int(packet[off]); {
 		case n == 0:
-			if off++; off-start > maxName {
+			off++
+			if off-start > maxName {
 				return -1, 0
 			}
 			return off, labels

@@ -75,7 +75,8 @@ func (w *worker) respond(packet []byte, from netip.Addr, tcp bool, now time.Time
 // resolve looks up the question and fills in the response code and the records.
 func (w *worker) resolve(r *response, from netip.Addr) {
 	q, s := r.q, w.current.Load()
-	if r.Rcode = checkQuestion(q); r.Rcode != dns.RcodeSuccess {
+	r.Rcode = checkQuestion(q)
+	if r.Rcode != dns.RcodeSuccess {
 		return
 	}
 	lower := w.lower[:copy(w.lower[:], q.name)]

@@ -46,7 +46,8 @@ func (c *clients) remove(conn net.Conn, from netip.Addr) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.conns, conn)
-	if c.open[from]--; c.open[from] <= 0 {
+	c.open[from]--
+	if c.open[from] <= 0 {
 		delete(c.open, from)
 	}
 }
@@ -69,7 +70,8 @@ func (s *Server) serveTCP() {
 	for failures := 0; ; {
 		conn, err := s.tcp.AcceptTCP()
 		if err != nil {
-			if failures++; !s.backOff(err, failures) {
+			failures++
+			if !s.backOff(err, failures) {
 				return
 			}
 			continue

@@ -10,7 +10,8 @@ func (s *Server) serveUDP(c *counts) {
 	for failures := 0; ; {
 		n, cn, _, from, err := s.udp.ReadMsgUDPAddrPort(packet, control)
 		if err != nil {
-			if failures++; !s.backOff(err, failures) {
+			failures++
+			if !s.backOff(err, failures) {
 				return
 			}
 			continue

@@ -189,7 +189,8 @@ func (d *Drains) Resume(kind Kind, name string) error {
 	if !active() {
 		return fmt.Errorf("%s %w", k.Subject(), ErrNone)
 	}
-	if d.cfg.Board.Withdraw(Topic, k.Subject()); active() {
+	d.cfg.Board.Withdraw(Topic, k.Subject())
+	if active() {
 		return fmt.Errorf("%s is still drained: this node has shared too many statements recently; use another node",
 			k.Subject())
 	}
@@ -214,7 +215,8 @@ func (d *Drains) List() []Drain {
 		if s.Left <= 0 || json.Unmarshal(s.Value, &v) != nil {
 			continue // expired or malformed
 		}
-		if k.Why = v.Why; k.check() == nil {
+		k.Why = v.Why
+		if k.check() == nil {
 			list = append(list, k)
 		}
 	}

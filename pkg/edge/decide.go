@@ -91,7 +91,8 @@ func (dp *dispatcher) route(r *http.Request, x *exchange) {
 
 	x.navigation = route.Navigation(method, r.Header)
 	if x.steering.redirect == "" {
-		if stay, x.chosen = readRoutingCookie(r); x.chosen != "" && x.navigation { // the cookie does not affect scripts
+		stay, x.chosen = readRoutingCookie(r)
+		if x.chosen != "" && x.navigation { // the cookie does not affect scripts
 			prefer = append(slices.Clip(prefer), x.chosen)
 		}
 	}

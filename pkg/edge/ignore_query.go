@@ -19,7 +19,8 @@ func (pl *planner) withoutIgnored(r *http.Request, x *exchange) *http.Request {
 	x.query, x.ignored = cachekey.WithoutParams(x.query, patterns, semicolons), true
 	u, stripped := *r.URL, *r
 	u.RawQuery, stripped.URL = query, &u
-	if stripped.RequestURI, _, _ = strings.Cut(r.RequestURI, "?"); query != "" {
+	stripped.RequestURI, _, _ = strings.Cut(r.RequestURI, "?")
+	if query != "" {
 		stripped.RequestURI += "?" + query
 	}
 	return &stripped

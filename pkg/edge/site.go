@@ -36,7 +36,8 @@ func (st *site) healthz(w http.ResponseWriter, r *http.Request) {
 	snapshot := st.edge.topology.Snapshot()
 	answer, code := snapshot.ProbeAnswer(), http.StatusOK
 	answer.Process = st.process
-	if answer.Warming = st.edge.Warming(); answer.Warming || st.edge.topology.Draining(snapshot) {
+	answer.Warming = st.edge.Warming()
+	if answer.Warming || st.edge.topology.Draining(snapshot) {
 		answer.State, code = health.Draining, http.StatusServiceUnavailable
 	}
 	writeJSON(w, r, code, answer)

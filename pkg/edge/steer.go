@@ -105,7 +105,8 @@ func appendNames(names []region.Name, list string) []region.Name {
 		if len(names) == maxListedRegions {
 			break
 		}
-		if n = strings.ToLower(strings.TrimSpace(n)); n != "" {
+		n = strings.ToLower(strings.TrimSpace(n))
+		if n != "" {
 			names = append(names, region.Name(n))
 		}
 	}

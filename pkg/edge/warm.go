@@ -50,7 +50,8 @@ type warmer struct {
 
 // watchUse prepares warm starts, and returns a Store that counts the use of the keys in s.
 func (w *warmer) watchUse(e *Edge, s store.Store) store.Store {
-	if w.WarmStart = e.WarmStart; w.Time <= 0 {
+	w.WarmStart = e.WarmStart
+	if w.Time <= 0 {
 		return s
 	}
 	w.Bandwidth, w.Bytes = cmp.Or(w.Bandwidth, 16<<20), cmp.Or(w.Bytes, 192<<20)

@@ -34,7 +34,8 @@ func predictShortcut(p *Prepared, v *Variant, c *Consequence) bool {
 	case isSNV(v) && v.Start < e.Start:
 		var s splice
 		s.add(v.Range, p.exons.intron(i))
-		if setIntron(c, p, i, s.terms(p.Strand)); s.intron {
+		setIntron(c, p, i, s.terms(p.Strand))
+		if s.intron {
 			c.Terms |= SetOf(Intron)
 		}
 	case isSNV(v) && v.Start-e.Start > exonMargin && e.End-v.End > exonMargin:

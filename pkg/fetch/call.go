@@ -163,7 +163,8 @@ func (k *call) connected(info httptrace.GotConnInfo) {
 			options = append(options, "close")
 		}
 	}
-	if delete(k.out.Header, "Connection"); len(options) > 0 {
+	delete(k.out.Header, "Connection")
+	if len(options) > 0 {
 		k.out.Header["Connection"] = []string{strings.Join(options, ", ")}
 	}
 }

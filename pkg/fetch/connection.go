@@ -152,7 +152,8 @@ func (d *dialer) check(host string) {
 		if err != nil || slices.Contains(addresses, at.Addr().Unmap().WithZone("")) {
 			continue
 		}
-		if c.outdated.Store(true); c.user.Load() == nil {
+		c.outdated.Store(true)
+		if c.user.Load() == nil {
 			idle = append(idle, c)
 		}
 	}

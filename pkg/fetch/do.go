@@ -140,7 +140,8 @@ func (w *walk) run() (*Answer, error) {
 			if last := w.tries[len(w.tries)-1]; last.connected.Load() && time.Since(last.began) >= silence {
 				w.silent.note(last.source.Name, last.began) // recorded now, because the next source may win and cancel this attempt
 			}
-			if w.trial = false; w.start() {
+			w.trial = false
+			if w.start() {
 				if hedged && w.hedged == nil {
 					w.hedged = w.tries[len(w.tries)-1]
 				}
@@ -163,7 +164,8 @@ func (w *walk) start() bool {
 	if left := w.total - t.began.Sub(w.began); w.total > 0 && left <= t.wait {
 		t.wait, t.last = left, true
 	}
-	if w.over = w.over || t.wait <= 0; w.over {
+	w.over = w.over || t.wait <= 0
+	if w.over {
 		return false
 	}
 	w.tries = append(w.tries, t)
@@ -176,11 +178,13 @@ func (w *walk) start() bool {
 		t.usual = allowForBody(usual, w.req.ContentLength)
 	}
 	parent := w.ctx
-	if t.trial = w.trial && len(w.tries) == 1; t.trial {
+	t.trial = w.trial && len(w.tries) == 1
+	if t.trial {
 		parent = context.WithoutCancel(parent)
 	}
 	ctx, cancel := context.WithCancelCause(parent)
-	if t.cancel = cancel; t.trial {
+	t.cancel = cancel
+	if t.trial {
 		context.AfterFunc(w.ctx, t.endSoon)
 	}
 	c := w.prepare(ctx, t, w.req, w.body)
@@ -319,7 +323,8 @@ func (w *walk) take(r result) (*Answer, error) {
 		w.fail.Unusable = w.fail.Unusable || !unanswered(r.err)
 		timedOut := errors.Is(r.err, errHeaderTimeout) || errors.Is(r.err, errNoLife)
 		w.fail.Late = w.over || (timedOut && (!w.req.Repeatable || r.wait == r.source.Timeout))
-		if w.fail.Unsafe = !w.req.Repeatable && r.sent; w.fail.Unsafe || !w.body.rewind(r.sent) {
+		w.fail.Unsafe = !w.req.Repeatable && r.sent
+		if w.fail.Unsafe || !w.body.rewind(r.sent) {
 			return nil, w.fail
 		}
 		if crowded && time.Since(w.began) < w.limit {

@@ -66,7 +66,8 @@ func (d *dialer) race(ctx context.Context, network string, addresses []netip.Add
 func alternate(addresses []netip.Addr) []netip.Addr {
 	var first, other []netip.Addr
 	for _, a := range addresses {
-		if a = a.Unmap(); a.Is4() == addresses[0].Unmap().Is4() {
+		a = a.Unmap()
+		if a.Is4() == addresses[0].Unmap().Is4() {
 			first = append(first, a)
 		} else {
 			other = append(other, a)

@@ -40,7 +40,8 @@ type latency struct {
 // add records a response time, or a lower bound for one.
 func (p *latency) add(took time.Duration) {
 	p.took[p.n%len(p.took)] = took
-	if p.n++; p.n > 32 && p.n%16 != 0 {
+	p.n++
+	if p.n > 32 && p.n%16 != 0 {
 		return // with many samples the percentile changes slowly
 	}
 	samples := p.took // a copy

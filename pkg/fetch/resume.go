@@ -44,7 +44,8 @@ func (c *Client) Resume(ctx context.Context, sources []Source, req Request, offs
 		if req.Total > 0 {
 			a.Within(req.Total)
 		}
-		if fail.cause = seek(a.Response, offset, etag, length); fail.cause == nil {
+		fail.cause = seek(a.Response, offset, etag, length)
+		if fail.cause == nil {
 			return a, nil
 		}
 		a.Response.Body.Close()
@@ -67,7 +68,8 @@ func seek(resp *http.Response, offset int64, etag string, length int64) error {
 			return fmt.Errorf("fetch: Content-Range %q, want bytes from %d of %d", resp.Header.Get("Content-Range"),
 				offset, length)
 		}
-		if total = max(total, length); total < 0 {
+		total = max(total, length)
+		if total < 0 {
 			return errNoLength
 		}
 		exactly(resp, total-offset)
@@ -103,7 +105,8 @@ func (e *exact) Read(p []byte) (int, error) {
 		return 0, io.EOF
 	}
 	n, err := e.ReadCloser.Read(p[:min(int64(len(p)), e.left)])
-	if e.left -= int64(n); err == io.EOF && e.left > 0 {
+	e.left -= int64(n)
+	if err == io.EOF && e.left > 0 {
 		err = io.ErrUnexpectedEOF
 	}
 	return n, err

@@ -188,7 +188,8 @@ func (t *CodonTable) ambiguous(a, b, c byte) byte {
 		for _, y := range bases(b) {
 			for _, z := range bases(c) {
 				i, _ := index(byte(x), byte(y), byte(z))
-				if only = t.amino[i]; !seen[only] {
+				only = t.amino[i]
+				if !seen[only] {
 					seen[only] = true
 					n++
 				}

@@ -85,7 +85,8 @@ func (f *singleFile) identify(ctx context.Context, list []*Database, logger *slo
 	}
 	sample := ""
 	for _, d := range list {
-		if d.content = recorded[d.Name]; d.content != "" {
+		d.content = recorded[d.Name]
+		if d.content != "" {
 			continue
 		}
 		reason := "the file was edited, or an earlier version loaded it"

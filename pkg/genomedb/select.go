@@ -57,7 +57,8 @@ func Like(pattern string) string {
 		c := pattern[i]
 		if c == '\\' && i+1 < len(pattern) {
 			i++
-			if c = pattern[i]; c == '%' || c == '_' {
+			c = pattern[i]
+			if c == '%' || c == '_' {
 				b.WriteByte('|')
 			}
 		}

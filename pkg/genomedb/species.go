@@ -119,7 +119,8 @@ func newSpecies(core *Database) *Species {
 		databases:        map[string]*Database{},
 	}
 	for _, a := range core.Meta("species.alias") {
-		if a = strings.ToLower(a); a != s.Name {
+		a = strings.ToLower(a)
+		if a != s.Name {
 			s.Aliases = append(s.Aliases, a)
 		}
 	}

@@ -97,7 +97,8 @@ func (db *database) chooseLayout() error {
 		if err := result.Err(); err != nil {
 			return fmt.Errorf("broken search tree: %w", err)
 		}
-		if first = append(first, result); len(first) == sample {
+		first = append(first, result)
+		if len(first) == sample {
 			break
 		}
 	}

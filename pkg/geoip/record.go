@@ -130,7 +130,8 @@ func byCountry(code, continent string) (p geo.Place) {
 	} else if continent == "" && code == "AP" { // Asia and the Pacific
 		continent = "AS"
 	}
-	if p.Continent = strings.ToUpper(continent); !geo.KnownContinent(p.Continent) {
+	p.Continent = strings.ToUpper(continent)
+	if !geo.KnownContinent(p.Continent) {
 		p.Continent = geo.ContinentOf(p.Country)
 	}
 	if point, ok := geo.CountryPoint(p.Country); ok {

@@ -72,7 +72,8 @@ func decodeAsk(b []byte) (a ask, ok bool) {
 	b = b[9:]
 	for _, to := range []*string{&a.asker, &a.topic} {
 		var s []byte
-		if s, b, ok = statements.CutBytes(b); !ok {
+		s, b, ok = statements.CutBytes(b)
+		if !ok {
 			return ask{}, false
 		}
 		*to = string(s)

@@ -61,7 +61,8 @@ func (g *Gossip) Claim(ctx context.Context) error {
 			return nil
 		}
 		if !g.ping(g.conf.Node, r.addr) {
-			if unanswered++; unanswered == claimPings {
+			unanswered++
+			if unanswered == claimPings {
 				return nil
 			}
 			continue

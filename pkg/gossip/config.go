@@ -202,7 +202,8 @@ func (c *Config) advertised() (netip.AddrPort, error) {
 			return netip.AddrPort{}, fmt.Errorf("gossip: own addresses: %w; set the address to advertise", err)
 		}
 		v4only := c.Listen.Addr().Is4()
-		if a = chooseAddr(addrs, v4only); !a.IsValid() {
+		a = chooseAddr(addrs, v4only)
+		if !a.IsValid() {
 			return netip.AddrPort{},
 				fmt.Errorf("gossip: listens on %v, and this machine has no address that others could use: "+
 					"set the address to advertise", c.Listen)

@@ -278,7 +278,8 @@ func (s *seed) resolve(ctx context.Context, r *net.Resolver) error {
 	addrs := map[netip.AddrPort]*seedAddr{}
 	for _, ip := range ips {
 		a := netip.AddrPortFrom(ip.Unmap(), s.port)
-		if addrs[a] = s.addrs[a]; addrs[a] == nil {
+		addrs[a] = s.addrs[a]
+		if addrs[a] == nil {
 			addrs[a] = &seedAddr{}
 		}
 	}

@@ -54,7 +54,8 @@ func (l *lineLog) Write(p []byte) (int, error) {
 		return len(p), nil
 	}
 	if name, ok := strings.CutPrefix(line, "Suspect "); ok {
-		if name, ok = strings.CutSuffix(name, " has failed, no acks received"); ok {
+		name, ok = strings.CutSuffix(name, " has failed, no acks received")
+		if ok {
 			l.suspect(name)
 		}
 	}

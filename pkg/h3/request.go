@@ -101,7 +101,8 @@ func (s *server) watchIdle(ctx context.Context, c *quic.Conn) context.Context {
 func (t *idleTimer) add(requests int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.requests += requests; t.requests == 0 && t.conn.Err() == nil {
+	t.requests += requests
+	if t.requests == 0 && t.conn.Err() == nil {
 		t.timer.Reset(t.timeout)
 	} else {
 		t.timer.Stop()

@@ -111,7 +111,8 @@ func (m *machine) step(s sample, now time.Time) bool {
 	default:
 		m.bad = min(m.bad+1, m.n)
 		m.good = 0
-		if m.misses++; m.misses >= m.n {
+		m.misses++
+		if m.misses >= m.n {
 			m.goodAt, m.misses, m.restarted = time.Time{}, 0, false
 		}
 		m.back = m.back && m.bad+m.badRequests < m.n

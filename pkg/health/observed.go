@@ -61,7 +61,8 @@ func observes(o, n Node, nodes []Node) bool {
 			continue
 		}
 		if s := rendezvous.Score(key, other.Name); s > mine || (s == mine && strings.Compare(other.Name, o.Name) < 0) {
-			if before++; before == Observers {
+			before++
+			if before == Observers {
 				return false
 			}
 		}

@@ -113,7 +113,8 @@ func (h *Health) probe(ctx context.Context, c client, t Target, limit time.Durat
 		r, err = h.get(ctx, c, t)
 	}
 	if err != nil {
-		if r.timedOut = errors.Is(ctx.Err(), context.DeadlineExceeded); r.timedOut {
+		r.timedOut = errors.Is(ctx.Err(), context.DeadlineExceeded)
+		if r.timedOut {
 			err = noResponse(limit)
 		}
 		return result{sample: sample{outcome: failed, err: err.Error()}, usedHead: r.usedHead, silent: r.silent,

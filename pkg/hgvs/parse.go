@@ -135,7 +135,8 @@ func (r *reader) number() (int, bool) {
 }
 
 func (r *reader) places(n *Name) (ok bool) {
-	if n.Start, ok = r.position(); !ok {
+	n.Start, ok = r.position()
+	if !ok {
 		return false
 	}
 	n.End = n.Start
@@ -148,7 +149,8 @@ func (r *reader) places(n *Name) (ok bool) {
 func (r *reader) position() (p Position, ok bool) {
 	p.After = r.take("*")
 	negative := r.take("-")
-	if p.Base, ok = r.number(); !ok {
+	p.Base, ok = r.number()
+	if !ok {
 		return p, false
 	}
 	if negative {

@@ -8,7 +8,8 @@ func (r *reader) protein(n *Name) (ok bool) {
 		r.text = r.text[1 : len(r.text)-1]
 	}
 	n.Ref = r.residue()
-	if n.Start.Base, ok = r.number(); !ok {
+	n.Start.Base, ok = r.number()
+	if !ok {
 		return false
 	}
 	n.End = n.Start
@@ -20,7 +21,8 @@ func (r *reader) protein(n *Name) (ok bool) {
 	if r.take("_") {
 		last := r.residue()
 		n.Ref += last
-		if n.End.Base, ok = r.number(); !ok || last == "" || len(n.Ref) != 2 {
+		n.End.Base, ok = r.number()
+		if !ok || last == "" || len(n.Ref) != 2 {
 			return false
 		}
 	}

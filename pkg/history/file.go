@@ -23,7 +23,8 @@ func (f *stateFile) path() string { return filepath.Join(f.store.cfg.State, "his
 // keep saves regularly. It also reads changes, because the previous process may save after this one has started.
 func (f *stateFile) keep(ctx context.Context) {
 	for saved := time.Now(); nextStep(ctx, fetchDelay); {
-		if f.load(); time.Since(saved) >= saveEvery {
+		f.load()
+		if time.Since(saved) >= saveEvery {
 			saved = time.Now()
 			f.save()
 		}

@@ -38,7 +38,8 @@ func (s *Store) follow(ctx context.Context) {
 		urls, before := slices.Compact(slices.Sorted(slices.Values(s.cfg.Peers()))), peers
 		peers = map[string]*peer{}
 		for _, u := range urls {
-			if peers[u] = before[u]; peers[u] == nil {
+			peers[u] = before[u]
+			if peers[u] == nil {
 				peers[u] = new(peer)
 			}
 		}

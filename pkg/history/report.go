@@ -77,7 +77,8 @@ func (s *Store) report(i int) *Report {
 	defer s.mu.Unlock()
 	regions, newest := map[region.Name][]*run{}, map[string]int64{}
 	for id, r := range s.runs {
-		if newest[id.Node] = max(newest[id.Node], id.Started); len(r.Samples[i]) > 0 {
+		newest[id.Node] = max(newest[id.Node], id.Started)
+		if len(r.Samples[i]) > 0 {
 			regions[id.Region] = append(regions[id.Region], r)
 		}
 	}

@@ -92,7 +92,8 @@ func (s *Store) record(to int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	from := max(s.sampled, ranges[0].slot(to)*sampleEvery.Milliseconds())
-	if s.sampled = to; to <= from { // the clock was set back; the next sample gets the counts
+	s.sampled = to
+	if to <= from { // the clock was set back; the next sample gets the counts
 		return
 	}
 	for i := range ranges {
@@ -120,7 +121,8 @@ func (s *Store) prune(now int64) {
 				r.Samples[i] = append([]sample(nil), rest...)
 			}
 		}
-		if total += r.size(); r.size() == 0 {
+		total += r.size()
+		if r.size() == 0 {
 			delete(s.runs, id)
 		}
 	}

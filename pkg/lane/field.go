@@ -58,7 +58,8 @@ func fieldOf[T string | []byte](name T) field {
 		return excluded
 	}
 	for i := range len(name) {
-		if lower[i] = lowerName[name[i]]; lower[i] == 0 {
+		lower[i] = lowerName[name[i]]
+		if lower[i] == 0 {
 			return excluded
 		}
 	}

@@ -34,14 +34,16 @@ func parse(h *head[[]byte], b []byte) (n int, v verdict) {
 	connections := 0
 	for {
 		n += end + 1
-		if end = bytes.IndexByte(b[n:], '\n'); end < 0 {
+		end = bytes.IndexByte(b[n:], '\n')
+		if end < 0 {
 			return 0, more
 		}
 		line := b[n : n+end]
 		if end == 0 || line[end-1] != '\r' {
 			return 0, leave
 		}
-		if line = line[:end-1]; len(line) == 0 {
+		line = line[:end-1]
+		if len(line) == 0 {
 			break
 		}
 		colon := bytes.IndexByte(line, ':')
@@ -89,7 +91,8 @@ func (h *head[T]) requestLine(line []byte) bool {
 	if !ok {
 		return false
 	}
-	if h.isHead = len(line) > 0 && line[0] == 'H'; h.isHead {
+	h.isHead = len(line) > 0 && line[0] == 'H'
+	if h.isHead {
 		line, ok = bytes.CutPrefix(line, []byte("HEAD "))
 	} else {
 		line, ok = bytes.CutPrefix(line, []byte("GET "))

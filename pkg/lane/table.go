@@ -237,7 +237,8 @@ func (t *Table) remove(e *entry) {
 	}
 	at.Store(e.next.Load())
 	if t.hand == e {
-		if t.hand = e.ring; e.ring == e {
+		t.hand = e.ring
+		if e.ring == e {
 			t.hand = nil
 		}
 	}

@@ -110,7 +110,8 @@ type singleListener struct {
 }
 
 func (l *singleListener) Accept() (c net.Conn, err error) {
-	if c, l.conn = l.conn, nil; c == nil {
+	c, l.conn = l.conn, nil
+	if c == nil {
 		return nil, net.ErrClosed
 	}
 	return c, nil

@@ -67,7 +67,8 @@ func (c *conn) serveHits(fd uintptr, b []byte, now time.Time) (used int, rest ve
 			}
 			if a.Fetch != nil {
 				var ok bool
-				if body, ok = a.Fetch(); !ok {
+				body, ok = a.Fetch()
+				if !ok {
 					a = nil
 				}
 			}

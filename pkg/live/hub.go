@@ -141,7 +141,8 @@ func (h *Hub) complete(r status.Report, detail bool) status.Report {
 		case n.Self && h.own != nil:
 			f := *h.own
 			f.Refused = refused
-			if f.Origins = r.Origins; f.Origins == nil {
+			f.Origins = r.Origins
+			if f.Origins == nil {
 				f.Origins = []status.Origin{}
 			}
 			if r.Catalogue != nil {
@@ -158,7 +159,8 @@ func (h *Hub) complete(r status.Report, detail bool) status.Report {
 			n.Version = n.Figures.Version
 		}
 	}
-	if r.Events = h.plain; detail {
+	r.Events = h.plain
+	if detail {
 		r.Events = h.events
 	}
 	return r
@@ -284,7 +286,8 @@ func withoutTimings(r status.Report) status.Report {
 	r.Datasets = datasetsWithoutLastOK(r.Datasets)
 	for i := range r.Nodes {
 		n := &r.Nodes[i]
-		if n.RTT = 0; n.Figures != nil {
+		n.RTT = 0
+		if n.Figures != nil {
 			f := *n.Figures
 			f.Origins, f.Datasets = withoutLastOK(f.Origins), datasetsWithoutLastOK(f.Datasets)
 			n.Figures = &f

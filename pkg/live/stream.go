@@ -49,7 +49,8 @@ func (s *stream) enter(client netip.Addr) (leave func(), ok bool) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.watchers.Add(-1)
-		if s.clients[prefix]--; s.clients[prefix] == 0 {
+		s.clients[prefix]--
+		if s.clients[prefix] == 0 {
 			delete(s.clients, prefix)
 		}
 	}, true

@@ -28,7 +28,8 @@ func declareElements(spec *apispec.Endpoint, e *ensembl.Endpoint, cfg *Config) e
 	if rule.Join != apispec.JoinObject && rule.Join != apispec.JoinList {
 		return fmt.Errorf("origin: endpoint %q: Elements.Join is %q; write object or list", spec.ID, rule.Join)
 	}
-	if rule.Limit = limits.Post; e.MaxElements != nil {
+	rule.Limit = limits.Post
+	if e.MaxElements != nil {
 		rule.Limit = e.MaxElements(limits)
 	}
 
@@ -53,7 +54,8 @@ func (d *dispatcher) serveElements(
 
 	var refused *ensembl.Error
 	if errors.As(err, &refused) {
-		if m.begun = mode == elements.Part; m.begun {
+		m.begun = mode == elements.Part
+		if m.begun {
 			setCommonHeaders(w, s)
 			elements.Decline(w)
 		}
@@ -62,7 +64,8 @@ func (d *dispatcher) serveElements(
 	if err == nil {
 		m.reserved, err = d.admission.reserve(ctx, budget.Response, len(out.Bytes))
 	}
-	if m.begun = err == nil; m.begun {
+	m.begun = err == nil
+	if m.begun {
 		t.leave()
 		setCommonHeaders(w, s)
 		out.Respond(deadlineWriter{w, http.NewResponseController(w)})

@@ -170,7 +170,8 @@ func duplicateKey(b []byte) string {
 }
 
 func parseBody(b []byte) (map[string]json.RawMessage, error) {
-	if b = bytes.TrimSpace(apispec.UTF8(b)); len(b) == 0 {
+	b = bytes.TrimSpace(apispec.UTF8(b))
+	if len(b) == 0 {
 		return map[string]json.RawMessage{}, nil
 	}
 	var body map[string]json.RawMessage

@@ -45,7 +45,8 @@ func (d *dispatcher) serveLines(
 	from := &bodyReader{Reader: r.Body, c: c}
 	in := spool.New(from, &d.spooled)
 	m.after = func() {
-		if from.linger(in.Released()); from.err != io.EOF {
+		from.linger(in.Released())
+		if from.err != io.EOF {
 			respond.CloseAfter(w)
 		}
 	}
@@ -148,7 +149,8 @@ func (s *bodyReader) Read(p []byte) (int, error) {
 	}
 	n, err := s.Reader.Read(p)
 	_ = s.c.SetWriteDeadline(time.Now().Add(writeTimeout)) // a client need not read while it sends
-	if s.err = err; err == io.EOF {
+	s.err = err
+	if err == io.EOF {
 		_ = s.c.SetReadDeadline(time.Time{}) // otherwise the deadline would cancel the request's context
 	}
 	return n, err

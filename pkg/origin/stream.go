@@ -146,7 +146,8 @@ func (d *delivery) send() error {
 		}
 	}
 	_, err := d.coded.Write(d.buf.Bytes())
-	if d.buf.Reset(); d.buf.Cap() > 8*chunkSize {
+	d.buf.Reset()
+	if d.buf.Cap() > 8*chunkSize {
 		d.buf = bytes.Buffer{}
 	}
 	if err != nil {
@@ -167,7 +168,8 @@ func (d *delivery) begin() error {
 	setSuccessHeaders(d.w, d.s, d.call.Request, d.m.Answer, d.tag())
 	w := deadlineWriter{d.w, http.NewResponseController(d.w)}
 	var done bool
-	if d.coded, done = respond.BeginCoded(w, d.r, respond.Source{Status: http.StatusOK}, nil, respond.Options{}); done {
+	d.coded, done = respond.BeginCoded(w, d.r, respond.Source{Status: http.StatusOK}, nil, respond.Options{})
+	if done {
 		return errBodyNotNeeded
 	}
 	return nil
@@ -239,7 +241,8 @@ func (p deadlineWriter) Write(b []byte) (written int, err error) {
 	for part := range slices.Chunk(b, chunkSize) {
 		_ = p.c.SetWriteDeadline(time.Now().Add(writeTimeout)) // not every writer supports deadlines
 		n, err := p.ResponseWriter.Write(part)
-		if written += n; err != nil {
+		written += n
+		if err != nil {
 			return written, err
 		}
 	}

@@ -66,7 +66,8 @@ func (n *Node[T]) Prune(keep func(leaf *Node[T]) bool) *Node[T] {
 	}
 	var children []*Node[T]
 	for _, c := range n.Children {
-		if c = c.Prune(keep); c != nil {
+		c = c.Prune(keep)
+		if c != nil {
 			children = append(children, c)
 		}
 	}

@@ -253,7 +253,8 @@ func (a *Archive) refresh(ctx context.Context, s *savedLog, withBase bool) {
 		err = s.write(ctx, a.config.Log)
 	}
 	if err != nil {
-		if a.failures.Add(1); s.err == nil {
+		a.failures.Add(1)
+		if s.err == nil {
 			a.config.Logger.Warn("cannot save the purge log; retrying every second", "in", s.name, "error", err)
 		}
 		if s.blobs != nil {
@@ -284,7 +285,8 @@ func (a *Archive) load(ctx context.Context, s *savedLog, withBase bool) error {
 	if !intact || !s.coversDisk(a.config.Log) {
 		a.dropResponses(s.name)
 	}
-	if s.loaded = true; s.restored != nil {
+	s.loaded = true
+	if s.restored != nil {
 		s.restored()
 	}
 	return nil

@@ -68,7 +68,8 @@ func (x index) remove(r Request, step uint64) {
 		}
 		delete(x.last, s)
 		if s.kind == byPrefix {
-			if x.lengths[len(s.text)]--; x.lengths[len(s.text)] == 0 {
+			x.lengths[len(s.text)]--
+			if x.lengths[len(s.text)] == 0 {
 				delete(x.lengths, len(s.text))
 			}
 		}

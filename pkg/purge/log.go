@@ -254,7 +254,8 @@ func (l *Log) since(other version, limit int) *delta {
 	}
 	slices.Reverse(d.Records)
 	for i, r := range d.Records {
-		if limit -= r.weight(); limit < 0 {
+		limit -= r.weight()
+		if limit < 0 {
 			d.Records = d.Records[:i]
 			break
 		}

@@ -133,7 +133,8 @@ func (s selector) namesSpecies() bool {
 // Different targets may get the same form, which only purges more.
 func normalize(target string) (path, whole string) {
 	path, query, _ := strings.Cut(target, "?")
-	if path = unescape(path); query == "" {
+	path = unescape(path)
+	if query == "" {
 		return path, path
 	}
 	pairs := strings.FieldsFunc(query, func(r rune) bool { return r == '&' || r == ';' })

@@ -309,7 +309,8 @@ func (o *overlay) admit(g group) bool {
 		o.hosts[host] = g.name
 	}
 	for _, out := range g.winner().outcomes {
-		if out.Use = InForce; why != "" {
+		out.Use = InForce
+		if why != "" {
 			out.Use, out.Notes = Refused, append(out.Notes, why)
 		}
 	}

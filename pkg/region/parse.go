@@ -67,7 +67,8 @@ func parseRegion(name Name, file string, data []byte) (parsed[Region], Problems)
 		r.Parent = Name(d.text(n, "parent", "europe"))
 	}
 	if n := f["state"]; n != nil {
-		if r.State = State(d.text(n, "state", "serving")); !slices.Contains(choices(regionFields(), "state"),
+		r.State = State(d.text(n, "state", "serving"))
+		if !slices.Contains(choices(regionFields(), "state"),
 			string(r.State)) {
 			d.fail(n, "write serving, canary, draining or retired", "state %q is not known", r.State)
 		}

@@ -48,7 +48,8 @@ func object(fields []field) map[string]any {
 	properties, required := map[string]any{}, []string{}
 	for _, f := range fields {
 		s := f.schema()
-		if s["description"] = f.help; f.fallback != "" {
+		s["description"] = f.help
+		if f.fallback != "" {
 			s["description"] = f.help + " Default: " + f.fallback + "."
 		}
 		if f.required {

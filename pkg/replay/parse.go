@@ -16,7 +16,8 @@ import (
 // parse parses one line: JSON from an edge, or the common or combined format from nginx or Apache. The line may have a
 // log collector's prefix, such as a container name, or a time and a host.
 func (l *Log) parse(line []byte) (Entry, bool) {
-	if line = bytes.TrimSpace(line); len(line) == 0 {
+	line = bytes.TrimSpace(line)
+	if len(line) == 0 {
 		return Entry{}, false
 	}
 	if line[0] != '{' {
@@ -137,7 +138,8 @@ func (l *Log) forwardedFor(client netip.Addr, field string) netip.Addr {
 		if err != nil {
 			break
 		}
-		if client = a.Unmap(); !l.trusted(client) {
+		client = a.Unmap()
+		if !l.trusted(client) {
 			break
 		}
 	}

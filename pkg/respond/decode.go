@@ -65,7 +65,8 @@ func (d *decoder) Read(b []byte) (n int, err error) {
 	if d.err != nil {
 		return 0, d.err
 	}
-	if n, d.err = d.content.out.Read(b); d.err == io.EOF {
+	n, d.err = d.content.out.Read(b)
+	if d.err == io.EOF {
 		d.content.in.Reset(nil)
 		d.pool.Put(d.content)
 		d.content = nil

@@ -70,10 +70,12 @@ func parseRange(s string, size int) ([]span, rangeResult) {
 	var spans []span
 	specs, total := 0, 0
 	for spec := range strings.SplitSeq(set, ",") {
-		if spec = strings.Trim(spec, " \t"); spec == "" {
+		spec = strings.Trim(spec, " \t")
+		if spec == "" {
 			continue
 		}
-		if specs++; specs > maxRanges {
+		specs++
+		if specs > maxRanges {
 			return nil, rangeIgnored
 		}
 		part, ok := parseSpec(spec, size)

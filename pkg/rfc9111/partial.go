@@ -31,12 +31,14 @@ func ParseRange(h http.Header) (r ByteRange, ok bool) {
 	}
 	r = ByteRange{-1, -1}
 	if first != "" {
-		if r.First, ok = position(first); !ok {
+		r.First, ok = position(first)
+		if !ok {
 			return r, false
 		}
 	}
 	if last != "" {
-		if r.Last, ok = position(last); !ok {
+		r.Last, ok = position(last)
+		if !ok {
 			return r, false
 		}
 	}
@@ -89,7 +91,8 @@ func ParseContentRange(s string) (c ContentRange, ok bool) {
 	var a, b bool
 	c.First, a = position(first)
 	c.Last, b = position(last)
-	if c.Length, ok = position(length); length == "*" {
+	c.Length, ok = position(length)
+	if length == "*" {
 		c.Length, ok = -1, true
 	}
 	return c, a && b && ok && c.First <= c.Last && (c.Length < 0 || c.Last < c.Length)

@@ -27,7 +27,8 @@ func RetryAfter(h http.Header, now time.Time) (delay time.Duration, ok bool) {
 	if !digits(seconds) || (decimal && !digits(fraction)) {
 		return 0, false
 	}
-	if seconds = strings.TrimLeft(seconds, "0"); len(seconds) > 9 {
+	seconds = strings.TrimLeft(seconds, "0")
+	if len(seconds) > 9 {
 		return maxDelay, true
 	}
 	for _, c := range seconds {

@@ -96,14 +96,16 @@ func weighted(list string) string {
 	members := strings.Split(strings.ToLower(list), ", ")
 	for i, m := range members {
 		what, weight, found := strings.Cut(m, ";")
-		if what = strings.TrimRight(what, " \t"); !found {
+		what = strings.TrimRight(what, " \t")
+		if !found {
 			continue
 		}
 		weight = strings.Trim(weight, " \t")
 		if q, isQ := strings.CutPrefix(weight, "q="); isQ && strings.Contains(q, ".") {
 			weight = strings.TrimSuffix(strings.TrimRight(weight, "0"), ".")
 		}
-		if members[i] = what; weight != "q=1" {
+		members[i] = what
+		if weight != "q=1" {
 			members[i] += ";" + weight
 		}
 	}

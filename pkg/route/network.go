@@ -107,7 +107,8 @@ func (n *networks) cut(v4 bool) (s ranges) {
 	open := int32(-1) // the innermost network that has not ended
 	end := func() {
 		after, ok := nextAfter(n.list[open].prefix)
-		if open = n.list[open].outer; ok {
+		open = n.list[open].outer
+		if ok {
 			begin(after, open)
 		}
 	}

@@ -130,7 +130,8 @@ func (t *Table) Digest(now time.Time) (parts [Parts][]byte) {
 			return cmp.Or(cmp.Compare(b.count, a.count), cmp.Compare(a.network, b.network))
 		})
 		for n := len(list); n > 0; n = n*MaxDigest/len(parts[i]) - 1 {
-			if parts[i] = encode(list[:n]); len(parts[i]) <= MaxDigest {
+			parts[i] = encode(list[:n])
+			if len(parts[i]) <= MaxDigest {
 				break
 			}
 			parts[i] = parts[i][:len(parts[i]):len(parts[i])]

@@ -123,7 +123,8 @@ func (cs *Connections) drain(ctx context.Context, grace time.Duration, selected 
 			return nil
 		}
 		// One pass can miss a connection that replaces another, as after a TLS handshake that selects HTTP/2.
-		if confirming = !open; confirming {
+		confirming = !open
+		if confirming {
 			continue
 		}
 		select {

@@ -83,7 +83,8 @@ func (s *Spool) keep(b []byte, err error) bool {
 			break
 		}
 		if s.overflow && !s.failed && s.disk.take(int64(len(b))) {
-			if s.failed = s.write(b) != nil; !s.failed {
+			s.failed = s.write(b) != nil
+			if !s.failed {
 				break
 			}
 			s.disk.used.Add(-int64(len(b)))

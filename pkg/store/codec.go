@@ -97,7 +97,8 @@ func appendHead(b []byte, r *Response, coding byte) []byte {
 	for _, name := range names {
 		index := fieldNameIndex[name]
 		for _, value := range r.Header[name] {
-			if b = binary.AppendUvarint(b, index); index == 0 {
+			b = binary.AppendUvarint(b, index)
+			if index == 0 {
 				b = appendString(b, name)
 			}
 			if index, ok := fieldValueIndex[value]; ok {

@@ -59,7 +59,8 @@ func Decode(data []byte) ([]byte, error) {
 			return nil, &EncodingError{line, column,
 				fmt.Sprintf("the text is not UTF-8: byte 0x%X, which is %q in Windows-1252 and Latin-1", rest[0], as)}
 		}
-		if column++; r == '\n' {
+		column++
+		if r == '\n' {
 			line, column = line+1, 1
 		}
 		rest = rest[size:]

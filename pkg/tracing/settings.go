@@ -65,7 +65,8 @@ func ReadHeaders(path string) (http.Header, error) {
 	}
 	h := http.Header{}
 	for i, line := range lineEnd.Split(string(text), -1) {
-		if line = strings.TrimSpace(line); line != "" && line[0] != '#' && !AddHeader(h, line) {
+		line = strings.TrimSpace(line)
+		if line != "" && line[0] != '#' && !AddHeader(h, line) {
 			return nil, fmt.Errorf("%s:%d is not a header; write one like Authorization: Bearer TOKEN", path, i+1)
 		}
 	}

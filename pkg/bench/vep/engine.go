@@ -38,7 +38,8 @@ func engine(ctx context.Context, db, variants string, to io.Writer) error {
 	lines := bufio.NewScanner(f)
 	pending := make([]ensembl.Line, 0, batch)
 	for more := true; more; {
-		if more = lines.Scan(); more && lines.Bytes()[0] != '#' {
+		more = lines.Scan()
+		if more && lines.Bytes()[0] != '#' {
 			pending = append(pending, ensembl.Line{Text: lines.Text()})
 		}
 		if (len(pending) < batch && more) || len(pending) == 0 {

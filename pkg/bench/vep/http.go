@@ -58,7 +58,8 @@ func (r *rig) postFile(ctx context.Context, variants, output string) (time.Durat
 		var body []byte
 		for n := 0; n < batch && len(text) > 0; {
 			line, rest, _ := bytes.Cut(text, []byte{'\n'})
-			if text = rest; len(line) > 0 && line[0] != '#' {
+			text = rest
+			if len(line) > 0 && line[0] != '#' {
 				body = append(append(body, line...), '\n')
 				n++
 			}

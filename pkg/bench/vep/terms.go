@@ -138,12 +138,14 @@ func (r *rig) disagreements(name string, ours, theirs map[genemodel.Change]worst
 			if !ok {
 				continue
 			}
-			if sum++; own == t {
+			sum++
+			if own == t {
 				equal++
 				continue
 			}
 			p := pair{own, t}
-			if counts[p]++; counts[p] == 1 {
+			counts[p]++
+			if counts[p] == 1 {
 				examples[p] = fmt.Sprintf("%d %s>%s in %s", c.At, c.Ref, c.Alt, transcript)
 			}
 		}

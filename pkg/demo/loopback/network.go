@@ -301,7 +301,8 @@ func (p *process) tail() string {
 	if err != nil {
 		return err.Error()
 	}
-	if b = b[min(int(p.earlier), len(b)):]; len(b) > 2000 {
+	b = b[min(int(p.earlier), len(b)):]
+	if len(b) > 2000 {
 		b = b[len(b)-2000:]
 	}
 	return string(b)

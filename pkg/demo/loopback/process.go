@@ -70,7 +70,8 @@ func (ps *processes) start(p *process, program string, args ...string) error {
 	}
 	ps.all = append(ps.all, p)
 	go func() {
-		if p.err = p.cmd.Wait(); p.err == nil {
+		p.err = p.cmd.Wait()
+		if p.err == nil {
 			p.err = errEnded
 		}
 		log.Close()

@@ -87,7 +87,8 @@ func databases(c ensembl.Call) (core, variation *genomedb.Database, err error) {
 	if !ok {
 		return nil, nil, c.Genome.RefuseWithoutVariants(human)
 	}
-	if variation, ok = c.Genome.Owned(human, "variation"); !ok {
+	variation, ok = c.Genome.Owned(human, "variation")
+	if !ok {
 		return nil, nil, c.Genome.RefuseWithoutVariants(human)
 	}
 	return core, variation, nil

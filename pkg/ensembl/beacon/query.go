@@ -126,7 +126,8 @@ type query struct {
 
 // parse returns the query, or a message for the response's error object.
 func (p parameters) parse(datasets []string) (q query, problem string) {
-	if problem = cmp.Or(p.checkNames(), p.checkValues(datasets)); problem != "" {
+	problem = cmp.Or(p.checkNames(), p.checkValues(datasets))
+	if problem != "" {
 		return q, problem
 	}
 	reference, alternative := strings.ToUpper(p["referenceBases"]), strings.ToUpper(p["alternateBases"])
@@ -140,10 +141,12 @@ func (p parameters) parse(datasets []string) (q query, problem string) {
 		q.references, q.alternatives = []string{reference, r}, []string{alternative, a}
 	}
 	var ok bool
-	if q.start, ok = parseBracket(p["start"]); !ok {
+	q.start, ok = parseBracket(p["start"])
+	if !ok {
 		return q, "Invalid start. Write a 0-based position, or two positions as min,max"
 	}
-	if q.end = (bracket{q.start.min, q.start.min}); p.has("end") {
+	q.end = (bracket{q.start.min, q.start.min})
+	if p.has("end") {
 		q.end, ok = parseBracket(p["end"])
 	}
 	if !ok || q.end.max+2*margin < q.start.min {

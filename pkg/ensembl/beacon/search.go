@@ -129,7 +129,8 @@ func (s *search) find(ctx context.Context) (nearby bool, err error) {
 	}
 	err = s.variants.EachSites(ctx, s.slice, q.kind, func(batch []*variation.Site) error {
 		for _, v := range batch {
-			if nearby = true; q.matches(v) {
+			nearby = true
+			if q.matches(v) {
 				s.hits = append(s.hits, &hit{Site: v})
 			}
 		}

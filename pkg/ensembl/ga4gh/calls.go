@@ -70,7 +70,8 @@ func newCall(c *vcf.Collection, r *vcf.Record, sample int) gaCall {
 	name := r.Header.Samples[sample]
 	call := gaCall{CallSetID: c.ID + ":" + name, CallSetName: name, Likelihoods: []ensembl.Number{},
 		Info: map[string][]string{}}
-	if call.Genotype, _ = r.Genotype(nil, sample); c.IsRemapped {
+	call.Genotype, _ = r.Genotype(nil, sample)
+	if c.IsRemapped {
 		return call
 	}
 	values := r.Sample(sample)

@@ -133,7 +133,8 @@ func addMetadata(ctx context.Context, core *feature.Reader, table string, list [
 		f.values["created"], f.values["updated"] = []any{m.Created}, []any{m.Modified}
 		for name, value := range m.Attributes {
 			private := strings.Contains(name, "Author email address") || strings.Contains(name, "Hidden Remark")
-			if name = strings.ToLower(name); !private && f.values[name] == nil {
+			name = strings.ToLower(name)
+			if !private && f.values[name] == nil {
 				f.values[name] = []any{value}
 			}
 		}

@@ -145,7 +145,8 @@ func (s *featureSearch) inRegion(ctx context.Context, r *request, name string, s
 		}
 		found, err := s.onTrack(ctx, t)
 		trial := *s.pager
-		if featurePage(&trial, found); err != nil || trial.done() || window == whole {
+		featurePage(&trial, found)
+		if err != nil || trial.done() || window == whole {
 			return found, err
 		}
 	}

@@ -55,7 +55,8 @@ func pageByID[T any](body *fields.Reader, defaultSize int64, all []T, id func(T)
 	if first < 0 || size == 0 {
 		return nil, nil
 	}
-	if page = all[first:]; int64(len(page)) > size {
+	page = all[first:]
+	if int64(len(page)) > size {
 		return page[:size], new(id(page[size]))
 	}
 	return page, nil

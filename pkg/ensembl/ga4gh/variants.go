@@ -61,7 +61,8 @@ func searchVariants(ctx context.Context, r *request) (any, error) {
 	p.room = min(p.room, maxPageSize)
 	list := []gaVariant{}
 	file, sequence := c.File(sequence)
-	if start = max(start, p.token, 1); file == nil || start > end {
+	start = max(start, p.token, 1)
+	if file == nil || start > end {
 		return gaVariantPage{list, nil}, nil
 	}
 	samples := sampleIndexes(c, file.Samples, callSets)

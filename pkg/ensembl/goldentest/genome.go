@@ -68,7 +68,8 @@ func (k *sharedGenome) use(t testing.TB) *genomedb.Registry {
 	t.Cleanup(func() {
 		k.mu.Lock()
 		defer k.mu.Unlock()
-		if k.users--; k.users == 0 {
+		k.users--
+		if k.users == 0 {
 			if err := k.registry.Close(); err != nil {
 				t.Error(err)
 			}

@@ -108,7 +108,8 @@ func Run(t *testing.T, modules []ensembl.Module, filter func(Record) bool) Repor
 			if failed[d.Record.ID] {
 				continue
 			}
-			if shown++; shown <= maxDiffs() {
+			shown++
+			if shown <= maxDiffs() {
 				t.Errorf("%s %s %s matches only on SQLite: %s", d.Record.ID, d.Record.Method, d.Record.Path, d.Why)
 			}
 		}

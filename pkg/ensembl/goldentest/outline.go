@@ -84,7 +84,8 @@ func outlineXML(body []byte, sortAttributes bool) *node {
 			for _, a := range token.Attr {
 				n.add("@"+a.Name.Local, a.Value)
 			}
-			if open = append(open, n); sortAttributes {
+			open = append(open, n)
+			if sortAttributes {
 				sortNodes(n.children)
 			}
 		case xml.EndElement:
@@ -105,11 +106,13 @@ func outlineNewick(text string) *node {
 			return open[0]
 		}
 		label, length, ok := strings.Cut(text[:end], ":")
-		if n.value += label; ok {
+		n.value += label
+		if ok {
 			n.add("@branch_length", length)
 		}
 		if text[end] != '(' {
-			if open = open[:len(open)-1]; len(open) == 0 {
+			open = open[:len(open)-1]
+			if len(open) == 0 {
 				return nil
 			}
 		}

@@ -78,7 +78,8 @@ func CheckExamples(t testing.TB, module ensembl.Module, pattern string) {
 		if body != "" {
 			r.Header.Set("Content-Type", apispec.JSON)
 		}
-		if h.ServeHTTP(w, r); w.Code != http.StatusOK || !want.Match(w.Body.Bytes()) {
+		h.ServeHTTP(w, r)
+		if w.Code != http.StatusOK || !want.Match(w.Body.Bytes()) {
 			t.Errorf("%s %s: %d %.200s; want 200 and a match for %s", method, target, w.Code, w.Body, pattern)
 		}
 	}

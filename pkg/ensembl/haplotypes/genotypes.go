@@ -101,7 +101,8 @@ func (g *genotypes) addSamples(ctx context.Context, r *cohort.Reader, c *vcf.Col
 	}
 	columns := make([]*sample, len(h.Samples))
 	for i, name := range h.Samples {
-		if name = c.SamplePrefix + name; !earlier[name] {
+		name = c.SamplePrefix + name
+		if !earlier[name] {
 			columns[i] = &sample{name: name, populations: []string{everyone}}
 			g.samples = append(g.samples, columns[i])
 		}
@@ -148,7 +149,8 @@ func (g *genotypes) readPart(ctx context.Context, r *cohort.Reader, source cohor
 func (g *genotypes) addCalls(rec *vcf.Record, edits []*edit, columns []*sample) {
 	var alleles []int
 	for column, s := range columns {
-		if alleles, _ = rec.Genotype(alleles[:0], column); s == nil || slices.Contains(alleles, vcf.Missing) {
+		alleles, _ = rec.Genotype(alleles[:0], column)
+		if s == nil || slices.Contains(alleles, vcf.Missing) {
 			continue
 		}
 		for i, allele := range alleles {

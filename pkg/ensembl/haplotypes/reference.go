@@ -64,7 +64,8 @@ func readReference(ctx context.Context, core *feature.Reader, id string) (*refer
 	}
 	r := &reference{Transcript: t, cds: string(cds), protein: string(protein), parts: codingParts(t)}
 	var known bool
-	if r.codons, known = genome.Codons(core.Assembly.CodonTable(t.At.On)); !known {
+	r.codons, known = genome.Codons(core.Assembly.CodonTable(t.At.On))
+	if !known {
 		r.codons, _ = genome.Codons(1)
 	}
 	r.literal = string(r.translate(r.cds))
@@ -80,7 +81,8 @@ func codingParts(t *feature.Transcript) (parts []codingPart) {
 	offset := max(p.First.Phase, 0) // an incomplete first codon is padded with N
 	for _, e := range t.Exons {
 		s := e.At
-		if s.Start, s.End = max(s.Start, p.GenomicStart()), min(s.End, p.GenomicEnd()); s.Start <= s.End {
+		s.Start, s.End = max(s.Start, p.GenomicStart()), min(s.End, p.GenomicEnd())
+		if s.Start <= s.End {
 			parts, offset = append(parts, codingPart{s, offset}), offset+int(s.Length())
 		}
 	}
@@ -98,7 +100,8 @@ func (r *reference) newEdit(p codingPart, v *variation.Variant, allele string) *
 	if !p.Forward() {
 		e.from, e.bases = p.offset+int(p.End-v.End), string(genome.ReverseComplement([]byte(e.bases)))
 	}
-	if e.to = e.from + int(v.End-v.Start+1); e.to < e.from || e.to > len(r.cds) || r.cds[e.from:e.to] == e.bases {
+	e.to = e.from + int(v.End-v.Start+1)
+	if e.to < e.from || e.to > len(r.cds) || r.cds[e.from:e.to] == e.bases {
 		return nil
 	}
 	return e

@@ -69,7 +69,8 @@ func (s *alignedHomologue) append(b []byte) []byte {
 
 // appendField appends prefix, and then value or null.
 func appendField(b []byte, prefix string, value *string) []byte {
-	if b = append(b, prefix...); value == nil {
+	b = append(b, prefix...)
+	if value == nil {
 		return append(b, "null"...)
 	}
 	return ensembl.AppendText(b, *value)

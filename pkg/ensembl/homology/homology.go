@@ -134,7 +134,8 @@ func find(ctx context.Context, c ensembl.Call, db *compara.DB, g *compara.Genome
 		if err != nil {
 			return nil, err
 		}
-		if total += len(list); total > maxHomologies {
+		total += len(list)
+		if total > maxHomologies {
 			return nil, ensembl.BadRequest("There are more than %d homologies. Filter them by target_species or type",
 				maxHomologies)
 		}

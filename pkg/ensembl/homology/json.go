@@ -148,7 +148,8 @@ func (l *layout) side(s homology.Side) (out alignedHomologue, err error) {
 	default:
 		out.Sequence, err = l.sequences.Of(s.Member, "")
 	}
-	if l.letters += len(out.Aligned) + len(out.Sequence); l.letters > compara.MaxLetters {
+	l.letters += len(out.Aligned) + len(out.Sequence)
+	if l.letters > compara.MaxLetters {
 		err = ensembl.BadRequest("The sequences exceed %d letters. Add target_species or sequence=none",
 			compara.MaxLetters)
 	}

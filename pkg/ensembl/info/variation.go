@@ -58,7 +58,8 @@ func variation() []ensembl.Endpoint {
 // variationOf returns the variation database of the species in the path. ok is false if there is no such database.
 func variationOf(c ensembl.Call) (s *genomedb.Species, db *genomedb.Database, ok bool, err error) {
 	name := c.Path["species"]
-	if s, ok = c.Genome.Resolve(name); !ok {
+	s, ok = c.Genome.Resolve(name)
+	if !ok {
 		if !ownsAny(c.Genome, name) {
 			return nil, nil, false, ensembl.BadRequest("Can not find internal name for species '%s'", name)
 		}

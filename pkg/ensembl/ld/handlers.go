@@ -35,7 +35,8 @@ func (m *module) window(ctx context.Context, c ensembl.Call) (a ensembl.Answer, 
 		return a, err
 	}
 	pairs, extent, err := r.neighbours(ctx, found[0], distance, population)
-	if a.Value, a.Tags = pairs, r.tags(); len(pairs) > 0 && c.Query.Bool("attribs") {
+	a.Value, a.Tags = pairs, r.tags()
+	if len(pairs) > 0 && c.Query.Bool("attribs") {
 		a.Value, err = r.describe(ctx, pairs, extent)
 	}
 	return a, err

@@ -31,7 +31,8 @@ func (q *query) track(ctx context.Context) (*track.Track, error) {
 	db := q.Core.DB
 	if kind := q.one("db_type"); kind != "" {
 		var ok bool
-		if db, ok = q.Species.Database(kind); !ok {
+		db, ok = q.Species.Database(kind)
+		if !ok {
 			return nil, nil
 		}
 	}

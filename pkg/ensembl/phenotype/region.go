@@ -40,7 +40,8 @@ func serveRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	}
 	f := phenotype.Filter{Classes: &phenotype.Classes{}}
 	if kind := strings.Join(c.Query.All("feature_type"), ", "); kind != "" && kind != "0" {
-		if f.Type = kind; !slices.Contains(types, kind) {
+		f.Type = kind
+		if !slices.Contains(types, kind) {
 			return ensembl.Answer{}, ensembl.BadRequest("%s is not a valid object type, valid types are: %s",
 				kind, strings.Join(types, ", "))
 		}

@@ -81,7 +81,8 @@ func (j *job) genomic(
 			return nil, err
 		}
 		var ok bool
-		if at, ok = at.Sub(start, end); !ok {
+		at, ok = at.Sub(start, end)
+		if !ok {
 			return nil, ensembl.BadRequest("Your end coordinate is not within the sequence requested")
 		}
 	}
@@ -206,7 +207,8 @@ func (j *job) residues(ctx context.Context, t *feature.Transcript) (trim, error)
 		return trim{}, ensembl.BadRequest("Your start coordinate cannot be larger than your end")
 	}
 	first, last, ok := t.Residues(from, to)
-	if first = min(first, length); !ok || last < first {
+	first = min(first, length)
+	if !ok || last < first {
 		first, last = 0, 0 // outside the protein; trim.bounds rejects an end of 0
 	}
 	return trim{start: first, end: &last, wanted: true}, nil

@@ -207,7 +207,8 @@ func (an *annotator) onTranscript(c *consequence, t *annotation.Transcript, a *a
 	}
 	t.PredictInto(&c.onTranscript, &c.moved)
 	c.onTranscript.Near(an.upstream+max(c.moved.Moved, -c.moved.Moved), an.downstream+max(c.moved.Moved, -c.moved.Moved))
-	if c.terms = c.onTranscript.Terms; c.terms == 0 {
+	c.terms = c.onTranscript.Terms
+	if c.terms == 0 {
 		c.terms = effect.SetOf(effect.Intergenic) // a mate near the transcript; see truncated
 	}
 }

@@ -30,7 +30,8 @@ func (an *annotator) describeVariant(ctx context.Context, v *variant, all []*con
 		if err := interrupted(ctx, i); err != nil {
 			return err
 		}
-		if terms |= c.terms; c.transcript != nil {
+		terms |= c.terms
+		if c.transcript != nil {
 			continue
 		}
 		if err := an.describe(ctx, v, c, an.genome, a); err != nil {

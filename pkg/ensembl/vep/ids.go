@@ -103,7 +103,8 @@ func (r *reader) addNamed(ctx context.Context, name string, in idLookup) {
 	}
 	for _, p := range places {
 		v := placed(name, class, p)
-		if v.synonyms = synonyms; structural {
+		v.synonyms = synonyms
+		if structural {
 			v.alleles = ""
 			v.setStructural()
 		} else {

@@ -30,7 +30,8 @@ func (r *recoder) lrgCounterpart(ctx context.Context, v *variant) (*variant, err
 	}
 	t := *v
 	t.on, t.sequence, t.strand, t.each = at.On, at.On.Name, v.strand*at.Strand, nil
-	if t.Start, t.End = int(at.Start), int(at.End); v.Start > v.End {
+	t.Start, t.End = int(at.Start), int(at.End)
+	if v.Start > v.End {
 		t.Start, t.End = t.End, t.Start
 	}
 	if v.structural {

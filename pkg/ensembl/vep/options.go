@@ -91,7 +91,8 @@ func readDistance(text string) (up, down int, err error) {
 	first, second, _ := strings.Cut(text, ",")
 	numbers := [2]int{}
 	for i, part := range []string{first, second} {
-		if part = strings.TrimSpace(part); part == "" && i == 1 {
+		part = strings.TrimSpace(part)
+		if part == "" && i == 1 {
 			continue
 		}
 		if numbers[i], err = strconv.Atoi(part); err != nil || numbers[i] < 0 || numbers[i] > maxDistance {

@@ -23,7 +23,8 @@ func (an *annotator) extras(v *variant, genome *window, a *result) {
 	for _, alt := range alts {
 		list = append(list, fmt.Sprintf("%s-%d-%s-%s", v.sequence, place, ref, alt))
 	}
-	if a.VCF = list; len(list) == 1 {
+	a.VCF = list
+	if len(list) == 1 {
 		a.VCF = list[0]
 	}
 }

@@ -119,7 +119,8 @@ func (w *window) reset(ctx context.Context, source annotation.Source, sequence s
 	if w.source != source || w.sequence != sequence {
 		w.source, w.sequence, w.last = source, sequence, stretch{}
 	}
-	if w.ctx, w.err, w.oddBases = ctx, nil, false; len(w.pieces) > 0 {
+	w.ctx, w.err, w.oddBases = ctx, nil, false
+	if len(w.pieces) > 0 {
 		clear(w.pieces)
 	}
 }
@@ -140,7 +141,8 @@ func (w *window) Base(place int) byte {
 		}
 	}
 	if !ok {
-		if bases, w.err = w.source.Bases(w.ctx, w.sequence, n*piece+1, (n+1)*piece); w.err != nil {
+		bases, w.err = w.source.Bases(w.ctx, w.sequence, n*piece+1, (n+1)*piece)
+		if w.err != nil {
 			return 'N'
 		}
 		if w.pieces == nil {

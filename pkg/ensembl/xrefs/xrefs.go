@@ -196,7 +196,8 @@ func withoutXrefs(
 func entriesOf(ctx context.Context, r xref.Reader, o xref.Object, c ensembl.Call) ([]*xref.Entry, error) {
 	var f xref.Filter
 	if names := c.Query.All("external_db"); len(names) > 0 && names[0] != "" && names[0] != "0" {
-		if f.Database = &names[0]; len(names) > 1 {
+		f.Database = &names[0]
+		if len(names) > 1 {
 			f.Type = &names[1]
 		}
 	}
@@ -277,7 +278,8 @@ func serveGetSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer, error)
 	if c.Query.Bool("object_type") {
 		kinds = nil
 		for _, k := range c.Query.All("object_type") {
-			if kinds = append(kinds, strings.ToLower(k)); !searched[kinds[len(kinds)-1]] {
+			kinds = append(kinds, strings.ToLower(k))
+			if !searched[kinds[len(kinds)-1]] {
 				return ensembl.Answer{}, ensembl.BadRequest("The object_type '%s' is not understood by this service", k)
 			}
 		}

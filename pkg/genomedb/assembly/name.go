@@ -185,7 +185,8 @@ func (ix *sequenceIndex) hits(ctx context.Context, text string, system *CoordSys
 		if err := scan(&s.ID, &s.Name, &s.Length, &id, &by); err != nil {
 			return err
 		}
-		if s.System = ix.systems.byID[id]; s.System != nil && fits(by) {
+		s.System = ix.systems.byID[id]
+		if s.System != nil && fits(by) {
 			out = append(out, hit{ix.remember(&s), by})
 		}
 		return nil

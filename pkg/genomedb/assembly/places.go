@@ -85,7 +85,8 @@ func (p *Place) CarryPart(start, end int64, strand int) (at Located, ok bool) {
 
 func (p *Place) carry(start, end int64, strand int, within bool) (at Located, ok bool) {
 	if p.maps != nil {
-		if start, end, strand, ok = p.lift(start, end, strand); !ok {
+		start, end, strand, ok = p.lift(start, end, strand)
+		if !ok {
 			return at, false
 		}
 		if within && (start > p.segment.To.End || end < p.segment.To.Start) {

@@ -23,7 +23,8 @@ func ReadIndex(data []byte) (*Index, error) {
 		return nil, errors.New("the bgzip index is shorter than 8 bytes")
 	}
 	n := binary.LittleEndian.Uint64(data)
-	if data = data[8:]; n != uint64(len(data)/16) || len(data)%16 != 0 {
+	data = data[8:]
+	if n != uint64(len(data)/16) || len(data)%16 != 0 {
 		return nil, fmt.Errorf("the index declares %s of 16 bytes, but has %d bytes of entries",
 			words.Count(n, "block"), len(data))
 	}

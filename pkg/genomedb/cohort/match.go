@@ -87,7 +87,8 @@ func Novel(rec *vcf.Record) *variation.Variant {
 			alleles[i] = cmp.Or(a[1:], "-")
 		}
 	}
-	if v.Alleles = strings.ToUpper(strings.Join(alleles, "/")); v.Name == "." {
+	v.Alleles = strings.ToUpper(strings.Join(alleles, "/"))
+	if v.Name == "." {
 		v.Name = fmt.Sprintf("%s_%d_%s", rec.Chromosome, v.Start, v.Alleles)
 	}
 	return v

@@ -77,7 +77,8 @@ func (db *DB) Members(ctx context.Context, ids []int64) (map[int64]*Member, erro
 				&start, &end)
 			m.Label, m.GeneLabel, m.Coding = label.String, geneLabel.String, strings.HasSuffix(source.String, "PEP")
 			m.Location = fmt.Sprintf("%s:%d-%d", sequence.String, start.Int64, end.Int64)
-			if m.Genome = db.Genome(genome.Int64); m.Genome != nil {
+			m.Genome = db.Genome(genome.Int64)
+			if m.Genome != nil {
 				members[m.ID] = m
 			}
 			return err

@@ -150,7 +150,8 @@ func (l *pool) query(ctx context.Context, query string, args []driver.NamedValue
 			return nil, err
 		}
 		// ErrBadConn marks a stale connection and is cheap, so it gets more retries.
-		if fresh++; fresh > l.retries || (!errors.Is(err, driver.ErrBadConn) && fresh > 2) {
+		fresh++
+		if fresh > l.retries || (!errors.Is(err, driver.ErrBadConn) && fresh > 2) {
 			return nil, err
 		}
 	}

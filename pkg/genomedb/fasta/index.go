@@ -86,7 +86,8 @@ func (x *indexer) read(data []byte) error {
 			x.length += int64(len(x.line) - 2)
 			x.line = append(x.line[:0], x.line[len(x.line)-2:]...)
 		}
-		if x.line = append(x.line, piece...); len(x.line) > maxName && x.line[0] == '>' {
+		x.line = append(x.line, piece...)
+		if len(x.line) > maxName && x.line[0] == '>' {
 			return fmt.Errorf("line %d: the name of a sequence has more than %d bytes", x.number+1, maxName)
 		}
 		if i >= 0 {

@@ -85,7 +85,8 @@ func searchRegistry(ctx context.Context, reg *genomedb.Registry, ids []string, f
 	var species *genomedb.Species
 	if f.Species != "" {
 		var ok bool
-		if species, ok = reg.Resolve(f.Species); !ok {
+		species, ok = reg.Resolve(f.Species)
+		if !ok {
 			return out, nil
 		}
 	}
@@ -255,7 +256,8 @@ func searchDatabase(ctx context.Context, db *genomedb.Database, ids []string, f 
 		key := strings.TrimRight(id, " ")
 		if stems {
 			var ok bool
-			if key, _, ok = splitVersion(id); !ok {
+			key, _, ok = splitVersion(id)
+			if !ok {
 				continue
 			}
 		}

@@ -98,7 +98,8 @@ func (f File) Recorded(ctx context.Context) (map[string]string, error) {
 func (f File) Record(ctx context.Context, names []string, known map[string]string) (err error) {
 	values := make([]string, len(names))
 	for i, name := range names {
-		if values[i] = known[name]; values[i] == "" {
+		values[i] = known[name]
+		if values[i] == "" {
 			if values[i], err = f.Compute(ctx, name); err != nil {
 				return err
 			}

@@ -44,7 +44,8 @@ func newWalker(file io.ReaderAt, size int64) (*walker, error) {
 }
 
 func (w *walker) read(number uint32, depth int) ([]byte, error) {
-	if w.unread--; w.unread < 0 || number < 2 || depth >= maxDepth {
+	w.unread--
+	if w.unread < 0 || number < 2 || depth >= maxDepth {
 		return nil, errPage
 	}
 	if w.buffers[depth] == nil {
@@ -93,7 +94,8 @@ func (w *walker) row(cell []byte, depth int) error {
 	local := int(length)
 	if most := w.usable - 35; local > most {
 		least := (w.usable-12)*32/255 - 23
-		if local = least + (local-least)%(w.usable-4); local > most {
+		local = least + (local-least)%(w.usable-4)
+		if local > most {
 			local = least
 		}
 	}
@@ -118,7 +120,8 @@ func varint(b []byte) (value uint64, size int) {
 		if i == 8 {
 			return value<<8 | uint64(c), 9
 		}
-		if value = value<<7 | uint64(c&0x7f); c < 0x80 {
+		value = value<<7 | uint64(c&0x7f)
+		if c < 0x80 {
 			return value, i + 1
 		}
 	}

@@ -76,7 +76,8 @@ func lastPart(at *url.URL) (base, parent string) {
 }
 
 func (e *crawler) folder(at *url.URL, depth int) error {
-	if e.visited++; e.visited > maxFolders {
+	e.visited++
+	if e.visited > maxFolders {
 		return fmt.Errorf("more than %d folders to search: select a species or a kind, or give the URL of one folder",
 			maxFolders)
 	}

@@ -74,7 +74,8 @@ func (r *rowReader) decode() error {
 			if err := r.rows.Missing(r.table.Table); err != nil {
 				return err
 			}
-			if r.short++; r.short == 1 {
+			r.short++
+			if r.short == 1 {
 				r.firstShort = r.rows.Line()
 			}
 			copy(r.values[n:], r.defaults[n:])

@@ -258,7 +258,8 @@ func (b *builder) close() error {
 
 // doing reports a slow step that reads no rows.
 func (l *loader) doing(what string) {
-	if l.progress.Doing = what; what != "" && l.progress.Rows > rowsPerCheck {
+	l.progress.Doing = what
+	if what != "" && l.progress.Rows > rowsPerCheck {
 		l.notify(l.progress)
 	}
 }

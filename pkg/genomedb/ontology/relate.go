@@ -120,7 +120,8 @@ func (r *Reader) Descendants(ctx context.Context, t *Term, a Ascent) ([]*Term, e
 		if nearest == 0 { // the term itself and its parents both count as nearest
 			nearest = distance
 		}
-		if done = done || (a.Closest && distance != nearest); done {
+		done = done || (a.Closest && distance != nearest)
+		if done {
 			return false
 		}
 		return t.copyOntology(found, distance)

@@ -126,7 +126,8 @@ func (r *Reader) list(ctx context.Context, query string, args []any, keep func(*
 func (r *Reader) addSynonyms(ctx context.Context, terms []*Term) error {
 	by, ids := map[int64][]*Term{}, []int64{}
 	for _, t := range terms {
-		if t.Synonyms = []string{}; by[t.ID] == nil {
+		t.Synonyms = []string{}
+		if by[t.ID] == nil {
 			ids = append(ids, t.ID)
 		}
 		by[t.ID] = append(by[t.ID], t)

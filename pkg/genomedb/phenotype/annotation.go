@@ -59,7 +59,8 @@ func (r *rows) read(scan func(...any) error, more ...any) error {
 		return err
 	}
 	var known bool
-	if a.Source, known = r.facts.sources[*source]; !known {
+	a.Source, known = r.facts.sources[*source]
+	if !known {
 		return nil
 	}
 	if description != nil {

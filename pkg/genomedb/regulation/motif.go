@@ -90,7 +90,8 @@ func (r *Reader) describe(ctx context.Context, all []*Motif) error {
 		return err
 	}
 	for _, m := range all {
-		if m.Matrix = matrices[m.matrix]; m.Matrix == nil {
+		m.Matrix = matrices[m.matrix]
+		if m.Matrix == nil {
 			return genomedb.Refuse("Must supply a -binding_matrix parameter")
 		}
 	}

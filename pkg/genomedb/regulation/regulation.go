@@ -63,7 +63,8 @@ func (r *Reader) Features(ctx context.Context, s assembly.Slice) ([]*Feature, er
 					return err
 				}
 				var ok bool
-				if f.Located, ok = p.Carry(start, end, strand); ok {
+				f.Located, ok = p.Carry(start, end, strand)
+				if ok {
 					f.BoundStart, f.BoundEnd = f.Start-before, f.End+behind
 					out = append(out, f)
 				}

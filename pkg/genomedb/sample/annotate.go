@@ -257,7 +257,8 @@ func (a *annotator) transcript(p placed, i int, t transcript) string {
 	for rank, e := range t.exons {
 		phase, end := t.phases(rank)
 		key := fmt.Sprint(e, phase, end)
-		if ids[rank] = exons[key]; ids[rank] == 0 {
+		ids[rank] = exons[key]
+		if ids[rank] == 0 {
 			start, stop := place(e)
 			stable := take(g.spec.exonIDs, len(exons), func() string { return a.stableID("E") })
 			ids[rank] = a.add("exon", "seq_region_id", region, "seq_region_start", start, "seq_region_end", stop,

@@ -72,7 +72,8 @@ func (v *variations) phenotypes(a *annotator) {
 			if row[column[1]].(int64) != int64(p.region) || at < int64(start) || at > int64(end) {
 				continue
 			}
-			if n++; n%4 != 0 {
+			n++
+			if n%4 != 0 {
 				continue
 			}
 			on, from, to := row[column[1]], row[column[2]], row[column[3]]

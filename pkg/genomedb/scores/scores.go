@@ -174,7 +174,8 @@ func (t *table) assembly(header []string) string {
 func assemblyIn(texts []string) (found string) {
 	for _, text := range texts {
 		for _, name := range assemblies.FindAllString(text, -1) {
-			if name = reference(name); found != "" && name != found {
+			name = reference(name)
+			if found != "" && name != found {
 				return ""
 			}
 			found = name

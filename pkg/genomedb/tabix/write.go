@@ -27,7 +27,8 @@ func Write(name string, table []byte, c Columns) error {
 	x, at := index{Columns: c}, 0
 	for line := range bytes.Lines(table) {
 		k := chunk{virtual(at), virtual(at + len(line))}
-		if at += len(line); line[0] == '#' {
+		at += len(line)
+		if line[0] == '#' {
 			continue
 		}
 		line = bytes.TrimRight(line, "\r\n")

@@ -115,7 +115,8 @@ func (r *Reader) Named(ctx context.Context, pattern string) ([]*Taxon, error) {
 		[]any{arg}, func(row func(...any) error) error {
 			var id int64
 			err := row(&id)
-			if found++; !seen[id] {
+			found++
+			if !seen[id] {
 				seen[id] = true
 				ids = append(ids, id)
 			}

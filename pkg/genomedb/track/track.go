@@ -56,7 +56,8 @@ type Filter struct {
 func (f Filter) passes(w *Words) (passes func(analysis int64, source, biotype string) bool, ok bool) {
 	var wanted int64
 	if f.Logic != "" {
-		if wanted, ok = w.AnalysisID(f.Logic); !ok {
+		wanted, ok = w.AnalysisID(f.Logic)
+		if !ok {
 			return nil, false
 		}
 	}

@@ -87,7 +87,8 @@ func (p *population) count(calls []called, of func(genotype int64) []string) (li
 			by[call.submission], submissions = c, append(submissions, call.submission)
 		}
 		for _, what := range of(call.genotype) {
-			if c.total++; c.of[what] == 0 {
+			c.total++
+			if c.of[what] == 0 {
 				c.order = append(c.order, what)
 			}
 			c.of[what]++

@@ -28,7 +28,8 @@ func FindTerms(ctx context.Context, ontology *genomedb.Database, asked []string)
 		if seen[term] {
 			continue
 		}
-		if seen[term] = true; len(seen) > maxTerms {
+		seen[term] = true
+		if len(seen) > maxTerms {
 			return nil, genomedb.Refuse("No more than %d terms are allowed in one request", maxTerms)
 		}
 		if strings.HasPrefix(term, "SO:") {

@@ -135,7 +135,8 @@ func (r *Record) Genotype(dst []int, sample int) (alleles []int, phased bool) {
 			dst, phased = append(dst, allele), phased || b == '|'
 			allele, valid = Missing, true
 		default:
-			if allele = max(allele, 0)*10 + int(b-'0'); !valid || b-'0' > 9 || allele > len(r.Alts) {
+			allele = max(allele, 0)*10 + int(b-'0')
+			if !valid || b-'0' > 9 || allele > len(r.Alts) {
 				allele, valid = Missing, false
 			}
 		}

@@ -63,7 +63,8 @@ func Open(settingsFiles ...string) (Collections, error) {
 			} else {
 				err = c.open(filepath.Dir(name))
 			}
-			if all = append(all, c); err != nil {
+			all = append(all, c)
+			if err != nil {
 				return nil, errors.Join(fmt.Errorf("%s: collection %q: %w", name, s.ID, err), all.Close())
 			}
 		}

@@ -33,7 +33,8 @@ func (c columns) parse(line, separator string) (k annotation.Known, err error) {
 	rest, more := line, true
 	for _, name := range c.names {
 		var value string
-		if value, rest, more = strings.Cut(rest, separator); value != "" && value != "." {
+		value, rest, more = strings.Cut(rest, separator)
+		if value != "" && value != "." {
 			if err := set(&k, name, value); err != nil {
 				return k, fmt.Errorf("%s is %q in the line %.200q", name, value, line)
 			}

@@ -160,7 +160,8 @@ func (r Reader) Of(ctx context.Context, kind string, ids []int64, f Filter) (map
 			}
 			seen[key] = e
 			out[object], all = append(out[object], e), append(all, e)
-			if e.Identity = row.identity(); e.Identity == nil && evidence != nil && *evidence != "" {
+			e.Identity = row.identity()
+			if e.Identity == nil && evidence != nil && *evidence != "" {
 				e.Ontology = &Ontology{}
 				e.addEvidence(evidence)
 			}

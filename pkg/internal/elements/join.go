@@ -73,7 +73,8 @@ func (b *Batch) memberNames(results [][]byte) (names []string, order []int, ok b
 	names = slices.Clone(b.IDs)
 	for i, value := range results {
 		if len(value) > 0 {
-			if names[i], ok = stringField(value, b.rule.NameField); !ok {
+			names[i], ok = stringField(value, b.rule.NameField)
+			if !ok {
 				return nil, nil, false
 			}
 		}

@@ -103,7 +103,8 @@ func Content(resp *http.Response) (body io.Reader, length int64) {
 	}
 	length, err := strconv.ParseInt(resp.Header.Get(Field), 10, 64)
 	resp.Header.Del("Content-Encoding")
-	if resp.Header.Del(Field); err != nil || length < 0 {
+	resp.Header.Del(Field)
+	if err != nil || length < 0 {
 		length = -1
 	}
 	return decoded, length

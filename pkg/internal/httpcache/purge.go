@@ -69,7 +69,8 @@ func (l *loader) admitted(p *Request, s Lookup, a *fetch.Answer) *Response {
 	case verdict == purge.Hard, !f.storable, s.response != nil:
 		return nil
 	}
-	if f.Reuse = p.asStale(f.Entry, f.Reuse, f.Entry.ResponseTime); !f.Reuse.StaleIfError {
+	f.Reuse = p.asStale(f.Entry, f.Reuse, f.Entry.ResponseTime)
+	if !f.Reuse.StaleIfError {
 		return nil
 	}
 	f.Entry.Tags = withStamp(f.Entry.Tags, stamp)

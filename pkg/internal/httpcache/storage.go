@@ -197,7 +197,8 @@ func (db *storage) putResponse(ctx context.Context, p *Request, got rfc9111.Resp
 	f.vary, _ = rfc9111.VaryFields(got.Header)
 	f.variant = rfc9111.VaryKey(f.vary, p.ClientHeader)
 	f.Reuse = rfc9111.Evaluate(p.rules(), got, p.Policy, db.Settings().Now())
-	if f.Stored = db.mayStore(p, f) && db.fits(body); f.Stored {
+	f.Stored = db.mayStore(p, f) && db.fits(body)
+	if f.Stored {
 		resp := *f.Entry // put may change the key
 		db.put(ctx, p, f, &resp)
 	}

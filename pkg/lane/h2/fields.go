@@ -34,7 +34,8 @@ func (b *fieldBlock) begin() {
 
 func (b *fieldBlock) decode(fragment []byte, last bool) {
 	// A Huffman code has less than four bytes, so no acceptable block is this long.
-	if b.encoded += len(fragment); b.broken || b.encoded > 4*b.limit {
+	b.encoded += len(fragment)
+	if b.broken || b.encoded > 4*b.limit {
 		b.broken = true
 		return
 	}
@@ -76,7 +77,8 @@ func (b *fieldBlock) appendLiterals(out []byte) []byte {
 // discard empties the list.
 func (b *fieldBlock) discard() {
 	clear(b.list)
-	if b.list = b.list[:0]; cap(b.list) > keptFields {
+	b.list = b.list[:0]
+	if cap(b.list) > keptFields {
 		b.list = nil
 	}
 }

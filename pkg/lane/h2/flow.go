@@ -51,7 +51,8 @@ func (o *output) grant() int64 {
 // spend counts a DATA frame of the server. If a portion becomes due, it interrupts Read, because the client has no
 // reason to send anything. The caller must hold o.mu.
 func (o *output) spend(length int) {
-	if o.window.granted -= int64(length); o.window.due() > 0 {
+	o.window.granted -= int64(length)
+	if o.window.due() > 0 {
 		o.interrupted = true
 		o.conn.SetReadDeadline(time.Unix(1, 0))
 	}

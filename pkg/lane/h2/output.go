@@ -123,7 +123,8 @@ func (o *output) write(p []byte) (int, error) {
 		piece, used := o.nextPiece(rest)
 		o.mu.Unlock()
 		o.send(queue)
-		if rest = rest[used:]; len(piece) == 0 {
+		rest = rest[used:]
+		if len(piece) == 0 {
 			continue
 		}
 		if _, err := o.conn.Write(piece); err != nil {

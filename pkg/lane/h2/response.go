@@ -33,7 +33,8 @@ func appendBlock(b, head []byte) []byte {
 		}
 		end := bytes.IndexByte(head, '\r')
 		index := staticNames[string(head[:colon])]
-		if b = appendInteger(b, 4, index); index == 0 {
+		b = appendInteger(b, 4, index)
+		if index == 0 {
 			b = appendString(b, head[:colon])
 		}
 		b, head = appendString(b, bytes.TrimLeft(head[colon+1:end], " ")), head[end+len("\r\n"):]

@@ -45,7 +45,8 @@ func getenv(name string) string { return strings.TrimSpace(os.Getenv(name)) }
 
 // exporterVariable returns the exporter's variable for traces if it is set, or else the one for all signals.
 func exporterVariable(suffix string) (name, value string) {
-	if name = "OTEL_EXPORTER_OTLP_TRACES_" + suffix; getenv(name) == "" {
+	name = "OTEL_EXPORTER_OTLP_TRACES_" + suffix
+	if getenv(name) == "" {
 		name = "OTEL_EXPORTER_OTLP_" + suffix
 	}
 	return name, getenv(name)
@@ -60,10 +61,12 @@ func (o *options) readEndpoint() error {
 	if _, err := tracing.ParseEndpoint(value); err != nil {
 		return fmt.Errorf("%s %w", name, err)
 	}
-	if o.Endpoint = value; name == "OTEL_EXPORTER_OTLP_ENDPOINT" {
+	o.Endpoint = value
+	if name == "OTEL_EXPORTER_OTLP_ENDPOINT" {
 		o.Endpoint = strings.TrimSuffix(value, "/") + tracing.TracesPath
 	}
-	if name, value = exporterVariable("PROTOCOL"); value != "" && !strings.EqualFold(value, "http/protobuf") {
+	name, value = exporterVariable("PROTOCOL")
+	if value != "" && !strings.EqualFold(value, "http/protobuf") {
 		return fmt.Errorf("%s is %q; write http/protobuf, and use the collector's HTTP port, usually 4318", name, value)
 	}
 	return nil
@@ -87,7 +90,8 @@ func (o *options) readSampler() (err error) {
 	default:
 		return fmt.Errorf("OTEL_TRACES_SAMPLER is %q; write parentbased_traceidratio", name)
 	}
-	if o.sampler = sdk.TraceIDRatioBased(*o.Ratio); parentBased || name == "" {
+	o.sampler = sdk.TraceIDRatioBased(*o.Ratio)
+	if parentBased || name == "" {
 		o.sampler = sdk.ParentBased(o.sampler)
 	}
 	return nil
@@ -117,7 +121,8 @@ func (o *options) readTransfer() error {
 		o.timeout = time.Duration(ms) * time.Millisecond
 	}
 	name, value := exporterVariable("COMPRESSION")
-	if o.gzip = strings.EqualFold(value, "gzip"); !o.gzip && value != "" && !strings.EqualFold(value, "none") {
+	o.gzip = strings.EqualFold(value, "gzip")
+	if !o.gzip && value != "" && !strings.EqualFold(value, "none") {
 		return fmt.Errorf("%s is %q; write gzip or none", name, value)
 	}
 	return nil
@@ -129,7 +134,8 @@ func (o *options) readTLS() error {
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
-		if o.tls.RootCAs = x509.NewCertPool(); !o.tls.RootCAs.AppendCertsFromPEM(text) {
+		o.tls.RootCAs = x509.NewCertPool()
+		if !o.tls.RootCAs.AppendCertsFromPEM(text) {
 			return fmt.Errorf("%s: %s holds no certificate; name a PEM file", name, path)
 		}
 	}

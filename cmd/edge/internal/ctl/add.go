@@ -141,7 +141,8 @@ func (a *regionDraft) text() string {
 		return key + ": [" + strings.Join(texts, ", ") + "]"
 	}
 	flow := func(parts ...string) string {
-		if parts = slices.DeleteFunc(parts, func(s string) bool { return s == "" }); len(parts) == 0 {
+		parts = slices.DeleteFunc(parts, func(s string) bool { return s == "" })
+		if len(parts) == 0 {
 			return ""
 		}
 		return "{" + strings.Join(parts, ", ") + "}"

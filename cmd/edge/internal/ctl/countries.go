@@ -25,7 +25,8 @@ func countriesCommand() *cobra.Command {
 	a := newClient(c)
 	c.RunE = func(c *cobra.Command, args []string) error {
 		for i, code := range args {
-			if args[i] = strings.ToUpper(code); !geo.KnownCountry(args[i]) {
+			args[i] = strings.ToUpper(code)
+			if !geo.KnownCountry(args[i]) {
 				return cli.Usagef("%q is not a country code; write two letters, like JP", code)
 			}
 		}

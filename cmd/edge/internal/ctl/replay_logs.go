@@ -60,7 +60,8 @@ type logFiles struct {
 func (l *logFiles) entries(v *replayResult) iter.Seq[replay.Entry] {
 	return func(yield func(replay.Entry) bool) {
 		for _, name := range l.names {
-			if l.err = l.readFile(name, v, yield); l.err != nil {
+			l.err = l.readFile(name, v, yield)
+			if l.err != nil {
 				l.err = fmt.Errorf("%s: %w", name, l.err)
 				return
 			}

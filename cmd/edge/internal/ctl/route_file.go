@@ -56,7 +56,8 @@ func (a *client) routeFile(c *cobra.Command, file string, q routeQuery) error {
 			return errors.Join(fmt.Errorf("%s:%d: %q is not an IP address; write one per line, like 203.0.113.9",
 				file, n, text), out.Flush())
 		}
-		if addrs = append(addrs, addr.Unmap()); len(addrs) == batchSize {
+		addrs = append(addrs, addr.Unmap())
+		if len(addrs) == batchSize {
 			if err := printBatch(addrs); err != nil {
 				return err
 			}

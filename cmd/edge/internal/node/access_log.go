@@ -21,7 +21,8 @@ func (n *reloader) prepareAccessLog(next settings.Config) (change, error) {
 		Enabled: next.AccessLog, File: next.AccessLogFile, Format: next.AccessLogFormat,
 	})
 	return change{abandon: abandon, apply: func() {
-		if apply(); turnsOn && n.edge != nil {
+		apply()
+		if turnsOn && n.edge != nil {
 			n.edge.Relocated() // ends the lane's aliases, which were recorded without the log's fields
 		}
 	}}, settingError("access_log_file", err)

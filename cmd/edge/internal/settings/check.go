@@ -29,7 +29,8 @@ func Check(read func() (Config, error)) (Config, *region.Map, error) {
 		return c, nil, err
 	}
 	m, more := c.checkFiles()
-	if problems = append(problems, more...); len(problems) > 0 {
+	problems = append(problems, more...)
+	if len(problems) > 0 {
 		return c, nil, problems
 	}
 	return c, m, nil

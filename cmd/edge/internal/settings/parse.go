@@ -133,7 +133,8 @@ func (s *document) admin(c *Config, report reportFunc) {
 		}
 		c.Token, c.TokenFile = token, s.Admin.TokenFile
 	}
-	if c.GuardReads = s.Admin.GuardReads; c.GuardReads && s.Admin.TokenFile == "" {
+	c.GuardReads = s.Admin.GuardReads
+	if c.GuardReads && s.Admin.TokenFile == "" {
 		report("admin.guard_reads",
 			"needs a token; write the path of a file that holds a long random text as admin.token_file")
 	}

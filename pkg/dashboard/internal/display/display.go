@@ -135,7 +135,8 @@ const maxLength = 80
 func Prefix(s string) string {
 	n := 0
 	for i := range s {
-		if n++; n > maxLength {
+		n++
+		if n > maxLength {
 			return s[:i]
 		}
 	}

@@ -229,7 +229,8 @@ func exampleValues(e *apispec.Endpoint, x apispec.Example) (v values, ok bool) {
 	}
 	v, _, unknown := fill(e, apispec.ParseQuery(query))
 	for name, given := range params {
-		if v[name] = []string{display.Clean(given)}; !inPattern(e, name) {
+		v[name] = []string{display.Clean(given)}
+		if !inPattern(e, name) {
 			return nil, false
 		}
 	}

@@ -33,7 +33,8 @@ func plain(entry string) bool {
 // lines splits a list field into entries: one per line, or several if the line holds several intervals.
 func lines(s string) (list []string) {
 	for l := range strings.FieldsFuncSeq(s, func(r rune) bool { return r == '\n' || r == '\r' }) {
-		if l = strings.Trim(l, " \t"); l == "" {
+		l = strings.Trim(l, " \t")
+		if l == "" {
 			continue
 		}
 		if !plain(l) {

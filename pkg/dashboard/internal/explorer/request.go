@@ -79,12 +79,14 @@ func target(e *apispec.Endpoint, v values) (target string, complete bool) {
 	complete = true
 	path := map[string]string{}
 	for _, name := range namesIn(pattern) {
-		if path[name] = r.Path[name]; path[name] == "" {
+		path[name] = r.Path[name]
+		if path[name] == "" {
 			path[name], complete = from+name+to, false
 		}
 	}
 	r.Path = path
-	if target = r.Target(); !complete {
+	target = r.Target()
+	if !complete {
 		target = missing.Replace(target)
 	}
 	return target, complete

@@ -126,7 +126,8 @@ func segmentsOf(path string) (list []segment) {
 		name, slash := strings.CutSuffix(s, "/")
 		if strings.HasPrefix(name, ":") {
 			list = append(list, segment{name, true})
-			if name = ""; slash {
+			name = ""
+			if slash {
 				name = "/"
 			}
 		} else if slash {

@@ -105,7 +105,8 @@ func (g *graphs) setTimes(r *history.Report, stretch bool) {
 	}
 	g.Start, g.Last = r.Start.Unix()+int64(g.skip*r.Step), r.Steps-g.skip-1
 	layout := "15:04"
-	if g.Interval = counted(r.Step/60, "minute", "minutes"); r.Step < 60 {
+	g.Interval = counted(r.Step/60, "minute", "minutes")
+	if r.Step < 60 {
 		layout, g.Interval = time.TimeOnly, counted(r.Step, "second", "seconds")
 	}
 	for i := range g.Times {
@@ -128,7 +129,8 @@ func (v *View) assignPens(g *graphs, regions []history.Series) map[region.Name]s
 	})
 	classes := map[region.Name]string{}
 	for i, s := range named {
-		if classes[s.Region] = "pen" + strconv.Itoa(i); s.Region == v.Selected {
+		classes[s.Region] = "pen" + strconv.Itoa(i)
+		if s.Region == v.Selected {
 			classes[s.Region] += " on"
 		}
 		g.Legend = append(g.Legend, graphLink{string(s.Region), v.graphURL("region", string(s.Region)),

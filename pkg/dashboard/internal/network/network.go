@@ -57,7 +57,8 @@ func NewView(q url.Values, v *status.Visit, o *status.Operators) *View {
 	n := &View{Live: q.Get("part") == "live", Now: v.Report.Time, visit: v, query: url.Values{}}
 	n.Selected = v.Report.Region
 	if name := region.Name(q.Get("region")); name != "" {
-		if n.Missing = display.FindRegion(v.Report.Regions, name).Name == ""; !n.Missing {
+		n.Missing = display.FindRegion(v.Report.Regions, name).Name == ""
+		if !n.Missing {
 			n.Selected = name
 		}
 	}

@@ -155,7 +155,8 @@ func (a *Assembly) finish(ctx context.Context) error {
 			a.job.Batch.PrepareJoin()
 		})
 		err := a.fetchOnce(ctx)
-		if preparing.Wait(); err != nil || a.Other != nil {
+		preparing.Wait()
+		if err != nil || a.Other != nil {
 			return err
 		}
 	}

@@ -43,7 +43,8 @@ func (a *Assembly) Join() (*fetch.Answer, error) {
 	h.Set("Etag", etag(body))
 	h.Set("Cache-Tag", strings.Join(a.summary.tags, ", "))
 	h.Set(httpcache.PurgesField, a.job.Request.Since.History()) // each element has been checked
-	if h.Del(apispec.FingerprintField); !a.summary.otherData && a.summary.fingerprint != "" {
+	h.Del(apispec.FingerprintField)
+	if !a.summary.otherData && a.summary.fingerprint != "" {
 		h.Set(apispec.FingerprintField, a.summary.fingerprint)
 	}
 	h.Del("Age")

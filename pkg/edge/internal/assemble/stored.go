@@ -64,7 +64,8 @@ func (a *Assembly) lookUp(ctx context.Context, p *httpcache.Request, i int) int6
 	s, b := &a.slots[i], a.job.Batch
 	s.found, p.Target, p.InBatch.ID = nil, b.Targets[i], b.IDs[i]
 	a.Cache.SetKey(p, a.job.Catalogue.Keys.Get(b.Get, p.Target, apispec.JSON))
-	if s.offer(a.Cache.Peek(ctx, p), false); s.state != done {
+	s.offer(a.Cache.Peek(ctx, p), false)
+	if s.state != done {
 		s.get = new(*p)
 		s.get.Tags = cachekey.Canonical{Request: b.GetRequest(i), Endpoint: b.Get}.Tags()
 		s.second = new(*s.get)

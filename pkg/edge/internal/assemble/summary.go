@@ -46,7 +46,8 @@ func (a *Assembly) prepare(positions []int) error {
 
 // addAge ignores the short lifetime of an unknown element, because the origin gives such a batch the full lifetime too.
 func (m *summary) addAge(s *slot, lifetime time.Duration) {
-	if m.age = max(m.age, s.found.Reuse.Age); len(s.body) > 0 || s.found.Reuse.TTL <= 0 {
+	m.age = max(m.age, s.found.Reuse.Age)
+	if len(s.body) > 0 || s.found.Reuse.TTL <= 0 {
 		m.age = max(m.age, lifetime-s.found.Reuse.TTL)
 	}
 }

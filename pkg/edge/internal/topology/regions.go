@@ -48,7 +48,8 @@ func (tr *Tracker) observeRegion(w *Snapshot, name region.Name, now time.Time) (
 			continue
 		}
 		w.servingNodes[name] = append(w.servingNodes[name], n.Node)
-		if s.Nodes++; s.Nodes == 1 {
+		s.Nodes++
+		if s.Nodes == 1 {
 			s.Without = lost
 		} else { // a region has lost a class only if all of its serving nodes have
 			s.Without = slices.DeleteFunc(slices.Clone(s.Without), func(c string) bool { return !slices.Contains(lost, c) })

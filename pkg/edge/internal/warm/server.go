@@ -152,7 +152,8 @@ func (p pacedWriter) Write(b []byte) (written int, err error) {
 			}
 		}
 		n, err := p.w.Write(chunk)
-		if written += n; err != nil {
+		written += n
+		if err != nil {
 			return written, err
 		}
 	}

@@ -121,7 +121,8 @@ func (f *Folders) Source(species, assembly string, of annotation.Collection, bas
 		if !strings.EqualFold(i.Species, species) || !strings.EqualFold(i.Assembly, assembly) {
 			continue
 		}
-		if ok = true; i.Kind == kind {
+		ok = true
+		if i.Kind == kind {
 			return &Source{cache: c, file: f.bases, bases: bases}, true, nil
 		}
 		if i.Kind == vepcache.Merged {

@@ -105,7 +105,8 @@ func (q *Query) restrict(f Fragment, w window) (Fragment, error) {
 	if w.strand < 0 {
 		part, f.Strand = part.Reverse(), -f.Strand
 	}
-	if f.cigar = part.String(); len(part) > 0 && part[0].Kind == cigar.Padding {
+	f.cigar = part.String()
+	if len(part) > 0 && part[0].Kind == cigar.Padding {
 		f.padding = part[0].Len
 	}
 	return f, err
@@ -148,7 +149,8 @@ func (q *Query) cut(stored *Node, h hit) (*Block, error) {
 	if err != nil {
 		return nil, err
 	}
-	if all = all.Prune(func(n *Node) bool { return len(n.Data.Fragments) > 0 }); all == nil || all.IsLeaf() {
+	all = all.Prune(func(n *Node) bool { return len(n.Data.Fragments) > 0 })
+	if all == nil || all.IsLeaf() {
 		return nil, nil
 	}
 	if q.Set.storesTrees() {

@@ -41,7 +41,8 @@ func (q *Query) readFragments(ctx context.Context, column string, ids []int64) (
 			if err := scan(&id, &f.id, &genome, &f.Sequence, &f.system, &f.Start, &f.End, &f.Strand, &f.cigar); err != nil {
 				return err
 			}
-			if f.Genome = q.DB.Genome(genome); f.Genome == nil {
+			f.Genome = q.DB.Genome(genome)
+			if f.Genome == nil {
 				return fmt.Errorf("genomic_align %d: %s has no genome_db %d", f.id, q.DB.Name, genome)
 			}
 			found[id], size = append(found[id], f), size+384+int64(len(f.cigar))

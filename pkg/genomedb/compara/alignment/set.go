@@ -77,7 +77,8 @@ func readMethod(ctx context.Context, db *compara.DB, name string) (m *Method, si
 			if err := scan(&s.id, &s.group, &genome, &longest); err != nil {
 				return err
 			}
-			if s.longest, _ = strconv.ParseInt(longest, 10, 64); s.longest <= 0 {
+			s.longest, _ = strconv.ParseInt(longest, 10, 64)
+			if s.longest <= 0 {
 				s.longest = math.MaxUint32
 			}
 			if len(m.sets) == 0 || m.sets[len(m.sets)-1].id != s.id {

@@ -74,7 +74,8 @@ func readFamily(ctx context.Context, db *compara.DB, root int64) (*Family, int64
 		return nil, 0, err
 	}
 	for _, r := range rows {
-		if r.Data.Clade = species.Clades[r.ID]; r.Data.Clade == nil {
+		r.Data.Clade = species.Clades[r.ID]
+		if r.Data.Clade == nil {
 			return nil, 0, fmt.Errorf("%s: CAFE node %d is not in the species tree %d", db.Name, r.ID, speciesTree)
 		}
 	}
@@ -84,7 +85,8 @@ func readFamily(ctx context.Context, db *compara.DB, root int64) (*Family, int64
 	for parent := range f.Root.All() {
 		for _, child := range parent.Children {
 			s := child.Data
-			if s.Change = cmp.Compare(s.Genes, parent.Data.Genes); s.Change == 0 && s.Significant() {
+			s.Change = cmp.Compare(s.Genes, parent.Data.Genes)
+			if s.Change == 0 && s.Significant() {
 				s.Change = parent.Data.Change
 			}
 		}

@@ -39,7 +39,8 @@ func (e *Entry) read(ctx context.Context, db *compara.DB) (root *Node, size int6
 	}
 	nodes := make([]phylo.Row[*Gene], len(rows))
 	for i, r := range rows {
-		if r.Member = members[r.member]; r.Member != nil {
+		r.Member = members[r.member]
+		if r.Member != nil {
 			r.Clade = species[r.Member.Genome.ID]
 		} else if r.Clade, err = db.Clade(ctx, r.clade); err != nil {
 			return nil, 0, err
@@ -47,7 +48,8 @@ func (e *Entry) read(ctx context.Context, db *compara.DB) (root *Node, size int6
 		nodes[i] = phylo.Row[*Gene]{ID: r.NodeID, Parent: r.parent, Length: r.length, Data: &r.Gene}
 		size += int64(200 + len(r.Cigar))
 	}
-	if root = phylo.Build(nodes, e.root); root == nil {
+	root = phylo.Build(nodes, e.root)
+	if root == nil {
 		return nil, 0, genomedb.Refuse("The table gene_tree_node of %s lacks the tree %d", db.Name, e.root)
 	}
 	root.Sort()
@@ -69,7 +71,8 @@ func (e *Entry) readRows(ctx context.Context, db *compara.DB) (rows []*row, memb
 			r := new(row)
 			err := scan(&r.NodeID, &r.parent, &r.length, &r.member, &r.Event, &r.Bootstrap, &r.Confidence,
 				&r.clade.Root, &r.clade.ID, &r.Cigar)
-			if rows = append(rows, r); r.member != 0 {
+			rows = append(rows, r)
+			if r.member != 0 {
 				members = append(members, r.member)
 			}
 			return err

@@ -29,14 +29,16 @@ func (t Tree) Sequences(ctx context.Context, db *compara.DB, cds, aligned bool) 
 	for _, g := range genes {
 		line := ""
 		if aligned {
-			if line = g.Cigar; line == "" {
+			line = g.Cigar
+			if line == "" {
 				return nil, genomedb.Refuse("This tree has no alignment of %s. Try aligned=0", g.Member.StableID)
 			}
 		}
 		if rows[g], err = all.Of(g.Member, line); err != nil {
 			return nil, err
 		}
-		if letters += len(rows[g]); letters > compara.MaxLetters {
+		letters += len(rows[g])
+		if letters > compara.MaxLetters {
 			return nil, genomedb.Refuse("The sequences exceed %d letters. Add prune_species, or use cigar_line=1 "+
 				"instead of aligned=1", compara.MaxLetters)
 		}

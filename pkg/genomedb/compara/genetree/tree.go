@@ -55,7 +55,8 @@ func (t Tree) Prune(genomes map[int64]bool) (Tree, error) {
 	if !slices.ContainsFunc(t.Root.Leaves(), drop) {
 		return t, nil
 	}
-	if t.Root = t.Root.Prune(func(n *Node) bool { return !drop(n) }); t.Root == nil {
+	t.Root = t.Root.Prune(func(n *Node) bool { return !drop(n) })
+	if t.Root == nil {
 		return t, genomedb.Refuse("All the leaves are lost after pruning the tree !\n")
 	}
 	t.Root.Length = t.Root.Data.length // the branches above a new root are dropped, not added

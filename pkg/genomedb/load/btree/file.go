@@ -126,7 +126,8 @@ func (f *File) locking() uint32 { return uint32(lockingByte/f.size) + 1 }
 
 // upcoming returns the number of the next usable page after n.
 func (f *File) upcoming(n uint32) uint32 {
-	if n++; n == f.locking() {
+	n++
+	if n == f.locking() {
 		n++
 	}
 	return n

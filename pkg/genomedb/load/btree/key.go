@@ -67,7 +67,8 @@ func appendKeyBytes(to, data []byte, fold bool) []byte {
 		to = append(to, data...)
 	} else {
 		for _, c := range data {
-			if to = append(to, c); c == 0 {
+			to = append(to, c)
+			if c == 0 {
 				to = append(to, 255)
 			}
 		}

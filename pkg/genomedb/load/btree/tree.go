@@ -190,7 +190,8 @@ func (t *tree) payload(cell, data []byte) ([]byte, error) {
 			first = false
 		}
 		n := copy(page[4:t.file.usable], rest)
-		if rest = rest[n:]; len(rest) > 0 {
+		rest = rest[n:]
+		if len(rest) > 0 {
 			binary.BigEndian.PutUint32(page, t.file.upcoming(number))
 		}
 	}

@@ -108,7 +108,8 @@ func (c *Column) integer(data []byte) (int64, error) {
 		if ferr != nil || math.IsNaN(f) || math.IsInf(f, 0) || strings.ContainsAny(s, "xX_") {
 			return 0, fmt.Errorf("%q is not an integer", clip(s))
 		}
-		if f = math.Round(f); math.Abs(f) >= 1<<63 {
+		f = math.Round(f)
+		if math.Abs(f) >= 1<<63 {
 			return 0, fmt.Errorf("%s does not fit in a signed 64-bit integer", clip(s))
 		}
 		n = int64(f)

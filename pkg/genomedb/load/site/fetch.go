@@ -318,7 +318,8 @@ func (c *Client) retry(ctx context.Context, what string,
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		if failed++; progressed {
+		failed++
+		if progressed {
 			failed, wait = 1, first
 		}
 		if permanent(err) {

@@ -38,7 +38,8 @@ func ParseListing(base *url.URL, page []byte) (Listing, error) {
 		if name == "" || seen[name] {
 			continue
 		}
-		if seen[name] = true; len(seen) > maxNames {
+		seen[name] = true
+		if len(seen) > maxNames {
 			return Listing{}, fmt.Errorf("the listing has more than %d names", maxNames)
 		}
 		if folder {

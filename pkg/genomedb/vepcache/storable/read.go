@@ -212,7 +212,8 @@ func (r *reader) class(fresh bool) (uint32, error) {
 
 // claim limits allocation. It fails if all arrays and hashes together declare more elements than the data can hold.
 func (r *reader) claim(n, size int) error {
-	if r.claimed += n * size; r.claimed > len(r.doc.data) {
+	r.claimed += n * size
+	if r.claimed > len(r.doc.data) {
 		return ErrTruncated
 	}
 	return nil

@@ -85,7 +85,8 @@ func (t *Table) Broadcasts(now time.Time, overhead, limit int) [][]byte {
 			}
 			limit -= overhead + len(msg)
 			msgs = append(msgs, msg)
-			if p.sends++; p.sends >= most {
+			p.sends++
+			if p.sends >= most {
 				t.unqueue(p.key)
 			} else {
 				again = append(again, p)

@@ -205,7 +205,8 @@ func (t *Table) reclaim(now time.Time, s record, old *entry) bool {
 		again := old.record
 		again.version = t.clock + 1
 		if !old.end.IsZero() {
-			if again.left = old.end.Sub(now); again.left <= 0 {
+			again.left = old.end.Sub(now)
+			if again.left <= 0 {
 				return false
 			}
 		}
@@ -256,7 +257,8 @@ func (t *Table) SetMember(now time.Time, name string, is bool) {
 			continue
 		}
 		t.changed[e.topic] = true
-		if e.orphanedAt = now; is {
+		e.orphanedAt = now
+		if is {
 			e.orphanedAt = time.Time{}
 			if e.deferred {
 				t.queue(k)
@@ -307,7 +309,8 @@ func (t *Table) List(now time.Time, topic string) []Statement {
 		}
 		s := Statement{Topic: topic, Subject: k.subject, Writer: e.writer, Version: e.version, Value: e.value}
 		if !e.end.IsZero() {
-			if s.Left = e.end.Sub(now); s.Left <= 0 {
+			s.Left = e.end.Sub(now)
+			if s.Left <= 0 {
 				continue
 			}
 		}

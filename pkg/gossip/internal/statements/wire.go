@@ -60,7 +60,8 @@ func decodeRecords(b []byte, yield func(record)) error {
 	for len(b) > 0 {
 		var encoded []byte
 		var ok bool
-		if encoded, b, ok = CutBytes(b); !ok {
+		encoded, b, ok = CutBytes(b)
+		if !ok {
 			return errTruncated
 		}
 		if s, ok := decodeRecord(encoded); ok {
@@ -76,19 +77,22 @@ func decodeRecord(b []byte) (s record, ok bool) {
 	}
 	flags := b[0]
 	s.withdrawn = flags&recordGone != 0
-	if s.version, b, ok = cutUvarint(b[1:]); !ok {
+	s.version, b, ok = cutUvarint(b[1:])
+	if !ok {
 		return s, false
 	}
 	if flags&recordTimed != 0 {
 		var ms uint64
-		if ms, b, ok = cutUvarint(b); !ok || ms == 0 || ms > uint64(MaxTTL.Milliseconds()) {
+		ms, b, ok = cutUvarint(b)
+		if !ok || ms == 0 || ms > uint64(MaxTTL.Milliseconds()) {
 			return s, false
 		}
 		s.left = time.Duration(ms) * time.Millisecond
 	}
 	for _, to := range []*string{&s.topic, &s.subject, &s.writer} {
 		var text []byte
-		if text, b, ok = CutBytes(b); !ok {
+		text, b, ok = CutBytes(b)
+		if !ok {
 			return s, false
 		}
 		*to = string(text)

@@ -127,7 +127,8 @@ func withName(name string, t tree) tree {
 func keyFirst(fields []field) iter.Seq[*field] {
 	first := -1
 	for _, key := range []string{"name", "key", "id"} {
-		if first = slices.IndexFunc(fields, func(f field) bool { return f.name == key }); first >= 0 {
+		first = slices.IndexFunc(fields, func(f field) bool { return f.name == key })
+		if first >= 0 {
 			break
 		}
 	}
