@@ -304,6 +304,7 @@ func (c *Catalogue) Validate() error {
 		report := func(format string, args ...any) {
 			errs = append(errs, fmt.Errorf("catalogue: endpoint %q: %s", e.ID, fmt.Sprintf(format, args...)))
 		}
+
 		if e.ID == "" || seen[e.ID] {
 			report("id is empty or used twice; give each endpoint its own")
 		}
@@ -314,6 +315,7 @@ func (c *Catalogue) Validate() error {
 		if len(e.Formats) == 0 {
 			report("formats is empty; list at least one media type")
 		}
+
 		for _, p := range append([]string{e.Path}, e.Aliases...) {
 			for _, name := range pathNames(p) {
 				if q, ok := e.Param(name); !ok || q.In != InPath {
@@ -324,6 +326,7 @@ func (c *Catalogue) Validate() error {
 				report("path %q; start it with a slash and end it without one", p)
 			}
 		}
+
 		for _, p := range e.Params {
 			if p.Type == Enum && len(p.Allowed) == 0 {
 				report("parameter %q is an enum without allowed values", p.Name)
@@ -332,11 +335,13 @@ func (c *Catalogue) Validate() error {
 				report("parameter %q has the location %q; write path or query", p.Name, p.In)
 			}
 		}
+
 		f := e.Freshness
 		if min(f.MaxAge, f.StaleWhileRevalidate, f.StaleIfError, f.Negative) < 0 {
 			report("freshness has a negative number of seconds")
 		}
 	}
+
 	return errors.Join(errs...)
 }
 

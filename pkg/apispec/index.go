@@ -71,6 +71,7 @@ func (ix *Index) insert(e *Endpoint, pattern string) error {
 			names, n = append(names, name), *next
 			continue
 		}
+
 		ix.literals[seg] = true
 		if n.literal == nil {
 			n.literal = map[string]*node{}
@@ -80,6 +81,7 @@ func (ix *Index) insert(e *Endpoint, pattern string) error {
 		}
 		n = n.literal[seg]
 	}
+
 	if n.leaf == nil {
 		n.leaf = map[string]leaf{}
 	}

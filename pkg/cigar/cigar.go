@@ -60,6 +60,7 @@ func AppendParsed(line Line, text string) (Line, error) {
 			count, digits = min(count, MaxLength/10+1)*10+int(c-'0'), digits+1
 			continue
 		}
+
 		kind := Kind(text[i] &^ ('a' - 'A'))
 		switch kind {
 		case Match, Gap, Insertion, Padding:
@@ -68,6 +69,7 @@ func AppendParsed(line Line, text string) (Line, error) {
 		default:
 			return nil, fmt.Errorf("character %d of the CIGAR line is %q: expected a digit, M, D, G, I or X", i+1, text[i])
 		}
+
 		if digits == 0 {
 			count = 1
 		}
@@ -80,6 +82,7 @@ func AppendParsed(line Line, text string) (Line, error) {
 		}
 		count, digits = 0, 0
 	}
+
 	if digits > 0 {
 		return nil, fmt.Errorf("the CIGAR line ends with a count: expected M, D, G, I or X after character %d", len(text))
 	}

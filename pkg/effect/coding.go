@@ -113,16 +113,19 @@ func (p *Prepared) residues(codons string, at Range) string {
 	if codons == "" {
 		return "-"
 	}
+
 	if len(codons) == 3 && len(p.ProteinEdits) == 0 {
 		if i := strings.IndexByte(letters, p.table.Codon(codons[0], codons[1], codons[2])); i >= 0 {
 			return letters[i : i+1]
 		}
 	}
+
 	var buffer [32]byte
 	aa := buffer[:0]
 	for ; len(codons) >= 3; codons = codons[3:] {
 		aa = append(aa, p.table.Codon(codons[0], codons[1], codons[2]))
 	}
+
 	if at.Start > 0 {
 		for _, e := range p.ProteinEdits {
 			for i := max(e.Start, min(at.Start, at.End)); i <= min(e.End, max(at.Start, at.End)); i++ {
@@ -135,6 +138,7 @@ func (p *Prepared) residues(codons string, at Range) string {
 			}
 		}
 	}
+
 	if len(codons) > 0 && string(aa) != "*" {
 		aa = append(aa, 'X')
 	}

@@ -53,12 +53,14 @@ func (p *Prepared) placePieces() {
 	edits := slices.Clone(p.RNAEdits)
 	slices.SortFunc(edits, func(a, b Edit) int { return a.Start - b.Start })
 	p.pieces = make([]piece, 0, len(p.Exons))
+
 	shift, start, end := 0, 0, 0 // start and end are the exon's cDNA positions
 	add := func(e Range) {
 		if end >= start {
 			p.pieces = append(p.pieces, piece{e, start})
 		}
 	}
+
 	for _, e := range p.Exons {
 		start = end + 1
 		end = start + e.End - e.Start
@@ -67,6 +69,7 @@ func (p *Prepared) placePieces() {
 			if lengthChange == 0 {
 				continue
 			}
+
 			// The edit ends the current piece. Inserted bases have no genomic position, and deleted bases have no cDNA
 			// position.
 			whole, before := end, edits[0].Start+shift-start
@@ -78,6 +81,7 @@ func (p *Prepared) placePieces() {
 				rest.End -= before - min(lengthChange, 0)
 				e.Start = e.End - before + 1
 			}
+
 			end = start + before - 1
 			add(e)
 			start += before + max(lengthChange, 0)
@@ -87,6 +91,7 @@ func (p *Prepared) placePieces() {
 		}
 		add(e)
 	}
+
 	if p.Strand < 0 {
 		slices.Reverse(p.pieces)
 	}
@@ -97,6 +102,7 @@ func (p *Prepared) onTranscript(r Range) (out mapping) {
 	if r.Start == r.End+1 {
 		return p.insertion(r)
 	}
+
 	i := p.pieces.search(r.Start)
 	if i+1 < len(p.pieces) && r.End > p.pieces[i].End && r.Start >= p.pieces[i+1].Start {
 		i++ // the interval begins with a base that two exons share
@@ -105,6 +111,7 @@ func (p *Prepared) onTranscript(r Range) (out mapping) {
 		out.add(p.pieces[i].read(r, p.Strand))
 		return out
 	}
+
 	var parts [8]part
 	all := parts[:0]
 	at := r.Start
@@ -116,12 +123,14 @@ func (p *Prepared) onTranscript(r Range) (out mapping) {
 		all = append(all, q.read(Range{max(at, q.Start), min(r.End, q.End)}, p.Strand))
 		at = q.End + 1
 	}
+
 	if at <= r.End {
 		all = append(all, part{})
 	}
 	if p.Strand < 0 {
 		slices.Reverse(all)
 	}
+
 	for _, q := range all {
 		out.add(q)
 	}

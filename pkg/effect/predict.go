@@ -171,6 +171,7 @@ func (s *site) regionTerms(covers, unknown bool) (t Terms) {
 	p, r := s.p, s.v.Range
 	// A frameshift intron counts as part of the cDNA.
 	read := s.cdna.any || s.splice.short
+
 	switch {
 	case p.CodingStart > 0:
 		if read {
@@ -196,9 +197,11 @@ func (s *site) regionTerms(covers, unknown bool) (t Terms) {
 	case covers:
 		t |= SetOf(CodingTranscript)
 	}
+
 	if p.CodingStart > 0 && len(p.RNAEdits) > 0 && !read && p.exons.contain(Range{s.low, s.high}) {
 		t |= s.termOfDeleted()
 	}
+
 	if s.splice.intron {
 		t |= SetOf(Intron)
 	}

@@ -148,6 +148,7 @@ func (p *Prepared) placeExons() error {
 	t := p.Transcript
 	n := len(t.Exons)
 	p.exons = make([]exon, n)
+
 	cdna := 1
 	for i, e := range t.Exons {
 		if e.Start < 1 || e.End < e.Start {
@@ -160,6 +161,7 @@ func (p *Prepared) placeExons() error {
 		p.exons[at] = exon{e, i + 1, cdna}
 		cdna += e.End - e.Start + 1
 	}
+
 	for i := 1; i < n; i++ {
 		gap := p.exons[i].Start - p.exons[i-1].End - 1
 		if p.exons[i].Start <= p.exons[i-1].Start {
@@ -170,6 +172,7 @@ func (p *Prepared) placeExons() error {
 		}
 		p.exonsOverlap = p.exonsOverlap || gap < 0
 	}
+
 	p.Range = Range{p.exons[0].Start, p.exons[n-1].End}
 	p.placePieces()
 	if len(p.RNAEdits) > 0 {

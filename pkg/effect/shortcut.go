@@ -54,6 +54,7 @@ func predictShortcut(p *Prepared, v *Variant, c *Consequence) bool {
 	default:
 		return false
 	}
+
 	if p.Biotype == "nonsense_mediated_decay" {
 		c.Terms |= SetOf(NMDTranscript)
 	}

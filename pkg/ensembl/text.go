@@ -31,6 +31,7 @@ func AppendText(b []byte, s string) []byte {
 	if plain(s) {
 		return append(append(b, s...), '"')
 	}
+
 	from := 0
 	for i := 0; i < len(s); {
 		c := s[i]
@@ -44,10 +45,12 @@ func AppendText(b []byte, s string) []byte {
 			i += n
 			continue
 		}
+
 		if c >= ' ' && c != '"' && c != '\\' {
 			i++
 			continue
 		}
+
 		b = append(b, s[from:i]...)
 		switch c {
 		case '"', '\\':
@@ -64,6 +67,7 @@ func AppendText(b []byte, s string) []byte {
 		i++
 		from = i
 	}
+
 	b = append(b, s[from:]...)
 	return append(b, '"')
 }

@@ -169,6 +169,7 @@ func bases(code byte) string {
 	case 'N':
 		return "ACGT"
 	}
+
 	return ""
 }
 

@@ -78,17 +78,20 @@ func (f *singleFile) identify(ctx context.Context, list []*Database, logger *slo
 	if now, err := raw.Stat(); err != nil || !os.SameFile(now, f.info) {
 		return sqlitepool.ErrReplaced
 	}
+
 	source := fingerprint.File{Conn: f, Bytes: raw, Size: f.info.Size()}
 	recorded, err := source.Recorded(ctx)
 	if err != nil {
 		return err
 	}
+
 	sample := ""
 	for _, d := range list {
 		d.content = recorded[d.Name]
 		if d.content != "" {
 			continue
 		}
+
 		reason := "the file was edited, or an earlier version loaded it"
 		if source.Size <= maxHashedFile {
 			if d.content, err = source.Compute(ctx, d.Name); err == nil {
@@ -96,6 +99,7 @@ func (f *singleFile) identify(ctx context.Context, list []*Database, logger *slo
 			}
 			reason = err.Error() // the other tables can still be served
 		}
+
 		if sample == "" {
 			logger.Warn("the data fingerprint covers only samples of the genome file; to record exact ones, "+
 				"load any database into it", "file", f.path, "reason", reason)
@@ -105,5 +109,6 @@ func (f *singleFile) identify(ctx context.Context, list []*Database, logger *slo
 		}
 		d.content = sample
 	}
+
 	return ctx.Err()
 }

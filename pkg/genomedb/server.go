@@ -87,9 +87,11 @@ func chooseRelease(names []string, want int, logger *slog.Logger) ([]Entry, int,
 			}
 		}
 	}
+
 	if ensembl := genomes[want]; cores[want] == 0 && ensembl != 0 {
 		want = ensembl
 	}
+
 	releases := slices.Sorted(maps.Keys(cores))
 	release := want
 	switch {
@@ -105,10 +107,12 @@ func chooseRelease(names []string, want int, logger *slog.Logger) ([]Entry, int,
 		return nil, 0, fmt.Errorf("no core database of release %d; the server has release %s", want,
 			strings.Trim(fmt.Sprint(releases), "[]"))
 	}
+
 	slices.SortFunc(by[release], func(a, b Entry) int {
 		return cmp.Or(cmp.Compare(a.Owner, b.Owner), cmp.Compare(a.Kind, b.Kind), cmp.Compare(len(a.Name), len(b.Name)),
 			cmp.Compare(a.Name, b.Name))
 	})
+
 	var chosen []Entry
 	for _, e := range by[release] {
 		if last := len(chosen) - 1; last >= 0 && chosen[last].Conflicts(e) {
@@ -119,6 +123,7 @@ func chooseRelease(names []string, want int, logger *slog.Logger) ([]Entry, int,
 		}
 		chosen = append(chosen, e)
 	}
+
 	return chosen, release, nil
 }
 

@@ -70,6 +70,7 @@ func (r *Registry) readSpecies(ctx context.Context, logger *slog.Logger) error {
 		r.byName[core.Owner] = s
 		r.species = append(r.species, s)
 	}
+
 	for _, d := range r.databases {
 		s, ok := r.byName[d.Owner]
 		switch {
@@ -79,9 +80,11 @@ func (r *Registry) readSpecies(ctx context.Context, logger *slog.Logger) error {
 			s.databases[strings.ToLower(d.Kind)] = d
 		}
 	}
+
 	if err := r.comparaAliases(ctx); err != nil {
 		return err
 	}
+
 	for _, s := range r.species {
 		for kind := range s.databases {
 			s.Groups = append(s.Groups, kind)
@@ -95,6 +98,7 @@ func (r *Registry) readSpecies(ctx context.Context, logger *slog.Logger) error {
 		slices.Sort(s.Aliases)
 		s.Aliases = slices.Compact(s.Aliases)
 	}
+
 	r.rankSpecies()
 	r.indexNames(logger)
 	return nil

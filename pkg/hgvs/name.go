@@ -67,11 +67,13 @@ func (n Name) Append(dst []byte) []byte {
 	if n.Numbering == 'p' {
 		return n.appendProtein(dst)
 	}
+
 	dst = n.Start.Append(dst)
 	if n.End != n.Start {
 		dst = append(dst, '_')
 		dst = n.End.Append(dst)
 	}
+
 	switch n.Type {
 	case Substitution:
 		dst = append(dst, n.Ref...)
@@ -134,6 +136,7 @@ func (n Name) appendProtein(dst []byte) []byte {
 		}
 		return strconv.AppendInt(append(dst, "_?"...), int64(n.End.Base), 10)
 	}
+
 	if n.End != n.Start && len(ref) > 1 {
 		ref, last = ref[:1], ref[len(ref)-1:]
 	}
@@ -144,6 +147,7 @@ func (n Name) appendProtein(dst []byte) []byte {
 		dst = appendResidues(dst, last)
 		dst = strconv.AppendInt(dst, int64(n.End.Base), 10)
 	}
+
 	count := func(text string) []byte {
 		dst = append(dst, text...)
 		if n.Count == 0 {
@@ -151,6 +155,7 @@ func (n Name) appendProtein(dst []byte) []byte {
 		}
 		return strconv.AppendInt(dst, int64(n.Count), 10)
 	}
+
 	switch n.Type {
 	case Substitution:
 		return appendResidues(dst, n.Alt)

@@ -109,22 +109,26 @@ func (t *table) estimate() (LD, bool) {
 	if n < 2*MinSamples {
 		return LD{}, false
 	}
+
 	trans := 0.5 // the share of uncertain samples whose alternative alleles lie on different chromosomes
 	for previous := 2.0; uncertain > 0 && math.Abs(trans-previous) > tolerance; {
 		together := (refRef + (1-trans)*uncertain) * (altAlt + (1-trans)*uncertain)
 		apart := (refAlt + trans*uncertain) * (altRef + trans*uncertain)
 		previous, trans = trans, apart/(together+apart)
 	}
+
 	p, q := (refRef+refAlt+uncertain)/n, (refRef+altRef+uncertain)/n
 	variance := p * q * (1 - p) * (1 - q)
 	if variance == 0 {
 		return LD{}, false
 	}
+
 	d := (refRef+(1-trans)*uncertain)/n - p*q
 	r2 := d * d / variance
 	if float32(r2) < MinR2 { // Ensembl compares in single precision
 		return LD{}, false
 	}
+
 	limit := min(p*(1-q), (1-p)*q)
 	if d < 0 {
 		limit = min(p*q, (1-p)*(1-q))

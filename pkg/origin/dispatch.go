@@ -246,10 +246,12 @@ func (d *dispatcher) fail(w http.ResponseWriter, r *http.Request, s *state, req 
 		d.cfg.Logger.Error("request failed", "endpoint", req.Endpoint.ID, "target", r.RequestURI, "err", err)
 		e = &ensembl.Error{Status: http.StatusInternalServerError, Message: internalMessage}
 	}
+
 	w.Header().Set("Cache-Control", req.Endpoint.Freshness.CacheControl(e.Status))
 	if tags := cacheTags(s, req, nil); tags != "" {
 		w.Header().Set("Cache-Tag", tags)
 	}
+
 	format := req.ErrorFormat
 	if e.Status == http.StatusUnsupportedMediaType || e == errCallback {
 		format = apispec.JSON

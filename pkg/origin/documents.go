@@ -33,12 +33,14 @@ func (h *Handler) serveEndpointPage(w http.ResponseWriter, r *http.Request) {
 		page, policy := describe.EndpointPage(h.cfg.Site, linkRoot(r), s.catalogue.Data, e)
 		servePage(w, r, s, page, policy)
 	}
+
 	for i := range s.catalogue.Endpoints {
 		if e := &s.catalogue.Endpoints[i]; e.ID == name || ensembl.PageName(e) == name {
 			show(e)
 			return
 		}
 	}
+
 	for _, d := range ensembl.AllDocumented() {
 		if !strings.EqualFold(d.Page, name) {
 			continue
@@ -50,10 +52,12 @@ func (h *Handler) serveEndpointPage(w http.ResponseWriter, r *http.Request) {
 			show(e)
 			return
 		}
+
 		page := describe.UnservedPage(d, linkRoot(r), s.catalogue.Data, h.cfg.Upstream != nil)
 		servePage(w, r, s, page, render.PagePolicy)
 		return
 	}
+
 	w.Header().Set("Cache-Control", "public, max-age=60")
 	writeError(w, r, s, apispec.HTML,
 		ensembl.NotFound("This documentation page does not exist. See the list of all endpoints."))

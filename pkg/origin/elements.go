@@ -81,6 +81,7 @@ func (d *dispatcher) encodeElements(
 	if batch == nil || checkParams(batch.Request) != nil {
 		return nil, errWhole
 	}
+
 	list, _ := json.Marshal(batch.IDs) // encoding strings cannot fail
 	call.Request, call.Body, call.PerElement = batch.Request, map[string]json.RawMessage{spec.ListOf: list}, true
 	a, err := d.endpoints[call.Endpoint.ID].Handle(ctx, call)
@@ -90,6 +91,7 @@ func (d *dispatcher) encodeElements(
 	if a.Elements == nil {
 		return nil, errWhole
 	}
+
 	out := &elementEncoder{state: s, batch: batch, added: map[string]bool{}}
 	if err := a.Elements(ctx, func(e ensembl.Element) error { return out.add(ctx, e) }); err != nil {
 		return nil, err
@@ -97,9 +99,11 @@ func (d *dispatcher) encodeElements(
 	if err := attemptOf(ctx).afterElements(); err != nil {
 		return nil, err
 	}
+
 	if rule := spec.Elements; len(out.added) == 0 && mode == elements.Whole && !rule.Null && rule.Empty == "" {
 		return nil, errWhole // the edge needs the error message
 	}
+
 	for i, id := range batch.IDs {
 		if !out.added[id] {
 			h := out.header(batch.GetRequest(i), ensembl.Answer{}, nil)

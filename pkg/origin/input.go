@@ -134,6 +134,7 @@ func duplicateKey(b []byte) string {
 		names map[string]bool // nil for an array
 		value bool            // the next token is a value
 	}
+
 	var open []*level
 	d := json.NewDecoder(bytes.NewReader(b))
 	for {
@@ -141,6 +142,7 @@ func duplicateKey(b []byte) string {
 		if err != nil {
 			return "" // end of input
 		}
+
 		var in *level
 		if len(open) > 0 {
 			in = open[len(open)-1]
@@ -160,6 +162,7 @@ func duplicateKey(b []byte) string {
 		default:
 			in.value = false
 		}
+
 		switch token {
 		case json.Delim('{'):
 			open = append(open, &level{names: map[string]bool{}})

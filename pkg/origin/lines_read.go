@@ -74,6 +74,7 @@ func readLines(header http.Header, body io.Reader, e *apispec.Endpoint) (*lineRe
 	if t, _, _ := mime.ParseMediaType(header.Get("Content-Type")); strings.HasPrefix(t, "multipart/") {
 		return nil, ensembl.BadRequest("The body is a form. Send the file itself, as curl does with --data-binary @FILE")
 	}
+
 	if coding := header.Get("Content-Encoding"); coding != "" && !strings.EqualFold(coding, "identity") {
 		decoded, ok := respond.Decode(coding, io.NopCloser(body))
 		if !ok {
@@ -82,6 +83,7 @@ func readLines(header http.Header, body io.Reader, e *apispec.Endpoint) (*lineRe
 		}
 		body = decoded
 	}
+
 	pooled := bodyBuffers.Get().(*bufio.Reader)
 	pooled.Reset(body)
 	in := pooled
@@ -91,6 +93,7 @@ func readLines(header http.Header, body io.Reader, e *apispec.Endpoint) (*lineRe
 		in = bufio.NewReaderSize(body, groupBytes)
 		begin, err = in.Peek(2)
 	}
+
 	switch {
 	case len(begin) > 0:
 	case err == io.EOF:
@@ -98,10 +101,12 @@ func readLines(header http.Header, body io.Reader, e *apispec.Endpoint) (*lineRe
 	default:
 		return nil, readError(err)
 	}
+
 	if mark, other := markOf(begin); other {
 		in = bufio.NewReaderSize(textfile.NewReader(io.MultiReader(strings.NewReader(mark), in)), groupBytes)
 		_, _ = in.Peek(1)
 	}
+
 	begin, _ = in.Peek(min(in.Buffered(), 512))
 	if bytes.HasPrefix(begin, []byte("BCF\x02")) {
 		return nil, bodyError{fault: "is not text: its byte 4 is 0x02. It is BCF; convert it with bcftools view"}
@@ -110,6 +115,7 @@ func readLines(header http.Header, body io.Reader, e *apispec.Endpoint) (*lineRe
 		return nil, bodyError{fmt.Sprintf("is not text: its byte %d is %#02x", i+1, begin[i]),
 			"Send lines of text, plain or compressed with gzip"}
 	}
+
 	l := &lineReader{in: in, pooled: pooled}
 	if e.Body != nil && bytes.HasPrefix(bytes.TrimLeft(begin, " \t\r\n"), []byte("{")) {
 		l.isObject = l.startsObject(e.Body.ListOf)

@@ -55,6 +55,7 @@ func (s *state) unserved(r *http.Request) string {
 	if e == nil && len(methods) > 0 {
 		e, _, _ = index.Match(methods[0], path)
 	}
+
 	if e != nil {
 		named := documentedPath(e)
 		if s.serves(e.Method, named) {
@@ -62,11 +63,13 @@ func (s *state) unserved(r *http.Request) string {
 		}
 		return "the endpoint " + e.Method + " " + strings.TrimPrefix(named, "/")
 	}
+
 	// Match on the first segment, to cover incomplete paths and paths of older releases.
 	segments, _ := apispec.DecodePath(path)
 	if len(segments) == 0 {
 		return ""
 	}
+
 	known := false
 	for _, d := range ensembl.AllDocumented() {
 		if first, _, _ := strings.Cut(d.Path[1:], "/"); first != segments[0] {
@@ -77,6 +80,7 @@ func (s *state) unserved(r *http.Request) string {
 		}
 		known = true
 	}
+
 	if !known {
 		return ""
 	}

@@ -37,15 +37,18 @@ func Parse(text string) (n Name, err error) {
 	if len(parts) != 4 {
 		return n, fmt.Errorf("it does not have four parts: write sequence:position:deleted:inserted, %s", example)
 	}
+
 	n.Sequence = parts[0]
 	if n.Sequence == "" {
 		return n, fmt.Errorf("it names no sequence: write an accession or a chromosome first, %s", example)
 	}
+
 	var ok bool
 	n.Position, ok = number(parts[1])
 	if !ok {
 		return n, fmt.Errorf("its position is '%s': write the number of bases before the change, %s", parts[1], example)
 	}
+
 	n.Length, ok = number(parts[2])
 	if !ok {
 		n.Deleted, ok = bases(parts[2])
@@ -55,10 +58,12 @@ func Parse(text string) (n Name, err error) {
 		}
 		n.Length = len(n.Deleted)
 	}
+
 	n.Inserted, ok = bases(parts[3])
 	if !ok && parts[3] != "0" {
 		return n, fmt.Errorf("it inserts '%s': write the letters A, C, G, T and N, or nothing", parts[3])
 	}
+
 	if n.Length == 0 && n.Inserted == "" {
 		return n, fmt.Errorf("it deletes nothing and inserts nothing: write the bases that change, %s", example)
 	}

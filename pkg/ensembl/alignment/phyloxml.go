@@ -35,15 +35,18 @@ func (r *response) writeClade(ctx context.Context, w io.Writer, x phylo.PhyloXML
 	if len(n.Data.Fragments) == 0 {
 		return nil
 	}
+
 	x.Text("name", n.Data.Name)
 	if f := n.Data.Fragments[0]; !f.Ancestral() {
 		x.Taxonomy(f.Genome.Taxonomy)
 		x.Property("Compara:genome_db_name", "xsd:string", f.Genome.Name)
 	}
+
 	aligned := "0"
 	if r.aligned {
 		aligned = "1"
 	}
+
 	for fragments := range r.sequencesOf(n) {
 		sequence, err := r.Sequence(ctx, fragments, r.aligned)
 		if err != nil {
@@ -53,6 +56,7 @@ func (r *response) writeClade(ctx context.Context, w io.Writer, x phylo.PhyloXML
 		for i, f := range fragments {
 			locations[i] = fmt.Sprintf("%s:%d-%d", f.Sequence, f.Start, f.End)
 		}
+
 		x.Start("sequence")
 		x.Text("location", strings.Join(locations, ","))
 		x.Text("mol_seq", sequence, "is_aligned", aligned)

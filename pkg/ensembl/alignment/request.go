@@ -23,18 +23,21 @@ func handle(ctx context.Context, c ensembl.Call) (a ensembl.Answer, err error) {
 	if q.Slice, err = sliceOf(ctx, c, q.Species); err != nil {
 		return a, err
 	}
+
 	if value(c, "species_set") != "" && value(c, "species_set_group") != "" {
 		return a, ensembl.BadRequest("Please define species_set OR species_set_group")
 	}
 	if q.Mask != "" && q.Mask != "soft" && q.Mask != "hard" {
 		return a, ensembl.BadRequest("'%s' is not an allowed value for masking", q.Mask)
 	}
+
 	if q.DB, err = compara.Choose(ctx, c.Genome, c.Path["species"], c.Value("compara")); err != nil {
 		return a, err
 	}
 	if q.Set, err = chooseSet(ctx, c, q.DB); err != nil {
 		return a, err
 	}
+
 	for _, name := range c.Query.All("display_species_set") {
 		if name == "" {
 			continue
@@ -45,6 +48,7 @@ func handle(ctx context.Context, c ensembl.Call) (a ensembl.Answer, err error) {
 		}
 		q.Display = append(q.Display, species.Name)
 	}
+
 	r := &response{Query: q, aligned: member.Enabled(c, "aligned"), compact: member.Enabled(c, "compact"),
 		lengths: value(c, "no_branch_lengths") == "" || q.Set.Pairwise()}
 	a = ensembl.Answer{Stream: &ensembl.Stream{Length: -1, Write: r.writePhyloXML},

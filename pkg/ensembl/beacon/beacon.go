@@ -48,12 +48,14 @@ func Module(sources ...*scores.Source) ensembl.Module {
 	m := newModule(sources)
 	info := declare("beacon_get", "GET", "/ga4gh/beacon", "Describe the beacon")
 	info.Examples = slices.Concat(ensembl.Examples(apispec.JSON, info.Path), ensembl.Examples(apispec.XML, info.Path))
+
 	get := declare("beacon_query_get", "GET", queryPath, "Check whether a variant is known")
 	get.Examples = ensembl.Examples(apispec.JSON,
 		queryPath+"?assemblyId=GRCh38;referenceName=7;start=43809;referenceBases=C;alternateBases=A")
 	post := declare("beacon_query_post", "POST", queryPath, "Check whether a variant is known, with a JSON query")
 	post.Examples = ensembl.Batch(queryPath,
 		`{"assemblyId": "GRCh38", "referenceName": "7", "start": "43809", "referenceBases": "C", "alternateBases": "A"}`)
+
 	post.Body = &apispec.Body{Safe: true}
 	for _, p := range params {
 		p.Type = apispec.String
@@ -61,10 +63,12 @@ func Module(sources ...*scores.Source) ensembl.Module {
 		p.In = apispec.InQuery
 		get.Params = append(get.Params, p)
 	}
+
 	if len(sources) > 0 { // a changed tag invalidates the edges' cached responses
 		version := "scores:" + scores.Version(sources)
 		get.Tags, post.Tags = append(get.Tags, version), append(post.Tags, version)
 	}
+
 	available := func(c ensembl.Call) bool {
 		_, _, err := databases(c)
 		return err == nil

@@ -120,6 +120,7 @@ func (s *search) find(ctx context.Context) (nearby bool, err error) {
 		return false, ensembl.BadRequest("This server has no chromosome %s. Use a referenceName from /info/assembly/%s",
 			q.chromosome, human)
 	}
+
 	s.slice = assembly.Slice{On: on, Start: max(q.start.min-margin, 1), End: min(q.end.max+margin, on.Length), Strand: 1}
 	if s.slice.Start > s.slice.End {
 		return false, nil
@@ -127,6 +128,7 @@ func (s *search) find(ctx context.Context) (nearby bool, err error) {
 	if limit := s.call.Limits.WithDefaults().Overlap; q.kind == variation.ShortSites && q.end.max-q.start.min > limit {
 		return false, ensembl.BadRequest("start and end are more than %d bases apart. Query a smaller range", limit)
 	}
+
 	err = s.variants.EachSites(ctx, s.slice, q.kind, func(batch []*variation.Site) error {
 		for _, v := range batch {
 			nearby = true
@@ -139,6 +141,7 @@ func (s *search) find(ctx context.Context) (nearby bool, err error) {
 		}
 		return nil
 	})
+
 	return nearby, err
 }
 

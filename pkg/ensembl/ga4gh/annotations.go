@@ -46,6 +46,7 @@ func searchAnnotations(ctx context.Context, r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	body := &r.body
 	name, md5 := body.Text("referenceName"), body.Text("referenceId")
 	start, end := body.Int("start", -1), body.Int("end", -1)
@@ -57,10 +58,12 @@ func searchAnnotations(ctx context.Context, r *request) (any, error) {
 	case start >= end:
 		body.Fail(reversedInterval)
 	}
+
 	body.Require("variantAnnotationSetId")
 	if id := body.Text("variantAnnotationSetId"); !namesRelease(core.DB, id) {
 		body.Fail(`"variantAnnotationSetId" %q is unknown. Write %s or %s`, id, databaseID, releaseID(core.DB))
 	}
+
 	s := annotationSearch{core: core, variants: variants, pager: newPager(body, 50), found: []gaAnnotation{},
 		terms: slices.Compact(slices.Sorted(slices.Values(body.List("effects"))))}
 	if err = body.Err; err == nil && md5 != "" {
@@ -68,6 +71,7 @@ func searchAnnotations(ctx context.Context, r *request) (any, error) {
 			name, err = servedName(r.ReferenceSets, core.DB, md5)
 		}
 	}
+
 	if err == nil {
 		err = s.run(ctx, name, start, end)
 	}
@@ -125,6 +129,7 @@ func (s *annotationSearch) add(ctx context.Context, sites []*variation.Site) err
 	if err != nil {
 		return err
 	}
+
 	var transcripts []string
 	for _, list := range effects {
 		for _, e := range list {
@@ -136,6 +141,7 @@ func (s *annotationSearch) add(ctx context.Context, sites []*variation.Site) err
 	if err != nil {
 		return err
 	}
+
 	for _, v := range sites {
 		if !s.pager.admits(v.Start) {
 			continue
@@ -145,6 +151,7 @@ func (s *annotationSearch) add(ctx context.Context, sites []*variation.Site) err
 			s.pager.room--
 		}
 	}
+
 	if s.pager.done() {
 		return errPageDone
 	}

@@ -89,11 +89,13 @@ func searchFeatures(ctx context.Context, r *request) (any, error) {
 	if parent == "" && set == "" {
 		body.Fail(` Cannot find "parentId" or "featureSetId" key in your request`)
 	}
+
 	body.Require("referenceName", "start", "end")
 	name, start, end := body.Text("referenceName"), body.Int("start", 0), body.Int("end", 0)
 	if end < start {
 		body.Fail(" End must be greater than start")
 	}
+
 	core, err := r.core(ctx)
 	s := featureSearch{core, body.List("featureTypes"), newPager(body, featuresPerPage)}
 	if err := cmp.Or(body.Err, err); err != nil {
@@ -102,6 +104,7 @@ func searchFeatures(ctx context.Context, r *request) (any, error) {
 	if s.pager.room > maxPageSize {
 		s.pager.room = featuresPerPage
 	}
+
 	var found []*gaFeature
 	switch {
 	case set != "" && !namesRelease(core.DB, set), s.pager.done():
@@ -117,6 +120,7 @@ func searchFeatures(ctx context.Context, r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	found = featurePage(s.pager, found)
 	return gaFeaturePage{found, s.pager.next}, completeFeatures(ctx, r.Genome, core, found)
 }

@@ -142,11 +142,13 @@ func getBases(ctx context.Context, r *request) (any, error) {
 	if s == nil {
 		return nil, r.notFound("reference")
 	}
+
 	query := fields.Reader{Object: map[string]json.RawMessage{}}
 	for _, name := range []string{"start", "end", "nextPageToken"} {
 		query.Object[name] = ensembl.AppendText(nil, r.Query.Get(name))
 	}
 	start, end := query.Int("nextPageToken", query.Int("start", 0)+1), query.Int("end", s.Length)
+
 	core, err := r.core(ctx)
 	if err != nil {
 		return nil, err
@@ -155,6 +157,7 @@ func getBases(ctx context.Context, r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	at, err := region(ctx, core.Assembly, name, start, end)
 	if err != nil {
 		return nil, err
@@ -165,6 +168,7 @@ func getBases(ctx context.Context, r *request) (any, error) {
 	if query.Err != nil {
 		return nil, query.Err
 	}
+
 	var next *int64
 	if at.Length() > basesPerPage {
 		at.End, next = at.Start+basesPerPage-1, new(at.Start+basesPerPage)

@@ -48,10 +48,12 @@ func (s *annotationSearch) transcriptEffects(
 	for _, e := range all {
 		rows[e.Transcript] = append(rows[e.Transcript], strconv.FormatInt(e.ID, 10))
 	}
+
 	for _, e := range all {
 		if len(s.terms) > 0 && !slices.ContainsFunc(e.Terms, func(t string) bool { return slices.Contains(s.terms, t) }) {
 			continue
 		}
+
 		out := gaTranscriptEffect{
 			ID: strings.Join(rows[e.Transcript], "_"), FeatureID: versioned(e.Transcript, versions[e.Transcript]),
 			Alternate: e.Alternative.Bases, HGVS: gaHGVS{e.HGVSGenomic, e.HGVSTranscript, e.HGVSProtein},
@@ -59,6 +61,7 @@ func (s *annotationSearch) transcriptEffects(
 			CDS:     alleleLocation(e.CDS, e.Reference.Codon, e.Alternative.Codon),
 			Protein: alleleLocation(e.Protein, e.Reference.Peptide, e.Alternative.Peptide),
 		}
+
 		for _, term := range e.Terms {
 			out.Effects = append(out.Effects, gaOntologyTerm{ID: optional.NonZero(variation.Accession(term)),
 				Term: term, SourceName: new("Sequence Ontology")})
@@ -69,6 +72,7 @@ func (s *annotationSearch) transcriptEffects(
 		if e.PolyPhen.Label != nil && s.polyPhen {
 			out.Results = append(out.Results, gaAnalysisResult{"Polyphen.2.2.2_r405", *e.PolyPhen.Label, e.PolyPhen.Score})
 		}
+
 		list = append(list, out)
 	}
 	return list

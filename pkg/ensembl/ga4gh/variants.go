@@ -49,6 +49,7 @@ func searchVariants(ctx context.Context, r *request) (any, error) {
 	} else if start > end {
 		body.Fail(reversedInterval)
 	}
+
 	body.Require("variantSetId")
 	id, name, callSets := body.Text("variantSetId"), body.Text("variantName"), body.List("callSetIds")
 	c, p := published(r.Call).ByID(id), newPager(body, 10)
@@ -58,6 +59,7 @@ func searchVariants(ctx context.Context, r *request) (any, error) {
 	if body.Err != nil {
 		return nil, body.Err
 	}
+
 	p.room = min(p.room, maxPageSize)
 	list := []gaVariant{}
 	file, sequence := c.File(sequence)
@@ -65,6 +67,7 @@ func searchVariants(ctx context.Context, r *request) (any, error) {
 	if file == nil || start > end {
 		return gaVariantPage{list, nil}, nil
 	}
+
 	samples := sampleIndexes(c, file.Samples, callSets)
 	p.room = min(p.room, max(maxPageCalls/int64(max(len(samples), 1)), 1))
 	err := file.Each(ctx, sequence, int(start), int(end), func(record *vcf.Record) error {
@@ -78,6 +81,7 @@ func searchVariants(ctx context.Context, r *request) (any, error) {
 		}
 		return nil
 	})
+
 	return gaVariantPage{list, p.next}, err
 }
 
@@ -110,10 +114,12 @@ func getVariant(ctx context.Context, r *request) (any, error) {
 	if hgvsNotation.MatchString(r.id) {
 		return variantFromHGVS(ctx, r)
 	}
+
 	_, variants, err := r.databases(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	found, err := variants.Named(ctx, []string{name})
 	known := found[name]
 	switch {
@@ -124,6 +130,7 @@ func getVariant(ctx context.Context, r *request) (any, error) {
 	case known.Unmapped && len(known.Mappings) == 0:
 		return nil, ensembl.BadRequest("The variant %s is on a sequence that this server's core database lacks", name)
 	}
+
 	mappings, err := variants.Displayed(ctx, known)
 	if err != nil {
 		return nil, err
@@ -131,6 +138,7 @@ func getVariant(ctx context.Context, r *request) (any, error) {
 	if len(mappings) == 0 {
 		return nil, r.notFound("variant")
 	}
+
 	at := mappings[0]
 	var result any = newUncalled(r.id, known.Name, at.On.Name, at.Start, at.End, at.Alleles)
 	if c := published(r.Call).ByID(set); c != nil {

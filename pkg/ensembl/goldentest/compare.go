@@ -223,6 +223,7 @@ func canonical(v any, strict, unordered bool) string {
 		sort.Strings(items)
 		return "{" + strings.Join(items, ",") + "}"
 	}
+
 	return fmt.Sprintf("?%T", v)
 }
 

@@ -52,6 +52,7 @@ func (k *sharedGenome) use(t testing.TB) *genomedb.Registry {
 	if _, err := os.Stat(from); err != nil {
 		t.Skipf("the test databases are missing: %v", err)
 	}
+
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.users == 0 {
@@ -64,6 +65,7 @@ func (k *sharedGenome) use(t testing.TB) *genomedb.Registry {
 			t.Fatal(err)
 		}
 	}
+
 	k.users++
 	t.Cleanup(func() {
 		k.mu.Lock()
@@ -79,6 +81,7 @@ func (k *sharedGenome) use(t testing.TB) *genomedb.Registry {
 			os.RemoveAll(k.dir)
 		}
 	})
+
 	return k.registry
 }
 

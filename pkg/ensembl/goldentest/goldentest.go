@@ -226,10 +226,12 @@ func replay(h http.Handler, rec Record) (*http.Request, *httptest.ResponseRecord
 		http.Error(w, "400 Bad Request", http.StatusBadRequest)
 		return nil, w
 	}
+
 	body := ""
 	if rec.Body != nil {
 		body = *rec.Body
 	}
+
 	req, err := http.NewRequest(rec.Method, "http://origin.test/", strings.NewReader(body))
 	if err != nil {
 		http.Error(w, "400 Bad Request", http.StatusBadRequest)
@@ -239,6 +241,7 @@ func replay(h http.Handler, rec Record) (*http.Request, *httptest.ResponseRecord
 	for k, v := range rec.Headers {
 		req.Header.Set(k, v)
 	}
+
 	h.ServeHTTP(w, req)
 	if w.Header().Get("Content-Encoding") == "gzip" { // the records are not compressed
 		if plain, err := gzip.NewReader(w.Body); err == nil {

@@ -36,12 +36,14 @@ func align(ref, alt string, margin int) alignment {
 	if width*(len(ref)+1) > maxCells {
 		return alignEnds(ref, alt)
 	}
+
 	steps := make([]byte, width*(len(ref)+1))
 	cell := func(i, j int) int { return i*width + j - max(i-below, 0) }
 	previous, current := make([]int, len(alt)+1), make([]int, len(alt)+1)
 	for j := 1; j <= min(above, len(alt)); j++ {
 		previous[j], steps[j] = -j, insertion
 	}
+
 	for i := 1; i <= len(ref); i++ {
 		first := max(i-below, 0)
 		for j := first; j <= min(i+above, len(alt)); j++ {
@@ -59,6 +61,7 @@ func align(ref, alt string, margin int) alignment {
 		}
 		previous, current = current, previous
 	}
+
 	var top, bottom []byte
 	for i, j := len(ref), len(alt); i > 0 || j > 0; {
 		a, b, step := byte(gap), byte(gap), steps[cell(i, j)]
@@ -70,6 +73,7 @@ func align(ref, alt string, margin int) alignment {
 		}
 		top, bottom = append(top, a), append(bottom, b)
 	}
+
 	slices.Reverse(top)
 	slices.Reverse(bottom)
 	return alignment{string(top), string(bottom)}

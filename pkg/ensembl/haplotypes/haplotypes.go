@@ -60,6 +60,7 @@ func (m *module) get(ctx context.Context, c ensembl.Call) (a ensembl.Answer, err
 	if len(c.VariantFiles) == 0 {
 		return a, vcf.RefuseFor(c.Genome.Advice(c.Path["species"]))
 	}
+
 	core, err := (&feature.Finder{Genome: c.Genome}).Reader(ctx, c.Path["species"], "core")
 	if err != nil {
 		return a, err
@@ -68,22 +69,26 @@ func (m *module) get(ctx context.Context, c ensembl.Call) (a ensembl.Answer, err
 	if err != nil {
 		return a, err
 	}
+
 	species, _ := c.Genome.Resolve(c.Path["species"])
 	db, ok := species.Database("variation")
 	if !ok {
 		return a, c.Genome.RefuseWithoutVariants(species.Name)
 	}
+
 	r := &cohort.Reader{Core: core.DB, Variation: &variation.Reader{DB: db, Assembly: core.Assembly},
 		Collections: selectCollections(c.VariantFiles.Of(species)), Cache: m.populations}
 	g, err := readGenotypes(ctx, r, ref)
 	if err != nil {
 		return a, err
 	}
+
 	b := builder{genotypes: g, withSamples: c.Query.Bool("samples"), withSequence: c.Query.Bool("sequence"),
 		withAlignment: c.Query.Bool("aligned_sequences")}
 	if b.predictions, err = r.Variation.Predictions(ctx, digest(strings.TrimSuffix(ref.protein, "*"))); err != nil {
 		return a, err
 	}
+
 	a.Tags = []string{"species:" + species.Name}
 	a.Value, err = b.build(ctx)
 	return a, err

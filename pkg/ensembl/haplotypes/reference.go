@@ -50,6 +50,7 @@ func readReference(ctx context.Context, core *feature.Reader, id string) (*refer
 	case t.Translation == nil:
 		return nil, ensembl.BadRequest("Unable to get haplotypes for a non-coding transcript")
 	}
+
 	sequences, err := core.Sequences(ctx, t.At)
 	if err != nil {
 		return nil, err
@@ -62,12 +63,14 @@ func readReference(ctx context.Context, core *feature.Reader, id string) (*refer
 	if err != nil {
 		return nil, err
 	}
+
 	r := &reference{Transcript: t, cds: string(cds), protein: string(protein), parts: codingParts(t)}
 	var known bool
 	r.codons, known = genome.Codons(core.Assembly.CodonTable(t.At.On))
 	if !known {
 		r.codons, _ = genome.Codons(1)
 	}
+
 	r.literal = string(r.translate(r.cds))
 	// The Perl server also counts a final stop codon that is out of frame.
 	if string(r.translate(r.cds[max(len(cds)-3, 0):])) == "*" {

@@ -115,6 +115,7 @@ func find(ctx context.Context, c ensembl.Call, db *compara.DB, g *compara.Genome
 	if !ok {
 		return nil, ensembl.BadRequest("The type '%s' is not a known available type", c.Value("type"))
 	}
+
 	var genes []gene
 	filter, total := homology.Filter{Method: method}, 0
 	for _, id := range ids {
@@ -125,11 +126,13 @@ func find(ctx context.Context, c ensembl.Call, db *compara.DB, g *compara.Genome
 		if source == 0 {
 			continue
 		}
+
 		if genes == nil { // the Perl server checks the targets only if it finds a gene
 			if filter.Genomes, err = member.Genomes(ctx, c, db, "target"); err != nil {
 				return nil, err
 			}
 		}
+
 		list, err := homology.Of(ctx, db, source, filter)
 		if err != nil {
 			return nil, err
@@ -141,5 +144,6 @@ func find(ctx context.Context, c ensembl.Call, db *compara.DB, g *compara.Genome
 		}
 		genes = append(genes, gene{id, list})
 	}
+
 	return genes, nil
 }

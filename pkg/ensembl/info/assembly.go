@@ -21,6 +21,7 @@ func assembly() []ensembl.Endpoint {
 		{Name: "synonyms", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
 			Description: "Include synonyms of sequence names"},
 	}
+
 	return []ensembl.Endpoint{
 		get("info_assembly", "/info/assembly/{species}",
 			"Get a species' assembly with its top-level sequences and karyotype", assemblyInfo, whole{},
@@ -175,6 +176,7 @@ func topLevels(
 	if err != nil {
 		return nil, err
 	}
+
 	nonRef, err := holdings.WithAttribute(ctx, core, "non_ref")
 	if err != nil {
 		return nil, err
@@ -183,6 +185,7 @@ func topLevels(
 	for _, q := range nonRef {
 		hidden[q.ID] = true
 	}
+
 	var bandsBy map[int64][]holdings.Band
 	var synonymsBy map[int64][]holdings.Synonym
 	if c.Query.Bool("bands") {
@@ -195,6 +198,7 @@ func topLevels(
 			return nil, err
 		}
 	}
+
 	top := []topLevel{}
 	for _, q := range sequences {
 		if hidden[q.ID] {
@@ -234,6 +238,7 @@ func regionInfo(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
+
 	name := c.Path["region_name"]
 	l, ok, err := a.ReadLocation(ctx, name)
 	if err != nil {
@@ -248,6 +253,7 @@ func regionInfo(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
+
 	start, end := at.Start, at.End
 	attributes, err := holdings.Attributes(ctx, core, at.On.ID)
 	if err != nil {
@@ -264,6 +270,7 @@ func regionInfo(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 			return ensembl.Answer{}, err
 		}
 	}
+
 	if c.Query.Bool("bands") {
 		list, err := holdings.BandsOn(ctx, core, a, at)
 		if err != nil {
@@ -273,6 +280,7 @@ func regionInfo(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 			answer["karyotype_band"] = bands(list, at.On.Name, at.On.System.Version)
 		}
 	}
+
 	if c.Query.Bool("synonyms") {
 		by, err := holdings.Synonyms(ctx, core, at.On.ID)
 		if err != nil {
@@ -282,5 +290,6 @@ func regionInfo(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 			answer["synonyms"] = synonyms(list)
 		}
 	}
+
 	return tagged(s, answer), nil
 }

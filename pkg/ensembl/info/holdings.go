@@ -151,10 +151,12 @@ func externalDBs(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
+
 	filter := c.Query.Get("filter")
 	if filter == "" {
 		filter = "%"
 	}
+
 	feature := ""
 	if c.Query.Has("feature") {
 		feature = c.Query.Get("feature")
@@ -170,6 +172,7 @@ func externalDBs(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 				c.Path["species"], feature)
 		}
 	}
+
 	found, err := holdings.ExternalDBs(ctx, core, filter, feature)
 	list := []externalDB{}
 	for _, x := range found {

@@ -20,6 +20,7 @@ func variation() []ensembl.Endpoint {
 		return apispec.Param{Name: "filter", In: apispec.InQuery, Type: apispec.String, Description: description,
 			Examples: examples}
 	}
+
 	list := []ensembl.Endpoint{
 		get("info_variation", "/info/variation/{species}", "List the variant sources of a species", variationSources,
 			[]source{}, func(e *apispec.Endpoint) {
@@ -51,6 +52,7 @@ func variation() []ensembl.Endpoint {
 				e.Examples = example("/info/variation/populations/homo_sapiens/1000GENOMES:phase_3:ASW")
 			}),
 	}
+
 	list[3].Elsewhere = example("/info/variation/populations/homo_sapiens/BUSHMAN:BANTU")
 	return list
 }

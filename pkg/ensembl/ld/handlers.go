@@ -146,6 +146,7 @@ func (m *module) pairwise(ctx context.Context, c ensembl.Call) (a ensembl.Answer
 	if c.Path["id2"] == "" {
 		return a, ensembl.BadRequest("Two variant names are required for this endpoint.")
 	}
+
 	r, err := m.newRequest(ctx, c)
 	if err != nil {
 		return a, err
@@ -154,6 +155,7 @@ func (m *module) pairwise(ctx context.Context, c ensembl.Call) (a ensembl.Answer
 	if err != nil {
 		return a, err
 	}
+
 	populations := []string{c.Query.Get("population_name")}
 	if populations[0] == "" || populations[0] == "0" {
 		populations, err = r.LDPopulations(ctx)
@@ -163,6 +165,7 @@ func (m *module) pairwise(ctx context.Context, c ensembl.Call) (a ensembl.Answer
 	if err != nil {
 		return a, err
 	}
+
 	pairs := []linkedPair{}
 	for _, population := range populations {
 		ld, ok, err := r.measureVariants(ctx, found[0], found[1], population)

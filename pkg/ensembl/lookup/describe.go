@@ -120,6 +120,7 @@ func describeOne(
 		}
 		return err
 	}
+
 	if g := object.Gene; g != nil {
 		if d.full && g.Canonical == "" {
 			return nil, ensembl.BadRequest("The canonical transcript of gene %s is not in this database", id)
@@ -131,6 +132,7 @@ func describeOne(
 		if err := prepare(g.At); err != nil {
 			return nil, err
 		}
+
 		e.Transcript = []*entry{}
 		for _, t := range transcripts[g.ID] {
 			sub, err := d.expandedTranscript(ctx, t.StableID, t)
@@ -141,6 +143,7 @@ func describeOne(
 		}
 		return e, nil
 	}
+
 	if t := object.Transcript; t != nil && !t.Predicted {
 		if !d.expand {
 			return d.transcript(id, d.at.Type, t), nil
@@ -150,6 +153,7 @@ func describeOne(
 		}
 		return d.expandedTranscript(ctx, id, t)
 	}
+
 	if d.expand {
 		return nil, ensembl.BadRequest("Expand option only available for Genes and Transcripts")
 	}
@@ -159,6 +163,7 @@ func describeOne(
 	case object.Exon != nil:
 		return d.exon(id, d.at.Type, object.Exon), nil
 	}
+
 	if err := prepare(object.Protein.Transcript.At); err != nil {
 		return nil, err
 	}

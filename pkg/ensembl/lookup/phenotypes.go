@@ -20,6 +20,7 @@ func addPhenotypes(
 			bySpecies[e.Species] = append(bySpecies[e.Species], g.StableID)
 		}
 	}
+
 	for name, genes := range bySpecies {
 		s, ok := reg.Resolve(name)
 		if !ok {
@@ -29,6 +30,7 @@ func addPhenotypes(
 		if !ok {
 			continue
 		}
+
 		all, err := variation.GenePhenotypes(ctx, db, genes)
 		if err != nil {
 			return err
@@ -39,6 +41,7 @@ func addPhenotypes(
 			}
 		}
 	}
+
 	return nil
 }
 

@@ -21,16 +21,19 @@ func series(
 	ids = slices.Clone(ids)
 	slices.Sort(ids)
 	ids = slices.Compact(ids)
+
 	atOnce := max(len(ids), 1)
 	if o.expand {
 		atOnce = expandedAtOnce
 	}
+
 	return &ensembl.Series{Named: true, Each: func(ctx context.Context, add func(string, any) error) error {
 		for some := range slices.Chunk(ids, atOnce) {
 			entries, _, err := describe(ctx, reg, some, found, o)
 			if err != nil {
 				return err
 			}
+
 			for _, id := range some {
 				var value any
 				if e := entries[id]; e != nil {

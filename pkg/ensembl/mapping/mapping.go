@@ -146,21 +146,25 @@ func mapObject(
 	if e := failed[id]; e != nil {
 		return ensembl.Answer{}, e
 	}
+
 	o := found[id]
 	b := bounds.FindStringSubmatch(c.Path["region"])
 	if b == nil || b[1] == "0" {
 		return ensembl.Answer{}, ensembl.BadRequest("Region did not correctly parse. Please check documentation")
 	}
+
 	const most = 1 << 60 // can be tripled without overflow
 	from, err1 := strconv.ParseInt(b[1], 10, 64)
 	to, err2 := strconv.ParseInt(b[2], 10, 64)
 	if err1 != nil || err2 != nil || from > most || to > most {
 		return ensembl.Answer{}, ensembl.BadRequest("Region is out of range: the largest allowed position is %d", int64(most))
 	}
+
 	all, err := f(o, from, to)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
+
 	answer := ensembl.Answer{Tags: feature.Tags(found)}
 	if c.Query.Bool(include.Name) && kind == "transcript" {
 		for _, p := range all {
@@ -171,6 +175,7 @@ func mapObject(
 		answer.Value = mappings[pair]{orEmpty(all)}
 		return answer, nil
 	}
+
 	alone := make([]*place, len(all))
 	for i, p := range all {
 		alone[i] = p.Mapped.place

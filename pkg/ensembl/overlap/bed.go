@@ -33,6 +33,7 @@ func writeBED(ctx context.Context, w io.Writer, q *query, all []featureGroup) er
 				}
 				name = ucsc
 			}
+
 			b = append(b, name...)
 			b = append(b, '\t')
 			b = strconv.AppendInt(b, p.Start-1, 10)
@@ -46,9 +47,11 @@ func writeBED(ctx context.Context, w io.Writer, q *query, all []featureGroup) er
 			} else {
 				b = append(b, '+')
 			}
+
 			if more, ok := f.(blocks); ok {
 				b = more.appendColumns(b)
 			}
+
 			_, err := w.Write(append(b, '\n'))
 			return err
 		})
@@ -56,6 +59,7 @@ func writeBED(ctx context.Context, w io.Writer, q *query, all []featureGroup) er
 			return err
 		}
 	}
+
 	return nil
 }
 

@@ -54,6 +54,7 @@ func appendLine(b []byte, f Feature, fields []kept, source string) []byte {
 		b = append(b, value...)
 		b = append(b, '\t')
 	}
+
 	column("seq_region_name", "?")
 	if term.NoSource {
 		source = ""
@@ -61,6 +62,7 @@ func appendLine(b []byte, f Feature, fields []kept, source string) []byte {
 	column("source", cmp.Or(term.Source, source))
 	b = append(b, term.Name...)
 	b = append(b, '\t')
+
 	start, end := p.Start, p.End
 	if start > end {
 		if p.Circle > 0 {
@@ -73,6 +75,7 @@ func appendLine(b []byte, f Feature, fields []kept, source string) []byte {
 	b = append(b, '\t')
 	b = strconv.AppendInt(b, end, 10)
 	b = append(b, '\t')
+
 	column("score", ".")
 	b = append(b, strand(fields)...)
 	b = append(b, '\t')
@@ -105,6 +108,7 @@ func appendAttributes(b []byte, term Term, fields []kept) []byte {
 			b = append(b, ';')
 		}
 	}
+
 	for _, key := range named {
 		i := slices.IndexFunc(fields, func(k kept) bool { return k.key == key })
 		if i < 0 || (fields[i].list == nil && (fields[i].text == "" || fields[i].text == "0")) {
@@ -125,9 +129,11 @@ func appendAttributes(b []byte, term Term, fields []kept) []byte {
 		case "Parent":
 			k.text = term.Parent + k.text
 		}
+
 		separate()
 		b = appendAttribute(b, key, k)
 	}
+
 	rest := make([]kept, 0, len(fields))
 	for _, k := range fields {
 		if !slices.Contains(named, k.key) && !slices.Contains(columns, k.key) && !k.null &&
@@ -135,6 +141,7 @@ func appendAttributes(b []byte, term Term, fields []kept) []byte {
 			rest = append(rest, k)
 		}
 	}
+
 	slices.SortStableFunc(rest, func(x, y kept) int { return strings.Compare(x.key, y.key) })
 	for _, k := range rest {
 		separate()

@@ -50,6 +50,7 @@ func (m *module) answer(ctx context.Context, q *query) (ensembl.Answer, error) {
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
+
 	a := ensembl.Answer{Tags: []string{"species:" + q.Core.DB.Owner}}
 	switch q.Format {
 	case apispec.GFF3:
@@ -76,6 +77,7 @@ func (m *module) answer(ctx context.Context, q *query) (ensembl.Answer, error) {
 			return nil
 		}}
 	}
+
 	return a, nil
 }
 
@@ -84,6 +86,7 @@ func (m *module) find(ctx context.Context, q *query) ([]featureGroup, error) {
 	if len(wanted) == 0 || (len(wanted) == 1 && (wanted[0] == "" || wanted[0] == "0")) {
 		return nil, ensembl.BadRequest("No feature given. Please specify a feature to retrieve from this service")
 	}
+
 	var all []featureGroup
 	done := make([]string, 0, len(wanted))
 	for _, kind := range wanted {
@@ -94,10 +97,12 @@ func (m *module) find(ctx context.Context, q *query) ([]featureGroup, error) {
 		if kind == "none" || slices.Contains(done, kind) {
 			continue
 		}
+
 		source := m.sources[kind]
 		if source == nil {
 			return nil, ensembl.BadRequest("The feature type %s is not understood", kind)
 		}
+
 		features, err := source(ctx, q)
 		if err == nil && q.trims() {
 			features, err = q.trim(ctx, features)
@@ -108,9 +113,11 @@ func (m *module) find(ctx context.Context, q *query) ([]featureGroup, error) {
 		case err != nil && !errors.Is(err, errNoList):
 			return nil, err
 		}
+
 		done = append(done, kind)
 		all = append(all, featureGroup{kind, features})
 	}
+
 	return all, nil
 }
 

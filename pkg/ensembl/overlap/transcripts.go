@@ -76,6 +76,7 @@ func (t *transcript) Fields(f *Fields) {
 		f.Int("version", t.Version)
 	}
 	t.place.fields(f)
+
 	f.Nullable("description", t.Description)
 	f.Optional("Name", t.Name)
 	f.Text("biotype", t.Biotype)
@@ -83,6 +84,7 @@ func (t *transcript) Fields(f *Fields) {
 	f.Text("Parent", t.Gene.StableID)
 	f.Text("source", t.Source)
 	f.Text("transcript_id", t.StableID)
+
 	if h := t.Havana; h != nil {
 		f.Text("havana_transcript", h.Label)
 		f.Nullable("havana_version", h.Version)
@@ -93,6 +95,7 @@ func (t *transcript) Fields(f *Fields) {
 		f.List("tag", t.Tags)
 	}
 	f.Optional("projection_parent_transcript", t.Transcript.Parent)
+
 	if f.JSON() {
 		canonical := int64(0)
 		if t.Canonical {

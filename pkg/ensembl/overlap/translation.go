@@ -86,6 +86,7 @@ func (m *module) getTranslation(ctx context.Context, c ensembl.Call) (ensembl.An
 	if e := failed[id]; e != nil {
 		return ensembl.Answer{}, e
 	}
+
 	o := found[id]
 	p := &protein{Call: c, object: o, transcript: o.Protein.Transcript, Translation: o.Protein.Translation,
 		genes: &m.genes}
@@ -93,6 +94,7 @@ func (m *module) getTranslation(ctx context.Context, c ensembl.Call) (ensembl.An
 	if len(kinds) == 0 {
 		kinds = []string{"protein_feature"}
 	}
+
 	var all residueFeatures
 	var done []string
 	for _, kind := range kinds {
@@ -100,6 +102,7 @@ func (m *module) getTranslation(ctx context.Context, c ensembl.Call) (ensembl.An
 		if slices.Contains(done, kind) {
 			continue
 		}
+
 		kind = strings.ToLower(kind)
 		find := m.onProteins[kind]
 		if find == nil {
@@ -109,9 +112,11 @@ func (m *module) getTranslation(ctx context.Context, c ensembl.Call) (ensembl.An
 		if err != nil {
 			return ensembl.Answer{}, err
 		}
+
 		done = append(done, kind)
 		all = append(all, residueGroup{kind, list})
 	}
+
 	a := ensembl.Answer{Tags: append(feature.Tags(found), "id:"+p.StableID)}
 	switch c.Format {
 	case apispec.GFF3:
@@ -314,10 +319,12 @@ func (p *protein) predict(ctx context.Context, r *variation.Reader, all []residu
 		if len(e.Alleles) > 1 {
 			e.sift = e.Alleles[1].SIFT
 		}
+
 		residue, ok := e.Substitution()
 		if !ok {
 			continue
 		}
+
 		if predictions == nil {
 			if err := p.prepare(ctx); err != nil {
 				return err
@@ -334,6 +341,7 @@ func (p *protein) predict(ctx context.Context, r *variation.Reader, all []residu
 				predictions = map[string]*variation.Predictions{}
 			}
 		}
+
 		e.polyphen = predictions[variation.PolyPhen].Score(e.ProteinStart, residue)
 		if e.sift == nil {
 			e.sift = predictions[variation.SIFT].Score(e.ProteinStart, residue)

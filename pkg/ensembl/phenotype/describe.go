@@ -78,6 +78,7 @@ func (o options) attributes(a *phenotype.Annotation, d phenotype.Details) *attri
 			*field, any = &v, true
 		}
 	}
+
 	set(&out.AssociatedGene, "associated_gene")
 	set(&out.BetaCoefficient, "beta_coef")
 	set(&out.ClinicalSignificance, "clinvar_clin_sig")
@@ -92,6 +93,7 @@ func (o options) attributes(a *phenotype.Annotation, d phenotype.Details) *attri
 	set(&out.OddsRatio, "odds_ratio")
 	set(&out.PValue, "p_value")
 	set(&out.RiskAllele, "risk_allele")
+
 	if o.review {
 		set(&out.ReviewStatus, "review_status")
 	}
@@ -104,6 +106,7 @@ func (o options) attributes(a *phenotype.Annotation, d phenotype.Details) *attri
 	if o.submitters && len(d.Submitters) > 0 {
 		out.Submitters, any = d.Submitters, true
 	}
+
 	if !any {
 		return nil
 	}

@@ -25,6 +25,7 @@ func serveRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
+
 	at, err := core.Assembly.Slice(ctx, c.Path["region"], assembly.System{})
 	if err != nil {
 		return ensembl.Answer{}, err
@@ -33,11 +34,13 @@ func serveRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 		return ensembl.Answer{}, ensembl.BadRequest("%d is greater than the maximum allowed length of %d. "+
 			"Request smaller regions of sequence", at.Length(), maxRegion)
 	}
+
 	s, _ := c.Genome.Resolve(c.Path["species"])
 	db, err := variationOf(ctx, s)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
+
 	f := phenotype.Filter{Classes: &phenotype.Classes{}}
 	if kind := strings.Join(c.Query.All("feature_type"), ", "); kind != "" && kind != "0" {
 		f.Type = kind
@@ -49,6 +52,7 @@ func serveRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if *f.Classes, err = classes(c); err != nil {
 		return ensembl.Answer{}, err
 	}
+
 	r, err := phenotype.Open(ctx, db, core.Assembly)
 	if err != nil {
 		return ensembl.Answer{}, err
@@ -58,6 +62,7 @@ func serveRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
+
 	objects, o := grouped(found), optionsOf(c)
 	if boolParam(c, "only_phenotypes", false) {
 		return answer(s, each(r, objects, phenotypesOnly)), nil

@@ -86,6 +86,7 @@ func (j *job) genomic(
 			return nil, ensembl.BadRequest("Your end coordinate is not within the sequence requested")
 		}
 	}
+
 	at, err := j.expand(at)
 	if err != nil {
 		return nil, err
@@ -94,6 +95,7 @@ func (j *job) genomic(
 	if err != nil {
 		return nil, err
 	}
+
 	if j.maskFeature && j.kind == "genomic" {
 		for _, t := range transcripts {
 			for _, intron := range t.Introns() {
@@ -101,6 +103,7 @@ func (j *job) genomic(
 			}
 		}
 	}
+
 	name := at.Name()
 	p := piece{id: stableID, version: version, query: j.id, molecule: "dna", desc: &name}
 	err = j.put(ctx, &p, src)
@@ -183,11 +186,13 @@ func (j *job) residues(ctx context.Context, t *feature.Transcript) (trim, error)
 	if err != nil || !ok {
 		return j.trim, err
 	}
+
 	from, to := t.At.Start, t.At.End
 	end := int64(0)
 	if j.trim.end != nil {
 		end = *j.trim.end
 	}
+
 	if t.At.Forward() {
 		if j.trim.start != 0 {
 			from = t.At.Start + j.trim.start - 1
@@ -203,9 +208,11 @@ func (j *job) residues(ctx context.Context, t *feature.Transcript) (trim, error)
 			from = t.At.End - end
 		}
 	}
+
 	if from > to+1 {
 		return trim{}, ensembl.BadRequest("Your start coordinate cannot be larger than your end")
 	}
+
 	first, last, ok := t.Residues(from, to)
 	first = min(first, length)
 	if !ok || last < first {

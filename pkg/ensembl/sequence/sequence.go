@@ -187,10 +187,12 @@ func servePostID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 		return ensembl.Answer{}, err
 	}
 	w.multiple = true
+
 	ids, _, err := batch.List(c, "ids", c.Limits.WithDefaults().PostSequence)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
+
 	unique := slices.Clone(ids)
 	slices.Sort(unique)
 	found, _, err := finderOf(c).Find(ctx, slices.Compact(unique), w.filter)
@@ -201,12 +203,14 @@ func servePostID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
+
 	one := func(id string) ([]piece, error) {
 		if found[id] == nil {
 			return nil, nil
 		}
 		return w.object(ctx, id, found[id], transcripts)
 	}
+
 	if c.PerElement {
 		return perElement(c, ids, one, func(id string) string { return found[id].Reader.DB.Owner }), nil
 	}
@@ -234,10 +238,12 @@ func servePostRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
+
 	regions, _, err := batch.List(c, "regions", c.Limits.WithDefaults().PostSequence)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
+
 	r, err := finderOf(c).Reader(ctx, c.Path["species"], "core")
 	var refused *ensembl.Error
 	if err != nil && !errors.As(err, &refused) {
@@ -247,6 +253,7 @@ func servePostRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error
 	if r != nil {
 		tags = []string{"species:" + r.DB.Owner}
 	}
+
 	one := func(region string) ([]piece, error) {
 		if refused != nil {
 			return nil, refused
@@ -257,6 +264,7 @@ func servePostRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error
 		}
 		return []piece{p}, err
 	}
+
 	if c.PerElement {
 		return perElement(c, regions, one, func(string) string { return r.DB.Owner }), nil
 	}
@@ -277,6 +285,7 @@ func collect(
 		return ensembl.Answer{}, ensembl.BadRequest("SeqXML is available only for GET; request %s or %s",
 			apispec.JSON, apispec.FASTA)
 	}
+
 	var all []piece
 	var shown *ensembl.Error
 	for _, item := range items {
@@ -293,6 +302,7 @@ func collect(
 			return ensembl.Answer{}, err
 		}
 	}
+
 	switch {
 	case shown != nil && len(all) > 0: // status 200, as in the Perl server
 		return ensembl.Answer{}, &ensembl.Error{Status: http.StatusOK, Message: shown.Message}

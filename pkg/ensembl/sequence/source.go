@@ -117,6 +117,7 @@ func stream(ctx context.Context, c ensembl.Call, p piece) (*ensembl.Stream, erro
 	length, width := n, 0
 	marked := p
 	marked.seq, marked.source = mark, nil
+
 	switch c.Format {
 	case apispec.FASTA:
 		before = p.fastaName()
@@ -136,6 +137,7 @@ func stream(ctx context.Context, c ensembl.Call, p piece) (*ensembl.Stream, erro
 		at := strings.LastIndex(b, jsonMark) // seq is the last field
 		before, after = b[:at], b[at+len(jsonMark):]
 	}
+
 	return &ensembl.Stream{Length: int64(len(before)) + length + int64(len(after)),
 		Write: func(ctx context.Context, w io.Writer) error {
 			if _, err := io.WriteString(w, before); err != nil {

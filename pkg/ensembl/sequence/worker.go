@@ -158,6 +158,7 @@ func (w *worker) object(
 	default:
 		return nil, ensembl.BadRequest("The type '%s' is not understood by this service", w.kind)
 	}
+
 	if w.trim.wanted {
 		if at, ok := o.Slice(); ok && o.Reader.Assembly.Circular(at.On) {
 			return nil, ensembl.BadRequest("Circular slices aren't supported for sequence trimming at this time")
@@ -166,11 +167,13 @@ func (w *worker) object(
 			return nil, ensembl.BadRequest("You may not expand the 3prime or 5prime sequence end when requesting a sub-sequence")
 		}
 	}
+
 	j := job{worker: w, id: id, object: o}
 	pieces, err := j.make(ctx, transcripts[o.Reader])
 	if err != nil {
 		return nil, err
 	}
+
 	if len(pieces) > 1 && !w.multiple {
 		const rerun = "Please rerun your request and specify the multiple_sequences parameter"
 		if o.Gene != nil {
@@ -185,6 +188,7 @@ func (w *worker) object(
 					"%d sequences detected. %s",
 				len(pieces), rerun)
 	}
+
 	if len(pieces) == 0 {
 		return nil, ensembl.BadRequest("No sequences returned, please check the type specified is compatible with the " +
 			"object requested")

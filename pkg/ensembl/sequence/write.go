@@ -64,6 +64,7 @@ func answer(
 	if !list {
 		pieces = pieces[:1]
 	}
+
 	a.Tags = tags
 	write := textWriters[c.Format]
 	switch {
@@ -89,6 +90,7 @@ func answer(
 			return nil
 		}}
 	}
+
 	return a, err
 }
 

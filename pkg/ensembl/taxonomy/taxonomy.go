@@ -162,6 +162,7 @@ func classification(ctx context.Context, c ensembl.Call) (ensembl.Answer, error)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
+
 	lineage, err := r.Ancestry(ctx, t)
 	if err != nil {
 		return ensembl.Answer{}, err
@@ -170,6 +171,7 @@ func classification(ctx context.Context, c ensembl.Call) (ensembl.Answer, error)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
+
 	list := []*entry{}
 	for i, t := range lineage {
 		if name := t.Name(); name != nil && *name == "root" {
@@ -178,6 +180,7 @@ func classification(ctx context.Context, c ensembl.Call) (ensembl.Answer, error)
 		if t.Hidden || t.Rank == "subgenus" {
 			continue
 		}
+
 		var parent *taxonomy.Taxon
 		if i+1 < len(lineage) {
 			parent = lineage[i+1]
@@ -188,5 +191,6 @@ func classification(ctx context.Context, c ensembl.Call) (ensembl.Answer, error)
 			list = append(list, related(t, parent, lineage[i-1]))
 		}
 	}
+
 	return ensembl.Answer{}, ensembl.BadRequest("The lineage of '%s' does not end at the taxonomy's root", c.Path["id"])
 }

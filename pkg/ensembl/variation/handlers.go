@@ -17,6 +17,7 @@ func (m *module) getID(ctx context.Context, c ensembl.Call) (ensembl.Answer, err
 		return ensembl.Answer{},
 			ensembl.BadRequest("No variation given. Please specify a variation to retrieve from this service")
 	}
+
 	r, err := m.open(ctx, c)
 	if err != nil {
 		return ensembl.Answer{}, err
@@ -25,6 +26,7 @@ func (m *module) getID(ctx context.Context, c ensembl.Call) (ensembl.Answer, err
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
+
 	if k := found[name]; k != nil {
 		if k.Unmapped {
 			return ensembl.Answer{}, unmapped(k.Name)
@@ -35,6 +37,7 @@ func (m *module) getID(ctx context.Context, c ensembl.Call) (ensembl.Answer, err
 		}
 		return ensembl.Answer{Value: list[0], Tags: tags(r)}, nil
 	}
+
 	wide, err := r.NamedStructural(ctx, []string{name})
 	if err != nil {
 		return ensembl.Answer{}, err
@@ -46,6 +49,7 @@ func (m *module) getID(ctx context.Context, c ensembl.Call) (ensembl.Answer, err
 	case k.Unmapped:
 		return ensembl.Answer{}, unmapped(k.Name)
 	}
+
 	list, err := describeAllStructural(ctx, r, []*model.KnownStructural{k}, m.options(c, r))
 	if err != nil {
 		return ensembl.Answer{}, err
@@ -196,6 +200,7 @@ func (m *module) cited(ctx context.Context, c ensembl.Call, kind, publication st
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
+
 	find := r.CitedByPMID
 	if kind == "PMCID" {
 		find = r.CitedByPMCID
@@ -207,9 +212,11 @@ func (m *module) cited(ctx context.Context, c ensembl.Call, kind, publication st
 	if !ok {
 		return ensembl.Answer{}, ensembl.BadRequest("%s (%s) not found for %s", kind, publication, c.Path["species"])
 	}
+
 	if len(ids) > atOnce { // some publications cite thousands
 		return ensembl.Answer{Series: citedSeries(r, ids), Tags: tags(r)}, nil
 	}
+
 	found, err := r.WithIDs(ctx, ids)
 	if err != nil {
 		return ensembl.Answer{}, err
@@ -217,6 +224,7 @@ func (m *module) cited(ctx context.Context, c ensembl.Call, kind, publication st
 	if i := slices.IndexFunc(found, func(k *model.Known) bool { return k.Unmapped }); i >= 0 {
 		return ensembl.Answer{}, unmapped(found[i].Name)
 	}
+
 	list, err := describeAll(ctx, r, found, options{})
 	if err != nil {
 		return ensembl.Answer{}, err

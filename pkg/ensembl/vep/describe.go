@@ -61,9 +61,11 @@ func (an *annotator) describe(ctx context.Context, v *variant, c *consequence, g
 	if err != nil {
 		return err
 	}
+
 	set := an.termSet(c.terms)
 	f := featureResult{Terms: set.names, Impact: set.impact, scores: scores}
 	an.common(v, c, &f)
+
 	switch {
 	case c.regulatory != nil:
 		r := &regulatoryResult{featureResult: f, ID: c.regulatory.ID}
@@ -88,6 +90,7 @@ func (an *annotator) describe(ctx context.Context, v *variant, c *consequence, g
 	default:
 		to.Intergenic = append(to.Intergenic, f)
 	}
+
 	return genome.err
 }
 

@@ -238,6 +238,7 @@ func (r *reader) readAs(ctx context.Context, e spelling.Entry, usual spelling.Fo
 		r.skipped = append(r.skipped, "ERROR: Can't detect input format of '"+e.Text+"'. Write a line of VCF, "+
 			"chromosome-position-REF-ALT, a variant ID, or HGVS or SPDI notation")
 	}
+
 	return nil
 }
 

@@ -95,16 +95,19 @@ func (w *jsonWriter) appendTranscript(ctx context.Context, b []byte, v *variant,
 	err error) {
 	t, on := c.transcript, &c.onTranscript
 	b = append(b, l.last.json...)
+
 	bare := !w.anyPlugin() && !c.picked && !w.minimal && !w.shift && !w.shiftGenomic && !v.structural
 	if text := c.allele.text; bare && len(text) == 1 && isACGT(text) {
 		b = append(b, '"', text[0], '"')
 	} else if b, err = w.appendAllele(ctx, b, v, c); err != nil {
 		return nil, err
 	}
+
 	f := fields(append(b, l.identity...))
 	if c.terms.Has(effect.UpstreamGene) || c.terms.Has(effect.DownstreamGene) {
 		f.pointer(`,"distance":`, &on.Distance)
 	}
+
 	coding := on.CDS != effect.Range{}
 	if coding || on.CDNA != (effect.Range{}) {
 		f.interval(`,"cdna_start":`, `,"cdna_end":`, on.CDNA)
@@ -113,6 +116,7 @@ func (w *jsonWriter) appendTranscript(ctx context.Context, b []byte, v *variant,
 		f.text(`,"amino_acids":`, on.AminoAcids)
 		f.text(`,"codons":`, on.Codons)
 	}
+
 	if w.numbers {
 		f.text(`,"exon":`, numbers(on.Exons))
 		f.text(`,"intron":`, numbers(on.Introns))
@@ -122,6 +126,7 @@ func (w *jsonWriter) appendTranscript(ctx context.Context, b []byte, v *variant,
 			return nil, err
 		}
 	}
+
 	if w.hgvs && !c.allele.isStructural() {
 		f = w.appendHGVS(f, c, l)
 	}
@@ -139,6 +144,7 @@ func (w *jsonWriter) appendTranscript(ctx context.Context, b []byte, v *variant,
 	if w.mirna && t.Biotype == "miRNA" {
 		f.texts(`,"mirna":`, structure(t, on.CDNA))
 	}
+
 	return f, nil
 }
 

@@ -50,6 +50,7 @@ func choose(all []*consequence, o *options, structural bool) []*consequence {
 	if len(all) == 0 {
 		return all
 	}
+
 	var picked []*consequence
 	switch c {
 	case everything:
@@ -67,6 +68,7 @@ func choose(all []*consequence, o *options, structural bool) []*consequence {
 			picked = append(picked, eachGene(some, o.order)...)
 		}
 	}
+
 	if c < markOne {
 		return picked
 	}
@@ -135,6 +137,7 @@ func (c *consequence) value(by criterion) int {
 		}
 		return c.terms.Worst().Rank()
 	}
+
 	t := c.transcript
 	unless := func(good bool) int {
 		if good {
@@ -146,6 +149,7 @@ func (c *consequence) value(by criterion) int {
 		_, ok := t.Attribute(code)
 		return ok
 	}
+
 	switch name {
 	case "appris", "tsl":
 		if t == nil {
@@ -166,6 +170,7 @@ func (c *consequence) value(by criterion) int {
 		}
 		return -length
 	}
+
 	if t == nil {
 		return 1
 	}

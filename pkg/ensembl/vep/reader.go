@@ -163,6 +163,7 @@ func (r *reader) locate(ctx context.Context, v *variant) (ok bool, err error) {
 		}
 		v.on = r.lastSequence
 	}
+
 	if r.cache != nil && r.cache.Has(v.sequence) && v.on != nil {
 		return true, nil
 	}
@@ -173,6 +174,7 @@ func (r *reader) locate(ctx context.Context, v *variant) (ok bool, err error) {
 	if r.cache == nil && (r.species.Core().FromAnnotation() || r.assembly.Reference(v.on) || isLRG(v.on)) {
 		return true, nil
 	}
+
 	low, high := int64(min(v.Start, v.End)), int64(max(v.Start, v.End))
 	parts, err := r.assembly.Convert(ctx, assembly.Slice{On: v.on, Start: low, End: high, Strand: 1},
 		assembly.System{Name: "toplevel"})
@@ -182,6 +184,7 @@ func (r *reader) locate(ctx context.Context, v *variant) (ok bool, err error) {
 	if len(parts) != 1 || (parts[0].Same && !v.stored) || parts[0].To.Strand < 0 {
 		return false, r.rejectUncovered(ctx, v)
 	}
+
 	v.name = v.identity()
 	v.move(int(parts[0].To.Start - low))
 	v.on = parts[0].To.On

@@ -214,10 +214,12 @@ func classOf(alleles string) string {
 	if substitution(alleles) { // the common case
 		return "SNV"
 	}
+
 	all := strings.Split(alleles, "/")
 	every := func(list []string, holds func(string) bool) bool {
 		return !slices.ContainsFunc(list, func(a string) bool { return !holds(a) })
 	}
+
 	if len(all) == 1 {
 		switch {
 		case strings.Contains(alleles, "INS"):
@@ -227,6 +229,7 @@ func classOf(alleles string) string {
 		}
 		return "sequence_alteration"
 	}
+
 	ref, alts := all[0], all[1:]
 	switch {
 	case strings.Contains(alleles, ")") && repeats.MatchString(alleles):

@@ -49,6 +49,7 @@ func (v *variant) inVCF(genome *window) (place int, ref string, alts []string) {
 	if len(v.alts) > 1 {
 		return v.stated.start, v.stated.bases, v.alts
 	}
+
 	if v.structural {
 		code := v.class
 		for _, short := range []string{"INS", "DEL", "TDUP", "DUP"} {
@@ -58,6 +59,7 @@ func (v *variant) inVCF(genome *window) (place int, ref string, alts []string) {
 		}
 		return v.Start - 1, string(genome.Base(v.Start - 1)), []string{"<" + code + ">"}
 	}
+
 	all := strings.Split(v.alleles, "/")
 	same, first := true, true
 	for i, a := range all {
@@ -69,10 +71,12 @@ func (v *variant) inVCF(genome *window) (place int, ref string, alts []string) {
 	if same {
 		return v.Start, all[0], all[1:]
 	}
+
 	trimRight(all)
 	for _, a := range all {
 		first = first && a != "" && all[0] != "" && a[0] == all[0][0]
 	}
+
 	place = v.Start
 	if !first {
 		place--

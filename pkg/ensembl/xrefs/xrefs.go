@@ -184,6 +184,7 @@ func withoutXrefs(
 			return ensembl.Answer{Value: encode(nil), Tags: feature.Tags(objects)}, nil
 		}
 	}
+
 	return ensembl.Answer{},
 		ensembl.BadRequest(
 			`The object type "Bio::EnsEMBL::%s" for ID "%s" cannot respond to the given request for Xrefs. `+
@@ -201,10 +202,12 @@ func entriesOf(ctx context.Context, r xref.Reader, o xref.Object, c ensembl.Call
 			f.Type = &names[1]
 		}
 	}
+
 	own, err := r.Of(ctx, o.Kind, []int64{o.ID}, f)
 	if err != nil || !c.Query.Bool("all_levels") || (o.Kind != "Gene" && o.Kind != "Transcript") {
 		return own[o.ID], err
 	}
+
 	below, err := r.Below(ctx, o)
 	if err != nil {
 		return nil, err
@@ -216,10 +219,12 @@ func entriesOf(ctx context.Context, r xref.Reader, o xref.Object, c ensembl.Call
 			translations = append(translations, b[1])
 		}
 	}
+
 	ofTranslations, err := r.Of(ctx, "Translation", translations, f)
 	if err != nil {
 		return nil, err
 	}
+
 	var all []*xref.Entry
 	ofTranscripts := own
 	if o.Kind == "Gene" {
@@ -228,6 +233,7 @@ func entriesOf(ctx context.Context, r xref.Reader, o xref.Object, c ensembl.Call
 			return nil, err
 		}
 	}
+
 	for _, b := range below {
 		both := slices.Concat(ofTranscripts[b[0]], ofTranslations[b[1]])
 		slices.SortStableFunc(both, rank)

@@ -53,12 +53,14 @@ func (r Reader) Find(ctx context.Context, queries []Query) (out []*Record, faile
 			all = append(all, Query{stem, q.Type})
 		}
 	}
+
 	if err := h.readCurrent(ctx, all); err != nil {
 		return nil, nil, err
 	}
 	if err := h.readEvents(ctx, h.past(queries)); err != nil {
 		return nil, nil, err
 	}
+
 	out, failed = make([]*Record, len(queries)), make([]*genomedb.Refusal, len(queries))
 	for i, q := range queries {
 		out[i], failed[i] = h.find(q)
@@ -66,6 +68,7 @@ func (r Reader) Find(ctx context.Context, queries []Query) (out []*Record, faile
 	if err := h.readResolved(ctx, queries, out); err != nil {
 		return nil, nil, err
 	}
+
 	for i, rec := range out {
 		if rec != nil {
 			if refused := h.complete(rec); refused != nil {
@@ -73,6 +76,7 @@ func (r Reader) Find(ctx context.Context, queries []Query) (out []*Record, faile
 			}
 		}
 	}
+
 	return out, failed, r.peptides(ctx, out)
 }
 

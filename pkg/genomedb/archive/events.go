@@ -175,6 +175,7 @@ func (h *history) readEvents(ctx context.Context, all []Query) error {
 	if len(ids) == 0 {
 		return nil
 	}
+
 	sessions := map[int64]*session{}
 	err := db.Each(ctx, `SELECT mapping_session_id, old_db_name, new_db_name, old_release, new_release,
 		old_assembly, new_assembly, created
@@ -191,6 +192,7 @@ func (h *history) readEvents(ctx context.Context, all []Query) error {
 	if err != nil {
 		return err
 	}
+
 	for _, column := range []string{"old_stable_id", "new_stable_id"} {
 		err := genomedb.EachOf(ctx, db,
 			`SELECT coalesce(e.old_stable_id, ''), coalesce(e.old_version, 0), coalesce(e.new_stable_id, ''),
@@ -230,6 +232,7 @@ func (r Reader) peptides(ctx context.Context, records []*Record) error {
 	if len(ids) == 0 || !r.DB.HasTable("gene_archive") || !r.DB.HasTable("peptide_archive") {
 		return nil
 	}
+
 	type incarnation struct {
 		id      string
 		version int64
@@ -250,6 +253,7 @@ func (r Reader) peptides(ctx context.Context, records []*Record) error {
 			}
 			return nil
 		})
+
 	for _, rec := range records {
 		if rec != nil && !rec.Current && rec.Type == "Translation" {
 			if s, ok := found[incarnation{fold(rec.StableID), atoi(rec.Version)}]; ok {

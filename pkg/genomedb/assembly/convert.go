@@ -153,6 +153,7 @@ func (a *Assembly) mapSlice(ctx context.Context, s Slice, to *CoordSystem) ([]Ma
 	if len(r.systems) > 3 {
 		return nil, genomedb.Refuse("Only 1 and 2 step coordinate system mapping is currently supported.")
 	}
+
 	down := a.systems.down(r.systems[0], r.systems[1])
 	from, until := chunks(s, r.steps() == 1 && down)
 	id := s.On.ID
@@ -160,6 +161,7 @@ func (a *Assembly) mapSlice(ctx context.Context, s Slice, to *CoordSystem) ([]Ma
 	if err != nil {
 		return nil, err
 	}
+
 	switch {
 	case r.steps() > 1:
 	case down:
@@ -169,6 +171,7 @@ func (a *Assembly) mapSlice(ctx context.Context, s Slice, to *CoordSystem) ([]Ma
 			"cmp_seq_region_id=[%d]Remember that multiple mappings use the \\#-operaator in the meta-table (i.e. "+
 			"chromosome:EquCab2\\#contig", id)
 	}
+
 	m := &Mapper{}
 	if len(r.systems) == 2 {
 		for _, p := range first {
@@ -177,6 +180,7 @@ func (a *Assembly) mapSlice(ctx context.Context, s Slice, to *CoordSystem) ([]Ma
 	} else if m, err = a.chain(ctx, id, first, r); err != nil {
 		return nil, err
 	}
+
 	parts, err := m.Map(id, s.Start, s.End, int64(s.Strand), 1)
 	if errors.Is(err, ErrTurned) {
 		return nil, genomedb.Refuse("%s", err)
@@ -240,12 +244,14 @@ func (a *Assembly) chain(ctx context.Context, id int64, first []Pair, r *mapping
 			two.Add(n)
 		}
 	}
+
 	for _, p := range slices.Clone(first) {
 		at := p.From.Start
 		ones, err := one.Map(id, p.From.Start, p.From.End, 1, 1)
 		if err != nil {
 			return nil, err
 		}
+
 		for _, i := range ones {
 			if i.Gap {
 				at += i.Mapped.End - i.Mapped.Start + 1
@@ -264,5 +270,6 @@ func (a *Assembly) chain(ctx context.Context, id int64, first []Pair, r *mapping
 			}
 		}
 	}
+
 	return out, nil
 }

@@ -143,6 +143,7 @@ func mapInterval(all []Pair, start, end, strand, first int64) ([]Mapped, error) 
 	if len(touched) == 0 {
 		return []Mapped{gap(start, end)}, nil
 	}
+
 	var out []Mapped
 	begin, target := start, touched[0].To.ID
 	for _, p := range touched {
@@ -153,6 +154,7 @@ func mapInterval(all []Pair, start, end, strand, first int64) ([]Mapped, error) 
 			out = append(out, gap(start, p.From.Start-1))
 			start = p.From.Start
 		}
+
 		to := Image{ID: p.To.ID, Start: p.To.Start, End: p.To.End, Strand: p.Orientation * strand}
 		if p.Orientation == 1 {
 			to.Start += start - p.From.Start
@@ -165,11 +167,13 @@ func mapInterval(all []Pair, start, end, strand, first int64) ([]Mapped, error) 
 				to.Start = p.To.End - (end - p.From.Start)
 			}
 		}
+
 		from := Image{ID: p.From.ID, Start: start - first + 1, Strand: to.Strand}
 		from.End = from.Start + to.End - to.Start
 		out = append(out, Mapped{Original: from, Mapped: to})
 		start = p.From.End + 1
 	}
+
 	if last := touched[len(touched)-1].From.End; last < end {
 		out = append(out, gap(last+1, end))
 	}
@@ -191,6 +195,7 @@ func touching(all []Pair, start, end int64) (out []Pair, err error) {
 		}
 		return out, nil
 	}
+
 	node := func(list []Pair) (left, right []Pair, inside bool) {
 		center := list[len(list)/2].From.Start
 		for _, p := range list {
@@ -203,6 +208,7 @@ func touching(all []Pair, start, end int64) (out []Pair, err error) {
 		}
 		return left, right, center >= start || center <= end
 	}
+
 	left, right, inside := node(all)
 	for len(left) > 0 && inside {
 		left, _, inside = node(left)
@@ -210,12 +216,14 @@ func touching(all []Pair, start, end int64) (out []Pair, err error) {
 	if !inside {
 		return nil, errTurnedLeft
 	}
+
 	for len(right) > 0 && inside {
 		_, right, inside = node(right)
 	}
 	if !inside {
 		return nil, errTurnedRight
 	}
+
 	return all, nil
 }
 
@@ -226,6 +234,7 @@ func insertion(all []Pair, start, end, strand int64) ([]Mapped, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	turn := func(p *Image) { p.Start, p.End = p.End, p.Start }
 	switch len(parts) {
 	case 1:
@@ -238,6 +247,7 @@ func insertion(all []Pair, start, end, strand int64) ([]Mapped, error) {
 	default:
 		return nil, errSplit
 	}
+
 	if strand == -1 {
 		slices.Reverse(parts)
 	}
@@ -254,6 +264,7 @@ func insertion(all []Pair, start, end, strand int64) ([]Mapped, error) {
 		turn(&p.Original)
 		out = append(out, p)
 	}
+
 	if strand == -1 {
 		slices.Reverse(out)
 	}

@@ -93,6 +93,7 @@ func (p *Place) carry(start, end int64, strand int, within bool) (at Located, ok
 			return at, false
 		}
 	}
+
 	at = Located{start, end, strand}
 	if !p.slice.Forward() {
 		at.Strand = -strand
@@ -100,6 +101,7 @@ func (p *Place) carry(start, end int64, strand int, within bool) (at Located, ok
 	if !p.borrowed {
 		return at, true
 	}
+
 	w := p.segment.To.Within(start, end)
 	w.Start += p.segment.Start - 1
 	w.End += p.segment.Start - 1
@@ -108,6 +110,7 @@ func (p *Place) carry(start, end int64, strand int, within bool) (at Located, ok
 			return at, false
 		}
 	}
+
 	if p.slice.Forward() {
 		at.Start, at.End = p.slice.Start+w.Start-1, p.slice.Start+w.End-1
 	} else {
@@ -139,6 +142,7 @@ func (a *Assembly) Places(ctx context.Context, s Slice, db *genomedb.Database, t
 	if err != nil {
 		return nil, err
 	}
+
 	if len(db.Meta(table+"build.level")) > 0 {
 		top, err := a.index.toplevel(ctx, s.On)
 		if err != nil {
@@ -148,6 +152,7 @@ func (a *Assembly) Places(ctx context.Context, s Slice, db *genomedb.Database, t
 			systems = only(systems, s.On.System)
 		}
 	}
+
 	segments, err := a.Borrowing(ctx, s)
 	if err != nil {
 		return nil, err
@@ -158,6 +163,7 @@ func (a *Assembly) Places(ctx context.Context, s Slice, db *genomedb.Database, t
 			return nil, err
 		}
 	}
+
 	var out []*Place
 	for i, seg := range segments {
 		for _, fs := range systems {
@@ -175,6 +181,7 @@ func (a *Assembly) Places(ctx context.Context, s Slice, db *genomedb.Database, t
 			out = append(out, mapped...)
 		}
 	}
+
 	return out, nil
 }
 
@@ -203,6 +210,7 @@ func (a *Assembly) mappedPlaces(ctx context.Context, base Place, fs featureSyste
 	if err != nil || len(mapped) == 0 {
 		return nil, err
 	}
+
 	// Features may extend past the slice, so map a wider interval.
 	reach := max(fs.length, minOverhang)
 	wide := at
@@ -210,10 +218,12 @@ func (a *Assembly) mappedPlaces(ctx context.Context, base Place, fs featureSyste
 	if base.maps, err = a.mapSegment(ctx, Segment{wide.Start, wide.End, wide}, fs.system); err != nil {
 		return nil, err
 	}
+
 	slices.SortStableFunc(mapped, func(x, y Segment) int { return cmp.Compare(x.Start, y.Start) })
 	if !base.segment.To.Forward() {
 		slices.Reverse(mapped)
 	}
+
 	var out []*Place
 	for _, m := range mapped {
 		if i := slices.IndexFunc(out, func(p *Place) bool { return p.sequence == m.To.On.ID }); i >= 0 &&
@@ -225,6 +235,7 @@ func (a *Assembly) mappedPlaces(ctx context.Context, base Place, fs featureSyste
 		p.sequence, p.from, p.to = m.To.On.ID, m.To.Start, m.To.End
 		out = append(out, &p)
 	}
+
 	if len(mapped) > maxSeparatePlaces {
 		slices.SortFunc(out, func(x, y *Place) int { return cmp.Compare(x.sequence, y.sequence) })
 	}

@@ -33,10 +33,12 @@ func (a *Assembly) Resolve(ctx context.Context, s Slice) ([]Segment, error) {
 	if len(all) == 0 {
 		return whole, nil
 	}
+
 	borrowed, err := a.borrowed(ctx, s.On, all)
 	if err != nil {
 		return nil, err
 	}
+
 	var out []Segment
 	at := s.Start // next position on s's sequence
 	own := func(to int64) {
@@ -46,6 +48,7 @@ func (a *Assembly) Resolve(ctx context.Context, s Slice) ([]Segment, error) {
 			out = append(out, Segment{w.Start, w.End, part})
 		}
 	}
+
 	for _, e := range borrowed {
 		start, end := max(e.start, at), min(e.end, s.End)
 		if start > end {
@@ -55,12 +58,14 @@ func (a *Assembly) Resolve(ctx context.Context, s Slice) ([]Segment, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		own(start - 1)
 		w := s.Within(start, end)
 		out = append(out, Segment{w.Start, w.End,
 			Slice{other, e.otherStart + start - e.start, e.otherStart + end - e.start, s.Strand}})
 		at = end + 1
 	}
+
 	if len(out) == 0 {
 		return whole, nil
 	}
@@ -79,12 +84,14 @@ func (a *Assembly) borrowed(ctx context.Context, on *Sequence, all []exception) 
 			alt = append(alt, e)
 		}
 	}
+
 	if len(alt) > 0 {
 		slices.SortStableFunc(alt, func(x, y exception) int { return cmp.Compare(x.end, y.end) })
 		other, err := a.Sequence(ctx, alt[0].other)
 		if err != nil {
 			return nil, err
 		}
+
 		here, there := int64(1), int64(1)
 		for _, e := range alt {
 			if here < e.start {
@@ -92,12 +99,14 @@ func (a *Assembly) borrowed(ctx context.Context, on *Sequence, all []exception) 
 			}
 			here, there = e.end+1, e.otherEnd+1
 		}
+
 		// The last interval extends to the end of the longer sequence.
 		end := max(on.Length, here+other.Length-there)
 		if here <= end {
 			out = append(out, exception{start: here, end: end, other: other.ID, otherStart: there})
 		}
 	}
+
 	slices.SortStableFunc(out, func(x, y exception) int { return cmp.Compare(x.start, y.start) })
 	return out, nil
 }

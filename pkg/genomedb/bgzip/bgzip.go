@@ -120,6 +120,7 @@ func (f *File) Read(from Offset, to *Offset, each func(at Offset, data []byte) (
 	if err := f.unchanged(); err != nil {
 		return err
 	}
+
 	r, err := f.reader()
 	if err != nil {
 		return err
@@ -127,6 +128,7 @@ func (f *File) Read(from Offset, to *Offset, each func(at Offset, data []byte) (
 	if err := r.Seek(from); err != nil {
 		return f.explain(err)
 	}
+
 	for more := true; more; {
 		n, err := r.Read(r.buffer)
 		if n == 0 && err == io.EOF { // the end of the file, not of a block
@@ -135,6 +137,7 @@ func (f *File) Read(from Offset, to *Offset, each func(at Offset, data []byte) (
 		if err != nil && err != io.EOF {
 			return f.explain(err)
 		}
+
 		data, at := r.buffer[:n], r.LastChunk().Begin
 		if to != nil && at.File >= to.File {
 			if at.File > to.File || at.Block >= to.Block {
@@ -143,12 +146,14 @@ func (f *File) Read(from Offset, to *Offset, each func(at Offset, data []byte) (
 			data = data[:min(n, int(to.Block-at.Block))]
 			more = false
 		}
+
 		again, err := each(at, data)
 		if err != nil {
 			return err
 		}
 		more = more && again
 	}
+
 	select {
 	case f.idle <- r:
 	default:

@@ -113,12 +113,14 @@ type scanFunc func(ctx context.Context, sequence string, start, end int, each fu
 func (p *Panel) read(ctx context.Context, scan scanFunc, start, end int64) (sites []*Site, size int, err error) {
 	var known Known
 	dosages := make([]int8, len(p.samples))
+
 	err = scan(ctx, p.Sequence, int(start), int(end), func(rec *vcf.Record) (err error) {
 		p.readDosages(dosages, rec)
 		genotypes := linkage.NewGenotypes(dosages)
 		if !genotypes.Varies() {
 			return nil
 		}
+
 		v := Novel(rec)
 		s := &Site{Genotypes: genotypes, Start: int64(rec.Position), End: v.End}
 		if !p.Collection.StrictNameMatch {
@@ -133,18 +135,21 @@ func (p *Panel) read(ctx context.Context, scan scanFunc, start, end int64) (site
 				return nil
 			}
 		}
+
 		s.Name = strings.Clone(v.Name) // a substring would keep the whole line in the cache
 		for _, id := range rec.IDs {
 			if id != s.Name {
 				s.ids = append(s.ids, strings.Clone(id))
 			}
 		}
+
 		// If a variant has one record per allele, the first allele represents it.
 		if n := len(sites); n == 0 || sites[n-1].Name != s.Name {
 			sites, size = append(sites, s), size+s.Size()+len(s.Name)+80
 		}
 		return nil
 	})
+
 	return sites, size, err
 }
 

@@ -69,6 +69,7 @@ func (db *DB) readGenomes(ctx context.Context) (*genomes, error) {
 	if err := db.Require("genome_db"); err != nil {
 		return nil, err
 	}
+
 	optional := func(column, zero string) string { // older schemas lack these columns
 		if db.HasColumn("genome_db", column) {
 			return ", COALESCE(" + column + ", " + zero + ")"
@@ -78,6 +79,7 @@ func (db *DB) readGenomes(ctx context.Context) (*genomes, error) {
 	query := "SELECT genome_db_id, COALESCE(taxon_id, 0), name, assembly" + optional("genebuild", "''") +
 		optional("genome_component", "''") + optional("strain_name", "''") + optional("display_name", "''") +
 		optional("first_release", "0") + optional("last_release", "0") + " FROM {genome_db} ORDER BY genome_db_id"
+
 	s := &genomes{byID: map[int64]*Genome{}, byName: map[string]*Genome{}}
 	perTaxon := map[int64]int{}
 	err := db.Each(ctx, query, nil, func(scan func(...any) error) error {
@@ -91,6 +93,7 @@ func (db *DB) readGenomes(ctx context.Context) (*genomes, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	taxa, err := db.readTaxa(ctx, perTaxon)
 	for _, g := range s.all {
 		g.Taxon = taxa[g.TaxonID]

@@ -68,6 +68,7 @@ func (db *DB) readSpeciesTree(ctx context.Context, root int64) (SpeciesTree, err
 	if err != nil {
 		return SpeciesTree{}, err
 	}
+
 	taxa, err := db.readTaxa(ctx, perTaxon)
 	t := SpeciesTree{Root: phylo.Build(rows, root), Clades: map[int64]*Clade{}}
 	for _, r := range rows {
@@ -78,6 +79,7 @@ func (db *DB) readSpeciesTree(ctx context.Context, root int64) (SpeciesTree, err
 			c.ScientificName, c.CommonName = c.Genome.ScientificName, c.Genome.CommonName
 		}
 	}
+
 	if t.Root != nil {
 		t.Root.Sort()
 	}

@@ -36,10 +36,12 @@ func Open(name string, log func(string)) (*File, error) {
 	if log == nil {
 		log = func(string) {}
 	}
+
 	file, err := os.Open(name)
 	if err != nil {
 		return nil, err
 	}
+
 	magic := make([]byte, 2)
 	if _, err := io.ReadFull(file, magic); err != nil {
 		if info, bad := file.Stat(); bad == nil && info.IsDir() {
@@ -51,6 +53,7 @@ func Open(name string, log func(string)) (*File, error) {
 		return nil, fmt.Errorf("%s is empty: name a FASTA file, such as Ensembl's "+
 			"Homo_sapiens.GRCh38.dna.primary_assembly.fa.gz", name)
 	}
+
 	f := &File{name: name, plain: file}
 	if string(magic) == "\x1f\x8b" {
 		file.Close()
@@ -59,6 +62,7 @@ func Open(name string, log func(string)) (*File, error) {
 			return nil, err
 		}
 	}
+
 	if err := f.openIndexes(log); err != nil {
 		f.Close()
 		return nil, err
@@ -105,6 +109,7 @@ func (f *File) openIndexes(log func(string)) error {
 // makeIndexes builds the indexes and tries to save them next to the file.
 func (f *File) makeIndexes(log func(string)) error {
 	log(fmt.Sprintf("%s has no complete index: building it, which takes a minute for the human genome", f.name))
+
 	x := &indexer{}
 	var err error
 	if f.packed != nil {
@@ -131,10 +136,12 @@ func (f *File) makeIndexes(log func(string)) error {
 		}
 		return fmt.Errorf("%s: %w", f.name, err)
 	}
+
 	text := x.String()
 	if f.sequences, f.names, err = readIndex(text); err != nil {
 		return fmt.Errorf("%s: %w", f.name, err)
 	}
+
 	indexes := map[string][]byte{f.name + ".fai": []byte(text)}
 	if f.packed != nil {
 		indexes[f.name+".gzi"] = f.blocks.Bytes()
@@ -201,6 +208,7 @@ func (f *File) read(name string, start, end int, letters *[256]byte) (effect.Str
 	if end-start >= MaxStretch {
 		return s, fmt.Errorf("cannot read %d bases at once: the limit is %d", end-start+1, MaxStretch)
 	}
+
 	from, to := r.at(start-1), r.at(end-1)+1
 	data := make([]byte, 0, to-from)
 	if f.packed == nil {
@@ -221,6 +229,7 @@ func (f *File) read(name string, start, end int, letters *[256]byte) (effect.Str
 			return s, err
 		}
 	}
+
 	n := 0
 	for _, c := range data {
 		if c == '\n' || c == '\r' {
@@ -236,6 +245,7 @@ func (f *File) read(name string, start, end int, letters *[256]byte) (effect.Str
 	if n != end-start+1 {
 		return s, f.indexMismatch(name, fmt.Errorf("there are %d bases from %d to %d", n, start, end))
 	}
+
 	s.Seq = string(bytes.Clone(data[:n]))
 	return s, nil
 }

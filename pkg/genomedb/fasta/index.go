@@ -32,6 +32,7 @@ func readIndex(text string) (map[string]record, []string, error) {
 		if len(columns) < 5 {
 			return nil, nil, fmt.Errorf("line %d has %d columns, not 5", number, len(columns))
 		}
+
 		var n [4]int64
 		for i := range n {
 			var err error
@@ -40,6 +41,7 @@ func readIndex(text string) (map[string]record, []string, error) {
 					i+2, columns[i+1])
 			}
 		}
+
 		r := record{n[0], n[1], n[2], n[3]}
 		if r.length > 0 && (r.bases == 0 || r.line < r.bases || r.line > r.bases+2 || r.length > math.MaxInt64>>22) {
 			return nil, nil, fmt.Errorf("line %d: lines of %d bytes cannot hold %d bases", number, r.line, r.bases)
@@ -47,9 +49,11 @@ func readIndex(text string) (map[string]record, []string, error) {
 		if _, twice := all[columns[0]]; twice {
 			return nil, nil, fmt.Errorf("line %d: the sequence %.100q appears twice", number, columns[0])
 		}
+
 		all[columns[0]] = r
 		names = append(names, columns[0])
 	}
+
 	if len(all) == 0 {
 		return nil, nil, errors.New("there is no sequence")
 	}
@@ -108,6 +112,7 @@ func (x *indexer) endLine() error {
 	x.at += length
 	first := x.line[0]
 	x.line, x.length = x.line[:0], 0
+
 	switch {
 	case first == '>' && bases == int64(len(text)):
 		x.flush()

@@ -85,6 +85,7 @@ func (t *Transcript) coding(p *Translation) (start, end int64, ok bool) {
 	if p == nil {
 		return 0, 0, false
 	}
+
 	all := t.rnaEdits()
 	start = t.before(p.First) + p.Start
 	end = t.before(p.Last) + p.End
@@ -98,6 +99,7 @@ func (t *Transcript) coding(p *Translation) (start, end int64, ok bool) {
 				}
 			}
 		}
+
 		if n, ok := t.attribute("_transl_end"); ok {
 			end = n
 		} else {
@@ -108,6 +110,7 @@ func (t *Transcript) coding(p *Translation) (start, end int64, ok bool) {
 			}
 		}
 	}
+
 	return start, end, start >= 1 && end >= start
 }
 

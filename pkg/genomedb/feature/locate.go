@@ -200,6 +200,7 @@ func searchIndex(ctx context.Context, index *genomedb.Database, text string, ids
 	for i, id := range ids {
 		trimmed[i] = strings.TrimRight(id, " ")
 	}
+
 	err := eachID(ctx, index, text, trimmed,
 		func(scan func(...any) error) error {
 			var id string
@@ -217,6 +218,7 @@ func searchIndex(ctx context.Context, index *genomedb.Database, text string, ids
 	if err != nil {
 		return err
 	}
+
 	for _, id := range ids {
 		if l, ok := byKey[fold(id)]; ok {
 			out[id] = l

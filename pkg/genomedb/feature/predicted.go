@@ -8,6 +8,7 @@ func (r *Reader) PredictedByLabel(ctx context.Context, labels []string) (map[str
 	if !r.DB.HasTable("prediction_transcript") || !r.DB.HasTable("prediction_exon") {
 		return nil, nil
 	}
+
 	byID, ids, at := map[int64]*Transcript{}, []int64{}, places{}
 	byLabel := map[string]*Transcript{}
 	err := eachID(ctx, r.DB, `SELECT t.prediction_transcript_id, t.display_label, t.seq_region_id,
@@ -34,6 +35,7 @@ func (r *Reader) PredictedByLabel(ctx context.Context, labels []string) (map[str
 	if err != nil {
 		return nil, err
 	}
+
 	err = eachID(ctx, r.DB, `SELECT prediction_transcript_id, prediction_exon_id, seq_region_id, seq_region_start,
 		seq_region_end,
 		seq_region_strand, start_phase FROM {prediction_exon} WHERE prediction_transcript_id IN (%s)
@@ -52,9 +54,11 @@ func (r *Reader) PredictedByLabel(ctx context.Context, labels []string) (map[str
 	if err != nil {
 		return nil, err
 	}
+
 	if err := at.resolve(ctx, r.Assembly); err != nil {
 		return nil, err
 	}
+
 	out := map[string]*Transcript{}
 	for _, l := range labels {
 		if t := byLabel[fold(l)]; t != nil {

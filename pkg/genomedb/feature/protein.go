@@ -29,10 +29,12 @@ func (r *Reader) Domains(ctx context.Context, p *Translation) ([]*Domain, error)
 	if !r.DB.HasTable("protein_feature") {
 		return nil, nil
 	}
+
 	alignment := "p.cigar_line, p.align_type"
 	if !r.DB.HasColumn("protein_feature", "align_type") { // before release 93
 		alignment = "NULL, NULL"
 	}
+
 	var out []*Domain
 	err := r.DB.Each(ctx, `SELECT p.seq_start, p.seq_end, p.hit_start, p.hit_end, p.hit_name,
 		COALESCE(p.hit_description, ''), `+alignment+`,
@@ -50,6 +52,7 @@ func (r *Reader) Domains(ctx context.Context, p *Translation) ([]*Domain, error)
 			out = append(out, d)
 			return err
 		})
+
 	slices.SortStableFunc(out, func(a, b *Domain) int {
 		return cmp.Or(strings.Compare(a.Hit, b.Hit), cmp.Compare(a.Start, b.Start), cmp.Compare(a.End, b.End),
 			cmp.Compare(a.HitStart, b.HitStart), cmp.Compare(a.HitEnd, b.HitEnd))

@@ -181,6 +181,7 @@ func (s *Sequences) ProteinLength(ctx context.Context, t *Transcript, p *Transla
 	for _, e := range edits(p.Attributes, "initial_met", "_selenocysteine", "amino_acid_sub", "_stop_codon_rt") {
 		grown += e.growth()
 	}
+
 	start, end, has := t.coding(p)
 	if !has {
 		return 0, false, nil
@@ -189,16 +190,19 @@ func (s *Sequences) ProteinLength(ctx context.Context, t *Transcript, p *Transla
 		seq, err := s.Protein(ctx, t, p)
 		return int64(len(seq)), seq != nil, err
 	}
+
 	lead := int64(t.lead(p))
 	n = (end - start + 1 + lead) / 3
 	if n == 0 {
 		return 0, false, nil
 	}
+
 	// The start of the last complete codon on the spliced transcript.
 	last := start - lead + 3*(n-1)
 	if last < start {
 		return n, true, nil // a codon padded with N is not a stop
 	}
+
 	var codon []byte
 	for _, at := range t.genomic(last, last+2) {
 		seq, err := s.source.Bases(ctx, at)
@@ -207,6 +211,7 @@ func (s *Sequences) ProteinLength(ctx context.Context, t *Transcript, p *Transla
 		}
 		codon = append(codon, seq...)
 	}
+
 	if s.codons(t).Stop(string(codon)) {
 		n--
 	}

@@ -245,6 +245,7 @@ func (r *Reader) translations(ctx context.Context, byID map[int64]*Transcript, i
 			if err := scan(&id, &p.ID, &stable, &p.Version, &first, &last, &p.Start, &p.End); err != nil {
 				return err
 			}
+
 			p.StableID = text(stable)
 			t := byID[id]
 			for _, x := range t.Exons {
@@ -255,6 +256,7 @@ func (r *Reader) translations(ctx context.Context, byID map[int64]*Transcript, i
 					p.Last = x
 				}
 			}
+
 			switch {
 			case p.First == nil || p.Last == nil: // its exons are not in this transcript
 				return nil
@@ -263,6 +265,7 @@ func (r *Reader) translations(ctx context.Context, byID map[int64]*Transcript, i
 			default:
 				t.Alternatives = append(t.Alternatives, p)
 			}
+
 			byTranslation[p.ID] = p
 			translations = append(translations, p.ID)
 			return nil
@@ -270,6 +273,7 @@ func (r *Reader) translations(ctx context.Context, byID map[int64]*Transcript, i
 	if err != nil {
 		return err
 	}
+
 	return eachID(ctx, r.DB, `SELECT v.translation_id, c.code, v.value FROM {translation_attrib} v
 		JOIN {attrib_type} c ON c.attrib_type_id = v.attrib_type_id
 		WHERE v.translation_id IN (%s)

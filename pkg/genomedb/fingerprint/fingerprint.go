@@ -105,10 +105,12 @@ func (f File) Record(ctx context.Context, names []string, known map[string]strin
 			}
 		}
 	}
+
 	version, err := f.version(1)
 	if err != nil {
 		return err
 	}
+
 	tx, err := f.Conn.BeginTx(ctx, nil)
 	if err != nil {
 		return err
@@ -118,12 +120,14 @@ func (f File) Record(ctx context.Context, names []string, known map[string]strin
 		`" (name TEXT NOT NULL, fingerprint TEXT NOT NULL, version TEXT NOT NULL)`); err != nil {
 		return err
 	}
+
 	for i, name := range names {
 		if _, err := tx.ExecContext(ctx, `INSERT INTO "`+recordTable+`" VALUES (?,?,?)`,
 			name, values[i], version); err != nil {
 			return err
 		}
 	}
+
 	return tx.Commit()
 }
 

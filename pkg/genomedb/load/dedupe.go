@@ -18,15 +18,18 @@ func (l *loader) deduplicate(ctx context.Context, state *tableState, t plannedTa
 		return err
 	}
 	defer func() { err = errors.Join(err, os.Remove(path)) }()
+
 	db, err := openSQLite(ctx, path, "journal_mode(OFF)", "synchronous(OFF)", "cache_size(-32768)")
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, db.close()) }()
+
 	tw, err := db.table(ctx, state.Database, t.Table, true)
 	if err != nil {
 		return err
 	}
+
 	row := make([]any, len(t.Columns))
 	err = l.rows(ctx, t, func(values []dump.Value) error {
 		for i, v := range values {
@@ -40,10 +43,12 @@ func (l *loader) deduplicate(ctx context.Context, state *tableState, t plannedTa
 	if err != nil {
 		return errors.Join(err, tw.Abandon())
 	}
+
 	offered := tw.offered
 	if err := tw.Close(ctx); err != nil {
 		return err
 	}
+
 	b := l.newTableBuilder(t.Table, state, false)
 	defer func() { err = errors.Join(err, b.close()) }()
 	rows, err := db.conn.QueryContext(ctx, "SELECT * FROM "+genomedb.Physical(state.Database, t.Name)+" ORDER BY rowid")
@@ -54,6 +59,7 @@ func (l *loader) deduplicate(ctx context.Context, state *tableState, t plannedTa
 	if err := copyRows(rows, len(t.Columns), b.add); err != nil {
 		return err
 	}
+
 	if err := b.finish(ctx); err != nil {
 		return err
 	}

@@ -182,6 +182,7 @@ func (w *walker) folder(dir string) error {
 		return err
 	}
 	w.seen[real] = true
+
 	s, ok, err := inspect(dir, w.want)
 	if err != nil {
 		return err
@@ -189,10 +190,12 @@ func (w *walker) folder(dir string) error {
 	if ok {
 		w.found = append(w.found, s)
 	}
+
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return err
 	}
+
 	var links []string
 	for _, e := range entries {
 		path := filepath.Join(dir, e.Name())
@@ -209,6 +212,7 @@ func (w *walker) folder(dir string) error {
 			w.archive = path
 		}
 	}
+
 	for _, path := range links { // links come last, so a folder's real name wins
 		if err := w.folder(path); err != nil {
 			return err
@@ -365,6 +369,7 @@ func (s *source) check(sums file, byName map[string]file, omitted func(table str
 	if err != nil {
 		return err
 	}
+
 	known, err := site.ParseChecksums(text)
 	var at *site.LineError
 	if errors.As(err, &at) {
@@ -373,16 +378,19 @@ func (s *source) check(sums file, byName map[string]file, omitted func(table str
 	if err != nil {
 		return err
 	}
+
 	there := map[string]bool{}
 	for name := range byName {
 		there[strings.ToLower(name)] = true
 	}
+
 	for name, sum := range known {
 		table, _, _ := strings.Cut(name, ".")
 		needed := (strings.Contains(name, ".txt") && !omitted(table)) || strings.Contains(name, ".sql")
 		if needed && sums.from == nil && !there[strings.ToLower(name)] {
 			return fmt.Errorf("%s names %s, which is missing from %s: %s", sums.place(), name, s.dir, adviceOn(s.files, table))
 		}
+
 		for i := range s.schemas {
 			if strings.EqualFold(name, s.schemas[i].name) {
 				s.schemas[i].sum = &sum
@@ -395,6 +403,7 @@ func (s *source) check(sums file, byName map[string]file, omitted func(table str
 			}
 		}
 	}
+
 	return nil
 }
 

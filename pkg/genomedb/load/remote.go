@@ -81,6 +81,7 @@ func (e *crawler) folder(at *url.URL, depth int) error {
 		return fmt.Errorf("more than %d folders to search: select a species or a kind, or give the URL of one folder",
 			maxFolders)
 	}
+
 	page, final, err := e.client.Get(e.ctx, at, maxPage)
 	if err != nil {
 		return err
@@ -89,11 +90,13 @@ func (e *crawler) folder(at *url.URL, depth int) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", at, err)
 	}
+
 	if slices.ContainsFunc(l.Files, func(n string) bool {
 		return strings.HasSuffix(strings.TrimSuffix(strings.ToLower(n), ".gz"), ".sql")
 	}) {
 		return e.dump(final, l)
 	}
+
 	if depth == maxSiteDepth {
 		return nil
 	}
@@ -101,6 +104,7 @@ func (e *crawler) folder(at *url.URL, depth int) error {
 	if err != nil {
 		return err
 	}
+
 	for _, name := range next {
 		if err := e.folder(final.JoinPath(name, "/"), depth+1); err != nil {
 			return err

@@ -74,9 +74,11 @@ func indexesOf(database string, t *dump.Table) []index {
 		if k.Kind == dump.Primary && rowid != "" {
 			continue
 		}
+
 		full := index{key: k, name: database + "." + t.Name + "." + k.Name, numbers: true}
 		var columns, expressions []string
 		short := index{key: k, name: full.name + ".prefix", unique: true}
+
 		for _, p := range k.Parts {
 			c, _ := t.Column(p.Column)
 			part := btree.Part{Column: slices.IndexFunc(t.Columns, func(o dump.Column) bool { return o.Name == c.Name }),
@@ -95,11 +97,13 @@ func indexesOf(database string, t *dump.Table) []index {
 			short.parts = append(short.parts, part)
 			expressions = append(expressions, expression)
 		}
+
 		prefixed := slices.ContainsFunc(short.parts, func(p btree.Part) bool { return p.Prefix > 0 })
 		if k.Kind != dump.Index && prefixed {
 			short.sql = createIndex(short, database, t, expressions)
 			unique = append(unique, short)
 		}
+
 		full.unique = k.Kind != dump.Index && !prefixed
 		full.sql = createIndex(full, database, t, columns)
 		if full.unique {
@@ -108,6 +112,7 @@ func indexesOf(database string, t *dump.Table) []index {
 			plain = append(plain, full)
 		}
 	}
+
 	return slices.Concat(unique, plain, partialIndexes(database, t))
 }
 

@@ -165,6 +165,7 @@ func (b *builder) add(values []dump.Value) error {
 	if b.dna != nil {
 		return b.addDNA(values)
 	}
+
 	rowid := b.last + 1
 	if b.rowid >= 0 {
 		if v := values[b.rowid]; v.Kind == dump.IsInt {
@@ -175,21 +176,25 @@ func (b *builder) add(values []dump.Value) error {
 		}
 		values[b.rowid] = dump.Value{} // SQLite stores the rowid column as NULL
 	}
+
 	b.record = btree.AppendRecord(b.record[:0], values)
 	if b.rowid >= 0 {
 		values[b.rowid] = dump.Value{Kind: dump.IsInt, Int: rowid}
 	}
+
 	for i := range b.indexes {
 		if err := b.indexes[i].add(values, rowid); err != nil {
 			return err
 		}
 	}
+
 	b.meta.read(values)
 	b.last = max(b.last, rowid)
 	if b.state.Rows == 0 {
 		b.last = rowid
 	}
 	b.state.Rows++
+
 	if b.sorter != nil {
 		b.key = btree.AppendRowid(b.key[:0], rowid)
 		return b.sorter.Add(b.key, b.record)
@@ -218,6 +223,7 @@ func (b *builder) finish(ctx context.Context) error {
 			return err
 		}
 	}
+
 	root, err := b.tree.Finish()
 	if err != nil {
 		return err
@@ -227,6 +233,7 @@ func (b *builder) finish(ctx context.Context) error {
 		create = b.dna.create(b.state.Database)
 	}
 	b.state.Objects = append(b.state.Objects, object{"table", b.state.Database + "." + b.table.Name, root, create})
+
 	for i := range b.indexes {
 		x := &b.indexes[i]
 		b.l.doing("indexing")
@@ -240,6 +247,7 @@ func (b *builder) finish(ctx context.Context) error {
 		}
 		b.state.Objects = append(b.state.Objects, object{"index", x.name, root, x.sql})
 	}
+
 	b.l.doing("")
 	b.state.Meta = b.meta.found
 	return nil

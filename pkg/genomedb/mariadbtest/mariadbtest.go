@@ -98,17 +98,20 @@ func (s *Server) Start() error {
 	if os.Geteuid() == 0 {
 		args = append(args, "--user=root")
 	}
+
 	s.cmd = exec.Command(s.path, args...)
 	s.cmd.Stdout, s.cmd.Stderr = &s.output, &s.output
 	dieWithParent(s.cmd)
 	if err := s.cmd.Start(); err != nil {
 		return err
 	}
+
 	db, err := s.open("")
 	if err != nil {
 		return err
 	}
 	defer db.Close()
+
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
 	for end := time.Now().Add(60 * time.Second); time.Now().Before(end); <-tick.C {
@@ -116,6 +119,7 @@ func (s *Server) Start() error {
 			return nil
 		}
 	}
+
 	s.Kill() // waits for the remaining output
 	return fmt.Errorf("mariadbd does not respond: %w\n%s", err, s.output.String())
 }
@@ -172,6 +176,7 @@ func (s *Server) Load(ctx context.Context, database, dir string) error {
 	if err := s.Exec(ctx, "", "CREATE DATABASE `"+database+"`"); err != nil {
 		return err
 	}
+
 	schema, err := os.ReadFile(filepath.Join(dir, "table.sql"))
 	if err != nil {
 		return err
@@ -180,6 +185,7 @@ func (s *Server) Load(ctx context.Context, database, dir string) error {
 	if err != nil {
 		return err
 	}
+
 	db, err := s.open(database)
 	if err != nil {
 		return err
@@ -188,6 +194,7 @@ func (s *Server) Load(ctx context.Context, database, dir string) error {
 	if _, err := db.ExecContext(ctx, string(schema)); err != nil {
 		return fmt.Errorf("%s: %w", dir, err)
 	}
+
 	for _, t := range tables.Tables {
 		file := filepath.Join(dir, t.Name+".txt")
 		if st, err := os.Stat(file); err != nil || st.Size() == 0 {

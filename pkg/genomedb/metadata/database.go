@@ -22,6 +22,7 @@ func (db database) list(ctx context.Context) (*release, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	aliases := map[int64][]string{}
 	err = db.Each(ctx, `SELECT organism_id, alias FROM {organism_alias} WHERE alias IS NOT NULL`, nil,
 		func(scan func(...any) error) error {
@@ -33,12 +34,14 @@ func (db database) list(ctx context.Context) (*release, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	optional := func(table, column, zero string) string { // older releases lack these columns
 		if db.HasColumn(table, column) {
 			return ", " + table[:1] + "." + column
 		}
 		return ", " + zero
 	}
+
 	return r, db.Each(ctx, `SELECT g.genome_id, g.organism_id, g.assembly_id, g.genebuild, d.name, d.short_name,
 		o.name, o.display_name, o.scientific_name, o.url_name, o.taxonomy_id, o.species_taxonomy_id, o.strain, o.serotype,
 		a.assembly_accession, a.assembly_name, a.assembly_default, a.assembly_ucsc, a.assembly_level, a.base_count,

@@ -37,10 +37,12 @@ func (r *Reader) related(ctx context.Context, terms []*Term, relation, near, far
 		}
 		by[t.ID] = append(by[t.ID], t)
 	}
+
 	query := "SELECT t.accession" + columns + ", " + near + `, k.name FROM {relation} r
 		JOIN {term} t ON t.term_id = ` + far + ` JOIN {relation_type} k ON k.relation_type_id = r.relation_type_id
 		JOIN {ontology} o ON o.ontology_id = r.ontology_id
 		WHERE ` + near + ` IN (%s)` + which + ` ORDER BY ` + near + ", " + order
+
 	err := genomedb.EachOf(ctx, r.DB, query, nil, ids, func(row func(...any) error) error {
 		var id int64
 		var kind string
@@ -61,6 +63,7 @@ func (r *Reader) related(ctx context.Context, terms []*Term, relation, near, far
 	if err != nil {
 		return err
 	}
+
 	return r.addSynonyms(ctx, all)
 }
 
@@ -150,6 +153,7 @@ func (r *Reader) Chart(ctx context.Context, t *Term, ontology *string) (map[stri
 		from, to int64
 		relation string
 	}
+
 	var steps []step
 	var ids []int64
 	known := map[int64]*Term{}
@@ -174,6 +178,7 @@ func (r *Reader) Chart(ctx context.Context, t *Term, ontology *string) (map[stri
 	if err != nil {
 		return nil, err
 	}
+
 	var terms []*Term
 	err = genomedb.EachOf(ctx, r.DB,
 		"SELECT t.accession"+columns+`FROM {term} t JOIN {ontology} o ON o.ontology_id = t.ontology_id
@@ -186,6 +191,7 @@ func (r *Reader) Chart(ctx context.Context, t *Term, ontology *string) (map[stri
 	if err != nil {
 		return nil, err
 	}
+
 	chart := map[string]Link{}
 	for _, found := range terms {
 		chart[found.Accession] = Link{found, map[string][]*Term{}}
@@ -196,5 +202,6 @@ func (r *Reader) Chart(ctx context.Context, t *Term, ontology *string) (map[stri
 			relations[s.relation] = append(relations[s.relation], to)
 		}
 	}
+
 	return chart, r.addSynonyms(ctx, terms)
 }

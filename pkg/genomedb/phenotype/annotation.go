@@ -133,6 +133,7 @@ func (r *Reader) Details(ctx context.Context, all []*Annotation) ([]Details, err
 		}
 		of[a.Phenotype] = append(of[a.Phenotype], i)
 	}
+
 	err := genomedb.EachOf(ctx, r.DB,
 		"SELECT phenotype_feature_id, attrib_type_id, value FROM {phenotype_feature_attrib} WHERE "+
 			"phenotype_feature_id IN (%s)", nil, ids,
@@ -158,6 +159,7 @@ func (r *Reader) Details(ctx context.Context, all []*Annotation) ([]Details, err
 	if err != nil {
 		return nil, err
 	}
+
 	return out, genomedb.EachOf(ctx, r.DB,
 		"SELECT phenotype_id, accession FROM {phenotype_ontology_accession} WHERE phenotype_id IN (%s) ORDER BY "+
 			"phenotype_id, accession", nil, phenotypes,

@@ -120,6 +120,7 @@ func (r *Reader) EachOfTerms(ctx context.Context, accessions []string, source st
 	for i, a := range accessions {
 		keys[i] = fold(a)
 	}
+
 	err := genomedb.EachOf(ctx, r.DB,
 		"SELECT accession, phenotype_id FROM {phenotype_ontology_accession} WHERE mapping_type = 'is' AND accession "+
 			"IN (%s)", nil, unique(keys),
@@ -133,6 +134,7 @@ func (r *Reader) EachOfTerms(ctx context.Context, accessions []string, source st
 	if err != nil {
 		return err
 	}
+
 	for i, key := range keys {
 		slices.Sort(phenotypes[key])
 		for _, phenotype := range phenotypes[key] {

@@ -43,9 +43,11 @@ func (r *Reader) EachMotif(ctx context.Context, s assembly.Slice, each func(*Mot
 	if err != nil {
 		return err
 	}
+
 	q := scan.Query{Select: `SELECT x.motif_feature_id, x.binding_matrix_id, x.seq_region_start, x.seq_region_end,
 		x.seq_region_strand,
 		x.score, COALESCE(x.stable_id, '') FROM {motif_feature} x WHERE `, Key: "motif_feature_id"}
+
 	for _, p := range places {
 		if p.Maps() {
 			continue
@@ -58,6 +60,7 @@ func (r *Reader) EachMotif(ctx context.Context, s assembly.Slice, each func(*Mot
 			if err := scanRow(&m.id, &m.matrix, &at.Start, &at.End, &strand, &score, &m.StableID); err != nil {
 				return nil, at, false, err
 			}
+
 			at.Key = m.id
 			if score == nil {
 				return nil, at, false, genomedb.Refuse("Must supply a -score parameter")
@@ -80,6 +83,7 @@ func (r *Reader) EachMotif(ctx context.Context, s assembly.Slice, each func(*Mot
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -108,6 +112,7 @@ func (r *Reader) matrices(ctx context.Context, all []*Motif) (map[int64]*Matrix,
 			ids = append(ids, m.matrix)
 		}
 	}
+
 	err := genomedb.EachOf(ctx, r.DB,
 		"SELECT binding_matrix_id, stable_id FROM {binding_matrix} WHERE binding_matrix_id IN (%s)", nil, ids,
 		func(scan func(...any) error) error {
@@ -120,6 +125,7 @@ func (r *Reader) matrices(ctx context.Context, all []*Motif) (map[int64]*Matrix,
 	if err != nil {
 		return nil, err
 	}
+
 	err = genomedb.EachOf(ctx, r.DB,
 		`SELECT l.binding_matrix_id, c.display_name FROM {binding_matrix_transcription_factor_complex} l
 		JOIN {transcription_factor_complex} c ON c.transcription_factor_complex_id = l.transcription_factor_complex_id
@@ -138,6 +144,7 @@ func (r *Reader) matrices(ctx context.Context, all []*Motif) (map[int64]*Matrix,
 	if err != nil {
 		return nil, err
 	}
+
 	return out, r.matrixTerms(ctx, ids, out)
 }
 

@@ -27,6 +27,7 @@ func (r *Reader) Profile(ctx context.Context, stableID string) (*Profile, error)
 	if err != nil || p == nil {
 		return nil, err
 	}
+
 	err = r.DB.Each(ctx, "SELECT position, nucleotide, frequency FROM {binding_matrix_frequencies} WHERE "+
 		"binding_matrix_id = ? ORDER BY position",
 		[]any{id}, func(scan func(...any) error) error {
@@ -36,6 +37,7 @@ func (r *Reader) Profile(ctx context.Context, stableID string) (*Profile, error)
 			if err := scan(&position, &base, &frequency); err != nil {
 				return err
 			}
+
 			i := strings.Index(Bases, base)
 			if position == len(p.Frequencies)+1 {
 				p.Frequencies = append(p.Frequencies, [4]float64{})
@@ -48,6 +50,7 @@ func (r *Reader) Profile(ctx context.Context, stableID string) (*Profile, error)
 	if err != nil {
 		return nil, err
 	}
+
 	return p, r.DB.Each(ctx, `SELECT c.display_name FROM {binding_matrix_transcription_factor_complex} l
 		JOIN {transcription_factor_complex} c ON c.transcription_factor_complex_id = l.transcription_factor_complex_id
 		WHERE l.binding_matrix_id = ? ORDER BY c.transcription_factor_complex_id`, []any{id},

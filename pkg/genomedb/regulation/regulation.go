@@ -39,11 +39,13 @@ func (r *Reader) Features(ctx context.Context, s assembly.Slice) ([]*Feature, er
 	if err != nil {
 		return nil, err
 	}
+
 	var out []*Feature
 	for _, p := range places {
 		if p.Maps() {
 			continue
 		}
+
 		from := len(out)
 		err := r.DB.Each(ctx, `SELECT x.regulatory_feature_id, x.seq_region_start, x.seq_region_end,
 			x.seq_region_strand, COALESCE(x.stable_id, ''),
@@ -73,8 +75,10 @@ func (r *Reader) Features(ctx context.Context, s assembly.Slice) ([]*Feature, er
 		if err != nil {
 			return nil, err
 		}
+
 		// ORDER BY would make the database scan the table by primary key.
 		slices.SortFunc(out[from:], func(a, b *Feature) int { return cmp.Compare(a.id, b.id) })
 	}
+
 	return out, nil
 }

@@ -66,13 +66,16 @@ func (a *annotator) chromosome(c chromosome, genes []gene) {
 	if c.name == "MT" {
 		end = 0
 	}
+
 	free := c.length - 2*end
 	for _, g := range genes {
 		free -= len(g.seq)
 	}
 	space := free / (len(genes) + 1)
+
 	id := a.add("seq_region", "name", c.name, "coord_system_id", chromosomeSystem, "length", c.length)
 	a.regions[c.name] = id
+
 	type gap struct{ from, to int }
 	gaps := []gap{{0, end}}
 	starts := make([]int, len(genes))
@@ -89,6 +92,7 @@ func (a *annotator) chromosome(c chromosome, genes []gene) {
 			gaps = append(gaps, gap{at + space/3, at + 2*space/3})
 		}
 	}
+
 	gaps = append(gaps, gap{c.length - end, c.length})
 	for i, g := range gaps {
 		copy(seq[g.from:g.to], bytes.Repeat([]byte("N"), g.to-g.from))
@@ -96,6 +100,7 @@ func (a *annotator) chromosome(c chromosome, genes []gene) {
 			a.contigs(id, c.name, seq, gaps[i-1].to, g.from)
 		}
 	}
+
 	a.onChromosome(c, id, seq, gaps[1].from)
 	for i, g := range genes {
 		a.gene(id, starts[i], g)
@@ -139,14 +144,17 @@ func (a *annotator) onChromosome(c chromosome, id int, seq []byte, firstGap int)
 	for i, s := range c.synonym {
 		a.add("seq_region_synonym", "seq_region_id", id, "synonym", s, "external_db_id", []int{ucsc, refseqGenomic}[i])
 	}
+
 	if c.name == "MT" {
 		return
 	}
+
 	third := len(seq) / 3
 	for i, band := range []struct{ name, stain string }{{"p11", "gneg"}, {"q11", "acen"}, {"q12", "gpos50"}} {
 		a.add("karyotype", "seq_region_id", id, "seq_region_start", i*third+1, "seq_region_end",
 			min((i+1)*third, len(seq)), "band", band.name, "stain", band.stain)
 	}
+
 	for i := range 40 { // repeats of two kinds, spread over the sequence before the first gap
 		at := ends + (firstGap-ends)/41*(i+1)
 		length := a.random.between(12, 300)
@@ -159,12 +167,14 @@ func (a *annotator) onChromosome(c chromosome, id int, seq []byte, firstGap int)
 			"repeat_start", 1, "repeat_end", length, "repeat_consensus_id", kind, "analysis_id", analysis, "score",
 			float64(a.random.between(20, 400)))
 	}
+
 	for i := range 6 {
 		at := ends + (firstGap-ends)/7*(i+1)
 		a.add("simple_feature", "seq_region_id", id, "seq_region_start", at+1, "seq_region_end",
 			at+a.random.between(200, 1200), "seq_region_strand", 1-i%2*2,
 			"display_label", fmt.Sprintf("rank = %d", i%3+1), "analysis_id", analysisID("firstef"), "score", 0.5+float64(i)/20)
 	}
+
 	a.clones(c.name, id, len(seq))
 }
 
@@ -189,16 +199,19 @@ func (a *annotator) gene(region, start int, g gene) {
 		}
 		return start + s.from + 1, start + s.to
 	}
+
 	from, to := place(span{0, len(g.seq)})
 	kind := biotypeKind(g.spec.biotype)
 	a.counts[kind]++
 	canonical := len(a.values["transcript"]) + 1
+
 	symbol := a.add("xref", "external_db_id", a.symbols(), "dbprimary_acc", a.accessionOf(g.spec), "display_label",
 		g.spec.symbol,
 		"version", "0", "description", g.spec.description, "info_type", "DIRECT")
 	for _, s := range g.spec.synonyms {
 		a.add("external_synonym", "xref_id", symbol, "synonym", s)
 	}
+
 	id := a.add("gene", "biotype", g.spec.biotype, "analysis_id", analysisID(g.spec.analysis), "seq_region_id", region,
 		"seq_region_start", from,
 		"seq_region_end", to, "seq_region_strand", g.spec.strand, "display_xref_id", symbol, "source",
@@ -208,10 +221,12 @@ func (a *annotator) gene(region, start int, g gene) {
 		"canonical_transcript_id", canonical, "stable_id", g.spec.id, "version", g.spec.version, "created_date", created,
 		"modified_date", created)
 	a.lookups = append(a.lookups, lookup{g.spec.id, "Gene"})
+
 	a.object(id, "Gene", symbol)
 	a.object(id, "Gene", a.add("xref", "external_db_id", entrez, "dbprimary_acc", fmt.Sprint(990000+id), "display_label",
 		g.spec.symbol,
 		"version", "0", "description", g.spec.description, "info_type", "DEPENDENT"))
+
 	p := placed{gene: g, id: id, region: region, at: place, exons: map[string]int{}}
 	for i, t := range g.transcripts {
 		p.stables = append(p.stables, a.transcript(p, i, t))
@@ -224,10 +239,12 @@ func (a *annotator) transcript(p placed, i int, t transcript) string {
 	g, geneID, region, place, exons := p.gene, p.id, p.region, p.at, p.exons
 	first, last := t.exons[0], t.exons[len(t.exons)-1]
 	from, to := place(span{first.from, last.to})
+
 	label := fmt.Sprintf("%s-%d", g.spec.symbol, 201+i)
 	symbol := a.add("xref", "external_db_id", a.symbols()+1, "dbprimary_acc", label, "display_label", label, "version",
 		"0",
 		"description", "", "info_type", "MISC", "info_text", "")
+
 	stable := take(g.spec.transcripts, i, func() string { return a.stableID("T") })
 	var translation any
 	if t.coding != nil {
@@ -239,9 +256,11 @@ func (a *annotator) transcript(p placed, i int, t transcript) string {
 		source(g.spec.analysis), "biotype", t.biotype,
 		"is_current", 1, "canonical_translation_id", translation, "stable_id", stable, "version", g.spec.version%5+1,
 		"created_date", created, "modified_date", created)
+
 	a.counts["transcript"]++
 	a.lookups = append(a.lookups, lookup{stable, "Transcript"})
 	a.object(id, "Transcript", symbol)
+
 	if i == 0 {
 		a.add("transcript_attrib", "transcript_id", id, "attrib_type_id", attrib("is_canonical"), "value", "1")
 		if t.coding != nil && a.namer == "HGNC" {
@@ -253,6 +272,7 @@ func (a *annotator) transcript(p placed, i int, t transcript) string {
 	for _, x := range t.marks() {
 		a.add("transcript_attrib", "transcript_id", id, "attrib_type_id", attrib(x[0]), "value", x[1])
 	}
+
 	ids := make([]int, len(t.exons))
 	for rank, e := range t.exons {
 		phase, end := t.phases(rank)
@@ -271,6 +291,7 @@ func (a *annotator) transcript(p placed, i int, t transcript) string {
 		}
 		a.add("exon_transcript", "exon_id", ids[rank], "transcript_id", id, "rank", rank+1)
 	}
+
 	if t.coding != nil {
 		a.translation(g, id, i, t, ids)
 	}
@@ -287,6 +308,7 @@ func (a *annotator) translation(g gene, transcript, i int, t transcript, exonIDs
 		}
 		return 0, 0
 	}
+
 	startExon, start := in(t.coding.from)
 	endExon, end := in(t.coding.to - 1)
 	stable := take(g.spec.proteins, i, func() string { return a.stableID("P") })
@@ -294,11 +316,13 @@ func (a *annotator) translation(g gene, transcript, i int, t transcript, exonIDs
 		end, "end_exon_id", endExon,
 		"stable_id", stable, "version", 1, "created_date", created, "modified_date", created)
 	a.lookups = append(a.lookups, lookup{stable, "Translation"})
+
 	accession := fmt.Sprintf("Z9%04d", id)
 	a.object(id, "Translation", a.add("xref", "external_db_id", swissprot, "dbprimary_acc", accession,
 		"display_label", strings.ToUpper(g.spec.symbol)+"_SAMPLE", "version", "1", "description", g.spec.description,
 		"info_type", "DIRECT"))
 	a.references(g, id, i)
+
 	domain := fmt.Sprintf("PF9%04d", id%7)
 	a.add("protein_feature", "translation_id", id, "seq_start", 10, "seq_end", 60, "hit_start", 1, "hit_end", 51,
 		"hit_name", domain,

@@ -34,6 +34,7 @@ func (r *random) gene(spec geneSpec, stops string) gene {
 		g.transcripts = []transcript{{biotype: spec.biotype, exons: []span{{0, len(g.seq)}}}}
 		return g
 	}
+
 	coding := spec.biotype == "protein_coding"
 	utr5, utr3 := r.between(60, 110), r.between(90, 260)
 	if spec.chromosome == "MT" {
@@ -44,6 +45,7 @@ func (r *random) gene(spec geneSpec, stops string) gene {
 	if coding {
 		r.codons(spliced[utr5:len(spliced)-utr3], stops)
 	}
+
 	var exons []span
 	for i, n := range lengths {
 		if i > 0 {
@@ -55,6 +57,7 @@ func (r *random) gene(spec geneSpec, stops string) gene {
 		g.seq = append(g.seq, spliced[:n]...)
 		spliced = spliced[n:]
 	}
+
 	whole := transcript{biotype: spec.biotype, exons: exons}
 	if coding {
 		last := exons[len(exons)-1]

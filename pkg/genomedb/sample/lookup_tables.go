@@ -122,9 +122,11 @@ func (a *annotator) reference() {
 		a.assembly, "rank", 1, "attrib", "default_version")
 	a.add("coord_system", "coord_system_id", contigSystem, "species_id", 1, "name", "contig", "rank", 2, "attrib",
 		"default_version,sequence_level")
+
 	for _, t := range attribs {
 		a.add("attrib_type", "code", t[0], "name", t[1], "description", t[2])
 	}
+
 	for _, an := range analyses {
 		id := a.add("analysis", "created", created, "logic_name", an[0], "gff_source", source(an[0]))
 		if db, ok := searched[an[0]]; ok {
@@ -132,12 +134,14 @@ func (a *annotator) reference() {
 		}
 		a.add("analysis_description", "analysis_id", id, "display_label", an[1], "description", an[2], "displayable", 1)
 	}
+
 	for _, b := range biotypeRows {
 		a.add("biotype", "name", b[0], "object_type", "gene", "db_type", "core", "biotype_group", b[1], "so_acc", b[2],
 			"so_term", b[3])
 		a.add("biotype", "name", b[0], "object_type", "transcript", "db_type", "core", "biotype_group", b[1], "so_acc",
 			b[4], "so_term", b[5])
 	}
+
 	for _, e := range []struct {
 		id                            int
 		name, status, kind, displayed string
@@ -157,6 +161,7 @@ func (a *annotator) reference() {
 		a.add("external_db", "external_db_id", e.id, "db_name", e.name, "db_release", "1", "status", e.status, "priority",
 			100, "db_display_name", e.displayed, "type", e.kind)
 	}
+
 	a.add("repeat_consensus", "repeat_name", "dust", "repeat_class", "dust", "repeat_type", "Dust", "repeat_consensus",
 		"N")
 	a.add("repeat_consensus", "repeat_name", "SmpY", "repeat_class", "SINE/Smp", "repeat_type",
@@ -169,9 +174,11 @@ func (a *annotator) meta() {
 			a.add("meta", "species_id", 1, "meta_key", key, "meta_value", v)
 		}
 	}
+
 	a.add("meta", "species_id", nil, "meta_key", genomedb.DataKey, "meta_value", "sample")
 	a.add("meta", "species_id", nil, "meta_key", "schema_type", "meta_value", "core")
 	a.add("meta", "species_id", nil, "meta_key", "schema_version", "meta_value", fmt.Sprint(Release))
+
 	add("species.production_name", a.name)
 	add("species.display_name", a.display)
 	add("species.common_name", a.common)
@@ -182,6 +189,7 @@ func (a *annotator) meta() {
 	add("species.stable_id_prefix", a.prefix)
 	add("species.alias", a.aliases...)
 	add("species.classification", a.classification...)
+
 	add("assembly.default", a.assembly)
 	add("assembly.name", a.assemblyName)
 	add("assembly.accession", a.accession)
@@ -190,10 +198,12 @@ func (a *annotator) meta() {
 	add("assembly.mapping", "chromosome:"+a.assembly+"#contig")
 	add("assembly.web_accession_source", "NCBI")
 	add("assembly.web_accession_type", "GenBank Assembly ID")
+
 	add("genebuild.method", "full_genebuild")
 	add("genebuild.start_date", "2026-11-Sample")
 	add("genebuild.initial_release_date", "2026-11")
 	add("genebuild.last_geneset_update", "2026-11")
+
 	add("repeat.analysis", "dust", "repeatmask")
 	add("sample.location_param", a.chromosomes[0].name+":20000-40000")
 	add("sample.gene_param", a.genes[0].id)

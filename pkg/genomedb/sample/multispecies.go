@@ -75,6 +75,7 @@ func ontology(r *rows) {
 	for _, kind := range []string{"is_a", "part_of", "member_of"} {
 		kinds[kind] = r.add("relation_type", "name", kind)
 	}
+
 	for _, t := range sequenceTerms {
 		root := 0
 		if t.parents == "" {
@@ -86,6 +87,7 @@ func ontology(r *rows) {
 		if t.synonym != "" {
 			r.add("synonym", "term_id", id, "name", t.synonym, "type", "EXACT")
 		}
+
 		r.add("closure", "child_term_id", id, "parent_term_id", id, "distance", 0, "ontology_id", so,
 			"confident_relationship", 1)
 		for _, p := range strings.FieldsFunc(t.parents, func(c rune) bool { return c == ',' }) {
@@ -100,6 +102,7 @@ func ontology(r *rows) {
 				}
 			}
 		}
+
 		for far := 1; far < id; far++ {
 			if w, ok := above[id][far]; ok {
 				r.add("closure", "child_term_id", id, "parent_term_id", far, "subparent_term_id", w.via, "distance",

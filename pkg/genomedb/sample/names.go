@@ -68,6 +68,7 @@ func human() species {
 			mitochondrial("MT-SMP3", "ENSG00000900103", -1),
 		},
 	}
+
 	s.genes = append(s.genes, invented("ENSG0000090%04d", "SMPL%d", 1, map[string]int{"7": 9, "13": 8, "X": 14})...)
 	return s
 }

@@ -20,13 +20,16 @@ func ReferenceSets(ctx context.Context, genome *genomedb.Registry) (refset.Sets,
 	if !ok {
 		return nil, errors.New("sample: the genome has no human core database")
 	}
+
 	a, err := assembly.New(ctx, core)
 	if err != nil {
 		return nil, err
 	}
+
 	set := refset.Set{ID: sp.assembly, Name: &sp.assembly, Taxon: new("9606"), IsDerived: new("true"),
 		Accessions: []string{core.MetaFirst("assembly.accession")}}
 	var sums []string
+
 	for _, name := range []string{"7", "X"} {
 		whole, err := a.Slice(ctx, name, assembly.System{})
 		if err != nil {
@@ -36,11 +39,13 @@ func ReferenceSets(ctx context.Context, genome *genomedb.Registry) (refset.Sets,
 		if err != nil {
 			return nil, err
 		}
+
 		sum := fmt.Sprintf("%x", md5.Sum(bases))
 		sums = append(sums, sum)
 		set.Sequences = append(set.Sequences, refset.Sequence{Name: name, MD5: sum, Length: whole.Length(),
 			IsPrimary: new("true"), Accessions: []string{"SAMPLE_" + name}})
 	}
+
 	slices.Sort(sums) // GA4GH defines a set's checksum over the sorted checksums of its sequences
 	set.MD5 = fmt.Sprintf("%x", md5.Sum([]byte(strings.Join(sums, ""))))
 	return refset.Sets{set}, nil

@@ -24,9 +24,11 @@ func (a *annotator) regulation() (*rows, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	r.add("meta", "species_id", nil, "meta_key", "schema_version", "meta_value", fmt.Sprint(Release))
 	r.add("meta", "species_id", nil, "meta_key", "schema_type", "meta_value", "funcgen")
 	r.add("meta", "meta_key", "species.production_name", "meta_value", a.name)
+
 	build := r.add("analysis", "created", created, "logic_name", "Regulatory_Build")
 	r.add("analysis_description", "analysis_id", build, "description", "Made up by the sample", "display_label",
 		"Regulatory Build")
@@ -34,11 +36,13 @@ func (a *annotator) regulation() (*rows, error) {
 		r.add("feature_type", "name", t[0], "class", "Regulatory Feature", "analysis_id", build, "description", t[1],
 			"so_accession", t[2], "so_term", t[3])
 	}
+
 	r.add("regulatory_build", "name", "The sample's regulatory build", "version", "1", "initial_release_date", "2026-11",
 		"last_annotation_update", "2026-11",
 		"feature_type_id", 1, "analysis_id", build, "is_current", 1, "sample_regulatory_feature_id", 1)
 	r.add("epigenome", "name", "Sample cells", "short_name", "Sample cells", "description", "Cells that do not exist",
 		"gender", "unknown")
+
 	matrix := matrices(r)
 	feature := func(kind, region, start, length int) {
 		n := len(r.values["regulatory_feature"]) + 1
@@ -55,6 +59,7 @@ func (a *annotator) regulation() (*rows, error) {
 		r.add("motif_feature_regulatory_feature", "motif_feature_id", motif, "regulatory_feature_id", id, "epigenome_id",
 			1, "has_matching_Peak", n%2)
 	}
+
 	for _, p := range a.placed {
 		if p.spec.chromosome == "MT" {
 			continue
@@ -66,9 +71,11 @@ func (a *annotator) regulation() (*rows, error) {
 			feature(1, p.region, end+51, 350)
 		}
 	}
+
 	for i, s := range a.between {
 		feature(2+i%3, s.region, s.at-100, 220)
 	}
+
 	coordinates(r)
 	return r, nil
 }

@@ -65,10 +65,12 @@ func Write(ctx context.Context, file string) (err error) {
 			err = fmt.Errorf("sample: %w", err)
 		}
 	}()
+
 	ids, err := newRows("stable_ids.sql", stableIDsSchema)
 	if err != nil {
 		return err
 	}
+
 	var cores []*annotator
 	for i, sp := range []species{human(), mouse()} {
 		core, err := newRows("core.sql", coreschema.SQL)
@@ -80,6 +82,7 @@ func Write(ctx context.Context, file string) (err error) {
 		a.lookup(ids, i+1)
 		cores = append(cores, a)
 		a.conserve(cores[0])
+
 		entry := genomedb.Entry{Name: fmt.Sprintf("%s_core_%d_%d", sp.name, Release, sp.assemblyVersion), Owner: sp.name,
 			Kind: "core", SchemaVersion: Release}
 		if err := core.write(ctx, w, entry); err != nil {
@@ -88,6 +91,7 @@ func Write(ctx context.Context, file string) (err error) {
 		if i > 0 {
 			continue // only human has more than a core database
 		}
+
 		for _, extra := range []struct {
 			kind string
 			make func() (*rows, error)
@@ -102,12 +106,14 @@ func Write(ctx context.Context, file string) (err error) {
 			}
 		}
 	}
+
 	ids.add("meta", "meta_key", "schema_version", "meta_value", fmt.Sprint(Release))
 	entry := genomedb.Entry{Name: fmt.Sprintf("ensembl_stable_ids_%d", Release), Owner: "multi", Kind: "stable_ids",
 		SchemaVersion: Release}
 	if err := ids.write(ctx, w, entry); err != nil {
 		return err
 	}
+
 	if err := shared(ctx, w, cores); err != nil {
 		return err
 	}
@@ -155,6 +161,7 @@ func (r *rows) add(table string, pairs ...any) int {
 		if t.Name != table {
 			continue
 		}
+
 		row := make([]any, len(t.Columns))
 		given := 0
 		for j := range t.Columns {
@@ -173,12 +180,14 @@ func (r *rows) add(table string, pairs ...any) int {
 				}
 			}
 		}
+
 		if given*2 != len(pairs) && r.err == nil {
 			r.err = fmt.Errorf("a row of %s gives columns that it does not have: %v", table, pairs)
 		}
 		r.values[table] = append(r.values[table], row)
 		return n
 	}
+
 	if r.err == nil {
 		r.err = fmt.Errorf("no table %s", table)
 	}

@@ -56,14 +56,17 @@ func appendRecords(ctx context.Context, table []byte, genome *genomedb.Registry,
 	if !hasCore || !hasVariants {
 		return nil, errors.New("the genome is not the sample genome")
 	}
+
 	sequences, err := assembly.New(ctx, core)
 	if err != nil {
 		return nil, err
 	}
+
 	people := cohort{random: newRandom(180)}
 	for i := range people.founder {
 		people.founder[i] = people.below(founders)
 	}
+
 	err = variants.Each(ctx, `SELECT seq_region_id, seq_region_start, variation_name, allele_string
 		FROM {variation_feature} WHERE somatic = 0 AND display = 1 AND allele_string LIKE '_/_'
 		ORDER BY seq_region_id, seq_region_start, variation_feature_id`, nil, func(scan func(...any) error) error {
@@ -72,15 +75,18 @@ func appendRecords(ctx context.Context, table []byte, genome *genomedb.Registry,
 		if err := scan(&id, &position, &name, &alleles); err != nil || strings.Contains(alleles, "-") {
 			return err
 		}
+
 		on, err := sequences.Sequence(ctx, id)
 		if err != nil {
 			return err
 		}
+
 		calls, count := people.next()
 		table = fmt.Appendf(table, "%s\t%d\t%s\t%c\t%c\t100\tPASS\tAC=%d;AN=%d\tGT%s\n", on.Name, position, name,
 			alleles[0], alleles[2], count, 2*cohortSize, calls)
 		return nil
 	})
+
 	return table, err
 }
 

@@ -164,11 +164,13 @@ func (v *variations) variant(p placed, s span, other string) {
 	if len(effects) == 0 {
 		return
 	}
+
 	n := len(v.values["variation"]) + 1
 	somatic, source, name := 0, dbSNP, fmt.Sprintf("rs9%08d", n)
 	if n%5 == 0 {
 		somatic, source, name = 1, cosmic, fmt.Sprintf("COSV9%07d", n)
 	}
+
 	var clinical, frequency, minor any
 	sets, display := "", 1
 	switch {
@@ -183,12 +185,14 @@ func (v *variations) variant(p placed, s span, other string) {
 	if minor != nil {
 		minor = orNone(p.plus(other))
 	}
+
 	id := v.add("variation", "source_id", source, "name", name, "class_attrib_id", v.class(s, other), "somatic", somatic,
 		"minor_allele", minor,
 		"minor_allele_freq", frequency, "clinical_significance", clinical, "evidence_attribs", "1", "display", display)
 	place := v.place(p, s, other, effects, "variation_id", id, "variation_name", name, "source_id", source,
 		"variation_set_id", sets, "somatic", somatic, "minor_allele", minor,
 		"minor_allele_freq", frequency, "clinical_significance", clinical, "display", display)
+
 	for _, e := range effects {
 		var sift any
 		if e.Terms.Has(effect.Missense) {

@@ -54,9 +54,11 @@ func (a *annotator) references(g gene, translation, i int) {
 			"ensembl_start", 3, "ensembl_end", length/4+2, "cigar_line", fmt.Sprintf("%dM", length/4), "score",
 			float64(5*(length/4)), "evalue", nil)
 	}
+
 	if g.spec.accession == "" {
 		return
 	}
+
 	for _, t := range terms {
 		if a.terms[t[0]] == 0 {
 			a.terms[t[0]] = a.add("xref", "external_db_id", geneOntology, "dbprimary_acc", t[0], "display_label", t[0],
@@ -66,6 +68,7 @@ func (a *annotator) references(g gene, translation, i int) {
 		a.object(translation, "Translation", a.terms[t[0]])
 		a.add("ontology_xref", "object_xref_id", len(a.values["object_xref"]), "source_xref_id", nil, "linkage_type", t[2])
 	}
+
 	structure := fmt.Sprintf("9S%02d", translation%100)
 	a.object(translation, "Translation", a.add("xref", "external_db_id", proteinDataBank, "dbprimary_acc", structure,
 		"display_label", structure,
@@ -82,6 +85,7 @@ func (a *annotator) history() {
 			"new_release", fmt.Sprint(from+1),
 			"old_assembly", a.assembly, "new_assembly", a.assembly, "created", when)
 	}
+
 	event := func(session int, kind string, old any, oldVersion int, id any, version int, score float64) {
 		a.add("stable_id_event", "old_stable_id", old, "old_version", oldVersion, "new_stable_id", id, "new_version", version,
 			"mapping_session_id", session, "type", kind, "score", score)
@@ -92,9 +96,11 @@ func (a *annotator) history() {
 			event(2, "gene", g.id, g.version, g.id, g.version, 1)
 		}
 	}
+
 	if a.name != "homo_sapiens" {
 		return
 	}
+
 	heir := a.genes[0]
 	for _, gone := range [][3]string{{"gene", "ENSG00000248378", heir.id},
 		{"transcript", "ENST00000512345", heir.transcripts[0]}, {"translation", "ENSP00000423456", heir.proteins[0]}} {
@@ -102,6 +108,7 @@ func (a *annotator) history() {
 		event(2, gone[0], gone[1], 1, gone[2], heir.version, 0.875)
 		a.retired = append(a.retired, lookup{gone[1], strings.ToUpper(gone[0][:1]) + gone[0][1:]})
 	}
+
 	peptide := a.add("peptide_archive", "md5_checksum", "ecc90842bbfaed250740040e101a809a", "peptide_seq",
 		"MSAMPLEPEPTIDE")
 	a.add("gene_archive", "gene_stable_id", "ENSG00000248378", "gene_version", 1, "transcript_stable_id",

@@ -201,6 +201,7 @@ func (r *Row) fits(c *change) (bool, error) {
 	if !ok {
 		return true, nil
 	}
+
 	columns := r.table.Columns()
 	place, err := strconv.Atoi(at(r.cells, columns.Start))
 	if err != nil {
@@ -209,6 +210,7 @@ func (r *Row) fits(c *change) (bool, error) {
 	if columns.FromZero {
 		place++
 	}
+
 	ref, hasRef := r.table.cells["ref"]
 	list := strings.Split(at(r.cells, alts.at), ",")
 	r.alts = len(list)
@@ -225,6 +227,7 @@ func (r *Row) fits(c *change) (bool, error) {
 			return true, nil
 		}
 	}
+
 	return false, nil
 }
 

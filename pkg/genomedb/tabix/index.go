@@ -104,6 +104,7 @@ func readIndex(data []byte) (*index, error) {
 	default:
 		return nil, errors.New("it begins with neither TBI nor CSI")
 	}
+
 	csi := string(data[:3]) == "CSI"
 	for range count {
 		x.sequences = append(x.sequences, x.sequence(c, csi))
@@ -111,6 +112,7 @@ func readIndex(data []byte) (*index, error) {
 	if c.err != nil {
 		return nil, c.err
 	}
+
 	if len(x.names) != len(x.sequences) {
 		return nil, fmt.Errorf("it has %s and %s", words.Count(len(x.sequences), "sequence"),
 			words.Count(len(x.names), "name"))
@@ -119,6 +121,7 @@ func readIndex(data []byte) (*index, error) {
 		return nil, fmt.Errorf("its columns are %d, %d and %d, after %s", x.Sequence, x.Start, x.End,
 			words.Count(x.Skip, "line"))
 	}
+
 	sum := sha256.Sum256(data)
 	x.version = hex.EncodeToString(sum[:8])
 	return x, nil
@@ -176,6 +179,7 @@ func (x *index) chunks(name string, start, end int) (list []chunk) {
 	if i < 0 || start >= end {
 		return nil
 	}
+
 	s := x.sequences[i]
 	var first uint64
 	if len(s.first) > 0 {
@@ -183,6 +187,7 @@ func (x *index) chunks(name string, start, end int) (list []chunk) {
 	} else {
 		first = s.firstInBins(x, start)
 	}
+
 	for level := range x.depth + 1 {
 		shift := x.minShift + 3*(x.depth-level)
 		from, to := x.bins(level)+uint32(start>>shift), x.bins(level)+uint32((end-1)>>shift)
@@ -193,6 +198,7 @@ func (x *index) chunks(name string, start, end int) (list []chunk) {
 				}
 			}
 		}
+
 		if int(to-from) < len(s.bins) {
 			for n := from; n <= to; n++ {
 				add(s.bins[n])
@@ -205,6 +211,7 @@ func (x *index) chunks(name string, start, end int) (list []chunk) {
 			}
 		}
 	}
+
 	slices.SortFunc(list, func(a, b chunk) int { return cmp.Compare(a.from, b.from) })
 	joined := list[:0]
 	for _, k := range list {

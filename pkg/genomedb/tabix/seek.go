@@ -36,6 +36,7 @@ func (f *File) skip(k chunk, sequence string, start int) uint64 {
 		l.at < k.to {
 		return l.at
 	}
+
 	var blocks []int64
 	for at := int64(k.from >> 16); len(blocks) < maxSkip; {
 		next, err := f.table.Next(at)
@@ -44,6 +45,7 @@ func (f *File) skip(k chunk, sequence string, start int) uint64 {
 		}
 		blocks, at = append(blocks, next), next
 	}
+
 	lines := make([]int, len(blocks)) // offset of the first complete line in each block
 	places := make([]int, len(blocks))
 	i := sort.Search(len(blocks), func(i int) bool {
@@ -62,6 +64,7 @@ func (f *File) skip(k chunk, sequence string, start int) uint64 {
 		})
 		return err != nil || !before
 	})
+
 	l := &stretch{sequence: sequence, at: k.from, after: start - 1, upto: start}
 	if i > 0 {
 		l.at, l.after = uint64(blocks[i-1])<<16|uint64(lines[i-1]), places[i-1]

@@ -67,6 +67,7 @@ func (f *File) check() error {
 		}}
 		return sequence, s.read(f.table, from, nil)
 	}
+
 	for i, s := range f.index.sequences {
 		first := uint64(math.MaxUint64)
 		for _, b := range s.bins {
@@ -77,6 +78,7 @@ func (f *File) check() error {
 		if len(s.bins) == 0 {
 			continue
 		}
+
 		found, err := next(first)
 		if err != nil {
 			return err
@@ -85,6 +87,7 @@ func (f *File) check() error {
 			return fmt.Errorf("found sequence %q where the index expects %q", found, f.index.names[i])
 		}
 	}
+
 	more, err := next(f.index.last)
 	if err == nil && more != "" {
 		err = fmt.Errorf("the table continues after the last indexed line")

@@ -30,6 +30,7 @@ func Constrained(ctx context.Context, compara *genomedb.Database, set, name, ver
 	if err != nil {
 		return nil, false, err
 	}
+
 	for _, s := range segments {
 		var sequence int64
 		err := compara.QueryRow(ctx,
@@ -41,6 +42,7 @@ func Constrained(ctx context.Context, compara *genomedb.Database, set, name, ver
 		if err != nil {
 			return nil, false, err
 		}
+
 		ok = true
 		err = compara.Each(ctx, `SELECT constrained_element_id, dnafrag_start, dnafrag_end, dnafrag_strand, score
 			FROM {constrained_element}
@@ -59,6 +61,7 @@ func Constrained(ctx context.Context, compara *genomedb.Database, set, name, ver
 			return nil, false, err
 		}
 	}
+
 	return found, ok || len(segments) == 0, nil
 }
 

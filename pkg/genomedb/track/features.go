@@ -117,6 +117,7 @@ func along[T any](ctx context.Context, t *Track, table string, q scan.Query,
 	if err != nil {
 		return err
 	}
+
 	for _, p := range places {
 		err := scan.Rows(ctx, t.DB, p, q, func(scanRow func(...any) error) (on On[T], at scan.Position, keep bool,
 			err error) {
@@ -139,5 +140,6 @@ func along[T any](ctx context.Context, t *Track, table string, q scan.Query,
 			return err
 		}
 	}
+
 	return nil
 }

@@ -89,6 +89,7 @@ func (t *Track) loadGenes(ctx context.Context, c condition) ([]*Gene, error) {
 	if err != nil || len(out) == 0 {
 		return nil, err
 	}
+
 	err = t.attributes(ctx, "gene", c, []string{"proj_parent_g"}, func(id int64, _, value string) {
 		if g := byID[id]; g != nil && g.Parent == "" {
 			g.Parent = value
@@ -97,6 +98,7 @@ func (t *Track) loadGenes(ctx context.Context, c condition) ([]*Gene, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	return out, t.xrefs(ctx, "gene", c, []string{"Vega_gene"}, func(id int64, _ string, x Curated) {
 		if g := byID[id]; g != nil && g.Havana == nil && strings.Contains(x.Label, "OTT") {
 			g.Havana = &x

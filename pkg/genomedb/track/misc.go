@@ -30,6 +30,7 @@ func (t *Track) Miscs(ctx context.Context, set string) ([]On[*Misc], error) {
 	if !t.DB.HasTable("misc_feature") {
 		return nil, nil
 	}
+
 	more, wanted, longest := "", []any(nil), int64(0)
 	if set != "" {
 		var id int64
@@ -42,10 +43,12 @@ func (t *Track) Miscs(ctx context.Context, set string) ([]On[*Misc], error) {
 		}
 		more, wanted = " AND l.misc_set_id = ?", []any{id}
 	}
+
 	places, err := t.Assembly.Places(ctx, t.Slice, t.DB, "misc_feature")
 	if err != nil {
 		return nil, err
 	}
+
 	var out []On[*Misc]
 	for _, p := range places {
 		least := int64(0)
@@ -53,6 +56,7 @@ func (t *Track) Miscs(ctx context.Context, set string) ([]On[*Misc], error) {
 			least = from - longest
 		}
 		c := condition{p.Where() + "AND x.seq_region_start >= ?" + more, append(append(p.Args(), least), wanted...)}
+
 		found, err := t.loadMiscs(ctx, c)
 		if err != nil {
 			return nil, err
@@ -63,6 +67,7 @@ func (t *Track) Miscs(ctx context.Context, set string) ([]On[*Misc], error) {
 			}
 		}
 	}
+
 	return out, nil
 }
 
@@ -94,6 +99,7 @@ func (t *Track) loadMiscs(ctx context.Context, c condition) ([]*Misc, error) {
 	if err != nil || len(out) == 0 {
 		return nil, err
 	}
+
 	err = t.DB.Each(ctx, "SELECT x.misc_feature_id, a.attrib_type_id, a.value FROM {misc_feature} x "+sets+
 		"JOIN {misc_attrib} a ON a.misc_feature_id = x.misc_feature_id WHERE"+c.text+
 		" ORDER BY x.misc_feature_id, a.attrib_type_id, a.value", c.args,
@@ -103,6 +109,7 @@ func (t *Track) loadMiscs(ctx context.Context, c condition) ([]*Misc, error) {
 			if err := scan(&id, &kind, &text); err != nil {
 				return err
 			}
+
 			code := t.Words.codes[kind]
 			m := byID[id]
 			if m == nil || code == "" || text == "" || text == "0" {
@@ -115,6 +122,7 @@ func (t *Track) loadMiscs(ctx context.Context, c condition) ([]*Misc, error) {
 			}
 			return nil
 		})
+
 	slices.SortFunc(out, func(a, b *Misc) int { return cmp.Compare(a.id, b.id) })
 	return out, err
 }

@@ -79,6 +79,7 @@ func (t *Track) loadTranscripts(ctx context.Context, c condition) ([]*Transcript
 	if t.DB.HasColumn("transcript", "source") {
 		source = "x.source"
 	}
+
 	err := t.DB.Each(ctx, `SELECT x.transcript_id, x.stable_id, COALESCE(x.version, 0), x.seq_region_start,
 		x.seq_region_end, x.seq_region_strand,
 		x.biotype, `+source+`, x.analysis_id, x.description, d.display_label,
@@ -93,6 +94,7 @@ func (t *Track) loadTranscripts(ctx context.Context, c condition) ([]*Transcript
 				&x.Description, &label, &gene, &biotype, &name, &x.Canonical); err != nil {
 				return err
 			}
+
 			x.StableID, x.Name, x.Analysis = value(stable), value(label), t.Words.Analysis(x.analysis)
 			x.Gene = Owner{value(gene), value(name), value(biotype)}
 			if x.Source == "" {
@@ -102,12 +104,14 @@ func (t *Track) loadTranscripts(ctx context.Context, c condition) ([]*Transcript
 			byID[x.ID] = x
 			return nil
 		})
+
 	if err != nil || len(out) == 0 {
 		return nil, err
 	}
 	if err := t.describe(ctx, c, byID); err != nil {
 		return nil, err
 	}
+
 	return out, t.xrefs(ctx, "transcript", c, []string{"Vega_transcript", "CCDS"}, func(id int64, name string, r Curated) {
 		x := byID[id]
 		switch {
@@ -127,6 +131,7 @@ func (t *Track) describe(ctx context.Context, c condition, byID map[int64]*Trans
 	codes := append([]string{"gencode_basic", "gencode_primary", "TSL", "proj_parent_t", "cds_start_NF", "cds_end_NF",
 		"trans_spliced"}, t.Words.mane...)
 	basic, primary, ends := map[int64]bool{}, map[int64]bool{}, map[int64]string{}
+
 	err := t.attributes(ctx, "transcript", c, codes, func(id int64, code, value string) {
 		x := byID[id]
 		if x == nil {
@@ -156,6 +161,7 @@ func (t *Track) describe(ctx context.Context, c condition, byID map[int64]*Trans
 			x.CDSEnds++
 		}
 	})
+
 	for id, x := range byID {
 		if basic[id] {
 			x.Tags = append(x.Tags, "gencode_basic")

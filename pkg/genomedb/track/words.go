@@ -44,6 +44,7 @@ func readWords(ctx context.Context, db *genomedb.Database) (*Words, error) {
 	w := &Words{analyses: map[int64]Analysis{}, byLogic: map[string]int64{}, terms: map[string]string{},
 		codes: map[int64]string{}, attributes: map[string][]int64{}, names: map[int64]string{},
 		external: map[string][]int64{}}
+
 	if db.HasTable("analysis") {
 		err := db.Each(ctx, "SELECT analysis_id, COALESCE(logic_name, ''), COALESCE(gff_source, '') FROM {analysis}", nil,
 			func(scan func(...any) error) error {
@@ -58,6 +59,7 @@ func readWords(ctx context.Context, db *genomedb.Database) (*Words, error) {
 			return nil, err
 		}
 	}
+
 	if db.HasColumn("biotype", "so_term") {
 		err := db.Each(ctx, "SELECT object_type, name, COALESCE(so_term, '') FROM {biotype}", nil,
 			func(scan func(...any) error) error {
@@ -70,6 +72,7 @@ func readWords(ctx context.Context, db *genomedb.Database) (*Words, error) {
 			return nil, err
 		}
 	}
+
 	if err := w.readNames(ctx, db, "attrib_type",
 		"SELECT attrib_type_id, code FROM {attrib_type} ORDER BY attrib_type_id", func(id int64, code string) {
 			w.codes[id] = code
@@ -80,6 +83,7 @@ func readWords(ctx context.Context, db *genomedb.Database) (*Words, error) {
 		}); err != nil {
 		return nil, err
 	}
+
 	return w, w.readNames(ctx, db, "external_db",
 		"SELECT external_db_id, db_name FROM {external_db} ORDER BY external_db_id", func(id int64, name string) {
 			w.names[id] = name

@@ -35,10 +35,12 @@ func Sources(ctx context.Context, db *genomedb.Database, name *string) (list []S
 	if name != nil {
 		query, args = query+" WHERE name = ?", []any{strings.TrimRight(*name, " ")}
 	}
+
 	err = db.Each(ctx, query, args, func(scan func(...any) error) error {
 		var s Source
 		var kinds *string
 		err := scan(&s.Name, &s.Version, &s.Description, &s.URL, &s.Kind, &s.Somatic, &kinds)
+
 		if s.Version != nil {
 			for _, d := range dates {
 				if d.form.MatchString(*s.Version) {
@@ -48,6 +50,7 @@ func Sources(ctx context.Context, db *genomedb.Database, name *string) (list []S
 				}
 			}
 		}
+
 		switch {
 		case kinds == nil: // the reference server returns [null]
 			s.DataTypes = []*string{nil}
@@ -56,9 +59,11 @@ func Sources(ctx context.Context, db *genomedb.Database, name *string) (list []S
 				s.DataTypes = append(s.DataTypes, &kind)
 			}
 		}
+
 		list = append(list, s)
 		return err
 	})
+
 	return list, err
 }
 

@@ -19,10 +19,12 @@ func (r *Reader) Registered(ctx context.Context, numbers []string) (map[string][
 	if !r.DB.HasTable("allele_synonym") {
 		return out, nil
 	}
+
 	type row struct {
 		id           int64
 		number, name string
 	}
+
 	var rows []row
 	var ids []int64
 	err := genomedb.EachOf(ctx, r.DB,
@@ -37,11 +39,13 @@ func (r *Reader) Registered(ctx context.Context, numbers []string) (map[string][
 	if err != nil {
 		return nil, err
 	}
+
 	found, err := r.WithIDs(ctx, ids)
 	byID := map[int64]*Known{}
 	for _, k := range found {
 		byID[k.ID] = k
 	}
+
 	for _, x := range rows {
 		if k := byID[x.id]; k != nil {
 			number := strings.ToUpper(x.number)

@@ -75,6 +75,7 @@ func (p *population) count(calls []called, of func(genotype int64) []string) (li
 		order []string
 		of    map[string]int64
 	}
+
 	var submissions []string
 	by := map[string]*counts{}
 	for _, call := range calls {
@@ -86,6 +87,7 @@ func (p *population) count(calls []called, of func(genotype int64) []string) (li
 			c = &counts{of: map[string]int64{}}
 			by[call.submission], submissions = c, append(submissions, call.submission)
 		}
+
 		for _, what := range of(call.genotype) {
 			c.total++
 			if c.of[what] == 0 {
@@ -94,6 +96,7 @@ func (p *population) count(calls []called, of func(genotype int64) []string) (li
 			c.of[what]++
 		}
 	}
+
 	for _, submission := range submissions {
 		c := by[submission]
 		for _, what := range c.order {

@@ -79,10 +79,12 @@ func (r *Reader) GenotypeFrequencies(ctx context.Context, variants []int64) (map
 	if err != nil {
 		return nil, err
 	}
+
 	type found struct {
 		variant, genotype int64
 		Frequency
 	}
+
 	var all []found
 	codes := map[int64][]string{}
 	err = genomedb.EachOf(ctx, r.DB,
@@ -96,6 +98,7 @@ func (r *Reader) GenotypeFrequencies(ctx context.Context, variants []int64) (map
 			all, codes[f.genotype] = append(all, f), nil
 			return err
 		})
+
 	if err == nil {
 		err = genotypeTables(*r).genotypeCodes(ctx, codes)
 	}

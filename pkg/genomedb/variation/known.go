@@ -125,6 +125,7 @@ func (r *Reader) formerNames(ctx context.Context, asked nameSet, ids map[string]
 			ids[key] = id
 		}
 	}
+
 	err := genomedb.EachOf(ctx, r.DB,
 		"SELECT name, variation_id FROM {variation_synonym} WHERE name IN (%s) ORDER BY source_id, variation_id", nil,
 		asked.unresolved(ids), func(scan func(...any) error) error {
@@ -137,6 +138,7 @@ func (r *Reader) formerNames(ctx context.Context, asked nameSet, ids map[string]
 	if err != nil {
 		return err
 	}
+
 	var submissions []int64
 	for _, name := range asked.unresolved(ids) {
 		if number, ok := strings.CutPrefix(name, "ss"); ok {
@@ -145,6 +147,7 @@ func (r *Reader) formerNames(ctx context.Context, asked nameSet, ids map[string]
 			}
 		}
 	}
+
 	return genomedb.EachOf(ctx, r.DB,
 		"SELECT subsnp_id, variation_id FROM {allele} WHERE subsnp_id IN (%s) ORDER BY variation_id", nil,
 		submissions, func(scan func(...any) error) error {

@@ -48,6 +48,7 @@ func Phenotypes(ctx context.Context, db *genomedb.Database, kind string, objects
 	if kind == OfVariants && db.HasColumn("phenotype_feature", "DNA_type") {
 		also = " AND (f.DNA_type = 'Germline' OR f.DNA_type IS NULL)"
 	}
+
 	found := map[string][]*Phenotype{}
 	byID, byPhenotype, byStudy := map[int64][]*Phenotype{}, map[int64][]*Phenotype{}, map[int64][]*Phenotype{}
 	err := genomedb.EachOf(ctx, db,
@@ -64,6 +65,7 @@ func Phenotypes(ctx context.Context, db *genomedb.Database, kind string, objects
 			if p.Study == "NULL" { // some dumps contain the word
 				p.Study = ""
 			}
+
 			object = strings.ToLower(object)
 			found[object] = append(found[object], p)
 			byID[p.id] = append(byID[p.id], p)
@@ -76,24 +78,28 @@ func Phenotypes(ctx context.Context, db *genomedb.Database, kind string, objects
 	if err != nil {
 		return nil, err
 	}
+
 	err = details(ctx, db, "SELECT a.phenotype_feature_id, t.code, a.value FROM {phenotype_feature_attrib} a JOIN "+
 		"{attrib_type} t ON t.attrib_type_id = a.attrib_type_id WHERE a.phenotype_feature_id IN (%s)",
 		byID, (*Phenotype).attribute)
 	if err != nil {
 		return nil, err
 	}
+
 	err = details(ctx, db, "SELECT phenotype_id, '', accession FROM {phenotype_ontology_accession} WHERE "+
 		"phenotype_id IN (%s)",
 		byPhenotype, func(p *Phenotype, _, v string) { p.Accessions = append(p.Accessions, v) })
 	if err != nil {
 		return nil, err
 	}
+
 	err = details(ctx, db, "SELECT a.study1_id, '', s.name FROM {associate_study} a JOIN {study} s ON s.study_id = "+
 		"a.study2_id WHERE a.study1_id IN (%s)",
 		byStudy, func(p *Phenotype, _, v string) { p.Evidence = append(p.Evidence, v) })
 	if err != nil {
 		return nil, err
 	}
+
 	out := map[string][]Phenotype{}
 	for _, object := range objects {
 		out[object] = distinct(found[strings.ToLower(object)], kind == OfGenes)

@@ -140,6 +140,7 @@ func (r *Reader) structuralDetails(ctx context.Context, all map[int64]*KnownStru
 	if err != nil {
 		return err
 	}
+
 	type found struct {
 		variant, sequence int64
 		Mapping
@@ -158,6 +159,7 @@ func (r *Reader) structuralDetails(ctx context.Context, all map[int64]*KnownStru
 	if err != nil {
 		return err
 	}
+
 	for _, f := range places {
 		k := all[f.variant]
 		switch f.On, err = r.Assembly.Sequence(ctx, f.sequence); {

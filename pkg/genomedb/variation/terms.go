@@ -77,6 +77,7 @@ func (t Terms) add(ctx context.Context, ontology *genomedb.Database, name string
 	if name == "" || len(name) > longestTerm {
 		return nil
 	}
+
 	id := int64(0)
 	first := func(scan func(...any) error) error {
 		var found int64
@@ -87,6 +88,7 @@ func (t Terms) add(ctx context.Context, ontology *genomedb.Database, name string
 		id, t[full] = found, true
 		return nil
 	}
+
 	// Try the exact name first, because a pattern cannot use the index.
 	err := ontology.Each(ctx, `SELECT t.term_id, t.name FROM {term} t JOIN {ontology} o ON o.ontology_id = t.ontology_id
 		WHERE t.name = ? AND o.name = 'SO' AND t.is_obsolete = 0 ORDER BY t.term_id`, []any{name}, first)
@@ -100,6 +102,7 @@ func (t Terms) add(ctx context.Context, ontology *genomedb.Database, name string
 	if err != nil || id == 0 {
 		return err
 	}
+
 	return ontology.Each(ctx, `SELECT t.name FROM {closure} c JOIN {term} t ON t.term_id = c.child_term_id
 		WHERE c.parent_term_id = ? AND c.distance > 0 AND c.ontology_id = t.ontology_id`, []any{id},
 		func(scan func(...any) error) error {

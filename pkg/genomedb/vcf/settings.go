@@ -75,6 +75,7 @@ func ParseSettings(text []byte) (list []Settings, err error) {
 	if !json.Valid(text) {
 		text, _ = textfile.PlainSpaces(text)
 	}
+
 	var file struct{ Collections []map[string]json.RawMessage }
 	err = json.Unmarshal(text, &file)
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
@@ -83,11 +84,13 @@ func ParseSettings(text []byte) (list []Settings, err error) {
 	if err != nil {
 		return nil, fmt.Errorf(`"collections" is not a list of objects; %s`, settingsAdvice)
 	}
+
 	if twice, ok := errors.AsType[*jsontext.SyntacticError](jsontext.NewDecoder(bytes.NewReader(text)).SkipValue()); ok &&
 		errors.Is(twice, jsontext.ErrDuplicateName) {
 		return nil, fmt.Errorf("line %d: the name %q occurs twice in one object; remove one", lineAt(text, twice.ByteOffset),
 			twice.JSONPointer.LastToken())
 	}
+
 	for i, fields := range file.Collections {
 		if fields["annotation_type"] != nil {
 			continue
@@ -98,6 +101,7 @@ func ParseSettings(text []byte) (list []Settings, err error) {
 		}
 		list = append(list, s)
 	}
+
 	if len(list) == 0 {
 		return nil, fmt.Errorf(`"collections" lists no VCF files; %s`, settingsAdvice)
 	}

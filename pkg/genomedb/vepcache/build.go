@@ -39,6 +39,7 @@ func (b *builder) transcript(v storable.Value) (*annotation.Transcript, error) {
 	if id == "" {
 		return nil, errors.New("a transcript without an identifier")
 	}
+
 	extra, gene := v.Get("_variation_effect_feature_cache"), v.Get("_gene")
 	t := &annotation.Transcript{
 		Gene: annotation.Gene{
@@ -61,10 +62,12 @@ func (b *builder) transcript(v storable.Value) (*annotation.Transcript, error) {
 		UniParc:    split(b.text(v.Get("_uniparc"))),
 		Isoform:    split(b.text(v.Get("_uniprot_isoform"))),
 	}
+
 	if b.refseq && t.Collection != "Ensembl" {
 		t.Uncurated = !annotation.Curated(id, v.Get("display_xref").Get("display_id").Text(),
 			v.Get("slice").Get("seq_region_name").Text())
 	}
+
 	for _, a := range v.Get("attributes").Array {
 		t.Attributes = append(t.Attributes, annotation.Attribute{Code: b.text(a.Get("code")),
 			Value: b.texts.keep(a.Get("value").Text())})
@@ -73,6 +76,7 @@ func (b *builder) transcript(v storable.Value) (*annotation.Transcript, error) {
 		t.Domains = append(t.Domains, annotation.Domain{Range: place(d),
 			Program: b.text(d.Get("analysis").Get("_display_label")), ID: b.text(d.Get("hseqname"))})
 	}
+
 	b.predictions(t, extra.Get("protein_function_predictions"))
 	p, err := b.prepare(id, v, extra, t.Attributes)
 	t.Prepared = p
@@ -92,12 +96,14 @@ func (b *builder) prepare(id string, v, extra storable.Value, attributes []annot
 		Strand:      v.Get("strand").Int(),
 		GeneticCode: extra.Get("codon_table").Int(),
 	}
+
 	length := 0
 	for _, e := range v.Get("_trans_exon_array").Array {
 		r := place(e)
 		t.Exons = append(t.Exons, r)
 		length += r.End - r.Start + 1
 	}
+
 	for _, a := range attributes {
 		genemodel.ApplyAttribute(t, a)
 		if a.Code == "_rna_edit" {
@@ -109,9 +115,11 @@ func (b *builder) prepare(id string, v, extra storable.Value, attributes []annot
 			length += len(e.Seq) - (e.End - e.Start + 1)
 		}
 	}
+
 	if length < 1 || length > maxSpliced {
 		return nil, fmt.Errorf("transcript %s has %d bases in its exons", id, length)
 	}
+
 	slices.SortStableFunc(t.RNAEdits, func(a, b effect.Edit) int { return a.Start - b.Start })
 	if protein := v.Get("translation"); protein.Defined() {
 		t.ProteinID = b.text(protein.Get("stable_id"))
@@ -129,6 +137,7 @@ func (b *builder) prepare(id string, v, extra storable.Value, attributes []annot
 	} else if len(t.RNAEdits) > 0 {
 		t.Spliced = b.texts.keep(extra.Get("spliced_seq").Text())
 	}
+
 	return effect.Prepare(t)
 }
 

@@ -206,6 +206,7 @@ func (c *Cache) read(text string) error {
 		if !ok {
 			return fmt.Errorf("line %d has no tab: write a name, a tab and a value", number)
 		}
+
 		switch source, ok := strings.CutPrefix(name, "source_"); {
 		case ok:
 			c.info.Sources[source] = value
@@ -236,6 +237,7 @@ func (c *Cache) read(text string) error {
 			c.interval = n
 		}
 	}
+
 	return nil
 }
 
@@ -248,6 +250,7 @@ func readNames(folder string) (names, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	n := names{}
 	for _, e := range entries {
 		if e.IsDir() || e.Type()&fs.ModeSymlink != 0 {
@@ -257,6 +260,7 @@ func readNames(folder string) (names, error) {
 	if len(n) == 0 {
 		return nil, fmt.Errorf("%s has no chromosomes: unpack the VEP cache again", folder)
 	}
+
 	own := slices.Sorted(func(yield func(string) bool) {
 		for name := range n {
 			if !yield(name) {
@@ -264,11 +268,13 @@ func readNames(folder string) (names, error) {
 			}
 		}
 	})
+
 	file := filepath.Join(folder, "chr_synonyms.txt")
 	text, err := textfile.Read(file)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
+
 	for line := range strings.Lines(string(text)) {
 		a, b, ok := strings.Cut(strings.TrimRight(line, "\r\n"), "\t")
 		if !ok {
@@ -280,6 +286,7 @@ func readNames(folder string) (names, error) {
 			}
 		}
 	}
+
 	return n, nil
 }
 

@@ -99,6 +99,7 @@ func (c *Cache) loadTranscripts(file string) ([]transcript, int64, error) {
 	if err != nil {
 		return nil, 0, err
 	}
+
 	b := builder{texts: texts{}, matrices: map[any]*matrix{}, refseq: c.info.Kind != Ensembl}
 	var list []transcript
 	for _, chromosome := range root.Hash {
@@ -113,8 +114,10 @@ func (c *Cache) loadTranscripts(file string) ([]transcript, int64, error) {
 			list = append(list, transcript{t, v.Get("dbID").Int()})
 		}
 	}
+
 	share(list, b.refseq)
 	list = distinct(list)
+
 	size := int64(0)
 	for text := range b.texts {
 		size += int64(len(text)) + 16
@@ -127,6 +130,7 @@ func (c *Cache) loadTranscripts(file string) ([]transcript, int64, error) {
 		size += int64(unsafe.Sizeof(*t)+unsafe.Sizeof(*t.Prepared)+unsafe.Sizeof(*t.Transcript)) +
 			150*int64(len(t.Exons)) + 60*int64(len(t.Domains)+len(t.Attributes))
 	}
+
 	return list, size, nil
 }
 

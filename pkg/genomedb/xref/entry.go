@@ -133,6 +133,7 @@ func (r Reader) Of(ctx context.Context, kind string, ids []int64, f Filter) (map
 		LEFT JOIN {ontology_xref} g ON g.object_xref_id = o.object_xref_id
 		WHERE o.ensembl_object_type = ?`
 	args := []any{kind}
+
 	for _, c := range []struct {
 		column string
 		value  *string
@@ -142,6 +143,7 @@ func (r Reader) Of(ctx context.Context, kind string, ids []int64, f Filter) (map
 			text, args = text+" AND "+condition, append(args, arg)
 		}
 	}
+
 	out, all := map[int64][]*Entry{}, []*Entry{}
 	seen := map[[2]int64]*Entry{} // by object and entry
 	err := genomedb.EachOf(ctx, r.DB,
@@ -153,11 +155,13 @@ func (r Reader) Of(ctx context.Context, kind string, ids []int64, f Filter) (map
 			if err := scan(slices.Concat([]any{&object}, e.targets(), row.targets(), []any{&evidence})...); err != nil {
 				return err
 			}
+
 			key := [2]int64{object, e.ID}
 			if first := seen[key]; first != nil {
 				first.addEvidence(evidence)
 				return nil
 			}
+
 			seen[key] = e
 			out[object], all = append(out[object], e), append(all, e)
 			e.Identity = row.identity()
@@ -170,6 +174,7 @@ func (r Reader) Of(ctx context.Context, kind string, ids []int64, f Filter) (map
 	if err != nil {
 		return nil, err
 	}
+
 	return out, r.synonyms(ctx, all)
 }
 

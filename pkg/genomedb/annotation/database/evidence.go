@@ -220,6 +220,7 @@ func (s *shared) claims(ctx context.Context, f *lookups, on *assembly.Sequence, 
 	if f.somatic {
 		somatic = "CASE WHEN x.DNA_type = 'Somatic' THEN 1 ELSE 0 END"
 	}
+
 	last := int64(0)
 	err = genomedb.EachOf(ctx, s.known, `SELECT x.phenotype_feature_id, x.object_id, x.seq_region_start,
 		x.seq_region_end, `+somatic+`,
@@ -237,11 +238,13 @@ func (s *shared) claims(ctx context.Context, f *lookups, on *assembly.Sequence, 
 			if err := scan(&id, &c.name, &c.Start, &c.End, &c.somatic, &c.phenotype, &kind, &value); err != nil {
 				return err
 			}
+
 			if id == last {
 				c = list[len(list)-1]
 			} else {
 				last, list = id, append(list, c)
 			}
+
 			switch kind {
 			case f.risk:
 				c.risk = value
@@ -254,5 +257,6 @@ func (s *shared) claims(ctx context.Context, f *lookups, on *assembly.Sequence, 
 			}
 			return nil
 		})
+
 	return list, err
 }

@@ -88,6 +88,7 @@ func (q *Query) Sequence(ctx context.Context, fragments []Fragment, aligned bool
 			row = append(row, bases...)
 			continue
 		}
+
 		line, err := q.parse(&f)
 		if err != nil {
 			return "", err
@@ -96,6 +97,7 @@ func (q *Query) Sequence(ctx context.Context, fragments []Fragment, aligned bool
 			row = []byte(line.Expand(string(bases), 1))
 			continue
 		}
+
 		// Skipping the padding keeps the work linear for a row of many fragments.
 		column := 0
 		for i, op := range line {
@@ -105,6 +107,7 @@ func (q *Query) Sequence(ctx context.Context, fragments []Fragment, aligned bool
 			column, bases = column+op.Columns(), bases[op.Residues():]
 		}
 	}
+
 	return string(row), nil
 }
 

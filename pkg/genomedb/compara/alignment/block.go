@@ -141,6 +141,7 @@ func (q *Query) cut(stored *Node, h hit) (*Block, error) {
 	if ref == nil {
 		return nil, nil
 	}
+
 	w, err := q.windowOf(ref, h)
 	if err != nil {
 		return nil, err
@@ -149,6 +150,7 @@ func (q *Query) cut(stored *Node, h hit) (*Block, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	all = all.Prune(func(n *Node) bool { return len(n.Data.Fragments) > 0 })
 	if all == nil || all.IsLeaf() {
 		return nil, nil
@@ -156,6 +158,7 @@ func (q *Query) cut(stored *Node, h hit) (*Block, error) {
 	if q.Set.storesTrees() {
 		markDuplications(all)
 	}
+
 	root := all.Prune(func(n *Node) bool { return q.shows(n.Data.Fragments[0].Genome) })
 	if root == nil {
 		return nil, nil
@@ -165,6 +168,7 @@ func (q *Query) cut(stored *Node, h hit) (*Block, error) {
 	if root.Data.id != all.Data.id {
 		first = 0 // the Perl server stores the queried row in the root, and so loses it with the root
 	}
+
 	b := &Block{Root: root, Columns: w.to - w.from, Strand: w.strand}
 	b.arrange(root, first)
 	return b, nil

@@ -80,10 +80,12 @@ func (q *Query) readBlocks(ctx context.Context, hits []hit) (map[int64]*Node, in
 	if err != nil {
 		return nil, 0, err
 	}
+
 	blocks := map[int64]*Node{}
 	for _, h := range hits {
 		blocks[h.block] = nil
 	}
+
 	fragments, size, err := q.readFragments(ctx, "genomic_align_block_id", slices.Sorted(maps.Keys(blocks)))
 	for id, list := range fragments {
 		leaves := map[int64][]*Node{} // by genome
@@ -95,6 +97,7 @@ func (q *Query) readBlocks(ctx context.Context, hits []hit) (map[int64]*Node, in
 				row.Name = row.Fragments[0].Genome.Name
 			}
 		}
+
 		root := new(Node)
 		if species.Root != nil {
 			root = graft(species.Root, leaves)
@@ -104,6 +107,7 @@ func (q *Query) readBlocks(ctx context.Context, hits []hit) (map[int64]*Node, in
 		}
 		blocks[id] = root
 	}
+
 	return blocks, size + 128*int64(len(species.Clades)), err
 }
 

@@ -50,10 +50,12 @@ func (q *Query) Each(ctx context.Context, use func(*Block) error) error {
 	if err != nil {
 		return err
 	}
+
 	size, found := 1, false
 	if q.Set.Pairwise() {
 		size = pairwiseBatch
 	}
+
 	for batch := range slices.Chunk(hits, size) {
 		stored, err := q.load(ctx, batch)
 		if err != nil {
@@ -72,6 +74,7 @@ func (q *Query) Each(ctx context.Context, use func(*Block) error) error {
 			}
 		}
 	}
+
 	if !found {
 		return genomedb.Refuse("no alignment available for this region")
 	}
@@ -112,6 +115,7 @@ func (q *Query) appendHits(ctx context.Context, hits []hit, g *compara.Genome, s
 	const overlaps = ` WHERE a.dnafrag_id = (SELECT dnafrag_id FROM {dnafrag} WHERE genome_db_id = ? AND name = ?)
 		AND a.method_link_species_set_id = ? AND a.dnafrag_start BETWEEN ? AND ? AND a.dnafrag_end >= ?`
 	args := []any{g.ID, s.On.Name, q.Set.id, max(s.Start-q.Set.longest, 0), s.End, s.Start}
+
 	query := `SELECT a.genomic_align_id, t.root_id FROM {genomic_align} a
 		JOIN {genomic_align_tree} t ON t.node_id = a.node_id` + overlaps
 	if !q.Set.storesTrees() {
@@ -124,15 +128,18 @@ func (q *Query) appendHits(ctx context.Context, hits []hit, g *compara.Genome, s
 		}
 		args = append(args, shortest)
 	}
+
 	h, known := hit{start: s.Start, end: s.End, strand: 1}, len(hits)
 	if !s.Forward() {
 		h.strand = -1
 	}
+
 	err := q.DB.Each(ctx, query, args, func(scan func(...any) error) error {
 		err := scan(&h.fragment, &h.block)
 		hits = append(hits, h)
 		return err
 	})
+
 	if q.Set.storesTrees() { // the Perl server's order is random
 		slices.SortFunc(hits[known:], func(a, b hit) int { return cmp.Compare(a.fragment, b.fragment) })
 	}

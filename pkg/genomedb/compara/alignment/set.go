@@ -48,6 +48,7 @@ func readMethod(ctx context.Context, db *compara.DB, name string) (m *Method, si
 		"species_set_header", "dnafrag", "genomic_align", "genomic_align_block"); err != nil {
 		return nil, 0, err
 	}
+
 	m = new(Method)
 	var id int64
 	err = db.Each(ctx, "SELECT method_link_id, type, class FROM {method_link} WHERE type = ?", []any{name},
@@ -65,6 +66,7 @@ func readMethod(ctx context.Context, db *compara.DB, name string) (m *Method, si
 	case m.storesTrees() && !db.HasTable("genomic_align_tree"):
 		return nil, 0, db.Require("genomic_align_tree")
 	}
+
 	err = db.Each(ctx, `SELECT m.method_link_species_set_id, h.name, s.genome_db_id, COALESCE(t.value, '')
 		FROM {method_link_species_set} m
 		JOIN {species_set_header} h ON h.species_set_id = m.species_set_id
@@ -81,6 +83,7 @@ func readMethod(ctx context.Context, db *compara.DB, name string) (m *Method, si
 			if s.longest <= 0 {
 				s.longest = math.MaxUint32
 			}
+
 			if len(m.sets) == 0 || m.sets[len(m.sets)-1].id != s.id {
 				m.sets = append(m.sets, s)
 			}
@@ -88,6 +91,7 @@ func readMethod(ctx context.Context, db *compara.DB, name string) (m *Method, si
 			s.genomes, size = append(s.genomes, genome), size+64
 			return nil
 		})
+
 	return m, size, err
 }
 

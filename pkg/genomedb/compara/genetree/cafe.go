@@ -52,6 +52,7 @@ func readFamily(ctx context.Context, db *compara.DB, root int64) (*Family, int64
 	if err := db.Require("CAFE_gene_family", "CAFE_species_gene", "species_tree_node"); err != nil {
 		return nil, 0, err
 	}
+
 	var rows []phylo.Row[*Size]
 	var speciesTree int64
 	var pValue sql.NullFloat64
@@ -69,6 +70,7 @@ func readFamily(ctx context.Context, db *compara.DB, root int64) (*Family, int64
 	if err != nil || len(rows) == 0 {
 		return nil, 0, err
 	}
+
 	species, err := db.SpeciesTree(ctx, speciesTree)
 	if err != nil {
 		return nil, 0, err
@@ -79,9 +81,11 @@ func readFamily(ctx context.Context, db *compara.DB, root int64) (*Family, int64
 			return nil, 0, fmt.Errorf("%s: CAFE node %d is not in the species tree %d", db.Name, r.ID, speciesTree)
 		}
 	}
+
 	f := &Family{Root: phylo.Build(rows, rows[0].ID), PValue: pValue.Float64}
 	_, _ = fmt.Sscan(lambdas.String, &f.Lambda) // the first of the rates, if there is one
 	f.Root.Sort()
+
 	for parent := range f.Root.All() {
 		for _, child := range parent.Children {
 			s := child.Data
@@ -91,5 +95,6 @@ func readFamily(ctx context.Context, db *compara.DB, root int64) (*Family, int64
 			}
 		}
 	}
+
 	return f, 128 * int64(len(rows)), nil
 }

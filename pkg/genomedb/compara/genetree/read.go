@@ -37,6 +37,7 @@ func (e *Entry) read(ctx context.Context, db *compara.DB) (root *Node, size int6
 	if err != nil {
 		return nil, 0, err
 	}
+
 	nodes := make([]phylo.Row[*Gene], len(rows))
 	for i, r := range rows {
 		r.Member = members[r.member]
@@ -48,6 +49,7 @@ func (e *Entry) read(ctx context.Context, db *compara.DB) (root *Node, size int6
 		nodes[i] = phylo.Row[*Gene]{ID: r.NodeID, Parent: r.parent, Length: r.length, Data: &r.Gene}
 		size += int64(200 + len(r.Cigar))
 	}
+
 	root = phylo.Build(nodes, e.root)
 	if root == nil {
 		return nil, 0, genomedb.Refuse("The table gene_tree_node of %s lacks the tree %d", db.Name, e.root)

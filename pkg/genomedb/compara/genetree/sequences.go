@@ -14,6 +14,7 @@ func (t Tree) Sequences(ctx context.Context, db *compara.DB, cds, aligned bool) 
 		root int64
 		cds  bool
 	}
+
 	all, err := compara.Cached(ctx, db, key{t.root, cds}, func(ctx context.Context) (compara.Sequences, int64, error) {
 		var members []*compara.Member
 		for _, g := range (Tree{Root: t.whole}).Genes() {
@@ -24,6 +25,7 @@ func (t Tree) Sequences(ctx context.Context, db *compara.DB, cds, aligned bool) 
 	if err != nil {
 		return nil, err
 	}
+
 	genes, letters := t.Genes(), 0
 	rows := make(map[*Gene]string, len(genes))
 	for _, g := range genes {
@@ -34,6 +36,7 @@ func (t Tree) Sequences(ctx context.Context, db *compara.DB, cds, aligned bool) 
 				return nil, genomedb.Refuse("This tree has no alignment of %s. Try aligned=0", g.Member.StableID)
 			}
 		}
+
 		if rows[g], err = all.Of(g.Member, line); err != nil {
 			return nil, err
 		}
@@ -43,6 +46,7 @@ func (t Tree) Sequences(ctx context.Context, db *compara.DB, cds, aligned bool) 
 				"instead of aligned=1", compara.MaxLetters)
 		}
 	}
+
 	if aligned && t.Root != t.whole {
 		dropGapColumns(rows)
 	}

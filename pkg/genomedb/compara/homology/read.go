@@ -25,10 +25,12 @@ func read(ctx context.Context, db *compara.DB, sources []int64,
 		"method_link_species_set"); err != nil {
 		return nil, 0, err
 	}
+
 	rows, err := readRows(ctx, db, sources, onlyAnalysis)
 	if err != nil {
 		return nil, 0, err
 	}
+
 	ids, analyses := slices.Clone(sources), map[int64]*analysis{}
 	for _, r := range rows {
 		ids, analyses[r.analysis] = append(ids, r.target), new(analysis)
@@ -40,11 +42,13 @@ func read(ctx context.Context, db *compara.DB, sources []int64,
 	if err := readAnalyses(ctx, db, analyses); err != nil {
 		return nil, 0, err
 	}
+
 	for _, r := range rows {
 		r.Source.Member, r.Target.Member = members[r.source], members[r.target]
 		if r.Source.Member == nil || r.Target.Member == nil {
 			continue
 		}
+
 		a := analyses[r.analysis]
 		r.Method, r.genomes = a.method, a.genomes
 		if r.DS == nil || (a.maxDS != nil && *r.DS > *a.maxDS) {
@@ -53,9 +57,11 @@ func read(ctx context.Context, db *compara.DB, sources []int64,
 		if r.Ancestor, err = db.Clade(ctx, r.ancestor); err != nil {
 			return nil, 0, err
 		}
+
 		list = append(list, &r.Homology)
 		size += int64(400 + compara.MemberSize + len(r.Source.Cigar) + len(r.Target.Cigar))
 	}
+
 	return list, size, nil
 }
 

@@ -43,6 +43,7 @@ func open(f *os.File, pages uint32) (*File, error) {
 	if _, err := io.ReadFull(f, head); err != nil || string(head[:16]) != magic {
 		return nil, errors.New("not an SQLite file")
 	}
+
 	size := int(binary.BigEndian.Uint16(head[16:]))
 	if size == 1 {
 		size = 1 << 16
@@ -50,6 +51,7 @@ func open(f *os.File, pages uint32) (*File, error) {
 	if size < 512 || size&(size-1) != 0 {
 		return nil, fmt.Errorf("invalid page size %d", size)
 	}
+
 	counted := binary.BigEndian.Uint32(head[28:])
 	if binary.BigEndian.Uint32(head[24:]) != binary.BigEndian.Uint32(head[92:]) || counted == 0 {
 		return nil, errors.New("the header has no valid page count")
@@ -57,6 +59,7 @@ func open(f *os.File, pages uint32) (*File, error) {
 	if binary.BigEndian.Uint32(head[52:]) != 0 {
 		return nil, errors.New("auto_vacuum is on")
 	}
+
 	st, err := f.Stat()
 	if err != nil {
 		return nil, err
@@ -67,6 +70,7 @@ func open(f *os.File, pages uint32) (*File, error) {
 	if pages < counted || st.Size() < int64(pages)*int64(size) {
 		return nil, fmt.Errorf("the file has %d bytes, expected %d pages of %d bytes", st.Size(), max(pages, counted), size)
 	}
+
 	if err := f.Truncate(int64(pages) * int64(size)); err != nil {
 		return nil, err
 	}

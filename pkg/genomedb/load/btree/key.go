@@ -93,6 +93,7 @@ func decodeNumbers(key []byte, values []dump.Value) error {
 		}
 		tag := key[0]
 		key = key[1:]
+
 		switch {
 		case tag == tagNull:
 			values[i] = dump.Value{}
@@ -122,6 +123,7 @@ func decodeNumbers(key []byte, values []dump.Value) error {
 			return errKey
 		}
 	}
+
 	if len(key) > 0 {
 		return errKey
 	}

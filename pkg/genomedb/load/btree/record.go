@@ -50,12 +50,14 @@ func serialType(v *dump.Value) uint64 {
 		}
 		n = w
 	}
+
 	switch {
 	case n == 0:
 		return 8
 	case n == 1:
 		return 9
 	}
+
 	if n < 0 {
 		n = ^n
 	}

@@ -97,6 +97,7 @@ func (s *Sorter) spill() error {
 			return err
 		}
 	}
+
 	s.sort()
 	w := bufio.NewWriterSize(s.file, 1<<18)
 	start := s.size
@@ -110,9 +111,11 @@ func (s *Sorter) spill() error {
 		w.Write(data) // Flush reports any error
 		s.size += int64(len(h)) + int64(r.key) + int64(len(data))
 	}
+
 	if err := w.Flush(); err != nil {
 		return err
 	}
+
 	s.runs = append(s.runs, run{start, s.size})
 	s.arena, s.refs = s.arena[:0], s.refs[:0]
 	return nil
@@ -197,14 +200,17 @@ func (s *Sorter) merge(do func(key, data []byte) error) error {
 			heap = append(heap, t)
 		}
 	}
+
 	for i := len(heap)/2 - 1; i >= 0; i-- {
 		sink(heap, i)
 	}
+
 	for len(heap) > 0 {
 		t := heap[0]
 		if err := do(t.key, t.data); err != nil {
 			return err
 		}
+
 		ok, err := t.next()
 		if err != nil {
 			return err
@@ -215,6 +221,7 @@ func (s *Sorter) merge(do func(key, data []byte) error) error {
 		}
 		sink(heap, 0)
 	}
+
 	return nil
 }
 

@@ -96,6 +96,7 @@ func (c *Column) integer(data []byte) (int64, error) {
 	if s == "" || s == "NULL" {
 		return 0, nil
 	}
+
 	n, err := strconv.ParseInt(s, 10, 64)
 	if err != nil {
 		if c.Type == "bit" && len(data) <= 8 {
@@ -104,6 +105,7 @@ func (c *Column) integer(data []byte) (int64, error) {
 			}
 			return n, nil
 		}
+
 		f, ferr := strconv.ParseFloat(s, 64)
 		if ferr != nil || math.IsNaN(f) || math.IsInf(f, 0) || strings.ContainsAny(s, "xX_") {
 			return 0, fmt.Errorf("%q is not an integer", clip(s))
@@ -114,6 +116,7 @@ func (c *Column) integer(data []byte) (int64, error) {
 		}
 		n = int64(f)
 	}
+
 	if least, greatest := c.bounds(); n < least || n > greatest {
 		sign := ""
 		if c.Unsigned {

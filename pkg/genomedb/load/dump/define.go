@@ -25,6 +25,7 @@ func (p *parser) keyDefinition(t *Table) (bool, error) {
 			return false, err
 		}
 	}
+
 	kind := Index
 	switch {
 	case p.tok.is("PRIMARY"):
@@ -55,6 +56,7 @@ func (p *parser) keyDefinition(t *Table) (bool, error) {
 				}
 			}
 		}
+
 		if !p.tok.is("(") && !p.tok.is("USING") {
 			id, err := p.identifier("key")
 			if err != nil {
@@ -67,6 +69,7 @@ func (p *parser) keyDefinition(t *Table) (bool, error) {
 	default:
 		return false, nil
 	}
+
 	parts, err := p.keyParts()
 	if err != nil {
 		return false, err
@@ -102,9 +105,11 @@ func (p *parser) keyParts() ([]KeyPart, error) {
 			return nil, err
 		}
 	}
+
 	if err := p.expect("("); err != nil {
 		return nil, err
 	}
+
 	var parts []KeyPart
 	for {
 		id, err := p.identifier("column")
@@ -117,12 +122,14 @@ func (p *parser) keyParts() ([]KeyPart, error) {
 				return nil, err
 			}
 		}
+
 		parts = append(parts, part)
 		for p.tok.is("ASC") || p.tok.is("DESC") {
 			if err := p.advance(); err != nil {
 				return nil, err
 			}
 		}
+
 		if ok, err := p.accept(","); err != nil {
 			return nil, err
 		} else if ok {
@@ -161,6 +168,7 @@ func (p *parser) column(t *Table) error {
 	if err != nil {
 		return err
 	}
+
 	c := Column{Name: id}
 	if p.tok.kind != word {
 		return p.errorf(p.tok.line, "column %s: found %s, expected a type", id, p.tok)
@@ -170,6 +178,7 @@ func (p *parser) column(t *Table) error {
 	if !ok {
 		return p.errorf(line, "column %s has the unknown type %s", id, p.tok)
 	}
+
 	if err := p.advance(); err != nil {
 		return err
 	}
@@ -178,6 +187,7 @@ func (p *parser) column(t *Table) error {
 			return err
 		}
 	}
+
 	switch {
 	case c.Type == "enum" || c.Type == "set":
 		if c.Values, err = p.members(); err != nil {
@@ -188,11 +198,13 @@ func (p *parser) column(t *Table) error {
 			return err
 		}
 	}
+
 	for !p.tok.is(",") && !p.tok.is(")") {
 		if err := p.attribute(t, &c); err != nil {
 			return err
 		}
 	}
+
 	c.Binary = c.Binary && affinity == Text
 	t.Columns = append(t.Columns, c)
 	return nil
@@ -229,6 +241,7 @@ func (p *parser) attribute(t *Table, c *Column) error {
 	if err := p.advance(); err != nil {
 		return err
 	}
+
 	switch strings.ToUpper(w.text) {
 	case "UNSIGNED":
 		c.Unsigned = true
@@ -313,6 +326,7 @@ func (p *parser) defaultValue(c *Column) error {
 			return err
 		}
 	}
+
 	t := p.tok
 	switch {
 	case t.is("("):
@@ -337,6 +351,7 @@ func (p *parser) defaultValue(c *Column) error {
 	default:
 		return p.errorf(t.line, "column %s: found %s, expected a default value", c.Name, t)
 	}
+
 	if err := p.advance(); err != nil {
 		return err
 	}

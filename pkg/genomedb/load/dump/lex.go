@@ -135,6 +135,7 @@ func (l *lexer) next() (token, error) {
 			return token{symbol, string(rune(c)), l.line}, nil
 		}
 	}
+
 	if l.versioned {
 		return token{}, l.errorf(l.line, "comment without */")
 	}

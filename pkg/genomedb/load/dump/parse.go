@@ -122,6 +122,7 @@ func (p *parser) statement(s *Schema) (*Table, error) {
 	if first.kind != word {
 		return nil, p.errorf(first.line, "found %s, expected a statement", first)
 	}
+
 	switch strings.ToUpper(first.text) {
 	case "SET", "DROP", "LOCK", "UNLOCK", "USE", "SELECT", "PREPARE", "EXECUTE", "DEALLOCATE", "START", "COMMIT":
 		return nil, p.skipStatement()
@@ -140,6 +141,7 @@ func (p *parser) statement(s *Schema) (*Table, error) {
 	default:
 		return nil, p.errorf(first.line, "unknown statement %s", first)
 	}
+
 	if err := p.advance(); err != nil {
 		return nil, err
 	}
@@ -154,6 +156,7 @@ func (p *parser) statement(s *Schema) (*Table, error) {
 		s.Ignored = append(s.Ignored, fmt.Sprintf("line %d: CREATE %s", first.line, p.tok))
 		return nil, p.skipStatement()
 	}
+
 	if _, err := p.accept("IF", "NOT", "EXISTS"); err != nil {
 		return nil, err
 	}
@@ -168,10 +171,12 @@ func (p *parser) table(line int) (*Table, error) {
 	if strings.Contains(id, ".") {
 		return nil, p.errorf(line, "table name %s has a dot in it", id)
 	}
+
 	t := &Table{Name: id, Line: line}
 	if err := p.expect("("); err != nil {
 		return nil, err
 	}
+
 	for {
 		if err := p.definition(t); err != nil {
 			return nil, err
@@ -186,6 +191,7 @@ func (p *parser) table(line int) (*Table, error) {
 		}
 		break
 	}
+
 	if err := p.options(t); err != nil {
 		return nil, err
 	}
@@ -232,6 +238,7 @@ func (p *parser) check(t *Table) error {
 	if len(t.Columns) == 0 {
 		return p.errorf(t.Line, "table %s has no columns", t.Name)
 	}
+
 	seen, primary := map[string]bool{}, false
 	for _, c := range t.Columns {
 		if n := strings.ToLower(c.Name); seen[n] {
@@ -240,6 +247,7 @@ func (p *parser) check(t *Table) error {
 			seen[n] = true
 		}
 	}
+
 	keys := map[string]bool{}
 	for i := range t.Keys {
 		k := &t.Keys[i]
@@ -249,6 +257,7 @@ func (p *parser) check(t *Table) error {
 			}
 			primary = true
 		}
+
 		for j, part := range k.Parts {
 			c, ok := t.Column(part.Column)
 			if !ok {
@@ -259,6 +268,7 @@ func (p *parser) check(t *Table) error {
 				c.NotNull = true
 			}
 		}
+
 		base := k.Name
 		if base == "" { // MySQL names a key after its first column
 			base = k.Parts[0].Column
@@ -269,5 +279,6 @@ func (p *parser) check(t *Table) error {
 		}
 		keys[strings.ToLower(k.Name)] = true
 	}
+
 	return nil
 }

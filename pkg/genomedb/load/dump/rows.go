@@ -177,6 +177,7 @@ func split(row []byte, fields []Field) []Field {
 			row = row[i+1:]
 		}
 	}
+
 	start, write, escapes := 0, 0, 0
 	finish := func() {
 		f := Field{Data: row[start:write:write]}
@@ -186,6 +187,7 @@ func split(row []byte, fields []Field) []Field {
 		}
 		fields = append(fields, f)
 	}
+
 	for i := 0; i < len(row); i++ {
 		switch c := row[i]; {
 		case c == '\t':
@@ -201,6 +203,7 @@ func split(row []byte, fields []Field) []Field {
 		}
 		write++
 	}
+
 	finish()
 	return fields
 }

@@ -84,6 +84,7 @@ func (d *Decoder) Decode(i int, f Field, v *Value) error {
 		*v = null
 		return nil
 	}
+
 	switch c.affinity {
 	case Integer:
 		if n, ok := plainInt(f.Data); ok && n >= c.min && n <= c.max {
@@ -108,6 +109,7 @@ func (d *Decoder) Decode(i int, f Field, v *Value) error {
 		*v = Value{Kind: IsBlob, Data: f.Data}
 		return nil
 	}
+
 	if c.plain {
 		*v = Value{Kind: IsText, Data: decode(f.Data)}
 		return nil
@@ -118,6 +120,7 @@ func (d *Decoder) Decode(i int, f Field, v *Value) error {
 			return nil
 		}
 	}
+
 	var s string
 	var err error
 	if c.column.Type == "enum" {

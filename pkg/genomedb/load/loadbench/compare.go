@@ -33,10 +33,12 @@ func Compare(ctx context.Context, w io.Writer, dir string) error {
 	if err != nil {
 		return fmt.Errorf("%w (Debian, Ubuntu: apt-get install mariadb-client)", err)
 	}
+
 	dumps, text, err := dumpsBelow(dir)
 	if err != nil {
 		return err
 	}
+
 	var ours, theirs []cost
 	for range compareRounds {
 		c, err := loadOnce(ctx, dir)
@@ -49,6 +51,7 @@ func Compare(ctx context.Context, w io.Writer, dir string) error {
 		}
 		theirs = append(theirs, c)
 	}
+
 	a, b := best(ours), best(theirs)
 	mb := float64(text) / 1e6
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', tabwriter.AlignRight)
@@ -117,6 +120,7 @@ func importOnce(ctx context.Context, importer string, dumps []localDump) (c cost
 		return c, err
 	}
 	defer server.Stop()
+
 	for i, d := range dumps {
 		name := fmt.Sprint("d", i)
 		schemas, err := filepath.Glob(filepath.Join(d.dir, "*.sql"))
@@ -132,10 +136,12 @@ func importOnce(ctx context.Context, importer string, dumps []localDump) (c cost
 			return c, err
 		}
 	}
+
 	before, err := processorOf(server.Pid())
 	if err != nil {
 		return c, err
 	}
+
 	for i, d := range dumps {
 		if len(d.files) == 0 {
 			continue
@@ -143,6 +149,7 @@ func importOnce(ctx context.Context, importer string, dumps []localDump) (c cost
 		socket := strings.TrimSuffix(strings.TrimPrefix(server.DSN(), "anyone@unix("), ")/")
 		args := append([]string{"--no-defaults", "--silent", "--local", "--user=anyone", "--socket=" + socket,
 			fmt.Sprint("d", i)}, d.files...)
+
 		start := time.Now()
 		command := exec.CommandContext(ctx, importer, args...)
 		if out, err := command.CombinedOutput(); err != nil {
@@ -151,6 +158,7 @@ func importOnce(ctx context.Context, importer string, dumps []localDump) (c cost
 		c.wall += time.Since(start)
 		c.cpu += command.ProcessState.UserTime() + command.ProcessState.SystemTime()
 	}
+
 	after, err := processorOf(server.Pid())
 	c.cpu += after - before
 	return c, err

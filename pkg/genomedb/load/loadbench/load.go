@@ -24,6 +24,7 @@ func Load(ctx context.Context, w io.Writer, dir, profile string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(temp)) }()
+
 	if profile != "" {
 		f, err := os.Create(profile)
 		if err != nil {
@@ -35,12 +36,14 @@ func Load(ctx context.Context, w io.Writer, dir, profile string) (err error) {
 		}
 		defer pprof.StopCPUProfile()
 	}
+
 	before, start := processorTime(), time.Now()
 	report, err := load.Run(ctx, load.Config{From: dir, DB: filepath.Join(temp, "x.sqlite")})
 	if err != nil {
 		return err
 	}
 	cpu, wall := processorTime()-before, time.Since(start)
+
 	var rows int64
 	for _, d := range report.Databases {
 		rows += d.Rows
@@ -49,6 +52,7 @@ func Load(ctx context.Context, w io.Writer, dir, profile string) (err error) {
 	if err != nil {
 		return err
 	}
+
 	mb := float64(report.TextBytes) / 1e6
 	_, err = fmt.Fprintf(w, "%.0f MB of text, %d rows, into %.0f MB: %.1f s of CPU, %.1f MB/s; %.1f s in all; at "+
 		"most %d MiB resident\n",

@@ -26,6 +26,7 @@ func ParseChecksums(text []byte) (map[string]Sum, error) {
 	if len(text) > maxChecksums {
 		return nil, &LineError{1, fmt.Errorf("more than %d MiB", maxChecksums>>20)}
 	}
+
 	sums := map[string]Sum{}
 	n := 0
 	for line := range strings.Lines(string(text)) {
@@ -38,6 +39,7 @@ func ParseChecksums(text []byte) (map[string]Sum, error) {
 			return nil, &LineError{n, fmt.Errorf("%s, expected SUM BLOCKS NAME as printed by the sum command",
 				words.Count(len(fields), "word"))}
 		}
+
 		check, err := strconv.ParseUint(fields[0], 10, 16)
 		if err != nil {
 			return nil, &LineError{n, fmt.Errorf("%.20q is not a BSD checksum (0 to 65535)", fields[0])}
@@ -46,16 +48,19 @@ func ParseChecksums(text []byte) (map[string]Sum, error) {
 		if err != nil || blocks < 0 || blocks > 1<<50 {
 			return nil, &LineError{n, fmt.Errorf("%.20q is not a block count", fields[1])}
 		}
+
 		name := strings.TrimPrefix(fields[2], "./")
 		if !plainName(name) {
 			return nil, &LineError{n, fmt.Errorf("%.100q is not a plain file name", name)}
 		}
+
 		sum := Sum{uint16(check), blocks}
 		if other, ok := sums[name]; ok && other != sum {
 			return nil, &LineError{n, fmt.Errorf("%.100s has two different sums", name)}
 		}
 		sums[name] = sum
 	}
+
 	return sums, nil
 }
 

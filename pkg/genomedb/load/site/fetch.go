@@ -156,20 +156,24 @@ func (c *Client) transfer(ctx context.Context, at *url.URL, path string, receive
 			err = errors.Join(err, f.Close())
 		}
 	}()
+
 	have, err := f.Seek(0, io.SeekEnd)
 	if err != nil {
 		return v, fmt.Errorf("%w: %w", errLocal, err)
 	}
+
 	head := http.Header{}
 	if text, err := os.ReadFile(note); have > 0 && err == nil && json.Unmarshal(text, &v) == nil && v.strong() != "" {
 		head.Set("Range", fmt.Sprintf("bytes=%d-", have))
 		head.Set("If-Range", v.strong())
 	}
+
 	res, err := c.do(ctx, http.MethodGet, at, head)
 	if err != nil {
 		return v, err
 	}
 	defer res.Body.Close()
+
 	switch {
 	case res.StatusCode == http.StatusPartialContent && head.Get("Range") != "" && rangeStart(res) == have:
 	case res.StatusCode == http.StatusRequestedRangeNotSatisfiable && have == v.Size:
@@ -188,6 +192,7 @@ func (c *Client) transfer(ctx context.Context, at *url.URL, path string, receive
 		}
 		return v, newStatusError(at, res)
 	}
+
 	if _, err := f.Seek(have, io.SeekStart); err != nil {
 		return v, fmt.Errorf("%w: %w", errLocal, err)
 	}
@@ -198,6 +203,7 @@ func (c *Client) transfer(ctx context.Context, at *url.URL, path string, receive
 	if v.Size >= 0 && have+n != v.Size {
 		return v, fmt.Errorf("%s: received %s, expected %d", at, words.Count(have+n, "byte"), v.Size)
 	}
+
 	err = errors.Join(f.Close(), os.Rename(part, path), os.Remove(note))
 	f = nil
 	if err != nil {
@@ -298,6 +304,7 @@ func (c *Client) retry(ctx context.Context, what string,
 	if first == 0 {
 		first = time.Second / 2
 	}
+
 	wait, failed := first, 0
 	for {
 		progressed, err := func() (bool, error) {
@@ -312,12 +319,14 @@ func (c *Client) retry(ctx context.Context, what string,
 			}
 			return progressed, redact.Error(err)
 		}()
+
 		if err == nil {
 			return nil
 		}
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
+
 		failed++
 		if progressed {
 			failed, wait = 1, first
@@ -328,6 +337,7 @@ func (c *Client) retry(ctx context.Context, what string,
 		if failed >= attempts {
 			return fmt.Errorf("%w (%s; run the same command again to resume)", err, words.Count(failed, "attempt"))
 		}
+
 		pause := wait/2 + rand.N(wait/2+1)
 		var refusal *statusError
 		if errors.As(err, &refusal) {
@@ -336,6 +346,7 @@ func (c *Client) retry(ctx context.Context, what string,
 		if c.Retrying != nil {
 			c.Retrying(redact.URL(what), err, pause)
 		}
+
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)

@@ -136,6 +136,7 @@ func (r *reader) value(depth int, class uint32) (uint32, error) {
 	if err != nil {
 		return 0, err
 	}
+
 	switch code {
 	case codeObject:
 		n, err := r.uint32()
@@ -183,6 +184,7 @@ func (r *reader) value(depth int, class uint32) (uint32, error) {
 		}
 		return r.value(depth+1, class)
 	}
+
 	return 0, fmt.Errorf("object code %d does not occur in VEP caches", code)
 }
 
@@ -246,6 +248,7 @@ func (r *reader) hash(depth int, class uint32, flags bool) (uint32, error) {
 			return 0, err
 		}
 	}
+
 	n, err := r.length(true)
 	if err != nil {
 		return 0, err
@@ -253,9 +256,11 @@ func (r *reader) hash(depth int, class uint32, flags bool) (uint32, error) {
 	if err := r.claim(n, 5); err != nil { // a code and the length of the key
 		return 0, err
 	}
+
 	first := len(r.doc.entries)
 	r.doc.entries = append(r.doc.entries, make([]entry, n)...)
 	at := r.add(node{hash, class, uint32(first), uint32(n)})
+
 	for i := first; i < first+n; i++ {
 		value, err := r.value(depth+1, 0)
 		if err != nil {
@@ -269,6 +274,7 @@ func (r *reader) hash(depth int, class uint32, flags bool) (uint32, error) {
 				return 0, errors.New("a hash has a key that is not a string")
 			}
 		}
+
 		length, err := r.length(true)
 		if err != nil {
 			return 0, err
@@ -278,5 +284,6 @@ func (r *reader) hash(depth int, class uint32, flags bool) (uint32, error) {
 		}
 		r.doc.entries[i] = entry{uint32(r.at - length), uint32(length), value}
 	}
+
 	return at, nil
 }

@@ -45,6 +45,7 @@ func (s *schemas) of(t reflect.Type) obj {
 	if t == jsonNumber {
 		return obj{"type": "number"}
 	}
+
 	kind, writes := t.Kind(), t.Implements(marshaler) || t.Implements(textMarshaler)
 	switch {
 	case kind == reflect.Float32 || kind == reflect.Float64: // a number even with its own marshaler

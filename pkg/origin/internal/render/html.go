@@ -117,6 +117,7 @@ func jsonPage(req apispec.Request, b []byte) ([]byte, error) {
 func highlight(src []byte) string {
 	var out strings.Builder
 	out.Grow(len(src) * 2)
+
 	for i := 0; i < len(src); {
 		c := src[i]
 		end := i + 1
@@ -144,5 +145,6 @@ func highlight(src []byte) string {
 		}
 		i = end
 	}
+
 	return out.String()
 }

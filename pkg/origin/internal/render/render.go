@@ -38,6 +38,7 @@ func Body(req apispec.Request, a ensembl.Answer) ([]byte, error) {
 		}
 		return jsonPage(req, b)
 	}
+
 	if a.Text == nil && req.Format == apispec.Plain && a.Value != nil {
 		return encodeValue(req, apispec.YAML, a.Value)
 	}

@@ -153,6 +153,7 @@ func (s *seriesWriter) html(m members) error {
 	if m.named {
 		open, end = "{", "}"
 	}
+
 	var pretty bytes.Buffer
 	separator := open
 	err := m.each(func(name string, value []byte, long *ensembl.LongText) error {
@@ -168,6 +169,7 @@ func (s *seriesWriter) html(m members) error {
 		if err := json.Indent(&pretty, value, "  ", "  "); err != nil {
 			return err
 		}
+
 		s.b = append(append(s.b[:0], separator...), "\n  "...)
 		s.b = append(s.b, highlight(pretty.Bytes())...)
 		separator = ","
@@ -176,6 +178,7 @@ func (s *seriesWriter) html(m members) error {
 	if err != nil {
 		return err
 	}
+
 	if separator == open {
 		end = open + end
 	} else {
@@ -189,12 +192,14 @@ func (s *seriesWriter) yaml(m members) error {
 	if _, err := io.WriteString(s.w, "--- "); err != nil {
 		return err
 	}
+
 	empty := true
 	err := m.each(func(name string, value []byte, long *ensembl.LongText) error {
 		t, err := parseTree(value)
 		if err != nil {
 			return err
 		}
+
 		b := &s.buf
 		b.Reset()
 		if empty {
@@ -210,6 +215,7 @@ func (s *seriesWriter) yaml(m members) error {
 		s.b = b.Bytes()
 		return s.put(long)
 	})
+
 	switch {
 	case err != nil || !empty:
 		return err
@@ -271,15 +277,18 @@ func (s *seriesWriter) xmlObject(m members) error {
 	if err != nil {
 		return err
 	}
+
 	if nested > 0 && objects {
 		return s.xmlList(m)
 	}
+
 	var b bytes.Buffer
 	xmlWriter{&b}.open("data", attributes, nested > 0, "  ")
 	if nested == 0 {
 		_, err := s.w.Write(b.Bytes())
 		return err
 	}
+
 	return s.within(b.Bytes(), []byte("  </data>\n"), func() error {
 		return m.each(func(name string, value []byte, long *ensembl.LongText) error {
 			if value[0] != '{' && value[0] != '[' {

@@ -51,6 +51,7 @@ func readTree(dec *jsontext.Decoder) (t tree, err error) {
 	if err != nil {
 		return t, err
 	}
+
 	switch token.Kind() {
 	case '"':
 		return tree{kind: text, text: token.String()}, nil
@@ -86,6 +87,7 @@ func readTree(dec *jsontext.Decoder) (t tree, err error) {
 		_, err = dec.ReadToken()
 		t.fields = sorted(t.fields)
 	}
+
 	return t, err
 }
 
