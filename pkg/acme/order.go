@@ -35,6 +35,7 @@ func (o *orderer) step(ctx context.Context) {
 		o.reloaded = true
 		(&disk{dir: o.disk.dir, logger: slog.New(slog.DiscardHandler)}).load(o.records)
 	}
+
 	if o.unavailable(time.Now()) {
 		o.silentSince = time.Time{}
 		return
@@ -44,16 +45,19 @@ func (o *orderer) step(ctx context.Context) {
 		o.refreshAdvice(ctx)
 		return
 	}
+
 	// All nodes find a certificate due at once. About one of them tries in each second, so that they rarely collide.
 	// Chance also moves a retry away from a node that cannot reach the CA.
 	if rand.N(1+len(o.config.Network.Statements(topicIndex))*int(time.Second/pollEvery)) != 0 {
 		return
 	}
+
 	o.ordering.Store(true)
 	defer o.ordering.Store(false)
 	if !o.exclusive(ctx) {
 		return
 	}
+
 	for name := o.due(time.Now()); name != "" && o.order(ctx, name); {
 		name = o.due(time.Now())
 	}

@@ -67,10 +67,12 @@ type Config struct {
 func New(c Config) http.Handler {
 	r := chi.NewRouter()
 	r.Use(c.Guard)
+
 	get := func(path string, h http.HandlerFunc) {
 		r.Get(path, h)
 		r.Head(path, h)
 	}
+
 	get("/livez", func(w http.ResponseWriter, _ *http.Request) { w.Write([]byte("ok\n")) })
 	get("/readyz", func(w http.ResponseWriter, r *http.Request) {
 		if c.Ready != nil {
@@ -86,6 +88,7 @@ func New(c Config) http.Handler {
 			}
 		}
 	})
+
 	if c.Metrics != nil {
 		get("/metrics", c.Metrics.ServeHTTP)
 	}
@@ -101,6 +104,7 @@ func New(c Config) http.Handler {
 		get("/route", c.Explain)
 		get("/-/route", c.Explain)
 	}
+
 	if c.Network != nil {
 		get("/network", c.Network)
 		get("/", func(w http.ResponseWriter, q *http.Request) { http.Redirect(w, q, "/network", http.StatusSeeOther) })
@@ -114,6 +118,7 @@ func New(c Config) http.Handler {
 	if c.Events != nil {
 		get("/-/events", c.Events.ServeHTTP)
 	}
+
 	c.addActions(r)
 	get("/debug/pprof/cmdline", serveCommandLine)
 	get("/debug/pprof/profile", pprof.Profile)

@@ -26,6 +26,7 @@ func addDrainRoutes(r chi.Router, d *drain.Drains) {
 	r.Get("/drains", func(w http.ResponseWriter, _ *http.Request) {
 		writeJSON(w, http.StatusOK, append([]drain.Drain{}, d.List()...))
 	})
+
 	r.Post("/drains", func(w http.ResponseWriter, q *http.Request) {
 		var request DrainRequest
 		body := json.NewDecoder(http.MaxBytesReader(w, q.Body, 4<<10))
@@ -35,11 +36,13 @@ func addDrainRoutes(r chi.Router, d *drain.Drains) {
 				fmt.Errorf(`the body is not {"kind": "region", "name": "asia", "for": "2h", "why": "…"}: %w`, err))
 			return
 		}
+
 		howLong, err := time.ParseDuration(request.For)
 		if err != nil {
 			writeError(w, http.StatusBadRequest, fmt.Errorf("for %q is not a duration; write one like 2h or 90m", request.For))
 			return
 		}
+
 		made, err := d.Drain(request.Kind, request.Name, howLong, request.Why)
 		if err != nil {
 			writeError(w, http.StatusUnprocessableEntity, err)
@@ -47,11 +50,13 @@ func addDrainRoutes(r chi.Router, d *drain.Drains) {
 		}
 		writeJSON(w, http.StatusOK, made)
 	})
+
 	r.Delete("/drains/{kind}/{name}", func(w http.ResponseWriter, q *http.Request) {
 		name := chi.URLParam(q, "name")
 		if q.URL.RawPath != "" { // chi then matches the raw path and returns escaped values
 			name, _ = url.PathUnescape(name) // net/http has already rejected invalid escapes
 		}
+
 		switch err := d.Resume(drain.Kind(chi.URLParam(q, "kind")), name); {
 		case errors.Is(err, drain.ErrNone):
 			writeError(w, http.StatusNotFound, err)

@@ -205,10 +205,12 @@ func (f *Follower) scan(now time.Time) {
 	for _, r := range f.nodes {
 		r.present = false
 	}
+
 	for _, n := range f.cfg.Nodes() {
 		if n.Self || !n.Present || n.Digest == "" || !n.Region.Valid() {
 			continue
 		}
+
 		r := f.nodes[n.Name]
 		if k := (key{n.Region, n.Digest}); r == nil || r.key != k {
 			before := r
@@ -224,6 +226,7 @@ func (f *Follower) scan(now time.Time) {
 		}
 		r.present, r.seen = true, now
 	}
+
 	used := map[key]bool{}
 	for name, r := range f.nodes {
 		gone := !r.present && now.Sub(r.seen) >= linger
@@ -236,6 +239,7 @@ func (f *Follower) scan(now time.Time) {
 		}
 		used[r.key], used[r.held] = true, true
 	}
+
 	for k := range f.texts {
 		if !used[k] {
 			delete(f.texts, k)
@@ -345,6 +349,7 @@ func (f *Follower) announcements() (list []region.Announcement, unread []region.
 			live[f.cfg.Region] = true
 		}
 	}
+
 	for name, r := range f.nodes {
 		if live[r.region] && !r.present {
 			continue
@@ -353,6 +358,7 @@ func (f *Follower) announcements() (list []region.Announcement, unread []region.
 			list = append(list, region.Announcement{Node: name, Region: r.region, Text: text})
 			continue
 		}
+
 		if text, ok := f.text(r.held); ok {
 			list = append(list, region.Announcement{Node: name, Region: r.region, Text: text})
 		}
@@ -362,6 +368,7 @@ func (f *Follower) announcements() (list []region.Announcement, unread []region.
 			})
 		}
 	}
+
 	slices.SortFunc(list, func(a, b region.Announcement) int { return strings.Compare(a.Node, b.Node) })
 	return list, unread
 }

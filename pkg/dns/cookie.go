@@ -70,6 +70,7 @@ func (c cookies) hash(client, head []byte, from netip.Addr) uint64 {
 func (c cookies) siphash(b []byte) uint64 {
 	v0, v1 := c.k0^0x736f6d6570736575, c.k1^0x646f72616e646f6d
 	v2, v3 := c.k0^0x6c7967656e657261, c.k1^0x7465646279746573
+
 	round := func() {
 		v0 += v1
 		v2 += v3
@@ -80,6 +81,7 @@ func (c cookies) siphash(b []byte) uint64 {
 		v1, v3 = bits.RotateLeft64(v1, 17)^v2, bits.RotateLeft64(v3, 21)^v0
 		v2 = bits.RotateLeft64(v2, 32)
 	}
+
 	last := uint64(len(b)) << 56
 	for ; len(b) >= 8; b = b[8:] {
 		m := binary.LittleEndian.Uint64(b)
@@ -88,6 +90,7 @@ func (c cookies) siphash(b []byte) uint64 {
 		round()
 		v0 ^= m
 	}
+
 	for i, x := range b {
 		last |= uint64(x) << (8 * i)
 	}
@@ -95,6 +98,7 @@ func (c cookies) siphash(b []byte) uint64 {
 	round()
 	round()
 	v0 ^= last
+
 	v2 ^= 0xff
 	for range 4 {
 		round()

@@ -56,11 +56,13 @@ func (l *limiter) take(client netip.Addr, now time.Time) bool {
 	if l.interval == 0 {
 		return true
 	}
+
 	key := network(client).As16()
 	sum := maphash.Bytes(l.seed, key[:])
 	tag := sum >> (64 - tagBits) << (64 - tagBits)
 	set := &l.sets[sum%limitSets]
 	t := uint64(max(0, now.Sub(l.start).Microseconds())) & timeMask
+
 	for range 8 { // after 8 lost races, allow the response
 		// Use the network's bucket, or else evict the one that refills first.
 		slot, word := &set[0], set[0].Load()
@@ -74,6 +76,7 @@ func (l *limiter) take(client netip.Addr, now time.Time) bool {
 				slot, word = &set[i], w
 			}
 		}
+
 		full := t
 		if word&^timeMask == tag && word != 0 {
 			full = max(t, word&timeMask)

@@ -63,6 +63,7 @@ func (s *Server) Publish(to Counters) {
 			return n
 		}
 	}
+
 	for i := range len(types) + 1 {
 		for over, transport := range [2]string{"udp", "tcp"} {
 			label := "other"
@@ -75,6 +76,7 @@ func (s *Server) Publish(to Counters) {
 				sum(func(c *counts) *atomic.Uint64 { return &c.queries[i][over] }))
 		}
 	}
+
 	for i := range len(rcodes) + 1 {
 		label := "other"
 		if i < len(rcodes) {
@@ -83,11 +85,13 @@ func (s *Server) Publish(to Counters) {
 		to.Counter("mirrornet_dns_answers_total", "DNS answers, by response code.", map[string]string{"rcode": label},
 			sum(func(c *counts) *atomic.Uint64 { return &c.answers[i] }))
 	}
+
 	const limited = "DNS queries over the rate limit: sent to TCP or dropped."
 	to.Counter("mirrornet_dns_limited_total", limited, map[string]string{"result": "tcp"},
 		sum(func(c *counts) *atomic.Uint64 { return &c.slipped }))
 	to.Counter("mirrornet_dns_limited_total", limited, map[string]string{"result": "none"},
 		sum(func(c *counts) *atomic.Uint64 { return &c.dropped }))
+
 	to.Counter("mirrornet_dns_truncated_total", "DNS responses truncated to fit UDP.", nil,
 		sum(func(c *counts) *atomic.Uint64 { return &c.truncated }))
 	to.Counter("mirrornet_dns_ignored_total", "Packets that were not DNS queries.", nil,

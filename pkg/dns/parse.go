@@ -52,6 +52,7 @@ func (q *query) parse(packet []byte) (rcode int, reply bool) {
 	if len(packet) < headerLen || packet[2]&0x80 != 0 {
 		return 0, false
 	}
+
 	q.id = binary.BigEndian.Uint16(packet)
 	q.opcode = int(packet[2]>>3) & 0xf
 	q.rd = packet[2]&1 != 0
@@ -60,6 +61,7 @@ func (q *query) parse(packet []byte) (rcode int, reply bool) {
 	for i := range counts {
 		counts[i] = int(binary.BigEndian.Uint16(packet[4+2*i:]))
 	}
+
 	// A query has one question (RFC 9619), or zero if it only requests a cookie (RFC 7873 §5.4).
 	if counts[0] > 1 {
 		return q.unlessUnsupported(dns.RcodeFormatError), true
@@ -74,6 +76,7 @@ func (q *query) parse(packet []byte) (rcode int, reply bool) {
 		q.qtype, q.class = binary.BigEndian.Uint16(packet[end:]), binary.BigEndian.Uint16(packet[end+2:])
 		off = end + 4
 	}
+
 	switch {
 	case q.opcode != dns.OpcodeQuery:
 		rcode = dns.RcodeNotImplemented
@@ -86,12 +89,14 @@ func (q *query) parse(packet []byte) (rcode int, reply bool) {
 		q.findOPT(packet, off, counts[1]+counts[2], counts[3])
 		return rcode, true
 	}
+
 	for range counts[3] {
 		off, rcode = q.additional(packet, off)
 		if rcode != 0 {
 			return rcode, true
 		}
 	}
+
 	if off != len(packet) || (counts[0] == 0 && q.cookie == nil) {
 		return dns.RcodeFormatError, true
 	}
@@ -135,24 +140,28 @@ func (q *query) additional(packet []byte, off int) (end, rcode int) {
 	if off < 0 || len(packet) < off+10 {
 		return 0, dns.RcodeFormatError
 	}
+
 	rr := packet[off : off+10] // type, class, TTL, length
 	off += 10
 	end = off + int(binary.BigEndian.Uint16(rr[8:]))
 	if end > len(packet) {
 		return 0, dns.RcodeFormatError
 	}
+
 	if binary.BigEndian.Uint16(rr) != dns.TypeOPT {
 		return end, 0
 	}
 	if q.edns || packet[name] != 0 {
 		return 0, dns.RcodeFormatError
 	}
+
 	q.edns = true
 	q.size = max(dns.MinMsgSize, int(binary.BigEndian.Uint16(rr[2:])))
 	q.version, q.do = rr[5], rr[6]&0x80 != 0
 	if q.version != 0 {
 		return end, 0 // another version may encode options differently
 	}
+
 	for data := packet[off:end]; len(data) > 0; {
 		if len(data) < 4 {
 			return 0, dns.RcodeFormatError
@@ -162,6 +171,7 @@ func (q *query) additional(packet []byte, off int) (end, rcode int) {
 		if length > len(data) {
 			return 0, dns.RcodeFormatError
 		}
+
 		good := true
 		switch value := data[:length]; code {
 		case dns.EDNS0SUBNET:
@@ -180,6 +190,7 @@ func (q *query) additional(packet []byte, off int) (end, rcode int) {
 		}
 		data = data[length:]
 	}
+
 	return end, 0
 }
 

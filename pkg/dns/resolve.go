@@ -42,6 +42,7 @@ func (w *worker) respond(packet []byte, from netip.Addr, tcp bool, now time.Time
 		w.counts.ignored.Add(1)
 		return nil
 	}
+
 	verified := tcp || (q.cookie != nil && w.cookies.good(q.cookie, from, now))
 	limited := !verified && !w.limit.Load().take(from, now)
 	// Half of the limited queries are dropped. The others get a truncated response, so real clients retry over TCP.
@@ -49,6 +50,7 @@ func (w *worker) respond(packet []byte, from netip.Addr, tcp bool, now time.Time
 		w.counts.dropped.Add(1)
 		return nil
 	}
+
 	r.reset(q, rcode)
 	switch {
 	case limited:
@@ -60,11 +62,13 @@ func (w *worker) respond(packet []byte, from netip.Addr, tcp bool, now time.Time
 	if q.edns {
 		r.Extra = append(r.Extra, w.opt(r, from, now))
 	}
+
 	out, err := w.pack(r, tcp)
 	if err != nil {
 		w.Logger.Error("dns: cannot encode a response", "name", r.name, "error", err)
 		return nil
 	}
+
 	w.counts.query(q.qtype, q.question != nil, r.Rcode, tcp)
 	if w.Logger.Enabled(context.Background(), slog.LevelDebug) {
 		w.log(r, from, tcp, len(out))
@@ -148,10 +152,12 @@ func (w *worker) addresses(r *response, n *node, from netip.Addr) {
 	if hasSubnet {
 		client = r.q.subnet.addr.Unmap()
 	}
+
 	var place geo.Place
 	if w.Locator != nil {
 		place = w.Locator.Locate(client)
 	}
+
 	f, other := &n.pool.families[0], &n.pool.families[1]
 	if r.q.qtype == dns.TypeAAAA {
 		f, other = other, f
@@ -163,12 +169,14 @@ func (w *worker) addresses(r *response, n *node, from netip.Addr) {
 	} else {
 		h = f.choose(client, place, n.zone.host)
 	}
+
 	if h == nil {
 		if other.last == nil { // this node knows no address, but another server may
 			r.Authoritative, r.Rcode = false, dns.RcodeServerFailure
 		}
 		return
 	}
+
 	if byClient && hasSubnet {
 		var network netip.Prefix
 		if w.Locator != nil {
@@ -179,6 +187,7 @@ func (w *worker) addresses(r *response, n *node, from netip.Addr) {
 			r.scope += 96
 		}
 	}
+
 	header := r.header(r.q.qtype, w.TTL)
 	for i := range min(len(h), maxAddresses) {
 		ip := h[(int(r.q.id)+i)%len(h)] // the random query ID rotates the addresses evenly

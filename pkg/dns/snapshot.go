@@ -81,12 +81,14 @@ func compileFamily(w route.World, addresses map[region.Name][]Address, v4 bool) 
 	serving.Status, assumed.Status = map[region.Name]route.Status{}, map[region.Name]route.Status{}
 	assumed.Isolated = false
 	home := w.Map.Network().Home
+
 	for _, r := range w.Map.Regions() {
 		st := w.Status[r.Name]
 		unreached := st.NoV6
 		if v4 {
 			unreached = st.NoV4
 		}
+
 		list := addresses[r.Name]
 		// Other nodes may vote a region serving while this node reaches none of its nodes. All its addresses are then
 		// used.
@@ -98,20 +100,24 @@ func compileFamily(w route.World, addresses map[region.Name][]Address, v4 bool) 
 				f.last = all
 			}
 		}
+
 		assumed.Status[r.Name] = route.Status{Serving: all != nil, Nodes: st.Nodes, Draining: st.Draining}
 		if good == nil || unreached {
 			st.Serving = false
 		} else if st.Serving {
 			f.good[r.Name] = good
 		}
+
 		// The query type selects the family, not the client's address: resolvers send AAAA queries over IPv4.
 		st.NoV4, st.NoV6 = false, false
 		serving.Status[r.Name] = st
 	}
+
 	f.serving, f.assumed = route.Compile(serving), route.Compile(assumed)
 	if w.Isolated {
 		f.serving, f.good = f.assumed, f.all
 	}
+
 	for name, h := range f.good {
 		if r, _ := w.Map.Region(name); w.Status[name].Draining == "" && r.State != region.Draining &&
 			r.State != region.Retired {

@@ -96,6 +96,7 @@ func (s *Server) serveTCP() {
 func (s *Server) serveConn(conn *net.TCPConn, from netip.Addr) {
 	w := s.worker(&s.counts[len(s.counts)-1])
 	framed, message := &dns.Conn{Conn: conn}, make([]byte, maxQuery)
+
 	for range maxQueries {
 		// The deadline covers the whole message, so trickling does not extend it. It shortens when the server is more
 		// than half full.
@@ -103,6 +104,7 @@ func (s *Server) serveConn(conn *net.TCPConn, from netip.Addr) {
 		if s.connections.Load() > int64(s.Connections/2) {
 			idle = min(idle, time.Second)
 		}
+
 		now := time.Now()
 		if conn.SetReadDeadline(now.Add(idle)) != nil {
 			return
@@ -111,6 +113,7 @@ func (s *Server) serveConn(conn *net.TCPConn, from netip.Addr) {
 		if err != nil || n < headerLen {
 			return
 		}
+
 		now = time.Now()
 		out := w.respondSafely(message[:n], from, true, now)
 		if out == nil {

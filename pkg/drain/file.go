@@ -39,6 +39,7 @@ func (d *Drains) restore() error {
 	if d.cfg.State == "" {
 		return nil
 	}
+
 	data, err := os.ReadFile(d.file())
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -50,12 +51,14 @@ func (d *Drains) restore() error {
 	if err != nil {
 		return fmt.Errorf("drains: %s: %w; fix or remove it", d.file(), err)
 	}
+
 	slices.SortStableFunc(stored, func(a, b record) int { return cmp.Compare(a.Version, b.Version) })
 	for _, r := range stored {
 		left := min(r.Until.Sub(d.cfg.Now()), longest)
 		if !d.current(r) || r.check() != nil {
 			continue
 		}
+
 		if b, ok := d.cfg.Board.(versionedBoard); ok && r.Version > 0 {
 			b.Witness(r.Version - 1)
 		}
@@ -69,6 +72,7 @@ func (d *Drains) restore() error {
 		}
 		d.saved = append(d.saved, r)
 	}
+
 	return nil
 }
 

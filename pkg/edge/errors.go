@@ -34,6 +34,7 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	if x.outcome.Source == "" && fetchErr != nil && len(fetchErr.Attempts) > 0 {
 		x.outcome.Source = fetchErr.Attempts[len(fetchErr.Attempts)-1].Source.Name
 	}
+
 	h := w.Header()
 	for name := range h {
 		h.Del(name)
@@ -50,6 +51,7 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 		h.Set("Connection", "close") // the rest of the body must not be read as a request
 		http.NewResponseController(w).SetReadDeadline(time.Now().Add(abortLinger))
 	}
+
 	x.outcome.Cache = "uri-miss"
 	body, _ := json.Marshal(map[string]string{"error": f.message})
 	h.Set("Content-Length", strconv.Itoa(len(body)+1))
@@ -62,6 +64,7 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 // classify maps an error to its response and to the fwd parameter of Cache-Status.
 func classify(r *http.Request, err error) (f *failure, fwd string) {
 	var fetchErr *fetch.Error
+
 	switch {
 	case errors.As(err, &f):
 		return f, "" // the request was not forwarded (RFC 9211 §2.2)

@@ -222,6 +222,7 @@ func (al *aliases) addHit(c *recorder, x *exchange, p *plan, f *httpcache.Respon
 		return
 	}
 	detail = strings.TrimLeft(detail, "-0123456789")
+
 	head := append(make([]byte, 0, 1024), "HTTP/1.1 "+strconv.Itoa(c.status)+" "+http.StatusText(c.status)+"\r\n"...)
 	for _, name := range slices.Sorted(maps.Keys(c.head)) {
 		switch name {
@@ -238,6 +239,7 @@ func (al *aliases) addHit(c *recorder, x *exchange, p *plan, f *httpcache.Respon
 	if len(c.head["Content-Length"]) == 0 && len(c.body) > 0 { // compressed on the fly
 		head = append(strconv.AppendInt(append(head, "Content-Length: "...), int64(len(c.body)), 10), "\r\n"...)
 	}
+
 	body, fetch := c.body, (func() ([]byte, bool))(nil)
 	if al.headsOnly() && len(body) > 0 {
 		if len(body) != f.Entry.Body.Len() || c.head.Get("Content-Encoding") != "" || p.callback != "" {
@@ -247,12 +249,14 @@ func (al *aliases) addHit(c *recorder, x *exchange, p *plan, f *httpcache.Respon
 	} else if c.http2 && len(body) > lane.MaxHTTP2Body { // the alias only prevents further recordings
 		body, fetch = nil, func() ([]byte, bool) { return nil, false }
 	}
+
 	t, size := al.newMetrics(x.outcome, c.status)
 	t.entry = al.usage.ID(f.Entry.Key)
 	if al.onUse() != nil {
 		t.key = strings.Clone(f.Entry.Key)
 		size += int64(len(t.key))
 	}
+
 	al.table.Put(&lane.Alias{
 		Key: key, Class: al.classOf(x), Generation: x.generation,
 		Version: x.version, Current: al.writes.of(p.Key),

@@ -76,6 +76,7 @@ func sharesRedirect(target, cookie []byte) bool {
 	if !sharesHit(cookie) {
 		return false
 	}
+
 	path, query, asked := bytes.Cut(target, []byte("?"))
 	if len(path) == 0 || path[0] != '/' || bytes.HasPrefix(path, []byte("//")) || bytes.HasPrefix(path, []byte("/-/")) ||
 		bytes.HasPrefix(path, []byte("/.well-known/")) || bytes.HasPrefix(path, []byte(datasetsPath)) {
@@ -88,11 +89,13 @@ func sharesRedirect(target, cookie []byte) bool {
 	if asked && (len(query) == 0 || query[len(query)-1] == '&' || query[len(query)-1] == ';') {
 		return false
 	}
+
 	for _, c := range path {
 		if !unreserved(c) && c != '/' {
 			return false
 		}
 	}
+
 	name := true // at the start of a parameter name
 	for i, c := range query {
 		if !unreserved(c) && !bytes.Contains([]byte("=&;%/"), query[i:i+1]) {

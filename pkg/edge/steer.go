@@ -41,6 +41,7 @@ func cutSteering(raw string, h http.Header) (s steering, rest string) {
 	if len(prefer) == 0 && len(avoid) == 0 && !steers(raw) {
 		return s, raw
 	}
+
 	var b strings.Builder
 	sent := raw
 	for raw != "" {
@@ -51,6 +52,7 @@ func cutSteering(raw string, h http.Header) (s steering, rest string) {
 		} else {
 			raw = ""
 		}
+
 		name, value, _ := strings.Cut(pair, "=")
 		switch name = strings.ToLower(name); {
 		case name == "redirect" && (value == "no" || value == "force"):
@@ -64,12 +66,14 @@ func cutSteering(raw string, h http.Header) (s steering, rest string) {
 			b.WriteString(sep)
 		}
 	}
+
 	for _, v := range prefer {
 		s.prefer = appendNames(s.prefer, v)
 	}
 	for _, v := range avoid {
 		s.avoid = appendNames(s.avoid, v)
 	}
+
 	if b.Len() == len(sent) {
 		return s, sent
 	}

@@ -93,6 +93,7 @@ func (d *dialer) DialContext(ctx context.Context, network, address string) (net.
 		ctx, cancel = context.WithTimeout(ctx, d.timeout)
 		defer cancel()
 	}
+
 	host, port, err := net.SplitHostPort(address)
 	if _, literal := netip.ParseAddr(host); err != nil || literal == nil {
 		under, err := d.dial(ctx, network, address)
@@ -101,6 +102,7 @@ func (d *dialer) DialContext(ctx context.Context, network, address string) (net.
 		}
 		return &connection{Conn: under, socket: rawio.New(under), onClose: func() {}}, nil
 	}
+
 	addresses, err := d.lookUp(ctx, host)
 	if err != nil {
 		return nil, &net.OpError{Op: "dial", Net: network, Err: err}
@@ -109,12 +111,14 @@ func (d *dialer) DialContext(ctx context.Context, network, address string) (net.
 	if err != nil {
 		return nil, err
 	}
+
 	c := &connection{Conn: under, socket: rawio.New(under)}
 	c.onClose = func() {
 		d.mu.Lock()
 		defer d.mu.Unlock()
 		delete(d.hosts[host], c)
 	}
+
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.hosts[host] == nil {
@@ -135,6 +139,7 @@ func (d *dialer) check(host string) {
 		return
 	}
 	d.mu.Unlock()
+
 	defer time.AfterFunc(lookUpEvery, func() { d.check(host) })
 	ctx, cancel := context.WithTimeout(context.Background(), lookUpTimeout)
 	defer cancel()
@@ -145,6 +150,7 @@ func (d *dialer) check(host string) {
 	for i := range addresses {
 		addresses[i] = addresses[i].Unmap().WithZone("")
 	}
+
 	var idle []*connection
 	d.mu.Lock()
 	for c := range d.hosts[host] {
@@ -158,6 +164,7 @@ func (d *dialer) check(host string) {
 		}
 	}
 	d.mu.Unlock()
+
 	for _, c := range idle {
 		c.Close()
 	}

@@ -103,6 +103,7 @@ func (r result) discard() {
 
 func (w *walk) run() (*Answer, error) {
 	defer w.leave()
+
 	var check <-chan time.Time // fires when hedging is considered next
 	for {
 		if w.running == 0 {
@@ -113,6 +114,7 @@ func (w *walk) run() (*Answer, error) {
 			}
 			check = w.nextCheck()
 		}
+
 		select {
 		case r := <-w.results:
 			w.running--
@@ -124,6 +126,7 @@ func (w *walk) run() (*Answer, error) {
 				}
 				return answer, err
 			}
+
 			if w.running > 0 && len(w.tries) < len(w.sources) && w.start() {
 				check = w.nextCheck()
 			}
@@ -135,12 +138,14 @@ func (w *walk) run() (*Answer, error) {
 				check = time.After(more)
 				continue
 			}
+
 			w.early++
 			hedged := !w.trial
 			if last := w.tries[len(w.tries)-1]; last.connected.Load() && time.Since(last.began) >= silence {
 				w.silent.note(last.source.Name, last.began) // recorded now, because the next source may win and cancel this attempt
 			}
 			w.trial = false
+
 			if w.start() {
 				if hedged && w.hedged == nil {
 					w.hedged = w.tries[len(w.tries)-1]
@@ -164,10 +169,12 @@ func (w *walk) start() bool {
 	if left := w.total - t.began.Sub(w.began); w.total > 0 && left <= t.wait {
 		t.wait, t.last = left, true
 	}
+
 	w.over = w.over || t.wait <= 0
 	if w.over {
 		return false
 	}
+
 	w.tries = append(w.tries, t)
 	w.running++
 	if w.sending != nil {
@@ -177,6 +184,7 @@ func (w *walk) start() bool {
 		usual := max(w.silent.begin(t.source.Name), t.source.Latency+t.source.Latency/4)
 		t.usual = allowForBody(usual, w.req.ContentLength)
 	}
+
 	parent := w.ctx
 	t.trial = w.trial && len(w.tries) == 1
 	if t.trial {
@@ -187,6 +195,7 @@ func (w *walk) start() bool {
 	if t.trial {
 		context.AfterFunc(w.ctx, t.endSoon)
 	}
+
 	c := w.prepare(ctx, t, w.req, w.body)
 	send := func() {
 		got, err := c.send()
@@ -292,6 +301,7 @@ func (w *walk) take(r result) (*Answer, error) {
 		r.discard()
 		return nil, context.Cause(w.ctx)
 	}
+
 	if r.last && (errors.Is(r.err, errHeaderTimeout) || (errors.Is(r.err, errNoLife) && r.wait <= r.source.Life)) {
 		w.over = true
 		if w.req.Total > 0 { // the caller's timeout does not count against the source
@@ -302,11 +312,13 @@ func (w *walk) take(r result) (*Answer, error) {
 		w.sources = slices.Insert(slices.Clone(w.sources), len(w.tries), r.source)
 		return nil, nil
 	}
+
 	crowded := w.crowded(r)
 	if crowded {
 		r.err = fmt.Errorf("%w: %w", errBusy, r.err)
 	}
 	w.parallel = w.parallel || w.mayRunParallel(r.source)
+
 	a := Attempt{Source: r.source, Err: r.err, Duration: r.took}
 	if r.resp != nil {
 		a.Status = r.resp.StatusCode
@@ -318,6 +330,7 @@ func (w *walk) take(r result) (*Answer, error) {
 		w.report(a)
 	}
 	w.fail.Attempts = append(w.fail.Attempts, a)
+
 	if r.err != nil {
 		w.fail.cause = r.err
 		w.fail.Unusable = w.fail.Unusable || !unanswered(r.err)
@@ -332,6 +345,7 @@ func (w *walk) take(r result) (*Answer, error) {
 		}
 		return nil, nil
 	}
+
 	return w.accept(r)
 }
 

@@ -18,11 +18,13 @@ func (d *dialer) race(ctx context.Context, network string, addresses []netip.Add
 		conn net.Conn
 		err  error
 	}
+
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	results := make(chan result, len(addresses)) // no attempt blocks
 	next := time.NewTimer(0)
 	defer next.Stop()
+
 	var failed error
 	begun := 0
 	for ended := 0; ended < len(addresses); {
@@ -56,6 +58,7 @@ func (d *dialer) race(ctx context.Context, network string, addresses []netip.Add
 			next.Reset(0)
 		}
 	}
+
 	if failed == nil {
 		failed = &net.OpError{Op: "dial", Net: network, Err: errors.New("the host's name has no address")}
 	}

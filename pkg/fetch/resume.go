@@ -20,6 +20,7 @@ func (c *Client) Resume(ctx context.Context, sources []Source, req Request, offs
 	if header == nil {
 		header = http.Header{}
 	}
+
 	// The offset counts bytes without a content coding.
 	for _, name := range [...]string{"If-None-Match", "If-Modified-Since", "If-Match", "If-Unmodified-Since",
 		"Accept-Encoding"} {
@@ -30,6 +31,7 @@ func (c *Client) Resume(ctx context.Context, sources []Source, req Request, offs
 		header.Set("If-Range", etag)
 	}
 	req.Header = header
+
 	fail := &Error{}
 	for _, s := range sources {
 		s.Up = nil // may have been cancelled since the response began
@@ -41,6 +43,7 @@ func (c *Client) Resume(ctx context.Context, sources []Source, req Request, offs
 			fail.cause = err
 			continue
 		}
+
 		if req.Total > 0 {
 			a.Within(req.Total)
 		}
@@ -51,6 +54,7 @@ func (c *Client) Resume(ctx context.Context, sources []Source, req Request, offs
 		a.Response.Body.Close()
 		fail.Unusable = true
 	}
+
 	return nil, fail
 }
 

@@ -151,6 +151,7 @@ func ReachOf(at Point, country, continent string) Reach {
 	if g, ok := gateways()[country]; ok {
 		r.gateway, r.detour = &all[slices.IndexFunc(all, func(c city) bool { return c.name == g.city })], g.detour
 	}
+
 	if at.valid {
 		r.ends = []end{endAt(all, at)}
 	} else if populations := populationEnds()[country]; populations != nil {
@@ -172,6 +173,7 @@ func ReachOf(at Point, country, continent string) Reach {
 			}
 		}
 	}
+
 	for i := range r.ends {
 		r.ends[i].share = 1 / float64(len(r.ends))
 	}

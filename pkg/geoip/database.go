@@ -105,6 +105,7 @@ func (db *database) chooseLayout() error {
 	if len(first) == 0 {
 		return errors.New("it holds no records")
 	}
+
 	var fitting []layout
 	var failed error
 	for _, db.read = range layouts[db.kind] {
@@ -118,6 +119,7 @@ func (db *database) chooseLayout() error {
 			}
 			found = found || db.kind.finds(p)
 		}
+
 		if err == nil && found {
 			return nil
 		}
@@ -125,11 +127,13 @@ func (db *database) chooseLayout() error {
 			fitting = append(fitting, db.read)
 		}
 	}
+
 	for _, db.read = range fitting {
 		if db.coverage() > 0 {
 			return nil
 		}
 	}
+
 	if len(fitting) == 0 {
 		return failed
 	}

@@ -10,6 +10,7 @@ func (l *Locator) Network(client netip.Addr) netip.Prefix {
 	if (places == nil && asns == nil) || !client.IsValid() {
 		return netip.Prefix{}
 	}
+
 	if inside, before := embedded(client); before > 0 {
 		return around(client, before+l.Network(inside).Bits())
 	}
@@ -20,6 +21,7 @@ func (l *Locator) Network(client netip.Addr) netip.Prefix {
 			return excluding(client, globalUnicast.Bits(), nat64)
 		}
 	}
+
 	bits := 0
 	for _, db := range []*database{places, asns} {
 		if db == nil {
@@ -32,12 +34,14 @@ func (l *Locator) Network(client netip.Addr) netip.Prefix {
 	if !client.Is4() {
 		bits = max(bits, globalUnicast.Bits())
 	}
+
 	for _, p := range special {
 		if p.Contains(client) {
 			return excluding(client, p.Bits(), teredo) // database records do not apply here
 		}
 		bits = excluding(client, bits, p).Bits()
 	}
+
 	if !client.Is4() {
 		return excluding(client, bits, sixToFour)
 	}

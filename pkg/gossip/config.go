@@ -99,16 +99,19 @@ func (c *Config) setDefaults() {
 	if c.OnStatement == nil {
 		c.OnStatement = func(string) {}
 	}
+
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
 	if c.OnChange == nil {
 		c.OnChange = func() {}
 	}
+
 	if !c.Listen.IsValid() {
 		c.Listen = netip.AddrPortFrom(netip.IPv4Unspecified(), defaultPort)
 	}
 	c.Listen = netip.AddrPortFrom(c.Listen.Addr().Unmap(), c.Listen.Port())
+
 	if c.joinMin <= 0 {
 		c.joinMin = 250 * time.Millisecond
 	}
@@ -132,8 +135,10 @@ func (c *Config) setDefaults() {
 // check sets the defaults and validates c.
 func (c *Config) check() error {
 	c.setDefaults()
+
 	var errs []error
 	fail := func(format string, a ...any) { errs = append(errs, fmt.Errorf("gossip: "+format, a...)) }
+
 	if !statements.ValidNode(c.Node) {
 		fail("node name %q: write 1 to %d letters, digits, dots, hyphens and underscores, such as asia-1", c.Node, maxName)
 	}
@@ -145,6 +150,7 @@ func (c *Config) check() error {
 			fail("advertise: %w", err)
 		}
 	}
+
 	longest := meta{
 		Region: c.Region, Advertise: c.Advertise, Leaving: true,
 		Revision: strings.Repeat("x", maxRevision), Digest: strings.Repeat("0", digestLen),
@@ -153,6 +159,7 @@ func (c *Config) check() error {
 		fail("advertise URL of %d bytes: write at most %d, since gossip announces it in one small message",
 			len(c.Advertise), len(c.Advertise)-over)
 	}
+
 	if len(c.Label) > maxLabel {
 		fail("label of %d bytes: write at most %d", len(c.Label), maxLabel)
 	}
@@ -166,6 +173,7 @@ func (c *Config) check() error {
 			fail("join %q: %w", s, err)
 		}
 	}
+
 	for _, f := range []struct {
 		name string
 		addr netip.Addr
@@ -177,6 +185,7 @@ func (c *Config) check() error {
 			fail("%s %v is not a unicast address; write an address of this machine", f.name, f.addr)
 		}
 	}
+
 	if len(c.Keys) == 0 {
 		for _, a := range []netip.Addr{c.Listen.Addr(), c.AdvertiseAddr.Addr()} {
 			if a.IsValid() && !a.Unmap().IsLoopback() {
@@ -187,6 +196,7 @@ func (c *Config) check() error {
 			}
 		}
 	}
+
 	return errors.Join(errs...)
 }
 

@@ -75,6 +75,7 @@ func (g *Gossip) join(ctx context.Context) {
 		host, port, _ := splitJoin(s) // validated by New
 		seeds = append(seeds, &seed{text: s, host: host, port: port})
 	}
+
 	wait := g.conf.joinMin
 	contested := false
 	again := exchanges // extra push/pulls left
@@ -92,6 +93,7 @@ func (g *Gossip) join(ctx context.Context) {
 				}
 			})
 		}
+
 		if len(dead) > 0 {
 			wg.Go(func() { g.joinAddr(dead[rand.N(len(dead))]) })
 		}
@@ -102,10 +104,13 @@ func (g *Gossip) join(ctx context.Context) {
 			some := slices.Collect(maps.Keys(living))
 			wg.Go(func() { g.joinAddr(some[rand.N(len(some))]) })
 		}
+
 		wg.Wait()
 		g.joinFails.Store(failed)
+
 		contested = g.members.takeContested()
 		living, _ = g.members.peers()
+
 		pause := g.conf.joinMax / 2
 		if again > 0 && len(living) > 0 {
 			pause = g.conf.joinMax / 5
@@ -116,6 +121,7 @@ func (g *Gossip) join(ctx context.Context) {
 		} else {
 			wait = g.conf.joinMin
 		}
+
 		select {
 		case <-ctx.Done():
 			return
@@ -159,6 +165,7 @@ func (g *Gossip) joinSeed(ctx context.Context, s *seed, living map[netip.AddrPor
 		}
 		return is.seen || time.Since(is.joined) > trustJoin
 	}
+
 	anyDue := func() bool {
 		for a, is := range s.addrs {
 			if due(a, is) {
@@ -167,14 +174,17 @@ func (g *Gossip) joinSeed(ctx context.Context, s *seed, living map[netip.AddrPor
 		}
 		return len(s.addrs) == 0
 	}
+
 	if !anyDue() {
 		return true
 	}
+
 	err := s.resolve(ctx, g.conf.resolver)
 	if err == nil {
 		if !anyDue() {
 			return true
 		}
+
 		var wg sync.WaitGroup
 		var mu sync.Mutex // guards ok and err
 		ok := false
@@ -199,11 +209,13 @@ func (g *Gossip) joinSeed(ctx context.Context, s *seed, living map[netip.AddrPor
 				is.seen = is.seen || now[a]
 			})
 		}
+
 		wg.Wait()
 		if ok {
 			err = nil
 		}
 	}
+
 	if ctx.Err() == nil {
 		g.logJoin(s, len(living) == 0, err)
 	}

@@ -64,6 +64,7 @@ func setKeys(ring *memberlist.Keyring, keys [][]byte) error {
 	wanted := func(k []byte) bool {
 		return slices.ContainsFunc(keys, func(w []byte) bool { return bytes.Equal(w, k) })
 	}
+
 	for _, k := range keys {
 		if err := ring.AddKey(k); err != nil {
 			return err
@@ -72,11 +73,13 @@ func setKeys(ring *memberlist.Keyring, keys [][]byte) error {
 	if err := ring.UseKey(keys[0]); err != nil {
 		return err
 	}
+
 	for {
 		have := ring.GetKeys()
 		if !slices.ContainsFunc(have, func(k []byte) bool { return !wanted(k) }) {
 			return nil
 		}
+
 		last := have[len(have)-1]
 		if !wanted(last) {
 			if err := ring.RemoveKey(last); err != nil {
@@ -84,6 +87,7 @@ func setKeys(ring *memberlist.Keyring, keys [][]byte) error {
 			}
 			continue
 		}
+
 		// A wanted key follows an unwanted one. Move it to the front, then restore the primary. It encrypts for a
 		// moment, and every node with this list can decrypt that.
 		if err := ring.UseKey(last); err != nil {

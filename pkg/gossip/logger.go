@@ -49,10 +49,12 @@ func (l *lineLog) Write(p []byte) (int, error) {
 		}
 	}
 	line = strings.TrimPrefix(line, "memberlist: ")
+
 	if l.stopping.Load() {
 		l.to.Debug("gossip: " + line)
 		return len(p), nil
 	}
+
 	if name, ok := strings.CutPrefix(line, "Suspect "); ok {
 		name, ok = strings.CutSuffix(name, " has failed, no acks received")
 		if ok {
@@ -63,6 +65,7 @@ func (l *lineLog) Write(p []byte) (int, error) {
 		strings.HasPrefix(line, "Refuting a dead message")) {
 		l.refuted()
 	}
+
 	if strings.HasPrefix(line, "Refuting an alive message") {
 		level = slog.LevelDebug // normal after a restart; NotifyConflict reports a real rival
 	}
@@ -74,6 +77,7 @@ func (l *lineLog) Write(p []byte) (int, error) {
 			level = slog.LevelDebug // every probe repeats the line
 		}
 	}
+
 	if level == slog.LevelWarn && !l.mayWarn() {
 		return len(p), nil
 	}

@@ -102,6 +102,7 @@ func decodeMeta(b []byte) (meta, error) {
 	if b[0] != metaVersion {
 		return meta{}, fmt.Errorf("%w: %d", errVersion, b[0])
 	}
+
 	var m meta
 	for b = b[1:]; len(b) > 0; {
 		tag := b[0]
@@ -111,6 +112,7 @@ func decodeMeta(b []byte) (meta, error) {
 		}
 		value := string(b[1+n : 1+n+int(size)])
 		b = b[1+n+int(size):]
+
 		switch tag {
 		case tagRegion:
 			m.Region = region.Name(value)
@@ -138,6 +140,7 @@ func decodeMeta(b []byte) (meta, error) {
 			m.ReadsReplicas = value != "" && value[0]&flagReplicas != 0
 		}
 	}
+
 	return m, nil
 }
 

@@ -118,11 +118,13 @@ func deadPacket(name, from, label string, ring *memberlist.Keyring) ([]byte, err
 		}
 		return append(b, s...)
 	}
+
 	b := text([]byte{deadMsg, 0x83}, "Incarnation") // a map of three entries
 	// Incarnations start at 1 and grow by less than one a second, so Unix time exceeds them all.
 	b = binary.BigEndian.AppendUint32(append(b, 0xce), uint32(time.Now().Unix()))
 	b = text(text(b, "Node"), name)
 	b = text(text(b, "From"), from)
+
 	if ring != nil {
 		block, err := aes.NewCipher(ring.GetPrimaryKey())
 		if err != nil {
@@ -132,11 +134,13 @@ func deadPacket(name, from, label string, ring *memberlist.Keyring) ([]byte, err
 		if err != nil {
 			return nil, err
 		}
+
 		const version = 1 // AES-GCM without padding
 		sealed := make([]byte, 1+gcm.NonceSize(), 1+gcm.NonceSize()+len(b)+gcm.Overhead())
 		sealed[0] = version
 		rand.Read(sealed[1:])
 		b = gcm.Seal(sealed, sealed[1:], b, []byte(label))
 	}
+
 	return memberlist.AddLabelHeaderToPacket(b, label)
 }

@@ -199,6 +199,7 @@ func New(c Config) *Health {
 	if c.OnChange == nil {
 		c.OnChange = func() {}
 	}
+
 	h := &Health{
 		conf:    c,
 		client:  probeClient(c.Client, c.Roots),
@@ -231,6 +232,7 @@ func (h *Health) Run(ctx context.Context) error {
 			}
 		}
 	})
+
 	tick := time.NewTicker(h.conf.Interval)
 	defer tick.Stop()
 	renewed := time.Now()
@@ -239,6 +241,7 @@ func (h *Health) Run(ctx context.Context) error {
 			renewed = now
 			h.client.CloseIdleConnections()
 		}
+
 		h.reconcile(ctx, &wg, h.conf.Targets(), time.Now())
 		select {
 		case <-tick.C:
@@ -247,6 +250,7 @@ func (h *Health) Run(ctx context.Context) error {
 		}
 		break
 	}
+
 	wg.Wait()
 	if h.conf.Client == nil {
 		h.client.CloseIdleConnections()
@@ -258,6 +262,7 @@ func (h *Health) Run(ctx context.Context) error {
 func (h *Health) reconcile(ctx context.Context, wg *sync.WaitGroup, want []Target, now time.Time) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	seen := make(map[string]bool, len(want))
 	changed := false
 	for _, w := range want {
@@ -265,6 +270,7 @@ func (h *Health) reconcile(ctx context.Context, wg *sync.WaitGroup, want []Targe
 			continue
 		}
 		seen[w.ID] = true
+
 		have := h.targets[w.ID]
 		if have != nil {
 			if have.Target == w {
@@ -277,6 +283,7 @@ func (h *Health) reconcile(ctx context.Context, wg *sync.WaitGroup, want []Targe
 			}
 			have.stop()
 		}
+
 		changed = true
 		watched, stop := context.WithCancel(ctx)
 		t := &target{
@@ -289,11 +296,13 @@ func (h *Health) reconcile(ctx context.Context, wg *sync.WaitGroup, want []Targe
 		if old := h.gone[w.ID]; old != nil && old.sameProbe(w) {
 			t.machine, t.process = old.machine.resumed(), old.process
 		}
+
 		h.inheritSlowness(t)
 		delete(h.gone, w.ID)
 		h.targets[w.ID] = t
 		wg.Go(func() { h.watch(watched, t, w) })
 	}
+
 	for id, t := range h.targets {
 		if !seen[id] {
 			t.stop()
@@ -305,11 +314,13 @@ func (h *Health) reconcile(ctx context.Context, wg *sync.WaitGroup, want []Targe
 			}
 		}
 	}
+
 	for id, t := range h.gone {
 		if now.Sub(t.left) > goneTime {
 			delete(h.gone, id)
 		}
 	}
+
 	if changed {
 		h.publish(true)
 	}

@@ -89,6 +89,7 @@ func (m *machine) step(s sample, now time.Time) bool {
 	if m.badRequests > 0 && now.Sub(m.badRequestAt) > requestMemory {
 		m.badRequests = 0
 	}
+
 	switch {
 	case s.outcome == drains:
 		m.bad, m.good, m.badRequests = 0, 0, 0
@@ -119,6 +120,7 @@ func (m *machine) step(s sample, now time.Time) bool {
 		m.err, m.failed = s.err, now
 		m.judge(now)
 	}
+
 	return m.state != before
 }
 

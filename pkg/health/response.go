@@ -99,6 +99,7 @@ func (l *Losses) Update(without []string, now time.Time) (changed bool) {
 			l.machines[class] = &m
 		}
 	}
+
 	for class, m := range l.machines {
 		s := sample{outcome: succeeded}
 		if slices.Contains(without, class) {
@@ -109,6 +110,7 @@ func (l *Losses) Update(without []string, now time.Time) (changed bool) {
 			delete(l.machines, class) // its history no longer affects damping
 		}
 	}
+
 	if !changed {
 		return false
 	}

@@ -101,6 +101,7 @@ func (e *Electorate) count(observers []Node) map[string]Verdict {
 			tallies[n.Name] = t
 		}
 	}
+
 	for i, o := range observers {
 		said := e.Said[o.Name]
 		look := func(name string) {
@@ -119,6 +120,7 @@ func (e *Electorate) count(observers []Node) map[string]Verdict {
 				}
 			}
 		}
+
 		if said.Seen == nil {
 			for name := range tallies {
 				look(name)
@@ -132,6 +134,7 @@ func (e *Electorate) count(observers []Node) map[string]Verdict {
 			look(name)
 		}
 	}
+
 	verdicts := make(map[string]Verdict, len(tallies))
 	for name, t := range tallies {
 		own, probed := e.Own[name]

@@ -73,8 +73,10 @@ func (s *Store) report(i int) *Report {
 	first := g.slot(now.Add(-2*fetchDelay).Truncate(sampleEvery).UnixMilli()) - int64(steps) + 1
 	out := &Report{Range: g.Name, Start: time.UnixMilli(first * g.Step.Milliseconds()).UTC(),
 		Step: int(g.Step.Seconds()), Steps: steps, Regions: []Series{}}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	regions, newest := map[region.Name][]*run{}, map[string]int64{}
 	for id, r := range s.runs {
 		newest[id.Node] = max(newest[id.Node], id.Started)
@@ -82,6 +84,7 @@ func (s *Store) report(i int) *Report {
 			regions[id.Region] = append(regions[id.Region], r)
 		}
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(regions)) {
 		totals := make([]total, steps)
 		complete := int64(steps) // later steps still lack a node, and would look like a drop in traffic
@@ -96,6 +99,7 @@ func (s *Store) report(i int) *Report {
 				}
 			}
 		}
+
 		clear(totals[max(0, complete):])
 		out.Regions = append(out.Regions, newSeries(name, totals))
 	}

@@ -37,6 +37,7 @@ func Parse(data []byte) ([][]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("keys: %w", err)
 	}
+
 	var keys [][]byte
 	var errs []error
 	n := 0
@@ -47,6 +48,7 @@ func Parse(data []byte) ([][]byte, error) {
 		if line == "" {
 			continue
 		}
+
 		key, err := base64.StdEncoding.DecodeString(line)
 		if err != nil {
 			errs = append(errs, fmt.Errorf("keys: line %d: not base64; make a key with: openssl rand -base64 32", n))
@@ -63,6 +65,7 @@ func Parse(data []byte) ([][]byte, error) {
 		}
 		keys = append(keys, key)
 	}
+
 	if len(errs) == 0 && len(keys) == 0 {
 		errs = append(errs, errors.New("keys: no key in the file; make one with: openssl rand -base64 32"))
 	}

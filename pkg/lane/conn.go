@@ -195,20 +195,24 @@ func (c *conn) received(fd uintptr, m int) (done bool) {
 		c.n = 0 // closed
 		return true
 	}
+
 	now := time.Now()
 	used, rest, err := c.serveHits(fd, c.p[:c.n], now)
 	if err != nil {
 		c.n = 0 // the client is gone
 		return true
 	}
+
 	began := used > 0 || c.n == m // the remaining bytes start a new head
 	c.n = copy(c.p, c.p[used:c.n])
 	if used > 0 {
 		c.ours = true
 	}
+
 	if rest == leave && c.takeRequest() {
 		return true
 	}
+
 	switch {
 	case (rest == leave && (c.n >= peeked || !c.ours)) || c.n == len(c.p):
 		if c.ours { // net/http continues under this head's deadline
@@ -227,6 +231,7 @@ func (c *conn) received(fd uintptr, m int) (done bool) {
 		c.ours = true
 		c.wait(after(now, c.l.head))
 	}
+
 	if !c.phase.move(responding, waiting) || c.l.draining.Load() {
 		c.n = 0 // the connection is closing
 		return true

@@ -119,6 +119,7 @@ func fieldOfLower(name string) field {
 		"cache-control", "pragma": // their effect depends on the response's age
 		return excluded
 	}
+
 	if strings.HasPrefix(name, "sec-ch-") {
 		return harmless
 	}

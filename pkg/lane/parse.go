@@ -28,9 +28,11 @@ func parse(h *head[[]byte], b []byte) (n int, v verdict) {
 		}
 		return 0, leave
 	}
+
 	if !h.requestLine(b[:end]) {
 		return 0, leave
 	}
+
 	connections := 0
 	for {
 		n += end + 1
@@ -38,6 +40,7 @@ func parse(h *head[[]byte], b []byte) (n int, v verdict) {
 		if end < 0 {
 			return 0, more
 		}
+
 		line := b[n : n+end]
 		if end == 0 || line[end-1] != '\r' {
 			return 0, leave
@@ -46,6 +49,7 @@ func parse(h *head[[]byte], b []byte) (n int, v verdict) {
 		if len(line) == 0 {
 			break
 		}
+
 		colon := bytes.IndexByte(line, ':')
 		if colon <= 0 {
 			return 0, leave
@@ -55,6 +59,7 @@ func parse(h *head[[]byte], b []byte) (n int, v verdict) {
 			return 0, leave
 		}
 		value = trim(value)
+
 		switch f := fieldOf(line[:colon]); {
 		case f == harmless:
 		case f == unknown:
@@ -79,6 +84,7 @@ func parse(h *head[[]byte], b []byte) (n int, v verdict) {
 			return 0, leave
 		}
 	}
+
 	if h.host == nil {
 		return 0, leave
 	}

@@ -184,17 +184,20 @@ func (t *Table) Put(a *Alias) {
 	if !t.Fits(e.size) {
 		return
 	}
+
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if a.Generation < t.generation {
 		return
 	}
+
 	if a.Generation > t.generation {
 		for t.hand != nil {
 			t.remove(t.hand)
 		}
 		t.generation = a.Generation
 	}
+
 	slot := &t.index[e.hash&uint64(len(t.index)-1)]
 	for old := slot.Load(); old != nil; old = old.next.Load() {
 		if old.hash == e.hash && old.Class == a.Class && bytes.Equal(old.Key, a.Key) {
@@ -202,6 +205,7 @@ func (t *Table) Put(a *Alias) {
 			break
 		}
 	}
+
 	for t.hand != nil && t.bytes.Load()+e.size > t.limit.Load() {
 		if t.hand.used.Swap(false) {
 			t.hand = t.hand.ring
@@ -210,6 +214,7 @@ func (t *Table) Put(a *Alias) {
 		t.evictions.Add(1)
 		t.remove(t.hand)
 	}
+
 	e.next.Store(slot.Load())
 	slot.Store(e)
 	if t.hand == nil {
@@ -218,6 +223,7 @@ func (t *Table) Put(a *Alias) {
 		e.left, e.ring = t.hand.left, t.hand
 		e.left.ring, t.hand.left = e, e
 	}
+
 	t.bytes.Add(e.size)
 	t.count.Add(1)
 	if a.Alike != nil {

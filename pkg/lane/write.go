@@ -150,6 +150,7 @@ func (c *conn) send(fd uintptr, s *responseBatch, body []byte) error {
 	if s.count == 0 {
 		return nil
 	}
+
 	var n int
 	var err error
 	s.backlog.allowed = c.l.Spill != nil && len(body) > spill.ShortBody
@@ -158,6 +159,7 @@ func (c *conn) send(fd uintptr, s *responseBatch, body []byte) error {
 	} else {
 		n, err = c.write(fd, s, s.out, body)
 	}
+
 	if s.backlog.queue != nil {
 		n, err = c.finishBacklog(s, n, err)
 	}
@@ -166,6 +168,7 @@ func (c *conn) send(fd uintptr, s *responseBatch, body []byte) error {
 		s.timed = false
 		c.TCPConn.SetWriteDeadline(time.Time{})
 	}
+
 	for i := range s.hits[:s.count] {
 		h := &s.hits[i]
 		sent := int64(min(h.length, max(0, n-h.end+h.length)))
@@ -175,6 +178,7 @@ func (c *conn) send(fd uintptr, s *responseBatch, body []byte) error {
 		c.l.Hit(h.client, h.alias, h.target, sent)
 		*h = hit{}
 	}
+
 	s.out, s.count = s.out[:0], 0
 	return err
 }

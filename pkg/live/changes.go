@@ -148,6 +148,7 @@ func (c *changes) node(before, n *status.Node) {
 	default:
 		c.add(e, "%s is %s", n.Name, n.State)
 	}
+
 	if n.Self && c.prev.Isolated != c.cur.Isolated {
 		if c.cur.Isolated {
 			c.add(e, "%s cannot reach any other region or origin", n.Name)
@@ -155,10 +156,12 @@ func (c *changes) node(before, n *status.Node) {
 			c.add(e, "%s can reach the network again", n.Name)
 		}
 	}
+
 	if before.Revision != n.Revision && before.Revision != "" && n.Revision != "" {
 		e.Kind, e.To = status.Revision, n.Revision
 		c.add(e, "%s runs revision %s of the region map", n.Name, n.Revision)
 	}
+
 	c.release(before, n)
 	if old, now := before.Figures, n.Figures; old != nil && now != nil {
 		c.origins(n, old.Origins, now.Origins)

@@ -135,6 +135,7 @@ func (h *Hub) complete(r status.Report, detail bool) status.Report {
 	refused := len(h.cfg.Refused())
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
 	for i := range r.Nodes {
 		n := &r.Nodes[i]
 		switch a := h.peers[n.Name]; {
@@ -153,12 +154,14 @@ func (h *Hub) complete(r status.Report, detail bool) status.Report {
 		case a != nil && !n.Self:
 			n.Figures = a.figures
 		}
+
 		if n.Self {
 			n.Version = r.Version
 		} else if n.Figures != nil {
 			n.Version = n.Figures.Version
 		}
 	}
+
 	r.Events = h.plain
 	if detail {
 		r.Events = h.events

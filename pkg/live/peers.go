@@ -22,22 +22,26 @@ func (h *Hub) fetchDue(ctx context.Context) {
 	if h.public.watchers.Load()+h.operators.watchers.Load() > 0 {
 		wait = watchedInterval
 	}
+
 	now, due, known := time.Now(), []string(nil), map[string]bool{}
 	nodes := h.cfg.Report().Nodes
 	// In a large network, a longer interval keeps the request rate bounded.
 	wait = max(wait, time.Duration(len(nodes))*fetchGap)
+
 	h.mu.Lock()
 	for i := range nodes {
 		n := &nodes[i]
 		if n.Self || !present(n) {
 			continue
 		}
+
 		known[n.Name] = true
 		a := h.peers[n.Name]
 		if a == nil {
 			a = &peer{}
 			h.peers[n.Name] = a
 		}
+
 		if a.figures != nil && now.Sub(a.at) >= forgetAfter {
 			a.figures = nil
 		}
@@ -46,12 +50,14 @@ func (h *Hub) fetchDue(ctx context.Context) {
 			due = append(due, n.Name)
 		}
 	}
+
 	for name := range h.peers {
 		if !known[name] {
 			delete(h.peers, name)
 		}
 	}
 	h.mu.Unlock()
+
 	var fetches sync.WaitGroup
 	defer fetches.Wait()
 	slots := make(chan struct{}, maxFetches)

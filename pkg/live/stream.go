@@ -64,11 +64,13 @@ func (s *stream) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if s.public {
 		h.Set("Access-Control-Allow-Origin", "*")
 	}
+
 	if r.Method != http.MethodGet && r.Method != http.MethodHead {
 		h.Set("Allow", "GET, HEAD")
 		refuse(w, http.StatusMethodNotAllowed, "use GET to read events")
 		return
 	}
+
 	leave, ok := s.enter(s.hub.cfg.Client(r))
 	if !ok {
 		h.Set("Retry-After", retryAfter)
@@ -76,12 +78,14 @@ func (s *stream) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer leave()
+
 	f := s.hub.newest.Load()
 	if f == nil || f.last {
 		h.Set("Retry-After", retryAfter)
 		refuse(w, http.StatusServiceUnavailable, "events are unavailable while this node starts or shuts down")
 		return
 	}
+
 	h.Set("Content-Type", "text/event-stream")
 	h.Set("X-Accel-Buffering", "no") // disables buffering in nginx
 	if r.Method == http.MethodHead {

@@ -30,6 +30,7 @@ func newFetching(reg prometheus.Registerer) fetching {
 			Help: "Responses forwarded but not stored, by reason: memory (not enough free) or length (over 16 MiB)."},
 			[]string{"reason"}),
 	}
+
 	f.hedged = prometheus.NewCounterVec(prometheus.CounterOpts{Name: "mirrornet_hedged_requests_total",
 		Help: "Requests also sent to a second origin, by result: won (the second responded first) or lost."},
 		[]string{"result"})
@@ -40,6 +41,7 @@ func newFetching(reg prometheus.Registerer) fetching {
 		Help: "Requests of heavy clients, by reason: queued (waited for their turn), queue_full, memory or rate " +
 			"(got 429)."},
 		[]string{"reason"})
+
 	reg.MustRegister(f.limited)
 	reg.MustRegister(f.hedged, f.elements, f.flights, f.collapsed, f.unshared, f.negatives, f.resumed, f.hops, f.unstored)
 	return f

@@ -79,11 +79,13 @@ func (m *Metrics) sample(now time.Time) sample {
 		if c.of.action == "self" {
 			return true
 		}
+
 		n := c.count.Load()
 		s.Requests += n
 		if c.of.class == 5 {
 			s.errors += n
 		}
+
 		switch {
 		case c.of.action == "page", c.of.action == "redirect":
 		case c.of.failed:
@@ -91,6 +93,7 @@ func (m *Metrics) sample(now time.Time) sample {
 		default:
 			s.Answered += n
 		}
+
 		if c.of.why != "" {
 			s.Reasons[c.of.why] += n
 		}

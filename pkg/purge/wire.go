@@ -98,6 +98,7 @@ func (n *Network) send(ctx context.Context, to Peer, out message) (in message, e
 	if to.URL == "" {
 		return in, errors.New("the node advertises no URL, so it fetches purges itself")
 	}
+
 	out.Nonce = rand.Text()
 	header := http.Header{"Idempotency-Key": nil} // lets net/http retry on a connection that the peer has closed
 	target := strings.TrimSuffix(to.URL, "/") + (&url.URL{Path: messagePath, RawQuery: messageQuery}).String()
@@ -106,11 +107,13 @@ func (n *Network) send(ctx context.Context, to Peer, out message) (in message, e
 		return in, err
 	}
 	r.Header = header
+
 	resp, err := n.config.Transport.RoundTrip(r)
 	if err != nil {
 		return in, err
 	}
 	defer resp.Body.Close()
+
 	switch {
 	case resp.StatusCode == http.StatusForbidden:
 		return in, errSignature
@@ -119,6 +122,7 @@ func (n *Network) send(ctx context.Context, to Peer, out message) (in message, e
 	case resp.Header.Get(signatureField) == "":
 		return in, errUnsupported
 	}
+
 	if in, err = open(keys, resp.Header, resp.Body, "reply "+out.Nonce); err == nil && in.From.Node != to.Node {
 		err = fmt.Errorf("node %s responded instead; give each node its own advertise URL", in.From.Node)
 	}

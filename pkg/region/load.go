@@ -42,6 +42,7 @@ func readFile(path string) ([]byte, error) {
 func parse(dir string, files []file) (*Map, error) {
 	var problems Problems
 	var set set
+
 	for _, f := range files {
 		name, extension := f.name()
 		isNetwork := name == "network"
@@ -75,6 +76,7 @@ func parse(dir string, files []file) (*Map, error) {
 		}
 		problems = append(problems, more...)
 	}
+
 	if set.network.file == "" {
 		problems = append(problems, Problem{File: filepath.Join(dir, "network.yaml"), Line: 1, Col: 1,
 			What:   "the file is missing",
@@ -184,6 +186,7 @@ func (s *set) parents() (problems Problems) {
 				s.suggestRegion(parent)))
 			continue
 		}
+
 		path := []string{string(p.value.Name)}
 		for at := parent; at != "" && !inCycle[at] && len(path) <= len(s.regions); {
 			path = append(path, string(at))
@@ -202,6 +205,7 @@ func (s *set) parents() (problems Problems) {
 			at = s.regions[i].value.Parent
 		}
 	}
+
 	return problems
 }
 

@@ -212,6 +212,7 @@ func dropForbidden(r *Region, allowed Announced) (notes []string) {
 			"cover it", p))
 		return true
 	})
+
 	r.Serves.ASNs = slices.DeleteFunc(slices.Clone(r.Serves.ASNs), func(n uint32) bool {
 		if slices.Contains(allowed.ASNs, n) {
 			return false
@@ -219,12 +220,14 @@ func dropForbidden(r *Region, allowed Announced) (notes []string) {
 		notes = append(notes, fmt.Sprintf("serves.asns %d is ignored: announced.asns in network.yaml does not list it", n))
 		return true
 	})
+
 	if len(r.Serves.Networks) == 0 {
 		r.Serves.Networks = nil
 	}
 	if len(r.Serves.ASNs) == 0 {
 		r.Serves.ASNs = nil
 	}
+
 	if r.HTTPURL != "" && !allowed.AllowsURL(r.HTTPURL) {
 		notes = append(notes, fmt.Sprintf("http_url %s is ignored: announced.urls in network.yaml does not match it",
 			r.HTTPURL))
@@ -234,6 +237,7 @@ func dropForbidden(r *Region, allowed Announced) (notes []string) {
 		notes = append(notes, fmt.Sprintf("parent %s is ignored: an announcement cannot set a parent", r.Parent))
 		r.Parent = ""
 	}
+
 	return notes
 }
 
@@ -325,15 +329,18 @@ func (g group) restrict(r *Region) (changed bool) {
 	if differ := differingFields(r.WithoutReplicas(), announced); len(differ) > 0 {
 		notes = append(notes, "differs from the local file, which takes precedence: "+strings.Join(differ, ", "))
 	}
+
 	override := func(format string, args ...any) {
 		changed = true
 		notes = append(notes, "overrides the local file: "+fmt.Sprintf(format, args...))
 	}
+
 	if out := (announced.State == Draining || announced.State == Retired) && r.State != Retired; out &&
 		announced.State != r.State {
 		r.State = announced.State
 		override("state %s", announced.State)
 	}
+
 	if smaller(announced.HardRPS, r.HardRPS) {
 		r.HardRPS = announced.HardRPS
 		override("capacity.hard_rps %s", number(r.HardRPS))
@@ -345,6 +352,7 @@ func (g group) restrict(r *Region) (changed bool) {
 	if r.HardRPS > 0 {
 		r.SoftRPS = min(r.SoftRPS, r.HardRPS)
 	}
+
 	for _, out := range g.winner().outcomes {
 		out.Use, out.Notes = ByFile, append(out.Notes, notes...)
 	}

@@ -156,6 +156,7 @@ func (d *doc) location(n *yaml.Node) (geo.Point, string) {
 	country := d.country(f["country"])
 	lat, okLat := d.number(f["lat"], "location.lat", "1.3521")
 	lon, okLon := d.number(f["lon"], "location.lon", "103.8198")
+
 	if n.Kind == yaml.MappingNode {
 		for _, key := range []string{"lat", "lon"} {
 			if f[key] == nil {
@@ -163,6 +164,7 @@ func (d *doc) location(n *yaml.Node) (geo.Point, string) {
 			}
 		}
 	}
+
 	// Check the coordinates separately, so that both can be reported.
 	if okLat {
 		if _, err := geo.At(lat, 0); err != nil {
@@ -176,6 +178,7 @@ func (d *doc) location(n *yaml.Node) (geo.Point, string) {
 			okLon = false
 		}
 	}
+
 	if !okLat || !okLon {
 		return geo.Point{}, country
 	}

@@ -87,6 +87,7 @@ func (f field) schema() map[string]any {
 		return s
 	}
 	list := func(item map[string]any) map[string]any { return map[string]any{"type": "array", "items": item} }
+
 	switch f.form {
 	case mapping:
 		return object(f.children)

@@ -41,6 +41,7 @@ func parseBase(text string) (base, host, what, advice string) {
 		}
 		return "", "", "is neither http nor https", advice
 	}
+
 	name, port := strings.ToLower(u.Hostname()), u.Port()
 	if !validHost(name) {
 		return "", "", "has no usable hostname (international names in their xn-- form)", ""
@@ -48,6 +49,7 @@ func parseBase(text string) (base, host, what, advice string) {
 	if (port == "" && strings.HasSuffix(u.Host, ":")) || !validPort(port) {
 		return "", "", "has no usable port", u.Scheme + "://" + name
 	}
+
 	if (u.Scheme == "http" && port == "80") || (u.Scheme == "https" && port == "443") {
 		port = ""
 	}
@@ -59,6 +61,7 @@ func parseBase(text string) (base, host, what, advice string) {
 		host += ":" + port
 	}
 	base = u.Scheme + "://" + host
+
 	if u.User != nil || (u.Path != "" && u.Path != "/") || u.RawQuery != "" || u.ForceQuery || strings.Contains(text, "#") {
 		return "", "", "has more than scheme, host and port", base
 	}

@@ -155,6 +155,7 @@ func (w *Watcher) Run(ctx context.Context) error {
 		<-ctx.Done()
 		return nil
 	}
+
 	events, err := fsnotify.NewWatcher()
 	if err != nil {
 		w.cfg.Logger.Warn("cannot watch the regions folder; polling it instead", "every", w.cfg.Every, "error", err)
@@ -163,10 +164,12 @@ func (w *Watcher) Run(ctx context.Context) error {
 		defer events.Close()
 		events.Add(w.cfg.Dir)
 	}
+
 	tick := time.NewTicker(w.cfg.Every)
 	defer tick.Stop()
 	quiet := time.NewTimer(0) // the folder may have changed since NewWatcher
 	defer quiet.Stop()
+
 	for {
 		select {
 		case <-ctx.Done():

@@ -133,6 +133,7 @@ func (d *doc) fields(n *yaml.Node, path string, known ...string) map[string]*yam
 	if path != "" {
 		path += "."
 	}
+
 	if n.Kind != yaml.MappingNode {
 		where := strings.TrimSuffix(path, ".")
 		if where == "" {
@@ -141,6 +142,7 @@ func (d *doc) fields(n *yaml.Node, path string, known ...string) map[string]*yam
 		d.fail(n, "write keys and values: "+strings.Join(known, ", "), "%s is %s, not a mapping", where, kind(n))
 		return out
 	}
+
 	for i := 0; i+1 < len(n.Content); i += 2 {
 		key, value := n.Content[i], n.Content[i+1]
 		at := pos{value.Line, value.Column}
@@ -156,6 +158,7 @@ func (d *doc) fields(n *yaml.Node, path string, known ...string) map[string]*yam
 			}
 		}
 	}
+
 	return out
 }
 

@@ -51,12 +51,14 @@ func (l *Log) parseJSON(line []byte) (Entry, bool) {
 	if _, typed := errors.AsType[*json.UnmarshalTypeError](err); err != nil && !typed {
 		return l.skip(&l.Broken, "the line is not valid JSON: "+err.Error())
 	}
+
 	if record.Wrapped != "" && record.Message == "" {
 		if strings.HasPrefix(record.Wrapped, `{"log":`) { // Docker does not nest wrappers
 			return l.skip(&l.Other, "the line is not a request")
 		}
 		return l.parse([]byte(record.Wrapped))
 	}
+
 	client, _ := netip.ParseAddr(record.Client)
 	at, _ := time.Parse(time.RFC3339Nano, record.Time)
 	switch {
@@ -72,6 +74,7 @@ func (l *Log) parseJSON(line []byte) (Entry, bool) {
 		l.Forwarded++
 		return Entry{}, false
 	}
+
 	l.Read++
 	return Entry{At: at, Client: client, Requests: 1}, true
 }

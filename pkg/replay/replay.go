@@ -106,19 +106,23 @@ func Replay(c Config, entries iter.Seq[Entry]) Report {
 	if c.MaxClients <= 0 {
 		c.MaxClients = 2_000_000
 	}
+
 	var report Report
 	before, after := newSide(c.Before, c.Clients), newSide(c.After, c.Clients)
 	seen := map[netip.Addr]struct{}{}
 	moves := map[[2]region.Name]*Move{}
+
 	for e := range entries {
 		if e.Requests <= 0 {
 			continue
 		}
+
 		client := e.Client.Unmap().WithZone("")
 		var place geo.Place
 		if c.Locate != nil {
 			place = c.Locate(client)
 		}
+
 		fresh := false
 		if _, known := seen[client]; !known && len(seen) < c.MaxClients {
 			seen[client], fresh = struct{}{}, true
@@ -126,11 +130,13 @@ func Replay(c Config, entries iter.Seq[Entry]) Report {
 			report.Uncounted += e.Requests
 		}
 		report.add(e, !place.Known())
+
 		q := route.Query{Client: client, Place: place, Method: "GET"}
 		from, to := before.count(q, e, fresh), after.count(q, e, fresh)
 		if from == to {
 			continue
 		}
+
 		m := moves[[2]region.Name{from, to}]
 		if m == nil {
 			m = &Move{From: from, To: to, Example: client}
@@ -142,6 +148,7 @@ func Replay(c Config, entries iter.Seq[Entry]) Report {
 		}
 		m.measure(c, client, place, e.Requests)
 	}
+
 	report.Clients = len(seen)
 	report.sum(slices.Collect(maps.Values(moves)))
 	report.load(c, before, after)

@@ -67,6 +67,7 @@ func parseRange(s string, size int) ([]span, rangeResult) {
 	if !ok || !strings.EqualFold(strings.TrimSpace(unit), "bytes") {
 		return nil, rangeIgnored
 	}
+
 	var spans []span
 	specs, total := 0, 0
 	for spec := range strings.SplitSeq(set, ",") {
@@ -78,6 +79,7 @@ func parseRange(s string, size int) ([]span, rangeResult) {
 		if specs > maxRanges {
 			return nil, rangeIgnored
 		}
+
 		part, ok := parseSpec(spec, size)
 		if !ok {
 			return nil, rangeIgnored
@@ -87,6 +89,7 @@ func parseRange(s string, size int) ([]span, rangeResult) {
 			total += part.length // at most maxRanges × size
 		}
 	}
+
 	switch {
 	case specs == 0:
 		return nil, rangeIgnored

@@ -26,6 +26,7 @@ type CacheStatus struct {
 func (c CacheStatus) String() string {
 	b := make([]byte, 0, 64)
 	b = appendIdentifier(b, c.Cache)
+
 	switch {
 	case c.Hit:
 		b = append(b, "; hit"...)
@@ -36,6 +37,7 @@ func (c CacheStatus) String() string {
 			b = strconv.AppendInt(append(b, "; fwd-status="...), int64(c.FwdStatus), 10)
 		}
 	}
+
 	if c.HasTTL {
 		const most = 999_999_999_999_999 // RFC 8941 §3.3.1
 		b = strconv.AppendInt(append(b, "; ttl="...), max(-most, min(c.TTL, most)), 10)
@@ -48,6 +50,7 @@ func (c CacheStatus) String() string {
 			b = append(b, "; collapsed"...)
 		}
 	}
+
 	if c.Key != "" {
 		b = appendString(append(b, "; key="...), c.Key)
 	}

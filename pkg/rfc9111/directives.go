@@ -261,6 +261,7 @@ func (r *responseDirectives) add(d directive) {
 		}
 		r.hidden = append(r.hidden, fields...)
 	}
+
 	switch d.name {
 	case "no-store":
 		r.noStore = true
@@ -303,6 +304,7 @@ func parseRequest(h http.Header) requestDirectives {
 		}
 		return r
 	}
+
 	for d := range directives(lines) {
 		n, valid := d.seconds()
 		switch d.name {
@@ -328,6 +330,7 @@ func parseRequest(h http.Header) requestDirectives {
 			r.staleIfError.least(n)
 		}
 	}
+
 	return r
 }
 

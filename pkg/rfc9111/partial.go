@@ -204,6 +204,7 @@ func Combine(stored, fresh Response, storedBody, freshBody []byte, p Policy, lim
 		!slices.Equal(stored.Header["Content-Encoding"], fresh.Header["Content-Encoding"]) {
 		return Response{}, nil, false
 	}
+
 	a, ok := parts(stored.Header, storedBody)
 	b, ok2 := parts(fresh.Header, freshBody)
 	if !ok || !ok2 || a[0].short() || b[0].short() {
@@ -213,10 +214,12 @@ func Combine(stored, fresh Response, storedBody, freshBody []byte, p Policy, lim
 	if !ok || len(joined) > maxParts {
 		return Response{}, nil, false
 	}
+
 	out := Update(stored, fresh, p)
 	for _, name := range [...]string{"Content-Range", "Content-Length", "Content-Digest", "Content-Md5"} {
 		delete(out.Header, name) // these describe a different body
 	}
+
 	var body bytes.Buffer
 	for _, p := range joined {
 		if body.Len()+len(p.body) > limit {
@@ -225,6 +228,7 @@ func Combine(stored, fresh Response, storedBody, freshBody []byte, p Policy, lim
 		out.Header.Add("Content-Range", p.at.String())
 		body.Write(p.body)
 	}
+
 	if at := joined[0].at; len(joined) == 1 && at.First == 0 && at.Last == at.Length-1 {
 		out.Status = http.StatusOK
 		delete(out.Header, "Content-Range")
@@ -244,6 +248,7 @@ func join(a, b []part) ([]part, bool) {
 		}
 		length = max(length, p.at.Length)
 	}
+
 	slices.SortStableFunc(all, func(x, y part) int { return int(max(-1, min(1, x.at.First-y.at.First))) })
 	var out []part
 	for _, p := range all {
@@ -255,6 +260,7 @@ func join(a, b []part) ([]part, bool) {
 			out = append(out, p)
 			continue
 		}
+
 		last := &out[len(out)-1]
 		over := min(last.end()-p.at.First, int64(len(p.body)))
 		if !bytes.Equal(last.body[p.at.First-last.at.First:][:over], p.body[:over]) {
@@ -265,5 +271,6 @@ func join(a, b []part) ([]part, bool) {
 			last.at.Last = p.at.Last
 		}
 	}
+
 	return out, true
 }

@@ -13,6 +13,7 @@ func parseTargeted(lines []string) (r responseDirectives, ok bool) {
 	if err != nil || len(dict.Names()) == 0 {
 		return r, false
 	}
+
 	for _, name := range dict.Names() {
 		member, _ := dict.Get(name)
 		item, isItem := member.(httpsfv.Item)
@@ -30,6 +31,7 @@ func parseTargeted(lines []string) (r responseDirectives, ok bool) {
 				d.arg, d.value = token, string(v)
 			}
 		}
+
 		switch name {
 		case "max-age", "s-maxage", "stale-while-revalidate", "stale-if-error":
 			n, isInt := item.Value.(int64)
@@ -41,6 +43,7 @@ func parseTargeted(lines []string) (r responseDirectives, ok bool) {
 		}
 		r.add(d)
 	}
+
 	r.targeted = true
 	return r, true
 }

@@ -83,6 +83,7 @@ func (c *chooser) choose() (nearest, spiller, passed int) {
 		if c.exclude(e) != eligible {
 			continue
 		}
+
 		m := c.penalty(e)
 		if first < 0 || m>>1 < firstPenalty>>1 {
 			first, firstPenalty = i, m
@@ -94,9 +95,11 @@ func (c *chooser) choose() (nearest, spiller, passed int) {
 			break // later regions cannot be better
 		}
 	}
+
 	if best < 0 {
 		return -1, -1, -1
 	}
+
 	spiller, passed = -1, -1
 	if first != best {
 		spiller = int(c.order.ranked[first].index)

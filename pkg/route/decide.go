@@ -39,6 +39,7 @@ func (c *chooser) canonical(nearest int) (Action, int, why) {
 	able := r.able(self)
 	readOnly := q.Method == http.MethodGet || q.Method == http.MethodHead
 	stay := q.Stay && !q.Force
+
 	switch {
 	case q.Forwarded:
 		return Serve, self, becauseForwarded
@@ -51,6 +52,7 @@ func (c *chooser) canonical(nearest int) (Action, int, why) {
 	case able && stay:
 		return Serve, self, becauseStay
 	}
+
 	if q.Navigation && readOnly {
 		if !stay && r.plan.network.Navigation != "serve" {
 			return Redirect, nearest, becauseNavigation
@@ -70,6 +72,7 @@ func (c *chooser) canonical(nearest int) (Action, int, why) {
 		}
 		return Serve, self, becauseAPIServe
 	}
+
 	// This region cannot serve, and the request must not be redirected.
 	return c.proxyToSubstitute()
 }

@@ -71,6 +71,7 @@ func compileNetworks(regions []region.Region) (n networks) {
 		}
 		return named[p]
 	}
+
 	for i := range regions {
 		for _, p := range regions[i].Serves.Networks {
 			of := note(p)
@@ -81,6 +82,7 @@ func compileNetworks(regions []region.Region) (n networks) {
 			of.avoids = append(of.avoids, int32(i))
 		}
 	}
+
 	for _, of := range named {
 		n.list = append(n.list, *of)
 	}
@@ -91,6 +93,7 @@ func compileNetworks(regions []region.Region) (n networks) {
 		}
 		return a.prefix.Bits() - b.prefix.Bits()
 	})
+
 	n.v4, n.v6 = n.cut(true), n.cut(false)
 	return n
 }
@@ -104,6 +107,7 @@ func (n *networks) cut(v4 bool) (s ranges) {
 		}
 		s.starts, s.inner = append(s.starts, at), append(s.inner, inner)
 	}
+
 	open := int32(-1) // the innermost network that has not ended
 	end := func() {
 		after, ok := nextAfter(n.list[open].prefix)
@@ -112,6 +116,7 @@ func (n *networks) cut(v4 bool) (s ranges) {
 			begin(after, open)
 		}
 	}
+
 	for i := range n.list {
 		p := n.list[i].prefix
 		if p.Addr().Is4() != v4 {
@@ -124,6 +129,7 @@ func (n *networks) cut(v4 bool) (s ranges) {
 		open = int32(i)
 		begin(number(p.Addr()), open)
 	}
+
 	for open >= 0 {
 		end()
 	}

@@ -45,10 +45,12 @@ func (d Decision) Reason() string {
 	if r == nil {
 		return ""
 	}
+
 	nearest, which, would := string(d.Nearest), "nearest", " would be nearer"
 	if d.spiller >= 0 {
 		which, would = "next", " would be next"
 	}
+
 	switch d.why {
 	case becauseForwarded:
 		return ReasonForwarded
@@ -223,6 +225,7 @@ func (c *chooser) reason(d *Decision, entries []entry, i int) string {
 	if e.exclusion != eligible {
 		return c.excluded(e)
 	}
+
 	// Compare the winner with the runner-up, and every other region with the winner. If measured round trips
 	// decided, the overtaken region is the more useful comparison.
 	other := min(1, len(entries)-1)
@@ -239,11 +242,13 @@ func (c *chooser) reason(d *Decision, entries []entry, i int) string {
 	if i == other || o.exclusion != eligible {
 		return "chosen as the only eligible region"
 	}
+
 	k, _ := c.differ(d, e, o)
 	first := string(o.region.Name)
 	if e.index == d.nearest {
 		return c.chosen(k, e, o)
 	}
+
 	switch k {
 	case preference:
 		return "the client prefers " + first
@@ -266,6 +271,7 @@ func (c *chooser) reason(d *Decision, entries []entry, i int) string {
 	case expected:
 		return "slower than " + first + ": an expected round trip of " + expectedTrip(e) + ", against " + expectedTrip(o)
 	}
+
 	return "after " + first + " by name, all else being equal"
 }
 

@@ -86,6 +86,7 @@ func appendHead(b []byte, r *Response, coding byte) []byte {
 	b = binary.AppendVarint(b, int64(r.Status))
 	b = appendTime(b, r.RequestTime)
 	b = appendTime(b, r.ResponseTime)
+
 	lines, names := 0, make([]string, 0, 24)
 	for name, values := range r.Header {
 		lines, names = lines+len(values), append(names, name)
@@ -94,6 +95,7 @@ func appendHead(b []byte, r *Response, coding byte) []byte {
 	for _, n := range [...]int{lines, len(r.Tags), len(r.Vary)} {
 		b = binary.AppendUvarint(b, uint64(n))
 	}
+
 	for _, name := range names {
 		index := fieldNameIndex[name]
 		for _, value := range r.Header[name] {
@@ -108,11 +110,13 @@ func appendHead(b []byte, r *Response, coding byte) []byte {
 			}
 		}
 	}
+
 	for _, list := range [...][]string{r.Tags, r.Vary} {
 		for _, s := range list {
 			b = appendString(b, s)
 		}
 	}
+
 	return binary.AppendUvarint(append(b, coding), uint64(r.Body.Len()))
 }
 
@@ -138,10 +142,12 @@ func (r *reader) response() (*Response, error) {
 	if lines+tags+vary > len(r.rest) { // each takes at least one byte
 		return nil, errLengths
 	}
+
 	list := make([]string, lines+tags+vary)
 	if lines > 0 {
 		out.Header = make(http.Header, lines)
 	}
+
 	first, name := 0, ""
 	for i := range lines {
 		next := r.name()
@@ -154,6 +160,7 @@ func (r *reader) response() (*Response, error) {
 	if lines > 0 {
 		out.Header[name] = list[first:lines:lines]
 	}
+
 	for i := lines; i < len(list); i++ {
 		list[i] = r.string()
 	}
@@ -163,6 +170,7 @@ func (r *reader) response() (*Response, error) {
 	if vary > 0 {
 		out.Vary = list[lines+tags:]
 	}
+
 	coding, size := r.byte(), r.uvarint()
 	body := r.rest
 	switch {

@@ -55,6 +55,7 @@ func NewMemcached(c MemcachedConfig) (*Memcached, error) {
 	if len(c.Servers) == 0 {
 		return nil, errors.New("store: MemcachedConfig.Servers is empty; give host:port or a socket path")
 	}
+
 	if c.Timeout <= 0 {
 		c.Timeout = 40 * time.Millisecond
 	}
@@ -67,10 +68,12 @@ func NewMemcached(c MemcachedConfig) (*Memcached, error) {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
+
 	if len(c.Prefix) > maxPrefix || strings.Trim(c.Prefix, nameChars) != "" {
 		return nil, fmt.Errorf("store: MemcachedConfig.Prefix %q; use at most %d letters, digits and \"-_.:\"", c.Prefix,
 			maxPrefix)
 	}
+
 	m := &Memcached{
 		servers: map[string]*server{}, timeout: c.Timeout, prefix: c.Prefix, now: c.Now,
 	}
@@ -83,6 +86,7 @@ func NewMemcached(c MemcachedConfig) (*Memcached, error) {
 			m.servers[name] = newServer(name, c.Timeout, c.Concurrency, c.Logger)
 		}
 	}
+
 	m.queue.init(func(op *operation) { m.apply(context.Background(), op) })
 	return m, nil
 }

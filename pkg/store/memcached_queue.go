@@ -66,10 +66,12 @@ func (q *queue) add(op *operation) queued {
 	if !l.running {
 		return queueIdle
 	}
+
 	old := l.pending[op.key]
 	if old == nil && len(l.pending) >= queueEntries {
 		return queueFull
 	}
+
 	if op.response != nil {
 		op.bytes = int64(op.response.Body.heapBytes())
 	}
@@ -77,6 +79,7 @@ func (q *queue) add(op *operation) queued {
 		q.bytes.Add(-op.bytes)
 		return queueFull
 	}
+
 	if old != nil { // replace it even over the limit, or an outdated value would be written
 		q.bytes.Add(-old.bytes)
 	}
@@ -85,6 +88,7 @@ func (q *queue) add(op *operation) queued {
 	}
 	op.waiting = true
 	l.pending[op.key] = op
+
 	select {
 	case l.wake <- struct{}{}:
 	default:

@@ -51,6 +51,7 @@ func newServer(name string, timeout time.Duration, concurrency int, log *slog.Lo
 	client := memcache.NewFromSelector(address(name))
 	client.Timeout = timeout
 	client.MaxIdleConns = concurrency
+
 	// The shorter dial keeps a request's total below 100 ms with the defaults.
 	dialer := net.Dialer{Timeout: timeout / 2}
 	client.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
@@ -60,6 +61,7 @@ func newServer(name string, timeout time.Duration, concurrency int, log *slog.Lo
 		}
 		return &exchangeConn{Conn: c, io: rawio.New(c), timeout: timeout, replied: true}, nil
 	}
+
 	s := &server{
 		name:   name,
 		client: client,

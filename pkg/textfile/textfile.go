@@ -36,6 +36,7 @@ func Decode(data []byte) ([]byte, error) {
 	if bytes.HasPrefix(data, []byte{0xFF, 0xFE, 0, 0}) || bytes.HasPrefix(data, []byte{0, 0, 0xFE, 0xFF}) {
 		return nil, &EncodingError{1, 1, "the text is UTF-32, not UTF-8"}
 	}
+
 	var decoder transform.Transformer = unicode.BOMOverride(encoding.Nop.NewDecoder())
 	if len(data) >= 2 && (data[0] == 0) != (data[1] == 0) { // UTF-16 without a mark, assuming an ASCII first character
 		order := unicode.LittleEndian
@@ -44,6 +45,7 @@ func Decode(data []byte) ([]byte, error) {
 		}
 		decoder = unicode.UTF16(order, unicode.IgnoreBOM).NewDecoder()
 	}
+
 	text, _, err := transform.Bytes(decoder, data)
 	if err != nil {
 		return nil, err
@@ -51,6 +53,7 @@ func Decode(data []byte) ([]byte, error) {
 	if utf8.Valid(text) {
 		return text, nil
 	}
+
 	line, column := 1, 1
 	for rest := text; ; {
 		r, size := utf8.DecodeRune(rest)

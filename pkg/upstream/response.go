@@ -22,6 +22,7 @@ func (t *Transport) reply(r *http.Request, q *call, res httpcache.Result) *http.
 	if !res.FromStore && !res.Stored { // filter the header as if it had been stored
 		h = rfc9111.StoredHeader(httpcache.ForRules(s), q.Policy)
 	}
+
 	if q.callback != "" && s.Status == http.StatusOK {
 		if text, err := body.Identity(); err == nil && json.Valid(text) {
 			text = slices.Concat([]byte(q.callback), []byte("("), text, []byte(");"))
@@ -30,10 +31,12 @@ func (t *Transport) reply(r *http.Request, q *call, res httpcache.Result) *http.
 			h.Set("ETag", tag(apispec.JSONP, text))
 		}
 	}
+
 	h.Set("Cache-Status", cacheStatus(res).String())
 	if res.FromStore || res.Collapsed || q.predates(s) { // a shared fetch may have begun before an edge's purge
 		h.Set("Age", strconv.FormatInt(int64(rfc9111.CurrentAge(httpcache.ForRules(s), t.now())/time.Second), 10))
 	}
+
 	resp := &http.Response{StatusCode: s.Status, Status: statusLine(s.Status),
 		Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
 		Header: h, Request: r, ContentLength: int64(body.Len()), Body: &httpcache.Buffered{Body: body}}
@@ -46,6 +49,7 @@ func (t *Transport) reply(r *http.Request, q *call, res httpcache.Result) *http.
 	if resp.ContentLength >= 0 {
 		h.Set("Content-Length", strconv.FormatInt(resp.ContentLength, 10))
 	}
+
 	if r.Method == http.MethodHead {
 		resp.Body.Close()
 		resp.Body = http.NoBody

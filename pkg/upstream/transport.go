@@ -76,6 +76,7 @@ type inBackground struct{}
 func New(c Config) *Transport {
 	t := &Transport{prefix: strings.TrimSuffix(c.Prefix, "/"), now: c.Now, logger: c.Logger, sender: newSender(c)}
 	t.orphans.byName = map[string]*orphan{}
+
 	if c.Store == nil {
 		c.Store = store.NewMemory(store.MemoryConfig{})
 	}
@@ -83,18 +84,21 @@ func New(c Config) *Transport {
 	if c.Catalogue != nil {
 		t.index, t.keys = c.Catalogue, cachekey.New(c.Catalogue)
 	}
+
 	if c.Mirror != nil {
 		t.mirror = newFollower(t, *c.Mirror)
 	}
 	if c.Mirror != nil && c.Mirror.Pinned == "" {
 		t.mirror.unconfirmed.Store, c.Store = c.Store, &t.mirror.unconfirmed
 	}
+
 	if t.now == nil {
 		t.now = time.Now
 	}
 	if t.logger == nil {
 		t.logger = slog.New(slog.DiscardHandler)
 	}
+
 	settings := httpcache.Settings{Store: c.Store, Now: t.now, Logger: t.logger, Timeout: t.sender.timeout,
 		BodyTimeout: t.sender.timeout, Metrics: httpcache.NoMetrics{}}
 	t.cache = httpcache.New(httpcache.Config{

@@ -69,6 +69,7 @@ func main() {
 	if len(os.Args) != 2 {
 		log.Fatal("usage: go run gen.go countries-110m.json")
 	}
+
 	text, err := os.ReadFile(os.Args[1])
 	if err != nil {
 		log.Fatal(err)
@@ -77,10 +78,12 @@ func main() {
 	if err := json.Unmarshal(text, &t); err != nil {
 		log.Fatal(err)
 	}
+
 	alpha := map[string]string{}
 	for _, c := range strings.Fields(codes) {
 		alpha[c[:3]] = c[3:]
 	}
+
 	arcs := t.decodeArcs()
 	rings := map[string][][]point{}
 	for _, g := range t.Objects.Countries.Geometries {
@@ -94,6 +97,7 @@ func main() {
 		if code == "" {
 			log.Fatalf("no code is known for %s %s", g.ID, g.Properties.Name)
 		}
+
 		var polygons [][][]int
 		if g.Type == "Polygon" {
 			polygons = make([][][]int, 1)
@@ -104,6 +108,7 @@ func main() {
 		if err != nil {
 			log.Fatal(err)
 		}
+
 		for _, p := range polygons {
 			own := code
 			for _, refs := range p {
@@ -117,6 +122,7 @@ func main() {
 			}
 		}
 	}
+
 	var out strings.Builder
 	for _, code := range slices.Sorted(maps.Keys(rings)) {
 		fmt.Fprintf(&out, "%s %s\n", code, path(rings[code]))
@@ -277,11 +283,13 @@ func path(rings [][]point) string {
 		drawn = append(drawn, line)
 	}
 	slices.SortStableFunc(drawn, func(a, b []point) int { return int(math.Copysign(1, area(b)-area(a))) })
+
 	var out strings.Builder
 	for i, line := range drawn {
 		if i > 0 && area(line) < smallest {
 			continue
 		}
+
 		first, last := true, [2]int{}
 		for _, p := range line {
 			at := [2]int{int(math.Round(p[0] / worldmap.Scale)), int(math.Round(p[1] / worldmap.Scale))}
@@ -295,10 +303,12 @@ func path(rings [][]point) string {
 			}
 			first, last = false, at
 		}
+
 		s := strings.TrimSuffix(out.String(), " ")
 		out.Reset()
 		out.WriteString(s + "z")
 	}
+
 	return strings.ReplaceAll(out.String(), " -", "-")
 }
 

@@ -95,6 +95,7 @@ func (b *Body) Admit(memory *budget.Budget, events bool) {
 func (b *Body) Space() []byte {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+
 	if b.filing {
 		return b.scratch
 	}
@@ -103,6 +104,7 @@ func (b *Body) Space() []byte {
 			return last[len(last):cap(last)]
 		}
 	}
+
 	size := int64(chunkSize)
 	switch {
 	case b.windowed:
@@ -121,6 +123,7 @@ func (b *Body) Space() []byte {
 			b.windowed, b.refused = true, true
 		}
 	}
+
 	var chunk []byte
 	switch {
 	case !b.windowed:
@@ -131,6 +134,7 @@ func (b *Body) Space() []byte {
 	default:
 		chunk = make([]byte, 0, WindowChunk)
 	}
+
 	b.chunks = append(b.chunks, chunk)
 	return chunk[:cap(chunk)]
 }

@@ -57,6 +57,7 @@ func (r *Reader) Next(ctx context.Context, wait bool) ([]byte, error) {
 				b.notify() // the writer may be in WaitForRoom
 			}
 		}
+
 		switch {
 		case r.at < b.filed && b.file != nil:
 			return r.readFile()
@@ -73,6 +74,7 @@ func (r *Reader) Next(ctx context.Context, wait bool) ([]byte, error) {
 			b.mu.Unlock()
 			return nil, err
 		}
+
 		change := b.change()
 		b.mu.Unlock()
 		if !wait {

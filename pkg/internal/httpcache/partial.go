@@ -42,6 +42,7 @@ func (p *Request) FromParts(s Lookup) *Response {
 	if s.parts == nil || s.reuse.Verdict != rfc9111.Fresh || p.Method != http.MethodGet {
 		return nil
 	}
+
 	for _, name := range ConditionalHeaders[:4] {
 		if len(p.ClientHeader[name]) > 0 {
 			return nil
@@ -52,10 +53,12 @@ func (p *Request) FromParts(s Lookup) *Response {
 			return nil
 		}
 	}
+
 	wanted, ok := rfc9111.ParseRange(p.ClientHeader)
 	if !ok {
 		return nil
 	}
+
 	resp := *s.parts
 	resp.Header = resp.Header.Clone()
 	if asked := resp.Header.Get("Range"); asked == "" || asked != p.ClientHeader.Get("Range") {
@@ -72,6 +75,7 @@ func (p *Request) FromParts(s Lookup) *Response {
 		resp.Header.Del("Content-Digest") // digests of different bytes
 		resp.Header.Del("Content-Md5")
 	}
+
 	delete(resp.Header, "Range")
 	return &Response{Entry: &resp, Hit: true, FromStore: true, Tier: s.tier, Reuse: s.reuse}
 }
@@ -122,6 +126,7 @@ func (c *Cache) Complete(ctx context.Context, p *Request, a *fetch.Answer) *Resp
 		return nil
 	}
 	defer a.Response.Body.Close()
+
 	room := 2 * int64(p.parts.Body.Len()) // for the parts and the result
 	if n := a.Response.ContentLength; n >= 0 {
 		room += 2 * n
@@ -132,17 +137,20 @@ func (c *Cache) Complete(ctx context.Context, p *Request, a *fetch.Answer) *Resp
 		return nil
 	}
 	defer c.Budget.Release(room)
+
 	got := rfc9111.Response{Status: http.StatusPartialContent, Header: a.Response.Header, RequestTime: a.RequestTime,
 		ResponseTime: c.Settings().Now()}
 	body, err := io.ReadAll(io.LimitReader(a.Response.Body, MaxBody+1))
 	if err != nil || !rfc9111.OnePart(got) {
 		return nil
 	}
+
 	whole, all, ok := combine(p.parts, got, body, p.Policy)
 	if !ok || whole.Status != http.StatusOK {
 		return nil
 	}
 	delete(whole.Header, "Range")
+
 	var f *Response
 	if ok, why := rfc9111.Storable(p.rules(), whole, p.Policy); ok {
 		f = c.storage.putResponse(context.WithoutCancel(ctx), p, whole, store.NewBody(all))
@@ -153,6 +161,7 @@ func (c *Cache) Complete(ctx context.Context, p *Request, a *fetch.Answer) *Resp
 			Body:        store.NewBody(all),
 			RequestTime: whole.RequestTime, ResponseTime: whole.ResponseTime}, Detail: why}
 	}
+
 	f.FwdStatus, f.Fwd, f.Source = http.StatusPartialContent, "partial", a.Source.Name
 	return f
 }

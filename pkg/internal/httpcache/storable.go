@@ -22,12 +22,14 @@ func (l *loader) newResponse(p *Request, s Lookup, a *fetch.Answer) *Response {
 	if l.Adapt != nil {
 		l.Adapt(p, a, now)
 	}
+
 	// A catalogue request contains nothing specific to a client, so its errors apply to all clients.
 	f.common = (DefaultFreshness(p.Endpoint, a.Response) && f.FwdStatus >= 400) || (p.ShareErrors && Unusable(f.FwdStatus))
 	if l.LimitsClients() {
 		f.common = f.common && !l.ClientLimited(f.FwdStatus)
 		f.RateLimits = fetch.RateLimits(header)
 	}
+
 	got := rfc9111.Response{Status: f.FwdStatus, Header: header, RequestTime: a.RequestTime, ResponseTime: now}
 	tags, transient := p.Tags, false
 	var body store.Body
@@ -44,6 +46,7 @@ func (l *loader) newResponse(p *Request, s Lookup, a *fetch.Answer) *Response {
 	} else {
 		f.Stream = fanout.New(a.Response.ContentLength, l.maxInMemory())
 	}
+
 	f.OtherData = p.hasOtherData(got.Header)
 	if len(cookies) > 0 && !rfc9111.StatesLifetime(rfc9111.Response{Status: got.Status, Header: header,
 		ResponseTime: now}) {
@@ -53,16 +56,19 @@ func (l *loader) newResponse(p *Request, s Lookup, a *fetch.Answer) *Response {
 	} else {
 		l.checkStorable(p, s, f, got)
 	}
+
 	f.EarlierHops = earlierHops(a)
 	if a.Source.Kind.Edge() { // remove the headers that the other edge wrote for its own client
 		got.Header = got.Header.Clone()
 		fetch.DropAlternateLinks(got.Header)
 		dropEncodingFromVary(got.Header)
 	}
+
 	f.vary, _ = rfc9111.VaryFields(got.Header)
 	f.variant = rfc9111.VaryKey(f.vary, p.ClientHeader)
 	f.Entry = &store.Response{Key: p.Key, Status: got.Status, Body: body, Tags: tags,
 		RequestTime: got.RequestTime, ResponseTime: got.ResponseTime}
+
 	if !f.storable {
 		if f.OtherData { // a batch needs the age of its elements
 			f.Reuse = rfc9111.Evaluate(p.rules(), got, p.Policy, now)
@@ -70,6 +76,7 @@ func (l *loader) newResponse(p *Request, s Lookup, a *fetch.Answer) *Response {
 		f.Entry.Header = l.dropOwnHeaders(f.unstoredHeader(got.Header, cookies))
 		return f
 	}
+
 	f.shared = !p.ByVary || rfc9111.AnswersOthers(p.rules(), got, p.Policy)
 	f.Entry.Header = l.dropOwnHeaders(rfc9111.StoredHeader(got, p.Policy))
 	f.Reuse = rfc9111.Evaluate(p.rules(), got, p.Policy, now)

@@ -183,15 +183,18 @@ func (o *output) nextPiece(p []byte) (piece []byte, used int) {
 			o.remaining, used = o.remaining-n, used+n
 			continue
 		}
+
 		if len(rest) < headerLen || len(rest) < min(wordFrameLen, headerLen+parseFrame(rest).length) {
 			o.partial = slices.Clone(rest)
 			return p[:used], len(p)
 		}
+
 		f := parseFrame(rest)
 		if f.kind == http2.FrameRSTStream && len(o.placeholders) > 0 && o.placeholders[0] == f.stream {
 			o.placeholders = o.placeholders[1:]
 			return p[:used], used + wordFrameLen
 		}
+
 		o.remaining, o.separable = headerLen+f.length, !f.continued()
 		o.settings.observe(f)
 		switch f.kind {
@@ -206,6 +209,7 @@ func (o *output) nextPiece(p []byte) (piece []byte, used int) {
 			o.goAway(p[used+headerLen:])
 		}
 	}
+
 	return p[:used], used
 }
 

@@ -60,10 +60,12 @@ func (s Map) Parse() (*region.Map, *rtt.Map, error) {
 			return m, nil, nil
 		}
 	}
+
 	network, err := region.ParseNetwork("network.yaml", []byte(s.Network))
 	if err != nil {
 		return nil, nil, err
 	}
+
 	var regions []region.Region
 	for name, text := range s.Regions {
 		r, err := region.ParseRegion(name, string(name)+".yaml", []byte(text))
@@ -76,6 +78,7 @@ func (s Map) Parse() (*region.Map, *rtt.Map, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+
 	var all []rtt.Said
 	for _, d := range s.RoundTrips {
 		if d.Region != "" {

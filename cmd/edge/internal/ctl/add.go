@@ -124,12 +124,14 @@ func (a *regionDraft) text() string {
 			fmt.Fprintf(&b, "%s: %s\n", key, value)
 		}
 	}
+
 	given := func(key, value string) string {
 		if value == "" {
 			return ""
 		}
 		return key + ": " + scalar(value)
 	}
+
 	list := func(key string, values []string) string {
 		var texts []string
 		for _, v := range values {
@@ -140,6 +142,7 @@ func (a *regionDraft) text() string {
 		}
 		return key + ": [" + strings.Join(texts, ", ") + "]"
 	}
+
 	flow := func(parts ...string) string {
 		parts = slices.DeleteFunc(parts, func(s string) bool { return s == "" })
 		if len(parts) == 0 {
@@ -147,6 +150,7 @@ func (a *regionDraft) text() string {
 		}
 		return "{" + strings.Join(parts, ", ") + "}"
 	}
+
 	if a.title != "" {
 		line("title", strconv.Quote(a.title))
 	}
@@ -156,6 +160,7 @@ func (a *regionDraft) text() string {
 	if a.httpURL != "" {
 		line("http_url", scalar(a.httpURL))
 	}
+
 	line("location", flow(given("lat", a.lat), given("lon", a.lon), given("country", a.country)))
 	line("serves", flow(list("continents", a.continents), list("countries", a.countries), list("networks", a.networks),
 		list("asns", a.asns)))
@@ -165,6 +170,7 @@ func (a *regionDraft) text() string {
 			line(f[0], scalar(f[1]))
 		}
 	}
+
 	return b.String()
 }
 

@@ -121,12 +121,14 @@ func (a *client) subject(c *cobra.Command, name, kind string) (drain.Kind, strin
 	if kind != "" && kind != string(drain.Region) && kind != string(drain.Node) {
 		return "", "", r, cli.Usagef("--kind %q; write region or node", kind)
 	}
+
 	if err := a.status(c, &r); err != nil {
 		return "", "", r, err
 	}
 	if kind != "" {
 		return drain.Kind(kind), name, r, nil
 	}
+
 	var known []string
 	found := map[drain.Kind]bool{}
 	note := func(k drain.Kind, n string) {
@@ -135,6 +137,7 @@ func (a *client) subject(c *cobra.Command, name, kind string) (drain.Kind, strin
 			found[k] = true
 		}
 	}
+
 	for _, g := range r.Regions {
 		note(drain.Region, string(g.Name))
 	}
@@ -144,6 +147,7 @@ func (a *client) subject(c *cobra.Command, name, kind string) (drain.Kind, strin
 	for _, d := range r.Drains {
 		note(d.Kind, d.Name)
 	}
+
 	switch {
 	case len(found) == 2:
 		return "", "", r, cli.Usagef("a region and a node are named %s; choose one with --kind", name)
@@ -152,6 +156,7 @@ func (a *client) subject(c *cobra.Command, name, kind string) (drain.Kind, strin
 	case found[drain.Node]:
 		return drain.Node, name, r, nil
 	}
+
 	slices.Sort(known)
 	return "", "", r, fmt.Errorf("neither a region nor a node is named %s; the known names are %s",
 		name, strings.Join(slices.Compact(known), ", "))

@@ -19,23 +19,27 @@ import (
 func keysCommand() *cobra.Command {
 	c := &cobra.Command{Use: "keys", Short: "List, create and rotate the network's keys", Args: cli.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
+
 	list := &cobra.Command{Use: "list", Short: "List each node's gossip keys",
 		Long: `List each node's gossip keys by fingerprint (8 hex digits of the SHA-256).
 A node sends with one key, and accepts all that it has. Absent members are named,
 because their keys are unknown. edge keys rotate gossip replaces the key.`,
 		Args: cli.NoArgs}
 	a := newClient(list)
+
 	list.RunE = func(c *cobra.Command, _ []string) error {
 		var r adminapi.Status
 		if err := a.status(c, &r); err != nil {
 			return err
 		}
+
 		rows, advice := keyTable(r.Nodes, r.Keys)
 		v := struct {
 			Nodes  []keyRow `json:"nodes"`
 			Absent []string `json:"absent,omitempty"`
 			Advice []string `json:"advice"`
 		}{rows, absentNodes(r.Nodes), advice}
+
 		return a.print(c.OutOrStdout(), v, func(t *tabwriter.Writer) {
 			fmt.Fprintln(t, "NODE\tUSES\tALSO HAS\tLACKS")
 			for _, k := range rows {
@@ -51,12 +55,14 @@ because their keys are unknown. edge keys rotate gossip replaces the key.`,
 			for _, name := range v.Absent {
 				fmt.Fprintf(t, "%s\tabsent\t?\t?\n", name)
 			}
+
 			fmt.Fprintln(t)
 			for _, line := range advice {
 				fmt.Fprintln(t, line)
 			}
 		})
 	}
+
 	c.AddCommand(list, rotateCommand(), exportKeysCommand(), operatorKeyCommand())
 	return c
 }
@@ -78,14 +84,17 @@ type keyRow struct {
 func keyTable(nodes []status.Node, holders []adminapi.KeyHolder) (rows []keyRow, advice []string) {
 	users, owners := map[string][]string{}, map[string]int{}
 	var silent []string
+
 	for _, n := range nodes {
 		if n.Membership != "alive" && n.Membership != "suspect" && !n.Self {
 			continue
 		}
+
 		row := keyRow{Node: n.Name}
 		if i := slices.IndexFunc(holders, func(h adminapi.KeyHolder) bool { return h.Node == n.Name }); i >= 0 {
 			row.Keys = holders[i].Keys
 		}
+
 		if len(row.Keys) == 0 {
 			silent = append(silent, n.Name)
 		} else {
@@ -96,9 +105,11 @@ func keyTable(nodes []status.Node, holders []adminapi.KeyHolder) (rows []keyRow,
 		}
 		rows = append(rows, row)
 	}
+
 	if len(owners) == 0 {
 		return rows, []string{"No node reports a key: gossip is not encrypted. This is allowed only on loopback."}
 	}
+
 	used := slices.Sorted(maps.Keys(users))
 	for i := range rows {
 		for _, k := range used {
@@ -111,6 +122,7 @@ func keyTable(nodes []status.Node, holders []adminapi.KeyHolder) (rows []keyRow,
 			}
 		}
 	}
+
 	if silent != nil {
 		advice = append(advice, fmt.Sprintf("The keys of %s are not known yet. Do not remove any key.",
 			strings.Join(silent, ", ")))
@@ -121,6 +133,7 @@ func keyTable(nodes []status.Node, holders []adminapi.KeyHolder) (rows []keyRow,
 			"Do not change or remove the key in use. "+
 			"For a node that will not return, run: edge members forget NAME", strings.Join(absent, ", ")))
 	}
+
 	return rows, append(advice, rotationAdvice(owners, used, len(rows), silent == nil && absent == nil)...)
 }
 

@@ -93,10 +93,12 @@ func (l *purgeList) read(name string, in io.Reader) error {
 		defer file.Close()
 		in = file
 	}
+
 	text, err := io.ReadAll(io.LimitReader(in, maxListFile+1))
 	if err != nil {
 		return err
 	}
+
 	tooLong := fmt.Errorf("the list exceeds the limit of %d items or %d bytes; split the purge, or use --all",
 		purge.MaxItems, purge.MaxBytes)
 	if len(text) > maxListFile {
@@ -105,6 +107,7 @@ func (l *purgeList) read(name string, in io.Reader) error {
 	if text, err = textfile.Decode(text); err != nil {
 		return err
 	}
+
 	number, before := 0, len(l.items)
 	for line := range strings.Lines(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text))) {
 		number++
@@ -118,6 +121,7 @@ func (l *purgeList) read(name string, in io.Reader) error {
 			l.items, l.places = append(l.items, item), append(l.places, fmt.Sprintf("%s:%d", name, number))
 		}
 	}
+
 	if len(l.items) == before {
 		return errors.New("the list is empty; write one item per line")
 	}

@@ -131,6 +131,7 @@ func replayTable(t *tabwriter.Writer, v replayResult) {
 	if v.Unlocated > 0 {
 		fmt.Fprintf(t, "%s from unknown locations\n", words.Count(v.Unlocated, "request"))
 	}
+
 	if l := v.Lines; l.Forwarded+l.Other+l.Broken > 0 {
 		fmt.Fprintf(t, "left out: %s that another edge forwarded, %s of other kinds, %d broken\n",
 			words.Count(l.Forwarded, "request"), words.Count(l.Other, "line"), l.Broken)
@@ -138,6 +139,7 @@ func replayTable(t *tabwriter.Writer, v replayResult) {
 			fmt.Fprintf(t, "the first line that cannot be read is %s\n", l.Unread)
 		}
 	}
+
 	if len(v.Moves) == 0 {
 		fmt.Fprintln(t, "No client moves.")
 	} else {
@@ -145,6 +147,7 @@ func replayTable(t *tabwriter.Writer, v replayResult) {
 			share(v.Moved.Clients, v.Clients), words.Count(v.Moved.Requests, "request"),
 			share(v.Moved.Requests, v.Requests))
 		fmt.Fprintln(t, "FROM\tTO\tCLIENTS\tREQUESTS\tKM\tROUND TRIP\tEXAMPLE")
+
 		row := func(from, to, example string, m replay.Moved) {
 			km, trip := "-", "-"
 			if m.KmKnown > 0 {
@@ -156,11 +159,13 @@ func replayTable(t *tabwriter.Writer, v replayResult) {
 			}
 			fmt.Fprintf(t, "%s\t%s\t%d\t%d\t%s\t%s\t%s\n", from, to, m.Clients, m.Requests, km, trip, example)
 		}
+
 		for _, m := range v.Moves {
 			row(cmp.Or(string(m.From), "(none)"), cmp.Or(string(m.To), "(none)"), m.Example.String(), m.Moved)
 		}
 		row("all", "", "", v.Moved)
 	}
+
 	fmt.Fprintln(t, "\nREGION\tREQUESTS\tCLIENTS\tBUSIEST MINUTE, REQUESTS/S\tLIMITS")
 	for _, l := range v.Regions {
 		var limits []string
@@ -173,6 +178,7 @@ func replayTable(t *tabwriter.Writer, v replayResult) {
 		if l.Over != "" {
 			limits = append(limits, "ABOVE "+l.Over)
 		}
+
 		fmt.Fprintf(t, "%s\t%d → %d\t%d → %d\t%.1f → %.1f\t%s\n", cmp.Or(string(l.Region), "(none)"), l.RequestsBefore,
 			l.RequestsAfter,
 			l.ClientsBefore, l.ClientsAfter, l.PeakBefore, l.PeakAfter, cmp.Or(strings.Join(limits, ", "), "-"))

@@ -79,6 +79,7 @@ func (l *logFiles) readFile(name string, v *replayResult, yield func(replay.Entr
 		defer f.Close()
 		file = f
 	}
+
 	in := bufio.NewReader(countingReader{file, &l.done})
 	var text io.Reader = in
 	if magic, _ := in.Peek(2); string(magic) == "\x1f\x8b" {
@@ -89,6 +90,7 @@ func (l *logFiles) readFile(name string, v *replayResult, yield func(replay.Entr
 		defer z.Close()
 		text = z
 	}
+
 	log := replay.ReadLog(text)
 	log.TrustProxies(l.proxies)
 	for e := range log.Entries() {
@@ -96,6 +98,7 @@ func (l *logFiles) readFile(name string, v *replayResult, yield func(replay.Entr
 			break
 		}
 	}
+
 	v.Lines.Read += log.Read
 	v.Lines.Forwarded += log.Forwarded
 	v.Lines.Other += log.Other
@@ -103,6 +106,7 @@ func (l *logFiles) readFile(name string, v *replayResult, yield func(replay.Entr
 	if log.Unread.Line > 0 && v.Lines.Unread == nil {
 		v.Lines.Unread = &unreadLine{name, log.Unread}
 	}
+
 	return log.Err()
 }
 
@@ -122,16 +126,19 @@ func (l *logFiles) progress(w io.Writer) (stop func()) {
 	if !cli.IsTerminal(w) {
 		return func() {}
 	}
+
 	for _, name := range l.names {
 		if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() {
 			l.total += info.Size()
 		}
 	}
+
 	end, ended := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(ended)
 		tick := time.NewTicker(500 * time.Millisecond)
 		defer tick.Stop()
+
 		for {
 			select {
 			case <-tick.C:
@@ -147,5 +154,6 @@ func (l *logFiles) progress(w io.Writer) (stop func()) {
 			}
 		}
 	}()
+
 	return func() { close(end); <-ended }
 }

@@ -31,10 +31,12 @@ func (a *client) routeFile(c *cobra.Command, file string, q routeQuery) error {
 		defer f.Close()
 		in = textfile.NewReader(f)
 	}
+
 	route, err := a.router(c, q)
 	if err != nil {
 		return err
 	}
+
 	out := bufio.NewWriterSize(c.OutOrStdout(), 64<<10)
 	write := a.routedLines(out)
 	printBatch := func(addrs []netip.Addr) error {
@@ -44,6 +46,7 @@ func (a *client) routeFile(c *cobra.Command, file string, q routeQuery) error {
 		}
 		return err
 	}
+
 	var addrs []netip.Addr
 	lines := bufio.NewScanner(in)
 	for n := 1; lines.Scan(); n++ {
@@ -51,11 +54,13 @@ func (a *client) routeFile(c *cobra.Command, file string, q routeQuery) error {
 		if text == "" || text[0] == '#' {
 			continue
 		}
+
 		addr, err := netip.ParseAddr(text)
 		if err != nil {
 			return errors.Join(fmt.Errorf("%s:%d: %q is not an IP address; write one per line, like 203.0.113.9",
 				file, n, text), out.Flush())
 		}
+
 		addrs = append(addrs, addr.Unmap())
 		if len(addrs) == batchSize {
 			if err := printBatch(addrs); err != nil {
@@ -64,6 +69,7 @@ func (a *client) routeFile(c *cobra.Command, file string, q routeQuery) error {
 			addrs = addrs[:0]
 		}
 	}
+
 	if err := errors.Join(lines.Err(), printBatch(addrs)); err != nil {
 		return err
 	}

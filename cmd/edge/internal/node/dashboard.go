@@ -20,12 +20,14 @@ func (n *reporter) figures(ctx context.Context) status.Figures {
 	w := n.metrics.Sample(time.Now())
 	f := status.Figures{At: w.At.UTC(), Window: w.Span.Seconds(), P50: milliseconds(w.P50), P99: milliseconds(w.P99),
 		Hits: map[string]float64{}, Decisions: []status.Count{}}
+
 	if w.Span > 0 {
 		f.Requests = float64(w.Requests) / w.Span.Seconds()
 	}
 	if w.Failed > 0 {
 		f.Failures = &status.Failures{Failed: w.Failed, Of: w.Answered + w.Failed, Ongoing: w.Failing}
 	}
+
 	if w.API > 0 {
 		for _, tier := range []string{"lane", "memory", "memcached"} {
 			f.Hits[tier] = float64(w.Hits[tier]) / float64(w.API)
@@ -34,12 +36,14 @@ func (n *reporter) figures(ctx context.Context) status.Figures {
 			f.Hits["disk"] = float64(w.Hits["disk"]) / float64(w.API)
 		}
 	}
+
 	for reason, count := range w.Reasons {
 		f.Decisions = append(f.Decisions, status.Count{Reason: reason, N: count})
 	}
 	slices.SortFunc(f.Decisions, func(a, b status.Count) int {
 		return cmp.Or(cmp.Compare(b.N, a.N), strings.Compare(a.Reason, b.Reason))
 	})
+
 	if n.cache.memory != nil {
 		s := n.cache.memory.Stats()
 		f.Memory = &status.CacheSize{Bytes: s.Bytes + n.cache.aliases.Bytes(), Limit: n.reloader.current().Memory,
@@ -54,6 +58,7 @@ func (n *reporter) figures(ctx context.Context) status.Figures {
 	} else if n.cache.diskError != nil {
 		f.Disk = &status.CacheSize{Down: true}
 	}
+
 	if info := n.geo.Info(); info.Path != "" {
 		f.GeoIP = &status.GeoIP{Type: info.Type, Built: info.Built.UTC()}
 	}

@@ -44,6 +44,7 @@ func (l *listeners) open(n *node) (err error) {
 	if l.lane, err = lane.Wrap(l.http.socket, l.http.server, laneConfig(n)); err != nil {
 		return fmt.Errorf("listen.http: %w", err)
 	}
+
 	if n.cert != nil {
 		if l.https, err = l.openPublic(n, c.HTTPS); err != nil {
 			return fmt.Errorf("listen.https.listen: %w", err)
@@ -55,11 +56,13 @@ func (l *listeners) open(n *node) (err error) {
 			return err
 		}
 	}
+
 	if c.DNS.Listen != "" {
 		if l.dns, err = openDNS(n); err != nil {
 			return err
 		}
 	}
+
 	if c.Admin != "" {
 		socket, err := n.sockets.Listen(c.Admin)
 		if err != nil {
@@ -67,6 +70,7 @@ func (l *listeners) open(n *node) (err error) {
 		}
 		l.admin = l.track(socket, adminServer(n))
 	}
+
 	return nil
 }
 

@@ -19,10 +19,12 @@ func (n *reporter) registerMetrics() {
 		}
 		return 0
 	})
+
 	m.Constants("mirrornet_node_version", "1 for each live node, labelled with its program version.",
 		[]string{"node", "region", "version"}, n.versions)
 	m.Gauge("mirrornet_client_networks", "Client networks with a measured round-trip time to at least one region.",
 		nil, func() float64 { return float64(n.edge.Networks()) })
+
 	m.Counter("mirrornet_region_sets_refused_total", "Reloads of the region files that were rejected.", nil,
 		func() float64 { return float64(n.regions.RefusedCount()) })
 	for _, use := range []region.Use{region.ByFile, region.InForce, region.Outvoted, region.Refused, announce.Unread} {
@@ -37,10 +39,12 @@ func (n *reporter) registerMetrics() {
 				return float64(count)
 			})
 	}
+
 	if n.gossip != nil {
 		m.Counter("mirrornet_gossip_refused_total", "Gossip packets and streams from outside gossip.allow.", nil,
 			func() float64 { return float64(n.gossip.Refused()) })
 	}
+
 	m.Gauge("mirrornet_drains", "Active drains of regions and nodes.", nil, func() float64 {
 		return float64(len(n.drains.List()))
 	})
@@ -48,15 +52,18 @@ func (n *reporter) registerMetrics() {
 		func() float64 { return float64(n.stalls.Dropped()) })
 	m.Gauge("mirrornet_spill_bytes", "Size of the temporary files that hold responses for slow clients.", nil,
 		func() float64 { return float64(n.edge.SpilledBytes()) })
+
 	m.Gauge("mirrornet_origins_differing", "Responding origins that have other data than this node serves.", nil,
 		n.differingOrigins)
 	m.Gauge("mirrornet_upstream_outage_edge_hits", "Cache hits during the latest outage of a mirrored server.", nil,
 		n.outageHits)
+
 	if n.cert != nil {
 		n.cert.registerMetrics(m)
 	}
 	m.Gauge("mirrornet_settings_warnings", "Changed settings that need a restart, plus 1 after a failed reload.",
 		nil, func() float64 { return float64(len(n.reloader.warnings())) })
+
 	n.registerOriginMetrics(m)
 	n.registerGeoMetrics(m)
 	n.registerLoadMetrics(m)
@@ -88,6 +95,7 @@ func (c *tiers) registerMetrics(m *observe.Metrics) {
 	storeGauge(m, "lane", "bytes", func() float64 { return float64(c.aliases.Bytes()) })
 	storeGauge(m, "lane", "entries", func() float64 { return float64(c.aliases.Len()) })
 	storeCounter(m, "lane", "evictions", func() float64 { return float64(c.aliases.Evictions()) })
+
 	if t := c.memory; t != nil {
 		storeGauge(m, "memory", "bytes", func() float64 { return float64(t.Stats().Bytes) })
 		storeGauge(m, "memory", "entries", func() float64 { return float64(t.Stats().Entries) })
@@ -101,6 +109,7 @@ func (c *tiers) registerMetrics(m *observe.Metrics) {
 			storeCounter(m, "memory", name, func() float64 { return float64(f(t.Stats())) })
 		}
 	}
+
 	if c.disk != nil {
 		registerDiskMetrics(m, c.disk)
 	}
@@ -110,6 +119,7 @@ func (c *tiers) registerMetrics(m *observe.Metrics) {
 		}
 		return 1
 	})
+
 	if t := c.memcached; t != nil {
 		storeGauge(m, "memcached", "queued", func() float64 { return float64(t.Stats().Queued) })
 		for name, f := range map[string]func(store.MemcachedStats) uint64{
@@ -126,6 +136,7 @@ func (c *tiers) registerMetrics(m *observe.Metrics) {
 		} {
 			storeCounter(m, "memcached", name, func() float64 { return float64(f(t.Stats())) })
 		}
+
 		const latency, help = "mirrornet_memcached_exchange_seconds", "Duration of memcached operations, " +
 			"including retries and failures."
 		m.Histogram(latency, help, map[string]string{"operation": "get"}, func() observe.Distribution {

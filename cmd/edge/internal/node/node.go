@@ -94,6 +94,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (*node, erro
 	n.report, n.reloader = &reporter{node: n}, &reloader{node: n}
 	n.memory.setCache(c.Memory)
 	n.stalls.SetTimeout(c.Timeouts.Send)
+
 	for _, open := range []func() error{
 		n.openSockets,
 		n.reloader.openAccessLog,
@@ -121,6 +122,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (*node, erro
 			return nil, err
 		}
 	}
+
 	logs.Publish(n.metrics)
 	n.report.registerMetrics()
 	return n, nil

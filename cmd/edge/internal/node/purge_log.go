@@ -20,6 +20,7 @@ func (n *node) openPurgeLog() error {
 	c, p := n.config, &n.purgeLog
 	log := purge.NewLog(purge.LogConfig{Node: c.Node})
 	p.relatives = purge.NewRelatives(log)
+
 	saved := purge.ArchiveConfig{Log: log, Logger: n.logger}
 	if old := n.restarts.inherited; old != nil && old.Purges != nil {
 		if err := p.relatives.Join(context.Background(), old.Purges); err != nil {
@@ -30,6 +31,7 @@ func (n *node) openPurgeLog() error {
 	if c.State != "" {
 		saved.Folder = purge.Folder(c.State)
 	}
+
 	if m := n.cache.memcached; m != nil {
 		blobs := memcachedStorage{memcached: m}
 		if n.gossip != nil { // standalone nodes share one log, as they share the responses
@@ -40,6 +42,7 @@ func (n *node) openPurgeLog() error {
 	if n.cache.disk != nil {
 		saved.Disk = n.cache.disk
 	}
+
 	p.archive = purge.OpenArchive(context.Background(), saved)
 	network := purge.Config{Self: purge.Peer{Node: c.Node, Region: string(c.Region), URL: c.Advertise},
 		Log: log, Archive: p.archive, Relatives: p.relatives}
@@ -48,6 +51,7 @@ func (n *node) openPurgeLog() error {
 		network.Keys = n.gossipKeys
 		network.Transport = fetch.NewTransport(c.Roots)
 	}
+
 	p.network = purge.New(network)
 	p.registerMetrics(n.metrics)
 	return nil

@@ -145,10 +145,12 @@ func serveUntilReplaced(ctx context.Context, n *node, t *tasks, l *listeners) bo
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGUSR2)
 	defer signal.Stop(signals)
+
 	if err := n.sockets.Ready(); err != nil {
 		n.logger.Error("cannot report readiness", "error", err)
 	}
 	n.restarts.ready.Store(new(time.Now()))
+
 	for {
 		result := make(chan error, 1)
 		select {
@@ -159,6 +161,7 @@ func serveUntilReplaced(ctx context.Context, n *node, t *tasks, l *listeners) bo
 		case <-signals:
 		case result = <-n.restarts.requests:
 		}
+
 		n.restarts.passing.Store(true)
 		if err := startSuccessor(ctx, n); err != nil {
 			n.restarts.passing.Store(false)
@@ -166,6 +169,7 @@ func serveUntilReplaced(ctx context.Context, n *node, t *tasks, l *listeners) bo
 			result <- fmt.Errorf("the old process keeps serving: %w", err)
 			continue
 		}
+
 		if l.http3 != nil {
 			l.http3.handOver(n.sockets.Successor())
 		}

@@ -44,25 +44,30 @@ func (c Config) checkFiles() (m *region.Map, problems cli.Problems) {
 			problems = append(problems, c.blame(field+": "+err.Error()))
 		}
 	}
+
 	m, err := c.LoadRegions()
 	if err != nil {
 		problems = append(problems, err.Error())
 	} else if _, ok := m.Region(c.Region); !ok && c.Region.Valid() {
 		problems = append(problems, MissingRegion(c, m)...)
 	}
+
 	_, err = geoip.Open(c.GeoIP())
 	report("geo", err)
+
 	keys, err := ReadKeys(c.GossipKeyFile)
 	if err == nil {
 		_, err = fetch.NewHopKeys(keys)
 	}
 	report("gossip.key_file", err)
+
 	_, err = ReadKeys(c.OriginKeyFile)
 	report("origin_key_file", err)
 	_, err = revision.ReadPublicKeys(c.OperatorPublicKeyFile)
 	if !revision.RemembersKeys(c.State) { // otherwise the node starts, and warns
 		report("operator.public_key_file", err)
 	}
+
 	if len(c.Memcached) > 0 {
 		_, err := store.NewMemcached(store.MemcachedConfig{Servers: c.Memcached})
 		report("cache.memcached", err)
@@ -70,6 +75,7 @@ func (c Config) checkFiles() (m *region.Map, problems cli.Problems) {
 	report("cache.disk", checkDisk(c.Disk))
 	report("access_log_file", c.checkAccessLog())
 	report("state", checkState(c.Node, c.State))
+
 	if c.Gossip.IsValid() && c.Node != "" && c.Region.Valid() && (len(keys) > 0 || c.Gossip.Addr().IsLoopback()) {
 		err := gossip.Check(gossip.Config{Node: c.Node, Region: c.Region, Advertise: c.Advertise, Listen: c.Gossip,
 			Join: c.Join, Keys: keys,
@@ -80,6 +86,7 @@ func (c Config) checkFiles() (m *region.Map, problems cli.Problems) {
 			}
 		}
 	}
+
 	return m, problems
 }
 

@@ -96,6 +96,7 @@ func Read(file string, lookupEnv func(string) (string, bool), flags map[string]s
 	s := document{Catalogue: string(edge.Auto), FastPath: true}
 	s.Cache.Memory, s.Cache.Shield, s.Gossip.Label = "256MiB", true, "mirrornet"
 	s.Limits.TakeTurns = true
+
 	var problems cli.Problems
 	variables := map[string]string{}
 	if file != "" {
@@ -105,6 +106,7 @@ func Read(file string, lookupEnv func(string) (string, bool), flags map[string]s
 		}
 		problems = append(problems, s.read(file, data)...)
 	}
+
 	for _, f := range s.all() {
 		if text, ok := lookupEnv(f.env()); ok {
 			variables[f.path] = f.env()
@@ -118,6 +120,7 @@ func Read(file string, lookupEnv func(string) (string, bool), flags map[string]s
 				problems = append(problems, fmt.Sprintf("%s: %v", f.env(), err))
 			}
 		}
+
 		if text, ok := flags[f.flag()]; ok {
 			delete(variables, f.path)
 			if err := f.set(text); err != nil {
@@ -125,12 +128,15 @@ func Read(file string, lookupEnv func(string) (string, bool), flags map[string]s
 			}
 		}
 	}
+
 	_, adminFlag := flags["admin-listen"]
 	s.setStandaloneDefaults(file != "" || adminFlag || variables["admin.listen"] != "")
 	s.Operator.setDefaults(file)
+
 	c, wrong := s.parse()
 	c.File, c.variables, c.values = file, variables, s.values()
 	c.reread = func() (Config, error) { return Read(file, lookupEnv, flags) }
+
 	if len(problems) > 0 { // unparsed settings would be reported as missing
 		return c, problems
 	}
@@ -144,6 +150,7 @@ func Read(file string, lookupEnv func(string) (string, bool), flags map[string]s
 		}
 		return c, wrong
 	}
+
 	return c, nil
 }
 

@@ -42,6 +42,7 @@ var serverName = regexp.MustCompile(
 
 func (s *document) dns(c *Config, report reportFunc) {
 	d := s.Listen.DNS
+
 	for i, a := range s.Addresses {
 		addr, err := netip.ParseAddr(a)
 		if err != nil || addr.Zone() != "" || addr.IsUnspecified() || addr.IsMulticast() {
@@ -53,6 +54,7 @@ func (s *document) dns(c *Config, report reportFunc) {
 	if len(s.Addresses) > edge.MaxAddresses {
 		report("addresses", "%d addresses exceed the limit of %d per node; remove some", len(s.Addresses), edge.MaxAddresses)
 	}
+
 	c.DNS = DNS{Listen: d.Listen, Names: d.Names, TTL: 20 * time.Second, Limit: 500}
 	var err error
 	if d.TTL == "" {
@@ -60,23 +62,27 @@ func (s *document) dns(c *Config, report reportFunc) {
 		c.DNS.TTL > 24*time.Hour || c.DNS.TTL%time.Second != 0 {
 		report("listen.dns.ttl", "%q is not a duration in whole seconds up to a day; write one like 20s", d.TTL)
 	}
+
 	if d.Limit == "" {
 	} else if c.DNS.Limit, err = strconv.Atoi(d.Limit); err != nil || c.DNS.Limit < 0 || c.DNS.Limit > 1_000_000 {
 		report("listen.dns.limit", "%q is not a number up to 1000000; write one like 500, or 0 for no limit", d.Limit)
 	} else if c.DNS.Limit == 0 {
 		c.DNS.Limit = -1
 	}
+
 	for i, n := range d.Names {
 		if len(n) > 253 || !serverName.MatchString(n) {
 			report(fmt.Sprintf("listen.dns.names[%d]", i), "%q is not a hostname; write one like ns1.example.org", n)
 		}
 	}
+
 	if d.Listen == "" {
 		if len(d.Names) > 0 {
 			report("listen.dns.listen", "is required with listen.dns.names; write an address like 0.0.0.0:53")
 		}
 		return
 	}
+
 	if _, port, err := net.SplitHostPort(d.Listen); err != nil || !validPort(port) {
 		report("listen.dns.listen", "%q is not an address with a port; write one like 0.0.0.0:53", d.Listen)
 	}

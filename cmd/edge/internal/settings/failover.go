@@ -23,9 +23,11 @@ func (c Config) FailoverAdvice(m *region.Map) string {
 			own = host
 		}
 	}
+
 	if len(regional) < 2 {
 		return c.acmeAdvice(m, regional)
 	}
+
 	text := "\nregional names: a hostname fails while its region is down; for failover, " +
 		"enable the name server (listen.dns), see docs/dns.md"
 	if c.DNS.Listen != "" {
@@ -36,13 +38,16 @@ func (c Config) FailoverAdvice(m *region.Map) string {
 				"write this node's own address or hostname"
 		}
 	}
+
 	if c.HTTPS == "" || c.ACME.Enabled() {
 		return text + c.acmeAdvice(m, regional)
 	}
+
 	pair, err := LoadCertificate(c.CertFile, c.CertKeyFile)
 	if err != nil {
 		return text // Read reports this error
 	}
+
 	// certificateWarnings covers own
 	lacks := slices.DeleteFunc(regional, func(host string) bool {
 		return host == own || pair.Leaf.VerifyHostname(host) == nil
@@ -51,6 +56,7 @@ func (c Config) FailoverAdvice(m *region.Map) string {
 		text += "\nregional names: the certificate does not name " + strings.Join(lacks, ", ") +
 			", so this node cannot take over their HTTPS traffic"
 	}
+
 	return text
 }
 
@@ -72,6 +78,7 @@ func publicName(base string) string {
 func (c Config) delegation(m *region.Map, regional []string) string {
 	servers, text := c.DNS.Names, "; in the parent zones:"
 	var lines strings.Builder
+
 	if len(servers) == 0 || slices.ContainsFunc(servers, func(s string) bool {
 		return slices.Contains(regional, strings.ToLower(strings.TrimSuffix(s, ".")))
 	}) {
@@ -82,6 +89,7 @@ func (c Config) delegation(m *region.Map, regional []string) string {
 			if host == "" || r.State == region.Retired {
 				continue
 			}
+
 			_, zone, _ := strings.Cut(host, ".")
 			server := "ns-" + string(r.Name) + "." + zone
 			servers = append(servers, server)
@@ -91,9 +99,11 @@ func (c Config) delegation(m *region.Map, regional []string) string {
 				}
 			}
 		}
+
 		text = "; in each edge.yaml, under listen.dns:\n  names: [" + strings.Join(servers, ", ") +
 			"]\nand in the parent zones, with the addresses of the other regions' nodes:"
 	}
+
 	for _, name := range apexes(m, regional) {
 		for _, server := range servers {
 			fmt.Fprintf(&lines, "\n  %s. 3600 IN NS %s.", name, strings.TrimSuffix(server, "."))

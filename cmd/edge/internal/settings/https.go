@@ -14,12 +14,14 @@ import (
 // https parses the settings for the HTTPS listener and for HTTPS between edges into c.
 func (s *document) https(c *Config, report reportFunc) {
 	s.acme(c, report)
+
 	h := s.Listen.HTTPS
 	c.HTTPS, c.CertFile, c.CertKeyFile = h.Listen, h.CertFile, h.KeyFile
 	if h.Listen != "" {
 		if _, port, err := net.SplitHostPort(h.Listen); err != nil || !validPort(port) {
 			report("listen.https.listen", "%q is not an address with a port; write one like 0.0.0.0:8443", h.Listen)
 		}
+
 		switch {
 		case c.ACME.Enabled() && h.CertFile == "" && h.KeyFile == "":
 		case h.CertFile == "":
@@ -36,6 +38,7 @@ func (s *document) https(c *Config, report reportFunc) {
 	} else if h.CertFile != "" || h.KeyFile != "" {
 		report("listen.https.listen", "is required with a certificate; write an address like 0.0.0.0:8443")
 	}
+
 	if s.AdvertiseCAFile != "" {
 		var err error
 		if c.Roots, err = LoadRoots(s.AdvertiseCAFile); err != nil {

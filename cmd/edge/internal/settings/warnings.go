@@ -103,10 +103,12 @@ func (c Config) certificateWarnings(m *region.Map, now time.Time) (list []string
 	if c.HTTPS == "" {
 		return nil
 	}
+
 	pair, err := LoadCertificate(c.CertFile, c.CertKeyFile)
 	if err != nil {
 		return nil // Read reports this error
 	}
+
 	const field = "listen.https.cert_file: "
 	if leaf := pair.Leaf; now.After(leaf.NotAfter) {
 		list = append(list, field+"the certificate expired on "+leaf.NotAfter.UTC().Format(time.DateOnly)+
@@ -115,10 +117,12 @@ func (c Config) certificateWarnings(m *region.Map, now time.Time) (list []string
 		list = append(list, field+"the certificate is not valid before "+leaf.NotBefore.UTC().Format(time.RFC3339)+
 			"; clients will refuse it until then")
 	}
+
 	bases := append([]string{c.Advertise}, m.SharedURLs()...)
 	if r, ok := m.Region(c.Region); ok {
 		bases = append([]string{r.URL}, bases...)
 	}
+
 	var missing []string
 	for _, base := range bases {
 		u, err := url.Parse(base)
@@ -129,6 +133,7 @@ func (c Config) certificateWarnings(m *region.Map, now time.Time) (list []string
 			missing = append(missing, name)
 		}
 	}
+
 	if len(missing) > 0 {
 		list = append(list, field+"the certificate does not name "+strings.Join(missing, ", ")+
 			"; clients that reach this listener by such a name will refuse it")

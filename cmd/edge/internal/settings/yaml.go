@@ -78,8 +78,10 @@ func (s *document) read(file string, data []byte) (problems cli.Problems) {
 	if err != nil {
 		return cli.Problems{file + ": " + err.Error()}
 	}
+
 	err = s.load(data)
 	s.clean()
+
 	var many *yaml.LoadErrors
 	var one *yaml.LoadError
 	switch {
@@ -92,6 +94,7 @@ func (s *document) read(file string, data []byte) (problems cli.Problems) {
 	case err != nil:
 		problems = cli.Problems{file + ": " + err.Error()}
 	}
+
 	for _, f := range s.all() {
 		if v, ok := f.value.(*string); ok && f.file && *v != "" && !filepath.IsAbs(*v) {
 			*v = filepath.Join(filepath.Dir(file), *v)
@@ -102,6 +105,7 @@ func (s *document) read(file string, data []byte) (problems cli.Problems) {
 			s.Cache.Memcached[i] = filepath.Join(filepath.Dir(file), m)
 		}
 	}
+
 	return problems
 }
 
@@ -142,5 +146,6 @@ func yamlProblem(file string, e *yaml.LoadError) string {
 	} else if !strings.Contains(what, "already defined") && !strings.Contains(what, "unknown anchor") {
 		what += "; check the indentation (spaces, no tabs), the brackets and the quotes around here"
 	}
+
 	return fmt.Sprintf("%s:%d:%d: %s", file, e.Mark.Line, e.Mark.Column, what)
 }

@@ -82,9 +82,11 @@ func newEndpointView(v *status.Visit, e *apispec.Endpoint, query apispec.Values)
 		}
 	}
 	x.Anywhere = cmp.Or(display.CanonicalURL(v), v.Prefix)
+
 	given, wanted, unknown := fill(e, query)
 	x.Unknown = unknown
 	submitted := len(given) > 0 || wanted != ""
+
 	for i, sample := range e.Examples {
 		shown := example{Example: sample, Name: formatName(sample.ContentType), Brief: display.Truncate(sample.Body)}
 		if held, ok := exampleValues(e, sample); ok && x.Works {
@@ -102,6 +104,7 @@ func newEndpointView(v *status.Visit, e *apispec.Endpoint, query apispec.Values)
 			}
 		}
 	}
+
 	x.Format = x.chooseFormat(wanted)
 	x.addFields(given, submitted)
 	x.Open = len(x.Optional) < 3
@@ -222,11 +225,13 @@ func exampleValues(e *apispec.Endpoint, x apispec.Example) (v values, ok bool) {
 	if err != nil {
 		return nil, false
 	}
+
 	path, query, _ := strings.Cut(x.Target, "?")
 	match, params, _ := ix.Match(e.Method, path)
 	if match == nil || !slices.Contains(e.Formats, x.ContentType) || x.ContentType == apispec.JSONP {
 		return nil, false
 	}
+
 	v, _, unknown := fill(e, apispec.ParseQuery(query))
 	for name, given := range params {
 		v[name] = []string{display.Clean(given)}
@@ -237,10 +242,12 @@ func exampleValues(e *apispec.Endpoint, x apispec.Example) (v values, ok bool) {
 	if len(unknown) > 0 || e.Body == nil {
 		return v, len(unknown) == 0 && x.Body == ""
 	}
+
 	var members map[string]any
 	if json.Unmarshal([]byte(x.Body), &members) != nil {
 		return nil, false
 	}
+
 	known := keys(e)
 	for name, member := range members {
 		text := ""
@@ -262,6 +269,7 @@ func exampleValues(e *apispec.Endpoint, x apispec.Example) (v values, ok bool) {
 		default:
 			return nil, false
 		}
+
 		key := inBody + name
 		if inBoth(e, name) {
 			key = name
@@ -271,6 +279,7 @@ func exampleValues(e *apispec.Endpoint, x apispec.Example) (v values, ok bool) {
 		}
 		v[key] = []string{fieldValue(e, key, text)}
 	}
+
 	return v, true
 }
 

@@ -118,6 +118,7 @@ func options(p apispec.Param, chosen string) (list []option) {
 	default:
 		return nil
 	}
+
 	found := false
 	for i := range list {
 		list[i].Selected = list[i].Value == chosen
@@ -126,6 +127,7 @@ func options(p apispec.Param, chosen string) (list []option) {
 	if !found { // keep an invalid value from a link, so that it appears with its error
 		list = append(list, option{chosen, chosen, true})
 	}
+
 	return list
 }
 

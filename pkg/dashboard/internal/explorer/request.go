@@ -68,6 +68,7 @@ func target(e *apispec.Endpoint, v values) (target string, complete bool) {
 			r.Path[p.Name] = given
 		}
 	}
+
 	pattern := e.Path
 	for _, p := range shownPaths(e) {
 		names := namesIn(p)
@@ -76,6 +77,7 @@ func target(e *apispec.Endpoint, v values) (target string, complete bool) {
 			break
 		}
 	}
+
 	complete = true
 	path := map[string]string{}
 	for _, name := range namesIn(pattern) {
@@ -84,6 +86,7 @@ func target(e *apispec.Endpoint, v values) (target string, complete bool) {
 			path[name], complete = from+name+to, false
 		}
 	}
+
 	r.Path = path
 	target = r.Target()
 	if !complete {

@@ -81,6 +81,7 @@ func keywords(e *apispec.Endpoint, seen string) string {
 		text = append(text, p.Name, p.Description)
 		text = append(append(text, p.Aliases...), p.Allowed...)
 	}
+
 	for _, p := range e.Params {
 		if p.In == apispec.InQuery || inPattern(e, p.Name) {
 			add(p)
@@ -89,12 +90,14 @@ func keywords(e *apispec.Endpoint, seen string) string {
 			text = append(text, p.Examples...)
 		}
 	}
+
 	if e.Body != nil {
 		text = append(text, "batch")
 		for _, p := range e.Body.Fields {
 			add(p)
 		}
 	}
+
 	had := map[string]bool{}
 	var list []string
 	for w := range strings.FieldsSeq(strings.ToLower(strings.Join(text, " "))) {

@@ -165,12 +165,14 @@ func (g *graphs) draw(q quantity, all []history.Series, classes map[region.Name]
 	} else if q.id == "hits" {
 		out.Empty = "No API requests in this period."
 	}
+
 	top := q.minTop
 	for _, s := range all {
 		top = max(top, q.peak(s))
 	}
 	top = roundUp(top)
 	out.Axis = [3]string{axisLabel(top, q.unit), axisLabel(top/2, q.unit), "0"}
+
 	for _, s := range highest(all, maxLines, func(s history.Series) float64 {
 		if classes[s.Region] != "" {
 			return math.Inf(1)
@@ -186,6 +188,7 @@ func (g *graphs) draw(q quantity, all []history.Series, classes map[region.Name]
 			out.Latest = string(selected) + ": " + readable(*last*q.factor) + q.unit
 		}
 	}
+
 	// Later lines cover earlier ones. Grey lines go first, and the selected region last.
 	layer := func(l graphLine) int { return strings.Count(l.Class, "pen") + strings.Count(l.Class, " on") }
 	slices.SortStableFunc(out.Lines, func(a, b graphLine) int { return layer(a) - layer(b) })

@@ -107,6 +107,7 @@ func separate(spots []*spot) (compared int) {
 				if d >= least || (a.fixed && b.fixed) {
 					continue
 				}
+
 				if d < 0.01 { // same position: pick a fixed direction per pair
 					dx, dy, d = math.Cos(float64(i*7+j)), math.Sin(float64(i*7+j)), 1
 				}
@@ -123,6 +124,7 @@ func separate(spots []*spot) (compared int) {
 				moved = true
 			}
 		}
+
 		for _, s := range spots {
 			edge := wideLabels.mark
 			s.x, s.y = min(max(s.x, edge), worldmap.Width-edge), min(max(s.y, edge), worldmap.Height-edge)
@@ -204,6 +206,7 @@ func shorten(name string) string {
 func (s *spot) put(l *label, size labelSize, word bool, furthest float64, taken *boxes) bool {
 	width := float64(utf8.RuneCountInString(l.Name)) * size.font * boldWidth
 	height := size.font * 1.1
+
 	if word {
 		letters, pips := max(utf8.RuneCountInString(s.word), utf8.RuneCountInString(s.room)), float64(s.pips)
 		if size.brief {
@@ -212,15 +215,18 @@ func (s *spot) put(l *label, size labelSize, word bool, furthest float64, taken 
 		width = max(width, size.small*(wordWidth*float64(letters)+pipWidth*pips+0.4))
 		height += size.small * 1.15
 	}
+
 	try := func(x, y float64) bool { // x, y is the upper left corner
 		b := box{x - size.margin, y - size.margin/2, x + width + size.margin, y + height + size.margin/2}
 		if !b.onMap() || taken.overlap(b) {
 			return false
 		}
+
 		l.Shown, l.box = true, b
 		if word {
 			l.Word = s.word
 		}
+
 		// Align the text towards the mark, because the box may be wider than the text.
 		switch {
 		case x >= s.x:
@@ -233,6 +239,7 @@ func (s *spot) put(l *label, size labelSize, word bool, furthest float64, taken 
 		l.Y, l.WordY = y+size.font*0.85, y+size.font*1.1+size.small*0.85
 		return true
 	}
+
 	near := size.mark + size.margin + 1
 	for _, at := range [][2]float64{{near, -height / 2}, {-near - width, -height / 2}, {-width / 2, near},
 		{-width / 2, -near - height},
@@ -242,6 +249,7 @@ func (s *spot) put(l *label, size labelSize, word bool, furthest float64, taken 
 			return true
 		}
 	}
+
 	for far := near + size.font/2; far <= furthest; far += size.font / 2 {
 		for i := range 24 {
 			angle := float64(i) * math.Pi / 12
@@ -255,5 +263,6 @@ func (s *spot) put(l *label, size labelSize, word bool, furthest float64, taken 
 			}
 		}
 	}
+
 	return false
 }

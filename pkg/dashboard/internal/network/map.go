@@ -146,9 +146,11 @@ func (v *View) drawRegions(
 			continue
 		}
 		where[g.Name] = at
+
 		k := &mark{Region: g, State: display.StateClass(g.State), URL: v.link(g.Name), Selected: g.Name == v.Selected}
 		k.x, k.y = worldmap.Project(at)
 		k.name, k.word, k.room = string(g.Name), g.State, "unreachable"
+
 		for _, n := range v.nodes[g.Name] {
 			state := display.StateClass(nodeState(*n))
 			k.Pips = append(k.Pips, pip{state, cmp.Or(pipShapes[state], "▬")})
@@ -157,13 +159,16 @@ func (v *View) drawRegions(
 			k.Pips = nil // too many to read; the node table lists them
 		}
 		k.pips = len(k.Pips)
+
 		if trouble := g.State == "unreachable" || g.State == "draining"; k.Selected || (trouble && troubled < maxTroubled) {
 			k.important = true
 			troubled++
 		}
+
 		k.Title = string(g.Name) + " " + g.State + after(": ", g.Title)
 		m.Marks = append(m.Marks, k)
 		spots = append(spots, &k.spot)
+
 		near := serves[g.Name]
 		slices.SortStableFunc(near, func(a, b string) int { return cmp.Compare(distanceTo(a, at), distanceTo(b, at)) })
 		class, shown := "reach", nearestShown
@@ -176,6 +181,7 @@ func (v *View) drawRegions(
 			}
 		}
 	}
+
 	return spots, where
 }
 
@@ -236,6 +242,7 @@ func greatCircle(a, b geo.Point) string {
 	steps := min(max(int(a.DistanceKm(b)/600), 1), 24)
 	from, to := vector(a), vector(b)
 	angle := math.Acos(min(max(from[0]*to[0]+from[1]*to[1]+from[2]*to[2], -1), 1))
+
 	var path strings.Builder
 	var last geo.Point
 	for i := range steps + 1 {
@@ -245,6 +252,7 @@ func greatCircle(a, b geo.Point) string {
 		} else if s := math.Sin(angle); i > 0 && s > 1e-6 {
 			p = between(from, to, math.Sin((1-f)*angle)/s, math.Sin(f*angle)/s)
 		}
+
 		x, y := worldmap.Project(p)
 		switch {
 		case i == 0:
@@ -264,6 +272,7 @@ func greatCircle(a, b geo.Point) string {
 		}
 		last = p
 	}
+
 	return path.String()
 }
 

@@ -62,11 +62,13 @@ func NewView(q url.Values, v *status.Visit, o *status.Operators) *View {
 			n.Selected = name
 		}
 	}
+
 	for _, r := range history.Ranges() {
 		if r.Name == q.Get("range") {
 			n.query.Set("range", r.Name)
 		}
 	}
+
 	n.Asked = newRouteQuery(v.Asked)
 	if a := v.Asked; a != nil && a.Error == "" {
 		set := func(name, value string) {
@@ -81,12 +83,14 @@ func NewView(q url.Values, v *status.Visit, o *status.Operators) *View {
 			set("lon", degrees(a.Point.Lon))
 		}
 	}
+
 	n.Events = v.Report.Events[:min(len(v.Report.Events), 40)]
 	if o == nil {
 		n.Prefix, n.Base = v.Prefix, display.BasePath(v)
 	} else {
 		n.Ops = newOperators(o, v)
 	}
+
 	n.nodes = nodesByRegion(&v.Report)
 	n.Summary = summarise(&v.Report)
 	n.Single = len(v.Report.Regions) == 1

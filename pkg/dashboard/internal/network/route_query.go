@@ -40,15 +40,18 @@ func newRouteQuery(a *status.Asked) (v routeQuery) {
 	if a == nil {
 		return v
 	}
+
 	v.Addr, v.Country, v.Error, v.Explanation, v.Point = display.Truncate(a.Addr), a.Country, a.Error, a.Explanation,
 		a.Point
 	if rest, ok := strings.CutPrefix(v.Error, "addr is "); ok { // the form does not show the parameter's name
 		v.Error = "That is " + rest
 	}
+
 	x := a.Explanation
 	if x == nil {
 		return v
 	}
+
 	where := display.Place(x.Place)
 	switch {
 	case a.Addr != "" && where == "":
@@ -62,6 +65,7 @@ func newRouteQuery(a *status.Asked) (v routeQuery) {
 	default:
 		v.Name, v.Sentence = where, "A client in "+where
 	}
+
 	switch x.Action {
 	case "redirect":
 		v.Sentence += " would be redirected to " + string(x.Region)
@@ -72,6 +76,7 @@ func newRouteQuery(a *status.Asked) (v routeQuery) {
 	default:
 		v.Sentence += " would be served by " + string(x.Region)
 	}
+
 	reason := x.Reason
 	if where == "" && v.Point == nil { // "nearest region" makes no sense without a location
 		for _, c := range x.Candidates {

@@ -141,11 +141,13 @@ func (p *problems) checkNodes(r *status.Report) (healthy, nodes int) {
 	for _, g := range r.Regions {
 		states[g.Name] = g.State
 	}
+
 	var refusing, noOrigin, noMemcached []string
 	for _, n := range r.Nodes {
 		if !belongs(&n) {
 			continue
 		}
+
 		nodes++
 		state := nodeState(n)
 		if state == "serving" {
@@ -153,6 +155,7 @@ func (p *problems) checkNodes(r *status.Report) (healthy, nodes int) {
 		} else if states[n.Region] == "serving" && !n.Absent {
 			p.add(2, "%s, a node of %s, is %s.", n.Name, n.Region, state)
 		}
+
 		if n.Figures != nil && n.Figures.Refused > 0 {
 			refusing = append(refusing, n.Name)
 		}
@@ -163,6 +166,7 @@ func (p *problems) checkNodes(r *status.Report) (healthy, nodes int) {
 			noOrigin = append(noOrigin, n.Name)
 		}
 	}
+
 	switch len(noOrigin) {
 	case 0:
 	case 1:
@@ -172,6 +176,7 @@ func (p *problems) checkNodes(r *status.Report) (healthy, nodes int) {
 	default:
 		p.add(3, "%s cannot reach an origin.", listed(noOrigin))
 	}
+
 	if len(noMemcached) > 0 {
 		p.add(2, "memcached is unreachable from %s.", listed(noMemcached))
 	}
@@ -181,5 +186,6 @@ func (p *problems) checkNodes(r *status.Report) (healthy, nodes int) {
 	if slices.ContainsFunc(r.Nodes, func(n status.Node) bool { return r.Differs(&n) }) {
 		p.add(1, "Not all nodes run the same revision of the region map.")
 	}
+
 	return healthy, nodes
 }

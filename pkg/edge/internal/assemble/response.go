@@ -28,29 +28,35 @@ func (a *Assembly) Join() (*fetch.Answer, error) {
 	if a.answer != nil { // it has the rate limits and the earlier hops
 		out, h = *a.answer, a.answer.Response.Header
 	}
+
 	h.Del(apispec.DataField) // the elements decide
 	maps.Copy(h, a.slots[0].found.Entry.Header.Clone())
 	a.summary.setRelease(h)
 	if a.summary.source != "" {
 		h.Set(sourceField, a.summary.source)
 	}
+
 	h.Set("Cache-Control", a.job.Request.Endpoint.Freshness.CacheControl(http.StatusOK))
 	if a.unstored {
 		h.Set("Cache-Control", "no-store")
 	}
+
 	h.Set("Content-Length", strconv.Itoa(len(body)))
 	h.Set("Date", a.began.UTC().Format(http.TimeFormat))
 	h.Set("Etag", etag(body))
 	h.Set("Cache-Tag", strings.Join(a.summary.tags, ", "))
 	h.Set(httpcache.PurgesField, a.job.Request.Since.History()) // each element has been checked
+
 	h.Del(apispec.FingerprintField)
 	if !a.summary.otherData && a.summary.fingerprint != "" {
 		h.Set(apispec.FingerprintField, a.summary.fingerprint)
 	}
+
 	h.Del("Age")
 	if age := a.summary.age; age >= time.Second {
 		h.Set("Age", seconds(age))
 	}
+
 	out.RequestTime = a.began
 	out.Response = &http.Response{StatusCode: http.StatusOK, Header: h, ContentLength: int64(len(body)),
 		Body: &httpcache.Buffered{Body: store.NewBody(body), Tags: slices.Clip(a.summary.ids),

@@ -151,6 +151,7 @@ func (tr *Tracker) addressTargets(m *region.Map, members []Member) (targets []he
 	if len(stated) == 0 {
 		return nil
 	}
+
 	observed := tr.observed(m, members)
 	for _, n := range members {
 		r, ok := m.Region(n.Region)
@@ -161,10 +162,12 @@ func (tr *Tracker) addressTargets(m *region.Map, members []Member) (targets []he
 		if err != nil {
 			continue
 		}
+
 		for _, a := range stated[n.Node] {
 			if isDocumentationAddr(a) {
 				continue // a placeholder, as in the demo
 			}
+
 			at := url.URL{Scheme: u.Scheme, Host: a.String(), Path: HealthPath}
 			if port := u.Port(); port != "" {
 				at.Host = net.JoinHostPort(a.String(), port)
@@ -175,6 +178,7 @@ func (tr *Tracker) addressTargets(m *region.Map, members []Member) (targets []he
 				URL: at.String(), Host: r.Host, Every: addressEvery})
 		}
 	}
+
 	return targets
 }
 
@@ -212,6 +216,7 @@ func (tr *Tracker) observeAddresses(w *Snapshot, view *health.View) {
 	if len(stated) == 0 {
 		return
 	}
+
 	has := map[int]bool{}
 	for _, a := range stated[tr.Settings().Node] {
 		has[family(a)] = true
@@ -223,6 +228,7 @@ func (tr *Tracker) observeAddresses(w *Snapshot, view *health.View) {
 			}
 		}
 	}
+
 	w.Addresses = map[region.Name][]PublicAddress{}
 	known := map[region.Name]map[int]bool{} // per family, whether a serving node is reachable
 	for _, n := range w.members {
@@ -230,10 +236,12 @@ func (tr *Tracker) observeAddresses(w *Snapshot, view *health.View) {
 		if (!n.Self && !n.present()) || len(list) == 0 {
 			continue
 		}
+
 		serving := slices.Contains(w.servingNodes[n.Region], n.Node)
 		answered := slices.ContainsFunc(list, func(a netip.Addr) bool {
 			return !view.Status[AddressID(n.Node, a)].LastOK.IsZero()
 		})
+
 		for _, a := range list {
 			reached := n.Self || w.own[n.Node] != health.Serving || !has[family(a)] || !answered ||
 				!failsAlone(view.Status[AddressID(n.Node, a)], view.Status[NodeID(n.Node)])
@@ -246,6 +254,7 @@ func (tr *Tracker) observeAddresses(w *Snapshot, view *health.View) {
 			}
 		}
 	}
+
 	for name, families := range known {
 		s := w.Status[name]
 		if reached, any := families[4]; any && !reached {

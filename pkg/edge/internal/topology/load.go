@@ -119,8 +119,10 @@ func (tr *Tracker) UpdateLoad(now time.Time) (changed bool) {
 	m := &tr.load
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	before := m.rate.at
 	m.rate = m.rate.next(tr.Served(), now)
+
 	w := tr.Snapshot()
 	own, known := m.published, m.gather(tr, w)
 	own.RPS = m.rate.perSecond
@@ -137,6 +139,7 @@ func (tr *Tracker) UpdateLoad(now time.Time) (changed bool) {
 		l.Spill, l.Over = own.Spill, own.Over
 		known[cfg.Region] = l
 	}
+
 	urgent := own.Spill != m.published.Spill || own.Over != m.published.Over
 	if cfg.Statements != nil && (urgent || (now.Sub(m.publishedAt) >= publishInterval(len(w.members)) &&
 		(m.publishedAt.IsZero() || own.moved(m.published)))) {
@@ -147,6 +150,7 @@ func (tr *Tracker) UpdateLoad(now time.Time) (changed bool) {
 	if cfg.Statements == nil {
 		m.published = own
 	}
+
 	old := m.known.Swap(&known)
 	return old == nil || !old.decideAs(known)
 }

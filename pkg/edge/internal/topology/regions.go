@@ -42,11 +42,13 @@ func (tr *Tracker) observeRegion(w *Snapshot, name region.Name, now time.Time) (
 			}
 			continue
 		}
+
 		lost, problem := tr.observeNode(w, n, now)
 		if problem != "" {
 			s.Why = problem
 			continue
 		}
+
 		w.servingNodes[name] = append(w.servingNodes[name], n.Node)
 		s.Nodes++
 		if s.Nodes == 1 {
@@ -55,6 +57,7 @@ func (tr *Tracker) observeRegion(w *Snapshot, name region.Name, now time.Time) (
 			s.Without = slices.DeleteFunc(slices.Clone(s.Without), func(c string) bool { return !slices.Contains(lost, c) })
 		}
 	}
+
 	if s.Nodes == 0 && w.Dataset != "" {
 		s.Why = cmp.Or(s.Why, "none of its nodes serves "+string(w.Dataset))
 	}
@@ -62,6 +65,7 @@ func (tr *Tracker) observeRegion(w *Snapshot, name region.Name, now time.Time) (
 		s.Why = cmp.Or(s.Why, "no node of it is known")
 		return s
 	}
+
 	s.Serving, s.Why = true, fmt.Sprintf("%d of its nodes serving", s.Nodes)
 	if v := w.votes[name]; v.For < v.Of && name != w.Self {
 		s.Why += ", " + describeVotes(v)
@@ -78,6 +82,7 @@ func (tr *Tracker) observeNode(w *Snapshot, n Member, now time.Time) (lost []str
 	if old := w.votes[n.Region]; !n.Self && (v.For > old.For || old.Of == 0) {
 		w.votes[n.Region] = v
 	}
+
 	switch until, drained := w.drained["node "+n.Node]; {
 	case n.Self && tr.draining.Load():
 		return nil, n.Node + " is draining"
@@ -87,12 +92,14 @@ func (tr *Tracker) observeNode(w *Snapshot, n Member, now time.Time) (lost []str
 		w.Local = append(w.Local, n.Node)
 		return w.dampedLosses, ""
 	}
+
 	if t.Answers() && now.Sub(t.LastOK) <= MaxProbeAge {
 		w.Nodes[n.Region] = append(w.Nodes[n.Region], n)
 		if n.Region == w.Self {
 			w.Local = append(w.Local, n.Node)
 		}
 	}
+
 	switch own, probed := w.own[n.Node]; {
 	case v.State == health.Serving && probed:
 		return w.originsOf(n).Without, ""

@@ -17,6 +17,7 @@ func (w *Snapshot) Describe(s *status.Report, announced map[region.Name]bool) {
 	network := w.Map.Network()
 	s.Canonical, s.Home, s.Revision = network.Canonical, network.Home, w.Map.Revision()
 	s.Isolated, s.Nearest, s.Shield = w.Isolated, w.nearest(), w.shield.region
+
 	for _, r := range w.Map.Regions() {
 		st := w.World.Status[r.Name]
 		state := "serving"
@@ -32,12 +33,14 @@ func (w *Snapshot) Describe(s *status.Report, announced map[region.Name]bool) {
 		case r.State == region.Canary:
 			state = string(r.State)
 		}
+
 		s.Regions = append(s.Regions, status.Region{Name: r.Name, Title: r.Title, URL: r.URL, Host: r.Host,
 			Location: Location(r.Location, r.Country), State: state, Why: st.Why, Nodes: st.Nodes,
 			RTT:   Milliseconds(w.RTT[r.Name]),
 			Votes: describeVotes(w.votes[r.Name]), Without: st.Without, NoIPv4: st.NoV4, NoIPv6: st.NoV6,
 			Announced: announced[r.Name], Drained: st.Draining, HTTPURL: r.HTTPURL})
 	}
+
 	for _, m := range w.members {
 		t, v := w.health.Status[NodeID(m.Node)], w.verdicts[m.Node]
 		n := status.Node{Name: m.Node, Region: m.Region, Membership: m.State, State: stateName(t.State),
@@ -56,6 +59,7 @@ func (w *Snapshot) Describe(s *status.Report, announced map[region.Name]bool) {
 		}
 		s.Nodes = append(s.Nodes, n)
 	}
+
 	s.Origins = w.DescribeOrigins()
 }
 

@@ -39,10 +39,12 @@ func (tr *Tracker) UpdateRTTs(now time.Time) (changed bool) {
 	t := &tr.trips
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	if now.Sub(t.merged) < RTTMergeInterval {
 		return false
 	}
 	t.merged = now
+
 	if now.Sub(t.publishedAt) >= rttPublishInterval {
 		t.publishedAt = now
 		for i, digest := range tr.ClientRTTs.Digest(now) {
@@ -55,6 +57,7 @@ func (tr *Tracker) UpdateRTTs(now time.Time) (changed bool) {
 			}
 		}
 	}
+
 	var all []rtt.Said
 	var hash maphash.Hash
 	hash.SetSeed(t.seed)
@@ -65,6 +68,7 @@ func (tr *Tracker) UpdateRTTs(now time.Time) (changed bool) {
 			hash.Write(digest)
 		}
 	}
+
 	for _, digest := range t.published {
 		add(cfg.Region, digest)
 	}
@@ -81,6 +85,7 @@ func (tr *Tracker) UpdateRTTs(now time.Time) (changed bool) {
 			}
 		}
 	}
+
 	if sum := hash.Sum64(); sum != t.hash {
 		t.hash = sum
 		m, bad := rtt.Merge(all)

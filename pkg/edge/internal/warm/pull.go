@@ -42,25 +42,30 @@ func (p Pull) Run(ctx context.Context) error {
 	defer cancel(nil)
 	idle := time.AfterFunc(idleTimeout, func() { cancel(errIdle) })
 	defer idle.Stop()
+
 	keys, err := deriveKeys(p.Token, p.Keys)
 	if err != nil {
 		return err
 	}
+
 	began, nonce := p.Now(), rand.Text()
 	resp, err := p.open(ctx, request{p.Limits, began.Unix(), nonce}, keys)
 	if err != nil {
 		return cmp.Or(context.Cause(ctx), err)
 	}
 	defer resp.Body.Close()
+
 	frames, err := newFramer(keys[0], nonce+resp.Header.Get(saltField))
 	if err != nil {
 		return err
 	}
+
 	for in := bufio.NewReaderSize(watchedReader{resp.Body, idle}, chunkBytes); ; {
 		content, err := frames.open(in)
 		if err = cmp.Or(context.Cause(ctx), err); err != nil || len(content) == 0 {
 			return err
 		}
+
 		e, err := parseEntry(content)
 		if err != nil {
 			return err

@@ -63,6 +63,7 @@ func (t *Table) Broadcasts(now time.Time, overhead, limit int) [][]byte {
 	most := transmissions(len(t.members))
 	var msgs [][]byte
 	var again, large []*broadcast
+
 	for n, waiting := range t.sends {
 		large = large[:0]
 		for len(waiting) > 0 && len(large) < 8 && limit >= overhead+minRecord {
@@ -71,6 +72,7 @@ func (t *Table) Broadcasts(now time.Time, overhead, limit int) [][]byte {
 			if p.done {
 				continue
 			}
+
 			e := t.entries[p.key]
 			s, ok := e.outgoing(now)
 			if !ok {
@@ -78,11 +80,13 @@ func (t *Table) Broadcasts(now time.Time, overhead, limit int) [][]byte {
 				t.unqueue(p.key)
 				continue
 			}
+
 			msg := appendRecord([]byte{MessageType}, &s)
 			if overhead+len(msg) > limit {
 				large = append(large, p)
 				continue
 			}
+
 			limit -= overhead + len(msg)
 			msgs = append(msgs, msg)
 			p.sends++
@@ -92,9 +96,11 @@ func (t *Table) Broadcasts(now time.Time, overhead, limit int) [][]byte {
 				again = append(again, p)
 			}
 		}
+
 		slices.Reverse(large)
 		t.sends[n] = append(waiting, large...)
 	}
+
 	for _, p := range again {
 		t.requeue(p)
 	}

@@ -75,12 +75,14 @@ func decodeRecord(b []byte) (s record, ok bool) {
 	if len(b) == 0 || b[0]&^(recordGone|recordTimed) != 0 {
 		return s, false
 	}
+
 	flags := b[0]
 	s.withdrawn = flags&recordGone != 0
 	s.version, b, ok = cutUvarint(b[1:])
 	if !ok {
 		return s, false
 	}
+
 	if flags&recordTimed != 0 {
 		var ms uint64
 		ms, b, ok = cutUvarint(b)
@@ -89,6 +91,7 @@ func decodeRecord(b []byte) (s record, ok bool) {
 		}
 		s.left = time.Duration(ms) * time.Millisecond
 	}
+
 	for _, to := range []*string{&s.topic, &s.subject, &s.writer} {
 		var text []byte
 		text, b, ok = CutBytes(b)
@@ -97,6 +100,7 @@ func decodeRecord(b []byte) (s record, ok bool) {
 		}
 		*to = string(text)
 	}
+
 	if len(b) > 0 {
 		s.value = append([]byte(nil), b...) // the caller may reuse its buffer
 	}
