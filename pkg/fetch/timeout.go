@@ -47,9 +47,10 @@ func (p *headerTimer) watch(late func(waited time.Duration)) {
 		waited := probeAfter
 		if p.rung {
 			waited = silence
-		} else if p.rung = true; !p.ended && !p.alive.Load() {
+		} else if !p.ended && !p.alive.Load() {
 			p.alarm.Reset(silence - probeAfter)
 		}
+		p.rung = true
 		p.mu.Unlock()
 		late(waited)
 	})

@@ -88,12 +88,14 @@ func (b *Batch) setTargets(ix *apispec.Index) bool {
 	b.Targets = make([]string, len(b.IDs))
 	checked := false // one ordinary element stands for all
 	for i, id := range b.IDs {
-		if !isPlain(id) || ix.IsLiteral(id) {
-			b.Targets[i] = b.GetRequest(i).Target()
-		} else if b.Targets[i] = base + "/" + id + query; checked {
-			continue
-		} else {
+		if isPlain(id) && !ix.IsLiteral(id) {
+			b.Targets[i] = base + "/" + id + query
+			if checked {
+				continue
+			}
 			checked = true
+		} else {
+			b.Targets[i] = b.GetRequest(i).Target()
 		}
 		if e, _, _ := ix.Match(http.MethodGet, strings.TrimSuffix(b.Targets[i], query)); e != b.Get {
 			return false

@@ -26,8 +26,11 @@ func (b *Batch) JoinWithin(limit int, results [][]byte) (body []byte, ok bool) {
 	body, brackets := make([]byte, 0, size), "{}"
 	if b.rule.Join == apispec.JoinList {
 		body, brackets = b.appendList(body, results), "[]"
-	} else if body, ok = b.appendObject(body, results); !ok {
-		return nil, false
+	} else {
+		body, ok = b.appendObject(body, results)
+		if !ok {
+			return nil, false
+		}
 	}
 	if len(body) == 0 {
 		return []byte(b.rule.Empty), b.rule.Empty != ""

@@ -49,7 +49,12 @@ func (b *fieldBlock) add(f hpack.HeaderField) {
 	if !httpguts.ValidHeaderFieldValue(f.Value) || (b.regular && !validName(f.Name)) {
 		b.malformed = true
 		b.decoder.SetEmitEnabled(false)
-	} else if b.size += int(f.Size()); b.exceeded() {
+		b.list = append(b.list, f)
+		return
+	}
+
+	b.size += int(f.Size())
+	if b.exceeded() {
 		b.decoder.SetEmitEnabled(false)
 		f = hpack.HeaderField{Name: "x", Value: strings.Repeat("x", b.limit)}
 	}
