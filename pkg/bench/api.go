@@ -73,12 +73,14 @@ func benchAPI(ctx context.Context, o apiOptions, out io.Writer) error {
 	if o.connections < 1 {
 		return errors.New("-connections: write 1 or more")
 	}
+
 	r, err := newRig(ctx, common, io.Discard)
 	if err != nil {
 		return err
 	}
 	r.out = out
 	defer r.close()
+
 	fmt.Fprint(out, r.machine())
 	if err := r.startOrigin(ctx); err != nil { // for scale
 		return err
@@ -88,15 +90,18 @@ func benchAPI(ctx context.Context, o apiOptions, out io.Writer) error {
 	if err != nil {
 		return err
 	}
+
 	scale, err := r.scale(ctx)
 	if err != nil {
 		return err
 	}
 	fmt.Fprintf(out, "a plain net/http server answering 1 kB: %.0f/s\n\n", scale)
+
 	if o.peer != "" {
 		dataset.onlyKnown = true // the Perl server searches every database for an unknown ID
 		return r.compareWithPeer(ctx, o, dataset.rows(), backends)
 	}
+
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(table, "row\tSQLite/s\t(range)\tCPU µs\tp99 ms\tgoal\tverdict\tMariaDB/s\tof SQLite\t")
 	var short []string
@@ -107,6 +112,7 @@ func benchAPI(ctx context.Context, o apiOptions, out io.Writer) error {
 		if row.targets, err = workingTargets(ctx, backends[0], row); err != nil {
 			return fmt.Errorf("%s: %w", row.name, err)
 		}
+
 		result, err := r.measureAPIRow(ctx, backends, row)
 		if err != nil {
 			return err
@@ -115,6 +121,7 @@ func benchAPI(ctx context.Context, o apiOptions, out io.Writer) error {
 		if result.Verdict == "short" {
 			short = append(short, row.name)
 		}
+
 		for _, b := range backends {
 			if o.needsProfile(b, result) {
 				table.Flush()
@@ -124,6 +131,7 @@ func benchAPI(ctx context.Context, o apiOptions, out io.Writer) error {
 			}
 		}
 	}
+
 	if err := table.Flush(); err != nil {
 		return err
 	}
@@ -290,6 +298,7 @@ func (r *rig) loadAPI(ctx context.Context, addr string, row apiRow, length time.
 	if err != nil {
 		return load{}, err
 	}
+
 	name := strings.Map(func(c rune) rune {
 		if c == '/' || c == ' ' || c == '?' {
 			return '-'
@@ -300,6 +309,7 @@ func (r *rig) loadAPI(ctx context.Context, addr string, row apiRow, length time.
 	if err := os.WriteFile(targets, []byte(strings.Join(row.targets, "\n")+"\n"), 0o644); err != nil {
 		return load{}, err
 	}
+
 	args := []string{"-t1", fmt.Sprintf("-c%d", cmp.Or(row.connections, 32)), fmt.Sprintf("-d%d", int(length.Seconds())),
 		"--latency", "--timeout", "30s", "-s", script, "http://" + addr, "--", addr, targets, row.accept}
 	if row.body != "" {
@@ -309,6 +319,7 @@ func (r *rig) loadAPI(ctx context.Context, addr string, row apiRow, length time.
 		}
 		args = append(args, file)
 	}
+
 	ctx, cancel := context.WithTimeoutCause(ctx, length+60*time.Second, errors.New("wrk timed out"))
 	defer cancel()
 	text, err := pinned(ctx, r.o.loadCore, r.wrk, args...).CombinedOutput()

@@ -31,6 +31,7 @@ func (r *rig) startBackends(ctx context.Context, o apiOptions, out io.Writer) (d
 	if o.from, err = filepath.Abs(o.from); err != nil { // the origins run in other directories
 		return dataset, nil, end, err
 	}
+
 	dataset, err = testData(o.from)
 	if errors.Is(err, os.ErrNotExist) {
 		fmt.Fprintf(out, "no test databases in %s: using the sample genome, with SQLite only\n", o.from)
@@ -43,10 +44,12 @@ func (r *rig) startBackends(ctx context.Context, o apiOptions, out io.Writer) (d
 	if list, err = r.startSQLite(ctx, o.from); err != nil {
 		return dataset, nil, end, err
 	}
+
 	if why := mariadbtest.Missing(); why != "" {
 		fmt.Fprintln(out, "MariaDB is left out:", why)
 		return dataset, list, end, nil
 	}
+
 	db, err := mariadbtest.Launch()
 	if err != nil {
 		return dataset, nil, end, err
@@ -58,6 +61,7 @@ func (r *rig) startBackends(ctx context.Context, o apiOptions, out io.Writer) (d
 	if err := pinProcess(ctx, db.Pid(), r.o.loadCore); err != nil {
 		return dataset, nil, end, err
 	}
+
 	maria, err := r.startBackend(ctx, mariaDBName, "--dsn", db.DSN(), variantFilesFlag(o.from))
 	return dataset, append(list, maria), end, err
 }

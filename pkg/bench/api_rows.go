@@ -43,6 +43,7 @@ func (d data) rows() []apiRow {
 		}
 		return targets
 	}
+
 	return []apiRow{
 		{name: "lookup/id", title: "lookup by stable ID", targets: each("/lookup/id/%s", d.genes), accept: json,
 			goal: 3900, contains: `"object_type"`},

@@ -60,6 +60,7 @@ func clientRows() []row {
 		{name: "tls-resumed", title: "a resumed TLS handshake for each request", setup: https, reconnect: true,
 			resume: true, goal: 0.8},
 	}
+
 	for i := range list {
 		list[i].size, list[i].conns, list[i].setup.CacheMB, list[i].client = 1000, 32, 256, true
 	}

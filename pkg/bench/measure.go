@@ -134,6 +134,7 @@ func (r *rig) prepare(ctx context.Context, s *server, row row) error {
 	case redirects:
 		return r.prepareRedirect(ctx, s, row)
 	}
+
 	n := max(1, row.keys)
 	if row.client { // the warm-up leaves time to store the responses, and measure checks for hits
 		if s.Range && s.name != floorName { // a cache need not store a response to a range request
@@ -148,6 +149,7 @@ func (r *rig) prepare(ctx context.Context, s *server, row row) error {
 		}
 		return s.verifyTargets(ctx, row, n)
 	}
+
 	tick := time.NewTicker(50 * time.Millisecond) // a server may store responses asynchronously
 	defer tick.Stop()
 	var fetches int64
@@ -155,13 +157,16 @@ func (r *rig) prepare(ctx context.Context, s *server, row row) error {
 		if pass == 20 {
 			return fmt.Errorf("after %d passes requests still reach the origin", pass)
 		}
+
 		if err := fill(ctx, s.Addr, row, n); err != nil {
 			return err
 		}
+
 		now, err := r.fetches()
 		if err != nil {
 			return err
 		}
+
 		quiet++
 		if now > fetches {
 			quiet = 0

@@ -17,11 +17,13 @@ func (r *rig) measureMemory(ctx context.Context, name string, row row) (sample, 
 		// The lane takes a quarter of it.
 		row.setup.CacheMB = (r.o.entries*row.size*7/4)>>20 + 64
 	}
+
 	s, err := r.startServer(ctx, name, row)
 	defer r.stopServer(s)
 	if err != nil {
 		return sample{}, err
 	}
+
 	began := time.Now()
 	if err := fill(ctx, s.Addr, row, 1); err != nil {
 		return sample{}, err
@@ -30,6 +32,7 @@ func (r *rig) measureMemory(ctx context.Context, name string, row row) (sample, 
 	if err != nil {
 		return sample{}, err
 	}
+
 	if err := fill(ctx, s.Addr, row, r.o.entries); err != nil {
 		return sample{}, err
 	}
@@ -37,8 +40,10 @@ func (r *rig) measureMemory(ctx context.Context, name string, row row) (sample, 
 	if err != nil {
 		return sample{}, err
 	}
+
 	n := float64(r.o.entries)
 	result := sample{Bytes: float64(full-empty) / n, PerSecond: n / time.Since(began).Seconds()}
+
 	// Request every hundredth entry to check that it is still cached.
 	before, err := r.fetches()
 	if err != nil {
@@ -49,6 +54,7 @@ func (r *rig) measureMemory(ctx context.Context, name string, row row) (sample, 
 		return sample{}, err
 	}
 	defer c.conn.Close()
+
 	checked := 0
 	for i := 0; i < r.o.entries; i += 100 {
 		if err := c.verify(row.target(i), "", row.size); err != nil {
@@ -56,11 +62,13 @@ func (r *rig) measureMemory(ctx context.Context, name string, row row) (sample, 
 		}
 		checked++
 	}
+
 	after, err := r.fetches()
 	if err != nil {
 		return sample{}, err
 	}
 	result.Lost = float64(after-before) / float64(checked)
+
 	if isEdge(name) {
 		if result.Counted, err = counted(ctx, s.Admin); err != nil {
 			return sample{}, err

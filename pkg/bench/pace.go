@@ -71,15 +71,18 @@ func runGenerator(addr, target, tag string, rate float64, conns int, length time
 	if (rate > 0 && n < 10) || conns < 1 {
 		return pace{}, fmt.Errorf("%d requests over %d connections are too few", n, conns)
 	}
+
 	c, err := dial(addr)
 	if err != nil {
 		return pace{}, err
 	}
 	defer c.conn.Close()
+
 	resp, b, err := c.get(target, tag)
 	if err != nil {
 		return pace{}, err
 	}
+
 	want := http.StatusOK
 	if tag != "" {
 		want = http.StatusNotModified
@@ -87,6 +90,7 @@ func runGenerator(addr, target, tag string, rate float64, conns int, length time
 	if resp.StatusCode != want {
 		return pace{}, errors.New(resp.Status)
 	}
+
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	g := &generator{request: request(addr, target, tag), status: fmt.Appendf(nil, "HTTP/1.1 %d ", want),
@@ -95,6 +99,7 @@ func runGenerator(addr, target, tag string, rate float64, conns int, length time
 		return pace{}, err
 	}
 	defer syscall.Close(g.epoll)
+
 	defer func() {
 		for _, c := range g.conns {
 			syscall.Close(c.fd)
@@ -105,6 +110,7 @@ func runGenerator(addr, target, tag string, rate float64, conns int, length time
 			return pace{}, err
 		}
 	}
+
 	if rate > 0 {
 		return g.run(n, func(i int) time.Duration { return time.Duration(float64(i) / rate * float64(time.Second)) }, length)
 	}
@@ -153,6 +159,7 @@ func (g *generator) run(n int, due func(i int) time.Duration, length time.Durati
 	if due == nil {
 		skip = 0
 	}
+
 	sent, answered := 0, 0
 	for answered < n {
 		now := time.Since(start)
@@ -165,12 +172,14 @@ func (g *generator) run(n int, due func(i int) time.Duration, length time.Durati
 		if now > length+responseWait {
 			return pace{}, fmt.Errorf("%d of %d requests got no response", n-answered, n)
 		}
+
 		waited := false // a wait for a connection is not the generator's delay
 		for ; sent < n && (due == nil || due(sent) <= now); sent++ {
 			if len(g.free) == 0 {
 				waited = true
 				break
 			}
+
 			c := g.free[len(g.free)-1]
 			g.free = g.free[:len(g.free)-1]
 			c.due = time.Since(start)
@@ -180,14 +189,17 @@ func (g *generator) run(n int, due func(i int) time.Duration, length time.Durati
 				}
 				c.due = due(sent)
 			}
+
 			if k, err := syscall.Write(c.fd, g.request); err != nil || k != len(g.request) {
 				return pace{}, fmt.Errorf("writing: %d bytes, %v", k, err)
 			}
 		}
+
 		k, err := syscall.EpollWait(g.epoll, events, 0)
 		if err != nil && err != syscall.EINTR {
 			return pace{}, err
 		}
+
 		for _, e := range events[:max(0, k)] {
 			c := g.conns[e.Fd]
 			complete, err := c.read(g.status)
@@ -197,6 +209,7 @@ func (g *generator) run(n int, due func(i int) time.Duration, length time.Durati
 			if !complete {
 				continue
 			}
+
 			answered++
 			if answered > skip {
 				g.took = append(g.took, time.Since(start)-c.due)
@@ -204,6 +217,7 @@ func (g *generator) run(n int, due func(i int) time.Duration, length time.Durati
 			g.free = append(g.free, c)
 		}
 	}
+
 	took := time.Since(start)
 	slices.Sort(g.took)
 	slices.Sort(g.late)

@@ -123,6 +123,7 @@ func (r *Result) judge() {
 	if edge == nil || len(edge.Samples) == 0 || edge.Error != "" {
 		return
 	}
+
 	r.Baseline = compareVersions(edge, r.server(baselineName), r.kind)
 	value := func(s ServerResult) float64 { return s.median(cpu).Mid }
 	switch r.kind {
@@ -155,6 +156,7 @@ func (r *Result) judge() {
 	default:
 		r.Measure = "requests for each second of the server's CPU time, edge/peer"
 	}
+
 	var peers []ServerResult
 	for _, s := range r.Servers {
 		if !isEdge(s.Server) && s.Server != originName && s.Error == "" && len(s.Samples) > 0 {
@@ -164,16 +166,19 @@ func (r *Result) judge() {
 	if len(peers) == 0 {
 		return
 	}
+
 	best := slices.MinFunc(peers, func(a, b ServerResult) int { return cmp.Compare(value(a), value(b)) })
 	if same := r.server(constant); r.kind == redirects && same != nil && len(same.Samples) > 0 {
 		best = *same
 	}
 	r.Best = best.Server
+
 	if r.kind == hits || r.kind == redirects {
 		r.Ratio = value(best) / value(*edge)
 		r.verdict(r.Ratio >= r.Goal)
 		return
 	}
+
 	r.Ratio = value(*edge) / value(best)
 	if peer := best.median(cpu).Mid; r.kind == misses && peer > 0 {
 		r.CPURatio = edge.median(cpu).Mid / peer
@@ -229,10 +234,12 @@ func (r Result) table() [][]string {
 	if r.kind == memory {
 		lines = [][]string{{"server", "filled/s", "bytes/response", "self-reported", "lost"}}
 	}
+
 	for _, s := range r.Servers {
 		if len(s.Samples) == 0 {
 			continue
 		}
+
 		if r.kind == memory {
 			m := s.Samples[0]
 			counted := "–"
@@ -246,6 +253,7 @@ func (r Result) table() [][]string {
 			lines = append(lines, []string{s.Server, thousands(m.PerSecond), each, counted, fmt.Sprintf("%.1f %%", 100*m.Lost)})
 			continue
 		}
+
 		used := figures(s.median(cpu), decimal)
 		if s.Server == originName {
 			used = "–"

@@ -77,6 +77,7 @@ func rows() []row {
 		change(&s)
 		return s
 	}
+
 	return slices.Concat(trafficRows(), []row{
 		{name: "1kB", title: "hits, 1 kB, one key", size: 1000, conns: 32, setup: ordinary, goal: 1.2},
 		{name: "10kB", title: "hits, 10 kB, one key", size: 10_000, conns: 32, setup: ordinary, goal: 1.1},

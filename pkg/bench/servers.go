@@ -105,9 +105,11 @@ func (r *rig) startServer(ctx context.Context, name string, row row) (*server, e
 	if err != nil {
 		return s, err
 	}
+
 	s.Host, s.Port, _ = net.SplitHostPort(s.Addr)
 	s.OriginHost, s.OriginPort, _ = net.SplitHostPort(s.Origin)
 	s.Socket = filepath.Join(s.Dir, "memcached.sock")
+
 	if s.Files, err = openFileLimit(); err != nil {
 		return s, err
 	}
@@ -115,12 +117,14 @@ func (r *rig) startServer(ctx context.Context, name string, row row) (*server, e
 	if s.row.kind == diskHits || (s.Real && !s.Repeats) {
 		s.KeptOpen = 0 // few requests would find their file open
 	}
+
 	if s.DiskMB > 0 {
 		s.Disk, err = r.diskFolder(s)
 		if err != nil {
 			return s, err
 		}
 	}
+
 	if s.Memcached {
 		if err := s.startMemcached(ctx, r); err != nil {
 			return s, err
@@ -132,6 +136,7 @@ func (r *rig) startServer(ctx context.Context, name string, row row) (*server, e
 	if err := waitForListener(ctx, "tcp", s.Addr, s.processes[len(s.processes)-1]); err != nil {
 		return s, err
 	}
+
 	if name == "varnish" && s.Logs {
 		if err := s.run(r, "varnishncsa", "-n", filepath.Join(s.Dir, "work"), "-w",
 			filepath.Join(s.Dir, "access.log")); err != nil {

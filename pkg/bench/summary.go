@@ -38,10 +38,12 @@ func madeUpTable(rows []Result) string {
 			}
 		}
 	}
+
 	var b strings.Builder
 	b.WriteString("Medians in µs of server CPU time per request, unless the row names another measure.\n\n")
 	fmt.Fprintf(&b, "| row | %s | ratio | goal | met |\n|---|%s---|---|---|\n", strings.Join(names, " | "),
 		strings.Repeat("---:|", len(names)))
+
 	for _, row := range rows {
 		line := func(measure string, value func(sample) float64, ratio float64) {
 			cells := []string{"`" + row.Row + "`: " + row.Title + measure}
@@ -50,6 +52,7 @@ func madeUpTable(rows []Result) string {
 			}
 			fmt.Fprintf(&b, "| %s |\n", strings.Join(append(cells, row.goalCells(ratio)...), " | "))
 		}
+
 		switch row.kind {
 		case misses:
 			line("", cpu, row.CPURatio)

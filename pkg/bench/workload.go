@@ -30,6 +30,7 @@ func (r *rig) runLoad(ctx context.Context, s *server, row row, length time.Durat
 		p, err := r.runPace(ctx, s.Addr, row, 0, length)
 		return p.load, err
 	}
+
 	args := []string{"-t1", fmt.Sprintf("-c%d", row.conns), fmt.Sprintf("-d%d", int(length.Seconds())), "--latency",
 		"--timeout", "10s"}
 	switch {
@@ -85,6 +86,7 @@ func (r *rig) runLoad(ctx context.Context, s *server, row row, length time.Durat
 		}
 		args = append(args, s.url()+row.target(0))
 	}
+
 	text, err := r.generate(ctx, length, r.wrk, args...)
 	if err != nil {
 		return load{}, err

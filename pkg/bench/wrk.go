@@ -29,10 +29,12 @@ func parseWrk(text string) (load, error) {
 	if fault := wrkFault.FindStringSubmatch(text); fault != nil {
 		return l, fmt.Errorf("wrk: %s", strings.TrimSpace(fault[1]))
 	}
+
 	total := wrkTotal.FindStringSubmatch(text)
 	if total == nil {
 		return l, fmt.Errorf("unexpected output of wrk:\n%s", text)
 	}
+
 	var err error
 	if l.Requests, err = strconv.ParseInt(total[1], 10, 64); err != nil {
 		return l, err
@@ -40,6 +42,7 @@ func parseWrk(text string) (load, error) {
 	if l.Time, err = wrkTime(total[2]); err != nil {
 		return l, err
 	}
+
 	for _, m := range wrkPercent.FindAllStringSubmatch(text, -1) {
 		d, err := wrkTime(m[2])
 		if err != nil {
@@ -51,6 +54,7 @@ func parseWrk(text string) (load, error) {
 			l.P99 = d
 		}
 	}
+
 	if l.Requests == 0 || l.Time <= 0 || l.P99 == 0 {
 		return l, fmt.Errorf("wrk measured nothing:\n%s", text)
 	}

@@ -45,16 +45,19 @@ func run(ctx context.Context, args []string) error {
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
+
 	s, err := openSuite(ctx, *home, *folder)
 	if err != nil {
 		return err
 	}
 	defer s.close()
+
 	names := strings.Split(*stores, ",")
 	ports, err := freePorts(3 * len(names))
 	if err != nil {
 		return err
 	}
+
 	var wg sync.WaitGroup
 	reports := make([]report, len(names))
 	errs := make([]error, len(names))
@@ -62,10 +65,12 @@ func run(ctx context.Context, args []string) error {
 		wg.Go(func() { reports[i], errs[i] = measure(ctx, s, *edge, *home, name, [3]int(ports[3*i:])) })
 	}
 	wg.Wait()
+
 	for i, r := range reports {
 		if errs[i] != nil {
 			continue
 		}
+
 		fmt.Printf("%-14s required %d/%d optional %d/%d\n", r.name, r.required.passed, r.required.all, r.optional.passed,
 			r.optional.all)
 		for _, line := range r.changed {
@@ -76,6 +81,7 @@ func run(ctx context.Context, args []string) error {
 				fmt.Println("    " + line)
 			}
 		}
+
 		if *folder != "" {
 			continue
 		}
@@ -112,17 +118,20 @@ func measure(ctx context.Context, s *suite, edge, home, store string, ports [3]i
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return r, err
 	}
+
 	b, err := startTestbed(ctx, s, edge, store, ports)
 	if err != nil {
 		return r, err
 	}
 	defer b.stop()
+
 	if r.results, err = b.tests(ctx, s); err != nil {
 		return r, err
 	}
 	if s.pinned {
 		r.regressed = s.regressions(before, r.results)
 	}
+
 	for try := 1; try < tries && len(r.regressed) > 0; try++ {
 		again, err := b.tests(ctx, s)
 		if err != nil {
@@ -135,10 +144,12 @@ func measure(ctx context.Context, s *suite, edge, home, store string, ports [3]i
 		}
 		r.regressed = s.regressions(before, r.results)
 	}
+
 	for _, t := range s.tests {
 		if now := r.results[t.ID]; s.pinned && now.passed != before[t.ID].passed {
 			r.changed = append(r.changed, t.ID+": "+cmp.Or(now.message, "passes"))
 		}
+
 		score := &r.required
 		switch t.Kind {
 		case "check":
@@ -146,6 +157,7 @@ func measure(ctx context.Context, s *suite, edge, home, store string, ports [3]i
 		case "optimal":
 			score = &r.optional
 		}
+
 		score.all++
 		if s.passes(t.ID, r.results) {
 			score.passed++

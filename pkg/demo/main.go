@@ -38,9 +38,12 @@ func main() {
 		flag.PrintDefaults()
 	}
 	flag.Parse()
+
 	c.Edge, c.Origin = filepath.Join(*bin, "edge"), filepath.Join(*bin, "origin")
+
 	ctx, stop := signal.NotifyContext(context.Background(), loopback.StopSignals()...)
 	defer stop()
+
 	var err error
 	switch args := flag.Args(); {
 	case len(args) == 0:
@@ -51,6 +54,7 @@ func main() {
 		flag.Usage()
 		os.Exit(2)
 	}
+
 	if err != nil && !errors.Is(err, context.Canceled) {
 		fmt.Fprintln(os.Stderr, "demo:", err)
 		os.Exit(1)

@@ -26,15 +26,18 @@ func engine(ctx context.Context, db, variants string, to io.Writer) error {
 		return err
 	}
 	defer reg.Close()
+
 	prepare, err := lineHandler(ctx, reg)
 	if err != nil {
 		return err
 	}
+
 	f, err := os.Open(variants)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
+
 	lines := bufio.NewScanner(f)
 	pending := make([]ensembl.Line, 0, batch)
 	for more := true; more; {
@@ -45,16 +48,19 @@ func engine(ctx context.Context, db, variants string, to io.Writer) error {
 		if (len(pending) < batch && more) || len(pending) == 0 {
 			continue
 		}
+
 		annotate, err := prepare(ctx, pending)
 		if err != nil {
 			return err
 		}
+
 		for i := range pending {
 			if out.Available() < out.Size()/2 { // leave space to encode in place, as the origin does
 				if err := out.Flush(); err != nil {
 					return err
 				}
 			}
+
 			b, err := annotate(ctx, out.AvailableBuffer(), i)
 			if err != nil {
 				return err

@@ -45,11 +45,13 @@ func (r *rig) postFile(ctx context.Context, variants, output string) (time.Durat
 	if err != nil {
 		return 0, err
 	}
+
 	out, err := os.Create(output)
 	if err != nil {
 		return 0, err
 	}
 	defer out.Close()
+
 	before, err := r.cpuTime()
 	if err != nil {
 		return 0, err
@@ -64,6 +66,7 @@ func (r *rig) postFile(ctx context.Context, variants, output string) (time.Durat
 				n++
 			}
 		}
+
 		response, err := r.post(ctx, bytes.NewReader(body))
 		if err != nil {
 			return 0, err
@@ -74,6 +77,7 @@ func (r *rig) postFile(ctx context.Context, variants, output string) (time.Durat
 			return 0, err
 		}
 	}
+
 	after, err := r.cpuTime()
 	return after - before, err
 }
@@ -89,6 +93,7 @@ func (r *rig) single(ctx context.Context, t *table) error {
 		fmt.Fprintln(r.out, "skipped: wrk is not installed (Debian, Ubuntu: apt-get install wrk)")
 		return nil
 	}
+
 	if _, err := r.postFile(ctx, r.file("some.vcf"), r.file("some.json")); err != nil {
 		return err
 	}
@@ -96,12 +101,14 @@ func (r *rig) single(ctx context.Context, t *table) error {
 	if err != nil {
 		return err
 	}
+
 	var names []string
 	for line := range bytes.Lines(text) {
 		if m := hgvsc.FindSubmatch(line); m != nil {
 			names = append(names, url.PathEscape(string(m[1])))
 		}
 	}
+
 	err = file(r.dir, "single.lua", func(w *bufio.Writer) {
 		fmt.Fprintf(w, "local names, i = {\"%s\"}, 0\n", strings.Join(names, `","`))
 		fmt.Fprint(w, "wrk.headers['Accept'] = 'application/json'\nfunction request()\n  i = i % #names + 1\n  return "+
@@ -110,6 +117,7 @@ func (r *rig) single(ctx context.Context, t *table) error {
 	if err != nil {
 		return err
 	}
+
 	for round := range r.rounds + 1 {
 		before, err := r.cpuTime()
 		if err != nil {

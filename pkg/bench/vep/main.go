@@ -57,6 +57,7 @@ func main() {
 	f.BoolVar(&o.keep, "keep", false, "keep the generated files")
 	profile := f.String("profile", "", "write a CPU profile of the engine subcommand to this file")
 	f.Parse(os.Args[1:])
+
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	ctx, cancel := context.WithTimeoutCause(ctx, time.Hour, errors.New("timed out after an hour"))

@@ -33,6 +33,7 @@ func (r *rig) programs(ctx context.Context) ([]program, error) {
 	if _, err := r.postFile(ctx, r.file("some.vcf"), os.DevNull); err != nil { // warm the origin's cache
 		return nil, err
 	}
+
 	list := []program{
 		{theEngine, false, func(ctx context.Context, variants, output string) (time.Duration, error) {
 			return r.run(ctx, output, self(), "engine", r.file("genes.sqlite"), variants)
@@ -42,6 +43,7 @@ func (r *rig) programs(ctx context.Context) ([]program, error) {
 			return r.run(ctx, output, r.origin, "annotate", "--quiet", "--db", r.file("genes.sqlite"), variants)
 		}},
 	}
+
 	if _, err := exec.LookPath("bcftools"); err != nil {
 		fmt.Fprintln(r.out, "skipped: bcftools is not installed (Debian, Ubuntu: apt-get install bcftools)")
 	} else {
@@ -50,6 +52,7 @@ func (r *rig) programs(ctx context.Context) ([]program, error) {
 			return r.run(ctx, output, "bcftools", "csq", "-l", "-f", "genome.fa", "-g", "genes.gff3", "-O", "v", variants)
 		}})
 	}
+
 	if _, err := exec.LookPath("snpEff"); err != nil {
 		fmt.Fprintln(r.out, "skipped: SnpEff is not installed (Debian, Ubuntu: apt-get install snpeff)")
 		return list, nil

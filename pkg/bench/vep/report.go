@@ -60,11 +60,13 @@ func (r *rig) print(t *table) {
 	fmt.Fprintf(r.out, "`make bench-vep`, %s, one core each, medians of %d rounds, SnpEff once; load average %.5s\n\n",
 		cpu, r.rounds, load)
 	fmt.Fprintf(r.out, "| %d variants | variants/s | start | ratio | goal |\n|---|---:|---:|---|---|\n", len(r.changes))
+
 	engine := t.rate(theEngine)
 	for _, name := range []string{theEngine, overHTTP, toVCF, bcftools, snpEff} {
 		if t.costs[name] == nil {
 			continue
 		}
+
 		ratio, goal := "", ""
 		switch name {
 		case overHTTP:
@@ -78,12 +80,14 @@ func (r *rig) print(t *table) {
 		case snpEff:
 			ratio, goal = fmt.Sprintf("engine = %.1f ×", engine/t.rate(name)), "≥ 3"
 		}
+
 		start := fmt.Sprintf("%.2f s", median(t.costs[name], func(c cost) time.Duration { return c.start }).Seconds())
 		if name == overHTTP {
 			start = ""
 		}
 		fmt.Fprintf(r.out, "| %s | %.0f | %s | %s | %s |\n", name, t.rate(name), start, ratio, goal)
 	}
+
 	if len(t.requests) > 0 {
 		fmt.Fprintf(r.out, "| `GET /vep/human/hgvs/…`, requests/s | %.0f | | | ≥ 3000 |\n",
 			median(t.requests, func(f float64) float64 { return f }))

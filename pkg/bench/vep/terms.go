@@ -90,11 +90,13 @@ func (r *rig) compare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	ours := map[genemodel.Change]worstTerms{}
 	for _, p := range all {
 		if p.name == overHTTP {
 			continue
 		}
+
 		if _, err := p.run(ctx, r.file("all.vcf"), r.file("terms")); err != nil {
 			return err
 		}
@@ -102,6 +104,7 @@ func (r *rig) compare(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+
 		theirs, n := map[genemodel.Change]worstTerms{}, 0
 		for line := range bytes.Lines(text) {
 			switch {
@@ -121,6 +124,7 @@ func (r *rig) compare(ctx context.Context) error {
 				theirs[c] = s
 			}
 		}
+
 		if p.name != theEngine {
 			r.disagreements(p.name, ours, theirs)
 		}
@@ -132,17 +136,20 @@ func (r *rig) disagreements(name string, ours, theirs map[genemodel.Change]worst
 	type pair struct{ ours, theirs effect.Term }
 	counts, examples := map[pair]int{}, map[pair]string{}
 	equal, sum := 0, 0
+
 	for _, c := range r.changes {
 		for transcript, t := range theirs[c] {
 			own, ok := ours[c][transcript]
 			if !ok {
 				continue
 			}
+
 			sum++
 			if own == t {
 				equal++
 				continue
 			}
+
 			p := pair{own, t}
 			counts[p]++
 			if counts[p] == 1 {
@@ -150,9 +157,11 @@ func (r *rig) disagreements(name string, ours, theirs map[genemodel.Change]worst
 			}
 		}
 	}
+
 	fmt.Fprintf(r.out, "\n%s: the same most severe term for %d of %d variants and transcripts (%.2f %%)\n\n| engine "+
 		"| %s | how often | such as |\n|---|---|---:|---|\n",
 		name, equal, sum, 100*float64(equal)/float64(max(sum, 1)), name)
+
 	var pairs []pair
 	for p := range counts {
 		pairs = append(pairs, p)
@@ -160,6 +169,7 @@ func (r *rig) disagreements(name string, ours, theirs map[genemodel.Change]worst
 	slices.SortFunc(pairs, func(a, b pair) int {
 		return cmp.Or(counts[b]-counts[a], int(a.ours)-int(b.ours), int(a.theirs)-int(b.theirs))
 	})
+
 	for _, p := range pairs {
 		fmt.Fprintf(r.out, "| %s | %s | %d | %s |\n", p.ours, p.theirs, counts[p], examples[p])
 	}

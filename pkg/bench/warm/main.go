@@ -46,11 +46,13 @@ func run() error {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
+
 	n, err := newNetwork()
 	if err != nil {
 		return err
 	}
 	defer n.close()
+
 	load := newLoad()
 	var nodes []node
 	for i, c := range [][]string{{"neighbour"}, {"cold", "--cache-warm-time=0"}, {"warm"}} {
@@ -63,6 +65,7 @@ func run() error {
 		}
 		nodes = append(nodes, started)
 	}
+
 	hits, errs := make([][]bool, len(nodes)), make([]error, len(nodes))
 	var wg sync.WaitGroup
 	for i, node := range nodes {
@@ -74,6 +77,7 @@ func run() error {
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
+
 	report(nodes, hits)
 	fmt.Println("\n" + n.logLine("warm", "cache warmed"))
 	return nil

@@ -33,11 +33,13 @@ func writeGeo(file string) error {
 	if err != nil {
 		return err
 	}
+
 	for _, p := range demoPlaces {
 		_, network, err := net.ParseCIDR(p.network)
 		if err != nil {
 			return err
 		}
+
 		code := func(c string) mmdbtype.Map { return mmdbtype.Map{"iso_code": mmdbtype.String(c)} }
 		if err := tree.Insert(network, mmdbtype.Map{
 			"continent":          mmdbtype.Map{"code": mmdbtype.String(p.continent)},
@@ -50,6 +52,7 @@ func writeGeo(file string) error {
 			return err
 		}
 	}
+
 	var b bytes.Buffer
 	if _, err := tree.WriteTo(&b); err != nil {
 		return err

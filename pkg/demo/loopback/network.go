@@ -99,6 +99,7 @@ func (d *demo) oneEdge(ctx context.Context, region string) error {
 	if err != nil {
 		return err
 	}
+
 	if _, err := os.Stat(filepath.Join(d.Dir, geoFile)); err != nil {
 		return errors.New("the network is not running; start it with " + d.startCommand())
 	}
@@ -109,6 +110,7 @@ func (d *demo) oneEdge(ctx context.Context, region string) error {
 	if err := checkFree(p.http()); err != nil { // the other process would pass the health check
 		return fmt.Errorf("the edge of %s is already running, or another program has its port: %w", region, err)
 	}
+
 	defer d.processes.end()
 	if err := d.startEdge(p); err != nil {
 		return err
@@ -116,8 +118,10 @@ func (d *demo) oneEdge(ctx context.Context, region string) error {
 	if err := d.waitFor(ctx, "http://"+p.http()+"/-/healthz", 30*time.Second, is200); err != nil {
 		return err
 	}
+
 	d.printProcesses([]place{p})
 	fmt.Fprintln(d.Out, "ready")
+
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	d.processes.wait(ctx, func(q *process) {
@@ -266,6 +270,7 @@ func (d *demo) waitFor(ctx context.Context, url string, limit time.Duration, goo
 	defer cancel()
 	tick := time.NewTicker(50 * time.Millisecond)
 	defer tick.Stop()
+
 	for {
 		req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 		if err != nil {
@@ -278,9 +283,11 @@ func (d *demo) waitFor(ctx context.Context, url string, limit time.Duration, goo
 				return nil
 			}
 		}
+
 		if p := d.processes.ended(); p != nil {
 			return fmt.Errorf("%s ended (%v):\n%s", p.name, p.err, p.tail())
 		}
+
 		select {
 		case <-tick.C:
 		case <-ctx.Done():

@@ -54,6 +54,7 @@ func (ps *processes) start(p *process, program string, args ...string) error {
 		return err
 	}
 	p.earlier, _ = log.Seek(0, io.SeekEnd) // 0 after an error
+
 	p.cmd = exec.Command(program, args...)
 	// Stderr is a pipe, so that Wait also waits for the process that "edge restart" starts.
 	p.cmd.Stdout, p.cmd.Stderr, p.cmd.Env = log, io.MultiWriter(log), p.env
@@ -62,6 +63,7 @@ func (ps *processes) start(p *process, program string, args ...string) error {
 		log.Close()
 		return err
 	}
+
 	p.done = make(chan struct{})
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
@@ -69,6 +71,7 @@ func (ps *processes) start(p *process, program string, args ...string) error {
 		ps.dead = make(chan *process, 64)
 	}
 	ps.all = append(ps.all, p)
+
 	go func() {
 		p.err = p.cmd.Wait()
 		if p.err == nil {

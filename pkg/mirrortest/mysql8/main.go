@@ -75,6 +75,7 @@ func bareWords(text string) (words []string) {
 	inWord := func(c byte) bool {
 		return c == '_' || c == '$' || (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c >= 0x80
 	}
+
 	for i := 0; i < len(text); {
 		switch c := text[i]; {
 		case c == '\'' || c == '"' || c == '`':
