@@ -34,7 +34,7 @@ func TestNamedPathsExist(t *testing.T) {
 	}{
 		{"README.md", "(?m)^(?:\\||\\d\\.) `([^`]+)`", "."}, // the first word of a row or list item
 		{"README.md", "`((?:ensembl|genomedb)/[^`]+)`", "."},
-		{"../docs/architecture.md", "`((?:pkg|cmd)/[^`]+)`", ".."},
+		{"../ARCHITECTURE.md", "`((?:pkg|cmd)/[^`]+)`", ".."},
 	} {
 		found := regexp.MustCompile(test.pattern).FindAllStringSubmatch(readPage(t, test.page), -1)
 		if len(found) == 0 {

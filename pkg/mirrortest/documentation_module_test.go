@@ -12,8 +12,8 @@ import (
 	"time"
 )
 
-// module builds the origin with the API module of docs/api-modules.md, and calls the module. A build overlay keeps the
-// tree unchanged.
+// module builds the origin with the API module of pkg/ensembl/README.md, and calls the module. A build overlay keeps
+// the tree unchanged.
 func module(t *testing.T, root, text string) {
 	t.Helper()
 	path, _, _ := strings.Cut(strings.TrimPrefix(text, "// "), "\n")
@@ -45,7 +45,7 @@ func module(t *testing.T, root, text string) {
 	build := exec.Command("go", "build", "-overlay", filepath.Join(dir, "overlay.json"), "-o", program, "./cmd/origin")
 	build.Dir = root
 	if out, err := build.CombinedOutput(); err != nil {
-		t.Errorf("docs/api-modules.md: the module does not build: %v\n%s", err, out)
+		t.Errorf("pkg/ensembl/README.md: the module does not build: %v\n%s", err, out)
 		return
 	}
 	serve := exec.Command(program, "serve", "--listen", "127.0.0.1:0")
@@ -64,7 +64,7 @@ func module(t *testing.T, root, text string) {
 	k, err := out.Read(line) // "serving URL", or nothing if the origin exited
 	url, ok := strings.CutPrefix(strings.TrimSpace(string(line[:k])), "serving ")
 	if !ok {
-		t.Errorf("docs/api-modules.md: the origin with the module printed %q, %v", line[:k], err)
+		t.Errorf("pkg/ensembl/README.md: the origin with the module printed %q, %v", line[:k], err)
 		return
 	}
 	client := http.Client{Timeout: 10 * time.Second}
@@ -76,6 +76,6 @@ func module(t *testing.T, root, text string) {
 	defer resp.Body.Close()
 	if b, err := io.ReadAll(resp.Body); err != nil || string(b) != `{"hello":"world"}` ||
 		resp.Header.Get("Cache-Control") != "public, max-age=3600" {
-		t.Errorf("docs/api-modules.md: the module returned %s %s, %v, %v", resp.Status, b, resp.Header, err)
+		t.Errorf("pkg/ensembl/README.md: the module returned %s %s, %v, %v", resp.Status, b, resp.Header, err)
 	}
 }

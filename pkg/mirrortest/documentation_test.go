@@ -21,7 +21,10 @@ type block struct {
 	text     string
 }
 
-// pages returns the texts of README.md and docs/*.md by path.
+// pagesOutsideDocs are the other pages whose blocks the tests run.
+var pagesOutsideDocs = []string{"README.md", "ARCHITECTURE.md", "pkg/ensembl/README.md", "pkg/genomedb/README.md"}
+
+// pages returns the texts of docs/*.md and pagesOutsideDocs by path.
 func pages(t *testing.T, root string) map[string]string {
 	t.Helper()
 	all := map[string]string{}
@@ -29,7 +32,11 @@ func pages(t *testing.T, root string) map[string]string {
 	if err != nil || len(names) < 5 {
 		t.Fatalf("%d pages below docs, %v", len(names), err)
 	}
-	for _, name := range append(names, filepath.Join(root, "README.md")) {
+	for _, page := range pagesOutsideDocs {
+		names = append(names, filepath.Join(root, page))
+	}
+
+	for _, name := range names {
 		text, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)

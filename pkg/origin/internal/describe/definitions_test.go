@@ -126,7 +126,7 @@ func TestUsableRoutes(t *testing.T) {
 }
 
 func TestDefinitionsOfTheManual(t *testing.T) {
-	page, err := os.ReadFile("../../../../docs/api-modules.md")
+	page, err := os.ReadFile("../../../ensembl/README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
