@@ -1,5 +1,11 @@
 #!/bin/bash
-# Builds the Linux packages and their checksums. docs/deploy.md lists the variables.
+# Builds the Linux packages and their checksums.
+#
+#   GOARCH              amd64, arm64, loong64, ppc64le, riscv64 or s390x (default: this machine's)
+#   PACKAGE_VERSION     version of the packages and programs (default: what version.sh prints)
+#   PACKAGE_MAINTAINER  the Debian package's contact, as "Name <address>"
+#   FORMATS             packages to build (default: "tar deb")
+#   DIST                output folder (default: dist); older packages of the same architecture are deleted
 set -euo pipefail
 umask 022
 cd "$(dirname "$0")/../.."

@@ -1,4 +1,4 @@
-# Two origins. They serve the sample genome until an overlay adds a source; see docs/kubernetes.md.
+# Two origins. They serve the sample genome until an overlay adds a source; see docs/deploy.md#kubernetes.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 

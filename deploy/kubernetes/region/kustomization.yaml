@@ -1,4 +1,4 @@
-# The edges of one region. docs/kubernetes.md lists what an overlay must add.
+# The edges of one region. docs/deploy.md#kubernetes lists what an overlay must add.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 
