@@ -6,7 +6,22 @@
 //
 // The suite's origin and client run under Node.js. A test counts as passed only if its dependencies pass too.
 // Browser-only tests are skipped. A test that passes in testdata and fails now is a regression. With -suite, the
-// results are only printed. See docs/conformance.md.
+// results are only printed.
+//
+// # Tests that fail
+//
+// These tests of version 0.4.5 conflict with RFC 9111 or with other tests. Later versions have corrected age-parse and
+// stale-close, and do not require 304-etag-update-response-ETag. The last three are optional.
+//
+//   - Nine of age-parse expect an odd Age to make a response stale. §5.1 says to ignore an invalid one, and to use the
+//     first of several values.
+//   - Four of stale-close expect a header of a response that the origin never sent. §5.2.2.2 requires an error.
+//   - 304-etag-update-response-ETag expects a 304 with another strong ETag to update a response. §4.3.4 forbids that.
+//   - headers-store-Transfer-Encoding expects a body with an unknown coding and no defined end to be forwarded. The
+//     edge responds with 502 (RFC 9112 §6.1).
+//   - vary-normalise-lang-select expects reuse for another Accept-Language. §4.1 forbids that.
+//   - conditional-lm-fresh-no-lm expects a 304 although Date is later than If-Modified-Since. §4.3.2 goes by Date.
+//   - partial-store-partial-reuse-partial-suffix expects position 9 for a byte that other tests have at 8.
 package main
 
 import (

@@ -9,6 +9,18 @@
 //
 // release.go replaces the served data. documents.go serves the documentation that internal/describe generates.
 //
+// # Memory
+//
+// Caches of genome data take up to half of the memory limit, and shrink to a sixteenth when requests need the room.
+// Request bodies and unsent responses take up to a quarter (budget.go), and so do the responses of an upstream server.
+// If requests in progress fill the memory, each endpoint starts further ones singly (memory_gate.go).
+//
+// # Partial replicas
+//
+// Status 421 must precede the body. So a replica computes a response over 1 MiB twice if it may need a missing
+// database, and refuses a stream before its first line. With an upstream server, 421 remains for streams, for endpoints
+// that are not forwarded, and for requests that may concern a species which that server lacks.
+//
 // # Decisions
 //
 // chi routes only the fixed paths. API paths go through [apispec.Index.Resolve], which the edges also use. So origin

@@ -9,7 +9,7 @@
 // response, it sends [ConditionalHeader] and applies a 304 with [Updates] and [Update]. It stores any other response
 // with [StoredHeader] if [Storable] allows it. [ByteRange.Slice] and [Combine] handle partial responses (§3.3, §3.4).
 //
-// docs/conformance.md has the results of the public HTTP cache tests.
+// docs/performance.md has the results of the public HTTP cache tests, and command conformance explains the failures.
 //
 // # Decisions
 //

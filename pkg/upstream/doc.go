@@ -16,6 +16,18 @@
 // check.go pings an API that seems to fail. With [Config.Mirror], entries belong to the API's release (mirror.go),
 // which follow.go and release.go keep track of.
 //
+// # A mirror's releases
+//
+// A mirror switches when the server has named a newer release six times in a row. One of the server's machines may lag,
+// so for two minutes new responses stay fresh only briefly, and are dropped if the old release shows again. The mirror
+// also deletes the responses from after its last check, because they may be of the new release. It follows a return to
+// an older release after 15 seconds, with an empty cache. While it knows no release, it stores nothing.
+//
+// # Redirects
+//
+// A redirect that keeps the path is followed with the same method and body, but never from HTTPS to HTTP. A retired
+// archive redirects to a help page instead. A mirror's misses then get 502 with that page's address.
+//
 // # Decisions
 //
 // Only a mirror stores batches by element, answers a full queue with 429, and combines GETs. These rely on how

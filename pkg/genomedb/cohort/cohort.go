@@ -1,5 +1,10 @@
 // Package cohort joins VCF collections with a species' databases. It assigns samples to populations, matches records
 // with known variants, and reads a population's genotypes.
+//
+// A record belongs to a variant if one of its alleles yields the same sequence. With strict_name_match, its ID must
+// also be the variant's name or a synonym. Samples are counted for the database's populations that have freqs_from_gts.
+// With sample_populations they are counted for those instead, unless the database has frequencies of that variant and
+// population. Genotypes in INFO are read from GTS and GTC, as ESP writes them.
 package cohort
 
 import (

@@ -6,6 +6,13 @@
 // interval and checksum, and either its place in a bgzip file or its text. The table vcf_name leads from the hash of
 // an ID to the chunks that may hold it. Each file has a run of chunk IDs. The chunks of two files may overlap.
 //
+// # Records
+//
+// A record is one variant, whatever its number of ALT alleles. The alleles ".", "*", <*> and <NON_REF> are omitted.
+// Other symbols and breakends make a structural variant, which ends as END or SVLEN says. Further IDs are synonyms.
+// Records with one ID are one variant with up to 1,000 mappings. If two have a frequency in one population, the first
+// counts. Beside frequencies, the INFO fields AA, MA, MAF, MAC, E_…, CLIN_… and CLNSIG are read.
+//
 // # Decisions
 //
 // A tabix index is not used. The loader reads every record anyway, and chunks give what that index lacks: checksums,

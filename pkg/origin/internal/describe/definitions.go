@@ -13,7 +13,7 @@ import (
 )
 
 // definitionFiles say what Go types cannot: the public names of the schemas, and the meaning of each field.
-// docs/api-modules.md describes their format.
+// pkg/ensembl/README.md describes their format.
 //
 //go:embed schemas/*.yaml
 var definitionFiles embed.FS

@@ -1,5 +1,22 @@
 // Package geneset places an annotation on the sequences of a FASTA file, and works out what the files leave unsaid:
 // circular sequences, genetic codes, incomplete coding sequences and the edits that give the right proteins.
+//
+// # Genetic codes
+//
+// The first rule that applies gives a sequence its code:
+//
+//  1. The user's code for that sequence.
+//  2. transl_table in the annotation, or [gcode=N] in the FASTA header.
+//  3. 11 for a plastid, and the known code for the mitochondrion of a popular species.
+//  4. The user's general code. A mitochondrion takes it only if it is a mitochondrial code, or if it is alone.
+//  5. For another mitochondrion, a guess from its length and stop codons, with a note in the report.
+//  6. 11 for Prokka's and Bakta's files, and for genes without introns that often start with GTG or TTG. Otherwise 1.
+//
+// # Sequences
+//
+// A sequence is circular if it has Is_circular=true, if its FASTA header has [topology=circular], or if a whole protein
+// crosses its origin. Haplotypes and patches are known by Ensembl's and NCBI's FASTA headers, and by names that end in
+// _alt, _fix or _PATCH.
 package geneset
 
 import (

@@ -10,11 +10,11 @@ import (
 
 // Codes of warnings.
 const (
-	Invented        = "invented_features"
-	JoinedCopies    = "joined_copies"
-	ChangedExons    = "changed_exons"
-	DroppedRows     = "dropped_rows"
-	MissingProteins = "missing_proteins"
+	Invented        = "invented_features" // made-up transcripts repeat declared ones, or parents are missing
+	JoinedCopies    = "joined_copies"     // several copies of a transcript seem to share an ID
+	ChangedExons    = "changed_exons"     // exon rows overlap, or the CDS rows skip or add an exon
+	DroppedRows     = "dropped_rows"      // most rows are in no loaded gene, or rows follow the ##FASTA section
+	MissingProteins = "missing_proteins"  // many coding genes have no CDS
 )
 
 // SeparateCopies is the advice for [JoinedCopies].

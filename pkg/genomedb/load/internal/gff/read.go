@@ -2,6 +2,21 @@
 //
 // Reading has two steps, because rows come in any order. The first files each row under the gene or transcript that it
 // names. The second links transcripts to genes, supplies what the file left out, and places each CDS in its transcript.
+//
+// # Which rows make a transcript
+//
+// A row belongs to the transcript that its Parent or transcript_id names. Otherwise:
+//
+//   - A row that names only a gene, or nothing, completes the transcript around it. Else its CDS makes a transcript.
+//   - UTR rows without a transcript are skipped. So are the exons of a gene whose transcripts have their own.
+//   - An RNA without a parent inside another gene is a gene of its own.
+//   - One ID from two programs gives two genes. So does one with two start codons, stop codons or first exons; later
+//     copies get the suffixes _2, _3 and so on.
+//   - Several proteins under one parent get a transcript each, without UTRs if there are more than 32.
+//   - Trans-spliced exons follow their numbers, else the codons, UTRs and phases, else the order of the rows.
+//   - At a ribosomal frameshift, the exons follow the CDS rows.
+//
+// An exon without an ID is named after its transcript, as in t1-E2.
 package gff
 
 import (
