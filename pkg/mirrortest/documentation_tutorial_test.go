@@ -53,7 +53,12 @@ func TestTutorialsOnOneMachine(t *testing.T) {
 
 	t.Run("mirror", func(t *testing.T) {
 		f := folder{t, t.TempDir(), bin}
-		f.follow("docs/tutorial-mirror.md", texts, public)
+		servers := f.follow("docs/tutorial-mirror.md", texts, public)
+
+		// The page ends by returning to the command of its first step.
+		servers["origin"].interrupt()
+		f.serve(blocks("", texts["docs/tutorial-mirror.md"])[0].text)
+		f.expect("curl -sf http://127.0.0.1:8000/lookup/id/ENST00000288602", "ENST00000288602")
 		f.expect("curl -s -H 'Accept: text/html' http://127.0.0.1:8080/", "Search the genome")
 
 		// The page asks the reader to open these in the outage.
@@ -69,6 +74,21 @@ func TestTutorialsOnOneMachine(t *testing.T) {
 		f.follow("docs/tutorial-genome.md", texts, public)
 		f.expect("curl -s -H 'Accept: text/html' http://127.0.0.1:8080/", "Search the genome")
 		f.expect("curl -s http://127.0.0.1:8080/lookup/id/g1", "abcA")
+	})
+
+	t.Run("recipes", func(t *testing.T) {
+		const page = "docs/recipes.md"
+		f := folder{t, t.TempDir(), bin}
+		t.Setenv("BIOMART_CACHE", t.TempDir())
+
+		lacksBiomaRt := f.command(`Rscript -e 'find.package("biomaRt")'`).Run() != nil
+		if lacksBiomaRt {
+			withoutR, _, _ := strings.Cut(texts[page], "## Run a biomaRt script")
+			f.follow(page, map[string]string{page: withoutR}, public)
+			t.Skip("the last recipe needs biomaRt: sudo apt-get install r-bioc-biomart")
+		}
+
+		f.follow(page, texts, public)
 	})
 }
 

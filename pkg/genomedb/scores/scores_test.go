@@ -141,7 +141,7 @@ func TestScores(t *testing.T) {
 
 // The example in the manual works with tables in their published layouts.
 func TestManual(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/scores.md")
+	page, err := os.ReadFile("../../../docs/vep.md")
 	if err != nil {
 		t.Fatal(err)
 	}
