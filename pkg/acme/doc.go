@@ -5,6 +5,10 @@
 // The network's own name servers respond to the DNS-01 challenge (challenge.go). The CA can move a renewal
 // forward (advice.go) or postpone an order (retry_after.go).
 //
+// A failed hostname is retried after 1, 4 and 16 minutes, and then hourly. A Retry-After of the CA holds for up to a
+// week. After a change of the directory, the old certificates stay in use until the new CA has issued its own.
+// A missing certificate does not make a node unready, because it still serves DNS, HTTP and the other hostnames.
+//
 // # Decisions
 //
 // Each hostname has its own certificate, so a name that fails validation does not affect the others.

@@ -1,6 +1,10 @@
 // Package geoip locates client addresses in an .mmdb file, which can be replaced at run time. It reads any
 // database whose records hold a country, regardless of its type name. An optional second database provides
-// Place.ASN. docs/routing.md describes how addresses and records are interpreted.
+// Place.ASN.
+//
+// A special-use address is unknown, even if it has a record. NAT64, 6to4 and Teredo addresses lie where their IPv4
+// address does. A record counts only by its country if it has no coordinates, if they are 0°, 0° or come without a
+// city, subdivision or radius, or if its radius is 500 km or more.
 //
 // # Decisions
 //

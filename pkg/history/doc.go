@@ -3,6 +3,8 @@
 // A [Store] samples this node's counters, copies the samples of the other nodes and saves everything to a file.
 // [Store.Report] adds the samples up by region.
 //
+// The nodes' clocks must agree within a few seconds. An outage is a gap in the graphs, and not zero.
+//
 // # Decisions
 //
 // Samples belong to one run of one node, and only that process changes them. Of two copies of a sample, the one that

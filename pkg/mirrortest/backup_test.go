@@ -5,18 +5,18 @@ import (
 	"strings"
 )
 
-// A backupPage runs the blocks of docs/backup.md. Its folder stands for the root of a machine.
+// A backupPage runs the blocks of docs/operate.md. Its folder stands for the root of a machine.
 type backupPage struct {
 	folder
 	waiting []string // the blocks that have not run yet
 }
 
-// checkBackups saves, destroys and restores everything that docs/backup.md has commands for.
+// checkBackups saves, destroys and restores everything that docs/operate.md has commands for.
 func (f folder) checkBackups(root, text string) {
 	p := &backupPage{folder: f}
 	here := strings.NewReplacer("-C / ", "-C . ", "-C /\n", "-C .\n", " /etc/", " etc/", " /var/", " var/")
 
-	for _, b := range blocks("docs/backup.md", text) {
+	for _, b := range blocks("docs/operate.md", text) {
 		if b.language == "sh backup" {
 			p.waiting = append(p.waiting, here.Replace(b.text))
 		}
@@ -31,7 +31,7 @@ func (f folder) checkBackups(root, text string) {
 	p.restoreMirror()
 
 	if len(p.waiting) > 0 {
-		p.Errorf("these blocks of docs/backup.md did not run: %q", p.waiting)
+		p.Errorf("these blocks of docs/operate.md did not run: %q", p.waiting)
 	}
 }
 
@@ -41,7 +41,7 @@ func (p *backupPage) follow(words string) {
 
 	i := slices.IndexFunc(p.waiting, func(block string) bool { return strings.Contains(block, words) })
 	if i < 0 {
-		p.Fatalf("docs/backup.md has no block with %q", words)
+		p.Fatalf("docs/operate.md has no block with %q", words)
 	}
 
 	p.expect(p.waiting[i], "")

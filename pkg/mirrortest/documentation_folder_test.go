@@ -66,7 +66,7 @@ func TestEmptyFolder(t *testing.T) {
 		f.expect("cat output", "/info/species\nasia-1; hit\nready")
 	})
 	t.Run("demo options", func(t *testing.T) { folder{t, t.TempDir(), bin}.checkDemoOptions() })
-	t.Run("backup", func(t *testing.T) { folder{t, t.TempDir(), bin}.checkBackups(root, texts["docs/backup.md"]) })
+	t.Run("backup", func(t *testing.T) { folder{t, t.TempDir(), bin}.checkBackups(root, texts["docs/operate.md"]) })
 }
 
 // checkDemoOptions adds a region to a demo with an upstream. It then restarts that edge and closes its terminal.

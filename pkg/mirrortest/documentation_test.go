@@ -89,8 +89,8 @@ var shellMarks = []struct{ mark, pages *regexp.Regexp }{
 	{regexp.MustCompile(`^sh tutorial( server| outage)?$`),
 		regexp.MustCompile(`^(README|docs/(tutorial-mirror|tutorial-genome|recipes))\.md$`)},
 	{regexp.MustCompile(`^sh (eventually )?on `), regexp.MustCompile(`^docs/tutorial\.md$`)},
-	{regexp.MustCompile(`^sh backup$`), regexp.MustCompile(`^docs/backup\.md$`)},
-	{regexp.MustCompile(`^sh kubernetes$`), regexp.MustCompile(`^docs/kubernetes\.md$`)},
+	{regexp.MustCompile(`^sh backup$`), regexp.MustCompile(`^docs/operate\.md$`)},
+	{regexp.MustCompile(`^sh kubernetes$`), regexp.MustCompile(`^docs/deploy\.md$`)},
 }
 
 // TestEveryShellBlockIsRun finds commands that no test would run, because their mark is misspelt or on the wrong page.

@@ -12,7 +12,7 @@ import (
 
 var longMB = flag.Int64("long-mb", 40, "size of the file in the tests of long bodies, in MiB; at least 40")
 
-// edgeMemory is the bound of docs/sizing.md for a cache.memory of 16 MiB.
+// edgeMemory is the bound of docs/deploy.md#sizing for a cache.memory of 16 MiB.
 const edgeMemory = (20 + 128) << 20
 
 func buildPrograms(t *testing.T) (bin string) {

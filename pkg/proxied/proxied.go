@@ -1,5 +1,8 @@
 // Package proxied accepts TCP connections that begin with a PROXY protocol header, version 1 or 2.
 //
+// A listed sender may leave out the header, or send LOCAL, UNKNOWN or UNSPEC. It is then the client itself, so that a
+// balancer's health checks work. A header from any other sender fails the request.
+//
 // # Decisions
 //
 // The header is read on a connection's first use, so a slow sender never blocks Accept.

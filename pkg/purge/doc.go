@@ -3,6 +3,11 @@
 // A purge deletes nothing. It is appended to a [Log], and the cache checks each stored response against the purges
 // that came after the start of its fetch. A [Network] replicates the log, and an [Archive] keeps it across restarts.
 //
+// A node that starts, reconnects or was frozen holds its requests until it has compared purges with the others, for at
+// most 2 s. Nodes also compare them every second, so a purge survives the death of its issuer. A node that cannot tell
+// whether its last purges were saved drops its stored responses at the next start. Without a gossip key, a node accepts
+// purges from any program on its machine.
+//
 // # Decisions
 //
 // Each process numbers its own purges under a random name. A version vector therefore describes a node's set of

@@ -2,7 +2,7 @@
 //
 // [Load] validates the files together and returns an immutable [Map]. A [Watcher] reloads the folder and keeps
 // the last valid Map. [Overlay] adds the regions that other nodes announce. docs/regions.md describes the files,
-// and docs/network.md describes network.yaml.
+// and docs/settings.md describes network.yaml.
 //
 // # Decisions
 //

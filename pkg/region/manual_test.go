@@ -57,7 +57,7 @@ func TestFieldsAreDocumented(t *testing.T) {
 		page, column string
 		fields       []field
 	}{
-		{"network.md", "field", networkFields()},
+		{"settings.md", "field", networkFields()},
 		{"settings.md", "key", originFields()},
 	} {
 		defaults := documentedDefaults(manualPage(t, tt.page), tt.column)
@@ -83,7 +83,7 @@ func TestFieldsAreDocumented(t *testing.T) {
 }
 
 func TestNetworkExampleHasEveryField(t *testing.T) {
-	_, example, _ := strings.Cut(manualPage(t, "network.md"), "```yaml network\n")
+	_, example, _ := strings.Cut(manualPage(t, "settings.md"), "```yaml network\n")
 	example, _, _ = strings.Cut(example, "```")
 
 	_, err := ParseNetwork("network.yaml", []byte(example))
@@ -95,7 +95,7 @@ func TestNetworkExampleHasEveryField(t *testing.T) {
 	for _, f := range leaves("", networkFields()) {
 		key := f.key[strings.LastIndex(f.key, ".")+1:]
 		if !slices.Contains(words, key+":") {
-			t.Errorf("the example in docs/network.md lacks %s", f.key)
+			t.Errorf("the example in docs/settings.md lacks %s", f.key)
 		}
 	}
 }

@@ -1,5 +1,5 @@
 // Package route decides which region serves a client. Its inputs are the client's location, the region map,
-// health and load. It does no I/O and reads no clock. docs/routing.md describes the rules.
+// health and load. It does no I/O and reads no clock. docs/regions.md#routing has the main rules.
 //
 // A [Router] is a compiled [World]. It makes a [Decision] in three steps:
 //   - order.go sorts the regions for the client's location, by rules and then by expected round trip.
@@ -7,6 +7,14 @@
 //   - decide.go chooses to serve, redirect or proxy, by hostname and kind of request.
 //
 // reason.go builds the texts of [Decision.Reason] and [Router.Explain] on demand.
+//
+// Round trips measured from the client's network replace the winner only if the other region is equal by all other
+// rules, and at least 10 ms and a third nearer. If all regions spill a client, the nearest serves. An overloaded region
+// stays eligible, because a slow response is better than an error.
+//
+// A region serves its own hostname even if it avoids the client or lacks the endpoint's class, because the response may
+// be cached. A client that prefers a canary gets it, whatever its share. A dataset's hostname is redirected only if the
+// visitor asks.
 //
 // # Decisions
 //

@@ -4,6 +4,9 @@
 // A store is best effort: every failure is counted and treated as a miss. It keeps a record for the duration that the
 // caller gives. The caller decides by RFC 9111 whether the response is still fresh.
 //
+// On disk, long bodies use any free space, but displace short ones only until they hold half of the tier. A power
+// failure undoes the writes that the kernel had not finished, but no purge.
+//
 // # Decisions
 //
 // The memory tier holds encoded records and decodes one on each read. An http.Header per entry would cost a kilobyte

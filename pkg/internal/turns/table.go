@@ -1,5 +1,9 @@
 // Package turns lets clients take turns at something scarce. [Semaphore] shares a known number of places. [Gate]
 // shares a server whose capacity it has to measure.
+//
+// At a Gate, each client may always have four requests in progress. Further ones start until their response time has
+// grown by 30%, and the rest wait. The queue thus forms here and not at the server, and a client with few requests
+// passes it. Long polls and a slow server hold nobody back, and a request starts out of turn after 10 s.
 package turns
 
 import (

@@ -152,7 +152,7 @@ func checkEdge(p *pod, services ...string) {
 
 	p.succeed("edge", "reload")
 
-	// docs/sizing.md promises this size.
+	// docs/deploy.md#sizing promises this size.
 	needed := mebibytes(t, p.environment(p.main())["EDGE_CACHE_MEMORY"])*5/4 + 128
 	limit := mebibytes(t, p.main().Resources.Limits["memory"])
 	if limit <= needed {

@@ -11,7 +11,7 @@ import (
 	"mirrornet/pkg/mirrortest"
 )
 
-// A block holds commands of docs/kubernetes.md, and lines that their output must have.
+// A block holds commands of docs/deploy.md, and lines that their output must have.
 type block struct{ commands, output string }
 
 var (
@@ -25,12 +25,12 @@ var (
 type manual struct{ install, members, applyRegions, scaleDown block }
 
 func readManual(t *testing.T) (m manual) {
-	page := readFile(t, filepath.Join(mirrortest.Root(t), "docs/kubernetes.md"))
+	page := readFile(t, filepath.Join(mirrortest.Root(t), "docs/deploy.md"))
 	matches := blockPattern.FindAllStringSubmatch(string(page), -1)
 
 	blocks := []*block{&m.install, &m.members, &m.applyRegions, &m.scaleDown}
 	if len(matches) != len(blocks) {
-		t.Fatalf("docs/kubernetes.md has %d blocks of commands, and the test runs %d", len(matches), len(blocks))
+		t.Fatalf("docs/deploy.md has %d blocks of commands, and the test runs %d", len(matches), len(blocks))
 	}
 
 	for i, match := range matches {

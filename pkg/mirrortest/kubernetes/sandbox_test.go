@@ -1,6 +1,6 @@
 //go:build linux
 
-// Package kubernetes tests deploy/kubernetes and the commands of docs/kubernetes.md.
+// Package kubernetes tests deploy/kubernetes and the commands of docs/deploy.md.
 //
 // The control plane is real: etcd, kube-apiserver and kube-controller-manager admit the objects and create the pods.
 // The test does the work of the kubelet and of the cluster's network. It runs each container as a process with the

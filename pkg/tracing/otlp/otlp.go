@@ -1,6 +1,10 @@
 // Package otlp samples spans with the OpenTelemetry SDK and sends them to a collector by OTLP/HTTP. Only commands
 // import it.
 //
+// It reads OTEL_EXPORTER_OTLP_ENDPOINT, _HEADERS, _TIMEOUT, _COMPRESSION, _PROTOCOL, _CERTIFICATE, _CLIENT_CERTIFICATE
+// and _CLIENT_KEY, each also with _TRACES. Of OTEL_TRACES_SAMPLER it knows always_on, always_off and traceidratio, each
+// also with parentbased_. OTEL_SDK_DISABLED=true turns tracing off, even if a setting names an endpoint.
+//
 // # Decisions
 //
 // The package has its own HTTP client, because otlptracehttp links gRPC.

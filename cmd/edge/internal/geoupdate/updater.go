@@ -2,6 +2,9 @@
 // [geoip.Locator.Install] verifies and swaps it.
 //
 // A lock file lets one process at a time update a database. The others find the new file as they find any replacement.
+//
+// A download fails if its file is damaged, is older than the database in use, or covers less than half as many
+// addresses. To use a smaller database, an operator replaces the file and restarts the node.
 package geoupdate
 
 import (

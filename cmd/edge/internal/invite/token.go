@@ -3,6 +3,13 @@
 // A [Service] on the inviting node issues tokens and redeems them on a TLS port. A [Client] on the new machine
 // verifies that port's key against the token, and only then sends the token's secret. docs/security.md describes what
 // the holder of a token can do.
+//
+// A token holds the node's address, the SHA-256 of its TLS key, an ID, a secret of 128 bits, the expiry and a checksum.
+// The node keeps only a hash of the secret, and saves that the token is used before it sends the keys. Until a token
+// has ended, its holder can read the region files, the origins' URLs and the nodes' addresses. The holder can also make
+// the node try two ports, though none on its loopback or link-local network.
+//
+// To replace the TLS key, revoke the open invitations, delete invitations/tls.key and restart the node.
 package invite
 
 import (

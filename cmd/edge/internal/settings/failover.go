@@ -29,7 +29,7 @@ func (c Config) FailoverAdvice(m *region.Map) string {
 	}
 
 	text := "\nregional names: a hostname fails while its region is down; for failover, " +
-		"enable the name server (listen.dns), see docs/dns.md"
+		"enable the name server (listen.dns), see docs/https.md#dns"
 	if c.DNS.Listen != "" {
 		text = "\nregional names: delegate them to this network's name servers so that they fail over to " +
 			"the next region" + c.delegation(m, regional)

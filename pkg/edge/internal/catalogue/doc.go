@@ -17,10 +17,26 @@
 // It can only lag behind a publication that the node has borrowed from another node. Unless the leading origin is going
 // back, a promotion or a preferred origin with new data takes the lead too. record.go says when old data may return.
 //
-// Once a node has delivered new data, no request that begins later in its region gets the old data. docs/failover.md
+// Once a node has delivered new data, no request that begins later in its region gets the old data. docs/operate.md
 // has the exceptions. Cache keys and stored responses follow the catalogue, so a node leaves its old data in one step.
 //
 //   - A node that switches, starts or recovers from a freeze holds its requests until its siblings agree (meet.go).
 //   - Siblings, and the processes of a handover, use HTTP for that, because gossip gives no answers (siblings.go).
 //   - A response with other data waits for the decision. A replica's is refused unless the node switches (judge.go).
+//
+// A node waits at most 2 s for its siblings. The limit is 0.5 s until probes show a sibling as reachable, and 0.3 s
+// between the processes of a handover.
+//
+// While the leading origin is away, a standby's data decides what it may do:
+//
+//	the same data                          it serves all misses
+//	a later publication                    it leads as soon as a miss needs it
+//	an earlier publication                 it answers for the species that have not changed
+//	a later release with every species     it leads after 2 s, unless that release was rolled back
+//	other data, same or later release      it answers for its species; a response with other data is not stored
+//	an earlier release                     it gets no requests
+//
+// A standby with other data cannot tell what does not exist. Its 400 or 404 therefore becomes a 503, unless the URL
+// names a species for which it has the same data. Serials order publications whatever their key or release, so all
+// published origins of a dataset must get their data from one folder.
 package catalogue

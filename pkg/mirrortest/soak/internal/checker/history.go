@@ -50,7 +50,7 @@ func (p Purge) covers(r Request, reference *Response) bool {
 	}
 }
 
-// binds reports whether the answer's node had to know of the purge. See "What a receipt means" in docs/purge.md.
+// binds reports whether the answer's node had to know of the purge. See "What a receipt means" in docs/caching.md.
 func (c *Checker) binds(p Purge, a Answer) bool {
 	if slices.Contains(p.Confirmed, a.Node) {
 		return a.Begin.After(p.Received)
@@ -181,7 +181,7 @@ type sighting struct {
 	at           time.Time
 }
 
-// checkOrder applies "A region switches as one" of docs/failover.md. It only excuses two nodes that could not reach
+// checkOrder applies "A region switches as one" of docs/operate.md. It only excuses two nodes that could not reach
 // each other in time. A slow origin is no excuse. A node that returns to an older release itself is never excused.
 func (c *Checker) checkOrder(a Answer, verdict *Verdict) {
 	release := number(a.Header.Get("Ensembl-Release"))
