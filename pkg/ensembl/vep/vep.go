@@ -10,6 +10,31 @@
 //
 // The recoder uses only the reader. Other modules call a [Predictor]. docs/vep.md describes the data sources and the
 // order of results.
+//
+// # Rare input
+//
+//   - A position may be 43,810 or 43810.0. 4.38E+04 is refused, because it has lost digits.
+//   - A row that starts with a spreadsheet's error value, such as #N/A, is no comment and gets an error.
+//   - If a row starts with a whole variant, such as an ID, its other columns are ignored.
+//   - An HGVS deletion, duplication or inversion of over a million bases is a structural variant. A shorter duplication
+//     is the insertion of its copy, and gets a warning if it repeats a whole exon.
+//   - A repeat inside one coding exon is in frame or a frameshift by its change in length. It is not translated.
+//   - A transcript has no consequences if its exons lie on both strands or out of order, or if it crosses the origin of
+//     a circular sequence.
+//
+// # Where Ensembl's VEP is not followed
+//
+// docs/ensembl-differences.md lists the cases, and package vepfault those of coding terms. The other reasons are:
+//
+//   - VEP lets <INS> cover SVLEN bases of the reference (ensembl-vep issues 1432 and 1842).
+//   - It gives a line one type, so <CN0>,<CN2> ablates nothing. It adds a second mate at CHR2 and END.
+//   - It rates a single breakend and an inverted exon MODIFIER (ensembl-variation 984, ensembl-vep 1516).
+//   - It calls an exon of a coding transcript without a CDS intergenic (ensembl-vep 1164).
+//   - It stops shifting after 1,000 bases, and so calls a long duplication an insertion (ensembl-vep 1984).
+//   - It drops the brackets of an HGVS name, and so counts APP(NM_201414.2) on another transcript.
+//   - It compares only the trimmed forms of an allele with known variants, and its plugins search two bases around a
+//     position. Both miss an indel that is aligned otherwise.
+//   - With --gtf and --fasta, it reads the UTRs of the reverse strand at mirrored positions.
 package vep
 
 import (

@@ -1,5 +1,7 @@
 // Package vepfault recognises the coding terms and protein names in which VEP contradicts the edited protein. Tests use
 // it to tell these deliberate differences from others. Each fault has a line in docs/ensembl-differences.md.
+// VEP's own trackers have two of them: the early stop (ensembl-vep 1710) and the late frameshift (ensembl-variation
+// 1184).
 //
 // A condition looks only at the form of both results. Package mirrortest/oracle checks that ours is right.
 package vepfault
