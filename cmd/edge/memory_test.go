@@ -26,7 +26,7 @@ import (
 )
 
 // TestMemoryOfManyLongResponses has 500 clients fetch different 10 MB responses at once. The edge must stay below the
-// memory limit in docs/deploy.md#sizing, and no request may fail. The latency of small responses depends on the machine, so
+// memory limit in docs/deploy.md, and no request may fail. The latency of small responses depends on the machine, so
 // it is only logged.
 func TestMemoryOfManyLongResponses(t *testing.T) {
 	if testing.Short() {
