@@ -185,14 +185,28 @@ cmd/edge/internal/ctl: cmd/edge/internal/adminapi cmd/edge/internal/invite cmd/e
 cmd/edge: cmd/edge/internal/... github.com/spf13
 cmd/origin/internal/bgzf: github.com/klauspost/compress
 cmd/internal/commandtest: github.com/spf13/cobra
-cmd/origin/internal/memlimit: genomedb/memory
+cmd/origin/internal/memlimit: genomedb/memory cmd/origin/internal/flagvalue github.com/spf13
 cmd/origin/internal/mirror:
 cmd/origin/internal/organisms:
 cmd/origin/internal/prefetch:
 cmd/origin/internal/vepflags: github.com/spf13
 cmd/origin/internal/replica: aead.dev/minisign github.com/klauspost/compress golang.org/x/sync golang.org/x/sys
-	golang.org/x/time
-cmd/origin: cmd/internal/duration cmd/origin/internal/... github.com/spf13 golang.org/x/sync
+	golang.org/x/time cmd/origin/internal/flagvalue github.com/spf13
+cmd/origin/internal/display:
+cmd/origin/internal/flagvalue: github.com/spf13
+cmd/origin/internal/source: cmd/internal/duration cmd/origin/internal/flagvalue cmd/origin/internal/memlimit
+	cmd/origin/internal/mirror cmd/origin/internal/replica github.com/spf13 golang.org/x/sync
+cmd/origin/internal/serve: cmd/internal/duration cmd/origin/internal/memlimit cmd/origin/internal/source
+	github.com/spf13 golang.org/x/sync
+cmd/origin/internal/annotate: cmd/origin/internal/bgzf cmd/origin/internal/display cmd/origin/internal/flagvalue
+	cmd/origin/internal/memlimit cmd/origin/internal/source cmd/origin/internal/vepflags github.com/spf13
+cmd/origin/internal/loadcmd: cmd/origin/internal/display cmd/origin/internal/flagvalue cmd/origin/internal/memlimit
+	cmd/origin/internal/organisms github.com/spf13
+cmd/origin/internal/data: cmd/origin/internal/display cmd/origin/internal/flagvalue cmd/origin/internal/loadcmd
+	cmd/origin/internal/replica github.com/spf13
+cmd/origin/internal/prefetchcmd: cmd/origin/internal/display cmd/origin/internal/mirror cmd/origin/internal/prefetch
+	cmd/origin/internal/source github.com/spf13
+cmd/origin: cmd/origin/internal/... github.com/spf13
 
 genomedb/load/loadbench: LOADER genomedb/mariadbtest
 genomedb/mariadbtest: genomedb/load/dump github.com/go-sql-driver/mysql

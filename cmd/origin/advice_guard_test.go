@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"mirrornet/cmd/internal/commandtest"
+	"mirrornet/cmd/origin/internal/annotate"
 )
 
 // notAdvice lists the texts that look like a recommended command, by file.
@@ -32,7 +33,7 @@ var notAdvice = map[string]string{
 // A message may name a command, or tell the user to run their own command again.
 func TestOnlyAdviceRecommends(t *testing.T) {
 	root := &cobra.Command{Use: "origin"}
-	root.AddCommand(subcommands(annotateCommand())...)
+	root.AddCommand(subcommands(annotate.Command())...)
 
 	texts := commandtest.Texts(t)
 	commandtest.CheckWords(t, root, texts)

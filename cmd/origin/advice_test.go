@@ -20,6 +20,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/genomedb/tabix/tabixtest"
+	"mirrornet/pkg/mirrortest/standin"
 )
 
 // An adviceCase provokes a message, runs the command that ends it, and checks that the fault is gone. All commands are
@@ -166,14 +167,19 @@ func martQuery(attributes ...string) string {
 
 // storeTwoReleases leaves a mirror's folder at release 116, and its upstream server at 115.
 func storeTwoReleases(sh *shell) {
-	server := startReleaseServer(sh.t, 0, nil)
+	answer := func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		io.WriteString(w, `["stored"]`)
+	}
+	server := standin.Start(standin.Config{Origin: http.HandlerFunc(answer), PerSecond: -1})
+	sh.t.Cleanup(server.Close)
 	sh.env = append(slices.Clone(sh.env), "UPSTREAM="+server.URL)
 
 	for _, release := range []int{115, 116} {
-		server.moveTo(release)
+		server.SetRelease(release, nil)
 		sh.must(fmt.Sprintf("echo /xrefs/id/A | %s --release %d", prefetchTo, release))
 	}
-	server.moveTo(115)
+	server.SetRelease(115, nil)
 }
 
 // adviceValues holds what a reader writes for each placeholder.

@@ -6,9 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"mirrornet/cmd/origin/internal/organisms"
-	"mirrornet/pkg/genomedb/load"
 )
 
 func TestCommandsOnSite(t *testing.T) {
@@ -43,18 +40,6 @@ func TestCommandsOnSite(t *testing.T) {
 		status := run(args, &out, &out)
 		if status != c.status || !strings.Contains(out.String(), c.want) {
 			t.Errorf("%s: status %d, want %d and %q in:\n%s", c.command, status, c.status, c.want, &out)
-		}
-	}
-}
-
-func TestAssemblyNameFromIndex(t *testing.T) {
-	for listed, want := range map[string]string{
-		"GRCh38.p14": "GRCh38", "R64-1-1": "R64-1-1", "Release 6 (ISO1/MT)": "Release_6_ISO1_MT", "": "GCA_1.1",
-	} {
-		var config load.GenomeConfig
-		nameGenome(&config, organisms.Genome{Accession: "GCA_1.1", Assembly: listed})
-		if config.Assembly != want {
-			t.Errorf("%q: got %q, want %q", listed, config.Assembly, want)
 		}
 	}
 }

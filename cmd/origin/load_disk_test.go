@@ -80,13 +80,3 @@ func TestLoadChecksTheDiskFirst(t *testing.T) {
 		}
 	}
 }
-
-func TestFormatBytes(t *testing.T) {
-	for n, want := range map[int64]string{
-		0: "0.0 kB", 9_949: "9.9 kB", 9_960: "10 kB", 999_600: "1.0 MB", 340e6: "340 MB", 1.7e12: "1.7 TB", 5e18: "5000 PB",
-	} {
-		if got := formatBytes(n); got != want {
-			t.Errorf("%d: got %q, want %q", n, got, want)
-		}
-	}
-}

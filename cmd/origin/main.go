@@ -12,6 +12,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirrornet/cmd/origin/internal/annotate"
+	"mirrornet/cmd/origin/internal/data"
+	"mirrornet/cmd/origin/internal/loadcmd"
+	"mirrornet/cmd/origin/internal/prefetchcmd"
+	"mirrornet/cmd/origin/internal/serve"
 	"mirrornet/cmd/origin/internal/vepflags"
 	"mirrornet/pkg/cli"
 )
@@ -38,19 +43,20 @@ server, load a genome, or pull a data folder that someone has published.`
   origin pull https://data.example.org/ensembl/ --db data/ --public-key RWQ…
   origin serve --db data/`
 
-	annotate := annotateCommand()
-	if len(args) > 0 && args[0] == annotate.Name() {
-		args = append(args[:1:1], vepflags.Respell(annotate.Flags(), args[1:])...)
+	annotateCommand := annotate.Command()
+	root.AddCommand(subcommands(annotateCommand)...)
+
+	if len(args) > 0 && args[0] == "annotate" {
+		args = append(args[:1:1], vepflags.Respell(annotateCommand.Flags(), args[1:])...)
 	}
 	if len(args) > 0 && args[0] == "load" {
-		args = repeatBeforeGlobs(args)
+		args = loadcmd.RepeatBeforeGlobs(args)
 	}
-
-	root.AddCommand(subcommands(annotate)...)
 	return cli.Run(ctx, root, args, stdout, stderr)
 }
 
-func subcommands(annotate *cobra.Command) []*cobra.Command {
-	return []*cobra.Command{serveCommand(), loadCommand(), dataCommand(), genomesCommand(), endpointsCommand(),
-		openapiCommand(), healthcheckCommand(), prefetchCommand(), annotate, publishCommand(), pullCommand()}
+func subcommands(annotateCommand *cobra.Command) []*cobra.Command {
+	return []*cobra.Command{serve.Command(), loadcmd.Command(), data.Command(), loadcmd.GenomesCommand(),
+		serve.EndpointsCommand(), serve.OpenAPICommand(), serve.HealthcheckCommand(), prefetchcmd.Command(),
+		annotateCommand, data.PublishCommand(), data.PullCommand()}
 }

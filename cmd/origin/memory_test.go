@@ -73,21 +73,6 @@ func TestMemoryOfLongResponse(t *testing.T) {
 	}
 }
 
-func TestMemoryLimit(t *testing.T) {
-	for _, tc := range []struct{ flag, environment, want int64 }{
-		{0, 0, 1 << 30},
-		{4 << 30, 0, 4 << 30},
-		{0, 400 << 20, 400 << 20},
-		{0, 8 << 30, 8 << 30},
-		{4 << 30, 2 << 30, 2 << 30},
-		{1 << 30, 2 << 30, 1 << 30},
-	} {
-		if got := memoryLimit(tc.flag, tc.environment); got != tc.want {
-			t.Errorf("--memory %d and GOMEMLIMIT %d give %d, want %d", tc.flag, tc.environment, got, tc.want)
-		}
-	}
-}
-
 // writeDense writes the sample genome with many extra variants and returns the interval that holds them.
 func writeDense(t *testing.T, file string) (region string) {
 	t.Helper()

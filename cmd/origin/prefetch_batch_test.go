@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"mirrornet/cmd/origin/internal/mirror"
+	"mirrornet/cmd/origin/internal/source"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/mirrortest/standin"
 	"mirrornet/pkg/observe"
@@ -19,15 +20,15 @@ import (
 
 // openOffline serves a folder as origin serve --offline does.
 func openOffline(t *testing.T, dir string) http.Handler {
-	var flags upstreamFlags
+	var flags source.UpstreamFlags
 	set := pflag.NewFlagSet("", pflag.ContinueOnError)
-	flags.add(set)
+	flags.Add(set)
 	if err := set.Parse([]string{"--offline", "--cache-dir", dir}); err != nil {
 		t.Fatal(err)
 	}
 
 	logger := slog.New(slog.NewTextHandler(t.Output(), nil))
-	m, err := flags.open(t.Context(), origin.Config{Logger: logger, Metrics: observe.NewMetrics("origin", "")}, nil)
+	m, err := flags.Open(t.Context(), origin.Config{Logger: logger, Metrics: observe.NewMetrics("origin", "")}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,7 +85,7 @@ func TestPrefetchedBatchesWorkOffline(t *testing.T) {
 
 			dir, target := t.TempDir(), c.path+"?"+c.option
 			code, output := prefetchFrom(t.Context(), server, dir, strings.Join(c.ids, "\n"), "--endpoint", target)
-			if code != exitUnknownIDs {
+			if code != 3 {
 				t.Fatalf("exit code %d:\n%s", code, output)
 			}
 			offline := openOffline(t, dir)
@@ -175,7 +176,7 @@ func TestPrefetchFindsNamesInEitherForm(t *testing.T) {
 	dir := t.TempDir()
 	const list = "CDC28\nARG5,6\nYFL039C\nYAL069W\nAT1G01010\nENSG00000157764.3\nNONE"
 	code, output := prefetchFrom(t.Context(), server, dir, list, "--species", "yeast")
-	if code != exitUnknownIDs || !strings.Contains(output, "6 fetched, 0 already stored, 1 unknown, 0 failed") {
+	if code != 3 || !strings.Contains(output, "6 fetched, 0 already stored, 1 unknown, 0 failed") {
 		t.Fatalf("exit code %d:\n%s", code, output)
 	}
 

@@ -2,16 +2,12 @@ package main
 
 import (
 	"context"
-	"crypto/rand"
-	"encoding/hex"
-	"fmt"
-	"io"
-	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"mirrornet/cmd/origin/internal/prefetchcmd"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/genomedb/sample"
@@ -22,7 +18,7 @@ import (
 // prefetchFrom runs origin prefetch on standard input, and returns the exit code and all output.
 func prefetchFrom(ctx context.Context, server *standin.Server, dir, input string, flags ...string) (int, string) {
 	root := cli.NewRoot("origin", "", "")
-	root.AddCommand(prefetchCommand())
+	root.AddCommand(prefetchcmd.Command())
 	root.SetIn(strings.NewReader(input))
 
 	var stdout, stderr strings.Builder
@@ -73,8 +69,8 @@ func TestPrefetchThenServeOffline(t *testing.T) {
 		code  int
 		want  string
 	}{
-		{"/xrefs/id/ENSG00000157764", exitInterrupted, "again to resume"},
-		{known + "ENSG99999999999", exitUnknownIDs, "stdin:4: /lookup/id/ENSG99999999999: ID 'ENSG9"},
+		{"/xrefs/id/ENSG00000157764", 130, "again to resume"},
+		{known + "ENSG99999999999", 3, "stdin:4: /lookup/id/ENSG99999999999: ID 'ENSG9"},
 		{known + "two words", 1, `stdin:4: "two words" is not an ID`},
 		{known, 0, "0 fetched, 3 already stored"},
 	} {
@@ -116,30 +112,5 @@ func checkOffline(t *testing.T, dir string) {
 		if !strings.Contains(w.Body.String(), c.want) {
 			t.Errorf("%s %s: %d %s", c.method, c.target, w.Code, w.Body)
 		}
-	}
-}
-
-func TestPrefetchIntoSmallCache(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: waits for the upstream server's rate limit")
-	}
-
-	server := standin.Start(standin.Config{Origin: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Type", "application/json")
-		io.WriteString(w, `["`)
-		io.CopyN(hex.NewEncoder(w), rand.Reader, 300_000)
-		io.WriteString(w, `"]`)
-	})})
-	defer server.Close()
-	server.SetRelease(115, nil)
-
-	var input strings.Builder
-	for i := range 20 {
-		fmt.Fprintf(&input, "/xrefs/id/G%d\n", i)
-	}
-
-	code, output := prefetchFrom(t.Context(), server, t.TempDir(), input.String(), "--cache-size", "4MiB")
-	if code != 1 || !strings.Contains(output, "write --cache-size") {
-		t.Errorf("exit code %d:\n%s", code, output)
 	}
 }

@@ -1,0 +1,300 @@
+// Package annotate holds origin annotate, which runs /vep on a file of variants without a server.
+package annotate
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/url"
+	"os"
+	"strings"
+	"sync/atomic"
+
+	"github.com/spf13/cobra"
+
+	"mirrornet/cmd/origin/internal/flagvalue"
+	"mirrornet/cmd/origin/internal/memlimit"
+	"mirrornet/cmd/origin/internal/source"
+	"mirrornet/cmd/origin/internal/vepflags"
+	"mirrornet/pkg/advice"
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/cli"
+	"mirrornet/pkg/ensembl/all"
+	"mirrornet/pkg/ensembl/vep"
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/observe"
+	"mirrornet/pkg/origin"
+	"mirrornet/pkg/words"
+)
+
+// annotateConfig holds the flags of origin annotate.
+type annotateConfig struct {
+	source         source.Flags
+	species        string
+	input          string // "-" for standard input
+	output, format string
+	options        requestOptions
+	memory         memlimit.Flag
+	quiet          bool
+	pasted         *vepflags.Line
+	local          vep.FileOptions
+	maxSVSize      int64 // -1 for no limit
+
+	stdin          io.Reader
+	stdout, stderr io.Writer
+}
+
+func Command() *cobra.Command {
+	var cfg annotateConfig
+	c := &cobra.Command{Use: "annotate [FILE]", Short: "Predict the consequences of the variants in a file",
+		Args: cli.Args(cobra.MaximumNArgs(1)),
+		Long: `Predict the consequences of variants as POST /vep/:species/region does, but
+without a server.
+
+FILE is VCF, or has a variant on each line in any form that /vep reads. It may be
+compressed with gzip or bgzip. Without FILE, or with -, standard input is read.
+
+The name of the output selects its format:
+
+  .vcf     the input with VEP's INFO field CSQ; the default on standard output
+  .tsv     a table with one row for each consequence
+  .ndjson  a line of JSON for each variant
+
+With .gz at the end, the output is compressed as by bgzip, so tabix can index it.
+An output file appears only when it is complete.
+
+Warnings and errors stand in the lines that they concern, and are summed up at the
+end. The exit code is 1 if no line could be annotated, or with --strict if any
+line has a warning or an error. No output file is written then.
+
+A command line of Ensembl's VEP works with --db added. Its flags, such as -i, --vcf,
+--tab and --everything, are not listed here. Beside --vcf, --tab or --json, --format
+names the input. A flag without an effect, or whose data is not loaded, gets a note.`,
+		Example: `  origin annotate --db data/ in.vcf.gz -o out.vcf.gz
+  origin annotate --db data/ --hgvs --pick in.vcf.gz -o out.tsv
+  origin annotate --db data/ --species mouse --vep-cache /data/vep in.vcf -o out.ndjson
+  origin annotate --db data/ --scores scores.yaml --option CADD=1 in.vcf -o out.vcf
+  origin annotate --db data/ -i in.vcf -o out.vcf --vcf --everything --offline
+  bcftools view in.bcf | origin annotate --db data/ | bcftools +split-vep -d -f '%POS %Consequence\n'`}
+
+	f := c.Flags()
+	f.SortFlags = false
+	f.StringVar(&cfg.source.DB, "db", "", "data folder or genome file written by origin load")
+	f.StringVar(&cfg.species, "species", "", "species of the variants (default: the only one)")
+	f.StringVarP(&cfg.output, "output", "o", "-", "output `file`; - is standard output")
+	f.StringVar(&cfg.format, "format", "", "vcf, tsv or ndjson, optionally with .gz (default: by the name of the output)")
+	f.BoolVarP(&cfg.quiet, "quiet", "q", false, "print no progress, and a summary only if there are warnings or errors")
+	cfg.source.VEP.Add(f)
+	flagvalue.Files(f, &cfg.source.Scores, "scores",
+		"YAML file that lists score tables; all are used unless --option names some")
+	cfg.source.Server.Add(f)
+	f.IntVar(&cfg.source.Upstream.Release, "release", 0, "Ensembl release to read from --dsn (default: the newest)")
+	f.Int64Var(&cfg.maxSVSize, "max-sv-size", 10_000_000,
+		"maximum length of a structural variant, in `bases`; -1 for no limit")
+	cfg.memory.Add(f)
+	cfg.options.add(f)
+	cfg.pasted = vepflags.Declare(f)
+
+	c.RunE = func(c *cobra.Command, args []string) error {
+		if len(args) > 0 {
+			cfg.input = args[0]
+		}
+		cfg.stdin, cfg.stdout, cfg.stderr = c.InOrStdin(), c.OutOrStdout(), c.ErrOrStderr()
+		return cfg.run(c.Context())
+	}
+	return c
+}
+
+func (cfg *annotateConfig) check() error {
+	switch {
+	case !cfg.source.HasLocal():
+		return cli.Usagef("the genome is missing; give --db DIR, which origin load writes, or --dsn")
+	case cfg.source.DB != "" && cfg.source.Server.DSN != "":
+		return cli.Usagef("--db and --dsn exclude each other; give only one")
+	case cfg.maxSVSize < 1 && cfg.maxSVSize != -1:
+		return cli.Usagef("--max-sv-size %d: write a number of bases, or -1 for no limit", cfg.maxSVSize)
+	case cfg.input == "-" && cli.IsTerminal(cfg.stdin):
+		return cli.Usagef("the variants are missing; name a file, or send them to standard input")
+	}
+
+	cache := cfg.source.VEP
+	if cfg.pasted.Pasted() {
+		cache.FASTA = "" // VEP takes it without a cache
+	}
+	return cmp.Or(cfg.source.Server.Check(), cache.Check(false), cfg.memory.Check())
+}
+
+func (cfg *annotateConfig) run(ctx context.Context) error {
+	format, err := cfg.readVEPFlags()
+	if err = cmp.Or(err, cfg.check()); err != nil {
+		return err
+	}
+	if format.mediaType == apispec.NDJSON {
+		cfg.pasted.NoteJSON()
+	}
+
+	in, err := openInput(cfg.input, cfg.stdin)
+	if err != nil {
+		return err
+	}
+	defer in.close()
+
+	out, err := cfg.createOutput(format, in)
+	if err != nil {
+		return err
+	}
+	defer out.discard()
+
+	_, stopGovernor := cfg.memory.Govern()
+	defer stopGovernor()
+
+	logs := observe.OpenLogs(cfg.stderr, cfg.stderr, true, slog.LevelWarn)
+	defer logs.Close()
+	slog.SetDefault(logs.Events) // for packages that use the default logger
+
+	data := &source.Source{Config: origin.Config{Modules: all.Modules(), Logger: logs.Events}}
+	data.Config.Limits.StructuralVariant = cfg.maxSVSize
+	defer data.Close()
+	if err := data.OpenData(ctx, cfg.source); err != nil {
+		return err
+	}
+
+	if err := cfg.annotate(ctx, data.Config, format, in, out); err != nil {
+		return err
+	}
+	return out.commit()
+}
+
+// annotate writes the results and prints the summary. It returns an error if the output must not be kept.
+func (cfg *annotateConfig) annotate(ctx context.Context, data origin.Config, format outputFormat, in *input,
+	out io.Writer) error {
+	species, err := chooseSpecies(data.Genome, cfg.species)
+	if err != nil {
+		return err
+	}
+	query, err := cfg.options.query(data.Modules)
+	if err != nil {
+		return err
+	}
+	if err := cfg.fitVEPFlags(&data, species, query); err != nil {
+		return err
+	}
+
+	var common atomic.Int64
+	cfg.local.CommonLines = &common
+	cfg.local.EmptyField = func(name string) {
+		cfg.note("--fields: %s stays empty, because neither the flags nor the data provide it", name)
+	}
+
+	report := newAnnotateReport(cfg.stderr, in, cfg.quiet)
+	report.reword = cfg.localAdvice
+	batch := origin.Batch{Target: "/vep/" + url.PathEscape(species.Name) + "/region?" + query.Encode(),
+		Format: format.mediaType, Local: cfg.local, Memory: cfg.memory.Bytes(), Notify: report.note,
+		Progress: report.count}
+	err = batch.Run(ctx, data, in, out)
+	report.progress.End()
+
+	switch {
+	case ctx.Err() != nil:
+		return fmt.Errorf("interrupted%s", cfg.unwritten())
+	case err != nil:
+		message := cfg.localAdvice(strings.TrimSpace(err.Error()))
+		if advice.EndsInCommand(message) {
+			return fmt.Errorf("%s was refused%s. %s", in.name, cfg.unwritten(), message)
+		}
+		return fmt.Errorf("%s: %s%s", in.name, message, cfg.unwritten())
+	}
+
+	if common.Load() > 0 && !cfg.quiet {
+		cfg.note("--filter_common left out %s", words.Count(common.Load(), "line"))
+	}
+	report.print(species, data.Genome.Data())
+	if err := report.verdict(cfg.options.strict()); err != nil {
+		return fmt.Errorf("%s: %w%s", in.name, err, cfg.unwritten())
+	}
+	return nil
+}
+
+// localAdvice adapts the command in a message of the API to this command line.
+func (cfg *annotateConfig) localAdvice(message string) string {
+	return advice.ForAnnotate(message, cfg.source.DB)
+}
+
+// unwritten returns the end of a message about a failure.
+func (cfg *annotateConfig) unwritten() string {
+	if cfg.output == "-" {
+		return ""
+	}
+	return "; " + cfg.output + " was not written"
+}
+
+// chooseSpecies returns the species with a name, or the only one if name is empty.
+func chooseSpecies(genome *genomedb.Registry, name string) (*genomedb.Species, error) {
+	loaded := genome.Species()
+	if name == "" && len(loaded) == 1 {
+		return loaded[0], nil
+	}
+	if species, ok := genome.Resolve(name); ok {
+		return species, nil
+	}
+
+	const shown = 20
+	var names []string
+	for _, s := range loaded[:min(len(loaded), shown)] {
+		names = append(names, s.Name)
+	}
+	if len(loaded) > shown {
+		names = append(names, "…")
+	}
+
+	list := strings.Join(names, ", ")
+	if name == "" {
+		return nil, cli.Usagef("there are %d species; choose one with --species: %s", len(loaded), list)
+	}
+	return nil, cli.Usagef("--species %s is not loaded; choose one of %s", name, list)
+}
+
+// input is the file of variants. It counts the bytes that are read.
+type input struct {
+	io.Reader
+	name  string
+	info  os.FileInfo // nil unless it is a regular file
+	done  atomic.Int64
+	close func() error
+}
+
+func openInput(name string, stdin io.Reader) (*input, error) {
+	in := &input{Reader: stdin, name: "standard input", close: func() error { return nil }}
+	if name != "-" {
+		f, err := os.Open(name)
+		if err != nil {
+			return nil, err
+		}
+		in.Reader, in.name, in.close = f, name, f.Close
+	}
+
+	in.info = regularFile(in.Reader)
+	return in, nil
+}
+
+func (in *input) Read(p []byte) (int, error) {
+	n, err := in.Reader.Read(p)
+	in.done.Add(int64(n))
+	return n, err
+}
+
+// regularFile describes a stream that is a regular file. Otherwise it returns nil.
+func regularFile(stream any) os.FileInfo {
+	f, ok := stream.(*os.File)
+	if !ok {
+		return nil
+	}
+
+	info, err := f.Stat()
+	if err != nil || !info.Mode().IsRegular() {
+		return nil
+	}
+	return info
+}

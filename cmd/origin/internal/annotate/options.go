@@ -1,0 +1,109 @@
+package annotate
+
+import (
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/cli"
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/all"
+)
+
+// requestOptions holds a flag for each parameter of /vep. Those that --scores adds are given with --option.
+type requestOptions struct {
+	flags    *pflag.FlagSet
+	declared []apispec.Param
+	named    []string // NAME=VALUE
+}
+
+// vepParams returns the query parameters of the endpoint that origin annotate calls.
+func vepParams(modules []ensembl.Module) (params []apispec.Param) {
+	for _, m := range modules {
+		for _, e := range m.Endpoints {
+			if e.Spec.ID == "vep_region_post" {
+				params = slices.Clone(e.Spec.Params)
+			}
+		}
+	}
+	return slices.DeleteFunc(params, func(p apispec.Param) bool { return p.In != apispec.InQuery })
+}
+
+// flagName also accepts the spelling of the API and of VEP, such as --pick_order.
+func flagName(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+	return pflag.NormalizedName(strings.ToLower(strings.ReplaceAll(name, "_", "-")))
+}
+
+func (o *requestOptions) add(f *pflag.FlagSet) {
+	o.flags, o.declared = f, vepParams(all.Modules())
+	f.SetNormalizeFunc(flagName)
+	f.StringArrayVar(&o.named, "option", nil, "a parameter of /vep as `NAME=VALUE`, such as CADD=1; repeatable")
+
+	for _, p := range o.declared {
+		usage := strings.ToLower(p.Description[:1]) + p.Description[1:]
+		if p.Type == apispec.Boolean {
+			f.Bool(p.Name, false, usage)
+		} else {
+			f.String(p.Name, "", usage)
+		}
+	}
+}
+
+// given returns the parameters that the command line sets.
+func (o *requestOptions) given() url.Values {
+	query := url.Values{}
+	for _, p := range o.declared {
+		f := o.flags.Lookup(p.Name)
+		switch {
+		case !f.Changed:
+		case p.Type != apispec.Boolean:
+			query.Set(p.Name, f.Value.String())
+		case f.Value.String() == "true":
+			query.Set(p.Name, "1")
+		}
+	}
+
+	for _, option := range o.named {
+		name, value, hasValue := strings.Cut(option, "=")
+		if !hasValue {
+			value = "1"
+		}
+		query.Set(name, value)
+	}
+	return query
+}
+
+func (o *requestOptions) strict() bool {
+	value := o.given().Get("strict")
+	return value != "" && value != "0"
+}
+
+// query returns the query of the request. Unless the options name a table of scores, it asks for all that have fixed
+// columns.
+func (o *requestOptions) query(modules []ensembl.Module) (url.Values, error) {
+	query, served := o.given(), vepParams(modules)
+	for name := range query {
+		if !slices.ContainsFunc(served, func(p apispec.Param) bool { return p.Name == name }) {
+			return nil, cli.Usagef("--option %s is neither a parameter of /vep nor a name in the file of --scores", name)
+		}
+	}
+
+	tables := slices.DeleteFunc(served, func(p apispec.Param) bool {
+		return slices.ContainsFunc(o.declared, func(own apispec.Param) bool { return own.Name == p.Name })
+	})
+	if slices.ContainsFunc(tables, func(p apispec.Param) bool { return query.Has(p.Name) }) {
+		return query, nil
+	}
+
+	for _, p := range tables {
+		if p.Type != apispec.Boolean {
+			return nil, cli.Usagef("--scores: choose the columns of %[1]s with --option %[1]s=COLUMN,… or %[1]s=ALL, and "+
+				"name the other tables in the same way", p.Name)
+		}
+		query.Set(p.Name, "1")
+	}
+	return query, nil
+}

@@ -1,0 +1,173 @@
+package annotate
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"mirrornet/cmd/origin/internal/display"
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/words"
+)
+
+const (
+	// failedCode stands for the lines that have an error instead of a result.
+	failedCode = "error"
+	// assemblyCode is the warning that the input is probably of another assembly.
+	assemblyCode = "other_assembly"
+
+	examplesPerCode = 3
+	exampleLength   = 300
+)
+
+// annotateReport shows the progress of origin annotate, and sums up its warnings and errors.
+type annotateReport struct {
+	reword func(message string) string // adapts a message of the API to the command line
+
+	w        io.Writer
+	in       *input
+	quiet    bool
+	progress *display.Progress
+
+	mu    sync.Mutex
+	lines int
+	codes map[string]*tally
+}
+
+// tally counts the lines with one code.
+type tally struct {
+	lines    int
+	examples []ensembl.Notice // the first in the input
+}
+
+func newAnnotateReport(w io.Writer, in *input, quiet bool) *annotateReport {
+	r := &annotateReport{w: w, in: in, quiet: quiet, progress: display.NewProgress(w), codes: map[string]*tally{}}
+	r.progress.Restart() // a short run needs only the summary
+	return r
+}
+
+// count adds lines that were read.
+func (r *annotateReport) count(lines int) {
+	r.mu.Lock()
+	r.lines += lines
+	total := r.lines
+	r.mu.Unlock()
+
+	if !r.quiet {
+		r.progress.Update("", func(took time.Duration) string { return r.progressLine(total, took) })
+	}
+}
+
+func (r *annotateReport) progressLine(lines int, took time.Duration) string {
+	text := fmt.Sprintf("%s  %.0f a second", words.Count(lines, "line"), float64(lines)/took.Seconds())
+	if r.in.info == nil || r.in.info.Size() == 0 {
+		return text
+	}
+
+	share := min(float64(r.in.done.Load())/float64(r.in.info.Size()), 1)
+	left := time.Duration(float64(took) * (1 - share) / share)
+	return fmt.Sprintf("%3.0f %%  %s  %v left", 100*share, text, words.Duration(left.Round(time.Second)))
+}
+
+// note counts a warning or an error.
+func (r *annotateReport) note(n ensembl.Notice) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	code := cmp.Or(n.Code, failedCode)
+	t := r.codes[code]
+	if t == nil {
+		t = &tally{}
+		r.codes[code] = t
+	}
+
+	if n.Line > 0 {
+		t.lines++
+	}
+	at, _ := slices.BinarySearchFunc(t.examples, n.Line, func(e ensembl.Notice, line int) int { return e.Line - line })
+	if at < examplesPerCode {
+		t.examples = slices.Insert(t.examples, at, n)
+		t.examples = t.examples[:min(len(t.examples), examplesPerCode)]
+	}
+}
+
+func (r *annotateReport) failed() int {
+	if t := r.codes[failedCode]; t != nil {
+		return t.lines
+	}
+	return 0
+}
+
+// print prints the summary. data is the kind of the genome's data.
+func (r *annotateReport) print(species *genomedb.Species, data string) {
+	if r.quiet && len(r.codes) == 0 {
+		return
+	}
+
+	assembly := species.Core().MetaFirst("assembly.default")
+	fmt.Fprintf(r.w, "Read %s in %.1f s, for %s %s.\n", words.Count(r.lines, "line"),
+		time.Since(r.progress.Start).Seconds(), species.Name, assembly)
+	if data == apispec.SampleData {
+		fmt.Fprintln(r.w, "This is the sample genome. Its sequences and positions are invented.")
+	}
+	if len(r.codes) == 0 {
+		fmt.Fprintln(r.w, "No warnings or errors.")
+	}
+
+	for _, code := range slices.Sorted(maps.Keys(r.codes)) {
+		r.printCode(code)
+	}
+	if t := r.codes[assemblyCode]; t != nil && t.lines > 0 {
+		fmt.Fprintf(r.w, "\nThe variants with %s are probably not on %s, and then their consequences are wrong.\n"+
+			"Use a genome of their assembly, or lift them over first.\n", assemblyCode, assembly)
+	}
+}
+
+func (r *annotateReport) printCode(code string) {
+	t := r.codes[code]
+	fmt.Fprintf(r.w, "\n%s: %s\n", code, words.Count(t.lines, "line"))
+
+	for i, n := range t.examples {
+		if i > 0 && n.Message == t.examples[i-1].Message {
+			continue
+		}
+
+		message := r.reword(n.Message)
+		if message == n.Message { // advice stays whole
+			message = shortened(message)
+		}
+
+		where := "header"
+		if n.Line > 0 {
+			where = fmt.Sprint("line ", n.Line)
+		}
+		fmt.Fprintf(r.w, "  %s: %s\n", where, message)
+	}
+}
+
+// shortened removes the middle of a long message, which quotes the input there.
+func shortened(message string) string {
+	letters := []rune(message)
+	if len(letters) <= exampleLength {
+		return message
+	}
+	return string(letters[:exampleLength/3]) + "…" + string(letters[len(letters)-exampleLength*2/3:])
+}
+
+// verdict returns an error if the output must not pass for a success.
+func (r *annotateReport) verdict(strict bool) error {
+	switch failed := r.failed(); {
+	case strict && failed > 0:
+		return fmt.Errorf("--strict refuses %s", words.Count(failed, "line"))
+	case failed > 0 && failed == r.lines:
+		return errors.New("no line could be annotated")
+	}
+	return nil
+}

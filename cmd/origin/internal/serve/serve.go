@@ -1,0 +1,209 @@
+// Package serve holds origin serve, and the commands that describe or check a server: endpoints, openapi, healthcheck.
+package serve
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/netip"
+	"runtime/debug"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	"golang.org/x/sync/errgroup"
+
+	"mirrornet/cmd/internal/duration"
+	"mirrornet/cmd/origin/internal/memlimit"
+	"mirrornet/cmd/origin/internal/source"
+	"mirrornet/pkg/cli"
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/observe"
+	"mirrornet/pkg/origin"
+)
+
+// serveConfig holds the flags of origin serve.
+type serveConfig struct {
+	listen, admin  string
+	sources        source.List
+	limits         ensembl.Limits
+	rate           limitFlags
+	tracing        tracingFlags
+	memory         memlimit.Flag
+	gff3Source     string
+	version        string // of the program
+	notice, drain  time.Duration
+	access, debug  bool
+	fastPath       bool
+	stdout, stderr io.Writer
+}
+
+func Command() *cobra.Command {
+	var cfg serveConfig
+	c := &cobra.Command{Use: "serve", Short: "Serve the API", Args: cli.NoArgs,
+		Long: `Serve the API from one of these sources:
+
+  --db        a data folder or genome file written by origin load
+  --dsn       Ensembl's databases on a MySQL or MariaDB server
+  --upstream  another server of the same API
+
+Without a source, the origin serves a made-up sample genome. With --upstream
+beside --db or --dsn, it forwards only what its own data cannot answer completely.
+With --follow, it pulls each new publication into --db, as "origin pull" does.
+
+New data needs no restart. The origin follows each change of a data folder, a
+replaced --db file, and a changed symbolic link to either. With --dsn, add the
+release to the server and send SIGHUP.
+
+To serve several sources, write --host before each further one. The first source
+also serves all other hostnames. These flags belong to the --host before them:
+--db, --dsn…, --release, --upstream…, --cache-dir, --cache-size, --offline,
+--no-forward, --vep-cache, --fasta, --scores, --variant-files, --ga4gh-references,
+--offer, --site, and --follow with its flags.
+
+SIGINT or SIGTERM starts a graceful shutdown. A second signal exits immediately.`,
+		Example: `  origin serve
+  origin serve --db data/ --listen 0.0.0.0:8000
+  origin serve --db data/ --follow https://data.example.org/ensembl/ --public-key RWQ…
+  origin serve --dsn 'anonymous@tcp(ensembldb.ensembl.org:3306)/' --release 115
+  origin serve --db grch38/ --host grch37.example.org --db grch37/
+  origin serve --upstream https://rest.ensembl.org --cache-dir /var/cache/ensembl
+  origin serve --db data/ --upstream https://rest.ensembl.org --no-forward vep,variant_recoder
+  origin serve --offline --cache-dir /data/ensembl-mirror --release 115`}
+	cfg.addFlags(c.Flags())
+	c.RunE = func(c *cobra.Command, _ []string) error {
+		cfg.stdout, cfg.stderr = c.OutOrStdout(), c.ErrOrStderr()
+		cfg.version = c.Root().Version
+		return serve(c.Context(), cfg)
+	}
+	return c
+}
+
+func (cfg *serveConfig) addFlags(f *pflag.FlagSet) {
+	f.StringVar(&cfg.listen, "listen", "127.0.0.1:8000", "address to listen on; port 0 picks a free port")
+	f.StringVar(&cfg.admin, "admin", "", "address for /livez, /readyz and /metrics (default: disabled)")
+	cfg.sources.Add(f)
+	f.Int64Var(&cfg.limits.Sequence, "max-sequence", 10_000_000, "maximum length of a /sequence interval, in bases")
+	f.Int64Var(&cfg.limits.Overlap, "max-overlap", 5_000_000, "maximum length of an /overlap interval, in bases")
+	f.Int64Var(&cfg.limits.Alignment, "max-alignment", 10_000_000, "maximum length of an /alignment interval, in bases")
+	f.IntVar(&cfg.limits.Post, "max-post", 1000, "maximum number of items in a POST")
+	f.IntVar(&cfg.limits.PostSequence, "max-post-sequence", 50, "maximum number of items in a POST to /sequence")
+	f.IntVar(&cfg.limits.PostVEP, "max-post-vep", 200, "maximum number of items in a POST to /vep")
+	f.Int64Var(&cfg.limits.StructuralVariant, "max-sv-size", 10_000_000,
+		"maximum length of a structural variant for /vep, in bases")
+	cfg.memory.Add(f)
+	cfg.rate.add(f)
+	cfg.tracing.add(f)
+	f.StringVar(&cfg.gff3Source, "gff3-source", ".", "GFF3 source column for features whose source is unknown")
+	duration.Var(f, &cfg.notice, "notice", 0, "at shutdown, how long to report not ready before refusing connections")
+	duration.Var(f, &cfg.drain, "drain", 10*time.Second, "at shutdown, how long to wait for requests in flight")
+	f.BoolVar(&cfg.fastPath, "fast-path", true, "serve plain GET and HEAD requests with less work than Go's HTTP server")
+	f.BoolVar(&cfg.access, "access-log", false, "log each request")
+	f.BoolVar(&cfg.debug, "debug", false, "log debug messages")
+}
+
+func (cfg serveConfig) check() error {
+	if err := cmp.Or(cfg.sources.Check(), cfg.memory.Check()); err != nil {
+		return err
+	}
+	for _, max := range []struct {
+		flag  string
+		value int64
+	}{{"--max-sequence", cfg.limits.Sequence}, {"--max-overlap", cfg.limits.Overlap},
+		{"--max-post", int64(cfg.limits.Post)}, {"--max-post-sequence", int64(cfg.limits.PostSequence)},
+		{"--max-post-vep", int64(cfg.limits.PostVEP)}, {"--max-alignment", cfg.limits.Alignment},
+		{"--max-sv-size", cfg.limits.StructuralVariant}} {
+		if max.value < 1 {
+			return cli.Configf("%s %d: write 1 or more, or omit it for the default", max.flag, max.value)
+		}
+	}
+	for flag, addr := range map[string]string{"--listen": cfg.listen, "--admin": cfg.admin} {
+		if addr == "" && flag == "--admin" {
+			continue
+		}
+		if _, port, err := net.SplitHostPort(addr); err != nil || port == "" {
+			return cli.Configf("%s %q is not host:port; write one like 127.0.0.1:8000", flag, addr)
+		}
+	}
+	return nil
+}
+
+func serve(ctx context.Context, cfg serveConfig) (err error) {
+	if err := cfg.check(); err != nil {
+		return err
+	}
+
+	governor, stopGovernor := cfg.memory.Govern()
+	defer stopGovernor()
+
+	level := slog.LevelInfo
+	if cfg.debug {
+		level = slog.LevelDebug
+	}
+	logs := observe.OpenLogs(cfg.stderr, cfg.stderr, cli.IsTerminal(cfg.stderr), level)
+	defer logs.Close()
+	logger := logs.Events
+	slog.SetDefault(logger) // for packages that use the default logger
+	hc := origin.Config{Limits: cfg.limits, GFF3Source: cfg.gff3Source,
+		Budget: origin.NewBudget(cfg.memory.Bytes() / 4), MemoryShort: governor.Short,
+		Logger: logger, Metrics: observe.NewMetrics("origin", "")}
+	governor.Publish(hc.Metrics)
+	logs.Publish(hc.Metrics)
+	if cfg.access {
+		hc.Access = logs.Requests
+	}
+	if hc.Rate, err = cfg.rate.config(logger); err != nil {
+		return err
+	}
+	if hc.Rate.EdgeKeyFile != nil {
+		following, stop := context.WithCancel(ctx)
+		defer stop()
+		go hc.Rate.EdgeKeyFile.Follow(following, logger)
+	}
+	stopTracing, err := cfg.tracing.start(&hc, cfg.version)
+	if err != nil {
+		return err
+	}
+	defer stopTracing()
+	sources, err := cfg.sources.Open(ctx, hc, cfg.memory.Bytes())
+	for _, s := range sources {
+		defer s.Close()
+	}
+	if ctx.Err() != nil {
+		return nil // a signal during the start is an ordinary stop
+	}
+	if err != nil {
+		return err
+	}
+	return cfg.listenAndServe(ctx, sources, logger)
+}
+
+// listenAndServe serves requests until ctx ends or a source fails.
+func (cfg serveConfig) listenAndServe(ctx context.Context, sources []*source.Source, logger *slog.Logger) error {
+	h := sources[0].Handler
+	s, err := origin.Listen(origin.ServeConfig{Listen: cfg.listen, Admin: cfg.admin, Handler: h, Logger: logger,
+		Notice: cfg.notice, Drain: cfg.drain, Systemd: true, NoFastPath: !cfg.fastPath})
+	if err != nil {
+		return fmt.Errorf("%w; choose another address or stop the process that uses it", err)
+	}
+	fmt.Fprintf(cfg.stdout, "serving http://%s\n", reachable(s.Addr()))
+
+	g, ctx := errgroup.WithContext(ctx)
+	go debug.FreeOSMemory() // an idle origin would keep the garbage of its start
+	g.Go(func() error { return s.Run(ctx) })
+	for _, each := range sources {
+		each.Follow(ctx, g)
+	}
+	return g.Wait()
+}
+
+// reachable returns an address that local clients can connect to: it replaces a wildcard address with loopback.
+func reachable(a netip.AddrPort) netip.AddrPort {
+	if !a.Addr().IsUnspecified() {
+		return a
+	}
+	return netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), a.Port())
+}

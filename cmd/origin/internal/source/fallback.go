@@ -1,0 +1,114 @@
+package source
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/pflag"
+	"golang.org/x/sync/errgroup"
+
+	"mirrornet/cmd/origin/internal/mirror"
+	"mirrornet/pkg/cli"
+	"mirrornet/pkg/ensembl/all"
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/origin"
+	"mirrornet/pkg/upstream"
+)
+
+// compareWithin limits how long start-up and a switch of files wait for the upstream server.
+const compareWithin = 10 * time.Second
+
+// noForwardFlag lists the endpoints whose requests stay on the machine.
+type noForwardFlag []string
+
+func (n *noForwardFlag) add(f *pflag.FlagSet) {
+	const usage = "comma-separated `endpoints` whose requests never go to --upstream, such as vep,variant_recoder"
+
+	f.Func("no-forward", usage, func(names string) error {
+		for name := range strings.SplitSeq(names, ",") {
+			name = strings.ToLower(strings.Trim(name, " /"))
+			if !slices.Contains(*n, name) {
+				*n = append(*n, name)
+			}
+		}
+		return nil
+	})
+}
+
+func (n noForwardFlag) check(hasUpstream bool) error {
+	if len(n) > 0 && !hasUpstream {
+		return cli.Usagef("--no-forward requires --upstream; without it, no request leaves the machine")
+	}
+
+	if err := origin.CheckNoForward(all.Modules(), n); err != nil {
+		return cli.Usagef("--no-forward: %v", err)
+	}
+	return nil
+}
+
+// openFallback puts the upstream server behind the local data, which is open.
+func (s *Source) openFallback(ctx context.Context, cfg Flags) error {
+	m, err := cfg.Upstream.Open(ctx, s.Config, s.labels)
+	if err != nil {
+		return err
+	}
+	s.closers = append(s.closers, m.Close)
+
+	s.Config.Fallback, s.Config.UpstreamHost = m.Handler(), m.Host()
+	s.Config.UpstreamTimeout = m.Transport().Timeout()
+	s.Config.UpstreamStatus = m.Status
+	h, err := origin.New(s.Config)
+	if err != nil {
+		return err
+	}
+	s.Handler = h
+
+	err = m.OnRelease(func(r upstream.Release) error {
+		h.SetFallbackRelease(r.Name, r.Data, r.Others)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+
+	if err := checkAgainst(ctx, m, h, s.Config.Genome); err != nil {
+		return cli.Configf("%w", err)
+	}
+
+	s.genome.Switch = func(ctx context.Context, next *genomedb.Registry) (<-chan struct{}, error) {
+		if err := checkAgainst(ctx, m, h, next); err != nil {
+			return nil, err
+		}
+		return h.Switch(ctx, next)
+	}
+
+	s.follow = func(ctx context.Context, _ *origin.Handler) error {
+		g, ctx := errgroup.WithContext(ctx)
+		g.Go(func() error { return m.Follow(ctx) })
+		g.Go(func() error { return h.FollowFallback(ctx) })
+		g.Go(func() error { return s.genome.Run(ctx) })
+		return g.Wait()
+	}
+	return nil
+}
+
+// checkAgainst returns an error if a species has another release or assembly on the upstream server.
+func checkAgainst(ctx context.Context, m *mirror.Mirror, h *origin.Handler, genome *genomedb.Registry) error {
+	ctx, cancel := context.WithTimeout(ctx, compareWithin)
+	defer cancel()
+
+	err := h.CheckFallback(ctx, genome)
+	if err != nil { // the server may have moved to this release since the mirror's last check
+		m.Check(ctx)
+		err = h.CheckFallback(ctx, genome)
+	}
+
+	if err != nil {
+		return fmt.Errorf("the local data does not match --upstream: %w. Load the server's release and assembly, "+
+			"name the archive of your release in --upstream, or load your own genome under another --species", err)
+	}
+	return nil
+}

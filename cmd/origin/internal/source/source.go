@@ -1,0 +1,241 @@
+// Package source opens the data that the flags name, and follows its changes. A source of data is a data folder, a
+// genome file, a database server or an upstream server, with the files that belong to it.
+package source
+
+import (
+	"context"
+	"net/url"
+	"runtime"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"github.com/spf13/pflag"
+	"golang.org/x/sync/errgroup"
+
+	"mirrornet/cmd/origin/internal/flagvalue"
+	"mirrornet/cmd/origin/internal/memlimit"
+	"mirrornet/cmd/origin/internal/replica"
+	"mirrornet/pkg/cli"
+	"mirrornet/pkg/ensembl/all"
+	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/genomedb/scores"
+	"mirrornet/pkg/origin"
+	"mirrornet/pkg/upstream"
+)
+
+// Flags are the flags that describe one source of data.
+type Flags struct {
+	hosts         []string
+	site          string
+	DB            string
+	offer         bool
+	follow        followFlags
+	Upstream      UpstreamFlags
+	noForward     noForwardFlag
+	Server        ServerFlags
+	VEP           VEPFlags
+	Scores        []string
+	variantFiles  []string
+	referenceSets []string
+}
+
+func (cfg *Flags) add(f *pflag.FlagSet) {
+	f.StringVar(&cfg.DB, "db", "", "data folder or genome file (default: a made-up sample genome)")
+	cfg.follow.add(f)
+	f.BoolVar(&cfg.offer, "offer", false, "serve the published files of the --db folder below /data/, for origin pull")
+	cfg.Server.Add(f)
+	cfg.Upstream.Add(f)
+	f.IntVar(&cfg.Upstream.Release, "release", 0,
+		"the only Ensembl release to serve from --dsn, --upstream or --offline (default: the newest)")
+	cfg.noForward.add(f)
+	cfg.VEP.Add(f)
+	flagvalue.Files(f, &cfg.Scores, "scores",
+		"YAML file that lists score tables, such as CADD or SpliceAI; each name becomes a /vep parameter")
+	f.StringArrayVar(&cfg.variantFiles, "variant-files", nil,
+		"JSON `file` that lists VCF files of genotypes and frequencies, like Ensembl's vcf_config.json; repeatable")
+	flagvalue.Files(f, &cfg.referenceSets, "ga4gh-references",
+		"JSON `file` that lists GA4GH reference sets, like Ensembl's ga_references.json")
+	f.StringVar(&cfg.site, "site", "",
+		"public `URL` of the API, for the examples on the documentation pages (default: the address that the reader uses)")
+}
+
+// HasLocal reports whether --db or --dsn is given.
+func (cfg Flags) HasLocal() bool { return cfg.DB != "" || cfg.Server.DSN != "" }
+
+// given reports whether the flags name any data.
+func (cfg Flags) given() bool { return cfg.HasLocal() || cfg.Upstream.given() }
+
+// onlyMirrors reports whether the upstream server has all the data.
+func (cfg Flags) onlyMirrors() bool { return cfg.Upstream.given() && !cfg.HasLocal() }
+
+func (cfg Flags) check() error {
+	if cfg.DB != "" && cfg.Server.DSN != "" {
+		return cli.Usagef("--db and --dsn exclude each other; give only one, or one for each --host")
+	}
+	if cfg.offer && !cfg.follow.given() && !folder.Is(cfg.DB) {
+		return cli.Usagef("--offer requires a data folder; write --db DIR/")
+	}
+	if cfg.Upstream.Release != 0 && cfg.Server.DSN == "" && !cfg.Upstream.given() {
+		return cli.Usagef("--release requires --dsn, --upstream or --offline; add one or remove --release")
+	}
+	if err := cfg.noForward.check(cfg.Upstream.given()); err != nil {
+		return err
+	}
+	if err := cfg.follow.check(cfg.DB); err != nil {
+		return err
+	}
+	if err := cfg.Server.Check(); err != nil {
+		return err
+	}
+	if err := cfg.Upstream.Check(); err != nil {
+		return err
+	}
+	if err := cfg.VEP.Check(cfg.onlyMirrors()); err != nil {
+		return err
+	}
+	if len(cfg.Scores) > 0 && cfg.onlyMirrors() {
+		return cli.Usagef("--scores needs --db or --dsn beside --upstream: the upstream server handles /vep")
+	}
+	if len(cfg.variantFiles) > 0 && cfg.onlyMirrors() {
+		return cli.Usagef("--variant-files needs --db or --dsn beside --upstream: the upstream server reads its own files")
+	}
+	if len(cfg.referenceSets) > 0 && cfg.onlyMirrors() {
+		return cli.Usagef("--ga4gh-references needs --db or --dsn beside --upstream: the upstream server handles /ga4gh")
+	}
+	if cfg.site != "" && !isBaseURL(cfg.site) {
+		return cli.Configf("--site %q is not a base URL; write one like https://rest.example.org", cfg.site)
+	}
+	return nil
+}
+
+func isBaseURL(text string) bool {
+	u, err := url.Parse(text)
+	if err != nil {
+		return false
+	}
+
+	return (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" && u.RawQuery == "" && u.Fragment == ""
+}
+
+// A Source is an open genome or upstream server with its handler.
+type Source struct {
+	Config  origin.Config
+	memory  int64             // --memory of a server, in bytes
+	labels  map[string]string // tell its metrics from those of other sources
+	Handler *origin.Handler
+	genome  *genome           // nil without local data
+	replica *replica.Follower // nil without --follow
+	// follow switches the handler to each new release until ctx ends.
+	follow  func(ctx context.Context, h *origin.Handler) error
+	closers []func()
+
+	switchFails atomic.Bool // the latest data is not served
+}
+
+func (s *Source) open(ctx context.Context, cfg Flags) (err error) {
+	s.Config.Modules, s.Config.Site = all.Modules(), cfg.site
+	s.Config.NoForward, s.Config.Offline = cfg.noForward, cfg.Upstream.Offline
+	if cfg.follow.given() {
+		if err := s.openReplica(ctx, cfg); err != nil {
+			return err
+		}
+	}
+
+	s.Config.Metrics.Gauge("mirrornet_pull_failing", "1 while the latest pull of --follow has failed.", s.labels,
+		func() float64 { return oneIf(s.replica != nil && s.replica.Status().Failing) })
+	s.Config.Metrics.Gauge("mirrornet_switch_failing", "1 while the origin fails to switch to its new data.", s.labels,
+		func() float64 { return oneIf(s.switchFails.Load()) })
+
+	if cfg.onlyMirrors() {
+		return s.openMirror(ctx, cfg)
+	}
+	if err := s.OpenData(ctx, cfg); err != nil {
+		return err
+	}
+	if cfg.Upstream.given() {
+		return s.openFallback(ctx, cfg)
+	}
+
+	s.Handler, err = origin.New(s.Config)
+	return err
+}
+
+// openMirror makes the source a mirror of the upstream server.
+func (s *Source) openMirror(ctx context.Context, cfg Flags) error {
+	m, err := cfg.Upstream.Open(ctx, s.Config, s.labels)
+	if err != nil {
+		return err
+	}
+	s.closers = append(s.closers, m.Close)
+
+	s.Config.Upstream, s.Config.UpstreamHost = m.Handler(), m.Host()
+	s.Config.UpstreamTimeout = m.Transport().Timeout()
+	s.Config.UpstreamStatus = m.Status
+	s.Handler, err = origin.New(s.Config)
+	if err != nil {
+		return err
+	}
+
+	s.follow = func(ctx context.Context, _ *origin.Handler) error { return m.Follow(ctx) }
+	return m.OnRelease(func(r upstream.Release) error { return s.Handler.SetReleases(r.Name, r.Data, r.Others) })
+}
+
+// OpenData opens the databases and data files.
+func (s *Source) OpenData(ctx context.Context, cfg Flags) error {
+	hc := &s.Config
+	genome, err := cfg.openGenome(ctx, hc.Logger)
+	if err != nil {
+		return err
+	}
+	s.closers = append(s.closers, func() { genome.Close() })
+	hc.Genome, hc.Offer = genome.Current(), cfg.offer
+	if hc.VEPCache, err = cfg.VEP.Open(hc.Genome, hc.Logger); err != nil {
+		return err
+	}
+	if hc.VariantFiles, err = genome.openVariantFiles(ctx, cfg.variantFiles); err != nil {
+		return err
+	}
+	s.closers = append(s.closers, func() { hc.VariantFiles.Close() })
+	if hc.ReferenceSets, err = genome.readReferenceSets(ctx, cfg.referenceSets); err != nil {
+		return err
+	}
+	if len(cfg.Scores) > 0 {
+		sources, err := openScores(cfg.Scores, hc.Genome)
+		if err != nil {
+			return err
+		}
+		s.closers = append(s.closers, func() { scores.Close(sources) })
+		if hc.Modules, err = all.WithScores(sources); err != nil {
+			return cli.Configf("--scores: %s: %w", strings.Join(cfg.Scores, ", "), err)
+		}
+	}
+	hc.Workers = 4 * runtime.GOMAXPROCS(0)
+	if cfg.Server.DSN != "" { // workers mostly wait for the database server
+		hc.Workers = max(hc.Workers, 2*cfg.Server.connections)
+	}
+	if s.memory > 0 {
+		hc.Workers = min(hc.Workers, memlimit.MaxWorkers(s.memory))
+	}
+	s.genome = genome
+	genome.Looked = func(err error) { s.switchFails.Store(err != nil) }
+	s.follow = func(ctx context.Context, h *origin.Handler) error {
+		genome.Switch = h.Switch
+		return genome.Run(ctx)
+	}
+	return nil
+}
+
+// Follow starts the tasks that keep the source's data current until ctx ends.
+func (s *Source) Follow(ctx context.Context, g *errgroup.Group) {
+	g.Go(func() error { return s.follow(ctx, s.Handler) })
+	if s.replica != nil {
+		g.Go(func() error { return s.replica.Run(ctx) })
+	}
+}
+
+func (s *Source) Close() {
+	for _, f := range slices.Backward(s.closers) {
+		f()
+	}
+}
