@@ -29,8 +29,8 @@ import (
 	"mirrornet/pkg/words"
 )
 
-// annotateConfig holds the flags of origin annotate.
-type annotateConfig struct {
+// config holds the flags of origin annotate.
+type config struct {
 	source         source.Flags
 	species        string
 	input          string // "-" for standard input
@@ -38,8 +38,8 @@ type annotateConfig struct {
 	options        requestOptions
 	memory         memlimit.Flag
 	quiet          bool
-	pasted         *vepflags.Line
-	local          vep.FileOptions
+	vepLine        *vepflags.Line
+	fileOptions    vep.FileOptions
 	maxSVSize      int64 // -1 for no limit
 
 	stdin          io.Reader
@@ -47,7 +47,7 @@ type annotateConfig struct {
 }
 
 func Command() *cobra.Command {
-	var cfg annotateConfig
+	var cfg config
 	c := &cobra.Command{Use: "annotate [FILE]", Short: "Predict the consequences of the variants in a file",
 		Args: cli.Args(cobra.MaximumNArgs(1)),
 		Long: `Predict the consequences of variants as POST /vep/:species/region does, but
@@ -95,7 +95,7 @@ names the input. A flag without an effect, or whose data is not loaded, gets a n
 		"maximum length of a structural variant, in `bases`; -1 for no limit")
 	cfg.memory.Add(f)
 	cfg.options.add(f)
-	cfg.pasted = vepflags.Declare(f)
+	cfg.vepLine = vepflags.Declare(f)
 
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if len(args) > 0 {
@@ -107,7 +107,7 @@ names the input. A flag without an effect, or whose data is not loaded, gets a n
 	return c
 }
 
-func (cfg *annotateConfig) check() error {
+func (cfg *config) check() error {
 	switch {
 	case !cfg.source.HasLocal():
 		return cli.Usagef("the genome is missing; give --db DIR, which origin load writes, or --dsn")
@@ -120,19 +120,19 @@ func (cfg *annotateConfig) check() error {
 	}
 
 	cache := cfg.source.VEP
-	if cfg.pasted.Pasted() {
+	if cfg.vepLine.Pasted() {
 		cache.FASTA = "" // VEP takes it without a cache
 	}
 	return cmp.Or(cfg.source.Server.Check(), cache.Check(false), cfg.memory.Check())
 }
 
-func (cfg *annotateConfig) run(ctx context.Context) error {
+func (cfg *config) run(ctx context.Context) error {
 	format, err := cfg.readVEPFlags()
 	if err = cmp.Or(err, cfg.check()); err != nil {
 		return err
 	}
 	if format.mediaType == apispec.NDJSON {
-		cfg.pasted.NoteJSON()
+		cfg.vepLine.NoteJSON()
 	}
 
 	in, err := openInput(cfg.input, cfg.stdin)
@@ -168,7 +168,7 @@ func (cfg *annotateConfig) run(ctx context.Context) error {
 }
 
 // annotate writes the results and prints the summary. It returns an error if the output must not be kept.
-func (cfg *annotateConfig) annotate(ctx context.Context, data origin.Config, format outputFormat, in *input,
+func (cfg *config) annotate(ctx context.Context, data origin.Config, format outputFormat, in *input,
 	out io.Writer) error {
 	species, err := chooseSpecies(data.Genome, cfg.species)
 	if err != nil {
@@ -178,52 +178,52 @@ func (cfg *annotateConfig) annotate(ctx context.Context, data origin.Config, for
 	if err != nil {
 		return err
 	}
-	if err := cfg.fitVEPFlags(&data, species, query); err != nil {
+	if err := cfg.checkVEPFlags(&data, species, query); err != nil {
 		return err
 	}
 
 	var common atomic.Int64
-	cfg.local.CommonLines = &common
-	cfg.local.EmptyField = func(name string) {
+	cfg.fileOptions.CommonLines = &common
+	cfg.fileOptions.EmptyField = func(name string) {
 		cfg.note("--fields: %s stays empty, because neither the flags nor the data provide it", name)
 	}
 
-	report := newAnnotateReport(cfg.stderr, in, cfg.quiet)
-	report.reword = cfg.localAdvice
+	report := newSummary(cfg.stderr, in, cfg.quiet)
+	report.reword = cfg.adaptAdvice
 	batch := origin.Batch{Target: "/vep/" + url.PathEscape(species.Name) + "/region?" + query.Encode(),
-		Format: format.mediaType, Local: cfg.local, Memory: cfg.memory.Bytes(), Notify: report.note,
+		Format: format.mediaType, Local: cfg.fileOptions, Memory: cfg.memory.Bytes(), Notify: report.note,
 		Progress: report.count}
 	err = batch.Run(ctx, data, in, out)
 	report.progress.End()
 
 	switch {
 	case ctx.Err() != nil:
-		return fmt.Errorf("interrupted%s", cfg.unwritten())
+		return fmt.Errorf("interrupted%s", cfg.notWrittenNote())
 	case err != nil:
-		message := cfg.localAdvice(strings.TrimSpace(err.Error()))
+		message := cfg.adaptAdvice(strings.TrimSpace(err.Error()))
 		if advice.EndsInCommand(message) {
-			return fmt.Errorf("%s was refused%s. %s", in.name, cfg.unwritten(), message)
+			return fmt.Errorf("%s was refused%s. %s", in.name, cfg.notWrittenNote(), message)
 		}
-		return fmt.Errorf("%s: %s%s", in.name, message, cfg.unwritten())
+		return fmt.Errorf("%s: %s%s", in.name, message, cfg.notWrittenNote())
 	}
 
 	if common.Load() > 0 && !cfg.quiet {
 		cfg.note("--filter_common left out %s", words.Count(common.Load(), "line"))
 	}
 	report.print(species, data.Genome.Data())
-	if err := report.verdict(cfg.options.strict()); err != nil {
-		return fmt.Errorf("%s: %w%s", in.name, err, cfg.unwritten())
+	if err := report.checkSuccess(cfg.options.strict()); err != nil {
+		return fmt.Errorf("%s: %w%s", in.name, err, cfg.notWrittenNote())
 	}
 	return nil
 }
 
-// localAdvice adapts the command in a message of the API to this command line.
-func (cfg *annotateConfig) localAdvice(message string) string {
+// adaptAdvice adapts the command in a message of the API to this command line.
+func (cfg *config) adaptAdvice(message string) string {
 	return advice.ForAnnotate(message, cfg.source.DB)
 }
 
-// unwritten returns the end of a message about a failure.
-func (cfg *annotateConfig) unwritten() string {
+// notWrittenNote returns the end of a message about a failure.
+func (cfg *config) notWrittenNote() string {
 	if cfg.output == "-" {
 		return ""
 	}

@@ -61,15 +61,15 @@ func formatOf(output, flag string) (outputFormat, error) {
 // output is the destination of the results. A regular file is written under another name until it is complete.
 type output struct {
 	io.Writer
-	packer *bgzf.Writer // nil without compression
-	file   *os.File     // nil for standard output
-	target string       // the final name of file, if that is temporary
+	compressor *bgzf.Writer // nil without compression
+	file       *os.File     // nil for standard output
+	target     string       // the final name of file, if that is temporary
 
 	committed bool
 }
 
 // createOutput opens the output, unless it is a file that the command reads.
-func (cfg *annotateConfig) createOutput(format outputFormat, in *input) (*output, error) {
+func (cfg *config) createOutput(format outputFormat, in *input) (*output, error) {
 	existing := regularFile(cfg.stdout)
 	if cfg.output != "-" {
 		existing, _ = os.Stat(cfg.output) // opening it reports the error
@@ -92,8 +92,8 @@ func (cfg *annotateConfig) createOutput(format outputFormat, in *input) (*output
 		}
 	}
 	if format.compressed {
-		out.packer = bgzf.NewWriter(out.Writer)
-		out.Writer = out.packer
+		out.compressor = bgzf.NewWriter(out.Writer)
+		out.Writer = out.compressor
 	}
 	return out, nil
 }
@@ -131,8 +131,8 @@ func (o *output) Write(p []byte) (int, error) {
 // commit completes the output.
 func (o *output) commit() error {
 	var err error
-	if o.packer != nil {
-		err = o.packer.Close()
+	if o.compressor != nil {
+		err = o.compressor.Close()
 	}
 	if o.target != "" && err == nil {
 		err = o.file.Sync()
@@ -157,8 +157,8 @@ func (o *output) discard() {
 		return
 	}
 
-	if o.packer != nil && o.target == "" {
-		_ = o.packer.Flush() // the command has failed already
+	if o.compressor != nil && o.target == "" {
+		_ = o.compressor.Flush() // the command has failed already
 	}
 	if o.file != nil {
 		o.file.Close()

@@ -27,8 +27,8 @@ const (
 	exampleLength   = 300
 )
 
-// annotateReport shows the progress of origin annotate, and sums up its warnings and errors.
-type annotateReport struct {
+// summary shows the progress of origin annotate, and sums up its warnings and errors.
+type summary struct {
 	reword func(message string) string // adapts a message of the API to the command line
 
 	w        io.Writer
@@ -38,23 +38,23 @@ type annotateReport struct {
 
 	mu    sync.Mutex
 	lines int
-	codes map[string]*tally
+	codes map[string]*codeCount
 }
 
-// tally counts the lines with one code.
-type tally struct {
+// codeCount counts the lines with one code.
+type codeCount struct {
 	lines    int
 	examples []ensembl.Notice // the first in the input
 }
 
-func newAnnotateReport(w io.Writer, in *input, quiet bool) *annotateReport {
-	r := &annotateReport{w: w, in: in, quiet: quiet, progress: display.NewProgress(w), codes: map[string]*tally{}}
+func newSummary(w io.Writer, in *input, quiet bool) *summary {
+	r := &summary{w: w, in: in, quiet: quiet, progress: display.NewProgress(w), codes: map[string]*codeCount{}}
 	r.progress.Restart() // a short run needs only the summary
 	return r
 }
 
 // count adds lines that were read.
-func (r *annotateReport) count(lines int) {
+func (r *summary) count(lines int) {
 	r.mu.Lock()
 	r.lines += lines
 	total := r.lines
@@ -65,7 +65,7 @@ func (r *annotateReport) count(lines int) {
 	}
 }
 
-func (r *annotateReport) progressLine(lines int, took time.Duration) string {
+func (r *summary) progressLine(lines int, took time.Duration) string {
 	text := fmt.Sprintf("%s  %.0f a second", words.Count(lines, "line"), float64(lines)/took.Seconds())
 	if r.in.info == nil || r.in.info.Size() == 0 {
 		return text
@@ -77,14 +77,14 @@ func (r *annotateReport) progressLine(lines int, took time.Duration) string {
 }
 
 // note counts a warning or an error.
-func (r *annotateReport) note(n ensembl.Notice) {
+func (r *summary) note(n ensembl.Notice) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
 	code := cmp.Or(n.Code, failedCode)
 	t := r.codes[code]
 	if t == nil {
-		t = &tally{}
+		t = &codeCount{}
 		r.codes[code] = t
 	}
 
@@ -98,7 +98,7 @@ func (r *annotateReport) note(n ensembl.Notice) {
 	}
 }
 
-func (r *annotateReport) failed() int {
+func (r *summary) failed() int {
 	if t := r.codes[failedCode]; t != nil {
 		return t.lines
 	}
@@ -106,7 +106,7 @@ func (r *annotateReport) failed() int {
 }
 
 // print prints the summary. data is the kind of the genome's data.
-func (r *annotateReport) print(species *genomedb.Species, data string) {
+func (r *summary) print(species *genomedb.Species, data string) {
 	if r.quiet && len(r.codes) == 0 {
 		return
 	}
@@ -130,7 +130,7 @@ func (r *annotateReport) print(species *genomedb.Species, data string) {
 	}
 }
 
-func (r *annotateReport) printCode(code string) {
+func (r *summary) printCode(code string) {
 	t := r.codes[code]
 	fmt.Fprintf(r.w, "\n%s: %s\n", code, words.Count(t.lines, "line"))
 
@@ -161,8 +161,8 @@ func shortened(message string) string {
 	return string(letters[:exampleLength/3]) + "…" + string(letters[len(letters)-exampleLength*2/3:])
 }
 
-// verdict returns an error if the output must not pass for a success.
-func (r *annotateReport) verdict(strict bool) error {
+// checkSuccess returns an error if the output must not pass for a success.
+func (r *summary) checkSuccess(strict bool) error {
 	switch failed := r.failed(); {
 	case strict && failed > 0:
 		return fmt.Errorf("--strict refuses %s", words.Count(failed, "line"))

@@ -13,8 +13,8 @@ import (
 )
 
 // readVEPFlags adds what VEP's flags say about the input and the output. It returns the format of the output.
-func (cfg *annotateConfig) readVEPFlags() (outputFormat, error) {
-	if err := cfg.pasted.Apply(); err != nil {
+func (cfg *config) readVEPFlags() (outputFormat, error) {
+	if err := cfg.vepLine.Apply(); err != nil {
 		return outputFormat{}, err
 	}
 
@@ -22,12 +22,12 @@ func (cfg *annotateConfig) readVEPFlags() (outputFormat, error) {
 		_, err := formatOf(output, "")
 		return err == nil
 	}
-	files, err := cfg.pasted.Files(vepflags.Files{Input: cfg.input, Output: cfg.output, Format: cfg.format}, tellsFormat)
+	files, err := cfg.vepLine.Files(vepflags.Files{Input: cfg.input, Output: cfg.output, Format: cfg.format}, tellsFormat)
 	if err != nil {
 		return outputFormat{}, err
 	}
 
-	cfg.input, cfg.output, cfg.local = files.Input, files.Output, files.Options
+	cfg.input, cfg.output, cfg.fileOptions = files.Input, files.Output, files.Options
 	if cfg.input == "" {
 		cfg.input = "-"
 	}
@@ -40,15 +40,15 @@ func (cfg *annotateConfig) readVEPFlags() (outputFormat, error) {
 	return format, err
 }
 
-// fitVEPFlags compares VEP's flags with the data, opens the cache that they name, and prints the notes.
-func (cfg *annotateConfig) fitVEPFlags(data *origin.Config, species *genomedb.Species, query url.Values) (err error) {
+// checkVEPFlags compares VEP's flags with the data, opens the cache that they name, and prints the notes.
+func (cfg *config) checkVEPFlags(data *origin.Config, species *genomedb.Species, query url.Values) (err error) {
 	assembly := species.Core().MetaFirst("assembly.default")
-	if err := cfg.pasted.CheckAssembly(assembly); err != nil {
+	if err := cfg.vepLine.CheckAssembly(assembly); err != nil {
 		return err
 	}
 
 	cache := cfg.source.VEP
-	cache.Folder = cfg.pasted.Cache(cache.Folder, species.Name, assembly)
+	cache.Folder = cfg.vepLine.Cache(cache.Folder, species.Name, assembly)
 	if data.VEPCache == nil {
 		if data.VEPCache, err = cache.Open(data.Genome, data.Logger); err != nil {
 			return err
@@ -63,7 +63,7 @@ func (cfg *annotateConfig) fitVEPFlags(data *origin.Config, species *genomedb.Sp
 		}
 	}
 
-	for _, n := range cfg.pasted.Notes(vepflags.Missing(species, info), query) {
+	for _, n := range cfg.vepLine.Notes(vepflags.Missing(species, info), query) {
 		if !n.Idle || !cfg.quiet {
 			cfg.note("%s", n.Text)
 		}
@@ -71,6 +71,6 @@ func (cfg *annotateConfig) fitVEPFlags(data *origin.Config, species *genomedb.Sp
 	return nil
 }
 
-func (cfg *annotateConfig) note(format string, args ...any) {
+func (cfg *config) note(format string, args ...any) {
 	fmt.Fprintf(cfg.stderr, "note: "+format+".\n", args...)
 }

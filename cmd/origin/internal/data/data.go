@@ -31,15 +31,15 @@ Every command is safe while an origin serves the folder, and the origin follows
 each change.`,
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
-	c.AddCommand(dataListCommand(), dataVerifyCommand(), dataRemoveCommand(), dataConvertCommand())
+	c.AddCommand(listCommand(), verifyCommand(), removeCommand(), convertCommand())
 	return c
 }
 
-// dataFlags are the flags of every command that manages a data folder.
-type dataFlags struct{ dir, output string }
+// folderFlags are the flags of every command that manages a data folder.
+type folderFlags struct{ dir, output string }
 
-// register adds the flags to c, which checks them before it runs.
-func (f *dataFlags) register(c *cobra.Command) {
+// add adds the flags to c, which checks them before it runs.
+func (f *folderFlags) add(c *cobra.Command) {
 	c.Flags().StringVar(&f.dir, "db", "", "the data folder (required)")
 	c.Flags().StringVar(&f.output, "output", "table", "format of the result: table or json")
 
@@ -52,7 +52,7 @@ func (f *dataFlags) register(c *cobra.Command) {
 }
 
 // checkExists fails unless --db names a directory.
-func (f *dataFlags) checkExists() error {
+func (f *folderFlags) checkExists() error {
 	info, err := os.Stat(f.dir)
 	switch {
 	case errors.Is(err, os.ErrNotExist):
@@ -66,15 +66,15 @@ func (f *dataFlags) checkExists() error {
 }
 
 // open reads the folder's manifest. The caller closes the snapshot.
-func (f *dataFlags) open() (*folder.Snapshot, error) {
+func (f *folderFlags) open() (*folder.Snapshot, error) {
 	if err := f.checkExists(); err != nil {
 		return nil, err
 	}
 	return folder.Open(f.dir)
 }
 
-func dataRemoveCommand() *cobra.Command {
-	var flags dataFlags
+func removeCommand() *cobra.Command {
+	var flags folderFlags
 	var kinds []string
 
 	c := &cobra.Command{
@@ -90,7 +90,7 @@ VCF files and downloads are never deleted.`,
   origin data remove human --kinds variation,funcgen --db data/
   origin data remove ensembl_compara_115 --db data/`,
 	}
-	flags.register(c)
+	flags.add(c)
 	c.Flags().StringSliceVar(&kinds, "kinds", nil, "remove only these kinds of database: variation, funcgen …")
 
 	c.RunE = func(c *cobra.Command, names []string) error {
@@ -126,8 +126,8 @@ func printRemoved(w io.Writer, output string, report load.RemoveReport) error {
 	return err
 }
 
-func dataConvertCommand() *cobra.Command {
-	var flags dataFlags
+func convertCommand() *cobra.Command {
+	var flags folderFlags
 	var config load.ConvertConfig
 
 	c := &cobra.Command{
@@ -142,7 +142,7 @@ are kept, unless those of FILE replace them. After an interruption or an error,
 run the same command to resume.`,
 		Example: `  origin data convert ensembl.sqlite --db data/`,
 	}
-	flags.register(c)
+	flags.add(c)
 	c.Flags().BoolVar(&config.Replace, "replace", false, "discard the databases that --db already has")
 	c.Flags().BoolVar(&config.SkipTranscriptVariation, "skip-transcript-variation", false,
 		"leave out the stored consequences of variants, as origin load does with this flag")

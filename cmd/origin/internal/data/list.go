@@ -20,8 +20,8 @@ import (
 	"mirrornet/pkg/words"
 )
 
-// dataList is the result of origin data list.
-type dataList struct {
+// listing is the result of origin data list.
+type listing struct {
 	Serial     int64            `json:"serial"`
 	Bytes      int64            `json:"bytes"` // of the databases and the index
 	Databases  []listedDatabase `json:"databases"`
@@ -41,8 +41,8 @@ type listedDatabase struct {
 	VCFs     []folder.VCF   `json:"vcfs,omitempty"` // in place of Linked, if there are several
 }
 
-func dataListCommand() *cobra.Command {
-	var flags dataFlags
+func listCommand() *cobra.Command {
+	var flags folderFlags
 	c := &cobra.Command{
 		Use:   "list --db DIR",
 		Short: "List the databases of a data folder",
@@ -51,17 +51,17 @@ func dataListCommand() *cobra.Command {
 unfinished loads. --output json adds each file's path and SHA-256, and the
 databases that a replica lacks.`,
 	}
-	flags.register(c)
+	flags.add(c)
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
-		list := dataList{Databases: []listedDatabase{}, Unfinished: append([]string{}, load.Unfinished(flags.dir)...)}
+		list := listing{Databases: []listedDatabase{}, Unfinished: append([]string{}, load.Unfinished(flags.dir)...)}
 
 		snapshot, err := flags.open()
 		firstLoad := errors.Is(err, folder.ErrNoManifest) && len(list.Unfinished) > 0
 		switch {
 		case err == nil:
 			defer snapshot.Close()
-			list.add(snapshot)
+			list.addDatabases(snapshot)
 		case !firstLoad:
 			return err
 		}
@@ -74,7 +74,7 @@ databases that a replica lacks.`,
 	return c
 }
 
-func (l *dataList) add(s *folder.Snapshot) {
+func (l *listing) addDatabases(s *folder.Snapshot) {
 	m := s.Manifest
 	l.Serial, l.Replica = m.Serial, s.IsReplica()
 	if m.Index != nil {
@@ -107,7 +107,7 @@ func releaseOf(d folder.Database) string {
 	return strconv.Itoa(d.SchemaVersion)
 }
 
-func (l *dataList) print(w io.Writer) error {
+func (l *listing) print(w io.Writer) error {
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(t, "DATABASE\tKIND\tOWNER\tRELEASE\tASSEMBLY\tSIZE")
 	for _, d := range l.Databases {

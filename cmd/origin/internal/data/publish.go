@@ -17,7 +17,7 @@ import (
 const maxSerial int64 = 1 << 52
 
 func PublishCommand() *cobra.Command {
-	var flags dataFlags
+	var flags folderFlags
 	var config replica.PublishConfig
 
 	c := &cobra.Command{
@@ -34,7 +34,7 @@ The key file is a minisign secret key, and is made if it does not exist. The las
 line of the output is the public key that replicas need.`,
 		Example: `  origin publish --db data/ --key-file publish.key`,
 	}
-	flags.register(c)
+	flags.add(c)
 	c.Flags().StringVar(&config.KeyFile, "key-file", "", "the secret key, outside the data folder (required)")
 	c.Flags().Int64Var(&config.Serial, "serial", 0,
 		"raise the folder's serial to this `number`, above the replicas', after a restore or in a new folder")

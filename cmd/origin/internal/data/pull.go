@@ -16,7 +16,7 @@ import (
 )
 
 func PullCommand() *cobra.Command {
-	var data dataFlags
+	var data folderFlags
 	var flags replica.Flags
 	var allowOlder, replace bool
 
@@ -39,7 +39,7 @@ deleted from it. "origin serve --follow" pulls each new publication.`,
 		Example: `  origin pull https://data.example.org/ensembl/ --db data/ --public-key RWQ…
   origin pull /mnt/disk/data --db data/ --public-key publish.pub --species human,mouse`,
 	}
-	data.register(c)
+	data.add(c)
 	flags.Add(c.Flags())
 	c.Flags().BoolVar(&allowOlder, "allow-older", false, "accept a publication that is older than that of --db")
 	c.Flags().BoolVar(&replace, "replace", false, "discard the databases that were loaded into --db")

@@ -37,8 +37,8 @@ type fileCheck struct {
 	run      func(context.Context) error
 }
 
-func dataVerifyCommand() *cobra.Command {
-	var flags dataFlags
+func verifyCommand() *cobra.Command {
+	var flags folderFlags
 	c := &cobra.Command{
 		Use:   "verify --db DIR",
 		Short: "Check every file of a data folder against its checksum",
@@ -47,7 +47,7 @@ func dataVerifyCommand() *cobra.Command {
 and compare its size and SHA-256. The exit code is 1 if a file is missing or
 damaged. Nothing is changed. A partial replica is checked for what it holds.`,
 	}
-	flags.register(c)
+	flags.add(c)
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		snapshot, err := flags.open()

@@ -43,14 +43,18 @@ func (p *Progress) Show(now load.Progress) {
 func (p *Progress) Update(database string, text func(took time.Duration) string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	at := time.Now()
 	every := 10 * time.Second
 	if p.redraw {
 		every = time.Second / 10
 	}
-	if at.Sub(p.shown) < every && (p.redraw || database == p.database) {
+
+	startsDatabase := !p.redraw && database != p.database
+	if at.Sub(p.shown) < every && !startsDatabase {
 		return
 	}
+
 	p.shown, p.database = at, database
 	line := text(at.Sub(p.Start))
 	if p.redraw {

@@ -24,10 +24,10 @@ type genomeFlags struct {
 	chains       []string
 	homologies   []string
 	site         siteFlags
-	own          *pflag.FlagSet
+	genomeOnly   *pflag.FlagSet
 }
 
-func (g *genomeFlags) register(all *pflag.FlagSet) {
+func (g *genomeFlags) add(all *pflag.FlagSet) {
 	flags := pflag.NewFlagSet("genome", pflag.ContinueOnError)
 	c := &g.config
 
@@ -47,9 +47,9 @@ func (g *genomeFlags) register(all *pflag.FlagSet) {
 	flags.BoolVar(&c.AllowFaultyTranscripts, "allow-faulty-transcripts", false,
 		"leave out transcripts whose rows contradict each other, even if they are over 1 % and more than ten")
 
-	g.site.register(flags)
+	g.site.add(flags)
 
-	g.own = flags
+	g.genomeOnly = flags
 	all.AddFlagSet(flags)
 	all.StringArrayVar(&g.chains, "chain", nil,
 		"NAME=FILE: a chain file from the assembly NAME to the loaded one, for liftover; may be repeated")
@@ -62,12 +62,12 @@ func (g *genomeFlags) given() bool { return g.config.Annotation != "" || g.site.
 // dumpFlags are the flags of origin load that apply only to dumps.
 var dumpFlags = []string{"from", "kinds", "allow-missing-tables", "skip-transcript-variation"}
 
-// checkApart refuses a mix of the flags for dumps and those for a genome.
-func (g *genomeFlags) checkApart(all *pflag.FlagSet) error {
+// checkNotMixed refuses a mix of the flags for dumps and those for a genome.
+func (g *genomeFlags) checkNotMixed(all *pflag.FlagSet) error {
 	var forGenome, forDumps string
 	all.Visit(func(f *pflag.Flag) {
 		switch {
-		case g.own.Lookup(f.Name) != nil && forGenome == "":
+		case g.genomeOnly.Lookup(f.Name) != nil && forGenome == "":
 			forGenome = f.Name
 		case slices.Contains(dumpFlags, f.Name):
 			forDumps = f.Name

@@ -16,7 +16,7 @@ import (
 // diskFlags are the flags of origin load that concern disk space.
 type diskFlags struct{ dryRun, skipCheck bool }
 
-func (f *diskFlags) register(flags *pflag.FlagSet) {
+func (f *diskFlags) add(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.dryRun, "dry-run", false, "only print how much disk space the load needs")
 	flags.BoolVar(&f.skipCheck, "skip-disk-check", false, "load even if the estimated disk space is not free")
 }

@@ -92,18 +92,19 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 	c.Flags().BoolVar(&cfg.SkipTranscriptVariation, "skip-transcript-variation", false,
 		"leave the stored consequences of variants out of a data folder; two endpoints need them, and /vep does not")
 	c.Flags().StringVar(&output, "output", "table", "format of the summary: table or json")
-	genome.register(c.Flags())
-	disk.register(c.Flags())
+	genome.add(c.Flags())
+	disk.add(c.Flags())
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
-		if cfg.DB == "" || (cfg.From == "" && !genome.given() && len(genome.chains)+len(genome.homologies) == 0) {
+		hasInput := cfg.From != "" || genome.given() || len(genome.chains) > 0 || len(genome.homologies) > 0
+		if cfg.DB == "" || !hasInput {
 			return cli.Usagef("load requires --from DIR|URL and --db DIR/, " +
 				"or --annotation FILE and --db DIR/, or --genome NAME and --db DIR/")
 		}
 		if err := checkLoad(cfg, output); err != nil {
 			return err
 		}
-		if err := genome.checkApart(c.Flags()); err != nil {
+		if err := genome.checkNotMixed(c.Flags()); err != nil {
 			return err
 		}
 
@@ -130,7 +131,7 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 }
 
 func checkLoad(cfg load.Config, output string) error {
-	if scheme, _, is := strings.Cut(cfg.From, "://"); is && scheme != "http" && scheme != "https" {
+	if scheme, _, isURL := strings.Cut(cfg.From, "://"); isURL && scheme != "http" && scheme != "https" {
 		return cli.Usagef("--from %q: write a folder or an http(s) URL, like https://ftp.ensembl.org/pub/",
 			redact.URL(cfg.From))
 	}
@@ -212,6 +213,7 @@ func printReport(w io.Writer, output string, report load.Report, took time.Durat
 		}
 		return json.NewEncoder(w).Encode(s)
 	}
+
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(t, "DATABASE\tKIND\tOWNER\tTABLES\tROWS")
 	for _, d := range report.Databases {

@@ -24,7 +24,7 @@ type siteFlags struct {
 	withVariants             bool
 }
 
-func (s *siteFlags) register(flags *pflag.FlagSet) {
+func (s *siteFlags) add(flags *pflag.FlagSet) {
 	flags.StringVar(&s.genome, "genome", "", "accession or name of a genome to download; origin genomes lists them")
 	flags.StringVar(&s.geneSet, "gene-set", "",
 		"gene set of --genome, as PROVIDER, DATE or PROVIDER/DATE; the default is Ensembl's newest, else the newest")

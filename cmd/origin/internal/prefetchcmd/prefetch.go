@@ -25,8 +25,8 @@ const (
 	exitInterrupted = 130
 )
 
-// prefetchConfig holds the flags of origin prefetch.
-type prefetchConfig struct {
+// config holds the flags of origin prefetch.
+type config struct {
 	upstream       source.UpstreamFlags
 	list           prefetch.Options
 	stdin          io.Reader
@@ -34,7 +34,7 @@ type prefetchConfig struct {
 }
 
 func Command() *cobra.Command {
-	var cfg prefetchConfig
+	var cfg config
 	c := &cobra.Command{Use: "prefetch [FILE...]", Short: "Fill a mirror's cache from IDs, URLs or an access log",
 		Long: `Fill a mirror's cache folder. origin serve --offline serves it, or a copy of it,
 without a network.
@@ -93,7 +93,7 @@ another failure, and 130 after Ctrl-C.`,
 	return c
 }
 
-func (cfg prefetchConfig) check(files []string) error {
+func (cfg config) check(files []string) error {
 	switch {
 	case cfg.upstream.Offline:
 		return cli.Usagef("--offline belongs to origin serve; origin prefetch needs the upstream server")
@@ -110,7 +110,7 @@ func (cfg prefetchConfig) check(files []string) error {
 	}
 }
 
-func (cfg prefetchConfig) run(ctx context.Context, files []string) error {
+func (cfg config) run(ctx context.Context, files []string) error {
 	if err := cfg.check(files); err != nil {
 		return err
 	}
@@ -120,7 +120,7 @@ func (cfg prefetchConfig) run(ctx context.Context, files []string) error {
 		return err
 	}
 
-	report := newPrefetchReport(list, cfg.stdout, cfg.stderr)
+	report := newReporter(list, cfg.stdout, cfg.stderr)
 	if len(list.Requests) == 0 {
 		report.printProblems(nil)
 		return errors.New("the input has no ID, URL or logged GET request of the API")
@@ -130,7 +130,7 @@ func (cfg prefetchConfig) run(ctx context.Context, files []string) error {
 	return fillMirror(ctx, cfg.upstream, logger, list, report)
 }
 
-func (cfg prefetchConfig) readList(ctx context.Context, files []string) (*prefetch.List, error) {
+func (cfg config) readList(ctx context.Context, files []string) (*prefetch.List, error) {
 	spec, err := origin.Catalogue(origin.Config{Modules: all.Modules()})
 	if err != nil {
 		return nil, err
@@ -173,7 +173,7 @@ func (cfg prefetchConfig) readList(ctx context.Context, files []string) (*prefet
 	}
 }
 
-func (cfg prefetchConfig) readFile(ctx context.Context, list *prefetch.List, name string) error {
+func (cfg config) readFile(ctx context.Context, list *prefetch.List, name string) error {
 	if name == "-" {
 		return list.Read(ctx, "stdin", cfg.stdin)
 	}

@@ -25,7 +25,7 @@ const releaseAttempts = 3
 // fillMirror fetches the list through a mirror that is pinned to one release and evicts nothing. So the folder goes on
 // serving all that it holds, unless --release names another release.
 func fillMirror(
-	ctx context.Context, flags source.UpstreamFlags, logger *slog.Logger, list *prefetch.List, report *prefetchReport,
+	ctx context.Context, flags source.UpstreamFlags, logger *slog.Logger, list *prefetch.List, report *reporter,
 ) error {
 	folder := mirror.Config{URL: flags.URL, Dir: flags.CacheDir, Upstream: upstream.Config{Logger: logger}}
 	stored, err := mirror.Inspect(ctx, folder)
@@ -79,8 +79,8 @@ func fillMirror(
 
 // askRelease returns the release that the server has now.
 func askRelease(ctx context.Context, flags source.UpstreamFlags, logger *slog.Logger) (upstream.Release, error) {
-	config := origin.Config{Logger: logger, Metrics: observe.NewMetrics("origin", "")}
-	m, err := flags.ServerOnly().Open(ctx, config, nil)
+	common := origin.Config{Logger: logger, Metrics: observe.NewMetrics("origin", "")}
+	m, err := flags.ServerOnly().Open(ctx, common, nil)
 	if err != nil {
 		return upstream.Release{}, err
 	}
@@ -138,7 +138,7 @@ func releaseAdvice(stored, server string) string {
 
 // fetchList stops early if the folder is full, or if the server changes its release or its data.
 func fetchList(
-	ctx context.Context, m *mirror.Mirror, list *prefetch.List, report *prefetchReport,
+	ctx context.Context, m *mirror.Mirror, list *prefetch.List, report *reporter,
 ) (prefetch.Result, error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)

@@ -17,8 +17,8 @@ import (
 // sizeSample is the number of stored responses from which the size of the whole list is estimated.
 const sizeSample = 200
 
-// prefetchReport prints the progress and the outcome of origin prefetch.
-type prefetchReport struct {
+// reporter prints the progress and the outcome of origin prefetch.
+type reporter struct {
 	list     *prefetch.List
 	stdout   io.Writer
 	progress *display.Progress
@@ -28,8 +28,8 @@ type prefetchReport struct {
 	warned  bool // about the cache's size
 }
 
-func newPrefetchReport(list *prefetch.List, stdout, stderr io.Writer) *prefetchReport {
-	r := &prefetchReport{list: list, stdout: stdout, progress: display.NewProgress(stderr)}
+func newReporter(list *prefetch.List, stdout, stderr io.Writer) *reporter {
+	r := &reporter{list: list, stdout: stdout, progress: display.NewProgress(stderr)}
 
 	for _, heading := range list.Headings {
 		r.progress.PrintLine("%s", heading)
@@ -50,14 +50,14 @@ func newPrefetchReport(list *prefetch.List, stdout, stderr io.Writer) *prefetchR
 	return r
 }
 
-func (r *prefetchReport) begin(release string, disk func() store.DiskStats) {
+func (r *reporter) begin(release string, disk func() store.DiskStats) {
 	r.release, r.disk = release, disk
 	r.progress.Restart()
 	r.progress.PrintLine("%s for release %s", words.Count(len(r.list.Requests), "request"), release)
 }
 
 // show redraws one line on a terminal. Otherwise it prints a line every ten seconds.
-func (r *prefetchReport) show(counts prefetch.Counts) {
+func (r *reporter) show(counts prefetch.Counts) {
 	if counts.Fetched > 0 && counts.Done()%sizeSample == 0 {
 		r.warnAboutSize()
 	}
@@ -77,7 +77,7 @@ func (r *prefetchReport) show(counts prefetch.Counts) {
 	})
 }
 
-func (r *prefetchReport) warnAboutSize() {
+func (r *reporter) warnAboutSize() {
 	stats := r.disk()
 	if r.warned || r.neededBytes(stats) <= stats.Limit {
 		return
@@ -89,17 +89,17 @@ func (r *prefetchReport) warnAboutSize() {
 }
 
 // neededBytes estimates the list's size from the mean size of the folder's entries.
-func (r *prefetchReport) neededBytes(stats store.DiskStats) int64 {
+func (r *reporter) neededBytes(stats store.DiskStats) int64 {
 	return stats.Bytes / int64(max(stats.Entries, 1)) * int64(len(r.list.Requests))
 }
 
-func (r *prefetchReport) sizeAdvice(stats store.DiskStats) string {
+func (r *reporter) sizeAdvice(stats store.DiskStats) string {
 	size := max(r.neededBytes(stats), stats.Limit) * 3 / 2
 
 	return fmt.Sprintf("write --cache-size %dMiB or more", size>>20+1)
 }
 
-func (r *prefetchReport) printProblems(problems []prefetch.Problem) {
+func (r *reporter) printProblems(problems []prefetch.Problem) {
 	problems = slices.Concat(r.list.Problems, problems)
 	prefetch.Sort(problems)
 
@@ -109,7 +109,7 @@ func (r *prefetchReport) printProblems(problems []prefetch.Problem) {
 }
 
 // end prints the outcome, and returns the error that selects the exit code. stopped tells why the run ended early.
-func (r *prefetchReport) end(result prefetch.Result, stopped error) error {
+func (r *reporter) end(result prefetch.Result, stopped error) error {
 	r.progress.End()
 	r.printProblems(result.Problems)
 
@@ -145,7 +145,7 @@ func (r *prefetchReport) end(result prefetch.Result, stopped error) error {
 }
 
 // checkDisk returns an error if the folder may lack a response that was fetched.
-func (r *prefetchReport) checkDisk() error {
+func (r *reporter) checkDisk() error {
 	stats := r.disk()
 	unwritten := stats.Errors + stats.Refused + stats.Dropped
 

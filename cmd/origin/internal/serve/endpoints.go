@@ -25,6 +25,7 @@ data it has.`,
 			if err := cli.CheckOutput(output); err != nil {
 				return err
 			}
+
 			catalogue, err := origin.Catalogue(origin.Config{Modules: all.Modules()})
 			if err != nil {
 				return err
@@ -32,6 +33,7 @@ data it has.`,
 			if output == "json" {
 				return writeIndented(c.OutOrStdout(), catalogue)
 			}
+
 			t := tabwriter.NewWriter(c.OutOrStdout(), 0, 0, 2, ' ', 0)
 			fmt.Fprintln(t, "METHOD\tPATH\tFRESH\tSUMMARY")
 			for _, e := range catalogue.Endpoints {
@@ -42,6 +44,7 @@ data it has.`,
 			}
 			return t.Flush()
 		}}
+
 	c.Flags().StringVar(&output, "output", "table", "table, or json for the whole catalogue")
 	return c
 }

@@ -40,12 +40,14 @@ func (l *limitFlags) config(logger *slog.Logger) (c origin.LimitConfig, err erro
 	if l.perHour < 0 || l.perSecond < 0 {
 		return c, cli.Configf("--limit-per-hour or --limit-per-second is negative; write 0 for no limit")
 	}
+
 	if c.Exempt, err = parseNetworks("--limit-exempt", l.exempt); err != nil {
 		return c, err
 	}
 	if c.Edges, err = parseNetworks("--edges", l.edges); err != nil {
 		return c, err
 	}
+
 	if (len(c.Edges) > 0) != (l.edgeKeyFile != "") {
 		return c, cli.Usagef("--edges and --edge-key-file require each other; give both or neither")
 	}
@@ -54,6 +56,7 @@ func (l *limitFlags) config(logger *slog.Logger) (c origin.LimitConfig, err erro
 			return c, cli.Configf("--edge-key-file: %w", err)
 		}
 	}
+
 	windows := ratelimit.Ensembl(l.perHour, l.perSecond)
 	if len(windows) == 0 {
 		if len(l.memcached) > 0 {
@@ -61,6 +64,7 @@ func (l *limitFlags) config(logger *slog.Logger) (c origin.LimitConfig, err erro
 		}
 		return c, nil
 	}
+
 	rc := ratelimit.Config{Windows: windows}
 	if len(l.memcached) > 0 {
 		counters, err := store.NewCounters(store.MemcachedConfig{Servers: l.memcached, Prefix: "rl:", Logger: logger})
@@ -72,6 +76,7 @@ func (l *limitFlags) config(logger *slog.Logger) (c origin.LimitConfig, err erro
 			rc.CurrentSecret = c.EdgeKeyFile.Secret
 		}
 	}
+
 	if c.Limiter, err = ratelimit.New(rc); err != nil {
 		return c, err
 	}

@@ -25,8 +25,8 @@ import (
 	"mirrornet/pkg/origin"
 )
 
-// serveConfig holds the flags of origin serve.
-type serveConfig struct {
+// config holds the flags of origin serve.
+type config struct {
 	listen, admin  string
 	sources        source.List
 	limits         ensembl.Limits
@@ -42,7 +42,7 @@ type serveConfig struct {
 }
 
 func Command() *cobra.Command {
-	var cfg serveConfig
+	var cfg config
 	c := &cobra.Command{Use: "serve", Short: "Serve the API", Args: cli.NoArgs,
 		Long: `Serve the API from one of these sources:
 
@@ -82,10 +82,11 @@ SIGINT or SIGTERM starts a graceful shutdown. A second signal exits immediately.
 	return c
 }
 
-func (cfg *serveConfig) addFlags(f *pflag.FlagSet) {
+func (cfg *config) addFlags(f *pflag.FlagSet) {
 	f.StringVar(&cfg.listen, "listen", "127.0.0.1:8000", "address to listen on; port 0 picks a free port")
 	f.StringVar(&cfg.admin, "admin", "", "address for /livez, /readyz and /metrics (default: disabled)")
 	cfg.sources.Add(f)
+
 	f.Int64Var(&cfg.limits.Sequence, "max-sequence", 10_000_000, "maximum length of a /sequence interval, in bases")
 	f.Int64Var(&cfg.limits.Overlap, "max-overlap", 5_000_000, "maximum length of an /overlap interval, in bases")
 	f.Int64Var(&cfg.limits.Alignment, "max-alignment", 10_000_000, "maximum length of an /alignment interval, in bases")
@@ -94,6 +95,7 @@ func (cfg *serveConfig) addFlags(f *pflag.FlagSet) {
 	f.IntVar(&cfg.limits.PostVEP, "max-post-vep", 200, "maximum number of items in a POST to /vep")
 	f.Int64Var(&cfg.limits.StructuralVariant, "max-sv-size", 10_000_000,
 		"maximum length of a structural variant for /vep, in bases")
+
 	cfg.memory.Add(f)
 	cfg.rate.add(f)
 	cfg.tracing.add(f)
@@ -105,21 +107,23 @@ func (cfg *serveConfig) addFlags(f *pflag.FlagSet) {
 	f.BoolVar(&cfg.debug, "debug", false, "log debug messages")
 }
 
-func (cfg serveConfig) check() error {
+func (cfg config) check() error {
 	if err := cmp.Or(cfg.sources.Check(), cfg.memory.Check()); err != nil {
 		return err
 	}
-	for _, max := range []struct {
+
+	for _, limit := range []struct {
 		flag  string
 		value int64
 	}{{"--max-sequence", cfg.limits.Sequence}, {"--max-overlap", cfg.limits.Overlap},
 		{"--max-post", int64(cfg.limits.Post)}, {"--max-post-sequence", int64(cfg.limits.PostSequence)},
 		{"--max-post-vep", int64(cfg.limits.PostVEP)}, {"--max-alignment", cfg.limits.Alignment},
 		{"--max-sv-size", cfg.limits.StructuralVariant}} {
-		if max.value < 1 {
-			return cli.Configf("%s %d: write 1 or more, or omit it for the default", max.flag, max.value)
+		if limit.value < 1 {
+			return cli.Configf("%s %d: write 1 or more, or omit it for the default", limit.flag, limit.value)
 		}
 	}
+
 	for flag, addr := range map[string]string{"--listen": cfg.listen, "--admin": cfg.admin} {
 		if addr == "" && flag == "--admin" {
 			continue
@@ -131,7 +135,7 @@ func (cfg serveConfig) check() error {
 	return nil
 }
 
-func serve(ctx context.Context, cfg serveConfig) (err error) {
+func serve(ctx context.Context, cfg config) (err error) {
 	if err := cfg.check(); err != nil {
 		return err
 	}
@@ -147,28 +151,32 @@ func serve(ctx context.Context, cfg serveConfig) (err error) {
 	defer logs.Close()
 	logger := logs.Events
 	slog.SetDefault(logger) // for packages that use the default logger
-	hc := origin.Config{Limits: cfg.limits, GFF3Source: cfg.gff3Source,
+
+	common := origin.Config{Limits: cfg.limits, GFF3Source: cfg.gff3Source,
 		Budget: origin.NewBudget(cfg.memory.Bytes() / 4), MemoryShort: governor.Short,
 		Logger: logger, Metrics: observe.NewMetrics("origin", "")}
-	governor.Publish(hc.Metrics)
-	logs.Publish(hc.Metrics)
+	governor.Publish(common.Metrics)
+	logs.Publish(common.Metrics)
 	if cfg.access {
-		hc.Access = logs.Requests
+		common.Access = logs.Requests
 	}
-	if hc.Rate, err = cfg.rate.config(logger); err != nil {
+
+	if common.Rate, err = cfg.rate.config(logger); err != nil {
 		return err
 	}
-	if hc.Rate.EdgeKeyFile != nil {
+	if common.Rate.EdgeKeyFile != nil {
 		following, stop := context.WithCancel(ctx)
 		defer stop()
-		go hc.Rate.EdgeKeyFile.Follow(following, logger)
+		go common.Rate.EdgeKeyFile.Follow(following, logger)
 	}
-	stopTracing, err := cfg.tracing.start(&hc, cfg.version)
+
+	stopTracing, err := cfg.tracing.start(&common, cfg.version)
 	if err != nil {
 		return err
 	}
 	defer stopTracing()
-	sources, err := cfg.sources.Open(ctx, hc, cfg.memory.Bytes())
+
+	sources, err := cfg.sources.Open(ctx, common, cfg.memory.Bytes())
 	for _, s := range sources {
 		defer s.Close()
 	}
@@ -182,7 +190,7 @@ func serve(ctx context.Context, cfg serveConfig) (err error) {
 }
 
 // listenAndServe serves requests until ctx ends or a source fails.
-func (cfg serveConfig) listenAndServe(ctx context.Context, sources []*source.Source, logger *slog.Logger) error {
+func (cfg config) listenAndServe(ctx context.Context, sources []*source.Source, logger *slog.Logger) error {
 	h := sources[0].Handler
 	s, err := origin.Listen(origin.ServeConfig{Listen: cfg.listen, Admin: cfg.admin, Handler: h, Logger: logger,
 		Notice: cfg.notice, Drain: cfg.drain, Systemd: true, NoFastPath: !cfg.fastPath})

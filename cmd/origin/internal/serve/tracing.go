@@ -39,6 +39,7 @@ func (t *tracingFlags) start(c *origin.Config, version string) (stop func(), err
 	if s.Trusted, err = parseNetworks("--tracing-trusted", t.trusted); err != nil {
 		return nil, err
 	}
+
 	s.Trusted = append(s.Trusted, c.Rate.Edges...)
 	c.Tracer, stop = otlp.Start(otlp.Config{Settings: s, Logger: c.Logger, Metrics: c.Metrics,
 		Resource: map[string]string{"service.name": "mirrornet-origin", "service.version": version}})

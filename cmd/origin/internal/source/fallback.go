@@ -18,8 +18,8 @@ import (
 	"mirrornet/pkg/upstream"
 )
 
-// compareWithin limits how long start-up and a switch of files wait for the upstream server.
-const compareWithin = 10 * time.Second
+// compareTimeout limits how long start-up and a switch of files wait for the upstream server.
+const compareTimeout = 10 * time.Second
 
 // noForwardFlag lists the endpoints whose requests stay on the machine.
 type noForwardFlag []string
@@ -74,12 +74,12 @@ func (s *Source) openFallback(ctx context.Context, cfg Flags) error {
 		return err
 	}
 
-	if err := checkAgainst(ctx, m, h, s.Config.Genome); err != nil {
+	if err := checkMatchesUpstream(ctx, m, h, s.Config.Genome); err != nil {
 		return cli.Configf("%w", err)
 	}
 
 	s.genome.Switch = func(ctx context.Context, next *genomedb.Registry) (<-chan struct{}, error) {
-		if err := checkAgainst(ctx, m, h, next); err != nil {
+		if err := checkMatchesUpstream(ctx, m, h, next); err != nil {
 			return nil, err
 		}
 		return h.Switch(ctx, next)
@@ -95,9 +95,9 @@ func (s *Source) openFallback(ctx context.Context, cfg Flags) error {
 	return nil
 }
 
-// checkAgainst returns an error if a species has another release or assembly on the upstream server.
-func checkAgainst(ctx context.Context, m *mirror.Mirror, h *origin.Handler, genome *genomedb.Registry) error {
-	ctx, cancel := context.WithTimeout(ctx, compareWithin)
+// checkMatchesUpstream returns an error if a species has another release or assembly on the upstream server.
+func checkMatchesUpstream(ctx context.Context, m *mirror.Mirror, h *origin.Handler, genome *genomedb.Registry) error {
+	ctx, cancel := context.WithTimeout(ctx, compareTimeout)
 	defer cancel()
 
 	err := h.CheckFallback(ctx, genome)

@@ -70,7 +70,7 @@ func (s *Source) openReplica(ctx context.Context, cfg Flags) error {
 		return fmt.Errorf("--follow: %w", err)
 	}
 
-	s.replica = follower
+	s.puller = follower
 	s.Config.Pull = func() (apispec.Pull, bool) {
 		now := follower.Status()
 		failing := now.Failing || s.switchFails.Load()

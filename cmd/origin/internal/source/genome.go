@@ -63,6 +63,7 @@ func (s *ServerFlags) password() (string, error) {
 	if s.passwordFile == "" {
 		return os.Getenv(passwordEnv), nil
 	}
+
 	text, err := os.ReadFile(s.passwordFile)
 	if err != nil {
 		return "", cli.Configf("--dsn-password-file: %w", err)
@@ -97,6 +98,7 @@ func (cfg Flags) openGenome(ctx context.Context, logger *slog.Logger) (_ *genome
 			os.RemoveAll(g.tempDir)
 		}
 	}()
+
 	switch {
 	case c.DSN != "":
 		if c.Password, err = cfg.Server.password(); err != nil {
@@ -123,6 +125,7 @@ func (cfg Flags) openGenome(ctx context.Context, logger *slog.Logger) (_ *genome
 			return nil, fmt.Errorf("sample genome: %w", err)
 		}
 	}
+
 	signal.Notify(g.hangup, syscall.SIGHUP)
 	go func() {
 		for range g.hangup {

@@ -41,6 +41,7 @@ func (l *List) startHost(names string) error {
 		l.complete = append(l.complete, l.current)
 	}
 	l.current = l.defaults
+
 	for name := range strings.SplitSeq(names, ",") {
 		name = strings.ToLower(strings.TrimSuffix(strings.TrimSpace(name), "."))
 		if !hostname.MatchString(name) {
@@ -51,6 +52,7 @@ func (l *List) startHost(names string) error {
 		}
 		l.current.hosts = append(l.current.hosts, name)
 	}
+
 	l.current.site = "https://" + l.current.hosts[0]
 	return nil
 }
@@ -90,6 +92,7 @@ func (l *List) Open(ctx context.Context, common origin.Config, memory int64) ([]
 		flags.Upstream.memory = memory / 4 / max(mirrors, 1)
 		s := &Source{Config: common, memory: memory}
 		opened = slices.Insert(opened, 0, s)
+
 		if len(l.complete) > 0 {
 			s.labels = map[string]string{"host": strings.Join(flags.hosts, ",")}
 		}
@@ -99,6 +102,7 @@ func (l *List) Open(ctx context.Context, common origin.Config, memory int64) ([]
 		if i == 0 {
 			s.Config.Hosts = byHost
 		}
+
 		if err := s.open(ctx, flags); err != nil {
 			return opened, flags.withHost(err)
 		}

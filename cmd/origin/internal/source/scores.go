@@ -28,6 +28,7 @@ func openScoreFile(file string, genome *genomedb.Registry) ([]*scores.Source, er
 	if err != nil {
 		return nil, cli.Configf("--scores: %w", err)
 	}
+
 	for _, s := range sources {
 		var served []string
 		fits := slices.ContainsFunc(genome.Species(), func(of *genomedb.Species) bool {
@@ -39,6 +40,7 @@ func openScoreFile(file string, genome *genomedb.Registry) ([]*scores.Source, er
 			served = append(served, fmt.Sprintf("%s %s", of.Name, assembly))
 			return s.Fits(of.Name, assembly)
 		})
+
 		if !fits {
 			scores.Close(sources)
 			return nil, cli.Configf("--scores: %s: %s is for %s %s, and the genome served has %q: "+

@@ -79,6 +79,7 @@ func (cfg Flags) check() error {
 	if cfg.Upstream.Release != 0 && cfg.Server.DSN == "" && !cfg.Upstream.given() {
 		return cli.Usagef("--release requires --dsn, --upstream or --offline; add one or remove --release")
 	}
+
 	if err := cfg.noForward.check(cfg.Upstream.given()); err != nil {
 		return err
 	}
@@ -94,6 +95,7 @@ func (cfg Flags) check() error {
 	if err := cfg.VEP.Check(cfg.onlyMirrors()); err != nil {
 		return err
 	}
+
 	if len(cfg.Scores) > 0 && cfg.onlyMirrors() {
 		return cli.Usagef("--scores needs --db or --dsn beside --upstream: the upstream server handles /vep")
 	}
@@ -103,6 +105,7 @@ func (cfg Flags) check() error {
 	if len(cfg.referenceSets) > 0 && cfg.onlyMirrors() {
 		return cli.Usagef("--ga4gh-references needs --db or --dsn beside --upstream: the upstream server handles /ga4gh")
 	}
+
 	if cfg.site != "" && !isBaseURL(cfg.site) {
 		return cli.Configf("--site %q is not a base URL; write one like https://rest.example.org", cfg.site)
 	}
@@ -125,7 +128,7 @@ type Source struct {
 	labels  map[string]string // tell its metrics from those of other sources
 	Handler *origin.Handler
 	genome  *genome           // nil without local data
-	replica *replica.Follower // nil without --follow
+	puller  *replica.Follower // nil without --follow
 	// follow switches the handler to each new release until ctx ends.
 	follow  func(ctx context.Context, h *origin.Handler) error
 	closers []func()
@@ -143,7 +146,7 @@ func (s *Source) open(ctx context.Context, cfg Flags) (err error) {
 	}
 
 	s.Config.Metrics.Gauge("mirrornet_pull_failing", "1 while the latest pull of --follow has failed.", s.labels,
-		func() float64 { return oneIf(s.replica != nil && s.replica.Status().Failing) })
+		func() float64 { return oneIf(s.puller != nil && s.puller.Status().Failing) })
 	s.Config.Metrics.Gauge("mirrornet_switch_failing", "1 while the origin fails to switch to its new data.", s.labels,
 		func() float64 { return oneIf(s.switchFails.Load()) })
 
@@ -183,40 +186,44 @@ func (s *Source) openMirror(ctx context.Context, cfg Flags) error {
 
 // OpenData opens the databases and data files.
 func (s *Source) OpenData(ctx context.Context, cfg Flags) error {
-	hc := &s.Config
-	genome, err := cfg.openGenome(ctx, hc.Logger)
+	config := &s.Config
+	genome, err := cfg.openGenome(ctx, config.Logger)
 	if err != nil {
 		return err
 	}
 	s.closers = append(s.closers, func() { genome.Close() })
-	hc.Genome, hc.Offer = genome.Current(), cfg.offer
-	if hc.VEPCache, err = cfg.VEP.Open(hc.Genome, hc.Logger); err != nil {
+	config.Genome, config.Offer = genome.Current(), cfg.offer
+
+	if config.VEPCache, err = cfg.VEP.Open(config.Genome, config.Logger); err != nil {
 		return err
 	}
-	if hc.VariantFiles, err = genome.openVariantFiles(ctx, cfg.variantFiles); err != nil {
+	if config.VariantFiles, err = genome.openVariantFiles(ctx, cfg.variantFiles); err != nil {
 		return err
 	}
-	s.closers = append(s.closers, func() { hc.VariantFiles.Close() })
-	if hc.ReferenceSets, err = genome.readReferenceSets(ctx, cfg.referenceSets); err != nil {
+	s.closers = append(s.closers, func() { config.VariantFiles.Close() })
+	if config.ReferenceSets, err = genome.readReferenceSets(ctx, cfg.referenceSets); err != nil {
 		return err
 	}
+
 	if len(cfg.Scores) > 0 {
-		sources, err := openScores(cfg.Scores, hc.Genome)
+		sources, err := openScores(cfg.Scores, config.Genome)
 		if err != nil {
 			return err
 		}
 		s.closers = append(s.closers, func() { scores.Close(sources) })
-		if hc.Modules, err = all.WithScores(sources); err != nil {
+		if config.Modules, err = all.WithScores(sources); err != nil {
 			return cli.Configf("--scores: %s: %w", strings.Join(cfg.Scores, ", "), err)
 		}
 	}
-	hc.Workers = 4 * runtime.GOMAXPROCS(0)
+
+	config.Workers = 4 * runtime.GOMAXPROCS(0)
 	if cfg.Server.DSN != "" { // workers mostly wait for the database server
-		hc.Workers = max(hc.Workers, 2*cfg.Server.connections)
+		config.Workers = max(config.Workers, 2*cfg.Server.connections)
 	}
 	if s.memory > 0 {
-		hc.Workers = min(hc.Workers, memlimit.MaxWorkers(s.memory))
+		config.Workers = min(config.Workers, memlimit.MaxWorkers(s.memory))
 	}
+
 	s.genome = genome
 	genome.Looked = func(err error) { s.switchFails.Store(err != nil) }
 	s.follow = func(ctx context.Context, h *origin.Handler) error {
@@ -229,8 +236,8 @@ func (s *Source) OpenData(ctx context.Context, cfg Flags) error {
 // Follow starts the tasks that keep the source's data current until ctx ends.
 func (s *Source) Follow(ctx context.Context, g *errgroup.Group) {
 	g.Go(func() error { return s.follow(ctx, s.Handler) })
-	if s.replica != nil {
-		g.Go(func() error { return s.replica.Run(ctx) })
+	if s.puller != nil {
+		g.Go(func() error { return s.puller.Run(ctx) })
 	}
 }
 

@@ -68,9 +68,11 @@ func (cfg UpstreamFlags) Check() error {
 	return cfg.queue.check(cfg.URL)
 }
 
-// Open returns the mirror. It uses the logger, the metrics and the limits of hc. The caller closes the mirror.
-func (cfg UpstreamFlags) Open(ctx context.Context, hc origin.Config, labels map[string]string) (*mirror.Mirror, error) {
-	spec, err := origin.Catalogue(origin.Config{Modules: all.Modules(), Limits: hc.Limits})
+// Open returns the mirror. It uses the logger, the metrics and the limits of config. The caller closes the mirror.
+func (cfg UpstreamFlags) Open(
+	ctx context.Context, config origin.Config, labels map[string]string,
+) (*mirror.Mirror, error) {
+	spec, err := origin.Catalogue(origin.Config{Modules: all.Modules(), Limits: config.Limits})
 	if err != nil {
 		return nil, err
 	}
@@ -82,8 +84,8 @@ func (cfg UpstreamFlags) Open(ctx context.Context, hc origin.Config, labels map[
 	c := mirror.Config{
 		URL: cfg.URL, Dir: cfg.CacheDir, Bytes: int64(cfg.CacheSize), Memory: cfg.memory, Offline: cfg.Offline,
 		Pinned:       cfg.Pinned(),
-		Upstream:     upstream.Config{Catalogue: index, Logger: hc.Logger},
-		NewTransport: func(c upstream.Config) *upstream.Transport { return cfg.queue.open(c, hc.Metrics, labels) },
+		Upstream:     upstream.Config{Catalogue: index, Logger: config.Logger},
+		NewTransport: func(c upstream.Config) *upstream.Transport { return cfg.queue.open(c, config.Metrics, labels) },
 	}
 	if cfg.Filling != nil {
 		c.Pinned, c.PinnedData, c.NoEviction = cfg.Filling.Name, cfg.Filling.Data, true
@@ -94,11 +96,11 @@ func (cfg UpstreamFlags) Open(ctx context.Context, hc origin.Config, labels map[
 		return nil, err
 	}
 
-	observeStatus(m.Status, hc.Metrics, labels)
+	observeStatus(m.Status, config.Metrics, labels)
 	if cfg.CacheDir != "" {
-		hc.Metrics.Gauge("mirrornet_upstream_cache_bytes", "Space that the cache folder takes.", labels,
+		config.Metrics.Gauge("mirrornet_upstream_cache_bytes", "Space that the cache folder takes.", labels,
 			func() float64 { return float64(m.DiskStats().Bytes) })
-		hc.Metrics.Gauge("mirrornet_disk_failing", "1 while the latest write or read of the disk tier has failed.",
+		config.Metrics.Gauge("mirrornet_disk_failing", "1 while the latest write or read of the disk tier has failed.",
 			labels, func() float64 { return oneIf(m.Status().DiskFailing) })
 	}
 	return m, nil

@@ -19,14 +19,17 @@ func (g *genome) openVariantFiles(ctx context.Context, settingsFiles []string) (
 		}
 		return vcf.Open(file)
 	}
+
 	collections, err := vcf.Open(settingsFiles...)
 	if err != nil {
 		return nil, cli.Configf("--variant-files: %w", err)
 	}
+
 	for _, c := range collections {
 		if slices.ContainsFunc(g.Current().Species(), c.Fits) {
 			continue
 		}
+
 		collections.Close()
 		if species, ok := g.Current().Resolve(c.Species); ok {
 			return nil, cli.Configf("--variant-files: collection %q is for %s %s; use files for the served %s %s",

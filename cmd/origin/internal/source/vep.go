@@ -22,9 +22,9 @@ func (v *VEPFlags) Add(f *pflag.FlagSet) {
 }
 
 // Check rejects flags that would have no effect, and a folder without a cache.
-func (v *VEPFlags) Check(upstream bool) error {
+func (v *VEPFlags) Check(onlyMirrors bool) error {
 	switch {
-	case v.Folder != "" && upstream:
+	case v.Folder != "" && onlyMirrors:
 		return cli.Usagef("--vep-cache needs --db or --dsn beside --upstream: the upstream server handles /vep")
 	case v.FASTA != "" && v.Folder == "":
 		return cli.Usagef("--fasta requires --vep-cache; add --vep-cache or remove --fasta")
@@ -41,11 +41,13 @@ func (v *VEPFlags) Open(genome *genomedb.Registry, logger *slog.Logger) (*cached
 	if v.Folder == "" {
 		return nil, nil
 	}
+
 	skipped := func(err error) { logger.Warn("skipped a transcript in --vep-cache", "err", err) }
 	f, err := cached.Open(v.Folder, vepcache.Options{Skipped: skipped})
 	if err != nil {
 		return nil, cli.Configf("--vep-cache: %w", err)
 	}
+
 	used, others, err := f.Fit(genome)
 	if err != nil {
 		return nil, cli.Configf("--vep-cache: %w", err)
@@ -56,6 +58,7 @@ func (v *VEPFlags) Open(genome *genomedb.Registry, logger *slog.Logger) (*cached
 	for _, why := range others {
 		logger.Warn("a VEP cache is not used", "why", why)
 	}
+
 	if v.FASTA != "" {
 		if err := f.ReadFASTA(v.FASTA, func(text string) { logger.Info(text) }); err != nil {
 			return nil, cli.Configf("--fasta: %w", err)
