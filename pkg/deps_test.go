@@ -184,6 +184,7 @@ cmd/edge/internal/ctl: cmd/edge/internal/adminapi cmd/edge/internal/invite cmd/e
 	cmd/edge/internal/gossipkeys golang.org/x/net/publicsuffix
 cmd/edge: cmd/edge/internal/... github.com/spf13
 cmd/origin/internal/bgzf: github.com/klauspost/compress
+cmd/internal/flaggroup: github.com/spf13
 cmd/internal/commandtest: github.com/spf13/cobra
 cmd/origin/internal/memlimit: genomedb/memory cmd/origin/internal/flagvalue github.com/spf13
 cmd/origin/internal/mirror:
@@ -197,11 +198,11 @@ cmd/origin/internal/flagvalue: github.com/spf13
 cmd/origin/internal/source: cmd/internal/duration cmd/origin/internal/flagvalue cmd/origin/internal/memlimit
 	cmd/origin/internal/mirror cmd/origin/internal/replica github.com/spf13 golang.org/x/sync
 cmd/origin/internal/serve: cmd/internal/duration cmd/origin/internal/memlimit cmd/origin/internal/source
-	github.com/spf13 golang.org/x/sync
+	cmd/internal/flaggroup github.com/spf13 golang.org/x/sync
 cmd/origin/internal/annotate: cmd/origin/internal/bgzf cmd/origin/internal/display cmd/origin/internal/flagvalue
 	cmd/origin/internal/memlimit cmd/origin/internal/source cmd/origin/internal/vepflags github.com/spf13
 cmd/origin/internal/loadcmd: cmd/origin/internal/display cmd/origin/internal/flagvalue cmd/origin/internal/memlimit
-	cmd/origin/internal/organisms github.com/spf13
+	cmd/origin/internal/organisms cmd/internal/flaggroup github.com/spf13
 cmd/origin/internal/data: cmd/origin/internal/display cmd/origin/internal/flagvalue cmd/origin/internal/loadcmd
 	cmd/origin/internal/replica github.com/spf13
 cmd/origin/internal/prefetchcmd: cmd/origin/internal/display cmd/origin/internal/mirror cmd/origin/internal/prefetch

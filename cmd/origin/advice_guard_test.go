@@ -10,10 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/spf13/cobra"
-
 	"mirrornet/cmd/internal/commandtest"
-	"mirrornet/cmd/origin/internal/annotate"
 )
 
 // notAdvice lists the texts that look like a recommended command, by file.
@@ -32,15 +29,13 @@ var notAdvice = map[string]string{
 // TestOnlyAdviceRecommends keeps commands out of other packages' messages, where TestAdvice would not run them.
 // A message may name a command, or tell the user to run their own command again.
 func TestOnlyAdviceRecommends(t *testing.T) {
-	root := &cobra.Command{Use: "origin"}
-	root.AddCommand(subcommands(annotate.Command())...)
-
+	root := rootCommand()
 	texts := commandtest.Texts(t)
 	commandtest.CheckWords(t, root, texts)
 
 	var names []string
 	for _, c := range root.Commands() {
-		if c.Name() != "endpoints" { // it is complete without arguments
+		if !slices.Contains([]string{"endpoints", "version", "man"}, c.Name()) { // no advice is needed for these
 			names = append(names, c.Name())
 		}
 	}

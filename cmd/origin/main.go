@@ -33,6 +33,19 @@ func run(args []string, stdout, stderr io.Writer) int {
 		// "systemctl reload" must not end an origin that has no database to reload.
 		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
 	}
+
+	root := rootCommand()
+	if len(args) > 0 && args[0] == "annotate" {
+		command, _, _ := root.Find(args[:1])
+		args = append(args[:1:1], vepflags.Respell(command.Flags(), args[1:])...)
+	}
+	if len(args) > 0 && args[0] == "load" {
+		args = loadcmd.RepeatBeforeGlobs(args)
+	}
+	return cli.Run(ctx, root, args, stdout, stderr)
+}
+
+func rootCommand() *cobra.Command {
 	root := cli.NewRoot("origin", "Serve the Ensembl REST API as the origin of a mirror network", version)
 	root.Long = `Serve the Ensembl REST API, by itself or as the origin of a mirror network.
 
@@ -43,20 +56,14 @@ server, load a genome, or pull a data folder that someone has published.`
   origin pull https://data.example.org/ensembl/ --db data/ --public-key RWQ…
   origin serve --db data/`
 
-	annotateCommand := annotate.Command()
-	root.AddCommand(subcommands(annotateCommand)...)
-
-	if len(args) > 0 && args[0] == "annotate" {
-		args = append(args[:1:1], vepflags.Respell(annotateCommand.Flags(), args[1:])...)
+	everyday := &cobra.Group{ID: "everyday", Title: "Everyday Commands:"}
+	root.AddGroup(everyday)
+	for _, c := range []*cobra.Command{serve.Command(), loadcmd.Command(), loadcmd.GenomesCommand(), annotate.Command(),
+		data.Command(), data.PublishCommand(), data.PullCommand(), prefetchcmd.Command()} {
+		c.GroupID = everyday.ID
+		root.AddCommand(c)
 	}
-	if len(args) > 0 && args[0] == "load" {
-		args = loadcmd.RepeatBeforeGlobs(args)
-	}
-	return cli.Run(ctx, root, args, stdout, stderr)
-}
 
-func subcommands(annotateCommand *cobra.Command) []*cobra.Command {
-	return []*cobra.Command{serve.Command(), loadcmd.Command(), data.Command(), loadcmd.GenomesCommand(),
-		serve.EndpointsCommand(), serve.OpenAPICommand(), serve.HealthcheckCommand(), prefetchcmd.Command(),
-		annotateCommand, data.PublishCommand(), data.PullCommand()}
+	root.AddCommand(serve.EndpointsCommand(), serve.OpenAPICommand(), serve.HealthcheckCommand())
+	return root
 }

@@ -18,7 +18,7 @@ type command struct {
 var (
 	helpFlag     = regexp.MustCompile(`(?m)^ +(?:-\w, )?--([\w-]+)(\[="true"\])?(?: ([\w=]+)(\[="true"\])?)?  +\S`)
 	helpVariable = regexp.MustCompile(`\((EDGE_\w+)\)`)
-	helpCommands = regexp.MustCompile(`(?ms)^Available Commands:\n(.*?)\n\n`)
+	helpCommands = regexp.MustCompile(`(?ms)^\w+ Commands:\n(.*?)\n\n`)
 )
 
 // examples holds a valid value for each flag type.
@@ -52,7 +52,7 @@ func commands(t *testing.T, program string, words ...string) []command {
 		c.env = append(c.env, m[1])
 	}
 	all := []command{c}
-	if list := helpCommands.FindStringSubmatch(string(out) + "\n\n"); list != nil {
+	for _, list := range helpCommands.FindAllStringSubmatch(string(out)+"\n\n", -1) {
 		for line := range strings.Lines(list[1]) {
 			if name := strings.Fields(line)[0]; name != "help" {
 				all = append(all, commands(t, program, append(slices.Clone(words), name)...)...)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"mirrornet/cmd/internal/flaggroup"
 	"mirrornet/cmd/origin/internal/display"
 	"mirrornet/cmd/origin/internal/flagvalue"
 	"mirrornet/cmd/origin/internal/memlimit"
@@ -26,6 +27,17 @@ import (
 	"mirrornet/pkg/redact"
 	"mirrornet/pkg/words"
 )
+
+// flagGroups orders the help by what the user wants to do, the usual things first.
+var flagGroups = []flaggroup.Group{
+	{Title: "For every load", Flags: "db species release replace dry-run skip-disk-check output"},
+	{Title: "Load your own files",
+		Flags: "annotation fasta assembly variants proteins xrefs genetic-code allow-missing-sequences " +
+			"allow-faulty-transcripts"},
+	{Title: "Download a genome", Flags: "genome gene-set with-variants site"},
+	{Title: "Load database dumps", Flags: "from kinds skip-transcript-variation allow-missing-tables"},
+	{Title: "Add liftover or homologies", Flags: "chain homologies"},
+}
 
 func Command() *cobra.Command {
 	var cfg load.Config
@@ -94,6 +106,7 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 	c.Flags().StringVar(&output, "output", "table", "format of the summary: table or json")
 	genome.add(c.Flags())
 	disk.add(c.Flags())
+	flaggroup.Set(c, flagGroups)
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		hasInput := cfg.From != "" || genome.given() || len(genome.chains) > 0 || len(genome.homologies) > 0

@@ -17,6 +17,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"mirrornet/cmd/internal/duration"
+	"mirrornet/cmd/internal/flaggroup"
 	"mirrornet/cmd/origin/internal/memlimit"
 	"mirrornet/cmd/origin/internal/source"
 	"mirrornet/pkg/cli"
@@ -39,6 +40,24 @@ type config struct {
 	access, debug  bool
 	fastPath       bool
 	stdout, stderr io.Writer
+}
+
+// flagGroups orders the help by what the user wants to do, the usual things first.
+var flagGroups = []flaggroup.Group{
+	{Title: "Serve your data", Flags: "db listen memory site host"},
+	{Title: "Mirror another server", Flags: "upstream cache-dir cache-size offline release no-forward"},
+	{Title: "Read a MySQL or MariaDB server", Flags: "dsn dsn-password-file dsn-connections"},
+	{Title: "Add data files", Flags: "vep-cache fasta scores variant-files ga4gh-references"},
+	{Title: "Keep or offer a replica", Flags: "follow public-key species kinds bandwidth follow-interval offer"},
+	{Title: "Monitor", Flags: "admin access-log debug"},
+	{Title: "Limit the rate of clients",
+		Flags: "limit-per-hour limit-per-second limit-exempt memcached edges edge-key-file"},
+	{Title: "Limit the size of requests",
+		Flags: "max-sequence max-overlap max-alignment max-post max-post-sequence max-post-vep max-sv-size"},
+	{Title: "Pace the requests to the upstream server",
+		Flags: "upstream-per-second upstream-concurrent upstream-timeout upstream-wait upstream-combine"},
+	{Title: "Send traces", Flags: "tracing-endpoint tracing-sample-ratio tracing-headers-file tracing-trusted"},
+	{Title: "Tune the server", Flags: "notice drain fast-path gff3-source"},
 }
 
 func Command() *cobra.Command {
@@ -73,7 +92,10 @@ SIGINT or SIGTERM starts a graceful shutdown. A second signal exits immediately.
   origin serve --upstream https://rest.ensembl.org --cache-dir /var/cache/ensembl
   origin serve --db data/ --upstream https://rest.ensembl.org --no-forward vep,variant_recoder
   origin serve --offline --cache-dir /data/ensembl-mirror --release 115`}
+
 	cfg.addFlags(c.Flags())
+	flaggroup.Set(c, flagGroups)
+
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		cfg.stdout, cfg.stderr = c.OutOrStdout(), c.ErrOrStderr()
 		cfg.version = c.Root().Version

@@ -1,0 +1,42 @@
+// Package flaggroup prints the flags of a command under headings.
+package flaggroup
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// A Group is a heading of the help, with the names of its flags. Spaces separate the names.
+type Group struct{ Title, Flags string }
+
+// Set makes the help of a command without subcommands list its flags in the order of the groups. Flags without a group
+// follow under "Other flags". Man pages keep their single list.
+func Set(c *cobra.Command, groups []Group) {
+	c.SetUsageFunc(func(c *cobra.Command) error {
+		text := fmt.Sprintf("Usage:\n  %s\n\nExamples:\n%s\n", c.UseLine(), c.Example)
+
+		listed := map[*pflag.Flag]bool{}
+		for _, group := range groups {
+			flags := &pflag.FlagSet{} // unlike those of NewFlagSet, it does not sort
+			for name := range strings.FieldsSeq(group.Flags) {
+				flag := c.Flag(name)
+				flags.AddFlag(flag)
+				listed[flag] = true
+			}
+			text += "\n" + group.Title + ":\n" + flags.FlagUsages()
+		}
+
+		others := &pflag.FlagSet{}
+		c.Flags().VisitAll(func(flag *pflag.Flag) {
+			if !listed[flag] {
+				others.AddFlag(flag)
+			}
+		})
+
+		_, err := fmt.Fprintf(c.OutOrStderr(), "%s\nOther flags:\n%s", text, others.FlagUsages())
+		return err
+	})
+}
