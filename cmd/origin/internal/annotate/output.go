@@ -100,7 +100,8 @@ func (cfg *config) createOutput(format outputFormat, in *input) (*output, error)
 
 // open opens a file for the name. existing describes the file of that name, or is nil.
 func (o *output) open(name string, existing os.FileInfo) (err error) {
-	if existing != nil && (!existing.Mode().IsRegular() || name == "/dev/stdout") { // a pipe or a device
+	isPipeOrDevice := existing != nil && (!existing.Mode().IsRegular() || name == "/dev/stdout")
+	if isPipeOrDevice {
 		o.file, err = os.OpenFile(name, os.O_WRONLY|os.O_APPEND, 0)
 		o.Writer = o.file
 		return err

@@ -22,7 +22,8 @@ func (cfg *config) readVEPFlags() (outputFormat, error) {
 		_, err := formatOf(output, "")
 		return err == nil
 	}
-	files, err := cfg.vepLine.Files(vepflags.Files{Input: cfg.input, Output: cfg.output, Format: cfg.format}, tellsFormat)
+	given := vepflags.Files{Input: cfg.input, Output: cfg.output, Format: cfg.format}
+	files, err := cfg.vepLine.Files(given, tellsFormat)
 	if err != nil {
 		return outputFormat{}, err
 	}

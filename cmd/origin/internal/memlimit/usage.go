@@ -31,11 +31,12 @@ func measure() usage {
 
 	managed := total - released
 	cached, _ := memory.Usage()
-	return usage{live: live, cached: cached, runtime: managed - free - objects, outside: max(anonymous()-managed, 0)}
+	outside := max(anonymousMemory()-managed, 0)
+	return usage{live: live, cached: cached, runtime: managed - free - objects, outside: outside}
 }
 
-// anonymous returns the process's resident memory without mapped files. It returns 0 on systems other than Linux.
-func anonymous() int64 {
+// anonymousMemory returns the process's resident memory without mapped files. It returns 0 on systems other than Linux.
+func anonymousMemory() int64 {
 	text, err := os.ReadFile("/proc/self/statm")
 	if err != nil {
 		return 0

@@ -137,7 +137,7 @@ func (f *fetcher) fetchPage(ctx context.Context, gene feature) error {
 			return err
 		}
 
-		firstPart := gene.place(gene.Start, min(gene.End, gene.Start+variantsPart))
+		firstPart := gene.intervalPath(gene.Start, min(gene.End, gene.Start+variantsPart))
 		targets = append(targets, "/phenotype/gene/"+species+"/"+id+"?include_associated=1",
 			"/overlap/region/"+firstPart+"?feature=variation")
 	}
@@ -157,8 +157,8 @@ func (f *fetcher) fetchPage(ctx context.Context, gene feature) error {
 	return nil
 }
 
-// place writes the species and an interval of the gene's sequence as path segments.
-func (gene feature) place(start, end int) string {
+// intervalPath writes the species and an interval of the gene's sequence as path segments.
+func (gene feature) intervalPath(start, end int) string {
 	return fmt.Sprintf("%s/%s:%d-%d", url.PathEscape(gene.Species), url.PathEscape(gene.Sequence), start, end)
 }
 
@@ -200,7 +200,7 @@ func (gene feature) tiles(size, sequenceLength int) []string {
 
 	var places []string
 	for i := (start - 1) / size; i*size < end; i++ {
-		places = append(places, gene.place(i*size+1, min((i+1)*size+1, sequenceLength)))
+		places = append(places, gene.intervalPath(i*size+1, min((i+1)*size+1, sequenceLength)))
 	}
 
 	return places
@@ -254,7 +254,7 @@ func (f *fetcher) proteinTargets(ctx context.Context, gene feature, sequenceLeng
 	var targets []string
 	for _, id := range slices.Sorted(maps.Keys(inView)) {
 		call := "/sequence/id/" + url.PathEscape(id) + "?object_type=transcript&species=" + url.QueryEscape(gene.Species)
-		tail := fmt.Sprintf("/sequence/region/%s:%d", gene.place(last[id].tail()), last[id].Strand)
+		tail := fmt.Sprintf("/sequence/region/%s:%d", gene.intervalPath(last[id].tail()), last[id].Strand)
 		targets = append(targets, call+"&type=protein", call+"&type=cds", tail)
 	}
 

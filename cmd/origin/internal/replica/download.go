@@ -78,7 +78,7 @@ func (d *download) run(ctx context.Context) error {
 	idleRounds := 0
 	for {
 		before := d.part.length
-		done, err := d.round(ctx)
+		done, err := d.trySources(ctx)
 		if done || err != nil {
 			return err
 		}
@@ -99,8 +99,8 @@ func (d *download) run(ctx context.Context) error {
 	}
 }
 
-// round tries each source that may still have the file. It fails only if no source can help.
-func (d *download) round(ctx context.Context) (done bool, _ error) {
+// trySources tries each source that may still have the file. It fails only if no source can help.
+func (d *download) trySources(ctx context.Context) (done bool, _ error) {
 	for _, s := range d.ranked() {
 		if isFinal(d.lastErrors[s]) {
 			continue
@@ -113,7 +113,8 @@ func (d *download) round(ctx context.Context) (done bool, _ error) {
 
 		// A cache on the way may have kept a damaged copy, or a 404 from before the upload.
 		direct := uncached(s)
-		if direct != s && (errors.Is(err, errDamaged) || errors.Is(err, fs.ErrNotExist)) {
+		cacheMayBeWrong := errors.Is(err, errDamaged) || errors.Is(err, fs.ErrNotExist)
+		if direct != s && cacheMayBeWrong {
 			err = d.try(ctx, s, direct)
 		}
 

@@ -19,8 +19,10 @@ type Flags struct {
 }
 
 func (p *Flags) Add(f *pflag.FlagSet) {
-	f.Func("public-key", "the `key` that origin publish printed, or a file with it; repeatable", flagvalue.AppendTo(&p.keys))
-	f.Func("species", "pull only these comma-separated `species` or databases (default: all)", flagvalue.SplitInto(&p.species))
+	f.Func("public-key", "the `key` that origin publish printed, or a file with it; repeatable",
+		flagvalue.AppendTo(&p.keys))
+	f.Func("species", "pull only these comma-separated `species` or databases (default: all)",
+		flagvalue.SplitInto(&p.species))
 	f.Func("kinds", "pull only these `kinds` of database beside core: variation, funcgen … (default: all)",
 		flagvalue.SplitInto(&p.kinds))
 	f.Var(&p.bandwidth, "bandwidth", "limit of a pull in bytes a second, such as 50MB (default: none)")

@@ -48,7 +48,7 @@ type Status struct {
 func NewFollower(c Config, every time.Duration, logger *slog.Logger) *Follower {
 	f := &Follower{every: every, logger: logger, stamps: stamps{}, logged: map[string]bool{}}
 
-	c.Progress = f.advance
+	c.Progress = f.setProgress
 	c.Note = func(format string, args ...any) {
 		f.logOnce(slog.LevelWarn, "the replica or a source has a problem", fmt.Sprintf(format, args...))
 	}
@@ -180,7 +180,7 @@ func (f *Follower) succeed(report Report) {
 	f.status = Status{}
 }
 
-func (f *Follower) advance(now Progress) {
+func (f *Follower) setProgress(now Progress) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 

@@ -21,9 +21,9 @@ func ownerOf(info fs.FileInfo) owner {
 	return owner{int(stat.Uid), int(stat.Gid)}
 }
 
-// heirOf returns who gets the files that root pulls into a folder: its owner, or that of its parent if it is new. That
-// user can then pull the updates. It returns false if the files stay with this process's user.
-func heirOf(dir string) (owner, bool) {
+// ownerOfPulledFiles returns who gets the files that root pulls into a folder: its owner, or that of its parent
+// if it is new. That user can then pull the updates. It returns false if the files stay with this process's user.
+func ownerOfPulledFiles(dir string) (owner, bool) {
 	info, err := os.Stat(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		info, err = os.Stat(filepath.Dir(filepath.Clean(dir)))

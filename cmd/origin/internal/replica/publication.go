@@ -118,7 +118,7 @@ func (p *puller) newest(ctx context.Context, offers []offer) (*publication, erro
 
 	var best *publication
 	for _, o := range valid {
-		if best != nil && !o.mayExceed(best) {
+		if best != nil && !o.mayBeNewer(best) {
 			continue
 		}
 
@@ -135,8 +135,8 @@ func (p *puller) newest(ctx context.Context, offers []offer) (*publication, erro
 	return best, nil
 }
 
-// mayExceed reports whether the offer's signature leaves room for a higher serial than that of a publication.
-func (o offer) mayExceed(p *publication) bool {
+// mayBeNewer reports whether the offer's signature leaves room for a higher serial than that of a publication.
+func (o offer) mayBeNewer(p *publication) bool {
 	if o.signature == nil || bytes.Equal(o.signature.text, p.signature.text) {
 		return false
 	}

@@ -71,9 +71,9 @@ func pullOffers(ctx context.Context, c Config, offers []offer, known stamps) (Re
 	}
 	p := &puller{Config: c, meter: newMeter(c.Bandwidth), stamps: known}
 
-	for pass := 1; ; pass++ {
-		report, err := p.pass(ctx, slices.Clone(offers))
-		if !errors.As(err, new(unavailableError)) || ctx.Err() != nil || pass == maxPasses {
+	for pullNewest := 1; ; pullNewest++ {
+		report, err := p.pullNewest(ctx, slices.Clone(offers))
+		if !errors.As(err, new(unavailableError)) || ctx.Err() != nil || pullNewest == maxPasses {
 			return report, err
 		}
 
@@ -97,8 +97,8 @@ func hasNewSignature(before, now []offer) bool {
 	return false
 }
 
-// pass pulls the newest of some offers.
-func (p *puller) pass(ctx context.Context, offers []offer) (_ Report, err error) {
+// pullNewest pulls the newest of some offers.
+func (p *puller) pullNewest(ctx context.Context, offers []offer) (_ Report, err error) {
 	next, err := p.newest(ctx, offers)
 	if err != nil {
 		return Report{}, err
@@ -118,7 +118,7 @@ func (p *puller) pass(ctx context.Context, offers []offer) (_ Report, err error)
 		return Report{}, err
 	}
 
-	heir, inherits := heirOf(p.Dir)
+	heir, inherits := ownerOfPulledFiles(p.Dir)
 	w, err := folder.LockToPull(p.Dir)
 	if err != nil {
 		return Report{}, explainPermission(err, p.Dir)
@@ -175,7 +175,7 @@ func (c *change) run(ctx context.Context, files []file, offers []offer) (Report,
 	}
 
 	report := c.describe(missing)
-	report.unread = slices.DeleteFunc(offers, func(o offer) bool { return o.err == nil || !o.mayExceed(c.next) })
+	report.unread = slices.DeleteFunc(offers, func(o offer) bool { return o.err == nil || !o.mayBeNewer(c.next) })
 	report.Changed = !sameManifest || len(missing) > 0 || !c.sameHoldings()
 	if report.Changed {
 		if err := c.commit(ctx, missing); err != nil {

@@ -24,14 +24,14 @@ func withholdSecrets(req *http.Request, via []*http.Request) error {
 	sameServer := from.Scheme == to.Scheme && strings.EqualFold(from.Host, to.Host)
 	upgraded := from.Scheme == "http" && to.Scheme == "https" && strings.EqualFold(from.Hostname(), to.Hostname())
 	if !sameServer && !upgraded {
-		to.RawQuery = withoutEcho(to.RawQuery, from.RawQuery)
+		to.RawQuery = withoutRepeatedQuery(to.RawQuery, from.RawQuery)
 	}
 	return nil
 }
 
-// withoutEcho removes a query from another that repeats all of it. One that shares only some fields is the server's
-// own, such as a signed link to an object store.
-func withoutEcho(query, own string) string {
+// withoutRepeatedQuery removes a query from another that repeats all of it. One that shares only some fields
+// is the server's own, such as a signed link to an object store.
+func withoutRepeatedQuery(query, own string) string {
 	fields, ownFields := strings.Split(query, "&"), strings.Split(own, "&")
 	for _, field := range ownFields {
 		if !slices.Contains(fields, field) {

@@ -17,7 +17,8 @@ import (
 )
 
 func openTestMirror(t *testing.T, flags UpstreamFlags) (*Source, error) {
-	s := &Source{Config: origin.Config{Logger: slog.New(slog.DiscardHandler), Metrics: observe.NewMetrics("origin", "")}}
+	logger := slog.New(slog.DiscardHandler)
+	s := &Source{Config: origin.Config{Logger: logger, Metrics: observe.NewMetrics("origin", "")}}
 	return s, s.open(t.Context(), Flags{Upstream: flags})
 }
 

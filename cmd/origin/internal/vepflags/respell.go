@@ -39,7 +39,7 @@ func Respell(set *pflag.FlagSet, args []string) []string {
 		case strings.Contains(args[i], "=") || i+1 == len(args):
 		case f.NoOptDefVal == "":
 			i++ // its value
-		case mayFollow(set, f, args[i+1]):
+		case isSwitchValue(set, f, args[i+1]):
 			i++
 			doubtful = append(doubtful, i)
 		}
@@ -83,8 +83,8 @@ func lookUp(set *pflag.FlagSet, word string) (*pflag.Flag, string) {
 	return f, "--" + f.Name + rest
 }
 
-// mayFollow reports whether VEP would take a word for the value of a switch.
-func mayFollow(set *pflag.FlagSet, f *pflag.Flag, word string) bool {
+// isSwitchValue reports whether VEP would take a word for the value of a switch.
+func isSwitchValue(set *pflag.FlagSet, f *pflag.Flag, word string) bool {
 	if f == set.Lookup("cache") {
 		return !strings.HasPrefix(word, "-")
 	}
