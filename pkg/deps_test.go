@@ -115,9 +115,9 @@ live: apispec region status
 history: observe region writefile
 admin: drain purge redact status textfile github.com/go-chi/chi/v5
 dashboard/...: apispec geo history internal/tried region snippet status textfile
-edge/internal/assemble: edge/internal/catalogue apispec cachekey fetch internal/elements internal/httpcache rfc9111 store
-edge/internal/catalogue: apispec cachekey collapse internal/ttlmap fetch status writefile
-edge/internal/miss: edge/internal/assemble edge/internal/catalogue edge/internal/topology apispec fetch internal/elements
+edge/internal/assemble: edge/internal/leader apispec cachekey fetch internal/elements internal/httpcache rfc9111 store
+edge/internal/leader: apispec cachekey collapse internal/ttlmap fetch status writefile
+edge/internal/miss: edge/internal/assemble edge/internal/leader edge/internal/topology apispec fetch internal/elements
 	internal/httpcache internal/ttlmap internal/turns observe purge rfc9111 tracing
 edge/internal/outage: status
 edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status

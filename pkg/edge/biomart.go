@@ -14,7 +14,7 @@ func (dp *dispatcher) translatesMart(r *http.Request, x *exchange) bool {
 		return false
 	}
 
-	current := x.dataset.catalogue.Settled(x.sendProcessing).Current
+	current := x.dataset.keeper.Settled(x.sendProcessing).Current
 	if current == nil {
 		return false
 	}

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/geo"
@@ -44,7 +44,7 @@ type (
 	// Statements replicates statements between nodes.
 	Statements = topology.Statements
 	// Copies stores the last catalogue, for a node that restarts while its origins are down.
-	Copies = catalogue.Copies
+	Copies = leader.Copies
 )
 
 // OriginOptions are the optional settings of one origin: Host, HealthPath and Timeout.
@@ -202,8 +202,8 @@ func (c *Config) topologySettings() topology.Settings {
 		Metrics: c.Metrics, Logger: c.Logger, Now: c.Now}
 }
 
-func (c *Config) catalogueSettings() catalogue.Settings {
-	return catalogue.Settings{Node: c.Node, State: c.State, Copies: c.Copies, Logger: c.Logger, Now: c.Now,
+func (c *Config) catalogueSettings() leader.Settings {
+	return leader.Settings{Node: c.Node, State: c.State, Copies: c.Copies, Logger: c.Logger, Now: c.Now,
 		Takeover: c.settings().TakeoverTimeout}
 }
 

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/edge/internal/miss"
 	"mirrornet/pkg/edge/internal/outage"
 	"mirrornet/pkg/edge/internal/topology"
@@ -29,11 +29,11 @@ type dataset struct {
 	field     []string // the value of [fetch.DatasetField]
 	declared  atomic.Pointer[region.Dataset]
 
-	topology  *topology.View
-	catalogue *catalogue.Keeper
-	gate      turns.Gate // a slow origin delays only the misses of its own dataset
-	misses    *miss.Fetcher
-	outages   outage.Counter
+	topology *topology.View
+	keeper   *leader.Keeper
+	gate     turns.Gate // a slow origin delays only the misses of its own dataset
+	misses   *miss.Fetcher
+	outages  outage.Counter
 
 	redirects atomic.Pointer[observe.Series] // the metrics series of the last redirect
 }
@@ -48,7 +48,7 @@ func (ds *dataset) nameIn(h http.Header) {
 // newDefaultDataset returns the dataset of Config.Origins. It also creates e.topology.
 func (e *Edge) newDefaultDataset() *dataset {
 	ds := &dataset{name: region.DefaultDataset}
-	ds.catalogue = e.newKeeper(ds, e.catalogueSettings)
+	ds.keeper = e.newKeeper(ds, e.catalogueSettings)
 
 	view := e.viewConfig(ds)
 	e.topology = topology.New(topology.Config{
@@ -66,8 +66,8 @@ func (e *Edge) newDataset(declared region.Dataset) *dataset {
 	ds := &dataset{name: name, namespace: string(name), prefix: name.Prefix(), field: []string{string(name)}}
 	ds.declared.Store(&declared)
 
-	settings := func() catalogue.Settings { return ds.separate(e.catalogueSettings()) }
-	ds.catalogue = e.newKeeper(ds, settings)
+	settings := func() leader.Settings { return ds.separate(e.catalogueSettings()) }
+	ds.keeper = e.newKeeper(ds, settings)
 	if state := settings().State; state != "" {
 		_ = os.MkdirAll(state, 0o755) // the keeper reports each file that it cannot save
 	}
@@ -83,19 +83,19 @@ func (e *Edge) newDataset(declared region.Dataset) *dataset {
 	ds.misses = e.newMisses(ds)
 
 	if e.Catalogue != None {
-		ds.catalogue.Restore()
+		ds.keeper.Restore()
 	}
 	return ds
 }
 
 func (e *Edge) newMisses(ds *dataset) *miss.Fetcher {
-	return miss.New(miss.Config{Cache: e.cache, Network: e.fetcher, Topology: ds.topology, Catalogue: ds.catalogue,
+	return miss.New(miss.Config{Cache: e.cache, Network: e.fetcher, Topology: ds.topology, Catalogue: ds.keeper,
 		Purges: live(&e.Purges), Metrics: live(&e.Metrics), Patience: e.patience})
 }
 
 // newKeeper returns the catalogue keeper of a dataset. The keeper must not be used before ds.topology is set.
-func (e *Edge) newKeeper(ds *dataset, settings func() catalogue.Settings) *catalogue.Keeper {
-	return catalogue.New(catalogue.Config{
+func (e *Edge) newKeeper(ds *dataset, settings func() leader.Settings) *leader.Keeper {
+	return leader.New(leader.Config{
 		Settings:     settings,
 		Fetcher:      e.fetcher,
 		Origins:      func() []fetch.Source { return ds.topology.Sources() },
@@ -112,24 +112,24 @@ func (e *Edge) newKeeper(ds *dataset, settings func() catalogue.Settings) *catal
 // viewConfig connects a dataset's view of the network to its catalogue. It leaves Origins to the caller.
 func (e *Edge) viewConfig(ds *dataset) topology.ViewConfig {
 	return topology.ViewConfig{
-		Canaries: ds.catalogue.Canaries,
-		Excluded: func(origin string) bool { return ds.catalogue.View().Excludes(origin) },
-		Metered:  func(origin string) bool { return ds.catalogue.View().Metered(origin) },
+		Canaries: ds.keeper.Canaries,
+		Excluded: func(origin string) bool { return ds.keeper.View().Excludes(origin) },
+		Metered:  func(origin string) bool { return ds.keeper.View().Metered(origin) },
 		Published: func(origin string) (*apispec.Published, []apispec.Canary) {
-			return ds.catalogue.View().Published(origin)
+			return ds.keeper.View().Published(origin)
 		},
 		Updated: func(w *topology.Snapshot, rerouted bool) {
 			if rerouted {
 				e.aliases.invalidate()
 			}
-			ds.catalogue.Notice(w.CatalogueTag())
+			ds.keeper.Notice(w.CatalogueTag())
 			e.datasets.notice(w.Map)
 		},
 	}
 }
 
 // separate moves the saved catalogue of a further dataset away from that of the default one.
-func (ds *dataset) separate(s catalogue.Settings) catalogue.Settings {
+func (ds *dataset) separate(s leader.Settings) leader.Settings {
 	folder := "datasets/" + ds.namespace + "/"
 	if s.State != "" {
 		s.State = filepath.Join(s.State, folder)

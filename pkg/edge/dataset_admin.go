@@ -43,7 +43,7 @@ func (d Dataset) Addresses() map[region.Name][]PublicAddress {
 // Promote is like [Edge.Promote], for the origins of the dataset. Other nodes follow if the caller shares the result
 // as [Dataset.PromotionStatement] says.
 func (d Dataset) Promote(ctx context.Context, origin int) (status.Promotion, error) {
-	return d.state.catalogue.Promote(ctx, origin)
+	return d.state.keeper.Promote(ctx, origin)
 }
 
 // PromotionStatement returns the topic and the subject under which nodes read the dataset's promotions.

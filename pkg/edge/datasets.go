@@ -89,7 +89,7 @@ func (e *Edge) followMap() {
 		ds, stays := old.byName(declared.Name)
 		if stays {
 			ds.declared.Store(&declared)
-			ds.catalogue.PollNow() // its origins may have changed
+			ds.keeper.PollNow() // its origins may have changed
 		} else {
 			ds = e.newDataset(declared)
 		}
@@ -112,7 +112,7 @@ func (e *Edge) followMap() {
 
 	if old.m != nil && !sameReplicas(old.m, m, e.Region) {
 		e.topology.Refresh()
-		e.datasets.standard.catalogue.PollNow()
+		e.datasets.standard.keeper.PollNow()
 	}
 }
 
@@ -148,7 +148,7 @@ func (e *Edge) keepCatalogues(ctx context.Context) {
 			}
 			declared, stop := context.WithCancel(ctx)
 			running[ds] = stop
-			keepers.Go(func() { ds.catalogue.Run(declared) })
+			keepers.Go(func() { ds.keeper.Run(declared) })
 		}
 
 		select {

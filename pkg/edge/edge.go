@@ -74,7 +74,7 @@ func New(c Config) (*Edge, error) {
 	e.buildRequestPath()
 
 	if e.Catalogue != None {
-		e.datasets.standard.catalogue.Restore()
+		e.datasets.standard.keeper.Restore()
 	}
 	e.Refresh()
 	return e, nil

@@ -34,7 +34,7 @@ func (pl *planner) invalidate(ctx context.Context, ds *dataset, r *http.Request,
 // isSafePost reports whether the catalogue declares the endpoint's POST read-only. Such a request never
 // invalidates, even if its body yields no key.
 func (pl *planner) isSafePost(ds *dataset, r *http.Request) bool {
-	s := ds.catalogue.Current()
+	s := ds.keeper.Current()
 	if pl.mode() == None || s == nil {
 		return false
 	}
@@ -60,7 +60,7 @@ func (pl *planner) plainKeys(target string) []string {
 // keysOf returns every key under which the target of r may be stored.
 func (pl *planner) keysOf(ds *dataset, r *http.Request) []string {
 	list := pl.plainKeys(cachekey.Plain(r))
-	keys := ds.catalogue.Keys()
+	keys := ds.keeper.Keys()
 	if pl.mode() == None || keys == nil {
 		return list
 	}

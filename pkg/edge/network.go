@@ -30,7 +30,7 @@ func (e *Edge) Refresh() {
 // Warnings returns advice about origins that respond without an endpoint catalogue.
 func (e *Edge) Warnings() (warnings []string) {
 	for _, ds := range e.datasets.all() {
-		warnings = append(warnings, ds.catalogue.View().Warnings()...)
+		warnings = append(warnings, ds.keeper.View().Warnings()...)
 	}
 	return warnings
 }

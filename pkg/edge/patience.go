@@ -30,7 +30,7 @@ func (c *Config) patience(limit time.Duration, repeatable bool) time.Duration {
 func (e *Edge) longestTimeout() time.Duration {
 	longest := e.settings().Timeout
 	for _, ds := range e.datasets.all() {
-		limit, _ := ds.catalogue.View().Upstream()
+		limit, _ := ds.keeper.View().Upstream()
 		longest = max(longest, e.patience(limit, true))
 	}
 	return longest

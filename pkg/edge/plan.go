@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/cachekey"
-	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/edge/internal/miss"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/httpcache"
@@ -35,7 +35,7 @@ type planner struct {
 // plan describes how to serve one API request. An empty Key bypasses the cache.
 type plan struct {
 	httpcache.Request
-	view      *catalogue.View    // when the request arrived
+	view      *leader.View       // when the request arrived
 	batch     *miss.Batch        // nil unless the elements of a POST may be cached separately
 	canonical cachekey.Canonical // valid if the key comes from the catalogue
 
@@ -45,7 +45,7 @@ type plan struct {
 }
 
 // noCatalogue is the view of a request that no catalogue applies to.
-var noCatalogue = &catalogue.View{}
+var noCatalogue = &leader.View{}
 
 func (pl *planner) plan(r *http.Request, x *exchange) *plan {
 	p := &x.plan
@@ -60,7 +60,7 @@ func (pl *planner) plan(r *http.Request, x *exchange) *plan {
 	if p.Strict {
 		p.Policy.AllowSetCookie, p.Policy.StoreParts, p.Policy.StoreCORS = true, true, true
 		pl.keyByURL(p, r, x)
-	} else if view := x.dataset.catalogue.Settled(x.sendProcessing); view.Current != nil {
+	} else if view := x.dataset.keeper.Settled(x.sendProcessing); view.Current != nil {
 		p.view, p.Data = view, view.Current
 		pl.keyByCatalogue(p, r, x)
 	}

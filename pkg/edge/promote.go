@@ -16,7 +16,7 @@ const datasetPromotionTopic = "promotion-dataset"
 // Promote makes this node follow the data of a standby origin. Origins count from 1. Zero selects the only one that has
 // other data. Other nodes follow if the caller shares the result under [PromotionTopic].
 func (e *Edge) Promote(ctx context.Context, origin int) (status.Promotion, error) {
-	return e.datasets.standard.catalogue.Promote(ctx, origin)
+	return e.datasets.standard.keeper.Promote(ctx, origin)
 }
 
 // promotionStatement returns the topic and the subject of the dataset's promotions.

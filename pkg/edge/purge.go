@@ -47,7 +47,7 @@ func (e *Edge) Purge(ctx context.Context, r purge.Request) (purge.Receipt, error
 	}
 
 	for ds := range parts.parts {
-		if e.Catalogue != None && ds.catalogue.Current() == nil {
+		if e.Catalogue != None && ds.keeper.Current() == nil {
 			return purge.Receipt{}, errNoCatalogue(ds)
 		}
 	}
@@ -115,7 +115,7 @@ func (pl *planner) storedTargets(ds *dataset, u *url.URL) []string {
 
 // canonicalTargets returns the catalogue's forms of u, for GET and for POST.
 func (pl *planner) canonicalTargets(ds *dataset, u *url.URL) (targets []string) {
-	keys := ds.catalogue.Keys()
+	keys := ds.keeper.Keys()
 	if pl.mode() == None || keys == nil {
 		return nil
 	}

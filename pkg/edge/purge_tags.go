@@ -57,7 +57,7 @@ func newTagResolver(pl *planner, ds *dataset, c *apispec.Catalogue) *tagResolver
 // Each tag stays in the purge as written, because an origin may send tags that its catalogue does not declare.
 func (pl *planner) resolvePurgeTags(ctx context.Context, ds *dataset, tags []string,
 	warnings *purgeWarnings) []string {
-	current := ds.catalogue.Current()
+	current := ds.keeper.Current()
 
 	var resolver *tagResolver
 	if pl.mode() != None && len(tags) > 0 {

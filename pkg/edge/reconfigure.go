@@ -58,7 +58,7 @@ func (e *Edge) Reconfigure(s Settings) error {
 	e.aliases.invalidate()
 
 	for _, ds := range e.datasets.all() {
-		ds.catalogue.PollNow()
+		ds.keeper.PollNow()
 	}
 	return nil
 }

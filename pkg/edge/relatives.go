@@ -5,7 +5,7 @@ import (
 	"net/url"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/region"
 )
@@ -41,7 +41,7 @@ func (e *Edge) serveRelative(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	current, lead := followAndReport(r, ds.catalogue)
+	current, lead := followAndReport(r, ds.keeper)
 	if current == nil {
 		http.NotFound(w, r)
 		return
@@ -52,8 +52,8 @@ func (e *Edge) serveRelative(w http.ResponseWriter, r *http.Request) {
 }
 
 // followAndReport first follows the switch that a sibling's request announces, if there is one.
-func followAndReport(r *http.Request, keeper *catalogue.Keeper) (current *catalogue.Version, lead string) {
-	sibling := r.Header.Get(catalogue.SwitchField)
+func followAndReport(r *http.Request, keeper *leader.Keeper) (current *leader.Version, lead string) {
+	sibling := r.Header.Get(leader.SwitchField)
 	if sibling != "" {
 		keeper.FollowSibling(r.Context(), sibling)
 	}

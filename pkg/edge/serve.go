@@ -36,7 +36,7 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 
 	srv.purges().Wait(r.Context())
 	if srv.purges().Recovering(time.Now()) {
-		x.dataset.catalogue.CompareWithSiblings(x.sendProcessing)
+		x.dataset.keeper.CompareWithSiblings(x.sendProcessing)
 	}
 
 	p := srv.planner.plan(r, x)

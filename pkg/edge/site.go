@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
@@ -47,14 +47,14 @@ func (st *site) healthz(w http.ResponseWriter, r *http.Request) {
 // followed.
 func (st *site) catalogue(w http.ResponseWriter, r *http.Request) {
 	x := exchangeOf(r)
-	s, lead := x.dataset.catalogue.Current(), ""
+	s, lead := x.dataset.keeper.Current(), ""
 
 	if x.hops > 0 {
-		s, lead = followAndReport(r, x.dataset.catalogue)
+		s, lead = followAndReport(r, x.dataset.keeper)
 
 		// The report is read first. The relatives then have the reported data or newer.
-		switched := r.Header.Get(catalogue.SwitchField) != ""
-		x.dataset.catalogue.AgreeWithRelatives(r.Context(), switched)
+		switched := r.Header.Get(leader.SwitchField) != ""
+		x.dataset.keeper.AgreeWithRelatives(r.Context(), switched)
 	}
 
 	if s == nil {
@@ -66,11 +66,11 @@ func (st *site) catalogue(w http.ResponseWriter, r *http.Request) {
 	writeCatalogue(w, r, s, lead)
 }
 
-// writeCatalogue responds with a catalogue. lead is the value of [catalogue.LeadField], or empty.
-func writeCatalogue(w http.ResponseWriter, r *http.Request, s *catalogue.Version, lead string) {
+// writeCatalogue responds with a catalogue. lead is the value of [leader.LeadField], or empty.
+func writeCatalogue(w http.ResponseWriter, r *http.Request, s *leader.Version, lead string) {
 	h := w.Header()
 	if lead != "" {
-		h.Set(catalogue.LeadField, lead)
+		h.Set(leader.LeadField, lead)
 	}
 
 	h.Set("Content-Type", apispec.JSON)

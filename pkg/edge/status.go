@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
@@ -29,7 +29,7 @@ func (e *Edge) Status() status.Report {
 // reportOn describes the network as it serves one dataset.
 func (e *Edge) reportOn(ds *dataset) status.Report {
 	s := status.Report{Node: e.Node, Region: e.Region, Version: e.Version, Time: e.Now().UTC(),
-		Started: e.started.UTC(), State: "serving", Catalogue: ds.catalogue.Current().Summary()}
+		Started: e.started.UTC(), State: "serving", Catalogue: ds.keeper.Current().Summary()}
 	if e.topology.Draining(e.topology.Snapshot()) || e.Warming() { // as /-/healthz tells the other nodes
 		s.State = string(health.Draining)
 	}
@@ -40,12 +40,12 @@ func (e *Edge) reportOn(ds *dataset) status.Report {
 	}
 
 	ds.topology.Snapshot().Describe(&s, announced)
-	e.describeOrigins(ds, ds.catalogue.View(), s.Origins)
+	e.describeOrigins(ds, ds.keeper.View(), s.Origins)
 	return s
 }
 
 // describeOrigins adds the roles, the mirrored servers and their outages to the origins of a dataset.
-func (e *Edge) describeOrigins(ds *dataset, view *catalogue.View, origins []status.Origin) {
+func (e *Edge) describeOrigins(ds *dataset, view *leader.View, origins []status.Origin) {
 	view.Describe(origins)
 
 	if e.Metrics != nil {
@@ -55,7 +55,7 @@ func (e *Edge) describeOrigins(ds *dataset, view *catalogue.View, origins []stat
 
 // summary returns the dataset's entry in a report.
 func (e *Edge) summary(ds *dataset) status.Dataset {
-	w, view := ds.topology.Snapshot(), ds.catalogue.View()
+	w, view := ds.topology.Snapshot(), ds.keeper.View()
 	d := status.Dataset{Name: ds.name, URL: w.Map.DatasetURL(ds.name), Origins: w.DescribeOrigins()}
 	e.describeOrigins(ds, view, d.Origins)
 
@@ -140,7 +140,7 @@ func (e *Edge) visit(ds *dataset, client netip.Addr) status.Visit {
 		v.StayURL = canonical + "/?redirect=no"
 	}
 
-	current := ds.catalogue.Current()
+	current := ds.keeper.Current()
 	if current != nil {
 		v.Catalogue = current.Index.Catalogue()
 	}

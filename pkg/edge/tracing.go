@@ -17,7 +17,7 @@ func (dp *dispatcher) startSpan(r *http.Request, x *exchange) {
 	}
 	if isPage(r.URL.Path) {
 		x.span.SetRoute(r.URL.Path)
-	} else if c := x.dataset.catalogue.Current(); c != nil { // redirected and proxied requests have no plan
+	} else if c := x.dataset.keeper.Current(); c != nil { // redirected and proxied requests have no plan
 		if q, _, ok := c.Index.Resolve(r.Method, r.URL.EscapedPath(), r.URL.RawQuery, r.Header); ok {
 			x.span.SetRoute(q.Endpoint.Path)
 		}

@@ -21,7 +21,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/httpcache"
@@ -51,7 +51,7 @@ type Assembler struct {
 // Job describes one attempt to get a batch's elements.
 type Job struct {
 	Batch     *elements.Batch
-	Catalogue *catalogue.Version
+	Catalogue *leader.Version
 	Request   *httpcache.Request // of the whole batch
 	Outgoing  fetch.Request      // the request that would fetch the whole batch
 
@@ -60,8 +60,8 @@ type Job struct {
 	Sources       []fetch.Source // they supply the remaining elements
 	// Send returns the first response of Sources.
 	Send httpcache.Sender
-	// Judge is [catalogue.Keeper.Judge] for an element.
-	Judge func(source fetch.Source, h http.Header, absence bool) catalogue.Verdict
+	// Judge is [leader.Keeper.Judge] for an element.
+	Judge func(source fetch.Source, h http.Header, absence bool) leader.Verdict
 	// Strict reports whether a source must not add elements with other data. The batch is then forwarded whole.
 	Strict func(fetch.Source) bool
 	// Whole lets a source send the ordinary response if no element is known.

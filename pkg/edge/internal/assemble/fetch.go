@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"time"
 
-	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/httpcache"
@@ -146,11 +146,11 @@ func (a *Assembly) adopt(ctx context.Context, answer *fetch.Answer, results []el
 
 		f := adopter.Adopt(ctx, p, r.Header, bytes.Clone(r.Body)) // the store must not retain the other results
 
-		data := catalogue.Expected
+		data := leader.Expected
 		if f != nil && f.OtherData {
 			data = a.job.Judge(answer.Source, f.Entry.Header, len(r.Body) == 0)
 		}
-		standby := data == catalogue.Standby || data == catalogue.Refused
+		standby := data == leader.Standby || data == leader.Refused
 
 		switch {
 		case standby && s.found == nil && a.job.Strict(answer.Source):
@@ -180,14 +180,14 @@ func (a *Assembly) adopt(ctx context.Context, answer *fetch.Answer, results []el
 }
 
 // useStandby fills a slot for which a standby has sent other data. A stored result is better, even if it is stale.
-func (a *Assembly) useStandby(s *slot, data catalogue.Verdict, f *httpcache.Response, r elements.Result) {
+func (a *Assembly) useStandby(s *slot, data leader.Verdict, f *httpcache.Response, r elements.Result) {
 	a.standby = true
 
 	switch {
 	case s.found != nil:
 		s.state = done
 		a.Split.Stale++
-	case data != catalogue.Refused:
+	case data != leader.Refused:
 		s.state, s.found, s.batchOnly = done, f, r.BatchOnly
 		a.Split.Origin++
 	}

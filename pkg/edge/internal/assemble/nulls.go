@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/httpcache"
@@ -48,7 +48,7 @@ func (a *Assembly) takeNull(ctx context.Context, s *slot, answer *fetch.Answer, 
 	}
 
 	noStore := strings.Contains(r.Header.Get("Cache-Control"), "no-store")
-	if !noStore || a.job.Judge(answer.Source, r.Header, true) == catalogue.Refused {
+	if !noStore || a.job.Judge(answer.Source, r.Header, true) == leader.Refused {
 		return false
 	}
 

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"strings"
 
-	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/rfc9111"
@@ -92,7 +92,7 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 	}
 
 	// Does it have the right data? The elements of a joined batch have been judged one by one.
-	var data catalogue.Verdict
+	var data leader.Verdict
 	if _, joined := resp.Body.(*httpcache.Buffered); joined {
 		data = m.View.Compare(a.Source, resp.Header)
 	} else {
@@ -103,9 +103,9 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 	fromCache := a.Source.Kind == fetch.Sibling || a.Source.Kind == fetch.Parent
 	switch {
 	case !m.Safe: // the source may have carried out the request, so the client must learn the result
-	case data == catalogue.Refused, data != catalogue.Expected && fromCache:
+	case data == leader.Refused, data != leader.Expected && fromCache:
 		return false, refuse(a, ErrOtherData)
-	case data == catalogue.Standby && at.hasCopy() && at.kind != staleElements:
+	case data == leader.Standby && at.hasCopy() && at.kind != staleElements:
 		return false, preferCopy(a, ErrOtherData, "the standby has other data")
 	}
 	if cached == nil || at.kind == staleElements {
@@ -130,7 +130,7 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 	}
 
 	// May it replace a stored 200?
-	if m.Endpoint == nil || at.stored.Status() != http.StatusOK || at.kind == regions || data == catalogue.Standby {
+	if m.Endpoint == nil || at.stored.Status() != http.StatusOK || at.kind == regions || data == leader.Standby {
 		return false, nil
 	}
 	if cacheStep && isDenial(status) { // it only repeats one origin's response
@@ -139,10 +139,10 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 	return false, m.confirm(at, a, f)
 }
 
-// judge is [catalogue.Keeper.Judge] for this request. It has the catalogue polled if the source may be ahead of it.
-func (m *miss) judge(source fetch.Source, h http.Header, absence bool) catalogue.Verdict {
+// judge is [leader.Keeper.Judge] for this request. It has the catalogue polled if the source may be ahead of it.
+func (m *miss) judge(source fetch.Source, h http.Header, absence bool) leader.Verdict {
 	verdict := m.Catalogue.Judge(m.View, source, h, absence)
-	if verdict != catalogue.Expected {
+	if verdict != leader.Expected {
 		m.Catalogue.PollNow()
 	}
 	return verdict
@@ -158,7 +158,7 @@ func (m *miss) reportsAbsence(resp *http.Response) bool {
 	}
 
 	namesSpecies := m.Endpoint != nil && strings.Contains(m.Endpoint.Path, "{species}")
-	if namesSpecies || catalogue.Species(resp.Header) != "" { // the source holds the species
+	if namesSpecies || leader.Species(resp.Header) != "" { // the source holds the species
 		return false
 	}
 

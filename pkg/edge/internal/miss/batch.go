@@ -11,7 +11,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/assemble"
-	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/httpcache"
@@ -23,7 +23,7 @@ const minNeighbourWait = 100 * time.Millisecond
 
 // Batch is the state of a POST whose elements may be cached separately. Fetches on other goroutines use it too.
 type Batch struct {
-	catalogue *catalogue.Version
+	catalogue *leader.Version
 	request   apispec.Request
 	mode      string      // another edge's [elements.Field], or ""
 	whole     atomic.Bool // it must not be split, or splitting has failed
@@ -32,7 +32,7 @@ type Batch struct {
 }
 
 // NewBatch returns nil unless the catalogue allows splitting. It does not parse the body.
-func NewBatch(current *catalogue.Version, req apispec.Request, client http.Header, fromEdge bool) *Batch {
+func NewBatch(current *leader.Version, req apispec.Request, client http.Header, fromEdge bool) *Batch {
 	if !elements.Declared(req) {
 		return nil
 	}

@@ -9,7 +9,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/assemble"
-	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/httpcache"
@@ -34,7 +34,7 @@ type Config struct {
 	Cache     *httpcache.Cache
 	Network   *fetch.Client
 	Topology  *topology.View
-	Catalogue *catalogue.Keeper
+	Catalogue *leader.Keeper
 	Purges    func() *purge.Network
 	Metrics   func() *observe.Metrics
 	// Patience returns the response header timeout for an origin that may take limit, or zero if limit is zero.
@@ -63,7 +63,7 @@ type Request struct {
 	Batch    *Batch // nil unless the elements of a POST may be cached separately
 	Arrived  time.Time
 	Snapshot *topology.Snapshot
-	View     *catalogue.View // its Current is nil without a catalogue
+	View     *leader.View // its Current is nil without a catalogue
 
 	Hops    int    // the number of edges that have forwarded the request
 	Sender  string // the last of them, if it has signed the request

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
 )
 
@@ -18,7 +18,7 @@ func (m *miss) nearReplicas() []fetch.Source {
 // mayHold reports whether a replica may have the data. It must be certain to if no other source can follow.
 func (m *miss) mayHold(replica fetch.Source) bool {
 	prospect := m.Catalogue.View().Prospect(replica.Name, m.Method, m.Target, m.Header)
-	return prospect == catalogue.Certain || (prospect == catalogue.Possible && m.Resendable)
+	return prospect == leader.Certain || (prospect == leader.Possible && m.Resendable)
 }
 
 // allowForPartialReplicas adapts the origins' step. A partial replica passes its health checks, but may answer 421.

@@ -47,7 +47,7 @@ func (m *miss) send(ctx context.Context, at attempt, out fetch.Request) (*fetch.
 	return m.askOrigins(ctx, m.withPatience(sources, out), out)
 }
 
-// orderByData is [catalogue.View.Order], but leaves the near replicas at the start of the list. One that is behind in
+// orderByData is [leader.View.Order], but leaves the near replicas at the start of the list. One that is behind in
 // other species would else come last.
 func (m *miss) orderByData(sources, reachable []fetch.Source) []fetch.Source {
 	view := m.Catalogue.View()

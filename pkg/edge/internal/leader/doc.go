@@ -1,4 +1,4 @@
-// Package catalogue keeps an edge's last valid endpoint catalogue, and decides whose data the edge serves.
+// Package leader chooses the origin whose data an edge serves, and keeps the last valid catalogue of that data.
 //
 // The decision is [step], a pure function of a state and an event. Only [Keeper.Run] calls it, and publishes each
 // result as a [View]. A request asks the view. It may send Run an event, and wait for the next view.
@@ -39,4 +39,4 @@
 // A standby with other data cannot tell what does not exist. Its 400 or 404 therefore becomes a 503, unless the URL
 // names a species for which it has the same data. Serials order publications whatever their key or release, so all
 // published origins of a dataset must get their data from one folder.
-package catalogue
+package leader

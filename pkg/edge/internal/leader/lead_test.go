@@ -1,4 +1,4 @@
-package catalogue_test
+package leader_test
 
 import (
 	"bytes"
@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/status"
 )
@@ -46,7 +46,7 @@ func spec(data string) apispec.Catalogue {
 
 // story is a node with the origins a, b and so on, and the peer p.
 type story struct {
-	*catalogue.Keeper
+	*leader.Keeper
 	t     *testing.T
 	state string
 	stop  func()
@@ -95,10 +95,10 @@ func sources(names string, kind fetch.Kind) (list []fetch.Source) {
 }
 
 func (s *story) start() {
-	s.Keeper = catalogue.New(catalogue.Config{
-		Settings: func() catalogue.Settings {
+	s.Keeper = leader.New(leader.Config{
+		Settings: func() leader.Settings {
 			takeover, _ := time.ParseDuration(s.get("takeover"))
-			return catalogue.Settings{State: s.state, Logger: slog.New(slog.DiscardHandler), Now: time.Now,
+			return leader.Settings{State: s.state, Logger: slog.New(slog.DiscardHandler), Now: time.Now,
 				Takeover: takeover}
 		},
 		Fetcher: fetch.New(fetch.Config{Node: "test", Transport: s}),

@@ -1,4 +1,4 @@
-package catalogue_test
+package leader_test
 
 import (
 	"context"
@@ -14,7 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/logtest"
 )
@@ -66,12 +66,12 @@ func TestServerWithoutCatalogue(t *testing.T) {
 				var log logtest.Buffer
 				server.reply.Store(&c.reply)
 
-				settings := catalogue.Settings{Logger: slog.New(slog.NewTextHandler(&log, nil)), Now: time.Now}
+				settings := leader.Settings{Logger: slog.New(slog.NewTextHandler(&log, nil)), Now: time.Now}
 				origins := func() []fetch.Source {
 					return []fetch.Source{{Kind: fetch.Origin, Name: "api", URL: &url.URL{Scheme: "http", Host: "api"}}}
 				}
-				keeper := catalogue.New(catalogue.Config{
-					Settings: func() catalogue.Settings { return settings },
+				keeper := leader.New(leader.Config{
+					Settings: func() leader.Settings { return settings },
 					Fetcher:  fetch.New(fetch.Config{Node: "test", Transport: &server}),
 					Origins:  origins, Reachable: origins, Peers: func() []fetch.Source { return nil },
 					Promotion: func() []byte { return nil }, Changed: func() {}, RolesChanged: func() {},

@@ -1,4 +1,4 @@
-package catalogue_test
+package leader_test
 
 import (
 	"bytes"
@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/edge/internal/catalogue"
+	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/logtest"
 )
@@ -36,7 +36,7 @@ func text(t *testing.T, release string) []byte {
 
 // node is a Keeper with an in-memory origin, peer and blob store.
 type node struct {
-	*catalogue.Keeper
+	*leader.Keeper
 	file   string
 	log    logtest.Buffer
 	served sync.Map       // catalogue text by host
@@ -50,15 +50,15 @@ func (n *node) recorded() string    { return strings.TrimSuffix(n.events.String(
 func newNode(t *testing.T) *node {
 	state := t.TempDir()
 	n := &node{file: filepath.Join(state, "catalogue.json")}
-	settings := catalogue.Settings{State: state, Copies: n, Logger: slog.New(slog.NewTextHandler(&n.log, nil)),
+	settings := leader.Settings{State: state, Copies: n, Logger: slog.New(slog.NewTextHandler(&n.log, nil)),
 		Now: time.Now}
 	source := func(host string, kind fetch.Kind) func() []fetch.Source {
 		return func() []fetch.Source {
 			return []fetch.Source{{Kind: kind, Name: host, URL: &url.URL{Scheme: "http", Host: host}}}
 		}
 	}
-	n.Keeper = catalogue.New(catalogue.Config{
-		Settings: func() catalogue.Settings { return settings },
+	n.Keeper = leader.New(leader.Config{
+		Settings: func() leader.Settings { return settings },
 		Fetcher:  fetch.New(fetch.Config{Node: "test", Transport: n}),
 		Origins:  source("origin", fetch.Origin), Peers: source("peer", fetch.Region),
 		Reachable: source("origin", fetch.Origin), Promotion: func() []byte { return nil }, RolesChanged: func() {},
