@@ -56,8 +56,8 @@ func (u *Updater) fetchNewest(ctx context.Context, now time.Time) error {
 
 // fetch installs the database at address, unless it is in use already.
 func (u *Updater) fetch(ctx context.Context, address string) error {
-	current := u.editionInUse()
-	if current.URL != fingerprint(address) {
+	current := u.lastDownload()
+	if current.URL != hashURL(address) {
 		current.ETag, current.LastModified = "", ""
 	} else if u.cfg.Source.monthly() { // a month's file does not change
 		return nil
@@ -89,18 +89,18 @@ func (u *Updater) fetch(ctx context.Context, address string) error {
 	return nil
 }
 
-// editionInUse returns the last download. It returns the zero edition if its file has been removed or replaced.
-func (u *Updater) editionInUse() edition {
+// lastDownload returns the last download. It returns the zero value if its file has been removed or replaced.
+func (u *Updater) lastDownload() downloaded {
 	info := u.cfg.Locator.Info()
 	if info.Path == "" || info.Err != "" || !info.Built.Equal(u.progress.Installed.Built) {
-		return edition{}
+		return downloaded{}
 	}
 
 	return u.progress.Installed
 }
 
 // download writes the unpacked database at address to path. It returns errNotModified if the server still has current.
-func (u *Updater) download(ctx context.Context, address string, current edition, path string) (edition, error) {
+func (u *Updater) download(ctx context.Context, address string, current downloaded, path string) (downloaded, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 
@@ -110,23 +110,23 @@ func (u *Updater) download(ctx context.Context, address string, current edition,
 
 	response, err := u.get(ctx, address, current)
 	if err != nil {
-		return edition{}, cmp.Or(context.Cause(ctx), err)
+		return downloaded{}, cmp.Or(context.Cause(ctx), err)
 	}
 	defer response.Body.Close()
 
 	if response.ContentLength > u.limits.size {
-		return edition{}, tooLarge(u.limits.size)
+		return downloaded{}, tooLarge(u.limits.size)
 	}
 
 	u.cfg.Logger.Info("downloading the GeoIP database", "source", u.cfg.Source.String())
 	body := watchedBody{response.Body, func() { stall.Reset(u.limits.stall) }}
 	sum, err := writeUnpacked(path, body, u.limits.size)
 	if err != nil {
-		return edition{}, cmp.Or(context.Cause(ctx), err)
+		return downloaded{}, cmp.Or(context.Cause(ctx), err)
 	}
 
-	return edition{
-		URL: fingerprint(address), SHA256: sum,
+	return downloaded{
+		URL: hashURL(address), SHA256: sum,
 		ETag: response.Header.Get("ETag"), LastModified: response.Header.Get("Last-Modified"),
 	}, nil
 }

@@ -36,14 +36,14 @@ func (s Status) Warnings() []string {
 type progress struct {
 	Version int `json:"version"`
 	Status
-	Setting   string  `json:"setting"`           // fingerprint of the source that Status is about
-	Running   bool    `json:"running,omitempty"` // an attempt has begun and not ended
-	Installed edition `json:"installed,omitzero"`
+	Setting   string     `json:"setting"`           // hash of the source that Status is about
+	Running   bool       `json:"running,omitempty"` // an attempt has begun and not ended
+	Installed downloaded `json:"installed,omitzero"`
 }
 
-// An edition is one downloaded database.
-type edition struct {
-	URL          string    `json:"url"` // fingerprint
+// downloaded describes one downloaded database.
+type downloaded struct {
+	URL          string    `json:"url"` // hashed
 	ETag         string    `json:"etag,omitempty"`
 	LastModified string    `json:"last_modified,omitempty"`
 	SHA256       string    `json:"sha256"` // of the unpacked file
@@ -68,7 +68,7 @@ func parseProgress(source Source, data []byte) progress {
 		p = progress{Version: progressVersion}
 	}
 
-	setting := fingerprint(source.template)
+	setting := hashURL(source.template)
 	if p.Setting != setting { // a corrected URL does not inherit the delay of the wrong one
 		p = progress{Version: progressVersion, Setting: setting, Installed: p.Installed}
 	}

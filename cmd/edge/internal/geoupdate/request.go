@@ -49,7 +49,7 @@ func checkRedirect(next *http.Request, earlier []*http.Request) error {
 }
 
 // get requests a database, on the condition that it differs from current. The response has status 200.
-func (u *Updater) get(ctx context.Context, address string, current edition) (*http.Response, error) {
+func (u *Updater) get(ctx context.Context, address string, current downloaded) (*http.Response, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
 		return nil, withoutURL(err)

@@ -87,8 +87,8 @@ func (s Source) url(month time.Time) string {
 	return strings.NewReplacer("{year}", month.Format("2006"), "{month}", month.Format("01")).Replace(s.template)
 }
 
-// fingerprint identifies a URL in stored data without revealing its credentials.
-func fingerprint(address string) string {
+// hashURL identifies a URL in stored data without revealing its credentials.
+func hashURL(address string) string {
 	sum := sha256.Sum256([]byte(address))
 	return hex.EncodeToString(sum[:8])
 }

@@ -250,7 +250,7 @@ func TestTwoProcesses(t *testing.T) {
 
 func FuzzProgress(f *testing.F) {
 	source := Source{name: "a", template: "a"}
-	f.Add([]byte(`{"version":1,"setting":"` + fingerprint("a") + `","failures":-1}`))
+	f.Add([]byte(`{"version":1,"setting":"` + hashURL("a") + `","failures":-1}`))
 	f.Add([]byte(`{"version":2,"failures":3}`))
 
 	f.Fuzz(func(t *testing.T, data []byte) {

@@ -55,8 +55,8 @@ type node struct {
 	stalls      stall.Watcher
 	changes     changes
 
-	regions   *region.Watcher   // the regions folder
-	revisions *revision.Replica // the region files in force: signed ones, or else the folder's
+	regions   *region.Watcher // the regions folder
+	revisions *revision.Store // the region files in force: signed ones, or else the folder's
 
 	maps    *announce.Follower // region files plus announced regions
 	geo     *geoip.Locator

@@ -2,7 +2,7 @@
 //
 // A [Revision] holds all files and is signed with the operator's key. A join record holds the file of one invited
 // region, and is signed with a one-time key that the operator's key vouches for ([Grant]). A [History] is a set of such
-// records, and determines the files in force. A [Replica] keeps a node's History on disk and equal to the others'.
+// records, and determines the files in force. A [Store] keeps a node's History on disk and equal to the others'.
 //
 // A node keeps its revision whatever happens to its operator.pub. If the file has other keys, the node trusts those. If
 // it is empty or damaged, the node trusts the keys that it had. If it is deleted, the node accepts no new revision.

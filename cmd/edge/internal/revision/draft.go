@@ -20,7 +20,7 @@ type Draft struct {
 	Time            time.Time
 }
 
-// Sign returns the records for [Replica.Apply]. If the current revision says the same, they are that revision alone.
+// Sign returns the records for [Store.Apply]. If the current revision says the same, they are that revision alone.
 func (b *Base) Sign(key ed25519.PrivateKey, d Draft) ([]Signed, error) {
 	network := b.overview.Trust.Network
 	next := Revision{Number: 1, Parent: b.Current.ID, Time: d.Time.UTC().Truncate(time.Second), Author: d.Author,

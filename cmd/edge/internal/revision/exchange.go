@@ -30,15 +30,15 @@ const (
 // ErrUnsupported is the error of [Network.Exchange] for a node whose version knows no revisions.
 var ErrUnsupported = errors.New("unable to apply: its version knows no revisions; upgrade it, or copy the files to it")
 
-// Network connects a Replica to the other nodes.
+// Network connects a Store to the other nodes.
 type Network interface {
 	// Peers lists all other nodes, including unreachable ones.
 	Peers() []purge.Peer
-	// Digests returns the result of [Replica.Digest] on the other reachable nodes, by name.
+	// Digests returns the result of [Store.Digest] on the other reachable nodes, by name.
 	Digests() map[string]string
 	// Warning explains why Peers may lack nodes. It is usually empty.
 	Warning() string
-	// Exchange returns the result of [Replica.Respond] on another node.
+	// Exchange returns the result of [Store.Respond] on another node.
 	Exchange(ctx context.Context, node string, request []byte) ([]byte, error)
 }
 
@@ -60,7 +60,7 @@ type reply struct {
 }
 
 // Digest summarizes the node's records. It is empty if the node has no key, and so takes no part.
-func (r *Replica) Digest() string {
+func (r *Store) Digest() string {
 	v := r.view.Load()
 	if len(v.trust.Keys) == 0 {
 		return ""
@@ -69,7 +69,7 @@ func (r *Replica) Digest() string {
 }
 
 // Respond handles another node's request.
-func (r *Replica) Respond(node string, body []byte) []byte {
+func (r *Store) Respond(node string, body []byte) []byte {
 	var in request
 	var out reply
 
@@ -88,7 +88,7 @@ func (r *Replica) Respond(node string, body []byte) []byte {
 	return text
 }
 
-func (r *Replica) receive(node string, in request) reply {
+func (r *Store) receive(node string, in request) reply {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
@@ -109,7 +109,7 @@ func (r *Replica) receive(node string, in request) reply {
 	return r.confirm(in.Confirm)
 }
 
-func (r *Replica) missingFrom(have []ID) (list []Signed) {
+func (r *Store) missingFrom(have []ID) (list []Signed) {
 	size := 0
 	for _, record := range r.view.Load().history.records() {
 		if size < replyBudget && !slices.Contains(have, record.ID) {
@@ -120,7 +120,7 @@ func (r *Replica) missingFrom(have []ID) (list []Signed) {
 	return list
 }
 
-func (r *Replica) exchange(ctx context.Context, node string, out request) (in reply, err error) {
+func (r *Store) exchange(ctx context.Context, node string, out request) (in reply, err error) {
 	body, err := json.Marshal(out)
 	if err != nil {
 		return in, err
@@ -138,7 +138,7 @@ func (r *Replica) exchange(ctx context.Context, node string, out request) (in re
 }
 
 // Notice makes Run compare the digests now. It does not block.
-func (r *Replica) Notice() {
+func (r *Store) Notice() {
 	select {
 	case r.notice <- struct{}{}:
 	default:
@@ -146,11 +146,11 @@ func (r *Replica) Notice() {
 }
 
 // Run fetches the records that this node has missed, until ctx ends. It returns nil.
-func (r *Replica) Run(ctx context.Context) error {
+func (r *Store) Run(ctx context.Context) error {
 	tick := time.NewTicker(catchUpEvery)
 	defer tick.Stop()
 
-	c := catchUp{replica: r, timeout: firstTimeout}
+	c := catchUp{store: r, timeout: firstTimeout}
 	for {
 		if r.config.Network != nil {
 			c.round(ctx)
@@ -166,7 +166,7 @@ func (r *Replica) Run(ctx context.Context) error {
 	}
 }
 
-func (r *Replica) saveAgain() {
+func (r *Store) saveAgain() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
@@ -177,7 +177,7 @@ func (r *Replica) saveAgain() {
 
 // catchUp remembers which digests are not worth an exchange.
 type catchUp struct {
-	replica *Replica
+	store   *Store
 	view    *view // a new view makes all digests worth trying
 	timeout time.Duration
 
@@ -187,7 +187,7 @@ type catchUp struct {
 
 // round asks one node for each digest that differs from this node's.
 func (c *catchUp) round(ctx context.Context) {
-	v := c.replica.view.Load()
+	v := c.store.view.Load()
 	if len(v.trust.Keys) == 0 {
 		return
 	}
@@ -196,7 +196,7 @@ func (c *catchUp) round(ctx context.Context) {
 	}
 
 	holders := map[string][]string{}
-	for node, digest := range c.replica.config.Network.Digests() {
+	for node, digest := range c.store.config.Network.Digests() {
 		if digest != "" && digest != v.digest && time.Since(c.fruitless[digest]) > fruitlessFor {
 			holders[digest] = append(holders[digest], node)
 		}
@@ -232,7 +232,7 @@ func (c *catchUp) fetch(ctx context.Context, node string) error {
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
 
-	r := c.replica
+	r := c.store
 	in, err := r.exchange(ctx, node, request{Have: c.view.history.ids()})
 	if err != nil {
 		r.config.Logger.Debug("cannot fetch revisions", "from", node, "error", err)

@@ -29,7 +29,7 @@ func FuzzReply(f *testing.F) {
 		r := Open(Config{Trust: trust, Folder: folder, Network: fixedReply{body: body},
 			Frozen: func() error { return nil }, OnChange: func() {}, Logger: discard})
 
-		c := catchUp{replica: r, view: r.view.Load(), timeout: firstTimeout}
+		c := catchUp{store: r, view: r.view.Load(), timeout: firstTimeout}
 		err := c.fetch(t.Context(), "node")
 		if err == nil && !json.Valid(body) {
 			t.Error("a damaged reply was accepted")

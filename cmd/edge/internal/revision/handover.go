@@ -188,7 +188,7 @@ func (c *KeyChange) Retire(next ed25519.PublicKey) {
 	}
 }
 
-// Sign returns the handover for [Replica.HandOver]. records are all that the node has. The handover keeps those whose
+// Sign returns the handover for [Store.HandOver]. records are all that the node has. The handover keeps those whose
 // key signs no more, or soon will not.
 func (c *KeyChange) Sign(key ed25519.PrivateKey, records []Signed) (Signed, error) {
 	if c.previous.signed != nil && !c.previous.appliesTo(c.Verifier.Keys) {

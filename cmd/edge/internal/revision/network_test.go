@@ -58,23 +58,23 @@ func writeFolder(t testing.TB, dir string, files Files) string {
 	return dir
 }
 
-// A network connects replicas in memory. Nodes on different sides cannot reach each other.
+// A network connects stores in memory. Nodes on different sides cannot reach each other.
 type network struct {
 	t     *testing.T
 	key   ed25519.PrivateKey
 	nodes []*node
 
-	mu sync.Mutex // guards the nodes' sides and replicas
+	mu sync.Mutex // guards the nodes' sides and stores
 }
 
 type node struct {
-	*Replica // nil while the node is down
-	net      *network
-	config   Config
-	side     int
-	warning  string
-	stop     func()
-	watcher  *region.Watcher
+	*Store  // nil while the node is down
+	net     *network
+	config  Config
+	side    int
+	warning string
+	stop    func()
+	watcher *region.Watcher
 }
 
 func inNetwork(t *testing.T, size int, test func(*testing.T, *network)) {
@@ -105,15 +105,15 @@ func (*network) settle() {
 }
 
 func (n *node) start() {
-	replica := Open(n.config)
+	store := Open(n.config)
 	ctx, cancel := context.WithCancel(n.net.t.Context())
 
 	var running sync.WaitGroup
 	n.net.mu.Lock()
-	n.Replica, n.stop = replica, func() { cancel(); running.Wait() }
+	n.Store, n.stop = store, func() { cancel(); running.Wait() }
 	n.net.mu.Unlock()
 
-	running.Go(func() { replica.Run(ctx) })
+	running.Go(func() { store.Run(ctx) })
 }
 
 func (n *node) kill() {
@@ -121,7 +121,7 @@ func (n *node) kill() {
 
 	n.net.mu.Lock()
 	defer n.net.mu.Unlock()
-	n.Replica = nil
+	n.Store = nil
 }
 
 func (n *node) moveTo(side int) {
@@ -130,14 +130,14 @@ func (n *node) moveTo(side int) {
 	n.side = side
 }
 
-func (n *node) reachable() map[string]*Replica {
+func (n *node) reachable() map[string]*Store {
 	n.net.mu.Lock()
 	defer n.net.mu.Unlock()
 
-	others := map[string]*Replica{}
+	others := map[string]*Store{}
 	for _, other := range n.net.nodes {
-		if other != n && other.side == n.side && other.Replica != nil {
-			others[other.config.Self.Node] = other.Replica
+		if other != n && other.side == n.side && other.Store != nil {
+			others[other.config.Self.Node] = other.Store
 		}
 	}
 	return others

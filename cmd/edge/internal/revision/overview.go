@@ -30,7 +30,7 @@ type Overview struct {
 }
 
 // Overview describes the node. withAnnounced is the Map with the regions that other nodes announce.
-func (r *Replica) Overview(withAnnounced *region.Map) Overview {
+func (r *Store) Overview(withAnnounced *region.Map) Overview {
 	v := r.view.Load()
 	o := Overview{Trust: v.trust, History: v.history.entries(), Announced: Files{},
 		Rotates: true, Handover: v.handover.signed, Kept: keptOf(v.history, v.trust.Keys)}

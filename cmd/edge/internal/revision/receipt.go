@@ -24,7 +24,7 @@ const (
 
 // spread sends records to all nodes, and reports whether the one named id is in force there. They spread even if ctx
 // ends.
-func (r *Replica) spread(ctx context.Context, id ID, records []Signed) purge.Receipt {
+func (r *Store) spread(ctx context.Context, id ID, records []Signed) purge.Receipt {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), purge.ReceiptTimeout)
 	defer cancel()
 
@@ -60,7 +60,7 @@ func (r *Replica) spread(ctx context.Context, id ID, records []Signed) purge.Rec
 	return purge.Receipt{ID: string(id), Issuer: r.config.Self.Node, Nodes: results}
 }
 
-func (r *Replica) push(ctx context.Context, peer purge.Peer, out request) reply {
+func (r *Store) push(ctx context.Context, peer purge.Peer, out request) reply {
 	if peer.Absence != "" {
 		return reply{State: purge.Unconfirmed, Detail: peer.Absence}
 	}
@@ -96,7 +96,7 @@ func result(p purge.Peer, in reply, took time.Duration) purge.NodeResult {
 }
 
 // confirm reports whether a record or a handover is in force on this node.
-func (r *Replica) confirm(id ID) reply {
+func (r *Store) confirm(id ID) reply {
 	if id.isHandover() {
 		return r.confirmHandover(id)
 	}

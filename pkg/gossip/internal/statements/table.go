@@ -23,7 +23,7 @@ type entry struct {
 	mine       bool // written by this process
 }
 
-// A Table is one node's replica of all statements. It is not safe for concurrent use.
+// A Table is one node's copy of all statements. It is not safe for concurrent use.
 type Table struct {
 	self    string
 	clock   uint64 // the highest version seen

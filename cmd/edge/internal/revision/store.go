@@ -37,8 +37,8 @@ type Config struct {
 	Logger   *slog.Logger
 }
 
-// A Replica holds a node's records and the Map that follows from them. Its methods are safe for concurrent use.
-type Replica struct {
+// A Store holds a node's records and the Map that follows from them. Its methods are safe for concurrent use.
+type Store struct {
 	config  Config
 	folder  folder
 	view    atomic.Pointer[view]
@@ -54,12 +54,12 @@ type Replica struct {
 }
 
 // Open loads the saved keys and records. It logs the records that are invalid, and the node fetches them again.
-func Open(c Config) *Replica {
+func Open(c Config) *Store {
 	if c.OldNodes == nil {
 		c.OldNodes = func() []OldNode { return nil }
 	}
 
-	r := &Replica{config: c, folder: folderIn(c.State), notice: make(chan struct{}, 1), saved: map[ID]bool{}}
+	r := &Store{config: c, folder: folderIn(c.State), notice: make(chan struct{}, 1), saved: map[ID]bool{}}
 	r.baseline.Store(new(r.folder.baseline()))
 
 	var history History
@@ -74,7 +74,7 @@ func Open(c Config) *Replica {
 }
 
 // newView also notes which records must outlast their key. The caller holds r.mu.
-func (r *Replica) newView(a authority, history History) *view {
+func (r *Store) newView(a authority, history History) *view {
 	r.keys.state.Kept = keptOf(history, a.trust.Keys)
 
 	v := newView(a, history, r.config.Folder.Map(), region.Name(r.config.Self.Region))
@@ -83,31 +83,31 @@ func (r *Replica) newView(a authority, history History) *view {
 }
 
 // Map returns the regions in force, without those that other nodes only announce.
-func (r *Replica) Map() *region.Map { return r.view.Load().m }
+func (r *Store) Map() *region.Map { return r.view.Load().m }
 
 // Files returns the files of Map.
-func (r *Replica) Files() Files { return r.view.Load().files(r.config.Dir) }
+func (r *Store) Files() Files { return r.view.Load().files(r.config.Dir) }
 
 // Applied returns the revision in force. It is empty while the regions folder applies.
-func (r *Replica) Applied() ID { return r.view.Load().applied.ID }
+func (r *Store) Applied() ID { return r.view.Load().applied.ID }
 
 // Trust returns the network's name and the operator's public keys.
-func (r *Replica) Trust() Trust { return r.view.Load().trust }
+func (r *Store) Trust() Trust { return r.view.Load().trust }
 
 // Removed reports whether the operator has removed a region.
-func (r *Replica) Removed(name region.Name) bool { return r.view.Load().removed(name) }
+func (r *Store) Removed(name region.Name) bool { return r.view.Load().removed(name) }
 
 // Refused returns the number of records that failed verification.
-func (r *Replica) Refused() uint64 { return r.refused.Load() }
+func (r *Store) Refused() uint64 { return r.refused.Load() }
 
 // Find returns a record.
-func (r *Replica) Find(id ID) (Signed, bool) {
+func (r *Store) Find(id ID) (Signed, bool) {
 	record, ok := r.view.Load().history.find(id)
 	return record.Signed, ok
 }
 
 // Refresh takes a change of the regions folder into account.
-func (r *Replica) Refresh() {
+func (r *Store) Refresh() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
@@ -116,7 +116,7 @@ func (r *Replica) Refresh() {
 }
 
 // add verifies and adds records. It returns the first error, but adds the valid ones. The caller holds r.mu.
-func (r *Replica) add(list []Signed) (first error) {
+func (r *Store) add(list []Signed) (first error) {
 	v := r.view.Load()
 
 	var records []Record
@@ -142,7 +142,7 @@ func (r *Replica) add(list []Signed) (first error) {
 
 // publish puts a history in force, and then saves it, so that a slow disk does not delay the routing. The caller holds
 // r.mu. A receipt therefore still waits for the disk.
-func (r *Replica) publish(a authority, history History) {
+func (r *Store) publish(a authority, history History) {
 	v := r.newView(a, history)
 	old := r.view.Swap(v)
 	r.config.OnChange()
@@ -166,7 +166,7 @@ func (r *Replica) publish(a authority, history History) {
 }
 
 // saveKeys reports whether the state folder holds the keys. The caller holds r.mu.
-func (r *Replica) saveKeys() bool {
+func (r *Store) saveKeys() bool {
 	err := r.keys.save()
 	if err != nil {
 		r.unsaved.Store(&err)
@@ -176,7 +176,7 @@ func (r *Replica) saveKeys() bool {
 
 // save makes the folder hold the keys and the history. The keys come first, because they verify the records after a
 // restart. The caller holds r.mu.
-func (r *Replica) save(history History) {
+func (r *Store) save(history History) {
 	keysSaved := r.saveKeys()
 
 	for _, record := range history.records() {
@@ -204,7 +204,7 @@ func (r *Replica) save(history History) {
 }
 
 // Warnings returns the conditions that need an operator's attention.
-func (r *Replica) Warnings() (list []string) {
+func (r *Store) Warnings() (list []string) {
 	v := r.view.Load()
 	list = slices.Clone(v.keyWarnings)
 
@@ -232,7 +232,7 @@ func oneLine(err error) string { return strings.ReplaceAll(err.Error(), "\n", ";
 
 // Apply puts revisions in force on all nodes. Each must follow the previous one, and the first the current one. If the
 // last is current already, Apply only sends it again. After an error, nothing has changed.
-func (r *Replica) Apply(ctx context.Context, list []Signed) (purge.Receipt, error) {
+func (r *Store) Apply(ctx context.Context, list []Signed) (purge.Receipt, error) {
 	id, err := r.acceptRevisions(list)
 	if err != nil {
 		return purge.Receipt{}, err
@@ -240,7 +240,7 @@ func (r *Replica) Apply(ctx context.Context, list []Signed) (purge.Receipt, erro
 	return r.spread(ctx, id, list), nil
 }
 
-func (r *Replica) acceptRevisions(list []Signed) (ID, error) {
+func (r *Store) acceptRevisions(list []Signed) (ID, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
@@ -292,7 +292,7 @@ func checkSuccessor(current, next Record) error {
 }
 
 // CanAdmit returns an error unless a region with this file can join.
-func (r *Replica) CanAdmit(name region.Name, file []byte) error {
+func (r *Store) CanAdmit(name region.Name, file []byte) error {
 	joining, _, err := parseJoining(name, file)
 	if err != nil {
 		return err
@@ -311,7 +311,7 @@ func (r *Replica) CanAdmit(name region.Name, file []byte) error {
 }
 
 // Admit adds the region of a grant on all nodes. After an error, nothing has changed.
-func (r *Replica) Admit(ctx context.Context, grant Grant, file []byte) (purge.Receipt, error) {
+func (r *Store) Admit(ctx context.Context, grant Grant, file []byte) (purge.Receipt, error) {
 	record, err := r.acceptJoin(grant, file)
 	if err != nil {
 		return purge.Receipt{}, err
@@ -319,7 +319,7 @@ func (r *Replica) Admit(ctx context.Context, grant Grant, file []byte) (purge.Re
 	return r.spread(ctx, record.ID, []Signed{record.Signed}), nil
 }
 
-func (r *Replica) acceptJoin(grant Grant, file []byte) (Record, error) {
+func (r *Store) acceptJoin(grant Grant, file []byte) (Record, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 

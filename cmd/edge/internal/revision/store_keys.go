@@ -11,12 +11,12 @@ import (
 )
 
 // SetKeys takes in the content of the key file, and the keys of [Choose]. The node's records stay.
-func (r *Replica) SetKeys(keys Keys) { r.reloadKeys(keys, nil) }
+func (r *Store) SetKeys(keys Keys) { r.reloadKeys(keys, nil) }
 
 // KeepKeys is like SetKeys for a key file that cannot be read.
-func (r *Replica) KeepKeys(cause error) { r.reloadKeys(nil, cause) }
+func (r *Store) KeepKeys(cause error) { r.reloadKeys(nil, cause) }
 
-func (r *Replica) reloadKeys(keys Keys, fileErr error) {
+func (r *Store) reloadKeys(keys Keys, fileErr error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
@@ -38,7 +38,7 @@ func (r *Replica) reloadKeys(keys Keys, fileErr error) {
 }
 
 // noteLoaded takes in what the keyring has found on disk. The caller holds r.mu.
-func (r *Replica) noteLoaded() {
+func (r *Store) noteLoaded() {
 	if r.keys.loadErr != nil {
 		r.config.Logger.Warn("ignoring saved revisions", "error", r.keys.loadErr)
 	}
@@ -52,9 +52,9 @@ func (r *Replica) noteLoaded() {
 }
 
 // KeyWarnings returns those of the Warnings that concern the operator's keys.
-func (r *Replica) KeyWarnings() []string { return r.view.Load().keyWarnings }
+func (r *Store) KeyWarnings() []string { return r.view.Load().keyWarnings }
 
-func (r *Replica) logKeyWarnings() {
+func (r *Store) logKeyWarnings() {
 	for _, text := range r.KeyWarnings() {
 		r.config.Logger.Warn("operator's key", "warning", text)
 	}
@@ -62,7 +62,7 @@ func (r *Replica) logKeyWarnings() {
 
 // HandOver puts a change of keys in force on all nodes. A node confirms only what it has saved. After an error, nothing
 // has changed.
-func (r *Replica) HandOver(ctx context.Context, signed Signed) (purge.Receipt, error) {
+func (r *Store) HandOver(ctx context.Context, signed Signed) (purge.Receipt, error) {
 	id, err := r.acceptHandover(signed)
 	if err != nil {
 		return purge.Receipt{}, err
@@ -72,7 +72,7 @@ func (r *Replica) HandOver(ctx context.Context, signed Signed) (purge.Receipt, e
 
 var errChangedMeanwhile = errors.New("the network has changed meanwhile, so run the command again")
 
-func (r *Replica) acceptHandover(signed Signed) (ID, error) {
+func (r *Store) acceptHandover(signed Signed) (ID, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
@@ -97,7 +97,7 @@ func (r *Replica) acceptHandover(signed Signed) (ID, error) {
 
 // addHandover puts a handover in force if it is later than the node's, and follows from the keys that may sign now. It
 // ends the records that no key vouches for any more. signed may be nil. The caller holds r.mu.
-func (r *Replica) addHandover(signed *Signed) error {
+func (r *Store) addHandover(signed *Signed) error {
 	v := r.view.Load()
 	if signed == nil {
 		return nil
@@ -145,7 +145,7 @@ func (r *Replica) addHandover(signed *Signed) error {
 }
 
 // confirmHandover reports whether a handover is in force on this node, and would be so after a restart.
-func (r *Replica) confirmHandover(id ID) reply {
+func (r *Store) confirmHandover(id ID) reply {
 	v := r.view.Load()
 	if v.handover.id() != id {
 		return reply{State: Superseded, Detail: fmt.Sprintf("the node has the change of keys %s", v.handover.id())}
