@@ -147,7 +147,7 @@ func (i *issuer) order(ctx context.Context, client *acme.Client, name string,
 	solving := acmez.Client{Client: client, ChallengeSolvers: map[string]acmez.Solver{acme.ChallengeTypeDNS01: i}}
 	chains, err := solving.ObtainCertificate(ctx, params)
 
-	if params.Replaces != nil && !i.validating && mayConcernReplaces(err) {
+	if params.Replaces != nil && !i.validating && mayWorkWithoutReplaces(err) {
 		params.Replaces = nil
 		chains, err = solving.ObtainCertificate(ctx, params)
 	}
@@ -181,9 +181,9 @@ func (t withoutRenewalInfo) RoundTrip(r *http.Request) (*http.Response, error) {
 	}, nil
 }
 
-// mayConcernReplaces reports whether an order might succeed without naming the old certificate. A CA refuses one that
-// it does not know or that another account ordered, and RFC 9773 defines no problem type for either.
-func mayConcernReplaces(err error) bool {
+// mayWorkWithoutReplaces reports whether an order might succeed without naming the old certificate. A CA refuses one
+// that it does not know or that another account ordered, and RFC 9773 defines no problem type for either.
+func mayWorkWithoutReplaces(err error) bool {
 	problem, ok := errors.AsType[acme.Problem](err)
 	busy := problem.Status == http.StatusTooManyRequests || problem.Status == http.StatusServiceUnavailable
 

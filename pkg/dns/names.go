@@ -20,9 +20,9 @@ const maxServers = 6
 // maxGone limits the regions remembered after they leave the map.
 const maxGone = 256
 
-// goneSince returns the URLs of announceable regions that have left the map. An announced region leaves minutes after
-// its last node, but scripts keep using its name. The name therefore resolves until this process ends.
-func goneSince(old *snapshot, m *region.Map) (urls []string) {
+// removedRegionURLs returns the URLs of announceable regions that have left the map. An announced region leaves minutes
+// after its last node, but scripts keep using its name. The name therefore resolves until this process ends.
+func removedRegionURLs(old *snapshot, m *region.Map) (urls []string) {
 	if old.pool == nil {
 		return nil
 	}

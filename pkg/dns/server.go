@@ -210,7 +210,7 @@ func (n noNodes) Addresses() map[region.Name][]Address { return nil }
 func (s *Server) Run(ctx context.Context) error {
 	tick := time.NewTicker(refreshEvery)
 	defer tick.Stop()
-	for begin := time.Now(); ctx.Err() == nil && !s.settled() && time.Since(begin) < s.Settle; {
+	for begin := time.Now(); ctx.Err() == nil && !s.allServing() && time.Since(begin) < s.Settle; {
 		select {
 		case <-tick.C:
 			s.Refresh()
@@ -238,8 +238,8 @@ func (s *Server) Run(ctx context.Context) error {
 	return nil
 }
 
-// settled reports whether every region that should serve is serving.
-func (s *Server) settled() bool {
+// allServing reports whether every region that should serve is serving.
+func (s *Server) allServing() bool {
 	w := s.current.Load().world
 	for _, r := range w.Map.Regions() {
 		if (r.State == region.Serving || r.State == region.Canary) && !w.Status[r.Name].Serving {

@@ -57,7 +57,7 @@ type hosts []net.IP
 // compile builds a snapshot. old is the previous one; it is empty at the start.
 func compile(standard *pool, datasets map[region.DatasetName]*pool, servers []string, old *snapshot) *snapshot {
 	s := &snapshot{pool: standard, datasets: datasets, names: map[string]*node{}, zones: map[string]*zone{},
-		gone: goneSince(old, standard.world.Map)}
+		gone: removedRegionURLs(old, standard.world.Map)}
 
 	s.compileNames(servers)
 	s.advice = advise(s.world, s.addresses, old.advice)

@@ -66,7 +66,7 @@ func (e *Edge) newDataset(declared region.Dataset) *dataset {
 	ds := &dataset{name: name, namespace: string(name), prefix: name.Prefix(), field: []string{string(name)}}
 	ds.declared.Store(&declared)
 
-	settings := func() leader.Settings { return ds.separate(e.catalogueSettings()) }
+	settings := func() leader.Settings { return ds.withOwnFiles(e.catalogueSettings()) }
 	ds.keeper = e.newKeeper(ds, settings)
 	if state := settings().State; state != "" {
 		_ = os.MkdirAll(state, 0o755) // the keeper reports each file that it cannot save
@@ -90,7 +90,7 @@ func (e *Edge) newDataset(declared region.Dataset) *dataset {
 
 func (e *Edge) newMisses(ds *dataset) *miss.Fetcher {
 	return miss.New(miss.Config{Cache: e.cache, Network: e.fetcher, Topology: ds.topology, Catalogue: ds.keeper,
-		Purges: live(&e.Purges), Metrics: live(&e.Metrics), Patience: e.patience})
+		Purges: live(&e.Purges), Metrics: live(&e.Metrics), Patience: e.headerTimeoutFor})
 }
 
 // newKeeper returns the catalogue keeper of a dataset. The keeper must not be used before ds.topology is set.
@@ -128,8 +128,8 @@ func (e *Edge) viewConfig(ds *dataset) topology.ViewConfig {
 	}
 }
 
-// separate moves the saved catalogue of a further dataset away from that of the default one.
-func (ds *dataset) separate(s leader.Settings) leader.Settings {
+// withOwnFiles moves the saved catalogue of a further dataset away from that of the default one.
+func (ds *dataset) withOwnFiles(s leader.Settings) leader.Settings {
 	folder := "datasets/" + ds.namespace + "/"
 	if s.State != "" {
 		s.State = filepath.Join(s.State, folder)

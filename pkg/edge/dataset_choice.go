@@ -23,7 +23,7 @@ const datasetsPath = "/datasets"
 func (dp *dispatcher) chooseDataset(r *http.Request, x *exchange) (*http.Request, *failure) {
 	table := dp.datasets.table.Load()
 	x.dataset = dp.datasets.standard
-	if len(table.further()) == 0 && len(table.pastHosts) == 0 {
+	if len(table.nonDefault()) == 0 && len(table.pastHosts) == 0 {
 		return r, nil
 	}
 
@@ -34,7 +34,7 @@ func (dp *dispatcher) chooseDataset(r *http.Request, x *exchange) (*http.Request
 	}
 
 	rest, prefix := r, ""
-	if len(table.further()) > 0 && hasDatasetPrefix(r.URL.Path) {
+	if len(table.nonDefault()) > 0 && hasDatasetPrefix(r.URL.Path) {
 		var name region.DatasetName
 		name, rest = cutDatasetPrefix(r)
 		named, known := table.byName(name)
@@ -77,7 +77,7 @@ func (t *datasetTable) resemblesDataset(host string) bool {
 
 	_, parent, _ := strings.Cut(host, ".")
 	parentKind, _ := t.m.ByHost(parent)
-	return t.pastHosts[host] || (len(t.further()) > 0 && parentKind == region.Canonical)
+	return t.pastHosts[host] || (len(t.nonDefault()) > 0 && parentKind == region.Canonical)
 }
 
 // belongsToNode reports whether a request is about this node, or uses the name under which it advertises itself.
@@ -99,7 +99,7 @@ func (t *datasetTable) notFound(problem string) *failure {
 	}
 
 	advice := fmt.Sprintf("on the network's own hostnames, begin the path with one of %s", strings.Join(prefixes, ", "))
-	if len(t.further()) == 0 {
+	if len(t.nonDefault()) == 0 {
 		advice = "this network has only its default dataset"
 	}
 	return &failure{status: http.StatusNotFound, message: problem + "; " + advice}

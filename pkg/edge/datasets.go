@@ -49,8 +49,8 @@ func (t *datasetTable) byName(name region.DatasetName) (*dataset, bool) {
 	return nil, false
 }
 
-// further returns all datasets except the default one.
-func (t *datasetTable) further() []*dataset { return t.list[1:] }
+// nonDefault returns all datasets except the default one.
+func (t *datasetTable) nonDefault() []*dataset { return t.list[1:] }
 
 // notice makes Run follow a map that a snapshot has found before [Edge.Refresh] was called.
 func (d *datasets) notice(m *region.Map) {
@@ -104,7 +104,7 @@ func (e *Edge) followMap() {
 	e.aliases.invalidate()
 	e.datasets.signal()
 
-	for _, ds := range old.further() {
+	for _, ds := range old.nonDefault() {
 		if !slices.Contains(next.list, ds) {
 			e.topology.Remove(ds.topology)
 		}

@@ -148,7 +148,7 @@ func (e *Edge) ServeExplanation(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	answers, err := e.routeAll(x, q["addr"], q.Get("host"), navigates(r))
+	answers, err := e.routeAll(x, q["addr"], q.Get("host"), asksForNavigation(r))
 	if err != nil {
 		refuseExplanation(w, r, err.Error())
 		return
@@ -194,10 +194,10 @@ func (e *Edge) explain(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	a := e.answer(x, q, navigates(r))
+	a := e.answer(x, q, asksForNavigation(r))
 	switch {
 	case a == nil:
-		writeJSON(w, r, http.StatusOK, x.Explain(client, e.Locator.Locate(client), q.Get("host"), navigates(r)))
+		writeJSON(w, r, http.StatusOK, x.Explain(client, e.Locator.Locate(client), q.Get("host"), asksForNavigation(r)))
 	case a.Error != "":
 		refuseExplanation(w, r, a.Error)
 	default:
@@ -267,7 +267,7 @@ func parsePlace(q url.Values) (p geo.Place, asked bool, err error) {
 	return p, true, nil
 }
 
-func navigates(r *http.Request) bool {
+func asksForNavigation(r *http.Request) bool {
 	q := r.URL.Query()
 	return q.Has("navigate") && !slices.Contains([]string{"0", "false", "no"}, q.Get("navigate"))
 }

@@ -37,7 +37,7 @@ func (al *aliases) combine(wayIn func(*dataset) uint32) uint32 {
 	usual := wayIn(al.datasets.standard)
 
 	class := usual
-	for i, ds := range al.datasets.table.Load().further() {
+	for i, ds := range al.datasets.table.Load().nonDefault() {
 		if way := wayIn(ds); way != usual {
 			class = uint32(maphash.Comparable(al.writes.seed, [...]uint32{class, uint32(i), way}))
 		}

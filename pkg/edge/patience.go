@@ -5,8 +5,8 @@ import "time"
 // mirrorMargin lets a mirror's own 504 arrive before the edge gives up.
 const mirrorMargin = 5 * time.Second
 
-// patience returns the response header timeout for an origin that may take limit. It is zero if limit is.
-func (c *Config) patience(limit time.Duration, repeatable bool) time.Duration {
+// headerTimeoutFor returns the response header timeout for an origin that may take limit. It is zero if limit is.
+func (c *Config) headerTimeoutFor(limit time.Duration, repeatable bool) time.Duration {
 	if limit == 0 {
 		return 0
 	}
@@ -31,7 +31,7 @@ func (e *Edge) longestTimeout() time.Duration {
 	longest := e.settings().Timeout
 	for _, ds := range e.datasets.all() {
 		limit, _ := ds.keeper.View().Upstream()
-		longest = max(longest, e.patience(limit, true))
+		longest = max(longest, e.headerTimeoutFor(limit, true))
 	}
 	return longest
 }

@@ -66,7 +66,7 @@ func (p *purgeParts) locate(u *url.URL) (ds *dataset, rest *url.URL, problem str
 		selected = append(selected, byHost)
 	}
 
-	if len(p.table.further()) > 0 && hasDatasetPrefix(u.Path) {
+	if len(p.table.nonDefault()) > 0 && hasDatasetPrefix(u.Path) {
 		name, cut := cutDatasetPrefix(&http.Request{URL: u})
 		byPrefix, known := p.table.byName(name)
 		if !known {

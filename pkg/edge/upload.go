@@ -43,7 +43,7 @@ func (dp *dispatcher) uploads(next http.Handler) http.Handler {
 		q.Body = u
 		next.ServeHTTP(w, &q)
 		cut = false
-		if r.ProtoMajor == 1 && !u.linger(r.Header.Get("Expect") != "") {
+		if r.ProtoMajor == 1 && !u.drainRest(r.Header.Get("Expect") != "") {
 			u.conn.SetReadDeadline(time.Now())
 			respond.CloseAfter(w)
 		}
@@ -79,9 +79,9 @@ func (u *upload) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// linger drains the body after the response, and reports whether the connection can carry another request. In full
+// drainRest drains the body after the response, and reports whether the connection can carry another request. In full
 // duplex mode, net/http drops a connection whose body ends after the handler has returned.
-func (u *upload) linger(expectsContinue bool) bool {
+func (u *upload) drainRest(expectsContinue bool) bool {
 	if u.ended.Load() {
 		return u.complete.Load()
 	}

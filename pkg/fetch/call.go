@@ -50,7 +50,7 @@ func (c *Client) prepare(ctx context.Context, t *try, req Request, body *body) *
 	if t.source.Kind == Origin {
 		k.timer.watch(func(waited time.Duration) {
 			since := time.Now().Add(-waited)
-			suspect := !c.silent.worksSince(t.source.Name, since)
+			suspect := !c.silent.respondedSince(t.source.Name, since)
 			if waited >= silence && t.source.Patience == 0 {
 				suspect = c.silent.note(t.source.Name, since)
 			}
@@ -73,7 +73,7 @@ func (c *Client) prepare(ctx context.Context, t *try, req Request, body *body) *
 	}
 
 	out, err := http.NewRequestWithContext(k.ctx, req.Method, src.URL.Scheme+"://"+src.URL.Host+sent,
-		body.reader(k.timer.more))
+		body.reader(k.timer.restart))
 	if err != nil {
 		k.err = fmt.Errorf("fetch: target %q: %w", req.Target, err)
 		return k
@@ -131,7 +131,7 @@ func (k *call) trace() *httptrace.ClientTrace {
 	}
 	if k.req.Interim != nil || k.try.source.Life > 0 || k.try.source.Kind == Origin {
 		trace.Got1xxResponse = func(status int, h textproto.MIMEHeader) error {
-			k.timer.live()
+			k.timer.noteAlive()
 			if k.try.source.Kind == Origin {
 				k.silent.answered(k.try.source.Name)
 			}
@@ -212,7 +212,7 @@ func (k *call) send() (got outcome, err error) {
 	}
 	if k.try.source.Kind == Origin {
 		k.silent.answered(k.try.source.Name)
-		k.silent.took(k.try.source.Name, time.Since(k.try.began))
+		k.silent.noteResponseTime(k.try.source.Name, time.Since(k.try.began))
 	}
 
 	trimNames(resp.Header)
@@ -328,8 +328,8 @@ func (b *cancelOnClose) Close() error {
 	return err
 }
 
-// unanswered reports whether the source sent nothing, as opposed to invalid HTTP.
-func unanswered(err error) bool {
+// sentNothing reports whether the source sent nothing, as opposed to invalid HTTP.
+func sentNothing(err error) bool {
 	var op net.Error
 	return errors.Is(err, errHeaderTimeout) || errors.Is(err, errNoLife) || errors.Is(err, errUnreachable) ||
 		errors.As(err, &op) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)

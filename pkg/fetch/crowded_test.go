@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// crowded is an origin that sends a long answer, and lets some connections time out meanwhile.
+// isOriginBusy is an origin that sends a long answer, and lets some connections time out meanwhile.
 type crowded struct {
 	full  int // number of connection attempts that will time out
 	tried int

@@ -102,7 +102,7 @@ func (r result) discard() {
 }
 
 func (w *walk) run() (*Answer, error) {
-	defer w.leave()
+	defer w.cancelAttempts()
 
 	var check <-chan time.Time // fires when hedging is considered next
 	for {
@@ -119,8 +119,8 @@ func (w *walk) run() (*Answer, error) {
 		case r := <-w.results:
 			w.running--
 			r.ended = true
-			if answer, err := w.take(r); answer != nil || err != nil {
-				w.score(r, answer)
+			if answer, err := w.evaluate(r); answer != nil || err != nil {
+				w.recordHedge(r, answer)
 				if w.kept != nil && w.kept != answer {
 					w.kept.Response.Body.Close()
 				}
@@ -209,9 +209,9 @@ func (w *walk) start() bool {
 	return true
 }
 
-// leave cancels the running attempts. A trial continues briefly, so that an origin counts as recovered even if
+// cancelAttempts cancels the running attempts. A trial continues briefly, so that an origin counts as recovered even if
 // another one was faster.
-func (w *walk) leave() {
+func (w *walk) cancelAttempts() {
 	if w.hedged != nil {
 		w.hedge(w.won)
 	}
@@ -280,19 +280,19 @@ func (w *walk) untilHedge() time.Duration {
 	return 0
 }
 
-// score records which origins lost to a hedged attempt.
-func (w *walk) score(r result, answer *Answer) {
+// recordHedge records which origins lost to a hedged attempt.
+func (w *walk) recordHedge(r result, answer *Answer) {
 	won := answer != nil && r.resp != nil && r.resp.StatusCode < 500
 	for _, t := range w.tries {
 		if won && !t.ended && !t.trial && t.source.Kind == Origin && t.source.Patience == 0 && t.began.Before(r.began) {
-			w.silent.lose(t.source.Name, t.began, time.Now())
+			w.silent.noteLostHedge(t.source.Name, t.began, time.Now())
 		}
 	}
 	w.won = won && r.try == w.hedged
 }
 
-// take evaluates one result. It returns nil, nil if the next source should be tried.
-func (w *walk) take(r result) (*Answer, error) {
+// evaluate evaluates one result. It returns nil, nil if the next source should be tried.
+func (w *walk) evaluate(r result) (*Answer, error) {
 	w.fail.Unsent = w.fail.Unsent && !r.sent && w.body.untouched()
 	if broken := w.body.err(); broken != nil && r.resp == nil { // the client's fault: no retry
 		return nil, fmt.Errorf("%w: %w", ErrRequestBody, broken)
@@ -313,7 +313,7 @@ func (w *walk) take(r result) (*Answer, error) {
 		return nil, nil
 	}
 
-	crowded := w.crowded(r)
+	crowded := w.isOriginBusy(r)
 	if crowded {
 		r.err = fmt.Errorf("%w: %w", errBusy, r.err)
 	}
@@ -333,7 +333,7 @@ func (w *walk) take(r result) (*Answer, error) {
 
 	if r.err != nil {
 		w.fail.cause = r.err
-		w.fail.Unusable = w.fail.Unusable || !unanswered(r.err)
+		w.fail.Unusable = w.fail.Unusable || !sentNothing(r.err)
 		timedOut := errors.Is(r.err, errHeaderTimeout) || errors.Is(r.err, errNoLife)
 		w.fail.Late = w.over || (timedOut && (!w.req.Repeatable || r.wait == r.source.Timeout))
 		w.fail.Unsafe = !w.req.Repeatable && r.sent
@@ -377,11 +377,11 @@ func (w *walk) accept(r result) (*Answer, error) {
 	return nil, nil
 }
 
-// crowded reports whether connecting to an origin timed out while the origin served other requests.
-func (w *walk) crowded(r result) bool {
+// isOriginBusy reports whether connecting to an origin timed out while the origin served other requests.
+func (w *walk) isOriginBusy(r result) bool {
 	var late net.Error
 	return r.source.Kind == Origin && !r.connected.Load() && errors.As(r.err, &late) && late.Timeout() &&
-		w.silent.worksSince(r.source.Name, r.began)
+		w.silent.respondedSince(r.source.Name, r.began)
 }
 
 // giveUp returns the response that was held back, or an error if there was no response.

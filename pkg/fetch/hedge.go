@@ -50,16 +50,16 @@ func (p *latency) add(took time.Duration) {
 	p.usual = sorted[len(sorted)*95/100]
 }
 
-// earn adds one request to the hedge budget.
-func (p *latency) earn() {
+// addToBudget adds one request to the hedge budget.
+func (p *latency) addToBudget() {
 	if !p.begun {
 		p.saved, p.begun = hedgeShare*hedgeBurst, true
 	}
 	p.saved = min(p.saved+1, hedgeShare*hedgeBurst)
 }
 
-// spend reports whether one more request may be hedged.
-func (p *latency) spend() bool {
+// takeFromBudget reports whether one more request may be hedged.
+func (p *latency) takeFromBudget() bool {
 	if p.saved < hedgeShare {
 		return false
 	}
@@ -72,15 +72,15 @@ func (s *originTracker) begin(name string) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	p := &s.origin(name).latency
-	p.earn()
+	p.addToBudget()
 	if p.usual == 0 {
 		return hedgeUnknown
 	}
 	return max(hedgeFloor, p.usual+p.usual/4)
 }
 
-// took records an origin's response time.
-func (s *originTracker) took(name string, d time.Duration) {
+// noteResponseTime records an origin's response time.
+func (s *originTracker) noteResponseTime(name string, d time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.origin(name).latency.add(d)
@@ -95,11 +95,11 @@ func (s *originTracker) hedge(name string, since time.Time) bool {
 	if !o.losingSince.IsZero() && !o.heard.After(since) && !o.sent.After(since) {
 		return true
 	}
-	return o.latency.spend()
+	return o.latency.takeFromBudget()
 }
 
-// lose records that a hedge won against a request that started at since.
-func (s *originTracker) lose(name string, since, now time.Time) {
+// noteLostHedge records that a hedge won against a request that started at since.
+func (s *originTracker) noteLostHedge(name string, since, now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	o := s.origin(name)

@@ -76,14 +76,14 @@ func seek(resp *http.Response, offset int64, etag string, length int64) error {
 		if total < 0 {
 			return errNoLength
 		}
-		exactly(resp, total-offset)
+		requireLength(resp, total-offset)
 		return nil
 	case http.StatusOK:
 		if tag != etag {
 			return fmt.Errorf("fetch: response has ETag %s, want %s", tag, etag)
 		}
 		if length >= 0 {
-			exactly(resp, length)
+			requireLength(resp, length)
 		}
 		_, err := io.CopyN(io.Discard, resp.Body, offset)
 		return err
@@ -93,18 +93,18 @@ func seek(resp *http.Response, offset int64, etag string, length int64) error {
 
 var errNoLength = errors.New("fetch: partial response without a total length")
 
-// exactly limits the body to n bytes and makes a shorter body an error.
-func exactly(resp *http.Response, n int64) {
+// requireLength limits the body to n bytes and makes a shorter body an error.
+func requireLength(resp *http.Response, n int64) {
 	b := resp.Body.(*cancelOnClose)
-	b.ReadCloser = &exact{b.ReadCloser, n}
+	b.ReadCloser = &exactBody{b.ReadCloser, n}
 }
 
-type exact struct {
+type exactBody struct {
 	io.ReadCloser
 	left int64
 }
 
-func (e *exact) Read(p []byte) (int, error) {
+func (e *exactBody) Read(p []byte) (int, error) {
 	if e.left == 0 {
 		return 0, io.EOF
 	}

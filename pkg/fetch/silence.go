@@ -65,8 +65,8 @@ func (s *originTracker) sending(name string) {
 	s.origin(name).sent = time.Now()
 }
 
-// worksSince reports whether the origin has sent anything since t.
-func (s *originTracker) worksSince(name string, t time.Time) bool {
+// respondedSince reports whether the origin has sent anything since t.
+func (s *originTracker) respondedSince(name string, t time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	o := s.of[name]
@@ -75,7 +75,9 @@ func (s *originTracker) worksSince(name string, t time.Time) bool {
 
 // Works reports whether the origin sent any data in the last two seconds. If connections to such an origin time
 // out, it is overloaded rather than down.
-func (c *Client) Works(name string) bool { return c.silent.worksSince(name, time.Now().Add(-silence)) }
+func (c *Client) Works(name string) bool {
+	return c.silent.respondedSince(name, time.Now().Add(-silence))
+}
 
 // note records that a request that started at since is still waiting. It reports whether the origin is silent.
 func (s *originTracker) note(name string, since time.Time) bool {

@@ -56,8 +56,8 @@ func (p *headerTimer) watch(late func(waited time.Duration)) {
 	})
 }
 
-// live notes a sign of life.
-func (p *headerTimer) live() {
+// noteAlive notes a sign of life.
+func (p *headerTimer) noteAlive() {
 	if !p.alive.Swap(true) {
 		p.reset(p.wait - time.Since(p.began))
 	}
@@ -68,8 +68,8 @@ func (p *headerTimer) live() {
 	}
 }
 
-// more restarts the timeout after the source read part of the request body.
-func (p *headerTimer) more() { p.reset(p.wait) }
+// restart restarts the timeout after the source read part of the request body.
+func (p *headerTimer) restart() { p.reset(p.wait) }
 
 func (p *headerTimer) reset(d time.Duration) {
 	p.mu.Lock()

@@ -46,8 +46,8 @@ func (k kind) String() string {
 	return "place"
 }
 
-// finds reports whether p has the data that this kind provides.
-func (k kind) finds(p geo.Place) bool {
+// hasData reports whether p has the data that this kind provides.
+func (k kind) hasData(p geo.Place) bool {
 	if k == numbers {
 		return p.ASN != 0
 	}
@@ -117,7 +117,7 @@ func (db *database) chooseLayout() error {
 				failed = fmt.Errorf("record of %s: %w", result.Prefix(), err)
 				break
 			}
-			found = found || db.kind.finds(p)
+			found = found || db.kind.hasData(p)
 		}
 
 		if err == nil && found {
@@ -230,7 +230,7 @@ func (db *database) coverage() (n int) {
 			continue
 		}
 		if result := db.reader.Lookup(a); result.Found() {
-			if p, err := db.read(result); err == nil && db.kind.finds(p) {
+			if p, err := db.read(result); err == nil && db.kind.hasData(p) {
 				n++
 			}
 		}

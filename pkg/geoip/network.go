@@ -12,13 +12,13 @@ func (l *Locator) Network(client netip.Addr) netip.Prefix {
 	}
 
 	if inside, before := embedded(client); before > 0 {
-		return around(client, before+l.Network(inside).Bits())
+		return prefixOf(client, before+l.Network(inside).Bits())
 	}
 	special := special4[:]
 	if !client.Is4() {
 		special = special6[:]
 		if !globalUnicast.Contains(client) {
-			return excluding(client, globalUnicast.Bits(), nat64)
+			return prefixWithout(client, globalUnicast.Bits(), nat64)
 		}
 	}
 
@@ -37,27 +37,27 @@ func (l *Locator) Network(client netip.Addr) netip.Prefix {
 
 	for _, p := range special {
 		if p.Contains(client) {
-			return excluding(client, p.Bits(), teredo) // database records do not apply here
+			return prefixWithout(client, p.Bits(), teredo) // database records do not apply here
 		}
-		bits = excluding(client, bits, p).Bits()
+		bits = prefixWithout(client, bits, p).Bits()
 	}
 
 	if !client.Is4() {
-		return excluding(client, bits, sixToFour)
+		return prefixWithout(client, bits, sixToFour)
 	}
-	return around(client, bits)
+	return prefixOf(client, bits)
 }
 
-// excluding returns the widest prefix around a that has at least the given length and excludes p. a must be
+// prefixWithout returns the widest prefix around a that has at least the given length and excludes p. a must be
 // outside p.
-func excluding(a netip.Addr, bits int, p netip.Prefix) netip.Prefix {
-	for around(a, bits).Contains(p.Addr()) {
+func prefixWithout(a netip.Addr, bits int, p netip.Prefix) netip.Prefix {
+	for prefixOf(a, bits).Contains(p.Addr()) {
 		bits++
 	}
-	return around(a, bits)
+	return prefixOf(a, bits)
 }
 
-func around(a netip.Addr, bits int) netip.Prefix {
+func prefixOf(a netip.Addr, bits int) netip.Prefix {
 	p, err := a.Prefix(bits)
 	if err != nil {
 		return netip.PrefixFrom(a, a.BitLen())

@@ -104,7 +104,7 @@ func (g *Gossip) joinFirst(ctx context.Context) {
 		for _, text := range g.conf.Join {
 			attempts.Go(func() { g.trySeed(ctx, text, try) })
 		}
-		g.inWaves(ctx, try)
+		g.tryInBatches(ctx, try)
 	})
 
 	wait := claimTime

@@ -72,13 +72,13 @@ func decodeCoordinate(b []byte) (*coordinate.Coordinate, error) {
 	}
 	c := &coordinate.Coordinate{Vec: f[:dimensions], Error: f[dimensions], Adjustment: f[dimensions+1],
 		Height: f[dimensions+2]}
-	if !sane(c) {
+	if !validCoordinate(c) {
 		return nil, errCoordinate
 	}
 	return c, nil
 }
 
-func sane(c *coordinate.Coordinate) bool {
+func validCoordinate(c *coordinate.Coordinate) bool {
 	for _, f := range c.Vec {
 		if !(math.Abs(f) <= maxComponent) { // also rejects NaN
 			return false
@@ -105,7 +105,7 @@ func (c *coordinates) pinged(name string, rtt time.Duration, payload []byte) {
 	defer c.mu.Unlock()
 	c.known[name] = other
 	// Update fails if rtt exceeds ten seconds. The sample is then ignored.
-	if own, err := c.client.Update(name, other, rtt); err == nil && !sane(own) {
+	if own, err := c.client.Update(name, other, rtt); err == nil && !validCoordinate(own) {
 		c.client = newClient()
 	}
 }

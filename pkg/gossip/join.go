@@ -54,15 +54,15 @@ func splitJoin(s string) (host string, port uint16, err error) {
 		host, text, err = s, strconv.Itoa(defaultPort), nil
 	}
 	n, perr := strconv.ParseUint(text, 10, 16)
-	if err != nil || perr != nil || n == 0 || host == "" || strings.ContainsFunc(host, neverInHost) {
+	if err != nil || perr != nil || n == 0 || host == "" || strings.ContainsFunc(host, invalidInHost) {
 		return "", 0, errors.New("write host:port, such as europe-1.example.org:7946")
 	}
 	return host, uint16(n), nil
 }
 
-// neverInHost reports whether c is an ASCII character that no hostname or address contains. It catches a list written
+// invalidInHost reports whether c is an ASCII character that no hostname or address contains. It catches a list written
 // as one value.
-func neverInHost(c rune) bool {
+func invalidInHost(c rune) bool {
 	return c <= ' ' || (c < utf8.RuneSelf && strings.ContainsRune("!\"#$%&'()*+,/;<=>?@[\\]^`{|}~\x7f", c))
 }
 

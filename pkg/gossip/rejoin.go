@@ -38,8 +38,8 @@ func (g *Gossip) alone() bool {
 	return len(living) == 0
 }
 
-// inWaves calls try once for each remembered address that is still missing at its turn. try must not block.
-func (g *Gossip) inWaves(ctx context.Context, try func(netip.AddrPort)) {
+// tryInBatches calls try once for each remembered address that is still missing at its turn. try must not block.
+func (g *Gossip) tryInBatches(ctx context.Context, try func(netip.AddrPort)) {
 	tried := map[netip.AddrPort]bool{}
 
 	for size := firstWave; ; size *= waveGrowth {

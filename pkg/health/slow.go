@@ -58,9 +58,9 @@ func (h *Health) planProbe(t *target, spec Target, limit time.Duration, mayWait 
 	return p
 }
 
-// probePatiently sends one probe. If there is no response within p.limit, it passes a timeout to overdue and keeps
+// probePastTimeout sends one probe. If there is no response within p.limit, it passes a timeout to overdue and keeps
 // waiting.
-func (h *Health) probePatiently(ctx context.Context, c client, p probePlan, overdue func(result)) result {
+func (h *Health) probePastTimeout(ctx context.Context, c client, p probePlan, overdue func(result)) result {
 	var connected atomic.Bool
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
 		GotConn: func(httptrace.GotConnInfo) { connected.Store(true) },

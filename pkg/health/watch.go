@@ -159,7 +159,7 @@ func (h *Health) send(ctx context.Context, c client, p probePlan, results chan<-
 	}
 
 	if p.patience > 0 {
-		deliver(h.probePatiently(ctx, c, p, deliver))
+		deliver(h.probePastTimeout(ctx, c, p, deliver))
 	} else {
 		deliver(h.probe(ctx, c, p.spec, p.limit))
 	}

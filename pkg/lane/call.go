@@ -88,7 +88,7 @@ func (c *conn) call() bool {
 	if outcome.Watched {
 		c.set = time.Time{}
 	}
-	c.wait(after(time.Now(), c.l.idle))
+	c.wait(deadlineAfter(time.Now(), c.l.idle))
 	return c.phase.move(responding, waiting)
 }
 

@@ -162,7 +162,7 @@ func (c *conn) run(p []byte) (int, error) {
 	if c.idle {
 		timeout = c.l.idle
 	}
-	c.due = after(time.Now(), timeout) // the deadline that net/http has just set
+	c.due = deadlineAfter(time.Now(), timeout) // the deadline that net/http has just set
 	c.set = c.due
 	c.p, c.n, c.ours = p, 0, false
 	defer func() { c.p = nil }()
@@ -177,7 +177,7 @@ func (c *conn) run(p []byte) (int, error) {
 			continue
 		case err == nil:
 			return c.n, c.out
-		case errors.Is(err, os.ErrDeadlineExceeded) && c.early():
+		case errors.Is(err, os.ErrDeadlineExceeded) && c.firedEarly():
 			continue
 		case err != io.EOF || (c.ours && c.n < peeked):
 			c.n = 0 // net/http responds to a partial head only after EOF
@@ -217,7 +217,7 @@ func (c *conn) received(fd uintptr, m int) (done bool) {
 	case (rest == leave && (c.n >= peeked || !c.ours)) || c.n == len(c.p):
 		if c.ours { // net/http continues under this head's deadline
 			if began {
-				c.due = after(now, c.l.head)
+				c.due = deadlineAfter(now, c.l.head)
 			}
 			if !c.set.Equal(c.due) {
 				c.TCPConn.SetReadDeadline(c.due)
@@ -226,10 +226,10 @@ func (c *conn) received(fd uintptr, m int) (done bool) {
 		c.out = nil
 		return true
 	case c.n == 0:
-		c.wait(after(now, c.l.idle))
+		c.wait(deadlineAfter(now, c.l.idle))
 	case began && (c.ours || c.idle): // otherwise net/http's deadline for the first head applies
 		c.ours = true
-		c.wait(after(now, c.l.head))
+		c.wait(deadlineAfter(now, c.l.head))
 	}
 
 	if !c.phase.move(responding, waiting) || c.l.draining.Load() {
@@ -239,7 +239,7 @@ func (c *conn) received(fd uintptr, m int) (done bool) {
 	return false
 }
 
-func after(t time.Time, d time.Duration) time.Time {
+func deadlineAfter(t time.Time, d time.Duration) time.Time {
 	if d == 0 {
 		return time.Time{}
 	}
@@ -255,8 +255,8 @@ func (c *conn) wait(due time.Time) {
 	}
 }
 
-// early reports whether the socket deadline fired before c.due. If so, it resets the deadline to c.due.
-func (c *conn) early() bool {
+// firedEarly reports whether the socket deadline fired before c.due. If so, it resets the deadline to c.due.
+func (c *conn) firedEarly() bool {
 	if !c.due.IsZero() && !time.Now().Before(c.due) {
 		return false
 	}

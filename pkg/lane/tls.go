@@ -46,7 +46,7 @@ func (s *secureConn) ConnectionState() tls.ConnectionState {
 	c := s.c
 	c.socket.handshake.Do(func() {
 		c.identify()
-		c.TCPConn.SetDeadline(after(time.Now(), handshakeTimeout(c.l.https)))
+		c.TCPConn.SetDeadline(deadlineAfter(time.Now(), handshakeTimeout(c.l.https)))
 		err := c.tls.Handshake()
 		c.TCPConn.SetDeadline(time.Time{})
 		if protocol := c.tls.ConnectionState().NegotiatedProtocol; err != nil || (protocol != "" && protocol != "http/1.1") {

@@ -216,9 +216,9 @@ func (c *changes) origins(n *status.Node, old, now []status.Origin) {
 	}
 }
 
-// carry copies the last known value into each field that cur lacks, so that a change is still noticed when the
-// value returns. cur.Nodes must not be shared.
-func carry(prev, cur *status.Report) {
+// fillFromPrevious copies the last known value into each field that cur lacks, so that a change is still noticed when
+// the value returns. cur.Nodes must not be shared.
+func fillFromPrevious(prev, cur *status.Report) {
 	nodes := byName(prev)
 	for i := range cur.Nodes {
 		n := &cur.Nodes[i]
@@ -234,13 +234,13 @@ func carry(prev, cur *status.Report) {
 			n.Figures = before.Figures
 		case before.Figures != nil:
 			f := *n.Figures
-			f.Origins = carryOrigins(before.Figures.Origins, f.Origins)
+			f.Origins = fillOriginsFromPrevious(before.Figures.Origins, f.Origins)
 
 			f.Datasets = slices.Clone(f.Datasets)
 			for i, d := range f.Datasets {
 				j := slices.IndexFunc(before.Figures.Datasets, func(old status.Dataset) bool { return old.Name == d.Name })
 				if j >= 0 {
-					f.Datasets[i].Origins = carryOrigins(before.Figures.Datasets[j].Origins, d.Origins)
+					f.Datasets[i].Origins = fillOriginsFromPrevious(before.Figures.Datasets[j].Origins, d.Origins)
 				}
 			}
 			n.Figures = &f
@@ -251,8 +251,8 @@ func carry(prev, cur *status.Report) {
 	}
 }
 
-// carryOrigins is carry for the origins of one dataset. It returns a copy of now.
-func carryOrigins(before, now []status.Origin) []status.Origin {
+// fillOriginsFromPrevious is carry for the origins of one dataset. It returns a copy of now.
+func fillOriginsFromPrevious(before, now []status.Origin) []status.Origin {
 	now = slices.Clone(now)
 
 	for i, o := range now {

@@ -215,7 +215,7 @@ func TestEventReplay(t *testing.T) {
 		known := statesOf(&prev)
 		for range rapid.IntRange(1, 5).Draw(t, "looks") {
 			cur := drawReport(t)
-			carry(&prev, &cur)
+			fillFromPrevious(&prev, &cur)
 			if again := Changes(&cur, &cur); len(again) != 0 {
 				t.Fatalf("equal reports gave events: %+v", again)
 			}

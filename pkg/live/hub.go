@@ -237,7 +237,7 @@ func (h *Hub) poll(before *snapshot, withEvents, last bool) *snapshot {
 	now := &snapshot{report: report, at: time.Now()}
 	now.report.Nodes = slices.Clone(report.Nodes)
 	if before != nil {
-		carry(&before.report, &now.report)
+		fillFromPrevious(&before.report, &now.report)
 		now.id = before.id
 		if withEvents {
 			h.record(Changes(&before.report, &now.report))

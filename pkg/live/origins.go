@@ -24,7 +24,7 @@ func datasetFigures(datasets []status.Dataset) (list []status.Dataset) {
 }
 
 func boundedDatasets(datasets []status.Dataset) (list []status.Dataset) {
-	for _, d := range leading(datasets, 1+region.MaxDatasets) {
+	for _, d := range firstN(datasets, 1+region.MaxDatasets) {
 		list = append(list, status.Dataset{Name: region.DatasetName(printable(string(d.Name))),
 			Release: printable(d.Release), Origins: boundedOrigins(d.Origins)})
 	}
@@ -34,7 +34,7 @@ func boundedDatasets(datasets []status.Dataset) (list []status.Dataset) {
 func boundedOrigins(origins []status.Origin) []status.Origin {
 	list := []status.Origin{}
 
-	for _, o := range leading(origins, maxOrigins) {
+	for _, o := range firstN(origins, maxOrigins) {
 		o.State, o.Release = printable(o.State), printable(o.Release)
 		o.Role = status.Role(printable(string(o.Role)))
 		o.Without, o.OtherLimits = printableWords(o.Without, maxWithout), printableWords(o.OtherLimits, maxLimits)
@@ -70,7 +70,7 @@ func boundedPublished(p *status.Published) *status.Published {
 		MoreSpecies: nonNegative(p.MoreSpecies)}
 	out.Lacking = min(nonNegative(p.Lacking), out.Databases)
 
-	for _, species := range leading(p.Species, maxSpecies) {
+	for _, species := range firstN(p.Species, maxSpecies) {
 		out.Species = append(out.Species,
 			status.HeldSpecies{Name: printable(species.Name), Kinds: printableWords(species.Kinds, maxKinds)})
 	}
@@ -78,14 +78,14 @@ func boundedPublished(p *status.Published) *status.Published {
 }
 
 func printableWords(words []string, limit int) (list []string) {
-	for _, word := range leading(words, limit) {
+	for _, word := range firstN(words, limit) {
 		list = append(list, printable(word))
 	}
 	return list
 }
 
-// leading returns at most the first n elements.
-func leading[E any](list []E, n int) []E { return list[:min(len(list), n)] }
+// firstN returns at most the first n elements.
+func firstN[E any](list []E, n int) []E { return list[:min(len(list), n)] }
 
 // datasetsWithoutLastOK is withoutLastOK for the origins of each dataset.
 func datasetsWithoutLastOK(datasets []status.Dataset) (list []status.Dataset) {

@@ -11,8 +11,8 @@ import (
 	"mirrornet/pkg/status"
 )
 
-// A sighting is what one node reports about one mirrored server.
-type sighting struct {
+// An upstreamReport is what one node reports about one mirrored server.
+type upstreamReport struct {
 	place
 	region region.Name
 	*status.Upstream
@@ -25,8 +25,8 @@ type place struct {
 	origin  int
 }
 
-// sightings lists the mirrored servers in the figures of all nodes.
-func sightings(r *status.Report) (list []sighting) {
+// upstreamReports lists the mirrored servers in the figures of all nodes.
+func upstreamReports(r *status.Report) (list []upstreamReport) {
 	for _, n := range r.Nodes {
 		if n.Figures == nil {
 			continue
@@ -42,7 +42,7 @@ func sightings(r *status.Report) (list []sighting) {
 		for _, d := range datasets {
 			for _, o := range d.Origins {
 				if o.Upstream != nil {
-					list = append(list, sighting{place{n.Name, d.Name, o.Order}, n.Region, o.Upstream})
+					list = append(list, upstreamReport{place{n.Name, d.Name, o.Order}, n.Region, o.Upstream})
 				}
 			}
 		}
@@ -53,10 +53,10 @@ func sightings(r *status.Report) (list []sighting) {
 // upstreams adds an event for each mirrored server that has changed its state. Many nodes may use one mirror, and learn
 // of a change at different times. Only the first to report it causes an event.
 func (c *changes) upstreams() {
-	before, now := sightings(c.prev), sightings(c.cur)
+	before, now := upstreamReports(c.prev), upstreamReports(c.cur)
 
 	stateAt := map[place]apispec.UpstreamState{}
-	newest := map[time.Time]sighting{} // by the start of the mirror
+	newest := map[time.Time]upstreamReport{} // by the start of the mirror
 	for _, s := range before {
 		stateAt[s.place] = s.State
 
@@ -84,7 +84,7 @@ func (c *changes) upstreams() {
 		if s.dataset != "" {
 			server += " of " + string(s.dataset)
 		}
-		if slices.ContainsFunc(now, s.hasNamesake) {
+		if slices.ContainsFunc(now, s.sharesDatasetWith) {
 			server += fmt.Sprintf(" behind origin %d of %s", s.origin, s.node)
 		}
 
@@ -100,7 +100,7 @@ func (c *changes) upstreams() {
 	}
 }
 
-// hasNamesake reports whether other is of another mirror of the same dataset.
-func (s sighting) hasNamesake(other sighting) bool {
+// sharesDatasetWith reports whether other is of another mirror of the same dataset.
+func (s upstreamReport) sharesDatasetWith(other upstreamReport) bool {
 	return other.dataset == s.dataset && !other.Started.Equal(s.Started)
 }

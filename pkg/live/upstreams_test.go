@@ -52,7 +52,7 @@ func TestEachChangeOfAMirroredServerIsOneEvent(t *testing.T) {
 			prev := mirrorReport(tt.reports[0], inDataset)
 			for _, views := range tt.reports[1:] {
 				cur := mirrorReport(views, inDataset)
-				carry(prev, cur)
+				fillFromPrevious(prev, cur)
 
 				for _, e := range Changes(prev, cur) {
 					got = append(got, e.Node+" "+e.To)

@@ -85,7 +85,7 @@ func appendLines(f *os.File, lines []byte) (written int, err error) {
 		}
 
 		whole := bytes.LastIndexByte(lines[:written], '\n') + 1
-		if whole < written && takeBack(int(fd), written-whole) {
+		if whole < written && undoWrite(int(fd), written-whole) {
 			written = whole
 		}
 	})
@@ -96,9 +96,9 @@ func appendLines(f *os.File, lines []byte) (written int, err error) {
 	return written, err
 }
 
-// takeBack removes the last count bytes written to fd, and reports whether it did. It leaves a file alone to which
+// undoWrite removes the last count bytes written to fd, and reports whether it did. It leaves a file alone to which
 // another process has appended since.
-func takeBack(fd, count int) bool {
+func undoWrite(fd, count int) bool {
 	end, err := syscall.Seek(fd, 0, io.SeekCurrent)
 	if err != nil {
 		return false

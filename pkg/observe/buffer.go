@@ -114,10 +114,10 @@ func (b *Buffer) flushNow() {
 	}
 }
 
-// prompt is a Buffer that triggers a flush after every line.
-type prompt struct{ *Buffer }
+// lineFlusher is a Buffer that triggers a flush after every line.
+type lineFlusher struct{ *Buffer }
 
-func (p prompt) Write(line []byte) (int, error) {
+func (p lineFlusher) Write(line []byte) (int, error) {
 	defer p.flushNow()
 	return p.Buffer.Write(line)
 }
@@ -183,7 +183,7 @@ func (b *Buffer) flush() {
 			// The log was truncated, so write the partial line again from its start.
 			b.sent = bytes.LastIndexByte(b.chunk[:b.sent], '\n') + 1
 		}
-		n, err := b.w.Write(b.piece())
+		n, err := b.w.Write(b.nextChunk())
 		b.sent += n
 		if err != nil {
 			b.losses.writes.Add(1)
@@ -196,8 +196,8 @@ func (b *Buffer) flush() {
 	}
 }
 
-// piece returns the lines for the next write. During a restart, two processes may share a stream.
-func (b *Buffer) piece() []byte {
+// nextChunk returns the lines for the next write. During a restart, two processes may share a stream.
+func (b *Buffer) nextChunk() []byte {
 	rest := b.chunk[b.sent:]
 	if !b.stream || len(rest) <= pipeBuf {
 		return rest

@@ -66,7 +66,7 @@ func OpenLogs(events, requests io.Writer, terminal bool, level slog.Level) *Logs
 
 	l := &Logs{events: NewBuffer(events)}
 	l.events.terminal = terminal
-	l.Events = NewLogger(prompt{l.events}, terminal, level)
+	l.Events = NewLogger(lineFlusher{l.events}, terminal, level)
 	l.requests = l.events
 	if !sameOutput(events, requests) {
 		l.requests = NewBuffer(requests)

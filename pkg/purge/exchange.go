@@ -22,8 +22,8 @@ const (
 	maxRounds = 3
 )
 
-// beat compares logs with one node, and reconciles them if they differ.
-func (n *Network) beat(ctx context.Context, l *link, lost bool) {
+// heartbeat compares logs with one node, and reconciles them if they differ.
+func (n *Network) heartbeat(ctx context.Context, l *link, lost bool) {
 	limit := noRecords
 	if lost {
 		limit = fewRecords

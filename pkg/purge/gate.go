@@ -64,7 +64,7 @@ func (n *Network) Wait(ctx context.Context) {
 	if n.config.Peers == nil || !n.Behind(time.Now()) {
 		return
 	}
-	n.stayAwake()
+	n.noteRunning()
 	n.gate.mu.Lock()
 	opened := n.gate.opened
 	n.gate.mu.Unlock()
@@ -78,8 +78,8 @@ func (n *Network) Wait(ctx context.Context) {
 	}
 }
 
-// stayAwake notes that the process is running. After a start or a pause, it begins a catch-up with all nodes.
-func (n *Network) stayAwake() {
+// noteRunning notes that the process is running. After a start or a pause, it begins a catch-up with all nodes.
+func (n *Network) noteRunning() {
 	if n.config.Peers == nil {
 		return
 	}

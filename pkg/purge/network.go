@@ -131,10 +131,10 @@ func (n *Network) Run(ctx context.Context) error {
 	ticker := time.NewTicker(tick)
 	defer ticker.Stop()
 	for ctx.Err() == nil {
-		n.stayAwake()
+		n.noteRunning()
 		links := n.currentLinks()
 		for _, l := range links {
-			n.beatIfDue(l, retryInterval(len(links)))
+			n.heartbeatIfDue(l, retryInterval(len(links)))
 		}
 		select {
 		case <-ticker.C:
@@ -150,8 +150,8 @@ func (n *Network) Run(ctx context.Context) error {
 
 func retryInterval(nodes int) time.Duration { return tick * time.Duration(1+nodes/nodesPerTick) }
 
-// beatIfDue does not wait for earlier heartbeats. After a partition, their TCP retransmissions are seconds apart.
-func (n *Network) beatIfDue(l *link, interval time.Duration) {
+// heartbeatIfDue does not wait for earlier heartbeats. After a partition, their TCP retransmissions are seconds apart.
+func (n *Network) heartbeatIfDue(l *link, interval time.Duration) {
 	s, lost := n.state(l)
 	if s.unsupported {
 		interval = unsupportedEvery
@@ -169,7 +169,7 @@ func (n *Network) beatIfDue(l *link, interval time.Duration) {
 	}
 	l.lastBeat = now
 	for range count {
-		n.background(beatTimeout, func(ctx context.Context) { n.beat(ctx, l, lost) })
+		n.background(beatTimeout, func(ctx context.Context) { n.heartbeat(ctx, l, lost) })
 	}
 }
 

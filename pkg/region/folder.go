@@ -69,7 +69,7 @@ func readOnce(dir string) []file {
 			continue
 		case isYAML(filepath.Ext(e.Name())):
 			f.data, f.err = readFile(f.path)
-		case !e.Type().IsRegular() || !misnamed(f):
+		case !e.Type().IsRegular() || !hasWrongExtension(f):
 			continue
 		}
 		files = append(files, f)
@@ -98,8 +98,8 @@ var (
 	networkKeys = regexp.MustCompile(`(?m)^(canonical|home)[ \t]*:`)
 )
 
-// misnamed reports whether f looks like a region file but has an ignored extension, as in asia.yaml.txt.
-func misnamed(f file) bool {
+// hasWrongExtension reports whether f looks like a region file but has an ignored extension, as in asia.yaml.txt.
+func hasWrongExtension(f file) bool {
 	base := filepath.Base(f.path)
 	if strings.HasSuffix(base, "~") || strings.HasPrefix(base, "#") ||
 		slices.Contains(backupExtensions, strings.ToLower(filepath.Ext(base))) {

@@ -341,11 +341,11 @@ func (g group) restrict(r *Region) (changed bool) {
 		override("state %s", announced.State)
 	}
 
-	if smaller(announced.HardRPS, r.HardRPS) {
+	if isLowerLimit(announced.HardRPS, r.HardRPS) {
 		r.HardRPS = announced.HardRPS
 		override("capacity.hard_rps %s", number(r.HardRPS))
 	}
-	if smaller(announced.SoftRPS, r.SoftRPS) {
+	if isLowerLimit(announced.SoftRPS, r.SoftRPS) {
 		r.SoftRPS = announced.SoftRPS
 		override("capacity.soft_rps %s", number(r.SoftRPS))
 	}
@@ -359,8 +359,8 @@ func (g group) restrict(r *Region) (changed bool) {
 	return changed
 }
 
-// smaller reports whether limit a is below limit b. 0 means no limit.
-func smaller(a, b float64) bool { return a > 0 && (b == 0 || a < b) }
+// isLowerLimit reports whether limit a is below limit b. 0 means no limit.
+func isLowerLimit(a, b float64) bool { return a > 0 && (b == 0 || a < b) }
 
 // differingFields returns the keys in which two versions of a region differ.
 func differingFields(a, b Region) (keys []string) {

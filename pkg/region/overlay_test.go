@@ -291,8 +291,8 @@ func TestOverlayProperties(t *testing.T) {
 		for _, file := range m.Regions() {
 			got, ok := over.Region(file.Name)
 			worse := map[State]int{Draining: 1, Retired: 2}
-			if !ok || worse[got.State] < worse[file.State] || smaller(file.SoftRPS, got.SoftRPS) ||
-				smaller(file.HardRPS, got.HardRPS) ||
+			if !ok || worse[got.State] < worse[file.State] || isLowerLimit(file.SoftRPS, got.SoftRPS) ||
+				isLowerLimit(file.HardRPS, got.HardRPS) ||
 				file.SoftRPS > 0 && got.SoftRPS == 0 || file.HardRPS > 0 && got.HardRPS == 0 {
 				t.Fatalf("%+v became %+v", file, got)
 			}

@@ -46,11 +46,11 @@ func IsCredential(name string) bool {
 	return false
 }
 
-// personal returns the request or response header that may make resp specific to one client, or "".
+// clientSpecificHeader returns the request or response header that may make resp specific to one client, or "".
 //
 // Heuristic freshness (§4.2.2) assumes that a response is valid for all clients. That is unsafe if the request has
 // credentials or the response sets a cookie. If the origin states an explicit lifetime, only §3 applies.
-func (d responseDirectives) personal(req Request, resp Response, lifetime time.Duration, explicit bool,
+func (d responseDirectives) clientSpecificHeader(req Request, resp Response, lifetime time.Duration, explicit bool,
 	p Policy) string {
 	if explicit && lifetime > 0 && !d.noCache {
 		return ""
@@ -79,5 +79,5 @@ func StatesLifetime(resp Response) bool {
 func AnswersOthers(req Request, resp Response, p Policy) bool {
 	d := parseResponse(resp.Header)
 	lifetime, explicit := freshnessLifetime(resp, d)
-	return !d.noCache && lifetime > ageValue(resp.Header) && d.personal(req, resp, lifetime, explicit, p) == ""
+	return !d.noCache && lifetime > ageValue(resp.Header) && d.clientSpecificHeader(req, resp, lifetime, explicit, p) == ""
 }

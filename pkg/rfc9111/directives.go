@@ -18,16 +18,16 @@ type delta struct {
 	d   time.Duration
 }
 
-// least keeps the smaller of two values.
-func (x *delta) least(d time.Duration) {
+// keepMin keeps the smaller of two values.
+func (x *delta) keepMin(d time.Duration) {
 	if !x.set || d < x.d {
 		x.d = d
 	}
 	x.set = true
 }
 
-// most keeps the larger of two values.
-func (x *delta) most(d time.Duration) {
+// keepMax keeps the larger of two values.
+func (x *delta) keepMax(d time.Duration) {
 	if !x.set || d > x.d {
 		x.d = d
 	}
@@ -278,13 +278,13 @@ func (r *responseDirectives) add(d directive) {
 	case "must-understand":
 		r.mustUnderstand = true
 	case "max-age":
-		r.maxAge.least(seconds())
+		r.maxAge.keepMin(seconds())
 	case "s-maxage":
-		r.sMaxAge.least(seconds())
+		r.sMaxAge.keepMin(seconds())
 	case "stale-while-revalidate":
-		r.staleWhileRevalidate.least(seconds())
+		r.staleWhileRevalidate.keepMin(seconds())
 	case "stale-if-error":
-		r.staleIfError.least(seconds())
+		r.staleIfError.keepMin(seconds())
 	}
 }
 
@@ -315,19 +315,19 @@ func parseRequest(h http.Header) requestDirectives {
 		case "only-if-cached":
 			r.onlyIfCached = true
 		case "max-age":
-			r.maxAge.least(n)
+			r.maxAge.keepMin(n)
 		case "min-fresh":
 			if !valid {
 				n = maxDelta
 			}
-			r.minFresh.most(n)
+			r.minFresh.keepMax(n)
 		case "max-stale":
 			if d.arg == none {
 				n = maxDelta
 			}
-			r.maxStale.least(n)
+			r.maxStale.keepMin(n)
 		case "stale-if-error":
-			r.staleIfError.least(n)
+			r.staleIfError.keepMin(n)
 		}
 	}
 

@@ -30,7 +30,7 @@ func freshnessLifetime(resp Response, d responseDirectives) (time.Duration, bool
 			if t, ok := ParseDate(s); ok {
 				life = max(0, t.Sub(date(resp)))
 			}
-			shortest.least(min(life, maxDelta))
+			shortest.keepMin(min(life, maxDelta))
 		}
 		return shortest.d, true
 	}

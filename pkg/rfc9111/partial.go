@@ -207,7 +207,7 @@ func Combine(stored, fresh Response, storedBody, freshBody []byte, p Policy, lim
 
 	a, ok := parts(stored.Header, storedBody)
 	b, ok2 := parts(fresh.Header, freshBody)
-	if !ok || !ok2 || a[0].short() || b[0].short() {
+	if !ok || !ok2 || a[0].isTruncated() || b[0].isTruncated() {
 		return Response{}, nil, false
 	}
 	joined, ok := join(a, b)
@@ -236,7 +236,7 @@ func Combine(stored, fresh Response, storedBody, freshBody []byte, p Policy, lim
 	return out, body.Bytes(), true
 }
 
-func (p part) short() bool { return p.end() <= p.at.Last }
+func (p part) isTruncated() bool { return p.end() <= p.at.Last }
 
 // join merges two sets of parts. Overlapping bytes must be equal, even if the validators match.
 func join(a, b []part) ([]part, bool) {

@@ -65,7 +65,7 @@ func Evaluate(req Request, resp Response, p Policy, now time.Time) Reuse {
 	if variesByAll(resp.Header) {
 		return r.forward(Miss, "vary-miss", "Vary: *")
 	}
-	if name := d.personal(req, resp, lifetime, explicit, p); name != "" {
+	if name := d.clientSpecificHeader(req, resp, lifetime, explicit, p); name != "" {
 		return r.forward(Miss, "request", name+" without explicit freshness")
 	}
 

@@ -57,7 +57,7 @@ func Storable(req Request, resp Response, p Policy) (ok bool, why string) {
 			}
 		}
 	}
-	if name := d.personal(req, resp, lifetime, explicit, p); name != "" {
+	if name := d.clientSpecificHeader(req, resp, lifetime, explicit, p); name != "" {
 		return false, name + " without explicit freshness"
 	}
 	if !explicit && !d.public && !heuristicallyCacheable(resp.Status) {

@@ -176,7 +176,7 @@ func (c *chooser) exclude(e *ranked) exclusion {
 		return excludedByClient
 	case s.lacks(c.q.Class):
 		return excludedClass
-	case s.region.State == region.Canary && !drawn(s.seeds.canary, c.network, s.region.Share) &&
+	case s.region.State == region.Canary && !inShare(s.seeds.canary, c.network, s.region.Share) &&
 		!slices.Contains(c.q.Prefer, s.region.Name):
 		return excludedCanary
 	case s.family && ((s.NoV4 && c.q.Client.Is4()) || (s.NoV6 && c.q.Client.Is6())):
@@ -201,7 +201,7 @@ func (c *chooser) penalty(e *ranked) (m penalty) {
 	if s.Overloaded {
 		m |= overloaded
 	}
-	if s.Spill > 0 && drawn(s.seeds.spill, c.network, s.Spill) {
+	if s.Spill > 0 && inShare(s.seeds.spill, c.network, s.Spill) {
 		m |= spilled
 	}
 	return m
@@ -219,9 +219,9 @@ func networkOf(client netip.Addr) uint64 {
 	return 1<<63 | n.hi>>16
 }
 
-// drawn reports whether a network belongs to a share, given in percent. All nodes get the same result. A larger
+// inShare reports whether a network belongs to a share, given in percent. All nodes get the same result. A larger
 // share includes every smaller one. A client without an address belongs to no share.
-func drawn(by, network uint64, share int) bool {
+func inShare(by, network uint64, share int) bool {
 	if network == 0 {
 		return false
 	}

@@ -7,7 +7,7 @@ import "net/http"
 func (c *chooser) regional(named int) (Action, int, why) {
 	r, q := c.r, &c.q
 	self := r.plan.self
-	able := r.able(named)
+	able := r.canServe(named)
 	switch {
 	case q.Forwarded:
 		return Serve, self, becauseForwarded
@@ -23,8 +23,8 @@ func (c *chooser) regional(named int) (Action, int, why) {
 	return Serve, self, becauseNamedUnable
 }
 
-// able reports whether region i can serve. -1 means this node's region when it has no file.
-func (r *Router) able(i int) bool {
+// canServe reports whether region i can serve. -1 means this node's region when it has no file.
+func (r *Router) canServe(i int) bool {
 	if i < 0 {
 		s := r.world.status(r.world.Self)
 		return s.Serving && s.Draining == ""
@@ -36,7 +36,7 @@ func (r *Router) able(i int) bool {
 func (c *chooser) canonical(nearest int) (Action, int, why) {
 	r, q := c.r, &c.q
 	self := r.plan.self
-	able := r.able(self)
+	able := r.canServe(self)
 	readOnly := q.Method == http.MethodGet || q.Method == http.MethodHead
 	stay := q.Stay && !q.Force
 
@@ -85,7 +85,7 @@ func (c *chooser) keepsHostname() bool {
 
 // datasetHostname replaces a redirect. A dataset's hostname has no regional form, and its clients rely on their paths.
 func (c *chooser) datasetHostname() (Action, int, why) {
-	if self := c.r.plan.self; c.r.able(self) {
+	if self := c.r.plan.self; c.r.canServe(self) {
 		return Serve, self, becauseDatasetHostname
 	}
 	return c.proxyToSubstitute()

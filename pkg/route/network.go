@@ -94,12 +94,12 @@ func compileNetworks(regions []region.Region) (n networks) {
 		return a.prefix.Bits() - b.prefix.Bits()
 	})
 
-	n.v4, n.v6 = n.cut(true), n.cut(false)
+	n.v4, n.v6 = n.buildRanges(true), n.buildRanges(false)
 	return n
 }
 
-// cut builds the ranges of one address family and sets each network's outer.
-func (n *networks) cut(v4 bool) (s ranges) {
+// buildRanges builds the ranges of one address family and sets each network's outer.
+func (n *networks) buildRanges(v4 bool) (s ranges) {
 	begin := func(at u128, inner int32) {
 		if i := len(s.starts) - 1; i >= 0 && s.starts[i] == at {
 			s.inner[i] = inner // the previous range is empty

@@ -59,33 +59,33 @@ func (d Decision) Reason() string {
 	case becauseNamedOther:
 		return "the request names the region " + r.name(d.named)
 	case becauseNamedUnable:
-		return "the request names the region " + r.name(d.named) + ", which is " + r.unable(int(d.named), d.class)
+		return "the request names the region " + r.name(d.named) + ", which is " + r.whyUnable(int(d.named), d.class)
 	case becauseIsolated:
 		return "this node reaches no other region"
 	case becauseNoCandidate:
 		return "no region can be chosen, so this one serves"
 	case becauseSubstitute:
-		return "this region is " + r.unable(r.plan.self, "") + "; " + string(d.Region) + " serves instead"
+		return "this region is " + r.whyUnable(r.plan.self, "") + "; " + string(d.Region) + " serves instead"
 	case becauseNoOther:
-		return "this region is " + r.unable(r.plan.self, "") + ", but no other region can serve"
+		return "this region is " + r.whyUnable(r.plan.self, "") + ", but no other region can serve"
 	case becauseNearest:
-		return "this region is the " + which + d.instead()
+		return "this region is the " + which + d.skippedText()
 	case becauseStay:
-		return "the client wants to stay; " + nearest + would + d.instead()
+		return "the client wants to stay; " + nearest + would + d.skippedText()
 	case becauseNavigation:
-		return nearest + " is the " + which + " region for this page load" + d.instead()
+		return nearest + " is the " + which + " region for this page load" + d.skippedText()
 	case becauseNavigationServe:
-		return "page loads are served where they arrive (routing.navigation: serve); " + nearest + would + d.instead()
+		return "page loads are served where they arrive (routing.navigation: serve); " + nearest + would + d.skippedText()
 	case becauseAPIServe:
-		return "API calls are served where they arrive (routing.api: serve); " + nearest + would + d.instead()
+		return "API calls are served where they arrive (routing.api: serve); " + nearest + would + d.skippedText()
 	case becauseAPIProxy:
-		return "API calls are passed to the " + which + " region (routing.api: proxy)" + d.instead()
+		return "API calls are passed to the " + which + " region (routing.api: proxy)" + d.skippedText()
 	case becauseAPIRedirect:
-		return "API calls are sent to the " + which + " region (routing.api: redirect)" + d.instead()
+		return "API calls are sent to the " + which + " region (routing.api: redirect)" + d.skippedText()
 	case becauseDatasetHostname:
-		return "a dataset's hostname is never redirected; " + nearest + would + d.instead()
+		return "a dataset's hostname is never redirected; " + nearest + would + d.skippedText()
 	case becauseMethod:
-		return "a " + d.method + " is never redirected; " + nearest + would + d.instead()
+		return "a " + d.method + " is never redirected; " + nearest + would + d.skippedText()
 	}
 	return ""
 }
@@ -121,8 +121,8 @@ func way(nearest, spiller, passed int32) uint32 {
 	return uint32(nearest+1) | uint32(spiller+1)<<11 | uint32(passed+1)<<22
 }
 
-// instead names the region that was skipped because of spilling or measured round trips, if any.
-func (d Decision) instead() (text string) {
+// skippedText names the region that was skipped because of spilling or measured round trips, if any.
+func (d Decision) skippedText() (text string) {
 	if d.spiller >= 0 {
 		text = "; " + d.router.name(d.spiller) + " comes first but " + d.router.states[d.spiller].spills()
 	}
@@ -138,8 +138,8 @@ func (s *state) spills() string {
 
 func (r *Router) name(i int32) string { return string(r.plan.regions[i].Name) }
 
-// unable describes why region i cannot serve. i is as in able.
-func (r *Router) unable(i int, class string) string {
+// whyUnable describes why region i cannot serve. i is as in able.
+func (r *Router) whyUnable(i int, class string) string {
 	s := state{status: r.world.status(r.world.Self)}
 	if i >= 0 {
 		s = r.states[i]
@@ -176,7 +176,7 @@ func (c *chooser) candidates(d Decision) []Candidate {
 		entries[i] = entry{e, &c.r.states[e.index], c.exclude(e), c.penalty(e), c.roundTrip(e)}
 	}
 	slices.SortFunc(entries, func(a, b entry) int {
-		_, by := c.differ(&d, &a, &b)
+		_, by := c.decidingKey(&d, &a, &b)
 		return by
 	})
 	list := make([]Candidate, len(entries))
@@ -195,8 +195,8 @@ func (c *chooser) candidates(d Decision) []Candidate {
 	return list
 }
 
-// differ compares two regions and returns the deciding key.
-func (c *chooser) differ(d *Decision, a, b *entry) (key, int) {
+// decidingKey compares two regions and returns the deciding key.
+func (c *chooser) decidingKey(d *Decision, a, b *entry) (key, int) {
 	if by := boolean.TrueFirst(a.exclusion == eligible, b.exclusion == eligible); by != 0 {
 		return excluded, by
 	}
@@ -223,7 +223,7 @@ func (c *chooser) differ(d *Decision, a, b *entry) (key, int) {
 func (c *chooser) reason(d *Decision, entries []entry, i int) string {
 	e := &entries[i]
 	if e.exclusion != eligible {
-		return c.excluded(e)
+		return c.whyExcluded(e)
 	}
 
 	// Compare the winner with the runner-up, and every other region with the winner. If measured round trips
@@ -243,10 +243,10 @@ func (c *chooser) reason(d *Decision, entries []entry, i int) string {
 		return "chosen as the only eligible region"
 	}
 
-	k, _ := c.differ(d, e, o)
+	k, _ := c.decidingKey(d, e, o)
 	first := string(o.region.Name)
 	if e.index == d.nearest {
-		return c.chosen(k, e, o)
+		return c.whyChosen(k, e, o)
 	}
 
 	switch k {
@@ -257,7 +257,8 @@ func (c *chooser) reason(d *Decision, entries []entry, i int) string {
 	case spill:
 		return e.spills()
 	case measured:
-		return "its round trip from the client's network is " + trip(e.rtt) + ", against " + trip(o.rtt) + " of " + first
+		return "its round trip from the client's network is " + rttText(e.rtt) +
+			", against " + rttText(o.rtt) + " of " + first
 	case rule:
 		text := c.r.plan.ruleText(c.order, o.ranked, true)
 		if e.class == noRule {
@@ -269,14 +270,15 @@ func (c *chooser) reason(d *Decision, entries []entry, i int) string {
 	case here:
 		return "the client's location is unknown, and " + first + " received the request"
 	case expected:
-		return "slower than " + first + ": an expected round trip of " + expectedTrip(e) + ", against " + expectedTrip(o)
+		return "slower than " + first + ": an expected round trip of " + expectedRTTText(e) +
+			", against " + expectedRTTText(o)
 	}
 
 	return "after " + first + " by name, all else being equal"
 }
 
-// chosen explains why e ranks before o.
-func (c *chooser) chosen(k key, e, o *entry) string {
+// whyChosen explains why e ranks before o.
+func (c *chooser) whyChosen(k key, e, o *entry) string {
 	second := string(o.region.Name)
 	switch k {
 	case preference:
@@ -286,8 +288,8 @@ func (c *chooser) chosen(k key, e, o *entry) string {
 	case spill:
 		return "chosen because " + second + " " + o.spills()
 	case measured:
-		return "chosen by the round trip from the client's network, " + trip(e.rtt) + " against " + trip(o.rtt) + " of " +
-			second
+		return "chosen by the round trip from the client's network, " + rttText(e.rtt) +
+			" against " + rttText(o.rtt) + " of " + second
 	case rule:
 		return "chosen by its rule " + c.r.plan.ruleText(c.order, e.ranked, true)
 	case home:
@@ -295,16 +297,16 @@ func (c *chooser) chosen(k key, e, o *entry) string {
 	case here:
 		return "chosen because it received the request and the client's location is unknown"
 	case expected:
-		return "chosen by the expected round trip, " + expectedTrip(e) + " against " + expectedTrip(o) + " of " + second
+		return "chosen by the expected round trip, " + expectedRTTText(e) + " against " + expectedRTTText(o) + " of " + second
 	}
 	return "chosen by name, all else being equal"
 }
 
-// excluded explains why a region cannot be chosen.
-func (c *chooser) excluded(e *entry) string {
+// whyExcluded explains why a region cannot be chosen.
+func (c *chooser) whyExcluded(e *entry) string {
 	switch e.exclusion {
 	case excludedUnable:
-		why := c.r.unable(int(e.index), "")
+		why := c.r.whyUnable(int(e.index), "")
 		if e.Serving && !strings.HasPrefix(why, "draining ") {
 			why += ", so it takes no clients"
 		}
@@ -316,7 +318,7 @@ func (c *chooser) excluded(e *entry) string {
 	case excludedByClient:
 		return "the client avoids this region"
 	case excludedClass:
-		return c.r.unable(int(e.index), c.q.Class)
+		return c.r.whyUnable(int(e.index), c.q.Class)
 	case excludedCanary:
 		return "canary for " + strconv.Itoa(e.region.Share) + " % of the clients, and this one is not among them"
 	case excludedFamily:
@@ -328,13 +330,13 @@ func (c *chooser) excluded(e *entry) string {
 	return ""
 }
 
-func expectedTrip(e *entry) string {
+func expectedRTTText(e *entry) string {
 	if math.IsInf(e.trip, 1) {
 		return "unknown length"
 	}
 	return strconv.Itoa(int(math.Round(e.trip))) + " ms"
 }
 
-func trip(d time.Duration) string {
+func rttText(d time.Duration) string {
 	return strconv.FormatFloat(float64(d.Microseconds())/1000, 'f', -1, 64) + " ms"
 }

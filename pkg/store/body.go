@@ -52,7 +52,7 @@ func NewGzipBody(content, coded []byte) Body {
 	n := len(coded)
 	oneMember := n >= 4 && string(coded[:2]) == "\x1f\x8b" &&
 		binary.LittleEndian.Uint32(coded[n-4:]) == uint32(len(content))
-	if b.lazy != nil && oneMember && worthwhile(n, len(content)) {
+	if b.lazy != nil && oneMember && savesEnough(n, len(content)) {
 		b.lazy.once.Do(func() { b.lazy.data = coded })
 	}
 	return b

@@ -20,8 +20,8 @@ const (
 	zstdWindow = 256 << 10
 )
 
-// worthwhile reports whether a compressed length saves at least a tenth.
-func worthwhile(compressed, plain int) bool { return compressed <= plain-plain/10 }
+// savesEnough reports whether a compressed length saves at least a tenth.
+func savesEnough(compressed, plain int) bool { return compressed <= plain-plain/10 }
 
 // longTurns leaves one CPU for requests. It also bounds the memory of compressors, which short bodies hold only
 // briefly.
@@ -60,7 +60,7 @@ func compressGzip(content []byte) (member []byte) {
 	_, _ = c.writer.Write(content) // writes to a buffer cannot fail
 	_ = c.writer.Close()
 
-	if worthwhile(c.out.Len(), len(content)) {
+	if savesEnough(c.out.Len(), len(content)) {
 		member = bytes.Clone(c.out.Bytes())
 	}
 	if c.out.Cap() > longBody {
@@ -72,7 +72,7 @@ func compressGzip(content []byte) (member []byte) {
 // compressZstd returns content as a zstd frame, or nil if that is not worthwhile.
 func compressZstd(content []byte) []byte {
 	frame := zstdEncoder.EncodeAll(content, make([]byte, 0, len(content)/3))
-	if len(content) == 0 || !worthwhile(len(frame), len(content)) {
+	if len(content) == 0 || !savesEnough(len(frame), len(content)) {
 		return nil
 	}
 	return frame

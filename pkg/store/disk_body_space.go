@@ -57,7 +57,7 @@ func (w *diskWriter) runJobs(jobs []*diskJob, prepareErr error) {
 			job.err = job.do(w)
 		}
 		job.finished.Store(true)
-		w.queue.beat()
+		w.queue.markBusy()
 	}
 }
 
@@ -187,7 +187,7 @@ func (w *diskWriter) longBodies() (finished []longFile, bytes int64) {
 		if !ok || !name.isBody() {
 			continue
 		}
-		w.queue.beat()
+		w.queue.markBusy()
 
 		path := w.folder.recordPath(name)
 		if name.isUnfinished() && isUnlocked(path) {

@@ -359,10 +359,10 @@ func (q *diskQueue) advance(served uint64) {
 	q.advanced = make(chan struct{})
 }
 
-// beat notes that the writer is working and does not hang.
-func (q *diskQueue) beat() { q.busySince.Store(int64(time.Since(began)) | 1) }
+// markBusy notes that the writer is working and does not hang.
+func (q *diskQueue) markBusy() { q.busySince.Store(int64(time.Since(began)) | 1) }
 
-func (q *diskQueue) rest() { q.busySince.Store(0) }
+func (q *diskQueue) markIdle() { q.busySince.Store(0) }
 
 func (q *diskQueue) stalledFor() time.Duration {
 	since := q.busySince.Load()

@@ -57,7 +57,7 @@ func (w *diskWriter) run() {
 		} else {
 			w.queue.advance(round)
 		}
-		w.queue.rest()
+		w.queue.markIdle()
 
 		select {
 		case <-w.queue.wake:
@@ -91,11 +91,11 @@ func (w *diskWriter) finish() {
 
 // step performs one batch and a little upkeep. It reports whether work remains.
 func (w *diskWriter) step() (more bool) {
-	w.queue.beat()
+	w.queue.markBusy()
 	writes, removals := w.queue.next()
 	for _, write := range writes {
 		write.record = write.encode()
-		w.queue.beat()
+		w.queue.markBusy()
 	}
 	w.recordUses()
 	jobs := w.queue.takeJobs()
@@ -153,9 +153,9 @@ func (w *diskWriter) lock() (*os.File, error) {
 	switch {
 	case !intact:
 		w.saved = ledger{}
-		w.survey(shardUnknown)
+		w.markChangedShards(shardUnknown)
 	case w.needSurvey:
-		w.survey(shardEstimated)
+		w.markChangedShards(shardEstimated)
 	case w.blobsChanged.Swap(false):
 		w.ledger.overhead = w.folder.overhead()
 	}
@@ -183,8 +183,8 @@ func (w *diskWriter) save(file *os.File, l *ledger) error {
 	return err
 }
 
-// survey gives a state to the shards that another program has changed.
-func (w *diskWriter) survey(state shardState) {
+// markChangedShards gives a state to the shards that another program has changed.
+func (w *diskWriter) markChangedShards(state shardState) {
 	w.needSurvey = false
 	w.ledger.overhead = w.folder.overhead()
 
@@ -265,7 +265,7 @@ func (w *diskWriter) storeAll(writes []*diskWrite, prepareErr error) {
 		}
 
 		w.queue.finishWrite(write, err == nil || w.config.KeepOlder)
-		w.queue.beat()
+		w.queue.markBusy()
 	}
 }
 
@@ -324,7 +324,7 @@ func (w *diskWriter) store(write *diskWrite, limit int64) error {
 
 // remove reports whether the record is gone. Its long body goes with it.
 func (w *diskWriter) remove(name fileName) bool {
-	defer w.queue.beat()
+	defer w.queue.markBusy()
 
 	path := w.folder.recordPath(name)
 	old := usageAt(path)
@@ -390,7 +390,7 @@ func (w *diskWriter) sweep() {
 
 		removed := true
 		err := w.folder.list(shard, func(name fileName, _ fileUsage) {
-			w.queue.beat()
+			w.queue.markBusy()
 			if removed && filter.has(name) {
 				removed = w.remove(name)
 			}

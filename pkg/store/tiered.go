@@ -72,8 +72,8 @@ type recentKeys [1 << 16]atomic.Uint32
 
 var recentSeed = maphash.MakeSeed()
 
-// again remembers key, and reports whether it was known.
-func (r *recentKeys) again(key string) bool {
+// seenBefore remembers key, and reports whether it was known.
+func (r *recentKeys) seenBefore(key string) bool {
 	hash := maphash.String(recentSeed, key)
 	mark := uint32(hash) | 1
 	return r[hash>>48].Swap(mark) == mark
@@ -96,7 +96,7 @@ func (t *tiered) get(ctx context.Context, key string) (*Response, time.Duration,
 		return r, left, from, ok
 	}
 
-	if t.recent == nil || from == TierMemory || t.recent.again(key) {
+	if t.recent == nil || from == TierMemory || t.recent.seenBefore(key) {
 		t.upper.Put(ctx, r, left)
 	}
 	return r, left, from, true

@@ -54,7 +54,7 @@ type slot struct {
 
 // newBatch returns nil if q cannot be split.
 func (t *Transport) newBatch(q *call) *batch {
-	if t.mirror == nil || q.endpoint == nil || !t.mirror.belief.Load().known {
+	if t.mirror == nil || q.endpoint == nil || !t.mirror.knownRelease.Load().known {
 		return nil
 	}
 
@@ -122,7 +122,7 @@ func (b *batch) serve(r *http.Request, mode string) (*http.Response, error) {
 			break
 		}
 
-		_ = t.sender.rest(ctx, firstBackOff<<round) // fill notices the end of ctx
+		_ = t.sender.waitBeforeRetry(ctx, firstBackOff<<round) // fill notices the end of ctx
 		other, err = b.fill(ctx)
 	}
 

@@ -127,7 +127,7 @@ func (q *call) readBody() error {
 
 	q.request = r.Clone(r.Context())
 	if len(body) > maxPost { // its length was unknown
-		q.request.Body = rejoin(body, r.Body)
+		q.request.Body = prependStart(body, r.Body)
 		return nil
 	}
 	r.Body.Close()

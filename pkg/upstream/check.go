@@ -120,7 +120,7 @@ func (s *sender) check(server *url.URL) {
 
 	down := o.failure()
 	if down == nil || down.retryAfter > 0 {
-		down = passing(http.StatusServiceUnavailable, "the upstream API is down: "+o.reason())
+		down = temporary(http.StatusServiceUnavailable, "the upstream API is down: "+o.reason())
 	}
 
 	s.pings.mu.Lock()

@@ -21,7 +21,7 @@ const (
 	maxUnconfirmed = 1 << 17
 )
 
-var errUnconfirmed = passing(http.StatusServiceUnavailable,
+var errUnconfirmed = temporary(http.StatusServiceUnavailable,
 	"the upstream API does not name its release, and the mirror is pinned to one")
 
 // awaitNextCheck reports whether a check that began after the call has got an answer.

@@ -36,9 +36,9 @@ var errNoReleases = errors.New(releasePath + " lists no release")
 // follower keeps a mirror's release in step with the server.
 type follower struct {
 	MirrorConfig
-	transport *Transport
-	belief    atomic.Pointer[belief]
-	failed    atomic.Bool // the last check got no answer
+	transport    *Transport
+	knownRelease atomic.Pointer[knownRelease]
+	failed       atomic.Bool // the last check got no answer
 	// announcing is set while Changed runs. The check has its result then, and Changed may itself send requests.
 	announcing  atomic.Bool
 	unconfirmed unconfirmedStore // unused if the mirror is pinned
@@ -52,7 +52,7 @@ type follower struct {
 func newFollower(t *Transport, c MirrorConfig) *follower {
 	f := &follower{MirrorConfig: c, transport: t}
 
-	start := belief{Release: c.Release, known: c.Release.Name != "" || c.Offline}
+	start := knownRelease{Release: c.Release, known: c.Release.Name != "" || c.Offline}
 	if c.Pinned != "" {
 		start.known, start.pinned = true, true
 	}
@@ -60,7 +60,7 @@ func newFollower(t *Transport, c MirrorConfig) *follower {
 		start.Release = Release{Name: c.Pinned, Generation: c.Release.Generation}
 	}
 
-	f.belief.Store(&start)
+	f.knownRelease.Store(&start)
 	return f
 }
 
@@ -83,7 +83,7 @@ func (f *follower) run(ctx context.Context) {
 
 	for {
 		interval := idleInterval
-		b := f.belief.Load()
+		b := f.knownRelease.Load()
 		if !b.known || b.inDoubt || f.failed.Load() {
 			interval = f.interval()
 		}
@@ -110,7 +110,7 @@ func (f *follower) run(ctx context.Context) {
 
 // interval returns the time between checks while requests arrive.
 func (f *follower) interval() time.Duration {
-	switch b := f.belief.Load(); {
+	switch b := f.knownRelease.Load(); {
 	case !b.known:
 		return unknownInterval
 	case b.Name == "":
@@ -165,14 +165,15 @@ func (f *follower) stalled() bool {
 	return overdue && !f.announcing.Load()
 }
 
-// prompt reports whether the server seems to answer at once, so that an expired response may wait for its renewal.
-func (f *follower) prompt() bool {
+// respondsQuickly reports whether the server seems to answer at once, so that an expired response may wait for its
+// renewal.
+func (f *follower) respondsQuickly() bool {
 	return !f.Offline && f.transport.sender.monitor.State() == apispec.UpstreamUp && !f.stalled()
 }
 
 // sendsNothing reports whether a request would fail without being sent.
 func (f *follower) sendsNothing() bool {
-	return f.Offline || f.belief.Load().away() != "" || f.transport.sender.monitor.Unreachable()
+	return f.Offline || f.knownRelease.Load().away() != "" || f.transport.sender.monitor.Unreachable()
 }
 
 // poll asks for the release once, or several times if it is in doubt.
@@ -185,7 +186,7 @@ func (f *follower) poll() {
 			return
 		case errors.Is(err, errNoReleases) && f.Pinned != "":
 			answer, err = Release{Name: apispec.NoRelease}, nil
-		case errors.Is(err, errNoReleases) && f.belief.Load().Name == "":
+		case errors.Is(err, errNoReleases) && f.knownRelease.Load().Name == "":
 			err = nil
 		}
 
@@ -197,7 +198,7 @@ func (f *follower) poll() {
 			return
 		}
 
-		if answer.sameData(f.belief.Load().Release) {
+		if answer.sameData(f.knownRelease.Load().Release) {
 			f.unconfirmed.confirm(sent)
 		}
 
@@ -213,14 +214,14 @@ func (f *follower) vote(answer Release) (inDoubt bool) {
 	f.voting.Lock()
 	defer f.voting.Unlock()
 
-	old := f.belief.Load()
+	old := f.knownRelease.Load()
 	next := old.after(answer, f.transport.now())
 
 	var doubtful []put
 	if old.known && !next.sameData(old.Release) {
 		doubtful = f.unconfirmed.take()
 	}
-	f.belief.Store(&next)
+	f.knownRelease.Store(&next)
 
 	if next.away() != old.away() {
 		f.transport.sender.monitor.Exclude(monitor.OtherRelease, next.away())

@@ -59,7 +59,7 @@ func (t *Transport) Release() Release {
 	if t.mirror == nil {
 		return Release{}
 	}
-	return t.mirror.belief.Load().Release
+	return t.mirror.knownRelease.Load().Release
 }
 
 // OtherRelease returns the release that the server of a pinned mirror has instead of the pinned one, or "".
@@ -67,7 +67,7 @@ func (t *Transport) OtherRelease() string {
 	if t.mirror == nil {
 		return ""
 	}
-	return t.mirror.belief.Load().other
+	return t.mirror.knownRelease.Load().other
 }
 
 // CheckRelease makes a mirror ask for the release now. It waits for the result for at most two seconds.
@@ -97,7 +97,7 @@ func (t *Transport) serveMirror(r *http.Request, q *call) (*http.Response, error
 
 	resp, err := t.serve(r, q)
 	for errors.Is(err, errOtherRelease) && q.timeLeft() > 0 {
-		q = q.again()
+		q = q.underCurrentRelease()
 		resp, err = t.serve(r, q)
 	}
 
@@ -140,8 +140,8 @@ func ownResponse(r *http.Request, text string) *http.Response {
 	return newResponse(r, http.StatusOK, h, store.NewBody([]byte(text)))
 }
 
-// again returns a copy of q under the current release. A fetch may still use q.
-func (q *call) again() *call {
+// underCurrentRelease returns a copy of q under the current release. A fetch may still use q.
+func (q *call) underCurrentRelease() *call {
 	next := &call{transport: q.transport, request: q.request, endpoint: q.endpoint, callback: q.callback,
 		arrival: q.arrival, canonical: q.canonical, release: q.transport.Release()}
 	next.Request = httpcache.Request{Method: q.Method, ClientHeader: q.ClientHeader, ShareErrors: true,
@@ -160,7 +160,7 @@ func (q *call) setKey(name string) {
 	}
 
 	t.cache.SetKey(&q.Request, q.keyOf(name))
-	q.Lasting, q.serverSlow = true, !t.mirror.prompt()
+	q.Lasting, q.serverSlow = true, !t.mirror.respondsQuickly()
 
 	directives := strings.Join(q.ClientHeader["Cache-Control"], ",")
 	q.NoFallback = strings.Contains(directives, httpcache.NoFallbackDirective)
@@ -205,15 +205,15 @@ func (q *call) awaitRelease(ctx context.Context) error {
 		return nil
 	case f.Offline:
 		return errOffline
-	case !f.belief.Load().known && f.failed.Load():
+	case !f.knownRelease.Load().known && f.failed.Load():
 		f.await(ctx, unknownInterval, checkPatience)
-	case !f.belief.Load().known: // a slow server is worth the wait, because no response can be stored without it
+	case !f.knownRelease.Load().known: // a slow server is worth the wait, because no response can be stored without it
 		f.await(ctx, unknownInterval, q.timeLeft())
 	}
 
 	limit := time.Now().Add(doubtWait)
-	for f.belief.Load().inDoubt {
-		away := f.belief.Load().away()
+	for f.knownRelease.Load().inDoubt {
+		away := f.knownRelease.Load().away()
 		if away != "" {
 			return &failure{http.StatusServiceUnavailable, "the upstream API is away: " + away, idleInterval}
 		}
@@ -254,11 +254,11 @@ func (q *call) checkRelease(ctx context.Context, resp *http.Response, text []byt
 		f.await(ctx, 0, checkPatience)
 	case foreign:
 		f.await(ctx, unknownInterval, checkPatience)
-	case f.belief.Load().known && !f.stalled():
+	case f.knownRelease.Load().known && !f.stalled():
 		f.await(ctx, f.interval(), checkPatience)
 	}
 
-	b := f.belief.Load()
+	b := f.knownRelease.Load()
 	if b.inDoubt || q.outdated() {
 		return errOtherRelease
 	}

@@ -19,8 +19,10 @@ type failure struct {
 	retryAfter time.Duration // zero if a retry would fail too
 }
 
-// passing returns a failure that may soon be over.
-func passing(status int, message string) *failure { return &failure{status, message, 5 * time.Second} }
+// temporary returns a failure that may soon be over.
+func temporary(status int, message string) *failure {
+	return &failure{status, message, 5 * time.Second}
+}
 
 func (f *failure) Error() string { return f.message }
 
@@ -87,14 +89,14 @@ func (o outcome) failure() *failure {
 	case errors.As(o.err, &known):
 		return known
 	case o.verdict == verdict.DatabaseError:
-		return passing(http.StatusServiceUnavailable, "the upstream API's database failed")
+		return temporary(http.StatusServiceUnavailable, "the upstream API's database failed")
 	case o.verdict == verdict.Redirected && isPermanent(o.resp.StatusCode):
 		return &failure{status: http.StatusBadGateway, message: "the upstream API redirects to " + redirectTarget(o.resp) +
 			" for good, as a retired archive does; only stored responses can be served"}
 	case o.verdict == verdict.Redirected:
-		return passing(http.StatusBadGateway, "the upstream API redirects to "+redirectTarget(o.resp))
+		return temporary(http.StatusBadGateway, "the upstream API redirects to "+redirectTarget(o.resp))
 	case o.verdict == verdict.WrongFormat:
-		return passing(http.StatusBadGateway, fmt.Sprintf("the upstream API sent something else than was asked for "+
+		return temporary(http.StatusBadGateway, fmt.Sprintf("the upstream API sent something else than was asked for "+
 			"(status %d, type %q)", o.resp.StatusCode, o.resp.Header.Get("Content-Type")))
 	}
 

@@ -68,8 +68,8 @@ func (r Release) label(h http.Header) {
 	h.Set("Cache-Tag", strings.TrimPrefix(tags+", release:"+h.Get(apispec.ReleaseField), ", "))
 }
 
-// belief is what a mirror has concluded from the server's answers about its release.
-type belief struct {
+// knownRelease is what a mirror has concluded from the server's answers about its release.
+type knownRelease struct {
 	Release
 	known bool // the server has named its release, or has shown that it has none
 	// inDoubt means that an answer has differed, and the later ones have not settled the question.
@@ -87,12 +87,12 @@ type belief struct {
 }
 
 // after returns the belief that follows from one more answer.
-func (b belief) after(answer Release, now time.Time) belief {
+func (b knownRelease) after(answer Release, now time.Time) knownRelease {
 	answer.Generation = b.Generation
 
 	switch {
 	case !b.known:
-		return belief{Release: answer, known: true}
+		return knownRelease{Release: answer, known: true}
 	case b.pinned && answer.Name != b.Name:
 		b.inDoubt, b.disputed, b.other, b.candidate = true, true, answer.Name, answer
 		return b
@@ -116,7 +116,7 @@ func (b belief) after(answer Release, now time.Time) belief {
 		return b
 	}
 
-	next := belief{Release: answer, known: true, pinned: b.pinned, probationUntil: b.probationUntil}
+	next := knownRelease{Release: answer, known: true, pinned: b.pinned, probationUntil: b.probationUntil}
 	next.Generation = b.Generation
 	if !answer.sameData(b.Release) {
 		next.Generation++ // the old entries stay unused after a rollback, because the last of them may be of this release
@@ -126,7 +126,7 @@ func (b belief) after(answer Release, now time.Time) belief {
 }
 
 // away says why the server of a pinned mirror is of no use, or returns "".
-func (b belief) away() string {
+func (b knownRelease) away() string {
 	if b.other == "" {
 		return ""
 	}

@@ -211,12 +211,12 @@ func (j *job) keepBody() error {
 
 	j.oneShot = true
 	j.request = j.request.WithContext(j.request.Context())
-	j.request.Body = rejoin(start, source)
+	j.request.Body = prependStart(start, source)
 	return nil
 }
 
-// rejoin puts the start of a body back in front of the rest.
-func rejoin(start []byte, rest io.ReadCloser) io.ReadCloser {
+// prependStart puts the start of a body back in front of the rest.
+func prependStart(start []byte, rest io.ReadCloser) io.ReadCloser {
 	return struct {
 		io.Reader
 		io.Closer
@@ -237,7 +237,7 @@ func (s *sender) run(ctx context.Context, j *job) (outcome, error) {
 
 		switch {
 		case o.again && j.oneShot:
-			return outcome{}, s.turnAway(time.Second)
+			return outcome{}, s.queueFullError(time.Second)
 		case o.again:
 			continue
 		case !o.failed():
@@ -256,7 +256,7 @@ func (s *sender) run(ctx context.Context, j *job) (outcome, error) {
 
 		o.discard()
 		s.retried.Add(1)
-		if err := s.rest(ctx, wait); err != nil {
+		if err := s.waitBeforeRetry(ctx, wait); err != nil {
 			return outcome{}, err
 		}
 	}
@@ -283,7 +283,7 @@ func (s *sender) attempt(ctx context.Context, j *job, patience time.Duration) (o
 	var full *queue.Full
 	switch {
 	case errors.As(err, &full):
-		return outcome{}, s.turnAway(full.RetryAfter)
+		return outcome{}, s.queueFullError(full.RetryAfter)
 	case err != nil:
 		return outcome{}, err
 	case turn == nil:
@@ -296,8 +296,8 @@ func (s *sender) attempt(ctx context.Context, j *job, patience time.Duration) (o
 	return s.awaitShare(ctx, j)
 }
 
-// turnAway returns the error for a request whose turn would come too late.
-func (s *sender) turnAway(retryAfter time.Duration) *failure {
+// queueFullError returns the error for a request whose turn would come too late.
+func (s *sender) queueFullError(retryAfter time.Duration) *failure {
 	retryAfter = max(retryAfter, time.Second)
 
 	_, refusal := s.pacer.Paused()
@@ -326,8 +326,8 @@ func (o outcome) backOff(n int) time.Duration {
 	return max(wait, min(asked, time.Hour))
 }
 
-// rest waits before a retry, and then for the result of any check of the API.
-func (s *sender) rest(ctx context.Context, wait time.Duration) error {
+// waitBeforeRetry waits before a retry, and then for the result of any check of the API.
+func (s *sender) waitBeforeRetry(ctx context.Context, wait time.Duration) error {
 	select {
 	case <-time.After(wait):
 	case <-ctx.Done():

@@ -232,7 +232,7 @@ func (s *sender) awaitShare(ctx context.Context, j *job) (outcome, error) {
 	}
 
 	if got.passing {
-		return outcome{again: true}, s.rest(ctx, firstBackOff/2)
+		return outcome{again: true}, s.waitBeforeRetry(ctx, firstBackOff/2)
 	}
 	return outcome{again: true}, nil
 }

@@ -17,11 +17,11 @@ import (
 )
 
 var (
-	errWorseThanStored = passing(http.StatusServiceUnavailable,
+	errWorseThanStored = temporary(http.StatusServiceUnavailable,
 		"the upstream API's response is doubtful, and does not replace the stored one")
-	errFalseAbsence = passing(http.StatusServiceUnavailable,
+	errFalseAbsence = temporary(http.StatusServiceUnavailable,
 		"the upstream API's batch omits IDs that it knows; if this lasts, send smaller batches or single GETs")
-	errUnprovenAbsence = passing(http.StatusServiceUnavailable,
+	errUnprovenAbsence = temporary(http.StatusServiceUnavailable,
 		"the upstream API's batch lacks results, and its database seems to have failed")
 )
 
@@ -104,7 +104,7 @@ func (q *call) checkAbsences(ctx context.Context, rule *batches.Rule, o outcome,
 	}
 
 	for _, n := range witnesses {
-		alone, err := q.askAlone(ctx, ids[n])
+		alone, err := q.fetchElement(ctx, ids[n])
 		if err != nil {
 			return err
 		}
@@ -151,9 +151,9 @@ func (q *call) storedAnswer(ctx context.Context, method, name string) *httpcache
 	return stored
 }
 
-// askAlone sends the GET for one element of q's batch, past the cache. It goes ahead of the queue, because the batch
-// has had its turn.
-func (q *call) askAlone(ctx context.Context, element string) (outcome, error) {
+// fetchElement sends the GET for one element of q's batch, past the cache. It goes ahead of the queue, because the
+// batch has had its turn.
+func (q *call) fetchElement(ctx context.Context, element string) (outcome, error) {
 	isSegment := element != "" && element != "." && !strings.Contains(element, "/")
 	if !isSegment || urlpath.HasParentSegment(element) { // the server needs its database to reject any ID
 		element = "no_such_id"

@@ -155,11 +155,11 @@ func (b *Body) Grow(n int) {
 	*last = (*last)[:len(*last)+n]
 	b.end += int64(n)
 	b.windowed = b.windowed || b.end > b.limit
-	b.grown()
+	b.announceGrowth()
 }
 
-// grown announces new bytes. The caller holds b.mu.
-func (b *Body) grown() {
+// announceGrowth announces new bytes. The caller holds b.mu.
+func (b *Body) announceGrowth() {
 	if b.isWanted() { // a download that nobody awaits gets no more time
 		b.updateTimeout()
 	}

@@ -69,7 +69,7 @@ func (b *Body) appendToFile(p []byte) {
 		b.filing, b.chunks = false, [][]byte{slices.Clip(bytes.Clone(p[n:]))}
 		time.AfterFunc(catchUp, b.hurry)
 	}
-	b.grown()
+	b.announceGrowth()
 }
 
 func (b *Body) hurry() {

@@ -12,14 +12,14 @@ import (
 type Decoder struct {
 	io.ReadCloser // the content
 
-	source keeper
+	source copyingReader
 	length int // of the content so far
 	ended  bool
 }
 
 // NewDecoder returns false for an unknown coding.
 func NewDecoder(coding string, body io.ReadCloser) (d *Decoder, ok bool) {
-	d = &Decoder{source: keeper{ReadCloser: body, kept: new(bytes.Buffer)}}
+	d = &Decoder{source: copyingReader{ReadCloser: body, kept: new(bytes.Buffer)}}
 	d.ReadCloser, ok = respond.Decode(coding, &d.source)
 	return d, ok
 }
@@ -52,13 +52,13 @@ func (d *Decoder) Body(content []byte) store.Body {
 	return store.NewGzipBody(content, coded)
 }
 
-// keeper copies what it reads, unless kept is nil.
-type keeper struct {
+// copyingReader copies what it reads, unless kept is nil.
+type copyingReader struct {
 	io.ReadCloser
 	kept *bytes.Buffer
 }
 
-func (k *keeper) Read(p []byte) (int, error) {
+func (k *copyingReader) Read(p []byte) (int, error) {
 	n, err := k.ReadCloser.Read(p)
 
 	if k.kept != nil && k.kept.Len() > store.MaxBody { // empty blocks can go on for ever

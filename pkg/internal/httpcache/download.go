@@ -88,9 +88,9 @@ func (c *Cache) prepareDownload(p *Request, f *Response) {
 	f.request, f.sources = p, f.in.sources
 }
 
-// pump downloads the rest of the body while clients read it, then stores it. A body in memory is completed even if all
-// clients leave. Any other is read only while it is wanted.
-func (c *Cache) pump(ctx context.Context, p *Request, f *Response) {
+// downloadRest fetches the rest of the body while clients read it, then stores it. A body in memory is completed even
+// if all clients leave. Any other is read only while it is wanted.
+func (c *Cache) downloadRest(ctx context.Context, p *Request, f *Response) {
 	cfg, b, in := c.Settings(), f.Stream, f.in
 	why := fanout.ErrTruncated
 

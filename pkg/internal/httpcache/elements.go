@@ -81,7 +81,7 @@ func (ad *Adopter) Adopt(ctx context.Context, p *Request, header http.Header, bo
 		return nil // only a request for the whole batch gets past the origin's own cache
 	}
 
-	f := ad.likeLast(p, header, body)
+	f := ad.reuseVerdict(p, header, body)
 	if f == nil {
 		f = ad.judge(p, header, body)
 	}
@@ -122,9 +122,9 @@ func (ad *Adopter) judge(p *Request, header http.Header, body []byte) *Response 
 // elementFields differ from element to element. No rule for storing depends on their values.
 var elementFields = []string{"Cache-Tag", "Content-Length", "Etag"}
 
-// likeLast returns the last verdict with this element in it, and edits header likewise. It returns nil if the element
-// needs its own verdict.
-func (ad *Adopter) likeLast(p *Request, header http.Header, body []byte) *Response {
+// reuseVerdict returns the last verdict with this element in it, and edits header likewise. It returns nil if the
+// element needs its own verdict.
+func (ad *Adopter) reuseVerdict(p *Request, header http.Header, body []byte) *Response {
 	if ad.verdict == nil || len(header) != len(ad.judged) {
 		return nil
 	}

@@ -197,7 +197,7 @@ func (c *Cache) run(flight Flight) func(context.Context, func(*Response)) (*Resp
 			defer c.downloads.CompareAndDelete(key, f)
 		}
 		publish(f)
-		c.pump(ctx, p, f)
+		c.downloadRest(ctx, p, f)
 		return f, nil
 	}
 }

@@ -63,7 +63,7 @@ func (c *Cache) Ask(ctx context.Context, p *Request, s Lookup, wait time.Duratio
 
 		got := Fetched{Answer: a, request: p, sent: sent, deadline: deadline}
 		uncompressed, mustNotDecode := l.withoutTransform(header, a.Response)
-		validating, predatesPurge := p.pastOriginCache(header, s, a, l.Settings().Now())
+		validating, predatesPurge := p.bypassOriginCache(header, s, a, l.Settings().Now())
 		notModified := a.Response.StatusCode == http.StatusNotModified
 
 		switch {

@@ -99,7 +99,7 @@ func (c *Cache) FromDownload(ctx context.Context, p *Request) (Result, bool) {
 
 	running, _ := c.downloads.Load(c.flightKey(Flight{Request: p}))
 	f, ok := running.(*Response)
-	if !ok || (p.Range != "" && !f.soonHas(p.Range)) {
+	if !ok || (p.Range != "" && !f.isWorthAwaiting(p.Range)) {
 		return Result{}, false
 	}
 
@@ -121,9 +121,9 @@ func (c *Cache) FromDownload(ctx context.Context, p *Request) (Result, bool) {
 	return res, true
 }
 
-// soonHas reports whether a range is worth waiting for. It must be a single one, in a file of known length. The bytes
-// that are missing before it must be fewer than its own, or than MaxBody.
-func (f *Response) soonHas(field string) bool {
+// isWorthAwaiting reports whether a range is worth waiting for. It must be a single one, in a file of known length. The
+// bytes that are missing before it must be fewer than its own, or than MaxBody.
+func (f *Response) isWorthAwaiting(field string) bool {
 	b := f.Stream
 	wanted, ok := rfc9111.ParseRange(http.Header{"Range": {field}})
 	if !ok || b.Length < 0 || !b.Filed() {

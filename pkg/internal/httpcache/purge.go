@@ -162,10 +162,10 @@ func (p *Request) purgedWithin(age time.Duration, r *store.Response) bool {
 	return p.purges != nil && p.purged(p.purges.StampAgo(age), r) != purge.Valid
 }
 
-// pastOriginCache reports whether an origin's own cache has supplied a response that is older than a matching purge.
+// bypassOriginCache reports whether an origin's own cache has supplied a response that is older than a matching purge.
 // If so, it returns the header for one retry. The result of that retry is accepted, because many caches ignore
 // no-cache, and refusing them would turn a purge into an outage.
-func (p *Request) pastOriginCache(sent http.Header, s Lookup, a *fetch.Answer, now time.Time) (http.Header, bool) {
+func (p *Request) bypassOriginCache(sent http.Header, s Lookup, a *fetch.Answer, now time.Time) (http.Header, bool) {
 	h := a.Response.Header
 	age, cached := cachedFor(h, now.Sub(a.RequestTime))
 	assembled := h[PurgesField] != nil // a batch, whose elements have been checked

@@ -35,12 +35,12 @@ var errNotRunning = errors.New("no running node found")
 // adminClient takes the token to the named listener and nowhere else. It follows no redirect. It keeps no
 // connection, because after a handover that would lead to the old process.
 var adminClient = &http.Client{
-	Transport:     &http.Transport{Proxy: tunnelOnly, DisableKeepAlives: true},
+	Transport:     &http.Transport{Proxy: proxyForHTTPS, DisableKeepAlives: true},
 	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 }
 
-// tunnelOnly uses a proxy only for HTTPS, where the proxy cannot read the request.
-func tunnelOnly(r *http.Request) (*url.URL, error) {
+// proxyForHTTPS uses a proxy only for HTTPS, where the proxy cannot read the request.
+func proxyForHTTPS(r *http.Request) (*url.URL, error) {
 	if r.URL.Scheme != "https" {
 		return nil, nil
 	}

@@ -107,8 +107,8 @@ func (s *setup) ask(c *cobra.Command, mayPrompt bool) error {
 	return cli.Usagef("%w; nothing was written", err)
 }
 
-// existing returns the path of a file in the target folder, or "" if there is no such file.
-func (s *setup) existing(name string) string {
+// existingFile returns the path of a file in the target folder, or "" if there is no such file.
+func (s *setup) existingFile(name string) string {
 	path := filepath.Join(s.dir, name)
 	if _, err := os.Lstat(path); err != nil {
 		return ""

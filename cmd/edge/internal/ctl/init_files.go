@@ -39,7 +39,7 @@ func (s *setup) files() ([]newFile, error) {
 
 	host, port, _ := net.SplitHostPort(s.values["admin-listen"])
 	token := port != "" && host != "localhost" && !net.ParseIP(host).IsLoopback()
-	if token && s.existing(tokenFile) == "" {
+	if token && s.existingFile(tokenFile) == "" {
 		files = append(files, newFile{name: tokenFile, data: newSecret(), mode: serviceMode})
 	}
 
@@ -100,7 +100,7 @@ func (s *setup) operatorFiles() []newFile {
 		return []newFile{{name: revision.PublicKeyFile, data: s.invitation.OperatorKeys, mode: publicMode}}
 	}
 
-	hasKeys := s.existing(revision.PrivateKeyFile) != "" || s.existing(revision.PublicKeyFile) != ""
+	hasKeys := s.existingFile(revision.PrivateKeyFile) != "" || s.existingFile(revision.PublicKeyFile) != ""
 	if s.network != nil || hasKeys {
 		return nil
 	}
@@ -174,17 +174,17 @@ func (s *setup) networkFiles() (map[string]string, error) {
 
 // settingsText returns edge.yaml. key and token tell whether the node has these files.
 func (s *setup) settingsText(key, token bool) string {
-	line := func(name, value string) string { return when(value != "", name+": "+scalar(value)+"\n") }
+	line := func(name, value string) string { return textIf(value != "", name+": "+scalar(value)+"\n") }
 	list := func(name, value string) string {
 		items := strings.FieldsFunc(value, func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
 		for i := range items {
 			items[i] = strconv.Quote(items[i])
 		}
-		return when(len(items) > 0, name+": ["+strings.Join(items, ", ")+"]\n")
+		return textIf(len(items) > 0, name+": ["+strings.Join(items, ", ")+"]\n")
 	}
 	section := func(name string, lines ...string) string {
 		lines = slices.DeleteFunc(lines, func(l string) bool { return l == "" })
-		return when(len(lines) > 0, name+":\n  "+strings.Join(lines, "  "))
+		return textIf(len(lines) > 0, name+":\n  "+strings.Join(lines, "  "))
 	}
 
 	v, kept := s.values, s.installation.kept
@@ -200,13 +200,13 @@ func (s *setup) settingsText(key, token bool) string {
 		line("state", state) +
 		list("origins", v["origins"]) + line("catalogue", v["catalogue"]) +
 		section("listen", line("http", v["listen-http"])) +
-		section("admin", line("listen", v["admin-listen"]), line("token_file", when(token, tokenFile)),
-			when(token, "guard_reads: true\n")) +
+		section("admin", line("listen", v["admin-listen"]), line("token_file", textIf(token, tokenFile)),
+			textIf(token, "guard_reads: true\n")) +
 		section("cache", line("memory", kept["memory"]), list("memcached", v["cache-memcached"]),
 			line("disk", disk), line("disk_size", diskSize), list("ignore_query", v["cache-ignore-query"])) +
 		section("timeouts", line("answer", v["timeouts-answer"]), line("unsafe_answer", v["timeouts-unsafe-answer"])) +
 		section("geo", line("database", v["geo-database"]), line("update", v["geo-update"])) +
 		line("advertise", v["advertise"]) +
 		section("gossip", line("listen", v["gossip-listen"]), line("advertise", v["gossip-advertise"]),
-			list("join", v["gossip-join"]), line("label", v["gossip-label"]), line("key_file", when(key, keyFile)))
+			list("join", v["gossip-join"]), line("label", v["gossip-label"]), line("key_file", textIf(key, keyFile)))
 }

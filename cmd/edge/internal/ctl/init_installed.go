@@ -124,7 +124,7 @@ func (s *setup) chooseFolder(c *cobra.Command, invitationID string) (err error) 
 	s.journal.Command = command
 
 	i := &s.installation
-	file := s.existing(settings.DefaultFile)
+	file := s.existingFile(settings.DefaultFile)
 	if file != "" {
 		i.packaged, _ = os.ReadFile(file)
 		i.kept = readPackaged(i.packaged)
@@ -229,7 +229,7 @@ func dropInText(listen string) []byte {
 func (i installation) prepareStart(ctx context.Context, cfg settings.Config) string {
 	_, err := os.Stat("/run/systemd/system")
 	if err != nil || !i.hasSocket {
-		return when(i.group != nil, "runuser -u "+serviceUser+" -- ") + "edge serve --config " + scalar(cfg.File)
+		return textIf(i.group != nil, "runuser -u "+serviceUser+" -- ") + "edge serve --config " + scalar(cfg.File)
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)

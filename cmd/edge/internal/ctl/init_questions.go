@@ -25,14 +25,14 @@ func (s *setup) questions() []question {
 	list := slices.Concat(s.nodeQuestions(), s.networkQuestions(), s.regionQuestions(), []question{s.geoQuestion()})
 	if s.invitation != nil {
 		for i, q := range list {
-			list[i] = s.invited(q)
+			list[i] = s.adaptForJoin(q)
 		}
 	}
 	return list
 }
 
-// when returns text if the condition holds, and "" otherwise.
-func when(condition bool, text string) string {
+// textIf returns text if the condition holds, and "" otherwise.
+func textIf(condition bool, text string) string {
 	if condition {
 		return text
 	}
@@ -62,58 +62,58 @@ func (s *setup) nodeQuestions() []question {
 func (s *setup) geoQuestion() question {
 	const prompt = "Download the free GeoIP database DB-IP Lite, and keep it current? yes or no"
 	return question{flag: "geo-update", help: "source of GeoIP downloads: dbip (DB-IP Lite, no account), a URL or no",
-		prompt: when(s.values["geo-database"] == "", prompt), terminalOnly: true, preset: "no",
+		prompt: textIf(s.values["geo-database"] == "", prompt), terminalOnly: true, preset: "no",
 		aliases: map[string]string{"yes": "dbip", "y": "dbip", "no": "", "n": "", "none": "", "off": ""}}
 }
 
 func (s *setup) networkQuestions() []question {
 	joins := s.values["gossip-join"] != ""
-	alone := when(s.values["gossip-listen"] == "" && !joins, "it has no effect without --gossip-listen")
+	alone := textIf(s.values["gossip-listen"] == "" && !joins, "it has no effect without --gossip-listen")
 	listen, _ := netip.ParseAddrPort(s.values["gossip-listen"])
 	wildcard := listen.Addr().IsUnspecified()
-	hasNetwork := cmp.Or(s.existing("regions/network.yaml"), s.existing("regions/network.yml")) != ""
+	hasNetwork := cmp.Or(s.existingFile("regions/network.yaml"), s.existingFile("regions/network.yml")) != ""
 	return []question{
 		{flag: "gossip-join", help: "gossip addresses of running nodes, like 198.51.100.7:7946",
 			prompt: "Node to join, like 198.51.100.7:7946 (empty for a new network)"},
 		{flag: "gossip-listen", help: "this node's IP address and gossip port, like 198.51.100.8:7946", required: joins,
-			prompt: "Gossip address of this node, like 198.51.100.8:7946" + when(!joins, " (empty for a single node)")},
+			prompt: "Gossip address of this node, like 198.51.100.8:7946" + textIf(!joins, " (empty for a single node)")},
 		{flag: "gossip-advertise", help: "gossip address that other nodes connect to, like 198.51.100.8:7946",
-			prompt: when(wildcard, "Gossip address that other nodes connect to"), required: wildcard, unused: alone},
+			prompt: textIf(wildcard, "Gossip address that other nodes connect to"), required: wildcard, unused: alone},
 		{flag: "advertise", help: "URL at which other edges reach this node (default: from its addresses)",
 			preset: s.advertisedURL(), unused: alone},
 		{flag: "gossip-label", help: "name of the network, the same on all nodes (default mirrornet)", unused: alone},
 		{flag: "gossip-key-file", help: "the network's gossip key file, to copy; a new network gets a new key",
-			prompt: when(joins, "Copy of the network's gossip.key"), preset: s.existing(keyFile),
+			prompt: textIf(joins, "Copy of the network's gossip.key"), preset: s.existingFile(keyFile),
 			required: joins && !listen.Addr().IsLoopback(), unused: alone},
 		{flag: "regions", help: "folder with the region files of the network to join, to copy", required: joins,
-			prompt: when(joins, "Copy of the network's regions folder"), preset: when(hasNetwork, s.existing("regions")),
+			prompt: textIf(joins, "Copy of the network's regions folder"), preset: textIf(hasNetwork, s.existingFile("regions")),
 			check: func(dir string) (err error) { s.network, err = region.Load(dir); return err }},
 	}
 }
 
 func (s *setup) regionQuestions() []question {
 	v := s.values
-	known := when(s.knownRegion(), "region "+v["region"]+" already has a file")
+	known := textIf(s.knownRegion(), "region "+v["region"]+" already has a file")
 	_, port, _ := net.SplitHostPort(v["listen-http"])
 	centre, located := geo.CountryPoint(strings.ToUpper(v["country"]))
 	placed := v["country"] != "" || s.given["lat"] != "" // otherwise the country is missing, and nothing else
 	list := []question{
 		{flag: "region", help: "name of this node's region, like europe", required: true,
-			prompt: "Region of this node, like europe", preset: when(s.network == nil, settings.DefaultRegion)},
+			prompt: "Region of this node, like europe", preset: textIf(s.network == nil, settings.DefaultRegion)},
 	}
 	for _, q := range []question{
 		{flag: "url", help: "public URL of the region, like https://europe.example.org", required: true,
-			prompt: "Public URL of the region", preset: when(s.network == nil, "http://"+v["region"]+".localhost:"+port)},
+			prompt: "Public URL of the region", preset: textIf(s.network == nil, "http://"+v["region"]+".localhost:"+port)},
 		{flag: "title", help: "display name of the region, like Europe (Hinxton)"},
 		{flag: "country", help: "country code of the servers, like GB", required: s.given["lat"] == "",
 			prompt: "Country of the servers, like GB"},
 		{flag: "lat", help: "latitude of the servers, north positive (default: the country's centre)", required: placed,
-			prompt: "Latitude, north positive", preset: when(located, fmt.Sprintf("%.2f", centre.Lat()))},
+			prompt: "Latitude, north positive", preset: textIf(located, fmt.Sprintf("%.2f", centre.Lat()))},
 		{flag: "lon", help: "longitude of the servers, east positive (default: the country's centre)", required: placed,
-			prompt: "Longitude, east positive", preset: when(located, fmt.Sprintf("%.2f", centre.Lon()))},
+			prompt: "Longitude, east positive", preset: textIf(located, fmt.Sprintf("%.2f", centre.Lon()))},
 		{flag: "canonical", help: "URL that all regions serve, with a hostname of its own, like https://rest.example.org",
 			prompt: "URL that all regions serve", preset: canonicalFor(v["url"]), required: v["url"] != "",
-			unused: when(s.network != nil, "the existing network.yaml sets the canonical URLs")},
+			unused: textIf(s.network != nil, "the existing network.yaml sets the canonical URLs")},
 	} {
 		q.unused, q.check = cmp.Or(q.unused, known), s.checkRegion
 		list = append(list, q)
@@ -149,8 +149,8 @@ func canonicalFor(regional string) string {
 	if domain != "localhost" && !strings.Contains(domain, ".") {
 		label, domain = "", u.Hostname()
 	}
-	return when(label != "rest" && (domain == "localhost" || strings.Contains(domain, ".")),
-		u.Scheme+"://rest."+domain+when(u.Port() != "", ":"+u.Port()))
+	return textIf(label != "rest" && (domain == "localhost" || strings.Contains(domain, ".")),
+		u.Scheme+"://rest."+domain+textIf(u.Port() != "", ":"+u.Port()))
 }
 
 // announcedFor returns a pattern for announced.urls that matches the neighbours of a region's URL, like
@@ -170,7 +170,7 @@ func announcedFor(regional string) string {
 	if domain != own {
 		_, domain, _ = strings.Cut(domain, ".")
 	}
-	return u.Scheme + "://*." + domain + when(u.Port() != "", ":"+u.Port())
+	return u.Scheme + "://*." + domain + textIf(u.Port() != "", ":"+u.Port())
 }
 
 // checkSetting runs the checks of edge serve, and returns the problems of one setting.

@@ -108,7 +108,7 @@ func TestDefaultFolder(t *testing.T) {
 	}
 
 	dir, err = defaultFolder(installed, true, &notes)
-	if dir != when(root, installed) || (err == nil) != root {
+	if dir != textIf(root, installed) || (err == nil) != root {
 		t.Errorf("edge join: %q, %v", dir, err)
 	}
 

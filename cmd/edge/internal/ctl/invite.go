@@ -157,7 +157,7 @@ func signGrant(a *client, name region.Name) ([]byte, error) {
 
 func printIssued(t *tabwriter.Writer, i invite.Issued) {
 	fmt.Fprintf(t, "Run this on the new machine:\n\n  edge join %s%s\n\n", i.Token,
-		when(!i.RegionExists, " --url URL --country CODE"))
+		textIf(!i.RegionExists, " --url URL --country CODE"))
 
 	switch {
 	case i.RegionExists:
@@ -171,7 +171,7 @@ func printIssued(t *tabwriter.Writer, i invite.Issued) {
 
 	host, port, _ := net.SplitHostPort(i.Address)
 	fmt.Fprintf(t, "The new machine connects to TCP port %s of %s.%s\n", port, host,
-		when(isLoopbackHost(host), " That is loopback, so it works only on this machine."))
+		textIf(isLoopbackHost(host), " That is loopback, so it works only on this machine."))
 	fmt.Fprintf(t, "The token is a secret. It works once, until %s. To withdraw it: edge invite revoke %s\n",
 		i.Expires.UTC().Format(time.RFC3339), i.ID)
 }

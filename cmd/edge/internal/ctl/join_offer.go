@@ -45,8 +45,8 @@ func fetchInvitation(ctx context.Context, client *invite.Client) (*invitation, e
 	return i, nil
 }
 
-// invited adapts a question of edge init to edge join. The network supplies most values, so few questions remain.
-func (s *setup) invited(q question) question {
+// adaptForJoin adapts a question of edge init to edge join. The network supplies most values, so few questions remain.
+func (s *setup) adaptForJoin(q question) question {
 	i := s.invitation
 	switch q.flag {
 	case "url", "country", "lat", "lon", "title":
@@ -56,9 +56,9 @@ func (s *setup) invited(q question) question {
 		}
 		return q
 	case "region":
-		q.preset, q.check = string(i.Region), exactly(string(i.Region), "the token is for region")
+		q.preset, q.check = string(i.Region), mustEqual(string(i.Region), "the token is for region")
 	case "gossip-label":
-		q.preset, q.check = i.Label, exactly(i.Label, "the network's label is")
+		q.preset, q.check = i.Label, mustEqual(i.Label, "the network's label is")
 	case "gossip-key-file", "regions":
 		q.unused = "edge join fetches these files"
 	case "node":
@@ -70,7 +70,7 @@ func (s *setup) invited(q question) question {
 	case "gossip-advertise":
 		q.preset = i.publicAddress(s.values["gossip-listen"])
 	case "geo-update": // a database of the operator's own must not be overwritten
-		q.preset = when(s.values["geo-database"] == "", i.Settings[q.flag])
+		q.preset = textIf(s.values["geo-database"] == "", i.Settings[q.flag])
 	default:
 		q.preset = cmp.Or(i.Settings[q.flag], q.preset)
 	}
@@ -90,8 +90,8 @@ func (s *setup) repeatsRegion(flag string) bool {
 	return known && strings.EqualFold(strings.TrimSuffix(s.given[flag], "/"), value)
 }
 
-// exactly returns a check that accepts only one value.
-func exactly(want, reason string) func(string) error {
+// mustEqual returns a check that accepts only one value.
+func mustEqual(want, reason string) func(string) error {
 	return func(value string) error {
 		if value != want {
 			return fmt.Errorf("%s %s; remove this flag", reason, want)

@@ -24,7 +24,7 @@ func (s *setup) application() invite.Application {
 	v := s.values
 	gossip, _ := netip.ParseAddrPort(cmp.Or(v["gossip-advertise"], v["gossip-listen"])) // collect has checked it
 	return invite.Application{Node: v["node"], Gossip: gossip, URL: v["advertise"],
-		RegionFile: when(!s.knownRegion(), s.regionText())}
+		RegionFile: textIf(!s.knownRegion(), s.regionText())}
 }
 
 // checkApplication asks the inviting node whether it would admit this one, and whether the two reach each other.

@@ -128,7 +128,7 @@ changes. A stopped node uses them when it starts.`,
 
 		return a.print(c.OutOrStdout(), result, func(t *tabwriter.Writer) {
 			fmt.Fprintf(t, "The node trusts only %s%s. Its revisions stay.\n", keys,
-				when(!running, " from its next start or reload; it does not respond now"))
+				textIf(!running, " from its next start or reload; it does not respond now"))
 			fmt.Fprintln(t, "When all nodes trust the new key, run edge regions apply with it.")
 		})
 	}
@@ -191,7 +191,7 @@ func showOperatorCommand() *cobra.Command {
 
 		for _, key := range keys {
 			_, err = fmt.Fprintf(c.OutOrStdout(), "# %s%s\n%s", revision.Fingerprint(key),
-				when(!o.Trust.Keys.Has(key), ", replaced"), revision.Keys{key}.PEM())
+				textIf(!o.Trust.Keys.Has(key), ", replaced"), revision.Keys{key}.PEM())
 		}
 		return err
 	}

@@ -146,7 +146,7 @@ func revisionsTable(t *tabwriter.Writer, r adminapi.Status) {
 	fmt.Fprintln(t, "\nNodes run different revisions; compare their region files, especially network.yaml, "+
 		"or use edge regions apply:\nREVISION\tNODES")
 	for _, revision := range order {
-		fmt.Fprintf(t, "%s%s\t%s\n", revision, when(revision == r.Revision, " (asked)"), strings.Join(nodes[revision], " "))
+		fmt.Fprintf(t, "%s%s\t%s\n", revision, textIf(revision == r.Revision, " (asked)"), strings.Join(nodes[revision], " "))
 	}
 	if len(unknown) > 0 {
 		fmt.Fprintf(t, "not known yet\t%s\n", strings.Join(unknown, " "))

@@ -133,8 +133,8 @@ func fileChanges(old, next revision.Files) []fileChange {
 			continue
 		}
 
-		from := cmp.Or(when(old[name] == "", "/dev/null"), "current/"+name)
-		to := cmp.Or(when(next[name] == "", "/dev/null"), "new/"+name)
+		from := cmp.Or(textIf(old[name] == "", "/dev/null"), "current/"+name)
+		to := cmp.Or(textIf(next[name] == "", "/dev/null"), "new/"+name)
 		changes = append(changes, fileChange{name, udiff.Unified(from, to, old[name], next[name])})
 	}
 	return changes

@@ -62,7 +62,7 @@ func (n *Network) Advance(ctx context.Context, order Order) (Progress, error) {
 	}
 
 	step := cmp.Or(nextStep(rings, target), Retire)
-	if len(rings) < len(members) || len(strangers(outcomes)) > 0 {
+	if len(rings) < len(members) || len(unaskedNodes(outcomes)) > 0 {
 		step = Add
 	}
 	if step != Add && !pause(ctx, settleTime) {
@@ -74,7 +74,7 @@ func (n *Network) Advance(ctx context.Context, order Order) (Progress, error) {
 			outcomes[i] = n.ask(ctx, members[i], request{Step: step, Key: target})
 		}
 	})
-	outcomes = append(outcomes, strangers(outcomes)...)
+	outcomes = append(outcomes, unaskedNodes(outcomes)...)
 
 	p := Progress{Receipt: n.receipt(target, outcomes), Step: step, Resumed: resumed}
 	p.Finished = p.Complete() && nextStep(ringsOf(outcomes), target) == ""
@@ -100,8 +100,8 @@ func ringsOf(outcomes []outcome) (rings []ring) {
 	return rings
 }
 
-// strangers returns the nodes that were not asked, but that some member knows of.
-func strangers(outcomes []outcome) (unasked []outcome) {
+// unaskedNodes returns the nodes that were not asked, but that some member knows of.
+func unaskedNodes(outcomes []outcome) (unasked []outcome) {
 	listed := map[string]bool{}
 	for _, o := range outcomes {
 		listed[o.Node] = true

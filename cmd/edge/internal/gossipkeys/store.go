@@ -50,8 +50,8 @@ func decode(data []byte) (*saved, error) {
 	return &s, nil
 }
 
-// winsOver reports whether the saved keys apply in place of those in the key file.
-func (s *saved) winsOver(file [][]byte) bool {
+// overrides reports whether the saved keys apply in place of those in the key file.
+func (s *saved) overrides(file [][]byte) bool {
 	listed, current := digests(file), digests(s.Keys.secrets())
 	isNew := func(d string) bool { return !slices.Contains(s.Retired, d) && !slices.Contains(current, d) }
 
@@ -72,7 +72,7 @@ func Read(keyFile, state string) ([][]byte, error) {
 	if err := s.readSaved(); err != nil {
 		return nil, err
 	}
-	if s.saved != nil && s.saved.winsOver(file) {
+	if s.saved != nil && s.saved.overrides(file) {
 		return s.saved.Keys.secrets(), nil
 	}
 	return file, nil
@@ -154,7 +154,7 @@ func (s *Store) Reload() error {
 
 	switch {
 	case s.saved == nil:
-	case s.saved.winsOver(file):
+	case s.saved.overrides(file):
 		s.config.Logger.Info("using the rotated gossip key in place of gossip.key_file",
 			"key", s.ring()[0].fingerprint())
 	default:
@@ -216,7 +216,7 @@ func (s *Store) take(step Step, target key) (ring, error) {
 		return nil, fmt.Errorf("gossip.key_file: %w", err)
 	}
 	current := s.ring()
-	known := slices.EqualFunc(file, s.file, bytes.Equal) || (s.saved != nil && s.saved.winsOver(file))
+	known := slices.EqualFunc(file, s.file, bytes.Equal) || (s.saved != nil && s.saved.overrides(file))
 	if !known && slices.ContainsFunc(file, func(secret []byte) bool { return current.index(secret) < 0 }) {
 		return nil, errors.New("its gossip.key_file has a key that is not loaded yet; run edge reload there")
 	}

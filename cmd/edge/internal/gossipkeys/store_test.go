@@ -173,7 +173,7 @@ func FuzzDecode(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if !s.winsOver(s.Keys.secrets()) {
+		if !s.overrides(s.Keys.secrets()) {
 			t.Error("the keys lose against their own export")
 		}
 		for _, step := range []Step{Add, Use, Retire} {

@@ -125,7 +125,7 @@ func (s *Service) offer(_ context.Context, c call) (any, error) {
 	}
 
 	o.Region, o.Seen, o.Resumed = c.invitation.Region, c.from, c.invitation.State == Used
-	for _, i := range s.justUsed(c.invitation.ID) {
+	for _, i := range s.recentlyUsed(c.invitation.ID) {
 		if i.Gossip.Addr() != c.from {
 			o.TakenNames = append(o.TakenNames, i.Node)
 		}
@@ -133,9 +133,9 @@ func (s *Service) offer(_ context.Context, c call) (any, error) {
 	return o, nil
 }
 
-// justUsed returns the other invitations whose nodes may not have started yet. A name belongs to the machine that took
-// it last, until it is forgotten.
-func (s *Service) justUsed(own string) []Invitation {
+// recentlyUsed returns the other invitations whose nodes may not have started yet. A name belongs to the machine that
+// took it last, until it is forgotten.
+func (s *Service) recentlyUsed(own string) []Invitation {
 	now, all := s.config.now(), s.List()
 
 	return slices.DeleteFunc(slices.Clone(all), func(i Invitation) bool {
@@ -148,8 +148,8 @@ func (s *Service) justUsed(own string) []Invitation {
 	})
 }
 
-// admissible returns an error if the newcomer cannot join, or else the invitation's grant.
-func (s *Service) admissible(c call) (grant []byte, err error) {
+// checkAdmission returns an error if the newcomer cannot join, or else the invitation's grant.
+func (s *Service) checkAdmission(c call) (grant []byte, err error) {
 	if err := s.config.Network.Busy(); err != nil {
 		return nil, err
 	}
@@ -159,7 +159,7 @@ func (s *Service) admissible(c call) (grant []byte, err error) {
 		return nil, fmt.Errorf("--node: this machine has used the token as node %s; give that name", used.Node)
 	}
 
-	for _, i := range s.justUsed(c.invitation.ID) {
+	for _, i := range s.recentlyUsed(c.invitation.ID) {
 		if i.Node == a.Node && i.Gossip != a.Gossip {
 			return nil, fmt.Errorf("--node: a node named %s has just joined at %s; choose another name", a.Node, i.Gossip)
 		}
@@ -173,7 +173,7 @@ func (s *Service) admissible(c call) (grant []byte, err error) {
 }
 
 func (s *Service) check(ctx context.Context, c call) (any, error) {
-	if _, err := s.admissible(c); err != nil {
+	if _, err := s.checkAdmission(c); err != nil {
 		return nil, err
 	}
 	if c.application.Nonce == "" {
@@ -203,7 +203,7 @@ func (s *Service) redeem(ctx context.Context, c call) (any, error) {
 	}
 
 	c.invitation = i
-	grant, err := s.admissible(c)
+	grant, err := s.checkAdmission(c)
 	if err != nil {
 		return nil, err
 	}

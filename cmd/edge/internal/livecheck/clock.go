@@ -31,8 +31,8 @@ func Read(stated, sent, received time.Time) Reading {
 	return Reading{ahead: stated.Sub(sent.Add(half)), uncertainty: half}
 }
 
-// A witness is a machine whose clock the node's is compared with.
-type witness struct {
+// A referenceClock is a machine whose clock the node's is compared with.
+type referenceClock struct {
 	name   string
 	clock  Reading
 	signed bool // it verifies the node's signatures, which hold the time
@@ -40,20 +40,20 @@ type witness struct {
 
 // checkClock compares the node's clock with those of other nodes and the origins.
 func (c *checker) checkClock(ctx context.Context) []Result {
-	witnesses := slices.Concat(each(c.setup.Origins, func(o adminapi.Origin) []witness {
+	witnesses := slices.Concat(each(c.setup.Origins, func(o adminapi.Origin) []referenceClock {
 		return c.readOrigin(ctx, o)
 	})...)
 
 	for _, p := range c.peers() {
 		if p.err == nil {
-			witnesses = append(witnesses, witness{name: p.Name, clock: p.clock, signed: true})
+			witnesses = append(witnesses, referenceClock{name: p.Name, clock: p.clock, signed: true})
 		}
 	}
 	return []Result{judgeClock(c.Clock, witnesses).of("clock", "")}
 }
 
 // readOrigin returns the origin as a witness if it sends a Date header. The status does not matter.
-func (c *checker) readOrigin(ctx context.Context, o adminapi.Origin) []witness {
+func (c *checker) readOrigin(ctx context.Context, o adminapi.Origin) []referenceClock {
 	u, err := url.Parse(o.URL)
 	if err != nil || !c.reaches(u.Hostname()) {
 		return nil
@@ -72,10 +72,10 @@ func (c *checker) readOrigin(ctx context.Context, o adminapi.Origin) []witness {
 	age, _ := strconv.ParseUint(r.Header.Get("Age"), 10, 31) // a cache in between keeps the first Date
 	clock := Read(date.Add(time.Duration(age)*time.Second), r.sent, r.received)
 	clock.uncertainty += time.Second // Date has whole seconds
-	return []witness{{name: "origin " + u.Host, clock: clock, signed: c.setup.OriginKey}}
+	return []referenceClock{{name: "origin " + u.Host, clock: clock, signed: c.setup.OriginKey}}
 }
 
-func judgeClock(node Reading, witnesses []witness) Result {
+func judgeClock(node Reading, witnesses []referenceClock) Result {
 	if len(witnesses) == 0 {
 		return skipped("no other node and no origin told its time")
 	}

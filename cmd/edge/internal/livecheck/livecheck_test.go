@@ -186,7 +186,7 @@ func TestAddressFamilySeenByOtherNodes(t *testing.T) {
 func TestClockAllowsForTheRoundTrip(t *testing.T) {
 	sent := time.Now()
 	slow := Read(sent, sent, sent.Add(3*time.Minute))
-	expect(t, judgeClock(Reading{}, []witness{{name: "asia-1", clock: slow, signed: true}}), OK, "asia-1")
+	expect(t, judgeClock(Reading{}, []referenceClock{{name: "asia-1", clock: slow, signed: true}}), OK, "asia-1")
 }
 
 func TestCertificateTrustAndRenewal(t *testing.T) {

@@ -88,7 +88,7 @@ func (c *checker) judgeMemcached(ctx context.Context, server string) Result {
 }
 
 func (c *checker) judgeOpenMemcached(ctx context.Context, addresses []netip.Addr, port string) Result {
-	r := exposure(addresses, port, "lets anyone read and replace cached responses", func(address string) bool {
+	r := checkExposure(addresses, port, "lets anyone read and replace cached responses", func(address string) bool {
 		_, err := c.memcachedUsage(ctx, address)
 		return err == nil
 	})

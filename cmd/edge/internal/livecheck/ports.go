@@ -103,7 +103,7 @@ func (c *checker) checkAdmin(ctx context.Context) []Result {
 }
 
 func (c *checker) judgeOpenAdmin(ctx context.Context, addresses []netip.Addr) Result {
-	r := exposure(addresses, portOf(c.setup.Admin), "shows addresses, metrics and profiles without the token",
+	r := checkExposure(addresses, portOf(c.setup.Admin), "shows addresses, metrics and profiles without the token",
 		func(address string) bool {
 			reply, err := c.get(ctx, request{url: "http://" + address + "/status.json"})
 			return err == nil && reply.StatusCode == http.StatusOK
@@ -131,8 +131,8 @@ func (c *checker) outsideAddresses() []netip.Addr {
 	return slices.Compact(addresses)
 }
 
-// exposure tries a private port at each address. An open port is a failure, or a warning in a private network.
-func exposure(addresses []netip.Addr, port, harm string, isOpen func(address string) bool) Result {
+// checkExposure tries a private port at each address. An open port is a failure, or a warning in a private network.
+func checkExposure(addresses []netip.Addr, port, harm string, isOpen func(address string) bool) Result {
 	results := each(addresses, func(a netip.Addr) Result {
 		address := net.JoinHostPort(a.String(), port)
 		switch {

@@ -38,7 +38,7 @@ func (n acmeNode) openACME() (*acme.Manager, error) {
 		Names: n.certificateNames, Challenges: n.challenges, Network: network,
 		Keys: n.gossipKeys,
 		Settled: func() bool {
-			if !n.restarts.inCharge() { // both processes would order, and the old name server lacks the challenge
+			if !n.restarts.hasTakenOver() { // both processes would order, and the old name server lacks the challenge
 				return false
 			}
 			age := time.Since(started)

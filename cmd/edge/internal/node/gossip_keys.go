@@ -63,7 +63,7 @@ func (n *node) followSuccessor() {
 
 // handingOver returns an error while two processes may take part in gossip as this node.
 func (n *node) handingOver() error {
-	if n.restarts.ready.Load() == nil || !n.restarts.inCharge() {
+	if n.restarts.ready.Load() == nil || !n.restarts.hasTakenOver() {
 		return errors.New("the node is starting; try again in a few seconds")
 	}
 	return n.restarts.drainsFrozen()

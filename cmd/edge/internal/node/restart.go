@@ -48,8 +48,8 @@ type restarts struct {
 	passing   atomic.Bool               // a successor is starting or has taken over
 }
 
-// inCharge reports whether the predecessor, if any, has had time to stop acting for the node.
-func (r *restarts) inCharge() bool {
+// hasTakenOver reports whether the predecessor, if any, has had time to stop acting for the node.
+func (r *restarts) hasTakenOver() bool {
 	ready := r.ready.Load()
 	return r.inherited == nil || (ready != nil && time.Since(*ready) > handoverOverlap)
 }

@@ -9,12 +9,12 @@ import (
 func TestSuccessorTakesChargeAfterOverlap(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := restarts{inherited: &handoverState{}}
-		starting := r.inCharge()
+		starting := r.hasTakenOver()
 		r.ready.Store(new(time.Now()))
-		overlapping := r.inCharge()
+		overlapping := r.hasTakenOver()
 		time.Sleep(2 * handoverOverlap)
-		if starting || overlapping || !r.inCharge() {
-			t.Errorf("in charge while starting: %t, during the overlap: %t, later: %t", starting, overlapping, r.inCharge())
+		if starting || overlapping || !r.hasTakenOver() {
+			t.Errorf("in charge while starting: %t, during the overlap: %t, later: %t", starting, overlapping, r.hasTakenOver())
 		}
 	})
 }

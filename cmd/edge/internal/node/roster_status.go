@@ -74,8 +74,8 @@ func (n *node) forgotten(g gossip.Node) bool {
 	return away && n.roster.Removed(g.Name)
 }
 
-// drifting returns the nodes that run another revision of the region map.
-func (n *node) drifting() (names []string) {
+// onOtherRevision returns the nodes that run another revision of the region map.
+func (n *node) onOtherRevision() (names []string) {
 	r := n.edge.Status()
 	for i := range r.Nodes {
 		if r.Differs(&r.Nodes[i]) {
@@ -97,7 +97,7 @@ func (n *node) memberWarnings() (warnings []string) {
 	case len(members) > 0:
 		warnings = append(warnings, fmt.Sprintf("this node is alone: it cannot reach %s, so it may miss purges and "+
 			"revisions; check those nodes and the gossip port, or run edge members forget NAME for a node that is gone",
-			someOf(roster.AbsentNames(members))))
+			abridgedList(roster.AbsentNames(members))))
 	case n.gossip.JoinFails():
 		warnings = append(warnings, "this node is alone: it cannot join through gossip.join, so it may miss purges and "+
 			"revisions; remove the cause that the log names, or remove gossip.join if no other node is left")
@@ -106,9 +106,9 @@ func (n *node) memberWarnings() (warnings []string) {
 			"revisions; start another node or name one in gossip.join, or restart this node if it is the only one")
 	}
 
-	if names := n.drifting(); len(names) > 0 {
+	if names := n.onOtherRevision(); len(names) > 0 {
 		warnings = append(warnings, fmt.Sprintf("the region map differs between this node and %s, "+
-			"so clients may be routed differently; edge regions shows the revisions", someOf(names)))
+			"so clients may be routed differently; edge regions shows the revisions", abridgedList(names)))
 	}
 	if err := n.roster.SaveError(); err != nil {
 		warnings = append(warnings, "state: cannot save the list of nodes, so a restart may lose some: "+err.Error())
@@ -125,8 +125,8 @@ func (n *node) receiptWarning() string {
 	return ""
 }
 
-// someOf lists the first names and counts the rest.
-func someOf(names []string) string {
+// abridgedList lists the first names and counts the rest.
+func abridgedList(names []string) string {
 	const most = 5
 	if len(names) <= most {
 		return strings.Join(names, ", ")
@@ -144,5 +144,5 @@ func (n *node) registerMemberMetrics(m *observe.Metrics) {
 	m.Gauge("mirrornet_nodes_absent", "Nodes that belong to the network but are stopped or unreachable.", nil,
 		func() float64 { return float64(len(roster.AbsentNames(n.remembered()))) })
 	m.Gauge("mirrornet_nodes_drifting", "Live nodes that run another revision of the region map than this one.", nil,
-		func() float64 { return float64(len(n.drifting())) })
+		func() float64 { return float64(len(n.onOtherRevision())) })
 }

@@ -28,7 +28,7 @@ func (b *Base) Sign(key ed25519.PrivateKey, d Draft) ([]Signed, error) {
 
 	var records []Signed
 	switch current := b.Current.Revision; {
-	case current != nil && current.saysTheSame(next) && b.Current.Signer.Equal(PublicKey(key)):
+	case current != nil && current.sameContent(next) && b.Current.Signer.Equal(PublicKey(key)):
 		return []Signed{b.Current.Signed}, nil
 
 	case current != nil:
@@ -49,7 +49,7 @@ func (b *Base) Sign(key ed25519.PrivateKey, d Draft) ([]Signed, error) {
 	return append(records, record.Signed), err
 }
 
-func (r *Revision) saysTheSame(other Revision) bool {
+func (r *Revision) sameContent(other Revision) bool {
 	return maps.Equal(r.Files, other.Files) && slices.Equal(r.Removed, other.Removed) &&
 		slices.Equal(r.Settled, other.Settled)
 }

@@ -60,8 +60,8 @@ type reply struct {
 }
 
 // Digest summarizes the node's records. It is empty if the node has no key, and so takes no part.
-func (r *Store) Digest() string {
-	v := r.view.Load()
+func (st *Store) Digest() string {
+	v := st.view.Load()
 	if len(v.trust.Keys) == 0 {
 		return ""
 	}
@@ -69,7 +69,7 @@ func (r *Store) Digest() string {
 }
 
 // Respond handles another node's request.
-func (r *Store) Respond(node string, body []byte) []byte {
+func (st *Store) Respond(node string, body []byte) []byte {
 	var in request
 	var out reply
 
@@ -78,9 +78,9 @@ func (r *Store) Respond(node string, body []byte) []byte {
 	case err != nil:
 		out = reply{State: Refused, Detail: "the request is damaged"}
 	case in.Confirm != "":
-		out = r.receive(node, in)
+		out = st.receive(node, in)
 	default:
-		out.Handover, out.Records = r.view.Load().handover.signed, r.missingFrom(in.Have)
+		out.Handover, out.Records = st.view.Load().handover.signed, st.missingFrom(in.Have)
 	}
 	out.Rotates = true
 
@@ -88,30 +88,30 @@ func (r *Store) Respond(node string, body []byte) []byte {
 	return text
 }
 
-func (r *Store) receive(node string, in request) reply {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+func (st *Store) receive(node string, in request) reply {
+	st.mu.Lock()
+	defer st.mu.Unlock()
 
-	if err := r.config.Frozen(); err != nil {
+	if err := st.config.Frozen(); err != nil {
 		return reply{State: purge.Unconfirmed, Detail: "the node is restarting, and catches up afterwards"}
 	}
 
-	keysErr := r.addHandover(in.Handover)
-	err := r.add(in.Records)
+	keysErr := st.addHandover(in.Handover)
+	err := st.add(in.Records)
 	if in.Confirm.isHandover() {
 		err = keysErr
 	}
 
 	if err != nil {
-		r.config.Logger.Warn("refused a revision", "from", node, "error", err)
+		st.config.Logger.Warn("refused a revision", "from", node, "error", err)
 		return reply{State: Refused, Detail: oneLine(err)}
 	}
-	return r.confirm(in.Confirm)
+	return st.confirm(in.Confirm)
 }
 
-func (r *Store) missingFrom(have []ID) (list []Signed) {
+func (st *Store) missingFrom(have []ID) (list []Signed) {
 	size := 0
-	for _, record := range r.view.Load().history.records() {
+	for _, record := range st.view.Load().history.records() {
 		if size < replyBudget && !slices.Contains(have, record.ID) {
 			list = append(list, record.Signed)
 			size += len(record.Signed.Content)
@@ -120,13 +120,13 @@ func (r *Store) missingFrom(have []ID) (list []Signed) {
 	return list
 }
 
-func (r *Store) exchange(ctx context.Context, node string, out request) (in reply, err error) {
+func (st *Store) exchange(ctx context.Context, node string, out request) (in reply, err error) {
 	body, err := json.Marshal(out)
 	if err != nil {
 		return in, err
 	}
 
-	body, err = r.config.Network.Exchange(ctx, node, body)
+	body, err = st.config.Network.Exchange(ctx, node, body)
 	if err != nil {
 		return in, err
 	}
@@ -138,40 +138,40 @@ func (r *Store) exchange(ctx context.Context, node string, out request) (in repl
 }
 
 // Notice makes Run compare the digests now. It does not block.
-func (r *Store) Notice() {
+func (st *Store) Notice() {
 	select {
-	case r.notice <- struct{}{}:
+	case st.notice <- struct{}{}:
 	default:
 	}
 }
 
 // Run fetches the records that this node has missed, until ctx ends. It returns nil.
-func (r *Store) Run(ctx context.Context) error {
+func (st *Store) Run(ctx context.Context) error {
 	tick := time.NewTicker(catchUpEvery)
 	defer tick.Stop()
 
-	c := catchUp{store: r, timeout: firstTimeout}
+	c := catchUp{store: st, timeout: firstTimeout}
 	for {
-		if r.config.Network != nil {
+		if st.config.Network != nil {
 			c.round(ctx)
 		}
 
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-r.notice:
+		case <-st.notice:
 		case <-tick.C:
-			r.saveAgain()
+			st.saveAgain()
 		}
 	}
 }
 
-func (r *Store) saveAgain() {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+func (st *Store) saveAgain() {
+	st.mu.Lock()
+	defer st.mu.Unlock()
 
-	if r.unsaved.Load() != nil {
-		r.save(r.view.Load().history)
+	if st.unsaved.Load() != nil {
+		st.save(st.view.Load().history)
 	}
 }
 

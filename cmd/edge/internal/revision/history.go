@@ -51,14 +51,14 @@ func (h History) Current() Record {
 	return h.revisions[0]
 }
 
-// essential returns the records that determine the files in force.
-func (h History) essential() []Record {
+// recordsInForce returns the records that determine the files in force.
+func (h History) recordsInForce() []Record {
 	return slices.Concat(h.revisions[:min(len(h.revisions), 1)], h.joins)
 }
 
 // records returns all records, the essential ones first.
 func (h History) records() []Record {
-	return append(h.essential(), h.revisions[min(len(h.revisions), 1):]...)
+	return append(h.recordsInForce(), h.revisions[min(len(h.revisions), 1):]...)
 }
 
 func (h History) find(id ID) (Record, bool) {

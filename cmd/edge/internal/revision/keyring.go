@@ -110,7 +110,7 @@ func (k *keyring) warnings(a authority, history History) (list []string) {
 			oneLine(k.stateErr), PublicKeyFile)
 	}
 
-	essential := history.essential()
+	essential := history.recordsInForce()
 	i := slices.IndexFunc(essential, func(r Record) bool { return !a.vouchesFor(r) })
 	switch {
 	case i >= 0 && len(a.trust.Keys) == 0:

@@ -30,18 +30,18 @@ type Overview struct {
 }
 
 // Overview describes the node. withAnnounced is the Map with the regions that other nodes announce.
-func (r *Store) Overview(withAnnounced *region.Map) Overview {
-	v := r.view.Load()
+func (st *Store) Overview(withAnnounced *region.Map) Overview {
+	v := st.view.Load()
 	o := Overview{Trust: v.trust, History: v.history.entries(), Announced: Files{},
 		Rotates: true, Handover: v.handover.signed, Kept: keptOf(v.history, v.trust.Keys)}
-	o.ReadsReplicas, o.OldNodes = true, r.config.OldNodes()
+	o.ReadsReplicas, o.OldNodes = true, st.config.OldNodes()
 	o.Unvouched = slices.ContainsFunc(v.history.records(), func(record Record) bool { return !v.vouchesFor(record) })
 
-	for _, record := range v.history.essential() {
+	for _, record := range v.history.recordsInForce() {
 		o.Records = append(o.Records, record.Signed)
 	}
 	if v.history.Current().ID == "" {
-		o.Folder = v.folderFiles(r.config.Dir)
+		o.Folder = v.folderFiles(st.config.Dir)
 	}
 
 	maps.Copy(o.Announced, v.own)
@@ -51,9 +51,9 @@ func (r *Store) Overview(withAnnounced *region.Map) Overview {
 		}
 	}
 
-	o.Inhabited = []region.Name{region.Name(r.config.Self.Region)}
-	if r.config.Network != nil {
-		for _, peer := range r.config.Network.Peers() {
+	o.Inhabited = []region.Name{region.Name(st.config.Self.Region)}
+	if st.config.Network != nil {
+		for _, peer := range st.config.Network.Peers() {
 			o.Inhabited = append(o.Inhabited, region.Name(peer.Region))
 		}
 	}

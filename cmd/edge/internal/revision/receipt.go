@@ -22,32 +22,32 @@ const (
 	Superseded purge.State = "superseded"
 )
 
-// spread sends records to all nodes, and reports whether the one named id is in force there. They spread even if ctx
+// broadcast sends records to all nodes, and reports whether the one named id is in force there. They spread even if ctx
 // ends.
-func (r *Store) spread(ctx context.Context, id ID, records []Signed) purge.Receipt {
+func (st *Store) broadcast(ctx context.Context, id ID, records []Signed) purge.Receipt {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), purge.ReceiptTimeout)
 	defer cancel()
 
 	var peers []purge.Peer
 	var warning string
-	if r.config.Network != nil {
-		peers, warning = r.config.Network.Peers(), r.config.Network.Warning()
+	if st.config.Network != nil {
+		peers, warning = st.config.Network.Peers(), st.config.Network.Warning()
 	}
 
-	out := request{Handover: r.view.Load().handover.signed, Records: records, Confirm: id}
+	out := request{Handover: st.view.Load().handover.signed, Records: records, Confirm: id}
 	began := time.Now()
 	results := make([]purge.NodeResult, len(peers), len(peers)+1)
 
 	var pushes sync.WaitGroup
 	for i, peer := range peers {
 		pushes.Go(func() {
-			in := r.push(ctx, peer, out)
+			in := st.push(ctx, peer, out)
 			results[i] = result(peer, in, time.Since(began))
 		})
 	}
 	pushes.Wait()
 
-	own := r.confirm(id)
+	own := st.confirm(id)
 	if warning != "" {
 		own.Detail = strings.TrimSuffix(warning+"; "+own.Detail, "; ")
 	}
@@ -55,17 +55,17 @@ func (r *Store) spread(ctx context.Context, id ID, records []Signed) purge.Recei
 		own.State = purge.Unconfirmed
 	}
 
-	results = append(results, result(r.config.Self, own, 0))
+	results = append(results, result(st.config.Self, own, 0))
 	slices.SortFunc(results, func(a, b purge.NodeResult) int { return cmp.Compare(a.Node, b.Node) })
-	return purge.Receipt{ID: string(id), Issuer: r.config.Self.Node, Nodes: results}
+	return purge.Receipt{ID: string(id), Issuer: st.config.Self.Node, Nodes: results}
 }
 
-func (r *Store) push(ctx context.Context, peer purge.Peer, out request) reply {
+func (st *Store) push(ctx context.Context, peer purge.Peer, out request) reply {
 	if peer.Absence != "" {
 		return reply{State: purge.Unconfirmed, Detail: peer.Absence}
 	}
 
-	in, err := r.exchange(ctx, peer.Node, out)
+	in, err := st.exchange(ctx, peer.Node, out)
 	tooOld := errors.Is(err, ErrUnsupported) || (err == nil && !in.Rotates)
 
 	switch {
@@ -96,12 +96,12 @@ func result(p purge.Peer, in reply, took time.Duration) purge.NodeResult {
 }
 
 // confirm reports whether a record or a handover is in force on this node.
-func (r *Store) confirm(id ID) reply {
+func (st *Store) confirm(id ID) reply {
 	if id.isHandover() {
-		return r.confirmHandover(id)
+		return st.confirmHandover(id)
 	}
 
-	v := r.view.Load()
+	v := st.view.Load()
 	record, known := v.history.find(id)
 
 	switch {
@@ -119,10 +119,10 @@ func (r *Store) confirm(id ID) reply {
 		return reply{State: Superseded, Detail: fmt.Sprintf("the node has revision %s", v.history.Current().ID)}
 	}
 
-	if r.folder == "" {
+	if st.folder == "" {
 		return reply{State: purge.Confirmed, Detail: "applied, but the node has no state folder to keep it in"}
 	}
-	if err := r.unsaved.Load(); err != nil {
+	if err := st.unsaved.Load(); err != nil {
 		return reply{State: purge.Confirmed, Detail: "applied, but not yet saved for a restart: " + oneLine(*err)}
 	}
 	return reply{State: purge.Confirmed}

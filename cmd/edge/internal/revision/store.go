@@ -74,50 +74,50 @@ func Open(c Config) *Store {
 }
 
 // newView also notes which records must outlast their key. The caller holds r.mu.
-func (r *Store) newView(a authority, history History) *view {
-	r.keys.state.Kept = keptOf(history, a.trust.Keys)
+func (st *Store) newView(a authority, history History) *view {
+	st.keys.state.Kept = keptOf(history, a.trust.Keys)
 
-	v := newView(a, history, r.config.Folder.Map(), region.Name(r.config.Self.Region))
-	v.keyWarnings = r.keys.warnings(a, history)
+	v := newView(a, history, st.config.Folder.Map(), region.Name(st.config.Self.Region))
+	v.keyWarnings = st.keys.warnings(a, history)
 	return v
 }
 
 // Map returns the regions in force, without those that other nodes only announce.
-func (r *Store) Map() *region.Map { return r.view.Load().m }
+func (st *Store) Map() *region.Map { return st.view.Load().m }
 
 // Files returns the files of Map.
-func (r *Store) Files() Files { return r.view.Load().files(r.config.Dir) }
+func (st *Store) Files() Files { return st.view.Load().files(st.config.Dir) }
 
 // Applied returns the revision in force. It is empty while the regions folder applies.
-func (r *Store) Applied() ID { return r.view.Load().applied.ID }
+func (st *Store) Applied() ID { return st.view.Load().applied.ID }
 
 // Trust returns the network's name and the operator's public keys.
-func (r *Store) Trust() Trust { return r.view.Load().trust }
+func (st *Store) Trust() Trust { return st.view.Load().trust }
 
 // Removed reports whether the operator has removed a region.
-func (r *Store) Removed(name region.Name) bool { return r.view.Load().removed(name) }
+func (st *Store) Removed(name region.Name) bool { return st.view.Load().removed(name) }
 
 // Refused returns the number of records that failed verification.
-func (r *Store) Refused() uint64 { return r.refused.Load() }
+func (st *Store) Refused() uint64 { return st.refused.Load() }
 
 // Find returns a record.
-func (r *Store) Find(id ID) (Signed, bool) {
-	record, ok := r.view.Load().history.find(id)
+func (st *Store) Find(id ID) (Signed, bool) {
+	record, ok := st.view.Load().history.find(id)
 	return record.Signed, ok
 }
 
 // Refresh takes a change of the regions folder into account.
-func (r *Store) Refresh() {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+func (st *Store) Refresh() {
+	st.mu.Lock()
+	defer st.mu.Unlock()
 
-	v := r.view.Load()
-	r.publish(v.authority, v.history)
+	v := st.view.Load()
+	st.publish(v.authority, v.history)
 }
 
 // add verifies and adds records. It returns the first error, but adds the valid ones. The caller holds r.mu.
-func (r *Store) add(list []Signed) (first error) {
-	v := r.view.Load()
+func (st *Store) add(list []Signed) (first error) {
+	v := st.view.Load()
 
 	var records []Record
 	for _, signed := range list {
@@ -127,7 +127,7 @@ func (r *Store) add(list []Signed) (first error) {
 			continue
 		}
 
-		r.refused.Add(1)
+		st.refused.Add(1)
 		if first == nil {
 			first = err
 		}
@@ -135,95 +135,95 @@ func (r *Store) add(list []Signed) (first error) {
 
 	history := v.history.With(records...)
 	if history.digest() != v.history.digest() {
-		r.publish(v.authority, history)
+		st.publish(v.authority, history)
 	}
 	return first
 }
 
 // publish puts a history in force, and then saves it, so that a slow disk does not delay the routing. The caller holds
 // r.mu. A receipt therefore still waits for the disk.
-func (r *Store) publish(a authority, history History) {
-	v := r.newView(a, history)
-	old := r.view.Swap(v)
-	r.config.OnChange()
+func (st *Store) publish(a authority, history History) {
+	v := st.newView(a, history)
+	old := st.view.Swap(v)
+	st.config.OnChange()
 
-	r.save(history)
-	r.Notice()
+	st.save(history)
+	st.Notice()
 
 	if v.applied.ID != "" && v.applied.ID != old.applied.ID {
-		r.config.Logger.Info("revision applied", "id", v.applied.ID, "was", old.applied.ID,
+		st.config.Logger.Info("revision applied", "id", v.applied.ID, "was", old.applied.ID,
 			"author", v.applied.Revision.Author, "message", v.applied.Revision.Message)
 
-		r.baseline.Store(new(v.folder.Revision()))
-		r.folder.saveBaseline(v.folder.Revision())
+		st.baseline.Store(new(v.folder.Revision()))
+		st.folder.saveBaseline(v.folder.Revision())
 	}
 	if !v.trust.Keys.Same(old.trust.Keys) {
-		r.config.Logger.Info("operator's keys changed", "keys", v.trust.Keys.String(), "were", old.trust.Keys.String())
+		st.config.Logger.Info("operator's keys changed", "keys", v.trust.Keys.String(), "were", old.trust.Keys.String())
 	}
 	if !maps.Equal(v.joined, old.joined) {
-		r.config.Logger.Info("joined regions changed", "regions", v.joined.Regions())
+		st.config.Logger.Info("joined regions changed", "regions", v.joined.Regions())
 	}
 }
 
 // saveKeys reports whether the state folder holds the keys. The caller holds r.mu.
-func (r *Store) saveKeys() bool {
-	err := r.keys.save()
+func (st *Store) saveKeys() bool {
+	err := st.keys.save()
 	if err != nil {
-		r.unsaved.Store(&err)
+		st.unsaved.Store(&err)
 	}
 	return err == nil
 }
 
 // save makes the folder hold the keys and the history. The keys come first, because they verify the records after a
 // restart. The caller holds r.mu.
-func (r *Store) save(history History) {
-	keysSaved := r.saveKeys()
+func (st *Store) save(history History) {
+	keysSaved := st.saveKeys()
 
 	for _, record := range history.records() {
-		if r.saved[record.ID] {
+		if st.saved[record.ID] {
 			continue
 		}
 
-		if err := r.folder.save(record); err != nil {
-			r.unsaved.Store(&err)
+		if err := st.folder.save(record); err != nil {
+			st.unsaved.Store(&err)
 			return
 		}
-		r.saved[record.ID] = true
+		st.saved[record.ID] = true
 	}
 	if keysSaved {
-		r.unsaved.Store(nil)
+		st.unsaved.Store(nil)
 	}
 
 	kept := history.ids()
-	for id := range r.saved {
+	for id := range st.saved {
 		if !slices.Contains(kept, id) {
-			r.folder.remove(id)
-			delete(r.saved, id)
+			st.folder.remove(id)
+			delete(st.saved, id)
 		}
 	}
 }
 
 // Warnings returns the conditions that need an operator's attention.
-func (r *Store) Warnings() (list []string) {
-	v := r.view.Load()
+func (st *Store) Warnings() (list []string) {
+	v := st.view.Load()
 	list = slices.Clone(v.keyWarnings)
 
 	if v.unusable != nil {
 		list = append(list, oneLine(v.unusable))
 	}
-	if err := r.unsaved.Load(); err != nil {
+	if err := st.unsaved.Load(); err != nil {
 		list = append(list, "state: cannot save a revision or the operator's keys, so a restart may undo a change: "+
 			oneLine(*err))
 	}
-	if v.removed(region.Name(r.config.Self.Region)) {
+	if v.removed(region.Name(st.config.Self.Region)) {
 		list = append(list, fmt.Sprintf("region %s was removed from the network; run edge members leave, or stop this node",
-			r.config.Self.Region))
+			st.config.Self.Region))
 	}
 
-	edited := v.folder.Revision() != *r.baseline.Load() && v.folder.Revision() != v.m.Revision()
+	edited := v.folder.Revision() != *st.baseline.Load() && v.folder.Revision() != v.m.Revision()
 	if v.applied.ID != "" && edited {
 		list = append(list, fmt.Sprintf("regions: the files in %s have changed, but revision %s is in force; "+
-			"put them in force with edge regions apply", r.config.Dir, v.applied.ID))
+			"put them in force with edge regions apply", st.config.Dir, v.applied.ID))
 	}
 	return list
 }
@@ -232,31 +232,31 @@ func oneLine(err error) string { return strings.ReplaceAll(err.Error(), "\n", ";
 
 // Apply puts revisions in force on all nodes. Each must follow the previous one, and the first the current one. If the
 // last is current already, Apply only sends it again. After an error, nothing has changed.
-func (r *Store) Apply(ctx context.Context, list []Signed) (purge.Receipt, error) {
-	id, err := r.acceptRevisions(list)
+func (st *Store) Apply(ctx context.Context, list []Signed) (purge.Receipt, error) {
+	id, err := st.acceptRevisions(list)
 	if err != nil {
 		return purge.Receipt{}, err
 	}
-	return r.spread(ctx, id, list), nil
+	return st.broadcast(ctx, id, list), nil
 }
 
-func (r *Store) acceptRevisions(list []Signed) (ID, error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+func (st *Store) acceptRevisions(list []Signed) (ID, error) {
+	st.mu.Lock()
+	defer st.mu.Unlock()
 
 	if len(list) == 0 {
 		return "", errors.New("the request holds no revision")
 	}
-	if err := r.config.Frozen(); err != nil {
+	if err := st.config.Frozen(); err != nil {
 		return "", err
 	}
 
-	v := r.view.Load()
+	v := st.view.Load()
 	previous := v.history.Current()
 	for _, signed := range list {
 		record, err := v.trust.openRevision(signed)
 		if err != nil {
-			r.refused.Add(1)
+			st.refused.Add(1)
 			return "", err
 		}
 
@@ -266,10 +266,10 @@ func (r *Store) acceptRevisions(list []Signed) (ID, error) {
 		previous = record
 	}
 
-	if err := checkReadable(v.history.Current(), previous.Revision.Files, r.config.OldNodes()); err != nil {
+	if err := checkReadable(v.history.Current(), previous.Revision.Files, st.config.OldNodes()); err != nil {
 		return "", err
 	}
-	return previous.ID, r.add(list)
+	return previous.ID, st.add(list)
 }
 
 // checkSuccessor returns an error unless next may replace current, whose ID may be empty.
@@ -292,13 +292,13 @@ func checkSuccessor(current, next Record) error {
 }
 
 // CanAdmit returns an error unless a region with this file can join.
-func (r *Store) CanAdmit(name region.Name, file []byte) error {
+func (st *Store) CanAdmit(name region.Name, file []byte) error {
 	joining, _, err := parseJoining(name, file)
 	if err != nil {
 		return err
 	}
 
-	m := r.Map()
+	m := st.Map()
 	if _, taken := m.Region(name); taken {
 		return fmt.Errorf("region %s exists already", name)
 	}
@@ -311,25 +311,25 @@ func (r *Store) CanAdmit(name region.Name, file []byte) error {
 }
 
 // Admit adds the region of a grant on all nodes. After an error, nothing has changed.
-func (r *Store) Admit(ctx context.Context, grant Grant, file []byte) (purge.Receipt, error) {
-	record, err := r.acceptJoin(grant, file)
+func (st *Store) Admit(ctx context.Context, grant Grant, file []byte) (purge.Receipt, error) {
+	record, err := st.acceptJoin(grant, file)
 	if err != nil {
 		return purge.Receipt{}, err
 	}
-	return r.spread(ctx, record.ID, []Signed{record.Signed}), nil
+	return st.broadcast(ctx, record.ID, []Signed{record.Signed}), nil
 }
 
-func (r *Store) acceptJoin(grant Grant, file []byte) (Record, error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+func (st *Store) acceptJoin(grant Grant, file []byte) (Record, error) {
+	st.mu.Lock()
+	defer st.mu.Unlock()
 
-	record, err := r.Trust().signJoin(grant, file)
+	record, err := st.Trust().signJoin(grant, file)
 	if err != nil {
 		return Record{}, err
 	}
-	if err := errors.Join(r.config.Frozen(), r.CanAdmit(record.join.region.Name, file)); err != nil {
+	if err := errors.Join(st.config.Frozen(), st.CanAdmit(record.join.region.Name, file)); err != nil {
 		return Record{}, err
 	}
 
-	return record, r.add([]Signed{record.Signed})
+	return record, st.add([]Signed{record.Signed})
 }

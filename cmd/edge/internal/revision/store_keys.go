@@ -11,76 +11,76 @@ import (
 )
 
 // SetKeys takes in the content of the key file, and the keys of [Choose]. The node's records stay.
-func (r *Store) SetKeys(keys Keys) { r.reloadKeys(keys, nil) }
+func (st *Store) SetKeys(keys Keys) { st.reloadKeys(keys, nil) }
 
 // KeepKeys is like SetKeys for a key file that cannot be read.
-func (r *Store) KeepKeys(cause error) { r.reloadKeys(nil, cause) }
+func (st *Store) KeepKeys(cause error) { st.reloadKeys(nil, cause) }
 
-func (r *Store) reloadKeys(keys Keys, fileErr error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+func (st *Store) reloadKeys(keys Keys, fileErr error) {
+	st.mu.Lock()
+	defer st.mu.Unlock()
 
-	v := r.view.Load()
-	r.keys.readFiles(keys, fileErr)
-	next := r.keys.state.authority(v.trust.Network)
+	v := st.view.Load()
+	st.keys.readFiles(keys, fileErr)
+	next := st.keys.state.authority(v.trust.Network)
 
 	history := v.history
 	if !next.trust.Keys.Same(v.trust.Keys) {
-		history = history.With(r.keys.load(v.verifier())...)
-		r.noteLoaded()
+		history = history.With(st.keys.load(v.verifier())...)
+		st.noteLoaded()
 	}
-	r.publish(next, history)
+	st.publish(next, history)
 
-	if r.config.Frozen() == nil { // otherwise the next process has yet to read it
-		r.keys.removeChosen()
+	if st.config.Frozen() == nil { // otherwise the next process has yet to read it
+		st.keys.removeChosen()
 	}
-	r.logKeyWarnings()
+	st.logKeyWarnings()
 }
 
 // noteLoaded takes in what the keyring has found on disk. The caller holds r.mu.
-func (r *Store) noteLoaded() {
-	if r.keys.loadErr != nil {
-		r.config.Logger.Warn("ignoring saved revisions", "error", r.keys.loadErr)
+func (st *Store) noteLoaded() {
+	if st.keys.loadErr != nil {
+		st.config.Logger.Warn("ignoring saved revisions", "error", st.keys.loadErr)
 	}
 
-	for _, id := range r.keys.ignored {
-		delete(r.saved, id)
+	for _, id := range st.keys.ignored {
+		delete(st.saved, id)
 	}
-	for _, id := range r.keys.loaded {
-		r.saved[id] = true
+	for _, id := range st.keys.loaded {
+		st.saved[id] = true
 	}
 }
 
 // KeyWarnings returns those of the Warnings that concern the operator's keys.
-func (r *Store) KeyWarnings() []string { return r.view.Load().keyWarnings }
+func (st *Store) KeyWarnings() []string { return st.view.Load().keyWarnings }
 
-func (r *Store) logKeyWarnings() {
-	for _, text := range r.KeyWarnings() {
-		r.config.Logger.Warn("operator's key", "warning", text)
+func (st *Store) logKeyWarnings() {
+	for _, text := range st.KeyWarnings() {
+		st.config.Logger.Warn("operator's key", "warning", text)
 	}
 }
 
 // HandOver puts a change of keys in force on all nodes. A node confirms only what it has saved. After an error, nothing
 // has changed.
-func (r *Store) HandOver(ctx context.Context, signed Signed) (purge.Receipt, error) {
-	id, err := r.acceptHandover(signed)
+func (st *Store) HandOver(ctx context.Context, signed Signed) (purge.Receipt, error) {
+	id, err := st.acceptHandover(signed)
 	if err != nil {
 		return purge.Receipt{}, err
 	}
-	return r.spread(ctx, id, nil), nil
+	return st.broadcast(ctx, id, nil), nil
 }
 
 var errChangedMeanwhile = errors.New("the network has changed meanwhile, so run the command again")
 
-func (r *Store) acceptHandover(signed Signed) (ID, error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+func (st *Store) acceptHandover(signed Signed) (ID, error) {
+	st.mu.Lock()
+	defer st.mu.Unlock()
 
-	if err := r.config.Frozen(); err != nil {
+	if err := st.config.Frozen(); err != nil {
 		return "", err
 	}
 
-	v := r.view.Load()
+	v := st.view.Load()
 	h, err := openHandover(v.trust.Network, signed)
 	if err != nil {
 		return "", err
@@ -92,13 +92,13 @@ func (r *Store) acceptHandover(signed Signed) (ID, error) {
 	if omitted || h.Number != v.handover.Number+1 {
 		return "", errChangedMeanwhile
 	}
-	return h.id(), r.addHandover(&signed)
+	return h.id(), st.addHandover(&signed)
 }
 
 // addHandover puts a handover in force if it is later than the node's, and follows from the keys that may sign now. It
 // ends the records that no key vouches for any more. signed may be nil. The caller holds r.mu.
-func (r *Store) addHandover(signed *Signed) error {
-	v := r.view.Load()
+func (st *Store) addHandover(signed *Signed) error {
+	v := st.view.Load()
 	if signed == nil {
 		return nil
 	}
@@ -108,7 +108,7 @@ func (r *Store) addHandover(signed *Signed) error {
 		return nil
 	}
 
-	state := r.keys.state
+	state := st.keys.state
 	state.Handover = signed
 	next := state.authority(v.trust.Network)
 
@@ -125,7 +125,7 @@ func (r *Store) addHandover(signed *Signed) error {
 			"run edge keys operator trust there", v.trust.Keys)
 	}
 	if err != nil {
-		r.refused.Add(1)
+		st.refused.Add(1)
 		return err
 	}
 
@@ -135,32 +135,32 @@ func (r *Store) addHandover(signed *Signed) error {
 			staying = append(staying, record)
 			continue
 		}
-		r.config.Logger.Warn("dropped a record of a replaced key, because the new key does not vouch for it",
+		st.config.Logger.Warn("dropped a record of a replaced key, because the new key does not vouch for it",
 			"id", record.ID, "key", Fingerprint(record.Signer))
 	}
 
-	r.keys.state, r.keys.stateErr = state, nil
-	r.publish(next, History{}.With(staying...))
+	st.keys.state, st.keys.stateErr = state, nil
+	st.publish(next, History{}.With(staying...))
 	return nil
 }
 
 // confirmHandover reports whether a handover is in force on this node, and would be so after a restart.
-func (r *Store) confirmHandover(id ID) reply {
-	v := r.view.Load()
+func (st *Store) confirmHandover(id ID) reply {
+	v := st.view.Load()
 	if v.handover.id() != id {
 		return reply{State: Superseded, Detail: fmt.Sprintf("the node has the change of keys %s", v.handover.id())}
 	}
 
-	for _, record := range v.history.essential() {
+	for _, record := range v.history.recordsInForce() {
 		if v.handover.outgoing(record.Signer) && !v.handover.keeps(record) {
 			return reply{State: purge.Unconfirmed, Detail: "the node has " + record.name() + ", which is still spreading"}
 		}
 	}
 
-	if r.folder == "" {
+	if st.folder == "" {
 		return reply{State: purge.Unconfirmed, Detail: "the node cannot save the key; write a folder as state in edge.yaml"}
 	}
-	if err := r.unsaved.Load(); err != nil {
+	if err := st.unsaved.Load(); err != nil {
 		return reply{State: purge.Unconfirmed, Detail: "the node cannot save the key: " + oneLine(*err)}
 	}
 	return reply{State: purge.Confirmed}

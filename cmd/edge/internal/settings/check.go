@@ -41,7 +41,7 @@ func Check(read func() (Config, error)) (Config, *region.Map, error) {
 func (c Config) checkFiles() (m *region.Map, problems cli.Problems) {
 	report := func(field string, err error) {
 		if err != nil {
-			problems = append(problems, c.blame(field+": "+err.Error()))
+			problems = append(problems, c.nameVariable(field+": "+err.Error()))
 		}
 	}
 
@@ -82,7 +82,7 @@ func (c Config) checkFiles() (m *region.Map, problems cli.Problems) {
 			Label: c.Label, AdvertiseAddr: c.GossipAdvertise, Allowed: c.Allow})
 		if err != nil {
 			for line := range strings.Lines(err.Error()) {
-				problems = append(problems, c.blame(gossipField(strings.TrimSuffix(line, "\n"))))
+				problems = append(problems, c.nameVariable(gossipField(strings.TrimSuffix(line, "\n"))))
 			}
 		}
 	}
@@ -136,9 +136,9 @@ func checkFolder(dir string) error {
 	}
 }
 
-// blame replaces the setting's path at the start of problem with the name of its environment variable, if the value
-// came from the environment.
-func (c Config) blame(problem string) string {
+// nameVariable replaces the setting's path at the start of problem with the name of its environment variable, if the
+// value came from the environment.
+func (c Config) nameVariable(problem string) string {
 	field, text, _ := strings.Cut(problem, ": ")
 	path, _, _ := strings.Cut(field, "[")
 	if strings.HasPrefix(path, "datasets.") { // one variable holds the whole section

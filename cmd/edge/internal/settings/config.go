@@ -142,7 +142,7 @@ func Read(file string, lookupEnv func(string) (string, bool), flags map[string]s
 	}
 	if len(wrong) > 0 {
 		for i := range wrong {
-			blamed := c.blame(wrong[i])
+			blamed := c.nameVariable(wrong[i])
 			if blamed == wrong[i] && file != "" {
 				blamed = file + ": " + blamed
 			}

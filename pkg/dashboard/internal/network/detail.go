@@ -63,7 +63,7 @@ func newDetail(r *status.Report, name region.Name, o *operators) *detail {
 	d := &detail{Region: g, Sign: display.StateClass(g.State)}
 	var sum totals
 	for _, n := range r.Nodes {
-		if n.Region == name && belongs(&n) {
+		if n.Region == name && isMember(&n) {
 			d.members = append(d.members, n)
 			d.Nodes = append(d.Nodes, nodeHead{n.Name, n.Self})
 			sum.add(n.Figures)
@@ -160,7 +160,7 @@ func (d *detail) addPeerRows(r *status.Report) {
 	d.row("Membership", cell{Text: "–"}, func(n status.Node) cell {
 		age := display.Ago(r.Time, n.Since)
 		if age != "just now" {
-			age = after("for ", age)
+			age = suffix("for ", age)
 		}
 		return cell{Text: n.Membership, More: age, Sign: display.StateClass(n.Membership), State: true}
 	})

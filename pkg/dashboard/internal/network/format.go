@@ -11,8 +11,8 @@ import (
 
 func degrees(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }
 
-// after returns joint followed by text without its final period, or "" if text is empty.
-func after(joint, text string) string {
+// suffix returns joint followed by text without its final period, or "" if text is empty.
+func suffix(joint, text string) string {
 	if text == "" {
 		return ""
 	}

@@ -79,7 +79,7 @@ func (v *View) Graphs() *graphs {
 			Current: choice.Name == r.Range})
 	}
 	g.setTimes(r, v.Range() == "")
-	classes := v.assignPens(g, r.Regions)
+	classes := v.assignColours(g, r.Regions)
 	for _, q := range quantities {
 		g.List = append(g.List, g.draw(q, r.Regions, classes, v.Selected))
 	}
@@ -114,8 +114,8 @@ func (g *graphs) setTimes(r *history.Report, stretch bool) {
 	}
 }
 
-// assignPens fills the legend. It returns the CSS classes of the selected and the busiest regions.
-func (v *View) assignPens(g *graphs, regions []history.Series) map[region.Name]string {
+// assignColours fills the legend. It returns the CSS classes of the selected and the busiest regions.
+func (v *View) assignColours(g *graphs, regions []history.Series) map[region.Name]string {
 	named := highest(regions, pens, func(s history.Series) (sum float64) {
 		if s.Region == v.Selected {
 			return math.Inf(1)

@@ -146,7 +146,7 @@ func place(spots, labelled []*spot, size labelSize, of func(*spot) *label) (comp
 	// Crowded spots go first, because they have the fewest options.
 	crowds := make(map[*spot]int, len(labelled))
 	for _, s := range labelled {
-		crowds[s] = crowd(s, spots)
+		crowds[s] = countNeighbours(s, spots)
 	}
 	order := slices.Clone(labelled)
 	slices.SortStableFunc(order, func(a, b *spot) int { return cmp.Compare(crowds[b], crowds[a]) })
@@ -186,7 +186,7 @@ func (t *boxes) overlap(b box) bool {
 	return false
 }
 
-func crowd(s *spot, spots []*spot) (n int) {
+func countNeighbours(s *spot, spots []*spot) (n int) {
 	for _, o := range spots {
 		if math.Hypot(o.x-s.x, o.y-s.y) < 120 {
 			n++

@@ -165,7 +165,7 @@ func (v *View) drawRegions(
 			troubled++
 		}
 
-		k.Title = string(g.Name) + " " + g.State + after(": ", g.Title)
+		k.Title = string(g.Name) + " " + g.State + suffix(": ", g.Title)
 		m.Marks = append(m.Marks, k)
 		spots = append(spots, &k.spot)
 

@@ -102,14 +102,14 @@ func NewView(q url.Values, v *status.Visit, o *status.Operators) *View {
 	return n
 }
 
-// belongs reports whether a node is part of the network. A node that has left is, if it is expected to return.
-func belongs(n *status.Node) bool { return n.Membership != "left" || n.Absent }
+// isMember reports whether a node is part of the network. A node that has left is, if it is expected to return.
+func isMember(n *status.Node) bool { return n.Membership != "left" || n.Absent }
 
 // nodesByRegion groups the nodes that belong to the network by region.
 func nodesByRegion(r *status.Report) map[region.Name][]*status.Node {
 	nodes := map[region.Name][]*status.Node{}
 	for i := range r.Nodes {
-		if n := &r.Nodes[i]; belongs(n) {
+		if n := &r.Nodes[i]; isMember(n) {
 			nodes[n.Region] = append(nodes[n.Region], n)
 		}
 	}

@@ -20,7 +20,7 @@ func (*View) Role(o status.Origin) string {
 		if o.DifferingSpecies > 0 {
 			details = append(details, "differs in "+counted(o.DifferingSpecies, "species", "species"))
 		}
-		return string(o.Role) + after(": ", strings.Join(details, ", "))
+		return string(o.Role) + suffix(": ", strings.Join(details, ", "))
 	}
 	return string(o.Role)
 }

@@ -85,7 +85,7 @@ func newRouteQuery(a *status.Asked) (v routeQuery) {
 			}
 		}
 	}
-	v.Sentence += after(": ", reason) + "."
+	v.Sentence += suffix(": ", reason) + "."
 	return v
 }
 

@@ -71,12 +71,12 @@ func (p *problems) checkRegions(r *status.Report) (serving, regions int) {
 			if g.Drained != "" {
 				p.add(3, "%s is drained %s.", g.Name, g.Drained)
 			} else {
-				p.add(3, "%s is draining%s.", g.Name, after(": ", g.Why))
+				p.add(3, "%s is draining%s.", g.Name, suffix(": ", g.Why))
 			}
 		case "unreachable":
-			p.add(5, "%s is unreachable%s.", g.Name, after(": ", g.Why))
+			p.add(5, "%s is unreachable%s.", g.Name, suffix(": ", g.Why))
 		default:
-			p.add(4, "%s is %s%s.", g.Name, g.State, after(": ", g.Why))
+			p.add(4, "%s is %s%s.", g.Name, g.State, suffix(": ", g.Why))
 		}
 		regions++
 		if g.State == "serving" && len(g.Without) > 0 {
@@ -112,7 +112,7 @@ func (p *problems) checkFailures(r *status.Report) {
 		p.add(4, "Most of the latest requests to %s have failed.", listed(ongoing))
 	}
 	if len(recent) > 0 {
-		p.add(2, "In the last minute, %s of %s requests to %s failed.", large(failed), large(of), listed(recent))
+		p.add(2, "In the last minute, %s of %s requests to %s failed.", thousands(failed), thousands(of), listed(recent))
 	}
 }
 
@@ -144,7 +144,7 @@ func (p *problems) checkNodes(r *status.Report) (healthy, nodes int) {
 
 	var refusing, noOrigin, noMemcached []string
 	for _, n := range r.Nodes {
-		if !belongs(&n) {
+		if !isMember(&n) {
 			continue
 		}
 

@@ -72,7 +72,7 @@ func (r nodeRow) Brief(now time.Time) string {
 	if age := display.Ago(now, r.Since); age == "just now" {
 		s += " " + age
 	} else {
-		s += after(" for ", age)
+		s += suffix(" for ", age)
 	}
 	if r.RTT > 0 {
 		s += ", " + milliseconds(r.RTT) + " away"

@@ -79,9 +79,9 @@ func (p *problems) checkUpstreams(r *status.Report) {
 	check := func(server string, u *status.Upstream, weight int) {
 		switch u.State {
 		case apispec.UpstreamDown:
-			p.add(weight, "%s has been down since %s%s.", server, display.Moment(r.Time, u.Since), after(": ", u.Reason))
+			p.add(weight, "%s has been down since %s%s.", server, display.Moment(r.Time, u.Since), suffix(": ", u.Reason))
 		case apispec.UpstreamSlow:
-			p.add(3, "%s has been slow since %s%s.", server, display.Moment(r.Time, u.Since), after(": ", u.Reason))
+			p.add(3, "%s has been slow since %s%s.", server, display.Moment(r.Time, u.Since), suffix(": ", u.Reason))
 		}
 
 		if u.Quota.Low() {
@@ -96,7 +96,7 @@ func (p *problems) checkUpstreams(r *status.Report) {
 		if m.LocalData {
 			weight = 3
 		}
-		check("The mirrored server"+after(" behind ", m.name(mirrors)), &m.Upstream, weight)
+		check("The mirrored server"+suffix(" behind ", m.name(mirrors)), &m.Upstream, weight)
 	}
 
 	for _, d := range r.Datasets {
@@ -140,7 +140,7 @@ func (v *View) Upstreams() (part upstreamPart) {
 			server = cmp.Or(v.upstreamHost(), server)
 		}
 
-		part.Cards = append(part.Cards, upstreamCard{Title: "Mirrored server" + after(" behind ", m.name(mirrors)),
+		part.Cards = append(part.Cards, upstreamCard{Title: "Mirrored server" + suffix(" behind ", m.name(mirrors)),
 			State: m.State, Sign: upstreamSign(m.State), Sentence: m.sentence(server, v.Now), Tiles: m.tiles(v.Now)})
 	}
 	return part
@@ -203,7 +203,7 @@ func (m *mirror) sentence(server string, now time.Time) string {
 	}
 
 	text := fmt.Sprintf("%s has been %s since %s (%s)%s.", server, m.State, display.Moment(now, m.Since), age,
-		after(": ", m.Reason))
+		suffix(": ", m.Reason))
 	switch m.State {
 	case apispec.UpstreamSlow:
 		text += " " + served + " come at once. Other requests wait."
@@ -234,9 +234,9 @@ func (m *mirror) tiles(now time.Time) []tile {
 
 	outage := tile{Name: "Last outage", Value: "none", More: []string{"since the mirror started"}}
 	if o := m.Outage; o != nil {
-		outage = tile{Name: "Answered in this outage", Value: large(m.EdgeHits + o.Answered), More: []string{
-			large(m.EdgeHits) + " by edges, " + large(o.Answered) + " by the mirror",
-			large(o.Failed) + " failed at the mirror",
+		outage = tile{Name: "Answered in this outage", Value: thousands(m.EdgeHits + o.Answered), More: []string{
+			thousands(m.EdgeHits) + " by edges, " + thousands(o.Answered) + " by the mirror",
+			thousands(o.Failed) + " failed at the mirror",
 		}}
 
 		if !o.Ended.IsZero() {
@@ -248,4 +248,4 @@ func (m *mirror) tiles(now time.Time) []tile {
 	return []tile{stored, outage, quota, queue}
 }
 
-func large(n uint64) string { return display.Thousands(int(min(n, math.MaxInt64))) }
+func thousands(n uint64) string { return display.Thousands(int(min(n, math.MaxInt64))) }

@@ -104,4 +104,4 @@ func (v *View) Warnings() (warnings []string) {
 }
 
 // Metered reports whether an origin has no catalogue and a rate limit. Probes of its endpoints would use up the limit.
-func (v *View) Metered(origin string) bool { return v.standing(origin).absence.metered }
+func (v *View) Metered(origin string) bool { return v.originStatus(origin).absence.metered }

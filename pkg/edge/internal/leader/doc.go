@@ -20,7 +20,7 @@
 // Once a node has delivered new data, no request that begins later in its region gets the old data. docs/operate.md
 // has the exceptions. Cache keys and stored responses follow the catalogue, so a node leaves its old data in one step.
 //
-//   - A node that switches, starts or recovers from a freeze holds its requests until its siblings agree (meet.go).
+//   - A node that switches, starts or recovers from a freeze holds its requests until its siblings agree (peers.go).
 //   - Siblings, and the processes of a handover, use HTTP for that, because gossip gives no answers (siblings.go).
 //   - A response with other data waits for the decision. A replica's is refused unless the node switches (judge.go).
 //

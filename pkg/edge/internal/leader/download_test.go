@@ -8,7 +8,7 @@ func TestEqualCataloguesShareOneCopy(t *testing.T) {
 
 	view := &View{Current: current}
 	for _, v := range []*Version{nil, version("115"), next, version("116")} {
-		view.event.origins = append(view.event.origins, sighting{version: v})
+		view.event.origins = append(view.event.origins, observation{version: v})
 	}
 
 	for text, want := range map[string]*Version{"115": current, "116": next, "117": nil} {

@@ -17,8 +17,8 @@ func labelOf(h http.Header) label {
 	return label{h.Get(apispec.ReleaseField), h.Get(apispec.FingerprintField)}
 }
 
-// explains reports whether a response may come from the data of s. A nil s explains nothing.
-func (s *Version) explains(l label) bool {
+// mayHaveProduced reports whether a response may come from the data of s. A nil s explains nothing.
+func (s *Version) mayHaveProduced(l label) bool {
 	if s == nil {
 		return false
 	}
@@ -49,7 +49,7 @@ const (
 // reach a client while the region still serves the old data.
 func (c *Keeper) CatchUp(source fetch.Source, h http.Header) {
 	current, got, p := c.Current(), labelOf(h), c.poller.Load()
-	if current == nil || p == nil || current.explains(got) {
+	if current == nil || p == nil || current.mayHaveProduced(got) {
 		return
 	}
 
@@ -76,7 +76,7 @@ func (v *View) judge(asked *View, source fetch.Source, h http.Header, absence bo
 
 	// Among replicas, a source with other data is merely early or late, so clients never get that data. An origin that
 	// has taken the lead may have responded before it got the data with which it leads.
-	if !v.Current.explains(labelOf(h)) && v.replicated() {
+	if !v.Current.mayHaveProduced(labelOf(h)) && v.replicated() {
 		tookTheLead := source.Name == v.Leader && source.Name != asked.Leader && asked.Leader != ""
 		if tookTheLead || v.strict(source) {
 			return Refused
@@ -120,7 +120,7 @@ func (c *Keeper) MustNotMix(source fetch.Source) bool {
 
 // strict reports whether, among replicas, clients must never get other data than the catalogue's from a source.
 func (v *View) strict(source fetch.Source) bool {
-	o := v.standing(source.Name)
+	o := v.originStatus(source.Name)
 
 	switch {
 	case o == &unlisted: // a sibling or parent with other data is skipped anyway
@@ -128,34 +128,34 @@ func (v *View) strict(source fetch.Source) bool {
 	case o.name == v.Leader: // the node cannot follow it yet
 		return o.failed || o.round < o.owed || v.state.Borrowed
 	}
-	return o.version == nil || o.replica != nil || v.state.prefers(v.event, o.sighting)
+	return o.version == nil || o.replica != nil || v.state.prefers(v.event, o.observation)
 }
 
 // Replicated reports whether the data in use, or that of any origin, comes from a published folder.
 func (c *Keeper) Replicated() bool { return c.View().replicated() }
 
 func (v *View) replicated() bool {
-	published := func(o sighting) bool { return o.version.published() != nil }
+	published := func(o observation) bool { return o.version.published() != nil }
 	return v.Current != nil && (v.Current.published() != nil || slices.ContainsFunc(v.event.origins, published))
 }
 
 // catchUpWithOrigin has an origin polled, and tells Run if a miss needs its data.
 func (p *poller) catchUpWithOrigin(name string, got label) {
-	o, since := p.View().standing(name), p.round.Load()
+	o, since := p.View().originStatus(name), p.round.Load()
 	if o == &unlisted { // the list has just changed
-		o = p.send(message{}).standing(name)
+		o = p.send(message{}).originStatus(name)
 	}
 
 	claim := name + " " + got.release + " " + got.fingerprint
 	_, unexplained := p.unexplained.Get(claim, time.Now())
-	if !unexplained && (o.failed || !o.version.explains(got)) {
+	if !unexplained && (o.failed || !o.version.mayHaveProduced(got)) {
 		polled := p.awaitPoll(name, since, time.Now().Add(silentAfter+2*o.source.Latency))
-		o = p.View().standing(name)
+		o = p.View().originStatus(name)
 
 		// A load balancer's servers may differ, or the catalogue may be unavailable. Not each response must wait.
 		// Among replicas, a failed poll is repeated, because it makes the node refuse the response.
 		repeats := o.failed && p.Replicated()
-		hopeless := (polled && !o.version.explains(got)) || (!polled && !repeats)
+		hopeless := (polled && !o.version.mayHaveProduced(got)) || (!polled && !repeats)
 		if hopeless {
 			p.unexplained.Put(claim, true, time.Now().Add(pollInterval), time.Now())
 		}
@@ -164,7 +164,7 @@ func (p *poller) catchUpWithOrigin(name string, got label) {
 	view := p.View()
 	leads, ifAway := view.mayLeadForMiss(name)
 	if ifAway {
-		latency := view.standing(view.Leader).source.Latency
+		latency := view.originStatus(view.Leader).source.Latency
 		leads = !p.awaitPoll(view.Leader, since, time.Now().Add(originWait+2*latency))
 	}
 	if leads {
@@ -175,14 +175,14 @@ func (p *poller) catchUpWithOrigin(name string, got label) {
 // mayLeadForMiss reports whether a standby leads if a miss needs it: now, or only if the leading origin proves to be
 // away.
 func (v *View) mayLeadForMiss(name string) (now, ifAway bool) {
-	s, e, o := v.state, v.event, v.standing(name)
+	s, e, o := v.state, v.event, v.originStatus(name)
 	if name == v.Leader || !o.answers() || !v.replicated() {
 		return false, false
 	}
 
 	e.needed = name
-	succeeds := o.replica != nil && s.succeeds(o.sighting)
-	now = s.returns(e, o.sighting) || (succeeds && s.isAway(s.leader(e)))
+	succeeds := o.replica != nil && s.succeeds(o.observation)
+	now = s.returns(e, o.observation) || (succeeds && s.isAway(s.leader(e)))
 	return now, succeeds && !now
 }
 
@@ -191,7 +191,7 @@ func (p *poller) catchUpWithRegion(node fetch.Source, got label) {
 	key := node.Name + " " + got.release + " " + got.fingerprint
 
 	_, _, _ = p.consulting.Do(p.ctx, key, func(ctx context.Context) (struct{}, error) {
-		_, err := p.consult(ctx, node, silentAfter, false)
+		_, err := p.queryPeer(ctx, node, silentAfter, false)
 		return struct{}{}, err
 	})
 }

@@ -28,7 +28,7 @@ type state struct {
 // origins has changed, or time has passed.
 type event struct {
 	now      time.Time
-	origins  []sighting // in the configured order; not empty
+	origins  []observation // in the configured order; not empty
 	takeover time.Duration
 	order    *status.Promotion // the operators' latest; may be nil
 
@@ -36,8 +36,8 @@ type event struct {
 	peer   *peer  // what another node serves
 }
 
-// sighting is the result of an origin's polls and health checks.
-type sighting struct {
+// observation is the result of an origin's polls and health checks.
+type observation struct {
 	name      string
 	version   *Version  // its last catalogue; nil before the first
 	polled    time.Time // when its last poll ended
@@ -58,7 +58,7 @@ func step(before state, e event) (state, effects) {
 
 	s.keepListed(e)
 	if e.peer != nil {
-		do.reason = s.meet(e, e.peer)
+		do.reason = s.followPeer(e, e.peer)
 	}
 	if s.current == nil {
 		s.start(e)
@@ -70,7 +70,7 @@ func step(before state, e event) (state, effects) {
 	do.reason = cmp.Or(s.choose(e), do.reason)
 	s.ByStandby = e.position(s.Leader) > 0
 
-	differs := func(o sighting) bool { return o.version != nil && !s.hasContent(o) }
+	differs := func(o observation) bool { return o.version != nil && !s.hasContent(o) }
 	switch {
 	case !s.earlierSince.IsZero():
 		do.pollAfter = retryInterval
@@ -93,7 +93,7 @@ func (s *state) keepListed(e event) {
 
 // start takes the catalogue of the first origin that is not silent.
 func (s *state) start(e event) {
-	i := slices.IndexFunc(e.origins, func(o sighting) bool { return !o.silent })
+	i := slices.IndexFunc(e.origins, func(o observation) bool { return !o.silent })
 	if i >= 0 && e.origins[i].answers() {
 		o := e.origins[i]
 		s.Leader, s.current, s.Data = o.name, o.version, o.version.data
@@ -119,17 +119,17 @@ func (s *state) choose(e event) (reason string) {
 
 	if o := s.promoted(e); o != nil {
 		s.Promotion = e.order.ID
-		s.handOver(e, *o, fateOf(e.order.StandIn, true))
+		s.handOver(e, *o, returnRuleOf(e.order.StandIn, true))
 		return "an operator promoted it"
 	}
-	if o := e.first(func(o sighting) bool { return s.returns(e, o) }); o != nil {
+	if o := e.first(func(o observation) bool { return s.returns(e, o) }); o != nil {
 		s.handOver(e, *o, replaced)
 		return "it is back, or is preferred and has new data"
 	}
 
 	// Later data waits for upgradeDelay, unless a miss needs it or only its serial is new.
-	unserved := e.first(func(o sighting) bool { return o.reachable && s.hasContent(o) }) == nil
-	successor := e.latest(func(o sighting) bool {
+	unserved := e.first(func(o observation) bool { return o.reachable && s.hasContent(o) }) == nil
+	successor := e.latest(func(o observation) bool {
 		due := o.name == e.needed || s.hasContent(o) || (o.reachable && unserved && s.awayFor(upgradeDelay, e.now))
 		return away && due && s.succeeds(o)
 	})
@@ -139,7 +139,7 @@ func (s *state) choose(e event) (reason string) {
 	}
 
 	overdue := unserved && e.takeover > 0 && s.awayFor(e.takeover, e.now)
-	if o := e.latest(func(o sighting) bool { return overdue && !s.hasContent(o) }); o != nil {
+	if o := e.latest(func(o observation) bool { return overdue && !s.hasContent(o) }); o != nil {
 		s.handOver(e, *o, awaited)
 		return "the leading origin has been away for longer than timeouts.takeover"
 	}
@@ -159,7 +159,7 @@ func (s *state) stay(e event) {
 		}
 	}
 
-	holder := e.first(func(o sighting) bool { return o.has(s.Data) })
+	holder := e.first(func(o observation) bool { return o.has(s.Data) })
 	if holder == nil {
 		return
 	}
@@ -174,7 +174,7 @@ func (s *state) stay(e event) {
 }
 
 // follow handles a change of the leading origin's own data.
-func (s *state) follow(e event, leader sighting) {
+func (s *state) follow(e event, leader observation) {
 	next := leader.version.data
 
 	// An origin that cannot reach its upstream server may not know the release. The stored responses stay in use.
@@ -192,7 +192,7 @@ func (s *state) follow(e event, leader sighting) {
 }
 
 // promoted returns the origin that has the data of an operator's promotion, if the promotion applies to this node.
-func (s *state) promoted(e event) *sighting {
+func (s *state) promoted(e event) *observation {
 	order := e.order
 	if order == nil || order.ID == s.Promotion || edition(order.From) != s.Data.edition || order.From == order.To {
 		return nil
@@ -203,12 +203,12 @@ func (s *state) promoted(e event) *sighting {
 	if republished || leaderIsBack {
 		return nil
 	}
-	return e.first(func(o sighting) bool { return o.version.data.edition == edition(order.To) })
+	return e.first(func(o observation) bool { return o.version.data.edition == edition(order.To) })
 }
 
 // returns reports whether a standby takes the lead even from an origin that responds. It has the awaited data, or it is
 // preferred and has data that the node has not had.
-func (s *state) returns(e event, o sighting) bool {
+func (s *state) returns(e event, o observation) bool {
 	d := o.version.data
 	if s.awaits(d) {
 		return o.reachable
@@ -220,9 +220,9 @@ func (s *state) returns(e event, o sighting) bool {
 
 // succeeds reports whether a standby may replace a leading origin that is away. A publication needs only a higher
 // serial. Other data needs every species, in a newer release that the node has never left.
-func (s *state) succeeds(o sighting) bool {
+func (s *state) succeeds(o observation) bool {
 	d := o.version.data
-	if !d.follows(s.Data) || s.bars(d) {
+	if !d.follows(s.Data) || s.isBarred(d) {
 		return false
 	}
 	if bothPublished(d, s.Data) {
@@ -230,16 +230,16 @@ func (s *state) succeeds(o sighting) bool {
 	}
 
 	lacking, _ := o.version.compareSpecies(s.current)
-	return lacking == 0 && !slices.ContainsFunc(s.Left, func(f former) bool { return f.Release == d.Release })
+	return lacking == 0 && !slices.ContainsFunc(s.Left, func(f formerData) bool { return f.Release == d.Release })
 }
 
 // handOver makes o lead with its own data.
-func (s *state) handOver(e event, o sighting, old fate) {
+func (s *state) handOver(e event, o observation, old returnRule) {
 	s.switchTo(e, o.name, o.version, o.version.data, old)
 }
 
 // switchTo puts other data in use. old is the fate of the data in use until now.
-func (s *state) switchTo(e event, leader string, version *Version, next data, old fate) {
+func (s *state) switchTo(e event, leader string, version *Version, next data, old returnRule) {
 	forward := next.follows(s.Data)
 	if forward {
 		old = replaced
@@ -247,7 +247,7 @@ func (s *state) switchTo(e event, leader string, version *Version, next data, ol
 
 	switch {
 	case old != awaited && s.Awaited != (data{}) && !next.precedes(s.Awaited):
-		s.leave(former{data: s.Awaited})
+		s.leave(formerData{data: s.Awaited})
 		s.Awaited = data{}
 	case old == awaited && s.Awaited == (data{}): // after a second stand-in, the first leader is still awaited
 		s.Awaited = s.Data
@@ -261,28 +261,28 @@ func (s *state) switchTo(e event, leader string, version *Version, next data, ol
 		}
 	}
 	for _, d := range passed {
-		s.leave(former{data: d, Barred: old == barred})
+		s.leave(formerData{data: d, Barred: old == barred})
 	}
 
 	s.lead(leader)
 	s.current, s.Data, s.Borrowed = version, next, false
 	s.Switches++
-	s.tidy(next)
+	s.prune(next)
 }
 
 func (s *state) lead(origin string) {
 	s.Leader, s.awaySince, s.earlierSince = origin, time.Time{}, time.Time{}
 }
 
-func (s *state) leader(e event) sighting { return e.origins[e.position(s.Leader)] }
+func (s *state) leader(e event) observation { return e.origins[e.position(s.Leader)] }
 
 // lags reports whether the leading origin responds, but has yet to get the data in use.
-func (s *state) lags(leader sighting) bool {
+func (s *state) lags(leader observation) bool {
 	return s.Borrowed && leader.answers() && leader.version.data.precedes(s.Data)
 }
 
 // isAway reports whether the leading origin cannot serve the data in use.
-func (s *state) isAway(leader sighting) bool {
+func (s *state) isAway(leader observation) bool {
 	return leader.silent || !leader.reachable || s.lags(leader)
 }
 
@@ -291,23 +291,25 @@ func (s *state) awayFor(d time.Duration, now time.Time) bool {
 }
 
 // prefers reports whether o precedes the leading origin in the settings.
-func (s *state) prefers(e event, o sighting) bool { return e.position(o.name) < e.position(s.Leader) }
+func (s *state) prefers(e event, o observation) bool {
+	return e.position(o.name) < e.position(s.Leader)
+}
 
 // hasContent reports whether o's last catalogue has the content in use, under any serial.
-func (s *state) hasContent(o sighting) bool { return o.version.data.edition == s.Data.edition }
+func (s *state) hasContent(o observation) bool { return o.version.data.edition == s.Data.edition }
 
 // answers reports whether o.version is up to date.
-func (o sighting) answers() bool { return o.version != nil && !o.silent }
+func (o observation) answers() bool { return o.version != nil && !o.silent }
 
-func (o sighting) has(d data) bool { return o.answers() && o.version.data.is(d) }
+func (o observation) has(d data) bool { return o.answers() && o.version.data.is(d) }
 
 // position returns -1 for an origin that is not listed.
 func (e event) position(origin string) int {
-	return slices.IndexFunc(e.origins, func(o sighting) bool { return o.name == origin })
+	return slices.IndexFunc(e.origins, func(o observation) bool { return o.name == origin })
 }
 
 // first returns the first origin that answers and matches, or nil.
-func (e event) first(match func(sighting) bool) *sighting {
+func (e event) first(match func(observation) bool) *observation {
 	for i, o := range e.origins {
 		if o.answers() && match(o) {
 			return &e.origins[i]
@@ -317,7 +319,7 @@ func (e event) first(match func(sighting) bool) *sighting {
 }
 
 // latest is like first, but prefers later data.
-func (e event) latest(match func(sighting) bool) (best *sighting) {
+func (e event) latest(match func(observation) bool) (best *observation) {
 	for i, o := range e.origins {
 		if o.answers() && match(o) && (best == nil || o.version.data.follows(best.version.data)) {
 			best = &e.origins[i]

@@ -3,8 +3,8 @@ package leader
 import "slices"
 
 // otherLimits returns the sorted names of an origin's limits that differ from those of the leading origin.
-func (v *View) otherLimits(s standing) (names []string) {
-	for name, want := range v.standing(v.Leader).limits {
+func (v *View) otherLimits(s originStatus) (names []string) {
+	for name, want := range v.originStatus(v.Leader).limits {
 		own, stated := s.limits[name]
 		if stated && own != want {
 			names = append(names, name)
@@ -18,7 +18,7 @@ func (v *View) otherLimits(s standing) (names []string) {
 // Stricter reports whether an origin has a lower limit than the leading origin, or than one before it in the settings.
 // It may then refuse a request that they would answer.
 func (v *View) Stricter(origin string) bool {
-	position := slices.IndexFunc(v.origins, func(s standing) bool { return s.name == origin })
+	position := slices.IndexFunc(v.origins, func(s originStatus) bool { return s.name == origin })
 	if position < 0 {
 		return false
 	}

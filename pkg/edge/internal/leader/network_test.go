@@ -89,10 +89,10 @@ func siblingOf(node int) int { return node ^ 1 }
 
 func (w *network) event(node int) event {
 	n := &w.nodes[node]
-	e := event{now: w.now, order: w.order, origins: make([]sighting, n.origins)}
+	e := event{now: w.now, order: w.order, origins: make([]observation, n.origins)}
 
 	for i := range e.origins {
-		o := sighting{name: originNames[i], polled: n.polled[i], silent: n.failed[i], reachable: !n.failed[i]}
+		o := observation{name: originNames[i], polled: n.polled[i], silent: n.failed[i], reachable: !n.failed[i]}
 		if n.seen[i] != nil {
 			o.version = n.seen[i].version
 			o.reachable = o.reachable && (n.current == nil || n.role(o) != status.Excluded)
@@ -111,7 +111,7 @@ func (w *network) view(node int) *View {
 	e := w.event(node)
 	origins := make([]*origin, len(e.origins))
 	for i, o := range e.origins {
-		origins[i] = &origin{sighting: o, failed: o.silent}
+		origins[i] = &origin{observation: o, failed: o.silent}
 		if n.seen[i] != nil {
 			origins[i].replica = n.seen[i].replica
 		}
@@ -169,7 +169,7 @@ func (w *network) follow(node, other int, switched bool) {
 	theirs := &peer{report: view.report(), version: view.Current, sibling: regionOf(node) == regionOf(other)}
 
 	differs := n.current == nil || !theirs.data().is(n.Data)
-	if differs && (n.current == nil || switched || n.trails(theirs, false)) {
+	if differs && (n.current == nil || switched || n.isBehind(theirs, false)) {
 		w.pollAll(node)
 	}
 	w.apply(node, "", theirs)
@@ -221,7 +221,7 @@ func (w *network) miss(node int, forwarded bool) *served {
 		if got == nil {
 			continue
 		}
-		if !w.nodes[node].current.explains(labelOf(got.header)) {
+		if !w.nodes[node].current.mayHaveProduced(labelOf(got.header)) {
 			w.follow(node, other, false)
 		}
 		if w.view(node).judge(asked, fetch.Source{Kind: fetch.Region, Name: "other"}, got.header, false) != Refused {
@@ -234,10 +234,10 @@ func (w *network) miss(node int, forwarded bool) *served {
 // catchUp is poller.catchUpWithOrigin.
 func (w *network) catchUp(node, origin int) {
 	n, name, got := &w.nodes[node], originNames[origin], labelOf(w.origins[origin].header)
-	if n.current.explains(got) {
+	if n.current.mayHaveProduced(got) {
 		return
 	}
-	if n.failed[origin] || n.seen[origin] == nil || !n.seen[origin].version.explains(got) {
+	if n.failed[origin] || n.seen[origin] == nil || !n.seen[origin].version.mayHaveProduced(got) {
 		w.poll(node, origin)
 	}
 

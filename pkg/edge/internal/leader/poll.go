@@ -29,7 +29,7 @@ const (
 
 // origin holds the results of polling one origin.
 type origin struct {
-	sighting
+	observation
 	source  fetch.Source
 	etag    string
 	failed  bool      // the last poll failed
@@ -212,7 +212,7 @@ func (c *Keeper) observe(reachable []fetch.Source) event {
 		overdue := !o.pending.IsZero() && e.now.Sub(o.pending) >= silentAfter+2*o.source.Latency
 		o.silent = o.failed || o.late || overdue
 
-		c.origins, e.origins = append(c.origins, o), append(e.origins, o.sighting)
+		c.origins, e.origins = append(c.origins, o), append(e.origins, o.observation)
 	}
 	return e
 }
@@ -272,7 +272,7 @@ func (p *poller) awaitPoll(name string, since int64, deadline time.Time) bool {
 
 	for {
 		view := p.View()
-		o := view.standing(name)
+		o := view.originStatus(name)
 
 		switch {
 		case o.round > since:

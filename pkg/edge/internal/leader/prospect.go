@@ -54,7 +54,7 @@ func newReplica(version *Version) *replica {
 // Published describes the published folder that an origin serves, and returns the canaries that work on its part of it.
 // Both are nil for any other origin.
 func (v *View) Published(origin string) (*apispec.Published, []apispec.Canary) {
-	r := v.standing(origin).replica
+	r := v.originStatus(origin).replica
 	if r == nil {
 		return nil, nil
 	}
@@ -64,7 +64,7 @@ func (v *View) Published(origin string) (*apispec.Published, []apispec.Canary) {
 // Prospect judges an origin by its last catalogue. A request outside the catalogue is Unlikely, so a replica that pulls
 // through an edge never gets its own files. So is a request that is not read-only.
 func (v *View) Prospect(origin, method, target string, header http.Header) Prospect {
-	from := v.standing(origin)
+	from := v.originStatus(origin)
 	if from.replica == nil {
 		return Unlikely
 	}
@@ -109,7 +109,7 @@ func (r *replica) holds(req apispec.Request) (species string, p Prospect) {
 }
 
 // compareData judges a replica by its fingerprints. species may be empty or an alias. A stream reads no other species.
-func (v *View) compareData(from *standing, species string, streams bool) Prospect {
+func (v *View) compareData(from *originStatus, species string, streams bool) Prospect {
 	if from.version.data.edition == v.Current.data.edition {
 		return Certain
 	}

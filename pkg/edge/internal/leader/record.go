@@ -2,7 +2,7 @@ package leader
 
 import "slices"
 
-// maxLeft is the length of [past.Left].
+// maxLeft is the length of [switchHistory.Left].
 const maxLeft = 16
 
 // record is the part of [state] that outlasts a restart. Released versions read the fields that they know.
@@ -16,32 +16,32 @@ type record struct {
 	ByStandby bool `json:"by_standby,omitempty"`
 	// Promotion is the ID of the last promotion that was carried out.
 	Promotion string `json:"promotion,omitempty"`
-	past
+	switchHistory
 }
 
-// past tells how a node came to its data. Other nodes get it too.
-type past struct {
-	Left     []former `json:"replaced,omitempty"` // oldest first
-	Awaited  data     `json:"awaited,omitzero"`
-	Switches int      `json:"switches"` // counts the region's changes of data
+// switchHistory tells how a node came to its data. Other nodes get it too.
+type switchHistory struct {
+	Left     []formerData `json:"replaced,omitempty"` // oldest first
+	Awaited  data         `json:"awaited,omitzero"`
+	Switches int          `json:"switches"` // counts the region's changes of data
 }
 
-// former is data that a node has left.
-type former struct {
+// formerData is data that a node has left.
+type formerData struct {
 	data
 	Barred bool `json:"barred,omitempty"`
 }
 
-// fate says how data that a node leaves may return from a standby.
-type fate int
+// returnRule says how data that a node leaves may return from a standby.
+type returnRule int
 
 const (
-	replaced fate = iota // as the higher serial, while the leading origin is away
-	barred               // only by a promotion
-	awaited              // as soon as an origin has it
+	replaced returnRule = iota // as the higher serial, while the leading origin is away
+	barred                     // only by a promotion
+	awaited                    // as soon as an origin has it
 )
 
-func fateOf(isAwaited, isBarred bool) fate {
+func returnRuleOf(isAwaited, isBarred bool) returnRule {
 	switch {
 	case isAwaited:
 		return awaited
@@ -52,43 +52,43 @@ func fateOf(isAwaited, isBarred bool) fate {
 }
 
 // find returns the entry for d, which may be the awaited data. It reports false if the node has not left d.
-func (p *past) find(d data) (former, bool) {
+func (p *switchHistory) find(d data) (formerData, bool) {
 	if p.awaits(d) {
-		return former{data: p.Awaited}, true
+		return formerData{data: p.Awaited}, true
 	}
 
-	i := slices.IndexFunc(p.Left, func(f former) bool { return f.is(d) })
+	i := slices.IndexFunc(p.Left, func(f formerData) bool { return f.is(d) })
 	if i < 0 {
-		return former{}, false
+		return formerData{}, false
 	}
 	return p.Left[i], true
 }
 
-func (p *past) hasLeft(d data) bool {
+func (p *switchHistory) hasLeft(d data) bool {
 	_, found := p.find(d)
 	return found
 }
 
-func (p *past) bars(d data) bool {
+func (p *switchHistory) isBarred(d data) bool {
 	f, _ := p.find(d)
 	return f.Barred
 }
 
-func (p *past) awaits(d data) bool { return p.Awaited != (data{}) && p.Awaited.is(d) }
+func (p *switchHistory) awaits(d data) bool { return p.Awaited != (data{}) && p.Awaited.is(d) }
 
 // leave makes f the last entry. Barred data stays barred. Earlier states keep their list.
-func (p *past) leave(f former) {
-	f.Barred = f.Barred || p.bars(f.data)
-	p.Left = append(slices.DeleteFunc(slices.Clone(p.Left), func(old former) bool { return old.is(f.data) }), f)
+func (p *switchHistory) leave(f formerData) {
+	f.Barred = f.Barred || p.isBarred(f.data)
+	p.Left = append(slices.DeleteFunc(slices.Clone(p.Left), func(old formerData) bool { return old.is(f.data) }), f)
 }
 
-// tidy removes the content in use, the awaited data and the oldest entries from the list.
-func (p *past) tidy(inUse data) {
+// prune removes the content in use, the awaited data and the oldest entries from the list.
+func (p *switchHistory) prune(inUse data) {
 	if p.Awaited.edition == inUse.edition {
 		p.Awaited = data{}
 	}
 
-	p.Left = slices.DeleteFunc(slices.Clone(p.Left), func(f former) bool {
+	p.Left = slices.DeleteFunc(slices.Clone(p.Left), func(f formerData) bool {
 		return f.edition == inUse.edition || p.awaits(f.data)
 	})
 	p.Left = p.Left[max(0, len(p.Left)-maxLeft):]

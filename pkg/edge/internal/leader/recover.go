@@ -47,7 +47,7 @@ func (p *poller) recentComparison() context.Context {
 
 	p.running.Go(func() {
 		defer end()
-		forEach(p.siblings(), func(sibling fetch.Source) { _, _ = p.consult(p.ctx, sibling, maxPause, false) })
+		forEach(p.siblings(), func(sibling fetch.Source) { _, _ = p.queryPeer(p.ctx, sibling, maxPause, false) })
 	})
 	return comparison
 }

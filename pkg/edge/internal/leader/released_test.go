@@ -36,13 +36,13 @@ func TestRecordOfAReleasedVersion(t *testing.T) {
 	}
 
 	e := event{now: time.Now(),
-		origins: []sighting{{name: "a", silent: true}, {name: "b", version: inUse, reachable: true}}}
+		origins: []observation{{name: "a", silent: true}, {name: "b", version: inUse, reachable: true}}}
 	s, _ = step(s, e)
 	if s.Leader != "b" || s.Data != inUse.data {
 		t.Errorf("after the start: %+v", s.record)
 	}
 
-	e.origins[0] = sighting{name: "a", version: awaited, reachable: true}
+	e.origins[0] = observation{name: "a", version: awaited, reachable: true}
 	s, _ = step(s, e)
 	if s.Leader != "a" || s.Data != awaited.data {
 		t.Errorf("after the awaited data has returned: %+v", s.record)
@@ -62,14 +62,14 @@ func TestSiblingOfAReleasedVersion(t *testing.T) {
 
 	var s state
 	for _, version := range []*Version{first, second, undone} {
-		s, _ = step(s, event{now: time.Now(), origins: []sighting{{name: "a", version: version, reachable: true}}})
+		s, _ = step(s, event{now: time.Now(), origins: []observation{{name: "a", version: version, reachable: true}}})
 	}
 	if len(s.Left) != 1 || s.Left[0].edition != second.data.edition {
 		t.Errorf("the sibling would learn that the node has left %+v", s.Left)
 	}
 
 	for theirs, want := range map[*Version]*Version{second: undone, next: next} {
-		got, _ := step(s, event{now: time.Now(), origins: []sighting{{name: "a", version: undone, silent: true}},
+		got, _ := step(s, event{now: time.Now(), origins: []observation{{name: "a", version: undone, silent: true}},
 			peer: &peer{report: r, version: theirs, sibling: true}})
 		if got.Data != want.data {
 			t.Errorf("beside %+v, the node serves %+v", theirs.data, got.Data)

@@ -48,7 +48,7 @@ func (c *Keeper) Report() (current *Version, field string) {
 
 func (v *View) report() report {
 	return report{Version: reportVersion, Leader: 1 + max(0, v.event.position(v.Leader)), Serial: v.state.Data.Serial,
-		Away: !v.standing(v.Leader).has(v.state.Data), past: v.state.past}
+		Away: !v.originStatus(v.Leader).has(v.state.Data), switchHistory: v.state.switchHistory}
 }
 
 // Settled is like View, but first waits until the siblings have followed a switch to other data. It calls waiting
@@ -173,7 +173,7 @@ func (p *poller) agreeWith(ctx context.Context, sibling fetch.Source, wait time.
 		wait = min(wait, unprobedWait)
 	}
 
-	theirs, err := p.consult(ctx, sibling, wait, false)
+	theirs, err := p.queryPeer(ctx, sibling, wait, false)
 	view := p.View()
 	if err != nil || view.Current == nil {
 		return
@@ -197,7 +197,7 @@ func (p *poller) agreeWith(ctx context.Context, sibling fetch.Source, wait time.
 // ask returns the state of another node. It is nil if that node has no catalogue or does not report its lead.
 func (c *Keeper) ask(ctx context.Context, node fetch.Source, wait time.Duration, h http.Header) (*peer, error) {
 	node.Life = 0 // the node sends nothing while it follows
-	known := origin{source: node, sighting: sighting{version: c.Current()}}
+	known := origin{source: node, observation: observation{version: c.Current()}}
 	if known.version != nil {
 		known.etag = `"` + known.version.Hash + `"`
 	}
@@ -227,7 +227,7 @@ func (c *Keeper) FollowSibling(ctx context.Context, name string) {
 			continue
 		}
 
-		theirs, _ := p.consult(ctx, sibling, unprobedWait, true)
+		theirs, _ := p.queryPeer(ctx, sibling, unprobedWait, true)
 		if theirs != nil {
 			return
 		}
@@ -236,9 +236,9 @@ func (c *Keeper) FollowSibling(ctx context.Context, name string) {
 	p.awaitPoll(p.send(message{}).state.Leader, p.round.Load(), time.Now().Add(originWait))
 }
 
-// consult asks another node what it serves, and tells Run. If that may replace this node's data, it first has the
+// queryPeer asks another node what it serves, and tells Run. If that may replace this node's data, it first has the
 // origins polled. switched tells that the other node has just changed its data. The leading origin is then polled too.
-func (p *poller) consult(ctx context.Context, node fetch.Source, wait time.Duration, switched bool) (*peer, error) {
+func (p *poller) queryPeer(ctx context.Context, node fetch.Source, wait time.Duration, switched bool) (*peer, error) {
 	theirs, err := p.ask(ctx, node, wait, nil)
 	if theirs == nil {
 		return nil, err
@@ -250,16 +250,16 @@ func (p *poller) consult(ctx context.Context, node fetch.Source, wait time.Durat
 
 	switch {
 	case len(view.origins) == 0, s.current != nil && wanted.is(s.Data):
-	case s.current == nil || s.trails(theirs, false):
+	case s.current == nil || s.isBehind(theirs, false):
 		named := s.leaderAt(view.event, theirs).name
 		p.awaitPoll(named, since, deadline)
 
 		// Another origin may have the data, or may still stand behind this node's.
 		for _, o := range view.event.origins {
 			latest := p.View()
-			confirmed := latest.standing(named).has(wanted) && !s.hasLeft(wanted)
+			confirmed := latest.originStatus(named).has(wanted) && !s.hasLeft(wanted)
 			open := latest.Current != nil && !latest.state.Data.is(wanted) && !confirmed
-			if open && !latest.standing(o.name).silent {
+			if open && !latest.originStatus(o.name).silent {
 				p.awaitPoll(o.name, since, deadline)
 			}
 		}

@@ -23,7 +23,7 @@ func FuzzLeadReport(f *testing.F) {
 			t.Fatalf("accepted version %d", report.Version)
 		}
 
-		s, e := state{record: record{Leader: "a"}}, event{origins: []sighting{{name: "a"}, {name: "b"}}}
+		s, e := state{record: record{Leader: "a"}}, event{origins: []observation{{name: "a"}, {name: "b"}}}
 
 		want := "a"
 		if report.Leader == 2 {
@@ -55,7 +55,7 @@ func FuzzSavedRecord(f *testing.F) {
 			return
 		}
 
-		l, _ = step(l, event{origins: []sighting{{name: "a"}, {name: "b"}}})
+		l, _ = step(l, event{origins: []observation{{name: "a"}, {name: "b"}}})
 		saved, _ := json.Marshal(l.record)
 
 		var again record

@@ -30,7 +30,7 @@ func (v *View) Upstream() (limit time.Duration, forwards bool) {
 // UpstreamLimit returns the time that one origin may take while it waits for another server, or zero. The catalogue in
 // use stands in for that of an origin which has not been polled yet.
 func (v *View) UpstreamLimit(origin string) time.Duration {
-	s := v.standing(origin)
+	s := v.originStatus(origin)
 	if s.upstream == nil && v.Current != nil && (s.role == "" || s.role == status.Leading) {
 		return limitOf(v.Current.Index.Catalogue().Upstream)
 	}

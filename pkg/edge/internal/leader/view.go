@@ -18,14 +18,14 @@ type View struct {
 
 	state    state
 	event    event           // the last one
-	origins  []standing      // in the configured order
+	origins  []originStatus  // in the configured order
 	differ   bool            // an origin was last seen with other data
 	tags     map[string]bool // of the origins' catalogues; true for the one in use
 	outdated chan struct{}   // closed when the next view is in use
 }
 
-// standing describes one origin's data.
-type standing struct {
+// originStatus describes one origin's data.
+type originStatus struct {
 	origin
 	role               status.Role // empty if its catalogue is unknown
 	lacking, differing int         // species
@@ -34,7 +34,7 @@ type standing struct {
 }
 
 func newView(current *Version, s state, e event, origins []*origin) *View {
-	v := &View{Current: current, state: s, event: e, origins: make([]standing, len(origins)), tags: map[string]bool{},
+	v := &View{Current: current, state: s, event: e, origins: make([]originStatus, len(origins)), tags: map[string]bool{},
 		outdated: make(chan struct{})}
 
 	for i, o := range origins {
@@ -44,7 +44,7 @@ func newView(current *Version, s state, e event, origins []*origin) *View {
 			continue
 		}
 
-		v.Leader, from.role, from.upstream = s.Leader, s.role(o.sighting), nil
+		v.Leader, from.role, from.upstream = s.Leader, s.role(o.observation), nil
 		v.differ = v.differ || from.role.Differs()
 		if o.version == nil {
 			continue
@@ -54,14 +54,14 @@ func newView(current *Version, s state, e event, origins []*origin) *View {
 		from.lacking, from.differing = o.version.compareSpecies(current)
 
 		comparable := o.version.data.Fingerprint != "" && len(current.Index.Catalogue().Fingerprints) > 1
-		from.covers = comparable && !s.hasContent(o.sighting) && from.lacking+from.differing == 0
+		from.covers = comparable && !s.hasContent(o.observation) && from.lacking+from.differing == 0
 		v.tags[o.tag()] = o.version.Hash == current.Hash
 	}
 	return v
 }
 
 // role treats a leading origin that lags as a standby.
-func (s *state) role(o sighting) status.Role {
+func (s *state) role(o observation) status.Role {
 	switch {
 	case o.name == s.Leader && (!s.lags(o) || s.hasContent(o)):
 		return status.Leading
@@ -80,10 +80,10 @@ func (s *state) role(o sighting) status.Role {
 }
 
 // unlisted is the standing of a source that is not an origin.
-var unlisted standing
+var unlisted originStatus
 
-// standing never returns nil. The caller must not modify the result.
-func (v *View) standing(name string) *standing {
+// originStatus never returns nil. The caller must not modify the result.
+func (v *View) originStatus(name string) *originStatus {
 	for i := range v.origins {
 		if v.origins[i].name == name {
 			return &v.origins[i]
@@ -93,11 +93,11 @@ func (v *View) standing(name string) *standing {
 }
 
 // Excludes reports whether an origin must get no requests, because its release is older or was rolled back.
-func (v *View) Excludes(origin string) bool { return v.standing(origin).role == status.Excluded }
+func (v *View) Excludes(origin string) bool { return v.originStatus(origin).role == status.Excluded }
 
 // routesAs reports whether both views exclude and meter the same origins.
 func (v *View) routesAs(other *View) bool {
-	return !slices.ContainsFunc(slices.Concat(v.event.origins, other.event.origins), func(o sighting) bool {
+	return !slices.ContainsFunc(slices.Concat(v.event.origins, other.event.origins), func(o observation) bool {
 		return v.Excludes(o.name) != other.Excludes(o.name) || v.Metered(o.name) != other.Metered(o.name)
 	})
 }
@@ -115,7 +115,7 @@ func (v *View) Order(sources, reachable []fetch.Source) []fetch.Source {
 			return 0
 		case !slices.ContainsFunc(reachable, func(r fetch.Source) bool { return r.Name == s.Name }):
 			return 3
-		case v.standing(s.Name).role == status.OtherData:
+		case v.originStatus(s.Name).role == status.OtherData:
 			return 2
 		}
 		return 1
@@ -136,7 +136,7 @@ func (v *View) Admits(source fetch.Source, h http.Header, notFound bool) bool {
 		return true
 	}
 
-	spec, from := v.Current.Index.Catalogue(), v.standing(source.Name)
+	spec, from := v.Current.Index.Catalogue(), v.originStatus(source.Name)
 	release, fingerprint := h.Get(apispec.ReleaseField), h.Get(apispec.FingerprintField)
 	if release == "" || spec.Release == "" { // the response does not describe its data
 		return !notFound || !from.role.Differs()

@@ -40,14 +40,15 @@ func (m *miss) allowForPartialReplicas(st *step) {
 
 	unreachable := st.sources[len(reachable):]
 	if w.OnlyPartial && m.Repeatable {
-		unreachable = m.asInOutage(unreachable)
+		unreachable = m.withOutageTimeouts(unreachable)
 		st.reachableOnly = true
 	}
 	st.sources = slices.Concat(first, doubtful, unreachable)
 }
 
-// asInOutage gives unreachable origins the timeouts of an outage. It leaves them out if another region has an origin.
-func (m *miss) asInOutage(unreachable []fetch.Source) []fetch.Source {
+// withOutageTimeouts gives unreachable origins the timeouts of an outage. It leaves them out if another region has an
+// origin.
+func (m *miss) withOutageTimeouts(unreachable []fetch.Source) []fetch.Source {
 	timeout := downTimeout
 	switch {
 	case m.Hops > 0:

@@ -65,7 +65,7 @@ func (tr *Tracker) publishNode() {
 	}
 
 	facts := nodeFacts{Addresses: cfg.Addresses, OriginRTT: tr.Snapshot().shield.originRTT}
-	if further := tr.furtherViews(); len(further) > 0 {
+	if further := tr.nonDefaultViews(); len(further) > 0 {
 		tr.publishDatasets(further)
 		facts.Datasets = true
 	}
@@ -201,9 +201,9 @@ func family(a netip.Addr) int {
 	return 6
 }
 
-// failsAlone reports whether an address is unreachable although its node has responded since. When a link breaks,
+// onlyAddressFails reports whether an address is unreachable although its node has responded since. When a link breaks,
 // either probe may notice first. Only the votes of all nodes may move clients in that case.
-func failsAlone(address, node health.TargetStatus) bool {
+func onlyAddressFails(address, node health.TargetStatus) bool {
 	return address.State == health.Unreachable && node.LastOK.After(address.Since)
 }
 
@@ -244,7 +244,7 @@ func (tr *Tracker) observeAddresses(w *Snapshot, view *health.View) {
 
 		for _, a := range list {
 			reached := n.Self || w.own[n.Node] != health.Serving || !has[family(a)] || !answered ||
-				!failsAlone(view.Status[AddressID(n.Node, a)], view.Status[NodeID(n.Node)])
+				!onlyAddressFails(view.Status[AddressID(n.Node, a)], view.Status[NodeID(n.Node)])
 			w.Addresses[n.Region] = append(w.Addresses[n.Region], PublicAddress{a, serving && reached})
 			if serving {
 				if known[n.Region] == nil {

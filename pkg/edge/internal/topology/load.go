@@ -36,8 +36,10 @@ func (l loadReport) valid() bool {
 	return l.RPS >= 0 && l.RPS < 1e9 && l.Spill >= 0 && l.Spill <= 100
 }
 
-// moved reports whether the rate has changed enough to publish.
-func (l loadReport) moved(was loadReport) bool { return math.Abs(l.RPS-was.RPS) >= max(1, was.RPS/10) }
+// differsEnough reports whether the rate has changed enough to publish.
+func (l loadReport) differsEnough(was loadReport) bool {
+	return math.Abs(l.RPS-was.RPS) >= max(1, was.RPS/10)
+}
 
 // loads holds each region's total load. It is immutable once published.
 type loads map[region.Name]loadReport
@@ -99,8 +101,8 @@ func nextSpill(share, load, soft, room float64, dt time.Duration) float64 {
 	return min(max(share, 0), maxSpill)
 }
 
-// inSteps rounds a fraction to a percentage in steps of spillStep. Hysteresis keeps routing stable.
-func inSteps(share float64, before int) int {
+// roundToStep rounds a fraction to a percentage in steps of spillStep. Hysteresis keeps routing stable.
+func roundToStep(share float64, before int) int {
 	percent := 100 * share
 	if math.Abs(percent-float64(before)) < spillStep*0.8 {
 		return before
@@ -108,8 +110,8 @@ func inSteps(share float64, before int) int {
 	return spillStep * int(math.Round(percent/spillStep))
 }
 
-// isOver reports whether a region is above its hard limit.
-func isOver(load, hard float64, before bool) bool {
+// exceedsHardLimit reports whether a region is above its hard limit.
+func exceedsHardLimit(load, hard float64, before bool) bool {
 	return hard > 0 && (load > hard || (before && load > hard*relief))
 }
 
@@ -129,8 +131,8 @@ func (tr *Tracker) UpdateLoad(now time.Time) (changed bool) {
 	if self, ok := w.Map.Region(cfg.Region); ok && !before.IsZero() {
 		total := known[cfg.Region].RPS
 		if w.leads(cfg.Node) {
-			m.share = nextSpill(m.share, total, self.SoftRPS, known.room(w, cfg.Region), now.Sub(before))
-			own.Spill, own.Over = inSteps(m.share, own.Spill), isOver(total, self.HardRPS, own.Over)
+			m.share = nextSpill(m.share, total, self.SoftRPS, known.spareCapacity(w, cfg.Region), now.Sub(before))
+			own.Spill, own.Over = roundToStep(m.share, own.Spill), exceedsHardLimit(total, self.HardRPS, own.Over)
 		} else { // follow the leader, to be able to take over
 			own.Spill, own.Over = known[cfg.Region].Spill, known[cfg.Region].Over
 			m.share = float64(own.Spill) / 100
@@ -142,7 +144,7 @@ func (tr *Tracker) UpdateLoad(now time.Time) (changed bool) {
 
 	urgent := own.Spill != m.published.Spill || own.Over != m.published.Over
 	if cfg.Statements != nil && (urgent || (now.Sub(m.publishedAt) >= publishInterval(len(w.members)) &&
-		(m.publishedAt.IsZero() || own.moved(m.published)))) {
+		(m.publishedAt.IsZero() || own.differsEnough(m.published)))) {
 		if text, err := json.Marshal(own); err == nil && cfg.Statements.Share(LoadTopic, cfg.Node, text) == nil {
 			m.publishedAt, m.published = now, own
 		}
@@ -152,7 +154,7 @@ func (tr *Tracker) UpdateLoad(now time.Time) (changed bool) {
 	}
 
 	old := m.known.Swap(&known)
-	return old == nil || !old.decideAs(known)
+	return old == nil || !old.routesLike(known)
 }
 
 // Served returns the number of requests that count as this node's load. It excludes redirects, the node's own paths
@@ -204,8 +206,8 @@ func (w *Snapshot) leads(node string) bool {
 	return true
 }
 
-// room returns the spare capacity of all regions except r, up to their soft limits.
-func (l loads) room(w *Snapshot, r region.Name) (sum float64) {
+// spareCapacity returns the spare capacity of all regions except r, up to their soft limits.
+func (l loads) spareCapacity(w *Snapshot, r region.Name) (sum float64) {
 	for _, other := range w.Map.Regions() {
 		if other.Name == r || !w.Status[other.Name].Serving || other.State != region.Serving {
 			continue
@@ -218,7 +220,7 @@ func (l loads) room(w *Snapshot, r region.Name) (sum float64) {
 	return sum
 }
 
-func (l loads) decideAs(other loads) bool {
+func (l loads) routesLike(other loads) bool {
 	for name, a := range other {
 		if b := l[name]; a.Spill != b.Spill || a.Over != b.Over {
 			return false

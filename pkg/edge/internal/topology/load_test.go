@@ -59,7 +59,7 @@ func TestNextSpillProperties(t *testing.T) {
 			t.Fatalf("a higher limit, more spill: %v", down)
 		}
 		before := rapid.IntRange(0, maxSpill*100/spillStep).Draw(t, "before") * spillStep
-		if p := inSteps(share, before); p%spillStep != 0 || p < 0 || p > maxSpill*100 ||
+		if p := roundToStep(share, before); p%spillStep != 0 || p < 0 || p > maxSpill*100 ||
 			math.Abs(float64(p)-100*share) > spillStep {
 			t.Fatalf("%v in steps is %d", share, p)
 		}
@@ -101,7 +101,7 @@ func simulate(rs []*simulated, seconds, late int) {
 			}
 			r.share = nextSpill(r.share, r.load.perSecond, r.soft, room, time.Second)
 			was := r.spill
-			if r.spill = inSteps(r.share, r.spill); r.spill != was {
+			if r.spill = roundToStep(r.share, r.spill); r.spill != was {
 				r.changes = append(r.changes, s)
 			}
 			r.late = append(r.late, r.spill)

@@ -36,7 +36,7 @@ func (v *View) observeReplicas(w *Snapshot) {
 	main, hasMain := w.mainOrigin()
 	w.OnlyPartial = !hasMain && len(w.ReachableOrigins("")) > 0
 
-	toMain, throughEdge := v.shields.originRTT(main.Name), v.wayThroughEdge(w)
+	toMain, throughEdge := v.shields.originRTT(main.Name), v.timeThroughEdge(w)
 	for i := range w.origins {
 		o := &w.origins[i]
 		o.rtt = v.shields.originRTT(o.source.Name)
@@ -63,8 +63,8 @@ func isNear(rtt, toMain, throughEdge time.Duration, isMain bool) bool {
 	return keepsMissesInRegion || rtt+shieldTie < min(toMain, throughEdge)
 }
 
-// wayThroughEdge returns the least time of a miss that goes to the parent, or else through the shield to its origin.
-func (v *View) wayThroughEdge(w *Snapshot) time.Duration {
+// timeThroughEdge returns the least time of a miss that goes to the parent, or else through the shield to its origin.
+func (v *View) timeThroughEdge(w *Snapshot) time.Duration {
 	self, _ := w.Map.Region(w.Self)
 	nodes, onward := w.Nodes[self.Parent], time.Duration(0)
 	if len(nodes) == 0 && len(w.shield.sources) > 0 {

@@ -44,8 +44,8 @@ type Snapshot struct {
 	datasets     map[region.DatasetName]health.OriginReport // the further datasets; only in the default one's snapshot
 }
 
-// decidesAs reports whether both snapshots serve the same requests locally and name the same nearest regions.
-func (w *Snapshot) decidesAs(other *Snapshot) bool {
+// routesSameAs reports whether both snapshots serve the same requests locally and name the same nearest regions.
+func (w *Snapshot) routesSameAs(other *Snapshot) bool {
 	return w.Map == other.Map && w.Isolated == other.Isolated && w.Clients == other.Clients &&
 		maps.EqualFunc(w.Status, other.Status, route.Status.DecidesAs)
 }

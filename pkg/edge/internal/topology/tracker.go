@@ -115,7 +115,7 @@ type Tracker struct {
 	draining    atomic.Bool
 	load        loadMeter
 	trips       roundTrips
-	electorate  electorate
+	voteState   voteState
 	published   []byte // the last NodeTopic statement; used by Run only
 
 	observing sync.Mutex // held while snapshots are built
@@ -168,7 +168,7 @@ func (tr *Tracker) renewAll() *Snapshot {
 	tr.observing.Lock()
 	defer tr.observing.Unlock()
 
-	return tr.renew(tr.furtherViews())
+	return tr.renew(tr.nonDefaultViews())
 }
 
 // renew sets the further Views, replaces all snapshots and returns the default one. The caller holds tr.observing, so

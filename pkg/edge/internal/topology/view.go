@@ -48,7 +48,7 @@ func (tr *Tracker) Add(name region.DatasetName, c ViewConfig) *View {
 	tr.observing.Lock()
 	defer tr.observing.Unlock()
 
-	tr.renew(append(slices.Clone(tr.furtherViews()), v))
+	tr.renew(append(slices.Clone(tr.nonDefaultViews()), v))
 	return v
 }
 
@@ -58,11 +58,11 @@ func (tr *Tracker) Remove(v *View) {
 	defer tr.observing.Unlock()
 
 	tr.Settings().Metrics.NoDataset(string(v.name))
-	tr.renew(slices.DeleteFunc(slices.Clone(tr.furtherViews()), func(other *View) bool { return other == v }))
+	tr.renew(slices.DeleteFunc(slices.Clone(tr.nonDefaultViews()), func(other *View) bool { return other == v }))
 }
 
-// furtherViews returns the Views except the default one. The caller must not modify the slice.
-func (tr *Tracker) furtherViews() []*View {
+// nonDefaultViews returns the Views except the default one. The caller must not modify the slice.
+func (tr *Tracker) nonDefaultViews() []*View {
 	if views := tr.further.Load(); views != nil {
 		return *views
 	}
@@ -70,7 +70,7 @@ func (tr *Tracker) furtherViews() []*View {
 }
 
 // views returns all Views, the default one first.
-func (tr *Tracker) views() []*View { return append([]*View{tr.Default()}, tr.furtherViews()...) }
+func (tr *Tracker) views() []*View { return append([]*View{tr.Default()}, tr.nonDefaultViews()...) }
 
 // Snapshot returns the current snapshot.
 func (v *View) Snapshot() *Snapshot { return v.current.Load() }
@@ -88,7 +88,7 @@ func (v *View) replace(w *Snapshot) {
 	}
 	w.Router = last.Recompile(w.World)
 
-	same := old != nil && old.decidesAs(w)
+	same := old != nil && old.routesSameAs(w)
 	if same {
 		w.nearest = old.nearest
 	} else {

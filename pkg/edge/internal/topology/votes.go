@@ -18,8 +18,8 @@ const HealthTopic = "health"
 // nearRegions is the number of nearest regions that a node always probes, because it proxies to them.
 const nearRegions = 4
 
-// electorate caches the nodes that this one probes and its last published votes.
-type electorate struct {
+// voteState caches the nodes that this one probes and its last published votes.
+type voteState struct {
 	mu       sync.Mutex // guards the fields below
 	nodes    []health.Node
 	m        *region.Map
@@ -38,7 +38,7 @@ func (tr *Tracker) observed(m *region.Map, members []Member) []string {
 			nodes = append(nodes, health.Node{Name: n.Node, Region: n.Region})
 		}
 	}
-	v := &tr.electorate
+	v := &tr.voteState
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.m != m || !slices.Equal(v.nodes, nodes) {
@@ -147,7 +147,7 @@ func (tr *Tracker) publishVotes(w *Snapshot) {
 	slices.Sort(seen)
 	said.Seen = append([]string{}, seen...)
 	text := said.Encode(seen)
-	v := &tr.electorate
+	v := &tr.voteState
 	if !v.publishing.TryLock() {
 		return // a concurrent or later call publishes
 	}

@@ -93,7 +93,7 @@ func (t *Table) put(now time.Time, s record, mine bool) {
 	old := t.entries[s.key]
 	if old != nil {
 		e.tombstoneUntil = old.tombstoneUntil
-		e.outlive(now, &old.record, old.end)
+		e.keepLongerThan(now, &old.record, old.end)
 		t.account(&old.record, -1)
 	}
 	t.account(&s, 1)
@@ -156,8 +156,8 @@ func (t *Table) merge(now time.Time, s record) bool {
 	return true
 }
 
-// outlive keeps e for as long as a copy of s, which e replaced, can exist. end is the expiry of s, or zero.
-func (e *entry) outlive(now time.Time, s *record, end time.Time) {
+// keepLongerThan keeps e for as long as a copy of s, which e replaced, can exist. end is the expiry of s, or zero.
+func (e *entry) keepLongerThan(now time.Time, s *record, end time.Time) {
 	if end.IsZero() {
 		if e.end.IsZero() && e.writer == s.writer {
 			return // both end with their writer
@@ -182,7 +182,7 @@ func (t *Table) rejectStale(now time.Time, old *entry, s *record) {
 	if s.left > 0 {
 		end = now.Add(s.left)
 	}
-	old.outlive(now, s, end)
+	old.keepLongerThan(now, s, end)
 	if old.expired && now.Before(old.tombstoneUntil) {
 		t.makeTombstone(old)
 		t.queue(old.key)

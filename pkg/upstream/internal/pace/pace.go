@@ -68,7 +68,7 @@ func (p *Pacer) Take(now time.Time) (*Permit, time.Duration) {
 		interval = time.Second
 	}
 
-	wait := max(p.hold(now), p.last.Add(interval).Sub(now), p.crowded(now))
+	wait := max(p.hold(now), p.last.Add(interval).Sub(now), p.waitAfterBurst(now))
 	switch {
 	case wait > 0:
 		return nil, wait
@@ -142,8 +142,9 @@ func (p *Pacer) interval() time.Duration {
 	return time.Second/time.Duration(rate) + 1
 }
 
-// crowded returns the wait after delays on the way have pushed too many requests into one of the server's seconds.
-func (p *Pacer) crowded(now time.Time) time.Duration {
+// waitAfterBurst returns the wait after delays on the way have pushed too many requests into one of the server's
+// seconds.
+func (p *Pacer) waitAfterBurst(now time.Time) time.Duration {
 	p.recent = slices.DeleteFunc(p.recent, func(r *Permit) bool { return now.Sub(r.counted) >= time.Second })
 
 	rate := p.perSecond()

@@ -8,7 +8,7 @@ type report struct {
 	Leader  int   `json:"leader"`           // the leading origin's number, from 1
 	Serial  int64 `json:"serial,omitempty"` // of the data in use
 	Away    bool  `json:"away,omitempty"`   // the leading origin does not respond with that data
-	past
+	switchHistory
 }
 
 // peer is what another node serves.
@@ -24,16 +24,16 @@ func (p *peer) data() data {
 	return data{p.version.data.edition, cmp.Or(p.Serial, p.version.data.Serial)}
 }
 
-// meet follows another node that is ahead of this one, and then returns the reason.
-func (s *state) meet(e event, p *peer) (reason string) {
+// followPeer follows another node that is ahead of this one, and then returns the reason.
+func (s *state) followPeer(e event, p *peer) (reason string) {
 	theirs, own := p.data(), s.leader(e)
 	named := s.leaderAt(e, p)
-	holder := e.first(func(o sighting) bool { return o.has(theirs) })
+	holder := e.first(func(o observation) bool { return o.has(theirs) })
 
 	switch {
 	case s.current == nil:
-		s.past = p.past
-		s.tidy(theirs)
+		s.switchHistory = p.switchHistory
+		s.prune(theirs)
 		s.borrow(named.name, p)
 		return ""
 	case theirs.is(s.Data):
@@ -42,12 +42,12 @@ func (s *state) meet(e event, p *peer) (reason string) {
 		}
 		return ""
 	case p.adviser:
-		s.takeAdvice(e, p, holder)
+		s.followAdviser(e, p, holder)
 		return ""
 	}
 
 	staysWithLeader := !s.isAway(own) && (!p.sibling || p.awaits(s.Data))
-	if staysWithLeader || !s.trails(p, own.has(s.Data)) {
+	if staysWithLeader || !s.isBehind(p, own.has(s.Data)) {
 		return ""
 	}
 
@@ -68,22 +68,22 @@ func (s *state) meet(e event, p *peer) (reason string) {
 		return ""
 	}
 
-	s.switchTo(e, leader.name, p.version, theirs, fateOf(p.awaits(s.Data), p.bars(s.Data)))
+	s.switchTo(e, leader.name, p.version, theirs, returnRuleOf(p.awaits(s.Data), p.isBarred(s.Data)))
 	s.borrow(leader.name, p)
 
 	if p.sibling { // it may have left data that this node has never served
 		for _, f := range p.Left {
 			s.leave(f)
 		}
-		s.tidy(theirs)
+		s.prune(theirs)
 		s.Switches = max(s.Switches, p.Switches)
 	}
 	return "node " + p.name + " has switched to its data"
 }
 
-// trails reports whether another node's choice replaces this node's. backed tells that this node's leading origin
+// isBehind reports whether another node's choice replaces this node's. backed tells that this node's leading origin
 // responds with the data in use. Of two siblings, at most one trails the other.
-func (s *state) trails(p *peer, backed bool) bool {
+func (s *state) isBehind(p *peer, backed bool) bool {
 	mine, theirs := s.Data, p.data()
 	published, lower := bothPublished(mine, theirs), theirs.precedes(mine)
 
@@ -109,13 +109,13 @@ func (s *state) trails(p *peer, backed bool) bool {
 	case published && lower:
 		return theirsIsLast && (entry.Barred || !p.Away)
 	case published && theirs.follows(mine):
-		return theirsIsLast || !(s.bars(theirs) || backed)
+		return theirsIsLast || !(s.isBarred(theirs) || backed)
 	}
 	return theirsIsLast
 }
 
-// takeAdvice keeps a new node from serving data that the network has left. holder has the adviser's data, or is nil.
-func (s *state) takeAdvice(e event, p *peer, holder *sighting) {
+// followAdviser keeps a new node from serving data that the network has left. holder has the adviser's data, or is nil.
+func (s *state) followAdviser(e event, p *peer, holder *observation) {
 	switch {
 	case s.Promotion != "": // the adviser may not have followed the operator yet
 	case holder != nil && p.data().follows(s.Data):
@@ -132,7 +132,7 @@ func (s *state) borrow(leader string, p *peer) {
 }
 
 // leaderAt returns the origin that leads at a sibling, which lists the same origins. Otherwise it returns this node's.
-func (s *state) leaderAt(e event, p *peer) sighting {
+func (s *state) leaderAt(e event, p *peer) observation {
 	if p.sibling && p.Leader <= len(e.origins) {
 		return e.origins[p.Leader-1]
 	}
