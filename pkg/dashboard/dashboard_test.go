@@ -177,7 +177,7 @@ func TestProblems(t *testing.T) {
 		"":                            func(*status.Visit) {},
 		"or any other region":         func(v *status.Visit) { v.Report.Isolated = true },
 		"cached here or in another":   func(v *status.Visit) { v.Report.Origins = v.Report.Origins[1:] },
-		"since this mirror started":   func(v *status.Visit) { v.Report.Origins, v.Catalogue = v.Report.Origins[1:], nil },
+		"since this server started":   func(v *status.Visit) { v.Report.Origins, v.Catalogue = v.Report.Origins[1:], nil },
 		"has not loaded the endpoint": func(v *status.Visit) { v.Catalogue = nil },
 		"being taken out":             func(v *status.Visit) { v.Report.State = "draining" },
 	} {

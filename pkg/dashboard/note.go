@@ -135,18 +135,18 @@ func problems(v *status.Visit) (list []string) {
 	}
 	switch {
 	case s.Isolated:
-		list = append(list, "This mirror cannot reach the API or any other region. It serves only cached responses.")
+		list = append(list, "This server cannot reach the API or any other region. It serves only cached responses.")
 	case down && unknown:
-		list = append(list, "The API has been unreachable since this mirror started, so the endpoint list is "+
+		list = append(list, "The API has been unreachable since this server started, so the endpoint list is "+
 			"unavailable. Requests are forwarded to other regions.")
 	case down:
 		list = append(list, "The API is unreachable. Responses cached here or in another region are still served, "+
 			"even if stale. Other requests fail with 503.")
 	case unknown && len(s.Origins) > 0:
-		list = append(list, "This mirror has not loaded the endpoint list yet. Requests are forwarded to the API.")
+		list = append(list, "This server has not loaded the endpoint list yet. Requests are forwarded to the API.")
 	}
 	if s.State == "draining" {
-		list = append(list, "This mirror is being taken out of service. It still works, but new visitors go to other "+
+		list = append(list, "This server is being taken out of service. It still works, but new visitors go to other "+
 			"regions.")
 	}
 	return list

@@ -98,7 +98,7 @@ func (st *site) history(w http.ResponseWriter, r *http.Request) {
 	st.samples().ServeHTTP(w, r)
 }
 
-// directory lists the mirrors for programs that pick one themselves. The best one for the client comes first.
+// directory lists the regions for programs that pick one themselves. The best one for the client comes first.
 func (st *site) directory(w http.ResponseWriter, r *http.Request) {
 	ds := exchangeOf(r).dataset
 	s, x := st.edge.fullStatus(ds), st.edge.routeFor(ds, exchangeOf(r).client, false)

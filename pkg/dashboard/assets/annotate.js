@@ -22,7 +22,7 @@ const action = byID('job-action');
 let species;
 let job;
 let destinationCheck;
-let annotatesItself = false; // the mirror is known to annotate the species without an upstream server
+let annotatesItself = false; // the server is known to annotate the species without an upstream server
 
 // show sets the state of the job: reading, asking, running, stopped, failed, doubtful or done. Its button does a step.
 function show(state, message, label, step) {
@@ -68,9 +68,9 @@ function showDestination(service) {
 
   destination.className = service.upstream ? 'warning' : 'soft';
   destination.textContent = service.upstream
-    ? `This mirror passes the variants of this species to ${service.upstream}, at most ` +
+    ? `This server passes the variants of this species to ${service.upstream}, at most ` +
       `${count(service.mostVariants, 'variant')}. The page asks before it sends them.`
-    : 'This mirror annotates the variants itself, and passes them to no upstream server.';
+    : 'This server annotates the variants itself, and passes them to no upstream server.';
 
   annotatesItself = !service.upstream;
   showCommands();

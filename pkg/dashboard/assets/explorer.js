@@ -264,11 +264,11 @@ if (form) {
         throw error;
       } else
         failed(
-          `${data.here || 'This mirror'} is not responding.`,
+          `${data.here || 'This server'} is not responding.`,
           el(
             'p',
             {},
-            'Your connection or this mirror may be down. Try another region: ',
+            'Your connection or this server may be down. Try another region: ',
             ...otherRegions(data, r),
             '.',
           ),

@@ -104,7 +104,7 @@ async function pollOtherRegions() {
   const bases = rows
     .map((row) => row.dataset.url.replace(/\/+$/, ''))
     .filter((url) => /^https?:/.test(url) && new URL(url).origin !== location.origin);
-  const here = document.querySelector('#seen').dataset.region || 'This mirror';
+  const here = document.querySelector('#seen').dataset.region || 'This server';
   try {
     const found = await Promise.any(bases.map((base) => status(base, 3000)));
     if (live) return;

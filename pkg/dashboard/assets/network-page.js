@@ -16,7 +16,7 @@ export async function show(url, {push = false, focus} = {}) {
   shown = target.href;
   if (!(await load(target.href))) {
     shown = before;
-    say('This mirror is not responding, so your selection cannot be shown.', true);
+    say('This server is not responding, so your selection cannot be shown.', true);
     return false;
   }
   if (push) history.pushState(null, '', target.href);

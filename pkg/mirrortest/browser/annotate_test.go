@@ -63,7 +63,7 @@ func openAnnotate(t *testing.T, c *chromium, prefix, species string) annotatePag
 	}
 
 	p.visit(c.url(europe, prefix+"/?page=annotate&species="+species))
-	p.shows("#destination", "This mirror")
+	p.shows("#destination", "This server")
 
 	eval[bool](p.page, `(() => {
 		const plain = fetch;
