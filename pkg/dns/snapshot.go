@@ -119,8 +119,9 @@ func compileFamily(w route.World, addresses map[region.Name][]Address, v4 bool) 
 	}
 
 	for name, h := range f.good {
-		if r, _ := w.Map.Region(name); w.Status[name].Draining == "" && r.State != region.Draining &&
-			r.State != region.Retired {
+		r, _ := w.Map.Region(name)
+		takesClients := w.Status[name].Draining == "" && r.State != region.Draining && r.State != region.Retired
+		if takesClients {
 			f.own[name] = h
 		}
 	}
@@ -131,7 +132,9 @@ func compileFamily(w route.World, addresses map[region.Name][]Address, v4 bool) 
 func hostsOf(list []Address, v4, serving bool) hosts {
 	var addrs []netip.Addr
 	for _, a := range list {
-		if addr := a.Addr.Unmap().WithZone(""); addr.IsValid() && addr.Is4() == v4 && (a.Serving || !serving) {
+		addr := a.Addr.Unmap().WithZone("")
+		inFamily := addr.IsValid() && addr.Is4() == v4
+		if inFamily && (a.Serving || !serving) {
 			addrs = append(addrs, addr)
 		}
 	}

@@ -137,8 +137,9 @@ func (d *Drains) share(k Drain, left time.Duration) error {
 }
 
 func (d Drain) check() error {
-	if (d.Kind != Region && d.Kind != Node) || d.Name == "" || len(d.Name) > 64 ||
-		strings.ContainsFunc(d.Name, func(r rune) bool { return r <= ' ' || r > '~' }) {
+	knownKind := d.Kind == Region || d.Kind == Node
+	printable := !strings.ContainsFunc(d.Name, func(r rune) bool { return r <= ' ' || r > '~' })
+	if !knownKind || !printable || d.Name == "" || len(d.Name) > 64 {
 		return fmt.Errorf("%q is neither a region nor a node", d.Subject())
 	}
 	if len(d.Why) > maxWhy || !utf8.ValidString(d.Why) || strings.ContainsFunc(d.Why, unicode.IsControl) {

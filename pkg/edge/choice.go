@@ -126,8 +126,8 @@ func (dp *dispatcher) choose(w http.ResponseWriter, r *http.Request, x *exchange
 	case chooses && canonical:
 		setChoiceCookie(h, region.Name(wish), choiceMaxAge)
 		// Redirect even if this region was chosen, so that browsers without cookies stay here.
-		if near, ok := x.snapshot.Map.Region(x.decision.Nearest); ok && (near.Name != dp.region() ||
-			wish == string(dp.region())) {
+		near, ok := x.snapshot.Map.Region(x.decision.Nearest)
+		if ok && (near.Name != dp.region() || wish == string(dp.region())) {
 			base, rest = near.URLFor(x.scheme), withParam(rest, chosenParam, wish)
 		}
 	case chooses && x.snapshot.Map.CanonicalURL() == "": // a single edge has no other host to pass the choice to

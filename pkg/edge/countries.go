@@ -17,8 +17,9 @@ func (x Explainer) Countries() []status.CountryRoute {
 		d := x.router.Explain(route.Query{Place: topology.CountryPlace(code), Method: http.MethodGet, Navigation: true})
 		c := status.CountryRoute{Country: code, Name: geo.CountryName(code)}
 		for _, region := range d.Candidates {
-			if trip := topology.Milliseconds(region.ExpectedRTT); !region.Excluded && trip > 0 && (c.Shortest == "" ||
-				trip < c.ShortestRTT) {
+			trip := topology.Milliseconds(region.ExpectedRTT)
+			shortest := c.Shortest == "" || trip < c.ShortestRTT
+			if !region.Excluded && trip > 0 && shortest {
 				c.Shortest, c.ShortestRTT = region.Region, trip
 			}
 			switch {

@@ -19,8 +19,8 @@ const redirectAliasTTL = time.Second
 // decision. h and text are the response's header and body. base is the Location without the target.
 func (al *aliases) addRedirect(r *http.Request, x *exchange, h http.Header, text, base string) {
 	table := al.table
-	if table == nil || strings.Contains(r.Header.Get("Cookie"), stayCookie) ||
-		r.Method != http.MethodGet || x.hops > 0 || x.steering.present() || x.query != r.URL.RawQuery {
+	steered := strings.Contains(r.Header.Get("Cookie"), stayCookie) || x.steering.present() || x.query != r.URL.RawQuery
+	if table == nil || r.Method != http.MethodGet || x.hops > 0 || steered {
 		return
 	}
 	if x.prefix != "" || x.dataset != al.datasets.standard { // other targets would be redirected into this dataset
@@ -78,8 +78,10 @@ func sharesRedirect(target, cookie []byte) bool {
 	}
 
 	path, query, asked := bytes.Cut(target, []byte("?"))
-	if len(path) == 0 || path[0] != '/' || bytes.HasPrefix(path, []byte("//")) || bytes.HasPrefix(path, []byte("/-/")) ||
-		bytes.HasPrefix(path, []byte("/.well-known/")) || bytes.HasPrefix(path, []byte(datasetsPath)) {
+	rooted := len(path) > 0 && path[0] == '/' && !bytes.HasPrefix(path, []byte("//"))
+	reserved := bytes.HasPrefix(path, []byte("/-/")) || bytes.HasPrefix(path, []byte("/.well-known/")) ||
+		bytes.HasPrefix(path, []byte(datasetsPath))
+	if !rooted || reserved {
 		return false
 	}
 	if bytes.Contains(path, []byte(martquery.ServicePath)) { // it is never redirected

@@ -65,7 +65,8 @@ func (e *Edge) Closing(c *net.TCPConn) {
 		return
 	}
 	client := normalizeAddr(peer.AddrPort().Addr())
-	if e.clients.isProxy(client) || (!e.PrivateClients && (client.IsPrivate() || !client.IsGlobalUnicast())) {
+	private := client.IsPrivate() || !client.IsGlobalUnicast()
+	if e.clients.isProxy(client) || (private && !e.PrivateClients) {
 		return
 	}
 	e.topology.ClientRTTs.Observe(client, rtt.Of(c), e.Now())

@@ -201,7 +201,8 @@ func (w *walk) start() bool {
 		got, err := c.send()
 		w.results <- result{t, got, err, time.Since(t.began)}
 	}
-	if w.parallel || w.running > 1 || (len(w.tries) < len(w.sources) && w.mayHedge()) {
+	concurrent := w.parallel || w.running > 1 || (len(w.tries) < len(w.sources) && w.mayHedge())
+	if concurrent {
 		go send()
 	} else {
 		send()
@@ -284,7 +285,8 @@ func (w *walk) untilHedge() time.Duration {
 func (w *walk) recordHedge(r result, answer *Answer) {
 	won := answer != nil && r.resp != nil && r.resp.StatusCode < 500
 	for _, t := range w.tries {
-		if won && !t.ended && !t.trial && t.source.Kind == Origin && t.source.Patience == 0 && t.began.Before(r.began) {
+		overtaken := won && !t.ended && t.began.Before(r.began)
+		if overtaken && !t.trial && t.source.Kind == Origin && t.source.Patience == 0 {
 			w.silent.noteLostHedge(t.source.Name, t.began, time.Now())
 		}
 	}
@@ -302,7 +304,8 @@ func (w *walk) evaluate(r result) (*Answer, error) {
 		return nil, context.Cause(w.ctx)
 	}
 
-	if r.last && (errors.Is(r.err, errHeaderTimeout) || (errors.Is(r.err, errNoLife) && r.wait <= r.source.Life)) {
+	outOfTime := r.last && (errors.Is(r.err, errHeaderTimeout) || (errors.Is(r.err, errNoLife) && r.wait <= r.source.Life))
+	if outOfTime {
 		w.over = true
 		if w.req.Total > 0 { // the caller's timeout does not count against the source
 			return nil, nil

@@ -68,7 +68,8 @@ func seek(resp *http.Response, offset int64, etag string, length int64) error {
 			return fmt.Errorf("fetch: partial response has ETag %s, want %s", tag, etag)
 		}
 		from, total, ok := contentRange(resp.Header.Get("Content-Range"))
-		if !ok || from != offset || (total >= 0 && length >= 0 && total != length) {
+		otherLength := total >= 0 && length >= 0 && total != length
+		if !ok || from != offset || otherLength {
 			return fmt.Errorf("fetch: Content-Range %q, want bytes from %d of %d", resp.Header.Get("Content-Range"),
 				offset, length)
 		}

@@ -115,7 +115,8 @@ func (g *Gossip) join(ctx context.Context) {
 		if again > 0 && len(living) > 0 {
 			pause = g.conf.joinMax / 5
 		}
-		if failed || contested || (len(living) == 0 && len(seeds) > 0) {
+		notJoined := len(living) == 0 && len(seeds) > 0
+		if failed || contested || notJoined {
 			pause = wait
 			wait = min(2*wait, g.conf.joinMax)
 		} else {

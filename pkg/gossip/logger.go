@@ -61,8 +61,8 @@ func (l *lineLog) Write(p []byte) (int, error) {
 			l.suspect(name)
 		}
 	}
-	if l.refuted != nil && (strings.HasPrefix(line, "Refuting a suspect message") ||
-		strings.HasPrefix(line, "Refuting a dead message")) {
+	refutes := strings.HasPrefix(line, "Refuting a suspect message") || strings.HasPrefix(line, "Refuting a dead message")
+	if refutes && l.refuted != nil {
 		l.refuted()
 	}
 

@@ -242,7 +242,8 @@ func (m *members) prune() {
 	now := m.now()
 	maps.DeleteFunc(m.unlisted, func(_ string, l unlistedNode) bool { return now.Sub(l.since) >= retryDeadFor })
 	for name, n := range m.nodes {
-		if (n.State == Dead || n.State == Left) && !n.Self && now.Sub(n.Since) >= listGoneFor {
+		gone := n.State == Dead || n.State == Left
+		if gone && !n.Self && now.Sub(n.Since) >= listGoneFor {
 			delete(m.nodes, name)
 			delete(m.acks, name)
 			if n.State == Dead {

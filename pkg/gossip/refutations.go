@@ -35,8 +35,9 @@ func (u *refutations) add(now time.Time) bool {
 	if len(u.times) > maxRefutations {
 		u.times = u.times[1:]
 	}
-	if len(u.times) < maxRefutations || now.Sub(u.times[0]) > refutationWindow ||
-		(!u.warned.IsZero() && now.Sub(u.warned) < adviceTime) {
+	frequent := len(u.times) >= maxRefutations && now.Sub(u.times[0]) <= refutationWindow
+	warnedRecently := !u.warned.IsZero() && now.Sub(u.warned) < adviceTime
+	if !frequent || warnedRecently {
 		return false
 	}
 	u.warned = now

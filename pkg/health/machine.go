@@ -140,7 +140,8 @@ func (m *machine) success(now time.Time) {
 	if m.state == Unreachable && m.good >= m.m && !m.back {
 		m.back, m.badRequests = true, 0
 	}
-	if m.state == Unknown || (m.good >= m.m && now.Sub(m.goodAt) >= m.hold() && m.mayRecover(now)) {
+	steady := m.good >= m.m && now.Sub(m.goodAt) >= m.hold()
+	if m.state == Unknown || (steady && m.mayRecover(now)) {
 		if m.served {
 			m.recovered = now
 		}

@@ -35,7 +35,8 @@ func (h *Health) headLimit(t *target) time.Duration {
 func (h *Health) profileDue(t *target, now time.Time) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if t.profile.took > 0 || t.suspect || (!t.profile.measured.IsZero() && now.Sub(t.profile.measured) < profileEvery) {
+	recent := !t.profile.measured.IsZero() && now.Sub(t.profile.measured) < profileEvery
+	if t.profile.took > 0 || t.suspect || recent {
 		return false
 	}
 	t.profile.measured = now

@@ -162,7 +162,8 @@ func (t *Table) Get(key []byte, class uint32, generation uint64, now time.Time) 
 		if e.hash != h || e.Class != class || !bytes.Equal(e.Key, key) {
 			continue
 		}
-		if e.Generation != generation || !now.Before(e.Until) || (e.Current != nil && e.Current.Load() != e.Version) {
+		overwritten := e.Current != nil && e.Current.Load() != e.Version
+		if e.Generation != generation || !now.Before(e.Until) || overwritten {
 			if t.mu.TryLock() { // never block a reader; eviction also removes the entry
 				t.remove(e)
 				t.mu.Unlock()

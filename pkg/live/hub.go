@@ -245,11 +245,14 @@ func (h *Hub) poll(before *snapshot, withEvents, last bool) *snapshot {
 		}
 	}
 	now.published = withoutTimings(report)
-	if before != nil && !last && (reflect.DeepEqual(before.published, now.published) ||
-		(now.at.Sub(before.at) < figuresEvery && reflect.DeepEqual(withoutFigures(before.published),
-			withoutFigures(now.published)))) {
-		now.published, now.at = before.published, before.at
-		return now
+	if before != nil && !last {
+		unchanged := reflect.DeepEqual(before.published, now.published)
+		figuresCanWait := now.at.Sub(before.at) < figuresEvery
+		if unchanged || (figuresCanWait &&
+			reflect.DeepEqual(withoutFigures(before.published), withoutFigures(now.published))) {
+			now.published, now.at = before.published, before.at
+			return now
+		}
 	}
 	now.id++
 	h.publish(report, now.id, last)

@@ -115,8 +115,9 @@ func urlProblem(text string) string {
 	if problem := textProblem("URL", text, MaxURLLength, example); problem != "" {
 		return problem
 	}
-	if u, err := ParseURL(text); err != nil ||
-		(text[0] != '/' && (u.Host == "" || (u.Scheme != "http" && u.Scheme != "https"))) {
+	u, err := ParseURL(text)
+	absolute := err == nil && u.Host != "" && (u.Scheme == "http" || u.Scheme == "https")
+	if err != nil || (text[0] != '/' && !absolute) {
 		return fmt.Sprintf("%.80q is not a URL; write an http or https URL, or a path like %s", text, example)
 	}
 	return ""

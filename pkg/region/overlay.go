@@ -335,8 +335,8 @@ func (g group) restrict(r *Region) (changed bool) {
 		notes = append(notes, "overrides the local file: "+fmt.Sprintf(format, args...))
 	}
 
-	if out := (announced.State == Draining || announced.State == Retired) && r.State != Retired; out &&
-		announced.State != r.State {
+	leavesService := announced.State == Draining || announced.State == Retired
+	if leavesService && r.State != Retired && announced.State != r.State {
 		r.State = announced.State
 		override("state %s", announced.State)
 	}

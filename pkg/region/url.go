@@ -50,7 +50,8 @@ func parseBase(text string) (base, host, what, advice string) {
 		return "", "", "has no usable port", u.Scheme + "://" + name
 	}
 
-	if (u.Scheme == "http" && port == "80") || (u.Scheme == "https" && port == "443") {
+	isDefault := (u.Scheme == "http" && port == "80") || (u.Scheme == "https" && port == "443")
+	if isDefault {
 		port = ""
 	}
 	host = name
@@ -62,7 +63,8 @@ func parseBase(text string) (base, host, what, advice string) {
 	}
 	base = u.Scheme + "://" + host
 
-	if u.User != nil || (u.Path != "" && u.Path != "/") || u.RawQuery != "" || u.ForceQuery || strings.Contains(text, "#") {
+	hasPath, hasQuery := u.Path != "" && u.Path != "/", u.RawQuery != "" || u.ForceQuery
+	if u.User != nil || hasPath || hasQuery || strings.Contains(text, "#") {
 		return "", "", "has more than scheme, host and port", base
 	}
 	return base, host, "", ""

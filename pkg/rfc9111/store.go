@@ -63,7 +63,8 @@ func Storable(req Request, resp Response, p Policy) (ok bool, why string) {
 	if !explicit && !d.public && !heuristicallyCacheable(resp.Status) {
 		return false, "status " + strconv.Itoa(resp.Status) + " without explicit freshness"
 	}
-	if validatable(resp.Header) || (!d.noCache && (lifetime > 0 || d.staleWindow(p, lifetime) > 0)) {
+	reusable := !d.noCache && (lifetime > 0 || d.staleWindow(p, lifetime) > 0)
+	if reusable || validatable(resp.Header) {
 		return true, ""
 	}
 	return false, "never usable: no freshness, validator or stale window"

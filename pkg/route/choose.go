@@ -155,7 +155,8 @@ func (c *chooser) substitute() int {
 			continue
 		}
 		m, s := c.penalty(e), &c.r.states[e.index]
-		if best < 0 || m < bestPenalty || (m == bestPenalty && s.rtt > 0 && s.rtt < c.r.states[best].rtt) {
+		winsTie := best >= 0 && m == bestPenalty && s.rtt > 0 && s.rtt < c.r.states[best].rtt
+		if best < 0 || m < bestPenalty || winsTie {
 			best, bestPenalty = int(e.index), m
 		}
 	}

@@ -213,7 +213,8 @@ func decode(b []byte, each func(network, code)) error {
 	at, first := network(0), true
 	for b = b[1:]; len(b) > 0; first = false {
 		more, n := binary.Uvarint(b)
-		if n <= 0 || n >= len(b) || (n > 1 && b[n-1] == 0) || more > uint64(2*ipv6Flag) {
+		padded := n > 1 && b[n-1] == 0
+		if n <= 0 || n >= len(b) || padded || more > uint64(2*ipv6Flag) {
 			return errDigest
 		}
 		at += network(more)

@@ -94,7 +94,8 @@ func (s *Set) HandOver(ctx context.Context, state []byte) (pid int, err error) {
 
 // checkSupervisor returns an error if the exit of this process would end its successor too.
 func (s *Set) checkSupervisor() error {
-	if os.Getpid() == 1 || (firstParent == 1 && s.predecessor == nil && underContainerInit()) {
+	childOfInit := firstParent == 1 && s.predecessor == nil
+	if os.Getpid() == 1 || (childOfInit && underContainerInit()) {
 		return errors.New("this is a container's main process, so its exit would end the new process too; " +
 			"restart the container instead")
 	}

@@ -46,7 +46,7 @@ func (q *call) checkTrust(ctx context.Context, o outcome, began time.Time) error
 
 	isBatch, certain := q.Method == http.MethodPost, o.verdict == verdict.Answer
 	succeeded := certain && status == http.StatusOK
-	if !isBatch && (succeeded || (certain && verdict.SaysNotFound(o.body))) {
+	if !isBatch && certain && (succeeded || verdict.SaysNotFound(o.body)) {
 		return nil
 	}
 

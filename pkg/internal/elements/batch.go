@@ -107,8 +107,9 @@ func (b *Batch) setTargets(ix *apispec.Index) bool {
 // isPlain reports whether s needs no escaping in a path or in JSON. It accepts a dot before a digit, as in a version.
 func isPlain(s string) bool {
 	for i, c := range []byte(s) {
-		if !(isDigit(c) || ('A' <= c && c <= 'Z') || ('a' <= c && c <= 'z') || c == '_' || c == '-' ||
-			(c == '.' && i+1 < len(s) && isDigit(s[i+1]))) {
+		inWord := isDigit(c) || ('A' <= c && c <= 'Z') || ('a' <= c && c <= 'z') || c == '_' || c == '-'
+		beforeVersion := c == '.' && i+1 < len(s) && isDigit(s[i+1])
+		if !inWord && !beforeVersion {
 			return false
 		}
 	}

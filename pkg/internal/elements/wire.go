@@ -140,8 +140,8 @@ func Decode(b []byte, limit int) (results []Result, err error) {
 				header[string(name)] = strings.Split(string(value), "\n")
 			}
 		}
-		if err != nil || len(results) == limit || len(header) > maxFields ||
-			(kind != kindBatch && (kind != kindGet || len(body) == 0)) {
+		validKind := kind == kindBatch || (kind == kindGet && len(body) > 0)
+		if err != nil || len(results) == limit || len(header) > maxFields || !validKind {
 			return nil, errMalformed
 		}
 		results = append(results, Result{id, kind == kindBatch, header, body})

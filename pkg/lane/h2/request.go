@@ -20,7 +20,8 @@ func (c *conn) headers(f frame, payload []byte) bool {
 	isNew := f.stream%2 == 1 && f.stream > max(c.lastHit, c.lastPassed)
 	valid := isNew && !c.decoding && c.fields.valid() && r.parse(c.fields.list)
 	dependsOnItself := priority != nil && uint31(priority) == f.stream
-	if valid && c.started && f.flags.Has(endStream) && !dependsOnItself && r.eligible() && c.serve(f.stream, &r) {
+	mayBeHit := valid && c.started && f.flags.Has(endStream) && !dependsOnItself && r.eligible()
+	if mayBeHit && c.serve(f.stream, &r) {
 		c.fields.discard()
 		return true
 	}

@@ -100,7 +100,8 @@ changes. A stopped node uses them when it starts.`,
 		}
 
 		cfg, err := a.config()
-		if cfg.State == "" || (cfg.File == "" && cfg.Regions == "" && !a.given("state")) {
+		unconfigured := cfg.File == "" && cfg.Regions == "" && !a.given("state")
+		if cfg.State == "" || unconfigured {
 			return errors.Join(errors.New("the node's state folder is not known; run the command on the node's machine "+
 				"with --config or --state, or replace operator.pub on a node that has no such folder"), err)
 		}

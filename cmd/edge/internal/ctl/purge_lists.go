@@ -133,7 +133,9 @@ func listItem(line string) string {
 	item := textfile.Value(strings.TrimFunc(line, func(c rune) bool {
 		return unicode.IsSpace(c) || unicode.Is(unicode.Cf, c)
 	}))
-	if last := len(item) - 1; last > 0 && item[0] == item[last] && (item[0] == '"' || item[0] == '\'') {
+	last := len(item) - 1
+	inQuotes := last > 0 && item[0] == item[last] && (item[0] == '"' || item[0] == '\'')
+	if inQuotes {
 		return strings.TrimSpace(item[1:last])
 	}
 	return item

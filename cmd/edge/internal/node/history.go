@@ -18,7 +18,8 @@ func (n *node) openHistory() error {
 // peerURLs returns the advertised URLs of the other running nodes.
 func (n *reporter) peerURLs() (urls []string) {
 	for _, m := range n.Members() {
-		if !m.Self && m.Advertise != "" && (m.State == string(gossip.Alive) || m.State == string(gossip.Suspect)) {
+		present := m.State == string(gossip.Alive) || m.State == string(gossip.Suspect)
+		if present && !m.Self && m.Advertise != "" {
 			urls = append(urls, m.Advertise)
 		}
 	}

@@ -76,7 +76,9 @@ func (c Config) checkFiles() (m *region.Map, problems cli.Problems) {
 	report("access_log_file", c.checkAccessLog())
 	report("state", checkState(c.Node, c.State))
 
-	if c.Gossip.IsValid() && c.Node != "" && c.Region.Valid() && (len(keys) > 0 || c.Gossip.Addr().IsLoopback()) {
+	named := c.Node != "" && c.Region.Valid()
+	protected := len(keys) > 0 || c.Gossip.Addr().IsLoopback()
+	if c.Gossip.IsValid() && named && protected {
 		err := gossip.Check(gossip.Config{Node: c.Node, Region: c.Region, Advertise: c.Advertise, Listen: c.Gossip,
 			Join: c.Join, Keys: keys,
 			Label: c.Label, AdvertiseAddr: c.GossipAdvertise, Allowed: c.Allow})

@@ -110,7 +110,8 @@ func Read(file string, lookupEnv func(string) (string, bool), flags map[string]s
 	for _, f := range s.all() {
 		if text, ok := lookupEnv(f.env()); ok {
 			variables[f.path] = f.env()
-			if n := len(text); n >= 2 && text[0] == text[n-1] && (text[0] == '"' || text[0] == '\'') {
+			inQuotes := len(text) >= 2 && text[0] == text[len(text)-1] && (text[0] == '"' || text[0] == '\'')
+			if inQuotes {
 				if f.path == "geo.update" { // its URL may hold credentials
 					text = text[:1] + "…" + text[:1]
 				}

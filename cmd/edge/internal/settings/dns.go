@@ -57,17 +57,21 @@ func (s *document) dns(c *Config, report reportFunc) {
 
 	c.DNS = DNS{Listen: d.Listen, Names: d.Names, TTL: 20 * time.Second, Limit: 500}
 	var err error
-	if d.TTL == "" {
-	} else if c.DNS.TTL, err = ParseDuration(d.TTL); err != nil || c.DNS.TTL < time.Second ||
-		c.DNS.TTL > 24*time.Hour || c.DNS.TTL%time.Second != 0 {
-		report("listen.dns.ttl", "%q is not a duration in whole seconds up to a day; write one like 20s", d.TTL)
+	if d.TTL != "" {
+		c.DNS.TTL, err = ParseDuration(d.TTL)
+		inRange := c.DNS.TTL >= time.Second && c.DNS.TTL <= 24*time.Hour
+		if err != nil || !inRange || c.DNS.TTL%time.Second != 0 {
+			report("listen.dns.ttl", "%q is not a duration in whole seconds up to a day; write one like 20s", d.TTL)
+		}
 	}
 
-	if d.Limit == "" {
-	} else if c.DNS.Limit, err = strconv.Atoi(d.Limit); err != nil || c.DNS.Limit < 0 || c.DNS.Limit > 1_000_000 {
-		report("listen.dns.limit", "%q is not a number up to 1000000; write one like 500, or 0 for no limit", d.Limit)
-	} else if c.DNS.Limit == 0 {
-		c.DNS.Limit = -1
+	if d.Limit != "" {
+		c.DNS.Limit, err = strconv.Atoi(d.Limit)
+		if err != nil || c.DNS.Limit < 0 || c.DNS.Limit > 1_000_000 {
+			report("listen.dns.limit", "%q is not a number up to 1000000; write one like 500, or 0 for no limit", d.Limit)
+		} else if c.DNS.Limit == 0 {
+			c.DNS.Limit = -1
+		}
 	}
 
 	for i, n := range d.Names {

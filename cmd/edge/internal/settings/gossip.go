@@ -56,8 +56,9 @@ func (c Config) gossipWarnings() []string {
 		if err != nil {
 			host = strings.Trim(to, "[]")
 		}
-		if ip, err := netip.ParseAddr(host); !loopback(host) && !strings.HasSuffix(host, ".localhost") &&
-			(err != nil || !ip.IsUnspecified()) {
+		ip, _ := netip.ParseAddr(host)
+		local := loopback(host) || strings.HasSuffix(host, ".localhost") || ip.IsUnspecified()
+		if !local {
 			return []string{
 				fmt.Sprintf("%s: %s is loopback, so %s in gossip.join cannot reach this node from another machine; "+
 					"write a reachable address", field, at, to),

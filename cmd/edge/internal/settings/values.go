@@ -19,8 +19,8 @@ func validPort(s string) bool {
 
 func httpURL(s string) (*url.URL, error) {
 	u, err := url.Parse(s)
-	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "" || u.RawQuery != "" ||
-		u.Fragment != "" || u.User != nil {
+	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
+	if !isHTTP || u.Host == "" || u.RawQuery != "" || u.Fragment != "" || u.User != nil {
 		return nil, fmt.Errorf("%q is not a base URL; write one like http://127.0.0.1:8000", redact.URL(s))
 	}
 	u.Path = strings.TrimSuffix(u.Path, "/")

@@ -126,7 +126,8 @@ func (c Config) certificateWarnings(m *region.Map, now time.Time) (list []string
 	var missing []string
 	for _, base := range bases {
 		u, err := url.Parse(base)
-		if err != nil || u.Scheme != "https" || (c.ACME.Enabled() && slices.Contains(c.CertificateNames(m), publicName(base))) {
+		byACME := c.ACME.Enabled() && slices.Contains(c.CertificateNames(m), publicName(base))
+		if err != nil || u.Scheme != "https" || byACME {
 			continue
 		}
 		if name := u.Hostname(); pair.Leaf.VerifyHostname(name) != nil && !slices.Contains(missing, name) {

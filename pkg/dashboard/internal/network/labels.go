@@ -157,7 +157,8 @@ func place(spots, labelled []*spot, size labelSize, of func(*spot) *label) (comp
 			word bool
 			far  float64
 		}{{true, size.far}, {false, size.far}, {true, 2 * size.far}, {false, 3 * size.far}} {
-			if try.word && (s.word == "" || (size.brief && s.word == "serving" && len(spots) > fewSpots)) {
+			omitsState := s.word == "" || (size.brief && s.word == "serving" && len(spots) > fewSpots)
+			if try.word && omitsState {
 				continue
 			}
 			if s.put(l, size, try.word, try.far, &taken) {

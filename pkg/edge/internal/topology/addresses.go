@@ -257,10 +257,10 @@ func (tr *Tracker) observeAddresses(w *Snapshot, view *health.View) {
 
 	for name, families := range known {
 		s := w.Status[name]
-		if reached, any := families[4]; any && !reached {
+		if reached, listed := families[4]; listed && !reached {
 			s.NoV4 = true
 		}
-		if reached, any := families[6]; any && !reached {
+		if reached, listed := families[6]; listed && !reached {
 			s.NoV6 = true
 		}
 		w.Status[name] = s

@@ -143,8 +143,9 @@ func (tr *Tracker) UpdateLoad(now time.Time) (changed bool) {
 	}
 
 	urgent := own.Spill != m.published.Spill || own.Over != m.published.Over
-	if cfg.Statements != nil && (urgent || (now.Sub(m.publishedAt) >= publishInterval(len(w.members)) &&
-		(m.publishedAt.IsZero() || own.differsEnough(m.published)))) {
+	due := now.Sub(m.publishedAt) >= publishInterval(len(w.members))
+	isNews := m.publishedAt.IsZero() || own.differsEnough(m.published)
+	if cfg.Statements != nil && (urgent || (due && isNews)) {
 		if text, err := json.Marshal(own); err == nil && cfg.Statements.Share(LoadTopic, cfg.Node, text) == nil {
 			m.publishedAt, m.published = now, own
 		}

@@ -76,7 +76,8 @@ func (w *Snapshot) shieldCandidates() map[region.Name]time.Duration {
 	candidates := map[region.Name]time.Duration{w.Self: w.shield.originRTT}
 	for _, n := range w.members {
 		rtt := w.originRTT(n.Node)
-		if n.Self || rtt <= 0 || rtt > time.Minute || w.noOrigin(n) || w.slowerThanSelf(n) || !w.acceptsMisses(n) {
+		measured := rtt > 0 && rtt <= time.Minute
+		if n.Self || !measured || w.noOrigin(n) || w.slowerThanSelf(n) || !w.acceptsMisses(n) {
 			continue
 		}
 		candidates[n.Region] = min(rtt, cmp.Or(candidates[n.Region], rtt))

@@ -57,7 +57,8 @@ func (t *Table) Share(now time.Time, topic, name string, value []byte, ttl time.
 		return err
 	}
 	old := t.entries[s.key]
-	if old != nil && old.mine && !old.withdrawn && ttl == 0 && old.end.IsZero() && bytes.Equal(old.value, value) {
+	ownAndLasting := old != nil && old.mine && !old.withdrawn && old.end.IsZero()
+	if ownAndLasting && ttl == 0 && bytes.Equal(old.value, value) {
 		return nil // unchanged
 	}
 	if !t.fits(&s, old) {
@@ -73,7 +74,8 @@ func (t *Table) Share(now time.Time, topic, name string, value []byte, ttl time.
 func (t *Table) Withdraw(now time.Time, topic, name string) {
 	s := record{key: key{topic, name}, writer: t.self, version: t.clock + 1, withdrawn: true, left: tombstoneTime}
 	old := t.entries[s.key]
-	if s.check() != nil || (old != nil && old.withdrawn && !old.expired) || !t.fits(&s, old) {
+	alreadyWithdrawn := old != nil && old.withdrawn && !old.expired
+	if s.check() != nil || alreadyWithdrawn || !t.fits(&s, old) {
 		return
 	}
 	t.put(now, s, true)
