@@ -45,7 +45,7 @@ internal/logtest:
 internal/martquery: apispec github.com/klauspost/compress
 internal/rawio:
 internal/refseq:
-internal/spill:
+internal/spill: internal/wake
 internal/shellquote:
 advice: internal/shellquote
 internal/signature:
@@ -57,6 +57,7 @@ internal/typedcase:
 internal/urlpath:
 internal/vcffreq:
 internal/vepfault:
+internal/wake:
 ratelimit:
 redact:
 spool:
@@ -66,7 +67,7 @@ textfile: golang.org/x/text
 keyfile: textfile
 rendezvous: github.com/cespare/xxhash/v2
 vouch: internal/signature keyfile
-observe: redact github.com/prometheus/client_golang golang.org/x/sys
+observe: redact github.com/prometheus/client_golang golang.org/x/sys internal/wake
 tracing: textfile go.opentelemetry.io/otel/attribute go.opentelemetry.io/otel/codes
 	go.opentelemetry.io/otel/propagation go.opentelemetry.io/otel/trace
 tracing/otlp: observe textfile tracing go.opentelemetry.io google.golang.org/protobuf
@@ -77,27 +78,28 @@ snippet: apispec
 geo:
 geoip: geo github.com/oschwald/geoip2-golang/v2 github.com/oschwald/maxminddb-golang/v2
 region: redact geo textfile writefile go.yaml.in/yaml/v4 github.com/fsnotify/fsnotify
-announce: region
-drain: writefile
+announce: region internal/wake
+drain: writefile internal/wake
 gossip/internal/statements:
 gossip: gossip/internal/statements region keyfile sockets github.com/hashicorp/memberlist github.com/hashicorp/serf
-health: region rendezvous
-h3: sockets github.com/quic-go/quic-go golang.org/x/net/ipv4 golang.org/x/sys/unix
+	internal/wake
+health: region rendezvous internal/wake
+h3: sockets github.com/quic-go/quic-go golang.org/x/net/ipv4 golang.org/x/sys/unix internal/wake
 proxied: github.com/pires/go-proxyproto
 rtt: region
 route: geo region internal/boolean
 replay: route geo region textfile
-acme: writefile github.com/caddyserver/certmagic github.com/mholt/acmez/v3
+acme: writefile github.com/caddyserver/certmagic github.com/mholt/acmez/v3 internal/wake
 dns: sockets route region geo github.com/miekg/dns
 
-purge: internal/signature writefile
+purge: internal/signature writefile internal/wake
 rfc9111: github.com/dunglas/httpsfv
 internal/idlist: apispec textfile
 cachekey: apispec internal/idlist github.com/go-json-experiment/json
 internal/elements: apispec respond store github.com/go-json-experiment/json
 store/...: rendezvous writefile internal/budget internal/rawio github.com/bradfitz/gomemcache
 	github.com/maypok86/otter/v2 github.com/sony/gobreaker/v2
-	github.com/klauspost/compress golang.org/x/sys
+	github.com/klauspost/compress golang.org/x/sys internal/wake
 respond: rfc9111 store apispec github.com/klauspost/compress
 fetch: internal/rawio tracing vouch internal/signature
 lane: internal/budget internal/rawio internal/spill internal/turns lane/internal/http1 rfc9111
@@ -107,24 +109,25 @@ internal/fanout: internal/budget store
 internal/httpcache: purge tracing apispec collapse fetch internal/fanout internal/ttlmap respond rfc9111 store
 	internal/budget internal/spill
 upstream: advice tracing apispec cachekey fetch internal/httpcache internal/turns rfc9111 store respond
-	internal/budget internal/elements internal/urlpath upstream/internal/... golang.org/x/sys
+	internal/budget internal/elements internal/urlpath upstream/internal/... golang.org/x/sys internal/wake
 upstream/internal/...: apispec internal/elements internal/turns rfc9111 upstream/internal/...
 
 status: apispec region
-live: apispec region status
+live: apispec region status internal/wake
 history: observe region writefile
 admin: drain purge redact status textfile github.com/go-chi/chi/v5
 dashboard/...: apispec geo history internal/tried region snippet status textfile
 edge/internal/assemble: edge/internal/leader apispec cachekey fetch internal/elements internal/httpcache rfc9111 store
-edge/internal/leader: apispec cachekey collapse internal/ttlmap fetch status writefile
+edge/internal/leader: apispec cachekey collapse internal/ttlmap fetch status writefile internal/wake
 edge/internal/miss: edge/internal/assemble edge/internal/leader edge/internal/topology apispec fetch internal/elements
-	internal/httpcache internal/ttlmap internal/turns observe purge rfc9111 tracing
+	internal/httpcache internal/ttlmap internal/turns observe purge rfc9111 tracing internal/wake
 edge/internal/outage: status
 edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status
 edge/internal/warm: internal/signature store golang.org/x/time
 edge: edge/internal/... apispec cachekey fetch geo health internal/fanout internal/httpcache internal/ttlmap lane
 	internal/budget internal/martquery internal/spill internal/turns internal/urlpath ratelimit
 	purge internal/elements observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
+	internal/wake
 
 genome:
 cigar:

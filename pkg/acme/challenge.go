@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"mirrornet/pkg/internal/wake"
 )
 
 // Challenges distributes DNS-01 challenges to the name servers. Every node with a name server needs one, even if it has
@@ -67,7 +69,7 @@ var (
 // the CA probably cannot reach them either.
 func (c *Challenges) wait(ctx context.Context, name, value string) error {
 	deadline := time.Now().Add(peerTimeout)
-	for delay := pollEvery; pause(ctx, delay); delay = min(2*delay, 2*time.Second) {
+	for delay := pollEvery; wake.After(ctx, delay); delay = min(2*delay, 2*time.Second) {
 		servers, err := c.check(ctx, name, value)
 		if err != nil && time.Now().Before(deadline) {
 			continue

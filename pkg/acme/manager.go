@@ -12,6 +12,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"mirrornet/pkg/internal/wake"
 )
 
 // pollEvery is the interval between checks for changed records and due certificates. An idle check causes no traffic.
@@ -76,7 +78,7 @@ func (m *Manager) Run(ctx context.Context) error {
 		func(context.Context) { m.records.expire(time.Now()); m.disk.save(m.records, false) },
 	} {
 		wg.Go(func() {
-			for step(ctx); pause(ctx, pollEvery); {
+			for step(ctx); wake.After(ctx, pollEvery); {
 				step(ctx)
 			}
 		})
@@ -84,16 +86,6 @@ func (m *Manager) Run(ctx context.Context) error {
 	wg.Wait()
 	m.disk.save(m.records, true)
 	return nil
-}
-
-// pause waits for d. It returns false if ctx ends first.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
 
 // Certificate returns the latest certificate for a hostname, or nil. It may have expired. After a change of CA, the

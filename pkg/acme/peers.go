@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"mirrornet/pkg/internal/wake"
 )
 
 // An index lists a node's records.
@@ -106,7 +108,7 @@ func (r *replicator) step(ctx context.Context) {
 	}
 	if _, err := r.pull(ctx, next); err != nil {
 		r.config.Logger.Debug("acme: cannot copy a peer's certificates", "node", next, "error", err)
-		pause(ctx, time.Second)
+		wake.After(ctx, time.Second)
 		return
 	}
 	pulled[next] = digests[next]

@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"github.com/mholt/acmez/v3/acme"
+
+	"mirrornet/pkg/internal/wake"
 )
 
 const lifetime = 3 * time.Minute
@@ -132,7 +134,7 @@ func (n *testNode) issue(ctx context.Context, name string) (record, error) {
 	if n.active.Add(1) > 1 {
 		n.t.Error("two nodes order at once")
 	}
-	if !pause(ctx, n.delay) || n.err != nil {
+	if !wake.After(ctx, n.delay) || n.err != nil {
 		return record{}, cmp.Or(ctx.Err(), n.err)
 	}
 	public, private, _ := ed25519.GenerateKey(nil)

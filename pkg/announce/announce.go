@@ -23,6 +23,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirrornet/pkg/internal/wake"
 	"mirrornet/pkg/region"
 )
 
@@ -158,10 +159,7 @@ func (f *Follower) Digest() string {
 
 // Notice makes Run scan the nodes now. It does not block.
 func (f *Follower) Notice() {
-	select {
-	case f.notice <- struct{}{}:
-	default:
-	}
+	wake.Signal(f.notice)
 }
 
 // Refresh rebuilds the Map from the current files and the known announcements.

@@ -25,6 +25,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"mirrornet/pkg/internal/wake"
 	"mirrornet/pkg/words"
 )
 
@@ -250,21 +251,15 @@ func (d *Drains) Changed() {
 
 // Run deletes expired records until ctx is done. It returns nil.
 func (d *Drains) Run(ctx context.Context) error {
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
-	for {
-		select {
-		case <-tick.C:
-			d.mu.Lock()
-			over := slices.ContainsFunc(d.saved, func(r record) bool { return !d.current(r) })
-			d.mu.Unlock()
-			if over {
-				d.Changed()
-			}
-		case <-ctx.Done():
-			return nil
+	wake.Every(ctx, time.Second, func() {
+		d.mu.Lock()
+		over := slices.ContainsFunc(d.saved, func(r record) bool { return !d.current(r) })
+		d.mu.Unlock()
+		if over {
+			d.Changed()
 		}
-	}
+	})
+	return nil
 }
 
 // localBoard is the Board of a standalone node.

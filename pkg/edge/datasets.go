@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"mirrornet/pkg/internal/wake"
 	"mirrornet/pkg/region"
 )
 
@@ -65,10 +66,7 @@ func (d *datasets) signal() {
 		return
 	}
 
-	select {
-	case *changed <- struct{}{}:
-	default:
-	}
+	wake.Signal(*changed)
 }
 
 // followMap adds and removes datasets until they match the region map. A dataset that stays keeps its state.

@@ -7,6 +7,8 @@ import (
 	"net/netip"
 	"sync"
 	"time"
+
+	"mirrornet/pkg/internal/wake"
 )
 
 const (
@@ -72,9 +74,7 @@ func (g *Gossip) Claim(ctx context.Context) error {
 			g.silent.Store(true) // a leave message would evict the first node
 			return &NameTaken{g.conf.Node, r.addr, g.addr, r.advertise}
 		}
-		select {
-		case <-time.After(g.conf.claimWait / 10):
-		case <-ctx.Done():
+		if !wake.After(ctx, g.conf.claimWait/10) {
 			return nil
 		}
 	}
@@ -94,7 +94,7 @@ func (g *Gossip) joinFirst(ctx context.Context) {
 		try := func(a netip.AddrPort) {
 			attempts.Go(func() {
 				if g.joinAddr(a) == nil && !g.alone() {
-					signal(found)
+					wake.Signal(found)
 				}
 			})
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"mirrornet/pkg/gossip/internal/statements"
+	"mirrornet/pkg/internal/wake"
 )
 
 const (
@@ -142,7 +143,7 @@ func (g *Gossip) initTables() {
 	c := &g.conf
 	g.delegate = &delegate{
 		meta: g.meta, now: time.Now, table: statements.NewTable(c.Node), ask: g.asks.receive,
-		changed: func() { signal(g.stated) },
+		changed: func() { wake.Signal(g.stated) },
 		onError: func(err error) { c.Logger.Debug("gossip: malformed message", "err", err) },
 	}
 	if len(c.Known) > 0 {
@@ -154,7 +155,7 @@ func (g *Gossip) initTables() {
 		self: c.Node, coordinates: g.coordinates, log: c.Logger, now: time.Now, nodes: map[string]*Node{},
 		unlisted: map[string]unlistedNode{},
 		acks:     map[string]time.Time{},
-		changed:  func() { signal(g.dirty) },
+		changed:  func() { wake.Signal(g.dirty) },
 		claimed: func(c claim) {
 			select {
 			case g.claims <- c:
@@ -164,13 +165,6 @@ func (g *Gossip) initTables() {
 		living: func(name string, is bool) {
 			g.delegate.do(func(now time.Time, t *statements.Table) { t.SetMember(now, name, is) })
 		},
-	}
-}
-
-func signal(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
 	}
 }
 
@@ -206,7 +200,7 @@ func (g *Gossip) Nodes() []Node {
 }
 
 // Update announces this node's metadata. Call it after Revision or Digest changes. It does not block.
-func (g *Gossip) Update() { signal(g.update) }
+func (g *Gossip) Update() { wake.Signal(g.update) }
 
 // KeepMembership makes Run end without announcing a departure. Call it if another process continues as this node.
 func (g *Gossip) KeepMembership() { g.silent.Store(true) }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/logtest"
+	"mirrornet/pkg/internal/wake"
 
 	"github.com/hashicorp/memberlist"
 	"go.uber.org/goleak"
@@ -52,7 +53,7 @@ func start(t *testing.T, name string, change func(*Config), others ...*peer) *pe
 	c := Config{
 		Node: name, Region: "europe", Advertise: "http://127.0.0.1:1/" + name, Listen: loopback,
 		Revision: func() string { return *p.revision.Load() },
-		OnChange: func() { signal(p.changed) },
+		OnChange: func() { wake.Signal(p.changed) },
 		Logger:   slog.New(slog.NewTextHandler(p, nil)),
 		tune:     quick, joinMin: 10 * time.Millisecond, joinMax: 200 * time.Millisecond,
 	}
@@ -80,7 +81,7 @@ func start(t *testing.T, name string, change func(*Config), others ...*peer) *pe
 
 // Write adds to the log, and wakes untilLogged.
 func (p *peer) Write(line []byte) (int, error) {
-	defer signal(p.changed)
+	defer wake.Signal(p.changed)
 	return p.log.Write(line)
 }
 

@@ -14,6 +14,8 @@ import (
 	"sync"
 	"time"
 	"unicode/utf8"
+
+	"mirrornet/pkg/internal/wake"
 )
 
 const (
@@ -123,10 +125,8 @@ func (g *Gossip) join(ctx context.Context) {
 			wait = g.conf.joinMin
 		}
 
-		select {
-		case <-ctx.Done():
+		if !wake.After(ctx, pause/2+rand.N(pause/2+1)) {
 			return
-		case <-time.After(pause/2 + rand.N(pause/2+1)):
 		}
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"mirrornet/pkg/internal/wake"
 )
 
 const (
@@ -52,9 +54,7 @@ func (g *Gossip) tryInBatches(ctx context.Context, try func(netip.AddrPort)) {
 			return
 		}
 
-		select {
-		case <-time.After(waveGap):
-		case <-ctx.Done():
+		if !wake.After(ctx, waveGap) {
 			return
 		}
 	}
@@ -75,9 +75,7 @@ func (g *Gossip) rejoin(ctx context.Context) {
 			left, pause = attemptsWhenAlone, g.conf.joinMax/10
 		}
 
-		select {
-		case <-time.After(pause/2 + rand.N(pause/2+1)):
-		case <-ctx.Done():
+		if !wake.After(ctx, pause/2+rand.N(pause/2+1)) {
 			return
 		}
 

@@ -11,12 +11,13 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"mirrornet/pkg/gossip/internal/statements"
+	"mirrornet/pkg/internal/wake"
 )
 
 // signalStatements returns a Config change that makes OnStatement signal the returned channel.
 func signalStatements() (func(*Config), chan struct{}) {
 	c := make(chan struct{}, 1)
-	return func(conf *Config) { conf.OnStatement = func(string) { signal(c) } }, c
+	return func(conf *Config) { conf.OnStatement = func(string) { wake.Signal(c) } }, c
 }
 
 // listener is a peer that can wait for statements.

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/net/ipv4"
 
+	"mirrornet/pkg/internal/wake"
 	"mirrornet/pkg/sockets"
 )
 
@@ -80,10 +81,7 @@ func newInbox(conn *net.UnixConn) *inbox {
 // SetReadDeadline also interrupts a read that waits after the end of the link.
 func (in *inbox) SetReadDeadline(t time.Time) error {
 	err := in.UnixConn.SetReadDeadline(t)
-	select {
-	case in.wake <- struct{}{}:
-	default:
-	}
+	wake.Signal(in.wake)
 	return err
 }
 

@@ -1,5 +1,7 @@
 package health
 
+import "mirrornet/pkg/internal/wake"
+
 // noteSilence hurries the probes of all endpoint classes of an origin if got is a timeout, and the origin has responded
 // to no probe meanwhile. An origin counts as hung only when every class does, so clients would otherwise wait for the
 // class whose turn comes last. The caller holds h.mu.
@@ -31,8 +33,5 @@ func (h *Health) noteSilence(t *target, got result) {
 
 // wakeWatcher makes the target's watcher plan its next probe again. It does not block.
 func (t *target) wakeWatcher() {
-	select {
-	case t.wake <- struct{}{}:
-	default:
-	}
+	wake.Signal(t.wake)
 }

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirrornet/pkg/internal/wake"
 	"mirrornet/pkg/region"
 )
 
@@ -369,10 +370,7 @@ func (h *Health) publish(changed bool) {
 	h.behind.Store(false)
 
 	if changed {
-		select {
-		case h.dirty <- struct{}{}:
-		default:
-		}
+		wake.Signal(h.dirty)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirrornet/pkg/internal/wake"
 	"mirrornet/pkg/status"
 )
 
@@ -119,10 +120,7 @@ func (h *Hub) OperatorEvents() http.Handler { return &h.operators }
 
 // Notice makes the Hub poll the report early. It does not block.
 func (h *Hub) Notice() {
-	select {
-	case h.notice <- struct{}{}:
-	default:
-	}
+	wake.Signal(h.notice)
 }
 
 // Complete adds figures and public events to a report of this node.
@@ -175,10 +173,10 @@ func (h *Hub) Run(ctx context.Context) error {
 	defer workers.Wait()
 	if h.cfg.Figures != nil {
 		h.count(ctx)
-		workers.Go(func() { every(ctx, h.cfg.FiguresEvery, func() { h.count(ctx) }) })
+		workers.Go(func() { wake.Every(ctx, h.cfg.FiguresEvery, func() { h.count(ctx) }) })
 	}
 	if h.cfg.Ask != nil {
-		workers.Go(func() { every(ctx, watchedInterval, func() { h.fetchDue(ctx) }) })
+		workers.Go(func() { wake.Every(ctx, watchedInterval, func() { h.fetchDue(ctx) }) })
 	}
 	var before *snapshot
 	begin := time.Now()
@@ -199,19 +197,6 @@ func (h *Hub) Run(ctx context.Context) error {
 	}
 	h.poll(before, true, true)
 	return nil
-}
-
-func every(ctx context.Context, d time.Duration, f func()) {
-	tick := time.NewTicker(d)
-	defer tick.Stop()
-	for {
-		select {
-		case <-tick.C:
-			f()
-		case <-ctx.Done():
-			return
-		}
-	}
 }
 
 // count refreshes this node's own figures.

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"mirrornet/pkg/internal/wake"
 )
 
 const (
@@ -108,10 +110,7 @@ func (b *Buffer) Write(p []byte) (int, error) {
 }
 
 func (b *Buffer) flushNow() {
-	select {
-	case b.wake <- struct{}{}:
-	default:
-	}
+	wake.Signal(b.wake)
 }
 
 // lineFlusher is a Buffer that triggers a flush after every line.

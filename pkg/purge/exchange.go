@@ -7,6 +7,8 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"mirrornet/pkg/internal/wake"
 )
 
 const (
@@ -49,10 +51,8 @@ func (n *Network) reconcile(ctx context.Context, l *link) {
 	if done(first, err) {
 		return
 	}
-	select {
-	case <-ctx.Done():
+	if !wake.After(ctx, pushTime) {
 		return
-	case <-time.After(pushTime):
 	}
 	if !done(n.exchange(ctx, l, message{Limit: fewRecords})) {
 		_, _ = n.exchange(ctx, l, message{Limit: allRecords})

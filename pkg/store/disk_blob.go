@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"mirrornet/pkg/internal/wake"
 	"mirrornet/pkg/writefile"
 )
 
@@ -65,7 +66,7 @@ func (d *Disk) SaveBlob(ctx context.Context, name string, data []byte) error {
 	}
 
 	d.blobsChanged.Store(true)
-	d.queue.signal()
+	wake.Signal(d.queue.wake)
 	return err
 }
 

@@ -5,6 +5,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"mirrornet/pkg/internal/wake"
 )
 
 const (
@@ -92,13 +94,6 @@ func (q *diskQueue) init() {
 	q.writes, q.removals, q.failed = map[fileName]*diskWrite{}, map[fileName]uint64{}, map[fileName]uint64{}
 }
 
-func (q *diskQueue) signal() {
-	select {
-	case q.wake <- struct{}{}:
-	default:
-	}
-}
-
 func (q *diskQueue) versionOf(name fileName) *atomic.Uint32 {
 	return &q.versions[int(binary.LittleEndian.Uint16(name[1:]))%len(q.versions)]
 }
@@ -133,7 +128,7 @@ func (q *diskQueue) add(w *diskWrite) bool {
 	q.writes[w.name] = w
 	q.order = append(q.order, w.name)
 	q.bytes += w.bytes
-	q.signal()
+	wake.Signal(q.wake)
 	return true
 }
 
@@ -146,7 +141,7 @@ func (q *diskQueue) addJob(job *diskJob) bool {
 		return false
 	}
 	q.jobs = append(q.jobs, job)
-	q.signal()
+	wake.Signal(q.wake)
 	return true
 }
 
@@ -178,7 +173,7 @@ func (q *diskQueue) removeUnchanged(name fileName, version uint32) {
 
 func (q *diskQueue) removeLocked(name fileName) {
 	q.forget(name)
-	defer q.signal()
+	defer wake.Signal(q.wake)
 
 	if len(q.removals)+len(q.failed) < maxRemovals {
 		q.count++
@@ -325,7 +320,7 @@ func (q *diskQueue) requestRound() uint64 {
 	defer q.mu.Unlock()
 
 	q.requested++
-	q.signal()
+	wake.Signal(q.wake)
 	return q.requested
 }
 

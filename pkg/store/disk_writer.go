@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"mirrornet/pkg/internal/wake"
 )
 
 const (
@@ -53,7 +55,7 @@ func (w *diskWriter) run() {
 
 		if w.step() {
 			w.queue.advance(0)
-			w.queue.signal()
+			wake.Signal(w.queue.wake)
 		} else {
 			w.queue.advance(round)
 		}

@@ -6,6 +6,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"mirrornet/pkg/internal/wake"
 )
 
 const (
@@ -89,10 +91,7 @@ func (q *queue) add(op *operation) queued {
 	op.waiting = true
 	l.pending[op.key] = op
 
-	select {
-	case l.wake <- struct{}{}:
-	default:
-	}
+	wake.Signal(l.wake)
 	return queueAccepted
 }
 

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"mirrornet/pkg/internal/wake"
 	"mirrornet/pkg/store"
 )
 
@@ -39,10 +40,7 @@ func (f *follower) awaitNextCheck(ctx context.Context) bool {
 
 	// Many responses share one check, so the checks take little of the rate limit.
 	if t.sender.queue.Waiting()+t.sender.queue.Running() > 0 {
-		select {
-		case <-time.After(min(next.Sub(t.now()), confirmInterval)):
-		case <-ctx.Done():
-		}
+		wake.After(ctx, min(next.Sub(t.now()), confirmInterval))
 	}
 
 	f.await(ctx, t.now().Sub(called), t.Timeout())

@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/wake"
 	"mirrornet/pkg/store"
 )
 
@@ -222,9 +223,7 @@ func (q *call) awaitRelease(ctx context.Context) error {
 		}
 
 		f.check(busyInterval)
-		select {
-		case <-time.After(doubtPoll):
-		case <-ctx.Done():
+		if !wake.After(ctx, doubtPoll) {
 			return context.Cause(ctx)
 		}
 	}

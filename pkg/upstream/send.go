@@ -17,6 +17,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/turns"
+	"mirrornet/pkg/internal/wake"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/upstream/internal/batches"
 	"mirrornet/pkg/upstream/internal/monitor"
@@ -328,9 +329,7 @@ func (o outcome) backOff(n int) time.Duration {
 
 // waitBeforeRetry waits before a retry, and then for the result of any check of the API.
 func (s *sender) waitBeforeRetry(ctx context.Context, wait time.Duration) error {
-	select {
-	case <-time.After(wait):
-	case <-ctx.Done():
+	if !wake.After(ctx, wait) {
 		return context.Cause(ctx)
 	}
 

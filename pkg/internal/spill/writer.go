@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"mirrornet/pkg/internal/wake"
 )
 
 const (
@@ -119,7 +121,7 @@ func (w *Writer) Write(p []byte) (int, error) {
 	defer w.mu.Unlock()
 
 	w.offered = p
-	signal(w.work)
+	wake.Signal(w.work)
 	err := w.handOver()
 
 	n := len(p) - len(w.offered)
@@ -187,7 +189,7 @@ func (w *Writer) FlushError() error {
 	defer w.mu.Unlock()
 
 	w.flush = true
-	signal(w.work)
+	wake.Signal(w.work)
 	return w.err
 }
 
@@ -202,7 +204,7 @@ func (w *Writer) Close() error {
 	w.closed = true
 	w.mu.Unlock()
 
-	signal(w.work)
+	wake.Signal(w.work)
 	<-w.done
 
 	w.queue.Close()
@@ -219,7 +221,7 @@ func (w *Writer) send() {
 
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	defer signal(w.taken)
+	defer wake.Signal(w.taken)
 
 	// net/http recovers only its own goroutines, and a ResponseWriter may abort with a panic.
 	defer func() {
@@ -272,14 +274,14 @@ func (w *Writer) sendPiece() error {
 // take moves the next bytes to piece.
 func (w *Writer) take(piece []byte) (int, error) {
 	if w.queue.Len() > 0 {
-		signal(w.taken) // there may be room now
+		wake.Signal(w.taken) // there may be room now
 		return w.queue.Read(piece)
 	}
 
 	n := copy(piece, w.offered)
 	w.offered = w.offered[n:]
 	if len(w.offered) == 0 {
-		signal(w.taken)
+		wake.Signal(w.taken)
 	}
 	return n, nil
 }
@@ -293,11 +295,4 @@ func (w *Writer) flushClient() error {
 		return nil
 	}
 	return err
-}
-
-func signal(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
 }

@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/collapse"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/ttlmap"
+	"mirrornet/pkg/internal/wake"
 	"mirrornet/pkg/status"
 )
 
@@ -328,10 +329,7 @@ func (p *poller) startPeers(now time.Time) {
 
 // PollNow makes Run poll without waiting for the interval.
 func (c *Keeper) PollNow() {
-	select {
-	case c.wake <- struct{}{}:
-	default:
-	}
+	wake.Signal(c.wake)
 }
 
 // Notice takes the tag that the first responding origin has sent to a health probe. It triggers a poll if no origin is

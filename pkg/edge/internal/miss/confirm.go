@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/wake"
 )
 
 const (
@@ -82,9 +83,7 @@ func (m *miss) confirm(at attempt, a *fetch.Answer, f *httpcache.Response) error
 // work is off, the next client request does so.
 func (m *miss) recheckLater() {
 	m.Cache.Background(func(ctx context.Context) {
-		select {
-		case <-time.After(confirmAfter):
-		case <-ctx.Done():
+		if !wake.After(ctx, confirmAfter) {
 			return
 		}
 
