@@ -14,9 +14,11 @@
 package announce
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -110,9 +112,7 @@ type record struct {
 
 // New returns a Follower. Until Run or Refresh is called, its Map holds only the region files.
 func New(c Config) *Follower {
-	if c.Logger == nil {
-		c.Logger = slog.New(slog.DiscardHandler)
-	}
+	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	if c.OnChange == nil {
 		c.OnChange = func() {}
 	}
@@ -238,11 +238,7 @@ func (f *Follower) scan(now time.Time) {
 		used[r.key], used[r.held] = true, true
 	}
 
-	for k := range f.texts {
-		if !used[k] {
-			delete(f.texts, k)
-		}
-	}
+	maps.DeleteFunc(f.texts, func(k key, _ string) bool { return !used[k] })
 }
 
 // due returns the nodes to fetch from now, and the delay until the next scan.

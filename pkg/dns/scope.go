@@ -44,11 +44,10 @@ func last(p netip.Prefix) netip.Addr {
 	for i := bits; i < 128; i++ {
 		b[i/8] |= 0x80 >> (i % 8)
 	}
-	if a := netip.AddrFrom16(b); !p.Addr().Is4() {
-		return a
-	} else {
-		return a.Unmap()
+	if p.Addr().Is4() {
+		return netip.AddrFrom16(b).Unmap()
 	}
+	return netip.AddrFrom16(b)
 }
 
 // of returns the scope prefix length of a response to client. place is the GeoIP network around client; if it is

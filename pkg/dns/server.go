@@ -100,21 +100,11 @@ type Server struct {
 
 // New returns a Server that listens but responds only during Run. If Run is never called, call Close.
 func New(c Config) (*Server, error) {
-	if c.TTL == 0 {
-		c.TTL = 20 * time.Second
-	}
-	if c.Limit == 0 {
-		c.Limit = 500
-	}
-	if c.Connections == 0 {
-		c.Connections = 1024
-	}
-	if c.Idle == 0 {
-		c.Idle = 10 * time.Second
-	}
-	if c.Logger == nil {
-		c.Logger = slog.Default()
-	}
+	c.TTL = cmp.Or(c.TTL, 20*time.Second)
+	c.Limit = cmp.Or(c.Limit, 500)
+	c.Connections = cmp.Or(c.Connections, 1024)
+	c.Idle = cmp.Or(c.Idle, 10*time.Second)
+	c.Logger = cmp.Or(c.Logger, slog.Default())
 	s := newServer(c)
 	if err := s.listen(); err != nil {
 		return nil, err

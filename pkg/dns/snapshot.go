@@ -1,6 +1,7 @@
 package dns
 
 import (
+	"maps"
 	"net"
 	"net/netip"
 	"slices"
@@ -152,7 +153,7 @@ func hostsOf(list []Address, v4, serving bool) hosts {
 // same reports whether p would give the same responses as a pool of w and addresses.
 func (p *pool) same(w route.World, addresses map[region.Name][]Address) bool {
 	if p.world.Map != w.Map || p.world.Self != w.Self || p.world.Isolated != w.Isolated || p.world.Clients != w.Clients ||
-		len(p.world.Status) != len(w.Status) || len(p.addresses) != len(addresses) {
+		len(p.world.Status) != len(w.Status) {
 		return false
 	}
 	for name, a := range p.world.Status {
@@ -163,12 +164,7 @@ func (p *pool) same(w route.World, addresses map[region.Name][]Address) bool {
 			return false
 		}
 	}
-	for name, list := range p.addresses {
-		if !slices.Equal(list, addresses[name]) {
-			return false
-		}
-	}
-	return true
+	return maps.EqualFunc(p.addresses, addresses, slices.Equal)
 }
 
 func equalStatus(a, b route.Status) bool {

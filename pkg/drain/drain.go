@@ -109,9 +109,7 @@ func New(c Config) (*Drains, error) {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
-	if c.Logger == nil {
-		c.Logger = slog.New(slog.DiscardHandler)
-	}
+	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	if c.OnChange == nil {
 		c.OnChange = func() {}
 	}

@@ -29,8 +29,7 @@ func (f *failure) Error() string { return f.message }
 func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	x := exchangeOf(r)
 	f, fwd := classify(r, err)
-	var fetchErr *fetch.Error
-	errors.As(err, &fetchErr)
+	fetchErr, _ := errors.AsType[*fetch.Error](err)
 	if x.outcome.Source == "" && fetchErr != nil && len(fetchErr.Attempts) > 0 {
 		x.outcome.Source = fetchErr.Attempts[len(fetchErr.Attempts)-1].Source.Name
 	}

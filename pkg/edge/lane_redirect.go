@@ -115,15 +115,8 @@ func sharesRedirect(target, cookie []byte) bool {
 // few that are
 // common in API targets.
 func unreserved(c byte) bool {
-	switch {
-	case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z', '0' <= c && c <= '9':
-		return true
-	}
-	switch c {
-	case '-', '.', '_', '~', ':', '+', ',', '@':
-		return true
-	}
-	return false
+	alphanumeric := ('a' <= c && c <= 'z') || ('A' <= c && c <= 'Z') || ('0' <= c && c <= '9')
+	return alphanumeric || strings.IndexByte("-._~:+,@", c) >= 0
 }
 
 func hasPrefixFold(b []byte, lower string) bool {

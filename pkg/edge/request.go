@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -233,18 +234,14 @@ func (m *meter) WriteHeader(status int) {
 }
 
 func (m *meter) Write(b []byte) (int, error) {
-	if m.status == 0 {
-		m.status = http.StatusOK
-	}
+	m.status = cmp.Or(m.status, http.StatusOK)
 	n, err := m.ResponseWriter.Write(b)
 	m.bytes += int64(n)
 	return n, err
 }
 
 func (m *meter) WriteString(s string) (int, error) {
-	if m.status == 0 {
-		m.status = http.StatusOK
-	}
+	m.status = cmp.Or(m.status, http.StatusOK)
 	n, err := io.WriteString(m.ResponseWriter, s)
 	m.bytes += int64(n)
 	return n, err

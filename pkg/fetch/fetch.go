@@ -16,6 +16,7 @@
 package fetch
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -193,12 +194,8 @@ func New(c Config) *Client {
 	if c.Transport == nil {
 		c.Transport = NewPool(nil, ConnectTimeout)
 	}
-	if c.HeaderTimeout == 0 {
-		c.HeaderTimeout = 30 * time.Second
-	}
-	if c.UnsafeTimeout == 0 {
-		c.UnsafeTimeout = 60 * time.Second
-	}
+	c.HeaderTimeout = cmp.Or(c.HeaderTimeout, 30*time.Second)
+	c.UnsafeTimeout = cmp.Or(c.UnsafeTimeout, 60*time.Second)
 	if c.Report == nil {
 		c.Report = func(Attempt) {}
 	}

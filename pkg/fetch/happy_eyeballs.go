@@ -1,6 +1,7 @@
 package fetch
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -52,9 +53,7 @@ func (d *dialer) race(ctx context.Context, network string, addresses []netip.Add
 				}()
 				return r.conn, nil
 			}
-			if failed == nil {
-				failed = r.err
-			}
+			failed = cmp.Or(failed, r.err)
 			next.Reset(0)
 		}
 	}

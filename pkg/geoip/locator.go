@@ -1,6 +1,7 @@
 package geoip
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -55,9 +56,7 @@ func Open(cfg Config) (*Locator, error) {
 	if cfg.OldAfter <= 0 {
 		cfg.OldAfter = OldAfter
 	}
-	if cfg.Logger == nil {
-		cfg.Logger = slog.Default()
-	}
+	cfg.Logger = cmp.Or(cfg.Logger, slog.Default())
 	l := &Locator{
 		cfg:    cfg,
 		places: file{path: cfg.Database, optional: cfg.Optional},

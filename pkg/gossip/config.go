@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -100,9 +101,7 @@ func (c *Config) setDefaults() {
 		c.OnStatement = func(string) {}
 	}
 
-	if c.Logger == nil {
-		c.Logger = slog.New(slog.DiscardHandler)
-	}
+	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	if c.OnChange == nil {
 		c.OnChange = func() {}
 	}

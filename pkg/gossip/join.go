@@ -51,8 +51,7 @@ func splitJoin(s string) (host string, port uint16, err error) {
 		return a.String(), defaultPort, nil // an IPv6 address with brackets or without
 	}
 	host, text, err := net.SplitHostPort(s)
-	var addrErr *net.AddrError
-	if errors.As(err, &addrErr) && addrErr.Err == "missing port in address" {
+	if addrErr, ok := errors.AsType[*net.AddrError](err); ok && addrErr.Err == "missing port in address" {
 		host, text, err = s, strconv.Itoa(defaultPort), nil
 	}
 	n, perr := strconv.ParseUint(text, 10, 16)

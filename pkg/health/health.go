@@ -1,9 +1,11 @@
 package health
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"log/slog"
+	"maps"
 	"net"
 	"net/http"
 	"sync"
@@ -194,9 +196,7 @@ func New(c Config) *Health {
 	if c.Successes <= 0 {
 		c.Successes = c.Failures + 1
 	}
-	if c.Logger == nil {
-		c.Logger = slog.New(slog.DiscardHandler)
-	}
+	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	if c.OnChange == nil {
 		c.OnChange = func() {}
 	}
@@ -316,11 +316,7 @@ func (h *Health) reconcile(ctx context.Context, wg *sync.WaitGroup, want []Targe
 		}
 	}
 
-	for id, t := range h.gone {
-		if now.Sub(t.left) > goneTime {
-			delete(h.gone, id)
-		}
-	}
+	maps.DeleteFunc(h.gone, func(_ string, t *target) bool { return now.Sub(t.left) > goneTime })
 
 	if changed {
 		h.publish(true)

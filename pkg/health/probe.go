@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -134,8 +135,7 @@ func send(ctx context.Context, c client, method string, t Target) (*http.Respons
 
 	resp, err := c.Do(req)
 
-	var failure *url.Error
-	if errors.As(err, &failure) {
+	if failure, ok := errors.AsType[*url.Error](err); ok {
 		return nil, failure.Err
 	}
 	return resp, err
@@ -172,10 +172,7 @@ func authority(raw string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("health: target %w", err)
 	}
-	port := u.Port()
-	if port == "" {
-		port = map[string]string{"http": "80", "https": "443"}[u.Scheme]
-	}
+	port := cmp.Or(u.Port(), map[string]string{"http": "80", "https": "443"}[u.Scheme])
 	if u.Hostname() == "" || port == "" {
 		return "", fmt.Errorf("health: target URL %q: use an absolute URL, such as http://192.0.2.1:8000/info/ping", raw)
 	}

@@ -3,6 +3,7 @@ package health
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 	"time"
 
 	"mirrornet/pkg/region"
@@ -67,15 +68,8 @@ func validClasses(classes []string) []string {
 
 // plainName reports whether s is safe in logs, pages and gossip statements.
 func plainName(s string) bool {
-	if s == "" || len(s) > maxName {
-		return false
-	}
-	for _, c := range []byte(s) {
-		if c <= ' ' || c >= 0x7f || c == '"' || c == '\\' || c == '<' || c == '>' || c == '&' {
-			return false
-		}
-	}
-	return true
+	special := func(c rune) bool { return c <= ' ' || c >= 0x7f || strings.ContainsRune(`"\<>&`, c) }
+	return s != "" && len(s) <= maxName && !strings.ContainsFunc(s, special)
 }
 
 // Losses tracks the endpoint classes that an edge cannot serve. A class is lost at the first report, because the

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"context"
 	"math/rand/v2"
 	"slices"
@@ -227,9 +228,7 @@ func (h *Health) probed(t *target, got result, now time.Time) {
 	changed := h.step(t, got.sample, now)
 	if got.outcome == succeeded {
 		t.answered, t.lastRTT = now, got.took
-		if t.rtt == 0 {
-			t.rtt = got.took
-		}
+		t.rtt = cmp.Or(t.rtt, got.took)
 		t.rtt = max(t.rtt+(got.took-t.rtt)/4, 1) // 0 would mean unknown
 		if got.usedHead {
 			t.profile.took = max(t.profile.took, got.took)

@@ -1,6 +1,7 @@
 package lane
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -85,9 +86,7 @@ func Wrap(ln net.Listener, srv *http.Server, c Config) (*Listener, error) {
 	if srv.Protocols != nil && srv.Protocols.UnencryptedHTTP2() {
 		return nil, errors.New("lane: unencrypted HTTP/2 is not supported; remove it from the server's Protocols")
 	}
-	if c.Generation == nil {
-		c.Generation = new(atomic.Uint64)
-	}
+	c.Generation = cmp.Or(c.Generation, new(atomic.Uint64))
 	if c.Class == nil {
 		c.Class = func(netip.AddrPort) (uint32, uint64, bool) { return 0, c.Generation.Load(), true }
 	}

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -246,9 +247,7 @@ func fillFromPrevious(prev, cur *status.Report) {
 			n.Figures = &f
 		}
 	}
-	if cur.Catalogue == nil {
-		cur.Catalogue = prev.Catalogue
-	}
+	cur.Catalogue = cmp.Or(cur.Catalogue, prev.Catalogue)
 }
 
 // fillOriginsFromPrevious is carry for the origins of one dataset. It returns a copy of now.

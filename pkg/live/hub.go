@@ -1,6 +1,7 @@
 package live
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"log/slog"
@@ -100,9 +101,7 @@ func New(c Config) *Hub {
 	if c.Detail == nil {
 		c.Detail = func(status.Event) string { return "" }
 	}
-	if c.Logger == nil {
-		c.Logger = slog.New(slog.DiscardHandler)
-	}
+	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	h := &Hub{cfg: c, notice: make(chan struct{}, 1), peers: map[string]*peer{}}
 	h.public = stream{hub: h, clients: map[netip.Prefix]int{}, public: true, limit: int64(c.Watchers),
 		of: func(f *frame) []byte { return f.public() }}

@@ -2,6 +2,7 @@ package live
 
 import (
 	"context"
+	"maps"
 	"sync"
 	"time"
 
@@ -51,11 +52,7 @@ func (h *Hub) fetchDue(ctx context.Context) {
 		}
 	}
 
-	for name := range h.peers {
-		if !known[name] {
-			delete(h.peers, name)
-		}
-	}
+	maps.DeleteFunc(h.peers, func(name string, _ *peer) bool { return !known[name] })
 	h.mu.Unlock()
 
 	var fetches sync.WaitGroup

@@ -1,6 +1,7 @@
 package region
 
 import (
+	"cmp"
 	"net/netip"
 	"net/url"
 	"strings"
@@ -16,9 +17,7 @@ func (d *doc) baseURL(n *yaml.Node, path, example string) (base, host string) {
 	}
 	base, host, what, advice := parseBase(text)
 	if what != "" {
-		if advice == "" {
-			advice = example
-		}
+		advice = cmp.Or(advice, example)
 		d.fail(n, "write "+advice, "%s %q %s", path, text, what)
 		return "", ""
 	}
@@ -82,10 +81,8 @@ func validHost(name string) bool {
 		if label == "" || len(label) > 63 || label[0] == '-' || label[len(label)-1] == '-' {
 			return false
 		}
-		for _, c := range []byte(label) {
-			if !((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_') {
-				return false
-			}
+		if strings.Trim(label, "abcdefghijklmnopqrstuvwxyz0123456789-_") != "" {
+			return false
 		}
 	}
 	return true
@@ -117,9 +114,7 @@ func (d *doc) pattern(n *yaml.Node) string {
 		what, advice = "allows every name", ""
 	}
 	if what != "" {
-		if advice == "" {
-			advice = "https://*.example.org"
-		}
+		advice = cmp.Or(advice, "https://*.example.org")
 		d.fail(n, "write "+advice, "announced.urls %q %s", n.Value, what)
 		return ""
 	}

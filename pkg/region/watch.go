@@ -1,6 +1,7 @@
 package region
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -52,9 +53,7 @@ func NewWatcher(cfg Config) (*Watcher, error) {
 	if cfg.Every <= 0 {
 		cfg.Every = 2 * time.Second
 	}
-	if cfg.Logger == nil {
-		cfg.Logger = slog.Default()
-	}
+	cfg.Logger = cmp.Or(cfg.Logger, slog.Default())
 	w := &Watcher{cfg: cfg}
 	files := read(cfg.Dir)
 	m, err := parse(cfg.Dir, files)

@@ -2,6 +2,7 @@ package region
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -135,10 +136,7 @@ func (d *doc) fields(n *yaml.Node, path string, known ...string) map[string]*yam
 	}
 
 	if n.Kind != yaml.MappingNode {
-		where := strings.TrimSuffix(path, ".")
-		if where == "" {
-			where = "the file"
-		}
+		where := cmp.Or(strings.TrimSuffix(path, "."), "the file")
 		d.fail(n, "write keys and values: "+strings.Join(known, ", "), "%s is %s, not a mapping", where, kind(n))
 		return out
 	}

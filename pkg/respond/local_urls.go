@@ -143,9 +143,7 @@ func splitReference(ref string) (scheme, authority, path string) {
 
 // sameOrigin reports whether scheme, host and port match base or the Host header. An empty scheme matches.
 func (s upstream) sameOrigin(scheme, authority string) bool {
-	if scheme == "" {
-		scheme = s.base.Scheme
-	}
+	scheme = cmp.Or(scheme, s.base.Scheme)
 	if !strings.EqualFold(scheme, s.base.Scheme) {
 		return false
 	}

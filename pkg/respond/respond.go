@@ -1,6 +1,7 @@
 package respond
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"slices"
@@ -22,9 +23,7 @@ import (
 func Write(w http.ResponseWriter, r *http.Request, s Source, extra http.Header, o Options) (status int, written int64,
 	err error) {
 	a := response{w: w, r: r, h: w.Header(), status: s.Status, body: s.Body}
-	if a.status == 0 {
-		a.status = http.StatusOK
-	}
+	a.status = cmp.Or(a.status, http.StatusOK)
 	if a.status == http.StatusResetContent {
 		a.body = store.Body{}
 	}

@@ -38,12 +38,7 @@ func IsCredential(name string) bool {
 	if strings.HasPrefix(lower, "sec-") || strings.HasSuffix(lower, "user-agent") {
 		return false
 	}
-	for _, part := range credentialParts {
-		if strings.Contains(lower, part) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(credentialParts[:], func(part string) bool { return strings.Contains(lower, part) })
 }
 
 // clientSpecificHeader returns the request or response header that may make resp specific to one client, or "".

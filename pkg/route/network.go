@@ -1,6 +1,7 @@
 package route
 
 import (
+	"cmp"
 	"encoding/binary"
 	"net/netip"
 	"slices"
@@ -88,10 +89,7 @@ func compileNetworks(regions []region.Region) (n networks) {
 	}
 	// A network sorts before the networks that it contains.
 	slices.SortFunc(n.list, func(a, b network) int {
-		if c := a.prefix.Addr().Compare(b.prefix.Addr()); c != 0 {
-			return c
-		}
-		return a.prefix.Bits() - b.prefix.Bits()
+		return cmp.Or(a.prefix.Addr().Compare(b.prefix.Addr()), a.prefix.Bits()-b.prefix.Bits())
 	})
 
 	n.v4, n.v6 = n.buildRanges(true), n.buildRanges(false)

@@ -61,15 +61,9 @@ type measured struct {
 
 // NewTable returns an empty table.
 func NewTable(c Config) *Table {
-	if c.Networks == 0 {
-		c.Networks = 16384
-	}
-	if c.Keep == 0 {
-		c.Keep = 6 * time.Hour
-	}
-	if c.Least == 0 {
-		c.Least = 3
-	}
+	c.Networks = cmp.Or(c.Networks, 16384)
+	c.Keep = cmp.Or(c.Keep, 6*time.Hour)
+	c.Least = cmp.Or(c.Least, 3)
 	return &Table{Config: c, at: map[network]*list.Element{}}
 }
 

@@ -1,6 +1,7 @@
 package upstream
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -34,9 +35,7 @@ type handler struct {
 // NewHandler returns a handler that proxies to an API through a Transport. It sends the API's own Host and no
 // cookies. It evaluates conditional and range requests itself.
 func NewHandler(c HandlerConfig) http.Handler {
-	if c.Logger == nil {
-		c.Logger = slog.New(slog.DiscardHandler)
-	}
+	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	return &handler{c}
 }
 

@@ -1,6 +1,7 @@
 package upstream
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -95,9 +96,7 @@ func New(c Config) *Transport {
 	if t.now == nil {
 		t.now = time.Now
 	}
-	if t.logger == nil {
-		t.logger = slog.New(slog.DiscardHandler)
-	}
+	t.logger = cmp.Or(t.logger, slog.New(slog.DiscardHandler))
 
 	settings := httpcache.Settings{Store: c.Store, Now: t.now, Logger: t.logger, Timeout: t.sender.timeout,
 		BodyTimeout: t.sender.timeout, Metrics: httpcache.NoMetrics{}}

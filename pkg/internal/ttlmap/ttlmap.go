@@ -1,6 +1,7 @@
 package ttlmap
 
 import (
+	"maps"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -52,11 +53,7 @@ func (s *Map[V]) Put(key string, v V, until, now time.Time) {
 
 // sweep removes expired entries, then arbitrary ones until a quarter is free. The caller holds s.mu.
 func (s *Map[V]) sweep(now time.Time) {
-	for key, n := range s.by {
-		if now.After(n.until) {
-			delete(s.by, key)
-		}
-	}
+	maps.DeleteFunc(s.by, func(_ string, n entry[V]) bool { return now.After(n.until) })
 	for key := range s.by {
 		if len(s.by) < maxEntries*3/4 {
 			return

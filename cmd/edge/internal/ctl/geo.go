@@ -1,6 +1,7 @@
 package ctl
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 
@@ -15,9 +16,6 @@ func noteAwaitedDatabase(w io.Writer, c settings.Config, places *geoip.Locator) 
 		return
 	}
 
-	cause := "the node has not downloaded " + c.GeoDatabase + " yet"
-	if info.Err != "" {
-		cause = info.Err
-	}
+	cause := cmp.Or(info.Err, "the node has not downloaded "+c.GeoDatabase+" yet")
 	fmt.Fprintf(w, "edge: clients cannot be located, so only network rules apply: %s\n", cause)
 }

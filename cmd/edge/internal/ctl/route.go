@@ -1,6 +1,7 @@
 package ctl
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -149,9 +150,7 @@ func explanationTable(t *tabwriter.Writer, x status.Explanation) {
 	if x.Place.Country != "" {
 		place = strings.TrimPrefix(place+", "+x.Place.Country, ", ")
 	}
-	if place == "" {
-		place = "unknown"
-	}
+	place = cmp.Or(place, "unknown")
 
 	fmt.Fprintf(t, "client\t%s\nplace\t%s\nhost\t%s (%s)\n", x.Client, place, x.Host, x.HostKind)
 	if x.Dataset != "" {
@@ -168,10 +167,7 @@ func explanationTable(t *tabwriter.Writer, x status.Explanation) {
 		if c.Chosen {
 			name = "* " + name
 		}
-		rule := c.Rule
-		if rule == "" {
-			rule = "-"
-		}
+		rule := cmp.Or(c.Rule, "-")
 		fmt.Fprintf(t, "%s\t%t\t%s\t%s\t%s\n", name, c.Serving, km, rule, c.Reason)
 	}
 }

@@ -1,6 +1,7 @@
 package invite
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -275,10 +276,7 @@ func (s *Service) tokenAddress(asked string, number uint16) string {
 		return asked
 	}
 
-	host := strings.Trim(asked, "[]")
-	if host == "" {
-		host = s.config.Advertise.String()
-	}
+	host := cmp.Or(strings.Trim(asked, "[]"), s.config.Advertise.String())
 	return net.JoinHostPort(host, strconv.Itoa(int(number)))
 }
 

@@ -3,6 +3,7 @@ package node
 import (
 	"encoding/json"
 	"errors"
+	"maps"
 	"slices"
 
 	"mirrornet/pkg/drain"
@@ -49,9 +50,7 @@ func (n *reporter) adminStatus() any {
 	report := n.withAbsent(n.edge.Status())
 	d := adminStatus{Report: n.live.Operators(report), Regions: n.config.Regions, Problems: n.problems(),
 		Geo: n.geo.Info(), ASNs: n.geo.ASNInfo(), Warnings: n.warnings(), Applied: n.revisions.Applied()}
-	for _, t := range n.health.View().Status {
-		d.Health = append(d.Health, t)
-	}
+	d.Health = slices.AppendSeq(d.Health, maps.Values(n.health.View().Status))
 	if n.gossip != nil {
 		d.Gossip = n.gossip.Nodes()
 	}

@@ -1,6 +1,7 @@
 package revision
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -128,9 +129,7 @@ func (st *Store) add(list []Signed) (first error) {
 		}
 
 		st.refused.Add(1)
-		if first == nil {
-			first = err
-		}
+		first = cmp.Or(first, err)
 	}
 
 	history := v.history.With(records...)

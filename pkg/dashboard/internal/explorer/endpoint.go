@@ -67,10 +67,7 @@ var formatNames = map[string]string{apispec.JSON: "JSON", apispec.JSONP: "JSONP"
 	"text/x-nh": "Newick", "text/x-nhx": "NHX", "image/png": "PNG", "image/svg+xml": "SVG"}
 
 func formatName(mediaType string) string {
-	if n := formatNames[mediaType]; n != "" {
-		return n
-	}
-	return mediaType
+	return cmp.Or(formatNames[mediaType], mediaType)
 }
 
 func newEndpointView(v *status.Visit, e *apispec.Endpoint, query apispec.Values) *endpointView {

@@ -12,6 +12,7 @@
 package explorer
 
 import (
+	"cmp"
 	_ "embed"
 	"slices"
 	"strings"
@@ -61,9 +62,7 @@ func (p *Page) View(v *status.Visit, query apispec.Values) View {
 	}
 	x := View{API: c.Title, Version: c.Version, Search: display.Prefix(display.Clean(query.Get("q"))),
 		Prefix: v.Prefix}
-	if x.API == "" {
-		x.API = "mirrornet"
-	}
+	x.API = cmp.Or(x.API, "mirrornet")
 	if id := query.Get("endpoint"); id != "" {
 		x.Asked = display.Truncate(id)
 		if i := slices.IndexFunc(c.Endpoints, func(e apispec.Endpoint) bool { return e.ID == id }); i >= 0 {

@@ -14,6 +14,7 @@ package network
 
 import (
 	_ "embed"
+	"maps"
 	"net/url"
 	"time"
 
@@ -122,9 +123,7 @@ func (v *View) Here() region.Name { return v.visit.Report.Region }
 // link returns the URL of this page with the named region selected.
 func (v *View) link(name region.Name) string {
 	q := url.Values{"region": {string(name)}}
-	for k, values := range v.query {
-		q[k] = values
-	}
+	maps.Copy(q, v.query)
 	return v.Prefix + v.Base + "/network?" + q.Encode() + "#region-detail"
 }
 

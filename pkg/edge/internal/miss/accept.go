@@ -48,8 +48,7 @@ func preferCopy(a *fetch.Answer, reason error, detail string) *refusal {
 
 // copyPreferred returns the refusal in err if [preferCopy] has made it, or else nil.
 func copyPreferred(err error) *refusal {
-	var refused *refusal
-	if errors.As(err, &refused) && refused.detail != "" {
+	if refused, ok := errors.AsType[*refusal](err); ok && refused.detail != "" {
 		return refused
 	}
 	return nil

@@ -5,7 +5,9 @@ import (
 	"context"
 	"encoding/json"
 	"io"
+	"maps"
 	"net/http"
+	"slices"
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/elements"
@@ -102,9 +104,7 @@ func countResults(body []byte) int {
 			return -1
 		}
 
-		for _, member := range object {
-			list = append(list, member)
-		}
+		list = slices.AppendSeq(list, maps.Values(object))
 	}
 
 	n := 0

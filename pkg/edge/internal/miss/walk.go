@@ -106,8 +106,7 @@ func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup,
 		}
 
 		// After a refusal, the step goes on with its other sources.
-		var refused *refusal
-		if errors.As(err, &refused) && refused.othersMayHelp && m.Resendable {
+		if refused, ok := errors.AsType[*refusal](err); ok && refused.othersMayHelp && m.Resendable {
 			if rest := m.after(refused, at.step); len(rest.sources) > 0 {
 				steps = slices.Insert(steps, 0, rest)
 				soFar.record(at, got, rest.refused)

@@ -199,12 +199,7 @@ func (w *Snapshot) nodesOf(r region.Name) []string { return w.servingNodes[r] }
 
 // leads reports whether node is this region's leader: the first serving node by name.
 func (w *Snapshot) leads(node string) bool {
-	for _, n := range w.nodesOf(w.Self) {
-		if n < node {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(w.nodesOf(w.Self), func(n string) bool { return n < node })
 }
 
 // spareCapacity returns the spare capacity of all regions except r, up to their soft limits.

@@ -167,9 +167,5 @@ func describeVotes(v health.Verdict) string {
 	case v.Of == 1:
 		return "the only node that looks does not see it"
 	}
-	verb := "see"
-	if v.For == 1 {
-		verb = "sees"
-	}
-	return fmt.Sprintf("%d of %s %s it", v.For, words.Count(v.Of, "node"), verb)
+	return fmt.Sprintf("%d of %s %s it", v.For, words.Count(v.Of, "node"), words.Noun(v.For, "sees", "see"))
 }

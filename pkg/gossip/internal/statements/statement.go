@@ -109,27 +109,16 @@ func (s *record) check() error {
 
 // ValidTopic reports whether s is 1 to MaxTopic lower-case letters, digits and hyphens.
 func ValidTopic(s string) bool {
-	for _, c := range []byte(s) {
-		if (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' {
-			return false
-		}
-	}
-	return len(s) >= 1 && len(s) <= MaxTopic
+	return len(s) >= 1 && len(s) <= MaxTopic && strings.Trim(s, "abcdefghijklmnopqrstuvwxyz0123456789-") == ""
 }
 
 // after reports whether s wins over o. The order is total, so all nodes agree even if a writer used one version twice.
 func (s *record) after(o *record) bool {
-	c := cmp.Compare(s.version, o.version)
-	if c == 0 {
-		c = cmp.Compare(s.writer, o.writer)
-	}
+	c := cmp.Or(cmp.Compare(s.version, o.version), cmp.Compare(s.writer, o.writer))
 	if c == 0 && s.withdrawn != o.withdrawn {
 		return s.withdrawn
 	}
-	if c == 0 {
-		c = bytes.Compare(s.value, o.value)
-	}
-	return c > 0
+	return cmp.Or(c, bytes.Compare(s.value, o.value)) > 0
 }
 
 // ValidNode reports whether s is a node name: 1 to 64 letters, digits, dots, hyphens and underscores, starting with a

@@ -10,6 +10,8 @@ import (
 	"container/list"
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -235,10 +237,7 @@ func (q *Queue[T]) cancel(w *waiter[T], err error) {
 }
 
 func (q *Queue[T]) reject(err error, selects func(*waiter[T]) bool) {
-	lines := []*line{&q.urgent}
-	for _, l := range q.lines {
-		lines = append(lines, l)
-	}
+	lines := slices.AppendSeq([]*line{&q.urgent}, maps.Values(q.lines))
 
 	for _, l := range lines {
 		for e := l.waiters.Front(); e != nil; {
