@@ -18,10 +18,10 @@ var damped = damping{first: time.Minute, again: 2 * time.Minute, most: 8 * time.
 
 // pace computes a target's probe schedule and timeout. It is an immutable value.
 type pace struct {
-	interval, fast, timeout time.Duration // from Config; timeout is the upper limit
-	rtt                     time.Duration // 0 if unknown
-	slow                    bool          // the target is slow, so overlapping probes would only add to its load
-	busyUntil               time.Time     // the same holds until this time, because the server responds late
+	fast, timeout time.Duration // from Config; timeout is the upper limit
+	rtt           time.Duration // 0 if unknown
+	slow          bool          // the target is slow, so overlapping probes would only add to its load
+	busyUntil     time.Time     // the same holds until this time, because the server responds late
 }
 
 // late returns how long a probe may wait before fast probing starts.
@@ -180,7 +180,7 @@ func jitter(d time.Duration) time.Duration {
 func (h *Health) paceOf(t *target, interval time.Duration) pace {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return pace{interval: interval, fast: min(h.conf.Fast, interval), timeout: h.conf.Timeout, rtt: t.rtt,
+	return pace{fast: min(h.conf.Fast, interval), timeout: h.conf.Timeout, rtt: t.rtt,
 		slow: t.slowness.slow(), busyUntil: t.busyUntil}
 }
 

@@ -117,7 +117,7 @@ type Decision struct {
 	router          *Router
 	method, class   string
 	why             why
-	nearest, to     int32
+	nearest         int32
 	named           int32 // by a regional hostname
 	spiller, passed int32 // see choose
 }

@@ -96,7 +96,7 @@ func (c *chooser) decide() Decision {
 		d.Action, to, d.why = c.regional(r.plan.index(named))
 		d.named = int32(r.plan.index(named))
 	}
-	d.Region, d.to = r.world.Self, int32(to)
+	d.Region = r.world.Self
 	if to >= 0 {
 		d.Region, d.URL = r.plan.regions[to].Name, r.plan.regions[to].URL
 	}

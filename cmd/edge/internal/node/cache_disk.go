@@ -92,10 +92,7 @@ func (c diskCopies) PutBlob(ctx context.Context, name string, data []byte) {
 func registerDiskMetrics(m *observe.Metrics, disk *store.Disk) {
 	m.Gauge("mirrornet_disk_failing", "1 while the latest write or read of the disk tier has failed.", nil,
 		func() float64 {
-			if disk.Failure() == nil {
-				return 0
-			}
-			return 1
+			return oneIf(disk.Failure() != nil)
 		})
 
 	storeGauge(m, "disk", "bytes", func() float64 { return float64(disk.Stats().Bytes) })

@@ -114,9 +114,6 @@ func registerDatabaseMetrics(m *observe.Metrics, kind string, info func() geoip.
 
 	m.Gauge("mirrornet_geo_database_refused",
 		"1 while the GeoIP file on disk is rejected and an earlier version is in use.", labels, func() float64 {
-			if info().Err != "" {
-				return 1
-			}
-			return 0
+			return oneIf(info().Err != "")
 		})
 }

@@ -110,7 +110,7 @@ func (l *listeners) track(socket net.Listener, server *http.Server) *httpListene
 }
 
 // serve starts a task for each listener.
-func (l *listeners) serve(t *tasks, n *node) {
+func (l *listeners) serve(t *tasks) {
 	l.http.task = t.start("listen.http", func(context.Context) error { return ignoreClosed(l.http.server.Serve(l.lane)) })
 	if l.https != nil {
 		l.https.task = t.start("listen.https", func(context.Context) error {

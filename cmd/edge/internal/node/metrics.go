@@ -14,10 +14,7 @@ import (
 func (n *reporter) registerMetrics() {
 	m := n.metrics
 	m.Gauge("mirrornet_isolated", "1 while this node reaches no other region and no origin.", nil, func() float64 {
-		if n.edge.Status().Isolated {
-			return 1
-		}
-		return 0
+		return oneIf(n.edge.Status().Isolated)
 	})
 
 	m.Constants("mirrornet_node_version", "1 for each live node, labelled with its program version.",
@@ -84,10 +81,8 @@ func (n *reporter) registerLoadMetrics(m *observe.Metrics) {
 		})
 	m.Gauge("mirrornet_load_over",
 		"1 while the region is above hard_rps: it takes no new clients, and cache misses get 503.", nil, func() float64 {
-			if _, _, over := n.edge.Load(n.config.Region); over {
-				return 1
-			}
-			return 0
+			_, _, over := n.edge.Load(n.config.Region)
+			return oneIf(over)
 		})
 }
 
@@ -114,10 +109,7 @@ func (c *tiers) registerMetrics(m *observe.Metrics) {
 		registerDiskMetrics(m, c.disk)
 	}
 	m.Gauge("mirrornet_disk_unusable", "1 if the node could not open cache.disk at its start.", nil, func() float64 {
-		if c.diskError == nil {
-			return 0
-		}
-		return 1
+		return oneIf(c.diskError != nil)
 	})
 
 	if t := c.memcached; t != nil {
@@ -210,4 +202,11 @@ func (n *reporter) outageHits() (sum float64) {
 		sum += float64(hits)
 	}
 	return sum
+}
+
+func oneIf(condition bool) float64 {
+	if condition {
+		return 1
+	}
+	return 0
 }

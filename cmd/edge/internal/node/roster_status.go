@@ -136,10 +136,7 @@ func abridgedList(names []string) string {
 
 func (n *node) registerMemberMetrics(m *observe.Metrics) {
 	m.Gauge("mirrornet_alone", "1 while this node should have peers and has none.", nil, func() float64 {
-		if n.alone() {
-			return 1
-		}
-		return 0
+		return oneIf(n.alone())
 	})
 	m.Gauge("mirrornet_nodes_absent", "Nodes that belong to the network but are stopped or unreachable.", nil,
 		func() float64 { return float64(len(roster.AbsentNames(n.remembered()))) })

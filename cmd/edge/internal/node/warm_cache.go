@@ -33,7 +33,7 @@ func serveAndWarmCache(ctx context.Context, n *node, t *tasks, l *listeners) {
 	case <-copying.done:
 	case <-time.After(briefCopy):
 	}
-	l.serve(t, n)
+	l.serve(t)
 	<-copying.done
 }
 
