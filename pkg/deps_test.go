@@ -114,7 +114,7 @@ upstream/internal/...: apispec internal/elements internal/turns rfc9111 upstream
 
 status: apispec region
 live: apispec region status internal/wake
-history: observe region writefile
+history: observe region writefile internal/wake
 admin: drain purge redact status textfile github.com/go-chi/chi/v5
 dashboard/...: apispec geo history internal/tried region snippet status textfile
 edge/internal/assemble: edge/internal/leader apispec cachekey fetch internal/elements internal/httpcache rfc9111 store

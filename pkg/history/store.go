@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"mirrornet/pkg/internal/wake"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/region"
 )
@@ -78,12 +79,7 @@ func (s *Store) Run(ctx context.Context) error {
 
 // nextStep waits until delay after the start of the next step. It returns false if ctx is done.
 func nextStep(ctx context.Context, delay time.Duration) bool {
-	select {
-	case <-time.After(time.Until(time.Now().Truncate(sampleEvery).Add(sampleEvery + delay))):
-		return true
-	case <-ctx.Done():
-		return false
-	}
+	return wake.After(ctx, time.Until(time.Now().Truncate(sampleEvery).Add(sampleEvery+delay)))
 }
 
 // record stores this node's traffic since the previous sample. Steps in which the process was frozen stay empty.
