@@ -65,7 +65,7 @@ func (o *orderer) step(ctx context.Context) {
 
 // due returns the hostname that has waited longest for an order, or "". A failed name therefore goes last.
 func (o *orderer) due(now time.Time) (first string) {
-	if o.unavailable(now) { // a peer's records may have brought the news
+	if o.unavailable(now) { // a peer's records may have reported the outage
 		return ""
 	}
 

@@ -12,7 +12,7 @@ const (
 	hedgeAgain = 100 * time.Millisecond
 	// hedgeUnknown is the wait before hedging for an origin without latency samples.
 	hedgeUnknown = time.Second
-	// An active origin earns one hedge per hedgeShare requests, and can save up hedgeBurst hedges.
+	// An active origin may be hedged once per hedgeShare requests, in bursts of at most hedgeBurst.
 	hedgeShare = 20
 	hedgeBurst = 10
 	// An origin that loses every request to hedges for hedgeLost counts as silent.

@@ -107,7 +107,7 @@ func (s *Store) run(id runID) *run {
 	return s.runs[id]
 }
 
-// prune removes expired samples and enforces the limits. It spares one more step, because reports lag behind the clock.
+// prune removes expired samples and enforces the limits. It keeps one more step, because reports lag behind the clock.
 // The caller holds s.mu.
 func (s *Store) prune(now int64) {
 	total := 0

@@ -66,7 +66,7 @@ func (c *changes) upstreams() {
 		}
 	}
 
-	// The start of a mirror is news only if there is a problem, or if it ends one.
+	// The start of a mirror is an event only if there is a problem, or if it ends one.
 	for _, s := range now {
 		was := cmp.Or(stateAt[s.place], apispec.UpstreamUp)
 		known, found := newest[s.Started]

@@ -194,7 +194,7 @@ func (l *Log) reset(epoch uint64) {
 	l.stats.Bytes = 0
 }
 
-// enterEpoch empties the log. A purge of everything stands in for the old records, which other nodes may lack.
+// enterEpoch empties the log. A purge of everything replaces the old records, which other nodes may lack.
 func (l *Log) enterEpoch(epoch uint64) {
 	hadPurges := len(l.version.Counts) > 0
 	l.reset(epoch)

@@ -21,7 +21,7 @@ const (
 	// Versions without purging ignore the query on this path. They would forward a new path to the origin.
 	messagePath  = "/-/healthz"
 	messageQuery = "purge"
-	// signatureField holds the length and hash of the body, and their signature. A stranger's body is never read.
+	// signatureField holds the length and hash of the body, and their signature. An unsigned body is never read.
 	signatureField = "Mirror-Purge-Signature"
 	keyPurpose     = "mirrornet purge v1"
 )

@@ -161,7 +161,7 @@ type diskUses struct {
 	names []fileName
 }
 
-// keyFilter is a Bloom filter with one hash function. Each has its own seed, so no key is overlooked for long.
+// keyFilter is a Bloom filter with one hash function. Each has its own seed, so no key collides for long.
 type keyFilter struct {
 	seed  maphash.Seed
 	words []atomic.Uint64 // a power of two

@@ -22,7 +22,7 @@ func ErrorValue(row string) string {
 		return ""
 	}
 
-	isMetaLine := len(row) > 2 && row[1] == '#' && row[2] != '#' // spares a long VCF header the search
+	isMetaLine := len(row) > 2 && row[1] == '#' && row[2] != '#' // a long VCF header needs no search
 	if isMetaLine {
 		return ""
 	}

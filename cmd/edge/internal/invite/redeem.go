@@ -42,7 +42,7 @@ func (s *Service) guard(step func(context.Context, call) (any, error)) http.Hand
 		c := call{application: body.Application, from: peer.Addr().Unmap(), claim: body.Claim}
 
 		saved, err := s.store.authenticate(body.ID, body.Secret, s.config.now())
-		if errors.Is(err, errUnknown) { // a stranger must not fill the log
+		if errors.Is(err, errUnknown) { // unknown callers must not fill the log
 			respond(w, http.StatusForbidden, failure{"the inviting node does not know this token, " +
 				"or it ended over a week ago; run edge invite again for a new one"})
 			return

@@ -1,4 +1,4 @@
-// Package livecheck checks a running node as a stranger meets it, for edge check --live.
+// Package livecheck checks a running node from the outside, for edge check --live.
 //
 // The node's admin status tells what should be true. The checks then send requests as a client would, and ask the
 // other nodes for their view, which includes the firewalls on the way. They change nothing but the cache.

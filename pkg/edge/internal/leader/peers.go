@@ -104,7 +104,7 @@ func (s *state) isBehind(p *peer, backed bool) bool {
 		theirsIsLast = p.Switches > s.Switches
 	}
 
-	// A lower serial holds only while an operator or a leading origin stands behind it.
+	// A lower serial counts only if an operator has chosen it or a leading origin serves it.
 	switch {
 	case published && lower:
 		return theirsIsLast && (entry.Barred || !p.Away)

@@ -254,7 +254,7 @@ func (p *poller) queryPeer(ctx context.Context, node fetch.Source, wait time.Dur
 		named := s.leaderAt(view.event, theirs).name
 		p.awaitPoll(named, since, deadline)
 
-		// Another origin may have the data, or may still stand behind this node's.
+		// Another origin may have the data, or may still serve this node's.
 		for _, o := range view.event.origins {
 			latest := p.View()
 			confirmed := latest.originStatus(named).has(wanted) && !s.hasLeft(wanted)

@@ -57,7 +57,7 @@ func isNear(rtt, toMain, throughEdge time.Duration, isMain bool) bool {
 	switch {
 	case rtt == endless:
 		return false
-	case isMain: // it is the shield's purpose to spare the main origin, even at the cost of a detour
+	case isMain: // the shield reduces the main origin's load, even at the cost of a detour
 		return keepsMissesInRegion && rtt+shieldTie < throughEdge
 	}
 	return keepsMissesInRegion || rtt+shieldTie < min(toMain, throughEdge)
