@@ -67,12 +67,14 @@ func seek(resp *http.Response, offset int64, etag string, length int64) error {
 		if tag != "" && tag != etag {
 			return fmt.Errorf("fetch: partial response has ETag %s, want %s", tag, etag)
 		}
+
 		from, total, ok := contentRange(resp.Header.Get("Content-Range"))
 		otherLength := total >= 0 && length >= 0 && total != length
 		if !ok || from != offset || otherLength {
 			return fmt.Errorf("fetch: Content-Range %q, want bytes from %d of %d", resp.Header.Get("Content-Range"),
 				offset, length)
 		}
+
 		total = max(total, length)
 		if total < 0 {
 			return errNoLength
@@ -83,6 +85,7 @@ func seek(resp *http.Response, offset int64, etag string, length int64) error {
 		if tag != etag {
 			return fmt.Errorf("fetch: response has ETag %s, want %s", tag, etag)
 		}
+
 		if length >= 0 {
 			requireLength(resp, length)
 		}

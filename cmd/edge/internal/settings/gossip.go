@@ -51,11 +51,13 @@ func (c Config) gossipWarnings() []string {
 	if !at.Addr().Unmap().IsLoopback() {
 		return nil
 	}
+
 	for _, to := range c.Join {
 		host, _, err := net.SplitHostPort(to)
 		if err != nil {
 			host = strings.Trim(to, "[]")
 		}
+
 		ip, _ := netip.ParseAddr(host)
 		local := loopback(host) || strings.HasSuffix(host, ".localhost") || ip.IsUnspecified()
 		if !local {

@@ -143,6 +143,7 @@ func place(spots, labelled []*spot, size labelSize, of func(*spot) *label) (comp
 	for _, s := range spots {
 		taken.list = append(taken.list, s.around(size.mark))
 	}
+
 	// Crowded spots go first, because they have the fewest options.
 	crowds := make(map[*spot]int, len(labelled))
 	for _, s := range labelled {
@@ -150,6 +151,7 @@ func place(spots, labelled []*spot, size labelSize, of func(*spot) *label) (comp
 	}
 	order := slices.Clone(labelled)
 	slices.SortStableFunc(order, func(a, b *spot) int { return cmp.Compare(crowds[b], crowds[a]) })
+
 	for _, s := range order {
 		l := of(s)
 		*l = label{Name: shorten(s.name)}
@@ -167,6 +169,7 @@ func place(spots, labelled []*spot, size labelSize, of func(*spot) *label) (comp
 			}
 		}
 	}
+
 	return taken.compared + len(labelled)*len(spots)
 }
 
