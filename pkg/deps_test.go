@@ -50,6 +50,7 @@ internal/shellquote:
 advice: internal/shellquote
 internal/signature:
 internal/sqlwatch:
+internal/testproc: internal/logtest golang.org/x/sys
 internal/tried: apispec
 internal/ttlmap:
 internal/turns:
@@ -100,6 +101,7 @@ internal/elements: apispec respond store github.com/go-json-experiment/json
 store/...: rendezvous writefile internal/budget internal/rawio github.com/bradfitz/gomemcache
 	github.com/maypok86/otter/v2 github.com/sony/gobreaker/v2
 	github.com/klauspost/compress golang.org/x/sys internal/wake
+store/storetest: store internal/testproc
 respond: rfc9111 store apispec github.com/klauspost/compress
 fetch: internal/rawio tracing vouch internal/signature
 lane: internal/budget internal/rawio internal/spill internal/turns lane/internal/http1 rfc9111
@@ -218,22 +220,24 @@ genomedb/tabix/tabixtest: genomedb/tabix
 ensembl/goldentest: apispec ensembl genomedb/... internal/vepfault origin
 demo/...: apispec region status internal/shellquote github.com/maxmind/mmdbwriter
 bench: genomedb/mariadbtest genomedb/load/loadbench bench/selfsigned github.com/klauspost/compress
-	golang.org/x/sys github.com/maxmind/mmdbwriter github.com/quic-go/quic-go
+	github.com/maxmind/mmdbwriter github.com/quic-go/quic-go bench/internal/harness internal/testproc
 bench/selfsigned:
-bench/genome: bench/internal/generated github.com/biogo/hts/bgzf
+bench/genome: bench/internal/generated github.com/biogo/hts/bgzf bench/internal/harness internal/testproc
 bench/internal/dumps: genomedb/load/dump
 bench/internal/genemodel:
-bench/internal/generated:
+bench/internal/generated: bench/internal/harness
+bench/internal/harness:
 bench/release/...: bench/internal/dumps bench/internal/genemodel effect genome genomedb/mariadbtest genomedb/tabix
-	genomedb/folder golang.org/x/sync golang.org/x/sys
-bench/mirror: bench/internal/generated mirrortest/standin
-bench/pull: bench/internal/generated genomedb/folder
-bench/file:
-bench/warm:
-bench/isolation: bench/selfsigned github.com/quic-go/quic-go
+	genomedb/folder golang.org/x/sync golang.org/x/sys bench/internal/harness internal/testproc
+bench/mirror: bench/internal/generated mirrortest/standin bench/internal/harness internal/testproc
+bench/pull: bench/internal/generated genomedb/folder bench/internal/harness internal/testproc
+bench/file: bench/internal/harness internal/testproc
+bench/warm: bench/internal/harness internal/testproc
+bench/isolation: bench/selfsigned github.com/quic-go/quic-go bench/internal/harness internal/testproc
 bench/vep: bench/internal/genemodel apispec effect ensembl ensembl/vep genome genomedb genomedb/sample
-conformance: bench/selfsigned
-mirrortest/...: internal/logtest
+	bench/internal/harness internal/testproc
+conformance: bench/selfsigned internal/testproc
+mirrortest/...: internal/logtest internal/testproc
 mirrortest/collector: go.opentelemetry.io/collector
 mirrortest/internal/editedsample: genomedb/sample
 mirrortest/stableids: genomedb

@@ -13,13 +13,13 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
-	"os/signal"
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 	"text/tabwriter"
 	"time"
+
+	"mirrornet/pkg/internal/testproc"
 )
 
 // apiOptions are the flags of "bench api".
@@ -35,7 +35,7 @@ type apiOptions struct {
 
 // apiMain measures the origin on one core, with SQLite and with MariaDB. MariaDB shares the other core with the
 // load generator. A plain net/http server with a 1 kB response shows the machine's speed.
-func apiMain(args []string) error {
+func apiMain(ctx context.Context, args []string) error {
 	o := apiOptions{options: options{serverCore: 0, loadCore: 1}}
 	var rows string
 	f := flag.NewFlagSet("bench api", flag.ExitOnError)
@@ -55,8 +55,6 @@ func apiMain(args []string) error {
 		"print a CPU profile of every row, and not only of those that miss their goal")
 	f.Parse(args)
 	o.rows = words(rows)
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
 	return benchAPI(ctx, o, os.Stdout)
 }
 
@@ -208,22 +206,12 @@ func (o apiOptions) wants(name string) bool {
 
 // scale returns the requests per second of a plain net/http server.
 func (r *rig) scale(ctx context.Context) (float64, error) {
-	addr, err := freeAddr()
+	p, addr, err := r.serve(ctx, r.o.serverCore, filepath.Join(r.dir, "plain"), r.self, "origin")
 	if err != nil {
 		return 0, err
 	}
-	dir := filepath.Join(r.dir, "plain")
-	if err := os.Mkdir(dir, 0o755); err != nil {
-		return 0, err
-	}
-	p, err := r.start(r.o.serverCore, dir, r.self, "origin", "-listen", addr)
-	if err != nil {
-		return 0, err
-	}
-	defer r.stop(p)
-	if err := waitForListener(ctx, "tcp", addr, p); err != nil {
-		return 0, err
-	}
+	defer p.Stop()
+
 	l, err := r.loadAPI(ctx, addr, apiRow{name: "plain", targets: []string{"/b/1024/x"}, accept: "*/*"}, r.o.duration)
 	return float64(l.Requests) / l.Time.Seconds(), err
 }
@@ -233,8 +221,8 @@ func (r *rig) measureAPI(ctx context.Context, b backend, row apiRow) (sample, er
 	if _, err := r.loadAPI(ctx, b.addr, row, time.Second); err != nil { // warms up
 		return sample{}, err
 	}
-	pids := processTree([]int{b.process.cmd.Process.Pid})
-	before, err := cpuTime(pids)
+	pids := testproc.Tree(b.process.Pid)
+	before, err := testproc.CPU(pids...)
 	if err != nil {
 		return sample{}, err
 	}
@@ -242,7 +230,7 @@ func (r *rig) measureAPI(ctx context.Context, b backend, row apiRow) (sample, er
 	if err != nil {
 		return sample{}, err
 	}
-	after, err := cpuTime(pids)
+	after, err := testproc.CPU(pids...)
 	return sample{PerSecond: float64(l.Requests) / l.Time.Seconds(), CPU: micros(after-before) / float64(l.Requests),
 		P50: micros(l.P50), P99: micros(l.P99)}, err
 }
@@ -320,13 +308,11 @@ func (r *rig) loadAPI(ctx context.Context, addr string, row apiRow, length time.
 		args = append(args, file)
 	}
 
-	ctx, cancel := context.WithTimeoutCause(ctx, length+60*time.Second, errors.New("wrk timed out"))
-	defer cancel()
-	text, err := pinned(ctx, r.o.loadCore, r.wrk, args...).CombinedOutput()
+	text, err := r.generate(ctx, length+30*time.Second, "wrk", args...) // the last requests may take that long
 	if err != nil {
-		return load{}, fmt.Errorf("wrk: %w\n%s", err, text)
+		return load{}, err
 	}
-	return parseWrk(string(text))
+	return parseWrk(text)
 }
 
 // profileAPI prints the CPU profile of a row.

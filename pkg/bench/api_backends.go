@@ -8,10 +8,10 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 
 	"mirrornet/pkg/genomedb/mariadbtest"
+	"mirrornet/pkg/internal/testproc"
 )
 
 const sqliteName, mariaDBName = "SQLite", "MariaDB"
@@ -20,7 +20,7 @@ const sqliteName, mariaDBName = "SQLite", "MariaDB"
 type backend struct {
 	name        string
 	addr, admin string
-	process     *process
+	process     *testproc.Process
 }
 
 // startBackends loads the databases and starts an origin for each. The first backend uses SQLite. end stops
@@ -58,22 +58,12 @@ func (r *rig) startBackends(ctx context.Context, o apiOptions, out io.Writer) (d
 	if err := db.LoadAll(ctx, o.from); err != nil {
 		return dataset, nil, end, err
 	}
-	if err := pinProcess(ctx, db.Pid(), r.o.loadCore); err != nil {
+	if err := testproc.Pin(ctx, db.Pid(), r.o.loadCore); err != nil {
 		return dataset, nil, end, err
 	}
 
 	maria, err := r.startBackend(ctx, mariaDBName, "--dsn", db.DSN(), variantFilesFlag(o.from))
 	return dataset, append(list, maria), end, err
-}
-
-// pinProcess binds all threads of a running process to one core.
-func pinProcess(ctx context.Context, pid, core int) error {
-	output, err := exec.CommandContext(ctx, "taskset", "-a", "-p", "-c", fmt.Sprint(core), fmt.Sprint(pid)).
-		CombinedOutput()
-	if err != nil {
-		return fmt.Errorf("taskset: %w\n%s", err, output)
-	}
-	return nil
 }
 
 func variantFilesFlag(dumps string) string {
@@ -91,9 +81,8 @@ func (r *rig) startSQLite(ctx context.Context, dumps string) (list []backend, er
 		var args []string
 		if dumps != "" {
 			file := filepath.Join(r.dir, name+".sqlite")
-			cmd := exec.CommandContext(ctx, r.binary(name), "load", "--from", dumps, "--db", file)
-			if output, err := cmd.CombinedOutput(); err != nil {
-				return nil, fmt.Errorf("%s load: %w\n%s", cmd.Path, err, output)
+			if err := testproc.Do(ctx, r.binary(name), "load", "--from", dumps, "--db", file); err != nil {
+				return nil, err
 			}
 			args = []string{"--db", file}
 			if name != baselineName { // an older version may lack the flag
@@ -111,20 +100,11 @@ func (r *rig) startSQLite(ctx context.Context, dumps string) (list []backend, er
 
 func (r *rig) startBackend(ctx context.Context, name string, args ...string) (b backend, err error) {
 	b.name = name
-	if b.addr, err = freeAddr(); err != nil {
+	if err := testproc.FreeAddrs(&b.admin); err != nil {
 		return b, err
 	}
-	if b.admin, err = freeAddr(); err != nil {
-		return b, err
-	}
-	dir := filepath.Join(r.dir, name)
-	if err := os.Mkdir(dir, 0o755); err != nil {
-		return b, err
-	}
-	b.process, err = r.start(r.o.serverCore, dir, r.binary(name),
-		append([]string{"serve", "--listen", b.addr, "--admin", b.admin}, args...)...)
-	if err != nil {
-		return b, err
-	}
-	return b, waitForListener(ctx, "tcp", b.addr, b.process)
+
+	args = append([]string{r.binary(name), "serve", "--admin", b.admin}, args...)
+	b.process, b.addr, err = r.serve(ctx, r.o.serverCore, filepath.Join(r.dir, name), args...)
+	return b, err
 }

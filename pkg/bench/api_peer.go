@@ -16,6 +16,8 @@ import (
 	"sync"
 	"text/tabwriter"
 	"time"
+
+	"mirrornet/pkg/internal/testproc"
 )
 
 const (
@@ -39,7 +41,7 @@ func (o *apiOptions) peerFlag(text string) error {
 
 // compareWithPeer measures another server beside the origins, with the same requests and as many connections.
 func (r *rig) compareWithPeer(ctx context.Context, o apiOptions, rows []apiRow, origins []backend) error {
-	if err := pinProcess(ctx, os.Getpid(), r.o.loadCore); err != nil { // this process generates load too
+	if err := testproc.Pin(ctx, os.Getpid(), r.o.loadCore); err != nil { // this process generates load too
 		return err
 	}
 

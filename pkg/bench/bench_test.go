@@ -18,6 +18,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"mirrornet/pkg/bench/internal/harness"
 )
 
 const wrkText = `Running 2s test @ http://127.0.0.1:8080/b/1000/1kB/0
@@ -57,21 +59,6 @@ func TestParseWrk(t *testing.T) {
 	}
 }
 
-func TestParseStat(t *testing.T) {
-	s, err := parseStat([]byte("42 (a) (b c) S 7 42 42 0 -1 4194560 100 0 0 0 250 50 9 9 20 0 4 0 100 1 2 3"))
-	if err != nil || s.Parent != 7 || s.Runnable {
-		t.Errorf("%+v, %v", s, err)
-	}
-	for _, line := range []string{"", "42 (a", "42 (a) S x 42 42 0 -1 4194560 100 0 0 0 250 50", "42 (a) S"} {
-		if s, err := parseStat([]byte(line)); err == nil {
-			t.Errorf("%q: %+v", line, s)
-		}
-	}
-	if s, err := readStat(os.Getpid()); err != nil || s.Parent != os.Getppid() {
-		t.Errorf("this process: %+v, %v", s, err)
-	}
-}
-
 func TestParseCoreTime(t *testing.T) {
 	const text = "cpu  9 9 9 9 9 9 9 9 0 0\ncpu0 100 20 300 5000 400 1 2 7 0 0\ncpu10 1 1 1 1 1 1 1 1 0 0\n"
 	if d, err := parseCoreTime(text, 0); err != nil || d != 4300*time.Millisecond {
@@ -86,31 +73,6 @@ func TestMemoryOfProcess(t *testing.T) {
 	n, err := resident([]int{os.Getpid()})
 	if err != nil || n < 1<<20 {
 		t.Errorf("this process takes %d bytes, %v", n, err)
-	}
-	if _, err := parseKB("Rss:  4 kB\nPss:  x kB\n", "Pss:"); err == nil {
-		t.Error("x was accepted as a number")
-	}
-}
-
-func TestProcessTree(t *testing.T) {
-	c := exec.Command("sh", "-c", "sleep 60 & echo; wait")
-	out, err := c.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := c.Start(); err != nil {
-		t.Fatal(err)
-	}
-	out.Read(make([]byte, 1)) // sleep has been started
-	all := processTree([]int{c.Process.Pid})
-	for _, pid := range slices.Backward(all) {
-		if p, err := os.FindProcess(pid); err == nil {
-			p.Kill()
-		}
-	}
-	c.Wait()
-	if len(all) != 2 || all[0] != c.Process.Pid {
-		t.Errorf("%d has the process tree %v, want itself and a child", c.Process.Pid, all)
 	}
 }
 
@@ -131,7 +93,7 @@ func TestSpread(t *testing.T) {
 func TestThousands(t *testing.T) {
 	for v, want := range map[float64]string{0: "0", 999.4: "999", 1000: "1,000", 123456: "123,456",
 		-1234567: "-1,234,567", -123: "-123"} {
-		if got := thousands(v); got != want {
+		if got := harness.Thousands(v); got != want {
 			t.Errorf("%v: %s, want %s", v, got, want)
 		}
 	}

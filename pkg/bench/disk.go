@@ -57,39 +57,21 @@ func (r *rig) prepareDisk(ctx context.Context, s *server, row row) error {
 		if err := fillRange(ctx, s.Addr, row, from, min(from+part, row.keys)); err != nil {
 			return err
 		}
-		if err := s.poll(ctx, s.queueIsEmpty); err != nil {
+		if err := s.await(ctx, s.queueIsEmpty); err != nil {
 			return err
 		}
 	}
 
-	r.kill(s.processes...)
+	s.processes.Kill()
 	s.processes = nil
 
 	began := time.Now()
 	if err := startEdge(ctx, r, s); err != nil {
 		return err
 	}
-	err := s.poll(ctx, s.isReady)
+	err := s.await(ctx, s.isReady)
 	s.readyAfter = time.Since(began)
 	return err
-}
-
-func (s *server) poll(ctx context.Context, done func() bool) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, time.Minute, errors.New("the edge is not ready after a minute"))
-	defer cancel()
-
-	for !done() {
-		if err := s.processes[len(s.processes)-1].exitError(); err != nil {
-			return err
-		}
-
-		select {
-		case <-time.After(5 * time.Millisecond):
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		}
-	}
-	return nil
 }
 
 // admin returns the body of a page of the admin listener, if its status is 200.
@@ -137,7 +119,7 @@ func (r *rig) checkDisk(ctx context.Context, s *server, row row, result *Result)
 	if err := fillRange(ctx, s.Addr, row, row.keys, int(limit/4096*11/10)); err != nil {
 		return err
 	}
-	if err := s.poll(ctx, s.queueIsEmpty); err != nil {
+	if err := s.await(ctx, s.queueIsEmpty); err != nil {
 		return err
 	}
 	used := diskUsage(s.Disk)

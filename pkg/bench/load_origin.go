@@ -7,23 +7,20 @@ import (
 	"errors"
 	"flag"
 	"os"
-	"os/signal"
 	"path/filepath"
-	"syscall"
 
 	"mirrornet/pkg/genomedb/load/loadbench"
 )
 
 // loadMain measures "origin load", either against mariadb-import on existing dumps or alone on a generated dump.
-func loadMain(args []string) error {
+func loadMain(ctx context.Context, args []string) error {
 	f := flag.NewFlagSet("bench load", flag.ExitOnError)
 	from := f.String("from", "../shared/ensembl/test-genome-DBs", "directory of uncompressed dumps")
 	size := f.Int64("size", 0, "generate and load a dump of about this many MB; needs twice that disk space")
 	dir := f.String("dir", "", "directory for the generated dump; the default is a temporary one")
 	profile := f.String("profile", "", "write a CPU profile of loading the generated dump to this file")
 	f.Parse(args)
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
+
 	if *size == 0 {
 		return loadbench.Compare(ctx, os.Stdout, *from)
 	}

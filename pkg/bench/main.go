@@ -28,11 +28,11 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/signal"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
+
+	"mirrornet/pkg/bench/internal/harness"
 )
 
 // options are the flags.
@@ -58,18 +58,25 @@ type options struct {
 
 func main() {
 	if len(os.Args) > 1 {
-		commands := map[string]func([]string) error{
-			"origin": originMain, "pace": paceMain, "constant": constantMain, "api": apiMain, "load": loadMain,
-			"handshakes": handshakesMain, floorName: floorMain, "h3load": h3loadMain,
+		name, args := os.Args[1], os.Args[2:]
+		benchmarks := map[string]func(context.Context, []string) error{"api": apiMain, "load": loadMain}
+		if run := benchmarks[name]; run != nil {
+			harness.Main("bench "+name, func(ctx context.Context) error { return run(ctx, args) })
+			return
 		}
-		if part := commands[os.Args[1]]; part != nil {
-			if err := part(os.Args[2:]); err != nil {
-				fmt.Fprintf(os.Stderr, "bench %s: %v\n", os.Args[1], err)
+
+		// The children of a benchmark leave signals unhandled, so SIGTERM ends them.
+		children := map[string]func([]string) error{"origin": originMain, "pace": paceMain, "constant": constantMain,
+			"handshakes": handshakesMain, floorName: floorMain, "h3load": h3loadMain}
+		if run := children[name]; run != nil {
+			if err := run(args); err != nil {
+				fmt.Fprintf(os.Stderr, "bench %s: %v\n", name, err)
 				os.Exit(1)
 			}
 			return
 		}
 	}
+
 	var o options
 	var rows, peers string
 	var limit time.Duration
@@ -104,14 +111,11 @@ func main() {
 	flag.Parse()
 	o.rows, o.peers = words(rows), words(peers)
 
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
-	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("not done after %s; see -limit", limit))
-	defer cancel()
-	if err := bench(ctx, o, os.Stdout); err != nil {
-		fmt.Fprintln(os.Stderr, "bench:", err)
-		os.Exit(1)
-	}
+	harness.Main("bench", func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("not done after %s; see -limit", limit))
+		defer cancel()
+		return bench(ctx, o, os.Stdout)
+	})
 }
 
 func words(list string) []string {

@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"mirrornet/pkg/internal/testproc"
 )
 
 // originName labels the direct measurement of the origin in a row of misses.
@@ -186,7 +188,7 @@ type reading struct {
 }
 
 func (r *rig) read(s *server) (reading, error) {
-	cpu, err := cpuTime(s.pids)
+	cpu, err := testproc.CPU(s.pids...)
 	core, cerr := coreTime(r.o.serverCore)
 	fetches, aerr := r.fetches()
 	var rerr error

@@ -94,7 +94,7 @@ func (s *server) startOther(r *rig) error {
 	if err := write(file, "edge.yaml", o); err != nil {
 		return err
 	}
-	p, err := r.start(r.o.loadCore, s.Dir, r.binary(s.name), "serve", "--config", file)
+	p, err := r.start(context.Background(), r.o.loadCore, s.Dir, nil, r.binary(s.name), "serve", "--config", file)
 	s.other = p
 	return err
 }

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"text/tabwriter"
 	"unicode/utf8"
+
+	"mirrornet/pkg/bench/internal/harness"
 )
 
 // Report is the result of a run.
@@ -277,14 +279,7 @@ func figures(s spread, format func(float64) string) string {
 
 func decimal(v float64) string { return fmt.Sprintf("%.1f", v) }
 
-// thousands writes a whole number with commas.
-func thousands(v float64) string {
-	s := fmt.Sprintf("%.0f", v)
-	for i := len(s) - 3; i > 0 && s[i-1] != '-'; i -= 3 {
-		s = s[:i] + "," + s[i:]
-	}
-	return s
-}
+var thousands = harness.Thousands[float64]
 
 func (r Result) text() string {
 	var b strings.Builder

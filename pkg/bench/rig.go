@@ -3,41 +3,37 @@
 package main
 
 import (
+	"bufio"
 	"context"
 	"embed"
 	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
-	"syscall"
 	"text/template"
-	"time"
+
+	"mirrornet/pkg/bench/internal/harness"
+	"mirrornet/pkg/internal/testproc"
 )
 
 //go:embed conf
 var conf embed.FS
 
-// stopTimeout is the time between SIGTERM and SIGKILL.
-const stopTimeout = 5 * time.Second
-
 // rig holds the state of a run: its temporary directory, the origin and the running processes.
 type rig struct {
 	o         options
 	out       io.Writer
-	self, wrk string // paths of the binaries
+	self      string // path of this program
 	dir       string
 	origin    string            // address
 	real      *realOrigin       // nil without rows of real traffic
 	installed []string          // server names, starting with the edge
 	versions  map[string]string // by server name
-	running   []*process
+	running   testproc.Group
 	zipf      map[string]string // files of targets, by row
 }
 
@@ -53,16 +49,16 @@ func newRig(ctx context.Context, o options, out io.Writer) (*rig, error) {
 	if r.o.origin, err = filepath.Abs(o.origin); err != nil {
 		return nil, err
 	}
-	if _, err := exec.LookPath("taskset"); err != nil {
-		return nil, errors.New("taskset is not installed; on Debian and Ubuntu: apt-get install util-linux")
+	if err := harness.Need("taskset", "util-linux"); err != nil {
+		return nil, err
 	}
 
 	helpers := []string{"memcached"}
 	peers := slices.DeleteFunc(slices.Clone(o.peers), func(name string) bool { return labels[name] == "" })
 	if o.selectsMadeUp() {
 		helpers, peers = append(helpers, "hitch", "h2load"), o.peers
-		if r.wrk, err = exec.LookPath("wrk"); err != nil {
-			return nil, errors.New("wrk is not installed; on Debian and Ubuntu: apt-get install wrk")
+		if err := harness.Need("wrk", "wrk"); err != nil {
+			return nil, err
 		}
 	}
 
@@ -71,6 +67,7 @@ func newRig(ctx context.Context, o options, out io.Writer) (*rig, error) {
 			return nil, fmt.Errorf("%w; see -server-core and -load-core", err)
 		}
 	}
+
 	all := programs()
 	var missing []string
 	for _, name := range slices.Concat(o.edges(), helpers, peers) {
@@ -96,11 +93,8 @@ func newRig(ctx context.Context, o options, out io.Writer) (*rig, error) {
 		fmt.Fprintf(out, "skipped, not installed: %[1]s. On Debian and Ubuntu: apt-get install "+
 			"--no-install-recommends %[1]s\n", strings.Join(missing, " "))
 	}
-	base := "/dev/shm" // keeps disk caches in memory
-	if i, err := os.Stat(base); err != nil || !i.IsDir() {
-		base = ""
-	}
-	r.dir, err = os.MkdirTemp(base, "bench")
+
+	r.dir, err = harness.MemoryDir("bench") // keeps disk caches in memory
 	if err == nil {
 		err = os.Chmod(r.dir, 0o755) // servers may run as other users
 	}
@@ -108,7 +102,7 @@ func newRig(ctx context.Context, o options, out io.Writer) (*rig, error) {
 }
 
 func (r *rig) close() {
-	r.stop(r.running...)
+	r.running.Stop()
 	if r.o.keep {
 		fmt.Fprintln(r.out, "kept:", r.dir)
 		return
@@ -116,112 +110,27 @@ func (r *rig) close() {
 	os.RemoveAll(r.dir)
 }
 
-// process is a child process.
-type process struct {
-	name, log string
-	cmd       *exec.Cmd
-	done      chan struct{} // closed when the process has exited
-	err       error         // valid after done is closed
+// start runs a program on a core until the rig closes, at the latest. If ready is not nil, start waits for it.
+func (r *rig) start(ctx context.Context, core int, dir string, ready func() bool, args ...string) (
+	*testproc.Process, error) {
+	log := filepath.Join(dir, filepath.Base(args[0])+".log")
+	return r.running.Start(ctx, testproc.Command{Args: args, Cores: []int{core}, Dir: dir, Log: log}, ready)
 }
 
-// start runs a program on a core, in its own process group. The program is terminated when bench exits.
-func (r *rig) start(core int, dir, name string, args ...string) (*process, error) {
-	p := &process{name: filepath.Base(name), log: filepath.Join(dir, filepath.Base(name)+".log"),
-		done: make(chan struct{})}
-	log, err := os.Create(p.log)
-	if err != nil {
-		return nil, err
+// serve starts a program with --listen and a free address, and waits until it listens.
+func (r *rig) serve(ctx context.Context, core int, dir string, args ...string) (
+	p *testproc.Process, addr string, err error) {
+	if err := errors.Join(os.MkdirAll(dir, 0o755), testproc.FreeAddrs(&addr)); err != nil {
+		return nil, "", err
 	}
-	defer log.Close()
-	p.cmd = pinned(context.Background(), core, name, args...)
-	p.cmd.Dir, p.cmd.Stdout, p.cmd.Stderr = dir, log, log
-	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGTERM}
-	if err := p.cmd.Start(); err != nil {
-		return nil, err
-	}
-	r.running = append(r.running, p)
-	go func() {
-		p.err = p.cmd.Wait()
-		close(p.done)
-	}()
-	return p, nil
+
+	p, err = r.start(ctx, core, dir, testproc.Listens("tcp", addr), append(args, "--listen", addr)...)
+	return p, addr, err
 }
 
-// pinned returns a command bound to one core. taskset execs the command, so the process ID is the command's.
-func pinned(ctx context.Context, core int, name string, args ...string) *exec.Cmd {
-	return exec.CommandContext(ctx, "taskset", append([]string{"-c", strconv.Itoa(core), name}, args...)...)
-}
-
-// stop terminates processes in reverse order.
-func (r *rig) stop(list ...*process) {
-	list = slices.Clone(list)
-	slices.Reverse(list)
-	for _, p := range list {
-		p.cmd.Process.Signal(syscall.SIGTERM)
-		select {
-		case <-p.done:
-		case <-time.After(stopTimeout):
-			syscall.Kill(-p.cmd.Process.Pid, syscall.SIGKILL) // its workers too
-			<-p.done
-		}
-		r.running = slices.DeleteFunc(r.running, func(q *process) bool { return q == p })
-	}
-}
-
-// exitError returns the exit status and the end of the log, or nil while the process runs.
-func (p *process) exitError() error {
-	select {
-	case <-p.done:
-		text, _ := os.ReadFile(p.log)
-		return fmt.Errorf("%s ended (%v): %s", p.name, p.err, text[max(0, len(text)-1000):])
-	default:
-		return nil
-	}
-}
-
-func (r *rig) startOrigin(ctx context.Context) error {
-	addr, err := freeAddr()
-	if err != nil {
-		return err
-	}
-	r.origin = addr
-	p, err := r.start(r.o.loadCore, r.dir, r.self, "origin", "-listen", addr)
-	if err != nil {
-		return err
-	}
-	return waitForListener(ctx, "tcp", addr, p)
-}
-
-// waitForListener waits for a server's socket.
-func waitForListener(ctx context.Context, network, addr string, p *process) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, 20*time.Second, fmt.Errorf("%s does not listen at %s", p.name, addr))
-	defer cancel()
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		if c, err := net.Dial(network, addr); err == nil {
-			return c.Close()
-		}
-		if err := p.exitError(); err != nil {
-			return err
-		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		}
-	}
-}
-
-// freeAddr finds a free loopback port below the ephemeral range.
-func freeAddr() (string, error) {
-	for range 100 {
-		addr := fmt.Sprintf("127.0.0.1:%d", 10000+rand.IntN(20000))
-		if l, err := net.Listen("tcp", addr); err == nil {
-			return addr, l.Close()
-		}
-	}
-	return "", errors.New("no free port on loopback")
+func (r *rig) startOrigin(ctx context.Context) (err error) {
+	_, r.origin, err = r.serve(ctx, r.o.loadCore, r.dir, r.self, "origin")
+	return err
 }
 
 // write makes a configuration file from its template.
@@ -233,13 +142,5 @@ func write(file, name string, data any) error {
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 		return err
 	}
-	f, err := os.Create(file)
-	if err != nil {
-		return err
-	}
-	if err := t.Execute(f, data); err != nil {
-		f.Close()
-		return err
-	}
-	return f.Close()
+	return harness.Create(file, func(w *bufio.Writer) error { return t.Execute(w, data) })
 }

@@ -15,6 +15,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"mirrornet/pkg/internal/testproc"
 )
 
 // edgeName is the name of the server that the others are compared with.
@@ -71,7 +73,7 @@ type server struct {
 	Gossip, Join          string // addresses; empty without gossip
 	GeoIP                 string // path of the database; empty without one
 	OtherAddr, OtherAdmin string // of the edge of another region
-	other                 *process
+	other                 *testproc.Process
 	Socket                string // of its memcached
 	Disk                  string // cache folder, if DiskMB is set
 	Origin                string
@@ -81,7 +83,7 @@ type server struct {
 	Files                 uint64 // limit of open files
 	KeptOpen              uint64 // limit of open cache files
 
-	processes  []*process
+	processes  testproc.Group
 	pids       []int
 	warm       load          // result of the warm-up
 	readyAfter time.Duration // of a restart with a full disk tier
@@ -92,16 +94,12 @@ type server struct {
 func (r *rig) startServer(ctx context.Context, name string, row row) (*server, error) {
 	s := &server{name: name, setup: row.setup, Node: "bench-1", Region: "bench", Origin: r.originOf(row),
 		Dir: filepath.Join(r.dir, row.name+"-"+name), Root: os.Geteuid() == 0, row: row, Cert: r.certFile()}
-	err := os.Mkdir(s.Dir, 0o755)
+
 	addresses := []*string{&s.Addr, &s.Admin, &s.TLSAddr}
 	if s.Redirects {
 		addresses = append(addresses, &s.Gossip, &s.Join, &s.OtherAddr, &s.OtherAdmin)
 	}
-	for _, a := range addresses {
-		if err == nil {
-			*a, err = freeAddr()
-		}
-	}
+	err := errors.Join(os.Mkdir(s.Dir, 0o755), testproc.FreeAddrs(addresses...))
 	if err != nil {
 		return s, err
 	}
@@ -133,7 +131,7 @@ func (r *rig) startServer(ctx context.Context, name string, row row) (*server, e
 	if err := programs()[name].start(ctx, r, s); err != nil {
 		return s, err
 	}
-	if err := waitForListener(ctx, "tcp", s.Addr, s.processes[len(s.processes)-1]); err != nil {
+	if err := s.await(ctx, testproc.Listens("tcp", s.Addr)); err != nil {
 		return s, err
 	}
 
@@ -147,7 +145,7 @@ func (r *rig) startServer(ctx context.Context, name string, row row) (*server, e
 		err = s.startHitch(r)
 	}
 	if err == nil && s.TLS {
-		err = waitForListener(ctx, "tcp", s.TLSAddr, s.processes[len(s.processes)-1])
+		err = s.await(ctx, testproc.Listens("tcp", s.TLSAddr))
 	}
 	return s, err
 }
@@ -163,9 +161,9 @@ func openFileLimit() (uint64, error) {
 }
 
 func (r *rig) stopServer(s *server) {
-	r.stop(s.processes...)
+	s.processes.Stop()
 	if s.other != nil {
-		r.stop(s.other)
+		s.other.Stop()
 	}
 	if !r.o.keep {
 		os.RemoveAll(s.Dir)
@@ -175,23 +173,28 @@ func (r *rig) stopServer(s *server) {
 
 // run starts one of the server's processes, on the server's core.
 func (s *server) run(r *rig, name string, args ...string) error {
-	p, err := r.start(r.o.serverCore, s.Dir, name, args...)
+	p, err := r.start(context.Background(), r.o.serverCore, s.Dir, nil, append([]string{name}, args...)...)
 	if err == nil {
 		s.processes = append(s.processes, p)
 	}
 	return err
 }
 
+// await waits for a condition while the server's newest process runs.
+func (s *server) await(ctx context.Context, done func() bool) error {
+	return s.processes[len(s.processes)-1].Await(ctx, done)
+}
+
 // refreshPIDs lists the server's processes again, because workers may have started.
 func (s *server) refreshPIDs() error {
 	var roots []int
 	for _, p := range s.processes {
-		if err := p.exitError(); err != nil {
+		if err := p.ExitError(); err != nil {
 			return err
 		}
-		roots = append(roots, p.cmd.Process.Pid)
+		roots = append(roots, p.Pid)
 	}
-	s.pids = processTree(roots)
+	s.pids = testproc.Tree(roots...)
 	return nil
 }
 
@@ -203,7 +206,7 @@ func (s *server) startMemcached(ctx context.Context, r *rig) error {
 	if err := s.run(r, "memcached", args...); err != nil {
 		return err
 	}
-	return waitForListener(ctx, "unix", s.Socket, s.processes[0])
+	return s.await(ctx, testproc.Listens("unix", s.Socket))
 }
 
 func startEdge(_ context.Context, r *rig, s *server) (err error) {

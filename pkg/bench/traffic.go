@@ -11,8 +11,10 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"syscall"
 	"time"
+
+	"mirrornet/pkg/bench/internal/harness"
+	"mirrornet/pkg/internal/testproc"
 )
 
 // chunks is the number of turns that each server takes in a round. A change in the machine's speed thus hits all.
@@ -113,7 +115,7 @@ func distinct(calls []*call) []*call {
 // connectWhenReady waits for an edge's catalogue, without which it stores nothing.
 func (c *caller) connectWhenReady(ctx context.Context) error {
 	if isEdge(c.name) {
-		if err := c.poll(ctx, c.isReady); err != nil {
+		if err := c.await(ctx, c.isReady); err != nil {
 			return err
 		}
 	}
@@ -155,7 +157,8 @@ func (r *rig) interleave(ctx context.Context, callers []*caller, round int, call
 		s := sample{PerSecond: n / c.wall.Seconds(), CPU: micros(after[i]-before[i]) / n,
 			Others: max(0, others.Seconds()/time.Since(began).Seconds())}
 
-		if isReplay := c.row.want == ""; isReplay {
+		isReplay := c.row.want == ""
+		if isReplay {
 			s.OriginCPU, s.Hits = micros(origin[c])/n, float64(c.outcomes[hit])/n
 			s.CPU += s.OriginCPU
 		}
@@ -168,15 +171,14 @@ func (r *rig) interleave(ctx context.Context, callers []*caller, round int, call
 func (r *rig) takeTurns(ctx context.Context, callers []*caller, round int, calls []*call) (
 	map[*caller]time.Duration, error) {
 	origin := map[*caller]time.Duration{}
-	pids := []int{r.real.process.cmd.Process.Pid}
 
 	size := max(len(calls)/chunks, callers[0].row.conns)
 	turn := round
 	for chunk := range slices.Chunk(calls, size) {
 		for _, c := range orderOfRound(callers, turn) {
-			before, beforeErr := cpuTime(pids)
+			before, beforeErr := testproc.CPU(r.real.process.Pid)
 			sendErr := c.send(ctx, chunk)
-			after, afterErr := cpuTime(pids)
+			after, afterErr := testproc.CPU(r.real.process.Pid)
 			if err := errors.Join(sendErr, beforeErr, afterErr); err != nil {
 				return nil, err
 			}
@@ -208,15 +210,13 @@ func (s *server) settle(ctx context.Context) (time.Duration, error) {
 
 	last := -idle
 	for {
-		now, err := cpuTime(s.pids)
-		if err != nil || (now-last < idle && !runnable(s.pids)) {
+		now, err := testproc.CPU(s.pids...)
+		if err != nil || (now-last < idle && !testproc.AnyThread(s.pids, testproc.Running, testproc.DiskWait)) {
 			return now, err
 		}
 		last = now
 
-		select {
-		case <-time.After(interval):
-		case <-ctx.Done():
+		if !harness.Pause(ctx, interval) {
 			return 0, context.Cause(ctx)
 		}
 	}
@@ -229,25 +229,16 @@ func (r *rig) restartEdge(ctx context.Context, s *server) error {
 	}
 
 	last := len(s.processes) - 1
-	r.kill(s.processes[last])
+	s.processes[last].Kill()
 	s.processes = s.processes[:last]
 	return startEdge(ctx, r, s)
 }
 
 // killServer is stopServer without the wait for a graceful shutdown.
 func (r *rig) killServer(s *server) {
-	r.kill(s.processes...)
+	s.processes.Kill()
 	r.stopServer(s)
 	os.RemoveAll(s.Dir) // even with -keep, because the next round needs an empty cache
-}
-
-func (r *rig) kill(list ...*process) {
-	for _, p := range list {
-		if p.exitError() == nil {
-			syscall.Kill(-p.cmd.Process.Pid, syscall.SIGKILL)
-		}
-	}
-	r.stop(list...)
 }
 
 // startProfile writes CPU profiles of an edge or a mirror, one for each second, until stop is called.

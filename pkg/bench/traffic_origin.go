@@ -12,11 +12,12 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
+
+	"mirrornet/pkg/internal/testproc"
 )
 
 // genomes are the folders of -genomes that the origin serves.
@@ -29,7 +30,7 @@ var genomes = []struct{ folder, annotation, species, assembly string }{
 type realOrigin struct {
 	addr    string
 	aged    *http.Server // a proxy of addr whose responses are stale
-	process *process
+	process *testproc.Process
 	data    string // describes what it serves
 	corpus  *corpus
 }
@@ -39,12 +40,7 @@ func (r *rig) startRealOrigin(ctx context.Context) error {
 	o := &realOrigin{data: "yeast and human chromosome 22"}
 	r.real = o
 
-	var err error
-	if o.addr, err = freeAddr(); err != nil {
-		return err
-	}
-	args := []string{"serve", "--listen", o.addr}
-
+	args := []string{r.o.origin, "serve"}
 	if _, err := os.Stat(r.o.genomes); err != nil {
 		o.data = "the made-up sample genome, because there is no folder " + r.o.genomes
 	} else {
@@ -55,11 +51,10 @@ func (r *rig) startRealOrigin(ctx context.Context) error {
 		args = append(args, "--db", folder)
 	}
 
-	if o.process, err = r.start(r.o.loadCore, r.dir, r.o.origin, args...); err != nil {
+	var err error
+	o.process, o.addr, err = r.serve(ctx, r.o.loadCore, r.dir, args...)
+	if err != nil {
 		return fmt.Errorf("-origin: %w", err)
-	}
-	if err := waitForListener(ctx, "tcp", o.addr, o.process); err != nil {
-		return err
 	}
 	if err := o.startAged(); err != nil {
 		return err
@@ -71,11 +66,7 @@ func (r *rig) startRealOrigin(ctx context.Context) error {
 	}
 	o.corpus = newCorpus(transcripts)
 
-	pin := exec.CommandContext(ctx, "taskset", "-a", "-p", "-c", strconv.Itoa(r.o.loadCore), strconv.Itoa(os.Getpid()))
-	if text, err := pin.CombinedOutput(); err != nil {
-		return fmt.Errorf("taskset: %w: %s", err, text)
-	}
-	return nil
+	return testproc.Pin(ctx, os.Getpid(), r.o.loadCore)
 }
 
 // loadGenomes returns a data folder with the genomes. It lies beside the origin program, and later runs reuse it.
@@ -93,11 +84,11 @@ func (r *rig) loadGenomes(ctx context.Context) (string, error) {
 
 	for _, g := range genomes {
 		from := filepath.Join(r.o.genomes, g.folder)
-		load := exec.CommandContext(ctx, r.o.origin, "load", "--db", partial, "--release", "115",
+		err := testproc.Do(ctx, r.o.origin, "load", "--db", partial, "--release", "115",
 			"--annotation", filepath.Join(from, g.annotation), "--fasta", filepath.Join(from, "genome.fa.gz"),
 			"--species", g.species, "--assembly", g.assembly)
-		if text, err := load.CombinedOutput(); err != nil {
-			return "", fmt.Errorf("-genomes: origin load of %s: %w\n%s", from, err, text)
+		if err != nil {
+			return "", fmt.Errorf("-genomes: %w", err)
 		}
 	}
 	return folder, os.Rename(partial, folder)

@@ -4,7 +4,7 @@ package main
 
 import (
 	"bufio"
-	"cmp"
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -15,6 +15,9 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"mirrornet/pkg/bench/internal/harness"
+	"mirrornet/pkg/internal/testproc"
 )
 
 // runLoad loads a server with a row's requests.
@@ -87,7 +90,7 @@ func (r *rig) runLoad(ctx context.Context, s *server, row row, length time.Durat
 		args = append(args, s.url()+row.target(0))
 	}
 
-	text, err := r.generate(ctx, length, r.wrk, args...)
+	text, err := r.generate(ctx, length, "wrk", args...)
 	if err != nil {
 		return load{}, err
 	}
@@ -103,11 +106,13 @@ func (r row) head(host string) string {
 func (r *rig) generate(ctx context.Context, length time.Duration, program string, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, length+30*time.Second, errors.New("timed out"))
 	defer cancel()
-	text, err := pinned(ctx, r.o.loadCore, program, args...).CombinedOutput()
+
+	command := testproc.Command{Args: append([]string{program}, args...), Cores: []int{r.o.loadCore}}
+	_, text, err := testproc.Run(ctx, command)
 	if err != nil {
-		return "", fmt.Errorf("%s: %w\n%s", filepath.Base(program), cmp.Or(context.Cause(ctx), err), text)
+		return "", errors.Join(context.Cause(ctx), err)
 	}
-	return string(text), nil
+	return text, nil
 }
 
 // file copies an embedded file to the run's directory and returns its path.
@@ -122,15 +127,12 @@ func (r *rig) file(name string) (string, error) {
 
 // writeZipf writes a row's targets in the order in which wrk requests them.
 func writeZipf(file string, row row) (string, error) {
-	f, err := os.Create(file)
-	if err != nil {
-		return "", err
-	}
-	w := bufio.NewWriter(f)
-	for i := range zipf(row.keys, 1<<19) {
-		fmt.Fprintln(w, row.target(i))
-	}
-	return file, errors.Join(w.Flush(), f.Close())
+	return file, harness.Create(file, func(w *bufio.Writer) error {
+		for i := range zipf(row.keys, 1<<19) {
+			fmt.Fprintln(w, row.target(i))
+		}
+		return nil
+	})
 }
 
 // zipf yields n numbers below keys; the i-th is as frequent as 1/(i+1). The
@@ -163,12 +165,11 @@ func (r *rig) runPace(ctx context.Context, addr string, row row, rate float64, l
 	if row.tagged {
 		args = append(args, "-tag", tag(row.target(0)))
 	}
-	var fault strings.Builder
-	cmd := pinned(ctx, r.o.loadCore, r.self, args...)
-	cmd.Stderr = &fault
-	text, err := cmd.Output()
-	if err != nil {
-		return p, fmt.Errorf("%w: %s", err, fault.String())
+
+	var text bytes.Buffer
+	command := testproc.Command{Args: append([]string{r.self}, args...), Cores: []int{r.o.loadCore}, Stdout: &text}
+	if _, _, err := testproc.Run(ctx, command); err != nil {
+		return p, err
 	}
-	return p, json.Unmarshal(text, &p)
+	return p, json.Unmarshal(text.Bytes(), &p)
 }

@@ -68,16 +68,11 @@ func run(ctx context.Context, args []string) error {
 	defer s.close()
 
 	names := strings.Split(*stores, ",")
-	ports, err := freePorts(3 * len(names))
-	if err != nil {
-		return err
-	}
-
 	var wg sync.WaitGroup
 	reports := make([]report, len(names))
 	errs := make([]error, len(names))
 	for i, name := range names {
-		wg.Go(func() { reports[i], errs[i] = measure(ctx, s, *edge, *home, name, [3]int(ports[3*i:])) })
+		wg.Go(func() { reports[i], errs[i] = measure(ctx, s, *edge, *home, name) })
 	}
 	wg.Wait()
 
@@ -127,14 +122,14 @@ type score struct{ passed, all int }
 const tries = 3
 
 // measure runs the tests against one edge.
-func measure(ctx context.Context, s *suite, edge, home, store string, ports [3]int) (report, error) {
+func measure(ctx context.Context, s *suite, edge, home, store string) (report, error) {
 	r := report{name: store}
 	before, err := readResults(resultsFile(home, strings.TrimSuffix(store, http2Suffix)))
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return r, err
 	}
 
-	b, err := startTestbed(ctx, s, edge, store, ports)
+	b, err := startTestbed(ctx, s, edge, store)
 	if err != nil {
 		return r, err
 	}

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"mirrornet/pkg/internal/testproc"
 )
 
 // TestDemo runs make run in a folder that holds a region from an earlier run. It then starts a second network on the
@@ -36,8 +38,8 @@ func TestDemo(t *testing.T) {
 	if r := n.Get(europe, "/.well-known/mirrors.json"); strings.Contains(r.Text, "africa") {
 		t.Errorf("africa has no node, but is listed as a region: %s", r.Text)
 	}
-	out, err := n.command().CombinedOutput()
-	if err == nil || !strings.Contains(string(out), "make run OFFSET=") {
+	_, out, err := testproc.Run(t.Context(), n.command())
+	if err == nil || !strings.Contains(out, "make run OFFSET=") {
 		t.Errorf("a second network on the same ports: %v\n%s", err, out)
 	}
 }

@@ -4,11 +4,10 @@ package mirrortest
 
 import (
 	"bufio"
-	"errors"
+	"context"
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -18,6 +17,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/logtest"
+	"mirrornet/pkg/internal/testproc"
 )
 
 // Network is a running network of the three regions of "make run".
@@ -28,65 +28,28 @@ type Network struct {
 
 	t      testing.TB
 	offset int // added to the ports of make run
-	demo   *exec.Cmd
-	done   chan struct{}
 	output logtest.Buffer
 
 	mu    sync.Mutex // guards the fields below
 	pids  map[string]int
-	edges map[string]chan struct{} // edges started by Edge, by region; closed on exit
+	edges map[string]*testproc.Process // started by Edge, by region
 }
 
 // Root finds the repository's root.
 func Root(t testing.TB) string {
 	t.Helper()
-	dir, err := os.Getwd()
-	for err == nil {
-		if _, serr := os.Stat(filepath.Join(dir, "go.mod")); serr == nil {
-			return dir
-		}
-		if dir == filepath.Dir(dir) {
-			err = errors.New("no go.mod above the test's folder")
-		}
-		dir = filepath.Dir(dir)
+	root, err := testproc.Root()
+	if err != nil {
+		t.Fatal(err)
 	}
-	t.Fatal(err)
-	return ""
+	return root
 }
 
-// Build builds edge, origin and demo into the folder bin. Linking them takes seconds, and Go does not cache it. All
-// tests therefore copy them from bin/test below root, where Go links them again only if they are out of date.
+// Build builds edge, origin and demo of the repository at root into the folder bin.
 func Build(t testing.TB, root, bin string) {
 	t.Helper()
-
-	linked := filepath.Join(root, "bin", "test")
-	err := errors.Join(os.MkdirAll(linked, 0o755), os.MkdirAll(bin, 0o755))
-	if err != nil {
+	if err := testproc.Build(root, bin); err != nil {
 		t.Fatal(err)
-	}
-
-	lock, err := os.Open(linked)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer lock.Close()
-
-	err = syscall.Flock(int(lock.Fd()), syscall.LOCK_EX)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	build := exec.Command("go", "build", "-o", linked, "./cmd/edge", "./cmd/origin", "./pkg/demo")
-	build.Dir, build.Env = root, append(os.Environ(), "CGO_ENABLED=0")
-
-	// If this process wrote the copies, a child that it starts meanwhile could keep them busy (go.dev/issue/22315).
-	copyAll := exec.Command("cp", linked+"/edge", linked+"/origin", linked+"/demo", bin)
-
-	for _, cmd := range []*exec.Cmd{build, copyAll} {
-		out, err := cmd.CombinedOutput()
-		if err != nil {
-			t.Fatalf("%s: %v\n%s", cmd, err, out)
-		}
 	}
 }
 
@@ -95,47 +58,67 @@ func Build(t testing.TB, root, bin string) {
 func Start(t testing.TB, args ...string) *Network {
 	t.Helper()
 	n := &Network{Root: Root(t), Dir: t.TempDir(), Bin: t.TempDir(), t: t, pids: map[string]int{},
-		edges: map[string]chan struct{}{}, done: make(chan struct{})}
+		edges: map[string]*testproc.Process{}}
 	Build(t, n.Root, n.Bin)
 	n.offset = freeOffset(t)
-	n.demo = n.command(args...)
-	out, err := n.demo.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	n.demo.Stderr = &n.output
-	if err := n.demo.Start(); err != nil {
-		t.Fatal(err)
-	}
-	ready := make(chan bool)
-	go func() {
-		defer close(n.done)
-		n.read(out, ready)
-		n.demo.Wait()
-	}()
+
 	t.Cleanup(n.end)
-	select {
-	case ok := <-ready:
-		if !ok {
-			t.Fatalf("the network did not start:\n%s", n.output.String())
-		}
-	case <-time.After(2 * time.Minute):
-		t.Fatalf("the network was not ready in time:\n%s", n.output.String())
-	}
+	n.startDemo(args...)
 	return n
 }
 
-func (n *Network) command(args ...string) *exec.Cmd {
-	all := append([]string{"-bin", n.Bin, "-dir", n.Dir, "-regions", filepath.Join(n.Root, "regions"),
-		"-offset", strconv.Itoa(n.offset)}, args...)
-	cmd := exec.Command(filepath.Join(n.Bin, "demo"), all...)
-	cmd.Env = append(os.Environ(), "XDG_CACHE_HOME="+filepath.Join(n.Dir, "cache"))
-	cmd.Dir = n.Root
-	return cmd
+func (n *Network) command(args ...string) testproc.Command {
+	all := append([]string{filepath.Join(n.Bin, "demo"), "-bin", n.Bin, "-dir", n.Dir,
+		"-regions", filepath.Join(n.Root, "regions"), "-offset", strconv.Itoa(n.offset)}, args...)
+	env := append(os.Environ(), "XDG_CACHE_HOME="+filepath.Join(n.Dir, "cache"))
+	return testproc.Command{Args: all, Dir: n.Root, Env: env}
+}
+
+// startDemo runs the demo, and waits until it is ready.
+func (n *Network) startDemo(args ...string) *testproc.Process {
+	n.t.Helper()
+	out, in := io.Pipe()
+	p := n.start(n.command(args...), in)
+
+	ready := make(chan bool, 1)
+	go n.read(out, ready)
+	go func() {
+		<-p.Done()
+		in.Close()
+	}()
+
+	select {
+	case ok := <-ready:
+		if !ok {
+			n.t.Fatalf("demo %v did not start:\n%s", args, n.output.String())
+		}
+	case <-time.After(2 * time.Minute):
+		n.t.Fatalf("demo %v was not ready in time:\n%s", args, n.output.String())
+	}
+	return p
+}
+
+// start runs a program until the test ends.
+func (n *Network) start(c testproc.Command, stdout io.Writer) *testproc.Process {
+	n.t.Helper()
+	c.Stdout, c.Stderr = stdout, &n.output
+	p, err := testproc.Start(context.Background(), c)
+	if err != nil {
+		n.t.Fatal(err)
+	}
+
+	n.t.Cleanup(func() {
+		if !p.StopWithin(30 * time.Second) {
+			n.t.Errorf("%v did not end within 30 s of SIGTERM", c.Args)
+		}
+	})
+	return p
 }
 
 // read parses the demo's output: the table of process IDs, then "ready".
-func (n *Network) read(out io.Reader, ready chan<- bool) {
+func (n *Network) read(out io.ReadCloser, ready chan<- bool) {
+	defer out.Close()
+
 	told, inTable := false, false
 	lines := bufio.NewScanner(out)
 	for lines.Scan() {
@@ -168,18 +151,12 @@ func (n *Network) read(out io.Reader, ready chan<- bool) {
 	}
 }
 
+// end runs after the demo has stopped. It looks for leftover processes, and prints the logs of a failed test.
 func (n *Network) end() {
-	n.demo.Process.Signal(syscall.SIGTERM)
-	select {
-	case <-n.done:
-	case <-time.After(30 * time.Second):
-		n.demo.Process.Kill()
-		n.t.Error("the network did not end within 30 s of SIGTERM")
-	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for name, pid := range n.pids {
-		if err := syscall.Kill(pid, 0); err == nil && !zombie(pid) {
+		if err := syscall.Kill(pid, 0); err == nil && !testproc.AnyThread([]int{pid}, testproc.Zombie) {
 			n.t.Errorf("%s (pid %d) is still running", name, pid)
 			syscall.Kill(pid, syscall.SIGKILL)
 		}
@@ -193,12 +170,6 @@ func (n *Network) end() {
 			}
 		}
 	}
-}
-
-// zombie reports whether a process has exited and has not been reaped.
-func zombie(pid int) bool {
-	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	return err == nil && strings.Contains(string(b), ") Z ")
 }
 
 // Port translates a port of make run to the port of this network.
@@ -229,36 +200,11 @@ func (n *Network) Has(name string) bool {
 // Edge starts the edge of one region, as "make edge" does, and waits until it is ready.
 func (n *Network) Edge(region string) {
 	n.t.Helper()
-	cmd := n.command("edge", region)
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	cmd.Stderr = &n.output
-	if err := cmd.Start(); err != nil {
-		n.t.Fatal(err)
-	}
-	ready, done := make(chan bool, 1), make(chan struct{})
+	p := n.startDemo("edge", region)
+
 	n.mu.Lock()
-	n.edges[region] = done
-	n.mu.Unlock()
-	go func() {
-		defer close(done)
-		n.read(out, ready)
-		cmd.Wait()
-	}()
-	n.t.Cleanup(func() {
-		cmd.Process.Signal(syscall.SIGTERM)
-		select {
-		case <-done:
-		case <-time.After(30 * time.Second):
-			cmd.Process.Kill()
-			n.t.Errorf("the edge of %s did not end within 30 s of SIGTERM", region)
-		}
-	})
-	if !<-ready {
-		n.t.Fatalf("make edge REGION=%s failed:\n%s", region, n.output.String())
-	}
+	defer n.mu.Unlock()
+	n.edges[region] = p
 }
 
 // RestartEdge kills an edge that Edge started, and starts it again.
@@ -266,22 +212,14 @@ func (n *Network) RestartEdge(region string) {
 	n.t.Helper()
 	n.Signal("edge "+region, syscall.SIGKILL)
 	n.mu.Lock()
-	done := n.edges[region]
+	demo := n.edges[region]
 	n.mu.Unlock()
-	<-done
+	<-demo.Done()
 	n.Edge(region)
 }
 
 // Process starts another program, and stops it when the test ends.
 func (n *Network) Process(program string, args ...string) {
 	n.t.Helper()
-	cmd := exec.Command(program, args...)
-	cmd.Stdout, cmd.Stderr = &n.output, &n.output
-	if err := cmd.Start(); err != nil {
-		n.t.Fatal(err)
-	}
-	n.t.Cleanup(func() {
-		cmd.Process.Signal(syscall.SIGTERM)
-		cmd.Wait()
-	})
+	n.start(testproc.Command{Args: append([]string{program}, args...)}, &n.output)
 }

@@ -13,16 +13,14 @@ import (
 	"hash/crc32"
 	"io"
 	"math/rand/v2"
-	"net"
 	"net/http"
 	"os"
-	"os/exec"
-	"os/signal"
 	"path/filepath"
-	"slices"
 	"strings"
-	"syscall"
 	"time"
+
+	"mirrornet/pkg/bench/internal/harness"
+	"mirrornet/pkg/internal/testproc"
 )
 
 var (
@@ -44,19 +42,13 @@ http {
 
 func main() {
 	flag.Parse()
-	if err := run(); err != nil {
-		fmt.Fprintln(os.Stderr, "bench-file:", err)
-		os.Exit(1)
-	}
+	harness.Main("bench-file", run)
 }
 
-func run() error {
+func run(ctx context.Context) error {
 	if *size < 17 || *size > 4096 || *rounds < 1 {
 		return errors.New("-mb must be from 17 to 4096, and -rounds at least 1")
 	}
-
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
 
 	dir, err := os.MkdirTemp("", "bench-file")
 	if err != nil {
@@ -69,24 +61,31 @@ func run() error {
 		return err
 	}
 
-	site, err := start(ctx, func(listen string) (*exec.Cmd, error) {
-		config := filepath.Join(dir, "nginx.conf")
-		err := os.WriteFile(config, fmt.Appendf(nil, nginxConfig, listen), 0o644)
-		return exec.Command(*nginx, "-p", dir, "-c", config, "-e", "stderr"), err
-	})
-	if err != nil {
+	var site, edge server
+	if err := testproc.FreeAddrs(&site.addr, &edge.addr); err != nil {
 		return err
 	}
-	defer site.stop()
 
-	edge, err := start(ctx, func(listen string) (*exec.Cmd, error) {
-		return exec.Command(*program, "serve", "--catalogue=none", "--origins", site.url, "--listen-http", listen,
-			"--admin-listen=", "--cache-disk", filepath.Join(dir, "cache")), nil
-	})
+	config := filepath.Join(dir, "nginx.conf")
+	if err := os.WriteFile(config, fmt.Appendf(nil, nginxConfig, site.addr), 0o644); err != nil {
+		return err
+	}
+
+	var processes testproc.Group
+	defer processes.Kill()
+
+	command := testproc.Command{Args: []string{*nginx, "-p", dir, "-c", config, "-e", "stderr"}}
+	site.Process, err = processes.Start(ctx, command, site.hasFile)
 	if err != nil {
 		return err
 	}
-	defer edge.stop()
+
+	command.Args = []string{*program, "serve", "--catalogue=none", "--origins", "http://" + site.addr,
+		"--listen-http", edge.addr, "--admin-listen=", "--cache-disk", filepath.Join(dir, "cache")}
+	edge.Process, err = processes.Start(ctx, command, edge.hasFile)
+	if err != nil {
+		return err
+	}
 
 	// The first round stores the file.
 	var ofSite, ofEdge []time.Duration
@@ -99,7 +98,7 @@ func run() error {
 		ofSite, ofEdge = append(ofSite, siteTime), append(ofEdge, edgeTime)
 	}
 
-	base := median(ofSite[1:])
+	base := harness.Median(ofSite[1:])
 	fmt.Printf("CPU time of the server for %d MiB, median of %d downloads.\n\n", *size, *rounds)
 	fmt.Println("| server | CPU | × nginx |\n|---|---:|---:|")
 
@@ -107,13 +106,9 @@ func run() error {
 		fmt.Printf("| %s | %d ms | %.2f |\n", name, cpu.Milliseconds(), cpu.Seconds()/base.Seconds())
 	}
 	row("nginx without sendfile", base)
-	row("edge, stored file", median(ofEdge[1:]))
+	row("edge, stored file", harness.Median(ofEdge[1:]))
 	row("edge, while it fetches and stores (once)", ofEdge[0])
 	return nil
-}
-
-func median(times []time.Duration) time.Duration {
-	return slices.Sorted(slices.Values(times))[len(times)/2]
 }
 
 // writeFile returns the checksum of the file.
@@ -129,55 +124,27 @@ func writeFile(path string) (uint32, error) {
 }
 
 type server struct {
-	url string
-	cmd *exec.Cmd
+	*testproc.Process
+	addr string
 }
 
-// start runs a server on a free port, and waits until it has the file.
-func start(ctx context.Context, command func(listen string) (*exec.Cmd, error)) (server, error) {
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return server{}, err
-	}
-	free.Close()
+func (s server) url() string { return "http://" + s.addr + "/file.gz" }
 
-	var log strings.Builder
-	s := server{url: "http://" + free.Addr().String()}
-	s.cmd, err = command(free.Addr().String())
-	if err != nil {
-		return server{}, err
-	}
-
-	s.cmd.Stderr = &log
-	if err := s.cmd.Start(); err != nil {
-		return server{}, err
-	}
-
+// hasFile asks by HEAD, so that the edge does not store the file yet.
+func (s server) hasFile() bool {
 	client := http.Client{Timeout: time.Second}
-	for began := time.Now(); time.Since(began) < 30*time.Second && ctx.Err() == nil; time.Sleep(20 * time.Millisecond) {
-		resp, err := client.Head(s.url + "/file.gz")
-		if err == nil && resp.StatusCode == http.StatusOK {
-			return s, nil
-		}
-	}
-
-	s.stop()
-	return server{}, fmt.Errorf("%s is not ready: %s", s.cmd.Path, log.String())
-}
-
-func (s server) stop() {
-	s.cmd.Process.Kill()
-	s.cmd.Wait()
+	resp, err := client.Head(s.url())
+	return err == nil && resp.StatusCode == http.StatusOK
 }
 
 // download checks the file, and returns the server's CPU time for it.
 func (s server) download(ctx context.Context, want uint32, mustHit bool) (time.Duration, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, s.url+"/file.gz", nil)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, s.url(), nil)
 	if err != nil {
 		return 0, err
 	}
 
-	before := s.cpuTime()
+	before, beforeErr := testproc.CPU(s.Pid)
 	resp, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return 0, err
@@ -186,29 +153,16 @@ func (s server) download(ctx context.Context, want uint32, mustHit bool) (time.D
 
 	sum := crc32.NewIEEE()
 	_, err = io.CopyBuffer(sum, resp.Body, make([]byte, 256<<10))
-	cpu, status := s.cpuTime()-before, resp.Header.Get("Cache-Status")
-
-	switch {
-	case err != nil:
+	after, afterErr := testproc.CPU(s.Pid)
+	if err := errors.Join(err, beforeErr, afterErr); err != nil {
 		return 0, err
+	}
+
+	switch status := resp.Header.Get("Cache-Status"); {
 	case sum.Sum32() != want:
-		return 0, fmt.Errorf("%s: %s with a wrong body", s.cmd.Path, resp.Status)
+		return 0, fmt.Errorf("%s: %s with a wrong body", s.Name, resp.Status)
 	case mustHit && !strings.Contains(status, "; hit"):
 		return 0, fmt.Errorf("the edge has not stored the file: %s", status)
-	case cpu <= 0:
-		return 0, errors.New("/proc does not tell the CPU time of threads")
 	}
-	return cpu, nil
-}
-
-// cpuTime adds up the threads of the server.
-func (s server) cpuTime() (sum time.Duration) {
-	threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", s.cmd.Process.Pid))
-	for _, thread := range threads {
-		var nanoseconds int64
-		text, _ := os.ReadFile(thread) // download notices if all are unreadable
-		fmt.Sscan(string(text), &nanoseconds)
-		sum += time.Duration(nanoseconds)
-	}
-	return sum
+	return after - before, nil
 }

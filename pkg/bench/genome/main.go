@@ -10,7 +10,6 @@
 package main
 
 import (
-	"compress/gzip"
 	"context"
 	"errors"
 	"flag"
@@ -18,13 +17,11 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"os/exec"
-	"os/signal"
 	"path/filepath"
 	"strings"
-	"syscall"
 
 	"mirrornet/pkg/bench/internal/generated"
+	"mirrornet/pkg/bench/internal/harness"
 )
 
 // options are the flags.
@@ -51,21 +48,15 @@ func main() {
 	flag.IntVar(&o.rounds, "rounds", 3, "runs of each program on each genome")
 	flag.Parse()
 
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
-
-	if err := bench(ctx, o, os.Stdout); err != nil {
-		fmt.Fprintln(os.Stderr, "bench-genome:", err)
-		os.Exit(1)
-	}
+	harness.Main("bench-genome", func(ctx context.Context) error { return bench(ctx, o, os.Stdout) })
 }
 
 func bench(ctx context.Context, o options, out io.Writer) error {
 	if o.transcripts < 1 || o.rounds < 1 {
 		return errors.New("-transcripts and -rounds must be at least 1")
 	}
-	if _, err := exec.LookPath("gffread"); err != nil {
-		return fmt.Errorf("%w (Debian, Ubuntu: apt-get install gffread)", err)
+	if err := harness.Need("gffread", "gffread"); err != nil {
+		return err
 	}
 
 	dir := o.keep
@@ -113,9 +104,7 @@ func prepare(ctx context.Context, o options, row, dir string) (input, error) {
 			return in, nil
 		}
 
-		return in, create(in.annotation, func(gff io.Writer) error {
-			return create(in.fasta, func(fasta io.Writer) error { return generated.Write(ctx, gff, fasta, o.transcripts) })
-		})
+		return in, generated.Write(ctx, in.annotation, in.fasta, o.transcripts)
 	}
 
 	annotation, known := realAnnotations[row]
@@ -124,44 +113,13 @@ func prepare(ctx context.Context, o options, row, dir string) (input, error) {
 	}
 
 	in := input{row, filepath.Join(dir, row+".gtf"), filepath.Join(dir, row+".fa")}
-	if err := gunzip(filepath.Join(o.from, row, annotation), in.annotation); err != nil {
+	if err := harness.Gunzip(filepath.Join(o.from, row, annotation), in.annotation); err != nil {
 		return in, err
 	}
-	return in, gunzip(filepath.Join(o.from, row, "genome.fa.gz"), in.fasta)
+	return in, harness.Gunzip(filepath.Join(o.from, row, "genome.fa.gz"), in.fasta)
 }
 
 func exists(path string) bool {
 	_, err := os.Stat(path)
 	return err == nil
-}
-
-// create gives a file its name only when it is complete, so that a later run can reuse it.
-func create(path string, write func(io.Writer) error) error {
-	f, err := os.Create(path + ".part")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(f.Name())
-
-	if err := errors.Join(write(f), f.Close()); err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), path)
-}
-
-func gunzip(from, to string) error {
-	f, err := os.Open(from)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-
-	text, err := gzip.NewReader(f)
-	if err != nil {
-		return fmt.Errorf("%s: %w", from, err)
-	}
-	return create(to, func(w io.Writer) error {
-		_, err := io.Copy(w, text)
-		return err
-	})
 }

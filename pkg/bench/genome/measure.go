@@ -8,19 +8,17 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
-	"syscall"
 	"text/tabwriter"
-	"time"
+
+	"mirrornet/pkg/internal/testproc"
 )
 
 // run is what one run of a program took.
 type run struct {
-	wall, cpu   time.Duration
-	residentKiB int64
-	written     int64 // bytes in its output folder
+	testproc.Usage
+	written int64 // bytes in its output folder
 }
 
 // runs are the rounds of one program.
@@ -28,16 +26,15 @@ type runs []run
 
 // median returns the run with the median wall time.
 func (r runs) median() run {
-	sorted := slices.SortedFunc(slices.Values(r), func(a, b run) int { return cmp.Compare(a.wall, b.wall) })
+	sorted := slices.SortedFunc(slices.Values(r), func(a, b run) int { return cmp.Compare(a.Wall, b.Wall) })
 	return sorted[len(sorted)/2]
 }
 
 // load returns the command that loads a genome into a folder.
-func load(ctx context.Context, o options, in input, more ...string) func(dir string) *exec.Cmd {
-	return func(dir string) *exec.Cmd {
-		args := []string{"load", "--annotation", in.annotation, "--fasta", in.fasta,
-			"--species", "bench_genome", "--assembly", "bench1", "--db", filepath.Join(dir, "genome.sqlite")}
-		return exec.CommandContext(ctx, o.origin, append(args, more...)...)
+func load(o options, in input, more ...string) func(dir string) []string {
+	return func(dir string) []string {
+		return append([]string{o.origin, "load", "--annotation", in.annotation, "--fasta", in.fasta,
+			"--species", "bench_genome", "--assembly", "bench1", "--db", filepath.Join(dir, "genome.sqlite")}, more...)
 	}
 }
 
@@ -45,15 +42,15 @@ func load(ctx context.Context, o options, in input, more ...string) func(dir str
 func compare(ctx context.Context, o options, in input, out io.Writer) error {
 	var originRuns, gffreadRuns runs
 	for range o.rounds {
-		err := gffreadRuns.measure(in, func(dir string) *exec.Cmd {
-			return exec.CommandContext(ctx, "gffread", "-g", in.fasta,
-				"-w", filepath.Join(dir, "cdna.fa"), "-y", filepath.Join(dir, "pep.fa"), in.annotation)
+		err := gffreadRuns.measure(ctx, in, func(dir string) []string {
+			return []string{"gffread", "-g", in.fasta,
+				"-w", filepath.Join(dir, "cdna.fa"), "-y", filepath.Join(dir, "pep.fa"), in.annotation}
 		})
 		if err != nil {
 			return err
 		}
 
-		err = originRuns.measure(in, load(ctx, o, in))
+		err = originRuns.measure(ctx, in, load(o, in))
 		if err != nil {
 			return err
 		}
@@ -65,17 +62,17 @@ func compare(ctx context.Context, o options, in input, out io.Writer) error {
 	fmt.Fprintf(t, "%s\tseconds\tCPU seconds\tpeak MiB\t\n", in.name)
 	origin.print(t, "origin load --annotation")
 	gffread.print(t, "gffread -w -y")
-	fmt.Fprintf(t, "origin / gffread\t%.2f\t%.2f\t%.2f\t\n\n", origin.wall.Seconds()/gffread.wall.Seconds(),
-		origin.cpu.Seconds()/gffread.cpu.Seconds(), float64(origin.residentKiB)/float64(gffread.residentKiB))
+	fmt.Fprintf(t, "origin / gffread\t%.2f\t%.2f\t%.2f\t\n\n", origin.Wall.Seconds()/gffread.Wall.Seconds(),
+		origin.CPU.Seconds()/gffread.CPU.Seconds(), float64(origin.PeakKiB)/float64(gffread.PeakKiB))
 	return t.Flush()
 }
 
 func (r run) print(w io.Writer, name string) {
-	fmt.Fprintf(w, "%s\t%.2f\t%.2f\t%d\t\n", name, r.wall.Seconds(), r.cpu.Seconds(), r.residentKiB>>10)
+	fmt.Fprintf(w, "%s\t%.2f\t%.2f\t%d\t\n", name, r.Wall.Seconds(), r.CPU.Seconds(), r.PeakKiB>>10)
 }
 
 // measure runs a command that writes to an empty folder, and adds the run to r.
-func (r *runs) measure(in input, command func(dir string) *exec.Cmd) error {
+func (r *runs) measure(ctx context.Context, in input, command func(dir string) []string) error {
 	dir, err := os.MkdirTemp(filepath.Dir(in.fasta), "output")
 	if err != nil {
 		return err
@@ -83,12 +80,9 @@ func (r *runs) measure(in input, command func(dir string) *exec.Cmd) error {
 	defer os.RemoveAll(dir)
 	defer os.Remove(in.fasta + ".fai")
 
-	cmd := command(dir)
-	start := time.Now()
-	output, err := cmd.CombinedOutput()
-	wall := time.Since(start)
+	usage, _, err := testproc.Run(ctx, testproc.Command{Args: command(dir)})
 	if err != nil {
-		return fmt.Errorf("%s: %w\n%s", cmd, err, output)
+		return err
 	}
 
 	written, err := fileBytes(dir)
@@ -96,12 +90,7 @@ func (r *runs) measure(in input, command func(dir string) *exec.Cmd) error {
 		return err
 	}
 
-	*r = append(*r, run{
-		wall:        wall,
-		cpu:         cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(),
-		residentKiB: int64(cmd.ProcessState.SysUsage().(*syscall.Rusage).Maxrss),
-		written:     written,
-	})
+	*r = append(*r, run{usage, written})
 	return nil
 }
 

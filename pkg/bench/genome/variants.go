@@ -13,6 +13,8 @@ import (
 	"text/tabwriter"
 
 	"github.com/biogo/hts/bgzf"
+
+	"mirrornet/pkg/bench/internal/harness"
 )
 
 // variantFiles are the generated VCF files. The first two show how the cost grows with ten times the records.
@@ -50,8 +52,8 @@ func measureVariants(ctx context.Context, o options, in input, out io.Writer) er
 			return err
 		}
 
-		fmt.Fprintf(t, "%s\t%d\t%.1f\t%d\t%.0f\t\n", file.name, records, (with.cpu - alone.cpu).Seconds(),
-			with.residentKiB>>10, float64(with.written-alone.written)/float64(records))
+		fmt.Fprintf(t, "%s\t%d\t%.1f\t%d\t%.0f\t\n", file.name, records, (with.CPU - alone.CPU).Seconds(),
+			with.PeakKiB>>10, float64(with.written-alone.written)/float64(records))
 	}
 	return t.Flush()
 }
@@ -59,7 +61,7 @@ func measureVariants(ctx context.Context, o options, in input, out io.Writer) er
 func medianLoad(ctx context.Context, o options, in input, more ...string) (run, error) {
 	var all runs
 	for range o.rounds {
-		if err := all.measure(in, load(ctx, o, in, more...)); err != nil {
+		if err := all.measure(ctx, in, load(o, in, more...)); err != nil {
 			return run{}, err
 		}
 	}
@@ -74,7 +76,7 @@ func createVCF(path, fastaPath string, spacing int, bgzip bool) (records int, er
 	}
 	defer fasta.Close()
 
-	err = create(path, func(w io.Writer) error {
+	err = harness.Create(path, func(w *bufio.Writer) error {
 		if !bgzip {
 			records, err = writeVCF(w, fasta, spacing)
 			return err

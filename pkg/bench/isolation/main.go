@@ -10,12 +10,11 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"os"
-	"os/signal"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
+
+	"mirrornet/pkg/bench/internal/harness"
 )
 
 var (
@@ -39,14 +38,7 @@ const maxRatio = 2
 func main() {
 	flag.Parse()
 
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := run(ctx, flag.Args())
-	stop()
-
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "bench-isolation:", err)
-		os.Exit(1)
-	}
+	harness.Main("bench-isolation", func(ctx context.Context) error { return run(ctx, flag.Args()) })
 }
 
 // run measures each version. edgeFlags go to "edge serve".
@@ -132,9 +124,4 @@ func compare(name string, alone, arriving, beside []time.Duration) line {
 }
 
 // median returns milliseconds, or 0 without samples.
-func median(times []time.Duration) float64 {
-	if len(times) == 0 {
-		return 0
-	}
-	return slices.Sorted(slices.Values(times))[len(times)/2].Seconds() * 1000
-}
+func median(times []time.Duration) float64 { return harness.Median(times).Seconds() * 1000 }

@@ -8,6 +8,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"mirrornet/pkg/bench/internal/harness"
+	"mirrornet/pkg/internal/testproc"
 )
 
 const (
@@ -43,7 +46,7 @@ func measure(ctx context.Context, version string, edgeFlags []string) (r result,
 	}
 
 	user := &ordinary{client: c, want: g.small}
-	r.alone = user.during(ctx, func() { pause(ctx, *duration) })
+	r.alone = user.during(ctx, func() { harness.Pause(ctx, *duration) })
 
 	others := newCrowd(ctx, g)
 	defer others.leave()
@@ -52,7 +55,7 @@ func measure(ctx context.Context, version string, edgeFlags []string) (r result,
 	r.arriving = user.during(ctx, others.arrive)
 	r.arrival = time.Since(began)
 
-	r.beside = user.during(ctx, func() { pause(ctx, *duration) })
+	r.beside = user.during(ctx, func() { harness.Pause(ctx, *duration) })
 	r.cached, r.spilled = isCached(ctx, c, g.large), g.spilled()
 
 	r.crowdErrors = others.finish()
@@ -61,7 +64,7 @@ func measure(ctx context.Context, version string, edgeFlags []string) (r result,
 		return r, ctx.Err()
 	}
 
-	r.peak, err = g.peakMemory()
+	r.peak, err = testproc.PeakMemory(g.edge.Pid)
 	return r, err
 }
 
@@ -72,7 +75,7 @@ func isCached(ctx context.Context, c *client, want []byte) bool {
 		if err == nil && strings.Contains(status, "; hit") {
 			return true
 		}
-		pause(ctx, 100*time.Millisecond) // a response is stored after it is sent
+		harness.Pause(ctx, 100*time.Millisecond) // a response is stored after it is sent
 	}
 	return false
 }
@@ -100,7 +103,7 @@ func (o *ordinary) during(ctx context.Context, wait func()) (s samples) {
 	}()
 
 	timed := func(path string, times *[]time.Duration) {
-		pause(ctx, thinkTime)
+		harness.Pause(ctx, thinkTime)
 
 		began := time.Now()
 		if _, err := o.client.get(ctx, path, o.want); err != nil {
@@ -157,7 +160,7 @@ func (c *crowd) arrive() {
 	begun.Wait()
 
 	end := time.Now().Add(maxSettling)
-	for before := int64(-1); time.Now().Before(end) && pause(c.ctx, time.Second); {
+	for before := int64(-1); time.Now().Before(end) && harness.Pause(c.ctx, time.Second); {
 		now := c.rig.spilled()
 		if now <= before {
 			break
@@ -239,7 +242,7 @@ func (t *throttle) Read(p []byte) (int, error) {
 	}
 
 	n, err := t.body.Read(p[:min(len(p), max(1, *rate/2))])
-	pause(t.until, time.Duration(n)*time.Second/time.Duration(*rate))
+	harness.Pause(t.until, time.Duration(n)*time.Second/time.Duration(*rate))
 	return n, err
 }
 

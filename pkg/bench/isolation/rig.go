@@ -10,18 +10,17 @@ import (
 	"io"
 	"log"
 	"math/rand/v2"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
-	"time"
 
+	"mirrornet/pkg/bench/internal/harness"
 	"mirrornet/pkg/bench/selfsigned"
+	"mirrornet/pkg/internal/testproc"
 )
 
 // rig is an edge process in front of an origin in this process.
@@ -33,7 +32,7 @@ type rig struct {
 
 	folder string
 	origin *httptest.Server
-	edge   *exec.Cmd
+	edge   *testproc.Process
 }
 
 // start starts the origin and the edge. The caller must call close, even after an error.
@@ -49,41 +48,27 @@ func (g *rig) start(ctx context.Context, edgeFlags []string) (err error) {
 		return err
 	}
 
-	addresses, err := freeAddresses(3)
-	if err != nil {
+	var plain, secure, admin string
+	if err := testproc.FreeAddrs(&plain, &secure, &admin); err != nil {
 		return err
 	}
-	g.url, g.admin = "https://"+addresses[1], "http://"+addresses[2]
+	g.url, g.admin = "https://"+secure, "http://"+admin
 
-	g.edge = exec.Command(*program, append([]string{"serve", "--origins", g.origin.URL, "--catalogue", "none",
-		"--listen-http", addresses[0], "--listen-https-listen", addresses[1], "--admin-listen", addresses[2],
+	args := append([]string{*program, "serve", "--origins", g.origin.URL, "--catalogue", "none",
+		"--listen-http", plain, "--listen-https-listen", secure, "--admin-listen", admin,
 		"--listen-https-cert-file", pem, "--listen-https-key-file", pem, "--advertise-ca-file", pem,
-		"--cache-memory", fmt.Sprintf("%dMiB", *memory)}, edgeFlags...)...)
+		"--cache-memory", fmt.Sprintf("%dMiB", *memory)}, edgeFlags...)
 
-	logFile, err := os.Create(filepath.Join(g.folder, "edge.log"))
+	g.edge, err = testproc.Start(ctx, testproc.Command{Args: args, Log: filepath.Join(g.folder, "edge.log")})
 	if err != nil {
 		return err
 	}
-	defer logFile.Close()
-
-	g.edge.Stderr = logFile
-	if err := g.edge.Start(); err != nil {
-		return err
-	}
-
-	for end := time.Now().Add(20 * time.Second); time.Now().Before(end) && pause(ctx, 50*time.Millisecond); {
-		if _, err := g.askAdmin("/readyz"); err == nil {
-			return nil
-		}
-	}
-	text, _ := os.ReadFile(logFile.Name())
-	return fmt.Errorf("the edge did not become ready: %s", text)
+	return g.edge.Await(ctx, testproc.Answers(g.admin+"/readyz"))
 }
 
 func (g *rig) close() {
-	if g.edge != nil && g.edge.Process != nil {
-		g.edge.Process.Kill()
-		g.edge.Wait()
+	if g.edge != nil {
+		g.edge.Kill()
 	}
 	if g.origin != nil {
 		g.origin.Close()
@@ -133,7 +118,7 @@ func (g *rig) originHandler() http.HandlerFunc {
 			busy <- struct{}{}
 			defer func() { <-busy }()
 		}
-		pause(r.Context(), *delay)
+		harness.Pause(r.Context(), *delay)
 		w.Write(g.small)
 	}
 }
@@ -147,18 +132,6 @@ func records(n int) []byte {
 			`"source":"ensembl_havana","strand":1,"start":%d,"end":%d},`, random.IntN(4_000_000), start, start+150)
 	}
 	return text.Bytes()[:n]
-}
-
-func freeAddresses(n int) (addresses []string, err error) {
-	for range n {
-		socket, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			return nil, err
-		}
-		defer socket.Close()
-		addresses = append(addresses, socket.Addr().String())
-	}
-	return addresses, nil
 }
 
 func (g *rig) askAdmin(path string) ([]byte, error) {
@@ -175,10 +148,7 @@ func (g *rig) askAdmin(path string) ([]byte, error) {
 	return io.ReadAll(resp.Body)
 }
 
-var (
-	spillLine = regexp.MustCompile(`(?m)^mirrornet_spill_bytes\S* (\S+)`)
-	peakLine  = regexp.MustCompile(`VmHWM:\s*(\d+) kB`)
-)
+var spillLine = regexp.MustCompile(`(?m)^mirrornet_spill_bytes\S* (\S+)`)
 
 // spilled returns the bytes that the edge keeps on disk for slow clients, or 0 if it does not tell.
 func (g *rig) spilled() int64 {
@@ -190,30 +160,4 @@ func (g *rig) spilled() int64 {
 
 	n, _ := strconv.ParseFloat(string(found[1]), 64)
 	return int64(n)
-}
-
-// peakMemory returns the most resident memory that the edge has had.
-func (g *rig) peakMemory() (int64, error) {
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", g.edge.Process.Pid))
-	if err != nil {
-		return 0, err
-	}
-
-	found := peakLine.FindSubmatch(status)
-	if found == nil {
-		return 0, errors.New("the edge has exited")
-	}
-
-	kB, err := strconv.ParseInt(string(found[1]), 10, 64)
-	return kB << 10, err
-}
-
-// pause waits for d and reports whether ctx is still alive.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

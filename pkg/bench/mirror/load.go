@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"sync"
 	"time"
+
+	"mirrornet/pkg/bench/internal/harness"
 )
 
 // lookup is a request with its right body.
@@ -70,14 +72,7 @@ func get(ctx context.Context, client *http.Client, url string) ([]byte, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: 429 without Retry-After", url)
 		}
-		pause(ctx, time.Duration(seconds*float64(time.Second)))
-	}
-}
-
-func pause(ctx context.Context, d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
+		harness.Pause(ctx, time.Duration(seconds*float64(time.Second)))
 	}
 }
 
@@ -109,7 +104,7 @@ func (l load) run(ctx context.Context, lookups []lookup) result {
 			defer client.CloseIdleConnections()
 
 			for i := job; i < len(lookups); i += l.jobs {
-				pause(ctx, time.Until(start.Add(time.Duration(i)*l.every)))
+				harness.Pause(ctx, time.Until(start.Add(time.Duration(i)*l.every)))
 				err := lookups[i].check(ctx, client, l.url)
 
 				mu.Lock()

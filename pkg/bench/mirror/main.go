@@ -13,10 +13,9 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"os/signal"
-	"syscall"
 	"time"
 
+	"mirrornet/pkg/bench/internal/harness"
 	"mirrornet/pkg/mirrortest/standin"
 )
 
@@ -43,14 +42,7 @@ func main() {
 	flag.DurationVar(&o.limit, "limit", 2*time.Minute, "time after which a run is given up")
 	flag.Parse()
 
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := run(ctx, o, os.Stdout)
-	stop()
-
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "bench-mirror:", err)
-		os.Exit(1)
-	}
+	harness.Main("bench-mirror", func(ctx context.Context) error { return run(ctx, o, os.Stdout) })
 }
 
 // bench prints a row for each run, and collects the conditions that do not hold.

@@ -11,12 +11,10 @@ import (
 	"context"
 	"errors"
 	"flag"
-	"fmt"
 	"io"
 	"os"
-	"os/exec"
-	"os/signal"
-	"syscall"
+
+	"mirrornet/pkg/bench/internal/harness"
 )
 
 // options are the flags.
@@ -35,24 +33,16 @@ func main() {
 	flag.IntVar(&o.rounds, "rounds", 3, "runs of each program")
 	flag.Parse()
 
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := bench(ctx, o, os.Stdout)
-	stop()
-
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "bench-pull:", err)
-		os.Exit(1)
-	}
+	harness.Main("bench-pull", func(ctx context.Context) error { return bench(ctx, o, os.Stdout) })
 }
 
 func bench(ctx context.Context, o options, out io.Writer) error {
 	if o.megabytes < 1 || o.rounds < 1 {
 		return errors.New("-mb and -rounds must be at least 1")
 	}
-	for _, program := range []string{"curl", "zstd", "sha256sum"} {
-		if _, err := exec.LookPath(program); err != nil {
-			return fmt.Errorf("%w (Debian, Ubuntu: apt-get install curl zstd)", err)
-		}
+	err := errors.Join(harness.Need("curl", "curl"), harness.Need("zstd", "zstd"), harness.Need("sha256sum", "coreutils"))
+	if err != nil {
+		return err
 	}
 
 	dir, err := os.MkdirTemp(o.scratch, "bench-pull")

@@ -25,14 +25,14 @@ func (r *rig) pipeThroughTools(ctx context.Context, files []folder.File) (result
 	const script = `set -e -o pipefail; url=$1; mkdir "$2"; cd "$2"; shift 2
 		for path; do curl -sSf "$url/$path" | zstd -d | tee "${path##*/}.plain" | sha256sum; done`
 
-	args := []string{"-c", script, "bash", r.url, r.path("copy")}
+	args := []string{"bash", "-c", script, "bash", r.url, r.path("copy")}
 	var want strings.Builder
 	for _, f := range files {
 		args = append(args, f.CompressedPath())
 		want.WriteString(f.SHA256 + "  -\n")
 	}
 
-	piped, err := run(ctx, "bash", args...)
+	piped, err := run(ctx, args...)
 	if err == nil && piped.output != want.String() {
 		err = fmt.Errorf("sha256sum printed other hashes than the manifest has:\n%s", piped.output)
 	}
@@ -74,19 +74,19 @@ func (r *rig) compare(ctx context.Context, out io.Writer) error {
 	printRow(t, "origin publish", []result{published})
 	pulled := printRow(t, "origin pull", pulls)
 	piped := printRow(t, "curl | zstd -d | tee | sha256sum", tools)
-	fmt.Fprintf(t, "pull / tools\t%.2f\t\t%.2f\t\n\n", pulled.wall.Seconds()/piped.wall.Seconds(),
-		pulled.cpu.Seconds()/piped.cpu.Seconds())
+	fmt.Fprintf(t, "pull / tools\t%.2f\t\t%.2f\t\n\n", pulled.Wall.Seconds()/piped.Wall.Seconds(),
+		pulled.CPU.Seconds()/piped.CPU.Seconds())
 	return t.Flush()
 }
 
 // printRow prints and returns the median round. The memory is that of the largest process in any round.
 func printRow(w io.Writer, name string, rounds []result) result {
-	slices.SortFunc(rounds, func(a, b result) int { return cmp.Compare(a.wall, b.wall) })
+	slices.SortFunc(rounds, func(a, b result) int { return cmp.Compare(a.Wall, b.Wall) })
 	fastest, median, slowest := rounds[0], rounds[len(rounds)/2], rounds[len(rounds)-1]
-	largest := slices.MaxFunc(rounds, func(a, b result) int { return cmp.Compare(a.residentKiB, b.residentKiB) })
+	largest := slices.MaxFunc(rounds, func(a, b result) int { return cmp.Compare(a.PeakKiB, b.PeakKiB) })
 
-	fmt.Fprintf(w, "%s\t%.2f\t%.2f to %.2f\t%.2f\t%d\n", name, median.wall.Seconds(), fastest.wall.Seconds(),
-		slowest.wall.Seconds(), median.cpu.Seconds(), largest.residentKiB>>10)
+	fmt.Fprintf(w, "%s\t%.2f\t%.2f to %.2f\t%.2f\t%d\n", name, median.Wall.Seconds(), fastest.Wall.Seconds(),
+		slowest.Wall.Seconds(), median.CPU.Seconds(), largest.PeakKiB>>10)
 	return median
 }
 
@@ -104,7 +104,7 @@ func (r *rig) update(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "After one species changed, a pull takes %.2f seconds:\n%s", pulled.wall.Seconds(), pulled.output)
+	fmt.Fprintf(out, "After one species changed, a pull takes %.2f seconds:\n%s", pulled.Wall.Seconds(), pulled.output)
 
 	asked := r.takeRequests()
 	for _, path := range asked {

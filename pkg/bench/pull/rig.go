@@ -3,22 +3,19 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
 	"syscall"
-	"time"
 
 	"mirrornet/pkg/bench/internal/generated"
 	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/internal/testproc"
 )
 
 // A generated species has this many transcripts for each MB of -mb. About ten species make the data.
@@ -38,27 +35,16 @@ func (r *rig) path(name string) string { return filepath.Join(r.dir, name) }
 
 // result is what a program printed and cost.
 type result struct {
-	output      string
-	wall, cpu   time.Duration
-	residentKiB int64
+	testproc.Usage
+	output string
 }
 
-func run(ctx context.Context, program string, args ...string) (result, error) {
+func run(ctx context.Context, args ...string) (result, error) {
 	syscall.Sync() // earlier writes must not delay this program
 
-	var stderr bytes.Buffer
-	cmd := exec.CommandContext(ctx, program, args...)
-	cmd.Stderr = &stderr
-
-	start := time.Now()
-	output, err := cmd.Output()
-	if err != nil {
-		return result{}, fmt.Errorf("%s: %w\n%s", cmd, err, &stderr)
-	}
-
-	state := cmd.ProcessState
-	return result{output: string(output), wall: time.Since(start), cpu: state.UserTime() + state.SystemTime(),
-		residentKiB: int64(state.SysUsage().(*syscall.Rusage).Maxrss)}, nil
+	var output strings.Builder
+	usage, _, err := testproc.Run(ctx, testproc.Command{Args: args, Stdout: &output})
+	return result{usage, output.String()}, err
 }
 
 // files lists the files of the source.
@@ -84,7 +70,9 @@ func (r *rig) fill(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := r.generate(ctx); err != nil {
+
+	err := generated.Write(ctx, r.path("genes.gff3"), r.path("genome.fa"), int(r.megabytes)*transcriptsPerMB)
+	if err != nil {
 		return err
 	}
 
@@ -98,20 +86,6 @@ func (r *rig) fill(ctx context.Context) error {
 			return err
 		}
 	}
-}
-
-func (r *rig) generate(ctx context.Context) error {
-	gff, err := os.Create(r.path("genes.gff3"))
-	if err != nil {
-		return err
-	}
-	fasta, err := os.Create(r.path("genome.fa"))
-	if err != nil {
-		return errors.Join(err, gff.Close())
-	}
-
-	err = generated.Write(ctx, gff, fasta, int(r.megabytes)*transcriptsPerMB)
-	return errors.Join(err, gff.Close(), fasta.Close())
 }
 
 // load adds or replaces a generated species.

@@ -9,10 +9,10 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
-	"strconv"
 
 	"mirrornet/pkg/bench/release/internal/dataset"
 	"mirrornet/pkg/genomedb/mariadbtest"
+	"mirrornet/pkg/internal/testproc"
 )
 
 // backend is one way to hold the single chromosome.
@@ -45,8 +45,7 @@ func (b *bench) fillMariaDB(ctx context.Context, db *mariadbtest.Server, g gener
 		return err
 	}
 
-	_, _, err = b.run(ctx, command{args: []string{"taskset", "-apc", strconv.Itoa(b.secondCore), strconv.Itoa(db.Pid())}})
-	return err
+	return testproc.Pin(ctx, db.Pid(), b.secondCore)
 }
 
 func (b *bench) backends(ctx context.Context) error {

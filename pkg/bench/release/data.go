@@ -73,10 +73,9 @@ func (g generated) path(name string) string { return filepath.Join(g.dir, name) 
 
 func (b *bench) generate(ctx context.Context, name string, size dataset.Size) (generated, error) {
 	g, err := keep(b, name, stamp[generated]{Recipe: b.recipe()}, func(dir string) (generated, error) {
-		self := []int{os.Getpid()}
-		before := cpuTime(self)
+		before := cpuTime(os.Getpid())
 		summary, err := dataset.Write(ctx, dir, b.from, size)
-		return generated{Summary: summary, Size: size, CPU: cpuTime(self) - before}, err
+		return generated{Summary: summary, Size: size, CPU: cpuTime(os.Getpid()) - before}, err
 	})
 	g.dir = filepath.Join(b.dir, name)
 	return g, err

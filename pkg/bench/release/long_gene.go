@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"mirrornet/pkg/bench/internal/harness"
 	"mirrornet/pkg/bench/release/internal/dataset"
 )
 
@@ -77,11 +78,12 @@ func (b *bench) longGene(ctx context.Context) error {
 		note: fmt.Sprintf("The gene has %s bases, %d exons and %d transcripts. Its table has %s rows in %.1f MB, and "+
 			"counts %s more variants. Medians of new processes.", count(gene.Bases), gene.Exons, gene.Transcripts,
 			count(len(rows.Variants)), float64(len(last.body))/1e6, count(rows.Intronic))}
-	t.add("`/variation/human/gene/"+gene.Symbol+"`", duration(median(requests)))
-	t.add("`origin annotate --hgvs` of its rows", duration(median(annotations)))
+	t.add("`/variation/human/gene/"+gene.Symbol+"`", duration(harness.Median(requests)))
+	t.add("`origin annotate --hgvs` of its rows", duration(harness.Median(annotations)))
 	fmt.Fprint(b.out, &t)
 
-	b.wantAtMost("a long gene's table, against annotating its rows", ratio(median(requests), median(annotations)), 2, "×")
+	b.wantAtMost("a long gene's table, against annotating its rows",
+		ratio(harness.Median(requests), harness.Median(annotations)), 2, "×")
 	return nil
 }
 

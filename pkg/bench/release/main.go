@@ -15,13 +15,13 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/signal"
 	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
 	"strings"
-	"syscall"
+
+	"mirrornet/pkg/bench/internal/harness"
 )
 
 // options are the flags.
@@ -93,14 +93,7 @@ func main() {
 	flag.IntVar(&o.secondCore, "second-core", 1, "CPU core for MariaDB, and for the row with two cores")
 	flag.Parse()
 
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := run(ctx, o, os.Stdout, os.Stderr)
-	stop()
-
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "bench-release:", err)
-		os.Exit(1)
-	}
+	harness.Main("bench-release", func(ctx context.Context) error { return run(ctx, o, os.Stdout, os.Stderr) })
 }
 
 // check returns the selected rows.
@@ -150,7 +143,7 @@ func run(ctx context.Context, o options, out, progress io.Writer) error {
 		defer os.RemoveAll(b.dir)
 	}
 
-	fmt.Fprintf(out, "Scale %g, on %s with %d cores.\n", o.scale, processorName(), runtime.NumCPU())
+	fmt.Fprintf(out, "Scale %g, on %s with %d cores.\n", o.scale, harness.Processor(), runtime.NumCPU())
 	var failures []error
 	for _, r := range selected {
 		fmt.Fprintln(progress, "row", r.name)
@@ -166,13 +159,4 @@ func run(ctx context.Context, o options, out, progress io.Writer) error {
 
 	b.printGoals()
 	return errors.Join(failures...)
-}
-
-func processorName() string {
-	text, _ := os.ReadFile("/proc/cpuinfo")
-	match := regexp.MustCompile(`model name\s*: (.+)`).FindSubmatch(text)
-	if match == nil {
-		return runtime.GOARCH
-	}
-	return string(match[1])
 }

@@ -100,7 +100,7 @@ func (b *bench) runMixed(ctx context.Context, g generated, dir string, requests 
 		}
 
 		err := s.askConcurrently(ctx, requests)
-		r.mapped, r.read = s.procNumber("status", "RssFile:")<<10, s.bytesFromDisk()
+		r.mapped, r.read = s.procBytes("status", "RssFile"), s.bytesFromDisk()
 		return err
 	})
 	return err

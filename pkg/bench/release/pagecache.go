@@ -31,7 +31,7 @@ func (p *process) limitPageCache(ctx context.Context, dir string, allowance int6
 	}
 }
 
-func (p *process) bytesFromDisk() int64 { return p.procNumber("io", "read_bytes:") }
+func (p *process) bytesFromDisk() int64 { return p.procBytes("io", "read_bytes") }
 
 // emptyPageCache drops the databases of a folder from memory. It reports whether that includes the pages that the
 // process has mapped, which needs root.
@@ -55,11 +55,11 @@ func dropDatabases(dir string) {
 
 // pageOutDatabases makes the kernel reclaim the process's mapped pages of SQLite files.
 func (p *process) pageOutDatabases() error {
-	maps, err := os.ReadFile(fmt.Sprintf("/proc/%d/maps", p.pid()))
+	maps, err := os.ReadFile(fmt.Sprintf("/proc/%d/maps", p.Pid))
 	if err != nil {
 		return err
 	}
-	pidfd, err := unix.PidfdOpen(p.pid(), 0)
+	pidfd, err := unix.PidfdOpen(p.Pid, 0)
 	if err != nil {
 		return err
 	}

@@ -3,21 +3,18 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
-	"strings"
 	"sync/atomic"
 	"syscall"
 	"time"
 
-	"golang.org/x/sys/unix"
+	"mirrornet/pkg/internal/testproc"
 )
 
 // defaultMemory is the default of the origin's --memory.
@@ -46,34 +43,32 @@ type command struct {
 
 // process is a running child whose memory is watched.
 type process struct {
-	cmd     *exec.Cmd
-	started time.Time
-	stderr  bytes.Buffer // complete after wait
+	*testproc.Process
 	peak    atomic.Int64
-	ended   chan struct{}
-	profile *exec.Cmd
+	profile *testproc.Process // perf, or nil
 }
 
 func (b *bench) start(ctx context.Context, c command) (*process, error) {
-	args := c.args
-	if c.cores != nil {
-		// taskset execs the command, so the process ID is the command's.
-		list := strings.ReplaceAll(strings.Trim(fmt.Sprint(c.cores), "[]"), " ", ",")
-		args = append([]string{"taskset", "-c", list}, args...)
+	if c.stdout == nil {
+		null, err := os.Create(os.DevNull) // cheaper for the program than a pipe
+		if err != nil {
+			return nil, err
+		}
+		defer null.Close()
+		c.stdout = null
 	}
 
-	p := &process{cmd: exec.CommandContext(ctx, args[0], args[1:]...), started: time.Now(), ended: make(chan struct{})}
-	p.cmd.Stdout, p.cmd.Stderr = c.stdout, &p.stderr
-	p.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	if err := p.cmd.Start(); err != nil {
+	started, err := testproc.Start(ctx, testproc.Command{Args: c.args, Cores: c.cores, Stdout: c.stdout})
+	if err != nil {
 		return nil, err
 	}
+
+	p := &process{Process: started}
 	go p.watchMemory()
 
 	if b.profile != "" && c.label != "" {
-		if err := b.record(p, c.label); err != nil {
-			p.cmd.Process.Kill()
-			p.wait()
+		if err := b.record(ctx, p, c.label); err != nil {
+			p.Kill()
 			return nil, fmt.Errorf("-profile: %w", err)
 		}
 	}
@@ -83,7 +78,7 @@ func (b *bench) start(ctx context.Context, c command) (*process, error) {
 var notInFileName = regexp.MustCompile(`\W+`)
 
 // record attaches perf, which ends with the process.
-func (b *bench) record(p *process, label string) error {
+func (b *bench) record(ctx context.Context, p *process, label string) error {
 	if err := os.MkdirAll(b.profile, 0o755); err != nil {
 		return err
 	}
@@ -92,8 +87,9 @@ func (b *bench) record(p *process, label string) error {
 	file := filepath.Join(b.profile, fmt.Sprintf("%03d-%s.perf", b.profiles, notInFileName.ReplaceAllString(label, "-")))
 	os.Remove(file)
 
-	perf := exec.Command("perf", "record", "--quiet", "--no-buildid", "-g", "-o", file, "-p", strconv.Itoa(p.pid()))
-	if err := perf.Start(); err != nil {
+	perf, err := testproc.Start(ctx, testproc.Command{
+		Args: []string{"perf", "record", "--quiet", "--no-buildid", "-g", "-o", file, "-p", strconv.Itoa(p.Pid)}})
+	if err != nil {
 		return err
 	}
 
@@ -107,8 +103,6 @@ func (b *bench) record(p *process, label string) error {
 	return nil
 }
 
-func (p *process) pid() int { return p.cmd.Process.Pid }
-
 // watchMemory samples the anonymous memory. The kernel's own peak includes mapped files.
 func (p *process) watchMemory() {
 	tick := time.NewTicker(10 * time.Millisecond)
@@ -118,7 +112,7 @@ func (p *process) watchMemory() {
 		select {
 		case <-tick.C:
 			p.anonymousMemory()
-		case <-p.ended:
+		case <-p.Done():
 			return
 		}
 	}
@@ -126,7 +120,7 @@ func (p *process) watchMemory() {
 
 // anonymousMemory returns the bytes that the process holds now, and updates its peak.
 func (p *process) anonymousMemory() int64 {
-	now := p.procNumber("status", "RssAnon:") << 10
+	now := p.procBytes("status", "RssAnon")
 	for {
 		peak := p.peak.Load()
 		if now <= peak || p.peak.CompareAndSwap(peak, now) {
@@ -135,30 +129,19 @@ func (p *process) anonymousMemory() int64 {
 	}
 }
 
-// procNumber returns the number after a label in a file of /proc/PID, or 0 if the process has ended.
-func (p *process) procNumber(file, label string) (n int64) {
-	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/%s", p.pid(), file))
-	_, rest, _ := strings.Cut(string(text), "\n"+label)
-	fmt.Sscan(rest, &n)
+// procBytes returns an amount in a file of /proc/PID, or 0 if the process has ended.
+func (p *process) procBytes(file, label string) int64 {
+	n, _ := testproc.Bytes(p.Pid, file, label)
 	return n
 }
 
 func (p *process) wait() (usage, error) {
-	err := p.cmd.Wait()
-	wall := time.Since(p.started)
-	close(p.ended)
-
+	u, err := p.Wait()
 	if p.profile != nil {
-		p.profile.Process.Signal(os.Interrupt)
-		p.profile.Wait()
+		p.profile.Signal(syscall.SIGINT)
+		<-p.profile.Done()
 	}
-	if err != nil {
-		messages := p.stderr.String()
-		return usage{}, fmt.Errorf("%s: %w\n%s", p.cmd, err, messages[max(len(messages)-2000, 0):])
-	}
-
-	state := p.cmd.ProcessState
-	return usage{cost{state.UserTime() + state.SystemTime(), wall}, p.peak.Load()}, nil
+	return usage{cost{u.CPU, u.Wall}, p.peak.Load()}, err
 }
 
 // run runs a command to its end, and also returns its messages.
@@ -169,47 +152,27 @@ func (b *bench) run(ctx context.Context, c command) (usage, string, error) {
 	}
 
 	u, err := p.wait()
-	return u, p.stderr.String(), err
+	return u, p.Log(), err
 }
 
-// cpuTime returns the total CPU time of running processes. Unlike /proc, their clocks count nanoseconds.
-func cpuTime(pids []int) (total time.Duration) {
-	const schedulerClock = 2 // CPUCLOCK_SCHED, as in clock_getcpuclockid(3)
-
-	for _, pid := range pids {
-		var t unix.Timespec
-		unix.ClockGettime(int32(^pid<<3|schedulerClock), &t) // if the process has ended, its next request fails
-		total += time.Duration(t.Nano())
-	}
+// cpuTime returns the total CPU time of running processes.
+func cpuTime(pids ...int) time.Duration {
+	total, _ := testproc.CPU(pids...) // if a process has ended, its next request fails
 	return total
 }
 
 // settledCPUTime returns the CPU time once the processes have used less than a hundredth of a pause. The clock of a
 // thread lags while the thread runs, and a server still works after its answer has left.
 func settledCPUTime(pids []int, pause time.Duration) time.Duration {
-	before := cpuTime(pids)
+	before := cpuTime(pids...)
 	for round := range 200 {
 		time.Sleep(pause + time.Duration(round)*time.Millisecond/4) // polling must not crowd a busy machine
 
-		now := cpuTime(pids)
-		if now-before < pause/100 && !anyRunning(pids) {
+		now := cpuTime(pids...)
+		if now-before < pause/100 && !testproc.AnyThread(pids, testproc.Running) {
 			return now
 		}
 		before = now
 	}
 	return before
-}
-
-// anyRunning reports whether a thread of the processes runs or waits for a core.
-func anyRunning(pids []int) bool {
-	for _, pid := range pids {
-		threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", pid))
-		for _, thread := range threads {
-			stat, _ := os.ReadFile(thread)
-			if bytes.Contains(stat, []byte(") R ")) {
-				return true
-			}
-		}
-	}
-	return false
 }

@@ -5,10 +5,10 @@ package main
 import (
 	"fmt"
 	"math"
-	"slices"
-	"strconv"
 	"strings"
 	"time"
+
+	"mirrornet/pkg/bench/internal/harness"
 )
 
 // table is a Markdown table. All columns but the first hold figures.
@@ -94,16 +94,7 @@ func figure(x float64) string {
 	return fmt.Sprintf("%.2f", x)
 }
 
-// count prints an integer with commas.
-func count(n int) string {
-	if n < 0 {
-		return "-" + count(-n)
-	}
-	if n < 1000 {
-		return strconv.Itoa(n)
-	}
-	return fmt.Sprintf("%s,%03d", count(n/1000), n%1000)
-}
+var count = harness.Thousands[int]
 
 func duration(d time.Duration) string {
 	switch {
@@ -131,7 +122,3 @@ func fileSize(bytes float64) string {
 func ratio[T time.Duration | int64 | int](a, b T) float64 { return float64(a) / float64(b) }
 
 func times(x float64) string { return figure(x) + " ×" }
-
-func median[T time.Duration | int64](values []T) T {
-	return slices.Sorted(slices.Values(values))[len(values)/2]
-}

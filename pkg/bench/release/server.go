@@ -51,7 +51,7 @@ func (b *bench) withServer(ctx context.Context, label string, t target, use func
 		return usage{}, err
 	}
 
-	s := &server{process: p, pids: []int{p.pid()},
+	s := &server{process: p, pids: []int{p.Pid},
 		client: &http.Client{Transport: &http.Transport{DisableCompression: true, MaxIdleConnsPerHost: clients}}}
 	if t.database != 0 {
 		s.pids = append(s.pids, t.database)
@@ -64,7 +64,7 @@ func (b *bench) withServer(ctx context.Context, label string, t target, use func
 
 	s.anonymousMemory()
 	s.client.CloseIdleConnections()
-	s.cmd.Process.Signal(syscall.SIGTERM)
+	s.Signal(syscall.SIGTERM)
 	u, ended := s.wait()
 
 	if !slices.Contains(t.args, "--memory") {
@@ -82,7 +82,7 @@ func (s *server) awaitReady(ctx context.Context, stdout io.Reader) error {
 
 	s.url = url
 	_, err := s.ask(ctx, ping)
-	s.ready = time.Since(s.started)
+	s.ready = time.Since(s.Started)
 	return err
 }
 

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"mirrornet/pkg/bench/internal/harness"
 	"mirrornet/pkg/bench/release/internal/dataset"
 )
 
@@ -147,5 +148,5 @@ func (b *bench) costOfDensity(ctx context.Context, g generated, without, with an
 		}
 		differences = append(differences, more.CPU-less.CPU)
 	}
-	return max(median(differences), 0) / time.Duration(g.PersonVariantsDense), nil
+	return max(harness.Median(differences), 0) / time.Duration(g.PersonVariantsDense), nil
 }

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"mirrornet/pkg/bench/internal/harness"
 	"mirrornet/pkg/bench/release/internal/dataset"
 )
 
@@ -101,8 +102,8 @@ func (b *bench) compareSpecies(ctx context.Context, index int, limit float64) er
 	t := table{title: name, head: []string{"", "1 species", name, "Ratio"},
 		note: fmt.Sprintf("Medians of %d starts. Each species has 20 transcripts on 120 kb.", b.starts)}
 	compare := func(title string, a, b []time.Duration) float64 {
-		factor := ratio(median(b), median(a))
-		t.add(title, duration(median(a)), duration(median(b)), times(factor))
+		factor := ratio(harness.Median(b), harness.Median(a))
+		t.add(title, duration(harness.Median(a)), duration(harness.Median(b)), times(factor))
 		return factor
 	}
 
@@ -110,15 +111,15 @@ func (b *bench) compareSpecies(ctx context.Context, index int, limit float64) er
 	b.wantAtMost("ready"+against, compare("until the first answer, wall", one.ready, many.ready), limit, "×")
 	b.wantAtMost("CPU until idle"+against, compare("until idle, CPU", one.cpu, many.cpu), limit, "×")
 
-	memory := ratio(median(many.memory), median(one.memory))
-	t.add("idle memory", mebibytes(median(one.memory)), mebibytes(median(many.memory)), times(memory))
+	memory := ratio(harness.Median(many.memory), harness.Median(one.memory))
+	t.add("idle memory", mebibytes(harness.Median(one.memory)), mebibytes(harness.Median(many.memory)), times(memory))
 	b.wantAtMost("idle memory"+against, memory, limit, "×")
 
 	unknown := compare("an unknown ID, CPU", one.unknown, many.unknown)
 	if index == 1 {
 		b.wantAtMost("an unknown ID"+against, unknown, limit, "×")
 	}
-	t.add("the first ID of a species, CPU", "", duration(median(many.firstVisit)), "")
+	t.add("the first ID of a species, CPU", "", duration(harness.Median(many.firstVisit)), "")
 
 	fmt.Fprint(b.out, &t)
 	return nil

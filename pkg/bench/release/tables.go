@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"mirrornet/pkg/bench/internal/harness"
 	"mirrornet/pkg/genomedb/folder"
 )
 
@@ -115,7 +116,7 @@ func medianOf(runs []export) export {
 	for _, e := range runs {
 		cpu, peak = append(cpu, e.cpu), max(peak, e.peak)
 	}
-	return export{median(cpu), peak, runs[len(runs)-1].text}
+	return export{harness.Median(cpu), peak, runs[len(runs)-1].text}
 }
 
 func (b *bench) exportFromOrigin(ctx context.Context, dir string, r request) (export, error) {

@@ -18,7 +18,7 @@ import (
 const coreDatabase = "homo_sapiens_core_115_38"
 
 // writeCore writes the genes to dir as a dump of an Ensembl core database.
-func (w *world) writeCore(dir string) error {
+func (w *genomeModel) writeCore(dir string) error {
 	dir = filepath.Join(dir, coreDatabase)
 	if err := os.Mkdir(dir, 0o755); err != nil {
 		return err
@@ -121,7 +121,7 @@ func (d dump) write(dir string) error {
 const null = `\N`
 
 // addAssembly adds the species, the chromosome and the rows that all genes refer to.
-func (w *world) addAssembly(d dump) {
+func (w *genomeModel) addAssembly(d dump) {
 	for i, m := range [][3]any{{null, "schema_type", "core"}, {null, "schema_version", 115},
 		{1, "species.production_name", "homo_sapiens"}, {1, "species.alias", "human"},
 		{1, "species.scientific_name", "Homo sapiens"}, {1, "species.taxonomy_id", 9606},

@@ -4,31 +4,27 @@ package main
 
 import (
 	"bufio"
-	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 
 	"mirrornet/pkg/bench/internal/genemodel"
+	"mirrornet/pkg/bench/internal/harness"
 )
 
 // file writes a file through a buffer.
 func file(dir, name string, write func(w *bufio.Writer)) error {
-	f, err := os.Create(filepath.Join(dir, name))
-	if err != nil {
-		return err
-	}
-	w := bufio.NewWriterSize(f, 1<<20)
-	write(w)
-	return errors.Join(w.Flush(), f.Close())
+	return harness.Create(filepath.Join(dir, name), func(w *bufio.Writer) error {
+		write(w)
+		return nil
+	})
 }
 
 // writeFASTA writes the chromosome.
-func (w *world) writeFASTA(out *bufio.Writer) { genemodel.WriteFASTA(out, chromosome, w.seq) }
+func (w *genomeModel) writeFASTA(out *bufio.Writer) { genemodel.WriteFASTA(out, chromosome, w.seq) }
 
 // writeGFF writes the genes in Ensembl's GFF3 layout.
-func (w *world) writeGFF(out *bufio.Writer) {
+func (w *genomeModel) writeGFF(out *bufio.Writer) {
 	fmt.Fprintf(out, "##gff-version 3\n##sequence-region %s 1 %d\n", chromosome, len(w.seq))
 	for _, g := range w.genes {
 		g.WriteGFF3(out, chromosome)
@@ -36,7 +32,7 @@ func (w *world) writeGFF(out *bufio.Writer) {
 }
 
 // writeVCF writes every nth variant.
-func (w *world) writeVCF(out io.Writer, list []genemodel.Change, nth int) {
+func (w *genomeModel) writeVCF(out io.Writer, list []genemodel.Change, nth int) {
 	fmt.Fprintf(out, "##fileformat=VCFv4.2\n##contig=<ID=%s,length=%d>\n#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n",
 		chromosome, len(w.seq))
 	for i := 0; i < len(list); i += nth {

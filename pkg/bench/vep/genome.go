@@ -12,8 +12,8 @@ import (
 // chromosome is the name of the generated chromosome.
 const chromosome = "1"
 
-// world is a generated chromosome. Its genes are sorted by position.
-type world struct {
+// genomeModel is a generated chromosome. Its genes are sorted by position.
+type genomeModel struct {
 	seq   []byte
 	genes []genemodel.Gene
 	next  int // number of the next stable id
@@ -23,10 +23,10 @@ type world struct {
 const perGene = 77_000
 
 // generate returns a chromosome of about size bases. The result is deterministic.
-func generate(seed uint64, size int) *world {
+func generate(seed uint64, size int) *genomeModel {
 	const ends = 10_000
 	r := genemodel.NewRandom(seed, uint64(size))
-	w := &world{next: 1, seq: r.AppendBases(nil, ends)}
+	w := &genomeModel{next: 1, seq: r.AppendBases(nil, ends)}
 
 	for i := 0; len(w.seq) < size-ends; i++ {
 		w.seq = r.AppendBases(w.seq, int(min(r.ExpFloat64(), 5)*perGene/2))
@@ -44,13 +44,13 @@ func generate(seed uint64, size int) *world {
 }
 
 // id returns a new stable ID. kind is G, T or P.
-func (w *world) id(kind string) string {
+func (w *genomeModel) id(kind string) string {
 	w.next++
 	return fmt.Sprintf("ENS%s%011d", kind, w.next)
 }
 
 // gene returns a new gene and its sequence. A coding gene has about eight transcripts.
-func (w *world) gene(r genemodel.Random, coding bool) (genemodel.Gene, []byte) {
+func (w *genomeModel) gene(r genemodel.Random, coding bool) (genemodel.Gene, []byte) {
 	biotype := "lincRNA"
 	if coding {
 		biotype = genemodel.Coding

@@ -6,17 +6,20 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
 	"os"
-	"os/exec"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"mirrornet/pkg/bench/internal/harness"
+	"mirrornet/pkg/internal/testproc"
 )
 
 // post sends VCF lines and returns the response body.
@@ -52,7 +55,7 @@ func (r *rig) postFile(ctx context.Context, variants, output string) (time.Durat
 	}
 	defer out.Close()
 
-	before, err := r.cpuTime()
+	before, err := testproc.CPU(r.server.Pid)
 	if err != nil {
 		return 0, err
 	}
@@ -78,7 +81,7 @@ func (r *rig) postFile(ctx context.Context, variants, output string) (time.Durat
 		}
 	}
 
-	after, err := r.cpuTime()
+	after, err := testproc.CPU(r.server.Pid)
 	return after - before, err
 }
 
@@ -89,8 +92,8 @@ var (
 
 // single measures GET requests for single HGVS names.
 func (r *rig) single(ctx context.Context, t *table) error {
-	if _, err := exec.LookPath("wrk"); err != nil {
-		fmt.Fprintln(r.out, "skipped: wrk is not installed (Debian, Ubuntu: apt-get install wrk)")
+	if err := harness.Need("wrk", "wrk"); err != nil {
+		fmt.Fprintln(r.out, "skipped:", err)
 		return nil
 	}
 
@@ -119,18 +122,23 @@ func (r *rig) single(ctx context.Context, t *table) error {
 	}
 
 	for round := range r.rounds + 1 {
-		before, err := r.cpuTime()
+		before, err := testproc.CPU(r.server.Pid)
 		if err != nil {
 			return err
 		}
-		output, err := exec.CommandContext(ctx, "taskset", "-c", strconv.Itoa(r.loadCore), "wrk", "-t1", "-c16", "-d2",
-			"-s", r.file("single.lua"), "http://"+r.addr).CombinedOutput()
-		after, uerr := r.cpuTime()
-		m := requestCount.FindSubmatch(output)
-		if err != nil || uerr != nil || m == nil || bytes.Contains(output, []byte("Non-2xx")) {
-			return fmt.Errorf("wrk: %v %v\n%s", err, uerr, output)
+
+		_, output, err := testproc.Run(ctx, testproc.Command{Cores: []int{r.loadCore},
+			Args: []string{"wrk", "-t1", "-c16", "-d2", "-s", r.file("single.lua"), "http://" + r.addr}})
+		after, cpuErr := testproc.CPU(r.server.Pid)
+		if err := errors.Join(err, cpuErr); err != nil {
+			return err
 		}
-		if n, _ := strconv.Atoi(string(m[1])); round > 0 && n > 0 { // the first round is a warm-up
+
+		m := requestCount.FindStringSubmatch(output)
+		if m == nil || strings.Contains(output, "Non-2xx") {
+			return fmt.Errorf("wrk:\n%s", output)
+		}
+		if n, _ := strconv.Atoi(m[1]); round > 0 && n > 0 { // the first round is a warm-up
 			t.requests = append(t.requests, float64(n)/(after-before).Seconds())
 		}
 	}
@@ -141,7 +149,7 @@ func (r *rig) single(ctx context.Context, t *table) error {
 // long.
 func (r *rig) memory(ctx context.Context, t *table) error {
 	for _, batches := range [][]int{slices.Repeat([]int{r.long / 100}, 10), {r.long}} {
-		if err := os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", r.server.Process.Pid), []byte("5"), 0); err != nil {
+		if err := os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", r.server.Pid), []byte("5"), 0); err != nil {
 			return err // the write resets the peak
 		}
 		for _, n := range batches {
@@ -149,16 +157,12 @@ func (r *rig) memory(ctx context.Context, t *table) error {
 				return err
 			}
 		}
-		text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", r.server.Process.Pid))
+
+		peak, err := testproc.PeakMemory(r.server.Pid)
 		if err != nil {
 			return err
 		}
-		_, rest, _ := strings.Cut(string(text), "VmHWM:")
-		kb, err := strconv.Atoi(strings.Fields(rest)[0])
-		if err != nil {
-			return err
-		}
-		t.memory = append(t.memory, kb/1024)
+		t.memory = append(t.memory, int(peak>>20))
 	}
 	return nil
 }

@@ -15,10 +15,10 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/signal"
 	"path/filepath"
-	"syscall"
 	"time"
+
+	"mirrornet/pkg/bench/internal/harness"
 )
 
 // options are the flags.
@@ -58,20 +58,15 @@ func main() {
 	profile := f.String("profile", "", "write a CPU profile of the engine subcommand to this file")
 	f.Parse(os.Args[1:])
 
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
-	ctx, cancel := context.WithTimeoutCause(ctx, time.Hour, errors.New("timed out after an hour"))
-	defer cancel()
-	err := error(nil)
-	if f.NArg() == 3 && f.Arg(0) == "engine" { // run as the measured child process
-		err = profiled(*profile, func() error { return engine(ctx, f.Arg(1), f.Arg(2), os.Stdout) })
-	} else {
-		err = bench(ctx, o, os.Stdout)
-	}
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "bench-vep:", err)
-		os.Exit(1)
-	}
+	harness.Main("bench-vep", func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeoutCause(ctx, time.Hour, errors.New("timed out after an hour"))
+		defer cancel()
+
+		if f.NArg() == 3 && f.Arg(0) == "engine" { // run as the measured child process
+			return profiled(*profile, func() error { return engine(ctx, f.Arg(1), f.Arg(2), os.Stdout) })
+		}
+		return bench(ctx, o, os.Stdout)
+	})
 }
 
 func bench(ctx context.Context, o options, out io.Writer) error {
@@ -95,7 +90,8 @@ func bench(ctx context.Context, o options, out io.Writer) error {
 	if o.terms {
 		return r.compare(ctx)
 	}
-	t := table{}
+
+	t := table{starts: map[string][]time.Duration{}, variants: map[string][]time.Duration{}}
 	for round := range o.rounds {
 		for i := range all {
 			p := all[(i+round)%len(all)]
@@ -120,7 +116,7 @@ func bench(ctx context.Context, o options, out io.Writer) error {
 	r.print(&t)
 
 	_, missing := os.Stat(o.real)
-	if missing != nil || t.costs[bcftools] == nil {
+	if missing != nil || t.starts[bcftools] == nil {
 		fmt.Fprintln(out, "\nskipped: the real variants need bcftools and the folder", o.real)
 		return nil
 	}

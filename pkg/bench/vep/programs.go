@@ -7,9 +7,10 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"strings"
 	"time"
+
+	"mirrornet/pkg/bench/internal/harness"
 )
 
 // program is one of the compared annotators.
@@ -21,7 +22,7 @@ type program struct {
 }
 
 const (
-	theEngine = "engine, with HGVS, in JSON"
+	inProcess = "engine, with HGVS, in JSON"
 	overHTTP  = "origin serve, batches of 1,000"
 	toVCF     = "origin annotate, VCF to VCF, without HGVS"
 	bcftools  = "bcftools csq, without HGVS"
@@ -35,7 +36,7 @@ func (r *rig) programs(ctx context.Context) ([]program, error) {
 	}
 
 	list := []program{
-		{theEngine, false, func(ctx context.Context, variants, output string) (time.Duration, error) {
+		{inProcess, false, func(ctx context.Context, variants, output string) (time.Duration, error) {
 			return r.run(ctx, output, self(), "engine", r.file("genes.sqlite"), variants)
 		}},
 		{overHTTP, false, r.postFile},
@@ -44,8 +45,8 @@ func (r *rig) programs(ctx context.Context) ([]program, error) {
 		}},
 	}
 
-	if _, err := exec.LookPath("bcftools"); err != nil {
-		fmt.Fprintln(r.out, "skipped: bcftools is not installed (Debian, Ubuntu: apt-get install bcftools)")
+	if err := harness.Need("bcftools", "bcftools"); err != nil {
+		fmt.Fprintln(r.out, "skipped:", err)
 	} else {
 		list = append(list, program{bcftools, false, func(ctx context.Context, variants, output string) (time.Duration,
 			error) {
@@ -53,8 +54,8 @@ func (r *rig) programs(ctx context.Context) ([]program, error) {
 		}})
 	}
 
-	if _, err := exec.LookPath("snpEff"); err != nil {
-		fmt.Fprintln(r.out, "skipped: SnpEff is not installed (Debian, Ubuntu: apt-get install snpeff)")
+	if err := harness.Need("snpEff", "snpeff"); err != nil {
+		fmt.Fprintln(r.out, "skipped:", err)
 		return list, nil
 	}
 	if _, err := os.Stat(r.file("snpeff")); err != nil {

@@ -5,7 +5,6 @@ package main
 import (
 	"bufio"
 	"bytes"
-	"compress/gzip"
 	"context"
 	"errors"
 	"fmt"
@@ -15,6 +14,8 @@ import (
 	"regexp"
 	"strings"
 	"time"
+
+	"mirrornet/pkg/bench/internal/harness"
 )
 
 // copies is how often each real variant is repeated, so that the start of a program is a small part of its time.
@@ -69,7 +70,7 @@ func (r *rig) realVariants(ctx context.Context) error {
 		}
 	}
 
-	seconds := func(p *row) float64 { return median(p.cpu, time.Duration.Seconds) }
+	seconds := func(p *row) float64 { return harness.Median(p.cpu).Seconds() }
 	fmt.Fprintf(r.out, "\n| %d real variants, each %d times | CPU | Speed | Output |\n|---|---:|---:|---:|\n", variants,
 		copies)
 	for _, p := range rows {
@@ -81,10 +82,16 @@ func (r *rig) realVariants(ctx context.Context) error {
 
 // prepareReal writes the real data as each program reads it. It returns the number of distinct variants.
 func (r *rig) prepareReal(ctx context.Context) (variants int, err error) {
-	fasta, fastaErr := gunzip(filepath.Join(r.real, "genome.fa.gz"))
-	gtf, gtfErr := gunzip(filepath.Join(r.real, "ensembl111.gtf.gz"))
-	vcf, vcfErr := gunzip(filepath.Join(r.real, "hg002.vcf.gz"))
-	if err := errors.Join(fastaErr, gtfErr, vcfErr); err != nil {
+	err = errors.Join(harness.Gunzip(filepath.Join(r.real, "genome.fa.gz"), r.file("real.fa")),
+		harness.Gunzip(filepath.Join(r.real, "ensembl111.gtf.gz"), r.file("real.gtf")),
+		harness.Gunzip(filepath.Join(r.real, "hg002.vcf.gz"), r.file("real.vcf")))
+	if err != nil {
+		return 0, err
+	}
+
+	gtf, gtfErr := os.ReadFile(r.file("real.gtf"))
+	vcf, vcfErr := os.ReadFile(r.file("real.vcf"))
+	if err := errors.Join(gtfErr, vcfErr); err != nil {
 		return 0, err
 	}
 
@@ -99,8 +106,6 @@ func (r *rig) prepareReal(ctx context.Context) (variants int, err error) {
 	}
 
 	err = errors.Join(
-		os.WriteFile(r.file("real.fa"), fasta, 0o644),
-		os.WriteFile(r.file("real.gtf"), gtf, 0o644),
 		os.WriteFile(r.file("real.vcf"), repeated.Bytes(), 0o644),
 		file(r.dir, "real.gff3", func(w *bufio.Writer) { writeAsGFF3(w, string(gtf)) }))
 	if err != nil {
@@ -115,19 +120,6 @@ func (r *rig) prepareReal(ctx context.Context) (variants int, err error) {
 	_, err = r.run(ctx, os.DevNull, loader, "load", "--annotation", "real.gtf", "--fasta", "real.fa", "--species",
 		"homo_sapiens", "--assembly", "GRCh38", "--db", "real.db/")
 	return variants, err
-}
-
-func gunzip(name string) ([]byte, error) {
-	packed, err := os.ReadFile(name)
-	if err != nil {
-		return nil, err
-	}
-
-	text, err := gzip.NewReader(bytes.NewReader(packed))
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", name, err)
-	}
-	return io.ReadAll(text)
 }
 
 var gtfAttribute = regexp.MustCompile(`(\w+) "([^"]*)"`)

@@ -5,65 +5,38 @@ package main
 import (
 	"fmt"
 	"os"
-	"regexp"
-	"slices"
 	"time"
+
+	"mirrornet/pkg/bench/internal/harness"
 )
 
 // table holds the measurements.
 type table struct {
-	names    []string
-	costs    map[string][]cost
-	requests []float64 // per CPU second
-	memory   []int     // peak MiB for the short and the long batch
+	starts, variants map[string][]time.Duration // by program
+	requests         []float64                  // per CPU second
+	memory           []int                      // peak MiB for the short and the long batch
 }
 
 func (t *table) add(name string, c cost) {
-	if t.costs == nil {
-		t.costs = map[string][]cost{}
-	}
-	if t.costs[name] == nil {
-		t.names = append(t.names, name)
-	}
-	t.costs[name] = append(t.costs[name], c)
-}
-
-// median returns the median of value over list.
-func median[T any, N int | float64 | time.Duration](list []T, value func(T) N) N {
-	all := make([]N, len(list))
-	for i, x := range list {
-		all[i] = value(x)
-	}
-	slices.Sort(all)
-	return all[len(all)/2]
+	t.starts[name] = append(t.starts[name], c.start)
+	t.variants[name] = append(t.variants[name], c.variant)
 }
 
 // rate returns a program's variants per CPU second.
 func (t *table) rate(name string) float64 {
-	if len(t.costs[name]) == 0 {
-		return 0
-	}
-	return 1 / max(median(t.costs[name], func(c cost) time.Duration { return c.variant }), 1).Seconds()
+	return 1 / max(harness.Median(t.variants[name]), 1).Seconds()
 }
-
-var model = regexp.MustCompile(`(?m)^model name\s*: (.*)$`)
 
 // print writes the table in the format of docs/performance.md.
 func (r *rig) print(t *table) {
-	cpu := "unknown processor"
-	if text, err := os.ReadFile("/proc/cpuinfo"); err == nil {
-		if m := model.FindSubmatch(text); m != nil {
-			cpu = string(m[1])
-		}
-	}
 	load, _ := os.ReadFile("/proc/loadavg")
 	fmt.Fprintf(r.out, "`make bench-vep`, %s, one core each, medians of %d rounds, SnpEff once; load average %.5s\n\n",
-		cpu, r.rounds, load)
+		harness.Processor(), r.rounds, load)
 	fmt.Fprintf(r.out, "| %d variants | variants/s | start | ratio | goal |\n|---|---:|---:|---|---|\n", len(r.changes))
 
-	engine := t.rate(theEngine)
-	for _, name := range []string{theEngine, overHTTP, toVCF, bcftools, snpEff} {
-		if t.costs[name] == nil {
+	engine := t.rate(inProcess)
+	for _, name := range []string{inProcess, overHTTP, toVCF, bcftools, snpEff} {
+		if t.starts[name] == nil {
 			continue
 		}
 
@@ -72,7 +45,7 @@ func (r *rig) print(t *table) {
 		case overHTTP:
 			ratio, goal = fmt.Sprintf("%.2f × the engine", t.rate(name)/engine), "≥ 0.7"
 		case toVCF:
-			if t.costs[bcftools] != nil {
+			if t.starts[bcftools] != nil {
 				ratio, goal = fmt.Sprintf("%.2f × bcftools csq", t.rate(name)/t.rate(bcftools)), "≥ 1"
 			}
 		case bcftools:
@@ -81,7 +54,7 @@ func (r *rig) print(t *table) {
 			ratio, goal = fmt.Sprintf("engine = %.1f ×", engine/t.rate(name)), "≥ 3"
 		}
 
-		start := fmt.Sprintf("%.2f s", median(t.costs[name], func(c cost) time.Duration { return c.start }).Seconds())
+		start := fmt.Sprintf("%.2f s", harness.Median(t.starts[name]).Seconds())
 		if name == overHTTP {
 			start = ""
 		}
@@ -89,8 +62,7 @@ func (r *rig) print(t *table) {
 	}
 
 	if len(t.requests) > 0 {
-		fmt.Fprintf(r.out, "| `GET /vep/human/hgvs/…`, requests/s | %.0f | | | ≥ 3000 |\n",
-			median(t.requests, func(f float64) float64 { return f }))
+		fmt.Fprintf(r.out, "| `GET /vep/human/hgvs/…`, requests/s | %.0f | | | ≥ 3000 |\n", harness.Median(t.requests))
 	}
 	if len(t.memory) == 2 {
 		fmt.Fprintf(r.out, "| most memory in a batch of %d, of %d | %d MiB, %d MiB | | %.2f | flat |\n", r.long/100,

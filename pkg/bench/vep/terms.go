@@ -108,8 +108,8 @@ func (r *rig) compare(ctx context.Context) error {
 		theirs, n := map[genemodel.Change]worstTerms{}, 0
 		for line := range bytes.Lines(text) {
 			switch {
-			case line[0] == '#' || (p.name != theEngine && bytes.Count(line, []byte{'\t'}) < 7): // SnpEff also prints log lines
-			case p.name == theEngine:
+			case line[0] == '#' || (p.name != inProcess && bytes.Count(line, []byte{'\t'}) < 7): // SnpEff also prints log lines
+			case p.name == inProcess:
 				s, err := readJSON(line)
 				if err != nil {
 					return err
@@ -125,7 +125,7 @@ func (r *rig) compare(ctx context.Context) error {
 			}
 		}
 
-		if p.name != theEngine {
+		if p.name != inProcess {
 			r.disagreements(p.name, ours, theirs)
 		}
 	}

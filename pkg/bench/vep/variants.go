@@ -11,7 +11,7 @@ import (
 
 // variants returns n sorted variants. Half are uniformly distributed, as in genome sequencing. Half are within 50 bases
 // of an exon, as in exome sequencing.
-func (w *world) variants(seed uint64, n int) []genemodel.Change {
+func (w *genomeModel) variants(seed uint64, n int) []genemodel.Change {
 	var exons []genemodel.Span
 	for _, g := range w.genes {
 		for _, t := range g.Transcripts {

@@ -20,9 +20,9 @@ import (
 
 // The engine and the server produce identical output, and the generated data covers the common consequences.
 func TestSmallRun(t *testing.T) {
-	r := &rig{dir: t.TempDir(), world: generate(1, 700_000)}
-	r.changes = r.world.variants(1, 3000)
-	if err := r.world.writeCore(r.dir); err != nil {
+	r := &rig{dir: t.TempDir(), genome: generate(1, 700_000)}
+	r.changes = r.genome.variants(1, 3000)
+	if err := r.genome.writeCore(r.dir); err != nil {
 		t.Fatal(err)
 	}
 	db := filepath.Join(r.dir, "genes.sqlite")
@@ -30,7 +30,7 @@ func TestSmallRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	var lines bytes.Buffer
-	r.world.writeVCF(&lines, r.changes, 1)
+	r.genome.writeVCF(&lines, r.changes, 1)
 	if err := file(r.dir, "all.vcf", func(w *bufio.Writer) { w.Write(lines.Bytes()) }); err != nil {
 		t.Fatal(err)
 	}

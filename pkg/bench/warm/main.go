@@ -14,13 +14,12 @@ import (
 	"math"
 	"math/rand/v2"
 	"net/http"
-	"os"
-	"os/signal"
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
+
+	"mirrornet/pkg/bench/internal/harness"
 )
 
 var (
@@ -34,18 +33,13 @@ var (
 
 func main() {
 	flag.Parse()
-	if err := run(); err != nil {
-		fmt.Fprintln(os.Stderr, "bench-warm:", err)
-		os.Exit(1)
-	}
+	harness.Main("bench-warm", run)
 }
 
-func run() error {
+func run(ctx context.Context) error {
 	if min(*keys, *fill, *rate, *seconds) < 1 {
 		return errors.New("-keys, -fill, -rate and -seconds must be at least 1")
 	}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
 
 	n, err := newNetwork()
 	if err != nil {
@@ -79,7 +73,7 @@ func run() error {
 	}
 
 	report(nodes, hits)
-	fmt.Println("\n" + n.logLine("warm", "cache warmed"))
+	fmt.Println("\n" + nodes[2].logLine("cache warmed"))
 	return nil
 }
 

@@ -5,17 +5,16 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
-	"fmt"
 	"io"
 	"math/rand/v2"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"time"
+
+	"mirrornet/pkg/internal/testproc"
 )
 
 const regionHost = "europe.localhost"
@@ -25,10 +24,11 @@ type network struct {
 	dir       string
 	origin    *httptest.Server
 	gossip    []string
-	processes []*exec.Cmd
+	processes testproc.Group
 }
 
 type node struct {
+	process   *testproc.Process
 	name, url string
 	ready     time.Duration // from the start of the process
 }
@@ -62,59 +62,35 @@ func newNetwork() (*network, error) {
 }
 
 func (n *network) close() {
-	for _, p := range n.processes {
-		p.Process.Kill()
-		p.Wait()
-	}
+	n.processes.Kill()
 	n.origin.Close()
 	os.RemoveAll(n.dir)
 }
 
-func freeAddresses() (list [2]string, err error) {
-	for i := range list {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			return list, err
-		}
-		defer l.Close()
-		list[i] = l.Addr().String()
-	}
-	return list, nil
-}
-
 // start runs an edge and waits until it reports that it serves.
 func (n *network) start(ctx context.Context, name string, flags ...string) (node, error) {
-	at, err := freeAddresses()
+	var listen, gossip string
+	if err := testproc.FreeAddrs(&listen, &gossip); err != nil {
+		return node{}, err
+	}
+
+	url := "http://" + listen
+	args := append([]string{*program, "serve", "--node", name, "--region=europe", "--catalogue=none",
+		"--regions", filepath.Join(n.dir, "regions"), "--origins", n.origin.URL, "--listen-http", listen, "--advertise", url,
+		"--gossip-listen", gossip, "--gossip-join=" + strings.Join(n.gossip, ",")}, flags...)
+	n.gossip = append(n.gossip, gossip)
+
+	command := testproc.Command{Args: args, Env: []string{}, Log: filepath.Join(n.dir, name)}
+	p, err := n.processes.Start(ctx, command, testproc.Answers(url+"/-/healthz"))
 	if err != nil {
 		return node{}, err
 	}
-	log, err := os.Create(filepath.Join(n.dir, name))
-	if err != nil {
-		return node{}, err
-	}
-	defer log.Close()
-	url := "http://" + at[0]
-	p := exec.Command(*program, append([]string{"serve", "--node", name, "--region=europe", "--catalogue=none",
-		"--regions", filepath.Join(n.dir, "regions"), "--origins", n.origin.URL, "--listen-http", at[0], "--advertise", url,
-		"--gossip-listen", at[1], "--gossip-join=" + strings.Join(n.gossip, ",")}, flags...)...)
-	p.Stderr, p.Env = log, []string{}
-	if err := p.Start(); err != nil {
-		return node{}, err
-	}
-	n.processes, n.gossip = append(n.processes, p), append(n.gossip, at[1])
-	client := http.Client{Timeout: time.Second}
-	for began := time.Now(); time.Since(began) < 30*time.Second && ctx.Err() == nil; time.Sleep(20 * time.Millisecond) {
-		if resp, err := client.Head(url + "/-/healthz"); err == nil && resp.StatusCode == http.StatusOK {
-			return node{name, url, time.Since(began)}, nil
-		}
-	}
-	return node{}, fmt.Errorf("the node %s is not ready; its log ends with: %s", name, n.logLine(name, ""))
+	return node{p, name, url, time.Since(p.Started)}, nil
 }
 
 // logLine returns the last line of a node's log that contains text.
-func (n *network) logLine(name, text string) (last string) {
-	log, _ := os.ReadFile(filepath.Join(n.dir, name))
-	for line := range strings.Lines(string(log)) {
+func (n node) logLine(text string) (last string) {
+	for line := range strings.Lines(n.process.Log()) {
 		if strings.Contains(line, text) {
 			last = strings.TrimSpace(line)
 		}

@@ -6,11 +6,9 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -20,7 +18,8 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/logtest"
+	"mirrornet/pkg/internal/testproc"
+	"mirrornet/pkg/mirrortest"
 )
 
 var serverURL = flag.String("server", "",
@@ -45,9 +44,7 @@ func TestMirror(t *testing.T) {
 	}
 
 	program := filepath.Join(t.TempDir(), "origin")
-	if out, err := exec.Command("go", "build", "-o", program, "mirrornet/cmd/origin").CombinedOutput(); err != nil {
-		t.Fatalf("go build: %v\n%s", err, out)
-	}
+	mirrortest.Build(t, mirrortest.Root(t), filepath.Dir(program))
 
 	found := tally{}
 	for _, name := range slices.Sorted(maps.Keys(groups)) {
@@ -256,31 +253,16 @@ func (p *player) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func startMirror(t *testing.T, program, server string) string {
 	t.Helper()
 
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
+	var address string
+	if err := testproc.FreeAddrs(&address); err != nil {
 		t.Fatal(err)
 	}
-	address := free.Addr().String()
-	free.Close()
 
-	var log logtest.Buffer
-	cmd := exec.CommandContext(t.Context(), program, "serve", "--upstream", server, "--cache-dir", t.TempDir(),
-		"--listen", address)
-	cmd.Stdout, cmd.Stderr = &log, &log
-	if err := cmd.Start(); err != nil {
+	var mirror testproc.Group
+	args := []string{program, "serve", "--upstream", server, "--cache-dir", t.TempDir(), "--listen", address}
+	t.Cleanup(mirror.Kill)
+	if _, err := mirror.Start(t.Context(), testproc.Command{Args: args}, testproc.Listens("tcp", address)); err != nil {
 		t.Fatal(err)
-	}
-	t.Cleanup(func() { cmd.Wait() })
-
-	deadline := time.Now().Add(time.Minute)
-	for range time.Tick(10 * time.Millisecond) {
-		if conn, err := net.Dial("tcp", address); err == nil {
-			conn.Close()
-			break
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("the mirror does not listen at %s:\n%s", address, log.String())
-		}
 	}
 	return "http://" + address
 }

@@ -88,12 +88,14 @@ func genomeFile(t *testing.T, name string) string {
 func loadGenomes(t *testing.T) string {
 	t.Helper()
 	folder := filepath.Join(t.TempDir(), "genomes")
+	bin := t.TempDir()
+	mirrortest.Build(t, mirrortest.Root(t), bin)
 
 	for _, g := range []struct{ source, annotation, species, assembly, release string }{
 		{"human-chr22", "ensembl111.gtf.gz", "homo_sapiens", "GRCh38", "111"},
 		{"yeast", "ensembl115.gtf.gz", "saccharomyces_cerevisiae", "R64-1-1", "115"},
 	} {
-		load := exec.Command("go", "run", "./cmd/origin", "load", "--db", folder+"/",
+		load := exec.Command(filepath.Join(bin, "origin"), "load", "--db", folder+"/",
 			"--annotation", genomeFile(t, g.source+"/"+g.annotation), "--fasta", genomeFile(t, g.source+"/genome.fa.gz"),
 			"--species", g.species, "--assembly", g.assembly, "--release", g.release)
 		load.Dir = mirrortest.Root(t)

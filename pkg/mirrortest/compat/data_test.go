@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -12,11 +11,11 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
 
+	"mirrornet/pkg/internal/testproc"
 	"mirrornet/pkg/store/storetest"
 )
 
@@ -53,32 +52,12 @@ gossip: {listen: "%s"}
 	return m
 }
 
-// triedPorts keeps freeAddress from returning a port twice.
-var triedPorts atomic.Int64
-
-// freeAddress returns a loopback address that is free for TCP and UDP. Its port is below the ephemeral range, so it
-// stays free while a program restarts.
-func freeAddress(t *testing.T) string {
+func freeAddress(t *testing.T) (address string) {
 	t.Helper()
-	const first, count = 15000, 2500
-
-	for range count {
-		address := fmt.Sprintf("127.0.0.1:%d", first+(int64(os.Getpid())*97+triedPorts.Add(1))%count)
-		stream, err := net.Listen("tcp", address)
-		if err != nil {
-			continue
-		}
-		stream.Close()
-
-		packets, err := net.ListenPacket("udp", address)
-		if err == nil {
-			packets.Close()
-			return address
-		}
+	if err := testproc.FreeAddrs(&address); err != nil {
+		t.Fatal(err)
 	}
-
-	t.Fatal("no free port on loopback")
-	return ""
+	return address
 }
 
 // start runs a program until stop is called, and waits until url answers 200.

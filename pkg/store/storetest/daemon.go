@@ -1,6 +1,7 @@
 package storetest
 
 import (
+	"context"
 	"net"
 	"os"
 	"os/exec"
@@ -8,16 +9,17 @@ import (
 	"slices"
 	"syscall"
 	"testing"
-	"time"
+
+	"mirrornet/pkg/internal/testproc"
 )
 
 // Daemon is a memcached process that is killed when the test ends.
 type Daemon struct {
-	Socket string // Unix socket path, or host:port for [MemcachedTCP]
-	t      testing.TB
-	path   string
-	args   []string
-	cmd    *exec.Cmd
+	Socket  string // Unix socket path, or host:port for [MemcachedTCP]
+	t       testing.TB
+	path    string
+	args    []string
+	process *testproc.Process
 }
 
 // Memcached starts memcached on a Unix socket with extra arguments. It skips the test if memcached is not installed.
@@ -48,12 +50,11 @@ func MemcachedTCP(t testing.TB) *Daemon {
 	if err != nil {
 		t.Skip("memcached is not installed (Debian, Ubuntu: apt-get install memcached)")
 	}
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
+
+	d := &Daemon{t: t, path: path}
+	if err := testproc.FreeAddrs(&d.Socket); err != nil {
 		t.Fatal(err)
 	}
-	d := &Daemon{Socket: free.Addr().String(), t: t, path: path}
-	free.Close()
 	t.Cleanup(d.Kill)
 	d.Start()
 	return d
@@ -68,41 +69,33 @@ func (d *Daemon) Start() {
 	} else {
 		os.Remove(d.Socket)
 	}
-	args := slices.Concat(at, []string{"-m", "128", "-c", "1024"}, d.args)
+	args := slices.Concat([]string{d.path}, at, []string{"-m", "128", "-c", "1024"}, d.args)
 	if os.Geteuid() == 0 {
 		args = append(args, "-u", "root")
 	}
-	d.cmd = exec.Command(d.path, args...)
-	d.cmd.Stderr = os.Stderr
-	if err := d.cmd.Start(); err != nil {
+
+	var err error
+	d.process, err = testproc.Start(context.Background(), testproc.Command{Args: args, Stderr: os.Stderr})
+	if err == nil {
+		err = d.process.Await(context.Background(), testproc.Listens(network, d.Socket))
+	}
+	if err != nil {
 		d.t.Fatal(err)
 	}
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for end := time.Now().Add(10 * time.Second); time.Now().Before(end); <-tick.C {
-		if c, err := net.Dial(network, d.Socket); err == nil {
-			c.Close()
-			return
-		}
-	}
-	d.t.Fatalf("memcached does not listen on %s", d.Socket)
 }
 
 // Pid returns the process ID.
-func (d *Daemon) Pid() int { return d.cmd.Process.Pid }
+func (d *Daemon) Pid() int { return d.process.Pid }
 
 // Pause suspends the process with SIGSTOP. Connections stay open but get no replies.
-func (d *Daemon) Pause() { d.cmd.Process.Signal(syscall.SIGSTOP) }
+func (d *Daemon) Pause() { d.process.Signal(syscall.SIGSTOP) }
 
 // Resume continues a paused process.
-func (d *Daemon) Resume() { d.cmd.Process.Signal(syscall.SIGCONT) }
+func (d *Daemon) Resume() { d.process.Signal(syscall.SIGCONT) }
 
 // Kill kills the process. It is safe to call more than once.
 func (d *Daemon) Kill() {
-	if d.cmd == nil || d.cmd.Process == nil {
-		return
+	if d.process != nil {
+		d.process.Kill()
 	}
-	d.cmd.Process.Kill()
-	d.cmd.Wait()
-	d.cmd = nil
 }

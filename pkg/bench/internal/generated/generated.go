@@ -4,11 +4,11 @@ package generated
 import (
 	"bufio"
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"slices"
+
+	"mirrornet/pkg/bench/internal/harness"
 )
 
 // The proportions are near those of Ensembl's human gene set: half of the transcripts are coding, a transcript has 7
@@ -41,19 +41,23 @@ type locus struct {
 }
 
 // Write writes a GFF3 file in Ensembl's style and its FASTA. The same size gives the same bytes.
-func Write(ctx context.Context, gff, fasta io.Writer, transcripts int) error {
-	g := generator{
-		gff:    bufio.NewWriterSize(gff, 1<<20),
-		fasta:  bufio.NewWriterSize(fasta, 1<<20),
-		random: rand.New(rand.NewPCG(1, 2)),
-	}
+func Write(ctx context.Context, gffPath, fastaPath string, transcripts int) error {
+	return harness.Create(gffPath, func(gff *bufio.Writer) error {
+		return harness.Create(fastaPath, func(fasta *bufio.Writer) error {
+			g := generator{gff: gff, fasta: fasta, random: rand.New(rand.NewPCG(1, 2))}
+			return g.write(ctx, transcripts)
+		})
+	})
+}
+
+func (g *generator) write(ctx context.Context, transcripts int) error {
 	g.gff.WriteString("##gff-version 3\n#!genome-build Generated bench1\n#!genome-version bench1\n")
 
 	for left := chromosomes; g.transcripts < transcripts && ctx.Err() == nil; left-- {
 		share := 2 * (transcripts - g.transcripts) / (left + 1) // the lengths fall evenly
 		g.writeChromosome(max(share, 1))
 	}
-	return errors.Join(ctx.Err(), g.gff.Flush(), g.fasta.Flush())
+	return ctx.Err()
 }
 
 func (g *generator) writeChromosome(transcripts int) {
