@@ -215,7 +215,7 @@ cmd/origin/internal/prefetchcmd: cmd/origin/internal/display cmd/origin/internal
 cmd/origin: cmd/origin/internal/... github.com/spf13
 
 genomedb/load/loadbench: LOADER genomedb/mariadbtest
-genomedb/mariadbtest: genomedb/load/dump github.com/go-sql-driver/mysql
+genomedb/mariadbtest: internal/testproc genomedb/load/dump github.com/go-sql-driver/mysql
 genomedb/tabix/tabixtest: genomedb/tabix
 ensembl/goldentest: apispec ensembl genomedb/... internal/vepfault origin
 demo/...: apispec region status internal/shellquote github.com/maxmind/mmdbwriter

@@ -14,21 +14,20 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/go-sql-driver/mysql"
 
 	"mirrornet/pkg/genomedb/load/dump"
+	"mirrornet/pkg/internal/testproc"
 )
 
 // Server is a running MariaDB server. It accepts any user without a password and grants all privileges.
 type Server struct {
-	dir    string
-	socket string
-	path   string // path of mariadbd
-	cmd    *exec.Cmd
-	output bytes.Buffer
-	logged int64 // log offset at which Statements starts
+	dir     string
+	socket  string
+	path    string // path of mariadbd
+	process *testproc.Process
+	logged  int64 // log offset at which Statements starts
 }
 
 // Missing returns the reason why no server can be started, or "".
@@ -87,7 +86,7 @@ func Launch() (*Server, error) {
 
 // Start starts the server again after Kill, with the same data.
 func (s *Server) Start() error {
-	args := []string{"--no-defaults", "--datadir=" + filepath.Join(s.dir, "data"), "--tmpdir=" + s.dir,
+	args := []string{s.path, "--no-defaults", "--datadir=" + filepath.Join(s.dir, "data"), "--tmpdir=" + s.dir,
 		"--socket=" + s.socket,
 		"--pid-file=" + filepath.Join(s.dir, "pid"), "--skip-networking", "--skip-grant-tables", "--skip-log-bin",
 		"--local-infile=1",
@@ -99,37 +98,29 @@ func (s *Server) Start() error {
 		args = append(args, "--user=root")
 	}
 
-	s.cmd = exec.Command(s.path, args...)
-	s.cmd.Stdout, s.cmd.Stderr = &s.output, &s.output
-	dieWithParent(s.cmd)
-	if err := s.cmd.Start(); err != nil {
-		return err
-	}
-
 	db, err := s.open("")
 	if err != nil {
 		return err
 	}
 	defer db.Close()
 
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	for end := time.Now().Add(60 * time.Second); time.Now().Before(end); <-tick.C {
-		if err = db.Ping(); err == nil {
-			return nil
-		}
+	ctx := context.Background()
+	s.process, err = testproc.Start(ctx, testproc.Command{Args: args})
+	if err != nil {
+		return err
 	}
 
-	s.Kill() // waits for the remaining output
-	return fmt.Errorf("mariadbd does not respond: %w\n%s", err, s.output.String())
+	err = s.process.Await(ctx, func() bool { return db.Ping() == nil })
+	if err != nil {
+		s.Kill()
+	}
+	return err
 }
 
 // Kill kills the process and keeps its data. It may be called twice.
 func (s *Server) Kill() {
-	if s.cmd != nil && s.cmd.Process != nil {
-		s.cmd.Process.Kill()
-		s.cmd.Wait()
-		s.cmd = nil
+	if s.process != nil {
+		s.process.Kill()
 	}
 }
 
@@ -140,7 +131,7 @@ func (s *Server) Stop() {
 }
 
 // Pid returns the server's process ID.
-func (s *Server) Pid() int { return s.cmd.Process.Pid }
+func (s *Server) Pid() int { return s.process.Pid }
 
 // DSN returns the server's data source name.
 func (s *Server) DSN() string { return "anyone@unix(" + s.socket + ")/" }
