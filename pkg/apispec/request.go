@@ -67,7 +67,9 @@ func ValidQuery(query Values) bool {
 // validText reports whether s is UTF-8 without Unicode noncharacters.
 func validText(s string) bool {
 	for i, r := range s {
-		if (r == utf8.RuneError && !strings.HasPrefix(s[i:], "\uFFFD")) || (r >= 0xFDD0 && r <= 0xFDEF) || r&0xFFFE == 0xFFFE {
+		invalid := r == utf8.RuneError && !strings.HasPrefix(s[i:], "\uFFFD")
+		noncharacter := (r >= 0xFDD0 && r <= 0xFDEF) || r&0xFFFE == 0xFFFE
+		if invalid || noncharacter {
 			return false
 		}
 	}

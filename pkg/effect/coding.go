@@ -172,7 +172,8 @@ func (s *site) appendCodons(dst []byte, codons string, changed int) []byte {
 	}
 	for i := 0; i < len(codons); i++ {
 		c := codons[i]
-		if (from < 0 || i < from || i >= from+changed) && c != '-' {
+		unchanged := from < 0 || i < from || i >= from+changed
+		if unchanged && c != '-' {
 			c |= 0x20
 		}
 		dst = append(dst, c)

@@ -62,7 +62,8 @@ func (s *site) conventional(t Terms, c *comparison, e *splicedEdit) Terms {
 
 	explained := SetOf(Frameshift, InframeDeletion, ProteinAltering, StartLost, StartRetained, StopLost, StopRetained)
 	unknownResidue := strings.Contains(c.from, "X") || strings.Contains(c.to, "X")
-	if t == 0 || e.breaksSite || (unknownResidue && t&explained == 0) {
+	unexplained := unknownResidue && t&explained == 0
+	if t == 0 || e.breaksSite || unexplained {
 		return t | s.conventionalWithoutProtein()
 	}
 	return t | termIf(IncompleteTerminalCodon, s.inPartialCodon())

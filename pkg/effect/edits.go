@@ -31,7 +31,8 @@ func (b ownBases) Base(place int) byte {
 func (p *Prepared) OwnReference(r Range) (bases string, ok bool) {
 	at := p.onTranscript(r)
 	cdna := at.span()
-	if cdna.Start == 0 || cdna.End < cdna.Start || cdna.End > len(p.Spliced) || !p.exons.contain(r) {
+	inCDNA := cdna.Start != 0 && cdna.Start <= cdna.End && cdna.End <= len(p.Spliced)
+	if !inCDNA || !p.exons.contain(r) {
 		return "", false
 	}
 

@@ -44,7 +44,9 @@ func Resolve(n hgvs.Name, genome Bases) (Located, error) {
 		lowest = 0
 	}
 
-	if n.Start.Base < lowest || n.Start.After || n.Start.Offset != 0 || n.End.After || n.End.Offset != 0 {
+	hasOffset := n.Start.Offset != 0 || n.End.Offset != 0
+	afterStop := n.Start.After || n.End.After
+	if n.Start.Base < lowest || hasOffset || afterStop {
 		return Located{}, errorf("Could not parse the HGVS notation %s", n.Text)
 	}
 	return target{Range: Range{n.Start.Base, n.End.Base}, name: n, strand: 1, genome: genome, own: genome}.locate()
@@ -65,7 +67,8 @@ func (p *Prepared) Resolve(n hgvs.Name, genome Bases) (Located, error) {
 
 	// For a substitution, Ensembl's VEP also counts the bases that an incomplete first codon lacks.
 	inCDS := n.Numbering == 'c' && !n.Start.After && n.Start.Offset == 0 && n.Start.Base > p.StartPhase
-	if err == nil || p.StartPhase == 0 || !inCDS || n.Type != hgvs.Substitution || n.Start != n.End {
+	replacesOneBase := n.Type == hgvs.Substitution && n.Start == n.End
+	if err == nil || p.StartPhase == 0 || !inCDS || !replacesOneBase {
 		return found, err
 	}
 
@@ -104,7 +107,8 @@ func (p *Prepared) resolve(n hgvs.Name, genome Bases) (Located, error) {
 	}
 
 	stated := statedLength(n)
-	if n.Start == n.End && stated > 1 && misfit == "" && p.onTranscript(s.first(stated)).count > 1 {
+	lacksEnd := n.Start == n.End && stated > 1
+	if lacksEnd && misfit == "" && p.onTranscript(s.first(stated)).count > 1 {
 		return Located{}, contradictionf("The name states %d bases but one position, and they cross the end of an exon. "+
 			"Write the first and the last position", stated)
 	}
@@ -142,10 +146,11 @@ func (p *Prepared) anchors(n hgvs.Name) (start, end int, err error) {
 	}
 
 	inTranscript := min(first, last) >= 1 && max(first, last) <= length
-	if inTranscript && (!hasStart || !hasEnd) && len(p.RNAEdits) > 0 {
+	mapped := hasStart && hasEnd
+	if inTranscript && !mapped && len(p.RNAEdits) > 0 {
 		return 0, 0, errorf("%s has a base at this position that the genome lacks. Write a g. name", p.ID)
 	}
-	if !hasStart || !hasEnd || n.Start.Base == 0 || n.End.Base == 0 {
+	if !mapped || n.Start.Base == 0 || n.End.Base == 0 {
 		return 0, 0, errorf("Unable to map the cDNA coordinates %d-%d to genomic coordinates for Transcript %s",
 			p.cdsPosition(n.Start), p.cdsPosition(n.End), p.ID)
 	}

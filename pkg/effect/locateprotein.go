@@ -116,7 +116,8 @@ func (p *Prepared) deletionInOneExon(from, length int) (Range, bool) {
 
 	for _, move := range []int{0, 1, -1, 2, -2, 3, -3} {
 		start := from + move
-		if move != 0 && (start < p.StartPhase || max(start, from)+length > len(p.cds) || protein(start) != protein(from)) {
+		inCDS := start >= p.StartPhase && max(start, from)+length <= len(p.cds)
+		if move != 0 && (!inCDS || protein(start) != protein(from)) {
 			continue
 		}
 
@@ -131,7 +132,8 @@ func (p *Prepared) deletionInOneExon(from, length int) (Range, bool) {
 
 // codonsOf returns the genomic positions and the bases of residues first to last, in transcript order.
 func (p *Prepared) codonsOf(first, last int, genome Bases) (places []int, codons string, ok bool) {
-	if p.CodingStart == 0 || first < 1 || last < first || last*3 > len(p.cds)+2 {
+	inProtein := first >= 1 && first <= last && last*3 <= len(p.cds)+2
+	if p.CodingStart == 0 || !inProtein {
 		return nil, "", false
 	}
 	var b strings.Builder

@@ -114,7 +114,9 @@ func (p *Prepared) appendProteinName(dst []byte, v *Variant) []byte {
 
 // appendResidueName appends the p. name of a missense or synonymous SNV. It appends nothing for other variants.
 func appendResidueName(dst []byte, p *Prepared, v *Variant, c *Consequence) []byte {
-	if c == nil || len(v.Ref) != 1 || len(v.Alt) != 1 || c.Protein.Start == 0 || c.Protein.Start != c.Protein.End {
+	oneBase := len(v.Ref) == 1 && len(v.Alt) == 1
+	oneResidue := c != nil && c.Protein.Start != 0 && c.Protein.Start == c.Protein.End
+	if !oneBase || !oneResidue {
 		return dst
 	}
 	switch aa := c.AminoAcids; {
@@ -139,7 +141,9 @@ func inside(r, in Range) bool {
 
 // versioned appends the version to id, unless id already includes one.
 func versioned(id string, version int) string {
-	if i := strings.LastIndexByte(id, '.'); version == 0 || strings.Contains(id, "LRG") || (i >= 0 && digits(id[i+1:])) {
+	dot := strings.LastIndexByte(id, '.')
+	hasVersion := dot >= 0 && digits(id[dot+1:])
+	if version == 0 || hasVersion || strings.Contains(id, "LRG") {
 		return id
 	}
 	return id + "." + strconv.Itoa(version)

@@ -84,7 +84,8 @@ func (s *site) place(c *Consequence) (coding bool) {
 	}
 	s.cdna = p.onTranscript(s.v.Range)
 	c.CDNA = s.cdna.span()
-	if s.cdna.count > 1 && c.CDNA.Start > 0 && c.CDNA.End > 0 && s.v.Kind == Small && p.exons.contain(s.v.Range) {
+	inSeveralParts := s.cdna.count > 1 && c.CDNA.Start > 0 && c.CDNA.End > 0
+	if inSeveralParts && s.v.Kind == Small && p.exons.contain(s.v.Range) {
 		s.grows = len(s.v.Alt) - (c.CDNA.End - c.CDNA.Start + 1) // the allele spans an RNA edit
 	}
 	if p.CodingStart == 0 || !overlaps(Range{s.low, s.high}, p.coding) {
@@ -198,7 +199,8 @@ func (s *site) regionTerms(covers, unknown bool) (t Terms) {
 		t |= SetOf(CodingTranscript)
 	}
 
-	if p.CodingStart > 0 && len(p.RNAEdits) > 0 && !read && p.exons.contain(Range{s.low, s.high}) {
+	editedCoding := p.CodingStart > 0 && len(p.RNAEdits) > 0
+	if editedCoding && !read && p.exons.contain(Range{s.low, s.high}) {
 		t |= s.termOfDeleted()
 	}
 

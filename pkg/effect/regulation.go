@@ -82,7 +82,9 @@ func (m *Motif) Predict(v *Variant, genome Bases) (c MotifConsequence) {
 		}
 		c.Informative = bits > informative
 	}
-	if len(v.Alt) == v.End-v.Start+1 && v.Alt != "" && isACGT(v.Alt) && (m.Strand > 0 || v.End <= m.End) {
+	isSubstitution := v.Alt != "" && len(v.Alt) == v.End-v.Start+1 && isACGT(v.Alt)
+	startsInMotif := m.Strand > 0 || v.End <= m.End
+	if isSubstitution && startsInMotif {
 		c.Change, c.Scored = m.change(onStrand(v.Alt, m.Strand), c.Position, genome)
 	}
 	return c

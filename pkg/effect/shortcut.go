@@ -16,8 +16,9 @@ func regular(p *Prepared) bool {
 			return false
 		}
 	}
-	return len(p.RNAEdits) == 0 && len(p.ProteinEdits) == 0 && len(p.mature) == 0 &&
-		(p.CodingStart > 0 || p.Biotype != "protein_coding")
+	edited := len(p.RNAEdits) > 0 || len(p.ProteinEdits) > 0
+	lacksCDS := p.CodingStart <= 0 && p.Biotype == "protein_coding"
+	return !edited && !lacksCDS && len(p.mature) == 0
 }
 
 func isSNV(v *Variant) bool { return v.Start == v.End && len(v.Ref) == 1 && len(v.Alt) == 1 }

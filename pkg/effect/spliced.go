@@ -124,7 +124,8 @@ func (p *Prepared) align(v *Variant) alignment {
 func (p *Prepared) hitsSpliceSite(r Range) bool {
 	for i := max(p.exons.search(r.Start), 1); i < len(p.exons) && p.exons[i-1].End < r.End; i++ {
 		in := p.exons.intron(i)
-		if isSpliced(in) && (overlaps(r, Range{in.Start, in.Start + 1}) || overlaps(r, Range{in.End - 1, in.End})) {
+		touchesSite := overlaps(r, Range{in.Start, in.Start + 1}) || overlaps(r, Range{in.End - 1, in.End})
+		if touchesSite && isSpliced(in) {
 			return true
 		}
 	}

@@ -79,7 +79,8 @@ func (s *site) structuralTerms(coding bool) (t Terms) {
 	case removesBases:
 		t |= splicing & SetOf(SpliceDonor, SpliceAcceptor)
 	}
-	if inExon && inside && (v.Kind.copies() || v.Kind == Insertion) {
+	addsBases := v.Kind.copies() || v.Kind == Insertion
+	if inExon && inside && addsBases {
 		t |= SetOf(FeatureElongation)
 	}
 	t |= splicing & SetOf(SplicePolypyrimidineTract)

@@ -100,7 +100,8 @@ func (d *dispatcher) encodeElements(
 		return nil, err
 	}
 
-	if rule := spec.Elements; len(out.added) == 0 && mode == elements.Whole && !rule.Null && rule.Empty == "" {
+	allowsEmpty := spec.Elements.Null || spec.Elements.Empty != ""
+	if len(out.added) == 0 && mode == elements.Whole && !allowsEmpty {
 		return nil, errWhole // the edge needs the error message
 	}
 

@@ -55,7 +55,8 @@ func (h *Handler) forwardElements(w http.ResponseWriter, r *http.Request, s *sta
 // Each side answers its part.
 func (h *Handler) serveMixedBatch(w http.ResponseWriter, r *http.Request, s *state, a *attempt) {
 	call := a.call
-	if call.Endpoint.Body == nil || (call.Format != apispec.JSON && call.Format != apispec.JSONP) {
+	isJSON := call.Format == apispec.JSON || call.Format == apispec.JSONP
+	if call.Endpoint.Body == nil || !isJSON {
 		writeError(w, r, s, call.ErrorFormat, ensembl.BadRequest("Only this server has the species of '%s', and other "+
 			"IDs of the batch need the upstream server. Request JSON, or send them separately", a.gap.OnlyLocal[0]))
 		return

@@ -107,7 +107,8 @@ func (c *failureCatcher) WriteHeader(status int) {
 
 	refused := status == http.StatusBadRequest || status == http.StatusNotAcceptable ||
 		status == http.StatusUnsupportedMediaType
-	if status == http.StatusNotFound || status >= http.StatusInternalServerError || (refused && c.mayBeMistaken) {
+	failed := status == http.StatusNotFound || status >= http.StatusInternalServerError
+	if failed || (refused && c.mayBeMistaken) {
 		c.failure = &recording{status: status, header: c.header}
 		return
 	}

@@ -173,7 +173,9 @@ func (q *query) matches(v *variation.Site) bool {
 	case v.Strand != 1 || v.End > last:
 		return false
 	case q.kind == variation.StructuralSites:
-		if bracketed := q.start.max != first || q.end.min != last; bracketed && (v.Start > q.start.max || v.End < q.end.min) {
+		bracketed := q.start.max != first || q.end.min != last
+		missesBracket := v.Start > q.start.max || v.End < q.end.min
+		if bracketed && missesBracket {
 			return false
 		}
 		return first <= v.Start && v.Start < last && first < v.End && slices.Contains(q.classes, v.Class)

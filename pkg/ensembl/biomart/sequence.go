@@ -139,7 +139,8 @@ func flankLength(name string, values []string) (int64, error) {
 	}
 
 	bases, err := strconv.ParseFloat(text, 64)
-	if err != nil || bases != math.Trunc(bases) || bases < 0 || bases > longestFlank {
+	isWhole := err == nil && bases == math.Trunc(bases)
+	if !isWhole || bases < 0 || bases > longestFlank {
 		return 0, ensembl.BadRequest("Filter %s is '%.100s'. Write one number of bases from 0 to %d, without commas",
 			name, text, longestFlank)
 	}

@@ -43,7 +43,8 @@ func searchReferenceSets(_ context.Context, r *request) (any, error) {
 	md5, accession, assembly := r.body.Text("md5checksum"), r.body.Text("accession"), r.body.Text("assemblyId")
 	list, p := []gaReferenceSet{}, newPager(&r.body, 10)
 	for i, s := range r.ReferenceSets {
-		if matches(md5, s.MD5) && matches(accession, s.Accessions...) && matches(assembly, s.ID) && p.take(int64(i)) {
+		wanted := matches(md5, s.MD5) && matches(accession, s.Accessions...) && matches(assembly, s.ID)
+		if wanted && p.take(int64(i)) {
 			list = append(list, newReferenceSet(s))
 		}
 	}
@@ -97,7 +98,8 @@ func searchReferences(_ context.Context, r *request) (any, error) {
 	list, p := []gaReference{}, newPager(&r.body, 50)
 	for _, set := range r.ReferenceSets {
 		for i, s := range set.Sequences {
-			if set.ID == id && matches(md5, s.MD5) && matches(accession, s.Accessions...) && p.take(int64(i)) {
+			wanted := set.ID == id && matches(md5, s.MD5) && matches(accession, s.Accessions...)
+			if wanted && p.take(int64(i)) {
 				list = append(list, newReference(core, id, &s))
 			}
 		}
@@ -123,7 +125,8 @@ func servedName(all refset.Sets, core *genomedb.Database, md5 string) (string, e
 	served := core.MetaFirst("assembly.default")
 	for i, set := range all {
 		name, _, _ := strings.Cut(set.ID, ".p") // a patch release has the same chromosomes
-		if _, s := all[i : i+1].Sequence(md5); s != nil && (name == served || (set.Name != nil && *set.Name == served)) {
+		isServed := name == served || (set.Name != nil && *set.Name == served)
+		if _, s := all[i : i+1].Sequence(md5); s != nil && isServed {
 			return s.Name, nil
 		}
 	}

@@ -45,7 +45,8 @@ func byTreeID(ctx context.Context, c ensembl.Call) (*compara.DB, *genetree.Entry
 
 	failure := ensembl.BadRequest("No GeneTree found for ID %s", c.Path["id"])
 	for _, d := range c.Genome.Databases() {
-		if d.Kind != "compara" || (owner != "" && !strings.EqualFold(owner, d.Owner)) {
+		ofOtherOwner := owner != "" && !strings.EqualFold(owner, d.Owner)
+		if d.Kind != "compara" || ofOtherOwner {
 			continue
 		}
 		db, err := compara.Open(ctx, c.Genome, d)

@@ -96,8 +96,9 @@ func codingParts(t *feature.Transcript) (parts []codingPart) {
 // v is not entirely within the part.
 func (r *reference) newEdit(p codingPart, v *variation.Variant, allele string) *edit {
 	e := &edit{variant: v, from: p.offset + int(v.Start-p.Start), bases: strings.Trim(allele, "-")}
-	if min(v.Start, v.End) < p.Start || max(v.Start, v.End) > p.End || allele == "" ||
-		strings.Trim(e.bases, "ACGT") != "" {
+	inPart := min(v.Start, v.End) >= p.Start && max(v.Start, v.End) <= p.End
+	isBases := allele != "" && strings.Trim(e.bases, "ACGT") == ""
+	if !inPart || !isBases {
 		return nil
 	}
 	if !p.Forward() {

@@ -84,8 +84,9 @@ func reach(windowSize string) (int64, error) {
 }
 
 func checkRegion(s assembly.Slice) error {
-	if at, ok := mhc[s.On.System.Version]; ok && s.On.Name == "6" && s.Length() > maxMHCRegion &&
-		((at.Start < s.Start && s.Start < at.End) || (at.Start < s.End && s.End < at.End)) {
+	at, known := mhc[s.On.System.Version]
+	endsInMHC := (at.Start < s.Start && s.Start < at.End) || (at.Start < s.End && s.End < at.End)
+	if known && s.On.Name == "6" && endsInMHC && s.Length() > maxMHCRegion {
 		return ensembl.BadRequest("Specified region overlaps MHC region 6:%d-%d and can therefore not be greater than 10KB.",
 			at.Start, at.End)
 	}

@@ -44,7 +44,10 @@ func (q *query) hasExon(at assembly.Located) bool {
 // touches reports whether an exon overlaps a slice. As in the Perl server, an exon that starts at the slice's last base
 // counts only if it also ends there.
 func touches(start, end, from, to int64) bool {
-	return (from <= start && start < to) || (from < end && end <= to) || (start <= from && to <= end)
+	startsInside := from <= start && start < to
+	endsInside := from < end && end <= to
+	covers := start <= from && to <= end
+	return startsInside || endsInside || covers
 }
 
 // structures calls each for every transcript that matches the query.

@@ -136,8 +136,9 @@ func appendAttributes(b []byte, term Term, fields []kept) []byte {
 
 	rest := make([]kept, 0, len(fields))
 	for _, k := range fields {
-		if !slices.Contains(named, k.key) && !slices.Contains(columns, k.key) && !k.null &&
-			(k.list == nil || len(k.list) > 0) {
+		written := slices.Contains(named, k.key) || slices.Contains(columns, k.key)
+		empty := k.null || (k.list != nil && len(k.list) == 0)
+		if !written && !empty {
 			rest = append(rest, k)
 		}
 	}

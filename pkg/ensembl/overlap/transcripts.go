@@ -140,7 +140,8 @@ func (t *transcript) appendColumns(b []byte) []byte {
 		lengths = append(strconv.AppendInt(lengths, e.End-e.Start+1, 10), ',')
 		starts = append(strconv.AppendInt(starts, e.Start-1-first, 10), ',')
 		phase := e.Feature.Phase
-		if phase == -1 && len(t.coding) > 0 && e.Start <= on.End && e.End >= on.Start {
+		isCoding := len(t.coding) > 0 && e.Start <= on.End && e.End >= on.Start
+		if phase == -1 && isCoding {
 			phase = 0
 		}
 		frames = append(strconv.AppendInt(frames, phase, 10), ',')

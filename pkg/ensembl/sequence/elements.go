@@ -16,7 +16,8 @@ func perElement(
 	return ensembl.Answer{Elements: func(ctx context.Context, add func(ensembl.Element) error) error {
 		for _, item := range items {
 			pieces, err := one(item)
-			if errors.As(err, new(batchError)) || (err != nil && !errors.As(err, new(*ensembl.Error))) {
+			isFailure := err != nil && !errors.As(err, new(*ensembl.Error))
+			if isFailure || errors.As(err, new(batchError)) {
 				return err
 			}
 			if err != nil || len(pieces) == 0 {

@@ -272,7 +272,8 @@ func (w *worker) region(ctx context.Context, r *feature.Reader, region string) (
 // name returns the slice's name. Unchanged coordinates keep the client's spelling.
 func (w *worker) name(ctx context.Context, a *assembly.Assembly, s assembly.Slice, region string) string {
 	l, ok, err := a.ReadLocation(ctx, region)
-	if !ok || err != nil || w.five != 0 || w.three != 0 {
+	expanded := w.five != 0 || w.three != 0
+	if !ok || err != nil || expanded {
 		return s.Name()
 	}
 	start, end := strconv.FormatInt(s.Start, 10), strconv.FormatInt(s.End, 10)

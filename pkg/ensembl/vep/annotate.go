@@ -96,7 +96,8 @@ func (an *annotator) consequences(ctx context.Context, v *variant, genome *windo
 			if i&(checkedRounds-1) == 1 && ctx.Err() != nil { // a variant with one allele takes little time
 				return nil, context.Cause(ctx)
 			}
-			if ((unfiltered && !t.Uncurated) || an.wants(t)) && a.mate == "" && an.near(t, a.Range) {
+			wanted := (unfiltered && !t.Uncurated) || an.wants(t)
+			if wanted && a.mate == "" && an.near(t, a.Range) {
 				touched[i] = true
 				an.onTranscript(&free[0], t, a, genome)
 				all = append(all, &free[0])

@@ -67,7 +67,8 @@ func (k *knownVariants) frequencies(key string) (list []ensembl.Number) {
 func (k *knownVariants) findMaximum() {
 	for _, name := range populations {
 		found := k.frequencies(strings.ToLower(name))
-		if len(found) == 0 || name == "AF" || name == "gnomADe" || name == "gnomADg" {
+		isTotal := name == "AF" || name == "gnomADe" || name == "gnomADg"
+		if len(found) == 0 || isTotal {
 			continue
 		}
 

@@ -106,11 +106,14 @@ func (an *annotator) common(v *variant, c *consequence, f *featureResult) {
 	if an.minimal || len(v.alts) > 1 {
 		f.Number = &c.allele.number
 	}
-	if c.moved.Moved != 0 && c.moved.Alt != "" && (an.shiftGenomic || c.onTranscript.CDS != effect.Range{}) {
+	insertionMoved := c.moved.Moved != 0 && c.moved.Alt != ""
+	if insertionMoved && (an.shiftGenomic || c.onTranscript.CDS != effect.Range{}) {
 		f.Allele = forward(c.moved.Alt, v.strand)
 	}
 	indel := (c.moved.Ref == "") != (c.moved.Alt == "")
-	if an.shiftGenomic && ((c.transcript != nil && !c.allele.isStructural()) || (c.intergenic() && indel && an.shift)) {
+	smallOnTranscript := c.transcript != nil && !c.allele.isStructural()
+	shiftedIntergenic := an.shift && indel && c.intergenic()
+	if an.shiftGenomic && (smallOnTranscript || shiftedIntergenic) {
 		at := v.Range
 		if v.structural {
 			at = c.allele.Range

@@ -27,7 +27,8 @@ func (w *worker) perElement(names []string) ensembl.Elements {
 				return ensembl.BadRequest("The alleles of this request are too long together")
 			}
 			a, err := w.respond(ctx)
-			if !r.strict && len(r.all) == 0 && len(r.skipped) > 0 && errors.As(err, new(*ensembl.Error)) {
+			allSkipped := len(r.all) == 0 && len(r.skipped) > 0
+			if allSkipped && !r.strict && errors.As(err, new(*ensembl.Error)) {
 				continue
 			}
 			if err == nil {

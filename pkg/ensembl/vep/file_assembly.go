@@ -107,7 +107,8 @@ func (s *stream) lengthsProveOther(differing []statedLength, equal int) bool {
 	longer, shorter := false, false
 	for _, c := range differing {
 		theirs, ours := assemblyWithLength(c.Length), assemblyWithLength(c.on.Length)
-		if theirs != "" && ((ours != "" && ours != theirs) || otherAssemblyIn(theirs, s.version) != "") {
+		differ := ours != "" && ours != theirs
+		if theirs != "" && (differ || otherAssemblyIn(theirs, s.version) != "") {
 			return true
 		}
 

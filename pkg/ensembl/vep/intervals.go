@@ -86,7 +86,8 @@ func (r *reader) place(v *variant, start, end string) bool {
 		v.End, validEnd = spelling.Position(end)
 	}
 
-	if !validStart || !validEnd || max(v.Start, v.End) > maxPlace || min(v.Start, v.End) < -maxPlace {
+	inRange := max(v.Start, v.End) <= maxPlace && min(v.Start, v.End) >= -maxPlace
+	if !validStart || !validEnd || !inRange {
 		r.skip(v, "Invalid start '%s' or end '%s' coordinate. Write a whole number with all its digits", start, end)
 		return false
 	}

@@ -194,7 +194,8 @@ func element(line ensembl.Line, list string) (string, error) {
 		}
 		return "", ensembl.BadRequest("The line has more than %d bytes", ensembl.MaxLine)
 	}
-	if text == "" || (text[0] != '{' && text[0] != '"' && text[0] != '[') {
+	isJSON := text != "" && (text[0] == '{' || text[0] == '"' || text[0] == '[')
+	if !isJSON {
 		return line.Text, nil
 	}
 	name := strings.TrimSuffix(list, "s")
@@ -233,7 +234,8 @@ func element(line ensembl.Line, list string) (string, error) {
 				value = batch.Text(raw)
 			}
 		}
-		if value == "." && (column == "chrom" || column == "pos" || column == "ref") {
+		required := column == "chrom" || column == "pos" || column == "ref"
+		if required && value == "." {
 			return "", formatErr
 		}
 		fields = append(fields, value)

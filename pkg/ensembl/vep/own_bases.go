@@ -58,7 +58,8 @@ func (an *annotator) exonicReference(c *consequence, at *effect.Variant) string 
 // refseqOffset returns the number of bases that a RefSeq mRNA has more than the genome, up to the allele.
 func (an *annotator) refseqOffset(c *consequence) int {
 	t := c.transcript
-	if !an.hgvs || len(t.RNAEdits) == 0 || (!strings.HasPrefix(t.ID, "NM_") && !strings.HasPrefix(t.ID, "XM_")) {
+	editedMRNA := len(t.RNAEdits) > 0 && (strings.HasPrefix(t.ID, "NM_") || strings.HasPrefix(t.ID, "XM_"))
+	if !an.hgvs || !editedMRNA {
 		return 0
 	}
 	return t.EditOffset(c.onTranscript.CDNA.Start)

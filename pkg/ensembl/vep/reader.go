@@ -181,7 +181,8 @@ func (r *reader) locate(ctx context.Context, v *variant) (ok bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if len(parts) != 1 || (parts[0].Same && !v.stored) || parts[0].To.Strand < 0 {
+	converts := len(parts) == 1 && parts[0].To.Strand >= 0
+	if !converts || (parts[0].Same && !v.stored) {
 		return false, r.rejectUncovered(ctx, v)
 	}
 

@@ -129,7 +129,8 @@ func serveGetID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if !ok {
 		return ensembl.Answer{}, ensembl.BadRequest("ID '%s' not found", id)
 	}
-	if !xref.Has(at.Type) || (c.Query.Bool("all_levels") && strings.HasPrefix(strings.ToLower(at.Type), "operon")) {
+	belowOperon := c.Query.Bool("all_levels") && strings.HasPrefix(strings.ToLower(at.Type), "operon")
+	if !xref.Has(at.Type) || belowOperon {
 		return withoutXrefs(ctx, c, id, at, filter)
 	}
 	db, err := database(c.Genome, at.Species, at.Kind)
@@ -204,7 +205,8 @@ func entriesOf(ctx context.Context, r xref.Reader, o xref.Object, c ensembl.Call
 	}
 
 	own, err := r.Of(ctx, o.Kind, []int64{o.ID}, f)
-	if err != nil || !c.Query.Bool("all_levels") || (o.Kind != "Gene" && o.Kind != "Transcript") {
+	hasLevels := o.Kind == "Gene" || o.Kind == "Transcript"
+	if err != nil || !hasLevels || !c.Query.Bool("all_levels") {
 		return own[o.ID], err
 	}
 
@@ -302,7 +304,8 @@ func serveGetSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer, error)
 	}
 	symbol := c.Path["symbol"]
 	found, err := s.Search(ctx, symbol, external, kinds...)
-	if err == nil && len(found) == 0 && (!c.Query.Has("object_type") || c.Query.Get("object_type") == "gene") {
+	wantsGenes := !c.Query.Has("object_type") || c.Query.Get("object_type") == "gene"
+	if err == nil && len(found) == 0 && wantsGenes {
 		found, err = s.Labelled(ctx, symbol)
 	}
 	if err != nil {

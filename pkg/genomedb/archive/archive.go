@@ -171,7 +171,9 @@ func (h *history) versioned(id, version, kind string) *Record {
 	}
 	var last *event
 	for _, e := range h.events[fold(id)] {
-		if ((sameID(e.old.id, id) && e.old.version == n) || (sameID(e.new.id, id) && e.new.version == n)) && e.later(last) {
+		isOld := e.old.version == n && sameID(e.old.id, id)
+		isNew := e.new.version == n && sameID(e.new.id, id)
+		if (isOld || isNew) && e.later(last) {
 			last = e
 		}
 	}

@@ -35,8 +35,9 @@ func (r *Reader) Known(ctx context.Context, s assembly.Slice) (Known, error) {
 // if no variant matches.
 func (k Known) Match(rec *vcf.Record, byName bool) *variation.Variant {
 	for _, v := range slices.Concat(k[int64(rec.Position)], k[int64(rec.Position)+1]) {
-		if (byName && slices.ContainsFunc(rec.IDs, func(id string) bool { return v.Name == id || v.Name == "ss"+id })) ||
-			(!byName && cmp.Or(Alleles(v, rec)...) != "") {
+		sameName := byName && slices.ContainsFunc(rec.IDs, func(id string) bool { return v.Name == id || v.Name == "ss"+id })
+		sameAllele := !byName && cmp.Or(Alleles(v, rec)...) != ""
+		if sameName || sameAllele {
 			return v
 		}
 	}

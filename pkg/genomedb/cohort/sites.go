@@ -85,7 +85,8 @@ func (p *Panel) Sites(ctx context.Context, start, end int64) (list []*Site, err 
 		}
 		for _, s := range sites {
 			// A site that spans several bins is taken from the first.
-			if s.End >= start && s.Start <= end && (from == first || s.Start >= from) {
+			inFirstBin := from == first || s.Start >= from
+			if inFirstBin && s.End >= start && s.Start <= end {
 				list = append(list, s)
 			}
 		}

@@ -98,7 +98,8 @@ func (db *DB) readGenomes(ctx context.Context) (*genomes, error) {
 	for _, g := range s.all {
 		g.Taxon = taxa[g.TaxonID]
 		g.ShortName, g.ScientificName = g.shortName(), g.uniqueName(perTaxon[g.TaxonID] > 1)
-		if other := s.GenomeNamed(g.Name); g.Component == "" && (other == nil || g.newerThan(other)) {
+		other := s.GenomeNamed(g.Name)
+		if g.Component == "" && (other == nil || g.newerThan(other)) {
 			s.byName[strings.ToLower(g.Name)] = g
 		}
 	}

@@ -52,7 +52,9 @@ func (db *DB) findMember(ctx context.Context, table, column string, g *Genome, s
 		read := func(scan func(...any) error) error { return scan(&id) }
 		err = db.Each(ctx, query, []any{g.ID, stableID}, read)
 		dot := strings.LastIndexByte(stableID, '.')
-		if version, bad := strconv.Atoi(stableID[dot+1:]); id == 0 && err == nil && dot > 0 && bad == nil {
+		version, bad := strconv.Atoi(stableID[dot+1:])
+		hasVersion := dot > 0 && bad == nil
+		if id == 0 && err == nil && hasVersion {
 			err = db.Each(ctx, query+" AND version = ?", []any{g.ID, stableID[:dot], version}, read)
 		}
 		return id, int64(len(stableID)), err

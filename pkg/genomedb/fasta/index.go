@@ -43,7 +43,8 @@ func readIndex(text string) (map[string]record, []string, error) {
 		}
 
 		r := record{n[0], n[1], n[2], n[3]}
-		if r.length > 0 && (r.bases == 0 || r.line < r.bases || r.line > r.bases+2 || r.length > math.MaxInt64>>22) {
+		linesFit := r.bases != 0 && r.line >= r.bases && r.line <= r.bases+2
+		if r.length > 0 && (!linesFit || r.length > math.MaxInt64>>22) {
 			return nil, nil, fmt.Errorf("line %d: lines of %d bytes cannot hold %d bases", number, r.line, r.bases)
 		}
 		if _, twice := all[columns[0]]; twice {

@@ -209,8 +209,10 @@ func searchIndex(ctx context.Context, index *genomedb.Database, text string, ids
 				return err
 			}
 			_, seen := byKey[fold(id)]
-			if !seen && (species == nil || strings.EqualFold(l.Species, species.Name)) &&
-				(f.Kind == "" || strings.EqualFold(f.Kind, l.Kind)) && (f.Type == "" || strings.EqualFold(f.Type, l.Type)) {
+			ofSpecies := species == nil || strings.EqualFold(l.Species, species.Name)
+			ofKind := f.Kind == "" || strings.EqualFold(f.Kind, l.Kind)
+			ofType := f.Type == "" || strings.EqualFold(f.Type, l.Type)
+			if !seen && ofSpecies && ofKind && ofType {
 				byKey[fold(id)] = l
 			}
 			return nil

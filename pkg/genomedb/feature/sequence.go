@@ -35,7 +35,8 @@ func (r *Reader) Sequences(ctx context.Context, within assembly.Slice) (*Sequenc
 		return nil, err
 	}
 	return r.SequencesOf(func(ctx context.Context, at assembly.Slice) ([]byte, error) {
-		if at.On.ID != within.On.ID || at.Wraps() || at.Start < within.Start || at.End > within.End {
+		inside := at.On.ID == within.On.ID && at.Start >= within.Start && at.End <= within.End
+		if !inside || at.Wraps() {
 			return r.Assembly.Bases(ctx, at)
 		}
 		return layout.Bases(ctx, at)

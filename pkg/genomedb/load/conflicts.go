@@ -70,7 +70,8 @@ func checkUnmixed(m *folder.Manifest) error {
 	}
 
 	for _, d := range m.Databases {
-		if annotated[d.Owner] && d.Kind != "core" && d.Kind != chainschema.Kind && d.VCF == "" {
+		isOtherDump := d.Kind != "core" && d.Kind != chainschema.Kind && d.VCF == ""
+		if annotated[d.Owner] && isOtherDump {
 			return mixedError(d.Name)
 		}
 	}

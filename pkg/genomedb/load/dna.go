@@ -80,7 +80,8 @@ func (b *builder) addDNA(values []dump.Value) error {
 		offset = values[2].Int
 	}
 
-	if offset == 0 && id <= b.last && b.state.Rows > 0 && b.sorter == nil {
+	outOfOrder := offset == 0 && id <= b.last && b.state.Rows > 0
+	if outOfOrder && b.sorter == nil {
 		return errUnsorted
 	}
 	for at := 0; at == 0 || at < len(sequence); at += genomedb.DNAPiece {

@@ -297,7 +297,8 @@ func assemble(dir, base, parent string, files []file, want selection, read func(
 		return s, false, nil
 	}
 	var err error
-	if s.entry, s.release, s.genomes, err = identify(dir, base, parent); err != nil && (parent == "mysql" || want.any()) {
+	s.entry, s.release, s.genomes, err = identify(dir, base, parent)
+	if err != nil && (parent == "mysql" || want.any()) {
 		return s, false, nil // a mart or an internal Ensembl database
 	}
 	if err != nil || !want.matches(s) {

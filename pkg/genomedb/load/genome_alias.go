@@ -24,7 +24,8 @@ func fitName(ctx context.Context, db string, id organism.Identity) (organism.Ide
 		holder, taken := existing.Resolve(id.Name)
 
 		keepsLongName := loaded && earlier.Name == id.LongName
-		if keepsLongName || (!loaded && taken && holder.Name == id.Name) {
+		nameIsTaken := !loaded && taken && holder.Name == id.Name
+		if keepsLongName || nameIsTaken {
 			id = id.WithLongName()
 		}
 	}

@@ -251,8 +251,9 @@ func (p *partial) recover(ctx context.Context) (done bool, err error) {
 // close releases the folder. It removes the folder unless it holds work to resume.
 func (p *partial) close() error {
 	errs := []error{p.closeFile()}
-	if fetched, _ := filepath.Glob(p.path("fetch/*/*")); p.state.Pages == 0 || (len(p.state.Tables) == 0 &&
-		len(fetched) == 0) {
+	fetched, _ := filepath.Glob(p.path("fetch/*/*"))
+	hasProgress := len(p.state.Tables) > 0 || len(fetched) > 0
+	if p.state.Pages == 0 || !hasProgress {
 		errs = append(errs, os.RemoveAll(p.dir))
 	}
 	return errors.Join(append(errs, p.lock.Close())...)

@@ -133,7 +133,8 @@ func (e *crawler) follow(at *url.URL, folders []string) (next []string, err erro
 		}
 		entry, release, genomes, err := identify(name, name, base)
 		known = known || err == nil || name == "mysql"
-		if name == "mysql" || (err == nil && e.want.matches(source{entry: entry, release: release, genomes: genomes})) {
+		wanted := err == nil && e.want.matches(source{entry: entry, release: release, genomes: genomes})
+		if wanted || name == "mysql" {
 			next = append(next, name)
 		}
 	}

@@ -118,7 +118,8 @@ func (r *rowReader) unterminated(last dump.Field) error {
 	column := r.table.Columns[len(r.table.Columns)-1]
 	length := map[string]int{"date": len("2006-01-02"), "datetime": len("2006-01-02 15:04:05"),
 		"timestamp": len("2006-01-02 15:04:05")}[column.Type]
-	if r.table.published || (length > 0 && !last.Null && len(last.Data) < length) {
+	tooShort := length > 0 && !last.Null && len(last.Data) < length
+	if r.table.published || tooShort {
 		return r.rows.Errorf("the file ends without a newline, so column %s may be cut off: fetch the file again",
 			column.Name)
 	}

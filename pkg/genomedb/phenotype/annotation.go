@@ -55,7 +55,8 @@ func (r *rows) read(scan func(...any) error, more ...any) error {
 	var source, sequence, start, end *int64
 	err := scan(append([]any{&a.ID, &kind, &object, &a.Phenotype, &description, &source, &study, &sequence, &start,
 		&end}, more...)...)
-	if err != nil || source == nil || sequence == nil || start == nil || end == nil { // skip rows without a location
+	located := sequence != nil && start != nil && end != nil
+	if err != nil || source == nil || !located {
 		return err
 	}
 	var known bool

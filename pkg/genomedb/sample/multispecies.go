@@ -97,7 +97,9 @@ func ontology(r *rows) {
 			above[id][parent] = way{id, 1}
 			for far := 1; far < id; far++ {
 				w, ok := above[parent][far]
-				if have, known := above[id][far]; ok && (!known || w.distance+1 < have.distance) {
+				have, known := above[id][far]
+				isShorter := !known || w.distance+1 < have.distance
+				if ok && isShorter {
 					above[id][far] = way{w.via, w.distance + 1}
 				}
 			}

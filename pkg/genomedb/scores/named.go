@@ -187,7 +187,8 @@ func (r *rowReader) finish(s *settings) {
 	for i, column := range r.kept {
 		var types []Type // of the values that are the column's whole cell
 		for n, p := range r.values {
-			if p.at == i+1 && p.part == 0 && p.key == "" && p.regexp == nil {
+			wholeCell := p.part == 0 && p.key == "" && p.regexp == nil
+			if p.at == i+1 && wholeCell {
 				types = append(types, s.values[n].Type)
 			}
 		}

@@ -92,7 +92,8 @@ func readIndex(data []byte) (*index, error) {
 		x.header(c)
 	case "CSI\x01":
 		x.minShift, x.depth = c.int32(), c.int32()
-		if c.err == nil && (x.minShift < 1 || x.depth < 1 || x.depth > 9 || x.minShift+3*x.depth > 60) {
+		validBins := x.minShift >= 1 && x.depth >= 1 && x.depth <= 9 && x.minShift+3*x.depth <= 60
+		if c.err == nil && !validBins {
 			return nil, fmt.Errorf("its bins have %d levels from 2^%d bases up", x.depth, x.minShift)
 		}
 		header := &cursor{data: c.take(c.count(1))}

@@ -32,9 +32,10 @@ type stretch struct {
 // ignores read errors, which the following scan reports. It caches the result, because consecutive variants are often
 // close together.
 func (f *File) skip(k chunk, sequence string, start int) uint64 {
-	if l := f.last.Load(); l != nil && l.sequence == sequence && l.after < start && start <= l.upto && k.from <= l.at &&
-		l.at < k.to {
-		return l.at
+	last := f.last.Load()
+	coversStart := last != nil && last.sequence == sequence && last.after < start && start <= last.upto
+	if coversStart && k.from <= last.at && last.at < k.to {
+		return last.at
 	}
 
 	var blocks []int64

@@ -65,8 +65,10 @@ func (f Filter) passes(w *Words) (passes func(analysis int64, source, biotype st
 		return func(int64, string, string) bool { return true }, true
 	}
 	return func(analysis int64, source, biotype string) bool {
-		return (f.Logic == "" || analysis == wanted) && (f.Source == nil || same(source, *f.Source)) &&
-			(f.Biotypes == nil || slices.ContainsFunc(f.Biotypes, func(b string) bool { return same(b, biotype) }))
+		ofAnalysis := f.Logic == "" || analysis == wanted
+		ofSource := f.Source == nil || same(source, *f.Source)
+		ofBiotype := f.Biotypes == nil || slices.ContainsFunc(f.Biotypes, func(b string) bool { return same(b, biotype) })
+		return ofAnalysis && ofSource && ofBiotype
 	}, true
 }
 

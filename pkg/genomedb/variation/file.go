@@ -248,7 +248,8 @@ func (f fileReader) known(ctx context.Context, places []vcfstore.Variant) (*Know
 
 // covers reports whether a, from another file, has the place and all alleles of b. Of two equal ones, the first covers.
 func covers(a, b *vcfstore.Variant) bool {
-	if a.File == b.File || a.On.ID != b.On.ID || a.Start != b.Start || a.End != b.End {
+	samePlace := a.On.ID == b.On.ID && a.Start == b.Start && a.End == b.End
+	if a.File == b.File || !samePlace {
 		return false
 	}
 

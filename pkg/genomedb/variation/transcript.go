@@ -179,8 +179,8 @@ func (e *Effect) Substitution() (residue byte, ok bool) {
 		return 0, false
 	}
 	was, is := e.Alleles[0].Peptide, e.Alleles[1].Peptide
-	if len(was) != 1 || len(is) != 1 || was == is || was[0] < 'A' || was[0] > 'Z' ||
-		strings.IndexByte(residues, is[0]) < 0 {
+	isSubstitution := len(was) == 1 && len(is) == 1 && was != is
+	if !isSubstitution || was[0] < 'A' || was[0] > 'Z' || strings.IndexByte(residues, is[0]) < 0 {
 		return 0, false
 	}
 	return is[0], e.ProteinStart > 0

@@ -135,8 +135,9 @@ func (all Collections) Of(species *genomedb.Species) Collections {
 // Fits reports whether c is for the species and its assembly.
 func (c *Collection) Fits(species *genomedb.Species) bool {
 	name := strings.ToLower(c.Species)
-	return (name == species.Name || slices.Contains(species.Aliases, name)) &&
-		(c.Assembly == "" || strings.EqualFold(c.Assembly, species.Assembly))
+	ofSpecies := name == species.Name || slices.Contains(species.Aliases, name)
+	ofAssembly := c.Assembly == "" || strings.EqualFold(c.Assembly, species.Assembly)
+	return ofSpecies && ofAssembly
 }
 
 // File returns the file with records for a chromosome, and the chromosome's name in it. names are the chromosome's name

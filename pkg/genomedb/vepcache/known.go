@@ -195,7 +195,8 @@ func (c columns) place(line, separator string) (start, end int32, err error) {
 	for i := 0; i <= max(c.start, c.end) && err == nil; i++ {
 		value, rest, _ := strings.Cut(line, separator)
 		line = rest
-		if (i != c.start && i != c.end) || value == "" || value == "." {
+		isPosition := i == c.start || i == c.end
+		if !isPosition || value == "" || value == "." {
 			continue
 		}
 		var n int64

@@ -42,7 +42,8 @@ func RankOf(sequence string) Rank {
 // that ends otherwise.
 func Original(id string) string {
 	rest := strings.TrimRight(id, "0123456789")
-	if rest == id || (!strings.HasSuffix(rest, "_") && !strings.HasSuffix(rest, "-")) {
+	hasSeparator := strings.HasSuffix(rest, "_") || strings.HasSuffix(rest, "-")
+	if rest == id || !hasSeparator {
 		return ""
 	}
 	return rest[:len(rest)-1]

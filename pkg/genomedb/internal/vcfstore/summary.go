@@ -32,7 +32,8 @@ func (s *Store) CountWithin(ctx context.Context, on *assembly.Sequence, start, e
 		}
 		for i := range all {
 			v := &all[i]
-			if v.Start >= start && v.End <= end && !v.Structural() && v.Failed == "" {
+			inside := v.Start >= start && v.End <= end
+			if inside && !v.Structural() && v.Failed == "" {
 				count++
 			}
 		}

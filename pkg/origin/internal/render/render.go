@@ -145,7 +145,8 @@ func Error(format, data, root string, e *ensembl.Error) (body []byte, mediaType 
 // conversion.
 func Incremental(format string, a ensembl.Answer) bool {
 	_, long := a.Value.(ensembl.LongText)
-	return long || a.Series != nil || (a.Stream != nil && (a.Stream.Length < 0 || format == apispec.HTML))
+	needsRendering := a.Stream != nil && (a.Stream.Length < 0 || format == apispec.HTML)
+	return long || a.Series != nil || needsRendering
 }
 
 // Write renders an [Incremental] answer to w, without holding all of it in memory.

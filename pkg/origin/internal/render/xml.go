@@ -170,7 +170,8 @@ func escapeXML(s string) string {
 		return s
 	}
 	return xmlEscaper.Replace(strings.Map(func(c rune) rune {
-		if (c < ' ' && c != '\t' && c != '\n' && c != '\r') || c == 0xFFFE || c == 0xFFFF {
+		isControl := c < ' ' && c != '\t' && c != '\n' && c != '\r'
+		if isControl || c == 0xFFFE || c == 0xFFFF {
 			return -1
 		}
 		return c

@@ -52,7 +52,8 @@ func errorYAML(message string) []byte {
 	b.WriteString("---\nerror: ")
 	column := len("error: ")
 	for i, c := range s {
-		if c == ' ' && column > 80 && s == message && i+1 < len(s) && s[i+1] != ' ' {
+		lastSpace := c == ' ' && i+1 < len(s) && s[i+1] != ' '
+		if lastSpace && column > 80 && s == message {
 			b.WriteString("\n  ")
 			column = 2
 			continue

@@ -57,7 +57,8 @@ func errorsUpTo(a, b string, limit int) int {
 	}
 
 	rest := min(errorsUpTo(a[1:], b, limit-1), errorsUpTo(a, b[1:], limit-1), errorsUpTo(a[1:], b[1:], limit-1))
-	if len(a) > 1 && len(b) > 1 && a[0] == b[1] && a[1] == b[0] {
+	swapped := len(a) > 1 && len(b) > 1 && a[0] == b[1] && a[1] == b[0]
+	if swapped {
 		rest = min(rest, errorsUpTo(a[2:], b[2:], limit-1))
 	}
 	return 1 + rest

@@ -109,7 +109,8 @@ func (d *Database) addTableRow(row xreftable.Row, database string, target object
 
 	// As in the annotation's entries, only the label has a version.
 	bare := geneset.Unversioned(row.Accession)
-	if bare != row.Accession && (database == "CCDS" || strings.HasPrefix(database, "RefSeq_")) {
+	omitsVersions := database == "CCDS" || strings.HasPrefix(database, "RefSeq_")
+	if omitsVersions && bare != row.Accession {
 		entry.accession, entry.label = bare, cmp.Or(row.Label, row.Accession)
 	}
 

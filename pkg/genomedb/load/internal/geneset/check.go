@@ -34,7 +34,8 @@ const repeatedResidues = 20
 // beginsAgain reports whether a second protein begins exactly where an exon does: right after the first stop, or with
 // the same residues as the first protein.
 func beginsAgain(t *gff.Transcript, residues []byte) bool {
-	if len(t.Exons) == 1 || len(t.Indels) > 0 || t.CDS.Phase != 0 || len(residues) == 0 || residues[0] != 'M' {
+	hasStart := len(residues) > 0 && residues[0] == 'M'
+	if len(t.Exons) == 1 || len(t.Indels) > 0 || t.CDS.Phase != 0 || !hasStart {
 		return false
 	}
 
@@ -45,7 +46,8 @@ func beginsAgain(t *gff.Transcript, residues []byte) bool {
 		offset += exon.Len()
 
 		next := offset / 3
-		if offset <= 0 || offset%3 != 0 || next >= len(residues) || residues[next] != 'M' {
+		atCodon := offset > 0 && offset%3 == 0 && next < len(residues)
+		if !atCodon || residues[next] != 'M' {
 			continue
 		}
 

@@ -144,7 +144,8 @@ func (d *transcriptDraft) replacePrefixless() {
 	prefix := brakerPrefix.FindString(d.key)
 
 	declared := d.scope.transcripts[d.key[len(prefix):]]
-	if prefix == "" || declared == nil || declared.typ == nil || declared.hasParts() {
+	isEmptyRow := declared != nil && declared.typ != nil && !declared.hasParts()
+	if prefix == "" || !isEmptyRow {
 		return
 	}
 

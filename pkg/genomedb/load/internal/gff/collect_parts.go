@@ -96,7 +96,8 @@ func (r *reader) ownerNamed(name []byte) (*transcriptDraft, error) {
 	}
 
 	last := r.scope.lastTranscript
-	if last != nil && last.key == "" && !last.hasParts() && last.contains(row.Segment) {
+	awaitsName := last != nil && last.key == "" && !last.hasParts()
+	if awaitsName && last.contains(row.Segment) {
 		last.key = string(name)
 		last.ID = parseID(withoutType(unescape(name)), 0)
 		r.scope.transcripts[last.key] = last
@@ -120,7 +121,8 @@ func (r *reader) ownerNamed(name []byte) (*transcriptDraft, error) {
 // isInCopyOfGene reports whether the current row of a GTF lies in a second gene row with the ID of the draft's gene.
 func (r *reader) isInCopyOfGene(draft *transcriptDraft) bool {
 	gene, last := draft.gene, r.scope.lastGene
-	if draft.typ != nil || gene.typ == nil || last == gene || r.row.has(keyParent) || r.row.isTransSpliced() {
+	onlyGeneHasRow := draft.typ == nil && gene.typ != nil
+	if !onlyGeneHasRow || last == gene || r.row.has(keyParent) || r.row.isTransSpliced() {
 		return false
 	}
 

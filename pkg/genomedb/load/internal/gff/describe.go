@@ -175,7 +175,8 @@ func (r *reader) describeProtein(draft *transcriptDraft, p *part) error {
 	count := len(draft.proteins)
 	isNew := count == 0 || draft.proteins[count-1].key != string(name)
 
-	if isNew && count > 0 && draft.key == "" && p.rank > 1 && p.rank == uint32(draft.proteins[count-1].rank)+1 {
+	followsLast := count > 0 && p.rank > 1 && p.rank == uint32(draft.proteins[count-1].rank)+1
+	if isNew && draft.key == "" && followsLast {
 		isNew = false
 		r.inferred.add("CDS rows joined to the row before by their exon number, despite another protein_id", r.line)
 	}

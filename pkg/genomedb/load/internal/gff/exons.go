@@ -81,7 +81,8 @@ func ranksDefyPositions(parts []part) bool {
 
 	for i := 1; i < len(parts); i++ {
 		a, b := &parts[i-1], &parts[i]
-		if !a.ranked || !b.ranked || a.rank == 0 || b.rank == 0 || a.rank == b.rank {
+		numbered := a.ranked && b.ranked && a.rank != 0 && b.rank != 0
+		if !numbered || a.rank == b.rank {
 			return false
 		}
 
