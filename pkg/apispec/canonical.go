@@ -137,25 +137,25 @@ func (r Request) appendPath(b []byte) []byte {
 		}
 		b = escape(b, seg)
 	}
-	return guardSuffix(b)
+	return escapeFormatSuffix(b)
 }
 
 // pattern returns the first of the endpoint's paths and aliases that has exactly the request's path parameters.
 func (r Request) pattern() string {
-	if len(r.Endpoint.Aliases) == 0 || r.fills(r.Endpoint.Path) {
+	if len(r.Endpoint.Aliases) == 0 || r.fitsPathParams(r.Endpoint.Path) {
 		return r.Endpoint.Path
 	}
 
 	for _, alias := range r.Endpoint.Aliases {
-		if r.fills(alias) {
+		if r.fitsPathParams(alias) {
 			return alias
 		}
 	}
 	return r.Endpoint.Path
 }
 
-// fills reports whether a pattern has exactly the request's path parameters.
-func (r Request) fills(pattern string) bool {
+// fitsPathParams reports whether a pattern has exactly the request's path parameters.
+func (r Request) fitsPathParams(pattern string) bool {
 	n := 0
 	for seg := range strings.SplitSeq(pattern, "/") {
 		name, isParam := paramSegment(seg)
@@ -170,9 +170,9 @@ func (r Request) fills(pattern string) bool {
 	return n == len(r.Path)
 }
 
-// guardSuffix escapes the last dot if the path looks as if it had a format suffix, as an ID ending in ".json" does.
-// Otherwise the origin would strip the suffix.
-func guardSuffix(path []byte) []byte {
+// escapeFormatSuffix escapes the last dot if the path looks as if it had a format suffix, as an ID ending in ".json"
+// does. Otherwise the origin would strip the suffix.
+func escapeFormatSuffix(path []byte) []byte {
 	dot := bytes.LastIndexByte(path, '.')
 	if dot < 0 || extensions[string(path[dot+1:])] == "" {
 		return path

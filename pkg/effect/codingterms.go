@@ -14,7 +14,7 @@ func (s *site) codingTerms() Terms {
 		deletesStop := e.Seq == "" && s.p.hasStop() && overlaps(e.Range, Range{s.p.CodingEnd - 2, s.p.CodingEnd})
 		return termIf(StopLost, deletesStop) | s.conventionalWithoutProtein() // in any frame
 	}
-	return s.conventional(c.terms()|c.retained(e.Range), &c, &e)
+	return s.conventional(c.terms()|c.retainedCodonTerms(e.Range), &c, &e)
 }
 
 // terms returns the terms for the difference between the proteins.
@@ -50,9 +50,9 @@ func (c *comparison) terms() (t Terms) {
 	return t | c.inFrameTerms()
 }
 
-// retained returns the terms for a start or stop codon that still works, although an allele replaces this interval of
-// the cDNA.
-func (c *comparison) retained(replaced Range) Terms {
+// retainedCodonTerms returns the terms for a start or stop codon that still works, although an allele replaces this
+// interval of the cDNA.
+func (c *comparison) retainedCodonTerms(replaced Range) Terms {
 	p := c.p
 	if c.startLost || !isACGT(c.Seq) {
 		return 0

@@ -35,7 +35,7 @@ func (p *Prepared) compare(e splicedEdit) (c comparison, ok bool) {
 		if !c.startLost {
 			return c, false
 		}
-		c.loseFrame()
+		c.recordLostStart()
 	}
 
 	c.translate()
@@ -101,13 +101,13 @@ func (c *comparison) findStart(given splicedEdit) bool {
 	case inCDS:
 		c.startLost = true
 	default:
-		c.loseFrame()
+		c.recordLostStart()
 	}
 	return true
 }
 
-// loseFrame records a lost start after which no frame is left to compare.
-func (c *comparison) loseFrame() {
+// recordLostStart records a lost start after which no frame is left to compare.
+func (c *comparison) recordLostStart() {
 	start := cut(c.p.cds, 0, 3)
 	*c = comparison{p: c.p, Edit: Edit{Range{1, len(start)}, start}, startLost: true}
 }
@@ -156,7 +156,7 @@ func (c *comparison) translate() {
 	if c.passesEnd {
 		newCodons.End = (c.End + grows) / 3
 	}
-	c.from, c.to = spell(c.codons, p.residueAt), spell(newCodons, c.residueAt)
+	c.from, c.to = residuesOf(c.codons, p.residueAt), residuesOf(newCodons, c.residueAt)
 
 	for c.differs = c.codons.Start; grows != 0 || c.differs <= c.codons.End; c.differs++ {
 		was := p.residueAt(c.differs)
@@ -173,8 +173,8 @@ func (c *comparison) translate() {
 // extends reports whether the protein keeps all its residues and then continues.
 func (c *comparison) extends() bool { return !c.same && c.p.residueAt(c.differs) == '*' }
 
-// spell returns the residues of an interval.
-func spell(r Range, residueAt func(int) byte) string {
+// residuesOf returns the residues of an interval.
+func residuesOf(r Range, residueAt func(int) byte) string {
 	if r.Start == r.End {
 		return letter(residueAt(r.Start))
 	}

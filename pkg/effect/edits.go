@@ -64,7 +64,7 @@ func (p *Prepared) Align(v *Variant, genome Bases) Variant {
 			continue
 		}
 
-		aligned, ok := p.across(gap, left, genome)
+		aligned, ok := p.moveToGap(gap, left, genome)
 		if ok {
 			return aligned
 		}
@@ -72,9 +72,9 @@ func (p *Prepared) Align(v *Variant, genome Bases) Variant {
 	return *v
 }
 
-// across moves a left-aligned indel to the gap between two pieces. It returns false unless the result is the
+// moveToGap moves a left-aligned indel to the gap between two pieces. It returns false unless the result is the
 // transcript's own sequence. A deletion keeps its flanking bases, because the deleted ones have no cDNA position.
-func (p *Prepared) across(gap Range, indel Variant, genome Bases) (aligned Variant, ok bool) {
+func (p *Prepared) moveToGap(gap Range, indel Variant, genome Bases) (aligned Variant, ok bool) {
 	exon := p.exons[p.exons.search(gap.Start-1)]
 	if gap.End >= exon.End {
 		return aligned, false

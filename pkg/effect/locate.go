@@ -101,9 +101,9 @@ func (p *Prepared) resolve(n hgvs.Name, genome Bases) (Located, error) {
 		s.Start, s.End = s.End, s.Start
 	}
 
-	misfit := p.misfit(n, n.Start, start)
+	misfit := p.whyOffsetIsWrong(n, n.Start, start)
 	if misfit == "" {
-		misfit = p.misfit(n, n.End, end)
+		misfit = p.whyOffsetIsWrong(n, n.End, end)
 	}
 
 	stated := statedLength(n)
@@ -186,9 +186,9 @@ func (p *Prepared) cdnaPosition(at hgvs.Position, numbering byte) int {
 	return first + position - 1
 }
 
-// misfit explains why the offset of a position does not lead into an intron or out of the transcript. anchor is the
-// genomic position from which it counts.
-func (p *Prepared) misfit(n hgvs.Name, at hgvs.Position, anchor int) string {
+// whyOffsetIsWrong explains why the offset of a position does not lead into an intron or out of the transcript. anchor
+// is the genomic position from which it counts.
+func (p *Prepared) whyOffsetIsWrong(n hgvs.Name, at hgvs.Position, anchor int) string {
 	if at.After && at.Base < 0 {
 		return fmt.Sprintf("%s is not a position", at.Append(nil))
 	}

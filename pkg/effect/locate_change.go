@@ -143,7 +143,7 @@ func (s target) checkBases(ref, own string) (mismatch string, err error) {
 	n := s.name
 	optional := statedLength(n) > 0 // the Perl server checks only the bases of a substitution
 
-	fits := func(bases string) bool { return n.Ref == bases || (optional && agree(n.Ref, bases)) }
+	fits := func(bases string) bool { return n.Ref == bases || (optional && equalWhereKnown(n.Ref, bases)) }
 	switch {
 	case n.Ref == "" || fits(own):
 		return "", nil
@@ -157,8 +157,8 @@ func (s target) checkBases(ref, own string) (mismatch string, err error) {
 		unversioned(n.Reference), s.Start, s.End, shortened(own), n.Text, n.Ref)}
 }
 
-// agree reports whether two sequences of one length are equal wherever both are known.
-func agree(a, b string) bool {
+// equalWhereKnown reports whether two sequences of one length are equal wherever both are known.
+func equalWhereKnown(a, b string) bool {
 	for i := range len(a) {
 		if a[i] != b[i] && a[i] != 'N' && b[i] != 'N' {
 			return false

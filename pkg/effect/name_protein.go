@@ -62,7 +62,7 @@ func (c *comparison) name() hgvs.Name {
 		return n
 
 	case !c.shifted && stop > 0:
-		return c.nameOf(hgvs.Replacement, Range{c.differs, c.codons.End}, spell(Range{c.differs, stop}, c.residueAt))
+		return c.nameOf(hgvs.Replacement, Range{c.differs, c.codons.End}, residuesOf(Range{c.differs, stop}, c.residueAt))
 	}
 
 	n := c.nameOf(hgvs.Frameshift, at, first)
@@ -95,7 +95,7 @@ func (c *comparison) nameInFrame() hgvs.Name {
 	}
 	old.End = max(old.End, 1) // no residue precedes the first, so an insertion there replaces it
 
-	residues := throughStop(spell(Range{old.Start, old.End + added}, c.residueAt))
+	residues := throughStop(residuesOf(Range{old.Start, old.End + added}, c.residueAt))
 	copied := Range{old.Start - len(residues), old.End}
 
 	switch {
@@ -105,7 +105,7 @@ func (c *comparison) nameInFrame() hgvs.Name {
 		return c.nameOf(hgvs.Substitution, Range{old.Start, old.Start}, residues)
 	case old.Start <= old.End:
 		return c.nameOf(hgvs.Replacement, old, residues)
-	case spell(copied, p.residueAt) == residues:
+	case residuesOf(copied, p.residueAt) == residues:
 		return c.nameOf(hgvs.Duplication, copied, "")
 	}
 	return c.nameOf(hgvs.Insertion, Range{old.End, old.Start}, residues)

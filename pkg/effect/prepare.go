@@ -87,7 +87,7 @@ func (p *Prepared) prepare() error {
 	for _, m := range p.MatureMiRNA {
 		p.mature = p.appendOnGenome(p.mature, m)
 	}
-	p.regular = regular(p)
+	p.regular = allowsShortcuts(p)
 
 	if p.CodingStart == 0 && p.CodingEnd == 0 {
 		return nil

@@ -8,9 +8,9 @@ import "strings"
 // A variant has no splice term if more than this many bases separate it from the other side of every splice site.
 const intronMargin, exonMargin = 17, 3
 
-// regular reports whether the shortcuts apply to a transcript. It must have no edits, no mature miRNA, and no intron or
-// exon so short that a splice term reaches past it.
-func regular(p *Prepared) bool {
+// allowsShortcuts reports whether the shortcuts apply to a transcript. It must have no edits, no mature miRNA, and no
+// intron or exon so short that a splice term reaches past it.
+func allowsShortcuts(p *Prepared) bool {
 	for i := 1; i < len(p.exons); i++ {
 		if p.exons[i].Start-p.exons[i-1].End <= intronMargin || p.exons[i].End-p.exons[i].Start < exonMargin {
 			return false

@@ -1,6 +1,6 @@
 // Package genomedb reads databases of the Ensembl schema from a MySQL or MariaDB server, or from the SQLite files that
 // package load builds. A data folder has a file for each database (see package folder), and a single file holds them
-// all. In a file, the table gene of the database homo_sapiens_core is named "homo_sapiens_core.gene", and a catalogue
+// all. In a file, the table gene of the database homo_sapiens_core is named "homo_sapiens_core.gene", and a further
 // table lists the databases.
 //
 // A [Registry] holds the species and their databases. A [Database] runs queries whose table names are in braces:

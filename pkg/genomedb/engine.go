@@ -6,8 +6,8 @@ import (
 	"log/slog"
 )
 
-// source holds the databases of a Registry: a folder, a single file or a database server.
-type source interface {
+// storage holds the databases of a Registry: a folder, a single file or a database server.
+type storage interface {
 	// list returns the databases with their meta values, sorted by owner and kind. It reads no schemas.
 	list(ctx context.Context, logger *slog.Logger) ([]*Database, error)
 	ping(ctx context.Context, r *Registry) error

@@ -15,7 +15,7 @@ import (
 const maxHashedFile = 1 << 30
 
 // Fingerprint identifies the database's content. On a database server it covers only the name and the meta table,
-// because a server has no cheap checksum on which its replicas agree.
+// because a server has no cheap checksum on which its standby servers agree.
 func (d *Database) Fingerprint() string {
 	if d.inFolder != nil {
 		return d.inFolder.summary.Fingerprint

@@ -102,14 +102,14 @@ func (f *dataFolder) database(s folder.Database, logger *slog.Logger) (*Database
 // ping queries one database, so that its cost does not grow with their number.
 func (f *dataFolder) ping(ctx context.Context, r *Registry) error {
 	if r.main != nil && r.main.Held() {
-		return r.main.inFolder.readCatalogueRow(ctx)
+		return r.main.inFolder.readFirstEntry(ctx)
 	}
 
 	first := slices.IndexFunc(r.databases, (*Database).Held)
 	if first < 0 {
 		return nil
 	}
-	return r.databases[first].inFolder.readCatalogueRow(ctx)
+	return r.databases[first].inFolder.readFirstEntry(ctx)
 }
 
 func (f *dataFolder) edition(r *Registry) string { return r.contentEdition() }

@@ -65,7 +65,7 @@ func OpenFollower(ctx context.Context, c FollowConfig) (*Follower, error) {
 		f.Every = 250 * time.Millisecond
 	}
 
-	f.seen = f.watched()
+	f.seen = f.statWatchedFile()
 	current, err := openAfter(ctx, c.Config, f.pool, nil)
 	if err != nil {
 		return nil, errors.Join(err, f.pool.Close())
@@ -102,8 +102,9 @@ func (f *Follower) Close() error {
 	return errors.Join(f.current.Close(), f.pool.Close())
 }
 
-// watched describes the single file or the folder's manifest, following symbolic links. It returns nil on error.
-func (f *Follower) watched() os.FileInfo {
+// statWatchedFile describes the single file or the folder's manifest, following symbolic links. It returns nil on
+// error.
+func (f *Follower) statWatchedFile() os.FileInfo {
 	info, err := os.Stat(f.SQLite)
 	if err == nil && info.IsDir() {
 		info, err = os.Stat(filepath.Join(f.SQLite, folder.ManifestName))
@@ -124,8 +125,8 @@ func sameFile(a, b os.FileInfo) bool {
 
 // check reopens the databases if they have changed, if a retry is due, or if forced is true.
 func (f *Follower) check(ctx context.Context, forced bool) {
-	now := f.watched()
-	fresh := forced || f.settled(now) || f.signedAnew()
+	now := f.statWatchedFile()
+	fresh := forced || f.isNewAndStable(now) || f.signatureChanged()
 	if fresh {
 		f.seen, f.changed, f.retryWait, f.failure = now, nil, 0, ""
 	} else if !sameFile(now, f.seen) || !f.retryDue() { // a new file is tried once it has settled
@@ -155,8 +156,9 @@ func (f *Follower) check(ctx context.Context, forced bool) {
 	}
 }
 
-// settled reports whether the watched file is new, and unchanged since the previous check. A copy may be in progress.
-func (f *Follower) settled(now os.FileInfo) bool {
+// isNewAndStable reports whether the watched file is new, and unchanged since the previous check. A copy may be in
+// progress.
+func (f *Follower) isNewAndStable(now os.FileInfo) bool {
 	if now == nil || sameFile(now, f.seen) { // a deleted file stays readable while it is open
 		f.changed = nil
 		return false
@@ -167,8 +169,9 @@ func (f *Follower) settled(now os.FileInfo) bool {
 	return unchanged
 }
 
-// signedAnew reports whether the current manifest has got a signature, or one of another key, since the previous check.
-func (f *Follower) signedAnew() bool {
+// signatureChanged reports whether the current manifest has got a signature, or one of another key, since the previous
+// check.
+func (f *Follower) signatureChanged() bool {
 	snapshot := f.current.snapshot
 	if snapshot == nil {
 		return false

@@ -36,7 +36,7 @@ type Config struct {
 // Registry holds the species and databases of one folder, file or server. It is immutable and safe for concurrent use
 // until Close.
 type Registry struct {
-	source   source
+	storage  storage
 	snapshot *folder.Snapshot // nil unless the source is a folder
 	keyID    string           // of the manifest's signature when it was opened, or ""
 	pool     *sqlitepool.Pool // nil if a Follower owns it
@@ -87,7 +87,7 @@ func openAfter(ctx context.Context, c Config, pool *sqlitepool.Pool, previous *R
 	}
 
 	r := &Registry{}
-	if err := r.openSource(c, pool); err != nil {
+	if err := r.openStorage(c, pool); err != nil {
 		return nil, err
 	}
 
@@ -101,13 +101,13 @@ func openAfter(ctx context.Context, c Config, pool *sqlitepool.Pool, previous *R
 	return r, nil
 }
 
-func (r *Registry) openSource(c Config, pool *sqlitepool.Pool) (err error) {
+func (r *Registry) openStorage(c Config, pool *sqlitepool.Pool) (err error) {
 	switch {
 	case c.SQLite != "" && c.DSN != "":
 		return errors.New("genomedb: both a file and a server are given; give one")
 
 	case c.DSN != "":
-		r.source, err = openServer(c)
+		r.storage, err = openServer(c)
 		return err
 
 	case c.SQLite == "":
@@ -119,11 +119,11 @@ func (r *Registry) openSource(c Config, pool *sqlitepool.Pool) (err error) {
 			return fmt.Errorf("genomedb: %w", err)
 		}
 		r.keyID = r.snapshot.KeyID()
-		r.source = &dataFolder{snapshot: r.snapshot, pool: pool}
+		r.storage = &dataFolder{snapshot: r.snapshot, pool: pool}
 		return nil
 	}
 
-	r.source, err = openFile(pool, c.SQLite, reservedConnections())
+	r.storage, err = openFile(pool, c.SQLite, reservedConnections())
 	return err
 }
 
@@ -141,7 +141,7 @@ func (r *Registry) close() error {
 		}
 	}
 
-	errs = append(errs, r.ids.close(), r.source.close())
+	errs = append(errs, r.ids.close(), r.storage.close())
 	if r.pool != nil {
 		errs = append(errs, r.pool.Close())
 	}
@@ -149,7 +149,7 @@ func (r *Registry) close() error {
 }
 
 // Ping checks that the databases can be queried.
-func (r *Registry) Ping(ctx context.Context) error { return r.source.ping(ctx, r) }
+func (r *Registry) Ping(ctx context.Context) error { return r.storage.ping(ctx, r) }
 
 // Serial returns the serial number of a folder's manifest, which grows with each change. For a single file or a server
 // it returns 0.
@@ -186,7 +186,7 @@ func (r *Registry) Data() string {
 
 // Edition distinguishes this data from other data of the same release. Copies of a folder or file have the same
 // edition.
-func (r *Registry) Edition() string { return r.source.edition(r) }
+func (r *Registry) Edition() string { return r.storage.edition(r) }
 
 // Databases returns all databases, sorted by owner and kind.
 func (r *Registry) Databases() []*Database { return slices.Clone(r.databases) }
@@ -229,7 +229,7 @@ func (r *Registry) Owned(owner, kind string) (*Database, bool) {
 
 // read fills the registry.
 func (r *Registry) read(ctx context.Context, previous *Registry, logger *slog.Logger) error {
-	list, err := r.source.list(ctx, logger)
+	list, err := r.storage.list(ctx, logger)
 	if err != nil {
 		return err
 	}

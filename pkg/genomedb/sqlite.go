@@ -83,7 +83,7 @@ func (f file) tables(ctx context.Context, database string, names []string) (map[
 	return all[database], err
 }
 
-func (f file) readCatalogueRow(ctx context.Context) error {
+func (f file) readFirstEntry(ctx context.Context) error {
 	var one int
 	return f.QueryRowContext(ctx, `SELECT 1 FROM "`+CatalogueTable+`" LIMIT 1`).Scan(&one)
 }
@@ -169,7 +169,7 @@ func (f *singleFile) readDatabases(ctx context.Context, logger *slog.Logger) ([]
 	return list, f.identify(ctx, list, logger)
 }
 
-func (f *singleFile) ping(ctx context.Context, _ *Registry) error { return f.readCatalogueRow(ctx) }
+func (f *singleFile) ping(ctx context.Context, _ *Registry) error { return f.readFirstEntry(ctx) }
 
 func (f *singleFile) edition(r *Registry) string { return r.contentEdition() }
 

@@ -118,7 +118,7 @@ func (a *attempt) verdict(err error) error {
 		return errDeclined
 	}
 
-	reason := a.misleading(a.gap)
+	reason := a.whyMisleading(a.gap)
 	if reason == "" && !a.kept && len(a.gap.Lacking) > 0 {
 		reason = lacks(a.gap.Lacking)
 	}
@@ -132,8 +132,8 @@ func (a *attempt) verdict(err error) error {
 	return err
 }
 
-// misleading says why a response with this gap could be wrong, and not only incomplete. Otherwise it returns "".
-func (a *attempt) misleading(gap coverage.Gap) string {
+// whyMisleading says why a response with this gap could be wrong, and not only incomplete. Otherwise it returns "".
+func (a *attempt) whyMisleading(gap coverage.Gap) string {
 	anySpecies := slices.Contains(gap.Lacking, coverage.OtherSpecies)
 
 	switch {
@@ -167,8 +167,8 @@ func unavailable(message string) *ensembl.Error {
 	return &ensembl.Error{Status: http.StatusServiceUnavailable, Message: message}
 }
 
-// judgeLines makes each line of a stream fail if it has a gap that the response's header does not tell.
-func (a *attempt) judgeLines(lines ensembl.Lines) ensembl.Lines {
+// failLinesWithGaps makes each line of a stream fail if it has a gap that the response's header does not tell.
+func (a *attempt) failLinesWithGaps(lines ensembl.Lines) ensembl.Lines {
 	if a == nil {
 		return lines
 	}
@@ -178,20 +178,20 @@ func (a *attempt) judgeLines(lines ensembl.Lines) ensembl.Lines {
 		ctx, groupTrace := genomedb.WithTrace(ctx)
 		appendLine, err := prepare(ctx, group)
 		if err != nil {
-			return nil, a.judgeLine(groupTrace, told, err)
+			return nil, a.lineGapError(groupTrace, told, err)
 		}
 
 		return func(ctx context.Context, dst []byte, i int) ([]byte, error) {
 			ctx, trace := genomedb.WithTrace(ctx)
 			out, err := appendLine(ctx, dst, i)
-			return out, a.judgeLine(trace, told, err)
+			return out, a.lineGapError(trace, told, err)
 		}, nil
 	}
 	return lines
 }
 
-// judgeLine returns the error of a line with this trace, given the handler's.
-func (a *attempt) judgeLine(trace *genomedb.Trace, told []string, err error) error {
+// lineGapError returns the error of a line with this trace, given the handler's.
+func (a *attempt) lineGapError(trace *genomedb.Trace, told []string, err error) error {
 	_, missed, wanted := trace.Recorded()
 	if len(missed) == 0 && len(wanted) == 0 {
 		return err
@@ -202,7 +202,7 @@ func (a *attempt) judgeLine(trace *genomedb.Trace, told []string, err error) err
 		return a.refusal(lacks(gap.Lacking))
 	}
 
-	reason := a.misleading(gap)
+	reason := a.whyMisleading(gap)
 	if reason != "" {
 		return a.refusal(reason)
 	}

@@ -34,8 +34,8 @@ func NewBudget(bytes int64) *Budget {
 	return &Budget{memory: budget.Budget{Limit: bytes}, disk: spill.Disk{Limit: spoolBytes}}
 }
 
-// intake returns the receiver of request bodies.
-func (cfg *Config) intake() budget.Intake {
+// bodyReceiver returns the receiver of request bodies.
+func (cfg *Config) bodyReceiver() budget.Intake {
 	in := budget.Intake{Budget: &cfg.Budget.memory, Disk: &cfg.Budget.disk, Max: MaxBody, Copies: bodyCopies}
 	if cfg.Upstream == nil { // a mirror parses only short lists
 		in.PerValue = valueBytes
@@ -83,7 +83,7 @@ func (h *Handler) serveWithinBudget(w http.ResponseWriter, r *http.Request, s *s
 	}
 
 	if hasBody {
-		body, err := h.cfg.intake().Receive(r.Context(), client, r.Body, r.ContentLength)
+		body, err := h.cfg.bodyReceiver().Receive(r.Context(), client, r.Body, r.ContentLength)
 		switch {
 		case errors.Is(err, budget.ErrFull):
 			h.refuseForMemory(w, r, s)

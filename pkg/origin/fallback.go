@@ -57,7 +57,7 @@ func (h *Handler) CheckFallback(ctx context.Context, genome *genomedb.Registry) 
 
 	conflicts := coverage.New(genome, complete).Conflicts()
 	if len(conflicts) == 0 {
-		h.adopt(complete)
+		h.publishSurvey(complete)
 		return nil
 	}
 	if len(conflicts) > 3 {
@@ -116,7 +116,7 @@ func (h *Handler) compare(ctx context.Context) error {
 		}
 
 		if !sameSpecies(s.genome, found, s.coverage.Complete) {
-			h.adopt(found)
+			h.publishSurvey(found)
 		}
 		return nil, nil
 	})
@@ -129,8 +129,8 @@ func (h *Handler) compare(ctx context.Context) error {
 	}
 }
 
-// adopt publishes a survey, unless the fallback's release has changed since.
-func (h *Handler) adopt(found coverage.Complete) {
+// publishSurvey publishes a survey, unless the fallback's release has changed since.
+func (h *Handler) publishSurvey(found coverage.Complete) {
 	h.updateFallback(func(f *fallback) {
 		if f.complete.Release == found.Release {
 			f.complete.Species, f.complete.Absent = found.Species, found.Absent
@@ -165,11 +165,11 @@ func (h *Handler) updateFallback(change func(*fallback)) {
 	defer h.switching.Unlock()
 
 	change(h.fallback)
-	h.state.Swap(h.cover(h.state.Load().local)).leave()
+	h.state.Swap(h.stateWithFallback(h.state.Load().local)).leave()
 }
 
-// cover returns the state that serves the data of local together with the fallback. It keeps local in use.
-func (h *Handler) cover(local *state) *state {
+// stateWithFallback returns the state that serves the data of local together with the fallback. It keeps local in use.
+func (h *Handler) stateWithFallback(local *state) *state {
 	cov := coverage.New(local.genome, h.fallback.complete)
 	c := h.joinCatalogues(local, cov)
 

@@ -45,7 +45,7 @@ func (d *dispatcher) serveLines(
 	from := &bodyReader{Reader: r.Body, c: c}
 	in := spool.New(from, &d.spooled)
 	m.after = func() {
-		from.linger(in.Released())
+		from.drainBody(in.Released())
 		if from.err != io.EOF {
 			respond.CloseAfter(w)
 		}
@@ -76,7 +76,7 @@ func (d *dispatcher) serveLines(
 	defer lines.release()
 
 	if lines.isObject {
-		body, err := d.cfg.intake().Receive(ctx, turns.ClientFrom(ctx), lines.in, -1)
+		body, err := d.cfg.bodyReceiver().Receive(ctx, turns.ClientFrom(ctx), lines.in, -1)
 		if errors.Is(err, budget.ErrFull) {
 			w.Header().Set("Retry-After", "5")
 			return unavailable(noMemoryMessage)
@@ -109,7 +109,7 @@ func (d *dispatcher) serveLines(
 	if err != nil {
 		return err
 	}
-	answers = partial.judgeLines(answers)
+	answers = partial.failLinesWithGaps(answers)
 
 	if lines.object != nil {
 		lines = &lineReader{given: answers.Given}
@@ -162,9 +162,9 @@ const (
 	lingerTime = 30 * time.Second
 )
 
-// linger drains the request body after the response has ended early. Closing a connection with unread data resets it,
-// and the client may then lose the response.
-func (s *bodyReader) linger(released <-chan struct{}) {
+// drainBody drains the request body after the response has ended early. Closing a connection with unread data resets
+// it, and the client may then lose the response.
+func (s *bodyReader) drainBody(released <-chan struct{}) {
 	select {
 	case <-released:
 	default:

@@ -84,7 +84,7 @@ func (b Batch) Run(ctx context.Context, cfg Config, in io.Reader, out io.Writer)
 
 	q := newQueue(ctx, d, call.Endpoint.ID, b.counted(answers), lines)
 	q.notify = b.Notify
-	q.enlarge(min(max(localBuffers/(d.lineWorkers*lineBufferSize), 1), maxLocalScale))
+	q.lengthenGroups(min(max(localBuffers/(d.lineWorkers*lineBufferSize), 1), maxLocalScale))
 	q.running.Go(q.begin)
 	defer func() {
 		cancel()

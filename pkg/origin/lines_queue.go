@@ -78,9 +78,9 @@ func newQueue(ctx context.Context, d *dispatcher, endpoint string, answers ensem
 	return q
 }
 
-// enlarge makes the groups longer, for a batch whose client does not wait for single lines. Workers that are far apart
-// in a sorted file do not read the same genes and bases twice.
-func (q *queue) enlarge(scale int) {
+// lengthenGroups makes the groups longer, for a batch whose client does not wait for single lines. Workers that are far
+// apart in a sorted file do not read the same genes and bases twice.
+func (q *queue) lengthenGroups(scale int) {
 	q.scale, q.lines.scale = scale, scale
 	q.buffers = &sync.Pool{New: func() any { return newLineBuffer(scale) }}
 }

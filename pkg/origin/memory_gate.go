@@ -9,9 +9,9 @@ import (
 // gateHold is the longest time for which one request keeps others from starting. Its client may be slow to read.
 const gateHold = 2 * time.Second
 
-// memoryShort reports whether further requests would take the process beyond its memory. Long responses that wait for
-// a reservation still hold their data. They show the shortage before the next garbage collection does.
-func (a *admission) memoryShort() bool {
+// isShortOfMemory reports whether further requests would take the process beyond its memory. Long responses that wait
+// for a reservation still hold their data. They show the shortage before the next garbage collection does.
+func (a *admission) isShortOfMemory() bool {
 	if a.processShort == nil {
 		return false
 	}
@@ -29,7 +29,7 @@ func (p *permit) start(ctx context.Context) (end func(), err error) {
 	if err := p.take(ctx); err != nil {
 		return end, err
 	}
-	if p.canary || !p.admission.memoryShort() {
+	if p.canary || !p.admission.isShortOfMemory() {
 		return end, nil
 	}
 	p.leave()
@@ -41,7 +41,7 @@ func (p *permit) start(ctx context.Context) (end func(), err error) {
 	release := sync.OnceFunc(func() { gate.Release(client) })
 
 	// The requests behind this one go on as soon as it has a worker, unless memory is short again by then.
-	if err := p.take(ctx); err != nil || !p.admission.memoryShort() {
+	if err := p.take(ctx); err != nil || !p.admission.isShortOfMemory() {
 		release()
 		return end, err
 	}

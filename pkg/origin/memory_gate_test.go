@@ -69,19 +69,19 @@ func TestWaitingBodiesMakeMemoryShort(t *testing.T) {
 		a := newAdmission(Config{Budget: NewBudget(2 * longCost), MemoryShort: func() bool { return false }}, nil)
 
 		first, err := a.reserve(t.Context(), budget.Response, longCost)
-		if err != nil || a.memoryShort() {
-			t.Fatalf("a body that fits: %v, short %v", err, a.memoryShort())
+		if err != nil || a.isShortOfMemory() {
+			t.Fatalf("a body that fits: %v, short %v", err, a.isShortOfMemory())
 		}
 
 		go a.reserve(t.Context(), budget.Response, longCost)
 		synctest.Wait()
-		if !a.memoryShort() {
+		if !a.isShortOfMemory() {
 			t.Error("memory is not short while a body waits")
 		}
 
 		first.Release()
 		synctest.Wait()
-		if a.memoryShort() {
+		if a.isShortOfMemory() {
 			t.Error("memory is still short after the wait")
 		}
 	})

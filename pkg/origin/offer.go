@@ -24,8 +24,8 @@ const (
 	downloadBytes = 48 << 10
 )
 
-// serveOffered sends a file of the published folder.
-func (h *Handler) serveOffered(w http.ResponseWriter, r *http.Request) {
+// servePublishedFile sends a file of the published folder.
+func (h *Handler) servePublishedFile(w http.ResponseWriter, r *http.Request) {
 	rec := &recorder{ResponseWriter: w}
 	defer h.observe(rec, r, offerID, time.Now())
 
@@ -36,7 +36,7 @@ func (h *Handler) serveOffered(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	err := h.sendOffered(rec, r, turns.ClientOf(address), strings.TrimPrefix(r.URL.Path, offerPrefix))
+	err := h.sendPublishedFile(rec, r, turns.ClientOf(address), strings.TrimPrefix(r.URL.Path, offerPrefix))
 	switch {
 	case errors.Is(err, errManyDownloads):
 		rec.Header().Set("Retry-After", "5")
@@ -52,8 +52,8 @@ func (h *Handler) serveOffered(w http.ResponseWriter, r *http.Request) {
 
 var errManyDownloads = unavailable("The server is at its limit of downloads. Try again in a few seconds.")
 
-// sendOffered sends a file or the requested ranges of it. If it returns an error, it has sent nothing.
-func (h *Handler) sendOffered(w http.ResponseWriter, r *http.Request, client turns.Client, path string) error {
+// sendPublishedFile sends a file or the requested ranges of it. If it returns an error, it has sent nothing.
+func (h *Handler) sendPublishedFile(w http.ResponseWriter, r *http.Request, client turns.Client, path string) error {
 	s := h.use()
 	f, err := s.genome.OpenPublished(path)
 	s.leave() // a long download must not keep a replaced release open

@@ -146,7 +146,7 @@ type Handler struct {
 	counts     counts
 	limiter    *limiter
 	fallback   *fallback // nil without Config.Fallback
-	lacked     lackedEndpoints
+	lacked     missingEndpoints
 	stopping   atomic.Bool
 }
 

@@ -43,8 +43,8 @@ func (h *Handler) routes() http.Handler {
 		r.Head(path, f)
 	}
 	if h.cfg.Offer && h.cfg.Genome != nil {
-		r.Get(offerPrefix+"*", h.serveOffered)
-		r.Head(offerPrefix+"*", h.serveOffered)
+		r.Get(offerPrefix+"*", h.servePublishedFile)
+		r.Head(offerPrefix+"*", h.servePublishedFile)
 	}
 	r.MethodNotAllowed(func(w http.ResponseWriter, r *http.Request) {
 		methodNotAllowed(w, r, h.state.Load(), []string{"GET"})

@@ -59,7 +59,7 @@ func (s *sender) length() int64 {
 func (s *sender) Write(p []byte) (int, error) {
 	s.written += int64(len(p))
 	if s.written > spill.ShortBody && s.claim == nil && s.spilled == nil {
-		s.chooseWay(int64(len(p)))
+		s.chooseBuffering(int64(len(p)))
 	}
 
 	switch {
@@ -71,8 +71,8 @@ func (s *sender) Write(p []byte) (int, error) {
 	return s.ResponseWriter.Write(p)
 }
 
-// chooseWay sets s.claim or s.spilled. piece is the length of the current write.
-func (s *sender) chooseWay(piece int64) {
+// chooseBuffering sets s.claim or s.spilled. piece is the length of the current write.
+func (s *sender) chooseBuffering(piece int64) {
 	if length := s.length(); length <= budget.Short/directCopies {
 		s.claim = s.budget.memory.Try(s.client, budget.Response, directCopies*length)
 	}

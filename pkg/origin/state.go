@@ -91,7 +91,7 @@ func (s *state) leave() {
 // publish makes s the current state. It returns the state that all users of the previous data hold.
 func (h *Handler) publish(s *state) (old *state) {
 	if h.fallback != nil {
-		s = h.cover(s)
+		s = h.stateWithFallback(s)
 	}
 
 	old = h.state.Swap(s)

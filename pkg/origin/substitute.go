@@ -20,13 +20,13 @@ import (
 // lackLifetime is how long the upstream server is taken to lack an endpoint. It may be upgraded.
 const lackLifetime = 10 * time.Minute
 
-// lackedEndpoints remembers which endpoints the upstream server does not have.
-type lackedEndpoints struct {
+// missingEndpoints remembers which endpoints the upstream server does not have.
+type missingEndpoints struct {
 	mu    sync.Mutex
 	since map[string]time.Time // by ID
 }
 
-func (l *lackedEndpoints) add(id string) {
+func (l *missingEndpoints) add(id string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
@@ -36,7 +36,7 @@ func (l *lackedEndpoints) add(id string) {
 	l.since[id] = time.Now()
 }
 
-func (l *lackedEndpoints) has(id string) bool {
+func (l *missingEndpoints) has(id string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
@@ -71,7 +71,7 @@ func (h *Handler) forward(w http.ResponseWriter, r *http.Request, s *state, m ma
 	case first.failure == nil:
 	case first.failure.status >= http.StatusInternalServerError: // a mirror may have stored what the substitute needs
 		sub.respond(w, e, first.failure)
-	case first.says(http.StatusNotFound, "page not found"), first.says(http.StatusBadRequest, e.Mistaken):
+	case first.matches(http.StatusNotFound, "page not found"), first.matches(http.StatusBadRequest, e.Mistaken):
 		h.lacked.add(e.Spec.ID)
 		sub.respond(w, e, nil)
 	case first.failure.status == http.StatusBadRequest:
@@ -92,8 +92,8 @@ type failureCatcher struct {
 	mayBeMistaken bool
 }
 
-// says reports whether the failure has a status and a text.
-func (c *failureCatcher) says(status int, text string) bool {
+// matches reports whether the failure has a status and a text.
+func (c *failureCatcher) matches(status int, text string) bool {
 	return c.failure.status == status && bytes.Contains(c.failure.body.Bytes(), []byte(text))
 }
 
@@ -210,7 +210,7 @@ func (sub *substitution) get(ctx context.Context, target string, value any) erro
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	sub.adoptHeaders(response)
+	sub.recordHeaders(response)
 
 	if response.status != http.StatusOK {
 		return refusalOf(response)
@@ -222,8 +222,8 @@ func (sub *substitution) get(ctx context.Context, target string, value any) erro
 	return nil
 }
 
-// adoptHeaders notes the release of a response, and how it limits caching and retries.
-func (sub *substitution) adoptHeaders(response *recording) {
+// recordHeaders notes the release of a response, and how it limits caching and retries.
+func (sub *substitution) recordHeaders(response *recording) {
 	sub.mu.Lock()
 	defer sub.mu.Unlock()
 

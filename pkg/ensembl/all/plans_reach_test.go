@@ -18,7 +18,7 @@ var notServing = []string{
 	"genomedb/load", "genomedb/sample", "genomedb/fingerprint", "genomedb/internal/idindex",
 	"genomedb/internal/genemodel/prepare.go",
 	"genomedb/mariadbtest", "ensembl/goldentest",
-	"genomedb/catalogue.go", "genomedb/sqlite.go", "genomedb/server.go", "genomedb/internal/loadlog", // catalogues
+	"genomedb/entries.go", "genomedb/sqlite.go", "genomedb/server.go", "genomedb/internal/loadlog", // lists of databases
 }
 
 // neverPlanned lists parts of SQL texts that no request runs on data from this version's loader.

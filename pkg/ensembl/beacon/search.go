@@ -87,7 +87,7 @@ func (s *search) run(ctx context.Context, response *beaconResponse) error {
 	nearby, err := s.find(ctx)
 	exists := len(s.hits) > 0
 	response.Summary.Exists = &exists
-	if err != nil || !nearby || include == "NONE" { // the Perl server lists no datasets for a region without variants
+	if err != nil || !nearby || include == "NONE" { // the Perl server lists no datasets for an interval without variants
 		return err
 	}
 	if err := s.describeHits(ctx); err != nil {
@@ -109,7 +109,7 @@ func (s *search) run(ctx context.Context, response *beaconResponse) error {
 	return nil
 }
 
-// find collects the hits. nearby reports whether the searched region has any variant.
+// find collects the hits. nearby reports whether the searched interval has any variant.
 func (s *search) find(ctx context.Context) (nearby bool, err error) {
 	q := &s.query
 	on, err := s.variants.Assembly.Find(ctx, q.chromosome, nil)

@@ -130,8 +130,8 @@ type row struct {
 	record     any // of the side table of the attribute or filter; never nil for one that has a table
 }
 
-// source says where the values of an attribute or filter come from.
-type source struct {
+// provider says where the values of an attribute or filter come from.
+type provider struct {
 	level   level
 	details genetable.Details // the optional fields that it reads
 	table   *sideTable        // nil if each row has one value
@@ -143,7 +143,7 @@ type source struct {
 type attribute struct {
 	name, display, description string
 	pages                      pageSet
-	source
+	provider
 
 	// cell appends the plain value, and should not allocate. It is not called if the side table has no record.
 	cell func(b []byte, r *row) []byte
@@ -219,17 +219,17 @@ type filter struct {
 	name, display, description string
 	kind                       filterType
 	operators                  string // "" means the usual ones of the type
-	source
+	provider
 
 	// cell appends the value that must equal one of the query's, ignoring case. For a boolean filter, it appends
 	// anything if the row has the property.
 	cell func(b []byte, r *row) []byte
 
 	// test replaces the comparison of cell.
-	test tester
+	test conditionMaker
 
-	// choose spares the query a pass over all genes. Without cell and test, all that it finds pass.
-	choose chooser
+	// choose avoids a pass over all genes. Without cell and test, all that it finds pass.
+	choose indexSearch
 
 	// options lists the values that occur.
 	options func(context.Context, *dataset) ([]string, error)
@@ -238,29 +238,30 @@ type filter struct {
 	setting bool
 }
 
-// tester turns a filter's values into a condition.
-type tester func(ctx context.Context, d *dataset, values []string) (condition, error)
+// conditionMaker turns a filter's values into a condition.
+type conditionMaker func(ctx context.Context, d *dataset, values []string) (condition, error)
 
-// chooser finds the features that may pass a filter, through an index. all has the values of all filters, by name.
-type chooser func(ctx context.Context, d *dataset, values []string, all map[string][]string) (*genetable.Choice, error)
+// indexSearch finds the features that may pass a filter, through an index. all has the values of all filters, by name.
+type indexSearch func(ctx context.Context, d *dataset, values []string,
+	all map[string][]string) (*genetable.Choice, error)
 
 func (f *filter) isBoolean() bool { return f.kind == booleanFilter || f.kind == booleanListFilter }
 
 // addIDFilter makes an attribute a filter of the same name. source is that of [genetable.Choose].
 func (s *schema) addIDFilter(a *attribute, display string, by genetable.By, source string) {
 	s.filters = append(s.filters, &filter{name: a.name, display: display, kind: idListFilter,
-		description: "Keeps the rows with any of these values", source: a.source, cell: a.cell,
+		description: "Keeps the rows with any of these values", provider: a.provider, cell: a.cell,
 		choose: chooseBy(by, source)})
 }
 
-func chooseBy(by genetable.By, source string) chooser {
+func chooseBy(by genetable.By, source string) indexSearch {
 	return func(ctx context.Context, d *dataset, values []string, _ map[string][]string) (*genetable.Choice, error) {
 		return genetable.Choose(ctx, d.species.Core(), by, source, values)
 	}
 }
 
 // addPresenceFilter adds the filter that asks whether a feature has any record of a side table.
-func (s *schema) addPresenceFilter(name, display string, of source) {
+func (s *schema) addPresenceFilter(name, display string, of provider) {
 	s.filters = append(s.filters, &filter{name: name, display: display, kind: booleanListFilter,
-		description: "Keeps the features that have such a record, or those that have none", source: of})
+		description: "Keeps the features that have such a record, or those that have none", provider: of})
 }

@@ -81,7 +81,7 @@ func (s *schema) declareAnalysis(a analysis) {
 	s.declareFeatures(a, features, genetable.ByDomain)
 }
 
-func (s *schema) declareFeatures(a analysis, features source, by genetable.By) {
+func (s *schema) declareFeatures(a analysis, features provider, by genetable.By) {
 	name := identifier(a.name)
 
 	id := s.add(name, a.title, "Name or accession of a protein's feature from "+a.title, featurePage, features,

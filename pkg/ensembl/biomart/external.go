@@ -239,13 +239,13 @@ func (p xrefPart) cell(b []byte, r *row) []byte {
 }
 
 // recordsOf returns a new side table for an external database. Its records are of the type *genetable.Xref.
-func (s *schema) recordsOf(database string) source {
+func (s *schema) recordsOf(database string) provider {
 	loaded, isLoaded := s.summary.Database(database)
 	if !isLoaded {
-		return source{table: &sideTable{}, check: s.lacksDatabase(database)}
+		return provider{table: &sideTable{}, check: s.lacksDatabase(database)}
 	}
 
-	records := source{level: transcriptLevel}
+	records := provider{level: transcriptLevel}
 	if loaded.Level == genetable.GeneXrefs {
 		records.level = geneLevel
 	}
@@ -261,7 +261,7 @@ func (s *schema) lacksDatabase(database string) check {
 }
 
 // withPart returns the source of a part of a database's records. Some tables of cross-references have only accessions.
-func (s *schema) withPart(records source, database string, part xrefPart) source {
+func (s *schema) withPart(records provider, database string, part xrefPart) provider {
 	loaded, isLoaded := s.summary.Database(database)
 	if !isLoaded || part == accessionPart {
 		return records

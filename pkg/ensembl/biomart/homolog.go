@@ -149,8 +149,8 @@ func (s *schema) declarePartner(prefix string, other partner) {
 		reader, err := homology.Open(ctx, d.genome, d.species, other.name, wanted)
 		return &homologReader{reader: reader}, err
 	}}
-	sourceOf := func(needs homology.Details) source {
-		return source{level: geneLevel, table: table, check: func(ctx context.Context, d *dataset) error {
+	sourceOf := func(needs homology.Details) provider {
+		return provider{level: geneLevel, table: table, check: func(ctx context.Context, d *dataset) error {
 			wanted |= needs
 			_, err := table.open(ctx, d)
 			return err
@@ -171,7 +171,7 @@ func (s *schema) declarePartner(prefix string, other partner) {
 			display:     strings.Replace(display, "@", other.display, 1),
 			description: column.description,
 			pages:       homologPage,
-			source:      sourceOf(column.needs),
+			provider:    sourceOf(column.needs),
 			cell: func(b []byte, r *row) []byte {
 				return append(b, column.value(r.record.(*homology.Homologue))...)
 			},

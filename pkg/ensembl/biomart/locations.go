@@ -18,24 +18,24 @@ func declareLocations(_ context.Context, s *schema) error {
 	s.filters = append(s.filters, &filter{name: "chromosome_name", display: "Chromosome/scaffold name", kind: textFilter,
 		description: "Keeps the genes on these sequences", choose: chooseSequences, options: sequenceNames})
 
-	s.addBound("start", "Start", "Keeps the genes that end at or after this position", atLeast, source{},
+	s.addBound("start", "Start", "Keeps the genes that end at or after this position", atLeast, provider{},
 		func(r *row) int64 { return r.gene.End })
-	s.addBound("end", "End", "Keeps the genes that start at or before this position", atMost, source{},
+	s.addBound("end", "End", "Keeps the genes that start at or before this position", atMost, provider{},
 		func(r *row) int64 { return r.gene.Start })
 
 	bands := ofGene(0, s.needsBands())
 	s.filters = append(s.filters,
-		&filter{name: "band_start", display: "Band Start", kind: textFilter, source: bands,
+		&filter{name: "band_start", display: "Band Start", kind: textFilter, provider: bands,
 			description: "Keeps the genes that end in or after this band",
 			test:        byBand(func(g *genetable.Gene, b holdings.Band) bool { return g.End >= b.Start })},
-		&filter{name: "band_end", display: "Band End", kind: textFilter, source: bands,
+		&filter{name: "band_end", display: "Band End", kind: textFilter, provider: bands,
 			description: "Keeps the genes that start in or before this band",
 			test:        byBand(func(g *genetable.Gene, b holdings.Band) bool { return g.Start <= b.End })},
 		&filter{name: "strand", display: "Strand", kind: textFilter, test: byStrand,
 			description: "Keeps the genes on this strand: 1 or -1"},
 		&filter{name: "chromosomal_region", display: "e.g. 1:100:10000:-1, 1:100000:200000:1", kind: textFilter,
 			description: "Keeps the genes that overlap any of these intervals, each written name:start:end or " +
-				"name:start:end:strand", choose: chooseRegions},
+				"name:start:end:strand", choose: chooseListedIntervals},
 	)
 	return nil
 }
@@ -47,7 +47,7 @@ const (
 )
 
 // addBound adds a filter that compares a number with its value.
-func (s *schema) addBound(name, display, description, operator string, of source, value func(*row) int64) {
+func (s *schema) addBound(name, display, description, operator string, of provider, value func(*row) int64) {
 	test := func(_ context.Context, _ *dataset, values []string) (condition, error) {
 		lowest, highest, err := parseRange(values)
 
@@ -58,7 +58,7 @@ func (s *schema) addBound(name, display, description, operator string, of source
 	}
 
 	s.filters = append(s.filters, &filter{name: name, display: display, description: description, kind: textFilter,
-		operators: operator, source: of, test: test})
+		operators: operator, provider: of, test: test})
 }
 
 // parseNumber also reads 1e+05, which is how R writes a round number.
@@ -108,7 +108,7 @@ func byStrand(_ context.Context, _ *dataset, values []string) (condition, error)
 }
 
 // byBand returns the test that compares a gene with the named bands of its chromosome.
-func byBand(passes func(*genetable.Gene, holdings.Band) bool) tester {
+func byBand(passes func(*genetable.Gene, holdings.Band) bool) conditionMaker {
 	return func(ctx context.Context, d *dataset, values []string) (condition, error) {
 		all, err := holdings.Bands(ctx, d.species.Core())
 
@@ -194,7 +194,8 @@ func chooseSequences(ctx context.Context, d *dataset, names []string,
 	return chooseIntervals(ctx, d, intervals)
 }
 
-func chooseRegions(ctx context.Context, d *dataset, values []string, _ map[string][]string) (*genetable.Choice, error) {
+func chooseListedIntervals(ctx context.Context, d *dataset, values []string,
+	_ map[string][]string) (*genetable.Choice, error) {
 	var intervals []genetable.Interval
 
 	for _, text := range values {
@@ -220,16 +221,16 @@ func parseRegion(text string) (i genetable.Interval, ok bool) {
 
 	strand := strands[fields[len(fields)-1]]
 	if strand != 0 {
-		i, ok = parseStretch(fields[:len(fields)-1])
+		i, ok = parseBounds(fields[:len(fields)-1])
 		i.Strand = strand
 	}
 	if !ok {
-		return parseStretch(fields)
+		return parseBounds(fields)
 	}
 	return i, true
 }
 
-func parseStretch(fields []string) (i genetable.Interval, ok bool) {
+func parseBounds(fields []string) (i genetable.Interval, ok bool) {
 	if len(fields) < 2 {
 		return i, false
 	}

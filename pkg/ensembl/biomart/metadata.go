@@ -94,7 +94,7 @@ func (d *dataset) modified() string {
 }
 
 // tableName returns what the lists give as the table of an attribute or filter. No client uses it.
-func (s *schema) tableName(of *source) string {
+func (s *schema) tableName(of *provider) string {
 	subject := [...]string{geneLevel: "gene", transcriptLevel: "transcript", exonLevel: "exon"}[of.level]
 	if of.table != nil {
 		return s.name + "__" + subject + "__dm"
@@ -103,7 +103,7 @@ func (s *schema) tableName(of *source) string {
 }
 
 // describe returns a description, with a remark if the data is not loaded.
-func (s *schema) describe(ctx context.Context, description string, of *source) (string, error) {
+func (s *schema) describe(ctx context.Context, description string, of *provider) (string, error) {
 	if of.check == nil {
 		return description, nil
 	}
@@ -122,11 +122,11 @@ func (s *schema) appendAttributes(ctx context.Context, b []byte) ([]byte, error)
 				continue
 			}
 
-			description, err := s.describe(ctx, a.description, &a.source)
+			description, err := s.describe(ctx, a.description, &a.provider)
 			if err != nil {
 				return nil, err
 			}
-			b = appendFields(b, a.name, a.display, description, p.name, p.formats, s.tableName(&a.source), a.name)
+			b = appendFields(b, a.name, a.display, description, p.name, p.formats, s.tableName(&a.provider), a.name)
 		}
 	}
 	return append(b, '\n'), nil
@@ -143,7 +143,7 @@ func (s *schema) appendFilters(ctx context.Context, b []byte) ([]byte, error) {
 			continue
 		}
 
-		description, err := s.describe(ctx, f.description, &f.source)
+		description, err := s.describe(ctx, f.description, &f.provider)
 		if err != nil {
 			return nil, err
 		}
@@ -153,7 +153,7 @@ func (s *schema) appendFilters(ctx context.Context, b []byte) ([]byte, error) {
 		}
 
 		b = appendFields(b, f.name, f.display, "["+strings.Join(options, ",")+"]", description, "filters",
-			string(f.kind), cmp.Or(f.operators, usualOperators[f.kind]), s.tableName(&f.source), f.name)
+			string(f.kind), cmp.Or(f.operators, usualOperators[f.kind]), s.tableName(&f.provider), f.name)
 	}
 	return append(b, '\n'), nil
 }
@@ -195,7 +195,7 @@ func (s *schema) appendFilterPage(ctx context.Context, b []byte) ([]byte, error)
 	}
 
 	for _, f := range s.filters {
-		description, err := s.describe(ctx, f.description, &f.source)
+		description, err := s.describe(ctx, f.description, &f.provider)
 		if err != nil {
 			return nil, err
 		}
@@ -221,7 +221,7 @@ func (s *schema) appendAttributePage(ctx context.Context, b []byte, p page) ([]b
 			continue
 		}
 
-		description, err := s.describe(ctx, a.description, &a.source)
+		description, err := s.describe(ctx, a.description, &a.provider)
 		if err != nil {
 			return nil, err
 		}

@@ -47,19 +47,19 @@ func versionedCell(value func(*row) (id string, version int64)) cellFunc {
 }
 
 // add declares an attribute.
-func (s *schema) add(name, display, description string, pages pageSet, of source, cell cellFunc) *attribute {
-	a := &attribute{name: name, display: display, description: description, pages: pages, source: of, cell: cell}
+func (s *schema) add(name, display, description string, pages pageSet, of provider, cell cellFunc) *attribute {
+	a := &attribute{name: name, display: display, description: description, pages: pages, provider: of, cell: cell}
 	s.attributes = append(s.attributes, a)
 	return a
 }
 
 // ofGene and ofTranscript return the source of a field. lacking may be nil.
-func ofGene(details genetable.Details, lacking check) source {
-	return source{level: geneLevel, details: details, check: lacking}
+func ofGene(details genetable.Details, lacking check) provider {
+	return provider{level: geneLevel, details: details, check: lacking}
 }
 
-func ofTranscript(details genetable.Details, lacking check) source {
-	return source{level: transcriptLevel, details: details, check: lacking}
+func ofTranscript(details genetable.Details, lacking check) provider {
+	return provider{level: transcriptLevel, details: details, check: lacking}
 }
 
 // needsDump is [needs] for what a better annotation file or Ensembl's dump would have.
@@ -82,7 +82,7 @@ func (s *schema) declareStableIDs() {
 
 	for _, kind := range []struct {
 		name, title   string
-		source        source
+		source        provider
 		by, versioned genetable.By
 		id            func(*row) (string, int64)
 	}{
@@ -113,7 +113,7 @@ func (s *schema) declareStableIDs() {
 	}
 
 	exon := s.add("ensembl_exon_id", "Exon stable ID", "Exon's ID, without its version", allPages&^homologPage,
-		source{level: exonLevel}, textCell(func(r *row) string { return r.exon.ID }))
+		provider{level: exonLevel}, textCell(func(r *row) string { return r.exon.ID }))
 	s.addIDFilter(exon, "Exon ID(s)", genetable.ByExonID, "")
 
 	// RefSeq, for one, has versions of transcripts and proteins, but none of genes.
@@ -168,9 +168,9 @@ func (s *schema) declareGenes() {
 	count := s.add("transcript_count", "Transcript count", "Number of the gene's transcripts", allPages&^sequencePage,
 		ofGene(genetable.GeneTranscriptCount, nil), numberCell(transcripts))
 	s.addBound("transcript_count_greater_than", "Transcript count >=", "Keeps the genes with at least so many transcripts",
-		atLeast, count.source, transcripts)
+		atLeast, count.provider, transcripts)
 	s.addBound("transcript_count_less_than", "Transcript count <=", "Keeps the genes with at most so many transcripts",
-		atMost, count.source, transcripts)
+		atMost, count.provider, transcripts)
 
 	biotype := s.add("gene_biotype", "Gene type", "Gene's biotype, such as protein_coding", allPages&^homologPage,
 		ofGene(0, nil), textCell(func(r *row) string { return r.gene.Biotype }))
@@ -186,7 +186,7 @@ func (s *schema) needsBands() check { return needsDump(s.summary.Bands, "karyoty
 // addListFilter adds a filter for an attribute with few values.
 func (s *schema) addListFilter(name, display string, a *attribute) *filter {
 	f := &filter{name: name, display: display, description: "Keeps the rows with any of these values of " + a.name,
-		kind: listFilter, source: a.source, cell: a.cell}
+		kind: listFilter, provider: a.provider, cell: a.cell}
 	s.filters = append(s.filters, f)
 	return f
 }
@@ -269,7 +269,7 @@ func (s *schema) declareTranscriptFlags() {
 			return b
 		})
 	s.filters = append(s.filters, &filter{name: canonical.name, display: canonical.display, description: keeps,
-		kind: booleanFilter, source: canonical.source, cell: canonical.cell})
+		kind: booleanFilter, provider: canonical.provider, cell: canonical.cell})
 
 	for _, flag := range transcriptFlags {
 		table := coreTable(func(r *genetable.Reader) { r.Attributes = append(r.Attributes, flag.code) },
@@ -277,13 +277,13 @@ func (s *schema) declareTranscriptFlags() {
 
 		// An annotation file may tag a transcript without naming its match.
 		hasValues, hasTags := s.summary.Attributes[flag.code]
-		values := source{level: transcriptLevel, table: table, check: needsDump(hasValues, flag.what)}
-		tags := source{level: transcriptLevel, table: table, check: needsDump(hasTags, flag.what)}
+		values := provider{level: transcriptLevel, table: table, check: needsDump(hasValues, flag.what)}
+		tags := provider{level: transcriptLevel, table: table, check: needsDump(hasTags, flag.what)}
 
 		s.add(flag.name, flag.display, "Transcript's entry among the "+flag.what, featurePage, values,
 			textCell(func(r *row) string { return r.record.(*genetable.Attribute).Value }))
 		s.filters = append(s.filters, &filter{name: flag.filter, display: flag.filterDisplay, description: keeps,
-			kind: booleanFilter, source: tags})
+			kind: booleanFilter, provider: tags})
 	}
 }
 
@@ -306,8 +306,8 @@ var exonParts = []struct {
 
 func (s *schema) declareExons() {
 	const pages = structurePage | sequencePage
-	plain := source{level: exonLevel}
-	coding := source{level: exonLevel, details: genetable.TranscriptCoding,
+	plain := provider{level: exonLevel}
+	coding := provider{level: exonLevel, details: genetable.TranscriptCoding,
 		check: needsDump(s.summary.Proteins, "proteins")}
 
 	s.add("exon_chrom_start", "Exon region start (bp)", "Exon's lowest position", pages, plain,
@@ -322,7 +322,7 @@ func (s *schema) declareExons() {
 		plain, numberCell(func(r *row) int64 { return r.exon.EndPhase }))
 
 	s.add("is_constitutive", "Constitutive exon", "1 if all transcripts of the gene have the exon, else 0", pages,
-		source{level: exonLevel, details: genetable.TranscriptCoding}, func(b []byte, r *row) []byte {
+		provider{level: exonLevel, details: genetable.TranscriptCoding}, func(b []byte, r *row) []byte {
 			if r.exon.Constitutive {
 				return append(b, '1')
 			}

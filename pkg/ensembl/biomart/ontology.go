@@ -67,8 +67,8 @@ func (t *termNames) of(r *row) (term ontology.GOTerm) {
 	return term
 }
 
-// checking returns a source with a further check, which runs if its own has passed.
-func (of source) checking(further check) source {
+// withCheck returns a provider with a further check, which runs if its own has passed.
+func (of provider) withCheck(further check) provider {
 	own := of.check
 
 	of.check = func(ctx context.Context, d *dataset) (err error) {
@@ -93,7 +93,7 @@ func declareOntology(_ context.Context, s *schema) error {
 	s.add("goslim_goa_description", "GOSlim GOA Description", "Name of a broad GO term", featurePage,
 		s.withPart(slim, goSlim, descriptionPart), descriptionPart.cell)
 
-	s.addIDFilter(&attribute{name: goSlim, source: slim, cell: accession.cell}, "GOSlim GOA ID(s)",
+	s.addIDFilter(&attribute{name: goSlim, provider: slim, cell: accession.cell}, "GOSlim GOA ID(s)",
 		genetable.ByAccession, goSlim)
 	s.addPresenceFilter("with_goslim_goa", "With GOSlim GOA ID(s)", slim)
 	return nil
@@ -109,11 +109,11 @@ func (s *schema) declareTerms() {
 	}
 
 	var terms termNames
-	described := annotations.checking(terms.open)
+	described := annotations.withCheck(terms.open)
 
 	// Ensembl's cross-references have the names too, so those do without the ontology.
 	inXrefs := s.withPart(annotations, geneOntology, descriptionPart)
-	named := annotations.checking(func(ctx context.Context, d *dataset) error {
+	named := annotations.withCheck(func(ctx context.Context, d *dataset) error {
 		err := terms.open(ctx, d)
 		if isUsageError(err) && inXrefs.check(ctx, d) == nil {
 			return nil
@@ -131,7 +131,7 @@ func (s *schema) declareTerms() {
 	s.add("namespace_1003", "GO domain", "biological_process, cellular_component or molecular_function", featurePage,
 		described, textCell(func(r *row) string { return terms.of(r).Namespace }))
 
-	codes := annotations.checking(
+	codes := annotations.withCheck(
 		needs(s.summary.Evidence, "evidence codes for the GO terms", advice.Data.AddEvidenceCodes))
 	evidence := s.add("go_linkage_type", "GO term evidence code", "Kind of evidence for the term, such as IEA",
 		featurePage, codes, textCell(func(r *row) string { return annotationOf(r).evidence }))
@@ -142,7 +142,7 @@ func (s *schema) declareTerms() {
 // therefore show all terms of the features that pass.
 func (s *schema) declareTermFilters() {
 	terms := s.recordsOf(geneOntology)
-	s.addIDFilter(&attribute{name: "go", source: terms, cell: accessionPart.cell}, "GO ID(s)", genetable.ByAccession,
+	s.addIDFilter(&attribute{name: "go", provider: terms, cell: accessionPart.cell}, "GO ID(s)", genetable.ByAccession,
 		geneOntology)
 	s.addPresenceFilter("with_go", "With GO ID(s)", terms)
 
@@ -152,7 +152,7 @@ func (s *schema) declareTermFilters() {
 		{name: "go_parent_name", display: "Parent term name", kind: textFilter,
 			description: "Keeps the features that have the GO term with this name, or a term below it"},
 	} {
-		f.source = s.recordsOf(geneOntology).checking(new(termNames).open)
+		f.provider = s.recordsOf(geneOntology).withCheck(new(termNames).open)
 
 		f.test = func(ctx context.Context, d *dataset, parents []string) (condition, error) {
 			accessions, err := withDescendants(ctx, d, parents)

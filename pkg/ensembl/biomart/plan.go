@@ -101,7 +101,7 @@ func (p *plan) addColumns(ctx context.Context, s *schema, names []string, isCoun
 				p.columns[0].name, name)
 		}
 
-		table, err := p.use(ctx, &a.source)
+		table, err := p.use(ctx, &a.provider)
 		if err != nil {
 			return about("Attribute", name, err)
 		}
@@ -140,7 +140,7 @@ func about(kind, name string, err error) error {
 }
 
 // use makes the plan read a source. It returns the index of its side table, or noTable.
-func (p *plan) use(ctx context.Context, of *source) (int, error) {
+func (p *plan) use(ctx context.Context, of *provider) (int, error) {
 	if of.check != nil {
 		if err := of.check(ctx, p.dataset); err != nil {
 			return noTable, err
@@ -206,7 +206,7 @@ func (p *plan) addBooleanFilter(ctx context.Context, f *filter, asked martquery.
 	}
 	mustHave := excluded == martquery.Only
 
-	table, err := p.use(ctx, &f.source)
+	table, err := p.use(ctx, &f.provider)
 	if err != nil {
 		return err
 	}
@@ -226,7 +226,7 @@ func (p *plan) addBooleanFilter(ctx context.Context, f *filter, asked martquery.
 }
 
 func (p *plan) addValueFilter(ctx context.Context, f *filter, values []string) error {
-	table, err := p.use(ctx, &f.source)
+	table, err := p.use(ctx, &f.provider)
 	if err != nil {
 		return err
 	}
@@ -258,7 +258,7 @@ func (p *plan) addCondition(f *filter, table int, keeps condition) {
 		t := p.tables[table]
 		t.conditions, t.multiplies = append(t.conditions, keeps), true
 
-	case readsOnlyGene: // the reader then spares the other genes' details
+	case readsOnlyGene: // the reader then skips the other genes' details
 		var r row
 		earlier := p.reader.Keep
 		p.reader.Keep = func(g *genetable.Gene) bool {

@@ -67,12 +67,12 @@ var sequenceKinds = []sequenceKind{
 func declareSequences(_ context.Context, s *schema) error {
 	for _, kind := range sequenceKinds {
 		a := &attribute{name: kind.name, display: kind.display, description: kind.description, pages: sequencePage,
-			source: source{level: kind.level, check: checkDNA}, sequence: kind.open}
+			provider: provider{level: kind.level, check: checkDNA}, sequence: kind.open}
 		if kind.level == geneLevel && kind.product != 0 {
 			a.details = genetable.GeneTranscripts
 		}
 		if kind.product != 0 && kind.product != genetable.CDNA {
-			a.source = a.checking(needsDump(s.summary.Proteins, "proteins"))
+			a.provider = a.withCheck(needsDump(s.summary.Proteins, "proteins"))
 		}
 		s.attributes = append(s.attributes, a)
 	}

@@ -60,12 +60,12 @@ var retiredOfHomologues = regexp.MustCompile(`_(homolog|paralog)_(dn|ds|paralogy
 
 // declareUnsupported declares what the mart never has, so that a query for it learns why.
 func declareUnsupported(_ context.Context, s *schema) error {
-	refused := func(message string) source {
-		return source{check: func(context.Context, *dataset) error { return ensembl.BadRequest("%s", message) }}
+	refused := func(message string) provider {
+		return provider{check: func(context.Context, *dataset) error { return ensembl.BadRequest("%s", message) }}
 	}
 	addFilter := func(name, display, description string, kind filterType, message string) {
 		s.filters = append(s.filters, &filter{name: name, display: display, description: description, kind: kind,
-			source: refused(message)})
+			provider: refused(message)})
 	}
 
 	for _, title := range arrays[s.species.Name] {

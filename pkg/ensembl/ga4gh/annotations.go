@@ -81,7 +81,7 @@ func searchAnnotations(ctx context.Context, r *request) (any, error) {
 func (s *annotationSearch) run(ctx context.Context, name string, start, end int64) error {
 	s.pager.room = min(s.pager.room, maxPageSize)
 	// An insertion at the token ends one base before it.
-	at, err := region(ctx, s.core.Assembly, name, max(start, s.pager.token-1), end)
+	at, err := clippedInterval(ctx, s.core.Assembly, name, max(start, s.pager.token-1), end)
 	if err != nil || at.Start > at.End || s.pager.done() {
 		return err
 	}

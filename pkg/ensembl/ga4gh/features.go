@@ -16,7 +16,7 @@ import (
 
 const (
 	featuresPerPage = 200
-	firstWindow     = 1 << 20 // bases; a region search widens its window until the page is full
+	firstWindow     = 1 << 20 // bases; a search by interval widens its window until the page is full
 )
 
 var versionedTranscript = regexp.MustCompile(`ENST\d+\.\d+`)
@@ -109,7 +109,7 @@ func searchFeatures(ctx context.Context, r *request) (any, error) {
 	switch {
 	case set != "" && !namesRelease(core.DB, set), s.pager.done():
 	case parent == "":
-		found, err = s.inRegion(ctx, r, name, start, end)
+		found, err = s.inInterval(ctx, r, name, start, end)
 	case strings.Contains(parent, "ENST"):
 		found, err = s.ofTranscript(ctx, parent)
 	case strings.Contains(parent, "ENSG"):
@@ -136,8 +136,9 @@ func featurePage(p *pager, all []*gaFeature) []*gaFeature {
 	return page
 }
 
-func (s *featureSearch) inRegion(ctx context.Context, r *request, name string, start, end int64) ([]*gaFeature, error) {
-	whole, err := region(ctx, s.core.Assembly, name, max(start, s.pager.token), end)
+func (s *featureSearch) inInterval(ctx context.Context, r *request, name string,
+	start, end int64) ([]*gaFeature, error) {
+	whole, err := clippedInterval(ctx, s.core.Assembly, name, max(start, s.pager.token), end)
 	if err != nil || whole.Start > whole.End {
 		return nil, err
 	}

@@ -70,10 +70,10 @@ func (r *request) notFound(kind string) error {
 	return ensembl.NotFound(" %s %s not found", kind, r.id)
 }
 
-// region returns a 1-based, closed interval that is clipped to its sequence. Its Start may exceed its End.
+// clippedInterval returns a 1-based, closed interval that is clipped to its sequence. Its Start may exceed its End.
 //
 // The searches pass their 0-based start unchanged, as the Perl server does. They therefore include one more base.
-func region(ctx context.Context, a *assembly.Assembly, name string, start, end int64) (assembly.Slice, error) {
+func clippedInterval(ctx context.Context, a *assembly.Assembly, name string, start, end int64) (assembly.Slice, error) {
 	on, err := a.Find(ctx, name, nil)
 	if err != nil {
 		return assembly.Slice{}, err

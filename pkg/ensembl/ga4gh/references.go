@@ -161,7 +161,7 @@ func getBases(ctx context.Context, r *request) (any, error) {
 		return nil, err
 	}
 
-	at, err := region(ctx, core.Assembly, name, start, end)
+	at, err := clippedInterval(ctx, core.Assembly, name, start, end)
 	if err != nil {
 		return nil, err
 	}

@@ -85,7 +85,7 @@ func serveFromUpstream(ctx context.Context, c ensembl.Call, upstream ensembl.Ups
 
 var ensemblID = regexp.MustCompile(`(?i)^(ENS[A-Z]*G\d+)(?:\.\d+)?$`)
 
-// lookUp finds a gene with its transcripts. It tries the likelier kind of name first, to spare the server's quota.
+// lookUp finds a gene with its transcripts. It tries the likelier kind of name first, to save the server's quota.
 func lookUp(ctx context.Context, upstream ensembl.Upstream, species, name string) (gene lookupEntry, err error) {
 	if strings.Trim(name, ".") == "" || strings.Contains(name, "/") { // a server would read another path
 		return gene, unknownGene(name)

@@ -35,7 +35,7 @@ func assembly() []ensembl.Endpoint {
 					apispec.Example{Target: "/info/assembly/human", ContentType: apispec.XML})
 			}),
 		get("info_assembly_region", "/info/assembly/{species}/{region_name}",
-			"Get details of one sequence in an assembly", regionInfo, nil, func(e *apispec.Endpoint) {
+			"Get details of one sequence in an assembly", sequenceInfo, nil, func(e *apispec.Endpoint) {
 				e.Formats = assemblyFormats
 				e.Params = append([]apispec.Param{{Name: "region_name", In: apispec.InPath, Type: apispec.String, Required: true,
 					Description: "Name of a chromosome or other sequence", Examples: []string{"X"}},
@@ -228,8 +228,8 @@ func synonyms(list []holdings.Synonym) (out []synonym) {
 	return out
 }
 
-// regionInfo serves information about one sequence or a part of it.
-func regionInfo(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
+// sequenceInfo serves information about one sequence or a part of it.
+func sequenceInfo(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	s, core, err := resolve(c)
 	if err != nil {
 		return ensembl.Answer{}, err

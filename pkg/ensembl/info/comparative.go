@@ -11,8 +11,8 @@ import (
 	"mirrornet/pkg/genomedb/holdings"
 )
 
-// comparative returns the /info/compara endpoints.
-func comparative() []ensembl.Endpoint {
+// comparaEndpoints returns the /info/compara endpoints.
+func comparaEndpoints() []ensembl.Endpoint {
 	compara := apispec.Param{
 		Name:        "compara",
 		In:          apispec.InQuery,

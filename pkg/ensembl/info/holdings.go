@@ -15,8 +15,8 @@ import (
 // features lists the tables that can refer to an external database.
 var features = []string{"dna_align_feature", "protein_align_feature", "unmapped_object", "xref", "seq_region_synonym"}
 
-// contents returns the endpoints that list the databases' contents.
-func contents() []ensembl.Endpoint {
+// contentEndpoints returns the endpoints that list the databases' contents.
+func contentEndpoints() []ensembl.Endpoint {
 	return []ensembl.Endpoint{
 		get("info_species", "/info/species", "List species with their aliases and database types", listSpecies,
 			map[string][]held{}, func(e *apispec.Endpoint) {

@@ -22,7 +22,7 @@ func (m *module) window(ctx context.Context, c ensembl.Call) (a ensembl.Answer, 
 	if err != nil {
 		return a, err
 	}
-	distance, err := reach(c.Query.Get("window_size"))
+	distance, err := flankOf(c.Query.Get("window_size"))
 	if err != nil {
 		return a, err
 	}
@@ -97,7 +97,7 @@ func (m *module) region(ctx context.Context, c ensembl.Call) (a ensembl.Answer, 
 	if err != nil {
 		return a, err
 	}
-	if err := checkRegion(s); err != nil {
+	if err := checkInterval(s); err != nil {
 		return a, err
 	}
 	population, err := r.population(ctx, c.Path["population_name"])

@@ -71,8 +71,8 @@ func threshold(text string) float64 {
 	return x
 }
 
-// reach converts window_size to the number of bases on each side of the variant.
-func reach(windowSize string) (int64, error) {
+// flankOf converts window_size to the number of bases on each side of the variant.
+func flankOf(windowSize string) (int64, error) {
 	if windowSize == "" || windowSize == "0" {
 		return maxRegion / 2, nil
 	}
@@ -83,7 +83,7 @@ func reach(windowSize string) (int64, error) {
 	return cmp.Or(int64(kb)*1000/2, defaultDistance), nil
 }
 
-func checkRegion(s assembly.Slice) error {
+func checkInterval(s assembly.Slice) error {
 	at, known := mhc[s.On.System.Version]
 	endsInMHC := (at.Start < s.Start && s.Start < at.End) || (at.Start < s.End && s.End < at.End)
 	if known && s.On.Name == "6" && endsInMHC && s.Length() > maxMHCRegion {

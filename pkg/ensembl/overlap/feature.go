@@ -59,11 +59,11 @@ type Term struct {
 	Parent string
 }
 
-// source finds the features of one type on a query's slice, in the Perl server's order.
-type source func(context.Context, *query) (features, error)
+// featureFinder finds the features of one type on a query's slice, in the Perl server's order.
+type featureFinder func(context.Context, *query) (features, error)
 
 // listed adapts a function that returns all features at once. Use it for types that always fit in memory.
-func listed(find func(context.Context, *query) ([]Feature, error)) source {
+func listed(find func(context.Context, *query) ([]Feature, error)) featureFinder {
 	return func(ctx context.Context, q *query) (features, error) {
 		list, err := find(ctx, q)
 		if err != nil {

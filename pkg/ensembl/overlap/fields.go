@@ -11,12 +11,12 @@ import (
 type Fields struct {
 	json  []byte
 	keep  bool
-	kept  []kept
+	kept  []gff3Field
 	first bool
 }
 
-// kept is a field kept for GFF3.
-type kept struct {
+// gff3Field is a field kept for GFF3.
+type gff3Field struct {
 	key  string
 	text string
 	list []string
@@ -48,7 +48,7 @@ func (f *Fields) key(key string) {
 // Text writes a string. The field "Name" becomes external_name in JSON.
 func (f *Fields) Text(key, value string) {
 	if f.keep {
-		f.kept = append(f.kept, kept{key: key, text: value})
+		f.kept = append(f.kept, gff3Field{key: key, text: value})
 		return
 	}
 	f.key(key)
@@ -74,7 +74,7 @@ func (f *Fields) Nullable(key string, value *string) {
 // Null writes null.
 func (f *Fields) Null(key string) {
 	if f.keep {
-		f.kept = append(f.kept, kept{key: key, null: true})
+		f.kept = append(f.kept, gff3Field{key: key, null: true})
 		return
 	}
 	f.key(key)
@@ -84,7 +84,7 @@ func (f *Fields) Null(key string) {
 // Int writes an integer.
 func (f *Fields) Int(key string, value int64) {
 	if f.keep {
-		f.kept = append(f.kept, kept{key: key, text: strconv.FormatInt(value, 10)})
+		f.kept = append(f.kept, gff3Field{key: key, text: strconv.FormatInt(value, 10)})
 		return
 	}
 	f.key(key)
@@ -94,7 +94,7 @@ func (f *Fields) Int(key string, value int64) {
 // Float writes a number with 15 significant digits, as Perl does.
 func (f *Fields) Float(key string, value float64) {
 	if f.keep {
-		f.kept = append(f.kept, kept{key: key, text: string(ensembl.AppendNumber(nil, value))})
+		f.kept = append(f.kept, gff3Field{key: key, text: string(ensembl.AppendNumber(nil, value))})
 		return
 	}
 	f.key(key)
@@ -107,7 +107,7 @@ func (f *Fields) List(key string, values []string) {
 		if values == nil {
 			values = []string{} // nil would mean a scalar
 		}
-		f.kept = append(f.kept, kept{key: key, list: values})
+		f.kept = append(f.kept, gff3Field{key: key, list: values})
 		return
 	}
 	f.key(key)

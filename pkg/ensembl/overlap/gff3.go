@@ -44,11 +44,11 @@ func writeGFF3(ctx context.Context, w io.Writer, q *query, all []featureGroup) e
 	return nil
 }
 
-func appendLine(b []byte, f Feature, fields []kept, source string) []byte {
+func appendLine(b []byte, f Feature, fields []gff3Field, source string) []byte {
 	p, term := f.Place(), f.Term()
 	column := func(key, missing string) {
 		value := missing
-		if i := slices.IndexFunc(fields, func(k kept) bool { return k.key == key }); i >= 0 {
+		if i := slices.IndexFunc(fields, func(k gff3Field) bool { return k.key == key }); i >= 0 {
 			value = fields[i].text
 		}
 		b = append(b, value...)
@@ -83,7 +83,7 @@ func appendLine(b []byte, f Feature, fields []kept, source string) []byte {
 	return append(appendAttributes(b, term, fields), '\n')
 }
 
-func strand(fields []kept) string {
+func strand(fields []gff3Field) string {
 	for _, k := range fields {
 		if k.key == "strand" {
 			switch k.text {
@@ -101,7 +101,7 @@ func strand(fields []kept) string {
 }
 
 // appendAttributes writes column 9: the predefined attributes, then the others sorted by name.
-func appendAttributes(b []byte, term Term, fields []kept) []byte {
+func appendAttributes(b []byte, term Term, fields []gff3Field) []byte {
 	start := len(b)
 	separate := func() {
 		if len(b) > start {
@@ -110,7 +110,7 @@ func appendAttributes(b []byte, term Term, fields []kept) []byte {
 	}
 
 	for _, key := range named {
-		i := slices.IndexFunc(fields, func(k kept) bool { return k.key == key })
+		i := slices.IndexFunc(fields, func(k gff3Field) bool { return k.key == key })
 		if i < 0 || (fields[i].list == nil && (fields[i].text == "" || fields[i].text == "0")) {
 			continue
 		}
@@ -134,7 +134,7 @@ func appendAttributes(b []byte, term Term, fields []kept) []byte {
 		b = appendAttribute(b, key, k)
 	}
 
-	rest := make([]kept, 0, len(fields))
+	rest := make([]gff3Field, 0, len(fields))
 	for _, k := range fields {
 		written := slices.Contains(named, k.key) || slices.Contains(columns, k.key)
 		empty := k.null || (k.list != nil && len(k.list) == 0)
@@ -143,7 +143,7 @@ func appendAttributes(b []byte, term Term, fields []kept) []byte {
 		}
 	}
 
-	slices.SortStableFunc(rest, func(x, y kept) int { return strings.Compare(x.key, y.key) })
+	slices.SortStableFunc(rest, func(x, y gff3Field) int { return strings.Compare(x.key, y.key) })
 	for _, k := range rest {
 		separate()
 		b = appendAttribute(b, k.key, k)
@@ -151,7 +151,7 @@ func appendAttributes(b []byte, term Term, fields []kept) []byte {
 	return b
 }
 
-func appendAttribute(b []byte, key string, k kept) []byte {
+func appendAttribute(b []byte, key string, k gff3Field) []byte {
 	b = append(b, key...)
 	b = append(b, '=')
 	if k.list == nil {

@@ -131,7 +131,7 @@ var (
 // module holds the caches that the handlers share.
 type module struct {
 	genes      database.Cache // for the consequences of variants from a VCF file
-	sources    map[string]source
+	sources    map[string]featureFinder
 	onProteins map[string]onProtein
 }
 

@@ -9,9 +9,9 @@ import (
 	"mirrornet/pkg/genomedb/track"
 )
 
-// sources maps each value of the "feature" parameter to its source.
-func sources() map[string]source {
-	return map[string]source{
+// sources maps each value of the "feature" parameter to its finder.
+func sources() map[string]featureFinder {
+	return map[string]featureFinder{
 		"gene": listed(genes), "transcript": listed(transcripts), "cds": listed(codingParts), "exon": listed(exons),
 		"mane":   listed(manes),
 		"repeat": repeats, "simple": simples, "band": listed(bands), "misc": listed(miscs),

@@ -43,7 +43,7 @@ type variant struct {
 }
 
 // variants returns the source of somatic or germline variants.
-func variants(somatic bool) source {
+func variants(somatic bool) featureFinder {
 	return func(ctx context.Context, q *query) (features, error) {
 		r, err := variationOf(ctx, q.genes, q.Genome, q.Species, q.Core.Assembly)
 		if r == nil {
@@ -93,7 +93,7 @@ type structural struct {
 }
 
 // structurals returns the source of somatic or germline structural variants.
-func structurals(somatic bool) source {
+func structurals(somatic bool) featureFinder {
 	return func(ctx context.Context, q *query) (features, error) {
 		r, err := variationOf(ctx, q.genes, q.Genome, q.Species, q.Core.Assembly)
 		if r == nil {

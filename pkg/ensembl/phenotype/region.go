@@ -11,8 +11,8 @@ import (
 	"mirrornet/pkg/genomedb/phenotype"
 )
 
-// maxRegion is the maximum length of an interval in bases.
-const maxRegion = 10_000_000
+// maxInterval is the maximum length of an interval in bases.
+const maxInterval = 10_000_000
 
 // object is a feature with its phenotypes.
 type object struct {
@@ -30,9 +30,9 @@ func serveRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if err != nil {
 		return ensembl.Answer{}, err
 	}
-	if at.Length() > maxRegion {
+	if at.Length() > maxInterval {
 		return ensembl.Answer{}, ensembl.BadRequest("%d is greater than the maximum allowed length of %d. "+
-			"Request smaller regions of sequence", at.Length(), maxRegion)
+			"Request smaller regions of sequence", at.Length(), maxInterval)
 	}
 
 	s, _ := c.Genome.Resolve(c.Path["species"])

@@ -131,7 +131,7 @@ func (s *localSearch) findXref(ctx context.Context) error {
 		return nil
 	}
 
-	if err := s.addXref(ctx, s.text); err != nil || s.settled() {
+	if err := s.addXref(ctx, s.text); err != nil || s.hasOutcome() {
 		return err
 	}
 

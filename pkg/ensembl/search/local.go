@@ -76,7 +76,7 @@ func (s *localSearch) run(ctx context.Context) (err error) {
 	}
 	isDescribed := len(described) > 0
 
-	if s.settled() {
+	if s.hasOutcome() {
 		err = s.findBesideGenes(ctx)
 	} else {
 		err = s.findWholeName(ctx, isDescribed)
@@ -85,7 +85,7 @@ func (s *localSearch) run(ctx context.Context) (err error) {
 		return err
 	}
 
-	if !s.settled() {
+	if !s.hasOutcome() {
 		if err := s.suggest(ctx, isDescribed); err != nil {
 			return err
 		}
@@ -103,7 +103,7 @@ func (s *localSearch) findWholeName(ctx context.Context, isDescribed bool) error
 		s.findVariantID, s.findStableID, s.findAlias, s.findXref, s.findOnOtherSequence, s.findVariantName,
 	}
 	for _, step := range steps {
-		if s.settled() {
+		if s.hasOutcome() {
 			return nil
 		}
 		if err := step(ctx); err != nil {
@@ -215,7 +215,7 @@ func (s *localSearch) findOnChromosome(ctx context.Context) error {
 	}
 
 	found, err := s.findLocus(ctx, l)
-	if err != nil || found || l.whole || s.settled() {
+	if err != nil || found || l.whole || s.hasOutcome() {
 		return err
 	}
 
@@ -238,7 +238,7 @@ func (s *localSearch) findOnOtherSequence(ctx context.Context) error {
 	return err
 }
 
-// hasSequence spares most texts the many queries with which [assembly.Assembly.Find] tries other spellings.
+// hasSequence avoids, for most texts, the many queries with which [assembly.Assembly.Find] tries other spellings.
 func (s *localSearch) hasSequence(ctx context.Context, name string) (exists bool, err error) {
 	if !isStorable(name) {
 		return false, nil

@@ -87,8 +87,8 @@ func (f *findings) noteVersion(id, typed string, current int64) {
 	}
 }
 
-// settled reports whether the search has a result, or a reason why there is none.
-func (f *findings) settled() bool { return len(f.results)+len(f.notes) > 0 }
+// hasOutcome reports whether the search has a result, or a reason why there is none.
+func (f *findings) hasOutcome() bool { return len(f.results)+len(f.notes) > 0 }
 
 // answer returns the best results. exactOnly means that no names were completed.
 func (f *findings) answer(exactOnly bool) ensembl.Answer {
@@ -131,14 +131,14 @@ func (f *findings) compare(a, b searchResult) int {
 	}
 
 	return cmp.Or(
-		cmp.Compare(a.directness(), b.directness()),
+		cmp.Compare(a.matchRank(), b.matchRank()),
 		boolean.TrueFirst(!a.Alternative, !b.Alternative),
 		boolean.TrueFirst(a.MatchedText == f.text, b.MatchedText == f.text), // the fly's Dl and dl are different genes
 	)
 }
 
-// directness is lower for a name that identifies its result more surely.
-func (r searchResult) directness() int {
+// matchRank is lower for a name that identifies its result more surely.
+func (r searchResult) matchRank() int {
 	switch {
 	case r.Matched == byID && r.Type != variantType:
 		return 0

@@ -31,7 +31,7 @@ func serveFromUpstream(ctx context.Context, c ensembl.Call, upstream ensembl.Ups
 		return ensembl.Answer{}, err
 	}
 
-	if !s.settled() {
+	if !s.hasOutcome() {
 		guesses := localGuesses(ctx, c)
 		if guesses != nil {
 			return guesses.answer(false), nil
@@ -56,7 +56,7 @@ func (s *upstreamSearch) run(ctx context.Context) error {
 		if err := s.findLocus(ctx, l); err != nil {
 			return err
 		}
-		if !s.settled() && !l.whole {
+		if !s.hasOutcome() && !l.whole {
 			s.noteUnknownSequence(l)
 		}
 		if possibleSymbol.MatchString(s.text) {
@@ -64,12 +64,12 @@ func (s *upstreamSearch) run(ctx context.Context) error {
 		}
 	}
 
-	if !s.settled() {
+	if !s.hasOutcome() {
 		s.addNotation("")
 	}
 
 	for _, step := range s.lookups(l, isLocus) {
-		if s.settled() {
+		if s.hasOutcome() {
 			return nil
 		}
 		if err := step(ctx); err != nil {

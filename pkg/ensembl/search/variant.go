@@ -95,7 +95,7 @@ func variantLocation(sequence string, start, end int64) string {
 	return formatLocation(sequence, min(start, end), max(start, end))
 }
 
-// findVariantID looks up a text that has the form of a large catalogue's ID, such as rs699.
+// findVariantID looks up a text that has the form of a large variant database's ID, such as rs699.
 func (s *localSearch) findVariantID(ctx context.Context) error {
 	if !spelling.IsKnownID(s.text) {
 		return nil

@@ -91,7 +91,7 @@ func (j *job) genomic(
 	if err != nil {
 		return nil, err
 	}
-	src, err := j.source(ctx, j.object.Reader.Assembly, at)
+	src, err := j.newMaskedBases(ctx, j.object.Reader.Assembly, at)
 	if err != nil {
 		return nil, err
 	}

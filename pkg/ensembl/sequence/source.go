@@ -31,8 +31,8 @@ func streamed(format string) bool {
 	return false
 }
 
-// source reads parts of a slice's sequence and masks them.
-type source struct {
+// maskedBases reads parts of a slice's sequence and masks them.
+type maskedBases struct {
 	slice  assembly.Slice
 	layout *assembly.Layout
 	hidden []assembly.Span // written as N
@@ -41,7 +41,7 @@ type source struct {
 }
 
 // read returns the bases from start to end, counted along the slice's strand.
-func (s *source) read(ctx context.Context, start, end int64) ([]byte, error) {
+func (s *maskedBases) read(ctx context.Context, start, end int64) ([]byte, error) {
 	if start > end || s.layout == nil {
 		return nil, nil
 	}
@@ -93,7 +93,7 @@ func toLower(b []byte) {
 }
 
 // write streams the sequence. If width is positive, it wraps lines, and width must divide block.
-func (s *source) write(ctx context.Context, w io.Writer, width int) error {
+func (s *maskedBases) write(ctx context.Context, w io.Writer, width int) error {
 	n := s.slice.Length()
 	for at := int64(1); at <= n; at += block {
 		seq, err := s.read(ctx, at, min(at+block-1, n))
@@ -112,11 +112,11 @@ func (s *source) write(ctx context.Context, w io.Writer, width int) error {
 
 // stream returns a stream of known length for a piece that has a source.
 func stream(ctx context.Context, c ensembl.Call, p piece) (*ensembl.Stream, error) {
-	n := p.source.slice.Length()
+	n := p.long.slice.Length()
 	var before, after string
 	length, width := n, 0
 	marked := p
-	marked.seq, marked.source = mark, nil
+	marked.seq, marked.long = mark, nil
 
 	switch c.Format {
 	case apispec.FASTA:
@@ -143,7 +143,7 @@ func stream(ctx context.Context, c ensembl.Call, p piece) (*ensembl.Stream, erro
 			if _, err := io.WriteString(w, before); err != nil {
 				return err
 			}
-			if err := p.source.write(ctx, w, width); err != nil {
+			if err := p.long.write(ctx, w, width); err != nil {
 				return err
 			}
 			_, err := io.WriteString(w, after)

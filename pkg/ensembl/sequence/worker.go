@@ -212,9 +212,9 @@ func (w *worker) expand(s assembly.Slice) (assembly.Slice, error) {
 	return s, nil
 }
 
-// source returns a source for s that masks repeats if requested.
-func (w *worker) source(ctx context.Context, a *assembly.Assembly, s assembly.Slice) (*source, error) {
-	out := &source{slice: s}
+// newMaskedBases returns the bases of s, with repeats masked if requested.
+func (w *worker) newMaskedBases(ctx context.Context, a *assembly.Assembly, s assembly.Slice) (*maskedBases, error) {
+	out := &maskedBases{slice: s}
 	var err error
 	if s.Length() > 0 {
 		if out.layout, err = a.Layout(ctx, s); err != nil {
@@ -234,9 +234,9 @@ func (w *worker) source(ctx context.Context, a *assembly.Assembly, s assembly.Sl
 }
 
 // put reads a short sequence into p. For a long one it stores the source instead.
-func (w *worker) put(ctx context.Context, p *piece, s *source) (err error) {
+func (w *worker) put(ctx context.Context, p *piece, s *maskedBases) (err error) {
 	if s.slice.Length() > w.most {
-		p.source = s
+		p.long = s
 		return nil
 	}
 	p.seq, err = s.read(ctx, 1, s.slice.Length())
@@ -252,7 +252,7 @@ func (w *worker) region(ctx context.Context, r *feature.Reader, region string) (
 	if s, err = w.expand(s); err != nil {
 		return piece{}, err
 	}
-	src, err := w.source(ctx, r.Assembly, s)
+	src, err := w.newMaskedBases(ctx, r.Assembly, s)
 	if err != nil {
 		return piece{}, err
 	}

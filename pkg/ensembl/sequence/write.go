@@ -20,9 +20,9 @@ type piece struct {
 	query    string // the client's input
 	molecule string // dna or protein
 	seq      []byte
-	source   *source // replaces seq for a long sequence
-	desc     *string // the location
-	region   bool    // requested by interval; has no version or desc
+	long     *maskedBases // replaces seq for a long sequence
+	desc     *string      // the location
+	region   bool         // requested by interval; has no version or desc
 }
 
 // regionValue and idValue are the JSON forms of a piece.
@@ -68,9 +68,9 @@ func answer(
 	a.Tags = tags
 	write := textWriters[c.Format]
 	switch {
-	case !list && pieces[0].source != nil && streamed(c.Format):
+	case !list && pieces[0].long != nil && streamed(c.Format):
 		a.Stream, err = stream(ctx, c, pieces[0])
-	case write != nil && slices.ContainsFunc(pieces, func(p piece) bool { return p.source != nil }):
+	case write != nil && slices.ContainsFunc(pieces, func(p piece) bool { return p.long != nil }):
 		a.Stream = &ensembl.Stream{Length: -1, Write: func(ctx context.Context, w io.Writer) error {
 			return write(ctx, w, pieces)
 		}}
@@ -99,19 +99,19 @@ const longMark = "SEQUENCE"
 
 // longValue is like value, but returns an [ensembl.LongText] for a streamed sequence.
 func (p piece) longValue() any {
-	if p.source == nil {
+	if p.long == nil {
 		return p.value()
 	}
 	p.seq = []byte(longMark)
 	return ensembl.LongText{Value: p.value(), Mark: longMark, Write: func(ctx context.Context, w io.Writer) error {
-		return p.source.write(ctx, w, 0)
+		return p.long.write(ctx, w, 0)
 	}}
 }
 
 // writeSeq writes the sequence. If width is positive, it wraps lines.
 func (p piece) writeSeq(ctx context.Context, w io.Writer, width int) error {
-	if p.source != nil {
-		return p.source.write(ctx, w, width)
+	if p.long != nil {
+		return p.long.write(ctx, w, width)
 	}
 	seq := p.seq
 	if width > 0 {

@@ -92,7 +92,7 @@ func (w *fileWriter) appendConsequences(ctx context.Context, b []byte, v *varian
 		return nil, nil, err
 	}
 
-	b = withRoom(b, len(all))
+	b = growForResult(b, len(all))
 
 	r := &w.row
 	r.variant, r.result = v, &w.annotator.result

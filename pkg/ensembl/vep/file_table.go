@@ -32,7 +32,7 @@ func (w *fileWriter) nameForRows(ctx context.Context, v *variant, rows int) (str
 		name = v.sequence + "_" + strconv.Itoa(v.Start) + "_" + v.alleleString()
 	}
 
-	if v.repeatsTooMuch(rows, len(name)) {
+	if v.mustShortenAlleles(rows, len(name)) {
 		name = abridged(name)
 	}
 	return name, w.annotator.size.add(ctx, v, rows*max(len(name)-consequenceSize, 0))

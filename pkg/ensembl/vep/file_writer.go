@@ -98,7 +98,7 @@ func (w *fileWriter) appendRows(ctx context.Context, b []byte, in *inputLine, r 
 	startOf := func(int) []byte { return start }
 	repeated := len(start)
 
-	if v.repeatsTooMuch(len(chosen), len(start)) {
+	if v.mustShortenAlleles(len(chosen), len(start)) {
 		starts, err := w.ownRowStarts(ctx, in, r, v)
 		if err != nil {
 			return nil, err

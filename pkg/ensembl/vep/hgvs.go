@@ -183,7 +183,8 @@ func (r *reader) onOneTranscript(ctx context.Context, in hgvs.Input, ref *hgvsRe
 		return nil, err
 	}
 
-	doubts.addDoubts(t.Transcript, reliance{numbers: true, coding: in.Numbering == 'c', protein: in.Numbering == 'p'})
+	doubts.addModelWarnings(t.Transcript,
+		modelUse{numbers: true, coding: in.Numbering == 'c', protein: in.Numbering == 'p'})
 
 	bases := &window{ctx: ctx, source: r.source, sequence: t.Sequence}
 	var found []effect.Located
@@ -229,7 +230,7 @@ func locateBases(in hgvs.Input, chosen bool, t annotation.Placed, bases *window)
 	return []effect.Located{found}, err
 }
 
-// located builds the variant of a resolved name, with the doubts about its reference and its own.
+// located builds the variant of a resolved name, with the warnings about its reference and its own.
 func (r *reader) located(text, sequence string, strand int, found effect.Located, doubts warnings) *variant {
 	var v *variant
 	if class, structural := structuralClasses[found.Kind]; structural {

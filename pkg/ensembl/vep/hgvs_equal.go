@@ -8,7 +8,7 @@ import (
 )
 
 // distinctAlleles merges the readings of a name that yield the same sequence. Of equal readings, the one with the
-// fewest warnings stays: the doubts about one transcript do not matter if a sound one gives the same allele.
+// fewest warnings stays: those about one transcript do not matter if a reliable one gives the same allele.
 func (r *reader) distinctAlleles(ctx context.Context, readings []*variant) ([]*variant, error) {
 	var distinct []*variant
 	for _, v := range readings {

@@ -162,15 +162,15 @@ func sameProteinChange(stated, predicted hgvs.Name) bool {
 	case a.kind == hgvs.Unknown || b.kind == hgvs.Unknown:
 		return true
 	case stated.Ref == "*" && predicted.Ref == "*": // p.Ter110Gln is short for an extension
-		return (a.kind == hgvs.Same) == (b.kind == hgvs.Same) && startAlike(a.residues, b.residues)
+		return (a.kind == hgvs.Same) == (b.kind == hgvs.Same) && agreeAsStated(a.residues, b.residues)
 	case a.kind == hgvs.Frameshift && b.residues == "*": // a frameshift whose first codon is a stop
 		return a.residues == ""
 	}
-	return a.kind == b.kind && stated.End == predicted.End && startAlike(a.residues, b.residues)
+	return a.kind == b.kind && stated.End == predicted.End && agreeAsStated(a.residues, b.residues)
 }
 
-// startAlike reports whether two runs of new residues agree as far as both are stated.
-func startAlike(a, b string) bool { return strings.HasPrefix(a, b) || strings.HasPrefix(b, a) }
+// agreeAsStated reports whether two runs of new residues agree as far as both are stated.
+func agreeAsStated(a, b string) bool { return strings.HasPrefix(a, b) || strings.HasPrefix(b, a) }
 
 // proteinOutcome is the kind of a protein change and its new residues.
 type proteinOutcome struct {

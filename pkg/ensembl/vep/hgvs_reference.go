@@ -108,10 +108,12 @@ func (r *reader) lookUpReference(ctx context.Context, name string) (hgvsReferenc
 	switch {
 	case len(found) == 0:
 	case len(own) > 0 && !isGene(name, own[0]):
-		exact := slices.IndexFunc(own, func(t annotation.Placed) bool { return strings.EqualFold(heldID(t, name), name) })
+		exact := slices.IndexFunc(own, func(t annotation.Placed) bool {
+			return strings.EqualFold(versionedID(t, name), name)
+		})
 		ref.transcripts = []annotation.Placed{own[max(exact, 0)]}
 	case isRefSeq:
-		ref.transcripts, ref.standIn = standIns(found, name)
+		ref.transcripts, ref.standIn = substituteTranscripts(found, name)
 	default:
 		ref.gene = len(found) > 1 || isGene(name, found[0]) || isUniProt(name, found[0])
 	}
@@ -143,9 +145,9 @@ func (r *reader) cachedRefSeq(ctx context.Context, near annotation.Placed) (list
 	return list, err
 }
 
-// standIns returns the transcripts to use for a RefSeq accession that they only cross-reference. A MANE transcript is
-// identical to its RefSeq partner, so it is no stand-in.
-func standIns(found []annotation.Placed, accession string) (list []annotation.Placed, standIn bool) {
+// substituteTranscripts returns the transcripts to use for a RefSeq accession that they only cross-reference. A MANE
+// transcript is identical to its RefSeq partner, so it is no stand-in.
+func substituteTranscripts(found []annotation.Placed, accession string) (list []annotation.Placed, standIn bool) {
 	for _, t := range found {
 		for _, code := range []string{"MANE_Select", "MANE_Plus_Clinical"} {
 			partner, _ := t.Attribute(code)
@@ -158,8 +160,9 @@ func standIns(found []annotation.Placed, accession string) (list []annotation.Pl
 	return found, true
 }
 
-// heldID returns the versioned ID of the transcript, of its protein or of its gene if name is that ID in any version.
-func heldID(t annotation.Placed, name string) string {
+// versionedID returns the versioned ID of the transcript, of its protein or of its gene if name is that ID in any
+// version.
+func versionedID(t annotation.Placed, name string) string {
 	stem, _ := cutVersion(name)
 	accession := refSeqAccession.MatchString(name) || ensemblAccession.MatchString(name)
 
@@ -183,7 +186,7 @@ func heldID(t annotation.Placed, name string) string {
 
 // withID returns the transcripts for which name is an ID of any version.
 func withID(all []annotation.Placed, name string) []annotation.Placed {
-	return slices.DeleteFunc(slices.Clone(all), func(t annotation.Placed) bool { return heldID(t, name) == "" })
+	return slices.DeleteFunc(slices.Clone(all), func(t annotation.Placed) bool { return versionedID(t, name) == "" })
 }
 
 // isGene reports whether name is the symbol or ID of a transcript's gene, and not that of the transcript or protein.
@@ -206,7 +209,7 @@ func isUniProt(name string, t annotation.Placed) bool {
 
 // substitution returns a warning if t is another transcript or version than the name asked for.
 func (ref hgvsReference) substitution(t annotation.Placed) (list warnings) {
-	held := heldID(t, ref.name)
+	held := versionedID(t, ref.name)
 	_, version := cutVersion(ref.name)
 	isHeld := slices.ContainsFunc([]string{held, t.ID, t.ProteinID, t.GeneID}, func(id string) bool {
 		return strings.EqualFold(id, ref.name)
@@ -226,7 +229,7 @@ func (ref hgvsReference) substitution(t annotation.Placed) (list warnings) {
 func (ref hgvsReference) explain(why *hgvs.Error, t annotation.Placed) error {
 	explained := *why
 	causes := ref.substitution(t)
-	causes.addDoubts(t.Transcript, reliance{numbers: true})
+	causes.addModelWarnings(t.Transcript, modelUse{numbers: true})
 
 	for _, w := range causes {
 		explained.Sentence += ". " + w.sentence

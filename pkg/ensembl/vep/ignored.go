@@ -91,8 +91,8 @@ func (q *request) warnOfMisspelling(name string, options []string) {
 
 var versionedTranscript = regexp.MustCompile(`^(ENS[A-Z]*T\d+)\.\d+$`)
 
-// warnOfIdleOptions names the options that their value or another option makes useless.
-func (q *request) warnOfIdleOptions(c ensembl.Call) {
+// warnOfUnusedOptions names the options that their value or another option makes useless.
+func (q *request) warnOfUnusedOptions(c ensembl.Call) {
 	if batch.Flag(c, "transcript_id") && q.transcript == "" {
 		q.warn(optionIgnored, "transcript_id was ignored: %s is not a transcript ID, so all transcripts are reported. "+
 			"Give one ID, such as ENST00000288602", excerpt(batch.Option(c, "transcript_id")))

@@ -25,7 +25,7 @@ func (w *jsonWriter) appendResult(ctx context.Context, dst []byte, v *variant) (
 	}
 
 	a := &w.annotator.result
-	b, err := w.appendTranscripts(ctx, a.appendHead(withRoom(dst, len(all))), v, all)
+	b, err := w.appendTranscripts(ctx, a.appendHead(growForResult(dst, len(all))), v, all)
 	if err != nil {
 		return nil, err
 	}

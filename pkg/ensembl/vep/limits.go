@@ -95,8 +95,9 @@ func (v *variant) sizePerFeature() (size int) {
 	return size
 }
 
-// withRoom grows a buffer for a long result at once. Growing in steps would leave several times its size as garbage.
-func withRoom(b []byte, consequences int) []byte {
+// growForResult grows a buffer for a long result at once. Growing in steps would leave several times its size as
+// garbage.
+func growForResult(b []byte, consequences int) []byte {
 	size := consequences * consequenceSize
 	if size <= longResult {
 		return b
@@ -104,8 +105,8 @@ func withRoom(b []byte, consequences int) []byte {
 	return slices.Grow(b, size+size/2)
 }
 
-// repeatsTooMuch reports whether copies of a text that lists v's alleles must be shortened.
-func (v *variant) repeatsTooMuch(copies, length int) bool {
+// mustShortenAlleles reports whether copies of a text that lists v's alleles must be shortened.
+func (v *variant) mustShortenAlleles(copies, length int) bool {
 	return len(v.each) > 1 && copies*length > maxRepeats
 }
 

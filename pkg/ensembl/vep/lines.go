@@ -17,7 +17,7 @@ type stream struct {
 	*request
 	list   string               // the endpoint's list field
 	file   *file                // nil if the response is NDJSON
-	judge  *assemblyJudge       // nil unless the lines may state reference alleles
+	judge  *assemblyChecker     // nil unless the lines may state reference alleles
 	stated *statedAssembly      // nil unless the header differs from the genome
 	notify func(ensembl.Notice) // may be nil
 }
@@ -33,7 +33,7 @@ func (m *module) lines(list string) func(context.Context, ensembl.Call) (ensembl
 		s := &stream{request: q, list: list, file: q.newFile(c, list), notify: c.Notify}
 		l := ensembl.Lines{Given: given, Header: s.readHeader, Prepare: s.prepareLines}
 		if list == "variants" {
-			s.judge = newAssemblyJudge(q)
+			s.judge = newAssemblyChecker(q)
 			l.Inspect = s.judge.inspect
 		}
 		if s.file != nil {

@@ -41,8 +41,8 @@ func (q *request) warnOfAssembly(v *variant) {
 	}
 }
 
-// judgeAssembly warns all variants of a batch if most of their reference alleles are wrong.
-func (q *request) judgeAssembly(all []*variant) {
+// checkAssembly warns all variants of a batch if most of their reference alleles are wrong.
+func (q *request) checkAssembly(all []*variant) {
 	var t tally
 	for _, v := range all {
 		if v.refChecked {
@@ -71,9 +71,9 @@ const (
 	sampleEvery = 100
 )
 
-// assemblyJudge samples a stream in input order. The verdict on a line depends on the last 64 samples up to that line,
-// and not on how the lines are grouped.
-type assemblyJudge struct {
+// assemblyChecker samples a stream in input order. The verdict on a line depends on the last 64 samples up to that
+// line, and not on how the lines are grouped.
+type assemblyChecker struct {
 	sampler             *reader
 	mismatches, foreign uint64 // a bit for each recent sample
 	samples             int
@@ -82,7 +82,7 @@ type assemblyJudge struct {
 	changes assemblyVerdicts
 }
 
-func newAssemblyJudge(q *request) *assemblyJudge {
+func newAssemblyChecker(q *request) *assemblyChecker {
 	own := *q
 	own.recent, own.strict = &recentReads{}, false
 
@@ -91,14 +91,14 @@ func newAssemblyJudge(q *request) *assemblyJudge {
 	if ok {
 		own.source = databases.Only(database.Details{})
 	}
-	return &assemblyJudge{sampler: newReader(&own)}
+	return &assemblyChecker{sampler: newReader(&own)}
 }
 
 // startsWithPosition matches a sequence name and a position. Other lines would need a costly search.
 var startsWithPosition = regexp.MustCompile(`^\W*\w[\w.]*[\s:_,;"-]+\d`)
 
 // inspect samples a group of lines. It implements [ensembl.Lines.Inspect].
-func (j *assemblyJudge) inspect(ctx context.Context, lines []ensembl.Line) error {
+func (j *assemblyChecker) inspect(ctx context.Context, lines []ensembl.Line) error {
 	for _, line := range lines {
 		if line.Number > sampleAll && line.Number%sampleEvery != 0 {
 			continue
@@ -117,7 +117,7 @@ func (j *assemblyJudge) inspect(ctx context.Context, lines []ensembl.Line) error
 }
 
 // read returns the first variant of a line, or nil.
-func (j *assemblyJudge) read(ctx context.Context, line ensembl.Line) (*variant, error) {
+func (j *assemblyChecker) read(ctx context.Context, line ensembl.Line) (*variant, error) {
 	text, err := element(line, "variants")
 	if err != nil || !startsWithPosition.MatchString(text) {
 		return nil, err
@@ -134,7 +134,7 @@ func (j *assemblyJudge) read(ctx context.Context, line ensembl.Line) (*variant, 
 	return r.all[0], nil
 }
 
-func (j *assemblyJudge) add(line int, v *variant) {
+func (j *assemblyChecker) add(line int, v *variant) {
 	j.samples++
 	j.mismatches <<= 1
 	j.foreign <<= 1
@@ -179,7 +179,7 @@ type verdictChange struct {
 }
 
 // verdicts returns the verdicts on all inspected lines. j may be nil.
-func (j *assemblyJudge) verdicts() assemblyVerdicts {
+func (j *assemblyChecker) verdicts() assemblyVerdicts {
 	if j == nil {
 		return nil
 	}

@@ -38,7 +38,7 @@ func (m *module) preparePlugins(c ensembl.Call, q *request) {
 	q.blosum, q.nmd, q.vrs = on("Blosum62"), on("NMD"), on("ga4gh_vrs")
 
 	q.warnOfUnknownOptions(c, m.scoreNames())
-	q.warnOfIdleOptions(c)
+	q.warnOfUnusedOptions(c)
 }
 
 // loadPlugins reads what the plugins need for a variant, and warns of those that cannot describe it.

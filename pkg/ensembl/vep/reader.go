@@ -88,7 +88,7 @@ func (r *reader) finishBatch(ctx context.Context) ([]*variant, error) {
 		return nil, err
 	}
 
-	r.judgeAssembly(r.all)
+	r.checkAssembly(r.all)
 	return r.all, nil
 }
 

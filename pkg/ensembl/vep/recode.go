@@ -123,7 +123,7 @@ func (r *recoder) unreported() (list warnings) {
 
 // addWarnings gives each recoding the warnings of its variants.
 func (r *recoder) addWarnings(variants []*variant, byInput map[string]recoding) error {
-	r.judgeAssembly(variants)
+	r.checkAssembly(variants)
 
 	collected := map[string]warnings{}
 	for _, v := range variants {

@@ -60,7 +60,7 @@ func (r *recoder) add(field string, to *[]string, name string) {
 // alleles adds the names of a variant's alleles.
 func (r *recoder) alleles(ctx context.Context, v *variant, to recoding) error {
 	input := v.input
-	if v.repeatsTooMuch(len(v.each), len(input)) {
+	if v.mustShortenAlleles(len(v.each), len(input)) {
 		input = abridged(input)
 	}
 	if err := r.size.add(ctx, v, len(v.each)*len(input)+v.sizePerFeature()); err != nil {
@@ -221,7 +221,7 @@ func (r *recoder) transcriptNames(ctx context.Context, v *variant, genome *windo
 			}
 
 			named := n.HGVSTranscript != ""
-			v.warnings.addDoubts(t, reliance{numbers: named, coding: named, protein: n.HGVSProtein != ""})
+			v.warnings.addModelWarnings(t, modelUse{numbers: named, coding: named, protein: n.HGVSProtein != ""})
 			v.warnOfGap(t, &a.Variant, genome)
 
 			r.add("hgvsc", &names[i].HGVSc, n.HGVSTranscript)

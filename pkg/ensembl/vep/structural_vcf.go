@@ -108,7 +108,7 @@ func (r *reader) readStructural(v *variant, l *structuralLine) *variant {
 		v.class = commonClass(v.class, class)
 	}
 
-	if !r.addSpelled(v, l, spelled) {
+	if !r.addAsSmallVariant(v, l, spelled) {
 		return nil
 	}
 	v.addOwnBreakend(l.ref)
@@ -140,9 +140,9 @@ func commonClass(a, b string) string {
 	return "sequence_alteration"
 }
 
-// addSpelled adds the alleles at some indexes as a line of small variants would have them. If they are no bases, it
-// refuses the variant and returns false.
-func (r *reader) addSpelled(v *variant, l *structuralLine, indexes []int) bool {
+// addAsSmallVariant adds the alleles at some indexes as a line of small variants would have them. If they are no bases,
+// it refuses the variant and returns false.
+func (r *reader) addAsSmallVariant(v *variant, l *structuralLine, indexes []int) bool {
 	var alts []string
 	numbers := map[string]int{}
 	for _, i := range indexes {

@@ -89,7 +89,7 @@ func (r *reader) readSmall(v *variant, ref string, alts []string) *variant {
 	v.End += len(ref) - 1
 	all := append([]string{ref}, alts...)
 	original := strings.Join(all, "/")
-	if shareFirst(all) {
+	if haveAnchorBase(all) {
 		for i, a := range all {
 			if !strings.Contains(a, "*") {
 				all[i] = orDash(a[1:])
@@ -162,8 +162,8 @@ func (r *reader) readPlain(input string, f []string, ref, alt string) *variant {
 	return v
 }
 
-// shareFirst reports whether the alleles differ in length and start with the same base.
-func shareFirst(all []string) bool {
+// haveAnchorBase reports whether the alleles differ in length and start with the same base.
+func haveAnchorBase(all []string) bool {
 	if len(all) == 2 && all[1] == "*" {
 		return false
 	}

@@ -154,7 +154,7 @@ func (a *Assembly) mapSlice(ctx context.Context, s Slice, to *CoordSystem) ([]Ma
 		return nil, genomedb.Refuse("Only 1 and 2 step coordinate system mapping is currently supported.")
 	}
 
-	down := a.systems.down(r.systems[0], r.systems[1])
+	down := a.systems.leadsToComponent(r.systems[0], r.systems[1])
 	from, until := chunks(s, r.steps() == 1 && down)
 	id := s.On.ID
 	first, err := a.pairs(ctx, id, from, until, r.systems[0], r.systems[1])
@@ -216,7 +216,7 @@ func chunks(s Slice, assembled bool) (from, until int64) {
 
 // pairs returns the pairs that map an interval of a sequence over one step between two coordinate systems.
 func (a *Assembly) pairs(ctx context.Context, id, start, end int64, from, to *CoordSystem) ([]Pair, error) {
-	all, err := a.piecesOf(ctx, hopKey{id, to.ID, a.systems.down(from, to)})
+	all, err := a.piecesOf(ctx, hopKey{id, to.ID, a.systems.leadsToComponent(from, to)})
 	if err != nil {
 		return nil, err
 	}

@@ -114,8 +114,8 @@ func (l *Liftover) isAlias(name, version string) bool {
 	return isUCSCName || Same(name, version)
 }
 
-// offer is the end of an error about an unknown assembly.
-func (l *Liftover) offer() string {
+// availableAssemblies is the end of an error about an unknown assembly.
+func (l *Liftover) availableAssemblies() string {
 	return fmt.Sprintf("For %s, this server has only %s. Its operator can add an assembly from a chain file",
 		l.species.Name, strings.Join(l.Assemblies(), ", "))
 }
@@ -132,7 +132,8 @@ func (l *Liftover) Location(ctx context.Context, text string, on System) (Locati
 func (l *Liftover) Locate(ctx context.Context, at Location, want System) (s Slice, ok bool, err error) {
 	source := l.resolve(want)
 	if source.unknown {
-		return Slice{}, false, genomedb.Refuse("Cannot map from the unknown assembly %s. %s", want.Version, l.offer())
+		return Slice{}, false, genomedb.Refuse("Cannot map from the unknown assembly %s. %s", want.Version,
+			l.availableAssemblies())
 	}
 
 	holder := l.core
@@ -155,7 +156,8 @@ func (l *Liftover) Convert(ctx context.Context, s Slice, to System) (parts []Con
 
 	switch {
 	case target.unknown:
-		err = genomedb.Refuse("Cannot project to unknown coordinate system [%s %s]. %s", to.Name, to.Version, l.offer())
+		err = genomedb.Refuse("Cannot project to unknown coordinate system [%s %s]. %s", to.Name, to.Version,
+			l.availableAssemblies())
 	case target.chain == s.On.System:
 		parts = l.chains.identity(s)
 	case fromChain || target.chain != nil:

@@ -67,7 +67,7 @@ func (m *Mapper) merge() {
 	})
 	out := m.pairs[:0]
 	for _, p := range m.pairs {
-		if len(out) > 0 && out[len(out)-1].absorb(p) {
+		if len(out) > 0 && out[len(out)-1].mergeNext(p) {
 			continue
 		}
 		out = append(out, p)
@@ -75,8 +75,8 @@ func (m *Mapper) merge() {
 	m.pairs = out
 }
 
-// absorb merges next into p if it duplicates or continues p, and reports whether it did.
-func (p *Pair) absorb(next Pair) bool {
+// mergeNext merges next into p if it duplicates or continues p, and reports whether it did.
+func (p *Pair) mergeNext(next Pair) bool {
 	if p.To.ID != next.To.ID || p.From.ID != next.From.ID {
 		return false
 	}

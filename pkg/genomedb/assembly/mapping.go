@@ -78,9 +78,9 @@ func (cs *coordSystems) adjacent(x, y *CoordSystem) bool {
 	})
 }
 
-// down reports whether a step leads from the assembled system to the component system. If the step is not declared on
-// its own, the longer mappings that contain it decide.
-func (cs *coordSystems) down(from, to *CoordSystem) bool {
+// leadsToComponent reports whether a step leads from the assembled system to the component system. If the step is not
+// declared on its own, the longer mappings that contain it decide.
+func (cs *coordSystems) leadsToComponent(from, to *CoordSystem) bool {
 	follows := func(m mapping, x, y *CoordSystem) bool {
 		i := slices.Index(m.systems, x)
 		return i >= 0 && i+1 < len(m.systems) && m.systems[i+1] == y

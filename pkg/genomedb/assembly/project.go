@@ -146,7 +146,7 @@ func (a *Assembly) mapSegment(ctx context.Context, seg Segment, to *CoordSystem)
 	for i, system := range mappingPath.systems[1:] {
 		var next []Segment
 		for _, s := range segs {
-			mapped, err := a.hop(ctx, s, hop{system, a.systems.down(mappingPath.systems[i], system)})
+			mapped, err := a.hop(ctx, s, hop{system, a.systems.leadsToComponent(mappingPath.systems[i], system)})
 			if err != nil {
 				return nil, err
 			}

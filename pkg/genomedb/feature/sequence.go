@@ -11,20 +11,20 @@ import (
 // Sequences reads the sequences of features within one slice, which it projects only once.
 type Sequences struct {
 	assembly *assembly.Assembly
-	source   source
+	source   baseReader
 }
 
-// source returns the bases of slices.
-type source interface {
+// baseReader returns the bases of slices.
+type baseReader interface {
 	Bases(context.Context, assembly.Slice) ([]byte, error)
 }
 
-// callerSource adapts a function to the source interface.
-type callerSource struct {
+// baseReaderFunc adapts a function to baseReader.
+type baseReaderFunc struct {
 	bases func(context.Context, assembly.Slice) ([]byte, error)
 }
 
-func (s *callerSource) Bases(ctx context.Context, at assembly.Slice) ([]byte, error) {
+func (s *baseReaderFunc) Bases(ctx context.Context, at assembly.Slice) ([]byte, error) {
 	return s.bases(ctx, at)
 }
 
@@ -46,7 +46,7 @@ func (r *Reader) Sequences(ctx context.Context, within assembly.Slice) (*Sequenc
 // SequencesOf returns a reader that gets bases from a function, such as a cache lookup. The reader modifies the
 // returned bytes.
 func (r *Reader) SequencesOf(bases func(context.Context, assembly.Slice) ([]byte, error)) *Sequences {
-	return &Sequences{r.Assembly, &callerSource{bases}}
+	return &Sequences{r.Assembly, &baseReaderFunc{bases}}
 }
 
 // Spliced returns the transcript's spliced sequence with its edits applied. If softMask is true, untranslated bases are
@@ -105,11 +105,11 @@ func (s *Sequences) Coding(ctx context.Context, t *Transcript, p *Translation) (
 		return nil, err
 	}
 	start, end = min(start, int64(len(mrna))+1), min(end, int64(len(mrna)))
-	return append(bytes.Repeat([]byte{'N'}, t.lead(p)), mrna[start-1:end]...), nil
+	return append(bytes.Repeat([]byte{'N'}, t.missingStartBases(p)), mrna[start-1:end]...), nil
 }
 
-// lead returns the number of bases missing from the first codon.
-func (t *Transcript) lead(p *Translation) int {
+// missingStartBases returns the number of bases missing from the first codon.
+func (t *Transcript) missingStartBases(p *Translation) int {
 	first := 0
 	switch {
 	case t.Predicted && len(t.Exons) > 0:
@@ -192,7 +192,7 @@ func (s *Sequences) ProteinLength(ctx context.Context, t *Transcript, p *Transla
 		return int64(len(seq)), seq != nil, err
 	}
 
-	lead := int64(t.lead(p))
+	lead := int64(t.missingStartBases(p))
 	n = (end - start + 1 + lead) / 3
 	if n == 0 {
 		return 0, false, nil
@@ -222,5 +222,5 @@ func (s *Sequences) ProteinLength(ctx context.Context, t *Transcript, p *Transla
 // Translates reports whether a translation has at least one complete codon.
 func (t *Transcript) Translates(p *Translation) bool {
 	start, end, ok := t.coding(p)
-	return ok && end-start+1+int64(t.lead(p)) >= 3
+	return ok && end-start+1+int64(t.missingStartBases(p)) >= 3
 }

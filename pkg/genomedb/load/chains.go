@@ -109,7 +109,7 @@ func (g *genomeLoader) addChains(ctx context.Context, name string) (*genomedb.Sp
 	}
 
 	if !g.compact {
-		if err := g.partial.startAnew(ctx, g.config.DB); err != nil {
+		if err := g.partial.beginWithoutResume(ctx, g.config.DB); err != nil {
 			return nil, err
 		}
 	}
@@ -192,7 +192,7 @@ func (g *genomeLoader) readChain(ctx context.Context, f ChainFile) (chain.File, 
 	defer in.Close()
 
 	chains, err := chain.Read(in, f.Path)
-	return chain.File{Assembly: f.Assembly, Source: in.source(), Chains: chains}, err
+	return chain.File{Assembly: f.Assembly, Source: in.sourceFile(), Chains: chains}, err
 }
 
 // fitChains returns all chain files of a species: the new ones, and those in earlier that stay. earlier may be nil.

@@ -29,13 +29,13 @@ type member struct{ species, assembly, accession string }
 
 // refuseCollections returns an error if all that was found is collections, or if only a collection has a selected
 // species. The error has the command that loads the genome.
-func (l *loader) refuseCollections(ctx context.Context, found []source, from string, want selection) error {
+func (l *loader) refuseCollections(ctx context.Context, found []dumpFolder, from string, want selection) error {
 	species := want.missing(found)
 	if species != "" {
 		return l.searchCollections(ctx, from, species, want)
 	}
 
-	loadable := slices.ContainsFunc(found, func(s source) bool { return !s.multiSpecies })
+	loadable := slices.ContainsFunc(found, func(s dumpFolder) bool { return !s.multiSpecies })
 	if loadable || len(found) == 0 {
 		return nil
 	}
@@ -66,7 +66,7 @@ func (l *loader) searchCollections(ctx context.Context, from, species string, wa
 }
 
 // collectionError names the files of a genome as Ensembl Genomes does. Capitals stand for what is unknown.
-func collectionError(collection source, m member, target string) error {
+func collectionError(collection dumpFolder, m member, target string) error {
 	species, assembly := cmp.Or(m.species, "SPECIES"), cmp.Or(m.assembly, "ASSEMBLY")
 	stem := strings.ToUpper(species[:1]) + species[1:] + "." + assembly
 	folder := collection.entry.Owner + "/" + species
@@ -97,7 +97,7 @@ const maxCollectionMeta = 16 << 20
 
 // members lists the genomes of a collection by name. They only improve an error message, so a meta table that cannot be
 // read has none.
-func (l *loader) members(ctx context.Context, collection source) []member {
+func (l *loader) members(ctx context.Context, collection dumpFolder) []member {
 	meta, ok := collection.tables["meta"]
 	if !ok {
 		return nil

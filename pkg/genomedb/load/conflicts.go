@@ -79,7 +79,7 @@ func checkUnmixed(m *folder.Manifest) error {
 }
 
 // checkPlan fails early if the planned databases cannot join those of the folder.
-func (c *change) checkPlan(planned []plannedSource) error {
+func (c *change) checkPlan(planned []plannedDump) error {
 	var added []folder.Database
 	for _, s := range planned {
 		added = append(added, folder.Database{Name: s.entry.Name, Owner: s.entry.Owner, Kind: s.entry.Kind})

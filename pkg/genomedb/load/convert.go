@@ -150,7 +150,7 @@ func (l *loader) planConversion(ctx context.Context, f *singleFile) error {
 		}
 
 		entry := genomedb.Entry{Name: d.Name, Owner: d.Owner, Kind: d.Kind, SchemaVersion: d.SchemaVersion}
-		s := plannedSource{source: source{entry: entry, dir: f.path}, converted: converted}
+		s := plannedDump{dumpFolder: dumpFolder{entry: entry, dir: f.path}, converted: converted}
 		for _, stored := range schema[d.Name] {
 			l.planStoredTable(&s, stored, f.version)
 		}
@@ -159,7 +159,7 @@ func (l *loader) planConversion(ctx context.Context, f *singleFile) error {
 	return nil
 }
 
-func (l *loader) planStoredTable(s *plannedSource, stored *storedTable, version string) {
+func (l *loader) planStoredTable(s *plannedDump, stored *storedTable, version string) {
 	name := stored.definition.Name
 	if l.leavesOut(s.entry.Kind, name) {
 		if !isUnread(s.entry.Kind, name) { // some answers change
@@ -171,7 +171,7 @@ func (l *loader) planStoredTable(s *plannedSource, stored *storedTable, version 
 	t := plannedTable{Table: stored.definition, has: true, stored: stored}
 	t.file = file{name: s.converted.fingerprint, path: s.dir + ": table " + stored.name, size: stored.bytes,
 		stamp: version}
-	t.fingerprint = sourceHash(s.source, t)
+	t.fingerprint = tableHash(s.dumpFolder, t)
 
 	// The manifest of a folder says where a VCF file is.
 	if name == "vcf_path" {

@@ -61,7 +61,7 @@ func (l *loader) checkDisk(c Config) error {
 
 // estimate follows the planned tables in the order of the load.
 func (l *loader) estimate(c Config) (disk Disk) {
-	var first, later []plannedSource
+	var first, later []plannedDump
 	for _, s := range l.planned {
 		if l.compact && s.entry.Kind != "core" {
 			later = append(later, s)
@@ -85,7 +85,7 @@ func (l *loader) estimate(c Config) (disk Disk) {
 	return disk
 }
 
-func (l *loader) estimateDatabase(disk *Disk, s plannedSource) {
+func (l *loader) estimateDatabase(disk *Disk, s plannedDump) {
 	var downloads []float64 // the sizes of the files that are not loaded yet
 	for _, t := range s.tables {
 		if t.file.from != nil {
@@ -119,7 +119,7 @@ func (l *loader) estimateDatabase(disk *Disk, s plannedSource) {
 	disk.add(models+databaseBytes, models) // they are copied from a scratch file
 }
 
-// databaseBytes is the size of a database's schema, statistics and catalogue.
+// databaseBytes is the size of a database's schema, statistics and entry in the table of databases.
 const databaseBytes = 64 << 10
 
 // modelBytesPerRow tells how much a row of a core table adds to the prepared gene models.
@@ -144,7 +144,7 @@ const (
 )
 
 func (l *loader) tableSize(database string, t plannedTable) tableSize {
-	if l.thinningColumn(t.Table) >= 0 {
+	if l.distinctColumn(t.Table) >= 0 {
 		return tableSize{stored: float64(1+len(t.Keys)) * pageSize}
 	}
 

@@ -22,8 +22,8 @@ import (
 	"mirrornet/pkg/redact"
 )
 
-// source is the local or remote folder of one database's dump.
-type source struct {
+// dumpFolder is the local or remote folder of one database's dump.
+type dumpFolder struct {
 	entry   genomedb.Entry
 	release int // the Ensembl release in its name, or 0
 	// genomes is the Ensembl Genomes release in its name, or 0.
@@ -55,7 +55,7 @@ func (f file) place() string {
 	return f.path
 }
 
-func (s source) bytes() (n int64) {
+func (s dumpFolder) bytes() (n int64) {
 	for _, f := range s.tables {
 		n += max(f.size, 0)
 	}
@@ -75,7 +75,7 @@ var (
 )
 
 // sources returns the dumps to load from a folder or site, and plans the selected homologies.
-func (l *loader) sources(ctx context.Context, from string, want selection) (dumps []source, err error) {
+func (l *loader) sources(ctx context.Context, from string, want selection) (dumps []dumpFolder, err error) {
 	wantsHomologies := slices.Contains(want.kinds, homologystore.Kind)
 	if wantsHomologies && len(want.species) == 0 {
 		return nil, errHomologiesOfWhom
@@ -95,14 +95,14 @@ func (l *loader) sources(ctx context.Context, from string, want selection) (dump
 	return dumps, err
 }
 
-func (l *loader) selectDumps(ctx context.Context, from string, want selection) ([]source, error) {
+func (l *loader) selectDumps(ctx context.Context, from string, want selection) ([]dumpFolder, error) {
 	found, err := l.find(ctx, from, want.withFormerNames())
 	if err != nil {
 		return nil, err
 	}
 
 	want = want.among(found)
-	found = slices.DeleteFunc(found, func(s source) bool { return !want.matches(s) })
+	found = slices.DeleteFunc(found, func(s dumpFolder) bool { return !want.matches(s) })
 
 	if want.anyOntology && want.hasOnly("ontology", homologystore.Kind) {
 		want.species = nil // they need no dumps
@@ -114,12 +114,12 @@ func (l *loader) selectDumps(ctx context.Context, from string, want selection) (
 	if err := l.checkOntology(found, from, want); err != nil {
 		return nil, err
 	}
-	return checkSources(found, from, want)
+	return checkDumps(found, from, want)
 }
 
 // checkOntology reports a selected ontology database that is missing. That fails a load of BioMart's data.
-func (l *loader) checkOntology(found []source, from string, want selection) error {
-	isFound := slices.ContainsFunc(found, func(s source) bool { return s.entry.Kind == "ontology" })
+func (l *loader) checkOntology(found []dumpFolder, from string, want selection) error {
+	isFound := slices.ContainsFunc(found, func(s dumpFolder) bool { return s.entry.Kind == "ontology" })
 	if isFound || !slices.Contains(want.kinds, "ontology") {
 		return nil
 	}
@@ -134,7 +134,7 @@ func (l *loader) checkOntology(found []source, from string, want selection) erro
 	return nil
 }
 
-func (l *loader) find(ctx context.Context, from string, want selection) ([]source, error) {
+func (l *loader) find(ctx context.Context, from string, want selection) ([]dumpFolder, error) {
 	if isSite(from) {
 		return findSite(ctx, from, l.site, want)
 	}
@@ -142,7 +142,7 @@ func (l *loader) find(ctx context.Context, from string, want selection) ([]sourc
 }
 
 // findLocal returns the selected dumps in and below root, sorted by path.
-func findLocal(root string, want selection) ([]source, error) {
+func findLocal(root string, want selection) ([]dumpFolder, error) {
 	if st, err := os.Stat(root); err != nil {
 		return nil, err
 	} else if !st.IsDir() {
@@ -164,7 +164,7 @@ func findLocal(root string, want selection) ([]source, error) {
 	if len(w.found) == 0 && w.archive != "" {
 		return nil, fmt.Errorf("no dump in or below %s, only the archive %s: unpack it first", root, w.archive)
 	}
-	slices.SortFunc(w.found, func(a, b source) int { return strings.Compare(a.dir, b.dir) })
+	slices.SortFunc(w.found, func(a, b dumpFolder) int { return strings.Compare(a.dir, b.dir) })
 	return w.found, nil
 }
 
@@ -172,7 +172,7 @@ func findLocal(root string, want selection) ([]source, error) {
 type walker struct {
 	want    selection
 	seen    map[string]bool // visited folders, by resolved path
-	found   []source
+	found   []dumpFolder
 	archive string // an archive that may hold a dump
 }
 
@@ -221,9 +221,9 @@ func (w *walker) folder(dir string) error {
 	return nil
 }
 
-// checkSources verifies that there is a dump to load, that no database occurs twice and that no selected species is
+// checkDumps verifies that there is a dump to load, that no database occurs twice and that no selected species is
 // missing.
-func checkSources(found []source, root string, want selection) ([]source, error) {
+func checkDumps(found []dumpFolder, root string, want selection) ([]dumpFolder, error) {
 	if len(found) == 0 {
 		if want.any() {
 			return nil, fmt.Errorf("no dump in or below %s matches %s", root, want)
@@ -245,10 +245,10 @@ func checkSources(found []source, root string, want selection) ([]source, error)
 }
 
 // inspect returns the source for a local folder and reports whether it is a selected dump.
-func inspect(dir string, want selection) (source, bool, error) {
+func inspect(dir string, want selection) (dumpFolder, bool, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
-		return source{}, false, err
+		return dumpFolder{}, false, err
 	}
 	var files []file
 	for _, e := range entries {
@@ -267,10 +267,10 @@ func inspect(dir string, want selection) (source, bool, error) {
 
 // assemble builds a source from a folder's files and reports whether it is a selected dump. read reads the CHECKSUMS
 // file.
-func assemble(dir, base, parent string, files []file, want selection, read func(file) ([]byte, error)) (source, bool,
-	error) {
+func assemble(dir, base, parent string, files []file, want selection,
+	read func(file) ([]byte, error)) (dumpFolder, bool, error) {
 	base = databaseName(base)
-	s := source{dir: dir, tables: map[string]file{}}
+	s := dumpFolder{dir: dir, tables: map[string]file{}}
 	byName := map[string]file{}
 	var schemas []string
 	for _, f := range files {
@@ -341,7 +341,7 @@ func assemble(dir, base, parent string, files []file, want selection, read func(
 }
 
 // perTable checks that each TABLE.txt has a TABLE.sql, as mysqldump --tab writes them.
-func (s *source) perTable(schemas []string) error {
+func (s *dumpFolder) perTable(schemas []string) error {
 	defined := map[string]bool{}
 	for _, name := range schemas {
 		defined[strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(name), ".gz"), ".sql")] = true
@@ -364,7 +364,7 @@ func (s *source) perTable(schemas []string) error {
 
 // check assigns each file its checksum from CHECKSUMS. A listed dump file that a local folder lacks is an error,
 // unless its table is omitted. What a site lacks cannot be fetched, and is left to [loader.missing].
-func (s *source) check(sums file, byName map[string]file, omitted func(table string) bool,
+func (s *dumpFolder) check(sums file, byName map[string]file, omitted func(table string) bool,
 	read func(file) ([]byte, error)) error {
 	text, err := read(sums)
 	if err != nil {

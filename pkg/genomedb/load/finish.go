@@ -25,7 +25,7 @@ func (p *partial) finish(ctx context.Context, loaded []Loaded, note func(format 
 		}
 	}
 
-	if err := p.adoptTables(ctx, loaded, note); err != nil {
+	if err := p.registerTables(ctx, loaded, note); err != nil {
 		return err
 	}
 	if err := p.recordFingerprints(ctx, loaded); err != nil {
@@ -55,11 +55,11 @@ func (p *partial) withSQLite(ctx context.Context, use func(*sqlite) error) error
 	return errors.Join(use(db), db.close(), ctx.Err())
 }
 
-// adoptTables makes the finished tables known to SQLite, and computes their statistics.
-func (p *partial) adoptTables(ctx context.Context, loaded []Loaded, note func(format string, args ...any)) error {
+// registerTables makes the finished tables known to SQLite, and computes their statistics.
+func (p *partial) registerTables(ctx context.Context, loaded []Loaded, note func(format string, args ...any)) error {
 	return p.withSQLite(ctx, func(db *sqlite) error {
 		if !p.adopted {
-			if err := db.adopt(ctx, p, loaded, note); err != nil {
+			if err := db.register(ctx, p, loaded, note); err != nil {
 				return err
 			}
 		}
@@ -71,8 +71,8 @@ func (p *partial) adoptTables(ctx context.Context, loaded []Loaded, note func(fo
 	})
 }
 
-// adopt adds the tables to the schema and the databases to the catalogue, in one transaction.
-func (s *sqlite) adopt(ctx context.Context, p *partial, loaded []Loaded,
+// register adds the tables to the schema and the entries to the table of databases, in one transaction.
+func (s *sqlite) register(ctx context.Context, p *partial, loaded []Loaded,
 	note func(format string, args ...any)) (err error) {
 	if err := s.exec(ctx, "BEGIN IMMEDIATE"); err != nil {
 		return err
@@ -137,8 +137,8 @@ func (s *sqlite) adopt(ctx context.Context, p *partial, loaded []Loaded,
 // checkUnmixed refuses a species with a core database from an annotation, which alone has stable_id_alias, and another
 // database from a dump.
 func (s *sqlite) checkUnmixed(ctx context.Context) error {
-	const catalogue = `"` + genomedb.CatalogueTable + `"`
-	mixed, err := s.texts(ctx, `SELECT other.name FROM `+catalogue+` core JOIN `+catalogue+` other USING (owner)
+	const databases = `"` + genomedb.CatalogueTable + `"`
+	mixed, err := s.texts(ctx, `SELECT other.name FROM `+databases+` core JOIN `+databases+` other USING (owner)
 		WHERE other.name <> core.name AND core.name || '.stable_id_alias' IN (SELECT name FROM sqlite_schema)
 		AND other.name || '.vcf_file' NOT IN (SELECT name FROM sqlite_schema) AND other.kind <> ?`, chainschema.Kind)
 	if err != nil || len(mixed) == 0 {

@@ -58,7 +58,7 @@ func FuzzXrefTable(f *testing.F) {
 func FuzzSavedState(f *testing.F) {
 	dir := f.TempDir()
 	first := &partial{dir: dir}
-	if err := errors.Join(first.startAnew(f.Context(), ""), first.closeFile()); err != nil {
+	if err := errors.Join(first.beginWithoutResume(f.Context(), ""), first.closeFile()); err != nil {
 		f.Fatal(err)
 	}
 

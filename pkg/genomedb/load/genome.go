@@ -207,7 +207,7 @@ func (g *genomeLoader) startCore(ctx context.Context) error {
 	if g.config.Replace {
 		base = ""
 	}
-	return g.partial.startAnew(ctx, base)
+	return g.partial.beginWithoutResume(ctx, base)
 }
 
 // startDatabase makes g.partial a new file for one database of a folder.

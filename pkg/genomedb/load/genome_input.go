@@ -202,7 +202,7 @@ func (g *genomeLoader) recordSource(in *input) error {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 
-	source := in.source()
+	source := in.sourceFile()
 	source.URL = g.config.URLs[path]
 	if !slices.Contains(g.core.Sources, source) { // two paths may lead to one file
 		g.core.Sources = append(g.core.Sources, source)
@@ -210,8 +210,8 @@ func (g *genomeLoader) recordSource(in *input) error {
 	return nil
 }
 
-// source describes a file that has been read to its end.
-func (in *input) source() genomedb.SourceFile {
+// sourceFile describes a file that has been read to its end.
+func (in *input) sourceFile() genomedb.SourceFile {
 	return genomedb.SourceFile{
 		Role:   in.role,
 		Name:   filepath.Base(in.raw.file.Name()),

@@ -109,12 +109,12 @@ func (g *genomeLoader) report() GenomeReport {
 		r.Transcripts += len(gene.Transcripts)
 	}
 
-	r.Notes = append(g.doubts(r), slices.Concat(set.Notes, g.notes)...)
+	r.Notes = append(g.mismatchWarnings(r), slices.Concat(set.Notes, g.notes)...)
 	return r
 }
 
-// doubts returns the signs that the files do not belong together.
-func (g *genomeLoader) doubts(r GenomeReport) []string {
+// mismatchWarnings returns the signs that the files do not belong together.
+func (g *genomeLoader) mismatchWarnings(r GenomeReport) []string {
 	doubts := []string{}
 
 	if r.Proteins == 0 {
@@ -125,7 +125,7 @@ func (g *genomeLoader) doubts(r GenomeReport) []string {
 			"assembly, or the species needs --genetic-code", len(r.InnerStops),
 			words.Count(r.Proteins, "protein has", "proteins have")))
 	}
-	return append(doubts, g.xrefDoubts()...)
+	return append(doubts, g.xrefWarnings()...)
 }
 
 func findings(from []gff.Finding) []Finding {

@@ -55,8 +55,8 @@ func (g *genomeLoader) xrefRows() (rows int) {
 	return rows
 }
 
-// xrefDoubts names the rows that were skipped, and the databases that may not be served as Ensembl serves them.
-func (g *genomeLoader) xrefDoubts() (doubts []string) {
+// xrefWarnings names the rows that were skipped, and the databases that may not be served as Ensembl serves them.
+func (g *genomeLoader) xrefWarnings() (doubts []string) {
 	const mostNamed = 30
 
 	for _, table := range g.core.XrefTables {

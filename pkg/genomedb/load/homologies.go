@@ -81,7 +81,7 @@ func Homologies(ctx context.Context, c HomologiesConfig) (report HomologiesRepor
 	defer func() { err = errors.Join(err, g.discard()) }()
 
 	if !g.compact {
-		if err := g.partial.startAnew(ctx, c.DB); err != nil {
+		if err := g.partial.beginWithoutResume(ctx, c.DB); err != nil {
 			return report, err
 		}
 	}
@@ -160,7 +160,7 @@ func (g *genomeLoader) readHomologies(ctx context.Context, store *homologytsv.Wr
 	parts, err := store.Add(homologytsv.Input{Path: f.Path, Species: f.Species, Text: in, Note: g.note,
 		Progress: func() { g.step("reading the homologies") },
 		Source: func() genomedb.SourceFile {
-			source := in.source()
+			source := in.sourceFile()
 			source.URL = f.URL
 			return source
 		}})

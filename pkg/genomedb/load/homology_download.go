@@ -32,7 +32,7 @@ type homologySource struct {
 }
 
 // findHomologies returns the files of the selected species. dumps are the selected ones.
-func (l *loader) findHomologies(ctx context.Context, from string, want selection, dumps []source) ([]homologySource,
+func (l *loader) findHomologies(ctx context.Context, from string, want selection, dumps []dumpFolder) ([]homologySource,
 	error) {
 	release, err := l.findRelease(ctx, from, want)
 	if err != nil {
@@ -46,7 +46,7 @@ func (l *loader) findHomologies(ctx context.Context, from string, want selection
 	var species []string
 	for i, name := range want.species {
 		// A selected name may be that of a database, or select only those of several species.
-		named := slices.IndexFunc(dumps, func(d source) bool { return isOf(d, name) })
+		named := slices.IndexFunc(dumps, func(d dumpFolder) bool { return isOf(d, name) })
 		if named >= 0 {
 			name = dumps[named].entry.Owner
 		}

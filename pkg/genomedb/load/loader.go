@@ -33,7 +33,7 @@ type loader struct {
 	work     string   // the directory of unfinished work
 	change   *change  // nil unless the target is a folder
 	partial  *partial // the file that is being written
-	planned  []plannedSource
+	planned  []plannedDump
 	fetcher  *fetcher // nil if all files are local
 	progress Progress
 	done     int64 // bytes of the finished files
@@ -46,9 +46,9 @@ type loader struct {
 	skipsEffects bool // see Config.SkipTranscriptVariation
 }
 
-// plannedSource is a source with its schema.
-type plannedSource struct {
-	source
+// plannedDump is a source with its schema.
+type plannedDump struct {
+	dumpFolder
 	tables    []plannedTable
 	converted *convertedDatabase // nil for a dump
 }
@@ -94,7 +94,7 @@ func (l *loader) note(format string, args ...any) {
 }
 
 // plan reads the schemas of the sources.
-func (l *loader) plan(ctx context.Context, sources []source) error {
+func (l *loader) plan(ctx context.Context, sources []dumpFolder) error {
 	definitions := sharedDefinitions{}
 	for _, s := range sources {
 		if s.multiSpecies {
@@ -102,7 +102,7 @@ func (l *loader) plan(ctx context.Context, sources []source) error {
 			continue
 		}
 		l.progress.BytesTotal += s.bytes()
-		p := plannedSource{source: s}
+		p := plannedDump{dumpFolder: s}
 		schema, err := l.schema(ctx, s)
 		if err != nil {
 			return err
@@ -119,7 +119,7 @@ func (l *loader) plan(ctx context.Context, sources []source) error {
 				continue
 			}
 
-			t.fingerprint = sourceHash(s, t)
+			t.fingerprint = tableHash(s, t)
 			t.published = published.MatchString(s.entry.Name)
 			p.tables = append(p.tables, t)
 		}
@@ -149,7 +149,7 @@ func (d sharedDefinitions) share(t dump.Table) *dump.Table {
 }
 
 // schema parses and merges a source's schema files.
-func (l *loader) schema(ctx context.Context, s source) (all dump.Schema, err error) {
+func (l *loader) schema(ctx context.Context, s dumpFolder) (all dump.Schema, err error) {
 	for _, f := range s.schemas {
 		part, err := l.readSchema(ctx, s.entry.Name, f)
 		if err != nil {
@@ -183,8 +183,8 @@ func (l *loader) readSchema(ctx context.Context, database string, f file) (dump.
 	return schema, err
 }
 
-// sourceHash hashes a table's definition and file version, to detect changes between runs.
-func sourceHash(s source, t plannedTable) string {
+// tableHash hashes a table's definition and file version, to detect changes between runs.
+func tableHash(s dumpFolder, t plannedTable) string {
 	h := sha256.New()
 	fmt.Fprintln(h, createTable(s.entry.Name, t.Table))
 	fmt.Fprintln(h, createIndexes(s.entry.Name, t.Table))
@@ -216,7 +216,7 @@ func (l *loader) begin(ctx context.Context, base string) error {
 }
 
 // unchangedIn returns a function that reports whether a finished table is still planned as it was loaded.
-func unchangedIn(planned []plannedSource) func(tableState) bool {
+func unchangedIn(planned []plannedDump) func(tableState) bool {
 	prints := map[[2]string]string{}
 	for _, s := range planned {
 		for _, t := range s.tables {
@@ -245,7 +245,7 @@ func (l *loader) noteResumed(why string) {
 }
 
 // tables loads the unfinished tables of some sources into l.partial.
-func (l *loader) tables(ctx context.Context, planned []plannedSource) (err error) {
+func (l *loader) tables(ctx context.Context, planned []plannedDump) (err error) {
 	finished := map[[2]string]tableState{}
 	for _, t := range l.partial.state.Tables {
 		finished[[2]string{t.Database, t.Table}] = t

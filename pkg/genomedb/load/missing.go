@@ -28,7 +28,7 @@ var lostWithout = map[[2]string]string{
 
 // missing rejects a dump with missing table files. The tables would be empty, and the API would report that existing
 // genes do not exist. An official dump usually has a file for every table.
-func (l *loader) missing(s plannedSource) error {
+func (l *loader) missing(s plannedDump) error {
 	var absent, refused []string
 	lost := ""
 

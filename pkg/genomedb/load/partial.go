@@ -140,8 +140,8 @@ func (p *partial) holdsDumps() bool {
 	return len(earlier.Tables) > 0 && earlier.Tables[0].Fingerprint != "" // generated tables have none
 }
 
-// startAnew is like begin, but resumes nothing.
-func (p *partial) startAnew(ctx context.Context, base string) error {
+// beginWithoutResume is like begin, but resumes nothing.
+func (p *partial) beginWithoutResume(ctx context.Context, base string) error {
 	if err := os.RemoveAll(p.path("state.json")); err != nil {
 		return err
 	}

@@ -33,12 +33,12 @@ type crawler struct {
 	ctx     context.Context
 	client  *site.Client
 	want    selection
-	found   []source
+	found   []dumpFolder
 	visited int
 }
 
 // findSite returns the selected dumps at and below a URL. It follows folders named release-N, mysql or like a database.
-func findSite(ctx context.Context, from string, client *site.Client, want selection) ([]source, error) {
+func findSite(ctx context.Context, from string, client *site.Client, want selection) ([]dumpFolder, error) {
 	base, err := folderURL(from)
 	if err != nil {
 		return nil, err
@@ -47,7 +47,7 @@ func findSite(ctx context.Context, from string, client *site.Client, want select
 	if err := e.folder(base, 0); err != nil {
 		return nil, err
 	}
-	slices.SortFunc(e.found, func(a, b source) int { return strings.Compare(a.dir, b.dir) })
+	slices.SortFunc(e.found, func(a, b dumpFolder) int { return strings.Compare(a.dir, b.dir) })
 	return e.found, nil
 }
 
@@ -133,7 +133,7 @@ func (e *crawler) follow(at *url.URL, folders []string) (next []string, err erro
 		}
 		entry, release, genomes, err := identify(name, name, base)
 		known = known || err == nil || name == "mysql"
-		wanted := err == nil && e.want.matches(source{entry: entry, release: release, genomes: genomes})
+		wanted := err == nil && e.want.matches(dumpFolder{entry: entry, release: release, genomes: genomes})
 		if wanted || name == "mysql" {
 			next = append(next, name)
 		}

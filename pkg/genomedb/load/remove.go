@@ -76,14 +76,14 @@ func checkIsDataFolder(dir string) error {
 
 // selectRemoved finds the databases and unfinished loads of some names. want holds the names as production names.
 func (c *change) selectRemoved(names []string, want selection) (RemoveReport, error) {
-	var loaded, unfinished []source
+	var loaded, unfinished []dumpFolder
 	for _, d := range c.next.Databases {
-		loaded = append(loaded, source{entry: entryOf(d)})
+		loaded = append(loaded, dumpFolder{entry: entryOf(d)})
 	}
 	for _, name := range Unfinished(c.dir) {
 		entry, _, _ := genomedb.ParseName(name)
 		entry.Name = name
-		unfinished = append(unfinished, source{entry: entry})
+		unfinished = append(unfinished, dumpFolder{entry: entry})
 	}
 	all := slices.Concat(loaded, unfinished)
 	want = want.among(all)
@@ -99,7 +99,7 @@ func (c *change) selectRemoved(names []string, want selection) (RemoveReport, er
 		}
 	}
 
-	namesOf := func(sources []source) []string {
+	namesOf := func(sources []dumpFolder) []string {
 		found := []string{}
 		for _, s := range sources {
 			if selected[s.entry.Name] {

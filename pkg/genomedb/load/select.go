@@ -16,15 +16,15 @@ func Select(m *folder.Manifest, species, kinds []string) (map[string]bool, error
 		return nil, err
 	}
 
-	var all []source
+	var all []dumpFolder
 	for _, d := range m.Databases {
-		all = append(all, source{entry: entryOf(d)})
+		all = append(all, dumpFolder{entry: entryOf(d)})
 	}
 
 	want = want.among(all)
 	for i, name := range species {
 		want.species[i] = preferExact(all, name, want.species[i])
-		if !slices.ContainsFunc(all, func(s source) bool { return isOf(s, want.species[i]) }) {
+		if !slices.ContainsFunc(all, func(s dumpFolder) bool { return isOf(s, want.species[i]) }) {
 			return nil, fmt.Errorf("there is no species or database %q; the databases are %s", name, someNames(all))
 		}
 	}
@@ -40,15 +40,15 @@ func Select(m *folder.Manifest, species, kinds []string) (map[string]bool, error
 
 // preferExact returns name if a database has it, and otherwise its production name. A species that is really named
 // "human" is not homo_sapiens.
-func preferExact(all []source, name, production string) string {
-	if slices.ContainsFunc(all, func(s source) bool { return isOf(s, name) }) {
+func preferExact(all []dumpFolder, name, production string) string {
+	if slices.ContainsFunc(all, func(s dumpFolder) bool { return isOf(s, name) }) {
 		return name
 	}
 	return production
 }
 
 // someNames lists the first few databases.
-func someNames(all []source) string {
+func someNames(all []dumpFolder) string {
 	const most = 8
 
 	var names []string

@@ -66,10 +66,10 @@ func (s selection) withFormerNames() selection {
 }
 
 // among returns the selection for some dumps. Where a species has its former name, today's means another breed.
-func (s selection) among(found []source) selection {
+func (s selection) among(found []dumpFolder) selection {
 	s.species = slices.Clone(s.species)
 	for i, former := range s.former {
-		if former != "" && slices.ContainsFunc(found, func(d source) bool { return isOf(d, former) }) {
+		if former != "" && slices.ContainsFunc(found, func(d dumpFolder) bool { return isOf(d, former) }) {
 			s.species[i] = former
 		}
 	}
@@ -101,7 +101,7 @@ func (s selection) String() string {
 
 // matches reports whether a database is selected. An Ensembl Genomes database matches either of its release numbers. If
 // the folder name has no release, the release is checked after loading.
-func (s selection) matches(d source) bool {
+func (s selection) matches(d dumpFolder) bool {
 	if s.collections && !isCollection(d.entry.Owner) {
 		return false
 	}
@@ -114,19 +114,19 @@ func (s selection) matches(d source) bool {
 }
 
 // names reports whether a selected species is the database's owner, or its own name.
-func (s selection) names(d source) bool {
+func (s selection) names(d dumpFolder) bool {
 	return slices.ContainsFunc(s.species, func(name string) bool { return isOf(d, name) })
 }
 
 // isOf reports whether species is the database's owner, or its own name.
-func isOf(d source, species string) bool {
+func isOf(d dumpFolder, species string) bool {
 	return d.entry.Owner == species || listedName(d.entry.Name) == listedName(species)
 }
 
 // missing returns a selected species that has no dump, or "".
-func (s selection) missing(found []source) string {
+func (s selection) missing(found []dumpFolder) string {
 	for _, name := range s.species {
-		if !slices.ContainsFunc(found, func(d source) bool { return isOf(d, name) }) {
+		if !slices.ContainsFunc(found, func(d dumpFolder) bool { return isOf(d, name) }) {
 			return name
 		}
 	}

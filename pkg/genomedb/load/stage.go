@@ -59,7 +59,7 @@ func (l *loader) announce(database, doing string) {
 }
 
 // stage builds the file of one database in dir, or resumes it.
-func (l *loader) stage(ctx context.Context, dir string, s plannedSource, want selection,
+func (l *loader) stage(ctx context.Context, dir string, s plannedDump, want selection,
 	owners productionNames) (d Loaded, err error) {
 	l.partial, err = l.change.newPartial(ctx, dir, s.entry.Kind)
 	if err != nil {
@@ -71,7 +71,7 @@ func (l *loader) stage(ctx context.Context, dir string, s plannedSource, want se
 		l.partial.converted = *s.converted
 	}
 
-	one := []plannedSource{s}
+	one := []plannedDump{s}
 	why, err := l.partial.beginDatabase(owners.of(s.entry.Owner), len(s.tables), unchangedIn(one))
 	if err != nil {
 		return d, err
@@ -240,7 +240,7 @@ func (l *loader) complete(ctx context.Context, p *partial, e genomedb.Entry) err
 	}
 
 	loaded := []Loaded{{Entry: e}}
-	if err := p.adoptTables(ctx, loaded, l.note); err != nil {
+	if err := p.registerTables(ctx, loaded, l.note); err != nil {
 		return err
 	}
 

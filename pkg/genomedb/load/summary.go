@@ -14,7 +14,7 @@ type productionNames map[string]string
 func (p productionNames) of(owner string) string { return cmp.Or(p[owner], owner) }
 
 // summarize checks and counts the finished tables of a database. It adds a core database's species to owners.
-func (l *loader) summarize(s plannedSource, want selection, owners productionNames) (Loaded, error) {
+func (l *loader) summarize(s plannedDump, want selection, owners productionNames) (Loaded, error) {
 	d := Loaded{Entry: s.entry}
 	needsRows := s.converted == nil && d.Kind == "core" && d.Owner != "ancestral_sequences" &&
 		published.MatchString(d.Name)
@@ -87,7 +87,7 @@ const genomesBehind = 53
 
 // schemaVersion returns the schema version from the meta table, or 0. It must match the release in the folder name, or
 // else the selected release.
-func schemaVersion(s plannedSource, meta map[string][]string, want selection) (int, error) {
+func schemaVersion(s plannedDump, meta map[string][]string, want selection) (int, error) {
 	versions := meta[metaVersion]
 	if len(versions) == 0 {
 		return 0, nil

@@ -116,9 +116,9 @@ func (l *loader) newTableBuilder(t *dump.Table, state *tableState, sort bool) ta
 		return blocks
 	}
 
-	column := l.thinningColumn(t)
+	column := l.distinctColumn(t)
 	if column >= 0 {
-		return &thinningBuilder{newBuilder(l, t, state, sort), column, map[optionalID]bool{}}
+		return &distinctBuilder{newBuilder(l, t, state, sort), column, map[optionalID]bool{}}
 	}
 	return newBuilder(l, t, state, sort)
 }
@@ -204,7 +204,7 @@ func (b *builder) add(values []dump.Value) error {
 
 func (b *builder) finish(ctx context.Context) error {
 	if b.sorter != nil {
-		b.l.doing("sorting rows")
+		b.l.reportStep("sorting rows")
 		var last []byte
 		err := b.sorter.Each(func(key, record []byte) error {
 			if bytes.Equal(key, last) {
@@ -236,7 +236,7 @@ func (b *builder) finish(ctx context.Context) error {
 
 	for i := range b.indexes {
 		x := &b.indexes[i]
-		b.l.doing("indexing")
+		b.l.reportStep("indexing")
 		root, err := x.entries.Build(b.l.partial.file)
 		var d *btree.Duplicate
 		if errors.As(err, &d) {
@@ -248,7 +248,7 @@ func (b *builder) finish(ctx context.Context) error {
 		b.state.Objects = append(b.state.Objects, object{"index", x.name, root, x.sql})
 	}
 
-	b.l.doing("")
+	b.l.reportStep("")
 	b.state.Meta = b.meta.found
 	return nil
 }
@@ -264,8 +264,8 @@ func (b *builder) close() error {
 	return errors.Join(errs...)
 }
 
-// doing reports a slow step that reads no rows.
-func (l *loader) doing(what string) {
+// reportStep reports a slow step that reads no rows.
+func (l *loader) reportStep(what string) {
 	l.progress.Doing = what
 	if what != "" && l.progress.Rows > rowsPerCheck {
 		l.notify(l.progress)

@@ -12,8 +12,8 @@ import (
 // database.
 var thinnedTables = []string{"dna_align_feature", "protein_align_feature", "unmapped_object"}
 
-// thinningColumn returns the column by whose values the load keeps one row each, or -1 if it keeps all rows.
-func (l *loader) thinningColumn(t *dump.Table) int {
+// distinctColumn returns the column by whose values the load keeps one row each, or -1 if it keeps all rows.
+func (l *loader) distinctColumn(t *dump.Table) int {
 	if !l.compact || !slices.Contains(thinnedTables, strings.ToLower(t.Name)) {
 		return -1
 	}
@@ -23,8 +23,8 @@ func (l *loader) thinningColumn(t *dump.Table) int {
 	})
 }
 
-// thinningBuilder passes on the first row with each value of an integer column.
-type thinningBuilder struct {
+// distinctBuilder passes on the first row with each value of an integer column.
+type distinctBuilder struct {
 	tableBuilder
 	column int
 	seen   map[optionalID]bool
@@ -35,7 +35,7 @@ type optionalID struct {
 	id   int64
 }
 
-func (b *thinningBuilder) add(values []dump.Value) error {
+func (b *distinctBuilder) add(values []dump.Value) error {
 	key := optionalID{null: values[b.column].Kind == dump.IsNull}
 	if !key.null {
 		key.id = values[b.column].Int

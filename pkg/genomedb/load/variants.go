@@ -136,8 +136,8 @@ func (b *blockBuilder) close() error { return b.writer.Close() }
 
 // writeBlocks writes a table of blocks and lists it in state.
 func (l *loader) writeBlocks(ctx context.Context, state *tableState, name string, w blockWriter) error {
-	l.doing("sorting variants")
-	defer l.doing("")
+	l.reportStep("sorting variants")
+	defer l.reportStep("")
 
 	tree := l.partial.file.Table()
 	var record []byte

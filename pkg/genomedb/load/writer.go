@@ -64,7 +64,7 @@ func (w *Writer) createTemp(ctx context.Context) (*os.File, error) {
 	return os.Create(path)
 }
 
-// Catalogue adds or replaces a database's catalogue entry.
+// Catalogue adds or replaces a database's entry in the table of databases.
 func (w *Writer) Catalogue(ctx context.Context, e genomedb.Entry) error {
 	query, args := e.InsertSQL()
 	return w.exec(ctx, query, args...)

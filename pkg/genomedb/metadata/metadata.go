@@ -83,8 +83,8 @@ type ComparaAnalysis struct {
 	Genomes   []string `json:"genomes"`
 }
 
-// source is the metadata database or the set of core databases.
-type source interface {
+// genomeLister is the metadata database or the set of core databases.
+type genomeLister interface {
 	list(context.Context) (*release, error)
 	// complete fills in the fields that list leaves out.
 	complete(ctx context.Context, g *Genome, expand bool) error
@@ -102,7 +102,7 @@ type release struct {
 type Reader struct {
 	*release
 	registry *genomedb.Registry
-	source   source
+	source   genomeLister
 }
 
 // Open returns the reader of a registry. The first call reads the list of genomes.

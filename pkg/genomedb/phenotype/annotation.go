@@ -60,7 +60,7 @@ func (r *rows) read(scan func(...any) error, more ...any) error {
 		return err
 	}
 	var known bool
-	a.Source, known = r.facts.sources[*source]
+	a.Source, known = r.lookups.sources[*source]
 	if !known {
 		return nil
 	}
@@ -144,10 +144,10 @@ func (r *Reader) Details(ctx context.Context, all []*Annotation) ([]Details, err
 			if err := scan(&id, &kind, &value); err != nil || value == nil {
 				return err
 			}
-			code := r.facts.codes[kind]
+			code := r.lookups.codes[kind]
 			for _, i := range at[id] {
 				if code == "submitter_id" {
-					out[i].Submitters = append(out[i].Submitters, r.facts.submitterNames(*value)...)
+					out[i].Submitters = append(out[i].Submitters, r.lookups.submitterNames(*value)...)
 					continue
 				}
 				if out[i].Attributes == nil {

@@ -13,14 +13,14 @@ import (
 type Reader struct {
 	DB       *genomedb.Database
 	Assembly *assembly.Assembly // of the species' core database
-	facts    *facts
+	lookups  *lookupTables
 }
 
 // Open returns a reader for a variation database. a is the assembly of the species' core database.
 func Open(ctx context.Context, db *genomedb.Database, a *assembly.Assembly) (*Reader, error) {
 	type factsKey struct{}
-	f, err := genomedb.Cached(ctx, db, factsKey{}, func(ctx context.Context) (*facts, int64, error) {
-		f, err := readFacts(ctx, db)
+	f, err := genomedb.Cached(ctx, db, factsKey{}, func(ctx context.Context) (*lookupTables, int64, error) {
+		f, err := readLookupTables(ctx, db)
 		if err != nil {
 			return nil, 0, err
 		}
@@ -45,8 +45,8 @@ func (*Cache) Reader(ctx context.Context, _ *genomedb.Registry, db *genomedb.Dat
 	return Open(ctx, db, a)
 }
 
-// facts holds a database's lookup tables.
-type facts struct {
+// lookupTables holds a database's lookup tables.
+type lookupTables struct {
 	codes      map[int64]string // attribute type codes by ID
 	classes    map[string]int64 // phenotype class IDs by name
 	sources    map[int64]string
@@ -54,13 +54,13 @@ type facts struct {
 }
 
 // size returns the approximate bytes that f takes in memory.
-func (f *facts) size() int64 {
+func (f *lookupTables) size() int64 {
 	const rowSize = 128
 	return rowSize * int64(len(f.codes)+len(f.classes)+len(f.sources)+len(f.submitters))
 }
 
-func readFacts(ctx context.Context, db *genomedb.Database) (*facts, error) {
-	f := &facts{submitters: map[string]string{}}
+func readLookupTables(ctx context.Context, db *genomedb.Database) (*lookupTables, error) {
+	f := &lookupTables{submitters: map[string]string{}}
 	var err error
 	if f.codes, err = names(ctx, db, "SELECT attrib_type_id, code FROM {attrib_type}"); err != nil {
 		return nil, err
@@ -101,7 +101,7 @@ func names(ctx context.Context, db *genomedb.Database, query string) (map[int64]
 }
 
 // submitterNames resolves a comma-separated list of submitter IDs to names.
-func (f *facts) submitterNames(list string) (names []string) {
+func (f *lookupTables) submitterNames(list string) (names []string) {
 	for id := range strings.SplitSeq(list, ",") {
 		names = append(names, f.submitters[id])
 	}
@@ -109,7 +109,7 @@ func (f *facts) submitterNames(list string) (names []string) {
 }
 
 // classFilter returns the SQL condition that selects the classes. Early releases have no classes.
-func (f *facts) classFilter(c Classes) (condition string, args []any) {
+func (f *lookupTables) classFilter(c Classes) (condition string, args []any) {
 	if len(f.classes) == 0 {
 		return "", nil
 	}

@@ -12,7 +12,7 @@ import (
 
 // OfGene finds the significant annotations of a gene.
 func (r *Reader) OfGene(ctx context.Context, stableID string, wanted Classes) ([]*Annotation, error) {
-	classFilter, classes := r.facts.classFilter(wanted)
+	classFilter, classes := r.lookups.classFilter(wanted)
 	found := r.rows()
 	err := r.DB.Each(ctx, columns+" FROM {phenotype_feature} x"+tables+"x.object_id = ? AND x.type = 'Gene' AND "+
 		significant+classFilter,
@@ -25,7 +25,7 @@ func (r *Reader) OfGene(ctx context.Context, stableID string, wanted Classes) ([
 
 // Naming finds significant annotations that list gene as an associated gene. It excludes annotations of genes.
 func (r *Reader) Naming(ctx context.Context, gene string, wanted Classes) ([]*Annotation, error) {
-	kind, ok := r.facts.code("associated_gene")
+	kind, ok := r.lookups.code("associated_gene")
 	if !ok {
 		return nil, nil
 	}
@@ -33,7 +33,7 @@ func (r *Reader) Naming(ctx context.Context, gene string, wanted Classes) ([]*An
 	if err != nil {
 		return nil, err
 	}
-	classFilter, classes := r.facts.classFilter(wanted)
+	classFilter, classes := r.lookups.classFilter(wanted)
 	found := r.rows()
 	err = genomedb.EachOf(ctx, r.DB, columns+`, a.value FROM {phenotype_feature_attrib} a
 		JOIN {phenotype_feature} x ON x.phenotype_feature_id = a.phenotype_feature_id`+tables+
@@ -54,7 +54,7 @@ func (r *Reader) Naming(ctx context.Context, gene string, wanted Classes) ([]*An
 	return found.newestFirst(ctx)
 }
 
-func (f *facts) code(name string) (int64, bool) {
+func (f *lookupTables) code(name string) (int64, bool) {
 	for id, code := range f.codes {
 		if code == name {
 			return id, true
@@ -157,7 +157,7 @@ func (r *Reader) eachOfPhenotype(ctx context.Context, phenotype int64, source st
 			var id int64
 			var from *int64
 			err := scan(&id, &from)
-			if source == "" || (from != nil && fold(r.facts.sources[*from]) == source) {
+			if source == "" || (from != nil && fold(r.lookups.sources[*from]) == source) {
 				ids = append(ids, id)
 			}
 			return err

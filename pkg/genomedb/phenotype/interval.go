@@ -25,7 +25,7 @@ func (r *Reader) On(ctx context.Context, s assembly.Slice, f Filter) ([]*Annotat
 	}
 	more, args := "", []any(nil)
 	if f.Classes != nil {
-		more, args = r.facts.classFilter(*f.Classes)
+		more, args = r.lookups.classFilter(*f.Classes)
 		more = " AND " + significant + more
 	}
 	if f.Type != "" {

@@ -41,7 +41,7 @@ func (v *variations) predict(p placed, i int, s span, other string) effect.Conse
 	}
 	start, end := p.at(s)
 	return ready.Predict(&effect.Variant{Range: effect.Range{Start: start, End: end},
-		Ref: p.plus(string(p.seq[s.from:s.to])), Alt: p.plus(other), Rules: effect.RulesOf(Release)})
+		Ref: p.onForwardStrand(string(p.seq[s.from:s.to])), Alt: p.onForwardStrand(other), Rules: effect.RulesOf(Release)})
 }
 
 // read converts a transcript for the effect package.
@@ -69,8 +69,8 @@ func (p placed) read(i int) *effect.Transcript {
 	return r
 }
 
-// plus converts bases of the gene to the forward strand.
-func (p placed) plus(bases string) string {
+// onForwardStrand converts bases of the gene to the forward strand.
+func (p placed) onForwardStrand(bases string) string {
 	if p.spec.strand < 0 {
 		return string(genome.ReverseComplement([]byte(bases)))
 	}
@@ -108,7 +108,8 @@ func (v *variations) place(p placed, s span, other string, effects []onTranscrip
 	start, end := p.at(s)
 	return v.add("variation_feature",
 		append([]any{"seq_region_id", p.region, "seq_region_start", start, "seq_region_end", end, "seq_region_strand", 1,
-			"allele_string", orNone(p.plus(string(p.seq[s.from:s.to]))) + "/" + orNone(p.plus(other)), "map_weight", 1,
+			"allele_string", orNone(p.onForwardStrand(string(p.seq[s.from:s.to]))) + "/" + orNone(p.onForwardStrand(other)),
+			"map_weight", 1,
 			"class_attrib_id", v.class(s, other),
 			"consequence_types", all(effects).String(), "alignment_quality", 1.0, "evidence_attribs", "1"}, more...)...)
 }
@@ -128,9 +129,9 @@ var tried = []effect.Term{effect.StopGained, effect.Frameshift, effect.StopLost,
 	effect.Missense, effect.ProteinAltering, effect.IncompleteTerminalCodon, effect.StartRetained, effect.StopRetained,
 	effect.Synonymous, effect.CodingSequence}
 
-// trials adds one variant for each term in tried, named after the term. It picks the gene's first variant that
+// addTermExamples adds one variant for each term in tried, named after the term. It picks the gene's first variant that
 // has no more severe consequence and no effect outside the coding sequence.
-func (v *variations) trials(p placed) {
+func (v *variations) addTermExamples(p placed) {
 	coding := effect.SetOf(tried...)
 	wanted := coding
 	for _, c := range []struct {
@@ -149,7 +150,7 @@ func (v *variations) trials(p placed) {
 						continue
 					}
 					wanted &^= effect.SetOf(terms.Worst())
-					v.trial(p, s, c.other, "sample_"+terms.Worst().String())
+					v.addTermExample(p, s, c.other, "sample_"+terms.Worst().String())
 				}
 			}
 		}
@@ -159,7 +160,7 @@ func (v *variations) trials(p placed) {
 	}
 }
 
-func (v *variations) trial(p placed, s span, other, name string) {
+func (v *variations) addTermExample(p placed, s span, other, name string) {
 	effects := v.effects(p, s, other)
 	id := v.add("variation", "source_id", dbSNP, "name", name, "class_attrib_id", v.class(s, other), "evidence_attribs",
 		"1")

@@ -17,11 +17,11 @@ func (a *annotator) fragments() {
 			if p.spec.strand != strand || p.spec.transcripts != nil || len(p.transcripts) < 4 {
 				continue
 			}
-			early, ok := p.stopped(stops(p.spec.chromosome))
+			early, ok := p.withEarlyStop(stops(p.spec.chromosome))
 			if !ok {
 				continue
 			}
-			p.transcripts = append(slices.Clip(p.transcripts), p.headless(), p.tailless(), early)
+			p.transcripts = append(slices.Clip(p.transcripts), p.withoutCDSStart(), p.withoutCDSEnd(), early)
 			for i := len(p.transcripts) - 3; i < len(p.transcripts); i++ {
 				p.stables = append(p.stables, a.transcript(p, i, p.transcripts[i]))
 			}
@@ -33,8 +33,8 @@ func (a *annotator) fragments() {
 	}
 }
 
-// headless returns a transcript that starts at the second base of a codon.
-func (g gene) headless() transcript {
+// withoutCDSStart returns a transcript that starts at the second base of a codon.
+func (g gene) withoutCDSStart() transcript {
 	whole := g.transcripts[0]
 	t := transcript{biotype: whole.biotype, exons: append([]span(nil), whole.exons[1:]...), lead: 1, open: "cds_start_NF"}
 	for whole.offset(t.exons[0].from)%3 != t.lead {
@@ -44,8 +44,8 @@ func (g gene) headless() transcript {
 	return t
 }
 
-// tailless returns a transcript that ends at the second base of a codon.
-func (g gene) tailless() transcript {
+// withoutCDSEnd returns a transcript that ends at the second base of a codon.
+func (g gene) withoutCDSEnd() transcript {
 	whole := g.transcripts[0]
 	n := len(whole.exons) - 1
 	t := transcript{biotype: whole.biotype, exons: append([]span(nil), whole.exons[:n]...), open: "cds_end_NF"}
@@ -57,9 +57,9 @@ func (g gene) tailless() transcript {
 	return t
 }
 
-// stopped returns a target of nonsense-mediated decay: a skipped exon shifts the frame and causes a stop before
+// withEarlyStop returns a target of nonsense-mediated decay: a skipped exon shifts the frame and causes a stop before
 // the last exon. If every candidate's CDS is too short, ok is false.
-func (g gene) stopped(stops string) (t transcript, ok bool) {
+func (g gene) withEarlyStop(stops string) (t transcript, ok bool) {
 	whole := g.transcripts[0]
 	for skip := len(whole.exons) - 3; skip > 1; skip-- {
 		t = transcript{biotype: "nonsense_mediated_decay", coding: &span{whole.coding.from, whole.coding.to}}

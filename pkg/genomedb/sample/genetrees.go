@@ -67,11 +67,11 @@ func geneTrees(r *rows, human, mouse *annotator) {
 	f.addClade(f.species, nil)
 	r.add("species_tree_root", "root_id", f.species.id, "method_link_species_set_id", f.analysis, "label", "default")
 
-	brca2 := f.evolve(f.species, "BRCA2")
+	brca2 := f.treeOfCopies(f.species, "BRCA2")
 	rat := &brca2.Children[1].Children[1]
-	*rat = duplication(*rat, f.evolve(q[1], "BRCA2"))
+	*rat = duplication(*rat, f.treeOfCopies(q[1], "BRCA2"))
 	f.addTree("ENSGT00390000003602", brca2, 1)
-	f.addTree("ENSGT00940000900001", duplication(f.evolve(f.species, "BRAF"), f.evolve(f.species, "IRAK1")), 2)
+	f.addTree("ENSGT00940000900001", duplication(f.treeOfCopies(f.species, "BRAF"), f.treeOfCopies(f.species, "IRAK1")), 2)
 }
 
 // find returns the number of the first row that has the values of some columns, or 0.
@@ -112,11 +112,11 @@ func duplication(a, b *geneNode) *geneNode {
 	return &geneNode{Data: homologue{clade: a.Data.clade, duplication: true}, Length: 0.02, Children: []*geneNode{a, b}}
 }
 
-// evolve returns a tree with one copy of a gene in each species of c.
-func (f *families) evolve(c *clade, symbol string) *geneNode {
+// treeOfCopies returns a tree with one copy of a gene in each species of c.
+func (f *families) treeOfCopies(c *clade, symbol string) *geneNode {
 	n := &geneNode{Data: homologue{clade: c}, Length: float64(f.random.between(20, 150)) / 1000}
 	for _, child := range c.children {
-		n.Children = append(n.Children, f.evolve(child, symbol))
+		n.Children = append(n.Children, f.treeOfCopies(child, symbol))
 	}
 	if n.IsLeaf() {
 		i := slices.IndexFunc(c.core.placed, func(p placed) bool { return strings.EqualFold(p.spec.symbol, symbol) })

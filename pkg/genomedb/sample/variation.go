@@ -65,7 +65,7 @@ func (a *annotator) variations() (*rows, error) {
 	for i, s := range a.between {
 		v.between(i, s)
 	}
-	v.trials(a.rare)
+	v.addTermExamples(a.rare)
 	v.known()
 	v.registered(a)
 	v.predictions(a)
@@ -183,7 +183,7 @@ func (v *variations) variant(p placed, s span, other string) {
 		clinical = "pathogenic"
 	}
 	if minor != nil {
-		minor = orNone(p.plus(other))
+		minor = orNone(p.onForwardStrand(other))
 	}
 
 	id := v.add("variation", "source_id", source, "name", name, "class_attrib_id", v.class(s, other), "somatic", somatic,

@@ -3,8 +3,8 @@ package scores
 import "testing"
 
 func TestAccessionsTellTheAssembly(t *testing.T) {
-	dbSNP := &table{name: "t.tsv.gz", sequences: map[string]string{bare("NC_000022.11"): "NC_000022.11"}}
-	if dbSNP.sequences[bare("chr22")] == "" {
+	dbSNP := &table{name: "t.tsv.gz", sequences: map[string]string{plainChromosome("NC_000022.11"): "NC_000022.11"}}
+	if dbSNP.sequences[plainChromosome("chr22")] == "" {
 		t.Error("chr22 does not find its accession")
 	}
 

@@ -11,7 +11,7 @@ import (
 // cell is a column, or a part of one.
 type cell struct {
 	column   setting
-	others   []string // names of the column in other editions of the table
+	others   []string // names of the column in other versions of the table
 	optional bool     // a table may lack the column
 	with     string   // a second column, whose text follows after a slash
 	key      string   // key in a key=value;key=value column, such as VCF's INFO

@@ -78,7 +78,7 @@ func (s *Source) FindFor(ctx context.Context, chromosome string, target Target) 
 			continue
 		}
 
-		sequence, ok := t.sequences[bare(chromosome)]
+		sequence, ok := t.sequences[plainChromosome(chromosome)]
 		if !ok {
 			continue
 		}

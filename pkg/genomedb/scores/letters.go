@@ -34,7 +34,7 @@ func (t *table) openFASTA(s *settings, line int) (err error) {
 		if len(parts) > 2 {
 			short = parts[2]
 		}
-		t.sequences[bare(short)] = name
+		t.sequences[plainChromosome(short)] = name
 	}
 	return t.placeAll(s)
 }
@@ -61,7 +61,7 @@ func (s *Source) letters(q Query) ([]Row, error) {
 	}
 
 	for _, t := range s.tables {
-		name, ok := t.sequences[bare(q.Chromosome)]
+		name, ok := t.sequences[plainChromosome(q.Chromosome)]
 		if !ok {
 			continue
 		}

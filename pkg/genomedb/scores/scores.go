@@ -220,8 +220,8 @@ func Version(sources []*Source) string {
 	return hex.EncodeToString(h.Sum(nil)[:6])
 }
 
-// bare normalizes a chromosome name: it removes chr, and turns M into MT and NC_000022.11 into 22.
-func bare(name string) string {
+// plainChromosome normalizes a chromosome name: it removes chr, and turns M into MT and NC_000022.11 into 22.
+func plainChromosome(name string) string {
 	for _, chromosome := range refseq.Versions(name) {
 		if chromosome.Is(name) {
 			return chromosome.Name

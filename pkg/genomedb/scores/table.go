@@ -69,7 +69,7 @@ func (t *table) openIndexed(s *settings, line int) (err error) {
 
 	t.version, t.detected, t.sequences = t.Version(), t.assembly(header), map[string]string{}
 	for _, name := range slices.Backward(t.Sequences()) {
-		t.sequences[bare(name)] = name
+		t.sequences[plainChromosome(name)] = name
 	}
 
 	if err := t.checkSorted(s.chromosome, t.Columns().Sequence); err != nil {

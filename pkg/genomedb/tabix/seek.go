@@ -21,8 +21,8 @@ func (f *File) EachFrom(ctx context.Context, sequence string, start, end int, ea
 // maxSkip limits the number of blocks that skip searches in one chunk.
 const maxSkip = 4096
 
-// stretch caches a result of skip: a search for a position in (after, upto] can start at offset at.
-type stretch struct {
+// skipResult caches a result of skip: a search for a position in (after, upto] can start at offset at.
+type skipResult struct {
 	sequence    string
 	at          uint64
 	after, upto int
@@ -66,7 +66,7 @@ func (f *File) skip(k chunk, sequence string, start int) uint64 {
 		return err != nil || !before
 	})
 
-	l := &stretch{sequence: sequence, at: k.from, after: start - 1, upto: start}
+	l := &skipResult{sequence: sequence, at: k.from, after: start - 1, upto: start}
 	if i > 0 {
 		l.at, l.after = uint64(blocks[i-1])<<16|uint64(lines[i-1]), places[i-1]
 	}

@@ -22,7 +22,7 @@ import (
 type File struct {
 	table *bgzip.File
 	index *index
-	last  atomic.Pointer[stretch]
+	last  atomic.Pointer[skipResult]
 }
 
 // maxIndex limits a decompressed index; the index of all human variants takes 3 MB. maxLine limits a line.

@@ -22,8 +22,8 @@ func (t *Track) EachRepeat(ctx context.Context, each func(On[Repeat]) error) err
 		x.repeat_feature_id, c.repeat_name, x.analysis_id
 		FROM {repeat_feature} x JOIN {repeat_consensus} c ON c.repeat_consensus_id = x.repeat_consensus_id WHERE`,
 		Key: "repeat_feature_id", ByStart: true}
-	return along(ctx, t, "repeat_feature", q, func(scanRow func(...any) error) (r Repeat, at assembly.Located, id int64,
-		err error) {
+	return eachInOrder(ctx, t, "repeat_feature", q, func(scanRow func(...any) error) (r Repeat,
+		at assembly.Located, id int64, err error) {
 		var analysis int64
 		err = scanRow(&at.Start, &at.End, &at.Strand, &id, &r.Name, &analysis)
 		r.Analysis = t.Words.Analysis(analysis)
@@ -65,8 +65,8 @@ func (t *Track) EachSimple(ctx context.Context, logic string, each func(On[Simpl
 	if !t.DB.HasTable("simple_feature") {
 		return nil
 	}
-	return along(ctx, t, "simple_feature", q, func(scanRow func(...any) error) (f Simple, at assembly.Located, id int64,
-		err error) {
+	return eachInOrder(ctx, t, "simple_feature", q, func(scanRow func(...any) error) (f Simple,
+		at assembly.Located, id int64, err error) {
 		var label *string
 		var analysis int64
 		err = scanRow(&at.Start, &at.End, &at.Strand, &id, &label, &f.Score, &analysis)
@@ -109,8 +109,8 @@ func (t *Track) Bands(ctx context.Context) (bands []On[Band], ok bool, err error
 	return bands, true, err
 }
 
-// along calls each for the rows of a table, in position order.
-func along[T any](ctx context.Context, t *Track, table string, q scan.Query,
+// eachInOrder calls each for the rows of a table, in position order.
+func eachInOrder[T any](ctx context.Context, t *Track, table string, q scan.Query,
 	read func(scanRow func(...any) error) (row T, at assembly.Located, id int64, err error),
 	each func(On[T]) error) error {
 	places, err := t.Assembly.Places(ctx, t.Slice, t.DB, table)

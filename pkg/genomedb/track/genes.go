@@ -50,7 +50,7 @@ func (c *Curated) size() int64 {
 
 // Genes returns the current genes on the slice, sorted by database ID.
 func (t *Track) Genes(ctx context.Context, f Filter) ([]On[*Gene], error) {
-	passes, ok := f.passes(t.Words)
+	passes, ok := f.predicate(t.Words)
 	if !ok || !t.DB.HasTable("gene") {
 		return nil, nil
 	}
@@ -120,7 +120,7 @@ func (t *Track) attributes(ctx context.Context, table string, c condition, codes
 	}
 	return t.DB.Each(ctx, "SELECT a."+table+"_id, a.attrib_type_id, a.value FROM {"+table+"} x JOIN {"+table+
 		"_attrib} a ON a."+table+"_id = x."+table+
-		"_id WHERE"+c.text+"AND a.attrib_type_id IN ("+marks(len(types))+") ORDER BY a."+table+
+		"_id WHERE"+c.text+"AND a.attrib_type_id IN ("+placeholders(len(types))+") ORDER BY a."+table+
 		"_id, a.attrib_type_id, a.value", append(append([]any{}, c.args...), types...),
 		func(scan func(...any) error) error {
 			var id, kind int64
@@ -148,7 +148,7 @@ func (t *Track) xrefs(ctx context.Context, table string, c condition, names []st
 	return t.DB.Each(ctx, `SELECT o.ensembl_id, r.external_db_id, r.display_label, r.version FROM {`+table+`} x
 		JOIN {object_xref} o ON o.ensembl_id = x.`+table+
 		`_id AND o.ensembl_object_type = ? JOIN {xref} r ON r.xref_id = o.xref_id
-		WHERE`+c.text+"AND r.external_db_id IN ("+marks(len(dbs))+") ORDER BY o.object_xref_id",
+		WHERE`+c.text+"AND r.external_db_id IN ("+placeholders(len(dbs))+") ORDER BY o.object_xref_id",
 		append(append([]any{strings.ToUpper(table[:1]) + table[1:]}, c.args...), dbs...),
 		func(scan func(...any) error) error {
 			var id, db int64

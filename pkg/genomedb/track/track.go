@@ -52,8 +52,8 @@ type Filter struct {
 	Biotypes []string // nil is any
 }
 
-// passes compiles the filter to a predicate. If the logic name is unknown, ok is false.
-func (f Filter) passes(w *Words) (passes func(analysis int64, source, biotype string) bool, ok bool) {
+// predicate compiles the filter to a predicate. If the logic name is unknown, ok is false.
+func (f Filter) predicate(w *Words) (passes func(analysis int64, source, biotype string) bool, ok bool) {
 	var wanted int64
 	if f.Logic != "" {
 		wanted, ok = w.AnalysisID(f.Logic)
@@ -133,8 +133,8 @@ func each[T any](ctx context.Context, t *Track, table, text, more string, args [
 	return out, nil
 }
 
-// marks are n placeholders.
-func marks(n int) string { return "?" + strings.Repeat(",?", n-1) }
+// placeholders are n placeholders.
+func placeholders(n int) string { return "?" + strings.Repeat(",?", n-1) }
 
 func value(s *string) string {
 	if s == nil {

@@ -52,7 +52,7 @@ func (x *Transcript) size() int64 {
 func (t *Track) Transcripts(ctx context.Context, f Filter) ([]On[*Transcript], error) {
 	biotypes := f.Biotypes
 	f.Biotypes = nil // compared strictly here
-	passes, ok := f.passes(t.Words)
+	passes, ok := f.predicate(t.Words)
 	if !ok || !t.DB.HasTable("transcript") {
 		return nil, nil
 	}

@@ -267,8 +267,8 @@ func (r *Reader) addMappings(ctx context.Context, names *vocabulary, ids []int64
 			return err
 		}
 
-		k.Mappings = append(k.Mappings, Mapping{ID: f.ID, On: on, Start: tidyStart(f.Start, f.End), End: f.End,
-			Strand: f.Strand, Alleles: tidyAlleles(f.Alleles), Consequences: f.Consequences,
+		k.Mappings = append(k.Mappings, Mapping{ID: f.ID, On: on, Start: correctedStart(f.Start, f.End), End: f.End,
+			Strand: f.Strand, Alleles: withoutEmptyAlleles(f.Alleles), Consequences: f.Consequences,
 			Ancestral: optional(f.Ancestral.String, f.Ancestral.Valid), Class: names.attributes[f.Class]})
 	}
 	return nil
@@ -287,13 +287,15 @@ func sorted(ids []int64) []int64 {
 	return slices.Compact(ids)
 }
 
-// tidyStart corrects the start of an insertion that a patch has moved.
-func tidyStart(start, end int64) int64 {
+// correctedStart corrects the start of an insertion that a patch has moved.
+func correctedStart(start, end int64) int64 {
 	if start == end+2 {
 		return end
 	}
 	return start
 }
 
-// tidyAlleles removes the empty alleles that some releases contain.
-func tidyAlleles(s string) string { return strings.TrimSuffix(strings.Replace(s, "//", "/", 1), "/") }
+// withoutEmptyAlleles removes the empty alleles that some releases contain.
+func withoutEmptyAlleles(s string) string {
+	return strings.TrimSuffix(strings.Replace(s, "//", "/", 1), "/")
+}

@@ -142,7 +142,7 @@ func (r *Reader) eachFeature(ctx context.Context, s assembly.Slice, somatic bool
 				return nil
 			}
 
-			at.Start = tidyStart(at.Start, at.End)
+			at.Start = correctedStart(at.Start, at.End)
 			found = locatedFeature{f, at, from.name}
 			return each(&found)
 		}

@@ -96,7 +96,7 @@ func (r *Reader) eachShortSites(ctx context.Context, s assembly.Slice, use func(
 }
 
 func shortSite(f *locatedFeature) *Site {
-	alleles := strings.Split(tidyAlleles(f.Alleles), "/")
+	alleles := strings.Split(withoutEmptyAlleles(f.Alleles), "/")
 
 	return &Site{Located: f.at, ID: f.ID, VariantID: f.VariantID, Name: f.Name, Source: f.source,
 		Reference: alleles[0], Alternatives: alleles[1:], Consequences: split(f.Consequences), Clinical: f.Clinical,
@@ -116,7 +116,7 @@ func (r *Reader) eachStructuralSites(ctx context.Context, s assembly.Slice, use 
 			err = scanRow(&at.Key, &at.Start, &at.End, &v.Strand, &v.VariantID, &v.Name, &v.Source, &v.Class)
 
 			v.Located, keep = p.Carry(at.Start, at.End, v.Strand)
-			v.ID, v.Start = at.Key, tidyStart(v.Start, v.End)
+			v.ID, v.Start = at.Key, correctedStart(v.Start, v.End)
 			return v, at, keep && v.Class != "probe", err
 		}
 		if err := scan.Rows(ctx, r.DB, p, structuralSites, read, use); err != nil {

@@ -63,7 +63,7 @@ func (r *Reader) EachVariant(ctx context.Context, s assembly.Slice, f Filter, ea
 		}
 
 		v := &Variant{ID: found.ID, Located: found.at, Name: found.Name, Source: found.source,
-			Alleles: tidyAlleles(found.Alleles), Consequence: consequence, Clinical: split(found.Clinical),
+			Alleles: withoutEmptyAlleles(found.Alleles), Consequence: consequence, Clinical: split(found.Clinical),
 			Frequency: optional(found.MinorFrequency.Float64, found.MinorFrequency.Valid)}
 		if !s.Forward() {
 			v.Strand = -v.Strand

@@ -84,7 +84,7 @@ func readRow(line, text string, formatOf func(row []string) Format) (Entry, bool
 		}
 
 		row[0] = withoutDecimals(row[0])
-		e := Entry{Text: echo(unquote(line)), Fields: row}
+		e := Entry{Text: singleSpaced(unquote(line)), Fields: row}
 		if len(row) == 4 && IsBases(row[2]) && row[2] != "." { // chromosome, position, REF and ALT
 			e.Fields = slices.Insert(row, 2, e.Text)
 		}

@@ -49,11 +49,11 @@ func Recognise(line string, usual Format) Entry {
 	}
 
 	if value := textfile.ErrorValue(strings.TrimLeft(text, separators+`"`)); value != "" {
-		return Entry{Format: Faulty, Text: echo(unquote(line)),
+		return Entry{Format: Faulty, Text: singleSpaced(unquote(line)),
 			Fault: value + " is a spreadsheet's error value. Correct that cell, or remove the row"}
 	}
 
-	for _, read := range []func(line, text string) (Entry, bool){mafRow, wellFormedRow, alone, firstColumn} {
+	for _, read := range []func(line, text string) (Entry, bool){mafRow, wellFormedRow, readWithoutColumns, firstColumn} {
 		if e, ok := read(line, text); ok {
 			return e
 		}
@@ -106,15 +106,15 @@ var (
 	region  = regexp.MustCompile(`(?i)^([^:]+):([\d,]+)-([\d,]+)(:[-+]?1)?[/:]([a-z0-9:]{3,}|[ACGTN-]+)$`)
 	clinGen = regexp.MustCompile(`(?i)^CA\d+$`)
 	dbSNP   = regexp.MustCompile(`^[rs]s\d+$`)
-	// knownID matches the IDs of the large catalogues. People write some of them with a space.
+	// knownID matches the IDs of the large variant databases. People write some of them with a space.
 	knownID = regexp.MustCompile(`(?i)^(?:rs|ss|CA|COS[MV]|[en]s+v) *\d+$`)
 )
 
-// IsKnownID reports whether a text has the form of an ID of a large catalogue of variants, such as rs699.
+// IsKnownID reports whether a text has the form of an ID of a large variant database, such as rs699.
 func IsKnownID(text string) bool { return knownID.MatchString(text) }
 
-// alone reads a text that is one variant in a format without columns, except HGVS.
-func alone(line, text string) (Entry, bool) {
+// readWithoutColumns reads a text that is one variant in a format without columns, except HGVS.
+func readWithoutColumns(line, text string) (Entry, bool) {
 	if knownID.MatchString(text) {
 		return named(withoutSpaces(text)), true
 	}
@@ -122,7 +122,7 @@ func alone(line, text string) (Entry, bool) {
 		return Entry{Format: SPDI, Text: withoutSpaces(text)}, true
 	}
 
-	written := echo(unquote(line))
+	written := singleSpaced(unquote(line))
 	if m := ranged.FindStringSubmatch(text); m != nil {
 		alleles := m[4] + "/" + strings.ReplaceAll(m[5], ",", "/")
 		return Entry{Format: Default, Text: written, Fields: []string{m[1], m[2], m[3], alleles, "1", written}}, true
@@ -161,7 +161,7 @@ func firstColumn(_, text string) (Entry, bool) {
 
 		e, ok := wellFormedRow(row[0], row[0])
 		if !ok {
-			e, ok = alone(row[0], row[0])
+			e, ok = readWithoutColumns(row[0], row[0])
 		}
 		if e.Format == ID || e.Format == ClinGen {
 			ok = dbSNP.MatchString(row[0]) || !hgvs.Resembles(text) // RS1 and CA2 are genes, too
@@ -214,11 +214,11 @@ func guess(text string, usual Format) Entry {
 		case likeHGVS.MatchString(joined):
 			return Entry{Format: HGVS, Text: text}
 		case first != text && likeChromosome.MatchString(first):
-			return Entry{Format: Unknown, Text: echo(text)}
+			return Entry{Format: Unknown, Text: singleSpaced(text)}
 		}
 	}
 	if first == "" {
-		return Entry{Format: Unknown, Text: echo(text)}
+		return Entry{Format: Unknown, Text: singleSpaced(text)}
 	}
 
 	e := named(first)

@@ -123,7 +123,7 @@ func mafRow(line, _ string) (Entry, bool) {
 		if alt == "" || strings.EqualFold(alt, ref) {
 			alt = row[mafRef+1]
 		}
-		return rangeRow(echo(unquote(line)), []string{row[mafChromosome], row[mafStart], row[mafEnd], ref, alt}), true
+		return rangeRow(singleSpaced(unquote(line)), []string{row[mafChromosome], row[mafStart], row[mafEnd], ref, alt}), true
 	}
 	return Entry{}, false
 }

@@ -46,8 +46,8 @@ func unquote(text string) string {
 	return text
 }
 
-// echo returns a row with one space between its columns.
-func echo(line string) string {
+// singleSpaced returns a row with one space between its columns.
+func singleSpaced(line string) string {
 	if strings.Contains(line, "\t") {
 		return strings.ReplaceAll(line, "\t", " ")
 	}

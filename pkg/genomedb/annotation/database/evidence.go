@@ -146,8 +146,8 @@ func (s *shared) alleleOf(ctx context.Context, code alleleCode) (sql.NullString,
 	})
 }
 
-// claim is a ClinVar assertion about a variant and a phenotype.
-type claim struct {
+// assertion is a ClinVar assertion about a variant and a phenotype.
+type assertion struct {
 	effect.Range
 	name, phenotype  string // the variant's name
 	somatic          bool
@@ -168,7 +168,7 @@ func (s *shared) clinical(ctx context.Context, f *lookups, on *assembly.Sequence
 		return nil
 	}
 
-	claimsAt := map[effect.Range][]*claim{}
+	claimsAt := map[effect.Range][]*assertion{}
 	var starts []int64
 	for _, at := range flagged {
 		claimsAt[at] = nil
@@ -176,7 +176,7 @@ func (s *shared) clinical(ctx context.Context, f *lookups, on *assembly.Sequence
 	}
 	slices.Sort(starts)
 
-	claims, err := s.claims(ctx, f, on, slices.Compact(starts))
+	claims, err := s.loadAssertions(ctx, f, on, slices.Compact(starts))
 	if err != nil {
 		return err
 	}
@@ -194,7 +194,7 @@ func (s *shared) clinical(ctx context.Context, f *lookups, on *assembly.Sequence
 }
 
 // classify sets the classifications of k from the claims about its interval.
-func classify(k *annotation.Known, claims []*claim) {
+func classify(k *annotation.Known, claims []*assertion) {
 	var alleles, impact []string
 	for _, c := range claims {
 		if !c.somatic && c.name == k.Name && c.clinical != "" {
@@ -213,9 +213,9 @@ func classify(k *annotation.Known, claims []*claim) {
 	k.ClinicalImpact = strings.Join(impact, ";")
 }
 
-// claims loads the ClinVar assertions that begin at one of the sorted starts. They are sorted by position.
-func (s *shared) claims(ctx context.Context, f *lookups, on *assembly.Sequence, starts []int64) (list []*claim,
-	err error) {
+// loadAssertions loads the ClinVar assertions that begin at one of the sorted starts. They are sorted by position.
+func (s *shared) loadAssertions(ctx context.Context, f *lookups, on *assembly.Sequence,
+	starts []int64) (list []*assertion, err error) {
 	somatic := "0"
 	if f.somatic {
 		somatic = "CASE WHEN x.DNA_type = 'Somatic' THEN 1 ELSE 0 END"
@@ -234,7 +234,7 @@ func (s *shared) claims(ctx context.Context, f *lookups, on *assembly.Sequence, 
 		func(scan func(...any) error) error {
 			var id, kind int64
 			var value string
-			c := &claim{}
+			c := &assertion{}
 			if err := scan(&id, &c.name, &c.Start, &c.End, &c.somatic, &c.phenotype, &kind, &value); err != nil {
 				return err
 			}

@@ -127,7 +127,7 @@ func (s *shared) knownInStore(ctx context.Context, f *lookups, at assembly.Slice
 func newVariant(f *lookups, row *variantstore.Feature) variant {
 	v := variant{feature: row.ID, id: row.VariantID, displayed: row.Displayed}
 	v.Known = annotation.Known{Name: row.Name, Range: effect.Range{Start: int(row.Start), End: int(row.End)},
-		Strand: row.Strand, Alleles: tidy(row.Alleles), Somatic: row.Somatic, MinorAllele: row.MinorAllele.String,
+		Strand: row.Strand, Alleles: cleanAlleles(row.Alleles), Somatic: row.Somatic, MinorAllele: row.MinorAllele.String,
 		MinorFrequency: row.MinorFrequency.Float64}
 
 	if row.Clinical != "" {
@@ -166,8 +166,8 @@ func (s *shared) longestKnown(ctx context.Context, on *assembly.Sequence) (int64
 	})
 }
 
-// tidy replaces white space with underscores and removes empty alleles.
-func tidy(alleles string) string {
+// cleanAlleles replaces white space with underscores and removes empty alleles.
+func cleanAlleles(alleles string) string {
 	if strings.ContainsFunc(alleles, unicode.IsSpace) {
 		alleles = strings.Join(strings.Fields(alleles), "_")
 	}

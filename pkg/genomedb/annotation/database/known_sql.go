@@ -11,12 +11,12 @@ import (
 )
 
 // The table variation_feature is read and cached in windows. A wide window serves many lookups where variants are rare.
-// The human genome has one at every third base, and there a narrow window spares a lookup a thousand rows.
+// The human genome has one at every third base, and there a narrow window saves a thousand rows for each lookup.
 const (
 	wideWindow   = 4096
 	narrowWindow = 8
-	// crowdedRows is the number of variants above which a wide window is read in narrow ones.
-	crowdedRows = 32
+	// denseRows is the number of variants above which a wide window is read in narrow ones.
+	denseRows = 32
 	// maxNarrowSearch is the longest interval that is read in narrow windows.
 	maxNarrowSearch = 16 * narrowWindow
 )
@@ -24,8 +24,8 @@ const (
 // knownWindow is the cache key of the variants that touch a window.
 type knownWindow struct{ sequence, start, end int64 }
 
-// crowdedKey is the cache key of isCrowded.
-type crowdedKey knownWindow
+// denseKey is the cache key of isDense.
+type denseKey knownWindow
 
 // windowAt returns the window of a given width that contains a position.
 func windowAt(on *assembly.Sequence, position, width int64) knownWindow {
@@ -67,7 +67,7 @@ func (s *shared) windowWidth(ctx context.Context, at assembly.Slice) (int64, err
 	}
 
 	for _, position := range []int64{at.Start, at.End} {
-		crowded, err := s.isCrowded(ctx, windowAt(at.On, position, wideWindow))
+		crowded, err := s.isDense(ctx, windowAt(at.On, position, wideWindow))
 		if crowded || err != nil {
 			return narrowWindow, err
 		}
@@ -75,13 +75,13 @@ func (s *shared) windowWidth(ctx context.Context, at assembly.Slice) (int64, err
 	return wideWindow, nil
 }
 
-// isCrowded reports whether more than crowdedRows variants start in a window. It reads only the index.
-func (s *shared) isCrowded(ctx context.Context, w knownWindow) (bool, error) {
+// isDense reports whether more than denseRows variants start in a window. It reads only the index.
+func (s *shared) isDense(ctx context.Context, w knownWindow) (bool, error) {
 	const query = `SELECT 1 FROM {variation_feature}
 		WHERE seq_region_id = ? AND seq_region_start >= ? AND seq_region_start <= ? LIMIT 1 OFFSET ?`
 
-	return genomedb.Cached(ctx, s.known, crowdedKey(w), func(ctx context.Context) (crowded bool, size int64, err error) {
-		err = s.known.Each(ctx, query, []any{w.sequence, w.start, w.end, crowdedRows}, func(func(...any) error) error {
+	return genomedb.Cached(ctx, s.known, denseKey(w), func(ctx context.Context) (crowded bool, size int64, err error) {
+		err = s.known.Each(ctx, query, []any{w.sequence, w.start, w.end, denseRows}, func(func(...any) error) error {
 			crowded = true
 			return nil
 		})

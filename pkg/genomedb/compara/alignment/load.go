@@ -100,7 +100,7 @@ func (q *Query) readBlocks(ctx context.Context, hits []hit) (map[int64]*Node, in
 
 		root := new(Node)
 		if species.Root != nil {
-			root = graft(species.Root, leaves)
+			root = attachLeaves(species.Root, leaves)
 		}
 		for _, genome := range slices.Sorted(maps.Keys(leaves)) {
 			root.Children = append(root.Children, leaves[genome]...)
@@ -111,15 +111,15 @@ func (q *Query) readBlocks(ctx context.Context, hits []hit) (map[int64]*Node, in
 	return blocks, size + 128*int64(len(species.Clades)), err
 }
 
-// graft copies a species tree without branch lengths, and moves each genome's leaves below its node.
-func graft(clade *phylo.Node[*compara.Clade], leaves map[int64][]*Node) *Node {
+// attachLeaves copies a species tree without branch lengths, and moves each genome's leaves below its node.
+func attachLeaves(clade *phylo.Node[*compara.Clade], leaves map[int64][]*Node) *Node {
 	n := &Node{Data: Row{id: clade.Data.ID}}
 	if g := clade.Data.Genome; g != nil {
 		n.Children = leaves[g.ID]
 		delete(leaves, g.ID)
 	}
 	for _, c := range clade.Children {
-		n.Children = append(n.Children, graft(c, leaves))
+		n.Children = append(n.Children, attachLeaves(c, leaves))
 	}
 	return n
 }

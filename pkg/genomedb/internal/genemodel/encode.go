@@ -12,7 +12,7 @@ import (
 // sections that it does not need.
 //
 // The transcripts of a gene share most exons, so each exon is stored once. It includes its bases if a coding transcript
-// has it, which spares a reader one query of the DNA for each exon. A protein is stored as its differences from the
+// has it, which saves one query of the DNA for each exon. A protein is stored as its differences from the
 // translation of its CDS.
 
 // encodeGene returns a gene's record without its checksum.

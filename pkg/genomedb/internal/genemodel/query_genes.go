@@ -130,7 +130,7 @@ func (r *Reader) ignores(t *feature.Transcript) bool {
 // prepare returns a transcript's model, or the reason why it has none.
 func (b *batch) prepare(ctx context.Context, g *geneRow, t *feature.Transcript) (_ *effect.Prepared, reason string,
 	_ error) {
-	reason = obstacle(g, t)
+	reason = whyNotLinear(g, t)
 	if reason != "" {
 		return nil, reason, nil
 	}
@@ -148,8 +148,8 @@ func (b *batch) prepare(ctx context.Context, g *geneRow, t *feature.Transcript) 
 	return prepared, "", nil
 }
 
-// obstacle explains why a transcript's exons are not one run along one strand. It returns "" if they are.
-func obstacle(g *geneRow, t *feature.Transcript) string {
+// whyNotLinear explains why a transcript's exons are not one run along one strand. It returns "" if they are.
+func whyNotLinear(g *geneRow, t *feature.Transcript) string {
 	for _, x := range t.Exons {
 		_, mapped := g.place.CarryPart(x.At.Start, x.At.End, x.At.Strand)
 		switch {

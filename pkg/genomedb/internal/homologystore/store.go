@@ -13,7 +13,7 @@ import (
 	"strings"
 )
 
-// The database in the catalogue.
+// The database in the table of databases.
 const (
 	Name  = "multi_homologies"
 	Owner = "multi"

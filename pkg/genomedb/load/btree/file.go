@@ -125,13 +125,13 @@ func (f *File) flush() error {
 	return err
 }
 
-// locking returns the number of SQLite's lock-byte page.
-func (f *File) locking() uint32 { return uint32(lockingByte/f.size) + 1 }
+// lockBytePage returns the number of SQLite's lock-byte page.
+func (f *File) lockBytePage() uint32 { return uint32(lockingByte/f.size) + 1 }
 
-// upcoming returns the number of the next usable page after n.
-func (f *File) upcoming(n uint32) uint32 {
+// nextUsablePage returns the number of the next usable page after n.
+func (f *File) nextUsablePage(n uint32) uint32 {
 	n++
-	if n == f.locking() {
+	if n == f.lockBytePage() {
 		n++
 	}
 	return n
@@ -142,7 +142,7 @@ func (f *File) page() ([]byte, uint32, error) {
 	if f.next == 1<<32-2 {
 		return nil, 0, errors.New("the file has reached SQLite's page limit")
 	}
-	if f.next == f.locking() {
+	if f.next == f.lockBytePage() {
 		f.grow()
 	}
 	n := f.next

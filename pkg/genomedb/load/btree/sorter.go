@@ -202,7 +202,7 @@ func (s *Sorter) merge(do func(key, data []byte) error) error {
 	}
 
 	for i := len(heap)/2 - 1; i >= 0; i-- {
-		sink(heap, i)
+		siftDown(heap, i)
 	}
 
 	for len(heap) > 0 {
@@ -219,14 +219,14 @@ func (s *Sorter) merge(do func(key, data []byte) error) error {
 			heap[0] = heap[len(heap)-1]
 			heap = heap[:len(heap)-1]
 		}
-		sink(heap, 0)
+		siftDown(heap, 0)
 	}
 
 	return nil
 }
 
-// sink restores the heap's order below i.
-func sink(heap []*stream, i int) {
+// siftDown restores the heap's order below i.
+func siftDown(heap []*stream, i int) {
 	for {
 		least := i
 		for _, c := range [2]int{2*i + 1, 2*i + 2} {

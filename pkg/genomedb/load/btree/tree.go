@@ -114,11 +114,11 @@ func (t *tree) split() error {
 	if err != nil {
 		return err
 	}
-	return t.raise(0, number, separator)
+	return t.addToParent(0, number, separator)
 }
 
-// raise adds a page to an interior level.
-func (t *tree) raise(level int, number uint32, separator []byte) error {
+// addToParent adds a page to an interior level.
+func (t *tree) addToParent(level int, number uint32, separator []byte) error {
 	if level == len(t.above) {
 		t.above = append(t.above, node{})
 	}
@@ -133,7 +133,7 @@ func (t *tree) raise(level int, number uint32, separator []byte) error {
 			return err
 		}
 		n.reset()
-		if err := t.raise(level+1, full, last[4:]); err != nil {
+		if err := t.addToParent(level+1, full, last[4:]); err != nil {
 			return err
 		}
 		n = &t.above[level]
@@ -192,7 +192,7 @@ func (t *tree) payload(cell, data []byte) ([]byte, error) {
 		n := copy(page[4:t.file.usable], rest)
 		rest = rest[n:]
 		if len(rest) > 0 {
-			binary.BigEndian.PutUint32(page, t.file.upcoming(number))
+			binary.BigEndian.PutUint32(page, t.file.nextUsablePage(number))
 		}
 	}
 	return cell, nil

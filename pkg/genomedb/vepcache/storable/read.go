@@ -212,8 +212,8 @@ func (r *reader) class(fresh bool) (uint32, error) {
 	return uint32(len(r.doc.classes)), err
 }
 
-// claim limits allocation. It fails if all arrays and hashes together declare more elements than the data can hold.
-func (r *reader) claim(n, size int) error {
+// reserve limits allocation. It fails if all arrays and hashes together declare more elements than the data can hold.
+func (r *reader) reserve(n, size int) error {
 	r.claimed += n * size
 	if r.claimed > len(r.doc.data) {
 		return ErrTruncated
@@ -226,7 +226,7 @@ func (r *reader) array(depth int, class uint32) (uint32, error) {
 	if err != nil {
 		return 0, err
 	}
-	if err := r.claim(n, 1); err != nil {
+	if err := r.reserve(n, 1); err != nil {
 		return 0, err
 	}
 	first := len(r.doc.items)
@@ -253,7 +253,7 @@ func (r *reader) hash(depth int, class uint32, flags bool) (uint32, error) {
 	if err != nil {
 		return 0, err
 	}
-	if err := r.claim(n, 5); err != nil { // a code and the length of the key
+	if err := r.reserve(n, 5); err != nil { // a code and the length of the key
 		return 0, err
 	}
 

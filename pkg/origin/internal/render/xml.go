@@ -56,7 +56,7 @@ func (x xmlWriter) write(parts ...string) {
 }
 
 func (x xmlWriter) object(name string, t tree, indent string) {
-	if unfolded, ok := unfold(t); ok {
+	if unfolded, ok := objectAsList(t); ok {
 		x.value(name, unfolded, indent)
 		return
 	}
@@ -94,9 +94,9 @@ func (x xmlWriter) open(name string, fields []field, nested bool, indent string)
 	}
 }
 
-// unfold turns an object whose values are all objects into a list, each with
+// objectAsList turns an object whose values are all objects into a list, each with
 // its name as an attribute.
-func unfold(t tree) (tree, bool) {
+func objectAsList(t tree) (tree, bool) {
 	if len(t.fields) == 0 {
 		return t, false
 	}

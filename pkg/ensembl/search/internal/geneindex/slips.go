@@ -54,7 +54,7 @@ func (ix *Index) indexSpellings() []spelling {
 	return spellings
 }
 
-// filter has a bit for the hash of each spelling. It spares most of a slip's hundreds of guesses the binary search.
+// filter has a bit for the hash of each spelling. Most of the hundreds of guesses at a typo then need no binary search.
 type filter []uint64
 
 func filterOf(spellings []spelling) filter {
@@ -81,8 +81,8 @@ func (ix *Index) nameOf(s spelling) (Kind, name) {
 	return Kind(tier / tiersPerKind), ix.tiers[tier][s&(1<<positionBits-1)]
 }
 
-// spelt returns the genes that have a name with one of some skeletons, in the order of the tiers.
-func (ix *Index) spelt(skeletons iter.Seq[[]byte]) (matches []Match) {
+// withSkeletons returns the genes that have a name with one of some skeletons, in the order of the tiers.
+func (ix *Index) withSkeletons(skeletons iter.Seq[[]byte]) (matches []Match) {
 	var found []spelling
 	var own []byte
 
@@ -146,7 +146,7 @@ func (ix *Index) Respelt(text string) []Match {
 	}
 
 	// A stable ID has no other slips, because the IDs beside it belong to unrelated genes.
-	return append(ix.spelt(slices.Values(skeletons)), ix.named(string(appendSkeleton(nil, text)), StableID)...)
+	return append(ix.withSkeletons(slices.Values(skeletons)), ix.named(string(appendSkeleton(nil, text)), StableID)...)
 }
 
 // Mistyped returns the genes with a name that differs from a text by one slip. Swapped neighbours come first, and then
@@ -158,7 +158,7 @@ func (ix *Index) Mistyped(text string) []Match {
 	if len(typed) < shortest || len(typed) > longest {
 		return nil
 	}
-	return append(ix.spelt(swaps(typed)), ix.spelt(edits(typed))...)
+	return append(ix.withSkeletons(swaps(typed)), ix.withSkeletons(edits(typed))...)
 }
 
 // swaps yields a skeleton with each pair of neighbours swapped. It reuses the slice.

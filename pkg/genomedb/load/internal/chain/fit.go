@@ -46,7 +46,7 @@ func (f File) Fit(genome Genome) (*Fitted, error) {
 		return nil, err
 	}
 	if !targets.fits() {
-		return nil, f.explainMisfit(genome, targets)
+		return nil, f.explainMismatch(genome, targets)
 	}
 
 	fitted := &Fitted{Assembly: f.Assembly, Source: f.Source, Lacking: targets.lacking,
@@ -167,7 +167,7 @@ func match(genome Genome, chains []Chain, side func(Chain) Sequence) (matches, e
 	return m, nil
 }
 
-func (f File) explainMisfit(genome Genome, targets matches) error {
+func (f File) explainMismatch(genome Genome, targets matches) error {
 	sources, err := match(genome, f.Chains, func(c Chain) Sequence { return c.From })
 	if err != nil {
 		return err

@@ -18,8 +18,8 @@ const (
 	firstSystem  = 2
 )
 
-// region is a row of seq_region.
-type region struct {
+// seqRegion is a row of seq_region.
+type seqRegion struct {
 	system int
 	Sequence
 }
@@ -28,8 +28,8 @@ type region struct {
 type database struct {
 	assembly string
 	files    []*Fitted
-	regions  []region
-	ids      map[region]int // positions in regions, from 1
+	regions  []seqRegion
+	ids      map[seqRegion]int // positions in regions, from 1
 }
 
 // Tables returns the tables of the database that holds some files, which lead to one assembly.
@@ -39,13 +39,13 @@ func Tables(assembly string, files []*Fitted) (tables []generate.Table, err erro
 		return nil, err
 	}
 
-	d := &database{assembly: assembly, files: files, ids: map[region]int{}}
+	d := &database{assembly: assembly, files: files, ids: map[seqRegion]int{}}
 	for i, f := range files {
 		for _, s := range f.from {
-			d.addRegion(region{firstSystem + i, s})
+			d.addRegion(seqRegion{firstSystem + i, s})
 		}
 		for _, c := range f.joined {
-			d.addRegion(region{loadedSystem, c.To})
+			d.addRegion(seqRegion{loadedSystem, c.To})
 		}
 	}
 
@@ -64,7 +64,7 @@ func Tables(assembly string, files []*Fitted) (tables []generate.Table, err erro
 	return tables, nil
 }
 
-func (d *database) addRegion(r region) {
+func (d *database) addRegion(r seqRegion) {
 	if d.ids[r] == 0 {
 		d.regions = append(d.regions, r)
 		d.ids[r] = len(d.regions)
@@ -111,7 +111,7 @@ func (d *database) fillRegions(rows *generate.Rows) error {
 func (d *database) fillBlocks(rows *generate.Rows) error {
 	for i, f := range d.files {
 		for _, c := range f.joined {
-			to, from := d.ids[region{loadedSystem, c.To}], d.ids[region{firstSystem + i, c.From}]
+			to, from := d.ids[seqRegion{loadedSystem, c.To}], d.ids[seqRegion{firstSystem + i, c.From}]
 			orientation := 1
 			if c.Reverse {
 				orientation = -1
@@ -160,11 +160,11 @@ func Stored(ctx context.Context, db *genomedb.Database) (assembly string, files 
 		return "", nil, err
 	}
 
-	regions := map[int]region{}
+	regions := map[int]seqRegion{}
 	err = db.Each(ctx, `SELECT seq_region_id, coord_system_id, name, length FROM {seq_region} ORDER BY seq_region_id`,
 		nil, func(scan func(...any) error) error {
 			var id int
-			var r region
+			var r seqRegion
 			err := scan(&id, &r.system, &r.Name, &r.Length)
 
 			regions[id] = r
@@ -180,7 +180,7 @@ func Stored(ctx context.Context, db *genomedb.Database) (assembly string, files 
 	return assembly, files, readBlocks(ctx, db, regions, bySystem)
 }
 
-func readBlocks(ctx context.Context, db *genomedb.Database, regions map[int]region, bySystem map[int]*Fitted) error {
+func readBlocks(ctx context.Context, db *genomedb.Database, regions map[int]seqRegion, bySystem map[int]*Fitted) error {
 	const query = `SELECT cmp_seq_region_id, asm_seq_region_id, ori, cmp_start, asm_start, asm_end - asm_start + 1
 		FROM {assembly} ORDER BY rowid`
 

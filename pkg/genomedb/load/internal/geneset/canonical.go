@@ -31,15 +31,15 @@ func (s *Set) chooseCanonical() {
 		}
 
 		best := slices.MaxFunc(gene.Transcripts, func(a, b *gff.Transcript) int {
-			return slices.Compare(s.merits(a), s.merits(b))
+			return slices.Compare(s.rankingLengths(a), s.rankingLengths(b))
 		})
 		addTag(best, canonicalTags[0])
 		s.infer("canonical transcripts, by the longest whole CDS or else the longest transcript", gene.Line)
 	}
 }
 
-// merits returns the lengths of a transcript's sound CDS, of any CDS, and of its exons.
-func (s *Set) merits(t *gff.Transcript) []int {
+// rankingLengths returns the lengths of a transcript's valid CDS, of any CDS, and of its exons.
+func (s *Set) rankingLengths(t *gff.Transcript) []int {
 	if t.CDS == nil {
 		return []int{0, 0, splicedLength(t)}
 	}

@@ -9,13 +9,13 @@ import (
 	"mirrornet/pkg/words"
 )
 
-// proteinSigns gathers the proteins that suggest a misread annotation.
-type proteinSigns struct {
+// suspectProteins gathers the proteins that suggest a misread annotation.
+type suspectProteins struct {
 	joined, incomplete gff.Cases
 }
 
 // countIncomplete counts the proteins that lack a start or stop codon, although the file does not say so.
-func (p *proteinSigns) countIncomplete(withoutStart, withoutStop []located) {
+func (p *suspectProteins) countIncomplete(withoutStart, withoutStop []located) {
 	counted := map[*gff.Transcript]bool{}
 
 	for _, t := range slices.Concat(withoutStart, withoutStop) {
@@ -31,9 +31,9 @@ func (p *proteinSigns) countIncomplete(withoutStart, withoutStop []located) {
 // repeatedResidues is how many first residues of a protein must recur to show a second copy.
 const repeatedResidues = 20
 
-// beginsAgain reports whether a second protein begins exactly where an exon does: right after the first stop, or with
-// the same residues as the first protein.
-func beginsAgain(t *gff.Transcript, residues []byte) bool {
+// hasSecondProtein reports whether a second protein begins exactly where an exon does: right after the first stop, or
+// with the same residues as the first protein.
+func hasSecondProtein(t *gff.Transcript, residues []byte) bool {
 	hasStart := len(residues) > 0 && residues[0] == 'M'
 	if len(t.Exons) == 1 || len(t.Indels) > 0 || t.CDS.Phase != 0 || !hasStart {
 		return false

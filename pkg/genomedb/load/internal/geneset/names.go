@@ -77,17 +77,17 @@ func indexNames(sequences []*Sequence, file string) (nameIndex, error) {
 				file, sequence.Line, sequence.Name, first.Line)
 		}
 		index.exact[sequence.Name] = sequence
-		claim(index.folded, strings.ToLower(sequence.Name), sequence)
+		assignName(index.folded, strings.ToLower(sequence.Name), sequence)
 
 		for _, name := range sequence.headerNames() {
-			claim(index.similar, plainName(name), sequence)
+			assignName(index.similar, plainName(name), sequence)
 		}
 	}
 	return index, nil
 }
 
-// claim gives a name to a sequence. A name that two sequences claim belongs to none.
-func claim(owners map[string]*Sequence, name string, sequence *Sequence) {
+// assignName gives a name to a sequence. A name that two sequences claim belongs to none.
+func assignName(owners map[string]*Sequence, name string, sequence *Sequence) {
 	owner, claimed := owners[name]
 	if claimed && owner != sequence {
 		sequence = nil
@@ -179,7 +179,7 @@ func (s *Set) describeSequences() {
 	for _, sequence := range s.Sequences {
 		sequence.describe()
 		for _, name := range sequence.Synonyms {
-			claim(owners, strings.ToLower(name), sequence)
+			assignName(owners, strings.ToLower(name), sequence)
 		}
 	}
 

@@ -50,11 +50,11 @@ func (s *Set) translateAll(ctx context.Context) error {
 		}
 		s.setProtein(t, served, intended)
 
-		if beginsAgain(t, intended) {
+		if hasSecondProtein(t, intended) {
 			s.signs.joined.Add(t)
 		}
 
-		if len(intended) == 0 || countStops(intended) > 0 { // the reading frame is in doubt, and so are its ends
+		if len(intended) == 0 || countStops(intended) > 0 { // the reading frame is uncertain, and so are its ends
 			continue
 		}
 		if intended[0] != 'M' {

@@ -96,7 +96,7 @@ func (s *Set) compareOne(t located, published []byte, result *Comparison) {
 	switch {
 	case bytes.Equal(published, current):
 		result.Equal++
-	case len(published) == len(current) && scattered(differences(current, published), len(current)):
+	case len(published) == len(current) && areIsolated(differences(current, published), len(current)):
 		result.Edited = append(result.Edited, t.CDS.ID.Name)
 		s.setProtein(t.Transcript, served, published)
 	default:
@@ -104,9 +104,9 @@ func (s *Set) compareOne(t located, published []byte, result *Comparison) {
 	}
 }
 
-// scattered reports whether edits concern single residues. RNA editing changes up to a fifth of a protein, and at times
-// a few neighbours. A longer run comes from another exon or reading frame.
-func scattered(edits []Edit, length int) bool {
+// areIsolated reports whether edits concern single residues. RNA editing changes up to a fifth of a protein, and at
+// times a few neighbours. A longer run comes from another exon or reading frame.
+func areIsolated(edits []Edit, length int) bool {
 	const longestRun = 3
 	for i := longestRun; i < len(edits); i++ {
 		if edits[i].Position-edits[i-longestRun].Position == longestRun {

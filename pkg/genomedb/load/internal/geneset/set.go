@@ -85,7 +85,7 @@ type Set struct {
 	names                     nameIndex
 	matches                   []*Sequence // by the index of the annotation's sequence; nil if the FASTA file lacks it
 	splicer                   splicer
-	signs                     proteinSigns
+	signs                     suspectProteins
 	warnings                  []gff.Warning
 }
 

@@ -27,7 +27,7 @@ func (r *reader) assemble(ctx context.Context) error {
 	}
 
 	r.separateCopies()
-	r.findScattered()
+	r.findOnSeveralSequences()
 
 	for _, scope := range r.scopes {
 		scope.close()
@@ -127,7 +127,7 @@ func (r *reader) link(draft *transcriptDraft) {
 
 	gene := draft.gene
 
-	if !draft.isLoose() {
+	if !draft.namesNoTranscript() {
 		gene.declared++
 		gene.transcript = draft
 	}
@@ -178,8 +178,8 @@ func (r *reader) prune(draft *transcriptDraft) {
 		return
 	}
 
-	if draft.isLoose() {
-		r.placeLoose(draft)
+	if draft.namesNoTranscript() {
+		r.assignUnnamedRows(draft)
 	}
 
 	if !draft.dropped && !draft.has(kindExon) && !draft.has(kindCDS) {

@@ -108,13 +108,13 @@ func (r *reader) checkGene(gene *geneDraft, declaredCoding bool) {
 func (r *reader) warnings() (list []Warning) {
 	c := &r.check
 
-	twins := r.twins()
+	twins := r.findRepeatedCDS()
 	list = twins.Warn(list, Invented,
 		"transcript was made up, and repeats the CDS of a transcript that the file declares",
 		"transcripts were made up, and repeat the CDS of a transcript that the file declares",
 		"let each CDS row name only its transcript as the parent")
 
-	doubles := r.doubles()
+	doubles := r.findSplitTranscripts()
 	list = doubles.Warn(list, Invented,
 		"transcript was made up at the very place of a transcript row that has no exons",
 		"transcripts were made up at the very place of a transcript row that has no exons",
@@ -175,9 +175,9 @@ func (r *reader) warnings() (list []Warning) {
 	return append(list, r.droppedRows()...)
 }
 
-// twins finds the transcripts that repeat the CDS of one for which the file has more rows. Declared isoforms often
-// share a CDS, and so do those of a file that declares none.
-func (r *reader) twins() (twins Cases) {
+// findRepeatedCDS finds the transcripts that repeat the CDS of one for which the file has more rows. Declared isoforms
+// often share a CDS, and so do those of a file that declares none.
+func (r *reader) findRepeatedCDS() (twins Cases) {
 	// In GTF, every row declares its transcript and its gene by their IDs.
 	if r.result.Format == "GTF" {
 		return twins
@@ -251,8 +251,8 @@ func (t *Transcript) ownRows() (rows uint8) {
 	return rows
 }
 
-// doubles finds the transcripts without a row that lie exactly where a row found no parts.
-func (r *reader) doubles() (doubles Cases) {
+// findSplitTranscripts finds the transcripts without a row that lie exactly where a row found no parts.
+func (r *reader) findSplitTranscripts() (doubles Cases) {
 	if len(r.check.bareRows) == 0 {
 		return doubles
 	}

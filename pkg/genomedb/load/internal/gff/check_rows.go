@@ -27,11 +27,11 @@ func (r *reader) droppedRows() (list []Warning) {
 		}
 
 		skipped += finding.Count
-		commonest = commoner(commonest, *finding)
+		commonest = moreFrequent(commonest, *finding)
 
 		if typ.kind == kindUnknown && !otherFeature.MatchString(typ.name) {
 			unknown += finding.Count
-			commonestUnknown = commoner(commonestUnknown, *finding)
+			commonestUnknown = moreFrequent(commonestUnknown, *finding)
 		}
 	}
 
@@ -53,7 +53,7 @@ func (r *reader) droppedRows() (list []Warning) {
 	if 2*c.usedParts < c.parts {
 		example := Finding{What: "rows without a usable parent", FirstLine: 1}
 		for _, finding := range r.result.Skipped {
-			example = commoner(example, finding)
+			example = moreFrequent(example, finding)
 		}
 
 		warn(c.parts-c.usedParts, c.parts, "exon and CDS rows are in no transcript", example,
@@ -70,7 +70,7 @@ func (r *reader) droppedRows() (list []Warning) {
 	return list
 }
 
-func commoner(a, b Finding) Finding {
+func moreFrequent(a, b Finding) Finding {
 	if b.Count > a.Count || (b.Count == a.Count && b.FirstLine < a.FirstLine) {
 		return b
 	}

@@ -88,13 +88,13 @@ func (r *reader) checkTranscript(draft *transcriptDraft, transcript *Transcript,
 		r.check.repeatedCodons.Add(transcript)
 	case s.repeatsExonNumber():
 		r.check.repeatedNumbers.Add(transcript)
-	case s.leavesItsRow(transcript), !inGene:
+	case s.exceedsOwnRow(transcript), !inGene:
 		r.check.outsideParent.Add(transcript)
 	case len(s.parts[kindTranscript]) != 1 && s.repeatsExons(transcript):
 		r.check.repeatedExons.Add(transcript)
 	case s.hasUndeclaredGap(transcript):
 		r.check.gaps.Add(transcript)
-	case !irregular && s.defiesExonRows(transcript):
+	case !irregular && s.contradictsExonRows(transcript):
 		r.check.reshaped.Add(transcript)
 	}
 }
@@ -183,8 +183,8 @@ func repeatsItself(count int, exon func(i int) Segment) bool {
 	return false
 }
 
-// leavesItsRow reports whether an exon lies farther outside the transcript's row than that row is long.
-func (s *splicer) leavesItsRow(transcript *Transcript) bool {
+// exceedsOwnRow reports whether an exon lies farther outside the transcript's row than that row is long.
+func (s *splicer) exceedsOwnRow(transcript *Transcript) bool {
 	if !s.hasPlainRow() {
 		return false
 	}
@@ -219,8 +219,8 @@ func (s *splicer) hasUndeclaredGap(transcript *Transcript) bool {
 	return false
 }
 
-// defiesExonRows reports whether exon rows were joined or dropped, or a CDS row lies in one of their introns.
-func (s *splicer) defiesExonRows(transcript *Transcript) bool {
+// contradictsExonRows reports whether exon rows were joined or dropped, or a CDS row lies in one of their introns.
+func (s *splicer) contradictsExonRows(transcript *Transcript) bool {
 	if len(s.exons) == 0 || len(transcript.Exons) == len(s.exons) {
 		return false
 	}

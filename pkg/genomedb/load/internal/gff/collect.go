@@ -254,7 +254,7 @@ func (r *reader) collectTranscript(role kind) {
 	}
 
 	if draft == nil && role == kindTranscript && parent == nil {
-		draft = r.adoptOrphans(name)
+		draft = r.nameEarlierRows(name)
 	}
 
 	if draft == nil {
@@ -286,8 +286,9 @@ func (r *reader) collectTranscript(role kind) {
 	}
 }
 
-// adoptOrphans gives a transcript's name to the earlier exon and UTR rows that named only its locus. It may return nil.
-func (r *reader) adoptOrphans(name []byte) *transcriptDraft {
+// nameEarlierRows gives a transcript's name to the earlier exon and UTR rows that named only its locus. It may return
+// nil.
+func (r *reader) nameEarlierRows(name []byte) *transcriptDraft {
 	draft := r.scope.loci[string(r.row.get(keyGeneID, keyLocusTag))]
 	if name == nil || draft == nil || draft.typ != nil || len(draft.proteins) > 0 {
 		return nil

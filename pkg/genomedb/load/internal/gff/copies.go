@@ -8,12 +8,12 @@ import (
 // A GTF without transcript rows gives all copies of a transcript one ID, as UCSC's does. A transcript has one start
 // codon, one stop codon and one first exon, so a second of these shows a copy. This file separates the copies.
 
-// landmarks counts what a transcript has once. Repeated rows count again, so the counts only raise a suspicion.
-type landmarks struct {
+// singlePartCounts counts what a transcript has once. Repeated rows count again, so the counts only raise a suspicion.
+type singlePartCounts struct {
 	startBases, stopBases, firstExons, firstCDS uint8
 }
 
-func (l *landmarks) add(p *part) {
+func (l *singlePartCounts) add(p *part) {
 	count := func(counter *uint8, n int) { *counter = uint8(min(int(*counter)+n, 255)) }
 
 	switch {
@@ -28,14 +28,14 @@ func (l *landmarks) add(p *part) {
 	}
 }
 
-func (l landmarks) repeatsCodon() bool { return l.startBases > 3 || l.stopBases > 3 }
+func (l singlePartCounts) repeatsCodon() bool { return l.startBases > 3 || l.stopBases > 3 }
 
-func (l landmarks) repeatsNumber() bool { return l.firstExons > 1 || l.firstCDS > 1 }
+func (l singlePartCounts) repeatsNumber() bool { return l.firstExons > 1 || l.firstCDS > 1 }
 
-// island is a run of rows that overlap or touch on one strand. No copy ends inside one.
-type island struct {
+// cluster is a run of rows that overlap or touch on one strand. No copy ends inside one.
+type cluster struct {
 	Segment
-	landmarks
+	singlePartCounts
 	rows   []part
 	rank   uint32 // of its exon, else of its CDS row
 	coding bool
@@ -86,13 +86,13 @@ func (d *transcriptDraft) copies() [][]part {
 	}
 
 	firstRow := rows[0]
-	islands, total := islandsOf(rows)
+	islands, total := clustersOf(rows)
 
-	unnumbered := slices.ContainsFunc(islands, func(i island) bool { return i.rank == 0 || i.mixed })
-	counts := slices.ContainsFunc(islands, func(i island) bool { return i.rank > 1 })
+	unnumbered := slices.ContainsFunc(islands, func(i cluster) bool { return i.rank == 0 || i.mixed })
+	counts := slices.ContainsFunc(islands, func(i cluster) bool { return i.rank > 1 })
 	hasOneCDS := total.startBases+total.stopBases > 0 && !total.repeatsCodon()
 
-	var cut func([]island) []int
+	var cut func([]cluster) []int
 
 	switch {
 	case total.repeatsNumber() && !unnumbered && (counts || !hasOneCDS):
@@ -106,7 +106,7 @@ func (d *transcriptDraft) copies() [][]part {
 	var copies [][]part
 
 	for len(islands) > 0 {
-		length := slices.IndexFunc(islands, func(i island) bool { return i.Strand != islands[0].Strand })
+		length := slices.IndexFunc(islands, func(i cluster) bool { return i.Strand != islands[0].Strand })
 		if length < 0 {
 			length = len(islands)
 		}
@@ -140,8 +140,9 @@ func (d *transcriptDraft) copies() [][]part {
 	return copies
 }
 
-// islandsOf sorts the rows by strand and position, and groups them. It leaves out introns, and codons far from any row.
-func islandsOf(rows []part) (islands []island, total landmarks) {
+// clustersOf sorts the rows by strand and position, and groups them. It leaves out introns, and codons far from any
+// row.
+func clustersOf(rows []part) (islands []cluster, total singlePartCounts) {
 	rows = slices.DeleteFunc(rows, func(p part) bool { return p.kind == kindIntron })
 
 	slices.SortStableFunc(rows, func(a, b part) int {
@@ -152,7 +153,7 @@ func islandsOf(rows []part) (islands []island, total landmarks) {
 
 	for i, p := range rows {
 		if i == 0 || p.Strand != rows[i-1].Strand || p.Start-1 > islands[len(islands)-1].End {
-			islands, exon = append(islands, island{Segment: p.Segment}), Segment{}
+			islands, exon = append(islands, cluster{Segment: p.Segment}), Segment{}
 		}
 
 		last := &islands[len(islands)-1]
@@ -179,7 +180,7 @@ func islandsOf(rows []part) (islands []island, total landmarks) {
 }
 
 // cutByNumbers returns the indexes at which the numbers of the exons begin again. Some files count from the 3' end.
-func cutByNumbers(islands []island) (cuts []int) {
+func cutByNumbers(islands []cluster) (cuts []int) {
 	direction := 0
 
 	for i := 1; i < len(islands); i++ {
@@ -197,9 +198,9 @@ func cutByNumbers(islands []island) (cuts []int) {
 
 // cutByCodons returns an index between each two CDS of islands that run from 5' to 3'. No row tells to which copy the
 // exons between them belong. So the copies get equally many if they can, and else the widest gap parts them.
-func cutByCodons(islands []island) (cuts []int) {
+func cutByCodons(islands []cluster) (cuts []int) {
 	var between [][2]int // the last island of a CDS, and the first of the next
-	var seen landmarks
+	var seen singlePartCounts
 
 	previous := -1
 
@@ -212,7 +213,7 @@ func cutByCodons(islands []island) (cuts []int) {
 		hasEnded := island.coding && seen.stopBases >= 3
 
 		if previous >= 0 && (begins || hasEnded) {
-			between, seen = append(between, [2]int{previous, i}), landmarks{}
+			between, seen = append(between, [2]int{previous, i}), singlePartCounts{}
 		}
 
 		seen.startBases += island.startBases

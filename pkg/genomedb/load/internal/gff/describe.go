@@ -73,7 +73,7 @@ func (r *reader) describeGene(gene *geneDraft) {
 	}
 
 	if row.has(keyOldLocusTag) {
-		old := slices.DeleteFunc(strings.Split(row.text(keyOldLocusTag), ","), gene.ID.isSpelled)
+		old := slices.DeleteFunc(strings.Split(row.text(keyOldLocusTag), ","), gene.ID.isWrittenAs)
 		gene.OtherIDs = distinct(append(gene.OtherIDs, old...))
 	}
 }

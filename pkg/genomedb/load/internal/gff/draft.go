@@ -47,7 +47,7 @@ type transcriptDraft struct {
 	pseudo       bool
 	transSpliced bool
 	kinds        uint8 // a bit for each kind among its parts
-	landmarks    landmarks
+	landmarks    singlePartCounts
 	hasOwnRows   bool // a part has no other parent
 	anonymous    bool // its parts name neither a parent nor a locus
 	byParent     bool // the key is from a Parent attribute, so it may name a gene

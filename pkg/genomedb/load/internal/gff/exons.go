@@ -33,7 +33,7 @@ func (s *splicer) splice(transcript *Transcript, product product, coding bool) (
 	var err error
 
 	switch {
-	case len(frame) > 0 && (transSpliced || ranksDefyPositions(frame)):
+	case len(frame) > 0 && (transSpliced || ranksContradictPositions(frame)):
 		err = s.spliceInOrder()
 
 		if transSpliced {
@@ -75,8 +75,8 @@ func (s *splicer) exonID(exon *part) ID {
 	return parseID(*recent, exon.version)
 }
 
-// ranksDefyPositions reports whether the file numbers the parts in another order than they have on their strand.
-func ranksDefyPositions(parts []part) bool {
+// ranksContradictPositions reports whether the file numbers the parts in another order than they have on their strand.
+func ranksContradictPositions(parts []part) bool {
 	var rising, falling bool
 
 	for i := 1; i < len(parts); i++ {

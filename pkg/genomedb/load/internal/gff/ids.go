@@ -101,8 +101,8 @@ func cutDigits(name string) (string, int) {
 	return name[:end], len(name) - end
 }
 
-// isSpelled reports whether text is the ID, with or without its version and Ensembl's prefix.
-func (id ID) isSpelled(text string) bool {
+// isWrittenAs reports whether text is the ID, with or without its version and Ensembl's prefix.
+func (id ID) isWrittenAs(text string) bool {
 	if text == id.Name {
 		return true
 	}
@@ -120,7 +120,7 @@ func (id ID) isSpelled(text string) bool {
 // otherIDs appends the spellings that say more than the ID.
 func otherIDs(others []string, id ID, spellings ...string) []string {
 	for _, spelling := range spellings {
-		if spelling != "" && !id.isSpelled(spelling) && !slices.Contains(others, spelling) {
+		if spelling != "" && !id.isWrittenAs(spelling) && !slices.Contains(others, spelling) {
 			others = append(others, spelling)
 		}
 	}

@@ -77,9 +77,9 @@ func (r *reader) missingParent(draft *transcriptDraft) string {
 	return gene.key
 }
 
-// findScattered finds the transcripts that have rows, or their parent's row, on another sequence. A name alone may
-// recur on several sequences, as it does for copies.
-func (r *reader) findScattered() {
+// findOnSeveralSequences finds the transcripts that have rows, or their parent's row, on another sequence. A name alone
+// may recur on several sequences, as it does for copies.
+func (r *reader) findOnSeveralSequences() {
 	orphans := map[string][]*transcriptDraft{}
 
 	for _, draft := range r.transcripts {

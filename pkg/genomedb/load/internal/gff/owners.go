@@ -18,7 +18,7 @@ const (
 	isTranscript
 )
 
-func (d *transcriptDraft) standing() int {
+func (d *transcriptDraft) namePriority() int {
 	if d.typ != nil && d.typ.kind != kindUnknown {
 		return isTranscript
 	}
@@ -46,11 +46,11 @@ func (r *reader) dropSecondParents() {
 	for _, parents := range r.sharedRows {
 		best := isNoTranscript
 		for _, draft := range parents {
-			best = max(best, draft.standing())
+			best = max(best, draft.namePriority())
 		}
 
 		for _, draft := range parents {
-			draft.dropped = draft.dropped || (draft.standing() < best && !draft.hasOwnRows)
+			draft.dropped = draft.dropped || (draft.namePriority() < best && !draft.hasOwnRows)
 		}
 	}
 
@@ -119,8 +119,8 @@ func (s *scope) nameProteins() {
 	}
 }
 
-// isLoose reports whether the rows of a draft name no transcript.
-func (d *transcriptDraft) isLoose() bool { return d.typ == nil && d.ID.Name == "" }
+// namesNoTranscript reports whether the rows of a draft name no transcript.
+func (d *transcriptDraft) namesNoTranscript() bool { return d.typ == nil && d.ID.Name == "" }
 
 // dropEvidence skips the predictions and retired models that WormBase lists among its genes. Their CDS rows name no
 // parent, locus or protein, and their source has no gene.
@@ -155,8 +155,8 @@ func (r *reader) dropEvidence() {
 	}
 }
 
-// placeLoose gives rows that name no transcript to the one transcript of their gene, if that lacks them.
-func (r *reader) placeLoose(draft *transcriptDraft) {
+// assignUnnamedRows gives rows that name no transcript to the one transcript of their gene, if that lacks them.
+func (r *reader) assignUnnamedRows(draft *transcriptDraft) {
 	gene := draft.gene
 
 	if gene.declared == 1 && gene.transcript.lacks(draft) {

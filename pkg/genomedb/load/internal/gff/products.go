@@ -36,7 +36,7 @@ func (s *splicer) products() ([]product, error) {
 		return s.single[:], nil
 	}
 
-	hosts := s.hosts()
+	hosts := s.defaultProteins()
 
 	var products []product
 	indexes := map[[2]string]int{}
@@ -111,8 +111,8 @@ func (s *splicer) label(row part) string {
 	return cmp.Or(string(row.name), s.draft.proteins[row.protein].label)
 }
 
-// hosts returns, by label, the protein to which rows without a protein_id belong.
-func (s *splicer) hosts() map[string]*proteinDraft {
+// defaultProteins returns, by label, the protein to which rows without a protein_id belong.
+func (s *splicer) defaultProteins() map[string]*proteinDraft {
 	proteins, hosts := s.draft.proteins, map[string]*proteinDraft{}
 	anyID := slices.ContainsFunc(proteins, proteinDraft.isPublished)
 

@@ -19,14 +19,14 @@ type link struct {
 	opens, closes bool  // the CDS begins or ends in it
 }
 
-// misfit rates an order. Its fields are in the order of their weight.
-type misfit struct {
+// orderPenalty rates an order. Its fields are in the order of their weight.
+type orderPenalty struct {
 	breaks int // places where the CDS cannot go on
 	phases int // 1 if a phase differs from the one that the order gives
 	jumps  int // junctions that are no intron
 }
 
-func (m misfit) less(other misfit) bool {
+func (m orderPenalty) less(other orderPenalty) bool {
 	return cmp.Or(m.breaks-other.breaks, m.phases-other.phases, m.jumps-other.jumps) < 0
 }
 
@@ -117,13 +117,13 @@ func inFileOrder(parts []part) []part {
 // bestOrder returns the order that fits best. Among equals, it is the nearest to the file's. If the file means its
 // order, as it does with numbers or exception=trans-splicing, only a contradiction overrules it.
 func bestOrder(links []link, meant bool) []link {
-	best, least := slices.Clone(links), misfitOf(links, true)
+	best, least := slices.Clone(links), penaltyOf(links, true)
 	if meant {
 		least.jumps = 0
 	}
 
 	try := func(order []link) {
-		m := misfitOf(order, false)
+		m := penaltyOf(order, false)
 		m.jumps = max(m.jumps, 1) // trans-splicing needs one
 
 		if m.less(least) {
@@ -132,7 +132,7 @@ func bestOrder(links []link, meant bool) []link {
 		}
 	}
 
-	if (misfit{jumps: 1}).less(least) && len(links) <= maxShuffled {
+	if (orderPenalty{jumps: 1}).less(least) && len(links) <= maxShuffled {
 		permute(links, 0, try)
 	}
 
@@ -161,8 +161,8 @@ func permute(links []link, fixed int, visit func([]link)) {
 	}
 }
 
-// misfitOf rates an order. In the file's own, a CDS of whole codons may have a wrong first phase.
-func misfitOf(order []link, ofFile bool) (m misfit) {
+// penaltyOf rates an order. In the file's own, a CDS of whole codons may have a wrong first phase.
+func penaltyOf(order []link, ofFile bool) (m orderPenalty) {
 	length := 0 // of the CDS so far
 
 	for i := range order {
@@ -190,7 +190,7 @@ func misfitOf(order []link, ofFile bool) (m misfit) {
 	}
 
 	if ofFile && length%3 != 0 {
-		return misfitOf(order, false)
+		return penaltyOf(order, false)
 	}
 
 	return m

@@ -16,16 +16,16 @@ type named struct {
 	others   *[]string
 	fallback string // the name for a feature without one
 	line     int
-	standing
+	namePriority
 }
 
-// standing decides which of several copies keeps their name. The zero value has the best claim.
-type standing struct {
+// namePriority decides which of several copies keeps their name. The zero value has the best claim.
+type namePriority struct {
 	sequence copies.Rank
 	numbered bool // the file calls it a further copy
 }
 
-func (s standing) order() int {
+func (s namePriority) order() int {
 	if s.numbered {
 		return 2*int(s.sequence) + 1
 	}
@@ -33,11 +33,11 @@ func (s standing) order() int {
 }
 
 // of returns the standing of a feature within one that has the standing s.
-func (s standing) of(id ID, spellings []string) standing {
+func (s namePriority) of(id ID, spellings []string) namePriority {
 	// NCBI writes rna-NM_002116.8-2 or NM_002116.8_1.
 	s.numbered = s.numbered || slices.ContainsFunc(spellings, func(spelling string) bool {
 		original := copies.Original(spelling)
-		return original != "" && id.isSpelled(withoutType(original))
+		return original != "" && id.isWrittenAs(withoutType(original))
 	})
 	return s
 }
@@ -52,9 +52,9 @@ func (r *reader) nameFeatures(transcripts int) {
 		ranks[i] = copies.RankOf(sequence.Name)
 	}
 
-	standings := make([]standing, len(genes))
+	standings := make([]namePriority, len(genes))
 	for i, gene := range genes {
-		standings[i] = standing{ranks[gene.Sequence.Index], gene.extraCopy}.of(gene.ID, gene.OtherIDs)
+		standings[i] = namePriority{ranks[gene.Sequence.Index], gene.extraCopy}.of(gene.ID, gene.OtherIDs)
 	}
 
 	r.makeUnique("genes", taken, func(yield func(named) bool) {
@@ -66,7 +66,7 @@ func (r *reader) nameFeatures(transcripts int) {
 	})
 
 	// A protein has the standing of its transcript.
-	var proteins []standing
+	var proteins []namePriority
 
 	r.makeUnique("transcripts", taken, func(yield func(named) bool) {
 		for i, gene := range genes {

@@ -7,16 +7,16 @@ import (
 	"mirrornet/pkg/genomedb/annotation"
 )
 
-// A transcript's model can be doubtful. A result says so only if the doubt concerns something that it reports.
+// A transcript's model can be unreliable. A result warns of it only if the fault concerns something that it reports.
 
-// reliance tells what a result takes from a transcript.
-type reliance struct {
+// modelUse tells what a result takes from a transcript.
+type modelUse struct {
 	numbers bool // a position in the transcript, or a name
 	coding  bool // whether it codes, as a term in an exon and the kind of a name do
 	protein bool // a position in the CDS, or a protein name
 }
 
-// warnOfTranscripts warns of the doubtful transcripts on which a variant's consequences rest.
+// warnOfTranscripts warns of the unreliable transcripts that a variant's consequences use.
 func (an *annotator) warnOfTranscripts(v *variant, all []*consequence) {
 	for _, c := range all {
 		on := &c.onTranscript
@@ -30,7 +30,7 @@ func (an *annotator) warnOfTranscripts(v *variant, all []*consequence) {
 			continue
 		}
 
-		v.warnings.addDoubts(c.transcript, reliance{
+		v.warnings.addModelWarnings(c.transcript, modelUse{
 			numbers: named || on.CDNA != effect.Range{},
 			coding:  inExon,
 			protein: on.CDS != effect.Range{},
@@ -44,8 +44,8 @@ func mayFollowRecord(t *annotation.Transcript) bool {
 	return len(t.RNAEdits) > 0 || (len(t.ID) > 3 && t.ID[2] == '_')
 }
 
-// addDoubts adds the doubts about a transcript that concern a result.
-func (list *warnings) addDoubts(t *annotation.Transcript, uses reliance) {
+// addModelWarnings adds the warnings about a transcript that concern a result.
+func (list *warnings) addModelWarnings(t *annotation.Transcript, uses modelUse) {
 	if uses.protein {
 		list.addInnerStop(t)
 	}

@@ -12,7 +12,7 @@ import (
 // CatalogueTable is the SQLite table that lists a file's databases.
 const CatalogueTable = "mirrornet.databases"
 
-// CatalogueSQL creates the catalogue table. Every writer of a genome file runs it.
+// CatalogueSQL creates the table of databases. Every writer of a genome file runs it.
 const CatalogueSQL = `CREATE TABLE IF NOT EXISTS "` + CatalogueTable + `" (
 	name           TEXT PRIMARY KEY,
 	owner          TEXT NOT NULL,
@@ -29,7 +29,7 @@ const Format = 1
 // Ensembl's. Each of them carries its own version.
 const CompactFormat = 2
 
-// Entry is one database of the catalogue.
+// Entry is one row of the table of databases.
 type Entry struct {
 	Name          string // prefix of its tables, such as homo_sapiens_core_115_38
 	Owner         string // the species' production name, or multi, homology …
@@ -37,7 +37,7 @@ type Entry struct {
 	SchemaVersion int    // schema_version from the meta table, or 0
 }
 
-// InsertSQL returns the statement and arguments that add or replace the entry in the catalogue.
+// InsertSQL returns the statement and arguments that add or replace the entry in the table of databases.
 func (e Entry) InsertSQL() (string, []any) { return e.insertSQL(Format) }
 
 // InsertCompactSQL is like InsertSQL for a file in a folder.
@@ -68,7 +68,7 @@ type Querier interface {
 	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
 }
 
-// Catalogue returns the entries of an open file, sorted by owner and kind. It fails if the file has no catalogue.
+// Catalogue returns the entries of an open file, sorted by owner and kind. It fails without the table of databases.
 func Catalogue(ctx context.Context, db Querier) ([]Entry, error) {
 	rows, err := db.QueryContext(ctx, `SELECT name, owner, kind, schema_version, format FROM "`+CatalogueTable+`"`)
 	if err != nil {
