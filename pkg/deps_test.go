@@ -402,7 +402,7 @@ func TestLayers(t *testing.T) {
 		{"genomedb/tabix", "genomedb/bgzip", true},
 		{"genomedb/tabix", "genomedb", false},
 		{"genomedb/load/internal/gff", "genomedb/load/internal/coredb", false},
-		{"genomedb", "genomedb/internal/genemodel", false},
+		{"genomedb", "genomedb/internal/genestore", false},
 		{"genomedb/folder", "genomedb/assembly", false},
 		{"genomedb/newreader", "genomedb/assembly", true},
 		{"genomedb/newreader", "genomedb/dbserver", false},

@@ -16,7 +16,7 @@ import (
 // notServing lists the folders and files below pkg whose SQL does not run for a request.
 var notServing = []string{
 	"genomedb/load", "genomedb/sample", "genomedb/fingerprint", "genomedb/internal/idindex",
-	"genomedb/internal/genemodel/prepare.go",
+	"genomedb/internal/genestore/prepare.go",
 	"genomedb/mariadbtest", "ensembl/goldentest",
 	"genomedb/entries.go", "genomedb/sqlite.go", "genomedb/server.go", "genomedb/internal/loadlog", // lists of databases
 }

@@ -8,10 +8,10 @@ import (
 	"path/filepath"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/internal/genemodel"
+	"mirrornet/pkg/genomedb/internal/genestore"
 )
 
-var modelTables = []string{genemodel.IndexTable, genemodel.GeneTable}
+var modelTables = []string{genestore.IndexTable, genestore.GeneTable}
 
 // addGeneModels adds the gene models to the complete file of a core database. The file must not change while it is
 // read, so the models go to a scratch file first.
@@ -33,7 +33,7 @@ func addGeneModels(ctx context.Context, path string, note func(string, ...any)) 
 		return err
 	}
 	databases := registry.Databases()
-	if len(databases) != 1 || databases[0].HasTable(genemodel.IndexTable) {
+	if len(databases) != 1 || databases[0].HasTable(genestore.IndexTable) {
 		return registry.Close()
 	}
 
@@ -58,13 +58,13 @@ func writeGeneModels(ctx context.Context, core *genomedb.Database, path string,
 		return 0, err
 	}
 	for _, table := range modelTables {
-		if err := db.exec(ctx, "CREATE TABLE "+table+genemodel.Columns); err != nil {
+		if err := db.exec(ctx, "CREATE TABLE "+table+genestore.Columns); err != nil {
 			return 0, err
 		}
 	}
 
 	var faults []error
-	err = genemodel.Prepare(ctx, core, genemodel.Output{
+	err = genestore.Prepare(ctx, core, genestore.Output{
 		Row: func(table string, id int64, record []byte) error {
 			rows++
 			return db.exec(ctx, "INSERT INTO "+table+" VALUES (?, ?)", id, record)
@@ -101,7 +101,7 @@ func copyGeneModels(ctx context.Context, scratch, path, database string) (err er
 	statements := []string{"BEGIN"}
 	for _, table := range modelTables {
 		physical := genomedb.Physical(database, table)
-		statements = append(statements, "CREATE TABLE "+physical+genemodel.Columns,
+		statements = append(statements, "CREATE TABLE "+physical+genestore.Columns,
 			"INSERT INTO "+physical+" SELECT * FROM scratch."+table)
 	}
 

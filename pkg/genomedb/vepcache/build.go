@@ -10,7 +10,7 @@ import (
 
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/genomedb/annotation"
-	"mirrornet/pkg/genomedb/internal/genemodel"
+	"mirrornet/pkg/genomedb/internal/genestore"
 	"mirrornet/pkg/genomedb/variation"
 	"mirrornet/pkg/genomedb/vepcache/storable"
 )
@@ -105,7 +105,7 @@ func (b *builder) prepare(id string, v, extra storable.Value, attributes []annot
 	}
 
 	for _, a := range attributes {
-		genemodel.ApplyAttribute(t, a)
+		genestore.ApplyAttribute(t, a)
 		if a.Code == "_rna_edit" {
 			var e effect.Edit
 			if n, _ := fmt.Sscanf(a.Value, "%d %d %s", &e.Start, &e.End, &e.Seq); n < 2 {

@@ -7,12 +7,12 @@ import (
 	"fmt"
 
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/internal/genemodel"
+	"mirrornet/pkg/genomedb/internal/genestore"
 	"mirrornet/pkg/genomedb/variation"
 )
 
 // describe adds to genes what their own database does not tell: the collection, phenotypes and predictions.
-func (s *shared) describe(ctx context.Context, set geneSet, models []*genemodel.Gene) ([]*gene, error) {
+func (s *shared) describe(ctx context.Context, set geneSet, models []*genestore.Gene) ([]*gene, error) {
 	withPhenotype, err := s.genesWithPhenotypes(ctx, set, models)
 	if err != nil {
 		return nil, err
@@ -46,7 +46,7 @@ func (s *shared) describe(ctx context.Context, set geneSet, models []*genemodel.
 }
 
 // omittedOf returns and reports the transcripts of a gene that cannot be modelled.
-func (s *shared) omittedOf(db *genomedb.Database, g *genemodel.Gene) (list []*Omitted) {
+func (s *shared) omittedOf(db *genomedb.Database, g *genestore.Gene) (list []*Omitted) {
 	for _, o := range g.Omitted {
 		list = append(list, &Omitted{ID: o.ID, Reason: o.Reason, parts: o.Parts})
 		if s.skipped != nil {
@@ -57,7 +57,7 @@ func (s *shared) omittedOf(db *genomedb.Database, g *genemodel.Gene) (list []*Om
 }
 
 // genesWithPhenotypes returns the IDs of the genes for which a phenotype is known.
-func (s *shared) genesWithPhenotypes(ctx context.Context, set geneSet, genes []*genemodel.Gene) (map[string]bool,
+func (s *shared) genesWithPhenotypes(ctx context.Context, set geneSet, genes []*genestore.Gene) (map[string]bool,
 	error) {
 	if !set.details.Phenotype || s.known == nil || !s.known.HasTable("phenotype_feature") {
 		return nil, nil

@@ -7,7 +7,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
-	"mirrornet/pkg/genomedb/internal/genemodel"
+	"mirrornet/pkg/genomedb/internal/genestore"
 )
 
 // geneSet selects the genes of a database in one form.
@@ -19,14 +19,14 @@ type geneSet struct {
 
 // gene is a gene that is ready for use.
 type gene struct {
-	*genemodel.Gene
+	*genestore.Gene
 	details Details
 	omitted []*Omitted
 	size    int64 // in bytes
 }
 
 // keyOf returns the cache key of a gene of an index.
-func (set geneSet) keyOf(ix *genemodel.Index, number int) key {
+func (set geneSet) keyOf(ix *genestore.Index, number int) key {
 	k := key{db: set.db, kind: plainGenes, sequence: ix.At.On.ID, number: ix.ID(number), details: set.details}
 	if set.merged {
 		k.kind = mergedGenes
@@ -69,13 +69,13 @@ func (s *Source) genes(ctx context.Context, set geneSet, sequence string, start,
 	return slices.CompactFunc(found, func(a, b *gene) bool { return a.Key == b.Key }), nil
 }
 
-func (s *shared) geneReader(db *genomedb.Database) *genemodel.Reader {
-	return &genemodel.Reader{DB: db, Assembly: s.assembly, RefSeq: db == s.refseq}
+func (s *shared) geneReader(db *genomedb.Database) *genestore.Reader {
+	return &genestore.Reader{DB: db, Assembly: s.assembly, RefSeq: db == s.refseq}
 }
 
 // geneIndex returns an index that covers a position. It prefers the stored one.
 func (s *shared) geneIndex(ctx context.Context, db *genomedb.Database, on *assembly.Sequence,
-	position int64) (*genemodel.Index, error) {
+	position int64) (*genestore.Index, error) {
 	stored, err := s.parts.Get(ctx, key{db: db, kind: storedIndexes, sequence: on.ID},
 		func(ctx context.Context) (any, int64, error) {
 			return sizedIndex(s.geneReader(db).StoredIndex(ctx, on))
@@ -83,11 +83,11 @@ func (s *shared) geneIndex(ctx context.Context, db *genomedb.Database, on *assem
 	if err != nil {
 		return nil, err
 	}
-	if ix := stored.(*genemodel.Index); ix != nil {
+	if ix := stored.(*genestore.Index); ix != nil {
 		return ix, nil
 	}
 
-	start := genemodel.IndexInterval(on, position).Start
+	start := genestore.IndexInterval(on, position).Start
 	queried, err := s.parts.Get(ctx, key{db: db, kind: queriedIndexes, sequence: on.ID, number: start},
 		func(ctx context.Context) (any, int64, error) {
 			return sizedIndex(s.geneReader(db).QueryIndex(ctx, on, position))
@@ -95,10 +95,10 @@ func (s *shared) geneIndex(ctx context.Context, db *genomedb.Database, on *assem
 	if err != nil {
 		return nil, err
 	}
-	return queried.(*genemodel.Index), nil
+	return queried.(*genestore.Index), nil
 }
 
-func sizedIndex(ix *genemodel.Index, err error) (*genemodel.Index, int64, error) {
+func sizedIndex(ix *genestore.Index, err error) (*genestore.Index, int64, error) {
 	if ix == nil {
 		return nil, 0, err
 	}
@@ -106,7 +106,7 @@ func sizedIndex(ix *genemodel.Index, err error) (*genemodel.Index, int64, error)
 }
 
 // gene returns the first of the wanted genes of an index. If it must be read, the following ones are read with it.
-func (s *Source) gene(ctx context.Context, set geneSet, ix *genemodel.Index, wanted []int) (*gene, error) {
+func (s *Source) gene(ctx context.Context, set geneSet, ix *genestore.Index, wanted []int) (*gene, error) {
 	k := set.keyOf(ix, wanted[0])
 	if g := s.recent.genes.get(k); g != nil {
 		return g, nil
@@ -146,14 +146,14 @@ const (
 // geneBatch holds genes of an index that are read together.
 type geneBatch struct {
 	set     geneSet
-	index   *genemodel.Index
+	index   *genestore.Index
 	numbers []int
 	passing bool // they are not cached
 }
 
 // planBatch chooses the genes to read with the first wanted one: the other wanted ones, and some after them if the
 // source advances in order. The longer it has done so, the further it reads ahead.
-func (s *Source) planBatch(set geneSet, ix *genemodel.Index, wanted []int) geneBatch {
+func (s *Source) planBatch(set geneSet, ix *genestore.Index, wanted []int) geneBatch {
 	inOrder := false
 	for number := max(wanted[0]-1-maxSkipped, 0); number < wanted[0]; number++ {
 		inOrder = inOrder || s.recent.genes.has(set.keyOf(ix, number))
@@ -185,7 +185,7 @@ func (s *Source) planBatch(set geneSet, ix *genemodel.Index, wanted []int) geneB
 
 // readBatch reads and keeps a batch, and returns its first gene.
 func (s *Source) readBatch(ctx context.Context, b geneBatch) (*gene, error) {
-	details := genemodel.Details{References: b.set.details.References, Domains: b.set.details.Domains}
+	details := genestore.Details{References: b.set.details.References, Domains: b.set.details.Domains}
 	models, err := s.geneReader(b.set.db).Genes(ctx, b.index, b.numbers, details)
 	if err != nil {
 		return nil, err

@@ -18,7 +18,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/annotation/database"
-	"mirrornet/pkg/genomedb/internal/genemodel"
+	"mirrornet/pkg/genomedb/internal/genestore"
 	"mirrornet/pkg/genomedb/load"
 )
 
@@ -264,10 +264,10 @@ func TestStoredModels(t *testing.T) {
 		records := slices.Concat(texts(t, s.Core(), `SELECT record FROM {gene_model_index} ORDER BY id`),
 			texts(t, s.Core(), `SELECT record FROM {gene_model} ORDER BY id`))
 
-		got := fmt.Sprintf("%d %.8x", genemodel.Version, sha256.Sum256([]byte(strings.Join(records, ""))))
+		got := fmt.Sprintf("%d %.8x", genestore.Version, sha256.Sum256([]byte(strings.Join(records, ""))))
 		if want := "1 a5de533e199ff1ff"; got != want {
 			t.Errorf("the version and the hash of the records are %s, want %s. If the same tables give other records now, "+
-				"raise genemodel.Version", got, want)
+				"raise genestore.Version", got, want)
 		}
 	})
 }
@@ -301,7 +301,7 @@ func TestStoredModelsOfRealGenomes(t *testing.T) {
 func matchesStoredModels(t *testing.T, tables, folder *genomedb.Registry) {
 	transcripts := 0
 	for _, s := range folder.Species() {
-		if s.Core().HasTable(genemodel.IndexTable) {
+		if s.Core().HasTable(genestore.IndexTable) {
 			transcripts += compareSources(t, folder, tables, s.Name)
 		}
 	}

@@ -1,4 +1,4 @@
-package genemodel
+package genestore
 
 import (
 	"bytes"

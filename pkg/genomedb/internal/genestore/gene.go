@@ -1,4 +1,4 @@
-// Package genemodel reads genes with the transcript models that consequence prediction needs.
+// Package genestore reads genes with the transcript models that consequence prediction needs.
 //
 // A [Reader] finds genes by position in an [Index] and reads them in batches. It has two ways, with equal results. It
 // can build the models from the tables of any core or otherfeatures database, in about eight queries. Or it can decode
@@ -13,7 +13,7 @@
 // An index record begins with the [Version] in one byte. Each record ends with a CRC-32C of its ID and its other bytes.
 // index.go and encode.go describe what lies between. A sequence without an index of this version is read from the
 // tables.
-package genemodel
+package genestore
 
 import (
 	"unsafe"
