@@ -46,14 +46,12 @@ func Module() ensembl.Module {
 func params() []apispec.Param {
 	return []apispec.Param{
 		member.Species,
-		{Name: "region", In: apispec.InPath, Type: apispec.String, Required: true,
-			Description: "Region; the default limit is 10 Mb", Examples: []string{"7:11001-11120", "7:11001..11120:-1"}},
+		spec.Path("region", "Region; the default limit is 10 Mb", "7:11001-11120", "7:11001..11120:-1"),
 		{Name: "method", In: apispec.InQuery, Type: apispec.String, Default: "EPO",
 			Description: "Alignment method, as listed by /info/compara/methods",
 			Examples:    []string{"EPO", "EPO_EXTENDED", "PECAN", "LASTZ_NET", "CACTUS_DB"}},
-		{Name: "species_set_group", In: apispec.InQuery, Type: apispec.String,
-			Description: "Name of a multiple alignment, as listed by /info/compara/species_sets. " +
-				"Without species_set, the default is mammals", Examples: []string{"mammals", "sauropsids"}},
+		spec.Query("species_set_group", "Name of a multiple alignment, as listed by /info/compara/species_sets. "+
+			"Without species_set, the default is mammals", "mammals", "sauropsids"),
 		{Name: "species_set", In: apispec.InQuery, Type: apispec.String, Repeated: true,
 			Description: "Every species of the alignment. Use it instead of species_set_group for a pairwise alignment",
 			Examples:    []string{"human", "mouse"}},

@@ -20,21 +20,12 @@ const group = "Archive"
 var formats = []string{apispec.JSON, apispec.XML, apispec.JSONP, apispec.HTML}
 
 var (
-	pathID = apispec.Param{
-		Name:        "id",
-		In:          apispec.InPath,
-		Type:        apispec.String,
-		Required:    true,
-		Description: "Current or retired stable ID of a gene, transcript, protein or exon, with or without version",
-		Examples:    []string{"ENSG00000157764"},
-	}
+	pathID = spec.Path("id",
+		"Current or retired stable ID of a gene, transcript, protein or exon, with or without version", "ENSG00000157764")
 	options = []apispec.Param{
-		{Name: "db_type", In: apispec.InQuery, Type: apispec.String, Description: "Database type to search",
-			Examples: []string{"core"}},
-		{Name: "object_type", In: apispec.InQuery, Type: apispec.String, Description: "Filter by object type",
-			Examples: []string{"gene", "transcript"}},
-		{Name: "species", In: apispec.InQuery, Type: apispec.String, Description: "Filter by species name or alias",
-			Examples: []string{"homo_sapiens"}},
+		spec.Query("db_type", "Database type to search", "core"),
+		spec.Query("object_type", "Filter by object type", "gene", "transcript"),
+		spec.Query("species", "Filter by species name or alias", "homo_sapiens"),
 	}
 )
 

@@ -7,6 +7,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/member"
+	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/compara"
 	"mirrornet/pkg/genomedb/compara/genetree"
 	"mirrornet/pkg/phylo"
@@ -17,7 +18,7 @@ func cafeView() view {
 		ID: "cafe_tree", Path: "/cafe/genetree", Summary: "Get a gene gain and loss tree",
 		Description: "Returns the species tree with the size of a gene family at each node, as estimated by CAFE.",
 		Params: []apispec.Param{
-			member.Query("nh_format", "Ignored. A Newick name always has the taxon, the number of genes and the p-value"),
+			spec.Query("nh_format", "Ignored. A Newick name always has the taxon, the number of genes and the p-value"),
 		},
 		Formats:  []string{apispec.JSON, apispec.Newick, apispec.XML, apispec.JSONP, apispec.HTML},
 		Examples: []apispec.Example{{ContentType: apispec.JSON}, {ContentType: apispec.Newick}},

@@ -8,6 +8,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/member"
+	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/compara"
 	"mirrornet/pkg/genomedb/compara/genetree"
 	"mirrornet/pkg/genomedb/feature"
@@ -15,15 +16,15 @@ import (
 
 func allSearches() []search {
 	common := []apispec.Param{
-		member.Query("clusterset_id", "Collection of trees, such as murinae for mouse strains", "default"),
-		member.Query("db_type", "Type of database to search. Only objects of core have trees", "core"),
-		member.Query("object_type", "Type of object to search for", "gene", "transcript"),
+		spec.Query("clusterset_id", "Collection of trees, such as murinae for mouse strains", "default"),
+		spec.Query("db_type", "Type of database to search. Only objects of core have trees", "core"),
+		spec.Query("object_type", "Type of object to search for", "gene", "transcript"),
 	}
-	id := member.Path("id", "Stable ID of a gene, transcript, translation or exon", "ENSG00000157764")
+	id := spec.Path("id", "Stable ID of a gene, transcript, translation or exon", "ENSG00000157764")
 	return []search{{
 		path: "/id/{id}", summary: " by tree ID", find: byTreeID,
-		params: []apispec.Param{member.Path("id", "Stable ID of a gene tree", "ENSGT00390000003602"),
-			member.Query("clusterset_id", "Ignored. A stable ID identifies one tree")},
+		params: []apispec.Param{spec.Path("id", "Stable ID of a gene tree", "ENSGT00390000003602"),
+			spec.Query("clusterset_id", "Ignored. A stable ID identifies one tree")},
 		example: "/id/ENSGT00390000003602", fallback: "/id/RF01299",
 	}, {
 		id: "_species_member_id", path: "/member/id/{species}/{id}", summary: " by a member's ID", find: byMemberID,

@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/member"
 	"mirrornet/pkg/ensembl/internal/optional"
+	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/compara"
 	"mirrornet/pkg/genomedb/compara/genetree"
 )
@@ -16,7 +17,7 @@ import (
 func treeView() view {
 	sequence, aligned := member.Sequence, member.Flag("aligned", "0", "Include the alignment's gaps in the sequences")
 	sequence.Aliases, aligned.Aliases = []string{"phyloxml_sequence"}, []string{"phyloxml_aligned"}
-	subtree := member.Query("subtree_node_id", "Return only the part below this node. nh_format=int_node_id shows the IDs")
+	subtree := spec.Query("subtree_node_id", "Return only the part below this node. nh_format=int_node_id shows the IDs")
 	subtree.Type = apispec.Integer
 	return view{answer: geneTree{}, needs: compara.GeneTrees, respond: respondWithTree, spec: apispec.Endpoint{
 		ID: "genetree", Path: "/genetree", Summary: "Get a gene tree",

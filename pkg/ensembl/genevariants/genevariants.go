@@ -53,10 +53,9 @@ var declaration = apispec.Endpoint{
 		"Somatic and structural variants are left out.",
 	Params: []apispec.Param{
 		spec.Species,
-		{Name: "gene", In: apispec.InPath, Type: apispec.String, Required: true,
-			Description: "Stable ID or symbol of a gene", Examples: []string{"BRAF", "ENSG00000157764"}},
-		{Name: "transcript", In: apispec.InQuery, Type: apispec.String,
-			Description: "Stable ID of the transcript to describe and to prefer, in place of the MANE Select or canonical one"},
+		spec.Path("gene", "Stable ID or symbol of a gene", "BRAF", "ENSG00000157764"),
+		spec.Query("transcript",
+			"Stable ID of the transcript to describe and to prefer, in place of the MANE Select or canonical one"),
 	},
 	Formats:   []string{apispec.JSON, apispec.TSV, apispec.CSV},
 	Freshness: spec.PerRelease, Tags: []string{"variation", "species:{species}"},

@@ -41,10 +41,8 @@ func Module() ensembl.Module {
 			Path: "/transcript_haplotypes/{species}/{id}", Aliases: []string{"/transcript_haplotypes/{species}/{id}/{rest}"},
 			Summary: "List a transcript's coding and protein haplotypes in phased genotypes",
 			Params: []apispec.Param{
-				{Name: "species", In: apispec.InPath, Type: apispec.String, Required: true,
-					Description: "Species name or alias", Examples: []string{"homo_sapiens"}},
-				{Name: "id", In: apispec.InPath, Type: apispec.String, Required: true,
-					Description: "Stable ID of a coding transcript", Examples: []string{"ENST00000288602"}},
+				spec.Path("species", "Species name or alias", "homo_sapiens"),
+				spec.Path("id", "Stable ID of a coding transcript", "ENST00000288602"),
 				spec.Rest, include("aligned_sequences", "each haplotype's alignment with the reference"),
 				include("samples", "the samples that carry each haplotype"), include("sequence", "each haplotype's sequence")},
 			Formats:   []string{apispec.JSON, apispec.XML, apispec.JSONP, apispec.HTML},

@@ -20,7 +20,7 @@ const maxHomologies = 100_000
 // Module returns the homology endpoints.
 func Module() ensembl.Module {
 	byID := endpoint("homology_species_gene_id", "id", "ENSG00000157764", "ENSG00000176515",
-		member.Path("id", "Stable ID of a gene", "ENSG00000157764"))
+		spec.Path("id", "Stable ID of a gene", "ENSG00000157764"))
 	byID.Spec.Summary = "List the homologues of a gene by stable ID"
 	byID.Handle = func(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 		return respond(ctx, c, []string{c.Path["id"]})

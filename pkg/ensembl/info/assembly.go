@@ -7,6 +7,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/optional"
+	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb"
 	model "mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/holdings"
@@ -16,10 +17,8 @@ import (
 // assembly returns the /info/assembly endpoints.
 func assembly() []ensembl.Endpoint {
 	options := []apispec.Param{
-		{Name: "bands", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
-			Description: "Include karyotype bands, if available"},
-		{Name: "synonyms", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
-			Description: "Include synonyms of sequence names"},
+		spec.Flag("bands", "Include karyotype bands, if available"),
+		spec.Flag("synonyms", "Include synonyms of sequence names"),
 	}
 
 	return []ensembl.Endpoint{
@@ -27,9 +26,8 @@ func assembly() []ensembl.Endpoint {
 			"Get a species' assembly with its top-level sequences and karyotype", assemblyInfo, whole{},
 			func(e *apispec.Endpoint) {
 				e.Formats = assemblyFormats
-				e.Params = append(slices.Clone(options), apispec.Param{Name: "sources", In: apispec.InQuery,
-					Type: apispec.Boolean, Default: "0",
-					Description: "Include the files from which the species was loaded, with their checksums"})
+				e.Params = append(slices.Clone(options),
+					spec.Flag("sources", "Include the files from which the species was loaded, with their checksums"))
 				ofSpecies(e)
 				e.Examples = append(example("/info/assembly/homo_sapiens", "/info/assembly/homo_sapiens?bands=1"),
 					apispec.Example{Target: "/info/assembly/human", ContentType: apispec.XML})
@@ -37,12 +35,9 @@ func assembly() []ensembl.Endpoint {
 		get("info_assembly_region", "/info/assembly/{species}/{region_name}",
 			"Get details of one sequence in an assembly", sequenceInfo, nil, func(e *apispec.Endpoint) {
 				e.Formats = assemblyFormats
-				e.Params = append([]apispec.Param{{Name: "region_name", In: apispec.InPath, Type: apispec.String, Required: true,
-					Description: "Name of a chromosome or other sequence", Examples: []string{"X"}},
-					{Name: "coord_system", In: apispec.InQuery, Type: apispec.String,
-						Description: "Coordinate system of the sequence", Examples: []string{"contig"}},
-					{Name: "coord_system_version", In: apispec.InQuery, Type: apispec.String,
-						Description: "Coordinate system version of the sequence", Examples: []string{"GRCh38"}},
+				e.Params = append([]apispec.Param{spec.Path("region_name", "Name of a chromosome or other sequence", "X"),
+					spec.Query("coord_system", "Coordinate system of the sequence", "contig"),
+					spec.Query("coord_system_version", "Coordinate system version of the sequence", "GRCh38"),
 				}, options...)
 				ofSpecies(e)
 				e.Examples = example("/info/assembly/homo_sapiens/X", "/info/assembly/homo_sapiens/X?synonyms=1")

@@ -7,6 +7,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/holdings"
 )
@@ -24,8 +25,7 @@ func comparaEndpoints() []ensembl.Endpoint {
 	return []ensembl.Endpoint{
 		get("info_compara_methods", "/info/compara/methods", "List comparative genomics methods by class", methods,
 			map[string][]string{}, func(e *apispec.Endpoint) {
-				e.Params = []apispec.Param{{Name: "class", In: apispec.InQuery, Type: apispec.String,
-					Description: "Filter classes by regular expression", Examples: []string{"GenomicAlign"}}, compara}
+				e.Params = []apispec.Param{spec.Query("class", "Filter classes by regular expression", "GenomicAlign"), compara}
 				e.Examples = example("/info/compara/methods", "/info/compara/methods?class=Homology")
 			}),
 		get("info_compara_species_sets", "/info/compara/species_sets/{method}",

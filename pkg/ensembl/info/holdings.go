@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/optional"
+	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/holdings"
 )
 
@@ -23,8 +24,7 @@ func contentEndpoints() []ensembl.Endpoint {
 				e.Params = []apispec.Param{
 					{Name: "division", In: apispec.InQuery, Type: apispec.String, Default: "EnsemblVertebrates", CaseBlind: true,
 						Description: "Filter by Ensembl division", Examples: []string{"EnsemblVertebrates"}},
-					{Name: "hide_strain_info", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
-						Description: "Omit strain and strain_collection"},
+					spec.Flag("hide_strain_info", "Omit strain and strain_collection"),
 					{Name: "strain_collection", In: apispec.InQuery, Type: apispec.String, CaseBlind: true,
 						Description: "Filter by strain collection", Examples: []string{"mouse"}},
 				}
@@ -40,8 +40,7 @@ func contentEndpoints() []ensembl.Endpoint {
 				e.Params = append(e.Params,
 					apispec.Param{Name: "feature", In: apispec.InQuery, Type: apispec.String, Allowed: features,
 						Description: "List only external databases that this feature type refers to"},
-					apispec.Param{Name: "filter", In: apispec.InQuery, Type: apispec.String,
-						Description: "Filter by database name; % matches any text", Examples: []string{"HGNC", "GO%"}})
+					spec.Query("filter", "Filter by database name; % matches any text", "HGNC", "GO%"))
 				e.Examples = example("/info/external_dbs/homo_sapiens", "/info/external_dbs/homo_sapiens?filter=GO%25",
 					"/info/external_dbs/homo_sapiens?feature=seq_region_synonym")
 			}),

@@ -7,6 +7,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb"
 )
 
@@ -21,8 +22,7 @@ const group = "Information"
 // fresh is the default cache lifetime. While no origin is reachable, a response may be served for a week.
 var fresh = apispec.Freshness{MaxAge: 3600, StaleWhileRevalidate: 3600, StaleIfError: 7 * 86400, Negative: 60}
 
-var species = apispec.Param{Name: "species", In: apispec.InPath, Type: apispec.String, Required: true,
-	Description: "Species name or alias", Examples: []string{"homo_sapiens", "human"}}
+var species = spec.Path("species", "Species name or alias", "homo_sapiens", "human")
 
 // Module returns the module's endpoints.
 func Module() ensembl.Module {

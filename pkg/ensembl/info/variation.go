@@ -8,6 +8,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/optional"
+	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/annotation/database"
@@ -25,15 +26,13 @@ func variation() []ensembl.Endpoint {
 		get("info_variation", "/info/variation/{species}", "List the variant sources of a species", variationSources,
 			[]source{}, func(e *apispec.Endpoint) {
 				e.Params = []apispec.Param{filter("Filter by source name", "dbSNP"),
-					{Name: "loaded", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
-						Description: "Tell whether the species has frequencies and clinical significance"}}
+					spec.Flag("loaded", "Tell whether the species has frequencies and clinical significance")}
 				ofSpecies(e)
 				e.Examples = example("/info/variation/homo_sapiens", "/info/variation/homo_sapiens?filter=dbSNP")
 			}),
 		get("info_variation_consequence_types", "/info/variation/consequence_types", "List variant consequence types",
 			consequenceTypes, []consequence{}, func(e *apispec.Endpoint) {
-				e.Params = []apispec.Param{{Name: "rank", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
-					Description: "Include the severity rank; 1 is the most severe"}}
+				e.Params = []apispec.Param{spec.Flag("rank", "Include the severity rank; 1 is the most severe")}
 				e.Examples = example("/info/variation/consequence_types?rank=1")
 			}),
 		get("info_variation_populations", "/info/variation/populations/{species}", "List the populations of a species",
@@ -46,8 +45,7 @@ func variation() []ensembl.Endpoint {
 			}),
 		get("info_variation_population_name", "/info/variation/populations/{species}/{population_name}",
 			"Get a population and its individuals", population, []peoples{}, func(e *apispec.Endpoint) {
-				e.Params = []apispec.Param{{Name: "population_name", In: apispec.InPath, Type: apispec.String, Required: true,
-					Description: "Name of a population", Examples: []string{"1000GENOMES:phase_3:ASW"}}}
+				e.Params = []apispec.Param{spec.Path("population_name", "Name of a population", "1000GENOMES:phase_3:ASW")}
 				ofSpecies(e)
 				e.Examples = example("/info/variation/populations/homo_sapiens/1000GENOMES:phase_3:ASW")
 			}),

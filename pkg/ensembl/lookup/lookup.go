@@ -17,8 +17,7 @@ const group = "Lookup"
 var formats = []string{apispec.JSON, apispec.XML, apispec.JSONP, apispec.HTML}
 
 var (
-	expand = apispec.Param{Name: "expand", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
-		Description: "Include a gene's transcripts, and each transcript's exons and translation"}
+	expand = spec.Flag("expand", "Include a gene's transcripts, and each transcript's exons and translation")
 	format = apispec.Param{
 		Name:        "format",
 		In:          apispec.InQuery,
@@ -27,29 +26,16 @@ var (
 		Allowed:     []string{"full", "condensed"},
 		Description: "Return all fields (full) or only the identifying ones (condensed)",
 	}
-	dbType = apispec.Param{Name: "db_type", In: apispec.InQuery, Type: apispec.String,
-		Description: "Database type to search", Examples: []string{"core", "otherfeatures"}}
-	objectType = apispec.Param{Name: "object_type", In: apispec.InQuery, Type: apispec.String,
-		Description: "Filter by object type", Examples: []string{"gene", "transcript"}}
-	species = apispec.Param{Name: "species", In: apispec.InQuery, Type: apispec.String,
-		Description: "Filter by species name or alias", Examples: []string{"homo_sapiens", "human"}}
-	utr = apispec.Param{Name: "utr", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
-		Description: "Include untranslated regions; requires expand"}
-	mane = apispec.Param{Name: "mane", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
-		Description: "Include MANE records; requires expand"}
-	phenotypes = apispec.Param{Name: "phenotypes", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
-		Description: "Include a gene's phenotypes"}
+	dbType     = spec.Query("db_type", "Database type to search", "core", "otherfeatures")
+	objectType = spec.Query("object_type", "Filter by object type", "gene", "transcript")
+	species    = spec.Query("species", "Filter by species name or alias", "homo_sapiens", "human")
+	utr        = spec.Flag("utr", "Include untranslated regions; requires expand")
+	mane       = spec.Flag("mane", "Include MANE records; requires expand")
+	phenotypes = spec.Flag("phenotypes", "Include a gene's phenotypes")
 
-	pathID = apispec.Param{
-		Name:        "id",
-		In:          apispec.InPath,
-		Type:        apispec.String,
-		Required:    true,
-		Description: "Stable ID of a gene, transcript, protein or exon, with or without version",
-		Examples:    []string{"ENSG00000157764"},
-	}
-	pathSymbol = apispec.Param{Name: "symbol", In: apispec.InPath, Type: apispec.String, Required: true,
-		Description: "Gene symbol, for example from HGNC", Examples: []string{"BRAF"}}
+	pathID = spec.Path("id", "Stable ID of a gene, transcript, protein or exon, with or without version",
+		"ENSG00000157764")
+	pathSymbol = spec.Path("symbol", "Gene symbol, for example from HGNC", "BRAF")
 )
 
 // Module returns the module's endpoints.

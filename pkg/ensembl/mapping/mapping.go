@@ -16,31 +16,17 @@ const group = "Mapping"
 var formats = []string{apispec.JSON, apispec.XML, apispec.JSONP, apispec.HTML}
 
 var (
-	transcriptID = apispec.Param{Name: "id", In: apispec.InPath, Type: apispec.String, Required: true,
-		Description: "Stable ID of a transcript, with or without version", Examples: []string{"ENST00000288602"}}
-	proteinID = apispec.Param{Name: "id", In: apispec.InPath, Type: apispec.String, Required: true,
-		Description: "Stable ID of a protein, with or without version", Examples: []string{"ENSP00000288602"}}
-	stretch = apispec.Param{Name: "region", In: apispec.InPath, Type: apispec.String, Required: true,
-		Description: "First and last base or residue, counted from 1", Examples: []string{"100..300", "1-50"}}
-	include = apispec.Param{Name: "include_original_region", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
-		Description: "Include the input coordinates with each mapping"}
-	species = apispec.Param{Name: "species", In: apispec.InQuery, Type: apispec.String,
-		Description: "Filter by species name or alias", Examples: []string{"homo_sapiens", "human"}}
-	dbType = apispec.Param{Name: "db_type", In: apispec.InQuery, Type: apispec.String,
-		Description: "Database type to search", Examples: []string{"core", "otherfeatures"}}
+	transcriptID = spec.Path("id", "Stable ID of a transcript, with or without version", "ENST00000288602")
+	proteinID    = spec.Path("id", "Stable ID of a protein, with or without version", "ENSP00000288602")
+	stretch      = spec.Path("region", "First and last base or residue, counted from 1", "100..300", "1-50")
+	include      = spec.Flag("include_original_region", "Include the input coordinates with each mapping")
+	species      = spec.Query("species", "Filter by species name or alias", "homo_sapiens", "human")
+	dbType       = spec.Query("db_type", "Database type to search", "core", "otherfeatures")
 
-	from = apispec.Param{Name: "asm_one", In: apispec.InPath, Type: apispec.String, Required: true,
-		Description: "Assembly to convert from", Examples: []string{"GRCh37"}}
-	to = apispec.Param{Name: "asm_two", In: apispec.InPath, Type: apispec.String, Required: true,
-		Description: "Assembly to convert to", Examples: []string{"GRCh38"}}
-	region = apispec.Param{
-		Name:        "region",
-		In:          apispec.InPath,
-		Type:        apispec.String,
-		Required:    true,
-		Description: "Genomic region as name:start..end, optionally followed by :strand",
-		Examples:    []string{"X:1000000..1000100:1", "X:1000000..1000100:-1"},
-	}
+	from   = spec.Path("asm_one", "Assembly to convert from", "GRCh37")
+	to     = spec.Path("asm_two", "Assembly to convert to", "GRCh38")
+	region = spec.Path("region", "Genomic region as name:start..end, optionally followed by :strand",
+		"X:1000000..1000100:1", "X:1000000..1000100:-1")
 	system = apispec.Param{Name: "coord_system", In: apispec.InQuery, Type: apispec.String, Default: "chromosome",
 		Description: "Coordinate system to convert from", Examples: []string{"chromosome", "contig"}}
 	target = apispec.Param{Name: "target_coord_system", In: apispec.InQuery, Type: apispec.String, Default: "chromosome",

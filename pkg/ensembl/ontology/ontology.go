@@ -23,27 +23,15 @@ const group = "Ontologies and Taxonomy"
 var formats = []string{apispec.JSON, apispec.XML, apispec.JSONP, apispec.HTML}
 
 var (
-	pathID = apispec.Param{Name: "id", In: apispec.InPath, Type: apispec.String, Required: true,
-		Description: "Ontology term accession", Examples: []string{"SO:0000704"}}
-	pathName = apispec.Param{Name: "name", In: apispec.InPath, Type: apispec.String, Required: true,
-		Description: "Term name or synonym; % matches any text and _ any character", Examples: []string{"gene", "gene%"}}
-	only = apispec.Param{Name: "ontology", In: apispec.InQuery, Type: apispec.String,
-		Description: "Filter by ontology; needed if several ontologies share a term", Examples: []string{"SO", "GO"}}
-	relation = apispec.Param{Name: "relation", In: apispec.InQuery, Type: apispec.String,
-		Description: "Filter parents and children by relation type", Examples: []string{"is_a", "part_of"}}
-	simple = apispec.Param{Name: "simple", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
-		Description: "Omit parents and children"}
-	subset = apispec.Param{
-		Name:        "subset",
-		In:          apispec.InQuery,
-		Type:        apispec.String,
-		Description: "Filter by subset. A value with % is matched against a term's entire list of subsets",
-		Examples:    []string{"SOFA", "goslim_generic"},
-	}
-	closest = apispec.Param{Name: "closest_terms", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
-		Description: "Return only the closest terms"}
-	zero = apispec.Param{Name: "zero_distance", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
-		Description: "Include the term itself"}
+	pathID   = spec.Path("id", "Ontology term accession", "SO:0000704")
+	pathName = spec.Path("name", "Term name or synonym; % matches any text and _ any character", "gene", "gene%")
+	only     = spec.Query("ontology", "Filter by ontology; needed if several ontologies share a term", "SO", "GO")
+	relation = spec.Query("relation", "Filter parents and children by relation type", "is_a", "part_of")
+	simple   = spec.Flag("simple", "Omit parents and children")
+	subset   = spec.Query("subset", "Filter by subset. A value with % is matched against a term's entire list of subsets",
+		"SOFA", "goslim_generic")
+	closest = spec.Flag("closest_terms", "Return only the closest terms")
+	zero    = spec.Flag("zero_distance", "Include the term itself")
 )
 
 // Module returns the module's endpoints.

@@ -18,15 +18,6 @@ const group = "Overlap"
 
 var formats = []string{apispec.JSON, apispec.XML, apispec.JSONP, apispec.HTML, apispec.GFF3, apispec.BED}
 
-func text(name, description string, examples ...string) apispec.Param {
-	return apispec.Param{Name: name, In: apispec.InQuery, Type: apispec.String, Description: description,
-		Examples: examples}
-}
-
-func flag(name, description string) apispec.Param {
-	return apispec.Param{Name: name, In: apispec.InQuery, Type: apispec.Boolean, Default: "0", Description: description}
-}
-
 var (
 	kinds = apispec.Param{Name: "feature", In: apispec.InQuery, Type: apispec.String, Repeated: true, CaseBlind: true,
 		Description: "Feature types to return: band, gene, transcript, cds, exon, repeat, simple, misc, mane, variation, " +
@@ -34,10 +25,10 @@ var (
 		Examples: []string{"gene", "transcript"}}
 	biotype = apispec.Param{Name: "biotype", In: apispec.InQuery, Type: apispec.String, Repeated: true,
 		Description: "Filter genes, transcripts, exons and CDS features by biotype", Examples: []string{"protein_coding"}}
-	from      = text("source", "Filter genes by source", "ensembl")
-	dbType    = text("db_type", "Database type to search", "core", "otherfeatures")
-	logicName = text("logic_name", "Filter by the logic name of an analysis")
-	miscSet   = text("misc_set", "Filter miscellaneous features by set", "cloneset_30k")
+	from      = spec.Query("source", "Filter genes by source", "ensembl")
+	dbType    = spec.Query("db_type", "Database type to search", "core", "otherfeatures")
+	logicName = spec.Query("logic_name", "Filter by the logic name of an analysis")
+	miscSet   = spec.Query("misc_set", "Filter miscellaneous features by set", "cloneset_30k")
 	soTerm    = apispec.Param{
 		Name:        "so_term",
 		In:          apispec.InQuery,
@@ -46,31 +37,18 @@ var (
 		Description: "Filter variants by consequence, given as a Sequence Ontology term or accession",
 		Examples:    []string{"SO:0001650"},
 	}
-	speciesSet     = text("species_set", "Species set for constrained elements", "mammals")
-	variantSet     = text("variant_set", "Filter variants by the short name of a variant set", "ClinVar")
-	trimUpstream   = flag("trim_upstream", "Omit features that extend past the region's upstream end")
-	trimDownstream = flag("trim_downstream", "Omit features that extend past the region's downstream end")
-	objectType     = text("object_type", "Object type of the stable ID", "gene")
-	species        = text("species", "Species of the stable ID", "homo_sapiens")
-	system         = text("coord_system", "Coordinate system of the region", "contig")
-	systemVersion  = text("coord_system_version", "Coordinate system version of the region", "GRCh38")
+	speciesSet     = spec.Query("species_set", "Species set for constrained elements", "mammals")
+	variantSet     = spec.Query("variant_set", "Filter variants by the short name of a variant set", "ClinVar")
+	trimUpstream   = spec.Flag("trim_upstream", "Omit features that extend past the region's upstream end")
+	trimDownstream = spec.Flag("trim_downstream", "Omit features that extend past the region's downstream end")
+	objectType     = spec.Query("object_type", "Object type of the stable ID", "gene")
+	species        = spec.Query("species", "Species of the stable ID", "homo_sapiens")
+	system         = spec.Query("coord_system", "Coordinate system of the region", "contig")
+	systemVersion  = spec.Query("coord_system_version", "Coordinate system version of the region", "GRCh38")
 
-	pathID = apispec.Param{
-		Name:        "id",
-		In:          apispec.InPath,
-		Type:        apispec.String,
-		Required:    true,
-		Description: "Stable ID of a gene, transcript or exon, with or without version",
-		Examples:    []string{"ENSG00000157764"},
-	}
-	pathRegion = apispec.Param{
-		Name:        "region",
-		In:          apispec.InPath,
-		Type:        apispec.String,
-		Required:    true,
-		Description: "Genomic region as name:start..end, optionally followed by :strand",
-		Examples:    []string{"X:1..1000:1", "X:1..1000:-1", "X:1..1000"},
-	}
+	pathID     = spec.Path("id", "Stable ID of a gene, transcript or exon, with or without version", "ENSG00000157764")
+	pathRegion = spec.Path("region", "Genomic region as name:start..end, optionally followed by :strand", "X:1..1000:1",
+		"X:1..1000:-1", "X:1..1000")
 )
 
 // Module returns the module's endpoints.

@@ -19,8 +19,7 @@ import (
 )
 
 var (
-	pathProtein = apispec.Param{Name: "id", In: apispec.InPath, Type: apispec.String, Required: true,
-		Description: "Stable ID of a protein, with or without version", Examples: []string{"ENSP00000288602"}}
+	pathProtein  = spec.Path("id", "Stable ID of a protein, with or without version", "ENSP00000288602")
 	proteinKinds = apispec.Param{
 		Name:     "feature",
 		In:       apispec.InQuery,
@@ -31,8 +30,9 @@ var (
 			"somatic_transcript_variation",
 		Examples: []string{"transcript_variation"},
 	}
-	proteinType = text("type", "Filter protein features by analysis or database name, or variants by matching their "+
-		"consequence against this regular expression", "low_complexity", "missense_variant")
+	proteinType = spec.Query("type",
+		"Filter protein features by analysis or database name, or variants by matching their "+
+			"consequence against this regular expression", "low_complexity", "missense_variant")
 
 	getTranslation = apispec.Endpoint{
 		ID: "overlap_translation", Group: group, Method: "GET", Path: "/overlap/translation/{id}",

@@ -17,20 +17,14 @@ const group = "Phenotype annotations"
 
 var formats = []string{apispec.JSON, apispec.XML, apispec.JSONP, apispec.HTML}
 
-func path(name, description string, examples ...string) apispec.Param {
-	return apispec.Param{Name: name, In: apispec.InPath, Type: apispec.String, Required: true,
-		Description: description, Examples: examples}
-}
-
 func flag(name, byDefault, description string) apispec.Param {
 	return apispec.Param{Name: name, In: apispec.InQuery, Type: apispec.Boolean, Default: byDefault,
 		Description: description}
 }
 
 var (
-	species = path("species", "Species name or alias", "homo_sapiens", "human")
-	source  = apispec.Param{Name: "source", In: apispec.InQuery, Type: apispec.String,
-		Description: "Filter by annotation source", Examples: []string{"ClinVar"}}
+	species      = spec.Path("species", "Species name or alias", "homo_sapiens", "human")
+	source       = spec.Query("source", "Filter by annotation source", "ClinVar")
 	children     = flag("include_children", "0", "Include annotations of the term's direct children")
 	pubmed       = flag("include_pubmed_id", "0", "Include PubMed IDs")
 	review       = flag("include_review_status", "0", "Include the review status")
@@ -67,7 +61,7 @@ var (
 	getAccession = apispec.Endpoint{
 		ID: "phenotype_accession", Group: group, Method: "GET", Path: "/phenotype/accession/{species}/{accession}",
 		Summary: "List phenotype annotations for an ontology accession",
-		Params: []apispec.Param{species, path("accession", "Ontology term accession", "EFO:0003900"), children, pubmed,
+		Params: []apispec.Param{species, spec.Path("accession", "Ontology term accession", "EFO:0003900"), children, pubmed,
 			review, source},
 		Formats: formats, Freshness: spec.PerRelease, Tags: []string{"phenotype", "species:{species}"},
 		Canaries: []string{"/phenotype/accession/human/EFO:0003900?content-type=application/json"},
@@ -77,7 +71,7 @@ var (
 	getGene = apispec.Endpoint{
 		ID: "phenotype_gene", Group: group, Method: "GET", Path: "/phenotype/gene/{species}/{gene}",
 		Summary: "List phenotype annotations for a gene",
-		Params: []apispec.Param{species, path("gene", "Gene symbol or stable ID", "BRAF", "ENSG00000157764"),
+		Params: []apispec.Param{species, spec.Path("gene", "Gene symbol or stable ID", "BRAF", "ENSG00000157764"),
 			flag("include_associated", "0", "Include phenotypes of variants reported as associated with the gene"),
 			flag("include_overlap", "0", "Include phenotypes of features that overlap the gene"),
 			pubmed, review, submitter, nonSpecified, trait, tumour},
@@ -91,7 +85,7 @@ var (
 	getRegion = apispec.Endpoint{
 		ID: "phenotype_region", Group: group, Method: "GET", Path: "/phenotype/region/{species}/{region}",
 		Summary: "List phenotype annotations in a region, grouped by feature",
-		Params: []apispec.Param{species, path("region", "Genomic region as name:start-end, at most 10 megabases",
+		Params: []apispec.Param{species, spec.Path("region", "Genomic region as name:start-end, at most 10 megabases",
 			"7:100000-200000", "7:100000-200000:-1"),
 			{Name: "feature_type", In: apispec.InQuery, Type: apispec.String, Description: "Filter by object type",
 				Examples: types},
@@ -105,7 +99,7 @@ var (
 	getTerm = apispec.Endpoint{
 		ID: "phenotype_term", Group: group, Method: "GET", Path: "/phenotype/term/{species}/{term}",
 		Summary: "List phenotype annotations for an ontology term name",
-		Params: []apispec.Param{species, path("term", "Term name or synonym; % matches any text and _ any character",
+		Params: []apispec.Param{species, spec.Path("term", "Term name or synonym; % matches any text and _ any character",
 			"coffee consumption"), children, pubmed, review, source},
 		Formats: formats, Freshness: spec.PerRelease, Tags: []string{"phenotype", "species:{species}"},
 		Canaries: []string{"/phenotype/term/human/coffee%20consumption?content-type=application/json"},

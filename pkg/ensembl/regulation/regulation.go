@@ -28,10 +28,8 @@ var getMatrix = apispec.Endpoint{
 	Path:    "/species/{species}/binding_matrix/{binding_matrix_stable_id}",
 	Summary: "Get a transcription factor binding matrix",
 	Params: []apispec.Param{
-		{Name: "species", In: apispec.InPath, Type: apispec.String, Required: true,
-			Description: "Species name or alias", Examples: []string{"homo_sapiens", "human"}},
-		{Name: "binding_matrix_stable_id", In: apispec.InPath, Type: apispec.String, Required: true,
-			Description: "Stable ID of the matrix", Examples: []string{"ENSPFM0001"}},
+		spec.Path("species", "Species name or alias", "homo_sapiens", "human"),
+		spec.Path("binding_matrix_stable_id", "Stable ID of the matrix", "ENSPFM0001"),
 		{Name: "unit", In: apispec.InQuery, Type: apispec.String, Default: "frequencies", CaseBlind: true,
 			Description: "Unit of the matrix elements: frequencies, probabilities, weights or bits",
 			Examples:    []string{"frequencies", "probabilities", "weights", "bits"}},

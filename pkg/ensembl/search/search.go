@@ -51,8 +51,7 @@ var declaration = apispec.Endpoint{
 		"description. Everything else is found by its whole name. Exact matches come first. A misspelt name gets " +
 		"suggestions.",
 	Params: []apispec.Param{
-		{Name: "species", In: apispec.InPath, Type: apispec.String, Required: true,
-			Description: "Species name or alias", Examples: []string{"homo_sapiens", "human"}},
+		spec.Path("species", "Species name or alias", "homo_sapiens", "human"),
 		{Name: "q", In: apispec.InQuery, Type: apispec.String, Required: true,
 			Description: "Symbol, synonym, stable ID, external ID, variant ID, variant notation, interval, or " +
 				"words of a description, in any case",

@@ -35,39 +35,20 @@ var (
 		Description: "Number of downstream bases to add to a genomic sequence", Examples: []string{"1000"}}
 	mask = apispec.Param{Name: "mask", In: apispec.InQuery, Type: apispec.String, Examples: []string{"hard", "soft"},
 		Description: "Mask repeats in a genomic sequence with N (hard) or lower case (soft)"}
-	maskFeature = apispec.Param{Name: "mask_feature", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
-		Description: "Write introns (genomic) or UTRs (cdna) in lower case. Cannot be combined with mask"}
-	multiple = apispec.Param{Name: "multiple_sequences", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
-		Description: "Return a list of sequences, such as all proteins of a gene"}
-	layout = apispec.Param{Name: "format", In: apispec.InQuery, Type: apispec.String,
-		Description: "Ignored; the media type selects the format", Examples: []string{"fasta"}}
-	species = apispec.Param{Name: "species", In: apispec.InQuery, Type: apispec.String,
-		Description: "Filter by species name or alias", Examples: []string{"homo_sapiens"}}
-	dbType = apispec.Param{Name: "db_type", In: apispec.InQuery, Type: apispec.String,
-		Description: "Database type to search", Examples: []string{"core"}}
-	objectType = apispec.Param{Name: "object_type", In: apispec.InQuery, Type: apispec.String,
-		Description: "Filter by object type", Examples: []string{"gene"}}
-	system = apispec.Param{Name: "coord_system", In: apispec.InQuery, Type: apispec.String,
-		Description: "Coordinate system of the region", Examples: []string{"contig", "seqlevel"}}
-	systemVersion = apispec.Param{Name: "coord_system_version", In: apispec.InQuery, Type: apispec.String,
-		Description: "Coordinate system version of the region", Examples: []string{"GRCh38"}}
+	maskFeature = spec.Flag("mask_feature",
+		"Write introns (genomic) or UTRs (cdna) in lower case. Cannot be combined with mask")
+	multiple      = spec.Flag("multiple_sequences", "Return a list of sequences, such as all proteins of a gene")
+	layout        = spec.Query("format", "Ignored; the media type selects the format", "fasta")
+	species       = spec.Query("species", "Filter by species name or alias", "homo_sapiens")
+	dbType        = spec.Query("db_type", "Database type to search", "core")
+	objectType    = spec.Query("object_type", "Filter by object type", "gene")
+	system        = spec.Query("coord_system", "Coordinate system of the region", "contig", "seqlevel")
+	systemVersion = spec.Query("coord_system_version", "Coordinate system version of the region", "GRCh38")
 
-	pathID = apispec.Param{
-		Name:        "id",
-		In:          apispec.InPath,
-		Type:        apispec.String,
-		Required:    true,
-		Description: "Stable ID of a gene, transcript, protein or exon, with or without version",
-		Examples:    []string{"ENSG00000157764"},
-	}
-	pathRegion = apispec.Param{
-		Name:        "region",
-		In:          apispec.InPath,
-		Type:        apispec.String,
-		Required:    true,
-		Description: "Genomic region as name:start..end, optionally followed by :strand",
-		Examples:    []string{"X:1000000..1000100:1", "X:1000000..1000100:-1"},
-	}
+	pathID = spec.Path("id", "Stable ID of a gene, transcript, protein or exon, with or without version",
+		"ENSG00000157764")
+	pathRegion = spec.Path("region", "Genomic region as name:start..end, optionally followed by :strand",
+		"X:1000000..1000100:1", "X:1000000..1000100:-1")
 )
 
 // Module returns the module's endpoints.

@@ -86,25 +86,20 @@ func Module() ensembl.Module {
 }
 
 var (
-	speciesParam = apispec.Param{Name: "species", In: apispec.InPath, Type: apispec.String, Required: true,
-		Description: "Species name or alias", Examples: []string{"homo_sapiens", "human"}}
-	regionParam = apispec.Param{Name: "region", In: apispec.InQuery, Type: apispec.String, Repeated: true,
+	speciesParam = spec.Path("species", "Species name or alias", "homo_sapiens", "human")
+	regionParam  = apispec.Param{Name: "region", In: apispec.InQuery, Type: apispec.String, Repeated: true,
 		Description: "Keep the rows that overlap this interval or sequence", Examples: []string{"7:1-100000", "X"}}
-	canonicalParam = apispec.Param{Name: "canonical", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
-		Description: "Keep only the canonical transcript of each gene"}
-	maneParam = apispec.Param{Name: "mane", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
-		Description: "Keep only MANE Select and MANE Plus Clinical transcripts, and the genes that have one"}
-	codingParam = apispec.Param{Name: "coding", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
-		Description: "Keep only the transcripts that have a protein"}
-	externalDBParam = apispec.Param{Name: "external_db", In: apispec.InQuery, Type: apispec.String,
-		Description: "Keep the records of these external databases, separated by commas",
-		Examples:    []string{"HGNC", "EntrezGene,Uniprot/SWISSPROT"}}
+	canonicalParam = spec.Flag("canonical", "Keep only the canonical transcript of each gene")
+	maneParam      = spec.Flag("mane",
+		"Keep only MANE Select and MANE Plus Clinical transcripts, and the genes that have one")
+	codingParam     = spec.Flag("coding", "Keep only the transcripts that have a protein")
+	externalDBParam = spec.Query("external_db", "Keep the records of these external databases, separated by commas",
+		"HGNC", "EntrezGene,Uniprot/SWISSPROT")
 	limitParam = apispec.Param{Name: "limit", In: apispec.InQuery, Type: apispec.Integer,
 		Description: "Stop after this many rows", Examples: []string{"20"}}
-	rawParam = apispec.Param{Name: "raw", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
-		Description: "In TSV and CSV, put no apostrophe before cells that a spreadsheet would take for a formula or a date"}
-	inputDBParam = apispec.Param{Name: "input_db", In: apispec.InQuery, Type: apispec.String,
-		Description: "Read the IDs only as those of this external database", Examples: []string{"EntrezGene"}}
+	rawParam = spec.Flag("raw",
+		"In TSV and CSV, put no apostrophe before cells that a spreadsheet would take for a formula or a date")
+	inputDBParam = spec.Query("input_db", "Read the IDs only as those of this external database", "EntrezGene")
 )
 
 func (t *table) get() ensembl.Endpoint {

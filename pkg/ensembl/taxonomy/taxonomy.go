@@ -21,18 +21,9 @@ const group = "Ontologies and Taxonomy"
 var formats = []string{apispec.JSON, apispec.XML, apispec.JSONP, apispec.HTML}
 
 var (
-	pathID = apispec.Param{Name: "id", In: apispec.InPath, Type: apispec.String, Required: true,
-		Description: "NCBI taxon ID or taxon name", Examples: []string{"9606", "Homo sapiens"}}
-	pathName = apispec.Param{
-		Name:        "name",
-		In:          apispec.InPath,
-		Type:        apispec.String,
-		Required:    true,
-		Description: "Scientific or common name; % matches any text and _ any character",
-		Examples:    []string{"human", "Homo%"},
-	}
-	simple = apispec.Param{Name: "simple", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
-		Description: "Omit parents and children"}
+	pathID   = spec.Path("id", "NCBI taxon ID or taxon name", "9606", "Homo sapiens")
+	pathName = spec.Path("name", "Scientific or common name; % matches any text and _ any character", "human", "Homo%")
+	simple   = spec.Flag("simple", "Omit parents and children")
 )
 
 // Module returns the module's endpoints.

@@ -16,24 +16,15 @@ const group = "Variation"
 
 var formats = []string{apispec.JSON, apispec.XML, apispec.JSONP, apispec.HTML}
 
-func flag(name, description string) apispec.Param {
-	return apispec.Param{Name: name, In: apispec.InQuery, Type: apispec.Boolean, Default: "0", Description: description}
-}
-
-func inPath(name, description string, examples ...string) apispec.Param {
-	return apispec.Param{Name: name, In: apispec.InPath, Type: apispec.String, Required: true,
-		Description: description, Examples: examples}
-}
-
 var (
 	flags = []apispec.Param{
-		flag("genotypes", "Include sample genotypes"),
-		flag("genotyping_chips", "Include the genotyping chips that cover the variant"),
-		flag("phenotypes", "Include associated phenotypes"),
-		flag("pops", "Include allele frequencies by population"),
-		flag("population_genotypes", "Include genotype frequencies by population"),
+		spec.Flag("genotypes", "Include sample genotypes"),
+		spec.Flag("genotyping_chips", "Include the genotyping chips that cover the variant"),
+		spec.Flag("phenotypes", "Include associated phenotypes"),
+		spec.Flag("pops", "Include allele frequencies by population"),
+		spec.Flag("population_genotypes", "Include genotype frequencies by population"),
 	}
-	pathSpecies = inPath("species", "Species name or alias", "homo_sapiens", "human")
+	pathSpecies = spec.Path("species", "Species name or alias", "homo_sapiens", "human")
 )
 
 // Module returns the module's endpoints.
@@ -62,7 +53,7 @@ var (
 		ID: "variation_id", Group: group, Method: "GET", Path: "/variation/{species}/{id}",
 		Summary: "Look up a variant by ID",
 		Aliases: []string{"/variation/{species}", "/variation/{species}/{id}/{rest...}"},
-		Params: append([]apispec.Param{pathSpecies, inPath("id", "ID or synonym of a variant or structural variant",
+		Params: append([]apispec.Param{pathSpecies, spec.Path("id", "ID or synonym of a variant or structural variant",
 			"rs56116432", "esv1815690"),
 			spec.Rest}, flags...),
 		Formats: formats, Freshness: spec.PerRelease, Tags: []string{"variation", "species:{species}"},
@@ -93,7 +84,7 @@ func cited(by, description, example string) apispec.Endpoint {
 		ID: "variation_" + by + "_get", Group: group, Method: "GET", Path: path + "/{" + by + "}",
 		Summary: "List the variants that a publication cites, by " + description,
 		Aliases: []string{path, path + "/{" + by + "}/{rest...}"},
-		Params:  []apispec.Param{pathSpecies, inPath(by, description, example), spec.Rest},
+		Params:  []apispec.Param{pathSpecies, spec.Path(by, description, example), spec.Rest},
 		Formats: formats, Freshness: spec.PerRelease, Tags: []string{"variation", "species:{species}"},
 		Examples: ensembl.Examples(apispec.JSON, "/variation/human/"+by+"/"+example),
 	}

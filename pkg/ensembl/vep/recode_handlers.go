@@ -8,6 +8,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
+	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/ensembl/internal/spelling"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/textfile"
@@ -23,20 +24,20 @@ var (
 		{Name: "fields", In: apispec.InQuery, Type: apispec.String, Default: defaultFields,
 			Examples:    []string{"hgvsg,spdi", "mane_select"},
 			Description: "Comma-separated notations to return: id, hgvsg, hgvsc, hgvsp, spdi, mane_select"},
-		flag("ga4gh_vrs", "Include GA4GH Variation Representation Specification (VRS) notation"),
-		flag("gencode_basic", "Use only GENCODE Basic transcripts"),
-		flag("gencode_primary", "Use only GENCODE Primary transcripts"),
-		flag("minimal", "Trim each allele to its minimal representation"),
+		spec.Flag("ga4gh_vrs", "Include GA4GH Variation Representation Specification (VRS) notation"),
+		spec.Flag("gencode_basic", "Use only GENCODE Basic transcripts"),
+		spec.Flag("gencode_primary", "Use only GENCODE Primary transcripts"),
+		spec.Flag("minimal", "Trim each allele to its minimal representation"),
 		strictParam,
-		flag("var_synonyms", "Include variant synonyms, grouped by source"),
-		flag("vcf_string", "Include the position and alleles in VCF form"),
+		spec.Flag("var_synonyms", "Include variant synonyms, grouped by source"),
+		spec.Flag("vcf_string", "Include the position and alleles in VCF form"),
 	}
 	getRecoded = apispec.Endpoint{
 		ID: "variant_recoder", Group: "Variation", Method: "GET", Path: "/variant_recoder/{species}/{id}",
 		Summary: "Translate a variant to IDs, HGVS and SPDI",
 		Aliases: []string{"/variant_recoder/{species}", "/variant_recoder/{species}/{id}/{rest...}"},
 		Params: append([]apispec.Param{pathSpecies, pathRest,
-			inPath("id", "Variant ID, HGVS notation or SPDI notation", "rs699", "BRAF:p.Val776Phe", "7:43809:C:A")},
+			spec.Path("id", "Variant ID, HGVS notation or SPDI notation", "rs699", "BRAF:p.Val776Phe", "7:43809:C:A")},
 			recoderParams...),
 		Formats: formats, Freshness: fresh, Tags: []string{"vep", "species:{species}"},
 		Examples: ensembl.Examples(apispec.JSON, "/variant_recoder/human/rs56116432",

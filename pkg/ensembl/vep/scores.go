@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
+	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/scores"
 )
 
@@ -121,11 +122,12 @@ func declares(e *apispec.Endpoint, name string) bool {
 
 func param(s *scores.Source) apispec.Param {
 	if s.PerVariant() {
-		return text(s.Name, "Include the variants of "+s.Name+" that are covered to this percentage: 80, 90, 100 or exact",
+		return spec.Query(s.Name,
+			"Include the variants of "+s.Name+" that are covered to this percentage: 80, 90, 100 or exact",
 			"80")
 	}
 	if len(s.Outputs) == 0 {
-		return text(s.Name, "Include columns of "+s.Name+": comma-separated names, or ALL", "REVEL_score,LRT_pred")
+		return spec.Query(s.Name, "Include columns of "+s.Name+": comma-separated names, or ALL", "REVEL_score,LRT_pred")
 	}
 	var fields []string
 	for _, o := range s.Outputs {
@@ -135,7 +137,7 @@ func param(s *scores.Source) apispec.Param {
 	if s.Object != "" {
 		where = " in " + s.Object
 	}
-	return flag(s.Name, "Include scores from "+s.Name+where+": "+strings.Join(fields, ", "))
+	return spec.Flag(s.Name, "Include scores from "+s.Name+where+": "+strings.Join(fields, ", "))
 }
 
 // scoreNames returns the parameters of the score sources.

@@ -42,6 +42,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/annotation/database"
 	"mirrornet/pkg/genomedb/scores"
 )
@@ -53,67 +54,53 @@ var formats = []string{apispec.JSON, apispec.XML, apispec.JSONP, apispec.HTML}
 // fresh allows long caching and stale responses. Responses change only with a release, which invalidates them by tag.
 var fresh = apispec.Freshness{MaxAge: 86_400, StaleWhileRevalidate: 86_400, StaleIfError: 7 * 86_400, Negative: 300}
 
-func flag(name, description string) apispec.Param {
-	return apispec.Param{Name: name, In: apispec.InQuery, Type: apispec.Boolean, Default: "0", Description: description}
-}
-
-func text(name, description string, examples ...string) apispec.Param {
-	return apispec.Param{Name: name, In: apispec.InQuery, Type: apispec.String, Description: description,
-		Examples: examples}
-}
-
-func inPath(name, description string, examples ...string) apispec.Param {
-	return apispec.Param{Name: name, In: apispec.InPath, Type: apispec.String, Required: true, Description: description,
-		Examples: examples}
-}
-
 var (
-	strictParam = flag("strict", "Refuse a variant that would get a warning or be left out")
+	strictParam = spec.Flag("strict", "Refuse a variant that would get a warning or be left out")
 
 	params = []apispec.Param{
-		flag("Blosum62", "Include the BLOSUM62 score of an amino acid substitution"),
-		flag("NMD", "Flag truncating variants that are likely to escape nonsense-mediated mRNA decay"),
-		flag("ambiguity", "Include the IUPAC ambiguity code of the alleles"),
-		flag("ambiguous_hgvs", "Return every variant that an ambiguous HGVS notation can describe"),
-		flag("appris", "Include the APPRIS isoform annotation"),
-		flag("canonical", "Flag the canonical transcript of each gene"),
-		flag("ccds", "Include CCDS transcript IDs"),
-		text("distance", "Maximum distance to a transcript in bases: one number, or upstream,downstream", "5000",
+		spec.Flag("Blosum62", "Include the BLOSUM62 score of an amino acid substitution"),
+		spec.Flag("NMD", "Flag truncating variants that are likely to escape nonsense-mediated mRNA decay"),
+		spec.Flag("ambiguity", "Include the IUPAC ambiguity code of the alleles"),
+		spec.Flag("ambiguous_hgvs", "Return every variant that an ambiguous HGVS notation can describe"),
+		spec.Flag("appris", "Include the APPRIS isoform annotation"),
+		spec.Flag("canonical", "Flag the canonical transcript of each gene"),
+		spec.Flag("ccds", "Include CCDS transcript IDs"),
+		spec.Query("distance", "Maximum distance to a transcript in bases: one number, or upstream,downstream", "5000",
 			"5000,1000"),
-		flag("domains", "Include overlapping protein domains"),
-		flag("failed", "Include known variants that failed Ensembl's quality control"),
-		flag("flag_pick", "Return all consequences and flag the one that pick selects"),
-		flag("flag_pick_allele", "Return all consequences and flag those that pick_allele selects"),
-		flag("flag_pick_allele_gene", "Return all consequences and flag those that pick_allele_gene selects"),
-		flag("ga4gh_vrs", "Include GA4GH Variation Representation Specification (VRS) notation"),
-		flag("gencode_basic", "Use only GENCODE Basic transcripts"),
-		flag("gencode_primary", "Use only GENCODE Primary transcripts"),
-		flag("hgvs", "Include HGVS notation for transcripts and proteins"),
-		flag("mane", "Include MANE Select and MANE Plus Clinical annotations"),
-		flag("merged", "Use both Ensembl and RefSeq transcripts"),
-		flag("minimal", "Trim each allele to its minimal representation"),
-		flag("mirna", "Report whether the variant is in the stem or loop of a miRNA"),
-		flag("numbers", "Include exon and intron numbers"),
-		flag("per_gene", "Return one consequence per gene"),
-		flag("pick", "Return one consequence per variant"),
-		flag("pick_allele", "Return one consequence per allele"),
-		flag("pick_allele_gene", "Return one consequence per allele and gene"),
-		text("pick_order", "Comma-separated criteria for picking consequences, most important first",
+		spec.Flag("domains", "Include overlapping protein domains"),
+		spec.Flag("failed", "Include known variants that failed Ensembl's quality control"),
+		spec.Flag("flag_pick", "Return all consequences and flag the one that pick selects"),
+		spec.Flag("flag_pick_allele", "Return all consequences and flag those that pick_allele selects"),
+		spec.Flag("flag_pick_allele_gene", "Return all consequences and flag those that pick_allele_gene selects"),
+		spec.Flag("ga4gh_vrs", "Include GA4GH Variation Representation Specification (VRS) notation"),
+		spec.Flag("gencode_basic", "Use only GENCODE Basic transcripts"),
+		spec.Flag("gencode_primary", "Use only GENCODE Primary transcripts"),
+		spec.Flag("hgvs", "Include HGVS notation for transcripts and proteins"),
+		spec.Flag("mane", "Include MANE Select and MANE Plus Clinical annotations"),
+		spec.Flag("merged", "Use both Ensembl and RefSeq transcripts"),
+		spec.Flag("minimal", "Trim each allele to its minimal representation"),
+		spec.Flag("mirna", "Report whether the variant is in the stem or loop of a miRNA"),
+		spec.Flag("numbers", "Include exon and intron numbers"),
+		spec.Flag("per_gene", "Return one consequence per gene"),
+		spec.Flag("pick", "Return one consequence per variant"),
+		spec.Flag("pick_allele", "Return one consequence per allele"),
+		spec.Flag("pick_allele_gene", "Return one consequence per allele and gene"),
+		spec.Query("pick_order", "Comma-separated criteria for picking consequences, most important first",
 			"mane_select,canonical,rank"),
-		flag("protein", "Include protein IDs"),
-		flag("refseq", "Use RefSeq transcripts instead of Ensembl transcripts"),
-		flag("shift_3prime", "Shift insertions and deletions to their most 3' position before predicting"),
-		flag("shift_genomic", "Include the genomic location after shifting"),
+		spec.Flag("protein", "Include protein IDs"),
+		spec.Flag("refseq", "Use RefSeq transcripts instead of Ensembl transcripts"),
+		spec.Flag("shift_3prime", "Shift insertions and deletions to their most 3' position before predicting"),
+		spec.Flag("shift_genomic", "Include the genomic location after shifting"),
 		strictParam,
-		text("transcript_id", "Report only the transcript with this ID (without version)"),
-		flag("transcript_version", "Append versions to transcript IDs"),
-		flag("tsl", "Include the transcript support level"),
-		flag("uniprot", "Include UniProt accessions"),
-		flag("variant_class", "Include the Sequence Ontology variant class"),
-		flag("vcf_string", "Include the position and alleles in VCF form"),
-		flag("xref_refseq", "Include matching RefSeq transcript IDs"),
+		spec.Query("transcript_id", "Report only the transcript with this ID (without version)"),
+		spec.Flag("transcript_version", "Append versions to transcript IDs"),
+		spec.Flag("tsl", "Include the transcript support level"),
+		spec.Flag("uniprot", "Include UniProt accessions"),
+		spec.Flag("variant_class", "Include the Sequence Ontology variant class"),
+		spec.Flag("vcf_string", "Include the position and alleles in VCF form"),
+		spec.Flag("xref_refseq", "Include matching RefSeq transcript IDs"),
 	}
-	pathSpecies = inPath("species", "Species name or alias", "homo_sapiens", "human")
+	pathSpecies = spec.Path("species", "Species name or alias", "homo_sapiens", "human")
 	pathRest    = apispec.Param{Name: "rest", In: apispec.InPath, Type: apispec.String, Description: "Ignored"}
 )
 
@@ -174,8 +161,8 @@ func post(kind, list, summary, description, example string) apispec.Endpoint {
 var (
 	getRegion = func() apispec.Endpoint {
 		e := get("region", "region/{region}/{allele}", "Predict variant consequences for a region and allele",
-			[]apispec.Param{inPath("region", "Region and strand. For an insertion, start is end + 1", "7:43811-43810:1"),
-				inPath("allele", "Alternative bases, - for a deletion, or DEL, DUP, INS or TDUP", "C", "DUP")},
+			[]apispec.Param{spec.Path("region", "Region and strand. For an insertion, start is end + 1", "7:43811-43810:1"),
+				spec.Path("allele", "Alternative bases, - for a deletion, or DEL, DUP, INS or TDUP", "C", "DUP")},
 			"/vep/human/region/7:43811-43810:1/C", "/vep/human/region/7:42000-43000:1/DUP")
 		e.Aliases = []string{"/vep/{species}/region", "/vep/{species}/region/{region}",
 			"/vep/{species}/region/{region}/{allele}/{rest...}"}
@@ -183,14 +170,14 @@ var (
 	}()
 	getID = func() apispec.Endpoint {
 		e := get("id", "id/{id}", "Predict variant consequences for a variant ID",
-			[]apispec.Param{inPath("id", "Variant ID or synonym", "rs56116432", "COSM476")},
+			[]apispec.Param{spec.Path("id", "Variant ID or synonym", "rs56116432", "COSM476")},
 			"/vep/human/id/rs56116432", "/vep/human/id/COSM476")
 		e.Aliases = []string{"/vep/{species}/id", "/vep/{species}/id/{id}/{rest...}"}
 		return e
 	}()
 	getHGVS = func() apispec.Endpoint {
 		e := get("hgvs", "hgvs/{hgvs_notation}", "Predict variant consequences for an HGVS notation",
-			[]apispec.Param{inPath("hgvs_notation", "HGVS notation on a chromosome, transcript, protein or gene",
+			[]apispec.Param{spec.Path("hgvs_notation", "HGVS notation on a chromosome, transcript, protein or gene",
 				"9:g.22125504G>C", "ENST00000288602:c.1799del")},
 			"/vep/human/hgvs/ENST00000288602:c.1799del", "/vep/human/hgvs/7:g.43810del")
 		e.Aliases = []string{"/vep/{species}/hgvs", "/vep/{species}/hgvs/{hgvs_notation}/{rest...}"}

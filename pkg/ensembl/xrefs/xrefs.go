@@ -19,35 +19,16 @@ const group = "Cross References"
 var formats = []string{apispec.JSON, apispec.XML, apispec.JSONP, apispec.HTML}
 
 var (
-	allLevels = apispec.Param{Name: "all_levels", In: apispec.InQuery, Type: apispec.Boolean, Default: "0",
-		Description: "Include the cross-references of the object's transcripts and translations"}
-	dbType = apispec.Param{Name: "db_type", In: apispec.InQuery, Type: apispec.String,
-		Description: "Database type to search", Examples: []string{"core", "otherfeatures"}}
-	objectType = apispec.Param{Name: "object_type", In: apispec.InQuery, Type: apispec.String,
-		Description: "Filter by object type", Examples: []string{"gene", "transcript"}}
-	species = apispec.Param{Name: "species", In: apispec.InQuery, Type: apispec.String,
-		Description: "Filter by species name or alias", Examples: []string{"homo_sapiens", "human"}}
-	externalDB = apispec.Param{Name: "external_db", In: apispec.InQuery, Type: apispec.String,
-		Description: "Filter by external database", Examples: []string{"HGNC"}}
+	allLevels  = spec.Flag("all_levels", "Include the cross-references of the object's transcripts and translations")
+	dbType     = spec.Query("db_type", "Database type to search", "core", "otherfeatures")
+	objectType = spec.Query("object_type", "Filter by object type", "gene", "transcript")
+	species    = spec.Query("species", "Filter by species name or alias", "homo_sapiens", "human")
+	externalDB = spec.Query("external_db", "Filter by external database", "HGNC")
 
-	pathID = apispec.Param{
-		Name:        "id",
-		In:          apispec.InPath,
-		Type:        apispec.String,
-		Required:    true,
-		Description: "Stable ID of a gene, transcript or protein, with or without version",
-		Examples:    []string{"ENSG00000157764"},
-	}
-	pathName = apispec.Param{Name: "name", In: apispec.InPath, Type: apispec.String, Required: true,
-		Description: "Accession or label in an external database", Examples: []string{"BRCA2"}}
-	pathSymbol = apispec.Param{
-		Name:        "symbol",
-		In:          apispec.InPath,
-		Type:        apispec.String,
-		Required:    true,
-		Description: "Accession, label or synonym in an external database; % matches any text and _ any character",
-		Examples:    []string{"BRCA2"},
-	}
+	pathID     = spec.Path("id", "Stable ID of a gene, transcript or protein, with or without version", "ENSG00000157764")
+	pathName   = spec.Path("name", "Accession or label in an external database", "BRCA2")
+	pathSymbol = spec.Path("symbol",
+		"Accession, label or synonym in an external database; % matches any text and _ any character", "BRCA2")
 )
 
 // described returns p with another description and other examples.

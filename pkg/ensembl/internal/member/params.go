@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/compara"
 )
 
@@ -17,40 +18,27 @@ const Group = "Comparative Genomics"
 
 // The common parameters.
 var (
-	Species = Path("species", "Species name or alias", "homo_sapiens", "human")
-	Symbol  = Path("symbol", "Gene symbol or synonym", "BRCA2")
+	Species = spec.Path("species", "Species name or alias", "homo_sapiens", "human")
+	Symbol  = spec.Path("symbol", "Gene symbol or synonym", "BRCA2")
 	// Compara declares no default, because the default depends on the species.
 	Compara = apispec.Param{Name: "compara", In: apispec.InQuery, Type: apispec.String, CaseBlind: true,
 		Description: "Comparative genomics database, as listed by /info/comparas. " +
 			"Defaults to that of the species' division", Examples: []string{"vertebrates"}}
-	ExternalDB = Query("external_db", "Search for the symbol only in this external database", "HGNC")
+	ExternalDB = spec.Query("external_db", "Search for the symbol only in this external database", "HGNC")
 	Sequence   = Choice("sequence", "Type of sequence. Non-coding genes have cDNA instead of a protein",
 		"protein", "cdna", "none")
 )
 
-// Path declares a path parameter.
-func Path(name, description string, examples ...string) apispec.Param {
-	p := Query(name, description, examples...)
-	p.In, p.Required = apispec.InPath, true
-	return p
-}
-
-// Query declares an optional query parameter.
-func Query(name, description string, examples ...string) apispec.Param {
-	return apispec.Param{Name: name, In: apispec.InQuery, Type: apispec.String, Description: description,
-		Examples: examples}
-}
-
 // Flag declares a boolean parameter with the default "0" or "1".
 func Flag(name, byDefault, description string) apispec.Param {
-	p := Query(name, description)
+	p := spec.Query(name, description)
 	p.Type, p.Default = apispec.Boolean, byDefault
 	return p
 }
 
 // Choice declares an enumeration whose first value is the default. The handler receives invalid values too.
 func Choice(name, description string, values ...string) apispec.Param {
-	p := Query(name, description)
+	p := spec.Query(name, description)
 	p.Type, p.Allowed, p.Default, p.Lenient = apispec.Enum, values, values[0], true
 	return p
 }
@@ -68,8 +56,8 @@ func Enabled(c ensembl.Call, name string) bool { return !c.Query.Has(name) || c.
 
 // GenomeParams declares the filters prefix_species and prefix_taxon.
 func GenomeParams(prefix string) []apispec.Param {
-	species := Query(prefix+"_species", "Keep only the genes of these species", "mouse", "homo_sapiens")
-	taxon := Query(prefix+"_taxon", "Keep only the genes within these NCBI taxa, and those of "+species.Name, "10090")
+	species := spec.Query(prefix+"_species", "Keep only the genes of these species", "mouse", "homo_sapiens")
+	taxon := spec.Query(prefix+"_taxon", "Keep only the genes within these NCBI taxa, and those of "+species.Name, "10090")
 	species.Repeated, taxon.Repeated, taxon.Type = true, true, apispec.Integer
 	return []apispec.Param{species, taxon}
 }
