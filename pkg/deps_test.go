@@ -41,6 +41,7 @@ words:
 collapse:
 internal/boolean:
 internal/budget: internal/spill internal/turns
+internal/lists:
 internal/logtest:
 internal/martquery: apispec github.com/klauspost/compress
 internal/rawio:
@@ -145,23 +146,23 @@ FORMATS: FORMATS advice effect writefile github.com/biogo/hts modernc.org/sqlite
 DATABASE: DATABASE FORMATS advice genomedb/memory internal/sqlwatch writefile modernc.org/sqlite
 	github.com/go-sql-driver/mysql github.com/go-json-experiment/json
 READERS: READERS FORMATS advice genomedb genomedb/memory cigar effect genome linkage phylo textfile
-	internal/boolean internal/edit internal/refseq internal/typedcase internal/vcffreq
+	internal/boolean internal/edit internal/lists internal/refseq internal/typedcase internal/vcffreq
 	github.com/go-json-experiment/json github.com/klauspost/compress go.yaml.in/yaml/v4
 LOADER: LOADER READERS DATABASE FORMATS advice genome redact textfile github.com/biogo/hts github.com/klauspost/compress
-	internal/refseq internal/vcffreq modernc.org/sqlite
+	internal/lists internal/refseq internal/vcffreq modernc.org/sqlite
 HELPERS: HELPERS READERS genomedb apispec hgvs phylo spdi textfile
 MODULES: HELPERS READERS advice genomedb genomedb/memory ensembl/vep
 	apispec effect genome hgvs linkage phylo spdi textfile internal/boolean internal/edit
-	internal/martquery internal/refseq internal/typedcase internal/vcffreq
+	internal/lists internal/martquery internal/refseq internal/typedcase internal/vcffreq
 ensembl/all: MODULES ensembl genomedb/scores
-genomedb/sample: LOADER READERS FORMATS genomedb cigar effect genome phylo
+genomedb/sample: LOADER READERS FORMATS genomedb cigar effect genome phylo internal/boolean
 
 origin/internal/render: apispec ensembl github.com/go-json-experiment/json
 origin/internal/examples: apispec genomedb genomedb/assembly genomedb/variation
-origin/internal/coverage: apispec ensembl ensembl/batch genomedb
+origin/internal/coverage: apispec ensembl ensembl/batch genomedb internal/lists
 origin/internal/describe: apispec ensembl internal/tried origin/internal/render snippet go.yaml.in/yaml/v4
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
-	internal/idlist
+	internal/idlist internal/lists
 	internal/budget internal/elements internal/spill internal/turns internal/urlpath ensembl/batch
 	genomedb/fingerprint internal/martquery fetch lane
 	observe ratelimit sockets spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync

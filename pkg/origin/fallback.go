@@ -13,6 +13,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/fingerprint"
+	"mirrornet/pkg/internal/lists"
 	"mirrornet/pkg/origin/internal/coverage"
 	"mirrornet/pkg/words"
 )
@@ -217,8 +218,7 @@ func (h *Handler) joinCatalogues(local *state, cov *coverage.Coverage) *apispec.
 			c.OtherReleases = append(c.OtherReleases, release)
 		}
 	}
-	slices.Sort(c.OtherReleases)
-	c.OtherReleases = slices.Compact(c.OtherReleases)
+	c.OtherReleases = lists.SortedSet(c.OtherReleases)
 
 	// The same file answers differently without a fallback. An outage must not change the fingerprints.
 	rules := slices.Concat([]string{"fallback"}, cov.Conflicts(), slices.Sorted(slices.Values(h.cfg.NoForward)))

@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/lists"
 )
 
 // label says which data a response comes from.
@@ -72,9 +73,7 @@ func (s *state) labels(req apispec.Request, tags []string) (found []label) {
 		}
 
 		l := speciesLabel(s.catalogue, s.genome, species)
-		if !slices.Contains(found, l) {
-			found = append(found, l)
-		}
+		found = lists.AppendNew(found, l)
 	}
 
 	for _, tag := range tags {

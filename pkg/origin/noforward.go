@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/lists"
 )
 
 const keptAdvice = "Its operator does not forward such requests to the upstream server (origin serve --no-forward)."
@@ -26,8 +27,7 @@ func CheckNoForward(modules []ensembl.Module, names []string) error {
 			valid = append(valid, firstSegment(e.Spec.Path))
 		}
 	}
-	slices.Sort(valid)
-	valid = slices.Compact(valid)
+	valid = lists.SortedSet(valid)
 
 	for _, name := range names {
 		if !slices.Contains(valid, name) {

@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/lists"
 )
 
 // describePublished returns the catalogue's description of a signed folder or replica. For other data it returns nil.
@@ -65,8 +66,7 @@ func otherNames(genome *genomedb.Registry, species *genomedb.Species) []string {
 		return owner != species || name == species.Name
 	})
 
-	slices.Sort(names)
-	return slices.Compact(names)
+	return lists.SortedSet(names)
 }
 
 // lacksDatabases reports whether s is the state of a partial replica.

@@ -14,6 +14,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/lists"
 	"mirrornet/pkg/origin/internal/render"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/store"
@@ -153,9 +154,7 @@ func cacheTags(s *state, req apispec.Request, more []string) string {
 		}
 	}
 	for _, t := range s.canonicalTags(req) {
-		if !slices.Contains(tags, t) {
-			tags = append(tags, t)
-		}
+		tags = lists.AppendNew(tags, t)
 	}
 	for i, t := range tags {
 		tags[i] = strings.Map(func(c rune) rune {

@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/genomedb/track"
 	"mirrornet/pkg/genomedb/variation"
+	"mirrornet/pkg/internal/lists"
 )
 
 // describeHits sets the datasets and the result of every hit.
@@ -38,16 +39,9 @@ func (s *search) describeHits(ctx context.Context) error {
 	return nil
 }
 
-func appendNew[T comparable](list []T, v T) []T {
-	if slices.Contains(list, v) {
-		return list
-	}
-	return append(list, v)
-}
-
 func (v *beaconVariant) addEffects(terms ...string) {
 	for _, term := range terms {
-		v.Molecular.Effects = appendNew(v.Molecular.Effects, beaconTerm{variation.Accession(term), term})
+		v.Molecular.Effects = lists.AppendNew(v.Molecular.Effects, beaconTerm{variation.Accession(term), term})
 	}
 }
 
@@ -83,7 +77,7 @@ func (s *search) addGenes(ctx context.Context) error {
 	for _, h := range s.hits {
 		for _, g := range genes {
 			if g.Start <= h.End && h.Start <= g.End {
-				h.result.Molecular.Genes = appendNew(h.result.Molecular.Genes, cmp.Or(g.Feature.Name, g.Feature.StableID))
+				h.result.Molecular.Genes = lists.AppendNew(h.result.Molecular.Genes, cmp.Or(g.Feature.Name, g.Feature.StableID))
 			}
 		}
 	}
@@ -99,7 +93,7 @@ func (s *search) addSynonyms(ctx context.Context) error {
 	for _, h := range s.hits {
 		for _, y := range synonyms[h.VariantID] {
 			if !strings.Contains(y.Source, "Archive dbSNP") {
-				h.result.Identifiers = appendNew(h.result.Identifiers, y.Source+":"+y.Name)
+				h.result.Identifiers = lists.AppendNew(h.result.Identifiers, y.Source+":"+y.Name)
 			}
 		}
 	}
@@ -120,7 +114,7 @@ func (s *search) addConditions(ctx context.Context) error {
 		for _, p := range phenotypes[h.Name] {
 			if p.Trait != nil && *p.Trait != "" {
 				term := beaconTerm{cmp.Or(cmp.Or(p.Accessions...), "-"), *p.Trait}
-				h.result.Clinical.Conditions = appendNew(h.result.Clinical.Conditions, beaconCondition{*p.Trait, term})
+				h.result.Clinical.Conditions = lists.AppendNew(h.result.Clinical.Conditions, beaconCondition{*p.Trait, term})
 			}
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/holdings"
+	"mirrornet/pkg/internal/lists"
 )
 
 // declareLocations declares the filters on a gene's place.
@@ -144,8 +145,7 @@ func sequenceNames(ctx context.Context, d *dataset) (names []string, err error) 
 		names = append(names, s.Name)
 	}
 
-	slices.Sort(names)
-	return slices.Compact(names), err
+	return lists.SortedSet(names), err
 }
 
 // maxSequenceNames limits the sequences that a dataset's filters name, because each is looked up in all its spellings.

@@ -10,6 +10,7 @@ import (
 
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/lists"
 	"mirrornet/pkg/internal/martquery"
 )
 
@@ -97,8 +98,7 @@ func offerDatasets(genome *genomedb.Registry, unknown string) string {
 			names = append(names, d.name)
 		}
 	}
-	slices.Sort(names)
-	names = slices.Compact(names)
+	names = lists.SortedSet(names)
 	if len(names) > mostNamed {
 		names = append(names[:mostNamed], "and the others that type=datasets lists")
 	}

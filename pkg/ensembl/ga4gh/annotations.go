@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/ensembl/internal/optional"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/variation"
+	"mirrornet/pkg/internal/lists"
 )
 
 // sitesPerQuery limits how many variants' effects are read beyond the end of a page.
@@ -136,8 +137,7 @@ func (s *annotationSearch) add(ctx context.Context, sites []*variation.Site) err
 			transcripts = append(transcripts, e.Transcript)
 		}
 	}
-	slices.Sort(transcripts)
-	versions, err := s.core.TranscriptVersions(ctx, slices.Compact(transcripts))
+	versions, err := s.core.TranscriptVersions(ctx, lists.SortedSet(transcripts))
 	if err != nil {
 		return err
 	}

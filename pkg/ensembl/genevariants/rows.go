@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genome"
 	"mirrornet/pkg/genomedb/annotation"
+	"mirrornet/pkg/internal/lists"
 	"mirrornet/pkg/internal/vcffreq"
 )
 
@@ -221,8 +222,6 @@ func (r *row) addClinical(k *annotation.Known, alt string) {
 
 	for _, term := range terms {
 		term = strings.Trim(strings.ReplaceAll(term, " ", "_"), "_")
-		if !slices.Contains(r.Clinical, term) {
-			r.Clinical = append(r.Clinical, term)
-		}
+		r.Clinical = lists.AppendNew(r.Clinical, term)
 	}
 }

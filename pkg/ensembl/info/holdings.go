@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/ensembl/internal/optional"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/holdings"
+	"mirrornet/pkg/internal/lists"
 )
 
 // features lists the tables that can refer to an external database.
@@ -89,7 +90,7 @@ func listSpecies(_ context.Context, c ensembl.Call) (ensembl.Answer, error) {
 		one := held{Name: s.Name, DisplayName: optional.NonZero(s.DisplayName),
 			CommonName: optional.NonZero(s.CommonName), TaxonID: optional.NonZero(s.TaxonID),
 			Assembly: optional.NonZero(s.Assembly), Accession: optional.NonZero(s.Accession),
-			Division: s.Division, Release: s.Release, Aliases: orEmpty(s.Aliases), Groups: orEmpty(s.Groups)}
+			Division: s.Division, Release: s.Release, Aliases: lists.OrEmpty(s.Aliases), Groups: lists.OrEmpty(s.Groups)}
 		if !hide {
 			strain, collection := optional.NonZero(s.Strain), optional.NonZero(s.StrainCollection)
 			one.Strain, one.StrainCollection = &strain, &collection
@@ -97,13 +98,6 @@ func listSpecies(_ context.Context, c ensembl.Call) (ensembl.Answer, error) {
 		list = append(list, one)
 	}
 	return ensembl.Answer{Value: map[string][]held{"species": list}}, nil
-}
-
-func orEmpty(s []string) []string {
-	if s == nil {
-		return []string{}
-	}
-	return s
 }
 
 // analysisKinds are the kinds of database whose analyses are listed.

@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/variation"
+	"mirrornet/pkg/internal/boolean"
 )
 
 // entry is the response for one object. Fields that do not apply are omitted.
@@ -217,11 +218,7 @@ func (d *describer) transcript(id, kind string, t *feature.Transcript) *entry {
 }
 
 func number(b bool) *int {
-	n := 0
-	if b {
-		n = 1
-	}
-	return &n
+	return new(boolean.Int(b))
 }
 
 func (d *describer) predicted(id string, t *feature.Transcript) *entry {

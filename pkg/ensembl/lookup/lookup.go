@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/ensembl/batch"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/feature"
+	"mirrornet/pkg/internal/lists"
 )
 
 const group = "Lookup"
@@ -170,8 +171,7 @@ func servePostID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 		return ensembl.Answer{}, err
 	}
 	o := read(c)
-	slices.Sort(ids)
-	ids = slices.Compact(ids)
+	ids = lists.SortedSet(ids)
 	found, _, err := finderOf(c).Find(ctx, ids, o.filter)
 	if err != nil {
 		return ensembl.Answer{}, err

@@ -7,6 +7,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/feature"
+	"mirrornet/pkg/internal/lists"
 )
 
 // expandedAtOnce is how many objects of a batch are expanded together. Some genes have thousands of transcripts.
@@ -18,9 +19,7 @@ func series(
 	reg *genomedb.Registry, ids []string, found map[string]*feature.Object, o options, null bool, edit func(id string,
 		e *entry),
 ) *ensembl.Series {
-	ids = slices.Clone(ids)
-	slices.Sort(ids)
-	ids = slices.Compact(ids)
+	ids = lists.SortedSet(slices.Clone(ids))
 
 	atOnce := max(len(ids), 1)
 	if o.expand {

@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/feature"
+	"mirrornet/pkg/internal/lists"
 )
 
 const group = "Mapping"
@@ -158,7 +159,7 @@ func mapObject(
 				p.Mapped.Start, p.Mapped.End = p.Original.Start, p.Original.End
 			}
 		}
-		answer.Value = mappings[pair]{orEmpty(all)}
+		answer.Value = mappings[pair]{lists.OrEmpty(all)}
 		return answer, nil
 	}
 
@@ -173,13 +174,6 @@ func mapObject(
 // mappings is the response of every /map endpoint.
 type mappings[T any] struct {
 	Mappings []T `json:"mappings"`
-}
-
-func orEmpty[T any](all []T) []T {
-	if all == nil {
-		return []T{}
-	}
-	return all
 }
 
 // place is an interval or a gap.

@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/track"
+	"mirrornet/pkg/internal/boolean"
 )
 
 // transcript is the [Feature] for a transcript.
@@ -97,11 +98,7 @@ func (t *transcript) Fields(f *Fields) {
 	f.Optional("projection_parent_transcript", t.Transcript.Parent)
 
 	if f.JSON() {
-		canonical := int64(0)
-		if t.Canonical {
-			canonical = 1
-		}
-		f.Int("is_canonical", canonical)
+		f.Int("is_canonical", boolean.Int64(t.Canonical))
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/feature"
+	"mirrornet/pkg/internal/lists"
 )
 
 const group = "Sequence"
@@ -175,8 +176,7 @@ func servePostID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	}
 
 	unique := slices.Clone(ids)
-	slices.Sort(unique)
-	found, _, err := finderOf(c).Find(ctx, slices.Compact(unique), w.filter)
+	found, _, err := finderOf(c).Find(ctx, lists.SortedSet(unique), w.filter)
 	if err != nil {
 		return ensembl.Answer{}, err
 	}

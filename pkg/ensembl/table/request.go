@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/holdings"
+	"mirrornet/pkg/internal/lists"
 )
 
 // maxIntervals limits the values of the parameter region. Each row is compared with all of them.
@@ -318,7 +319,7 @@ func (r *request) checkDatabases(ctx context.Context, parameter string, wanted [
 // firstUnknown returns the first wanted name that is not known in any case, or "".
 func firstUnknown(wanted, known []string) string {
 	for _, name := range wanted {
-		if !slices.ContainsFunc(known, func(other string) bool { return strings.EqualFold(name, other) }) {
+		if !lists.ContainsFold(known, name) {
 			return name
 		}
 	}

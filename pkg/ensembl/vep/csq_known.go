@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/lists"
 )
 
 // knownVariants holds the known variants of one allele.
@@ -177,14 +178,5 @@ func appendPubMed(b []byte, r *row) []byte {
 
 // distinct removes the repetitions from list and keeps its order.
 func distinct(list []scalar) []scalar {
-	if len(list) < 2 {
-		return list
-	}
-
-	seen := map[scalar]bool{}
-	return slices.DeleteFunc(list, func(s scalar) bool {
-		repeated := seen[s]
-		seen[s] = true
-		return repeated
-	})
+	return lists.DistinctBy(list, func(s scalar) scalar { return s })
 }

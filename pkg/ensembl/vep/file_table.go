@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/ensembl/vep/internal/varfile"
+	"mirrornet/pkg/internal/lists"
 )
 
 // This file selects the columns of a file, and writes VEP's two tables.
@@ -48,9 +49,7 @@ func (q *request) chosenColumns() (chosen []column) {
 	if names == nil {
 		names = slices.Clone(tableStart)
 		for _, c := range available {
-			if !slices.Contains(names, c.name) {
-				names = append(names, c.name)
-			}
+			names = lists.AppendNew(names, c.name)
 		}
 	}
 

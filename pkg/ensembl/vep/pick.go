@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"mirrornet/pkg/internal/boolean"
 )
 
 // choice selects which consequences of a variant are returned or flagged.
@@ -140,10 +142,7 @@ func (c *consequence) value(by criterion) int {
 
 	t := c.transcript
 	unless := func(good bool) int {
-		if good {
-			return 0
-		}
-		return 1
+		return boolean.Int(!good)
 	}
 	has := func(code string) bool {
 		_, ok := t.Attribute(code)

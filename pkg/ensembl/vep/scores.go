@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/ensembl/batch"
 	"mirrornet/pkg/ensembl/internal/spec"
 	"mirrornet/pkg/genomedb/scores"
+	"mirrornet/pkg/internal/lists"
 )
 
 // requestedScores is a score source that a request enables.
@@ -143,9 +144,7 @@ func param(s *scores.Source) apispec.Param {
 // scoreNames returns the parameters of the score sources.
 func (m *module) scoreNames() (names []string) {
 	for _, s := range m.scores {
-		if !slices.Contains(names, s.Name) {
-			names = append(names, s.Name)
-		}
+		names = lists.AppendNew(names, s.Name)
 	}
 	return names
 }

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"mirrornet/pkg/genomedb/xref"
+	"mirrornet/pkg/internal/lists"
 )
 
 // entry is the response for one cross-reference. identity is set only for matches by sequence similarity.
@@ -46,7 +47,7 @@ func encode(entries []*xref.Entry) []entry {
 	out := make([]entry, len(entries))
 	for i, e := range entries {
 		o := entry{DBName: e.Database, DisplayName: e.Displayed, DisplayID: e.Display, PrimaryID: e.Primary,
-			Description: e.Description, Synonyms: synonyms(e.Synonyms), InfoType: e.InfoType, InfoText: e.InfoText}
+			Description: e.Description, Synonyms: lists.OrEmpty(e.Synonyms), InfoType: e.InfoType, InfoText: e.InfoText}
 		if e.Version != nil {
 			o.Version = *e.Version
 		}
@@ -67,13 +68,6 @@ func encode(entries []*xref.Entry) []entry {
 		out[i] = o
 	}
 	return out
-}
-
-func synonyms(all []string) []string {
-	if all == nil {
-		return []string{}
-	}
-	return all
 }
 
 // rank orders entries by descending database priority, then by database name, then by display ID.

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 )
 
 // Query is a stable ID, with or without a version, and its object type.
@@ -150,7 +151,7 @@ func (h *history) latest(id, kind string) *Record {
 		return rec
 	}
 	var last *event
-	for _, e := range h.events[fold(id)] {
+	for _, e := range h.events[sqltext.Fold(id)] {
 		if (kind == "" || strings.EqualFold(e.kind, kind)) && e.later(last) {
 			last = e
 		}
@@ -170,7 +171,7 @@ func (h *history) versioned(id, version, kind string) *Record {
 		return rec
 	}
 	var last *event
-	for _, e := range h.events[fold(id)] {
+	for _, e := range h.events[sqltext.Fold(id)] {
 		isOld := e.old.version == n && sameID(e.old.id, id)
 		isNew := e.new.version == n && sameID(e.new.id, id)
 		if (isOld || isNew) && e.later(last) {
@@ -228,7 +229,7 @@ func (h *history) resolve(id string) string {
 	if kind := formOf(id); kind != "" {
 		return kind
 	}
-	for _, e := range h.events[fold(id)] {
+	for _, e := range h.events[sqltext.Fold(id)] {
 		return e.kind
 	}
 	return ""
@@ -260,8 +261,5 @@ func formOf(id string) string {
 	}
 	return ""
 }
-
-// fold and sameID compare IDs as the database does, ignoring case and trailing spaces.
-func fold(id string) string     { return strings.ToLower(strings.TrimRight(id, " ")) }
-func sameID(a, b string) bool   { return a != "" && fold(a) == fold(b) }
-func key(id, kind string) Query { return Query{fold(id), strings.ToLower(kind)} }
+func sameID(a, b string) bool   { return a != "" && sqltext.Fold(a) == sqltext.Fold(b) }
+func key(id, kind string) Query { return Query{sqltext.Fold(id), strings.ToLower(kind)} }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 )
 
 // event is the change of an ID between two releases. If the ID was created or retired, one side is empty.
@@ -62,7 +63,7 @@ func typeName(kind string) string {
 // successors returns the IDs that a record was mapped to in the next release. If the history has a gap there and a
 // later release has the ID, the ID is its own successor.
 func (h *history) successors(rec *Record) (ids []string) {
-	for _, e := range h.events[fold(rec.StableID)] {
+	for _, e := range h.events[sqltext.Fold(rec.StableID)] {
 		if sameID(e.old.id, rec.StableID) && sameName(e.session.old.database, rec.database) && e.new.id != "" {
 			ids = append(ids, e.new.id)
 		}
@@ -71,7 +72,7 @@ func (h *history) successors(rec *Record) (ids []string) {
 		return ids
 	}
 	for _, database := range h.after(rec.database) {
-		for _, e := range h.events[fold(rec.StableID)] {
+		for _, e := range h.events[sqltext.Fold(rec.StableID)] {
 			if sameID(e.old.id, rec.StableID) && sameName(e.session.old.database, database) {
 				return []string{e.old.id}
 			}
@@ -106,7 +107,7 @@ func (h *history) score(rec *Record, successor string) (score float64, ok bool) 
 		began = began || s.new.same(own)
 	}
 	ends := false
-	for _, e := range h.events[fold(rec.StableID)] {
+	for _, e := range h.events[sqltext.Fold(rec.StableID)] {
 		switch {
 		case sameID(e.old.id, rec.StableID) && sameID(e.new.id, successor) && e.session.old.same(own):
 			score, ok, ends = e.score, true, true
@@ -139,10 +140,10 @@ func (h *history) readCurrent(ctx context.Context, all []Query) error {
 				if err := scan(&id, &version); err != nil {
 					return err
 				}
-				if !seen[fold(id)] && version != 0 {
+				if !seen[sqltext.Fold(id)] && version != 0 {
 					h.current[key(id, table)] = version
 				}
-				seen[fold(id)] = true
+				seen[sqltext.Fold(id)] = true
 				return nil
 			})
 		if err != nil {
@@ -208,9 +209,9 @@ func (h *history) readEvents(ctx context.Context, all []Query) error {
 				}
 				e.session = sessions[id]
 				if column == "old_stable_id" {
-					h.events[fold(e.old.id)] = append(h.events[fold(e.old.id)], e)
+					h.events[sqltext.Fold(e.old.id)] = append(h.events[sqltext.Fold(e.old.id)], e)
 				} else if !sameID(e.old.id, e.new.id) { // otherwise it was added under its old ID
-					h.events[fold(e.new.id)] = append(h.events[fold(e.new.id)], e)
+					h.events[sqltext.Fold(e.new.id)] = append(h.events[sqltext.Fold(e.new.id)], e)
 				}
 				return nil
 			})
@@ -247,7 +248,7 @@ func (r Reader) peptides(ctx context.Context, records []*Record) error {
 			if err := scan(&i.id, &i.version, &sequence); err != nil {
 				return err
 			}
-			i.id = fold(i.id)
+			i.id = sqltext.Fold(i.id)
 			if _, ok := found[i]; !ok {
 				found[i] = sequence
 			}
@@ -256,7 +257,7 @@ func (r Reader) peptides(ctx context.Context, records []*Record) error {
 
 	for _, rec := range records {
 		if rec != nil && !rec.Current && rec.Type == "Translation" {
-			if s, ok := found[incarnation{fold(rec.StableID), atoi(rec.Version)}]; ok {
+			if s, ok := found[incarnation{sqltext.Fold(rec.StableID), atoi(rec.Version)}]; ok {
 				rec.Peptide = &s
 			}
 		}

@@ -1,8 +1,10 @@
 package archive
 
 import (
-	"slices"
 	"strconv"
+
+	"mirrornet/pkg/genomedb/internal/sqltext"
+	"mirrornet/pkg/internal/lists"
 )
 
 // unique returns the distinct IDs of the queries that keep accepts. A nil keep accepts all.
@@ -10,11 +12,10 @@ func unique(all []Query, keep func(Query) bool) []string {
 	var ids []string
 	for _, q := range all {
 		if keep == nil || keep(q) {
-			ids = append(ids, fold(q.ID))
+			ids = append(ids, sqltext.Fold(q.ID))
 		}
 	}
-	slices.Sort(ids)
-	return slices.Compact(ids)
+	return lists.SortedSet(ids)
 }
 
 func itoa(n int64) string { return strconv.FormatInt(n, 10) }

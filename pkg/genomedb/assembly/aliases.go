@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 )
 
 // assemblyNames has a row of names for each popular assembly, in lower case.
@@ -34,7 +35,7 @@ var patchLevel = regexp.MustCompile(`\.p[0-9]+$`)
 func Same(a, b string) bool { return usualName(a) == usualName(b) }
 
 func usualName(name string) string {
-	name = patchLevel.ReplaceAllString(lower(name), "")
+	name = patchLevel.ReplaceAllString(sqltext.FoldASCII(name), "")
 	for _, row := range assemblyNames {
 		if slices.Contains(row, name) {
 			return row[0]
@@ -59,7 +60,7 @@ func checkMitochondrion(s *Sequence, assembly, sequence string) error {
 	}
 
 	// UCSC has added GRCh37's sequence to hg19 as chrMT.
-	wantsHg19 := sameName(assembly, "hg19") && !strings.HasSuffix(lower(sequence), "mt")
+	wantsHg19 := sameName(assembly, "hg19") && !strings.HasSuffix(sqltext.FoldASCII(sequence), "mt")
 	if wantsHg19 == (s.Length == lengthInHg19) {
 		return nil
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/lists"
 )
 
 // Converted is a part of a slice and its position in another coordinate system.
@@ -190,12 +191,7 @@ func (a *Assembly) mapSlice(ctx context.Context, s Slice, to *CoordSystem) ([]Ma
 
 // firstPerComponent keeps the first pair of each component, for mappings that use each component once.
 func firstPerComponent(all []Pair) []Pair {
-	seen := map[int64]bool{}
-	return slices.DeleteFunc(all, func(p Pair) bool {
-		was := seen[p.To.ID]
-		seen[p.To.ID] = true
-		return was
-	})
+	return lists.DistinctBy(all, func(p Pair) int64 { return p.To.ID })
 }
 
 // chunk is the block size in which Ensembl's API reads assemblies. It affects the result only if an interval ends

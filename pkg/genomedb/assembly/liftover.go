@@ -8,6 +8,8 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/internal/chainschema"
+	"mirrornet/pkg/genomedb/internal/sqltext"
+	"mirrornet/pkg/internal/lists"
 )
 
 // Liftover maps between all assemblies of a species: those of its core database, and those of its chain files. It
@@ -53,9 +55,7 @@ func LiftoverOf(ctx context.Context, species *genomedb.Species) (*Liftover, erro
 func (l *Liftover) Assemblies() []string {
 	all := l.core.systems.versions()
 	for _, c := range l.chainSystems() {
-		if !slices.Contains(all, c.Version) {
-			all = append(all, c.Version)
-		}
+		all = lists.AppendNew(all, c.Version)
 	}
 	return all
 }
@@ -90,7 +90,7 @@ func (l *Liftover) resolve(want System) resolvedSystem {
 		return resolvedSystem{System: want}
 	}
 
-	whole := slices.Contains(topSystems, lower(want.Name))
+	whole := slices.Contains(topSystems, sqltext.FoldASCII(want.Name))
 	for _, same := range []func(a, b string) bool{sameName, l.isAlias} {
 		for _, c := range l.chainSystems() {
 			if whole && same(want.Version, c.Version) {
@@ -198,7 +198,7 @@ func (l *Liftover) throughLoaded(ctx context.Context, s Slice, fromChain bool,
 		return nil, err
 	}
 
-	isLoaded := target.Version == l.species.Assembly && slices.Contains(topSystems, lower(target.Name))
+	isLoaded := target.Version == l.species.Assembly && slices.Contains(topSystems, sqltext.FoldASCII(target.Name))
 	if target.chain == nil && isLoaded {
 		return firsts, nil
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 	"mirrornet/pkg/internal/refseq"
 )
 
@@ -108,16 +109,7 @@ func spellings(name string) []string {
 
 // sameName compares names, ignoring ASCII case. Unlike MariaDB's collation, it does not ignore accents or trailing
 // spaces.
-func sameName(a, b string) bool { return lower(a) == lower(b) }
-
-func lower(s string) string {
-	return strings.Map(func(r rune) rune {
-		if r >= 'A' && r <= 'Z' {
-			return r + 'a' - 'A'
-		}
-		return r
-	}, s)
-}
+func sameName(a, b string) bool { return sqltext.FoldASCII(a) == sqltext.FoldASCII(b) }
 
 // hit is a sequence and the name or synonym by which it was found.
 type hit struct {

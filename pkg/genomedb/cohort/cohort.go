@@ -18,6 +18,7 @@ import (
 	"mirrornet/pkg/genomedb/memory"
 	"mirrornet/pkg/genomedb/variation"
 	"mirrornet/pkg/genomedb/vcf"
+	"mirrornet/pkg/internal/lists"
 )
 
 // Reader reads the genotypes of one species. It is safe for concurrent use.
@@ -154,6 +155,5 @@ func (r *Reader) LDPopulations(ctx context.Context) ([]string, error) {
 			names = slices.AppendSeq(names, maps.Keys(members))
 		}
 	}
-	slices.Sort(names)
-	return slices.Compact(names), err
+	return lists.SortedSet(names), err
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb/internal/copies"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 	"mirrornet/pkg/internal/typedcase"
 )
 
@@ -29,7 +30,10 @@ func (r *Reader) genesByStableID(ctx context.Context, ids []string) (map[string]
 	found, at := map[string][]*Gene{}, places{}
 	err := eachID(ctx, r.DB, geneColumns+"FROM {gene} g"+geneJoins+
 		"WHERE g.stable_id IN (%s) AND g.is_current = 1 ORDER BY g.gene_id",
-		candidates(ids), readGene(&at, func(g *Gene) { found[fold(g.StableID)] = append(found[fold(g.StableID)], g) }))
+		candidates(ids), readGene(&at, func(g *Gene) {
+			id := sqltext.Fold(g.StableID)
+			found[id] = append(found[id], g)
+		}))
 	if err != nil {
 		return nil, err
 	}
@@ -73,7 +77,7 @@ func (r *Reader) AllGenesByLabel(ctx context.Context, labels []string) (map[stri
 	found, at := map[string][]*Gene{}, places{}
 	err := eachID(ctx, r.DB, geneColumns+"FROM {xref} l JOIN {gene} g ON g.display_xref_id = l.xref_id"+geneJoins+
 		"WHERE l.display_label IN (%s) AND g.is_current = 1 ORDER BY g.gene_id", trimmed(labels),
-		readGene(&at, func(g *Gene) { found[fold(g.Name)] = append(found[fold(g.Name)], g) }))
+		readGene(&at, func(g *Gene) { found[sqltext.Fold(g.Name)] = append(found[sqltext.Fold(g.Name)], g) }))
 	if err != nil {
 		return nil, err
 	}
@@ -83,7 +87,8 @@ func (r *Reader) AllGenesByLabel(ctx context.Context, labels []string) (map[stri
 
 	out := map[string][]*Gene{}
 	for _, label := range labels {
-		genes := typedcase.Prefer(found[fold(label)], strings.TrimRight(label, " "), func(g *Gene) string { return g.Name })
+		genes := typedcase.Prefer(found[sqltext.Fold(label)], strings.TrimRight(label, " "),
+			func(g *Gene) string { return g.Name })
 		if len(genes) > 0 {
 			out[label] = genes
 		}
@@ -141,7 +146,7 @@ func readGene(at *places, keep func(*Gene)) func(scan func(...any) error) error 
 			return err
 		}
 		at.add(sequence, &g.At)
-		g.StableID = text(stable)
+		g.StableID = sqltext.OrEmpty(stable)
 		if canonical != nil {
 			g.Canonical = *canonical
 			if version != nil {
@@ -151,11 +156,4 @@ func readGene(at *places, keep func(*Gene)) func(scan func(...any) error) error 
 		keep(g)
 		return nil
 	}
-}
-
-func text(s *string) string {
-	if s == nil {
-		return ""
-	}
-	return *s
 }

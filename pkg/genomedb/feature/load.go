@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 	"mirrornet/pkg/internal/typedcase"
 )
 
@@ -59,14 +60,11 @@ func splitVersion(id string) (stem string, version int64, ok bool) {
 	return id[:i], version, true
 }
 
-// fold normalizes a stable ID as the databases do, ignoring case and trailing spaces.
-func fold(id string) string { return strings.ToLower(strings.TrimRight(id, " ")) }
-
 // match picks a row for each ID: the oldest with the typed case, or else the oldest. It tries the whole ID first, and
 // then its stem and version.
 func match[T any](ids []string, rows map[string][]T, identify func(T) (stableID string, version *int64)) map[string]T {
 	inTypedCase := func(id string) []T {
-		return typedcase.Prefer(rows[fold(id)], id, func(row T) string {
+		return typedcase.Prefer(rows[sqltext.Fold(id)], id, func(row T) string {
 			stableID, _ := identify(row)
 			return stableID
 		})

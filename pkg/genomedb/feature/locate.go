@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 )
 
 // Filter narrows an ID search. Empty fields match everything.
@@ -208,12 +209,12 @@ func searchIndex(ctx context.Context, index *genomedb.Database, text string, ids
 			if err := scan(&id, &l.Species, &l.Kind, &l.Type); err != nil {
 				return err
 			}
-			_, seen := byKey[fold(id)]
+			_, seen := byKey[sqltext.Fold(id)]
 			ofSpecies := species == nil || strings.EqualFold(l.Species, species.Name)
 			ofKind := f.Kind == "" || strings.EqualFold(f.Kind, l.Kind)
 			ofType := f.Type == "" || strings.EqualFold(f.Type, l.Type)
 			if !seen && ofSpecies && ofKind && ofType {
-				byKey[fold(id)] = l
+				byKey[sqltext.Fold(id)] = l
 			}
 			return nil
 		})
@@ -222,7 +223,7 @@ func searchIndex(ctx context.Context, index *genomedb.Database, text string, ids
 	}
 
 	for _, id := range ids {
-		if l, ok := byKey[fold(id)]; ok {
+		if l, ok := byKey[sqltext.Fold(id)]; ok {
 			out[id] = l
 		}
 	}
@@ -266,7 +267,7 @@ func searchDatabase(ctx context.Context, db *genomedb.Database, ids []string, f 
 			}
 		}
 
-		folded := fold(key)
+		folded := sqltext.Fold(key)
 		wanted[folded] = append(wanted[folded], id)
 		keys = append(keys, key)
 	}
@@ -291,7 +292,7 @@ func searchDatabase(ctx context.Context, db *genomedb.Database, ids []string, f 
 				}
 
 				// An ID in another case stays wanted, because a feature of the next type may have the typed one.
-				folded := fold(key)
+				folded := sqltext.Fold(key)
 				wanted[folded] = slices.DeleteFunc(wanted[folded], func(id string) bool {
 					_, located := out[id]
 					typed := strings.HasPrefix(id, key)
@@ -311,7 +312,7 @@ func searchDatabase(ctx context.Context, db *genomedb.Database, ids []string, f 
 		}
 
 		if len(wanted) < before {
-			keys = slices.DeleteFunc(keys, func(key string) bool { return wanted[fold(key)] == nil })
+			keys = slices.DeleteFunc(keys, func(key string) bool { return wanted[sqltext.Fold(key)] == nil })
 		}
 	}
 	return nil

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"mirrornet/pkg/genomedb/internal/sqltext"
 )
 
 // Metadata holds the dates and attributes of a feature.
@@ -27,7 +29,7 @@ func (r *Reader) Metadata(ctx context.Context, table string, ids []int64) (map[i
 		if err := scan(&id, &created, &modified); err != nil {
 			return err
 		}
-		out[id].Created, out[id].Modified = unixTime(text(created)), unixTime(text(modified))
+		out[id].Created, out[id].Modified = unixTime(sqltext.OrEmpty(created)), unixTime(sqltext.OrEmpty(modified))
 		return nil
 	})
 	if err != nil || (table != "gene" && table != "transcript") {

@@ -1,6 +1,10 @@
 package feature
 
-import "context"
+import (
+	"context"
+
+	"mirrornet/pkg/genomedb/internal/sqltext"
+)
 
 // PredictedByLabel loads predicted transcripts, such as Genscan's, with their exons. The result is keyed by the
 // requested labels.
@@ -25,8 +29,8 @@ func (r *Reader) PredictedByLabel(ctx context.Context, labels []string) (map[str
 			}
 			t.Name = t.StableID
 			at.add(sequence, &t.At)
-			if byLabel[fold(t.StableID)] == nil {
-				byLabel[fold(t.StableID)] = t
+			if byLabel[sqltext.Fold(t.StableID)] == nil {
+				byLabel[sqltext.Fold(t.StableID)] = t
 				byID[t.ID] = t
 				ids = append(ids, t.ID)
 			}
@@ -61,7 +65,7 @@ func (r *Reader) PredictedByLabel(ctx context.Context, labels []string) (map[str
 
 	out := map[string]*Transcript{}
 	for _, l := range labels {
-		if t := byLabel[fold(l)]; t != nil {
+		if t := byLabel[sqltext.Fold(l)]; t != nil {
 			out[l] = t
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 )
 
 // Domain is a protein feature, such as a domain, a signal peptide or a low-complexity region.
@@ -48,7 +49,7 @@ func (r *Reader) Domains(ctx context.Context, p *Translation) ([]*Domain, error)
 			var cigar *string
 			err := scan(&d.Start, &d.End, &d.HitStart, &d.HitEnd, &d.Hit, &d.HitDescription, &cigar, &d.AlignType,
 				&d.InterProText, &d.InterPro, &d.Logic, &d.Database)
-			d.Cigar = text(cigar)
+			d.Cigar = sqltext.OrEmpty(cigar)
 			out = append(out, d)
 			return err
 		})

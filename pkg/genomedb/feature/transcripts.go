@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"mirrornet/pkg/genomedb/internal/exonlink"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 )
 
 const transcriptColumns = `SELECT t.transcript_id, t.stable_id, t.version, t.seq_region_id, t.seq_region_start,
@@ -28,7 +29,7 @@ func (r *Reader) transcriptsByStableID(ctx context.Context, ids []string) (map[s
 		"WHERE t.stable_id IN (%s) AND t.is_current = 1 ORDER BY t.transcript_id", candidates(ids),
 		readTranscript(&at, func(t *Transcript, _ int64) {
 			all = append(all, t)
-			found[fold(t.StableID)] = append(found[fold(t.StableID)], t)
+			found[sqltext.Fold(t.StableID)] = append(found[sqltext.Fold(t.StableID)], t)
 		}))
 	if err != nil {
 		return nil, err
@@ -108,7 +109,7 @@ func (r *Reader) proteinsByStableID(ctx context.Context, ids []string) (map[stri
 	found := map[string][]Protein{}
 	for _, t := range all {
 		for _, p := range t.translations() {
-			found[fold(p.StableID)] = append(found[fold(p.StableID)], Protein{p, t})
+			found[sqltext.Fold(p.StableID)] = append(found[sqltext.Fold(p.StableID)], Protein{p, t})
 		}
 	}
 	return match(ids, found, func(p Protein) (string, *int64) { return p.StableID, p.Version }), nil
@@ -139,8 +140,8 @@ func (r *Reader) ExonsByID(ctx context.Context, ids []string) (map[string]*Exon,
 				return err
 			}
 			at.add(sequence, &x.At)
-			x.StableID = text(stable)
-			found[fold(x.StableID)] = append(found[fold(x.StableID)], x)
+			x.StableID = sqltext.OrEmpty(stable)
+			found[sqltext.Fold(x.StableID)] = append(found[sqltext.Fold(x.StableID)], x)
 			return nil
 		})
 	if err != nil {
@@ -166,7 +167,7 @@ func readTranscript(at *places, keep func(t *Transcript, gene int64)) func(scan 
 			return err
 		}
 		at.add(sequence, &t.At)
-		t.StableID = text(stable)
+		t.StableID = sqltext.OrEmpty(stable)
 		if gene == nil {
 			gene = new(int64)
 		}
@@ -217,7 +218,7 @@ func (r *Reader) exons(ctx context.Context, byID map[int64]*Transcript, ids []in
 		var stable *string
 		err := scan(&x.ID, &stable, &x.Version, &x.sequence, &x.At.Start, &x.At.End, &x.At.Strand, &x.Phase)
 
-		x.StableID = text(stable)
+		x.StableID = sqltext.OrEmpty(stable)
 		return x.ID, x, err
 	}
 
@@ -246,7 +247,7 @@ func (r *Reader) translations(ctx context.Context, byID map[int64]*Transcript, i
 				return err
 			}
 
-			p.StableID = text(stable)
+			p.StableID = sqltext.OrEmpty(stable)
 			t := byID[id]
 			for _, x := range t.Exons {
 				if x.ID == first {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 )
 
 // Choice is a set of genes, each with all or some of its transcripts. A nil Choice has all genes.
@@ -128,7 +129,7 @@ func Choose(ctx context.Context, db *genomedb.Database, by By, source string, na
 		if name == "" || len(name) > longestName {
 			continue
 		}
-		wanted[fold(name)], asked[name] = true, true
+		wanted[sqltext.FoldASCII(name)], asked[name] = true, true
 
 		// The dot may also belong to the ID, as in AT1G01010.1.
 		dot := strings.LastIndexByte(name, '.')
@@ -153,7 +154,7 @@ func Choose(ctx context.Context, db *genomedb.Database, by By, source string, na
 		}
 
 		// MySQL also returns names that differ in accents or in final spaces.
-		if h.gene != 0 && wanted[fold(name)] {
+		if h.gene != 0 && wanted[sqltext.FoldASCII(name)] {
 			chosen.add(h.gene, h.transcript)
 		}
 		return err

@@ -3,10 +3,10 @@ package genetable
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/internal/lists"
 )
 
 // Export describes the rows to read. Its zero filters keep all rows.
@@ -167,11 +167,7 @@ func (x *Export) keepsTranscript(t *Transcript) bool {
 }
 
 func (x *Export) hasBiotype(biotype string) bool {
-	return len(x.Biotypes) == 0 || containsFold(x.Biotypes, biotype)
-}
-
-func containsFold(names []string, name string) bool {
-	return slices.ContainsFunc(names, func(other string) bool { return strings.EqualFold(other, name) })
+	return len(x.Biotypes) == 0 || lists.ContainsFold(x.Biotypes, biotype)
 }
 
 func (x *Export) inIntervals(f *Feature) bool {

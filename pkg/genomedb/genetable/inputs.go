@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"mirrornet/pkg/internal/lists"
 	"mirrornet/pkg/textfile"
 )
 
@@ -140,12 +141,7 @@ func keysOf(parts []inputPart) (genes, transcripts []int64) {
 	}
 
 	if wholeGenes {
-		return distinct(genes), nil
+		return lists.SortedSet(genes), nil
 	}
-	return distinct(genes), distinct(transcripts)
-}
-
-func distinct[T cmp.Ordered](keys []T) []T {
-	slices.Sort(keys)
-	return slices.Compact(keys)
+	return lists.SortedSet(genes), lists.SortedSet(transcripts)
 }

@@ -8,6 +8,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/holdings"
+	"mirrornet/pkg/internal/lists"
 )
 
 func (p *page) readSynonyms(ctx context.Context) error {
@@ -38,7 +39,7 @@ func (p *page) readSynonyms(ctx context.Context) error {
 	}
 
 	for _, g := range p.genes {
-		g.Synonyms = distinct(g.Synonyms) // databases differ in their collations
+		g.Synonyms = lists.SortedSet(g.Synonyms) // databases differ in their collations
 	}
 	return nil
 }

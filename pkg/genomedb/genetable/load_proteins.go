@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/lists"
 )
 
 // translation is where a protein starts and ends: the keys of two exons, and a position in each.
@@ -88,7 +89,7 @@ func analysesNamed(ctx context.Context, db *genomedb.Database, names []string) (
 
 	found := map[int64]string{}
 	for _, a := range summary.Analyses {
-		if containsFold(names, a.Name) {
+		if lists.ContainsFold(names, a.Name) {
 			found[a.key] = a.Name
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/lists"
 )
 
 // databasesNamed returns the external databases with some names, by key. Without names, it returns all.
@@ -21,7 +22,7 @@ func databasesNamed(ctx context.Context, db *genomedb.Database, names []string) 
 		var name string
 		err := scan(&key, &name)
 
-		if len(names) == 0 || containsFold(names, name) {
+		if len(names) == 0 || lists.ContainsFold(names, name) {
 			found[key] = name
 		}
 		return err
@@ -130,7 +131,7 @@ func distinctXrefs(xrefs []Xref) []Xref {
 		}
 
 		last := &kept[len(kept)-1]
-		last.Evidence = distinct(slices.Concat(last.Evidence, x.Evidence))
+		last.Evidence = lists.SortedSet(slices.Concat(last.Evidence, x.Evidence))
 	}
 	return kept
 }

@@ -10,6 +10,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/feature"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 	"mirrornet/pkg/internal/typedcase"
 )
 
@@ -116,7 +117,7 @@ func (r *resolver) try(ctx context.Context, s step, open map[string]bool, found 
 
 	for input := range open {
 		name, version := s.read(input)
-		named := hits[fold(name)]
+		named := hits[sqltext.FoldASCII(name)]
 		if len(named) == 0 {
 			continue
 		}
@@ -172,16 +173,6 @@ func (s step) read(input string) (name string, version int64) {
 		return "", None
 	}
 	return input[:dot], int64(number)
-}
-
-// fold normalizes a name as every supported database does. MySQL also ignores accents, and SQLite does not.
-func fold(name string) string {
-	return strings.Map(func(r rune) rune {
-		if r >= 'A' && r <= 'Z' {
-			return r + 'a' - 'A'
-		}
-		return r
-	}, name)
 }
 
 // selectionsOf returns the distinct parts of genes that hits select at the export's level. Genes on the reference
@@ -244,7 +235,7 @@ func (r *resolver) collect(ctx context.Context, queries []string, args []any,
 		err := scan(&name, &version, &h.gene, &h.transcript, &h.exon, &h.sequence)
 		h.version = versionNumber(version)
 		h.name = strings.TrimRight(name, " ")
-		name = fold(h.name)
+		name = sqltext.FoldASCII(h.name)
 		if len(found[name]) <= maxHits {
 			found[name] = append(found[name], h)
 		}
@@ -305,13 +296,13 @@ func (r *resolver) aliases(ctx context.Context, names []string) (map[string][]hi
 	hits, err := r.stableIDs(ctx, slices.Sorted(maps.Values(stableIDs)))
 	found := map[string][]hit{}
 	for name, id := range stableIDs {
-		if fold(name) == fold(id) { // no alias, but the ID in another case
+		if sqltext.FoldASCII(name) == sqltext.FoldASCII(id) { // no alias, but the ID in another case
 			continue
 		}
 
-		for _, h := range typedcase.Prefer(hits[fold(id)], id, func(h hit) string { return h.name }) {
+		for _, h := range typedcase.Prefer(hits[sqltext.FoldASCII(id)], id, func(h hit) string { return h.name }) {
 			h.name = name
-			found[fold(name)] = append(found[fold(name)], h)
+			found[sqltext.FoldASCII(name)] = append(found[sqltext.FoldASCII(name)], h)
 		}
 	}
 	return found, err

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 )
 
 // Summary tells what a core database holds. A field that it denies would be empty for every gene.
@@ -177,8 +178,8 @@ func (s *Summary) readDatabases(ctx context.Context, db *genomedb.Database) erro
 		d := &ExternalDatabase{keys: map[int64]string{}}
 		err := scan(&key, &d.Name, &d.DisplayName)
 
-		d = cmp.Or(byName[fold(d.Name)], d)
-		byName[fold(d.Name)], d.keys[key] = d, d.Name
+		d = cmp.Or(byName[sqltext.FoldASCII(d.Name)], d)
+		byName[sqltext.FoldASCII(d.Name)], d.keys[key] = d, d.Name
 		return err
 	})
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/internal/idindex"
+	"mirrornet/pkg/internal/lists"
 )
 
 // A folder's unfinished work lies below partialDir:
@@ -294,6 +295,5 @@ func Unfinished(dir string) []string {
 		}
 	}
 
-	slices.Sort(names)
-	return slices.Compact(names)
+	return lists.SortedSet(names)
 }

@@ -15,6 +15,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/memory"
+	"mirrornet/pkg/internal/lists"
 )
 
 // Genome is an annotated assembly of an organism. The JSON names are the columns of the metadata database. Unknown
@@ -153,9 +154,7 @@ func (r *Reader) GenomesVersion() *int { return r.genomesVersion }
 func (r *Reader) Divisions() []string {
 	names := []string{}
 	for _, g := range r.genomes {
-		if !slices.Contains(names, g.Division) {
-			names = append(names, g.Division)
-		}
+		names = lists.AppendNew(names, g.Division)
 	}
 	slices.Sort(names)
 	return names
@@ -211,7 +210,7 @@ func (r *Reader) WithSequence(ctx context.Context, accession string) ([]*Genome,
 }
 
 func among(name string, list ...string) bool {
-	return slices.ContainsFunc(list, func(s string) bool { return strings.EqualFold(s, name) })
+	return lists.ContainsFold(list, name)
 }
 
 // expandSequences initialises the fields of an expanded genome, and reads its sequences with a query.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/lists"
 )
 
 // GOTerm is a term of the Gene Ontology.
@@ -116,8 +117,7 @@ func (g *GO) WithDescendants(ctx context.Context, terms []string) ([]string, err
 		}
 		parents = append(parents, g.byName[strings.ToLower(term)]...)
 	}
-	slices.Sort(parents)
-	parents = slices.Compact(parents)
+	parents = lists.SortedSet(parents)
 
 	found := map[int64]bool{}
 	for _, id := range parents {

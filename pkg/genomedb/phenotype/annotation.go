@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
@@ -174,6 +173,3 @@ func (r *Reader) Details(ctx context.Context, all []*Annotation) ([]Details, err
 			return err
 		})
 }
-
-// fold normalizes case and trailing spaces, as the databases do when they compare text.
-func fold(s string) string { return strings.ToLower(strings.TrimRight(s, " ")) }

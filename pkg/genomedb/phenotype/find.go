@@ -8,6 +8,8 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/internal/partialindex"
+	"mirrornet/pkg/genomedb/internal/sqltext"
+	"mirrornet/pkg/internal/lists"
 )
 
 // OfGene finds the significant annotations of a gene.
@@ -73,7 +75,7 @@ func (r *Reader) listing(ctx context.Context, kind int64, gene string) ([]string
 	if err != nil {
 		return nil, err
 	}
-	return append([]string{gene}, lists[fold(gene)]...), nil
+	return append([]string{gene}, lists[sqltext.Fold(gene)]...), nil
 }
 
 // geneLists holds comma-separated lists of genes, by member gene.
@@ -96,7 +98,7 @@ func (r *Reader) readLists(ctx context.Context, kind int64) (lists geneLists, si
 			err := scan(&list)
 			size += 2 * int64(len(list)) // the keys retain the folded list
 
-			for name := range strings.SplitSeq(fold(list), ",") {
+			for name := range strings.SplitSeq(sqltext.Fold(list), ",") {
 				all := lists[name]
 				if len(all) == 0 || all[len(all)-1] != list {
 					lists[name] = append(all, list)
@@ -118,17 +120,17 @@ func (r *Reader) EachOfTerms(ctx context.Context, accessions []string, source st
 	phenotypes := map[string][]int64{}
 	keys := make([]string, len(accessions))
 	for i, a := range accessions {
-		keys[i] = fold(a)
+		keys[i] = sqltext.Fold(a)
 	}
 
 	err := genomedb.EachOf(ctx, r.DB,
 		"SELECT accession, phenotype_id FROM {phenotype_ontology_accession} WHERE mapping_type = 'is' AND accession "+
-			"IN (%s)", nil, unique(keys),
+			"IN (%s)", nil, lists.SortedSet(slices.Clone(keys)),
 		func(scan func(...any) error) error {
 			var accession string
 			var id int64
 			err := scan(&accession, &id)
-			phenotypes[fold(accession)] = append(phenotypes[fold(accession)], id)
+			phenotypes[sqltext.Fold(accession)] = append(phenotypes[sqltext.Fold(accession)], id)
 			return err
 		})
 	if err != nil {
@@ -138,7 +140,7 @@ func (r *Reader) EachOfTerms(ctx context.Context, accessions []string, source st
 	for i, key := range keys {
 		slices.Sort(phenotypes[key])
 		for _, phenotype := range phenotypes[key] {
-			if err := r.eachOfPhenotype(ctx, phenotype, fold(source),
+			if err := r.eachOfPhenotype(ctx, phenotype, sqltext.Fold(source),
 				func(all []*Annotation) error { return use(accessions[i], all) }); err != nil {
 				return err
 			}
@@ -157,7 +159,7 @@ func (r *Reader) eachOfPhenotype(ctx context.Context, phenotype int64, source st
 			var id int64
 			var from *int64
 			err := scan(&id, &from)
-			if source == "" || (from != nil && fold(r.lookups.sources[*from]) == source) {
+			if source == "" || (from != nil && sqltext.Fold(r.lookups.sources[*from]) == source) {
 				ids = append(ids, id)
 			}
 			return err
@@ -187,9 +189,4 @@ func (r *Reader) withIDs(ctx context.Context, ids []int64) ([]*Annotation, error
 		return nil, err
 	}
 	return found.newestFirst(ctx)
-}
-
-func unique(keys []string) []string {
-	keys = slices.Sorted(slices.Values(keys))
-	return slices.Compact(keys)
 }

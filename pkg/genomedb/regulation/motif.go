@@ -6,6 +6,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/scan"
+	"mirrornet/pkg/internal/lists"
 )
 
 // Motif is a transcription factor binding site.
@@ -72,12 +73,7 @@ func (r *Reader) EachMotif(ctx context.Context, s assembly.Slice, each func(*Mot
 			if err := r.describe(ctx, batch); err != nil {
 				return err
 			}
-			for _, m := range batch {
-				if err := each(m); err != nil {
-					return err
-				}
-			}
-			return nil
+			return lists.Each(batch, each)
 		})
 		if err != nil {
 			return err

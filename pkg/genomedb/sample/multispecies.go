@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/internal/boolean"
 )
 
 //go:embed ontology.sql
@@ -77,10 +78,7 @@ func ontology(r *rows) {
 	}
 
 	for _, t := range sequenceTerms {
-		root := 0
-		if t.parents == "" {
-			root = 1
-		}
+		root := boolean.Int(t.parents == "")
 		id := r.add("term", "ontology_id", so, "accession", t.accession, "name", t.name, "subsets", "SOFA", "is_root", root,
 			"definition", fmt.Sprintf(`"The sample's %s." [mirrornet:sample]`, strings.ReplaceAll(t.name, "_", " ")))
 		ids[t.accession], above[id] = id, map[int]way{}
@@ -152,10 +150,7 @@ func compara(r *rows) {
 	indexes := map[int][2]int{}
 	nestTaxa(indexes, taxa[0].id, 1)
 	for _, t := range taxa {
-		hidden := 0
-		if t.rank == "species" {
-			hidden = 1
-		}
+		hidden := boolean.Int(t.rank == "species")
 		r.add("ncbi_taxa_node", "taxon_id", t.id, "parent_id", t.parent, "rank", t.rank, "genbank_hidden_flag", hidden,
 			"left_index", indexes[t.id][0], "right_index", indexes[t.id][1])
 		r.add("ncbi_taxa_name", "taxon_id", t.id, "name", t.name, "name_class", "scientific name")

@@ -3,6 +3,8 @@ package sample
 import (
 	"fmt"
 	"slices"
+
+	"mirrornet/pkg/internal/boolean"
 )
 
 // phenotypeTerms lists phenotype ontology terms as accession, name and parent. Parents come first.
@@ -17,10 +19,7 @@ func ontologies(r *rows) {
 	ontology(r)
 	efo, ids := r.add("ontology", "name", "EFO", "namespace", "EFO"), map[string]int{}
 	for _, t := range phenotypeTerms {
-		root := 0
-		if t[2] == "" {
-			root = 1
-		}
+		root := boolean.Int(t[2] == "")
 		id := r.add("term", "ontology_id", efo, "accession", t[0], "name", t[1], "is_root", root, "definition",
 			fmt.Sprintf(`"The sample's %s." [mirrornet:sample]`, t[1]))
 		r.add("closure", "child_term_id", id, "parent_term_id", id, "distance", 0, "ontology_id", efo,

@@ -9,6 +9,8 @@ import (
 	"sync"
 
 	"go.yaml.in/yaml/v4"
+
+	"mirrornet/pkg/internal/lists"
 )
 
 var (
@@ -95,6 +97,5 @@ var knownNames = sync.OnceValue(func() (names []string) {
 		}
 	}
 
-	slices.Sort(names)
-	return slices.Compact(names)
+	return lists.SortedSet(names)
 })

@@ -7,22 +7,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"mirrornet/pkg/internal/lists"
 )
 
 // distinct returns the records that are neither empty nor repeated.
 func distinct(records ...[]Value) [][]Value {
 	records = slices.DeleteFunc(records, func(r []Value) bool { return len(r) == 0 })
-	if len(records) < 2 {
-		return records
-	}
-
-	seen := map[string]bool{}
-	return slices.DeleteFunc(records, func(r []Value) bool {
-		key := fmt.Sprintf("%q", r)
-		repeated := seen[key]
-		seen[key] = true
-		return repeated
-	})
+	return lists.DistinctBy(records, func(r []Value) string { return fmt.Sprintf("%q", r) })
 }
 
 // summarise returns the least number of each output, or its mean with three decimals. weights has the number of bases

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/lists"
 )
 
 // MaxFound is the largest number of names that a search may match.
@@ -186,8 +187,7 @@ func (r *Reader) Relatives(ctx context.Context, taxa []*Taxon) (map[int64]*Relat
 			parents = append(parents, t.Parent)
 		}
 	}
-	slices.Sort(parents)
-	above, err := r.taxa(ctx, "t.taxon_id", slices.Compact(parents))
+	above, err := r.taxa(ctx, "t.taxon_id", lists.SortedSet(parents))
 	if err != nil {
 		return nil, err
 	}

@@ -4,7 +4,9 @@ import (
 	"context"
 
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 	"mirrornet/pkg/genomedb/scan"
+	"mirrornet/pkg/internal/lists"
 )
 
 // Repeat is a repeat feature.
@@ -70,7 +72,7 @@ func (t *Track) EachSimple(ctx context.Context, logic string, each func(On[Simpl
 		var label *string
 		var analysis int64
 		err = scanRow(&at.Start, &at.End, &at.Strand, &id, &label, &f.Score, &analysis)
-		f.Label, f.Analysis = value(label), t.Words.Analysis(analysis)
+		f.Label, f.Analysis = sqltext.OrEmpty(label), t.Words.Analysis(analysis)
 		return f, at, id, err
 	}, each)
 }
@@ -103,7 +105,7 @@ func (t *Track) Bands(ctx context.Context) (bands []On[Band], ok bool, err error
 		func(scan func(...any) error) (b Band, at assembly.Located, err error) {
 			var name *string
 			err = scan(&at.Start, &at.End, &name, &b.Stain)
-			b.Name = value(name)
+			b.Name = sqltext.OrEmpty(name)
 			return b, at, err
 		})
 	return bands, true, err
@@ -129,12 +131,7 @@ func eachInOrder[T any](ctx context.Context, t *Track, table string, q scan.Quer
 			l, keep = p.Carry(l.Start, l.End, l.Strand)
 			return On[T]{row, l, p}, at, keep, nil
 		}, func(batch []On[T]) error {
-			for _, row := range batch {
-				if err := each(row); err != nil {
-					return err
-				}
-			}
-			return nil
+			return lists.Each(batch, each)
 		})
 		if err != nil {
 			return err

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"unsafe"
+
+	"mirrornet/pkg/genomedb/internal/sqltext"
 )
 
 // Gene is a row of the gene table.
@@ -38,14 +40,14 @@ func (g *Gene) span() (start, end int64) { return g.start, g.end }
 
 func (g *Gene) size() int64 {
 	return int64(unsafe.Sizeof(*g)) + g.Havana.size() +
-		textSize(g.StableID, g.Biotype, g.Source, value(g.Description), g.Name, g.Canonical, g.Parent)
+		textSize(g.StableID, g.Biotype, g.Source, sqltext.OrEmpty(g.Description), g.Name, g.Canonical, g.Parent)
 }
 
 func (c *Curated) size() int64 {
 	if c == nil {
 		return 0
 	}
-	return int64(unsafe.Sizeof(*c)) + textSize(c.Label, value(c.Version))
+	return int64(unsafe.Sizeof(*c)) + textSize(c.Label, sqltext.OrEmpty(c.Version))
 }
 
 // Genes returns the current genes on the slice, sorted by database ID.
@@ -75,7 +77,7 @@ func (t *Track) loadGenes(ctx context.Context, c condition) ([]*Gene, error) {
 				&g.Description, &label, &canonical, &version); err != nil {
 				return err
 			}
-			g.StableID, g.Name, g.Analysis = value(stable), value(label), t.Words.Analysis(g.analysis)
+			g.StableID, g.Name, g.Analysis = sqltext.OrEmpty(stable), sqltext.OrEmpty(label), t.Words.Analysis(g.analysis)
 			if canonical != nil {
 				g.Canonical = *canonical
 				if version != nil {
@@ -138,7 +140,7 @@ func (t *Track) xrefs(ctx context.Context, table string, c condition, names []st
 	row func(id int64, name string, x Curated)) error {
 	var dbs []any
 	for _, name := range names {
-		for _, id := range t.Words.external[fold(name)] {
+		for _, id := range t.Words.external[sqltext.Fold(name)] {
 			dbs = append(dbs, id)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 )
 
 // Misc is a miscellaneous feature, such as a clone.
@@ -92,7 +93,7 @@ func (t *Track) loadMiscs(ctx context.Context, c condition) ([]*Misc, error) {
 				out = append(out, m)
 			}
 			if code != nil && !slices.ContainsFunc(m.Sets, func(s Set) bool { return s.Code == *code }) {
-				m.Sets = append(m.Sets, Set{*code, value(name)})
+				m.Sets = append(m.Sets, Set{*code, sqltext.OrEmpty(name)})
 			}
 			return nil
 		})

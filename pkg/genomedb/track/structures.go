@@ -9,6 +9,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/internal/exonlink"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 )
 
 // Structure holds a transcript's exons in reading order, and its canonical translation.
@@ -107,7 +108,7 @@ func readExon(scan func(...any) error) (int64, *Exon, error) {
 	err := scan(&e.ID, &stable, &e.Version, &e.sequence, &e.start, &e.end, &e.strand, &e.Phase, &e.EndPhase,
 		&e.Constitutive)
 
-	e.StableID = value(stable)
+	e.StableID = sqltext.OrEmpty(stable)
 	return e.ID, e, err
 }
 
@@ -124,7 +125,7 @@ func (t *Track) addTranslations(ctx context.Context, transcripts []int64, byID m
 			if err := scan(&id, &stable, &l.Version, &l.start, &l.end, &l.first, &l.last); err != nil {
 				return err
 			}
-			l.StableID = value(stable)
+			l.StableID = sqltext.OrEmpty(stable)
 			if s := byID[id]; s != nil {
 				s.Translation = l
 			}

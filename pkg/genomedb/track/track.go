@@ -135,10 +135,3 @@ func each[T any](ctx context.Context, t *Track, table, text, more string, args [
 
 // placeholders are n placeholders.
 func placeholders(n int) string { return "?" + strings.Repeat(",?", n-1) }
-
-func value(s *string) string {
-	if s == nil {
-		return ""
-	}
-	return *s
-}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"strings"
 	"unsafe"
+
+	"mirrornet/pkg/genomedb/internal/sqltext"
 )
 
 // Transcript is a row of the transcript table.
@@ -44,7 +46,8 @@ func (x *Transcript) span() (start, end int64) { return x.start, x.end }
 
 func (x *Transcript) size() int64 {
 	return int64(unsafe.Sizeof(*x)) + x.Havana.size() + 2*textSize(x.Tags...) +
-		textSize(x.StableID, x.Biotype, x.Source, value(x.Description), x.Name, x.CCDS, x.Parent, x.Support, x.RefSeq) +
+		textSize(x.StableID, x.Biotype, x.Source, sqltext.OrEmpty(x.Description), x.Name, x.CCDS, x.Parent, x.Support,
+			x.RefSeq) +
 		textSize(x.Gene.StableID, x.Gene.Name, x.Gene.Biotype)
 }
 
@@ -95,8 +98,8 @@ func (t *Track) loadTranscripts(ctx context.Context, c condition) ([]*Transcript
 				return err
 			}
 
-			x.StableID, x.Name, x.Analysis = value(stable), value(label), t.Words.Analysis(x.analysis)
-			x.Gene = Owner{value(gene), value(name), value(biotype)}
+			x.StableID, x.Name, x.Analysis = sqltext.OrEmpty(stable), sqltext.OrEmpty(label), t.Words.Analysis(x.analysis)
+			x.Gene = Owner{sqltext.OrEmpty(gene), sqltext.OrEmpty(name), sqltext.OrEmpty(biotype)}
 			if x.Source == "" {
 				x.Source = "ensembl"
 			}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 )
 
 // Words holds the lookup tables of a database.
@@ -52,7 +53,7 @@ func readWords(ctx context.Context, db *genomedb.Database) (*Words, error) {
 				var a Analysis
 				err := scan(&id, &a.Logic, &a.GFF)
 				w.analyses[id] = a
-				w.byLogic[fold(a.Logic)] = id
+				w.byLogic[sqltext.Fold(a.Logic)] = id
 				return err
 			})
 		if err != nil {
@@ -65,7 +66,7 @@ func readWords(ctx context.Context, db *genomedb.Database) (*Words, error) {
 			func(scan func(...any) error) error {
 				var kind, name, term string
 				err := scan(&kind, &name, &term)
-				w.terms[kind+" "+fold(name)] = term
+				w.terms[kind+" "+sqltext.Fold(name)] = term
 				return err
 			})
 		if err != nil {
@@ -87,7 +88,7 @@ func readWords(ctx context.Context, db *genomedb.Database) (*Words, error) {
 	return w, w.readNames(ctx, db, "external_db",
 		"SELECT external_db_id, db_name FROM {external_db} ORDER BY external_db_id", func(id int64, name string) {
 			w.names[id] = name
-			w.external[fold(name)] = append(w.external[fold(name)], id)
+			w.external[sqltext.Fold(name)] = append(w.external[sqltext.Fold(name)], id)
 		})
 }
 
@@ -110,13 +111,10 @@ func (w *Words) Analysis(id int64) Analysis { return w.analyses[id] }
 
 // AnalysisID finds an analysis by its logic_name.
 func (w *Words) AnalysisID(logic string) (id int64, ok bool) {
-	id, ok = w.byLogic[fold(logic)]
+	id, ok = w.byLogic[sqltext.Fold(logic)]
 	return id, ok
 }
 
 // Term is the Sequence Ontology's term for a gene's or transcript's biotype,
 // or "".
-func (w *Words) Term(object, biotype string) string { return w.terms[object+" "+fold(biotype)] }
-
-// fold normalizes case and trailing spaces, as the databases do when they compare text.
-func fold(s string) string { return strings.ToLower(strings.TrimRight(s, " ")) }
+func (w *Words) Term(object, biotype string) string { return w.terms[object+" "+sqltext.Fold(biotype)] }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 )
 
 // AlleleEffect is the stored effect of one alternative allele on one transcript.
@@ -49,7 +50,8 @@ func (r *Reader) AlleleEffects(ctx context.Context, sites []int64) (map[int64][]
 				&e.CDS[1], &e.Protein[0], &e.Protein[1], &e.HGVSGenomic, &e.HGVSTranscript, &e.HGVSProtein,
 				&e.SIFT.Label, &sift, &e.PolyPhen.Label, &polyphen)
 			e.Reference, e.Alternative = alleles(bases, codons, peptides)
-			e.Terms, e.SIFT.Score, e.PolyPhen.Score = split(cmp.Or(terms, "sequence_variant")), number(sift), number(polyphen)
+			e.Terms, e.SIFT.Score, e.PolyPhen.Score = sqltext.Split(cmp.Or(terms, "sequence_variant")), number(sift),
+				number(polyphen)
 			out[site] = append(out[site], e)
 			return err
 		})

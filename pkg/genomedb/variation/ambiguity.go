@@ -1,8 +1,9 @@
 package variation
 
 import (
-	"slices"
 	"strings"
+
+	"mirrornet/pkg/internal/lists"
 )
 
 // ambiguities maps sets of bases to IUPAC codes.
@@ -22,6 +23,5 @@ func Ambiguity(alleles string) string {
 		}
 		all = append(all, a)
 	}
-	slices.Sort(all)
-	return ambiguities[strings.ToUpper(strings.Join(slices.Compact(all), ""))]
+	return ambiguities[strings.ToUpper(strings.Join(lists.SortedSet(all), ""))]
 }

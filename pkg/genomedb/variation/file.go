@@ -7,7 +7,9 @@ import (
 
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 	"mirrornet/pkg/genomedb/internal/vcfstore"
+	"mirrornet/pkg/internal/lists"
 )
 
 // fileReader reads variants from a VCF file. The other tables of such a database are empty.
@@ -113,7 +115,7 @@ func (f fileReader) site(ctx context.Context, v *vcfstore.Variant) (*Site, error
 	site.MinorAllele, site.Frequency = details.MinorAllele, details.MinorFrequency
 
 	terms, err := f.consequences(ctx, v)
-	site.Consequences = split(terms)
+	site.Consequences = sqltext.Split(terms)
 	return site, err
 }
 
@@ -222,18 +224,18 @@ func (f fileReader) known(ctx context.Context, places []vcfstore.Variant) (*Know
 				Alleles: v.AlleleString(), Ancestral: details.Ancestral, Consequences: terms, Class: v.Class})
 		}
 
-		k.Clinical = appendNew(k.Clinical, details.Clinical...)
-		k.Evidence = appendNew(k.Evidence, details.Evidence...)
+		k.Clinical = lists.AppendNew(k.Clinical, details.Clinical...)
+		k.Evidence = lists.AppendNew(k.Evidence, details.Evidence...)
 
 		if k.Frequency == nil {
 			k.MinorAllele, k.Frequency, k.Count = details.MinorAllele, details.MinorFrequency, details.MinorCount
 			minorIsDerived = details.MinorIsDerived
 		}
 		if v.Failed != "" {
-			k.Failed = appendNew(k.Failed, "Variant failed the filter "+v.Failed)
+			k.Failed = lists.AppendNew(k.Failed, "Variant failed the filter "+v.Failed)
 		}
 		for _, name := range v.Names[1:] {
-			k.Synonyms = appendNew(k.Synonyms, Synonym{name, v.File.Name})
+			k.Synonyms = lists.AppendNew(k.Synonyms, Synonym{name, v.File.Name})
 		}
 	}
 
@@ -257,14 +259,4 @@ func covers(a, b *vcfstore.Variant) bool {
 		return !slices.ContainsFunc(b.Alleles, func(allele string) bool { return !slices.Contains(a.Alleles, allele) })
 	}
 	return hasAll(a, b) && (a.ID < b.ID || !hasAll(b, a))
-}
-
-// appendNew appends the values that list lacks.
-func appendNew[T comparable](list []T, values ...T) []T {
-	for _, value := range values {
-		if !slices.Contains(list, value) {
-			list = append(list, value)
-		}
-	}
-	return list
 }

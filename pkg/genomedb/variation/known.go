@@ -10,7 +10,9 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 	"mirrornet/pkg/genomedb/internal/variantstore"
+	"mirrornet/pkg/internal/lists"
 )
 
 // Known is a named variant with its details and all its locations.
@@ -177,7 +179,7 @@ func (r *Reader) WithIDs(ctx context.Context, ids []int64) ([]*Known, error) {
 
 // knownByID reads variants with all their details. It sorts ids.
 func (r *Reader) knownByID(ctx context.Context, ids []int64) (map[int64]*Known, error) {
-	variants, err := r.variantsWithIDs(ctx, sorted(ids))
+	variants, err := r.variantsWithIDs(ctx, lists.SortedSet(ids))
 	if err != nil {
 		return nil, err
 	}
@@ -203,7 +205,7 @@ func (r *Reader) describe(ctx context.Context, variants []*variantstore.Variant)
 		}
 
 		byID[v.ID] = &Known{ID: v.ID, Name: v.Name, Source: from.name, Somatic: v.Somatic,
-			Class: names.attributes[v.Class], Clinical: split(v.Clinical), Evidence: names.evidence(v.Evidence),
+			Class: names.attributes[v.Class], Clinical: sqltext.Split(v.Clinical), Evidence: names.evidence(v.Evidence),
 			SourceDescription: optional(from.description.String, from.description.Valid),
 			MinorAllele:       optional(v.MinorAllele.String, v.MinorAllele.Valid),
 			Frequency:         optional(v.MinorFrequency.Float64, v.MinorFrequency.Valid),
@@ -280,11 +282,6 @@ func optional[T any](value T, valid bool) *T {
 		return nil
 	}
 	return new(value)
-}
-
-func sorted(ids []int64) []int64 {
-	slices.Sort(ids)
-	return slices.Compact(ids)
 }
 
 // correctedStart corrects the start of an insertion that a patch has moved.

@@ -3,6 +3,8 @@ package variation
 import (
 	"context"
 	"strconv"
+
+	"mirrornet/pkg/internal/lists"
 )
 
 // CitedByPMID returns the IDs of the variants that a PubMed publication cites, for use with [Reader.WithIDs]. If
@@ -38,5 +40,5 @@ func (r *Reader) citedBy(ctx context.Context, column string, value any) (variant
 			variants = append(variants, variant)
 			return err
 		})
-	return sorted(variants), true, err
+	return lists.SortedSet(variants), true, err
 }

@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/internal/variantstore"
 	"mirrornet/pkg/genomedb/scan"
+	"mirrornet/pkg/internal/lists"
 )
 
 // variantsNamed returns the variants that have one of the names, ignoring case.
@@ -218,6 +219,6 @@ func selectPlace(ctx context.Context, db *genomedb.Database, p *assembly.Place, 
 	}
 
 	return scan.Rows(ctx, db, p, q, read, func(batch []*variantstore.Feature) error {
-		return eachOf(batch, func(f *variantstore.Feature) error { return each(*f) })
+		return lists.Each(batch, func(f *variantstore.Feature) error { return each(*f) })
 	})
 }

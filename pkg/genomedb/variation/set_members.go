@@ -3,9 +3,9 @@ package variation
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/lists"
 )
 
 // SetNames returns the short names of variant sets by ID. A missing short name is "".
@@ -36,9 +36,7 @@ func (r *Reader) SetsOf(ctx context.Context, kind SiteKind, variants []int64) (m
 	for variant, list := range sets {
 		for i := 0; i < len(list); i++ { // the list grows during the loop
 			for _, parent := range parents[list[i]] {
-				if !slices.Contains(list, parent) {
-					list = append(list, parent)
-				}
+				list = lists.AppendNew(list, parent)
 			}
 		}
 		sets[variant] = list

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 	"mirrornet/pkg/genomedb/scan"
 )
 
@@ -99,7 +100,7 @@ func shortSite(f *locatedFeature) *Site {
 	alleles := strings.Split(withoutEmptyAlleles(f.Alleles), "/")
 
 	return &Site{Located: f.at, ID: f.ID, VariantID: f.VariantID, Name: f.Name, Source: f.source,
-		Reference: alleles[0], Alternatives: alleles[1:], Consequences: split(f.Consequences), Clinical: f.Clinical,
+		Reference: alleles[0], Alternatives: alleles[1:], Consequences: sqltext.Split(f.Consequences), Clinical: f.Clinical,
 		MinorAllele: optional(f.MinorAllele.String, f.MinorAllele.Valid),
 		Frequency:   optional(f.MinorFrequency.Float64, f.MinorFrequency.Valid)}
 }

@@ -7,6 +7,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 )
 
 // KnownStructural is a named structural variant with its details.
@@ -82,7 +83,7 @@ func eachStructural[T any](ctx context.Context, db *genomedb.Database, where str
 		if err != nil {
 			return err
 		}
-		k.Clinical = split(clinical)
+		k.Clinical = sqltext.Split(clinical)
 		if study != nil {
 			k.Study = &y
 		}

@@ -7,6 +7,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/internal/partialindex"
+	"mirrornet/pkg/internal/boolean"
 )
 
 // Effect is the effect of a variant on a transcript.
@@ -59,10 +60,7 @@ func (r *Reader) effects(ctx context.Context, s effectSearch) ([]*Effect, error)
 		return nil, err
 	}
 
-	most := 0
-	if s.somatic {
-		most = 1
-	}
+	most := boolean.Int(s.somatic)
 
 	var hint, coding string
 	if s.coding {

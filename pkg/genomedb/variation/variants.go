@@ -6,7 +6,9 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 	"mirrornet/pkg/genomedb/scan"
+	"mirrornet/pkg/internal/lists"
 )
 
 // Variant is a variant at one location.
@@ -63,22 +65,13 @@ func (r *Reader) EachVariant(ctx context.Context, s assembly.Slice, f Filter, ea
 		}
 
 		v := &Variant{ID: found.ID, Located: found.at, Name: found.Name, Source: found.source,
-			Alleles: withoutEmptyAlleles(found.Alleles), Consequence: consequence, Clinical: split(found.Clinical),
+			Alleles: withoutEmptyAlleles(found.Alleles), Consequence: consequence, Clinical: sqltext.Split(found.Clinical),
 			Frequency: optional(found.MinorFrequency.Float64, found.MinorFrequency.Valid)}
 		if !s.Forward() {
 			v.Strand = -v.Strand
 		}
 		return each(v)
 	})
-}
-
-func eachOf[T any](batch []T, each func(T) error) error {
-	for _, v := range batch {
-		if err := each(v); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // listed reports whether a comma-separated list contains id.
@@ -90,13 +83,6 @@ func listed(list string, id int64) bool {
 		}
 	}
 	return false
-}
-
-func split(list string) []string {
-	if list == "" {
-		return nil
-	}
-	return strings.Split(list, ",")
 }
 
 // number parses a single-precision column from its decimal text, because drivers convert such columns
@@ -172,7 +158,7 @@ func (r *Reader) EachStructural(ctx context.Context, s assembly.Slice, somatic b
 			}
 			v.Located, keep = p.Carry(at.Start, at.End, strand)
 			return v, at, keep && (probe == 0 || class != probe), nil
-		}, func(batch []*Structural) error { return eachOf(batch, each) })
+		}, func(batch []*Structural) error { return lists.Each(batch, each) })
 		if err != nil {
 			return err
 		}

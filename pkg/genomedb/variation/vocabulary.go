@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 )
 
 // vocabulary holds the small tables that variants refer to by ID.
@@ -51,7 +52,7 @@ func readVocabulary(ctx context.Context, db *genomedb.Database) (*vocabulary, er
 
 // evidence returns the names for a comma-separated list of attribute IDs. An unknown ID has the name "".
 func (v *vocabulary) evidence(ids string) []string {
-	names := split(ids)
+	names := sqltext.Split(ids)
 	for i, text := range names {
 		id, _ := strconv.ParseInt(text, 10, 64)
 		names[i] = v.attributes[id]

@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/internal/genestore"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 	"mirrornet/pkg/genomedb/variation"
 	"mirrornet/pkg/genomedb/vepcache/storable"
 )
@@ -56,11 +57,11 @@ func (b *builder) transcript(v storable.Value) (*annotation.Transcript, error) {
 		Canonical:  v.Get("is_canonical").True(),
 		BAMEdit:    b.text(v.Get("_bam_edit_status")),
 		CCDS:       b.text(v.Get("_ccds")),
-		RefSeq:     split(b.text(v.Get("_refseq"))),
-		SwissProt:  split(b.text(v.Get("_swissprot"))),
-		TrEMBL:     split(b.text(v.Get("_trembl"))),
-		UniParc:    split(b.text(v.Get("_uniparc"))),
-		Isoform:    split(b.text(v.Get("_uniprot_isoform"))),
+		RefSeq:     sqltext.Split(b.text(v.Get("_refseq"))),
+		SwissProt:  sqltext.Split(b.text(v.Get("_swissprot"))),
+		TrEMBL:     sqltext.Split(b.text(v.Get("_trembl"))),
+		UniParc:    sqltext.Split(b.text(v.Get("_uniparc"))),
+		Isoform:    sqltext.Split(b.text(v.Get("_uniprot_isoform"))),
 	}
 
 	if b.refseq && t.Collection != "Ensembl" {

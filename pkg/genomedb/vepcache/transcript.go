@@ -3,10 +3,10 @@ package vepcache
 import (
 	"context"
 	"slices"
-	"strings"
 	"unsafe"
 
 	"mirrornet/pkg/genomedb/annotation"
+	"mirrornet/pkg/internal/lists"
 )
 
 // numbered is a feature with its primary key in the source database. The key identifies duplicates, because a feature
@@ -79,12 +79,7 @@ func (c *Cache) oneByName(found []transcript) []transcript {
 
 // distinct removes features with duplicate keys.
 func distinct[T any](list []numbered[T]) []numbered[T] {
-	seen := map[int]bool{}
-	return slices.DeleteFunc(list, func(t numbered[T]) bool {
-		again := seen[t.number]
-		seen[t.number] = true
-		return again
-	})
+	return lists.DistinctBy(list, func(t numbered[T]) int { return t.number })
 }
 
 func before(t, u transcript) bool {
@@ -165,12 +160,4 @@ func fill(g *annotation.Gene, from annotation.Gene) {
 			*pair[0] = *pair[1]
 		}
 	}
-}
-
-// split splits names at commas.
-func split(names string) []string {
-	if names == "" {
-		return nil
-	}
-	return strings.Split(names, ",")
 }

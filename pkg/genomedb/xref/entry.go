@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/sqltext"
 )
 
 // Entry is a cross-reference: a record in an external database.
@@ -71,7 +72,7 @@ func (r Reader) Named(ctx context.Context, name string, database *string) ([]*En
 	if err != nil {
 		return nil, err
 	}
-	if len(out) == 0 && database != nil && fold(*database) == "interpro" && r.DB.HasTable("interpro") {
+	if len(out) == 0 && database != nil && sqltext.Fold(*database) == "interpro" && r.DB.HasTable("interpro") {
 		return r.interpro(ctx, name)
 	}
 	return out, r.synonyms(ctx, out)

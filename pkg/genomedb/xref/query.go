@@ -14,6 +14,5 @@ func matching(column, text, wildcards string) (condition string, arg any) {
 	return column + " = ?", trim(text)
 }
 
-// trim and fold normalize text. The databases ignore trailing spaces and case.
+// trim removes trailing spaces, which the databases ignore.
 func trim(s string) string { return strings.TrimRight(s, " ") }
-func fold(s string) string { return strings.ToLower(trim(s)) }

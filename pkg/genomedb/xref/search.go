@@ -1,7 +1,6 @@
 package xref
 
 import (
-	"cmp"
 	"context"
 	"regexp"
 	"slices"
@@ -9,6 +8,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/internal/lists"
 )
 
 // Hit is a search result.
@@ -64,7 +64,7 @@ func (s *Searcher) named(ctx context.Context, name string, database *string) (ma
 	})
 
 	for kind, ids := range out {
-		out[kind] = unique(ids)
+		out[kind] = lists.SortedSet(ids)
 	}
 	return out, err
 }
@@ -104,7 +104,7 @@ func (s *Searcher) Search(ctx context.Context, name string, database *string, ki
 	}
 	transcripts, err := s.rows(ctx,
 		`SELECT transcript_id, coalesce(gene_id, 0), seq_region_id, coalesce(stable_id, ''), is_current
-		FROM {transcript} WHERE transcript_id IN (%s) ORDER BY transcript_id`, unique(ids))
+		FROM {transcript} WHERE transcript_id IN (%s) ORDER BY transcript_id`, lists.SortedSet(ids))
 	if err != nil {
 		return nil, err
 	}
@@ -184,7 +184,7 @@ func (s *Searcher) genes(ctx context.Context, found []int64, transcripts []row) 
 		through[t.gene] = true
 	}
 	rows, err := s.rows(ctx, `SELECT gene_id, gene_id, seq_region_id, coalesce(stable_id, ''), is_current FROM {gene}
-		WHERE gene_id IN (%s) ORDER BY gene_id`, unique(ids))
+		WHERE gene_id IN (%s) ORDER BY gene_id`, lists.SortedSet(ids))
 	return slices.DeleteFunc(rows, func(r row) bool { return !r.current && !through[r.id] }), err
 }
 
@@ -252,9 +252,4 @@ func (s *Searcher) hits(ctx context.Context, kind string, rows []row) ([]Hit, er
 		}
 	}
 	return append(first, then...), nil
-}
-
-func unique(ids []int64) []int64 {
-	slices.SortFunc(ids, cmp.Compare[int64])
-	return slices.Compact(ids)
 }

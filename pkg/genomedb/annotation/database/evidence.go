@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/internal/variantstore"
+	"mirrornet/pkg/internal/lists"
 )
 
 // groupByID returns the variants that wanted selects, by primary key.
@@ -29,8 +30,7 @@ func groupByID(all []variant, wanted func(*variant) bool) (byID map[int64][]*ann
 		ids = append(ids, v.id)
 	}
 
-	slices.Sort(ids)
-	return byID, slices.Compact(ids)
+	return byID, lists.SortedSet(ids)
 }
 
 // addEvidence queries further tables for the few variants whose flags point to them.
@@ -208,8 +208,7 @@ func classify(k *annotation.Known, claims []*assertion) {
 		}
 	}
 
-	slices.Sort(alleles)
-	k.ClinicalByAllele = strings.Join(slices.Compact(alleles), ";")
+	k.ClinicalByAllele = strings.Join(lists.SortedSet(alleles), ";")
 	k.ClinicalImpact = strings.Join(impact, ";")
 }
 

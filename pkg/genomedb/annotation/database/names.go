@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/feature"
+	"mirrornet/pkg/internal/boolean"
 )
 
 // placed holds the IDs and the location of the transcripts that a name resolves to.
@@ -123,10 +124,7 @@ var (
 // rank returns a transcript's sort key. VEP prefers the lowest.
 func rank(t *annotation.Transcript) []int {
 	no := func(yes bool) int {
-		if yes {
-			return 0
-		}
-		return 1
+		return boolean.Int(!yes)
 	}
 	has := func(code string) bool { _, ok := t.Attribute(code); return ok }
 	level, appris, length := 100, 100, 0

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/lists"
 )
 
 // Homologue is a gene that is related to a query gene. Numbers are text, and an unknown value is empty.
@@ -86,8 +87,7 @@ func Partners(ctx context.Context, r *genomedb.Registry) ([]string, error) {
 		names = append(names, compared...)
 	}
 
-	slices.Sort(names)
-	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == "ancestral_sequences" }), nil
+	return slices.DeleteFunc(lists.SortedSet(names), func(name string) bool { return name == "ancestral_sequences" }), nil
 }
 
 // sortByGene sorts each list, and removes repeated genes. Early files have a pair in both directions.

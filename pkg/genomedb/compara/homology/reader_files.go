@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/internal/homologystore"
+	"mirrornet/pkg/internal/lists"
 )
 
 // fileReader is a [Reader] of the rows of homology files.
@@ -174,8 +175,7 @@ func (f *fileReader) Of(ctx context.Context, genes []string) (map[string][]Homol
 		return found, nil
 	}
 
-	slices.Sort(others)
-	described, err := readGenes(ctx, f.otherCore, slices.Compact(others))
+	described, err := readGenes(ctx, f.otherCore, lists.SortedSet(others))
 
 	for _, list := range found {
 		for i := range list {

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/lists"
 )
 
 // link is a row of exon_transcript.
@@ -64,6 +65,5 @@ func readLinks(ctx context.Context, db *genomedb.Database, transcripts []int64) 
 	slices.SortStableFunc(links, func(a, b link) int {
 		return cmp.Or(cmp.Compare(a.transcript, b.transcript), cmp.Compare(a.rank, b.rank))
 	})
-	slices.Sort(exons)
-	return links, slices.Compact(exons), err
+	return links, lists.SortedSet(exons), err
 }

@@ -10,12 +10,12 @@ import (
 	"io"
 	"net/http"
 	"slices"
-	"strings"
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/internal/linked"
 	"mirrornet/pkg/genomedb/vcf"
+	"mirrornet/pkg/internal/lists"
 	"mirrornet/pkg/words"
 )
 
@@ -194,7 +194,7 @@ func (s *Store) Named(ctx context.Context, name string) (found []Variant, err er
 		}
 
 		for _, v := range all {
-			if slices.ContainsFunc(v.Names, func(n string) bool { return strings.EqualFold(n, name) }) {
+			if lists.ContainsFold(v.Names, name) {
 				found = append(found, v)
 			}
 		}

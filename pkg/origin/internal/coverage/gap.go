@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/batch"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/lists"
 )
 
 // Gap tells what the local data lacks for one request. The zero value means that the response is complete.
@@ -96,8 +97,7 @@ func (c *Coverage) After(e *ensembl.Endpoint, call ensembl.Call, trace *genomedb
 	for _, name := range reads.LackingOptions {
 		gap.Lacking = append(gap.Lacking, "option:"+name)
 	}
-	slices.Sort(gap.Lacking)
-	gap.Lacking = slices.Compact(gap.Lacking)
+	gap.Lacking = lists.SortedSet(gap.Lacking)
 	return gap
 }
 

@@ -19,7 +19,7 @@ type Get func(ctx context.Context, target string) (status int, body []byte)
 func Survey(ctx context.Context, get Get, genome *genomedb.Registry) (map[string]Species, map[string]bool, error) {
 	known, absent := map[string]Species{}, map[string]bool{}
 
-	for _, target := range lists(genome) {
+	for _, target := range speciesLists(genome) {
 		if err := readList(ctx, get, target, known); err != nil {
 			return nil, nil, err
 		}
@@ -43,8 +43,8 @@ func Survey(ctx context.Context, get Get, genome *genomedb.Registry) (map[string
 	return known, absent, nil
 }
 
-// lists returns the targets that list the divisions of genome's species.
-func lists(genome *genomedb.Registry) []string {
+// speciesLists returns the targets that list the divisions of genome's species.
+func speciesLists(genome *genomedb.Registry) []string {
 	targets := []string{"/info/species"}
 
 	for _, s := range genome.Species() {

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"mirrornet/pkg/internal/lists"
 )
 
 // wordIndex lists the genes of each word of the descriptions. It names a gene by its rank, so a search can stop at the
@@ -152,9 +154,7 @@ func (ix *Index) termsOf(text string) (terms []term) {
 		}
 
 		isTelling = isTelling || (len(word) >= shortestTelling && strings.Trim(word, "0123456789") != "")
-		if !slices.Contains(terms, t) {
-			terms = append(terms, t)
-		}
+		terms = lists.AppendNew(terms, t)
 	}
 
 	if !isTelling {

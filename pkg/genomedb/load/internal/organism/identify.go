@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/pkg/genomedb/load/internal/fastatext"
 	"mirrornet/pkg/genomedb/load/internal/gff"
+	"mirrornet/pkg/internal/lists"
 )
 
 // Clues is what the user and the files say about a genome. The user's word wins.
@@ -142,8 +143,7 @@ func (id *Identity) addUsualNames(c Clues, known species, written string) {
 	for i, alias := range id.Aliases {
 		id.Aliases[i] = strings.ToLower(alias)
 	}
-	slices.Sort(id.Aliases)
-	id.Aliases = slices.Compact(id.Aliases)
+	id.Aliases = lists.SortedSet(id.Aliases)
 }
 
 // WithLongName returns the identity under its LongName, for data in which Name means another genome.
