@@ -7,6 +7,7 @@
 package ensembl
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -152,27 +153,13 @@ type Limits struct {
 
 // WithDefaults fills in zero fields.
 func (l Limits) WithDefaults() Limits {
-	if l.Sequence == 0 {
-		l.Sequence = 10_000_000
-	}
-	if l.Overlap == 0 {
-		l.Overlap = 5_000_000
-	}
-	if l.Alignment == 0 {
-		l.Alignment = 10_000_000
-	}
-	if l.Post == 0 {
-		l.Post = 1000
-	}
-	if l.PostSequence == 0 {
-		l.PostSequence = 50
-	}
-	if l.PostVEP == 0 {
-		l.PostVEP = 200
-	}
-	if l.StructuralVariant == 0 {
-		l.StructuralVariant = 10_000_000
-	}
+	l.Sequence = cmp.Or(l.Sequence, 10_000_000)
+	l.Overlap = cmp.Or(l.Overlap, 5_000_000)
+	l.Alignment = cmp.Or(l.Alignment, 10_000_000)
+	l.Post = cmp.Or(l.Post, 1000)
+	l.PostSequence = cmp.Or(l.PostSequence, 50)
+	l.PostVEP = cmp.Or(l.PostVEP, 200)
+	l.StructuralVariant = cmp.Or(l.StructuralVariant, 10_000_000)
 	return l
 }
 

@@ -1,6 +1,9 @@
 package genome
 
-import "strings"
+import (
+	"cmp"
+	"strings"
+)
 
 // standard is NCBI's table 1, codons in the order TTT TTC TTA TTG TCT … GGG.
 const standard = "FFLLSSSSYY**CC*WLLLLPPPPHHQQRRRRIIIMTTTTNNKKSSRRVVVVAAAADDEEGGGG"
@@ -49,9 +52,7 @@ type CodonTable struct {
 // Codons returns the NCBI codon table with the given ID. ID 0 means the standard code. The table is shared and must not
 // be modified.
 func Codons(id int) (*CodonTable, bool) {
-	if id == 0 {
-		id = 1
-	}
+	id = cmp.Or(id, 1)
 	t, ok := codonTables[id]
 	return t, ok
 }

@@ -1,6 +1,7 @@
 package genomedb
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -61,9 +62,7 @@ func OpenFollower(ctx context.Context, c FollowConfig) (*Follower, error) {
 	if f.logger == nil {
 		f.logger = slog.New(slog.DiscardHandler)
 	}
-	if f.Every == 0 {
-		f.Every = 250 * time.Millisecond
-	}
+	f.Every = cmp.Or(f.Every, 250*time.Millisecond)
 
 	f.seen = f.statWatchedFile()
 	current, err := openAfter(ctx, c.Config, f.pool, nil)

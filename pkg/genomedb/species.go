@@ -86,14 +86,9 @@ func (r *Registry) readSpecies(ctx context.Context, logger *slog.Logger) error {
 	}
 
 	for _, s := range r.species {
-		for kind := range s.databases {
-			s.Groups = append(s.Groups, kind)
-		}
+		s.Groups = slices.AppendSeq(s.Groups, maps.Keys(s.databases))
 		slices.SortFunc(s.Groups, func(a, b string) int {
-			if d := groupRank(a) - groupRank(b); d != 0 {
-				return d
-			}
-			return strings.Compare(a, b)
+			return cmp.Or(groupRank(a)-groupRank(b), strings.Compare(a, b))
 		})
 		slices.Sort(s.Aliases)
 		s.Aliases = slices.Compact(s.Aliases)

@@ -1,6 +1,7 @@
 package origin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -206,9 +207,7 @@ func (h *Handler) joinCatalogues(local *state, cov *coverage.Coverage) *apispec.
 	if cov.Complete.Release != "" {
 		c.Release = cov.Complete.Release
 	}
-	if c.Data == "" {
-		c.Data = h.fallback.data
-	}
+	c.Data = cmp.Or(c.Data, h.fallback.data)
 
 	c.SpeciesReleases, c.OtherReleases = map[string]string{}, slices.Clone(cov.Complete.OtherReleases)
 	for _, species := range local.genome.Species() {

@@ -84,8 +84,7 @@ func readBody(r *http.Request, spec *apispec.Body) (map[string]json.RawMessage, 
 
 	b, err := io.ReadAll(http.MaxBytesReader(nil, r.Body, MaxBody))
 	if err != nil {
-		var tooLong *http.MaxBytesError
-		if errors.As(err, &tooLong) {
+		if errors.As(err, new(*http.MaxBytesError)) {
 			return nil, errTooLong
 		}
 		return nil, ensembl.BadRequest("The POST body ended before its stated length")
@@ -179,8 +178,7 @@ func parseBody(b []byte) (map[string]json.RawMessage, error) {
 	}
 	var body map[string]json.RawMessage
 	if err := json.Unmarshal(b, &body); err != nil {
-		var syntax *json.SyntaxError
-		if errors.As(err, &syntax) {
+		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
 			return nil, ensembl.BadRequest("The POST body is not JSON, from byte %d on: %s", syntax.Offset, syntax)
 		}
 		return nil, ensembl.BadRequest("The POST body must be a JSON object, such as {\"ids\": [\"…\"]}")

@@ -19,8 +19,7 @@ import (
 var lineBuffers = sync.Pool{New: func() any { return newLineBuffer(1) }}
 
 func newLineBuffer(scale int) *[]byte {
-	buffer := make([]byte, 0, scale*lineBufferSize)
-	return &buffer
+	return new(make([]byte, 0, scale*lineBufferSize))
 }
 
 // worker computes the results of one group at a time.

@@ -1,6 +1,7 @@
 package origin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -100,12 +101,8 @@ type Config struct {
 }
 
 func (cfg *Config) setDefaults() {
-	if cfg.Workers == 0 {
-		cfg.Workers = 4 * runtime.GOMAXPROCS(0)
-	}
-	if cfg.MaxBodies == 0 {
-		cfg.MaxBodies = 256 << 20
-	}
+	cfg.Workers = cmp.Or(cfg.Workers, 4*runtime.GOMAXPROCS(0))
+	cfg.MaxBodies = cmp.Or(cfg.MaxBodies, 256<<20)
 	if cfg.MaxConcurrent == 0 && cfg.Upstream != nil { // most of them only wait in the upstream's queue
 		cfg.MaxConcurrent = 8192
 		if cfg.Budget != nil {
@@ -115,12 +112,8 @@ func (cfg *Config) setDefaults() {
 	if cfg.Budget == nil {
 		cfg.Budget = NewBudget(cfg.MaxBodies)
 	}
-	if cfg.MaxConcurrent == 0 {
-		cfg.MaxConcurrent = 512
-	}
-	if cfg.Timeout == 0 {
-		cfg.Timeout = 30 * time.Second
-	}
+	cfg.MaxConcurrent = cmp.Or(cfg.MaxConcurrent, 512)
+	cfg.Timeout = cmp.Or(cfg.Timeout, 30*time.Second)
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -187,12 +180,8 @@ func New(cfg Config) (*Handler, error) {
 // Catalogue returns the validated catalogue for cfg. Only cfg.Modules is required.
 func Catalogue(cfg Config) (*apispec.Catalogue, error) {
 	c := &apispec.Catalogue{Title: cfg.Title, Version: cfg.Version, Release: cfg.Release}
-	if c.Title == "" {
-		c.Title = "Ensembl REST API"
-	}
-	if c.Version == "" {
-		c.Version = ensembl.Version
-	}
+	c.Title = cmp.Or(c.Title, "Ensembl REST API")
+	c.Version = cmp.Or(c.Version, ensembl.Version)
 	c.Offline = cfg.Offline
 	if cfg.UpstreamHost != "" {
 		c.Upstream = &apispec.Upstream{Host: cfg.UpstreamHost, NoForward: cfg.NoForward,

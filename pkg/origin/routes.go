@@ -1,6 +1,7 @@
 package origin
 
 import (
+	"cmp"
 	"net/http"
 	"net/http/pprof"
 	"runtime/debug"
@@ -239,9 +240,7 @@ func (r *recorder) WriteHeader(status int) {
 
 func (r *recorder) Write(b []byte) (int, error) {
 	r.resumeWriteTimeout()
-	if r.status == 0 {
-		r.status = http.StatusOK
-	}
+	r.status = cmp.Or(r.status, http.StatusOK)
 	n, err := r.ResponseWriter.Write(b)
 	r.bytes += int64(n)
 	return n, err

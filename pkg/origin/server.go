@@ -1,6 +1,7 @@
 package origin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -53,9 +54,7 @@ func Listen(cfg ServeConfig) (*Server, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	if cfg.Drain == 0 {
-		cfg.Drain = 10 * time.Second
-	}
+	cfg.Drain = cmp.Or(cfg.Drain, 10*time.Second)
 	s := &Server{cfg: cfg, sockets: new(sockets.Set), connections: new(sockets.Connections)}
 	if cfg.Systemd {
 		if err := s.sockets.Inherit(); err != nil {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sort"
 	"strings"
 )
 
@@ -141,11 +140,7 @@ func (r Report) String() string {
 			name, c.Held, c.Strict, c.Total, 100*c.Share(), c.FullHeld, c.Full)
 	}
 	for _, by := range []map[string]*Count{r.Endpoints, r.Formats, r.Groups} {
-		names := make([]string, 0, len(by))
-		for n := range by {
-			names = append(names, n)
-		}
-		sort.Strings(names)
+		names := slices.Sorted(maps.Keys(by))
 		for _, n := range names {
 			line(n, *by[n])
 		}

@@ -1,6 +1,7 @@
 package info
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -145,10 +146,7 @@ func externalDBs(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 		return ensembl.Answer{}, err
 	}
 
-	filter := c.Query.Get("filter")
-	if filter == "" {
-		filter = "%"
-	}
+	filter := cmp.Or(c.Query.Get("filter"), "%")
 
 	feature := ""
 	if c.Query.Has("feature") {

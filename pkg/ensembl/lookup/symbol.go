@@ -79,8 +79,7 @@ func servePostSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer, error
 		return ensembl.Answer{}, ensembl.BadRequest("POST body must contain 'symbols' key with array of values")
 	}
 	found, err := findSymbols(ctx, c, labels)
-	var refused *ensembl.Error
-	if errors.As(err, &refused) { // an unknown species has no symbols
+	if errors.As(err, new(*ensembl.Error)) { // an unknown species has no symbols
 		return ensembl.Answer{Value: map[string]*entry{}}, nil
 	}
 	if err != nil {

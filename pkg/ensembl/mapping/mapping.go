@@ -2,6 +2,7 @@ package mapping
 
 import (
 	"context"
+	"encoding/json"
 	"regexp"
 	"strconv"
 
@@ -201,7 +202,7 @@ func (m maybe) MarshalJSON() ([]byte, error) {
 	if m.place == nil {
 		return []byte("{}"), nil
 	}
-	return marshal(m.place)
+	return json.Marshal(m.place)
 }
 
 func pairs(parts []feature.Mapping, t *feature.Transcript, kind string) []pair {

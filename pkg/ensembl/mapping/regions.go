@@ -2,7 +2,6 @@ package mapping
 
 import (
 	"context"
-	"encoding/json"
 	"strconv"
 
 	"mirrornet/pkg/ensembl"
@@ -119,5 +118,3 @@ func (s strand) MarshalJSON() ([]byte, error) {
 func side(s assembly.Slice) stretchOf {
 	return stretchOf{s.On.System.Version, s.On.System.Name, s.End, s.On.Name, s.Start, strand{value: s.Strand}}
 }
-
-func marshal(v any) ([]byte, error) { return json.Marshal(v) }

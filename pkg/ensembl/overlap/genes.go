@@ -21,8 +21,7 @@ func genes(ctx context.Context, q *query) ([]Feature, error) {
 	}
 	f := q.filter()
 	if q.Query.Has("source") {
-		s := q.one("source")
-		f.Source = &s
+		f.Source = new(q.one("source"))
 	}
 	found, err := t.Genes(ctx, f)
 	if err != nil {

@@ -118,10 +118,7 @@ func appendAttributes(b []byte, term Term, fields []gff3Field) []byte {
 		switch key {
 		case "id":
 			key = "ID"
-			prefix := term.Prefix
-			if prefix == "" {
-				prefix = term.Name + ":"
-			}
+			prefix := cmp.Or(term.Prefix, term.Name+":")
 			if term.IDIsName {
 				key, prefix = "Name", ""
 			}

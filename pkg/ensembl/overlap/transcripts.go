@@ -64,10 +64,7 @@ func (t *transcript) Place() *Place { return &t.place }
 func (t *transcript) Label() string { return t.StableID }
 
 func (t *transcript) Term() Term {
-	term := t.term
-	if term == "" {
-		term = "transcript"
-	}
+	term := cmp.Or(t.term, "transcript")
 	return Term{Name: term, Source: t.Analysis.GFF, Prefix: "transcript:", Parent: "gene:"}
 }
 

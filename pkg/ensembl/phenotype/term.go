@@ -24,8 +24,7 @@ func serveAccession(ctx context.Context, c ensembl.Call) (ensembl.Answer, error)
 			return ensembl.Answer{}, err
 		}
 		t, err := terms.Find(ctx, asked)
-		var refused *ensembl.Error
-		if errors.As(err, &refused) { // an unknown term has no children
+		if errors.As(err, new(*ensembl.Error)) { // an unknown term has no children
 			return ensembl.Answer{}, nil
 		}
 		if err != nil {

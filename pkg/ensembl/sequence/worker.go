@@ -85,8 +85,7 @@ func newTrim(start, end string) trim {
 	t := trim{start: integer(start), wanted: isTrue(start) || isTrue(end)}
 	t.before = isTrue(start) && t.start == 0
 	if end != "" {
-		n := integer(end)
-		t.end = &n
+		t.end = new(integer(end))
 	}
 	return t
 }

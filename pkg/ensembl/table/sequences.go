@@ -1,6 +1,7 @@
 package table
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -52,10 +53,7 @@ func (s *sequenceCell) fill(ctx context.Context, from *genetable.Sequences, row 
 
 // readType prepares a request for FASTA.
 func (r *request) readType(c ensembl.Call) error {
-	name := strings.TrimSpace(batch.Option(c, "type"))
-	if name == "" {
-		name = typeParam.Default
-	}
+	name := cmp.Or(strings.TrimSpace(batch.Option(c, "type")), typeParam.Default)
 
 	product, known := products[strings.ToLower(name)]
 	if !known {

@@ -3,6 +3,7 @@ package vep
 import (
 	"context"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"mirrornet/pkg/effect"
@@ -72,7 +73,7 @@ func (m *module) getRegion(ctx context.Context, c ensembl.Call) (ensembl.Answer,
 		}
 	}
 
-	columns := []string{on.Name, itoa(v.Start), itoa(v.End), allele, itoa(v.strand)}
+	columns := []string{on.Name, strconv.Itoa(v.Start), strconv.Itoa(v.End), allele, strconv.Itoa(v.strand)}
 	w := newWorker(q)
 	w.reader.add(w.reader.readVEP(join(columns), columns))
 	return w.respond(ctx)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"mirrornet/pkg/genomedb/annotation"
@@ -123,8 +124,7 @@ func (r *reader) lookUpReference(ctx context.Context, name string) (hgvsReferenc
 func (r *reader) transcriptsNamed(ctx context.Context, name string) ([]annotation.Placed, error) {
 	found, err := r.transcripts.Named(ctx, name)
 
-	var omitted *database.Omitted
-	if errors.As(err, &omitted) {
+	if omitted, ok := errors.AsType[*database.Omitted](err); ok {
 		return nil, invalid("%s", omitted.Error())
 	}
 	return found, err
@@ -171,7 +171,7 @@ func versionedID(t annotation.Placed, name string) string {
 	for i, id := range ids {
 		held := id
 		if versions[i] > 0 {
-			held += "." + itoa(versions[i])
+			held += "." + strconv.Itoa(versions[i])
 		}
 
 		// Elsewhere a dot need not begin a version: AT1G01010.2 is a transcript of the gene AT1G01010.

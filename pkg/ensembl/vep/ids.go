@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strconv"
 
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/ensembl"
@@ -14,8 +13,6 @@ import (
 	"mirrornet/pkg/genomedb/holdings"
 	"mirrornet/pkg/genomedb/variation"
 )
-
-func itoa(n int) string { return strconv.Itoa(n) }
 
 // idLookup holds the variants found for a list of IDs.
 type idLookup struct {

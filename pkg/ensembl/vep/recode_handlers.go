@@ -1,6 +1,7 @@
 package vep
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -214,9 +215,7 @@ func (m *module) recoder(ctx context.Context, c ensembl.Call) (*recoder, error) 
 	if several, _, err := batch.List(c, "fields", 100); err == nil && len(several) > 0 {
 		fields = strings.Join(several, ",")
 	}
-	if fields == "" {
-		fields = defaultFields
-	}
+	fields = cmp.Or(fields, defaultFields)
 	for field := range strings.SplitSeq(fields, ",") {
 		r.fields = append(r.fields, strings.ToLower(strings.TrimSpace(field)))
 	}

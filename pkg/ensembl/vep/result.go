@@ -179,6 +179,5 @@ func scalars(texts []string) (list []scalar) {
 }
 
 func numberOf(f float64) *ensembl.Number {
-	n := ensembl.Number(f)
-	return &n
+	return new(ensembl.Number(f))
 }

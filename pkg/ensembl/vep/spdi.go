@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"mirrornet/pkg/effect"
@@ -81,7 +82,7 @@ func (r *reader) asOneBased(ctx context.Context, sequence, text string) ([]strin
 	if there != n.Deleted || err != nil {
 		return nil, err
 	}
-	return []string{name, itoa(n.Position), text, n.Deleted, n.Inserted}, nil
+	return []string{name, strconv.Itoa(n.Position), text, n.Deleted, n.Inserted}, nil
 }
 
 // storedName removes the version from the names that the databases store without one.

@@ -233,8 +233,7 @@ func getNamed(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	}
 	var external *string
 	if c.Query.Has("external_db") {
-		name := c.Query.Get("external_db")
-		external = &name
+		external = new(c.Query.Get("external_db"))
 	}
 	entries, err := xref.Reader{DB: db}.Named(ctx, c.Path["name"], external)
 	if err != nil {
@@ -280,8 +279,7 @@ func serveGetSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer, error)
 	s := xref.Searcher{Reader: xref.Reader{DB: r.DB}, Assembly: r.Assembly}
 	var external *string
 	if c.Query.Has("external_db") {
-		name := c.Query.Get("external_db")
-		external = &name
+		external = new(c.Query.Get("external_db"))
 	}
 	symbol := c.Path["symbol"]
 	found, err := s.Search(ctx, symbol, external, kinds...)

@@ -64,7 +64,7 @@ func typeName(kind string) string {
 // later release has the ID, the ID is its own successor.
 func (h *history) successors(rec *Record) (ids []string) {
 	for _, e := range h.events[sqltext.Fold(rec.StableID)] {
-		if sameID(e.old.id, rec.StableID) && sameName(e.session.old.database, rec.database) && e.new.id != "" {
+		if sameID(e.old.id, rec.StableID) && strings.EqualFold(e.session.old.database, rec.database) && e.new.id != "" {
 			ids = append(ids, e.new.id)
 		}
 	}
@@ -73,7 +73,7 @@ func (h *history) successors(rec *Record) (ids []string) {
 	}
 	for _, database := range h.after(rec.database) {
 		for _, e := range h.events[sqltext.Fold(rec.StableID)] {
-			if sameID(e.old.id, rec.StableID) && sameName(e.session.old.database, database) {
+			if sameID(e.old.id, rec.StableID) && strings.EqualFold(e.session.old.database, database) {
 				return []string{e.old.id}
 			}
 		}
@@ -119,10 +119,8 @@ func (h *history) score(rec *Record, successor string) (score float64, ok bool) 
 }
 
 func (r release) same(o release) bool {
-	return sameName(r.database, o.database) && sameName(r.assembly, o.assembly) && r.number == o.number
+	return strings.EqualFold(r.database, o.database) && strings.EqualFold(r.assembly, o.assembly) && r.number == o.number
 }
-
-func sameName(a, b string) bool { return strings.EqualFold(a, b) }
 
 // readCurrent reads the versions of the IDs in the current release.
 func (h *history) readCurrent(ctx context.Context, all []Query) error {

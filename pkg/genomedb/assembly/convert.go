@@ -1,6 +1,7 @@
 package assembly
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -100,9 +101,7 @@ func (a *Assembly) converted(segment Segment, part Mapped, on *Sequence) Convert
 		To:    Slice{on, part.Mapped.Start, part.Mapped.End, int(part.Mapped.Strand)},
 	}
 
-	if c.To.Strand == 0 {
-		c.To.Strand = 1
-	}
+	c.To.Strand = cmp.Or(c.To.Strand, 1)
 	if c.End > on.Length && a.Circular(on) {
 		c.End -= on.Length
 	}

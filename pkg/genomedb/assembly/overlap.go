@@ -3,6 +3,7 @@ package assembly
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"mirrornet/pkg/genomedb/internal/longfeature"
 )
@@ -47,12 +48,7 @@ func borrowedOnly(segs []Segment, s Slice) (out []Segment) {
 }
 
 func crosses(f Span, segs []Segment) bool {
-	for _, seg := range segs[1:] {
-		if f.Start < seg.Start && f.End >= seg.Start {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(segs[1:], func(seg Segment) bool { return f.Start < seg.Start && f.End >= seg.Start })
 }
 
 type featureSystem struct {

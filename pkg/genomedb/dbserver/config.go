@@ -51,15 +51,9 @@ func (c Config) driverConfig() (*mysql.Config, error) {
 	if c.Password != "" {
 		m.Passwd = c.Password
 	}
-	if m.Timeout == 0 {
-		m.Timeout = 5 * time.Second
-	}
-	if m.ReadTimeout == 0 {
-		m.ReadTimeout = 60 * time.Second
-	}
-	if m.WriteTimeout == 0 {
-		m.WriteTimeout = 10 * time.Second
-	}
+	m.Timeout = cmp.Or(m.Timeout, 5*time.Second)
+	m.ReadTimeout = cmp.Or(m.ReadTimeout, 60*time.Second)
+	m.WriteTimeout = cmp.Or(m.WriteTimeout, 10*time.Second)
 	m.InterpolateParams, m.CheckConnLiveness = true, true
 	m.ParseTime, m.MultiStatements, m.AllowAllFiles = false, false, false
 	m.Collation = "utf8mb4_general_ci" // MySQL and MariaDB both have it
@@ -89,8 +83,7 @@ func fromURL(dsn string) (string, error) {
 				"and give the password separately")
 		}
 
-		var inner *url.Error
-		if errors.As(err, &inner) { // url.Error would print the URL with its password
+		if inner, ok := errors.AsType[*url.Error](err); ok { // url.Error would print the URL with its password
 			err = inner.Err
 		}
 		return "", fmt.Errorf("the DSN is not a valid URL: %w", err)
@@ -98,10 +91,7 @@ func fromURL(dsn string) (string, error) {
 	if u.Hostname() == "" {
 		return "", errors.New("the DSN names no host; write mysql://user@host:3306/")
 	}
-	port := u.Port()
-	if port == "" {
-		port = "3306"
-	}
+	port := cmp.Or(u.Port(), "3306")
 	m := mysql.NewConfig()
 	m.User = u.User.Username()
 	m.Passwd, _ = u.User.Password()

@@ -1,6 +1,7 @@
 package dbserver
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"database/sql/driver"
@@ -22,13 +23,9 @@ func Open(c Config) (*sql.DB, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.Connections == 0 {
-		c.Connections = 16
-	}
+	c.Connections = cmp.Or(c.Connections, 16)
 	c.Connections = max(c.Connections, 2)
-	if c.Ahead == 0 {
-		c.Ahead = 1 << 20
-	}
+	c.Ahead = cmp.Or(c.Ahead, 1<<20)
 	real := sql.OpenDB(session{dial, m.Addr, c.greeting()})
 	real.SetMaxOpenConns(c.Connections)
 	real.SetMaxIdleConns(c.Connections)

@@ -1,6 +1,7 @@
 package feature
 
 import (
+	"cmp"
 	"errors"
 
 	"mirrornet/pkg/genomedb"
@@ -107,9 +108,7 @@ func (t *Transcript) FromCDS(start, end int64) (parts []Mapping, ok bool, err er
 	if to > last && last == 0 {
 		return nil, true, genomedb.Refuse("Transcript %s has no coding sequence", t.StableID)
 	}
-	if first == 0 {
-		first = 1
-	}
+	first = cmp.Or(first, 1)
 	parts, err = t.toGenome(from, min(to, last), first)
 	return parts, true, err
 }

@@ -372,8 +372,7 @@ func (s *dumpFolder) check(sums file, byName map[string]file, omitted func(table
 	}
 
 	known, err := site.ParseChecksums(text)
-	var at *site.LineError
-	if errors.As(err, &at) {
+	if at, ok := errors.AsType[*site.LineError](err); ok {
 		return &dump.Error{File: sums.place(), Line: at.Line, Err: at.Err}
 	}
 	if err != nil {

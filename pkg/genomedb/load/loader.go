@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -66,9 +67,7 @@ type plannedTable struct {
 func newLoader(c Config) *loader {
 	l := &loader{memory: c.Memory, maxRow: c.MaxRow, site: c.Site, notify: c.Progress, logger: c.Logger,
 		target: c.DB, lenient: c.AllowMissing, compact: folder.Is(c.DB), skipsEffects: c.SkipTranscriptVariation}
-	if l.memory == 0 {
-		l.memory = 96 << 20
-	}
+	l.memory = cmp.Or(l.memory, 96<<20)
 	if l.site == nil {
 		l.site = &site.Client{}
 	}

@@ -1,6 +1,7 @@
 package mariadbtest
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -48,10 +49,5 @@ func (s *Server) Statements() ([]string, error) {
 			seen[form] = text
 		}
 	}
-	var all []string
-	for _, text := range seen {
-		all = append(all, text)
-	}
-	slices.Sort(all)
-	return all, nil
+	return slices.Sorted(maps.Values(seen)), nil
 }

@@ -2,6 +2,7 @@ package ontology
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/genomedb"
@@ -133,12 +134,9 @@ func (r *Reader) Descendants(ctx context.Context, t *Term, a Ascent) ([]*Term, e
 
 // in reports whether the term belongs to a subset.
 func (t *Term) in(subset string) bool {
-	for _, s := range t.Subsets {
-		if strings.EqualFold(strings.TrimRight(s, " "), strings.TrimRight(subset, " ")) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(t.Subsets, func(s string) bool {
+		return strings.EqualFold(strings.TrimRight(s, " "), strings.TrimRight(subset, " "))
+	})
 }
 
 // Link is a term in a chart and its parents, keyed by relation type.

@@ -64,8 +64,7 @@ func (r *rows) read(scan func(...any) error, more ...any) error {
 		return nil
 	}
 	if description != nil {
-		d := r.intern(description)
-		a.Description = &d
+		a.Description = new(r.intern(description))
 	}
 	a.Type, a.Study, a.Start, a.End = r.intern(kind), r.intern(study), *start, *end
 	if object != nil {

@@ -3,6 +3,7 @@ package sample
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/genome"
@@ -339,11 +340,7 @@ func (a *annotator) translation(g gene, transcript, i int, t transcript, exonIDs
 // constitutive reports whether every transcript has the exon.
 func constitutive(g gene, exon span) int {
 	for _, t := range g.transcripts {
-		has := false
-		for _, e := range t.exons {
-			has = has || e == exon
-		}
-		if !has {
+		if !slices.Contains(t.exons, exon) {
 			return 0
 		}
 	}

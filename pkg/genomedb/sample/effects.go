@@ -1,6 +1,7 @@
 package sample
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -85,13 +86,6 @@ func all(effects []onTranscript) (terms effect.Terms) {
 	return terms
 }
 
-func orNone(bases string) string {
-	if bases == "" {
-		return "-"
-	}
-	return bases
-}
-
 // class is the number of a variant's class.
 func (v *variations) class(s span, other string) int {
 	switch {
@@ -106,10 +100,10 @@ func (v *variations) class(s span, other string) int {
 // place adds a variant's location and returns the row ID.
 func (v *variations) place(p placed, s span, other string, effects []onTranscript, more ...any) int {
 	start, end := p.at(s)
+	ref, alt := p.onForwardStrand(string(p.seq[s.from:s.to])), p.onForwardStrand(other)
 	return v.add("variation_feature",
 		append([]any{"seq_region_id", p.region, "seq_region_start", start, "seq_region_end", end, "seq_region_strand", 1,
-			"allele_string", orNone(p.onForwardStrand(string(p.seq[s.from:s.to]))) + "/" + orNone(p.onForwardStrand(other)),
-			"map_weight", 1,
+			"allele_string", cmp.Or(ref, "-") + "/" + cmp.Or(alt, "-"), "map_weight", 1,
 			"class_attrib_id", v.class(s, other),
 			"consequence_types", all(effects).String(), "alignment_quality", 1.0, "evidence_attribs", "1"}, more...)...)
 }
@@ -117,7 +111,8 @@ func (v *variations) place(p placed, s span, other string, effects []onTranscrip
 // effect adds the effect of a variant on a transcript.
 func (v *variations) effect(place int, p placed, s span, other string, e onTranscript, more ...any) {
 	v.add("transcript_variation", append([]any{"variation_feature_id", place, "feature_stable_id", e.stable,
-		"allele_string", orNone(string(p.seq[s.from:s.to])) + "/" + orNone(other), "consequence_types", e.Terms.String(),
+		"allele_string", cmp.Or(string(p.seq[s.from:s.to]), "-") + "/" + cmp.Or(other, "-"),
+		"consequence_types", e.Terms.String(),
 		"cds_start", e.CDS.Start, "cds_end", e.CDS.End, "cdna_start", e.CDNA.Start, "cdna_end", e.CDNA.End,
 		"translation_start", e.Protein.Start, "translation_end", e.Protein.End,
 		"codon_allele_string", strings.ToUpper(e.Codons), "pep_allele_string", e.AminoAcids}, more...)...)

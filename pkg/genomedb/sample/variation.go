@@ -2,6 +2,7 @@ package sample
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"crypto/md5"
 	"encoding/binary"
@@ -183,7 +184,7 @@ func (v *variations) variant(p placed, s span, other string) {
 		clinical = "pathogenic"
 	}
 	if minor != nil {
-		minor = orNone(p.onForwardStrand(other))
+		minor = cmp.Or(p.onForwardStrand(other), "-")
 	}
 
 	id := v.add("variation", "source_id", source, "name", name, "class_attrib_id", v.class(s, other), "somatic", somatic,

@@ -120,9 +120,7 @@ func (s *Source) open(folder string) error {
 			return err
 		}
 
-		if s.Assembly == "" {
-			s.Assembly = t.detected
-		}
+		s.Assembly = cmp.Or(s.Assembly, t.detected)
 		if t.detected != "" && !strings.EqualFold(t.detected, s.Assembly) {
 			return lineError(f.line,
 				"%s is for %s, and %s for %s: give each assembly a settings file and a server of its own", t.name,

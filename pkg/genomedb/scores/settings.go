@@ -1,6 +1,7 @@
 package scores
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -311,7 +312,7 @@ func (s *settings) check() error {
 		return lineError(s.line,
 			"%s has no values: write values: and below it a name and a column for each, such as cadd_phred: PHRED", s.name)
 	case s.has("ref") && !s.has("alt"):
-		return lineError(s.cells["ref"].column.lineOr(s.line),
+		return lineError(cmp.Or(s.cells["ref"].column.line, s.line),
 			"%s has ref and no alt: name the column of the alternative allele too", s.name)
 	case s.has("alt") != (s.match == byAllele):
 		return lineError(s.line, "%s has match: %s, but alt and match: allele belong together", s.name, s.match)

@@ -1,6 +1,7 @@
 package scores
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -106,7 +107,7 @@ func (t *table) placeAll(s *settings) (err error) {
 	place := func(c cell) placed {
 		p, e := t.place(c)
 		if e != nil && err == nil {
-			err = lineError(c.column.lineOr(s.line), "%w", e)
+			err = lineError(cmp.Or(c.column.line, s.line), "%w", e)
 		}
 		return p
 	}
@@ -168,13 +169,6 @@ func (t *table) place(c cell) (p placed, err error) {
 	}
 	p.withAt, err = t.column(c.with)
 	return p, err
-}
-
-func (s setting) lineOr(other int) int {
-	if s.line == 0 {
-		return other
-	}
-	return s.line
 }
 
 // column resolves a case-insensitive column name or a column number.

@@ -1,7 +1,9 @@
 package track
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"strings"
 	"unsafe"
 
@@ -62,17 +64,8 @@ func (t *Track) Transcripts(ctx context.Context, f Filter) ([]On[*Transcript], e
 	return binned(ctx, t, "transcript", func(x *Transcript) int64 { return x.ID },
 		func(x *Transcript) int { return x.strand },
 		t.loadTranscripts, func(x *Transcript) bool {
-			return passes(x.analysis, x.Source, "") && (biotypes == nil || contains(biotypes, x.Biotype))
+			return passes(x.analysis, x.Source, "") && (biotypes == nil || slices.Contains(biotypes, x.Biotype))
 		})
-}
-
-func contains(all []string, one string) bool {
-	for _, s := range all {
-		if s == one {
-			return true
-		}
-	}
-	return false
 }
 
 func (t *Track) loadTranscripts(ctx context.Context, c condition) ([]*Transcript, error) {
@@ -100,9 +93,7 @@ func (t *Track) loadTranscripts(ctx context.Context, c condition) ([]*Transcript
 
 			x.StableID, x.Name, x.Analysis = sqltext.OrEmpty(stable), sqltext.OrEmpty(label), t.Words.Analysis(x.analysis)
 			x.Gene = Owner{sqltext.OrEmpty(gene), sqltext.OrEmpty(name), sqltext.OrEmpty(biotype)}
-			if x.Source == "" {
-				x.Source = "ensembl"
-			}
+			x.Source = cmp.Or(x.Source, "ensembl")
 			out = append(out, x)
 			byID[x.ID] = x
 			return nil
@@ -120,9 +111,7 @@ func (t *Track) loadTranscripts(ctx context.Context, c condition) ([]*Transcript
 		switch {
 		case x == nil:
 		case same(name, "CCDS"):
-			if x.CCDS == "" {
-				x.CCDS = r.Label
-			}
+			x.CCDS = cmp.Or(x.CCDS, r.Label)
 		case x.Havana == nil && strings.Contains(r.Label, "OTT"):
 			x.Havana = &r
 		}
@@ -154,9 +143,7 @@ func (t *Track) describe(ctx context.Context, c condition, byID map[int64]*Trans
 				x.Support = strings.Replace(value, "tsl", "", 1)
 			}
 		case code == "proj_parent_t":
-			if x.Parent == "" {
-				x.Parent = value
-			}
+			x.Parent = cmp.Or(x.Parent, value)
 		case code == "trans_spliced":
 			x.Spliced = true
 		case ends[id] != code:

@@ -60,9 +60,7 @@ func (f fileReader) consequences(ctx context.Context, v *vcfstore.Variant) (stri
 		}
 	}
 
-	if terms == 0 {
-		terms = effect.SetOf(effect.Intergenic)
-	}
+	terms = cmp.Or(terms, effect.SetOf(effect.Intergenic))
 	return terms.String(), nil
 }
 

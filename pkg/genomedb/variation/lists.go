@@ -44,8 +44,7 @@ func Sources(ctx context.Context, db *genomedb.Database, name *string) (list []S
 		if s.Version != nil {
 			for _, d := range dates {
 				if d.form.MatchString(*s.Version) {
-					v := d.form.ReplaceAllString(*s.Version, d.layout)
-					s.Version = &v
+					s.Version = new(d.form.ReplaceAllString(*s.Version, d.layout))
 					break
 				}
 			}

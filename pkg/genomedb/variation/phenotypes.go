@@ -110,12 +110,7 @@ func Phenotypes(ctx context.Context, db *genomedb.Database, kind string, objects
 // details reads (ID, kind, value) rows and adds each to the phenotypes with that ID.
 func details(ctx context.Context, db *genomedb.Database, query string, by map[int64][]*Phenotype,
 	add func(p *Phenotype, kind, value string)) error {
-	ids := make([]int64, 0, len(by))
-	for id := range by {
-		ids = append(ids, id)
-	}
-	slices.Sort(ids)
-	return genomedb.EachOf(ctx, db, query, nil, ids, func(scan func(...any) error) error {
+	return genomedb.EachOf(ctx, db, query, nil, keys(by), func(scan func(...any) error) error {
 		var id int64
 		var kind string
 		var value *string

@@ -88,8 +88,7 @@ func (p *Predictions) Score(position int64, residue byte) *float64 {
 	if packed == noScore {
 		return nil
 	}
-	score := float64(packed&scoreBits) / 1000
-	return &score
+	return new(float64(packed&scoreBits) / 1000)
 }
 
 // Verdict returns the label of a residue at a position, such as "deleterious", or "". analysis names the program

@@ -1,6 +1,7 @@
 package variation
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -132,12 +133,8 @@ func alleles(bases, codons, peptides string) (reference, alternative Allele) {
 	reference.Bases, alternative.Bases = cut(bases)
 	reference.Codon, alternative.Codon = cut(codons)
 	reference.Peptide, alternative.Peptide = cut(peptides)
-	if alternative.Bases == "" {
-		alternative.Bases = reference.Bases
-	}
-	if alternative.Peptide == "" {
-		alternative.Peptide = reference.Peptide
-	}
+	alternative.Bases = cmp.Or(alternative.Bases, reference.Bases)
+	alternative.Peptide = cmp.Or(alternative.Peptide, reference.Peptide)
 	return reference, alternative
 }
 

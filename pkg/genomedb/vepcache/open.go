@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -261,13 +262,7 @@ func readNames(folder string) (names, error) {
 		return nil, fmt.Errorf("%s has no chromosomes: unpack the VEP cache again", folder)
 	}
 
-	own := slices.Sorted(func(yield func(string) bool) {
-		for name := range n {
-			if !yield(name) {
-				return
-			}
-		}
-	})
+	own := slices.Sorted(maps.Keys(n))
 
 	file := filepath.Join(folder, "chr_synonyms.txt")
 	text, err := textfile.Read(file)

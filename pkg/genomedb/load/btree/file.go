@@ -1,6 +1,7 @@
 package btree
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -64,9 +65,7 @@ func open(f *os.File, pages uint32) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	if pages == 0 {
-		pages = counted
-	}
+	pages = cmp.Or(pages, counted)
 	if pages < counted || st.Size() < int64(pages)*int64(size) {
 		return nil, fmt.Errorf("the file has %d bytes, expected %d pages of %d bytes", st.Size(), max(pages, counted), size)
 	}

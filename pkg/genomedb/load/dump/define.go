@@ -332,8 +332,7 @@ func (p *parser) defaultValue(c *Column) error {
 	case t.is("("):
 		return p.skipParentheses()
 	case t.kind == text, t.kind == word && t.text[0] >= '0' && t.text[0] <= '9':
-		v := sign + t.text
-		c.Default = &v
+		c.Default = new(sign + t.text)
 	case t.kind == word:
 		if len(t.text) == 1 && strings.ContainsAny(t.text, "bBxX") { // b'0', x'00'
 			if err := p.advance(); err != nil {
@@ -341,12 +340,12 @@ func (p *parser) defaultValue(c *Column) error {
 			}
 			if n, err := strconv.ParseInt(p.tok.text, map[bool]int{true: 2, false: 16}[t.is("b")], 64); err == nil &&
 				types[c.Type] == Integer {
-				v := strconv.FormatInt(n, 10)
-				c.Default = &v
+				c.Default = new(strconv.FormatInt(n, 10))
 			}
-		} else if t.is("TRUE") || t.is("FALSE") {
-			v := map[bool]string{true: "1", false: "0"}[t.is("TRUE")]
-			c.Default = &v
+		} else if t.is("TRUE") {
+			c.Default = new("1")
+		} else if t.is("FALSE") {
+			c.Default = new("0")
 		}
 	default:
 		return p.errorf(t.line, "column %s: found %s, expected a default value", c.Name, t)

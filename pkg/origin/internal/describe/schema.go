@@ -115,9 +115,7 @@ func (s *schemas) fields(t reflect.Type, always bool, properties obj, required *
 		if !f.IsExported() || tag == "-" {
 			continue
 		}
-		if name == "" {
-			name = f.Name
-		}
+		name = cmp.Or(name, f.Name)
 		omitted, quoted := false, false
 		for option := range strings.SplitSeq(options, ",") {
 			omitted = omitted || option == "omitempty" || option == "omitzero"
