@@ -109,7 +109,7 @@ func searchFeatures(ctx context.Context, r *request) (any, error) {
 	switch {
 	case set != "" && !namesRelease(core.DB, set), s.pager.done():
 	case parent == "":
-		found, err = s.inInterval(ctx, r, name, start, end)
+		found, err = s.inInterval(ctx, name, start, end)
 	case strings.Contains(parent, "ENST"):
 		found, err = s.ofTranscript(ctx, parent)
 	case strings.Contains(parent, "ENSG"):
@@ -136,8 +136,7 @@ func featurePage(p *pager, all []*gaFeature) []*gaFeature {
 	return page
 }
 
-func (s *featureSearch) inInterval(ctx context.Context, r *request, name string,
-	start, end int64) ([]*gaFeature, error) {
+func (s *featureSearch) inInterval(ctx context.Context, name string, start, end int64) ([]*gaFeature, error) {
 	whole, err := clippedInterval(ctx, s.core.Assembly, name, max(start, s.pager.token), end)
 	if err != nil || whole.Start > whole.End {
 		return nil, err

@@ -22,7 +22,6 @@ type TableWriter struct {
 	batch     []any
 	size      int // bytes of text in batch
 	offered   int64
-	inserted  int64
 }
 
 // batchValues and batchBytes limit the size of one INSERT.
@@ -94,7 +93,7 @@ func (tw *TableWriter) Insert(ctx context.Context, values []any) error {
 	tw.offered++
 	tw.batch = append(tw.batch, values...)
 	if len(tw.batch) == cap(tw.batch) {
-		err := tw.run(ctx, tw.many, tw.batch)
+		_, err := tw.many.ExecContext(ctx, tw.batch...)
 		tw.batch, tw.size = tw.batch[:0], 0
 		return err
 	}
@@ -106,22 +105,12 @@ func (tw *TableWriter) Insert(ctx context.Context, values []any) error {
 
 func (tw *TableWriter) flush(ctx context.Context) error {
 	for rest := tw.batch; len(rest) > 0; rest = rest[tw.columns:] {
-		if err := tw.run(ctx, tw.one, rest[:tw.columns]); err != nil {
+		if _, err := tw.one.ExecContext(ctx, rest[:tw.columns]...); err != nil {
 			return err
 		}
 	}
 	tw.batch, tw.size = tw.batch[:0], 0
 	return nil
-}
-
-func (tw *TableWriter) run(ctx context.Context, stmt *sql.Stmt, values []any) error {
-	result, err := stmt.ExecContext(ctx, values...)
-	if err != nil {
-		return err
-	}
-	n, err := result.RowsAffected()
-	tw.inserted += n
-	return err
 }
 
 // Close completes the table.

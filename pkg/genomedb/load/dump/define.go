@@ -36,9 +36,7 @@ func (p *parser) keyDefinition(t *Table) (bool, error) {
 		if err := p.expect("KEY"); err != nil {
 			return false, err
 		}
-	case p.tok.is("FOREIGN"), p.tok.is("CHECK"):
-		return true, p.skipDefinition()
-	case p.tok.is("FULLTEXT"), p.tok.is("SPATIAL"):
+	case p.tok.is("FOREIGN"), p.tok.is("CHECK"), p.tok.is("FULLTEXT"), p.tok.is("SPATIAL"):
 		return true, p.skipDefinition()
 	case p.tok.is("UNIQUE"):
 		kind = Unique
@@ -243,9 +241,7 @@ func (p *parser) attribute(t *Table, c *Column) error {
 	}
 
 	switch strings.ToUpper(w.text) {
-	case "UNSIGNED":
-		c.Unsigned = true
-	case "ZEROFILL": // implies UNSIGNED
+	case "UNSIGNED", "ZEROFILL": // the second implies UNSIGNED
 		c.Unsigned = true
 	case "SIGNED", "NULL", "VIRTUAL", "STORED", "PERSISTENT", "INVISIBLE", "VISIBLE", "ALWAYS", "GENERATED", "ASCII",
 		"UNICODE":

@@ -29,7 +29,7 @@ func Choose(ctx context.Context, genome *genomedb.Registry, get Get) (list []Val
 			continue
 		}
 
-		variant := knownVariant(ctx, genome, species)
+		variant := knownVariant(ctx, species)
 		if len(list) > 0 && variant == "" {
 			continue
 		}
@@ -139,7 +139,7 @@ func (v Values) addLiftover(ctx context.Context, species *genomedb.Species, get 
 }
 
 // knownVariant returns the name of one of a species' variants, or "".
-func knownVariant(ctx context.Context, genome *genomedb.Registry, species *genomedb.Species) string {
+func knownVariant(ctx context.Context, species *genomedb.Species) string {
 	core, hasCore := species.Database("core")
 	db, hasVariants := species.Database("variation")
 	if !hasCore || !hasVariants {

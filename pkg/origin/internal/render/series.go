@@ -211,7 +211,7 @@ func (s *seriesWriter) yaml(m members) error {
 		} else {
 			b.WriteString("- ")
 		}
-		writeYAML(b, t, "  ", false)
+		writeYAML(b, t, "  ")
 		s.b = b.Bytes()
 		return s.put(long)
 	})

@@ -12,12 +12,12 @@ import (
 func encodeYAML(t tree) []byte {
 	var b bytes.Buffer
 	b.WriteString("--- ")
-	writeYAML(&b, t, "", true)
+	writeYAML(&b, t, "")
 	return b.Bytes()
 }
 
 // writeYAML writes a value after "key: " or "- ". indent applies to nested lines.
-func writeYAML(b *bytes.Buffer, t tree, indent string, root bool) {
+func writeYAML(b *bytes.Buffer, t tree, indent string) {
 	switch {
 	case t.kind == list && len(t.list) == 0:
 		b.WriteString("[]\n\n")
@@ -27,13 +27,13 @@ func writeYAML(b *bytes.Buffer, t tree, indent string, root bool) {
 		b.WriteString("\n")
 		for _, e := range t.list {
 			b.WriteString(indent + "- ")
-			writeYAML(b, e, indent+"  ", false)
+			writeYAML(b, e, indent+"  ")
 		}
 	case t.kind == object:
 		b.WriteString("\n")
 		for _, f := range t.fields {
 			b.WriteString(indent + yamlValue(f.name) + ": ")
-			writeYAML(b, f.value, indent+"  ", false)
+			writeYAML(b, f.value, indent+"  ")
 		}
 	case t.kind == null:
 		b.WriteString("~\n")
