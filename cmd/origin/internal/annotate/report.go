@@ -98,13 +98,6 @@ func (r *summary) note(n ensembl.Notice) {
 	}
 }
 
-func (r *summary) failed() int {
-	if t := r.codes[failedCode]; t != nil {
-		return t.lines
-	}
-	return 0
-}
-
 // print prints the summary. data is the kind of the genome's data.
 func (r *summary) print(species *genomedb.Species, data string) {
 	if r.quiet && len(r.codes) == 0 {
@@ -163,7 +156,9 @@ func shortened(message string) string {
 
 // checkSuccess returns an error if the output must not pass for a success.
 func (r *summary) checkSuccess(strict bool) error {
-	switch failed := r.failed(); {
+	failed := cmp.Or(r.codes[failedCode], &codeCount{}).lines
+
+	switch {
 	case strict && failed > 0:
 		return fmt.Errorf("--strict refuses %s", words.Count(failed, "line"))
 	case failed > 0 && failed == r.lines:

@@ -2,7 +2,6 @@
 package data
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -110,10 +109,6 @@ VCF files and downloads are never deleted.`,
 }
 
 func printRemoved(w io.Writer, output string, report load.RemoveReport) error {
-	if output == "json" {
-		return json.NewEncoder(w).Encode(report)
-	}
-
 	text := ""
 	for _, name := range report.Databases {
 		text += "removed " + name + "\n"
@@ -122,8 +117,7 @@ func printRemoved(w io.Writer, output string, report load.RemoveReport) error {
 		text += "removed the unfinished load of " + name + "\n"
 	}
 
-	_, err := io.WriteString(w, text)
-	return err
+	return display.Result(w, output, report, text)
 }
 
 func convertCommand() *cobra.Command {

@@ -2,7 +2,6 @@ package data
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"strings"
@@ -134,10 +133,6 @@ func verifyFiles(ctx context.Context, checks []fileCheck, show func(load.Progres
 }
 
 func (v verification) print(w io.Writer, output string) error {
-	if output == "json" {
-		return json.NewEncoder(w).Encode(v)
-	}
-
 	var text strings.Builder
 	for _, p := range v.Problems {
 		fmt.Fprintf(&text, "%s: %s\n", p.Error, p.Remedy)
@@ -147,6 +142,5 @@ func (v verification) print(w io.Writer, output string) error {
 		fmt.Fprintf(&text, "%s intact (%s)\n", intact, display.Bytes(v.Bytes))
 	}
 
-	_, err := io.WriteString(w, text.String())
-	return err
+	return display.Result(w, output, v, text.String())
 }

@@ -2,6 +2,7 @@
 package display
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"strings"
@@ -129,4 +130,14 @@ func Bytes(n int64) string {
 		return fmt.Sprintf("%.1f %s", size, units[0])
 	}
 	return fmt.Sprintf("%.0f %s", size, units[0])
+}
+
+// Result prints a command's report as JSON if --output asks for that, and otherwise its text.
+func Result(w io.Writer, output string, report any, text string) error {
+	if output == "json" {
+		return json.NewEncoder(w).Encode(report)
+	}
+
+	_, err := io.WriteString(w, text)
+	return err
 }

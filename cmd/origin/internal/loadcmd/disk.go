@@ -1,7 +1,6 @@
 package loadcmd
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 
@@ -67,13 +66,6 @@ func describeDisk(disk load.Disk) string {
 
 // printEstimate prints the result of --dry-run.
 func printEstimate(w io.Writer, output string, disk load.Disk) error {
-	if output == "json" {
-		return json.NewEncoder(w).Encode(struct {
-			load.Disk
-			Fits bool `json:"fits"`
-		}{disk, disk.Fits()})
-	}
-
 	text := describeDisk(disk) + "\n"
 	if disk.TranscriptVariation > 0 {
 		text += fmt.Sprintf("In a data folder, --skip-transcript-variation stores about %s less.\n",
@@ -83,6 +75,9 @@ func printEstimate(w io.Writer, output string, disk load.Disk) error {
 		text += "The load does not fit.\n"
 	}
 
-	_, err := io.WriteString(w, text)
-	return err
+	report := struct {
+		load.Disk
+		Fits bool `json:"fits"`
+	}{disk, disk.Fits()}
+	return display.Result(w, output, report, text)
 }

@@ -42,30 +42,27 @@ The site's index is kept in the user's cache folder until the site changes it.`,
 		if err := cli.CheckOutput(output); err != nil {
 			return err
 		}
-		return listGenomes(c, address, strings.Join(words, " "), output)
+
+		source, p, err := openSite(address, c.ErrOrStderr())
+		if err != nil {
+			return err
+		}
+
+		query := strings.Join(words, " ")
+		genomes, err := source.Search(c.Context(), query)
+		p.End()
+
+		switch {
+		case err != nil:
+			return err
+		case output == "json":
+			return json.NewEncoder(c.OutOrStdout()).Encode(genomes)
+		case len(genomes) == 0:
+			return fmt.Errorf("no genome matches %q; try fewer words, or the scientific name", query)
+		}
+		return organisms.WriteTable(c.OutOrStdout(), genomes)
 	}
 	return c
-}
-
-func listGenomes(c *cobra.Command, address, query, output string) error {
-	source, p, err := openSite(address, c.ErrOrStderr())
-	if err != nil {
-		return err
-	}
-
-	genomes, err := source.Search(c.Context(), query)
-	p.End()
-	if err != nil {
-		return err
-	}
-
-	if output == "json" {
-		return json.NewEncoder(c.OutOrStdout()).Encode(genomes)
-	}
-	if len(genomes) == 0 {
-		return fmt.Errorf("no genome matches %q; try fewer words, or the scientific name", query)
-	}
-	return organisms.WriteTable(c.OutOrStdout(), genomes)
 }
 
 func addSiteFlag(flags *pflag.FlagSet, address *string) {

@@ -175,7 +175,8 @@ func RunTables(c *cobra.Command, db, output string, run func(*display.Progress) 
 // explainFailedLoad adds to the error of a load whether it has left work to resume.
 func explainFailedLoad(db string, err error) error {
 	work := db + ".partial"
-	resumable := isDir(work)
+	info, statErr := os.Stat(work)
+	resumable := statErr == nil && info.IsDir()
 	if folder.Is(db) {
 		work = filepath.Join(db, ".partial")
 		resumable = len(load.Unfinished(db)) > 0 && !errors.Is(err, folder.ErrBusy)
@@ -190,11 +191,6 @@ func explainFailedLoad(db string, err error) error {
 		return fmt.Errorf("%s is unchanged; run the same command to resume from %s: %w", db, work, err)
 	}
 	return fmt.Errorf("nothing was loaded, %s is unchanged: %w", db, err)
-}
-
-func isDir(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.IsDir()
 }
 
 // summary is the JSON form of a load report.

@@ -2,7 +2,6 @@ package loadcmd
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
 	"maps"
@@ -10,19 +9,13 @@ import (
 	"strings"
 	"time"
 
+	"mirrornet/cmd/origin/internal/display"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/words"
 )
 
 // printGenomeReport prints what the load of an annotation did.
 func printGenomeReport(w io.Writer, output string, r load.GenomeReport, took time.Duration) error {
-	if output == "json" {
-		return json.NewEncoder(w).Encode(struct {
-			load.GenomeReport
-			Seconds float64 `json:"seconds"`
-		}{r, took.Seconds()})
-	}
-
 	var text reportText
 	text.warnings(r)
 	fmt.Fprintf(&text, "Loaded %s, assembly %s, from %s in %v\n", r.Species, r.Assembly, r.Format,
@@ -60,8 +53,11 @@ func printGenomeReport(w io.Writer, output string, r load.GenomeReport, took tim
 	text.chains(r.Chains)
 	text.homologies(r.Homologies)
 
-	_, err := io.WriteString(w, text.String())
-	return err
+	report := struct {
+		load.GenomeReport
+		Seconds float64 `json:"seconds"`
+	}{r, took.Seconds()}
+	return display.Result(w, output, report, text.String())
 }
 
 // reportText is a report of counts under headings.

@@ -50,16 +50,8 @@ func (n noForwardFlag) check(hasUpstream bool) error {
 }
 
 // openFallback puts the upstream server behind the local data, which is open.
-func (s *Source) openFallback(ctx context.Context, cfg Flags) error {
-	m, err := cfg.Upstream.Open(ctx, s.Config, s.labels)
-	if err != nil {
-		return err
-	}
-	s.closers = append(s.closers, m.Close)
-
-	s.Config.Fallback, s.Config.UpstreamHost = m.Handler(), m.Host()
-	s.Config.UpstreamTimeout = m.Transport().Timeout()
-	s.Config.UpstreamStatus = m.Status
+func (s *Source) openFallback(ctx context.Context, m *mirror.Mirror) error {
+	s.Config.Fallback = m.Handler()
 	h, err := origin.New(s.Config)
 	if err != nil {
 		return err

@@ -3,6 +3,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"net/url"
 	"runtime"
@@ -80,19 +81,9 @@ func (cfg Flags) check() error {
 		return cli.Usagef("--release requires --dsn, --upstream or --offline; add one or remove --release")
 	}
 
-	if err := cfg.noForward.check(cfg.Upstream.given()); err != nil {
-		return err
-	}
-	if err := cfg.follow.check(cfg.DB); err != nil {
-		return err
-	}
-	if err := cfg.Server.Check(); err != nil {
-		return err
-	}
-	if err := cfg.Upstream.Check(); err != nil {
-		return err
-	}
-	if err := cfg.VEP.Check(cfg.onlyMirrors()); err != nil {
+	err := cmp.Or(cfg.noForward.check(cfg.Upstream.given()), cfg.follow.check(cfg.DB), cfg.Server.Check(),
+		cfg.Upstream.Check(), cfg.VEP.Check(cfg.onlyMirrors()))
+	if err != nil {
 		return err
 	}
 
@@ -106,19 +97,13 @@ func (cfg Flags) check() error {
 		return cli.Usagef("--ga4gh-references needs --db or --dsn beside --upstream: the upstream server handles /ga4gh")
 	}
 
-	if cfg.site != "" && !isBaseURL(cfg.site) {
+	u, err := url.Parse(cfg.site)
+	isBaseURL := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" &&
+		u.RawQuery == "" && u.Fragment == ""
+	if cfg.site != "" && !isBaseURL {
 		return cli.Configf("--site %q is not a base URL; write one like https://rest.example.org", cfg.site)
 	}
 	return nil
-}
-
-func isBaseURL(text string) bool {
-	u, err := url.Parse(text)
-	if err != nil {
-		return false
-	}
-
-	return (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" && u.RawQuery == "" && u.Fragment == ""
 }
 
 // A Source is an open genome or upstream server with its handler.
@@ -150,36 +135,33 @@ func (s *Source) open(ctx context.Context, cfg Flags) (err error) {
 	s.Config.Metrics.Gauge("mirrornet_switch_failing", "1 while the origin fails to switch to its new data.", s.labels,
 		func() float64 { return oneIf(s.switchFails.Load()) })
 
-	if cfg.onlyMirrors() {
-		return s.openMirror(ctx, cfg)
+	if !cfg.onlyMirrors() {
+		if err := s.OpenData(ctx, cfg); err != nil {
+			return err
+		}
 	}
-	if err := s.OpenData(ctx, cfg); err != nil {
+	if !cfg.Upstream.given() {
+		s.Handler, err = origin.New(s.Config)
 		return err
 	}
-	if cfg.Upstream.given() {
-		return s.openFallback(ctx, cfg)
-	}
 
-	s.Handler, err = origin.New(s.Config)
-	return err
-}
-
-// openMirror makes the source a mirror of the upstream server.
-func (s *Source) openMirror(ctx context.Context, cfg Flags) error {
 	m, err := cfg.Upstream.Open(ctx, s.Config, s.labels)
 	if err != nil {
 		return err
 	}
 	s.closers = append(s.closers, m.Close)
-
-	s.Config.Upstream, s.Config.UpstreamHost = m.Handler(), m.Host()
+	s.Config.UpstreamHost, s.Config.UpstreamStatus = m.Host(), m.Status
 	s.Config.UpstreamTimeout = m.Transport().Timeout()
-	s.Config.UpstreamStatus = m.Status
+
+	if cfg.HasLocal() {
+		return s.openFallback(ctx, m)
+	}
+
+	s.Config.Upstream = m.Handler()
 	s.Handler, err = origin.New(s.Config)
 	if err != nil {
 		return err
 	}
-
 	s.follow = func(ctx context.Context, _ *origin.Handler) error { return m.Follow(ctx) }
 	return m.OnRelease(func(r upstream.Release) error { return s.Handler.SetReleases(r.Name, r.Data, r.Others) })
 }

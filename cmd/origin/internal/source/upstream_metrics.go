@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"math"
 
 	"mirrornet/pkg/apispec"
@@ -48,31 +49,17 @@ func observeStatus(read func() apispec.UpstreamStatus, metrics *observe.Metrics,
 		func(s status) float64 { return float64(s.StoredAnswers) })
 
 	gauge("mirrornet_upstream_outage_answered", "Requests that the mirror answered during the latest outage.",
-		func(s status) float64 {
-			if s.Outage == nil {
-				return 0
-			}
-			return float64(s.Outage.Answered)
-		})
+		func(s status) float64 { return float64(orZero(s.Outage).Answered) })
 	gauge("mirrornet_upstream_outage_failed", "Requests that the mirror could not answer during the latest outage.",
-		func(s status) float64 {
-			if s.Outage == nil {
-				return 0
-			}
-			return float64(s.Outage.Failed)
-		})
+		func(s status) float64 { return float64(orZero(s.Outage).Failed) })
 }
+
+func orZero[T any](p *T) *T { return cmp.Or(p, new(T)) }
 
 func observeQueue(t *upstream.Transport, metrics *observe.Metrics, labels map[string]string) {
 	metrics.Gauge("mirrornet_upstream_paused_until_seconds",
 		"Unix time until which requests to the upstream server are paused after it refused some; 0 if not paused.", labels,
-		func() float64 {
-			until := t.PausedUntil()
-			if until.IsZero() {
-				return 0
-			}
-			return float64(until.Unix())
-		})
+		func() float64 { return float64(max(t.PausedUntil().Unix(), 0)) })
 
 	metrics.Counter("mirrornet_upstream_requests_total", "Requests sent to the upstream server.", labels,
 		func() float64 { return float64(t.QueueStats().Sent) })

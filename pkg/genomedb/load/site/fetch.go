@@ -294,16 +294,7 @@ func (w *activityReader) Read(p []byte) (int, error) {
 // failure count.
 func (c *Client) retry(ctx context.Context, what string,
 	attempt func(ctx context.Context, alive func()) (progressed bool, err error)) error {
-	idle, attempts, first := c.Idle, c.Attempts, c.Backoff
-	if idle == 0 {
-		idle = time.Minute
-	}
-	if attempts == 0 {
-		attempts = 8
-	}
-	if first == 0 {
-		first = time.Second / 2
-	}
+	idle, attempts, first := cmp.Or(c.Idle, time.Minute), cmp.Or(c.Attempts, 8), cmp.Or(c.Backoff, time.Second/2)
 
 	wait, failed := first, 0
 	for {

@@ -1,9 +1,7 @@
 package loadcmd
 
 import (
-	"encoding/json"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -34,13 +32,7 @@ var chainFlags = []string{"chain", "db", "species", "output", "skip-disk-check"}
 
 // addChains adds chain files to a loaded species, and prints the report.
 func addChains(c *cobra.Command, shared load.Config, values []string, output string) error {
-	other := ""
-	c.Flags().Visit(func(f *pflag.Flag) {
-		if c.InheritedFlags().Lookup(f.Name) == nil && !slices.Contains(chainFlags, f.Name) {
-			other = f.Name
-		}
-	})
-
+	other := flagOutside(c, chainFlags)
 	switch {
 	case other != "":
 		return cli.Usagef("--%s does not apply when --chain adds to a loaded species: load the species first, and "+
@@ -60,17 +52,12 @@ func addChains(c *cobra.Command, shared load.Config, values []string, output str
 		return fmt.Errorf("nothing was loaded, %s is unchanged: %w", config.DB, err)
 	}
 
-	display.Notes(c.ErrOrStderr(), report.Notes)
-	if output == "json" {
-		return json.NewEncoder(c.OutOrStdout()).Encode(report)
-	}
-
 	var text reportText
 	fmt.Fprintf(&text, "Added to %s, assembly %s\n", report.Species, report.Assembly)
 	text.chains(report.Chains)
 
-	_, err = io.WriteString(c.OutOrStdout(), text.String())
-	return err
+	display.Notes(c.ErrOrStderr(), report.Notes)
+	return display.Result(c.OutOrStdout(), output, report, text.String())
 }
 
 func (t *reportText) chains(files []load.ChainReport) {
@@ -80,5 +67,57 @@ func (t *reportText) chains(files []load.ChainReport) {
 		if f.Skipped > 0 {
 			t.count(f.Skipped, words.Noun(f.Skipped, "chain")+" skipped, on sequences that the genome lacks")
 		}
+	}
+}
+
+func homologyFiles(paths []string) (files []load.HomologyFile) {
+	for _, path := range paths {
+		files = append(files, load.HomologyFile{Path: path})
+	}
+	return files
+}
+
+// homologyFlags are the flags of origin load that apply when it only adds homology files.
+var homologyFlags = []string{"homologies", "db", "output", "skip-disk-check"}
+
+// addHomologyFiles adds homology files to loaded data, and prints the report.
+func addHomologyFiles(c *cobra.Command, db string, paths []string, output string) error {
+	other := flagOutside(c, homologyFlags)
+	if other != "" {
+		return cli.Usagef("--%s does not apply when --homologies adds to loaded data: load the species first, and "+
+			"then give only --homologies and --db; the files name their species", other)
+	}
+
+	p := display.NewProgress(c.ErrOrStderr())
+	report, err := load.Homologies(c.Context(),
+		load.HomologiesConfig{DB: db, Files: homologyFiles(paths), Progress: p.Show})
+	p.End()
+	if err != nil {
+		return fmt.Errorf("nothing was loaded, %s is unchanged: %w", db, err)
+	}
+
+	var text reportText
+	fmt.Fprintf(&text, "Added to %s\n", db)
+	text.homologies(report.Homologies)
+
+	display.Notes(c.ErrOrStderr(), report.Notes)
+	return display.Result(c.OutOrStdout(), output, report, text.String())
+}
+
+// flagOutside returns the name of a given flag that is not among the allowed ones, or "".
+func flagOutside(c *cobra.Command, allowed []string) (name string) {
+	c.Flags().Visit(func(f *pflag.Flag) {
+		if c.InheritedFlags().Lookup(f.Name) == nil && !slices.Contains(allowed, f.Name) {
+			name = f.Name
+		}
+	})
+	return name
+}
+
+func (t *reportText) homologies(parts []load.HomologyReport) {
+	for _, p := range parts {
+		t.heading(fmt.Sprintf("Homologies of %s, %s", p.Species, p.Collection))
+		t.count(int(p.Rows), words.Noun(p.Rows, "pair")+" of genes")
+		t.count(p.Partners, "other species")
 	}
 }

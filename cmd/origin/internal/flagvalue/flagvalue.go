@@ -1,0 +1,122 @@
+// Package flagvalue reads the values that several of the origin's commands take: files, lists and sizes.
+package flagvalue
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"mirrornet/pkg/cli"
+	"mirrornet/pkg/store"
+)
+
+// pathValue is a flag that hands each of its paths to a function.
+type pathValue func(path string) error
+
+func (add pathValue) Set(path string) error { return add(path) }
+func (pathValue) String() string            { return "" }
+func (pathValue) Type() string              { return "string" }
+
+func pathFlag(flags *pflag.FlagSet, name, usage string, add pathValue) {
+	cli.MarkRepeatable(flags.VarPF(add, name, "", usage))
+}
+
+// Files declares a flag that names any number of files. A path counts once.
+func Files(flags *pflag.FlagSet, paths *[]string, name, usage string) {
+	pathFlag(flags, name, usage+"; repeatable", func(path string) error {
+		if path != "" && !slices.Contains(*paths, path) {
+			*paths = append(*paths, path)
+		}
+		return nil
+	})
+}
+
+// SplitFiles is like Files for a configuration that has one field for the first file, and one for the others.
+func SplitFiles(flags *pflag.FlagSet, first *string, more *[]string, name, usage string) {
+	pathFlag(flags, name, usage+"; repeatable", func(path string) error {
+		switch {
+		case *first == "":
+			*first = path
+		case path != "" && path != *first && !slices.Contains(*more, path):
+			*more = append(*more, path)
+		}
+		return nil
+	})
+}
+
+// CheckParent fails unless the folder above --db exists.
+func CheckParent(db string) error {
+	parent := filepath.Dir(filepath.Clean(db))
+	if info, err := os.Stat(parent); err != nil || !info.IsDir() {
+		return cli.Usagef("--db %q: there is no folder %s; create it first", db, parent)
+	}
+	return nil
+}
+
+// AppendTo returns the setter of a repeatable flag. Unlike those of pflag, it keeps no state that outlasts a --host.
+func AppendTo(list *[]string) func(string) error {
+	return func(value string) error {
+		*list = append(*list, value)
+		return nil
+	}
+}
+
+// SplitInto is like AppendTo for comma-separated names.
+func SplitInto(list *[]string) func(string) error {
+	return func(names string) error {
+		for name := range strings.SplitSeq(names, ",") {
+			name = strings.TrimSpace(name)
+			if name == "" {
+				return errors.New("a name is empty; omit the flag to pull all")
+			}
+			*list = append(*list, name)
+		}
+		return nil
+	}
+}
+
+// Size is the value of --cache-size or --memory.
+type Size int64
+
+var (
+	sizeText  = regexp.MustCompile(`^([0-9]{1,15}) ?(B|[KMGT]i?B)?$`)
+	sizeUnits = map[string]int64{"": 1, "B": 1, "KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30, "TiB": 1 << 40,
+		"KB": 1e3, "MB": 1e6, "GB": 1e9, "TB": 1e12}
+)
+
+const maxSize = 1 << 50
+
+// ParseSize reads a size with an optional unit. The result for a size above maxSize is also above it, but not exact.
+func ParseSize(text string) (bytes int64, ok bool) {
+	parts := sizeText.FindStringSubmatch(text)
+	if parts == nil {
+		return 0, false
+	}
+
+	number, _ := strconv.ParseInt(parts[1], 10, 64) // 15 digits fit
+	unit := sizeUnits[parts[2]]
+	return min(number, maxSize/unit+1) * unit, true
+}
+
+func (s *Size) Set(text string) error {
+	bytes, ok := ParseSize(text)
+	if !ok {
+		return errors.New("write a size like 500MiB or 50GiB")
+	}
+	if bytes > maxSize || bytes < store.MinDiskBytes {
+		return errors.New("write a size from 4MiB to 1024TiB")
+	}
+
+	*s = Size(bytes)
+	return nil
+}
+
+func (s *Size) String() string { return strconv.FormatInt(int64(*s), 10) }
+
+func (*Size) Type() string { return "size" }
