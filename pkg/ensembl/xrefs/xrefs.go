@@ -110,6 +110,7 @@ func serveGetID(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {
 	if !ok {
 		return ensembl.Answer{}, ensembl.BadRequest("ID '%s' not found", id)
 	}
+
 	belowOperon := c.Query.Bool("all_levels") && strings.HasPrefix(strings.ToLower(at.Type), "operon")
 	if !xref.Has(at.Type) || belowOperon {
 		return withoutXrefs(ctx, c, id, at, filter)
