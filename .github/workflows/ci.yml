@@ -15,9 +15,23 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
+  # These jobs run side by side what .ci/run runs on one machine.
   test:
+    name: make ${{ matrix.targets }}
+    strategy:
+      fail-fast: false
+      matrix:
+        targets:
+          - check
+          - test
+          - race-edge long-memory
+          - race-packages race-short
+          - long-networks
+          - long-browser
+          - long-packages
+          - long-soak long-world
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 60
     # .ci/tools installs Debian's packages as root, and Ubuntu has Chromium only as a snap.
     container:
       image: golang:1.26-bookworm
@@ -35,7 +49,9 @@ jobs:
           node-version: 22
       - name: Let root use the runner's clone
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
+      - run: .ci/tools all
+        if: matrix.targets != 'check' && matrix.targets != 'test'
+      - run: make ${{ matrix.targets }}
 
   macos:
     runs-on: macos-15
@@ -61,7 +77,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # the package's version comes from the tags
+          fetch-depth: 0 # the package's version counts the commits
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:

@@ -18,6 +18,10 @@ func TestWorkflows(t *testing.T) {
 
 	packageScript(t, Root(t), "actionlint", `
 		actionlint .github/workflows/*.yml
-		grep 'run: .ci/run$' .github/workflows/ci.yml
+		steps=$(make --dry-run test-all | sed -n "s/^.*TIMEFORMAT='\([a-z-]*\) took.*/\1/p" | sort -u)
+		test -n "$steps"
+		for step in check test $steps; do
+			grep -E "^ +- ([a-z-]+ )*$step( |$)" .github/workflows/ci.yml
+		done
 		grep "image: golang:$(go list -m -f '{{.GoVersion}}' | cut -d. -f1,2)-" .github/workflows/ci.yml`)
 }

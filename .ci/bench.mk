@@ -1,0 +1,38 @@
+## Measure; BENCH=-h lists a benchmark's flags
+
+# Each of these is a program in the folder of its name below pkg/bench.
+BENCHMARKS = $(addprefix bench-,file genome isolation mirror pull release vep warm)
+
+.PHONY: bench bench-origin bench-batch bench-purge bench-gene-page $(BENCHMARKS)
+
+bench: build ## the cache on real traffic, beside nginx, HAProxy and Varnish
+	@go build -o bin/bench ./pkg/bench
+	@exec bin/bench $(BENCH)
+
+bench-origin: build ## the origin over SQLite and MariaDB, and its loads (PEER=URL: beside another server)
+	@go build -o bin/bench ./pkg/bench
+	@bin/bench api $(if $(PEER),-peer '$(PEER)') $(BENCH)
+	@echo; $(if $(BENCH)$(PEER),true,bin/bench load) # beside mariadb-import
+	@echo; $(if $(BENCH)$(PEER),true,go run ./pkg/bench/genome) # beside gffread
+
+bench-release: ## the origin on generated data of a release's size; needs 25 GB
+bench-vep: ## consequences of variants, beside bcftools csq and SnpEff
+bench-genome: ## loading GFF3 and GTF, beside gffread
+bench-mirror: ## 200 jobs through a mirror, beside asking its server directly
+bench-pull: ## origin pull, beside curl, zstd and sha256sum
+bench-file: ## a stored file of 1 GiB, beside nginx
+bench-warm: ## a node's first minute, with and without a warm start
+bench-isolation: ## an ordinary client beside slow ones and a flood of misses
+
+$(BENCHMARKS): bench-%: build
+	@go build -o bin/$@ ./pkg/bench/$*
+	@exec bin/$@ $(BENCH)
+
+bench-batch: ## a batch that the edge mostly has, beside its missing part alone
+	@go test ./pkg/mirrortest/keys -run '^$$' -bench Batch -benchtime 31x
+
+bench-purge: ## a hit after 10,000 unrelated purges, beside a hit without purges
+	@go test ./pkg/mirrortest/keys -run '^$$' -bench HitAfterPurges -benchtime 3s
+
+bench-gene-page: ## the browser's longest task on a gene's page (PAGE=URL)
+	@go test ./pkg/mirrortest/browser -run GenePageSpeed -count=1 -v -gene-page '$(PAGE)'
