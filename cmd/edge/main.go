@@ -25,6 +25,8 @@ var version = "dev" // set by the linker
 func main() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) }
 
 func run(args []string, stdout, stderr io.Writer) int {
+	version = cli.Version(version)
+
 	root := cli.NewRoot("edge", "Run and operate a node of a mirror network for a read-mostly HTTP API", version)
 	root.Long = `Run and operate a node of a mirror network for a read-mostly HTTP API.
 

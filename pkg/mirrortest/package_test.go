@@ -102,25 +102,26 @@ var packageChecks = []struct{ name, programs, script string }{
 	{"versions rise", "git", `
 		git init -q clone; cd clone
 		git config user.name test; git config user.email test@example.org
-		commit() { echo >>file; git add file; git commit -qm change; }
+		mkdir -p pkg/cli
+		commit() { echo >>file; git add .; git commit -qm change; }
+		next() { echo "$1" >>pkg/cli/releases.txt; commit; }
 		previous=0
-		for change in commit commit 'git tag v1.0.0-rc1' commit 'git tag v1.0.0' 'rm file' commit; do
+		for change in 'next 1.0.0~dev' commit 'next 1.0.0~rc1' 'next 1.0.0' 'rm file' 'next 1.1.0~dev' commit; do
 			$change
 			version=$("$root/deploy/package/version.sh")
 			dpkg --validate-version $version
 			dpkg --compare-versions $previous lt $version
 			previous=$version
 		done
-		git checkout -q v1.0.0
-		test "$("$root/deploy/package/version.sh")" = 1.0.0`},
-	{"versions follow those of the releases", "git", `
-		git clone -q --shared --no-checkout "$root" releases || exit 0 # an archive has no history
-		cd releases
-		previous=0
-		for commit in $(cat "$root/pkg/mirrortest/compat/released.txt") $(git rev-parse HEAD); do
-			git update-ref --no-deref HEAD $commit || continue # a shallow clone lacks it
-			version=$("$root/deploy/package/version.sh")
-			dpkg --compare-versions $previous le $version
+		next 1.1.0
+		test "$("$root/deploy/package/version.sh")" = 1.1.0
+		rm -rf .git
+		test "$("$root/deploy/package/version.sh")" = 1.1.0`},
+	{"the version follows the releases", "", `
+		cd "$root"
+		previous=0.0.0+git99999999999999 # the released commits gave their packages such a version
+		for version in $(awk '/^[0-9]/ && NF == 2 { print $1 }' pkg/cli/releases.txt) $(deploy/package/version.sh); do
+			dpkg --compare-versions $previous lt $version
 			previous=$version
 		done`},
 }

@@ -3,7 +3,7 @@ package compat_test
 import "testing"
 
 // firstWithFolders is the first release that has data folders, a mirror's folder, a disk tier and revisions.
-const firstWithFolders = "4f7cb888cab1209e34045bdcffc1fdfd29c9831a"
+const firstWithFolders = "0.3.0"
 
 const geneLookup = "/lookup/id/ENSG00000157764"
 

@@ -1,23 +1,23 @@
 // Package compat_test compares this version with each released one. Programs, commands, settings and stored data that
-// work there must work here. released.txt lists the released commits, oldest first.
+// work there must work here. pkg/cli/releases.txt lists the released versions.
 package compat_test
 
 import (
-	_ "embed"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
 )
 
-//go:embed released.txt
-var releasedCommits string
+// releaseLine matches a version and its commit in releases.txt.
+var releaseLine = regexp.MustCompile(`(?m)^(\d\S*) ([0-9a-f]{40})$`)
 
 // version is a source tree with the programs built from it.
 type version struct {
@@ -160,10 +160,10 @@ func TestMain(m *testing.M) {
 
 // eachRelease compares this version with each released one, in a subtest.
 func eachRelease(t *testing.T, compare func(t *testing.T, before, now version)) {
-	eachReleaseFrom(t, strings.Fields(releasedCommits)[0], compare)
+	eachReleaseFrom(t, "0.1.0", compare)
 }
 
-// eachReleaseFrom leaves out the releases before the commit first.
+// eachReleaseFrom leaves out the releases before the version first.
 func eachReleaseFrom(t *testing.T, first string, compare func(t *testing.T, before, now version)) {
 	if testing.Short() {
 		t.Skip("long: builds the released versions; run by make compat")
@@ -175,9 +175,18 @@ func eachReleaseFrom(t *testing.T, first string, compare func(t *testing.T, befo
 		t.Fatal(err)
 	}
 
-	commits := strings.Fields(releasedCommits)
-	for _, commit := range commits[slices.Index(commits, first):] {
-		t.Run(commit[:7], func(t *testing.T) {
+	text, err := os.ReadFile(filepath.Join(repository(), "pkg/cli/releases.txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	releases := releaseLine.FindAllStringSubmatch(string(text), -1)
+	from := slices.IndexFunc(releases, func(line []string) bool { return line[1] == first })
+
+	for _, line := range releases[from:] {
+		number, commit := line[1], line[2]
+
+		t.Run(number, func(t *testing.T) {
 			before, err := released(commit)
 			if err != nil {
 				t.Fatal(err)
