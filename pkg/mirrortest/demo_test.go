@@ -29,6 +29,7 @@ func TestDemo(t *testing.T) {
 		"Cache-Status: asia-1; hit",
 		fmt.Sprintf("Location: http://asia.localhost:%d/\n", n.Port(asia)),
 		"The data is a sample",
+		"kill -9 $(cat " + filepath.Join(dir, "edge-asia.pid") + ")",
 		"mv " + filepath.Join(dir, "earlier-regions", "africa.yaml") + " " + added,
 	} {
 		if !strings.Contains(said, want) {

@@ -130,7 +130,7 @@ func TestDocumentation(t *testing.T) {
 		s = strings.ReplaceAll(s, "bin/origin", filepath.Join(n.Bin, "origin"))
 
 		files := []string{"regions", "log", "demo-city.mmdb", "ensembl.sqlite", "genomes/", "data/", "scores.yaml",
-			"source/", "replica/", "publish."}
+			"source/", "replica/", "publish.", "edge-asia.pid"}
 		for _, name := range files {
 			s = strings.ReplaceAll(s, "run/"+name, n.Dir+"/"+name) // keeps the slash of a data folder
 		}

@@ -87,6 +87,7 @@ func (d *demo) network(ctx context.Context) error {
 	if err := d.show(ctx); err != nil {
 		fmt.Fprintf(d.Out, "\nThe network runs, but a request of this demo failed: %v\n", err)
 	}
+	d.printFailover()
 	fmt.Fprintln(d.Out, "\nready")
 	return d.processes.wait(ctx, func(p *process) {
 		fmt.Fprintf(d.Out, "%s ended (%v); start it again with: %s\n", p.name, p.err, p.restart)
@@ -179,7 +180,7 @@ func (d *demo) startEdge(p place) error {
 	}
 	return d.processes.start(&process{
 		name: "edge " + p.region, log: d.log("edge-" + p.region), restart: d.edgeCommand(p.region),
-		env: d.edgeEnvironment(),
+		pidFile: d.pidFile(p.region), env: d.edgeEnvironment(),
 	}, d.Edge, "serve", "--config", file)
 }
 
@@ -226,6 +227,8 @@ func (d *demo) socket(region string) (string, error) {
 
 func (d *demo) log(name string) string { return filepath.Join(d.Dir, "log", name+".log") }
 
+func (d *demo) pidFile(region string) string { return filepath.Join(d.Dir, "edge-"+region+".pid") }
+
 // printProcesses lists the started processes with their addresses.
 func (d *demo) printProcesses(edges []place) {
 	fmt.Fprintf(d.Out, "\n%-18s %-30s %-24s %s\n", "", "URL", "ADMIN", "PID")
@@ -254,7 +257,7 @@ func (d *demo) printOverview() {
 	}
 	fmt.Fprintf(d.Out, `
 Canonical name: http://rest.localhost:%[3]d (on any edge's port). Set X-Forwarded-For to simulate a client's location.
-Region files: %[1]s (they are watched). Logs: %[2]s. Map: http://europe.localhost:%[3]d/network
+Region files: %[1]s (they are watched). Logs: %[2]s
 
 Explain a client's route, and look it up by DNS (192.0.2.%[7]d stands for asia):
   %[4]s route %[8]s --admin %[5]s
@@ -262,6 +265,15 @@ Explain a client's route, and look it up by DNS (192.0.2.%[7]d stands for asia):
 `, filepath.Join(d.Dir, "regions"), filepath.Join(d.Dir, "log"), d.builtinRegions()[0].port,
 		shellquote.Word(d.Edge), d.builtinRegions()[0].admin(),
 		d.builtinRegions()[0].port+1400, d.builtinRegions()[1].port%100, japan)
+}
+
+// printFailover tells how to stop a region, and where to see the result.
+func (d *demo) printFailover() {
+	europe, asia := d.builtinRegions()[0], d.builtinRegions()[1]
+
+	fmt.Fprintf(d.Out, "\nOpen %s/network, stop a region, and watch its clients move. Then start it again:\n", europe.url())
+	fmt.Fprintf(d.Out, "  kill -9 $(cat %s)\n", shellquote.Word(d.pidFile(asia.region)))
+	fmt.Fprintf(d.Out, "  %s\n", d.edgeCommand(asia.region))
 }
 
 // waitFor polls url until good returns true.

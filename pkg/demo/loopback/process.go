@@ -2,6 +2,7 @@ package loopback
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -20,6 +21,7 @@ type process struct {
 	name    string
 	log     string   // file that receives its output
 	earlier int64    // bytes of log that earlier runs wrote
+	pidFile string   // holds its process ID while it runs; may be empty
 	restart string   // command that restarts it
 	env     []string // nil inherits the environment
 	cmd     *exec.Cmd
@@ -64,6 +66,10 @@ func (ps *processes) start(p *process, program string, args ...string) error {
 		return err
 	}
 
+	if p.pidFile != "" {
+		err = os.WriteFile(p.pidFile, fmt.Appendln(nil, p.pid()), 0o644)
+	}
+
 	p.done = make(chan struct{})
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
@@ -78,10 +84,11 @@ func (ps *processes) start(p *process, program string, args ...string) error {
 			p.err = errEnded
 		}
 		log.Close()
+		os.Remove(p.pidFile)
 		close(p.done)
 		ps.dead <- p
 	}()
-	return nil
+	return err
 }
 
 func (ps *processes) list() []*process {

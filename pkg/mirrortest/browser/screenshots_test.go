@@ -4,6 +4,7 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"syscall"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -12,8 +13,8 @@ import (
 )
 
 var (
-	screenshots   = flag.String("screenshots", "", "output directory of TestScreenshots")
-	readmePicture = flag.String("readme-picture", "", "output file of TestReadmePicture")
+	screenshots  = flag.String("screenshots", "", "output directory of TestScreenshots")
+	docsPictures = flag.String("docs-pictures", "", "output directory of TestDocsPictures")
 )
 
 // TestScreenshots saves a screenshot of every state for review.
@@ -47,22 +48,41 @@ func TestScreenshots(t *testing.T) {
 	t.Run("broken states", take(broken))
 }
 
-// TestReadmePicture saves the picture of README.md: a real gene, as a browser in Tokyo gets it.
-func TestReadmePicture(t *testing.T) {
-	if *readmePicture == "" {
-		t.Skip("-readme-picture FILE is not given")
+// TestDocsPictures saves the pictures of the manual: a real gene as a browser in Tokyo gets it, and the map without asia.
+func TestDocsPictures(t *testing.T) {
+	if *docsPictures == "" {
+		t.Skip("-docs-pictures DIR is not given")
 	}
 
 	n := mirrortest.Start(t, "-species", "homo_sapiens", "-assembly", "GRCh38",
-		"-annotation", genomeFile(t, "demo/ensembl111.gtf.gz"), "-fasta", genomeFile(t, "demo/genome.fa.gz"))
+		"-annotation", genomeFile(t, "demo/ensembl111.gtf.gz"), "-fasta", genomeFile(t, "demo/genome.fa.gz"),
+		"-variants", genomeFile(t, "demo/hg002.vcf.gz"))
 	c := launch(t, n)
-	p := c.open(t, view{width: 1280, height: 964}, tokyo)
 
+	p := c.open(t, view{width: 1280, height: 1460}, tokyo)
 	p.visit(c.canonical(europe, "/?gene=SHANK3"+ofHuman))
 	p.shows(".note", "Served from asia")
+	p.hideNote()
 	p.tiles()
 	p.settle()
-	p.save(*readmePicture, chromedp.CaptureScreenshot())
+	p.save(filepath.Join(*docsPictures, "dashboard.png"), chromedp.CaptureScreenshot())
+
+	p = c.open(t, view{width: 1280, height: 675}, "")
+	p.expect(connectionErrors...)
+	p.visit(c.url(europe, "/network"))
+	live(p)
+	p.hideNote()
+
+	n.Signal("edge asia", syscall.SIGKILL)
+	p.shows("main", "2 of 3 regions serving")
+	p.settle()
+	p.save(filepath.Join(*docsPictures, "network.png"), chromedp.CaptureScreenshot())
+}
+
+// hideNote closes the note that names the region, and returns to the top of the page.
+func (p *page) hideNote() {
+	p.click("[data-hide-note]")
+	eval[bool](p, `(scrollTo({top: 0, behavior: 'instant'}), true)`)
 }
 
 // picture saves a screenshot of the full page, or of the viewport if a dialog is open.
