@@ -25,9 +25,9 @@ var version = "dev" // set by the linker
 func main() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) }
 
 func run(args []string, stdout, stderr io.Writer) int {
-	version = cli.Version(version)
+	const summary = "Run and operate a node of a mirror network for a read-mostly HTTP API"
 
-	root := cli.NewRoot("edge", "Run and operate a node of a mirror network for a read-mostly HTTP API", version)
+	root := cli.NewRoot("edge", summary, cli.Version(version))
 	root.Long = `Run and operate a node of a mirror network for a read-mostly HTTP API.
 
 To begin, run one of these:
@@ -74,7 +74,7 @@ SIGUSR2 hands the sockets to a new process; see edge restart.`}
 		for _, text := range cfg.Warnings(m, os.Environ(), time.Now()) {
 			logs.Events.Warn("configuration", "warning", text)
 		}
-		return node.Run(c.Context(), cfg, version, logs)
+		return node.Run(c.Context(), cfg, cli.Version(version), logs)
 	}
 	return c
 }

@@ -46,7 +46,7 @@ func run(args []string, stdout, stderr io.Writer) int {
 }
 
 func rootCommand() *cobra.Command {
-	root := cli.NewRoot("origin", "Serve the Ensembl REST API as the origin of a mirror network", version)
+	root := cli.NewRoot("origin", "Serve the Ensembl REST API as the origin of a mirror network", cli.Version(version))
 	root.Long = `Serve the Ensembl REST API, by itself or as the origin of a mirror network.
 
 "origin serve" alone serves a made-up sample genome. For real data, mirror another
