@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"flag"
 	"io"
 	"net/http"
 	"os"
@@ -19,6 +20,8 @@ import (
 	"mirrornet/pkg/genomedb/tabix/tabixtest"
 )
 
+var update = flag.Bool("update", false, "rewrite the expected outputs in testdata/script")
+
 func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){
 		"origin": func() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) },
@@ -33,18 +36,21 @@ func TestMain(m *testing.M) {
 //	post STATUS TARGET FILE the same with FILE as a JSON body
 //	exits CODE ARGS…        run origin; its output goes to the files out and err
 //
-// $VEPCACHES is a folder with small VEP caches, and $TABLES one with a table of scores.
+// $VEPCACHES is a folder with small VEP caches, and $TABLES one with a table of scores. $GENOME holds the genome of
+// the golden answers.
 func TestScripts(t *testing.T) {
 	tables := t.TempDir()
 	tabixtest.Write(t, filepath.Join(tables, "cadd.tsv.gz"),
 		"## CADD GRCh38-v1.7\n#Chrom\tPos\tRef\tAlt\tRawScore\tPHRED\n"+
 			"7\t5\tT\tC\t1\t2\n7\t43812\tG\tC\t3.5\t25.30\n7\t43812\tG\tT\t-0.1\t1.17\n", 1, 2, 2)
 	testscript.Run(t, testscript.Params{
-		Dir: "testdata/script",
+		Dir:           "testdata/script",
+		UpdateScripts: *update,
 		Setup: func(env *testscript.Env) error {
 			env.Values[running{}] = new(*exec.Cmd)
 			caches, err := filepath.Abs("../../pkg/genomedb/vepcache/testdata")
 			env.Setenv("VEPCACHES", caches)
+			env.Setenv("GENOME", filepath.Join(caches, "../../../ensembl/all/testdata/genome"))
 			env.Setenv("TABLES", tables)
 			return err
 		},

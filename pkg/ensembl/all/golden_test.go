@@ -9,7 +9,7 @@ import (
 	"mirrornet/pkg/ensembl/goldentest"
 )
 
-var update = flag.Bool("update", false, "rewrite "+verdictsFile)
+var update = flag.Bool("update", false, "rewrite the golden files in testdata")
 
 // verdictsFile pins the number of records of each verdict and rule.
 const verdictsFile = "testdata/verdicts.txt"
