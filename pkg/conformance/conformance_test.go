@@ -1,6 +1,7 @@
 package main
 
 import (
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -28,9 +29,31 @@ func TestSuite(t *testing.T) {
 	edge := filepath.Join(t.TempDir(), "edge")
 	mirrortest.Build(t, mirrortest.Root(t), filepath.Dir(edge))
 
+	before := savedTimes(t)
 	if err := run(t.Context(), []string{"-edge", edge, "-home", "."}); err != nil {
 		t.Fatal(err)
 	}
+	if !maps.Equal(savedTimes(t), before) {
+		t.Error("a run without -write wrote to testdata")
+	}
+}
+
+// savedTimes returns when each saved result was written.
+func savedTimes(t *testing.T) map[string]int64 {
+	files, err := os.ReadDir("testdata")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	times := map[string]int64{}
+	for _, file := range files {
+		info, err := file.Info()
+		if err != nil {
+			t.Fatal(err)
+		}
+		times[file.Name()] = info.ModTime().UnixNano()
+	}
+	return times
 }
 
 // A test counts as passed only if its direct and indirect dependencies pass.
