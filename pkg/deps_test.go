@@ -218,7 +218,7 @@ cmd/origin: cmd/origin/internal/... github.com/spf13
 genomedb/load/loadbench: LOADER genomedb/mariadbtest
 genomedb/mariadbtest: internal/testproc genomedb/load/dump github.com/go-sql-driver/mysql
 genomedb/tabix/tabixtest: genomedb/tabix
-ensembl/goldentest: apispec ensembl genomedb/... internal/vepfault origin
+ensembl/goldentest: apispec ensembl genomedb/... internal/sharedtest internal/vepfault origin
 demo/...: apispec region status internal/shellquote github.com/maxmind/mmdbwriter
 bench: genomedb/mariadbtest genomedb/load/loadbench bench/selfsigned github.com/klauspost/compress
 	github.com/maxmind/mmdbwriter github.com/quic-go/quic-go bench/internal/harness internal/testproc

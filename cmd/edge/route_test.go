@@ -17,6 +17,7 @@ import (
 	"github.com/oschwald/maxminddb-golang/v2"
 	"go.yaml.in/yaml/v4"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/geo"
 	"mirrornet/pkg/status"
 )
@@ -205,19 +206,7 @@ func (b *brute) nearest(client netip.Addr, country, self string) string {
 
 // sharedGeo returns the path of a reference data file, or skips the test if it is missing.
 func sharedGeo(t testing.TB, name string) string {
-	dir := os.Getenv("MIRRORNET_SHARED")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "..", "shared")
-	}
-	path := filepath.Join(dir, "geo", name)
-	if _, err := os.Stat(path); err != nil {
-		t.Skipf("the reference data is not here: %v (MIRRORNET_SHARED names its folder)", err)
-	}
-	path, err := filepath.Abs(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return path
+	return sharedtest.Path(t, "geo/"+name)
 }
 
 // bruteFiles writes region files with every kind of rule that works with a country database.

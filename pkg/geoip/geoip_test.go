@@ -16,6 +16,7 @@ import (
 	"github.com/maxmind/mmdbwriter/mmdbtype"
 	"go.uber.org/goleak"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/geo"
 )
 
@@ -215,34 +216,8 @@ func TestNoDatabase(t *testing.T) {
 	})
 }
 
-// shared finds a file of the reference data beside the repository.
-func shared(t testing.TB, name string) string {
-	t.Helper()
-	dir := os.Getenv("MIRRORNET_SHARED")
-	if dir == "" {
-		root, err := os.Getwd()
-		if err != nil {
-			t.Fatal(err)
-		}
-		for ; ; root = filepath.Dir(root) {
-			if _, err := os.Stat(filepath.Join(root, "go.mod")); err == nil {
-				break
-			}
-			if root == filepath.Dir(root) {
-				t.Fatal("no go.mod above the working directory")
-			}
-		}
-		dir = filepath.Join(root, "..", "shared")
-	}
-	path := filepath.Join(dir, name)
-	if _, err := os.Stat(path); err != nil {
-		t.Skipf("the reference data is not here: %v (MIRRORNET_SHARED names its folder)", err)
-	}
-	return path
-}
-
 func TestRealDatabase(t *testing.T) {
-	l, err := Open(Config{Database: shared(t, "geo/geo-whois-asn-country.mmdb")})
+	l, err := Open(Config{Database: sharedtest.Path(t, "geo/geo-whois-asn-country.mmdb")})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,6 +4,8 @@ import (
 	"math/rand/v2"
 	"net/netip"
 	"testing"
+
+	"mirrornet/internal/sharedtest"
 )
 
 func TestNetwork(t *testing.T) {
@@ -46,7 +48,7 @@ func TestNetwork(t *testing.T) {
 
 // All addresses in a prefix returned by Network have the same location.
 func TestNetworkHasOneLocation(t *testing.T) {
-	l, err := Open(Config{Database: shared(t, "geo/geo-whois-asn-country.mmdb")})
+	l, err := Open(Config{Database: sharedtest.Path(t, "geo/geo-whois-asn-country.mmdb")})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,7 +2,6 @@ package mirrortest
 
 import (
 	"bytes"
-	"cmp"
 	"compress/gzip"
 	"crypto/md5"
 	"encoding/json"
@@ -17,6 +16,7 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
 )
 
@@ -36,10 +36,7 @@ func TestRunWithYeast(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: starts seven processes")
 	}
-	dir := filepath.Join(cmp.Or(os.Getenv("MIRRORNET_SHARED"), filepath.Join(Root(t), "../shared")), "genomes/yeast")
-	if _, err := os.Stat(dir); err != nil {
-		t.Skipf("the tour of whole yeast is skipped: %v", err)
-	}
+	dir := sharedtest.Path(t, "genomes/yeast")
 
 	n := Start(t, "-annotation", filepath.Join(dir, "ensembl115.gtf.gz"), "-fasta", filepath.Join(dir, "genome.fa.gz"))
 	checkTour(t, n, `\w+ \(Y[A-P][LR]\d+[WC]\), protein_coding`, `missense_variant, Y.*:p\.[A-Za-z]+2[A-Z]`)

@@ -5,10 +5,10 @@ import (
 	"encoding/json"
 	"net/http/httptest"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/store"
 )
@@ -78,9 +78,9 @@ func TestJSONPSkipsOtherResponses(t *testing.T) {
 
 // TestJSONPGolden unwraps the Perl server's JSONP responses and wraps them again.
 func TestJSONPGolden(t *testing.T) {
-	f, err := os.Open(filepath.Join(shared(t), "ensembl", "golden.jsonl"))
+	f, err := os.Open(sharedtest.Path(t, "ensembl/golden.jsonl"))
 	if err != nil {
-		t.Skip("the recorded answers are not here: ", err)
+		t.Fatal(err)
 	}
 	defer f.Close()
 	checked := 0
@@ -114,26 +114,5 @@ func TestJSONPGolden(t *testing.T) {
 	}
 	if checked < 10 {
 		t.Errorf("only %d records with a callback", checked)
-	}
-}
-
-// shared is the folder of reference data.
-func shared(t *testing.T) string {
-	t.Helper()
-	if dir := os.Getenv("MIRRORNET_SHARED"); dir != "" {
-		return dir
-	}
-	dir, err := os.Getwd()
-	if err != nil {
-		t.Fatal(err)
-	}
-	for {
-		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-			return filepath.Join(filepath.Dir(dir), "shared")
-		}
-		if dir == filepath.Dir(dir) {
-			t.Skip("no go.mod above: the folder of reference data is not known; set MIRRORNET_SHARED")
-		}
-		dir = filepath.Dir(dir)
 	}
 }

@@ -3,10 +3,9 @@ package route_test
 import (
 	"math/rand/v2"
 	"net/netip"
-	"os"
-	"path/filepath"
 	"testing"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/geo"
 	"mirrornet/pkg/geoip"
 	"mirrornet/pkg/region"
@@ -15,14 +14,7 @@ import (
 
 // located returns a router for ten regions, the real country database and random addresses.
 func located(t testing.TB) (*route.Router, *geoip.Locator, []netip.Addr) {
-	dir := os.Getenv("MIRRORNET_SHARED")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "..", "shared")
-	}
-	path := filepath.Join(dir, "geo", "geo-whois-asn-country.mmdb")
-	if _, err := os.Stat(path); err != nil {
-		t.Skipf("the reference data is not here: %v (MIRRORNET_SHARED names its folder)", err)
-	}
+	path := sharedtest.Path(t, "geo/geo-whois-asn-country.mmdb")
 	places, err := geoip.Open(geoip.Config{Database: path})
 	if err != nil {
 		t.Fatal(err)

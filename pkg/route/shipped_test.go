@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"encoding/csv"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"testing"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/geo"
 	"mirrornet/pkg/region"
 )
@@ -16,13 +16,9 @@ import (
 // With the shipped region files, each measured country gets its fastest region. If that region is down, the
 // country gets its second fastest.
 func TestShippedRegions(t *testing.T) {
-	folder := os.Getenv("MIRRORNET_SHARED")
-	if folder == "" {
-		folder = filepath.Join("..", "..", "..", "shared")
-	}
-	f, err := os.Open(filepath.Join(folder, "geo", "round_trips.csv"))
+	f, err := os.Open(sharedtest.Path(t, "geo/round_trips.csv"))
 	if err != nil {
-		t.Skipf("the measured round trips are not here: %v (MIRRORNET_SHARED names their folder)", err)
+		t.Fatal(err)
 	}
 	defer f.Close()
 	table := csv.NewReader(f)

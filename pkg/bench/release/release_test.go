@@ -3,7 +3,6 @@
 package main
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -14,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/bench/internal/dumps"
 	"mirrornet/pkg/mirrortest"
 )
@@ -30,10 +30,7 @@ func TestTinyRun(t *testing.T) {
 		}
 	}
 
-	from := filepath.Join(cmp.Or(os.Getenv("MIRRORNET_SHARED"), "../../../../shared"), "ensembl", "test-genome-DBs")
-	if _, err := os.Stat(from); err != nil {
-		t.Skipf("the test databases are missing: %v", err)
-	}
+	from := sharedtest.Path(t, "ensembl/test-genome-DBs")
 	t.Setenv("MIRRORNET_MARIADB", "off") // filling it takes seconds
 
 	o := options{origin: filepath.Join(t.TempDir(), "origin"), dir: t.TempDir(), from: from,

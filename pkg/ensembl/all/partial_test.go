@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
@@ -63,7 +64,7 @@ func TestPartialOriginGivesTheRecordedRequestsTheCompleteAnswers(t *testing.T) {
 	questions := someRecordedQuestions(t)
 
 	file := filepath.Join(t.TempDir(), "complete.sqlite")
-	from := filepath.Join(goldentest.Shared(t), "ensembl", "test-genome-DBs")
+	from := sharedtest.Path(t, "ensembl/test-genome-DBs")
 	if _, err := load.Run(t.Context(), load.Config{From: from, DB: file}); err != nil {
 		t.Fatal(err)
 	}

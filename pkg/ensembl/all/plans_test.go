@@ -11,6 +11,7 @@ import (
 	"sync"
 	"testing"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
@@ -42,7 +43,7 @@ func TestQueryPlans(t *testing.T) {
 	w.ask(w.open(annotated.DB), append(questionsOf(slices.Sorted(maps.Keys(vcfAnswers))), rare...))
 	w.ask(w.open(loadDumps(t, metadataDump(t), t.TempDir())), rare)
 
-	dumps := filepath.Join(goldentest.Shared(t), "ensembl", "test-genome-DBs")
+	dumps := sharedtest.Path(t, "ensembl/test-genome-DBs")
 	file, folder := loadDumps(t, dumps, filepath.Join(t.TempDir(), "single.sqlite")), t.TempDir()
 	addRareRows(t, file)
 	if _, err := load.Convert(t.Context(), load.ConvertConfig{From: file, DB: folder}); err != nil {

@@ -17,6 +17,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
@@ -90,7 +91,7 @@ func TestReplicaGivesTheRecordedRequestsTheSameBytesOr421(t *testing.T) {
 	questions := someRecordedQuestions(t)
 
 	dir := t.TempDir()
-	from := filepath.Join(goldentest.Shared(t), "ensembl", "test-genome-DBs")
+	from := sharedtest.Path(t, "ensembl/test-genome-DBs")
 	if _, err := load.Run(t.Context(), load.Config{From: from, DB: dir}); err != nil {
 		t.Fatal(err)
 	}

@@ -15,6 +15,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
@@ -352,7 +353,7 @@ func hasJSONAnswer(r goldentest.Record) bool {
 
 // recordedVEPCache opens the VEP cache that the Perl server had during the recording.
 func recordedVEPCache(t *testing.T) *cached.Folders {
-	dir := filepath.Join(goldentest.Shared(t), "ensembl/test-genome-DBs/testdata/vep")
+	dir := sharedtest.Path(t, "ensembl/test-genome-DBs/testdata/vep")
 	caches, err := cached.Open(dir, vepcache.Options{})
 	if err != nil {
 		t.Fatal(err)

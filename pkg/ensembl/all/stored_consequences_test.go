@@ -3,10 +3,10 @@ package all_test
 import (
 	"net/http"
 	"net/url"
-	"path/filepath"
 	"strings"
 	"testing"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
@@ -22,7 +22,7 @@ func TestWithoutStoredConsequences(t *testing.T) {
 	}
 
 	open := func(skip bool) origin.Config {
-		from := filepath.Join(goldentest.Shared(t), "ensembl", "test-genome-DBs")
+		from := sharedtest.Path(t, "ensembl/test-genome-DBs")
 		config := load.Config{From: from, DB: t.TempDir(), Species: []string{"human", "multi"},
 			Kinds: []string{"core", "variation", "ontology"}, SkipTranscriptVariation: skip}
 		if _, err := load.Run(t.Context(), config); err != nil {

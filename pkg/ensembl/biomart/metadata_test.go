@@ -7,7 +7,6 @@ import (
 	"io"
 	"maps"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
@@ -177,9 +177,9 @@ func checkConfiguration(t *testing.T, text string, displays map[string]string, i
 }
 
 func recordedList(t *testing.T, name string, width int) [][]string {
-	f, err := os.Open(filepath.Join(goldentest.Shared(t), "biomart", name))
+	f, err := os.Open(sharedtest.Path(t, "biomart/"+name))
 	if err != nil {
-		t.Skipf("put the recorded lists in shared/biomart: %v", err)
+		t.Fatal(err)
 	}
 	defer f.Close()
 

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/ensembl/goldentest"
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
 )
@@ -24,9 +24,9 @@ type recording [][]string
 func readRecording(t *testing.T, name string) recording {
 	t.Helper()
 
-	text, err := os.ReadFile(filepath.Join(goldentest.Shared(t), "biomart", name))
+	text, err := os.ReadFile(sharedtest.Path(t, "biomart/"+name))
 	if err != nil {
-		t.Skipf("the recorded tables are missing: %v", err)
+		t.Fatal(err)
 	}
 	if strings.HasSuffix(name, ".gz") {
 		reader, err := gzip.NewReader(bytes.NewReader(text))
@@ -111,10 +111,7 @@ func writeInput(t *testing.T, name, text string) string {
 
 // realGenome returns the settings that load an annotation of the reference data.
 func realGenome(t *testing.T, species, annotation string) load.GenomeConfig {
-	path := filepath.Join(goldentest.Shared(t), "genomes", annotation)
-	if _, err := os.Stat(path); err != nil {
-		t.Skipf("the real genomes are missing: %v", err)
-	}
+	path := sharedtest.Path(t, "genomes/"+annotation)
 	return load.GenomeConfig{Species: species, Annotation: path, FASTA: filepath.Join(filepath.Dir(path), "genome.fa.gz")}
 }
 

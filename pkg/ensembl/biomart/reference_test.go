@@ -12,9 +12,9 @@ import (
 	"strings"
 	"testing"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/biomart"
-	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/ensembl/homology"
 	"mirrornet/pkg/ensembl/sequence"
 	"mirrornet/pkg/ensembl/xrefs"
@@ -62,14 +62,14 @@ func TestReferenceDatabases(t *testing.T) {
 // extendedDumps returns a folder with the test databases of human, compara and the ontologies. It adds what a release
 // has and they lack: a mouse, the terms of human's GO accessions, a predicted mRNA, and homologues of a coding gene.
 func extendedDumps(t *testing.T) string {
-	from := filepath.Join(goldentest.Shared(t), "ensembl", "test-genome-DBs")
+	from := sharedtest.Path(t, "ensembl/test-genome-DBs")
 	to := t.TempDir()
 
 	// copyDump replaces each old text by the new one that follows it, and appends rows to tables.
 	copyDump := func(source, target string, added map[string]string, oldNew ...string) {
 		files, err := os.ReadDir(filepath.Join(from, source))
 		if err != nil {
-			t.Skipf("the test databases are missing: %v", err)
+			t.Fatal(err)
 		}
 		if err := os.MkdirAll(filepath.Join(to, target), 0o755); err != nil {
 			t.Fatal(err)

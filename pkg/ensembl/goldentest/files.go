@@ -2,10 +2,10 @@ package goldentest
 
 import (
 	"net/http"
-	"path/filepath"
 	"strings"
 	"testing"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/refset"
@@ -55,7 +55,7 @@ func referenceSets(t testing.TB, genome *genomedb.Registry) (refset.Sets, error)
 	if genome.Data() != "" {
 		return sample.ReferenceSets(t.Context(), genome)
 	}
-	return refset.Read(filepath.Join(Shared(t), "ensembl/test-genome-DBs/testdata/ga_data/ga_references.json"))
+	return refset.Read(sharedtest.Path(t, "ensembl/test-genome-DBs/testdata/ga_data/ga_references.json"))
 }
 
 func variantSettings(t testing.TB, genome *genomedb.Registry) (files []string) {
@@ -67,7 +67,7 @@ func variantSettings(t testing.TB, genome *genomedb.Registry) (files []string) {
 		return []string{file}
 	}
 	for _, name := range []string{"ld_vcf_config.json", "haplotypes_vcf_config.json", "ga_data/ga_vcf_config.json"} {
-		files = append(files, filepath.Join(Shared(t), "ensembl/test-genome-DBs/testdata", name))
+		files = append(files, sharedtest.Path(t, "ensembl/test-genome-DBs/testdata/"+name))
 	}
 	return files
 }

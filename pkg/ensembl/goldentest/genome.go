@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"os"
-	"path/filepath"
 	"sync"
 	"testing"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/mariadbtest"
@@ -48,10 +48,7 @@ func GenomeOnMariaDB(t testing.TB) *genomedb.Registry {
 }
 
 func (k *sharedGenome) use(t testing.TB) *genomedb.Registry {
-	from := filepath.Join(Shared(t), "ensembl", "test-genome-DBs")
-	if _, err := os.Stat(from); err != nil {
-		t.Skipf("the test databases are missing: %v", err)
-	}
+	from := sharedtest.Path(t, "ensembl/test-genome-DBs")
 
 	k.mu.Lock()
 	defer k.mu.Unlock()

@@ -28,6 +28,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
@@ -159,7 +160,7 @@ func run(t *testing.T, modules []ensembl.Module, genome *genomedb.Registry, filt
 	t.Helper()
 	records := Records(t)
 	var logged bytes.Buffer // explains a 500
-	vep := filepath.Join(Shared(t), "ensembl/test-genome-DBs/testdata/vep")
+	vep := sharedtest.Path(t, "ensembl/test-genome-DBs/testdata/vep")
 	caches, err := cached.Open(vep, vepcache.Options{})
 	if err == nil {
 		err = caches.ReadFASTA(filepath.Join(vep, "7.fa.gz"), nil)
@@ -261,9 +262,9 @@ var recorded = []string{"golden.jsonl", "golden_part2.jsonl"}
 func Records(t testing.TB) (all []Record) {
 	t.Helper()
 	for _, name := range recorded {
-		b, err := os.ReadFile(filepath.Join(Shared(t), "ensembl", name))
+		b, err := os.ReadFile(sharedtest.Path(t, "ensembl/"+name))
 		if err != nil {
-			t.Skipf("no recorded responses: %v", err)
+			t.Fatal(err)
 		}
 		sc := bufio.NewScanner(bytes.NewReader(b))
 		sc.Buffer(nil, len(b)+1)
@@ -285,24 +286,5 @@ func Records(t testing.TB) (all []Record) {
 // missing, it skips t.
 func Shared(t testing.TB) string {
 	t.Helper()
-	dir := os.Getenv("MIRRORNET_SHARED")
-	if dir == "" {
-		wd, err := os.Getwd()
-		if err != nil {
-			t.Fatal(err)
-		}
-		for dir = wd; ; dir = filepath.Dir(dir) {
-			if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-				break
-			}
-			if dir == filepath.Dir(dir) {
-				t.Skip("no go.mod above the working directory; set MIRRORNET_SHARED to the folder of reference data")
-			}
-		}
-		dir = filepath.Join(dir, "..", "shared")
-	}
-	if _, err := os.Stat(filepath.Join(dir, "ensembl")); err != nil {
-		t.Skipf("the reference data is missing: no folder ensembl in %s; set MIRRORNET_SHARED", dir)
-	}
-	return dir
+	return filepath.Dir(sharedtest.Path(t, "ensembl"))
 }

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/ensembl/vep"
@@ -287,7 +288,7 @@ func TestGeneThatExtendsIntoAMissingFile(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: loads the test databases")
 	}
-	folder := filepath.Join(goldentest.Shared(t), "ensembl/test-genome-DBs/testdata/vep/homo_sapiens")
+	folder := sharedtest.Path(t, "ensembl/test-genome-DBs/testdata/vep/homo_sapiens")
 	h := withCache(t, goldentest.Genome(t), folder)
 
 	const missense = "7 87005037 87005037 C/T +"

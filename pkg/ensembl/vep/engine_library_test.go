@@ -4,10 +4,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/url"
-	"path/filepath"
 	"strings"
 	"testing"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb/annotation"
@@ -31,7 +31,7 @@ func newLibrary(t *testing.T) *library {
 	l := &library{t: t, found: map[string]*effect.Prepared{}, bases: map[string]effect.Stretch{}}
 	l.finder = feature.Finder{Genome: goldentest.Genome(t)}
 	for _, species := range []string{"homo_sapiens", "homo_sapiens_refseq"} {
-		folder := filepath.Join(goldentest.Shared(t), "ensembl", "test-genome-DBs", "testdata", "vep", species, "86_GRCh37")
+		folder := sharedtest.Path(t, "ensembl/test-genome-DBs/testdata/vep/"+species+"/86_GRCh37")
 		c, err := vepcache.Open(folder, vepcache.Options{Skipped: func(err error) { t.Error(err) }})
 		if err != nil {
 			t.Fatal(err)

@@ -8,11 +8,11 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/goldentest"
@@ -301,9 +301,9 @@ func TestHeaderOfAnotherAssembly(t *testing.T) {
 
 // With the options of vep --everything, CSQ has the fields of VEP's own file.
 func TestFieldsOfEverything(t *testing.T) {
-	f, err := os.Open(filepath.Join(goldentest.Shared(t), "genomes/human-chr1/hg002.vep115.vcf.gz"))
+	f, err := os.Open(sharedtest.Path(t, "genomes/human-chr1/hg002.vep115.vcf.gz"))
 	if err != nil {
-		t.Skipf("the real genomes are missing; set MIRRORNET_SHARED to the folder that holds genomes/: %v", err)
+		t.Fatal(err)
 	}
 	defer f.Close()
 

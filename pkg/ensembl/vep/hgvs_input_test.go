@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/ensembl/vep"
 	"mirrornet/pkg/genomedb"
@@ -250,9 +251,9 @@ func TestHGVSWithRefSeqCache(t *testing.T) {
 		t.Skip("long: reads a real cache")
 	}
 
-	interval, err := os.ReadFile(filepath.Join(goldentest.Shared(t), "faults/scripts/data/refseq-21-25000001-26000000.gz"))
+	interval, err := os.ReadFile(sharedtest.Path(t, "faults/scripts/data/refseq-21-25000001-26000000.gz"))
 	if err != nil {
-		t.Skipf("the piece of a RefSeq cache is missing: %v", err)
+		t.Fatal(err)
 	}
 
 	folder := filepath.Join(t.TempDir(), "homo_sapiens_refseq", "115_GRCh38")

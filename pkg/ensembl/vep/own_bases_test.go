@@ -10,9 +10,9 @@ import (
 	"strings"
 	"testing"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/ensembl/vep"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation/cached"
@@ -91,9 +91,9 @@ func TestOwnBasesFromCache(t *testing.T) {
 	}
 
 	const piece = "faults/scripts/data/refseq-21-25000001-26000000.gz"
-	interval, err := os.ReadFile(filepath.Join(goldentest.Shared(t), piece))
+	interval, err := os.ReadFile(sharedtest.Path(t, piece))
 	if err != nil {
-		t.Skipf("the piece of a RefSeq cache is missing: %v", err)
+		t.Fatal(err)
 	}
 
 	folder := filepath.Join(t.TempDir(), "homo_sapiens_refseq", "115_GRCh38")

@@ -4,11 +4,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http/httptest"
-	"path/filepath"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/goldentest"
@@ -40,7 +40,7 @@ func TestSourcesAgree(t *testing.T) {
 		t.Skip("long: loads the test databases; run by make test-all")
 	}
 	reg := goldentest.Genome(t)
-	caches, err := cached.Open(filepath.Join(goldentest.Shared(t), "ensembl/test-genome-DBs/testdata/vep/homo_sapiens"),
+	caches, err := cached.Open(sharedtest.Path(t, "ensembl/test-genome-DBs/testdata/vep/homo_sapiens"),
 		vepcache.Options{})
 	if err != nil {
 		t.Fatal(err)

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/biogo/hts/bgzf"
+
+	"mirrornet/internal/sharedtest"
 )
 
 const small = ">1 dna:chromosome\nACGTacgtNN\nRYKMacgtAC\nGT\n>chrX\r\nAACC\r\nGG\r\n>MT\nACGT\n\n>empty\n>last\nGATTACA"
@@ -202,14 +204,10 @@ func TestFolder(t *testing.T) {
 
 // The built index equals the one that samtools built for the reference data.
 func TestReferenceFile(t *testing.T) {
-	shared := os.Getenv("MIRRORNET_SHARED")
-	if shared == "" {
-		shared = "../../../../shared"
-	}
-	name := filepath.Join(shared, "ensembl/test-genome-DBs/testdata/vep/7.fa.gz")
+	name := sharedtest.Path(t, "ensembl/test-genome-DBs/testdata/vep/7.fa.gz")
 	data, err := os.ReadFile(name)
 	if err != nil {
-		t.Skip("the reference data is not here; MIRRORNET_SHARED names its folder")
+		t.Fatal(err)
 	}
 	own := filepath.Join(t.TempDir(), "7.fa.gz")
 	os.WriteFile(own, data, 0o600)

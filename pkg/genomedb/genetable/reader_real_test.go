@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
@@ -71,10 +72,9 @@ func TestXrefOnAnUnusualFeature(t *testing.T) {
 }
 
 func TestCountedGCEqualsBioMarts(t *testing.T) {
-	shared := goldentest.Shared(t)
-	file, err := os.Open(filepath.Join(shared, "biomart", "human-gc-22-MT.csv"))
+	file, err := os.Open(sharedtest.Path(t, "biomart/human-gc-22-MT.csv"))
 	if err != nil {
-		t.Skipf("the recorded table is missing: %v", err)
+		t.Fatal(err)
 	}
 	defer file.Close()
 
@@ -87,7 +87,7 @@ func TestCountedGCEqualsBioMarts(t *testing.T) {
 		want[record[0]] = record[2]
 	}
 
-	from := filepath.Join(shared, "genomes", "human-mt")
+	from := sharedtest.Path(t, "genomes/human-mt")
 	r := loadAnnotation(t, filepath.Join(from, "ensembl.gff3.gz"), filepath.Join(from, "genome.fa.gz"))
 	r.Details = genetable.GeneGC
 

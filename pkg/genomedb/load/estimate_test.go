@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/genomedb/load"
 )
 
@@ -82,12 +83,11 @@ func TestEstimateOfRealGenomes(t *testing.T) {
 	if testing.Short() {
 		t.Skip("long: loads real genomes")
 	}
-	genomes := filepath.Join(shared(t), "../../genomes")
 
 	for _, annotation := range []string{"yeast/ensembl115.gtf.gz", "human-chr22/ensembl111.gtf.gz"} {
 		for _, target := range []string{"/data/", "/genome.sqlite"} {
 			config := load.GenomeConfig{DB: t.TempDir() + target, Species: "one", Assembly: "v1"}
-			config.Annotation = filepath.Join(genomes, annotation)
+			config.Annotation = sharedtest.Path(t, "genomes/"+annotation)
 			config.FASTA = filepath.Join(filepath.Dir(config.Annotation), "genome.fa.gz")
 
 			disk, err := load.EstimateGenome(config, nil)

@@ -11,33 +11,14 @@ import (
 	"strings"
 	"testing"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
 )
 
 // shared finds the test databases beside the repository.
 func shared(t testing.TB) string {
-	dir := os.Getenv("MIRRORNET_SHARED")
-	if dir == "" {
-		wd, err := os.Getwd()
-		if err != nil {
-			t.Fatal(err)
-		}
-		for dir = wd; ; dir = filepath.Dir(dir) {
-			if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-				break
-			}
-			if dir == filepath.Dir(dir) {
-				t.Skip("no go.mod above the working directory, so no folder shared beside it")
-			}
-		}
-		dir = filepath.Join(filepath.Dir(dir), "shared")
-	}
-	dbs := filepath.Join(dir, "ensembl", "test-genome-DBs")
-	if _, err := os.Stat(dbs); err != nil {
-		t.Skipf("the reference's test databases are missing: %v", err)
-	}
-	return dbs
+	return sharedtest.Path(t, "ensembl/test-genome-DBs")
 }
 
 // countRows counts a dump file's rows independently of the loader.

@@ -14,6 +14,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"mirrornet/internal/sharedtest"
 )
 
 func write(t testing.TB, name, table string, endColumn int) {
@@ -184,14 +186,11 @@ func TestDenseTableSkipsBlocks(t *testing.T) {
 
 // These files were indexed by the tabix program.
 func TestReferenceFiles(t *testing.T) {
-	shared := os.Getenv("MIRRORNET_SHARED")
-	if shared == "" {
-		shared = "../../../../shared"
-	}
-	names, _ := filepath.Glob(filepath.Join(shared, "ensembl/test-genome-DBs/testdata/*.vcf.gz"))
-	more, _ := filepath.Glob(filepath.Join(shared, "ensembl/test-genome-DBs/testdata/ga_data/*.vcf.gz"))
+	folder := sharedtest.Path(t, "ensembl/test-genome-DBs/testdata")
+	names, _ := filepath.Glob(filepath.Join(folder, "*.vcf.gz"))
+	more, _ := filepath.Glob(filepath.Join(folder, "ga_data/*.vcf.gz"))
 	if names = append(names, more...); len(names) == 0 {
-		t.Skip("the reference data is not here; MIRRORNET_SHARED names its folder")
+		t.Fatalf("%s lacks the files", folder)
 	}
 	for _, name := range names {
 		f, err := Open(name)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/tabix/tabixtest"
@@ -250,15 +251,7 @@ func indexed(t *testing.T) string {
 }
 
 func reference(t testing.TB, name string) string {
-	shared := os.Getenv("MIRRORNET_SHARED")
-	if shared == "" {
-		shared = "../../../../shared"
-	}
-	dir := filepath.Join(shared, "ensembl/test-genome-DBs/testdata/vep", name)
-	if _, err := os.Stat(dir); err != nil {
-		t.Skip("the reference data is not here; MIRRORNET_SHARED names its folder")
-	}
-	return dir
+	return sharedtest.Path(t, "ensembl/test-genome-DBs/testdata/vep/"+name)
 }
 
 // Every transcript in Ensembl's test caches can be prepared.

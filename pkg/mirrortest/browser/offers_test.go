@@ -4,7 +4,6 @@ import (
 	_ "embed"
 	"fmt"
 	"net/url"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/chromedp/chromedp/kb"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/mirrortest"
 	"mirrornet/pkg/mirrortest/standin"
 )
@@ -88,10 +88,7 @@ func TestOffers(t *testing.T) {
 	t.Run("test databases", func(t *testing.T) {
 		t.Parallel()
 
-		dumps := filepath.Join(sharedFolder(t), "ensembl/test-genome-DBs")
-		if _, err := os.Stat(dumps); err != nil {
-			t.Skipf("the offers are not followed on Ensembl's test databases: %v", err)
-		}
+		dumps := sharedtest.Path(t, "ensembl/test-genome-DBs")
 		serve(t, 8003, "--from", dumps).open(t).followOffers()
 	})
 

@@ -1,7 +1,6 @@
 package browser
 
 import (
-	"cmp"
 	"errors"
 	"flag"
 	"net/http"
@@ -10,6 +9,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/mirrortest"
 	"mirrornet/pkg/mirrortest/internal/editedsample"
@@ -68,20 +68,10 @@ func TestResearch(t *testing.T) {
 	}
 }
 
-func sharedFolder(t *testing.T) string {
-	return cmp.Or(os.Getenv("MIRRORNET_SHARED"), filepath.Join(mirrortest.Root(t), "../shared"))
-}
-
 // genomeFile returns the path of a file below shared/genomes. It skips the test if the file is missing.
 func genomeFile(t *testing.T, name string) string {
 	t.Helper()
-
-	file := filepath.Join(sharedFolder(t), "genomes", name)
-
-	if _, err := os.Stat(file); err != nil {
-		t.Skipf("the pages are not tested on real genomes: %v", err)
-	}
-	return file
+	return sharedtest.Path(t, "genomes/"+name)
 }
 
 // loadGenomes returns a new data folder with human chromosome 22 and yeast.

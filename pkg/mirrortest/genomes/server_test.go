@@ -11,8 +11,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/ensembl/all"
-	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/origin"
@@ -87,11 +87,7 @@ func realFile(t *testing.T, name string) string {
 		t.Skip("long: loads a real genome")
 	}
 
-	folder := filepath.Join(goldentest.Shared(t), "genomes")
-	if _, err := os.Stat(folder); err != nil {
-		t.Skipf("the real genomes are missing: %v", err)
-	}
-	return filepath.Join(folder, name)
+	return sharedtest.Path(t, "genomes/"+name)
 }
 
 // readReal returns the unpacked text of a file of the real genomes.

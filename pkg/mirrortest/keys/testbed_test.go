@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
 	"mirrornet/pkg/edge"
@@ -96,12 +97,8 @@ func (w *testbed) resetEdge(t testing.TB) {
 
 // genome opens Ensembl's test databases, or the sample genome if they are missing.
 func genome(t testing.TB) *genomedb.Registry {
-	shared := os.Getenv("MIRRORNET_SHARED")
-	if shared == "" {
-		shared = filepath.Join("..", "..", "..", "..", "shared")
-	}
-	from := filepath.Join(shared, "ensembl", "test-genome-DBs")
-	if _, err := os.Stat(from); err != nil {
+	from, found := sharedtest.Find(t, "ensembl/test-genome-DBs")
+	if !found {
 		t.Log("Ensembl's test databases are missing; using the sample genome")
 		g, err := sample.Open(t.Context(), t.TempDir())
 		if err != nil {

@@ -4,14 +4,13 @@ import (
 	"flag"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/ensembl/goldentest"
+	"mirrornet/internal/sharedtest"
 )
 
 var (
@@ -42,10 +41,11 @@ var plans = []plan{
 // batchSize is the number of alleles whose spellings go into one stream.
 const batchSize = 500
 
-// dataSet is a real genome.
+// dataSet is a genome and its files.
 type dataSet struct {
 	annotation, fasta string
 	genome            *genome
+	codes             map[string]int // the genetic codes that the files do not imply
 }
 
 // genomeFile returns the path of a file or folder among the real genomes.
@@ -55,10 +55,7 @@ func genomeFile(t *testing.T, name string) string {
 		t.Skip("long: loads real genomes")
 	}
 
-	file := filepath.Join(goldentest.Shared(t), "genomes", name)
-	if _, err := os.Stat(file); err != nil {
-		t.Skipf("the real genomes are missing; set MIRRORNET_SHARED to the folder that holds genomes/: %v", err)
-	}
+	file := sharedtest.Path(t, "genomes/"+name)
 	return file
 }
 
@@ -71,7 +68,7 @@ func readEnsembl(t *testing.T, annotation string) dataSet {
 
 	gtf := genomeFile(t, annotation)
 	fasta := filepath.Join(filepath.Dir(gtf), "genome.fa.gz")
-	return dataSet{gtf, fasta, readGTF(t, unpack(t, fasta), unpack(t, gtf))}
+	return dataSet{annotation: gtf, fasta: fasta, genome: readGTF(t, unpack(t, fasta), unpack(t, gtf))}
 }
 
 func TestProperties(t *testing.T) {

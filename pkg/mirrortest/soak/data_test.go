@@ -49,6 +49,8 @@ var (
 	attribute       = regexp.MustCompile(`(gene_id|gene_name|transcript_id) "([^"]*)"`)
 )
 
+var realAnnotations = []string{"yeast/ensembl115.gtf.gz", "human-chr22/ensembl111.gtf.gz"}
+
 // readGenomes reads yeast and the end of human chromosome 22. Yeast keeps its symbols for lookups.
 func (s *soak) readGenomes() error {
 	s.genomes = []*genome{
@@ -56,7 +58,7 @@ func (s *soak) readGenomes() error {
 		{species: "homo_sapiens", assembly: "GRCh38", marked: sourcesAndNames},
 	}
 
-	for i, file := range []string{"yeast/ensembl115.gtf.gz", "human-chr22/ensembl111.gtf.gz"} {
+	for i, file := range realAnnotations {
 		g := s.genomes[i]
 		file = filepath.Join(os.Getenv("MIRRORNET_SHARED"), "genomes", file)
 		g.fasta = filepath.Join(filepath.Dir(file), "genome.fa.gz")

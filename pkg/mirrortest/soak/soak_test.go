@@ -48,6 +48,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/mirrortest"
 	"mirrornet/pkg/mirrortest/soak/internal/checker"
 )
@@ -174,15 +175,14 @@ func runIsolated(t *testing.T) {
 	root, folder := mirrortest.Root(t), newFolder(t)
 	mirrortest.Build(t, root, filepath.Join(folder, "bin"))
 
-	shared, err := filepath.Abs(cmp.Or(os.Getenv("MIRRORNET_SHARED"), filepath.Join(root, "..", "shared")))
-	if err != nil {
-		t.Fatal(err)
+	for _, name := range realAnnotations {
+		sharedtest.Find(t, "genomes/"+name) // in CI, an invented genome must not replace a lost file
 	}
 
 	chosen := cmp.Or(*seed, 1+rand.Uint64N(1_000_000))
 	inner := isolated(ctx, "/proc/self/exe", "-test.run=^TestSoak$",
 		fmt.Sprint("-minutes=", *minutes), fmt.Sprint("-seed=", chosen), fmt.Sprint("-rate=", *rate))
-	inner.Env = append(os.Environ(), folderVariable+"="+folder, "MIRRORNET_SHARED="+shared)
+	inner.Env = append(os.Environ(), folderVariable+"="+folder, "MIRRORNET_SHARED="+sharedtest.Folder(t))
 	inner.Dir, inner.Stdout, inner.Stderr = folder, os.Stdout, os.Stderr
 
 	// The child inherits this thread's priority, and dies with it. Root can so put the soak before other tests.

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/ensembl/goldentest"
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/annotation/database"
@@ -280,10 +280,7 @@ func TestStoredModelsOfRealGenomes(t *testing.T) {
 	for _, name := range []string{"demo/ensembl111.gtf.gz", "human-mt/ensembl.gff3.gz", "human-refseq/refseq.gff3.gz",
 		"sars-cov-2/ensembl101.gff3.gz", "chloroplast/genes.gff3.gz"} {
 		t.Run(name, func(t *testing.T) {
-			annotationFile := filepath.Join(goldentest.Shared(t), "genomes", name)
-			if _, err := os.Stat(annotationFile); err != nil {
-				t.Skipf("the real genomes are missing: %v", err)
-			}
+			annotationFile := sharedtest.Path(t, "genomes/"+name)
 
 			fasta := filepath.Join(filepath.Dir(annotationFile), "genome.fa.gz")
 			folder := open(t, loadGenome(t, "folder/", annotationFile, fasta))

@@ -2,13 +2,13 @@ package database_test
 
 import (
 	"cmp"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	gocmp "github.com/google/go-cmp/cmp"
 
+	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
@@ -35,7 +35,7 @@ func TestTablesMatchOtherSources(t *testing.T) {
 }
 
 func matchesVEPCache(t *testing.T, reg *genomedb.Registry) {
-	folders, err := cached.Open(filepath.Join(goldentest.Shared(t), "ensembl/test-genome-DBs/testdata/vep/homo_sapiens"),
+	folders, err := cached.Open(sharedtest.Path(t, "ensembl/test-genome-DBs/testdata/vep/homo_sapiens"),
 		vepcache.Options{})
 	if err != nil {
 		t.Fatal(err)

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"mirrornet/internal/sharedtest"
 )
 
 // testdata/transcript.storable was written by Perl 5.36:
@@ -105,13 +107,10 @@ func TestReferenceToItself(t *testing.T) {
 
 // caches returns the VEP cache files in the reference data.
 func caches(t testing.TB) (files []string) {
-	shared := os.Getenv("MIRRORNET_SHARED")
-	if shared == "" {
-		shared = "../../../../../shared"
-	}
-	files, _ = filepath.Glob(filepath.Join(shared, "ensembl/test-genome-DBs/testdata/vep/*/*/*/*0000*.gz"))
+	folder := sharedtest.Path(t, "ensembl/test-genome-DBs/testdata")
+	files, _ = filepath.Glob(filepath.Join(folder, "vep/*/*/*/*0000*.gz"))
 	if len(files) == 0 {
-		t.Skip("the reference data is not here; MIRRORNET_SHARED names its folder")
+		t.Fatalf("%s lacks the files", folder)
 	}
 	return files
 }

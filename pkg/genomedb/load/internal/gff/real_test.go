@@ -13,17 +13,13 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"mirrornet/internal/sharedtest"
 )
 
 func genomesFolder(t testing.TB) string {
 	t.Helper()
-
-	folder := filepath.Join(cmp.Or(os.Getenv("MIRRORNET_SHARED"), "../../../../../../shared"), "genomes")
-	if _, err := os.Stat(folder); err != nil {
-		t.Skip("skipping real annotation files: set MIRRORNET_SHARED to the folder that holds genomes/")
-	}
-
-	return folder
+	return sharedtest.Path(t, "genomes")
 }
 
 func gunzip(t testing.TB, path string) string {
