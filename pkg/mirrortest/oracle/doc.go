@@ -1,6 +1,6 @@
-// Package oracle tests /vep and /variant_recoder with seeded random alleles on real genomes. Its oracle shares no code
-// with the engine or the loader. It reads the GTF, GFF3 and FASTA files itself, edits the genome, splices, translates
-// and parses HGVS names. The origin is asked only through its HTTP handler.
+// Package oracle tests /vep and /variant_recoder with seeded random alleles on real and generated genomes. Its oracle
+// shares no code with the engine or the loader. It reads the GTF, GFF3 and FASTA files itself, edits the genome,
+// splices, translates and parses HGVS names. The origin is asked only through its HTTP handler.
 //
 // The properties hold under the rules of releases 115 and 116:
 //
@@ -16,5 +16,5 @@
 //
 // With -v, the test prints how often it checked each property, term and kind of border, and used each exemption. It
 // fails if a term or a kind of border was never drawn. -cases and -seed select the cases, and -sample thins out the
-// costly checks. make oracle runs a million. The genomes are in the reference data (see CONTRIBUTING.md).
+// costly checks. make oracle runs a million. The real genomes are in the reference data (see CONTRIBUTING.md).
 package oracle

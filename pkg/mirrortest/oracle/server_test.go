@@ -57,7 +57,7 @@ func serve(t *testing.T, set dataSet, c *catalogue, release int) server {
 	const header = "##fileformat=VCFv4.2\n#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n"
 	config := load.GenomeConfig{
 		DB: filepath.Join(folder, "genome.sqlite"), Annotation: set.annotation, FASTA: set.fasta,
-		Species: species, Assembly: assembly, Release: release,
+		Species: species, Assembly: assembly, Release: release, GeneticCodes: set.codes,
 	}
 	if len(c.vcf) > 0 {
 		config.Variants = writeFile(t, filepath.Join(folder, "known.vcf"), header+joinRows(c.vcf))
