@@ -138,7 +138,7 @@ func (r *reporter) end(result prefetch.Result, stopped error) error {
 	case failed > 0:
 		return errors.New("the listed lines are not stored")
 	case result.Unknown > 0:
-		return cli.WithExitCode(exitUnknownIDs, errors.New("the upstream server does not know the listed IDs"))
+		return cli.WithExitCode(exitUnknownIDs, errors.New("some IDs are unknown; all others are stored"))
 	default:
 		return nil
 	}
