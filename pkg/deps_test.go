@@ -47,6 +47,7 @@ internal/martquery: apispec github.com/klauspost/compress
 internal/rawio:
 internal/refseq:
 internal/spill: internal/wake
+internal/sharedtest:
 internal/shellquote:
 advice: internal/shellquote
 internal/signature:
@@ -238,7 +239,7 @@ bench/isolation: bench/selfsigned github.com/quic-go/quic-go bench/internal/harn
 bench/vep: bench/internal/genemodel apispec effect ensembl ensembl/vep genome genomedb genomedb/sample
 	bench/internal/harness internal/testproc
 conformance: bench/selfsigned internal/testproc
-mirrortest/...: internal/logtest internal/testproc
+mirrortest/...: internal/logtest internal/sharedtest internal/testproc
 mirrortest/collector: go.opentelemetry.io/collector
 mirrortest/internal/editedsample: genomedb/sample
 mirrortest/stableids: genomedb

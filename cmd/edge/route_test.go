@@ -17,8 +17,8 @@ import (
 	"github.com/oschwald/maxminddb-golang/v2"
 	"go.yaml.in/yaml/v4"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/geo"
+	"mirrornet/pkg/mirrortest"
 	"mirrornet/pkg/status"
 )
 
@@ -206,7 +206,7 @@ func (b *brute) nearest(client netip.Addr, country, self string) string {
 
 // sharedGeo returns the path of a reference data file, or skips the test if it is missing.
 func sharedGeo(t testing.TB, name string) string {
-	return sharedtest.Path(t, "geo/"+name)
+	return mirrortest.Shared(t, "geo/"+name)
 }
 
 // bruteFiles writes region files with every kind of rule that works with a country database.

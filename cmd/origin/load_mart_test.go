@@ -9,13 +9,13 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/mirrortest"
 )
 
 // writeTestRelease lays out Ensembl's test databases as a release on its site. It adds a GO term and an orthologue.
 func writeTestRelease(t *testing.T, release string) {
-	databases := sharedtest.Path(t, "ensembl/test-genome-DBs")
+	databases := mirrortest.Shared(t, "ensembl/test-genome-DBs")
 	for name, dump := range map[string]string{
 		"homo_sapiens_core_115_37": "homo_sapiens/core",
 		"gallus_gallus_core_115_7": "gallus_gallus/core",

@@ -16,8 +16,8 @@ import (
 	"github.com/maxmind/mmdbwriter/mmdbtype"
 	"go.uber.org/goleak"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/geo"
+	"mirrornet/pkg/internal/sharedtest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -5,7 +5,7 @@ import (
 	"net/netip"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
+	"mirrornet/pkg/internal/sharedtest"
 )
 
 func TestNetwork(t *testing.T) {

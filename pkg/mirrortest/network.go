@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/logtest"
+	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/internal/testproc"
 )
 
@@ -43,6 +44,12 @@ func Root(t testing.TB) string {
 		t.Fatal(err)
 	}
 	return root
+}
+
+// Shared returns the path of a file of the reference data outside the repository. If that is missing, it ends the test.
+func Shared(t testing.TB, name string) string {
+	t.Helper()
+	return sharedtest.Path(t, name)
 }
 
 // Build builds edge, origin and demo of the repository at root into the folder bin.

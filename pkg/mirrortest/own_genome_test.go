@@ -16,8 +16,8 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/sharedtest"
 )
 
 func TestMakeRunPassesGenome(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/store"
 )
 

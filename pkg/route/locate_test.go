@@ -5,9 +5,9 @@ import (
 	"net/netip"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/geo"
 	"mirrornet/pkg/geoip"
+	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/route"
 )

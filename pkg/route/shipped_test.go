@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/geo"
+	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/region"
 )
 

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/bench/internal/dumps"
+	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/mirrortest"
 )
 

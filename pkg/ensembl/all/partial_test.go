@@ -14,13 +14,13 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/sample"
+	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/origin"
 )
 

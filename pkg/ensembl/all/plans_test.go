@@ -11,12 +11,12 @@ import (
 	"sync"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/internal/sqlwatch"
 	"mirrornet/pkg/origin"
 )

@@ -17,7 +17,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
@@ -25,6 +24,7 @@ import (
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/internal/sqlwatch"
 	"mirrornet/pkg/origin"
 )

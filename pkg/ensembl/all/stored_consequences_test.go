@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/origin"
 )
 

@@ -14,11 +14,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/internal/martquery"
+	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/internal/sqlwatch"
 )
 

@@ -13,9 +13,9 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/internal/sharedtest"
 )
 
 // recording is a table that Ensembl's BioMart sent. Its first row is the header.

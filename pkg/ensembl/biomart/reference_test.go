@@ -12,7 +12,6 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/biomart"
 	"mirrornet/pkg/ensembl/homology"
@@ -21,6 +20,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/mariadbtest"
+	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/origin"
 )
 

@@ -15,7 +15,6 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/ensembl/vep"
@@ -24,6 +23,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/tabix/tabixtest"
 	"mirrornet/pkg/genomedb/vepcache"
+	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/origin"
 )
 

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb/annotation"
@@ -15,6 +14,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/vepcache"
+	"mirrornet/pkg/internal/sharedtest"
 )
 
 // library loads the transcripts of the recorded responses and the bases around them.

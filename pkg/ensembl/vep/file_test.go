@@ -12,11 +12,11 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/ensembl/vep"
+	"mirrornet/pkg/internal/sharedtest"
 )
 
 const vcfColumns = "#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO"

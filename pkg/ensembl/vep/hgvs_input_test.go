@@ -13,13 +13,13 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/ensembl/vep"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation/cached"
 	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/genomedb/vepcache"
+	"mirrornet/pkg/internal/sharedtest"
 )
 
 // nameResult is the part of a result that shows how a name was read.

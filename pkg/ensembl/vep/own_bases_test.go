@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/vep"
@@ -18,6 +17,7 @@ import (
 	"mirrornet/pkg/genomedb/annotation/cached"
 	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/genomedb/vepcache"
+	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/origin"
 )
 

@@ -8,7 +8,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/goldentest"
@@ -16,6 +15,7 @@ import (
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/annotation/cached"
 	"mirrornet/pkg/genomedb/vepcache"
+	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/origin"
 )
 

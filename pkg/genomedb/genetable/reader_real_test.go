@@ -9,13 +9,13 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/genetable"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/internal/sharedtest"
 )
 
 func loadAnnotation(t *testing.T, annotation, fasta string) genetable.Reader {

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/internal/sharedtest"
 )
 
 // checkEstimate compares an estimate with the bytes at a load's target.

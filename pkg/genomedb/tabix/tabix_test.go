@@ -15,7 +15,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
+	"mirrornet/pkg/internal/sharedtest"
 )
 
 func write(t testing.TB, name, table string, endColumn int) {

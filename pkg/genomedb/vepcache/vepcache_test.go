@@ -13,12 +13,12 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/tabix/tabixtest"
 	"mirrornet/pkg/genomedb/variation"
 	"mirrornet/pkg/genomedb/vepcache/storable"
+	"mirrornet/pkg/internal/sharedtest"
 )
 
 func open(t testing.TB, folder string, o Options) *Cache {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/chromedp/chromedp/kb"
 
-	"mirrornet/internal/sharedtest"
+	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/mirrortest"
 	"mirrornet/pkg/mirrortest/standin"
 )

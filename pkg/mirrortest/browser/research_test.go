@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/mirrortest"
 	"mirrornet/pkg/mirrortest/internal/editedsample"
 )

@@ -11,10 +11,10 @@ import (
 	"path/filepath"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/origin"
 )
 

@@ -16,7 +16,6 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
 	"mirrornet/pkg/edge"
@@ -28,6 +27,7 @@ import (
 	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/geo"
 	"mirrornet/pkg/health"
+	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/origin"
 	"mirrornet/pkg/region"

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
+	"mirrornet/pkg/internal/sharedtest"
 )
 
 var (

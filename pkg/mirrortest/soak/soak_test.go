@@ -48,7 +48,7 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/internal/sharedtest"
+	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/mirrortest"
 	"mirrornet/pkg/mirrortest/soak/internal/checker"
 )

@@ -8,13 +8,13 @@ import (
 
 	gocmp "github.com/google/go-cmp/cmp"
 
-	"mirrornet/internal/sharedtest"
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/genomedb/annotation/cached"
 	"mirrornet/pkg/genomedb/vepcache"
+	"mirrornet/pkg/internal/sharedtest"
 )
 
 // The tables of the test databases yield the same transcripts as the test VEP cache and as the stored models.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
+	"mirrornet/pkg/internal/sharedtest"
 )
 
 // testdata/transcript.storable was written by Perl 5.36:

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/internal/sharedtest"
+	"mirrornet/pkg/internal/sharedtest"
 )
 
 func genomesFolder(t testing.TB) string {
