@@ -116,6 +116,21 @@ func TestChoiceOfUnavailableRegion(t *testing.T) {
 	}
 }
 
+// A choice steers the pages that a browser opens, but not the requests of scripts that carry its cookie.
+func TestChoiceDoesNotSteerScripts(t *testing.T) {
+	s := newEdge(t)
+
+	for _, cookie := range []string{"to-europe", "to-asia"} {
+		for address, want := range map[string]string{japan.String(): "asia", "193.62.192.10": "europe"} {
+			w := s.request("GET", "/thing/x", "", "Host", "rest.test", "X-Forwarded-For", address,
+				"Cookie", stayCookie+"="+cookie)
+			if got := w.Header().Get("Mirror-Nearest"); got != want {
+				t.Errorf("%s with %s: the nearest region is %q, want %s", address, cookie, got, want)
+			}
+		}
+	}
+}
+
 func TestInvalidChoice(t *testing.T) {
 	s := newEdge(t)
 	for _, query := range []string{"mirror-region=mars", "mirror-region=%0d%0aX:1", "mirror-chosen=%3Cscript%3E",

@@ -125,3 +125,20 @@ func TestCentroidWithoutRadius(t *testing.T) {
 		}
 	}
 }
+
+// A provider may be registered far from its clients.
+func TestPrecedenceOfCountries(t *testing.T) {
+	fields := []string{"country", "registered_country", "represented_country"}
+
+	for i, first := range fields {
+		record := mmdbtype.Map{mmdbtype.String(first): code("iso_code", "JP")}
+		for _, later := range fields[i+1:] {
+			record[mmdbtype.String(later)] = code("iso_code", "US")
+		}
+
+		l := openDB(t, makeDB(t, "GeoIP2-Country", records{"133.0.0.0/8": record}))
+		if got := l.Locate(netip.MustParseAddr("133.39.1.1")); got != country("JP") {
+			t.Errorf("%v: the place is %+v, want that of %s", record, got, first)
+		}
+	}
+}

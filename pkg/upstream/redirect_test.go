@@ -8,6 +8,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"mirrornet/pkg/mirrortest/standin"
 )
@@ -89,6 +91,27 @@ func TestRetiredArchiveIsNamed(t *testing.T) {
 				}
 			}
 			m.wantState("down", help)
+		})
+	}
+}
+
+func TestOnlyTemporaryRedirectsExpire(t *testing.T) {
+	for status, later := range map[int]string{301: "new.test", 302: "old.test", 307: "old.test", 308: "new.test"} {
+		synctest.Test(t, func(t *testing.T) {
+			var l location
+			request := httptest.NewRequest("GET", "http://old.test/a", nil)
+			newJob := func() *job { return &job{request: request, endpoint: "/a"} }
+
+			resp := &http.Response{StatusCode: status, Header: http.Header{"Location": {"http://new.test/a"}}}
+			followed, err := l.follow(newJob(), l.siteOf(newJob()), request, resp)
+			if host := l.siteOf(newJob()).host; !followed || host != "new.test" {
+				t.Fatalf("%d: the next request goes to %s: %v", status, host, err)
+			}
+
+			time.Sleep(temporaryFor + time.Second)
+			if host := l.siteOf(newJob()).host; host != later {
+				t.Errorf("%d: a later request goes to %s, want %s", status, host, later)
+			}
 		})
 	}
 }

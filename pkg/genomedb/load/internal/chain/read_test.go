@@ -95,3 +95,19 @@ func FuzzRead(f *testing.F) {
 		}
 	})
 }
+
+func TestReadEveryPairOfStrands(t *testing.T) {
+	from, to := Sequence{"a", 100}, Sequence{"b", 200}
+
+	for header, want := range map[string]Chain{
+		"a 100 + 10 15 b 200 + 20 25": {from, to, false, []Block{{11, 21, 5}}},
+		"a 100 + 10 15 b 200 - 20 25": {from, to, true, []Block{{11, 176, 5}}},
+		"a 100 - 10 15 b 200 + 20 25": {from, to, true, []Block{{86, 21, 5}}},
+		"a 100 - 10 15 b 200 - 20 25": {from, to, false, []Block{{86, 176, 5}}},
+	} {
+		got, err := Read(strings.NewReader("chain 9 "+header+"\n5\n"), "f")
+		if err != nil || !reflect.DeepEqual(got, []Chain{want}) {
+			t.Errorf("%s: got %v, %v, want %v", header, got, err, want)
+		}
+	}
+}
