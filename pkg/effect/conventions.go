@@ -31,7 +31,8 @@ func (s *site) conventional(t Terms, c *comparison, e *splicedEdit) Terms {
 
 	// Without a splice site, the new bases prove a change only if each keeps its place.
 	if e.breaksSite && s.grows != 0 {
-		stopIsGone := t.Has(StopGained) && strings.Contains(c.from, "*") // the earlier stop may be spliced out
+		// A new stop that is early or in a shifted frame does not stand in for the old one. It may be spliced out.
+		stopIsGone := strings.Contains(c.from, "*") && (t.Has(StopGained) || t.Has(Frameshift))
 		return t&SetOf(StartLost, StopLost) | termIf(StopLost, stopIsGone) | s.conventionalWithoutProtein()
 	}
 

@@ -59,11 +59,12 @@ func (a *alignment) offset(place int, countInserted bool) int {
 }
 
 // align returns the alignment that keeps the splice sites and has the fewest substitutions. Bases match by chance too,
-// so a gap lies amid substitutions only to keep a site. Among equals, a gap outside the CDS wins.
+// so a gap lies amid substitutions only if that keeps all sites whole. Among equals, a gap outside the CDS wins.
 func (p *Prepared) align(v *Variant) alignment {
 	size := v.End - v.Start + 1
 	paired := min(size, len(v.Alt))
 	a := alignment{Variant: v, deleted: size - paired, inserted: len(v.Alt) - paired}
+	hasGap := a.deleted != a.inserted
 
 	// Each cost outweighs all smaller ones.
 	const codingGap, substitution = 1, 2
@@ -74,43 +75,42 @@ func (p *Prepared) align(v *Variant) alignment {
 	first := changed.Start - v.Start
 	last := first + min(len(changed.Ref), len(changed.Alt))
 
-	pairCost := func(ref, alt int) int {
-		switch {
-		case ref < len(v.Ref) && v.Ref[ref] == v.Alt[alt]:
-			return 0
-		case p.hitsSpliceSite(Range{v.Start + ref, v.Start + ref}):
-			return brokenSite
-		}
-		return substitution
-	}
-	gapCost := func(hasSubstitutions bool) (cost int) {
-		if a.deleted == a.inserted {
-			return 0
+	var substitutions, inSites int
+	countPair := func(ref, alt, n int) {
+		if ref < len(v.Ref) && v.Ref[ref] == v.Alt[alt] {
+			return
 		}
 
-		if p.hitsSpliceSite(a.gap()) {
+		substitutions += n
+		if p.hitsSpliceSite(Range{v.Start + ref, v.Start + ref}) {
+			inSites += n
+		}
+	}
+	currentCost := func() int {
+		cost := substitutions * substitution
+		if inSites > 0 || (hasGap && p.hitsSpliceSite(a.gap())) {
 			cost += brokenSite
 		}
-		if hasSubstitutions && a.before != first && a.before != last {
+		if hasGap && substitutions > 0 && a.before != first && a.before != last {
 			cost += innerGap
 		}
-		if p.codes(a.gap()) {
+		if hasGap && p.codes(a.gap()) {
 			cost += codingGap
 		}
 		return cost
 	}
 
-	pairs := 0
 	for i := range paired {
-		pairs += pairCost(i+a.deleted, i+a.inserted)
+		countPair(i+a.deleted, i+a.inserted, 1)
 	}
 
-	best, least := a, pairs+gapCost(pairs > 0)
+	best, least := a, currentCost()
 	for i := range paired {
 		a.before++
-		pairs += pairCost(i, i) - pairCost(i+a.deleted, i+a.inserted)
+		countPair(i+a.deleted, i+a.inserted, -1)
+		countPair(i, i, 1)
 
-		cost := pairs + gapCost(pairs > 0)
+		cost := currentCost()
 		if cost < least || (cost == least && p.Strand < 0) { // both strands take the gap nearest to the 5' end
 			best, least = a, cost
 		}

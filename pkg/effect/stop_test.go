@@ -106,6 +106,45 @@ func TestStopRules(t *testing.T) {
 	}
 }
 
+// An intron, in lower case, splits the stop codon of these genes.
+func TestDelinsOverSplitStop(t *testing.T) {
+	const (
+		afterOne = "CCATGGCTTGGT" + "gtgagtccatgattttgatttag" + "AATAATTCTCCGG"
+		afterTwo = "CCATGGCTCAGTA" + "gtcagtccatgattttgatttag" + "GTAATTCTCCGG"
+	)
+	lost, unknown := SetOf(StopLost, CodingSequence), SetOf(CodingSequence)
+	judged := SetOf(StopLost, StopGained, StopRetained, Frameshift, Missense, CodingSequence)
+
+	for _, c := range []struct {
+		name, gene, ref, alt string
+		want                 Terms
+	}{
+		{"lost donor, TAA in a shifted frame", afterTwo, "CAGTAgtc", "TTAATCTAATTT", lost},
+		{"lost donor, TG and the next exon make a later stop", afterOne, "GGTgtg", "TTAGCTCAGAAAGTGTGTGGGA", lost},
+		{"lost donor, the stop codon stays", afterTwo, "CAGTAgtc", "AAGTACCCCC", unknown},
+		{"lost acceptor, only an inner gap would leave TAA", afterTwo, "tgatttagGTAATTCT", "ATATATGCC", lost},
+		{"whole donor, the gap is in the intron", afterTwo, "CAGTAgtc", "AAGTAGTTTTT", SetOf(Missense, StopRetained)},
+	} {
+		size := len(c.gene)
+		intron := Range{strings.Index(c.gene, "gt") + 1, strings.LastIndex(c.gene, "ag") + 2}
+		tr := &Transcript{
+			Biotype: "protein_coding", Strand: 1, CodingStart: 3, CodingEnd: 14,
+			Exons:   []Range{{1, intron.Start - 1}, {intron.End + 1, size}},
+			Spliced: c.gene[:intron.Start-1] + c.gene[intron.End:],
+		}
+		forward, reverse := prepare(t, tr), prepare(t, mirrorTranscript(size, tr))
+
+		offset := strings.Index(c.gene, c.ref)
+		v := &Variant{Range: Range{offset + 1, offset + len(c.ref)}, Ref: strings.ToUpper(c.ref), Alt: c.alt}
+		for _, v.Rules = range []Rules{Rules115, Rules116} {
+			got, mirrored := forward.Predict(v).Terms&judged, reverse.Predict(mirrorVariant(size, v)).Terms&judged
+			if got != c.want || mirrored != c.want {
+				t.Errorf("%s, rules %d: %s, and %s on the reverse strand; want %s", c.name, v.Rules, got, mirrored, c.want)
+			}
+		}
+	}
+}
+
 // The stop codon is made of two inserted bases and the last known base, which VEP does not translate.
 func TestFrameshiftInIncompleteCodon(t *testing.T) {
 	tr := gene()

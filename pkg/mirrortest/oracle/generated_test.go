@@ -15,12 +15,8 @@ func TestPropertiesOnGeneratedGenome(t *testing.T) {
 
 	found := newReport()
 
-	// Known fault: a long delins over a part of a split stop codon and its donor site can lack stop_lost. Therefore
-	// only the records meet split stop codons.
-	r := newRound(t, generateGenome(t, geneShapes), 0, alleles, 0)
+	r := newRound(t, generateGenome(t), 0, alleles, records)
 	r.run(t, found, r.alleles)
-
-	r = newRound(t, generateGenome(t, slices.Concat(geneShapes, splitStops)), 0, 0, records)
 	r.runRecords(t, found, r.records)
 
 	found.print(t)
@@ -33,14 +29,14 @@ func TestPropertiesOnGeneratedGenome(t *testing.T) {
 }
 
 // generateGenome writes a chromosome and a mitochondrion with genes of each shape on both strands.
-func generateGenome(t *testing.T, shapes []geneShape) dataSet {
+func generateGenome(t *testing.T) dataSet {
 	random := rand.New(rand.NewPCG(*seed, 0))
 
 	var fasta, gtf strings.Builder
 	for _, name := range []string{"I", "Mito"} {
 		c := &draft{Rand: random, name: name, code: newChromosome(name, "").code, gtf: &gtf}
 		c.bases = c.randomBases(1000)
-		for _, shape := range shapes {
+		for _, shape := range geneShapes {
 			c.addGene(shape, "+")
 			c.addGene(shape, "-")
 		}
@@ -69,11 +65,11 @@ var geneShapes = []geneShape{
 	{60, 40, 90, []int{25, 100, 220}}, // introns in both UTRs
 	{30, 40, 60, []int{31}},           // split start codons
 	{30, 40, 60, []int{32}},
+	{30, 40, 60, []int{148}}, // split stop codons
+	{30, 40, 60, []int{149}},
 	{30, 40, 60, []int{30, 150}}, // the CDS is a whole exon
 	{200, 0, 0, []int{70, 140}},
 }
-
-var splitStops = []geneShape{{30, 40, 60, []int{148}}, {30, 40, 60, []int{149}}}
 
 // draft is a chromosome to which genes are appended.
 type draft struct {
