@@ -3,12 +3,10 @@ package vep_test
 import (
 	"database/sql"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -16,10 +14,7 @@ import (
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/ensembl/vep"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/annotation/cached"
 	"mirrornet/pkg/genomedb/sample"
-	"mirrornet/pkg/genomedb/vepcache"
-	"mirrornet/pkg/internal/sharedtest"
 )
 
 // nameResult is the part of a result that shows how a name was read.
@@ -247,41 +242,12 @@ func TestHGVSWithRefSeq(t *testing.T) {
 
 // The database tells where an accession is, and a RefSeq cache has the transcript with its own bases.
 func TestHGVSWithRefSeqCache(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: reads a real cache")
-	}
+	server := serveChangedSample(t, correctedCache(t),
+		`UPDATE "OTHER.transcript" SET stable_id = 'NM_900001.2', version = NULL, display_xref_id = NULL
+			WHERE stable_id = 'ENST00000288602'`)
 
-	interval, err := os.ReadFile(sharedtest.Path(t, "faults/scripts/data/refseq-21-25000001-26000000.gz"))
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	folder := filepath.Join(t.TempDir(), "homo_sapiens_refseq", "115_GRCh38")
-	err = errors.Join(os.MkdirAll(filepath.Join(folder, "21"), 0o755),
-		os.WriteFile(filepath.Join(folder, "21", "25000001-26000000.gz"), interval, 0o644),
-		os.WriteFile(filepath.Join(folder, "info.txt"), []byte("bam\tmrna.bam\n"), 0o644))
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	caches, err := cached.Open(folder, vepcache.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	statements := []string{
-		`INSERT INTO "CORE.seq_region" (seq_region_id, name, coord_system_id, length) VALUES (9021, '21', 1, 46709983)`,
-		`UPDATE "OTHER.transcript" SET stable_id = 'NM_080794.2', version = NULL, display_xref_id = NULL
-			WHERE stable_id = 'ENST00000288602'`,
-	}
-	for _, table := range []string{"gene", "transcript", "exon"} {
-		statements = append(statements, `UPDATE "OTHER.`+table+`" SET seq_region_id = 9021,
-			seq_region_start = seq_region_start + 25550000, seq_region_end = seq_region_end + 25550000
-			WHERE seq_region_id IN (SELECT seq_region_id FROM "CORE.seq_region" WHERE name = '7')`)
-	}
-
-	checkHGVS(t, serveChangedSample(t, caches, statements...).Config.Handler, [][2]string{
-		{"NM_080794.3:c.91C>A", "25606638-25606638 N/A"}, // the sample has no bases there
-		{"NM_080794.3:c.91G>A", "400 25606638-25606638 (C) does not match"},
+	checkHGVS(t, server.Config.Handler, [][2]string{
+		{"NM_900001.3:c.25C>A", "43810-43810 G/A"},
+		{"NM_900001.3:c.25T>A", "400 43810-43810 (C) does not match"},
 	})
 }

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http/httptest"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -16,8 +15,6 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation/cached"
 	"mirrornet/pkg/genomedb/sample"
-	"mirrornet/pkg/genomedb/vepcache"
-	"mirrornet/pkg/internal/sharedtest"
 	"mirrornet/pkg/origin"
 )
 
@@ -84,46 +81,20 @@ func ownBasesOf(t *testing.T, server *httptest.Server, options, line string) str
 	return strings.Join(values, " ")
 }
 
-// A real cache corrects NM_080794.3, which has C where the reverse strand of GRCh38 has T.
+// The cache corrects NM_900001.3, which has C at c.25 where the reverse strand of the genome has G.
 func TestOwnBasesFromCache(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: reads a real cache")
-	}
-
-	const piece = "faults/scripts/data/refseq-21-25000001-26000000.gz"
-	interval, err := os.ReadFile(sharedtest.Path(t, piece))
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	folder := filepath.Join(t.TempDir(), "homo_sapiens_refseq", "115_GRCh38")
-	if err := os.MkdirAll(filepath.Join(folder, "21"), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	files := map[string][]byte{"21/25000001-26000000.gz": interval, "info.txt": []byte("bam\tmrna.bam\n")}
-	for name, content := range files {
-		if err := os.WriteFile(filepath.Join(folder, name), content, 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-
-	caches, err := cached.Open(folder, vepcache.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	server := serveChangedSample(t, caches,
-		`INSERT INTO "CORE.seq_region" (seq_region_id, name, coord_system_id, length)
-			SELECT 9021, '21', coord_system_id, 46709983 FROM "CORE.seq_region" WHERE name = '7' LIMIT 1`)
+	server := serveChangedSample(t, correctedCache(t))
 
 	for _, c := range []struct{ transcript, line, want string }{
-		{"NM_080794.3", "21 25606638 . A G", "A G [synonymous_variant] Cca/Cca NM_080794.3:c.91= NP_542984.2:p.Pro31="},
-		{"NM_080794.3", "21 25606638 25606638 T/A -",
-			"T C [missense_variant] Cca/Aca NM_080794.3:c.91C>A NP_542984.2:p.Pro31Thr"},
-		{"NM_080794.3", "21 25606637 25606639 GAC/- +",
-			"GAC GGC [inframe_deletion] tcGCCa/tca NM_080794.3:c.90_92del NP_542984.2:p.Pro31del"},
-		{"NM_080794.3", "21 25610000 . A G", "A A [upstream_gene_variant]"},
-		{"NM_000484.3", "21 25891785 . G GA",
-			"- - [frameshift_variant] atc/atTc NM_000484.3:c.2147_2148insT NP_000475.1:p.Val717ArgfsTer23"},
+		{"NM_900001.3", "7 43810 . C G", "C G [synonymous_variant] Ctc/Ctc NM_900001.3:c.25= NP_900001.2:p.Leu9="},
+		{"NM_900001.3", "7 43810 43810 G/A -",
+			"G C [missense_variant] Ctc/Atc NM_900001.3:c.25C>A NP_900001.2:p.Leu9Ile"},
+		{"NM_900001.3", "7 43809 43811 ACA/- +",
+			"ACA AGA [inframe_deletion] tcTCTc/tcc NM_900001.3:c.24_26del NP_900001.2:p.Leu9del"},
+		{"NM_900001.3", "7 43840 . C T", "C C [upstream_gene_variant]"},
+		{"NM_900001.3", "7 43828 . T TCC",
+			"- - [frameshift_variant] -/GG NM_900001.3:c.6_7insGG NP_900001.2:p.Ile3GlyfsTer2"},
+		{"NR_900002.1", "7 43810 . C G", "C C [non_coding_transcript_exon_variant] NR_900002.1:n.28G>C"},
 	} {
 		got := ownBasesOf(t, server, "refseq=1&transcript_id="+c.transcript, c.line)
 		if got != c.want {
