@@ -199,7 +199,7 @@ func TestXrefTablesInTheReport(t *testing.T) {
 	}
 
 	notes := strings.Join(report.Notes, "\n")
-	namesOneDatabase := strings.Contains(notes, `"Atlas of Yetis"`) && strings.Count(notes, " rows)") == 1
+	namesOneDatabase := strings.Contains(notes, `"Atlas of Yetis"`) && strings.Count(notes, `" (`) == 1
 	if !namesOneDatabase || !strings.Contains(notes, "skipped 1 row ") || !strings.Contains(notes, "no rows") {
 		t.Errorf("notes: %s", notes)
 	}
