@@ -48,7 +48,7 @@ func TestMissingData(t *testing.T) {
 func TestFolderIsBesideTheRepository(t *testing.T) {
 	t.Setenv("MIRRORNET_SHARED", "")
 
-	want, err := filepath.Abs("../../../shared")
+	want, err := filepath.Abs("../../../../shared")
 	if got := Folder(t); err != nil || got != want {
 		t.Errorf("got %s, want %s (%v)", got, want, err)
 	}
