@@ -121,6 +121,30 @@ func TestRecordOfAnotherKey(t *testing.T) {
 	p := plant(t)
 	p.set(p.name("k"), p.record("other"))
 	p.refused("a record of another key", "k")
+
+	must(t, p.SaveBlob(t.Context(), "kept", []byte("data")))
+	p.set(p.name("\x00blob copied"), p.value(p.name("\x00blob kept")))
+	for name, want := range map[string][]byte{"kept": []byte("data"), "copied": {}, "missing": nil} {
+		got, err := p.LoadBlob(t.Context(), name)
+		if err != nil || !bytes.Equal(got, want) || (got == nil) != (want == nil) {
+			t.Errorf("the blob %s: got %#v, %v, want %#v", name, got, err, want)
+		}
+	}
+}
+
+func TestSuspendedReadsHideOnlyResponses(t *testing.T) {
+	p, r := plant(t), storetest.Sample("k", 10)
+	p.Put(t.Context(), r, time.Hour)
+	p.PutBlob(t.Context(), "name", []byte("data"))
+
+	resume := p.SuspendReads()
+	storetest.Absent(t, p, "k")
+	if data, _ := p.GetBlob(t.Context(), "name"); string(data) != "data" {
+		t.Errorf("the blob is %q", data)
+	}
+
+	resume()
+	storetest.Present(t, p, r)
 }
 
 // A record with an evicted chunk is a miss until it is stored again.

@@ -1,0 +1,89 @@
+package httpcache_test
+
+import (
+	"testing"
+	"time"
+
+	"mirrornet/pkg/internal/httpcache"
+)
+
+func TestExpiredResponseIsKeptForEightDays(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.fetch(r.request(""), reply(200, tagged, "body"))
+
+		time.Sleep(time.Minute + 8*24*time.Hour - 1)
+		r.expect("just before", r.stored(""), "stale 200 body")
+		time.Sleep(1)
+		r.expect("afterwards", r.stored(""), "none")
+	})
+}
+
+func TestPrivateResponsePausesCollapsing(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.fetch(r.request(""), reply(200, "Cache-Control: private", "body"))
+
+		time.Sleep(9 * time.Second)
+		r.expect("after 9 s", r.Collapses(r.request("")), false)
+		r.expect("with credentials", r.Collapses(r.request("Cookie: a=1")), true)
+		time.Sleep(2 * time.Second)
+		r.expect("after 11 s", r.Collapses(r.request("")), true)
+	})
+}
+
+func TestWhenCompressionIsRequested(t *testing.T) {
+	const compressed = "gzip, zstd;q=0.5"
+
+	withRig(t, func(r *rig) {
+		for target, want := range map[string]string{"/a.BGZ?b=c": "", "/a.zip": "", "/a?b=c.gz": compressed} {
+			r.expect(target, r.AcceptEncoding(target), want)
+		}
+
+		p := r.request("")
+		p.Header.Set("Accept-Encoding", compressed)
+		res, _ := r.fetch(p, reply(200, minute+", no-transform|Content-Encoding: gzip", "coded"), reply(200, minute, "plain"))
+		r.expect("response", summary(res.Response), "200 plain")
+		r.expect("asked again for", r.asked[1].Get("Accept-Encoding"), "")
+
+		time.Sleep(10*time.Minute - 1)
+		r.expect("within ten minutes", r.AcceptEncoding("/a"), "")
+		time.Sleep(1)
+		r.expect("after ten minutes", r.AcceptEncoding("/a"), compressed)
+	})
+}
+
+// The response arrived with an age of 5 seconds, 20 seconds before the export. The receiver's clock is an hour ahead.
+func TestExportedResponseKeepsItsAge(t *testing.T) {
+	const dated = "Age: 5|Date: Sat, 01 Jan 2000 00:00:00 GMT|"
+
+	for _, lifetime := range []string{minute, "Expires: Sat, 01 Jan 2000 00:01:00 GMT"} {
+		withRig(t, func(r *rig) {
+			r.fetch(r.request(""), reply(200, dated+lifetime, "body"))
+			time.Sleep(20 * time.Second)
+
+			export := r.Export(r.settings.Store)
+			entries, fresh := export.Get(r.t.Context(), "key")
+			absent, _ := export.Get(r.t.Context(), "other")
+			r.expect("entries", []any{len(entries), fresh, len(absent)}, []any{1, true, 0})
+
+			r.settings.Store.Delete(r.t.Context(), "key")
+			time.Sleep(time.Hour)
+			r.Import(r.t.Context(), entries[0], time.Now())
+
+			reuse := r.Peek(r.t.Context(), r.request("")).Reuse
+			r.expect("age and TTL", []any{reuse.Age, reuse.TTL}, "[25s 35s]")
+		})
+	}
+}
+
+func TestKeysOfDatasets(t *testing.T) {
+	for stored, want := range map[string][2]string{"c1 a b": {"", "c1 a b"}, "d1 old c1 a b": {"old", "c1 a b"}} {
+		dataset, key := httpcache.SplitKey(stored)
+		if [2]string{dataset, key} != want || httpcache.KeyIn(dataset, key) != stored {
+			t.Errorf("%q: got %q and %q", stored, dataset, key)
+		}
+	}
+
+	if got := httpcache.KeyIn("old", ""); got != "" {
+		t.Errorf("a request without a key gets %q", got)
+	}
+}

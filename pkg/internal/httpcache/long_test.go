@@ -1,0 +1,150 @@
+package httpcache_test
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/store"
+)
+
+const inFile = tagged + "|Long: yes"
+
+func (r *rig) addDisk() {
+	disk, err := store.OpenDisk(store.DiskConfig{Dir: r.t.TempDir(), Bytes: 1 << 30, Synchronous: true})
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	r.t.Cleanup(func() { disk.Close() })
+
+	r.Disk, r.settings.Store = disk, store.NewTiered(r.settings.Store, disk)
+}
+
+// arriving returns a response whose body the test writes.
+func arriving(lines string, length int64) (*http.Response, *io.PipeWriter) {
+	resp := reply(200, lines, "")
+	body, source := io.Pipe()
+	resp.Body, resp.ContentLength = body, length
+	return resp, source
+}
+
+// Ten bytes of 40 MiB have arrived.
+func TestRangesOfARunningDownload(t *testing.T) {
+	const mib = 1 << 20
+
+	withRig(t, func(r *rig) {
+		r.addDisk()
+		resp, source := arriving(tagged, 40*mib)
+		defer source.CloseWithError(io.ErrUnexpectedEOF)
+
+		first, _ := r.fetch(r.request(""), resp)
+		defer first.Close()
+		io.WriteString(source, "0123456789")
+		synctest.Wait()
+
+		for wanted, want := range map[string]bool{
+			"2-5":                                 true,
+			fmt.Sprint(16*mib+10, "-", 16*mib+20): true,
+			fmt.Sprint(16*mib+11, "-", 16*mib+20): false,
+			fmt.Sprint(20*mib, "-"):               true,
+			fmt.Sprint(21*mib, "-", 99*mib):       false,
+			fmt.Sprint("-", 20*mib):               true,
+			"-1":                                  false,
+			"0-1,3-4":                             false,
+		} {
+			p := r.request("")
+			p.Range, p.NeedsFullBody = "bytes="+wanted, true
+
+			res, ok := r.FromDownload(r.t.Context(), p)
+			r.expect(wanted, ok, want)
+			if !ok {
+				continue
+			}
+
+			var got strings.Builder
+			blocks, _ := res.Entry.Body.Source().Open()
+			store.CopyBlocks(&got, blocks, 6, 2)
+			store.CopyBlocks(&got, blocks, 2, 3)
+			r.expect("the bytes and the length", []any{got.String(), res.Entry.Body.Len()}, []any{"67234", 40 * mib})
+			res.Close()
+		}
+
+		jsonp := r.request("")
+		jsonp.NeedsFullBody = true
+		_, ok := r.FromDownload(r.t.Context(), jsonp)
+		r.expect("served to a request that needs it in memory", ok, false)
+	})
+}
+
+func TestDownloadThatNeedsValidation(t *testing.T) {
+	const noCache = `Cache-Control: no-cache|Etag: "1"|Long: yes`
+
+	for status, shared := range map[int]bool{304: true, 200: false} {
+		withRig(t, func(r *rig) {
+			r.addDisk()
+			resp, source := arriving(noCache, 3)
+			defer source.CloseWithError(io.ErrUnexpectedEOF)
+
+			first, _ := r.fetch(r.request(""), resp)
+			defer first.Close()
+
+			second, err := r.fetch(r.request(""), reply(status, "", ""), reply(200, "", "new"))
+			defer second.Close()
+			r.expect("error and sharing", []any{err, second.Collapsed}, []any{nil, shared})
+			r.expect("validator", r.asked[0].Get("If-None-Match"), `"1"`)
+		})
+	}
+}
+
+func TestOnlyARenewalOutlastsItsClients(t *testing.T) {
+	for renewal, want := range map[bool]string{true: "fresh 200 abc", false: "none"} {
+		withRig(t, func(r *rig) {
+			r.addDisk()
+			resp, source := arriving(inFile, 3)
+			if renewal {
+				r.Await(r.t.Context(), r.flight(r.request(""), resp))
+			}
+
+			client, _ := r.fetch(r.request(""), resp)
+			client.Close()
+			for _, piece := range []string{"a", "bc"} {
+				io.WriteString(source, piece)
+				time.Sleep(time.Second)
+			}
+
+			source.Close()
+			synctest.Wait()
+			r.expect("stored", r.stored(""), want)
+		})
+	}
+}
+
+func TestHostsShareAFileUntilItIsReplaced(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.addDisk()
+		at := func(host string) *httpcache.Request {
+			p := r.request("")
+			r.SetKey(p, host)
+			r.SetFileKey(p, "file")
+			return p
+		}
+
+		res, _ := r.fetch(at("a"), reply(200, inFile, "long"))
+		res.Close()
+		r.expect("at another host", summary(r.Peek(r.t.Context(), at("b"))), "200 long")
+
+		time.Sleep(time.Minute)
+		r.Invalidate(r.t.Context(), "a")
+		r.fetch(at("b"), reply(200, minute, "short"))
+		r.expect("at the host that fetched", summary(r.Peek(r.t.Context(), at("b"))), "200 short")
+		r.expect("at another host", summary(r.Peek(r.t.Context(), at("c"))), "none")
+
+		r.fetch(at("a"), reply(200, minute, "again"))
+		r.expect("after an invalidation of one key", summary(r.Peek(r.t.Context(), at("a"))), "200 again")
+	})
+}
