@@ -1,0 +1,246 @@
+package assemble_test
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/cachekey"
+	"mirrornet/pkg/edge/internal/assemble"
+	"mirrornet/pkg/edge/internal/leader"
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/store"
+)
+
+const (
+	human     = "Ensembl-Release: 115|Ensembl-Fingerprint: human=h"
+	wheat     = "Ensembl-Release: 62|Ensembl-Fingerprint: wheat=w"
+	otherData = "Ensembl-Release: 116|Ensembl-Fingerprint: human=x"
+)
+
+// servers holds the header lines of each server's elements, by the server's name and the ID. An element's body is the
+// server's name.
+type servers map[string]map[string]string
+
+func (s servers) RoundTrip(r *http.Request) (*http.Response, error) {
+	var batch struct{ IDs []string }
+	json.NewDecoder(r.Body).Decode(&batch)
+
+	var out elements.Encoder
+	for _, id := range batch.IDs {
+		lines, known := s[r.URL.Host][id]
+		if !known {
+			continue
+		}
+
+		h := http.Header{"Cache-Control": {"max-age=60"}}
+		for line := range strings.SplitSeq(lines, "|") {
+			if name, value, ok := strings.Cut(line, ": "); ok {
+				h.Set(name, value)
+			}
+		}
+		out.Add(elements.Result{ID: id, Header: h, Body: fmt.Appendf(nil, "%q", r.URL.Host)})
+	}
+
+	w := httptest.NewRecorder()
+	w.Header().Set("Date", time.Now().Add(-2*time.Second).UTC().Format(http.TimeFormat))
+	out.Respond(w)
+	return w.Result(), nil
+}
+
+func source(kind fetch.Kind) []fetch.Source {
+	return []fetch.Source{{Kind: kind, Name: string(kind), URL: &url.URL{Scheme: "http", Host: string(kind)}}}
+}
+
+// newJob returns a job for the IDs A and B, with one source.
+func newJob(t *testing.T, s servers, kind fetch.Kind) (*assemble.Assembler, assemble.Job) {
+	fresh, formats := apispec.Freshness{MaxAge: 60}, []string{apispec.JSON}
+	index, err := apispec.NewIndex(&apispec.Catalogue{Release: "115", OtherReleases: []string{"62"},
+		Fingerprints: apispec.Fingerprints{"all": "a", "human": "h", "wheat": "w"},
+		Endpoints: []apispec.Endpoint{
+			{ID: "get", Method: "GET", Path: "/id/{id}", Formats: formats, Freshness: fresh,
+				Params: []apispec.Param{{Name: "id", In: apispec.InPath, Type: apispec.String, Required: true}}},
+			{ID: "post", Method: "POST", Path: "/id", Formats: formats, Freshness: fresh,
+				Body: &apispec.Body{ListOf: "ids", Safe: true,
+					Elements: &apispec.Elements{Get: "get", Param: "id", Join: apispec.JoinList, Limit: 2}}},
+		}})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	settings := httpcache.Settings{Store: store.NewMemory(store.MemoryConfig{Bytes: 4 << 20}), Now: time.Now}
+	as := &assemble.Assembler{Fetcher: fetch.New(fetch.Config{Transport: s}), Cache: httpcache.New(
+		httpcache.Config{Settings: func() httpcache.Settings { return settings }, Budget: new(budget.Budget)})}
+
+	version := &leader.Version{Index: index, Keys: cachekey.New(index)}
+	post, _, _ := index.Resolve("POST", "/id", "", http.Header{"Content-Type": {apispec.JSON}})
+	whole := &httpcache.Request{Target: "/id", Endpoint: post.Endpoint, Data: version}
+	whole.Policy.StaleIfError = time.Hour
+
+	return as, assemble.Job{
+		Batch:     elements.Split(index, post, elements.Fields([]byte(`{"ids":["A","B"]}`))),
+		Catalogue: version, Request: whole, Sources: source(kind), NeighbourWait: time.Second,
+		Outgoing: fetch.Request{Method: "POST", Header: http.Header{}, Total: time.Minute},
+		Send: func(ctx context.Context, out fetch.Request) (*fetch.Answer, error) {
+			return as.Fetcher.Do(ctx, source(kind), out)
+		},
+		Judge:  func(fetch.Source, http.Header, bool) leader.Verdict { return leader.Changed },
+		Strict: func(fetch.Source) bool { return false },
+	}
+}
+
+// gather describes the joined body and the sources of its elements, or the failure.
+func gather(t *testing.T, as *assemble.Assembler, job assemble.Job) (string, *http.Response) {
+	a, err := as.Gather(t.Context(), job)
+	if lacking, ok := errors.AsType[*assemble.Incomplete](err); ok {
+		return fmt.Sprint("incomplete, other data: ", lacking.OtherData), nil
+	}
+	if errors.Is(err, assemble.ErrWhole) {
+		return "whole", nil
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer a.Close()
+
+	answer, err := a.Join()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	joined := answer.Response.Body.(*httpcache.Buffered)
+	body, _ := joined.Body.Identity()
+	return fmt.Sprintf("%s %v transient: %t", body, a.Split, joined.Transient), answer.Response
+}
+
+func TestHeaderOfAJoinedBatch(t *testing.T) {
+	for _, c := range []struct{ a, b, want string }{
+		{human, human, "115|human=h||||2|[]"},
+		{wheat, wheat + "|Age: 30", "62|wheat=w||||30|[]"},
+		{human + "|Cache-Control: max-age=20", wheat, "115|all=a||||42|[]"},
+		{wheat, human + "|Ensembl-Data: sample", "115|all=a|sample|||2|[]"},
+		{human + "|Ensembl-Data: sample", human, "115|human=h|sample|||2|[]"},
+		{human, "Ensembl-Source: local", "115|||local||2|[]"},
+		{"Ensembl-Source: upstream", "Ensembl-Source: upstream", "|||upstream||2|[]"},
+		{"Ensembl-Source: upstream", "Ensembl-Source: local", "|||local, upstream||2|[]"},
+		{"Cache-Tag: id:A, id:G, s:1", "Cache-Tag: id:G, s:1, id:B, s:2, id:H", "||||s:1, s:2|2|[id:G id:H]"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			as, job := newJob(t, servers{"origin": {"A": c.a, "B": c.b}}, fetch.Origin)
+			_, resp := gather(t, as, job)
+
+			got := ""
+			for _, name := range []string{apispec.ReleaseField, apispec.FingerprintField, apispec.DataField,
+				"Ensembl-Source", "Cache-Tag", "Age"} {
+				got += resp.Header.Get(name) + "|"
+			}
+			got += fmt.Sprint(resp.Body.(*httpcache.Buffered).Tags)
+
+			if got != c.want {
+				t.Errorf("%+v: got %s", c, got)
+			}
+		})
+	}
+}
+
+// The element A is always good. The numbers count the elements from the store, a peer and an origin, and stale ones.
+func TestWhichElementsAreAccepted(t *testing.T) {
+	const incomplete, expired = "incomplete, other data: false", "Age: 60"
+
+	for _, c := range []struct {
+		kind           fetch.Kind
+		b              string
+		verdict        leader.Verdict
+		strict, mirror bool
+		want           string
+	}{
+		{kind: fetch.Origin, b: expired, want: `["origin","origin"] {0 0 2 0} transient: false`},
+		{kind: fetch.Origin, b: "Cache-Control: private", want: "whole"},
+		{kind: fetch.Origin, b: otherData, verdict: leader.Changed, want: "whole"},
+		{kind: fetch.Origin, b: otherData, verdict: leader.Standby, strict: true, want: "whole"},
+		{kind: fetch.Origin, b: otherData, verdict: leader.Standby, want: `["origin","origin"] {0 0 2 0} transient: true`},
+		{kind: fetch.Origin, b: otherData, verdict: leader.Refused, want: "incomplete, other data: true"},
+		{kind: fetch.Parent, b: "Age: 59", want: `["parent","parent"] {0 2 0 0} transient: false`},
+		{kind: fetch.Parent, b: otherData, verdict: leader.Standby, want: incomplete},
+		{kind: fetch.Parent, b: "Cache-Control: private", want: incomplete},
+		{kind: fetch.Parent, b: expired, want: incomplete},
+		{kind: fetch.Parent, b: expired, mirror: true, want: `["parent","parent"] {0 1 0 1} transient: true`},
+		{kind: fetch.Region, b: expired, want: `["region","region"] {0 1 0 1} transient: true`},
+		{kind: fetch.Region, b: expired + "|Cache-Control: max-age=60, must-revalidate", want: incomplete},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			as, job := newJob(t, servers{string(c.kind): {"A": human, "B": c.b}}, c.kind)
+			job.Judge = func(fetch.Source, http.Header, bool) leader.Verdict { return c.verdict }
+			job.Strict, job.FromMirror = func(fetch.Source) bool { return c.strict }, c.mirror
+
+			if got, _ := gather(t, as, job); got != c.want || as.Cache.Budget.Used() != 0 {
+				t.Errorf("%+v: got %s, with %d bytes reserved", c, got, as.Cache.Budget.Used())
+			}
+		})
+	}
+}
+
+func TestNeighboursComeBeforeTheOrigin(t *testing.T) {
+	for want, s := range map[string]servers{
+		`["origin","sibling"] {0 1 1 0} transient: false`: {"sibling": {"B": human}, "origin": {"A": human, "B": human}},
+		`["region","sibling"] {0 2 0 0} transient: false`: {"sibling": {"B": human}, "region": {"A": human}},
+		"incomplete, other data: false":                   {"sibling": {"B": human}, "region": {"B": human}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			as, job := newJob(t, s, fetch.Origin)
+			job.Neighbours = append(source(fetch.Sibling), source(fetch.Region)...)
+
+			if got, _ := gather(t, as, job); got != want {
+				t.Errorf("got %s, want %s", got, want)
+			}
+		})
+	}
+}
+
+func TestStaleElementsInAnOutage(t *testing.T) {
+	for control, want := range map[string]string{
+		"max-age=9":                  `["origin","origin"] {1 0 0 1} transient: true`,
+		"max-age=9, must-revalidate": "incomplete, other data: false",
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := servers{"origin": {"A": human, "B": "Cache-Control: " + control}}
+			as, job := newJob(t, s, fetch.Origin)
+			gather(t, as, job)
+
+			time.Sleep(10 * time.Second)
+			clear(s)
+			job.UseStale = true
+			if got, _ := gather(t, as, job); got != want {
+				t.Errorf("%s: got %s, want %s", control, got, want)
+			}
+		})
+	}
+}
+
+func TestBatchWithoutMemoryIsForwardedWhole(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		as, job := newJob(t, servers{"origin": {"A": human, "B": human}}, fetch.Origin)
+
+		for _, elementsAre := range []string{"fetched", "stored"} {
+			as.Cache.Budget.Limit = 1
+			if got, _ := gather(t, as, job); got != "whole" {
+				t.Errorf("the elements are %s: got %s", elementsAre, got)
+			}
+
+			as.Cache.Budget.Limit = 0
+			gather(t, as, job)
+		}
+	})
+}
