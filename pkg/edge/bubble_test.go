@@ -109,41 +109,38 @@ func TestLeaderLeavesWhileAnotherWaits(t *testing.T) {
 
 // Each case is a sequence of origin errors after a 200 was stored.
 func TestNotFoundNeedsConfirmation(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: runs many networks")
-	}
-	const hour = time.Hour // stale, but within stale-if-error
+	const stale = 100 * time.Second // past stale-while-revalidate, but within stale-if-error
 	for name, steps := range map[string][]struct {
 		wait time.Duration
 		a, b int // each origin's status; b is 0 if there is one origin
 		want string
 	}{
 		"one origin that means it": {
-			{hour, 404, 0, `200 stored fwd=stale; fwd-status=404; ttl=-3540; detail="404 not confirmed"`},
-			{hour / 7200, 404, 0, `200 stored hit; ttl=-3540; detail="404 not confirmed"`}, // within the second
-			{2 * time.Second, 404, 0, `404 gone hit; ttl=3`},                               // confirmed in the background
+			{stale, 404, 0, `200 stored fwd=stale; fwd-status=404; ttl=-40; detail="404 not confirmed"`},
+			{time.Second / 2, 404, 0, `200 stored hit; ttl=-40; detail="404 not confirmed"`}, // within the second
+			{2 * time.Second, 404, 0, `404 gone hit; ttl=3`},                                 // confirmed in the background
 		},
 		"one origin that recovers": {
-			{hour, 404, 0, `200 stored fwd=stale; fwd-status=404; ttl=-3540; detail="404 not confirmed"`},
+			{stale, 404, 0, `200 stored fwd=stale; fwd-status=404; ttl=-40; detail="404 not confirmed"`},
 			{2 * time.Second, 200, 0, `200 stored hit; ttl=59`},
 		},
 		"400 then 404": {
-			{hour, 400, 0, `200 stored fwd=stale; fwd-status=400; ttl=-3540; detail="400 not confirmed"`},
-			{1500 * time.Millisecond, 404, 0, `200 stored hit; ttl=-3541; detail="404 not confirmed"`},
+			{stale, 400, 0, `200 stored fwd=stale; fwd-status=400; ttl=-40; detail="400 not confirmed"`},
+			{1500 * time.Millisecond, 404, 0, `200 stored hit; ttl=-41; detail="404 not confirmed"`},
 			{1500 * time.Millisecond, 404, 0, `404 gone hit; ttl=4`},
 		},
-		"a second origin agrees": {{hour, 404, 404, `404 gone fwd=stale; fwd-status=404; ttl=5; stored`}},
-		"a second origin has it": {{hour, 404, 200, `200 stored fwd=stale; fwd-status=304; ttl=60; stored`}},
-		"a second origin is broken": {{hour, 404, 500,
-			`200 stored fwd=stale; fwd-status=404; ttl=-3540; detail="404 not confirmed"`}},
-		"401 at once": {{hour, 401, 200, `401 gone fwd=stale; fwd-status=401; detail=no-store`}},
-		"403 at once": {{hour, 403, 200, `403 gone fwd=stale; fwd-status=403; detail=no-store`},
+		"a second origin agrees": {{stale, 404, 404, `404 gone fwd=stale; fwd-status=404; ttl=5; stored`}},
+		"a second origin has it": {{stale, 404, 200, `200 stored fwd=stale; fwd-status=304; ttl=60; stored`}},
+		"a second origin is broken": {{stale, 404, 500,
+			`200 stored fwd=stale; fwd-status=404; ttl=-40; detail="404 not confirmed"`}},
+		"401 at once": {{stale, 401, 200, `401 gone fwd=stale; fwd-status=401; detail=no-store`}},
+		"403 at once": {{stale, 403, 200, `403 gone fwd=stale; fwd-status=403; detail=no-store`},
 			{0, 500, 500, `500 gone fwd=uri-miss; fwd-status=500; detail="an error does not replace an answer"`}},
-		"410 at once": {{hour, 410, 200, `410 gone fwd=stale; fwd-status=410; detail=no-store`}},
-		"451 at once": {{hour, 451, 200, `451 gone fwd=stale; fwd-status=451; detail=no-store`}},
-		"429 leaves the stored one": {{hour, 429, 429,
-			`200 stored fwd=stale; fwd-status=429; ttl=-3540; detail=stale-if-error`}},
-		"fresh for a short time": {{hour, 404, 404, `404 gone fwd=stale; fwd-status=404; ttl=5; stored`},
+		"410 at once": {{stale, 410, 200, `410 gone fwd=stale; fwd-status=410; detail=no-store`}},
+		"451 at once": {{stale, 451, 200, `451 gone fwd=stale; fwd-status=451; detail=no-store`}},
+		"429 leaves the stored one": {{stale, 429, 429,
+			`200 stored fwd=stale; fwd-status=429; ttl=-40; detail=stale-if-error`}},
+		"fresh for a short time": {{stale, 404, 404, `404 gone fwd=stale; fwd-status=404; ttl=5; stored`},
 			{4 * time.Second, 200, 200, `404 gone hit; ttl=1`},
 			{4 * time.Second, 200, 200, `200 stored fwd=stale; fwd-status=200; ttl=60; stored`}},
 		"while it may be used as it is": {{65 * time.Second, 404, 0,

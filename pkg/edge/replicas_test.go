@@ -121,10 +121,6 @@ func TestPartialReplicaServesWhatItHolds(t *testing.T) {
 }
 
 func TestWhichOriginIsAskedFirst(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: runs many networks")
-	}
-
 	listed := func(hosts ...string) func(*replicaNetwork) {
 		return func(n *replicaNetwork) {
 			n.change = func(c *edge.Config) {
@@ -179,6 +175,10 @@ func TestWhichOriginIsAskedFirst(t *testing.T) {
 			[]fetches{{humanID, fromReplica}, {fishID, fromReplica + ":421 " + throughShield}}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if testing.Short() && !c.replica.partial {
+				t.Skip("long: runs many networks")
+			}
+
 			synctest.Test(t, func(t *testing.T) {
 				n := newReplicaNetwork(t, c.replica, func(n *replicaNetwork) {
 					if c.change != nil {

@@ -27,12 +27,14 @@ func TestHitsAreCountedBetweenTheMirrorsTimes(t *testing.T) {
 		upstream *status.Upstream
 		want     uint64
 	}{
+		{"there is no outage", 5, &status.Upstream{}, 0},
 		{"an outage ended before the node started", 24, outage(-100, -50), 0},
 		{"an outage lasts", 30, outage(20, 0), 100},
 		{"the mirror is unreachable", 40, nil, 0},
 		{"it lasts longer than the readings", 5004, outage(20, 0), 49840},
 		{"it has ended", 9000, outage(20, 5000), 49800},
 		{"a short one passed between two polls", 9010, outage(8997, 8999), 20},
+		{"the mirror's clock was set back", 9020, outage(9009, 9005), 0},
 	} {
 		for ; second <= step.until; second++ {
 			origins := []status.Origin{{Order: 1}, {Order: 2, Upstream: step.upstream}}

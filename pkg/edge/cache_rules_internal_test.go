@@ -1,0 +1,133 @@
+package edge
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"mirrornet/pkg/edge/internal/miss"
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/store"
+)
+
+func TestWhichFieldsAnAliasRepeats(t *testing.T) {
+	for field, want := range map[[2]string]bool{
+		{"!~", "a\tb é"}: true, {"", "a"}: false, {"A B", "a"}: false, {"A:", "a"}: false, {"A\x7f", "a"}: false,
+		{"A", "a\nb"}: false, {"A", "a\x7f"}: false, {"A", " a"}: false,
+	} {
+		if plainField(field[0], field[1]) != want {
+			t.Errorf("%q: want %t", field, want)
+		}
+	}
+
+	for name, want := range map[string]bool{"Accept": true, "If-None-Match": false, "If-Modified-Since": false} {
+		if needsBody(&http.Request{Method: "GET", Header: http.Header{name: {"x"}}}) != want {
+			t.Errorf("a GET with %s: needs a body is %t", name, !want)
+		}
+	}
+}
+
+func TestOriginIsAddedToVaryOnce(t *testing.T) {
+	for vary, want := range map[string]string{"Accept": "Accept|Origin", "origin, Via": "origin, Via", "*": "*"} {
+		h := http.Header{"Vary": {vary}}
+		None.varyByOrigin(http.Header{"Origin": {"http://site.test"}}, h)
+
+		if got := strings.Join(h["Vary"], "|"); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+func TestServerTimingIsRounded(t *testing.T) {
+	for micro, want := range map[time.Duration]string{
+		-100: "0.00", 4: "0.00", 5: "0.01", 12345: "12.35", 999995: "1000.00",
+	} {
+		if got := string(appendMilliseconds(nil, micro*time.Microsecond)); got != want {
+			t.Errorf("%d µs: got %s, want %s", micro, got, want)
+		}
+	}
+}
+
+func TestStatusOfEachFailure(t *testing.T) {
+	for err, want := range map[error]string{
+		errNoMemory:                            "429 5 ",
+		miss.ErrNotCached:                      "504 0 ",
+		miss.ErrLostResults:                    "503 5 ",
+		miss.ErrOtherData:                      "503 5 uri-miss",
+		miss.ErrNotHeld:                        "503 5 uri-miss",
+		fetch.ErrRequestBody:                   "400 0 uri-miss",
+		fetch.ErrTime:                          "504 5 uri-miss",
+		context.DeadlineExceeded:               "504 5 uri-miss",
+		&fetch.Error{}:                         "503 5 uri-miss",
+		&fetch.Error{Late: true}:               "504 5 uri-miss",
+		&fetch.Error{Unusable: true}:           "502 5 uri-miss",
+		&fetch.Error{Unsafe: true}:             "502 0 uri-miss",
+		&fetch.Error{Unsafe: true, Late: true}: "504 0 uri-miss",
+
+		fmt.Errorf("%w: %w", fetch.ErrRequestBody, os.ErrDeadlineExceeded): "408 0 uri-miss",
+	} {
+		f, fwd := classify(new(http.Request), err)
+		if got := fmt.Sprintf("%d %d %s", f.status, f.retryAfter, fwd); got != want {
+			t.Errorf("%#v: got %q, want %q", err, got, want)
+		}
+	}
+}
+
+func TestDomainCoversItsSubdomains(t *testing.T) {
+	for host, want := range map[string]bool{"a.test": true, "www.A.test": true, "ba.test": false, "test": false} {
+		if covers("a.test", host) != want {
+			t.Errorf("%s: want %t", host, want)
+		}
+	}
+}
+
+func TestWhichTrailersAreRelayed(t *testing.T) {
+	trailer := http.Header{"X-Sum": {"1"}, "Content-Digest": {"2"}, "X-Empty": nil, "Connection": {"3"},
+		"Content-Length": {"4"}, fetch.DatasetField: {"5"}}
+	f := &httpcache.Response{Entry: new(store.Response), Trailer: trailer}
+
+	for coding, want := range map[string]string{
+		"":     "map[Trailer:Content-Digest:[2] Trailer:X-Sum:[1]]",
+		"gzip": "map[Trailer:X-Sum:[1]]",
+	} {
+		w := httptest.NewRecorder()
+		passTrailers(w, &http.Request{ProtoMajor: 2}, trailerFor(http.Header{"Content-Encoding": {coding}}, f))
+
+		if got := fmt.Sprint(w.Header()); got != want {
+			t.Errorf("with the coding %q: got %s", coding, got)
+		}
+	}
+}
+
+func TestAliasReadsOnlyTheBodyThatItRecorded(t *testing.T) {
+	memory, then := store.NewMemory(store.MemoryConfig{}), time.Unix(1, 0)
+	al := &aliases{store: func() store.Store { return memory }}
+	read := al.storedBody(&store.Response{Key: "key", ResponseTime: then, Body: store.NewBody([]byte("old"))})
+
+	for body, at := range map[string]time.Time{"old": then, "new": then.Add(1), "longer": then} {
+		memory.Put(t.Context(), &store.Response{Key: "key", ResponseTime: at, Body: store.NewBody([]byte(body))}, time.Hour)
+		if got, ok := read(); ok != (body == "old") {
+			t.Errorf("with %s stored: got %q, %t", body, got, ok)
+		}
+	}
+}
+
+func TestStaleAliasEndsWithItsWindow(t *testing.T) {
+	then := time.Unix(1, 0)
+	f := &httpcache.Response{Reuse: rfc9111.Reuse{Verdict: rfc9111.StaleWhileRevalidate}, Entry: &store.Response{
+		Status: 200, ResponseTime: then, Header: http.Header{"Cache-Control": {"max-age=1, stale-while-revalidate=9"}}}}
+	p := &plan{Request: httpcache.Request{Method: "GET"}}
+
+	for age, want := range map[time.Duration]time.Duration{9 * time.Second: time.Second, 9*time.Second + 1: 0} {
+		if got := aliasLifetime(&exchange{start: then.Add(age)}, p, f); got != want {
+			t.Errorf("at %s: got %s, want %s", age, got, want)
+		}
+	}
+}
