@@ -170,3 +170,35 @@ func TestConvert(t *testing.T) {
 		t.Errorf("an unknown system: %v", err)
 	}
 }
+
+func TestMapperJoinsAndRepeatsPairs(t *testing.T) {
+	pair := func(from, start, end, to, toStart int64) assembly.Pair {
+		return assembly.Pair{From: assembly.Unit{ID: from, Start: start, End: end},
+			To: assembly.Unit{ID: to, Start: toStart, End: toStart + end - start}, Orientation: 1}
+	}
+
+	m := &assembly.Mapper{}
+	for _, p := range []assembly.Pair{
+		pair(1, 1, 10, 2, 101), pair(1, 1, 10, 2, 101), pair(1, 11, 20, 2, 111), pair(3, 21, 30, 2, 121),
+		pair(4, 1, 10, 5, 101), pair(4, 6, 15, 6, 1),
+	} {
+		m.Add(p)
+	}
+
+	for _, c := range []struct {
+		m                      *assembly.Mapper
+		id, start, end, strand int64
+		want                   []string
+	}{
+		{m, 1, 5, 25, 1, []string{"5-20 2:105-120:1", "gap 21-25"}},
+		{m, 3, 21, 22, 1, []string{"21-22 2:121-122:1"}},
+		{m, 4, 7, 12, 1, []string{"7-10 5:107-110:1", "7-12 6:2-7:1"}},
+		{m, 1, 6, 5, 1, []string{"6-5 2:106-105:1"}},
+		{exons(), 1, 11, 10, -1, []string{"11-11 2:171-170:1", "10-10 2:191-190:1"}},
+	} {
+		parts, err := c.m.Map(c.id, c.start, c.end, c.strand, 1)
+		if err != nil || !slices.Equal(show(parts), c.want) {
+			t.Errorf("%d:%d-%d:%d is %q (%v), want %q", c.id, c.start, c.end, c.strand, show(parts), err, c.want)
+		}
+	}
+}

@@ -249,9 +249,11 @@ func (a *Assembly) crossings(ctx context.Context, s Slice) ([]int64, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	skipped := whole.Within(s.Start, s.End).Start - 1
 	var out []int64
 	for _, p := range parts[1:] {
-		out = append(out, p.Start-s.Start+1)
+		out = append(out, p.Start-skipped)
 	}
 	return out, nil
 }
