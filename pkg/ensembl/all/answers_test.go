@@ -12,8 +12,10 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/origin"
@@ -76,6 +78,36 @@ func TestAnswersOfOwnGenome(t *testing.T) {
 			})
 		}
 	}
+}
+
+// handwrittenDumps loads testdata/dumps. The genome has what annotation files cannot express:
+//
+//   - Chromosome 1 has a reversed contig and a gap. Y borrows its first 100 bases, and P is a patch of it.
+//   - MT is circular, and its gene crosses the origin.
+//   - AVT1 has two proteins, AVT3 has an RNA edit, and AVG5 lacks its canonical transcript.
+//   - The protein of AVT7 has the ID of its gene, and AVP7 ends in an exon of another transcript.
+//   - AVG7, AVG8 and AVP9 exist only in the history of three releases.
+func handwrittenDumps(t *testing.T) *genomedb.Registry {
+	databases := map[string]string{}
+	for _, name := range []string{"avis_ficta_core_115_2", "ensembl_compara_115", "ensembl_stable_ids_115"} {
+		text, err := os.ReadFile("testdata/dumps/" + name + ".txt")
+		if err != nil {
+			t.Fatal(err)
+		}
+		databases[name] = string(text)
+	}
+	return goldentest.FolderOf(t, databases)
+}
+
+func TestAnswersOfHandwrittenDumps(t *testing.T) {
+	genome := handwrittenDumps(t)
+	limits := ensembl.Limits{Overlap: 300, Sequence: 300, Post: 6} // chromosome 1 just fits
+
+	h := newOrigin(t, origin.Config{Modules: all.Modules(), Genome: genome, Limits: limits})
+	checkAnswers(t, h, "dumps/*.txt", *update)
+
+	t.Run("elements", func(t *testing.T) { checkElementsOfBatches(t, h, genome) })
+	t.Run("reads", func(t *testing.T) { checkReadsOfRequests(t, h, genome) })
 }
 
 // Each endpoint has a golden request for each of its formats, parameters and body fields.
