@@ -49,7 +49,7 @@ func homologLines(h http.Handler, settings, datasets string) []string {
 }
 
 func serveHomologs(t *testing.T, genome *genomedb.Registry) http.Handler {
-	h, err := origin.New(goldentest.Config(t, []ensembl.Module{biomart.Module(), homology.Module()}, genome))
+	h, err := origin.New(origin.Config{Modules: []ensembl.Module{biomart.Module(), homology.Module()}, Genome: genome})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -145,11 +145,11 @@ func homologGenomes(t *testing.T, furtherTranscripts int) http.Handler {
 	}
 
 	table := write("pairs.tsv", strings.ReplaceAll(`gene_stable_id protein_stable_id species identity homology_type `+
-		`homology_gene_stable_id homology_protein_stable_id homology_species homology_identity is_high_confidence
-H1 HP1 homo_sapiens 80 ortholog_one2many M1 MP1 mus_musculus 70 1
-M2 MP2 mus_musculus 32.1212 ortholog_one2many H1 HP1 homo_sapiens 50 0
-M3 MP3 mus_musculus 10 ortholog_one2one H3 HP3 homo_sapiens 20 1
-M2 MP2 mus_musculus 60 within_species_paralog M1 MP1 mus_musculus 61 NULL
+		`homology_gene_stable_id homology_protein_stable_id homology_species homology_identity is_high_confidence goc_score
+H1 HP1 homo_sapiens 80 ortholog_one2many M1 MP1 mus_musculus 70 1 100
+M2 MP2 mus_musculus 32.1212 ortholog_one2many H1 HP1 homo_sapiens 50 0 0
+M3 MP3 mus_musculus 10 ortholog_one2one H3 HP3 homo_sapiens 20 1 75
+M2 MP2 mus_musculus 60 within_species_paralog M1 MP1 mus_musculus 61 NULL NULL
 `, " ", "\t"))
 
 	for species, prefix := range map[string]string{"homo_sapiens": "H", "mus_musculus": "M"} {
@@ -198,7 +198,7 @@ func TestHomologuesFromFiles(t *testing.T) {
 		{"header='1'", human("ensembl_gene_id @_associated_gene_name @_perc_id_r1 @_orthology_confidence"),
 			"Gene stable ID,Mouse gene name,%id. query gene identical to target Mouse gene," +
 				"Mouse orthology confidence [0 low, 1 high]|H1,Ma,70,1|H1,Mb,32.1212,0|H2,,,|H3,,10,1"},
-		{"", human("ensembl_gene_id=H3 @_chromosome @_chrom_start @_chrom_end @_perc_id"), "7,30,35,20"},
+		{"", human("ensembl_gene_id=H3 @_chromosome @_chrom_start @_chrom_end @_perc_id @_goc_score"), "7,30,35,20,75"},
 		{"", human("+with_@ ensembl_gene_id"), "H1|H3"},
 		{"", human("-with_@ ensembl_gene_id"), "H2"},
 		{"count='1'", human("+with_@"), "2"},
@@ -213,6 +213,7 @@ func TestHomologuesFromFiles(t *testing.T) {
 		{"", human("chromosome_name") + mouse("strand"), "7,1|7,1|7,1"},
 		{"uniqueRows='1'", human("ensembl_gene_id") + mouse("strand"), "H1,1|H3,1"},
 		{"", human("ensembl_gene_id=H1") + mouse("ensembl_gene_id"), "M1|M2"},
+		{"", human("ensembl_gene_id") + mouse("ensembl_gene_id=M2"), "H1"},
 		{"", human("ensembl_gene_id=H2 ensembl_gene_id") + mouse("ensembl_gene_id"), ""},
 	} {
 		lines := homologLines(h, c.settings, c.datasets)
@@ -230,10 +231,15 @@ func TestHomologuesFromFiles(t *testing.T) {
 		{"", human("oanatinus_homolog_ensembl_gene"), "origin load"},
 		{"", human("hsapiens_paralog_ensembl_gene"), "origin load"},
 		{"", human("@_subtype"), "--kinds compara"},
-		{"", human("@_goc_score"), "goc_score"},
+		{"", human("@_wga_coverage"), "wga_coverage"},
 		{"", human("@_colour"), "NOT FOUND"},
 		{"", human("ensembl_gene_id") + human("strand"), "two species"},
 		{"formatter='FASTA'", human("strand") + mouse("strand"), "one Dataset"},
+		{"", human("cdna") + mouse("strand"), "Sequences need"},
+		{"", human("strand") + mouse("cdna"), "Sequences need"},
+		{"count='1'", human("strand") + mouse("strand"), "with_mmusculus_homolog"},
+		{"", human("strand=1") + mouse("strand=1"), "No attributes"},
+		{"", human("hsapiens_homolog_ensembl_gene"), "NOT FOUND"},
 	} {
 		got := strings.Join(homologLines(h, c.settings, c.datasets), "\n")
 		if !strings.HasPrefix(got, "Query ERROR") || !strings.Contains(got, c.says) {

@@ -12,7 +12,6 @@ import (
 	"testing"
 
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/ensembl/info"
 	"mirrornet/pkg/ensembl/lookup"
 	"mirrornet/pkg/ensembl/mapping"
@@ -110,7 +109,7 @@ func open(t *testing.T, db string) (h http.Handler, fingerprint string) {
 	t.Cleanup(func() { genome.Close() })
 
 	modules := []ensembl.Module{mapping.Module(), info.Module(), lookup.Module(), sequence.Module()}
-	h, err = origin.New(goldentest.Config(t, modules, genome))
+	h, err = origin.New(origin.Config{Modules: modules, Genome: genome})
 	must(t, err)
 
 	_, bySpecies := genome.Fingerprints()
@@ -203,8 +202,43 @@ func TestChains(t *testing.T) {
 	})
 }
 
+func TestGRCh37WithAChainFile(t *testing.T) {
+	db := t.TempDir() + "/genome.sqlite"
+	must(t, loadGenome(t, db, "GRCh37", chainFile(t, "hg18", hg18Chains)))
+
+	h, _ := open(t, db)
+	expectParts(t, h, map[string]string{
+		"hg19/chr1:1-2/GRCh37":  "1:1-2:1 onto 1:1-2:1",
+		"hg19/chrMT:1-2/GRCh37": "MT:1-2:1 onto MT:1-2:1",
+		"GRCh37/chrM:1-2/b37":   "MT:1-2:1 onto MT:1-2:1",
+	})
+	expectText(t, h, "/map/human/hg19/chrM:1-2/GRCh37", 400, "different sequences")
+	expectText(t, h, "/map/human/GRCh37/MT:1-2/hg19", 400, "different sequences")
+
+	genome, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: db})
+	must(t, err)
+	defer genome.Close()
+
+	// An origin with an upstream server keeps only the requests that its chain files answer.
+	for names, want := range map[[2]string]bool{
+		{"hg18", "GRCh37"}: true, {"hg19", "NCBI36"}: true,
+		{"GRCh37", "hg19"}: false, {"hg18", "GRCh38"}: false, {"GRCh38", "hg18"}: false,
+	} {
+		call := ensembl.Call{Genome: genome}
+		call.Path = map[string]string{"species": "human", "asm_one": names[0], "asm_two": names[1]}
+
+		if got := mapping.Module().Endpoints[0].Reads(call).FromFiles; got != want {
+			t.Errorf("files answer %s to %s: %t", names[0], names[1], got)
+		}
+	}
+}
+
 func TestChainsAcrossLoads(t *testing.T) {
 	eachForm(t, func(t *testing.T, db string) {
+		if testing.Short() && strings.HasSuffix(db, "/") {
+			t.Skip("long: loads a folder five times")
+		}
+
 		var fingerprints []string
 		serve := func() http.Handler {
 			h, fingerprint := open(t, db)

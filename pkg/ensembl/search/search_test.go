@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -161,6 +162,9 @@ func TestSample(t *testing.T) {
 		{"HGNC:1097.2", "gene " + braf + " xref!", "Version 2"},
 		{"NC_000007:5-6", "interval 7:5-6 location!", ""},
 		{"BR_F", "", ""},
+		{strings.Repeat("A", maxQuery), "", ""},
+		{"esv1815690", "variant esv1815690 id!", ""},
+		{"CA699", "variant CA699 id!", ""},
 		{"kinase", "gene " + irak1 + " description…, gene " + braf + " description…", ""},
 		{"Repair, DNA", "gene " + brca2 + " description…", ""},
 		{"Source", "", ""},
@@ -198,12 +202,22 @@ func TestSample(t *testing.T) {
 
 // editedSample opens the sample genome after SQL statements. They name human core tables in braces.
 func editedSample(t *testing.T, statements string) *genomedb.Registry {
-	if testing.Short() {
-		t.Skip("long: writes the sample genome again")
+	private := goldentest.SampleGenome(t)
+	human, _ := private.Resolve("human")
+
+	var original string
+	const query = "SELECT file FROM pragma_database_list WHERE name = 'main'"
+	if err := human.Core().QueryRow(t.Context(), query).Scan(&original); err != nil {
+		t.Fatal(err)
+	}
+
+	content, err := os.ReadFile(original)
+	if err != nil {
+		t.Fatal(err)
 	}
 
 	file := filepath.Join(t.TempDir(), "genome.sqlite")
-	if err := sample.Write(t.Context(), file); err != nil {
+	if err := os.WriteFile(file, content, 0o644); err != nil {
 		t.Fatal(err)
 	}
 
@@ -255,6 +269,7 @@ func TestAwkwardNames(t *testing.T) {
 	check(t, h, "human", []searchCase{
 		{"CA2", "gene G1 symbol!", ""},
 		{"RS1", "gene G2 symbol!", ""},
+		{"rs1", "gene G2 symbol!", "variants of homo_sapiens are not loaded"},
 		{"rs699", "", "variants of homo_sapiens are not loaded"},
 		{"dl", "gene G4 symbol, gene G3 symbol!", ""},
 		{"DL", "gene G3 symbol, gene G4 symbol", ""},
