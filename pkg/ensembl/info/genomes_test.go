@@ -35,6 +35,8 @@ func TestGenomesFromMetadata(t *testing.T) {
 			"/info/genomes/taxonomy/562":             only("escherichia_coli_k12"),
 			"/info/genomes/taxonomy/zea":             only("zea_mays"),
 			"/info/genomes/taxonomy/Poaceae":         `400 .*compara`,
+			"/info/genomes/escherichia_coli_k12?expand=1": `200 .*"compara_pan","set_name":null,"is_pan_compara":1,` +
+				`"is_peptide_compara":0,"is_dna_compara":0,.*"pair","is_pan_compara":0,"is_peptide_compara":0,"is_dna_compara":1`,
 			"/info/genomes/zea_mays?expand=1": "200 .*" + regexp.QuoteMeta(`"sequences":[{"name":"1","acc":null}],`+
 				`"annotations":{"nProteinCoding":"39756"},"features":{"repeatFeatures":{"dust":7,"trf":8}},`+
 				`"other_alignments":{},"variations":{"variations":{"HapMap":9}},"compara":[{"method":"PROTEIN_TREES",`+
