@@ -209,7 +209,8 @@ func (s *splicer) isPolyprotein() bool {
 	touching := 0
 
 	for i, p := range s.pieces {
-		endsLabel := i+1 < len(s.pieces) && s.label(p) != s.label(s.pieces[i+1])
+		next := i + int(p.Strand)
+		endsLabel := next >= 0 && next < len(s.pieces) && s.label(p) != s.label(s.pieces[next])
 		if endsLabel && (p.Len()-int(max(p.phase, 0)))%3 != 0 {
 			return false
 		}
