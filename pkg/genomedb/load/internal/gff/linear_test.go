@@ -32,6 +32,10 @@ func TestManyProteinsDoNotRepeatTheirParent(t *testing.T) {
 }
 
 func TestLongListsTakeLinearTime(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: reads 32,000 repeats of each pattern")
+	}
+
 	const gene, mRNA = "1 . gene 1 9000000 . + . ID=g", "1 . mRNA 1 9000000 . + . ID=t"
 	const exon, names = "1 . exon < > . + . Parent=t\n", ` gene_id "g"; transcript_id "t";` + "\n"
 
