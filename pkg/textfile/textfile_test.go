@@ -42,6 +42,7 @@ func TestDecode(t *testing.T) {
 	for text, want := range map[string]string{
 		"a: 1\n東 Z\xfcrich": "line 2, column 4: the text is not UTF-8: byte 0xFC, which is 'ü' in Windows-1252 " +
 			"and Latin-1; save the file as UTF-8",
+		"\x00\x00\xfe\xff":      "line 1, column 1: the text is UTF-32, not UTF-8; save the file as UTF-8",
 		"\xff\xfe\x00\x00a\x00": "line 1, column 1: the text is UTF-32, not UTF-8; save the file as UTF-8",
 	} {
 		if got, err := Decode([]byte(text)); err == nil || err.Error() != want {
@@ -63,4 +64,12 @@ func FuzzDecode(f *testing.F) {
 			t.Errorf("%q became %q, %v", data, text, err)
 		}
 	})
+}
+
+func TestValueLosesOnlyEnclosingQuotes(t *testing.T) {
+	for text, want := range map[string]string{" “ a ” ": "a", "“a": "“a", "a”": "a”", "“": "“", "“”": ""} {
+		if got := Value(text); got != want {
+			t.Errorf("%q gives %q, want %q", text, got, want)
+		}
+	}
 }

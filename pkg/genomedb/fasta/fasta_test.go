@@ -160,17 +160,23 @@ func TestIndexInMemory(t *testing.T) {
 
 func TestErrors(t *testing.T) {
 	for what, c := range map[string]struct{ text, index, want string }{
-		"empty":         {"", "", "is empty: name a FASTA file"},
-		"text":          {"chromosome\tstart\n", "", "line 1 is no FASTA"},
-		"no name":       {"> x\n>\nAC\n", "", "line 2 has no name"},
-		"short line":    {">1\nACGT\nAC\nACGT\n", "", "line 4 comes after a shorter line of the sequence 1"},
-		"long line":     {">1\nAC\nACGT\n", "", "line 3 is longer"},
-		"twice":         {">1\nAC\n>1\nAC\n", "", `the sequence "1" appears twice`},
-		"other index":   {small, "1\t50\t18\t10\t11\n", "delete"},
-		"cut index":     {small, "1\t22\t18\n", "line 1 has 3 columns, not 5. Delete the file"},
-		"no number":     {small, "1\t22\t18\tten\t11\n", `column 4 is "ten"`},
-		"no such lines": {small, "1\t22\t18\t0\t0\n", "lines of 0 bytes"},
-		"past the end":  {small, "1\t1000\t18\t10\t11\n", "delete"},
+		"empty":           {"", "", "is empty: name a FASTA file"},
+		"text":            {"chromosome\tstart\n", "", "line 1 is no FASTA"},
+		"no name":         {"> x\n>\nAC\n", "", "line 2 has no name"},
+		"short line":      {">1\nACGT\nAC\nACGT\n", "", "line 4 comes after a shorter line of the sequence 1"},
+		"other line end":  {">1\nAC\nAC\r\nAC\n", "", "line 4 comes after a shorter line"},
+		"no sequence":     {"\n\n", "", "there is no sequence"},
+		"negative offset": {small, "1\t22\t-1\t10\t11\n", `column 3 is "-1"`},
+		"narrow lines":    {small, "1\t22\t18\t10\t9\n", "lines of 9 bytes"},
+		"wide lines":      {small, "1\t22\t18\t10\t13\n", "lines of 13 bytes"},
+		"other lines":     {small, "1\t20\t18\t20\t21\n", "there are 19 bases from 1 to 20"},
+		"long line":       {">1\nAC\nACGT\n", "", "line 3 is longer"},
+		"twice":           {">1\nAC\n>1\nAC\n", "", `the sequence "1" appears twice`},
+		"other index":     {small, "1\t50\t18\t10\t11\n", "delete"},
+		"cut index":       {small, "1\t22\t18\n", "line 1 has 3 columns, not 5. Delete the file"},
+		"no number":       {small, "1\t22\t18\tten\t11\n", `column 4 is "ten"`},
+		"no such lines":   {small, "1\t22\t18\t0\t0\n", "lines of 0 bytes"},
+		"past the end":    {small, "1\t1000\t18\t10\t11\n", "delete"},
 	} {
 		for _, ending := range []string{"a.fa", "a.fa.gz"} {
 			if c.text == "" && ending == "a.fa.gz" {
@@ -272,4 +278,18 @@ func FuzzIndexer(f *testing.F) {
 			t.Errorf("%q: %v and\n%s, in pieces %v and\n%s", data, err, a, bad, b)
 		}
 	})
+}
+
+func TestMitochondrionUnderUCSCsName(t *testing.T) {
+	f, err := Open(write(t, "a.fa", ">chrM\nAc.-\n"), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+
+	for _, name := range []string{"MT", "chrMT", "M"} {
+		if s, err := f.Letters(name, 1, 4); err != nil || s.Seq != "Ac.-" {
+			t.Errorf("%s has %q, %v", name, s.Seq, err)
+		}
+	}
 }

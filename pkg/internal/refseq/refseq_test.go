@@ -23,3 +23,16 @@ func TestIn(t *testing.T) {
 		}
 	}
 }
+
+func TestNamedChromosomesAtTheEndsOfEachAssembly(t *testing.T) {
+	for _, c := range [][3]string{
+		{"GRCh38", "chr1", "NC_000001.11"}, {"GRCh38", "X", "NC_000023.11"}, {"GRCh38", "chrY", "NC_000024.10"},
+		{"GRCh37", "1", "NC_000001.10"}, {"GRCh37", "X", "NC_000023.10"},
+		{"GRCm39", "1", "NC_000067.7"}, {"GRCm39", "Y", "NC_000087.8"}, {"GRCm38", "1", "NC_000067.6"},
+		{"GRCm39", "MT", "NC_005089.1"}, {"GRCm39", "20", ""},
+	} {
+		if got, _ := Named(c[0], c[1]); got.Accession != c[2] {
+			t.Errorf("%v: got %s", c, got.Accession)
+		}
+	}
+}

@@ -44,6 +44,10 @@ func TestReadNamesTheFaultyLine(t *testing.T) {
 		{"short blocks", "\n20\n", "\n19\n", "f:3:"},
 		{"no last block", "\n20\n", "\n", "f:4:"},
 		{"two lengths", "chr2", "chr1", "f:5:"},
+		{"a short header", "20 52 1", "20", "f:1:"},
+		{"a long header", "20 52 1", "20 52 1 1", "f:1:"},
+		{"an end before the start", "10 45", "46 45", "f:1:"},
+		{"long blocks", "10\t5", "31\t5", "f:2:"},
 	} {
 		_, err := Read(strings.NewReader(strings.Replace(twoChains, tt.old, tt.new, 1)), "f")
 		if err == nil || !strings.HasPrefix(err.Error(), tt.place) {

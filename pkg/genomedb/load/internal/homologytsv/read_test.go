@@ -35,6 +35,7 @@ func TestFormsOfATable(t *testing.T) {
 		"CR":             strings.ReplaceAll(table, "\n", "\r"),
 		"no last end":    strings.TrimSpace(table),
 		"title":          "My orthologues\n\n" + table + "\t\t\n",
+		"long title":     strings.Repeat("title\n", titleLines) + table,
 		"joined":         header + table,
 		"quoted CSV":     `"` + strings.TrimSuffix(strings.NewReplacer("\t", `","`, "\n", "\"\n\"").Replace(table), `"`),
 		"decimal commas": strings.NewReplacer("\t", ";", ".", ",").Replace(table),
@@ -70,6 +71,12 @@ func TestFaults(t *testing.T) {
 		{with("\tidentity", "\toverlap"), "1", "lacks identity"},
 		{strings.ReplaceAll(table, "\n", "\r\n") + row[:30], "3", "cut off"},
 		{with("34.3137", "NaN"), "2", "identity"},
+		{with("34.3137", "100.1"), "2", "identity"},
+		{with("34.3137", "-1"), "2", "identity"},
+		{with("G1", ""), "2", "gene_stable_id"},
+		{with("P2", `\N`), "2", "homology_protein_stable_id"},
+		{with("homo_sapiens", ""), "2", "production name"},
+		{strings.Repeat("title\n", titleLines+1) + table, "1", "no header"},
 		{with("G2", "NULL"), "2", "homology_gene_stable_id"},
 		{with("mus_musculus", "Mus musculus"), "2", "production name"},
 		{with("\t1\t9", "\t2\t9"), "2", "is_high_confidence"},
@@ -85,6 +92,7 @@ func TestCollection(t *testing.T) {
 	for _, c := range []struct{ name, protein, want string }{
 		{"mouse.Compara.116.protein_pig_breeds.homologies.tsv.gz", "", "protein_pig_breeds"},
 		{"Compara.116.ncrna_default.homologies (1).tsv", "", "ncrna_default"},
+		{"mouse_ncRNA.tsv", "", "ncrna_default"},
 		{"mouse.tsv", "ENSMUST00000000001", "ncrna_default"},
 		{"mouse.tsv", "ENSMUSP00000000001", "protein_default"},
 	} {
