@@ -46,3 +46,17 @@ func TestTablesAsProgramsSaveThem(t *testing.T) {
 		}
 	}
 }
+
+// In a table without titles, a value of the first row is no title.
+func TestNumberedColumnsIgnoreTheFirstValues(t *testing.T) {
+	for _, value := range []string{"1", "3", "0.5"} {
+		table := "T1\t" + value + "\t7\nT2\t0\t8\n"
+		s, err := openOne(t, "S:\n  match: name\n  transcript: 1\n  values: {v: 2, w: 3}", table, unindexed)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, want := lookUp(t, s, Query{}, Target{Transcript: "T1"}), "v="+value+" w=7"; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

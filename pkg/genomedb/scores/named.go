@@ -129,6 +129,11 @@ func (t *table) readHeader(s *settings, line int, commented, text string, number
 		for _, header := range headers {
 			t.values = nil
 			t.names, _ = splitRow(strings.TrimLeft(header, "# "), separator)
+			for i, name := range t.names {
+				if !isTitled && header == text && strings.Trim(name, "0123456789") == "" {
+					t.names[i] = "" // the line may hold data, and its 1 must not pass for the title of column 1
+				}
+			}
 
 			err := t.placeAll(s)
 			if err == nil {
