@@ -165,7 +165,9 @@ func (v *variant) site(genome *window) varfile.Site {
 		anchor := string(genome.Base(len(s.Ref)))
 		s.Position, s.Ref = 1, s.Ref[1:]+anchor
 		for i, alt := range s.Alts {
-			s.Alts[i] = alt[1:] + anchor
+			if !strings.Contains(alt, "*") {
+				s.Alts[i] = alt[1:] + anchor
+			}
 		}
 	}
 	return s

@@ -82,7 +82,9 @@ func (v *variant) inVCF(genome *window) (place int, ref string, alts []string) {
 		place--
 		before := string(genome.Base(place))
 		for i := range all {
-			all[i] = before + all[i]
+			if !strings.Contains(all[i], "*") { // a spanning deletion has no bases
+				all[i] = before + all[i]
+			}
 		}
 	}
 	return place, all[0], all[1:]
