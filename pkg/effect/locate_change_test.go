@@ -162,3 +162,97 @@ func TestLongNames(t *testing.T) {
 		}
 	}
 }
+
+func TestNamesAtTheirLimits(t *testing.T) {
+	checkNames(t, gene(), map[string]string{
+		"c.4_9delinsGAAAGG": "115-117 CTT>AAA",
+		"c.4_9delinsAGG":    "114-117 GCTT>A",
+		"c.4_6delGNT":       "114-116 GCT>",
+		"c.0del":            "error: Unable to map",
+		"c.-1_0del":         "error: Unable to map",
+		"c.*-2del":          "misfit: *-2 is not a position",
+		"c.74_76del":        "304-306 AAG> ambiguous",
+		"c.75del":           "305-305 A>",
+		"c.4-4del":          "misfit: c.4-4 is a position in an intron, but ENST00000000001 has no intron there",
+		"c.-110_-10del":     "1-101 " + bases[:101] + ">",
+		"c.*26del":          "error: Unable to map the cDNA coordinates 101-101",
+		"c.*25+2del":        "332-332 A>",
+	})
+
+	incomplete := gene()
+	incomplete.CodingStart, incomplete.StartPhase = 13, 2
+	checkNames(t, incomplete, map[string]string{
+		"c.3G>A":     "113-113 G>A ambiguous",
+		"c.2C>A":     "error: Reference allele",
+		"c.5delC":    "contradiction: Reference allele",
+		"c.*3G>A":    "error: Reference allele",
+		"c.30+1G>A":  "misfit: c.30+1",
+		"c.75A>C":    "305-305 A>C ambiguous",
+		"c.76G>C":    "error: Reference allele",
+		"c.5_6CT>AA": "error: Reference allele",
+	})
+}
+
+func TestGenomicNamesThatAreRefused(t *testing.T) {
+	for text, want := range map[string]string{
+		"0del": "error: Could not parse", "5+1_9del": "error: Could not parse", "5_9+1del": "error: Could not parse",
+		"*5_9del": "error: Could not parse", "5_*9del": "error: Could not parse", "500N[3]": "contradiction: The name states",
+		"1_1000001delA": "contradiction: The name states 1",
+	} {
+		n, err := hgvs.Parse("1:g." + text)
+		if got := outcome(Resolve(n, Stretch{1, bases})); err != nil || !strings.HasPrefix(got, want) {
+			t.Errorf("g.%s: %s, %v; want %s", text, got, err, want)
+		}
+	}
+
+	n, _ := hgvs.Parse("LRG_1.1:c.29+1del")
+	if _, err := prepare(t, gene()).Locate(n, Stretch{1, bases}); err == nil {
+		t.Error("Locate accepts an intron that does not exist")
+	}
+}
+
+func TestProteinNamesOnBothStrands(t *testing.T) {
+	phased := changedGene(func(t *Transcript) { t.CodingStart, t.StartPhase = 12, 1 })
+	editedStart := changedGene(func(t *Transcript) { t.Protein = "LAWQ" })
+
+	for _, c := range []struct {
+		transcript *Transcript
+		name, want string
+	}{
+		{gene(), "Leu24Met", "300-300 C>A"},
+		{gene(), "Ter25Gln", "303-303 T>C"},
+		{gene(), "Ala24Met", "Residue 24 is Leu in"},
+		{gene(), "Ala25Met", "Residue 25 is Ter in"},
+		{gene(), "Ala26Met", "The protein of ENST00000000001 has 24 residues"},
+		{gene(), "Ala0Met", "Unable to find"},
+		{gene(), "Gln4_Trp3del", "Unable to find"},
+		{gene(), "AlaTrp2del", "The name states 2 residues, but its positions span 1"},
+		{gene(), "AlaTrp2Gly", "does not match"},
+		{gene(), "Ala2_Trp3delinsGly", "Could not parse"},
+		{gene(), "2Thr", "Could not parse"},
+		{phased, "Ala2Thr", "114-114 G>A"},
+		{phased, "Trp3del", "117-119 TGG>"},
+		{editedStart, "Leu1Val", "111-111 A>G"},
+		{editedStart, "Met1Val", "111-111 A>G"},
+		{edited(14, 14, "A"), "Thr2Ala", "114-114 A>G"},
+	} {
+		n, err := hgvs.Parse("P:p." + c.name)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		onEachStrand(t, c.transcript, &Variant{}, func(p *Prepared, _ *Variant, genome Bases) {
+			all, err := p.LocateProtein(n, genome, false)
+			got := fmt.Sprint(err)
+			for _, v := range all {
+				if p.Strand < 0 {
+					v = *mirrorVariant(len(bases), &v)
+				}
+				got = outcome(Located{Variant: v}, nil)
+			}
+			if !strings.Contains(got, c.want) {
+				t.Errorf("p.%s, strand %d: %s, want %s", c.name, p.Strand, got, c.want)
+			}
+		})
+	}
+}

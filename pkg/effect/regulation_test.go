@@ -60,3 +60,40 @@ func TestMotif(t *testing.T) {
 		t.Errorf("on the reverse strand: %+v", got)
 	}
 }
+
+func TestRepeatedFeatureIsAmplified(t *testing.T) {
+	f := Regulatory{"R", Range{10, 12}}
+	for alt, want := range map[string]bool{"ACGACG": true, "ACGACT": false, "ACGA": false, "ACG": false} {
+		if got := f.Predict(&Variant{Range: f.Range, Ref: "ACG", Alt: alt}); got.Has(RegulatoryRegionAmplification) != want {
+			t.Errorf("%s: %v", alt, got)
+		}
+	}
+}
+
+func TestAllelesThatAMotifScores(t *testing.T) {
+	matrix := [][4]float64{{2, -8, -8, -8}, {0, 4, 0, 0}, {0, 0, 2, 0}} // the scores span 16
+	for _, c := range []struct {
+		strand, start   int
+		genome          string
+		ref, alt        string
+		change          float64
+		scored, informs bool
+	}{
+		{1, 10, "ACG", "AC", "GG", -14.0 / 16, true, false},
+		{1, 12, "ACG", "GT", "AA", -2.0 / 16, true, false},
+		{1, 10, "ACG", "A", "", 0, false, false},
+		{1, 10, "ACG", "A", "GG", 0, false, true},
+		{1, 10, "ACG", "A", "N", 0, false, true},
+		{1, 10, "ACN", "A", "G", 0, false, true},
+		{-1, 12, "CGT", "TA", "CC", 0, false, false},
+		{-1, 10, "CGT", "CG", "AA", 0, false, false},
+		{-1, 10, "CGT", "C", "A", -2.0 / 16, true, true},
+	} {
+		m := Motif{Range: Range{10, 12}, Strand: c.strand, Matrix: matrix}
+		v := &Variant{Range: Range{c.start, c.start + len(c.ref) - 1}, Ref: c.ref, Alt: c.alt}
+		got := m.Predict(v, Stretch{10, c.genome})
+		if got.Change != c.change || got.Scored != c.scored || got.Informative != c.informs {
+			t.Errorf("%+v: %+v", c, got)
+		}
+	}
+}

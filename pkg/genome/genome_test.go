@@ -122,3 +122,20 @@ func TestStop(t *testing.T) {
 		}
 	}
 }
+
+// A codon with ambiguity codes has a residue if all the codons that it stands for agree.
+func TestAmbiguityCodes(t *testing.T) {
+	codes := map[byte]string{'A': "A", 'C': "C", 'G': "G", 'T': "T", 'U': "T", 'M': "AC", 'R': "AG", 'W': "AT", 'S': "CG",
+		'Y': "CT", 'K': "GT", 'V': "ACG", 'H': "ACT", 'D': "AGT", 'B': "CGT", 'N': "ACGT"}
+	for code, want := range codes {
+		if got := bases(code); got != want || bases(code|0x20) != want {
+			t.Errorf("%c stands for %s, want %s", code, got, want)
+		}
+	}
+
+	standard, _ := Codons(1)
+	const dna, want = "CGB" + "AUH" + "ATD" + "TAR" + "RAT" + "SAA" + "MTT" + "ATK" + "---" + "--A" + "-A-", "RIX*BZJX-XX"
+	if got := string(standard.Translate([]byte(dna))); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

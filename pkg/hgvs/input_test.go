@@ -2,6 +2,7 @@ package hgvs
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 )
 
@@ -81,6 +82,54 @@ func TestOtherFormatsDoNotResemble(t *testing.T) {
 		"21:25891784:C:T", "21-25891784-C-T\tp.V717I", "7:43809:C:A c.4G>A", "wibble", "two words"} {
 		if Resembles(text) {
 			t.Errorf("%q resembles HGVS", text)
+		}
+	}
+}
+
+func TestRareSpellings(t *testing.T) {
+	for text, want := range map[string]string{
+		"G:c.4[3]AC":                "G:c.4[3] AC",
+		"G:c.4A[5000]":              "G:c.4[5000] A",
+		"G:c.4[2500]AC":             "G:c.4[2500] AC",
+		"G:c.4_6invGCT":             "G:c.4_6inv GCT",
+		"G:c.4G/A":                  "G:c.4G>A G",
+		"G:g.999999999del":          "G:g.999999999del ",
+		"G:p.Met1_?2":               "G:p.Met1_?2 M",
+		"G:p.Ter9extTer5":           "G:p.Ter9delextTer5 *",
+		"G:p.W3GfsX9":               "G:p.Trp3GlyfsTer9 W",
+		"G:p.W3_Q4delTrpGln":        "G:p.Trp3_Gln4del WQ",
+		"G:p.3delW":                 "G:p.Trp3del W",
+		"G:p.W3_Q4dup":              "G:p.Trp3_Gln4dup WQ",
+		"G:p.Z3delZ":                "G:p.Glx3del Z",
+		"a:b:c:d:e:c.4del":          "a:c.4del ",
+		"NM_1.2:c.4del (G1 hg19)":   "NM_1.2:c.4del ",
+		"NM_1.2:c.4G>A (p.Ala2Thr)": "NM_1.2:c.4G>A G",
+	} {
+		if in, err := Read(text); err != nil || in.String()+" "+in.Ref != want {
+			t.Errorf("%q is %v %s, %v; want %s", text, in, in.Ref, err, want)
+		}
+	}
+}
+
+func TestIncompleteChangesAreRefused(t *testing.T) {
+	for text := range strings.FieldsSeq(`
+		G:c.G4 G:c.G4Ax G:c.4delins G:c.4dup0 G:c.4dupx G:c.4inv0 G:c.4_5invx G:c.4_5insx G:c.4_5insAx G:c.4>A G:c.4G>
+		G:c.4G>Ax G:c.4=x G:c.4Gdel1 G:c.4A[3]A G:c.4[3]Ax G:c.4[0] G:c.4[] G:c.4[3 G:c.4[5001] G:c.4AC[2501]
+		G:c.4[2501]AC G:g.1000000000del G:c.4_del G:c.4+del
+		G:p.(A2T G:p.M1_? G:p.M1_?2x G:p.A2_Wdel G:p.A2_3del G:p.A2delins G:p.A2_W3ins G:p.A2_W3insA1 G:p.A2fs9 G:p.A2fs*
+		G:p.A2fs*9x G:p.A2fs*?x G:p.A2_W3delGW G:p.A2_W3delAlaTrp1 G:p.A2_Q4delA1Q G:p.A2_Q4delA~Q G:p.A2=x
+		G:2T 7:100del a:b:c:d:e:f:c.4del ():c.4del`) {
+		if in, err := Read(text); err == nil {
+			t.Errorf("%q is read as %v", text, in)
+		}
+	}
+
+	for length, valid := range map[int]bool{maxHead: true, maxHead + 1: false} {
+		long := strings.Repeat("G", length)
+		for _, text := range []string{long + ":c.4del", "G:c.4del (" + long + ")"} {
+			if _, err := Read(text); (err == nil) != valid {
+				t.Errorf("%.20s with a label of %d letters: %.40v", text, length, err)
+			}
 		}
 	}
 }

@@ -121,3 +121,33 @@ func FuzzRecognise(f *testing.F) {
 		}
 	})
 }
+
+func TestPlain(t *testing.T) {
+	for text, want := range map[string]string{
+		"\u201crs1\u201d": "rs1", "\u2018rs1\u2019": "rs1", "43\u2009810": "43810", "\uff01\uff17\uff1a\uff21\uff5e": "!7:A~",
+		"\uff00\uff5f\u0080": "\uff00\uff5f\u0080", "\u22121": "-1",
+	} {
+		if got := Plain(text); got != want {
+			t.Errorf("%q is %q, want %q", text, got, want)
+		}
+	}
+}
+
+func TestFormatsOfDoubtfulLines(t *testing.T) {
+	for line, want := range map[string]Format{
+		"sep=;": Nothing, "sep=;;": ID, "```7": ID, "```a```": ID, "7:100:-:A": SPDI, "7 x . A C": VCF, "7 100 200 +": VCF,
+		"7 x 100 A/C": Default, "7 100 x A/C": Default, "rsat 100 . A C": VCF, "7,100,.,A,C,.": VCF,
+		"NM_1.1:c.4x\t6": HGVS, "7 0 . A C": VCF, "7 9 . A C": VCF,
+	} {
+		if e := Recognise(line, Unknown); e.Format != want {
+			t.Errorf("%q is %+v, want format %d", line, e, want)
+		}
+	}
+
+	if e := Recognise("rs1 (x)", HGVS); e.Format != ID || e.Text != "rs1" {
+		t.Errorf("an ID among HGVS names is %+v", e)
+	}
+	if e := Recognise("chr.0 100 . A C", Unknown); e.Fields[0] != "chr.0" {
+		t.Errorf("a name that ends in .0 is %+v", e)
+	}
+}

@@ -20,12 +20,21 @@ func TestRowsWithAnEnd(t *testing.T) {
 		maf + "100\t101\t+\tx\tINS\t-\t-\tT":   "7 101 100 -/T",
 		maf + "100\t100\t+\tx\tSNP\tC\tG\tC\t": "7 100 100 C/G",
 
+		maf + "100\t100\t+\tx\tSNP\tC\tG\t\tx": "7 100 100 C/G",
+		"7 100 100 C G . 50 PASS":              "7 100 100 C/G",
+		"7 100 100 - T -":                      "7 101 100 -/T",
+
+		"7 100 200 C G":   "fault",
+		"7 100 900 0 T":   "fault",
+		"7 100 100 C 0":   "fault",
 		"7 99 100 C G":    "fault",
 		"7 100 105 0 -":   "fault",
 		"7 100 900 - T":   "fault",
 		"7 100 100 - C G": "fault",
 		"7 100 100 C C":   "fault",
 
+		"7 100 201 C G":            "VCF",
+		"7 100 100 C .":            "VCF",
 		"7 100 12345 C G":          "VCF",
 		"7 100 100 C G 50 PASS DB": "VCF",
 		"7 100 150 N <DEL>":        "VCF",
