@@ -214,3 +214,21 @@ func BenchmarkRead(b *testing.B) {
 		}
 	}
 }
+
+// Versions of Perl have different codes for booleans. Long texts and class names have longer lengths.
+func TestRareCodes(t *testing.T) {
+	for code, want := range map[string]string{
+		"\x0f": "1", "\x10": "", "\x22": "1", "\x23": "", "\x18\x00\x00\x00\x02α": "α",
+		"\x11\x80\x00\x00\x00\x01C\x0a\x01x": "x",
+	} {
+		doc, err := Read([]byte("pst0\x05\x0b\x02\x00\x00\x00\x01" + code))
+		if err != nil {
+			t.Fatalf("%q: %v", code, err)
+		}
+
+		got := doc.Root().At(0)
+		if !doc.Root().IsArray() || !got.Defined() || got.Text() != want || got.True() != (want != "") {
+			t.Errorf("%q is %q, want %q", code, got.Text(), want)
+		}
+	}
+}
