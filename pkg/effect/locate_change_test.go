@@ -143,6 +143,8 @@ func TestLongNames(t *testing.T) {
 		"1:g.1_10000001del":    "Region requested must be smaller than 10000000",
 		"1:g.1del999999999":    "Region requested must be smaller than 10000000",
 		"1:g.1_900000[5000]":   "Region requested must be smaller than 1000000",
+		"1:g.1_1000001[2]":     "Region requested must be smaller than 1000000",
+		"1:g.1_1000000del":     "small 1-1000000 1000000>0",
 		"1:g.0_1insA":          "small 1-0 0>1",
 		"1:g.5000_5002delGAT":  "small 5000-5002 3>0", // unknown bases contradict nothing
 	} {
@@ -254,5 +256,19 @@ func TestProteinNamesOnBothStrands(t *testing.T) {
 				t.Errorf("p.%s, strand %d: %s, want %s", c.name, p.Strand, got, c.want)
 			}
 		})
+	}
+}
+
+// On the reverse strand, the bases that follow a position have lower positions.
+func TestStatedBasesPastTheStartOfTheSequence(t *testing.T) {
+	p := prepare(t, &Transcript{Strand: -1, Exons: []Range{{3, 20}}})
+	for text, want := range map[string]string{
+		"n.18+1del2": "1-2 TT> ambiguous", "n.18+1del3": "contradiction: The 3 bases", "n.18+2del": "1-1 T>",
+		"n.18+3del": "contradiction: The name reaches past",
+	} {
+		n, err := hgvs.Parse("T:" + text)
+		if got := outcome(p.Resolve(n, Stretch{1, bases})); err != nil || !strings.Contains(got, want) {
+			t.Errorf("%s: %s, %v; want %s", text, got, err, want)
+		}
 	}
 }

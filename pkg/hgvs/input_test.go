@@ -92,6 +92,9 @@ func TestRareSpellings(t *testing.T) {
 		"G:c.4A[5000]":              "G:c.4[5000] A",
 		"G:c.4[2500]AC":             "G:c.4[2500] AC",
 		"G:c.4_6invGCT":             "G:c.4_6inv GCT",
+		"G:c.4[5000]":               "G:c.4[5000] ",
+		"G c.4del p.A2fs":           "G:c.4del ",
+		"c.1:c.4del":                "c.1:c.4del ",
 		"G:c.4G/A":                  "G:c.4G>A G",
 		"G:g.999999999del":          "G:g.999999999del ",
 		"G:p.Met1_?2":               "G:p.Met1_?2 M",
@@ -115,7 +118,7 @@ func TestIncompleteChangesAreRefused(t *testing.T) {
 	for text := range strings.FieldsSeq(`
 		G:c.G4 G:c.G4Ax G:c.4delins G:c.4dup0 G:c.4dupx G:c.4inv0 G:c.4_5invx G:c.4_5insx G:c.4_5insAx G:c.4>A G:c.4G>
 		G:c.4G>Ax G:c.4=x G:c.4Gdel1 G:c.4A[3]A G:c.4[3]Ax G:c.4[0] G:c.4[] G:c.4[3 G:c.4[5001] G:c.4AC[2501]
-		G:c.4[2501]AC G:g.1000000000del G:c.4_del G:c.4+del
+		G:c.4[2501]AC G:g.1000000000del G:c.4_del G:c.4del(5) G:c.4+del
 		G:p.(A2T G:p.M1_? G:p.M1_?2x G:p.A2_Wdel G:p.A2_3del G:p.A2delins G:p.A2_W3ins G:p.A2_W3insA1 G:p.A2fs9 G:p.A2fs*
 		G:p.A2fs*9x G:p.A2fs*?x G:p.A2_W3delGW G:p.A2_W3delAlaTrp1 G:p.A2_Q4delA1Q G:p.A2_Q4delA~Q G:p.A2=x
 		G:2T 7:100del a:b:c:d:e:f:c.4del ():c.4del`) {

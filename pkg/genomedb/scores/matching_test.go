@@ -35,6 +35,7 @@ func TestRowsThatMatch(t *testing.T) {
 	}{
 		{"S:\n  alt: 3\n  values: {v: 4}", "7 100 c 1\n7 100 G,TT 2,3\n7 101 T 4\n", atPosition, []lookup{
 			{snv, Target{}, "v=1"}, {Query{Variant: variant(100, "A", "T")}, Target{}, ""},
+			{Query{Variant: variant(101, "A", "C")}, Target{}, ""},
 			{Query{Variant: variant(100, "AC", "TT")}, Target{}, "v=3"}, {Query{Variant: variant(100, "AC", "G")}, Target{}, ""},
 		}},
 		{"S:\n  ref: 4\n  alt: 5\n  values: {v: 6}", "7 99 100 A C 1\n7 100 101 A C 2\n", asBED, []lookup{
@@ -126,6 +127,8 @@ func TestDecimalCommas(t *testing.T) {
 		{"{column: v, type: text}", "0,5", "0,6", "0,5"},
 		{"{column: v, type: number}", "1,5", "2", "1.5"},
 		{"{column: v, type: number}", "1,500", "2", "1"},
+		{"{column: v, part: 1}", "0,5", "0,6", "0"},
+		{"{column: v, pattern: '(.+)'}", "0,5", "0,6", "0,5"},
 		{"{column: v, key: k}", "k=0,5", "k=1", "0,5"},
 		{"v", `"a"b`, "2", `"a"b`},
 	} {
@@ -153,12 +156,35 @@ func TestSettingsThatContradictEachOther(t *testing.T) {
 		"attributes: 3\n  values: {v: 3}":   "write object:",
 		"rows: mean\n  values: any":         "reads one row",
 		"values: {v: {column: 3, part: 0}}": "a number from 1",
+		"values: all":                       "values",
+		"match: fasta\n  values: any":       "reads one row",
 		"values: {v: 0}":                    "has no column 0",
 		"position: x\n  values: {v: 3}":     "has no column x",
 	} {
 		_, err := openOne(t, "S:\n  "+settings, "7 100 1\n", atPosition)
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", settings, err, want)
+		}
+	}
+}
+
+func TestPlainNamesOfChromosomes(t *testing.T) {
+	for name, want := range map[string]string{
+		"NC_000007.14": "7", "NC_000007.99": "NC_000007.99", "chr": "chr", "CHR7": "7", "chrM": "MT",
+	} {
+		if got := plainChromosome(name); got != want {
+			t.Errorf("%s is %s, want %s", name, got, want)
+		}
+	}
+}
+
+// Up to ten lines of titles may stand above the names of the columns.
+func TestLinesAboveTheHeader(t *testing.T) {
+	for lines, opens := range map[int]bool{maxTitleRows: true, maxTitleRows + 1: false} {
+		table := "# no tabs\n" + strings.Repeat("Title\n", lines) + "id\tv\nT1\t1\n"
+		_, err := openOne(t, "S:\n  match: name\n  transcript: id\n  values: {v: v}", table, unindexed)
+		if (err == nil) != opens {
+			t.Errorf("%d lines: %v", lines, err)
 		}
 	}
 }

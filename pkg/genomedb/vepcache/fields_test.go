@@ -223,3 +223,26 @@ func TestInsertionOverlapsBothFlanks(t *testing.T) {
 		}
 	}
 }
+
+func TestLinkedFolderIsAChromosome(t *testing.T) {
+	folder := emptyCache(t, "", "7/x").Info().Folder
+	err := errors.Join(os.Symlink("7", filepath.Join(folder, "8")),
+		os.WriteFile(filepath.Join(folder, "chr_synonyms.txt"), []byte("no tab\neight\t8\n"), 0o600))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if c := open(t, folder, Options{}); !c.Has("8") || !c.Has("eight") || c.Has("info.txt") {
+		t.Errorf("the names are %v", c.names)
+	}
+}
+
+func TestStoredTranscripts(t *testing.T) {
+	c := open(t, "testdata/homo_sapiens/110_GRCh38", Options{Memory: 64 << 20})
+	want, _ := c.Transcripts(t.Context(), "7", 1, 1_000_000)
+	if got, err := c.Stored(t.Context(), "7", 1); len(want) == 0 || !slices.Equal(got, want) {
+		t.Errorf("got %v, %v; want %v", got, err, want)
+	}
+	if got, err := c.Stored(t.Context(), "7", 5_000_000); got != nil || err != nil {
+		t.Errorf("without a file: %v, %v", got, err)
+	}
+}

@@ -194,3 +194,18 @@ func TestCache(t *testing.T) {
 		}
 	}
 }
+
+func TestAssemblyOfTheCommandLine(t *testing.T) {
+	for line, refused := range map[string]bool{
+		"--grch37": true, "--grch37 --assembly GRCh38": false, "--assembly hg19": true, "--assembly mine": false,
+	} {
+		if _, l := parse(t, line); (l.CheckAssembly("GRCh38") != nil) != refused {
+			t.Errorf("%s on GRCh38: refused must be %v", line, refused)
+		}
+	}
+
+	set, _ := command()
+	if err := set.Parse([]string{"--offline=no"}); err == nil {
+		t.Error("a switch accepts a value")
+	}
+}

@@ -137,7 +137,9 @@ func TestFormatsOfDoubtfulLines(t *testing.T) {
 	for line, want := range map[string]Format{
 		"sep=;": Nothing, "sep=;;": ID, "```7": ID, "```a```": ID, "7:100:-:A": SPDI, "7 x . A C": VCF, "7 100 200 +": VCF,
 		"7 x 100 A/C": Default, "7 100 x A/C": Default, "rsat 100 . A C": VCF, "7,100,.,A,C,.": VCF,
-		"NM_1.1:c.4x\t6": HGVS, "7 0 . A C": VCF, "7 9 . A C": VCF,
+		"NM_1.1:c.4x\t6": HGVS, "7 0 . A C": VCF,
+		"7 x y A/C": Unknown, "7 x . A": Unknown, "rs1 a:b:c": ID, ",rs1": Unknown, "7\t\t.\tA\tC": VCF,
+		"7 9 . A C": VCF,
 	} {
 		if e := Recognise(line, Unknown); e.Format != want {
 			t.Errorf("%q is %+v, want format %d", line, e, want)
@@ -146,6 +148,9 @@ func TestFormatsOfDoubtfulLines(t *testing.T) {
 
 	if e := Recognise("rs1 (x)", HGVS); e.Format != ID || e.Text != "rs1" {
 		t.Errorf("an ID among HGVS names is %+v", e)
+	}
+	if e := Recognise("COSM1 my note", HGVS); e.Format != ID {
+		t.Errorf("an ID with a note is %+v", e)
 	}
 	if e := Recognise("chr.0 100 . A C", Unknown); e.Fields[0] != "chr.0" {
 		t.Errorf("a name that ends in .0 is %+v", e)

@@ -33,6 +33,7 @@ func TestRowsWithAnEnd(t *testing.T) {
 		"7 100 100 - C G": "fault",
 		"7 100 100 C C":   "fault",
 
+		"7 x 100 - G":              "VCF",
 		"7 100 201 C G":            "VCF",
 		"7 100 100 C .":            "VCF",
 		"7 100 12345 C G":          "VCF",
