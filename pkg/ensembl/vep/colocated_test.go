@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"mirrornet/pkg/ensembl"
@@ -94,9 +95,14 @@ func (c *madeCache) write(t *testing.T, size int, indexed bool, rows ...string) 
 	}
 }
 
+// zippers spares the megabyte that each new writer takes.
+var zippers = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
+
 func writeZipped(name, text string) error {
 	var b bytes.Buffer
-	w := gzip.NewWriter(&b)
+	w := zippers.Get().(*gzip.Writer)
+	defer zippers.Put(w)
+	w.Reset(&b)
 	_, err := w.Write([]byte(text))
 	return errors.Join(err, w.Close(), os.WriteFile(name, b.Bytes(), 0o600))
 }
@@ -228,9 +234,6 @@ func TestKnownVariantsOfTheDatabase(t *testing.T) {
 }
 
 func TestIncompleteCache(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: writes a cache for each case")
-	}
 	var cache madeCache
 	cache.genome, cache.bases = sampleChromosome(t, "7")
 	snv := func(at int) string {

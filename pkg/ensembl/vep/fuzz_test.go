@@ -20,10 +20,14 @@ func FuzzHGVS(f *testing.F) {
 		"ENST00000288602:c.203+2_203+5dup", "ENST00000288602.5:c.-12_*7inv", "7:g.43810=", "ENST00000469930:n.279T>C",
 		"7:g.(43810_?)del", "MT:m.100A>G", "BRAF V776F", "braf p.E7X", "chr7(hg38):g.43810-43812del3",
 		"BRAF(ENST00000646891.1):c.2326G>T (p.Val776Phe)", "NC_000007.13(ENST00000646891):c.88\u20131dupGA",
-		"7:g.43810C[3]", "7:g.1_419000inv", "BRAF:p.Leu68_Val776del", "7:g.43810del (p.V776fs)", "BRAF:n.*5_*9999dup",
+		"7:g.43810C[3]", "7:g.43000_46000inv", "BRAF:p.Leu68_Val776del", "7:g.43810del (p.V776fs)", "BRAF:n.*5_*9999dup",
 		"ENST00000646891:c.-999999_1del", "NC_000024(BRAF):m.0_1insA"} {
 		f.Add(name, uint64(0))
 		f.Add(name, ^uint64(0))
+	}
+	if !testing.Short() {
+		f.Add("7:g.1_419000inv", uint64(0))
+		f.Add("7:g.1_419000inv", ^uint64(0))
 	}
 	posts(f, "hgvs", "hgvs_notations")
 }

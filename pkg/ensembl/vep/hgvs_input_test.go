@@ -7,14 +7,12 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/ensembl/vep"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/sample"
 )
 
 // nameResult is the part of a result that shows how a name was read.
@@ -159,14 +157,10 @@ func TestHGVSBatch(t *testing.T) {
 	}
 }
 
-// withCrossReferences returns the sample genome with RefSeq accessions for BRAF's MANE transcript, and without the
-// accessions of its chromosomes.
+// withCrossReferences returns the sample genome with RefSeq and CCDS accessions for BRAF's MANE transcript, and without
+// the accessions of its chromosomes.
 func withCrossReferences(t *testing.T) *genomedb.Registry {
-	file := filepath.Join(t.TempDir(), "sample.sqlite")
-	if err := sample.Write(t.Context(), file); err != nil {
-		t.Fatal(err)
-	}
-
+	file := copyOfSample(t)
 	db, err := sql.Open("sqlite", file)
 	if err != nil {
 		t.Fatal(err)
@@ -181,6 +175,12 @@ func withCrossReferences(t *testing.T) *genomedb.Registry {
 			(999998, 99999, 'NM_004333', 'NM_004333.6', 'NONE', ''), (999999, 99999, 'NM_000001', 'NM_000001.2', 'NONE', '')`,
 		`INSERT INTO {object_xref} (object_xref_id, ensembl_id, ensembl_object_type, xref_id)
 			SELECT xref_id, ` + transcript + `, 'Transcript', xref_id FROM {xref} WHERE external_db_id = 99999`,
+		`INSERT INTO {external_db} (external_db_id, db_name, status, priority, type)
+			VALUES (99998, 'CCDS', 'KNOWN', 1, 'MISC')`,
+		`INSERT INTO {xref} (xref_id, external_db_id, dbprimary_acc, display_label, info_type, info_text)
+			VALUES (999997, 99998, 'CCDS1', 'CCDS1.2', 'NONE', '')`,
+		`INSERT INTO {object_xref} (object_xref_id, ensembl_id, ensembl_object_type, xref_id)
+			VALUES (999997, ` + transcript + `, 'Transcript', 999997)`,
 		`UPDATE {transcript_attrib} SET value = 'NM_004333.6' WHERE value LIKE 'NM%' AND transcript_id = ` + transcript,
 		`DELETE FROM {seq_region_synonym} WHERE synonym LIKE 'NC%'`,
 	} {
@@ -199,11 +199,14 @@ func withCrossReferences(t *testing.T) *genomedb.Registry {
 }
 
 func TestHGVSWithoutRefSeq(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: makes a genome of its own; run by make test-all")
-	}
-
-	checkHGVS(t, goldentest.Serve(t, vep.Module(), withCrossReferences(t)), [][2]string{
+	h := goldentest.Serve(t, vep.Module(), withCrossReferences(t))
+	goldentest.CheckResponses(t, h, map[string]string{
+		"/vep/human/id/rs699?xref_refseq=1":        `200 .*"refseq_transcript_ids":\["NM_00\d+\.\d","NM_00\d+\.\d"\]`,
+		"/vep/human/hgvs/7:g.43810del?ccds=1":      `200 .*"ccds":"CCDS1.2"`,
+		"/vep/human/id/rs699?ga4gh_vrs=1":          `200 .*"sequence_id":"refseq:NC_000007.14"`,
+		"/variant_recoder/human/rs699?ga4gh_vrs=1": `200 .*"ga4gh_vrs":\[\]`,
+	})
+	checkHGVS(t, h, [][2]string{
 		{"NM_004333.6(BRAF):c.2326G>T", onBRAF},
 		{"nm_004333:c.2326G>T", onBRAF},
 		{"NM_004333.4:c.2326G>T", onBRAF + " other_transcript"},
@@ -216,10 +219,6 @@ func TestHGVSWithoutRefSeq(t *testing.T) {
 
 // The RNA edit replaces the G of c.2326 with T.
 func TestHGVSWithRefSeq(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: makes a genome of its own; run by make test-all")
-	}
-
 	server := serveChangedSample(t, nil,
 		`UPDATE "OTHER.transcript" SET stable_id = 'NM_004333.6', version = NULL, display_xref_id = NULL
 			WHERE stable_id = 'ENST00000288602'`,

@@ -2,7 +2,6 @@ package vep_test
 
 import (
 	"database/sql"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -11,16 +10,12 @@ import (
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/vep"
 	"mirrornet/pkg/genomedb"
-	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/origin"
 )
 
 // withLRG returns the sample genome plus LRG_1, the reverse complement of 7:43001-44000.
 func withLRG(t *testing.T) *genomedb.Registry {
-	file := filepath.Join(t.TempDir(), "sample.sqlite")
-	if err := sample.Write(t.Context(), file); err != nil {
-		t.Fatal(err)
-	}
+	file := copyOfSample(t)
 	db, err := sql.Open("sqlite", file)
 	if err != nil {
 		t.Fatal(err)
@@ -56,18 +51,18 @@ func withLRG(t *testing.T) *genomedb.Registry {
 
 // The recoder names a variant on both the chromosome and the LRG, starting with the input's sequence.
 func TestRecoderLRG(t *testing.T) {
-	if testing.Short() {
-		t.Skip("long: makes a genome of its own; run by make test-all")
-	}
 	h, err := origin.New(origin.Config{Modules: []ensembl.Module{vep.Module()}, Genome: withLRG(t)})
 	if err != nil {
 		t.Fatal(err)
 	}
 	for target, want := range map[string]string{
-		"7:43809:C:A":   `"hgvsg":["NC_000007.14:g.43810C>A","LRG_1:g.191G>T"],"spdi":["NC_000007.14:43809:C:A","LRG_1:190:G:T"]`,
-		"LRG_1:190:G:T": `"hgvsg":["LRG_1:g.191G>T","NC_000007.14:g.43810C>A"],"spdi":["LRG_1:190:G:T","NC_000007.14:43809:C:A"]`,
-		"7:43809::AC":   `"spdi":["NC_000007.14:43809::AC","LRG_1:191::GT"]`,
-		"7:45000::AC":   `"spdi":["NC_000007.14:45000::AC"]`,
+		"7:43809:C:A":         `"hgvsg":["NC_000007.14:g.43810C>A","LRG_1:g.191G>T"],"spdi":["NC_000007.14:43809:C:A","LRG_1:190:G:T"]`,
+		"LRG_1:190:G:T":       `"hgvsg":["LRG_1:g.191G>T","NC_000007.14:g.43810C>A"],"spdi":["LRG_1:190:G:T","NC_000007.14:43809:C:A"]`,
+		"7:43809::AC":         `"spdi":["NC_000007.14:43809::AC","LRG_1:191::GT"]`,
+		"7:43809:CA:":         `"spdi":["NC_000007.14:43809:CA:","LRG_1:189:TG:"]`,
+		"7:43990:21:":         `"spdi":["NC_000007.14:43990:21:"]`,
+		"7:43810-43820:1/DEL": `[{"deletion":{"input":"7:43810-43820:1/DEL"}}]`,
+		"7:45000::AC":         `"spdi":["NC_000007.14:45000::AC"]`,
 	} {
 		if status, got := recode(h, "human/"+target+"?fields=hgvsg,spdi", ""); status != 200 || !strings.Contains(got, want) {
 			t.Errorf("%s: %d %s\nwant %s", target, status, got, want)

@@ -5,8 +5,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"mirrornet/pkg/apispec"
@@ -17,6 +19,31 @@ import (
 	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/origin"
 )
+
+// sampleContent is the sample genome's file, once a test has generated it.
+var sampleContent struct {
+	sync.Mutex
+	data []byte
+}
+
+// copyOfSample returns a file of the sample genome that a test may change.
+func copyOfSample(t *testing.T) string {
+	t.Helper()
+	sampleContent.Lock()
+	defer sampleContent.Unlock()
+
+	file := filepath.Join(t.TempDir(), "sample.sqlite")
+	var err error
+	if sampleContent.data != nil {
+		err = os.WriteFile(file, sampleContent.data, 0o600)
+	} else if err = sample.Write(t.Context(), file); err == nil {
+		sampleContent.data, err = os.ReadFile(file)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return file
+}
 
 // serveChangedSample serves the sample genome with an otherfeatures database, which begins as a copy of the core
 // database. In the SQL statements, CORE and OTHER stand for the names of these databases.
@@ -29,8 +56,7 @@ func serveChangedSample(t *testing.T, caches *cached.Folders, statements ...stri
 		}
 	}
 
-	file := filepath.Join(t.TempDir(), "sample.sqlite")
-	must(sample.Write(t.Context(), file))
+	file := copyOfSample(t)
 	db, err := sql.Open("sqlite", file)
 	must(err)
 	defer db.Close()

@@ -84,3 +84,48 @@ func FuzzFile(f *testing.F) {
 		}
 	})
 }
+
+func TestContigOfAHeaderLine(t *testing.T) {
+	for fields, want := range map[string]Contig{
+		"ID=1,assembly=38,length=20>": {"1", 20}, "length=20,ID=1,ID=2,length=30>": {"1", 20}, "ID=1,length=-5>": {"1", 0},
+	} {
+		if got := contigOf("##contig=<" + fields); got != want {
+			t.Errorf("%s is %v, want %v", fields, got, want)
+		}
+	}
+}
+
+func TestRowsThatAreNoRecords(t *testing.T) {
+	for _, line := range []string{"7|1|.|A|+", "7|1|.|A|-1", "|1|.|A|C", "7|1|.|A|C\r7|2|.|A|C", "7|1|.|A|C\n7|2|.|A|C"} {
+		if r, ok := (Layout{}).Parse(strings.ReplaceAll(line, "|", "\t")); ok {
+			t.Errorf("%q is the record %+v", line, r)
+		}
+	}
+}
+
+// A generated record has a cell for each sample, and the header declares each key once.
+func TestGeneratedRecordAmongSamples(t *testing.T) {
+	h := ReadHeader([]string{"##INFO=<ID=END,Number=1>", "##FORMAT=<ID=GT,Number=1>"},
+		"7\t1\t.\tA\tC\t.\t.\t.\tGT\t0/1\t1/1", "")
+	header := string(h.AppendVCF(nil, Annotation{}))
+	if strings.Count(header, "ID=END,") != 1 || strings.Count(header, "ID=GT,") != 1 {
+		t.Errorf("the header is\n%s", header)
+	}
+
+	r := h.Generate(Site{Sequence: "7", Position: 5, Ref: "A", Alts: []string{"C", "G"}}, "x")
+	got := string(r.AppendEnd(r.AppendStart(nil), Remarks{Codes: []string{"a", "b"}, Warnings: []string{"A", "B"}}))
+	const want = "7\t5\t.\tA\tC,G\t.\t.\tVEP_INPUT=x;VEP_WARNING_CODES=a,b;VEP_WARNINGS=A,B\tGT\t.\t.\n"
+	if got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestColumnsOfTables(t *testing.T) {
+	table := &Table{Fields: []string{"A", "B", "C"}, Columns: 1}
+	if got, want := string(table.AppendRows(nil, []byte("a\t\n\tb\n"), "")), "a\t-\n-\tB=b\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if !IsOwnColumn("POS") || !IsOwnColumn("ERROR") || IsOwnColumn("SIFT") {
+		t.Error("POS and ERROR must be own columns, and SIFT not")
+	}
+}
