@@ -110,11 +110,11 @@ func (r *Reader) effects(ctx context.Context, s effectSearch) ([]*Effect, error)
 // result would claim that the variants have no effects.
 func (r *Reader) requireStoredEffects() error {
 	switch {
-	case r.DB.HasTable("transcript_variation"):
-		return nil
-	case r.fromFile():
+	case r.fromFile(): // such a database has the table, but without rows
 		return genomedb.Refuse("The variants of species '%s' come from a VCF file, which has no stored consequences. "+
 			"/vep predicts them", r.DB.Owner)
+	case r.DB.HasTable("transcript_variation"):
+		return nil
 	}
 
 	return genomedb.Refuse("The stored consequences (transcript_variation) of species '%s' are not loaded on this "+
