@@ -30,12 +30,15 @@ var site = map[string]string{
 ENSG1 ENSP1 homo_sapiens 80.5 ortholog_one2many ENSMUSG2 ENSMUSP2 mus_musculus 70.25 NULL NULL 75 99.5 1 1
 ENSG2 ENSP2 homo_sapiens 30 other_paralog ENSG1 ENSP1 homo_sapiens 40 NULL NULL NULL NULL NULL 2
 ENSG2 ENSP2 homo_sapiens 31 homoeolog_one2one ENSG3 ENSP3 homo_sapiens 41 NULL NULL NULL NULL NULL 3
+ENSG3 ENSP3 homo_sapiens 1 gene_split ENSG4 ENSP4 homo_sapiens 2 NULL NULL NULL NULL NULL 9
 ENSG1 ENSP1 homo_sapiens 60 ortholog_one2one ENSRNOG1 ENSRNOP1 rattus_norvegicus 61 NULL NULL 0 0.00 0 4`,
 	"mus_musculus/Compara.116.protein_default": `
 ENSMUSG1 ENSMUSP1 mus_musculus 32.1212 ortholog_one2many ENSG1 ENSP1 homo_sapiens 50 NULL NULL NULL NULL 0 5`,
 	"homo_sapiens/Compara.116.ncrna_default": "",
 	"mus_musculus/Compara.116.ncrna_default": `
 ENSMUSG3 ENSMUST3 mus_musculus 90 ortholog_one2one ENSG3 ENST3 homo_sapiens 91 NULL NULL NULL 100.00 1 6`,
+	"mus_musculus/Compara.116.ncrna_murinae": `
+ENSMUSG2 ENSMUST2 mus_musculus 90 ortholog_one2one ENSG2 ENST2 homo_sapiens 91 NULL NULL NULL NULL 1 10`,
 	"mus_musculus/Compara.115.ncrna_default":      "",
 	"rattus_norvegicus/Compara.116.ncrna_default": "",
 	"all/Compara.116.protein_default": `
@@ -156,6 +159,8 @@ func TestFilesGiveBothDirections(t *testing.T) {
 				QueryIdentity: "40"}},
 			"ENSG2": {{Type: "other_paralog", Gene: "ENSG1", Protein: "ENSP1", QueryProtein: "ENSP2", Identity: "40",
 				QueryIdentity: "30"}},
+			"ENSG3": {{Type: "gene_split", Gene: "ENSG4", Protein: "ENSP4", QueryProtein: "ENSP3", Identity: "2",
+				QueryIdentity: "1"}},
 		}
 		if err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: paralogues %+v, %v", name, got, err)
@@ -179,6 +184,8 @@ func TestIncompleteDataIsRefused(t *testing.T) {
 		{"only the own files", "ENSG", complete[:2], mouse, 0, "protein_default of mus_musculus"},
 		{"only the other's files", "ENSG", complete[2:], mouse, 0, "protein_default of homo_sapiens"},
 		{"no non-coding genes", "ENSG", complete[:3], mouse, 0, "ncrna_default of mus_musculus"},
+		{"a collection of strains", "ENSG", append(complete[:4:4], "mus_musculus/Compara.116.ncrna_murinae"), mouse, 0,
+			": protein_murinae of homo_sapiens, ncrna_murinae of homo_sapiens, protein_murinae of mus_musculus."},
 		{"a third species", "ENSG", complete, rat, 0, "protein_default of rattus_norvegicus"},
 		{"outside a file of two species", "ENSG", joined, rat, 0, "protein_default of homo_sapiens"},
 		{"two releases", "ENSG", append(complete[:3:3], "mus_musculus/Compara.115.ncrna_default"), mouse, 0, "115"},
