@@ -117,3 +117,36 @@ func FuzzFormats(f *testing.F) {
 		}
 	})
 }
+
+func TestSortByChildrenBeforeLength(t *testing.T) {
+	leaves := func(names ...string) (list []*node) {
+		for _, name := range names {
+			list = append(list, &node{Data: name})
+		}
+		return list
+	}
+
+	tree := &node{Children: []*node{{Length: 1, Children: leaves("a", "b", "c")},
+		{Length: 2, Children: leaves("d", "e")}}}
+	tree.Sort()
+
+	if got, want := newick(tree), "((d:0,e:0):2,(a:0,b:0,c:0):1);"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestReservedCharacters(t *testing.T) {
+	if got := phylo.JoinWords("(a) b,c:d;", "_"); got != "a_b_c_d" {
+		t.Errorf("the name in Newick is %s", got)
+	}
+
+	for text, want := range map[string]string{"<": "&lt;", ">": "&gt;", "&": "&amp;", `"`: "&#34;", "\t": "&#x9;",
+		"\xff": "\ufffd", "~": "~"} {
+		x := phylo.NewPhyloXML()
+		x.Text("name", text)
+
+		if got := string(x.Finish()); !strings.Contains(got, "<name>"+want+"</name>") {
+			t.Errorf("%q: %s", text, got)
+		}
+	}
+}

@@ -65,6 +65,25 @@ var cases = []struct{ name, target, want string }{
 		"no core database of species 'sus_scrofa'"},
 	{"missing core left out", "homo_sapiens/a:1-4?method=LASTZ_NET;species_set_group=pig;display_species_set=homo_sapiens",
 		"(homo_sapiens); a:1-4:1 ACGT"},
+	{"a block inside the interval", "bos_taurus/b:2-9?method=CACTUS_DB", "b:3-5:1 -ATC- a:1-5:1 ACGTT"},
+	{"two trees", "homo_sapiens/b:1-12?method=EPO_EXTENDED", "a:1-5:1 ATT." +
+		"(homo_sapiens_b_7_12[+]:0.1,mus_musculus_a_1_8[+]:0.2); b:7-12:1 TTAACG Composite:1-6:1 GTACCA"},
+	{"a fragment inside the interval", "mus_musculus/a:6-9?method=EPO_EXTENDED", "a:7-8:1 CA b:11-12:1 CG"},
+	{"a block at the start", "bos_taurus/b:3-9?method=CACTUS_DB", "b:3-5:1 ATC a:2-4:1 CGT"},
+	{"several pairwise blocks", "mus_musculus/a:2-10?method=LASTZ_NET;species_set_group=mammals;no_branch_lengths=1",
+		"(mus_musculus:0,homo_sapiens:0); a:2-3:1 CG b:10-11:-1 GT" +
+			"(mus_musculus:0,homo_sapiens:0); a:9-10:1 AG b:1-2:1 GG"},
+	{"two bases of a tree's row", "homo_sapiens/a:3-4?method=EPO_EXTENDED", "a:3-4:1 GT b:3-4:1 AT"},
+	{"one base of a tree's row", "homo_sapiens/a:4-5?method=EPO_EXTENDED", "no alignment"},
+	{"mask at the end", "homo_sapiens/a:1-2?method=PECAN;mask=soft;display_species_set=", "a:1-2:1 Ac"},
+	{"no species shown", "homo_sapiens/a:1-8?method=EPO_EXTENDED;display_species_set=mus_musculus", "no alignment"},
+	{"unaligned XML", "homo_sapiens/a:3-4?method=PECAN;aligned=0;no_branch_lengths=1;content-type=text/xml",
+		"<clade>\n      <clade>\n        <name>homo_sapiens</name>"},
+	{"unaligned XML row", "homo_sapiens/a:3-4?method=PECAN;aligned=0;content-type=text/xml", `is_aligned="0">GT<`},
+	{"unknown mask", "homo_sapiens/a:1-4?mask=all", "'all' is not an allowed value"},
+	{"unknown method", "homo_sapiens/a:1-4?method=0", "'EPO' is not understood"},
+	{"other method", "homo_sapiens/a:1-4?method=FAMILY", "not used for genome alignments"},
+	{"unknown alias", "homo_sapiens/a:1-4?method=PECAN;species_set=yeti", "alias yeti is not known"},
 	{"HAL", "homo_sapiens/a:1-4?method=CACTUS_HAL", "HAL files"},
 	{"two sets", "homo_sapiens/a:1-4?species_set=x;species_set_group=y", "species_set OR species_set_group"},
 }
@@ -113,6 +132,8 @@ func TestAncestorsByDivision(t *testing.T) {
 	goldentest.OnTables(t, alignment.Module(), databases, func(t *testing.T, h http.Handler) {
 		const target = "/alignment/region/homo_sapiens/a:1-8?method=EPO_EXTENDED"
 		goldentest.CheckResponses(t, h, map[string]string{
-			target: "200 .*AAAAAAAA", target + ";compara=plants": "200 .*CCCCCCCC"})
+			target: "200 .*AAAAAAAA", target + ";compara=plants": "200 .*CCCCCCCC",
+			target + ";mask=hard":             `200 .*"species":"Btau-Hsap-Hsap\[3\]"[^}]*"seq":"AAAAAAAA"`,
+			target + ";content-type=text/xml": `200 .*<name>Btau-Hsap-Hsap\[3\]</name>\s*<sequence>`})
 	})
 }

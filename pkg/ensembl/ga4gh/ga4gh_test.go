@@ -136,7 +136,9 @@ func TestBasesMatchTheirChecksum(t *testing.T) {
 	cfg := goldentest.Config(t, []ensembl.Module{ga4gh.Module()}, goldentest.SampleGenome(t))
 	before := serve(t, cfg).Catalogue().Hash()
 	cfg.ReferenceSets = append(cfg.ReferenceSets,
-		refset.Set{ID: "NCBI36", Sequences: []refset.Sequence{{Name: "7", MD5: "old", Length: 9}}})
+		refset.Set{ID: "NCBI36", Sequences: []refset.Sequence{{Name: "7", MD5: "old", Length: 9}}},
+		refset.Set{ID: "GRCh37.p13", Sequences: []refset.Sequence{{Name: "7", MD5: "37", Length: 9}}},
+		refset.Set{ID: "hg38", Name: new("GRCh38"), Sequences: []refset.Sequence{{Name: "7", MD5: "38", Length: 9}}})
 	h, id, sum := serve(t, cfg), cfg.ReferenceSets[0].Sequences[0].MD5, md5.New()
 	if h.Catalogue().Hash() == before {
 		t.Error("the catalogue did not change with the reference sets, so edges would keep old responses")
@@ -159,6 +161,10 @@ func TestBasesMatchTheirChecksum(t *testing.T) {
 	goldentest.CheckResponses(t, h, map[string]string{
 		"/ga4gh/references/old/bases":                      `400 .*not in the served assembly`,
 		"/ga4gh/references/" + id + "/bases?start=9;end=2": `400 .*must be less`,
+		"/ga4gh/references/37":                             `200 .*release-75/.*s\.GRCh37\.75\.dna\.chromosome\.7`,
+		"/ga4gh/references/38/bases?start=8":               `200 \{"offset":8,"sequence":"N","nextPageToken":null`,
+		"/ga4gh/references/38/bases?end=1001":              `200 .*"nextPageToken":null`,
+		"/ga4gh/references/38/bases?end=1002":              `200 .*"nextPageToken":1002`,
 	})
 }
 
@@ -186,4 +192,17 @@ func FuzzSearch(f *testing.F) {
 			t.Errorf("%d %.300s", w.Code, w.Body)
 		}
 	})
+}
+
+func TestPageHasAtMostAThousandVariants(t *testing.T) {
+	var records []string
+	for i := range 1001 {
+		records = append(records, fmt.Sprint("7 ", i+1, " . A C 0|1"))
+	}
+	h := goldentest.WithRecords(t, ga4gh.Module(), goldentest.SampleGenome(t), `"source_name": "Cohort"`, records...)
+
+	got := search(h, "variants", `"variantSetId": "test", "callSetIds": "test:none", "pageSize": 2000, `+region)
+	if !strings.Contains(got.Body.String(), `"nextPageToken":1000}`) {
+		t.Errorf("got %d variants, want 1,000 and a page token", strings.Count(got.Body.String(), "referenceBases"))
+	}
 }

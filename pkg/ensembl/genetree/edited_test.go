@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"os"
 	"path/filepath"
 	"runtime"
 	"strings"
@@ -23,17 +24,20 @@ import (
 
 // edited serves the sample genome after an SQL script has changed its compara tables, whose names are in braces.
 func edited(t *testing.T, script string) http.Handler {
-	if testing.Short() {
-		t.Skip("long: writes a genome")
-	}
 	check := func(err error) {
 		if err != nil {
 			t.Helper()
 			t.Fatal(err)
 		}
 	}
-	file := filepath.Join(t.TempDir(), "sample.sqlite")
-	check(sample.Write(t.Context(), file))
+
+	var file string
+	unedited := goldentest.SampleGenome(t).Databases()[0]
+	check(unedited.QueryRow(t.Context(), "SELECT file FROM pragma_database_list").Scan(&file))
+	content, err := os.ReadFile(file)
+	file = filepath.Join(t.TempDir(), "sample.sqlite")
+	check(errors.Join(err, os.WriteFile(file, content, 0o600)))
+
 	db, err := sql.Open("sqlite", file)
 	check(err)
 	_, err = db.Exec(strings.NewReplacer("{", fmt.Sprintf(`"ensembl_compara_%d.`, sample.Release), "}",
@@ -43,7 +47,7 @@ func edited(t *testing.T, script string) http.Handler {
 	check(err)
 	t.Cleanup(func() { genome.Close() })
 	modules := []ensembl.Module{genetree.Module(), homology.Module(), alignment.Module()}
-	h, err := origin.New(goldentest.Config(t, modules, genome))
+	h, err := origin.New(origin.Config{Modules: modules, Genome: genome})
 	check(err)
 	return h
 }
@@ -68,6 +72,10 @@ func TestEndpointsWithoutRowsAreNotListed(t *testing.T) {
 
 // The cache counts only the length of an ID, so it must not retain the rest of the URL.
 func TestCacheDoesNotRetainURLs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: sends 400 long URLs")
+	}
+
 	h, padding := edited(t, "SELECT 1"), "?x="+strings.Repeat("x", 60_000)
 	heap := func() int64 {
 		var m runtime.MemStats
@@ -102,6 +110,10 @@ func TestIncompleteDatabase(t *testing.T) {
 
 // The tree has 15,000 leaves, ten times Ensembl's limit. Node i has the children 2i and 2i+1.
 func TestLargeTree(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: writes a tree of 15,000 genes")
+	}
+
 	h := edited(t, `CREATE TEMP TABLE n AS WITH RECURSIVE c(i) AS (SELECT 1 UNION ALL SELECT i+1 FROM c WHERE i < 29999)
 			SELECT i FROM c;
 		INSERT INTO {gene_tree_root} VALUES (1001, 'default', 0, 1, 1001, NULL, 'LARGE');

@@ -8,6 +8,7 @@ import (
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb/annotation"
+	"mirrornet/pkg/genomedb/feature"
 )
 
 func TestRowsOfAVariant(t *testing.T) {
@@ -23,6 +24,10 @@ func TestRowsOfAVariant(t *testing.T) {
 		"no alleles":     {known{Alleles: "HGMD_MUTATION"}, 1, "10-10 /HGMD_MUTATION unknown"},
 		"a repeat":       {known{Alleles: "(CA)2/(CA)3"}, 4, "10-13 (CA)2/(CA)3 unknown"},
 
+		"no change":      {known{Alleles: "A/A/*/LARGE"}, 1, "10-10 A/LARGE unknown"},
+		"a wrong length": {known{Alleles: "AC/G"}, 1, "10-10 AC/G unknown"},
+		"shorter first":  {known{Alleles: "AC/GG/TC"}, 2, "10-10 A/T, 10-11 AC/GG"},
+		"no frequency":   {known{Alleles: "A/C", MinorAllele: "C"}, 1, "10-10 A/C"},
 		"the minor allele": {known{Alleles: "A/C/G", MinorAllele: "G", MinorFrequency: 0.1}, 1,
 			"10-10 A/C, 10-10 A/G af=0.1"},
 		"a minor reference allele": {known{Alleles: "A/C", MinorAllele: "A", MinorFrequency: 0.1}, 1, "10-10 A/C af=0.9"},
@@ -64,10 +69,65 @@ func TestLimits(t *testing.T) {
 		t.Error("a row beyond the limit was added")
 	}
 
-	for at, isRefused := range map[interval]bool{{1, 100}: false, {1, 101}: true, {90, 10}: true} {
+	for at, isRefused := range map[interval]bool{{5, 5}: false, {1, 100}: false, {1, 101}: true, {90, 10}: true} {
 		err := (&table{Start: at.Start, End: at.End}).checkExtent(ensembl.Limits{Overlap: 100})
 		if (err != nil) != isRefused {
 			t.Errorf("a gene at %v: %v", at, err)
 		}
+	}
+}
+
+func TestEqualAllelesShareARow(t *testing.T) {
+	set := newRowSet("g")
+	for _, k := range []annotation.Known{
+		{Name: "a", MinorAllele: "C", MinorFrequency: 0.1, ClinicalByAllele: "C:benign,other"},
+		{Name: "b", MinorAllele: "C", MinorFrequency: 0.2},
+		{Name: "rs1", Frequencies: []annotation.Frequency{{Population: "gnomADe", Allele: "C", Frequency: 0.3}}},
+		{Name: "rs2"}, {Name: "rs1"}, {Name: "b"},
+	} {
+		k.Alleles, k.Range = "A/C", effect.Range{Start: 5, End: 5}
+		if err := set.add(&k, ""); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	r := set.sorted()[0]
+	got := fmt.Sprintln(len(set.rows), r.ID, r.OtherIDs, r.FrequencyIn, *r.Frequency, r.Clinical)
+	if want := "1 rs1 [b a rs2] af 0.1 [benign other]\n"; got != want {
+		t.Errorf("got %s want %s", got, want)
+	}
+}
+
+func TestChosenTranscript(t *testing.T) {
+	all := []transcript{{ID: "a"}, {ID: "b", Canonical: true}, {ID: "c.1", MANE: maneSelect}}
+
+	for _, c := range []struct {
+		count        int
+		wanted, want string
+	}{{3, "", "c.1"}, {2, "", "b"}, {1, "", "a"}, {0, "", ""}, {3, "A.12", "a"}, {3, "c.1", "c.1"}, {3, "a1", ""}} {
+		got, err := choose(all[:c.count], c.wanted, "g")
+		if got.ID != c.want || (err != nil) != (c.want == "") {
+			t.Errorf("%+v: %q, %v", c, got.ID, err)
+		}
+	}
+}
+
+func TestNoteNamesTenNamesakes(t *testing.T) {
+	var genes []*feature.Gene
+	for i := range 12 {
+		genes = append(genes, &feature.Gene{ID: int64(i), StableID: fmt.Sprint("g", i)})
+	}
+
+	for count, end := range map[int]string{11: "g9, g10.", 12: "g9, g10 and 1 more."} {
+		note := sharedSymbolNote(genes[0], genes[:count])[0]
+		if !strings.HasPrefix(note, fmt.Sprint(count, " genes")) || !strings.HasSuffix(note, end) {
+			t.Errorf("%d genes: %s", count, note)
+		}
+	}
+}
+
+func TestCellsStayOnOneLine(t *testing.T) {
+	if got := asText("a\tb\r\nc"); got != "a b  c" {
+		t.Errorf("got %q", got)
 	}
 }

@@ -42,3 +42,47 @@ func FuzzAlign(f *testing.F) {
 		}
 	})
 }
+
+// bestScore tries all alignments.
+func bestScore(a, b string) int {
+	if a == "" || b == "" {
+		return -len(a) - len(b)
+	}
+
+	pair := -1
+	if a[0] == b[0] {
+		pair = 1
+	}
+	return max(pair+bestScore(a[1:], b[1:]), bestScore(a[1:], b)-1, bestScore(a, b[1:])-1)
+}
+
+func TestAlignmentsAreOptimal(t *testing.T) {
+	words := []string{""}
+	for i := 0; len(words[i]) < 4; i++ {
+		words = append(words, words[i]+"A", words[i]+"C")
+	}
+
+	for _, ref := range words {
+		for _, alt := range words {
+			a, total := align(ref, alt, 2), 0
+			for i := range len(a[0]) {
+				total += score(a[0][i], a[1][i])
+			}
+
+			letters := strings.ReplaceAll(a[0]+" "+a[1], "-", "")
+			if letters != ref+" "+alt || total != bestScore(ref, alt) {
+				t.Errorf("%q and %q: %q scores %d", ref, alt, a, total)
+			}
+		}
+	}
+}
+
+func TestGapBeforeTheCommonSuffix(t *testing.T) {
+	for _, c := range [][3]string{
+		{"MACDEV", "MKEV", "[2A>K 3delCD]"}, {"EV", "MACEV", "[1insMAC]"}, {"MEV", "EV", "[1delM]"},
+	} {
+		if got := fmt.Sprint(alignEnds(c[0], c[1]).changes()); got != c[2] {
+			t.Errorf("%s and %s: %s, want %s", c[0], c[1], got, c[2])
+		}
+	}
+}

@@ -50,6 +50,8 @@ func TestSelection(t *testing.T) {
 		"chrX 16391 haploid A T" + strings.Repeat(" 0 1 1", 8),
 		"chrX 16392 thirdAllele A T,G" + strings.Repeat(" 0|0 0|2 1|1", 8),
 		"chrX 116390 distant A T" + linked,
+		"chrX 212992 lastOfBin A T" + linked,
+		"chrX 212993 firstOfBin A T" + linked,
 	}
 	h := goldentest.WithRecords(t, ld.Module(), genome, `"use_as_source": 1`, records...)
 	for target, want := range map[string]string{
@@ -60,6 +62,9 @@ func TestSelection(t *testing.T) {
 		"pairwise/rs900000001/rs900000001": "",
 		"region/X:1..200000/P":             "twoBins-chrX_16390_A/T chrX_16390_A/T-distant",
 		"region/X:16386..17000/P":          "twoBins-chrX_16390_A/T",
+		"region/X:212992..212993/P":        "lastOfBin-firstOfBin",
+		"region/X:210000..212993/P":        "lastOfBin-firstOfBin",
+		"region/X:212993..220000/P":        "",
 		"region/13:1..1000/P":              "",
 		"rs900000001/P?window_size=NaN":    `400 {"error":"window_size needs to be a value between 0 and 500."}`,
 	} {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/ensembl/variation"
 )
@@ -124,5 +125,32 @@ func TestBadRequests(t *testing.T) {
 		if w := send(h, "GET", target, "application/json", ""); w.Code != 400 || !strings.Contains(w.Body.String(), want) {
 			t.Errorf("%s: %d %s, want %s", target, w.Code, w.Body, want)
 		}
+	}
+}
+
+// Edges cache the elements of a batch, so each name of a variant gets its own copy.
+func TestElementsOfABatch(t *testing.T) {
+	call := ensembl.Call{Genome: goldentest.SampleGenome(t),
+		Body: map[string]json.RawMessage{"ids": []byte(`["rs699", "rs6990000", "esv1815690", "rs1"]`)}}
+	call.Path = map[string]string{"species": "human"}
+
+	answer, err := variation.Module().Endpoints[1].Handle(t.Context(), call)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var got []string
+	err = answer.Elements(t.Context(), func(e ensembl.Element) error {
+		text, err := json.Marshal(e.Answer.Value)
+		name, _, _ := strings.Cut(string(text), ",")
+		got = append(got, fmt.Sprint(e.ID, name, e.Answer.Tags))
+		return err
+	})
+	slices.Sort(got)
+
+	want := []string{`esv1815690{"name":"esv1815690"[species:homo_sapiens]`,
+		`rs6990000{"name":"rs699"[species:homo_sapiens]`, `rs699{"name":"rs699"[species:homo_sapiens]`}
+	if err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q, %v; want %q", got, err, want)
 	}
 }
