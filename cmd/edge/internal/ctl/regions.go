@@ -76,6 +76,9 @@ func regionsTable(t *tabwriter.Writer, r adminapi.Status) {
 	}
 
 	revisionsTable(t, r)
+	if absent := absentNodes(r.Nodes); absent != nil {
+		fmt.Fprintf(t, "Absent, and not counted: %s. See edge members.\n", strings.Join(absent, ", "))
+	}
 	if r.Applied != "" {
 		fmt.Fprintf(t, "The files of this node are those of revision %s in edge regions history.\n", r.Applied)
 	}
