@@ -1,0 +1,64 @@
+package statements
+
+import (
+	"testing"
+	"time"
+)
+
+func TestSubjectsThatANodeMayWriteAboutItself(t *testing.T) {
+	for subject, valid := range map[string]bool{"azAZ": true, "azAZ/0": true, "azAZ/999": true, "azAZ/1000": false,
+		"azAZ/": false, "azAZ1": false, "azAZ/x": false, "other": false} {
+		if err := NewTable("azAZ").Share(noon, "rtt", subject, nil, 0); (err == nil) != valid {
+			t.Errorf("%s: %v", subject, err)
+		}
+	}
+}
+
+func TestReceivedRecordsAtTheLimits(t *testing.T) {
+	for _, test := range []struct {
+		record record
+		valid  bool
+	}{
+		{record{writer: "a", version: maxVersion, left: MaxTTL}, true},
+		{record{writer: "a", version: maxVersion + 1}, false},
+		{record{writer: "a"}, false},
+		{record{writer: "a b", version: 1}, false},
+		{record{writer: "a", version: 1, left: MaxTTL + time.Millisecond}, false},
+		{record{writer: "a", version: 1, left: time.Hour, withdrawn: true, value: []byte("x")}, false},
+	} {
+		test.record.key = key{"drain", "x"}
+
+		merged := false
+		decodeRecords(appendRecord(nil, &test.record), func(s record) { merged = NewTable("b").merge(noon, s) })
+		if merged != test.valid {
+			t.Errorf("%+v: merged %v", test.record, merged)
+		}
+	}
+}
+
+func TestSameValueCanGetALifetime(t *testing.T) {
+	table := NewTable("a")
+	must(t, table.Share(noon, "drain", "x", []byte("why"), 0))
+	must(t, table.Share(noon, "drain", "x", []byte("why"), time.Hour))
+
+	if got := table.List(noon, "drain")[0]; got.Left != time.Hour {
+		t.Errorf("%+v", got)
+	}
+}
+
+// A node hears its statement from before a restart, which has a higher version than the one that it has made since.
+func TestNewStatementWinsOverOneFromBeforeARestart(t *testing.T) {
+	table, later := NewTable("a"), noon.Add(time.Minute)
+	must(t, table.Share(noon, "drain", "x", []byte("new"), time.Hour))
+	table.merge(later, record{key: key{"drain", "x"}, writer: "a", version: 7, left: MaxTTL, value: []byte("old")})
+
+	got := table.List(later, "drain")[0]
+	if string(got.Value) != "new" || got.Version != 8 || got.Left != 59*time.Minute {
+		t.Errorf("%+v", got)
+	}
+
+	table.Witness(3)
+	if table.Clock() != 8 {
+		t.Errorf("an old version set the clock to %d", table.Clock())
+	}
+}

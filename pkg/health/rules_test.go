@@ -1,0 +1,139 @@
+package health
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"strings"
+	"testing"
+	"time"
+)
+
+// Each letter is the vote of one observer on a node that Self does not probe: it serves, serves without VEP, drains or
+// is unreachable.
+func TestVerdictOnANodeThatOthersProbe(t *testing.T) {
+	for votes, want := range map[string]string{
+		"": "unknown []", "ssu": "serving []", "su": "unreachable []", "sd": "draining []", "du": "draining []",
+		"duu": "unreachable []", "v": "serving [vep]", "vs": "serving []", "vvs": "serving [vep]", "vvsu": "serving [vep]",
+	} {
+		e := Electorate{Self: "self", Nodes: []Node{{"self", "a"}, {"far", "b"}}, Own: map[string]State{},
+			Said: map[string]Said{}}
+		for i, vote := range votes {
+			name := fmt.Sprint("observer-", i)
+			e.Nodes, e.Own[name] = append(e.Nodes, Node{name, "a"}), Serving
+			e.Said[name] = map[rune]Said{
+				'v': {Without: map[string][]string{"far": {"vep"}}},
+				'd': {Not: map[string]State{"far": Draining}},
+				'u': {Not: map[string]State{"far": Unreachable}},
+			}[vote]
+		}
+
+		if v := Verdicts(e)["far"]; fmt.Sprintf("%s %s", v.State, v.Without) != want {
+			t.Errorf("%q: %+v, want %s", votes, v, want)
+		}
+	}
+}
+
+func TestWarmedNodeServesAfterOneProbe(t *testing.T) {
+	for warming, want := range map[bool]State{true: Serving, false: Draining} {
+		m := newMachine(3, 4, false, damped, t0)
+		m.step(sample{outcome: drains, warming: warming}, t0)
+		m.step(sample{outcome: succeeded}, t0)
+		if m.state != want {
+			t.Errorf("warming %v: %s", warming, m.state)
+		}
+	}
+}
+
+func TestHoldTimeDoublesUpToEightMinutes(t *testing.T) {
+	var l Losses
+	now := t0
+
+	// The last outage follows a steady period, so it counts as a first one.
+	for i, minutes := range []time.Duration{1, 2, 4, 8, 8, 1} {
+		if i == 5 {
+			now = now.Add(10*time.Minute + time.Second)
+			l.Update(nil, now)
+		}
+
+		l.Update([]string{"vep"}, now)
+		lost := now
+		for l.Update(nil, now); len(l.Now()) > 0 && now.Sub(lost) < time.Hour; l.Update(nil, now) {
+			now = now.Add(time.Second)
+		}
+		if held := now.Sub(lost); held != minutes*time.Minute {
+			t.Errorf("outage %d is held for %s, want %d minutes", i+1, held, minutes)
+		}
+	}
+}
+
+func TestProbeTimesFollowTheRoundTrip(t *testing.T) {
+	for rtt, want := range map[time.Duration]string{0: "2s 2s 3s", 10: "150ms 1s 1s", 400: "550ms 1.4s 1.4s",
+		2000: "2.55s 2s 3s"} {
+		p := pace{timeout: 2 * time.Second, rtt: rtt * time.Millisecond}
+		head := New(Config{}).headLimit(&target{profile: profile{took: p.rtt}})
+		if got := fmt.Sprint(p.late(), p.limit(), head); got != want {
+			t.Errorf("%s: late, timeout and timeout of HEAD are %s, want %s", p.rtt, got, want)
+		}
+	}
+}
+
+func TestTimeoutOfASlowTargetFollowsItsLatency(t *testing.T) {
+	h := New(Config{})
+	slow := &target{Target: Target{Patience: 30 * time.Second}, machine: newMachine(3, 4, false, damped, t0)}
+
+	for _, step := range []struct{ took, latency, limit time.Duration }{{16, 16, 30}, {3, 12, 25}, {10, 10, 21}} {
+		h.probedSlowly(slow, result{took: step.took * time.Second, began: t0}, t0)
+
+		plan := h.planProbe(slow, slow.Target, 2*time.Second, true)
+		if slow.status().Latency != step.latency*time.Second || plan.limit != step.limit*time.Second {
+			t.Errorf("after %d s: latency %s, timeout %s", step.took, slow.status().Latency, plan.limit)
+		}
+	}
+}
+
+func TestEachPartOfAResponseCountsAsAChange(t *testing.T) {
+	for _, got := range []result{{release: "1"}, {tag: "1"}, {catalogue: "1"}, {body: Answer{NoOrigin: true}},
+		{body: Answer{SlowOrigin: true}}, {body: Answer{Without: []string{"vep"}}}} {
+		var edge target
+		got.outcome = succeeded
+		if !edge.readResponse(got, t0) || edge.readResponse(got, t0) {
+			t.Errorf("%+v is not one change", got)
+		}
+	}
+
+	if (OriginReport{Slow: true}).equal(OriginReport{}) {
+		t.Error("a dataset's slow origin is no change")
+	}
+}
+
+func TestChangedProbeResetsTheHistory(t *testing.T) {
+	var known target
+	for spec, want := range map[Target]bool{{URL: "a"}: false, {Host: "a"}: false, {ConnectOnly: true}: false,
+		{Every: 1}: false, {AlwaysTry: true, Patience: 1}: true} {
+		if known.sameProbe(spec) != want {
+			t.Errorf("%+v: want %v", spec, want)
+		}
+	}
+}
+
+func TestOnlyAFailedDialHadNoConnection(t *testing.T) {
+	if connected(&net.OpError{Op: "dial"}) || !connected(&net.OpError{Op: "read"}) || !connected(errors.New("status")) {
+		t.Error("failures are told apart wrongly")
+	}
+}
+
+func TestClassesOfOtherMachinesAreLimited(t *testing.T) {
+	longest := strings.Repeat("x", 64)
+	if got := validClasses([]string{longest + "x", longest, "\x7f", "é", "~"}); fmt.Sprint(got) != "["+longest+" ~]" {
+		t.Errorf("%q", got)
+	}
+
+	var many []string
+	for i := range 65 {
+		many = append(many, fmt.Sprint(i))
+	}
+	if got := validClasses(many); len(got) != 64 {
+		t.Errorf("%d classes", len(got))
+	}
+}

@@ -1,0 +1,61 @@
+package rtt
+
+import (
+	"encoding/binary"
+	"testing"
+	"time"
+)
+
+func TestPublishedValueMovesAfterThreeSteps(t *testing.T) {
+	for now, want := range map[code]code{97: 97, 98: 100, 102: 100, 103: 103} {
+		m := &measured{network: 1, trip: now.trip(), published: 100}
+		if digest := encode([]*measured{m}); code(digest[2]) != want {
+			t.Errorf("from 100 to %d: published %d, want %d", now, digest[2], want)
+		}
+	}
+}
+
+func TestMergeKeepsTheShortestOfARegionsNodes(t *testing.T) {
+	short, long := Said{"asia", []byte{version, 1, 100}}, Said{"asia", []byte{version, 1, 120}}
+
+	for _, all := range [][]Said{{short, long}, {long, short}} {
+		m, _ := Merge(all)
+		if got := m.RoundTrip(addr("0.0.1.9"), "asia"); got != code(100).trip().Truncate(time.Microsecond) {
+			t.Errorf("%v: %s", all, got)
+		}
+	}
+}
+
+func TestMalformedDigests(t *testing.T) {
+	entry := func(n network) string { return string(binary.AppendUvarint(nil, uint64(n))) + "\x09" }
+
+	for entries, want := range map[string]int{
+		entry(0): 0, entry(1<<24 - 1): 0, entry(ipv6Flag): 0, entry(2*ipv6Flag - 1): 0,
+		entry(1 << 24): 1, entry(ipv6Flag - 1): 1, entry(2 * ipv6Flag): 1, entry(1) + entry(0): 1,
+		entry(2) + entry(1<<64-1): 1, "\x01": 1, "\x01\x00": 1, "\x81": 1, "\x81\x00\x09": 1,
+	} {
+		if _, bad := Merge([]Said{{"asia", append([]byte{version}, entries...)}}); bad != want {
+			t.Errorf("%x: %d malformed, want %d", entries, bad, want)
+		}
+	}
+}
+
+func TestNetworkIsPublishedAfterThreeConnectionsForSixHours(t *testing.T) {
+	table := NewTable(Config{})
+	published := func(after time.Duration) (size int) {
+		for _, part := range table.Digest(start.Add(after)) {
+			size += len(part)
+		}
+		return size
+	}
+
+	for i := 1; i <= 3; i++ {
+		table.Observe(addr4, time.Millisecond, start)
+		if (published(0) > 0) != (i == 3) {
+			t.Errorf("%d bytes after %d connections", published(0), i)
+		}
+	}
+	if published(6*time.Hour) == 0 || published(6*time.Hour+1) > 0 {
+		t.Error("the network is not kept for six hours")
+	}
+}
