@@ -107,3 +107,12 @@ func TestDefaults(t *testing.T) {
 		t.Errorf("%+v", s.Config)
 	}
 }
+
+func TestServerWaitsOnlyForRegionsThatShouldServe(t *testing.T) {
+	for state, want := range map[string]bool{"canary": false, "draining": true, "retired": true} {
+		w, _, _ := readWorld(t, "up asia europe\nuseast| share: 5\nuseast| state: "+state)
+		if got := newTestServer(w).allServing(); got != want {
+			t.Errorf("while a %s region is down: %v", state, got)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -135,5 +136,30 @@ func TestClassesOfOtherMachinesAreLimited(t *testing.T) {
 	}
 	if got := validClasses(many); len(got) != 64 {
 		t.Errorf("%d classes", len(got))
+	}
+}
+
+func TestOriginThatTimesOutIsToldFromOneThatRefuses(t *testing.T) {
+	for _, cause := range []error{os.ErrDeadlineExceeded, errors.New("refused")} {
+		h := New(Config{Failures: 1})
+		h.targets["a"] = &target{Target: Target{ID: "a", ConnectOnly: true}, machine: newMachine(1, 2, true, damped, t0)}
+
+		h.ReportFailure("a", &net.OpError{Op: "dial", Err: cause})
+		if s := h.View().Status["a"]; s.State != Unreachable || s.TimedOut != os.IsTimeout(cause) {
+			t.Errorf("%v: %+v", cause, s)
+		}
+	}
+}
+
+func TestOnlyTheSameServerPassesOnItsSlowness(t *testing.T) {
+	h := New(Config{})
+	h.targets["a"] = &target{server: server{address: "a"}, slowness: slowness{latency: time.Second}}
+
+	for address, want := range map[string]bool{"a": true, "b": false} {
+		added := &target{Target: Target{Patience: time.Minute}, server: server{address: address}}
+		h.inheritSlowness(added)
+		if added.slowness.slow() != want {
+			t.Errorf("at %s: want %v", address, want)
+		}
 	}
 }

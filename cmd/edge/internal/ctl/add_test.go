@@ -50,3 +50,34 @@ func TestAddPrompts(t *testing.T) {
 		t.Errorf("%v", files)
 	}
 }
+
+func TestAddAsksForContinentsOnlyWithoutARule(t *testing.T) {
+	one := []string{"x"}
+	for i, a := range []regionDraft{{}, {countries: one}, {networks: one}, {asns: one}} {
+		a.url, a.title, a.lat, a.lon, a.country = "u", "t", "1", "2", "c"
+
+		err := a.prompt(strings.NewReader("AF, AS EU\n"), new(strings.Builder), "name")
+		if err != nil || (strings.Join(a.continents, "+") == "AF+AS+EU") != (i == 0) {
+			t.Errorf("%+v, %v", a, err)
+		}
+	}
+}
+
+func TestAddWritesEveryField(t *testing.T) {
+	a := regionDraft{title: "T", url: "https://a.test", httpURL: "http://a.test", lon: "2", country: "no", parent: "p",
+		state: "canary", share: "5", soft: "10", hard: "20", continents: []string{"AF"}, countries: []string{"ZA", " NO"},
+		networks: []string{"10.0.0.0/8"}, asns: []string{"64500"}}
+	want := `title: "T"
+url: https://a.test
+http_url: http://a.test
+location: {lon: 2, country: "NO"}
+serves: {continents: [AF], countries: [ZA, "NO"], networks: [10.0.0.0/8], asns: [64500]}
+capacity: {soft_rps: 10, hard_rps: 20}
+parent: p
+state: canary
+share: 5
+`
+	if err := a.locate(); err != nil || a.text() != want {
+		t.Errorf("%v\n%s", err, a.text())
+	}
+}

@@ -53,7 +53,7 @@ func execute(stdin string, args ...string) string {
 
 // transcript runs a command against an admin listener, and returns the command with all that it prints.
 func transcript(admin, command, stdin string, flags ...string) string {
-	out := execute(stdin, slices.Concat(strings.Fields(command), flags, []string{"--admin", admin})...)
+	out := execute(stdin, slices.Concat(strings.Fields(command), flags, []string{"--admin", admin, "--config="})...)
 	return "$ edge " + command + "\n" + strings.ReplaceAll(out, admin, "ADMIN")
 }
 

@@ -40,7 +40,7 @@ func regionText(name, more string) string {
 }
 
 // serveRevisions serves the revisions of a node of asia that has the folder dir. Oceania is only announced.
-func serveRevisions(t *testing.T, dir string, publicKey []byte) *httptest.Server {
+func serveRevisions(t *testing.T, dir, state string, publicKey []byte) *httptest.Server {
 	logger := slog.New(slog.DiscardHandler)
 	folder, err := region.NewWatcher(region.Config{Dir: dir, Logger: logger})
 	if err != nil {
@@ -52,7 +52,7 @@ func serveRevisions(t *testing.T, dir string, publicKey []byte) *httptest.Server
 	}
 	store := revision.Open(revision.Config{Self: purge.Peer{Node: "asia-1", Region: "asia"}, Folder: folder, Dir: dir,
 		Trust: revision.Trust{Network: "mirrornet", Keys: keys}, Frozen: func() error { return nil },
-		OnChange: func() {}, Logger: logger, State: t.TempDir()})
+		OnChange: func() {}, Logger: logger, State: state})
 
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /revisions", func(w http.ResponseWriter, _ *http.Request) {
@@ -112,14 +112,14 @@ func TestRevisionCommands(t *testing.T) {
 	putFiles(t, "without-asia", map[string]string{"network.yaml": network, "europe.yaml": europe})
 	putFiles(t, "misnamed", map[string]string{"network.yaml": network, "europe.yaml": europe, "asia.txt": europe})
 	putFiles(t, "copy", map[string]string{"europe.yml": europe, "asia.yaml": "edited", "mars.yaml": "edited"})
-	node := serveRevisions(t, "first", public)
+	node := serveRevisions(t, "first", "", public)
 
 	var got string
 	for _, command := range []string{
 		"history", "rollback --yes", "apply first --dry-run", "apply without-asia --yes", "apply misnamed --yes",
 		"apply second --yes -m Japan", "remove mars --yes", "remove europe --yes", "remove oceania --yes",
 		"rollback --yes", "rollback 0 --dry-run", "rollback 9 --yes", "apply first", "history",
-		"export copy --revision 2", "export copy --revision 0 --force",
+		"export copy --revision 2", "export copy --revision 0 --force", "export fresh",
 	} {
 		got += transcript(node.URL, "regions "+command, "",
 			"--operator-key-file", "operator.key", "--operator-public-key-file", "operator.pub") + "\n"
@@ -144,7 +144,7 @@ func TestRotationReplacesTheOperatorsFiles(t *testing.T) {
 		"old.key": string(private)})
 	putFiles(t, "regions", map[string]string{"network.yaml": "canonical: [https://rest.test]\nhome: asia",
 		"asia.yaml": regionText("asia", "")})
-	node := serveRevisions(t, "regions", public)
+	node := serveRevisions(t, "regions", "", public)
 
 	expect := func(command, key, want string) {
 		t.Helper()
@@ -153,6 +153,12 @@ func TestRotationReplacesTheOperatorsFiles(t *testing.T) {
 			t.Errorf("no %q in\n%s", want, got)
 		}
 	}
+
+	// A node without a state folder cannot confirm the new key. The second run takes up that key.
+	expect("keys rotate operator --yes", "operator.key", "is in operator.key.new. Keep that file.\n"+
+		"error: asia-1 did not confirm, so the old key stays accepted and in use")
+
+	node = serveRevisions(t, "regions", t.TempDir(), public)
 	expect("regions apply regions --yes", "operator.key", "Confirmed by 1 of 1 node")
 	expect("keys rotate operator --yes", "operator.key", "Replace your copies of the old key with operator.key.\n")
 
