@@ -67,7 +67,7 @@ func (l *lab) start(c MirrorConfig) {
 		{ID: "many", Method: "POST", Path: "/lookup/id", Freshness: fresh, Formats: formats,
 			Body: &apispec.Body{ListOf: "ids", Safe: true,
 				Fields:   []apispec.Param{{Name: "ids", In: apispec.InQuery, Type: apispec.String, Repeated: true}},
-				Elements: &apispec.Elements{Get: "one", Param: "id", Join: apispec.JoinObject, Null: true, Limit: 10}}},
+				Elements: &apispec.Elements{Get: "one", Param: "id", Join: apispec.JoinObject, Null: true, Limit: 20}}},
 	}})
 	if err != nil {
 		l.Fatal(err)

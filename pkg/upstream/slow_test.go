@@ -157,9 +157,14 @@ func TestFetchesWithoutClientsHoldAQuarterOfTheSlots(t *testing.T) {
 }
 
 func TestJobsFinishWhileTheServerIsSlow(t *testing.T) {
+	count := 200
+	if testing.Short() {
+		count = DefaultMaxConcurrent + 16
+	}
+
 	withMirror(t, standin.Config{Delay: 25 * time.Second}, nil, func(m *mirrored) {
 		var jobs sync.WaitGroup
-		for job := range 200 {
+		for job := range count {
 			jobs.Go(func() {
 				for step := 0; step < 3; {
 					w := m.get(fmt.Sprintf("/xrefs/id/G%d_%d", job, step))
@@ -176,8 +181,8 @@ func TestJobsFinishWhileTheServerIsSlow(t *testing.T) {
 		}
 
 		jobs.Wait()
-		if n := m.dataRequests(); n != 600 {
-			m.Errorf("%d requests for 600 answers", n)
+		if n := m.dataRequests(); n != 3*count {
+			m.Errorf("%d requests for %d answers", n, 3*count)
 		}
 	})
 }

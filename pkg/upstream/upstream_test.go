@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -75,7 +76,8 @@ func newFront(t *testing.T, a *api, ix *apispec.Index) *front {
 	if err != nil {
 		t.Fatal(err)
 	}
-	tr := New(Config{Catalogue: ix, Now: func() time.Time { return time.Now().Add(time.Duration(f.clock.Load())) }})
+	now := func() time.Time { return time.Now().Add(time.Duration(f.clock.Load())) }
+	tr := New(Config{Catalogue: ix, Now: now, MaxWait: 100 * time.Millisecond}) // retries take real time
 	f.Handler = NewHandler(HandlerConfig{URL: u, Transport: tr})
 	return f
 }
@@ -154,8 +156,9 @@ func TestStaleWhenTheAPIFails(t *testing.T) {
 	a.fail.Store(500)
 	for _, how := range []string{"fails", "is gone"} {
 		w := f.request("GET", "/thing/x", "")
+		age, _ := strconv.Atoi(w.Header().Get("Age")) // real time passes too
 		if w.Code != 200 || w.Body.String() != first.Body.String() ||
-			!strings.Contains(w.Header().Get("Cache-Status"), "fwd=stale") || w.Header().Get("Age") != "600" {
+			!strings.Contains(w.Header().Get("Cache-Status"), "fwd=stale") || age < 600 {
 			t.Errorf("%s: %d %v", how, w.Code, w.Header())
 		}
 		a.Close()

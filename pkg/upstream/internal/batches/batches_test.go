@@ -111,6 +111,7 @@ func TestRulesAgainstRecordings(t *testing.T) {
 func TestOnlyShortIntervalsAreCombined(t *testing.T) {
 	for text, want := range map[string]bool{
 		"X:1000..2000:-1": true, "6:1-100000": true, "6:1-100001": false, "6:9..1": false, "MT": false,
+		"6:9..9": true, "6:200001:300000:1": true,
 	} {
 		if shortInterval(text) != want {
 			t.Errorf("%s: want %v", text, want)
@@ -141,6 +142,12 @@ func TestSplit(t *testing.T) {
 		{"/variation/{species}", 200, `{"a":{"name":"a"},"c":{"name":"c"}}`, `{"name":"a"}|!{"name":"c"}|`, true},
 		{"/variation/{species}", 200, `{"c":{"name":"c"}}`, `?{"name":"c"}|?|`, true},
 		{"/variation/{species}", 200, `{"a":{"name":"a"}}`, `{"name":"a"}|?|`, true},
+		{"/variation/{species}", 200, `{"a":{"name":"a"},"c":7}`, `{"name":"a"}|?|`, false},
+		{"/variation/{species}", 200, `null`, "", false},
+		{"/lookup/id", 404, ``, "", false},
+		{"/lookup/symbol/{species}", 200, `{"a":{"id":"a"}}`, `{"id":"a"}||`, true},
+		{"/lookup/symbol/{species}", 200, `{"a":{"id":"a"},"c":{"id":"c"}}`, `{"id":"a"}||`, false},
+		{"/sequence/id", 200, `[{"query":"a"},{"id":"b"}]`, `{"query":"a"}|?|`, false},
 		{"/variation/{species}", 200, `{}`, `||`, true},
 		{"/variation/{species}", 200, `{"error":"x"}`, "", false},
 	} {

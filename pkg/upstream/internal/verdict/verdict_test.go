@@ -39,11 +39,54 @@ func TestOf(t *testing.T) {
 		{200, apispec.FASTA, page, WrongFormat},
 		{404, apispec.JSON, page, WrongFormat},
 		{404, apispec.JSON, `404 page not found`, Doubtful},
+		{304, apispec.JSON, ``, Answer},
+		{408, apispec.JSON, ``, ServerError},
+		{410, apispec.JSON, ``, DatabaseError},
+		{415, apispec.JSON, page, Answer},
+		{500, apispec.JSON, ``, ServerError},
+		{501, apispec.JSON, ``, Answer},
+		{200, apispec.JSON, `Content-Type application/json had a problem with your request`, Doubtful},
+		{200, apispec.JSON, ensemblPage, Doubtful},
+		{200, apispec.FASTA, ensemblPage, Answer},
+		{200, apispec.FASTA, ">x\nACGT\n", Answer},
+		{200, apispec.HTML, `<p>Back soon`, Doubtful},
+		{404, apispec.FASTA, page, Doubtful},
+		{400, apispec.FASTA, `no such ID`, Answer},
+		{200, apispec.XML, "<opt></opt>\n", Answer},
+		{200, apispec.PhyloXML, `<opt></op`, Doubtful},
+		{400, apispec.XML, `no such ID`, Answer},
 		{302, apispec.JSON, ``, Redirected},
 		{502, apispec.JSON, page, ServerError},
 	} {
 		if got := Of(response(tt.status, tt.format), []byte(tt.body), true, tt.format); got != tt.want {
 			t.Errorf("%d %s: %d, want %d", tt.status, tt.body, got, tt.want)
+		}
+	}
+}
+
+func TestStartOfALongBodyMayEndAnywhere(t *testing.T) {
+	for format, start := range map[string]string{apispec.JSON: `{"id":`, apispec.XML: `<opt a="`} {
+		if got := Of(response(200, format), []byte(start), false, format); got != Answer {
+			t.Errorf("%s: %d", start, got)
+		}
+	}
+}
+
+func TestPageOfAnOriginIsAnAnswer(t *testing.T) {
+	resp := response(200, apispec.HTML)
+	resp.Header.Set(apispec.ReleaseField, "115")
+	if got := Of(resp, []byte("<!doctype html>"), true, apispec.HTML); got != Answer {
+		t.Errorf("got %d", got)
+	}
+}
+
+func TestSaysNotFound(t *testing.T) {
+	for message, want := range map[string]bool{
+		"ID 'x' not found": true, "No valid lookup found": true, "Could not fetch x": true, "x does not exist": true,
+		"Page not found": false, "Something bad": false, strings.Repeat(" ", Searched) + "not found": false,
+	} {
+		if SaysNotFound([]byte(message)) != want {
+			t.Errorf("%.40q: want %v", message, want)
 		}
 	}
 }
