@@ -1,7 +1,10 @@
 package display
 
 import (
+	"errors"
+	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"mirrornet/pkg/genomedb/load"
@@ -13,12 +16,40 @@ func TestProgressLine(t *testing.T) {
 			Database: "yeast_core", Table: "exon_transcript", Rows: 4096, BytesDone: 60e6, BytesTotal: 240e6},
 		"finishing  1 minute so far  yeast_variation": {
 			Database: "yeast_variation", Table: "vcf_name", Rows: 4096, BytesDone: 9, BytesTotal: 9},
+		" 75 %  0.5 MB/s  2 minutes left":    {BytesDone: 180e6, BytesResumed: 150e6, BytesTotal: 240e6},
+		" 50 %  index":                       {Doing: "index", BytesDone: 5, BytesResumed: 5, BytesTotal: 10},
 		"working  1 minute so far  fetching": {Doing: "fetching"},
 	} {
 		got := progressLine(now, time.Minute)
 		if got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
+	}
+}
+
+func TestWhenProgressIsShown(t *testing.T) {
+	const erase = "\r\x1b[K"
+	for terminal, want := range map[bool]string{
+		false: "a 0s\nb 9.9s\nb 19.9s\nlost; trying again in 1.5 seconds\n",
+		true:  erase + "a 0s" + erase + "a 9.9s" + erase + "b 19.9s" + erase + "lost; trying again in 1.5 seconds\n",
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var out strings.Builder
+			p := NewProgress(&out)
+			p.redraw = terminal
+
+			for i, milliseconds := range []time.Duration{0, 9900, 0, 10_000} {
+				time.Sleep(milliseconds * time.Millisecond)
+				database := "aabb"[i : i+1]
+				p.Update(database, func(took time.Duration) string { return database + " " + took.String() })
+			}
+			p.Retrying("", errors.New("lost"), 1520*time.Millisecond)
+			p.End()
+
+			if out.String() != want {
+				t.Errorf("%q, want %q", &out, want)
+			}
+		})
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/iotest"
 	"testing/synctest"
 	"time"
 
@@ -99,6 +100,23 @@ var files = []struct {
 	{"missing column", Options{Column: "id"}, "a,b", `f: no column has the heading "id"…`},
 	{"endpoints", Options{Endpoints: []string{"sequence/id?type=cds", "/vep/:species/id/:id"}}, "X",
 		"1/sequence/id/X?type=cds 1/vep/human/id/X"},
+	{"endpoint and page", Options{Endpoints: []string{"/xrefs/id/"}, Pages: true}, "X",
+		"1/xrefs/id/X 1/lookup/symbol/human/X"},
+	{"ID in a query", Options{Endpoints: []string{"/info/species?division={id}"}}, "a&b", "1/info/species?division=a%26b"},
+	{"unknown placeholder", Options{Endpoints: []string{"/lookup/symbol/{taxon}/{id}"}}, "X", `--endpoint "/lookup/…`},
+	{"column 0", Options{Column: "0"}, "X", "--column 0: write…"},
+	{"Excel's hint", Options{Column: "2"}, "sep=;\na;rs1\nb;\n;\nc;rs2", "2/variation/human/rs1 5/variation/human/rs2"},
+	{"empty row", Options{Column: "3"}, "a|b|rs1\n|", "1/variation/human/rs1"},
+	{"column of URLs", Options{Column: "url"}, "n,url\n1,HTTP://rest.ensembl.org/lookup/id/A", "2/lookup/id/A"},
+	{"row of IDs", Options{}, "FBgn1\trs1", "1/lookup/id/FBgn1 1/variation/human/rs1"},
+	{"two formats", Options{}, "/lookup/id/A\n/lookup/id/A.xml", "1/lookup/id/A 2/lookup/id/A.xml"},
+	{"sentence", Options{}, "rs1\nnot this one", `1/variation/human/rs1 f:2: "not this one" is not an ID…`},
+	{"binary", Options{}, "\x00\x00\x00\x01", "f: this is neither text…"},
+	{"beyond the head", Options{}, strings.Repeat("\n", headLines-1) + "rs1\nrs2\r\nrs3\r",
+		"100/variation/human/rs1 101/variation/human/rs2 102/variation/human/rs3"},
+	{"log without messages", Options{}, `{"method":"GET","target":"/lookup/id/A"}` + "\n\n" +
+		`{"method":"GET","target":"/info/ping"}` + "\n" + `{"method":"PUT","target":"/lookup/id/B"}`,
+		"1/lookup/id/A posts=0 ignored=2"},
 	{"wrong endpoint", Options{Endpoints: []string{"/nothing"}}, "X", `--endpoint "/nothing" is not…`},
 	{"URLs", Options{}, "https://mirror.test/lookup/id/A?expand=1;mane=1\nGET /lookup/id/A?mane=1&expand=1\n/nothing",
 		`1/lookup/id/A?expand=1;mane=1 f:3: "/nothing" is not…`},
@@ -120,6 +138,26 @@ func TestRead(t *testing.T) {
 		if got != c.want && (!isPrefix || !strings.HasPrefix(got, prefix)) {
 			t.Errorf("%s:\n got %s\nwant %s", c.name, got, c.want)
 		}
+	}
+}
+
+func TestURLLosesTheUpstreamsPrefix(t *testing.T) {
+	l, _ := NewList(Options{Index: index(), Upstream: &url.URL{Host: "lab.test", Path: "/rest/"}})
+	text := strings.Repeat("#\r\n", 50) + "/rest/lookup/id/A\r\n/lookup/id/B\r\n"
+	if err := l.Read(t.Context(), "f", iotest.OneByteReader(strings.NewReader(text))); err != nil {
+		t.Fatal(err)
+	}
+	if got, want := fmt.Sprint(l.Requests), "[{{f 51} /lookup/id/A } {{f 52} /lookup/id/B }]"; got != want {
+		t.Errorf("%s, want %s", got, want)
+	}
+}
+
+func TestProblemsAreSortedByFileAndLine(t *testing.T) {
+	problems := []Problem{{Position{"b", 1}, "x"}, {Position{"a", 10}, "y"},
+		{Position{"a", 10}, "x"}, {Position{"a", 9}, "z"}}
+	Sort(problems)
+	if got := fmt.Sprint(problems); got != "[a:9: z a:10: x a:10: y b:1: x]" {
+		t.Error(got)
 	}
 }
 

@@ -98,7 +98,6 @@ func signEdited(t *testing.T, p *publisher, old, replacement string) {
 }
 
 func TestBadPublicationsLeaveTheOldData(t *testing.T) {
-	skipIfShort(t)
 	type damage func(t *testing.T, p *publisher, f folder.File)
 
 	inCopy := func(change func([]byte) []byte) damage {
@@ -140,6 +139,9 @@ func TestBadPublicationsLeaveTheOldData(t *testing.T) {
 		}, "which is not a --public-key"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name != "changed manifest" && name != "changed time" && name != "huge file" {
+				skipIfShort(t)
+			}
 			synctest.Test(t, func(t *testing.T) {
 				p := newPublisher(t)
 				c := p.newReplica()
@@ -317,7 +319,6 @@ func TestResume(t *testing.T) {
 }
 
 func TestSeveralSources(t *testing.T) {
-	skipIfShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		p := newPublisher(t)
 		f := p.release(3)
@@ -376,7 +377,6 @@ func TestRetriesEnd(t *testing.T) {
 }
 
 func TestPublicationChangesDuringAPull(t *testing.T) {
-	skipIfShort(t)
 	for _, trigger := range []string{".json", ".zst"} {
 		p := newPublisher(t)
 		released := false
