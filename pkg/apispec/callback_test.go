@@ -11,7 +11,7 @@ func TestValidCallback(t *testing.T) {
 		strings.Repeat("a", 128): true, strings.Repeat("a", 129): false,
 		"": false, ".": false, "a.": false, ".a": false, "a..b": false, "1a": false, "a.1": false, "a b": false, "a-b": false,
 		"<script>": false, "a(": false, "a[0]": false, "é": false, "alert;": false, "a\n": false, "delete": false,
-		"typeof.x": false,
+		"typeof.x": false, "azAZ09": true, "0a": false, "9a": false, "a`": false, "a{": false, "a@": false, "a/": false,
 	} {
 		if got := ValidCallback(s); got != want {
 			t.Errorf("%q: %v", s, got)

@@ -42,6 +42,8 @@ func TestCanonical(t *testing.T) {
 			"/thing/homo%20sapiens/A?callback=x&content-type=text/xml",
 			"/thing/homo%20sapiens/A?redirect=no&mirror-avoid=x;Mirror-Prefer=y",
 			"/thing/homo%20sapiens/A.xml?redirect=content-type="}},
+		{"/thing/az@%5B/b", []string{"/thing/AZ@[/b"}},
+		{"/thing/z/%2500", []string{"/thing/Z/%2500"}},
 		{"/thing/a/b?trait=0", []string{"/thing/a/b?trait=0"}},
 		{"/thing/a", []string{"/thing/a", "/thing/A.xml"}},
 		{"/thing/a/b?division=plants&expand=1&kind=Gene",

@@ -28,6 +28,11 @@ func TestUTF8(t *testing.T) {
 			t.Errorf("%s: %q", name, got)
 		}
 	}
+	for saved, want := range map[string]string{"a\x00\x3D\xD8\x00\xDE": "a😀", "a\x00\x3D\xD8b\x00": "a\uFFFDb"} {
+		if got := string(UTF8([]byte(saved))); got != want {
+			t.Errorf("%q: %q", saved, got)
+		}
+	}
 	for _, odd := range []string{"", "{", "\xFF", "\xFF\xFE", "\xFF\xFE{", "{\x00\x3D\xD8"} {
 		UTF8([]byte(odd)) // does not panic
 	}

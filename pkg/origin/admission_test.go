@@ -11,6 +11,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/turns"
 )
 
 // busyModule has a blocking endpoint, a fast one, a canary and one with a long response.
@@ -124,4 +125,21 @@ func TestClientsTakeTurns(t *testing.T) {
 		close(leave)
 		synctest.Wait()
 	})
+}
+
+func TestRefusedRequestKeepsNoSlot(t *testing.T) {
+	cfg := Config{MaxConcurrent: 3, Budget: NewBudget(1)}
+	a, client := newAdmission(cfg, []apispec.Endpoint{{ID: "a"}, {ID: "b"}}), turns.Client{}
+
+	// An endpoint gets half of the slots, rounded up.
+	for i, id := range []string{"a", "a", "a", "b", "b", "b"} {
+		if a.enter(id, false, client) != (i < 2 || i == 3) {
+			t.Fatalf("request %d is judged wrongly", i)
+		}
+	}
+
+	a.leave("a", false, client)
+	if !a.enter("b", false, client) {
+		t.Error("the refused requests have kept the slots of their endpoint")
+	}
 }

@@ -55,6 +55,26 @@ func TestCheckParams(t *testing.T) {
 	}
 }
 
+func TestValuesOfABodyAreCountedOutsideItsStrings(t *testing.T) {
+	for separators, want := range map[int]bool{maxValues - 1: false, maxValues: true} {
+		if hasTooManyValues([]byte(`{"a,\",":`+strings.Repeat(",", separators-1))) != want {
+			t.Errorf("%d separators: want %v", separators, want)
+		}
+	}
+}
+
+func TestMessagesOfWrongValues(t *testing.T) {
+	for name, want := range map[string]string{
+		"format": "The format 'x' is not an understood encoding",
+		"mask":   "'x' is not an allowed value for masking",
+		"filter": "Unknown filter option 'x'",
+	} {
+		if err := checkValue(&apispec.Param{Name: name, Type: apispec.Enum}, "x"); err == nil || err.Error() != want {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
 func FuzzBody(f *testing.F) {
 	f.Add([]byte(`{"ids":["a"]}`))
 	f.Add([]byte(` null `))

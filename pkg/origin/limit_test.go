@@ -85,3 +85,41 @@ func TestLimits(t *testing.T) {
 		t.Errorf("logged %d warnings, want once a minute:\n%s", n, log.String())
 	}
 }
+
+func TestWhichRequestsOfAnEdgeAreWarnedOf(t *testing.T) {
+	now := time.Unix(1e9, 0)
+	keys, err := vouch.New([][]byte{[]byte("a key of the edges")})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var log bytes.Buffer
+	l := newLimiter(LimitConfig{Edges: []netip.Prefix{netip.MustParsePrefix("192.0.2.0/24")}, EdgeKeys: keys,
+		Now: func() time.Time { return now }}, slog.New(slog.NewTextHandler(&log, nil)))
+	signed := keys.Sign(netip.MustParseAddr("198.51.100.7"), now)
+
+	for i, c := range []struct {
+		later         time.Duration
+		target, agent string
+		fields        []string
+		isOwn, warns  bool
+	}{
+		{0, "/thing", probeAgent, nil, true, false},
+		{0, "/-/healthz", "", nil, true, false},
+		{0, "/.well-known/x", "", nil, true, false},
+		{0, "/openapi.json", "", nil, true, false},
+		{0, "/thing", "", []string{signed, signed}, false, true},
+		{59 * time.Second, "/thing", "", nil, true, false},
+		{time.Second, "/thing", "", nil, true, true},
+	} {
+		now = now.Add(c.later)
+		log.Reset()
+		r := httptest.NewRequest("GET", c.target, nil)
+		r.Header = http.Header{"User-Agent": {c.agent}, vouch.Field: c.fields}
+
+		client, isOwn := l.client(r)
+		if client.String() != "192.0.2.1" || isOwn != c.isOwn || (log.Len() > 0) != c.warns || r.Header[vouch.Field] != nil {
+			t.Errorf("request %d: %s, %v: %s", i, client, isOwn, &log)
+		}
+	}
+}

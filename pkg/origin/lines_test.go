@@ -20,6 +20,8 @@ import (
 	"time"
 	"unicode/utf16"
 
+	"github.com/klauspost/compress/zstd"
+
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
@@ -163,15 +165,18 @@ func TestLines(t *testing.T) {
 		status int
 		want   string // the entire body, or a substring of the error
 	}{
-		"line ends":                  {"a\nü b\n", nil, 200, two},
-		"no last line end":           {"a\nü b", nil, 200, two},
-		"line ends of Windows":       {"##x\r\na\r\n\r\nü b\r\n", nil, 200, two},
-		"a form's type":              {"a\nü b", []string{"Content-Type", "application/x-www-form-urlencoded"}, 200, two},
-		"a byte-order mark":          {"\ufeffa\nü b", nil, 200, two},
-		"UTF-16":                     {"\xff\xfe" + wide("a\r\nü b\r\n"), nil, 200, two},
-		"UTF-16, big end first":      {"\xfe\xff" + swapped(wide("a\nü b\n")), nil, 200, two},
-		"UTF-16 without a mark":      {wide("a\nü b\n"), nil, 200, two},
-		"gzip":                       {zipped("a\nü b\n"), []string{"Content-Encoding", "gzip"}, 200, two},
+		"line ends":             {"a\nü b\n", nil, 200, two},
+		"no last line end":      {"a\nü b", nil, 200, two},
+		"line ends of Windows":  {"##x\r\na\r\n\r\nü b\r\n", nil, 200, two},
+		"a form's type":         {"a\nü b", []string{"Content-Type", "application/x-www-form-urlencoded"}, 200, two},
+		"a byte-order mark":     {"\ufeffa\nü b", nil, 200, two},
+		"UTF-16":                {"\xff\xfe" + wide("a\r\nü b\r\n"), nil, 200, two},
+		"UTF-16, big end first": {"\xfe\xff" + swapped(wide("a\nü b\n")), nil, 200, two},
+		"UTF-16 without a mark": {wide("a\nü b\n"), nil, 200, two},
+		"gzip":                  {zipped("a\nü b\n"), []string{"Content-Encoding", "gzip"}, 200, two},
+		"no coding":             {"a\nü b\n", []string{"Content-Encoding", "Identity"}, 200, two},
+		"zstd": {string(zstd.EncodeTo(nil, []byte("a\nü b\n"))),
+			[]string{"Content-Encoding", "zstd"}, 200, two},
 		"gzip file":                  {zipped("a\nü b\n"), nil, 200, two},
 		"gzip file with gzip coding": {zipped(zipped("a\nü b\n")), []string{"Content-Encoding", "gzip"}, 200, two},
 		"an object":                  {`{"things": ["a", "ü b"]}`, nil, 200, two},

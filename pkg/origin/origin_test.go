@@ -68,6 +68,7 @@ func TestResponses(t *testing.T) {
 		{"a page by another method", "PUT", "/", "", []string{"Accept", "text/html"}, 200, apispec.HTML + text, "<html"},
 		{"unsupported method on unknown path", "PATCH", "/nothing", "", nil, 405, apispec.JSON, "use GET or POST"},
 		{"a query that is not text", "GET", "/thing/a?x=%FF", "", nil, 400, apispec.JSON, "Bad Request"},
+		{"a path that is not text", "GET", "/thing/%FF", "", nil, 400, apispec.JSON, "the path is not UTF-8"},
 		{"wrong method", "DELETE", "/thing/a", "", nil, 405, apispec.JSON, `use GET`},
 		{"wrong method of a page", "POST", "/openapi.json", "", nil, 405, apispec.JSON, `use GET`},
 		{"post", "POST", "/thing", `{"ids":["a"],"x":1}`, nil, 200, apispec.JSON, `{"fields":2,"limit":50}`},

@@ -72,6 +72,7 @@ func TestMetadataKeepsWhatItDependsOn(t *testing.T) {
 		arrival Arrival
 		want    string
 	}{
+		{ServicePath + "?type=version&mart=first&mart=second&type=registry", Arrival{}, "mart=first&type=version"},
 		{ServicePath, Arrival{}, ""},
 		{ServicePath + "?type=datasets&requestid=biomaRt&mart=m&dataset=d", Arrival{}, "mart=m&type=datasets"},
 		{ServicePath + "?type=filters&mart=m&dataset=d&virtualSchema=default", prefixed, "dataset=d&type=filters"},
@@ -107,6 +108,31 @@ func TestServicePaths(t *testing.T) {
 	}
 }
 
+func TestMovePort(t *testing.T) {
+	for _, c := range [][4]string{
+		{"x:80", ServicePath, "x", "/mart:80" + ServicePath},
+		{"x", ServicePath, "x", ServicePath},
+		{"x:80", "/info/ping", "x:80", "/info/ping"},
+	} {
+		if dataset, path := MovePort(c[0], c[1]); dataset != c[2] || path != c[3] {
+			t.Errorf("%q: %s %s", c, dataset, path)
+		}
+	}
+}
+
+func TestHeadGetsOnlyTheLengthOfAnError(t *testing.T) {
+	client := httptest.NewRecorder()
+	w := NewWriter(client, httptest.NewRequest("HEAD", ServicePath, nil))
+	w.WriteHeader(503)
+	w.Write([]byte(`{"error":`))
+	w.Write([]byte(`"busy"}`))
+	w.Finish()
+
+	if client.Code != 503 || client.Body.Len() > 0 || client.Header().Get("Content-Length") != "4" {
+		t.Errorf("%d %v %s", client.Code, client.Header(), client.Body)
+	}
+}
+
 func TestHundredThousandVersionedIDsFit(t *testing.T) {
 	ids := make([]string, 100_000)
 	for i := range ids {
@@ -125,6 +151,8 @@ func TestRequestsThatCannotBePassedOn(t *testing.T) {
 		"too long":   {"POST", ServicePath, formType, "query=" + strings.Repeat("<", MaxBytes)},
 		"UTF-8":      {"GET", ServicePath + "?type=filters&dataset=%FF", "", ""},
 		"multipart":  {"POST", ServicePath, multipartType, multipartForm(inDataset(""))[:70]},
+		"its form":   {"POST", ServicePath, formType, "query=a&x=" + strings.Repeat("a", MaxRequestBytes-9)},
+		"or dataset": {"GET", ServicePath + "?type=filters&dataset=" + strings.Repeat("a", 2*MaxValueBytes), "", ""},
 		"form field": {"POST", ServicePath, formType, "xml=1"},
 	} {
 		_, _, err := s.translate(Arrival{})
@@ -152,6 +180,9 @@ func TestWriter(t *testing.T) {
 		{400, "gzip", zipped.String(), "200 " + errorPrefix + "x <NOT> FOUND"},
 		{400, "zstd", string(zstd.EncodeTo(nil, []byte(refusal))), "200 " + errorPrefix + "x <NOT> FOUND"},
 		{400, "", `{"error":"Problem retrieving x"}`, "200 Problem retrieving x"},
+		{413, "", refusal, "200 " + errorPrefix + "x <NOT> FOUND"},
+		{404, "gzip", refusal, "404 Not Found"},
+		{429, "", "{}", "429 Too Many Requests"},
 		{503, "", refusal, "503 x <NOT> FOUND"},
 		{502, "", "<html>", "502 Bad Gateway"},
 	} {

@@ -235,6 +235,47 @@ func TestGateRefusesBeyondAFullQueue(t *testing.T) {
 	})
 }
 
+func TestReleasedWaitersStartAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var gate Gate
+		var started atomic.Int32
+		first, _ := gate.Enter(t.Context(), client(1))
+		for range Share + burstLimit + 9 {
+			go func() {
+				gate.Enter(t.Context(), client(1))
+				started.Add(1)
+			}()
+		}
+
+		synctest.Wait()
+		before := started.Load()
+		first.ReleaseWaiters()
+		synctest.Wait()
+
+		if before != Share+burstLimit-1 || started.Load() != before+10 {
+			t.Errorf("%d requests started, and then %d", before, started.Load())
+		}
+	})
+}
+
+// The baseline is 100 ms, so 130 ms are tolerated. 4 + 16 requests are running.
+func TestLimitFollowsTheResponseTime(t *testing.T) {
+	for milliseconds, want := range map[time.Duration]int{10: 36, 68: 34, 120: 32, 140: 14, 250: 6, 900: 0} {
+		var c capacity
+		now := time.Unix(0, 0)
+		for range baselineSamples {
+			c.observe(sample{began: now, ended: now.Add(100 * time.Millisecond)})
+		}
+		for range loadedSamples {
+			c.observe(sample{began: now, ended: now.Add(milliseconds * time.Millisecond), extra: 16})
+		}
+
+		if got := c.places(now.Add(10 * time.Second)); got != want || c.places(now.Add(11*time.Second)) != 0 {
+			t.Errorf("at %d ms: %d places, want %d", milliseconds, got, want)
+		}
+	}
+}
+
 // Such a server may be a mirror, which has some of the answers at once.
 func TestGateQueuesNobodyForAVerySlowServer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -2,6 +2,7 @@ package describe
 
 import (
 	"encoding/json"
+	"net/netip"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -44,6 +45,14 @@ func TestSchemas(t *testing.T) {
 		want   string
 	}{
 		"scalars":          {map[string]int{}, `{"type":"object","additionalProperties":{"type":"integer"}}`},
+		"an array":         {[2]uint64{}, `{"type":"array","items":{"type":"integer"}}`},
+		"a short number":   {float32(0), `{"type":"number"}`},
+		"own text or null": {new(netip.Addr), `{}`},
+		"embedded with a tag": {struct {
+			extra `json:"-"`
+			A     int `json:"a,string,omitempty"`
+			B     int `json:"b,omitempty,string"`
+		}{}, `{"type":"object","properties":{"a":{"type":"string"},"b":{"type":"string"}}}`},
 		"a list":           {[]string{}, `{"type":"array","items":{"type":"string"}}`},
 		"a list or null":   {new([]string), `{"type":["array","null"],"items":{"type":"string"}}`},
 		"elements or null": {[]**bool{}, `{"type":"array","items":{"type":["boolean","null"]}}`},

@@ -38,3 +38,20 @@ func TestNamesStayText(t *testing.T) {
 		t.Error("there is an example about a gene, but no gene")
 	}
 }
+
+func TestSubstitutionLiesInTheSecondCodon(t *testing.T) {
+	bodies := map[string]string{
+		"/map/cds/coding/5..5":            `{"mappings":[{"start":204,"end":204}]}`,
+		"/map/cds/unmapped/5..5":          `{"mappings":[]}`,
+		"/sequence/region/s/1:204..204:1": `{"seq":"C"}`,
+		"/sequence/region/s/1:100..100:1": `{"seq":"A"}`,
+	}
+
+	for transcript, want := range map[string]string{"coding": "203 204 C T", "unmapped": "99 100 A G"} {
+		v := Values{"species": "s", "sequence": "1", "start": "100", "protein": "p", "transcript": transcript}
+		v.addSubstitution(func(target string) []byte { return []byte(bodies[target]) })
+		if got := v["offset"] + " " + v["position"] + " " + v["ref"] + " " + v["alt"]; got != want {
+			t.Errorf("%s: %s, want %s", transcript, got, want)
+		}
+	}
+}

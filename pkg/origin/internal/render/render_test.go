@@ -44,6 +44,11 @@ func TestEncode(t *testing.T) {
 			"--- \n- \n  - 1\n  - 2\n- \n  - 3\n"},
 		{"repeated name", `{"b":1,"a":2,"b":[3],"a":4}`, "<opt>\n  <data a=\"4\">\n    <b>3</b>\n  </data>\n</opt>\n",
 			"--- \na: 4\nb: \n  - 3\n"},
+		{"names", `{".a":1,"-b":2,"9":3,"AZaz09_":4,"[{":5,"id":6,"key":7}`,
+			`<opt>` + "\n" + `  <data key="7" _-b="2" _.a="1" _9="3" AZaz09_="4" __="5" id="6" />` + "\n</opt>\n",
+			"--- \n-b: 2\n.a: 1\n9: 3\nAZaz09_: 4\n\"[{\": 5\nid: 6\nkey: 7\n"},
+		{"a scalar at the top", `"a\r\uffff<"`, "<opt data=\"a\r&lt;\" />\n", `--- "a\r\uffff<"` + "\n"},
+		{"booleans", `{"a":true,"b":false}`, "<opt>\n  <data a=\"1\" b=\"0\" />\n</opt>\n", "--- \na: 1\nb: 0\n"},
 		{"markup", `{"a":"<\"&\u0001>"}`, "<opt>\n  <data a=\"&lt;&quot;&amp;&gt;\" />\n</opt>\n",
 			"--- \na: \"<\\\"&\\x01>\"\n"},
 	} {

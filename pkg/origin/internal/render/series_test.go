@@ -98,6 +98,41 @@ func FuzzSeries(f *testing.F) {
 	})
 }
 
+func TestAnswersWithoutAValue(t *testing.T) {
+	empty, _ := seriesOf([]any{})
+	page := &ensembl.Stream{Length: 3, Write: func(_ context.Context, w io.Writer) error {
+		_, err := io.WriteString(w, "<a>")
+		return err
+	}}
+
+	for _, c := range []struct {
+		format string
+		answer ensembl.Answer
+		want   string // a part of the body, or the error
+	}{
+		{apispec.JSONP, ensembl.Answer{Series: empty}, "[]"},
+		{apispec.HTML, ensembl.Answer{Stream: page}, `<pre tabindex="0">&lt;a&gt;</pre>`},
+		{apispec.HTML, ensembl.Answer{}, `<span class="n">null</span>`},
+		{apispec.Plain, ensembl.Answer{}, "no text"},
+		{apispec.FASTA, ensembl.Answer{Value: 1}, "no text"},
+	} {
+		req := apispec.Request{Endpoint: &apispec.Endpoint{Method: "GET", Path: "/a"}, Format: c.format}
+		text, err := Body(req, c.answer)
+		got := bytes.NewBuffer(text)
+		if Incremental(c.format, c.answer) {
+			got.Reset()
+			err = Write(t.Context(), got, req, c.answer)
+		}
+		if err != nil {
+			got.WriteString(err.Error())
+		}
+
+		if !strings.Contains(got.String(), c.want) || strings.HasSuffix(got.String(), ");") {
+			t.Errorf("%s: %s, want %s", c.format, got, c.want)
+		}
+	}
+}
+
 // In every format, a LongText renders like the equivalent plain value.
 func TestLongText(t *testing.T) {
 	type value struct {

@@ -1,0 +1,50 @@
+package describe
+
+import (
+	"strings"
+	"testing"
+
+	"mirrornet/pkg/apispec"
+)
+
+func TestDocumentsOfferOnlyWhatWorks(t *testing.T) {
+	for _, c := range []struct {
+		release, unavailable string
+		noData               bool
+		want                 string
+	}{
+		{"115", "", false, "listed release link summary"},
+		{apispec.NoRelease, "", true, "listed no-data"},
+		{"115", "It needs local data.", false, "release summary"},
+	} {
+		e := apispec.Endpoint{ID: "x", Method: "GET", Path: "/x", Formats: []string{apispec.JSON, apispec.XML},
+			NoData: c.noData, Unavailable: c.unavailable, Examples: []apispec.Example{{Target: "/x", ContentType: apispec.XML}}}
+		catalogue := &apispec.Catalogue{Release: c.release, Endpoints: []apispec.Endpoint{e}}
+		page, _ := EndpointPage("", "", "", &e)
+		home, document := HomePage("", catalogue), OpenAPI(catalogue, nil)
+
+		var got []string
+		note := func(name string, text []byte, part string) {
+			if strings.Contains(string(text), part) {
+				got = append(got, name)
+			}
+		}
+		note("listed", home, "/documentation/info/x")
+		note("release", home, ", release ")
+		note("link", page, `href="/x?`)
+		note("summary", document, "Ensembl release")
+		note("no-data", document, "x-no-data")
+
+		if strings.Join(got, " ") != c.want {
+			t.Errorf("%+v: %v", c, got)
+		}
+	}
+}
+
+func TestOnlyFiniteNumbersAreTyped(t *testing.T) {
+	for text, want := range map[string]any{"1.5": 1.5, "NaN": "NaN", "Inf": "Inf", "x": "x"} {
+		if got := typedValue(apispec.Param{Type: apispec.Float}, text); got != want {
+			t.Errorf("%s: %#v", text, got)
+		}
+	}
+}
