@@ -39,7 +39,9 @@ func broken(old, new map[string]*types.Package) (problems []string) {
 			problems = append(problems, short+": the package is gone")
 			continue
 		}
-		for _, change := range apidiff.Changes(old[path], withMovedTypes(p, old, new)).Changes {
+
+		before, now := withMovedTypes(old[path], old, old), withMovedTypes(p, old, new)
+		for _, change := range apidiff.Changes(before, now).Changes {
 			if !change.Compatible {
 				problems = append(problems, short+": "+change.Message)
 			}
@@ -109,6 +111,13 @@ func TestBroken(t *testing.T) {
 			}
 		})
 	}
+
+	t.Run("an alias of an internal type loses a field", func(t *testing.T) {
+		old, new := checked(t, moved, topology), checked(t, moved, change(topology, "Node string;", ""))
+		if got := broken(old, new); !slices.Equal(got, []string{"pkg/edge: Member.Node: removed"}) {
+			t.Errorf("got %q", got)
+		}
+	})
 }
 
 // checked type-checks package edge, and the package that it may import.

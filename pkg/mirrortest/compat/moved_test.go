@@ -3,6 +3,8 @@ package compat_test
 import (
 	"go/token"
 	"go/types"
+	"maps"
+	"slices"
 	"strings"
 )
 
@@ -20,12 +22,9 @@ func nameOf(t *types.Named) typeName {
 // alias. apidiff compares types by package and name, so it would report every moved type as changed.
 func withMovedTypes(p *types.Package, old, new map[string]*types.Package) *types.Package {
 	released := map[typeName]typeName{}
-	for path, before := range old {
-		for _, name := range before.Scope().Names() {
-			if declared, ok := before.Scope().Lookup(name).(*types.TypeName); !ok || !declared.Exported() || declared.IsAlias() {
-				continue
-			}
-			if new[path] == nil {
+	for _, path := range slices.Sorted(maps.Keys(old)) {
+		for _, name := range old[path].Scope().Names() {
+			if new[path] == nil || !isPublicName(old[path].Scope().Lookup(name)) {
 				continue
 			}
 			now, ok := new[path].Scope().Lookup(name).(*types.TypeName)
@@ -45,6 +44,17 @@ func withMovedTypes(p *types.Package, old, new map[string]*types.Package) *types
 	c := &copier{released: released, packages: map[string]*types.Package{}, named: map[typeName]*types.Named{},
 		params: map[*types.TypeParam]*types.TypeParam{}}
 	return c.copyPackage(p)
+}
+
+// isPublicName reports whether o declares an exported type, or is the alias by which programs know an internal one.
+func isPublicName(o types.Object) bool {
+	declared, isType := o.(*types.TypeName)
+	if !isType || !declared.Exported() {
+		return false
+	}
+
+	target, isNamed := types.Unalias(declared.Type()).(*types.Named)
+	return !declared.IsAlias() || (isNamed && strings.Contains(nameOf(target).path, "/internal/"))
 }
 
 // copier copies the types of this module, and moves some of them to other packages.
