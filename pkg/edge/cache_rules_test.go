@@ -1,6 +1,7 @@
 package edge_test
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -281,4 +282,24 @@ func TestMirrorsBatchMustNotLoseResults(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestRelayedEventStreamEndsAtShutdown(t *testing.T) {
+	events := roundTripper(func(out *http.Request) (*http.Response, error) {
+		body, source := io.Pipe()
+		context.AfterFunc(out.Context(), func() { source.CloseWithError(io.ErrUnexpectedEOF) })
+
+		return &http.Response{StatusCode: 200, Header: http.Header{"Content-Type": {"text/event-stream"}},
+			ContentLength: -1, Body: io.NopCloser(io.MultiReader(strings.NewReader("data: 1\n\n"), body))}, nil
+	})
+
+	withCacheRig(t, func(r *cacheRig) {
+		began := time.Now()
+		time.AfterFunc(time.Second, r.edge.EndStreams)
+
+		w := r.request("POST", "/events", "")
+		if took := time.Since(began).Round(time.Second); w.Body.String() != "data: 1\n\n" || took != time.Second {
+			r.t.Errorf("got %q after %s", w.Body, took)
+		}
+	}, plainMode, func(c *edge.Config) { c.Transport = events })
 }

@@ -159,3 +159,19 @@ func TestUnreadableFolderDropsLastingResponses(t *testing.T) {
 		t.Errorf("got %+v, want a confirmation with a warning", r)
 	}
 }
+
+// A disk outlives memcached, so only the state folder makes up for a disk whose log lacks the purge.
+func TestDiskWithAnOutdatedLog(t *testing.T) {
+	for failure, confirmed := range map[error]bool{nil: true, io.ErrShortWrite: false} {
+		folder, d := new(sharedParts), &diskTier{blobs: map[string][]byte{}}
+		log := purge.NewLog(purge.LogConfig{Node: "a"})
+		archive := purge.OpenArchive(t.Context(), purge.ArchiveConfig{Log: log, Folder: folder, Cache: new(sharedParts),
+			Disk: d, Logger: slog.New(slog.DiscardHandler)})
+
+		folder.err, d.readOnly = failure, true
+		r := purge.New(purge.Config{Log: log, Archive: archive}).Purge(t.Context(), tags("x"))
+		if r.Complete() != confirmed || (r.Nodes[0].Detail == "") != confirmed {
+			t.Errorf("the folder's error is %v: got %+v", failure, r)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package httpcache_test
 
 import (
+	"strconv"
 	"testing"
 	"time"
 
@@ -86,4 +87,45 @@ func TestKeysOfDatasets(t *testing.T) {
 	if got := httpcache.KeyIn("old", ""); got != "" {
 		t.Errorf("a request without a key gets %q", got)
 	}
+}
+
+func TestVariantIsExportedOnlyWithItsIndex(t *testing.T) {
+	withRig(t, func(r *rig) {
+		variant := "key\n" + strconv.FormatInt(time.Now().UnixNano(), 36) + "\nA=1:1;"
+		exported := func() int {
+			entries, _ := r.Export(r.settings.Store).Get(r.t.Context(), variant)
+			return len(entries)
+		}
+
+		r.fetch(r.request("A: 1"), reply(200, minute+"|Vary: A", "a"))
+		r.expect("with its index", exported(), 2)
+
+		time.Sleep(time.Second)
+		r.fetch(r.request("A: 2"), reply(200, minute+"|Vary: B", "b"))
+		r.expect("with another index", exported(), 0)
+
+		r.settings.Store.Delete(r.t.Context(), "key")
+		r.expect("without an index", exported(), 0)
+	})
+}
+
+func TestValidationThatNamesACoding(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.fetch(r.request(""), reply(200, tagged, "body"))
+		time.Sleep(time.Minute)
+
+		p := r.request("")
+		p.Header.Set("Accept-Encoding", "gzip")
+		res, _ := r.fetch(p, reply(304, minute+`|Etag: "1-gzip"|Content-Encoding: gzip`, ""))
+		r.expect("tag and coding", res.Entry.Header.Get("Etag")+res.Entry.Header.Get("Content-Encoding"), `"1"`)
+		r.expect("stored", r.stored(""), "fresh 200 body")
+	})
+}
+
+func TestCleartextLosesEachCredential(t *testing.T) {
+	withRig(t, func(r *rig) {
+		for lines, want := range map[string]bool{"Accept: a": true, "Cookie: a": false, "Authorization: a": false} {
+			r.expect(lines, (&httpcache.Request{Header: header(lines)}).KeepsCredentials(r.source), want)
+		}
+	})
 }

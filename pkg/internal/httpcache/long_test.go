@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/store"
 )
@@ -147,4 +148,42 @@ func TestHostsShareAFileUntilItIsReplaced(t *testing.T) {
 		r.fetch(at("a"), reply(200, minute, "again"))
 		r.expect("after an invalidation of one key", summary(r.Peek(r.t.Context(), at("a"))), "200 again")
 	})
+}
+
+func TestLongestBodyInAFile(t *testing.T) {
+	for body, want := range map[string]string{"1234": "fresh 200 1234", "12345": "none"} {
+		withRig(t, func(r *rig) {
+			r.addDisk()
+			r.settings.MaxObject = 4
+
+			res, _ := r.fetch(r.request(""), reply(200, inFile, body))
+			defer res.Close()
+			r.expect(body, r.stored(""), want)
+		})
+	}
+}
+
+func TestInvalidationDuringADownload(t *testing.T) {
+	withRig(t, func(r *rig) {
+		res, _ := r.fetch(r.request(""), streamed(minute, "old", io.EOF))
+		r.Invalidate(r.t.Context(), "key")
+
+		res, _ = res.Buffer(r.t.Context())
+		defer res.Close()
+		synctest.Wait()
+		r.expect("response", summary(res.Response), "200 old")
+		r.expect("stored", r.stored(""), "none")
+	})
+}
+
+func TestShortBodyThatBreaksOff(t *testing.T) {
+	for after, want := range map[time.Duration]error{time.Second: httpcache.ErrTruncated, time.Minute: fetch.ErrTime} {
+		withRig(t, func(r *rig) {
+			resp, source := arriving(minute, 3)
+			time.AfterFunc(after, func() { source.CloseWithError(io.ErrUnexpectedEOF) })
+
+			_, err := r.fetch(r.request(""), resp)
+			r.expect("error", err, want)
+		})
+	}
 }

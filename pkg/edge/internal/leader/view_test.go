@@ -319,3 +319,42 @@ func TestOrderOfReleases(t *testing.T) {
 		}
 	}
 }
+
+func TestLeadingOriginWithoutARelease(t *testing.T) {
+	for title, want := range map[string]string{"test": "115", "another API": ""} {
+		v := viewOf(0, versionOf(t, "115", ""))
+		v.event.now = time.Unix(1, 0)
+
+		o := &v.event.origins[0]
+		o.polled = v.event.now
+		o.version = versionOf(t, "", "", func(c *apispec.Catalogue) { c.Title, c.Fingerprints = title, nil })
+
+		s, _ := step(v.state, v.event)
+		o.polled = o.polled.Add(rollbackDelay)
+		s, _ = step(s, v.event)
+		if s.Data.Release != want {
+			t.Errorf("%s: the node serves the release %q", title, s.Data.Release)
+		}
+	}
+}
+
+func TestMissGivesTheLeadToAPreferredReplica(t *testing.T) {
+	v := viewOf(1, versionOf(t, "115", "human=2", publishedAs(2)), versionOf(t, "115", "human=1", publishedAs(1)),
+		versionOf(t, "115", "human=2", publishedAs(2)))
+	v.origins[0].reachable = false
+
+	for name, want := range map[string]string{"a": "true false", "b": "false false", "c": "false true"} {
+		if got := fmt.Sprint(v.mayLeadForMiss(name)); got != want {
+			t.Errorf("%s leads now, or if the leading origin is away: got %s, want %s", name, got, want)
+		}
+	}
+}
+
+func TestCatalogueWithoutAReleaseMatchesAnyResponse(t *testing.T) {
+	unnamed := versionOf(t, "", "", func(c *apispec.Catalogue) { c.Fingerprints = nil })
+	v, h := viewOf(0, unnamed, unnamed), http.Header{apispec.ReleaseField: {"115"}}
+
+	if v.judge(v, fetch.Source{Name: "b"}, h, true) != Expected || !unnamed.mayHaveProduced(labelOf(h)) {
+		t.Error("a response with a release counts as other data")
+	}
+}
