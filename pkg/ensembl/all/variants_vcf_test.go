@@ -12,13 +12,13 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/tabix"
+	"mirrornet/pkg/origin"
 )
 
 // vcfBases has one gene, from 1001 to 1300.
@@ -94,12 +94,7 @@ func (g *vcfGenome) open() *genomedb.Registry {
 }
 
 func (g *vcfGenome) serve() http.Handler {
-	whole := ensembl.Module{Name: "all"}
-	for _, m := range all.Modules() {
-		whole.Endpoints = append(whole.Endpoints, m.Endpoints...)
-	}
-
-	h := goldentest.Serve(g.t, whole, g.open())
+	h := newOrigin(g.t, origin.Config{Modules: all.Modules(), Genome: g.open()})
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		r.Header.Set("Content-Type", "application/json")
 		h.ServeHTTP(w, r)
