@@ -127,20 +127,31 @@ func (g *genotypes) readPart(ctx context.Context, r *cohort.Reader, source cohor
 				return err
 			}
 		}
-		v := known.Match(rec, source.Collection.StrictNameMatch)
-		if v == nil && len(known) > 0 && !source.Collection.UseAsSource {
-			return nil // like the Perl server, trust the database wherever it has variants
-		}
-		if v == nil {
-			v = cohort.Novel(rec)
-		}
+
 		edits := make([]*edit, 1+len(rec.Alts)) // by allele index
-		for i, allele := range cohort.Alleles(v, rec) {
-			if e := g.ref.newEdit(part, v, allele); e != nil {
+		trusted := false
+		for i := range rec.Alts {
+			// Each allele may belong to another known variant.
+			single := *rec
+			single.Alts = rec.Alts[i : i+1]
+
+			v := known.Match(&single, source.Collection.StrictNameMatch)
+			if v == nil && len(known) > 0 && !source.Collection.UseAsSource {
+				continue // like the Perl server, trust the database wherever it has variants
+			}
+			if v == nil {
+				v = cohort.Novel(rec)
+			}
+
+			trusted = true
+			if e := g.ref.newEdit(part, v, cohort.Alleles(v, &single)[0]); e != nil {
 				edits[1+i], g.variants[change{e.from + 1, g.ref.cds[e.from:e.to], e.bases}.String()] = e, v
 			}
 		}
-		g.addCalls(rec, edits, columns)
+
+		if trusted {
+			g.addCalls(rec, edits, columns)
+		}
 		return nil
 	})
 }

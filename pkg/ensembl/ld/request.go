@@ -126,7 +126,10 @@ func (r *request) variants(ctx context.Context, names ...string) (list []variant
 		if len(at) == 0 {
 			return nil, ensembl.BadRequest("Could not retrieve a variation feature.")
 		}
-		if len(at) > 1 {
+
+		// A variant that has one record per alternative allele has several mappings at one place.
+		elsewhere := func(m variation.Mapping) bool { return m.On.ID != at[0].On.ID || m.Start != at[0].Start }
+		if slices.ContainsFunc(at, elsewhere) {
 			return nil, ensembl.BadRequest("Variant maps more than once to the genome.")
 		}
 		list = append(list, variant{k.Name, &at[0]})

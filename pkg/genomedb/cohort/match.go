@@ -31,17 +31,25 @@ func (r *Reader) Known(ctx context.Context, s assembly.Slice) (Known, error) {
 	})
 }
 
-// Match returns the variant that has one of a record's IDs if byName is set, or else one of its alleles. It returns nil
-// if no variant matches.
-func (k Known) Match(rec *vcf.Record, byName bool) *variation.Variant {
+// Match returns the variant that has one of a record's IDs if byName is set, or else one of its alleles. Among several,
+// it prefers the one with the record's earliest alternative allele. It returns nil if no variant matches.
+func (k Known) Match(rec *vcf.Record, byName bool) (best *variation.Variant) {
+	earliest := len(rec.Alts)
 	for _, v := range slices.Concat(k[int64(rec.Position)], k[int64(rec.Position)+1]) {
-		sameName := byName && slices.ContainsFunc(rec.IDs, func(id string) bool { return v.Name == id || v.Name == "ss"+id })
-		sameAllele := !byName && cmp.Or(Alleles(v, rec)...) != ""
-		if sameName || sameAllele {
-			return v
+		isName := func(id string) bool { return v.Name == id || v.Name == "ss"+id }
+		if byName && !slices.ContainsFunc(rec.IDs, isName) {
+			continue
+		}
+
+		i := slices.IndexFunc(Alleles(v, rec), func(allele string) bool { return allele != "" })
+		switch {
+		case i >= 0 && i < earliest:
+			best, earliest = v, i
+		case byName && best == nil:
+			best = v
 		}
 	}
-	return nil
+	return best
 }
 
 // Alleles translates rec.Alts to v's alleles on the forward strand. A deletion is "-". An allele that v lacks is "".
