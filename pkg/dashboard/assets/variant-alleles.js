@@ -8,13 +8,15 @@ const whole = (v) => (typeof v === 'string' ? v : text(v));
 const listOf = (v) => [v].flat().map(whole).filter(Boolean);
 const distinct = (list) => [...new Set(list)];
 
-const complements = {A: 'T', C: 'G', G: 'C', T: 'A', N: 'N'};
+// The IUPAC codes and their complements.
+const codes = 'ACGTMRWSYKVHDBN';
+const complements = 'TGCAKYWSRMBDHVN';
 
 // forward returns an allele on the forward strand. It is '' for no bases. A description, such as (CA)12, stays.
 function forward(allele, strand) {
   if (allele === '-') return '';
-  if (!(number(strand) < 0) || /[^ACGTN]/.test(allele)) return allele;
-  return Array.from(allele, (base) => complements[base])
+  if (!(number(strand) < 0) || /[^ACGTMRWSYKVHDBN]/.test(allele)) return allele;
+  return Array.from(allele, (base) => complements[codes.indexOf(base)])
     .reverse()
     .join('');
 }

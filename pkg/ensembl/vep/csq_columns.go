@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"mirrornet/pkg/effect"
-	"mirrornet/pkg/ensembl/internal/spelling"
 	"mirrornet/pkg/genomedb/annotation"
 	"mirrornet/pkg/internal/vcffreq"
 )
@@ -232,7 +231,7 @@ func (r *row) on() *effect.Consequence {
 
 // forwardAllele returns the allele on the forward strand, as the column ALT has it.
 func (r *row) forwardAllele() string {
-	if text := r.common.Allele; r.variant.strand >= 0 || text == "-" || !spelling.IsBases(text) {
+	if text := r.common.Allele; r.variant.strand >= 0 || text == "-" || !isNucleotides(strings.ToUpper(text)) {
 		return text
 	}
 	return forward(r.common.Allele, -1)

@@ -128,6 +128,8 @@ func TestVCFFromOtherInput(t *testing.T) {
 	for _, c := range []struct{ path, input, want, info string }{
 		{"region", "7 43810 . C A", "7 43810 . C A", "CSQ=A|"},
 		{"region", "7 43810 43810 G/T - name", "7 43810 name C A", "CSQ=A|"},
+		{"region", "7 43810 43810 G/Y -", "7 43810 . C R", "CSQ=R|"},
+		{"region", "7 43810 43811 TG/KA -", "7 43810 . CA TM", "CSQ=TM|"},
 		{"region", `{"chrom": "7", "pos": 43810, "ref": "C", "alt": "A"}`, "7 43810 . C A", "CSQ=A|"},
 		{"region", `{"variants": ["7 43810 43810 C/A"]}`, "7 43810 . C A", "VEP_INPUT=7_43810_43810_C/A;CSQ="},
 		{"region", "7 43811 44000 DEL", "7 43810 . C <DEL>", "END=44000;"},

@@ -23,6 +23,9 @@ func (v *variant) state(ref string) { v.stated = statedRef{start: v.Start, bases
 // ambiguityCodes are the IUPAC codes for a choice of two or three bases.
 const ambiguityCodes = "BDHKMRSVWY"
 
+// isNucleotides reports whether an allele in upper case has only bases, ambiguity codes and dashes.
+func isNucleotides(allele string) bool { return strings.Trim(allele, "ACGTN-"+ambiguityCodes) == "" }
+
 // checkAlleles reports whether alleles in upper case are bases. If not, it refuses the variant.
 func (r *reader) checkAlleles(v *variant, ref string, alts []string) bool {
 	if ref == "" || ref == "." {

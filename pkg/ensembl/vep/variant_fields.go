@@ -63,7 +63,7 @@ func (v *variant) inVCF(genome *window) (place int, ref string, alts []string) {
 	all := strings.Split(v.alleles, "/")
 	same, first := true, true
 	for i, a := range all {
-		if strings.Trim(a, "ACGTN-") == "" {
+		if isNucleotides(a) {
 			all[i] = forward(a, v.strand)
 		}
 		same = same && len(all[i]) == len(all[0])

@@ -112,6 +112,9 @@ func TestLayouts(t *testing.T) {
 			{Query{Variant: variant(3, "A", "C")}, missense, ""},
 			{Query{Variant: variant(2, "", "C")}, missense, ""},
 		}},
+		{"AncestralAllele:", ">7\nYk-\n", unindexed, []lookup{
+			{Query{Variant: variant(1, "CG", ""), Reverse: true}, missense, "aa=mR"},
+		}},
 		{"AncestralAllele:", ">chr8\nACGT\n", unindexed, []lookup{{snv, missense, "aa=?"}}},
 		{"LOEUF:", "gene\tgene_id\ttranscript\tlof.oe_ci.upper\nABC\tENSG1\tENST1\t0.75\nABC\tENSG1\tENST2\t0.25\n" +
 			"ABC\tENSG1\tENST3\tNA\n", unindexed, []lookup{

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/genome"
 	"mirrornet/pkg/genomedb/fasta"
 )
 
@@ -73,14 +74,9 @@ func (s *Source) letters(q Query) ([]Row, error) {
 
 		text := found.Seq
 		if q.Reverse {
-			reversed := []byte(complements.Replace(text))
-			slices.Reverse(reversed)
-			text = string(reversed)
+			text = string(genome.ReverseComplement([]byte(text))) // it keeps the case, which tells the confidence
 		}
 		return []Row{{table: t, cells: []string{text}, alts: 1}}, nil
 	}
 	return []Row{{table: s.tables[0], cells: []string{"?"}, alts: 1}}, nil
 }
-
-// complements keeps the case, which tells the confidence of an ancestral allele.
-var complements = strings.NewReplacer("A", "T", "C", "G", "G", "C", "T", "A", "a", "t", "c", "g", "g", "c", "t", "a")
