@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/genome"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/annotation"
+	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/hgvs"
 )
 
@@ -115,7 +116,7 @@ func (r *reader) onSequence(ctx context.Context, in hgvs.Input) ([]*variant, err
 	if bases.err != nil || err != nil {
 		return nil, cmp.Or(bases.err, err)
 	}
-	if int64(found.End) > on.Length {
+	if reachesPastEnd(in.Name, found.Variant, 1, on) {
 		return nil, contradiction("%s has %d bases in %s. Write a position before its end", on.Name, on.Length, r.version)
 	}
 
@@ -124,6 +125,16 @@ func (r *reader) onSequence(ctx context.Context, in hgvs.Input) ([]*variant, err
 		return nil, err
 	}
 	return []*variant{v}, r.checkProteinNearby(ctx, in.Protein, v, found.Variant, bases)
+}
+
+// reachesPastEnd reports whether a name covers positions after the last base of its sequence. Package effect cannot
+// tell, because it does not know the length.
+func reachesPastEnd(name hgvs.Name, found effect.Variant, strand int, on *assembly.Sequence) bool {
+	end := found.End
+	if name.Type == hgvs.Duplication && strand > 0 { // the copy is inserted before the original
+		end += len(found.Alt)
+	}
+	return int64(end) > on.Length
 }
 
 // onTranscripts resolves a c., n. or p. name on the first transcript that matches. With ambiguous_hgvs it uses all
@@ -197,7 +208,16 @@ func (r *reader) onOneTranscript(ctx context.Context, in hgvs.Input, ref *hgvsRe
 		return nil, cmp.Or(bases.err, err)
 	}
 
+	on, err := r.assembly.Find(ctx, t.Sequence, nil)
+	if err != nil {
+		return nil, err
+	}
+
 	for _, f := range found {
+		if on != nil && reachesPastEnd(in.Name, f.Variant, t.Strand, on) {
+			return nil, contradiction("The name reaches past the end of the sequence of %s", t.ID)
+		}
+
 		v := r.located(in.Text, t.Sequence, t.Strand, f, doubts)
 		if r.namesOnly && ref.gene && !ensemblAccession.MatchString(ref.name) { // as the Perl server does
 			v.warn(ambiguousInput, "Possible invalid use of gene or protein identifier '%s' as HGVS reference; "+
