@@ -23,10 +23,19 @@ func (s *site) readSplice() {
 	p := s.p
 	s.splice.exon = p.exonNear(Range{s.low, s.high})
 	first := max(p.exons.search(s.low-3), 1)
+
+	// A long allele has many segments, so each is compared only with the introns near it. No term reaches further from
+	// an intron than the tract is long.
+	reach := 17 + max(s.v.Moved, -s.v.Moved)
 	for r := range s.changed {
+		for first < len(p.exons) && p.exons[first].Start+reach < r.Start {
+			first++
+		}
+		high := min(s.high, r.End+reach)
+
 		// If several segments change, the last one decides, as in VEP.
 		s.splice.region = false
-		for i := first; i < len(p.exons) && p.exons[i-1].End-2 <= s.high; i++ {
+		for i := first; i < len(p.exons) && p.exons[i-1].End-2 <= high; i++ {
 			in := p.exons.intron(i)
 			if !isSpliced(in) {
 				s.splice.short = s.splice.short || (in.Start <= in.End && overlaps(r, in))
