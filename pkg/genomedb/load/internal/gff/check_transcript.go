@@ -226,7 +226,8 @@ func (s *splicer) contradictsExonRows(transcript *Transcript) bool {
 	}
 
 	if len(transcript.Exons) < len(s.exons) {
-		return true
+		// Without parts, the transcript's own rows stand for exons. They may touch, as at the origin of a circle.
+		return s.draft.hasParts() || firstOverlap(s.exons) > 0
 	}
 
 	exons := mergeBlocks(sortParts(slices.Clone(s.exons)))
