@@ -23,11 +23,14 @@ test-all: go-version ## every test whole, with the race detector, browsers, data
 tools:
 	@.ci/tools
 
-compiled: # compilers use less CPU time with one thread each and without garbage collection
-	@$(TIMED) GOGC=off GOMEMLIMIT=1GiB go list -toolexec 'env GOMAXPROCS=1' -export -test -deps $(call suite,quick) >/dev/null
+# Compilers and linkers use less CPU time with one thread each and without garbage collection.
+THRIFTY_TOOLS = -toolexec 'env GOMAXPROCS=1 GOGC=off GOMEMLIMIT=1GiB'
 
-quick: tools compiled # fewer garbage collections speed up the linker and the tests
-	@$(TIMED) GOGC=300 go test -short -vet=off -p 4 $(call suite,quick)
+compiled:
+	@$(TIMED) go list $(THRIFTY_TOOLS) -export -test -deps $(call suite,quick) >/dev/null
+
+quick: tools compiled # fewer garbage collections speed up the tests
+	@$(TIMED) GOGC=300 go test $(THRIFTY_TOOLS) -short -vet=off -p 4 $(call suite,quick)
 
 formatted:
 	@unformatted=$$(gofmt -l cmd pkg .ci); test -z "$$unformatted" || { echo "gofmt wants: $$unformatted"; exit 1; }
