@@ -183,6 +183,24 @@ func TestWholeBatchesOutlastAFailingDatabase(t *testing.T) {
 	}
 }
 
+func TestUnchangedBatchIsRenewed(t *testing.T) {
+	var later func()
+	withMirror(t, standin.Config{}, func(c *Config) { later = expire(c) }, func(m *mirrored) {
+		post := func() string {
+			w := m.send(m.Context(), http.MethodPost, "/vep/human/region", `{"variants":["A","B"]}`)
+			return w.Header().Get("Cache-Status")
+		}
+
+		post()
+		later()
+		m.transport.CheckRelease(m.Context())
+
+		if got := post(); got != "origin; fwd=stale; fwd-status=200; stored" {
+			m.Errorf("Cache-Status: %s", got)
+		}
+	})
+}
+
 func TestDoubtfulResponseDoesNotReplaceAnAnswer(t *testing.T) {
 	for _, fault := range []*standin.Fault{standin.SpeciesError, standin.PerlError, standin.MaintenancePage,
 		{Status: http.StatusOK, ContentType: "application/json", Body: "null"}} {

@@ -326,3 +326,14 @@ func TestRemove(t *testing.T) {
 		}
 	}
 }
+
+func TestRemoveSeveralSpecies(t *testing.T) {
+	dir := newFolder(t)
+	dumps := tinyDumps(t, tinyGenes, "homo_sapiens_core_115_1", "mus_musculus_core_115_1", "danio_rerio_core_115_1")
+	mustLoad(t, load.Config{DB: dir, From: dumps})
+
+	_, err := load.Remove(t.Context(), load.RemoveConfig{DB: dir, Names: []string{"homo_sapiens", "danio_rerio"}})
+	if left := databaseNames(tidyManifest(t, dir)); err != nil || left != "mus_musculus_core_115_1" {
+		t.Errorf("the folder has %s (%v)", left, err)
+	}
+}
