@@ -106,7 +106,7 @@ func TestSubstituteOfAnEndpoint(t *testing.T) {
 			server.bodies["/table/a"] = "[7]"
 			time.Sleep(10*time.Minute - 1)
 			before := ask(h, "/table/a").Body.String()
-			time.Sleep(1)
+			time.Sleep(time.Nanosecond)
 			if after := ask(h, "/table/a").Body.String(); (before == "[1]") != c.isRemembered || after != "[7]" {
 				t.Errorf("%+v: %s, then %s", c, before, after)
 			}

@@ -157,7 +157,7 @@ func TestUselessPostsSuspendCombining(t *testing.T) {
 			if posts.limit(j) != 1 {
 				t.Fatalf("the suspension is shorter than %d s", seconds)
 			}
-			time.Sleep(1)
+			time.Sleep(time.Nanosecond)
 		}
 	})
 }

@@ -14,7 +14,7 @@ func TestExpiredResponseIsKeptForEightDays(t *testing.T) {
 
 		time.Sleep(time.Minute + 8*24*time.Hour - 1)
 		r.expect("just before", r.stored(""), "stale 200 body")
-		time.Sleep(1)
+		time.Sleep(time.Nanosecond)
 		r.expect("afterwards", r.stored(""), "none")
 	})
 }
@@ -47,7 +47,7 @@ func TestWhenCompressionIsRequested(t *testing.T) {
 
 		time.Sleep(10*time.Minute - 1)
 		r.expect("within ten minutes", r.AcceptEncoding("/a"), "")
-		time.Sleep(1)
+		time.Sleep(time.Nanosecond)
 		r.expect("after ten minutes", r.AcceptEncoding("/a"), compressed)
 	})
 }

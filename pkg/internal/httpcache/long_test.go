@@ -95,8 +95,12 @@ func TestDownloadThatNeedsValidation(t *testing.T) {
 			defer first.Close()
 
 			second, err := r.fetch(r.request(""), reply(status, "", ""), reply(200, "", "new"))
+			if err != nil {
+				r.t.Fatal(err)
+			}
 			defer second.Close()
-			r.expect("error and sharing", []any{err, second.Collapsed}, []any{nil, shared})
+
+			r.expect("sharing", second.Collapsed, shared)
 			r.expect("validator", r.asked[0].Get("If-None-Match"), `"1"`)
 		})
 	}

@@ -228,10 +228,10 @@ func TestResumingABrokenDownload(t *testing.T) {
 			p.Body = []byte("{}")
 			res, _ := r.fetch(p, append(script, rangeOf(tagged, 4, 9))...)
 			res, err := res.Buffer(r.t.Context())
+			r.expect("failed", err != nil, c.want == "none")
 			defer res.Close()
 
 			r.expect("response", summary(res.Response), c.want)
-			r.expect("failed", err != nil, c.want == "none")
 			r.expect("requests", len(r.asked), c.requests)
 		})
 	}
