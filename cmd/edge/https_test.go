@@ -25,6 +25,8 @@ import (
 )
 
 func TestServeHTTPS(t *testing.T) {
+	t.Parallel()
+
 	var asked atomic.Int32
 	origin := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodGet { // health checks use HEAD
@@ -109,7 +111,9 @@ func TestServeHTTPS(t *testing.T) {
 	}
 	was := serial()
 	put()
-	for limit := time.Now().Add(20 * time.Second); serial() == was; {
+	poll := time.NewTicker(50 * time.Millisecond)
+	defer poll.Stop()
+	for limit := time.Now().Add(20 * time.Second); serial() == was; <-poll.C {
 		if time.Now().After(limit) {
 			t.Fatal("the certificate's new file is not in use after 20 s")
 		}

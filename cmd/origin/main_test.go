@@ -37,9 +37,9 @@ func TestMain(m *testing.M) {
 //	exits CODE ARGS…        run origin; its output goes to the files out and err
 //
 // $VEPCACHES is a folder with small VEP caches, and $TABLES one with a table of scores. $GENOME holds the genome of
-// the golden answers.
+// the golden answers. $SAMPLE is the sample genome, which origin serve would otherwise generate at each start.
 func TestScripts(t *testing.T) {
-	tables := t.TempDir()
+	tables, sampleGenome := t.TempDir(), sampleFile(t)
 	tabixtest.Write(t, filepath.Join(tables, "cadd.tsv.gz"),
 		"## CADD GRCh38-v1.7\n#Chrom\tPos\tRef\tAlt\tRawScore\tPHRED\n"+
 			"7\t5\tT\tC\t1\t2\n7\t43812\tG\tC\t3.5\t25.30\n7\t43812\tG\tT\t-0.1\t1.17\n", 1, 2, 2)
@@ -52,6 +52,7 @@ func TestScripts(t *testing.T) {
 			env.Setenv("VEPCACHES", caches)
 			env.Setenv("GENOME", filepath.Join(caches, "../../../ensembl/all/testdata/genome"))
 			env.Setenv("TABLES", tables)
+			env.Setenv("SAMPLE", sampleGenome)
 			return err
 		},
 		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){

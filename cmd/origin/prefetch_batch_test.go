@@ -114,6 +114,8 @@ func TestPrefetchedBatchesWorkOffline(t *testing.T) {
 }
 
 func TestPrefetchReportsRejectedBatch(t *testing.T) {
+	t.Parallel()
+
 	config := unlimited
 	config.Hook = func(r standin.Request) *standin.Fault {
 		if r.Method != http.MethodPost {
@@ -131,6 +133,8 @@ func TestPrefetchReportsRejectedBatch(t *testing.T) {
 
 // No pattern tells the symbols of every species from its stable IDs.
 func TestPrefetchFindsNamesInEitherForm(t *testing.T) {
+	t.Parallel()
+
 	genes := map[string]string{ // the symbol of each ID
 		"YBR160W": "CDC28", "YER069W": "ARG5,6", "YFL039C": "ACT1", "YAL069W": "YAL069W", "g1": "AT1G01010",
 		"ENSG00000157764": "BRAF",
@@ -194,6 +198,8 @@ func TestPrefetchFindsNamesInEitherForm(t *testing.T) {
 }
 
 func TestOfflineMirrorAnswersPingInEveryFormat(t *testing.T) {
+	t.Parallel()
+
 	dir := t.TempDir()
 	code, output := prefetchFrom(t.Context(), startSampleServer(t, unlimited), dir, "ENSG00000157764")
 	if code != 0 {

@@ -10,6 +10,7 @@ import (
 	"mirrornet/cmd/origin/internal/prefetchcmd"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/ensembl/all"
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/sample"
 	"mirrornet/pkg/mirrortest/standin"
 	"mirrornet/pkg/origin"
@@ -29,7 +30,7 @@ func prefetchFrom(ctx context.Context, server *standin.Server, dir, input string
 }
 
 func startSampleServer(t *testing.T, config standin.Config) *standin.Server {
-	genome, err := sample.Open(t.Context(), t.TempDir())
+	genome, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: sampleFile(t)})
 	if err != nil {
 		t.Fatal(err)
 	}

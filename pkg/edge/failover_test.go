@@ -22,10 +22,15 @@ func roundDivisor() int {
 
 // A failed region gets no clients after three seconds, whenever it fails. A restarted region returns quickly.
 func TestFailover(t *testing.T) {
+	rounds := 20 / roundDivisor()
+	if testing.Short() {
+		rounds = 1
+	}
+
 	for _, rtt := range []time.Duration{10 * time.Millisecond, 300 * time.Millisecond} {
 		for _, how := range []string{"killed", "swallowed"} {
 			var last, back time.Duration
-			for round := range 20 / roundDivisor() {
+			for round := range rounds {
 				synctest.Test(t, func(t *testing.T) {
 					o := newSimNetwork(t, rtt, roundTripTimes...)
 					o.advance(15*time.Second+time.Duration(round)*25*time.Millisecond, nil)

@@ -129,7 +129,7 @@ func TestWaiterWithoutACopyGetsTheOriginsResponse(t *testing.T) {
 			}})
 			s.cacheStatus()
 
-			<-time.After(time.Hour)
+			<-time.After(2 * time.Minute) // past stale-while-revalidate
 			failing.Store(true)
 
 			var first sync.WaitGroup

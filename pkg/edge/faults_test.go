@@ -228,6 +228,8 @@ func TestPlainHeadLength(t *testing.T) {
 
 // Hanging origins that are known to be down cause 503, not 504.
 func TestLostHangingOriginIs503(t *testing.T) {
+	t.Parallel()
+
 	s := newEdge(t)
 	u, _ := url.Parse(hangingServer(t).URL)
 	s.edge.Origins = []*url.URL{u}
@@ -250,6 +252,8 @@ func TestDialTimeoutIs503(t *testing.T) {
 
 // An uncacheable request does not wait the full timeout for origins that are down.
 func TestPassFailsFastWhenOriginIsDown(t *testing.T) {
+	t.Parallel()
+
 	s := newEdge(t, withTimeout(5*time.Second))
 	u, _ := url.Parse(hangingServer(t).URL)
 	s.edge.Origins = []*url.URL{u}

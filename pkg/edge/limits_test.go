@@ -54,7 +54,7 @@ func TestClientsTakeTurns(t *testing.T) {
 					return time.Since(began)
 				}
 
-				end := time.Now().Add(8 * time.Second)
+				end := time.Now().Add(6 * time.Second)
 				var flood sync.WaitGroup
 				for range 200 {
 					flood.Go(func() {

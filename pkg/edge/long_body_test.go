@@ -59,15 +59,15 @@ func TestLongBodyIsSharedWhileItArrives(t *testing.T) {
 						return
 					}
 					defer resp.Body.Close()
-					first := make([]byte, 1<<20)
-					if _, err := io.ReadFull(resp.Body, first); err != nil {
-						t.Error(err)
+					first, err := readMatching(io.LimitReader(resp.Body, 1<<20), text)
+					if err != nil || first != 1<<20 {
+						t.Errorf("%d bytes, %v", first, err)
 					}
 					if begun.Add(1) == 20 { // every client has data before the origin sends the rest
 						close(half)
 					}
-					rest, err := io.ReadAll(resp.Body)
-					if err == nil && bytes.Equal(append(first, rest...), text) &&
+					rest, err := readMatching(resp.Body, text[first:])
+					if err == nil && first+rest == len(text) &&
 						(!declared || resp.ContentLength == int64(len(text))) {
 						good.Add(1)
 					}
@@ -105,8 +105,8 @@ func TestOneCopyInMemory(t *testing.T) {
 		"too long":           {40 << 20, false, 8 << 20},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if testing.Short() && tc.size > httpcache.MaxBody {
-				t.Skip("transfers 400 MB")
+			if testing.Short() && name != "kept, not declared" {
+				t.Skip("long: transfers large responses")
 			}
 			var looked, joined atomic.Int64
 			s := newEdge(t, func(c *edge.Config) { c.Store = getCounter{c.Store, &looked} })

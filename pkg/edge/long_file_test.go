@@ -2,11 +2,13 @@ package edge_test
 
 import (
 	"bytes"
+	"errors"
 	"io"
 	"net/http"
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -15,6 +17,9 @@ import (
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/store"
 )
+
+// longText is too long for the memory tier. Tests share it and must not change it.
+var longText = sync.OnceValue(func() []byte { return content(store.MaxBody + 2<<20 + 5) })
 
 // fileSetup is an edge with a disk tier, in front of an origin that has one long body under every path.
 type fileSetup struct {
@@ -28,7 +33,7 @@ type fileSetup struct {
 }
 
 func newFileSetup(t *testing.T, diskBytes int64, change ...func(*edge.Config)) *fileSetup {
-	s := &fileSetup{t: t, dir: t.TempDir(), text: content(store.MaxBody + 2<<20 + 5)}
+	s := &fileSetup{t: t, dir: t.TempDir(), text: longText()}
 
 	var err error
 	s.disk, err = store.OpenDisk(store.DiskConfig{Dir: s.dir, Bytes: diskBytes, Timeout: time.Minute})
@@ -93,13 +98,13 @@ func (s *fileSetup) begin(path string, n int) (resp *http.Response, finish func(
 	}
 	s.t.Cleanup(func() { resp.Body.Close() })
 
-	var got bytes.Buffer
-	io.CopyN(&got, resp.Body, int64(n))
+	first, firstErr := readMatching(io.LimitReader(resp.Body, int64(n)), s.text)
 
 	return resp, func() {
 		s.t.Helper()
-		if _, err := got.ReadFrom(resp.Body); err != nil || !bytes.Equal(got.Bytes(), s.text) {
-			s.t.Fatalf("%s: %s, %d bytes, %v", path, resp.Status, got.Len(), err)
+		rest, err := readMatching(resp.Body, s.text[first:])
+		if firstErr != nil || err != nil || first+rest != len(s.text) {
+			s.t.Fatalf("%s: %s, %d bytes, %v", path, resp.Status, first+rest, errors.Join(firstErr, err))
 		}
 	}
 }

@@ -99,7 +99,7 @@ func TestSoleOriginLostMeanwhile(t *testing.T) {
 					func(c *edge.Config) { c.Transport = hanging{c.Transport, &hangs} })
 				if tt.stored {
 					s.request(tt.method, tt.target, "")
-					time.Sleep(time.Hour)
+					time.Sleep(2 * time.Minute) // past stale-while-revalidate
 				}
 				hangs.Store(true)
 				time.AfterFunc(2*time.Second, func() {

@@ -35,6 +35,8 @@ func installRelease(t *testing.T, o *testOrigin, e *edge.Edge, release string) {
 // A response of another release is delivered but not stored. After the catalogue changes, old responses are not
 // used. A rollback does not expose the newer ones.
 func TestAnotherRelease(t *testing.T) {
+	t.Parallel()
+
 	s := newEdge(t)
 	var release atomic.Value
 	release.Store("1")

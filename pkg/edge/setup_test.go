@@ -1,6 +1,7 @@
 package edge_test
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -353,14 +354,42 @@ func get(t *testing.T, url string, fields ...string) (*http.Response, []byte, er
 		t.Fatal(err)
 	}
 	defer resp.Body.Close()
-	b, err := io.ReadAll(resp.Body)
-	return resp, b, err
+
+	var b bytes.Buffer
+	b.Grow(int(resp.ContentLength) + bytes.MinRead)
+	_, err = b.ReadFrom(resp.Body)
+	return resp, b.Bytes(), err
+}
+
+// readMatching reads r to its end without storing it. It returns how many bytes match the start of want, and an error
+// if r holds other bytes.
+func readMatching(r io.Reader, want []byte) (int, error) {
+	n, piece := 0, make([]byte, 64<<10)
+	for {
+		k, err := r.Read(piece)
+		if !bytes.HasPrefix(want[n:], piece[:k]) {
+			return n, fmt.Errorf("wrong bytes between offsets %d and %d", n, n+k)
+		}
+		n += k
+
+		switch {
+		case err == io.EOF:
+			return n, nil
+		case err != nil:
+			return n, err
+		}
+	}
 }
 
 func content(n int) []byte {
 	b := make([]byte, n)
-	for i := range b {
+
+	const period = 64
+	for i := range min(n, period) {
 		b[i] = "ACGT"[i*i>>5&3]
+	}
+	for filled := period; filled < n; filled *= 2 {
+		copy(b[filled:], b[:filled])
 	}
 	return b
 }

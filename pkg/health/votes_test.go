@@ -265,6 +265,10 @@ func TestEncodeFitsOnePacket(t *testing.T) {
 
 func TestObserved(t *testing.T) {
 	for _, size := range []struct{ regions, each int }{{3, 2}, {15, 2}, {16, 2}, {60, 5}, {8, 40}} {
+		if testing.Short() && size.regions*size.each > 100 {
+			continue
+		}
+
 		var nodes []Node
 		for r := range size.regions {
 			for i := range size.each {

@@ -49,6 +49,10 @@ func TestDetectionTimes(t *testing.T) {
 		t.Run(fmt.Sprint(tc.name, " ", tc.rtt), func(t *testing.T) {
 			var worst time.Duration
 			for round := range 20 { // vary the failure's offset between two probes
+				if testing.Short() && round%4 != 0 {
+					continue
+				}
+
 				run(t, Config{}, func(f *fixture) {
 					f.net.set("a", far(tc.rtt, process(1)))
 					f.until("a", Serving, 2*time.Second)

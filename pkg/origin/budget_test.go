@@ -148,6 +148,10 @@ func TestUnreadResponsesDelayNobody(t *testing.T) {
 	for _, length := range []int{200 << 10, 2 << 20} {
 		for name, h := range budgetHandlers(t, length, atOnce) {
 			t.Run(name, func(t *testing.T) {
+				if testing.Short() && length > 1<<20 {
+					t.Skip("long: transfers large responses")
+				}
+
 				synctest.Test(t, func(t *testing.T) {
 					take := make(chan bool)
 					var clients sync.WaitGroup

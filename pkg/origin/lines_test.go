@@ -306,6 +306,8 @@ func TestLinesAreStreamed(t *testing.T) {
 
 // An aborted response ends with an error line and does not look complete.
 func TestLinesCut(t *testing.T) {
+	t.Parallel()
+
 	s := linesServer(t, nil)
 	first := strings.Repeat("a\n", groupLines)
 	for word, want := range map[string]string{"lost": "The database cannot be reached", "panic": internalMessage} {
@@ -329,6 +331,8 @@ func TestLinesCut(t *testing.T) {
 
 // A client that sends everything before it reads gets the full response, even if that exceeds the socket buffers.
 func TestLinesToSilentClient(t *testing.T) {
+	t.Parallel()
+
 	s := linesServer(t, nil)
 	c, err := net.Dial("tcp", s.Listener.Addr().String())
 	if err != nil {

@@ -67,7 +67,8 @@ func releaseModule(wait <-chan struct{}, waiting func(), spoilt int) ensembl.Mod
 
 func TestSwitch(t *testing.T) {
 	wait, waits := make(chan struct{}), make(chan struct{})
-	old := tinyOf(t, 115)
+	old, spoilt := tinyOf(t, 115), tinyOf(t, 118)
+	later := map[int]*genomedb.Registry{116: tinyOf(t, 116), 117: tinyOf(t, 117)}
 	h, err := New(Config{Modules: []ensembl.Module{releaseModule(wait, func() { close(waits) }, 118)}, Genome: old})
 	if err != nil {
 		t.Fatal(err)
@@ -97,7 +98,7 @@ func TestSwitch(t *testing.T) {
 	current := old
 	var first <-chan struct{}
 	for release := 116; release < 118; release++ {
-		next := tinyOf(t, release)
+		next := later[release]
 		unused, err := h.Switch(t.Context(), next)
 		if err != nil {
 			t.Fatal(err)
@@ -123,7 +124,6 @@ func TestSwitch(t *testing.T) {
 		}
 		hash = h.Status().Catalogue
 	}
-	spoilt := tinyOf(t, 118)
 	if _, err := h.Switch(t.Context(), spoilt); err == nil ||
 		!strings.Contains(err.Error(), "release 118 answers /release with 404; the current one with 200") {
 		t.Errorf("a genome without the canary: %v", err)

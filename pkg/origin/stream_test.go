@@ -102,9 +102,14 @@ func (b *behind) Write(p []byte) (int, error) {
 
 // In every format, only a small part of a long response is in memory.
 func TestStreamBuffersLittle(t *testing.T) {
+	formats := longFormats
+	if testing.Short() {
+		formats = formats[:1]
+	}
+
 	source := &longSource{}
 	h := source.handler(t, nil)
-	for _, format := range longFormats {
+	for _, format := range formats {
 		w := &behind{ResponseWriter: httptest.NewRecorder(), source: source}
 		h.ServeHTTP(w, httptest.NewRequest("GET", "/long?callback=f&content-type="+format, nil))
 		if w.written < longMember*longCount {

@@ -206,6 +206,10 @@ func TestEvictionUnderPressure(t *testing.T) {
 
 // Sequences of 10 MB and incompressible bodies are stored in chunks below memcached's item limit.
 func TestTenMegabytes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: stores large responses")
+	}
+
 	p := plant(t)
 	for _, tc := range []struct {
 		r             *store.Response

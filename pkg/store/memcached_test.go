@@ -138,6 +138,8 @@ func TestStoppedDaemon(t *testing.T) {
 }
 
 func TestKilledDaemon(t *testing.T) {
+	t.Parallel()
+
 	d := storetest.Memcached(t)
 	m := memcachedOn(t, store.MemcachedConfig{Servers: []string{d.Socket}}, true)
 	r := storetest.Sample("k", 100)

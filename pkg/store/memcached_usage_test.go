@@ -11,6 +11,8 @@ import (
 )
 
 func TestUsage(t *testing.T) {
+	t.Parallel()
+
 	a, b := storetest.Memcached(t), storetest.Memcached(t)
 	m, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{a.Socket, b.Socket}, Timeout: time.Second})
 	if err != nil {

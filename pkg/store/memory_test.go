@@ -71,8 +71,8 @@ func TestMemoryStatsMatchHeap(t *testing.T) {
 		{50_000, 1000, 1}, {30_000, 0, 1}, {15_000, 300, 2}, {5_000, 5000, 1}, {500, 100_000, 2}, {20, 3_000_000, 1},
 	} {
 		t.Run(fmt.Sprintf("%d of %d", tc.entries, tc.size), func(t *testing.T) {
-			if testing.Short() && tc.entries > 20_000 {
-				t.Skip("long: fills the memory tier with many entries; run by make test-all")
+			if testing.Short() && tc.entries != 15_000 {
+				t.Skip("long: fills the memory tier; run by make test-all")
 			}
 			// the compressor's own tables
 			store.NewMemory(store.MemoryConfig{}).Put(t.Context(), typicalResponse(0, tc.size+16), time.Hour)

@@ -80,7 +80,11 @@ func TestServerWithoutCatalogue(t *testing.T) {
 				ctx, stop := context.WithCancel(t.Context())
 				defer stop()
 				go keeper.Run(ctx)
-				time.Sleep(time.Hour)
+				if testing.Short() && !c.absent { // such a server is polled far more often
+					time.Sleep(5 * time.Minute)
+				} else {
+					time.Sleep(time.Hour)
+				}
 
 				view := keeper.View()
 				warned := strings.Contains(strings.Join(view.Warnings(), ""), "origin serve --upstream api")
