@@ -1,4 +1,4 @@
-package genomedb_test
+package registrytest
 
 import (
 	"bytes"
@@ -16,7 +16,6 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/mariadbtest"
-	"mirrornet/pkg/genomedb/sample"
 )
 
 // releaseOf copies a genome file and changes its release number.
@@ -93,9 +92,7 @@ func (f *followed) next(want string) {
 func TestFollowFile(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "genome.sqlite")
-	if err := sample.Write(t.Context(), file); err != nil {
-		t.Fatal(err)
-	}
+	writeSample(t, file)
 	base, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
@@ -161,9 +158,7 @@ func TestFollowFile(t *testing.T) {
 
 func TestFailedSwitchIsTriedAgain(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "genome.sqlite")
-	if err := sample.Write(t.Context(), file); err != nil {
-		t.Fatal(err)
-	}
+	writeSample(t, file)
 
 	f := follow(t, genomedb.Config{SQLite: file})
 	attempts := 0
@@ -187,7 +182,7 @@ func TestFailedSwitchIsTriedAgain(t *testing.T) {
 // A load replaces the file, and the Follower notices.
 func TestFollowLoad(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "genome.sqlite")
-	c := load.Config{From: "../origin/testdata/dump", DB: file}
+	c := load.Config{From: "../../../origin/testdata/dump", DB: file}
 	if _, err := load.Run(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}

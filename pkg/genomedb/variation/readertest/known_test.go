@@ -1,4 +1,4 @@
-package variation_test
+package readertest
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package genomedb_test
+package registrytest
 
 import (
 	"context"
@@ -7,14 +7,10 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/memory"
-	"mirrornet/pkg/genomedb/sample"
 )
 
 func TestDerivedData(t *testing.T) {
-	reg, err := sample.Open(t.Context(), t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
+	reg := openSample(t)
 	first, second := reg.Databases()[0], reg.Databases()[1]
 
 	type name string
@@ -25,7 +21,7 @@ func TestDerivedData(t *testing.T) {
 	}
 
 	failure := errors.New("the server is down")
-	_, err = genomedb.Derived(t.Context(), first, func(context.Context, *genomedb.Database) (name, error) {
+	_, err := genomedb.Derived(t.Context(), first, func(context.Context, *genomedb.Database) (name, error) {
 		return "", failure
 	})
 	if err != failure {

@@ -1,4 +1,4 @@
-package genomedb_test
+package registrytest
 
 import (
 	"bytes"

@@ -1,4 +1,4 @@
-package genomedb_test
+package registrytest
 
 import (
 	"context"
@@ -17,10 +17,7 @@ import (
 
 func open(t testing.TB) *genomedb.Registry {
 	t.Helper()
-	r, err := sample.Open(context.Background(), t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := openSample(t)
 	t.Cleanup(func() {
 		if err := r.Close(); err != nil {
 			t.Error(err)

@@ -1,4 +1,7 @@
-package variation_test
+// Package readertest tests variation on data that load and sample write.
+//
+// Both import variation. If these tests stood beside its internal tests, Go would compile them a second time.
+package readertest
 
 import (
 	"bytes"
