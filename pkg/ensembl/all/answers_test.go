@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -46,7 +47,7 @@ func TestAnswersOfSample(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	inFile := goldentest.Config(t, all.Modules(), goldentest.SampleGenome(t))
+	inFile := goldentest.Config(t, quickModules(), goldentest.SampleGenome(t))
 	inFolder := inFile
 	inFolder.Genome = openDataFolder(t, folder)
 	checkAnswers(t, newOrigin(t, inFolder), "sample/*.txt", *update)
@@ -73,7 +74,7 @@ func TestAnswersOfOwnGenome(t *testing.T) {
 					t.Fatal(err)
 				}
 
-				h := newOrigin(t, origin.Config{Modules: all.Modules(), Genome: openDataFolder(t, config.DB)})
+				h := newOrigin(t, origin.Config{Modules: quickModules(), Genome: openDataFolder(t, config.DB)})
 				checkAnswers(t, h, format+".txt", *update && db == "data/")
 			})
 		}
@@ -103,7 +104,7 @@ func TestAnswersOfHandwrittenDumps(t *testing.T) {
 	genome := handwrittenDumps(t)
 	limits := ensembl.Limits{Overlap: 300, Sequence: 300, Post: 6} // chromosome 1 just fits
 
-	h := newOrigin(t, origin.Config{Modules: all.Modules(), Genome: genome, Limits: limits})
+	h := newOrigin(t, origin.Config{Modules: quickModules(), Genome: genome, Limits: limits})
 	checkAnswers(t, h, "dumps/*.txt", *update)
 
 	t.Run("elements", func(t *testing.T) { checkElementsOfBatches(t, h, genome) })
@@ -112,7 +113,7 @@ func TestAnswersOfHandwrittenDumps(t *testing.T) {
 
 // Each endpoint has a golden request for each of its formats, parameters and body fields.
 func TestAnswersCoverTheCatalogue(t *testing.T) {
-	catalogue := newOrigin(t, goldentest.Config(t, all.Modules(), goldentest.SampleGenome(t))).Catalogue()
+	catalogue := newOrigin(t, goldentest.Config(t, quickModules(), goldentest.SampleGenome(t))).Catalogue()
 	index, err := apispec.NewIndex(catalogue)
 	if err != nil {
 		t.Fatal(err)
@@ -321,4 +322,22 @@ func excerpt(body, shown string, limit int) string {
 		fmt.Fprintf(&text, "%d bytes, SHA-256 %.6x\n", len(body), sha256.Sum256([]byte(body)))
 	}
 	return text.String()
+}
+
+// quickModules returns all modules. In short runs they have no examples, because an origin tries each as it starts.
+func quickModules() []ensembl.Module {
+	modules := all.Modules()
+	if !testing.Short() {
+		return modules
+	}
+
+	for i := range modules {
+		modules[i].Endpoints = slices.Clone(modules[i].Endpoints)
+
+		for j := range modules[i].Endpoints {
+			e := &modules[i].Endpoints[j]
+			e.Spec.Examples, e.Spec.Canaries, e.Elsewhere = nil, nil, nil
+		}
+	}
+	return modules
 }

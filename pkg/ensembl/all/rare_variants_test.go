@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
@@ -24,7 +23,7 @@ func TestAnswersOfEditedSample(t *testing.T) {
 	const folder = "testdata/edited_sample"
 	scripts, _ := filepath.Glob(folder + "/*.sql")
 
-	h := newOrigin(t, origin.Config{Modules: all.Modules(), Genome: sampleAfterScripts(t, scripts),
+	h := newOrigin(t, origin.Config{Modules: quickModules(), Genome: sampleAfterScripts(t, scripts),
 		VariantFiles: collectionsInFolder(t, folder)})
 	checkAnswers(t, h, "edited_sample/*.txt", *update)
 }
@@ -48,7 +47,7 @@ func TestAnswersOfCohortGenome(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	h := newOrigin(t, origin.Config{Modules: all.Modules(), Genome: openDataFolder(t, config.DB),
+	h := newOrigin(t, origin.Config{Modules: quickModules(), Genome: openDataFolder(t, config.DB),
 		VariantFiles: collectionsInFolder(t, folder)})
 	checkAnswers(t, h, "cohort_genome.txt", *update)
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
@@ -34,7 +33,7 @@ func TestWithoutStoredConsequences(t *testing.T) {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { genome.Close() })
-		return goldentest.Config(t, all.Modules(), genome)
+		return goldentest.Config(t, quickModules(), genome)
 	}
 
 	complete, config := newOrigin(t, open(false)), open(true)

@@ -7,14 +7,13 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/origin"
 )
 
 // Tags and the fingerprint's scope do not depend on the alias or version in the request.
 func TestTagsAndScopes(t *testing.T) {
-	h, err := origin.New(goldentest.Config(t, all.Modules(), goldentest.SampleGenome(t)))
+	h, err := origin.New(goldentest.Config(t, quickModules(), goldentest.SampleGenome(t)))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/folder"
@@ -94,7 +93,7 @@ func (g *vcfGenome) open() *genomedb.Registry {
 }
 
 func (g *vcfGenome) serve() http.Handler {
-	h := newOrigin(g.t, origin.Config{Modules: all.Modules(), Genome: g.open()})
+	h := newOrigin(g.t, origin.Config{Modules: quickModules(), Genome: g.open()})
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		r.Header.Set("Content-Type", "application/json")
 		h.ServeHTTP(w, r)

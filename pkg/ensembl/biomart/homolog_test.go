@@ -257,6 +257,10 @@ func TestHomologuesFromFiles(t *testing.T) {
 }
 
 func TestLinkedDatasetsAreRefusedBeforeTheyMultiplyTooFar(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: loads 14,000 transcripts")
+	}
+
 	const transcripts = 7100 // the square is just above the limit of rows
 
 	h := homologGenomes(t, transcripts-2)

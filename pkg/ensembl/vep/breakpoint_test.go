@@ -7,13 +7,11 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl/goldentest"
-	"mirrornet/pkg/ensembl/vep"
 )
 
 // Each breakend affects the features within 5,000 bases on its own sequence.
 func TestBreakpoints(t *testing.T) {
-	server := httptest.NewServer(goldentest.Sample(t, vep.Module()))
+	server := httptest.NewServer(sampleOrigin(t))
 	defer server.Close()
 	for line, want := range map[string]string{
 		"7 30000 b C C[X:80000[ . . SVTYPE=BND": "ENST00000369974 C[X:80000[ feature_truncation; ENST00000369980 " +

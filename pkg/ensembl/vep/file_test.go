@@ -14,8 +14,6 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/ensembl/goldentest"
-	"mirrornet/pkg/ensembl/vep"
 	"mirrornet/pkg/internal/sharedtest"
 )
 
@@ -28,7 +26,7 @@ type annotated struct {
 }
 
 func fileServer(t *testing.T) *httptest.Server {
-	server := httptest.NewServer(goldentest.Sample(t, vep.Module()))
+	server := httptest.NewServer(sampleOrigin(t))
 	t.Cleanup(server.Close)
 	return server
 }

@@ -6,14 +6,11 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"testing"
-
-	"mirrornet/pkg/ensembl/goldentest"
-	"mirrornet/pkg/ensembl/vep"
 )
 
 // Each transcript of a gene gives a reading of a name. Equal readings are one variant.
 func TestEqualAllelesAreOneVariant(t *testing.T) {
-	h := goldentest.Sample(t, vep.Module())
+	h := sampleOrigin(t)
 
 	for name, want := range map[string]string{
 		"BRAF:p.Val776Phe": "[43810-43810 G/T]",

@@ -59,7 +59,7 @@ func checkHGVS(t *testing.T, h http.Handler, cases [][2]string) {
 const onBRAF, onChromosome = "43810-43810 G/T", "43810-43810 C/A"
 
 func TestHGVSSpellings(t *testing.T) {
-	checkHGVS(t, goldentest.Sample(t, vep.Module()), [][2]string{
+	checkHGVS(t, sampleOrigin(t), [][2]string{
 		{"BRAF V776F", onBRAF},
 		{"braf p.(Val776Phe)", onBRAF},
 		{"BRAF c.2326G>T", onBRAF},
@@ -81,7 +81,7 @@ func TestHGVSSpellings(t *testing.T) {
 }
 
 func TestHGVSStatementsAreChecked(t *testing.T) {
-	checkHGVS(t, goldentest.Sample(t, vep.Module()), [][2]string{
+	checkHGVS(t, sampleOrigin(t), [][2]string{
 		{"ENST00000646891.4:c.2326G>T", onBRAF + " other_version"},
 		{"ENSP00000493543.7:p.Val776Phe", onBRAF + " other_version"},
 		{"ENSG00000157764.1:c.2326G>T", onBRAF + " other_version"},
@@ -128,7 +128,7 @@ func TestHGVSStatementsAreChecked(t *testing.T) {
 
 // A transcript in brackets counts, and not the gene's preferred one.
 func TestHGVSTranscriptInBrackets(t *testing.T) {
-	h := goldentest.Sample(t, vep.Module())
+	h := sampleOrigin(t)
 	spdiOf := func(name string) string {
 		status, body := recode(h, "human/"+url.PathEscape(name)+"?fields=spdi", "")
 		_, rest, _ := strings.Cut(body, `"spdi"`)
@@ -150,7 +150,7 @@ func TestHGVSBatch(t *testing.T) {
 		`{"hgvs_notations": ["7:g.43810delG", "7:g.43810G>T", "7: g.43810 C>A", " BRAF V776F"]}`))
 	r.Header.Set("Content-Type", "application/json")
 	w := httptest.NewRecorder()
-	goldentest.Sample(t, vep.Module()).ServeHTTP(w, r)
+	sampleOrigin(t).ServeHTTP(w, r)
 
 	var results []nameResult
 	err := json.Unmarshal(w.Body.Bytes(), &results)

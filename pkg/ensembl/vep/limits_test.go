@@ -37,6 +37,10 @@ func batchOf(lines ...string) string {
 }
 
 func TestCostOfManyAllelesIsLinear(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: measures the memory of 5,000 alleles in six formats")
+	}
+
 	server := fileServer(t)
 	const options = "?hgvs=1&vcf_string=1&variant_class=1&ga4gh_vrs=1"
 
@@ -87,6 +91,10 @@ func TestRowsOfManyAllelesHaveTheirOwnALT(t *testing.T) {
 }
 
 func TestResultsThatOutgrowTheirInputAreRefused(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: annotates lines of 100,000 alleles")
+	}
+
 	server := fileServer(t)
 	many := lineOf(insertions(90_000))
 	longRef := "7 43810 . " + strings.Repeat("A", 5000) + " " + strings.Join(insertions(500), ",")

@@ -10,8 +10,6 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl/goldentest"
-	"mirrornet/pkg/ensembl/vep"
 )
 
 // In the sample genome, 7:43806-43819 is TTGACAGAATTGCT. The C at 43810 is rs699.
@@ -65,7 +63,7 @@ var listFields = map[string]string{"region": "variants", "id": "ids", "hgvs": "h
 
 // Every route reads every format, alone and mixed, in input order and without a warning.
 func TestEveryRouteReadsEveryFormat(t *testing.T) {
-	h := goldentest.Sample(t, vep.Module())
+	h := sampleOrigin(t)
 	lines := []string{
 		"7-43810-C-A", "rs699", "7 43810 . C A", "chr7_43810_c_a", "7:g.43810C>A", "rs699\t6", "7 43810 43810 C/A +",
 		"chr7:43,810 C>A", "CA699", "7:43809:C:A", "7:43810:C:A", "7:43810-43810:1/A", `"7","43810.0","C","A"`,
@@ -108,7 +106,7 @@ func TestEveryRouteReadsEveryFormat(t *testing.T) {
 }
 
 func TestInputIsChecked(t *testing.T) {
-	h := goldentest.Sample(t, vep.Module())
+	h := sampleOrigin(t)
 	for _, c := range []struct{ line, want, sentence string }{
 		{"7 43810 . A C", "43810-43810 A/C ref_mismatch", "given as A, but GRCh38 has C at 7:43810. The genome has the alt"},
 		{"7-43810-G-T", "43810-43810 G/T ref_mismatch", "other strand"},
@@ -168,7 +166,7 @@ func TestInputIsChecked(t *testing.T) {
 
 // A line with a wrong ALT keeps its place in a JSON batch.
 func TestRefusedLineKeepsItsPlace(t *testing.T) {
-	h := goldentest.Sample(t, vep.Module())
+	h := sampleOrigin(t)
 	got := readings(t, h, "/vep/human/region", apispec.JSON, listOf("variants", "7 43810 . C TRUE", "rs699"))
 	if fmt.Sprint(got) != "[0-0  not_annotated 43810-43810 C/A]" {
 		t.Errorf("got %v", got)
@@ -177,7 +175,7 @@ func TestRefusedLineKeepsItsPlace(t *testing.T) {
 
 // Without a variation database, an ID does not spoil the other lines.
 func TestIDWithoutDatabase(t *testing.T) {
-	h := goldentest.Sample(t, vep.Module())
+	h := sampleOrigin(t)
 	got := readings(t, h, "/vep/mouse/region", apispec.NDJSON, "rs699\nwibble-1-A-C\n")
 	if len(got) != 2 || !strings.Contains(got[0].Error, "variation database") ||
 		!strings.Contains(got[1].Error, "wibble") {
@@ -187,7 +185,7 @@ func TestIDWithoutDatabase(t *testing.T) {
 
 // An allele on the reverse strand is the same change as its complement on the forward strand.
 func TestReverseStrand(t *testing.T) {
-	h := goldentest.Sample(t, vep.Module())
+	h := sampleOrigin(t)
 	for reverse, forward := range map[string]string{
 		"7:43810-43810:-1/T":           "7-43810-C-A",
 		"7:43810-43811:-1/-":           "7-43809-ACA-A",
@@ -211,7 +209,7 @@ func TestReverseStrand(t *testing.T) {
 }
 
 func TestClassOfTrimmedAlleles(t *testing.T) {
-	h := goldentest.Sample(t, vep.Module())
+	h := sampleOrigin(t)
 	for query, want := range map[string]string{"minimal=0": "sequence_alteration", "minimal=1": "deletion"} {
 		got := readings(t, h, "/vep/human/region?variant_class=1&"+query, apispec.NDJSON, "7 43810 . CA C,CAA")
 		if got[0].Class != want {

@@ -31,7 +31,7 @@ func recode(h http.Handler, target, body string) (status int, response string) {
 }
 
 func TestRecoder(t *testing.T) {
-	h := goldentest.Sample(t, vep.Module())
+	h := sampleOrigin(t)
 	const (
 		known = `{"A":{"input":"%s","id":["rs699"],"spdi":["NC_000007.14:43809:C:A"]}}`
 		names = `{"hgvsg":"NC_000007.14:g.43810C>A","hgvsc":"ENST00000646891.5:c.2326G>T","hgvsp":"ENSP00000493543.1:p.Val776Phe"}`
@@ -98,7 +98,7 @@ func TestRecoder(t *testing.T) {
 
 // Every name that the recoder returns resolves to the same variant.
 func TestRecoderRoundTrip(t *testing.T) {
-	h := goldentest.Sample(t, vep.Module())
+	h := sampleOrigin(t)
 	// namesOf returns the names of all alleles, by field.
 	namesOf := func(t *rapid.T, name, fields string) map[string][]string {
 		status, body := recode(h, "human/"+url.PathEscape(name)+"?vcf_string=1&fields="+fields, "")

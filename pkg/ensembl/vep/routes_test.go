@@ -20,7 +20,7 @@ import (
 )
 
 func TestRareFormsOfAPath(t *testing.T) {
-	goldentest.CheckResponses(t, goldentest.Sample(t, vep.Module()), map[string]string{
+	goldentest.CheckResponses(t, sampleOrigin(t), map[string]string{
 		"/vep/human/region/7:43810/A":       `200 .*"start":43810,"end":43810,"strand":1,"allele_string":"C/A"`,
 		"/vep/human/region/7:1-1000001:1/A": `400 .*more than 1000000 bases`,
 		"/vep/human/id/0":                   `400 .*rs_id is a required parameter`,

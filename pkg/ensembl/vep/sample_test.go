@@ -63,7 +63,7 @@ func TestSample(t *testing.T) {
 
 func TestMissingRefSeqTranscripts(t *testing.T) {
 	w := httptest.NewRecorder()
-	goldentest.Sample(t, vep.Module()).ServeHTTP(w, httptest.NewRequest("GET", "/vep/human/id/rs699?refseq=1", nil))
+	sampleOrigin(t).ServeHTTP(w, httptest.NewRequest("GET", "/vep/human/id/rs699?refseq=1", nil))
 	if w.Code != 400 || !strings.Contains(w.Body.String(), "--kinds core,otherfeatures") {
 		t.Errorf("got %d %s, want 400 and the database to load", w.Code, w.Body)
 	}
@@ -71,7 +71,7 @@ func TestMissingRefSeqTranscripts(t *testing.T) {
 
 // NDJSON requests share buffers. The options of one request must not affect the next.
 func TestOptionsDoNotCarryOver(t *testing.T) {
-	h := goldentest.Sample(t, vep.Module())
+	h := sampleOrigin(t)
 	for _, value := range []string{"1", "0", "1", "0"} {
 		r := httptest.NewRequest("POST", "/vep/human/region?protein="+value, strings.NewReader("7 43810 . C A\n"))
 		r.Header.Set("Accept", "application/x-ndjson")

@@ -10,8 +10,6 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl/goldentest"
-	"mirrornet/pkg/ensembl/vep"
 )
 
 // In the sample genome, 7:43790-43830 lies in a coding exon of ENST00000288602.
@@ -77,7 +75,7 @@ func TestSpelledAlleleOfStructuralLine(t *testing.T) {
 
 // A variant above the limit keeps its place, and caches keep the response no longer than an error.
 func TestSizeLimit(t *testing.T) {
-	h := goldentest.Sample(t, vep.Module())
+	h := sampleOrigin(t)
 
 	list := readings(t, h, "/vep/human/region", apispec.JSON,
 		listOf("variants", "7 1 . N <DEL> . . END=11000001", "7 43810 . C A"))

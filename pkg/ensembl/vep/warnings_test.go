@@ -9,8 +9,6 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/ensembl/goldentest"
-	"mirrornet/pkg/ensembl/vep"
 )
 
 // The sample genome has C at this position.
@@ -66,7 +64,7 @@ func postStream(t *testing.T, server *httptest.Server, path string, lines ...str
 }
 
 func TestWarningsAndStrict(t *testing.T) {
-	server := httptest.NewServer(goldentest.Sample(t, vep.Module()))
+	server := httptest.NewServer(sampleOrigin(t))
 	defer server.Close()
 
 	for _, path := range []string{"/vep/human/region", "/variant_recoder/human"} {
@@ -101,7 +99,7 @@ func TestWarningsAndStrict(t *testing.T) {
 }
 
 func TestOtherAssembly(t *testing.T) {
-	server := httptest.NewServer(goldentest.Sample(t, vep.Module()))
+	server := httptest.NewServer(sampleOrigin(t))
 	defer server.Close()
 
 	const path = "/vep/human/region"

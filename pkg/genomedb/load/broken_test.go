@@ -175,6 +175,13 @@ func TestFolderAndProductionNameDiffer(t *testing.T) {
 const published = "root/mysql/pongo_abelii_core_115_3"
 
 func TestBroken(t *testing.T) {
+	seeded := filepath.Join(t.TempDir(), "g.db")
+	seedFile(t, seeded)
+	seed, err := os.ReadFile(seeded)
+	if err != nil {
+		t.Fatal(err)
+	}
+
 	const good = "1\tA\t1\t0.5\tmiRNA\tx\n2\tB\t2\t0.5\tmiRNA\tx\n"
 	many := strings.Repeat(good, 2_000)
 	zipped := compress(t, many)
@@ -300,7 +307,9 @@ func TestBroken(t *testing.T) {
 				dir := t.TempDir()
 				db := filepath.Join(dir, "g.db")
 				if before != "" {
-					seedFile(t, db)
+					if err := os.WriteFile(db, seed, 0o644); err != nil {
+						t.Fatal(err)
+					}
 				}
 				old, _ := os.ReadFile(db)
 				_, err := load.Run(t.Context(), load.Config{From: root, DB: db, MaxRow: 1_000_000,

@@ -113,6 +113,10 @@ func TestRowsOfWholeChromosomes(t *testing.T) {
 }
 
 func TestChromosomeIsNeverInMemory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: measures the memory of rows of 34 MiB")
+	}
+
 	allocated := func(db string, megabytes int) int64 {
 		config := dnaDump(t, db, "1\t"+strings.Repeat("ACGTTGCA", megabytes<<17)+"\n")
 

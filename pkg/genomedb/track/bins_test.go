@@ -3,6 +3,8 @@ package track
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"sync"
 	"testing"
@@ -23,7 +25,7 @@ func (*row) size() int64 { return 16 }
 // human is the sample's human core database and its chromosome 7.
 func human(t testing.TB) (*genomedb.Registry, *genomedb.Database, *assembly.Assembly, *assembly.Sequence) {
 	t.Helper()
-	reg, err := sample.Open(t.Context(), t.TempDir())
+	reg, err := openSample(t)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -155,4 +157,26 @@ func TestShared(t *testing.T) {
 		})
 	}
 	wg.Wait()
+}
+
+// sampleContent is the sample genome's file, which the first test generates. The tests run one after another.
+var sampleContent []byte
+
+// openSample opens a private copy of the sample genome.
+func openSample(t testing.TB) (reg *genomedb.Registry, err error) {
+	file := filepath.Join(t.TempDir(), "sample.sqlite")
+
+	if sampleContent == nil {
+		if err := sample.Write(t.Context(), file); err != nil {
+			return nil, err
+		}
+		sampleContent, err = os.ReadFile(file)
+	} else {
+		err = os.WriteFile(file, sampleContent, 0o644)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	return genomedb.Open(t.Context(), genomedb.Config{SQLite: file})
 }

@@ -18,7 +18,6 @@ import (
 	"testing"
 
 	"mirrornet/pkg/effect"
-	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
@@ -59,7 +58,7 @@ type geneRow struct {
 func serveOrigin(t *testing.T, config origin.Config) server {
 	t.Helper()
 
-	config.Modules = all.Modules()
+	config.Modules = quickModules()
 	handler, err := origin.New(config)
 	if err != nil {
 		t.Fatal(err)

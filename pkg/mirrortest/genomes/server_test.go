@@ -9,8 +9,10 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
+	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/all"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load"
@@ -57,7 +59,7 @@ func serveConfig(t *testing.T, config load.GenomeConfig) server {
 	}
 	t.Cleanup(func() { registry.Close() })
 
-	handler, err := origin.New(origin.Config{Modules: all.Modules(), Genome: registry})
+	handler, err := origin.New(origin.Config{Modules: quickModules(), Genome: registry})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -184,4 +186,22 @@ func (s server) expect(t *testing.T, target string, want int, parts ...string) {
 			t.Errorf("%s: no %s in %.900s", target, part, text)
 		}
 	}
+}
+
+// quickModules returns all modules. In short runs they have no examples, because an origin tries each as it starts.
+func quickModules() []ensembl.Module {
+	modules := all.Modules()
+	if !testing.Short() {
+		return modules
+	}
+
+	for i := range modules {
+		modules[i].Endpoints = slices.Clone(modules[i].Endpoints)
+
+		for j := range modules[i].Endpoints {
+			e := &modules[i].Endpoints[j]
+			e.Spec.Examples, e.Spec.Canaries, e.Elsewhere = nil, nil, nil
+		}
+	}
+	return modules
 }
