@@ -180,7 +180,9 @@ func TestRetriesOfARequest(t *testing.T) {
 			})
 
 			result, _ := Fetch(t.Context(), mirror, numbered(1), func(Counts) {})
-			if got += fmt.Sprint(result.Counts); got != c.want || result.Done() != 1 {
+			got += fmt.Sprint(result.Counts)
+
+			if got != c.want || result.Done() != 1 {
 				t.Errorf("%d %v: %s, want %s", c.status, c.header, got, c.want)
 			}
 		})
