@@ -92,6 +92,9 @@ func TestTutorialsOnOneMachine(t *testing.T) {
 	})
 }
 
+// listening holds what each program prints once its port is open. Earlier lines may also have the word "serving".
+var listening = map[string]string{"origin": "serving http://", "edge": `"msg":"serving"`}
+
 // follow runs the tutorial blocks of a page. It returns the servers that still run, by the name of their program.
 func (f folder) follow(page string, texts map[string]string, public publicServers) map[string]*terminal {
 	servers := map[string]*terminal{}
@@ -124,7 +127,8 @@ func (f folder) follow(page string, texts map[string]string, public publicServer
 			}
 
 			server := f.serve(b.text)
-			Within(f.T, time.Minute, where, func() error { return hasLines(server.output.String(), "serving\n"+want) })
+			want = listening[program] + "\n" + want
+			Within(f.T, time.Minute, where, func() error { return hasLines(server.output.String(), want) })
 			servers[program] = server
 
 		default:
