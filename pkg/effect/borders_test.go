@@ -43,6 +43,23 @@ func TestEveryBaseOfAnIntron(t *testing.T) {
 	}
 }
 
+// The first exon ends in GT, and the intron begins with GTT. Without its TT, the record could also be read as a loss of
+// the exon's GT and a substitution behind the donor site.
+func TestPaddingMovesNoDeletionIntoTheExon(t *testing.T) {
+	transcript := &Transcript{ID: "T", Biotype: "protein_coding", Strand: 1, Exons: []Range{{11, 19}, {81, 89}},
+		Spliced: "ATGAAACGTAAACCCTAA", CodingStart: 1, CodingEnd: 18}
+	padded := &Variant{Range: Range{18, 22}, Ref: "GTGTT", Alt: "GTG"}
+
+	for strand, got := range map[string]Terms{
+		"forward": prepare(t, transcript).Predict(padded).Terms,
+		"reverse": prepare(t, mirrorTranscript(100, transcript)).Predict(mirrorVariant(100, padded)).Terms,
+	} {
+		if got.Has(Frameshift) {
+			t.Errorf("%s: got %v for a deletion in the intron", strand, got)
+		}
+	}
+}
+
 func TestStructuralDeletionOfStartOrStop(t *testing.T) {
 	for deleted, want := range map[Range]Terms{
 		{105, 111}: SetOf(StartLost),

@@ -1,6 +1,9 @@
 package effect
 
-import "slices"
+import (
+	"math"
+	"slices"
+)
 
 // The coding terms and the protein name of a small variant follow from one procedure. This file splices the edited
 // transcript, compare.go translates it and compares the proteins, and codingterms.go and name_protein.go describe the
@@ -60,6 +63,7 @@ func (a *alignment) offset(place int, countInserted bool) int {
 
 // align returns the alignment that keeps the splice sites and has the fewest substitutions. Bases match by chance too,
 // so a gap lies amid substitutions only if that keeps all sites whole. Among equals, a gap outside the CDS wins.
+// An insertion or deletion has no substitutions, however it is padded.
 func (p *Prepared) align(v *Variant) alignment {
 	size := v.End - v.Start + 1
 	paired := min(size, len(v.Alt))
@@ -74,6 +78,7 @@ func (p *Prepared) align(v *Variant) alignment {
 	changed := v.Trim()
 	first := changed.Start - v.Start
 	last := first + min(len(changed.Ref), len(changed.Alt))
+	isIndel := len(v.Alt)-len(changed.Alt) == paired // all paired bases are padding
 
 	var substitutions, inSites int
 	countPair := func(ref, alt, n int) {
@@ -87,6 +92,10 @@ func (p *Prepared) align(v *Variant) alignment {
 		}
 	}
 	currentCost := func() int {
+		if isIndel && substitutions > 0 {
+			return math.MaxInt
+		}
+
 		cost := substitutions * substitution
 		if inSites > 0 || (hasGap && p.hitsSpliceSite(a.gap())) {
 			cost += brokenSite
