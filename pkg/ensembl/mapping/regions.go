@@ -71,9 +71,12 @@ func regionReads(c ensembl.Call) ensembl.Reads {
 
 // originalOf returns the bases of s that a converted part comes from.
 func originalOf(s assembly.Slice, part assembly.Converted) assembly.Slice {
-	if s.Forward() || part.Same {
+	switch {
+	case part.Same:
+		s.Start, s.End = part.To.Start, part.To.End
+	case s.Forward():
 		s.Start, s.End = s.Start+part.Start-1, s.Start+part.End-1
-	} else {
+	default:
 		s.Start, s.End = s.End-part.End+1, s.End-part.Start+1
 	}
 	return s
