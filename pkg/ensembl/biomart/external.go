@@ -112,6 +112,9 @@ var knownDatabases = []externalDatabase{
 	{"TAIR_SYMBOL", "TAIR gene name", "arabidopsis_thaliana", nil},
 }
 
+// nomenclatures are the databases whose symbols are the names of a species' genes.
+var nomenclatures = []string{"HGNC", "MGI", "RGD", "ZFIN_ID"}
+
 // besideSequences are the external IDs that Ensembl lists on the page of sequences. biomaRt converts the others to
 // gene IDs before it asks for sequences.
 var besideSequences = []string{"uniparc", "uniprotswissprot", "uniprotsptrembl"}
@@ -257,7 +260,11 @@ func (s *schema) recordsOf(database string) provider {
 }
 
 func (s *schema) lacksDatabase(database string) check {
-	return needs(false, "cross-references to "+database+" for the genes", advice.Data.AddExternalIDs)
+	remedy := advice.Data.AddExternalIDs
+	if slices.Contains(nomenclatures, database) {
+		remedy = func(d advice.Data) string { return "For symbols, ask for external_gene_name. " + d.AddExternalIDs() }
+	}
+	return needs(false, "cross-references to "+database+" for the genes", remedy)
 }
 
 // withPart returns the source of a part of a database's records. Some tables of cross-references have only accessions.
