@@ -143,6 +143,7 @@ func (r *reader) findOnSeveralSequences() {
 		}
 
 		gene.lostTranscript = true
+		omitted.Names = append(omitted.Names, gene.Symbol)
 
 		// Without a transcript's row, the parts on the gene's own sequence are the rest of the same transcript.
 		rest := r.scopes[gene.Sequence.Name].transcripts[gene.key]
