@@ -161,7 +161,7 @@ func rotationAdvice(owners map[string]int, used []string, nodes int, allReported
 	for _, k := range slices.Sorted(maps.Keys(owners)) {
 		if k != used[0] {
 			advice = append(advice, fmt.Sprintf("%s is also accepted, by %s. "+
-				"edge keys rotate gossip brings all nodes to one key.", k, words.Count(owners[k], "node")))
+				"If that lasts, edge keys rotate gossip brings all nodes to one key.", k, words.Count(owners[k], "node")))
 		}
 	}
 	return advice
