@@ -30,6 +30,7 @@ var researchSteps = []struct {
 	{"gene variants", testGeneVariants},
 	{"variant", testVariant},
 	{"variant summary", testVariantSummary},
+	{"reverse strand alleles", testReverseStrandAlleles},
 	{"interval", testInterval},
 	{"tracks", testTracks},
 	{"amino acids", testAminoAcids},

@@ -220,3 +220,18 @@ func testVariantSummary(t *testing.T, network *chromium) {
 	p.shows("#job-message", "Annotated 1 variant. Skipped the heading “Table S1” and “Mutation”.")
 	p.shows(".consequences tbody tr", "MANE Select")
 }
+
+// testReverseStrandAlleles checks the bases that the summary shows, with each IUPAC code.
+func testReverseStrandAlleles(t *testing.T, c *chromium) {
+	p := openAnnotate(t, c, "", "human")
+
+	got := eval[string](p.page, `(async () => {
+		const {allelesOf} = await import(new URL('variant-alleles.js', document.querySelector('script[src]').src));
+		const [{bases}] = allelesOf([{start: 100, strand: -1, allele_string: 'A/ACGTMRWSYKVHDBN'}]);
+		return bases.ref + '/' + bases.alt;
+	})()`)
+
+	if want := "T/NVHDBMRSWYKACGT"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
