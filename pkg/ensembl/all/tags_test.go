@@ -33,6 +33,10 @@ func TestTagsAndScopes(t *testing.T) {
 		{"/genetree/member/id/human/" + gene, "all", "genetree" + both},
 		{"/variation/human/rs56116432", human, "variation id:rs56116432" + species},
 		{"/vep/human/id/rs56116432", human, "vep id:rs56116432" + species},
+		{"/overlap/translation/ENSP00000288602", human, "overlap id:ENSP00000288602" + species},
+		{"/map/cdna/ENST00000288602/1..2", human, "map id:ENST00000288602" + species},
+		{"/search/human?q=ENST00000288602", human, "search id:ENST00000288602" + both},
+		{"/info/assembly/human", human, "info" + species},
 		{"/info/species", "all", "info"},
 	} {
 		w := httptest.NewRecorder()
