@@ -15,7 +15,8 @@ func TestFind(t *testing.T) {
 		"1": "1", "chr1": "1", "Chr1": "1", "CHR1": "1", "NC_1.7": "1", "nc_1.7": "1", "NC_1": "1", "p": "P", "chrP": "P",
 		"MT": "MT", "M": "MT", "chrM": "MT", "chrm": "MT", "chrMT": "MT", "Mito": "MT", "mitochondrion": "MT",
 		"KI270742.1": "KI270742.1", "KI270742": "KI270742.1", "chrUn_KI270742v1": "KI270742.1", "a": "a.1", "b.1": "b.1",
-		"ML143341": "P",
+		"ML143341": "P", "MtDNA": "MT", "mitochondrion_genome": "MT",
+		"chr1_ML143341v1_fix": "P", "chr1_KI270742v1_alt": "KI270742.1", "chr1_KI270742v1_random": "KI270742.1",
 
 		"N": "", "NC": "", "NC_": "", "NC_1.": "", "NC_1.1": "", "NC_1.77": "", "NC_1.7.": "", "NC_1.7.1": "", "ML": "",
 		"ch": "", "chr": "", "k": "refused", "k.1": "k.1", "k.": "", "KI": "",

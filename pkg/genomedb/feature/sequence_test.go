@@ -177,3 +177,72 @@ func TestUnusualOrdersOfExons(t *testing.T) {
 		}
 	}
 }
+
+// positionsOf lists the genomic positions of mapped parts in reading direction. A base without one is 0.
+func positionsOf(parts []Mapping) (all []int64) {
+	for _, p := range parts {
+		for i := range p.Mapped.End - p.Mapped.Start + 1 {
+			switch {
+			case p.Gap:
+				all = append(all, 0)
+			case p.Mapped.Strand < 0:
+				all = append(all, p.Mapped.End-i)
+			default:
+				all = append(all, p.Mapped.Start+i)
+			}
+		}
+	}
+	return all
+}
+
+func TestGenomicPositionsOfEachPart(t *testing.T) {
+	eachCodingRange(func(name string, x *Transcript, cdna []int64, first, after int) {
+		inSlices := func(all []assembly.Slice) []int64 {
+			var parts []Mapping
+			for _, s := range all {
+				parts = append(parts, Mapping{Mapped: assembly.Image{Start: s.Start, End: s.End, Strand: int64(s.Strand)}})
+			}
+			return positionsOf(parts)
+		}
+		check := func(part string, got, want []int64) {
+			if !slices.Equal(got, want) {
+				t.Fatalf("%s: %s is at %v, want %v", name, part, got, want)
+			}
+		}
+
+		check("the 5' UTR", inSlices(x.UTR5()), cdna[:first])
+		check("the 3' UTR", inSlices(x.UTR3()), cdna[after:])
+
+		cds, _, _ := x.FromCDS(1, 100)
+		check("the CDS", positionsOf(cds), cdna[first:after])
+
+		second := first + 3 - max(x.Exons[0].Phase, 0)
+		if second+3 <= after {
+			codon, _ := x.FromProtein(2, 2)
+			check("the second codon", positionsOf(codon), cdna[second:second+3])
+		}
+	})
+}
+
+func TestGenomicPositionsOfEditedRNA(t *testing.T) {
+	for _, c := range []struct {
+		edit             string
+		forward, reverse []int64
+	}{
+		{"2 3", []int64{1, 4, 11, 12}, []int64{14, 11, 4, 3}},
+		{"3 2 A", []int64{1, 2, 0, 3}, []int64{14, 13, 0, 12}},
+		{"2 2 A", []int64{1, 2, 3, 4}, []int64{14, 13, 12, 11}},
+	} {
+		for x, want := range map[*Transcript][]int64{
+			transcript(1, [2]int64{1, 4}, [2]int64{11, 14}):  c.forward,
+			transcript(-1, [2]int64{11, 14}, [2]int64{1, 4}): c.reverse,
+		} {
+			x.Attributes = []Attribute{{"_rna_edit", c.edit}}
+
+			parts, err := x.FromCDNA(1, 4)
+			if got := positionsOf(parts); err != nil || !slices.Equal(got, want) {
+				t.Errorf("%q on strand %d: got %v (%v), want %v", c.edit, x.At.Strand, got, err, want)
+			}
+		}
+	}
+}
