@@ -2,8 +2,13 @@ package overlap
 
 import (
 	"maps"
+	"reflect"
 	"slices"
+	"strings"
 	"testing"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/ensembl"
 )
 
 func TestEveryFeatureNamesItsDatabase(t *testing.T) {
@@ -12,6 +17,29 @@ func TestEveryFeatureNamesItsDatabase(t *testing.T) {
 	for _, name := range names {
 		if databaseOf[name] == "" {
 			t.Errorf("add the feature %s to databaseOf", name)
+		}
+	}
+}
+
+func TestReadsOfEachFeature(t *testing.T) {
+	variation := ensembl.Reads{Species: []string{"variation"}}
+
+	for features, want := range map[string]ensembl.Reads{
+		"gene transcript cds exon residue_overlap translation_exon": {FromFiles: true},
+		"mane repeat simple band misc protein_feature":              {},
+
+		"variation somatic_variation":                       variation,
+		"structural_variation somatic_structural_variation": variation,
+		"transcript_variation somatic_transcript_variation": variation,
+
+		"regulatory motif": {Species: []string{"funcgen"}},
+		"constrained":      {Shared: []string{"compara"}},
+	} {
+		for name := range strings.FieldsSeq(features) {
+			call := ensembl.Call{Request: apispec.Request{Query: apispec.ParseQuery("feature=" + name)}}
+			if got := reads(call); !reflect.DeepEqual(got, want) {
+				t.Errorf("%s reads %+v, want %+v", name, got, want)
+			}
 		}
 	}
 }

@@ -68,3 +68,31 @@ func TestLookupsOfAnUpstreamServer(t *testing.T) {
 		}
 	}
 }
+
+func TestUsualNamesOfChromosomes(t *testing.T) {
+	for typed, want := range map[string]string{
+		"chr7": "7", "22": "22", "2l": "2L", "chrw": "W", "x": "X", "y": "Y", "z": "Z", "chrxiv": "XIV", "mt": "MT",
+		"chrM": "MT", "mito": "Mito", "NC_000007.14": "NC_000007.14", "NT_187633": "NT_187633",
+		"NW_003315947.1": "NW_003315947.1", "chr6_GL000250v2_alt": "chr6_GL000250v2_alt",
+	} {
+		if got := ensemblName(typed); got != want || !chromosomeName.MatchString(typed) {
+			t.Errorf("%s is %s, want the chromosome %s", typed, got, want)
+		}
+	}
+}
+
+func TestSurerMatchesComeFirst(t *testing.T) {
+	ranks := map[searchResult]int{
+		{Type: geneType, Matched: byID}: 0, {Type: variantType, Matched: byID}: 1, {Matched: bySymbol}: 1,
+		{Matched: byLocation}: 1, {Matched: bySynonym}: 2, {Matched: byXref}: 2,
+	}
+
+	for a, rankA := range ranks {
+		for b, rankB := range ranks {
+			a.Exact, b.Exact = true, true
+			if got := new(findings).compare(a, b); (got < 0) != (rankA < rankB) {
+				t.Errorf("%s %s against %s %s: %d", a.Type, a.Matched, b.Type, b.Matched, got)
+			}
+		}
+	}
+}

@@ -70,6 +70,11 @@ func TestStreamedSequenceInEachFormat(t *testing.T) {
 		}
 	}
 
+	fullLines := send(h, "GET", "/sequence/region/avis_ficta/1:2-1228801", "text/x-fasta", "")
+	if got := fullLines.Header().Get("Content-Length"); got != fmt.Sprint(fullLines.Body.Len()) {
+		t.Errorf("a full last line: %d bytes have the length %s", fullLines.Body.Len(), got)
+	}
+
 	w := send(h, "POST", "/sequence/region/avis_ficta?mask=soft", "text/x-fasta", `{"regions": ["1", "1:2-4"]}`)
 	if w.Body.String() != fasta.String()+">chromosome:A:1:2:4:1\nCCG\n" {
 		t.Errorf("a batch: %d bytes: %.200s", w.Body.Len(), w.Body)

@@ -226,6 +226,8 @@ func checkListsOfAll(t *testing.T, h http.Handler) {
 }
 
 func checkLimits(t *testing.T, h http.Handler) {
+	lines(t, h, "/table/human/genes?"+strings.Repeat("region=7:1-2;", maxIntervals), "")
+
 	for want, w := range map[string]*httptest.ResponseRecorder{
 		"limit of 100000": ask(h, "/table/human/genes", idList(make([]string, maxIDs+1))),
 		"at most 100":     ask(h, "/table/human/genes?"+strings.Repeat("region=7;", maxIntervals+1), ""),

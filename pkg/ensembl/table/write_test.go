@@ -44,3 +44,26 @@ func FuzzCell(f *testing.F) {
 		}
 	})
 }
+
+func TestCellsThatSpreadsheetsMisread(t *testing.T) {
+	for cells, want := range map[string]bool{
+		"=A1 +A1 @A1 -A1 -Inf 1-2 10/12 MARCH-10":                                   true,
+		"JAN1 FEB1 MAR1 MARCH1 APR1 MAY1 JUN1 JUL1 AUG1 SEP1 Sept11 OCT4 NOV1 DEC1": true,
+		"- -1 -2.5 A=1 12 100-2 1-200 SEPT SEPTIN2 OCT123 XDEC1":                    false,
+	} {
+		for cell := range strings.FieldsSeq(cells) {
+			got := string(delimited{separator: '\t'}.appendText(nil, cell))
+			if (want && got != "'"+cell) || (!want && got != cell) {
+				t.Errorf("%s is written as %s", cell, got)
+			}
+		}
+	}
+}
+
+func TestOnlyTheSeparatorNeedsQuotes(t *testing.T) {
+	for separator, want := range map[byte]string{',': `"a,b"`, '\t': "a,b"} {
+		if got := string(delimited{separator: separator}.appendText(nil, "a,b")); got != want {
+			t.Errorf("with %q: got %s, want %s", separator, got, want)
+		}
+	}
+}

@@ -156,3 +156,20 @@ func TestFormatsOfDoubtfulLines(t *testing.T) {
 		t.Errorf("a name that ends in .0 is %+v", e)
 	}
 }
+
+func TestIDsOfLargeDatabases(t *testing.T) {
+	for _, prefix := range []string{"rs", "ss", "CA", "COSM", "COSV", "esv", "essv", "nsv", "nssv", "RS "} {
+		if !IsKnownID(prefix+"12") || IsKnownID(prefix) || IsKnownID(prefix+"12a") || IsKnownID("x"+prefix+"12") {
+			t.Errorf("%q must begin an ID, and only digits may follow", prefix)
+		}
+	}
+}
+
+func TestTitlesOfAFirstColumn(t *testing.T) {
+	for title := range strings.FieldsSeq(`chr Chrom chromosome contig seqname seqnames seq_region_name ID names rsID SNP
+		dbSNP_ID marker.name Variants variation gnomAD_ID input SPDI HGVS HGVSc hgvs.g HGVS_p hgvs_notations`) {
+		if e := Recognise(title+"\tnote", Unknown); e.Format != Nothing {
+			t.Errorf("%s begins %+v", title, e)
+		}
+	}
+}

@@ -50,3 +50,14 @@ func TestRowsWithAnEnd(t *testing.T) {
 		}
 	}
 }
+
+func TestEachVariantTypeOfMAF(t *testing.T) {
+	for _, kind := range []string{"SNP", "DNP", "TNP", "ONP", "INS", "DEL"} {
+		for _, separator := range []string{"\t", ";", ","} {
+			line := strings.ReplaceAll("BRAF 673 centre GRCh38 7 100 101 + x "+kind+" CA CA TG", " ", separator)
+			if e := Recognise(line, Unknown); strings.Join(e.Fields, " ") != "7 100 101 CA/TG" {
+				t.Errorf("%q is %+v", line, e)
+			}
+		}
+	}
+}
