@@ -135,3 +135,36 @@ func TestOnlyForwardedKeysAllowProxyHeaders(t *testing.T) {
 		}
 	}
 }
+
+func TestEachDecidingHeaderChangesTheKey(t *testing.T) {
+	owners := map[string]string{}
+
+	for name := range strings.FieldsSeq(`Accept Accept-Encoding Accept-Language Content-Type Origin Sec-Fetch-Mode
+		X-Requested-With If-None-Match If-Modified-Since If-Range Range Te X-Forwarded-Proto Cdn-Loop`) {
+		for _, value := range []string{"1", "2"} {
+			r := httptest.NewRequest("GET", "/a", nil)
+			r.Header.Set(name, value)
+
+			key, ok := AppendForwardedKey(nil, r, nil, false)
+			if !ok || owners[string(key)] != "" {
+				t.Errorf("%s: %s has no key, or that of %s", name, value, owners[string(key)])
+			}
+			owners[string(key)] = name
+
+			trusted, _ := AppendForwardedKey(nil, r, nil, true)
+			if (string(trusted) != string(key)) != (name == "X-Forwarded-Proto") {
+				t.Errorf("%s: a trusted proxy gets the key %q, and others %q", name, trusted, key)
+			}
+		}
+	}
+}
+
+func TestHeadersThatLeaveTheLane(t *testing.T) {
+	for name := range strings.FieldsSeq(`Trailer Expect Upgrade Http2-Settings Keep-Alive Cache-Control Pragma
+		Content-Length Transfer-Encoding If-Match If-Unmodified-Since Proxy-Connection Access-Control-Request-Method
+		Mirror-Prefer Authorization X_Id`) {
+		if fieldOf(name) != excluded {
+			t.Errorf("%s stays in the lane", name)
+		}
+	}
+}
