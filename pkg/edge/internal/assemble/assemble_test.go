@@ -244,3 +244,59 @@ func TestBatchWithoutMemoryIsForwardedWhole(t *testing.T) {
 		}
 	})
 }
+
+// An error that says nothing about the elements goes to the caller. After any other, the batch is sent whole.
+func TestErrorResponseToAPartOfABatch(t *testing.T) {
+	for status, passedOn := range map[int]bool{421: true, 429: true, 500: true, 204: false, 400: false} {
+		as, job := newJob(t, nil, fetch.Origin)
+		job.Send = func(ctx context.Context, out fetch.Request) (*fetch.Answer, error) {
+			answer, err := as.Fetcher.Do(ctx, job.Sources, out)
+			if err == nil {
+				answer.Response.StatusCode = status
+			}
+			return answer, err
+		}
+
+		a, err := as.Gather(t.Context(), job)
+		if (err == nil && a.Other != nil) != passedOn || errors.Is(err, assemble.ErrWhole) == passedOn {
+			t.Errorf("%d: got %v", status, err)
+		}
+	}
+}
+
+func TestAnotherEdgeGetsTheAgesAndTheEarlierHops(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		as, job := newJob(t, servers{"parent": {"A": "Age: 7", "B": "Age: 30"}}, fetch.Parent)
+		send := job.Send
+		job.Send = func(ctx context.Context, out fetch.Request) (*fetch.Answer, error) {
+			answer, err := send(ctx, out)
+			for _, name := range []string{"Via", "Cache-Status", "X-Ratelimit-Remaining"} {
+				answer.Response.Header.Set(name, "far")
+			}
+			return answer, err
+		}
+
+		for _, want := range []string{"[far near] [far near] [far] A 7 B 30", "[near] [near] [] A 17 B 40"} {
+			a, err := as.Gather(t.Context(), job)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			w := httptest.NewRecorder()
+			h := w.Header()
+			h["Via"], h["Cache-Status"] = []string{"near"}, []string{"near"}
+			a.Respond(w)
+			a.Close()
+
+			got := fmt.Sprint(h["Via"], h["Cache-Status"], h["X-Ratelimit-Remaining"])
+			results, _ := elements.Decode(w.Body.Bytes(), 2)
+			for _, r := range results {
+				got += " " + r.ID + " " + r.Header.Get("Age")
+			}
+			if got != want {
+				t.Errorf("got %s, want %s", got, want)
+			}
+			time.Sleep(10 * time.Second)
+		}
+	})
+}

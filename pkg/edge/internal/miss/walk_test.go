@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/httpcache"
@@ -108,6 +109,49 @@ func TestCountResults(t *testing.T) {
 	for body, want := range map[string]int{`[1,null,{}]`: 2, `{"a":null,"b":0}`: 1, "null": 0, "[1,": -1, "": -1} {
 		if got := countResults([]byte(body)); got != want {
 			t.Errorf("%s: got %d, want %d", body, got, want)
+		}
+	}
+}
+
+func TestWhatMayBeARefusalByALimit(t *testing.T) {
+	m := missWith(nil)
+	m.Endpoint = &apispec.Endpoint{Freshness: apispec.Freshness{MaxAge: 60, Negative: 5}}
+	long, short := m.Endpoint.Freshness.CacheControl(200), m.Endpoint.Freshness.CacheControl(400)
+
+	for _, c := range []struct {
+		status  int
+		control string
+		want    bool
+	}{{400, "", true}, {413, "", true}, {404, short, false}, {200, short, true}, {200, long, false}} {
+		resp := &http.Response{StatusCode: c.status, Header: http.Header{"Cache-Control": {c.control}}}
+		if m.mayBeOverLimit(resp) != c.want {
+			t.Errorf("%+v: got the opposite", c)
+		}
+	}
+}
+
+func TestTimeoutsOfTheOriginsStep(t *testing.T) {
+	const short, shorter = 900 * time.Millisecond, 200 * time.Millisecond
+
+	for _, c := range []struct {
+		hops             int
+		down, busy, lost bool
+		want, wantStale  time.Duration
+	}{
+		{}, {hops: 1}, {lost: true},
+		{down: true, want: short},
+		{down: true, hops: 1, want: shorter},
+		{lost: true, hops: 1, want: shorter},
+		{busy: true, wantStale: short},
+	} {
+		m := missWith(&topology.Snapshot{Down: c.down, Busy: c.busy})
+		m.Hops, m.class = c.hops, "vep"
+		if c.lost {
+			m.Snapshot.LostClasses = []string{"vep"}
+		}
+
+		if st := m.originsStep(); st.timeout != c.want || st.staleTimeout != c.wantStale {
+			t.Errorf("%+v: got %s and %s", c, st.timeout, st.staleTimeout)
 		}
 	}
 }
