@@ -110,11 +110,15 @@ func TestLeaderLeavesWhileAnotherWaits(t *testing.T) {
 // Each case is a sequence of origin errors after a 200 was stored.
 func TestNotFoundNeedsConfirmation(t *testing.T) {
 	const stale = 100 * time.Second // past stale-while-revalidate, but within stale-if-error
-	for name, steps := range map[string][]struct {
+	type step struct {
 		wait time.Duration
 		a, b int // each origin's status; b is 0 if there is one origin
 		want string
-	}{
+	}
+	nothingLeft := step{0, 500, 500,
+		`500 gone fwd=uri-miss; fwd-status=500; detail="an error does not replace an answer"`}
+
+	for name, steps := range map[string][]step{
 		"one origin that means it": {
 			{stale, 404, 0, `200 stored fwd=stale; fwd-status=404; ttl=-40; detail="404 not confirmed"`},
 			{time.Second / 2, 404, 0, `200 stored hit; ttl=-40; detail="404 not confirmed"`}, // within the second
@@ -133,11 +137,10 @@ func TestNotFoundNeedsConfirmation(t *testing.T) {
 		"a second origin has it": {{stale, 404, 200, `200 stored fwd=stale; fwd-status=304; ttl=60; stored`}},
 		"a second origin is broken": {{stale, 404, 500,
 			`200 stored fwd=stale; fwd-status=404; ttl=-40; detail="404 not confirmed"`}},
-		"401 at once": {{stale, 401, 200, `401 gone fwd=stale; fwd-status=401; detail=no-store`}},
-		"403 at once": {{stale, 403, 200, `403 gone fwd=stale; fwd-status=403; detail=no-store`},
-			{0, 500, 500, `500 gone fwd=uri-miss; fwd-status=500; detail="an error does not replace an answer"`}},
-		"410 at once": {{stale, 410, 200, `410 gone fwd=stale; fwd-status=410; detail=no-store`}},
-		"451 at once": {{stale, 451, 200, `451 gone fwd=stale; fwd-status=451; detail=no-store`}},
+		"401 at once": {{stale, 401, 200, `401 gone fwd=stale; fwd-status=401; detail=no-store`}, nothingLeft},
+		"403 at once": {{stale, 403, 200, `403 gone fwd=stale; fwd-status=403; detail=no-store`}, nothingLeft},
+		"410 at once": {{stale, 410, 200, `410 gone fwd=stale; fwd-status=410; detail=no-store`}, nothingLeft},
+		"451 at once": {{stale, 451, 200, `451 gone fwd=stale; fwd-status=451; detail=no-store`}, nothingLeft},
 		"429 leaves the stored one": {{stale, 429, 429,
 			`200 stored fwd=stale; fwd-status=429; ttl=-40; detail=stale-if-error`}},
 		"fresh for a short time": {{stale, 404, 404, `404 gone fwd=stale; fwd-status=404; ttl=5; stored`},

@@ -3,9 +3,11 @@ package edge
 import (
 	"context"
 	"fmt"
+	"hash/maphash"
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -128,6 +130,74 @@ func TestStaleAliasEndsWithItsWindow(t *testing.T) {
 	for age, want := range map[time.Duration]time.Duration{9 * time.Second: time.Second, 9*time.Second + 1: 0} {
 		if got := aliasLifetime(&exchange{start: then.Add(age)}, p, f); got != want {
 			t.Errorf("at %s: got %s, want %s", age, got, want)
+		}
+	}
+}
+
+func TestTimeoutsFollowAMirrorUnlessTheyAreSet(t *testing.T) {
+	for _, c := range []struct{ timeout, unsafe, limit, want, wantUnsafe time.Duration }{ // in seconds
+		{limit: 0},
+		{limit: 10, want: 30, wantUnsafe: 60},
+		{limit: 100, want: 105, wantUnsafe: 105},
+		{limit: 100, timeout: 30, want: 30, wantUnsafe: 60},
+		{limit: 100, unsafe: 7, want: 105, wantUnsafe: 7},
+	} {
+		config := Config{Timeout: c.timeout * time.Second, UnsafeTimeout: c.unsafe * time.Second}
+		config.setDefaults()
+
+		limit := c.limit * time.Second
+		got, gotUnsafe := config.headerTimeoutFor(limit, true), config.headerTimeoutFor(limit, false)
+		if got != c.want*time.Second || gotUnsafe != c.wantUnsafe*time.Second {
+			t.Errorf("%+v: got %s and %s", c, got, gotUnsafe)
+		}
+	}
+}
+
+func TestFileKeyLacksOnlyTheHost(t *testing.T) {
+	for key, want := range map[string]string{"http a.test/b/c?d": "http file /b/c?d", "https a.test/": "https file /"} {
+		if got := fileKey(key); got != want {
+			t.Errorf("%s: got %s", key, got)
+		}
+	}
+}
+
+func TestEachWriteEndsTheAliasesOfAllVariants(t *testing.T) {
+	writes := &writeCounters{seed: maphash.MakeSeed()}
+	counting := countingStore{store.NewMemory(store.MemoryConfig{Bytes: 1 << 20}), writes}
+
+	counting.Put(t.Context(), &store.Response{Key: "key\nvariant"}, time.Hour)
+	counting.Delete(t.Context(), "key")
+	if n := writes.of("key").Load(); n != 2 {
+		t.Errorf("%d writes, want 2", n)
+	}
+}
+
+func TestFreshAliasEndsWithItsResponse(t *testing.T) {
+	f := &httpcache.Response{Reuse: rfc9111.Reuse{Verdict: rfc9111.Fresh, TTL: time.Minute}}
+	if got := aliasLifetime(nil, nil, f); got != time.Minute {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestViaNamesTheClientsProtocol(t *testing.T) {
+	rs := &responder{node: func() string { return "node" }, fixed: newFixedHeaders("node", "europe", false)}
+
+	for _, version := range []string{"1.0", "1.1", "2.0"} {
+		r := &http.Request{Proto: "HTTP/" + version}
+		r.ProtoMajor, r.ProtoMinor, _ = http.ParseHTTPVersion(r.Proto)
+
+		if got := rs.via(r)[0]; got != version+" node" {
+			t.Errorf("%s: got %s", r.Proto, got)
+		}
+	}
+}
+
+func TestScriptsMayReadTheirRateLimits(t *testing.T) {
+	exposed := strings.Split(newFixedHeaders("node", "europe", true).expose[0], ", ")
+
+	for _, name := range []string{"Limit", "Period", "Remaining", "Reset"} {
+		if !slices.Contains(exposed, "X-RateLimit-"+name) {
+			t.Errorf("%q lacks X-RateLimit-%s", exposed, name)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"net/url"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -302,4 +303,22 @@ func TestRelayedEventStreamEndsAtShutdown(t *testing.T) {
 			r.t.Errorf("got %q after %s", w.Body, took)
 		}
 	}, plainMode, func(c *edge.Config) { c.Transport = events })
+}
+
+// The endpoint's stale-if-error is an hour, but the response has none.
+func TestStaleResponseReplacesAnErrorForADay(t *testing.T) {
+	for age, want := range map[time.Duration]int{24*time.Hour + time.Minute: 200, 25 * time.Hour: 500} {
+		var ahead atomic.Int64
+		clock := func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
+
+		withCacheRig(t, func(r *cacheRig) {
+			r.request("GET", "/thing/x", "")
+			ahead.Store(int64(age))
+
+			r.respond(500, "")
+			if got := r.request("GET", "/thing/x", "").Code; got != want {
+				r.t.Errorf("after %s: got %d, want %d", age, got, want)
+			}
+		}, func(c *edge.Config) { c.Now = clock })
+	}
 }

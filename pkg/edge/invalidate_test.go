@@ -9,8 +9,10 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/health"
+	"mirrornet/pkg/purge"
 )
 
 // In catalogue mode, an unsafe request also invalidates paths outside the catalogue.
@@ -167,4 +169,55 @@ func TestSafePostDoesNotInvalidate(t *testing.T) {
 	if got := s.cacheStatus(); strings.Contains(got, "hit") {
 		t.Errorf("after an unsafe POST: %s", got)
 	}
+}
+
+// RFC 9111 §4.4: a change invalidates its target and the locations in its response, however a client asks for them.
+func TestChangeInvalidatesEveryFormOfItsTargets(t *testing.T) {
+	withCacheRig(t, func(r *cacheRig) {
+		r.respond(200, "", "Cache-Control", "max-age=60", "Location", "/b?utm=1", "Content-Location", "c?x=1")
+
+		for range 2 {
+			var want []string
+			for _, target := range []string{"/a", "/b", "/c?x=1"} {
+				for _, scheme := range []string{"http", "https"} {
+					r.request("GET", target, "", "X-Forwarded-Proto", scheme)
+					r.request("GET", target, "", "X-Forwarded-Proto", scheme, "Origin", "http://site.test")
+					want = append(want, "GET "+target, "GET "+target)
+				}
+			}
+
+			r.request("PUT", "/a", "")
+			r.originGot(append(want, "PUT /a")...)
+		}
+	}, plainMode, func(c *edge.Config) { c.IgnoreQuery = []string{"utm"} })
+}
+
+func TestPurgeFindsTheStoredFormOfAURL(t *testing.T) {
+	withCacheRig(t, func(r *cacheRig) {
+		for written, stored := range map[string]string{
+			"/a?utm=1&x=1": "/a?x=1", "/b?redirect=no": "/b", "/thing/x?expand=0&utm=1": "/thing/x",
+		} {
+			r.request("GET", stored, "")
+			if _, err := r.edge.Purge(r.t.Context(), purge.Request{URLs: []string{written}}); err != nil {
+				r.t.Fatal(err)
+			}
+
+			r.request("GET", stored, "")
+			r.originGot("GET "+stored, "GET "+stored)
+		}
+	}, func(c *edge.Config) { c.IgnoreQuery = []string{"utm"} })
+}
+
+func TestPurgeFindsTheStoredFormOfABatch(t *testing.T) {
+	withCacheRig(t, func(r *cacheRig) {
+		for range 2 {
+			r.request("POST", "/thing", `{"ids":["x"]}`, "Content-Type", "application/json")
+			r.originGot("POST /thing")
+
+			request := purge.Request{URLs: []string{"/thing?content-type=application/json"}}
+			if _, err := r.edge.Purge(r.t.Context(), request); err != nil {
+				r.t.Fatal(err)
+			}
+		}
+	})
 }
