@@ -21,7 +21,6 @@ func (dp *dispatcher) decide(next http.Handler) http.Handler {
 		x := exchangeOf(r)
 		if r.Method == http.MethodTrace { // it would reveal internal headers (RFC 9110 §9.3.8)
 			x.outcome.Action = "refuse"
-			w.Header().Set("Allow", "GET, HEAD, POST, OPTIONS")
 			dp.responder.fail(w, r, &failure{status: http.StatusMethodNotAllowed, message: "TRACE is not supported"})
 			return
 		}

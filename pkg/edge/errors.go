@@ -35,14 +35,15 @@ func (rs *responder) fail(w http.ResponseWriter, r *http.Request, err error) {
 	}
 
 	h := w.Header()
-	for name := range h {
-		h.Del(name)
-	}
+	clear(h)
 	rs.setMirrorHeaders(h, r, x)
 	h.Set("Cache-Control", "no-store")
 	h.Set("Content-Type", apispec.JSON)
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Cache-Status", rfc9111.CacheStatus{Cache: rs.node(), Fwd: fwd, Detail: "failed"}.String())
+	if f.status == http.StatusMethodNotAllowed { // RFC 9110 §15.5.6
+		h.Set("Allow", "GET, HEAD, POST, OPTIONS")
+	}
 	if f.retryAfter > 0 {
 		h.Set("Retry-After", strconv.Itoa(f.retryAfter))
 	}
