@@ -165,6 +165,8 @@ func TestWhatSharesAStoredResponse(t *testing.T) {
 			{"GET", "/file", []string{"If-None-Match", `"x"`, "Cookie", "a=b"}, false},
 			{"GET", "/file?a", nil, true},
 			{"GET", "/file", []string{"Accept-Language", "de"}, true},
+			{"GET", "/file", []string{"Accept", "a/b"}, true},
+			{"GET", "/file", []string{"Content-Type", "a/b"}, true},
 			{"GET", "/file", []string{"Authorization", "Basic eDp5"}, true},
 			{"GET", "/thing/x", nil, true},
 			{"GET", "/thing/x", []string{"Authorization", "Basic eDp5"}, true},

@@ -129,6 +129,7 @@ func TestLabelsOfAJoinedBatch(t *testing.T) {
 			"Cache-Tag", "gene, species:A, release:115, species:B")
 		wantFields(m.T, m.post(batchEndpoints[0], "A C"), 200, apispec.ReleaseField, "62",
 			"Cache-Tag", "gene, species:A, release:115, species:C, release:62")
+		wantFields(m.T, m.post(batchEndpoints[0], "C A"), 200, apispec.ReleaseField, "62")
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -119,4 +120,39 @@ func TestFolderOfTwoServersNeedsUpstream(t *testing.T) {
 	if err := held.readKeys(t.Context(), disk); err != nil || fmt.Sprint(held.releases.latest()) != "{116 d [] 2}" {
 		t.Errorf("%#v, %v", held.releases, err)
 	}
+}
+
+func TestMirrorOfAPathWithoutAFolder(t *testing.T) {
+	inRig(t, func(r *rig) {
+		index, err := catalogue()
+		r.must(err)
+
+		var prefix string
+		m, err := Open(context.Background(), Config{URL: serverURL + "/rest/",
+			Upstream: upstream.Config{Base: r.server, Catalogue: index, Logger: slog.New(slog.DiscardHandler)},
+			NewTransport: func(c upstream.Config) *upstream.Transport {
+				prefix, c.Prefix = c.Prefix, "" // the rig's server has none
+				return upstream.New(c)
+			}})
+		r.must(err)
+		defer m.Close()
+
+		ask(m, "", "A")
+		synctest.Wait()
+		if status := m.Status(); prefix != "/rest" || status.StoredAnswers != 1 || status.StoredBytes < 100 {
+			t.Errorf("the prefix is %q: %+v", prefix, status)
+		}
+	})
+}
+
+func TestPinnedReleaseWithoutResponsesStaysOutOfTheFolder(t *testing.T) {
+	inRig(t, func(r *rig) {
+		r.start(Config{Pinned: "120"})
+		r.mirror.setRelease(upstream.Release{Name: "120"})
+		r.shutDown()
+
+		if found, err := readIndex(r.dir); err != nil || len(found.all()) > 0 {
+			t.Errorf("the folder has the releases %s, %v", found.all(), err)
+		}
+	})
 }
