@@ -18,3 +18,13 @@ func TestValidCallback(t *testing.T) {
 		}
 	}
 }
+
+func TestReservedWordIsNoCallback(t *testing.T) {
+	for word := range strings.FieldsSeq(`await break case catch class const continue debugger default delete do else enum
+		export extends false finally for function if import in instanceof let new null return static super switch throw
+		true try typeof var void while with yield`) {
+		if ValidCallback(word) || !ValidCallback(word+"s") {
+			t.Error(word)
+		}
+	}
+}

@@ -45,6 +45,7 @@ func TestCanonical(t *testing.T) {
 		{"/thing/az@%5B/b", []string{"/thing/AZ@[/b"}},
 		{"/thing/z/%2500", []string{"/thing/Z/%2500"}},
 		{"/thing/a/b?trait=0", []string{"/thing/a/b?trait=0"}},
+		{"/thing/a/b?trait=", []string{"/thing/a/b?trait="}},
 		{"/thing/a", []string{"/thing/a", "/thing/A.xml"}},
 		{"/thing/a/b?division=plants&expand=1&kind=Gene",
 			[]string{"/thing/a/b?type=Gene&expand=1;division=Plants", "/thing/a/b?kind=Gene;division=PLANTS;%65xpand=1"}},

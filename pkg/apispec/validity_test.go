@@ -66,3 +66,11 @@ func TestPublicCountsAreNotNegative(t *testing.T) {
 		}
 	}
 }
+
+func TestQuotaIsLowBelowATenth(t *testing.T) {
+	for left, want := range map[int]bool{0: true, 9: true, 10: false} {
+		if (&UpstreamQuota{Left: left, Limit: 100}).Low() != want {
+			t.Errorf("%d of 100: want %v", left, want)
+		}
+	}
+}
