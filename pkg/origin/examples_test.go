@@ -104,6 +104,8 @@ func TestHasContent(t *testing.T) {
 		{apispec.GFF3, "##gff-version 3\n7\t.\tgene\n", true},
 		{apispec.FASTA, ">chromosome:X\nNNNN\nNN\n", false}, {apispec.FASTA, ">chromosome:X\nNNNN\nNA\n", true},
 		{apispec.Plain, "", false}, {apispec.Plain, "ACGT", true},
+		{apispec.TSV, "id\tname\n", false}, {apispec.TSV, "id\tname\nA\tB\n", true},
+		{apispec.TSV, "id\tstatus\tname\nA\tnot_found\t\n", false},
 	} {
 		a := capture{header: http.Header{"Content-Type": {tc.contentType}}, body: []byte(tc.body)}
 		if got := a.hasContent(tc.contentType); got != tc.want {

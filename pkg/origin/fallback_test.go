@@ -102,6 +102,10 @@ func testFallback(t *testing.T, genome *genomedb.Registry) {
 		{"/gene/rat/h1", far},
 		{"/gene/danio_rerio/d1", local},
 		{"/gene/danio_rerio/d1?reads=cdna", far},
+		{"/gene/danio_rerio/d1?reads=otherfeatures", far},
+		{"/gene/danio_rerio/d1?reads=rnaseq", far},
+		{"/gene/danio_rerio/d1?reads=variation", far},
+		{"/gene/danio_rerio/d1?reads=funcgen", far},
 		{"/gene/yeti/q", "404 local …"},
 		{"/id/m1", far},
 		{"/id/h1?species=rat", far},
@@ -130,6 +134,26 @@ func testFallback(t *testing.T, genome *genomedb.Registry) {
 		{"/stream/human?reads=funcgen h1" + lines + never, "503 local …lacks funcgen. Streams are not forwarded"},
 		{"/stream/rat h1" + lines, "503 local …the species rat is not loaded"},
 	})
+
+	if head := ask(h, "/id q,y1").Header(); head.Get("Cache-Control") != "no-store" {
+		t.Errorf("a batch from both sides: %v", head)
+	}
+	if w := request(h, "POST", "/id", strings.Repeat("q", MaxBody+1)); w.Code != http.StatusRequestEntityTooLarge {
+		t.Errorf("a body beyond the limit: %d", w.Code)
+	}
+}
+
+// The catalogue offers an endpoint that the local data cannot serve, because the fallback may.
+func testEndpointWithoutLocalData(t *testing.T, genome *genomedb.Registry) {
+	e := geneModule().Endpoints[1]
+	e.Spec.Examples = []apispec.Example{{Target: "/id/q", ContentType: apispec.JSON}}
+
+	for _, fallback := range []http.Handler{nil, &completeServer{}} {
+		h := mustNew(t, Config{Modules: moduleOf(e), Genome: genome, Fallback: fallback})
+		if got := h.Catalogue().Endpoints[0].NoData; got != (fallback == nil) {
+			t.Errorf("with the fallback %v, NoData is %v", fallback, got)
+		}
+	}
 }
 
 func testKeptRequests(t *testing.T, genome *genomedb.Registry) {
@@ -194,7 +218,7 @@ func testChangesUpstream(t *testing.T, genome *genomedb.Registry) {
 		{listing(human, mouse), "/id/m1?reads=cdna", far},
 		{listing(human, strings.Replace(mouse, "}", `,"groups":["core"]}`, 1)), "/id/m1?reads=cdna", local},
 		{listing(human, strings.Replace(mouse, "115}", `116,"groups":["core"]}`, 1)), "/id/m1", far},
-		{listing(strings.Replace(human, "Human", "man", 1), `{"name":"mus_musculus","aliases":["human"]}`),
+		{listing(strings.Replace(human, "Human", "man", 1), `{"name":"mus_musculus","aliases":["Human"]}`),
 			"/gene/human/h1", far},
 	} {
 		server.bodies[vertebrates] = step.species

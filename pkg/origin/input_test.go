@@ -55,6 +55,17 @@ func TestCheckParams(t *testing.T) {
 	}
 }
 
+func TestEachValueOfARepeatedParameterIsChecked(t *testing.T) {
+	e := &apispec.Endpoint{Params: []apispec.Param{
+		{Name: "f", In: apispec.InQuery, Type: apispec.Enum, Allowed: []string{"a", "b"}, Repeated: true, Required: true}}}
+
+	for query, fine := range map[string]bool{"f=a;f=b": true, "f=;f=b": true, "f=a;f=b;f=x": false, "f=;f=": false} {
+		if err := checkParams(apispec.Request{Endpoint: e, Query: apispec.ParseQuery(query)}); (err == nil) != fine {
+			t.Errorf("%s: %v", query, err)
+		}
+	}
+}
+
 func TestValuesOfABodyAreCountedOutsideItsStrings(t *testing.T) {
 	for separators, want := range map[int]bool{maxValues - 1: false, maxValues: true} {
 		if hasTooManyValues([]byte(`{"a,\",":`+strings.Repeat(",", separators-1))) != want {

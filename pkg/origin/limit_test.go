@@ -52,6 +52,7 @@ func TestLimits(t *testing.T) {
 		{"192.0.2.1", "", "/thing/a", 429, "0"},
 		{"192.0.2.1", as("192.0.2.9"), "/thing/a", 429, "0"}, // only edges may name a client
 		{"192.0.2.9", "", "/thing/a", 200, "2"},
+		{"[::ffff:198.51.100.7]", "", "/thing/a", 200, ""},
 		{"10.1.1.1", self, "/thing/a", 200, ""}, // the edge itself
 		// also the edge; logs a warning
 		{"10.1.1.1", "", "/thing/a", 200, ""},
@@ -77,6 +78,8 @@ func TestLimits(t *testing.T) {
 			t.Errorf("request %d: %v", i+1, w.Header())
 		}
 		if tc.code == 429 && (w.Header().Get("Retry-After") != "3" || w.Header().Get("Cache-Control") != "no-store" ||
+			w.Header().Get("Access-Control-Allow-Origin") != "*" ||
+			w.Header().Get("Access-Control-Expose-Headers") != exposedToScripts ||
 			!strings.HasPrefix(w.Body.String(), "You have exceeded")) {
 			t.Errorf("request %d: %v %s", i+1, w.Header(), w.Body)
 		}

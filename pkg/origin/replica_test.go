@@ -50,7 +50,7 @@ func testReplica(t *testing.T, dir string) {
 	h := mustNew(t, Config{Modules: []ensembl.Module{module}, Genome: genome})
 
 	p := h.Catalogue().Published
-	const want = "6 4 [{danio_rerio false [] [core] []} {homo_sapiens false [human] [core] [variation]} " +
+	const want = "6 4 [{danio_rerio false [7955] [core] []} {homo_sapiens false [human] [core] [variation]} " +
 		"{multi true [] [] [ontology]}]"
 	if got := fmt.Sprint(p.Databases, p.Lacking, p.Owners); got != want {
 		t.Errorf("the catalogue has %s, want %s", got, want)

@@ -33,7 +33,7 @@ func fourSpecies(t *testing.T) string {
 		"homo_sapiens/variation": "schema_version=115",
 		"multi/ontology":         "schema_version=115",
 		"mus_musculus/core":      "schema_version=115 assembly.default=GRCm39",
-		"danio_rerio/core":       "schema_version=110 species.division=EnsemblMetazoa",
+		"danio_rerio/core":       "schema_version=110 species.division=EnsemblMetazoa species.taxonomy_id=7955",
 		"yeti/core":              "schema_version=115 " + genomedb.ReleaseKey + "=none",
 	} {
 		var rows []byte
@@ -214,11 +214,14 @@ func TestSeveralSpecies(t *testing.T) {
 	h := mustNew(t, Config{Genome: genome})
 
 	t.Run("labels", func(t *testing.T) { testLabels(t, h) })
+	t.Run("tags of streams", func(t *testing.T) { testTagsOfStreams(t, h) })
+	t.Run("header of lines", func(t *testing.T) { testHeaderOfLines(t, genome) })
 	t.Run("elements", func(t *testing.T) { testElements(t, h) })
 	t.Run("local batch", func(t *testing.T) { testLocalBatch(t, genome) })
 	t.Run("replica", func(t *testing.T) { testReplica(t, dir) })
 	t.Run("switch", func(t *testing.T) { testSwitchInAFolder(t, dir) })
 	t.Run("fallback", func(t *testing.T) { testFallback(t, genome) })
+	t.Run("examples", func(t *testing.T) { testEndpointWithoutLocalData(t, genome) })
 	t.Run("kept requests", func(t *testing.T) { testKeptRequests(t, genome) })
 	t.Run("conflicts", func(t *testing.T) { testConflicts(t, genome) })
 	t.Run("changes upstream", func(t *testing.T) { testChangesUpstream(t, genome) })
