@@ -121,6 +121,7 @@ func TestLookupsOfAName(t *testing.T) {
 	known := map[string]string{
 		"/lookup/symbol/human/braf":  `{"id":"ENSG000001","display_name":"BRAF"}`,
 		"/lookup/id/ENSG000001":      `{"id":"ENSG000001","display_name":"BRAF"}`,
+		"/lookup/id/ENSG000002":      `{"id":"ENSG000002","display_name":"ensg000002"}`,
 		"/lookup/id/YFL039C":         `{"id":"YFL039C","display_name":"yfl039c"}`,
 		"/lookup/symbol/human/FBgn1": `{}`,
 		"/variation/human/rs1":       `{"id":"rs1"}`,
@@ -129,6 +130,7 @@ func TestLookupsOfAName(t *testing.T) {
 		"braf":         "/lookup/id/ENSG000001 /lookup/symbol/human/braf",
 		"ENSG000001":   "/lookup/id/ENSG000001",
 		"ENSG000001.3": "/lookup/id/ENSG000001 /lookup/id/ENSG000001 /lookup/id/ENSG000001.3",
+		"ENSG000002":   "/lookup/id/ENSG000002 /lookup/symbol/human/ENSG000002",
 		"YFL039C":      "/lookup/id/YFL039C /lookup/id/YFL039C /lookup/symbol/human/YFL039C",
 		"FBgn1":        "/lookup/id/FBgn1 /lookup/symbol/human/FBgn1",
 		"rs1":          "/variation/human/rs1",
