@@ -177,6 +177,19 @@ func TestResultsSurviveTheWire(t *testing.T) {
 	}
 }
 
+func TestNoCacheStoresResultsOrARefusal(t *testing.T) {
+	var e elements.Encoder
+
+	for status, send := range map[int]func(http.ResponseWriter){200: e.Respond, 204: elements.Decline} {
+		w := httptest.NewRecorder()
+		send(w)
+
+		if w.Code != status || w.Header().Get("Cache-Control") != "no-store" {
+			t.Errorf("got %d with %v, want %d", w.Code, w.Header(), status)
+		}
+	}
+}
+
 func TestMalformedResults(t *testing.T) {
 	const valid = "\x01A\x03get\x011\x00"
 
