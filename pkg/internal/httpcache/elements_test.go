@@ -29,6 +29,7 @@ func TestAdopterEqualsAdopt(t *testing.T) {
 
 	rapid.Check(t, func(rt *rapid.T) {
 		kinds := rapid.SliceOfN(rapid.IntRange(0, len(shared)-1), 1, 5).Draw(rt, "kinds")
+		kinds = append(kinds, 2, 0) // the second header is a part of the first
 		source := fetch.Source{Kind: rapid.SampledFrom([]fetch.Kind{fetch.Origin, fetch.Sibling}).Draw(rt, "source"),
 			URL: &url.URL{}}
 

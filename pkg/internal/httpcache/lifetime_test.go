@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/store"
 )
 
 func TestExpiredResponseIsKeptForEightDays(t *testing.T) {
@@ -127,5 +128,48 @@ func TestCleartextLosesEachCredential(t *testing.T) {
 		for lines, want := range map[string]bool{"Accept: a": true, "Cookie: a": false, "Authorization: a": false} {
 			r.expect(lines, (&httpcache.Request{Header: header(lines)}).KeepsCredentials(r.source), want)
 		}
+	})
+}
+
+func TestLastingResponseServesAtAnyAge(t *testing.T) {
+	for lines, want := range map[string]bool{
+		minute: true, minute + "|Age: 100000": true, minute + ", must-revalidate": false,
+		minute + "|Date: Fri, 01 Jan 1999 00:00:00 GMT": true,
+	} {
+		withRig(t, func(r *rig) {
+			p := r.request("")
+			p.Lasting = true
+			r.fetch(p, reply(200, lines, "body"))
+
+			time.Sleep(1000 * 24 * time.Hour)
+			s := r.LookUp(r.t.Context(), p)
+			r.expect(lines, []bool{s.Found(), s.StaleIfError()}, []bool{true, want})
+
+			p.NoFallback = true
+			r.expect("without fallback", r.LookUp(r.t.Context(), p).StaleIfError(), false)
+		})
+	}
+}
+
+// The response arrived a minute ago. The clock has since been set ahead by an hour.
+func TestClockAdjustmentAgesNoResponse(t *testing.T) {
+	withRig(t, func(r *rig) {
+		arrived := time.Now().Add(-time.Hour - time.Minute)
+		r.settings.Store.Put(r.t.Context(), &store.Response{Key: "key", Status: 200, Header: header(minute),
+			RequestTime: arrived, ResponseTime: arrived, ClockSet: time.Hour}, time.Hour)
+		r.expect("age", r.Peek(r.t.Context(), r.request("")).Reuse.Age, time.Minute)
+
+		entries, fresh := r.Export(r.settings.Store).Get(r.t.Context(), "key")
+		r.expect("fresh", fresh, false)
+
+		r.settings.Store.Delete(r.t.Context(), "key")
+		received, _ := store.Unmarshal(store.Marshal(entries[0]))
+		r.Import(r.t.Context(), received, time.Now())
+		r.expect("age of the copy", r.Peek(r.t.Context(), r.request("")).Reuse.Age, time.Minute)
+
+		time.Sleep(8*24*time.Hour - 1)
+		r.expect("just before eight days", r.stored(""), "stale 200")
+		time.Sleep(time.Nanosecond)
+		r.expect("afterwards", r.stored(""), "none")
 	})
 }

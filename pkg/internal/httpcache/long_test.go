@@ -191,3 +191,47 @@ func TestShortBodyThatBreaksOff(t *testing.T) {
 		})
 	}
 }
+
+func TestRangesDoNotWaitForABodyThatWasTooLong(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.settings.MaxObject = 2 * httpcache.MaxBody
+		passes := func(needsFullBody bool) bool {
+			p := r.request("")
+			p.NeedsFullBody = needsFullBody
+			return r.MustPass(p, r.LookUp(r.t.Context(), p))
+		}
+
+		resp := reply(200, minute, "")
+		resp.ContentLength = httpcache.MaxBody + 1
+		res, _ := r.fetch(r.request(""), resp)
+		res.Close()
+		r.expect("a range and a stream pass", []bool{passes(true), passes(false)}, "[true false]")
+
+		r.forward(r.request(""), reply(200, minute, "short"))
+		r.expect("with a stored response", passes(true), false)
+
+		r.Invalidate(r.t.Context(), "key")
+		time.Sleep(11 * time.Second)
+		r.expect("later", passes(true), false)
+	})
+}
+
+// The offsets of a range would not count the coded bytes, so the whole body is fetched again.
+func TestRestOfACodedBodyOfKnownLength(t *testing.T) {
+	for again, want := range map[string]string{"0123": "23", "01234": "refused"} {
+		withRig(t, func(r *rig) {
+			res, _ := r.fetch(r.request(""), reply(200, inFile+"|Content-Encoding: br", "0123"), reply(200, "", again))
+			defer res.Close()
+
+			var have httpcache.Progress
+			have.Add([]byte("01"))
+
+			got := []byte("refused")
+			if rest, err := r.FetchRest(r.t.Context(), res.Response, &have); err == nil {
+				got, _ = io.ReadAll(rest)
+				rest.Close()
+			}
+			r.expect("the rest", string(got), want)
+		})
+	}
+}
