@@ -37,6 +37,10 @@ func TestRequestsAtTheirLimits(t *testing.T) {
 		{prefixes(path), 0},
 		{prefixes(path + "a"), 400},
 		{prefixes(""), 400},
+		{prefixes("/a?b"), 400},
+		{prefixes("/a#b"), 400},
+		{prefixes("/a%"), 400},
+		{tags("a b"), 400},
 	} {
 		err := c.request.Validate()
 		if (err == nil) != (c.want == 0) || (err != nil && purge.Status(err) != c.want) {

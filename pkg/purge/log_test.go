@@ -68,6 +68,7 @@ func TestWhatAPurgeMatches(t *testing.T) {
 		{urls("/lookup/id/G1"), false, true},
 		{urls("/lookup/id/G3"), false, false},
 		{prefixes("/lookup/id/G"), true, true},
+		{prefixes("/lookup/id/%47"), true, true},
 		{prefixes("/lookup/id/G12", "/id"), false, false},
 	} {
 		n := purge.New(purge.Config{})
@@ -75,6 +76,21 @@ func TestWhatAPurgeMatches(t *testing.T) {
 		if a, b := n.Log().Check("", get), n.Log().Check("", batch); (a == purge.Hard) != c.get ||
 			(b == purge.Hard) != c.batch {
 			t.Errorf("%+v: GET has verdict %d, the batch %d", c.request, a, b)
+		}
+	}
+}
+
+func TestEachSelectorOfAResponseCounts(t *testing.T) {
+	all := []string{"first", "middle", "last"}
+
+	for _, tag := range all {
+		for soft, want := range map[bool]purge.Verdict{false: purge.Hard, true: purge.Soft} {
+			n := purge.New(purge.Config{})
+			n.Purge(t.Context(), purge.Request{Tags: []string{tag}, Soft: soft})
+
+			if got := n.Log().Check("", purge.Subject{Tags: all}); got != want {
+				t.Errorf("%s: verdict %d, want %d", tag, got, want)
+			}
 		}
 	}
 }

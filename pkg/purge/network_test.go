@@ -299,6 +299,10 @@ func TestKeylessNodeTrustsOnlyDirectLocalMessages(t *testing.T) {
 		"proxy":    func(r *http.Request) { r.Header.Set("Via", "1.1 proxy") },
 		"HTTP/1.0": func(r *http.Request) { r.ProtoMinor = 0 },
 		"web page": func(r *http.Request) { r.Header.Set("Origin", "http://page.test") },
+
+		"X-Forwarded-For": func(r *http.Request) { r.Header.Set("X-Forwarded-For", "192.0.2.1") },
+		"X-Real-Ip":       func(r *http.Request) { r.Header.Set("X-Real-Ip", "192.0.2.1") },
+		"Forwarded":       func(r *http.Request) { r.Header.Set("Forwarded", "for=192.0.2.1") },
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWires()

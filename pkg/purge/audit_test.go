@@ -1,0 +1,44 @@
+package purge_test
+
+import (
+	"log/slog"
+	"slices"
+	"strings"
+	"testing"
+
+	"mirrornet/pkg/purge"
+)
+
+func TestOnlyAConfirmationCompletesAReceipt(t *testing.T) {
+	for state, missing := range map[purge.State][]string{
+		purge.Confirmed: nil, purge.Unconfirmed: {"b"}, purge.Unsupported: {"b"},
+	} {
+		r := purge.Receipt{Nodes: []purge.NodeResult{{Node: "a", State: purge.Confirmed}, {Node: "b", State: state}}}
+		if r.Complete() != (missing == nil) || !slices.Equal(r.Missing(), missing) {
+			t.Errorf("%s: complete is %t, and %q are missing", state, r.Complete(), r.Missing())
+		}
+	}
+}
+
+func TestAuditNamesWhatWasPurged(t *testing.T) {
+	request := purge.Request{URLs: []string{"/a"}, Tags: strings.Fields("0 1 2 3 4 5 6 7 8 9 10"),
+		Prefixes: []string{"/p"}, Soft: true, Dataset: "old"}
+	receipt := purge.Receipt{ID: "x-1", Nodes: []purge.NodeResult{{Node: "a"}}, Warnings: []string{"w"}}
+
+	var line strings.Builder
+	purge.Audit(slog.New(slog.NewTextHandler(&line, nil)), "192.0.2.1", "admin", request, receipt)
+
+	const want = `dataset=old id=x-1 client=192.0.2.1 via=admin all=false soft=true items=13 urls=[/a] ` +
+		`tags="[0 1 2 3 4 5 6 7 8 9]" prefixes=[/p] nodes=1 unconfirmed=[a] warnings=[w]` + "\n"
+	if !strings.HasSuffix(line.String(), want) {
+		t.Errorf("got %s", &line)
+	}
+}
+
+func TestReceiptNamesTheRegion(t *testing.T) {
+	receipt := purge.New(purge.Config{Self: purge.Peer{Node: "a", Region: "asia"}}).Purge(t.Context(), tags("a"))
+
+	if got := receipt.Nodes[0]; receipt.Issuer != "a" || got.Node != "a" || got.Region != "asia" {
+		t.Errorf("got %+v", receipt)
+	}
+}
