@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -29,6 +30,16 @@ func TestCompressedContentIsStoredAsItIs(t *testing.T) {
 		body := store.NewBody(make([]byte, store.CompressFrom)).Packed(http.Header{c.name: {c.value}})
 		if _, plain := body.Plain(); plain != c.want {
 			t.Errorf("%+v: got %t", c, plain)
+		}
+	}
+}
+
+func TestEachTypeOfArchiveIsStoredAsItIs(t *testing.T) {
+	for mediaType := range strings.FieldsSeq(`application/x-gzip application/zip application/zstd application/x-bzip2
+		application/x-xz application/x-7z-compressed application/vnd.rar font/woff font/woff2 image/png`) {
+		body := store.NewBody(make([]byte, store.CompressFrom)).Packed(http.Header{"Content-Type": {mediaType}})
+		if _, plain := body.Plain(); !plain {
+			t.Errorf("%s is compressed", mediaType)
 		}
 	}
 }

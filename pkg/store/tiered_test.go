@@ -35,6 +35,14 @@ func TestSecondHitFillsMemory(t *testing.T) {
 	}
 }
 
+func TestLongBodyHidesTheUpperTiersRecord(t *testing.T) {
+	s := store.NewTiered(store.NewMemory(store.MemoryConfig{}), store.NewMemory(store.MemoryConfig{}))
+	s.Put(t.Context(), storetest.Sample("k", 10), time.Hour)
+
+	s.Put(t.Context(), &store.Response{Key: "k", Body: store.LongBody(new(store.BodyWriter), 1)}, time.Hour)
+	storetest.Absent(t, s, "k")
+}
+
 func TestTieredWithoutTiers(t *testing.T) {
 	var none *store.Memcached
 	var noMemory *store.Memory
