@@ -35,3 +35,15 @@ func TestLongestWholeCDSIsCanonical(t *testing.T) {
 		}
 	}
 }
+
+func TestOrderOfCanonicalTags(t *testing.T) {
+	gene := &gff.Gene{Transcripts: []*gff.Transcript{{}}}
+
+	for i, tag := range []string{"RefSeq_Select", "MANE_Select", "Ensembl_canonical"} {
+		gene.Transcripts = append(gene.Transcripts, &gff.Transcript{Tags: []string{tag}})
+
+		if got := Canonical(gene); got != i+1 {
+			t.Errorf("%s loses to transcript %d", tag, got)
+		}
+	}
+}

@@ -81,6 +81,9 @@ func TestProteinsOnBothStrands(t *testing.T) {
 		{picture: "<[GTGAAATAA]>", header: "circular=true", want: "MK M1 1..9/9"},
 		{picture: "<[ACGAAATAA]C>", header: "[gcode=1] [location=mitochondrion]", want: "MK M1 1..9/10"},
 		{picture: "<CCC[ACGAAATAA]>", want: "MK M1 4..12/12"},
+		{picture: "<CCC[ATAAAATAA]>", want: "MK M1 4..12/12"},
+		{picture: "<CCC[ATCAAATAA]>", want: "MK M1 4..12/12"},
+		{picture: "<CCC[ATTAAATAA]>", want: "MK M1 4..12/12"},
 		{picture: "<CCC[AAAAAATAA]>", want: "KK 4..12/12"},
 		{picture: "<[AAAAAAT]>", header: "[location=plastid]", want: "KK 1..7/7"},
 		{picture: "<[CTGAAATAA]>", attributes: "tag=cds_start_NF", want: "LK L1 1..9/9 cds_start_NF"},
@@ -204,6 +207,8 @@ func TestPublishedProteinsAreFoundByAnyID(t *testing.T) {
 	for header, absent := range map[string]string{
 		"NP_000001.3": "q r", "c": "q r", "t": "q r", "g": "q r", "own.p": "q r", "sp|c|x": "q r", "q.1": "NP_000001 r",
 		"q ID=c": "q r", "x [protein_id=q]": "NP_000001 r", "x transcript:u": "NP_000001 r", "x pacid=7": "NP_000001 q",
+		"x [locus_tag=g]": "q r", "x protein_id=c": "q r", "x transcript_id=t": "q r", "x mRNA=t": "q r",
+		"x OriID=c": "q r", "x Parent=t": "q r",
 		"both": "", "h": "", "u.2": "",
 	} {
 		s := mustBuild(t, rows, ">1|ATGAAATAA", Config{})
@@ -217,5 +222,30 @@ func TestPublishedProteinsAreFoundByAnyID(t *testing.T) {
 		case got.Equal != 1 || got.Unknown != 1 || strings.Join(got.Absent, " ") != absent:
 			t.Errorf("%s: got %+v, want %s absent", header, got, cmp.Or(absent, "all"))
 		}
+	}
+}
+
+// The RefSeq record has a base more or less than the genome, inside the CDS.
+func TestProteinOfARecordWithIndels(t *testing.T) {
+	const rows = "1 . mRNA 1 %[1]d . + . ID=NM_000001.1|1 . exon 1 %[1]d . + . Parent=NM_000001.1|" +
+		"1 . CDS 1 %[1]d . + 0 Parent=NM_000001.1|1 . cDNA_match 1 %[1]d . + . Target=NM_000001.1 1 12;Gap=%[2]s"
+
+	for _, c := range []struct{ bases, gap, want string }{
+		{"ATGAAACTGGTAA", "M6 D1 M6", "MKW 1..13/13"},
+		{"ATGGCTGGTAA", "M5 I1 M6", "MAW 1..11/11"},
+	} {
+		s := mustBuild(t, fmt.Sprintf(rows, len(c.bases), c.gap), ">1|"+c.bases, Config{})
+		if got := spell(s, s.Sequences[0], s.Sequences[0].Genes[0].Transcripts[0]); got != c.want {
+			t.Errorf("%s: got %s, want %s", c.gap, got, c.want)
+		}
+	}
+}
+
+func TestUsersCodeOverridesThatOfAProtein(t *testing.T) {
+	s := mustBuild(t, "1 . CDS 1 12 . + 0 ID=a;transl_table=4", ">1|ATGTGAAAATAA",
+		Config{GeneticCodes: map[string]int{"1": 25}})
+
+	if got := spell(s, s.Sequences[0], s.Sequences[0].Genes[0].Transcripts[0]); got != "MGK 1..12/12" {
+		t.Errorf("got %s", got)
 	}
 }

@@ -257,3 +257,14 @@ func TestOmittedTranscriptsAcrossTheOrigin(t *testing.T) {
 		t.Errorf("got %s", got)
 	}
 }
+
+func TestSegmentsAroundTheOrigin(t *testing.T) {
+	for segment, want := range map[[2]uint32]string{
+		{1, 12}: "1 12", {12, 13}: "12 1", {13, 24}: "1 12", {11, 15}: "11 3",
+	} {
+		got := fmt.Sprint((&Sequence{Length: 12}).Wrap(gff.Segment{Start: segment[0], End: segment[1]}))
+		if got != want {
+			t.Errorf("%v: got %s, want %s", segment, got, want)
+		}
+	}
+}
