@@ -29,3 +29,25 @@ func TestPlaceKey(t *testing.T) {
 		}
 	}
 }
+
+func TestIndexesThatEnsemblsSchemasLack(t *testing.T) {
+	for _, key := range []string{
+		"prediction_transcript display_label", "xref external_db_id", "seq_region_synonym external_db_id",
+		"gene biotype seq_region_id", "transcript biotype seq_region_id", "publication pmcid",
+		"variation_citation publication_id", "sample name", "assembly_sequence acc", "assembly_sequence name",
+		"assembly_sequence assembly_id", "genome_alignment genome_id", "genome_annotation genome_id",
+		"genome_feature genome_id", "genome_variation genome_id",
+	} {
+		names := strings.Fields(key)
+		table := &dump.Table{Name: names[0]}
+
+		for _, name := range names[1:] {
+			table.Columns = append(table.Columns, dump.Column{Name: name, Type: "int"})
+		}
+
+		got := createIndexes("d", table)
+		if len(got) != 1 || !strings.HasSuffix(got[0], `("`+strings.Join(names[1:], `", "`)+`")`) {
+			t.Errorf("%s: got %q", key, got)
+		}
+	}
+}

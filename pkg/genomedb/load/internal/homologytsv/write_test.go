@@ -20,6 +20,7 @@ func TestSpeciesOfEachFile(t *testing.T) {
 			{"a.tsv", table + row, "homo_sapiens map[mus_musculus:2]"},
 			{"b.tsv", table, "a.tsv and b.tsv both have"},
 			{"ncrna.tsv", strings.TrimSpace(table), "ncrna.tsv ends without a line end"},
+			{"protein_murinae.homologies.tsv", table, "homo_sapiens map[mus_musculus:1]"},
 			{"danio_rerio/c.tsv", header, "danio_rerio map[]"},
 			{"downloads/c.tsv", header, "does not tell its species"},
 			{"My_files/c.tsv", header, "does not tell its species"},

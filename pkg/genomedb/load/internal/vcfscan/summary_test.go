@@ -1,7 +1,10 @@
 package vcfscan
 
 import (
+	"bytes"
+	"compress/flate"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -76,6 +79,7 @@ func TestRecordsThatDoNotFit(t *testing.T) {
 	for rows, want := range map[string]string{
 		"22 0 . A G . . .\n":  "REF at 22:0 lies outside",
 		"22 11 . A G . . .\n": "REF at 22:11 lies outside",
+		"22 1 . t G . . .\n":  "has T at 22:1, where the genome has A",
 
 		strings.Repeat(first, 98) + "22 5 . A G . . .\n22 2 . TG G . . .\n": "in 1 of 99 records",
 	} {
@@ -125,6 +129,28 @@ func TestChunksOfSortedAndUnsortedFiles(t *testing.T) {
 
 	want := []string{"1:2-8 false", "2:1-1 false", "1:1-2 true", "2:1-1 true"}
 	if err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q, %v, want %q", got, err, want)
+	}
+}
+
+// The insertion lies between the bases 1 and 2, and touches both.
+func TestCopyIsSortedAndHasNoSamples(t *testing.T) {
+	const insertion, later = "22 1 i A AT . . AF=0.5", "22 3 j G A . . ."
+
+	x, err := scanFiles(t, "mine", plain(header+later+"\n"+insertion+" GT 0/1\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var got string
+
+	err = x.eachChunk(func(c chunkRow, deflated []byte) error {
+		text, err := io.ReadAll(flate.NewReader(bytes.NewReader(deflated)))
+		got += fmt.Sprintf("%d-%d\n%s", c.First, c.Last, text)
+
+		return err
+	})
+	if want := string(plain("1-3\n" + insertion + "\n" + later + "\n")); err != nil || got != want {
 		t.Errorf("got %q, %v, want %q", got, err, want)
 	}
 }

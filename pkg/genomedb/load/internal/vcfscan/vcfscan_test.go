@@ -83,6 +83,7 @@ func TestForms(t *testing.T) {
 		"gzip":            {compress(t, windows, false), false},
 		"bgzip":           {compress(t, windows, true), true},
 		"no last newline": {compress(t, header+first+strings.TrimSpace(second), true), true},
+		"one position":    {compress(t, header+first+first, true), true},
 		"unsorted":        {compress(t, header+second+first, true), false},
 		"on N":            {plain(header + first + "22 5 . T G . . .\n"), false},
 	} {
