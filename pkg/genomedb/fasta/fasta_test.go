@@ -293,3 +293,15 @@ func TestMitochondrionUnderUCSCsName(t *testing.T) {
 		}
 	}
 }
+
+func TestGapsAndStopsAreReadAsN(t *testing.T) {
+	f, err := Open(write(t, "a.fa", ">1\na-*Zzt\n"), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+
+	if s, err := f.Stretch("1", 1, 6); err != nil || s.Seq != "ANNNNT" {
+		t.Errorf("got %q, %v", s.Seq, err)
+	}
+}

@@ -78,6 +78,10 @@ func TestSearchesAtBinBoundaries(t *testing.T) {
 			if got := lines(t, f, "1", start, end); !slices.Equal(got, want) {
 				t.Errorf("%d-%d: %q, want %q", start, end, got, want)
 			}
+
+			if end == start+1 && !slices.Equal(lines(t, f, "1", end, start), want) {
+				t.Errorf("an insertion after %d does not find the lines of both its flanks", start)
+			}
 		}
 	}
 
