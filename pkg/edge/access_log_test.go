@@ -22,13 +22,16 @@ func TestLaneAccessLog(t *testing.T) {
 	logs := observe.OpenLogs(io.Discard, &log, false, 0)
 	logs.Access.Configure(observe.AccessConfig{Enabled: true, Format: observe.Combined})
 	c := newLaneEdge(t, func(c *edge.Config) { c.Access = logs.Access }).client("127.0.0.1")
-	c.warm("GET", "/thing/x?expand=1", "User-Agent: first")
+	c.warm("GET", "/thing/x?expand=1", "User-Agent: first", "Referer: http://first/")
 	hit := c.request("GET", "/thing/x?expand=1", `user-AGENT:  a "b" `, "Referer: http://r/")
 	logs.Access.Log(&observe.Outcome{Forwarded: true, Status: 200})
 	logs.Close()
 	text := log.String()
 	if !hit.lane || !strings.Contains(text, ` "http://r/" "a \x22b\x22"`+"\n") {
 		t.Errorf("lane %v: %s", hit.lane, text)
+	}
+	if !strings.Contains(text, ` "http://first/" "first"`+"\n") || strings.Contains(text, `"first" "http`) {
+		t.Errorf("the requests that made the alias: %s", text)
 	}
 	read := replay.ReadLog(&log)
 	if n := len(slices.Collect(read.Entries())); read.Forwarded != 1 || read.Other != 0 ||

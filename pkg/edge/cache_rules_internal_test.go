@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/edge/internal/miss"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/httpcache"
@@ -199,5 +200,18 @@ func TestScriptsMayReadTheirRateLimits(t *testing.T) {
 		if !slices.Contains(exposed, "X-RateLimit-"+name) {
 			t.Errorf("%q lacks X-RateLimit-%s", exposed, name)
 		}
+	}
+}
+
+func TestRequestThatTheCacheGivesUpIsSentAsItCame(t *testing.T) {
+	pl := &planner{node: func() string { return "node" }, mode: func() Mode { return Auto }}
+	x := &exchange{query: "callback=f"}
+	r := httptest.NewRequestWithContext(context.WithValue(t.Context(), exchangeKey{}, x), "HEAD", "/a%2Fb", nil)
+	r.Header.Set("Range", "bytes=1-")
+
+	canonical := httpcache.Request{Method: "GET", Target: "/canonical", Endpoint: new(apispec.Endpoint)}
+	p := pl.asSent(r, x, &plan{Request: canonical})
+	if got := p.Method + " " + p.Target + " " + p.Header.Get("Range"); got != "HEAD /a%2Fb?callback=f bytes=1-" {
+		t.Errorf("got %s", got)
 	}
 }

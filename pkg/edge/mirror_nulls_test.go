@@ -83,6 +83,19 @@ func TestNotFoundOfAGetEndsAStoredAnswer(t *testing.T) {
 	})
 }
 
+func TestNewerErrorOfAGetEndsABatchOnlyAnswer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newMirrorNetwork(t, currentMirror, nil, "europe-1:a")
+		n.batch(`"batchonly"`, `{"batchonly":"batchonly0"}`)
+		time.Sleep(2 * time.Minute)
+
+		// The error is newer than the batch's answer, so the null holds.
+		n.a.set(mirrorState{nulls: "max-age=30", gone: true})
+		n.expect(404, 0, "europe-1", "GET", "/thing/batchonly", "")
+		n.batch(`"batchonly"`, `{"batchonly":null}`)
+	})
+}
+
 func TestNullOfLocalDataHolds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newMirrorNetwork(t, localData, nil, "europe-1:a")

@@ -300,3 +300,24 @@ func TestAnotherEdgeGetsTheAgesAndTheEarlierHops(t *testing.T) {
 		}
 	})
 }
+
+func TestOnlyASuccessfulGetIsAnElement(t *testing.T) {
+	for status, want := range map[int]string{
+		200: `["stored","origin"] {1 0 1 0} transient: false`,
+		400: `["origin","origin"] {0 0 2 0} transient: false`,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			as, job := newJob(t, servers{"origin": {"A": "", "B": ""}}, fetch.Origin)
+
+			var get httpcache.Request
+			as.Cache.SetKey(&get, job.Catalogue.Keys.Get(job.Batch.Get, job.Batch.Targets[0], apispec.JSON))
+			as.Cache.Settings().Store.Put(t.Context(), &store.Response{Key: get.Key, Status: status,
+				Header: http.Header{"Cache-Control": {"max-age=60"}}, Body: store.NewBody([]byte(`"stored"`)),
+				RequestTime: time.Now(), ResponseTime: time.Now()}, time.Hour)
+
+			if got, _ := gather(t, as, job); got != want {
+				t.Errorf("%d: got %s, want %s", status, got, want)
+			}
+		})
+	}
+}
