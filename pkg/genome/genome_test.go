@@ -2,6 +2,7 @@ package genome
 
 import (
 	"bytes"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -10,6 +11,9 @@ import (
 
 func TestReverseComplement(t *testing.T) {
 	if got := string(ReverseComplement([]byte("ACGTNacgtnRYKMSWBVDH-"))); got != "-DHBVWSKMRYnacgtNACGT" {
+		t.Errorf("reverse complement %s", got)
+	}
+	if got := string(ReverseComplement([]byte("UurykmswbvdhN"))); got != "NdhbvwskmryaA" {
 		t.Errorf("reverse complement %s", got)
 	}
 	rapid.Check(t, func(t *rapid.T) {
@@ -28,6 +32,7 @@ func TestTranslate(t *testing.T) {
 		{0, "ATGGCGTAA", "MA*"},
 		{1, "atgnnnTGA", "MX*"},
 		{1, "AUGUUU", "MF"},
+		{1, "augucu", "MS"},
 		{1, "ATGGCNGAYRAYSAR", "MADBZ"},
 		{1, "ATHATR", "IX"},
 		{1, "MTC", "J"},         // ATC or CTC
@@ -53,42 +58,65 @@ func TestTranslate(t *testing.T) {
 	}
 }
 
+// ncbiTables lists NCBI's genetic codes: the ID, the residues from TTT to GGG, the start codons and the stop codons.
+const ncbiTables = `
+1  FFLLSSSSYY**CC*WLLLLPPPPHHQQRRRRIIIMTTTTNNKKSSRRVVVVAAAADDEEGGGG TTG CTG ATG, TAA TAG TGA
+2  FFLLSSSSYY**CCWWLLLLPPPPHHQQRRRRIIMMTTTTNNKKSS**VVVVAAAADDEEGGGG ATT ATC ATA ATG GTG, TAA TAG AGA AGG
+3  FFLLSSSSYY**CCWWTTTTPPPPHHQQRRRRIIMMTTTTNNKKSSRRVVVVAAAADDEEGGGG ATA ATG GTG, TAA TAG
+4  FFLLSSSSYY**CCWWLLLLPPPPHHQQRRRRIIIMTTTTNNKKSSRRVVVVAAAADDEEGGGG TTA TTG CTG ATT ATC ATA ATG GTG, TAA TAG
+5  FFLLSSSSYY**CCWWLLLLPPPPHHQQRRRRIIMMTTTTNNKKSSSSVVVVAAAADDEEGGGG TTG ATT ATC ATA ATG GTG, TAA TAG
+6  FFLLSSSSYYQQCC*WLLLLPPPPHHQQRRRRIIIMTTTTNNKKSSRRVVVVAAAADDEEGGGG ATG, TGA
+9  FFLLSSSSYY**CCWWLLLLPPPPHHQQRRRRIIIMTTTTNNNKSSSSVVVVAAAADDEEGGGG ATG GTG, TAA TAG
+10 FFLLSSSSYY**CCCWLLLLPPPPHHQQRRRRIIIMTTTTNNKKSSRRVVVVAAAADDEEGGGG ATG, TAA TAG
+11 FFLLSSSSYY**CC*WLLLLPPPPHHQQRRRRIIIMTTTTNNKKSSRRVVVVAAAADDEEGGGG TTG CTG ATT ATC ATA ATG GTG, TAA TAG TGA
+12 FFLLSSSSYY**CC*WLLLSPPPPHHQQRRRRIIIMTTTTNNKKSSRRVVVVAAAADDEEGGGG CTG ATG, TAA TAG TGA
+13 FFLLSSSSYY**CCWWLLLLPPPPHHQQRRRRIIMMTTTTNNKKSSGGVVVVAAAADDEEGGGG TTG ATA ATG GTG, TAA TAG
+14 FFLLSSSSYYY*CCWWLLLLPPPPHHQQRRRRIIIMTTTTNNNKSSSSVVVVAAAADDEEGGGG ATG, TAG
+15 FFLLSSSSYY*QCC*WLLLLPPPPHHQQRRRRIIIMTTTTNNKKSSRRVVVVAAAADDEEGGGG ATG, TAA TGA
+16 FFLLSSSSYY*LCC*WLLLLPPPPHHQQRRRRIIIMTTTTNNKKSSRRVVVVAAAADDEEGGGG ATG, TAA TGA
+21 FFLLSSSSYY**CCWWLLLLPPPPHHQQRRRRIIMMTTTTNNNKSSSSVVVVAAAADDEEGGGG ATG GTG, TAA TAG
+22 FFLLSS*SYY*LCC*WLLLLPPPPHHQQRRRRIIIMTTTTNNKKSSRRVVVVAAAADDEEGGGG ATG, TCA TAA TGA
+23 FF*LSSSSYY**CC*WLLLLPPPPHHQQRRRRIIIMTTTTNNKKSSRRVVVVAAAADDEEGGGG ATT ATG GTG, TTA TAA TAG TGA
+24 FFLLSSSSYY**CCWWLLLLPPPPHHQQRRRRIIIMTTTTNNKKSSSKVVVVAAAADDEEGGGG TTG CTG ATG GTG, TAA TAG
+25 FFLLSSSSYY**CCGWLLLLPPPPHHQQRRRRIIIMTTTTNNKKSSRRVVVVAAAADDEEGGGG TTG ATG GTG, TAA TAG
+26 FFLLSSSSYY**CC*WLLLAPPPPHHQQRRRRIIIMTTTTNNKKSSRRVVVVAAAADDEEGGGG CTG ATG, TAA TAG TGA
+27 FFLLSSSSYYQQCCWWLLLLPPPPHHQQRRRRIIIMTTTTNNKKSSRRVVVVAAAADDEEGGGG ATG, TGA
+28 FFLLSSSSYYQQCCWWLLLLPPPPHHQQRRRRIIIMTTTTNNKKSSRRVVVVAAAADDEEGGGG ATG, TAA TAG TGA
+29 FFLLSSSSYYYYCC*WLLLLPPPPHHQQRRRRIIIMTTTTNNKKSSRRVVVVAAAADDEEGGGG ATG, TGA
+30 FFLLSSSSYYEECC*WLLLLPPPPHHQQRRRRIIIMTTTTNNKKSSRRVVVVAAAADDEEGGGG ATG, TGA
+31 FFLLSSSSYYEECCWWLLLLPPPPHHQQRRRRIIIMTTTTNNKKSSRRVVVVAAAADDEEGGGG ATG, TAA TAG
+32 FFLLSSSSYY*WCC*WLLLLPPPPHHQQRRRRIIIMTTTTNNKKSSRRVVVVAAAADDEEGGGG TTG CTG ATT ATC ATA ATG GTG, TAA TGA
+33 FFLLSSSSYYY*CCWWLLLLPPPPHHQQRRRRIIIMTTTTNNKKSSSKVVVVAAAADDEEGGGG TTG CTG ATG GTG, TAG
+`
+
 func TestCodonTables(t *testing.T) {
-	if _, ok := Codons(7); ok {
-		t.Error("table 7 does not exist")
-	}
-	// Every codon table that NCBI has, with its stops in NCBI's order.
-	stops := map[int]string{1: "TAA TAG TGA", 2: "TAA TAG AGA AGG", 3: "TAA TAG", 4: "TAA TAG", 5: "TAA TAG", 6: "TGA",
-		9: "TAA TAG", 10: "TAA TAG",
-		11: "TAA TAG TGA", 12: "TAA TAG TGA", 13: "TAA TAG", 14: "TAG", 15: "TAA TGA", 16: "TAA TGA", 21: "TAA TAG",
-		22: "TCA TAA TGA", 23: "TTA TAA TAG TGA",
-		24: "TAA TAG", 25: "TAA TAG", 26: "TAA TAG TGA", 27: "", 28: "", 29: "TGA", 30: "TGA", 31: "", 32: "TAA TGA",
-		33: "TAG"}
-	for id, want := range stops {
+	got := "\n"
+	for id := 1; id < 100; id++ {
 		c, ok := Codons(id)
-		if !ok || c.ID != id || c.Name == "" {
-			t.Errorf("no table %d", id)
+		if !ok {
 			continue
 		}
-		var got []string
-		for _, a := range "TCAG" {
-			for _, b := range "TCAG" {
-				for _, d := range "TCAG" {
-					if codon := string([]rune{a, b, d}); string(c.Translate([]byte(codon))) == "*" {
-						got = append(got, codon)
-					}
-				}
+		if c.ID != id || c.Name == "" || !c.Start("aug") || c.Start("TG") {
+			t.Errorf("table %d is %+v", id, c)
+		}
+
+		var residues []byte
+		var starts, stops []string
+		for i := range 64 {
+			codon := []byte{"TCAG"[i/16], "TCAG"[i/4%4], "TCAG"[i%4]}
+			residues = append(residues, c.Translate(codon)...)
+			if c.Start(string(codon)) {
+				starts = append(starts, string(codon))
+			}
+			if c.Stop(string(codon)) {
+				stops = append(stops, string(codon))
 			}
 		}
-		if strings.Join(got, " ") != want {
-			t.Errorf("table %d stops at %v, want %s", id, got, want)
-		}
-		if !c.Start("ATG") || !c.Start("aug") || c.Start("TG") || c.Start("AAA") {
-			t.Errorf("table %d: start codons %s", id, c.starts)
-		}
+		got += fmt.Sprintf("%-2d %s %s, %s\n", id, residues, strings.Join(starts, " "), strings.Join(stops, " "))
 	}
-	if len(tables) != len(stops) {
-		t.Errorf("%d tables, %d tested", len(tables), len(stops))
+
+	if got != ncbiTables {
+		t.Errorf("the tables are%swant%s", got, ncbiTables)
 	}
 }
 

@@ -31,6 +31,8 @@ func TestRead(t *testing.T) {
 		"NM_1.2(APP)C.5DEL":                  "NM_1.2:c.5del [APP]",
 		"NM_1.2(APP):c.4G>A (p.(Val2Ile))":   "NM_1.2:c.4G>A [APP] protein p.(Val2Ile)",
 		"NM_1.2:c.4G>A, p.Val2Ile":           "NM_1.2:c.4G>A protein p.Val2Ile",
+		"NM_1.2:c.4G>A; p.Val2Ile":           "NM_1.2:c.4G>A protein p.Val2Ile",
+		"APP:NM_1:intron2:c.4+1G>A":          "NM_1:c.4+1G>A [APP]",
 		"NM_1.2:c.4G>A (V2I)":                "NM_1.2:c.4G>A protein V2I",
 		"NM_1.2:c.4G>A (p.?)":                "NM_1.2:c.4G>A",
 		"APP p.V2I (c.4G>A)":                 "APP:c.4G>A protein p.V2I",

@@ -60,3 +60,11 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestString(t *testing.T) {
+	for _, text := range []string{"X:10:A:T", "X:0::TT", "X:10:AC:", "X:10:1:T", "X:10:25:", "X:4000000000:N:A"} {
+		if n, err := Parse(text); err != nil || n.String() != text {
+			t.Errorf("%s is written as %s, %v", text, n, err)
+		}
+	}
+}
