@@ -1,6 +1,9 @@
 package effect
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 // termsOnBothStrands predicts a variant of the test gene, and the same variant of its mirror image.
 func termsOnBothStrands(t *testing.T, v *Variant) map[string]Terms {
@@ -74,5 +77,71 @@ func TestStructuralDeletionOfStartOrStop(t *testing.T) {
 				t.Errorf("%s, %v: got %v, want %v among them", strand, deleted, got, want)
 			}
 		}
+	}
+}
+
+func TestNumbersOfExonsAndIntrons(t *testing.T) {
+	for deleted, want := range map[Range][2]Numbers{
+		{140, 140}: {{1, 1, 3}, {}},
+		{140, 141}: {{1, 1, 3}, {1, 1, 2}},
+		{200, 231}: {{2, 2, 3}, {1, 2, 2}},
+		{230, 291}: {{2, 3, 3}, {2, 2, 2}},
+		{120, 300}: {{1, 3, 3}, {1, 2, 2}},
+	} {
+		onEachStrand(t, gene(), at(deleted.Start, deleted.End, ""), func(p *Prepared, v *Variant, _ Bases) {
+			if c := p.Predict(v); [2]Numbers{c.Exons, c.Introns} != want {
+				t.Errorf("%v, strand %d: exons %v and introns %v, want %v", deleted, p.Strand, c.Exons, c.Introns, want)
+			}
+		})
+	}
+}
+
+func TestDistanceIgnoresAShift(t *testing.T) {
+	v := at(340, 340, "")
+	v.Moved = 3
+	if got := prepare(t, gene()).Predict(v).Distance; got != 7 {
+		t.Errorf("the distance is %d, want 7", got)
+	}
+}
+
+func TestEveryBaseOfTheLongestSkip(t *testing.T) {
+	skips := changedGene(func(t *Transcript) {
+		t.Exons = append([]Range{{101, 122}, {136, 140}}, t.Exons[1:]...)
+		t.Spliced, t.CodingEnd = bases[100:122]+bases[135:140]+exon2+exon3, 70
+	})
+
+	for place := 123; place <= 135; place++ {
+		onEachStrand(t, skips, at(place, place, onStrand(bases[place-1:place], -1)), func(p *Prepared, v *Variant, _ Bases) {
+			if got := p.Predict(v).Terms; got != SetOf(CodingSequence) {
+				t.Errorf("%d, strand %d: %v", place, p.Strand, got)
+			}
+		})
+	}
+}
+
+func TestNamesAtBorders(t *testing.T) {
+	oddIntron := &Transcript{ID: "T", Strand: 1, Exons: []Range{{101, 140}, {200, 230}}}
+	endsWithStop := changedGene(func(t *Transcript) { t.Exons[2].End, t.Spliced = 314, t.Spliced[:94] })
+	lacks315, hasMore := edited(95, 95, ""), edited(4, 3, "NNN")
+	lacks315.CodingEnd, hasMore.CodingStart = 85, 14
+
+	for _, c := range []struct {
+		name       string
+		transcript *Transcript
+		v          *Variant
+		want       string
+	}{
+		{"the middle of an intron", oddIntron, at(170, 170, "G"), "T:n.40+30C>G"},
+		{"after the middle", oddIntron, at(171, 171, "G"), "T:n.41-29C>G"},
+		{"a new stop in the last bases", endsWithStop, at(303, 303, "C"), "c.73T>C p.Ter25GlnextTer3"},
+		{"up to a base that the transcript lacks", lacks315, at(313, 315, "CC"), ""},
+		{"from that base", lacks315, at(315, 317, "GG"), ""},
+		{"in place of unknown bases", hasMore, at(104, 103, "GGG"), "c.-10_-8delinsGGG"},
+	} {
+		onEachStrand(t, c.transcript, c.v, func(p *Prepared, v *Variant, genome Bases) {
+			if got := strings.TrimSpace(summary(Consequence{Names: p.Name(v, genome)})); got != c.want {
+				t.Errorf("%s, strand %d: %q, want %q", c.name, p.Strand, got, c.want)
+			}
+		})
 	}
 }

@@ -54,3 +54,15 @@ func TestOwnBases(t *testing.T) {
 		}
 	}
 }
+
+func TestEditOffset(t *testing.T) {
+	tr := edited(14, 13, "CAT")
+	tr.RNAEdits = append(tr.RNAEdits, Edit{Range{50, 50}, ""})
+
+	p := prepare(t, tr)
+	for cdna, want := range map[int]int{13: 0, 14: 3, 49: 3, 60: 2} {
+		if got := p.EditOffset(cdna); got != want {
+			t.Errorf("at %d: %d, want %d", cdna, got, want)
+		}
+	}
+}

@@ -76,6 +76,7 @@ func TestStatedBasesAreChecked(t *testing.T) {
 		"c.29del3":          "contradiction: The name states 3 bases but one position, and they cross",
 		"c.4-6delGCT":       "misfit: c.4-6 is a position in an intron, but ENST00000000001 has no intron there. Write",
 		"c.29+1del":         "misfit: c.29+1 is a position in an intron",
+		"c.28_29+1del":      "misfit: c.29+1 is a position in an intron",
 		"c.30-1del":         "misfit: c.30-1 is a position in an intron",
 		"c.30+60del":        "200-200 G>",
 		"c.30+61del":        "misfit: c.30+61 is a position in an intron, but that intron",
@@ -161,6 +162,15 @@ func TestLongNames(t *testing.T) {
 		}
 		if !strings.HasSuffix(got, want) {
 			t.Errorf("%s: %s, want %s", text, got, want)
+		}
+	}
+}
+
+func TestKindsOfLongNames(t *testing.T) {
+	for change, want := range map[string]Kind{"del": Deletion, "dup": TandemDuplication, "inv": Inversion} {
+		n, _ := hgvs.Parse("1:g.5_2000000" + change)
+		if got, err := Locate(n, Stretch{1, bases}); err != nil || got != (Variant{Range: Range{5, 2000000}, Kind: want}) {
+			t.Errorf("%s: %+v, %v", change, got, err)
 		}
 	}
 }

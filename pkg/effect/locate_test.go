@@ -127,11 +127,39 @@ func TestGenomicName(t *testing.T) {
 		{11, 14, "GCCT", "1:g.11_14inv"},
 		{12, 14, "GCC", "1:g.13G>C"},
 		{2, 4, "AC", "1:g.3_4delinsC"},
+		{1, 0, "T", ""},
 		{1, 3, "GATG", "1:g.3_4insG"},
 	} {
 		v := &Variant{Range: Range{c.start, c.end}, Ref: genome[c.start-1 : max(c.end, c.start-1)], Alt: c.alt}
 		if got := GenomicName("1", 'g', v, Stretch{1, genome}); got != c.want {
 			t.Errorf("%+v: %s, want %s", v, got, c.want)
+		}
+	}
+}
+
+// Residues that two exons encode are deleted at the nearest bases of one exon that give the same protein.
+func TestDeletedResiduesLeaveTheIntron(t *testing.T) {
+	const intron = "GTAAGTCCCCCCCCCCTCAG"
+	for _, c := range []struct {
+		first, second, name string
+		want                Range
+	}{
+		{"ATGGCTA", "AAACCTGGTAA", "Lys3del", Range{28, 30}},
+		{"ATGGCTAA", "ACCCTGGTAA", "Lys3del", Range{6, 8}},
+		{"ATGTGGAA", "AAACTGGTAA", "Lys3del", Range{29, 31}},
+		{"ATGAAGA", "AGCCCTGGTAA", "Lys3del", Range{5, 7}},
+		{"ATGTGGCTG", "TTACTATGGTAA", "Leu3_Leu4del", Range{30, 35}},
+		{"ATGCTGTTA", "CTATGGTGGTAA", "Leu3_Leu4del", Range{4, 9}},
+	} {
+		genome, cds := c.first+intron+c.second, c.first+c.second
+		p := prepare(t, &Transcript{Strand: 1, Spliced: cds, CodingStart: 1, CodingEnd: len(cds),
+			Exons: []Range{{1, len(c.first)}, {len(c.first+intron) + 1, len(genome)}}})
+
+		n, _ := hgvs.Parse("P:p." + c.name)
+		got, err := p.LocateProtein(n, Stretch{1, genome}, false)
+		want := Variant{Range: c.want, Ref: genome[c.want.Start-1 : c.want.End]}
+		if err != nil || len(got) != 1 || got[0] != want {
+			t.Errorf("%+v: %+v, %v", c, got, err)
 		}
 	}
 }

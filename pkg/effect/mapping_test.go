@@ -15,6 +15,8 @@ func TestRNAEdits(t *testing.T) {
 		"three bases fewer": {[]Edit{{Range{21, 23}, ""}}, map[int]int{120: 20, 121: 0, 123: 0, 124: 21, 201: 38, 330: 107}},
 		"one after another": {[]Edit{{Range{45, 45}, ""}, {Range{21, 20}, "GG"}},
 			map[int]int{121: 23, 204: 46, 205: 0, 206: 47, 330: 111}},
+		"three in a row": {[]Edit{{Range{21, 20}, "GG"}, {Range{45, 45}, ""}, {Range{60, 59}, "TTT"}},
+			map[int]int{218: 59, 219: 60, 220: 64, 330: 114}},
 		"poly-A tail":        {[]Edit{{Range{111, 110}, "AAAA"}}, map[int]int{330: 110}},
 		"at an exon's start": {[]Edit{{Range{41, 41}, ""}}, map[int]int{140: 40, 201: 0, 202: 41}},
 	} {

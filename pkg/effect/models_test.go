@@ -53,6 +53,9 @@ func TestTermsFollowTheBiotype(t *testing.T) {
 		{decaying, structural(Inversion, 90, 340), SetOf(NMDTranscript)},
 
 		{gene(), at(101, 330, whole+whole), SetOf(TranscriptAmplification)},
+		{gene(), structural(CopyNumberGain, 101, 330), SetOf(TranscriptAmplification)},
+		{gene(), structural(CopyNumberLoss, 101, 330), SetOf(TranscriptAblation)},
+		{gene(), structural(CopyNumber, 101, 330), SetOf(CodingTranscript)},
 		{gene(), at(101, 330, ""), SetOf(TranscriptAblation)},
 		{lncRNA, at(101, 329, ""), SetOf(NoncodingTranscriptExon, Intron)},
 		{gene(), structural(Insertion, 101, 330), SetOf(CodingTranscript, FeatureElongation)},

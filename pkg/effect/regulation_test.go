@@ -97,3 +97,15 @@ func TestAllelesThatAMotifScores(t *testing.T) {
 		}
 	}
 }
+
+// A position has 1.5 bits of information if its base has a probability between 92% and 93%.
+func TestInformativePosition(t *testing.T) {
+	for probability, want := range map[float64]bool{0.92: false, 0.93: true} {
+		usual, other := math.Log2(4*probability), math.Log2(4*(1-probability)/3)
+		m := Motif{Range: Range{10, 10}, Strand: 1, Matrix: [][4]float64{{usual, other, other, other}}}
+
+		if got := m.Predict(&Variant{Range: m.Range, Ref: "A", Alt: "C"}, Stretch{10, "A"}); got.Informative != want {
+			t.Errorf("%v: %+v", probability, got)
+		}
+	}
+}

@@ -53,6 +53,9 @@ func TestStopRules(t *testing.T) {
 		{"deletion of the stop codon", nil, 303, 305, "", "stop_lost,inframe_deletion", "stop_lost"},
 		{"residue before the stop codon", nil, 303, 302, "GCT", "inframe_insertion,stop_retained_variant",
 			"inframe_insertion"},
+		{"two residues before the stop codon", nil, 303, 302, "GCTGCT", "inframe_insertion,stop_retained_variant",
+			"inframe_insertion"},
+		{"three residues before the stop codon", nil, 303, 302, "GCTGCTGCT", "inframe_insertion", ""},
 
 		// VEP rates these too high in at least one release.
 		{"deletion that leaves TAG", nil, 304, 304, "", "stop_retained_variant", ""},
