@@ -1,7 +1,10 @@
 package vep
 
 import (
+	"bytes"
+	"compress/gzip"
 	"context"
+	"encoding/binary"
 	"errors"
 	"slices"
 	"strings"
@@ -9,6 +12,7 @@ import (
 
 	"mirrornet/pkg/effect"
 	"mirrornet/pkg/genomedb/annotation"
+	"mirrornet/pkg/genomedb/variation"
 )
 
 // A made-up gene has the exons 101-140, 201-230 and 291-330. Its CDS runs from 111 to 305, and encodes
@@ -96,7 +100,8 @@ func newMadeUp(t *testing.T) *madeUp {
 		BAMEdit: "ok"}, "rseq_mrna_nonmatch")
 	add("7", 60_000, coding("8", 1), annotation.Transcript{Gene: annotation.Gene{Symbol: "EPSILON"}, Uncurated: true})
 
-	add("X", 10_000, coding("6", 1), annotation.Transcript{Gene: annotation.Gene{GeneID: "ENSG04", Symbol: "GAMMA"}})
+	add("X", 10_000, coding("6", 1), annotation.Transcript{Gene: annotation.Gene{GeneID: "ENSG04", Symbol: "GAMMA"},
+		Predictions: predictionsOfAla2Thr})
 
 	// DELTA lies on two chromosomes. Its preferred transcript is short, has TTG for Leu6, and a stop within its protein.
 	delta, odd := annotation.Transcript{Gene: annotation.Gene{GeneID: "ENSG05", Symbol: "DELTA"}}, coding("71", 1)
@@ -106,6 +111,22 @@ func newMadeUp(t *testing.T) *madeUp {
 	add("X", 30_000, coding("72", 1), delta)
 	add("7", 30_000, coding("73", 1), delta)
 	return m
+}
+
+// predictionsOfAla2Thr scores one substitution. SIFT calls it deleterious with low confidence (0.01), and PolyPhen
+// possibly damaging (0.6).
+func predictionsOfAla2Thr(_ context.Context, analysis string) (*variation.Predictions, error) {
+	const residues, threonine = 20, 16
+	cell := map[string]uint16{variation.SIFT: 3<<14 | 10, variation.PolyPhen: 1<<14 | 600}[analysis]
+	matrix := binary.LittleEndian.AppendUint16([]byte("VEP"+strings.Repeat("\xff\xff", residues+threonine)), cell)
+
+	var packed bytes.Buffer
+	z := gzip.NewWriter(&packed)
+	_, err := z.Write(matrix)
+	if err := errors.Join(err, z.Close()); err != nil {
+		return nil, err
+	}
+	return variation.Unpack(packed.Bytes())
 }
 
 // overlapsOn reports whether a feature on a sequence overlaps an interval of another.

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/effect"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/goldentest"
 	"mirrornet/pkg/ensembl/vep"
@@ -21,13 +22,17 @@ import (
 
 func TestRareFormsOfAPath(t *testing.T) {
 	goldentest.CheckResponses(t, sampleOrigin(t), map[string]string{
-		"/vep/human/region/7:43810/A":       `200 .*"start":43810,"end":43810,"strand":1,"allele_string":"C/A"`,
-		"/vep/human/region/7:1-1000001:1/A": `400 .*more than 1000000 bases`,
-		"/vep/human/id/0":                   `400 .*rs_id is a required parameter`,
-		"/vep/human/hgvs/0":                 `400 .*HGVS is a required parameter`,
-		"/vep/human/hgvs/hgvs":              `400 .*No variant found in 'hgvs'`,
-		"/variant_recoder/human/0":          `400 .*variant ID is a required parameter`,
-		"/variant_recoder/human/rsid":       `400 .*No variant found in 'rsid'`,
+		"/vep/human/region/7:43810/A":          `200 .*"start":43810,"end":43810,"strand":1,"allele_string":"C/A"`,
+		"/vep/human/region/7:43810-43810:-1/A": `200 .*"strand":-1,"allele_string":"G/A"`,
+		"/vep/human/region/7:43810-43812/INS":  `200 .*"allele_string":"insertion"`,
+		"/vep/human/region/7:43810-43812/DEL":  `200 .*"allele_string":"deletion"`,
+		"/vep/human/region/7:43810-43812/TDUP": `200 .*"allele_string":"tandem_duplication"`,
+		"/vep/human/region/7:1-1000001:1/A":    `400 .*more than 1000000 bases`,
+		"/vep/human/id/0":                      `400 .*rs_id is a required parameter`,
+		"/vep/human/hgvs/0":                    `400 .*HGVS is a required parameter`,
+		"/vep/human/hgvs/hgvs":                 `400 .*No variant found in 'hgvs'`,
+		"/variant_recoder/human/0":             `400 .*variant ID is a required parameter`,
+		"/variant_recoder/human/rsid":          `400 .*No variant found in 'rsid'`,
 	})
 }
 
@@ -117,6 +122,17 @@ func TestPredictorLeavesOutInvalidVariants(t *testing.T) {
 	for want, variants := range [][]string{{"7 43810 . C ?"}, {"7 43810 . C ?", "7 43810 . C A", "7 1 . N <WIBBLE>"}} {
 		if got, err := p.Predict(t.Context(), from, variants); len(got) != want || err != nil {
 			t.Errorf("%q: %+v, %v", variants, got, err)
+		}
+	}
+}
+
+func TestGenePredictorHasOnlyItsGene(t *testing.T) {
+	var p vep.Predictor
+	from := vep.Sources{Genome: goldentest.SampleGenome(t), Species: "human"}
+	for gene, want := range map[string]bool{"ENSG00000157764": true, "ENSG00000000001": false} {
+		g, err := p.ForGene(t.Context(), from, gene, "7", effect.Range{Start: 43810, End: 43810})
+		if err != nil || g.Has("ENST00000288602") != want {
+			t.Errorf("%s: %v; want its having BRAF's transcript to be %v", gene, err, want)
 		}
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"mirrornet/pkg/effect"
 )
 
 // structuralReading formats the alleles of a line at 7:100, or its refusal. columns holds REF, ALT and INFO.
@@ -88,6 +90,59 @@ func TestStructuralRefusalNamesItsCause(t *testing.T) {
 	} {
 		if got := structuralReading(columns); !strings.HasPrefix(got, "refused: ") || !strings.Contains(got, cause) {
 			t.Errorf("%s: %s, want a refusal with %q", columns, got, cause)
+		}
+	}
+}
+
+func TestTermOfEachCode(t *testing.T) {
+	for term, codes := range map[string]string{
+		"insertion":                     "INS DUP/INS INS:MT",
+		"deletion":                      "DEL RPL CN0",
+		"duplication":                   "DUP INVDUP CN2 CN=2 DUP:INT",
+		"tandem_duplication":            "TDUP DUP:TANDEM",
+		"inversion":                     "INV",
+		"copy_number_variation":         "CNV MCNV CN1",
+		"copy_number_gain":              "CN3 CN12",
+		"tandem_repeat":                 "CNV:TR TREP STR7",
+		"chromosome_breakpoint":         "BND TRA CTX ITX",
+		"complex_structural_alteration": "DEL/INV INV/INVDUP CPX",
+		"structural_variant":            "UNK",
+		"loss_of_heterozygosity":        "LOH",
+	} {
+		for code := range strings.FieldsSeq(codes) {
+			if got := termOf("<" + code + ">"); got != term {
+				t.Errorf("<%s> is %q, want %s", code, got, term)
+			}
+		}
+	}
+
+	for subtype, element := range map[string]string{
+		"ME": "mobile_element", "ME:ALU": "Alu", "ME:HERV": "HERV", "ME:LINE1": "LINE1", "ME:L1": "LINE1", "ME:SVA": "SVA",
+	} {
+		inserted, deleted := termOf("<INS:"+subtype+">"), termOf("<DEL:"+subtype+">")
+		if inserted != element+"_insertion" || deleted != element+"_deletion" {
+			t.Errorf("%s gives %s and %s", subtype, inserted, deleted)
+		}
+	}
+}
+
+func TestKindOfEachClass(t *testing.T) {
+	for class, want := range map[string]effect.Kind{
+		"deletion": effect.Deletion, "Alu_deletion": effect.Deletion, "insertion": effect.Insertion,
+		"SVA_insertion": effect.Insertion, "duplication": effect.Duplication, "inversion": effect.Inversion,
+		"tandem_duplication": effect.TandemDuplication, "copy_number_gain": effect.CopyNumberGain,
+		"copy_number_loss": effect.CopyNumberLoss, "copy_number_variation": effect.CopyNumber,
+		"intrachromosomal_breakpoint": effect.Breakpoint, "loss_of_heterozygosity": effect.OtherKind,
+	} {
+		if got := kindOf(class); got != want {
+			t.Errorf("%s has the kind %d, want %d", class, got, want)
+		}
+	}
+
+	for _, kind := range []effect.Kind{effect.Deletion, effect.TandemDuplication, effect.Inversion} {
+		v := newReader(&request{}).located("name", "7", 1, effect.Located{Variant: effect.Variant{Kind: kind}}, nil)
+		if len(v.each) != 1 || v.each[0].Kind != kind {
+			t.Errorf("a long HGVS name of the kind %d is %s", kind, formatVariant(v))
 		}
 	}
 }

@@ -37,6 +37,8 @@ func TestEscapesNMD(t *testing.T) {
 		{forward, effect.Frameshift, 648, 548, false},
 		{forward, effect.Frameshift, 649, 549, true},
 		{forward, effect.StopGained, 801, 601, true},
+		{forward, effect.SpliceAcceptor, 801, 601, true},
+		{forward, effect.SpliceDonor, 700, 600, true},
 		{forward, effect.Missense, 801, 601, false},
 		{forward, effect.SpliceAcceptor, 800, 0, false},
 		{reverse, effect.StopGained, 649, 152, false},
@@ -61,6 +63,23 @@ func TestMeant(t *testing.T) {
 	} {
 		if got := Meant(name, options); got != want {
 			t.Errorf("%q means %q, want %q", name, got, want)
+		}
+	}
+}
+
+// The sums are those of the rows of NCBI's matrix.
+func TestEveryRowOfBlosum62(t *testing.T) {
+	const all = "ARNDCQEGHILKMFPSTWYV"
+	for i, want := range []int{
+		-16, -21, -18, -26, -31, -12, -17, -34, -17, -27, -25, -17, -13, -25, -32, -11, -14, -32, -16, -22,
+	} {
+		sum := 0
+		for _, other := range all {
+			score, _ := Blosum62(all[i:i+1] + "/" + string(other))
+			sum += score
+		}
+		if sum != want {
+			t.Errorf("the scores of %c add up to %d, want %d", all[i], sum, want)
 		}
 	}
 }

@@ -129,3 +129,35 @@ func TestColumnsOfTables(t *testing.T) {
 		t.Error("POS and ERROR must be own columns, and SIFT not")
 	}
 }
+
+func TestEscapesOfEachPlace(t *testing.T) {
+	const text = "a b,c|d;e=f%g\th"
+	generated := Layout{}.Generate(Site{ID: text}, text)
+
+	for _, c := range [][3]string{
+		{"CSQ", string(CSQEscaping(false).Apply([]byte(text), 0)), "a_b&c&d%3Be%3Df%g_h"},
+		{"CSQ with =", string(CSQEscaping(true).Apply([]byte(text), 0)), "a_b&c&d%3Be=f%g_h"},
+		{"a table", string(TableEscaping(false).Apply([]byte(text), 0)), "a b,c|d%3Be%3Df%g h"},
+		{"a table with =", string(TableEscaping(true).Apply([]byte(text), 0)), "a b,c|d%3Be=f%g h"},
+		{"a cell", string(EscapeCell([]byte(text), 0)), "a b,c|d;e=f%g h"},
+		{"ID", generated.Site()[2], "a_b,c|d_e=f%g_h"},
+		{"INFO", generated.fixed[generated.info:], "VEP_INPUT=a_b%2Cc|d%3Be%3Df%25g_h"},
+	} {
+		if c[1] != c[2] {
+			t.Errorf("%s has %q, want %q", c[0], c[1], c[2])
+		}
+	}
+}
+
+func TestHeaderDropsAnEarlierAnnotation(t *testing.T) {
+	comments := []string{"##VEP=old", "##VEP-command-line=old", "##VEP-warning=old", "##VEPX=kept", "##INFO=<ID=DP,kept>"}
+	for key := range strings.FieldsSeq("CSQ VEP_WARNINGS VEP_WARNING_CODES VEP_ERROR VEP_INPUT") {
+		comments = append(comments, "##INFO=<ID="+key+",old>")
+	}
+
+	header := string(ReadHeader(comments, "7\t1\t.\tA\tC\t.\t.\t.\tGT\t0/1\t1/1", "").AppendVCF(nil, Annotation{}))
+	namesSamples := strings.HasSuffix(header, "\tINFO\tFORMAT\tSAMPLE1\tSAMPLE2\n")
+	if strings.Contains(header, "old") || strings.Count(header, "kept") != 2 || !namesSamples {
+		t.Errorf("the header is\n%s", header)
+	}
+}
