@@ -111,7 +111,8 @@ func TestEveryBaseOfTheLongestSkip(t *testing.T) {
 	})
 
 	for place := 123; place <= 135; place++ {
-		onEachStrand(t, skips, at(place, place, onStrand(bases[place-1:place], -1)), func(p *Prepared, v *Variant, _ Bases) {
+		complement := onStrand(bases[place-1:place], -1)
+		onEachStrand(t, skips, at(place, place, complement), func(p *Prepared, v *Variant, _ Bases) {
 			if got := p.Predict(v).Terms; got != SetOf(CodingSequence) {
 				t.Errorf("%d, strand %d: %v", place, p.Strand, got)
 			}
@@ -141,6 +142,33 @@ func TestNamesAtBorders(t *testing.T) {
 		onEachStrand(t, c.transcript, c.v, func(p *Prepared, v *Variant, genome Bases) {
 			if got := strings.TrimSpace(summary(Consequence{Names: p.Name(v, genome)})); got != c.want {
 				t.Errorf("%s, strand %d: %q, want %q", c.name, p.Strand, got, c.want)
+			}
+		})
+	}
+}
+
+// The intron lies at 141-200, and its polypyrimidine tract at 184-198.
+func TestInsertionsAtBorders(t *testing.T) {
+	for after, want := range map[int]Terms{
+		137: 0, 138: SetOf(SpliceRegion), 140: SetOf(SpliceRegion), 141: SetOf(SpliceDonor), 142: SetOf(SpliceRegion),
+		182: 0, 183: SetOf(SplicePolypyrimidineTract), 198: SetOf(SpliceRegion, SplicePolypyrimidineTract),
+		199: SetOf(SpliceAcceptor), 200: SetOf(SpliceRegion), 202: SetOf(SpliceRegion), 203: 0,
+	} {
+		onEachStrand(t, changedGene(noProtein), at(after+1, after, "A"), func(p *Prepared, v *Variant, _ Bases) {
+			if got := p.Predict(v).Terms &^ SetOf(Intron, NoncodingTranscript, NoncodingTranscriptExon); got != want {
+				t.Errorf("after %d, strand %d: %v, want %v", after, p.Strand, got, want)
+			}
+		})
+	}
+}
+
+// The offset counts on the forward strand, also for a deletion that is longer than the transcript.
+func TestOffsetOfAName(t *testing.T) {
+	for _, v := range []*Variant{at(121, 121, ""), at(100, 330, "")} {
+		v.Rules = Rules116
+		onEachStrand(t, gene(), v, func(p *Prepared, v *Variant, genome Bases) {
+			if got := p.Name(v, genome); got.HGVSOffset != p.Strand {
+				t.Errorf("%v, strand %d: %+v", v.Range, p.Strand, got)
 			}
 		})
 	}

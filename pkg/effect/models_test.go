@@ -309,3 +309,25 @@ func TestNamesOfDoubtfulReferenceAlleles(t *testing.T) {
 		}
 	}
 }
+
+func TestAmbiguityCodesInCodons(t *testing.T) {
+	const codes, complements = "MRWSYKVHDBN", "KYWSRMBDHVN"
+	for i := range len(codes) {
+		code := codes[i : i+1]
+		if got := onStrand(code, -1); got != complements[i:i+1] {
+			t.Errorf("the complement of %s is %s", code, got)
+		}
+
+		onEachStrand(t, gene(), at(114, 114, code), func(p *Prepared, v *Variant, _ Bases) {
+			if got := p.Predict(v).Codons; got != "Gct/"+code+"ct" {
+				t.Errorf("%s, strand %d: %s", code, p.Strand, got)
+			}
+		})
+	}
+}
+
+func TestEditOfTheLastResidue(t *testing.T) {
+	if got := prepare(t, changedGene(lateSelenocysteine)).protein; got != "MAWQELSKGPHHDYINCVRFEEWU" {
+		t.Errorf("the protein is %s", got)
+	}
+}

@@ -13,6 +13,7 @@ var cases = []struct {
 	// SNVs, from 5' to 3'.
 	{90, 90, "A", "upstream_gene_variant"},
 	{105, 105, "G", "5_prime_UTR_variant cdna 5-5 c.-6A>G"},
+	{110, 110, "A", "5_prime_UTR_variant cdna 10-10 c.-1C>A"},
 	{111, 111, "C", "start_lost cdna 11-11 cds 1-1 protein 1-1 Atg/Ctg M/L c.1A>C p.Met1?"},
 	{114, 114, "A", "missense_variant cdna 14-14 cds 4-4 protein 2-2 Gct/Act A/T c.4G>A p.Ala2Thr"},
 	{116, 116, "C", "synonymous_variant cdna 16-16 cds 6-6 protein 2-2 gcT/gcC A c.6T>C p.Ala2="},
@@ -32,6 +33,8 @@ var cases = []struct {
 		"p.His11Asp"},
 	{303, 303, "C", "stop_lost cdna 83-83 cds 73-73 protein 25-25 Taa/Caa */Q c.73T>C p.Ter25GlnextTer3"},
 	{304, 304, "G", "stop_retained_variant cdna 84-84 cds 74-74 protein 25-25 tAa/tGa * c.74A>G p.Ter25="},
+	{305, 305, "C", "stop_lost cdna 85-85 cds 75-75 protein 25-25 taA/taC */Y c.75A>C p.Ter25TyrextTer3"},
+	{306, 306, "A", "3_prime_UTR_variant cdna 86-86 c.*1G>A"},
 	{312, 312, "A", "3_prime_UTR_variant cdna 92-92 c.*7T>A"},
 	{340, 340, "C", "downstream_gene_variant"},
 	// Several bases.
@@ -157,7 +160,9 @@ func TestPredictStructural(t *testing.T) {
 		{Deletion, 300, 320, "stop_lost,feature_truncation,coding_sequence_variant,3_prime_UTR_variant cdna 80-100 " +
 			"cds 70-0 protein 24-0"},
 		{TandemDuplication, 120, 122, "feature_elongation,coding_sequence_variant cdna 20-22 cds 10-12 protein 4-4"},
+		{Insertion, 120, 120, "feature_elongation,coding_sequence_variant cdna 20-20 cds 10-10 protein 4-4"},
 		{Deletion, 150, 160, "intron_variant"},
+		{Deletion, 185, 190, "splice_polypyrimidine_tract_variant,intron_variant"},
 		{Deletion, 142, 160, "splice_donor_variant,intron_variant"},
 		{Deletion, 143, 160, "intron_variant"},
 		{CopyNumberLoss, 199, 200, "splice_acceptor_variant"},

@@ -109,3 +109,30 @@ func TestInformativePosition(t *testing.T) {
 		}
 	}
 }
+
+func TestAllelesThatReplaceAWholeFeature(t *testing.T) {
+	place := Range{10, 12}
+	for alt, want := range map[string]Terms{
+		"TT":     SetOf(RegulatoryRegionAblation, TFBSAblation),
+		"TTT":    0,
+		"ACGACG": SetOf(RegulatoryRegionAmplification, TFBSAmplification),
+	} {
+		v := &Variant{Range: place, Ref: "ACG", Alt: alt}
+		got := (&Regulatory{Range: place}).Predict(v) | (&Motif{Range: place, Strand: 1}).Predict(v, Stretch{}).Terms
+		if got != want|SetOf(RegulatoryRegion, TFBindingSite) {
+			t.Errorf("%s: %v", alt, got)
+		}
+	}
+}
+
+// Each base has the lowest score in one row, and the highest in another. The scores span 16.
+func TestMotifWithItsOwnSequence(t *testing.T) {
+	m := Motif{Range: Range{10, 13}, Strand: 1, Sequence: "ACGT",
+		Matrix: [][4]float64{{2, -2, 0, 1}, {1, 2, -2, 0}, {0, 1, 2, -2}, {-2, 0, 1, 2}}}
+
+	for alt, want := range map[string]float64{"C": -4.0 / 16, "G": -2.0 / 16, "T": -1.0 / 16} {
+		if got := m.Predict(&Variant{Range: Range{10, 10}, Ref: "A", Alt: alt}, Stretch{}); got.Change != want {
+			t.Errorf("%s changes the score by %v, want %v", alt, got.Change, want)
+		}
+	}
+}

@@ -8,6 +8,7 @@ func TestSpellingsOfGenomicPositions(t *testing.T) {
 		for change, want := range map[string][2]Position{
 			"8,993T>G":       {{Base: 8993}, {Base: 8993}},
 			"8,993_8,995del": {{Base: 8993}, {Base: 8995}},
+			"8993-95del":     {{Base: 8993, Offset: -95}, {Base: 8993, Offset: -95}},
 			"8993-8995del":   {{Base: 8993}, {Base: 8995}},
 		} {
 			n, err := Parse(prefix + change)

@@ -12,6 +12,8 @@ func TestRead(t *testing.T) {
 		"app v717i":                          "app:p.Val717Ile",
 		"kras g12d":                          "kras:p.Gly12Asp",
 		"APP (V717I)":                        "APP:p.Val717Ile",
+		"RS1 R102Q":                          "RS1:p.Arg102Gln",
+		"NM_1.2:c.4G>A\t(p.V2I)\tx":          "NM_1.2:c.4G>A protein p.V2I",
 		"S:N501Y":                            "S:p.Asn501Tyr",
 		"APP p.Val717Ile":                    "APP:p.Val717Ile",
 		"APP:P.(VAL717ILE)":                  "APP:p.Val717Ile",
