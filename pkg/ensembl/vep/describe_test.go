@@ -35,3 +35,23 @@ func TestWellKnownAccession(t *testing.T) {
 		}
 	}
 }
+
+func TestFlagsOfAnIncompleteCDS(t *testing.T) {
+	var got transcriptResult
+	attributes := []annotation.Attribute{{Code: "cds_start_NF"}, {Code: "mRNA_end_NF"}, {Code: "cds_end_NF"}}
+	(&options{}).describeAttributes(&annotation.Transcript{Attributes: attributes}, &got)
+
+	if want := (transcriptResult{Flags: []string{"cds_start_NF", "cds_end_NF"}}); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v", got)
+	}
+}
+
+func TestFieldsOfAKnownVariant(t *testing.T) {
+	got := describeKnown(&annotation.Known{Name: "rs1", Sequence: "7", Range: rangeOf(5, 6), Strand: -1, Alleles: "AC/-",
+		PubMed: []string{"1", "2"}})
+
+	want := colocated{ID: "rs1", Sequence: "7", Start: 5, End: 6, Strand: -1, Alleles: "AC/-", PubMed: []scalar{"1", "2"}}
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}

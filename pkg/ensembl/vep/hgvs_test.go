@@ -1,6 +1,8 @@
 package vep
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"mirrornet/pkg/effect"
@@ -23,5 +25,17 @@ func TestByPlace(t *testing.T) {
 	}
 	if given[0].End != 90 {
 		t.Error("byPlace modified its argument")
+	}
+}
+
+func TestKindsOfAccessions(t *testing.T) {
+	const refSeq, ensembl, ofGene = "NM_1 NR_1.2 NP_1 XM_1 XR_1 xp_1", "ENST1 ENSP1.2 ENSMUST1 ensg1", "NG_1.2 LRG_1"
+	for name := range strings.FieldsSeq(refSeq + " " + ensembl + " " + ofGene + " NC_1 ENSA LRG_1t1") {
+		among := func(list string) bool { return slices.Contains(strings.Fields(list), name) }
+
+		got := [3]bool{refSeqAccession.MatchString(name), ensemblAccession.MatchString(name), geneRecord.MatchString(name)}
+		if got != [3]bool{among(refSeq), among(ensembl), among(ofGene)} {
+			t.Errorf("%s is of RefSeq, of Ensembl, of one gene: %v", name, got)
+		}
 	}
 }

@@ -22,6 +22,8 @@ func TestElement(t *testing.T) {
 		{"variants", `{"input":"7 100 . A C","id":"x"}`, "7 100 . A C"},
 		{"variants", ` {"variant": "rs1"}`, "rs1"},
 		{"variants", `{"#CHROM": 7, "POS": "100", "REF": "A", "ALT": ["C", "G"]}`, "7\t100\t.\tA\tC,G\t.\t.\t."},
+		{"variants", `{"info": "END=9", "filter": "PASS", "qual": 3, "id": "x", "ref": "A", "pos": 5, "chrom": "7"}`,
+			"7\t5\tx\tA\t.\t3\tPASS\tEND=9"},
 		{"variants", `{"chrom": "7", "pos": 100}`, ""},
 		{"variants", `{"variants": ["7 100 . A C"]}`, ""},
 		{"variants", `{"variant": `, ""},
@@ -39,6 +41,24 @@ func TestElement(t *testing.T) {
 	}
 	if got, err := element(ensembl.Line{Text: "7\t100\t.\tAAAA", Cut: true}, "variants"); err == nil {
 		t.Errorf("truncated variant = %q, want an error", got)
+	}
+}
+
+func TestEndsOfLines(t *testing.T) {
+	for text, want := range map[string][2]string{
+		"a": {"a", ""}, "a\nb\rc": {"a", "b\rc"}, "a\rb\nc": {"a", "b\nc"}, "a\r\n": {"a", "\n"},
+	} {
+		if line, rest := cutLine(text); [2]string{line, rest} != want {
+			t.Errorf("%q is cut into %q and %q", text, line, rest)
+		}
+	}
+}
+
+func TestClinGenIDsHaveNoCase(t *testing.T) {
+	var wanted wantedIDs
+	wanted.add(spelling.Entry{Format: spelling.ClinGen, Text: "ca12"}, spelling.Unknown)
+	if !slices.Equal(wanted.clinGenIDs, []string{"CA12"}) {
+		t.Errorf("%q are looked up", wanted.clinGenIDs)
 	}
 }
 

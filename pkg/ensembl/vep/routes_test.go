@@ -24,6 +24,7 @@ func TestRareFormsOfAPath(t *testing.T) {
 	goldentest.CheckResponses(t, sampleOrigin(t), map[string]string{
 		"/vep/human/region/7:43810/A":          `200 .*"start":43810,"end":43810,"strand":1,"allele_string":"C/A"`,
 		"/vep/human/region/7:43810-43810:-1/A": `200 .*"strand":-1,"allele_string":"G/A"`,
+		"/vep/human/region/7:43810-43810/a":    `200 .*"allele_string":"C/A"`,
 		"/vep/human/region/7:43810-43812/INS":  `200 .*"allele_string":"insertion"`,
 		"/vep/human/region/7:43810-43812/DEL":  `200 .*"allele_string":"deletion"`,
 		"/vep/human/region/7:43810-43812/TDUP": `200 .*"allele_string":"tandem_duplication"`,

@@ -146,3 +146,14 @@ func TestKindOfEachClass(t *testing.T) {
 		}
 	}
 }
+
+func TestClassOfSeveralStructuralAlleles(t *testing.T) {
+	for alts, want := range map[string]string{
+		"<DEL>,<DEL>": "deletion", "<DEL>,<DUP>": "copy_number_variation", "<CN3>,<CN0>": "copy_number_variation",
+		"<DEL>,<INV>": "sequence_alteration", "<DUP>,C": "sequence_alteration",
+	} {
+		if got := newReader(&request{}).readVCF(strings.Fields("7 100 . A " + alts + " . . END=200")).class; got != want {
+			t.Errorf("%s is %s, want %s", alts, got, want)
+		}
+	}
+}

@@ -16,6 +16,7 @@ func TestParse(t *testing.T) {
 		{false, "7|5|.|A|C|.|.|CSQ=a;DP=3;XCSQ=1;VEP_ERROR=b;CSQ|GT|1", "7|5|.|A|C|.|.|DP=3;XCSQ=1|GT|1"},
 		{false, "7|5|.|A|C|.|.|CSQ=a", "7|5|.|A|C|.|.|."},
 		{false, "7|5|.|A|C|.|.|", "7|5|.|A|C|.|.|."},
+		{false, "7|5|.|acgtn|c|.|.|VEP_WARNING_CODES=a;VEP_WARNINGS=b", "7|5|.|acgtn|c|.|.|."},
 		{false, "7|5|5|A/C|+", ""},
 		{false, "7 5 5 A - ", ""},
 		{false, "7 5 9 DUP 1", ""},
@@ -150,14 +151,23 @@ func TestEscapesOfEachPlace(t *testing.T) {
 }
 
 func TestHeaderDropsAnEarlierAnnotation(t *testing.T) {
-	comments := []string{"##VEP=old", "##VEP-command-line=old", "##VEP-warning=old", "##VEPX=kept", "##INFO=<ID=DP,kept>"}
+	comments := []string{"##fileformat=VCFv4.4", "##VEP=old", "##VEP-command-line=old", "##VEP-warning=old",
+		"##VEPX=kept", "##INFO=<ID=DP,kept>"}
 	for key := range strings.FieldsSeq("CSQ VEP_WARNINGS VEP_WARNING_CODES VEP_ERROR VEP_INPUT") {
 		comments = append(comments, "##INFO=<ID="+key+",old>")
 	}
 
 	header := string(ReadHeader(comments, "7\t1\t.\tA\tC\t.\t.\t.\tGT\t0/1\t1/1", "").AppendVCF(nil, Annotation{}))
+	keepsRest := strings.HasPrefix(header, "##fileformat=VCFv4.4\n") && strings.Count(header, "kept") == 2
 	namesSamples := strings.HasSuffix(header, "\tINFO\tFORMAT\tSAMPLE1\tSAMPLE2\n")
-	if strings.Contains(header, "old") || strings.Count(header, "kept") != 2 || !namesSamples {
+	if strings.Contains(header, "old") || !keepsRest || !namesSamples {
 		t.Errorf("the header is\n%s", header)
+	}
+}
+
+func TestRowWithSeveralWarnings(t *testing.T) {
+	got := string(AppendRowEnd(nil, Remarks{Codes: []string{"a", "b"}, Warnings: []string{"A, a", "B"}, Error: "E"}))
+	if want := "\ta,b\tA, a | B\tE\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
