@@ -52,6 +52,7 @@ var searches = []struct{ kind, fields, want string }{
 	{"variants", `"variantSetId": 1, "referenceName": "Z", "start": 0, "end": 9`, `200 \{"variants":\[\]`},
 	{"callsets", `"variantSetId": "1", "name": "S06", "pageToken": null`, `200 \{"callSets":\[\{"id":"1:S060"`},
 	{"callsets", `"variantSetId": "1", "name": "(.*"`, `200 \{"callSets":\[\]`},
+	{"callsets", `"variantSetId": "1", "name": "060"`, `200 \{"callSets":\[\{"id":"1:S060"`},
 	{"callsets", `"variantSetId": 9`, `404`},
 	{"features", features + `, "featureTypes": ["gene"]`, `200 \{"features":\[\{"id":"ENSG00000157764.14"`},
 	{"features", `"parentId": "ENST00000646891.5", "featureTypes": ["cds"], ` + region, `200 .*"CDS_region"`},
@@ -138,6 +139,7 @@ func TestBasesMatchTheirChecksum(t *testing.T) {
 	cfg.ReferenceSets = append(cfg.ReferenceSets,
 		refset.Set{ID: "NCBI36", Sequences: []refset.Sequence{{Name: "7", MD5: "old", Length: 9}}},
 		refset.Set{ID: "GRCh37.p13", Sequences: []refset.Sequence{{Name: "7", MD5: "37", Length: 9}}},
+		refset.Set{ID: "GRCh38.p14", Sequences: []refset.Sequence{{Name: "7", MD5: "p14", Length: 9}}},
 		refset.Set{ID: "hg38", Name: new("GRCh38"), Sequences: []refset.Sequence{{Name: "7", MD5: "38", Length: 9}}})
 	h, id, sum := serve(t, cfg), cfg.ReferenceSets[0].Sequences[0].MD5, md5.New()
 	if h.Catalogue().Hash() == before {
@@ -163,6 +165,7 @@ func TestBasesMatchTheirChecksum(t *testing.T) {
 		"/ga4gh/references/" + id + "/bases?start=9;end=2": `400 .*must be less`,
 		"/ga4gh/references/37":                             `200 .*release-75/.*s\.GRCh37\.75\.dna\.chromosome\.7`,
 		"/ga4gh/references/38/bases?start=8":               `200 \{"offset":8,"sequence":"N","nextPageToken":null`,
+		"/ga4gh/references/p14/bases?start=8":              `200 \{"offset":8,"sequence":"N"`,
 		"/ga4gh/references/38/bases?end=1001":              `200 .*"nextPageToken":null`,
 		"/ga4gh/references/38/bases?end=1002":              `200 .*"nextPageToken":1002`,
 	})

@@ -127,3 +127,15 @@ INSERT INTO {variation.attrib_type} (attrib_type_id, code, name) VALUES (99, 'va
 INSERT INTO {variation.phenotype_feature_attrib} SELECT 9001, attrib_type_id, column2 FROM (VALUES
   ('variation_names', 'rs1,rs2'), ('odds_ratio', '1.5'), ('p_value', NULL), ('pubmed_id', '1,2'))
   JOIN {variation.attrib_type} ON code = column1;
+
+-- The deletion nsv1 has a phenotype of its own.
+INSERT INTO {variation.phenotype_feature} (phenotype_feature_id, phenotype_id, source_id, type, object_id,
+  is_significant, seq_region_id, seq_region_start, seq_region_end)
+  VALUES (9901, 5, 23, 'StructuralVariation', 'nsv1', 1, 1, 12161, 12190);
+
+-- rs6 is on two more chips.
+INSERT INTO {variation.variation_set} (variation_set_id, name) VALUES (91, 'Chip B'), (92, 'Chip A');
+INSERT INTO {variation.variation_set_structure} (variation_set_super, variation_set_sub)
+  SELECT variation_set_id, column1 FROM {variation.variation_set}, (VALUES (91), (92))
+  WHERE name = 'Genotyping chip variants';
+INSERT INTO {variation.variation_set_variation} VALUES (9006, 91), (9006, 92);

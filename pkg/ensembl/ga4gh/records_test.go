@@ -1,0 +1,91 @@
+package ga4gh
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/feature"
+	"mirrornet/pkg/genomedb/refset"
+	"mirrornet/pkg/genomedb/vcf"
+)
+
+func TestCodingRegionOfOneBase(t *testing.T) {
+	exon := func(start int64) *feature.Exon {
+		return &feature.Exon{At: assembly.Slice{Start: start, End: start + 8, Strand: 1}}
+	}
+	exons := []*feature.Exon{exon(1), exon(11), exon(21), exon(31)}
+	protein := &feature.Translation{First: exons[1], Start: 9, Last: exons[2], End: 5}
+
+	var got string
+	for _, f := range codingRegions(&feature.Transcript{StableID: "T", Exons: exons, Translation: protein}) {
+		got += fmt.Sprintln(f.ID, f.Start, f.End)
+	}
+	if want := "T.19 18 19\nT.21 20 25\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestUncalledVariantHasAllAlleles(t *testing.T) {
+	v := newUncalled("1:v", "v", "7", 10, 11, "AC/-/GT")
+	if got := fmt.Sprintln(v.Start, v.End, v.ReferenceBases, v.AlternateBases); got != "9 11 AC [- GT]\n" {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestLocationOfAnAlleleIsHalfOpen(t *testing.T) {
+	if got := alleleLocation([2]int64{5, 7}, "ACG", "T"); got.Start != 4 || got.End != 7 {
+		t.Errorf("got %+v", got)
+	}
+}
+
+func TestHGVSNotationsAsIDs(t *testing.T) {
+	for id, want := range map[string]bool{"7:g.1A>C": true, "T1:c.1A>C": true, "P1:p.Met1Leu": true, "1:g1": false} {
+		if hgvsNotation.MatchString(id) != want {
+			t.Errorf("%s is a notation: %v", id, !want)
+		}
+	}
+}
+
+func TestCollectionsOfOneSourceAreOneDataset(t *testing.T) {
+	var call ensembl.Call
+	for i, source := range []string{"a", "b", "a", ""} {
+		c := new(vcf.Collection)
+		c.ID, c.SourceName = fmt.Sprint(i), source
+		call.VariantFiles = append(call.VariantFiles, c)
+	}
+
+	const want = "[{0cc175b9c0f1b6a831c399e269772661 a a genotypes} {92eb5ffee6ae2fec3ad71c777531578f b b genotypes} " +
+		"{Ensembl Ensembl Ensembl annotation}]"
+	if got := fmt.Sprint(datasets(call)); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestFiltersOfReferenceSets(t *testing.T) {
+	sets := refset.Sets{{ID: "a", MD5: "1", Accessions: []string{"x", "y"}},
+		{ID: "b", MD5: "2", Accessions: []string{"z"}}}
+
+	for body, want := range map[string]string{
+		`{}`: "a b", `{"assemblyId": "b"}`: "b", `{"md5checksum": "1"}`: "a", `{"accession": "y"}`: "a",
+		`{"assemblyId": "b", "md5checksum": "1"}`: "", `{"pageSize": 1}`: "a", `{"pageToken": 1}`: "b",
+	} {
+		r := &request{Call: ensembl.Call{ReferenceSets: sets}}
+		if err := json.Unmarshal([]byte(body), &r.body.Object); err != nil {
+			t.Fatal(err)
+		}
+
+		page, err := searchReferenceSets(t.Context(), r)
+
+		var ids []string
+		for _, s := range page.(gaReferenceSetPage).Sets {
+			ids = append(ids, s.ID)
+		}
+		if got := strings.Join(ids, " "); got != want || err != nil {
+			t.Errorf("%s: got %q, %v; want %q", body, got, err, want)
+		}
+	}
+}
