@@ -55,3 +55,19 @@ func TestMissingSampleIsIgnored(t *testing.T) {
 		}
 	}
 }
+
+// Neither the order of the sites nor the choice of their reference alleles changes the result.
+func TestSymmetry(t *testing.T) {
+	common, rare := [][]int8{{0, 0, 2, 2}, {2, 2, 0, 0}}, [][]int8{{0, 0, 0, 2}, {2, 2, 2, 0}}
+
+	for _, a := range common {
+		for _, b := range rare {
+			forth, _ := between(slices.Repeat(a, 5), slices.Repeat(b, 5))
+			back, _ := between(slices.Repeat(b, 5), slices.Repeat(a, 5))
+
+			if got := fmt.Sprintf("%.4f %.4f", forth, back); got != "{0.3333 1.0000} {0.3333 1.0000}" {
+				t.Errorf("%v and %v: %s", a, b, got)
+			}
+		}
+	}
+}

@@ -12,6 +12,7 @@ func TestChanges(t *testing.T) {
 	for _, c := range [][3]string{
 		{"MKLV*", "MKLV*", "[]"}, {"MKLV*", "MRIV*", "[2KL>RI]"}, {"MKKKV*", "MKKV*", "[4delK]"},
 		{"MKV*", "MKACDEV*", "[3ins{4}]"}, {"MACDEFGH", "MCDEFWGH", "[2delA 7insW]"},
+		{"AC", "CA", "[1insC 3delC]"}, {"MKKV", "MKKKV", "[4insK]"}, {"MACV", "MKV", "[2A>K 3delC]"}, // ties
 	} {
 		if got := fmt.Sprint(align(c[0], c[1], 2).changes()); got != c[2] {
 			t.Errorf("%s and %s: %s, want %s", c[0], c[1], got, c[2])

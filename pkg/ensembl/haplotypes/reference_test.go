@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/genome"
 	"mirrornet/pkg/genomedb/assembly"
+	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/variation"
 )
 
@@ -110,5 +111,51 @@ func TestFlagsOfProteins(t *testing.T) {
 		if got := fmt.Sprintf("%s %s %v", h.Name, h.Diffs[0].SIFT, *h.Flags); got != want {
 			t.Errorf("%s: %s, want %s", protein, got, want)
 		}
+	}
+
+	// For PolyPhen, the same bytes mean that A is possibly damaging and C is probably damaging.
+	b.predictions = map[string]*variation.Predictions{variation.PolyPhen: sift}
+	for _, c := range []struct {
+		changes []change
+		want    string
+	}{
+		{[]change{{1, "M", "A"}}, "possibly damaging []"},
+		{[]change{{1, "M", "C"}}, "probably damaging [deleterious_sift_or_polyphen]"},
+		{[]change{{1, "KK", "VV"}, {1, "M", "A"}}, "possibly damaging []"},
+		{[]change{{1, "", "K"}, {1, "M", "C"}}, " []"},
+		{[]change{{1, "K", ""}, {1, "M", "C"}}, " []"},
+		{[]change{{4, "*", "Q"}}, " [stop_change]"},
+	} {
+		h := &haplotype{Name: fmt.Sprint(c.changes), Diffs: make([]haplotypeDiff, len(c.changes))}
+		b.annotateProtein(h, c.changes)
+
+		if got := fmt.Sprint(h.Diffs[len(c.changes)-1].PolyPhen, " ", *h.Flags); got != c.want {
+			t.Errorf("%s: %s, want %s", h.Name, got, c.want)
+		}
+	}
+}
+
+func TestIndelsThatCancelEachOther(t *testing.T) {
+	edits := []*edit{{from: 1, to: 2}, {from: 7, to: 7, bases: "W"}}
+
+	h, _ := new(builder).newHaplotype("protein", "p", "MACDEFGH", "MCDEFGWH", edits)
+	if h.Name != "p:2delA,8insW" || h.HasIndel != 1 {
+		t.Errorf("got %s, has_indel %d", h.Name, h.HasIndel)
+	}
+}
+
+func TestCodingPartOfOneBase(t *testing.T) {
+	exon := func(start int64) *feature.Exon {
+		return &feature.Exon{Phase: -1, At: assembly.Slice{Start: start, End: start + 8, Strand: 1}}
+	}
+	exons := []*feature.Exon{exon(1), exon(11), exon(21), exon(31)}
+	protein := &feature.Translation{First: exons[1], Start: 9, Last: exons[2], End: 5}
+
+	var got string
+	for _, p := range codingParts(&feature.Transcript{Exons: exons, Translation: protein}) {
+		got += fmt.Sprintln(p.Start, p.End, p.offset)
+	}
+	if want := "19 19 0\n21 25 1\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

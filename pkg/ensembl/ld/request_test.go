@@ -45,3 +45,18 @@ func TestFlank(t *testing.T) {
 		}
 	}
 }
+
+func TestThresholds(t *testing.T) {
+	for text, want := range map[string]float64{"0.85": 0.85, " .5x": 0.5, "+1.": 1, "25E-2": 0.25, "x1": 0, "": 0} {
+		if got := threshold(text); got != want {
+			t.Errorf("%q: %v, want %v", text, got, want)
+		}
+	}
+
+	// A threshold applies to the number that the response shows.
+	for x, want := range map[float64]bool{0.85: true, 0.8499996: true, 0.8499994: false} {
+		if _, got := format(x, 0.85); got != want {
+			t.Errorf("%v reaches 0.85: %v", x, got)
+		}
+	}
+}

@@ -78,6 +78,47 @@ func TestSelection(t *testing.T) {
 	}
 }
 
+// The first variant of X is linked to rs900000001 of chromosome 7, and to two sites 1,000 and 1,001 bases before it.
+func TestWindowAndOtherChromosome(t *testing.T) {
+	genome := goldentest.SampleGenome(t)
+	db, _ := genome.Owned("homo_sapiens", "variation")
+	core, _ := genome.Owned("homo_sapiens", "core")
+	linked := strings.Repeat(" 0|0 0/1 1|1", 8)
+
+	var x int
+	err := core.QueryRow(t.Context(), `SELECT MIN(seq_region_id) FROM {seq_region} WHERE name = 'X'`).Scan(&x)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	find := func(condition string) (name string, at int, alleles string) {
+		err := db.QueryRow(t.Context(), `SELECT variation_name, seq_region_start, allele_string FROM {variation_feature}
+			WHERE `+condition+` AND seq_region_start > 2000 AND allele_string LIKE '_/_' AND allele_string NOT LIKE '%-%'
+			ORDER BY seq_region_start`).Scan(&name, &at, &alleles)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return name, at, strings.Replace(alleles, "/", " ", 1) + linked
+	}
+	_, on7, calls7 := find("variation_name = 'rs900000001'")
+	name, onX, callsX := find(fmt.Sprint("seq_region_id = ", x))
+
+	h := goldentest.WithRecords(t, ld.Module(), genome, `"use_as_source": 1`,
+		fmt.Sprint("7 ", on7, " . ", calls7),
+		fmt.Sprint("X ", onX-1001, " outside A T", linked),
+		fmt.Sprint("X ", onX-1000, " inside A T", linked),
+		fmt.Sprint("X ", onX, " . ", callsX))
+
+	for target, want := range map[string]string{
+		name + "/P?window_size=2":                             name + "-inside",
+		"pairwise/rs900000001/" + name + "?population_name=P": "rs900000001-" + name,
+	} {
+		if got := pairs(h, target); got != want {
+			t.Errorf("%s: %q, want %q", target, got, want)
+		}
+	}
+}
+
 func TestWithoutFiles(t *testing.T) {
 	h, err := origin.New(origin.Config{Modules: []ensembl.Module{ld.Module(), info.Module()},
 		Genome: goldentest.SampleGenome(t)})

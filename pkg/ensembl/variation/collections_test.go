@@ -186,6 +186,14 @@ func TestSamplesOfTheDatabase(t *testing.T) {
 		}
 	}
 
+	for option, want := range map[string]string{
+		"genotypes": `"sample":"SAMPLE:9"`, "pops": "phase_3:ASW", "population_genotypes": "phase_3:ASW",
+	} {
+		if got := goldentest.Get(h, "/variation/human/"+id+"?"+option+"=1").Body.String(); !strings.Contains(got, want) {
+			t.Errorf("%s alone lacks %s: %s", option, want, got)
+		}
+	}
+
 	// Edges must not keep the responses of other files.
 	tags := h.(*origin.Handler).Catalogue().Endpoints[0].Tags
 	if !slices.ContainsFunc(tags, func(tag string) bool { return strings.HasPrefix(tag, "files:") }) {

@@ -102,6 +102,15 @@ func TestPublicationWithManyVariants(t *testing.T) {
 	if err := json.Unmarshal(w.Body.Bytes(), &all); err != nil || len(all) <= 64 {
 		t.Fatalf("%d: %d variants, %v", w.Code, len(all), err)
 	}
+
+	var cited int
+	db, _ := goldentest.SampleGenome(t).Owned("homo_sapiens", "variation")
+	err := db.QueryRow(t.Context(), `SELECT COUNT(DISTINCT variation_id) FROM {variation_citation}
+		JOIN {publication} USING (publication_id) WHERE pmid = 1`).Scan(&cited)
+	if err != nil || len(all) != cited {
+		t.Errorf("%d of %d variants, %v", len(all), cited, err)
+	}
+
 	seen := map[string]bool{}
 	for _, v := range all {
 		if seen[v.Name] || v.MAF == 0 || v.Populations != nil {
