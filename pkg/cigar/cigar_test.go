@@ -41,8 +41,11 @@ func TestInsertionsAtBoundaries(t *testing.T) {
 	if part, before := line.Restrict(2, 6); part.String() != "D2MIM" || before != 5 {
 		t.Errorf("Restrict: got %s after %d residues", part, before)
 	}
-	if from, to := line.Span(3, 11); from != 3 || to != 6 {
-		t.Errorf("Span: got %d to %d", from, to)
+
+	for residues, want := range map[[2]int][2]int{{3, 11}: {3, 6}, {2, 6}: {3, 4}, {1, 5}: {1, 2}, {2, 5}: {0, 0}} {
+		if from, to := line.Span(residues[0], residues[1]); from != want[0] || to != want[1] {
+			t.Errorf("Span of %v: got %d to %d, want %v", residues, from, to, want)
+		}
 	}
 }
 

@@ -150,3 +150,11 @@ func TestReservedCharacters(t *testing.T) {
 		}
 	}
 }
+
+func TestNumbersKeepFifteenDigits(t *testing.T) {
+	for v, want := range map[float64]string{0.1234567890123456: "0.123456789012346", 0.30000000000000004: "0.3"} {
+		if got := phylo.FormatNumber(v); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}

@@ -8,8 +8,10 @@ import (
 	"strings"
 	"testing"
 
+	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/ensembl/alignment"
 	"mirrornet/pkg/ensembl/goldentest"
+	"mirrornet/pkg/origin"
 )
 
 var (
@@ -80,6 +82,7 @@ var cases = []struct{ name, target, want string }{
 	{"unaligned XML", "homo_sapiens/a:3-4?method=PECAN;aligned=0;no_branch_lengths=1;content-type=text/xml",
 		"<clade>\n      <clade>\n        <name>homo_sapiens</name>"},
 	{"unaligned XML row", "homo_sapiens/a:3-4?method=PECAN;aligned=0;content-type=text/xml", `is_aligned="0">GT<`},
+	{"the stored name of a set", "homo_sapiens/a:3-4?method=PECAN;species_set_group=collection-mammals", "a:3-4:1 GT"},
 	{"unknown mask", "homo_sapiens/a:1-4?mask=all", "'all' is not an allowed value"},
 	{"unknown method", "homo_sapiens/a:1-4?method=0", "'EPO' is not understood"},
 	{"other method", "homo_sapiens/a:1-4?method=FAMILY", "not used for genome alignments"},
@@ -121,6 +124,19 @@ func TestSample(t *testing.T) {
 	}
 }
 
+func TestLongestInterval(t *testing.T) {
+	h, err := origin.New(origin.Config{Modules: []ensembl.Module{alignment.Module()},
+		Genome: goldentest.SampleGenome(t), Limits: ensembl.Limits{Alignment: 10}})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	goldentest.CheckResponses(t, h, map[string]string{
+		"/alignment/region/human/7:11001-11010": "200",
+		"/alignment/region/human/7:11001-11011": "400 .*11 is greater than the maximum allowed length of 10",
+	})
+}
+
 // Each division has its own ancestral database.
 func TestAncestorsByDivision(t *testing.T) {
 	inferred := strings.NewReplacer("4|9823|sus_scrofa|v1", `4|\N|ancestral_sequences|`,
@@ -133,6 +149,7 @@ func TestAncestorsByDivision(t *testing.T) {
 		const target = "/alignment/region/homo_sapiens/a:1-8?method=EPO_EXTENDED"
 		goldentest.CheckResponses(t, h, map[string]string{
 			target: "200 .*AAAAAAAA", target + ";compara=plants": "200 .*CCCCCCCC",
+			target + ";no_branch_lengths=1":   `200 ...?"tree":"\(\([^()]*\),[^()]*\);"`,
 			target + ";mask=hard":             `200 .*"species":"Btau-Hsap-Hsap\[3\]"[^}]*"seq":"AAAAAAAA"`,
 			target + ";content-type=text/xml": `200 .*<name>Btau-Hsap-Hsap\[3\]</name>\s*<sequence>`})
 	})
