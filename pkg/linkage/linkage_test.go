@@ -71,3 +71,15 @@ func TestSymmetry(t *testing.T) {
 		}
 	}
 }
+
+// Without heterozygotes, r² is the square of the difference between the shares of equal and of unequal samples.
+func TestWeakestReportedPair(t *testing.T) {
+	for equal, want := range map[int]bool{611: false, 612: true} { // r² is 0.0493 and 0.0502
+		a := slices.Repeat([]int8{0, 2}, 1000)
+		b := append(slices.Repeat([]int8{0, 2}, equal), slices.Repeat([]int8{2, 0}, 1000-equal)...)
+
+		if ld, ok := between(a, b); ok != want {
+			t.Errorf("%d equal samples in 1,000: %+v, %v", equal, ld, ok)
+		}
+	}
+}

@@ -140,7 +140,7 @@ func TestLongestInterval(t *testing.T) {
 // Each division has its own ancestral database.
 func TestAncestorsByDivision(t *testing.T) {
 	inferred := strings.NewReplacer("4|9823|sus_scrofa|v1", `4|\N|ancestral_sequences|`,
-		`11|4|4|6|1|4|1|4M|1|\N`, "11|4|1|6|1|8|1|8M|1|1").Replace(compara)
+		"tree_alignment", "ancestral_alignment", `11|4|4|6|1|4|1|4M|1|\N`, "11|4|1|6|1|8|1|8M|1|1").Replace(compara)
 	databases := map[string]string{"ensembl_compara_115": inferred, "ensembl_compara_plants_62_115": inferred,
 		"homo_sapiens_core_115_1": core, "mus_musculus_core_115_1": core, "bos_taurus_core_115_1": core,
 		"ensembl_ancestral_115":           strings.Replace(core, "ACGTTGCA", "AAAAAAAA", 1),
@@ -149,6 +149,7 @@ func TestAncestorsByDivision(t *testing.T) {
 		const target = "/alignment/region/homo_sapiens/a:1-8?method=EPO_EXTENDED"
 		goldentest.CheckResponses(t, h, map[string]string{
 			target: "200 .*AAAAAAAA", target + ";compara=plants": "200 .*CCCCCCCC",
+			target + ";aligned=1":             `200 ...?"tree":"[^"]*\)Btau-Hsap-Hsap\[3\]`,
 			target + ";no_branch_lengths=1":   `200 ...?"tree":"\(\([^()]*\),[^()]*\);"`,
 			target + ";mask=hard":             `200 .*"species":"Btau-Hsap-Hsap\[3\]"[^}]*"seq":"AAAAAAAA"`,
 			target + ";content-type=text/xml": `200 .*<name>Btau-Hsap-Hsap\[3\]</name>\s*<sequence>`})

@@ -178,6 +178,18 @@ func TestMartsOfASpecies(t *testing.T) {
 	}
 }
 
+func TestNamesOfADataset(t *testing.T) {
+	genome := goldentest.SampleGenome(t)
+
+	for name, want := range map[string]bool{"hsapiens_gene_ensembl": true, "hsapiens_eg_gene": true,
+		"homo_sapiens_gene_ensembl": true, "hsapiens": false, "sapiens_gene_ensembl": false} {
+		d := findDataset(genome, name)
+		if got := d != nil && d.species.Name == human; got != want {
+			t.Errorf("%s is the human dataset: %v", name, got)
+		}
+	}
+}
+
 func TestRefusalsOfWhatNoMartHas(t *testing.T) {
 	s := humanSchema(t, goldentest.SampleGenome(t))
 

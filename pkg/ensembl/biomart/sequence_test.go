@@ -66,6 +66,7 @@ func TestKindsOfSequence(t *testing.T) {
 		"5utr upstream_flank=1 downstream_flank=3":                         "CGGAATG - - - CGGAATG",
 		"3utr downstream_flank=2":                                          "CGCTT - - - -",
 		"coding upstream_flank=2 ensembl_gene_id=G1":                       "GAATGTGAGCCAAATAA -",
+		"coding downstream_flank=2 ensembl_gene_id=G1":                     "ATGTGAGCCAAATAACG -",
 		"cdna upstream_flank=2 downstream_flank=1 ensembl_gene_id=G2":      "GTCTGGGCATTTCAAA",
 		"gene_exon upstream_flank=0 downstream_flank=2 ensembl_gene_id=G1": "GGAATGTGAGCCGT AAATAACGCTT",
 	}

@@ -3,10 +3,13 @@ package ga4gh
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/goldentest"
+	"mirrornet/pkg/ensembl/internal/fields"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/feature"
 	"mirrornet/pkg/genomedb/refset"
@@ -86,6 +89,36 @@ func TestFiltersOfReferenceSets(t *testing.T) {
 		}
 		if got := strings.Join(ids, " "); got != want || err != nil {
 			t.Errorf("%s: got %q, %v; want %q", body, got, err, want)
+		}
+	}
+}
+
+// A search without pageSize returns as many items as its declaration says.
+func TestDefaultPageSizes(t *testing.T) {
+	call := ensembl.Call{Genome: goldentest.SampleGenome(t)}
+	for i := range 101 {
+		c := new(vcf.Collection)
+		c.ID, c.SourceName = fmt.Sprint(i), fmt.Sprint("source ", i)
+		c.Header = &vcf.Header{Samples: make([]string, 11)}
+
+		call.VariantFiles = append(call.VariantFiles, c)
+		call.ReferenceSets = append(call.ReferenceSets, refset.Set{ID: c.ID, Sequences: make([]refset.Sequence, 51)})
+	}
+
+	sizes := map[string]int{"datasets/search": 100, "variantsets/search": 10, "callsets/search": 10,
+		"referencesets/search": 10, "references/search": 50}
+	body := map[string]json.RawMessage{"datasetId": []byte(`""`), "variantSetId": {'1'}, "referenceSetId": {'1'}}
+
+	for _, d := range slices.Concat(collectionEndpoints, referenceEndpoints) {
+		want, isTested := sizes[d.path]
+		if !isTested {
+			continue
+		}
+
+		page, err := d.handle(t.Context(), &request{Call: call, body: fields.Reader{Object: body}})
+		text, _ := json.Marshal(page)
+		if got := strings.Count(string(text), `{"id":`); got != want || d.pageSize != want || err != nil {
+			t.Errorf("%s: %d items, %v; the declared size is %d, want %d", d.path, got, err, d.pageSize, want)
 		}
 	}
 }
