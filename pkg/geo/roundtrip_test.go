@@ -178,3 +178,33 @@ func BenchmarkReach(b *testing.B) {
 		}
 	}
 }
+
+func TestPopulationsMatchTheCensus(t *testing.T) {
+	for country, want := range map[string]struct{ millions, south, north, west, east float64 }{
+		"US": {331.4, 25, 49, -125, -67}, "RU": {147.2, 41, 70, 27, 180},
+		"GL": {0.06, 59, 84, -73, -11}, "KI": {0.12, 0, 4, 172, 177},
+	} {
+		sum := 0.0
+		for _, c := range populations[country] {
+			sum += c.millions
+			if c.lat < want.south || c.lat > want.north || c.lon < want.west || c.lon > want.east {
+				t.Errorf("%v is outside %s", c, country)
+			}
+		}
+		if math.Abs(sum/want.millions-1) > 0.002 {
+			t.Errorf("%s has %v million people, want %v", country, sum, want.millions)
+		}
+	}
+}
+
+func TestRoundTripOfAnAreaIsAnAverage(t *testing.T) {
+	for _, area := range [][2]string{{"US", ""}, {"AU", ""}, {"JP", ""}, {"AT", ""}, {"", "EU"}} {
+		sum := 0.0
+		for _, e := range ReachOf(Point{}, area[0], area[1]).ends {
+			sum += e.share
+		}
+		if math.Abs(sum-1) > 1e-9 {
+			t.Errorf("the shares of %v add up to %v", area, sum)
+		}
+	}
+}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/maxmind/mmdbwriter/mmdbtype"
+	"github.com/oschwald/maxminddb-golang/v2"
 )
 
 // Install finds damage that lies beyond the records that Open samples.
@@ -127,6 +128,31 @@ func TestCredits(t *testing.T) {
 		}
 		if got := l.Credits(); !slices.Equal(got, test.want) {
 			t.Errorf("%+v: %v", test, got)
+		}
+	}
+}
+
+func TestCreditByDescription(t *testing.T) {
+	for text, want := range map[string]Credit{"DB-IP.com - IP to City": dbipCredit, "GeoLite2 City": maxmindCredit} {
+		if got := creditFor(maxminddb.Metadata{Description: map[string]string{"en": text}}, "a.mmdb"); got != want {
+			t.Errorf("%s: %v", text, got)
+		}
+	}
+}
+
+// A successor with 5/8 of the addresses replaces a damaged file. One with 3/8 does not.
+func TestSuccessorMustCoverHalf(t *testing.T) {
+	japan := code("country_code", "JP")
+
+	for network, accepted := range map[string]bool{"128.0.0.0/4": true, "128.0.0.0/5": false} {
+		l := openDB(t, makeDB(t, "Test", records{"128.0.0.0/3": japan}))
+		write(t, l.Info().Path, []byte("damaged"))
+		l.Reload()
+
+		path := l.Info().Path + ".new"
+		write(t, path, makeDB(t, "Test", records{network: japan, "144.0.0.0/6": japan}))
+		if err := l.Install(t.Context(), path); (err == nil) != accepted || (l.Info().Err == "") != accepted {
+			t.Errorf("%s: %v, %+v", network, err, l.Info())
 		}
 	}
 }

@@ -142,3 +142,33 @@ func TestPrecedenceOfCountries(t *testing.T) {
 		}
 	}
 }
+
+func TestCoordinatesOfFlatRecords(t *testing.T) {
+	for _, test := range []struct {
+		lat, lon float64
+		state    string
+		want     geo.Place
+	}{
+		{51.48, 0, "England", geo.Place{Country: "GB", Continent: "EU", Point: at(t, 51.48, 0)}},
+		{0, 32, "", geo.Place{Country: "UG", Continent: "AF", Point: at(t, 0, 32), AccuracyKm: 1000}},
+		{0, 0, "England", country("GB")},
+	} {
+		record := mmdbtype.Map{"country_code": mmdbtype.String(test.want.Country), "state1": mmdbtype.String(test.state),
+			"latitude": mmdbtype.Float64(test.lat), "longitude": mmdbtype.Float64(test.lon)}
+
+		l := openDB(t, makeDB(t, "city", records{"133.0.0.0/8": record}))
+		if got := l.Locate(netip.MustParseAddr("133.39.1.1")); got != test.want {
+			t.Errorf("%v: %+v, want %+v", record, got, test.want)
+		}
+	}
+}
+
+// The examples are those of RFC 6052, 3056 and 4380.
+func TestEmbeddedAddresses(t *testing.T) {
+	for text, want := range map[string]string{"64:ff9b::c000:221": "192.0.2.33 96", "2002:c001:203::1": "192.1.2.3 16",
+		"2001:0:4136:e378:8000:63bf:3fff:fdd2": "192.0.2.45 96", "2001:1::1": "2001:1::1 0"} {
+		if got := fmt.Sprint(embedded(netip.MustParseAddr(text))); got != want {
+			t.Errorf("%s: %s, want %s", text, got, want)
+		}
+	}
+}
