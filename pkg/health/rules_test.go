@@ -4,7 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -160,6 +162,79 @@ func TestOnlyTheSameServerPassesOnItsSlowness(t *testing.T) {
 		h.inheritSlowness(added)
 		if added.slowness.slow() != want {
 			t.Errorf("at %s: want %v", address, want)
+		}
+	}
+}
+
+type transportFunc func(*http.Request) (*http.Response, error)
+
+func (f transportFunc) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
+
+func TestStatusRepeatsTheResponse(t *testing.T) {
+	get := func(status int, body string, header ...string) result {
+		c := &http.Client{Transport: transportFunc(respond(status, body, header...))}
+		return New(Config{}).probe(t.Context(), c, Target{Kind: Edge, URL: "http://edge.test"}, time.Minute)
+	}
+
+	for body, want := range map[string]string{`{"no_origin":true}`: "true false", `{"slow_origin":true}`: "false true"} {
+		var node target
+		node.readResponse(get(200, body, "Ensembl-Release", "115", "ETag", "tag", "Mirror-Catalogue", "sum"), t0)
+
+		s := node.status()
+		if got := fmt.Sprint(s.NoOrigin, s.SlowOrigin); got != want || s.Release+s.Tag+s.Catalogue != "115tagsum" {
+			t.Errorf("%s: %+v", body, s)
+		}
+	}
+
+	for _, warming := range []bool{false, true} {
+		got := get(503, fmt.Sprintf(`{"state":"draining","warming":%v}`, warming))
+		if got.sample != (sample{outcome: drains, warming: warming}) {
+			t.Errorf("warming %v: %+v", warming, got)
+		}
+	}
+}
+
+func TestServerOfATarget(t *testing.T) {
+	for raw, want := range map[string]string{"http://a.test/x": "a.test:80", "https://a.test": "a.test:443",
+		"https://[::1]:81": "[::1]:81", "ftp://a.test": "", "http:///x": ""} {
+		if got, _ := authority(raw); got != want {
+			t.Errorf("%s: %q, want %q", raw, got, want)
+		}
+	}
+
+	if got := serverOf(Target{URL: "http://a.test:81/x", Host: "b.test"}); got != (server{"a.test:81", "b.test"}) {
+		t.Errorf("a virtual host is %+v", got)
+	}
+}
+
+func TestThirtyNodesAreAMesh(t *testing.T) {
+	var nodes []Node
+	for i := range 31 {
+		nodes = append(nodes, Node{fmt.Sprint("b-", i), "b"})
+	}
+	for i := range 15 {
+		nodes[i].Region = "a"
+	}
+
+	mesh, large := Observed(nodes[0], nodes[:30], nil), Observed(nodes[0], nodes, nil)
+	if len(mesh) != 29 || len(large) >= 29 {
+		t.Errorf("one of 30 nodes probes %d, and one of 31 probes %d", len(mesh), len(large))
+	}
+}
+
+func TestLostClassesAreSorted(t *testing.T) {
+	var l Losses
+	l.Update(strings.Fields("j i h g f e d c b a"), t0)
+	if len(l.Now()) != 10 || !slices.IsSorted(l.Now()) {
+		t.Error(l.Now())
+	}
+}
+
+func TestVotesOfOtherMachinesKeepTheirStates(t *testing.T) {
+	for state, want := range map[State]State{Unknown: Unknown, Draining: Draining, Unreachable: Unreachable,
+		Serving: Unreachable, "odd": Unreachable} {
+		if said, _ := ReadSaid(Said{Not: map[string]State{"a": state}}.Encode(nil)); said.of("a") != want {
+			t.Errorf("%s is read as %s", state, said.of("a"))
 		}
 	}
 }
