@@ -350,3 +350,35 @@ func TestStandalone(t *testing.T) {
 		t.Errorf("%q %q", f.Text(), f.Digest())
 	}
 }
+
+func TestReplicasAreNotAnnounced(t *testing.T) {
+	m, err := region.NewMap(region.Network{Canonical: []string{"https://rest.test"}, Home: "africa"},
+		parse(t, "africa", africa+"replicas: [http://10.1.0.7:8000]\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	f, want := New(Config{Region: "africa", Files: region.Fixed(m)}), parse(t, "africa", africa)
+	if f.Text() != want.Text() || f.Digest() != want.Digest() {
+		t.Errorf("%s, want %s:\n%s", f.Digest(), want.Digest(), f.Text())
+	}
+}
+
+func TestRemovedRegionGoesAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, n, _, _ := start(t)
+		n.joins("africa-1", parse(t, "africa", africa))
+		f.Notice()
+		synctest.Wait()
+		before := has(f, "africa")
+
+		f.mu.Lock()
+		f.cfg.Removed = func(name region.Name) bool { return name == "africa" }
+		f.mu.Unlock()
+		f.Refresh()
+
+		if !before || has(f, "africa") {
+			t.Errorf("in the map before: %v, after: %v", before, has(f, "africa"))
+		}
+	})
+}
