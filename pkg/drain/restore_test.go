@@ -95,8 +95,11 @@ func TestAdoptKeepsNewerDrains(t *testing.T) {
 		d.Drain(Region, "asia", time.Hour, "")
 
 		d.Adopt([]Drain{{Kind: Region, Name: "asia", Until: now.Add(2 * time.Hour)},
-			{Kind: Node, Name: "asia", Until: now.Add(time.Second)}, {Kind: Node, Name: "ended", Until: now}})
-		if got := strings.Join(board.log, ", "); got != "1 region asia for 1h0m0s, 2 node asia for 1s" {
+			{Kind: Node, Name: "asia", Until: now.Add(time.Second)}, {Kind: Node, Name: "ended", Until: now},
+			{Kind: Region, Name: "europe", Until: now.Add(time.Minute)}})
+
+		const want = "1 region asia for 1h0m0s, 2 node asia for 1s, 3 region europe for 1m0s"
+		if got := strings.Join(board.log, ", "); got != want {
 			t.Error(got)
 		}
 	})
@@ -121,5 +124,12 @@ func TestDrainsAtTheLimits(t *testing.T) {
 		if _, err := d.Drain(Node, test.name, test.duration, test.why); (err == nil) != test.valid {
 			t.Errorf("%+v: %v", test, err)
 		}
+	}
+}
+
+func TestEndIsShownInUTC(t *testing.T) {
+	d := Drain{Until: time.Date(2026, 11, 2, 23, 4, 0, 0, time.FixedZone("JST", 9*3600))}
+	if d.End() != "until 2026-11-02 14:04 UTC" {
+		t.Error(d.End())
 	}
 }

@@ -1,6 +1,7 @@
 package ratelimit
 
 import (
+	"strings"
 	"testing"
 	"time"
 )
@@ -40,5 +41,29 @@ func TestNewSecretStartsTheCountsAgain(t *testing.T) {
 	secret = "new"
 	if third := l.Take(t.Context(), one); !first.Allowed || second.Allowed || !third.Allowed {
 		t.Errorf("%+v, %+v, %+v", first, second, third)
+	}
+}
+
+func TestHourlyLimitIsWrittenInGroups(t *testing.T) {
+	for limit, want := range map[int]string{999: "999", 1000: "1,000", 550000: "550,000", 1234567: "1,234,567"} {
+		if got := Ensembl(limit, 0)[0].Message; !strings.Contains(got, " "+want+" ") {
+			t.Errorf("%d: %s", limit, got)
+		}
+	}
+}
+
+// The origins share a counter, and the second request comes at the given time into the hour.
+func TestRetryAfterIsTheRestOfTheWindowRoundedUp(t *testing.T) {
+	for after, want := range map[time.Duration]time.Duration{0: time.Hour, time.Second - 1: time.Hour,
+		59 * time.Minute: time.Minute, time.Hour - 1: time.Second} {
+		now := time.Unix(3600, 0)
+		clock := func() time.Time { return now }
+		config := Config{Windows: Ensembl(1, 0), Shared: NewLocal(clock), Now: clock}
+		limiter(t, config).Take(t.Context(), one)
+
+		now = now.Add(after)
+		if v := limiter(t, config).Take(t.Context(), one); v.Allowed || v.RetryAfter != want {
+			t.Errorf("after %s: %+v, want %s", after, v, want)
+		}
 	}
 }

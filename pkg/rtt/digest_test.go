@@ -2,6 +2,8 @@ package rtt
 
 import (
 	"encoding/binary"
+	"net"
+	"net/netip"
 	"testing"
 	"time"
 )
@@ -57,5 +59,49 @@ func TestNetworkIsPublishedAfterThreeConnectionsForSixHours(t *testing.T) {
 	}
 	if published(6*time.Hour) == 0 || published(6*time.Hour+1) > 0 {
 		t.Error("the network is not kept for six hours")
+	}
+}
+
+func TestEachConnectionRenewsItsNetwork(t *testing.T) {
+	table := NewTable(Config{})
+	table.Observe(addr4, time.Millisecond, start)
+	table.Observe(addr4, time.Millisecond, start.Add(5*time.Hour))
+
+	table.Digest(start.Add(11 * time.Hour))
+	if table.Len() != 1 {
+		t.Error("the network is dropped within six hours of its last connection")
+	}
+}
+
+func TestNetworkHas24Or48Bits(t *testing.T) {
+	for client, length := range map[netip.Addr]int{addr4: 24, addr("2001:db8::1"): 48} {
+		own, _ := networkOf(client)
+
+		for bit := range client.BitLen() {
+			raw := client.AsSlice()
+			raw[bit/8] ^= 0x80 >> (bit % 8)
+			other, _ := netip.AddrFromSlice(raw)
+			if n, _ := networkOf(other); (n == own) != (bit >= length) {
+				t.Errorf("%s and %s differ in bit %d", client, other, bit)
+			}
+		}
+	}
+}
+
+func TestKernelMeasuresInMicroseconds(t *testing.T) {
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer ln.Close()
+
+	c, err := net.DialTCP("tcp", nil, ln.Addr().(*net.TCPAddr))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+
+	if trip := Of(c); trip%time.Microsecond != 0 {
+		t.Error(trip)
 	}
 }

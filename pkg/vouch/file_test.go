@@ -59,7 +59,7 @@ func TestFileFollowsItsKeys(t *testing.T) {
 			t.Error("directly after a change, exactly the old and the new key must verify")
 		}
 
-		replace(line(3))
+		replace(line(3) + line(4))
 		time.Sleep(2 * overlap)
 		if !bytes.Equal(f.Secret(), secret(3)) || accepts(2) || accepts(1) {
 			t.Error("the new key does not sign, or an old one still verifies")
