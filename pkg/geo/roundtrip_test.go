@@ -208,3 +208,34 @@ func TestRoundTripOfAnAreaIsAnAverage(t *testing.T) {
 		}
 	}
 }
+
+func TestCountriesBehindEachGateway(t *testing.T) {
+	got := map[gateway]string{}
+	for _, country := range Countries() {
+		if r := ReachOf(Point{}, country, ""); r.gateway != nil {
+			got[gateway{r.gateway.name, r.detour}] += country + " "
+		}
+	}
+
+	for g, want := range map[gateway]string{
+		{"Frankfurt", 3}: "AF AM AZ GE IR KG KZ TJ TM UZ", {"London", 2}: "AO CD CF CG CM GA GQ ST TD",
+		{"Marseille", 2}: "MG MU RE SC", {"Marseille", 1.5}: "BH DJ KM QA SO YE YT",
+		{"Dublin", 2}: "GL", {"Oslo", 2}: "SJ", {"São Paulo", 3}: "AR CL PY UY",
+		{"Ashburn", 2}: "AG AI AN AW BB BL BO BQ CO CU CW DM DO EC GD GF GP GY HT JM KN LC MF MQ MS PE PR SR SX TC TT " +
+			"VC VE VG VI",
+	} {
+		if got[g] != want+" " {
+			t.Errorf("%v: %s, want %s", g, got[g], want)
+		}
+	}
+}
+
+func TestOnlyPathsOf1000KmPredictOthers(t *testing.T) {
+	for _, from := range cities() {
+		for i, to := range cities() {
+			if km := from.at.DistanceKm(to.at); (from.perKm[i] > 0) != (km >= 1000) {
+				t.Errorf("%s to %s: %v ms/km over %.0f km", from.name, to.name, from.perKm[i], km)
+			}
+		}
+	}
+}

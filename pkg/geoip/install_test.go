@@ -132,6 +132,23 @@ func TestCredits(t *testing.T) {
 	}
 }
 
+func TestRewrittenFileMayKeepItsTime(t *testing.T) {
+	l := openDB(t, makeDB(t, "Test", cities))
+	path, modified := l.Info().Path, l.places.seen.ModTime()
+
+	if err := os.WriteFile(path, makeDB(t, "A longer type", cities), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Chtimes(path, modified, modified); err != nil {
+		t.Fatal(err)
+	}
+
+	l.Reload()
+	if l.Info().Type != "A longer type" {
+		t.Errorf("%+v", l.Info())
+	}
+}
+
 func TestCreditByDescription(t *testing.T) {
 	for text, want := range map[string]Credit{"DB-IP.com - IP to City": dbipCredit, "GeoLite2 City": maxmindCredit} {
 		if got := creditFor(maxminddb.Metadata{Description: map[string]string{"en": text}}, "a.mmdb"); got != want {

@@ -61,6 +61,7 @@ func TestPlacesByAnyType(t *testing.T) {
 		{"standard location", flat("country_code", "JP", "latitude", "35.69", "longitude", "139.69"), country("JP")},
 		{"ipinfo lite", flat("country", "Japan", "country_code", "JP", "continent", "Asia", "continent_code", "AS"),
 			country("JP")},
+		{"only a continent", flat("continent_code", "as"), geo.Place{Continent: "AS"}},
 		{"ipinfo country_asn.mmdb", flat("country", "JP", "country_name", "Japan", "continent", "AS"), country("JP")},
 	} {
 		l := openDB(t, makeDB(t, test.dbType, records{"133.0.0.0/8": test.record}))
@@ -95,6 +96,8 @@ func TestOtherCodes(t *testing.T) {
 		want geo.Place
 	}{
 		{"UK", country("GB")}, {"EL", country("GR")}, {"XK", country("XK")}, {"AC", country("SH")}, {"IC", country("ES")},
+		{"CQ", country("GG")}, {"DG", country("IO")}, {"EA", country("ES")}, {"FX", country("FR")}, {"SU", country("RU")},
+		{"TA", country("SH")},
 		{"EU", geo.Place{Continent: "EU"}}, {"AP", geo.Place{Continent: "AS"}},
 		{"A1", geo.Place{}}, {"A2", geo.Place{}}, {"T1", geo.Place{}}, {"O1", geo.Place{}}, {"ZZ", geo.Place{}},
 		{"XX", geo.Place{}},

@@ -40,6 +40,7 @@ func TestHeaders(t *testing.T) {
 	const local, self = "127.0.0.0/8", "127.0.0.1:"
 	padded := signature + "\x21\x11\x01\x0f" + addresses + "\x04\x01\x00" + strings.Repeat("\x00", 256)
 	large := signature + "\x21\x11\x14\x0f" + addresses + "\x04\x14\x00" + strings.Repeat("\x00", 5120)
+	longest := "PROXY UNKNOWN " + strings.Repeat(strings.Repeat("ffff:", 7)+"ffff ", 2) + "65535 65535\r\n"
 	for name, c := range map[string]struct{ trusted, header, client, data string }{
 		"v1":          {local, v1, "192.0.2.1:5", "POST"},
 		"v1 IPv6":     {local, "PROXY TCP6 2001:db8::1 ::1 5 80\r\n", "[2001:db8::1]:5", "POST"},
@@ -56,6 +57,7 @@ func TestHeaders(t *testing.T) {
 		"v1 IPv6 to IPv4":   {local, "PROXY TCP6 2001:db8::1 192.0.2.2 5 80\r\n", "[2001:db8::1]:5", "POST"},
 		"v1 IPv4 to IPv6":   {local, "PROXY TCP4 192.0.2.1 ::1 5 80\r\n", "192.0.2.1:5", "POST"},
 		"v1 IPv4 in TCP6":   {local, "PROXY TCP6 192.0.2.1 ::1 5 80\r\n", "192.0.2.1:5", "POST"},
+		"v1 of 107 bytes":   {local, longest, self, "POST"},
 		"v1 bad address":    {local, "PROXY TCP4 192.0.2.1 x 5 80\r\n", self, ""},
 		"v2 unspecified":    {local, signature + "\x21\x00\x00\x0c" + addresses, self, "POST"},
 		"v2 with large TLV": {local, large, "192.0.2.1:5", "POST"},
@@ -95,4 +97,12 @@ func FuzzHeader(f *testing.F) {
 		}
 		parseSource(stream[:min(want, len(stream))])
 	})
+}
+
+func TestIPv4ClientHasAnIPv4Address(t *testing.T) {
+	for _, header := range []string{v1, v2, "PROXY TCP6 ::ffff:192.0.2.1 ::1 5 80\r\n"} {
+		if source, err := parseSource([]byte(header)); err != nil || source.AddrPort().String() != "192.0.2.1:5" {
+			t.Errorf("%q: %v, %v", header, source, err)
+		}
+	}
 }

@@ -67,3 +67,12 @@ func TestRetryAfterIsTheRestOfTheWindowRoundedUp(t *testing.T) {
 		}
 	}
 }
+
+func TestBurstCostsAnExtraSecond(t *testing.T) {
+	l := limiter(t, Config{Windows: Ensembl(9, 1), Now: func() time.Time { return time.Unix(1e9, 5e8) }})
+
+	l.Take(t.Context(), one)
+	if v := l.Take(t.Context(), one); v.RetryAfter != 2*time.Second {
+		t.Errorf("%+v", v)
+	}
+}

@@ -37,3 +37,30 @@ func TestFiveContinentsAreMostOfTheWorld(t *testing.T) {
 		t.Errorf("%q, %q", four, five)
 	}
 }
+
+func TestAnnouncedHTTPURLMustBeAllowed(t *testing.T) {
+	for pattern, want := range map[string]string{"http://*.a.test": "http://b.a.test", "https://*.a.test": ""} {
+		r := Region{HTTPURL: "http://b.a.test"}
+		dropForbidden(&r, Announced{URLs: []string{pattern}})
+		if r.HTTPURL != want {
+			t.Errorf("%s: %q", pattern, r.HTTPURL)
+		}
+	}
+}
+
+func TestEveryLimitIsLowerThanNone(t *testing.T) {
+	for pair, want := range map[[2]float64]bool{{1, 0}: true, {1, 2}: true, {2, 2}: false, {0, 1}: false, {0, 0}: false} {
+		if isLowerLimit(pair[0], pair[1]) != want {
+			t.Errorf("%v: want %v", pair, want)
+		}
+	}
+}
+
+// Nodes of different versions must break a tie alike.
+func TestHigherDigestBreaksATie(t *testing.T) {
+	vote := func(digest string) ballot { return ballot{digest: digest, outcomes: []*Outcome{{}}} }
+	o := overlay{texts: []ballot{vote("b"), vote("c"), vote("a")}}
+	if got := o.ballots()[0].winner().digest; got != "c" {
+		t.Error(got)
+	}
+}

@@ -2,9 +2,10 @@ package region
 
 import "testing"
 
-func TestOriginURLHasOnlySchemeHostAndPath(t *testing.T) {
+func TestFormsOfAnOrigin(t *testing.T) {
 	for text, valid := range map[string]bool{"http://a/rest": true, "https://a?": true, "http://a?x=1": false,
-		"http://user@a": false, "ftp://a": false, "http:///rest": false} {
+		"http://user@a": false, "ftp://a": false, "http:///rest": false,
+		"http://a#health_path=/ok?x=1": true, "http://a#health_path=/o k": false} {
 		if _, err := ParseOrigin(text); (err == nil) != valid {
 			t.Errorf("%s: %v", text, err)
 		}

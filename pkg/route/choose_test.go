@@ -134,3 +134,15 @@ func TestExpectedRoundTrip(t *testing.T) {
 		}
 	}
 }
+
+func TestEachReasonHasItsOwnLabel(t *testing.T) {
+	seen := map[string]bool{"": true}
+
+	for reason := becauseForwarded; reason <= becauseDatasetHostname; reason++ {
+		label := Decision{why: reason}.Why()
+		if seen[label] {
+			t.Errorf("reason %d has the label %q", reason, label)
+		}
+		seen[label] = true
+	}
+}

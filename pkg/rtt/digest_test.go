@@ -105,3 +105,25 @@ func TestKernelMeasuresInMicroseconds(t *testing.T) {
 		t.Error(trip)
 	}
 }
+
+func TestRoundTripRisesByAnEighthAndFallsByHalf(t *testing.T) {
+	table := NewTable(Config{})
+
+	for _, step := range [][2]time.Duration{{100, 100}, {900, 200}, {40, 120}} {
+		table.Observe(addr4, step[0], start)
+		if got := table.recent.Front().Value.(*measured).trip; got != step[1] {
+			t.Errorf("after %d: %d, want %d", step[0], got, step[1])
+		}
+	}
+}
+
+func TestFullTableDropsTheNetworkSeenLongestAgo(t *testing.T) {
+	table := NewTable(Config{Networks: 2})
+	for _, client := range []string{"0.0.1.1", "0.0.2.1", "0.0.1.1", "0.0.3.1"} {
+		table.Observe(addr(client), time.Millisecond, start)
+	}
+
+	if table.at[1] == nil || table.at[2] != nil || table.at[3] == nil {
+		t.Error(table.at)
+	}
+}

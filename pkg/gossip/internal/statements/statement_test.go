@@ -1,6 +1,7 @@
 package statements
 
 import (
+	"strings"
 	"testing"
 	"time"
 )
@@ -60,5 +61,40 @@ func TestNewStatementWinsOverOneFromBeforeARestart(t *testing.T) {
 	table.Witness(3)
 	if table.Clock() != 8 {
 		t.Errorf("an old version set the clock to %d", table.Clock())
+	}
+}
+
+func TestTopicsAndSubjectsThatANodeMayWrite(t *testing.T) {
+	for k, valid := range map[key]bool{
+		{"health", "b"}: false, {"load", "b"}: false, {"node", "b"}: false, {"region", "b"}: false, {"rtt", "b"}: false,
+		{"coordinate", "b"}: false, {"drain", "b"}: true,
+
+		{strings.Repeat("x", 32), strings.Repeat("x", 128)}: true,
+
+		{strings.Repeat("x", 33), "b"}: false, {"drain", strings.Repeat("x", 129)}: false,
+	} {
+		if err := NewTable("a").Share(noon, k.topic, k.subject, nil, 0); (err == nil) != valid {
+			t.Errorf("%v: %v", k, err)
+		}
+	}
+}
+
+// Nodes of different versions must break a tie alike.
+func TestHigherWriterBreaksATie(t *testing.T) {
+	a, b := &record{writer: "a", version: 1}, &record{writer: "b", version: 1}
+	if a.after(b) || !b.after(a) {
+		t.Error("a wins over b")
+	}
+}
+
+func TestPeriodicTopicsAreSentLast(t *testing.T) {
+	for _, topic := range []string{"load", "rtt", "coordinate"} {
+		table := NewTable("a")
+		must(t, table.Share(noon, "health", "a", nil, 0))
+		must(t, table.Share(noon, topic, "a", nil, 0))
+
+		if sent := table.Broadcasts(noon, 0, 1000); len(sent) != 2 || !strings.Contains(string(sent[1]), topic) {
+			t.Errorf("%s: %q", topic, sent)
+		}
 	}
 }
