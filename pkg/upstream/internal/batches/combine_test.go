@@ -25,6 +25,8 @@ func TestPostOfAGet(t *testing.T) {
 	for target, want := range map[string]string{ // the limit, the target and the body
 		"/lookup/id/A":                            `200 /lookup/id {"ids":["A"]}`,
 		"/lookup/id/A?utr=1;expand=1":             `50 /lookup/id {"expand":1,"ids":["A"],"utr":1}`,
+		"/lookup/id/A?expand=1":                   `50 /lookup/id {"expand":1,"ids":["A"]}`,
+		"/lookup/id/A?utr=1":                      `200 /lookup/id {"ids":["A"],"utr":1}`,
 		"/lookup/id/A?format=condensed":           `200 /lookup/id {"format":"condensed","ids":["A"]}`,
 		"/lookup/symbol/human/A":                  `200 /lookup/symbol/human {"symbols":["A"]}`,
 		"/lookup/symbol/mouse/A":                  `200 /lookup/symbol/mouse {"symbols":["A"]}`,
