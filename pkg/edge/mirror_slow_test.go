@@ -184,6 +184,32 @@ func TestExpiredAnswersDoNotWaitForAMirror(t *testing.T) {
 	}
 }
 
+// An expired answer stands in for a mirror that fails, not for a parent that fails while the mirror works.
+func TestExpiredElementsWaitForTheSourceAfterAFailedOne(t *testing.T) {
+	unavailable := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(503) })
+
+	for name, failure := range map[string]http.HandlerFunc{"dead": nil, "overloaded": unavailable} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				n := newMirrorNetwork(t, currentMirror, nil, "asia-1:a", "oceania-1:b")
+				n.expect(200, time.Second, "oceania-1", "POST", "/thing", `{"ids":["x","y"]}`)
+
+				time.Sleep(2 * time.Minute)
+				n.b.set(mirrorState{version: 1})
+				n.handlers.Store("asia-1", failure)
+				if got := n.expect(200, time.Second, "oceania-1", "POST", "/thing", `{"ids":["x"]}`); got != `{"x":"x1"}` {
+					t.Errorf("while only the parent fails: %s", got)
+				}
+
+				n.handlers.Store("b", failure)
+				if got := n.expect(200, time.Second, "oceania-1", "POST", "/thing", `{"ids":["y"]}`); got != `{"y":"y0"}` {
+					t.Errorf("while the mirror fails too: %s", got)
+				}
+			})
+		})
+	}
+}
+
 func TestStoredElementsNeedNoTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newMirrorNetwork(t, currentMirror, nil, "europe-1:a")

@@ -2,7 +2,6 @@ package assemble
 
 import (
 	"context"
-	"errors"
 	"time"
 )
 
@@ -15,8 +14,9 @@ func (a *Assembly) mayServeStale() bool {
 	return mayBeSlow && !a.job.StoredOnly && !a.job.refresh && !a.complete() && a.hasAll()
 }
 
-// refreshOrUseStale fetches the stale elements in the background. It returns that Assembly if it is ready soon, or else
-// a with its stale responses. It does not wait for origins that are known to be slow.
+// refreshOrUseStale fetches the stale elements in the background. It returns that result if it is ready soon, or else
+// a with its stale responses. A quick failure is a result too, so the caller can try its next source. It does not wait
+// for origins that are known to be slow.
 func (a *Assembly) refreshOrUseStale(ctx context.Context) (*Assembly, error) {
 	type result struct {
 		refreshed *Assembly
@@ -31,18 +31,17 @@ func (a *Assembly) refreshOrUseStale(ctx context.Context) (*Assembly, error) {
 
 	started := a.Cache.Background(func(ctx context.Context) {
 		refreshed, err := assembler.Gather(ctx, job)
-		if err == nil && refreshed.Other != nil { // the source fails
-			refreshed.Other.Response.Body.Close()
-			refreshed.Close()
-			refreshed = nil
-		}
 
 		select {
 		case results <- result{refreshed, err}:
 		case <-left:
-			if refreshed != nil {
-				refreshed.Close()
+			if err != nil {
+				return
 			}
+			if refreshed.Other != nil {
+				refreshed.Other.Response.Body.Close()
+			}
+			refreshed.Close()
 		}
 	})
 
@@ -53,13 +52,11 @@ func (a *Assembly) refreshOrUseStale(ctx context.Context) (*Assembly, error) {
 	default:
 		select {
 		case r := <-results:
-			if r.refreshed != nil {
-				a.Close()
-				return r.refreshed, nil
+			if r.err != nil {
+				return a, r.err
 			}
-			if errors.Is(r.err, ErrWhole) {
-				return a, ErrWhole
-			}
+			a.Close()
+			return r.refreshed, nil
 		case <-time.After(BriefWait):
 		case <-ctx.Done():
 			return a, context.Cause(ctx)
