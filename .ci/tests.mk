@@ -11,7 +11,7 @@ suite = $$(.ci/suite $1)
 
 .PHONY: test check test-all tools compiled quick formatted lint vet staticcheck
 
-test: go-version quick ## a quick case of every part; as root on Debian it installs what is missing
+test: go-version quick ## quick tests of routing, cache, mirror, loader, API and commands; as root on Debian it installs what is missing
 
 check: go-version formatted lint ## gofmt, vet and staticcheck
 

@@ -147,6 +147,10 @@ func TestCounterUnavailable(t *testing.T) {
 }
 
 func TestLocalIsBounded(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: fills the table twice over")
+	}
+
 	l := NewLocal(func() time.Time { return time.Unix(0, 0) })
 	for i := range shards * maxNames * 2 {
 		l.Add(t.Context(), strconv.Itoa(i%10)+strconv.Itoa(i), time.Hour)

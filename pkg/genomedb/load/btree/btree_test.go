@@ -84,7 +84,8 @@ func adopt(t testing.TB, f *btree.File, path string, schema [][3]any) *sql.DB {
 func TestTrees(t *testing.T) {
 	for _, pageSize := range []int{512, 4096, 65536} {
 		for _, rows := range []int{0, 1, 2, 7, 100, 3000, 30_000} {
-			if rows == 30_000 && (pageSize == 65536 || testing.Short()) {
+			isLong := rows == 30_000 || (rows == 3000 && pageSize > 512)
+			if (isLong && testing.Short()) || (rows == 30_000 && pageSize == 65536) {
 				continue
 			}
 			t.Run(fmt.Sprintf("%d/%d", pageSize, rows), func(t *testing.T) { testTree(t, pageSize, rows) })
