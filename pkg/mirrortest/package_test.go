@@ -119,7 +119,7 @@ var packageChecks = []struct{ name, programs, script string }{
 		test "$("$root/deploy/package/version.sh")" = 1.1.0`},
 	{"the version follows the releases", "", `
 		cd "$root"
-		previous=0.0.0+git99999999999999 # the released commits gave their packages such a version
+		previous=0.0.0+git99999999999999 # 0.1.0 to 0.3.0 gave their packages such a version
 		for version in $(awk '/^[0-9]/ && NF == 2 { print $1 }' pkg/cli/releases.txt) $(deploy/package/version.sh); do
 			dpkg --compare-versions $previous lt $version
 			previous=$version

@@ -25,7 +25,7 @@ var (
 var examples = map[string]string{"string": "x", "strings": "x", "stringArray": "x", "int": "1", "duration": "1s",
 	"uint": "1", "float": "1", "file": "x", "hostnames": "x.test", "path": "/x", "tag": "x", "share": "1",
 	"URL": "http://127.0.0.1:1/x", "networks": "127.0.0.0/8", "endpoints": "vep", "folder": "x", "name": "x",
-	"kinds": "variation", "number": "1", "size": "50GiB", "species": "human", "NAME=VALUE": "CADD=1",
+	"kinds": "variation", "number": "1", "size": "50GiB", "species": "human", "NAME=VALUE": "CADD=1", "bases": "1",
 	"key": "RWWuCKi2Rn/9hJLEmtB5yTNr9DqFWkJRCf2qShWzPeAMRnOgCrq0sg/K"}
 
 // commands reads all commands of a program from its help texts.

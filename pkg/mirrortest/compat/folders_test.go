@@ -24,11 +24,12 @@ func compareDataFolder(t *testing.T, before, now version) {
 
 // TestMirrorFolder serves a released mirror's folder while the server is down, and offline. The released version must
 // then still read the folder.
-func TestMirrorFolder(t *testing.T) { eachReleaseFrom(t, firstWithFolders, compareMirrorFolder) }
+func TestMirrorFolder(t *testing.T) { eachReleaseFrom(t, firstWithFolders, passMirrorFolder) }
 
-func compareMirrorFolder(t *testing.T, before, now version) {
+// passMirrorFolder lets one version fill a mirror's folder. The other version serves it, and then the first again.
+func passMirrorFolder(t *testing.T, writer, reader version) {
 	server := &machine{t: t, dir: t.TempDir(), origin: freeAddress(t)}
-	stopServer := server.start("http://"+server.origin+"/info/ping", before.origin, "serve", "--listen", server.origin)
+	stopServer := server.start("http://"+server.origin+"/info/ping", writer.origin, "serve", "--listen", server.origin)
 
 	m := &machine{t: t, dir: t.TempDir(), origin: freeAddress(t)}
 	upstream := "--upstream=http://" + server.origin
@@ -37,15 +38,15 @@ func compareMirrorFolder(t *testing.T, before, now version) {
 			"--cache-dir=mirror", source)
 	}
 
-	stop := serve(before, upstream)
-	want := m.bodies(m.origin, []string{geneLookup, geneLookup + "?expand=1", "/sequence/id/ENSG00000157764"})
+	stop := serve(writer, upstream)
+	want := m.bodies(m.origin, sharedTargets)
 	stop()
 	stopServer()
 
 	for _, run := range []struct {
 		version version
 		source  string
-	}{{now, upstream}, {now, "--offline"}, {before, "--offline"}} {
+	}{{reader, upstream}, {reader, "--offline"}, {writer, "--offline"}} {
 		stop = serve(run.version, run.source)
 		m.wantBodies(m.origin, want)
 		stop()
@@ -64,8 +65,8 @@ func compareDiskTier(t *testing.T, before, now version) {
 
 	stopOrigin := m.start("http://"+m.origin+"/info/ping", before.origin, "serve", "--listen", m.origin)
 	stopEdge := serve(before)
-	want := m.bodies(m.edge, []string{geneLookup})
-	m.waitForHit(geneLookup)
+	want := m.bodies(m.edge, sharedTargets)
+	m.wantHits(want)
 	stopEdge()
 	stopOrigin()
 

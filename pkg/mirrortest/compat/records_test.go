@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -16,7 +17,10 @@ import (
 	"mirrornet/pkg/store/storetest"
 )
 
-// This version stores the first two as gzip, which no released version reads. The third is short.
+// firstWithGzip is the first release that reads gzip records, and that stores bodies over 16 MiB.
+const firstWithGzip = "0.4.0"
+
+// The first two of sharedTargets are stored as gzip. The third is short.
 const (
 	geneSequence = "/sequence/id/ENSG00000157764"
 	geneExpanded = geneLookup + "?expand=1"
@@ -43,7 +47,7 @@ func compareSharedMemcached(t *testing.T, before, now version) {
 	}
 	stopOrigin := startOrigin()
 
-	// The released version meets more unreadable records than would open its breaker.
+	// A version without gzip meets more unreadable records than would open its breaker.
 	targets := slices.Clone(sharedTargets)
 	for n := 1; n <= 6; n++ {
 		targets = append(targets, fmt.Sprintf("%s?expand_3prime=%d", geneSequence, n))
@@ -57,13 +61,16 @@ func compareSharedMemcached(t *testing.T, before, now version) {
 	stopOrigin()
 
 	old := node(before)
-	old.wantHits(map[string]string{geneLookup: want[geneLookup]})
-	stopOrigin = startOrigin()
+	if before.predates(firstWithGzip) {
+		old.wantHits(map[string]string{geneLookup: want[geneLookup]})
+		stopOrigin = startOrigin()
+	}
 	old.wantHits(want)
 
 	_, metrics := old.get(old.admin + "/metrics")
-	if !regexp.MustCompile(`(?m)^mirrornet_store_foreign\S* [1-9]`).MatchString(metrics) {
-		t.Errorf("the released version has met no record with gzip:\n%s", metrics)
+	metForeign := regexp.MustCompile(`(?m)^mirrornet_store_foreign\S* [1-9]`).MatchString(metrics)
+	if metForeign != before.predates(firstWithGzip) {
+		t.Errorf("the released version has met a record that it cannot read: %v\n%s", metForeign, metrics)
 	}
 	old.stop()
 	stopOrigin()
@@ -102,6 +109,11 @@ func compareRolledBackDisk(t *testing.T, before, now version) {
 	m.wantHits(want)
 	stop()
 
+	// Only a version without gzip may fetch the responses again.
+	if !before.predates(firstWithGzip) {
+		stopOrigin()
+	}
+
 	stop = serve(before)
 	m.wantHits(want)
 	stop()
@@ -109,6 +121,36 @@ func compareRolledBackDisk(t *testing.T, before, now version) {
 
 	serve(now)
 	m.wantHits(want)
+}
+
+// TestMirrorAfterRollback gives this version's mirror folder to a released version while the server is down, and then
+// takes it back. Versions without gzip delete what they cannot read, so docs/upgrade.md gives them a copy.
+func TestMirrorAfterRollback(t *testing.T) {
+	eachReleaseFrom(t, firstWithGzip, func(t *testing.T, before, now version) { passMirrorFolder(t, now, before) })
+}
+
+// TestLongBodyOnDisk answers from a body over 16 MiB that a released edge stored. That edge must then still read it.
+func TestLongBodyOnDisk(t *testing.T) { eachReleaseFrom(t, firstWithGzip, compareLongBody) }
+
+func compareLongBody(t *testing.T, before, now version) {
+	const target = "/genome.fa"
+	body := strings.Repeat("GATTACA\n", 17<<20/8)
+
+	site := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Cache-Control", "max-age=3600")
+		w.Header().Set("ETag", `"first"`)
+		http.ServeContent(w, r, "", time.Time{}, strings.NewReader(body))
+	}))
+	defer site.Close()
+
+	m := newMembers(t, site.Listener.Addr().String(), "europe-1")[0]
+	for _, v := range []version{before, now, before} {
+		stop := m.start("http://"+m.edge+"/-/healthz", v.edge, "serve", "--config", "edge.yaml",
+			"--catalogue=none", "--cache-disk=cache", "--cache-disk-size=64MiB")
+		m.wantHits(map[string]string{target: body})
+		stop()
+		site.Close() // only the first edge may fetch
+	}
 }
 
 // wantHits requests each target until it is a hit. Every response with status 200 must have the right body.
@@ -125,7 +167,7 @@ func (m *machine) wantHits(want map[string]string) {
 
 			got, err := io.ReadAll(resp.Body)
 			if resp.StatusCode == http.StatusOK && (err != nil || string(got) != body) {
-				m.t.Fatalf("%s gives %v and\n%s\nwant\n%s", target, err, got, body)
+				m.t.Fatalf("%s gives %v and\n%.2000s\nwant\n%.2000s", target, err, got, body)
 			}
 
 			status := resp.Header.Get("Cache-Status")

@@ -21,10 +21,22 @@ var releaseLine = regexp.MustCompile(`(?m)^(\d\S*) ([0-9a-f]{40})$`)
 
 // version is a source tree with the programs built from it.
 type version struct {
+	number       string // such as 0.3.0; set by eachRelease
 	commit       string // abbreviated; empty for this version
 	source       string
 	edge, origin string // the programs
 	sample       string // writes a genome file; of the released version alone
+}
+
+// predates reports whether v was released before the version with that number.
+func (v version) predates(number string) bool {
+	return slices.Compare(numberParts(v.number), numberParts(number)) < 0
+}
+
+func numberParts(number string) []int {
+	parts := make([]int, 3)
+	fmt.Sscanf(number, "%d.%d.%d", &parts[0], &parts[1], &parts[2])
+	return parts
 }
 
 // building keeps parallel tests from building the same release.
@@ -191,6 +203,7 @@ func eachReleaseFrom(t *testing.T, first string, compare func(t *testing.T, befo
 			if err != nil {
 				t.Fatal(err)
 			}
+			before.number = number
 			compare(t, before, now)
 		})
 	}

@@ -1,6 +1,7 @@
 package compat_test
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -13,10 +14,22 @@ import (
 	"mirrornet/pkg/status"
 )
 
-// TestReplicasWaitForUpgrade names a replica in a region's file. That is refused until the released node is upgraded.
-func TestReplicasWaitForUpgrade(t *testing.T) { eachReleaseFrom(t, firstWithFolders, compareReplicas) }
+// beforeReplicas is the last release that rejects replicas in a region's file.
+const beforeReplicas = "4f7cb888cab1209e34045bdcffc1fdfd29c9831a"
 
-func compareReplicas(t *testing.T, before, now version) {
+// TestReplicasWaitForUpgrade names a replica in a region's file. That is refused until the released node is upgraded.
+func TestReplicasWaitForUpgrade(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: builds a released version; run by make compat")
+	}
+	t.Parallel()
+
+	now, nowErr := current()
+	before, beforeErr := released(beforeReplicas)
+	if err := errors.Join(nowErr, beforeErr); err != nil {
+		t.Fatal(err)
+	}
+
 	leader, replica := freeAddress(t), freeAddress(t)
 	all := newMembers(t, leader, "europe-1", "asia-1", "useast-1")
 	defer stopTogether(all)

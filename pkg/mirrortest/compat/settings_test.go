@@ -53,7 +53,7 @@ var releasedSettings = map[string]string{
 }
 
 // settingCounts is the number of settings of each released commit. testdata has an edge.yaml for each.
-var settingCounts = map[string]int{"7a028b2": 32, "fe82b11": 58, "4f7cb88": 76}
+var settingCounts = map[string]int{"7a028b2": 32, "fe82b11": 58, "4f7cb88": 76, "353cd15": 76}
 
 // TestSettings checks that every released setting is accepted as a flag, as a variable and in edge.yaml.
 func TestSettings(t *testing.T) { eachRelease(t, compareSettings) }

@@ -127,14 +127,13 @@ func compareMembers(t *testing.T, before, now version) {
 
 	asia.wantTitle(europe.apply(before, "First"), "First")
 
-	// The released nodes hold back a rotation, and go on getting revisions that they can verify.
-	mirrortest.Within(t, time.Minute, "the receipt names both released nodes", func() error {
-		out, err := asia.command(now, "keys", "rotate", "operator", "--yes")
-		if err == nil || bytes.Count(out, []byte(purge.Unsupported)) != 2 {
-			return fmt.Errorf("the command ended with %v:\n%s", err, out)
-		}
-		return nil
-	})
+	// The released nodes take part in a rotation, or hold it back. Either way they can verify the next revision.
+	if before.predates(firstWithRotation) {
+		asia.wantRotationHeldBack(now)
+	} else {
+		asia.rotate(now, "operator")
+		europe.rotate(before, "gossip")
+	}
 
 	second := asia.apply(now, "Second")
 	useast.wantTitle(second, "Second")
@@ -143,6 +142,12 @@ func compareMembers(t *testing.T, before, now version) {
 	stopTogether(all)
 	useast.stop = useast.startEdge(now)
 	useast.wantTitle(second, "Second")
+
+	// So does a rotated gossip key, without which the node could not join the others.
+	if !before.predates(firstWithRotation) {
+		europe.stop, asia.stop = europe.startEdge(before), asia.startEdge(before)
+		wantMembers(t, all)
+	}
 }
 
 // startMembers starts an origin, and the nodes of europe, asia and useast.
