@@ -27,7 +27,7 @@ func FuzzLongBody(f *testing.F) {
 	})
 }
 
-// Released versions pass the whole file to decode.
+// Versions before 0.4.0 pass the whole file to decode.
 func TestRecordWithReferenceIsNoOrdinaryRecord(t *testing.T) {
 	record := encodeWithReference(&Response{Key: "key", Status: 200}, time.Now(), reference{length: 5})
 	if _, _, err := decode(record); err != errForeign {

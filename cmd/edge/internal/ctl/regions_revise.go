@@ -145,7 +145,7 @@ func (r *reviser) revise(base *revision.Base, draft revision.Draft) error {
 	return r.report(receipt, p)
 }
 
-// oldNodes returns the members that may reject replicas. A node of a released version tells only its own name.
+// oldNodes returns the members that may reject replicas. A node older than 0.4.0 tells only its own name.
 func (r *reviser) oldNodes() []revision.OldNode {
 	if r.overview.ReadsReplicas {
 		return r.overview.OldNodes

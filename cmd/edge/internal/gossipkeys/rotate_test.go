@@ -148,7 +148,7 @@ func TestWhoHoldsARotationUp(t *testing.T) {
 		arrange func(*cluster)
 		state   purge.State
 	}{
-		"a released version": {func(c *cluster) {
+		"a version before 0.4.0": {func(c *cluster) {
 			c.fault = func(node string) error { return map[string]error{"n3": gossip.ErrNoAnswer}[node] }
 		}, purge.Unsupported},
 		"a handover that does not end": {func(c *cluster) {

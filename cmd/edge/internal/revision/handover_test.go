@@ -296,7 +296,7 @@ func TestSavedKeysWinUntilTheFileChanges(t *testing.T) {
 	})
 }
 
-// Released versions keep no keys in the state folder, and leave the records of a removed key there.
+// Versions before 0.4.0 keep no keys in the state folder, and leave the records of a removed key there.
 func TestFolderWithoutSavedKeys(t *testing.T) {
 	inNetwork(t, 1, func(t *testing.T, w *network) {
 		n := w.nodes[0]

@@ -18,7 +18,7 @@ type Overview struct {
 	Announced Files `json:"announced,omitempty"`
 	// Inhabited lists the regions of the known nodes.
 	Inhabited []region.Name `json:"inhabited"`
-	// ReadsReplicas is false if the node itself has a released version. Otherwise OldNodes lists the members that may.
+	// ReadsReplicas is false if the node itself is older than 0.4.0. Otherwise OldNodes lists the members that may.
 	ReadsReplicas bool      `json:"reads_replicas"`
 	OldNodes      []OldNode `json:"old_nodes,omitempty"`
 

@@ -30,7 +30,7 @@ func TestJoinHasNoReplicas(t *testing.T) {
 	file := regionFile("africa") + replicaLine
 
 	honest := must(trust.signJoin(grant, []byte(file)))
-	want(t, "released nodes get the key", bytes.Contains(honest.Signed.Content, []byte("replicas")), false)
+	want(t, "nodes of 0.3.0 get the key", bytes.Contains(honest.Signed.Content, []byte("replicas")), false)
 
 	// The holder of a grant can sign any file.
 	signed := must(sign(grant.Key, joinContent{header{format, joinKind, label}, grant.Certificate, file}))

@@ -35,7 +35,7 @@ type record struct {
 	// These are one node's observations. They take no part in the order of records or in the digest.
 	Since   time.Time `json:"absent_since,omitzero"`
 	Stopped bool      `json:"stopped,omitempty"`
-	// ReadsReplicas is what gossip last said. Released versions drop it, so a record that they pass on denies it.
+	// ReadsReplicas is what gossip last said. Versions before 0.4.0 drop it, so a record from them denies it.
 	ReadsReplicas bool `json:"reads_replicas,omitempty"`
 
 	stored time.Time // when this process got the record

@@ -72,7 +72,7 @@ func readContents(ctx context.Context, c Config, server *url.URL) (contents, err
 	defer disk.Close()
 	held.stats, held.wasUsed = disk.Stats(), disk.WasUsed()
 
-	// Generations count from 0, so a short list has lost some. Released versions wrote no markers.
+	// Generations count from 0, so a short list has lost some. Versions before 0.4.0 wrote no markers.
 	_, hasPinned := held.releases.find(c.Pinned)
 	mayHidePinned := c.Pinned != "" && !hasPinned && len(held.releases) <= held.releases.latest().Generation
 	incomplete := found.server == nil || len(held.releases) == 0 || mayHidePinned

@@ -257,7 +257,7 @@ func TestNotesOfAPublication(t *testing.T) {
 	}
 }
 
-// Replicas of released versions refuse an earlier time.
+// Replicas older than 0.4.0 refuse an earlier time.
 func TestPublicationIsLaterThanThePreviousOne(t *testing.T) {
 	p, future := newPublisher(t), time.Now().AddDate(1, 0, 0)
 	p.signAt(future)

@@ -236,7 +236,7 @@ func signManifest(ctx context.Context, w *folder.Writer, key minisign.PrivateKey
 		c.Note("this is the folder's first publication; if it replaces another folder, publish again with a " +
 			"--serial above that of the replicas, also with a new key")
 	}
-	if err == nil && !at.After(previous.time) { // replicas of released versions refuse an earlier time
+	if err == nil && !at.After(previous.time) { // replicas older than 0.4.0 refuse an earlier time
 		at = previous.time.Add(time.Nanosecond)
 	}
 	if err == nil && previous.parsed.KeyID != key.ID() {

@@ -204,7 +204,7 @@ func (p *publisher) publishAs(serial int64) {
 	must(p.t, err)
 }
 
-// signAt signs the manifest as a released version does, without the serial.
+// signAt signs the manifest as 0.3.0 does, without the serial.
 func (p *publisher) signAt(at time.Time) {
 	key, _, err := loadKey(p.keyFile)
 	must(p.t, err)

@@ -87,7 +87,7 @@ func (s *state) isBehind(p *peer, backed bool) bool {
 	mine, theirs := s.Data, p.data()
 	published, lower := bothPublished(mine, theirs), theirs.precedes(mine)
 
-	// A released version lists no serials, so it may have left the same content in an earlier publication.
+	// A version before 0.4.0 lists no serials, so it may have left the same content in an earlier publication.
 	entry, theyLeft := p.find(mine)
 	if published && lower && entry.Serial != mine.Serial {
 		theyLeft = false

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// releasedPast has the fields that released versions read from a record or a report.
+// releasedPast has the fields that versions before 0.4.0 read from a record or a report.
 type releasedPast struct {
 	Version  int       `json:"version"`
 	Replaced []edition `json:"replaced"`
@@ -49,7 +49,7 @@ func TestRecordOfAReleasedVersion(t *testing.T) {
 	}
 }
 
-// The report of a released version names no serials. The node has served the contents 0, 1 and 0 again.
+// The report of a version before 0.4.0 names no serials. The node has served the contents 0, 1 and 0 again.
 func TestSiblingOfAReleasedVersion(t *testing.T) {
 	books := library{}
 	first, second := books.get(publication{1, 0, 0}).version, books.get(publication{2, 1, 0}).version

@@ -50,7 +50,7 @@ func (c *Keeper) Restore() {
 
 // restored returns the state of a node that has saved a record and a catalogue.
 func restored(r record, version *Version) state {
-	if r.Data.edition != version.data.edition { // a released version wrote it, or a crash came between the two files
+	if r.Data.edition != version.data.edition { // 0.3.0 or older wrote it, or a crash came between the two files
 		r.Data = version.data
 	}
 	return state{record: r, current: version}

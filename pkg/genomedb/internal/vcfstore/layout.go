@@ -26,7 +26,7 @@ import (
 	"strings"
 )
 
-// Format returns the version of the layout for a number of files. Released programs read version 1, which has one file.
+// Format returns the version of the layout for a number of files. Version 1 has one file; 0.3.0 reads no other.
 func Format(files int) int { return min(files, 2) }
 
 // Schema defines the tables.

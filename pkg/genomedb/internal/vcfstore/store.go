@@ -29,7 +29,7 @@ type Store struct {
 type File struct {
 	linked.Source
 	lastChunk int64
-	project   Project // empty in the data of released versions, whose index lacks the names in RS
+	project   Project // empty in the data of 0.3.0 and older, whose index lacks the names in RS
 }
 
 // Holds reports whether db was loaded from a VCF file. db may be nil.

@@ -191,7 +191,7 @@ func (r *reader) makeUnique(plural string, taken map[string]string, features ite
 		return name
 	}
 
-	// Released versions ignored case, and served dl as dl_2 beside Dl. That name keeps working.
+	// Versions before 0.4.0 ignored case, and served dl as dl_2 beside Dl. That name keeps working.
 	for _, feature := range twins {
 		*feature.others = append(*feature.others, withSuffix(feature))
 	}
