@@ -1,7 +1,7 @@
 //go:build linux
 
-// Command genome compares "origin load --annotation" with "gffread -w -y" on real and generated genomes ("make
-// bench-genome", which is part of "make bench-origin").
+// Command genome compares "origin load --annotation … --db data/" with "gffread -w -y" on real and generated genomes
+// ("make bench-genome", which is part of "make bench-origin").
 //
 // Both programs read the same uncompressed files, because gffread reads no compressed FASTA. Neither finds an index or
 // the output of an earlier round. They run alternately, and the median round of each counts.

@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -24,17 +25,17 @@ type run struct {
 // runs are the rounds of one program.
 type runs []run
 
-// median returns the run with the median wall time.
+// median returns the run with the median CPU time.
 func (r runs) median() run {
-	sorted := slices.SortedFunc(slices.Values(r), func(a, b run) int { return cmp.Compare(a.Wall, b.Wall) })
+	sorted := slices.SortedFunc(slices.Values(r), func(a, b run) int { return cmp.Compare(a.CPU, b.CPU) })
 	return sorted[len(sorted)/2]
 }
 
-// load returns the command that loads a genome into a folder.
+// load returns the command that loads a genome into a data folder, as the README does.
 func load(o options, in input, more ...string) func(dir string) []string {
 	return func(dir string) []string {
 		return append([]string{o.origin, "load", "--annotation", in.annotation, "--fasta", in.fasta,
-			"--species", "bench_genome", "--assembly", "bench1", "--db", filepath.Join(dir, "genome.sqlite")}, more...)
+			"--species", "bench_genome", "--assembly", "bench1", "--db", filepath.Join(dir, "data") + "/"}, more...)
 	}
 }
 
@@ -94,20 +95,19 @@ func (r *runs) measure(ctx context.Context, in input, command func(dir string) [
 	return nil
 }
 
-// fileBytes returns the size of the files in a folder.
-func fileBytes(dir string) (int64, error) {
-	entries, err := os.ReadDir(dir)
-	if err != nil {
-		return 0, err
-	}
+// fileBytes returns the size of the files in a folder and its subfolders.
+func fileBytes(dir string) (total int64, err error) {
+	err = filepath.WalkDir(dir, func(_ string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
 
-	var total int64
-	for _, entry := range entries {
 		info, err := entry.Info()
 		if err != nil {
-			return 0, err
+			return err
 		}
 		total += info.Size()
-	}
-	return total, nil
+		return nil
+	})
+	return total, err
 }
