@@ -52,12 +52,14 @@ func (e *effect) applies(from, to *endpoint) bool {
 	return e.from.has(from) && e.to.has(to) || e.both && e.from.has(to) && e.to.has(from)
 }
 
-// A forwarder carries packets between endpoints, delayed by distance. It is the only link between the namespaces.
+// A forwarder carries packets between endpoints, delayed by distance unless shape says otherwise.
+// The namespaces have no other connection.
 type forwarder struct {
 	ends    map[netip.Addr]*endpoint
 	effects atomic.Pointer[[]*effect]
 
-	mu      sync.Mutex // guards held, seq, and writing effects
+	mu      sync.Mutex // guards links, held, seq, and writing effects
+	links   map[direction]*link
 	held    queue
 	seq     uint64
 	earlier chan struct{} // capacity 1: the head of held has changed
@@ -95,6 +97,7 @@ func (q *queue) Pop() any {
 // newForwarder starts a forwarder between ends.
 func newForwarder(ends []*endpoint) *forwarder {
 	f := &forwarder{ends: map[netip.Addr]*endpoint{}, earlier: make(chan struct{}, 1), done: make(chan struct{})}
+	f.links = map[direction]*link{}
 	f.effects.Store(&[]*effect{})
 	for _, e := range ends {
 		f.ends[e.addr] = e
@@ -165,7 +168,8 @@ func (f *forwarder) read(from *endpoint) {
 
 // take applies the effects to a packet, and queues or drops it.
 func (f *forwarder) take(from, to *endpoint, data []byte, random *rand.Rand, now time.Time) {
-	delay, times := oneWay(from, to), 1
+	var later time.Duration
+	times := 1
 	for _, e := range *f.effects.Load() {
 		if !e.applies(from, to) {
 			continue
@@ -177,7 +181,7 @@ func (f *forwarder) take(from, to *endpoint, data []byte, random *rand.Rand, now
 		if e.repeat > 0 && random.Float64() < e.repeat {
 			times++
 		}
-		delay += e.later
+		later += e.later
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -186,8 +190,15 @@ func (f *forwarder) take(from, to *endpoint, data []byte, random *rand.Rand, now
 			f.dropped.Add(1)
 			return
 		}
+
+		arrival, fits := f.linkOf(from, to).carry(len(data), now)
+		if !fits {
+			f.dropped.Add(1)
+			return
+		}
+
 		f.seq++
-		p := packet{due: now.Add(delay), seq: f.seq, to: to, data: append([]byte(nil), data...)}
+		p := packet{due: arrival.Add(later), seq: f.seq, to: to, data: append([]byte(nil), data...)}
 		heap.Push(&f.held, p)
 		if f.held[0].seq == p.seq {
 			select {
