@@ -3,7 +3,10 @@
 # Each of these is a program in the folder of its name below pkg/bench.
 BENCHMARKS = $(addprefix bench-,file genome isolation mirror pull release vep warm)
 
-.PHONY: bench bench-origin bench-batch bench-purge bench-gene-page $(BENCHMARKS)
+.PHONY: bench-distance bench bench-origin bench-batch bench-purge bench-gene-page $(BENCHMARKS)
+
+bench-distance: ## what a distant client waits for: directly, through nginx and through an edge; 8 minutes, as root
+	@go test ./pkg/mirrortest/world -run '^TestDistance$$' -count=1 -timeout 1h -v -distance $(patsubst -h,-args -h,$(BENCH))
 
 bench: build ## the cache on real traffic, beside nginx, HAProxy and Varnish
 	@go build -o bin/bench ./pkg/bench

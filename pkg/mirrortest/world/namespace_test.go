@@ -169,6 +169,14 @@ func up(device string, addr netip.Addr) error {
 
 // skipReason returns the reason why this machine cannot run the test, or "".
 func skipReason() string {
+	if _, err := exec.LookPath("memcached"); err != nil {
+		return "memcached is not installed"
+	}
+	return whyNoNamespaces()
+}
+
+// whyNoNamespaces returns the reason why this process cannot create hosts, or "".
+func whyNoNamespaces() string {
 	if os.Geteuid() != 0 {
 		return "not root: network namespaces and TUN devices need root"
 	}
@@ -187,8 +195,5 @@ func skipReason() string {
 		return err.Error()
 	}
 	t.Close()
-	if _, err := exec.LookPath("memcached"); err != nil {
-		return "memcached is not installed"
-	}
 	return ""
 }

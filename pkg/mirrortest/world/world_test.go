@@ -8,7 +8,7 @@
 //	go test ./pkg/mirrortest/world                            four of them with seven nodes, one round each
 //	go test ./pkg/mirrortest/world -v -scenarios 'GeoIP.*' -rounds 1
 //
-// TestTutorial uses the same hosts to run docs/tutorial.md.
+// TestTutorial uses the same hosts to run docs/tutorial.md. TestDistance uses them for make bench-distance.
 //
 // # Decisions
 //
@@ -62,7 +62,7 @@ const forwarderSlack, programSlack = time.Millisecond, 4 * time.Millisecond
 
 // raisePriority schedules this process and its children before other work. Nodes that get no CPU time look like a
 // network failure.
-func raisePriority(t *testing.T) {
+func raisePriority(t *testing.T, slack time.Duration) {
 	debug.SetGCPercent(800) // collections delay packets
 
 	threads, err := os.ReadDir("/proc/self/task")
@@ -72,7 +72,7 @@ func raisePriority(t *testing.T) {
 			continue
 		}
 
-		refused := schedule(id, forwarderNice, forwarderSlack)
+		refused := schedule(id, forwarderNice, slack)
 		ended := errors.Is(refused, unix.ESRCH) || errors.Is(refused, os.ErrNotExist)
 		if !ended {
 			err = errors.Join(err, refused)
@@ -109,7 +109,7 @@ func TestWorld(t *testing.T) {
 	if len(chosen) == 0 {
 		t.Fatalf("no scenario is called %s", *which)
 	}
-	raisePriority(t)
+	raisePriority(t, forwarderSlack)
 	begin := time.Now()
 	w := newWorld(t, chosen[0].setup)
 	t.Logf("%d nodes serve after %s", len(w.nodes), short(time.Since(begin)))

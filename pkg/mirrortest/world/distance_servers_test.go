@@ -1,0 +1,168 @@
+//go:build linux
+
+package world
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"text/template"
+	"time"
+)
+
+// startSource starts an origin on the host's data folder. An origin speaks no HTTPS, so nginx adds it.
+func (r *rig) startSource(h *host) {
+	const address = "127.0.0.1" + originPort
+
+	r.run(h, "origin", filepath.Join(r.bin, "origin"), "serve", "--listen", address, "--db", r.at(h, dataFolder))
+	r.startNginx(h, address, false)
+	r.awaitAnswer(h, firstRequest)
+}
+
+// firstRequest and firstFile are short, and belong to no job.
+const (
+	firstRequest = "/info/assembly/homo_sapiens/22"
+	firstFile    = "/files/README"
+)
+
+// awaitAnswer asks a server from its own host until it answers.
+func (r *rig) awaitAnswer(h *host, target string) {
+	client := r.newClient(h)
+	defer client.CloseIdleConnections()
+
+	_, err := until(time.Minute, func() error {
+		_, err := fetchPacked(client, h.secureURL(), call{target: target})
+		return err
+	})
+	if err != nil {
+		r.t.Fatalf("%s does not answer: %v\n%s", h.name, err, r.logsOf(h))
+	}
+}
+
+func (r *rig) logsOf(h *host) (all []byte) {
+	for _, name := range []string{"origin.log", "nginx.log", "edge.log"} {
+		text, _ := os.ReadFile(r.at(h, name)) // a host has only some of them
+		all = append(all, text[max(0, len(text)-2000):]...)
+	}
+	return all
+}
+
+func (r *rig) startNginx(h *host, source string, cache bool) {
+	settings, err := template.ParseFiles(filepath.Join("testdata", "nginx.conf"))
+	if err != nil {
+		r.t.Fatal(err)
+	}
+
+	var text strings.Builder
+	values := map[string]any{"Source": source, "Cache": cache, "Certificate": r.certificate, "Name": certifiedName}
+	if err := settings.Execute(&text, values); err != nil {
+		r.t.Fatal(err)
+	}
+
+	r.put(h, "nginx.conf", text.String())
+	r.run(h, "nginx", "nginx", "-e", "stderr", "-p", r.at(h, ""), "-c", "nginx.conf")
+}
+
+// originRequests returns the number of requests that have reached the origin's host.
+func (r *rig) originRequests() int {
+	log, err := os.ReadFile(r.at(r.origin, "access.log"))
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	return bytes.Count(log, []byte("\n"))
+}
+
+func (r *rig) stopCache() {
+	if p := r.cache.process(); p != nil {
+		p.kill(syscall.SIGKILL)
+	}
+	r.remove(r.cache, "")
+}
+
+// replaceCache starts the way's cache, if it has one. The cache is empty but for one short answer, so nginx and the
+// edge both have an open connection to their source.
+func (r *rig) replaceCache(w way, forFiles bool) {
+	r.stopCache()
+	if !w.hasCache() {
+		return
+	}
+
+	if w == viaNginx {
+		r.startNginx(r.cache, r.origin.addr.String()+":443", true)
+	} else {
+		r.startRegionalEdge(w, forFiles)
+	}
+
+	if forFiles {
+		r.awaitAnswer(r.cache, firstFile)
+	} else {
+		r.awaitAnswer(r.cache, firstRequest)
+	}
+	r.awaitQuiet()
+}
+
+// regionalEdgeFile has the cache settings of the package.
+const regionalEdgeFile = `node: asia-1
+region: asia
+regions: ./regions
+state: ./state
+listen:
+  http: 127.0.0.1:80
+  https: {listen: 0.0.0.0:443, cert_file: %[1]q, key_file: %[1]q}
+admin: {listen: 127.0.0.1:9080}
+advertise_ca_file: %[1]q
+origins: [%[2]q]
+catalogue: %[3]s
+cache: {memory: 256MiB, disk: ./cache, disk_size: 10GiB}
+`
+
+func (r *rig) startRegionalEdge(w way, forFiles bool) {
+	catalogue := "auto"
+	if forFiles {
+		catalogue = "none"
+	}
+
+	region := "title: asia\nurl: " + r.cache.secureURL() + "\nlocation: {lat: 1.35, lon: 103.82, country: SG}\n"
+	if w.hasReplica() {
+		region += fmt.Sprintf("replicas: [%q]\n", r.replica.secureURL())
+	}
+
+	r.put(r.cache, "regions/network.yaml", "canonical: [https://"+canonical+"]\nhome: asia\n")
+	r.put(r.cache, "regions/asia.yaml", region)
+	r.put(r.cache, "edge.yaml", fmt.Sprintf(regionalEdgeFile, r.certificate, r.origin.secureURL(), catalogue))
+	r.run(r.cache, "edge", filepath.Join(r.bin, "edge"), "serve", "--config", "edge.yaml")
+
+	if _, err := until(time.Minute, func() error { return r.edgeIsReady(w, forFiles) }); err != nil {
+		r.t.Fatalf("the edge is not ready: %v\n%s", err, r.logsOf(r.cache))
+	}
+}
+
+// edgeIsReady returns nil once the edge knows all that it needs to choose a source.
+func (r *rig) edgeIsReady(w way, forFiles bool) error {
+	report, err := r.report(r.cache)
+	if err != nil {
+		return err
+	}
+	if report.Catalogue == nil && !forFiles {
+		return errors.New("it has no catalogue")
+	}
+
+	knowsReplica := false
+	for _, o := range report.Origins {
+		if o.State != "serving" {
+			return fmt.Errorf("origin %d is %s", o.Order, o.State)
+		}
+		if o.Near && o.Role != "" {
+			knowsReplica = true
+		}
+	}
+
+	if w.hasReplica() && !knowsReplica {
+		return fmt.Errorf("no origin is a near replica: %+v", report.Origins)
+	}
+	return nil
+}

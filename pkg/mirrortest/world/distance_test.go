@@ -1,0 +1,235 @@
+//go:build linux
+
+package world
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"testing"
+	"time"
+)
+
+var (
+	measureDistance = flag.Bool("distance", false, "run TestDistance, the benchmark of a distant client")
+
+	jobPattern = flag.String("jobs", ".*", "with -distance: regular expression of whole names of jobs: "+
+		"connections, lookups, vep, genes, biomart, cdna, tabix")
+	wayPattern = flag.String("ways", ".*", "with -distance: regular expression of whole names of ways: "+
+		"direct, nginx, edge, edge-replica, replica")
+	repeats  = flag.Int("repeats", 0, "with -distance: runs of each job, for a median; 0: the job's own number")
+	programs = flag.String("programs", "", "with -distance: folder with the edge and origin to measure; default: build")
+)
+
+// A way leads from the client to the data.
+type way string
+
+const (
+	direct         way = "direct"
+	viaNginx       way = "nginx"
+	viaEdge        way = "edge"
+	viaEdgeReplica way = "edge-replica"
+	replicaItself  way = "replica"
+)
+
+var ways = []way{direct, viaNginx, viaEdge, viaEdgeReplica, replicaItself}
+
+func (w way) hasCache() bool   { return w != direct && w != replicaItself }
+func (w way) hasReplica() bool { return w == viaEdgeReplica || w == replicaItself }
+
+// A cacheState says what a cache was asked before a task.
+type cacheState string
+
+const (
+	emptyCache cacheState = "empty"
+	askedAgain cacheState = "again"
+	reordered  cacheState = "reordered"
+	nineInTen  cacheState = "nine in ten"
+)
+
+// A task is a user's work with the server at a URL. It starts without a connection.
+type task func(url string) (took time.Duration, content []byte, err error)
+
+// A turn is a task that is measured.
+type turn struct {
+	state cacheState
+	task  task
+	// before, if not nil, is all that the cache has been asked. Otherwise the cache has seen the job's earlier turns.
+	before task
+
+	// The origin's answer sets these.
+	digest   [sha256.Size]byte
+	requests int
+}
+
+// A row is the outcome of a turn on one way.
+type row struct {
+	job      *job
+	state    cacheState
+	way      way
+	requests int
+	runs     []cost
+}
+
+// A cost is what one run of a task took.
+type cost struct {
+	took time.Duration
+	linkBytes
+}
+
+// TestDistance measures what a client far from the origin waits for. A missed goal is printed, and is no failure.
+func TestDistance(t *testing.T) {
+	if !*measureDistance {
+		t.Skip("a benchmark: make bench-distance")
+	}
+	if why := whyNoNamespaces(); why != "" {
+		t.Fatal(why)
+	}
+
+	chosenJobs := matching(t, *jobPattern, jobs, func(j *job) string { return j.name })
+	chosenWays := matching(t, *wayPattern, ways, func(w way) string { return string(w) })
+	requireTools(t, chosenJobs)
+
+	begin := time.Now()
+	r := newRig(t)
+	r.describe(os.Stdout)
+
+	var rows []*row
+	for _, j := range chosenJobs {
+		rows = append(rows, r.measure(j, chosenWays)...)
+		fmt.Printf("%s: done after %.0f s\n", j.name, time.Since(begin).Seconds())
+	}
+
+	printCosts(os.Stdout, rows)
+	printGoals(os.Stdout, rows)
+	fmt.Printf("\n%d packets carried, %d dropped; the latest was %s late\n",
+		r.fw.carried.Load(), r.fw.dropped.Load(), short(time.Duration(r.fw.lateness.Load())))
+}
+
+// matching returns the items whose whole name matches a pattern.
+func matching[T any](t *testing.T, pattern string, all []T, name func(T) string) []T {
+	t.Helper()
+	wanted, err := regexp.Compile("^(" + pattern + ")$")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var names []string
+	var chosen []T
+	for _, item := range all {
+		names = append(names, name(item))
+		if wanted.MatchString(name(item)) {
+			chosen = append(chosen, item)
+		}
+	}
+
+	if len(chosen) == 0 {
+		t.Fatalf("%q matches none of %v", pattern, names)
+	}
+	return chosen
+}
+
+// A tool is a program of others that the benchmark needs.
+type tool struct {
+	debianPackage string
+	check         []string // a command that succeeds if it is installed
+}
+
+var nginxTool = tool{"nginx", []string{"nginx", "-v"}}
+
+func requireTools(t *testing.T, chosen []*job) {
+	tools := []tool{nginxTool}
+	for _, j := range chosen {
+		tools = append(tools, j.tools...)
+	}
+
+	for _, needed := range tools {
+		if err := exec.Command(needed.check[0], needed.check[1:]...).Run(); err != nil {
+			t.Errorf("%v: %v; install the package %s, or choose other -jobs", needed.check, err, needed.debianPackage)
+		}
+	}
+	if t.Failed() {
+		t.FailNow()
+	}
+}
+
+// measure runs a job on each way. The ways take turns, so that a busy minute does not fall on one of them.
+func (r *rig) measure(j *job, chosen []way) []*row {
+	turns := j.turns(r)
+	r.learnAnswers(j, turns)
+
+	var rows []*row
+	for _, turn := range turns {
+		for _, w := range chosen {
+			if j.takes(w) && (w.hasCache() || turn.state == emptyCache) {
+				rows = append(rows, &row{job: j, state: turn.state, way: w, requests: turn.requests})
+			}
+		}
+	}
+
+	for range cmp.Or(*repeats, j.repeats) {
+		for _, w := range chosen {
+			for _, turn := range turns {
+				i := slices.IndexFunc(rows, func(o *row) bool { return o.way == w && o.state == turn.state })
+				if i >= 0 {
+					rows[i].runs = append(rows[i].runs, r.play(j, w, turn))
+				}
+			}
+		}
+	}
+	return rows
+}
+
+// learnAnswers asks the origin without delays. That also warms up the client, the origin and the replica.
+func (r *rig) learnAnswers(j *job, turns []*turn) {
+	r.stopCache()
+	r.fw.shape(r.client.endpoint, r.origin.endpoint, shape{})
+	r.fw.shape(r.client.endpoint, r.replica.endpoint, shape{})
+	defer r.shapeLinks()
+
+	for _, turn := range turns {
+		before := r.originRequests()
+		_, content := r.do(j, direct, turn.task)
+
+		turn.digest = sha256.Sum256(content)
+		turn.requests = r.originRequests() - before
+	}
+
+	if j.takes(replicaItself) {
+		r.do(j, replicaItself, turns[0].task)
+	}
+}
+
+// play measures one turn, and checks its content.
+func (r *rig) play(j *job, w way, turn *turn) cost {
+	if turn.state == emptyCache || turn.before != nil {
+		r.replaceCache(w, j.readsFile)
+	}
+	if turn.before != nil {
+		r.do(j, w, turn.before)
+	}
+
+	before := r.carried()
+	took, content := r.do(j, w, turn.task)
+
+	if sha256.Sum256(content) != turn.digest {
+		r.t.Errorf("%s, %s, %s: the content differs from the origin's: %.200q", j.name, turn.state, w, content)
+	}
+	return cost{took, r.carried().since(before)}
+}
+
+// do runs a task, and waits for what a cache still fetches after its client has left.
+func (r *rig) do(j *job, w way, work task) (time.Duration, []byte) {
+	took, content, err := work(r.urlOf(w))
+	if err != nil {
+		r.t.Fatalf("%s, %s: %v", j.name, w, err)
+	}
+
+	r.awaitQuiet()
+	return took, content
+}
