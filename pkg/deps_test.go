@@ -44,6 +44,8 @@ internal/budget: internal/spill internal/turns
 internal/lists:
 internal/logtest:
 internal/martquery: apispec github.com/klauspost/compress
+internal/packed: github.com/klauspost/compress
+internal/parts:
 internal/rawio:
 internal/refseq:
 internal/spill: internal/wake
@@ -100,20 +102,20 @@ rfc9111: github.com/dunglas/httpsfv
 internal/idlist: apispec textfile
 cachekey: apispec internal/idlist github.com/go-json-experiment/json
 internal/elements: apispec respond store github.com/go-json-experiment/json
-store/...: rendezvous writefile internal/budget internal/rawio github.com/bradfitz/gomemcache
+store/...: rendezvous writefile internal/budget internal/packed internal/rawio github.com/bradfitz/gomemcache
 	github.com/maypok86/otter/v2 github.com/sony/gobreaker/v2
 	github.com/klauspost/compress golang.org/x/sys internal/wake
 store/storetest: store internal/testproc
-respond: rfc9111 store apispec github.com/klauspost/compress
+respond: rfc9111 store apispec internal/packed github.com/klauspost/compress
 fetch: internal/rawio tracing vouch internal/signature
 lane: internal/budget internal/rawio internal/spill internal/turns lane/internal/http1 rfc9111
 lane/internal/http1: golang.org/x/net/http/httpguts
 lane/h2: lane golang.org/x/net/http2 golang.org/x/net/http/httpguts
 internal/fanout: internal/budget store
 internal/httpcache: purge tracing apispec collapse fetch internal/fanout internal/ttlmap respond rfc9111 store
-	internal/budget internal/spill
+	internal/budget internal/packed internal/parts internal/spill
 upstream: advice tracing apispec cachekey fetch internal/httpcache internal/turns rfc9111 store respond
-	internal/budget internal/elements internal/urlpath upstream/internal/... golang.org/x/sys internal/wake
+	internal/fanout internal/packed internal/budget internal/elements internal/urlpath upstream/internal/... golang.org/x/sys internal/wake
 upstream/internal/...: apispec internal/elements internal/turns rfc9111 upstream/internal/...
 
 status: apispec region
@@ -124,12 +126,12 @@ dashboard/...: apispec geo history internal/tried region snippet status textfile
 edge/internal/assemble: edge/internal/leader apispec cachekey fetch internal/elements internal/httpcache rfc9111 store
 edge/internal/leader: apispec cachekey collapse internal/ttlmap fetch status writefile internal/wake
 edge/internal/miss: edge/internal/assemble edge/internal/leader edge/internal/topology apispec fetch internal/elements
-	internal/httpcache internal/ttlmap internal/turns observe purge rfc9111 tracing internal/wake
+	internal/httpcache internal/ttlmap internal/turns observe purge respond rfc9111 tracing internal/wake
 edge/internal/outage: status
 edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status
 edge/internal/warm: internal/signature store golang.org/x/time
 edge: edge/internal/... apispec cachekey fetch geo health internal/fanout internal/httpcache internal/ttlmap lane
-	internal/budget internal/martquery internal/spill internal/turns internal/urlpath ratelimit
+	internal/budget internal/martquery internal/packed internal/spill internal/turns internal/urlpath ratelimit
 	purge internal/elements observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
 	internal/wake
 

@@ -50,6 +50,14 @@ func compressing(content, tag, zippedTag string, fields ...string) http.HandlerF
 	}
 }
 
+// withoutLength makes an API send no Content-Length, as nginx does when it compresses.
+func withoutLength(api http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		api(w, r)
+		w.(http.Flusher).Flush()
+	}
+}
+
 // contentOf decodes a response. It returns false if the client could not.
 func contentOf(w *httptest.ResponseRecorder, accepted string) (string, bool) {
 	coding := w.Header().Get("Content-Encoding")
@@ -88,6 +96,7 @@ func TestSourceGzipIsKept(t *testing.T) {
 			w.Header().Set("Content-Type", "text/plain")
 			w.Header().Set("Cache-Control", "max-age=60")
 			w.Header().Set("Content-Encoding", "gzip")
+			w.Header().Set("Vary", "Accept-Encoding")
 			w.Write(c.sent)
 		})
 
@@ -115,7 +124,7 @@ func TestOneFetchForAllCodings(t *testing.T) {
 		"Apache":          compressing(content, `"v1"`, `"v1-gzip"`),
 		"one tag for all": compressing(content, `"v1"`, `"v1"`),
 		"without tags":    compressing(content, "", ""),
-		"without Vary":    compressing(content, `"v1"`, `"v1"`, "Vary: "),
+		"without Vary":    withoutLength(compressing(content, `"v1"`, `"v1"`, "Vary: ")),
 		"compressed for everyone": func(w http.ResponseWriter, r *http.Request) {
 			r.Header.Set("Accept-Encoding", "gzip")
 			compressing(content, `"v1"`, `"v1"`)(w, r)

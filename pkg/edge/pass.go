@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"errors"
 	"net/http"
 
 	"mirrornet/pkg/edge/internal/miss"
@@ -10,23 +11,29 @@ import (
 	"mirrornet/pkg/rfc9111"
 )
 
-// pass forwards a request that the cache cannot serve and streams the response to the client.
+// pass serves a request for which the cache has and fetches no whole response. That is a range, or a request that is
+// forwarded as it is.
 func (srv *apiServer) pass(w http.ResponseWriter, r *http.Request, x *exchange, p *plan, stored httpcache.Lookup,
 	interim *interim) {
-	if p.OnlyIfCached(srv.now()) {
-		srv.responder.fail(w, r, &failure{status: http.StatusGatewayTimeout,
-			message: "the request has only-if-cached, but it is not cacheable"})
-		return
-	}
-
 	fwd := passReason(r, p)
-	got, err := srv.forward(r, x, p, stored)
+
+	got, err := miss.Reply{}, httpcache.ErrPass
+	if srv.cache.UsesParts(&p.Request, stored) {
+		got, err = x.dataset.misses.ReadParts(r.Context(), srv.planner.toSources(r, x, p), stored)
+		if got.Answer != nil {
+			adaptHeader(got.Answer, srv.now())
+		}
+	}
+	if errors.Is(err, httpcache.ErrPass) {
+		got, err = srv.forward(r, x, p, stored)
+	}
 	interim.end()
 
 	switch {
 	case err != nil:
 		srv.responder.fail(w, r, err)
 	case got.Answer == nil:
+		defer got.Close()
 		srv.responder.write(w, r, x, p, got.Result)
 	default:
 		if !isRead(r) && !srv.planner.isSafePost(x.dataset, r) {
@@ -65,12 +72,30 @@ func (srv *apiServer) passRequest(r *http.Request, p *plan) fetch.Request {
 // forward gets the response to a request that bypasses the cache. If a part of it is stored, forward asks for the rest
 // and returns the combination.
 func (srv *apiServer) forward(r *http.Request, x *exchange, p *plan, stored httpcache.Lookup) (miss.Reply, error) {
+	if p.OnlyIfCached(srv.now()) {
+		return miss.Reply{}, &failure{status: http.StatusGatewayTimeout,
+			message: "the request has only-if-cached, but it is not cacheable"}
+	}
+
 	request := srv.planner.toSources(r, x, p)
-	got, err := x.dataset.misses.Pass(r.Context(), request, stored, srv.passRequest(r, p))
+	out := srv.passRequest(r, p)
+
+	// The result of a POST to the API crosses the long link compressed, even for a client that accepts no coding.
+	unpacks := p.Endpoint != nil && r.Method == http.MethodPost && !respond.AcceptsGzip(r.Header)
+	if unpacks {
+		out.Header = out.Header.Clone()
+		out.Header.Set("Accept-Encoding", "gzip")
+	}
+
+	got, err := x.dataset.misses.Pass(r.Context(), request, stored, out)
 	if err != nil || got.Answer == nil {
 		return got, err
 	}
+
 	adaptHeader(got.Answer, srv.now())
+	if unpacks {
+		httpcache.Unpack(got.Answer)
+	}
 
 	_, completing := p.MissingRange()
 	if !completing || got.Answer.Response.StatusCode == http.StatusOK {

@@ -17,6 +17,7 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/geo"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/packed"
 	"mirrornet/pkg/internal/spill"
 	"mirrornet/pkg/internal/ttlmap"
 	"mirrornet/pkg/internal/urlpath"
@@ -92,7 +93,8 @@ type exchange struct {
 	interim    interim
 	reusable   bool // no fetch has seen the request, so no other goroutine can hold the exchange
 	held       heldMemory
-	sender     *spill.Writer // holds the rest of the body for a slow client; may be nil
+	sender     *spill.Writer  // holds the rest of the body for a slow client; may be nil
+	unpacker   *packed.Writer // between sender and a client that does not accept gzip, or nil
 }
 
 type exchangeKey struct{}

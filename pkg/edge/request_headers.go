@@ -56,7 +56,7 @@ func (pl *planner) sourceHeader(r *http.Request, x *exchange, p *plan) http.Head
 				h[name] = values
 			}
 		}
-		return h
+		return pl.withEncoding(h, p)
 	}
 
 	h := pl.forwardedHeader(r, x)
@@ -68,9 +68,13 @@ func (pl *planner) sourceHeader(r *http.Request, x *exchange, p *plan) http.Head
 		h.Del(name) // evaluated here, against the complete response
 	}
 	h.Del("X-Forwarded-For") // other clients share the response
+	return pl.withEncoding(h, p)
+}
 
+// withEncoding gives h the cache's Accept-Encoding in place of the client's, and returns h.
+func (pl *planner) withEncoding(h http.Header, p *plan) http.Header {
 	h.Del("Accept-Encoding")
-	if coding := pl.cache.AcceptEncoding(p.Target); coding != "" {
+	if coding := pl.cache.AcceptEncoding(&p.Request); coding != "" {
 		h.Set("Accept-Encoding", coding)
 	}
 	return h

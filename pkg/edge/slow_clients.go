@@ -82,6 +82,22 @@ func (s *slowClients) writer(w http.ResponseWriter, x *exchange, patience time.D
 
 // finishSending waits until a slow client has taken its response.
 func (x *exchange) finishSending() {
+	if x.unpacker != nil {
+		defer x.closeUnpacker()
+	}
+	x.awaitSender()
+}
+
+func (x *exchange) closeUnpacker() {
+	err := x.unpacker.Close()
+	x.unpacker = nil
+	if err != nil {
+		panic(http.ErrAbortHandler) // a truncated body must not look complete
+	}
+}
+
+// awaitSender waits until a slow client has taken what has been written so far.
+func (x *exchange) awaitSender() {
 	if x.sender == nil {
 		return
 	}
@@ -125,7 +141,7 @@ func conversionCost(r *http.Request, body store.Body, jsonp bool) int64 {
 		return 2 * length
 	case jsonp:
 		return 3 * length
-	case len(r.Header["Range"]) > 0: // the whole body is decoded
+	case len(r.Header["Range"]) > 0 && body.Coding() == "zstd": // the whole body is decoded
 		return length
 	}
 	return coderBytes

@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/fanout"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/packed"
 	"mirrornet/pkg/internal/spill"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/rfc9111"
@@ -41,8 +42,14 @@ func (rs *responder) sendFile(w http.ResponseWriter, r *http.Request, x *exchang
 func (rs *responder) stream(w http.ResponseWriter, r *http.Request, x *exchange, f httpcache.Result,
 	extra http.Header) {
 	src := respond.Source{Status: f.Entry.Status, Header: x.withPrefix(f.Entry.Header)}
-	if respond.Begin(w, r, src, f.Stream.Length, extra, respond.Options{Now: rs.now()}) {
+
+	asIs, done := f.Begin(w, r, src, extra, respond.Options{Now: rs.now()})
+	if done {
 		return
+	}
+	if !asIs {
+		x.unpacker = packed.NewWriter(w)
+		w = unpackingWriter{w, x.unpacker}
 	}
 
 	var err error
@@ -70,6 +77,18 @@ func (rs *responder) stream(w http.ResponseWriter, r *http.Request, x *exchange,
 	}
 }
 
+// unpackingWriter sends the content of the gzip that is written to it. It lies behind a slow client's temporary file, so
+// that file holds gzip too.
+type unpackingWriter struct {
+	http.ResponseWriter
+	gzip *packed.Writer
+}
+
+func (w unpackingWriter) Write(p []byte) (int, error) { return w.gzip.Write(p) }
+
+// Unwrap lets http.ResponseController reach the connection.
+func (w unpackingWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
 // streamShared copies a download to w without holding up its other clients. A download with a file does not wait for
 // any client. Otherwise the client gets a temporary file. If that has no more room and others would suffer, the client
 // leaves the download and continues with a fetch of its own.
@@ -81,7 +100,7 @@ func (rs *responder) streamShared(ctx context.Context, w http.ResponseWriter, x 
 
 	to, err := w, errMoved
 	for err == errMoved {
-		x.finishSending()
+		x.awaitSender()
 		to = w
 
 		filed := f.Stream.Filed()

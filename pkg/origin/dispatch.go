@@ -180,6 +180,9 @@ func (d *dispatcher) execute(
 		sum := newETagHash(req.Format)
 		err = m.Stream.Write(ctx, sum)
 		m.tag = entityTag(sum)
+		if err == nil && m.Stream.Length > sendFrom && r.Header["Accept-Encoding"] != nil {
+			m.reserved, err = d.admission.reserve(ctx, budget.Response, coderCost)
+		}
 		return m, err
 	}
 	if m.body, err = render.Body(req, m.Answer); err != nil {

@@ -128,5 +128,5 @@ func serveDocument(w http.ResponseWriter, r *http.Request, s *state, mediaType, 
 		return
 	}
 	w.Header().Set("Content-Type", render.ContentType(mediaType))
-	write(w, r, http.StatusOK, body)
+	writeCoded(w, r, body)
 }

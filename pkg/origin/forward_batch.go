@@ -104,7 +104,7 @@ func (h *Handler) serveMixedBatch(w http.ResponseWriter, r *http.Request, s *sta
 	setSuccessHeaders(w, s, call.Request, ensembl.Answer{}, etag(call.Format, joined))
 	w.Header().Set(SourceField, fromLocal+", "+fromUpstream)
 	w.Header().Set("Cache-Control", "no-store") // the upstream server's part has no tags for a purge
-	write(w, r, http.StatusOK, joined)
+	writeCoded(w, r, joined)
 }
 
 // partOf returns the JSON request for some elements of a batch.

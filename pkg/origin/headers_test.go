@@ -40,7 +40,7 @@ func TestHeadersOfErrorsAndDocuments(t *testing.T) {
 
 		isReadable := head.Get("Access-Control-Allow-Origin") == "*" &&
 			head.Get("Access-Control-Expose-Headers") == exposedToScripts
-		if !isReadable || head.Get("Vary") != "Accept, Content-Type" {
+		if !isReadable || !strings.HasPrefix(head.Get("Vary"), "Accept, Content-Type") {
 			t.Errorf("%s: %v", line, head)
 		}
 	}
@@ -53,7 +53,7 @@ func TestHeadersOfErrorsAndDocuments(t *testing.T) {
 	})
 
 	vary := ask(h, "/ Accept=text/html Mirror-Dataset=a").Header().Values("Vary")
-	if got := strings.Join(vary, ", "); got != "Accept, Content-Type, Mirror-Dataset" {
+	if got := strings.Join(vary, ", "); got != "Accept, Content-Type, Mirror-Dataset, Accept-Encoding" {
 		t.Errorf("the page of a dataset varies by %s", got)
 	}
 }

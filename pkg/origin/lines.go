@@ -290,17 +290,7 @@ func (l *lineWriter) write(b []byte) error {
 
 func (l *lineWriter) flush() error {
 	l.begin()
-	return l.watch(func() error {
-		if f, ok := l.coded.(interface{ Flush() error }); ok {
-			if err := f.Flush(); err != nil {
-				return err
-			}
-		}
-		if err := l.c.Flush(); err != nil && !errors.Is(err, http.ErrNotSupported) {
-			return err
-		}
-		return nil
-	})
+	return l.watch(func() error { return flush(l.coded, l.c) })
 }
 
 // end completes the response if err is nil. Otherwise it returns err, and adds it to a response that has begun.

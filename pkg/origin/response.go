@@ -34,9 +34,13 @@ func writeBatchError(w http.ResponseWriter, r *http.Request, s *state, req apisp
 // writeResult writes a buffered response, or 304.
 func writeResult(w http.ResponseWriter, r *http.Request, s *state, req apispec.Request, m result) {
 	setSuccessHeaders(w, s, req, m.Answer, m.tag)
-	// Write fails only if the client has disconnected.
-	_, _, _ = respond.Write(w, r, respond.Source{Status: http.StatusOK, Body: store.NewBody(m.body)}, nil,
-		respond.Options{})
+	writeCoded(w, r, m.body)
+}
+
+// writeCoded sends a complete response with status 200, compressed if the client accepts that.
+func writeCoded(w http.ResponseWriter, r *http.Request, body []byte) {
+	source := respond.Source{Status: http.StatusOK, Body: store.NewBody(body)}
+	_, _, _ = respond.Write(w, r, source, nil, respond.Options{}) // it fails only if the client has disconnected
 }
 
 // setSuccessHeaders sets the headers of a successful response.

@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"runtime/debug"
 	"slices"
+	"strconv"
 	"sync"
 	"time"
 
@@ -32,6 +33,8 @@ const (
 	chunkSize = 64 << 10
 	// longCost is the memory reserved for a streamed response: its buffer, database rows and compression state.
 	longCost = 4 << 20
+	// coderCost is the memory reserved for compressing a stream of known length.
+	coderCost = 2 << 20
 )
 
 // delivery sends a body while it is rendered. It releases its permit while it waits for the client.
@@ -49,6 +52,7 @@ type delivery struct {
 	late      *time.Timer
 	buf       bytes.Buffer
 	coded     io.WriteCloser // nil until the header is sent
+	slow      bool           // rendering has taken sendAfter, so no rows may wait in the compressor
 	mayLack   bool           // the rest of the body may need a database that a replica lacks
 }
 
@@ -118,7 +122,7 @@ func (d *delivery) Write(p []byte) (int, error) {
 	case d.coded != nil:
 		most = chunkSize
 	case time.Since(d.since) > sendAfter:
-		most = 0
+		most, d.slow = 0, true
 	}
 	if d.buf.Len() <= most {
 		return len(p), nil
@@ -146,6 +150,10 @@ func (d *delivery) send() error {
 		}
 	}
 	_, err := d.coded.Write(d.buf.Bytes())
+	if err == nil && d.slow {
+		err = flush(d.coded, http.NewResponseController(d.w))
+	}
+
 	d.buf.Reset()
 	if d.buf.Cap() > 8*chunkSize {
 		d.buf = bytes.Buffer{}
@@ -218,14 +226,37 @@ var build = sync.OnceValue(func() string {
 // writeStream generates a stream of known length a second time and sends it.
 func (d *dispatcher) writeStream(w http.ResponseWriter, r *http.Request, s *state, req apispec.Request, m result) {
 	setSuccessHeaders(w, s, req, m.Answer, m.tag)
-	if respond.Begin(w, r, respond.Source{Status: http.StatusOK}, m.Stream.Length, nil, respond.Options{}) {
+	w.Header().Set("Content-Length", strconv.FormatInt(m.Stream.Length, 10))
+
+	client := deadlineWriter{w, http.NewResponseController(w)}
+	body, done := respond.BeginCoded(client, r, respond.Source{Status: http.StatusOK}, nil, respond.Options{})
+	if done {
 		return
 	}
+
 	// Config.Timeout does not apply here, because the client sets the pace.
-	if err := m.Stream.Write(r.Context(), deadlineWriter{w, http.NewResponseController(w)}); err != nil {
+	err := m.Stream.Write(r.Context(), body)
+	if err == nil {
+		err = body.Close()
+	}
+	if err != nil {
 		d.cfg.Logger.Debug("response aborted", "endpoint", req.Endpoint.ID, "err", err)
 		panic(http.ErrAbortHandler) // a truncated body must not look complete
 	}
+}
+
+// flush sends what has been written to a body from [respond.BeginCoded].
+func flush(body io.Writer, connection *http.ResponseController) error {
+	if f, ok := body.(interface{ Flush() error }); ok {
+		if err := f.Flush(); err != nil {
+			return err
+		}
+	}
+
+	if err := connection.Flush(); !errors.Is(err, http.ErrNotSupported) {
+		return err
+	}
+	return nil
 }
 
 // deadlineWriter renews the write deadline for each chunk of a long response.

@@ -10,13 +10,37 @@ import (
 // caller must write the entire body in identity coding or abort. Begin ignores s.Body, o.Callback and Range (RFC 9110
 // §14.2).
 func Begin(w http.ResponseWriter, r *http.Request, s Source, length int64, extra http.Header, o Options) (done bool) {
-	a := response{w: w, r: r, h: w.Header(), status: s.Status}
+	return newStream(w, r, s, extra, o).begin(length)
+}
+
+// BeginGzip is like [Begin] for a body that the caller has as gzip. length is that of its content. If asIs is true, the
+// caller writes the gzip. Otherwise it writes the content.
+func BeginGzip(w http.ResponseWriter, r *http.Request, s Source, length int64, extra http.Header,
+	o Options) (asIs, done bool) {
+	a := newStream(w, r, s, extra, o)
+	if codable(a.h) {
+		a.coding = gzipIfAccepted(r.Header)
+	}
+	return a.coding != "", a.begin(length)
+}
+
+// newStream returns a response whose body the caller writes.
+func newStream(w http.ResponseWriter, r *http.Request, s Source, extra http.Header, o Options) *response {
+	a := &response{w: w, r: r, h: w.Header(), status: s.Status}
 	a.setHeader(s.Header, extra, o)
 	a.tag, _, _ = scanTag(first(a.h, "Etag"))
+
 	if codable(a.h) {
-		a.vary("Accept-Encoding") // the coding is negotiated once the response is stored
+		a.vary("Accept-Encoding") // also without a coding, because a stored copy may have one
 	}
-	if a.status == http.StatusOK && (r.Method == http.MethodGet || r.Method == http.MethodHead) {
+	return a
+}
+
+// begin writes the header for a content of the given length, in the negotiated coding. It reports whether the response
+// is complete.
+func (a *response) begin(length int64) (done bool) {
+	method := a.r.Method
+	if a.status == http.StatusOK && (method == http.MethodGet || method == http.MethodHead) {
 		switch a.precondition() {
 		case http.StatusNotModified:
 			a.notModified()
@@ -26,9 +50,13 @@ func Begin(w http.ResponseWriter, r *http.Request, s Source, length int64, extra
 			return true
 		}
 	}
-	if length >= 0 && bodyAllowed(a.status) {
+
+	if a.coding != "" {
+		a.setCoding(length)
+	} else if length >= 0 && bodyAllowed(a.status) {
 		a.set("Content-Length", strconv.FormatInt(length, 10))
 	}
-	w.WriteHeader(a.status)
-	return r.Method == http.MethodHead || !bodyAllowed(a.status)
+
+	a.w.WriteHeader(a.status)
+	return method == http.MethodHead || !bodyAllowed(a.status)
 }

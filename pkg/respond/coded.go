@@ -3,30 +3,34 @@ package respond
 import (
 	"io"
 	"net/http"
+	"strconv"
 	"sync"
 
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
+
+	"mirrornet/pkg/store"
 )
 
-// BeginCoded is like [Begin] for a body of unknown length, and compresses it in the client's preferred coding. s must
-// not have a strong entity tag, which would identify a single coding. Unless done is true, the caller writes to body
-// and closes it. Close does not end the response. body also has a method Flush() error, which writes buffered data to
-// w.
+// BeginCoded is like [Begin], and compresses the body in the client's preferred coding. The length of the content is
+// unknown, unless the header of w has Content-Length. Unless done is true, the caller writes to body and closes it.
+// Close does not end the response. body also has a method Flush() error, which writes buffered data to w.
 func BeginCoded(w http.ResponseWriter, r *http.Request, s Source, extra http.Header, o Options) (body io.WriteCloser,
 	done bool) {
-	coding := ""
-	if codable(w.Header()) {
-		(&response{h: w.Header()}).vary("Accept-Encoding")
-		coding = chooseCoding(r.Header, "")
+	length, err := strconv.ParseInt(first(w.Header(), "Content-Length"), 10, 64)
+	if err != nil {
+		length = -1
 	}
-	if coding != "" {
-		w.Header().Set("Content-Encoding", coding)
+
+	a := newStream(w, r, s, extra, o)
+	if short := length >= 0 && length < store.CompressFrom; codable(a.h) && !short {
+		a.coding = chooseCoding(r.Header, "")
 	}
-	if Begin(w, r, s, -1, extra, o) {
+
+	if a.begin(length) {
 		return nil, true
 	}
-	return newCoder(coding, w), false
+	return newCoder(a.coding, w), false
 }
 
 // gzipWriters are pooled because each allocates several hundred kilobytes.

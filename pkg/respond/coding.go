@@ -3,10 +3,12 @@ package respond
 import (
 	"bytes"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
 
+	"mirrornet/pkg/internal/packed"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )
@@ -28,12 +30,36 @@ func (a *response) negotiate() {
 	}
 
 	a.vary("Accept-Encoding")
-	a.coding = chooseCoding(a.r.Header, a.body.Coding())
+	if _, isGzip := a.body.LongGzip(); isGzip {
+		a.coding = gzipIfAccepted(a.r.Header)
+	} else {
+		a.coding = chooseCoding(a.r.Header, a.body.Coding())
+	}
 }
 
-// codable reports whether a response with header h may be compressed.
+// codable reports whether a response with header h may be compressed. Other types than text may be if Vary says that
+// their source compresses them.
 func codable(h http.Header) bool {
-	return first(h, "Content-Encoding") == "" && compressible(first(h, "Content-Type")) && !rfc9111.NoTransform(h)
+	if first(h, "Content-Encoding") != "" || rfc9111.NoTransform(h) {
+		return false
+	}
+	if packed.Compressible(first(h, "Content-Type")) {
+		return true
+	}
+
+	varies, _ := rfc9111.VaryFields(h)
+	return slices.Contains(varies, "Accept-Encoding")
+}
+
+// AcceptsGzip reports whether a request with header h may get a response as gzip.
+func AcceptsGzip(h http.Header) bool { return chooseCoding(h, codingGzip) == codingGzip }
+
+// gzipIfAccepted chooses the coding for a body that is too long to compress anew.
+func gzipIfAccepted(request http.Header) string {
+	if AcceptsGzip(request) {
+		return codingGzip
+	}
+	return ""
 }
 
 // chooseCoding returns the coding for a request, or "" for identity (RFC 9110 §12.5.3). A coding is acceptable unless
@@ -107,20 +133,6 @@ func weight(params string) (int, bool) {
 		return int(n), true
 	}
 	return 1000, true
-}
-
-// compressible reports whether the media type is worth compressing.
-func compressible(contentType string) bool {
-	t := mediaType(contentType)
-	switch t {
-	case "", "text/event-stream":
-		return false
-	case "application/json", "application/javascript", "application/xml", "application/yaml", "application/x-yaml",
-		"application/x-ndjson", "application/ndjson", "application/x-javascript", "application/wasm", "image/svg+xml":
-		return true
-	}
-	return strings.HasPrefix(t, "text/") || strings.HasSuffix(t, "+json") || strings.HasSuffix(t, "+xml") ||
-		strings.HasSuffix(t, "+yaml")
 }
 
 // mediaType returns the lower-case media type without parameters.

@@ -4,7 +4,7 @@
 // # Decisions
 //
 // A client that accepts the stored coding gets the stored bytes, even if it prefers another coding. Bodies shorter than
-// [store.CompressFrom] are never compressed.
+// [store.CompressFrom] are never compressed. A body in a file is sent as it is stored, or unpacked.
 //
 // Ranges always refer to the identity coding, and each coding has its own entity tag ("abc" becomes "abc-gzip"). This
 // keeps clients from joining parts of different codings. Preconditions match the tag of any coding.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"net/http"
 	"net/http/httptest"
 	"slices"
 	"strings"
@@ -47,7 +48,7 @@ func TestMediaTypesOfText(t *testing.T) {
 	for mediaType := range strings.FieldsSeq(`application/json application/javascript application/xml application/yaml
 		application/x-yaml application/x-ndjson application/ndjson application/x-javascript application/wasm
 		image/svg+xml text/x-fasta`) {
-		if !compressible(mediaType) {
+		if !codable(http.Header{"Content-Type": {mediaType}}) {
 			t.Errorf("%s is not compressed", mediaType)
 		}
 	}

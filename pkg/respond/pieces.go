@@ -16,7 +16,7 @@ type piece struct {
 
 // sendPieces writes a response to GET that consists of pieces.
 func (a *response) sendPieces(status int, pieces ...piece) (int, int64, error) {
-	blocks, err := a.openBlocks()
+	blocks, err := a.body.Open()
 	if err != nil {
 		return 0, 0, err
 	}
@@ -45,32 +45,4 @@ func (a *response) sendPieces(status int, pieces ...piece) (int, int64, error) {
 		}
 	}
 	return status, to.n, nil
-}
-
-// openBlocks returns a reader of the uncompressed body.
-func (a *response) openBlocks() (store.Blocks, error) {
-	if source := a.body.Source(); source != nil {
-		return source.Open()
-	}
-
-	content, release, err := a.identity()
-	return inMemory{content, release}, err
-}
-
-// inMemory is a body in one block.
-type inMemory struct {
-	content []byte
-	release func()
-}
-
-func (m inMemory) From(offset int64) ([]byte, error) {
-	if offset >= int64(len(m.content)) {
-		return nil, io.EOF
-	}
-	return m.content[offset:], nil
-}
-
-func (m inMemory) Close() error {
-	m.release()
-	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/packed"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )
@@ -172,6 +173,11 @@ func (a *response) writeFull() (int, int64, error) {
 		return a.status, 0, nil
 	}
 
+	if stored, ok := a.body.LongGzip(); ok && a.coding == codingGzip {
+		a.setCoding(int64(a.body.Len()))
+		a.body = stored
+	}
+
 	coded := a.coding != "" && a.body.Compressible()
 	long := a.body.Len() > longBody
 	if coded && long && a.coding != a.body.Coding() {
@@ -210,10 +216,24 @@ func (a *response) coded() (body []byte, ok bool) {
 }
 
 func (a *response) sendCoded(body []byte) (int, int64, error) {
+	a.setCoding(int64(a.body.Len()))
+	return a.send(a.status, body)
+}
+
+// statedLength is the length of a content from which a compressed response states it. An edge receives a shorter
+// content whole before it sends any.
+const statedLength = 1 << 20
+
+// setCoding adapts the header to a body in the negotiated coding. length is that of the content, or -1.
+func (a *response) setCoding(length int64) {
 	a.set("Content-Encoding", a.coding)
 	a.setTag(a.tag.of(a.coding))
 	a.dropDigests()
-	return a.send(a.status, body)
+	delete(a.h, "Content-Length")
+
+	if length > statedLength {
+		a.set(packed.LengthField, strconv.FormatInt(length, 10))
+	}
 }
 
 // identity returns the uncompressed body, which is valid until release is called.

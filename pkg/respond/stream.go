@@ -14,10 +14,7 @@ const longBody = 256 << 10
 // stream writes a long body, in the negotiated coding if coded is true.
 func (a *response) stream(coded bool) (status int, written int64, err error) {
 	if coded { // the length is not known in advance
-		a.set("Content-Encoding", a.coding)
-		a.setTag(a.tag.of(a.coding))
-		a.dropDigests()
-		delete(a.h, "Content-Length")
+		a.setCoding(int64(a.body.Len()))
 	} else {
 		a.set("Content-Length", strconv.Itoa(a.body.Len()))
 	}

@@ -2,7 +2,6 @@ package store
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"io"
 	"net/http"
@@ -48,11 +47,7 @@ func NewBody(content []byte) Body {
 func NewGzipBody(content, coded []byte) Body {
 	b := NewBody(content)
 
-	// A member starts with two fixed bytes, and ends with the length of its content.
-	n := len(coded)
-	oneMember := n >= 4 && string(coded[:2]) == "\x1f\x8b" &&
-		binary.LittleEndian.Uint32(coded[n-4:]) == uint32(len(content))
-	if b.lazy != nil && oneMember && savesEnough(n, len(content)) {
+	if b.lazy != nil && isWorthKeeping(coded, len(content)) {
 		b.lazy.once.Do(func() { b.lazy.data = coded })
 	}
 	return b

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"os"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -164,8 +165,30 @@ func (d *Disk) find(ctx context.Context, key string) (*Response, time.Time) {
 	return nil, time.Time{}
 }
 
+// Has reports whether key has a record. It does not read the record, so a later Get may still miss.
+func (d *Disk) Has(ctx context.Context, key string) bool {
+	name := fileNameOf(key)
+
+	write, outdated := d.queue.find(name)
+	if outdated || d.suspended.Load() {
+		return write != nil
+	}
+
+	return d.calls.do(ctx, func() error {
+		_, err := os.Lstat(d.folder.recordPath(name))
+		return err
+	}) == nil
+}
+
 // Put implements [Store]. It waits for the disk only if the tier is Synchronous, or r has a new long body.
 func (d *Disk) Put(_ context.Context, r *Response, keep time.Duration) {
+	d.put(r, keep, d.config.Synchronous)
+}
+
+// PutAndWait is like Put in a Synchronous tier. It suits a caller that could else write faster than the disk.
+func (d *Disk) PutAndWait(r *Response, keep time.Duration) { d.put(r, keep, true) }
+
+func (d *Disk) put(r *Response, keep time.Duration, wait bool) {
 	if r.Key == "" || keep <= 0 {
 		return
 	}
@@ -184,7 +207,7 @@ func (d *Disk) Put(_ context.Context, r *Response, keep time.Duration) {
 	}
 
 	accepted := d.queue.add(write)
-	if d.config.Synchronous {
+	if wait {
 		if !accepted {
 			accepted = d.await(context.Background(), diskPatience, func() bool { return d.queue.add(write) })
 		}
@@ -208,13 +231,13 @@ func (d *Disk) newWrite(name fileName, r *Response, keep time.Duration) (*diskWr
 		return write, nil
 	}
 
-	body, err := d.ownBody(name, r.Body)
+	body, err := d.ownBody(name, r.Body.source)
 	if err != nil {
 		return nil, err
 	}
 
 	stored := *r
-	stored.Body = LongBody(body, body.length)
+	stored.Body = body.layout.bodyIn(body, body.length)
 	write.response, write.body = &stored, body
 	return write, nil
 }

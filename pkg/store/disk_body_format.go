@@ -19,13 +19,19 @@ import (
 //
 // The record is preceded by a reference: magic, version, the ID, the body's length in eight bytes, and a CRC-32C. The
 // record itself has an empty body. Versions without long bodies take the file for a foreign one, which is a miss.
+//
+// A reference of version 2 names a file whose blocks hold gzip, and then an index of package packed. The lengths of the
+// gzip and of its content follow that of the file. Versions that cannot read such a record remove it, so the caller
+// stores it under a key that they never use.
 const (
 	bodyMagic      = "MNB\x01"
 	referenceMagic = "MNL\x01"
+	gzipMagic      = "MNL\x02"
 
 	blockBytes     = 64 << 10
 	bodyHeader     = len(bodyMagic) + len(bodyID{})
 	referenceBytes = len(referenceMagic) + len(bodyID{}) + 8 + crc32.Size
+	layoutBytes    = 8 + 8
 )
 
 var errBlock = errors.New("store: a block of a long body is damaged or missing")
@@ -121,13 +127,21 @@ func readBlock(file io.ReaderAt, id bodyID, length, offset int64, buffer *blockB
 // reference names the body of a record.
 type reference struct {
 	id     bodyID
-	length int64
+	length int64 // of the blocks' content
+	layout gzipLayout
 }
 
 // encodeWithReference returns the file of a record whose body is elsewhere.
 func encodeWithReference(r *Response, until time.Time, to reference) []byte {
-	b := append([]byte(referenceMagic), to.id[:]...)
-	b = binary.BigEndian.AppendUint64(b, uint64(to.length))
+	magic, lengths := referenceMagic, []int64{to.length}
+	if to.layout.coded > 0 {
+		magic, lengths = gzipMagic, append(lengths, to.layout.coded, to.layout.content)
+	}
+
+	b := append([]byte(magic), to.id[:]...)
+	for _, length := range lengths {
+		b = binary.BigEndian.AppendUint64(b, uint64(length))
+	}
 	b = binary.BigEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
 
 	head := *r
@@ -137,14 +151,28 @@ func encodeWithReference(r *Response, until time.Time, to reference) []byte {
 
 // cutReference splits a record's file. If that has no intact reference, record is all of it.
 func cutReference(file []byte) (to reference, record []byte, found bool) {
-	if len(file) < referenceBytes || !bytes.HasPrefix(file, []byte(referenceMagic)) {
+	size := referenceBytes
+	if bytes.HasPrefix(file, []byte(gzipMagic)) {
+		size += layoutBytes
+	} else if !bytes.HasPrefix(file, []byte(referenceMagic)) {
 		return reference{}, file, false
 	}
 
-	fields, sum := file[len(referenceMagic):], referenceBytes-crc32.Size
-	length := binary.BigEndian.Uint64(fields[len(to.id):])
-	if crc32.Checksum(file[:sum], castagnoli) != binary.BigEndian.Uint32(file[sum:]) || length > math.MaxInt64/2 {
+	sum := size - crc32.Size
+	if len(file) < size || crc32.Checksum(file[:sum], castagnoli) != binary.BigEndian.Uint32(file[sum:]) {
 		return reference{}, file, false
 	}
-	return reference{bodyID(fields), int64(length)}, file[referenceBytes:], true
+
+	to.id = bodyID(file[len(referenceMagic):])
+	fields := file[len(referenceMagic)+len(to.id) : sum]
+
+	lengths := []*int64{&to.length, &to.layout.coded, &to.layout.content}
+	for i := range len(fields) / 8 {
+		length := binary.BigEndian.Uint64(fields[8*i:])
+		if length > math.MaxInt64/2 {
+			return reference{}, file, false
+		}
+		*lengths[i] = int64(length)
+	}
+	return to, file[size:], true
 }

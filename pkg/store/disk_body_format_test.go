@@ -10,13 +10,17 @@ import (
 // FuzzLongBody reads any record with any file of blocks.
 func FuzzLongBody(f *testing.F) {
 	id, content := bodyID{1, 2, 3}, []byte("content")
-	record := encodeWithReference(&Response{Key: "key", Status: 200}, time.Unix(1, 0), reference{id, int64(len(content))})
-	f.Add(record, binary.BigEndian.AppendUint32(append(id.header(), content...), id.checksum(0, content)), int64(2))
+	file := binary.BigEndian.AppendUint32(append(id.header(), content...), id.checksum(0, content))
+
+	for _, layout := range []gzipLayout{{}, {coded: 5, content: 1 << 30}} {
+		to := reference{id, int64(len(content)), layout}
+		f.Add(encodeWithReference(&Response{Key: "key", Status: 200}, time.Unix(1, 0), to), file, int64(2))
+	}
 
 	f.Fuzz(func(t *testing.T, record, file []byte, offset int64) {
 		to, rest, found := cutReference(record)
 		if !found {
-			to = reference{id, int64(len(content))}
+			to = reference{id: id, length: int64(len(content))}
 		}
 		decode(rest)
 

@@ -37,7 +37,7 @@ func (d *Disk) attachBody(ctx context.Context, r *Response, body *bodyFile) bool
 
 	switch {
 	case err == nil:
-		r.Body = LongBody(body, body.length)
+		r.Body = body.layout.bodyIn(body, body.length)
 	case errors.Is(err, errCanceled):
 	case errors.Is(err, errDiskHangs):
 		d.fail(&d.timeouts, "the disk cache is too slow, so requests bypass it", err)

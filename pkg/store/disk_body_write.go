@@ -19,6 +19,7 @@ type BodyWriter struct {
 	expected int64    // the length, or -1
 	limit    int64    // of the length
 	reserved int64    // the size of the file, which the ledger counts
+	layout   gzipLayout
 
 	mu      sync.Mutex // guards the fields below
 	flushed int64      // content in the file
@@ -118,7 +119,20 @@ func (b *BodyWriter) Finish() (Body, error) {
 	if err := b.failure(); err != nil {
 		return Body{}, err
 	}
-	return LongBody(b, b.flushed), nil
+	return b.layout.bodyIn(b, b.flushed), nil
+}
+
+// FinishGzip is like Finish if the written bytes are intact gzip, whose content has the given length. index holds the
+// restart points that let a range begin near its offset; it may be empty.
+//
+// Versions up to 0.4.0 remove the record of such a body if they read it.
+func (b *BodyWriter) FinishGzip(length int64, index io.Reader) (Body, error) {
+	b.layout = gzipLayout{coded: b.flushed + int64(len(b.tail)), content: length}
+
+	if _, err := io.Copy(b, index); err != nil {
+		return Body{}, err
+	}
+	return b.Finish()
 }
 
 // keep makes the file the body of a record.
@@ -130,7 +144,7 @@ func (b *BodyWriter) keep(record fileName) (*bodyFile, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
-	b.stored = &bodyFile{reference{b.id, b.flushed}, b.disk, record}
+	b.stored = &bodyFile{reference{b.id, b.flushed, b.layout}, b.disk, record}
 	return b.stored, b.err
 }
 
@@ -197,8 +211,10 @@ func (b *BodyWriter) read(offset int64, block *blockBuffer) ([]byte, error) {
 }
 
 // ownBody returns the file in which a record's long body is, or an error if this tier has none.
-func (d *Disk) ownBody(record fileName, body Body) (*bodyFile, error) {
-	switch source := body.source.(type) {
+func (d *Disk) ownBody(record fileName, body Opener) (*bodyFile, error) {
+	switch source := body.(type) {
+	case *gzipFile:
+		return d.ownBody(record, source.file)
 	case *BodyWriter:
 		if source.disk == d {
 			return source.keep(record)

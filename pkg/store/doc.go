@@ -20,7 +20,8 @@
 //
 // The disk tier uses plain files. Two processes share its folder in a handover, which bbolt, Pebble and Badger forbid.
 // Damage to a file costs one record, and the folder can be copied while it is in use. A long body has a file of its
-// own, with a checksum for each block. Clients read it while it grows, and no upper tier gets a copy.
+// own, with a checksum for each block. Clients read it while it grows, and no upper tier gets a copy. It is gzip if it
+// arrived so.
 //
 // An entry weighs the allocator's size class of its record plus a measured constant, so that cache.memory limits real
 // heap use.

@@ -21,8 +21,8 @@ type Opener interface {
 	Open() (Blocks, error)
 }
 
-// LongBody returns a Body that is read from source on each use. It is never compressed. A store keeps it only if it
-// comes from one of its own [BodyWriter]s.
+// LongBody returns a Body that is read from source on each use. A store keeps it only if it comes from
+// one of its own [BodyWriter]s.
 func LongBody(source Opener, length int64) Body { return Body{source: source, size: int(length)} }
 
 // Source returns the supplier of a [LongBody], or nil for a body in memory.

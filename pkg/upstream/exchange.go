@@ -8,11 +8,11 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"strings"
 	"time"
 
 	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/packed"
 	"mirrornet/pkg/tracing"
 	"mirrornet/pkg/upstream/internal/monitor"
 	"mirrornet/pkg/upstream/internal/pace"
@@ -63,9 +63,14 @@ func (s *sender) roundTrip(ctx context.Context, permit *pace.Permit, j *job) (_ 
 
 	// net/http would ask for gzip too, but would drop the compressed bytes.
 	whole := r.Method != http.MethodHead && r.Header["Range"] == nil
-	asksForGzip := j.buffered && whole && r.Header["Accept-Encoding"] == nil
+	choosesCoding := j.buffered && whole && r.Header["Accept-Encoding"] == nil
+	mayBeArchive := j.endpoint == "" && (j.asksPlain || httpcache.NamesArchive(r.URL.Path))
+	asksForGzip := choosesCoding && !mayBeArchive
+
 	if asksForGzip {
 		r.Header.Set("Accept-Encoding", "gzip")
+	} else if choosesCoding {
+		r.Header.Set("Accept-Encoding", "identity")
 	}
 
 	s.sent.Add(1)
@@ -93,22 +98,22 @@ func (s *sender) roundTrip(ctx context.Context, permit *pace.Permit, j *job) (_ 
 
 	resp.Request = r
 
-	var decoder *httpcache.Decoder
-	if asksForGzip {
-		decoder = gunzip(resp)
+	isGzip := asksForGzip && packed.IsGzip(resp.Header.Get("Content-Encoding"))
+	if isGzip && j.endpoint == "" && !j.urgent && !httpcache.IsNegotiated(resp, false) {
+		drain(resp)
+		j.asksPlain = true
+		return outcome{again: true}, false
 	}
 
-	o := judge(ctx, j, resp)
-	o.decoder = decoder
-	return o, refused
+	o := outcome{resp: resp, verdict: verdict.OfStatus(resp.StatusCode), length: resp.ContentLength}
+	if isGzip {
+		o.decoder, o.length = gunzip(resp)
+	}
+	return judge(ctx, j, o), refused
 }
 
-// gunzip makes resp a response without a content coding if it has gzip. It returns nil otherwise.
-func gunzip(resp *http.Response) *httpcache.Decoder {
-	if !strings.EqualFold(resp.Header.Get("Content-Encoding"), "gzip") {
-		return nil
-	}
-
+// gunzip removes the content coding gzip from resp. length is that of the content, or -1.
+func gunzip(resp *http.Response) (_ *httpcache.Decoder, length int64) {
 	decoder, _ := httpcache.NewDecoder("gzip", resp.Body)
 	resp.Body, resp.ContentLength, resp.Uncompressed = decoder, -1, true
 	resp.Header.Del("Content-Encoding")
@@ -116,16 +121,17 @@ func gunzip(resp *http.Response) *httpcache.Decoder {
 	for _, name := range httpcache.DigestFields {
 		resp.Header.Del(name)
 	}
-	return decoder
+	return decoder, packed.TakeLength(resp.Header)
 }
 
-func judge(ctx context.Context, j *job, resp *http.Response) outcome {
-	o := outcome{resp: resp, verdict: verdict.OfStatus(resp.StatusCode)}
+// judge reads the body of a buffered job, or the start of a long one, and completes the verdict.
+func judge(ctx context.Context, j *job, o outcome) outcome {
+	resp := o.resp
 	if !j.buffered {
 		return o
 	}
 
-	declaredLong, wanted := resp.ContentLength > httpcache.MaxBody, int64(httpcache.MaxBody+1)
+	declaredLong, wanted := o.length > httpcache.MaxBody, int64(httpcache.MaxBody+1)
 	if declaredLong {
 		wanted = verdict.Searched
 	}
@@ -137,10 +143,14 @@ func judge(ctx context.Context, j *job, resp *http.Response) outcome {
 	}
 
 	whole := !declaredLong && len(start) <= httpcache.MaxBody
-	if whole {
+	switch {
+	case whole:
 		resp.Body.Close()
 		o.body, resp.Body = start, io.NopCloser(bytes.NewReader(start))
-	} else {
+	case j.stores && resp.StatusCode == http.StatusOK && o.decoder.CanRewind():
+		coded, rest := o.decoder.Rewind()
+		o.isGzip, resp.Body = true, budget.PutBack(ctx, coded, rest)
+	default:
 		resp.Body = budget.PutBack(ctx, start, resp.Body)
 	}
 

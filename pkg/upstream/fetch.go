@@ -157,7 +157,7 @@ func (q *call) fetch(f *fetching, header http.Header) (_ *http.Response, err err
 	resp, h := o.resp, o.resp.Header
 	identity := o.body
 	if o.body == nil {
-		long := httpcache.NewLong(&cancelOnClose{resp.Body, cancel}, cancel)
+		long := q.longBody(o, cancel)
 		resp.Body, long.Transient = long, q.part != nil
 		identity = []byte(rand.Text()) // the header precedes the content, so the tag names this download
 		arrived()

@@ -27,6 +27,7 @@ func TestGzipOfTheAPIIsKept(t *testing.T) {
 		w.Header().Set("Content-Type", "application/json")
 		w.Header().Set("Cache-Control", "max-age=60")
 		w.Header().Set("Content-Encoding", "gzip")
+		w.Header().Set("Vary", "Accept-Encoding")
 		w.Header().Set("Content-Digest", "sha-256=:of the gzip:")
 		w.Write(sent.Bytes())
 	}))}

@@ -45,6 +45,9 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		RawQuery: r.URL.RawQuery}
 	out.RequestURI, out.Host = "", ""
 	out.Header = headerForAPI(r.Header)
+	if respond.AcceptsGzip(r.Header) { // only a request that bypasses the cache keeps it
+		out.Header.Set("Accept-Encoding", "gzip")
+	}
 	if r.ContentLength == 0 {
 		out.Body = http.NoBody
 	}
@@ -97,7 +100,10 @@ func (h *handler) write(w http.ResponseWriter, r *http.Request, resp *http.Respo
 		source.Body = running.Entry.Body
 		status, _, err = respond.Write(w, r, source, nil, options)
 	case isRunning:
-		if !respond.Begin(w, r, source, resp.ContentLength, nil, options) {
+		asIs, done := running.Begin(w, r, source, nil, options)
+		if asIs && !done {
+			_, err = io.Copy(w, &running.stream)
+		} else if !done {
 			_, err = io.Copy(w, running)
 		}
 	case resp.Body == http.NoBody && r.Method != http.MethodHead:

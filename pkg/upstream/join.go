@@ -87,8 +87,9 @@ func (b *batch) separately(r *http.Request) *http.Response {
 		out.Add(elements.Result{ID: b.IDs[i], BatchOnly: s.BatchOnly, Header: h, Body: s.Body})
 	}
 
-	h := http.Header{"Content-Type": {elements.MediaType}, "Cache-Control": {"no-store"}}
-	return newResponse(r, http.StatusOK, h, store.NewBody(out.Bytes))
+	h := http.Header{}
+	body := out.Body(h)
+	return newResponse(r, http.StatusOK, h, store.NewBody(body))
 }
 
 func (b *batch) cacheStatus() rfc9111.CacheStatus {

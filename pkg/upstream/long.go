@@ -2,9 +2,14 @@ package upstream
 
 import (
 	"context"
+	"io"
 	"net/http"
 
+	"mirrornet/pkg/internal/fanout"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/packed"
+	"mirrornet/pkg/respond"
+	"mirrornet/pkg/rfc9111"
 )
 
 // clientRange is the key of a context's value: the header of a client of the handler that wants a range. The request
@@ -45,24 +50,63 @@ func (q *call) forRange() *call {
 	return &call{transport: q.transport, request: r, arrival: q.arrival, release: q.release}
 }
 
+// longBody prepares a body that is too long for memory for the cache. If the API has not compressed a long text of an
+// endpoint, it is compressed here, once.
+func (q *call) longBody(o outcome, cancel func()) *httpcache.Long {
+	resp, body := o.resp, o.resp.Body
+	h := resp.Header
+
+	isPlainText := !o.isGzip && h.Get("Content-Encoding") == "" && packed.Compressible(h.Get("Content-Type"))
+	compresses := isPlainText && q.endpoint != nil && resp.StatusCode == http.StatusOK && !rfc9111.NoTransform(h)
+	if compresses {
+		body = packed.Compress(body)
+	}
+
+	long := httpcache.NewLong(&cancelOnClose{body, cancel}, cancel)
+	long.Gzip = o.isGzip || compresses
+	if o.length > httpcache.MaxBody {
+		long.Content = o.length
+	}
+	return long
+}
+
 // download is the body of a response that is still arriving. Without a Stream, Entry has the body for a range.
 type download struct {
 	httpcache.Result
+	stream  streamReader
+	content io.Reader // of stream
+}
+
+func newDownload(ctx context.Context, res httpcache.Result) *download {
+	d := &download{Result: res, stream: streamReader{ctx: ctx, reader: res.Reader}}
+
+	d.content = &d.stream
+	if res.Gzip {
+		d.content, _ = respond.Decode("gzip", io.NopCloser(&d.stream))
+	}
+	return d
+}
+
+func (d *download) Read(p []byte) (int, error) { return d.content.Read(p) }
+
+func (d *download) Close() error {
+	d.Result.Close()
+	return nil
+}
+
+// streamReader reads the bytes of a download as they have arrived.
+type streamReader struct {
 	ctx    context.Context
+	reader *fanout.Reader
 	unread []byte
 }
 
-func (d *download) Read(p []byte) (n int, err error) {
+func (d *streamReader) Read(p []byte) (n int, err error) {
 	if len(d.unread) == 0 {
-		d.unread, err = d.Reader.Next(d.ctx, true)
+		d.unread, err = d.reader.Next(d.ctx, true)
 	}
 
 	n = copy(p, d.unread)
 	d.unread = d.unread[n:]
 	return n, err
-}
-
-func (d *download) Close() error {
-	d.Result.Close()
-	return nil
 }

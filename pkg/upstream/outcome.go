@@ -39,6 +39,8 @@ type outcome struct {
 	resp    *http.Response
 	body    []byte             // of a buffered job, unless it is too long
 	decoder *httpcache.Decoder // has read body, or is nil
+	length  int64              // of the content, or -1
+	isGzip  bool               // the long body of resp is the gzip of what its header describes
 	verdict verdict.Verdict
 	err     error
 	// again means that the job needs another turn, although it has not failed.

@@ -41,10 +41,10 @@ func (t *Transport) reply(r *http.Request, q *call, res httpcache.Result) *http.
 		Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
 		Header: h, Request: r, ContentLength: int64(body.Len()), Body: &httpcache.Buffered{Body: body}}
 	if res.Reader != nil {
-		resp.Body = &download{ctx: r.Context(), Result: res}
+		resp.Body = newDownload(r.Context(), res)
 	}
 	if res.Stream != nil {
-		resp.ContentLength = res.Stream.Length
+		resp.ContentLength = res.Stream.Content
 	}
 	if resp.ContentLength >= 0 {
 		h.Set("Content-Length", strconv.FormatInt(resp.ContentLength, 10))

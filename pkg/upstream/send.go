@@ -89,20 +89,22 @@ func newSender(c Config) *sender {
 
 // job is a request on its way to the API, through all its attempts.
 type job struct {
-	request  *http.Request // its path lacks the prefix
-	body     []byte
-	oneShot  bool   // the body is too long to keep
-	endpoint string // its ID in the catalogue, or ""
-	format   string // that the response must have, or "" if unknown
-	buffered bool   // the response's body is read as part of the attempt
-	attempts int    // at most
-	kind     monitor.Kind
-	urgent   bool
-	witness  bool            // it tests the database, so a failure of that is its result
-	renewal  bool            // the client can get a stored response
-	interest *queue.Interest // nil if the job ends with its context
-	arrival  time.Time
-	queued   time.Duration // the time that it has spent in the queue
+	request   *http.Request // its path lacks the prefix
+	body      []byte
+	oneShot   bool   // the body is too long to keep
+	endpoint  string // its ID in the catalogue, or ""
+	format    string // that the response must have, or "" if unknown
+	buffered  bool   // the response's body is read as part of the attempt
+	stores    bool   // the response goes to the cache
+	asksPlain bool   // the server's gzip may be the file's own compression
+	attempts  int    // at most
+	kind      monitor.Kind
+	urgent    bool
+	witness   bool            // it tests the database, so a failure of that is its result
+	renewal   bool            // the client can get a stored response
+	interest  *queue.Interest // nil if the job ends with its context
+	arrival   time.Time
+	queued    time.Duration // the time that it has spent in the queue
 
 	site *site // where a redirect has sent this job alone
 	hops int
@@ -151,7 +153,8 @@ func (s *sender) limit(ctx context.Context, timeout time.Duration) (_ context.Co
 func (s *sender) newJob(q *call, r *http.Request, f *fetching) (*job, error) {
 	revalidates := q.endpoint != nil && !q.NoFallback && r.Header.Get("If-None-Match") != ""
 	j := &job{request: r, body: q.Body, attempts: 1, arrival: time.Now(), buffered: q.Key != "" || q.endpoint != nil,
-		interest: &f.interest, renewal: revalidates || f.background || (q.part != nil && q.part.renewal)}
+		stores: q.Key != "", interest: &f.interest,
+		renewal: revalidates || f.background || (q.part != nil && q.part.renewal)}
 
 	switch {
 	case r.Method != http.MethodGet:

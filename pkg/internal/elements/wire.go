@@ -78,9 +78,17 @@ func put[T string | []byte](b []byte, s T) []byte {
 // minCompressed is the length from which compression can save round trips between continents.
 const minCompressed = 4 << 10
 
-// Respond sends the results. If it compresses them, [Field] in the response is their original length.
+// Respond sends the results.
 func (e *Encoder) Respond(w http.ResponseWriter) {
-	h, body := w.Header(), e.Bytes
+	body := e.Body(w.Header())
+	w.WriteHeader(http.StatusOK)
+	w.Write(body)
+}
+
+// Body returns the results as they are sent, and describes them in h. If it compresses them, [Field] is their original
+// length.
+func (e *Encoder) Body(h http.Header) []byte {
+	body := e.Bytes
 	if len(body) >= minCompressed {
 		if frame, ok := store.NewBody(body).Zstd(); ok {
 			h.Set(Field, strconv.Itoa(len(body)))
@@ -88,11 +96,11 @@ func (e *Encoder) Respond(w http.ResponseWriter) {
 			body = frame
 		}
 	}
+
 	h.Set("Cache-Control", "no-store")
 	h.Set("Content-Type", MediaType)
 	h.Set("Content-Length", strconv.Itoa(len(body)))
-	w.WriteHeader(http.StatusOK)
-	w.Write(body)
+	return body
 }
 
 // Content returns the decompressed body of a response from Respond, and its stated length or -1.

@@ -34,8 +34,9 @@ var (
 // Body is a body that is still being downloaded. One goroutine writes it with Space and Grow. Any number of readers
 // read it, each at its own speed.
 type Body struct {
-	Length int64 // Content-Length, or -1
-	limit  int64 // a longer body is windowed
+	Length  int64 // of the bytes, or -1; unknown if they are compressed
+	Content int64 // the length of the content, or -1
+	limit   int64 // a body with a longer content is windowed
 
 	mu       sync.Mutex     // guards the fields below
 	budget   *budget.Budget // nil means unlimited
@@ -46,6 +47,7 @@ type Body struct {
 	free     [][]byte       // window chunks for reuse
 	start    int64          // offset of the first chunk; zero unless windowed
 	end      int64
+	unpacked int64 // the content so far, if the body is compressed
 	state    error // nil while growing, io.EOF when complete, or the error
 	done     bool  // the writer has called Release
 	windowed bool  // chunks are dropped once read
@@ -56,23 +58,38 @@ type Body struct {
 	file    *store.BodyWriter // has the first filed bytes; nil if there is none, or it is closed
 	filed   int64
 	filing  bool   // the file has all bytes so far, and there are no chunks
+	unit    int64  // the download ends only at a multiple of it, unless it is zero
+	least   int64  // that multiple, since the last reader has left
 	kept    bool   // the file is completed without readers
 	hurried bool   // the file has failed, and its readers have had their time to catch up
 	scratch []byte // for Space while filing
 
 	within  func(time.Duration) // sets the source's read timeout; nil while the source is not read
-	timeout time.Duration       // applies if Length is known or there is no reader
+	timeout time.Duration       // applies if Content is known or there is no reader
 }
 
 // New returns an empty Body. length is -1 if unknown. limit is at most [MaxBuffered], and a body of up to [SmallBody]
 // bytes is exempt from it.
 func New(length, limit int64) *Body {
 	limit = max(limit, SmallBody)
-	return &Body{Length: length, limit: limit, single: length > limit, windowed: length > limit}
+	return &Body{Length: length, Content: length, limit: limit, single: length > limit, windowed: length > limit}
 }
 
-// NewLong is like [New] for a body that is known to be too long for memory.
-func NewLong(length int64) *Body { return &Body{Length: length, single: true, windowed: true} }
+// NewCompressed is like [New] for a compressed body whose content has the given length.
+func NewCompressed(content, limit int64) *Body {
+	b := New(content, limit)
+	b.Length = -1
+	return b
+}
+
+// NewLong is like [New] for a body whose content is known to be too long for memory.
+func NewLong(content int64, compressed bool) *Body {
+	b := &Body{Length: content, Content: content, single: true, windowed: true}
+	if compressed {
+		b.Length = -1
+	}
+	return b
+}
 
 // Admit reserves memory for the body, or makes it windowed if the budget is exhausted. Set events for an event
 // stream, which is windowed and has one reader.
@@ -158,6 +175,31 @@ func (b *Body) Grow(n int) {
 	b.announceGrowth()
 }
 
+// SetUnpacked notes the length of a compressed body's content so far.
+func (b *Body) SetUnpacked(length int64) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	b.unpacked = length
+	b.windowed = b.windowed || length > b.limit
+}
+
+// Unpacked returns the last argument of SetUnpacked.
+func (b *Body) Unpacked() int64 {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.unpacked
+}
+
+// Weight returns the greatest length that the body or its content is known to have.
+func (b *Body) Weight() int64 {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.weight()
+}
+
+func (b *Body) weight() int64 { return max(b.Content, b.end, b.unpacked) }
+
 // announceGrowth announces new bytes. The caller holds b.mu.
 func (b *Body) announceGrowth() {
 	if b.isWanted() { // a download that nobody awaits gets no more time
@@ -221,11 +263,11 @@ func (b *Body) SetTimeout(bound func(time.Duration), timeout time.Duration) {
 func (b *Body) updateTimeout() {
 	switch {
 	case b.within == nil:
-	case len(b.readers) > 0 && b.Length < 0:
+	case len(b.readers) > 0 && b.Content < 0:
 		b.within(0)
 	case b.filing && !b.isWanted():
 		b.within(linger)
-	case b.windowed && b.taken && len(b.readers) == 0:
+	case b.windowed && b.taken && !b.isWanted():
 		b.within(1)
 	default:
 		b.within(b.timeout)
@@ -239,8 +281,17 @@ func (b *Body) Abandoned() bool {
 	return b.windowed && !b.isWanted()
 }
 
-// isWanted reports whether the body has readers, or is fetched for its file alone. The caller holds b.mu.
-func (b *Body) isWanted() bool { return len(b.readers) > 0 || (b.filing && (b.kept || !b.taken)) }
+// isWanted reports whether the body has readers, or is fetched for the store alone. The caller holds b.mu.
+func (b *Body) isWanted() bool {
+	return len(b.readers) > 0 || b.end < b.least || (b.filing && (b.kept || !b.taken))
+}
+
+// EndAtMultiplesOf makes a download whose readers have left go on to the next multiple of unit.
+func (b *Body) EndAtMultiplesOf(unit int64) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.unit = unit
+}
 
 // notify wakes all waiters. The caller holds b.mu.
 func (b *Body) notify() {
@@ -292,7 +343,7 @@ func (b *Body) UnstoredReason() string {
 	case b.filing:
 	case b.refused:
 		return "memory"
-	case b.Length > b.limit || b.end > b.limit:
+	case b.weight() > b.limit:
 		return "length"
 	}
 	return ""

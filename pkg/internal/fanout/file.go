@@ -26,7 +26,7 @@ func (b *Body) NeedsFile() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
-	long := b.limit == 0 || max(b.Length, b.end) > SmallBody
+	long := b.limit == 0 || b.weight() > SmallBody
 	affordable := b.budget == nil || b.cost >= fileMemory || b.budget.Has(fileMemory)
 	return long && affordable && b.windowed && b.file == nil && b.start == 0
 }
@@ -102,8 +102,16 @@ func (b *Body) Filed() bool {
 	return b.filing
 }
 
-// FinishFile returns a complete body that is in a file, for the store. The writer calls it before Release.
-func (b *Body) FinishFile() (store.Body, error) { return b.file.Finish() }
+// File returns the file that has all bytes so far, or nil. Only the writer may use it, and only before Release.
+func (b *Body) File() *store.BodyWriter {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	if !b.filing {
+		return nil
+	}
+	return b.file
+}
 
 // closeFile closes the file, if there is one. The caller holds b.mu.
 func (b *Body) closeFile() {

@@ -139,6 +139,10 @@ func (r *Reader) Close() {
 	for i := range b.readers {
 		if b.readers[i] == r {
 			b.readers = append(b.readers[:i], b.readers[i+1:]...)
+			if b.unit > 0 && len(b.readers) == 0 {
+				b.least = (b.end + b.unit - 1) / b.unit * b.unit
+			}
+
 			b.updateTimeout()
 			b.release()
 			break

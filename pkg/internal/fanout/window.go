@@ -13,7 +13,7 @@ const WindowChunk = 16 << 10
 func (b *Body) MustWait() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.windowed && !b.fileHasRoom()
+	return b.windowed && !b.fileHasRoom() && b.end >= b.least
 }
 
 // fileHasRoom reports whether the body goes to a file and may grow. The caller holds b.mu.
@@ -26,7 +26,7 @@ func (b *Body) WaitForRoom(ctx context.Context) bool {
 		slowest, unread := b.slowest(), len(b.readers) == 0
 		b.drop(slowest)
 
-		if b.fileHasRoom() || (!unread && b.end-slowest <= WindowChunk) {
+		if b.fileHasRoom() || b.end < b.least || (!unread && b.end-slowest <= WindowChunk) {
 			b.mu.Unlock()
 			return true
 		}
@@ -101,7 +101,7 @@ func (r *Reader) Shared() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
-	return len(b.readers) > 1 && !b.filing && (b.windowed || b.Length < 0)
+	return len(b.readers) > 1 && !b.filing && (b.windowed || b.Content < 0)
 }
 
 // InTheWay reports whether the reader harms others while it does not read. Either a faster reader waits for it, or it

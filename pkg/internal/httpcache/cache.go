@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/fanout"
+	"mirrornet/pkg/internal/parts"
 	"mirrornet/pkg/internal/ttlmap"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/store"
@@ -73,7 +74,8 @@ type Cache struct {
 	unshared  ttlmap.Map[struct{}] // keys whose last response could not be shared
 	long      ttlmap.Map[struct{}] // keys whose last body was too long for memory
 	downloads sync.Map             // the *Response that is being written to a file, by the key of a flight without a route
-	renewing  sync.Map             // keys with a renewal in progress
+	parts     parts.Downloads
+	renewing  sync.Map // keys with a renewal in progress
 }
 
 // New returns a Cache.
@@ -143,8 +145,8 @@ func (c *Cache) LookUpAgain(ctx context.Context, p *Request, missed Lookup) *Res
 
 // MustPass reports whether a request that has missed must be forwarded by the caller. Its response would be incomplete,
 // or too long for the caller to wait for.
-func (c *Cache) MustPass(p *Request, s Lookup) bool {
-	if p.Method == http.MethodHead || p.needsPartial(s) {
+func (c *Cache) MustPass(ctx context.Context, p *Request, s Lookup) bool {
+	if p.Method == http.MethodHead || p.needsPartial(s) || c.continuesParts(ctx, p, s) {
 		return true
 	}
 	if !p.NeedsFullBody || s.Found() {
@@ -180,7 +182,7 @@ func (c *Cache) Renewing(key string) bool {
 func (c *Cache) Invalidate(ctx context.Context, key string) {
 	cfg := c.Settings()
 	c.storage.invalidations.add(key, cfg.Now()) // first, so that a running fetch cannot store its response afterwards
-	cfg.Store.Delete(ctx, key)
+	c.storage.delete(ctx, key)
 }
 
 // fits reports whether body is short enough to store.

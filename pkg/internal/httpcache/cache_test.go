@@ -144,7 +144,7 @@ func TestARangeThatMissesIsPassedOn(t *testing.T) {
 	r := &httpcache.Request{Method: "GET", Strict: true, ClientHeader: http.Header{"Range": {"bytes=0-1"}}}
 	cache.SetKey(r, "key")
 
-	if !cache.MustPass(r, cache.LookUp(t.Context(), r)) {
+	if !cache.MustPass(t.Context(), r, cache.LookUp(t.Context(), r)) {
 		t.Error("the request would start a flight")
 	}
 }

@@ -27,18 +27,16 @@ func NewDecoder(coding string, body io.ReadCloser) (d *Decoder, ok bool) {
 func (d *Decoder) Read(p []byte) (int, error) {
 	n, err := d.ReadCloser.Read(p)
 	d.length, d.ended = d.length+n, err == io.EOF
-
-	if d.length > store.MaxBody {
-		d.forget()
-	}
 	return n, err
 }
 
-// forget drops the compressed bytes of a body that will not be stored from memory. d may be nil.
-func (d *Decoder) forget() {
-	if d != nil {
-		d.source.kept = nil
-	}
+// CanRewind reports whether d has all compressed bytes that it has read. d may be nil.
+func (d *Decoder) CanRewind() bool { return d != nil && d.source.kept != nil }
+
+// Rewind ends the decoding. It returns the compressed bytes that d has read, and the reader of the others.
+func (d *Decoder) Rewind() (start []byte, rest io.ReadCloser) {
+	start, d.source.kept = d.source.kept.Bytes(), nil
+	return start, d.source.ReadCloser
 }
 
 // Body returns the body for the complete content. It has the source's gzip if d has read all of it. d may be nil.
@@ -48,7 +46,7 @@ func (d *Decoder) Body(content []byte) store.Body {
 	}
 
 	coded := d.source.kept.Bytes()
-	d.forget()
+	d.source.kept = nil
 	return store.NewGzipBody(content, coded)
 }
 

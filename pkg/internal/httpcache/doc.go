@@ -11,8 +11,10 @@
 //	[Cache.Ask]     sends the request with validators (load.go), and decides what may be stored or shared (storable.go)
 //	[Cache.Read]    reads a short body, or the start of a long one; the flight reads the rest (download.go)
 //
+// encoding.go decides which responses stay gzip, and gzip.go checks them.
 // long.go moves a body that has no room in memory to a file of the disk tier.
-// partial.go and recorder.go store responses to requests that the caller forwards itself.
+// parts.go serves ranges of a file from aligned parts on disk.
+// partial.go and recorder.go store responses to other requests that the caller forwards itself.
 // elements.go reads and stores the elements of a batch.
 //
 // # Decisions

@@ -26,39 +26,72 @@ type download struct {
 	resumes   int
 	triedFile bool
 	late      chan readResult // the pending read after readWithin timed out, or nil
+	gzip      *gzipDownload   // nil unless the body is gzip
+	parts     *partKeeper     // may be nil
 }
 
 type readResult struct {
-	n   int
-	err error
+	bytes []byte
+	err   error
 }
 
 // read returns the result of the pending read, or reads from the source.
-func (in *download) read(p func() []byte) (int, error) {
+func (in *download) read(b *fanout.Body) readResult {
 	if in.late == nil {
-		return in.Response.Body.Read(p())
+		return readFrom(in.Response.Body, in.space(b))
 	}
+
 	got := <-in.late
 	in.late = nil
-	return got.n, got.err
+	return got
+}
+
+// space returns the buffer for the next read.
+func (in *download) space(b *fanout.Body) []byte {
+	if in.gzip != nil {
+		return in.gzip.received
+	}
+	return b.Space()
+}
+
+func readFrom(body io.Reader, p []byte) readResult {
+	n, err := body.Read(p)
+	return readResult{p[:n], err}
 }
 
 // readWithin reads with a timeout. If ok is false, the read is still pending and the next call to read returns its
 // result.
-func (in *download) readWithin(p []byte, wait time.Duration) (n int, err error, ok bool) {
+func (in *download) readWithin(p []byte, wait time.Duration) (_ readResult, ok bool) {
 	body, late := in.Response.Body, make(chan readResult, 1)
-	go func() {
-		n, err := body.Read(p)
-		late <- readResult{n, err}
-	}()
+	go func() { late <- readFrom(body, p) }()
+
 	timer := time.NewTimer(max(0, wait))
 	defer timer.Stop()
+
 	select {
 	case got := <-late:
-		return got.n, got.err, true
+		return got, true
 	case <-timer.C:
 		in.late = late
-		return 0, nil, false
+		return readResult{}, false
+	}
+}
+
+// publish adds the result of a read to b. It returns the read's error, which is io.EOF at the end, or errCorrupt.
+func (in *download) publish(b *fanout.Body, got readResult) error {
+	if in.gzip != nil {
+		return in.gzip.publish(b, got)
+	}
+
+	b.Grow(len(got.bytes))
+	return got.err
+}
+
+// end closes the download for good.
+func (in *download) end() {
+	in.close()
+	if in.gzip != nil {
+		in.gzip.Close()
 	}
 }
 
@@ -76,16 +109,23 @@ func (in *download) trailer() http.Header {
 }
 
 // prepareDownload completes a streamed response before it is published.
-func (c *Cache) prepareDownload(p *Request, f *Response) {
+func (c *Cache) prepareDownload(p *Request, f *Response, stored Lookup) {
 	b := f.Stream
 	c.moveToFile(p, f)
 	c.noteLength(p, b)
 
+	if !stored.Found() { // a renewal that fails leaves the old copy
+		f.in.parts = c.newPartKeeper(p, f)
+	}
 	if f.storable && b.Exclusive() && !IsEventStream(f.Entry.Header) {
 		f.storable, f.shared, f.Detail = false, false, tooLong
 	}
-	f.Stored = f.storable && b.Length >= 0 && !b.Windowed() && c.storage.mayStore(p, f)
-	f.request, f.sources = p, f.in.sources
+	f.Stored = f.storable && b.Content >= 0 && !b.Windowed() && c.storage.mayStore(p, f)
+
+	f.request, f.sources, f.sent = p, f.in.sources, f.in.req.Header.Clone()
+	for _, name := range ConditionalHeaders {
+		f.sent.Del(name)
+	}
 }
 
 // downloadRest fetches the rest of the body while clients read it, then stores it. A body in memory is completed even
@@ -94,9 +134,16 @@ func (c *Cache) downloadRest(ctx context.Context, p *Request, f *Response) {
 	cfg, b, in := c.Settings(), f.Stream, f.in
 	why := fanout.ErrTruncated
 
+	in.parts.begin(ctx)
+
 	defer b.Release()
 	defer func() {
-		in.close()
+		if why != io.EOF {
+			in.parts.rescue(ctx, b)
+		}
+	}()
+	defer func() {
+		in.end()
 		if v := recover(); v != nil { // readers must not wait forever
 			cfg.Logger.Error("panic while fetching", "target", p.Target, "panic", fmt.Sprint(v), "stack", string(debug.Stack()))
 			why = fanout.ErrTruncated
@@ -109,9 +156,10 @@ func (c *Cache) downloadRest(ctx context.Context, p *Request, f *Response) {
 
 	b.SetTimeout(in.Within, cfg.BodyTimeout)
 	for noted := b.Exclusive(); ; {
-		n, err := in.read(b.Space)
-		b.Grow(n)
+		got := in.read(b)
+		err := in.publish(b, got)
 		c.moveToFile(p, f)
+		in.parts.add(got.bytes)
 
 		if err == io.EOF {
 			break
@@ -120,18 +168,17 @@ func (c *Cache) downloadRest(ctx context.Context, p *Request, f *Response) {
 			why = fanout.ErrAbandoned
 			return
 		}
-		if err != nil && (ctx.Err() != nil || !c.loader.resume(ctx, f, err)) {
+		if err != nil && (ctx.Err() != nil || !c.resume(ctx, f, err)) {
 			return
 		}
 
-		if b.Size() > fanout.SmallBody {
+		if max(b.Size(), b.Unpacked()) > fanout.SmallBody {
 			spill.Yield()
 		}
 		if !b.MustWait() {
 			continue
 		}
 
-		f.decoder.forget()
 		noted = noted || c.noteLength(p, b)
 
 		b.SetTimeout(nil, 0)
@@ -146,28 +193,28 @@ func (c *Cache) downloadRest(ctx context.Context, p *Request, f *Response) {
 
 	switch {
 	case b.Filed():
-		if body, err := b.FinishFile(); err == nil {
+		if body, err := in.bodyIn(b.File()); err == nil {
 			c.keep(ctx, p, f, body)
 		}
 	case !b.Windowed():
 		b.Finish(io.EOF) // before compressing, which is slow
 		var body store.Body
 		if f.storable && c.storage.isCurrent(p) {
-			body = f.decoder.Body(b.Bytes()).Packed(f.Entry.Header)
+			body, _ = in.bodyOf(b.Bytes()) // publish has checked it
 		}
-		c.keep(ctx, p, f, body)
+		c.keep(ctx, p, f, body.Packed(f.Entry.Header))
 	}
 }
 
 // resume continues a truncated body from any source that has the same strong ETag. It reports whether it succeeded.
-func (l *loader) resume(ctx context.Context, f *Response, why error) bool {
-	cfg := l.Settings()
+func (c *Cache) resume(ctx context.Context, f *Response, why error) bool {
+	cfg := c.Settings()
 	b, in := f.Stream, f.in
 	b.SetTimeout(nil, 0)
 	in.close()
-	l.Report(fetch.Attempt{Source: in.Source, Err: why})
+	c.Report(fetch.Attempt{Source: in.Source, Err: why})
 	etag := f.Entry.Header.Get("ETag")
-	if l.Resumer == nil || !isStrong(etag) || in.resumes == maxResumes {
+	if c.Resumer == nil || !isStrong(etag) || why == errCorrupt || in.resumes == maxResumes {
 		cfg.Metrics.Broken("cut")
 		return false
 	}
@@ -178,7 +225,14 @@ func (l *loader) resume(ctx context.Context, f *Response, why error) bool {
 	in.req.Total = cfg.Timeout
 	// Try the later sources first.
 	next := append(slices.Clone(sourcesAfter(in.sources, in.Source)), in.sources...)
-	a, err := l.Resumer.Resume(ctx, next, in.req, b.Size(), etag, b.Length)
+
+	var a *fetch.Answer
+	var err error
+	if f.Gzip {
+		a, err = c.resumeGzip(ctx, f, next)
+	} else {
+		a, err = c.Resumer.Resume(ctx, next, in.req, b.Size(), etag, b.Length)
+	}
 	if err != nil {
 		cfg.Metrics.Broken("cut")
 		return false

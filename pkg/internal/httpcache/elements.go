@@ -28,7 +28,7 @@ func (b InBatch) subject(dataset string) purge.Subject {
 
 // Peek returns the stored response, fresh or stale, or nil. It never fetches.
 func (c *Cache) Peek(ctx context.Context, p *Request) *Response {
-	s := c.storage.lookUp(ctx, p)
+	s := c.storage.lookUpAmong(ctx, p, p.Method != http.MethodGet) // an element is never long
 	p.writes = s.writes
 
 	if s.Found() {
@@ -102,7 +102,7 @@ func (ad *Adopter) judge(p *Request, header http.Header, body []byte) *Response 
 
 	a := *ad.outer
 	a.Response = &http.Response{StatusCode: ad.status, Header: header, Body: &Buffered{Body: store.NewBody(body)}}
-	f := ad.cache.loader.admitted(p, Lookup{}, &a)
+	f := ad.cache.loader.admitted(p, Lookup{}, &a, false)
 
 	if f == nil || !f.storable {
 		return f

@@ -10,12 +10,16 @@ import (
 	"time"
 
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/packed"
+	"mirrornet/pkg/respond"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )
 
-// The cache requests compressed responses regardless of the client's Accept-Encoding. It stores one copy, with
-// the headers of the decoded content. Clients with different encodings therefore share one fetch.
+// The cache asks for gzip whatever the client accepts, so that all clients share one fetch. It keeps a body as that
+// gzip, with the header of the content, and unpacks it for a client that needs it. That is right only if the source
+// would have sent such a client the content. Where the response leaves that open, the cache asks again as such a client,
+// and keeps the bytes that it gets as they are.
 
 // verbatimFor is how long compression stays off after a source sends a compressed response with no-transform. Such a
 // response may not be decoded (RFC 9110 §7.7), and not every client can read it.
@@ -26,68 +30,105 @@ type verbatim struct{ until atomic.Int64 }
 
 func (v *verbatim) holds(now time.Time) bool { return now.UnixNano() < v.until.Load() }
 
-// AcceptEncoding returns the Accept-Encoding to send for target, or "". Archives are requested without one,
-// because some
-// servers label the file's own compression as a content coding.
-func (c *Cache) AcceptEncoding(target string) string {
-	if c.loader.verbatim.holds(c.Settings().Now()) {
-		return ""
-	}
-	name, _, _ := strings.Cut(target, "?")
-	switch strings.ToLower(path.Ext(name)) {
-	case ".gz", ".tgz", ".bgz", ".svgz", ".zst", ".br", ".bz2", ".xz", ".zip", ".7z":
+// AcceptEncoding returns the Accept-Encoding to send for p, or "".
+func (c *Cache) AcceptEncoding(p *Request) string {
+	if c.loader.verbatim.holds(c.Settings().Now()) || (p.Endpoint == nil && NamesArchive(p.Target)) {
 		return ""
 	}
 	return "gzip, zstd;q=0.5" // gzip is stored as it arrives
 }
 
-// withoutTransform reports whether resp is compressed and has no-transform. If so, it returns the header for
-// an uncompressed
-// retry.
-func (l *loader) withoutTransform(asked http.Header, resp *http.Response) (http.Header, bool) {
-	if asked.Get("Accept-Encoding") == "" || resp.Header.Get("Content-Encoding") == "" ||
-		!rfc9111.NoTransform(resp.Header) {
-		return asked, false
-	}
-	l.verbatim.until.Store(l.Settings().Now().Add(verbatimFor).UnixNano())
-	asked = asked.Clone()
-	asked.Del("Accept-Encoding")
-	return asked, true
+// NamesArchive reports whether a target names a compressed file, or the index of one. Some servers label such a file's
+// own compression as a content coding, so it is better asked for without Accept-Encoding.
+func NamesArchive(target string) bool {
+	file, _, _ := strings.Cut(target, "?")
+	extensions := strings.Split(strings.ToLower(path.Base(file)), ".")[1:]
+
+	return slices.ContainsFunc(extensions, func(extension string) bool {
+		switch extension {
+		case "gz", "tgz", "bgz", "svgz", "zst", "br", "bz2", "xz", "zip", "7z":
+			return true
+		}
+		return false
+	})
 }
 
-// decode decompresses a response and removes the headers that describe the compressed bytes. It returns nil if it
-// leaves the body as it is.
-func (p *Request) decode(a *fetch.Answer) (d *Decoder) {
-	if !p.ByVary {
-		return nil
-	}
-
-	h := a.Response.Header
-	coding := h.Get("Content-Encoding")
-	if coding != "" && a.Response.StatusCode != http.StatusNotModified {
-		if p.Header.Get("Accept-Encoding") == "" || isArchive(h.Get("Content-Type")) || rfc9111.NoTransform(h) {
-			return nil
-		}
-
-		known := a.Through(func(body io.ReadCloser) (_ io.ReadCloser, ok bool) {
-			d, ok = NewDecoder(coding, body)
-			return d, ok
-		})
-		if !known {
-			return nil
-		}
-
-		a.Response.Uncompressed = true
-		h.Del("Content-Encoding")
-		h.Del("Content-Length")
-		dropDigests(h)
-		if tag := h.Get("Etag"); tag != "" {
-			h.Set("Etag", withoutSuffix(tag))
+// IsNegotiated reports whether a response shows that its coding depends on the request. Otherwise that may be the
+// file's own compression. A file has a known length, unless it comes through another edge.
+func IsNegotiated(resp *http.Response, fromEdge bool) bool {
+	for _, archive := range [...]string{"gzip", "zstd", "compress"} {
+		if strings.Contains(strings.ToLower(resp.Header.Get("Content-Type")), archive) {
+			return false
 		}
 	}
 
-	dropEncodingFromVary(h) // sources always get the same Accept-Encoding
-	return d
+	tag := resp.Header.Get("Etag")
+	return variesByEncoding(resp.Header) || withoutSuffix(tag) != tag || (resp.ContentLength < 0 && !fromEdge)
+}
+
+// mustAskPlain reports whether a response is compressed, and may not be unpacked for other clients.
+func (l *loader) mustAskPlain(p *Request, sent http.Header, a *fetch.Answer) bool {
+	if !isCodedOnRequest(sent, a.Response) {
+		return false
+	}
+
+	if rfc9111.NoTransform(a.Response.Header) {
+		l.verbatim.until.Store(l.Settings().Now().Add(verbatimFor).UnixNano())
+		return true
+	}
+
+	_, decodable := respond.Decode(a.Response.Header.Get("Content-Encoding"), nil)
+	return !decodable || (p.Endpoint == nil && !IsNegotiated(a.Response, a.Source.Kind.Edge()))
+}
+
+func isCodedOnRequest(sent http.Header, resp *http.Response) bool {
+	return sent.Get("Accept-Encoding") != "" && resp.Header.Get("Content-Encoding") != "" &&
+		resp.StatusCode != http.StatusNotModified
+}
+
+// describeContent gives a response that was compressed on request the header of its content. It reports whether the
+// body remains gzip. Any other coding is decoded from here on. So is gzip of an error, or of an event stream, which
+// must be able to end at any time.
+func describeContent(sent http.Header, a *fetch.Answer) (isGzip bool) {
+	resp := a.Response
+	if !isCodedOnRequest(sent, resp) {
+		return false
+	}
+
+	isGzip = packed.IsGzip(resp.Header.Get("Content-Encoding")) && resp.StatusCode == http.StatusOK &&
+		!IsEventStream(resp.Header)
+	if isGzip {
+		dropCoding(resp)
+	} else {
+		Unpack(a)
+	}
+	return isGzip
+}
+
+// Unpack replaces a compressed response by its content, unless the coding is unknown.
+func Unpack(a *fetch.Answer) {
+	resp := a.Response
+	coding := resp.Header.Get("Content-Encoding")
+
+	known := a.Through(func(body io.ReadCloser) (io.ReadCloser, bool) { return respond.Decode(coding, body) })
+	if known {
+		dropCoding(resp)
+		resp.Header.Del(packed.LengthField)
+	}
+}
+
+// dropCoding removes the headers that describe the compressed bytes.
+func dropCoding(resp *http.Response) {
+	resp.Uncompressed = true
+
+	h := resp.Header
+	h.Del("Content-Encoding")
+	h.Del("Content-Length")
+	dropDigests(h)
+
+	if tag := h.Get("Etag"); tag != "" {
+		h.Set("Etag", withoutSuffix(tag))
+	}
 }
 
 // DigestFields describe the bytes of a body. They are wrong after a change of its coding.
@@ -97,16 +138,6 @@ func dropDigests(h http.Header) {
 	for _, name := range DigestFields {
 		h.Del(name)
 	}
-}
-
-// isArchive reports whether the media type is that of a compressed file.
-func isArchive(contentType string) bool {
-	for _, part := range [...]string{"gzip", "compress", "-tar", "gtar", "zip", "zstd"} {
-		if strings.Contains(strings.ToLower(contentType), part) {
-			return true
-		}
-	}
-	return false
 }
 
 // withoutSuffix returns the ETag of the uncompressed form. Apache and mirrornet tag the compressed form of "abc" as
@@ -129,17 +160,35 @@ func alignETag(stored *store.Response, h http.Header) {
 	}
 }
 
-// dropEncodingFromVary removes Accept-Encoding from Vary. The stored body is decoded, and the encoding is
-// chosen per client.
-func dropEncodingFromVary(h http.Header) {
-	fields, any := rfc9111.VaryFields(h)
-	if any || !slices.Contains(fields, "Accept-Encoding") {
+func variesByEncoding(h http.Header) bool {
+	fields, _ := rfc9111.VaryFields(h)
+	return slices.Contains(fields, "Accept-Encoding")
+}
+
+// selectingFields returns the request headers that select a response among the stored ones. Accept-Encoding is none of
+// them, because one stored body serves all codings.
+func selectingFields(response http.Header) []string {
+	fields, _ := rfc9111.VaryFields(response)
+	return slices.DeleteFunc(fields, func(name string) bool { return name == "Accept-Encoding" })
+}
+
+// noteCoding leaves Accept-Encoding in Vary only if the source compresses a type that is not text. Package respond then
+// compresses it too.
+func noteCoding(h http.Header, sourceCompresses bool) {
+	wanted := sourceCompresses && !packed.Compressible(h.Get("Content-Type"))
+
+	fields, star := rfc9111.VaryFields(h)
+	if star || slices.Contains(fields, "Accept-Encoding") == wanted {
 		return
 	}
-	fields = slices.DeleteFunc(fields, func(name string) bool { return name == "Accept-Encoding" })
-	if len(fields) == 0 {
-		h.Del("Vary")
-		return
+
+	fields = selectingFields(h)
+	if wanted {
+		fields = append(fields, "Accept-Encoding")
 	}
-	h.Set("Vary", strings.Join(fields, ", "))
+
+	h.Del("Vary")
+	if len(fields) > 0 {
+		h.Set("Vary", strings.Join(fields, ", "))
+	}
 }

@@ -168,14 +168,9 @@ func (c *Cache) run(flight Flight) func(context.Context, func(*Response)) (*Resp
 		if err != nil {
 			return nil, err
 		}
-		f.leader, f.since = tracing.FromContext(ctx), p.Since.Stamp()
+		f.leader, f.since, f.outdated = tracing.FromContext(ctx), p.Since.Stamp(), s.longKey()
 		if f.in != nil {
-			c.prepareDownload(p, f)
-		}
-
-		replacesFile := s.Found() && s.response.Body.Source() != nil && f.storable && !f.hasFile()
-		if replacesFile && p.fileKey != "" {
-			cfg.Store.Delete(ctx, s.response.Key)
+			c.prepareDownload(p, f, s)
 		}
 
 		// A file is shared in any case, if need be after a validation.
@@ -216,6 +211,6 @@ func (c *Cache) keep(ctx context.Context, p *Request, f *Response, body store.Bo
 			c.storage.writes.add(p.fetchKey(), time.Time{})
 		}
 	case f.Replaces:
-		c.Settings().Store.Delete(ctx, p.Key)
+		c.storage.delete(ctx, p.Key)
 	}
 }

@@ -2,6 +2,7 @@ package httpcache_test
 
 import (
 	"compress/gzip"
+	"fmt"
 	"io"
 	"strings"
 	"testing"
@@ -25,42 +26,62 @@ func TestHeadersOfADecodedResponse(t *testing.T) {
 	coded := gzipped("body")
 
 	for lines, want := range map[string]string{
-		digests + "|Content-Length: 27": "",
-		`Etag: "1-gzip"`:                `Etag: "1"`,
-		`Etag: W/"1-zstd"`:              `Etag: W/"1"`,
-		"Vary: accept-encoding":         "",
-		"Vary: B, Accept-Encoding, A":   "Vary: A, B",
+		digests + "|Content-Length: 27|Vary: Accept-Encoding": "",
+		`Etag: "1-gzip"`:              `Etag: "1"`,
+		`Etag: W/"1-zstd"`:            `Etag: W/"1"`,
+		"Vary: accept-encoding":       "",
+		"Vary: B, Accept-Encoding, A": "Vary: A, B",
 	} {
 		withRig(t, func(r *rig) {
-			p, resp := r.request(""), reply(200, minute+"|Content-Encoding: gzip|"+lines, coded)
+			p, resp := r.request(""), reply(200, minute+"|Content-Type: text/plain|Content-Encoding: gzip|"+lines, coded)
 			p.Header.Set("Accept-Encoding", "gzip")
 			resp.Trailer = header(digests + "|A: 1")
 
 			res, _ := r.fetch(p, resp)
-			r.expect(lines, res.Entry.Header, header(minute+"|"+want))
+			r.expect(lines, res.Entry.Header, header(minute+"|Content-Type: text/plain|"+want))
 			r.expect("body and trailer", []any{summary(res.Response), res.Trailer}, "[200 body map[A:[1]]]")
 		})
 	}
 }
 
-func TestArchivesAreNotDecoded(t *testing.T) {
+func TestArchivesAreAskedForWithoutACoding(t *testing.T) {
 	withRig(t, func(r *rig) {
-		for extension := range strings.FieldsSeq("gz tgz bgz svgz zst br bz2 xz zip 7z") {
-			r.expect(extension, r.AcceptEncoding("/a."+extension), "")
+		for extension := range strings.FieldsSeq("gz tgz bgz svgz zst br bz2 xz zip 7z vcf.GZ.tbi") {
+			r.expect(extension, r.AcceptEncoding(&httpcache.Request{Target: "/a." + extension}), "")
 		}
-
-		keepsCoding := func(accepted, subtype string) {
-			p := r.request("")
-			p.Header = header(accepted)
-
-			res, _ := r.fetch(p, reply(200, minute+"|Content-Encoding: gzip|Content-Type: application/"+subtype, "coded"))
-			r.expect(subtype, summary(res.Response), "200 coded")
+		for _, target := range []string{"/a.tar", "/a.gz/b", "/gz", "/a?b.gz"} {
+			r.expect(target, r.AcceptEncoding(&httpcache.Request{Target: target}), "gzip, zstd;q=0.5")
 		}
-		for subtype := range strings.FieldsSeq("GZIP x-compress x-tar x-gtar zip zstd") {
-			keepsCoding("Accept-Encoding: gzip", subtype)
-		}
-		keepsCoding("", "json")
 	})
+}
+
+// The cache unpacks a body only if its source would have sent the content to a client without Accept-Encoding.
+func TestCodingThatMayBeTheFilesOwn(t *testing.T) {
+	const negotiated, own = "200 body after 1", "200 as sent after 2"
+
+	for lines, want := range map[string]string{
+		"Content-Type: application/x-tar|Vary: Accept-Encoding":      negotiated,
+		`Content-Type: application/x-tar|Etag: "1-gzip"`:             negotiated,
+		"Content-Type: application/x-tar|Chunked: yes":               negotiated,
+		"Content-Type: application/x-tar":                            own,
+		"Content-Type: text/plain":                                   own,
+		"Content-Type: application/GZIP|Vary: Accept-Encoding":       own,
+		"Content-Type: application/x-compress|Vary: Accept-Encoding": own,
+		"Content-Type: application/zstd|Chunked: yes":                own,
+	} {
+		withRig(t, func(r *rig) {
+			p, first := r.request(""), reply(200, minute+"|Content-Encoding: gzip|"+lines, gzipped("body"))
+			p.Header.Set("Accept-Encoding", "gzip")
+			if first.Header.Get("Chunked") != "" {
+				first.ContentLength = -1
+			}
+
+			res, _ := r.fetch(p, first, reply(200, minute+"|Content-Encoding: gzip", "as sent"))
+			r.expect(lines, fmt.Sprint(summary(res.Response), " after ", len(r.asked)), want)
+			r.expect(lines+": the last request accepts gzip", r.asked[len(r.asked)-1]["Accept-Encoding"] != nil,
+				want == negotiated)
+		})
+	}
 }
 
 func TestValidationOfAWeakenedTag(t *testing.T) {

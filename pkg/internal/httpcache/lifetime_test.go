@@ -10,14 +10,40 @@ import (
 )
 
 func TestExpiredResponseIsKeptForEightDays(t *testing.T) {
-	withRig(t, func(r *rig) {
-		r.fetch(r.request(""), reply(200, tagged, "body"))
+	for name, c := range map[string]struct {
+		lines  string
+		strict bool
+	}{
+		"without a validator": {minute, true},
+		"with a catalogue":    {tagged, false},
+	} {
+		withRig(t, func(r *rig) {
+			p := r.request("")
+			p.Strict = c.strict
+			r.fetch(p, reply(200, c.lines, "body"))
 
-		time.Sleep(time.Minute + 8*24*time.Hour - 1)
-		r.expect("just before", r.stored(""), "stale 200 body")
-		time.Sleep(time.Nanosecond)
-		r.expect("afterwards", r.stored(""), "none")
-	})
+			time.Sleep(time.Minute + 8*24*time.Hour - 1)
+			r.expect(name+", just before", r.stored(""), "stale 200 body")
+			time.Sleep(time.Nanosecond)
+			r.expect(name+", afterwards", r.stored(""), "none")
+		})
+	}
+}
+
+func TestFileWithAValidatorStays(t *testing.T) {
+	for _, validator := range []string{`Etag: "1"`, `Etag: W/"1"`, "Last-Modified: Sat, 25 Jul 1998 11:41:25 GMT"} {
+		withRig(t, func(r *rig) {
+			r.fetch(r.request(""), reply(200, minute+"|"+validator, "body"))
+
+			for range 2 {
+				time.Sleep(3 * 365 * 24 * time.Hour)
+				r.expect(validator+", after years", r.stored(""), "stale 200 body")
+
+				r.fetch(r.request(""), reply(304, minute+"|"+validator, ""))
+				r.expect(validator+", after a 304", r.stored(""), "fresh 200 body")
+			}
+		})
+	}
 }
 
 func TestPrivateResponsePausesCollapsing(t *testing.T) {
@@ -37,7 +63,7 @@ func TestWhenCompressionIsRequested(t *testing.T) {
 
 	withRig(t, func(r *rig) {
 		for target, want := range map[string]string{"/a.BGZ?b=c": "", "/a.zip": "", "/a?b=c.gz": compressed} {
-			r.expect(target, r.AcceptEncoding(target), want)
+			r.expect(target, r.AcceptEncoding(&httpcache.Request{Target: target}), want)
 		}
 
 		p := r.request("")
@@ -47,9 +73,9 @@ func TestWhenCompressionIsRequested(t *testing.T) {
 		r.expect("asked again for", r.asked[1].Get("Accept-Encoding"), "")
 
 		time.Sleep(10*time.Minute - 1)
-		r.expect("within ten minutes", r.AcceptEncoding("/a"), "")
+		r.expect("within ten minutes", r.AcceptEncoding(&httpcache.Request{Target: "/a"}), "")
 		time.Sleep(time.Nanosecond)
-		r.expect("after ten minutes", r.AcceptEncoding("/a"), compressed)
+		r.expect("after ten minutes", r.AcceptEncoding(&httpcache.Request{Target: "/a"}), compressed)
 	})
 }
 

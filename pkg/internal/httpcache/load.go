@@ -62,13 +62,13 @@ func (c *Cache) Ask(ctx context.Context, p *Request, s Lookup, wait time.Duratio
 		}
 
 		got := Fetched{Answer: a, request: p, sent: sent, deadline: deadline}
-		uncompressed, mustNotDecode := l.withoutTransform(header, a.Response)
 		validating, predatesPurge := p.bypassOriginCache(header, s, a, l.Settings().Now())
 		notModified := a.Response.StatusCode == http.StatusNotModified
 
 		switch {
-		case mustNotDecode:
-			header = uncompressed
+		case l.mustAskPlain(p, header, a):
+			header = header.Clone()
+			header.Del("Accept-Encoding")
 		case predatesPurge:
 			header = validating
 		case notModified && s.response == nil:
@@ -76,7 +76,7 @@ func (c *Cache) Ask(ctx context.Context, p *Request, s Lookup, wait time.Duratio
 		case notModified && !validates(a.Response.Header, s.response):
 			s, header = s.WithoutResponse(), p.Header
 		default:
-			got.Response = l.admitted(p, s, a)
+			got.Response = l.admitted(p, s, a, describeContent(header, a))
 			return got, nil
 		}
 		a.Response.Body.Close()
@@ -130,17 +130,25 @@ func validates(h http.Header, stored *store.Response) bool {
 func (l *loader) readStart(p *Request, f *Response, in *download, deadline time.Time) error {
 	in.Within(max(1, time.Until(deadline)))
 	f.Stream.Admit(l.Budget, IsEventStream(in.Response.Header))
+	if f.Gzip {
+		in.gzip = newGzipDownload()
+	}
+
 	complete, err := f.collect(in, p.Endpoint != nil)
-	if err == nil && !complete {
+	fitsRecord := f.Stream.Weight() <= MaxBody
+	if err == nil && !(complete && fitsRecord) {
 		f.in = in
 		return nil
 	}
-	in.close()
+
+	in.end()
 	f.Stream.Release()
-	if complete {
-		f.Entry.Body, f.Stream = f.decoder.Body(f.Stream.Bytes()), nil
-		f.Trailer = in.trailer()
+	if err != nil {
+		return err
 	}
+
+	f.Entry.Body, err = in.bodyOf(f.Stream.Bytes())
+	f.Stream, f.Trailer = nil, in.trailer()
 	return err
 }
 
@@ -148,20 +156,23 @@ func (l *loader) readStart(p *Request, f *Response, in *download, deadline time.
 // pause does not mark the body as incremental.
 func (f *Response) collect(in *download, catalogued bool) (complete bool, err error) {
 	b, began := f.Stream, time.Now()
-	for !b.Windowed() && b.Length <= fanout.SmallBody && b.Size() <= fanout.SmallBody {
-		var n int
-		if b.Length >= 0 {
-			n, err = in.read(b.Space)
+	for !b.Windowed() && b.Weight() <= fanout.SmallBody {
+		var got readResult
+		if in.Response.ContentLength >= 0 {
+			got = in.read(b)
 		} else {
-			wait, ok := bufferTimeout-time.Since(began), false
+			wait, inTime := bufferTimeout-time.Since(began), false
 			if !catalogued {
 				wait = min(wait, streamPause)
 			}
-			if n, err, ok = in.readWithin(b.Space(), wait); !ok {
+
+			got, inTime = in.readWithin(in.space(b), wait)
+			if !inTime {
 				return false, nil
 			}
 		}
-		b.Grow(n)
+
+		err = in.publish(b, got)
 		switch {
 		case err == io.EOF:
 			return true, nil

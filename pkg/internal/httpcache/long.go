@@ -53,7 +53,7 @@ func (c *Cache) moveToFile(p *Request, f *Response) {
 	}
 	f.in.triedFile = true
 
-	if IsEventStream(f.Entry.Header) || b.Size() > c.maxObject() || !c.storage.mayStore(p, f) {
+	if IsEventStream(f.Entry.Header) || b.Weight() > c.maxObject() || !c.storage.mayStore(p, f) {
 		return
 	}
 	if file, err := c.Disk.CreateBody(b.Length, c.maxObject()); err == nil { // the tier counts its failures
@@ -64,7 +64,7 @@ func (c *Cache) moveToFile(p *Request, f *Response) {
 // noteLength remembers for a while that a key's body is too long for memory. Ranges then do not wait for it. If it has
 // no file either, requests do not wait for each other.
 func (c *Cache) noteLength(p *Request, b *fanout.Body) (noted bool) {
-	if max(b.Length, b.Size()) <= c.maxInMemory() {
+	if b.Weight() <= c.maxInMemory() {
 		return false
 	}
 
@@ -121,12 +121,12 @@ func (c *Cache) FromDownload(ctx context.Context, p *Request) (Result, bool) {
 	return res, true
 }
 
-// isWorthAwaiting reports whether a range is worth waiting for. It must be a single one, in a file of known length. The
-// bytes that are missing before it must be fewer than its own, or than MaxBody.
+// isWorthAwaiting reports whether a range is worth waiting for. It must be a single one, in an uncompressed file of known
+// length. The bytes that are missing before it must be fewer than its own, or than MaxBody.
 func (f *Response) isWorthAwaiting(field string) bool {
 	b := f.Stream
 	wanted, ok := rfc9111.ParseRange(http.Header{"Range": {field}})
-	if !ok || b.Length < 0 || !b.Filed() {
+	if !ok || f.Gzip || b.Length < 0 || !b.Filed() {
 		return false
 	}
 
@@ -146,15 +146,27 @@ type Long struct {
 	io.ReadCloser
 	// Transient is as in [Buffered].
 	Transient bool
+	// Gzip means that the body is the gzip of what the header describes.
+	Gzip bool
+	// Content is the length of that content, or -1.
+	Content int64
 
 	timeout *time.Timer
 }
 
 // NewLong returns a Long. cancel must end a pending Read.
 func NewLong(body io.ReadCloser, cancel func()) *Long {
-	l := &Long{ReadCloser: body, timeout: time.AfterFunc(math.MaxInt64, cancel)}
+	l := &Long{ReadCloser: body, Content: -1, timeout: time.AfterFunc(math.MaxInt64, cancel)}
 	l.timeout.Stop()
 	return l
+}
+
+// newStream returns the body for a response with the given Content-Length.
+func (l *Long) newStream(length int64) *fanout.Body {
+	if l.Gzip {
+		return fanout.NewLong(l.Content, true)
+	}
+	return fanout.NewLong(length, false)
 }
 
 // Within is like [fetch.Answer.Within], also for a [Long] body.

@@ -198,7 +198,7 @@ func TestRangesDoNotWaitForABodyThatWasTooLong(t *testing.T) {
 		passes := func(needsFullBody bool) bool {
 			p := r.request("")
 			p.NeedsFullBody = needsFullBody
-			return r.MustPass(p, r.LookUp(r.t.Context(), p))
+			return r.MustPass(t.Context(), p, r.LookUp(r.t.Context(), p))
 		}
 
 		resp := reply(200, minute, "")

@@ -87,7 +87,9 @@ func (p *Request) PassHeader() http.Header {
 		return p.Header
 	}
 	h := p.Header.Clone()
-	h.Del("Accept-Encoding") // parts are stored uncompressed
+	if p.ByVary || p.Range != "" {
+		h.Del("Accept-Encoding") // parts are stored uncompressed
+	}
 	for _, name := range ConditionalHeaders {
 		if v := p.ClientHeader[name]; len(v) > 0 {
 			h[name] = v

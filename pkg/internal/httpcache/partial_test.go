@@ -33,7 +33,7 @@ func TestRangesFromStoredParts(t *testing.T) {
 		}
 
 		whole := r.request("")
-		r.expect("no range completes it", r.MustPass(whole, r.LookUp(r.t.Context(), whole)), false)
+		r.expect("no range completes it", r.MustPass(t.Context(), whole, r.LookUp(r.t.Context(), whole)), false)
 
 		head := r.request("Range: bytes=4-6")
 		head.Method = "HEAD"
@@ -69,7 +69,7 @@ func TestCompletingAStoredPart(t *testing.T) {
 			r.forward(r.request("Range: bytes=0-3"), rangeOf(tagged, 0, 3))
 
 			p := r.request(`If-None-Match: "0"`)
-			r.expect("passes", r.MustPass(p, r.LookUp(r.t.Context(), p)), true)
+			r.expect("passes", r.MustPass(t.Context(), p, r.LookUp(r.t.Context(), p)), true)
 			r.expect("sent", p.PassHeader(), header(`Range: bytes=4-|If-Range: "1"`))
 			r.expect(name, summary(r.Complete(r.t.Context(), p, r.answer(c.rest))), c.want)
 			r.expect(name+", stored", r.stored(""), c.stored)

@@ -57,12 +57,12 @@ func (p *Request) purged(stamp purge.Stamp, r *store.Response) purge.Verdict {
 
 // admitted is newResponse for a source that may be another edge, which may be behind this one. It returns nil if the
 // response is purged. A softly purged one is kept as a last resort, unless s has a response.
-func (l *loader) admitted(p *Request, s Lookup, a *fetch.Answer) *Response {
+func (l *loader) admitted(p *Request, s Lookup, a *fetch.Answer, isGzip bool) *Response {
 	if p.purges == nil || !a.Source.Kind.Edge() {
-		return l.newResponse(p, s, a)
+		return l.newResponse(p, s, a, isGzip)
 	}
 	stamp := p.purges.Latest(a.Response.Header.Get(PurgesField))
-	f := l.newResponse(p, s, a)
+	f := l.newResponse(p, s, a, isGzip)
 	switch verdict := p.purged(stamp, f.Entry); {
 	case verdict == purge.Valid:
 		return f
@@ -139,7 +139,7 @@ func (db *storage) renewStamp(ctx context.Context, p *Request, s Lookup) {
 		r.Tags = r.Tags[:len(r.Tags)-1]
 	}
 	r.Tags = withStamp(r.Tags, p.Since.Stamp())
-	db.Settings().Store.Put(context.WithoutCancel(ctx), &r, s.reuse.TTL+keepStale)
+	db.Settings().Store.Put(context.WithoutCancel(ctx), &r, p.keep(&r, s.reuse.TTL))
 }
 
 // NoFallbackDirective, in a request with no-cache, asks an origin's own cache for an error rather than the stored

@@ -42,7 +42,7 @@ func TestSoftlyPurgedPartIsNotCompleted(t *testing.T) {
 		r.purges.Purge(r.t.Context(), purge.Request{All: true, Soft: true})
 
 		p := r.request("")
-		r.expect("asks for the rest", r.MustPass(p, r.LookUp(r.t.Context(), p)), false)
+		r.expect("asks for the rest", r.MustPass(t.Context(), p, r.LookUp(r.t.Context(), p)), false)
 	})
 }
 

@@ -43,6 +43,8 @@ func (c *Cache) Record(ctx context.Context, p *Request, a *fetch.Answer) *Record
 	if ok, _ := rfc9111.Storable(p.rules(), got, p.Policy); !ok || encoded { // not every client could decode it
 		return nil
 	}
+
+	noteCoding(got.Header, false)
 	return &Recorder{cache: c, request: p, got: got, length: a.Response.ContentLength}
 }
 

@@ -11,7 +11,9 @@ import (
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/fanout"
+	"mirrornet/pkg/internal/parts"
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/respond"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/tracing"
@@ -21,6 +23,7 @@ import (
 type Response struct {
 	Entry  *store.Response
 	Stream *fanout.Body // the body while it is being downloaded; Entry has no body then
+	Gzip   bool         // Stream is the gzip of the content that Entry describes
 	Reuse  rfc9111.Reuse
 	// Trailer is the source's trailer section. If Stream is not nil, read it only after the end of the body.
 	Trailer http.Header
@@ -47,9 +50,12 @@ type Response struct {
 	common   bool // it may be shared even though it is not storable
 	vary     []string
 	variant  string         // rfc9111.VaryKey of the request that was sent
-	decoder  *Decoder       // of a compressed source, or nil; owned by the flight
+	outdated string         // the key of a stored long body or list of parts that this response replaces
+	parts    *parts.Reader  // reads the body of Entry for the only client of this Response, or is nil
+	inParts  bool           // it describes a file that is stored in parts
 	in       *download      // feeds Stream; owned by the flight
 	request  *Request       // that fetched Stream
+	sent     http.Header    // of that request, without conditions
 	sources  []fetch.Source // that can send Stream again
 	wait     time.Duration  // for the header of such a source
 	since    purge.Stamp    // of the request that started the flight
@@ -63,10 +69,13 @@ type Result struct {
 	Reader    *fanout.Reader // reads Stream, if that is not nil
 }
 
-// Close releases the Reader, if there is one.
+// Close releases what reads the body.
 func (r Result) Close() {
 	if r.Reader != nil {
 		r.Reader.Close()
+	}
+	if r.Response != nil && r.parts != nil {
+		r.parts.Close()
 	}
 }
 
@@ -85,7 +94,12 @@ func (r Result) Buffer(ctx context.Context) (Result, error) {
 		return Result{}, &fetch.Error{Unusable: true}
 	}
 
-	complete := r.withBody(store.NewBody(body))
+	whole := store.NewBody(body)
+	if r.Gzip {
+		whole, _ = store.BodyOfGzip(body, int(r.Stream.Unpacked())) // the flight has checked it
+	}
+
+	complete := r.withBody(whole)
 	complete.Trailer = r.Trailer
 	return complete, nil
 }
@@ -105,10 +119,20 @@ func (r Result) withBody(body store.Body) Result {
 // Unusable reports whether status describes a failing or rate-limited source rather than the resource.
 func Unusable(status int) bool { return status >= 500 || status == http.StatusTooManyRequests }
 
+// Begin writes the header of a streamed response, as [respond.Begin] does. Unless asIs is true, the client must get the
+// content of Stream instead of its bytes.
+func (f *Response) Begin(w http.ResponseWriter, r *http.Request, s respond.Source, extra http.Header,
+	o respond.Options) (asIs, done bool) {
+	if !f.Gzip {
+		return true, respond.Begin(w, r, s, f.Stream.Length, extra, o)
+	}
+	return respond.BeginGzip(w, r, s, f.Stream.Content, extra, o)
+}
+
 // Discard closes the body of an unused response. f may be nil.
 func (f *Response) Discard() {
 	if f != nil && f.in != nil {
-		f.in.close()
+		f.in.end()
 		f.Stream.Release()
 	}
 }
@@ -134,7 +158,7 @@ func (f *Response) Combined() bool {
 func (p *Request) Stale(s Lookup, detail string) *Response {
 	f := &Response{Entry: s.response, FromStore: true, Tier: s.tier, Fwd: cmp.Or(s.reuse.Fwd, "stale"), Detail: detail,
 		Reuse: s.reuse}
-	f.vary, _ = rfc9111.VaryFields(s.response.Header)
+	f.vary = selectingFields(s.response.Header)
 	f.variant = rfc9111.VaryKey(f.vary, p.ClientHeader)
 	return f
 }

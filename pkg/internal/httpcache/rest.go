@@ -32,15 +32,14 @@ func (c *Cache) FetchRest(ctx context.Context, f *Response, have *Progress) (io.
 	cfg := c.Settings()
 	cfg.Metrics.Unshared()
 
-	req := f.request.outgoing(f.request.Header, time.Now().Add(f.wait))
-	req.Interim = nil
-
 	var a *fetch.Answer
 	var err error
-	if etag := f.Entry.Header.Get("ETag"); isStrong(etag) && f.Entry.Header.Get("Content-Encoding") == "" {
-		a, err = c.Resumer.Resume(ctx, f.sources, req, have.length, etag, f.Stream.Length)
+
+	etag := f.Entry.Header.Get("ETag")
+	if isStrong(etag) && !f.Gzip && f.Entry.Header.Get("Content-Encoding") == "" {
+		a, err = c.Resumer.Resume(ctx, f.sources, f.repetition(), have.length, etag, f.Stream.Length)
 	} else {
-		a, err = c.repeat(ctx, f, req, have)
+		a, err = c.repeat(ctx, f, have)
 	}
 
 	if err != nil {
@@ -52,13 +51,25 @@ func (c *Cache) FetchRest(ctx context.Context, f *Response, have *Progress) (io.
 
 func isStrong(etag string) bool { return etag != "" && !strings.HasPrefix(etag, "W/") }
 
-// repeat sends req again and skips the bytes that the client has.
-func (c *Cache) repeat(ctx context.Context, f *Response, req fetch.Request, have *Progress) (*fetch.Answer, error) {
-	a, err := c.Resumer.Do(ctx, f.sources, req)
+// repetition returns the request that fetches f.Stream again.
+func (f *Response) repetition() fetch.Request {
+	req := f.request.outgoing(f.sent, time.Now().Add(f.wait))
+	req.Interim = nil
+	return req
+}
+
+// repeat fetches f.Stream again, and skips the bytes that have been received.
+func (c *Cache) repeat(ctx context.Context, f *Response, have *Progress) (*fetch.Answer, error) {
+	a, err := c.Resumer.Do(ctx, f.sources, f.repetition())
 	if err != nil {
 		return nil, err
 	}
-	f.request.decode(a)
+
+	isGzip := describeContent(f.sent, a)
+	if isGzip != f.Gzip {
+		a.Response.Body.Close()
+		return nil, errChanged
+	}
 
 	var again maphash.Hash
 	again.SetSeed(have.hash.Seed())

@@ -7,6 +7,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/fanout"
+	"mirrornet/pkg/internal/packed"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )
@@ -14,11 +15,13 @@ import (
 // tooLong is a detail in Cache-Status.
 const tooLong = "too long to store"
 
-// newResponse evaluates a source's response header. It closes the source's body unless Stream needs it.
-func (l *loader) newResponse(p *Request, s Lookup, a *fetch.Answer) *Response {
+// newResponse evaluates a source's response header. It closes the source's body unless Stream needs it. isGzip means
+// that the body is the gzip of what the header describes.
+func (l *loader) newResponse(p *Request, s Lookup, a *fetch.Answer, isGzip bool) *Response {
 	now, header := l.Settings().Now(), a.Response.Header
 	f := &Response{FwdStatus: a.Response.StatusCode, Source: a.Source.Name, Fwd: forwardReason(s)}
-	f.decoder = p.decode(a)
+
+	contentLength := packed.TakeLength(header)
 	if l.Adapt != nil {
 		l.Adapt(p, a, now)
 	}
@@ -38,13 +41,21 @@ func (l *loader) newResponse(p *Request, s Lookup, a *fetch.Answer) *Response {
 		a.Response.Body.Close()
 		got = rfc9111.Update(ForRules(s.response), got, p.Policy)
 		body, cookies = s.response.Body, header["Set-Cookie"]
+		isGzip = variesByEncoding(s.response.Header)
 	} else if b, ok := a.Response.Body.(*Buffered); ok {
 		body = b.Body
 		tags, transient = append(slices.Clip(tags), b.Tags...), b.Transient
 	} else if long, ok := a.Response.Body.(*Long); ok {
-		f.Stream, transient = fanout.NewLong(a.Response.ContentLength), long.Transient
+		f.Stream, transient, isGzip = long.newStream(a.Response.ContentLength), long.Transient, long.Gzip
+	} else if isGzip {
+		f.Stream = fanout.NewCompressed(contentLength, l.maxInMemory())
 	} else {
 		f.Stream = fanout.New(a.Response.ContentLength, l.maxInMemory())
+	}
+
+	f.Gzip = isGzip && f.Stream != nil
+	if p.Endpoint == nil || a.Source.Kind.Edge() {
+		noteCoding(got.Header, isGzip)
 	}
 
 	f.OtherData = p.hasOtherData(got.Header)
@@ -61,10 +72,9 @@ func (l *loader) newResponse(p *Request, s Lookup, a *fetch.Answer) *Response {
 	if a.Source.Kind.Edge() { // remove the headers that the other edge wrote for its own client
 		got.Header = got.Header.Clone()
 		fetch.DropAlternateLinks(got.Header)
-		dropEncodingFromVary(got.Header)
 	}
 
-	f.vary, _ = rfc9111.VaryFields(got.Header)
+	f.vary = selectingFields(got.Header)
 	f.variant = rfc9111.VaryKey(f.vary, p.ClientHeader)
 	f.Entry = &store.Response{Key: p.Key, Status: got.Status, Body: body, Tags: tags,
 		RequestTime: got.RequestTime, ResponseTime: got.ResponseTime}
@@ -109,7 +119,7 @@ func DefaultFreshness(endpoint *apispec.Endpoint, resp *http.Response) bool {
 // checkStorable sets f.storable, or puts the reason against storing into f.Detail.
 func (l *loader) checkStorable(p *Request, s Lookup, f *Response, got rfc9111.Response) {
 	switch {
-	case f.Stream != nil && f.Stream.Length > l.maxObject():
+	case f.Stream != nil && f.Stream.Weight() > l.maxObject():
 		f.Detail = tooLong
 	case f.FwdStatus >= 500 && (s.response != nil || s.variants || p.Endpoint != nil):
 		f.Detail = "an error does not replace an answer"

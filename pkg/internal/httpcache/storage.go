@@ -14,8 +14,27 @@ import (
 // keepStale is how long an expired response is kept for revalidation and for outages.
 const keepStale = 8 * 24 * time.Hour
 
-// keepLasting is how long the response to a [Request.Lasting] is kept.
+// keepLasting keeps a response until its space is needed.
 const keepLasting = 100 * 365 * 24 * time.Hour
+
+// keep returns how long a response is kept that stays fresh for the given time. A file with a validator costs only a
+// 304 to renew, however old it is.
+func (p *Request) keep(r *store.Response, fresh time.Duration) time.Duration {
+	isFile := p.Strict && p.Method == http.MethodGet && len(rfc9111.ConditionalHeader(ForRules(r))) > 0
+	if p.Lasting || isFile {
+		return keepLasting
+	}
+	return fresh + keepStale
+}
+
+// A response is stored under one of three keys, which are read in this order:
+//
+//	Key                      a body in a record; also a long one, if the request has no file key
+//	the file key             a long body
+//	either, and newerFormats a long body as gzip, or the header of a file that is stored in parts
+//
+// Versions up to 0.4.0 never use the third, so they neither read nor remove what it holds.
+const newerFormats = "\nformat 5"
 
 // storage adds variants and invalidation to the Store.
 type storage struct {
@@ -31,6 +50,7 @@ type Lookup struct {
 	reuse    rfc9111.Reuse
 	variants bool            // only other variants are stored; response is their index
 	parts    *store.Response // an incomplete response, which reuse then refers to
+	file     *Lookup         // the header of a file that is stored in parts
 	writes   uint64          // the key's write count before the read
 }
 
@@ -56,6 +76,17 @@ func (s Lookup) Status() int {
 	return s.response.Status
 }
 
+// longKey returns the key of the stored long body, or of the header of a file in parts, or "".
+func (s Lookup) longKey() string {
+	switch {
+	case s.file != nil:
+		return s.file.response.Key
+	case s.Found() && s.response.Body.Source() != nil:
+		return s.response.Key
+	}
+	return ""
+}
+
 // WithoutResponse returns the Lookup of a request that must not be conditional.
 func (s Lookup) WithoutResponse() Lookup { return Lookup{reuse: s.reuse} }
 
@@ -66,6 +97,11 @@ func (s Lookup) Hit(detail string) *Response {
 
 // lookUp reads the response that the request selects and evaluates its freshness.
 func (db *storage) lookUp(ctx context.Context, p *Request) Lookup {
+	return db.lookUpAmong(ctx, p, true)
+}
+
+// lookUpAmong is lookUp. Unless mayBeLong is set, it saves the read for the newer formats.
+func (db *storage) lookUpAmong(ctx context.Context, p *Request, mayBeLong bool) Lookup {
 	cfg, writes := db.Settings(), db.writes.of(p.fetchKey())
 
 	s := p.lookUpIn(ctx, cfg.Store, p.Key, cfg.Now)
@@ -75,8 +111,28 @@ func (db *storage) lookUp(ctx context.Context, p *Request) Lookup {
 		}
 	}
 
+	if !s.Found() && mayBeLong && db.Disk != nil {
+		newer := p.lookUpIn(ctx, db.Disk, p.fetchKey()+newerFormats, cfg.Now)
+
+		switch {
+		case !newer.Found():
+		case newer.response.Body.Source() != nil:
+			s = newer
+		default:
+			s.file = new(newer)
+		}
+	}
+
 	s.writes = writes
 	return s
+}
+
+// delete removes the responses under a key, in all formats.
+func (db *storage) delete(ctx context.Context, key string) {
+	db.Settings().Store.Delete(ctx, key)
+	if db.Disk != nil {
+		db.Disk.Delete(ctx, key+newerFormats)
+	}
 }
 
 func (p *Request) lookUpIn(ctx context.Context, from store.Store, key string, now func() time.Time) (s Lookup) {
@@ -154,39 +210,51 @@ func (db *storage) isCurrent(p *Request) bool {
 
 func (db *storage) put(ctx context.Context, p *Request, f *Response, resp *store.Response) {
 	cfg := db.Settings()
-	lifetime := f.Reuse.Age + f.Reuse.TTL
-	keep := lifetime + keepStale
-	if p.Lasting {
-		keep = keepLasting
-	}
+	keep := p.keep(resp, f.Reuse.Age+f.Reuse.TTL)
 	if p.ByVary && !rfc9111.StatesLifetime(ForRules(resp)) {
 		resp.Tags = []string{anonymous} // with credentials it would not have been storable
 	}
 	resp.Tags = withStamp(resp.Tags, p.Since.Stamp())
 
-	key, long := p.Key, resp.Body.Source() != nil
-	if long && p.fileKey != "" {
-		defer cfg.Store.Delete(ctx, p.Key) // it would hide the file
-		key = p.fileKey
+	key, to := p.Key, cfg.Store
+	_, longGzip := resp.Body.LongGzip()
+	long := resp.Body.Source() != nil
+
+	switch {
+	case f.inParts:
+		key, to = p.fetchKey()+newerFormats, db.Disk
+	case longGzip:
+		key = p.fetchKey() + newerFormats
+	case long:
+		key = p.fetchKey()
 	}
 	resp.Key = key
 
 	if p.ByVary && len(f.vary) > 0 {
-		variants, _, ok := cfg.Store.Get(ctx, key)
+		variants, _, ok := to.Get(ctx, key)
 		isNew := !ok || variants.Status != 0 || !slices.Equal(variants.Vary, f.vary)
 		if isNew {
 			variants = &store.Response{Key: key, Vary: f.vary, ResponseTime: resp.ResponseTime}
 		}
-		if isNew || p.Lasting || long { // only the memory tier may have it, after a failed write
-			cfg.Store.Put(ctx, variants, keep)
+		if isNew || keep == keepLasting || long { // only the memory tier may have it, after a failed write
+			to.Put(ctx, variants, keep)
 		}
 		resp.Key = variantKey(variants, f.variant)
 	}
-	if !db.fits(resp.Body) {
-		cfg.Store.Delete(ctx, resp.Key) // the previous version is outdated
-		return
+
+	if db.fits(resp.Body) {
+		to.Put(ctx, resp, keep)
+	} else {
+		to.Delete(ctx, resp.Key) // the previous version is outdated
 	}
-	cfg.Store.Put(ctx, resp, keep)
+
+	// An earlier version under another key would hide this one, or outlast it.
+	if long && key != p.Key {
+		cfg.Store.Delete(ctx, p.Key)
+	}
+	if f.outdated != "" && f.outdated != resp.Key {
+		cfg.Store.Delete(ctx, f.outdated)
+	}
 }
 
 // putResponse stores a response that did not come from a flight, unless its key was invalidated.
@@ -194,7 +262,7 @@ func (db *storage) putResponse(ctx context.Context, p *Request, got rfc9111.Resp
 	f := &Response{Entry: &store.Response{Key: p.Key, Status: got.Status,
 		Header: db.dropOwnHeaders(rfc9111.StoredHeader(got, p.Policy)), Body: body,
 		RequestTime: got.RequestTime, ResponseTime: got.ResponseTime}}
-	f.vary, _ = rfc9111.VaryFields(got.Header)
+	f.vary = selectingFields(got.Header)
 	f.variant = rfc9111.VaryKey(f.vary, p.ClientHeader)
 	f.Reuse = rfc9111.Evaluate(p.rules(), got, p.Policy, db.Settings().Now())
 	f.Stored = db.mayStore(p, f) && db.fits(body)

@@ -166,9 +166,10 @@ func TestElementsOfAnEdgeThatMissedAPurge(t *testing.T) {
 func TestUndecodableBodyKeepsItsCoding(t *testing.T) {
 	withRig(t, func(r *rig) {
 		p := r.request("")
-		p.Header.Set("Accept-Encoding", r.AcceptEncoding(p.Target))
+		p.Header.Set("Accept-Encoding", r.AcceptEncoding(p))
 
-		res, _ := r.fetch(p, reply(200, minute+"|Content-Encoding: br", "coded"))
+		const lines = minute + "|Content-Encoding: br"
+		res, _ := r.fetch(p, reply(200, lines, "coded"), reply(200, lines, "coded"))
 		r.expect("response", summary(res.Response)+" "+res.Entry.Header.Get("Content-Encoding"), "200 coded br")
 	})
 }

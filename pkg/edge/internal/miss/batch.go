@@ -238,6 +238,10 @@ func (m *miss) tryElements(ctx context.Context, at attempt) (Reply, error) {
 	out := fetch.Request{Method: m.Method, Header: m.Header, Repeatable: true, Client: m.Client,
 		Total: max(1, time.Until(at.deadline))}
 
+	// Elements have their own compression, and an error goes to the other edge as it comes.
+	out.Header = out.Header.Clone()
+	out.Header.Del("Accept-Encoding")
+
 	a, err := m.gather(ctx, at, m.Request.Request, out, false)
 	if err != nil {
 		return Reply{}, err

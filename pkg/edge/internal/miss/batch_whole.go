@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/respond"
 )
 
 // isListPost reports whether the request is a POST of a list, even one that cannot be split.
@@ -88,7 +89,15 @@ func peekBody(a *fetch.Answer, r fetch.Request) []byte {
 	a.Within(0)
 
 	a.Response.ContentLength = length
-	return read.Bytes()
+
+	decoded, compressed := respond.Decode(a.Response.Header.Get("Content-Encoding"),
+		io.NopCloser(bytes.NewReader(read.Bytes())))
+	if !compressed {
+		return read.Bytes()
+	}
+
+	content, _ := io.ReadAll(io.LimitReader(decoded, elements.MaxBytes)) // a part of it is no valid JSON
+	return content
 }
 
 type errorReader struct{ err error }

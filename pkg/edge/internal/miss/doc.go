@@ -7,6 +7,8 @@
 //	send.go     sends the request to the sources of a step; package fetch hedges them and returns the first response
 //	accept.go   accepts the response, keeps it in reserve or refuses it
 //
+// parts.go takes the same steps for the missing parts of a file.
+//
 // A replica comes first if it is over 10 ms nearer than the usual way, or within 10 ms while the miss would leave the
 // region. After its 421, the walk goes on. A body that cannot be sent twice goes only to a replica that is sure to have
 // the data. A request outside the catalogue skips replicas, so a replica can pull through its own region's edge.

@@ -124,10 +124,12 @@ func (f *Fetcher) Get(ctx context.Context, r Request, stored httpcache.Lookup) (
 	if part, ok := m.Cache.FromDownload(ctx, m.Request.Request); ok {
 		return part, nil
 	}
-	if m.OnlyIfCached(m.now()) {
+
+	mustPass := m.Cache.MustPass(ctx, m.Request.Request, stored)
+	if m.OnlyIfCached(m.now()) && !(mustPass && stored.InParts()) {
 		return httpcache.Result{}, ErrNotCached
 	}
-	if m.Cache.MustPass(m.Request.Request, stored) {
+	if mustPass {
 		return httpcache.Result{}, httpcache.ErrPass
 	}
 

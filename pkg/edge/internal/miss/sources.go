@@ -107,7 +107,7 @@ func (m *miss) sources(shared bool) []step {
 // sourcesToPass lists the steps of a request that bypasses the cache. Other regions get it only whole, and only if it
 // has no body. A range goes to the sibling and the parent too, because they may have the file.
 func (m *miss) sourcesToPass(out fetch.Request) []step {
-	shared := m.Key != "" && m.Range != ""
+	shared := m.Key != "" && out.Header["Range"] != nil
 
 	return slices.DeleteFunc(m.sources(shared), func(st step) bool {
 		return st.kind == regions && (!m.Repeatable || out.Body != nil || !m.KeepsCredentials(st.sources...))

@@ -1,0 +1,63 @@
+package miss
+
+import (
+	"context"
+	"net/http"
+
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/turns"
+)
+
+// ReadParts is [httpcache.Cache.ReadParts] with the sources of a miss. The caller closes the reply's Result or Answer.
+func (f *Fetcher) ReadParts(ctx context.Context, r Request, stored httpcache.Lookup) (Reply, error) {
+	res, answer, err := f.Cache.ReadParts(ctx, r.Request, stored, &rangeSource{fetcher: f, request: r})
+	return Reply{Result: res, Answer: answer}, err
+}
+
+// rangeSource is the [httpcache.RangeSource] of one client's request.
+type rangeSource struct {
+	fetcher *Fetcher
+	request Request
+}
+
+func (s *rangeSource) Hops() int { return s.request.Hops }
+
+func (s *rangeSource) First(ctx context.Context, h http.Header, stale httpcache.Lookup) (*fetch.Answer,
+	*httpcache.Response, error) {
+	got, err := s.send(ctx, s.request, h, stale)
+	return got.Answer, got.Response, err
+}
+
+// Further needs no turn, because a response that has begun cannot be refused. It may come long after the client's
+// request, so it chooses the sources anew.
+func (s *rangeSource) Further(ctx context.Context, h http.Header) (*fetch.Answer, error) {
+	r := s.request
+	r.Caller = admitted{}
+	r.Snapshot = s.fetcher.Topology.Snapshot()
+	r.Arrived = s.fetcher.Cache.Settings().Now()
+
+	got, err := s.send(ctx, r, h, httpcache.Lookup{})
+	return got.Answer, err
+}
+
+func (s *rangeSource) send(ctx context.Context, r Request, h http.Header, stale httpcache.Lookup) (Reply, error) {
+	if r.OnlyIfCached(s.fetcher.Cache.Settings().Now()) {
+		return Reply{}, ErrNotCached
+	}
+
+	out := fetch.Request{Method: http.MethodGet, Target: r.Target, Header: h, Repeatable: true, Client: r.Client,
+		Proto: h.Get("X-Forwarded-Proto")}
+	return s.fetcher.Pass(ctx, r, stale, out)
+}
+
+// admitted is the [Caller] whose response has begun.
+type admitted struct{}
+
+func (admitted) ClaimMemory() error { return nil }
+
+func (admitted) Processing() {}
+
+func (admitted) AwaitTurn(context.Context, func(context.Context) bool) (turns.Turn, error) {
+	return turns.Turn{}, nil
+}

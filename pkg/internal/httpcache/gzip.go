@@ -1,0 +1,86 @@
+package httpcache
+
+import (
+	"context"
+	"errors"
+	"io"
+
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/fanout"
+	"mirrornet/pkg/internal/packed"
+	"mirrornet/pkg/store"
+)
+
+var errCorrupt = errors.New("httpcache: the source's gzip is corrupt or incomplete")
+
+// gzipDownload is the state of a download of gzip. The source's bytes pass through a checker before they are published.
+type gzipDownload struct {
+	*packed.Checker
+	received []byte // the space for the next read
+}
+
+func newGzipDownload() *gzipDownload {
+	return &gzipDownload{packed.NewChecker(), make([]byte, fanout.WindowChunk)}
+}
+
+// publish checks the result of a read, and adds the bytes that the checker releases to b.
+func (g *gzipDownload) publish(b *fanout.Body, got readResult) error {
+	ended := got.err == io.EOF
+	released, err := g.Add(got.bytes, ended)
+
+	length := g.Length()
+	otherLength := b.Content >= 0 && (length > b.Content || (ended && length < b.Content))
+	if err != nil || otherLength {
+		return errCorrupt
+	}
+	b.SetUnpacked(length)
+
+	for len(released) > 0 {
+		n := copy(b.Space(), released)
+		b.Grow(n)
+		released = released[n:]
+	}
+	return got.err
+}
+
+// resumeGzip fetches the rest of the content, and compresses it so that it continues the published gzip.
+func (c *Cache) resumeGzip(ctx context.Context, f *Response, sources []fetch.Source) (*fetch.Answer, error) {
+	offset, ok := f.in.gzip.ResumesAt()
+	if !ok {
+		return nil, errCorrupt
+	}
+
+	a, err := c.Resumer.Resume(ctx, sources, f.in.req, offset, f.Entry.Header.Get("ETag"), f.Stream.Content)
+	if err == nil {
+		a.Through(func(rest io.ReadCloser) (io.ReadCloser, bool) { return f.in.gzip.Resume(rest), true })
+	}
+	return a, err
+}
+
+// bodyOf returns the body of a complete download that is in memory.
+func (in *download) bodyOf(all []byte) (store.Body, error) {
+	if in.gzip == nil {
+		return store.NewBody(all), nil
+	}
+	return store.BodyOfGzip(all, int(in.gzip.Length()))
+}
+
+// bodyIn returns the body of a complete download that is in a file.
+func (in *download) bodyIn(file *store.BodyWriter) (store.Body, error) {
+	if in.gzip == nil {
+		return file.Finish()
+	}
+
+	index := io.NewSectionReader(&in.gzip.Index, 0, in.gzip.Index.Size())
+	body, err := file.FinishGzip(in.gzip.Length(), index)
+	if err != nil || body.Len() > MaxBody {
+		return body, err
+	}
+
+	// It is in a file only for lack of memory. As a record, older versions can read it too.
+	coded, _ := body.LongGzip()
+	if all, err := coded.Identity(); err == nil {
+		return in.bodyOf(all)
+	}
+	return body, nil
+}

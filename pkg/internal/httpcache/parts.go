@@ -1,0 +1,358 @@
+package httpcache
+
+import (
+	"context"
+	"errors"
+	"io"
+	"maps"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/packed"
+	"mirrornet/pkg/internal/parts"
+	"mirrornet/pkg/respond"
+	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/store"
+)
+
+// A file with a strong validator is fetched and stored in aligned parts if clients read it by range. Its header is
+// stored like a response without a body, so it expires, is validated and is purged like one. parts_store.go names the
+// parts after the validator.
+
+// RangeSource sends the requests for a file's parts, with the given header.
+type RangeSource interface {
+	// First sends the request that the client's response waits for. If the sources fail, it may return the response of
+	// stale instead of an answer.
+	First(ctx context.Context, h http.Header, stale Lookup) (*fetch.Answer, *Response, error)
+	// Further sends another request for the same client.
+	Further(ctx context.Context, h http.Header) (*fetch.Answer, error)
+	// Hops returns the number of nodes that have forwarded the client's request.
+	Hops() int
+}
+
+// InParts reports whether the header of a file that is stored in parts was found.
+func (s Lookup) InParts() bool { return s.file != nil }
+
+// UsesParts reports whether [Cache.ReadParts] serves a request that has got [ErrPass].
+func (c *Cache) UsesParts(p *Request, s Lookup) bool {
+	if !p.Strict || c.Disk == nil || p.Key == "" || p.rules().NoStore() {
+		return false
+	}
+
+	_, _, valid := p.wantedRange()
+	return valid && (p.Range != "" || s.InParts())
+}
+
+// continuesParts reports whether a request for a whole file is better served by its parts than by a new download. That
+// is not so for a short file, which becomes one record, or for text that the source may send compressed.
+func (c *Cache) continuesParts(ctx context.Context, p *Request, s Lookup) bool {
+	if !s.InParts() || !c.UsesParts(p, s) {
+		return false
+	}
+
+	head := s.file.response
+	file := c.newFile(p, head)
+	mayShrink := respond.AcceptsGzip(p.ClientHeader) && packed.Compressible(head.Header.Get("Content-Type"))
+	return (file.Length > MaxBody && !mayShrink) || file.Complete(ctx)
+}
+
+// ReadParts serves a request from the parts of a file, and fetches the missing ones while the body is read. The caller
+// closes the Result.
+//
+// If the source's response cannot be kept in parts, ReadParts returns it unread, as the answer to the client's request.
+// If it is no such answer, the error is [ErrPass].
+func (c *Cache) ReadParts(ctx context.Context, p *Request, s Lookup, from RangeSource) (Result, *fetch.Answer, error) {
+	r := &partsRequest{Cache: c, request: p, source: from}
+	if s.InParts() {
+		r.head = *s.file
+	}
+	if s.Found() {
+		r.outdated = s.response.Key
+	}
+
+	if r.head.Fresh() {
+		res, err := r.open(ctx, r.head.Hit(""), nil)
+		if err != errOtherVersion {
+			return res, nil, err
+		}
+		r.head = Lookup{}
+	}
+
+	res, a, err := r.ask(ctx)
+	if err == errOtherVersion {
+		err = ErrPass
+	}
+	return res, a, err
+}
+
+// errOtherVersion means that a source does not have the version of a file whose parts are stored.
+var errOtherVersion = errors.New("httpcache: the file has changed")
+
+// partsRequest is a client's request for a file that is or may be stored in parts.
+type partsRequest struct {
+	*Cache
+	request  *Request
+	source   RangeSource
+	head     Lookup // the file's stored header, if any
+	outdated string // the key of a whole copy that the source has replaced
+}
+
+// ask gets the file's current header, along with the first parts that the client wants unless these are stored.
+func (r *partsRequest) ask(ctx context.Context) (Result, *fetch.Answer, error) {
+	p := r.request
+	wanted, _, _ := p.wantedRange()
+	asked := aligned(wanted)
+
+	header := p.rangeHeader(asked)
+	validating := r.head.Found() && r.hasFirstPart(ctx)
+	if validating {
+		maps.Copy(header, rfc9111.ConditionalHeader(ForRules(r.head.response)))
+	}
+
+	var stale *Response
+	a, err := detached(ctx, func(ctx context.Context) (a *fetch.Answer, err error) {
+		a, stale, err = r.source.First(ctx, header, r.head)
+		return a, err
+	})
+	if err != nil {
+		return Result{}, nil, err
+	}
+	if stale != nil {
+		res, err := r.open(ctx, stale, nil)
+		return res, nil, err
+	}
+
+	var f *Response
+	var arriving *arrivingParts
+	if a.Response.StatusCode != http.StatusNotModified {
+		f, arriving = r.headOf(a, asked)
+	} else if validating && validates(a.Response.Header, r.head.response) {
+		f = r.loader.admitted(p, r.head, a, false)
+	}
+
+	if f == nil {
+		if r.head.Found() && !Unusable(a.Response.StatusCode) {
+			r.Disk.Delete(ctx, r.head.response.Key)
+		}
+		a, err = p.asAnswer(a, asked)
+		return Result{}, a, err
+	}
+
+	f.outdated = r.outdated
+	r.keepHead(ctx, p, f)
+
+	res, err := r.open(ctx, f, arriving)
+	return res, nil, err
+}
+
+func (r *partsRequest) hasFirstPart(ctx context.Context) bool {
+	file := r.newFile(r.request, r.head.response)
+	span, _ := r.request.wantedSpan(file.Length)
+	return span.Start >= span.End || file.Store.Has(ctx, span.Start/parts.Size)
+}
+
+// arrivingParts is a response body that holds whole parts.
+type arrivingParts struct {
+	body io.ReadCloser
+	span parts.Span
+}
+
+// headOf returns the header of the whole file that a range comes from, and the parts in that range. It returns nil if
+// the file cannot be stored in parts.
+func (r *partsRequest) headOf(a *fetch.Answer, asked rfc9111.ByteRange) (*Response, *arrivingParts) {
+	got, length, ok := rangeIn(a.Response)
+	if !ok || length <= 0 || length > r.maxObject() || got.Start != resolve(asked, length).Start {
+		return nil, nil
+	}
+
+	whole := parts.Span{Start: parts.Span{End: got.Start}.Aligned().End, End: got.End}
+	if got.End < length {
+		whole.End -= got.End % parts.Size
+	}
+	if whole.Start >= whole.End || validatorOf(a.Response.Header) == "" {
+		return nil, nil
+	}
+
+	header := a.Response.Header.Clone()
+	header.Set("Content-Length", strconv.FormatInt(length, 10))
+	for _, name := range [...]string{"Content-Range", "Content-Digest", "Content-Md5"} {
+		header.Del(name)
+	}
+
+	file := *a
+	file.Response = &http.Response{StatusCode: http.StatusOK, Header: header, Body: &Buffered{}}
+	f := r.loader.admitted(r.request, r.head.WithoutResponse(), &file, false)
+	if f == nil || !f.storable {
+		return nil, nil
+	}
+
+	f.FwdStatus = http.StatusPartialContent
+	return f, &arrivingParts{r.bodyAfter(a, whole.Start-got.Start), whole}
+}
+
+// open returns the response with the header of f and the file's parts as its body. arriving may be nil.
+func (r *partsRequest) open(ctx context.Context, f *Response, arriving *arrivingParts) (Result, error) {
+	p, head := r.request, f.Entry
+
+	file := r.newFile(p, head)
+	file.Hops = r.source.Hops()
+	file.Fetch = func(ctx context.Context, span parts.Span) (io.ReadCloser, error) {
+		body, err := r.fetch(ctx, head, span)
+		if err == errOtherVersion {
+			r.forgetHead(ctx, head)
+		}
+		return body, err
+	}
+
+	span, reading := p.wantedSpan(file.Length)
+	reader := r.parts.NewReader(ctx, file, span, reading)
+	if arriving != nil {
+		reader.Adopt(arriving.body, arriving.span)
+	}
+
+	stored, err := reader.Prepare()
+	if err != nil {
+		reader.Close()
+		return Result{}, err
+	}
+	if !stored && f.Hit {
+		f.Hit, f.Fwd = false, "partial"
+	}
+
+	entry := *head
+	entry.Body = store.LongBody(opened{reader}, file.Length)
+	f.Entry, f.parts = &entry, reader
+	return Result{Response: f}, nil
+}
+
+// opened is the [store.Opener] of a body that one client reads once.
+type opened struct{ reader store.Blocks }
+
+func (o opened) Open() (store.Blocks, error) { return o.reader, nil }
+
+// fetch returns a span of the file that head describes.
+func (r *partsRequest) fetch(ctx context.Context, head *store.Response, span parts.Span) (io.ReadCloser, error) {
+	header := r.request.rangeHeader(rfc9111.ByteRange{First: span.Start, Last: span.End - 1})
+
+	a, err := detached(ctx, func(ctx context.Context) (*fetch.Answer, error) { return r.source.Further(ctx, header) })
+	if err != nil {
+		return nil, err
+	}
+	resp := a.Response
+
+	got, length, ok := rangeIn(resp)
+	if resp.StatusCode == http.StatusOK { // the source ignores ranges
+		got, length, ok = parts.Span{End: resp.ContentLength}, resp.ContentLength, true
+	}
+
+	sameVersion := length == lengthIn(head) && validatorOf(resp.Header) == validatorOf(head.Header) &&
+		resp.Header.Get("Content-Encoding") == head.Header.Get("Content-Encoding")
+	if ok && sameVersion && got.Start <= span.Start {
+		return r.bodyAfter(a, span.Start-got.Start), nil
+	}
+
+	resp.Body.Close()
+	if Unusable(resp.StatusCode) {
+		return nil, &fetch.Error{}
+	}
+	return nil, errOtherVersion
+}
+
+// forgetHead removes the header of a file that has changed, unless another request has stored the new one.
+func (r *partsRequest) forgetHead(ctx context.Context, head *store.Response) {
+	ctx = context.WithoutCancel(ctx)
+
+	s := r.storage.lookUp(ctx, r.request)
+	if s.InParts() && versionOf(s.file.response) == versionOf(head) {
+		r.Disk.Delete(ctx, s.file.response.Key)
+	}
+}
+
+// detached calls send with a context that ends with ctx only until send returns. The answer's body can therefore
+// outlast the client.
+func detached(ctx context.Context, send func(context.Context) (*fetch.Answer, error)) (*fetch.Answer, error) {
+	own, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
+	defer context.AfterFunc(ctx, func() { cancel(context.Cause(ctx)) })()
+
+	return send(own)
+}
+
+// bodyAfter returns the body of an answer without its first bytes. Each read has the timeout of a body.
+func (c *Cache) bodyAfter(a *fetch.Answer, skip int64) io.ReadCloser {
+	return &skipping{timedBody{a, c.Settings().BodyTimeout}, skip}
+}
+
+// skipping discards the start of a body on the first read.
+type skipping struct {
+	io.ReadCloser
+	skip int64
+}
+
+func (s *skipping) Read(p []byte) (int, error) {
+	skipped, err := io.CopyN(io.Discard, s.ReadCloser, s.skip)
+	s.skip -= skipped
+
+	if err == io.EOF {
+		return 0, io.ErrUnexpectedEOF
+	}
+	if err != nil {
+		return 0, err
+	}
+	return s.ReadCloser.Read(p)
+}
+
+// asAnswer turns the response to a request for whole parts into that to the client's own request. It returns [ErrPass]
+// if the client's request must be sent as it is.
+func (p *Request) asAnswer(a *fetch.Answer, asked rfc9111.ByteRange) (*fetch.Answer, error) {
+	resp := a.Response
+
+	conditional := false
+	for _, name := range ConditionalHeaders {
+		conditional = conditional || (name != "Range" && p.ClientHeader[name] != nil)
+	}
+	oneRange := p.Range != "" && !strings.Contains(p.Range, ",")
+
+	got, length, isRange := rangeIn(resp)
+	wanted, _ := p.wantedSpan(length)
+	asAsked := isRange && got == resolve(asked, length)
+
+	switch {
+	case Unusable(resp.StatusCode):
+		return a, nil
+	case conditional || !oneRange || resp.StatusCode == http.StatusNotModified:
+	case resp.StatusCode != http.StatusPartialContent:
+		return a, nil
+	case asAsked && wanted.Start < wanted.End:
+		narrow(a, got, wanted, length)
+		return a, nil
+	case isRange && !asAsked && length <= parts.Size: // this source chooses its own ranges, and would do so again
+		return a, nil
+	}
+
+	resp.Body.Close()
+	return nil, ErrPass
+}
+
+// narrow turns a response with the span got into one with a span within that.
+func narrow(a *fetch.Answer, got, wanted parts.Span, length int64) {
+	if got == wanted {
+		return
+	}
+
+	size := wanted.End - wanted.Start
+	a.Through(func(body io.ReadCloser) (io.ReadCloser, bool) {
+		return struct {
+			io.Reader
+			io.Closer
+		}{io.LimitReader(&skipping{body, wanted.Start - got.Start}, size), body}, true
+	})
+
+	resp := a.Response
+	resp.ContentLength = size
+	resp.Header.Set("Content-Length", strconv.FormatInt(size, 10))
+	resp.Header.Set("Content-Range", rfc9111.ContentRange{First: wanted.Start, Last: wanted.End - 1, Length: length}.String())
+	resp.Header.Del("Content-Digest")
+	resp.Header.Del("Content-Md5")
+}

@@ -1,0 +1,90 @@
+package parts
+
+import (
+	"context"
+	"io"
+)
+
+const (
+	// Size is the length of each part but a file's last. A reader holds one part in memory.
+	Size = 128 << 10
+
+	// The parts that one request fetches: at first for a range without an end, and at most.
+	firstRun   = 4
+	longestRun = 2048
+)
+
+// File is one version of a file, as one client may read it.
+type File struct {
+	// ID is equal for the files whose readers may share downloads.
+	ID     string
+	Length int64
+	// Hops is the number of nodes that have forwarded the client's request. A reader does not wait for a request with
+	// fewer hops to be answered, because that request may be waiting for the reader.
+	Hops  int
+	Store Store
+	// Fetch returns the bytes of a span. It fails if the source has another version. Closing the result ends a Read.
+	Fetch func(context.Context, Span) (io.ReadCloser, error)
+}
+
+// Store holds the parts of one version of a file, by their numbers. It is safe for concurrent use.
+type Store interface {
+	// Has is a cheap guess whether Load would succeed.
+	Has(ctx context.Context, number int64) bool
+	// Load returns nil for a missing part.
+	Load(ctx context.Context, number int64) []byte
+	// Save takes ownership of content, which readers may still read.
+	Save(number int64, content []byte)
+}
+
+// Span is the bytes from Start up to, but not including, End.
+type Span struct{ Start, End int64 }
+
+// Aligned returns the span of the parts that s touches, as if the file had no end.
+func (s Span) Aligned() Span { return Span{s.Start / Size * Size, count(s.End) * Size} }
+
+// count returns the number of parts that begin before an offset.
+func count(offset int64) int64 { return (offset + Size - 1) / Size }
+
+// span returns the bytes of the parts from first up to, but not including, end.
+func (f *File) span(first, end int64) Span { return Span{first * Size, min(end*Size, f.Length)} }
+
+// lengthOf returns the length of a part.
+func (f *File) lengthOf(number int64) int { return int(min(Size, f.Length-number*Size)) }
+
+// Complete reports whether all parts seem to be stored.
+func (f *File) Complete(ctx context.Context) bool {
+	for number := count(f.Length) - 1; number >= 0; number-- { // the end is most often missing
+		if !f.Store.Has(ctx, number) {
+			return false
+		}
+	}
+	return true
+}
+
+// Splitter saves the bytes that are written to it as the parts of a file, from the first one on.
+type Splitter struct {
+	File *File
+
+	number int64
+	part   []byte
+}
+
+// Write never fails. It ignores bytes beyond the end of the file.
+func (s *Splitter) Write(p []byte) (int, error) {
+	for rest := p; len(rest) > 0 && s.number < count(s.File.Length); {
+		if s.part == nil {
+			s.part = make([]byte, 0, s.File.lengthOf(s.number))
+		}
+
+		n := min(len(rest), cap(s.part)-len(s.part))
+		s.part, rest = append(s.part, rest[:n]...), rest[n:]
+
+		if len(s.part) == cap(s.part) {
+			s.File.Store.Save(s.number, s.part)
+			s.part = nil
+			s.number++
+		}
+	}
+	return len(p), nil
+}

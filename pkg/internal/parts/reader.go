@@ -1,0 +1,184 @@
+package parts
+
+import (
+	"context"
+	"io"
+)
+
+// maxFailures is how often the download of one part may break off.
+const maxFailures = 3
+
+// Reading says how a client reads a file, which decides how much one request fetches.
+type Reading int
+
+const (
+	// Bounded is the reading of a range with an end.
+	Bounded Reading = iota
+	// Open is the reading of a range without an end, or of several ranges.
+	Open
+	// Whole is the reading of the whole file. One request fetches all from the first missing part on.
+	Whole
+)
+
+// Reader reads a file for one client. One goroutine uses it, and must close it.
+type Reader struct {
+	ctx       context.Context
+	downloads *Downloads
+	file      *File
+	reading   Reading
+	wanted    Span
+
+	run   int64 // the most parts that the next request fetches
+	part  *part // that was read last, or nil
+	ahead *part // a later part whose download must not end yet, or nil
+}
+
+// NewReader returns a Reader for a client that wants a span. It may read other bytes too. ctx ends its waits.
+func (all *Downloads) NewReader(ctx context.Context, f *File, wanted Span, reading Reading) *Reader {
+	r := &Reader{ctx: ctx, downloads: all, file: f, reading: reading, wanted: wanted, run: longestRun}
+	if reading == Open {
+		r.run = firstRun
+	}
+	return r
+}
+
+// Adopt takes over a response that the caller has fetched. It holds the bytes of a span of whole parts.
+func (r *Reader) Adopt(source io.ReadCloser, span Span) {
+	p, isNew := r.downloads.begin(r.file, span.Start/Size, count(span.End))
+	if isNew {
+		p.download.start(p, source)
+	} else {
+		source.Close()
+	}
+
+	r.ahead = p
+}
+
+// Prepare gets what decides whether the wanted span can be read: its first part, and for a bounded range also its first
+// missing one. It reports whether all these were stored.
+func (r *Reader) Prepare() (stored bool, err error) {
+	if r.wanted.Start >= r.wanted.End {
+		return true, nil
+	}
+
+	if _, err := r.From(r.wanted.Start); err != nil {
+		return false, err
+	}
+	if r.part.download != nil || r.reading != Bounded {
+		return r.part.download == nil, nil
+	}
+
+	first := r.part.number
+	for number := first + 1; number < min(count(r.wanted.End), first+longestRun); number++ {
+		if !r.file.Store.Has(r.ctx, number) {
+			r.ahead.release()
+			r.ahead, err = r.fetch(number)
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+// From returns at least one byte, beginning at offset, or an error. At the end it returns io.EOF.
+func (r *Reader) From(offset int64) ([]byte, error) {
+	if offset >= r.file.Length {
+		return nil, io.EOF
+	}
+
+	for failures := 0; ; {
+		if err := r.turnTo(offset / Size); err != nil {
+			return nil, err
+		}
+
+		bytes, err := r.part.from(r.ctx, int(offset%Size))
+		if err == nil {
+			return bytes, nil
+		}
+
+		r.part.release()
+		r.part = nil
+
+		if err != errEnded {
+			failures++
+		}
+		if failures == maxFailures || r.ctx.Err() != nil {
+			return nil, err
+		}
+	}
+}
+
+// turnTo sets r.part: to one that is on its way, to a stored one, or to the first of a new download.
+func (r *Reader) turnTo(number int64) (err error) {
+	if r.part != nil && r.part.number == number {
+		return nil
+	}
+
+	// The previous part is released last, because its download may bring this one.
+	defer r.part.release()
+
+	if r.ahead != nil && r.ahead.number == number {
+		r.part, r.ahead = r.ahead, nil
+		return nil
+	}
+
+	r.part = r.downloads.find(r.file, number)
+	if r.part != nil {
+		return nil
+	}
+
+	if content := r.file.Store.Load(r.ctx, number); len(content) == r.file.lengthOf(number) {
+		r.part = &part{number: number, content: content}
+		return nil
+	}
+
+	r.part, err = r.fetch(number)
+	return err
+}
+
+// fetch returns a missing part, once a source has begun to send it or another reader has asked for it.
+func (r *Reader) fetch(number int64) (*part, error) {
+	end := r.runEnd(number)
+
+	p, isNew := r.downloads.begin(r.file, number, end)
+	if !isNew {
+		return p, nil
+	}
+	r.run = min(4*r.run, longestRun)
+
+	source, err := r.file.Fetch(r.ctx, r.file.span(number, end))
+	if err != nil {
+		p.download.finish(p, errEnded) // the others try for themselves
+		p.release()
+		return nil, err
+	}
+
+	p.download.start(p, source)
+	return p, nil
+}
+
+// runEnd returns the number of the part after the last one that a request for first should fetch.
+func (r *Reader) runEnd(first int64) int64 {
+	if r.reading == Whole {
+		return count(r.file.Length)
+	}
+
+	limit := min(first+r.run, count(r.file.Length))
+	if r.reading == Bounded {
+		limit = min(limit, count(r.wanted.End))
+	}
+
+	end := first + 1
+	for end < limit && !r.file.Store.Has(r.ctx, end) {
+		end++
+	}
+	return end
+}
+
+// Close lets the downloads end that no other reader needs.
+func (r *Reader) Close() error {
+	r.part.release()
+	r.ahead.release()
+
+	r.part, r.ahead = nil, nil
+	return nil
+}
