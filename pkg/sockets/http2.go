@@ -25,6 +25,8 @@ func (cs *Connections) TrackHTTP2(s *http.Server, layers ...func(net.Conn) net.C
 		return err
 	}
 	s.TLSNextProto[http2.NextProtoTLS] = func(s *http.Server, c *tls.Conn, h http.Handler) {
+		limitUnsent(c)
+
 		wrapped := &http2Conn{Conn: c}
 		if known, ok := cs.all.Load(c); ok {
 			known.(*connection).http2.Store(wrapped)

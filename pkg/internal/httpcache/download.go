@@ -116,6 +116,7 @@ func (c *Cache) prepareDownload(p *Request, f *Response, stored Lookup) {
 
 	if !stored.Found() { // a renewal that fails leaves the old copy
 		f.in.parts = c.newPartKeeper(p, f)
+		f.hasParts = f.in.parts != nil
 	}
 	if f.storable && b.Exclusive() && !IsEventStream(f.Entry.Header) {
 		f.storable, f.shared, f.Detail = false, false, tooLong

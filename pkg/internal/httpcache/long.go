@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/internal/fanout"
+	"mirrornet/pkg/internal/parts"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/rfc9111"
 )
@@ -121,23 +122,22 @@ func (c *Cache) FromDownload(ctx context.Context, p *Request) (Result, bool) {
 	return res, true
 }
 
-// isWorthAwaiting reports whether a range is worth waiting for. It must be a single one, in an uncompressed file of known
-// length. The bytes that are missing before it must be fewer than its own, or than MaxBody.
+// isWorthAwaiting reports whether a range is worth waiting for. It must be a single one, in an uncompressed file of
+// known length. The bytes that are missing before it must be fewer than its own, or than MaxBody. If the file can be
+// fetched in parts, only a range that is about to arrive waits.
 func (f *Response) isWorthAwaiting(field string) bool {
 	b := f.Stream
 	wanted, ok := rfc9111.ParseRange(http.Header{"Range": {field}})
-	if !ok || f.Gzip || b.Length < 0 || !b.Filed() {
+	if !ok || b.Length < 0 || !b.Filed() {
 		return false
 	}
 
-	start, end := wanted.First, b.Length
-	switch {
-	case start < 0:
-		start = b.Length - wanted.Last
-	case wanted.Last >= 0:
-		end = min(wanted.Last, b.Length)
+	span := resolve(wanted, b.Length)
+	missing := span.Start - b.Size()
+	if f.hasParts {
+		return missing <= parts.Size
 	}
-	return start-b.Size() <= max(end-start, MaxBody)
+	return missing <= max(span.End-span.Start, MaxBody)
 }
 
 // Long is a response body that is known to be longer than MaxBody. A [Sender] without a [fetch.Client] returns it in

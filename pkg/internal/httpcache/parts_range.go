@@ -50,7 +50,7 @@ func resolve(r rfc9111.ByteRange, length int64) parts.Span {
 	case r.Last < 0:
 		return parts.Span{Start: r.First, End: length}
 	}
-	return parts.Span{Start: r.First, End: min(r.Last+1, length)}
+	return parts.Span{Start: r.First, End: min(r.Last, length-1) + 1}
 }
 
 // aligned returns a range that holds all parts that r touches, whatever the length of the file.

@@ -229,7 +229,7 @@ func (d *download) fill(p *part, source io.Reader) ([]byte, error) {
 // isWorthReading waits until a reader wants the next part, or all have left. The last few parts of a run are on their
 // way anyway.
 func (d *download) isWorthReading(next *part) (wanted bool) {
-	if d.end-next.number < firstRun {
+	if d.end-next.number <= shortRest {
 		return true
 	}
 

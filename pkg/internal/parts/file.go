@@ -10,8 +10,11 @@ const (
 	Size = 128 << 10
 
 	// The parts that one request fetches: at first for a range without an end, and at most.
-	firstRun   = 4
+	firstRun   = 2
 	longestRun = 2048
+
+	// shortRest is the number of parts that are read although nobody wants them, if that ends their run.
+	shortRest = 4
 )
 
 // File is one version of a file, as one client may read it.

@@ -28,18 +28,14 @@ type Reader struct {
 	reading   Reading
 	wanted    Span
 
-	run   int64 // the most parts that the next request fetches
-	part  *part // that was read last, or nil
-	ahead *part // a later part whose download must not end yet, or nil
+	fetched int64 // the parts that this reader has asked for
+	part    *part // that was read last, or nil
+	ahead   *part // a later part whose download must not end yet, or nil
 }
 
 // NewReader returns a Reader for a client that wants a span. It may read other bytes too. ctx ends its waits.
 func (all *Downloads) NewReader(ctx context.Context, f *File, wanted Span, reading Reading) *Reader {
-	r := &Reader{ctx: ctx, downloads: all, file: f, reading: reading, wanted: wanted, run: longestRun}
-	if reading == Open {
-		r.run = firstRun
-	}
-	return r
+	return &Reader{ctx: ctx, downloads: all, file: f, reading: reading, wanted: wanted}
 }
 
 // Adopt takes over a response that the caller has fetched. It holds the bytes of a span of whole parts.
@@ -143,7 +139,7 @@ func (r *Reader) fetch(number int64) (*part, error) {
 	if !isNew {
 		return p, nil
 	}
-	r.run = min(4*r.run, longestRun)
+	r.fetched += end - number
 
 	source, err := r.file.Fetch(r.ctx, r.file.span(number, end))
 	if err != nil {
@@ -162,9 +158,11 @@ func (r *Reader) runEnd(first int64) int64 {
 		return count(r.file.Length)
 	}
 
-	limit := min(first+r.run, count(r.file.Length))
+	limit := min(first+longestRun, count(r.file.Length))
 	if r.reading == Bounded {
 		limit = min(limit, count(r.wanted.End))
+	} else {
+		limit = min(limit, first+firstRun+r.fetched)
 	}
 
 	end := first + 1

@@ -19,6 +19,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"mirrornet/pkg/sockets"
 )
 
 // DefaultTimeout is how long a client may make no progress.
@@ -81,7 +83,7 @@ func (w *Watcher) Watch(s *http.Server) {
 }
 
 func (w *Watcher) add(ctx context.Context, c net.Conn) context.Context {
-	socket := socketOf(c)
+	socket := sockets.Below(c)
 	if socket == nil {
 		return ctx
 	}
@@ -93,20 +95,6 @@ func (w *Watcher) add(ctx context.Context, c net.Conn) context.Context {
 		return ctx
 	}
 	return context.WithValue(ctx, connectionKey{}, known)
-}
-
-// socketOf returns the socket below c, or nil.
-func socketOf(c net.Conn) syscall.RawConn {
-	switch c := c.(type) {
-	case *tls.Conn:
-		return socketOf(c.NetConn())
-	case interface{ Socket() *net.TCPConn }:
-		return socketOf(c.Socket())
-	case syscall.Conn:
-		socket, _ := c.SyscallConn() // nil after an error
-		return socket
-	}
-	return nil
 }
 
 func (w *Watcher) stateChanged(c net.Conn, state http.ConnState) {
