@@ -125,6 +125,7 @@ admin: drain purge redact status textfile github.com/go-chi/chi/v5
 dashboard/...: apispec geo history internal/tried region snippet status textfile
 edge/internal/assemble: edge/internal/leader apispec cachekey fetch internal/elements internal/httpcache rfc9111 store
 edge/internal/leader: apispec cachekey collapse internal/ttlmap fetch status writefile internal/wake
+	internal/packed respond
 edge/internal/miss: edge/internal/assemble edge/internal/leader edge/internal/topology apispec fetch internal/elements
 	internal/httpcache internal/ttlmap internal/turns observe purge respond rfc9111 tracing internal/wake
 edge/internal/outage: status

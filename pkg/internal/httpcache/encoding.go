@@ -63,7 +63,7 @@ func IsNegotiated(resp *http.Response, fromEdge bool) bool {
 	}
 
 	tag := resp.Header.Get("Etag")
-	return variesByEncoding(resp.Header) || withoutSuffix(tag) != tag || (resp.ContentLength < 0 && !fromEdge)
+	return variesByEncoding(resp.Header) || packed.ContentTag(tag) != tag || (resp.ContentLength < 0 && !fromEdge)
 }
 
 // mustAskPlain reports whether a response is compressed, and may not be unpacked for other clients.
@@ -127,7 +127,7 @@ func dropCoding(resp *http.Response) {
 	dropDigests(h)
 
 	if tag := h.Get("Etag"); tag != "" {
-		h.Set("Etag", withoutSuffix(tag))
+		h.Set("Etag", packed.ContentTag(tag))
 	}
 }
 
@@ -140,22 +140,11 @@ func dropDigests(h http.Header) {
 	}
 }
 
-// withoutSuffix returns the ETag of the uncompressed form. Apache and mirrornet tag the compressed form of "abc" as
-// "abc-gzip".
-func withoutSuffix(tag string) string {
-	for _, suffix := range [...]string{`-gzip"`, `-zstd"`} {
-		if rest, ok := strings.CutSuffix(tag, suffix); ok {
-			return rest + `"`
-		}
-	}
-	return tag
-}
-
 // alignETag replaces the ETag of a 304 or HEAD response with the stored one if they differ only by encoding. nginx
 // weakens the tag of a compressed response but not that of its 304.
 func alignETag(stored *store.Response, h http.Header) {
 	have, sent := stored.Header.Get("Etag"), h.Get("Etag")
-	if have != "" && withoutSuffix(strings.TrimPrefix(sent, "W/")) == strings.TrimPrefix(have, "W/") {
+	if have != "" && packed.ContentTag(strings.TrimPrefix(sent, "W/")) == strings.TrimPrefix(have, "W/") {
 		h.Set("Etag", have)
 	}
 }

@@ -28,6 +28,7 @@ type Checker struct {
 	held     []byte   // the bytes from released on, after the first taken ones
 	taken    int      // by the previous call
 	released int64
+	first    byte // of those that are not released; it has the last bits of the previous block
 }
 
 // NewChecker returns a Checker at the start of a body.
@@ -63,6 +64,10 @@ func (c *Checker) Add(p []byte, atEnd bool) (released []byte, err error) {
 		c.taken = len(c.held)
 	}
 
+	if c.taken < len(c.held) {
+		c.first = c.held[c.taken]
+	}
+
 	c.released += int64(c.taken)
 	return c.held[:c.taken], nil
 }
@@ -82,7 +87,7 @@ func (c *Checker) Resume(rest io.ReadCloser) io.ReadCloser {
 
 	// An empty stored block fills the last byte of the previous one. Its header is three zero bits.
 	if used := c.last.bit; used > 0 {
-		next.coded.WriteByte(c.held[c.taken] & (1<<used - 1))
+		next.coded.WriteByte(c.first & (1<<used - 1))
 		if used > 5 {
 			next.coded.WriteByte(0)
 		}

@@ -21,6 +21,17 @@ func TakeLength(h http.Header) int64 {
 	return length
 }
 
+// ContentTag returns the ETag of a compressed body's content. Apache and mirrornet tag the compressed form of "abc" as
+// "abc-gzip".
+func ContentTag(tag string) string {
+	for _, suffix := range [...]string{`-gzip"`, `-zstd"`} {
+		if rest, ok := strings.CutSuffix(tag, suffix); ok {
+			return rest + `"`
+		}
+	}
+	return tag
+}
+
 // IsGzip reports whether a value of Content-Encoding names gzip alone.
 func IsGzip(coding string) bool {
 	coding = strings.TrimSpace(coding)

@@ -226,18 +226,15 @@ func (d *download) fill(p *part, source io.Reader) ([]byte, error) {
 	return content, nil
 }
 
-// isWorthReading waits until a reader wants the next part, or all have left. The last few parts of a run are on their
-// way anyway.
-func (d *download) isWorthReading(next *part) (wanted bool) {
-	if d.end-next.number <= shortRest {
-		return true
-	}
-
+// isWorthReading waits until a reader wants the next part, or all have left. The last few parts of a run are read even
+// then, because they are on their way anyway.
+func (d *download) isWorthReading(next *part) bool {
+	wanted := false
 	d.await(context.Background(), func() bool {
 		wanted = next.wanted
 		return wanted || d.readers == 0
 	})
-	return wanted
+	return wanted || d.end-next.number <= shortRest
 }
 
 // finish ends the wait for a part, which may be nil. err is nil if the part is complete.

@@ -31,6 +31,7 @@ type job struct {
 	repeats   int
 	joined    bool // of IDs, whose stored answers an edge joins
 	readsFile bool
+	seeks     bool // in that file
 }
 
 // takes reports whether the job can go that way. A replica has no files.
@@ -43,7 +44,9 @@ var jobs = []*job{
 	{name: "genes", turns: (*rig).expandedGenes, repeats: 1, joined: true},
 	{name: "biomart", turns: (*rig).biomaRtSession, repeats: 5, tools: []tool{biomaRtTool}},
 	{name: "cdna", turns: (*rig).cdnaExport, repeats: 3},
-	{name: "tabix", turns: (*rig).tabixIntervals, repeats: 3, readsFile: true, tools: []tool{tabixTool}},
+	{name: "tabix", turns: (*rig).tabixIntervals, repeats: 3, readsFile: true, seeks: true,
+		tools: []tool{tabixTool}},
+	{name: "download", turns: (*rig).fileDownload, repeats: 1, readsFile: true, tools: []tool{tabixTool}},
 }
 
 var (
@@ -214,6 +217,12 @@ func (r *rig) biomaRtSession() []*turn {
 		content, err := os.ReadFile(filepath.Join(cmd.Dir, "tables.txt"))
 		return time.Duration(seconds * float64(time.Second)), content, err
 	})
+}
+
+// fileDownload fetches the file of tabixIntervals whole.
+func (r *rig) fileDownload() []*turn {
+	r.publishCohort()
+	return twice(r.requests([]call{{target: cohortFile}}, false))
 }
 
 // tabixIntervals reads 30 kb, about a gene, of each chromosome. tabix starts in an empty folder, so it also fetches

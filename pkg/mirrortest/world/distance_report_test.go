@@ -56,7 +56,7 @@ func goalsOf(r *row) []goal {
 	case r.way != viaEdge:
 		return nil
 
-	case r.state == emptyCache && r.job.readsFile:
+	case r.state == emptyCache && r.job.seeks:
 		return []goal{{peers: []way{direct, viaNginx}, factor: 1.5}}
 	case r.state == emptyCache:
 		return []goal{{peers: []way{direct, viaNginx}, factor: 1.1}}

@@ -7,10 +7,13 @@ import (
 	"io"
 	"maps"
 	"net/http"
+	"strings"
 	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/packed"
+	"mirrornet/pkg/respond"
 )
 
 // downloaded is a source's response to a request for its catalogue.
@@ -32,7 +35,7 @@ func (c *Keeper) download(
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
-	h := http.Header{"Accept": {apispec.JSON}}
+	h := http.Header{"Accept": {apispec.JSON}, "Accept-Encoding": {"gzip"}}
 	maps.Copy(h, extra)
 	if o.etag != "" {
 		h.Set("If-None-Match", o.etag)
@@ -55,12 +58,17 @@ func (c *Keeper) download(
 		return got, classify(a.Response, fmt.Errorf("%s%s returned status %d", o.source.Name, apispec.WellKnown, code))
 	}
 
-	text, err := io.ReadAll(io.LimitReader(a.Response.Body, apispec.MaxBytes+1))
+	body, etag := a.Response.Body, got.header.Get("ETag")
+	if content, compressed := respond.Decode(got.header.Get("Content-Encoding"), body); compressed {
+		body, etag = content, packed.ContentTag(strings.TrimPrefix(etag, "W/")) // a proxy that compresses weakens it
+	}
+
+	text, err := io.ReadAll(io.LimitReader(body, apispec.MaxBytes+1))
 	if err != nil {
 		return got, err
 	}
 
-	got.version, got.etag = c.View().known(text), got.header.Get("ETag")
+	got.version, got.etag = c.View().known(text), etag
 	if got.version == nil {
 		got.version, err = parse(text)
 	}

@@ -1,0 +1,368 @@
+package edge_test
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/parts"
+	"mirrornet/pkg/purge"
+	"mirrornet/pkg/store"
+)
+
+// versions holds two versions of a long file, in which no two parts are alike.
+var versions = sync.OnceValue(func() (two [2][]byte) {
+	for i := range two {
+		two[i] = make([]byte, store.MaxBody+parts.Size+5)
+		rand.NewChaCha8([32]byte{byte(i)}).Read(two[i])
+	}
+	return two
+})
+
+// downloadSite is an edge without a catalogue, in front of a site that has one file under every path.
+type downloadSite struct {
+	*fileSetup
+
+	mu     sync.Mutex // guards the fields below
+	file   []byte
+	fields []string // names and values for each response
+	down   bool
+	asked  []string // the Range of each request, and whether it was conditional
+}
+
+func newDownloadSite(t *testing.T, diskBytes int64, change ...func(*edge.Config)) *downloadSite {
+	s := &downloadSite{fileSetup: newFileSetup(t, diskBytes, append(change, plainMode)...)}
+	s.publish(versions()[0], "Etag", `"1"`)
+
+	s.origin.set(func(w http.ResponseWriter, r *http.Request) {
+		s.mu.Lock()
+		file, fields, down := s.file, s.fields, s.down
+		request := cmp.Or(r.Header.Get("Range"), "all")
+		if r.Header.Get("If-None-Match") != "" {
+			request += " if changed"
+		}
+		s.asked = append(s.asked, request)
+		s.mu.Unlock()
+
+		if down {
+			w.WriteHeader(http.StatusBadGateway)
+			return
+		}
+
+		h := w.Header()
+		h.Set("Content-Type", "application/octet-stream")
+		h.Set("Cache-Control", "max-age=60")
+		h.Set("Date", time.Now().Add(time.Duration(s.clock.Load())).UTC().Format(http.TimeFormat))
+		for i := 0; i < len(fields); i += 2 {
+			h.Set(fields[i], fields[i+1])
+		}
+
+		if h.Get("Accept-Ranges") == "none" {
+			r.Header.Del("Range")
+		}
+		http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(file))
+	})
+	return s
+}
+
+func (s *downloadSite) publish(file []byte, fields ...string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.file, s.fields = file, fields
+}
+
+func (s *downloadSite) setDown(down bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.down = down
+}
+
+// wantAsked checks the site's requests since the last call.
+func (s *downloadSite) wantAsked(want ...string) {
+	s.t.Helper()
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	if !slices.Equal(s.asked, want) {
+		s.t.Errorf("the site was asked for %q, want %q", s.asked, want)
+	}
+	s.asked = nil
+}
+
+// wantRange asks for the bytes from first to last, which must be those of file.
+func (s *downloadSite) wantRange(file []byte, first, last int, fields ...string) (cacheStatus string) {
+	s.t.Helper()
+
+	field := fmt.Sprintf("bytes=%d-%d", first, last)
+	resp, body, err := get(s.t, s.base+longFile, append(fields, "Range", field)...)
+
+	described := resp.Header.Get("Content-Range") == fmt.Sprintf("bytes %d-%d/%d", first, last, len(file))
+	if err != nil || !described || !bytes.Equal(body, file[first:last+1]) {
+		s.t.Errorf("%s: %s with %d wrong bytes, %v: %v", field, resp.Status, len(body), err, resp.Header)
+	}
+	return resp.Header.Get("Cache-Status")
+}
+
+// partsFrom returns the Range for the parts from first up to, but not including, end.
+func partsFrom(first, end int) string {
+	return fmt.Sprintf("bytes=%d-%d", first*parts.Size, end*parts.Size-1)
+}
+
+func TestRangesAreFetchedAndKeptInParts(t *testing.T) {
+	s, file := newDownloadSite(t, 64<<20), versions()[0]
+
+	s.wantRange(file, 3*parts.Size+10, 3*parts.Size+20)
+	s.wantAsked(partsFrom(3, 4))
+
+	if got := s.wantRange(file, 3*parts.Size, 4*parts.Size-1); !strings.Contains(got, "; hit") {
+		t.Errorf("a range of a stored part: %s, want a hit", got)
+	}
+	s.wantAsked()
+	s.awaitStores(2)
+
+	if got := s.wantRange(file, 2*parts.Size+1, 5*parts.Size); !strings.Contains(got, "fwd=partial") {
+		t.Errorf("a range around a stored part: %s, want fwd=partial", got)
+	}
+	s.wantAsked(partsFrom(2, 3), partsFrom(4, 6))
+}
+
+func TestRequestsOfEveryFormAreServedFromParts(t *testing.T) {
+	file := versions()[0][:5*parts.Size+5]
+	end := len(file)
+
+	for name, c := range map[string]struct {
+		fields []string
+		status int
+		want   [][]byte // the body has these pieces
+	}{
+		"open":           {[]string{"Range", "bytes=600000-"}, 206, [][]byte{file[600000:]}},
+		"suffix":         {[]string{"Range", "bytes=-28"}, 206, [][]byte{file[end-28:]}},
+		"long suffix":    {[]string{"Range", "bytes=-9223372036854775000"}, 206, [][]byte{file}},
+		"past the end":   {[]string{"Range", "bytes=9-9223372036854775000"}, 206, [][]byte{file[9:]}},
+		"several":        {[]string{"Range", "bytes=400000-400099,0-99"}, 206, [][]byte{file[400000:400100], file[:100]}},
+		"just outside":   {[]string{"Range", fmt.Sprintf("bytes=%d-", end)}, 416, nil},
+		"far outside":    {[]string{"Range", "bytes=9000000-"}, 416, nil},
+		"this version":   {[]string{"Range", "bytes=5-99", "If-Range", `"1"`}, 206, [][]byte{file[5:100]}},
+		"other version":  {[]string{"Range", "bytes=5-99", "If-Range", `"0"`}, 200, [][]byte{file}},
+		"not modified":   {[]string{"Range", "bytes=5-99", "If-None-Match", `"1"`}, 304, nil},
+		"does not match": {[]string{"Range", "bytes=5-99", "If-Match", `"0"`}, 412, nil},
+	} {
+		// A site without a validator is asked for whole parts too, and the client must not notice that.
+		for _, fields := range [][]string{{"Etag", `"1"`}, {"Etag", `"1"`, "Cache-Control", "no-store"}} {
+			s := newDownloadSite(t, 64<<20)
+			s.publish(file, fields...)
+
+			for _, cache := range []string{"empty", "filled"} {
+				resp, body, err := get(t, s.base+longFile, c.fields...)
+
+				complete := len(c.want) != 1 || len(body) == len(c.want[0])
+				for _, piece := range c.want {
+					complete = complete && bytes.Contains(body, piece)
+				}
+				if err != nil || resp.StatusCode != c.status || !complete {
+					t.Errorf("%s, %q, %s: %s with %d bytes, %v; want %d", name, fields, cache, resp.Status, len(body), err,
+						c.status)
+				}
+			}
+		}
+	}
+}
+
+func TestPartsNeedAStrongValidator(t *testing.T) {
+	const old = "Sat, 25 Jul 2020 11:41:25 GMT"
+
+	for name, c := range map[string]struct {
+		fields []string
+		kept   bool
+	}{
+		"an old date": {[]string{"Last-Modified", old}, true},
+		"a new date":  {[]string{"Last-Modified", time.Now().Add(time.Hour).UTC().Format(http.TimeFormat)}, false},
+		"a weak tag":  {[]string{"Etag", `W/"1"`, "Last-Modified", old}, false},
+		"none":        {nil, false},
+		"private":     {[]string{"Etag", `"1"`, "Cache-Control", "private, max-age=60"}, false},
+	} {
+		s, file := newDownloadSite(t, 64<<20), versions()[0]
+		s.publish(file, c.fields...)
+
+		s.wantRange(file, 10, 20)
+		s.wantRange(file, 30, 40)
+		if kept := s.origin.total() == 1; kept != c.kept {
+			t.Errorf("%s: two ranges of one part took %d requests", name, s.origin.total())
+		}
+	}
+}
+
+func TestPartsOfTwoVersionsAreNeverJoined(t *testing.T) {
+	old, changed := versions()[0], versions()[1]
+
+	for name, tag := range map[string]string{"another tag": `"2"`, "only another length": `"1"`} {
+		s := newDownloadSite(t, 64<<20)
+		s.wantRange(old, 0, 10)
+		s.awaitStores(2)
+
+		// A range with an end learns of the change before its response begins.
+		shorter := changed[:len(changed)-1]
+		s.publish(shorter, "Etag", tag)
+		s.wantRange(shorter, 0, 2*parts.Size)
+
+		// One without an end has begun by then.
+		s.publish(old, "Etag", `"3"`)
+		_, body, err := get(t, s.base+longFile, "Range", "bytes=0-")
+		if err == nil || !bytes.HasPrefix(shorter, body) {
+			t.Errorf("%s: an open range got %d bytes, %v; want an error after bytes of one version", name, len(body), err)
+		}
+		s.wantRange(old, 0, len(old)-1)
+	}
+}
+
+func TestStoredRangesWorkInAnOutageAndAreRenewedByA304(t *testing.T) {
+	s, file := newDownloadSite(t, 64<<20), versions()[0]
+	s.wantRange(file, 0, parts.Size)
+	s.awaitStores(3)
+
+	s.setDown(true)
+	s.clock.Add(int64(time.Hour))
+	s.wantRange(file, 5, 2*parts.Size-1)
+
+	if resp, _, _ := get(t, s.base+longFile, "Range", "bytes=5-300000"); resp.StatusCode < 500 {
+		t.Errorf("a range with a missing part: %s, want an error", resp.Status)
+	}
+
+	// htslib begins with a plain GET, of which it reads only the start.
+	resp, body, err := get(t, s.base+longFile)
+	if resp.StatusCode != http.StatusOK || err == nil || !bytes.Equal(body, file[:2*parts.Size]) {
+		t.Errorf("the whole file: %s with %d bytes, %v; want the stored start, then an error", resp.Status, len(body), err)
+	}
+
+	s.setDown(false)
+	s.clock.Add(int64(365 * 24 * time.Hour))
+	s.mu.Lock()
+	s.asked = nil
+	s.mu.Unlock()
+
+	s.wantRange(file, 5, 10)
+	s.wantRange(file, parts.Size, parts.Size+10)
+	s.wantAsked(partsFrom(0, 1) + " if changed")
+}
+
+func TestPurgeAppliesToParts(t *testing.T) {
+	old, changed := versions()[0], versions()[1]
+
+	s := newDownloadSite(t, 64<<20)
+	s.wantRange(old, 0, parts.Size)
+	s.wantAsked(partsFrom(0, 2))
+	s.awaitStores(3)
+
+	s.edge.Purges.Purge(t.Context(), purge.Request{URLs: []string{longFile}, Soft: true})
+	s.wantRange(old, 0, parts.Size)
+	s.wantAsked(partsFrom(0, 2) + " if changed")
+
+	s.publish(changed, "Etag", `"1"`) // only the purge tells
+	s.edge.Purges.Purge(t.Context(), purge.Request{URLs: []string{longFile}})
+	s.wantRange(changed, 0, 10)
+	s.wantRange(changed, parts.Size, parts.Size+10)
+	s.wantAsked(partsFrom(0, 1), partsFrom(1, 2))
+}
+
+func TestPartsOfOneVariantAreNotGivenToAnother(t *testing.T) {
+	s := newDownloadSite(t, 64<<20)
+
+	for round := range 2 {
+		for i, team := range []string{"a", "b"} {
+			s.publish(versions()[i], "Etag", `"1"`, "Vary", "X-Team")
+			s.wantRange(versions()[i], round, 10, "X-Team", team)
+		}
+	}
+	s.wantAsked(partsFrom(0, 1), partsFrom(0, 1))
+}
+
+func TestDownloadThatIsLeftKeepsItsParts(t *testing.T) {
+	const sent = 3 * parts.Size
+	file := versions()[0]
+
+	for name, c := range map[string]struct {
+		diskBytes int64
+		fields    []string
+	}{
+		"it would fit":            {64 << 20, nil},
+		"too long for the tier":   {16 << 20, nil},
+		"the site ignores ranges": {64 << 20, []string{"Accept-Ranges", "none"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newDownloadSite(t, c.diskBytes)
+			s.publish(file, append(c.fields, "Etag", `"1"`)...)
+
+			site := s.origin.handler
+			s.origin.set(func(w http.ResponseWriter, r *http.Request) { site(&stallingWriter{w, r, sent}, r) })
+
+			resp, err := http.Get(s.base + longFile)
+			if err != nil {
+				t.Fatal(err)
+			}
+			io.CopyN(io.Discard, resp.Body, sent)
+			resp.Body.Close()
+
+			s.awaitStores(4)
+			s.origin.set(site)
+			s.wantRange(file, 0, sent-1)
+			s.wantAsked("all")
+
+			if _, body, err := get(t, s.base+longFile); err != nil || !bytes.Equal(body, file) {
+				t.Errorf("the second download has %d wrong bytes, %v", len(body), err)
+			}
+			s.wantAsked(fmt.Sprintf("bytes=%d-%d", sent, len(file)-1))
+		})
+	}
+}
+
+// stallingWriter sends the first bytes of a response, and then waits until its client has left.
+type stallingWriter struct {
+	http.ResponseWriter
+	request *http.Request
+	left    int
+}
+
+func (w *stallingWriter) Write(p []byte) (int, error) {
+	n, err := w.ResponseWriter.Write(p[:min(len(p), w.left)])
+	w.left -= n
+	if w.left > 0 {
+		return n, err
+	}
+
+	http.NewResponseController(w.ResponseWriter).Flush()
+	<-w.request.Context().Done()
+	return n, io.ErrClosedPipe
+}
+
+func TestFileOfRangesServesAWholeDownload(t *testing.T) {
+	s, file := newDownloadSite(t, 64<<20), versions()[0]
+	s.wantRange(file, 0, len(file)-1)
+	s.awaitStores(uint64(len(file)/parts.Size + 2))
+	s.setDown(true)
+
+	if _, body, err := get(t, s.base+longFile); err != nil || !bytes.Equal(body, file) {
+		t.Errorf("GET: %d wrong bytes, %v", len(body), err)
+	}
+	if w := s.request("HEAD", longFile, ""); w.Code != 200 || w.Header().Get("Content-Length") != fmt.Sprint(len(file)) {
+		t.Errorf("HEAD: %d %v", w.Code, w.Header())
+	}
+	s.wantRange(file, 7, 9, "Cache-Control", "only-if-cached")
+}
+
+func TestFileBeyondMaxObjectHasNoParts(t *testing.T) {
+	s := newDownloadSite(t, 64<<20, func(c *edge.Config) { c.MaxObject = store.MaxBody })
+
+	s.wantRange(versions()[0], 10, 20)
+	s.wantRange(versions()[0], 30, 40)
+	s.wantAsked(partsFrom(0, 1), partsFrom(0, 1))
+}
