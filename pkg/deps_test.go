@@ -45,7 +45,7 @@ internal/lists:
 internal/logtest:
 internal/martquery: apispec github.com/klauspost/compress
 internal/packed: github.com/klauspost/compress
-internal/parts:
+internal/parts: internal/wake
 internal/rawio:
 internal/refseq:
 internal/spill: internal/wake

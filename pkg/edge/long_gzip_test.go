@@ -124,7 +124,6 @@ func TestDamagedGzipIsNeverStoredOrServedAsComplete(t *testing.T) {
 		coded   []byte
 	}{
 		"a wrong checksum": {content, wrongSum},
-		"no trailer":       {content, coded[:len(coded)-8]},
 		"another length":   {content + "more", coded},
 	} {
 		s := newFileSetup(t, 64<<20, plainMode)
@@ -141,6 +140,30 @@ func TestDamagedGzipIsNeverStoredOrServedAsComplete(t *testing.T) {
 		if stores := s.disk.Stats().Stores; stores > 0 {
 			t.Errorf("%s: %d records were stored", name, stores)
 		}
+	}
+}
+
+func TestGzipThatEndsEarlyIsCompletedByARange(t *testing.T) {
+	content, coded := longTable()
+
+	for _, sent := range []int{len(coded) / 2, len(coded) - 8} {
+		s := newFileSetup(t, 64<<20, plainMode)
+		s.offerGzip("text/plain", content, coded[:sent])
+
+		for _, when := range []string{"a miss", "a hit"} {
+			resp, err := http.Get(s.base + "/table.txt") // it checks the gzip
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			n, err := readMatching(resp.Body, []byte(content))
+			resp.Body.Close()
+			if err != nil || n != len(content) || !resp.Uncompressed {
+				t.Errorf("%d bytes of gzip, %s: %d of %d bytes, %v", sent, when, n, len(content), err)
+			}
+			s.awaitStores(1)
+		}
+		s.expect(1, 1, 0)
 	}
 }
 

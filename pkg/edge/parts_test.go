@@ -215,13 +215,22 @@ func TestPartsOfTwoVersionsAreNeverJoined(t *testing.T) {
 		s.publish(shorter, "Etag", tag)
 		s.wantRange(shorter, 0, 2*parts.Size)
 
-		// One without an end has begun by then.
-		s.publish(old, "Etag", `"3"`)
+		// So does a download, which its client would resume after an error.
+		s.publish(changed, "Etag", `"3"`)
+		if _, body, err := get(t, s.base+longFile); err != nil || !bytes.Equal(body, changed) {
+			t.Errorf("%s: a download got %d bytes that are not the new version, %v", name, len(body), err)
+		}
+
+		// A range without an end has begun by then.
+		s = newDownloadSite(t, 64<<20)
+		s.wantRange(old, 0, 10)
+		s.publish(shorter, "Etag", tag)
+
 		_, body, err := get(t, s.base+longFile, "Range", "bytes=0-")
-		if err == nil || !bytes.HasPrefix(shorter, body) {
+		if err == nil || !bytes.HasPrefix(old, body) {
 			t.Errorf("%s: an open range got %d bytes, %v; want an error after bytes of one version", name, len(body), err)
 		}
-		s.wantRange(old, 0, len(old)-1)
+		s.wantRange(shorter, 0, len(shorter)-1)
 	}
 }
 
@@ -259,9 +268,9 @@ func TestPurgeAppliesToParts(t *testing.T) {
 	old, changed := versions()[0], versions()[1]
 
 	s := newDownloadSite(t, 64<<20)
-	s.wantRange(old, 0, parts.Size)
-	s.wantAsked(partsFrom(0, 2))
-	s.awaitStores(3)
+	s.wantRange(old, 0, 3*parts.Size)
+	s.wantAsked(partsFrom(0, 4))
+	s.awaitStores(5)
 
 	s.edge.Purges.Purge(t.Context(), purge.Request{URLs: []string{longFile}, Soft: true})
 	s.wantRange(old, 0, parts.Size)
@@ -270,8 +279,8 @@ func TestPurgeAppliesToParts(t *testing.T) {
 	s.publish(changed, "Etag", `"1"`) // only the purge tells
 	s.edge.Purges.Purge(t.Context(), purge.Request{URLs: []string{longFile}})
 	s.wantRange(changed, 0, 10)
-	s.wantRange(changed, parts.Size, parts.Size+10)
-	s.wantAsked(partsFrom(0, 1), partsFrom(1, 2))
+	s.wantRange(changed, parts.Size, 3*parts.Size)
+	s.wantAsked(partsFrom(0, 1), partsFrom(1, 4))
 }
 
 func TestPartsOfOneVariantAreNotGivenToAnother(t *testing.T) {
@@ -284,6 +293,61 @@ func TestPartsOfOneVariantAreNotGivenToAnother(t *testing.T) {
 		}
 	}
 	s.wantAsked(partsFrom(0, 1), partsFrom(0, 1))
+}
+
+func TestPrivateRangeIsNotStoredAsAPart(t *testing.T) {
+	public, private := versions()[0], versions()[1]
+
+	s := newDownloadSite(t, 64<<20)
+	s.wantRange(public, 0, 10)
+
+	s.publish(private, "Etag", `"1"`, "Cache-Control", "private")
+	s.wantRange(private, parts.Size, parts.Size+10, "Cookie", "user=a")
+
+	s.publish(public, "Etag", `"1"`)
+	s.wantRange(public, parts.Size, parts.Size+10)
+}
+
+func TestRangesOfAHugeFileLeaveHalfOfTheTier(t *testing.T) {
+	s, file := newDownloadSite(t, 8<<20), versions()[0]
+
+	for first := 0; first < store.MaxBody; first += 1 << 20 {
+		s.wantRange(file, first, first+1<<20-1)
+	}
+
+	s.disk.Flush(t.Context())
+	if stats := s.disk.Stats(); stats.Evictions > 0 || stats.Bytes < 3<<20 {
+		t.Errorf("%d bytes are stored after %d evictions, want about 4 MiB and none", stats.Bytes, stats.Evictions)
+	}
+}
+
+func TestOtherVersionInIfRangeCostsOneFurtherRequest(t *testing.T) {
+	s, file := newDownloadSite(t, 64<<20), versions()[0]
+
+	_, body, err := get(t, s.base+longFile, "Range", "bytes=0-9", "If-Range", `"0"`)
+	if err != nil || !bytes.Equal(body, file) {
+		t.Errorf("%d bytes that are not the file, %v", len(body), err)
+	}
+	s.wantAsked(partsFrom(0, 1), fmt.Sprintf("bytes=%d-%d", parts.Size, len(file)-1))
+}
+
+func TestStoredStartOfAFileCostsHtslibNoRequest(t *testing.T) {
+	s := newDownloadSite(t, 64<<20)
+	s.wantRange(versions()[0], 0, store.MaxBody-1)
+	s.awaitStores(store.MaxBody/parts.Size + 1)
+
+	r, _ := http.NewRequest("GET", s.base+longFile, nil)
+	r.Header.Set("User-Agent", "htslib/1.16 libcurl/7.88.1")
+
+	resp, err := http.DefaultClient.Do(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	resp.Body.Close()
+
+	if got := resp.Header.Get("Cache-Status"); !strings.Contains(got, "; hit") {
+		t.Errorf("%s, want a hit", got)
+	}
 }
 
 func TestDownloadThatIsLeftKeepsItsParts(t *testing.T) {

@@ -9,9 +9,14 @@ import (
 // An HTTP/2 stream receives one window per round trip, and holds up to one window in memory while nobody reads it. The
 // window is fixed, so a Pool limits the number of streams. Further requests use HTTP/1.1, whose window the kernel holds
 // and adapts.
+//
+// A response that can fill its window counts as several streams. So the windows of long downloads hold 32 MiB together,
+// unless many of them begin at the same moment.
 const (
-	streamWindow = 1 << 20 // 5 MB/s at a round trip of 200 ms
+	streamWindow = 3 << 20 // 100 Mbit/s at a round trip of 250 ms
 	maxStreams   = 32
+	shortBody    = 1 << 20
+	longWeight   = streamWindow / shortBody
 )
 
 // route selects one of a Pool's transports.
@@ -44,18 +49,25 @@ func (p *Pool) roundTripTLS(serverName string, r *http.Request) (*http.Response,
 		return resp, err
 	}
 
-	resp.Body = &streamBody{ReadCloser: resp.Body, pool: p}
+	body := &streamBody{ReadCloser: resp.Body, pool: p, weight: 1}
+	if resp.ContentLength < 0 || resp.ContentLength > shortBody {
+		body.weight = longWeight
+		p.streams.Add(longWeight - 1)
+	}
+
+	resp.Body = body
 	return resp, nil
 }
 
 // streamBody frees its stream when it is closed.
 type streamBody struct {
 	io.ReadCloser
-	pool  *Pool
-	freed sync.Once
+	pool   *Pool
+	weight int32
+	freed  sync.Once
 }
 
 func (b *streamBody) Close() error {
-	b.freed.Do(func() { b.pool.streams.Add(-1) })
+	b.freed.Do(func() { b.pool.streams.Add(-b.weight) })
 	return b.ReadCloser.Close()
 }

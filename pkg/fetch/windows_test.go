@@ -11,7 +11,8 @@ import (
 
 // Paused downloads hold a bounded number of windows. Each is wide enough for a distant source, and none stalls another.
 func TestPausedDownloadsHoldBoundedWindows(t *testing.T) {
-	const downloads = maxStreams + 8
+	const windows = (maxStreams + longWeight - 1) / longWeight
+	const downloads = windows + 8
 	piece := make([]byte, streamWindow)
 	filled, overfilled := make(chan struct{}, downloads), make(chan struct{}, downloads)
 
@@ -53,7 +54,7 @@ func TestPausedDownloadsHoldBoundedWindows(t *testing.T) {
 
 	var paused []*http.Response
 	for i := range downloads {
-		if i == maxStreams-1 {
+		if i == windows-1 {
 			complete(2) // on the connection of the paused streams
 		}
 
@@ -61,12 +62,12 @@ func TestPausedDownloadsHoldBoundedWindows(t *testing.T) {
 		defer resp.Body.Close()
 		paused = append(paused, resp)
 
-		if multiplexed := resp.ProtoMajor == 2; multiplexed != (i < maxStreams) {
+		if multiplexed := resp.ProtoMajor == 2; multiplexed != (i < windows) {
 			t.Fatalf("download %d uses %s", i, resp.Proto)
 		}
 	}
 
-	for range maxStreams {
+	for range windows {
 		select {
 		case <-filled:
 		case <-time.After(time.Minute):

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"mirrornet/pkg/collapse"
@@ -74,8 +75,10 @@ type Cache struct {
 	unshared  ttlmap.Map[struct{}] // keys whose last response could not be shared
 	long      ttlmap.Map[struct{}] // keys whose last body was too long for memory
 	downloads sync.Map             // the *Response that is being written to a file, by the key of a flight without a route
-	parts     parts.Downloads
-	renewing  sync.Map // keys with a renewal in progress
+	renewing  sync.Map             // keys with a renewal in progress
+
+	parts      parts.Downloads
+	savedParts ttlmap.Map[*atomic.Int64] // the bytes that huge files have recently stored
 }
 
 // New returns a Cache.

@@ -115,7 +115,7 @@ func (c *Cache) prepareDownload(p *Request, f *Response, stored Lookup) {
 	c.noteLength(p, b)
 
 	if !stored.Found() { // a renewal that fails leaves the old copy
-		f.in.parts = c.newPartKeeper(p, f)
+		f.in.parts = c.newPartKeeper(p, f, stored)
 		f.hasParts = f.in.parts != nil
 	}
 	if f.storable && b.Exclusive() && !IsEventStream(f.Entry.Header) {

@@ -38,7 +38,7 @@ func (c *Cache) AcceptEncoding(p *Request) string {
 	return "gzip, zstd;q=0.5" // gzip is stored as it arrives
 }
 
-// NamesArchive reports whether a target names a compressed file, or the index of one. Some servers label such a file's
+// NamesArchive reports whether a target names a compressed file. Some servers label such a file's
 // own compression as a content coding, so it is better asked for without Accept-Encoding.
 func NamesArchive(target string) bool {
 	file, _, _ := strings.Cut(target, "?")
@@ -48,22 +48,34 @@ func NamesArchive(target string) bool {
 		switch extension {
 		case "gz", "tgz", "bgz", "svgz", "zst", "br", "bz2", "xz", "zip", "7z":
 			return true
+		case "bam", "bcf", "tbi", "csi", "crai":
+			return true
 		}
 		return false
 	})
 }
 
 // IsNegotiated reports whether a response shows that its coding depends on the request. Otherwise that may be the
-// file's own compression. A file has a known length, unless it comes through another edge.
+// file's own compression.
 func IsNegotiated(resp *http.Response, fromEdge bool) bool {
-	for _, archive := range [...]string{"gzip", "zstd", "compress"} {
-		if strings.Contains(strings.ToLower(resp.Header.Get("Content-Type")), archive) {
-			return false
-		}
-	}
+	h := resp.Header
+	contentType := strings.ToLower(h.Get("Content-Type"))
 
-	tag := resp.Header.Get("Etag")
-	return variesByEncoding(resp.Header) || packed.ContentTag(tag) != tag || (resp.ContentLength < 0 && !fromEdge)
+	isArchive := slices.ContainsFunc([]string{"gzip", "zstd", "compress"},
+		func(kind string) bool { return strings.Contains(contentType, kind) })
+	isStaticFile := resp.ContentLength >= 0 && h.Get("Accept-Ranges") == "bytes"
+
+	switch {
+	case isArchive:
+		return false
+	case fromEdge:
+		return variesByEncoding(h)
+	case resp.ContentLength < 0, packed.ContentTag(h.Get("Etag")) != h.Get("Etag"): // it is compressed on the fly
+		return true
+	case isStaticFile && !packed.Compressible(contentType): // some sites put Vary on every response
+		return false
+	}
+	return variesByEncoding(h)
 }
 
 // mustAskPlain reports whether a response is compressed, and may not be unpacked for other clients.

@@ -11,7 +11,7 @@ import (
 	"mirrornet/pkg/store"
 )
 
-var errCorrupt = errors.New("httpcache: the source's gzip is corrupt or incomplete")
+var errCorrupt = errors.New("httpcache: the source's gzip is corrupt")
 
 // gzipDownload is the state of a download of gzip. The source's bytes pass through a checker before they are published.
 type gzipDownload struct {
@@ -25,12 +25,9 @@ func newGzipDownload() *gzipDownload {
 
 // publish checks the result of a read, and adds the bytes that the checker releases to b.
 func (g *gzipDownload) publish(b *fanout.Body, got readResult) error {
-	ended := got.err == io.EOF
-	released, err := g.Add(got.bytes, ended)
-
+	released, err := g.Add(got.bytes)
 	length := g.Length()
-	otherLength := b.Content >= 0 && (length > b.Content || (ended && length < b.Content))
-	if err != nil || otherLength {
+	if err != nil || (b.Content >= 0 && length > b.Content) {
 		return errCorrupt
 	}
 	b.SetUnpacked(length)
@@ -40,7 +37,17 @@ func (g *gzipDownload) publish(b *fanout.Body, got readResult) error {
 		b.Grow(n)
 		released = released[n:]
 	}
-	return got.err
+
+	if got.err != io.EOF {
+		return got.err
+	}
+	if err := g.End(); err != nil {
+		return err
+	}
+	if length < b.Content {
+		return errCorrupt
+	}
+	return io.EOF
 }
 
 // resumeGzip fetches the rest of the content, and compresses it so that it continues the published gzip.
@@ -50,11 +57,15 @@ func (c *Cache) resumeGzip(ctx context.Context, f *Response, sources []fetch.Sou
 		return nil, errCorrupt
 	}
 
-	a, err := c.Resumer.Resume(ctx, sources, f.in.req, offset, f.Entry.Header.Get("ETag"), f.Stream.Content)
-	if err == nil {
-		a.Through(func(rest io.ReadCloser) (io.ReadCloser, bool) { return f.in.gzip.Resume(rest), true })
+	// A range must have a byte, even if only the trailer is missing.
+	overlap := min(offset, 1)
+	a, err := c.Resumer.Resume(ctx, sources, f.in.req, offset-overlap, f.Entry.Header.Get("ETag"), f.Stream.Content)
+	if err != nil {
+		return nil, err
 	}
-	return a, err
+
+	a.Through(func(rest io.ReadCloser) (io.ReadCloser, bool) { return f.in.gzip.Resume(&skipping{rest, overlap}), true })
+	return a, nil
 }
 
 // bodyOf returns the body of a complete download that is in memory.

@@ -46,7 +46,7 @@ func TestHeadersOfADecodedResponse(t *testing.T) {
 
 func TestArchivesAreAskedForWithoutACoding(t *testing.T) {
 	withRig(t, func(r *rig) {
-		for extension := range strings.FieldsSeq("gz tgz bgz svgz zst br bz2 xz zip 7z vcf.GZ.tbi") {
+		for extension := range strings.FieldsSeq("gz tgz bgz svgz zst br bz2 xz zip 7z bam tbi vcf.GZ.gzi") {
 			r.expect(extension, r.AcceptEncoding(&httpcache.Request{Target: "/a." + extension}), "")
 		}
 		for _, target := range []string{"/a.tar", "/a.gz/b", "/gz", "/a?b.gz"} {
@@ -64,6 +64,7 @@ func TestCodingThatMayBeTheFilesOwn(t *testing.T) {
 		`Content-Type: application/x-tar|Etag: "1-gzip"`:             negotiated,
 		"Content-Type: application/x-tar|Chunked: yes":               negotiated,
 		"Content-Type: application/x-tar":                            own,
+		"Vary: Accept-Encoding|Accept-Ranges: bytes":                 own,
 		"Content-Type: text/plain":                                   own,
 		"Content-Type: application/GZIP|Vary: Accept-Encoding":       own,
 		"Content-Type: application/x-compress|Vary: Accept-Encoding": own,

@@ -34,6 +34,27 @@ func arriving(lines string, length int64) (*http.Response, *io.PipeWriter) {
 	return resp, source
 }
 
+// A range that can be fetched in parts waits only for bytes that are about to arrive.
+func TestDistantRangeDoesNotWaitForADownload(t *testing.T) {
+	withRig(t, func(r *rig) {
+		r.addDisk()
+		resp, source := arriving(tagged, 40<<20)
+		defer source.CloseWithError(io.ErrUnexpectedEOF)
+
+		first, _ := r.fetch(r.request(""), resp)
+		defer first.Close()
+
+		for wanted, want := range map[string]bool{"0-": true, "100000-100009": true, "1000000-": false} {
+			p := r.request("")
+			p.Range, p.NeedsFullBody = "bytes="+wanted, true
+
+			res, ok := r.FromDownload(r.t.Context(), p)
+			res.Close()
+			r.expect(wanted, ok, want)
+		}
+	})
+}
+
 // Ten bytes of 40 MiB have arrived.
 func TestRangesOfARunningDownload(t *testing.T) {
 	const mib = 1 << 20
@@ -43,7 +64,10 @@ func TestRangesOfARunningDownload(t *testing.T) {
 		resp, source := arriving(tagged, 40*mib)
 		defer source.CloseWithError(io.ErrUnexpectedEOF)
 
-		first, _ := r.fetch(r.request(""), resp)
+		withoutParts := r.request("")
+		withoutParts.Strict = false
+
+		first, _ := r.fetch(withoutParts, resp)
 		defer first.Close()
 		io.WriteString(source, "0123456789")
 		synctest.Wait()

@@ -2,12 +2,10 @@ package httpcache
 
 import (
 	"context"
-	"errors"
 	"io"
 	"maps"
 	"net/http"
 	"strconv"
-	"strings"
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/packed"
@@ -18,7 +16,7 @@ import (
 )
 
 // A file with a strong validator is fetched and stored in aligned parts if clients read it by range. Its header is
-// stored like a response without a body, so it expires, is validated and is purged like one. parts_store.go names the
+// stored like a response of its own, so it expires, is validated and is purged like one. parts_store.go names the
 // parts after the validator.
 
 // RangeSource sends the requests for a file's parts, with the given header.
@@ -34,6 +32,14 @@ type RangeSource interface {
 
 // InParts reports whether the header of a file that is stored in parts was found.
 func (s Lookup) InParts() bool { return s.file != nil }
+
+// fileHead returns the lookup of that header, which has found nothing if there is none.
+func (s Lookup) fileHead() Lookup {
+	if s.file == nil {
+		return Lookup{}
+	}
+	return *s.file
+}
 
 // UsesParts reports whether [Cache.ReadParts] serves a request that has got [ErrPass].
 func (c *Cache) UsesParts(p *Request, s Lookup) bool {
@@ -55,7 +61,8 @@ func (c *Cache) continuesParts(ctx context.Context, p *Request, s Lookup) bool {
 	head := s.file.response
 	file := c.newFile(p, head)
 	mayShrink := respond.AcceptsGzip(p.ClientHeader) && packed.Compressible(head.Header.Get("Content-Type"))
-	return (file.Length > MaxBody && !mayShrink) || file.Complete(ctx)
+	fetchesRest := file.Length > MaxBody && !mayShrink && !p.OnlyIfCached(c.Settings().Now())
+	return fetchesRest || file.Complete(ctx)
 }
 
 // ReadParts serves a request from the parts of a file, and fetches the missing ones while the body is read. The caller
@@ -64,31 +71,25 @@ func (c *Cache) continuesParts(ctx context.Context, p *Request, s Lookup) bool {
 // If the source's response cannot be kept in parts, ReadParts returns it unread, as the answer to the client's request.
 // If it is no such answer, the error is [ErrPass].
 func (c *Cache) ReadParts(ctx context.Context, p *Request, s Lookup, from RangeSource) (Result, *fetch.Answer, error) {
-	r := &partsRequest{Cache: c, request: p, source: from}
-	if s.InParts() {
-		r.head = *s.file
-	}
+	r := &partsRequest{Cache: c, request: p, source: from, head: s.fileHead()}
 	if s.Found() {
 		r.outdated = s.response.Key
 	}
 
 	if r.head.Fresh() {
 		res, err := r.open(ctx, r.head.Hit(""), nil)
-		if err != errOtherVersion {
+		if err != parts.ErrOtherVersion {
 			return res, nil, err
 		}
 		r.head = Lookup{}
 	}
 
 	res, a, err := r.ask(ctx)
-	if err == errOtherVersion {
+	if err == parts.ErrOtherVersion {
 		err = ErrPass
 	}
 	return res, a, err
 }
-
-// errOtherVersion means that a source does not have the version of a file whose parts are stored.
-var errOtherVersion = errors.New("httpcache: the file has changed")
 
 // partsRequest is a client's request for a file that is or may be stored in parts.
 type partsRequest struct {
@@ -175,6 +176,19 @@ func (r *partsRequest) headOf(a *fetch.Answer, asked rfc9111.ByteRange) (*Respon
 		return nil, nil
 	}
 
+	f := r.describeFile(a, length)
+	if f == nil {
+		return nil, nil
+	}
+
+	f.Entry.Body = generationFor(r.request, f.Entry, r.head)
+	f.FwdStatus = http.StatusPartialContent
+	return f, &arrivingParts{r.bodyAfter(a, whole.Start-got.Start), whole}
+}
+
+// describeFile returns the response, without a body, for the whole file that an answer has bytes of. It returns nil if
+// that may not be stored.
+func (r *partsRequest) describeFile(a *fetch.Answer, length int64) *Response {
 	header := a.Response.Header.Clone()
 	header.Set("Content-Length", strconv.FormatInt(length, 10))
 	for _, name := range [...]string{"Content-Range", "Content-Digest", "Content-Md5"} {
@@ -185,11 +199,9 @@ func (r *partsRequest) headOf(a *fetch.Answer, asked rfc9111.ByteRange) (*Respon
 	file.Response = &http.Response{StatusCode: http.StatusOK, Header: header, Body: &Buffered{}}
 	f := r.loader.admitted(r.request, r.head.WithoutResponse(), &file, false)
 	if f == nil || !f.storable {
-		return nil, nil
+		return nil
 	}
-
-	f.FwdStatus = http.StatusPartialContent
-	return f, &arrivingParts{r.bodyAfter(a, whole.Start-got.Start), whole}
+	return f
 }
 
 // open returns the response with the header of f and the file's parts as its body. arriving may be nil.
@@ -200,13 +212,17 @@ func (r *partsRequest) open(ctx context.Context, f *Response, arriving *arriving
 	file.Hops = r.source.Hops()
 	file.Fetch = func(ctx context.Context, span parts.Span) (io.ReadCloser, error) {
 		body, err := r.fetch(ctx, head, span)
-		if err == errOtherVersion {
+		if err == parts.ErrOtherVersion {
 			r.forgetHead(ctx, head)
 		}
 		return body, err
 	}
 
 	span, reading := p.wantedSpan(file.Length)
+	if p.wantsOtherVersion(head.Header) {
+		span, reading = parts.Span{End: file.Length}, parts.Whole
+	}
+
 	reader := r.parts.NewReader(ctx, file, span, reading)
 	if arriving != nil {
 		reader.Adopt(arriving.body, arriving.span)
@@ -247,17 +263,17 @@ func (r *partsRequest) fetch(ctx context.Context, head *store.Response, span par
 		got, length, ok = parts.Span{End: resp.ContentLength}, resp.ContentLength, true
 	}
 
-	sameVersion := length == lengthIn(head) && validatorOf(resp.Header) == validatorOf(head.Header) &&
-		resp.Header.Get("Content-Encoding") == head.Header.Get("Content-Encoding")
-	if ok && sameVersion && got.Start <= span.Start {
-		return r.bodyAfter(a, span.Start-got.Start), nil
+	if ok && got.Start <= span.Start {
+		if f := r.describeFile(a, length); f != nil && versionOf(f.Entry) == versionOf(head) {
+			return r.bodyAfter(a, span.Start-got.Start), nil
+		}
 	}
 
 	resp.Body.Close()
 	if Unusable(resp.StatusCode) {
 		return nil, &fetch.Error{}
 	}
-	return nil, errOtherVersion
+	return nil, parts.ErrOtherVersion
 }
 
 // forgetHead removes the header of a file that has changed, unless another request has stored the new one.
@@ -282,77 +298,4 @@ func detached(ctx context.Context, send func(context.Context) (*fetch.Answer, er
 // bodyAfter returns the body of an answer without its first bytes. Each read has the timeout of a body.
 func (c *Cache) bodyAfter(a *fetch.Answer, skip int64) io.ReadCloser {
 	return &skipping{timedBody{a, c.Settings().BodyTimeout}, skip}
-}
-
-// skipping discards the start of a body on the first read.
-type skipping struct {
-	io.ReadCloser
-	skip int64
-}
-
-func (s *skipping) Read(p []byte) (int, error) {
-	skipped, err := io.CopyN(io.Discard, s.ReadCloser, s.skip)
-	s.skip -= skipped
-
-	if err == io.EOF {
-		return 0, io.ErrUnexpectedEOF
-	}
-	if err != nil {
-		return 0, err
-	}
-	return s.ReadCloser.Read(p)
-}
-
-// asAnswer turns the response to a request for whole parts into that to the client's own request. It returns [ErrPass]
-// if the client's request must be sent as it is.
-func (p *Request) asAnswer(a *fetch.Answer, asked rfc9111.ByteRange) (*fetch.Answer, error) {
-	resp := a.Response
-
-	conditional := false
-	for _, name := range ConditionalHeaders {
-		conditional = conditional || (name != "Range" && p.ClientHeader[name] != nil)
-	}
-	oneRange := p.Range != "" && !strings.Contains(p.Range, ",")
-
-	got, length, isRange := rangeIn(resp)
-	wanted, _ := p.wantedSpan(length)
-	asAsked := isRange && got == resolve(asked, length)
-
-	switch {
-	case Unusable(resp.StatusCode):
-		return a, nil
-	case conditional || !oneRange || resp.StatusCode == http.StatusNotModified:
-	case resp.StatusCode != http.StatusPartialContent:
-		return a, nil
-	case asAsked && wanted.Start < wanted.End:
-		narrow(a, got, wanted, length)
-		return a, nil
-	case isRange && !asAsked && length <= parts.Size: // this source chooses its own ranges, and would do so again
-		return a, nil
-	}
-
-	resp.Body.Close()
-	return nil, ErrPass
-}
-
-// narrow turns a response with the span got into one with a span within that.
-func narrow(a *fetch.Answer, got, wanted parts.Span, length int64) {
-	if got == wanted {
-		return
-	}
-
-	size := wanted.End - wanted.Start
-	a.Through(func(body io.ReadCloser) (io.ReadCloser, bool) {
-		return struct {
-			io.Reader
-			io.Closer
-		}{io.LimitReader(&skipping{body, wanted.Start - got.Start}, size), body}, true
-	})
-
-	resp := a.Response
-	resp.ContentLength = size
-	resp.Header.Set("Content-Length", strconv.FormatInt(size, 10))
-	resp.Header.Set("Content-Range", rfc9111.ContentRange{First: wanted.Start, Last: wanted.End - 1, Length: length}.String())
-	resp.Header.Del("Content-Digest")
-	resp.Header.Del("Content-Md5")
 }

@@ -1,11 +1,13 @@
 package httpcache
 
 import (
+	"io"
 	"math"
 	"net/http"
 	"strconv"
 	"strings"
 
+	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/parts"
 	"mirrornet/pkg/rfc9111"
 )
@@ -18,6 +20,11 @@ const maxOffset = math.MaxInt64 / 2
 func (p *Request) wantedRange() (_ rfc9111.ByteRange, _ parts.Reading, valid bool) {
 	if p.Method == http.MethodHead {
 		return rfc9111.ByteRange{}, parts.Bounded, true
+	}
+
+	// htslib opens a file with a request for all of it, and then seeks.
+	if p.Range == "" && strings.HasPrefix(p.ClientHeader.Get("User-Agent"), "htslib/") {
+		return rfc9111.ByteRange{Last: -1}, parts.Open, true
 	}
 	if p.Range == "" {
 		return rfc9111.ByteRange{Last: -1}, parts.Whole, true
@@ -40,6 +47,12 @@ func (p *Request) wantedSpan(length int64) (parts.Span, parts.Reading) {
 		return parts.Span{}, reading
 	}
 	return resolve(wanted, length), reading
+}
+
+// wantsOtherVersion reports whether the client's If-Range names another file than a header does. It then gets all of it.
+func (p *Request) wantsOtherVersion(file http.Header) bool {
+	validator := p.ClientHeader.Get("If-Range")
+	return p.Range != "" && validator != "" && validator != file.Get("Etag") && validator != file.Get("Last-Modified")
 }
 
 // resolve returns the bytes of a range in a file of the given length.
@@ -88,4 +101,77 @@ func rangeIn(resp *http.Response) (_ parts.Span, length int64, ok bool) {
 
 	at, _ := rfc9111.ParseContentRange(resp.Header.Get("Content-Range"))
 	return parts.Span{Start: at.First, End: at.Last + 1}, at.Length, at.Length >= 0 && at.Length < maxOffset
+}
+
+// skipping discards the start of a body on the first read.
+type skipping struct {
+	io.ReadCloser
+	skip int64
+}
+
+func (s *skipping) Read(p []byte) (int, error) {
+	skipped, err := io.CopyN(io.Discard, s.ReadCloser, s.skip)
+	s.skip -= skipped
+
+	if err == io.EOF {
+		return 0, io.ErrUnexpectedEOF
+	}
+	if err != nil {
+		return 0, err
+	}
+	return s.ReadCloser.Read(p)
+}
+
+// asAnswer turns the response to a request for whole parts into that to the client's own request. It returns [ErrPass]
+// if the client's request must be sent as it is.
+func (p *Request) asAnswer(a *fetch.Answer, asked rfc9111.ByteRange) (*fetch.Answer, error) {
+	resp := a.Response
+
+	conditional := false
+	for _, name := range ConditionalHeaders {
+		conditional = conditional || (name != "Range" && p.ClientHeader[name] != nil)
+	}
+	oneRange := p.Range != "" && !strings.Contains(p.Range, ",")
+
+	got, length, isRange := rangeIn(resp)
+	wanted, _ := p.wantedSpan(length)
+	asAsked := isRange && got == resolve(asked, length)
+
+	switch {
+	case Unusable(resp.StatusCode):
+		return a, nil
+	case conditional || !oneRange || resp.StatusCode == http.StatusNotModified:
+	case resp.StatusCode != http.StatusPartialContent:
+		return a, nil
+	case asAsked && wanted.Start < wanted.End:
+		narrow(a, got, wanted, length)
+		return a, nil
+	case isRange && !asAsked && length <= parts.Size: // this source chooses its own ranges, and would do so again
+		return a, nil
+	}
+
+	resp.Body.Close()
+	return nil, ErrPass
+}
+
+// narrow turns a response with the span got into one with a span within that.
+func narrow(a *fetch.Answer, got, wanted parts.Span, length int64) {
+	if got == wanted {
+		return
+	}
+
+	size := wanted.End - wanted.Start
+	a.Through(func(body io.ReadCloser) (io.ReadCloser, bool) {
+		return struct {
+			io.Reader
+			io.Closer
+		}{io.LimitReader(&skipping{body, wanted.Start - got.Start}, size), body}, true
+	})
+
+	resp, at := a.Response, rfc9111.ContentRange{First: wanted.Start, Last: wanted.End - 1, Length: length}
+	resp.ContentLength = size
+	resp.Header.Set("Content-Length", strconv.FormatInt(size, 10))
+	resp.Header.Set("Content-Range", at.String())
+	resp.Header.Del("Content-Digest")
+	resp.Header.Del("Content-Md5")
 }

@@ -4,11 +4,12 @@ import (
 	"context"
 	"net/http"
 	"strconv"
+	"strings"
 	"sync/atomic"
+	"time"
 
 	"mirrornet/pkg/internal/fanout"
 	"mirrornet/pkg/internal/parts"
-	"mirrornet/pkg/purge"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )
@@ -31,7 +32,19 @@ func lengthIn(head *store.Response) int64 {
 
 // versionOf differs between any two versions of a file.
 func versionOf(head *store.Response) string {
-	return validatorOf(head.Header) + " " + head.Header.Get("Content-Length")
+	h := head.Header
+	return strings.Join([]string{validatorOf(h), h.Get("Content-Length"), h.Get("Content-Encoding"),
+		strings.Join(selectingFields(h), ",")}, " ")
+}
+
+// generationFor returns the body of a file's header: the stamp of the request that has begun to store its parts. Their
+// keys have it too. So a purge that removes the header also hides the parts, even if the source has changed the bytes
+// and not the validator. stored is the header that is being replaced, if any.
+func generationFor(p *Request, head *store.Response, stored Lookup) store.Body {
+	if stored.Found() && versionOf(stored.response) == versionOf(head) {
+		return stored.response.Body
+	}
+	return store.NewBody([]byte(p.Since.Stamp()))
 }
 
 // keepHead stores the header of a file whose parts are stored.
@@ -48,38 +61,29 @@ func (c *Cache) keepHead(ctx context.Context, p *Request, f *Response) {
 // newFile returns the version of a file that head describes, without a source.
 func (c *Cache) newFile(p *Request, head *store.Response) *parts.File {
 	variant := rfc9111.VaryKey(selectingFields(head.Header), p.ClientHeader)
-	name := partPrefix + p.fetchKey() + "\n" + variant + "\n" + versionOf(head) + "\n"
+	generation, _ := head.Body.Identity() // it is too short to be compressed
+	name := partPrefix + strings.Join([]string{p.fetchKey(), variant, versionOf(head), string(generation), ""}, "\n")
 
-	stored := &storedParts{cache: c, request: p, head: head, name: name}
-	stored.room.Store(c.Disk.Stats().Limit / 2)
-
-	// A request shares no download from before a purge or an invalidation.
-	id := name + string(p.Since.Stamp()) + "\n" + strconv.FormatUint(p.version, 10)
-	return &parts.File{ID: id, Length: lengthIn(head), Store: stored}
+	length := lengthIn(head)
+	return &parts.File{ID: name, Length: length, Store: storedParts{c, name, length}}
 }
 
-// storedParts is the [parts.Store] of one request.
+// storedParts is the [parts.Store] of one version of a file.
 type storedParts struct {
-	cache   *Cache
-	request *Request
-	head    *store.Response
-	name    string       // the key of a part without its number
-	room    atomic.Int64 // like a long body, one response takes at most half of the tier
+	cache  *Cache
+	name   string // the key of a part without its number
+	length int64
 }
 
-func (s *storedParts) key(number int64) string { return s.name + strconv.FormatInt(number, 10) }
+func (s storedParts) key(number int64) string { return s.name + strconv.FormatInt(number, 10) }
 
-func (s *storedParts) Has(ctx context.Context, number int64) bool {
+func (s storedParts) Has(ctx context.Context, number int64) bool {
 	return s.cache.Disk.Has(ctx, s.key(number))
 }
 
-// Load applies the purges of the file to each part, because its source may have changed the bytes but not the
-// validator. After a soft purge, the validation of the header suffices.
-func (s *storedParts) Load(ctx context.Context, number int64) []byte {
-	p := s.request
-
+func (s storedParts) Load(ctx context.Context, number int64) []byte {
 	part, _, ok := s.cache.Disk.Get(ctx, s.key(number))
-	if !ok || part.ResponseTime.Before(p.invalidated) || p.purged(StampOf(part), s.head) == purge.Hard {
+	if !ok {
 		return nil
 	}
 
@@ -90,15 +94,30 @@ func (s *storedParts) Load(ctx context.Context, number int64) []byte {
 // asItIs keeps the store from compressing a part, which each range would have to unpack.
 var asItIs = http.Header{"Content-Encoding": {"identity"}}
 
-func (s *storedParts) Save(number int64, content []byte) {
-	c, p := s.cache, s.request
-	if s.room.Add(-int64(len(content))) < 0 || !c.storage.mayStore(p, &Response{Entry: s.head}) {
-		return
+func (s storedParts) Save(number int64, content []byte) {
+	if s.hasRoom(len(content)) {
+		part := &store.Response{Key: s.key(number), Status: http.StatusOK, Body: store.NewBody(content).Packed(asItIs)}
+		s.cache.Disk.PutAndWait(part, keepLasting)
+	}
+}
+
+// sharePeriod is the time in which one file may fill half of the disk tier.
+const sharePeriod = time.Hour
+
+// hasRoom keeps the download of a huge file from displacing all others, however many ranges it has.
+func (s storedParts) hasRoom(bytes int) bool {
+	c, share := s.cache, s.cache.Disk.Stats().Limit/2
+	if s.length <= share {
+		return true
 	}
 
-	part := &store.Response{Key: s.key(number), Status: http.StatusOK, Body: store.NewBody(content).Packed(asItIs),
-		Tags: withStamp(nil, p.Since.Stamp()), ResponseTime: c.Settings().Now()}
-	c.Disk.PutAndWait(part, keepLasting)
+	now := c.Settings().Now()
+	saved, known := c.savedParts.Get(s.name, now)
+	if !known {
+		saved = new(atomic.Int64)
+		c.savedParts.Put(s.name, saved, now.Add(sharePeriod), now)
+	}
+	return saved.Add(int64(bytes)) <= share
 }
 
 // partKeeper keeps the finished parts of a download that is not stored whole. A nil partKeeper keeps nothing.
@@ -112,7 +131,7 @@ type partKeeper struct {
 
 // newPartKeeper returns nil unless the download of f is a long file with a strong validator. It is called before any
 // of that has been read.
-func (c *Cache) newPartKeeper(p *Request, f *Response) *partKeeper {
+func (c *Cache) newPartKeeper(p *Request, f *Response, stored Lookup) *partKeeper {
 	isLongFile := f.Entry.Status == http.StatusOK && f.Stream.Length > MaxBody && !f.Gzip
 	if !p.Strict || c.Disk == nil || !f.storable || !isLongFile || validatorOf(f.Entry.Header) == "" {
 		return nil
@@ -121,6 +140,7 @@ func (c *Cache) newPartKeeper(p *Request, f *Response) *partKeeper {
 	entry := *f.Entry
 	entry.Header = entry.Header.Clone()
 	entry.Header.Set("Content-Length", strconv.FormatInt(f.Stream.Length, 10))
+	entry.Body = generationFor(p, &entry, stored.fileHead())
 	head := &Response{Entry: &entry, Reuse: f.Reuse, storable: true, vary: f.vary, variant: f.variant}
 
 	f.Stream.EndAtMultiplesOf(parts.Size)

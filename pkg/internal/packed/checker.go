@@ -45,25 +45,19 @@ func (c *Checker) pass(b boundary) {
 	c.last.window = nil // it is valid only during this call
 }
 
-// Add checks the next bytes, and returns those that it releases. These are valid until the next call. atEnd means that
-// no more follow.
-func (c *Checker) Add(p []byte, atEnd bool) (released []byte, err error) {
+// Add checks the next bytes, and returns those that it releases. These are valid until the next call.
+func (c *Checker) Add(p []byte) (released []byte, err error) {
 	c.held = append(c.held[:copy(c.held, c.held[c.taken:])], p...)
 	c.taken = 0
 
-	_, err = c.writer.Write(p)
-	if atEnd && err == nil {
-		err = c.writer.Close()
-	}
-	if err != nil {
+	if _, err := c.writer.Write(p); err != nil {
 		return nil, err
 	}
 
 	c.taken = int(max(0, c.last.gzip-c.released))
-	if atEnd || len(c.held)-c.taken > maxHeld {
+	if len(c.held)-c.taken > maxHeld {
 		c.taken = len(c.held)
 	}
-
 	if c.taken < len(c.held) {
 		c.first = c.held[c.taken]
 	}
@@ -71,6 +65,10 @@ func (c *Checker) Add(p []byte, atEnd bool) (released []byte, err error) {
 	c.released += int64(c.taken)
 	return c.held[:c.taken], nil
 }
+
+// End returns an error unless the gzip is complete, and then all of it has been released. After
+// [io.ErrUnexpectedEOF], it can be resumed.
+func (c *Checker) End() error { return c.writer.Close() }
 
 // Length returns the length of the content so far.
 func (c *Checker) Length() int64 { return c.writer.Length() }
@@ -102,7 +100,7 @@ func (c *Checker) Resume(rest io.ReadCloser) io.ReadCloser {
 
 // Close frees the Checker's decompressor.
 func (c *Checker) Close() {
-	_ = c.writer.Close() // Add reports whether the gzip is complete
+	_ = c.writer.Close() // End reports whether the gzip is complete
 }
 
 // Compress returns a reader of the gzip of content. Closing it closes content.

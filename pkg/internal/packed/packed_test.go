@@ -2,6 +2,7 @@ package packed_test
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"fmt"
 	"io"
@@ -60,7 +61,7 @@ func drawGzip(t *rapid.T, content []byte) []byte {
 // feed passes coded to a Checker in pieces, and appends what it releases.
 func feed(c *packed.Checker, released, coded []byte, piece int) ([]byte, error) {
 	for part := range slices.Chunk(coded, piece) {
-		more, err := c.Add(part, false)
+		more, err := c.Add(part)
 		if err != nil {
 			return nil, err
 		}
@@ -89,6 +90,10 @@ func TestResumedGzipHasTheContent(t *testing.T) {
 				t.Fatalf("the first %d bytes: %v", cut, err)
 			}
 
+			if rapid.Bool().Draw(t, "the response looks complete") {
+				c.End()
+			}
+
 			offset, ok := c.ResumesAt()
 			if !ok {
 				t.Fatalf("the gzip cannot be resumed after %d bytes", cut)
@@ -99,12 +104,11 @@ func TestResumedGzipHasTheContent(t *testing.T) {
 		if released, err = feed(c, released, coded, piece); err != nil {
 			t.Fatalf("the rest: %v", err)
 		}
-		last, err := c.Add(nil, true)
-		if err != nil || c.Length() != int64(len(content)) {
+		if err := c.End(); err != nil || c.Length() != int64(len(content)) {
 			t.Fatalf("the end: a content of %d bytes, %v; want %d", c.Length(), err, len(content))
 		}
 
-		if got, err := decompress(append(released, last...)); err != nil || !bytes.Equal(got, content) {
+		if got, err := decompress(released); err != nil || !bytes.Equal(got, content) {
 			t.Fatalf("the released gzip has %d bytes of content, %v; want %d", len(got), err, len(content))
 		}
 	})
@@ -122,7 +126,7 @@ func TestFlushedRowsPassAtOnce(t *testing.T) {
 		io.WriteString(source, row)
 		source.Flush()
 
-		released, _ := c.Add(coded.Next(coded.Len()), false)
+		released, _ := c.Add(coded.Next(coded.Len()))
 		client.Write(released)
 		if got := string(content.Next(content.Len())); got != row {
 			t.Errorf("after a flush the client has %q, want %q", got, row)
@@ -150,7 +154,8 @@ func TestSeekerReadsLittleBeforeAnOffset(t *testing.T) {
 		"many members": compress(content, 1, 65280, true),
 	} {
 		c := packed.NewChecker()
-		if _, err := c.Add(coded, true); err != nil {
+		defer c.Close()
+		if _, err := c.Add(coded); err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
 
@@ -182,7 +187,8 @@ func TestIndexOfALongContentStaysSmall(t *testing.T) {
 	coded := bytes.Repeat(compress(make([]byte, 1<<20), 1, 1<<30, false), members)
 
 	c := packed.NewChecker()
-	if _, err := c.Add(coded, true); err != nil || c.Index.Size() > 9<<20 {
+	defer c.Close()
+	if _, err := c.Add(coded); err != nil || c.Index.Size() > 9<<20 {
 		t.Fatalf("an index of %d bytes, %v; want about 8 MiB at most", c.Index.Size(), err)
 	}
 
@@ -209,7 +215,8 @@ func FuzzGzip(f *testing.F) {
 
 		c := packed.NewChecker()
 		defer c.Close()
-		released, checkErr := c.Add(coded, true)
+		released, checkErr := c.Add(coded)
+		checkErr = cmp.Or(checkErr, c.End())
 
 		var content bytes.Buffer
 		w := packed.NewWriter(&content)

@@ -3,9 +3,12 @@
 //
 // # Decisions
 //
-// One request fetches a run of parts. A client that names the end of its range gets the missing parts up to there. A
-// client that names no end, such as htslib, often leaves after some kilobytes. Its first run is short, and each further
-// one four times as long. So it costs the source little, and a connection of HTTP/1.1 survives it.
+// One request fetches a run of missing parts. A range without an end is often left after some kilobytes, as htslib
+// does. Its first three runs are therefore short. So it costs the source little, and a connection of HTTP/1.1 survives
+// it.
+//
+// A download that is cut is often resumed by a client that cannot tell two versions apart. So a reader of a whole file,
+// or of a range with an end, asks for its first missing part before it returns any stored one.
 //
 // Readers get a part's bytes as they arrive, and share them. A download goes on to its next part only when a reader
 // wants that. A reader that falls behind finds the parts in the store, so nobody waits for a slow one. A part that has

@@ -2,16 +2,22 @@ package parts
 
 import (
 	"context"
+	"errors"
 	"io"
 )
+
+// ErrOtherVersion means that a source does not have the version of a file whose parts are stored.
+var ErrOtherVersion = errors.New("parts: the file has changed")
 
 const (
 	// Size is the length of each part but a file's last. A reader holds one part in memory.
 	Size = 128 << 10
 
-	// The parts that one request fetches: at first for a range without an end, and at most.
-	firstRun   = 2
-	longestRun = 2048
+	// firstRun is the number of parts that an open range fetches at first. It doubles until shortRuns are fetched.
+	firstRun  = 2
+	shortRuns = 2 + 4 + 8
+	// lookAhead is how many parts of a run are checked for being stored.
+	lookAhead = 2048
 
 	// shortRest is the number of parts that are read although nobody wants them, if that ends their run.
 	shortRest = 4
@@ -26,7 +32,7 @@ type File struct {
 	// fewer hops to be answered, because that request may be waiting for the reader.
 	Hops  int
 	Store Store
-	// Fetch returns the bytes of a span. It fails if the source has another version. Closing the result ends a Read.
+	// Fetch returns the bytes of a span, or [ErrOtherVersion].
 	Fetch func(context.Context, Span) (io.ReadCloser, error)
 }
 

@@ -3,10 +3,17 @@ package parts
 import (
 	"context"
 	"io"
+	"time"
+
+	"mirrornet/pkg/internal/wake"
 )
 
-// maxFailures is how often the download of one part may break off.
-const maxFailures = 3
+const (
+	// maxAttempts is how often a response that has begun tries to get one part.
+	maxAttempts = 3
+	// retryPause outlasts a source's limit of requests for each second.
+	retryPause = time.Second
+)
 
 // Reading says how a client reads a file, which decides how much one request fetches.
 type Reading int
@@ -50,38 +57,65 @@ func (r *Reader) Adopt(source io.ReadCloser, span Span) {
 	r.ahead = p
 }
 
-// Prepare gets what decides whether the wanted span can be read: its first part, and for a bounded range also its first
-// missing one. It reports whether all these were stored.
+// Prepare gets the first part of the wanted span. Unless the reading is Open, it also asks for the first missing one.
+// It reports whether it has needed no source. If the source of a whole file fails, its stored start can still be read.
 func (r *Reader) Prepare() (stored bool, err error) {
 	if r.wanted.Start >= r.wanted.End {
 		return true, nil
 	}
 
-	if _, err := r.From(r.wanted.Start); err != nil {
+	if _, err := r.read(r.wanted.Start); err != nil {
 		return false, err
 	}
-	if r.part.download != nil || r.reading != Bounded {
+	if r.part.download != nil || r.reading == Open {
 		return r.part.download == nil, nil
 	}
 
-	first := r.part.number
-	for number := first + 1; number < min(count(r.wanted.End), first+longestRun); number++ {
-		if !r.file.Store.Has(r.ctx, number) {
-			r.ahead.release()
-			r.ahead, err = r.fetch(number)
-			return false, err
-		}
+	missing := r.part.number + 1
+	for missing < count(r.wanted.End) && r.file.Store.Has(r.ctx, missing) {
+		missing++
 	}
-	return true, nil
+	if missing == count(r.wanted.End) {
+		return true, nil
+	}
+
+	r.ahead.release()
+	r.ahead, err = r.fetch(missing)
+	if err == nil {
+		_, err = r.ahead.from(r.ctx, 0) // another reader's request may not have been answered yet
+	}
+
+	if err == errEnded {
+		return r.Prepare()
+	}
+	if r.reading == Whole && err != ErrOtherVersion {
+		err = nil
+	}
+	return false, err
 }
 
-// From returns at least one byte, beginning at offset, or an error. At the end it returns io.EOF.
+// From returns at least one byte, beginning at offset, or an error. At the end it returns io.EOF. The client's response
+// has begun, so a source that refuses a request is asked again.
 func (r *Reader) From(offset int64) ([]byte, error) {
 	if offset >= r.file.Length {
 		return nil, io.EOF
 	}
 
-	for failures := 0; ; {
+	for attempt := 1; ; attempt++ {
+		bytes, err := r.read(offset)
+		if err == nil || err == ErrOtherVersion || attempt == maxAttempts {
+			return bytes, err
+		}
+
+		if !wake.After(r.ctx, retryPause) {
+			return nil, err
+		}
+	}
+}
+
+// read is From with one attempt. Within that, a download that breaks off is continued at once.
+func (r *Reader) read(offset int64) ([]byte, error) {
+	for broken := false; ; {
 		if err := r.turnTo(offset / Size); err != nil {
 			return nil, err
 		}
@@ -94,12 +128,10 @@ func (r *Reader) From(offset int64) ([]byte, error) {
 		r.part.release()
 		r.part = nil
 
-		if err != errEnded {
-			failures++
-		}
-		if failures == maxFailures || r.ctx.Err() != nil {
+		if r.ctx.Err() != nil || (broken && err != errEnded) {
 			return nil, err
 		}
+		broken = broken || err != errEnded
 	}
 }
 
@@ -154,22 +186,23 @@ func (r *Reader) fetch(number int64) (*part, error) {
 
 // runEnd returns the number of the part after the last one that a request for first should fetch.
 func (r *Reader) runEnd(first int64) int64 {
-	if r.reading == Whole {
-		return count(r.file.Length)
-	}
+	limit := count(r.file.Length)
 
-	limit := min(first+longestRun, count(r.file.Length))
-	if r.reading == Bounded {
-		limit = min(limit, count(r.wanted.End))
-	} else {
+	switch {
+	case r.reading == Whole:
+		return limit
+	case r.reading == Bounded && first < count(r.wanted.End):
+		limit = count(r.wanted.End)
+	case r.fetched < shortRuns:
 		limit = min(limit, first+firstRun+r.fetched)
 	}
 
-	end := first + 1
-	for end < limit && !r.file.Store.Has(r.ctx, end) {
-		end++
+	for end := first + 1; end < min(limit, first+lookAhead); end++ {
+		if r.file.Store.Has(r.ctx, end) {
+			return end
+		}
 	}
-	return end
+	return limit
 }
 
 // Close lets the downloads end that no other reader needs.

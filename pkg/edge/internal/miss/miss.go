@@ -108,7 +108,10 @@ func (m *miss) now() time.Time { return m.Cache.Settings().Now() }
 func (m *miss) timeout() time.Duration { return cmp.Or(m.patience, m.Cache.Settings().Timeout) }
 
 // overloaded reports whether only the store and the siblings may be used.
-func (m *miss) overloaded() bool { return m.Snapshot.Status[m.Snapshot.Self].Overloaded }
+func (m *miss) overloaded() bool {
+	_, hasBegun := m.Caller.(admitted)
+	return m.Snapshot.Status[m.Snapshot.Self].Overloaded && !hasBegun
+}
 
 // Get returns the response to a request with a key, for which nothing fresh is stored. Unless it fails, the caller
 // closes the result.
