@@ -2,85 +2,19 @@ package mirrortest
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"mirrornet/pkg/internal/logtest"
 )
-
-// pattern repeats in each long file. Its length is prime, so a block in the wrong place differs.
-var pattern = sync.OnceValue(func() []byte {
-	b := make([]byte, 1_000_003)
-	rand.NewChaCha8([32]byte{}).Read(b)
-	return b
-})
-
-func patternAt(offset int64) []byte { return pattern()[offset%int64(len(pattern())):] }
-
-// downloadSite serves one long file under many paths, as a web server does. Paths below /short/ have short files.
-type downloadSite struct {
-	*httptest.Server
-	size        int64
-	sent, short atomic.Int64 // bytes of the long file; requests for short ones
-	gate        atomic.Pointer[chan struct{}]
-}
-
-func newDownloadSite(t *testing.T, size int64) *downloadSite {
-	s := &downloadSite{size: size}
-	modified := time.Now().AddDate(-1, 0, 0)
-
-	s.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch {
-		case strings.HasPrefix(r.URL.Path, "/short/"):
-			s.short.Add(1)
-			http.ServeContent(w, r, "", modified, strings.NewReader("short"))
-		case strings.HasPrefix(r.URL.Path, "/pub/"), strings.HasPrefix(r.URL.Path, "/sequence/"):
-			w.Header().Set("Content-Type", "text/plain")
-			w.Header().Set("ETag", `"1"`)
-			http.ServeContent(w, r, "", modified, io.NewSectionReader(s, 0, size))
-		default:
-			w.Header().Set("Content-Type", "application/json")
-			io.WriteString(w, `{"releases":[115],"ping":1}`)
-		}
-	}))
-	t.Cleanup(s.Close)
-	return s
-}
-
-// hold stops all downloads after three quarters of the file, until release is called.
-func (s *downloadSite) hold(t *testing.T) (release func()) {
-	gate := make(chan struct{})
-	s.gate.Store(&gate)
-
-	release = sync.OnceFunc(func() { close(gate) })
-	t.Cleanup(release)
-	return release
-}
-
-func (s *downloadSite) ReadAt(p []byte, offset int64) (int, error) {
-	if gate := s.gate.Load(); gate != nil && offset >= s.size*3/4 {
-		<-*gate
-	}
-
-	for n := 0; n < len(p); {
-		n += copy(p[n:], patternAt(offset+int64(n)))
-	}
-	s.sent.Add(int64(len(p)))
-	return len(p), nil
-}
 
 // fileServer is an edge or a mirror with a disk tier.
 type fileServer struct {
@@ -120,22 +54,61 @@ func (s *fileServer) files(finished bool) []string {
 	return files
 }
 
+// records returns the files of the disk tier's records for a path. Those of its parts are apart from the others.
+func (s *fileServer) records(path string) (ofParts, others []string) {
+	files, _ := filepath.Glob(filepath.Join(s.disk, "responses-v1", "??", "[0-9a-f]*"))
+
+	for _, name := range files {
+		start := startOfFile(name)
+
+		switch {
+		case strings.Contains(name, "/b0d1e5"), !bytes.Contains(start, []byte(path)):
+		case bytes.Contains(start, []byte("part 1 ")):
+			ofParts = append(ofParts, name)
+		default:
+			others = append(others, name)
+		}
+	}
+	return ofParts, others
+}
+
+// startOfFile returns enough of a record to hold its key, or nil if the file has gone.
+func startOfFile(name string) []byte {
+	file, err := os.Open(name)
+	if err != nil {
+		return nil
+	}
+	defer file.Close()
+
+	start, _ := io.ReadAll(io.LimitReader(file, 4096))
+	return start
+}
+
 // awaitStored waits until the record of a path has left the queue for the disk.
 func (s *fileServer) awaitStored(t *testing.T, path string) {
 	t.Helper()
 
 	Within(t, time.Minute, "the record of "+path, func() error {
-		records, _ := filepath.Glob(filepath.Join(s.disk, "responses-v1", "??", "[0-9a-f]*"))
-		for _, record := range records {
-			if strings.Contains(record, "/b0d1e5") {
-				continue
-			}
-			if text, _ := os.ReadFile(record); bytes.Contains(text, []byte(path)) {
-				return nil
-			}
+		if _, others := s.records(path); len(others) == 0 {
+			return errors.New("it is not on disk")
 		}
-		return errors.New("it is not on disk")
+		return nil
 	})
+}
+
+// awaitParts waits until the header of a file and all its parts are on disk. It returns the files of the parts.
+func (s *fileServer) awaitParts(t *testing.T, path string, size int64) (files []string) {
+	t.Helper()
+	s.awaitStored(t, path)
+	want := int((size + partSize - 1) / partSize)
+
+	Within(t, time.Minute, "the parts of "+path, func() error {
+		if files, _ = s.records(path); len(files) != want {
+			return fmt.Errorf("%s has %d parts, want %d", s.url, len(files), want)
+		}
+		return nil
+	})
+	return files
 }
 
 // peakMemory returns the largest resident size so far, or zero if the system does not tell it.
@@ -144,6 +117,17 @@ func (s *fileServer) peakMemory() (bytes int64) {
 	_, value, _ := strings.Cut(string(status), "VmHWM:")
 	fmt.Sscan(value, &bytes)
 	return bytes << 10
+}
+
+// wantBoundedMemory checks the peak memory of edges.
+func wantBoundedMemory(t *testing.T, edges []*fileServer) {
+	for _, e := range edges {
+		peak := e.peakMemory()
+		t.Logf("%s: peak memory %d MiB", e.url, peak>>20)
+		if peak > edgeMemory {
+			t.Errorf("%s took %d MiB, want at most %d MiB", e.url, peak>>20, edgeMemory>>20)
+		}
+	}
 }
 
 // startEdges starts a network without a catalogue. Each name begins with its region. disks is their parent folder.
@@ -196,79 +180,4 @@ func (s *fileServer) touch(path string) error {
 	}
 	_, err = io.Copy(io.Discard, resp.Body)
 	return err
-}
-
-// download is a client's request for a long file.
-type download struct {
-	t       *testing.T
-	resp    *http.Response
-	at, end int64
-}
-
-// beginDownload asks for the bytes from start to end. It uses Range unless they are the whole file.
-func beginDownload(t *testing.T, site *downloadSite, url string, start, end int64) *download {
-	t.Helper()
-
-	ctx, cancel := context.WithTimeout(t.Context(), 40*time.Second+time.Duration(site.size>>20)*time.Second/8)
-	t.Cleanup(cancel)
-
-	r, _ := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	status := http.StatusOK
-	if end-start < site.size {
-		r.Header.Set("Range", fmt.Sprintf("bytes=%d-%d", start, end-1))
-		status = http.StatusPartialContent
-	}
-
-	resp, err := client.Transport.RoundTrip(r)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { resp.Body.Close() })
-
-	if resp.StatusCode != status {
-		t.Fatalf("%s: %s, %v", url, resp.Status, resp.Header)
-	}
-	return &download{t, resp, start, end}
-}
-
-// readTo reads up to an offset. It returns an error if the response is aborted. Wrong bytes fail the test.
-func (d *download) readTo(offset int64) error {
-	buffer := make([]byte, 256<<10)
-
-	for d.at < offset {
-		want := patternAt(d.at)
-		n, err := d.resp.Body.Read(buffer[:min(len(buffer), len(want))])
-		if !bytes.Equal(buffer[:n], want[:n]) {
-			d.t.Errorf("%s: wrong bytes after %d", d.resp.Request.URL, d.at)
-			return nil
-		}
-
-		d.at += int64(n)
-		if err == io.EOF && d.at != d.end {
-			d.t.Errorf("%s: the response looks complete at %d", d.resp.Request.URL, d.at)
-			return nil
-		}
-		if err != nil && err != io.EOF {
-			return err
-		}
-	}
-	return nil
-}
-
-// mustReach is readTo for a response that must not be aborted.
-func (d *download) mustReach(offset int64) {
-	if err := d.readTo(offset); err != nil {
-		d.t.Errorf("%s: %v at %d", d.resp.Request.URL, err, d.at)
-	}
-}
-
-func (d *download) finish() { d.mustReach(d.end) }
-
-// inParallel calls do for all downloads at once.
-func inParallel(downloads []*download, do func(*download)) {
-	var clients sync.WaitGroup
-	for _, d := range downloads {
-		clients.Go(func() { do(d) })
-	}
-	clients.Wait()
 }
