@@ -49,7 +49,7 @@ func (d *dispatcher) serveElements(
 	if call.Body == nil || (mode != elements.Whole && mode != elements.Part) {
 		return nil
 	}
-	out, err := d.encodeElements(ctx, s, call, mode)
+	out, err := d.encodeElements(ctx, s, call, r.Header)
 	err = preferAbsence(ctx, err)
 
 	var refused *ensembl.Error
@@ -75,7 +75,7 @@ func (d *dispatcher) serveElements(
 
 // encodeElements calls the batch's handler. An [*ensembl.Error] means that the batch cannot be split.
 func (d *dispatcher) encodeElements(
-	ctx context.Context, s *state, call ensembl.Call, mode string,
+	ctx context.Context, s *state, call ensembl.Call, request http.Header,
 ) (*elements.Encoder, error) {
 	batch, spec := elements.Split(s.index, call.Request, call.Body), call.Endpoint.Body
 	if batch == nil || checkParams(batch.Request) != nil {
@@ -92,7 +92,7 @@ func (d *dispatcher) encodeElements(
 		return nil, errWhole
 	}
 
-	out := &elementEncoder{state: s, batch: batch, added: map[string]bool{}}
+	out := &elementEncoder{Encoder: elements.NewEncoder(request), state: s, batch: batch, added: map[string]bool{}}
 	if err := a.Elements(ctx, func(e ensembl.Element) error { return out.add(ctx, e) }); err != nil {
 		return nil, err
 	}
@@ -101,7 +101,7 @@ func (d *dispatcher) encodeElements(
 	}
 
 	allowsEmpty := spec.Elements.Null || spec.Elements.Empty != ""
-	if len(out.added) == 0 && mode == elements.Whole && !allowsEmpty {
+	if len(out.added) == 0 && request.Get(elements.Field) == elements.Whole && !allowsEmpty {
 		return nil, errWhole // the edge needs the error message
 	}
 

@@ -35,7 +35,7 @@ func (h *Handler) forwardElements(w http.ResponseWriter, r *http.Request, s *sta
 		return
 	}
 
-	var out elements.Encoder
+	out := elements.NewEncoder(r.Header)
 	for _, result := range results {
 		if s.ofOtherRelease(result.Header) {
 			writeError(w, r, s, apispec.JSON, errNewRelease)

@@ -72,7 +72,7 @@ func (g *gzipFile) Open() (Blocks, error) {
 		return nil, err
 	}
 
-	file := &blocksAt{blocks: blocks}
+	file := packed.NewReaderAt(blocks)
 	coded, index := io.NewSectionReader(file, 0, g.coded), io.NewSectionReader(file, g.coded, g.length-g.coded)
 	return unpackedBlocks{packed.NewSeeker(coded, index), blocks}, nil
 }
@@ -81,27 +81,6 @@ func (g *gzipFile) Open() (Blocks, error) {
 type unpackedBlocks struct {
 	*packed.Seeker
 	io.Closer
-}
-
-// blocksAt is an [io.ReaderAt] for one goroutine. It reads a block once for a run of short reads.
-type blocksAt struct {
-	blocks Blocks
-	block  []byte
-	start  int64 // of block
-}
-
-func (r *blocksAt) ReadAt(p []byte, offset int64) (n int, err error) {
-	for n < len(p) {
-		at := offset + int64(n)
-		if at < r.start || at >= r.start+int64(len(r.block)) {
-			r.start = at
-			if r.block, err = r.blocks.From(at); err != nil {
-				return n, err
-			}
-		}
-		n += copy(p[n:], r.block[at-r.start:])
-	}
-	return n, nil
 }
 
 // Open returns a reader of the content. For a short range of a body that is stored as gzip, it unpacks about 1 MiB.

@@ -3,8 +3,6 @@ package upstream
 import (
 	"bytes"
 	"cmp"
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 	"io"
 	"net/http"
@@ -152,10 +150,3 @@ func (q *call) timeLeft() time.Duration {
 
 // patience returns how long q waits for the API if a stale response would do.
 func (q *call) patience() time.Duration { return cmp.Or(q.staleAfter, staleAfter) }
-
-func tag(contentType string, body []byte) string {
-	sum := sha256.New()
-	io.WriteString(sum, contentType+"\n")
-	sum.Write(body)
-	return `"` + hex.EncodeToString(sum.Sum(nil)[:16]) + `"`
-}

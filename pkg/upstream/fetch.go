@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/upstream/internal/queue"
 )
@@ -173,7 +174,7 @@ func (q *call) fetch(f *fetching, header http.Header) (_ *http.Response, err err
 		h.Del("Set-Cookie") // a catalogue endpoint has the same response for every client
 	}
 	if h.Get("ETag") == "" && resp.StatusCode == http.StatusOK {
-		h.Set("ETag", tag(h.Get("Content-Type"), identity))
+		h.Set("ETag", elements.MirrorTag(h.Get("Content-Type"), identity))
 	}
 
 	err = q.checkRelease(ctx, resp, o.body)

@@ -38,7 +38,7 @@ func (b *batch) join() (*store.Response, bool) {
 
 	h := lead.header.Clone()
 	h.Set("Date", b.whole.transport.now().UTC().Format(http.TimeFormat))
-	h.Set("ETag", tag(h.Get("Content-Type"), text))
+	h.Set("ETag", elements.MirrorTag(h.Get("Content-Type"), text))
 	h.Del("Age")
 	if b.fetched < len(b.slots) || age > 0 {
 		h.Set("Age", ageField(age))
@@ -76,7 +76,7 @@ func (b *batch) joinLabels(h http.Header) {
 
 // separately returns the elements in the form that edges store.
 func (b *batch) separately(r *http.Request) *http.Response {
-	var out elements.Encoder
+	out := elements.NewEncoder(r.Header)
 
 	for i, s := range b.slots {
 		h := s.header.Clone()

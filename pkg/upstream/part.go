@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/upstream/internal/batches"
@@ -89,7 +90,7 @@ func (p *part) slot(portion batches.Portion, header http.Header) slot {
 	h := header.Clone()
 	h.Del("Content-Length")
 	h.Del("Cache-Status")
-	h.Set("ETag", tag(h.Get("Content-Type"), portion.Body))
+	h.Set("ETag", elements.MirrorTag(h.Get("Content-Type"), portion.Body))
 
 	absent := len(portion.Body) == 0
 	if absent && h.Get("Cache-Control") != "no-store" {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
@@ -28,7 +29,7 @@ func (t *Transport) reply(r *http.Request, q *call, res httpcache.Result) *http.
 			text = slices.Concat([]byte(q.callback), []byte("("), text, []byte(");"))
 			body = store.NewBody(text)
 			h.Set("Content-Type", apispec.JSONP+"; charset=UTF-8")
-			h.Set("ETag", tag(apispec.JSONP, text))
+			h.Set("ETag", elements.MirrorTag(apispec.JSONP, text))
 		}
 	}
 

@@ -25,6 +25,13 @@ var (
 		"the upstream API's batch lacks results, and its database seems to have failed")
 )
 
+const (
+	// noSuchID is an element that does not exist. The server needs its database to reject it.
+	noSuchID = "no_such_id"
+	// hasResultsFrom is a length that the response to a batch without results does not reach, for each of its elements.
+	hasResultsFrom = 256
+)
+
 // checkTrust decides what a mirror makes of a response. Every response that may be stored passes through it.
 //
 // While its database fails, Ensembl's server answers a batch as if no ID existed, but names the failure in the response
@@ -71,7 +78,8 @@ func (q *call) checkAbsences(ctx context.Context, rule *batches.Rule, o outcome,
 	// In another format than JSON, any element may be absent.
 	ids := rule.Elements(q.Body)
 	portions, exact := rule.Split(ids, o.resp.StatusCode, o.body)
-	if portions == nil {
+	unread := portions == nil
+	if unread {
 		portions = slices.Repeat([]batches.Portion{{Guessed: true}}, len(ids))
 	}
 
@@ -104,7 +112,13 @@ func (q *call) checkAbsences(ctx context.Context, rule *batches.Rule, o outcome,
 	}
 
 	for _, n := range witnesses {
-		alone, err := q.fetchElement(ctx, ids[n])
+		// A long response has results. The witness then shows only that the database still works, and needs no result.
+		witness := ids[n]
+		if unread && q.part == nil && (o.body == nil || len(o.body) > hasResultsFrom*(len(ids)+1)) {
+			witness = noSuchID
+		}
+
+		alone, err := q.fetchElement(ctx, witness)
 		if err != nil {
 			return err
 		}
@@ -155,8 +169,8 @@ func (q *call) storedAnswer(ctx context.Context, method, name string) *httpcache
 // batch has had its turn.
 func (q *call) fetchElement(ctx context.Context, element string) (outcome, error) {
 	isSegment := element != "" && element != "." && !strings.Contains(element, "/")
-	if !isSegment || urlpath.HasParentSegment(element) { // the server needs its database to reject any ID
-		element = "no_such_id"
+	if !isSegment || urlpath.HasParentSegment(element) {
+		element = noSuchID
 	}
 
 	batch := q.request.URL

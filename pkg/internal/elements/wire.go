@@ -29,6 +29,7 @@ const (
 // MediaType is a sequence of results. A result is a sequence of strings, each preceded by its length as a varint: the
 // ID, the kind, the body, pairs of header name and value, and an empty string. The pairs are the changes to the
 // previous result's header. An empty value removes a header, and a newline separates several values.
+// If the request has [TagsField], an ETag may be one of the marks in tags.go.
 const MediaType = "application/vnd.mirrornet.elements.v1"
 
 const kindGet, kindBatch = "get", "batch"
@@ -48,11 +49,20 @@ type Result struct {
 // Encoder builds a body of [MediaType]. The zero value is empty.
 type Encoder struct {
 	Bytes []byte
-	last  http.Header
+
+	marksTags bool
+	last      http.Header
 }
+
+// NewEncoder returns an Encoder for the response to a request with the given header.
+func NewEncoder(request http.Header) Encoder { return Encoder{marksTags: request[TagsField] != nil} }
 
 // Add appends a result. The caller must not modify its Header afterwards.
 func (e *Encoder) Add(r Result) {
+	if e.marksTags {
+		r.Header = withMark(r)
+	}
+
 	kind := kindGet
 	if r.BatchOnly {
 		kind = kindBatch
@@ -137,10 +147,16 @@ func Decode(b []byte, limit int) (results []Result, err error) {
 		s, b = b[width:][:n:n], b[width:][n:]
 		return s
 	}
+
 	header := http.Header{}
+	var sentTag []string // of the previous result; it may be a mark
 	for len(b) > 0 {
 		id, kind, body := string(next()), string(next()), next()
 		header = maps.Clone(header)
+		if sentTag != nil {
+			header["Etag"] = sentTag
+		}
+
 		for name := next(); len(name) > 0 && len(header) <= maxFields; name = next() {
 			if value := next(); len(value) == 0 {
 				delete(header, string(name))
@@ -152,7 +168,13 @@ func Decode(b []byte, limit int) (results []Result, err error) {
 		if err != nil || len(results) == limit || len(header) > maxFields || !validKind {
 			return nil, errMalformed
 		}
-		results = append(results, Result{id, kind == kindBatch, header, body})
+
+		r := Result{id, kind == kindBatch, header, body}
+		sentTag = header["Etag"]
+		if tag, ok := derivedTag(header.Get("Etag"), r); ok {
+			header["Etag"] = []string{tag}
+		}
+		results = append(results, r)
 	}
 	return results, nil
 }

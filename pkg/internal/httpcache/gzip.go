@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"io"
+	"math"
+	"strings"
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/fanout"
@@ -64,7 +66,9 @@ func (c *Cache) resumeGzip(ctx context.Context, f *Response, sources []fetch.Sou
 		return nil, err
 	}
 
-	a.Through(func(rest io.ReadCloser) (io.ReadCloser, bool) { return f.in.gzip.Resume(&skipping{rest, overlap}), true })
+	a.Through(func(rest io.ReadCloser) (io.ReadCloser, bool) {
+		return f.in.gzip.Resume(&skipping{rest, overlap}), true
+	})
 	return a, nil
 }
 
@@ -94,4 +98,21 @@ func (in *download) bodyIn(file *store.BodyWriter) (store.Body, error) {
 		return in.bodyOf(all)
 	}
 	return body, nil
+}
+
+// arrivingGzip is the [store.Opener] of the content of a running download. That has no index yet, so a range unpacks
+// all before it.
+type arrivingGzip struct{ coded store.Opener }
+
+func (g arrivingGzip) Open() (store.Blocks, error) {
+	blocks, err := g.coded.Open()
+	if err != nil {
+		return nil, err
+	}
+
+	coded := io.NewSectionReader(packed.NewReaderAt(blocks), 0, math.MaxInt64)
+	return struct {
+		*packed.Seeker
+		io.Closer
+	}{packed.NewSeeker(coded, strings.NewReader("")), blocks}, nil
 }

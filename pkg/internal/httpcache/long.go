@@ -11,6 +11,7 @@ import (
 	"mirrornet/pkg/internal/parts"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/store"
 )
 
 // A body that has no room in memory moves to a file of the disk tier. Its flight stays open until the file is stored,
@@ -117,23 +118,27 @@ func (c *Cache) FromDownload(ctx context.Context, p *Request) (Result, bool) {
 
 	res := Result{f, true, reader}
 	if p.Range != "" {
-		res = res.withBody(reader.Whole(ctx))
+		body := reader.Whole(ctx)
+		if f.Gzip {
+			body = store.LongBody(arrivingGzip{body.Source()}, f.Stream.Content)
+		}
+		res = res.withBody(body)
 	}
 	return res, true
 }
 
-// isWorthAwaiting reports whether a range is worth waiting for. It must be a single one, in an uncompressed file of
-// known length. The bytes that are missing before it must be fewer than its own, or than MaxBody. If the file can be
+// isWorthAwaiting reports whether a range is worth waiting for. It must be a single one, in a content of known length. The
+// bytes that are missing before it must be fewer than its own, or than MaxBody. If the file can be
 // fetched in parts, only a range that is about to arrive waits.
 func (f *Response) isWorthAwaiting(field string) bool {
 	b := f.Stream
 	wanted, ok := rfc9111.ParseRange(http.Header{"Range": {field}})
-	if !ok || b.Length < 0 || !b.Filed() {
+	if !ok || b.Content < 0 || !b.Filed() {
 		return false
 	}
 
-	span := resolve(wanted, b.Length)
-	missing := span.Start - b.Size()
+	span := resolve(wanted, b.Content)
+	missing := span.Start - max(b.Size(), b.Unpacked())
 	if f.hasParts {
 		return missing <= parts.Size
 	}

@@ -60,3 +60,31 @@ func (s *Seeker) approach(offset int64) error {
 	s.piece = s.piece[:0]
 	return nil
 }
+
+// Blocks supplies a body piece by piece, as [Seeker.From] does.
+type Blocks interface {
+	From(offset int64) ([]byte, error)
+}
+
+// NewReaderAt returns an [io.ReaderAt] for one goroutine. It reads a block once for a run of short reads.
+func NewReaderAt(blocks Blocks) io.ReaderAt { return &blocksAt{blocks: blocks} }
+
+type blocksAt struct {
+	blocks Blocks
+	block  []byte
+	start  int64 // of block
+}
+
+func (r *blocksAt) ReadAt(p []byte, offset int64) (n int, err error) {
+	for n < len(p) {
+		at := offset + int64(n)
+		if at < r.start || at >= r.start+int64(len(r.block)) {
+			r.start = at
+			if r.block, err = r.blocks.From(at); err != nil {
+				return n, err
+			}
+		}
+		n += copy(p[n:], r.block[at-r.start:])
+	}
+	return n, nil
+}

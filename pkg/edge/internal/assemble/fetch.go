@@ -88,6 +88,7 @@ func (a *Assembly) queryNeighbours(ctx context.Context) {
 func (a *Assembly) request(positions []int, mode string) fetch.Request {
 	req, body := a.job.Outgoing, a.job.Request.Body
 	req.Header, req.Total = WithMode(req.Header, mode), max(1, time.Until(a.deadline))
+	req.Header.Set(elements.TagsField, "1")
 	if mode != elements.Whole {
 		req.Target, req.Interim, body = a.job.Batch.Request.Target(), nil, a.job.Batch.Body(positions)
 		for _, name := range httpcache.ConditionalHeaders {

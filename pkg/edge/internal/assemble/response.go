@@ -1,8 +1,6 @@
 package assemble
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"maps"
 	"net/http"
 	"net/url"
@@ -43,7 +41,7 @@ func (a *Assembly) Join() (*fetch.Answer, error) {
 
 	h.Set("Content-Length", strconv.Itoa(len(body)))
 	h.Set("Date", a.began.UTC().Format(http.TimeFormat))
-	h.Set("Etag", etag(body))
+	h.Set("Etag", elements.OriginTag(body))
 	h.Set("Cache-Tag", strings.Join(a.summary.tags, ", "))
 	h.Set(httpcache.PurgesField, a.job.Request.Since.History()) // each element has been checked
 
@@ -72,19 +70,11 @@ func (a *Assembly) joinBodies() (body []byte, ok bool) {
 	return a.job.Batch.Join(results)
 }
 
-// etag returns the validator that the origin computes for a JSON body.
-func etag(body []byte) string {
-	sum := sha256.New()
-	sum.Write([]byte(apispec.JSON + "\x00"))
-	sum.Write(body)
-	return `"` + hex.EncodeToString(sum.Sum(nil)[:16]) + `"`
-}
-
 func seconds(d time.Duration) string { return strconv.FormatInt(int64(d/time.Second), 10) }
 
 // Respond sends the elements to another edge.
 func (a *Assembly) Respond(w http.ResponseWriter) {
-	var out elements.Encoder
+	out := elements.NewEncoder(a.job.Request.ClientHeader)
 	for _, i := range a.positions(done) {
 		s := &a.slots[i]
 		h := maps.Clone(s.found.Entry.Header)
