@@ -430,3 +430,20 @@ func TestFileBeyondMaxObjectHasNoParts(t *testing.T) {
 	s.wantRange(versions()[0], 30, 40)
 	s.wantAsked(partsFrom(0, 1), partsFrom(0, 1))
 }
+
+func TestAbsenceOfACSIIndexIsKeptBriefly(t *testing.T) {
+	for target, want := range map[string]int{"/calls.vcf.gz.csi": 2, "/calls.vcf.gz.tbi": 3} {
+		s := newEdge(t, plainMode)
+		s.origin.set(http.NotFound)
+
+		for _, wait := range []time.Duration{0, time.Minute, 5 * time.Minute} {
+			s.clock.Add(int64(wait))
+			if w := s.request("GET", target, ""); w.Code != http.StatusNotFound {
+				t.Errorf("%s: %d, want 404", target, w.Code)
+			}
+		}
+		if got := s.origin.total(); got != want {
+			t.Errorf("%s: the site got %d requests, want %d", target, got, want)
+		}
+	}
+}

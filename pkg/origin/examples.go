@@ -9,6 +9,7 @@ import (
 	"io"
 	"iter"
 	"mime"
+	"math"
 	"net/http"
 	"slices"
 	"strings"
@@ -182,7 +183,7 @@ func (d *dispatcher) probeFor(endpointID string, x apispec.Example) apispec.Exam
 	return x
 }
 
-// tryCanaries returns the canaries of e that suit the data. If there is no such canary, it uses the first example.
+// tryCanaries returns the canaries of e that suit the data. If there is no such canary, it uses an example.
 // Otherwise every edge would consider the endpoint's class unhealthy.
 func (d *dispatcher) tryCanaries(
 	ctx context.Context, s *state, e *apispec.Endpoint, fallbacks iter.Seq[apispec.Example],
@@ -199,7 +200,7 @@ func (d *dispatcher) tryCanaries(
 	case !needsOther:
 		return kept
 	case !s.lacksDatabases():
-		return []string{describe.ExampleTarget(e.Examples[0])}
+		return []string{describe.ExampleTarget(d.shortestExample(ctx, s, e))}
 	}
 
 	// The examples of a partial replica may need databases that it lacks.
@@ -210,6 +211,20 @@ func (d *dispatcher) tryCanaries(
 		}
 	}
 	return nil
+}
+
+// shortestExample returns the example of e with the shortest result, because each edge asks for a canary every few
+// seconds.
+func (d *dispatcher) shortestExample(ctx context.Context, s *state, e *apispec.Endpoint) apispec.Example {
+	shortest, length := e.Examples[0], math.MaxInt
+
+	for _, x := range e.Examples {
+		got := d.runExample(ctx, s, http.MethodGet, x)
+		if got.status == http.StatusOK && got.hasContent(x.ContentType) && len(got.body) < length {
+			shortest, length = x, len(got.body)
+		}
+	}
+	return shortest
 }
 
 func (d *dispatcher) runExample(ctx context.Context, s *state, method string, x apispec.Example) capture {

@@ -3,6 +3,7 @@ package httpcache
 import (
 	"net/http"
 	"slices"
+	"strings"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
@@ -25,6 +26,8 @@ func (l *loader) newResponse(p *Request, s Lookup, a *fetch.Answer, isGzip bool)
 	if l.Adapt != nil {
 		l.Adapt(p, a, now)
 	}
+
+	p.keepAbsentIndex(a.Response)
 
 	// A catalogue request contains nothing specific to a client, so its errors apply to all clients.
 	f.common = (DefaultFreshness(p.Endpoint, a.Response) && f.FwdStatus >= 400) || (p.ShareErrors && Unusable(f.FwdStatus))
@@ -114,6 +117,15 @@ func DefaultFreshness(endpoint *apispec.Endpoint, resp *http.Response) bool {
 	}
 	h.Set("Cache-Control", endpoint.Freshness.CacheControl(resp.StatusCode))
 	return true
+}
+
+// keepAbsentIndex gives a lifetime to the 404 for an index in the format CSI, if its site has given none. htslib asks for
+// two of these, which most files lack, before each read of a file.
+func (p *Request) keepAbsentIndex(resp *http.Response) {
+	isAbsentIndex := p.Strict && resp.StatusCode == http.StatusNotFound && strings.HasSuffix(p.Target, ".csi")
+	if isAbsentIndex && resp.Header.Get("Cache-Control") == "" && resp.Header.Get("Expires") == "" {
+		resp.Header.Set("Cache-Control", "max-age=300")
+	}
 }
 
 // checkStorable sets f.storable, or puts the reason against storing into f.Detail.

@@ -20,7 +20,7 @@ const (
 	lookAhead = 2048
 
 	// shortRest is the number of parts that are read although nobody wants them, if that ends their run.
-	shortRest = 4
+	shortRest = 8
 )
 
 // File is one version of a file, as one client may read it.
