@@ -30,9 +30,10 @@ var reviewedUses = map[string][]string{
 	// Its presence, Alias.Cookie and requests to sources.
 	"Cookie": {"pkg/edge", "pkg/edge/internal/miss", "pkg/internal/httpcache", "pkg/lane"},
 
-	// For logs, traces and the node's own requests.
+	// For logs, traces and the node's own requests, and for files in parts, which have no aliases.
 	"Referer":    {"pkg/edge"},
-	"User-Agent": {"pkg/edge", "pkg/edge/internal/warm", "pkg/fetch", "pkg/health", "pkg/rfc9111", "pkg/tracing"},
+	"User-Agent": {"pkg/edge", "pkg/edge/internal/warm", "pkg/fetch", "pkg/health", "pkg/internal/httpcache",
+		"pkg/rfc9111", "pkg/tracing"},
 
 	// Read for purges, which never use the lane.
 	"Soft-Purge": {"pkg/edge"}, "Fastly-Soft-Purge": {"pkg/edge"}, "X-Real-Ip": {"pkg/edge", "pkg/purge"},
