@@ -31,7 +31,7 @@ var reviewedUses = map[string][]string{
 	"Cookie": {"pkg/edge", "pkg/edge/internal/miss", "pkg/internal/httpcache", "pkg/lane"},
 
 	// For logs, traces and the node's own requests, and for files in parts, which have no aliases.
-	"Referer":    {"pkg/edge"},
+	"Referer": {"pkg/edge"},
 	"User-Agent": {"pkg/edge", "pkg/edge/internal/warm", "pkg/fetch", "pkg/health", "pkg/internal/httpcache",
 		"pkg/rfc9111", "pkg/tracing"},
 

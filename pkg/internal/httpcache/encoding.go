@@ -90,7 +90,7 @@ func (l *loader) mustAskPlain(p *Request, sent http.Header, a *fetch.Answer) boo
 	}
 
 	_, decodable := respond.Decode(a.Response.Header.Get("Content-Encoding"), nil)
-	return !decodable || (p.Endpoint == nil && !IsNegotiated(a.Response, a.Source.Kind.Edge()))
+	return decodable && p.Endpoint == nil && !IsNegotiated(a.Response, a.Source.Kind.Edge())
 }
 
 func isCodedOnRequest(sent http.Header, resp *http.Response) bool {

@@ -104,7 +104,12 @@ type partsRequest struct {
 func (r *partsRequest) ask(ctx context.Context) (Result, *fetch.Answer, error) {
 	p := r.request
 	wanted, _, _ := p.wantedRange()
+
+	// Where the last part begins depends on the length. A short suffix only asks for that, and stays as it is.
 	asked := aligned(wanted)
+	if isShortSuffix := wanted.First < 0 && wanted.Last < parts.Size; isShortSuffix && !r.head.Found() {
+		asked = wanted
+	}
 
 	header := p.rangeHeader(asked)
 	validating := r.head.Found() && r.hasFirstPart(ctx)
@@ -160,8 +165,8 @@ type arrivingParts struct {
 	span parts.Span
 }
 
-// headOf returns the header of the whole file that a range comes from, and the parts in that range. It returns nil if
-// the file cannot be stored in parts.
+// headOf returns the header of the whole file that a range comes from, and the whole parts in that range, if any. The
+// header is nil if the file cannot be stored in parts.
 func (r *partsRequest) headOf(a *fetch.Answer, asked rfc9111.ByteRange) (*Response, *arrivingParts) {
 	got, length, ok := rangeIn(a.Response)
 	if !ok || length <= 0 || length > r.maxObject() || got.Start != resolve(asked, length).Start {
@@ -172,7 +177,9 @@ func (r *partsRequest) headOf(a *fetch.Answer, asked rfc9111.ByteRange) (*Respon
 	if got.End < length {
 		whole.End -= got.End % parts.Size
 	}
-	if whole.Start >= whole.End || validatorOf(a.Response.Header) == "" {
+
+	hasPart := whole.Start < whole.End
+	if (!hasPart && got != resolve(asked, length)) || validatorOf(a.Response.Header) == "" {
 		return nil, nil
 	}
 
@@ -183,6 +190,11 @@ func (r *partsRequest) headOf(a *fetch.Answer, asked rfc9111.ByteRange) (*Respon
 
 	f.Entry.Body = generationFor(r.request, f.Entry, r.head)
 	f.FwdStatus = http.StatusPartialContent
+
+	if !hasPart {
+		a.Response.Body.Close()
+		return f, nil
+	}
 	return f, &arrivingParts{r.bodyAfter(a, whole.Start-got.Start), whole}
 }
 

@@ -168,8 +168,7 @@ func TestUndecodableBodyKeepsItsCoding(t *testing.T) {
 		p := r.request("")
 		p.Header.Set("Accept-Encoding", r.AcceptEncoding(p))
 
-		const lines = minute + "|Content-Encoding: br"
-		res, _ := r.fetch(p, reply(200, lines, "coded"), reply(200, lines, "coded"))
+		res, _ := r.fetch(p, reply(200, minute+"|Content-Encoding: br", "coded"))
 		r.expect("response", summary(res.Response)+" "+res.Entry.Header.Get("Content-Encoding"), "200 coded br")
 	})
 }
