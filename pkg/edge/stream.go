@@ -77,8 +77,8 @@ func (rs *responder) stream(w http.ResponseWriter, r *http.Request, x *exchange,
 	}
 }
 
-// unpackingWriter sends the content of the gzip that is written to it. It lies behind a slow client's temporary file, so
-// that file holds gzip too.
+// unpackingWriter sends the content of the gzip that is written to it. It lies behind a slow client's temporary file,
+// so that file holds gzip too.
 type unpackingWriter struct {
 	http.ResponseWriter
 	gzip *packed.Writer

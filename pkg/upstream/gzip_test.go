@@ -48,6 +48,38 @@ func TestGzipOfTheAPIIsKept(t *testing.T) {
 	}
 }
 
+// A site may label a file's own compression as a coding. Every client then gets that file, and no client gets gzip that
+// the site sends only on request.
+func TestFileKeepsItsOwnCompression(t *testing.T) {
+	var file bytes.Buffer
+	z := gzip.NewWriter(&file)
+	io.WriteString(z, "content")
+	z.Close()
+
+	a := &api{Server: httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Cache-Control", "max-age=60")
+		if r.URL.Path == "/genomes.tar" && r.Header.Get("Accept-Encoding") != "gzip" {
+			io.WriteString(w, "content")
+			return
+		}
+
+		w.Header().Set("Content-Encoding", "gzip")
+		w.Write(file.Bytes())
+	}))}
+	defer a.Close()
+
+	f := newFront(t, a, index(t))
+	for target, want := range map[string]string{
+		"/calls.vcf.gz.tbi": file.String(),
+		"/index":            file.String(),
+		"/genomes.tar":      "content",
+	} {
+		if w := f.request("GET", target, ""); w.Body.String() != want {
+			t.Errorf("%s: %q, want %q", target, w.Body, want)
+		}
+	}
+}
+
 // A HEAD for a cached response gets the status and the header that a GET would get.
 func TestHeadIsNegotiatedLikeGet(t *testing.T) {
 	a := &api{Server: httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -18,8 +18,8 @@ import (
 
 // The cache asks for gzip whatever the client accepts, so that all clients share one fetch. It keeps a body as that
 // gzip, with the header of the content, and unpacks it for a client that needs it. That is right only if the source
-// would have sent such a client the content. Where the response leaves that open, the cache asks again as such a client,
-// and keeps the bytes that it gets as they are.
+// would have sent such a client the content. Where the response leaves that open, the cache asks again as such a
+// client, and keeps the bytes that it gets as they are.
 
 // verbatimFor is how long compression stays off after a source sends a compressed response with no-transform. Such a
 // response may not be decoded (RFC 9110 §7.7), and not every client can read it.
@@ -38,8 +38,8 @@ func (c *Cache) AcceptEncoding(p *Request) string {
 	return "gzip, zstd;q=0.5" // gzip is stored as it arrives
 }
 
-// NamesArchive reports whether a target names a compressed file. Some servers label such a file's
-// own compression as a content coding, so it is better asked for without Accept-Encoding.
+// NamesArchive reports whether a target names a compressed file. Some servers label such a file's own compression as a
+// content coding, so it is better asked for without Accept-Encoding.
 func NamesArchive(target string) bool {
 	file, _, _ := strings.Cut(target, "?")
 	extensions := strings.Split(strings.ToLower(path.Base(file)), ".")[1:]

@@ -127,9 +127,9 @@ func (c *Cache) FromDownload(ctx context.Context, p *Request) (Result, bool) {
 	return res, true
 }
 
-// isWorthAwaiting reports whether a range is worth waiting for. It must be a single one, in a content of known length. The
-// bytes that are missing before it must be fewer than its own, or than MaxBody. If the file can be
-// fetched in parts, only a range that is about to arrive waits.
+// isWorthAwaiting reports whether a range is worth waiting for. It must be a single one, in a content of known length.
+// The bytes that are missing before it must be fewer than its own, or than MaxBody. If the file can be fetched in
+// parts, only a range that is about to arrive waits.
 func (f *Response) isWorthAwaiting(field string) bool {
 	b := f.Stream
 	wanted, ok := rfc9111.ParseRange(http.Header{"Range": {field}})

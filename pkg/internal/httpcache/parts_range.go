@@ -49,7 +49,8 @@ func (p *Request) wantedSpan(length int64) (parts.Span, parts.Reading) {
 	return resolve(wanted, length), reading
 }
 
-// wantsOtherVersion reports whether the client's If-Range names another file than a header does. It then gets all of it.
+// wantsOtherVersion reports whether the client's If-Range names another file than a header does. It then gets all of
+// it.
 func (p *Request) wantsOtherVersion(file http.Header) bool {
 	validator := p.ClientHeader.Get("If-Range")
 	return p.Range != "" && validator != "" && validator != file.Get("Etag") && validator != file.Get("Last-Modified")

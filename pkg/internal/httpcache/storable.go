@@ -119,8 +119,8 @@ func DefaultFreshness(endpoint *apispec.Endpoint, resp *http.Response) bool {
 	return true
 }
 
-// keepAbsentIndex gives a lifetime to the 404 for an index in the format CSI, if its site has given none. htslib asks for
-// two of these, which most files lack, before each read of a file.
+// keepAbsentIndex gives a lifetime to the 404 for an index in the format CSI, if its site has given none. htslib asks
+// for two of these, which most files lack, before each read of a file.
 func (p *Request) keepAbsentIndex(resp *http.Response) {
 	isAbsentIndex := p.Strict && resp.StatusCode == http.StatusNotFound && strings.HasSuffix(p.Target, ".csi")
 	if isAbsentIndex && resp.Header.Get("Cache-Control") == "" && resp.Header.Get("Expires") == "" {

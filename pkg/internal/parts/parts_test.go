@@ -152,9 +152,10 @@ func TestRequestsOfOneClient(t *testing.T) {
 		"a short range":        {nil, between(parts.Size-1, parts.Size+1), parts.Bounded, all, [][2]int64{{0, 2}}},
 		"around stored parts":  {[]int64{0, 3}, between(5, 6*parts.Size), parts.Bounded, all, [][2]int64{{1, 3}, {4, 6}}},
 		"a client that leaves": {nil, from(10*parts.Size + 5), parts.Open, 1000, [][2]int64{{10, 12}}},
-		"a client that stays":  {nil, from(10 * parts.Size), parts.Open, all, [][2]int64{{10, 12}, {12, 16}, {16, 24}, {24, 41}}},
-		"the whole file":       {[]int64{0, 1, 7}, from(0), parts.Whole, all, [][2]int64{{2, 41}}},
-		"the last byte":        {nil, from(int64(len(content)) - 1), parts.Open, all, [][2]int64{{40, 41}}},
+		"a client that stays": {nil, from(10 * parts.Size), parts.Open, all,
+			[][2]int64{{10, 12}, {12, 16}, {16, 24}, {24, 41}}},
+		"the whole file": {[]int64{0, 1, 7}, from(0), parts.Whole, all, [][2]int64{{2, 41}}},
+		"the last byte":  {nil, from(int64(len(content)) - 1), parts.Open, all, [][2]int64{{40, 41}}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			s := newSite()
