@@ -115,7 +115,8 @@ internal/fanout: internal/budget store
 internal/httpcache: purge tracing apispec collapse fetch internal/fanout internal/ttlmap respond rfc9111 store
 	internal/budget internal/packed internal/parts internal/spill
 upstream: advice tracing apispec cachekey fetch internal/httpcache internal/turns rfc9111 store respond
-	internal/fanout internal/packed internal/budget internal/elements internal/urlpath upstream/internal/... golang.org/x/sys internal/wake
+	internal/budget internal/elements internal/fanout internal/packed internal/urlpath
+	upstream/internal/... golang.org/x/sys internal/wake
 upstream/internal/...: apispec internal/elements internal/turns rfc9111 upstream/internal/...
 
 status: apispec region

@@ -178,3 +178,28 @@ func TestChangeRemovesALongGzipBody(t *testing.T) {
 	s.request("PUT", "/table.txt", "", "Accept-Encoding", "gzip")
 	until(t, func() bool { return s.files() == 0 })
 }
+
+// A gzip of known length is no stream, so its source may not stall for ever.
+func TestStalledGzipOfKnownLengthIsResumed(t *testing.T) {
+	content, coded := longTable()
+	s := newFileSetup(t, 64<<20, plainMode, func(c *edge.Config) { c.BodyTimeout = 500 * time.Millisecond })
+	s.offerGzip("text/plain", content, coded)
+
+	site := s.origin.handler
+	s.origin.set(func(w http.ResponseWriter, r *http.Request) {
+		if r.Header.Get("Range") != "" {
+			site(w, r)
+			return
+		}
+
+		w.Header().Set("Content-Type", "text/plain")
+		w.Header().Set("Content-Encoding", "gzip")
+		w.Header().Set("Content-Length", strconv.Itoa(len(coded)))
+		w.Header().Set("ETag", `"v1-gzip"`)
+		(&stallingWriter{w, r, len(coded) / 2}).Write(coded)
+	})
+
+	if _, body, err := get(t, s.base+"/table.txt"); err != nil || string(body) != content {
+		t.Errorf("%d of %d bytes, %v", len(body), len(content), err)
+	}
+}

@@ -36,6 +36,7 @@ var (
 type Body struct {
 	Length  int64 // of the bytes, or -1; unknown if they are compressed
 	Content int64 // the length of the content, or -1
+	mayIdle bool  // its source has stated no length, so it may be a stream that pauses
 	limit   int64 // a body with a longer content is windowed
 
 	mu       sync.Mutex     // guards the fields below
@@ -65,26 +66,28 @@ type Body struct {
 	scratch []byte // for Space while filing
 
 	within  func(time.Duration) // sets the source's read timeout; nil while the source is not read
-	timeout time.Duration       // applies if Content is known or there is no reader
+	timeout time.Duration       // applies unless the body may idle and has a reader
 }
 
 // New returns an empty Body. length is -1 if unknown. limit is at most [MaxBuffered], and a body of up to [SmallBody]
 // bytes is exempt from it.
 func New(length, limit int64) *Body {
 	limit = max(limit, SmallBody)
-	return &Body{Length: length, Content: length, limit: limit, single: length > limit, windowed: length > limit}
+	return &Body{Length: length, Content: length, mayIdle: length < 0, limit: limit, single: length > limit,
+		windowed: length > limit}
 }
 
-// NewCompressed is like [New] for a compressed body whose content has the given length.
-func NewCompressed(content, limit int64) *Body {
+// NewCompressed is like [New] for a compressed body. stated is its length at the source, which changes if the download
+// is resumed. content is the length of its content.
+func NewCompressed(stated, content, limit int64) *Body {
 	b := New(content, limit)
-	b.Length = -1
+	b.Length, b.mayIdle = -1, stated < 0 && content < 0
 	return b
 }
 
 // NewLong is like [New] for a body whose content is known to be too long for memory.
 func NewLong(content int64, compressed bool) *Body {
-	b := &Body{Length: content, Content: content, single: true, windowed: true}
+	b := &Body{Length: content, Content: content, mayIdle: content < 0, single: true, windowed: true}
 	if compressed {
 		b.Length = -1
 	}
@@ -263,7 +266,7 @@ func (b *Body) SetTimeout(bound func(time.Duration), timeout time.Duration) {
 func (b *Body) updateTimeout() {
 	switch {
 	case b.within == nil:
-	case len(b.readers) > 0 && b.Content < 0:
+	case len(b.readers) > 0 && b.mayIdle:
 		b.within(0)
 	case b.filing && !b.isWanted():
 		b.within(linger)
