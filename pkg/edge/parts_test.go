@@ -124,11 +124,9 @@ func TestRangesAreFetchedAndKeptInParts(t *testing.T) {
 	s.wantRange(file, 3*parts.Size+10, 3*parts.Size+20)
 	s.wantAsked(partsFrom(3, 4))
 
-	if got := s.wantRange(file, 3*parts.Size, 4*parts.Size-1); !strings.Contains(got, "; hit") {
-		t.Errorf("a range of a stored part: %s, want a hit", got)
-	}
+	// Until its part is stored, a range shares the download.
+	until(t, func() bool { return strings.Contains(s.wantRange(file, 3*parts.Size, 4*parts.Size-1), "; hit") })
 	s.wantAsked()
-	s.awaitStores(2)
 
 	if got := s.wantRange(file, 2*parts.Size+1, 5*parts.Size); !strings.Contains(got, "fwd=partial") {
 		t.Errorf("a range around a stored part: %s, want fwd=partial", got)

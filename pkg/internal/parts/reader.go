@@ -67,27 +67,29 @@ func (r *Reader) Prepare() (stored bool, err error) {
 	if _, err := r.read(r.wanted.Start); err != nil {
 		return false, err
 	}
-	if r.part.download != nil || r.reading == Open {
-		return r.part.download == nil, nil
+
+	stored, missing := true, r.part.number+1
+	if arriving := r.part.download; arriving != nil {
+		stored, missing = false, arriving.end
+	}
+	if r.reading == Open {
+		return stored, nil
 	}
 
-	missing := r.part.number + 1
 	for missing < count(r.wanted.End) && r.file.Store.Has(r.ctx, missing) {
 		missing++
 	}
-	if missing == count(r.wanted.End) {
-		return true, nil
+	if missing >= count(r.wanted.End) {
+		return stored, nil
 	}
+
+	first := r.part
+	r.part = nil
+	_, err = r.read(missing * Size)
 
 	r.ahead.release()
-	r.ahead, err = r.fetch(missing)
-	if err == nil {
-		_, err = r.ahead.from(r.ctx, 0) // another reader's request may not have been answered yet
-	}
+	r.part, r.ahead = first, r.part
 
-	if err == errEnded {
-		return r.Prepare()
-	}
 	if r.reading == Whole && err != ErrOtherVersion {
 		err = nil
 	}
