@@ -91,7 +91,7 @@ func (s *Server) Start() error {
 		"--pid-file=" + filepath.Join(s.dir, "pid"), "--skip-networking", "--skip-grant-tables", "--skip-log-bin",
 		"--local-infile=1",
 		"--general-log", "--general-log-file=" + s.log(), "--log-output=FILE",
-		"--sync-frm=0", "--innodb-flush-log-at-trx-commit=0", "--innodb-doublewrite=0", "--innodb-buffer-pool-size=16M",
+		"--sync-frm=0", "--innodb-flush-log-at-trx-commit=2", "--innodb-doublewrite=0", "--innodb-buffer-pool-size=16M",
 		"--innodb-log-file-size=4M", "--innodb-data-file-path=ibdata1:4M:autoextend",
 		"--innodb-temp-data-file-path=ibtmp1:4M:autoextend"}
 	if os.Geteuid() == 0 {
