@@ -29,10 +29,10 @@ func byRangesInTwoRegions(t *testing.T, bin string, site *downloadSite) {
 
 	// Two ranges that meet in a part may both fetch it.
 	tenSegments(t, site, edges, path)
+	edges[0].awaitParts(t, path, site.size)
 	if sent, most := site.sent.Swap(0), site.size+9*partSize; sent > most {
 		t.Errorf("the site sent %d bytes for ten ranges of a file of %d, want at most %d", sent, site.size, most)
 	}
-	edges[0].awaitParts(t, path, site.size)
 
 	// Each edge gets its missing parts from the others, also for ranges that overlap.
 	var clients []*download

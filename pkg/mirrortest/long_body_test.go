@@ -144,6 +144,7 @@ func inTwoRegions(t *testing.T, bin string, site *downloadSite) {
 		beginDownload(t, site, e.url+"/pub/other", 5, 1005).finish()
 	}
 	beginDownload(t, site, edges[1].url+"/pub/third", 0, 1000).finish()
+	edges[1].awaitParts(t, "/pub/third", partSize) // the client is done before the part is
 	if sent := site.sent.Load(); sent != partSize {
 		t.Errorf("the site sent %d bytes for a range of 1,000, want one part of %d", sent, partSize)
 	}
