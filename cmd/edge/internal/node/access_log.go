@@ -5,25 +5,33 @@ import (
 	"mirrornet/pkg/observe"
 )
 
-func (n *reloader) openAccessLog() error { return n.setAccessLog(n.config) }
-
-// setAccessLog applies the access log settings of c and opens the file again.
-func (n *reloader) setAccessLog(c settings.Config) error {
-	return applySettings(c, []reloadStep{n.prepareAccessLog})
+// An accessLog applies the settings of the access log.
+type accessLog struct {
+	log      *observe.AccessLog // nil if the logs were not made by observe.OpenLogs
+	turnedOn func()             // ends the lane's aliases, which were recorded without the log's fields
 }
 
-func (n *reloader) prepareAccessLog(next settings.Config) (change, error) {
-	if n.accessLog == nil { // the logs were not made by observe.OpenLogs
+func openAccessLog(c settings.Config, log *observe.AccessLog, turnedOn func()) (accessLog, error) {
+	a := accessLog{log: log, turnedOn: turnedOn}
+	return a, a.reopen(c)
+}
+
+// reopen applies the access log settings of c and opens the file again.
+func (a accessLog) reopen(c settings.Config) error { return applySettings(c, []reloadStep{a.prepare}) }
+
+func (a accessLog) prepare(next settings.Config) (change, error) {
+	if a.log == nil {
 		return change{}, nil
 	}
-	turnsOn := next.AccessLog && !n.accessLog.Enabled()
-	apply, abandon, err := n.accessLog.Prepare(observe.AccessConfig{
+
+	turnsOn := next.AccessLog && !a.log.Enabled()
+	apply, abandon, err := a.log.Prepare(observe.AccessConfig{
 		Enabled: next.AccessLog, File: next.AccessLogFile, Format: next.AccessLogFormat,
 	})
 	return change{abandon: abandon, apply: func() {
 		apply()
-		if turnsOn && n.edge != nil {
-			n.edge.Relocated() // ends the lane's aliases, which were recorded without the log's fields
+		if turnsOn {
+			a.turnedOn()
 		}
 	}}, settingError("access_log_file", err)
 }

@@ -3,10 +3,15 @@ package node
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 
+	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/acme"
+	"mirrornet/pkg/announce"
+	"mirrornet/pkg/dns"
 	"mirrornet/pkg/gossip"
 )
 
@@ -14,31 +19,46 @@ import (
 // the certificates.
 const joinTimeout = 30 * time.Second
 
-// acmeNode connects package acme to a node's name server, regions and gossip.
-type acmeNode struct{ *node }
+// acmeOrders connects package acme to a node's name server, regions and gossip.
+type acmeOrders struct {
+	config     settings.Config
+	maps       *announce.Follower
+	nameServer *atomic.Pointer[dns.Server]
+	network    acme.Network // nil for a standalone node
+	challenges *acme.Challenges
+}
 
-// openChallenges lets this node's name server take part in any node's orders.
-func (n acmeNode) openChallenges() {
+// newACMEOrders lets this node's name server take part in any node's orders.
+func newACMEOrders(c settings.Config, maps *announce.Follower, nameServer *atomic.Pointer[dns.Server],
+	cluster func() *cluster) *acmeOrders {
+	o := &acmeOrders{config: c, maps: maps, nameServer: nameServer}
+	if c.Gossip.IsValid() {
+		o.network = acmeGossip{self: c.Node, cluster: cluster}
+	}
+
 	var served func() map[string][]string
-	if n.config.DNS.Listen != "" {
+	if c.DNS.Listen != "" {
 		served = func() map[string][]string {
-			if s := n.nameServer.Load(); s != nil {
+			if s := nameServer.Load(); s != nil {
 				return s.ServedChallenges()
 			}
 			return nil
 		}
 	}
-	n.challenges = acme.NewChallenges(n.acmeNetwork(), served)
+	o.challenges = acme.NewChallenges(o.network, served)
+	return o
 }
 
-func (n acmeNode) openACME() (*acme.Manager, error) {
-	c, network, started := n.config, n.acmeNetwork(), time.Now()
+func (o *acmeOrders) newManager(logger *slog.Logger, keys *keyring, restarts *restarts) (*acme.Manager, error) {
+	c, network := o.config, o.network
+	started := time.Now()
+
 	return acme.New(acme.Config{
-		Account: acme.Account(c.ACME), Dir: filepath.Join(c.State, "acme"), Logger: n.logger,
-		Names: n.certificateNames, Challenges: n.challenges, Network: network,
-		Keys: n.gossipKeys,
+		Account: acme.Account(c.ACME), Dir: filepath.Join(c.State, "acme"), Logger: logger,
+		Names: o.certificateNames, Challenges: o.challenges, Network: network,
+		Keys: keys.gossipKeys,
 		Settled: func() bool {
-			if !n.restarts.hasTakenOver() { // both processes would order, and the old name server lacks the challenge
+			if !restarts.hasTakenOver() { // both processes would order, and the old name server lacks the challenge
 				return false
 			}
 			age := time.Since(started)
@@ -49,35 +69,22 @@ func (n acmeNode) openACME() (*acme.Manager, error) {
 
 // certificateNames returns the hostnames to keep certificates for. An announced region leaves the map when it is down.
 // Its name needs a certificate for as long as the name server resolves it.
-func (n acmeNode) certificateNames() []string {
+func (o *acmeOrders) certificateNames() []string {
 	var resolved []string
-	if s := n.nameServer.Load(); s != nil {
+	if s := o.nameServer.Load(); s != nil {
 		resolved = s.Hostnames()
 	}
-	return n.config.CertificateNames(n.maps.Map(), resolved...)
-}
-
-// handleACMEQuery responds to a gossip query about challenges or certificates. It returns nil for other topics.
-func (n acmeNode) handleACMEQuery(topic string) []byte {
-	if response := n.challenges.Respond(topic); response != nil || n.cert == nil || n.cert.managed == nil {
-		return response
-	}
-	return n.cert.managed.Respond(topic)
-}
-
-// acmeNetwork returns nil for a standalone node.
-func (n acmeNode) acmeNetwork() acme.Network {
-	if !n.config.Gossip.IsValid() {
-		return nil
-	}
-	return acmeGossip{n.node}
+	return o.config.CertificateNames(o.maps.Map(), resolved...)
 }
 
 // acmeGossip adapts gossip for package acme.
-type acmeGossip struct{ n *node }
+type acmeGossip struct {
+	self    string
+	cluster func() *cluster
+}
 
 func (a acmeGossip) Peers() (names []string) {
-	for _, g := range a.n.gossip.Nodes() {
+	for _, g := range a.cluster().gossip.Nodes() {
 		if !g.Self && (g.State == gossip.Alive || g.State == gossip.Suspect) {
 			names = append(names, g.Name)
 		}
@@ -86,13 +93,13 @@ func (a acmeGossip) Peers() (names []string) {
 }
 
 func (a acmeGossip) Publish(topic, value string) error {
-	return a.n.gossip.Share(topic, a.n.config.Node, []byte(value), 0)
+	return a.cluster().gossip.Share(topic, a.self, []byte(value), 0)
 }
 
 func (a acmeGossip) Statements(topic string) map[string]string {
 	values := map[string]string{}
-	for _, s := range a.n.gossip.Statements(topic) {
-		if s.Writer != a.n.config.Node {
+	for _, s := range a.cluster().gossip.Statements(topic) {
+		if s.Writer != a.self {
 			values[s.Writer] = string(s.Value)
 		}
 	}
@@ -100,7 +107,7 @@ func (a acmeGossip) Statements(topic string) map[string]string {
 }
 
 func (a acmeGossip) Query(ctx context.Context, peer, topic string) ([]byte, error) {
-	response, err := a.n.gossip.Ask(ctx, peer, topic)
+	response, err := a.cluster().gossip.Ask(ctx, peer, topic)
 	if errors.Is(err, gossip.ErrNoAnswer) {
 		return nil, nil
 	}

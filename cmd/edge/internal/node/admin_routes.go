@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 
+	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/pkg/admin"
 )
 
@@ -17,18 +18,23 @@ func (n *node) adminRoutes(c admin.Config) http.Handler {
 
 	add := func(pattern string, h http.Handler) { routes.Handle(pattern, c.Guard(h)) }
 
-	add("GET /revisions", jsonRoute(n.revisionOverview))
-	add("GET /revisions/{id}", jsonRoute(n.findRevision))
-	add("POST /revisions", jsonRoute(n.applyRevisions))
-	add("POST /keys/operator", jsonRoute(n.handOverOperatorKey))
+	revisions := revisionRoutes{single: n.config.Regions == "", regions: n.regions, revisions: n.revisions,
+		maps: n.maps, logger: n.logger}
+	add("GET /revisions", jsonRoute(revisions.overview))
+	add("GET /revisions/{id}", jsonRoute(revisions.find))
+	add("POST /revisions", jsonRoute(revisions.apply))
+	add("POST /keys/operator", jsonRoute(revisions.handOverOperatorKey))
 
-	add("GET /invitations", jsonRoute(n.listInvitations))
-	add("GET /invitations/requirements", jsonRoute(n.inviteRequirements))
-	add("POST /invitations", jsonRoute(n.issueInvitation))
-	add("DELETE /invitations/{id}", jsonRoute(n.revokeInvitation))
-	add("DELETE /members/{name}", jsonRoute(n.forgetNode))
-	add("POST /leave", jsonRoute(n.leaveNetwork))
-	add("POST /keys/gossip/rotate", jsonRoute(n.rotateGossipKey))
+	add("GET /invitations", jsonRoute(n.inviter.list))
+	add("GET /invitations/requirements", jsonRoute(n.inviter.requirements))
+	add("POST /invitations", jsonRoute(n.inviter.issue))
+	add("DELETE /invitations/{id}", jsonRoute(n.inviter.revoke))
+
+	add("DELETE /members/{name}", jsonRoute(func(r *http.Request) (adminapi.Forgotten, error) {
+		return n.cluster.forgetNode(r, n.inviter.joining())
+	}))
+	add("POST /leave", jsonRoute(n.cluster.leaveNetwork))
+	add("POST /keys/gossip/rotate", jsonRoute(n.rotation.advance))
 
 	return routes
 }

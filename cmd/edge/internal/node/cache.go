@@ -23,6 +23,17 @@ type tiers struct {
 	store     store.Store      // all tiers together
 }
 
+func openCache(c settings.Config, logger *slog.Logger) (*tiers, error) {
+	t, err := openTiers(c, logger)
+	if err != nil {
+		return nil, settingError("cache.memcached", err)
+	}
+	if err := t.openDisk(c, logger); err != nil {
+		return nil, settingError("cache.disk", err)
+	}
+	return &t, nil
+}
+
 func openTiers(c settings.Config, logger *slog.Logger) (t tiers, err error) {
 	t.fastPath = !c.NoFastPath
 	t.aliases = lane.NewTable(t.laneShare(c.Memory))

@@ -48,9 +48,3 @@ func (c changes) follow(ctx context.Context, refresh func()) {
 		}
 	}
 }
-
-// followChanges refreshes the edge's view of the network until ctx ends.
-func (n *node) followChanges(ctx context.Context) error {
-	n.changes.follow(ctx, n.refresh)
-	return nil
-}

@@ -4,19 +4,52 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"net/netip"
 	"slices"
 	"strings"
 	"time"
 
+	"mirrornet/pkg/dashboard"
+	"mirrornet/pkg/history"
 	"mirrornet/pkg/live"
+	"mirrornet/pkg/observe"
 	"mirrornet/pkg/status"
 	"mirrornet/pkg/store"
 )
 
+// newHub creates the hub that streams network changes to the pages.
+func newHub(logger *slog.Logger, transport http.RoundTripper, r *reporter) *live.Hub {
+	return live.New(live.Config{
+		Report:       r.status,
+		Client:       r.client,
+		Operators:    func() any { return r.operators() },
+		Figures:      r.figures,
+		FiguresEvery: observe.SampleEvery,
+		Refused:      r.problems,
+		Ask:          r.figuresOf(transport),
+		Detail:       r.eventDetail,
+		Logger:       logger,
+	})
+}
+
+func newPages(geo *geoDatabases, history *history.Store) (*dashboard.Pages, error) {
+	pages, err := dashboard.New()
+	if err != nil {
+		return nil, err
+	}
+
+	pages.ShowCredits(geo.credits)
+	pages.ShowHistory(history)
+	return pages, nil
+}
+
+func (r *reporter) client(request *http.Request) netip.Addr { return r.node.edge.Client(request) }
+
 // figures returns this node's traffic over the last minute, its cache sizes and its GeoIP database.
-func (n *reporter) figures(ctx context.Context) status.Figures {
+func (r *reporter) figures(ctx context.Context) status.Figures {
+	n := r.node
 	w := n.metrics.Sample(time.Now())
 	f := status.Figures{At: w.At.UTC(), Window: w.Span.Seconds(), P50: milliseconds(w.P50), P99: milliseconds(w.P99),
 		Hits: map[string]float64{}, Decisions: []status.Count{}}
@@ -50,7 +83,7 @@ func (n *reporter) figures(ctx context.Context) status.Figures {
 			Entries: int64(s.Entries)}
 	}
 	if n.cache.memcached != nil {
-		f.Memcached = n.memcachedSize.next(n.cache.memcached.Usage(ctx))
+		f.Memcached = r.memcachedSize.next(n.cache.memcached.Usage(ctx))
 	}
 	if n.cache.disk != nil {
 		s := n.cache.disk.Stats()
@@ -59,7 +92,7 @@ func (n *reporter) figures(ctx context.Context) status.Figures {
 		f.Disk = &status.CacheSize{Down: true}
 	}
 
-	if info := n.geo.Info(); info.Path != "" {
+	if info := n.geo.locator.Info(); info.Path != "" {
 		f.GeoIP = &status.GeoIP{Type: info.Type, Built: info.Built.UTC()}
 	}
 	return f
@@ -87,28 +120,28 @@ func (u *memcachedUsage) next(now store.Usage, err error) *status.CacheSize {
 func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
 
 // problems returns the errors in this node's region files.
-func (n *reporter) problems() (list []string) {
-	for _, p := range n.regions.Refused() {
+func (r *reporter) problems() (list []string) {
+	for _, p := range r.node.regions.Refused() {
 		list = append(list, p.String())
 	}
 	return list
 }
 
 // figuresOf returns a function that fetches another node's figures from its advertised URL.
-func (n *reporter) figuresOf(transport http.RoundTripper) func(context.Context, string) (*status.Figures, error) {
+func (r *reporter) figuresOf(transport http.RoundTripper) func(context.Context, string) (*status.Figures, error) {
 	client := &http.Client{Transport: transport, CheckRedirect: func(*http.Request, []*http.Request) error {
 		return http.ErrUseLastResponse
 	}}
 	return func(ctx context.Context, name string) (*status.Figures, error) {
-		at := n.addressOf(name)
+		at := r.node.cluster.addressOf(name)
 		if at == "" {
 			return nil, fmt.Errorf("%s advertises no URL", name)
 		}
-		r, err := http.NewRequestWithContext(ctx, http.MethodGet, at+"/-/status.json?own", nil)
+		request, err := http.NewRequestWithContext(ctx, http.MethodGet, at+"/-/status.json?own", nil)
 		if err != nil {
 			return nil, err
 		}
-		a, err := client.Do(r)
+		a, err := client.Do(request)
 		if err != nil {
 			return nil, err
 		}
@@ -120,21 +153,12 @@ func (n *reporter) figuresOf(transport http.RoundTripper) func(context.Context, 
 	}
 }
 
-// addressOf returns a node's advertised URL, or "" if it is unknown.
-func (n *reporter) addressOf(name string) string {
-	for _, m := range n.Members() {
-		if m.Node == name {
-			return m.Advertise
-		}
-	}
-	return ""
-}
-
 // eventDetail returns the part of an event that only operators may see.
-func (n *reporter) eventDetail(e status.Event) string {
+func (r *reporter) eventDetail(e status.Event) string {
+	n := r.node
 	switch e.Kind {
 	case status.Joined:
-		return n.addressOf(e.Node)
+		return n.cluster.addressOf(e.Node)
 	case status.Drained:
 		subject := "node " + e.Node
 		if e.Node == "" {
@@ -147,22 +171,23 @@ func (n *reporter) eventDetail(e status.Event) string {
 		}
 	case status.ConfigRefused:
 		if e.Node == n.config.Node {
-			return strings.Join(n.problems(), "\n")
+			return strings.Join(r.problems(), "\n")
 		}
 	}
 	return ""
 }
 
 // operators returns the network details that only operators may see.
-func (n *reporter) operators() status.Operators {
-	o := status.Operators{RegionsFolder: n.config.Regions, Problems: n.problems(), Warnings: n.warnings(),
+func (r *reporter) operators() status.Operators {
+	n := r.node
+	o := status.Operators{RegionsFolder: n.config.Regions, Problems: r.problems(), Warnings: r.warnings(),
 		Addresses: map[string]string{}, AppliedRevision: string(n.revisions.Applied())}
-	for _, m := range n.remembered() {
+	for _, m := range n.cluster.remembered() {
 		if m.URL != "" {
 			o.Addresses[m.Name] = m.URL
 		}
 	}
-	for _, m := range n.Members() {
+	for _, m := range n.cluster.Members() {
 		if m.Advertise != "" {
 			o.Addresses[m.Node] = m.Advertise
 		}
@@ -181,12 +206,13 @@ func (n *reporter) operators() status.Operators {
 }
 
 // operatorsPage serves the network page on the admin listener.
-func (n *reporter) operatorsPage(w http.ResponseWriter, r *http.Request) {
+func (r *reporter) operatorsPage(w http.ResponseWriter, request *http.Request) {
+	n := r.node
 	var client netip.Addr
-	if peer, err := netip.ParseAddrPort(r.RemoteAddr); err == nil {
+	if peer, err := netip.ParseAddrPort(request.RemoteAddr); err == nil {
 		client = peer.Addr().Unmap()
 	}
 	v := n.edge.Visit(client)
-	v.Report, v.Asked = n.live.Operators(v.Report), n.edge.Answer(r.URL.Query(), true)
-	n.pages.Operators(w, r, v, n.operators())
+	v.Report, v.Asked = n.live.Operators(v.Report), n.edge.Answer(request.URL.Query(), true)
+	n.pages.Operators(w, request, v, r.operators())
 }

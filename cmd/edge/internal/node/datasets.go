@@ -8,13 +8,14 @@ import (
 
 // datasetWarnings compares this node's settings with the datasets in force. A revision changes them without an edge
 // check on this machine.
-func (n *reporter) datasetWarnings() []string {
-	return slices.Concat(n.reloader.current().DatasetWarnings(n.maps.Map()), n.datasetCertificateWarnings())
+func (r *reporter) datasetWarnings() []string {
+	return slices.Concat(r.node.reloader.current().DatasetWarnings(r.node.maps.Map()), r.datasetCertificateWarnings())
 }
 
 // datasetCertificateWarnings lists the datasets' hostnames that a certificate from files lacks. With ACME, the node
 // orders their certificates.
-func (n *reporter) datasetCertificateWarnings() (list []string) {
+func (r *reporter) datasetCertificateWarnings() (list []string) {
+	n := r.node
 	m := n.maps.Map()
 
 	onlyFiles := n.cert != nil && n.cert.managed == nil

@@ -18,12 +18,13 @@ const dnsSettle = 5 * time.Second
 // openDNS opens the DNS listener. The server responds once its Run method is called.
 func openDNS(n *node) (*dns.Server, error) {
 	c, settle := n.config.DNS, time.Duration(0)
-	if n.gossip != nil && n.restarts.inherited == nil { // after a handover, warmUp has waited already
+	if n.cluster.gossip != nil && n.restarts.inherited == nil { // after a handover, warmUp has waited already
 		settle = dnsSettle
 	}
 	s, err := dns.New(dns.Config{Listen: c.Listen, Node: n.config.Node, Names: c.Names, TTL: c.TTL, Limit: c.Limit,
-		Settle: settle, Sockets: &n.sockets, Network: dnsNetwork{n.edge}, Locator: n.geo, Logger: n.logger,
-		Dataset: n.dnsDataset, Challenges: n.challenges.Pending})
+		Settle: settle, Sockets: n.sockets, Network: dnsNetwork{n.edge}, Locator: n.geo.locator, Logger: n.logger,
+		Challenges: n.orders.challenges.Pending,
+		Dataset:    func(name region.DatasetName) dns.Network { return dnsDataset(n.edge, name) }})
 	switch {
 	case errors.Is(err, syscall.EACCES):
 		return nil,
@@ -40,8 +41,8 @@ func openDNS(n *node) (*dns.Server, error) {
 }
 
 // dnsDataset returns the nodes that serve a dataset, or nil if this node does not know it yet.
-func (n *node) dnsDataset(name region.DatasetName) dns.Network {
-	dataset, err := n.edge.Dataset(name)
+func dnsDataset(e *edge.Edge, name region.DatasetName) dns.Network {
+	dataset, err := e.Dataset(name)
 	if err != nil {
 		return nil
 	}

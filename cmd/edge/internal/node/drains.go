@@ -1,8 +1,10 @@
 package node
 
 import (
+	"log/slog"
 	"time"
 
+	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/drain"
 	"mirrornet/pkg/gossip"
 )
@@ -19,20 +21,21 @@ func (b board) Statements(topic string) []drain.Statement {
 	return out
 }
 
-func (n *node) openDrains() (err error) {
-	c := drain.Config{Node: n.config.Node, State: n.config.State, Logger: n.logger, OnChange: n.refresh, Now: time.Now}
-	if n.gossip != nil {
-		c.Board = board{n.gossip}
+func openDrains(c settings.Config, logger *slog.Logger, cl *cluster, onChange func()) (*drain.Drains, error) {
+	config := drain.Config{Node: c.Node, State: c.State, Logger: logger, OnChange: onChange, Now: time.Now}
+	if cl.gossip != nil {
+		config.Board = board{cl.gossip}
 	}
-	n.drains, err = drain.New(c)
-	return settingError("state", err)
+
+	drains, err := drain.New(config)
+	return drains, settingError("state", err)
 }
 
-// drained returns the end of each active drain, by subject. The result is public, so it omits the author and the
+// drainEnds returns the end of each active drain, by subject. The result is public, so it omits the author and the
 // reason.
-func (n *node) drained() map[string]string {
+func drainEnds(drains *drain.Drains) map[string]string {
 	words := map[string]string{}
-	for _, d := range n.drains.List() {
+	for _, d := range drains.List() {
 		words[d.Subject()] = d.End()
 	}
 	return words

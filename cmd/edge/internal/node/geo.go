@@ -1,6 +1,7 @@
 package node
 
 import (
+	"log/slog"
 	"math"
 	"runtime/debug"
 	"time"
@@ -12,92 +13,97 @@ import (
 	"mirrornet/pkg/observe"
 )
 
-// openGeoIP opens the databases and prepares their updates.
-func (n *node) openGeoIP() (err error) {
-	c := n.config
-	cfg := c.GeoIP()
-	cfg.Logger, cfg.OnChange = n.logger, n.databaseReplaced
+// geoDatabases holds the GeoIP databases and their updates.
+type geoDatabases struct {
+	config  settings.Config
+	locator *geoip.Locator
+	updates *geoupdate.Updater // nil without geo.update
+}
 
-	n.geo, err = geoip.Open(cfg)
-	if err != nil {
-		return settingError("geo", err)
+// openGeoIP opens the databases and prepares their updates.
+func openGeoIP(c settings.Config, version string, logger *slog.Logger, memory *memoryBudget, onReplaced func()) (
+	_ *geoDatabases, err error) {
+	g := &geoDatabases{config: c}
+
+	config := c.GeoIP()
+	config.Logger = logger
+	config.OnChange = func() {
+		onReplaced()
+		memory.setDatabases(g.bytes())
+		time.AfterFunc(time.Second, debug.FreeOSMemory) // by then, lookups have left the old database
 	}
-	n.memory.setDatabases(n.databaseBytes())
+
+	g.locator, err = geoip.Open(config)
+	if err != nil {
+		return nil, settingError("geo", err)
+	}
+	memory.setDatabases(g.bytes())
 
 	if c.GeoUpdate.Enabled() {
-		n.geoUpdates = geoupdate.New(geoupdate.Config{
-			Source: c.GeoUpdate, Database: c.GeoDatabase, Locator: n.geo,
-			Roots: c.Roots, UserAgent: "mirrornet-edge/" + n.version, Logger: n.logger,
+		g.updates = geoupdate.New(geoupdate.Config{
+			Source: c.GeoUpdate, Database: c.GeoDatabase, Locator: g.locator,
+			Roots: c.Roots, UserAgent: "mirrornet-edge/" + version, Logger: logger,
 		})
 	}
-	return nil
+	return g, nil
 }
 
-func (n *node) startGeoIP(t *tasks) {
-	c := n.config
+func (g *geoDatabases) start(t *tasks) {
+	c := g.config
 	if c.Regions != "" || c.GeoDatabase != "" || c.ASNDatabase != "" { // a single edge needs no database
-		t.start("geoip", n.geo.Run)
+		t.start("geoip", g.locator.Run)
 	}
 
-	if n.geoUpdates != nil {
-		t.startExclusive("geo.update", n.geoUpdates.Run)
+	if g.updates != nil {
+		t.startExclusive("geo.update", g.updates.Run)
 	}
 }
 
-func (n *node) databaseBytes() int64 { return n.geo.Info().Size + n.geo.ASNInfo().Size }
+func (g *geoDatabases) bytes() int64 { return g.locator.Info().Size + g.locator.ASNInfo().Size }
 
-func (n *node) databaseReplaced() {
-	if n.edge != nil {
-		n.edge.Relocated()
-	}
-
-	n.memory.setDatabases(n.databaseBytes())
-	time.AfterFunc(time.Second, debug.FreeOSMemory) // by then, lookups have left the old database
-}
-
-// geoCredits returns the links that the licences of the databases in use require on the pages.
-func (n *node) geoCredits() (list []dashboard.Credit) {
-	for _, credit := range n.geo.Credits() {
+// credits returns the links that the licences of the databases in use require on the pages.
+func (g *geoDatabases) credits() (list []dashboard.Credit) {
+	for _, credit := range g.locator.Credits() {
 		list = append(list, dashboard.Credit(credit))
 	}
 	return list
 }
 
-// reloadGeoIP makes a reload look for a new database, so that an operator need not wait for the next attempt.
-func (n *reloader) reloadGeoIP(settings.Config) (change, error) {
-	if n.geoUpdates == nil {
+// prepareReload makes a reload look for a new database, so that an operator need not wait for the next attempt.
+func (g *geoDatabases) prepareReload(settings.Config) (change, error) {
+	if g.updates == nil {
 		return change{}, nil
 	}
-	return change{apply: n.geoUpdates.Wake}, nil
+	return change{apply: g.updates.Wake}, nil
 }
 
-// geoWarnings returns the warnings about the GeoIP databases in use and about their updates.
-func (n *reporter) geoWarnings() []string {
-	return append(n.config.DatabaseWarnings(n.geo, time.Now()), n.geoUpdateStatus().Warnings()...)
+// warnings returns the warnings about the GeoIP databases in use and about their updates.
+func (g *geoDatabases) warnings() []string {
+	return append(g.config.DatabaseWarnings(g.locator, time.Now()), g.updateStatus().Warnings()...)
 }
 
-// geoUpdateStatus returns the zero Status if updates are off.
-func (n *reporter) geoUpdateStatus() geoupdate.Status {
-	if n.geoUpdates == nil {
+// updateStatus returns the zero Status if updates are off.
+func (g *geoDatabases) updateStatus() geoupdate.Status {
+	if g.updates == nil {
 		return geoupdate.Status{}
 	}
-	return n.geoUpdates.Status()
+	return g.updates.Status()
 }
 
-func (n *reporter) registerGeoMetrics(m *observe.Metrics) {
+func (g *geoDatabases) registerMetrics(m *observe.Metrics) {
 	m.Gauge("mirrornet_geo_warnings",
 		"Number of warnings about missing or outdated GeoIP databases; /readyz?verbose lists them.", nil,
-		func() float64 { return float64(len(n.config.DatabaseWarnings(n.geo, time.Now()))) })
+		func() float64 { return float64(len(g.config.DatabaseWarnings(g.locator, time.Now()))) })
 
-	if n.config.GeoDatabase != "" {
-		registerDatabaseMetrics(m, "place", n.geo.Info)
+	if g.config.GeoDatabase != "" {
+		registerDatabaseMetrics(m, "place", g.locator.Info)
 	}
-	if n.config.ASNDatabase != "" {
-		registerDatabaseMetrics(m, "asn", n.geo.ASNInfo)
+	if g.config.ASNDatabase != "" {
+		registerDatabaseMetrics(m, "asn", g.locator.ASNInfo)
 	}
 
 	m.Gauge("mirrornet_geo_update_failures", "Failed attempts in a row to update the GeoIP database.", nil,
-		func() float64 { return float64(n.geoUpdateStatus().Failures) })
+		func() float64 { return float64(g.updateStatus().Failures) })
 }
 
 func registerDatabaseMetrics(m *observe.Metrics, kind string, info func() geoip.Info) {

@@ -1,23 +1,27 @@
 package node
 
 import (
+	"log/slog"
+
+	"mirrornet/cmd/edge/internal/settings"
+	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/history"
+	"mirrornet/pkg/observe"
 )
 
-// openHistory creates the store behind the graphs of the network page.
-func (n *node) openHistory() error {
-	n.history = history.New(history.Config{
-		Node: n.config.Node, Region: n.config.Region, State: n.config.State,
-		Totals: n.metrics.Totals, Peers: n.report.peerURLs, Transport: n.transport, Logger: n.logger,
+// newHistory creates the store behind the graphs of the network page.
+func newHistory(c settings.Config, logger *slog.Logger, metrics *observe.Metrics, transport *fetch.Pool,
+	cl *cluster) *history.Store {
+	return history.New(history.Config{
+		Node: c.Node, Region: c.Region, State: c.State,
+		Totals: metrics.Totals, Peers: cl.peerURLs, Transport: transport, Logger: logger,
 	})
-	n.pages.ShowHistory(n.history)
-	return nil
 }
 
 // peerURLs returns the advertised URLs of the other running nodes.
-func (n *reporter) peerURLs() (urls []string) {
-	for _, m := range n.Members() {
+func (cl *cluster) peerURLs() (urls []string) {
+	for _, m := range cl.Members() {
 		present := m.State == string(gossip.Alive) || m.State == string(gossip.Suspect)
 		if present && !m.Self && m.Advertise != "" {
 			urls = append(urls, m.Advertise)

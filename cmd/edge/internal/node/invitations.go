@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"net/netip"
 	"path/filepath"
@@ -15,113 +16,147 @@ import (
 
 	"mirrornet/cmd/edge/internal/invite"
 	"mirrornet/cmd/edge/internal/revision"
+	"mirrornet/cmd/edge/internal/settings"
+	"mirrornet/pkg/announce"
+	"mirrornet/pkg/edge"
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
+	"mirrornet/pkg/sockets"
 )
 
 const maxInviteBody = 16 << 10
 
-// openInvitations lets the node invite others. That needs gossip, and a folder in which a used token stays used.
-func (n *node) openInvitations() error {
-	c := n.config
-	if n.gossip == nil || c.State == "" {
-		return nil
+// An inviter handles the admin listener's requests about invitations.
+type inviter struct {
+	node    invitingNode
+	service *invite.Service // nil without gossip or a state folder
+}
+
+// newInviter lets the node invite others. That needs gossip, and a folder in which a used token stays used.
+func newInviter(c settings.Config, logger *slog.Logger, set *sockets.Set, node invitingNode) *inviter {
+	v := &inviter{node: node}
+	if node.cluster.gossip == nil || c.State == "" {
+		return v
 	}
 
 	address := cmp.Or(c.InviteListen, netip.AddrPortFrom(c.Gossip.Addr(), 0))
-	advertise := n.gossip.Addr().Addr()
+	advertise := node.cluster.gossip.Addr().Addr()
 	if host := address.Addr(); host != c.Gossip.Addr() && !host.IsUnspecified() {
 		advertise = host
 	}
 
-	n.invitations = invite.New(invite.Config{
-		Dir: filepath.Join(c.State, "invitations"), Network: invitingNode{n}, Logger: n.logger,
-		Address: address, Advertise: advertise, Listen: n.sockets.Listen,
+	v.service = invite.New(invite.Config{
+		Dir: filepath.Join(c.State, "invitations"), Network: node, Logger: logger,
+		Address: address, Advertise: advertise, Listen: set.Listen,
 	})
-	return nil
+	return v
 }
 
-func (n *node) startInvitations(t *tasks) {
-	if n.invitations != nil {
-		t.startExclusive("invitations", n.invitations.Run)
+// endRemoved ends the invitations to regions that the operator has removed.
+func (v *inviter) endRemoved() {
+	if v.service != nil {
+		v.service.EndRemoved()
+	}
+}
+
+// joining returns the nodes that have used an invitation of this one, and that the roster has not heard of. They hold
+// the keys of that moment.
+func (v *inviter) joining() (names []string) {
+	if v.service == nil {
+		return nil
+	}
+
+	for _, i := range v.service.List() {
+		if i.State == invite.Used && !v.node.cluster.roster.Knows(i.Node) {
+			names = append(names, i.Node)
+		}
+	}
+	return names
+}
+
+func (v *inviter) start(t *tasks) {
+	if v.service != nil {
+		t.startExclusive("invitations", v.service.Run)
 	}
 }
 
 // canInvite returns an error that names the missing setting.
-func (n *node) canInvite() error {
+func (v *inviter) canInvite() error {
 	switch {
-	case n.gossip == nil:
+	case v.node.cluster.gossip == nil:
 		return errors.New("this node runs alone; set gossip.listen and gossip.key_file, " +
 			"or create a network with edge init --gossip-listen ADDRESS:7946")
-	case n.invitations == nil:
+	case v.service == nil:
 		return errors.New("this node cannot keep invitations; write a folder as state in its edge.yaml, and restart it")
 	}
 	return nil
 }
 
-func (n *node) listInvitations(*http.Request) ([]invite.Invitation, error) {
-	if err := n.canInvite(); err != nil {
+func (v *inviter) list(*http.Request) ([]invite.Invitation, error) {
+	if err := v.canInvite(); err != nil {
 		return nil, err
 	}
-	return n.invitations.List(), nil
+	return v.service.List(), nil
 }
 
-func (n *node) revokeInvitation(r *http.Request) (invite.Invitation, error) {
-	if err := n.canInvite(); err != nil {
+func (v *inviter) revoke(r *http.Request) (invite.Invitation, error) {
+	if err := v.canInvite(); err != nil {
 		return invite.Invitation{}, err
 	}
-	return n.invitations.Revoke(r.PathValue("id"))
+	return v.service.Revoke(r.PathValue("id"))
 }
 
-func (n *node) issueInvitation(r *http.Request) (invite.Issued, error) {
+func (v *inviter) issue(r *http.Request) (invite.Issued, error) {
 	request, err := readJSON[invite.Request](r, maxInviteBody)
 	if err == nil {
-		err = cmp.Or(n.canInvite(), request.Check(), n.checkProof(request))
+		err = cmp.Or(v.canInvite(), request.Check(), v.checkProof(request))
 	}
 	if err != nil {
 		return invite.Issued{}, err
 	}
 
-	_, exists := n.maps.Map().Region(request.Region)
+	_, exists := v.node.maps.Map().Region(request.Region)
 	switch {
 	case exists:
 		request.Grant = nil
 	case request.Grant != nil:
-		_, err = n.openGrant(request.Region, request.Grant)
+		_, err = v.node.openGrant(request.Region, request.Grant)
 	default:
-		err = n.mayAnnounce(request.Region)
+		err = v.node.mayAnnounce(request.Region)
 	}
 	if err != nil {
 		return invite.Issued{}, err
 	}
 
-	issued, err := n.invitations.Issue(request)
+	issued, err := v.service.Issue(request)
 	issued.RegionExists = exists
 	return issued, err
 }
 
 // needsProof reports whether the admin listener would hand the gossip key to every user of the machine.
-func (n *node) needsProof() bool { return n.config.Token == "" && n.config.GossipKeyFile != "" }
+func (v *inviter) needsProof() bool {
+	return v.node.config.Token == "" && v.node.config.GossipKeyFile != ""
+}
 
-func (n *node) inviteRequirements(*http.Request) (r invite.Requirements, err error) {
-	if err := n.canInvite(); err != nil {
+func (v *inviter) requirements(*http.Request) (r invite.Requirements, err error) {
+	if err := v.canInvite(); err != nil {
 		return r, err
 	}
 
-	if n.needsProof() {
-		r.KeyFile, err = filepath.Abs(n.config.GossipKeyFile)
+	if v.needsProof() {
+		r.KeyFile, err = filepath.Abs(v.node.config.GossipKeyFile)
 	}
 	return r, err
 }
 
-func (n *node) checkProof(request invite.Request) error {
-	if !n.needsProof() {
+func (v *inviter) checkProof(request invite.Request) error {
+	if !v.needsProof() {
 		return nil
 	}
 
 	// A rotation leaves the old key in the file, and the right to read that file is what counts.
-	keys := slices.Concat(n.gossipKeys(), n.keys.rotation.Store.FileKeys())
+	keys := slices.Concat(v.node.keys.gossipKeys(), v.node.keys.store.FileKeys())
 	if !request.Proves(keys, time.Now()) {
 		return errors.New("an invitation hands out the gossip key, so the request must prove that key; " +
 			"run edge invite on the node's machine, after edge reload if the key file has changed")
@@ -130,11 +165,11 @@ func (n *node) checkProof(request invite.Request) error {
 }
 
 // openGrant parses a grant and verifies it with the operator's public keys.
-func (n *node) openGrant(name region.Name, data []byte) (grant revision.Grant, err error) {
+func (i invitingNode) openGrant(name region.Name, data []byte) (grant revision.Grant, err error) {
 	if json.Unmarshal(data, &grant) != nil { // the error could quote the key
 		return grant, errors.New("the invitation's grant is damaged; run edge invite again")
 	}
-	if err := n.revisions.Trust().CheckGrant(grant, name); err != nil {
+	if err := i.revisions.Trust().CheckGrant(grant, name); err != nil {
 		return grant, fmt.Errorf("the invitation's grant is not valid: %w", err)
 	}
 	return grant, nil
@@ -144,11 +179,11 @@ func (n *node) openGrant(name region.Name, data []byte) (grant revision.Grant, e
 const signAdvice = "run edge invite where " + revision.PrivateKeyFile + " can be read"
 
 // mayAnnounce returns an error if no URL would let a new region join without a grant.
-func (n *node) mayAnnounce(name region.Name) error {
+func (i invitingNode) mayAnnounce(name region.Name) error {
 	switch {
-	case n.revisions.Removed(name):
+	case i.revisions.Removed(name):
 		return fmt.Errorf("region %s was removed, so only the operator can add it again; %s", name, signAdvice)
-	case len(n.maps.Map().Network().Announced.URLs) == 0:
+	case len(i.maps.Map().Network().Announced.URLs) == 0:
 		return fmt.Errorf("without the operator's key, region %s must announce itself, which network.yaml does not allow; "+
 			"add its URL to announced.urls there, or %s", name, signAdvice)
 	}
@@ -156,18 +191,27 @@ func (n *node) mayAnnounce(name region.Name) error {
 }
 
 // invitingNode adapts a node to [invite.Network].
-type invitingNode struct{ node *node }
+type invitingNode struct {
+	config    settings.Config
+	current   func() *settings.Config // with the reloaded settings
+	restarts  *restarts
+	revisions *revision.Store
+	maps      *announce.Follower
+	keys      *keyring
+	cluster   *cluster
+	edge      *edge.Edge
+}
 
-func (i invitingNode) Busy() error { return i.node.restarts.drainsFrozen() }
+func (i invitingNode) Busy() error { return i.restarts.drainsFrozen() }
 
-func (i invitingNode) GossipKeys() [][]byte { return *i.node.keys.gossip.Load() }
+func (i invitingNode) GossipKeys() [][]byte { return *i.keys.gossip.Load() }
 
-func (i invitingNode) Removed(name region.Name) bool { return i.node.revisions.Removed(name) }
+func (i invitingNode) Removed(name region.Name) bool { return i.revisions.Removed(name) }
 
-func (i invitingNode) Forgotten(node string) bool { return i.node.roster.Removed(node) }
+func (i invitingNode) Forgotten(node string) bool { return i.cluster.roster.Removed(node) }
 
 func (i invitingNode) Members() (list []netip.AddrPort) {
-	for _, m := range i.node.gossip.Nodes() {
+	for _, m := range i.cluster.gossip.Nodes() {
 		list = append(list, m.Addr)
 	}
 	return list
@@ -175,18 +219,17 @@ func (i invitingNode) Members() (list []netip.AddrPort) {
 
 // running returns the nodes that hold their names. A new machine may take the name of a dead one.
 func (i invitingNode) running() []gossip.Node {
-	return slices.DeleteFunc(i.node.gossip.Nodes(), func(m gossip.Node) bool {
+	return slices.DeleteFunc(i.cluster.gossip.Nodes(), func(m gossip.Node) bool {
 		return m.State != gossip.Alive && m.State != gossip.Suspect
 	})
 }
 
 func (i invitingNode) Offer(name region.Name) (invite.Offer, error) {
-	n := i.node
-	current, replicas := n.reloader.current().ForNewcomer(name, n.maps.Map(), n.edge.Status().Origins)
+	current, replicas := i.current().ForNewcomer(name, i.maps.Map(), i.edge.Status().Origins)
 	o := invite.Offer{
-		Inviter: n.config.Node, Label: n.config.Label, Encrypted: len(n.gossipKeys()) > 0,
-		Members: []netip.AddrPort{n.gossip.Addr()}, OperatorKeys: n.revisions.Trust().Keys.PEM(),
-		Files: n.revisions.Files(), Settings: current.Shared(), NotCopied: append(current.Unshared(), replicas...),
+		Inviter: i.config.Node, Label: i.config.Label, Encrypted: len(i.keys.gossipKeys()) > 0,
+		Members: []netip.AddrPort{i.cluster.gossip.Addr()}, OperatorKeys: i.revisions.Trust().Keys.PEM(),
+		Files: i.revisions.Files(), Settings: current.Shared(), NotCopied: append(current.Unshared(), replicas...),
 	}
 
 	for _, m := range i.running() {
@@ -197,7 +240,7 @@ func (i invitingNode) Offer(name region.Name) (invite.Offer, error) {
 	}
 
 	// A further node of an announced region announces the same text.
-	own, exists := n.maps.Map().Region(name)
+	own, exists := i.maps.Map().Region(name)
 	if exists && !revision.Files(o.Files).Has(name) {
 		o.Files[revision.FileName(name)] = own.Text()
 	}
@@ -209,7 +252,7 @@ func (i invitingNode) Check(name region.Name, grant []byte, a invite.Application
 		return err
 	}
 
-	n, m := i.node, i.node.maps.Map()
+	m := i.maps.Map()
 	_, exists := m.Region(name)
 	switch isNew := a.RegionFile != ""; {
 	case exists == isNew:
@@ -219,7 +262,7 @@ func (i invitingNode) Check(name region.Name, grant []byte, a invite.Application
 	}
 
 	file := []byte(a.RegionFile)
-	if err := n.revisions.CanAdmit(name, file); err != nil {
+	if err := i.revisions.CanAdmit(name, file); err != nil {
 		return err
 	}
 
@@ -232,7 +275,7 @@ func (i invitingNode) Check(name region.Name, grant []byte, a invite.Application
 	}
 
 	if grant != nil {
-		_, err = n.openGrant(name, grant)
+		_, err = i.openGrant(name, grant)
 		return err
 	}
 	return i.checkAnnounced(joining)
@@ -240,9 +283,9 @@ func (i invitingNode) Check(name region.Name, grant []byte, a invite.Application
 
 // checkNode returns an error if the other nodes would not accept the newcomer's name or address.
 func (i invitingNode) checkNode(name region.Name, a invite.Application) error {
-	c := i.node.config
+	c := i.config
 	err := gossip.Check(gossip.Config{Node: a.Node, Region: name, Advertise: a.URL, Listen: a.Gossip,
-		Keys: i.node.gossipKeys(), Label: c.Label})
+		Keys: i.keys.gossipKeys(), Label: c.Label})
 	if err != nil {
 		return err
 	}
@@ -266,11 +309,11 @@ func (i invitingNode) checkNode(name region.Name, a invite.Application) error {
 
 // checkAnnounced returns an error unless the other nodes would accept the region's announcement.
 func (i invitingNode) checkAnnounced(joining region.Region) error {
-	if err := i.node.mayAnnounce(joining.Name); err != nil {
+	if err := i.mayAnnounce(joining.Name); err != nil {
 		return err
 	}
 
-	announced := i.node.maps.Map().Network().Announced
+	announced := i.maps.Map().Network().Announced
 	if !announced.AllowsURL(joining.URL) {
 		return fmt.Errorf("--url: %s does not match announced.urls (%s), and the invitation lacks the operator's "+
 			"signature; add the URL to announced.urls in network.yaml, or %s",
@@ -287,8 +330,8 @@ func (i invitingNode) Admit(ctx context.Context, name region.Name, grant []byte,
 	}
 
 	// A rotation must know of the newcomer before that gets the keys.
-	i.node.roster.Recall(a.Node)
-	return invite.Welcome{GossipKeys: i.node.gossipKeys(), Warnings: warnings}, nil
+	i.cluster.roster.Recall(a.Node)
+	return invite.Welcome{GossipKeys: i.keys.gossipKeys(), Warnings: warnings}, nil
 }
 
 // addRegion gives all nodes the newcomer's region, if the invitation is signed and the region is new.
@@ -298,12 +341,12 @@ func (i invitingNode) addRegion(ctx context.Context, name region.Name, grant []b
 		return nil, nil
 	}
 
-	opened, err := i.node.openGrant(name, grant)
+	opened, err := i.openGrant(name, grant)
 	if err != nil {
 		return nil, err
 	}
 
-	receipt, err := i.node.revisions.Admit(ctx, opened, []byte(a.RegionFile))
+	receipt, err := i.revisions.Admit(ctx, opened, []byte(a.RegionFile))
 	if err != nil {
 		return nil, err
 	}

@@ -36,6 +36,12 @@ type memoryBudget struct {
 	databases int64 // a GeoIP City database alone would use up the margin of MemoryLimit
 }
 
+func newMemoryBudget(cache int64) *memoryBudget {
+	b := new(memoryBudget)
+	b.setCache(cache)
+	return b
+}
+
 func (b *memoryBudget) setCache(bytes int64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

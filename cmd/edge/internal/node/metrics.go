@@ -11,19 +11,21 @@ import (
 )
 
 // registerMetrics exposes the state of the node's parts. Each value is read at scrape time.
-func (n *reporter) registerMetrics() {
-	m := n.metrics
+func (r *reporter) registerMetrics(m *observe.Metrics) {
+	n := r.node
 	m.Gauge("mirrornet_isolated", "1 while this node reaches no other region and no origin.", nil, func() float64 {
 		return oneIf(n.edge.Status().Isolated)
 	})
 
 	m.Constants("mirrornet_node_version", "1 for each live node, labelled with its program version.",
-		[]string{"node", "region", "version"}, n.versions)
+		[]string{"node", "region", "version"}, r.versions)
 	m.Gauge("mirrornet_client_networks", "Client networks with a measured round-trip time to at least one region.",
 		nil, func() float64 { return float64(n.edge.Networks()) })
 
 	m.Counter("mirrornet_region_sets_refused_total", "Reloads of the region files that were rejected.", nil,
 		func() float64 { return float64(n.regions.RefusedCount()) })
+	m.Counter("mirrornet_revisions_refused_total", "Revisions without a valid signature of the operator.", nil,
+		func() float64 { return float64(n.revisions.Refused()) })
 	for _, use := range []region.Use{region.ByFile, region.InForce, region.Outvoted, region.Refused, announce.Unread} {
 		m.Gauge("mirrornet_announcements", "Region announcements, by outcome.", map[string]string{"use": string(use)},
 			func() float64 {
@@ -37,9 +39,9 @@ func (n *reporter) registerMetrics() {
 			})
 	}
 
-	if n.gossip != nil {
+	if n.cluster.gossip != nil {
 		m.Counter("mirrornet_gossip_refused_total", "Gossip packets and streams from outside gossip.allow.", nil,
-			func() float64 { return float64(n.gossip.Refused()) })
+			func() float64 { return float64(n.cluster.gossip.Refused()) })
 	}
 
 	m.Gauge("mirrornet_drains", "Active drains of regions and nodes.", nil, func() float64 {
@@ -51,9 +53,9 @@ func (n *reporter) registerMetrics() {
 		func() float64 { return float64(n.edge.SpilledBytes()) })
 
 	m.Gauge("mirrornet_origins_differing", "Responding origins that have other data than this node serves.", nil,
-		n.differingOrigins)
+		func() float64 { return differingOrigins(n.edge.Status()) })
 	m.Gauge("mirrornet_upstream_outage_edge_hits", "Cache hits during the latest outage of a mirrored server.", nil,
-		n.outageHits)
+		r.outageHits)
 
 	if n.cert != nil {
 		n.cert.registerMetrics(m)
@@ -61,14 +63,16 @@ func (n *reporter) registerMetrics() {
 	m.Gauge("mirrornet_settings_warnings", "Changed settings that need a restart, plus 1 after a failed reload.",
 		nil, func() float64 { return float64(len(n.reloader.warnings())) })
 
-	n.registerOriginMetrics(m)
-	n.registerGeoMetrics(m)
-	n.registerLoadMetrics(m)
-	n.registerMemberMetrics(m)
+	registerOriginMetrics(m, n.edge.Status)
+	n.geo.registerMetrics(m)
+	r.registerLoadMetrics(m)
+	n.cluster.registerMetrics(m, n.edge.Status)
+	n.purgeLog.registerMetrics(m)
 	n.cache.registerMetrics(m)
 }
 
-func (n *reporter) registerLoadMetrics(m *observe.Metrics) {
+func (r *reporter) registerLoadMetrics(m *observe.Metrics) {
+	n := r.node
 	m.Gauge("mirrornet_load_requests_per_second",
 		"Requests per second in this node's region, as reported by its nodes.", nil, func() float64 {
 			perSecond, _, _ := n.edge.Load(n.config.Region)
@@ -175,8 +179,8 @@ func distribution(l store.Latency) observe.Distribution {
 }
 
 // versions returns the name, region and version of each live node.
-func (n *reporter) versions() (rows [][]string) {
-	for _, m := range n.live.Complete(n.edge.Status()).Nodes {
+func (r *reporter) versions() (rows [][]string) {
+	for _, m := range r.node.live.Complete(r.node.edge.Status()).Nodes {
 		if m.Self || m.Membership == "alive" || m.Membership == "suspect" {
 			rows = append(rows, []string{m.Name, string(m.Region), cmp.Or(m.Version, "unknown")})
 		}
@@ -185,8 +189,8 @@ func (n *reporter) versions() (rows [][]string) {
 }
 
 // outageHits adds up the cache hits of each dataset during the latest outage of its mirrored server.
-func (n *reporter) outageHits() (sum float64) {
-	report := n.edge.Status()
+func (r *reporter) outageHits() (sum float64) {
+	report := r.node.edge.Status()
 	datasets := report.Datasets
 	if len(datasets) == 0 {
 		datasets = []status.Dataset{{Origins: report.Origins}}

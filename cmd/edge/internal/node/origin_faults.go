@@ -3,20 +3,21 @@ package node
 import (
 	"mirrornet/cmd/edge/internal/originfault"
 	"mirrornet/pkg/observe"
+	"mirrornet/pkg/status"
 )
 
 // originWarnings describes the faults of origins that still respond.
-func (n *reporter) originWarnings() (warnings []string) {
-	for _, fault := range originfault.InReport(n.edge.Status()) {
+func originWarnings(report status.Report) (warnings []string) {
+	for _, fault := range originfault.InReport(report) {
 		warnings = append(warnings, fault.Warning())
 	}
 	return warnings
 }
 
-func (n *reporter) registerOriginMetrics(m *observe.Metrics) {
+func registerOriginMetrics(m *observe.Metrics, report func() status.Report) {
 	gauge := func(name, help string, kind originfault.Kind) {
 		m.Gauge(name, help, nil, func() (count float64) {
-			for _, fault := range originfault.InReport(n.edge.Status()) {
+			for _, fault := range originfault.InReport(report()) {
 				if fault.Kind == kind {
 					count++
 				}

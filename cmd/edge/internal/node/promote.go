@@ -34,14 +34,14 @@ func (n *node) promoteDataset(r *http.Request, name string, origin int) (status.
 	n.logger.Warn("origin promoted", "dataset", name, "origin", p.Origin, "release", p.To.Release,
 		"client", r.RemoteAddr)
 	n.refresh()
-	if n.gossip == nil {
+	if n.cluster.gossip == nil {
 		return p, nil
 	}
 
 	value, err := json.Marshal(p)
 	if err == nil {
 		topic, subject := dataset.PromotionStatement()
-		err = n.gossip.Share(topic, subject, value, promotionLasts)
+		err = n.cluster.gossip.Share(topic, subject, value, promotionLasts)
 	}
 	if err != nil {
 		return p, fmt.Errorf("this node follows origin %d, but cannot tell the others; use another node too: %w",
@@ -51,9 +51,7 @@ func (n *node) promoteDataset(r *http.Request, name string, origin int) (status.
 }
 
 // differingOrigins counts the responding origins that have other data than this node serves for their dataset.
-func (n *reporter) differingOrigins() (count float64) {
-	report := n.edge.Status()
-
+func differingOrigins(report status.Report) (count float64) {
 	origins := slices.Clip(report.Origins)
 	for _, d := range report.Datasets {
 		if d.Name != region.DefaultDataset {

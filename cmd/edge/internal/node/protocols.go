@@ -52,7 +52,7 @@ func openHTTP3(n *node, https *httpListener) (*http3Listener, error) {
 	os.Setenv("QUIC_GO_DISABLE_RECEIVE_BUFFER_WARNING", "true") // quic-go would write plain text into the JSON log
 	s := https.server
 	s.Handler = announceHTTP3(n, port, s.Handler)
-	return newHTTP3Listener(&n.sockets, socket, h3.Config{Handler: s.Handler, TLS: n.cert.tls(), ResetKey: resetKey(n),
+	return newHTTP3Listener(n.sockets, socket, h3.Config{Handler: s.Handler, TLS: n.cert.tls(), ResetKey: resetKey(n),
 		MaxHeaderBytes: s.MaxHeaderBytes, IdleTimeout: s.IdleTimeout, ShutdownTimeout: shutdownTimeout}), nil
 }
 

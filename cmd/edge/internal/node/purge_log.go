@@ -2,7 +2,9 @@ package node
 
 import (
 	"context"
+	"log/slog"
 
+	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/observe"
 	"mirrornet/pkg/purge"
@@ -16,15 +18,16 @@ type purgeLog struct {
 	relatives *purge.Relatives
 }
 
-func (n *node) openPurgeLog() error {
-	c, p := n.config, &n.purgeLog
+func openPurgeLog(c settings.Config, logger *slog.Logger, restarts *restarts, cache *tiers, keys *keyring,
+	cl *cluster) (*purgeLog, error) {
+	p := new(purgeLog)
 	log := purge.NewLog(purge.LogConfig{Node: c.Node})
 	p.relatives = purge.NewRelatives(log)
 
-	saved := purge.ArchiveConfig{Log: log, Logger: n.logger}
-	if old := n.restarts.inherited; old != nil && old.Purges != nil {
+	saved := purge.ArchiveConfig{Log: log, Logger: logger}
+	if old := restarts.inherited; old != nil && old.Purges != nil {
 		if err := p.relatives.Join(context.Background(), old.Purges); err != nil {
-			return err
+			return nil, err
 		}
 		saved.Inherited = true
 	}
@@ -32,29 +35,28 @@ func (n *node) openPurgeLog() error {
 		saved.Folder = purge.Folder(c.State)
 	}
 
-	if m := n.cache.memcached; m != nil {
+	if m := cache.memcached; m != nil {
 		blobs := memcachedStorage{memcached: m}
-		if n.gossip != nil { // standalone nodes share one log, as they share the responses
+		if cl.gossip != nil { // standalone nodes share one log, as they share the responses
 			blobs.suffix = " " + c.Node
 		}
 		saved.Cache, saved.Restored = blobs, m.SuspendReads()
 	}
-	if n.cache.disk != nil {
-		saved.Disk = n.cache.disk
+	if cache.disk != nil {
+		saved.Disk = cache.disk
 	}
 
 	p.archive = purge.OpenArchive(context.Background(), saved)
 	network := purge.Config{Self: purge.Peer{Node: c.Node, Region: string(c.Region), URL: c.Advertise},
 		Log: log, Archive: p.archive, Relatives: p.relatives}
-	if n.gossip != nil {
-		network.Peers, network.Warning = n.knownPeers, n.receiptWarning
-		network.Keys = n.gossipKeys
+	if cl.gossip != nil {
+		network.Peers, network.Warning = cl.knownPeers, cl.receiptWarning
+		network.Keys = keys.gossipKeys
 		network.Transport = fetch.NewTransport(c.Roots)
 	}
 
 	p.network = purge.New(network)
-	p.registerMetrics(n.metrics)
-	return nil
+	return p, nil
 }
 
 // start runs the parts. They outlast a handover, because the old process still serves its open connections.

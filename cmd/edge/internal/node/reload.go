@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"log/slog"
 	"os"
 	"os/signal"
 	"slices"
@@ -14,12 +15,37 @@ import (
 	"time"
 
 	"mirrornet/cmd/edge/internal/adminapi"
+	"mirrornet/cmd/edge/internal/revision"
 	"mirrornet/cmd/edge/internal/settings"
+	"mirrornet/cmd/edge/internal/stall"
+	"mirrornet/pkg/dns"
+	"mirrornet/pkg/edge"
+	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/live"
+	"mirrornet/pkg/region"
+	"mirrornet/pkg/vouch"
 )
 
 // A reloader applies changed settings and files to a running node.
 type reloader struct {
-	*node
+	config settings.Config // as at the start
+	logger *slog.Logger
+
+	access     accessLog
+	transport  *fetch.Pool
+	stalls     *stall.Watcher
+	memory     *memoryBudget
+	cache      *tiers
+	regions    *region.Watcher
+	revisions  *revision.Store
+	geo        *geoDatabases
+	keys       *keyring
+	originKeys *vouch.File   // nil without origin_key_file
+	cert       *certificates // nil without HTTPS
+	nameServer *atomic.Pointer[dns.Server]
+	edge       *edge.Edge
+	live       *live.Hub
+
 	running  sync.Mutex                      // held during a reload
 	count    atomic.Uint64                   // of started reloads
 	latest   atomic.Pointer[settings.Config] // the last valid settings; nil before the first reload
@@ -27,56 +53,56 @@ type reloader struct {
 	rejected atomic.Pointer[error]           // nil unless the last reload rejected the settings
 }
 
-// current returns the last valid settings. Only the reloadable ones are in effect; n.config has the others.
-func (n *reloader) current() *settings.Config { return cmp.Or(n.latest.Load(), &n.config) }
+// current returns the last valid settings. Only the reloadable ones are in effect; r.config has the others.
+func (r *reloader) current() *settings.Config { return cmp.Or(r.latest.Load(), &r.config) }
 
 // reload re-reads edge.yaml and the other files, and logs the result. An error in edge.yaml does not hold back a
 // renewed certificate or a new key.
-func (n *reloader) reload() (adminapi.Reload, error) {
-	n.count.Add(1)
-	n.running.Lock()
-	defer n.running.Unlock()
-	result, err := n.reloadSettings()
-	if err = errors.Join(err, n.reloadFiles()); err != nil {
-		n.logger.Error("reload failed; keeping the previous version of the invalid files", "error", err)
+func (r *reloader) reload() (adminapi.Reload, error) {
+	r.count.Add(1)
+	r.running.Lock()
+	defer r.running.Unlock()
+	result, err := r.reloadSettings()
+	if err = errors.Join(err, r.reloadFiles()); err != nil {
+		r.logger.Error("reload failed; keeping the previous version of the invalid files", "error", err)
 	}
-	result.Warnings = n.revisions.KeyWarnings()
-	n.live.Notice()
+	result.Warnings = r.revisions.KeyWarnings()
+	r.live.Notice()
 	return result, err
 }
 
 // reloadSettings applies all reloadable settings of edge.yaml or, after an error, keeps all previous ones.
-func (n *reloader) reloadSettings() (adminapi.Reload, error) {
-	next, err := n.config.Reread()
-	_, restart := n.config.Changes(next)
+func (r *reloader) reloadSettings() (adminapi.Reload, error) {
+	next, err := r.config.Reread()
+	_, restart := r.config.Changes(next)
 	if slices.Contains(restart, "cache.memory") {
-		next = next.KeepMemory(*n.current())
+		next = next.KeepMemory(*r.current())
 	}
 	if err == nil {
-		err = applySettings(next, n.reloadSteps())
+		err = applySettings(next, r.reloadSteps())
 	}
 	if err != nil {
-		n.rejected.Store(&err)
+		r.rejected.Store(&err)
 		return adminapi.Reload{}, err
 	}
-	applied, _ := n.current().Changes(next)
-	n.restart.Store(&restart)
-	n.latest.Store(&next)
-	n.rejected.Store(nil)
-	n.logger.Info("reloaded the settings", "applied", strings.Join(applied, ", "))
+	applied, _ := r.current().Changes(next)
+	r.restart.Store(&restart)
+	r.latest.Store(&next)
+	r.rejected.Store(nil)
+	r.logger.Info("reloaded the settings", "applied", strings.Join(applied, ", "))
 	for _, path := range restart {
-		n.logger.Warn("a changed setting needs a restart", "setting", path)
+		r.logger.Warn("a changed setting needs a restart", "setting", path)
 	}
 	return adminapi.Reload{OK: true, Applied: append([]string{}, applied...), NeedsRestart: restart}, nil
 }
 
 // warnings returns the differences between edge.yaml, as last reloaded, and the settings in effect.
-func (n *reloader) warnings() (list []string) {
-	if err := n.rejected.Load(); err != nil {
+func (r *reloader) warnings() (list []string) {
+	if err := r.rejected.Load(); err != nil {
 		list = append(list, "the last reload failed, so the previous settings stay in use: "+
 			strings.ReplaceAll((*err).Error(), "\n", "; "))
 	}
-	if restart := n.restart.Load(); restart != nil {
+	if restart := r.restart.Load(); restart != nil {
 		for _, path := range *restart {
 			list = append(list, path+": the setting has changed; restart the node to apply it")
 		}
@@ -85,16 +111,16 @@ func (n *reloader) warnings() (list []string) {
 }
 
 // reloadFiles reopens the access log and re-reads region files, keys and the certificate.
-func (n *reloader) reloadFiles() error {
-	err := errors.Join(n.setAccessLog(*n.current()), n.regions.Reload(), n.reloadOperatorKeys())
-	if n.cert != nil {
-		err = errors.Join(err, n.cert.Reload(time.Now()))
+func (r *reloader) reloadFiles() error {
+	err := errors.Join(r.access.reopen(*r.current()), r.regions.Reload(), r.reloadOperatorKeys())
+	if r.cert != nil {
+		err = errors.Join(err, r.cert.Reload(time.Now()))
 	}
-	err = errors.Join(err, n.reloadGossipKeys())
-	if n.originKeys != nil {
-		err = errors.Join(err, n.originKeys.Reload())
+	err = errors.Join(err, r.keys.reload())
+	if r.originKeys != nil {
+		err = errors.Join(err, r.originKeys.Reload())
 	}
-	n.edge.Refresh()
+	r.edge.Refresh()
 	return err
 }
 
@@ -105,11 +131,11 @@ var hangups = make(chan os.Signal, 1)
 // start-up causes a reload once the node runs.
 func CatchHangups() { signal.Notify(hangups, syscall.SIGHUP) }
 
-func (n *reloader) reloadOnHangup(ctx context.Context) error {
+func (r *reloader) reloadOnHangup(ctx context.Context) error {
 	for {
 		select {
 		case <-hangups:
-			n.reload() // logs its result
+			r.reload() // logs its result
 		case <-ctx.Done():
 			return nil
 		}

@@ -12,8 +12,8 @@ type reloadStep func(next settings.Config) (change, error)
 type change struct{ apply, abandon func() }
 
 // reloadSteps lists the steps in the order in which their changes are applied.
-func (n *reloader) reloadSteps() []reloadStep {
-	return []reloadStep{n.prepareAccessLog, n.reloadMemory, n.reloadDNS, n.reloadGeoIP, n.reloadEdge}
+func (r *reloader) reloadSteps() []reloadStep {
+	return []reloadStep{r.access.prepare, r.reloadMemory, r.reloadDNS, r.geo.prepareReload, r.reloadEdge}
 }
 
 // applySettings applies the changes of all steps. If one step fails, it applies no change.
@@ -38,35 +38,35 @@ func applySettings(next settings.Config, steps []reloadStep) (err error) {
 	return err
 }
 
-func (n *reloader) reloadMemory(next settings.Config) (change, error) {
-	if next.Memory == n.current().Memory {
+func (r *reloader) reloadMemory(next settings.Config) (change, error) {
+	if next.Memory == r.current().Memory {
 		return change{}, nil
 	}
 	return change{apply: func() {
-		n.cache.resize(next.Memory)
-		n.memory.setCache(next.Memory)
+		r.cache.resize(next.Memory)
+		r.memory.setCache(next.Memory)
 	}}, nil
 }
 
-func (n *reloader) reloadDNS(next settings.Config) (change, error) {
-	server := n.nameServer.Load()
-	if server == nil || next.DNS.Limit == n.current().DNS.Limit {
+func (r *reloader) reloadDNS(next settings.Config) (change, error) {
+	server := r.nameServer.Load()
+	if server == nil || next.DNS.Limit == r.current().DNS.Limit {
 		return change{}, nil
 	}
 	return change{apply: func() { server.SetLimit(next.DNS.Limit) }}, nil
 }
 
 // reloadEdge is the last step, because it invalidates the lane's aliases.
-func (n *reloader) reloadEdge(next settings.Config) (change, error) {
-	if changed, _ := n.current().Changes(next); len(changed) == 0 {
+func (r *reloader) reloadEdge(next settings.Config) (change, error) {
+	if changed, _ := r.current().Changes(next); len(changed) == 0 {
 		return change{}, nil
 	}
 	return change{apply: func() {
-		n.transport.SetConnectTimeout(next.Timeouts.Connect)
-		n.stalls.SetTimeout(next.Timeouts.Send)
+		r.transport.SetConnectTimeout(next.Timeouts.Connect)
+		r.stalls.SetTimeout(next.Timeouts.Send)
 
 		answer, unsafeAnswer := next.AnswerTimeouts()
-		_ = n.edge.Reconfigure(edge.Settings{ // cannot fail: valid settings have an origin
+		_ = r.edge.Reconfigure(edge.Settings{ // cannot fail: valid settings have an origin
 			Origins: next.Origins, OriginOptions: next.OriginOptions, TrustedProxies: next.TrustedProxies,
 			IgnoreQuery: next.IgnoreQuery, MaxObject: next.MaxObject, PurgeFrom: next.PurgeFrom, Limits: next.Limits,
 			Timeout: answer, UnsafeTimeout: unsafeAnswer, BodyTimeout: next.Timeouts.Body,

@@ -19,6 +19,7 @@ import (
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/health"
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/sockets"
 )
 
 const (
@@ -62,15 +63,26 @@ func (r *restarts) drainsFrozen() error {
 	return nil
 }
 
-func (n *node) openSockets() error {
-	n.restarts.requests = make(chan chan error)
-	if err := n.sockets.Inherit(); err != nil {
-		return err
+// handingOver returns an error while two processes may take part in gossip as this node.
+func (r *restarts) handingOver() error {
+	if r.ready.Load() == nil || !r.hasTakenOver() {
+		return errors.New("the node is starting; try again in a few seconds")
 	}
-	if state, ok := n.sockets.Predecessor(); ok {
-		return json.Unmarshal(state, &n.restarts.inherited)
+	return r.drainsFrozen()
+}
+
+// inheritSockets takes over the sockets of systemd or of a predecessor, and the predecessor's state.
+func inheritSockets() (*sockets.Set, *restarts, error) {
+	set := new(sockets.Set)
+	if err := set.Inherit(); err != nil {
+		return nil, nil, err
 	}
-	return nil
+
+	r := &restarts{requests: make(chan chan error)}
+	if state, ok := set.Predecessor(); ok {
+		return set, r, json.Unmarshal(state, &r.inherited)
+	}
+	return set, r, nil
 }
 
 func (r *restarts) knownPeers() []netip.AddrPort {
@@ -109,7 +121,7 @@ func warmUp(n *node) {
 	limit, old := activatedWarmUp, n.restarts.inherited
 	if old != nil {
 		limit = handoverWarmUp
-		if len(livePeers(n.gossip)) == 0 { // otherwise gossip has supplied the drains
+		if len(livePeers(n.cluster.gossip)) == 0 { // otherwise gossip has supplied the drains
 			n.drains.Adopt(old.Drains)
 		}
 	} else if !n.sockets.Activated() {
@@ -190,13 +202,13 @@ func startSuccessor(ctx context.Context, n *node) error {
 		return err
 	}
 
-	passed := handoverState{Peers: livePeers(n.gossip), Drains: n.drains.List(), Revision: n.maps.Map().Revision(),
+	passed := handoverState{Peers: livePeers(n.cluster.gossip), Drains: n.drains.List(), Revision: n.maps.Map().Revision(),
 		Purges: purges, Cache: cache}
 	if n.cert != nil {
 		passed.TicketKeys = n.cert.tickets.list()
 	}
-	if n.roster != nil {
-		passed.Roster = n.roster.Export()
+	if n.cluster.roster != nil {
+		passed.Roster = n.cluster.roster.Export()
 	}
 	state, err := json.Marshal(passed)
 	if err != nil {

@@ -4,12 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net/http"
 
 	"mirrornet/cmd/edge/internal/revision"
 	"mirrornet/cmd/edge/internal/settings"
+	"mirrornet/pkg/announce"
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/purge"
+	"mirrornet/pkg/region"
 )
 
 const (
@@ -21,32 +24,27 @@ const (
 )
 
 // openRevisions puts the signed region files in front of the regions folder.
-func (n *node) openRevisions() error {
-	c := n.config
-
+func openRevisions(c settings.Config, logger *slog.Logger, folder *region.Watcher, restarts *restarts,
+	cluster func() *cluster, onChange func()) (*revision.Store, error) {
 	keys, err := operatorKeys(c)
 	if err != nil && !revision.RemembersKeys(c.State) {
-		return settingError("operator.public_key_file", err)
+		return nil, settingError("operator.public_key_file", err)
 	}
 
 	config := revision.Config{
 		Self:  purge.Peer{Node: c.Node, Region: string(c.Region)},
 		Trust: revision.Trust{Network: c.Label, Keys: keys}, KeyError: err,
-		State: c.State, Folder: n.regions, Dir: c.Regions,
-		Frozen: n.restarts.drainsFrozen, OnChange: n.filesChanged, Logger: n.logger,
-		OldNodes: n.oldNodes,
+		State: c.State, Folder: folder, Dir: c.Regions,
+		Frozen: restarts.drainsFrozen, OnChange: onChange, Logger: logger,
+		OldNodes: func() []revision.OldNode { return cluster().oldNodes() },
 	}
 	if c.Gossip.IsValid() {
-		config.Network = revisionNetwork{n}
+		config.Network = revisionNetwork{cluster}
 	}
 	if c.Regions == "" { // a single edge ignores what a network has left in its state folder
 		config.State = ""
 	}
-	n.revisions = revision.Open(config)
-
-	n.metrics.Counter("mirrornet_revisions_refused_total", "Revisions without a valid signature of the operator.", nil,
-		func() float64 { return float64(n.revisions.Refused()) })
-	return nil
+	return revision.Open(config), nil
 }
 
 // operatorKeys returns no keys for a single edge, which has no region files to revise.
@@ -57,39 +55,31 @@ func operatorKeys(c settings.Config) (revision.Keys, error) {
 	return revision.ReadPublicKeys(c.OperatorPublicKeyFile)
 }
 
-func (n *reloader) reloadOperatorKeys() error {
-	c := n.config
-	c.OperatorPublicKeyFile = n.current().OperatorPublicKeyFile
+func (r *reloader) reloadOperatorKeys() error {
+	c := r.config
+	c.OperatorPublicKeyFile = r.current().OperatorPublicKeyFile
 
 	keys, err := operatorKeys(c)
 	if err != nil {
-		n.revisions.KeepKeys(err)
+		r.revisions.KeepKeys(err)
 		return fmt.Errorf("operator.public_key_file: %w", err)
 	}
 
-	n.revisions.SetKeys(keys)
+	r.revisions.SetKeys(keys)
 	return nil
 }
 
 // revisionNetwork adapts gossip to [revision.Network].
-type revisionNetwork struct{ node *node }
+type revisionNetwork struct{ cluster func() *cluster }
 
-func (w revisionNetwork) Peers() []purge.Peer { return w.node.knownPeers() }
+func (w revisionNetwork) Peers() []purge.Peer { return w.cluster().knownPeers() }
 
-func (w revisionNetwork) Warning() string { return w.node.receiptWarning() }
+func (w revisionNetwork) Warning() string { return w.cluster().receiptWarning() }
 
-func (w revisionNetwork) Digests() map[string]string {
-	digests := map[string]string{}
-	for _, s := range w.node.gossip.Statements(topicRevisions) {
-		if s.Writer == s.Subject && s.Writer != w.node.config.Node {
-			digests[s.Writer] = string(s.Value)
-		}
-	}
-	return digests
-}
+func (w revisionNetwork) Digests() map[string]string { return w.cluster().revisionDigests() }
 
 func (w revisionNetwork) Exchange(ctx context.Context, node string, request []byte) ([]byte, error) {
-	reply, err := w.node.gossip.Exchange(ctx, node, topicRevisions, request)
+	reply, err := w.cluster().gossip.Exchange(ctx, node, topicRevisions, request)
 
 	switch {
 	case errors.Is(err, gossip.ErrNoAnswer):
@@ -100,68 +90,80 @@ func (w revisionNetwork) Exchange(ctx context.Context, node string, request []by
 	return reply, err
 }
 
+// revisionDigests returns the digest of each other node's records.
+func (cl *cluster) revisionDigests() map[string]string {
+	digests := map[string]string{}
+	for _, s := range cl.gossip.Statements(topicRevisions) {
+		if s.Writer == s.Subject && s.Writer != cl.config.Node {
+			digests[s.Writer] = string(s.Value)
+		}
+	}
+	return digests
+}
+
 // shareRevisions tells the other nodes which records this one has.
-func (n *node) shareRevisions() {
-	err := n.gossip.Share(topicRevisions, n.config.Node, []byte(n.revisions.Digest()), 0)
+func (cl *cluster) shareRevisions(digest string) {
+	err := cl.gossip.Share(topicRevisions, cl.config.Node, []byte(digest), 0)
 	if err != nil {
-		n.logger.Warn("cannot share the digest of the revisions; other nodes may catch up late", "error", err)
+		cl.logger.Warn("cannot share the digest of the revisions; other nodes may catch up late", "error", err)
 	}
 }
 
-// handleExchange responds to a gossip exchange.
-func (n *node) handleExchange(node, topic string, request []byte) []byte {
-	if topic != topicRevisions {
-		return nil
-	}
-	return n.revisions.Respond(node, request)
+// revisionRoutes handles the admin listener's requests about revisions.
+type revisionRoutes struct {
+	single    bool // the edge has no region files
+	regions   *region.Watcher
+	revisions *revision.Store
+	maps      *announce.Follower
+	logger    *slog.Logger
 }
 
-func (n *node) revisionOverview(*http.Request) (revision.Overview, error) {
-	if n.config.Regions == "" {
+func (rr revisionRoutes) overview(*http.Request) (revision.Overview, error) {
+	if rr.single {
 		return revision.Overview{}, errors.New("this is a single edge without region files; edge init creates a network")
 	}
 
-	_ = n.regions.Reload() // the operator may just have edited the folder; the watcher logs an error
-	return n.revisions.Overview(n.maps.Map()), nil
+	_ = rr.regions.Reload() // the operator may just have edited the folder; the watcher logs an error
+	return rr.revisions.Overview(rr.maps.Map()), nil
 }
 
-func (n *node) findRevision(r *http.Request) (revision.Signed, error) {
-	signed, ok := n.revisions.Find(revision.ID(r.PathValue("id")))
+func (rr revisionRoutes) find(r *http.Request) (revision.Signed, error) {
+	signed, ok := rr.revisions.Find(revision.ID(r.PathValue("id")))
 	if !ok {
 		return signed, errors.New("this node has no such revision; edge regions history lists them")
 	}
 	return signed, nil
 }
 
-func (n *node) handOverOperatorKey(r *http.Request) (purge.Receipt, error) {
+func (rr revisionRoutes) handOverOperatorKey(r *http.Request) (purge.Receipt, error) {
 	signed, err := readJSON[revision.Signed](r, maxRevisionsBody)
 	if err != nil {
 		return purge.Receipt{}, err
 	}
 
-	receipt, err := n.revisions.HandOver(r.Context(), signed)
+	receipt, err := rr.revisions.HandOver(r.Context(), signed)
 	if err != nil {
-		n.logger.Warn("refused a change of the operator's keys", "client", r.RemoteAddr, "error", err)
+		rr.logger.Warn("refused a change of the operator's keys", "client", r.RemoteAddr, "error", err)
 		return receipt, err
 	}
 
-	n.logger.Info("change of the operator's keys sent", "id", receipt.ID, "client", r.RemoteAddr,
+	rr.logger.Info("change of the operator's keys sent", "id", receipt.ID, "client", r.RemoteAddr,
 		"unconfirmed", receipt.Missing())
 	return receipt, nil
 }
 
-func (n *node) applyRevisions(r *http.Request) (purge.Receipt, error) {
+func (rr revisionRoutes) apply(r *http.Request) (purge.Receipt, error) {
 	records, err := readJSON[[]revision.Signed](r, maxRevisionsBody)
 	if err != nil {
 		return purge.Receipt{}, err
 	}
 
-	receipt, err := n.revisions.Apply(r.Context(), records)
+	receipt, err := rr.revisions.Apply(r.Context(), records)
 	if err != nil {
-		n.logger.Warn("refused a revision", "client", r.RemoteAddr, "error", err)
+		rr.logger.Warn("refused a revision", "client", r.RemoteAddr, "error", err)
 		return receipt, err
 	}
 
-	n.logger.Info("revision sent", "id", receipt.ID, "client", r.RemoteAddr, "unconfirmed", receipt.Missing())
+	rr.logger.Info("revision sent", "id", receipt.ID, "client", r.RemoteAddr, "unconfirmed", receipt.Missing())
 	return receipt, nil
 }

@@ -35,55 +35,41 @@ type departure struct {
 	signals   chan os.Signal     // never read
 }
 
-func (n *node) openRoster() error {
-	if n.gossip == nil {
-		return nil
-	}
-
-	c := roster.Config{Node: n.config.Node, Gossip: n.gossip, State: n.config.State, Logger: n.logger,
-		OnChange: n.refresh}
-	if old := n.restarts.inherited; old != nil {
-		c.Inherited = old.Roster
-	}
-	n.roster = roster.Open(c)
-	return nil
-}
-
 // startRoster runs the roster. Gossip must be running.
-func (n *node) startRoster(ctx context.Context, t *tasks) {
-	t.startExclusive("roster", n.roster.Run)
+func (cl *cluster) startRoster(ctx context.Context, t *tasks) {
+	t.startExclusive("roster", cl.roster.Run)
 
 	ctx, cancel := context.WithTimeout(ctx, learnTimeout)
 	defer cancel()
-	n.roster.Learn(ctx)
+	cl.roster.Learn(ctx)
 }
 
 // remembered returns the other nodes of the network, live or absent.
-func (n *node) remembered() []roster.Member {
-	if n.roster == nil {
+func (cl *cluster) remembered() []roster.Member {
+	if cl.roster == nil {
 		return nil
 	}
-	return n.roster.Members()
+	return cl.roster.Members()
 }
 
-func (n *node) rememberedAddrs() (addrs []netip.AddrPort) {
-	for _, m := range n.remembered() {
+func (cl *cluster) rememberedAddrs() (addrs []netip.AddrPort) {
+	for _, m := range cl.remembered() {
 		addrs = append(addrs, m.Addr)
 	}
 	return addrs
 }
 
 // knownPeers returns the other nodes that a receipt counts.
-func (n *node) knownPeers() (peers []purge.Peer) {
-	for _, m := range n.remembered() {
+func (cl *cluster) knownPeers() (peers []purge.Peer) {
+	for _, m := range cl.remembered() {
 		peers = append(peers, purge.Peer{Node: m.Name, Region: m.Region, URL: m.URL, Absence: m.Absence()})
 	}
 	return peers
 }
 
 // oldNodes returns the members that may reject replicas in a region's file.
-func (n *node) oldNodes() (list []revision.OldNode) {
-	for _, m := range n.remembered() {
+func (cl *cluster) oldNodes() (list []revision.OldNode) {
+	for _, m := range cl.remembered() {
 		if !m.ReadsReplicas {
 			list = append(list, revision.OldNode{Name: m.Name, Absent: m.Absent})
 		}
@@ -91,50 +77,50 @@ func (n *node) oldNodes() (list []revision.OldNode) {
 	return list
 }
 
-// forgetNode handles DELETE /members/NAME.
-func (n *node) forgetNode(r *http.Request) (adminapi.Forgotten, error) {
+// forgetNode handles DELETE /members/NAME. joining names the invited nodes that have not started yet.
+func (cl *cluster) forgetNode(r *http.Request, joining []string) (adminapi.Forgotten, error) {
 	result := adminapi.Forgotten{Node: r.PathValue("name")}
-	if err := n.checkMembershipChange(); err != nil {
+	if err := cl.checkMembershipChange(); err != nil {
 		return result, err
 	}
-	if slices.Contains(n.joining(), result.Node) {
-		n.roster.Expect(result.Node)
+	if slices.Contains(joining, result.Node) {
+		cl.roster.Expect(result.Node)
 	}
-	if err := n.roster.Forget(result.Node); err != nil {
+	if err := cl.roster.Forget(result.Node); err != nil {
 		return result, err
 	}
 
-	n.logger.Info("node forgotten", "node", result.Node, "client", r.RemoteAddr)
-	n.refresh()
+	cl.logger.Info("node forgotten", "node", result.Node, "client", r.RemoteAddr)
+	cl.onChange()
 
 	ctx, cancel := context.WithTimeout(r.Context(), spreadTimeout)
 	defer cancel()
-	result.Pending = append(n.roster.Spread(ctx), roster.AbsentNames(n.remembered())...)
+	result.Pending = append(cl.roster.Spread(ctx), roster.AbsentNames(cl.remembered())...)
 	return result, nil
 }
 
 // leaveNetwork handles POST /leave. It responds when the other nodes have been told.
-func (n *node) leaveNetwork(r *http.Request) (adminapi.Left, error) {
-	result := adminapi.Left{Node: n.config.Node}
-	if err := n.checkMembershipChange(); err != nil {
+func (cl *cluster) leaveNetwork(r *http.Request) (adminapi.Left, error) {
+	result := adminapi.Left{Node: cl.config.Node}
+	if err := cl.checkMembershipChange(); err != nil {
 		return result, err
 	}
-	if n.alone() {
+	if cl.alone() {
 		return result, errors.New("this node reaches no other, so none would hear of it; " +
-			"stop it, and run on another node: edge members forget " + n.config.Node)
+			"stop it, and run on another node: edge members forget " + cl.config.Node)
 	}
 
-	n.logger.Info("leaving the network for good", "client", r.RemoteAddr)
-	d := &n.departure
+	cl.logger.Info("leaving the network for good", "client", r.RemoteAddr)
+	d := &cl.departure
 	signal.Notify(d.signals, syscall.SIGTERM) // a supervisor's stop may follow, and must not abort the requests
 	d.requested.Store(true)
 	d.stop()
 
 	select {
 	case <-d.announced:
-		if !d.heard && len(n.remembered()) > 0 {
+		if !d.heard && len(cl.remembered()) > 0 {
 			return result, errors.New("this node is stopping, but no other node has confirmed that it left; " +
-				"run on another node: edge members forget " + n.config.Node)
+				"run on another node: edge members forget " + cl.config.Node)
 		}
 		return result, nil
 	case <-r.Context().Done():
@@ -142,14 +128,14 @@ func (n *node) leaveNetwork(r *http.Request) (adminapi.Left, error) {
 	}
 }
 
-func (n *node) checkMembershipChange() error {
-	if n.roster == nil {
+func (cl *cluster) checkMembershipChange() error {
+	if cl.roster == nil {
 		return errStandalone
 	}
-	if n.departure.begun.Load() {
+	if cl.departure.begun.Load() {
 		return errors.New("the node is already stopping")
 	}
-	return n.restarts.drainsFrozen() // the roster is copied together with the drains
+	return cl.restarts.drainsFrozen() // the roster is copied together with the drains
 }
 
 // watch returns a context that also ends when an operator tells the node to leave. The caller must call release.
@@ -164,19 +150,19 @@ func (d *departure) watch(ctx context.Context) (_ context.Context, release func(
 }
 
 // leaveGossip ends the gossip task, and tells the other nodes whether this one will return.
-func (n *node) leaveGossip(membership task) {
-	n.departure.begun.Store(true)
+func (cl *cluster) leaveGossip(membership task) {
+	cl.departure.begun.Store(true)
 
 	switch {
-	case n.config.LeaveAtStop || n.departure.requested.Load():
+	case cl.config.LeaveAtStop || cl.departure.requested.Load():
 		ctx, cancel := context.WithTimeout(context.Background(), spreadTimeout)
 		defer cancel()
-		n.departure.heard = n.gossip.AnnounceDeparture(ctx)
-	case n.config.State != "":
-		n.gossip.ExpectReturn()
+		cl.departure.heard = cl.gossip.AnnounceDeparture(ctx)
+	case cl.config.State != "":
+		cl.gossip.ExpectReturn()
 	}
 
 	membership.cancel()
 	<-membership.done
-	close(n.departure.announced)
+	close(cl.departure.announced)
 }

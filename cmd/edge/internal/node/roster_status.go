@@ -15,19 +15,19 @@ import (
 )
 
 // alone reports whether this node should have peers and has none.
-func (n *node) alone() bool { return n.aloneAmong(n.remembered()) }
+func (cl *cluster) alone() bool { return cl.aloneAmong(cl.remembered()) }
 
-func (n *node) aloneAmong(members []roster.Member) bool {
-	if n.gossip == nil || slices.ContainsFunc(members, func(m roster.Member) bool { return !m.Absent }) {
+func (cl *cluster) aloneAmong(members []roster.Member) bool {
+	if cl.gossip == nil || slices.ContainsFunc(members, func(m roster.Member) bool { return !m.Absent }) {
 		return false
 	}
-	return len(members) > 0 || n.gossip.JoinFails() || n.roster.Lost()
+	return len(members) > 0 || cl.gossip.JoinFails() || cl.roster.Lost()
 }
 
 // withAbsent adds the absent nodes to a report. The edge does not know those that gossip has dropped.
-func (n *node) withAbsent(r status.Report) status.Report {
-	members := n.remembered()
-	r.Alone = n.aloneAmong(members)
+func (cl *cluster) withAbsent(r status.Report) status.Report {
+	members := cl.remembered()
+	r.Alone = cl.aloneAmong(members)
 
 	for _, m := range members {
 		if !m.Absent {
@@ -69,14 +69,13 @@ func explainRegion(r *status.Report, absent roster.Member) {
 }
 
 // forgotten reports whether gossip still lists a node that an operator has forgotten.
-func (n *node) forgotten(g gossip.Node) bool {
+func (cl *cluster) forgotten(g gossip.Node) bool {
 	away := g.State == gossip.Dead || (g.State == gossip.Left && g.Returning)
-	return away && n.roster.Removed(g.Name)
+	return away && cl.roster.Removed(g.Name)
 }
 
 // onOtherRevision returns the nodes that run another revision of the region map.
-func (n *node) onOtherRevision() (names []string) {
-	r := n.edge.Status()
+func onOtherRevision(r status.Report) (names []string) {
 	for i := range r.Nodes {
 		if r.Differs(&r.Nodes[i]) {
 			names = append(names, r.Nodes[i].Name)
@@ -85,20 +84,20 @@ func (n *node) onOtherRevision() (names []string) {
 	return names
 }
 
-// memberWarnings returns the warnings about this node's place in the network.
-func (n *node) memberWarnings() (warnings []string) {
-	if n.roster == nil {
+// warnings returns the warnings about this node's place in the network.
+func (cl *cluster) warnings(r status.Report) (warnings []string) {
+	if cl.roster == nil {
 		return nil
 	}
 
-	members := n.remembered()
+	members := cl.remembered()
 	switch {
-	case !n.aloneAmong(members):
+	case !cl.aloneAmong(members):
 	case len(members) > 0:
 		warnings = append(warnings, fmt.Sprintf("this node is alone: it cannot reach %s, so it may miss purges and "+
 			"revisions; check those nodes and the gossip port, or run edge members forget NAME for a node that is gone",
 			abridgedList(roster.AbsentNames(members))))
-	case n.gossip.JoinFails():
+	case cl.gossip.JoinFails():
 		warnings = append(warnings, "this node is alone: it cannot join through gossip.join, so it may miss purges and "+
 			"revisions; remove the cause that the log names, or remove gossip.join if no other node is left")
 	default:
@@ -106,20 +105,20 @@ func (n *node) memberWarnings() (warnings []string) {
 			"revisions; start another node or name one in gossip.join, or restart this node if it is the only one")
 	}
 
-	if names := n.onOtherRevision(); len(names) > 0 {
+	if names := onOtherRevision(r); len(names) > 0 {
 		warnings = append(warnings, fmt.Sprintf("the region map differs between this node and %s, "+
 			"so clients may be routed differently; edge regions shows the revisions", abridgedList(names)))
 	}
-	if err := n.roster.SaveError(); err != nil {
+	if err := cl.roster.SaveError(); err != nil {
 		warnings = append(warnings, "state: cannot save the list of nodes, so a restart may lose some: "+err.Error())
 	}
 	return warnings
 }
 
 // receiptWarning tells the reader of a receipt that it cannot list the other nodes.
-func (n *node) receiptWarning() string {
-	members := n.remembered()
-	if len(members) == 0 && n.aloneAmong(members) {
+func (cl *cluster) receiptWarning() string {
+	members := cl.remembered()
+	if len(members) == 0 && cl.aloneAmong(members) {
 		return "this node has not joined its network, so it knows no other node"
 	}
 	return ""
@@ -134,12 +133,12 @@ func abridgedList(names []string) string {
 	return fmt.Sprintf("%s and %d others", strings.Join(names[:most-1], ", "), len(names)-most+1)
 }
 
-func (n *node) registerMemberMetrics(m *observe.Metrics) {
+func (cl *cluster) registerMetrics(m *observe.Metrics, report func() status.Report) {
 	m.Gauge("mirrornet_alone", "1 while this node should have peers and has none.", nil, func() float64 {
-		return oneIf(n.alone())
+		return oneIf(cl.alone())
 	})
 	m.Gauge("mirrornet_nodes_absent", "Nodes that belong to the network but are stopped or unreachable.", nil,
-		func() float64 { return float64(len(roster.AbsentNames(n.remembered()))) })
+		func() float64 { return float64(len(roster.AbsentNames(cl.remembered()))) })
 	m.Gauge("mirrornet_nodes_drifting", "Live nodes that run another revision of the region map than this one.", nil,
-		func() float64 { return float64(len(n.onOtherRevision())) })
+		func() float64 { return float64(len(onOtherRevision(report()))) })
 }

@@ -23,7 +23,7 @@ func Run(ctx context.Context, c settings.Config, version string, logs *observe.L
 	}
 	defer n.stopTracing()
 	defer n.cache.close(n.logger)
-	if err := n.claimName(ctx); err != nil {
+	if err := n.cluster.claimName(ctx); err != nil {
 		return err
 	}
 	var l listeners
@@ -34,7 +34,7 @@ func Run(ctx context.Context, c settings.Config, version string, logs *observe.L
 	n.sockets.CloseUnused(n.logger)
 
 	ctx, restoreSignals := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
-	ctx, release := n.departure.watch(ctx)
+	ctx, release := n.cluster.departure.watch(ctx)
 	defer release()
 
 	t := newTasks()
@@ -62,7 +62,7 @@ func (n *node) start(ctx context.Context, t *tasks, l *listeners) (leave func())
 	t.startExclusive("announcements", n.maps.Run)
 	t.startExclusive("revisions", n.revisions.Run)
 	t.startExclusive("drains", n.drains.Run)
-	n.startGeoIP(t)
+	n.geo.start(t)
 	if n.cache.memcached != nil {
 		t.start("memcached", n.cache.memcached.Run)
 	}
@@ -75,19 +75,22 @@ func (n *node) start(ctx context.Context, t *tasks, l *listeners) (leave func())
 	}
 	n.refresh() // the first probes must include the nodes that claimName found
 	n.purgeLog.start(t)
-	t.start("network changes", n.followChanges)
+	t.start("network changes", func(ctx context.Context) error {
+		n.changes.follow(ctx, n.refresh)
+		return nil
+	})
 	t.start("health", n.health.Run)
 	t.start("edge", n.edge.Run)
 	t.start("reload", n.reloader.reloadOnHangup)
 	t.startExclusive("history", n.history.Run)
 	events := t.startExclusive("events", n.live.Run)
 	var membership task
-	if n.gossip != nil {
-		membership = t.startExclusive("gossip", n.gossip.Run)
-		n.startRoster(ctx, t)
+	if n.cluster.gossip != nil {
+		membership = t.startExclusive("gossip", n.cluster.gossip.Run)
+		n.cluster.startRoster(ctx, t)
 	}
-	n.followOriginKeys(t)
-	n.startInvitations(t)
+	followOriginKeys(t, n.originKeys, n.logger)
+	n.inviter.start(t)
 	warmUp(n)
 	serveAndWarmCache(ctx, n, t, l)
 	n.logServing(l)
@@ -98,8 +101,8 @@ func (n *node) start(ctx context.Context, t *tasks, l *listeners) (leave func())
 		n.edge.Drain()
 		stopOrders()    // a node that has left cannot coordinate its certificate orders
 		events.cancel() // dashboards reconnect to another node
-		if n.gossip != nil {
-			n.leaveGossip(membership)
+		if n.cluster.gossip != nil {
+			n.cluster.leaveGossip(membership)
 		}
 	}
 }
@@ -118,7 +121,7 @@ func (n *node) logServing(l *listeners) {
 	if l.admin != nil {
 		attrs = append(attrs, "admin", c.Admin)
 	}
-	if n.gossip != nil {
+	if n.cluster.gossip != nil {
 		attrs = append(attrs, "gossip", c.Gossip.String())
 	}
 	n.logger.Info("serving", attrs...)

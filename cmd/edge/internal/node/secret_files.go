@@ -10,20 +10,23 @@ import (
 	"mirrornet/pkg/vouch"
 )
 
-func (n *node) openOriginKeys() (err error) {
-	if n.config.OriginKeyFile != "" {
-		n.originKeys, err = vouch.OpenFile(n.config.OriginKeyFile)
+// openOriginKeys returns nil without a file.
+func openOriginKeys(file string) (*vouch.File, error) {
+	if file == "" {
+		return nil, nil
 	}
-	return settingError("origin_key_file", err)
+
+	keys, err := vouch.OpenFile(file)
+	return keys, settingError("origin_key_file", err)
 }
 
-func (n *node) followOriginKeys(t *tasks) {
-	if n.originKeys == nil {
+func followOriginKeys(t *tasks, keys *vouch.File, logger *slog.Logger) {
+	if keys == nil {
 		return
 	}
 
 	t.start("origin_key_file", func(ctx context.Context) error {
-		n.originKeys.Follow(ctx, n.logger)
+		keys.Follow(ctx, logger)
 		return nil
 	})
 }

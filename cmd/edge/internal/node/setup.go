@@ -3,7 +3,8 @@ package node
 import "mirrornet/cmd/edge/internal/adminapi"
 
 // setup returns the settings in effect, for edge check --live. Of those, a reload applies only the origins.
-func (n *reporter) setup() adminapi.Setup {
+func (r *reporter) setup() adminapi.Setup {
+	n := r.node
 	s := n.config.Setup()
 	s.Origins = n.reloader.current().OriginSetup(n.maps.Map())
 	s.Datasets = n.reloader.current().DatasetSetup(n.maps.Map())

@@ -6,22 +6,21 @@ import (
 	"maps"
 	"slices"
 
-	"mirrornet/pkg/drain"
-	"mirrornet/pkg/region"
-
 	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/cmd/edge/internal/geoupdate"
 	"mirrornet/cmd/edge/internal/revision"
+	"mirrornet/pkg/drain"
 	"mirrornet/pkg/geoip"
 	"mirrornet/pkg/gossip"
 	"mirrornet/pkg/health"
+	"mirrornet/pkg/region"
 	"mirrornet/pkg/status"
 	"mirrornet/pkg/store"
 )
 
 // A reporter describes a node for the admin listener, the dashboard and the metrics. It never changes the node.
 type reporter struct {
-	*node
+	node          *node
 	memcachedSize memcachedUsage // used only by figures
 }
 
@@ -46,17 +45,21 @@ type adminStatus struct {
 	GeoUpdate geoupdate.Status `json:"geo_update,omitzero"`
 }
 
-func (n *reporter) adminStatus() any {
-	report := n.withAbsent(n.edge.Status())
-	d := adminStatus{Report: n.live.Operators(report), Regions: n.config.Regions, Problems: n.problems(),
-		Geo: n.geo.Info(), ASNs: n.geo.ASNInfo(), Warnings: n.warnings(), Applied: n.revisions.Applied()}
+// status returns the edge's report, with the absent nodes.
+func (r *reporter) status() status.Report { return r.node.cluster.withAbsent(r.node.edge.Status()) }
+
+func (r *reporter) adminStatus() any {
+	n := r.node
+	report := r.status()
+	d := adminStatus{Report: n.live.Operators(report), Regions: n.config.Regions, Problems: r.problems(),
+		Geo: n.geo.locator.Info(), ASNs: n.geo.locator.ASNInfo(), Warnings: r.warnings(), Applied: n.revisions.Applied()}
 	d.Health = slices.AppendSeq(d.Health, maps.Values(n.health.View().Status))
-	if n.gossip != nil {
-		d.Gossip = n.gossip.Nodes()
+	if n.cluster.gossip != nil {
+		d.Gossip = n.cluster.gossip.Nodes()
 	}
-	d.GeoUpdate = n.geoUpdateStatus()
-	d.gossipStatus = n.gossipStatus()
-	d.Setup = n.setup()
+	d.GeoUpdate = n.geo.updateStatus()
+	d.gossipStatus = r.gossipStatus()
+	d.Setup = r.setup()
 	d.Lane = laneStats{
 		Aliases: n.cache.aliases.Len(), Bytes: n.cache.aliases.Bytes(), Evictions: n.cache.aliases.Evictions(),
 	}
@@ -76,17 +79,20 @@ func (n *reporter) adminStatus() any {
 }
 
 // warnings returns the conditions that need an operator's attention.
-func (n *reporter) warnings() []string {
-	return slices.Concat(n.geoWarnings(), n.reloader.warnings(), n.certificateWarnings(), n.edge.Warnings(),
-		n.revisions.Warnings(), n.cache.warnings(), n.memberWarnings(), n.gossipKeyWarnings(), n.datasetWarnings(),
-		n.originWarnings())
+func (r *reporter) warnings() []string {
+	n := r.node
+	report := n.edge.Status()
+
+	return slices.Concat(n.geo.warnings(), n.reloader.warnings(), n.cert.warnings(), n.edge.Warnings(),
+		n.revisions.Warnings(), n.cache.warnings(), n.cluster.warnings(report), n.keys.warnings(), r.datasetWarnings(),
+		originWarnings(report))
 }
 
-func (n *reporter) ready() error {
-	if n.edge.Warming() {
+func (r *reporter) ready() error {
+	if r.node.edge.Warming() {
 		return errors.New("warming the cache")
 	}
-	if s := n.edge.Status(); s.State != "serving" {
+	if s := r.node.edge.Status(); s.State != "serving" {
 		return errors.New(s.State)
 	}
 	return nil
@@ -106,12 +112,13 @@ type gossipStatus struct {
 	Keys          []adminapi.KeyHolder `json:"keys,omitempty"` // fingerprints
 }
 
-func (n *reporter) gossipStatus() gossipStatus {
+func (r *reporter) gossipStatus() gossipStatus {
+	n := r.node
 	v := gossipStatus{Announcements: n.maps.Outcomes(), Drains: n.drains.List()}
-	if n.gossip == nil {
+	if n.cluster.gossip == nil {
 		return v
 	}
-	for _, s := range n.gossip.Statements("node") {
+	for _, s := range n.cluster.gossip.Statements("node") {
 		h := adminapi.KeyHolder{Node: s.Subject}
 		if json.Unmarshal(s.Value, &h.NodeInfo) == nil && s.Writer == s.Subject {
 			v.Keys = append(v.Keys, h)
@@ -121,20 +128,21 @@ func (n *reporter) gossipStatus() gossipStatus {
 }
 
 // shareMap returns the node's regions, including announced ones, and the network's measured round-trip times.
-func (n *reporter) shareMap() any {
+func (r *reporter) shareMap() any {
+	n := r.node
 	m := n.maps.Map()
 	s := adminapi.Map{Revision: m.Revision(), Network: m.Network().Text(), Regions: map[region.Name]string{}}
 	for _, r := range m.Regions() {
 		s.Regions[r.Name] = r.Text()
 	}
-	if n.gossip == nil {
+	if n.cluster.gossip == nil {
 		return s
 	}
 	regions := map[string]region.Name{}
-	for _, g := range n.gossip.Nodes() {
+	for _, g := range n.cluster.gossip.Nodes() {
 		regions[g.Name] = g.Region
 	}
-	for _, st := range n.gossip.Statements("rtt") {
+	for _, st := range n.cluster.gossip.Statements("rtt") {
 		s.RoundTrips = append(s.RoundTrips, adminapi.RoundTrips{Region: regions[st.Writer], Digest: st.Value})
 	}
 	return s

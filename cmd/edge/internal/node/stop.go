@@ -17,8 +17,8 @@ const (
 // stopAfterHandover finishes the requests of a process that has a successor. Other nodes see no change. lost is not nil
 // if the successor has failed meanwhile.
 func stopAfterHandover(n *node, t *tasks, l *listeners) (aborted, lost error) {
-	if n.gossip != nil {
-		n.gossip.KeepMembership()
+	if n.cluster.gossip != nil {
+		n.cluster.gossip.KeepMembership()
 	}
 	t.cancelExclusive()
 	n.edge.EndStreams()
@@ -52,7 +52,7 @@ func watchSuccessor(ctx context.Context, n *node, abort func()) error {
 func stopServing(n *node, l *listeners) error {
 	activated := n.sockets.Activated()
 	switch {
-	case n.gossip == nil: // the clients of a standalone node cannot move
+	case n.cluster.gossip == nil: // the clients of a standalone node cannot move
 	case activated:
 		time.Sleep(quietTime) // later clients wait for the next process
 	default:

@@ -3,10 +3,12 @@ package node
 import (
 	"context"
 	"crypto/tls"
+	"log/slog"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/acme"
 	"mirrornet/pkg/observe"
 )
@@ -19,23 +21,25 @@ type certificates struct {
 	tickets sessionTickets
 }
 
-func (n *node) openTLS() (err error) {
-	c, ordering := n.config, acmeNode{n}
-	ordering.openChallenges()
+// openCertificates returns nil without HTTPS.
+func openCertificates(c settings.Config, logger *slog.Logger, orders *acmeOrders, keys *keyring, restarts *restarts) (
+	_ *certificates, err error) {
 	if c.HTTPS == "" {
-		return nil
+		return nil, nil
 	}
-	n.cert = &certificates{names: ordering.certificateNames}
-	if old := n.restarts.inherited; old != nil {
-		n.cert.tickets.keys = old.TicketKeys
+
+	cert := &certificates{names: orders.certificateNames}
+	if old := restarts.inherited; old != nil {
+		cert.tickets.keys = old.TicketKeys
 	}
+
 	if c.ACME.Enabled() {
-		if n.cert.managed, err = ordering.openACME(); err != nil || c.CertFile == "" {
-			return settingError("listen.https.acme", err)
+		if cert.managed, err = orders.newManager(logger, keys, restarts); err != nil || c.CertFile == "" {
+			return cert, settingError("listen.https.acme", err)
 		}
 	}
-	n.cert.files, err = openCertificate(c.CertFile, c.CertKeyFile, n.logger)
-	return settingError("listen.https.cert_file", err)
+	cert.files, err = openCertificate(c.CertFile, c.CertKeyFile, logger)
+	return cert, settingError("listen.https.cert_file", err)
 }
 
 // tls returns a TLS configuration that always uses the current certificates.
@@ -109,11 +113,12 @@ func (c *certificates) status() (s acme.Status) {
 	return s
 }
 
-func (n *reporter) certificateWarnings() []string {
-	if n.cert == nil {
+// warnings returns nil without HTTPS.
+func (c *certificates) warnings() []string {
+	if c == nil {
 		return nil
 	}
-	return n.cert.status().Warnings
+	return c.status().Warnings
 }
 
 func (c *certificates) registerMetrics(m *observe.Metrics) {

@@ -1,15 +1,22 @@
 package node
 
-import "mirrornet/pkg/tracing/otlp"
+import (
+	"log/slog"
 
-func (n *node) openTracing() error {
-	c := n.config
-	n.tracer, n.stopTracing = otlp.Start(otlp.Config{Settings: c.Tracing, Logger: n.logger, Metrics: n.metrics,
+	"mirrornet/cmd/edge/internal/settings"
+	"mirrornet/pkg/observe"
+	"mirrornet/pkg/tracing"
+	"mirrornet/pkg/tracing/otlp"
+)
+
+// startTracing returns a nil tracer if tracing is off.
+func startTracing(c settings.Config, version string, logger *slog.Logger, metrics *observe.Metrics) (
+	_ *tracing.Tracer, stop func()) {
+	return otlp.Start(otlp.Config{Settings: c.Tracing, Logger: logger, Metrics: metrics,
 		Resource: map[string]string{
 			"service.name":        "mirrornet-edge",
-			"service.version":     n.version,
+			"service.version":     version,
 			"service.instance.id": c.Node,
 			"mirrornet.region":    string(c.Region),
 		}})
-	return nil
 }

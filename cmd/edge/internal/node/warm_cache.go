@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"time"
 
+	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/edge"
 )
 
@@ -13,11 +14,10 @@ import (
 // probes before it gets clients.
 const briefCopy = 200 * time.Millisecond
 
-func warmStart(n *node) edge.WarmStart {
-	c := n.config
+func warmStart(c settings.Config, cache *tiers, keys *keyring) edge.WarmStart {
 	return edge.WarmStart{Time: c.WarmTime, Bandwidth: c.WarmBandwidth,
-		Bytes: c.Memory - n.cache.laneShare(c.Memory),
-		Keys:  n.gossipKeys}
+		Bytes: c.Memory - cache.laneShare(c.Memory),
+		Keys:  keys.gossipKeys}
 }
 
 // serveAndWarmCache starts the listeners and returns when the cache is warm or ctx ends.
