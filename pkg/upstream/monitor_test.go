@@ -235,7 +235,7 @@ func TestPlacesOfUrgentAndAbandonedRequests(t *testing.T) {
 		var revoked []context.Context
 		var interests [3]queue.Interest
 		for i := range interests {
-			r := ticket("a", time.Second)
+			r := ticket(string(rune('x'+i)), time.Second)
 			r.Interest = &interests[i]
 			turn, _ := q.Wait(t.Context(), r)
 			revoked = append(revoked, turn.Revoked)

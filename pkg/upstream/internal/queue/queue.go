@@ -3,7 +3,8 @@
 // Each client has a line, and the lines are served in rotation. A request whose turn has come takes the other waiting
 // requests of its group with it, from all lines. No request ever waits for a group to fill.
 //
-// A turn goes on if its clients leave, but such turns get only a share of the places (unattended.go).
+// One client may hold all but an eighth of the places (places.go). A turn goes on if its clients leave, but such turns
+// get only a quarter of the places (unattended.go).
 package queue
 
 import (
@@ -20,13 +21,9 @@ import (
 	"mirrornet/pkg/words"
 )
 
-const (
-	// urgentPlaces is how far urgent requests may exceed the limit on concurrency.
-	urgentPlaces = 4
-	// smallBatch is the size up to which a group goes out whole. A larger one goes in parts, which the server can work
-	// on in parallel.
-	smallBatch = 50
-)
+// smallBatch is the size up to which a group goes out whole. A larger one goes in parts, which the server can work
+// on in parallel.
+const smallBatch = 50
 
 // Full is the error for a request whose turn would come after its deadline.
 type Full struct{ RetryAfter time.Duration }
@@ -37,7 +34,8 @@ func (f *Full) Error() string {
 
 // Request describes one wait in the queue.
 type Request[T any] struct {
-	Value  T
+	Value T
+	// Client holds the place. The zero Client is the program itself, which may hold all places.
 	Client turns.Client
 	// Urgent requests get every second turn.
 	Urgent bool
@@ -63,6 +61,7 @@ type Turn[T any] struct {
 
 	revoke     context.CancelCauseFunc
 	began      time.Time
+	holder     turns.Client
 	interests  []*Interest // of the requests that share the turn and are not Background
 	background bool        // all of them are
 }
@@ -79,8 +78,9 @@ type Queue[T any] struct {
 	urgentLast bool                  // the last turn went to an urgent request
 	groups     map[string]*list.List // of *waiter
 	waiting    int
-	running    map[*Turn[T]]bool // false if the turn is revoked
-	usual      time.Duration     // moving average of the length of a turn
+	running    map[*Turn[T]]bool    // false if the turn is revoked
+	held       map[turns.Client]int // the number of running turns, by holder
+	usual      time.Duration        // moving average of the length of a turn
 	timer      *time.Timer
 }
 
@@ -118,7 +118,7 @@ type waiter[T any] struct {
 // New returns a Queue that lets at most places turns run at a time.
 func New[T any](pacer *pace.Pacer, places int) *Queue[T] {
 	return &Queue[T]{pacer: pacer, places: places, lines: map[owner]*line{}, groups: map[string]*list.List{},
-		running: map[*Turn[T]]bool{}}
+		running: map[*Turn[T]]bool{}, held: map[turns.Client]int{}}
 }
 
 // Wait waits for the request's turn. It returns nil, nil if the request shares another's turn. It returns a [*Full]
@@ -151,7 +151,7 @@ func (q *Queue[T]) Leave(turn *Turn[T]) {
 	defer q.mu.Unlock()
 
 	now := time.Now()
-	delete(q.running, turn)
+	q.vacate(turn)
 	turn.revoke(nil)
 	q.usual += (now.Sub(turn.began) - q.usual) / 16
 
@@ -203,7 +203,10 @@ func (q *Queue[T]) enter(w *waiter[T]) {
 
 	now := time.Now()
 	hold, interval := q.pacer.Outlook(now)
-	if len(q.running) >= q.places {
+	switch {
+	case q.holdsShare(w.holder()):
+		interval = max(interval, q.usual/time.Duration(q.share()))
+	case len(q.running) >= q.places:
 		interval = max(interval, q.usual/time.Duration(q.places))
 	}
 
@@ -252,7 +255,7 @@ func (q *Queue[T]) reject(err error, selects func(*waiter[T]) bool) {
 
 // dispatch hands out the turns that are due, and sets the timer for the next one.
 func (q *Queue[T]) dispatch() {
-	for next := q.nextLine(); next != nil; next = q.nextLine() {
+	for next := q.next(); next != nil; next = q.next() {
 		now := time.Now()
 		permit, wait := q.pacer.Take(now)
 		if permit == nil {
@@ -260,11 +263,11 @@ func (q *Queue[T]) dispatch() {
 			return
 		}
 
-		q.urgentLast = next == &q.urgent
-		if !q.urgentLast {
-			q.rotation.MoveToBack(next.place)
+		q.urgentLast = next.Urgent
+		if !next.Urgent {
+			q.rotation.MoveToBack(next.line.place)
 		}
-		q.grant(next.waiters.Front().Value.(*waiter[T]), &Turn[T]{Permit: permit, began: now})
+		q.grant(next, &Turn[T]{Permit: permit, began: now})
 	}
 }
 
@@ -282,33 +285,13 @@ func (q *Queue[T]) dispatchAfter(wait time.Duration) {
 	})
 }
 
-// nextLine returns the line whose turn it is, or nil.
-func (q *Queue[T]) nextLine() *line {
-	next := q.rotation.Front()
-	if next != nil && next.Value == q.lines[owner{background: true}] && len(q.unattended()) >= q.unattendedPlaces() {
-		next = next.Next()
-	}
-
-	urgentFits := q.urgent.waiters.Len() > 0 && len(q.running) < q.places+urgentPlaces
-	clientFits := next != nil && len(q.running) < q.places
-
-	switch {
-	case urgentFits && (!clientFits || !q.urgentLast):
-		return &q.urgent
-	case clientFits:
-		return next.Value.(*line)
-	}
-
-	return nil
-}
-
 // grant gives a turn to w, and lets the oldest requests of its group share it.
 func (q *Queue[T]) grant(w *waiter[T], turn *Turn[T]) {
 	group := q.groups[w.Group]
 	turn.Revoked, turn.revoke = context.WithCancelCause(context.Background())
 	turn.background = true
 	turn.add(w)
-	q.running[turn] = true
+	q.occupy(turn, w.holder())
 	q.remove(w)
 
 	if group != nil {

@@ -1,0 +1,90 @@
+package queue
+
+import "mirrornet/pkg/internal/turns"
+
+// urgentPlaces is how far urgent requests may exceed the limit on concurrency.
+const urgentPlaces = 4
+
+// share returns how many places one client may hold. It leaves an eighth of them free, and at least one of two.
+func (q *Queue[T]) share() int {
+	reserve := max(1, q.places/8)
+	return max(1, q.places-reserve)
+}
+
+// holdsShare reports whether a client may take no further place. Its renewals count, and so do the turns that it has
+// left, because the server still works on them.
+func (q *Queue[T]) holdsShare(client turns.Client) bool {
+	return client != turns.Client{} && q.held[client] >= q.share()
+}
+
+// holder returns the client to whose share the request's turn counts.
+func (r *Request[T]) holder() turns.Client {
+	if r.Urgent {
+		return turns.Client{}
+	}
+
+	return r.Client
+}
+
+func (q *Queue[T]) occupy(turn *Turn[T], holder turns.Client) {
+	turn.holder = holder
+	q.running[turn] = true
+	q.held[holder]++
+}
+
+func (q *Queue[T]) vacate(turn *Turn[T]) {
+	delete(q.running, turn)
+
+	q.held[turn.holder]--
+	if q.held[turn.holder] == 0 {
+		delete(q.held, turn.holder)
+	}
+}
+
+// next returns the request whose turn it is, or nil.
+func (q *Queue[T]) next() *waiter[T] {
+	ordinary := q.nextInRotation()
+	urgentFits := q.urgent.waiters.Len() > 0 && len(q.running) < q.places+urgentPlaces
+
+	if urgentFits && (ordinary == nil || !q.urgentLast) {
+		return q.urgent.waiters.Front().Value.(*waiter[T])
+	}
+
+	return ordinary
+}
+
+// nextInRotation returns the first request of the lines that may take a place, or nil.
+func (q *Queue[T]) nextInRotation() *waiter[T] {
+	if len(q.running) >= q.places {
+		return nil
+	}
+
+	for e := q.rotation.Front(); e != nil; e = e.Next() {
+		w := q.nextIn(e.Value.(*line))
+		if w != nil {
+			return w
+		}
+	}
+
+	return nil
+}
+
+// nextIn returns the first request of a line that may take a free place, or nil.
+func (q *Queue[T]) nextIn(l *line) *waiter[T] {
+	background := l == q.lines[owner{background: true}]
+	if background && len(q.unattended()) >= q.unattendedPlaces() {
+		return nil
+	}
+
+	for e := l.waiters.Front(); e != nil; e = e.Next() {
+		w := e.Value.(*waiter[T])
+		if !q.holdsShare(w.Client) {
+			return w
+		}
+		if !background { // the rest of the line has the same client
+			break
+		}
+	}
+
+	return nil
+}
