@@ -3,6 +3,7 @@ package edge
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 
 	"mirrornet/pkg/fetch"
@@ -31,6 +32,7 @@ type heldMemory struct {
 	claim   *budget.Claim // for the request itself, from its upload or its miss on
 	buffers *budget.Claim // of a body that is passed on, if it could wait for them
 	body    *budget.Body  // nil unless the body was read in full
+	start   *budget.Body  // of a body that has turned out to be too long for that, or nil
 
 	translation []byte // replaces body if it is not nil
 }
@@ -63,6 +65,9 @@ func (h *heldMemory) dropBody() {
 	if h.body != nil {
 		h.body.Close()
 	}
+	if h.start != nil {
+		h.start.Close()
+	}
 }
 
 func (h *heldMemory) release() {
@@ -70,55 +75,110 @@ func (h *heldMemory) release() {
 	h.claim.Release()
 }
 
-// receive returns r with its body in memory, if the body is short enough for a key or a retry. Another body is passed
-// on while it arrives. The caller calls x.held.dropBody after a success.
-func (ad *admission) receive(r *http.Request, x *exchange) (*http.Request, error) {
-	intake, client := ad.intake, turns.ClientOf(x.client)
+// receive returns r with its body in memory and its length stated, if the body is short enough for a key or a retry.
+// Another body is passed on while it arrives. So is one of unknown length, unless mayBeKey is set. The caller calls
+// x.held.dropBody in any case.
+func (ad *admission) receive(r *http.Request, x *exchange, mayBeKey bool) (*http.Request, error) {
+	mayBeStream := r.ContentLength < 0 && !mayBeKey
+	if mayBeStream || r.ContentLength > maxPost {
+		return r, ad.claimPassed(r, x)
+	}
+
+	intake := ad.intake
 	if x.fromEdge() {
 		intake.Hops = x.hops
 	}
-
-	// With HTTP/1, a body that waits stays in the kernel. Another edge's request must not wait in a circle.
-	passed := r.ContentLength < 0 || r.ContentLength > maxPost
-	awaitsBuffers := passed && r.ProtoMajor == 1 && !x.fromEdge()
-
-	cost := budget.HeaderBytes(r)
-	switch {
-	case !passed:
-		cost += budget.BufferBytes(r.ContentLength)
-	case r.ProtoMajor == 3:
-		cost += passedBodyBytesHTTP3
-	case !awaitsBuffers:
-		cost += passedBodyBytes
+	if err := ad.claimBuffered(r, x); err != nil {
+		return nil, err
 	}
 
-	if passed || cost > budget.Light {
-		x.held.claim = intake.Budget.Try(client, budget.Upload, budget.RequestBytes+cost)
-		if x.held.claim == nil {
-			return nil, ad.refuseForMemory()
-		}
-	}
-
-	var err error
-	switch {
-	case awaitsBuffers:
-		x.held.buffers, err = intake.Budget.Await(r.Context(), client, budget.Passed, passedBodyBytes)
-	case !passed:
-		x.held.body, err = intake.Receive(r.Context(), client, r.Body, r.ContentLength)
-	}
-
-	switch {
-	case errors.Is(err, budget.ErrFull):
-		return nil, ad.refuseForMemory()
-	case err != nil:
-		return nil, fmt.Errorf("%w: %w", fetch.ErrRequestBody, err)
-	case passed:
-		return r, nil
+	body, err := intake.Receive(r.Context(), turns.ClientOf(x.client), r.Body, r.ContentLength)
+	if err != nil {
+		return nil, ad.uploadError(err)
 	}
 
 	received := *r
-	received.Body = x.held.body
-	return &received, nil
+	if len(body.Bytes) > maxPost { // its length was unknown
+		x.held.start = body
+		received.Body = io.NopCloser(io.MultiReader(freedAtEnd{body}, r.Body))
+		return &received, ad.claimPassed(r, x)
+	}
+
+	x.held.body = body
+	received.Body, received.ContentLength = body, int64(len(body.Bytes))
+	if r.ContentLength >= 0 {
+		return &received, nil
+	}
+
+	// From here on, the request is the same as one that has stated its length.
+	received.TransferEncoding, received.Trailer = nil, nil
+	return &received, ad.claimBuffered(&received, x)
+}
+
+// freedAtEnd is the start of a passed body. It returns its memory once it is sent, because the rest may take long.
+type freedAtEnd struct{ start *budget.Body }
+
+func (f freedAtEnd) Read(p []byte) (int, error) {
+	n, err := f.start.Read(p)
+	if err == io.EOF {
+		f.start.Close()
+	}
+	return n, err
+}
+
+// claimBuffered claims the memory in which a body arrives that is read in full.
+func (ad *admission) claimBuffered(r *http.Request, x *exchange) error {
+	cost := budget.HeaderBytes(r) + budget.BufferBytes(r.ContentLength)
+	if cost > budget.Light {
+		return ad.claimUpload(x, cost)
+	}
+
+	x.held.claim.Release()
+	x.held.claim = nil
+	return nil
+}
+
+// claimPassed claims the memory of a body that is passed on while it arrives.
+func (ad *admission) claimPassed(r *http.Request, x *exchange) error {
+	header := budget.HeaderBytes(r)
+
+	// With HTTP/1, a body that waits stays in the kernel. Another edge's request must not wait in a circle.
+	switch {
+	case r.ProtoMajor == 3:
+		return ad.claimUpload(x, header+passedBodyBytesHTTP3)
+	case r.ProtoMajor != 1 || x.fromEdge():
+		return ad.claimUpload(x, header+passedBodyBytes)
+	}
+
+	if err := ad.claimUpload(x, header); err != nil {
+		return err
+	}
+
+	var err error
+	x.held.buffers, err = ad.intake.Budget.Await(r.Context(), turns.ClientOf(x.client), budget.Passed, passedBodyBytes)
+	if err != nil {
+		return ad.uploadError(err)
+	}
+	return nil
+}
+
+// claimUpload replaces the claim of a request with a body.
+func (ad *admission) claimUpload(x *exchange, cost int64) error {
+	x.held.claim.Release()
+
+	x.held.claim = ad.intake.Budget.Try(turns.ClientOf(x.client), budget.Upload, budget.RequestBytes+cost)
+	if x.held.claim == nil {
+		return ad.refuseForMemory()
+	}
+	return nil
+}
+
+// uploadError returns the error for a body that has not arrived, or has got no memory.
+func (ad *admission) uploadError(err error) error {
+	if errors.Is(err, budget.ErrFull) {
+		return ad.refuseForMemory()
+	}
+	return fmt.Errorf("%w: %w", fetch.ErrRequestBody, err)
 }
 
 // claimMiss claims the memory of a request that is about to wait for another server, unless its upload has done so.

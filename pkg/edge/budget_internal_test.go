@@ -33,7 +33,7 @@ func TestChunkedUploadsOfOneAddressTakeTurns(t *testing.T) {
 				r, x := httptest.NewRequest(http.MethodPost, "/lookup/id", nil), new(exchange)
 				r.ContentLength = -1
 
-				_, err := ad.receive(r, x)
+				_, err := ad.receive(r, x, false)
 				time.Sleep(time.Second)
 				x.held.release()
 				results <- err
@@ -64,7 +64,7 @@ func TestForwardedBodyDoesNotWaitForEarlierHops(t *testing.T) {
 			}
 
 			r := httptest.NewRequest(http.MethodPost, "/table", bytes.NewReader(make([]byte, maxPost)))
-			if _, err := ad.receive(r, x); err != nil {
+			if _, err := ad.receive(r, x, false); err != nil {
 				t.Errorf("after %d hops: %v", hops, err)
 			}
 		}

@@ -41,13 +41,14 @@ func (dp *dispatcher) decide(next http.Handler) http.Handler {
 
 		forwards := x.decision.Action != route.Redirect && x.decision.Action != route.Refuse
 		if forwards && r.ContentLength != 0 {
-			received, err := dp.admission.receive(r, x)
+			defer x.held.dropBody()
+
+			received, err := dp.receive(r, x)
 			if err != nil {
 				x.outcome.Action = "refuse"
 				dp.responder.fail(w, r, err)
 				return
 			}
-			defer x.held.dropBody()
 			r = received
 		}
 

@@ -50,7 +50,7 @@ var (
 		fields: []string{"Accept", apispec.NDJSON}}
 
 	humanRequests = []replicaRequest{humanGene, humanByAlias, humanID, humanBatch, humanPost, humanNoCache, humanPrivate,
-		humanStream}
+		humanChunked, humanStream}
 	fishRequests = []replicaRequest{fishGene, fishID, mixedBatch, fishStream}
 )
 
@@ -106,7 +106,6 @@ func TestPartialReplicaServesWhatItHolds(t *testing.T) {
 		n.expect("asia-1", fishID, oneTrip, fromReplica+":421 "+throughShield)
 		n.expect("asia-1", mixedBatch, oneTrip, fromReplica+" "+throughShield)
 		n.expect("asia-1", fishStream, oneTrip, fromLeader)
-		n.expect("asia-1", humanChunked, oneTrip, fromLeader) // after a 421, it could not be sent again
 		n.expect("asia-1", replicaRequest{target: "/data/human.#"}, oneTrip, throughShield)
 
 		// The replica is farther from these than the leading origin is.

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirrornet/pkg/internal/martquery"
 	"mirrornet/pkg/respond"
 )
 
@@ -50,6 +51,39 @@ func (dp *dispatcher) uploads(next http.Handler) http.Handler {
 	})
 }
 
+// receive is [admission.receive] with the timeout of a buffered body, also if its length is unknown.
+func (dp *dispatcher) receive(r *http.Request, x *exchange) (*http.Request, error) {
+	if r.ContentLength >= 0 || !dp.keysByBody(r, x) {
+		return dp.admission.receive(r, x, false)
+	}
+
+	if u, ok := r.Body.(*upload); ok {
+		u.wait = dp.bodyTimeout()
+		defer u.endTimeout()
+	}
+	return dp.admission.receive(r, x, true)
+}
+
+// keysByBody reports whether the body of r may become part of a cache key. Any other body may be a stream, whose client
+// waits for the response before it sends the rest.
+func (dp *dispatcher) keysByBody(r *http.Request, x *exchange) bool {
+	if r.Method != http.MethodPost || dp.mode() != Auto {
+		return false
+	}
+
+	current := x.dataset.keeper.Settled(x.sendProcessing).Current
+	if current == nil {
+		return false
+	}
+	if martquery.IsServiceRequest(r) {
+		return true
+	}
+
+	resolved, _, ok := current.Index.Resolve(r.Method, r.URL.EscapedPath(), r.URL.RawQuery, r.Header)
+	isSafe := ok && resolved.Endpoint.Body != nil && resolved.Endpoint.Body.Safe
+	return isSafe && !resolved.Streams()
+}
+
 // upload is a request body with a read timeout.
 type upload struct {
 	io.ReadCloser
@@ -77,6 +111,14 @@ func (u *upload) Read(p []byte) (int, error) {
 		u.conn.SetReadDeadline(time.Time{})
 	}
 	return n, err
+}
+
+// endTimeout lifts the timeout from the rest of a body that is too long to buffer. Its source sets the pace.
+func (u *upload) endTimeout() {
+	u.wait = 0
+	if !u.ended.Load() {
+		u.conn.SetReadDeadline(time.Time{})
+	}
 }
 
 // drainRest drains the body after the response, and reports whether the connection can carry another request. In full

@@ -105,6 +105,10 @@ func (in Intake) Receive(ctx context.Context, client turns.Client, source io.Rea
 	body := new(Body)
 
 	first, ended, err := fill(make([]byte, 0, BufferBytes(length)), source)
+	if ended && length < 0 { // the buffer may be far longer than the body
+		first = bytes.Clone(first)
+	}
+
 	switch {
 	case err != nil:
 	case !ended:

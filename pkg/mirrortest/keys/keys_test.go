@@ -208,8 +208,7 @@ func (w *testbed) try(t *testing.T, p pair, name string, c *counts) {
 	c.pairs++
 	ca, keyed := w.keys.Canonical(ra, []byte(p.a.body))
 	cb, keyedToo := w.keys.Canonical(rb, []byte(p.b.body))
-	// A request with a body of unknown length bypasses the cache.
-	keyed, keyedToo = keyed && ca.Key != "" && !p.a.chunked, keyedToo && cb.Key != "" && !p.b.chunked
+	keyed, keyedToo = keyed && ca.Key != "", keyedToo && cb.Key != ""
 	shared := keyed && keyedToo && ca.Key == cb.Key
 	m := c.byMutation[p.mutation]
 	m[0]++
