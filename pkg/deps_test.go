@@ -54,6 +54,7 @@ internal/shellquote:
 advice: internal/shellquote
 internal/signature:
 internal/sqlwatch:
+internal/testconn:
 internal/testproc: internal/logtest golang.org/x/sys
 internal/tried: apispec
 internal/ttlmap:

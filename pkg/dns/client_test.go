@@ -16,6 +16,8 @@ import (
 
 	"github.com/miekg/dns"
 	"go.uber.org/goleak"
+
+	"mirrornet/pkg/internal/testconn"
 )
 
 const world = `self asia
@@ -132,15 +134,14 @@ func pack1(t testing.TB, text string, id uint16) []byte {
 
 func frame(p []byte) []byte { return append(binary.BigEndian.AppendUint16(nil, uint16(len(p))), p...) }
 
-func dial(t testing.TB, at netip.AddrPort) *net.TCPConn {
+func dial(t testing.TB, at netip.AddrPort) *testconn.Conn {
 	t.Helper()
 	c, err := net.DialTCP("tcp", nil, net.TCPAddrFromAddrPort(at))
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { c.Close() })
-	c.SetDeadline(time.Now().Add(20 * time.Second))
-	return c
+	return testconn.New(c, 20*time.Second)
 }
 
 func readFrame(c net.Conn) (*dns.Msg, error) {

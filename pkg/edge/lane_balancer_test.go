@@ -244,7 +244,6 @@ func TestLaneRoutesEachClientOfAConnection(t *testing.T) {
 		want := httptest.NewRecorder()
 		l.edge.ServeHTTP(want, r)
 
-		connections[peer].conn.SetDeadline(time.Now().Add(20 * time.Second))
 		got := connections[peer].request("GET", "/thing/x", fields...)
 		for _, name := range []string{"Location", "Link", "Mirror-Nearest", "Mirror-Region"} {
 			if got.status != want.Code || got.header.Get(name) != want.Header().Get(name) {

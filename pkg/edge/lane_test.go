@@ -23,6 +23,7 @@ import (
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/geo"
 	"mirrornet/pkg/health"
+	"mirrornet/pkg/internal/testconn"
 	"mirrornet/pkg/lane"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/store/storetest"
@@ -95,7 +96,7 @@ func (l *laneEdge) client(from string) *client {
 		l.t.Fatal(err)
 	}
 	l.t.Cleanup(func() { conn.Close() })
-	conn.SetDeadline(time.Now().Add(20 * time.Second))
+	conn = testconn.New(conn, 20*time.Second)
 	return &client{l, conn, bufio.NewReader(conn)}
 }
 

@@ -18,6 +18,7 @@ import (
 
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/internal/topology"
+	"mirrornet/pkg/internal/testconn"
 )
 
 // pattern generates n bytes.
@@ -174,7 +175,7 @@ func TestProxyExpect(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c.SetDeadline(time.Now().Add(20 * time.Second))
+		c = testconn.New(c, 20*time.Second)
 		fmt.Fprintf(c, "PUT /other HTTP/1.1\r\nHost: asia.test\r\nContent-Length: %d\r\nExpect: 100-continue\r\n\r\n", 5<<20)
 		in := bufio.NewReader(c)
 		r := &http.Request{Method: "PUT"}

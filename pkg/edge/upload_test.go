@@ -13,18 +13,19 @@ import (
 
 	"mirrornet/pkg/edge"
 	"mirrornet/pkg/edge/internal/topology"
+	"mirrornet/pkg/internal/testconn"
 )
 
 // dialServer opens a raw connection to a node.
-func dialServer(t *testing.T, n *fleetNode) (*net.TCPConn, *bufio.Reader) {
+func dialServer(t *testing.T, n *fleetNode) (net.Conn, *bufio.Reader) {
 	t.Helper()
 	c, err := net.Dial("tcp", n.srv.Listener.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { c.Close() })
-	c.SetDeadline(time.Now().Add(20 * time.Second))
-	return c.(*net.TCPConn), bufio.NewReader(c)
+	c = testconn.New(c, 20*time.Second)
+	return c, bufio.NewReader(c)
 }
 
 // An early response reaches the client at once and survives the rest of the upload.

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 )
 
 // head583 is a typical browser request.
@@ -57,7 +56,8 @@ func BenchmarkHit(b *testing.B) {
 				target := fmt.Sprint("/size/", size)
 				s.warm(b, target)
 				c := s.dial(b)
-				c.SetDeadline(time.Time{})
+				c.stream = c.tcp // without the cost of deadlines
+				c.r.Reset(c.tcp)
 				request := []byte(get(target))
 				c.Write(request)
 				resp, err := http.ReadResponse(c.r, nil)

@@ -3,14 +3,12 @@ package lane
 import (
 	"bufio"
 	"io"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 )
 
 // expectCounts checks the numbers of hits, handler calls and body bytes. Hits are reported after they are sent.
@@ -139,12 +137,7 @@ func TestOtherTransports(t *testing.T) {
 // If a partial header ends exactly at the end of net/http's buffer, the empty buffer is not a request boundary.
 func TestPartialHeaderAtBufferEnd(t *testing.T) {
 	s := serve(t, true, nil)
-	nc, err := net.Dial("tcp", s.addr)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer nc.Close()
-	nc.SetDeadline(time.Now().Add(testTimeout))
+	nc := s.dial(t)
 	in := bufio.NewReader(nc)
 	answer := func(method string) (int, string) {
 		t.Helper()
@@ -155,10 +148,11 @@ func TestPartialHeaderAtBufferEnd(t *testing.T) {
 		body, _ := io.ReadAll(resp.Body)
 		return resp.StatusCode, string(body)
 	}
-	for s.hits.Load() == 0 { // until there is an alias, or the connection's deadline
+	until(t, "a hit", func() bool {
 		io.WriteString(nc, get("/a"))
 		answer("GET")
-	}
+		return s.hits.Load() > 0
+	})
 	io.WriteString(nc, get("/a", "Cookie: a=b")+"GET /b HTTP/1.1\r\nHost: test\r\n")
 	answer("GET")
 	before := s.hits.Load() // a hit is counted once it is written, and all are by now

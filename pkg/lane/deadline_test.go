@@ -26,7 +26,7 @@ func (c *client) quiet(d time.Duration) {
 	if b, err := c.r.Peek(1); !errors.Is(err, os.ErrDeadlineExceeded) {
 		c.t.Fatalf("%q, %v; expected quiet for %v", b, err, d)
 	}
-	c.SetReadDeadline(time.Now().Add(testTimeout))
+	c.SetReadDeadline(time.Time{})
 }
 
 // endsAfter expects EOF no earlier than d after since.

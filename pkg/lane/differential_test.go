@@ -24,7 +24,6 @@ func (s *server) exchange(t testing.TB, pieces ...string) (got []byte, reset boo
 		t.Fatal(err)
 	}
 	defer nc.Close()
-	nc.SetDeadline(time.Now().Add(testTimeout))
 	stream := s.stream(t, nc)
 	done := make(chan error, 1)
 	var b bytes.Buffer

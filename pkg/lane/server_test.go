@@ -248,9 +248,10 @@ func serve(t testing.TB, withLane bool, setup func(*http.Server, *Config)) *serv
 	return s
 }
 
+// testTimeout limits one step without progress.
 const testTimeout = 10 * time.Second
 
-// dial returns a connection with a deadline of testTimeout.
+// dial returns a connection that lasts until the test ends.
 func (s *server) dial(t testing.TB) *client {
 	t.Helper()
 	nc, err := net.Dial("tcp", s.addr)
@@ -258,7 +259,6 @@ func (s *server) dial(t testing.TB) *client {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { nc.Close() })
-	nc.SetDeadline(time.Now().Add(testTimeout))
 	stream := s.stream(t, nc)
 	return &client{stream, nc.(*net.TCPConn), t, bufio.NewReader(stream)}
 }

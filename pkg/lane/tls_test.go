@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"mirrornet/pkg/internal/testconn"
 	"mirrornet/pkg/proxied"
 )
 
@@ -44,10 +45,11 @@ type stream interface {
 }
 
 func (s *server) stream(t testing.TB, nc net.Conn) stream {
+	limited := testconn.New(nc, testTimeout)
 	if !s.secure {
-		return nc.(*net.TCPConn)
+		return limited
 	}
-	return secureClient(t, nc, clientTLS()).stream
+	return secureClient(t, limited, clientTLS()).stream
 }
 
 func secureClient(t testing.TB, nc net.Conn, config *tls.Config) *client {

@@ -25,6 +25,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/internal/testconn"
 )
 
 // echoed is the test endpoint's result for one line.
@@ -339,7 +340,7 @@ func TestLinesToSilentClient(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	c.SetDeadline(time.Now().Add(time.Minute))
+	c = testconn.New(c, time.Minute)
 	const count = 1500
 	line := "long 20000 " + strings.Repeat("z", 10_000) + "\n" // long enough to block the sender too
 	fmt.Fprintf(c, "POST /echo HTTP/1.1\r\nHost: x\r\nAccept: %s\r\nContent-Length: %d\r\n\r\n",

@@ -3,6 +3,7 @@ package h2_test
 //lint:file-ignore SA1019 net/http serves HTTP/2 only on a bare *tls.Conn.
 
 import (
+	"context"
 	"crypto/tls"
 	"fmt"
 	"io"
@@ -20,6 +21,7 @@ import (
 
 	"golang.org/x/net/http2"
 
+	"mirrornet/pkg/internal/testconn"
 	"mirrornet/pkg/lane"
 	"mirrornet/pkg/lane/h2"
 )
@@ -128,7 +130,13 @@ func TestThousandStreamsOverTLS(t *testing.T) {
 	site.StartTLS()
 	defer site.Close()
 	client := site.Client()
-	client.Timeout = time.Minute
+	client.Transport.(*http.Transport).DialContext = func(_ context.Context, network, addr string) (net.Conn, error) {
+		c, err := net.Dial(network, addr)
+		if err != nil {
+			return nil, err
+		}
+		return testconn.New(c, time.Minute), nil
+	}
 	client.Transport.(*http.Transport).HTTP2 = &http.HTTP2Config{MaxReceiveBufferPerConnection: 1 << 20}
 	exchange := func(method, path, upload, want string) {
 		r, _ := http.NewRequest(method, site.URL+path, strings.NewReader(upload))
