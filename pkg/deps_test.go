@@ -108,7 +108,7 @@ store/...: rendezvous writefile internal/budget internal/packed internal/rawio g
 	github.com/klauspost/compress golang.org/x/sys internal/wake
 store/storetest: store internal/testproc
 respond: rfc9111 store apispec internal/packed github.com/klauspost/compress
-fetch: internal/rawio tracing vouch internal/signature
+fetch: internal/rawio tracing vouch internal/signature internal/ttlmap
 lane: internal/budget internal/rawio internal/spill internal/turns lane/internal/http1 rfc9111
 lane/internal/http1: golang.org/x/net/http/httpguts
 lane/h2: lane golang.org/x/net/http2 golang.org/x/net/http/httpguts

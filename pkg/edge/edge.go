@@ -97,7 +97,7 @@ func (e *Edge) newCache() *httpcache.Cache {
 	return httpcache.New(httpcache.Config{
 		Settings: e.cacheSettings, Purges: e.Purges.Log(),
 		Background: e.inBackground, LimitsClients: e.limitsClients,
-		Budget: &e.bodies, Disk: e.disk, Resumer: e.fetcher, Report: e.topology.Report,
+		Budget: &e.bodies, Disk: e.disk, Resumer: e.fetcher, Report: e.topology.Report, IsDown: e.topology.IsDown,
 		OwnHeaders: []string{"Cache-Status", "Via", "Server-Timing", "Mirror-Region", "Mirror-Nearest", "Server",
 			httpcache.PurgesField, fetch.DatasetField},
 		Adapt: func(r *httpcache.Request, a *fetch.Answer, now time.Time) {

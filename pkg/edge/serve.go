@@ -74,6 +74,9 @@ func (srv *apiServer) serve(w http.ResponseWriter, r *http.Request) {
 
 	var err error
 	res := httpcache.Result{Response: &x.hit}
+	if !ok && p.Range != "" { // it may wait for a running download
+		x.sendProcessing()
+	}
 	if !ok {
 		res, err = x.dataset.misses.Get(r.Context(), srv.planner.toSources(r, x, p), stored)
 	}

@@ -226,6 +226,7 @@ func (k *call) send() (got outcome, err error) {
 	body := &cancelOnClose{ReadCloser: resp.Body, cancel: cancel, timer: timer}
 	if k.try.source.Kind == Origin {
 		body.sending = func() { k.silent.sending(k.try.source.Name) }
+		body.stalled = k.noteStall
 	}
 	resp.Body = body
 	return outcome{resp: resp, alive: true, sent: true}, nil
@@ -304,6 +305,7 @@ type cancelOnClose struct {
 	cancel     context.CancelCauseFunc
 	timer      *time.Timer // cancels the request
 	sending    func()      // called periodically while the body arrives; may be nil
+	stalled    func()      // may be nil
 	lastReport time.Time
 }
 

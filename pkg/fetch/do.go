@@ -24,7 +24,8 @@ func (c *Client) Do(ctx context.Context, sources []Source, req Request) (*Answer
 	if err := w.body.err(); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrRequestBody, err)
 	}
-	w.sources, w.trial = c.silent.order(sources, req.Repeatable && w.body.replayable(), w.began)
+	w.sources, w.trial = c.silent.order(c.stalledLast(sources, req.Target, w.began),
+		req.Repeatable && w.body.replayable(), w.began)
 	w.parallel = req.RegionFailed && len(sources) > 0 && w.mayRunParallel(sources[0])
 	w.results = make(chan result, len(sources))
 	w.limit, w.total = time.Duration(c.timeout.Load()), req.Total

@@ -26,6 +26,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirrornet/pkg/internal/ttlmap"
 	"mirrornet/pkg/vouch"
 )
 
@@ -187,6 +188,7 @@ type Client struct {
 	hedge         func(won bool)
 	sending       func(kind Kind, target string)
 	silent        originTracker
+	stalled       ttlmap.Map[struct{}] // by origin and target; see [Answer.NoteStall]
 }
 
 // New makes a Client.

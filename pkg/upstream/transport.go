@@ -103,6 +103,7 @@ func New(c Config) *Transport {
 	t.cache = httpcache.New(httpcache.Config{
 		Settings:       func() httpcache.Settings { return settings },
 		Disk:           disk,
+		IsDown:         func(fetch.Source) bool { return t.sender.monitor.Unreachable() },
 		AlwaysCollapse: true, // each request counts against the API's rate limit
 		Background: func(revalidate func(context.Context)) bool {
 			if t.mirror != nil && t.mirror.sendsNothing() { // its checks notice the end of the outage

@@ -29,6 +29,7 @@ var (
 	ErrTooLong   = errors.New("fanout: the body is too long to buffer")
 	ErrBehind    = errors.New("fanout: the other readers have gone on")
 	ErrAbandoned = errors.New("fanout: all readers have left")
+	ErrSilent    = errors.New("fanout: the source has fallen silent")
 )
 
 // Body is a body that is still being downloaded. One goroutine writes it with Space and Grow. Any number of readers
@@ -36,7 +37,6 @@ var (
 type Body struct {
 	Length  int64 // of the bytes, or -1; unknown if they are compressed
 	Content int64 // the length of the content, or -1
-	mayIdle bool  // its source has stated no length, so it may be a stream that pauses
 	limit   int64 // a body with a longer content is windowed
 
 	mu       sync.Mutex     // guards the fields below
@@ -66,28 +66,29 @@ type Body struct {
 	scratch []byte // for Space while filing
 
 	within  func(time.Duration) // sets the source's read timeout; nil while the source is not read
-	timeout time.Duration       // applies unless the body may idle and has a reader
+	timeout time.Duration       // applies while the body has no reader
+	silent  bool                // see SetSilent
+	cut     bool                // the pending read must fail
 }
 
 // New returns an empty Body. length is -1 if unknown. limit is at most [MaxBuffered], and a body of up to [SmallBody]
 // bytes is exempt from it.
 func New(length, limit int64) *Body {
 	limit = max(limit, SmallBody)
-	return &Body{Length: length, Content: length, mayIdle: length < 0, limit: limit, single: length > limit,
-		windowed: length > limit}
+	return &Body{Length: length, Content: length, limit: limit, single: length > limit, windowed: length > limit}
 }
 
-// NewCompressed is like [New] for a compressed body. stated is its length at the source, which changes if the download
-// is resumed. content is the length of its content.
-func NewCompressed(stated, content, limit int64) *Body {
+// NewCompressed is like [New] for a compressed body. content is the length of its content. Its own length is unknown,
+// because it changes if the download is resumed.
+func NewCompressed(content, limit int64) *Body {
 	b := New(content, limit)
-	b.Length, b.mayIdle = -1, stated < 0 && content < 0
+	b.Length = -1
 	return b
 }
 
 // NewLong is like [New] for a body whose content is known to be too long for memory.
 func NewLong(content int64, compressed bool) *Body {
-	b := &Body{Length: content, Content: content, mayIdle: content < 0, single: true, windowed: true}
+	b := &Body{Length: content, Content: content, single: true, windowed: true}
 	if compressed {
 		b.Length = -1
 	}
@@ -258,15 +259,18 @@ func (b *Body) SetTimeout(bound func(time.Duration), timeout time.Duration) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.within, b.timeout = bound, timeout
+	b.cut = false
 	b.updateTimeout()
 }
 
-// updateTimeout sets the source's read timeout. A body of unknown length may be idle while it has readers. A
-// body that is not in memory is aborted when its last reader leaves. The caller holds b.mu.
+// updateTimeout sets the source's read timeout. While a body has readers, only [Body.Cut] ends a read. A body that is
+// not in memory is aborted when its last reader leaves. The caller holds b.mu.
 func (b *Body) updateTimeout() {
 	switch {
 	case b.within == nil:
-	case len(b.readers) > 0 && b.mayIdle:
+	case b.cut:
+		b.within(1)
+	case len(b.readers) > 0:
 		b.within(0)
 	case b.filing && !b.isWanted():
 		b.within(linger)

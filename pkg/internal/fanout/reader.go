@@ -19,13 +19,14 @@ type Reader struct {
 }
 
 // Open returns a reader at the first byte. It returns false if that byte is gone or the body has failed. An
-// exclusive body opens only for the leader, the request that started the download.
+// exclusive or silent body opens only for the leader, the request that started the download.
 func (b *Body) Open(leader bool) (*Reader, bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
 	failed := (b.state != nil && b.state != io.EOF) || (b.file != nil && b.file.Damaged())
-	if failed || !b.admitsReaders() || (b.single && !leader) {
+	leaderOnly := b.single || b.silent
+	if failed || !b.admitsReaders() || (leaderOnly && !leader) {
 		return nil, false
 	}
 	b.taken = true
@@ -100,11 +101,15 @@ func (b *Body) from(at int64) []byte {
 	return nil
 }
 
-// ReadAll waits for the complete body. It returns ErrTooLong if the body is not in memory.
+// ReadAll waits for the complete body. It returns ErrTooLong if the body is not in memory, or ErrSilent.
 func (r *Reader) ReadAll(ctx context.Context) ([]byte, error) {
 	b := r.body
 	for {
 		b.mu.Lock()
+		if b.silent {
+			b.mu.Unlock()
+			return nil, ErrSilent
+		}
 		if b.windowed || b.state != nil {
 			long, state := b.windowed, b.state
 			b.mu.Unlock()

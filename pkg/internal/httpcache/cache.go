@@ -37,7 +37,7 @@ type Settings struct {
 	Metrics Metrics
 	// Timeout is the response header timeout for all sources together.
 	Timeout time.Duration
-	// BodyTimeout limits each read of a streamed body.
+	// BodyTimeout is how long a body may be silent; see stall.go.
 	BodyTimeout time.Duration
 	// MaxObject, if positive, limits the bodies that are stored.
 	MaxObject int64
@@ -64,6 +64,8 @@ type Config struct {
 	Disk    *store.Disk         // the tier of Settings.Store that takes long bodies; may be nil
 	Resumer *fetch.Client       // continues an interrupted download; may be nil
 	Report  func(fetch.Attempt) // is called for each interrupted download; may be nil
+	// IsDown, if not nil, reports whether health checks find a source down. Its silent downloads are then cut.
+	IsDown func(fetch.Source) bool
 }
 
 // Cache is a shared HTTP cache. It is safe for concurrent use.
@@ -77,6 +79,7 @@ type Cache struct {
 	downloads sync.Map             // the *Response that is being written to a file, by the key of a flight without a route
 	renewing  sync.Map             // keys with a renewal in progress
 
+	stalls     stalls
 	parts      parts.Downloads
 	savedParts ttlmap.Map[*atomic.Int64] // the bytes that huge files have recently stored
 }

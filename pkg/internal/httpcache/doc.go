@@ -12,6 +12,7 @@
 //	[Cache.Read]    reads a short body, or the start of a long one; the flight reads the rest (download.go)
 //
 // encoding.go decides which responses stay gzip, and gzip.go checks them.
+// stall.go replaces a download whose source has fallen silent.
 // long.go moves a body that has no room in memory to a file of the disk tier.
 // parts.go serves ranges of a file from aligned parts on disk.
 // partial.go and recorder.go store responses to other requests that the caller forwards itself.

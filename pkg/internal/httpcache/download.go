@@ -28,6 +28,11 @@ type download struct {
 	late      chan readResult // the pending read after readWithin timed out, or nil
 	gzip      *gzipDownload   // nil unless the body is gzip
 	parts     *partKeeper     // may be nil
+	watchdog  *watchdog       // nil for a stream
+
+	// These limit the reads before the response is published: each one, and all of them.
+	startLimit    time.Duration
+	startDeadline time.Time
 }
 
 type readResult struct {
@@ -89,6 +94,7 @@ func (in *download) publish(b *fanout.Body, got readResult) error {
 
 // end closes the download for good.
 func (in *download) end() {
+	in.watchdog.end()
 	in.close()
 	if in.gzip != nil {
 		in.gzip.Close()
@@ -111,6 +117,7 @@ func (in *download) trailer() http.Header {
 // prepareDownload completes a streamed response before it is published.
 func (c *Cache) prepareDownload(p *Request, f *Response, stored Lookup) {
 	b := f.Stream
+	f.in.watchdog = c.newWatchdog(p, f)
 	c.moveToFile(p, f)
 	c.noteLength(p, b)
 
@@ -157,8 +164,12 @@ func (c *Cache) downloadRest(ctx context.Context, p *Request, f *Response) {
 
 	b.SetTimeout(in.Within, cfg.BodyTimeout)
 	for noted := b.Exclusive(); ; {
+		in.watchdog.beginRead(in.Answer)
 		got := in.read(b)
+		in.watchdog.endRead(got)
+
 		err := in.publish(b, got)
+		in.watchdog.passRivals()
 		c.moveToFile(p, f)
 		in.parts.add(got.bytes)
 
@@ -173,7 +184,7 @@ func (c *Cache) downloadRest(ctx context.Context, p *Request, f *Response) {
 			return
 		}
 
-		if max(b.Size(), b.Unpacked()) > fanout.SmallBody {
+		if b.Progress() > fanout.SmallBody {
 			spill.Yield()
 		}
 		if !b.MustWait() {
@@ -191,6 +202,7 @@ func (c *Cache) downloadRest(ctx context.Context, p *Request, f *Response) {
 		b.SetTimeout(in.Within, cfg.BodyTimeout)
 	}
 	why, f.Trailer = io.EOF, in.trailer()
+	c.stalls.noteComplete(p, f)
 
 	switch {
 	case b.Filed():

@@ -59,7 +59,7 @@ func (c *Cache) Join(ctx context.Context, flight Flight) (Result, error) {
 			break
 		}
 
-		f, collapsed, err = c.flights.Share(ctx, key, c.run(flight))
+		f, collapsed, err = c.share(ctx, key, flight)
 		if err != nil {
 			return Result{}, err
 		}
@@ -93,8 +93,13 @@ func (c *Cache) Join(ctx context.Context, flight Flight) (Result, error) {
 		if f.Stream == nil {
 			return Result{f, collapsed, nil}, nil
 		}
-		if r, ok := f.Stream.Open(!collapsed); ok {
+
+		r, stalled := f.open(ctx, collapsed)
+		if r != nil {
 			return Result{f, collapsed, r}, nil
+		}
+		if stalled {
+			continue
 		}
 		if err := f.Stream.Err(); err != nil {
 			return Result{}, &fetch.Error{Unusable: true}
@@ -139,7 +144,7 @@ func (c *Cache) flightKey(flight Flight) string {
 
 // Await is Join for a renewal, which no client waits for. The caller must not read the body of the response.
 func (c *Cache) Await(ctx context.Context, flight Flight) (*Response, error) {
-	f, _, err := c.flights.Share(ctx, c.flightKey(flight), c.run(flight))
+	f, _, err := c.share(ctx, c.flightKey(flight), flight)
 	if err == nil && f.Stream != nil {
 		f.Stream.Keep()
 	}
@@ -183,12 +188,13 @@ func (c *Cache) run(flight Flight) func(context.Context, func(*Response)) (*Resp
 		if f.in == nil {
 			f.Stored = f.storable && c.fits(f.Entry.Body) && c.storage.mayStore(p, f)
 			c.keep(ctx, p, f, f.Entry.Body)
+			c.stalls.noteComplete(p, f)
 			return f, nil
 		}
 
 		if f.hasFile() {
 			key := c.flightKey(Flight{Request: p})
-			c.downloads.LoadOrStore(key, f) // an earlier one is further ahead
+			c.offerDownload(key, f)
 			defer c.downloads.CompareAndDelete(key, f)
 		}
 		publish(f)

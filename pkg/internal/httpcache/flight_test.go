@@ -235,6 +235,8 @@ func TestWhoReadsARunningDownload(t *testing.T) {
 
 		first, _ := r.fetch(r.request("A: 1"), resp)
 		defer first.Close()
+		io.WriteString(source, "a")
+		synctest.Wait()
 
 		reads := func(lines string) bool {
 			res, ok := r.FromDownload(r.t.Context(), r.request(lines))

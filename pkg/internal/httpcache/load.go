@@ -128,6 +128,7 @@ func validates(h http.Header, stored *store.Response) bool {
 
 // readStart leaves the open download in f if the body is long.
 func (l *loader) readStart(p *Request, f *Response, in *download, deadline time.Time) error {
+	in.startLimit, in.startDeadline = l.startLimit(f, in), deadline
 	in.Within(max(1, time.Until(deadline)))
 	f.Stream.Admit(l.Budget, IsEventStream(in.Response.Header))
 	if f.Gzip {
@@ -159,7 +160,7 @@ func (f *Response) collect(in *download, catalogued bool) (complete bool, err er
 	for !b.Windowed() && b.Weight() <= fanout.SmallBody {
 		var got readResult
 		if in.Response.ContentLength >= 0 {
-			got = in.read(b)
+			got = in.readStated(b)
 		} else {
 			wait, inTime := bufferTimeout-time.Since(began), false
 			if !catalogued {

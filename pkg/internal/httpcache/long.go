@@ -91,6 +91,14 @@ func (c *Cache) stillValid(ctx context.Context, flight Flight, f *Response) bool
 	return err == nil && answer.FwdStatus == http.StatusNotModified
 }
 
+// offerDownload lets [Cache.FromDownload] find f. An earlier download stays unless it is silent, because it is ahead.
+func (c *Cache) offerDownload(key string, f *Response) {
+	earlier, found := c.downloads.LoadOrStore(key, f)
+	if found && earlier.(*Response).Stream.Silent() {
+		c.downloads.Store(key, f)
+	}
+}
+
 // FromDownload serves a request from the file of a running download. Unlike a flight, that is shared even if the
 // sources have changed since it began. Unless FromDownload returns false, the caller closes the Result.
 func (c *Cache) FromDownload(ctx context.Context, p *Request) (Result, bool) {
@@ -101,7 +109,12 @@ func (c *Cache) FromDownload(ctx context.Context, p *Request) (Result, bool) {
 
 	running, _ := c.downloads.Load(c.flightKey(Flight{Request: p}))
 	f, ok := running.(*Response)
-	if !ok || (p.Range != "" && !f.isWorthAwaiting(p.Range)) {
+	if !ok {
+		return Result{}, false
+	}
+
+	offset, ok := f.offsetFor(p.Range)
+	if !ok {
 		return Result{}, false
 	}
 
@@ -110,8 +123,8 @@ func (c *Cache) FromDownload(ctx context.Context, p *Request) (Result, bool) {
 		return Result{}, false
 	}
 
-	reader, ok := f.Stream.Open(false)
-	if !ok {
+	reader, _ := f.join(ctx, offset)
+	if reader == nil {
 		return Result{}, false
 	}
 	c.Settings().Metrics.Collapsed()
@@ -127,22 +140,28 @@ func (c *Cache) FromDownload(ctx context.Context, p *Request) (Result, bool) {
 	return res, true
 }
 
-// isWorthAwaiting reports whether a range is worth waiting for. It must be a single one, in a content of known length.
-// The bytes that are missing before it must be fewer than its own, or than MaxBody. If the file can be fetched in
-// parts, only a range that is about to arrive waits.
-func (f *Response) isWorthAwaiting(field string) bool {
+// offsetFor returns where a client with this Range field begins, and whether it should wait for the download.
+//
+// A client of the whole body waits for the first byte in the flight. A range must be a single one, in a content of
+// known length. The bytes that are missing before it must be fewer than its own, or than MaxBody. If the file can be
+// fetched in parts, only a range that is about to arrive waits.
+func (f *Response) offsetFor(field string) (offset int64, waits bool) {
 	b := f.Stream
+	if field == "" {
+		return 0, b.Progress() > 0
+	}
+
 	wanted, ok := rfc9111.ParseRange(http.Header{"Range": {field}})
 	if !ok || b.Content < 0 || !b.Filed() {
-		return false
+		return 0, false
 	}
 
 	span := resolve(wanted, b.Content)
-	missing := span.Start - max(b.Size(), b.Unpacked())
+	missing := span.Start - b.Progress()
 	if f.hasParts {
-		return missing <= parts.Size
+		return span.Start, missing <= parts.Size
 	}
-	return missing <= max(span.End-span.Start, MaxBody)
+	return span.Start, missing <= max(span.End-span.Start, MaxBody)
 }
 
 // Long is a response body that is known to be longer than MaxBody. A [Sender] without a [fetch.Client] returns it in

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -34,6 +35,19 @@ func arriving(lines string, length int64) (*http.Response, *io.PipeWriter) {
 	return resp, source
 }
 
+// drip sends a byte each second until source is closed. A range that has yet to arrive needs that sign of life.
+func drip(t testing.TB, source *io.PipeWriter) {
+	var running sync.WaitGroup
+	t.Cleanup(running.Wait)
+
+	running.Go(func() {
+		for err := error(nil); err == nil; {
+			time.Sleep(time.Second)
+			_, err = io.WriteString(source, "x")
+		}
+	})
+}
+
 // A range that can be fetched in parts waits only for bytes that are about to arrive.
 func TestDistantRangeDoesNotWaitForADownload(t *testing.T) {
 	withRig(t, func(r *rig) {
@@ -43,6 +57,7 @@ func TestDistantRangeDoesNotWaitForADownload(t *testing.T) {
 
 		first, _ := r.fetch(r.request(""), resp)
 		defer first.Close()
+		drip(r.t, source)
 
 		for wanted, want := range map[string]bool{"0-": true, "100000-100009": true, "1000000-": false} {
 			p := r.request("")
@@ -55,7 +70,7 @@ func TestDistantRangeDoesNotWaitForADownload(t *testing.T) {
 	})
 }
 
-// Ten bytes of 40 MiB have arrived.
+// Ten bytes of 40 MiB have arrived, and a few more follow.
 func TestRangesOfARunningDownload(t *testing.T) {
 	const mib = 1 << 20
 
@@ -71,11 +86,12 @@ func TestRangesOfARunningDownload(t *testing.T) {
 		defer first.Close()
 		io.WriteString(source, "0123456789")
 		synctest.Wait()
+		drip(r.t, source)
 
 		for wanted, want := range map[string]bool{
 			"2-5":                                 true,
 			fmt.Sprint(16*mib+10, "-", 16*mib+20): true,
-			fmt.Sprint(16*mib+11, "-", 16*mib+20): false,
+			fmt.Sprint(16*mib+20, "-", 16*mib+30): false,
 			fmt.Sprint(20*mib, "-"):               true,
 			fmt.Sprint(21*mib, "-", 99*mib):       false,
 			fmt.Sprint("-", 20*mib):               true,
@@ -117,6 +133,7 @@ func TestDownloadThatNeedsValidation(t *testing.T) {
 
 			first, _ := r.fetch(r.request(""), resp)
 			defer first.Close()
+			io.WriteString(source, "a")
 
 			second, err := r.fetch(r.request(""), reply(status, "", ""), reply(200, "", "new"))
 			if err != nil {
@@ -139,9 +156,10 @@ func TestOnlyARenewalOutlastsItsClients(t *testing.T) {
 				r.Await(r.t.Context(), r.flight(r.request(""), resp))
 			}
 
+			go io.WriteString(source, "a")
 			client, _ := r.fetch(r.request(""), resp)
 			client.Close()
-			for _, piece := range []string{"a", "bc"} {
+			for _, piece := range []string{"b", "c"} {
 				io.WriteString(source, piece)
 				time.Sleep(time.Second)
 			}

@@ -80,14 +80,15 @@ func (r Result) Close() {
 	}
 }
 
-// Buffer waits for the complete body. If it is too long, buffer returns ErrPass, so that the origin serves the range.
+// Buffer waits for the complete body. If that is too long or falls silent, it returns ErrPass, so that a source serves
+// the range.
 func (r Result) Buffer(ctx context.Context) (Result, error) {
 	body, err := r.Reader.ReadAll(ctx)
 	if err != nil {
 		r.Close()
 	}
 	switch {
-	case err == fanout.ErrTooLong:
+	case err == fanout.ErrTooLong, err == fanout.ErrSilent:
 		return Result{}, ErrPass
 	case err != nil && ctx.Err() != nil:
 		return Result{}, err

@@ -93,9 +93,15 @@ type timedBody struct {
 }
 
 func (b timedBody) Read(p []byte) (int, error) {
+	began := time.Now()
 	b.answer.Within(b.timeout)
 	defer b.answer.Within(0)
-	return b.answer.Response.Body.Read(p)
+
+	n, err := b.answer.Response.Body.Read(p)
+	if n == 0 && time.Since(began) >= b.timeout {
+		b.answer.NoteStall()
+	}
+	return n, err
 }
 
 func (b timedBody) Close() error { return b.answer.Response.Body.Close() }

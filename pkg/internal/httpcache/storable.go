@@ -51,7 +51,7 @@ func (l *loader) newResponse(p *Request, s Lookup, a *fetch.Answer, isGzip bool)
 	} else if long, ok := a.Response.Body.(*Long); ok {
 		f.Stream, transient, isGzip = long.newStream(a.Response.ContentLength), long.Transient, long.Gzip
 	} else if isGzip {
-		f.Stream = fanout.NewCompressed(a.Response.ContentLength, contentLength, l.maxInMemory())
+		f.Stream = fanout.NewCompressed(contentLength, l.maxInMemory())
 	} else {
 		f.Stream = fanout.New(a.Response.ContentLength, l.maxInMemory())
 	}

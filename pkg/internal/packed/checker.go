@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"hash/crc32"
 	"io"
+	"time"
 
 	"github.com/klauspost/compress/flate"
 )
@@ -106,18 +107,22 @@ func (c *Checker) Close() {
 // Compress returns a reader of the gzip of content. Closing it closes content.
 func Compress(content io.ReadCloser) io.ReadCloser { return newCompressor(content, boundary{}) }
 
+// maxHold is how long a compressor gathers content. A source that drips would otherwise look silent.
+const maxHold = time.Second
+
 // compressor reads a gzip member, or the rest of one.
 type compressor struct {
 	io.ReadCloser // the content
 	deflater      *flate.Writer
 	member        member
 
-	coded bytes.Buffer
-	err   error // of the content
+	coded  bytes.Buffer
+	err    error     // of the content
+	output time.Time // when coded last got bytes
 }
 
 func newCompressor(content io.ReadCloser, from boundary) *compressor {
-	c := &compressor{ReadCloser: content, member: from.member}
+	c := &compressor{ReadCloser: content, member: from.member, output: time.Now()}
 	c.deflater, _ = flate.NewWriter(&c.coded, flate.BestSpeed) // the level is valid
 
 	if !from.inMember {
@@ -137,6 +142,12 @@ func (c *compressor) Read(p []byte) (int, error) {
 		if c.err == io.EOF {
 			_ = c.deflater.Close()
 			c.coded.Write(c.member.trailer())
+		} else if n > 0 && time.Since(c.output) >= maxHold {
+			_ = c.deflater.Flush()
+		}
+
+		if c.coded.Len() > 0 {
+			c.output = time.Now()
 		}
 	}
 

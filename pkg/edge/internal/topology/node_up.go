@@ -3,6 +3,7 @@ package topology
 import (
 	"context"
 
+	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/health"
 )
 
@@ -12,6 +13,14 @@ func (v *View) NodeUp(node string) context.Context {
 	defer v.nodes.mu.Unlock()
 
 	return v.nodes.up[node].Context
+}
+
+// IsDown reports whether health checks find a source unreachable. A node that has left the network is down too.
+func (tr *Tracker) IsDown(s fetch.Source) bool {
+	if s.Kind.Edge() {
+		return tr.Default().NodeUp(s.Name) == nil
+	}
+	return tr.Settings().Health.View().Status["origin "+s.Name].State == health.Unreachable
 }
 
 // markNodes tracks the other nodes of a new snapshot. A draining node keeps its requests, because it finishes them.

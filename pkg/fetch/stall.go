@@ -1,0 +1,43 @@
+package fetch
+
+import (
+	"slices"
+	"time"
+)
+
+// stallLasts is how long an origin is asked last for a target whose body it has stalled.
+const stallLasts = 10 * time.Minute
+
+// NoteStall records that the body has stopped arriving. For a while, its origin is then asked last for the same target.
+// Neither hedging nor health checks would avoid that origin, because it sends its headers in time.
+func (a *Answer) NoteStall() {
+	if b, ok := a.Response.Body.(*cancelOnClose); ok && b.stalled != nil {
+		b.stalled()
+	}
+}
+
+func (k *call) noteStall() {
+	now := time.Now()
+	k.stalled.Put(k.try.source.Name+" "+k.req.Target, struct{}{}, now.Add(stallLasts), now)
+}
+
+// stalledLast moves the origins that have stalled a body of target to the end.
+func (c *Client) stalledLast(sources []Source, target string, now time.Time) []Source {
+	hasStalled := func(s Source) bool {
+		_, found := c.stalled.Get(s.Name+" "+target, now)
+		return found
+	}
+	if len(sources) < 2 || !slices.ContainsFunc(sources, hasStalled) {
+		return sources
+	}
+
+	var sound, stalled []Source
+	for _, s := range sources {
+		if hasStalled(s) {
+			stalled = append(stalled, s)
+		} else {
+			sound = append(sound, s)
+		}
+	}
+	return append(sound, stalled...)
+}
