@@ -40,7 +40,7 @@ func (s *sender) exchange(ctx context.Context, turn *queue.Turn[*job], j *job) o
 		seen = &monitor.Outcome{Endpoint: j.endpoint, NoData: true}
 	case givenUp, o.again:
 	case o.failed():
-		ownFault := o.resp != nil && o.resp.StatusCode == http.StatusInternalServerError
+		ownFault := o.mayLast() || (o.resp != nil && o.resp.StatusCode == http.StatusInternalServerError)
 		seen = &monitor.Outcome{Endpoint: j.endpoint, Failure: o.reason(), OwnFault: ownFault}
 	default:
 		seen = &monitor.Outcome{Endpoint: j.endpoint}

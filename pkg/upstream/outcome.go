@@ -55,6 +55,11 @@ func (o outcome) final() bool {
 	return f != nil && f.retryAfter == 0
 }
 
+// mayLast reports whether a failed attempt has got a 400 that a sound server may send for this request each time.
+func (o outcome) mayLast() bool {
+	return o.verdict == verdict.DatabaseError && o.resp.StatusCode == http.StatusBadRequest && verdict.MayLast(o.body)
+}
+
 func (o outcome) discard() {
 	if o.resp != nil {
 		o.resp.Body.Close()

@@ -231,6 +231,7 @@ func prependStart(start []byte, rest io.ReadCloser) io.ReadCloser {
 func (s *sender) run(ctx context.Context, j *job) (outcome, error) {
 	allowance := s.maxWait
 	lastRetry := j.arrival.Add(s.maxWait + s.maxWait/4)
+	lasts := j.attempts > 1 // with a single attempt, a stored response or the caller deals with a failure
 
 	for failures := 0; ; {
 		o, err := s.attempt(ctx, j, allowance-j.queued)
@@ -250,11 +251,15 @@ func (s *sender) run(ctx context.Context, j *job) (outcome, error) {
 
 		// A slow server may use up the time for retries with the first attempt.
 		failures++
+		lasts = lasts && o.mayLast()
 		wait := o.backOff(failures)
 		inTime := time.Now().Add(wait).Before(lastRetry) || (failures == 1 && wait <= firstBackOff)
 		final := o.final() || (j.witness && o.verdict == verdict.DatabaseError)
 		maySucceed := ctx.Err() == nil && !final && s.monitor.WorthRetrying(j.endpoint)
 		if failures >= j.attempts || !inTime || !maySucceed {
+			if lasts && s.answersPing(ctx, j) {
+				o.verdict = verdict.Doubtful
+			}
 			return o, nil
 		}
 
@@ -264,6 +269,17 @@ func (s *sender) run(ctx context.Context, j *job) (outcome, error) {
 			return outcome{}, err
 		}
 	}
+}
+
+// answersPing reports whether a check of the API, which has just ended or is started for j, succeeds.
+func (s *sender) answersPing(ctx context.Context, j *job) bool {
+	check := s.startCheck(j.request.URL, pingEvery)
+	if await(ctx, check, s.maxWait) != nil {
+		return false
+	}
+
+	isPending := check != nil && s.pings.current() == check
+	return !isPending && s.monitor.State() != apispec.UpstreamDown
 }
 
 // attempt waits at most patience for a turn. It then sends the job, alone or with others.

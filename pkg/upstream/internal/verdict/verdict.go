@@ -35,10 +35,12 @@ func (v Verdict) Failed() bool { return v >= ServerError }
 var (
 	// serverTrouble matches messages of Perl's database driver, of MySQL and of the operating system.
 	serverTrouble = regexp.MustCompile(`(?i)(could not|cannot|can.{1,6}t|unable to|failed to) connect|DBI connect|` +
-		`DBD::|error whilst executing SQL|server has gone away|lost connection|too many connections|` +
+		`server has gone away|lost connection|too many connections|` +
 		`max_user_connections|lock wait timeout|deadlock found|query execution was interrupted|unknown database .|` +
 		`marked as crashed|shutdown in progress|connection (refused|reset|timed out)|out of memory|` +
-		`cannot allocate memory|no space left|too many open files|unblessed reference|cache directory .* not found`)
+		`cannot allocate memory|no space left|too many open files`)
+	// exception matches messages that a broken server sends for any request, and a sound one for a few.
+	exception = regexp.MustCompile(`(?i)DBD::|error whilst executing SQL|unblessed reference|cache directory .* not found`)
 	// unsure matches a hidden exception, a statement that bad input has broken, and the messages for an unknown species,
 	// which a broken worker also sends for a valid one.
 	unsure = regexp.MustCompile(`something bad has happened|Can not find internal name for species|` +
@@ -73,6 +75,7 @@ func Of(resp *http.Response, body []byte, whole bool, format string) Verdict {
 	status, start := resp.StatusCode, body[:min(len(body), Searched)]
 	succeeded := status == http.StatusOK
 	rejected := status == http.StatusBadRequest || status == http.StatusNotFound
+	reportsError := rejected || bytes.HasPrefix(start, []byte(`{"error"`))
 
 	switch {
 	case status == http.StatusGone: // /info/ping without a database
@@ -83,7 +86,7 @@ func Of(resp *http.Response, body []byte, whole bool, format string) Verdict {
 		return OfStatus(status)
 	case rejected && unsure.Match(start):
 		return Doubtful
-	case (rejected || bytes.HasPrefix(start, []byte(`{"error"`))) && serverTrouble.Match(start):
+	case reportsError && (serverTrouble.Match(start) || exception.Match(start)):
 		return DatabaseError
 	case succeeded && format == apispec.JSON && ensemblText.Match(start):
 		return Doubtful
@@ -100,6 +103,13 @@ func Of(resp *http.Response, body []byte, whole bool, format string) Verdict {
 	}
 
 	return Answer
+}
+
+// MayLast reports whether the request itself may have caused a [DatabaseError] with this body. That is never so if the
+// message names trouble of the server, such as a lost connection to its database.
+func MayLast(body []byte) bool {
+	start := body[:min(len(body), Searched)]
+	return exception.Match(start) && !serverTrouble.Match(start)
 }
 
 // absence matches the ways in which the server says that something does not exist.
