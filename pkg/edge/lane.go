@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"hash/maphash"
+	"iter"
 	"maps"
 	"net/http"
 	"net/netip"
@@ -74,6 +75,10 @@ func (n countingStore) Put(ctx context.Context, r *store.Response, keep time.Dur
 func (n countingStore) Delete(ctx context.Context, key string) {
 	n.Store.Delete(ctx, key)
 	n.writes.of(key).Add(1)
+}
+
+func (n countingStore) ReadAhead(ctx context.Context, keys iter.Seq[string]) context.Context {
+	return store.ReadAhead(ctx, n.Store, keys)
 }
 
 // laneTiming is the fast path's Server-Timing. Its durations round to zero.

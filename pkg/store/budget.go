@@ -8,6 +8,6 @@ const (
 	// compressBytes limits the total size of bodies that await compression in the memory tier.
 	compressBytes = 8 << 20
 	// writeBytes limits the total size of bodies queued for memcached or the disk. It exceeds MaxBody so that one body
-	// cannot fill the queue.
+	// cannot fill the queue. Beside a memcached server that has taken all of it, each other one still gets its share.
 	writeBytes = MaxBody + 8<<20
 )

@@ -16,7 +16,8 @@
 // and all its chunks on one server. A stopped server therefore does not affect the keys of the others.
 //
 // Writes to memcached are queued while [Memcached.Run] runs, and reads see queued writes. At other times the caller
-// writes synchronously, so omitting Run only costs latency.
+// writes synchronously, so omitting Run only costs latency. A server gets all its waiting writes in one round trip. So
+// the writes of a batch need no call of their own. Its reads do, because their caller waits: see [ReadAheader].
 //
 // The disk tier uses plain files. Two processes share its folder in a handover, which bbolt, Pebble and Badger forbid.
 // Damage to a file costs one record, and the folder can be copied while it is in use. A long body has a file of its

@@ -27,3 +27,16 @@ var IsTimeout = isTimeout
 
 // DialTimeout is the client's error for a dial that took too long.
 func DialTimeout(at string) error { return &memcache.ConnectTimeoutError{Addr: address(at)} }
+
+// QueueWrites makes Put and Delete queue their writes, which then wait for Run.
+func (m *Memcached) QueueWrites() {
+	for _, s := range m.servers {
+		s.queue.start()
+	}
+}
+
+// ServerOf returns the server that has key.
+func (m *Memcached) ServerOf(key string) string {
+	_, s := m.place(key)
+	return s.name
+}

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"net"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -27,7 +28,8 @@ const (
 // MemcachedConfig configures a [Memcached]. Servers is required.
 type MemcachedConfig struct {
 	Servers []string // host:port, or the path of a unix socket
-	// Timeout limits one round trip. The default is 40 ms. A Get takes at most 2.5 times as long.
+	// Timeout limits one round trip. The default is 40 ms. A Get takes at most 2.5 times as long. Queued writes of
+	// short records have at least a second, because no client waits for them.
 	Timeout time.Duration
 	// Concurrency limits the concurrent requests and the idle connections per server. The default is 64.
 	Concurrency int
@@ -44,7 +46,9 @@ type Memcached struct {
 	timeout time.Duration
 	prefix  string
 	now     func() time.Time
-	queue   queue
+
+	queued  atomic.Int64 // weight of the servers' queues
+	written keyVersions
 
 	suspended atomic.Bool // see SuspendReads
 	counters
@@ -86,7 +90,9 @@ func NewMemcached(c MemcachedConfig) (*Memcached, error) {
 		}
 	}
 
-	m.queue.init(func(op *operation) { m.apply(context.Background(), op) })
+	for _, s := range m.servers {
+		s.queue.init(&m.queued, len(m.servers))
+	}
 	return m, nil
 }
 
@@ -95,10 +101,22 @@ const nameChars = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ012345678
 // Run performs queued writes until ctx is done. It then flushes the queue for at most a second and closes idle
 // connections.
 func (m *Memcached) Run(ctx context.Context) error {
-	m.queue.run(ctx, time.Second)
 	for _, s := range m.servers {
-		s.client.Close()
+		s.queue.start()
 	}
+
+	var workers sync.WaitGroup
+	for _, s := range m.servers {
+		workers.Go(func() {
+			w := newPipeline(m, s)
+			s.queue.run(ctx, time.Second, w.apply)
+
+			w.disconnect()
+			s.closeIdle()
+		})
+	}
+
+	workers.Wait()
 	return nil
 }
 
@@ -110,7 +128,8 @@ func (m *Memcached) Get(ctx context.Context, key string) (*Response, Tier, bool)
 
 func (m *Memcached) get(ctx context.Context, key string) (*Response, time.Duration, Tier, bool) {
 	now := m.now()
-	if op := m.queue.find(key); op != nil {
+	name, s := m.place(key)
+	if op := s.queue.find(key); op != nil {
 		if left := op.until.Sub(now); op.response != nil && left > 0 {
 			m.hits.Add(1)
 			return op.response, left, TierMemcached, true
@@ -122,7 +141,7 @@ func (m *Memcached) get(ctx context.Context, key string) (*Response, time.Durati
 		m.misses.Add(1)
 		return nil, 0, "", false
 	}
-	r, until, err := m.read(ctx, key)
+	r, until, err := m.read(ctx, s, name, key)
 	if err != nil {
 		m.count(err)
 		m.misses.Add(1)
@@ -156,11 +175,14 @@ func (m *Memcached) Delete(ctx context.Context, key string) {
 }
 
 func (m *Memcached) do(ctx context.Context, op *operation) {
-	switch m.queue.add(op) {
+	var s *server
+	op.name, s = m.place(op.key)
+
+	switch s.queue.add(op) {
 	case queueFull:
 		m.dropped.Add(1)
 	case queueIdle:
-		m.apply(ctx, op)
+		m.finish(op, m.write(ctx, s, op))
 	}
 }
 
@@ -188,17 +210,15 @@ func blobRecord(name string, data []byte) *Response {
 // blobKey returns the key of a blob. No request key begins with a zero byte.
 func blobKey(name string) string { return "\x00blob " + name }
 
-// apply sends a write or a delete to memcached.
-func (m *Memcached) apply(ctx context.Context, op *operation) {
-	var err error
-	if op.response == nil {
-		name, s := m.place(op.key)
-		err = s.delete(ctx, name)
-	} else if err = m.write(ctx, op); err == nil {
-		m.stores.Add(1)
-	}
-	if err != nil {
+// finish records the result of a write or a delete.
+func (m *Memcached) finish(op *operation, err error) {
+	m.written.of(op.key).Add(1)
+
+	switch {
+	case err != nil:
 		m.count(err)
+	case op.response != nil:
+		m.stores.Add(1)
 	}
 }
 

@@ -13,16 +13,16 @@ func stalledMemcached(t *testing.T, now func() time.Time) *Memcached {
 		t.Fatal(err)
 	}
 
-	for i := range m.queue.shards {
-		m.queue.shards[i].start()
+	for _, s := range m.servers {
+		s.queue.start()
 	}
 	return m
 }
 
 func TestFullQueueStillReplacesItsWrites(t *testing.T) {
 	for _, c := range []struct{ bytes, writes, want int }{
-		{0, 2 * queueShards * queueEntries, queueShards * queueEntries},
-		{writeBytes / 24, 30, 24},
+		{0, 2 * writeBytes / writeOverhead, writeBytes / writeOverhead},
+		{writeBytes/24 - writeOverhead, 30, 24},
 	} {
 		now := time.Now()
 		m, body := stalledMemcached(t, func() time.Time { return now }), NewBody(make([]byte, c.bytes))

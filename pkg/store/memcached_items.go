@@ -1,7 +1,6 @@
 package store
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
@@ -39,10 +38,14 @@ var (
 
 // read fetches and decodes the record for key. On a miss it returns nil and no error. It starts no further request once
 // the timeout has elapsed.
-func (m *Memcached) read(ctx context.Context, key string) (*Response, time.Time, error) {
+func (m *Memcached) read(ctx context.Context, s *server, name, key string) (*Response, time.Time, error) {
+	item, known := m.takeReadAhead(ctx, key)
 	began := time.Now()
-	name, s := m.place(key)
-	item, err := s.getBatched(ctx, name)
+
+	var err error
+	if !known {
+		item, err = s.getBatched(ctx, name)
+	}
 	if err != nil || item == nil {
 		return nil, time.Time{}, err
 	}
@@ -56,7 +59,7 @@ func (m *Memcached) read(ctx context.Context, key string) (*Response, time.Time,
 		if budget.AwaitStored(ctx, memory) != nil {
 			return nil, time.Time{}, nil
 		}
-		return m.read(ctx, key)
+		return m.read(ctx, s, name, key)
 	}
 
 	if chunked {
@@ -83,17 +86,17 @@ func readChunks(ctx context.Context, s *server, name, digest string, size int) (
 	for i := range names {
 		names[i] = chunkName(name, digest, i)
 	}
-	items, err := s.get(ctx, names)
+	items, err := s.get(ctx, s.client, names)
 	if err != nil {
 		return nil, err
 	}
-	if len(items) != len(names) {
-		return nil, errTorn
-	}
-	slices.SortFunc(items, func(a, b *memcache.Item) int { return cmp.Compare(a.Key, b.Key) })
+
 	b := make([]byte, 0, size)
-	for _, it := range items {
-		b = append(b, it.Value...)
+	for _, name := range names {
+		if items[name] == nil {
+			return nil, errTorn
+		}
+		b = append(b, items[name].Value...)
 	}
 	if len(b) != size { // decode verifies the checksum, so the digest is not recomputed
 		return nil, errTorn
@@ -101,30 +104,58 @@ func readChunks(ctx context.Context, s *server, name, digest string, size int) (
 	return b, nil
 }
 
-// write stores a record. It writes the manifest last, so that a manifest never refers to unwritten chunks.
-func (m *Memcached) write(ctx context.Context, op *operation) error {
-	name, s := m.place(op.key)
+// command is an encoded operation. A nil record deletes the item.
+type command struct {
+	name   string
+	record []byte
+	expiry int32
+}
+
+// commandFor encodes op. A response that has expired meanwhile still replaces the previous one, so it is a delete.
+func (m *Memcached) commandFor(op *operation) command {
 	now := m.now()
 	expiry, ok := expiration(op.until.Sub(now), now)
-	if !ok {
-		return nil
+	if op.response == nil || !ok {
+		return command{name: op.name}
 	}
-	b := encode(op.response, op.until)
-	if len(b) > maxRecord {
+	return command{op.name, encode(op.response, op.until), expiry}
+}
+
+// write performs one operation, and waits for the server.
+func (m *Memcached) write(ctx context.Context, s *server, op *operation) error {
+	return s.perform(ctx, m.commandFor(op))
+}
+
+// perform sends a command in round trips of its own.
+func (s *server) perform(ctx context.Context, c command) error {
+	switch {
+	case c.record == nil:
+		return s.delete(ctx, c.name)
+	case len(c.record) <= chunkBytes:
+		return s.set(ctx, &memcache.Item{Key: c.name, Value: c.record, Expiration: c.expiry})
+	}
+
+	err := s.setChunks(ctx, c)
+	if isRefusal(err) {
+		_ = s.delete(ctx, c.name) // the previous version is outdated; the caller counts the refusal
+	}
+	return err
+}
+
+// setChunks writes the manifest last, so that a manifest never refers to unwritten chunks.
+func (s *server) setChunks(ctx context.Context, c command) error {
+	if len(c.record) > maxRecord {
 		return errTooLarge
 	}
-	if len(b) <= chunkBytes {
-		return s.set(ctx, &memcache.Item{Key: name, Value: b, Expiration: expiry})
-	}
-	digest, size := digestOf(b), len(b)
-	for i := 0; len(b) > 0; i++ {
-		n := min(chunkBytes, len(b))
-		if err := s.set(ctx, &memcache.Item{Key: chunkName(name, digest, i), Value: b[:n], Expiration: expiry}); err != nil {
+
+	digest := digestOf(c.record)
+	for i, chunk := range slices.Collect(slices.Chunk(c.record, chunkBytes)) {
+		item := &memcache.Item{Key: chunkName(c.name, digest, i), Value: chunk, Expiration: c.expiry}
+		if err := s.set(ctx, item); err != nil {
 			return err
 		}
-		b = b[n:]
 	}
-	return s.set(ctx, &memcache.Item{Key: name, Value: manifest(digest, size), Expiration: expiry})
+	return s.set(ctx, &memcache.Item{Key: c.name, Value: manifest(digest, len(c.record)), Expiration: c.expiry})
 }
 
 func chunkName(name, digest string, i int) string { return fmt.Sprintf("%s:%s:%02d", name, digest, i) }

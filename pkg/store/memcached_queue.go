@@ -2,7 +2,6 @@ package store
 
 import (
 	"context"
-	"hash/maphash"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -11,8 +10,13 @@ import (
 )
 
 const (
-	queueShards  = 4
-	queueEntries = 512 // per shard
+	// A round trip carries at most this many writes, and about this many bytes of their bodies.
+	pipelineWrites = 1024
+	pipelineBytes  = 8 << 20
+
+	// gatherTime is the pause after a round trip that was not full. Without it, a fast server would get the elements
+	// of a batch almost one by one.
+	gatherTime = 2 * time.Millisecond
 )
 
 // operation is one write to memcached. A nil response deletes the key.
@@ -20,8 +24,17 @@ type operation struct {
 	key      string
 	response *Response
 	until    time.Time
-	waiting  bool  // key is in shard.order; guarded by shard.mu
-	bytes    int64 // contribution to queue.bytes
+
+	name    string // of the item
+	waiting bool   // key is in queue.order; guarded by queue.mu
+}
+
+// weight returns the approximate memory of a queued operation.
+func (op *operation) weight() int64 {
+	if op.response == nil {
+		return writeOverhead
+	}
+	return int64(writeOverhead + op.response.Body.heapBytes())
 }
 
 type queued int
@@ -32,153 +45,172 @@ const (
 	queueIdle // the queue is not running; the caller must do the write
 )
 
-// queue holds pending writes. A key always maps to the same shard, and each shard has one worker, so the writes of a
-// key stay in order. A newer write replaces a pending one.
+// queue holds the pending writes of one server. It has one worker, so the writes of a key stay in order. A newer write
+// replaces a pending one.
 type queue struct {
-	seed   maphash.Seed
-	shards [queueShards]shard
-	apply  func(*operation)
-	bytes  atomic.Int64 // total size of queued bodies
-}
+	total *atomic.Int64 // weight of the queues of all servers
+	share int64         // weight that this queue may have, whatever the others hold
+	wake  chan struct{} // capacity 1
 
-type shard struct {
 	mu      sync.Mutex // guards the fields below
 	running bool
 	order   []string // keys of operations not yet started, oldest first
 	pending map[string]*operation
-	wake    chan struct{} // capacity 1
+	weight  int64
 }
 
-func (q *queue) init(apply func(*operation)) {
-	q.seed, q.apply = maphash.MakeSeed(), apply
-	for i := range q.shards {
-		q.shards[i].pending = map[string]*operation{}
-		q.shards[i].wake = make(chan struct{}, 1)
-	}
-}
-
-func (q *queue) shard(key string) *shard {
-	return &q.shards[maphash.String(q.seed, key)%queueShards]
+func (q *queue) init(total *atomic.Int64, servers int) {
+	q.total = total
+	q.share = writeBytes / int64(servers)
+	q.wake = make(chan struct{}, 1)
+	q.pending = map[string]*operation{}
 }
 
 func (q *queue) add(op *operation) queued {
-	l := q.shard(op.key)
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if !l.running {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
+	if !q.running {
 		return queueIdle
 	}
 
-	old := l.pending[op.key]
-	if old == nil && len(l.pending) >= queueEntries {
-		return queueFull
-	}
-
-	if op.response != nil {
-		op.bytes = int64(op.response.Body.heapBytes())
-	}
-	if q.bytes.Add(op.bytes) > writeBytes && old == nil && op.bytes > 0 {
-		q.bytes.Add(-op.bytes)
+	old := q.pending[op.key]
+	if old == nil && !q.hasRoomFor(op) {
 		return queueFull
 	}
 
 	if old != nil { // replace it even over the limit, or an outdated value would be written
-		q.bytes.Add(-old.bytes)
+		q.count(-old.weight())
 	}
 	if old == nil || !old.waiting {
-		l.order = append(l.order, op.key)
+		q.order = append(q.order, op.key)
 	}
-	op.waiting = true
-	l.pending[op.key] = op
 
-	wake.Signal(l.wake)
+	op.waiting = true
+	q.pending[op.key] = op
+	q.count(op.weight())
+
+	wake.Signal(q.wake)
 	return queueAccepted
+}
+
+func (q *queue) hasRoomFor(op *operation) bool {
+	if op.response == nil { // long bodies must not crowd out a delete
+		return len(q.pending) < writeBytes/writeOverhead
+	}
+	return q.total.Load()+op.weight() <= writeBytes || q.weight+op.weight() <= q.share
+}
+
+func (q *queue) count(weight int64) {
+	q.weight += weight
+	q.total.Add(weight)
 }
 
 // find returns the pending operation for key, or nil.
 func (q *queue) find(key string) *operation {
-	l := q.shard(key)
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.pending[key]
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.pending[key]
 }
 
-func (q *queue) len() (n int) {
-	for i := range q.shards {
-		l := &q.shards[i]
-		l.mu.Lock()
-		n += len(l.pending)
-		l.mu.Unlock()
-	}
-	return n
+func (q *queue) len() int {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return len(q.pending)
 }
 
-// run processes the queue until ctx is done, and then flushes it for at most grace.
-func (q *queue) run(ctx context.Context, grace time.Duration) {
-	for i := range q.shards {
-		q.shards[i].start()
-	}
-	var all sync.WaitGroup
-	for i := range q.shards {
-		all.Go(func() {
-			l := &q.shards[i]
-			for ctx.Err() == nil {
-				if !q.step(l) {
-					select {
-					case <-l.wake:
-					case <-ctx.Done():
-					}
-				}
-			}
-			l.stop()
-			for end := time.Now().Add(grace); time.Now().Before(end) && q.step(l); {
-			}
-			q.clear(l)
-		})
-	}
-	all.Wait()
+func (q *queue) start() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.running = true
 }
 
-func (l *shard) start() {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.running = true
+// run passes the operations to apply until ctx is done, and then flushes the queue for at most grace. No key occurs
+// twice in one call of apply.
+func (q *queue) run(ctx context.Context, grace time.Duration, apply func(context.Context, []*operation)) {
+	flushing, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	context.AfterFunc(ctx, func() {
+		wake.After(flushing, grace)
+		cancel()
+	})
+
+	for flushing.Err() == nil {
+		batch, more := q.next()
+		if len(batch) > 0 {
+			apply(flushing, batch)
+			q.finish(batch)
+		}
+
+		if more {
+			continue
+		}
+
+		switch {
+		case len(batch) > 0:
+			wake.After(ctx, gatherTime)
+		case ctx.Err() == nil:
+			q.awaitWork(ctx)
+		case q.stopIfEmpty():
+			return
+		}
+	}
+
+	q.abandon()
 }
 
-func (l *shard) stop() {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.running = false
+func (q *queue) awaitWork(ctx context.Context) {
+	select {
+	case <-q.wake:
+	case <-ctx.Done():
+	}
 }
 
-func (q *queue) clear(l *shard) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for _, op := range l.pending {
-		q.bytes.Add(-op.bytes)
+// next returns the oldest operations, and whether others did not fit. find returns them until they are finished.
+func (q *queue) next() (batch []*operation, more bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
+	var weight int64
+	for len(q.order) > 0 && len(batch) < pipelineWrites && weight < pipelineBytes {
+		op := q.pending[q.order[0]]
+		q.order = q.order[1:]
+
+		op.waiting = false
+		batch = append(batch, op)
+		weight += op.weight()
 	}
-	clear(l.pending)
-	l.order = nil
+	return batch, len(q.order) > 0
 }
 
-// step performs the oldest operation and reports whether there was one. find returns the operation until it has
-// finished.
-func (q *queue) step(l *shard) bool {
-	l.mu.Lock()
-	if len(l.order) == 0 {
-		l.mu.Unlock()
-		return false
+func (q *queue) finish(batch []*operation) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
+	for _, op := range batch {
+		if q.pending[op.key] == op {
+			delete(q.pending, op.key)
+			q.count(-op.weight())
+		}
 	}
-	op := l.pending[l.order[0]]
-	op.waiting = false
-	l.order = l.order[1:]
-	l.mu.Unlock()
-	q.apply(op)
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.pending[op.key] == op {
-		delete(l.pending, op.key)
-		q.bytes.Add(-op.bytes)
-	}
-	return true
+}
+
+// stopIfEmpty leaves further writes to their callers, unless they could overtake a queued one.
+func (q *queue) stopIfEmpty() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
+	q.running = len(q.pending) > 0
+	return !q.running
+}
+
+// abandon stops the queue, and drops what it holds.
+func (q *queue) abandon() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
+	q.running = false
+	q.order = nil
+	clear(q.pending)
+	q.count(-q.weight)
 }

@@ -6,9 +6,8 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"maps"
+	"math"
 	"net"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -27,18 +26,21 @@ const (
 
 // These errors do not count against a server's health.
 var (
-	errBusy     = errors.New("store: all connections to memcached are in use")
-	errCanceled = errors.New("store: request canceled")
-	errTooLarge = errors.New("store: item is too large for memcached")
-	errNoRoom   = errors.New("store: memcached is full and eviction is disabled")
-	errPartOnly = errors.New("store: timed out while reading the chunks")
+	errBusy      = errors.New("store: all connections to memcached are in use")
+	errCanceled  = errors.New("store: request canceled")
+	errTooLarge  = errors.New("store: item is too large for memcached")
+	errNoRoom    = errors.New("store: memcached is full and eviction is disabled")
+	errPartOnly  = errors.New("store: timed out while reading several items")
+	errLongReply = errors.New("store: the items are too long to read ahead")
 )
 
 // server is the client, concurrency limit and circuit breaker for one memcached server.
 type server struct {
 	name    string
 	client  *memcache.Client
+	ahead   *memcache.Client // reads ahead, and cuts a reply after readAheadBytes
 	breaker *gobreaker.CircuitBreaker[struct{}]
+	queue   queue
 	slots   chan struct{} // semaphore for all requests except batched reads
 	batcher batcher
 	wait    time.Duration // maximum wait for a slot
@@ -47,7 +49,8 @@ type server struct {
 	sets    latency
 }
 
-func newServer(name string, timeout time.Duration, concurrency int, log *slog.Logger) *server {
+// newClient returns a client that reads about maxReply bytes of a reply at most.
+func newClient(name string, timeout time.Duration, concurrency, maxReply int) *memcache.Client {
 	client := memcache.NewFromSelector(address(name))
 	client.Timeout = timeout
 	client.MaxIdleConns = concurrency
@@ -59,12 +62,16 @@ func newServer(name string, timeout time.Duration, concurrency int, log *slog.Lo
 		if err != nil {
 			return nil, err
 		}
-		return &exchangeConn{Conn: c, io: rawio.New(c), timeout: timeout, replied: true}, nil
+		return &exchangeConn{Conn: c, io: rawio.New(c), timeout: timeout, maxReply: maxReply, replied: true}, nil
 	}
+	return client
+}
 
+func newServer(name string, timeout time.Duration, concurrency int, log *slog.Logger) *server {
 	s := &server{
 		name:   name,
-		client: client,
+		client: newClient(name, timeout, concurrency, math.MaxInt),
+		ahead:  newClient(name, timeout, min(concurrency, maxBatches), readAheadBytes),
 		slots:  make(chan struct{}, concurrency),
 		wait:   timeout / 4,
 		breaker: gobreaker.NewCircuitBreaker[struct{}](gobreaker.Settings{
@@ -72,7 +79,7 @@ func newServer(name string, timeout time.Duration, concurrency int, log *slog.Lo
 			Timeout:     breakFor,
 			ReadyToTrip: func(c gobreaker.Counts) bool { return c.ConsecutiveFailures >= breakAfter },
 			IsSuccessful: func(err error) bool {
-				return err == nil || errors.Is(err, errTooLarge) || errors.Is(err, errNoRoom) || errors.Is(err, errPartOnly)
+				return err == nil || isRefusal(err) || errors.Is(err, errPartOnly) || errors.Is(err, errLongReply)
 			},
 			OnStateChange: func(name string, from, to gobreaker.State) {
 				switch to {
@@ -90,17 +97,23 @@ func newServer(name string, timeout time.Duration, concurrency int, log *slog.Lo
 	return s
 }
 
-// get fetches the named items that exist, in any order.
-func (s *server) get(ctx context.Context, names []string) (items []*memcache.Item, err error) {
-	err = s.do(ctx, &s.gets, func() error {
-		m, err := s.client.GetMulti(names)
-		items = slices.Collect(maps.Values(m))
-		if err != nil && len(m) > 0 && isTimeout(err) {
+// get fetches the named items that exist. With an error, it returns those that have arrived.
+func (s *server) get(ctx context.Context, via *memcache.Client, names []string) (map[string]*memcache.Item, error) {
+	var items map[string]*memcache.Item
+
+	err := s.do(ctx, &s.gets, func() (err error) {
+		items, err = via.GetMulti(names)
+		if err != nil && len(items) > 0 && isTimeout(err) {
 			return fmt.Errorf("%w: %w", errPartOnly, err)
 		}
 		return err
 	})
 	return items, err
+}
+
+func (s *server) closeIdle() {
+	s.client.Close()
+	s.ahead.Close()
 }
 
 func (s *server) set(ctx context.Context, it *memcache.Item) error {
@@ -136,7 +149,7 @@ func (s *server) exchange(took *latency, once func() error) error {
 		err := once()
 		if stale(err) {
 			s.retries.Add(1)
-			s.client.Close() // the other idle connections are stale too
+			s.closeIdle() // the other idle connections are stale too
 			err = once()
 		}
 		took.add(time.Since(began))
@@ -184,13 +197,19 @@ func refused(err error) error {
 	return err
 }
 
+// isRefusal reports whether err means that a working server has rejected an item.
+func isRefusal(err error) bool { return errors.Is(err, errTooLarge) || errors.Is(err, errNoRoom) }
+
 // exchangeConn applies one deadline to a round trip, from the first byte of the command to the last byte of the reply.
 // The client library would restart the deadline for each item.
 type exchangeConn struct {
 	net.Conn
-	io      io.ReadWriter // reads and writes Conn
-	timeout time.Duration
-	replied bool // the next Write starts a round trip
+	io       io.ReadWriter // reads and writes Conn
+	timeout  time.Duration
+	maxReply int
+
+	replied  bool // the next Write starts a round trip
+	received int  // bytes in this round trip
 }
 
 // SetDeadline does nothing, because Write sets the deadline.
@@ -199,6 +218,7 @@ func (c *exchangeConn) SetDeadline(time.Time) error { return nil }
 func (c *exchangeConn) Write(b []byte) (int, error) {
 	if c.replied {
 		c.replied = false
+		c.received = 0
 		if err := c.Conn.SetDeadline(time.Now().Add(c.timeout)); err != nil {
 			return 0, err
 		}
@@ -208,7 +228,13 @@ func (c *exchangeConn) Write(b []byte) (int, error) {
 
 func (c *exchangeConn) Read(b []byte) (int, error) {
 	c.replied = true
-	return c.io.Read(b)
+	if c.received >= c.maxReply {
+		return 0, errLongReply
+	}
+
+	n, err := c.io.Read(b)
+	c.received += n
+	return n, err
 }
 
 // isTimeout reports whether err is an I/O or dial timeout.

@@ -10,7 +10,8 @@ import (
 // LoadBlob is like [Memcached.GetBlob], but tells failures apart. It returns nil for a missing blob, an empty
 // slice for a damaged one, and an error if the server does not respond. It is not counted in Stats.
 func (m *Memcached) LoadBlob(ctx context.Context, name string) ([]byte, error) {
-	r, _, err := m.read(ctx, blobKey(name))
+	item, s := m.place(blobKey(name))
+	r, _, err := m.read(ctx, s, item, blobKey(name))
 	damage := []error{errTorn, errKey, errForeign, errVersion, errChecksum, errLengths, errBody}
 	if slices.ContainsFunc(damage, func(kind error) bool { return errors.Is(err, kind) }) {
 		return []byte{}, nil
@@ -24,7 +25,8 @@ func (m *Memcached) LoadBlob(ctx context.Context, name string) ([]byte, error) {
 // SaveBlob is like [Memcached.PutBlob], but waits for the server.
 func (m *Memcached) SaveBlob(ctx context.Context, name string, data []byte) error {
 	r := blobRecord(name, data)
-	return m.write(ctx, &operation{key: r.Key, response: r, until: m.now().Add(365 * 24 * time.Hour)})
+	item, s := m.place(r.Key)
+	return m.write(ctx, s, &operation{name: item, response: r, until: m.now().Add(365 * 24 * time.Hour)})
 }
 
 // SuspendReads makes Get miss until resume is called. Blobs and queued writes can still be read.

@@ -239,11 +239,11 @@ func TestQueueIsBounded(t *testing.T) {
 		m.Put(t.Context(), storetest.Sample("first", 10), time.Hour)
 		return m.Stats().Queued > 0
 	})
-	for i := range 20_000 {
+	for i := range 40_000 {
 		m.Put(t.Context(), &store.Response{Key: fmt.Sprint(i), Status: 200}, time.Hour)
 	}
 	st := m.Stats()
-	if st.Dropped == 0 || st.Queued > 4000 {
+	if st.Dropped == 0 || st.Queued > 25_000 {
 		t.Errorf("%+v", st)
 	}
 	d.Resume()

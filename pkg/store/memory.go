@@ -144,6 +144,12 @@ func (m *Memory) get(_ context.Context, key string) (*Response, time.Duration, T
 	return r, left, TierMemory, true
 }
 
+// has reports whether key has a record, which may have expired. That does not count as a use.
+func (m *Memory) has(key string) bool {
+	_, ok := m.cache.GetEntryQuietly(KeyOf(key))
+	return ok
+}
+
 // forever is the maximum lifetime of a record. It keeps Unix nanoseconds from overflowing.
 const forever = 100 * 365 * 24 * time.Hour
 

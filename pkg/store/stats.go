@@ -99,11 +99,12 @@ func (m *Memcached) Stats() MemcachedStats {
 		Errors: m.errs.Load(), Timeouts: m.timeouts.Load(),
 		Unasked: m.unasked.Load(), Open: m.open.Load(), Busy: m.busy.Load(),
 		Foreign: m.foreign.Load(), Torn: m.torn.Load(), Versions: m.versions.Load(),
-		TooLarge: m.tooLarge.Load(), Refused: m.refused.Load(), Dropped: m.dropped.Load(), Queued: m.queue.len(),
+		TooLarge: m.tooLarge.Load(), Refused: m.refused.Load(), Dropped: m.dropped.Load(),
 	}
 	var gets, sets []*latency
 	for _, name := range m.names {
 		s := m.servers[name]
+		st.Queued += s.queue.len()
 		st.Retries += s.retries.Load()
 		gets, sets = append(gets, &s.gets), append(sets, &s.sets)
 		st.Servers = append(st.Servers, ServerStats{name, s.open()})

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"iter"
 	"net/http"
 	"time"
 )
@@ -62,6 +63,22 @@ type Store interface {
 	Put(ctx context.Context, r *Response, keep time.Duration)
 	// Delete removes the response for key.
 	Delete(ctx context.Context, key string)
+}
+
+// ReadAheader is a [Store] that reads many keys faster together than one by one.
+type ReadAheader interface {
+	// ReadAhead returns a context for the Gets of about these keys, in about this order. The first Get of a key with
+	// that context may return what the store had at an earlier Get with it, unless this process has written the key
+	// since. So the context should serve one pass over the keys. keys is used only during one of the Gets.
+	ReadAhead(ctx context.Context, keys iter.Seq[string]) context.Context
+}
+
+// ReadAhead calls the method of s if that is a [ReadAheader]. Otherwise it returns ctx.
+func ReadAhead(ctx context.Context, s Store, keys iter.Seq[string]) context.Context {
+	if reader, ok := s.(ReadAheader); ok {
+		return reader.ReadAhead(ctx, keys)
+	}
+	return ctx
 }
 
 // ttlStore is a Store that also returns a record's remaining lifetime, so that a copy in an upper tier expires with it.

@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"hash/maphash"
+	"iter"
 	"sync/atomic"
 	"time"
 )
@@ -100,6 +101,22 @@ func (t *tiered) get(ctx context.Context, key string) (*Response, time.Duration,
 		t.upper.Put(ctx, r, left)
 	}
 	return r, left, from, true
+}
+
+// ReadAhead implements [ReadAheader]. The lower tier does not read the keys that a [Memory] above it has.
+func (t *tiered) ReadAhead(ctx context.Context, keys iter.Seq[string]) context.Context {
+	memory, ok := t.upper.(*Memory)
+	if !ok {
+		return ReadAhead(ReadAhead(ctx, t.upper, keys), t.lower, keys)
+	}
+
+	return ReadAhead(ctx, t.lower, func(yield func(string) bool) {
+		for key := range keys {
+			if !memory.has(key) && !yield(key) {
+				return
+			}
+		}
+	})
 }
 
 func getWithTTL(ctx context.Context, s Store, key string) (*Response, time.Duration, Tier, bool) {

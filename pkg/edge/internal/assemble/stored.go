@@ -2,6 +2,7 @@ package assemble
 
 import (
 	"context"
+	"iter"
 	"net/http"
 	"slices"
 	"sync"
@@ -25,6 +26,7 @@ func (a *Assembly) readStore(ctx context.Context, positions []int) error {
 	var next atomic.Int64
 	var wg sync.WaitGroup
 	before := a.size.Load()
+	ctx = a.Cache.ReadAhead(ctx, a.job.Request.Dataset, a.keysAt(positions))
 	for range min(readers, len(positions)) {
 		wg.Go(func() {
 			p := a.newRequest() // reused, so that a hit allocates no request
@@ -49,6 +51,19 @@ func (a *Assembly) readStore(ctx context.Context, positions []int) error {
 		}
 	}
 	return nil
+}
+
+// keysAt yields both keys of each element at the given positions.
+func (a *Assembly) keysAt(positions []int) iter.Seq[string] {
+	keys, b := a.job.Catalogue.Keys, a.job.Batch
+
+	return func(yield func(string) bool) {
+		for _, i := range positions {
+			if !yield(keys.Get(b.Get, b.Targets[i], apispec.JSON)) || !yield(keys.Get(b.Get, b.Targets[i], secondType)) {
+				return
+			}
+		}
+	}
 }
 
 // newRequest returns the part of a GET request that all elements share.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"hash/maphash"
+	"iter"
 	"slices"
 	"strings"
 	"sync"
@@ -171,6 +172,10 @@ func (s watchedStore) Get(ctx context.Context, key string) (*store.Response, sto
 		s.usage.Add(key, 1)
 	}
 	return r, tier, ok
+}
+
+func (s watchedStore) ReadAhead(ctx context.Context, keys iter.Seq[string]) context.Context {
+	return store.ReadAhead(ctx, s.Store, keys)
 }
 
 func (s watchedStore) Put(ctx context.Context, r *store.Response, keep time.Duration) {
