@@ -64,6 +64,9 @@ type Disk struct {
 	suspended atomic.Bool
 	diskCounters
 
+	uppersMu sync.Mutex
+	uppers   []Store // the tiers that have the records which missed the disk, topmost first
+
 	blobCalls    diskCalls
 	blobMu       sync.Mutex // makes a save wait for an earlier one that timed out
 	blobsChanged atomic.Bool
@@ -202,7 +205,7 @@ func (d *Disk) put(r *Response, keep time.Duration, wait bool) {
 	write, err := d.newWrite(name, r, keep)
 	if err != nil {
 		d.countFailedWrite(err)
-		d.queue.remove(name)
+		d.queue.delete(name, r.Key)
 		return
 	}
 
@@ -216,12 +219,15 @@ func (d *Disk) put(r *Response, keep time.Duration, wait bool) {
 		}
 	}
 
-	if !accepted {
-		d.dropped.Add(1)
+	if accepted {
+		return
 	}
-	if !accepted && !d.config.KeepOlder {
+
+	d.dropped.Add(1)
+	if !d.config.KeepOlder {
 		d.queue.remove(name)
 	}
+	d.queue.noteMissed(write)
 }
 
 // newWrite prepares a record. A long body gets its final name first, so that no record refers to a missing one.
@@ -245,7 +251,7 @@ func (d *Disk) newWrite(name fileName, r *Response, keep time.Duration) (*diskWr
 // Delete implements [Store]. It waits until the file is gone, unless the disk hangs.
 func (d *Disk) Delete(_ context.Context, key string) {
 	name := fileNameOf(key)
-	d.queue.remove(name)
+	d.queue.delete(name, key)
 
 	ctx, cancel := context.WithTimeout(context.Background(), d.config.Timeout)
 	defer cancel()

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"mirrornet/pkg/internal/wake"
 )
 
 const (
@@ -212,7 +214,12 @@ func (u *diskUses) take() []fileName {
 }
 
 // NoteUse postpones the eviction of a record that was served from elsewhere. [NewTiered] calls it for the upper tier.
+// If the record has missed the disk, it is copied from that tier in the background.
 func (d *Disk) NoteUse(key string) {
+	if d.queue.missed.want(key) {
+		wake.Signal(d.queue.wake)
+	}
+
 	if !d.config.ReadOnly && !d.uses.sparse.Load() {
 		d.uses.note(key)
 	}

@@ -2,6 +2,7 @@ package store
 
 import (
 	"encoding/binary"
+	"errors"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -26,9 +27,13 @@ type diskWrite struct {
 	response *Response
 	until    time.Time
 	body     *bodyFile // nil unless the response has a long body
+	again    bool      // the record has missed the disk before
 
-	bytes  int64  // contribution to diskQueue.bytes
 	record []byte // set by the writer
+}
+
+func (w *diskWrite) weight() int64 {
+	return int64(writeOverhead + len(w.response.Key) + w.response.Body.heapBytes())
 }
 
 func (w *diskWrite) encode() []byte {
@@ -71,6 +76,7 @@ type diskQueue struct {
 	wake      chan struct{} // capacity 1
 	busySince atomic.Int64  // time of the writer's last progress since began; 0 while it is idle
 	versions  [1 << 12]atomic.Uint32
+	missed    missedKeys
 
 	mu       sync.RWMutex // guards the fields below
 	closed   bool
@@ -117,19 +123,24 @@ func (q *diskQueue) add(w *diskWrite) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
-	w.bytes = int64(writeOverhead + len(w.response.Key) + w.response.Body.heapBytes())
 	tooLong := len(q.order) >= writeBytes/writeOverhead
-	tooHeavy := q.bytes > 0 && q.bytes+w.bytes > writeBytes
+	tooHeavy := q.bytes > 0 && q.bytes+w.weight() > writeBytes
 	if q.closed || tooLong || tooHeavy {
 		return false
 	}
 
-	q.forget(w.name)
-	q.writes[w.name] = w
-	q.order = append(q.order, w.name)
-	q.bytes += w.bytes
+	q.addLocked(w)
 	wake.Signal(q.wake)
 	return true
+}
+
+func (q *diskQueue) addLocked(w *diskWrite) {
+	q.forget(w.name)
+	q.missed.remove(w.response.Key)
+
+	q.writes[w.name] = w
+	q.order = append(q.order, w.name)
+	q.bytes += w.weight()
 }
 
 // addJob reports false if the tier is closed or the disk hangs.
@@ -158,6 +169,15 @@ func (q *diskQueue) takeJobs() []*diskJob {
 func (q *diskQueue) remove(name fileName) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	q.removeLocked(name)
+}
+
+// delete is like remove for a record that must not come back from an upper tier either.
+func (q *diskQueue) delete(name fileName, key string) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
+	q.missed.remove(key)
 	q.removeLocked(name)
 }
 
@@ -190,7 +210,7 @@ func (q *diskQueue) removeLocked(name fileName) {
 func (q *diskQueue) forget(name fileName) {
 	old := q.writes[name]
 	if old != nil {
-		q.bytes -= old.bytes
+		q.bytes -= old.weight()
 		delete(q.writes, name)
 	}
 
@@ -220,25 +240,30 @@ func (q *diskQueue) next() (writes []*diskWrite, removals []removal) {
 		if w != nil && !taken[w.name] {
 			taken[w.name] = true
 			writes = append(writes, w)
-			bytes += w.bytes
+			bytes += w.weight()
 		}
 	}
 	return writes, removals
 }
 
-// finishWrite takes a write from the queue. It queues the removal of the file, unless that is usable.
-func (q *diskQueue) finishWrite(w *diskWrite, usable bool) {
+// finishWrite takes a write from the queue. After a failure, it queues the removal of the file unless keepOlder is set.
+func (q *diskQueue) finishWrite(w *diskWrite, err error, keepOlder bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
-	switch {
-	case q.writes[w.name] != w: // a later change is queued
-	case usable:
-		q.bytes -= w.bytes
-		delete(q.writes, w.name)
-	default:
-		q.removeLocked(w.name)
+	if q.writes[w.name] != w { // a later change is queued
+		return
 	}
+	if err != nil && !errors.Is(err, errTooLarge) {
+		q.noteMissedLocked(w)
+	}
+
+	if err != nil && !keepOlder {
+		q.removeLocked(w.name)
+		return
+	}
+	q.bytes -= w.weight()
+	delete(q.writes, w.name)
 }
 
 func (q *diskQueue) finishRemoval(r removal, removed bool) {

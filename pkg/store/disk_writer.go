@@ -35,6 +35,8 @@ type diskWriter struct {
 	evictAgain time.Time // until then, a full file system causes no evictions
 	needSurvey bool
 	needSweep  bool
+	// catchUpFailed leaves missed records alone for up to a second, or each hit would try a failing disk.
+	catchUpFailed bool
 }
 
 func newDiskWriter(d *Disk) *diskWriter {
@@ -47,10 +49,15 @@ func (w *diskWriter) run() {
 	ticker := time.NewTicker(upkeepEvery)
 	defer ticker.Stop()
 
+	var lastRound uint64
 	for ticks := 0; ; {
 		round, flushing := w.queue.round()
 		if flushing {
 			w.prepareUpkeep()
+		}
+		if round != lastRound { // once for each Flush, which could else never end
+			lastRound = round
+			w.catchUpFailed = false
 		}
 
 		if w.step() {
@@ -65,6 +72,7 @@ func (w *diskWriter) run() {
 		case <-w.queue.wake:
 		case <-ticker.C:
 			ticks++
+			w.catchUpFailed = false
 			w.prepareUpkeep()
 			w.needSurvey = w.needSurvey || ticks%surveyEvery == 0
 			if ticks%forgetEvery == 0 {
@@ -85,15 +93,20 @@ func (w *diskWriter) prepareUpkeep() {
 // finish empties the closed queue.
 func (w *diskWriter) finish() {
 	w.prepareUpkeep()
+	w.catchUpFailed = false
 
-	for w.step(); !w.queue.empty(); w.step() {
+	for w.step(); w.hasChanges(); w.step() {
 		w.queue.advance(0)
 	}
 }
 
+func (w *diskWriter) hasChanges() bool { return !w.queue.empty() || w.mayCatchUp() }
+
 // step performs one batch and a little upkeep. It reports whether work remains.
 func (w *diskWriter) step() (more bool) {
 	w.queue.markBusy()
+	w.catchUp()
+
 	writes, removals := w.queue.next()
 	for _, write := range writes {
 		write.record = write.encode()
@@ -129,7 +142,7 @@ func (w *diskWriter) step() (more bool) {
 	}
 
 	w.publish(&w.ledger)
-	return more || !w.queue.empty()
+	return more || w.hasChanges()
 }
 
 // lock opens, locks and reads the ledger. It is opened for each batch, so that the folder may be deleted at any time.
@@ -264,9 +277,10 @@ func (w *diskWriter) storeAll(writes []*diskWrite, prepareErr error) {
 			w.writeFailure.Store(nil)
 		} else {
 			w.countFailedWrite(err)
+			w.catchUpFailed = w.catchUpFailed || write.again
 		}
 
-		w.queue.finishWrite(write, err == nil || w.config.KeepOlder)
+		w.queue.finishWrite(write, err, w.config.KeepOlder)
 		w.queue.markBusy()
 	}
 }

@@ -14,6 +14,8 @@ const fillKeep = time.Hour
 // NewTiered combines two stores. Get tries upper, then lower. It copies a hit in lower to upper for the record's
 // remaining lifetime. A [Memory] gets a record of memcached or the disk on its second hit there, because most records
 // of a long tail get no second hit. Put and Delete go to both. Either store may be nil. If both are, every Get misses.
+//
+// A record that a [Disk] in lower has failed to write is written after its next hit in upper.
 func NewTiered(upper, lower Store) Store {
 	upper, lower = untypedNil(upper), untypedNil(lower)
 	switch {
@@ -28,6 +30,9 @@ func NewTiered(upper, lower Store) Store {
 	t := &tiered{upper: upper, lower: lower, disk: DiskOf(lower)}
 	if _, ok := upper.(*Memory); ok {
 		t.recent = new(recentKeys)
+	}
+	if t.disk != nil {
+		t.disk.addUpper(upper)
 	}
 	return t
 }
