@@ -105,7 +105,7 @@ cachekey: apispec internal/idlist github.com/go-json-experiment/json
 internal/elements: apispec respond store github.com/go-json-experiment/json
 store/...: rendezvous writefile internal/budget internal/packed internal/rawio github.com/bradfitz/gomemcache
 	github.com/maypok86/otter/v2 github.com/sony/gobreaker/v2
-	github.com/klauspost/compress golang.org/x/sys internal/wake
+	github.com/klauspost/compress golang.org/x/sys internal/turns internal/wake
 store/storetest: store internal/testproc
 respond: rfc9111 store apispec internal/packed github.com/klauspost/compress
 fetch: internal/rawio tracing vouch internal/signature internal/ttlmap
@@ -114,7 +114,7 @@ lane/internal/http1: golang.org/x/net/http/httpguts
 lane/h2: lane golang.org/x/net/http2 golang.org/x/net/http/httpguts
 internal/fanout: internal/budget store
 internal/httpcache: purge tracing apispec collapse fetch internal/fanout internal/ttlmap respond rfc9111 store
-	internal/budget internal/packed internal/parts internal/spill
+	internal/budget internal/packed internal/parts internal/spill internal/turns
 upstream: advice tracing apispec cachekey fetch internal/httpcache internal/turns rfc9111 store respond
 	internal/budget internal/elements internal/fanout internal/packed internal/urlpath
 	upstream/internal/... golang.org/x/sys internal/wake

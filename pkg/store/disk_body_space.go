@@ -6,7 +6,6 @@ import (
 	"os"
 	"slices"
 	"sync/atomic"
-	"syscall"
 
 	"golang.org/x/sys/unix"
 )
@@ -63,8 +62,16 @@ func (w *diskWriter) runJobs(jobs []*diskJob, prepareErr error) {
 
 // createBody gives b an empty file.
 func (w *diskWriter) createBody(b *BodyWriter) error {
-	if b.expected >= 0 && bodyFileBytes(b.expected) > w.longShare() {
+	var claim int64
+	if b.expected >= 0 {
+		claim = bodyFileBytes(b.expected)
+	}
+
+	if claim > w.longShare() {
 		return errTooLarge
+	}
+	if claim > 0 && !w.mayClaim(b.client, claim, w.longBodies().unfinished) { // now, before it has displaced anything
+		return errAtLimit
 	}
 
 	name := b.id.unfinished()
@@ -83,6 +90,7 @@ func (w *diskWriter) createBody(b *BodyWriter) error {
 	}
 
 	b.file, b.reserved = file, int64(bodyHeader)
+	w.unfinished[name] = &unfinishedBody{client: b.client, claimed: claim}
 	return nil
 }
 
@@ -96,36 +104,33 @@ func (w *diskWriter) growBody(b *BodyWriter, needed int64) error {
 		return errTooLarge
 	}
 
+	body := w.unfinished[b.id.unfinished()]
+	if body == nil { // it has been evicted
+		return errAtLimit
+	}
+
 	size := min(needed+min(max(needed/4, minGrowth), maxGrowth), share)
-	if b.expected >= 0 {
-		size = max(needed, min(size, bodyFileBytes(b.expected)))
+	stated := b.expected >= 0 && needed <= bodyFileBytes(b.expected)
+	if stated {
+		size = min(size, bodyFileBytes(b.expected))
 	}
 
-	// The other records keep their half. The limit is that of trim, which would evict them otherwise.
 	growth := wholeBlocks(size) - wholeBlocks(b.reserved)
-	limit := w.limitOnDisk(w.trimTarget())
-	finished, long := w.longBodies()
-
-	for w.ledger.bytes()+growth > limit {
-		switch {
-		case w.config.NoEviction:
-			return errAtLimit
-		case long+growth <= wholeBlocks(share):
-			if !w.evict() {
-				return syscall.ENOSPC
-			}
-		case len(finished) > 0 && w.remove(finished[0].name):
-			w.evictions.Add(1)
-			finished, long = finished[1:], long-finished[0].bytes
-		default: // running downloads have taken the share
-			return errAtLimit
-		}
+	long := w.longBodies()
+	if b.expected < 0 && !w.mayClaim(b.client, growth, long.unfinished) {
+		return errAtLimit
 	}
 
+	if err := w.makeRoomForBody(body, growth, stated, long); err != nil {
+		return err
+	}
 	if err := w.resizeBody(b, size); err != nil {
 		return err
 	}
+
 	b.reserved = size
+	body.reserved = size
+	body.claimed = max(body.claimed, size)
 	return nil
 }
 
@@ -148,9 +153,15 @@ func (w *diskWriter) keepBody(b *BodyWriter, record fileName) error {
 		return err
 	}
 
+	name := b.id.unfinished()
+	if body := w.unfinished[name]; body != nil {
+		w.repay(body)
+		delete(w.unfinished, name)
+	}
+
 	path := w.folder.recordPath(record.body())
 	replaced := usageAt(path)
-	if err := unix.Rename(w.folder.recordPath(b.id.unfinished()), path); err != nil {
+	if err := unix.Rename(w.folder.recordPath(name), path); err != nil {
 		return err
 	}
 
@@ -172,12 +183,18 @@ type longFile struct {
 	fileUsage
 }
 
-// longBodies returns the finished long bodies, least recently used first, and the space of all. It removes the
-// unfinished ones that no process is writing.
-func (w *diskWriter) longBodies() (finished []longFile, bytes int64) {
+// longFiles describes the long bodies of all processes.
+type longFiles struct {
+	finished   []longFile // least recently used first
+	bytes      int64      // of all
+	unfinished int64      // bytes of those that are being written
+}
+
+// longBodies lists the long bodies. It removes the unfinished ones that no process is writing.
+func (w *diskWriter) longBodies() (long longFiles) {
 	dir, err := os.Open(w.folder.shardPath(bodyShard))
 	if err != nil {
-		return nil, 0
+		return long
 	}
 	defer dir.Close()
 
@@ -196,14 +213,18 @@ func (w *diskWriter) longBodies() (finished []longFile, bytes int64) {
 		}
 
 		usage := usageAt(path)
-		bytes += usage.bytes
-		if usage.regular && !name.isUnfinished() {
-			finished = append(finished, longFile{name, usage})
+		long.bytes += usage.bytes
+
+		switch {
+		case name.isUnfinished():
+			long.unfinished += usage.bytes
+		case usage.regular:
+			long.finished = append(long.finished, longFile{name, usage})
 		}
 	}
 
-	slices.SortFunc(finished, func(a, b longFile) int { return cmp.Compare(a.used, b.used) })
-	return finished, bytes
+	slices.SortFunc(long.finished, func(a, b longFile) int { return cmp.Compare(a.used, b.used) })
+	return long
 }
 
 func isUnlocked(path string) bool {

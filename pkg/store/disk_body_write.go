@@ -1,6 +1,7 @@
 package store
 
 import (
+	"context"
 	"crypto/rand"
 	"encoding/binary"
 	"hash/crc32"
@@ -8,12 +9,15 @@ import (
 	"os"
 	"sync"
 	"syscall"
+
+	"mirrornet/pkg/internal/turns"
 )
 
 // BodyWriter writes a long body to the disk tier, while any number of readers follow it. One goroutine calls Write
 // and Finish. The other methods are safe for concurrent use.
 type BodyWriter struct {
 	disk     *Disk
+	client   turns.Client
 	id       bodyID
 	file     *os.File // locked, which tells other processes that it is no leftover
 	expected int64    // the length, or -1
@@ -34,13 +38,20 @@ type BodyWriter struct {
 // case, call Close.
 //
 // Long bodies displace other records only until they take half of the tier together, and then displace each other. No
-// body may be longer than that half.
+// body may be longer than that half. One of unknown length displaces about an eighth of the tier at most.
 func (d *Disk) CreateBody(length, limit int64) (*BodyWriter, error) {
+	return d.CreateBodyFor(context.Background(), length, limit)
+}
+
+// CreateBodyFor is like [Disk.CreateBody] for the client of a request's context. The unfinished bodies of one client
+// leave room for those of others. All contexts without a client count as one.
+func (d *Disk) CreateBodyFor(ctx context.Context, length, limit int64) (*BodyWriter, error) {
 	if d.config.ReadOnly {
 		return nil, syscall.EROFS
 	}
 
 	b := &BodyWriter{disk: d, expected: length, limit: limit, tail: make([]byte, 0, blockBytes+crc32.Size)}
+	b.client = turns.ClientFrom(ctx)
 	rand.Read(b.id[:])
 
 	err := d.inWriter(func(w *diskWriter) error { return w.createBody(b) })

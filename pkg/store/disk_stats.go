@@ -20,7 +20,7 @@ type DiskStats struct {
 	Damaged  uint64 // files that failed their checks
 	TooLarge uint64 // records over MaxBody or a quarter of Limit, and long bodies over half of it
 	Refused  uint64 // records for which the file system had no room
-	NoRoom   uint64 // records for which Limit had no room, with NoEviction or beside running downloads
+	NoRoom   uint64 // records for which Limit had no room, with NoEviction or as an unfinished body
 	Dropped  uint64 // writes dropped because the queue was full
 	Queued   int    // writes in the queue now
 

@@ -30,6 +30,8 @@ type diskWriter struct {
 	saved  ledger // as read from its file
 	buffer []byte // for the ledger's file
 
+	unfinished map[fileName]*unfinishedBody
+
 	victims    [diskShards][]victim
 	written    int64     // bytes since the uses were last forgotten
 	evictAgain time.Time // until then, a full file system causes no evictions
@@ -40,7 +42,8 @@ type diskWriter struct {
 }
 
 func newDiskWriter(d *Disk) *diskWriter {
-	return &diskWriter{Disk: d, buffer: make([]byte, 0, ledgerBytes), needSurvey: true}
+	return &diskWriter{Disk: d, buffer: make([]byte, 0, ledgerBytes), needSurvey: true,
+		unfinished: map[fileName]*unfinishedBody{}}
 }
 
 func (w *diskWriter) run() {
@@ -341,6 +344,7 @@ func (w *diskWriter) store(write *diskWrite, limit int64) error {
 // remove reports whether the record is gone. Its long body goes with it.
 func (w *diskWriter) remove(name fileName) bool {
 	defer w.queue.markBusy()
+	delete(w.unfinished, name)
 
 	path := w.folder.recordPath(name)
 	old := usageAt(path)

@@ -76,6 +76,7 @@ type Cache struct {
 	flights   collapse.Group[string, *Response]
 	unshared  ttlmap.Map[struct{}] // keys whose last response could not be shared
 	long      ttlmap.Map[struct{}] // keys whose last body was too long for memory
+	lengths   ttlmap.Map[int64]    // of the last long body of a key, if its source did not state it
 	downloads sync.Map             // the *Response that is being written to a file, by the key of a flight without a route
 	renewing  sync.Map             // keys with a renewal in progress
 

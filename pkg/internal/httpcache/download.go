@@ -115,10 +115,10 @@ func (in *download) trailer() http.Header {
 }
 
 // prepareDownload completes a streamed response before it is published.
-func (c *Cache) prepareDownload(p *Request, f *Response, stored Lookup) {
+func (c *Cache) prepareDownload(ctx context.Context, p *Request, f *Response, stored Lookup) {
 	b := f.Stream
 	f.in.watchdog = c.newWatchdog(p, f)
-	c.moveToFile(p, f)
+	c.moveToFile(ctx, p, f)
 	c.noteLength(p, b)
 
 	if !stored.Found() { // a renewal that fails leaves the old copy
@@ -170,7 +170,7 @@ func (c *Cache) downloadRest(ctx context.Context, p *Request, f *Response) {
 
 		err := in.publish(b, got)
 		in.watchdog.passRivals()
-		c.moveToFile(p, f)
+		c.moveToFile(ctx, p, f)
 		in.parts.add(got.bytes)
 
 		if err == io.EOF {
@@ -203,6 +203,7 @@ func (c *Cache) downloadRest(ctx context.Context, p *Request, f *Response) {
 	}
 	why, f.Trailer = io.EOF, in.trailer()
 	c.stalls.noteComplete(p, f)
+	c.learnLength(p, f)
 
 	switch {
 	case b.Filed():

@@ -175,7 +175,7 @@ func (c *Cache) run(flight Flight) func(context.Context, func(*Response)) (*Resp
 		}
 		f.leader, f.since, f.outdated = tracing.FromContext(ctx), p.Since.Stamp(), s.longKey()
 		if f.in != nil {
-			c.prepareDownload(p, f, s)
+			c.prepareDownload(ctx, p, f, s)
 		}
 
 		// A file is shared in any case, if need be after a validation.

@@ -9,6 +9,7 @@ import (
 
 	"mirrornet/pkg/internal/fanout"
 	"mirrornet/pkg/internal/parts"
+	"mirrornet/pkg/internal/turns"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
@@ -48,7 +49,7 @@ func (c *Cache) SetFileKey(p *Request, key string) {
 }
 
 // moveToFile gives a download a file if it needs one and will be stored. The flight calls it between two reads.
-func (c *Cache) moveToFile(p *Request, f *Response) {
+func (c *Cache) moveToFile(ctx context.Context, p *Request, f *Response) {
 	b := f.Stream
 	if c.Disk == nil || !f.storable || f.in.triedFile || !b.NeedsFile() {
 		return
@@ -58,8 +59,27 @@ func (c *Cache) moveToFile(p *Request, f *Response) {
 	if IsEventStream(f.Entry.Header) || b.Weight() > c.maxObject() || !c.storage.mayStore(p, f) {
 		return
 	}
-	if file, err := c.Disk.CreateBody(b.Length, c.maxObject()); err == nil { // the tier counts its failures
+
+	if p.Client.IsValid() { // a mirror has the client in ctx
+		ctx = turns.WithClient(ctx, turns.ClientOf(p.Client))
+	}
+
+	length := b.Length
+	if last, known := c.lengths.Get(p.fetchKey(), c.Settings().Now()); known && length < 0 {
+		length = last
+	}
+
+	if file, err := c.Disk.CreateBodyFor(ctx, length, c.maxObject()); err == nil { // the tier counts its failures
 		b.MoveToFile(file)
+	}
+}
+
+// learnLength remembers the length of a complete body that needed a file and had not stated it. The disk tier gives
+// such a body little room. The next download of the key gets the room that it needs, or none if it is too long.
+func (c *Cache) learnLength(p *Request, f *Response) {
+	if f.in.triedFile && f.Stream.Length < 0 {
+		now := c.Settings().Now()
+		c.lengths.Put(p.fetchKey(), f.Stream.Size(), now.Add(keepStale), now)
 	}
 }
 

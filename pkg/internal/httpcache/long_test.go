@@ -17,8 +17,10 @@ import (
 
 const inFile = tagged + "|Long: yes"
 
-func (r *rig) addDisk() {
-	disk, err := store.OpenDisk(store.DiskConfig{Dir: r.t.TempDir(), Bytes: 1 << 30, Synchronous: true})
+func (r *rig) addDisk() { r.addDiskOf(1 << 30) }
+
+func (r *rig) addDiskOf(bytes int64) {
+	disk, err := store.OpenDisk(store.DiskConfig{Dir: r.t.TempDir(), Bytes: bytes, Synchronous: true})
 	if err != nil {
 		r.t.Fatal(err)
 	}

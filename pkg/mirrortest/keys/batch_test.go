@@ -225,6 +225,13 @@ func batchInMemcached(n *batchNetwork, ids []string) {
 	m, err := store.NewMemcached(store.MemcachedConfig{Servers: []string{daemon.Socket}, Timeout: 10 * time.Second})
 	must(n.t, err)
 	batchMostlyKnown(n.start(m, "europe"), ids)
+
+	before := m.Stats().Gets.Count
+	n.expect(lookupID, idList(ids[1:]...), "999 store")
+	if trips := m.Stats().Gets.Count - before; trips > 10 {
+		n.t.Errorf("a batch of 999 stored IDs took %d reads of memcached, want at most 10", trips)
+	}
+
 	daemon.Kill()
 	n.expect(lookupID, idList(ids...), "1000 origin", 1000)
 }
