@@ -151,8 +151,8 @@ type Config struct {
 	// UnsafeTimeout replaces Timeout for a request that must not be repeated. The default is the greater of Timeout and
 	// 60 s.
 	UnsafeTimeout time.Duration
-	// BodyTimeout limits each read of a cached or shared response body, and of a buffered request body. The default is
-	// Timeout.
+	// BodyTimeout limits each read of a buffered request body. A shared response body that is silent for so long takes no
+	// new readers. The default is Timeout.
 	BodyTimeout time.Duration
 	// TakeoverTimeout is how long the leading origin may be away before a standby with older or other data replaces it.
 	// Zero means that only [Edge.Promote] does so.

@@ -191,6 +191,10 @@ func (n *martNetwork) send(method, address, host, body string, fields ...string)
 		r.Header.Set(pair[0], pair[1])
 	}
 
+	if r.Header.Get("Transfer-Encoding") == "chunked" { // the transport ignores that field
+		r.ContentLength = -1
+	}
+
 	response, err := http.DefaultTransport.RoundTrip(r)
 	if err != nil {
 		return martResponse{err: err}
@@ -205,9 +209,9 @@ func (n *martNetwork) get(address, host string, fields ...string) martResponse {
 	return n.send(http.MethodGet, address, host, "", fields...)
 }
 
-func (n *martNetwork) postForm(base, host, query string) martResponse {
+func (n *martNetwork) postForm(base, host, query string, fields ...string) martResponse {
 	return n.send(http.MethodPost, base+martService, host, "query="+url.QueryEscape(query),
-		"Content-Type", "application/x-www-form-urlencoded")
+		append(fields, "Content-Type", "application/x-www-form-urlencoded")...)
 }
 
 func (n *martNetwork) postMultipart(base, host, query string) martResponse {

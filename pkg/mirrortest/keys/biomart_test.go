@@ -42,6 +42,7 @@ func TestMartQueriesThroughEdges(t *testing.T) {
 				func() martResponse { return n.get(base+martService+"?query="+asWget, host) },
 				func() martResponse { return n.get(base+"/mart:80"+martService+"/?query="+asWget, "rest.test") },
 				func() martResponse { return n.postForm(base, host, respelt) },
+				func() martResponse { return n.postForm(base, host, query, "Transfer-Encoding", "chunked") },
 				func() martResponse { return n.postMultipart(base, host, query) },
 			} {
 				clients.Go(func() {
