@@ -234,6 +234,10 @@ func TestGossipKeyWaitsForEveryMember(t *testing.T) {
 	africa.config.State = ""
 	africa.run() // it has only the old key
 	f.expectWhole()
+	for _, n := range f.nodes {
+		n.expectRotation("gossip", 1)
+	}
+	africa.expectPage(africa.config.Admin, "/readyz?verbose", "the rotation of the gossip key is unfinished")
 	asia.expectHeldUp("africa-1", "write a folder as state")
 
 	africa.stop()
@@ -258,6 +262,45 @@ func TestGossipKeyWaitsForEveryMember(t *testing.T) {
 
 	f.expectOnlyKey(results[0].ID)
 	f.expectWhole()
+	for _, n := range f.nodes {
+		n.expectRotation("gossip", 0)
+	}
+	stopTogether(f.nodes...)
+}
+
+// expectRotation waits for a value of the metric of unfinished rotations.
+func (r *testNode) expectRotation(key string, want int) {
+	r.t.Helper()
+	r.expectGauge(fmt.Sprintf("mirrornet_key_rotation_unfinished{key=%q", key), want)
+}
+
+// The node returns with the old key and no list of members, so it cannot join.
+func TestNodeWithoutItsStateConfirmsNothing(t *testing.T) {
+	f, europe, asia, _ := startKeyed(t)
+	europe.rotateGossip()
+
+	asia.stop()
+	asia.config.State = t.TempDir()
+	asia.run()
+	asia.expectGauge("mirrornet_alone", 1)
+
+	for _, c := range []struct{ command, want []string }{
+		{[]string{"purge", "--all"}, []string{"exit 1", "Confirmed by 0 of 1", "asia-1 may not know all nodes"}},
+		{[]string{"keys", "rotate", "gossip", "--yes"}, []string{"exit 1", "has not joined its network"}},
+		{[]string{"keys", "list"}, []string{"the keys of the other nodes are unknown"}},
+		{[]string{"drain", "africa", "--for", "1m"}, []string{"asia-1 is alone"}},
+		{[]string{"resume", "africa"}, []string{"asia-1 is alone"}},
+	} {
+		var text bytes.Buffer
+		exit := run(append(c.command, "--admin", asia.config.Admin), &text, &text)
+
+		out := fmt.Sprintf("exit %d: %s", exit, &text)
+		for _, want := range c.want {
+			if err := contains(out, want); err != nil {
+				t.Errorf("edge %v: %v", c.command, err)
+			}
+		}
+	}
 	stopTogether(f.nodes...)
 }
 

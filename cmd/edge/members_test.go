@@ -206,6 +206,7 @@ func TestDamagedListOfNodes(t *testing.T) {
 	europe.run() // it has no join address
 	europe.expectPage(europe.config.Admin, "/readyz?verbose", "alone: it could not read its list of nodes")
 	europe.expectOutput("it knows no other node", "purge", "--all")
+	europe.expectReceipt("europe-1=unconfirmed")
 
 	asia.run()
 	europe.expectReceipt("asia-1=confirmed europe-1=confirmed")

@@ -140,7 +140,15 @@ func TestRotateOperatorKey(t *testing.T) {
 	w.expect(old.revise(europe, "apply", w.at), "(revision 2-")
 
 	asia.run()
+	for _, n := range w.nodes {
+		n.expectRotation("operator", 1)
+		n.expectPage(n.config.Admin, "/readyz?verbose", "the rotation of the operator's key is unfinished")
+	}
+
 	w.finishRotation(europe)
+	for _, n := range w.nodes {
+		n.expectRotation("operator", 0)
+	}
 	w.restartAll()
 	w.wantSoleKey(europe, asia)
 

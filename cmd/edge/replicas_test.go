@@ -50,7 +50,12 @@ func TestReplicaInAnEditedFile(t *testing.T) {
 		t.Errorf("europe has learnt of the replica: %s", text)
 	}
 
+	// It responds, but serves no published folder.
+	asia.expectPage(asia.config.Admin, "/readyz?verbose", "origin 2: the replica is unused")
+	europe.expectGauge("mirrornet_replicas_unused", 0)
+
 	asia.write("asia.yaml", asiaFile)
+	asia.expectGauge("mirrornet_replicas_unused", 0)
 	asia.awaitOrigins(f.origin.String())
 }
 
@@ -71,7 +76,7 @@ func TestJoinGetsOwnReplicas(t *testing.T) {
 		t.Fatal(err)
 	}
 	o.write("europe.yaml", fmt.Sprintf("%sreplicas: [%s]\n", file, replica))
-	o.expect(o.revise(europe, "apply", o.at), "start to use the replica "+replica, "Confirmed by 1 of 1")
+	o.expect(o.revise(europe, "apply", o.at), "try the replica "+replica, "Confirmed by 1 of 1")
 	europe.awaitOrigins(leader, replica)
 
 	r.expect(0, "a replica of region europe", r.machine("asia", "join", r.invite(europe, "asia"),

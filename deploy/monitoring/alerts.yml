@@ -44,6 +44,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no contact with the other nodes, and may miss purges."
 
+      - alert: MirrornetKeyRotationUnfinished
+        expr: max by (key) (mirrornet_key_rotation_unfinished) == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The rotation of the {{ $labels.key }} key is unfinished, so the old key is still valid."
+
       - alert: MirrornetRegionMapDrift
         # A change reaches all nodes in seconds, or in minutes if the files are copied.
         expr: max(mirrornet_nodes_drifting) > 0
@@ -122,6 +129,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} reports a replica that fails to update."
+
+      - alert: MirrornetReplicaUnused
+        expr: mirrornet_replicas_unused > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not use a replica of its region."
 
       - alert: MirrornetSwitchFailing
         expr: mirrornet_switch_failing == 1

@@ -378,6 +378,36 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: mirrornet_key_rotation_unfinished{instance="a", key="operator"}
+        values: 1+0x90
+      - series: mirrornet_key_rotation_unfinished{instance="b", key="operator"}
+        values: 1+0x90
+      - series: mirrornet_key_rotation_unfinished{instance="a", key="gossip"}
+        values: 1+0x5 0+0x85
+    alert_rule_test:
+      - {alertname: MirrornetKeyRotationUnfinished, eval_time: 59m}
+      - alertname: MirrornetKeyRotationUnfinished
+        eval_time: 63m
+        exp_alerts:
+          - exp_labels: {severity: warning, key: operator}
+            exp_annotations: {summary: "The rotation of the operator key is unfinished, so the old key is still valid."}
+
+  - interval: 1m
+    input_series:
+      - series: mirrornet_replicas_unused{instance="a"}
+        values: 1+0x90
+      - series: mirrornet_replicas_unused{instance="recovers"}
+        values: 1+0x5 0+0x85
+    alert_rule_test:
+      - {alertname: MirrornetReplicaUnused, eval_time: 59m}
+      - alertname: MirrornetReplicaUnused
+        eval_time: 63m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a}
+            exp_annotations: {summary: "a does not use a replica of its region."}
+
+  - interval: 1m
+    input_series:
       - series: mirrornet_replicas_behind{instance="a"}
         values: 1+0x90
       - series: mirrornet_replicas_behind{instance="recovers"}

@@ -32,6 +32,7 @@ type speciesOrigin struct {
 	fish      string // the fingerprint of fish
 	published bool
 	partial   bool     // it holds only human
+	reformed  bool     // all its endpoints have another description
 	lacks     []string // kinds of human databases
 	status    int      // if not zero, replaces each response except those to probes; 102 hangs
 }
@@ -72,6 +73,11 @@ func (o speciesOrigin) catalogue() *apispec.Catalogue {
 		{ID: "ids", Method: "POST", Path: "/id", Freshness: fresh, Formats: []string{apispec.JSON},
 			Body: &apispec.Body{ListOf: "ids", Safe: true, Fields: ids,
 				Elements: &apispec.Elements{Get: "id", Param: "id", Join: apispec.JoinList, Limit: 100}}},
+	}
+	for i := range c.Endpoints {
+		if o.reformed {
+			c.Endpoints[i].Formats = append(c.Endpoints[i].Formats, "text/xml")
+		}
 	}
 	return c
 }

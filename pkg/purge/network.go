@@ -51,6 +51,9 @@ type Config struct {
 	Relatives *Relatives        // may be nil
 	// Warning, if not nil, returns a warning for this node's line in its receipts, or "".
 	Warning func() string
+	// Unlisted, if not nil, tells why Peers may lack nodes, or returns "". It may wait briefly to learn of them. See
+	// [Receipt.NoteUnlisted].
+	Unlisted func() string
 }
 
 // Network replicates a [Log] between nodes. It is safe for concurrent use.

@@ -318,3 +318,17 @@ func TestKeylessNodeTrustsOnlyDirectLocalMessages(t *testing.T) {
 		})
 	}
 }
+
+func TestReceiptOfANodeThatMayNotKnowAllIsIncomplete(t *testing.T) {
+	for _, why := range []string{"", "it has not joined"} {
+		a := purge.New(purge.Config{Self: peer("a"), Unlisted: func() string { return why }})
+
+		r := a.Purge(t.Context(), tags("x"))
+		if r.Complete() != (why == "") || r.Unlisted != why || r.Nodes[0].Detail != why {
+			t.Errorf("with the reason %q, the receipt is %+v; want it complete only without one", why, r)
+		}
+		if applied := a.Log().Stats().Applied; applied != 1 {
+			t.Errorf("with the reason %q, the node applied %d purges, want 1", why, applied)
+		}
+	}
+}

@@ -38,9 +38,17 @@ func (n *Network) PurgeTogether(ctx context.Context, parts ...Request) Receipt {
 		}
 		own <- resultOf(self, began, warning, err)
 	}()
+
+	var unlisted string
+	if n.config.Unlisted != nil {
+		unlisted = n.config.Unlisted()
+	}
 	others := n.pushToAll(ctx, began)
+
 	receipt.Nodes = append(others, <-own)
 	slices.SortFunc(receipt.Nodes, func(a, b NodeResult) int { return strings.Compare(a.Node, b.Node) })
+	receipt.NoteUnlisted(unlisted)
+
 	for _, result := range receipt.Nodes {
 		if result.State != Confirmed {
 			n.unconfirmed.Add(1)

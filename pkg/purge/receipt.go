@@ -1,6 +1,9 @@
 package purge
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // State is the result of a purge on one node.
 type State string
@@ -9,7 +12,7 @@ const (
 	// Confirmed means that the node has applied the purge.
 	Confirmed State = "confirmed"
 	// Unconfirmed means that the node did not confirm in time. It applies the purge when it is connected again.
-	// A single node also has this state if a restart may undo the purge.
+	// A single node also has this state if a restart may undo the purge, and the issuer if it may not know all nodes.
 	Unconfirmed State = "unconfirmed"
 	// Unsupported means that the node runs a version that cannot purge.
 	Unsupported State = "unsupported"
@@ -22,6 +25,29 @@ type Receipt struct {
 	Nodes  []NodeResult `json:"nodes"`  // sorted by name; includes the issuer
 	// Warnings name the items that may match no response, in the form of a [RequestError].
 	Warnings []string `json:"warnings,omitempty"`
+	// Unlisted tells why Nodes may lack members of the network. It is usually empty.
+	Unlisted string `json:"unlisted,omitempty"`
+}
+
+// NoteUnlisted records why the receipt may lack members, unless why is empty. The issuer then counts as unconfirmed,
+// so that no reader takes the receipt for complete.
+func (r *Receipt) NoteUnlisted(why string) {
+	if why == "" {
+		return
+	}
+
+	r.Unlisted = why
+	for i := range r.Nodes {
+		own := &r.Nodes[i]
+		if own.Node != r.Issuer {
+			continue
+		}
+
+		own.Detail = strings.TrimSuffix(why+"; "+own.Detail, "; ")
+		if own.State == Confirmed {
+			own.State = Unconfirmed
+		}
+	}
 }
 
 // NodeResult is one node's line in a [Receipt].

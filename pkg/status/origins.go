@@ -22,6 +22,18 @@ const (
 // Differs reports whether an origin in this role has other data than the node serves.
 func (r Role) Differs() bool { return r == OtherData || r == Excluded }
 
+// Disuse is a reason why a node does not ask a replica of its region first.
+type Disuse string
+
+const (
+	ReplicaUnreachable    Disuse = "unreachable"
+	ReplicaSlow           Disuse = "slow"            // it misses the timeout of its probes
+	ReplicaUnpublished    Disuse = "unpublished"     // the node has no catalogue of a published folder from it
+	ReplicaOtherData      Disuse = "other data"      // in every species
+	ReplicaOtherEndpoints Disuse = "other endpoints" // its catalogue describes every endpoint differently
+	ReplicaNotNearer      Disuse = "not nearer"      // than the usual way of a miss
+)
+
 // Edition identifies an origin's data.
 type Edition struct {
 	Release     string `json:"release"`

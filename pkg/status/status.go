@@ -196,7 +196,12 @@ type Origin struct {
 	// OtherLimits names the limits, such as max-sequence, that differ from those of the leading origin.
 	OtherLimits []string `json:"other_limits,omitempty"`
 	// Near is set if the origin is close enough to count as part of the node's region.
-	Near      bool          `json:"near,omitempty"`
+	Near bool `json:"near,omitempty"`
+	// Replica is set if the file of the node's region names the origin in replicas.
+	Replica bool `json:"replica,omitempty"`
+	// Unused tells why the node does not ask such a replica first. It is empty if it does, or has not probed it yet.
+	Unused Disuse `json:"unused,omitempty"`
+
 	Published *Published    `json:"published,omitempty"` // nil unless it serves a published folder
 	Pull      *apispec.Pull `json:"pull,omitempty"`      // nil unless a pull runs or fails
 	// Upstream is nil unless the origin mirrors another server and has responded to the last poll.

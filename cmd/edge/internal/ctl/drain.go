@@ -57,6 +57,7 @@ Without a name, the command lists the active drains.`,
 			if err != nil {
 				return err
 			}
+			warnIfAlone(c, r.Report)
 			if k == drain.Region && !slices.ContainsFunc(r.Regions, func(g status.Region) bool {
 				return string(g.Name) != name && g.State == "serving"
 			}) {
@@ -96,7 +97,7 @@ func resumeCommand() *cobra.Command {
 		if err := a.check(); err != nil {
 			return err
 		}
-		k, name, _, err := a.subject(c, args[0], *kind)
+		k, name, r, err := a.subject(c, args[0], *kind)
 		if err != nil {
 			return err
 		}
@@ -104,11 +105,19 @@ func resumeCommand() *cobra.Command {
 		if err := a.change(c, http.MethodDelete, "/drains/"+string(k)+"/"+url.PathEscape(name), nil, &done); err != nil {
 			return err
 		}
+		warnIfAlone(c, r.Report)
 		return a.print(c.OutOrStdout(), done, func(t *tabwriter.Writer) {
 			fmt.Fprintf(t, "%s %s takes clients again\n", k, name)
 		})
 	}
 	return c
+}
+
+// warnIfAlone tells the operator that a change has not left the asked node.
+func warnIfAlone(c *cobra.Command, r status.Report) {
+	if r.Alone {
+		fmt.Fprintf(c.ErrOrStderr(), "edge: %s is alone, so no other node has heard of this yet\n", r.Node)
+	}
 }
 
 func kindFlag(c *cobra.Command) *string {

@@ -33,7 +33,7 @@ because their keys are unknown. edge keys rotate gossip replaces the key.`,
 			return err
 		}
 
-		rows, advice := keyTable(r.Nodes, r.Keys)
+		rows, advice := keyTable(r.Report, r.Keys)
 		v := struct {
 			Nodes  []keyRow `json:"nodes"`
 			Absent []string `json:"absent,omitempty"`
@@ -81,11 +81,11 @@ type keyRow struct {
 }
 
 // keyTable returns the keys that each node has and lacks, and advice on the next step of a key rotation.
-func keyTable(nodes []status.Node, holders []adminapi.KeyHolder) (rows []keyRow, advice []string) {
+func keyTable(report status.Report, holders []adminapi.KeyHolder) (rows []keyRow, advice []string) {
 	users, owners := map[string][]string{}, map[string]int{}
 	var silent []string
 
-	for _, n := range nodes {
+	for _, n := range report.Nodes {
 		if n.Membership != "alive" && n.Membership != "suspect" && !n.Self {
 			continue
 		}
@@ -127,14 +127,21 @@ func keyTable(nodes []status.Node, holders []adminapi.KeyHolder) (rows []keyRow,
 		advice = append(advice, fmt.Sprintf("The keys of %s are not known yet. Do not remove any key.",
 			strings.Join(silent, ", ")))
 	}
-	absent := absentNodes(nodes)
+	absent := absentNodes(report.Nodes)
 	if absent != nil {
 		advice = append(advice, fmt.Sprintf("The keys of %s are unknown: absent, or sharing no key with the others. "+
 			"Do not change or remove the key in use. "+
 			"For a node that will not return, run: edge members forget NAME", strings.Join(absent, ", ")))
 	}
 
-	return rows, append(advice, rotationAdvice(owners, used, len(rows), silent == nil && absent == nil)...)
+	if report.Alone && absent == nil {
+		advice = append(advice, fmt.Sprintf("%s has not joined its network, so the keys of the other nodes are unknown. "+
+			"If they have rotated theirs, give it the key file that edge keys export writes there, and run edge reload.",
+			report.Node))
+	}
+
+	allReported := silent == nil && absent == nil && !report.Alone
+	return rows, append(advice, rotationAdvice(owners, used, len(rows), allReported)...)
 }
 
 // absentNodes returns the members that are stopped or unreachable. Older versions report only the dead ones.

@@ -273,6 +273,9 @@ func (r *operatorRotation) reportRotation(result operatorRotated, consequence st
 		return err
 	}
 
+	if result.Unlisted != "" {
+		return unfinished(unlistedError(result.Receipt, "may still accept the old key"))
+	}
 	return unfinished(fmt.Errorf("%s did not confirm, so %s; start, upgrade or mend each, "+
 		"or remove it with edge members forget", strings.Join(result.Missing(), ", "), consequence))
 }

@@ -26,8 +26,9 @@ func purgeCommand() *cobra.Command {
 		Short: "Remove responses from the caches of all nodes",
 		Long: `Remove responses from the caches of all nodes, and print each node's confirmation.
 
-If a node does not confirm, the exit status is 1. The purge stays in force,
-and a disconnected node applies it when it reconnects.
+If a node does not confirm, or the asked node has not joined its network, the exit
+status is 1. The purge stays in force, and a disconnected node applies it when it
+reconnects.
 
 A URL or prefix can select its dataset as a request does. Other items belong to
 the default dataset, unless --dataset names another.
@@ -73,6 +74,9 @@ An item that may match no response gets a warning on standard error.`,
 			fmt.Fprintln(c.ErrOrStderr(), "warning:", flags.locate(errors.New(warning)))
 		}
 
+		if receipt.Unlisted != "" {
+			return unlistedError(receipt, "may still serve the old responses")
+		}
 		if missing := receipt.Missing(); len(missing) > 0 {
 			return fmt.Errorf("%s did not confirm the purge and may still serve the old responses",
 				strings.Join(missing, ", "))
@@ -80,6 +84,12 @@ An item that may match no response gets a warning on standard error.`,
 		return nil
 	}
 	return c
+}
+
+// unlistedError is the result of a command whose receipt may lack nodes.
+func unlistedError(r purge.Receipt, consequence string) error {
+	return fmt.Errorf("%s may not know all nodes, and the others %s; use another node, or find the cause with "+
+		"edge check --live", r.Issuer, consequence)
 }
 
 // printReceipt prints the receipt of a purge or a revision, as subject says.

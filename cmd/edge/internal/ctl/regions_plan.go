@@ -113,7 +113,8 @@ func replicaNotes(before, after *region.Map) (notes []string) {
 		old, _ := before.Region(r.Name)
 
 		for _, o := range after.ReplicasAfter(old.Replicas, r.Name) {
-			notes = append(notes, fmt.Sprintf("The nodes of %s start to use the replica %s.", r.Name, o.URL))
+			notes = append(notes, fmt.Sprintf("The nodes of %s try the replica %s; edge check --live on one of them "+
+				"warns if it stays unused.", r.Name, o.URL))
 		}
 		for _, o := range before.ReplicasAfter(r.Replicas, r.Name) {
 			notes = append(notes, fmt.Sprintf("The nodes of %s stop using the replica %s, unless their origins list it.",

@@ -228,6 +228,9 @@ func (r *reviser) report(receipt purge.Receipt, p plan) error {
 		return err
 	}
 
+	if receipt.Unlisted != "" {
+		return unlistedError(receipt, "may route by other files")
+	}
 	if missing := receipt.Missing(); len(missing) > 0 {
 		return fmt.Errorf("%s did not confirm revision %s and may route by other files", strings.Join(missing, ", "),
 			receipt.ID)

@@ -192,7 +192,7 @@ func TestNotesOnDatasetsAndReplicas(t *testing.T) {
 	want := `Hostname a2.test of dataset a stops working.
 Clients of a3.test get dataset c instead of a.
 Dataset b is removed, so its URLs stop working.
-The nodes of asia start to use the replica http://r3.
+The nodes of asia try the replica http://r3; edge check --live on one of them warns if it stays unused.
 The nodes of asia stop using the replica http://r1, unless their origins list it.`
 	if got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)

@@ -206,14 +206,23 @@ func (c *checker) judgeOrigins(group originGroup, origins []adminapi.Origin) (re
 			subject = fmt.Sprintf("%s (%s)", base, group.dataset)
 		}
 
+		judged := c.judgeOrigin(group, o, base).of("origin", subject)
+		sameCause := o.Unused == status.ReplicaUnreachable || o.Unused == status.ReplicaSlow ||
+			(o.Unused == status.ReplicaOtherData && o.Role.Differs())
+
 		var found []Result
 		for _, fault := range faults {
-			if fault.Order == o.Order {
+			switch {
+			case fault.Order != o.Order:
+				continue
+			case fault.Kind == originfault.Unused && sameCause: // the judgement has the details
+				judged.Detail = "the replica is unused, because " + judged.Detail
+			default:
 				found = append(found, warning("%s", fault.Detail).advise("%s", fault.Advice).of("origin", subject))
 			}
 		}
-		if r := c.judgeOrigin(group, o, base); r.State != OK || len(found) == 0 {
-			found = append(found, r.of("origin", subject))
+		if judged.State != OK || len(found) == 0 {
+			found = append(found, judged)
 		}
 		results = append(results, found...)
 

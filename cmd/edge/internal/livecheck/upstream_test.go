@@ -64,3 +64,28 @@ func TestOfflineMirrorNeedsNoStoredCanary(t *testing.T) {
 	c.Path = "/lookup/id/absent"
 	expect(t, c.checkAPI(t.Context())[0], Failed, "prefetch")
 }
+
+func TestUnusedReplicaGetsOneWarningWithItsReason(t *testing.T) {
+	const serving = "serving"
+
+	for want, replica := range map[string]status.Origin{
+		"published folder": {State: serving, Unused: status.ReplicaUnpublished},
+		"no nearer":        {State: serving, Unused: status.ReplicaNotNearer},
+		"endpoints differ": {State: serving, Unused: status.ReplicaOtherEndpoints},
+		"other data":       {State: serving, Unused: status.ReplicaOtherData, Role: status.OtherData},
+		"slowly":           {State: serving, Unused: status.ReplicaSlow, Slow: true},
+		"its probes fail":  {State: "unreachable", Unused: status.ReplicaUnreachable},
+	} {
+		replica.Order, replica.Replica = 2, true
+		group := originGroup{states: []status.Origin{{Order: 1, State: serving}, replica}}
+
+		results := newChecker().judgeOrigins(group, []adminapi.Origin{{URL: "http://main"}, {URL: "http://replica"}})
+		if len(results) != 2 {
+			t.Errorf("%s: got %+v, want one line for each origin", replica.Unused, results)
+			continue
+		}
+		expect(t, results[0], OK, "")
+		expect(t, results[1], Warning, "the replica is unused, because ")
+		expect(t, results[1], Warning, want)
+	}
+}

@@ -2,10 +2,12 @@ package node
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"log/slog"
 	"slices"
 
+	"mirrornet/cmd/edge/internal/adminapi"
 	"mirrornet/cmd/edge/internal/roster"
 	"mirrornet/cmd/edge/internal/settings"
 	"mirrornet/pkg/announce"
@@ -123,4 +125,19 @@ func (cl *cluster) addressOf(name string) string {
 		}
 	}
 	return ""
+}
+
+// keyHolders returns what each node has last said about its gossip keys.
+func (cl *cluster) keyHolders() (holders []adminapi.KeyHolder) {
+	if cl.gossip == nil {
+		return nil
+	}
+
+	for _, s := range cl.gossip.Statements("node") {
+		h := adminapi.KeyHolder{Node: s.Subject}
+		if json.Unmarshal(s.Value, &h.NodeInfo) == nil && s.Writer == s.Subject {
+			holders = append(holders, h)
+		}
+	}
+	return holders
 }

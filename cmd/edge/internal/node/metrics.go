@@ -67,6 +67,7 @@ func (r *reporter) registerMetrics(m *observe.Metrics) {
 	n.geo.registerMetrics(m)
 	r.registerLoadMetrics(m)
 	n.cluster.registerMetrics(m, n.edge.Status)
+	registerRotationMetrics(m, n.rotation, n.revisions)
 	n.purgeLog.registerMetrics(m)
 	n.cache.registerMetrics(m)
 }

@@ -6,7 +6,7 @@ import (
 	"mirrornet/pkg/status"
 )
 
-// originWarnings describes the faults of origins that still respond.
+// originWarnings describes the faults of origins that still respond, and the unused replicas.
 func originWarnings(report status.Report) (warnings []string) {
 	for _, fault := range originfault.InReport(report) {
 		warnings = append(warnings, fault.Warning())
@@ -30,6 +30,8 @@ func registerOriginMetrics(m *observe.Metrics, report func() status.Report) {
 		originfault.Behind)
 	gauge("mirrornet_replicas_failing", "Responding replicas that fail to pull or to serve a publication.",
 		originfault.PullFails)
+	gauge("mirrornet_replicas_unused", "Replicas in the region's file that this node does not ask first.",
+		originfault.Unused)
 	gauge("mirrornet_origins_other_limits", "Responding origins with other limits than the leading origin.",
 		originfault.OtherLimits)
 }

@@ -50,7 +50,8 @@ func openPurgeLog(c settings.Config, logger *slog.Logger, restarts *restarts, ca
 	network := purge.Config{Self: purge.Peer{Node: c.Node, Region: string(c.Region), URL: c.Advertise},
 		Log: log, Archive: p.archive, Relatives: p.relatives}
 	if cl.gossip != nil {
-		network.Peers, network.Warning = cl.knownPeers, cl.receiptWarning
+		network.Peers = cl.knownPeers
+		network.Unlisted = cl.unlisted
 		network.Keys = keys.gossipKeys
 		network.Transport = fetch.NewTransport(c.Roots)
 	}

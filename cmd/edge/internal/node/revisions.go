@@ -74,7 +74,7 @@ type revisionNetwork struct{ cluster func() *cluster }
 
 func (w revisionNetwork) Peers() []purge.Peer { return w.cluster().knownPeers() }
 
-func (w revisionNetwork) Warning() string { return w.cluster().receiptWarning() }
+func (w revisionNetwork) Unlisted() string { return w.cluster().unlisted() }
 
 func (w revisionNetwork) Digests() map[string]string { return w.cluster().revisionDigests() }
 

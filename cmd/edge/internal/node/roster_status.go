@@ -2,6 +2,7 @@ package node
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -115,8 +116,15 @@ func (cl *cluster) warnings(r status.Report) (warnings []string) {
 	return warnings
 }
 
-// receiptWarning tells the reader of a receipt that it cannot list the other nodes.
-func (cl *cluster) receiptWarning() string {
+// unlisted tells why the network may have members that knownPeers lacks, or returns "". It waits for a list of nodes
+// that is on its way.
+func (cl *cluster) unlisted() string {
+	ctx, cancel := context.WithTimeout(context.Background(), spreadTimeout)
+	defer cancel()
+	if !cl.roster.Learn(ctx) {
+		return "this node has not yet got its network's list of nodes"
+	}
+
 	members := cl.remembered()
 	if len(members) == 0 && cl.aloneAmong(members) {
 		return "this node has not joined its network, so it knows no other node"

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"encoding/json"
 	"errors"
 	"maps"
 	"slices"
@@ -84,8 +83,8 @@ func (r *reporter) warnings() []string {
 	report := n.edge.Status()
 
 	return slices.Concat(n.geo.warnings(), n.reloader.warnings(), n.cert.warnings(), n.edge.Warnings(),
-		n.revisions.Warnings(), n.cache.warnings(), n.cluster.warnings(report), n.keys.warnings(), r.datasetWarnings(),
-		originWarnings(report))
+		n.revisions.Warnings(), n.cache.warnings(), n.cluster.warnings(report), n.keys.warnings(), n.rotation.warnings(),
+		r.datasetWarnings(), originWarnings(report))
 }
 
 func (r *reporter) ready() error {
@@ -114,17 +113,7 @@ type gossipStatus struct {
 
 func (r *reporter) gossipStatus() gossipStatus {
 	n := r.node
-	v := gossipStatus{Announcements: n.maps.Outcomes(), Drains: n.drains.List()}
-	if n.cluster.gossip == nil {
-		return v
-	}
-	for _, s := range n.cluster.gossip.Statements("node") {
-		h := adminapi.KeyHolder{Node: s.Subject}
-		if json.Unmarshal(s.Value, &h.NodeInfo) == nil && s.Writer == s.Subject {
-			v.Keys = append(v.Keys, h)
-		}
-	}
-	return v
+	return gossipStatus{Announcements: n.maps.Outcomes(), Drains: n.drains.List(), Keys: n.cluster.keyHolders()}
 }
 
 // shareMap returns the node's regions, including announced ones, and the network's measured round-trip times.

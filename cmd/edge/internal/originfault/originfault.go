@@ -1,5 +1,5 @@
-// Package originfault finds what is wrong with origins that still respond. A node's warnings, its metrics and
-// edge check --live all take it from here.
+// Package originfault finds what is wrong with origins that still respond, and why a replica is unused. A node's
+// warnings, its metrics and edge check --live all take it from here.
 package originfault
 
 import (
@@ -20,6 +20,7 @@ const (
 	Behind                  // another origin has a higher serial
 	OtherLimits             // than the leading origin
 	DiskFails               // a mirror cannot use its cache folder
+	Unused                  // the node does not ask a replica of its region first
 )
 
 // A Fault is one fault of one origin.
@@ -51,12 +52,18 @@ func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) 
 	}
 
 	for _, o := range origins {
+		add := func(kind Kind, detail, advice string) {
+			faults = append(faults, Fault{Kind: kind, Dataset: dataset, Order: o.Order, Detail: detail, Advice: advice})
+		}
+
+		if o.Unused != "" {
+			why, advice := explainDisuse(o.Unused)
+			add(Unused, "the replica is unused, because "+why, advice)
+		}
+
 		responds := o.State == string(health.Serving) || o.Role == status.Excluded
 		if !responds {
 			continue
-		}
-		add := func(kind Kind, detail, advice string) {
-			faults = append(faults, Fault{Kind: kind, Dataset: dataset, Order: o.Order, Detail: detail, Advice: advice})
 		}
 
 		if o.Pull != nil && o.Pull.Failing {
@@ -76,6 +83,31 @@ func Find(dataset region.DatasetName, origins []status.Origin) (faults []Fault) 
 		}
 	}
 	return faults
+}
+
+// explainDisuse says why a replica is unused, and what to do.
+func explainDisuse(reason status.Disuse) (why, advice string) {
+	switch reason {
+	case status.ReplicaUnreachable:
+		return "the node does not reach it",
+			"Start it, let this node through its firewall, or correct the region's replicas."
+	case status.ReplicaSlow:
+		return "it responds slowly", "Check its load and its disk."
+	case status.ReplicaUnpublished:
+		return "the node has no catalogue of a published folder from it",
+			"Run origin publish on the source, and fill the replica with origin pull. A node with catalogue: none uses " +
+				"no replica."
+	case status.ReplicaOtherData:
+		return "it has another release, or other data in every species",
+			"Let it pull the publication that the leading origin serves."
+	case status.ReplicaOtherEndpoints:
+		return "its endpoints differ from those of the leading origin",
+			"Run the same version with the same flags on both."
+	case status.ReplicaNotNearer:
+		return "it is no nearer than the usual way of a miss",
+			"Move it into the region. To keep it as a standby, list it in origins instead of replicas."
+	}
+	return fmt.Sprintf("it is %q", reason), "Run this check with the node's own version of edge."
 }
 
 // catchUp returns the advice for an origin that is behind.

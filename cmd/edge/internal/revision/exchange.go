@@ -36,8 +36,8 @@ type Network interface {
 	Peers() []purge.Peer
 	// Digests returns the result of [Store.Digest] on the other reachable nodes, by name.
 	Digests() map[string]string
-	// Warning explains why Peers may lack nodes. It is usually empty.
-	Warning() string
+	// Unlisted tells why Peers may lack nodes. It is usually empty. It may wait briefly to learn of them.
+	Unlisted() string
 	// Exchange returns the result of [Store.Respond] on another node.
 	Exchange(ctx context.Context, node string, request []byte) ([]byte, error)
 }

@@ -176,7 +176,7 @@ func TestReceiptNamesWhatHoldsARotationBack(t *testing.T) {
 		}
 		a.wantKeys(w.key, next)
 
-		a.warning = "this node has not joined"
+		a.unlisted = "this node has not joined"
 		a.Store.config.Network = released{a}
 		want(t, "states", states(a.introduce(w.key, next)), "[unconfirmed"+strings.Repeat(" unsupported", 5)+"]")
 	})

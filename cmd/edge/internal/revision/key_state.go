@@ -68,6 +68,16 @@ func (s keyState) authority(network string) authority {
 // verifier checks the records that others send.
 func (a authority) verifier() Verifier { return Verifier{a.trust, a.handover.Kept} }
 
+// outgoingKeys returns the keys that may still sign, although a rotation has given them a successor.
+func (a authority) outgoingKeys() (keys Keys) {
+	for _, key := range a.trust.Keys {
+		if a.handover.outgoing(key) {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}
+
 // vouchesFor reports whether another node with the same keys would accept the record.
 func (a authority) vouchesFor(r Record) bool {
 	return a.trust.Keys.Has(r.Signer) || a.handover.keeps(r)

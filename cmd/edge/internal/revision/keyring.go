@@ -109,6 +109,10 @@ func (k *keyring) warnings(a authority, history History) (list []string) {
 		add("state: %s; the node trusts its %s until another node or edge keys operator trust tells it of a newer key",
 			oneLine(k.stateErr), PublicKeyFile)
 	}
+	if outgoing := a.outgoingKeys(); len(outgoing) > 0 {
+		add("the rotation of the operator's key is unfinished, so the old key %s is still valid; "+
+			"run edge keys rotate operator again", outgoing)
+	}
 
 	essential := history.recordsInForce()
 	i := slices.IndexFunc(essential, func(r Record) bool { return !a.vouchesFor(r) })

@@ -68,13 +68,13 @@ type network struct {
 }
 
 type node struct {
-	*Store  // nil while the node is down
-	net     *network
-	config  Config
-	side    int
-	warning string
-	stop    func()
-	watcher *region.Watcher
+	*Store   // nil while the node is down
+	net      *network
+	config   Config
+	side     int
+	unlisted string
+	stop     func()
+	watcher  *region.Watcher
 }
 
 func inNetwork(t *testing.T, size int, test func(*testing.T, *network)) {
@@ -152,7 +152,7 @@ func (n *node) Peers() (peers []purge.Peer) {
 	return peers
 }
 
-func (n *node) Warning() string { return n.warning }
+func (n *node) Unlisted() string { return n.unlisted }
 
 func (n *node) Digests() map[string]string {
 	digests := map[string]string{}

@@ -25,14 +25,15 @@ const (
 // broadcast sends records to all nodes, and reports whether the one named id is in force there. They spread even if ctx
 // ends.
 func (st *Store) broadcast(ctx context.Context, id ID, records []Signed) purge.Receipt {
+	var peers []purge.Peer
+	var unlisted string
+	if st.config.Network != nil {
+		unlisted = st.config.Network.Unlisted()
+		peers = st.config.Network.Peers()
+	}
+
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), purge.ReceiptTimeout)
 	defer cancel()
-
-	var peers []purge.Peer
-	var warning string
-	if st.config.Network != nil {
-		peers, warning = st.config.Network.Peers(), st.config.Network.Warning()
-	}
 
 	out := request{Handover: st.view.Load().handover.signed, Records: records, Confirm: id}
 	began := time.Now()
@@ -47,17 +48,12 @@ func (st *Store) broadcast(ctx context.Context, id ID, records []Signed) purge.R
 	}
 	pushes.Wait()
 
-	own := st.confirm(id)
-	if warning != "" {
-		own.Detail = strings.TrimSuffix(warning+"; "+own.Detail, "; ")
-	}
-	if warning != "" && id.isHandover() { // the old key must stay for the nodes that the receipt lacks
-		own.State = purge.Unconfirmed
-	}
-
-	results = append(results, result(st.config.Self, own, 0))
+	results = append(results, result(st.config.Self, st.confirm(id), 0))
 	slices.SortFunc(results, func(a, b purge.NodeResult) int { return cmp.Compare(a.Node, b.Node) })
-	return purge.Receipt{ID: string(id), Issuer: st.config.Self.Node, Nodes: results}
+
+	receipt := purge.Receipt{ID: string(id), Issuer: st.config.Self.Node, Nodes: results}
+	receipt.NoteUnlisted(unlisted)
+	return receipt
 }
 
 func (st *Store) push(ctx context.Context, peer purge.Peer, out request) reply {

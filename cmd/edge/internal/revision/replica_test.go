@@ -241,8 +241,12 @@ func signedOf(n *node, id ID) Signed {
 func TestReceiptOfANodeThatKnowsNoOthers(t *testing.T) {
 	inNetwork(t, 1, func(t *testing.T, w *network) {
 		n := w.nodes[0]
-		n.warning = "this node has not joined"
-		want(t, "detail", n.apply(firstFiles()).Nodes[0].Detail, n.warning)
+		n.unlisted = "this node has not joined"
+
+		receipt := n.apply(firstFiles())
+		want(t, "states", states(receipt), "[unconfirmed]")
+		want(t, "detail", receipt.Nodes[0].Detail, n.unlisted)
+		want(t, "the revision in force", string(n.Applied()), receipt.ID)
 	})
 }
 

@@ -54,6 +54,9 @@ func (st *Store) noteLoaded() {
 // KeyWarnings returns those of the Warnings that concern the operator's keys.
 func (st *Store) KeyWarnings() []string { return st.view.Load().keyWarnings }
 
+// OutgoingKeys returns the keys that an unfinished rotation has yet to retire.
+func (st *Store) OutgoingKeys() Keys { return st.view.Load().outgoingKeys() }
+
 func (st *Store) logKeyWarnings() {
 	for _, text := range st.KeyWarnings() {
 		st.config.Logger.Warn("operator's key", "warning", text)

@@ -166,15 +166,17 @@ func (r *Roster) Respond(node string, request []byte) []byte {
 }
 
 // Learn returns when a newcomer has the roster of another node, or when ctx ends. It does not wait if this node
-// remembers the network, or if no node has anything to tell.
-func (r *Roster) Learn(ctx context.Context) {
+// remembers the network, or if no node has anything to tell. It reports false if there is still something to learn.
+func (r *Roster) Learn(ctx context.Context) (learned bool) {
 	poll(ctx, func() bool {
 		r.mu.Lock()
 		fetched := r.fetched
 		r.mu.Unlock()
 
-		return !r.newcomer || fetched || len(r.unseen()) == 0
+		learned = !r.newcomer || fetched || len(r.unseen()) == 0
+		return learned
 	})
+	return learned
 }
 
 // Spread waits until all live nodes that keep a roster have this one, or until ctx ends. It returns those that do not.

@@ -421,3 +421,37 @@ func FuzzDecode(f *testing.F) {
 		}
 	})
 }
+
+// unheard is the gossip of a node whose requests get no response.
+type unheard struct{ *testNode }
+
+func (unheard) Exchange(context.Context, string, string, []byte) ([]byte, error) {
+	return nil, context.DeadlineExceeded
+}
+
+func TestNewcomerKnowsWhetherItHasLearned(t *testing.T) {
+	inNetwork(t, func(t *testing.T, w *network) {
+		learns := func(r *Roster) bool {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			return r.Learn(ctx)
+		}
+
+		if first := w.start("first"); !learns(first.Roster) {
+			t.Error("the only node waits for a list, want it to be content")
+		}
+		absent := w.start("absent")
+		time.Sleep(time.Second)
+		absent.stop(gossip.Dead, false)
+
+		deaf := w.join(&testNode{name: "deaf"})
+		if learns(Open(Config{Node: "deaf", Gossip: unheard{deaf}, Logger: slog.New(slog.DiscardHandler)})) {
+			t.Error("a newcomer that got no list reports that it has learned")
+		}
+
+		newcomer := w.start("newcomer")
+		if !learns(newcomer.Roster) || !newcomer.Knows("absent") {
+			t.Errorf("a newcomer has %+v, want it to have learned of the absent node", newcomer.Members())
+		}
+	})
+}

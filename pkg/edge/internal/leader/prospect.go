@@ -82,6 +82,31 @@ func (v *View) Prospect(origin, method, target string, header http.Header) Prosp
 	return min(byHoldings, v.compareData(from, species, req.Streams()))
 }
 
+// disuse tells why the Prospect of a replica is Unlikely for every request, or returns "".
+func (v *View) disuse(from *originStatus) status.Disuse {
+	if from.role == status.Excluded {
+		return status.ReplicaOtherData
+	}
+	if from.replica == nil {
+		return ""
+	}
+
+	current := v.Current.Index
+	own, want := from.replica.version.Index.Catalogue(), current.Catalogue()
+	otherRelease := own.Release != want.Release || own.Data != want.Data
+	if otherRelease || v.compareData(from, "", false) == Unlikely {
+		return status.ReplicaOtherData
+	}
+
+	endpoints := want.Endpoints
+	for i := range endpoints {
+		if from.replica.endpoints[endpoints[i].ID] == current.Hash(&endpoints[i]) {
+			return ""
+		}
+	}
+	return status.ReplicaOtherEndpoints
+}
+
 func isReadOnly(e *apispec.Endpoint) bool {
 	return e.Method == http.MethodGet || (e.Body != nil && e.Body.Safe)
 }

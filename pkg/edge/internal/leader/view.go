@@ -186,6 +186,9 @@ func (v *View) Describe(origins []status.Origin) {
 			o.Release, o.Pull = cmp.Or(s.version.data.Release, o.Release), s.pull
 		}
 		o.OtherLimits = v.otherLimits(s)
+		if o.Replica {
+			o.Unused = cmp.Or(v.disuse(&s), o.Unused)
+		}
 		if s.role.Differs() {
 			o.LackingSpecies, o.DifferingSpecies = s.lacking, s.differing
 		}

@@ -2,6 +2,7 @@ package topology
 
 import (
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -25,6 +26,7 @@ type origin struct {
 	base *url.URL
 	OriginOptions
 	dataset region.DatasetName // empty for the default dataset
+	replica bool               // the region's file names it in replicas
 	metered bool               // each probe of an endpoint would count against its rate limit
 
 	published   *apispec.Published // nil unless it serves a published folder
@@ -47,10 +49,18 @@ func (s Settings) origins() []region.Origin {
 
 // origins returns the dataset's origins in order of preference.
 func (v *View) origins() []origin {
+	var replicas []region.Origin
+	if v.name == "" { // replicas serve only the default dataset
+		settings := v.tracker.Settings()
+		own, _ := settings.Maps.Map().Region(settings.Region)
+		replicas = own.Replicas
+	}
+
 	var list []origin
 	for _, o := range v.config.Origins() {
 		options := OriginOptions{Host: o.Host, HealthPath: o.HealthPath, Timeout: o.Timeout}
-		list = append(list, origin{base: o.URL, OriginOptions: options, dataset: v.name})
+		list = append(list, origin{base: o.URL, OriginOptions: options, dataset: v.name,
+			replica: slices.ContainsFunc(replicas, o.SameServer)})
 	}
 	return list
 }

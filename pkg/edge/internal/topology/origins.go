@@ -12,6 +12,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/health"
+	"mirrornet/pkg/status"
 )
 
 // Each node probes its origins at these intervals: with the catalogue's first canary, and with the canary of
@@ -33,6 +34,8 @@ type originState struct {
 
 	published *apispec.Published // nil unless it serves a published folder
 	rtt       time.Duration      // steady; endless if unknown
+	replica   bool               // the region's file names it in replicas
+	unused    status.Disuse      // why it is not asked first, whatever its data
 }
 
 // OriginID returns an origin's probe target ID.
@@ -111,6 +114,7 @@ func (v *View) observeOrigins(w *Snapshot, view *health.View) (unreached bool) {
 		}
 
 		s.published = o.published
+		s.replica = o.replica
 		w.origins = append(w.origins, s)
 	}
 

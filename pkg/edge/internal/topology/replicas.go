@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/health"
+	"mirrornet/pkg/status"
 )
 
 // endless is the round-trip time of a way that does not exist, or has not been measured.
@@ -41,12 +42,33 @@ func (v *View) observeReplicas(w *Snapshot) {
 		o := &w.origins[i]
 		o.rtt = v.shields.originRTT(o.source.Name)
 
-		usable := o.published != nil && o.state != health.Unreachable && !o.slow
-		if usable && isNear(o.rtt, toMain, throughEdge, o.source.Name == main.Name) {
+		isMain := o.source.Name == main.Name
+		o.unused = o.whyNotFirst(isNear(o.rtt, toMain, throughEdge, isMain))
+		if o.unused == "" {
 			w.near = append(w.near, o)
+		}
+
+		getsAllMisses := isMain && throughEdge == endless
+		if getsAllMisses || o.state == health.Unknown {
+			o.unused = ""
 		}
 	}
 	slices.SortStableFunc(w.near, func(a, b *originState) int { return cmp.Compare(a.rtt, b.rtt) })
+}
+
+// whyNotFirst returns the first condition for a replica that the origin fails, or "".
+func (s originState) whyNotFirst(near bool) status.Disuse {
+	switch {
+	case s.state == health.Unreachable:
+		return status.ReplicaUnreachable
+	case s.slow:
+		return status.ReplicaSlow
+	case s.published == nil:
+		return status.ReplicaUnpublished
+	case !near:
+		return status.ReplicaNotNearer
+	}
+	return ""
 }
 
 // isNear decides by round-trip times whether a replica is asked first. throughEdge is the way through the parent or the

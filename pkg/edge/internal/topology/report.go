@@ -69,6 +69,10 @@ func (w *Snapshot) DescribeOrigins() (origins []status.Origin) {
 		t := w.health.Status["origin "+o.source.Name]
 		os := status.Origin{Order: i + 1, State: stateName(o.state), Release: t.Release, Without: o.lost, Slow: o.slow}
 		os.Near = w.IsLocalOrigin(o.source.Name)
+		if o.replica {
+			os.Replica = true
+			os.Unused = o.unused
+		}
 		if !t.LastOK.IsZero() {
 			at := t.LastOK.UTC()
 			os.LastOK = &at
