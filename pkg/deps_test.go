@@ -67,7 +67,7 @@ internal/wake:
 ratelimit:
 redact:
 spool:
-sockets: github.com/coreos/go-systemd/v22 golang.org/x/net/http2 golang.org/x/sys
+sockets: internal/turns github.com/coreos/go-systemd/v22 golang.org/x/net/http2 golang.org/x/sys
 writefile:
 textfile: golang.org/x/text
 keyfile: textfile

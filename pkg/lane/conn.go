@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/netip"
 	"os"
+	"sync/atomic"
 	"time"
 )
 
@@ -30,6 +31,7 @@ type conn struct {
 	client       netip.AddrPort
 	proxied      proxiedConn // nil for a direct connection
 	phase        phase
+	lastHit      atomic.Int64
 	transport    transport
 	tls          *tls.Conn     // nil for cleartext
 	socket       *socket       // below tls
@@ -207,6 +209,7 @@ func (c *conn) received(fd uintptr, m int) (done bool) {
 	c.n = copy(c.p, c.p[used:c.n])
 	if used > 0 {
 		c.ours = true
+		c.lastHit.Store(now.UnixNano())
 	}
 
 	if rest == leave && c.takeRequest() {
@@ -267,6 +270,9 @@ func (c *conn) firedEarly() bool {
 
 // Responding reports whether the lane is serving a request. net/http considers such a connection idle.
 func (c *conn) Responding() bool { return c.phase.is(responding) }
+
+// LastHit returns when the lane last served an alias, as Unix time in nanoseconds. net/http does not learn of that.
+func (c *conn) LastHit() int64 { return c.lastHit.Load() }
 
 // Close closes the connection. If the lane is serving a request, the connection closes after the response.
 func (c *conn) Close() error {

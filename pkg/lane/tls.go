@@ -102,6 +102,7 @@ func (s *secureConn) SetWriteDeadline(t time.Time) error {
 func (s *secureConn) Close() error      { return s.c.Close() }
 func (s *secureConn) CloseWrite() error { return s.c.tls.CloseWrite() }
 func (s *secureConn) Responding() bool  { return s.c.Responding() }
+func (s *secureConn) LastHit() int64    { return s.c.LastHit() }
 
 // singleListener accepts one connection.
 type singleListener struct {

@@ -34,7 +34,8 @@ type ServeConfig struct {
 }
 
 // Server is an HTTP server with open listeners. It allows 10 s and 64 KiB for a request header, 30 s for a request, 60
-// s for a response and 120 s for an idle connection. The wait for an upstream server does not count.
+// s for a response and 120 s for an idle connection. The wait for an upstream server does not count. When
+// connections run short, it closes idle ones, as [sockets.Connections.Limit] describes.
 type Server struct {
 	cfg          ServeConfig
 	public       net.Listener
@@ -43,7 +44,7 @@ type Server struct {
 	publicServer *http.Server
 	adminServer  *http.Server
 	sockets      *sockets.Set
-	connections  *sockets.Connections // tracked only with socket activation
+	connections  *sockets.Connections // of the public listener
 }
 
 // Listen opens the listeners, so that Addr works before Run. Run closes them.
@@ -75,10 +76,10 @@ func Listen(cfg ServeConfig) (*Server, error) {
 		s.adminServer = s.server(cfg.Handler.Admin(host))
 	}
 	s.sockets.CloseUnused(cfg.Logger)
-	if s.sockets.Activated() {
-		s.connections.Track(s.publicServer)
-		s.public = s.connections.Pausable(s.public)
-	}
+
+	s.connections.Limit(sockets.Limits{Logger: cfg.Logger})
+	s.connections.Track(s.publicServer)
+	s.public = s.connections.Pausable(s.public)
 
 	s.lane, err = lane.Wrap(s.public, s.publicServer, lane.Config{CallHandler: true, Disabled: cfg.NoFastPath,
 		Budget: &cfg.Handler.cfg.Budget.memory})

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"mirrornet/pkg/internal/turns"
 )
 
 const (
@@ -26,6 +28,8 @@ type Connections struct {
 	all     sync.Map // net.Conn → *connection
 	closing atomic.Bool
 	gate    gate
+
+	shortage *shortage // nil without [Connections.Limit]
 }
 
 type connection struct {
@@ -34,7 +38,12 @@ type connection struct {
 	changes atomic.Uint64 // of state
 	http2   atomic.Pointer[http2Conn]
 
-	// Only drain uses these fields, so that a request does not read the clock.
+	// Only [Connections.Limit] uses these fields.
+	client    atomic.Pointer[turns.Client] // nil until it is needed and known
+	used      atomic.Int64                 // when it last became idle, as Unix time in nanoseconds
+	dismissed atomic.Bool                  // it is being closed to make room
+
+	// Only drain uses these fields.
 	seen      uint64
 	lastBusy  time.Time
 	checked   time.Time // of the last call of closeIdle
@@ -72,15 +81,36 @@ func (cs *Connections) Track(s *http.Server) {
 func (cs *Connections) record(c net.Conn, state http.ConnState) {
 	switch state {
 	case http.StateNew:
-		cs.all.Store(c, &connection{Conn: c})
+		cs.add(c)
 	case http.StateClosed, http.StateHijacked:
-		cs.all.Delete(c)
+		_, known := cs.all.LoadAndDelete(c)
+		if known && cs.shortage != nil {
+			cs.shortage.open.Add(-1)
+		}
 	default:
 		if known, ok := cs.all.Load(c); ok {
-			known.(*connection).state.Store(int32(state))
-			known.(*connection).changes.Add(1)
+			known.(*connection).change(state)
 		}
 	}
+}
+
+func (cs *Connections) add(c net.Conn) {
+	added := &connection{Conn: c}
+	added.used.Store(time.Now().UnixNano())
+	cs.all.Store(c, added)
+
+	if cs.shortage != nil {
+		cs.arrive(added)
+	}
+}
+
+func (c *connection) change(state http.ConnState) {
+	if state == http.StateIdle {
+		c.used.Store(time.Now().UnixNano())
+	}
+
+	c.state.Store(int32(state))
+	c.changes.Add(1)
 }
 
 func (cs *Connections) each(yield func(*connection) bool) {

@@ -1,7 +1,8 @@
 // Package sockets keeps a server's listening sockets open across restarts.
 //
 // A [Set] uses the sockets that the process inherited from systemd or from its predecessor, and binds the others.
-// [Set.HandOver] starts a successor. [Connections] moves an HTTP server's clients to it.
+// [Set.HandOver] starts a successor. [Connections] moves an HTTP server's clients to it. It also closes
+// idle connections when they run short.
 //
 // # Decisions
 //
@@ -13,6 +14,9 @@
 //
 // systemd sees the exit of a main process only if that process is its child. A successor becomes one when its
 // predecessor exits. If the successor ends first, the predecessor therefore exits too, and does not collect the status.
+//
+// A limit on connections refuses none, because one client could then shut out all others. Connections are ranked only
+// during a shortage, so that a request takes no lock.
 //
 // http.Server.Shutdown alone loses requests. It closes a busy client's connection between two requests, and it drops
 // requests that it reads after the shutdown began.

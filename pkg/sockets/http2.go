@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"golang.org/x/net/http2"
 )
@@ -61,7 +62,8 @@ func accepted(c net.Conn) net.Conn {
 // http2Conn can insert shutdownNotice between the frames that a server writes.
 type http2Conn struct {
 	*tls.Conn
-	writing atomic.Bool // the server reports StateIdle before it flushes a response
+	writing atomic.Bool  // the server reports StateIdle before it flushes a response
+	written atomic.Int64 // Unix time in nanoseconds; the server reports no state for a layer's responses
 
 	mu      sync.Mutex
 	frames  framePosition
@@ -75,6 +77,7 @@ func (c *http2Conn) Write(p []byte) (int, error) {
 	c.writing.Store(true)
 	defer c.writing.Store(false)
 	n, err := c.Conn.Write(p)
+	c.written.Store(time.Now().UnixNano())
 	c.frames.advance(p[:n])
 	c.writeNotice()
 	return n, err

@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"sync"
+	"syscall"
 	"time"
 )
 
@@ -24,7 +25,7 @@ func (cs *Connections) Pausable(l net.Listener) net.Listener {
 
 	g.listeners = append(g.listeners, l.(*net.TCPListener))
 	closed := make(chan struct{})
-	return &pausable{Listener: l, gate: g, closed: closed, markClosed: sync.OnceFunc(func() { close(closed) })}
+	return &pausable{Listener: l, owner: cs, closed: closed, markClosed: sync.OnceFunc(func() { close(closed) })}
 }
 
 // DrainPaused is like Drain, but it first pauses the listeners, and gives up after twice the grace time. It serves a
@@ -83,7 +84,7 @@ func (g *gate) wait(closed <-chan struct{}) {
 
 type pausable struct {
 	net.Listener
-	gate       *gate
+	owner      *Connections
 	closed     chan struct{}
 	markClosed func()
 }
@@ -91,10 +92,13 @@ type pausable struct {
 func (l *pausable) Accept() (net.Conn, error) {
 	for {
 		c, err := l.Listener.Accept()
+		if errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) {
+			l.owner.freeFiles() // net/http tries again
+		}
 		if !errors.Is(err, os.ErrDeadlineExceeded) {
 			return c, err
 		}
-		l.gate.wait(l.closed)
+		l.owner.gate.wait(l.closed)
 	}
 }
 

@@ -38,6 +38,8 @@ type httpListener struct {
 // open binds all configured addresses. The caller must call close, even after an error.
 func (l *listeners) open(n *node) (err error) {
 	c := n.config
+	l.connections.Limit(sockets.Limits{Proxied: len(c.ProxyProtocol) > 0, Logger: n.logger})
+
 	if l.http, err = l.openPublic(n, c.HTTP); err != nil {
 		return fmt.Errorf("listen.http: %w", err)
 	}
