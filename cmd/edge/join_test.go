@@ -35,10 +35,15 @@ func newJoinRig(t *testing.T) *joinRig {
 	}
 
 	r := &joinRig{t: t, fleet: newFleet(t), dir: t.TempDir()}
+	originKey := filepath.Join(r.dir, "origin.key")
+	if err := os.WriteFile(originKey, []byte(strings.Repeat("o", 42)+"A=\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
 	origin := r.fleet.origin.String() + "#host=api.example.test#health_path=/ok#timeout=5s"
 	r.expect(0, "edge invite", r.machine("europe", "init", "--origins", origin, "--catalogue", "none",
 		"--node", "europe-1", "--region", "europe", "--country", "GB", "--url", "http://europe.example.test",
-		"--gossip-label", "joining")...)
+		"--gossip-label", "joining", "--origin-key-file", originKey)...)
 	r.europe = r.serve("europe")
 	return r
 }
@@ -131,7 +136,8 @@ func TestJoin(t *testing.T) {
 		t.Error(err)
 	}
 
-	for _, file := range []string{"gossip.key", "operator.pub", "regions/network.yaml", "regions/europe.yaml"} {
+	copied := []string{"gossip.key", "origin.key", "operator.pub", "regions/network.yaml", "regions/europe.yaml"}
+	for _, file := range copied {
 		if got := r.read("africa/" + file); got == "" || got != r.read("europe/"+file) {
 			t.Errorf("%s differs", file)
 		}
@@ -188,7 +194,7 @@ func (r *joinRig) checkSecrets(tokens ...string) {
 	}
 
 	secrets := []string{"mnjoin", strings.TrimSpace(r.read("europe/gossip.key")),
-		strings.Split(r.read("europe/operator.key"), "\n")[1]}
+		strings.TrimSpace(r.read("europe/origin.key")), strings.Split(r.read("europe/operator.key"), "\n")[1]}
 	for _, text := range tokens {
 		token, _ := invite.ParseToken(text)
 		encoded, _ := json.Marshal(token.Secret[:])

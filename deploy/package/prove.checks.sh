@@ -131,8 +131,10 @@ reloads() {
 first_node() {
   step 'umask 077; edge init --dir /etc/mirrornet --origins http://127.0.0.1:8000 --node europe-1 --region europe \
     --country GB --url http://europe.example.test:8080 --gossip-listen 127.0.0.1:7946'
-  step 'systemctl restart edge'
+  step 'systemctl restart origin edge'
   step 'systemctl is-active edge.socket; edge members | grep europe-1'
+  check "the origin has the edge's key" run "grep -F /etc/mirrornet/origin.key /proc/$(pid_of origin)/cmdline"
+  check "another user cannot read that key" not run 'runuser -u nobody cat /etc/mirrornet/origin.key'
   check "the node serves a lookup" eventually lookup
   check "the service cannot read the operator's key" not run 'runuser -u mirrornet-edge cat /etc/mirrornet/operator.key'
   check "another user cannot invite" not run 'runuser -u nobody -- edge invite --region europe'

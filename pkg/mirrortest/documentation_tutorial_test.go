@@ -55,9 +55,13 @@ func TestTutorialsOnOneMachine(t *testing.T) {
 		f := folder{t, t.TempDir(), bin}
 		servers := f.follow("docs/tutorial-mirror.md", texts, public)
 
-		// The page ends by returning to the command of its first step.
+		// The page ends by returning to the mirror's command that has the edge's key.
 		servers["origin"].interrupt()
-		f.serve(blocks("", texts["docs/tutorial-mirror.md"])[0].text)
+		for _, b := range blocks("", texts["docs/tutorial-mirror.md"]) {
+			if strings.Contains(b.text, "--edge-key-file") {
+				f.serve(b.text)
+			}
+		}
 		f.expect("curl -sf http://127.0.0.1:8000/lookup/id/ENST00000288602", "ENST00000288602")
 		f.expect("curl -s -H 'Accept: text/html' http://127.0.0.1:8080/", "Search the genome")
 

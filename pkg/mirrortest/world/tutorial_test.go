@@ -75,6 +75,7 @@ func TestTutorial(t *testing.T) {
 	if len(u.tokens) != 2 {
 		t.Fatalf("the page printed %d invitations, want 2", len(u.tokens))
 	}
+	u.checkOriginKey()
 	u.checkRotatedKeys()
 	u.checkMachines()
 }
@@ -145,8 +146,31 @@ func (u *tutorial) output(m *machine, commands string) string {
 }
 
 func (u *tutorial) noteSecrets() {
-	keys := u.output(u.machines["europe-1"], "edge keys export -; grep -v '^[-#]' /etc/mirrornet/operator.key")
+	keys := u.output(u.machines["europe-1"], "edge keys export -; cd /etc/mirrornet; grep -hv '^[-#]' operator.key origin.key")
 	u.secrets = append(u.secrets, strings.Fields(keys)...)
+}
+
+// checkOriginKey checks that all edges have the origin's key, and that the origin has accepted their signatures.
+func (u *tutorial) checkOriginKey() {
+	const printKey = "grep -qx 'origin_key_file: origin.key' /etc/mirrornet/edge.yaml; cat /etc/mirrornet/origin.key"
+	europe := u.machines["europe-1"]
+
+	for name, m := range u.machines {
+		if u.output(m, printKey) != u.output(europe, printKey) {
+			u.Errorf("%s has another origin key than europe-1, want the same", name)
+		}
+	}
+
+	const flags = "--edges 192.0.2.10,198.51.100.10,203.0.113.10 --edge-key-file /etc/mirrornet/origin.key"
+	running := u.output(europe, "xargs -0 </proc/$(systemctl show --property=MainPID --value origin)/cmdline")
+	if !strings.Contains(running, flags) {
+		u.Errorf("the origin runs as %q, want %s", running, flags)
+	}
+
+	journal := u.output(europe, "journalctl --sync; journalctl --no-pager --all -u origin")
+	if strings.Contains(journal, "Mirror-Client") {
+		u.Errorf("the origin has rejected an edge's signature:\n%s", journal)
+	}
 }
 
 // checkRotatedKeys starts asia-1 while no other node runs. It must have the new keys, though its files have the old.

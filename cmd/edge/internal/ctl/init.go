@@ -39,6 +39,9 @@ func initCommand() *cobra.Command {
 required flag is missing, the command prompts for the values. It leaves no files
 behind if the result fails edge check. If it is killed, run it again.
 
+The command prints the flags with which an origin accepts the new origin.key.
+An origin without them counts all clients of this node as one.
+
 With --dir /etc/mirrornet, root sets up the installed service. The command then
 replaces the package's unchanged edge.yaml, and no other file.
 

@@ -37,6 +37,17 @@ func (s *setup) files() ([]newFile, error) {
 		files = append(files, newFile{name: keyFile, data: key, mode: serviceMode})
 	}
 
+	originKey, err := s.originKey()
+	if err != nil {
+		return nil, err
+	}
+
+	forOrigin, err := s.originFiles(originKey)
+	if err != nil {
+		return nil, err
+	}
+	files = append(files, forOrigin...)
+
 	host, port, _ := net.SplitHostPort(s.values["admin-listen"])
 	token := port != "" && host != "localhost" && !net.ParseIP(host).IsLoopback()
 	if token && s.existingFile(tokenFile) == "" {
@@ -52,7 +63,7 @@ func (s *setup) files() ([]newFile, error) {
 		mode = serviceMode
 	}
 
-	text := []byte(s.settingsText(key != nil, token))
+	text := []byte(s.settingsText(key != nil, originKey != nil, token))
 	files = append(files, s.installation.files(s.values["listen-http"])...)
 	return append(files, newFile{settings.DefaultFile, text, mode, s.installation.packaged}), nil
 }
@@ -172,11 +183,16 @@ func (s *setup) networkFiles() (map[string]string, error) {
 	return files, nil
 }
 
-// settingsText returns edge.yaml. key and token tell whether the node has these files.
-func (s *setup) settingsText(key, token bool) string {
+// listItems splits the value of a flag that takes a list.
+func listItems(value string) []string {
+	return strings.FieldsFunc(value, func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
+}
+
+// settingsText returns edge.yaml. key, originKey and token tell whether the node has these files.
+func (s *setup) settingsText(key, originKey, token bool) string {
 	line := func(name, value string) string { return textIf(value != "", name+": "+scalar(value)+"\n") }
 	list := func(name, value string) string {
-		items := strings.FieldsFunc(value, func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
+		items := listItems(value)
 		for i := range items {
 			items[i] = strconv.Quote(items[i])
 		}
@@ -199,6 +215,7 @@ func (s *setup) settingsText(key, token bool) string {
 		line("node", v["node"]) + line("region", v["region"]) + line("regions", "regions") +
 		line("state", state) +
 		list("origins", v["origins"]) + line("catalogue", v["catalogue"]) +
+		line(originKeySetting, textIf(originKey, originKeyFile)) +
 		section("listen", line("http", v["listen-http"])) +
 		section("admin", line("listen", v["admin-listen"]), line("token_file", textIf(token, tokenFile)),
 			textIf(token, "guard_reads: true\n")) +

@@ -55,6 +55,8 @@ type installation struct {
 	group     *int              // of the service; nil unless it needs access and this process can give it
 	packaged  []byte            // the package's edge.yaml, which may be replaced
 	kept      map[string]string // its settings for the state and the cache, by key
+
+	originUser *int // of origin.service; nil unless the folder is that of the services
 }
 
 // readPackaged returns the settings to keep, or nil if text is not the package's edge.yaml.
@@ -137,6 +139,7 @@ func (s *setup) chooseFolder(c *cobra.Command, invitationID string) (err error) 
 	i.service = sameFolder(s.dir, installed) && os.Geteuid() == 0
 	if i.service {
 		i.group, i.hasSocket = serviceGroup(), socketUnitExists()
+		i.originUser = userID(originUser)
 		if i.kept == nil {
 			i.kept = map[string]string{"state": packagedState}
 		}
@@ -179,6 +182,20 @@ func serviceGroup() *int {
 	}
 
 	id, err := strconv.Atoi(group.Gid)
+	if err != nil {
+		return nil
+	}
+	return &id
+}
+
+// userID returns nil if the machine lacks the user.
+func userID(name string) *int {
+	account, err := user.Lookup(name)
+	if err != nil {
+		return nil
+	}
+
+	id, err := strconv.Atoi(account.Uid)
 	if err != nil {
 		return nil
 	}

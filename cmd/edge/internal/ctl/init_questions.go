@@ -55,6 +55,7 @@ func (s *setup) nodeQuestions() []question {
 		{flag: "cache-memcached", help: "memcached servers, each host:port or a Unix socket path, or none",
 			preset: s.memcached, aliases: map[string]string{"none": ""}},
 		{flag: "geo-database", help: "GeoIP City or Country database, for locating clients"},
+		originKeyQuestion(),
 	}
 }
 

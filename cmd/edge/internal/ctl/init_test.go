@@ -47,10 +47,17 @@ func TestConstantsOfThePackage(t *testing.T) {
 		"etc/mirrornet/edge.yaml": "disk: " + packagedState + "/cache\n  disk_size: " + packagedDiskSize + "\n",
 		"systemd/edge.socket":     "ListenStream=" + packagedHTTP + "\n",
 		"systemd/edge.service":    "User=" + serviceUser + "\n",
+		"systemd/origin.service":  "User=" + originUser + "\n",
 		"debian/postrm":           socketDropIn + "\n  if grep -qs '^" + dropInStart[:len("# Written by edge init")] + "'",
 	} {
 		if !strings.Contains(packagedFile(t, file), want) {
 			t.Errorf("%s lacks %q", file, want)
+		}
+	}
+
+	for _, want := range []string{"File=-/etc/mirrornet/" + originFlagsFile + "\n", "serve $" + originFlagsVariable} {
+		if !strings.Contains(packagedFile(t, "systemd/origin.service"), want) {
+			t.Errorf("origin.service lacks %q", want)
 		}
 	}
 }

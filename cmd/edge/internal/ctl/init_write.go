@@ -43,6 +43,8 @@ type writer struct {
 	undo    []func() // in the order of the changes
 	written []string // a description of each file
 
+	originUser *int // see [installation]
+
 	journal     *journal
 	keepJournal bool // after an error too, because its claim may have redeemed the token
 }
@@ -63,7 +65,8 @@ func (s *setup) write(c *cobra.Command, finish func(*writer) error) (err error) 
 	defer signal.Stop(held)
 
 	out := c.OutOrStdout()
-	w := &writer{dir: s.dir, group: s.installation.group, journal: s.journal, keepJournal: s.journal.found}
+	w := &writer{dir: s.dir, group: s.installation.group, originUser: s.installation.originUser,
+		journal: s.journal, keepJournal: s.journal.found}
 	defer func() {
 		if err != nil {
 			w.restore()
@@ -237,12 +240,18 @@ func (w *writer) replace(path string, f newFile) error {
 	return nil
 }
 
-// share lets the service read a secret file.
+// share lets the service read a secret file. Both services read the origin key, so the origin's user owns that.
 func (w *writer) share(path string, mode fs.FileMode) error {
 	if mode != serviceMode {
 		return nil
 	}
-	if err := os.Chown(path, -1, *w.group); err != nil {
+
+	owner := -1
+	if filepath.Base(path) == originKeyFile && w.originUser != nil {
+		owner = *w.originUser
+	}
+
+	if err := os.Chown(path, owner, *w.group); err != nil {
 		return err
 	}
 	return os.Chmod(path, mode)
@@ -290,6 +299,7 @@ func (s *setup) printNextSteps(out io.Writer, cfg settings.Config, m *region.Map
 	if cfg.GeoDatabase == "" && cfg.Gossip.IsValid() {
 		fmt.Fprintln(out, "To send clients to their nearest region, add geo: {update: dbip} to edge.yaml.")
 	}
+	s.printOriginFlags(out, cfg)
 
 	switch {
 	case s.invitation != nil:

@@ -126,7 +126,7 @@ func promptForToken(in io.Reader, prompts io.Writer) (text string, err error) {
 	return text, lines.Err()
 }
 
-// redeem uses up the token, and writes the gossip keys. The other files have passed edge check.
+// redeem uses up the token, and writes the keys. The other files have passed edge check.
 func (s *setup) redeem(c *cobra.Command, client *invite.Client, w *writer) error {
 	welcome, err := client.Redeem(c.Context(), s.application())
 	if errors.Is(err, invite.ErrLost) {
@@ -138,18 +138,23 @@ func (s *setup) redeem(c *cobra.Command, client *invite.Client, w *writer) error
 
 	w.keepJournal = true
 	s.invitation.warnings = welcome.Warnings
-	if s.invitation.standInKey == nil {
-		return nil
-	}
 
-	var keys []byte
-	for _, key := range welcome.GossipKeys {
-		keys = append(keys, keyLine(key)...)
-	}
-
-	err = w.add(newFile{keyFile, keys, serviceMode, s.invitation.standInKey})
+	err = errors.Join(s.takeGossipKeys(w, welcome.GossipKeys), s.takeOriginKey(w, welcome.OriginKey))
 	if err != nil {
 		return fmt.Errorf("%w\nCorrect that, and run the command again within an hour", err)
 	}
 	return nil
+}
+
+// takeGossipKeys writes the network's gossip keys in the place of the stand-in.
+func (s *setup) takeGossipKeys(w *writer, keys [][]byte) error {
+	if s.invitation.standInKey == nil {
+		return nil
+	}
+
+	var text []byte
+	for _, key := range keys {
+		text = append(text, keyLine(key)...)
+	}
+	return w.add(newFile{keyFile, text, serviceMode, s.invitation.standInKey})
 }

@@ -24,7 +24,9 @@ type invitation struct {
 	// standInKey fills gossip.key while the files are checked, before the token is used up. It is nil if the network
 	// has no keys.
 	standInKey []byte
-	warnings   []string // from the inviting node
+	// standInOriginKey does the same for origin.key. It is nil unless that key comes from the inviting node.
+	standInOriginKey []byte
+	warnings         []string // from the inviting node
 }
 
 func fetchInvitation(ctx context.Context, client *invite.Client) (*invitation, error) {
@@ -147,9 +149,12 @@ func (s *setup) invitationWarnings(cfg settings.Config) []string {
 		}
 	}
 
-	if len(i.NotCopied) > 0 {
+	notCopied := slices.DeleteFunc(slices.Clone(i.NotCopied), func(setting string) bool {
+		return setting == originKeySetting && cfg.OriginKeyFile != ""
+	})
+	if len(notCopied) > 0 {
 		list = append(list, fmt.Sprintf("%s has settings that are not copied; add them to %s if this node needs them: %s",
-			i.Inviter, cfg.File, strings.Join(i.NotCopied, ", ")))
+			i.Inviter, cfg.File, strings.Join(notCopied, ", ")))
 	}
 	return list
 }

@@ -46,8 +46,9 @@ func (n inviter) Admit(_ context.Context, _ region.Name, _ []byte, a invite.Appl
 	return invite.Welcome{GossipKeys: n.GossipKeys(), Warnings: []string{"a word of the inviter"}}, nil
 }
 
-func TestJoinWritesTheSettingsOfTheNetwork(t *testing.T) {
-	loopback, network := netip.MustParseAddr("127.0.0.1"), inviter{make(chan invite.Application, 1)}
+// startInviting lets newcomers join a network until the test ends.
+func startInviting(t *testing.T, network invite.Network) *invite.Service {
+	loopback := netip.MustParseAddr("127.0.0.1")
 	service := invite.New(invite.Config{Dir: t.TempDir(), Network: network, Logger: slog.New(slog.DiscardHandler),
 		Address: netip.AddrPortFrom(loopback, 0), Advertise: loopback,
 		Listen: func(string) (net.Listener, error) { return net.Listen("tcp", "127.0.0.1:0") }})
@@ -55,6 +56,12 @@ func TestJoinWritesTheSettingsOfTheNetwork(t *testing.T) {
 	var running sync.WaitGroup
 	running.Go(func() { service.Run(t.Context()) })
 	t.Cleanup(running.Wait)
+	return service
+}
+
+func TestJoinWritesTheSettingsOfTheNetwork(t *testing.T) {
+	network := inviter{make(chan invite.Application, 1)}
+	service := startInviting(t, network)
 
 	for _, test := range []struct {
 		region      region.Name

@@ -57,6 +57,9 @@ type Offer struct {
 	Files        map[string]string `json:"files"`                   // the region files, by file name
 	Settings     map[string]string `json:"settings"`                // to take over, by flag name
 	NotCopied    []string          `json:"not_copied,omitempty"`    // settings that the newcomer may need too
+
+	// HasOriginKey means that the Welcome has that key. NotCopied still names its setting, for older newcomers.
+	HasOriginKey bool `json:"has_origin_key,omitempty"`
 }
 
 // An Application describes the newcomer.
@@ -81,6 +84,7 @@ type Port struct {
 // A Welcome is the response that uses up the token.
 type Welcome struct {
 	GossipKeys [][]byte `json:"gossip_keys"`
+	OriginKey  []byte   `json:"origin_key,omitempty"` // signs the clients' addresses for the origins
 	Warnings   []string `json:"warnings,omitempty"`
 }
 

@@ -23,6 +23,7 @@ import (
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/region"
 	"mirrornet/pkg/sockets"
+	"mirrornet/pkg/vouch"
 )
 
 const maxInviteBody = 16 << 10
@@ -192,19 +193,31 @@ func (i invitingNode) mayAnnounce(name region.Name) error {
 
 // invitingNode adapts a node to [invite.Network].
 type invitingNode struct {
-	config    settings.Config
-	current   func() *settings.Config // with the reloaded settings
-	restarts  *restarts
-	revisions *revision.Store
-	maps      *announce.Follower
-	keys      *keyring
-	cluster   *cluster
-	edge      *edge.Edge
+	config     settings.Config
+	current    func() *settings.Config // with the reloaded settings
+	restarts   *restarts
+	revisions  *revision.Store
+	maps       *announce.Follower
+	keys       *keyring
+	originKeys *vouch.File // nil without origin_key_file
+	cluster    *cluster
+	edge       *edge.Edge
 }
 
 func (i invitingNode) Busy() error { return i.restarts.drainsFrozen() }
 
 func (i invitingNode) GossipKeys() [][]byte { return *i.keys.gossip.Load() }
+
+// originKey returns the key for a newcomer, or nil. With neither an admin token nor a gossip key, every user of the
+// machine can invite, so the node passes on no secret.
+func (i invitingNode) originKey() []byte {
+	anyoneInvites := i.config.Token == "" && i.config.GossipKeyFile == ""
+	if i.originKeys == nil || anyoneInvites {
+		return nil
+	}
+
+	return i.originKeys.Secret()
+}
 
 func (i invitingNode) Removed(name region.Name) bool { return i.revisions.Removed(name) }
 
@@ -230,6 +243,7 @@ func (i invitingNode) Offer(name region.Name) (invite.Offer, error) {
 		Inviter: i.config.Node, Label: i.config.Label, Encrypted: len(i.keys.gossipKeys()) > 0,
 		Members: []netip.AddrPort{i.cluster.gossip.Addr()}, OperatorKeys: i.revisions.Trust().Keys.PEM(),
 		Files: i.revisions.Files(), Settings: current.Shared(), NotCopied: append(current.Unshared(), replicas...),
+		HasOriginKey: i.originKey() != nil,
 	}
 
 	for _, m := range i.running() {
@@ -331,7 +345,7 @@ func (i invitingNode) Admit(ctx context.Context, name region.Name, grant []byte,
 
 	// A rotation must know of the newcomer before that gets the keys.
 	i.cluster.roster.Recall(a.Node)
-	return invite.Welcome{GossipKeys: i.keys.gossipKeys(), Warnings: warnings}, nil
+	return invite.Welcome{GossipKeys: i.keys.gossipKeys(), OriginKey: i.originKey(), Warnings: warnings}, nil
 }
 
 // addRegion gives all nodes the newcomer's region, if the invitation is signed and the region is new.

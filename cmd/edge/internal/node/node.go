@@ -166,7 +166,7 @@ func newNode(c settings.Config, version string, logs *observe.Logs) (_ *node, er
 		nameServer: nameServer, edge: edge, live: live,
 	}
 	inviter := newInviter(c, logger, sockets, invitingNode{
-		config: c, current: reloader.current, restarts: restarts, revisions: revisions, maps: maps, keys: keys,
+		config: c, current: reloader.current, restarts: restarts, revisions: revisions, maps: maps, keys: keys, originKeys: originKeys,
 		cluster: cluster, edge: edge,
 	})
 	rotation := newKeyRotation(c, logger, keys, cluster, restarts, inviter)

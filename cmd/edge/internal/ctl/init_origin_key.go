@@ -1,0 +1,172 @@
+package ctl
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"io"
+	"net/netip"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"mirrornet/cmd/edge/internal/settings"
+	"mirrornet/pkg/edge"
+)
+
+const (
+	originKeyFile    = "origin.key"
+	originKeySetting = "origin_key_file"
+	originKeyFlag    = "origin-key-file"
+	noOriginKey      = "none"
+
+	// origin.service reads this file. The package's own settings stay unchanged, or dpkg would ask about them in an
+	// upgrade.
+	originFlagsFile     = "origin-edges.env"
+	originFlagsVariable = "ORIGIN_EDGE_FLAGS"
+	originUser          = "mirrornet-origin"
+)
+
+const originFlagsText = `# Written by edge init or edge join. origin.service adds these flags to those of origin.env.
+# Add the address of each further edge to --edges, with commas. Apply changes with: systemctl restart origin
+` + originFlagsVariable + `="--edges %s --edge-key-file %s"
+`
+
+func originKeyQuestion() question {
+	check := func(file string) error {
+		if file == noOriginKey {
+			return nil
+		}
+
+		_, err := settings.ReadKeys(file)
+		return err
+	}
+
+	return question{flag: originKeyFlag, check: check,
+		help: "the origins' --edge-key-file, to copy, or none; a new network gets a new key"}
+}
+
+// originKey returns the content of origin.key, or nil if the node gets none.
+func (s *setup) originKey() ([]byte, error) {
+	chosen := s.values[originKeyFlag]
+	existing := s.existingFile(originKeyFile)
+	foreignAPI := s.given["catalogue"] == string(edge.None)
+
+	switch {
+	case chosen == noOriginKey:
+		return nil, nil
+	case chosen != "":
+		return os.ReadFile(chosen)
+	case foreignAPI: // it has no use for the clients' addresses
+		return nil, nil
+	case existing != "":
+		return os.ReadFile(existing)
+	case s.invitation != nil && s.invitation.HasOriginKey:
+		s.invitation.standInOriginKey = newSecret()
+		return s.invitation.standInOriginKey, nil
+	case s.network != nil: // its origins would not know a new key
+		return nil, nil
+	}
+
+	return newSecret(), nil
+}
+
+// originFiles returns origin.key, and the flags for the installed origin if this node uses that.
+func (s *setup) originFiles(key []byte) ([]newFile, error) {
+	if key == nil {
+		return nil, nil
+	}
+
+	files := []newFile{{name: originKeyFile, data: key, mode: serviceMode}}
+
+	canShare := s.installation.group != nil && s.installation.originUser != nil
+	if !canShare || !s.hasLocalOrigin() || s.existingFile(originFlagsFile) != "" {
+		return files, nil
+	}
+
+	path, err := filepath.Abs(filepath.Join(s.dir, originKeyFile))
+	text := fmt.Appendf(nil, originFlagsText, s.edgeAddresses(), path)
+	return append(files, newFile{name: originFlagsFile, data: text, mode: publicMode}), err
+}
+
+// originHosts returns the hosts of --origins.
+func (s *setup) originHosts() (hosts []string) {
+	for _, text := range listItems(s.values["origins"]) {
+		origin, err := url.Parse(text)
+		if err == nil {
+			hosts = append(hosts, origin.Hostname())
+		}
+	}
+	return hosts
+}
+
+// ownAddress returns the address at which other machines know this one, or "".
+func (s *setup) ownAddress() string {
+	gossip, err := netip.ParseAddrPort(cmp.Or(s.values["gossip-advertise"], s.values["gossip-listen"]))
+	if err != nil || isLoopbackHost(gossip.Addr().String()) {
+		return ""
+	}
+	return gossip.Addr().Unmap().WithZone("").String()
+}
+
+func (s *setup) hasLocalOrigin() bool {
+	return slices.ContainsFunc(s.originHosts(), func(host string) bool {
+		return isLoopbackHost(host) || host == s.ownAddress()
+	})
+}
+
+// edgeAddresses returns the addresses from which the origins see this node, or "" if none is known.
+func (s *setup) edgeAddresses() string {
+	var addresses []string
+	if slices.ContainsFunc(s.originHosts(), isLoopbackHost) {
+		addresses = append(addresses, "127.0.0.1", "::1")
+	}
+
+	own := s.ownAddress()
+	if own != "" {
+		addresses = append(addresses, own)
+	}
+	return strings.Join(addresses, ",")
+}
+
+// printOriginFlags tells the operator how the origins come to trust this node.
+func (s *setup) printOriginFlags(out io.Writer, cfg settings.Config) {
+	if cfg.OriginKeyFile == "" {
+		return
+	}
+
+	const purpose = "So that the origins can tell this node's clients apart"
+	addresses := s.edgeAddresses()
+	fmt.Fprintf(out, "%s, give each of them this key file and these flags:\n  --edges %s --edge-key-file %s\n",
+		purpose, cmp.Or(addresses, "ADDRESS"), scalar(cfg.OriginKeyFile))
+
+	if addresses == "" {
+		fmt.Fprintln(out, "ADDRESS is the IP address from which this machine connects to them.")
+	}
+	if s.network != nil {
+		fmt.Fprintln(out, "An origin that has the key needs only this node's address in its --edges.")
+	}
+
+	flags := s.existingFile(originFlagsFile)
+	if flags != "" {
+		fmt.Fprintf(out, "This machine's origin reads its flags for edges from %s. Run: systemctl try-restart origin\n", flags)
+	}
+}
+
+// takeOriginKey writes the network's origin key in the place of the stand-in. It keeps a key that the operator gave.
+func (s *setup) takeOriginKey(w *writer, key []byte) error {
+	i := s.invitation
+	if i.standInOriginKey != nil && key != nil {
+		return w.add(newFile{originKeyFile, keyLine(key), serviceMode, i.standInOriginKey})
+	}
+
+	path := filepath.Join(s.dir, originKeyFile)
+	own, _ := settings.ReadKeys(path) // a node without the file has no key to compare
+	if i.HasOriginKey && len(own) > 0 && !bytes.Equal(own[0], key) {
+		i.warnings = append(i.warnings, fmt.Sprintf("%s differs from the origin key of %s; "+
+			"replace it, unless the origins accept it too", path, i.Inviter))
+	}
+	return nil
+}
