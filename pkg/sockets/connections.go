@@ -39,6 +39,7 @@ type connection struct {
 	http2   atomic.Pointer[http2Conn]
 
 	// Only [Connections.Limit] uses these fields.
+	opened    time.Time
 	client    atomic.Pointer[turns.Client] // nil until it is needed and known
 	used      atomic.Int64                 // when it last became idle, as Unix time in nanoseconds
 	dismissed atomic.Bool                  // it is being closed to make room
@@ -95,8 +96,8 @@ func (cs *Connections) record(c net.Conn, state http.ConnState) {
 }
 
 func (cs *Connections) add(c net.Conn) {
-	added := &connection{Conn: c}
-	added.used.Store(time.Now().UnixNano())
+	added := &connection{Conn: c, opened: time.Now()}
+	added.used.Store(added.opened.UnixNano())
 	cs.all.Store(c, added)
 
 	if cs.shortage != nil {

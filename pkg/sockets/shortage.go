@@ -21,7 +21,7 @@ import (
 const (
 	plainBytes = 24 << 10
 	tlsBytes   = 48 << 10
-	http2Bytes = 96 << 10
+	http2Bytes = 72 << 10
 )
 
 const (
@@ -128,7 +128,8 @@ type idleConnection struct {
 	owner turns.Client
 	since int64 // Unix time in nanoseconds
 	bytes int64
-	newer int // the number of its client's connections that became idle later
+	newer int  // the number of its client's connections that became idle later
+	last  bool // it is closed only after all others
 }
 
 // survey returns the idle connections, and the number of all. It leaves out those that are being closed.
@@ -183,17 +184,28 @@ func surplusOf(idle []idleConnection, open int, limits Limits) []idleConnection 
 }
 
 // sortForClosing orders connections so that each is the oldest of the client that has the most of the remaining ones.
+//
+// Connections that have just been opened come last, up to an eighth of all for each client. A client that opens several
+// at once would otherwise lose them before their first requests, which it would not repeat.
 func sortForClosing(idle []idleConnection) {
 	slices.SortFunc(idle, func(a, b idleConnection) int { return cmp.Compare(b.since, a.since) })
 
 	seen := map[turns.Client]int{}
+	now := time.Now()
 	for i, c := range idle {
 		idle[i].newer = seen[c.owner]
+		idle[i].last = now.Sub(c.opened) < firstRequestTime && seen[c.owner] < len(idle)/8
 		seen[c.owner]++
 	}
 
 	slices.SortFunc(idle, func(a, b idleConnection) int {
-		return cmp.Or(cmp.Compare(b.newer, a.newer), cmp.Compare(a.since, b.since))
+		switch {
+		case a.last == b.last:
+			return cmp.Or(cmp.Compare(b.newer, a.newer), cmp.Compare(a.since, b.since))
+		case a.last:
+			return 1
+		}
+		return -1
 	})
 }
 

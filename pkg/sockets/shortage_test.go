@@ -1,6 +1,7 @@
 package sockets
 
 import (
+	"fmt"
 	"net"
 	"net/http"
 	"net/netip"
@@ -117,6 +118,26 @@ func TestNewConnectionsStayOpenBesideTooManyBusyOnes(t *testing.T) {
 
 		if got := len(stillOpen(all)); got != len(all) {
 			t.Errorf("of 200 busy and 20 new connections, %d stay open, want all", got)
+		}
+	})
+}
+
+func TestBurstOfOneClientOutlastsOldConnectionsOfMany(t *testing.T) {
+	withLimits(t, Limits{Open: 200}, func(cs *Connections) {
+		for i := range 200 {
+			connect(cs, 1, fmt.Sprint("198.51.100.", i), http.StateIdle)
+		}
+
+		var burst []*fakeConn
+		for range 24 {
+			c := &fakeConn{owner: cs, from: "192.0.2.1"}
+			cs.record(c, http.StateNew)
+			burst = append(burst, c)
+		}
+		synctest.Wait()
+
+		if got := len(stillOpen(burst)); got != len(burst) {
+			t.Errorf("of 24 connections that wait for their first request, %d stay open, want all", got)
 		}
 	})
 }
