@@ -115,8 +115,9 @@ lane/h2: lane golang.org/x/net/http2 golang.org/x/net/http/httpguts
 internal/fanout: internal/budget store
 internal/httpcache: purge tracing apispec collapse fetch internal/fanout internal/ttlmap respond rfc9111 store
 	internal/budget internal/packed internal/parts internal/spill internal/turns
+internal/gather: fetch apispec cachekey internal/budget internal/elements internal/httpcache rfc9111 store
 upstream: advice tracing apispec cachekey fetch internal/httpcache internal/turns rfc9111 store respond
-	internal/budget internal/elements internal/fanout internal/packed internal/urlpath
+	internal/budget internal/elements internal/fanout internal/gather internal/packed internal/urlpath
 	upstream/internal/... golang.org/x/sys internal/wake
 upstream/internal/...: apispec internal/elements internal/turns rfc9111 upstream/internal/...
 
@@ -125,18 +126,19 @@ live: apispec region status internal/wake
 history: observe region writefile internal/wake
 admin: drain purge redact status textfile github.com/go-chi/chi/v5
 dashboard/...: apispec geo history internal/tried region snippet status textfile
-edge/internal/assemble: edge/internal/leader apispec cachekey fetch internal/elements internal/httpcache rfc9111 store
+edge/internal/assemble: edge/internal/leader apispec fetch internal/elements internal/gather internal/httpcache
+	internal/packed store
 edge/internal/leader: apispec cachekey collapse internal/ttlmap fetch status writefile internal/wake
 	internal/packed respond
 edge/internal/miss: edge/internal/assemble edge/internal/leader edge/internal/topology apispec fetch internal/elements
-	internal/httpcache internal/ttlmap internal/turns observe purge respond rfc9111 tracing internal/wake
+	internal/gather internal/httpcache internal/ttlmap internal/turns observe purge internal/budget rfc9111 tracing internal/wake
 edge/internal/outage: status
 edge/internal/topology: apispec fetch geo health observe region rendezvous route rtt status
 edge/internal/warm: internal/signature store golang.org/x/time
 edge: edge/internal/... apispec cachekey fetch geo health internal/fanout internal/httpcache internal/ttlmap lane
 	internal/budget internal/martquery internal/packed internal/spill internal/turns internal/urlpath ratelimit
 	purge internal/elements observe region respond rfc9111 route rtt status store tracing vouch github.com/go-chi/chi/v5
-	internal/wake
+	internal/gather internal/wake
 
 genome:
 cigar:

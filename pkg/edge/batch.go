@@ -8,6 +8,7 @@ import (
 	"mirrornet/pkg/edge/internal/assemble"
 	"mirrornet/pkg/edge/internal/miss"
 	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/gather"
 	"mirrornet/pkg/rfc9111"
 )
 
@@ -15,7 +16,7 @@ import (
 // responded.
 func (srv *apiServer) serveElements(w http.ResponseWriter, r *http.Request, x *exchange, p *plan, early *interim) bool {
 	got, err := x.dataset.misses.Elements(r.Context(), srv.planner.toSources(r, x, p))
-	if errors.Is(err, assemble.ErrWhole) {
+	if errors.Is(err, gather.ErrWhole) {
 		return false
 	}
 	early.end()
@@ -34,7 +35,7 @@ func (srv *apiServer) serveElements(w http.ResponseWriter, r *http.Request, x *e
 		x.outcome.Cache = cmp.Or(got.Fwd, "hit")
 		w.Header().Set("Cache-Status", status.String())
 		w.Header()["Via"] = srv.responder.via(r)
-		got.Elements.Respond(w)
+		assemble.Respond(r.Context(), w, got.Elements)
 	}
 	return true
 }

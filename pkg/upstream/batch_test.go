@@ -7,56 +7,9 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/mirrortest/standin"
-	"mirrornet/pkg/rfc9111"
-	"mirrornet/pkg/store"
 	"mirrornet/pkg/upstream/internal/batches"
 )
-
-func TestWhichStoredResponseFillsASlot(t *testing.T) {
-	stored := func(status int, body string, age time.Duration) *httpcache.Response {
-		f := &httpcache.Response{Entry: &store.Response{Status: status, Header: http.Header{},
-			Body: store.NewBody([]byte(body))}}
-		f.Reuse.Age, f.Reuse.StaleIfError, f.Reuse.Verdict = age, age < time.Hour, rfc9111.Fresh
-		if age > 0 {
-			f.Reuse.Verdict = rfc9111.Validate
-		}
-		return f
-	}
-
-	for _, c := range []struct {
-		name    string
-		offered *httpcache.Response
-		want    string
-	}{
-		{"nothing", nil, "held false"},
-		{"fresh", stored(200, "new", 0), "new true"},
-		{"younger", stored(200, "new", time.Second), "new false"},
-		{"older", stored(200, "new", 2*time.Minute), "held false"},
-		{"a fresh absence", stored(200, "", 0), "held false"},
-		{"a fresh error", stored(400, "new", 0), "held false"},
-	} {
-		var s slot
-		s.offer(stored(200, "held", time.Minute), apispec.JSON)
-		s.offer(c.offered, apispec.JSON)
-
-		if got := fmt.Sprint(string(s.Body), " ", s.current); got != c.want {
-			t.Errorf("%s: %s, want %s", c.name, got, c.want)
-		}
-	}
-}
-
-func TestOneUnstorableElementMakesItsBatchUnstorable(t *testing.T) {
-	lasting, unstorable := http.Header{"Cache-Control": {"max-age=9"}}, http.Header{"Cache-Control": {"no-store"}}
-	b := &batch{slots: []slot{{header: lasting}, {header: unstorable}, {header: lasting}}}
-
-	joined := lasting.Clone()
-	b.joinLabels(joined)
-	if joined.Get("Cache-Control") != "no-store" {
-		t.Errorf("%v", joined)
-	}
-}
 
 func TestBatchHasTheLifetimeOfItsNewestElement(t *testing.T) {
 	inLab(t, func(l *lab) {

@@ -2,7 +2,7 @@ package upstream
 
 import (
 	"bytes"
-	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"net/http"
@@ -12,6 +12,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
+	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/rfc9111"
 )
@@ -22,39 +23,52 @@ type call struct {
 	transport *Transport
 	request   *http.Request
 	// endpoint is kept out of Request, because the edges in front of this server confirm 404 responses.
-	endpoint *apispec.Endpoint
-	callback string
-	arrival  time.Time
+	endpoint  *apispec.Endpoint
+	canonical cachekey.Canonical // valid if endpoint is set
+	callback  string
+	arrival   time.Time
+	oneShot   bool   // the body is too long to keep
+	name      string // of the response; it is empty if the request bypasses the cache
 
-	canonical  cachekey.Canonical // valid if endpoint is set
-	release    Release            // of a mirror, when the request arrived
-	name       string             // the part of the key that does not depend on the release
-	serverSlow bool               // a mirror's server is slow or down, so a stale response is served at once
-	staleAfter time.Duration      // replaces the constant if it is not zero
-	// part is set if the request is for some elements of a batch. They are stored in place of its response.
-	part *part
+	// A mirror replaces the remaining fields.
+
+	guard     guard
+	sources   httpcache.Sources
+	transient bool // the response is shared, but not stored
 }
 
-// newCall builds the canonical request and its key.
+// guard adds a mirror's rules to a fetch.
+type guard interface {
+	// beforeFetch returns when the API may be asked.
+	beforeFetch(context.Context) error
+	// afterFetch may edit a response that could be stored. It returns an error if the client must not get it.
+	afterFetch(ctx context.Context, o outcome, began time.Time) error
+	// outdated reports whether the keys have changed since the request arrived.
+	outdated() bool
+}
+
+type unguarded struct{}
+
+func (unguarded) beforeFetch(context.Context) error                    { return nil }
+func (unguarded) afterFetch(context.Context, outcome, time.Time) error { return nil }
+func (unguarded) outdated() bool                                       { return false }
+
+// newCall builds the canonical request and names its response.
 func (t *Transport) newCall(r *http.Request) (*call, error) {
-	q := &call{transport: t, request: r, arrival: t.now(), release: t.Release()}
+	q := &call{transport: t, request: r, arrival: t.now(), guard: unguarded{},
+		sources: httpcache.Sources{State: httpcache.MayBeSlow, Patience: staleAfter}}
 	q.Request = httpcache.Request{Method: r.Method, ClientHeader: r.Header, ShareErrors: true,
 		Policy: rfc9111.Policy{StaleIfError: httpcache.DefaultStaleIfError}}
 	if err := q.readBody(); err != nil {
 		return nil, err
 	}
 
-	body := q.Body
 	if r.Header.Get("Authorization") != "" {
 		return q, nil
 	}
 	if t.keys != nil {
-		if c, ok := t.keys.Canonical(r, body); ok && !c.Unsafe {
-			if t.mirror == nil {
-				q.setKey(c.Key)
-			} else {
-				q.setKey(canonicalName(c))
-			}
+		if c, ok := t.keys.Canonical(r, q.Body); ok && !c.Unsafe {
+			q.name = c.Key
 			q.canonical, q.endpoint, q.callback = c, c.Endpoint, c.Callback
 			if r.Method == http.MethodPost {
 				q.Policy.StoreUnsafe, q.Body = true, c.Body
@@ -67,8 +81,8 @@ func (t *Transport) newCall(r *http.Request) (*call, error) {
 		}
 	}
 	if r.Method == http.MethodGet && r.Header.Get("Range") == "" {
-		q.setKey(strconv.FormatUint(t.changes.Load(), 10) + " " + cachekey.Plain(r) + "\n" +
-			rfc9111.VaryKey(negotiated, r.Header))
+		q.name = strconv.FormatUint(t.changes.Load(), 10) + " " + cachekey.Plain(r) + "\n" +
+			rfc9111.VaryKey(negotiated, r.Header)
 		q.KeyHeaders = negotiated
 		q.request = r.Clone(r.Context())
 		for _, name := range [...]string{"If-None-Match", "If-Modified-Since", "Accept-Encoding"} {
@@ -101,7 +115,7 @@ func (q *call) prepare() error {
 	switch {
 	case q.Method == http.MethodPost:
 		q.Header.Set("Content-Type", apispec.JSON)
-	case q.transport.mirror != nil && oneFormat:
+	case q.transport.sender.formatByContentType && oneFormat:
 		q.Header.Set("Content-Type", c.Accept)
 	}
 
@@ -110,10 +124,10 @@ func (q *call) prepare() error {
 	return nil
 }
 
-// readBody sets q.Body if the request is a POST whose body is short enough to be part of a key.
+// readBody sets q.Body if the body is short enough to be part of a key, and to be sent again.
 func (q *call) readBody() error {
 	r := q.request
-	if r.Method != http.MethodPost || r.Body == nil || r.ContentLength > maxPost {
+	if r.Body == nil || r.Body == http.NoBody {
 		return nil
 	}
 
@@ -124,14 +138,15 @@ func (q *call) readBody() error {
 	}
 
 	q.request = r.Clone(r.Context())
-	if len(body) > maxPost { // its length was unknown
-		q.request.Body = prependStart(body, r.Body)
+	if len(body) > maxPost {
+		q.oneShot = true
+		q.request.Body = budget.PutBack(context.Background(), body, r.Body)
 		return nil
 	}
 	r.Body.Close()
 
 	text := apispec.UTF8(body)
-	if len(text) != len(body) && strings.Contains(r.Header.Get("Content-Type"), "json") {
+	if r.Method == http.MethodPost && len(text) != len(body) && strings.Contains(r.Header.Get("Content-Type"), "json") {
 		body = text
 		q.request.Header.Set("Content-Type", apispec.JSON) // drop the old charset
 	}
@@ -147,6 +162,3 @@ var negotiated = []string{"Accept", "Accept-Language", "Content-Type"}
 func (q *call) timeLeft() time.Duration {
 	return q.transport.sender.timeout - q.transport.now().Sub(q.arrival)
 }
-
-// patience returns how long q waits for the API if a stale response would do.
-func (q *call) patience() time.Duration { return cmp.Or(q.staleAfter, staleAfter) }

@@ -22,19 +22,44 @@ const (
 	probeAgain = 10 * time.Second
 )
 
-// pings holds the checks that tell whether the API is down.
-type pings struct {
-	mu      sync.Mutex
-	running chan struct{} // closed when the running check ends; nil without one
-	ended   time.Time     // of the last check
-	down    *failure      // what misses get while the API is unreachable
+// checker runs one check at a time, such as the pings that tell whether the API is down.
+type checker struct {
+	mu sync.Mutex
+	lastCheck
 }
 
-func (p *pings) current() <-chan struct{} {
-	p.mu.Lock()
-	defer p.mu.Unlock()
+type lastCheck struct {
+	running      chan struct{} // closed when it ends; nil after that
+	began, ended time.Time
+}
 
-	return p.running
+func (c *checker) last() lastCheck {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	return c.lastCheck
+}
+
+// start runs a check if none is running and one is due. It returns the running check, or nil.
+func (c *checker) start(now time.Time, isDue func(lastCheck) bool, check func()) <-chan struct{} {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	if c.running != nil || !isDue(c.lastCheck) {
+		return c.running
+	}
+
+	done := make(chan struct{})
+	c.began, c.running = now, done
+	go func() {
+		check()
+
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.running, c.ended = nil, time.Now()
+		close(done)
+	}()
+	return done
 }
 
 // admit returns an error while the API is unreachable. A request then starts the next check, and briefly waits for it.
@@ -49,11 +74,7 @@ func (s *sender) admit(ctx context.Context, j *job) error {
 	if !s.monitor.Unreachable() {
 		return nil
 	}
-
-	s.pings.mu.Lock()
-	defer s.pings.mu.Unlock()
-
-	return s.pings.down
+	return s.down.Load()
 }
 
 // await waits for the end of a check, for at most limit. The check may be nil.
@@ -62,12 +83,9 @@ func await(ctx context.Context, check <-chan struct{}, limit time.Duration) erro
 		return nil
 	}
 
-	timer := time.NewTimer(limit)
-	defer timer.Stop()
-
 	select {
 	case <-check:
-	case <-timer.C:
+	case <-time.After(limit):
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
@@ -77,26 +95,8 @@ func await(ctx context.Context, check <-chan struct{}, limit time.Duration) erro
 
 // startCheck starts a check of the API, unless one is running or has ended within maxAge. It returns the check, or nil.
 func (s *sender) startCheck(server *url.URL, maxAge time.Duration) <-chan struct{} {
-	p := &s.pings
-	p.mu.Lock()
-	defer p.mu.Unlock()
-
-	if p.running != nil || time.Since(p.ended) < maxAge {
-		return p.running
-	}
-
-	done := make(chan struct{})
-	p.running = done
-	go func() {
-		s.check(server)
-
-		p.mu.Lock()
-		defer p.mu.Unlock()
-		p.running, p.ended = nil, time.Now()
-		close(done)
-	}()
-
-	return done
+	isDue := func(last lastCheck) bool { return time.Since(last.ended) >= maxAge }
+	return s.pings.start(time.Now(), isDue, func() { s.check(server) })
 }
 
 // check pings the API, and tells the monitor if that fails.
@@ -123,9 +123,7 @@ func (s *sender) check(server *url.URL) {
 		down = temporary(http.StatusServiceUnavailable, "the upstream API is down: "+o.reason())
 	}
 
-	s.pings.mu.Lock()
-	s.pings.down = down
-	s.pings.mu.Unlock()
+	s.down.Store(down)
 
 	lost := s.monitor.PingsFailed(began, o.reason(), o.verdict != verdict.DatabaseError)
 	if lost {
@@ -139,7 +137,7 @@ func (s *sender) ping(server *url.URL) (_ outcome, failed bool) {
 	o, err := s.probe(s.lifetime, func() *job {
 		ping := ownJob(server, http.MethodGet, &url.URL{Path: pingPath})
 		ping.kind, ping.urgent = monitor.Ping, true
-		if s.mirror { // another API may have no such path, and respond with a page
+		if s.pingsJSON { // another API may have no such path, and respond with a page
 			ping.endpoint, ping.format = "ping", apispec.JSON
 		}
 		return ping

@@ -30,9 +30,8 @@ func (f *follower) awaitNextCheck(ctx context.Context) bool {
 	t := f.transport
 	called := t.now()
 
-	f.mu.Lock()
-	running, next := f.running, f.began.Add(confirmInterval)
-	f.mu.Unlock()
+	last := f.checks.last()
+	running, next := last.running, last.began.Add(confirmInterval)
 
 	if running != nil && !f.announcing.Load() && await(ctx, running, t.Timeout()) != nil {
 		return false

@@ -5,16 +5,16 @@
 //
 //	handler.go    takes it from a client
 //	transport.go  looks in the cache; call.go builds the key from the endpoint catalogue
-//	batch.go      reads the stored elements of a batch; part.go asks for the others, and join.go builds the response
+//	get.go        serves what is stored, or shares a fetch
 //	fetch.go      fetches a miss, also after its client has left
 //	send.go       waits for a turn in the queue, and repeats a read after a passing error
 //	together.go   sends GETs that wait together as one POST
 //	exchange.go   makes one attempt; redirect.go follows a moved API, and outcome.go describes a failure
 //	long.go       serves a long body while it arrives, and passes on a range that misses
-//	trust.go      decides whether the response may be stored, and what it may replace
 //
-// check.go pings an API that seems to fail. With [Config.Mirror], entries belong to the API's release (mirror.go),
-// which follow.go and release.go keep track of.
+// check.go pings an API that seems to fail. With [Config.Mirror], mirror.go wraps this transport. Entries then belong
+// to the API's release (follow.go, release.go), and trust.go decides what may be stored. batch.go builds a batch with
+// package gather; part.go asks for its missing elements, and join.go responds.
 //
 // # A mirror's releases
 //

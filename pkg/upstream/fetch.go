@@ -41,7 +41,7 @@ type orphan struct {
 // send is the cache's [httpcache.Sender]. flight ends when no client waits any more. send then goes on waiting, so that
 // the cache stores the response, unless a later call takes the fetch over.
 func (q *call) send(flight context.Context, r fetch.Request) (*fetch.Answer, error) {
-	if err := q.awaitRelease(flight); err != nil {
+	if err := q.guard.beforeFetch(flight); err != nil {
 		return nil, err
 	}
 
@@ -159,11 +159,11 @@ func (q *call) fetch(f *fetching, header http.Header) (_ *http.Response, err err
 	identity := o.body
 	if o.body == nil {
 		long := q.longBody(o, cancel)
-		resp.Body, long.Transient = long, q.part != nil
+		resp.Body, long.Transient = long, q.transient
 		identity = []byte(rand.Text()) // the header precedes the content, so the tag names this download
 		arrived()
 	} else {
-		resp.Body = &httpcache.Buffered{Body: o.decoder.Body(o.body), Transient: q.part != nil}
+		resp.Body = &httpcache.Buffered{Body: o.decoder.Body(o.body), Transient: q.transient}
 		defer cancel()
 	}
 
@@ -177,11 +177,7 @@ func (q *call) fetch(f *fetching, header http.Header) (_ *http.Response, err err
 		h.Set("ETag", elements.MirrorTag(h.Get("Content-Type"), identity))
 	}
 
-	err = q.checkRelease(ctx, resp, o.body)
-	if err == nil && (o.body != nil || q.part == nil) {
-		err = q.checkTrust(ctx, o, f.began)
-	}
-	if err != nil {
+	if err := q.guard.afterFetch(ctx, o, f.began); err != nil {
 		resp.Body.Close()
 		return nil, err
 	}

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/upstream/internal/monitor"
 )
 
@@ -43,14 +44,12 @@ type follower struct {
 	announcing  atomic.Bool
 	unconfirmed unconfirmedStore // unused if the mirror is pinned
 
-	voting  sync.Mutex // held while the belief is replaced and Changed runs
-	mu      sync.Mutex // guards the fields below
-	began   time.Time  // of the last check
-	running chan struct{}
+	voting sync.Mutex // held while the belief is replaced and Changed runs
+	checks checker
 }
 
-func newFollower(t *Transport, c MirrorConfig) *follower {
-	f := &follower{MirrorConfig: c, transport: t}
+func newFollower(c MirrorConfig) *follower {
+	f := &follower{MirrorConfig: c}
 
 	start := knownRelease{Release: c.Release, known: c.Release.Name != "" || c.Offline}
 	if c.Pinned != "" {
@@ -66,11 +65,7 @@ func newFollower(t *Transport, c MirrorConfig) *follower {
 
 // close waits for the checks. The sender has stopped, so no further one starts.
 func (f *follower) close() {
-	f.mu.Lock()
-	running := f.running
-	f.mu.Unlock()
-
-	if running != nil {
+	if running := f.checks.last().running; running != nil {
 		<-running
 	}
 }
@@ -122,26 +117,10 @@ func (f *follower) interval() time.Duration {
 // check starts a check, unless one is running or has begun within maxAge. It returns a channel that is closed at the
 // end of the running check, or nil if there is none.
 func (f *follower) check(maxAge time.Duration) <-chan struct{} {
-	f.mu.Lock()
-	defer f.mu.Unlock()
+	now, mayAsk := f.transport.now(), !f.Offline && f.transport.sender.lifetime.Err() == nil
 
-	now := f.transport.now()
-	recent := now.Sub(f.began).Abs() < maxAge
-	if f.running != nil || recent || f.Offline || f.transport.sender.lifetime.Err() != nil {
-		return f.running
-	}
-
-	done := make(chan struct{})
-	f.began, f.running = now, done
-	go func() {
-		f.poll()
-
-		f.mu.Lock()
-		defer f.mu.Unlock()
-		f.running = nil
-		close(done)
-	}()
-	return done
+	isDue := func(last lastCheck) bool { return mayAsk && now.Sub(last.began).Abs() >= maxAge }
+	return f.checks.start(now, isDue, f.poll)
 }
 
 // await is check, and waits for the result for at most patience.
@@ -154,21 +133,21 @@ func (f *follower) await(ctx context.Context, maxAge, patience time.Duration) {
 
 // stalled reports whether the last check has failed, or the running one is overdue.
 func (f *follower) stalled() bool {
-	if f.failed.Load() {
-		return true
-	}
+	last := f.checks.last()
+	overdue := last.running != nil && f.transport.now().Sub(last.began) >= checkPatience
 
-	f.mu.Lock()
-	defer f.mu.Unlock()
-
-	overdue := f.running != nil && f.transport.now().Sub(f.began) >= checkPatience
-	return overdue && !f.announcing.Load()
+	return f.failed.Load() || (overdue && !f.announcing.Load())
 }
 
-// respondsQuickly reports whether the server seems to answer at once, so that an expired response may wait for its
-// renewal.
-func (f *follower) respondsQuickly() bool {
-	return !f.Offline && f.transport.sender.monitor.State() == apispec.UpstreamUp && !f.stalled()
+// state describes the server for [httpcache.Decide]. Even a server that is up may take minutes for a request.
+func (f *follower) state() httpcache.State {
+	switch state := f.transport.sender.monitor.State(); {
+	case state == apispec.UpstreamSlow:
+		return httpcache.Slow
+	case state != apispec.UpstreamUp, f.Offline, f.stalled():
+		return httpcache.Down
+	}
+	return httpcache.MayBeSlow
 }
 
 // sendsNothing reports whether a request would fail without being sent.

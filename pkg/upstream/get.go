@@ -31,30 +31,30 @@ func (q *call) get(ctx context.Context) (httpcache.Result, error) {
 	}
 
 	flight := httpcache.Flight{Request: &q.Request, Stored: stored, Fetch: q.load}
-	renew := func(ctx context.Context) { _, _ = cache.Await(ctx, flight) } // the flight stores what it gets
 
-	switch {
-	case stored.StaleWhileRevalidate():
-		cache.Renew(q.Key, renew)
-		return httpcache.Result{Response: stored.Hit(httpcache.WhileRevalidating)}, nil
-
-	case stored.StaleIfError() && q.serverSlow:
-		cache.Renew(q.Key, renew)
-		return httpcache.Result{Response: stored.Hit("no origin answers")}, nil
-
-	case stored.StaleIfError():
-		limited, cancel := context.WithTimeout(ctx, q.patience())
-		defer cancel()
-
-		res, err := cache.Join(limited, flight)
-		if err != nil {
-			return httpcache.Result{Response: q.staleAfterError(stored, err)}, nil
-		}
-		return res, nil
+	var res httpcache.Result
+	work := httpcache.Work{Outlasts: true}
+	work.Fetch = func(ctx context.Context) (err error) {
+		res, err = cache.Join(ctx, flight)
+		return err
+	}
+	work.Renew = func() {
+		cache.Renew(q.Key, func(ctx context.Context) { _, _ = cache.Await(ctx, flight) }) // it stores what it gets
 	}
 
-	res, err := cache.Join(ctx, flight)
-	if err != nil {
+	plan := httpcache.Decide(stored.Stock(), q.sources)
+	useStored, err := plan.Follow(ctx, work)
+	failed := err != nil || (!useStored && httpcache.Unusable(res.FwdStatus))
+
+	switch {
+	case failed && stored.StaleIfError():
+		res.Close()
+		stale := q.Stale(stored, "stale-if-error")
+		stale.Err = err
+		return httpcache.Result{Response: stale}, nil
+	case useStored:
+		return httpcache.Result{Response: stored.Hit(plan.Detail)}, nil
+	case err != nil:
 		if again := cache.LookUpAgain(ctx, &q.Request, stored); again != nil {
 			return httpcache.Result{Response: again}, nil
 		}
@@ -62,30 +62,17 @@ func (q *call) get(ctx context.Context) (httpcache.Result, error) {
 	return res, err
 }
 
-// load is the work of a flight. A stale response replaces the API's failure, also for the requests that wait.
+// load is the work of a flight.
 func (q *call) load(ctx context.Context, p *httpcache.Request, stored httpcache.Lookup) (*httpcache.Response, error) {
 	cache, timeout := q.transport.cache, q.transport.sender.timeout
 
 	got, err := cache.Ask(ctx, p, stored, timeout, q.send)
-	if err == nil && got.Response == nil {
-		got.Close()
-		err = &fetch.Error{Unusable: true}
-	}
-
 	switch {
-	case err != nil && stored.StaleIfError() && ctx.Err() == nil:
-		return q.staleAfterError(stored, err), nil
 	case err != nil:
 		return nil, err
-	case httpcache.Unusable(got.Response.FwdStatus) && stored.StaleIfError():
+	case got.Response == nil:
 		got.Close()
-		return q.staleAfterError(stored, nil), nil
+		return nil, &fetch.Error{Unusable: true}
 	}
 	return cache.Read(ctx, got, nil, timeout)
-}
-
-func (q *call) staleAfterError(stored httpcache.Lookup, err error) *httpcache.Response {
-	stale := q.Stale(stored, "stale-if-error")
-	stale.Err = err
-	return stale
 }

@@ -3,9 +3,7 @@ package upstream
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"log/slog"
 	"maps"
@@ -15,7 +13,6 @@ import (
 	"slices"
 	"time"
 
-	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/respond"
 	"mirrornet/pkg/rfc9111"
@@ -134,17 +131,12 @@ func (h *handler) fail(w http.ResponseWriter, r *http.Request, err error) {
 		return // the client has disconnected
 	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &timeout) && timeout.Timeout():
 		status, text = http.StatusGatewayTimeout, "the upstream API timed out; try again"
-	case errors.As(err, &op), errors.Is(err, io.EOF), h.Transport.mirror != nil: // HTTP/2 has errors of its own
+	case errors.As(err, &op), errors.Is(err, io.EOF), h.Transport.sender.anyErrorIsOutage: // HTTP/2 has errors of its own
 		status, text = http.StatusServiceUnavailable, "the upstream API is unreachable; try again"
 	}
 	h.Logger.Warn("upstream failed", "target", r.URL.RequestURI(), "error", err)
-	w.Header().Set("Content-Type", apispec.JSON)
-	w.Header().Set("Cache-Control", "no-store")
-	w.Header().Set("Retry-After", "5")
-	h.Transport.Release().label(w.Header())
-	w.WriteHeader(status)
-	body, _ := json.Marshal(map[string]string{"error": text})
-	if r.Method != http.MethodHead {
-		fmt.Fprintf(w, "%s\n", body)
-	}
+
+	resp := errorResponse(r, status, text, 5)
+	h.Transport.Release().label(resp.Header)
+	h.write(w, r, resp)
 }

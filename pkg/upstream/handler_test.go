@@ -330,7 +330,7 @@ func TestMirrorRemembersOnlyAMoveOfTheWholeAPI(t *testing.T) {
 		api, {scheme: "http", host: api.host, prefix: api.prefix},
 		{scheme: api.scheme, host: "other.test", prefix: api.prefix}, {scheme: api.scheme, host: api.host},
 	} {
-		l := location{mirror: true}
+		l := location{movesAsWhole: true}
 		l.remember(route{"old", releasePath}, api)
 		l.remember(route{"old", "e"}, to)
 		if _, remembered := l.moved[route{"old", "e"}]; remembered != (to == api) {

@@ -47,7 +47,7 @@ func (q *call) forRange() *call {
 			r.Header[name] = values
 		}
 	}
-	return &call{transport: q.transport, request: r, arrival: q.arrival, release: q.release}
+	return &call{transport: q.transport, request: r, arrival: q.arrival, guard: q.guard}
 }
 
 // longBody prepares a body that is too long for memory for the cache. If the API has not compressed a long text of an

@@ -14,6 +14,8 @@ import (
 	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
+	"mirrornet/pkg/internal/budget"
+	"mirrornet/pkg/internal/gather"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/internal/wake"
 	"mirrornet/pkg/store"
@@ -85,9 +87,76 @@ func (t *Transport) FollowRelease(ctx context.Context) {
 	}
 }
 
-// serveMirror is RoundTrip for a mirror. If the release changes meanwhile, it starts again.
-func (t *Transport) serveMirror(r *http.Request, q *call) (*http.Response, error) {
-	t.mirror.check(t.mirror.interval())
+// mirror wraps the plain transport. It ties the entries to a release, checks what the server says, and stores batches
+// by element. No request of a client invalidates an entry, because the server has no data that it could change.
+type mirror struct {
+	*follower
+	batches gather.Engine
+}
+
+func newMirror(c Config) *mirror {
+	m := &mirror{follower: newFollower(*c.Mirror)}
+
+	disk := store.DiskOf(c.Store)
+	if m.Pinned == "" {
+		m.unconfirmed.Store = c.Store
+		c.Store = &m.unconfirmed
+	}
+
+	t := newTransport(c, ensembl, disk)
+	t.front = m.serve
+	t.mirror = m
+	t.cache.Background = func(renew func(context.Context)) bool {
+		return !m.sendsNothing() && startRenewal(renew) // its checks notice the end of an outage
+	}
+
+	m.transport = t
+	m.batches = gather.Engine{Cache: t.cache, Budget: new(budget.Budget)}
+	return m
+}
+
+// mirrorCall is a call under one release. It is the call's guard.
+type mirrorCall struct {
+	*call
+	mirror  *mirror
+	release Release
+	// part is set if the request is for some elements of a batch. They are stored in place of its response.
+	part *part
+}
+
+// accept puts a client's call under the current release.
+func (m *mirror) accept(plain *call) *mirrorCall {
+	if plain.endpoint != nil {
+		plain.name = canonicalName(plain.canonical)
+	}
+	return m.guarded(plain, m.transport.Release())
+}
+
+// guarded gives a call its key within a release, and the mirror's rules for stale responses.
+func (m *mirror) guarded(plain *call, release Release) *mirrorCall {
+	q := &mirrorCall{call: plain, mirror: m, release: release}
+	q.guard = q
+
+	if q.name == "" {
+		return q
+	}
+	m.transport.cache.SetKey(&q.Request, q.keyOf(q.name))
+
+	directives := strings.Join(q.ClientHeader["Cache-Control"], ",")
+	q.Lasting = true
+	q.NoFallback = strings.Contains(directives, httpcache.NoFallbackDirective)
+
+	q.sources.State = m.state()
+	if directives == "" {
+		q.sources.Patience = mirrorStaleAfter
+	}
+	return q
+}
+
+// serve is RoundTrip for a mirror. If the release changes meanwhile, it starts again.
+func (m *mirror) serve(r *http.Request, plain *call) (*http.Response, error) {
+	t, q := m.transport, m.accept(plain)
+	m.check(m.interval())
 
 	// Forwarded probes would spend the quota, and in an outage they would keep edges from the stored responses.
 	if q.endpoint != nil && r.UserAgent() == probeAgent {
@@ -96,10 +165,10 @@ func (t *Transport) serveMirror(r *http.Request, q *call) (*http.Response, error
 		return resp, nil
 	}
 
-	resp, err := t.serve(r, q)
+	resp, err := q.answer(r)
 	for errors.Is(err, errOtherRelease) && q.timeLeft() > 0 {
 		q = q.underCurrentRelease()
-		resp, err = t.serve(r, q)
+		resp, err = q.answer(r)
 	}
 
 	own := q.ownAnswer(resp, err)
@@ -122,14 +191,14 @@ func (t *Transport) serveMirror(r *http.Request, q *call) (*http.Response, error
 
 // ownAnswer returns the JSON that replaces a failed response, or "". A mirror knows its release, and an offline one is
 // as alive as it is meant to be.
-func (q *call) ownAnswer(resp *http.Response, err error) string {
+func (q *mirrorCall) ownAnswer(resp *http.Response, err error) string {
 	answered := err == nil && !httpcache.Unusable(resp.StatusCode)
 
 	switch {
 	case answered, q.endpoint == nil, q.canonical.Request.Format != apispec.JSON:
 	case q.endpoint.Path == releasePath && q.release.Name != "":
 		return q.release.list()
-	case q.endpoint.Path == pingPath && q.transport.mirror.Offline:
+	case q.endpoint.Path == pingPath && q.mirror.Offline:
 		return `{"ping":1}`
 	}
 	return ""
@@ -142,39 +211,19 @@ func ownResponse(r *http.Request, text string) *http.Response {
 }
 
 // underCurrentRelease returns a copy of q under the current release. A fetch may still use q.
-func (q *call) underCurrentRelease() *call {
+func (q *mirrorCall) underCurrentRelease() *mirrorCall {
 	next := &call{transport: q.transport, request: q.request, endpoint: q.endpoint, callback: q.callback,
-		arrival: q.arrival, canonical: q.canonical, release: q.transport.Release()}
+		arrival: q.arrival, canonical: q.canonical, name: q.name, sources: q.sources}
 	next.Request = httpcache.Request{Method: q.Method, ClientHeader: q.ClientHeader, ShareErrors: true,
 		Policy: q.Policy, Body: q.Body, KeyHeaders: q.KeyHeaders}
-	next.setKey(q.name)
-	return next
-}
-
-// setKey sets the cache key from the name of the response, and a mirror's rules for stale responses.
-func (q *call) setKey(name string) {
-	t := q.transport
-	q.name = name
-	if t.mirror == nil {
-		t.cache.SetKey(&q.Request, name)
-		return
-	}
-
-	t.cache.SetKey(&q.Request, q.keyOf(name))
-	q.Lasting, q.serverSlow = true, !t.mirror.respondsQuickly()
-
-	directives := strings.Join(q.ClientHeader["Cache-Control"], ",")
-	q.NoFallback = strings.Contains(directives, httpcache.NoFallbackDirective)
-	if directives == "" {
-		q.staleAfter = mirrorStaleAfter
-	}
+	return q.mirror.guarded(next, q.transport.Release())
 }
 
 // keyOf returns a mirror's cache key for a response of q's release. m1 is the version of the format.
-func (q *call) keyOf(name string) string {
+func (q *mirrorCall) keyOf(name string) string {
 	t, r := q.transport, q.release
 
-	key := append(make([]byte, 0, 256), "m1 "+t.mirror.URL.Host+t.prefix+" "...)
+	key := append(make([]byte, 0, 256), "m1 "+q.mirror.URL.Host+t.prefix+" "...)
 	key = append(strconv.AppendQuote(key, r.Name), ' ')
 	key = append(strconv.AppendQuote(key, r.Data), ' ')
 	key = append(strconv.AppendInt(key, int64(r.Generation), 10), ' ')
@@ -182,7 +231,7 @@ func (q *call) keyOf(name string) string {
 }
 
 // outdated reports whether the keys have changed since q arrived.
-func (q *call) outdated() bool {
+func (q *mirrorCall) outdated() bool {
 	current := q.transport.Release()
 	return !current.sameData(q.release) || current.Generation != q.release.Generation
 }
@@ -198,12 +247,10 @@ func canonicalName(c cachekey.Canonical) string {
 
 func getName(target, accept string) string { return "GET " + target + " " + accept }
 
-// awaitRelease returns when the server may be asked for a response of q's release.
-func (q *call) awaitRelease(ctx context.Context) error {
-	f := q.transport.mirror
+// beforeFetch returns when the server may be asked for a response of q's release.
+func (q *mirrorCall) beforeFetch(ctx context.Context) error {
+	f := q.mirror
 	switch {
-	case f == nil:
-		return nil
 	case f.Offline:
 		return errOffline
 	case !f.knownRelease.Load().known && f.failed.Load():
@@ -228,16 +275,28 @@ func (q *call) awaitRelease(ctx context.Context) error {
 		}
 	}
 
-	if q.Key != "" && q.outdated() {
+	if q.Key == "" {
+		q.release = q.transport.Release()
+	} else if q.outdated() {
 		return errOtherRelease
 	}
 	return nil
 }
 
+func (q *mirrorCall) afterFetch(ctx context.Context, o outcome, began time.Time) error {
+	err := q.checkRelease(ctx, o.resp, o.body)
+
+	isLongPart := o.body == nil && q.part != nil
+	if err != nil || isLongPart {
+		return err
+	}
+	return q.checkTrust(ctx, o, began)
+}
+
 // checkRelease labels a fetched response, or returns errOtherRelease if it may be of another release than q.
-func (q *call) checkRelease(ctx context.Context, resp *http.Response, text []byte) error {
-	f, h := q.transport.mirror, resp.Header
-	if f == nil || httpcache.Unusable(resp.StatusCode) {
+func (q *mirrorCall) checkRelease(ctx context.Context, resp *http.Response, text []byte) error {
+	f, h := q.mirror, resp.Header
+	if httpcache.Unusable(resp.StatusCode) {
 		return nil
 	}
 
@@ -274,10 +333,10 @@ func (q *call) checkRelease(ctx context.Context, resp *http.Response, text []byt
 	return nil
 }
 
-func (q *call) isLongLived() bool { return q.endpoint != nil && q.endpoint.Freshness.MaxAge > 0 }
+func (q *mirrorCall) isLongLived() bool { return q.endpoint != nil && q.endpoint.Freshness.MaxAge > 0 }
 
 // showsOtherRelease reports whether a client's request for the release got a differing answer, and counts that answer.
-func (q *call) showsOtherRelease(resp *http.Response, text []byte) bool {
+func (q *mirrorCall) showsOtherRelease(resp *http.Response, text []byte) bool {
 	if q.endpoint == nil || q.endpoint.Path != releasePath {
 		return false
 	}
@@ -286,6 +345,6 @@ func (q *call) showsOtherRelease(resp *http.Response, text []byte) bool {
 	if err != nil || answer.sameData(q.release) {
 		return false
 	}
-	q.transport.mirror.vote(answer)
+	q.mirror.vote(answer)
 	return true
 }

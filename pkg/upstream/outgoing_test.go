@@ -116,7 +116,7 @@ func TestKeysOfAMirror(t *testing.T) {
 			if err != nil {
 				m.Fatal(err)
 			}
-			if got := q.keyOf(q.name); got != `m1 api.test/rest "115" "d" 12 `+want {
+			if got := m.transport.mirror.accept(q).Key; got != `m1 api.test/rest "115" "d" 12 `+want {
 				m.Errorf("%s: %s", request, got)
 			}
 		}

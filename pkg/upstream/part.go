@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/gather"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/upstream/internal/batches"
@@ -15,21 +16,21 @@ import (
 
 // A part is the request for those elements of a batch that are not fresh. Its methods number them from 0.
 type part struct {
-	batch   *batch
-	wanted  []int // positions in the batch
-	renewal bool  // all of them are stored
+	batch  *batch
+	wanted []int // positions in the batch
 }
 
 func partName(name string) string { return "part " + name }
 
-func (p *part) newCall(ctx context.Context) (*call, error) {
+func (p *part) newCall(ctx context.Context) (*mirrorCall, error) {
 	whole := p.batch.whole
-	address, err := whole.request.URL.Parse(p.batch.Request.Target())
+	address, err := whole.request.URL.Parse(p.batch.Batch.Request.Target())
 	if err != nil {
 		return nil, err
 	}
 
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, address.String(), bytes.NewReader(p.batch.Body(p.wanted)))
+	body := bytes.NewReader(p.batch.Batch.Body(p.wanted))
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, address.String(), body)
 	if err != nil {
 		return nil, err
 	}
@@ -38,71 +39,70 @@ func (p *part) newCall(ctx context.Context) (*call, error) {
 		r.Header.Set("Cache-Control", httpcache.NoFallbackDirective)
 	}
 
-	q, err := whole.transport.newCall(r)
+	plain, err := whole.transport.newCall(r)
 	if err != nil {
 		return nil, err
 	}
-	if q.endpoint == nil {
-		return nil, errWhole
+	if plain.endpoint == nil {
+		return nil, gather.ErrWhole
 	}
 
-	q.release, q.arrival, q.part = whole.release, whole.arrival, p
-	q.setKey(partName(q.name))
+	plain.name = partName(canonicalName(plain.canonical))
+	plain.arrival = whole.arrival
+	plain.transient = true
+
+	q := whole.mirror.guarded(plain, whole.release)
+	q.part = p
 	return q, nil
 }
 
 // hasAnswer reports whether a result of element n is stored.
 func (p *part) hasAnswer(ctx context.Context, n int) bool {
-	return p.batch.storedAnswer(ctx, p.wanted[n]).header != nil
+	answer, _ := p.batch.StoredAnswer(ctx, p.wanted[n])
+	return answer != nil
 }
 
 // keep stores some of the portions of the server's response. It runs even if the client has left.
 func (p *part) keep(ctx context.Context, chosen []int, portions []batches.Portion, h http.Header, began time.Time) {
-	b, cache := p.batch, p.batch.whole.transport.cache
+	b := p.batch
 
-	inParallel(len(chosen), func(k int) {
-		n := chosen[k]
-		s, i := p.slot(portions[n], h), p.wanted[n]
+	gather.InParallel(chosen, func(n int) {
+		portion := portions[n]
 
 		// A result may have been stored while the absence was checked.
-		absent := len(s.Body) == 0
-		if s.Guessed || (absent && p.hasAnswer(ctx, n)) {
+		absent := len(portion.Body) == 0
+		if portion.Guessed || (absent && p.hasAnswer(ctx, n)) {
 			return
 		}
 
-		accept := apispec.JSON
-		if s.BatchOnly {
-			accept = batchOnlyType
-		}
-		cache.Adopt(ctx, b.request(i, accept), answerAt(began), s.header, bytes.Clone(s.Body))
+		request := b.NewRequest(p.wanted[n], !portion.AnswersGet())
+		b.store(ctx, request, began, http.StatusOK, b.headerOf(portion, h), bytes.Clone(portion.Body))
 	})
 }
 
 // forget deletes the stored result of element n.
 func (p *part) forget(ctx context.Context, n int) {
-	for _, accept := range p.batch.keys() {
-		p.batch.whole.transport.cache.Settings().Store.Delete(ctx, p.batch.request(p.wanted[n], accept).Key)
+	for _, batchOnly := range [...]bool{false, true} {
+		p.batch.Cache.Settings().Store.Delete(ctx, p.batch.NewRequest(p.wanted[n], batchOnly).Key)
 	}
 }
 
-// slot returns the slot for a portion of a response.
-func (p *part) slot(portion batches.Portion, header http.Header) slot {
-	h := header.Clone()
+// headerOf returns the header for a portion of a response.
+func (b *batch) headerOf(portion batches.Portion, response http.Header) http.Header {
+	h := response.Clone()
 	h.Del("Content-Length")
 	h.Del("Cache-Status")
 	h.Set("ETag", elements.MirrorTag(h.Get("Content-Type"), portion.Body))
 
 	absent := len(portion.Body) == 0
 	if absent && h.Get("Cache-Control") != "no-store" {
-		h.Set("Cache-Control", p.batch.Get.Freshness.CacheControl(http.StatusNotFound))
+		h.Set("Cache-Control", b.Batch.Get.Freshness.CacheControl(http.StatusNotFound))
 	}
-
-	portion.BatchOnly = portion.BatchOnly || !p.batch.sharing || absent
-	return slot{Portion: portion, header: h, current: true}
+	return h
 }
 
-// fillSlots puts the server's response into the batch's slots. It returns false if the response cannot be split.
-func (p *part) fillSlots(ctx context.Context, response *store.Response) bool {
+// fill passes the server's response to the results. It returns false if the response cannot be split.
+func (p *part) fill(ctx context.Context, results *gather.Results, response *store.Response) bool {
 	b := p.batch
 	text, err := response.Body.Identity()
 	if err != nil {
@@ -111,7 +111,7 @@ func (p *part) fillSlots(ctx context.Context, response *store.Response) bool {
 
 	ids := make([]string, len(p.wanted))
 	for n, i := range p.wanted {
-		ids[n] = b.IDs[i]
+		ids[n] = b.Batch.IDs[i]
 	}
 
 	portions, exact := b.rule.Split(ids, response.Status, text)
@@ -120,18 +120,21 @@ func (p *part) fillSlots(ctx context.Context, response *store.Response) bool {
 	}
 
 	for n, i := range p.wanted {
-		if len(portions[n].Body) == 0 && !b.whole.NoFallback {
-			b.slots[i] = b.storedAnswer(ctx, i)
-			if b.slots[i].header != nil {
-				continue
-			}
+		portion := portions[n]
+
+		isDoubted := len(portion.Body) == 0 && !b.whole.NoFallback
+		if isDoubted && results.UseStoredAnswer(ctx, i) {
+			continue
 		}
 
-		b.slots[i] = p.slot(portions[n], response.Header)
+		entry := &store.Response{Header: b.headerOf(portion, response.Header), Body: store.NewBody(portion.Body)}
+		fetched := &httpcache.Response{Entry: entry}
 		if b.whole.predates(response) { // the fetch may have begun before an edge's purge
-			b.slots[i].age = b.whole.transport.now().Sub(response.RequestTime)
+			fetched.Reuse.Age = b.whole.transport.now().Sub(response.RequestTime)
 		}
-		b.fetched++
+
+		results.Put(ctx, i, fetched, !portion.AnswersGet(), gather.FromOrigin)
+		results.Irregular = results.Irregular || portion.Guessed
 	}
 	return true
 }

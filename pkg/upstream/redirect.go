@@ -31,7 +31,8 @@ type site struct {
 // release has led to the same place, which shows that the whole API has moved.
 type location struct {
 	prefix string // as configured
-	mirror bool
+	// movesAsWhole means that a redirect is remembered only if the whole API has moved.
+	movesAsWhole bool
 
 	mu    sync.Mutex
 	moved map[route]site
@@ -157,7 +158,7 @@ func (l *location) remember(r route, to site) {
 
 	api := l.moved[route{r.authority, releasePath}]
 	withAPI := api.scheme == to.scheme && api.host == to.host && api.prefix == to.prefix
-	if l.mirror && r.endpoint != releasePath && !withAPI {
+	if l.movesAsWhole && r.endpoint != releasePath && !withAPI {
 		return
 	}
 

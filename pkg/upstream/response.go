@@ -38,9 +38,7 @@ func (t *Transport) reply(r *http.Request, q *call, res httpcache.Result) *http.
 		h.Set("Age", strconv.FormatInt(int64(rfc9111.CurrentAge(httpcache.ForRules(s), t.now())/time.Second), 10))
 	}
 
-	resp := &http.Response{StatusCode: s.Status, Status: statusLine(s.Status),
-		Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
-		Header: h, Request: r, ContentLength: int64(body.Len()), Body: &httpcache.Buffered{Body: body}}
+	resp := newResponse(r, s.Status, h, body)
 	if res.Reader != nil {
 		resp.Body = newDownload(r.Context(), res)
 	}
@@ -108,15 +106,8 @@ func errorResponse(r *http.Request, status int, message string, retryAfter int) 
 	return newResponse(r, status, h, store.NewBody(text))
 }
 
-func statusLine(status int) string {
-	if status == http.StatusOK {
-		return "200 OK"
-	}
-	return strconv.Itoa(status) + " " + http.StatusText(status)
-}
-
 func newResponse(r *http.Request, status int, h http.Header, body store.Body) *http.Response {
-	return &http.Response{StatusCode: status, Status: statusLine(status),
+	return &http.Response{StatusCode: status, Status: strconv.Itoa(status) + " " + http.StatusText(status),
 		Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
 		Header: h, Request: r, ContentLength: int64(body.Len()), Body: &httpcache.Buffered{Body: body}}
 }

@@ -1,11 +1,9 @@
 package upstream
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"log/slog"
 	"math"
@@ -41,14 +39,36 @@ const (
 	firstBackOff = 200 * time.Millisecond
 )
 
+// manners says what the API and its clients are like.
+type manners struct {
+	maxWait, timeout time.Duration
+	places           int
+	newPacer         func(perSecond int) *pace.Pacer
+	queueFull        int // the status for a request whose turn would come too late
+
+	combines            bool // waiting GETs may become one POST
+	pingsJSON           bool
+	formatByContentType bool
+	movesAsWhole        bool // see [location]
+	anyErrorIsOutage    bool
+}
+
+var (
+	anyAPI = manners{maxWait: plainMaxWait, timeout: FetchTime, places: math.MaxInt32 / 2, newPacer: pace.NewTrusting,
+		queueFull: http.StatusServiceUnavailable}
+
+	// Scripts for Ensembl wait and retry only after a 429.
+	ensembl = manners{maxWait: DefaultMaxWait, timeout: DefaultTimeout, places: DefaultMaxConcurrent, newPacer: pace.New,
+		queueFull: http.StatusTooManyRequests, combines: true, pingsJSON: true, formatByContentType: true,
+		movesAsWhole: true, anyErrorIsOutage: true}
+)
+
 // sender is everything between the cache and the API: the queue, retries, redirects and combined requests.
 type sender struct {
-	base    http.RoundTripper
-	index   *apispec.Index // may be nil
-	mirror  bool           // the API and its clients behave as Ensembl's do
-	maxWait time.Duration
-	timeout time.Duration
-	logger  *slog.Logger
+	manners
+	base   http.RoundTripper
+	index  *apispec.Index // may be nil
+	logger *slog.Logger
 
 	lifetime context.Context // ends with [Transport.Close]
 	stop     context.CancelFunc
@@ -57,28 +77,26 @@ type sender struct {
 	queue    *queue.Queue[*job]
 	location location
 	monitor  *monitor.Monitor
-	pings    pings
+	pings    checker
+	down     atomic.Pointer[failure] // what misses get while the API is unreachable
 	posts    postRecords
 
 	sent, combined, retried, turnedAway atomic.Uint64
 }
 
-func newSender(c Config) *sender {
-	s := &sender{base: c.Base, index: c.Catalogue, mirror: c.Mirror != nil,
-		logger: cmp.Or(c.Logger, slog.New(slog.DiscardHandler))}
+func newSender(c Config, usual manners) *sender {
+	s := &sender{manners: usual, base: c.Base, index: c.Catalogue, logger: c.Logger}
 
 	s.lifetime, s.stop = context.WithCancel(context.Background())
 	s.monitor = monitor.New(s.logger)
 
-	maxWait, timeout, places, newPacer := plainMaxWait, FetchTime, math.MaxInt32/2, pace.NewTrusting
-	if s.mirror {
-		maxWait, timeout, places, newPacer = DefaultMaxWait, DefaultTimeout, DefaultMaxConcurrent, pace.New
-	}
-
-	s.maxWait, s.timeout, s.pacer = cmp.Or(c.MaxWait, maxWait), cmp.Or(c.Timeout, timeout), newPacer(c.PerSecond)
-	s.queue = queue.New[*job](s.pacer, cmp.Or(c.MaxConcurrent, places))
-	s.location.prefix, s.location.mirror = strings.TrimSuffix(c.Prefix, "/"), s.mirror
-	s.posts.off = c.NoCombine || !s.mirror
+	s.maxWait = cmp.Or(c.MaxWait, usual.maxWait)
+	s.timeout = cmp.Or(c.Timeout, usual.timeout)
+	s.pacer = usual.newPacer(c.PerSecond)
+	s.queue = queue.New[*job](s.pacer, cmp.Or(c.MaxConcurrent, usual.places))
+	s.location.prefix = strings.TrimSuffix(c.Prefix, "/")
+	s.location.movesAsWhole = usual.movesAsWhole
+	s.posts.off = c.NoCombine || !usual.combines
 
 	if s.base == nil {
 		s.base = defaultBase(cmp.Or(c.MaxConcurrent, DefaultMaxConcurrent))
@@ -119,12 +137,7 @@ type job struct {
 // send sends r, the request of a call, when its turn comes, and repeats it after a passing error. The outcome has a
 // response, which may be the API's own 5xx. Other failures are errors.
 func (s *sender) send(ctx context.Context, q *call, r *http.Request, f *fetching) (outcome, error) {
-	j, err := s.newJob(q, r, f)
-	if err != nil {
-		return outcome{}, err
-	}
-
-	o, err := s.run(ctx, j)
+	o, err := s.run(ctx, s.newJob(q, r, f))
 	if err != nil {
 		return outcome{}, err
 	}
@@ -150,11 +163,10 @@ func (s *sender) limit(ctx context.Context, timeout time.Duration) (_ context.Co
 	return ctx, func() { timer.Stop() }, cancel
 }
 
-func (s *sender) newJob(q *call, r *http.Request, f *fetching) (*job, error) {
+func (s *sender) newJob(q *call, r *http.Request, f *fetching) *job {
 	revalidates := q.endpoint != nil && !q.NoFallback && r.Header.Get("If-None-Match") != ""
-	j := &job{request: r, body: q.Body, attempts: 1, arrival: time.Now(), buffered: q.Key != "" || q.endpoint != nil,
-		stores: q.Key != "", interest: &f.interest,
-		renewal: revalidates || f.background || (q.part != nil && q.part.renewal)}
+	j := &job{request: r, body: q.Body, oneShot: q.oneShot, attempts: 1, arrival: time.Now(), stores: q.Key != "",
+		buffered: q.Key != "" || q.endpoint != nil, interest: &f.interest, renewal: revalidates || f.background}
 
 	switch {
 	case r.Method != http.MethodGet:
@@ -172,7 +184,7 @@ func (s *sender) newJob(q *call, r *http.Request, f *fetching) (*job, error) {
 		s.describe(j)
 	}
 
-	return j, j.keepBody()
+	return j
 }
 
 // describe adds what the catalogue knows about a job.
@@ -192,39 +204,6 @@ func (s *sender) describe(j *job) {
 	if j.element != nil {
 		j.group, j.share = j.element.Group, make(chan share, 1)
 	}
-}
-
-// keepBody reads a body that the cache has not read, so that it can be sent again.
-func (j *job) keepBody() error {
-	source := j.request.Body
-	if j.body != nil || source == nil || source == http.NoBody {
-		return nil
-	}
-
-	start, err := io.ReadAll(io.LimitReader(source, maxPost+1))
-	if err != nil {
-		source.Close()
-		return fmt.Errorf("upstream: reading the request body: %w", err)
-	}
-
-	if len(start) <= maxPost {
-		j.body = start
-		source.Close()
-		return nil
-	}
-
-	j.oneShot = true
-	j.request = j.request.WithContext(j.request.Context())
-	j.request.Body = prependStart(start, source)
-	return nil
-}
-
-// prependStart puts the start of a body back in front of the rest.
-func prependStart(start []byte, rest io.ReadCloser) io.ReadCloser {
-	return struct {
-		io.Reader
-		io.Closer
-	}{io.MultiReader(bytes.NewReader(start), rest), rest}
 }
 
 // run makes a job's attempts, and returns the outcome of the last one. An error means that the job got no turn.
@@ -278,7 +257,7 @@ func (s *sender) answersPing(ctx context.Context, j *job) bool {
 		return false
 	}
 
-	isPending := check != nil && s.pings.current() == check
+	isPending := check != nil && s.pings.last().running == check
 	return !isPending && s.monitor.State() != apispec.UpstreamDown
 }
 
@@ -326,12 +305,7 @@ func (s *sender) queueFullError(retryAfter time.Duration) *failure {
 	}
 
 	s.turnedAway.Add(1)
-
-	status := http.StatusServiceUnavailable
-	if s.mirror { // scripts for Ensembl wait and retry only after a 429
-		status = http.StatusTooManyRequests
-	}
-	return &failure{status, "the queue for the upstream API is full", retryAfter}
+	return &failure{s.queueFull, "the queue for the upstream API is full", retryAfter}
 }
 
 // backOff returns the wait after a job's nth failure.
@@ -352,7 +326,7 @@ func (s *sender) waitBeforeRetry(ctx context.Context, wait time.Duration) error 
 		return context.Cause(ctx)
 	}
 
-	return await(ctx, s.pings.current(), checkPings*pingEvery)
+	return await(ctx, s.pings.last().running, checkPings*pingEvery)
 }
 
 type cancelOnClose struct {

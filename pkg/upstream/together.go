@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -17,6 +16,7 @@ import (
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/store"
 	"mirrornet/pkg/upstream/internal/batches"
 	"mirrornet/pkg/upstream/internal/monitor"
 	"mirrornet/pkg/upstream/internal/queue"
@@ -207,8 +207,7 @@ func elementResponse(r *http.Request, header http.Header, body []byte) *http.Res
 	header.Del("ETag")
 	header.Del("Content-Location")
 
-	return &http.Response{StatusCode: http.StatusOK, Status: "200 OK", Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
-		Header: header, Request: r, ContentLength: int64(len(body)), Body: io.NopCloser(bytes.NewReader(body))}
+	return newResponse(r, http.StatusOK, header, store.NewBody(body))
 }
 
 // awaitShare waits for the POST that carries a job. Its failure does not count as one of the job's attempts.

@@ -62,12 +62,15 @@ type Transport struct {
 	prefix  string
 	index   *apispec.Index
 	keys    *cachekey.Keys
-	mirror  *follower // nil without Config.Mirror
 	now     func() time.Time
 	logger  *slog.Logger
 	sender  *sender
 	orphans orphans
 	changes atomic.Uint64 // counts unsafe requests; part of each non-catalogue key (RFC 9111 §4.4)
+
+	// front is servePlain, or the mirror that wraps serve.
+	front  func(*http.Request, *call) (*http.Response, error)
+	mirror *mirror // nil without Config.Mirror; only the exported methods use it
 }
 
 // inBackground is the key that marks the context of a renewal for which no client waits.
@@ -75,28 +78,31 @@ type inBackground struct{}
 
 // New makes a Transport.
 func New(c Config) *Transport {
-	t := &Transport{prefix: strings.TrimSuffix(c.Prefix, "/"), now: c.Now, logger: c.Logger, sender: newSender(c)}
-	t.orphans.byName = map[string]*orphan{}
-
+	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
+	if c.Now == nil {
+		c.Now = time.Now
+	}
 	if c.Store == nil {
 		c.Store = store.NewMemory(store.MemoryConfig{})
 	}
-	disk := store.DiskOf(c.Store)
+
+	if c.Mirror != nil {
+		return newMirror(c).transport
+	}
+
+	t := newTransport(c, anyAPI, store.DiskOf(c.Store))
+	t.front = t.servePlain
+	return t
+}
+
+// newTransport returns a Transport without its front.
+func newTransport(c Config, usual manners, disk *store.Disk) *Transport {
+	t := &Transport{prefix: strings.TrimSuffix(c.Prefix, "/"), now: c.Now, logger: c.Logger, sender: newSender(c, usual)}
+	t.orphans.byName = map[string]*orphan{}
+
 	if c.Catalogue != nil {
 		t.index, t.keys = c.Catalogue, cachekey.New(c.Catalogue)
 	}
-
-	if c.Mirror != nil {
-		t.mirror = newFollower(t, *c.Mirror)
-	}
-	if c.Mirror != nil && c.Mirror.Pinned == "" {
-		t.mirror.unconfirmed.Store, c.Store = c.Store, &t.mirror.unconfirmed
-	}
-
-	if t.now == nil {
-		t.now = time.Now
-	}
-	t.logger = cmp.Or(t.logger, slog.New(slog.DiscardHandler))
 
 	settings := httpcache.Settings{Store: c.Store, Now: t.now, Logger: t.logger, Timeout: t.sender.timeout,
 		BodyTimeout: t.sender.timeout, Metrics: httpcache.NoMetrics{}}
@@ -105,15 +111,14 @@ func New(c Config) *Transport {
 		Disk:           disk,
 		IsDown:         func(fetch.Source) bool { return t.sender.monitor.Unreachable() },
 		AlwaysCollapse: true, // each request counts against the API's rate limit
-		Background: func(revalidate func(context.Context)) bool {
-			if t.mirror != nil && t.mirror.sendsNothing() { // its checks notice the end of the outage
-				return false
-			}
-			go revalidate(context.WithValue(context.Background(), inBackground{}, true))
-			return true
-		},
+		Background:     startRenewal,
 	})
 	return t
+}
+
+func startRenewal(renew func(context.Context)) bool {
+	go renew(context.WithValue(context.Background(), inBackground{}, true))
+	return true
 }
 
 // Close ends the checks of the API, and all requests to it.
@@ -134,13 +139,21 @@ func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if q.callback != "" && !apispec.ValidCallback(q.callback) {
 		return errorResponse(r, http.StatusBadRequest, apispec.BadCallback, 0), nil
 	}
-	if t.mirror != nil {
-		return t.serveMirror(r, q)
+	return t.front(r, q)
+}
+
+func (t *Transport) servePlain(r *http.Request, q *call) (*http.Response, error) {
+	if q.name != "" {
+		t.cache.SetKey(&q.Request, q.name)
 	}
 
 	resp, err := t.serve(r, q)
 	if err != nil {
 		return failed(r, err)
+	}
+
+	if q.Key == "" && rfc9111.Invalidates(r.Method, resp.StatusCode) {
+		t.changes.Add(1)
 	}
 	return resp, nil
 }
@@ -151,13 +164,6 @@ func (t *Transport) serve(r *http.Request, q *call) (*http.Response, error) {
 		return t.pass(r, q)
 	}
 
-	if q.Method == http.MethodPost {
-		resp, err := t.serveBatch(r, q)
-		if !errors.Is(err, errWhole) {
-			return resp, err
-		}
-	}
-
 	res, err := q.getRange(r.Context())
 	if errors.Is(err, httpcache.ErrPass) {
 		return t.pass(r, q.forRange())
@@ -166,7 +172,7 @@ func (t *Transport) serve(r *http.Request, q *call) (*http.Response, error) {
 		return nil, err
 	}
 
-	if errors.Is(res.Err, errOtherRelease) && q.outdated() {
+	if errors.Is(res.Err, errOtherRelease) && q.guard.outdated() {
 		return nil, res.Err
 	}
 	if res.Err != nil && t.sender.monitor.State() == apispec.UpstreamUp { // otherwise the monitor has said why
@@ -177,10 +183,9 @@ func (t *Transport) serve(r *http.Request, q *call) (*http.Response, error) {
 
 // pass forwards an uncacheable request.
 func (t *Transport) pass(r *http.Request, q *call) (*http.Response, error) {
-	if err := q.awaitRelease(r.Context()); err != nil {
+	if err := q.guard.beforeFetch(r.Context()); err != nil {
 		return nil, err
 	}
-	q.release = t.Release()
 
 	ctx, arrived, cancel := t.sender.limit(r.Context(), q.timeLeft())
 	o, err := t.sender.send(ctx, q, q.request, &fetching{})
@@ -193,10 +198,6 @@ func (t *Transport) pass(r *http.Request, q *call) (*http.Response, error) {
 	resp := o.resp
 	resp.Body = &cancelOnClose{resp.Body, cancel}
 
-	// A mirror's server has no data that a request could change, and a client must not be able to empty the mirror.
-	if t.mirror == nil && rfc9111.Invalidates(r.Method, resp.StatusCode) {
-		t.changes.Add(1)
-	}
 	fetch.DropRateLimits(resp.Header)
 	resp.Header.Add("Cache-Status", rfc9111.CacheStatus{Cache: "origin", Fwd: "bypass",
 		FwdStatus: resp.StatusCode}.String())

@@ -45,9 +45,9 @@ const (
 //
 // checkTrust stores the elements of a part. It marks a response that must not be stored, and returns an error for one
 // that the client must not get.
-func (q *call) checkTrust(ctx context.Context, o outcome, began time.Time) error {
+func (q *mirrorCall) checkTrust(ctx context.Context, o outcome, began time.Time) error {
 	status := o.resp.StatusCode
-	if q.transport.mirror == nil || q.endpoint == nil || status == http.StatusNotModified || httpcache.Unusable(status) {
+	if q.endpoint == nil || status == http.StatusNotModified || httpcache.Unusable(status) {
 		return nil
 	}
 
@@ -57,7 +57,7 @@ func (q *call) checkTrust(ctx context.Context, o outcome, began time.Time) error
 		return nil
 	}
 
-	stored := q.storedAnswer(ctx, q.Method, q.name)
+	stored := q.storedAnswer(ctx)
 	shorter := stored != nil && o.body != nil && len(o.body) < stored.Entry.Body.Len()
 	worse := shorter || (stored != nil && !succeeded)
 	hidesElements := !certain && q.part != nil && q.part.batch.hasAnyAnswer(ctx)
@@ -74,7 +74,7 @@ func (q *call) checkTrust(ctx context.Context, o outcome, began time.Time) error
 }
 
 // checkAbsences is checkTrust for a batch that may lack results.
-func (q *call) checkAbsences(ctx context.Context, rule *batches.Rule, o outcome, began time.Time) error {
+func (q *mirrorCall) checkAbsences(ctx context.Context, rule *batches.Rule, o outcome, began time.Time) error {
 	// In another format than JSON, any element may be absent.
 	ids := rule.Elements(q.Body)
 	portions, exact := rule.Split(ids, o.resp.StatusCode, o.body)
@@ -152,11 +152,10 @@ func (q *call) checkAbsences(ctx context.Context, rule *batches.Rule, o outcome,
 	return nil
 }
 
-// storedAnswer returns the stored response of a name if it holds a result, whatever its age and the client's
-// directives.
-func (q *call) storedAnswer(ctx context.Context, method, name string) *httpcache.Response {
-	cache, p := q.transport.cache, &httpcache.Request{Method: method, Policy: q.Policy, Lasting: true}
-	cache.SetKey(p, q.keyOf(name))
+// storedAnswer returns the stored response if it holds a result, whatever its age and the client's directives.
+func (q *mirrorCall) storedAnswer(ctx context.Context) *httpcache.Response {
+	cache, p := q.transport.cache, &httpcache.Request{Method: q.Method, Policy: q.Policy, Lasting: true}
+	cache.SetKey(p, q.keyOf(q.name))
 
 	stored := cache.Peek(ctx, p)
 	if stored == nil || stored.Entry.Status != http.StatusOK || stored.Entry.Body.Len() == 0 {
@@ -167,7 +166,7 @@ func (q *call) storedAnswer(ctx context.Context, method, name string) *httpcache
 
 // fetchElement sends the GET for one element of q's batch, past the cache. It goes ahead of the queue, because the
 // batch has had its turn.
-func (q *call) fetchElement(ctx context.Context, element string) (outcome, error) {
+func (q *mirrorCall) fetchElement(ctx context.Context, element string) (outcome, error) {
 	isSegment := element != "" && element != "." && !strings.Contains(element, "/")
 	if !isSegment || urlpath.HasParentSegment(element) {
 		element = noSuchID

@@ -15,13 +15,12 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"sync"
 
 	"mirrornet/pkg/apispec"
 )
 
 const (
-	// MaxBytes limits the total size of the results of a batch that is split.
+	// MaxBytes limits the results in one body of [MediaType], and a joined response that is built in memory.
 	MaxBytes = 8 << 20
 	// maxID and maxTarget limit the size of the elements' cache keys.
 	maxID, maxTarget = 256, 2048
@@ -37,7 +36,6 @@ type Batch struct {
 	rule  *apispec.Elements
 	order []int // for each element as sent, its index in IDs
 	index map[string]int
-	byID  func() []int // the positions in IDs, sorted by ID
 }
 
 // Declared reports whether the request's endpoint and format allow splitting.
@@ -77,7 +75,6 @@ func Split(ix *apispec.Index, req apispec.Request, body map[string]json.RawMessa
 	if !b.setTargets(ix) {
 		return nil
 	}
-	b.byID = sync.OnceValue(func() []int { return sortedPositions(b.IDs) })
 	return b
 }
 

@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"testing/iotest"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/elements"
@@ -140,12 +141,18 @@ func TestJoin(t *testing.T) {
 			results = append(results, []byte(result))
 		}
 
-		b.PrepareJoin()
-		if got, ok := b.Join(results); string(got) != c.want || ok != (c.want != "") {
-			t.Errorf("%+v: got %s, %t", c, got, ok)
-		}
-		if _, ok := b.JoinWithin(len(c.want)-1, results); ok {
-			t.Errorf("%+v: the result exceeds its limit", c)
+		for way, join := range map[string]func(*elements.Joiner) ([]byte, error){
+			"at once":      func(j *elements.Joiner) ([]byte, error) { return j.AppendAll(nil) },
+			"byte by byte": func(j *elements.Joiner) ([]byte, error) { return io.ReadAll(iotest.OneByteReader(j)) },
+		} {
+			var got []byte
+			joiner, err := b.NewJoiner(func(i int) ([]byte, error) { return results[i], nil })
+			if err == nil {
+				got, err = join(joiner)
+			}
+			if string(got) != c.want || (err == nil) != (c.want != "") {
+				t.Errorf("%+v, joined %s: got %s, %v", c, way, got, err)
+			}
 		}
 	}
 }

@@ -3,60 +3,155 @@ package elements
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"slices"
 	"strings"
 
 	"mirrornet/pkg/apispec"
 )
 
-// Join returns the origin's JSON response to the batch. results holds the JSON for each of IDs, and is empty for an
-// element without a result. If ok is false, only the origin knows the response.
-func (b *Batch) Join(results [][]byte) (body []byte, ok bool) { return b.JoinWithin(MaxBytes, results) }
+// ErrUnknownJoin means that only the origin knows the response to a batch with these results.
+var ErrUnknownJoin = errors.New("elements: the results cannot be joined")
 
-// JoinWithin is Join with another limit on the length.
-func (b *Batch) JoinWithin(limit int, results [][]byte) (body []byte, ok bool) {
-	size := 2
+// Joiner builds the origin's JSON response to a batch. It holds one result at a time.
+type Joiner struct {
+	batch  *Batch
+	result func(i int) ([]byte, error)
+	names  []string // of the members of an object, by position in IDs
+	order  []int    // the positions that are still to come
+
+	last    string // the name of the last member
+	members int
+	ended   bool
+	buffer  bytes.Buffer // of Read
+}
+
+// NewJoiner returns a Joiner. result returns the JSON of IDs[i], which is empty for an element without a result.
+func (b *Batch) NewJoiner(result func(i int) ([]byte, error)) (*Joiner, error) {
+	j := &Joiner{batch: b, result: result, names: b.IDs}
+
+	switch {
+	case b.rule.Join == apispec.JoinList:
+		j.order = b.order
+	case b.rule.NameField == "":
+		j.order = sortedPositions(b.IDs)
+	default:
+		if err := j.readNames(); err != nil {
+			return nil, err
+		}
+		j.order = sortedPositions(j.names)
+	}
+	return j, nil
+}
+
+// JoinedLength returns an upper bound of the response's length, unless the results rename their members.
+func (b *Batch) JoinedLength(resultLength func(i int) int) int {
+	length := len("{}")
 	for _, i := range b.order {
-		size += len(results[i]) + len(b.IDs[i]) + len(`"":null,`)
+		length += resultLength(i) + len(b.IDs[i]) + len(`"":null,`)
 	}
-	if size > limit {
-		return nil, false
-	}
-	// Each member starts with a comma. The opening bracket replaces the first one.
-	body, brackets := make([]byte, 0, size), "{}"
-	if b.rule.Join == apispec.JoinList {
-		body, brackets = b.appendList(body, results), "[]"
-	} else {
-		body, ok = b.appendObject(body, results)
+	return length
+}
+
+// readNames takes each member's name from its result.
+func (j *Joiner) readNames() error {
+	j.names = slices.Clone(j.names)
+
+	for i := range j.names {
+		value, err := j.result(i)
+		if err != nil {
+			return err
+		}
+		if len(value) == 0 {
+			continue
+		}
+
+		name, ok := stringField(value, j.batch.rule.NameField)
 		if !ok {
-			return nil, false
+			return ErrUnknownJoin
 		}
+		j.names[i] = name
 	}
-	if len(body) == 0 {
-		return []byte(b.rule.Empty), b.rule.Empty != ""
-	}
-	body[0] = brackets[0]
-	return append(body, brackets[1]), true
+	return nil
 }
 
-func (b *Batch) appendList(body []byte, results [][]byte) []byte {
-	for _, i := range b.order {
-		value := bytes.TrimSpace(results[i])
-		if len(value) >= 2 && value[0] == '[' {
-			value = value[1 : len(value)-1]
-		}
-		if len(value) > 0 {
-			body = append(append(body, ','), value...)
-		}
+// AppendAll appends the whole response to body.
+func (j *Joiner) AppendAll(body []byte) (_ []byte, err error) {
+	for !j.ended && err == nil {
+		body, err = j.appendNext(body)
 	}
-	return body
+	return body, err
 }
 
-// PrepareJoin does the part of Join that needs no results. Calling it is optional.
-func (b *Batch) PrepareJoin() {
-	if b.rule.Join == apispec.JoinObject && b.rule.NameField == "" {
-		b.byID()
+func (j *Joiner) Read(p []byte) (int, error) {
+	for j.buffer.Len() < len(p) && !j.ended {
+		piece, err := j.appendNext(j.buffer.AvailableBuffer())
+		if err != nil {
+			return 0, err
+		}
+		j.buffer.Write(piece)
 	}
+	return j.buffer.Read(p)
+}
+
+// appendNext appends the next result, or else the end of the response.
+func (j *Joiner) appendNext(body []byte) ([]byte, error) {
+	rule, brackets := j.batch.rule, "{}"
+	isList := rule.Join == apispec.JoinList
+	if isList {
+		brackets = "[]"
+	}
+
+	j.ended = len(j.order) == 0
+	switch {
+	case j.ended && j.members > 0:
+		return append(body, brackets[1]), nil
+	case j.ended && rule.Empty == "":
+		return nil, ErrUnknownJoin
+	case j.ended:
+		return append(body, rule.Empty...), nil
+	}
+
+	i := j.order[0]
+	j.order = j.order[1:]
+
+	value, err := j.result(i)
+	if err != nil {
+		return nil, err
+	}
+
+	if isList {
+		value = listItems(value)
+	} else if len(value) == 0 && rule.Null {
+		value = []byte("null")
+	}
+
+	repeatsName := !isList && j.members > 0 && j.names[i] == j.last
+	if len(value) == 0 || repeatsName {
+		return body, nil
+	}
+
+	separator := byte(',')
+	if j.members == 0 {
+		separator = brackets[0]
+	}
+	j.members++
+	j.last = j.names[i]
+
+	body = append(body, separator)
+	if !isList {
+		body = append(appendString(body, j.names[i]), ':')
+	}
+	return append(body, value...), nil
+}
+
+// listItems returns what a result adds to a list: its items if it is a list, or else itself.
+func listItems(value []byte) []byte {
+	value = bytes.TrimSpace(value)
+	if len(value) >= 2 && value[0] == '[' {
+		return value[1 : len(value)-1]
+	}
+	return value
 }
 
 func sortedPositions(names []string) []int {
@@ -66,38 +161,6 @@ func sortedPositions(names []string) []int {
 	}
 	slices.SortFunc(order, func(i, j int) int { return strings.Compare(names[i], names[j]) })
 	return order
-}
-
-// memberNames returns the name of each result in the joined object, and the positions sorted by name.
-func (b *Batch) memberNames(results [][]byte) (names []string, order []int, ok bool) {
-	if b.rule.NameField == "" {
-		return b.IDs, b.byID(), true
-	}
-	names = slices.Clone(b.IDs)
-	for i, value := range results {
-		if len(value) > 0 {
-			names[i], ok = stringField(value, b.rule.NameField)
-			if !ok {
-				return nil, nil, false
-			}
-		}
-	}
-	return names, sortedPositions(names), true
-}
-
-func (b *Batch) appendObject(body []byte, results [][]byte) ([]byte, bool) {
-	names, order, ok := b.memberNames(results)
-	last := -1
-	for _, i := range order {
-		value := results[i]
-		if len(value) == 0 && b.rule.Null {
-			value = []byte("null")
-		}
-		if len(value) > 0 && (last < 0 || names[i] != names[last]) {
-			body, last = append(append(appendString(append(body, ','), names[i]), ':'), value...), i
-		}
-	}
-	return body, ok
 }
 
 // stringField returns a field of a JSON object. It does not read beyond that field.

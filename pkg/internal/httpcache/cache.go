@@ -119,20 +119,17 @@ func (c *Cache) LookUp(ctx context.Context, p *Request) Lookup {
 	return s
 }
 
-// Hit returns the stored response if it may be served and nothing else is to be done. A stale one needs a running
-// renewal for that.
+// Hit returns the stored response if it may be served and nothing else is to be done. A stale response is a hit only
+// while it is being revalidated.
 func (c *Cache) Hit(p *Request, s Lookup) (_ Response, ok bool) {
 	switch {
 	case s.Fresh():
 		return *s.Hit(""), true
-	case s.StaleWhileRevalidate() && c.Renewing(p.Key):
+	case s.Stock() == Renewable && c.Renewing(p.Key):
 		return *s.Hit(WhileRevalidating), true
 	}
 	return Response{}, false
 }
-
-// WhileRevalidating is the detail in Cache-Status of a response that is served while it is renewed.
-const WhileRevalidating = "stale-while-revalidate"
 
 // LookUpAgain returns a stored response for a request that has missed and then failed, or nil. A read of the store that
 // times out looks like a miss.
@@ -145,7 +142,7 @@ func (c *Cache) LookUpAgain(ctx context.Context, p *Request, missed Lookup) *Res
 	case s.Fresh():
 		return s.Hit("")
 	case s.StaleIfError():
-		return p.Stale(s, "no origin answers")
+		return p.Stale(s, noOriginAnswers)
 	}
 	return nil
 }

@@ -201,7 +201,11 @@ func (c *Cache) downloadRest(ctx context.Context, p *Request, f *Response) {
 		}
 		b.SetTimeout(in.Within, cfg.BodyTimeout)
 	}
-	why, f.Trailer = io.EOF, in.trailer()
+
+	why = io.EOF
+	if trailer := in.trailer(); trailer != nil { // a caller may copy a Response that can have none
+		f.Trailer = trailer
+	}
 	c.stalls.noteComplete(p, f)
 	c.learnLength(p, f)
 

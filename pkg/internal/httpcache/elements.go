@@ -42,20 +42,6 @@ func (c *Cache) StoredSincePeek(p *Request) bool {
 	return c.storage.writes.of(p.fetchKey()) != p.writes
 }
 
-// Adopt stores a 200 response to p that arrived inside another response. It takes ownership of header and body.
-// It returns nil if the response is not storable or is purged. A softly purged one is returned as stale.
-// A response with other data is returned but not stored.
-func (c *Cache) Adopt(ctx context.Context, p *Request, outer *fetch.Answer, header http.Header, body []byte) *Response {
-	return c.AdoptStatus(ctx, p, outer, http.StatusOK, header, body)
-}
-
-// AdoptStatus is Adopt for a response of any status.
-func (c *Cache) AdoptStatus(
-	ctx context.Context, p *Request, outer *fetch.Answer, status int, header http.Header, body []byte,
-) *Response {
-	return (&Adopter{cache: c, outer: outer, status: status}).Adopt(ctx, p, header, body)
-}
-
 // Adopter adopts the elements of one response. It judges a header once for a run of elements that share it.
 type Adopter struct {
 	cache  *Cache
@@ -67,12 +53,14 @@ type Adopter struct {
 	edited  []string    // the names that were removed or changed for storing
 }
 
-// NewAdopter returns an Adopter for 200 responses. Their requests must differ only in the element.
-func (c *Cache) NewAdopter(outer *fetch.Answer) *Adopter {
-	return &Adopter{cache: c, outer: outer, status: http.StatusOK}
+// NewAdopter returns an Adopter for responses of a status. Their requests must differ only in the element.
+func (c *Cache) NewAdopter(outer *fetch.Answer, status int) *Adopter {
+	return &Adopter{cache: c, outer: outer, status: status}
 }
 
-// Adopt is [Cache.Adopt] for one of the elements.
+// Adopt stores a response to p that arrived inside another response. It takes ownership of header and body. It returns
+// nil if the response is not storable or is purged. A softly purged one is returned as stale. A response with other
+// data is returned but not stored.
 func (ad *Adopter) Adopt(ctx context.Context, p *Request, header http.Header, body []byte) *Response {
 	c, outer := ad.cache, ad.outer
 

@@ -37,7 +37,7 @@ func TestAdopterEqualsAdopt(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) { // the clock stands still
 			outer := &fetch.Answer{Source: source, RequestTime: time.Now(), Response: &http.Response{}}
 			alone, together := newSite("").cache, newSite("").cache
-			adopter := together.NewAdopter(outer)
+			adopter := together.NewAdopter(outer, http.StatusOK)
 
 			for i := range 3 * len(kinds) {
 				id := fmt.Sprint(i)
@@ -52,7 +52,8 @@ func TestAdopterEqualsAdopt(t *testing.T) {
 				}
 
 				p, h := element(alone)
-				want := describe(alone.Adopt(t.Context(), p, outer, h, []byte(id)), alone.Peek(t.Context(), p))
+				want := describe(alone.NewAdopter(outer, http.StatusOK).Adopt(t.Context(), p, h, []byte(id)),
+					alone.Peek(t.Context(), p))
 				p, h = element(together)
 				got := describe(adopter.Adopt(t.Context(), p, h, []byte(id)), together.Peek(t.Context(), p))
 				diff += cmp.Diff(want, got)

@@ -60,9 +60,17 @@ func (s Lookup) Found() bool { return s.response != nil && !s.variants }
 // Fresh reports whether the stored response may be served as it is.
 func (s Lookup) Fresh() bool { return s.Found() && s.reuse.Verdict == rfc9111.Fresh }
 
-// StaleWhileRevalidate reports whether the stored response may be served while it is renewed.
-func (s Lookup) StaleWhileRevalidate() bool {
-	return s.Found() && s.reuse.Verdict == rfc9111.StaleWhileRevalidate
+// Stock returns what the lookup has found, for [Decide].
+func (s Lookup) Stock() Stock {
+	switch {
+	case s.Fresh():
+		return Fresh
+	case s.Found() && s.reuse.Verdict == rfc9111.StaleWhileRevalidate:
+		return Renewable
+	case s.StaleIfError():
+		return Stale
+	}
+	return Nothing
 }
 
 // StaleIfError reports whether the stored response may be served in place of an error.

@@ -125,7 +125,8 @@ func TestPurgesOfAnElement(t *testing.T) {
 				return p
 			}
 			adopt := func(lines string) bool {
-				return r.Adopt(r.t.Context(), element(), r.answer(reply(200, "", "")), header(lines), []byte("1")) != nil
+				adopter := r.NewAdopter(r.answer(reply(200, "", "")), 200)
+				return adopter.Adopt(r.t.Context(), element(), header(lines), []byte("1")) != nil
 			}
 
 			adopt(minute)
@@ -147,7 +148,7 @@ func TestElementsOfAnEdgeThatMissedAPurge(t *testing.T) {
 		r.purges.Purge(r.t.Context(), purge.Request{Tags: []string{"hard"}})
 		r.purges.Purge(r.t.Context(), purge.Request{Tags: []string{"soft"}, Soft: true})
 
-		adopter := r.NewAdopter(outer)
+		adopter := r.NewAdopter(outer, 200)
 		for _, c := range []struct{ lines, want string }{
 			{minute + "|Cache-Tag: known", "valid"},
 			{minute + "|Cache-Tag: hard", "none"},

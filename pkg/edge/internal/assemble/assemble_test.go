@@ -20,6 +20,7 @@ import (
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/gather"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/store"
 )
@@ -64,8 +65,20 @@ func source(kind fetch.Kind) []fetch.Source {
 	return []fetch.Source{{Kind: kind, Name: string(kind), URL: &url.URL{Scheme: "http", Host: string(kind)}}}
 }
 
+// job is a batch and one attempt to fetch it.
+type job struct {
+	*gather.Job
+	assemble.Source
+	catalogue *leader.Version
+}
+
+// incomplete is the error for a response that lacks elements.
+type incomplete struct{ otherData bool }
+
+func (e incomplete) Error() string { return fmt.Sprint("incomplete, other data: ", e.otherData) }
+
 // newJob returns a job for the IDs A and B, with one source.
-func newJob(t *testing.T, s servers, kind fetch.Kind) (*assemble.Assembler, assemble.Job) {
+func newJob(t *testing.T, s servers, kind fetch.Kind) *job {
 	fresh, formats := apispec.Freshness{MaxAge: 60}, []string{apispec.JSON}
 	index, err := apispec.NewIndex(&apispec.Catalogue{Release: "115", OtherReleases: []string{"62"},
 		Fingerprints: apispec.Fingerprints{"all": "a", "human": "h", "wheat": "w"},
@@ -81,48 +94,65 @@ func newJob(t *testing.T, s servers, kind fetch.Kind) (*assemble.Assembler, asse
 	}
 
 	settings := httpcache.Settings{Store: store.NewMemory(store.MemoryConfig{Bytes: 4 << 20}), Now: time.Now}
-	as := &assemble.Assembler{Fetcher: fetch.New(fetch.Config{Transport: s}), Cache: httpcache.New(
-		httpcache.Config{Settings: func() httpcache.Settings { return settings }, Budget: new(budget.Budget)})}
+	network := fetch.New(fetch.Config{Transport: s})
+	engine := &gather.Engine{Budget: new(budget.Budget),
+		Cache: httpcache.New(httpcache.Config{Settings: func() httpcache.Settings { return settings }})}
 
 	version := &leader.Version{Index: index, Keys: cachekey.New(index)}
 	post, _, _ := index.Resolve("POST", "/id", "", http.Header{"Content-Type": {apispec.JSON}})
 	whole := &httpcache.Request{Target: "/id", Endpoint: post.Endpoint, Data: version}
 	whole.Policy.StaleIfError = time.Hour
 
-	return as, assemble.Job{
-		Batch:     elements.Split(index, post, elements.Fields([]byte(`{"ids":["A","B"]}`))),
-		Catalogue: version, Request: whole, Sources: source(kind), NeighbourWait: time.Second,
-		Outgoing: fetch.Request{Method: "POST", Header: http.Header{}, Total: time.Minute},
+	batch := elements.Split(index, post, elements.Fields([]byte(`{"ids":["A","B"]}`)))
+
+	return &job{catalogue: version, Job: assemble.NewJob(engine, version, batch, whole, false), Source: assemble.Source{
+		Network: network, NeighbourWait: time.Second, Deadline: time.Now().Add(time.Minute),
+		Outgoing: fetch.Request{Method: "POST", Header: http.Header{}},
 		Send: func(ctx context.Context, out fetch.Request) (*fetch.Answer, error) {
-			return as.Fetcher.Do(ctx, source(kind), out)
+			return network.Do(ctx, source(kind), out)
 		},
 		Judge:  func(fetch.Source, http.Header, bool) leader.Verdict { return leader.Changed },
 		Strict: func(fetch.Source) bool { return false },
-	}
+		Refuse: func(_ *fetch.Answer, otherData bool) error { return incomplete{otherData} },
+	}}
 }
 
-// gather describes the joined body and the sources of its elements, or the failure.
-func gather(t *testing.T, as *assemble.Assembler, job assemble.Job) (string, *http.Response) {
-	a, err := as.Gather(t.Context(), job)
-	if lacking, ok := errors.AsType[*assemble.Incomplete](err); ok {
-		return fmt.Sprint("incomplete, other data: ", lacking.OtherData), nil
+func (j *job) gather(t *testing.T) (*gather.Results, error) {
+	results := j.Read(t.Context())
+
+	err := results.Complete(t.Context(), gather.Source{Fetch: j.Fetch})
+	if err != nil {
+		results.Close()
 	}
-	if errors.Is(err, assemble.ErrWhole) {
+	return results, err
+}
+
+// outcome describes the joined body and the sources of its elements, or the failure.
+func outcome(t *testing.T, job *job) (string, *http.Response) {
+	a, err := job.gather(t)
+	if lacking, ok := errors.AsType[incomplete](err); ok {
+		return lacking.Error(), nil
+	}
+	if errors.Is(err, gather.ErrWhole) {
 		return "whole", nil
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer a.Close()
 
-	answer, err := a.Join()
+	answer, err := assemble.Response(t.Context(), a, job.catalogue.Index.Catalogue().Fingerprints)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	joined := answer.Response.Body.(*httpcache.Buffered)
+	defer answer.Response.Body.Close()
+
+	joined, isShort := answer.Response.Body.(*httpcache.Buffered)
+	if !isShort {
+		return "streamed", answer.Response
+	}
 	body, _ := joined.Body.Identity()
-	return fmt.Sprintf("%s %v transient: %t", body, a.Split, joined.Transient), answer.Response
+	return fmt.Sprintf("%s %v transient: %t", body, a.Split(), joined.Transient), answer.Response
 }
 
 func TestHeaderOfAJoinedBatch(t *testing.T) {
@@ -138,8 +168,8 @@ func TestHeaderOfAJoinedBatch(t *testing.T) {
 		{"Cache-Tag: id:A, id:G, s:1", "Cache-Tag: id:G, s:1, id:B, s:2, id:H", "||||s:1, s:2|2|[id:G id:H]"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			as, job := newJob(t, servers{"origin": {"A": c.a, "B": c.b}}, fetch.Origin)
-			_, resp := gather(t, as, job)
+			job := newJob(t, servers{"origin": {"A": c.a, "B": c.b}}, fetch.Origin)
+			_, resp := outcome(t, job)
 
 			got := ""
 			for _, name := range []string{apispec.ReleaseField, apispec.FingerprintField, apispec.DataField,
@@ -181,12 +211,12 @@ func TestWhichElementsAreAccepted(t *testing.T) {
 		{kind: fetch.Region, b: expired + "|Cache-Control: max-age=60, must-revalidate", want: incomplete},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			as, job := newJob(t, servers{string(c.kind): {"A": human, "B": c.b}}, c.kind)
+			job := newJob(t, servers{string(c.kind): {"A": human, "B": c.b}}, c.kind)
 			job.Judge = func(fetch.Source, http.Header, bool) leader.Verdict { return c.verdict }
 			job.Strict, job.FromMirror = func(fetch.Source) bool { return c.strict }, c.mirror
 
-			if got, _ := gather(t, as, job); got != c.want || as.Cache.Budget.Used() != 0 {
-				t.Errorf("%+v: got %s, with %d bytes reserved", c, got, as.Cache.Budget.Used())
+			if got, _ := outcome(t, job); got != c.want || job.Budget.Used() != 0 {
+				t.Errorf("%+v: got %s, with %d bytes reserved", c, got, job.Budget.Used())
 			}
 		})
 	}
@@ -199,10 +229,10 @@ func TestNeighboursComeBeforeTheOrigin(t *testing.T) {
 		"incomplete, other data: false":                   {"sibling": {"B": human}, "region": {"B": human}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			as, job := newJob(t, s, fetch.Origin)
+			job := newJob(t, s, fetch.Origin)
 			job.Neighbours = append(source(fetch.Sibling), source(fetch.Region)...)
 
-			if got, _ := gather(t, as, job); got != want {
+			if got, _ := outcome(t, job); got != want {
 				t.Errorf("got %s, want %s", got, want)
 			}
 		})
@@ -216,31 +246,31 @@ func TestStaleElementsInAnOutage(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			s := servers{"origin": {"A": human, "B": "Cache-Control: " + control}}
-			as, job := newJob(t, s, fetch.Origin)
-			gather(t, as, job)
+			job := newJob(t, s, fetch.Origin)
+			outcome(t, job)
 
 			time.Sleep(10 * time.Second)
 			clear(s)
-			job.UseStale = true
-			if got, _ := gather(t, as, job); got != want {
+			job.InOutage = true
+			if got, _ := outcome(t, job); got != want {
 				t.Errorf("%s: got %s, want %s", control, got, want)
 			}
 		})
 	}
 }
 
-func TestBatchWithoutMemoryIsForwardedWhole(t *testing.T) {
+func TestBatchWithoutMemory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		as, job := newJob(t, servers{"origin": {"A": human, "B": human}}, fetch.Origin)
+		job := newJob(t, servers{"origin": {"A": human, "B": human}}, fetch.Origin)
 
-		for _, elementsAre := range []string{"fetched", "stored"} {
-			as.Cache.Budget.Limit = 1
-			if got, _ := gather(t, as, job); got != "whole" {
-				t.Errorf("the elements are %s: got %s", elementsAre, got)
+		for _, c := range []struct{ elementsAre, want string }{{"fetched", "whole"}, {"stored", "whole"}} {
+			job.Budget.Limit = 1
+			if got, _ := outcome(t, job); got != c.want {
+				t.Errorf("the elements are %s: got %s, want %s", c.elementsAre, got, c.want)
 			}
 
-			as.Cache.Budget.Limit = 0
-			gather(t, as, job)
+			job.Budget.Limit = 0
+			outcome(t, job)
 		}
 	})
 }
@@ -248,17 +278,17 @@ func TestBatchWithoutMemoryIsForwardedWhole(t *testing.T) {
 // An error that says nothing about the elements goes to the caller. After any other, the batch is sent whole.
 func TestErrorResponseToAPartOfABatch(t *testing.T) {
 	for status, passedOn := range map[int]bool{421: true, 429: true, 500: true, 204: false, 400: false} {
-		as, job := newJob(t, nil, fetch.Origin)
+		job := newJob(t, nil, fetch.Origin)
 		job.Send = func(ctx context.Context, out fetch.Request) (*fetch.Answer, error) {
-			answer, err := as.Fetcher.Do(ctx, job.Sources, out)
+			answer, err := job.Network.Do(ctx, source(fetch.Origin), out)
 			if err == nil {
 				answer.Response.StatusCode = status
 			}
 			return answer, err
 		}
 
-		a, err := as.Gather(t.Context(), job)
-		if (err == nil && a.Other != nil) != passedOn || errors.Is(err, assemble.ErrWhole) == passedOn {
+		_, err := job.gather(t)
+		if _, isOther := errors.AsType[*assemble.Other](err); isOther != passedOn || errors.Is(err, gather.ErrWhole) == passedOn {
 			t.Errorf("%d: got %v", status, err)
 		}
 	}
@@ -266,7 +296,7 @@ func TestErrorResponseToAPartOfABatch(t *testing.T) {
 
 func TestAnotherEdgeGetsTheAgesAndTheEarlierHops(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		as, job := newJob(t, servers{"parent": {"A": "Age: 7", "B": "Age: 30"}}, fetch.Parent)
+		job := newJob(t, servers{"parent": {"A": "Age: 7", "B": "Age: 30"}}, fetch.Parent)
 		send := job.Send
 		job.Send = func(ctx context.Context, out fetch.Request) (*fetch.Answer, error) {
 			answer, err := send(ctx, out)
@@ -277,7 +307,7 @@ func TestAnotherEdgeGetsTheAgesAndTheEarlierHops(t *testing.T) {
 		}
 
 		for _, want := range []string{"[far near] [far near] [far] A 7 B 30", "[near] [near] [] A 17 B 40"} {
-			a, err := as.Gather(t.Context(), job)
+			a, err := job.gather(t)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -285,7 +315,7 @@ func TestAnotherEdgeGetsTheAgesAndTheEarlierHops(t *testing.T) {
 			w := httptest.NewRecorder()
 			h := w.Header()
 			h["Via"], h["Cache-Status"] = []string{"near"}, []string{"near"}
-			a.Respond(w)
+			assemble.Respond(t.Context(), w, a)
 			a.Close()
 
 			got := fmt.Sprint(h["Via"], h["Cache-Status"], h["X-Ratelimit-Remaining"])
@@ -307,15 +337,15 @@ func TestOnlyASuccessfulGetIsAnElement(t *testing.T) {
 		400: `["origin","origin"] {0 0 2 0} transient: false`,
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			as, job := newJob(t, servers{"origin": {"A": "", "B": ""}}, fetch.Origin)
+			job := newJob(t, servers{"origin": {"A": "", "B": ""}}, fetch.Origin)
 
 			var get httpcache.Request
-			as.Cache.SetKey(&get, job.Catalogue.Keys.Get(job.Batch.Get, job.Batch.Targets[0], apispec.JSON))
-			as.Cache.Settings().Store.Put(t.Context(), &store.Response{Key: get.Key, Status: status,
+			job.Cache.SetKey(&get, job.catalogue.Keys.Get(job.Batch.Get, job.Batch.Targets[0], apispec.JSON))
+			job.Cache.Settings().Store.Put(t.Context(), &store.Response{Key: get.Key, Status: status,
 				Header: http.Header{"Cache-Control": {"max-age=60"}}, Body: store.NewBody([]byte(`"stored"`)),
 				RequestTime: time.Now(), ResponseTime: time.Now()}, time.Hour)
 
-			if got, _ := gather(t, as, job); got != want {
+			if got, _ := outcome(t, job); got != want {
 				t.Errorf("%d: got %s, want %s", status, got, want)
 			}
 		})

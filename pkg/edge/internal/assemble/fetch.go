@@ -6,30 +6,32 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"strings"
 	"time"
 
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/gather"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/store"
 )
 
-// fetchMissing asks the neighbours for the missing elements, and then the sources.
-func (a *Assembly) fetchMissing(ctx context.Context) error {
-	a.queryNeighbours(ctx)
-	if a.complete() || (a.job.UseStale && a.useStale()) {
+// Fetch is [gather.Source.Fetch]. It asks the neighbours, and then the sources.
+func (s *Source) Fetch(ctx context.Context, batch *gather.Results, wanted []int) error {
+	s.queryNeighbours(ctx, batch, wanted)
+
+	wanted = batch.StillMissing(wanted)
+	if len(wanted) == 0 || (s.InOutage && !batch.Renewal && batch.UseStale()) {
 		return nil
 	}
-	if len(a.job.Sources) == 0 {
-		return &fetch.Error{}
-	}
 
-	wanted, mode := a.positions(missing), elements.Part
-	if a.job.Whole && len(wanted) == len(a.slots) {
+	mode := elements.Part
+	if s.Whole && !batch.Renewal && len(wanted) == len(batch.Batch.IDs) {
 		mode = elements.Whole
 	}
 
-	answer, err := a.job.Send(ctx, a.request(wanted, mode))
+	answer, err := s.Send(ctx, s.request(batch, wanted, mode))
 	if err != nil {
 		return err
 	}
@@ -37,60 +39,67 @@ func (a *Assembly) fetchMissing(ctx context.Context) error {
 	status := answer.Response.StatusCode
 	failed := httpcache.Unusable(status) || status == http.StatusMisdirectedRequest
 	if !hasResults(answer) && (mode == elements.Whole || failed) {
-		a.Other = answer
-		return nil
+		return &Other{answer}
 	}
 
-	results, err := a.read(answer)
+	list, err := s.read(batch, answer)
 	if err == nil {
-		err = a.adopt(ctx, answer, results)
+		err = s.adopt(ctx, batch, answer, list)
 	}
 	if err == nil && answer.Source.Kind == fetch.Region { // its elements are stale only if it has no origin either
-		a.useStale()
+		batch.UseStale()
 	}
-	if !a.complete() && !errors.Is(err, ErrWhole) {
-		return &Incomplete{Answer: answer, OtherData: a.standby}
+	if len(batch.StillMissing(wanted)) > 0 && !errors.Is(err, gather.ErrWhole) {
+		return s.Refuse(answer, batch.Irregular)
 	}
 
-	a.answer = answer
+	batch.Answer = answer
 	return err
 }
 
 // queryNeighbours sends one request to each neighbour at the same time. It ignores failures.
-func (a *Assembly) queryNeighbours(ctx context.Context) {
+func (s *Source) queryNeighbours(ctx context.Context, batch *gather.Results, wanted []int) {
 	type reply struct {
 		answer  *fetch.Answer
 		results []elements.Result
 	}
-	limited, cancel := context.WithTimeout(ctx, a.job.NeighbourWait)
+	limited, cancel := context.WithTimeout(ctx, s.NeighbourWait)
 	defer cancel()
-	replies, wanted := make(chan reply), a.positions(missing)
-	for _, n := range a.job.Neighbours {
+
+	replies := make(chan reply)
+	for _, n := range s.Neighbours {
 		go func() {
-			req := a.request(wanted, elements.Stored)
+			req := s.request(batch, wanted, elements.Stored)
 			req.Header.Set("Cache-Control", "only-if-cached") // for an edge that does not know the mode
 			var r reply
-			if answer, err := a.Fetcher.Do(limited, []fetch.Source{n}, req); err == nil {
+			if answer, err := s.Network.Do(limited, []fetch.Source{n}, req); err == nil {
 				r.answer = answer
-				r.results, _ = a.read(answer)
+				r.results, _ = s.read(batch, answer)
 			}
 			replies <- r
 		}()
 	}
-	for range a.job.Neighbours {
-		if r := <-replies; len(r.results) > 0 && a.adopt(ctx, r.answer, r.results) == nil && a.complete() {
+
+	for range s.Neighbours {
+		r := <-replies
+		if len(r.results) == 0 {
+			continue
+		}
+
+		err := s.adopt(ctx, batch, r.answer, r.results)
+		if err == nil && len(batch.StillMissing(wanted)) == 0 {
 			cancel()
 		}
 	}
 }
 
 // request returns the request for the elements at the given positions.
-func (a *Assembly) request(positions []int, mode string) fetch.Request {
-	req, body := a.job.Outgoing, a.job.Request.Body
-	req.Header, req.Total = WithMode(req.Header, mode), max(1, time.Until(a.deadline))
+func (s *Source) request(batch *gather.Results, positions []int, mode string) fetch.Request {
+	req, body := s.Outgoing, batch.Request.Body
+	req.Header, req.Total = WithMode(req.Header, mode), max(1, time.Until(s.Deadline))
 	req.Header.Set(elements.TagsField, "1")
 	if mode != elements.Whole {
-		req.Target, req.Interim, body = a.job.Batch.Request.Target(), nil, a.job.Batch.Body(positions)
+		req.Target, req.Interim, body = batch.Batch.Request.Target(), nil, batch.Batch.Body(positions)
 		for _, name := range httpcache.ConditionalHeaders {
 			req.Header.Del(name)
 		}
@@ -104,92 +113,104 @@ func hasResults(answer *fetch.Answer) bool {
 }
 
 // read parses and closes the body of a response.
-func (a *Assembly) read(answer *fetch.Answer) ([]elements.Result, error) {
+func (s *Source) read(batch *gather.Results, answer *fetch.Answer) ([]elements.Result, error) {
 	resp := answer.Response
 	defer resp.Body.Close()
-	answer.Within(max(1, time.Until(a.deadline)))
+	answer.Within(max(1, time.Until(s.Deadline)))
 	content, length := elements.Content(resp)
 	limit := length
 	if limit < 0 {
 		limit = elements.MaxBytes
 	}
-	if !hasResults(answer) || limit > elements.MaxBytes || !a.reserve(limit) {
-		return nil, ErrWhole
+	if !hasResults(answer) || limit > elements.MaxBytes || !batch.Budget.Reserve(limit, limit) {
+		return nil, gather.ErrWhole
 	}
+	defer batch.Budget.Release(limit) // each result counts from its adoption
+
 	body := bytes.NewBuffer(make([]byte, 0, length+bytes.MinRead))
 	if n, err := body.ReadFrom(io.LimitReader(content, limit+1)); err != nil {
 		return nil, err
 	} else if n > limit {
-		return nil, ErrWhole
+		return nil, gather.ErrWhole
 	}
-	return elements.Decode(body.Bytes(), len(a.slots))
+	return elements.Decode(body.Bytes(), len(batch.Batch.IDs))
 }
 
-// adopt stores the results for missing elements and fills their slots.
-func (a *Assembly) adopt(ctx context.Context, answer *fetch.Answer, results []elements.Result) error {
-	adopter := a.Cache.NewAdopter(answer)
+// adopt stores the results for missing elements, and fills them in.
+func (s *Source) adopt(ctx context.Context, batch *gather.Results, answer *fetch.Answer,
+	results []elements.Result) error {
+	adopter, fromEdge := batch.Cache.NewAdopter(answer, http.StatusOK), answer.Source.Kind.Edge()
+
 	for _, r := range results {
-		i, ok := a.job.Batch.Index(r.ID)
-		if !ok || a.slots[i].state != missing {
+		i, ok := batch.Batch.Index(r.ID)
+		if !ok || batch.Elements[i].From != gather.Missing {
 			continue
-		}
-		s := &a.slots[i]
-		p := s.get
-		if r.BatchOnly {
-			p = s.second
 		}
 		if date := answer.Response.Header["Date"]; r.Header["Date"] == nil && date != nil {
 			r.Header["Date"] = date
 		}
-		if a.takeNull(ctx, s, answer, r) {
+		if len(r.Body) == 0 && s.takeNull(ctx, batch, i, answer, r.Header) {
 			continue
 		}
 
-		f := adopter.Adopt(ctx, p, r.Header, bytes.Clone(r.Body)) // the store must not retain the other results
+		element := &batch.Elements[i]
+		request := element.Get
+		if r.BatchOnly {
+			request = element.Second
+		}
+		f := adopter.Adopt(ctx, request, r.Header, bytes.Clone(r.Body)) // the store must not retain the other results
 
 		data := leader.Expected
 		if f != nil && f.OtherData {
-			data = a.job.Judge(answer.Source, f.Entry.Header, len(r.Body) == 0)
+			data = s.Judge(answer.Source, f.Entry.Header, len(r.Body) == 0)
 		}
 		standby := data == leader.Standby || data == leader.Refused
+		unusable := f == nil || f.OtherData
 
 		switch {
-		case standby && s.found == nil && a.job.Strict(answer.Source):
-			return ErrWhole
-		case (f == nil || f.OtherData) && answer.Source.Kind.Edge(): // that edge is behind or ahead of this one
-			continue
-		case standby:
-			a.useStandby(s, data, f, r)
-			continue
-		case f == nil, f.OtherData: // the leading origin's data may have changed
-			return ErrWhole
-		case !answer.Source.Kind.Edge():
-			s.state = done
-			a.Split.Origin++
+		case standby && element.Response == nil && s.Strict(answer.Source):
+			return gather.ErrWhole
+		case unusable && fromEdge: // that edge is behind or ahead of this one
+		case standby: // a stored result is better, even if it is stale
+			batch.Irregular = true
+			if element.Response != nil {
+				element.From = gather.FromStaleCopy
+			} else if data != leader.Refused {
+				batch.Put(ctx, i, f, r.BatchOnly, gather.FromOrigin)
+			}
+		case unusable: // the leading origin's data may have changed
+			return gather.ErrWhole
+		case !fromEdge:
+			batch.Put(ctx, i, f, r.BatchOnly, gather.FromOrigin)
 		case f.Reuse.TTL > 0:
-			s.state = done
-			a.Split.Peer++
-		case a.job.FromMirror && !f.Purged(): // a slow fetch can outlast the lifetime
-			s.state = done
-			a.Split.Stale++
-		case !f.Reuse.StaleIfError:
-			continue
+			batch.Put(ctx, i, f, r.BatchOnly, gather.FromPeer)
+		case s.FromMirror && !f.Purged(): // a slow fetch can outlast the lifetime
+			batch.Put(ctx, i, f, r.BatchOnly, gather.FromStaleCopy)
+		case f.Reuse.StaleIfError:
+			batch.Put(ctx, i, f, r.BatchOnly, gather.Missing)
 		}
-		s.found, s.batchOnly = f, r.BatchOnly
 	}
 	return nil
 }
 
-// useStandby fills a slot for which a standby has sent other data. A stored result is better, even if it is stale.
-func (a *Assembly) useStandby(s *slot, data leader.Verdict, f *httpcache.Response, r elements.Result) {
-	a.standby = true
-
-	switch {
-	case s.found != nil:
-		s.state = done
-		a.Split.Stale++
-	case data != leader.Refused:
-		s.state, s.found, s.batchOnly = done, f, r.BatchOnly
-		a.Split.Origin++
+// takeNull fills in element i if its null is doubted and must not be stored.
+func (s *Source) takeNull(ctx context.Context, batch *gather.Results, i int, answer *fetch.Answer, h http.Header) bool {
+	if answer.Response.Header.Get(gather.SourceField) == fromUpstream {
+		h.Set(gather.SourceField, fromUpstream)
 	}
+	if !batch.Doubts(h) {
+		return false
+	}
+	if batch.UseStoredAnswer(ctx, i) {
+		return true
+	}
+
+	noStore := strings.Contains(h.Get("Cache-Control"), "no-store")
+	if !noStore || s.Judge(answer.Source, h, true) == leader.Refused {
+		return false
+	}
+
+	null := &httpcache.Response{Entry: &store.Response{Status: http.StatusOK, Header: h}}
+	batch.Put(ctx, i, null, true, gather.FromOrigin)
+	return true
 }

@@ -1,92 +1,108 @@
 package assemble
 
 import (
+	"context"
 	"maps"
 	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/gather"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/store"
 )
 
-// Join returns the response that the origin would give to the whole batch.
-func (a *Assembly) Join() (*fetch.Answer, error) {
-	body, ok := a.joinBodies()
-	if !ok {
-		return nil, ErrWhole
+// Response returns the response that the origin would give to the whole batch. It closes the results.
+func Response(ctx context.Context, batch *gather.Results, current apispec.Fingerprints) (*fetch.Answer, error) {
+	defer batch.Close()
+
+	short, err := batch.Join()
+	if err != nil {
+		return nil, err
 	}
+
 	out, h := fetch.Answer{Source: fetch.Source{Kind: fetch.Origin, URL: &url.URL{}}}, http.Header{}
-	if a.answer != nil { // it has the rate limits and the earlier hops
-		out, h = *a.answer, a.answer.Response.Header
+	if batch.Answer != nil { // it has the rate limits and the earlier hops
+		out, h = *batch.Answer, batch.Answer.Response.Header
 	}
+	idTags, doubted := describe(batch, h, current)
 
-	h.Del(apispec.DataField) // the elements decide
-	maps.Copy(h, a.slots[0].found.Entry.Header.Clone())
-	a.summary.setRelease(h)
-	if a.summary.source != "" {
-		h.Set(sourceField, a.summary.source)
-	}
+	out.RequestTime = batch.Began
+	out.Response = &http.Response{StatusCode: http.StatusOK, Header: h, ContentLength: -1}
 
-	h.Set("Cache-Control", a.job.Request.Endpoint.Freshness.CacheControl(http.StatusOK))
-	if a.unstored {
-		h.Set("Cache-Control", "no-store")
-	}
-
-	h.Set("Content-Length", strconv.Itoa(len(body)))
-	h.Set("Date", a.began.UTC().Format(http.TimeFormat))
-	h.Set("Etag", elements.OriginTag(body))
-	h.Set("Cache-Tag", strings.Join(a.summary.tags, ", "))
-	h.Set(httpcache.PurgesField, a.job.Request.Since.History()) // each element has been checked
-
-	h.Del(apispec.FingerprintField)
-	if !a.summary.otherData && a.summary.fingerprint != "" {
-		h.Set(apispec.FingerprintField, a.summary.fingerprint)
-	}
-
-	h.Del("Age")
-	if age := a.summary.age; age >= time.Second {
-		h.Set("Age", seconds(age))
-	}
-
-	out.RequestTime = a.began
-	out.Response = &http.Response{StatusCode: http.StatusOK, Header: h, ContentLength: int64(len(body)),
-		Body: &httpcache.Buffered{Body: store.NewBody(body), Tags: slices.Clip(a.summary.ids),
-			Transient: a.Split.Stale > 0 || a.standby || a.hasDoubtfulNull()}}
+	h.Set("Content-Length", strconv.Itoa(len(short)))
+	h.Set("Etag", elements.OriginTag(short))
+	out.Response.ContentLength = int64(len(short))
+	out.Response.Body = &httpcache.Buffered{Body: store.NewBody(short), Tags: slices.Clip(idTags),
+		Transient: batch.Split().Stale > 0 || batch.Irregular || doubted}
 	return &out, nil
 }
 
-func (a *Assembly) joinBodies() (body []byte, ok bool) {
-	results := make([][]byte, len(a.slots))
-	for i := range a.slots {
-		results[i] = a.slots[i].body
+// describe puts the header of the joined response into h. The batch gets its endpoint's lifetime, and the age with
+// which it expires together with its first result.
+func describe(batch *gather.Results, h http.Header, current apispec.Fingerprints) (idTags []string, doubted bool) {
+	freshness := batch.Request.Endpoint.Freshness
+	lifetime := time.Duration(freshness.MaxAge) * time.Second
+
+	var age time.Duration
+	var fingerprint string
+	var otherData bool
+
+	for _, result := range batch.Elements {
+		doubted = doubted || (result.Length == 0 && batch.Doubts(result.Entry.Header))
+
+		// An absence has a short lifetime, but the origin gives such a batch the full one too.
+		age = max(age, result.Reuse.Age)
+		if result.Length > 0 || result.Reuse.TTL <= 0 {
+			age = max(age, lifetime-result.Reuse.TTL)
+		}
+
+		switch own := result.Entry.Header.Get(apispec.FingerprintField); {
+		case !current.Match(own):
+			otherData = true
+		case fingerprint == "":
+			fingerprint = own
+		case own != fingerprint:
+			fingerprint = current.Field(apispec.AllData)
+		}
 	}
-	return a.job.Batch.Join(results)
+
+	h.Del(apispec.DataField) // the elements decide
+	h.Del("Content-Length")
+	joined, idTags := batch.Header()
+	maps.Copy(h, joined)
+
+	if h.Get("Cache-Control") != "no-store" {
+		h.Set("Cache-Control", freshness.CacheControl(http.StatusOK))
+	}
+	h.Set(httpcache.PurgesField, batch.Request.Since.History()) // each element has been checked
+
+	h.Del(apispec.FingerprintField)
+	if !otherData && fingerprint != "" {
+		h.Set(apispec.FingerprintField, fingerprint)
+	}
+
+	h.Del("Age")
+	if age >= time.Second {
+		h.Set("Age", gather.Seconds(age))
+	}
+	return idTags, doubted
 }
 
-func seconds(d time.Duration) string { return strconv.FormatInt(int64(d/time.Second), 10) }
-
 // Respond sends the elements to another edge.
-func (a *Assembly) Respond(w http.ResponseWriter) {
-	out := elements.NewEncoder(a.job.Request.ClientHeader)
-	for _, i := range a.positions(done) {
-		s := &a.slots[i]
-		h := maps.Clone(s.found.Entry.Header)
-		h.Set("Age", seconds(s.found.Reuse.Age))
-		out.Add(elements.Result{ID: a.job.Batch.IDs[i], BatchOnly: s.batchOnly, Header: h, Body: s.body})
-	}
-	if a.answer != nil {
-		h := a.answer.Response.Header
+func Respond(ctx context.Context, w http.ResponseWriter, batch *gather.Results) {
+	if batch.Answer != nil {
+		h := batch.Answer.Response.Header
 		maps.Copy(w.Header(), fetch.RateLimits(h))
 		for _, name := range [...]string{"Cache-Status", "Via"} {
 			w.Header()[name] = slices.Concat(h[name], w.Header()[name])
 		}
 	}
-	out.Respond(w)
+
+	batch.Encode(ctx, batch.Request.ClientHeader, nil).Respond(w)
 }

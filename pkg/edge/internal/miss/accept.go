@@ -58,8 +58,7 @@ func copyPreferred(err error) *refusal {
 // no later step does better. cached is nil if the request bypasses the cache.
 func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (reserve bool, err error) {
 	resp, status := a.Response, a.Response.StatusCode
-	cacheStep := at.kind == sibling || at.kind == parent
-	originStep := at.kind == origins || at.kind == retry
+	originStep := at.validates && !at.caches
 	at.stored = m.AfterPurges(at.stored, m.now)
 
 	// Has a partial replica declined? Its 421 would tell a client to use another connection (RFC 9110 §15.5.20). Other
@@ -84,7 +83,7 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 			return false, preferCopy(a, errFailing, staleIfError)
 		case a.TimedOut: // another source would only start the slow server's work again
 			return false, nil
-		case at.kind == origins, at.kind == regions && cached == nil:
+		case at.decides, at.remote && cached == nil:
 			return true, nil
 		}
 		return false, errFailing
@@ -104,16 +103,16 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 	case !m.Safe: // the source may have carried out the request, so the client must learn the result
 	case data == leader.Refused, data != leader.Expected && fromCache:
 		return false, refuse(a, ErrOtherData)
-	case data == leader.Standby && at.hasCopy() && at.kind != staleElements:
+	case data == leader.Standby && at.hasCopy() && !at.fromStore:
 		return false, preferCopy(a, ErrOtherData, "the standby has other data")
 	}
-	if cached == nil || at.kind == staleElements {
+	if cached == nil || at.fromStore {
 		return false, nil
 	}
 
 	// Is another node's copy fresh enough? One without an age was fetched for this request.
 	f := cached.Response
-	isCopy := cacheStep && len(f.Entry.Header["Age"]) > 0
+	isCopy := at.caches && len(f.Entry.Header["Age"]) > 0
 	expired := isCopy && f.Storable() && f.Reuse.TTL < 0 && f.Reuse.Verdict != rfc9111.StaleWhileRevalidate
 
 	switch {
@@ -122,17 +121,17 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 	case expired && (!f.Reuse.StaleIfError || at.stored.Found()):
 		return false, errTooStale
 	case f.Purged():
-		return !cacheStep || !m.Snapshot.Down, nil
+		return !at.caches || !m.Snapshot.Down, nil
 	case expired:
 		originsWouldNotHelp := m.Snapshot.Down || m.Snapshot.Slow || m.fromMirror
 		return !originsWouldNotHelp, nil
 	}
 
 	// May it replace a stored 200?
-	if m.Endpoint == nil || at.stored.Status() != http.StatusOK || at.kind == regions || data == leader.Standby {
+	if m.Endpoint == nil || at.stored.Status() != http.StatusOK || !at.validates || data == leader.Standby {
 		return false, nil
 	}
-	if cacheStep && isDenial(status) { // it only repeats one origin's response
+	if at.caches && isDenial(status) { // it only repeats one origin's response
 		return false, errUnconfirmed
 	}
 	return false, m.confirm(at, a, f)

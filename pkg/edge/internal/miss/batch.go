@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/gather"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/rfc9111"
 )
@@ -28,7 +29,7 @@ type Batch struct {
 	mode      string      // another edge's [elements.Field], or ""
 	whole     atomic.Bool // it must not be split, or splitting has failed
 	queried   atomic.Bool // the neighbours have been queried
-	split     atomic.Pointer[assemble.Split]
+	split     atomic.Pointer[gather.Split]
 }
 
 // NewBatch returns nil unless the catalogue allows splitting. It does not parse the body.
@@ -48,14 +49,18 @@ func NewBatch(current *leader.Version, req apispec.Request, client http.Header, 
 // splits reports whether the elements are fetched separately. b may be nil.
 func (b *Batch) splits() bool { return b != nil && !b.whole.Load() }
 
+func (b *Batch) fingerprints() apispec.Fingerprints {
+	return b.catalogue.Index.Catalogue().Fingerprints
+}
+
 // WantsElements reports whether another edge asks for separate results. b may be nil.
 func (b *Batch) WantsElements() bool {
 	return b != nil && (b.mode == elements.Stored || b.mode == elements.Whole || b.mode == elements.Part)
 }
 
-// describe returns f, or a copy whose Cache-Status tells the sources of the elements. b may be nil.
+// describe returns f, or a copy whose Cache-Status tells the sources of the elements. Either may be nil.
 func (b *Batch) describe(f *httpcache.Response) *httpcache.Response {
-	if b == nil || f.FromStore {
+	if b == nil || f == nil || f.FromStore {
 		return f
 	}
 	s := b.split.Load()
@@ -77,16 +82,18 @@ func (b *Batch) describe(f *httpcache.Response) *httpcache.Response {
 	return &g
 }
 
-// storeJob returns a job without sources, which can only read the store. ok is false if the request has no elements.
-func (m *miss) storeJob(p *httpcache.Request, out fetch.Request) (job assemble.Job, ok bool) {
+// readElements returns the stored elements of the request, or nil if it has none. The caller closes them.
+func (m *miss) readElements(ctx context.Context, p *httpcache.Request) *gather.Results {
 	b := m.Batch
 	if b == nil {
-		return job, false
+		return nil
 	}
 
-	job = assemble.Job{Batch: elements.Split(b.catalogue.Index, b.request, elements.Fields(p.Body)),
-		Catalogue: b.catalogue, Request: p, Outgoing: out, FromMirror: m.fromMirror}
-	return job, job.Batch != nil
+	split := elements.Split(b.catalogue.Index, b.request, elements.Fields(p.Body))
+	if split == nil {
+		return nil
+	}
+	return assemble.NewJob(&m.batches, b.catalogue, split, p, m.fromMirror).Read(ctx)
 }
 
 // allStored returns the argument of [Caller.AwaitTurn]. A batch of stored elements must not queue behind the client's
@@ -97,93 +104,105 @@ func (m *miss) allStored() func(context.Context) bool {
 	}
 
 	return func(ctx context.Context) bool {
-		job, ok := m.storeJob(m.Request.Request, fetch.Request{})
-		return ok && m.assembler.HasAll(ctx, job)
+		stored := m.readElements(ctx, m.Request.Request)
+		defer stored.Close()
+
+		return stored != nil && stored.Stock() != httpcache.Nothing
 	}
 }
 
-// gather gets the elements from the store and from the sources of an attempt. The error is [assemble.ErrWhole] if the
-// batch cannot be split. See [assemble.Job.Whole] for allowWhole.
-func (m *miss) gather(ctx context.Context, at attempt, p *httpcache.Request, out fetch.Request,
-	allowWhole bool) (*assemble.Assembly, error) {
-	if !m.Batch.splits() && at.kind != staleElements { // they also replace a batch that has failed as a whole
-		return nil, assemble.ErrWhole
+// assemble gets the elements from the store and from the sources of an attempt. The error is [gather.ErrWhole] if the
+// batch cannot be split. See [assemble.Source.Whole] for allowWhole.
+func (m *miss) assemble(ctx context.Context, at attempt, p *httpcache.Request, out fetch.Request,
+	allowWhole bool) (*gather.Results, error) {
+	var batch *gather.Results
+	if m.Batch.splits() || at.fromStore { // stale elements also replace a batch that has failed as a whole
+		batch = m.readElements(ctx, p)
 	}
-	job, ok := m.storeJob(p, out)
-	if !ok {
-		return nil, assemble.ErrWhole
+	if batch == nil {
+		return nil, gather.ErrWhole
+	}
+	batch.Renewal = m.renewal
+
+	source := &assemble.Source{Outgoing: out, Deadline: time.Now().Add(out.Total), Network: m.Network, Judge: m.judge,
+		Strict: m.Catalogue.MustNotMix, Refuse: refuseElements, Whole: allowWhole, FromMirror: m.fromMirror,
+		InOutage: m.Snapshot.Down}
+	source.Send = func(ctx context.Context, out fetch.Request) (*fetch.Answer, error) { return at.send(m, ctx, at, out) }
+
+	from := gather.Source{Sources: httpcache.Sources{State: httpcache.Barred}, Fetch: source.Fetch}
+	if len(at.sources) > 0 { // a replica may precede the node that the batch waits for
+		firstNode := slices.IndexFunc(at.sources, func(s fetch.Source) bool { return s.Kind.Edge() })
+		from.Name = at.sources[max(firstNode, 0)].Name
+		from.Sources = m.health()
 	}
 
-	job.Sources, job.Whole = at.sources, allowWhole
-	job.Judge, job.Strict = m.judge, m.Catalogue.MustNotMix
-	job.Slow, job.Patient = m.Snapshot.Slow, m.patience > 0
-	job.UseStale = m.Snapshot.Down || at.kind == staleElements
-	job.Send = func(ctx context.Context, out fetch.Request) (*fetch.Answer, error) {
-		return m.send(ctx, at, out)
-	}
-
-	// A sibling that owns the batch queries the neighbours itself.
-	mayQuery := len(at.sources) > 0 && at.kind != sibling && m.Hops < fetch.MaxHops && m.AcceptsCaches()
+	mayQuery := len(at.sources) > 0 && !at.asksNeighbours && m.Hops < fetch.MaxHops && m.AcceptsCaches()
 	if mayQuery && !m.Batch.queried.Swap(true) {
 		nodes, originRTT := m.Snapshot.Neighbours(m.class, at.sources[0])
-		job.NeighbourWait = min(max(minNeighbourWait, originRTT/2), out.Total/4)
-		job.Neighbours = slices.DeleteFunc(nodes, func(n fetch.Source) bool {
+		source.NeighbourWait = min(max(minNeighbourWait, originRTT/2), out.Total/4)
+		source.Neighbours = slices.DeleteFunc(nodes, func(n fetch.Source) bool {
 			return n.Name == m.Sender || n.Name == at.sources[0].Name
 		})
 	}
 
-	a, err := m.assembler.Gather(ctx, job)
-
-	var lacking *assemble.Incomplete
-	switch {
-	case !errors.As(err, &lacking):
-		return a, err
-	case lacking.OtherData:
-		return nil, refuse(lacking.Answer, ErrOtherData)
+	if err := batch.Complete(ctx, from); err != nil {
+		batch.Close()
+		return nil, err
 	}
-	return nil, refuse(lacking.Answer, errInvalid)
+	return batch, nil
+}
+
+func refuseElements(a *fetch.Answer, otherData bool) error {
+	if otherData {
+		return refuse(a, ErrOtherData)
+	}
+	return refuse(a, errInvalid)
 }
 
 // sendBatch is like send, but sends only the elements that no store has, if it can.
 func (m *miss) sendBatch(ctx context.Context, at attempt, p *httpcache.Request, out fetch.Request) (*fetch.Answer,
 	error) {
-	if m.Batch != nil {
-		began := time.Now()
-		answer, err := m.join(ctx, at, p, out)
-		if !errors.Is(err, assemble.ErrWhole) {
-			return m.keepStoredResults(ctx, out, answer, err)
-		}
+	var answer *fetch.Answer
+	began, err := time.Now(), gather.ErrWhole
 
+	if m.Batch != nil {
+		answer, err = m.join(ctx, at, p, out)
+	}
+	if other, ok := errors.AsType[*assemble.Other](err); ok {
+		return m.keepStoredResults(ctx, out, other.Answer)
+	}
+	if !errors.Is(err, gather.ErrWhole) {
+		return answer, err
+	}
+
+	if m.Batch != nil {
 		m.Batch.whole.Store(true)
 		out.Header, out.Total = assemble.WithMode(out.Header, elements.None), max(1, out.Total-time.Since(began))
 	}
 
-	answer, err := m.send(ctx, at, out)
-	return m.keepStoredResults(ctx, out, answer, err)
+	if answer, err = at.send(m, ctx, at, out); err != nil {
+		return nil, err
+	}
+	return m.keepStoredResults(ctx, out, answer)
 }
 
 // join returns the response that an origin would give to the whole batch.
 func (m *miss) join(ctx context.Context, at attempt, p *httpcache.Request, out fetch.Request) (*fetch.Answer, error) {
 	m.Batch.split.Store(nil)
 
-	a, err := m.gather(ctx, at, p, out, true)
+	batch, err := m.assemble(ctx, at, p, out, true)
 	if err != nil {
 		return nil, err
 	}
-	defer a.Close()
 
-	if a.Other != nil {
-		return a.Other, nil
-	}
-
-	answer, err := a.Join()
+	answer, err := assemble.Response(ctx, batch, m.Batch.fingerprints())
 	if err == nil {
-		m.noteSplit(a.Split)
+		m.noteSplit(batch.Split())
 	}
 	return answer, err
 }
 
-func (m *miss) noteSplit(s assemble.Split) {
+func (m *miss) noteSplit(s gather.Split) {
 	m.Batch.split.Store(&s)
 	m.Metrics().BatchElements(s.Store, s.Peer, s.Origin, s.Stale)
 }
@@ -193,44 +212,34 @@ var ErrDeclined = errors.New("miss: the batch has no separate results")
 
 // Elements serves a request for which [Batch.WantsElements] holds. The reply has Elements, which the caller closes, and
 // a Response that only describes their sources. Or it has an Answer that applies to the whole batch. After
-// [assemble.ErrWhole], the caller serves the batch like any other.
+// [gather.ErrWhole], the caller serves the batch like any other.
 func (f *Fetcher) Elements(ctx context.Context, r Request) (Reply, error) {
 	m := f.newMiss(ctx, r)
 	storedOnly := m.Batch.mode == elements.Stored
 	if m.overloaded() && !storedOnly {
-		return Reply{}, assemble.ErrWhole
+		return Reply{}, gather.ErrWhole
 	}
 
 	m.Caller.Processing()
 
 	var got Reply
 	var err error
-	if storedOnly {
-		got.Elements, err = m.storedElements(ctx)
-	} else {
+	if !storedOnly {
 		got, err = m.walk(ctx, m.sources(true), httpcache.Lookup{}, m.tryElements)
+	} else if m.Batch.splits() {
+		got.Elements = m.readElements(ctx, r.Request)
 	}
 
 	switch {
-	case errors.Is(err, assemble.ErrWhole) && m.Batch.mode == elements.Whole:
+	case errors.Is(err, gather.ErrWhole) && m.Batch.mode == elements.Whole:
 		m.Batch.whole.Store(true)
-	case errors.Is(err, assemble.ErrWhole):
+	case errors.Is(err, gather.ErrWhole), storedOnly && got.Elements == nil:
 		err = ErrDeclined
 	case got.Elements != nil:
-		m.noteSplit(got.Elements.Split)
+		m.noteSplit(got.Elements.Split())
 		got.Response = m.Batch.describe(&httpcache.Response{Fwd: "uri-miss"})
 	}
 	return got, err
-}
-
-func (m *miss) storedElements(ctx context.Context) (*assemble.Assembly, error) {
-	job, ok := m.storeJob(m.Request.Request, fetch.Request{})
-	if !ok || !m.Batch.splits() {
-		return nil, assemble.ErrWhole
-	}
-
-	job.StoredOnly = true
-	return m.assembler.Gather(ctx, job)
 }
 
 // tryElements makes an attempt for another edge. Such requests share the fetches of single elements.
@@ -242,14 +251,9 @@ func (m *miss) tryElements(ctx context.Context, at attempt) (Reply, error) {
 	out.Header = out.Header.Clone()
 	out.Header.Del("Accept-Encoding")
 
-	a, err := m.gather(ctx, at, m.Request.Request, out, false)
-	if err != nil {
-		return Reply{}, err
+	a, err := m.assemble(ctx, at, m.Request.Request, out, false)
+	if other, ok := errors.AsType[*assemble.Other](err); ok {
+		return m.acceptUnread(at, other.Answer)
 	}
-
-	if a.Other != nil {
-		defer a.Close()
-		return m.acceptUnread(at, a.Other)
-	}
-	return Reply{Elements: a}, nil
+	return Reply{Elements: a}, err
 }

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/edge/internal/assemble"
 	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/gather"
 	"mirrornet/pkg/internal/httpcache"
 )
 
@@ -37,7 +37,7 @@ func TestWhichBatchesAreSplit(t *testing.T) {
 }
 
 func TestCacheStatusOfABatch(t *testing.T) {
-	for split, want := range map[assemble.Split]string{
+	for split, want := range map[gather.Split]string{
 		{Store: 1}:                     "hit true, fwd  0, stored false, elements: 1 store + 0 peer + 0 origin",
 		{Peer: 1}:                      "hit false, fwd uri-miss 200, stored true, elements: 0 store + 1 peer + 0 origin",
 		{Origin: 1}:                    "hit false, fwd uri-miss 200, stored true, elements: 0 store + 0 peer + 1 origin",

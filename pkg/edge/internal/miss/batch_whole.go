@@ -1,7 +1,6 @@
 package miss
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"io"
@@ -9,10 +8,12 @@ import (
 	"net/http"
 	"slices"
 
+	"mirrornet/pkg/edge/internal/assemble"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/gather"
 	"mirrornet/pkg/internal/httpcache"
-	"mirrornet/pkg/respond"
 )
 
 // isListPost reports whether the request is a POST of a list, even one that cannot be split.
@@ -22,87 +23,67 @@ func (m *miss) isListPost() bool {
 
 // keepStoredResults passes on a mirror's response to a whole batch, unless it lacks results that this node has stored.
 // Then it returns the stored elements if they are complete. Otherwise it fails, and the cache may serve a stale copy.
-func (m *miss) keepStoredResults(ctx context.Context, r fetch.Request, a *fetch.Answer, err error) (*fetch.Answer,
-	error) {
-	if err != nil {
-		return nil, err
-	}
-
+func (m *miss) keepStoredResults(ctx context.Context, r fetch.Request, a *fetch.Answer) (*fetch.Answer, error) {
 	resp := a.Response
-	fromMirror := m.fromMirror || resp.Header.Get("Ensembl-Source") == "upstream"
-	_, joined := resp.Body.(*httpcache.Buffered)
+	fromMirror := m.fromMirror || resp.Header.Get(gather.SourceField) == "upstream"
 	mayLack := resp.StatusCode == http.StatusOK || resp.StatusCode == http.StatusNotFound
-	if !m.isListPost() || !fromMirror || joined || !mayLack {
+	if !m.isListPost() || !fromMirror || !mayLack {
 		return a, nil
 	}
 
 	// What do the stored elements and the stored batch hold?
-	var ofElements, ofBatch []byte
-	var complete *fetch.Answer
-	if job, ok := m.storeJob(m.Request.Request, r); ok {
-		ofElements, complete = m.assembler.StoredAnswers(ctx, job)
+	stored := 0
+	answers := m.readElements(ctx, m.Request.Request)
+	if answers != nil {
+		for _, i := range answers.Missing() {
+			answers.UseStoredAnswer(ctx, i)
+		}
+
+		joined, _ := answers.Join() // a long batch is not compared
+		stored = countResults(joined)
 	}
 
 	whole := *m.Request.Request
 	if f := m.Cache.Peek(ctx, &whole); f != nil && f.Entry.Status == http.StatusOK && f.Reuse.StaleIfError {
-		ofBatch, _ = f.Entry.Body.Identity() // a damaged copy counts as none
-	}
-
-	stored := max(countResults(ofElements), countResults(ofBatch))
-	if stored <= 0 {
-		return a, nil
+		body, _ := f.Entry.Body.Identity() // a damaged copy counts as none
+		stored = max(stored, countResults(body))
 	}
 
 	// A 404 says that no element has a result.
 	sent := 0
-	if resp.StatusCode == http.StatusOK {
+	if stored > 0 && resp.StatusCode == http.StatusOK {
 		sent = countResults(peekBody(a, r))
 	}
 	if sent < 0 || sent >= stored {
+		answers.Close()
 		return a, nil
 	}
 
 	resp.Body.Close()
-	if complete == nil {
+	if answers == nil || len(answers.Missing()) > 0 {
+		answers.Close()
 		return nil, ErrLostResults
 	}
-	return complete, nil
+	return assemble.Response(ctx, answers, m.Batch.fingerprints())
 }
 
-// peekBody returns the start of a response's content, and leaves the body unread for the caller.
-func peekBody(a *fetch.Answer, r fetch.Request) []byte {
-	var read bytes.Buffer
-	length := a.Response.ContentLength
+// peekBody returns the start of a response's content, and leaves that unread for the caller. A body that breaks off has
+// no results.
+func peekBody(a *fetch.Answer, r fetch.Request) (start []byte) {
+	httpcache.Unpack(a)
 
 	a.Within(r.Total)
+	defer a.Within(0)
+
 	a.Through(func(body io.ReadCloser) (io.ReadCloser, bool) {
-		var rest io.Reader = body
-		if _, err := read.ReadFrom(io.LimitReader(body, elements.MaxBytes)); err != nil {
-			rest = errorReader{err}
+		var err error
+		if start, err = io.ReadAll(io.LimitReader(body, elements.MaxBytes)); err != nil {
+			start = []byte("[]")
 		}
-
-		return struct {
-			io.Reader
-			io.Closer
-		}{io.MultiReader(bytes.NewReader(read.Bytes()), rest), body}, true
+		return budget.PutBack(context.Background(), start, body), true
 	})
-	a.Within(0)
-
-	a.Response.ContentLength = length
-
-	decoded, compressed := respond.Decode(a.Response.Header.Get("Content-Encoding"),
-		io.NopCloser(bytes.NewReader(read.Bytes())))
-	if !compressed {
-		return read.Bytes()
-	}
-
-	content, _ := io.ReadAll(io.LimitReader(decoded, elements.MaxBytes)) // a part of it is no valid JSON
-	return content
+	return start
 }
-
-type errorReader struct{ err error }
-
-func (f errorReader) Read([]byte) (int, error) { return 0, f.err }
 
 // countResults returns the number of members of a JSON object or list that are not null. It is -1 for any other body.
 func countResults(body []byte) int {

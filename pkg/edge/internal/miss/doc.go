@@ -1,7 +1,8 @@
 // Package miss gets the responses that an edge has not stored fresh. A request passes through these files in order:
 //
-//	miss.go     serves a stale copy at once if that will do, or else waits for the client's turn
+//	miss.go     serves a stale copy if [httpcache.Decide] says so, or else waits for the client's turn
 //	sources.go  lists the sources, in steps; replicas.go says which replicas are worth asking
+//	kinds.go    gives each step its time and its rules
 //	walk.go     tries each step until a response is accepted
 //	try.go      makes one attempt, which identical requests share; batch.go asks only for a batch's missing elements
 //	send.go     sends the request to the sources of a step; package fetch hedges them and returns the first response

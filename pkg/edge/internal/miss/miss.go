@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
-	"mirrornet/pkg/edge/internal/assemble"
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/edge/internal/topology"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/gather"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/internal/ttlmap"
 	"mirrornet/pkg/internal/turns"
@@ -19,6 +19,9 @@ import (
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/tracing"
 )
+
+// briefWait is how long a client waits for origins that may be slow, if a stale response would do.
+const briefWait = 900 * time.Millisecond
 
 // Errors of a [Fetcher], in addition to those of [fetch.Client.Do] and [httpcache.ErrPass].
 var (
@@ -44,7 +47,7 @@ type Config struct {
 // Fetcher serves the misses of one dataset. It is safe for concurrent use.
 type Fetcher struct {
 	Config
-	assembler   *assemble.Assembler
+	batches     gather.Engine
 	searches    searchSlots
 	unconfirmed ttlmap.Map[denial]
 	fetching    sync.Map // keys for which a request holds a turn
@@ -52,8 +55,7 @@ type Fetcher struct {
 
 // New returns a Fetcher.
 func New(c Config) *Fetcher {
-	return &Fetcher{Config: c, assembler: &assemble.Assembler{Cache: c.Cache, Fetcher: c.Network},
-		searches: newSearchSlots()}
+	return &Fetcher{Config: c, batches: gather.Engine{Cache: c.Cache, Budget: c.Cache.Budget}, searches: newSearchSlots()}
 }
 
 // Request is a request that has missed, and what the edge knew when it arrived. Fetches that outlast it still read it.
@@ -118,9 +120,77 @@ func (m *miss) overloaded() bool {
 func (f *Fetcher) Get(ctx context.Context, r Request, stored httpcache.Lookup) (httpcache.Result, error) {
 	m := f.newMiss(ctx, r)
 
-	if stale := m.staleHit(stored); stale != nil {
-		return httpcache.Result{Response: stale}, nil
+	health := m.health()
+	health.Renewing = m.fromMirror && m.Cache.Renewing(m.Key)
+
+	plan := httpcache.Decide(stored.Stock(), health)
+	wouldWait := plan.Action == httpcache.WaitBriefly || plan.Action == httpcache.Fetch
+
+	if denied, recent := m.recentDenial(); recent && wouldWait && stored.StaleIfError() {
+		return httpcache.Result{Response: stored.Hit(notConfirmed(denied))}, nil
 	}
+
+	res, err := m.follow(ctx, plan, stored)
+	if err == nil && res.Stream != nil && m.NeedsFullBody {
+		return res.Buffer(ctx)
+	}
+	return res, err
+}
+
+// follow carries out a plan that may end with the stored response. A brief wait includes that for the client's turn.
+func (m *miss) follow(ctx context.Context, plan httpcache.Plan, stored httpcache.Lookup) (res httpcache.Result,
+	err error) {
+	if plan.Action == httpcache.Fetch {
+		return m.get(ctx, stored)
+	}
+
+	work := httpcache.Work{Renew: func() { m.renew(stored) }}
+	work.Fetch = func(ctx context.Context) (err error) {
+		res, err = m.get(ctx, stored)
+		return err
+	}
+
+	useStored, err := plan.Follow(ctx, work)
+
+	switch {
+	case useStored && err == nil:
+		return httpcache.Result{Response: stored.Hit(plan.Detail)}, nil
+	case err == nil, ctx.Err() != nil, errors.Is(err, httpcache.ErrPass), errors.Is(err, ErrNotCached):
+		return res, err
+	}
+
+	left := m.AfterPurges(stored, m.now)
+	switch {
+	case !left.StaleIfError():
+		return m.get(ctx, left)
+	case useStored:
+		return httpcache.Result{Response: m.Stale(left, plan.Detail)}, nil
+	}
+	return m.staleInsteadOf(err, left)
+}
+
+// health describes the sources for [httpcache.Decide].
+func (m *miss) health() httpcache.Sources {
+	health := httpcache.Sources{Patience: briefWait}
+
+	// A strict cache counts as disconnected only after a failed attempt (RFC 9111 §4.2.4).
+	lenient := !m.Strict
+
+	switch {
+	case lenient && m.Snapshot.Down:
+		health.State = httpcache.Down
+	case lenient && m.Snapshot.Slow:
+		health.State = httpcache.Slow
+	case lenient && m.overloaded():
+		health.State = httpcache.Barred
+	case m.fromMirror, m.Snapshot.Slow:
+		health.State = httpcache.MayBeSlow
+	}
+	return health
+}
+
+// get returns the response from a running download or from the sources.
+func (m *miss) get(ctx context.Context, stored httpcache.Lookup) (httpcache.Result, error) {
 	if part := m.FromParts(stored); part != nil {
 		return httpcache.Result{Response: part}, nil
 	}
@@ -136,52 +206,7 @@ func (f *Fetcher) Get(ctx context.Context, r Request, stored httpcache.Lookup) (
 		return httpcache.Result{}, httpcache.ErrPass
 	}
 
-	var res httpcache.Result
-	var err error
-	if mayBeSlow := m.fromMirror || m.Snapshot.Slow; mayBeSlow && stored.StaleIfError() {
-		res, err = m.fetchBriefly(ctx, stored)
-	} else {
-		res, err = m.fetch(ctx, stored)
-	}
-
-	switch {
-	case err != nil:
-		return res, err
-	case res.Reader != nil && m.NeedsFullBody:
-		return res.Buffer(ctx)
-	}
-
-	res.Response = m.Batch.describe(res.Response)
-	return res, nil
-}
-
-// staleHit returns the stored response if the client need not wait for a source, or else nil.
-func (m *miss) staleHit(stored httpcache.Lookup) *httpcache.Response {
-	// A strict cache counts as disconnected only after a failed attempt (RFC 9111 §4.2.4).
-	lenient := !m.Strict
-
-	switch {
-	case stored.StaleWhileRevalidate():
-		m.renew(stored)
-		return stored.Hit(httpcache.WhileRevalidating)
-	case !stored.StaleIfError():
-		return nil
-	case lenient && m.Snapshot.Down:
-		m.renew(stored)
-		return stored.Hit("no origin answers")
-	case lenient && m.Snapshot.Slow:
-		m.renew(stored)
-		return stored.Hit("origin is slow")
-	case lenient && m.overloaded():
-		return stored.Hit("overloaded")
-	case m.fromMirror && m.Cache.Renewing(m.Key):
-		return stored.Hit("origin is slow")
-	}
-
-	if denied, recent := m.recentDenial(); recent {
-		return stored.Hit(notConfirmed(denied))
-	}
-	return nil
+	return m.fetch(ctx, stored)
 }
 
 // fetch waits for the client's turn, and then walks through the sources.
@@ -219,6 +244,7 @@ func (m *miss) fetch(ctx context.Context, stored httpcache.Lookup) (httpcache.Re
 			return httpcache.Result{Response: again}, nil
 		}
 	}
+	got.Response = m.Batch.describe(got.Response)
 	return got.Result, err
 }
 
@@ -229,31 +255,6 @@ func (m *miss) staleInsteadOf(err error, stored httpcache.Lookup) (httpcache.Res
 		return httpcache.Result{}, err
 	}
 	return httpcache.Result{Response: m.Stale(stored, staleIfError)}, nil
-}
-
-// fetchBriefly is like fetch, but serves the stale response after [assemble.BriefWait]. That includes the wait for a
-// turn.
-func (m *miss) fetchBriefly(ctx context.Context, stored httpcache.Lookup) (httpcache.Result, error) {
-	brief, cancel := context.WithTimeout(ctx, assemble.BriefWait)
-	defer cancel()
-
-	// The renewal joins the flight, and keeps it alive after this client has left.
-	takeOver := time.AfterFunc(assemble.BriefWait/2, func() { m.renew(stored) })
-	defer takeOver.Stop()
-
-	res, err := m.fetch(brief, stored)
-	if err == nil || errors.Is(err, httpcache.ErrPass) || ctx.Err() != nil {
-		return res, err
-	}
-
-	stored = m.AfterPurges(stored, m.now)
-	switch {
-	case !stored.StaleIfError():
-		return m.fetch(ctx, stored)
-	case brief.Err() != nil:
-		return httpcache.Result{Response: m.Stale(stored, "origin is slow")}, nil
-	}
-	return m.staleInsteadOf(err, stored)
 }
 
 // renew fetches a stale response again in the background, unless that is under way.

@@ -65,7 +65,7 @@ func TestProxyRefusesWhatThisNodeHasPurged(t *testing.T) {
 	} {
 		region := otherRegion{"Cache-Status": {c.cacheStatus}, httpcache.PurgesField: {c.history}}
 		f := New(Config{Network: fetch.New(fetch.Config{Transport: region}), Catalogue: newKeeper(),
-			Purges: func() *purge.Network { return purges }})
+			Cache: new(httpcache.Cache), Purges: func() *purge.Network { return purges }})
 
 		out := fetch.Request{Method: "GET", Target: c.target, Header: http.Header{}, Repeatable: true}
 		if _, err := f.Proxy(t.Context(), "", nodes, out, nil); !errors.Is(err, c.want) {

@@ -13,21 +13,23 @@ import (
 // outagePoll is how often a request that waits for other regions checks whether they can still help.
 const outagePoll = 50 * time.Millisecond
 
-// send returns the first response of an attempt's sources.
-func (m *miss) send(ctx context.Context, at attempt, out fetch.Request) (*fetch.Answer, error) {
+func (m *miss) sendToRegions(ctx context.Context, at attempt, out fetch.Request) (*fetch.Answer, error) {
+	out.RegionFailed = at.shieldFailed
+	return m.search(ctx, at.sources, out)
+}
+
+// sendUnchecked asks one origin, whose health checks may be behind.
+func (m *miss) sendUnchecked(ctx context.Context, at attempt, out fetch.Request) (*fetch.Answer, error) {
+	origin := at.sources[0]
+	origin.Up = nil
+	return m.askOrigins(ctx, []fetch.Source{origin}, out)
+}
+
+// sendInOrder asks the sources with the right data first.
+func (m *miss) sendInOrder(ctx context.Context, at attempt, out fetch.Request) (*fetch.Answer, error) {
 	sources := at.sources
 
-	switch {
-	case at.kind == regions:
-		out.RegionFailed = at.shieldFailed
-		return m.search(ctx, sources, out)
-
-	case at.kind == retry:
-		origin := sources[0]
-		origin.Up = nil // its health checks may be behind
-		return m.askOrigins(ctx, []fetch.Source{origin}, out)
-
-	case m.Catalogue.Current() != nil:
+	if m.Catalogue.Current() != nil {
 		reachable := m.Topology.Snapshot().ReachableOrigins(m.class)
 		ordered := m.orderByData(sources, reachable)
 		if len(ordered) == 0 && len(sources) > 0 {

@@ -17,23 +17,10 @@ const (
 	downForwardedTimeout = 200 * time.Millisecond
 )
 
-// kind says what the sources of a step are.
-type kind string
-
-const (
-	sibling       kind = "sibling"        // the key's owner in this region
-	parent        kind = "parent"         // near replicas, then the parent's nodes or the shield
-	origins       kind = "origins"        // they include the near replicas if there is no parent step
-	retry         kind = "retry"          // one origin that may have the data although the origins' step has failed
-	staleElements kind = "stale elements" // of a batch, from this node's store
-	staleCopy     kind = "stale copy"     // from this node's store, or from an earlier step
-	regions       kind = "regions"        // one node of each other region
-)
-
 // step is a group of sources, in order of preference. One request goes to the first, and to the next ones if it fails
 // or is slow.
 type step struct {
-	kind    kind
+	kind
 	sources []fetch.Source
 	origins []fetch.Source // resume a long body that breaks off
 
@@ -110,7 +97,7 @@ func (m *miss) sourcesToPass(out fetch.Request) []step {
 	shared := m.Key != "" && out.Header["Range"] != nil
 
 	return slices.DeleteFunc(m.sources(shared), func(st step) bool {
-		return st.kind == regions && (!m.Repeatable || out.Body != nil || !m.KeepsCredentials(st.sources...))
+		return st.remote && (!m.Repeatable || out.Body != nil || !m.KeepsCredentials(st.sources...))
 	})
 }
 
@@ -200,7 +187,7 @@ func (m *miss) parentsOrShield(origins []fetch.Source) []fetch.Source {
 }
 
 // retrySteps returns a step for each origin of a network with replicas, the excluded ones first. One at a time, because
-// a quick response with old data would end a better attempt. See [miss.isWorthTrying].
+// a quick response with old data would end a better attempt. See [miss.retryMayHelp].
 func (m *miss) retrySteps(origins []fetch.Source) []step {
 	if !m.Resendable || !m.Catalogue.Replicated() {
 		return nil

@@ -22,7 +22,7 @@ func (m *miss) tryShared(ctx context.Context, at attempt) (Reply, error) {
 	}
 
 	lostCookie := false
-	if at.kind == regions {
+	if at.remote {
 		flight.Request, lostCookie = m.withoutCredentials(at.sources)
 	}
 
@@ -56,7 +56,7 @@ func (m *miss) tryShared(ctx context.Context, at attempt) (Reply, error) {
 func (m *miss) load(ctx context.Context, at attempt, p *httpcache.Request, stored httpcache.Lookup) (*httpcache.Response,
 	error) {
 	at.stored = stored
-	if at.kind == regions || at.kind == staleElements { // neither validates this node's copy
+	if !at.validates {
 		stored = stored.WithoutResponse()
 	}
 
@@ -65,7 +65,7 @@ func (m *miss) load(ctx context.Context, at attempt, p *httpcache.Request, store
 			if m.Batch != nil || m.isListPost() {
 				return m.sendBatch(ctx, at, p, out)
 			}
-			return m.send(ctx, at, out)
+			return at.send(m, ctx, at, out)
 		})
 	if err != nil {
 		return nil, m.asOutage(ctx, err)
@@ -113,20 +113,20 @@ func (m *miss) tryPassing(ctx context.Context, at attempt, out fetch.Request) (R
 	}
 
 	switch {
-	case at.kind == regions:
+	case at.remote:
 		out.Header = fetch.WithoutCredentials(out.Header, at.sources)
-	case at.kind == retry:
+	case at.lastResort:
 		out.Total = max(1, time.Until(at.deadline))
 	case m.Snapshot.Down:
 		out.Wait = downTimeout
 	}
 
-	a, err := m.send(ctx, at, out)
+	a, err := at.send(m, ctx, at, out)
 	if err != nil {
 		return Reply{}, err
 	}
 
-	if at.kind == regions { // the response may name purges that this node is still getting
+	if at.remote { // the response may name purges that this node is still getting
 		m.Purges().Wait(ctx)
 	}
 	return m.acceptUnread(at, a)

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"mirrornet/pkg/edge/internal/assemble"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/gather"
 	"mirrornet/pkg/internal/httpcache"
 )
 
@@ -21,9 +21,9 @@ const (
 
 // Reply is a response that was not refused. It has a Result, an Answer or Elements.
 type Reply struct {
-	httpcache.Result                    // from the cache
-	Answer           *fetch.Answer      // unread, for a request that bypasses the cache
-	Elements         *assemble.Assembly // for another edge
+	httpcache.Result                 // from the cache
+	Answer           *fetch.Answer   // unread, for a request that bypasses the cache
+	Elements         *gather.Results // for another edge
 
 	reserve bool // it only serves if no later step does better
 }
@@ -78,13 +78,13 @@ func (p *progress) hasCopy() bool { return p.stored.StaleIfError() || p.otherCop
 func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup,
 	try func(context.Context, attempt) (Reply, error)) (Reply, error) {
 	soFar := progress{began: time.Now(), stored: stored}
-	soFar.hasRegions = slices.ContainsFunc(steps, func(st step) bool { return st.kind == regions })
+	soFar.hasRegions = slices.ContainsFunc(steps, func(st step) bool { return st.remote })
 
 	for len(steps) > 0 {
 		at := attempt{step: m.begin(steps[0], soFar), progress: soFar}
 		steps = steps[1:]
 
-		if at.kind == staleCopy {
+		if at.servesCopy {
 			soFar.stored = m.AfterPurges(soFar.stored, m.now)
 			if soFar.hasCopy() {
 				defer soFar.failure.drop()
@@ -99,7 +99,7 @@ func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup,
 		got, err := try(ctx, at)
 
 		accepted := err == nil && !got.reserve
-		callerForwards := errors.Is(err, httpcache.ErrPass) || errors.Is(err, assemble.ErrWhole)
+		callerForwards := errors.Is(err, httpcache.ErrPass) || errors.Is(err, gather.ErrWhole)
 		if accepted || callerForwards || (err != nil && ctx.Err() != nil) {
 			soFar.failure.drop()
 			return got, err
@@ -117,7 +117,7 @@ func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup,
 		if err != nil && at.refused != nil { // it tells more than the failure of the remaining sources
 			err = at.refused
 		}
-		if at.kind == origins && errors.Is(err, errUnconfirmed) {
+		if at.decides && errors.Is(err, errUnconfirmed) {
 			m.Metrics().Negative("held")
 		}
 		soFar.record(at, got, err)
@@ -137,10 +137,11 @@ func (m *miss) walk(ctx context.Context, steps []step, stored httpcache.Lookup,
 
 // record notes the result of an attempt that has not ended the walk.
 func (p *progress) record(at attempt, got Reply, err error) {
-	switch at.kind {
-	case parent:
-		p.parentWaited, p.shieldFailed = at.timeout == 0, p.shieldFailed || at.isShielded()
-	case origins:
+	if at.waitsForOrigins {
+		p.parentWaited = at.timeout == 0
+		p.shieldFailed = p.shieldFailed || at.isShielded()
+	}
+	if at.decides {
 		p.originsEnded, p.err = time.Now(), err
 	}
 	if !got.exists() {
@@ -150,7 +151,7 @@ func (p *progress) record(at attempt, got Reply, err error) {
 	switch {
 	case !httpcache.Unusable(got.status()):
 		p.otherCopy = got
-	case at.kind == origins || !p.failure.exists():
+	case at.decides || !p.failure.exists():
 		p.failure.drop()
 		p.failure = got
 	default:
@@ -165,7 +166,7 @@ func (m *miss) begin(st step, soFar progress) step {
 	if st.route != "" {
 		return st
 	}
-	st.route = string(st.kind)
+	st.route = st.name
 
 	staleWillDo := soFar.stored.StaleIfError()
 	if staleWillDo && st.timeout == 0 {
@@ -176,28 +177,22 @@ func (m *miss) begin(st step, soFar progress) step {
 	}
 
 	now, total := time.Now(), m.timeout()
-	left := total - now.Sub(soFar.began)
+	least := st.least
+	if soFar.parentWaited {
+		least = cmp.Or(st.leastAfterWait, least)
+	}
+	left := max(total-now.Sub(soFar.began), time.Duration(least*float64(total)))
 
-	switch st.kind {
-	case parent:
-		// A shield waits for the origin, so starting again would only delay a slow response. A parent gets as long if
-		// this node's origins could not use the time, or if it waits for a mirror.
-		left = max(left, total/2)
-		patient := st.isShielded() || m.Snapshot.Slow || m.Snapshot.Down || m.patience > 0
-		if !patient {
-			st.timeout = left / 2
-		}
-	case origins:
-		if soFar.parentWaited {
-			left = max(left, total/10)
-		} else {
-			left = max(left, total/2)
-		}
-	case retry:
+	// A shield waits for the origin, so starting again would only delay a slow response. A parent gets as long if this
+	// node's origins could not use the time, or if it waits for a mirror.
+	patient := st.isShielded() || m.Snapshot.Slow || m.Snapshot.Down || m.patience > 0
+	if st.waitsForOrigins && !patient {
+		st.timeout = left / 2
+	}
+
+	if st.lastResort {
 		left = lastResortTimeout - now.Sub(soFar.originsEnded)
 		st.route += " " + st.sources[0].Name
-	case staleElements:
-		left = total
 	}
 
 	st.deadline = now.Add(min(left, cmp.Or(st.timeout, left)))
@@ -224,47 +219,45 @@ func (m *miss) onlyReachable(origins []fetch.Source) []fetch.Source {
 
 // isWorthTrying checks an attempt against what has happened since the list was made.
 func (m *miss) isWorthTrying(at attempt) bool {
-	if at.kind == staleElements {
+	// A client whose origins have hung must not wait again. The step for other regions includes the shield.
+	leftToRegions := at.hasRegions && !at.remote && m.originsHung()
+
+	switch {
+	case at.fromStore:
 		return true
+	case !time.Now().Before(at.deadline), leftToRegions:
+		return false
 	}
-	if !time.Now().Before(at.deadline) {
+	return at.mayHelp == nil || at.mayHelp(m, at)
+}
+
+// parentMayHelp reports false for a shield whose origins have all been lost.
+func (m *miss) parentMayHelp(at attempt) bool {
+	reachable := m.Snapshot.ReachableOrigins(m.class)
+	allLost := len(reachable) > 0 && !slices.ContainsFunc(reachable, isUp)
+	return !allLost || !at.isShielded()
+}
+
+func (m *miss) regionsMayHelp(at attempt) bool {
+	if m.originsHung() {
+		return m.Topology.Snapshot().OtherRegionHasOrigin(m.class)
+	}
+	return !m.Cache.ClientLimited(at.failure.status()) // they must not get round the origins' limit for a client
+}
+
+func (m *miss) retryMayHelp(at attempt) bool {
+	if at.err == nil || copyPreferred(at.err) != nil {
 		return false
 	}
 
-	// A client whose origins have hung must not wait again. The step for other regions includes the shield.
-	if m.originsHung() {
-		if at.kind == regions {
-			return m.Topology.Snapshot().OtherRegionHasOrigin(m.class)
-		}
-		if at.hasRegions {
-			return false
-		}
+	// An excluded replica may have pulled the data since its last poll. Another origin may have come back since its last
+	// health check, or its attempt was ended by a response with other data.
+	origin, view := at.sources[0], m.Catalogue.View()
+	if view.Excludes(origin.Name) {
+		published, _ := view.Published(origin.Name)
+		return published != nil
 	}
-
-	switch at.kind {
-	case parent:
-		reachable := m.Snapshot.ReachableOrigins(m.class)
-		allLost := len(reachable) > 0 && !slices.ContainsFunc(reachable, isUp)
-		return !allLost || !at.isShielded()
-
-	case regions: // they must not get round the origins' limit for a client
-		return !m.Cache.ClientLimited(at.failure.status())
-
-	case retry:
-		if at.err == nil || copyPreferred(at.err) != nil {
-			return false
-		}
-
-		// An excluded replica may have pulled the data since its last poll. Another origin may have come back since its
-		// last health check, or its attempt was ended by a response with other data.
-		origin, view := at.sources[0], m.Catalogue.View()
-		if view.Excludes(origin.Name) {
-			published, _ := view.Published(origin.Name)
-			return published != nil
-		}
-		return !isUp(origin) || errors.Is(at.err, ErrOtherData)
-	}
-	return true
+	return !isUp(origin) || errors.Is(at.err, ErrOtherData)
 }
 
 // isUp reports whether no health check has found a source unreachable since the request arrived.

@@ -1,0 +1,113 @@
+package gather
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"mirrornet/pkg/internal/httpcache"
+)
+
+// claims records which elements are being fetched, so that overlapping batches fetch each element once.
+type claims struct {
+	mu      sync.Mutex
+	running map[claimKey]*claim
+}
+
+type claimKey struct{ source, key string }
+
+// claim is one batch's fetch of some elements.
+type claim struct {
+	expires  time.Time     // other batches then fetch the elements themselves
+	finished chan struct{} // closed when the fetch has stored its results
+}
+
+// fetchOnce gets the missing elements. It first fetches those that no other batch is fetching, and then waits for the
+// others. A waiting batch therefore holds no claims. It fetches what the others have failed to store in time.
+func (r *Results) fetchOnce(ctx context.Context, from Source) error {
+	if !r.Request.AcceptsCaches() {
+		return r.fetchParts(ctx, from, r.Missing())
+	}
+
+	others, err := r.fetchUnclaimed(ctx, from)
+	if err != nil {
+		return err
+	}
+
+	for _, other := range others {
+		var expired <-chan time.Time
+		if !r.Renewal {
+			expired = time.After(time.Until(other.expires))
+		}
+
+		select {
+		case <-other.finished:
+		case <-expired:
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+	}
+	return r.fetchParts(ctx, from, r.Missing())
+}
+
+// fetchUnclaimed returns the fetches that supply the elements which it has left out.
+func (r *Results) fetchUnclaimed(ctx context.Context, from Source) (others []*claim, err error) {
+	c, now := &r.claims, time.Now()
+
+	own := &claim{expires: now.Add(httpcache.Overdue), finished: make(chan struct{})}
+	if from.State == httpcache.Slow { // a second fetch would be no faster
+		own.expires = now.Add(r.Cache.Settings().Timeout)
+	}
+	keyOf := func(i int) claimKey { return claimKey{from.Name, r.Elements[i].Second.Key} }
+
+	var wanted []int
+	var held []claimKey
+
+	c.mu.Lock()
+	if c.running == nil {
+		c.running = map[claimKey]*claim{}
+	}
+	for _, i := range r.Missing() {
+		other := c.running[keyOf(i)]
+
+		switch {
+		case other == nil, !now.Before(other.expires):
+			c.running[keyOf(i)] = own
+			wanted, held = append(wanted, i), append(held, keyOf(i))
+		case !slices.Contains(others, other):
+			others = append(others, other)
+		}
+	}
+	c.mu.Unlock()
+
+	defer c.release(own, held)
+	return others, r.fetchParts(ctx, from, wanted)
+}
+
+func (c *claims) release(own *claim, held []claimKey) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	for _, key := range held {
+		if c.running[key] == own {
+			delete(c.running, key)
+		}
+	}
+	close(own.finished)
+}
+
+// fetchParts fetches the wanted elements, except those that were stored after their lookup.
+func (r *Results) fetchParts(ctx context.Context, from Source, wanted []int) error {
+	InParallel(wanted, func(i int) {
+		e := &r.Elements[i]
+		if r.Cache.StoredSincePeek(e.Second) || r.Cache.StoredSincePeek(e.Get) {
+			r.lookUp(ctx, i)
+		}
+	})
+
+	if wanted = r.StillMissing(wanted); len(wanted) == 0 {
+		return nil
+	}
+	return from.Fetch(ctx, r, wanted)
+}

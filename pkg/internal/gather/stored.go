@@ -1,0 +1,170 @@
+package gather
+
+import (
+	"context"
+	"net/http"
+	"sync"
+	"sync/atomic"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/cachekey"
+	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/rfc9111"
+)
+
+// workers is the number of concurrent uses of the store. The memcached tier combines them into batches.
+const workers = 32
+
+// secondType distinguishes the second key of an element. No request has it as its canonical Accept.
+const secondType = apispec.JSON + ";batch"
+
+// Read looks up the elements. The caller closes the Results.
+func (j *Job) Read(ctx context.Context) *Results {
+	r := &Results{Job: j, Began: j.Cache.Settings().Now()}
+	r.Elements = make([]Element, len(j.Batch.IDs))
+
+	ctx = j.Cache.ReadAhead(ctx, j.Request.Dataset, j.keys)
+	InParallel(r.Missing(), func(i int) { r.lookUp(ctx, i) })
+	return r
+}
+
+// keys yields both keys of each element.
+func (j *Job) keys(yield func(string) bool) {
+	for _, target := range j.Batch.Targets {
+		if !yield(j.Key(target, apispec.JSON)) || !yield(j.Key(target, secondType)) {
+			return
+		}
+	}
+}
+
+// InParallel calls f for each position, as many at a time as the store likes.
+func InParallel(positions []int, f func(i int)) {
+	var next atomic.Int64
+	var running sync.WaitGroup
+
+	for range min(workers, len(positions)) {
+		running.Go(func() {
+			for n := int(next.Add(1)); n <= len(positions); n = int(next.Add(1)) {
+				f(positions[n-1])
+			}
+		})
+	}
+	running.Wait()
+}
+
+// NewRequest returns the request that finds a result of element i.
+func (j *Job) NewRequest(i int, batchOnly bool) *httpcache.Request {
+	whole := j.Request
+	p := &httpcache.Request{Method: http.MethodGet, Target: j.Batch.Targets[i], ClientHeader: whole.ClientHeader,
+		Data: whole.Data, Policy: whole.Policy, Since: whole.Since, Dataset: whole.Dataset, Lasting: whole.Lasting,
+		NoFallback: whole.NoFallback}
+
+	// Any species may have gained an element that was absent.
+	p.InBatch = httpcache.InBatch{Target: whole.Target, ID: j.Batch.IDs[i], AnySpecies: batchOnly}
+	if whole.Endpoint != nil {
+		p.Endpoint = j.Batch.Get
+	}
+
+	accept := apispec.JSON
+	if batchOnly || j.BatchOnly {
+		accept = secondType
+	}
+	j.Cache.SetKey(p, j.Key(p.Target, accept))
+	return p
+}
+
+// lookUp gives element i the better of its two stored responses.
+func (r *Results) lookUp(ctx context.Context, i int) {
+	request := r.NewRequest(i, false)
+
+	get := r.Cache.Peek(ctx, request)
+	if isAnswer(get) && isFresh(get) {
+		r.Put(ctx, i, get, false, FromStore)
+		return
+	}
+
+	e := &r.Elements[i]
+	*e = Element{Get: request, Second: r.NewRequest(i, true)}
+	if request.Endpoint != nil {
+		e.Get.Tags = cachekey.Canonical{Request: r.Batch.GetRequest(i), Endpoint: request.Endpoint}.Tags()
+		e.Second.Tags = e.Get.Tags
+	}
+
+	second := r.Cache.Peek(ctx, e.Second)
+	secondWillDo := second != nil && second.Entry.Status == http.StatusOK && (isFresh(second) || second.Reuse.StaleIfError)
+	getWillDo := isAnswer(get) && get.Reuse.StaleIfError
+
+	switch {
+	case secondWillDo && isAnswer(get) && !isAnswer(second) && r.Doubts(second.Entry.Header):
+		r.Put(ctx, i, get, false, Missing)
+	case secondWillDo && isFresh(second):
+		r.Put(ctx, i, second, true, FromStore)
+	case secondWillDo && (!getWillDo || second.Reuse.Age < get.Reuse.Age):
+		r.Put(ctx, i, second, true, Missing)
+	case getWillDo:
+		r.Put(ctx, i, get, false, Missing)
+	}
+}
+
+func isFresh(f *httpcache.Response) bool { return f.Reuse.Verdict == rfc9111.Fresh }
+
+func isAnswer(f *httpcache.Response) bool {
+	return f != nil && f.Entry.Status == http.StatusOK && f.Entry.Body.Len() > 0
+}
+
+// StoredAnswer returns the stored answer of element i, whatever its age and the client's directives. It returns nil if
+// there is none, or if a GET has since got an error for the element.
+func (j *Job) StoredAnswer(ctx context.Context, i int) (_ *httpcache.Response, batchOnly bool) {
+	get := j.peek(ctx, i, false)
+	if isAnswer(get) {
+		return get, false
+	}
+
+	second := j.peek(ctx, i, true)
+	if !isAnswer(second) || (get != nil && get.Entry.ResponseTime.After(second.Entry.ResponseTime)) {
+		return nil, false
+	}
+	return second, true
+}
+
+func (j *Job) peek(ctx context.Context, i int, batchOnly bool) *httpcache.Response {
+	p := j.NewRequest(i, batchOnly)
+	p.ClientHeader = nil
+	return j.Cache.Peek(ctx, p)
+}
+
+// UseStoredAnswer completes element i with [Job.StoredAnswer], in place of a doubted absence. It reads the store again,
+// because an answer may have arrived during the fetch.
+func (r *Results) UseStoredAnswer(ctx context.Context, i int) bool {
+	answer, batchOnly := r.StoredAnswer(ctx, i)
+
+	switch {
+	case answer == nil:
+		return false
+	case isFresh(answer):
+		r.Put(ctx, i, answer, batchOnly, FromStore)
+	default:
+		r.Put(ctx, i, answer, batchOnly, FromStaleCopy)
+	}
+	return true
+}
+
+// Put gives element i a result. With Missing, that only serves if no source has a better one.
+func (r *Results) Put(ctx context.Context, i int, result *httpcache.Response, batchOnly bool, from Provenance) {
+	e := &r.Elements[i]
+	*e = Element{Response: result, From: from, BatchOnly: batchOnly || r.BatchOnly, Length: result.Entry.Body.Len(),
+		Get: e.Get, Second: e.Second}
+
+	if !r.reserve(e.Length) {
+		r.tooLong.Store(true)
+	}
+}
+
+// reserve accounts for n more bytes, if the budget has them.
+func (r *Results) reserve(n int) bool {
+	granted := r.Budget.Reserve(int64(n), r.reserved.Load()+int64(n))
+	if granted {
+		r.reserved.Add(int64(n))
+	}
+	return granted
+}

@@ -1,0 +1,119 @@
+package httpcache
+
+import (
+	"context"
+	"errors"
+	"time"
+)
+
+// Overdue is the age from which a fetch may be lost.
+const Overdue = 5 * time.Second
+
+// Stock is what a cache holds for a request. A batch has the lowest Stock of its elements.
+type Stock uint8
+
+const (
+	Nothing   Stock = iota
+	Stale           // it may replace an error
+	Renewable       // it may be served while it is renewed
+	Fresh
+)
+
+// State is what a caller knows of its sources.
+type State uint8
+
+const (
+	Well      State = iota
+	MayBeSlow       // they may be waiting for another server
+	Slow
+	Down
+	Barred // they must not be asked
+)
+
+// Sources describes the sources of a request.
+type Sources struct {
+	State State
+	// Patience is how long sources that may be slow get, if a stale response would do.
+	Patience time.Duration
+	// Renewing means that they have already taken too long for an earlier request.
+	Renewing bool
+}
+
+// Action is what a request does.
+type Action uint8
+
+const (
+	Serve         Action = iota // the stored response
+	ServeAndRenew               // in the background
+	WaitBriefly                 // for a fetch, and then serve the stored response; the fetch goes on
+	Fetch                       // only its failure leads to the stored response
+)
+
+// Plan is the result of [Decide].
+type Plan struct {
+	Action Action
+	Wait   time.Duration // of WaitBriefly
+	Detail string        // for Cache-Status, if the stored response is served
+}
+
+// Details in Cache-Status of a stale response.
+const (
+	WhileRevalidating = "stale-while-revalidate"
+	noOriginAnswers   = "no origin answers"
+	originIsSlow      = "origin is slow"
+)
+
+// Decide is the one rule for "serve the stored response, or wait?". It applies to responses and to the elements of
+// batches, at edges and at mirrors.
+func Decide(stock Stock, sources Sources) Plan {
+	switch {
+	case stock == Fresh:
+		return Plan{Action: Serve}
+	case stock == Renewable:
+		return Plan{Action: ServeAndRenew, Detail: WhileRevalidating}
+	case stock == Nothing, sources.State == Well:
+		return Plan{Action: Fetch}
+	case sources.State == Barred:
+		return Plan{Action: Serve, Detail: "overloaded"}
+	case sources.State == Down:
+		return Plan{Action: ServeAndRenew, Detail: noOriginAnswers}
+	case sources.State == Slow, sources.Renewing:
+		return Plan{Action: ServeAndRenew, Detail: originIsSlow}
+	}
+	return Plan{Action: WaitBriefly, Wait: sources.Patience, Detail: originIsSlow}
+}
+
+// Work is how a caller gets what it lacks.
+type Work struct {
+	Fetch func(context.Context) error
+	// Renew starts the same fetch in the background, unless that is under way.
+	Renew func()
+	// Outlasts means that a fetch goes on by itself after its client has left.
+	Outlasts bool
+}
+
+var errImpatient = errors.New("httpcache: a brief wait has ended")
+
+// Follow carries out a plan. If useStored is false, err is the result of the fetch.
+func (plan Plan) Follow(ctx context.Context, work Work) (useStored bool, err error) {
+	switch plan.Action {
+	case Serve:
+		return true, nil
+	case ServeAndRenew:
+		work.Renew()
+		return true, nil
+	case Fetch:
+		return false, work.Fetch(ctx)
+	}
+
+	// The context stays open after a timely fetch, because the response's body is read under it.
+	brief, giveUp := context.WithCancelCause(ctx)
+	defer time.AfterFunc(plan.Wait, func() { giveUp(errImpatient) }).Stop()
+
+	if !work.Outlasts { // the renewal joins the fetch, and keeps it alive after this client has left
+		defer time.AfterFunc(plan.Wait/2, work.Renew).Stop()
+	}
+
+	err = work.Fetch(brief)
+	return err != nil && context.Cause(brief) == errImpatient, err
+}
