@@ -2,37 +2,59 @@ package upstream
 
 import (
 	"fmt"
+	"io"
 	"net/http"
 	"strings"
 
 	"mirrornet/pkg/advice"
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/gather"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/packed"
+	"mirrornet/pkg/respond"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 	"mirrornet/pkg/words"
 )
 
-// respond returns the response to a complete batch, and closes the results.
+// respond returns the response to a complete batch. It closes the results, at the latest with the response's body.
 func (b *batch) respond(r *http.Request, results *gather.Results, mode string) (resp *http.Response, err error) {
 	ctx, q := r.Context(), b.whole
-	defer results.Close()
+
+	var long io.ReadCloser
+	defer func() {
+		if err != nil || long == nil {
+			results.Close()
+		}
+	}()
+
+	fitsList := !results.Irregular && results.FitsList()
+	if mode == elements.Part && fitsList {
+		return separately(r, results), nil
+	}
 
 	status, text := http.StatusNotFound, []byte(b.rule.NoResults)
 	if results.HasAnswer() || b.rule.NoResults == "" {
 		status = http.StatusOK
-		text, err = results.Join()
+		text, long, err = results.Join(ctx)
 	}
 
-	switch isShort := err == nil && len(text) <= elements.MaxBytes; {
-	case !results.Irregular && (mode == elements.Part || (mode == elements.Whole && isShort)):
-		return separately(r, results), nil
+	switch {
 	case err != nil:
 		return nil, err
+	case long != nil && (results.Irregular || mode == elements.Part):
+		return nil, gather.ErrWhole
+	case mode == elements.Whole && fitsList:
+		long = nil
+		return separately(r, results), nil
 	}
 
 	h, _ := results.Header()
+	if long != nil {
+		return withStatus(q.streamed(r, h, long), results), nil
+	}
+
 	h.Set("ETag", elements.MirrorTag(h.Get("Content-Type"), text))
 	joined := &store.Response{Status: status, Header: h, Body: store.NewBody(text)}
 	if results.Irregular {
@@ -44,6 +66,29 @@ func (b *batch) respond(r *http.Request, results *gather.Results, mode string) (
 	}
 	resp = q.transport.reply(r, q.call, httpcache.Result{Response: &httpcache.Response{Entry: joined, Stored: true}})
 	return withStatus(resp, results), nil
+}
+
+// streamed returns a 200 response whose body is joined while it is read.
+func (q *call) streamed(r *http.Request, h http.Header, body io.ReadCloser) *http.Response {
+	var content io.Reader = body
+	if q.callback != "" {
+		content = io.MultiReader(strings.NewReader(q.callback+"("), content, strings.NewReader(");"))
+		h.Set("Content-Type", apispec.JSONP+"; charset=UTF-8")
+	}
+
+	resp := newResponse(r, http.StatusOK, h, store.Body{})
+	resp.ContentLength = -1
+	resp.Body = struct {
+		io.Reader
+		io.Closer
+	}{content, body}
+
+	h.Add("Vary", "Accept-Encoding")
+	if respond.AcceptsGzip(r.Header) {
+		h.Set("Content-Encoding", "gzip")
+		resp.Body = packed.Compress(resp.Body)
+	}
+	return resp
 }
 
 // separately returns the elements in the form that edges store.

@@ -97,7 +97,8 @@ func (c *claims) release(own *claim, held []claimKey) {
 	close(own.finished)
 }
 
-// fetchParts fetches the wanted elements, except those that were stored after their lookup.
+// fetchParts fetches the wanted elements, except those that were stored after their lookup. It makes several requests
+// if the results so far suggest that one would be too long.
 func (r *Results) fetchParts(ctx context.Context, from Source, wanted []int) error {
 	InParallel(wanted, func(i int) {
 		e := &r.Elements[i]
@@ -106,8 +107,12 @@ func (r *Results) fetchParts(ctx context.Context, from Source, wanted []int) err
 		}
 	})
 
-	if wanted = r.StillMissing(wanted); len(wanted) == 0 {
-		return nil
+	for wanted = r.StillMissing(wanted); len(wanted) > 0; {
+		n := min(len(wanted), r.partSize())
+		if err := from.Fetch(ctx, r, wanted[:n]); err != nil {
+			return err
+		}
+		wanted = r.StillMissing(wanted[n:])
 	}
-	return from.Fetch(ctx, r, wanted)
+	return nil
 }

@@ -13,6 +13,9 @@
 //
 // A server whose database fails answers batches with nulls. A doubted absence therefore yields to a stored answer of
 // any age.
+//
+// The length of the results has no limit. They are fetched in parts, and a long response is joined while it is sent.
+// A result for which there is no memory is read from the store a second time.
 package gather
 
 import (
@@ -88,6 +91,8 @@ type Element struct {
 
 	// Get and Second are the requests under which a fetched result is stored. Both are nil after a hit.
 	Get, Second *httpcache.Request
+
+	dropped bool // the result lacks its body, which is read again when it is needed
 }
 
 // Results holds the elements of one batch.
@@ -98,7 +103,6 @@ type Results struct {
 	state
 
 	reserved atomic.Int64
-	tooLong  atomic.Bool
 }
 
 // state is what a fetch changes.
@@ -119,10 +123,6 @@ func (r *Results) Close() {
 
 // Complete gets the missing elements, or uses their stale results if [httpcache.Decide] says so.
 func (r *Results) Complete(ctx context.Context, from Source) error {
-	if r.tooLong.Load() {
-		return ErrWhole
-	}
-
 	plan := httpcache.Decide(r.Stock(), from.Sources)
 	if r.Renewal || plan.Action == httpcache.Fetch {
 		return r.fetchOnce(ctx, from)

@@ -3,6 +3,7 @@ package gather
 import (
 	"cmp"
 	"context"
+	"io"
 	"maps"
 	"net/http"
 	"slices"
@@ -17,27 +18,43 @@ import (
 // SourceField says who has answered at an origin with local data and an upstream server.
 const SourceField = "Ensembl-Source"
 
-// Join returns the body that the origin would give to the batch. It treats a missing element as absent.
-func (r *Results) Join() ([]byte, error) {
-	length := r.Batch.JoinedLength(func(i int) int { return r.Elements[i].Length })
-
-	joiner, err := r.Batch.NewJoiner(r.content)
-	if err != nil || !r.reserve(length) {
-		return nil, ErrWhole
-	}
-
-	body, err := joiner.AppendAll(make([]byte, 0, length))
-	if err != nil {
-		return nil, ErrWhole
-	}
-	return body, nil
+// length returns about the length of the joined response.
+func (r *Results) length() int {
+	return r.Batch.JoinedLength(func(i int) int { return r.Elements[i].Length })
 }
 
-func (r *Results) content(i int) ([]byte, error) {
-	if r.Elements[i].From == Missing {
-		return nil, nil
+// Join returns the body that the origin would give to the batch. It treats a missing element as absent. The body is
+// either short, or long and joined while it is read. Closing that closes the Results.
+func (r *Results) Join(ctx context.Context) (short []byte, long io.ReadCloser, err error) {
+	ctx = context.WithoutCancel(ctx)
+
+	joiner, err := r.Batch.NewJoiner(func(i int) ([]byte, error) { return r.content(ctx, i) })
+	if err != nil {
+		return nil, nil, ErrWhole
 	}
-	return r.Elements[i].Entry.Body.Identity()
+
+	length := r.length()
+	isLong := length > elements.MaxBytes || !r.reserve(length)
+	if isLong && r.HasAnswer() {
+		return nil, joining{joiner, r}, nil
+	}
+
+	short, err = joiner.AppendAll(make([]byte, 0, length))
+	if err != nil {
+		return nil, nil, ErrWhole
+	}
+	return short, nil, nil
+}
+
+// joining is a long body that is joined while it is read.
+type joining struct {
+	io.Reader
+	results *Results
+}
+
+func (j joining) Close() error {
+	j.results.Close()
+	return nil
 }
 
 // HasAnswer reports whether the batch has a result that is no absence.
@@ -123,11 +140,11 @@ func (r *Results) Encode(ctx context.Context, request, extra http.Header) *eleme
 
 	for i := range r.Elements {
 		e := &r.Elements[i]
-		if e.From == Missing {
+		if e.From == Missing || len(out.Bytes)+e.Length+resultOverhead > elements.MaxBytes {
 			continue
 		}
 
-		content, err := r.content(i)
+		content, err := r.content(ctx, i)
 		if err != nil { // the other edge asks its next source
 			continue
 		}

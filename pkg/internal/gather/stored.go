@@ -10,6 +10,7 @@ import (
 	"mirrornet/pkg/cachekey"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/rfc9111"
+	"mirrornet/pkg/store"
 )
 
 // workers is the number of concurrent uses of the store. The memcached tier combines them into batches.
@@ -155,8 +156,9 @@ func (r *Results) Put(ctx context.Context, i int, result *httpcache.Response, ba
 	*e = Element{Response: result, From: from, BatchOnly: batchOnly || r.BatchOnly, Length: result.Entry.Body.Len(),
 		Get: e.Get, Second: e.Second}
 
-	if !r.reserve(e.Length) {
-		r.tooLong.Store(true)
+	isShared := result.Tier == store.TierMemory
+	if !isShared && !r.reserve(e.Length) {
+		r.leaveToStore(ctx, i)
 	}
 }
 

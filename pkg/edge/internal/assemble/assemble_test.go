@@ -263,7 +263,7 @@ func TestBatchWithoutMemory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		job := newJob(t, servers{"origin": {"A": human, "B": human}}, fetch.Origin)
 
-		for _, c := range []struct{ elementsAre, want string }{{"fetched", "whole"}, {"stored", "whole"}} {
+		for _, c := range []struct{ elementsAre, want string }{{"fetched", "whole"}, {"stored", "streamed"}} {
 			job.Budget.Limit = 1
 			if got, _ := outcome(t, job); got != c.want {
 				t.Errorf("the elements are %s: got %s, want %s", c.elementsAre, got, c.want)

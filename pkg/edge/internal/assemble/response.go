@@ -14,14 +14,17 @@ import (
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/gather"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/internal/packed"
 	"mirrornet/pkg/store"
 )
 
-// Response returns the response that the origin would give to the whole batch. It closes the results.
+// Response returns the response that the origin would give to the whole batch. It closes the results, at the latest
+// with the response's body.
 func Response(ctx context.Context, batch *gather.Results, current apispec.Fingerprints) (*fetch.Answer, error) {
-	defer batch.Close()
-
-	short, err := batch.Join()
+	short, long, err := batch.Join(ctx)
+	if long == nil {
+		defer batch.Close()
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -35,12 +38,29 @@ func Response(ctx context.Context, batch *gather.Results, current apispec.Finger
 	out.RequestTime = batch.Began
 	out.Response = &http.Response{StatusCode: http.StatusOK, Header: h, ContentLength: -1}
 
+	if long != nil { // only its elements are stored
+		body := httpcache.NewLong(packed.Compress(long), func() {})
+		body.Transient = true
+		body.Gzip = true
+		out.Response.Body = body
+		return &out, nil
+	}
+
 	h.Set("Content-Length", strconv.Itoa(len(short)))
 	h.Set("Etag", elements.OriginTag(short))
 	out.Response.ContentLength = int64(len(short))
 	out.Response.Body = &httpcache.Buffered{Body: store.NewBody(short), Tags: slices.Clip(idTags),
 		Transient: batch.Split().Stale > 0 || batch.Irregular || doubted}
 	return &out, nil
+}
+
+// IsJoined reports whether a response comes from [Response].
+func IsJoined(resp *http.Response) bool {
+	switch resp.Body.(type) {
+	case *httpcache.Buffered, *httpcache.Long:
+		return true
+	}
+	return false
 }
 
 // describe puts the header of the joined response into h. The batch gets its endpoint's lifetime, and the age with

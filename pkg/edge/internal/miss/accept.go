@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 
+	"mirrornet/pkg/edge/internal/assemble"
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/httpcache"
@@ -91,7 +92,7 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 
 	// Does it have the right data? The elements of a joined batch have been judged one by one.
 	var data leader.Verdict
-	if _, joined := resp.Body.(*httpcache.Buffered); joined {
+	if assemble.IsJoined(resp) {
 		data = m.View.Compare(a.Source, resp.Header)
 	} else {
 		m.Catalogue.CatchUp(a.Source, resp.Header)

@@ -230,7 +230,14 @@ func (f *Fetcher) Elements(ctx context.Context, r Request) (Reply, error) {
 		got.Elements = m.readElements(ctx, r.Request)
 	}
 
+	tooLong := got.Elements != nil && !storedOnly && !got.Elements.FitsList()
+	if tooLong {
+		got.Elements.Close()
+		got, err = Reply{}, gather.ErrWhole
+	}
+
 	switch {
+	case tooLong && m.Batch.mode == elements.Whole: // the ordinary response is joined from the same elements
 	case errors.Is(err, gather.ErrWhole) && m.Batch.mode == elements.Whole:
 		m.Batch.whole.Store(true)
 	case errors.Is(err, gather.ErrWhole), storedOnly && got.Elements == nil:

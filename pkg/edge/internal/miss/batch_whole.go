@@ -39,7 +39,7 @@ func (m *miss) keepStoredResults(ctx context.Context, r fetch.Request, a *fetch.
 			answers.UseStoredAnswer(ctx, i)
 		}
 
-		joined, _ := answers.Join() // a long batch is not compared
+		joined, _, _ := answers.Join(ctx) // a long batch is not compared
 		stored = countResults(joined)
 	}
 
