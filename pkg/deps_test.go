@@ -38,7 +38,8 @@ MODULES: ensembl/...
 // Predictor gives consequences to the others.
 const policy = `
 words:
-collapse:
+collapse: internal/flights
+internal/flights:
 internal/boolean:
 internal/budget: internal/spill internal/turns
 internal/lists:
@@ -113,11 +114,11 @@ lane: internal/budget internal/rawio internal/spill internal/turns lane/internal
 lane/internal/http1: golang.org/x/net/http/httpguts
 lane/h2: lane golang.org/x/net/http2 golang.org/x/net/http/httpguts
 internal/fanout: internal/budget store
-internal/httpcache: purge tracing apispec collapse fetch internal/fanout internal/ttlmap respond rfc9111 store
+internal/httpcache: purge tracing apispec fetch internal/fanout internal/flights internal/ttlmap respond rfc9111 store
 	internal/budget internal/packed internal/parts internal/spill internal/turns
-internal/gather: fetch apispec cachekey internal/budget internal/elements internal/httpcache rfc9111 store
+internal/gather: internal/flights fetch apispec cachekey internal/budget internal/elements internal/httpcache rfc9111 store
 upstream: advice tracing apispec cachekey fetch internal/httpcache internal/turns rfc9111 store respond
-	internal/budget internal/elements internal/fanout internal/gather internal/packed internal/urlpath
+	internal/budget internal/elements internal/fanout internal/flights internal/gather internal/packed internal/urlpath
 	upstream/internal/... golang.org/x/sys internal/wake
 upstream/internal/...: apispec internal/elements internal/turns rfc9111 upstream/internal/...
 

@@ -16,47 +16,23 @@ package collapse
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"runtime/debug"
-	"sync"
+
+	"mirrornet/pkg/internal/flights"
 )
 
 // ErrGoexit is returned if the function called [runtime.Goexit].
-var ErrGoexit = errors.New("collapse: the function called runtime.Goexit")
+var ErrGoexit = flights.ErrGoexit
 
 // ErrAbandoned is the cancellation cause of the function's context when all callers have left.
-var ErrAbandoned = errors.New("collapse: all callers have left")
+var ErrAbandoned = flights.ErrAbandoned
 
 // PanicError is returned if the function panicked. All waiters share it and must not modify it.
-type PanicError struct {
-	Value any    // the argument of panic
-	Stack []byte // stack of the panicking goroutine
-}
-
-// Error returns the panic value without the stack.
-func (e *PanicError) Error() string { return fmt.Sprintf("collapse: panic: %v", e.Value) }
-
-// Unwrap returns the panic value if it is an error.
-func (e *PanicError) Unwrap() error {
-	err, _ := e.Value.(error)
-	return err
-}
+type PanicError = flights.PanicError
 
 // Group is a set of running calls. The zero Group is ready; it must not be
 // copied after first use, and is safe for concurrent use.
 type Group[K comparable, V any] struct {
-	mu    sync.Mutex
-	calls map[K]*call[V] // running calls, except abandoned ones
-}
-
-type call[V any] struct {
-	cancel    context.CancelCauseFunc
-	waiters   int           // guarded by Group.mu
-	delivered bool          // guarded by Group.mu: v and err are set
-	done      chan struct{} // closed once v and err are set
-	v         V
-	err       error
+	flights flights.Group[K, V]
 }
 
 // Do calls fn and returns its result. If a call for key is already running, Do waits for that call instead and shared
@@ -77,94 +53,8 @@ func (g *Group[K, V]) Do(ctx context.Context, key K, fn func(context.Context) (V
 // its context is not canceled until it returns.
 func (g *Group[K, V]) Share(ctx context.Context, key K, fn func(ctx context.Context, publish func(V)) (V, error)) (v V,
 	shared bool, err error) {
-	if ctx.Err() != nil {
-		return v, false, context.Cause(ctx)
+	run := func(ctx context.Context, publish func(V) bool) (V, error) {
+		return fn(ctx, func(v V) { publish(v) })
 	}
-	g.mu.Lock()
-	c, shared := g.calls[key]
-	if !shared {
-		c = &call[V]{done: make(chan struct{})}
-		var work context.Context
-		work, c.cancel = context.WithCancelCause(context.WithoutCancel(ctx))
-		if g.calls == nil {
-			g.calls = make(map[K]*call[V])
-		}
-		g.calls[key] = c
-		go g.run(work, key, c, fn)
-	}
-	c.waiters++
-	g.mu.Unlock()
-
-	select {
-	case <-c.done:
-		return c.v, shared, c.err
-	case <-ctx.Done():
-	}
-	g.leave(key, c)
-	return v, shared, context.Cause(ctx)
-}
-
-// leave removes a waiter and cancels the call if it was the last.
-func (g *Group[K, V]) leave(key K, c *call[V]) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	c.waiters--
-	if c.waiters == 0 && !c.delivered {
-		g.forget(key, c)
-		c.cancel(ErrAbandoned)
-	}
-}
-
-// forget releases key unless a later call has taken it. The caller must hold g.mu.
-func (g *Group[K, V]) forget(key K, c *call[V]) {
-	if g.calls[key] == c {
-		delete(g.calls, key)
-	}
-}
-
-// deliver passes a result to the waiters and reports whether it was the first result. If done is true, it also releases
-// key.
-func (g *Group[K, V]) deliver(key K, c *call[V], v V, err error, done bool) bool {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if done {
-		g.forget(key, c)
-	}
-	if c.delivered {
-		return false
-	}
-	c.v, c.err, c.delivered = v, err, true
-	close(c.done)
-	return true
-}
-
-// run calls fn and delivers its result.
-func (g *Group[K, V]) run(ctx context.Context, key K, c *call[V], fn func(context.Context, func(V)) (V, error)) {
-	var v V
-	// If fn does not return and recover returns nil, fn called Goexit. Even panic(nil) has a non-nil value.
-	err := ErrGoexit
-	defer func() {
-		if err == ErrGoexit {
-			if p := recover(); p != nil {
-				err = &PanicError{Value: p, Stack: debug.Stack()}
-			}
-		}
-		g.deliver(key, c, v, err, true)
-		c.cancel(context.Canceled)
-	}()
-	growStack(0)
-	v, err = fn(ctx, func(v V) {
-		if !g.deliver(key, c, v, nil, false) {
-			panic("collapse: published twice")
-		}
-	})
-}
-
-// growStack enlarges a new goroutine's stack in one step, while it has few frames to copy. A fetch would otherwise
-// double it several times. The index keeps the compiler from removing the array.
-//
-//go:noinline
-func growStack(i int) byte {
-	var frame [10 << 10]byte
-	return frame[i]
+	return g.flights.Do(ctx, key, flights.Work[V]{Run: run})
 }

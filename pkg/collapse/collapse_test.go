@@ -34,11 +34,7 @@ func do(g *Group[string, int], ctx context.Context, key string, fn func(context.
 type traceKey struct{}
 
 // running is the number of keys with a call that is waited for.
-func (g *Group[K, V]) running() int {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return len(g.calls)
-}
+func (g *Group[K, V]) running() int { return g.flights.Len() }
 
 func TestConcurrentCallersShareOneCall(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -123,7 +123,7 @@ func (b *batch) fetch(ctx context.Context, results *gather.Results, wanted []int
 	}
 
 	p := &part{batch: b, wanted: wanted}
-	q, err := p.newCall(ctx)
+	q, err := p.newCall()
 	if err != nil {
 		return err
 	}

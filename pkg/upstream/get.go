@@ -2,9 +2,12 @@ package upstream
 
 import (
 	"context"
+	"errors"
+	"time"
 
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/upstream/internal/queue"
 )
 
 // apiSource stands for the only source. Its address is in the request.
@@ -30,13 +33,23 @@ func (q *call) get(ctx context.Context) (httpcache.Result, error) {
 		return httpcache.Result{}, err
 	}
 
-	flight := httpcache.Flight{Request: &q.Request, Stored: stored, Fetch: q.load}
+	flight := httpcache.Flight{Request: &q.Request, Stored: stored, Fetch: q.load,
+		Responds: q.transport.sender.monitor.AnsweredPromptly, Deadline: time.Now().Add(q.timeLeft())}
+	if q.endpoint != nil {
+		flight.Endpoint = q.endpoint.ID
+	}
 
 	var res httpcache.Result
 	work := httpcache.Work{Outlasts: true}
 	work.Fetch = func(ctx context.Context) (err error) {
-		res, err = cache.Join(ctx, flight)
-		return err
+		for {
+			res, err = cache.Join(ctx, flight)
+
+			joinedTooLate := errors.Is(err, queue.ErrAbandoned) && ctx.Err() == nil
+			if !joinedTooLate {
+				return err
+			}
+		}
 	}
 	work.Renew = func() {
 		cache.Renew(q.Key, func(ctx context.Context) { _, _ = cache.Await(ctx, flight) }) // it stores what it gets

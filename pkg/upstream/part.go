@@ -22,7 +22,7 @@ type part struct {
 
 func partName(name string) string { return "part " + name }
 
-func (p *part) newCall(ctx context.Context) (*mirrorCall, error) {
+func (p *part) newCall() (*mirrorCall, error) {
 	whole := p.batch.whole
 	address, err := whole.request.URL.Parse(p.batch.Batch.Request.Target())
 	if err != nil {
@@ -30,7 +30,7 @@ func (p *part) newCall(ctx context.Context) (*mirrorCall, error) {
 	}
 
 	body := bytes.NewReader(p.batch.Batch.Body(p.wanted))
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, address.String(), body)
+	r, err := http.NewRequestWithContext(whole.request.Context(), http.MethodPost, address.String(), body)
 	if err != nil {
 		return nil, err
 	}

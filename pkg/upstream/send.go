@@ -121,6 +121,7 @@ type job struct {
 	witness   bool            // it tests the database, so a failure of that is its result
 	renewal   bool            // the client can get a stored response
 	interest  *queue.Interest // nil if the job ends with its context
+	sent      func()          // is called for each turn; may be nil
 	arrival   time.Time
 	queued    time.Duration // the time that it has spent in the queue
 
@@ -166,7 +167,8 @@ func (s *sender) limit(ctx context.Context, timeout time.Duration) (_ context.Co
 func (s *sender) newJob(q *call, r *http.Request, f *fetching) *job {
 	revalidates := q.endpoint != nil && !q.NoFallback && r.Header.Get("If-None-Match") != ""
 	j := &job{request: r, body: q.Body, oneShot: q.oneShot, attempts: 1, arrival: time.Now(), stores: q.Key != "",
-		buffered: q.Key != "" || q.endpoint != nil, interest: &f.interest, renewal: revalidates || f.background}
+		buffered: q.Key != "" || q.endpoint != nil, interest: &f.interest, sent: f.sent,
+		renewal: revalidates || f.background}
 
 	switch {
 	case r.Method != http.MethodGet:
@@ -278,6 +280,9 @@ func (s *sender) attempt(ctx context.Context, j *job, patience time.Duration) (o
 
 	turn, err := s.queue.Wait(ctx, place)
 	j.queued += time.Since(began)
+	if err == nil && j.sent != nil {
+		j.sent()
+	}
 
 	var full *queue.Full
 	switch {

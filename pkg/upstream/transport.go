@@ -65,7 +65,6 @@ type Transport struct {
 	now     func() time.Time
 	logger  *slog.Logger
 	sender  *sender
-	orphans orphans
 	changes atomic.Uint64 // counts unsafe requests; part of each non-catalogue key (RFC 9111 §4.4)
 
 	// front is servePlain, or the mirror that wraps serve.
@@ -98,7 +97,6 @@ func New(c Config) *Transport {
 // newTransport returns a Transport without its front.
 func newTransport(c Config, usual manners, disk *store.Disk) *Transport {
 	t := &Transport{prefix: strings.TrimSuffix(c.Prefix, "/"), now: c.Now, logger: c.Logger, sender: newSender(c, usual)}
-	t.orphans.byName = map[string]*orphan{}
 
 	if c.Catalogue != nil {
 		t.index, t.keys = c.Catalogue, cachekey.New(c.Catalogue)

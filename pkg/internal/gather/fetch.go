@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"mirrornet/pkg/internal/flights"
 	"mirrornet/pkg/internal/httpcache"
 )
 
@@ -55,7 +56,7 @@ func (r *Results) fetchOnce(ctx context.Context, from Source) error {
 func (r *Results) fetchUnclaimed(ctx context.Context, from Source) (others []*claim, err error) {
 	c, now := &r.claims, time.Now()
 
-	own := &claim{expires: now.Add(httpcache.Overdue), finished: make(chan struct{})}
+	own := &claim{expires: now.Add(flights.Overdue), finished: make(chan struct{})}
 	if from.State == httpcache.Slow { // a second fetch would be no faster
 		own.expires = now.Add(r.Cache.Settings().Timeout)
 	}

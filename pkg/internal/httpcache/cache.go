@@ -9,10 +9,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"mirrornet/pkg/collapse"
 	"mirrornet/pkg/fetch"
 	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/fanout"
+	"mirrornet/pkg/internal/flights"
 	"mirrornet/pkg/internal/parts"
 	"mirrornet/pkg/internal/ttlmap"
 	"mirrornet/pkg/purge"
@@ -73,12 +73,12 @@ type Cache struct {
 	Config
 	storage   storage
 	loader    loader
-	flights   collapse.Group[string, *Response]
+	flights   flights.Group[string, *Response]
 	unshared  ttlmap.Map[struct{}] // keys whose last response could not be shared
 	long      ttlmap.Map[struct{}] // keys whose last body was too long for memory
 	lengths   ttlmap.Map[int64]    // of the last long body of a key, if its source did not state it
 	downloads sync.Map             // the *Response that is being written to a file, by the key of a flight without a route
-	renewing  sync.Map             // keys with a renewal in progress
+	renewing  sync.Map             // the latest running *renewal of each key
 
 	stalls     stalls
 	parts      parts.Downloads
@@ -161,18 +161,32 @@ func (c *Cache) MustPass(ctx context.Context, p *Request, s Lookup) bool {
 	return long
 }
 
-// Renew runs renew in the background, unless a renewal of the key is running.
+// renewal is a fetch in the background.
+type renewal struct {
+	began    time.Time
+	patience time.Duration // after which it may be lost
+}
+
+// Renew runs renew in the background, unless a renewal of the key is running. If that one may be lost, another joins
+// its flight as a client's retry does.
 func (c *Cache) Renew(key string, renew func(context.Context)) {
-	if _, running := c.renewing.LoadOrStore(key, true); running {
-		return
+	next := &renewal{began: time.Now(), patience: flights.Overdue}
+
+	if latest, running := c.renewing.LoadOrStore(key, next); running {
+		last := latest.(*renewal)
+		next.patience = 2 * last.patience
+
+		if time.Since(last.began) < last.patience || !c.renewing.CompareAndSwap(key, last, next) {
+			return
+		}
 	}
 
 	started := c.Background(func(ctx context.Context) {
-		defer c.renewing.Delete(key)
+		defer c.renewing.CompareAndDelete(key, next)
 		renew(ctx)
 	})
 	if !started {
-		c.renewing.Delete(key)
+		c.renewing.CompareAndDelete(key, next)
 	}
 }
 

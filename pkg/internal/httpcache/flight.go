@@ -2,11 +2,13 @@ package httpcache
 
 import (
 	"context"
+	"math/bits"
 	"strconv"
 	"time"
 
-	"mirrornet/pkg/collapse"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/fanout"
+	"mirrornet/pkg/internal/flights"
 	"mirrornet/pkg/purge"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
@@ -29,7 +31,26 @@ type Flight struct {
 	// Fetch gets the response with [Cache.Ask] and [Cache.Read]. It runs on another goroutine, and may outlast the
 	// request. Its arguments are Request and Stored, unless a purge has outdated them. All waiters get its error.
 	Fetch func(context.Context, *Request, Lookup) (*Response, error)
+
+	// The remaining fields let a request that joins an overdue flight fetch too. See [flights.Work].
+
+	Endpoint string // is equal for requests that take about as long, given bodies of about the same length
+	Responds func(since time.Time) bool
+	Deadline time.Time
 }
+
+// work describes a flight for its group.
+func (c *Cache) work(flight Flight) flights.Work[*Response] {
+	p := flight.Request
+	kind := flights.Kind{Name: flight.Endpoint, Size: 1 + bits.Len(uint(len(p.Body)))}
+
+	return flights.Work[*Response]{Run: c.run(flight), Kind: kind,
+		Responds: flight.Responds, Failed: (*Response).hidesFailure, Deadline: flight.Deadline,
+		Anew: p.NoFallback} // an earlier fetch may predate the purge
+}
+
+// hidesFailure reports whether a fetch has got an error, or a stale response in its place.
+func (f *Response) hidesFailure() bool { return Unusable(f.FwdStatus) || (f.FromStore && !f.Hit) }
 
 // Collapses reports whether a request may share its response with others. If not, other caches cannot help it either.
 func (c *Cache) Collapses(p *Request) bool {
@@ -110,8 +131,8 @@ func (c *Cache) Join(ctx context.Context, flight Flight) (Result, error) {
 		return Result{}, ErrPass
 	}
 	cfg.Metrics.Unshared()
-	var own collapse.Group[string, *Response]
-	if f, _, err = own.Share(ctx, "", c.run(flight)); err != nil {
+	var own flights.Group[string, *Response]
+	if f, _, err = own.Do(ctx, "", c.work(flight)); err != nil {
 		return Result{}, err
 	}
 	if f.Stream != nil {
@@ -153,10 +174,10 @@ func (c *Cache) Await(ctx context.Context, flight Flight) (*Response, error) {
 
 // run returns the function that fetches and stores a response once for all waiters. It publishes a long response as
 // soon as the body starts.
-func (c *Cache) run(flight Flight) func(context.Context, func(*Response)) (*Response, error) {
+func (c *Cache) run(flight Flight) func(context.Context, func(*Response) bool) (*Response, error) {
 	cfg := c.Settings()
 	p, s := flight.Request, flight.Stored
-	return func(ctx context.Context, publish func(*Response)) (*Response, error) {
+	return func(ctx context.Context, publish func(*Response) bool) (*Response, error) {
 		if !s.Found() && c.storage.writes.of(p.fetchKey()) != s.writes { // another flight stored a response after the lookup
 			if again := c.storage.lookUp(ctx, p); again.Fresh() {
 				hit := p.Stale(again, "")
@@ -197,7 +218,12 @@ func (c *Cache) run(flight Flight) func(context.Context, func(*Response)) (*Resp
 			c.offerDownload(key, f)
 			defer c.downloads.CompareAndDelete(key, f)
 		}
-		publish(f)
+		if !publish(f) { // no client waits any more, or another attempt has won
+			f.Stream.Finish(fanout.ErrAbandoned)
+			f.Discard()
+			return nil, flights.ErrAbandoned
+		}
+
 		c.downloadRest(ctx, p, f)
 		return f, nil
 	}

@@ -191,6 +191,12 @@ func (p *Request) bypassOriginCache(sent http.Header, s Lookup, a *fetch.Answer,
 	return sent, true
 }
 
+// PredatesPurge is [Request.bypassOriginCache] for a request that the caller forwards itself. p may have no key.
+func (c *Cache) PredatesPurge(p *Request, sent http.Header, a *fetch.Answer) (validating http.Header, isOld bool) {
+	asked := &Request{Dataset: p.Dataset, Target: p.Target, Body: p.Body, Tags: p.Tags, Strict: p.Strict, purges: c.Purges}
+	return asked.bypassOriginCache(sent, Lookup{}, a, c.Settings().Now())
+}
+
 // atCurrentPosition returns a copy of p for a fetch that starts now. All requests that have waited for a purged
 // response can share that fetch. The caller must check its lookup again.
 func (p *Request) atCurrentPosition() *Request {

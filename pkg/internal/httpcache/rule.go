@@ -6,9 +6,6 @@ import (
 	"time"
 )
 
-// Overdue is the age from which a fetch may be lost.
-const Overdue = 5 * time.Second
-
 // Stock is what a cache holds for a request. A batch has the lowest Stock of its elements.
 type Stock uint8
 

@@ -212,7 +212,7 @@ func (s *stalls) noteComplete(p *Request, f *Response) {
 // share joins or starts the flight of a key. The requests that find its body silent share another flight.
 func (c *Cache) share(ctx context.Context, key string, flight Flight) (f *Response, collapsed bool, err error) {
 	for {
-		f, collapsed, err = c.flights.Share(ctx, key, c.run(flight))
+		f, collapsed, err = c.flights.Do(ctx, key, c.work(flight))
 		if err != nil || !collapsed || f.Stream == nil || !f.Stream.Silent() {
 			return f, collapsed, err
 		}

@@ -16,7 +16,14 @@ var errOtherVariant = errors.New("miss: the response is for clients without a co
 
 // tryShared makes an attempt in a flight, which identical requests share and which stores the response.
 func (m *miss) tryShared(ctx context.Context, at attempt) (Reply, error) {
-	flight := httpcache.Flight{Request: m.Request.Request, Stored: at.stored, Route: at.route}
+	flight := httpcache.Flight{Request: m.Request.Request, Stored: at.stored, Route: at.route, Deadline: at.deadline}
+	if m.Endpoint != nil {
+		flight.Endpoint = m.Endpoint.ID
+	}
+	if m.fromMirror { // only the mirror can tell whether its server has lost the request
+		flight.Responds = func(time.Time) bool { return true }
+	}
+
 	flight.Fetch = func(ctx context.Context, p *httpcache.Request, stored httpcache.Lookup) (*httpcache.Response, error) {
 		return m.load(ctx, at, p, stored)
 	}
@@ -108,10 +115,6 @@ func (m *miss) asOutage(ctx context.Context, err error) error {
 // tryPassing makes an attempt for a request that bypasses the cache. Package fetch limits its time, because that
 // depends on the method and on the progress of an upload.
 func (m *miss) tryPassing(ctx context.Context, at attempt, out fetch.Request) (Reply, error) {
-	if body, buffered := out.Body.(*bytes.Reader); buffered {
-		_, _ = body.Seek(0, io.SeekStart) // cannot fail; an earlier attempt has copied the bytes
-	}
-
 	switch {
 	case at.remote:
 		out.Header = fetch.WithoutCredentials(out.Header, at.sources)
@@ -121,15 +124,33 @@ func (m *miss) tryPassing(ctx context.Context, at attempt, out fetch.Request) (R
 		out.Wait = downTimeout
 	}
 
-	a, err := at.send(m, ctx, at, out)
+	a, err := m.sendAgain(ctx, at, out)
 	if err != nil {
 		return Reply{}, err
+	}
+
+	// A mirror's own cache may hold a response that this network has purged.
+	if validating, isOld := m.Cache.PredatesPurge(m.Request.Request, out.Header, a); isOld && m.Resendable {
+		a.Response.Body.Close()
+
+		out.Header = validating
+		if a, err = m.sendAgain(ctx, at, out); err != nil {
+			return Reply{}, err
+		}
 	}
 
 	if at.remote { // the response may name purges that this node is still getting
 		m.Purges().Wait(ctx)
 	}
 	return m.acceptUnread(at, a)
+}
+
+// sendAgain sends a request whose body an earlier attempt may have read.
+func (m *miss) sendAgain(ctx context.Context, at attempt, out fetch.Request) (*fetch.Answer, error) {
+	if body, buffered := out.Body.(*bytes.Reader); buffered {
+		_, _ = body.Seek(0, io.SeekStart) // cannot fail; an earlier attempt has copied the bytes
+	}
+	return at.send(m, ctx, at, out)
 }
 
 // acceptUnread is accept for a response that the cache does not see.

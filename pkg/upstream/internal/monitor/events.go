@@ -99,6 +99,9 @@ func (m *Monitor) answered(kind Kind, o *Outcome, began, now time.Time) {
 	if late && kind != Batch {
 		m.latency = took
 	}
+	if !late && kind != Info && !o.NoData && began.After(m.promptSince) {
+		m.promptSince = began
+	}
 
 	switch {
 	case kind == Ping:

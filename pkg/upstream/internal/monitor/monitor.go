@@ -73,6 +73,7 @@ type Monitor struct {
 	mu          sync.Mutex // guards the fields below
 	heard       time.Time  // the last answer of any kind
 	heardData   time.Time  // the last answer with data
+	promptSince time.Time  // the latest start of a request that has needed the database, and was answered in time
 	heardInTime time.Time  // the last such answer that was not late, or the ping that ended a bad phase
 
 	failures   int // in a row, without pings

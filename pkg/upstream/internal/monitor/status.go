@@ -28,6 +28,14 @@ func (m *Monitor) HeardData() time.Time {
 	return m.heardData
 }
 
+// AnsweredPromptly reports whether a request that was sent after a time has needed the database, and was not late.
+func (m *Monitor) AnsweredPromptly(since time.Time) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	return m.promptSince.After(since)
+}
+
 // WorthRetrying reports whether a failed request to an endpoint may succeed soon.
 func (m *Monitor) WorthRetrying(endpoint string) bool {
 	m.mu.Lock()
