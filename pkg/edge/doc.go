@@ -28,6 +28,36 @@
 // Gossip, health checks, GeoIP and the store are passed in through the interfaces in [Config]. Each step gets the
 // fields of Config that it reads (edge.go).
 //
+// # Waits
+//
+// This table lists what a request can wait for, at an edge or a mirror, with the default settings. "Frozen" is the
+// limit for a source that reacts to nothing, and "lost" for one that fails to answer only this request. "Body" is the
+// limit for a silence within the body. A client that comes later needs no longer than the first.
+//
+//	wait for            frozen  lost   body  what follows
+//	a sibling           1s      30s    30s   the next step
+//	a parent            2s      15s    30s   its next node, and then the origins
+//	the shield          1.5s    30s    30s   the origins
+//	an origin           1s      1s     30s   the next origin is asked too; after timeouts.answer, the next step
+//	another region      2s      5s     30s   the next region; after a lost request, a retry is sent too
+//	a neighbour's store 100ms   100ms  100ms the sources; half the round trip to the origin, if that is longer
+//	a mirror            4s      -      30s   the next origin; a mirror that passes its probes gets 10m5s
+//	a mirror's server   -       5s     5s    a retry is sent too, and the first answer wins; 504 after 10m
+//	another's batch     -       5s     5s    the elements are fetched again; 30s if the origins are slow
+//	a renewal           900ms   900ms  900ms the stale response; 750ms at a mirror, or 3s for a client with directives
+//	memcached           40ms    40ms   40ms  a miss
+//	a turn at an edge   10s     -      -     the request goes ahead
+//	a turn at a mirror  20s     -      -     429
+//	memory              20s     -      -     429
+//	missed purges       2s      -      -     the request goes ahead
+//	a sibling's switch  2s      -      -     the request goes ahead
+//	a mirror's release  20s     -      -     429
+//
+// [httpcache.Decide] says whether a request waits at all. A body's limit is timeouts.body. After it, the body takes no
+// new readers. If its length is unknown, its readers wait until its source is down or a new fetch has overtaken it, but
+// at most for 10 minutes. Origins that are known to be down get 900ms, and so do the other regions after them.
+// Streams and the bodies of passed responses have no limit, because no other client waits for them.
+//
 // # Datasets
 //
 // A dataset has its own origins, catalogue, snapshot of the network and keys (dataset.go). The default dataset comes

@@ -179,3 +179,32 @@ func TestDamagedPurgeLogDuringAnOutageBehindAMirror(t *testing.T) {
 		})
 	}
 }
+
+func TestPurgeHoldsForRequestsThatBypassTheCache(t *testing.T) {
+	for name, c := range map[string]struct {
+		method string
+		fields []string
+	}{
+		"HEAD":           {"HEAD", nil},
+		"several ranges": {"GET", []string{"Range", "bytes=0-0,2-2"}},
+		"one range":      {"GET", []string{"Range", "bytes=0-1"}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := edgeWithShortLog(t, func(w http.ResponseWriter, r *http.Request) {
+				w.Header().Set("Cache-Control", "max-age=600")
+				w.Header().Set("Edition", "new")
+
+				if r.Header.Get("Cache-Control") != "no-cache" { // from the origin's own cache
+					w.Header().Set("Age", "60")
+					w.Header().Set("Edition", "old")
+				}
+				http.ServeContent(w, r, "", time.Time{}, strings.NewReader("text"))
+			})
+
+			mustPurge(t, s.edge, purge.Request{All: true})
+			if got := s.request(c.method, "/a", "", c.fields...).Header().Get("Edition"); got != "new" {
+				t.Errorf("%s: got the %s edition", name, got)
+			}
+		})
+	}
+}

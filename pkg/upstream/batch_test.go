@@ -2,12 +2,17 @@ package upstream
 
 import (
 	"fmt"
+	"io"
 	"net/http"
+	"strings"
 	"testing"
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/mirrortest/standin"
+	"mirrornet/pkg/respond"
+	"mirrornet/pkg/store"
 	"mirrornet/pkg/upstream/internal/batches"
 )
 
@@ -63,6 +68,42 @@ func TestBatchThatIsStoredWholeIsNotSentAgain(t *testing.T) {
 		m.ResetLog()
 		if w := m.post(archive, "A B"); w.Body.String() != body || m.dataRequests() != 0 {
 			m.Errorf("%s after %d requests", w.Body, m.dataRequests())
+		}
+	})
+}
+
+func TestLongBatchIsJoinedFromTheStore(t *testing.T) {
+	result := `{"found":"` + strings.Repeat("x", elements.MaxBytes/3) + `"}`
+	long := func(r standin.Request) *standin.Fault {
+		if len(r.IDs) == 0 {
+			return nil
+		}
+		return &standin.Fault{Status: 200, ContentType: apispec.JSON, Body: result}
+	}
+
+	roomy := func(c *Config) { c.Store = store.NewMemory(store.MemoryConfig{Bytes: 256 << 20}) }
+	withMirror(t, standin.Config{Hook: long}, roomy, func(m *mirrored) {
+		for _, id := range []string{"A", "B", "C", "D"} {
+			m.get("/lookup/id/" + id)
+		}
+		m.ResetLog()
+
+		want := fmt.Sprintf(`{"A":%[1]s,"B":%[1]s,"C":%[1]s,"D":%[1]s}`, result)
+		for query, want := range map[string]string{"": want, "?callback=f": "f(" + want + ");"} {
+			for _, coding := range []string{"", "gzip"} {
+				w := m.post(batchEndpoint{"/lookup/id" + query, "ids"}, "D C B A", "Accept-Encoding", coding,
+					elements.Field, elements.Whole, "Accept", map[bool]string{false: apispec.JSON, true: apispec.JSONP}[query != ""])
+
+				content, _ := respond.Decode(coding, io.NopCloser(w.Body))
+				if coding == "" {
+					content = io.NopCloser(w.Body)
+				}
+
+				if got, err := io.ReadAll(content); string(got) != want || err != nil || m.dataRequests() != 0 {
+					m.Errorf("%q with coding %q: %d bytes, want %d; %d requests; %v", query, coding, len(got), len(want),
+						m.dataRequests(), err)
+				}
+			}
 		}
 	})
 }

@@ -192,19 +192,12 @@ func TestSlowBatchOutlastsItsRetries(t *testing.T) {
 }
 
 func TestLostRenewalIsRepeated(t *testing.T) {
-	var later func()
-	server := &picky{delay: func(nth int) time.Duration { return map[int]time.Duration{2: time.Hour}[nth] }}
-	adjust := func(c *Config) {
-		later = expire(c)
-		server.install(c)
-	}
+	for _, r := range requestsForG {
+		server := &picky{delay: func(nth int) time.Duration { return map[int]time.Duration{2: time.Hour}[nth] }}
 
-	for _, r := range requestsForG[1:] { // the first would expire again at once
-		server.asked = 0
-
-		withMirror(t, standin.Config{}, adjust, func(m *mirrored) {
+		withMirror(t, standin.Config{}, server.install, func(m *mirrored) {
 			m.try(r, time.Second)
-			later()
+			time.Sleep(25 * time.Hour)
 
 			for range 4 {
 				if !m.try(r, time.Second) {

@@ -309,5 +309,5 @@ func detached(ctx context.Context, send func(context.Context) (*fetch.Answer, er
 
 // bodyAfter returns the body of an answer without its first bytes. Each read has the timeout of a body.
 func (c *Cache) bodyAfter(a *fetch.Answer, skip int64) io.ReadCloser {
-	return &skipping{timedBody{a, c.Settings().BodyTimeout}, skip}
+	return &skipping{timedBody{answer: a, timeout: c.Settings().BodyTimeout}, skip}
 }

@@ -139,6 +139,11 @@ func (f *Response) Discard() {
 	}
 }
 
+// Trickles reports whether a body is streamed although it is short so far. f may be nil.
+func (f *Response) Trickles() bool {
+	return f != nil && f.Stream != nil && !f.Stream.Windowed() && f.Stream.Weight() <= fanout.SmallBody
+}
+
 func (f *Response) hasFile() bool {
 	return f.Entry.Body.Source() != nil || (f.Stream != nil && f.Stream.Filed())
 }

@@ -1,6 +1,7 @@
 package httpcache
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"hash/maphash"
@@ -46,7 +47,7 @@ func (c *Cache) FetchRest(ctx context.Context, f *Response, have *Progress) (io.
 		cfg.Metrics.Broken("cut")
 		return nil, err
 	}
-	return timedBody{a, cfg.BodyTimeout}, nil
+	return timedBody{answer: a, timeout: cfg.BodyTimeout}, nil
 }
 
 func isStrong(etag string) bool { return etag != "" && !strings.HasPrefix(etag, "W/") }
@@ -73,7 +74,7 @@ func (c *Cache) repeat(ctx context.Context, f *Response, have *Progress) (*fetch
 
 	var again maphash.Hash
 	again.SetSeed(have.hash.Seed())
-	_, err = io.CopyN(&again, timedBody{a, c.Settings().BodyTimeout}, have.length)
+	_, err = io.CopyN(&again, timedBody{answer: a, timeout: c.Settings().BodyTimeout}, have.length)
 
 	sameLength := f.Stream.Length < 0 || a.Response.ContentLength == f.Stream.Length
 	if err == nil && (a.Response.StatusCode != f.Entry.Status || !sameLength || again.Sum64() != have.hash.Sum64()) {
@@ -88,13 +89,25 @@ func (c *Cache) repeat(ctx context.Context, f *Response, have *Progress) (*fetch
 
 // timedBody limits the time of each read. The time between two reads is the client's.
 type timedBody struct {
-	answer  *fetch.Answer
-	timeout time.Duration
+	answer   *fetch.Answer
+	timeout  time.Duration
+	deadline time.Time // of all reads, or zero
+}
+
+// Timed returns the body of a response that the caller reads at once, and that no client has got a part of. It fails
+// at the deadline, or after a silence that leaves time for another source.
+func (c *Cache) Timed(a *fetch.Answer, deadline time.Time) io.ReadCloser {
+	limit := time.Until(deadline) / 2
+	return timedBody{answer: a, timeout: max(1, min(cmp.Or(c.Settings().BodyTimeout, limit), limit)), deadline: deadline}
 }
 
 func (b timedBody) Read(p []byte) (int, error) {
-	began := time.Now()
-	b.answer.Within(b.timeout)
+	began, limit := time.Now(), b.timeout
+	if !b.deadline.IsZero() {
+		limit = max(1, min(limit, b.deadline.Sub(began)))
+	}
+
+	b.answer.Within(limit)
 	defer b.answer.Within(0)
 
 	n, err := b.answer.Response.Body.Read(p)

@@ -114,10 +114,11 @@ func hasResults(answer *fetch.Answer) bool {
 
 // read parses and closes the body of a response.
 func (s *Source) read(batch *gather.Results, answer *fetch.Answer) ([]elements.Result, error) {
-	resp := answer.Response
+	resp := *answer.Response
+	resp.Body = batch.Cache.Timed(answer, s.Deadline)
 	defer resp.Body.Close()
-	answer.Within(max(1, time.Until(s.Deadline)))
-	content, length := elements.Content(resp)
+
+	content, length := elements.Content(&resp)
 	limit := length
 	if limit < 0 {
 		limit = elements.MaxBytes

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"time"
 
 	"mirrornet/pkg/edge/internal/assemble"
 	"mirrornet/pkg/fetch"
@@ -52,7 +53,7 @@ func (m *miss) keepStoredResults(ctx context.Context, r fetch.Request, a *fetch.
 	// A 404 says that no element has a result.
 	sent := 0
 	if stored > 0 && resp.StatusCode == http.StatusOK {
-		sent = countResults(peekBody(a, r))
+		sent = countResults(m.peekBody(a, r))
 	}
 	if sent < 0 || sent >= stored {
 		answers.Close()
@@ -69,17 +70,15 @@ func (m *miss) keepStoredResults(ctx context.Context, r fetch.Request, a *fetch.
 
 // peekBody returns the start of a response's content, and leaves that unread for the caller. A body that breaks off has
 // no results.
-func peekBody(a *fetch.Answer, r fetch.Request) (start []byte) {
+func (m *miss) peekBody(a *fetch.Answer, r fetch.Request) []byte {
 	httpcache.Unpack(a)
 
-	a.Within(r.Total)
-	defer a.Within(0)
+	start, err := io.ReadAll(io.LimitReader(m.Cache.Timed(a, time.Now().Add(r.Total)), elements.MaxBytes))
+	if err != nil {
+		return []byte("[]")
+	}
 
 	a.Through(func(body io.ReadCloser) (io.ReadCloser, bool) {
-		var err error
-		if start, err = io.ReadAll(io.LimitReader(body, elements.MaxBytes)); err != nil {
-			start = []byte("[]")
-		}
 		return budget.PutBack(context.Background(), start, body), true
 	})
 	return start

@@ -130,7 +130,14 @@ func (f *Fetcher) Get(ctx context.Context, r Request, stored httpcache.Lookup) (
 		return httpcache.Result{Response: stored.Hit(notConfirmed(denied))}, nil
 	}
 
-	res, err := m.follow(ctx, plan, stored)
+	var res httpcache.Result
+	var err error
+	if plan.Action == httpcache.Fetch {
+		res, err = m.get(ctx, stored)
+	} else {
+		res, err = m.follow(ctx, plan, stored)
+	}
+
 	if err == nil && res.Stream != nil && m.NeedsFullBody {
 		return res.Buffer(ctx)
 	}
@@ -140,10 +147,6 @@ func (f *Fetcher) Get(ctx context.Context, r Request, stored httpcache.Lookup) (
 // follow carries out a plan that may end with the stored response. A brief wait includes that for the client's turn.
 func (m *miss) follow(ctx context.Context, plan httpcache.Plan, stored httpcache.Lookup) (res httpcache.Result,
 	err error) {
-	if plan.Action == httpcache.Fetch {
-		return m.get(ctx, stored)
-	}
-
 	work := httpcache.Work{Renew: func() { m.renew(stored) }}
 	work.Fetch = func(ctx context.Context) (err error) {
 		res, err = m.get(ctx, stored)
@@ -151,6 +154,12 @@ func (m *miss) follow(ctx context.Context, plan httpcache.Plan, stored httpcache
 	}
 
 	useStored, err := plan.Follow(ctx, work)
+
+	// A short body is streamed only if it trickles. Its download goes on, and is stored.
+	if err == nil && m.Endpoint != nil && res.Trickles() {
+		res.Close()
+		useStored, err = true, fetch.ErrTime
+	}
 
 	switch {
 	case useStored && err == nil:

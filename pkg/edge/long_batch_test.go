@@ -1,0 +1,83 @@
+package edge_test
+
+import (
+	"compress/gzip"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/edge"
+	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/store"
+)
+
+// Ten results are longer than a list between edges, and than a response that is joined in memory.
+func TestLongBatchIsJoinedFromTheStore(t *testing.T) {
+	result := strings.Repeat("ACGT", 300<<10)
+
+	for _, nodes := range [][]string{{"europe-1:a"}, {"europe-1:a", "europe-2:a"}, {"oceania-1:a", "asia-1:a"}} {
+		synctest.Test(t, func(t *testing.T) {
+			roomy := func(c *edge.Config) { c.Store = store.NewMemory(store.MemoryConfig{Bytes: 256 << 20}) }
+			n := newProbedNetwork(t, 0, roomy, nodes...)
+
+			var asked atomic.Int64
+			n.handlers.Store("a", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				if r.Method != http.MethodPost {
+					n.a.ServeHTTP(w, r)
+					return
+				}
+
+				var batch struct{ IDs []string }
+				json.NewDecoder(r.Body).Decode(&batch)
+				asked.Add(int64(len(batch.IDs)))
+
+				var list elements.Encoder
+				for _, id := range batch.IDs {
+					h := http.Header{"Content-Type": {apispec.JSON}, "Cache-Control": {"max-age=60"}}
+					list.Add(elements.Result{ID: id, Header: h, Body: fmt.Appendf(nil, `"%s%s"`, id, result)})
+				}
+				list.Respond(w)
+			}))
+
+			ask := func(node string, ids []string, coding string) {
+				node, _, _ = strings.Cut(node, ":")
+				body, _ := json.Marshal(map[string][]string{"ids": ids})
+				w := n.request(node, "POST", "/thing", string(body), "Content-Type", apispec.JSON, "Accept-Encoding", coding)
+
+				content := io.Reader(w.Body)
+				if w.Header().Get("Content-Encoding") == "gzip" {
+					content, _ = gzip.NewReader(w.Body)
+				}
+
+				var got map[string]string
+				err := json.NewDecoder(content).Decode(&got)
+
+				isWrong := func(id string) bool { return got[id] != id+result }
+				if err != nil || slices.ContainsFunc(ids, isWrong) || w.Header().Get("Content-Encoding") != coding {
+					t.Errorf("%v at %s of %v: status %d, %d results, header %v, %v", ids, node, nodes, w.Code, len(got),
+						w.Header(), err)
+				}
+			}
+
+			ids, last := strings.Fields("a b c d e f g h i j"), nodes[len(nodes)-1]
+			ask(last, ids[:2], "")
+			ask(last, ids, "")
+
+			for i, node := range slices.Concat(nodes, nodes) {
+				ids[0], ids[i+1] = ids[i+1], ids[0]
+				ask(node, ids, []string{"gzip", ""}[i%2])
+			}
+
+			if asked.Load() != int64(len(ids)) {
+				t.Errorf("%v: the origin was asked for %d IDs, want %d", nodes, asked.Load(), len(ids))
+			}
+		})
+	}
+}
