@@ -36,10 +36,14 @@ func TestLongBatchIsJoinedFromTheStore(t *testing.T) {
 
 				var batch struct{ IDs []string }
 				json.NewDecoder(r.Body).Decode(&batch)
-				asked.Add(int64(len(batch.IDs)))
 
 				var list elements.Encoder
 				for _, id := range batch.IDs {
+					if list.Cut = !list.HasRoom(len(result)); list.Cut {
+						break
+					}
+
+					asked.Add(1)
 					h := http.Header{"Content-Type": {apispec.JSON}, "Cache-Control": {"max-age=60"}}
 					list.Add(elements.Result{ID: id, Header: h, Body: fmt.Appendf(nil, `"%s%s"`, id, result)})
 				}
@@ -66,17 +70,14 @@ func TestLongBatchIsJoinedFromTheStore(t *testing.T) {
 				}
 			}
 
-			ids, last := strings.Fields("a b c d e f g h i j"), nodes[len(nodes)-1]
-			ask(last, ids[:2], "")
-			ask(last, ids, "")
-
+			ids := strings.Fields("a b c d e f g h i j")
 			for i, node := range slices.Concat(nodes, nodes) {
 				ids[0], ids[i+1] = ids[i+1], ids[0]
 				ask(node, ids, []string{"gzip", ""}[i%2])
 			}
 
 			if asked.Load() != int64(len(ids)) {
-				t.Errorf("%v: the origin was asked for %d IDs, want %d", nodes, asked.Load(), len(ids))
+				t.Errorf("%v: the origin has sent %d results, want %d", nodes, asked.Load(), len(ids))
 			}
 		})
 	}

@@ -169,7 +169,7 @@ func requestsInFlights() (count int) {
 		var goroutines int
 		_, _ = fmt.Sscan(stack, &goroutines)
 
-		if strings.Contains(stack, "collapse.(*Group[...]).Share+") {
+		if strings.Contains(stack, "flights.(*Group[...]).Do+") {
 			count += goroutines
 		}
 	}

@@ -92,8 +92,11 @@ func (d *dispatcher) encodeElements(
 		return nil, errWhole
 	}
 
-	out := &elementEncoder{Encoder: elements.NewEncoder(request), state: s, batch: batch, added: map[string]bool{}}
-	if err := a.Elements(ctx, func(e ensembl.Element) error { return out.add(ctx, e) }); err != nil {
+	out := &elementEncoder{Encoder: elements.NewEncoder(request), state: s, batch: batch, added: map[string]bool{},
+		mayCut: request[elements.MoreField] != nil}
+
+	err = a.Elements(ctx, func(e ensembl.Element) error { return out.add(ctx, e) })
+	if err != nil && !out.Cut {
 		return nil, err
 	}
 	if err := attemptOf(ctx).afterElements(); err != nil {
@@ -106,7 +109,7 @@ func (d *dispatcher) encodeElements(
 	}
 
 	for i, id := range batch.IDs {
-		if !out.added[id] {
+		if !out.added[id] && !out.Cut {
 			h := out.header(batch.GetRequest(i), ensembl.Answer{}, nil)
 			h.Set("Cache-Control", batch.Get.Freshness.CacheControl(http.StatusNotFound))
 			out.Add(elements.Result{ID: id, BatchOnly: true, Header: h})
@@ -122,11 +125,14 @@ type elementEncoder struct {
 	batch *elements.Batch
 	added map[string]bool
 	body  bytes.Buffer // of the current element
+
+	mayCut bool // the edge asks again for the elements that have no room
 }
 
 // Write appends to the current element's body.
 func (o *elementEncoder) Write(p []byte) (int, error) {
-	if len(o.Bytes)+o.body.Len()+len(p) > elements.MaxBytes {
+	if !o.HasRoom(o.body.Len() + len(p)) {
+		o.Cut = o.mayCut && len(o.Bytes) > 0
 		return 0, errWhole
 	}
 	return o.body.Write(p)
@@ -146,7 +152,7 @@ func (o *elementEncoder) add(ctx context.Context, e ensembl.Element) error {
 	streamed := len(body) > sendFrom && render.Incremental(req.Format, e.Answer) // the GET has another ETag
 	o.Add(elements.Result{ID: e.ID, BatchOnly: e.BatchOnly || streamed, Header: o.header(req, e.Answer, body), Body: body})
 	// If the batch is likely to be too long, stop early, because the work will be repeated.
-	if len(o.Bytes) > sendFrom && len(o.Bytes)/len(o.added) > elements.MaxBytes/len(o.batch.IDs) {
+	if !o.mayCut && len(o.Bytes) > sendFrom && len(o.Bytes)/len(o.added) > elements.MaxBytes/len(o.batch.IDs) {
 		return errWhole
 	}
 	return nil

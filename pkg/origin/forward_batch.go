@@ -36,6 +36,8 @@ func (h *Handler) forwardElements(w http.ResponseWriter, r *http.Request, s *sta
 	}
 
 	out := elements.NewEncoder(r.Header)
+	out.Cut = response.header[elements.MoreField] != nil
+
 	for _, result := range results {
 		if s.ofOtherRelease(result.Header) {
 			writeError(w, r, s, apispec.JSON, errNewRelease)

@@ -29,8 +29,8 @@ func (b *batch) respond(r *http.Request, results *gather.Results, mode string) (
 		}
 	}()
 
-	fitsList := !results.Irregular && results.FitsList()
-	if mode == elements.Part && fitsList {
+	canList := !results.Irregular && results.CanList(r.Header)
+	if mode == elements.Part && canList {
 		return separately(r, results), nil
 	}
 
@@ -45,7 +45,7 @@ func (b *batch) respond(r *http.Request, results *gather.Results, mode string) (
 		return nil, err
 	case long != nil && (results.Irregular || mode == elements.Part):
 		return nil, gather.ErrWhole
-	case mode == elements.Whole && fitsList:
+	case mode == elements.Whole && canList:
 		long = nil
 		return separately(r, results), nil
 	}

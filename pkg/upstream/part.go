@@ -133,7 +133,7 @@ func (p *part) fill(ctx context.Context, results *gather.Results, response *stor
 			fetched.Reuse.Age = b.whole.transport.now().Sub(response.RequestTime)
 		}
 
-		results.Put(ctx, i, fetched, !portion.AnswersGet(), gather.FromOrigin)
+		results.Put(i, fetched, !portion.AnswersGet(), gather.FromOrigin)
 		results.Irregular = results.Irregular || portion.Guessed
 	}
 	return true

@@ -26,6 +26,10 @@ const (
 	None   = "none"   // splitting has failed, so another edge need not try it
 )
 
+// MoreField, in a request, says that the edge accepts a list that is cut at [MaxBytes]. In a response, it says that the
+// list is cut, so the edge asks for the other elements again.
+const MoreField = "Mirror-More-Elements"
+
 // MediaType is a sequence of results. A result is a sequence of strings, each preceded by its length as a varint: the
 // ID, the kind, the body, pairs of header name and value, and an empty string. The pairs are the changes to the
 // previous result's header. An empty value removes a header, and a newline separates several values.
@@ -33,6 +37,9 @@ const (
 const MediaType = "application/vnd.mirrornet.elements.v1"
 
 const kindGet, kindBatch = "get", "batch"
+
+// maxHeader is the room that is kept for the ID and header of the next result.
+const maxHeader = 32 << 10
 
 // maxFields limits the headers of a result.
 const maxFields = 64
@@ -49,6 +56,7 @@ type Result struct {
 // Encoder builds a body of [MediaType]. The zero value is empty.
 type Encoder struct {
 	Bytes []byte
+	Cut   bool // some results had no room
 
 	marksTags bool
 	last      http.Header
@@ -56,6 +64,9 @@ type Encoder struct {
 
 // NewEncoder returns an Encoder for the response to a request with the given header.
 func NewEncoder(request http.Header) Encoder { return Encoder{marksTags: request[TagsField] != nil} }
+
+// HasRoom reports whether a result with a body of this length keeps the list within [MaxBytes].
+func (e *Encoder) HasRoom(length int) bool { return len(e.Bytes)+length+maxHeader <= MaxBytes }
 
 // Add appends a result. The caller must not modify its Header afterwards.
 func (e *Encoder) Add(r Result) {
@@ -105,6 +116,11 @@ func (e *Encoder) Body(h http.Header) []byte {
 			h.Set("Content-Encoding", "zstd")
 			body = frame
 		}
+	}
+
+	h.Del(MoreField)
+	if e.Cut {
+		h.Set(MoreField, "1")
 	}
 
 	h.Set("Cache-Control", "no-store")

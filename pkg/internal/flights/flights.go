@@ -198,7 +198,7 @@ func (g *Group[K, V]) join(ctx context.Context, key K, work Work[V]) (f *flight[
 	}
 
 	own.work, own.owner = work, ticket
-	own.progress = progress{Context: context.WithoutCancel(ctx), lock: &g.mu, sent: time.Now(), attended: true}
+	own.progress = progress{caller: ctx, lock: &g.mu, sent: time.Now(), attended: true}
 	f.attempts = append(f.attempts, own)
 
 	ctx, own.cancel = context.WithCancelCause(&own.progress)

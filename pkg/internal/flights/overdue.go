@@ -57,9 +57,10 @@ func (g *Group[K, V]) noteAnswer(a *attempt[V]) {
 	g.answered[kind] = a.sent
 }
 
-// progress is what an attempt tells its flight. It is the parent of the attempt's context.
+// progress is what an attempt tells its flight. It is also the parent of the attempt's context, with the caller's values
+// but without its end. [context.WithoutCancel] below it would allocate for each value.
 type progress struct {
-	context.Context
+	caller context.Context
 
 	lock     *sync.Mutex // of the Group; it guards the fields below
 	sent     time.Time   // zero while the request has not gone out
@@ -69,11 +70,15 @@ type progress struct {
 
 type progressKey struct{}
 
+func (*progress) Deadline() (_ time.Time, ok bool) { return time.Time{}, false }
+func (*progress) Done() <-chan struct{}            { return nil }
+func (*progress) Err() error                       { return nil }
+
 func (p *progress) Value(key any) any {
 	if key == (progressKey{}) {
 		return p
 	}
-	return p.Context.Value(key)
+	return p.caller.Value(key)
 }
 
 func (p *progress) attend(attended bool) {

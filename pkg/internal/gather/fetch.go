@@ -109,11 +109,15 @@ func (r *Results) fetchParts(ctx context.Context, from Source, wanted []int) err
 	})
 
 	for wanted = r.StillMissing(wanted); len(wanted) > 0; {
-		n := min(len(wanted), r.partSize())
-		if err := from.Fetch(ctx, r, wanted[:n]); err != nil {
+		if err := from.Fetch(ctx, r, wanted[:min(len(wanted), r.partSize())]); err != nil {
 			return err
 		}
-		wanted = r.StillMissing(wanted[n:])
+
+		rest := r.StillMissing(wanted)
+		if len(rest) == len(wanted) || (len(rest) > 0 && !r.Budget.Has(0)) {
+			return ErrWhole
+		}
+		wanted = rest
 	}
 	return nil
 }

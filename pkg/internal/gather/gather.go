@@ -15,7 +15,8 @@
 // any age.
 //
 // The length of the results has no limit. They are fetched in parts, and a long response is joined while it is sent.
-// A result for which there is no memory is read from the store a second time.
+// A stored result for which there is no memory is read a second time. Fetched results must fit into the budget in
+// compressed form, or the batch is forwarded whole.
 package gather
 
 import (
@@ -66,8 +67,8 @@ type Source struct {
 	// Name is equal for sources whose fetches may stand for each other. Two nodes must differ in it, so that they never
 	// wait for each other.
 	Name string
-	// Fetch gets the wanted elements, and passes each to [Results.Put]. It fails unless it has got them all. An
-	// error that is an [io.Closer] is closed if the caller does not get it.
+	// Fetch gets the wanted elements, and passes each to [Results.Put]. It is called again for those that
+	// it leaves out. An error that is an [io.Closer] is closed if the caller does not get it.
 	Fetch func(ctx context.Context, r *Results, wanted []int) error
 }
 

@@ -74,7 +74,7 @@ func (r *rig) adopt(p *httpcache.Request, h http.Header, body []byte) *httpcache
 	return r.engine.Cache.NewAdopter(outer, http.StatusOK).Adopt(r.Context(), p, h, body)
 }
 
-func (r *rig) fetch(ctx context.Context, results *gather.Results, wanted []int) error {
+func (r *rig) fetch(_ context.Context, results *gather.Results, wanted []int) error {
 	r.mu.Lock()
 	r.asked = append(r.asked, len(wanted))
 	isFirst := len(r.asked) == 1
@@ -85,7 +85,7 @@ func (r *rig) fetch(ctx context.Context, results *gather.Results, wanted []int) 
 	}
 	for _, i := range wanted {
 		h := http.Header{"Cache-Control": {"max-age=3600"}}
-		results.Put(ctx, i, r.adopt(results.Elements[i].Get, h, r.result(results.Batch.IDs[i])), false, gather.FromOrigin)
+		results.Put(i, r.adopt(results.Elements[i].Get, h, r.result(results.Batch.IDs[i])), false, gather.FromOrigin)
 	}
 	return nil
 }
@@ -248,7 +248,7 @@ func TestOneUnstorableResultMakesItsBatchUnstorable(t *testing.T) {
 
 	for i, control := range []string{"max-age=9", "no-store", "max-age=9"} {
 		entry := &store.Response{Header: http.Header{"Cache-Control": {control}}, Body: store.NewBody([]byte("1"))}
-		results.Put(t.Context(), i, &httpcache.Response{Entry: entry}, false, gather.FromOrigin)
+		results.Put(i, &httpcache.Response{Entry: entry}, false, gather.FromOrigin)
 	}
 
 	if h, _ := results.Header(); h.Get("Cache-Control") != "no-store" {

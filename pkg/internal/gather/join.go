@@ -140,7 +140,11 @@ func (r *Results) Encode(ctx context.Context, request, extra http.Header) *eleme
 
 	for i := range r.Elements {
 		e := &r.Elements[i]
-		if e.From == Missing || len(out.Bytes)+e.Length+resultOverhead > elements.MaxBytes {
+		if e.From == Missing {
+			continue
+		}
+		if !out.HasRoom(e.Length) {
+			out.Cut = true
 			continue
 		}
 

@@ -3,6 +3,8 @@ package gather
 import (
 	"context"
 	"errors"
+	"net/http"
+	"slices"
 
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/store"
@@ -31,35 +33,38 @@ func (r *Results) partSize() int {
 	return max(1, partBytes/(total/count))
 }
 
-// FitsList reports whether one list can hold all results.
-func (r *Results) FitsList() bool {
-	return r.length()+len(r.Elements)*resultOverhead <= elements.MaxBytes
+// CanList reports whether an edge with this request header can get the results as a list. That is so if they fit into
+// one, or if it asks again for those that do not.
+func (r *Results) CanList(request http.Header) bool {
+	isHuge := func(e Element) bool { return e.Length > partBytes }
+	mayCut := request[elements.MoreField] != nil && !slices.ContainsFunc(r.Elements, isHuge)
+
+	return mayCut || r.length()+len(r.Elements)*resultOverhead <= elements.MaxBytes*15/16
 }
 
-// leaveToStore drops the body of element i, for which there is no memory. A body that the store lacks is kept.
-func (r *Results) leaveToStore(ctx context.Context, i int) {
+// holdLess keeps the result of element i with less memory than its content needs. A fetched result is compressed. The
+// body of a stored one is dropped.
+func (r *Results) holdLess(i int) {
 	e := &r.Elements[i]
-
-	stored := e.Response
-	if !e.Hit {
-		stored = r.peek(ctx, i, e.BatchOnly)
-	}
-	if !isAnswer(stored) || (!e.Hit && !stored.Entry.Body.Equal(e.Entry.Body)) {
-		r.Budget.Add(int64(e.Length))
-		r.reserved.Add(int64(e.Length))
-		return
-	}
 
 	bare, entry := *e.Response, *e.Entry
 	bare.Entry = &entry
 	e.Response = &bare
 
-	// The memory tier's copy costs nothing, and a fetch may soon evict it.
-	entry.Body = stored.Entry.Body
-	if stored.Tier != store.TierMemory {
+	if e.Hit && e.Length > 0 {
 		entry.Body = store.Body{}
 		e.dropped = true
+		return
 	}
+
+	held := e.Length
+	if coded, ok := entry.Body.Gzip(); ok {
+		entry.Body = entry.Body.Packed(entry.Header)
+		held = len(coded)
+	}
+
+	r.Budget.Add(int64(held))
+	r.reserved.Add(int64(held))
 }
 
 // content returns the JSON of element i.

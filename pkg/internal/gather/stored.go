@@ -8,6 +8,7 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/cachekey"
+	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
@@ -80,7 +81,7 @@ func (r *Results) lookUp(ctx context.Context, i int) {
 
 	get := r.Cache.Peek(ctx, request)
 	if isAnswer(get) && isFresh(get) {
-		r.Put(ctx, i, get, false, FromStore)
+		r.Put(i, get, false, FromStore)
 		return
 	}
 
@@ -97,13 +98,13 @@ func (r *Results) lookUp(ctx context.Context, i int) {
 
 	switch {
 	case secondWillDo && isAnswer(get) && !isAnswer(second) && r.Doubts(second.Entry.Header):
-		r.Put(ctx, i, get, false, Missing)
+		r.Put(i, get, false, Missing)
 	case secondWillDo && isFresh(second):
-		r.Put(ctx, i, second, true, FromStore)
+		r.Put(i, second, true, FromStore)
 	case secondWillDo && (!getWillDo || second.Reuse.Age < get.Reuse.Age):
-		r.Put(ctx, i, second, true, Missing)
+		r.Put(i, second, true, Missing)
 	case getWillDo:
-		r.Put(ctx, i, get, false, Missing)
+		r.Put(i, get, false, Missing)
 	}
 }
 
@@ -143,22 +144,23 @@ func (r *Results) UseStoredAnswer(ctx context.Context, i int) bool {
 	case answer == nil:
 		return false
 	case isFresh(answer):
-		r.Put(ctx, i, answer, batchOnly, FromStore)
+		r.Put(i, answer, batchOnly, FromStore)
 	default:
-		r.Put(ctx, i, answer, batchOnly, FromStaleCopy)
+		r.Put(i, answer, batchOnly, FromStaleCopy)
 	}
 	return true
 }
 
 // Put gives element i a result. With Missing, that only serves if no source has a better one.
-func (r *Results) Put(ctx context.Context, i int, result *httpcache.Response, batchOnly bool, from Provenance) {
+func (r *Results) Put(i int, result *httpcache.Response, batchOnly bool, from Provenance) {
 	e := &r.Elements[i]
 	*e = Element{Response: result, From: from, BatchOnly: batchOnly || r.BatchOnly, Length: result.Entry.Body.Len(),
 		Get: e.Get, Second: e.Second}
 
 	isShared := result.Tier == store.TierMemory
-	if !isShared && !r.reserve(e.Length) {
-		r.leaveToStore(ctx, i)
+	isLong := r.reserved.Load() > elements.MaxBytes/2
+	if !isShared && (isLong || !r.reserve(e.Length)) {
+		r.holdLess(i)
 	}
 }
 

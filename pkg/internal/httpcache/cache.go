@@ -125,7 +125,7 @@ func (c *Cache) Hit(p *Request, s Lookup) (_ Response, ok bool) {
 	switch {
 	case s.Fresh():
 		return *s.Hit(""), true
-	case s.Stock() == Renewable && c.Renewing(p.Key):
+	case s.Stock() == Renewable && !c.latestRenewal(p.Key).isDue():
 		return *s.Hit(WhileRevalidating), true
 	}
 	return Response{}, false
@@ -167,6 +167,16 @@ type renewal struct {
 	patience time.Duration // after which it may be lost
 }
 
+// isDue reports whether another renewal may start. r may be nil.
+func (r *renewal) isDue() bool { return r == nil || time.Since(r.began) >= r.patience }
+
+// latestRenewal returns nil unless a renewal of the key is running.
+func (c *Cache) latestRenewal(key string) *renewal {
+	latest, _ := c.renewing.Load(key)
+	r, _ := latest.(*renewal)
+	return r
+}
+
 // Renew runs renew in the background, unless a renewal of the key is running. If that one may be lost, another joins
 // its flight as a client's retry does.
 func (c *Cache) Renew(key string, renew func(context.Context)) {
@@ -176,7 +186,7 @@ func (c *Cache) Renew(key string, renew func(context.Context)) {
 		last := latest.(*renewal)
 		next.patience = 2 * last.patience
 
-		if time.Since(last.began) < last.patience || !c.renewing.CompareAndSwap(key, last, next) {
+		if !last.isDue() || !c.renewing.CompareAndSwap(key, last, next) {
 			return
 		}
 	}
@@ -191,10 +201,7 @@ func (c *Cache) Renew(key string, renew func(context.Context)) {
 }
 
 // Renewing reports whether a renewal of the key is running.
-func (c *Cache) Renewing(key string) bool {
-	_, running := c.renewing.Load(key)
-	return running
-}
+func (c *Cache) Renewing(key string) bool { return c.latestRenewal(key) != nil }
 
 // Invalidate deletes the responses stored under key (RFC 9111 §4.4).
 func (c *Cache) Invalidate(ctx context.Context, key string) {

@@ -49,7 +49,13 @@ func (s *Source) Fetch(ctx context.Context, batch *gather.Results, wanted []int)
 	if err == nil && answer.Source.Kind == fetch.Region { // its elements are stale only if it has no origin either
 		batch.UseStale()
 	}
-	if len(batch.StillMissing(wanted)) > 0 && !errors.Is(err, gather.ErrWhole) {
+
+	isCut := err == nil && answer.Response.Header[elements.MoreField] != nil
+	answer.Response.Header.Del(elements.MoreField)
+
+	missing := len(batch.StillMissing(wanted))
+	goesOn := isCut && missing < len(wanted)
+	if missing > 0 && !goesOn && !errors.Is(err, gather.ErrWhole) {
 		return s.Refuse(answer, batch.Irregular)
 	}
 
@@ -98,6 +104,7 @@ func (s *Source) request(batch *gather.Results, positions []int, mode string) fe
 	req, body := s.Outgoing, batch.Request.Body
 	req.Header, req.Total = WithMode(req.Header, mode), max(1, time.Until(s.Deadline))
 	req.Header.Set(elements.TagsField, "1")
+	req.Header.Set(elements.MoreField, "1")
 	if mode != elements.Whole {
 		req.Target, req.Interim, body = batch.Batch.Request.Target(), nil, batch.Batch.Body(positions)
 		for _, name := range httpcache.ConditionalHeaders {
@@ -177,18 +184,18 @@ func (s *Source) adopt(ctx context.Context, batch *gather.Results, answer *fetch
 			if element.Response != nil {
 				element.From = gather.FromStaleCopy
 			} else if data != leader.Refused {
-				batch.Put(ctx, i, f, r.BatchOnly, gather.FromOrigin)
+				batch.Put(i, f, r.BatchOnly, gather.FromOrigin)
 			}
 		case unusable: // the leading origin's data may have changed
 			return gather.ErrWhole
 		case !fromEdge:
-			batch.Put(ctx, i, f, r.BatchOnly, gather.FromOrigin)
+			batch.Put(i, f, r.BatchOnly, gather.FromOrigin)
 		case f.Reuse.TTL > 0:
-			batch.Put(ctx, i, f, r.BatchOnly, gather.FromPeer)
+			batch.Put(i, f, r.BatchOnly, gather.FromPeer)
 		case s.FromMirror && !f.Purged(): // a slow fetch can outlast the lifetime
-			batch.Put(ctx, i, f, r.BatchOnly, gather.FromStaleCopy)
+			batch.Put(i, f, r.BatchOnly, gather.FromStaleCopy)
 		case f.Reuse.StaleIfError:
-			batch.Put(ctx, i, f, r.BatchOnly, gather.Missing)
+			batch.Put(i, f, r.BatchOnly, gather.Missing)
 		}
 	}
 	return nil
@@ -212,6 +219,6 @@ func (s *Source) takeNull(ctx context.Context, batch *gather.Results, i int, ans
 	}
 
 	null := &httpcache.Response{Entry: &store.Response{Status: http.StatusOK, Header: h}}
-	batch.Put(ctx, i, null, true, gather.FromOrigin)
+	batch.Put(i, null, true, gather.FromOrigin)
 	return true
 }

@@ -230,7 +230,7 @@ func (f *Fetcher) Elements(ctx context.Context, r Request) (Reply, error) {
 		got.Elements = m.readElements(ctx, r.Request)
 	}
 
-	tooLong := got.Elements != nil && !storedOnly && !got.Elements.FitsList()
+	tooLong := got.Elements != nil && !storedOnly && !got.Elements.CanList(m.ClientHeader)
 	if tooLong {
 		got.Elements.Close()
 		got, err = Reply{}, gather.ErrWhole
