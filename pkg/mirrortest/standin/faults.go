@@ -35,6 +35,10 @@ var (
 
 	BrokenConnection = &Fault{Body: "the connection breaks before the response"}
 	TruncatedBody    = &Fault{Body: "the connection breaks after half of the right body"}
+
+	// These last until the client leaves. Other requests are answered meanwhile.
+	LostRequest = &Fault{Body: "the response never comes"}
+	StalledBody = &Fault{Body: "the connection falls silent after half of the right body"}
 )
 
 var (

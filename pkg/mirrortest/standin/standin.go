@@ -169,6 +169,11 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	maps.Copy(w.Header(), response.header)
 	w.WriteHeader(response.status)
 	w.Write(response.body) // net/http breaks the connection after a truncated body
+
+	if response.stalled {
+		http.NewResponseController(w).Flush()
+		<-r.Context().Done()
+	}
 }
 
 // RoundTrip responds without a connection, whatever the request's host.
@@ -185,7 +190,12 @@ func (s *Server) RoundTrip(r *http.Request) (*http.Response, error) {
 
 	result := recorder.Result()
 	result.Request = r
-	if response.truncated {
+
+	switch {
+	case response.stalled:
+		ctx, leave := context.WithCancel(r.Context())
+		result.Body = stalledBody{io.MultiReader(result.Body, silentReader{ctx}), leave}
+	case response.truncated:
 		result.Body = io.NopCloser(io.MultiReader(result.Body, brokenReader{}))
 	}
 
@@ -196,11 +206,30 @@ type brokenReader struct{}
 
 func (brokenReader) Read([]byte) (int, error) { return 0, io.ErrUnexpectedEOF }
 
+// A silentReader blocks until its context ends.
+type silentReader struct{ ctx context.Context }
+
+func (s silentReader) Read([]byte) (int, error) {
+	<-s.ctx.Done()
+	return 0, s.ctx.Err()
+}
+
+type stalledBody struct {
+	io.Reader
+	leave context.CancelFunc
+}
+
+func (b stalledBody) Close() error {
+	b.leave()
+	return nil
+}
+
 type response struct {
 	status    int
 	header    http.Header
 	body      []byte
 	truncated bool // the body is shorter than its Content-Length
+	stalled   bool // the connection stays open after a truncated body
 }
 
 var errBroken = &net.OpError{Op: "read", Net: "tcp", Err: syscall.ECONNRESET}
@@ -318,13 +347,17 @@ func (s *Server) answer(ctx context.Context, request *Request) (*response, error
 		return withoutDatabase(ctx, origin, request, len(request.IDs)/2)
 	case BrokenConnection:
 		return nil, errBroken
-	case TruncatedBody:
+	case LostRequest:
+		<-ctx.Done()
+		return nil, ctx.Err()
+	case TruncatedBody, StalledBody:
 		result, err := s.application(ctx, request)
 		if err != nil {
 			return nil, err
 		}
 
 		result.truncated = true
+		result.stalled = fault == StalledBody
 		return result, nil
 	default:
 		return fault.response(), nil

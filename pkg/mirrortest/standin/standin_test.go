@@ -131,6 +131,52 @@ func TestOutages(t *testing.T) {
 	})
 }
 
+func TestStallsLastUntilTheClientLeaves(t *testing.T) {
+	for _, fault := range []*Fault{LostRequest, StalledBody} {
+		synctest.Test(t, func(t *testing.T) {
+			s := New(Config{Origin: echo})
+			s.FailNext(fault)
+
+			ctx, leave := context.WithCancel(t.Context())
+			first := make(chan int, 1)
+			go func() {
+				status, _, _ := ask(ctx, s, "http://server/info/ping", "")
+				first <- status
+			}()
+
+			time.Sleep(time.Hour)
+			if status, _, _ := ask(t.Context(), s, "http://server/info/ping", ""); status != http.StatusOK {
+				t.Errorf("%s: a retry got %d, want 200", fault.Body, status)
+			}
+			if len(first) > 0 {
+				t.Errorf("%s: the request has ended, want it to wait", fault.Body)
+			}
+
+			leave()
+			if status := <-first; status != 0 {
+				t.Errorf("%s: got %d, want no complete response", fault.Body, status)
+			}
+		})
+	}
+}
+
+func TestStalledBodySendsItsFirstHalf(t *testing.T) {
+	s := Start(Config{Origin: echo})
+	defer s.Close()
+	s.FailNext(StalledBody)
+
+	response, err := http.Get(s.URL + "/info/ping")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer response.Body.Close()
+
+	half := make([]byte, response.ContentLength/2)
+	if _, err := io.ReadFull(response.Body, half); err != nil || string(half) != "/info" {
+		t.Errorf(`/info/ping begins with %q (%v), want "/info"`, half, err)
+	}
+}
+
 func TestShareOfErrors(t *testing.T) {
 	s := New(Config{Origin: echo, PerSecond: -1, ServerErrors: 0.1})
 	for range 1000 {
