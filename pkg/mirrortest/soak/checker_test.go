@@ -127,6 +127,19 @@ func TestChecker(t *testing.T) {
 	partial := func(body, contentRange string) checker.Answer {
 		return plain(body, "Status: 206", ">Range: bytes=1-3", "Content-Range: bytes "+contentRange)
 	}
+	ranged := func(asked, body, contentRange string) checker.Answer {
+		return plain(body, "Status: 206", ">Range: bytes="+asked, "Content-Range: bytes "+contentRange)
+	}
+	purgedPart := func(first int, body string) checker.Answer {
+		span := fmt.Sprintf("%d-%d", first, first+len(body)-1)
+		return answerOf(checker.Mirror, "/purged", "a-1", 101, body, "Status: 206", ">Range: bytes="+span,
+			"Content-Range: bytes "+span+"/29")
+	}
+	direct := func(marks string) checker.Answer {
+		a := mirrored("/purged", "mirror-1", 200, marks, "Mirror-Dataset: ")
+		a.Direct = true
+		return a
+	}
 
 	var buffer bytes.Buffer
 	writer := gzip.NewWriter(&buffer)
@@ -138,20 +151,26 @@ func TestChecker(t *testing.T) {
 		answer checker.Answer
 		want   checker.Kind
 	}{
-		"equal":               {plain("/x" + one + one), right},
-		"a changed byte":      {plain("/y" + one + one), checker.WrongByte},
-		"cut short":           {plain("/x" + one), checker.WrongByte},
-		"another status":      {plain("/x"+one+one, "Status: 400"), checker.WrongByte},
-		"another type":        {plain("/x"+one+one, "Content-Type: text/html"), checker.WrongByte},
-		"a server error":      {plain("oops", "Status: 500", "Ensembl-Release: "), checker.WrongByte},
-		"gzip":                {plain(packed, accepts, isPacked), right},
-		"gzip without an end": {plain(packed[:len(packed)-4], accepts, isPacked), checker.WrongByte},
-		"gzip unasked":        {plain(packed, isPacked), checker.WrongByte},
-		"a range":             {partial("x_s", "1-3/24"), right},
-		"a shifted range":     {partial("/x_", "1-3/24"), checker.WrongByte},
-		"a wrong length":      {partial("x_s", "1-3/25"), checker.WrongByte},
-		"not modified":        {notModified("/x" + one + one), right},
-		"304 for other data":  {notModified("/x" + two + two), checker.MixedRelease},
+		"equal":                  {plain("/x" + one + one), right},
+		"a changed byte":         {plain("/y" + one + one), checker.WrongByte},
+		"cut short":              {plain("/x" + one), checker.WrongByte},
+		"another status":         {plain("/x"+one+one, "Status: 400"), checker.WrongByte},
+		"another type":           {plain("/x"+one+one, "Content-Type: text/html"), checker.WrongByte},
+		"a server error":         {plain("oops", "Status: 500", "Ensembl-Release: "), checker.WrongByte},
+		"gzip":                   {plain(packed, accepts, isPacked), right},
+		"gzip without an end":    {plain(packed[:len(packed)-4], accepts, isPacked), checker.WrongByte},
+		"gzip unasked":           {plain(packed, isPacked), checker.WrongByte},
+		"a range":                {partial("x_s", "1-3/24"), right},
+		"a shifted range":        {partial("/x_", "1-3/24"), checker.WrongByte},
+		"the rest":               {ranged("20-", "0001", "20-23/24"), right},
+		"the end":                {ranged("-3", "001", "21-23/24"), right},
+		"more than the body":     {ranged("-99", "/x"+one+one, "0-23/24"), right},
+		"the start for the end":  {ranged("-3", "/x_", "0-2/24"), checker.WrongByte},
+		"a range beyond the end": {ranged("24-", "", "24-23/24"), checker.WrongByte},
+		"a range unasked":        {plain("/x"+one+one, "Status: 206", "Content-Range: bytes 0-23/24"), checker.WrongByte},
+		"a wrong length":         {partial("x_s", "1-3/25"), checker.WrongByte},
+		"not modified":           {notModified("/x" + one + one), right},
+		"304 for other data":     {notModified("/x" + two + two), checker.MixedRelease},
 
 		"another key":              {plain("/other"+two+two, "Ensembl-Release: 2"), checker.Foreign},
 		"another dataset's body":   {plain("/x" + pinned + pinned), checker.Foreign},
@@ -169,21 +188,29 @@ func TestChecker(t *testing.T) {
 		"old while an origin is frozen":  {oldRelease("a-2", 505), checker.MixedRelease},
 		"old from the node that was new": {oldRelease("a-1", 405), checker.MixedRelease},
 
-		"before the receipt":      {mirrored("/purged", "a-1", 99, old+old), right},
-		"after the receipt":       {mirrored("/purged", "a-1", 101, old+old), checker.Purged},
-		"one purged element":      {mirrored("/purged", "a-1", 101, renewed+old), checker.Purged},
-		"purged and stale":        {mirrored("/purged", "a-1", 101, old+old, stale), checker.Purged},
-		"fetched again":           {mirrored("/purged", "a-1", 101, renewed+renewed), right},
-		"not purged":              {mirrored("/x", "a-1", 101, old+old), right},
-		"unconfirmed":             {mirrored("/purged", "a-2", 105, old+old), right},
-		"unconfirmed for long":    {mirrored("/purged", "a-2", 111, old+old), checker.Purged},
-		"just returned":           {mirrored("/purged", "b-1", 205, old+old), right},
-		"returned long ago":       {mirrored("/purged", "b-1", 211, old+old), checker.Purged},
-		"softly purged and stale": {mirrored("/soft", "a-1", 101, old+old, stale), right},
-		"softly purged and fresh": {mirrored("/soft", "a-1", 101, old+old, "Cache-Status: a; ttl=9"), checker.Purged},
-		"made before the purge":   {dated("/purged", 90), checker.Purged},
-		"made after the purge":    {dated("/purged", 99), right},
-		"another tag":             {dated("/x", 90), right},
+		"before the receipt":          {mirrored("/purged", "a-1", 99, old+old), right},
+		"after the receipt":           {mirrored("/purged", "a-1", 101, old+old), checker.Purged},
+		"one purged element":          {mirrored("/purged", "a-1", 101, renewed+old), checker.Purged},
+		"purged and stale":            {mirrored("/purged", "a-1", 101, old+old, stale), checker.Purged},
+		"fetched again":               {mirrored("/purged", "a-1", 101, renewed+renewed), right},
+		"a purged range":              {purgedPart(7, old), checker.Purged},
+		"a renewed range":             {purgedPart(7, renewed), right},
+		"a range that cuts two marks": {purgedPart(14, "0015_soakE001"), right},
+		"a range inside a mark":       {purgedPart(14, "12"), right},
+		"a letter in a cut mark":      {purgedPart(14, "0x15_so"), checker.WrongByte},
+		"a digit beside a cut mark":   {purgedPart(14, "00157so"), checker.WrongByte},
+		"old from the mirror itself":  {direct(old + old), right},
+		"cut by the mirror itself":    {direct(old), checker.WrongByte},
+		"not purged":                  {mirrored("/x", "a-1", 101, old+old), right},
+		"unconfirmed":                 {mirrored("/purged", "a-2", 105, old+old), right},
+		"unconfirmed for long":        {mirrored("/purged", "a-2", 111, old+old), checker.Purged},
+		"just returned":               {mirrored("/purged", "b-1", 205, old+old), right},
+		"returned long ago":           {mirrored("/purged", "b-1", 211, old+old), checker.Purged},
+		"softly purged and stale":     {mirrored("/soft", "a-1", 101, old+old, stale), right},
+		"softly purged and fresh":     {mirrored("/soft", "a-1", 101, old+old, "Cache-Status: a; ttl=9"), checker.Purged},
+		"made before the purge":       {dated("/purged", 90), checker.Purged},
+		"made after the purge":        {dated("/purged", 99), right},
+		"another tag":                 {dated("/x", 90), right},
 	} {
 		t.Run(name, func(t *testing.T) {
 			verdict, err := newChecker(t).Check(c.answer)

@@ -4,6 +4,7 @@ package soak
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -164,7 +165,7 @@ func (s *soak) complete(c call) {
 	begin, name := time.Now(), c.node.region+"."+domain
 
 	var failures []string
-	answer, err := s.attempt(c, name)
+	answer, err := s.attempt(s.ctx, c, name)
 
 	for backoff := time.Second; needsRetry(answer, err); backoff = min(2*backoff, longestBackoff) {
 		cause := strconv.Itoa(answer.Status)
@@ -196,7 +197,7 @@ func (s *soak) complete(c call) {
 		answer = checker.Answer{}
 		c.node, err = s.clients.resolve(name)
 		if err == nil {
-			answer, err = s.attempt(c, name)
+			answer, err = s.attempt(s.ctx, c, name)
 		}
 	}
 
@@ -223,27 +224,32 @@ func durationClass(d time.Duration) string {
 	return "longer"
 }
 
-func (s *soak) attempt(c call, name string) (checker.Answer, error) {
+func (s *soak) attempt(ctx context.Context, c call, name string) (checker.Answer, error) {
 	if !c.newConnection {
-		return s.send(s.clients.kept[c.protocol], c, name)
+		return s.send(ctx, s.clients.kept[c.protocol], c, name)
 	}
 
 	transport, closeAll := s.clients.newTransport(c.protocol)
 	defer closeAll()
 
-	return s.send(transport, c, name)
+	return s.send(ctx, transport, c, name)
 }
 
 // send makes one attempt at the call's node. name is the hostname, unless the dataset's own is used.
-func (s *soak) send(transport http.RoundTripper, c call, name string) (checker.Answer, error) {
-	ctx, cancel := context.WithCancel(s.ctx)
+func (s *soak) send(ctx context.Context, transport http.RoundTripper, c call, name string) (checker.Answer, error) {
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
-	silence := time.AfterFunc(silenceTimeout, cancel)
+	limit := cmp.Or(c.silence, silenceTimeout)
+	silence := time.AfterFunc(limit, cancel)
 	defer silence.Stop()
 
-	target := c.Target
+	scheme, target := "https://", c.Target
+	direct := c.node.role == origin
+
 	switch {
+	case direct:
+		scheme = "http://"
 	case c.Dataset == checker.Default:
 	case c.byHostname:
 		name = string(c.Dataset) + "." + canonical
@@ -252,6 +258,7 @@ func (s *soak) send(transport http.RoundTripper, c call, name string) (checker.A
 	}
 
 	answer := checker.Answer{Request: c.Request, Sent: c.header.Clone(), Node: c.node.name, Region: c.node.region}
+	answer.Direct = direct
 	answer.Sent.Set("Accept", c.Accept)
 	if c.Body != "" {
 		answer.Sent.Set("Content-Type", jsonType)
@@ -264,12 +271,16 @@ func (s *soak) send(transport http.RoundTripper, c call, name string) (checker.A
 		answer.Held = held.body
 	}
 
-	url := "https://" + c.node.address() + target
+	url := scheme + c.node.address() + target
 	request, err := http.NewRequestWithContext(ctx, c.Method(), url, strings.NewReader(c.Body))
 	if err != nil {
 		return answer, err
 	}
 	request.Host, request.Header = name, answer.Sent
+	if c.chunked {
+		request.ContentLength = -1
+		answer.Chunked = true
+	}
 
 	answer.Begin = time.Now()
 	response, err := transport.RoundTrip(request)
@@ -283,7 +294,7 @@ func (s *soak) send(transport http.RoundTripper, c call, name string) (checker.A
 	}
 
 	var payload bytes.Buffer
-	if _, err := payload.ReadFrom(watchedReader{response.Body, silence}); err != nil {
+	if _, err := payload.ReadFrom(watchedReader{response.Body, silence, limit}); err != nil {
 		return answer, err
 	}
 
@@ -296,10 +307,11 @@ func (s *soak) send(transport http.RoundTripper, c call, name string) (checker.A
 type watchedReader struct {
 	reader  io.Reader
 	silence *time.Timer
+	limit   time.Duration
 }
 
 func (w watchedReader) Read(p []byte) (int, error) {
-	w.silence.Reset(silenceTimeout)
+	w.silence.Reset(w.limit)
 	return w.reader.Read(p)
 }
 
@@ -350,6 +362,17 @@ func (s *soak) countAnswer(c call, answer checker.Answer, verdict checker.Verdic
 	}
 	if answer.Header.Get("Content-Encoding") == "gzip" {
 		s.tally.add(effects, compressed)
+	}
+	if answer.Chunked && answer.IsHit() {
+		s.tally.add(effects, chunkedHits)
+	}
+	if verdict.AfterPurge && c.Dataset == checker.Mirror {
+		if answer.Chunked {
+			s.tally.add(effects, chunkedAfterPurge)
+		}
+		if answer.Status == http.StatusPartialContent {
+			s.tally.add(effects, rangesAfterPurge)
+		}
 	}
 
 	// Date can reveal a purged response only if the edges keep the origin's.

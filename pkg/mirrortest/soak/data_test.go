@@ -190,7 +190,7 @@ func (s *soak) preparePinned() error {
 	}
 
 	s.checker.SetReference(checker.Pinned, firstRelease, "http://"+pinnedReference.address())
-	s.checker.SetReference(checker.Mirror, firstRelease, "http://"+pinnedReference.address())
+	s.checker.SetReference(checker.Relayed, firstRelease, "http://"+pinnedReference.address())
 	return s.launch(s.reference(pinnedReference, db))
 }
 

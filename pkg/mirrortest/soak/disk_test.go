@@ -5,7 +5,6 @@ package soak
 import (
 	"fmt"
 	"math/rand/v2"
-	"net/http"
 
 	"mirrornet/pkg/mirrortest/soak/internal/checker"
 )
@@ -44,7 +43,7 @@ func (s *soak) newCalls(node host) (calls []call) {
 	random := rand.New(rand.NewPCG(s.seed, 2))
 
 	for range count {
-		c := call{request: s.requestFor(random.Uint64()), node: node, protocol: protocols[0], header: http.Header{}}
+		c := plainCall(node, s.requestFor(random.Uint64()))
 		c.Dataset = checker.Default
 		calls = append(calls, c)
 	}

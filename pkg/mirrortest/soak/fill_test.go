@@ -72,11 +72,8 @@ func (s *soak) everyGene() (targets []string) {
 
 // longSequences returns distinct targets for nearly all of the longest chromosome.
 func (s *soak) longSequences() (targets []string) {
-	species := s.genomes[0]
-	g := species.lastGene()
-
 	for i := range mirrorFill {
-		targets = append(targets, fmt.Sprintf("/sequence/region/%s/%s:%d..%d", species.species, g.chromosome, 1+i, g.end))
+		targets = append(targets, s.genomes[0].longSequence(1+i))
 	}
 	return targets
 }

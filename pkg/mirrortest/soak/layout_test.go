@@ -56,6 +56,12 @@ var layout = []host{
 	{name: "mirror-2", role: origin, number: 38, dataset: checker.Mirror, hasDisk: true, survivor: true},
 }
 
+// relays are the origins of a further dataset. They run inside the test, so they can stall at a chosen byte.
+var relays = []host{
+	{name: "relay-1", role: origin, number: 41, dataset: checker.Relayed},
+	{name: "relay-2", role: origin, number: 42, dataset: checker.Relayed},
+}
+
 const (
 	leader  = "leader"  // serves the published folder; the other origins of its dataset pull it
 	partial = "partial" // holds only the first genome
@@ -97,7 +103,8 @@ origins: [%[5]s]
 datasets:
   pinned: {origins: [%[6]s]}
   mirror: {origins: [%[7]s]}
-cache: {memory: 2MiB, memcached: [%[8]s], disk: ./disk/cache, disk_size: 6MiB}
+  relayed: {origins: [%[10]s]}
+cache: {memory: 2MiB, memcached: [%[8]s], disk: ./disk/cache, disk_size: 6MiB, max_object: 3MiB}
 gossip: {listen: %[3]s:7946, join: [%[9]s], key_file: ../../gossip.key}
 operator: {key_file: ../../operator.key, public_key_file: ../../operator.pub}
 `
@@ -116,13 +123,13 @@ func (h host) settings() string {
 
 	return fmt.Sprintf(edgeSettings, h.name, h.region, h.ip(), h.admin(),
 		h.origins(checker.Default), h.origins(checker.Pinned), h.origins(checker.Mirror),
-		strings.Join(servers, ", "), strings.Join(seeds, ", "))
+		strings.Join(servers, ", "), strings.Join(seeds, ", "), h.origins(checker.Relayed))
 }
 
 // origins lists an edge's origins of a dataset. Survivors prefer each other where no origin has to lead.
 func (h host) origins(dataset checker.Dataset) string {
 	var urls []string
-	for _, o := range layout {
+	for _, o := range slices.Concat(layout, relays) {
 		if o.dataset == dataset && (o.region == "" || o.region == h.region) {
 			urls = append(urls, "http://"+o.address())
 		}
@@ -139,6 +146,7 @@ home: europe
 datasets:
   pinned: {title: Revision %[2]d, hostnames: [pinned.%[1]s], origins: [%[3]s]}
   mirror: {hostnames: [mirror.%[1]s], origins: [%[4]s]}
+  relayed: {hostnames: [relayed.%[1]s], origins: [%[5]s]}
 `
 
 // regionFiles returns the files of a revision. Each revision changes the way that misses take.
@@ -150,7 +158,7 @@ func regionFiles(revision int) map[string]string {
 	var anyEdge host
 	files := map[string]string{
 		"network.yaml": fmt.Sprintf(networkSettings, canonical, revision,
-			anyEdge.origins(checker.Pinned), anyEdge.origins(checker.Mirror)),
+			anyEdge.origins(checker.Pinned), anyEdge.origins(checker.Mirror), anyEdge.origins(checker.Relayed)),
 		"europe.yaml": region("europe", "lat: 51.5, lon: -0.1, country: GB"),
 		"asia.yaml":   region("asia", "lat: 1.35, lon: 103.8, country: SG"),
 		"useast.yaml": region("useast", "lat: 39.0, lon: -77.5, country: US"),

@@ -15,38 +15,9 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"testing"
 	"text/tabwriter"
 	"time"
 )
-
-const (
-	sampleInterval = 15 * time.Second
-	// judgedFrom is the shortest run whose first half fills all caches and pools.
-	judgedFrom = 20 * time.Minute
-	// tolerance is the share by which a resource may rise.
-	tolerance = 0.1
-)
-
-// A resource is something that a process can leak.
-type resource struct {
-	name  string
-	noise float64 // a rise up to this is always allowed
-}
-
-var (
-	anonymous   = resource{"anonymous MiB", 8}
-	liveHeap    = resource{"live heap MiB", 2}
-	descriptors = resource{"descriptors", 10}
-	goroutines  = resource{"goroutines", 15}
-
-	resources = []resource{anonymous, liveHeap, descriptors, goroutines}
-)
-
-type sample struct {
-	at    time.Duration
-	value float64
-}
 
 type seriesName struct {
 	process  string
@@ -57,40 +28,6 @@ type seriesName struct {
 type levels struct {
 	mu     sync.Mutex
 	series map[seriesName][]sample
-}
-
-// A period is a part of a run.
-type period struct{ from, to time.Duration }
-
-// comparedPeriods returns the first and the last third of a run's second half.
-func comparedPeriods(length time.Duration) (first, last period) {
-	return period{length / 2, length * 2 / 3}, period{length * 5 / 6, length}
-}
-
-// trend compares the floors of the first and the last third of a run's second half. Faults cause peaks that last for
-// minutes, but only a leak raises the floor. A series without samples in one of the thirds is not level.
-func (r resource) trend(series []sample, length time.Duration) (before, after float64, level bool) {
-	first, last := comparedPeriods(length)
-	before, hasBefore := floor(series, first)
-	after, hasAfter := floor(series, last)
-
-	return before, after, hasBefore && hasAfter && after-before <= max(r.noise, tolerance*before)
-}
-
-// floor returns the tenth percentile of a period.
-func floor(series []sample, p period) (value float64, ok bool) {
-	var values []float64
-	for _, s := range series {
-		if s.at >= p.from && s.at <= p.to {
-			values = append(values, s.value)
-		}
-	}
-	if len(values) == 0 {
-		return 0, false
-	}
-
-	slices.Sort(values)
-	return values[len(values)/10], true
 }
 
 // sample skips a process that is down, and waits for one that is frozen.
@@ -245,7 +182,7 @@ func (s *soak) noteMetric(h host, name, labels string, value float64) {
 
 // sourceName returns an origin's name, or the kind of another source.
 func sourceName(kind, url string) string {
-	for _, h := range layout {
+	for _, h := range slices.Concat(layout, relays) {
 		if h.role == origin && strings.Contains(url, h.address()) {
 			return h.name
 		}
@@ -313,34 +250,4 @@ func (s *soak) levelTable(length time.Duration) (table string, rising []string) 
 
 	columns.Flush()
 	return text.String(), rising
-}
-
-func TestTrend(t *testing.T) {
-	for name, c := range map[string]struct {
-		value func(minute int) float64 // negative for no sample
-		level bool
-	}{
-		"constant":                  {func(int) float64 { return 100 }, true},
-		"grows in the first half":   {func(m int) float64 { return float64(10 * min(m, 30)) }, true},
-		"peaks":                     {func(m int) float64 { return float64(100 + 900*(m%4/3)) }, true},
-		"a peak of six minutes":     {func(m int) float64 { return float64(100 + 900*(m/55)) }, true},
-		"falls":                     {func(m int) float64 { return float64(1000 - 10*m) }, true},
-		"noise on a small number":   {func(m int) float64 { return float64(10 + 8*(m/45)) }, true},
-		"one more each minute":      {func(m int) float64 { return float64(100 + m) }, false},
-		"a step in the second half": {func(m int) float64 { return float64(100 + 50*(m/45)) }, false},
-		"a leak below peaks":        {func(m int) float64 { return float64(100 + 2*m + 900*(m%4/3)) }, false},
-		"no samples at the end":     {func(m int) float64 { return float64(45 - m) }, false},
-	} {
-		var series []sample
-		for minute := range 61 {
-			if c.value(minute) >= 0 {
-				series = append(series, sample{time.Duration(minute) * time.Minute, c.value(minute)})
-			}
-		}
-
-		before, after, level := goroutines.trend(series, time.Hour)
-		if level != c.level {
-			t.Errorf("%s: from %v to %v, level is %t", name, before, after, level)
-		}
-	}
 }

@@ -35,6 +35,9 @@ func (s *soak) start() error {
 
 	files := httptest.NewServer(http.FileServer(http.Dir(s.path("data", leader))))
 	upstream := s.startUpstream()
+	if err := inParallel(relays, s.startRelay); err != nil {
+		return err
+	}
 
 	s.processes = map[string]*process{}
 	for _, h := range layout {
@@ -160,7 +163,8 @@ func (s *soak) commandOf(h host, files, upstream string) []string {
 // the current edition. It fails now and then, as the public server does.
 func (s *soak) startUpstream() string {
 	s.edition.Store(1)
-	data := standin.Proxy("http://" + pinnedReference.address())
+	data := withLongResponse(standin.Proxy("http://" + pinnedReference.address()))
+	s.checker.SetReference(checker.Mirror, firstRelease, httptest.NewServer(data).URL)
 
 	stamp := func(w http.ResponseWriter, r *http.Request) {
 		r = r.WithContext(s.ctx) // the proxy would log each request that a killed mirror abandons
@@ -181,6 +185,7 @@ func (s *soak) startUpstream() string {
 		ServerErrors:  0.005,
 		PassingErrors: 0.005,
 		Seed:          s.seed,
+		Hook:          s.upstreamFault,
 	})
 	go every(s.ctx, 10*time.Second, server.ResetLog)
 

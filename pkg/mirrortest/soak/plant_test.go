@@ -47,7 +47,11 @@ func (t tamperer) RoundTrip(request *http.Request) (*http.Response, error) {
 }
 
 // plantAll records answers at the start of the run. After a purge and the first switch, it plants faults with them.
-func (s *soak) plantAll(ctx context.Context) {
+func (s *soak) plantAll() {
+	// On a busy machine, loading the next release can outlast a short run's load.
+	ctx, cancel := context.WithTimeout(s.ctx, s.length+patience)
+	defer cancel()
+
 	plants, err := s.preparePlants(ctx)
 	if err != nil {
 		s.failf("no fault was planted: %v", err)
@@ -73,7 +77,7 @@ func (s *soak) plantAll(ctx context.Context) {
 // obtain repeats a call until its status is 200.
 func (s *soak) obtain(c call, transport http.RoundTripper) (answer checker.Answer, err error) {
 	err = eventually(s.ctx, func() error {
-		answer, err = s.send(transport, c, canonical)
+		answer, err = s.send(s.ctx, transport, c, canonical)
 		if err == nil && answer.Status != http.StatusOK {
 			return fmt.Errorf("%s: status %d", c.Target, answer.Status)
 		}
@@ -86,7 +90,7 @@ func (s *soak) preparePlants(ctx context.Context) ([]plant, error) {
 	node, genes := edges[0], s.genomes[0].genes
 	callFor := func(dataset checker.Dataset, target, body string) call {
 		r := checker.Request{Dataset: dataset, Target: target, Accept: jsonType, Body: body}
-		return call{request: request{Request: r}, node: node, protocol: protocols[0], header: http.Header{}}
+		return plainCall(node, request{Request: r})
 	}
 
 	target := "/lookup/id/" + genes[0].id

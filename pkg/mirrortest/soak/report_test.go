@@ -35,6 +35,8 @@ const (
 	bySource      topic = "fetches by source"
 	evictions     topic = "evictions"
 	faultsByKind  topic = "faults"
+	trialsRun     topic = "trials"
+	stallWaits    topic = "stalls by time to a later client's answer"
 	receipts      topic = "nodes in receipts"
 	effects       topic = "also exercised"
 	retriesNeeded topic = "requests by retries needed"
@@ -46,7 +48,8 @@ const (
 )
 
 var topics = []topic{totals, byProtocol, byNode, byDataset, byRelease, byKind, byStatus, byTier, bySource, evictions,
-	faultsByKind, receipts, effects, retriesNeeded, byDuration, retryCauses, plantsFound, exemptions, violations}
+	faultsByKind, trialsRun, stallWaits, receipts, effects, retriesNeeded, byDuration, retryCauses, plantsFound,
+	exemptions, violations}
 
 // Items of the topics.
 const (
@@ -56,6 +59,9 @@ const (
 	bytesChecked     = "bytes received"
 
 	checkedAfterPurge  = "answers after a purge"
+	chunkedAfterPurge  = "chunked batches after a mirror's purge"
+	rangesAfterPurge   = "ranges after a mirror's purge"
+	chunkedHits        = "hits of chunked batches"
 	compressed         = "answers with gzip"
 	keptDate           = "answers with an old Date"
 	delayedBySlowLinks = "packets delayed"
@@ -190,9 +196,11 @@ func (s *soak) failf(format string, args ...any) {
 
 // describe returns the verdict's reason, and what is needed to find the answer in the logs.
 func describe(c call, answer checker.Answer, verdict checker.Verdict) string {
-	return fmt.Sprintf("%s\n%s %s %s of %s at %s, from %s to %s\nCache-Status: %s", verdict.Reason,
+	return fmt.Sprintf("%s\n%s %s %s of %s at %s, from %s to %s\nCache-Status: %s\nAge: %s\nCache-Control: %s",
+		verdict.Reason,
 		c.protocol, c.Method(), c.Target, c.Dataset, answer.Node, answer.Begin.Format(clock), answer.End.Format(clock),
-		strings.Join(answer.Header.Values("Cache-Status"), ", "))
+		strings.Join(answer.Header.Values("Cache-Status"), ", "), answer.Header.Get("Age"),
+		answer.Header.Get("Cache-Control"))
 }
 
 func (s *soak) violateWith(c call, answer checker.Answer, verdict checker.Verdict) {
@@ -236,19 +244,23 @@ func (s *soak) checkCoverage() {
 
 	required := map[topic][]string{
 		byProtocol: protocols,
-		byDataset:  {string(checker.Default), string(checker.Pinned), string(checker.Mirror)},
+		byDataset:  {string(checker.Default), string(checker.Pinned), string(checker.Mirror), string(checker.Relayed)},
 		byRelease:  {fmt.Sprint(firstRelease), fmt.Sprint(firstRelease + 1)},
 		byKind:     slices.Concat(requestKinds, []string{largeBody}),
 		byStatus:   {"200", "206", "304", "400"},
 		byTier:     tiers,
 		bySource:   {"sibling", "parent"},
 		evictions:  {"memory", "memcached", "disk"},
-		effects:    {checkedAfterPurge, compressed, keptDate, delayedBySlowLinks},
+		effects: {checkedAfterPurge, chunkedAfterPurge, rangesAfterPurge, chunkedHits, compressed,
+			keptDate, delayedBySlowLinks},
 	}
 	for _, k := range kinds {
 		required[faultsByKind] = append(required[faultsByKind], k.String())
 	}
-	for _, h := range layout {
+	for _, t := range trials {
+		required[trialsRun] = append(required[trialsRun], t.name)
+	}
+	for _, h := range slices.Concat(layout, relays) {
 		switch h.role {
 		case edge:
 			required[byNode] = append(required[byNode], h.name)

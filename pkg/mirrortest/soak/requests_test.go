@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"net/url"
+	"time"
 
 	"mirrornet/pkg/mirrortest/soak/internal/checker"
 )
@@ -89,9 +90,7 @@ func (s *soak) requestFor(key uint64) request {
 		r.Target = "/sequence/id?type=cdna"
 		r.Body = s.batch(random, 8, func(g gene) string { return g.transcript })
 	case largeBody:
-		g = species.lastGene()
-		r.Target = fmt.Sprintf("/sequence/region/%s/%s:%d..%d", species.species, g.chromosome,
-			1+random.IntN(100_000), g.end)
+		r.Target = species.longSequence(1 + random.IntN(100_000))
 		r.Accept = "text/x-fasta"
 	}
 	return r
@@ -112,6 +111,12 @@ func (g *genome) lastGene() (last gene) {
 		}
 	}
 	return last
+}
+
+// longSequence returns the target of the longest chromosome, from a position to its last gene.
+func (g *genome) longSequence(start int) string {
+	last := g.lastGene()
+	return fmt.Sprintf("/sequence/region/%s/%s:%d..%d", g.species, last.chromosome, start, last.end)
 }
 
 // batch returns the body of a POST. Half of its IDs come from a few genes, so that batches overlap.
@@ -146,6 +151,13 @@ type call struct {
 	popular       bool
 	conditional   bool // if an earlier response has left an ETag
 	newConnection bool
+	chunked       bool          // the body has no stated length
+	silence       time.Duration // after which the client leaves; the default is silenceTimeout
+}
+
+// plainCall returns a call without special headers.
+func plainCall(node host, r request) call {
+	return call{request: r, node: node, protocol: protocols[0], header: http.Header{}}
 }
 
 func (s *soak) nextCall(random *rand.Rand) call {
@@ -186,16 +198,35 @@ func (s *soak) nextCall(random *rand.Rand) call {
 		return c // equal headers, for the fast path
 	}
 
-	// A range could cut through the mark of an edition.
-	allowsRange := c.Body == "" && c.Dataset != checker.Mirror
+	if chance(5) {
+		c.Dataset = checker.Relayed
+	}
+	c.chunked = c.Body != "" && chance(30)
+
 	switch {
-	case allowsRange && chance(8):
-		first := random.IntN(20)
-		c.header.Set("Range", fmt.Sprintf("bytes=%d-%d", first, first+random.IntN(5000)))
+	case c.kind == largeBody && chance(50):
+		c.header.Set("Range", randomRange(random, 1<<20, 300_000))
+	case c.Body == "" && chance(8):
+		c.header.Set("Range", randomRange(random, 20, 5000))
 	case chance(60):
 		c.header.Set("Accept-Encoding", "gzip")
 	}
 
 	c.conditional = c.popular && c.Body == "" && c.header.Get("Range") == "" && chance(20)
 	return c
+}
+
+// randomRange returns a Range header for a body that has at least length bytes. It asks for up to most bytes from the
+// middle or from the end, or for the rest, as a client does that resumes a download.
+func randomRange(random *rand.Rand, length, most int) string {
+	first, count := random.IntN(length), 1+random.IntN(most)
+
+	switch random.IntN(4) {
+	case 0:
+		return fmt.Sprintf("bytes=%d-", first)
+	case 1:
+		return fmt.Sprintf("bytes=-%d", count)
+	default:
+		return fmt.Sprintf("bytes=%d-%d", first, first+count-1)
+	}
 }

@@ -9,8 +9,9 @@
 // The run fails if
 //   - the checker finds a violation in an answer, or misses a planted one,
 //   - a client loses a request although it retries as docs/clients.md advises,
+//   - a stalled source or a lost request keeps a later client waiting, although a healthy source exists,
 //   - a process exits unasked, or a command or a start fails,
-//   - a kind of fault or request, a protocol, a cache tier or a source was never used,
+//   - a kind of fault, trial or request, a protocol, a cache tier or a source was never used,
 //   - memory, descriptors or goroutines grow in the second half of a run of 20 minutes or more.
 //
 // An old answer that the manual allows does not fail the run. The folder's excused.log describes each.
@@ -19,6 +20,9 @@
 //
 // The test runs itself again in new network, mount and process namespaces. It can then slow links and fill disks
 // without touching the machine, and the kernel removes all processes and mounts when it ends, even after a crash.
+//
+// A fault hits a host, whatever it is doing. A trial needs a certain order of events, such as a stall in the middle of
+// a body that a second client then asks for, so it brings its own clients. Trials run amid the load and the faults.
 //
 // A seed fixes the faults and the requests, but not how the processes interleave.
 //
@@ -91,6 +95,11 @@ type soak struct {
 	turns      map[string]chan struct{}
 	clients    *clients
 	levels     levels
+
+	traps traps
+	// relaying is held during a trial of the relays. One of them must work, and a frozen one would change the route of
+	// another trial's retry, which then avoids the stalled download by luck.
+	relaying sync.Mutex
 }
 
 func TestSoak(t *testing.T) {
@@ -135,7 +144,8 @@ func (s *soak) run() {
 	var work sync.WaitGroup
 	work.Go(func() { s.load(loaded) })
 	work.Go(func() { s.inflictAll(schedule(s.seed, s.length)) })
-	work.Go(func() { s.plantAll(loaded) })
+	work.Go(func() { s.tryAll(trialSchedule(s.seed, s.length)) })
+	work.Go(s.plantAll)
 	work.Go(func() { every(loaded, time.Minute, s.progress) })
 	for _, h := range layout {
 		work.Go(func() { every(loaded, sampleInterval, func() { s.sample(h) }) })

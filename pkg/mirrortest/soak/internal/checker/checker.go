@@ -15,18 +15,21 @@ import (
 	"net/http"
 	"regexp"
 	"slices"
+	"strings"
 	"sync"
 	"time"
+	"unicode"
 )
 
 // Dataset names one of the soak's datasets.
 type Dataset string
 
-// The datasets have the same genes and sequences, and different marks.
+// The datasets have the same genes and sequences. Their marks tell them apart.
 const (
 	Default Dataset = "default" // switches releases
 	Pinned  Dataset = "pinned"  // never changes
 	Mirror  Dataset = "mirror"  // an upstream server's; its edition changes before each purge, and its release never
+	Relayed Dataset = "relayed" // has the data and the mark of Pinned, from origins that stall on demand
 )
 
 // PinnedMark is in the genes of [Pinned].
@@ -59,11 +62,15 @@ func (r Request) Method() string {
 	return http.MethodPost
 }
 
-// An Answer is a complete response of an edge.
+// An Answer is a complete response.
 type Answer struct {
 	Request
 	Sent http.Header // of the request
 	Held []byte      // the body whose ETag was sent in If-None-Match
+	// Chunked means that the request has not stated the length of its body.
+	Chunked bool
+	// Direct means that the client has asked an origin. That names no dataset, and no purge binds it.
+	Direct bool
 
 	Node, Region string
 	Begin, End   time.Time
@@ -103,6 +110,8 @@ const (
 	Purged       Kind = "purged response"
 	Foreign      Kind = "foreign response"
 	MixedRelease Kind = "mixed release"
+	Uncached     Kind = "batch that bypassed the cache"
+	Stuck        Kind = "client stuck behind a stall"
 )
 
 // A Verdict is the judgement of one answer.
@@ -143,7 +152,7 @@ func New(client *http.Client) *Checker {
 // Check judges an answer. An error means that the reference did not respond.
 func (c *Checker) Check(a Answer) (Verdict, error) {
 	named := cmp.Or(a.Header.Get("Mirror-Dataset"), string(Default))
-	if named != string(a.Dataset) {
+	if named != string(a.Dataset) && !a.Direct {
 		return Verdict{Violation: Foreign, Reason: "Mirror-Dataset names " + named}, nil
 	}
 
@@ -169,11 +178,14 @@ func (c *Checker) Check(a Answer) (Verdict, error) {
 	}
 
 	verdict.Violation, verdict.Reason = c.compare(a, content, want)
-	if verdict.Violation == "" {
+	if verdict.Violation == "" && !a.Direct {
 		c.checkPurges(a, content, &verdict)
 	}
 	if verdict.Violation == "" && a.Dataset == Default {
 		c.checkOrder(a, &verdict)
+	}
+	if verdict.Violation == "" && a.Chunked {
+		c.checkFraming(a, &verdict)
 	}
 	return verdict, nil
 }
@@ -181,22 +193,29 @@ func (c *Checker) Check(a Answer) (Verdict, error) {
 // compare returns no kind if the answer equals the reference's.
 func (c *Checker) compare(a Answer, content []byte, want *Response) (Kind, string) {
 	status, body := want.Status, want.Body
-	if a.Dataset == Mirror {
-		content = editionMark.ReplaceAllLiteral(content, []byte(EditionMark(0)))
-	}
+	offset := 0
 
 	switch {
 	case status != http.StatusOK:
 	case a.Status == http.StatusNotModified && a.Sent.Get("If-None-Match") != "":
 		status = a.Status
 	case a.Status == http.StatusPartialContent:
-		part, contentRange := cut(body, a.Sent.Get("Range"))
+		first, last, ok := selected(a.Sent.Get("Range"), len(body))
+		if !ok {
+			return WrongByte, fmt.Sprintf("status 206, but Range %q selects nothing", a.Sent.Get("Range"))
+		}
+
+		contentRange := fmt.Sprintf("bytes %d-%d/%d", first, last, len(body))
 		if got := a.Header.Get("Content-Range"); got != contentRange {
 			return WrongByte, fmt.Sprintf("Content-Range is %q, and should be %q", got, contentRange)
 		}
-		status, body = a.Status, part
+		status, body = a.Status, body[first:last+1]
+		offset = first
 	}
 
+	if a.Dataset == Mirror {
+		content = withoutEditions(content, want.Body, offset)
+	}
 	if !bytes.Equal(content, body) {
 		return c.classify(a, content, body)
 	}
@@ -211,15 +230,42 @@ func (c *Checker) compare(a Answer, content []byte, want *Response) (Kind, strin
 	return "", ""
 }
 
-// cut returns the part of body that a header like "bytes=2-5" selects, and its Content-Range.
-func cut(body []byte, header string) (part []byte, contentRange string) {
-	var first, last int
-	if _, err := fmt.Sscanf(header, "bytes=%d-%d", &first, &last); err != nil || first >= len(body) {
-		return nil, "absent"
-	}
+// selected returns the first and the last byte that "bytes=2-5", "bytes=2-" or "bytes=-5" selects from a body.
+func selected(header string, length int) (first, last int, ok bool) {
+	from, to, isRange := strings.Cut(strings.TrimPrefix(header, "bytes="), "-")
 
-	last = min(last, len(body)-1)
-	return body[first : last+1], fmt.Sprintf("bytes %d-%d/%d", first, last, len(body))
+	first, last = number(from), length-1
+	switch {
+	case from == "":
+		first = max(0, length-number(to))
+	case to != "":
+		last = min(last, number(to))
+	}
+	return first, last, isRange && first <= last
+}
+
+// withoutEditions returns content with the edition 0 in each mark, also in one that a range has cut. content should
+// equal the reference from offset on.
+func withoutEditions(content, reference []byte, offset int) []byte {
+	content = editionMark.ReplaceAllLiteral(content, []byte(EditionMark(0)))
+
+	// Only a mark at one of the two ends can be cut.
+	mark := []byte(EditionMark(0))
+	for _, cut := range []int{offset, offset + len(content)} {
+		for begin := max(0, cut-len(mark)+1); begin < min(cut, len(reference)); begin++ {
+			if !bytes.HasPrefix(reference[begin:], mark) {
+				continue
+			}
+
+			from, to := begin+len("_soakE")-offset, begin+len(mark)-offset
+			for i := max(0, from); i < min(to, len(content)); i++ {
+				if unicode.IsDigit(rune(content[i])) {
+					content[i] = '0'
+				}
+			}
+		}
+	}
+	return content
 }
 
 // classify names the violation of a body that differs from the reference's.
@@ -227,6 +273,7 @@ func (c *Checker) classify(a Answer, got, want []byte) (Kind, string) {
 	own := map[Dataset]string{
 		Default: ReleaseMark(number(a.Header.Get("Ensembl-Release"))),
 		Pinned:  PinnedMark,
+		Relayed: PinnedMark,
 		Mirror:  EditionMark(0),
 	}[a.Dataset]
 

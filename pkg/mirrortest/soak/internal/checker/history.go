@@ -90,6 +90,8 @@ func (c *Checker) checkPurges(a Answer, content []byte, verdict *Verdict) {
 			verdict.Exempt = "the node had not confirmed the purge"
 		case p.Soft && isStale(a.Header):
 			verdict.Exempt = "stale after a soft purge"
+		case p.Soft && isStaleBatch(a, content, p):
+			verdict.Exempt = StaleBatch
 		default:
 			verdict.Violation = Purged
 			return
@@ -109,6 +111,10 @@ func ageOf(a Answer, content []byte) age {
 		return age{date: date}
 	}
 
+	return editionOf(content)
+}
+
+func editionOf(content []byte) age {
 	var oldest int
 	for _, match := range editionMark.FindAllSubmatch(content, -1) {
 		edition := number(string(match[1]))
