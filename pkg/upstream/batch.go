@@ -94,9 +94,12 @@ func (b *batch) hasAnyAnswer(ctx context.Context) bool {
 func (b *batch) serve(r *http.Request, mode string) (*http.Response, error) {
 	ctx, sender := r.Context(), b.whole.transport.sender
 
+	from := gather.Source{Sources: b.whole.sources, Fetch: b.fetch, Merges: true,
+		Deadline: time.Now().Add(b.whole.timeLeft())}
+
 	for round := 1; ; round++ {
 		results := b.Read(ctx)
-		err := results.Complete(ctx, gather.Source{Sources: b.whole.sources, Fetch: b.fetch})
+		err := results.Complete(ctx, from)
 
 		if err == nil || (!errors.Is(err, errOtherRelease) && results.UseStale()) {
 			gather.Drop(err)

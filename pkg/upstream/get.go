@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/flights"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/upstream/internal/queue"
 )
@@ -45,8 +46,8 @@ func (q *call) get(ctx context.Context) (httpcache.Result, error) {
 		for {
 			res, err = cache.Join(ctx, flight)
 
-			joinedTooLate := errors.Is(err, queue.ErrAbandoned) && ctx.Err() == nil
-			if !joinedTooLate {
+			joinedTooLate := errors.Is(err, queue.ErrAbandoned) || errors.Is(err, flights.ErrAbandoned)
+			if !joinedTooLate || ctx.Err() != nil {
 				return err
 			}
 		}

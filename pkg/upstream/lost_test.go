@@ -147,7 +147,7 @@ func TestRetryGetsWhatTheServerHasLost(t *testing.T) {
 }
 
 func TestClientThatWaitsGetsTheAnswerToARetry(t *testing.T) {
-	for _, r := range []request{requestsForG[0], requestsForG[3]} {
+	for _, r := range requestsForG {
 		server := &picky{delay: func(nth int) time.Duration { return map[int]time.Duration{1: time.Hour}[nth] }}
 
 		withMirror(t, standin.Config{}, server.install, func(m *mirrored) {

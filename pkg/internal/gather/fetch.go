@@ -20,8 +20,18 @@ type claimKey struct{ source, key string }
 
 // claim is one batch's fetch of some elements.
 type claim struct {
-	expires  time.Time     // other batches then fetch the elements themselves
+	batch    string // its key
+	began    time.Time
 	finished chan struct{} // closed when the fetch has stored its results
+}
+
+// waitsUntil returns when a batch stops waiting for a claim, and fetches the elements itself.
+func (from Source) waitsUntil(other *claim) time.Time {
+	overdue := other.began.Add(flights.Overdue)
+	if from.State == httpcache.Slow || from.Deadline.Before(overdue) { // a slow source would be no faster a second time
+		return from.Deadline
+	}
+	return overdue
 }
 
 // fetchOnce gets the missing elements. It first fetches those that no other batch is fetching, and then waits for the
@@ -37,14 +47,14 @@ func (r *Results) fetchOnce(ctx context.Context, from Source) error {
 	}
 
 	for _, other := range others {
-		var expired <-chan time.Time
-		if !r.Renewal {
-			expired = time.After(time.Until(other.expires))
+		limit := from.waitsUntil(other)
+		if r.Renewal {
+			limit = from.Deadline
 		}
 
 		select {
 		case <-other.finished:
-		case <-expired:
+		case <-time.After(time.Until(limit)):
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		}
@@ -56,10 +66,7 @@ func (r *Results) fetchOnce(ctx context.Context, from Source) error {
 func (r *Results) fetchUnclaimed(ctx context.Context, from Source) (others []*claim, err error) {
 	c, now := &r.claims, time.Now()
 
-	own := &claim{expires: now.Add(flights.Overdue), finished: make(chan struct{})}
-	if from.State == httpcache.Slow { // a second fetch would be no faster
-		own.expires = now.Add(r.Cache.Settings().Timeout)
-	}
+	own := &claim{batch: r.Request.Key, began: now, finished: make(chan struct{})}
 	keyOf := func(i int) claimKey { return claimKey{from.Name, r.Elements[i].Second.Key} }
 
 	var wanted []int
@@ -73,7 +80,7 @@ func (r *Results) fetchUnclaimed(ctx context.Context, from Source) (others []*cl
 		other := c.running[keyOf(i)]
 
 		switch {
-		case other == nil, !now.Before(other.expires):
+		case other == nil, !now.Before(from.waitsUntil(other)), from.Merges && other.batch == own.batch:
 			c.running[keyOf(i)] = own
 			wanted, held = append(wanted, i), append(held, keyOf(i))
 		case !slices.Contains(others, other):

@@ -67,6 +67,10 @@ type Source struct {
 	// Name is equal for sources whose fetches may stand for each other. Two nodes must differ in it, so that they never
 	// wait for each other.
 	Name string
+	// Deadline ends the wait for other batches' fetches.
+	Deadline time.Time
+	// Merges means that Fetch itself shares the work of identical batches.
+	Merges bool
 	// Fetch gets the wanted elements, and passes each to [Results.Put]. It is called again for those that
 	// it leaves out. An error that is an [io.Closer] is closed if the caller does not get it.
 	Fetch func(ctx context.Context, r *Results, wanted []int) error
@@ -229,9 +233,18 @@ func (r *Results) UseStale() bool {
 	}
 
 	for _, i := range r.Missing() {
-		r.Elements[i].From = FromStaleCopy
+		r.UseStaleAt(i)
 	}
 	return true
+}
+
+// UseStaleAt completes element i with its stale result, if it has one.
+func (r *Results) UseStaleAt(i int) bool {
+	e := &r.Elements[i]
+	if e.Response != nil {
+		e.From = FromStaleCopy
+	}
+	return e.Response != nil
 }
 
 // Split counts a batch's distinct elements by their provenance.

@@ -97,7 +97,8 @@ func (r *rig) check(ids []string) (streamed bool) {
 	results := r.job(ids...).Read(r.Context())
 	defer results.Close()
 
-	if err := results.Complete(r.Context(), gather.Source{Fetch: r.fetch}); err != nil {
+	from := gather.Source{Fetch: r.fetch, Deadline: time.Now().Add(time.Hour)}
+	if err := results.Complete(r.Context(), from); err != nil {
 		r.Fatal(err)
 	}
 

@@ -207,6 +207,8 @@ func TestWhichElementsAreAccepted(t *testing.T) {
 		{kind: fetch.Parent, b: "Cache-Control: private", want: incomplete},
 		{kind: fetch.Parent, b: expired, want: incomplete},
 		{kind: fetch.Parent, b: expired, mirror: true, want: `["parent","parent"] {0 1 0 1} transient: true`},
+		{kind: fetch.Parent, b: expired + "|Cache-Control: max-age=60, stale-while-revalidate=9",
+			want: `["parent","parent"] {0 1 0 1} transient: true`},
 		{kind: fetch.Region, b: expired, want: `["region","region"] {0 1 0 1} transient: true`},
 		{kind: fetch.Region, b: expired + "|Cache-Control: max-age=60, must-revalidate", want: incomplete},
 	} {
@@ -350,4 +352,20 @@ func TestOnlyASuccessfulGetIsAnElement(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestRegionsPartLeavesTheOtherElementsMissing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		job := newJob(t, servers{"region": {"A": human, "B": human}}, fetch.Region)
+		outcome(t, job)
+		time.Sleep(2 * time.Minute)
+
+		job.Deadline = time.Now().Add(time.Minute)
+		results := job.Read(t.Context())
+		defer results.Close()
+
+		if err := job.Fetch(t.Context(), results, []int{0}); err != nil || len(results.Missing()) != 1 {
+			t.Errorf("after a fetch of the first element, %v are missing, want the second; error %v", results.Missing(), err)
+		}
+	})
 }

@@ -14,6 +14,7 @@ import (
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/gather"
 	"mirrornet/pkg/internal/httpcache"
+	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )
 
@@ -46,12 +47,16 @@ func (s *Source) Fetch(ctx context.Context, batch *gather.Results, wanted []int)
 	if err == nil {
 		err = s.adopt(ctx, batch, answer, list)
 	}
-	if err == nil && answer.Source.Kind == fetch.Region { // its elements are stale only if it has no origin either
-		batch.UseStale()
-	}
 
 	isCut := err == nil && answer.Response.Header[elements.MoreField] != nil
 	answer.Response.Header.Del(elements.MoreField)
+
+	// Another region's elements are stale only if it has no origin either.
+	if err == nil && !isCut && answer.Source.Kind == fetch.Region {
+		for _, i := range batch.StillMissing(wanted) {
+			batch.UseStaleAt(i)
+		}
+	}
 
 	missing := len(batch.StillMissing(wanted))
 	goesOn := isCut && missing < len(wanted)
@@ -181,9 +186,7 @@ func (s *Source) adopt(ctx context.Context, batch *gather.Results, answer *fetch
 		case unusable && fromEdge: // that edge is behind or ahead of this one
 		case standby: // a stored result is better, even if it is stale
 			batch.Irregular = true
-			if element.Response != nil {
-				element.From = gather.FromStaleCopy
-			} else if data != leader.Refused {
+			if !batch.UseStaleAt(i) && data != leader.Refused {
 				batch.Put(i, f, r.BatchOnly, gather.FromOrigin)
 			}
 		case unusable: // the leading origin's data may have changed
@@ -192,6 +195,8 @@ func (s *Source) adopt(ctx context.Context, batch *gather.Results, answer *fetch
 			batch.Put(i, f, r.BatchOnly, gather.FromOrigin)
 		case f.Reuse.TTL > 0:
 			batch.Put(i, f, r.BatchOnly, gather.FromPeer)
+		case f.Reuse.Verdict == rfc9111.StaleWhileRevalidate: // that edge renews it
+			batch.Put(i, f, r.BatchOnly, gather.FromStaleCopy)
 		case s.FromMirror && !f.Purged(): // a slow fetch can outlast the lifetime
 			batch.Put(i, f, r.BatchOnly, gather.FromStaleCopy)
 		case f.Reuse.StaleIfError:

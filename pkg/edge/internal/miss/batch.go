@@ -129,7 +129,8 @@ func (m *miss) assemble(ctx context.Context, at attempt, p *httpcache.Request, o
 		InOutage: m.Snapshot.Down}
 	source.Send = func(ctx context.Context, out fetch.Request) (*fetch.Answer, error) { return at.send(m, ctx, at, out) }
 
-	from := gather.Source{Sources: httpcache.Sources{State: httpcache.Barred}, Fetch: source.Fetch}
+	from := gather.Source{Sources: httpcache.Sources{State: httpcache.Barred}, Fetch: source.Fetch,
+		Deadline: source.Deadline}
 	if len(at.sources) > 0 { // a replica may precede the node that the batch waits for
 		firstNode := slices.IndexFunc(at.sources, func(s fetch.Source) bool { return s.Kind.Edge() })
 		from.Name = at.sources[max(firstNode, 0)].Name

@@ -40,8 +40,11 @@ func (m *miss) keepStoredResults(ctx context.Context, r fetch.Request, a *fetch.
 			answers.UseStoredAnswer(ctx, i)
 		}
 
-		joined, _, _ := answers.Join(ctx) // a long batch is not compared
+		joined, _, _ := answers.Join(ctx)
 		stored = countResults(joined)
+		if joined == nil && answers.HasAnswer() { // they are too long to count
+			stored = 1
+		}
 	}
 
 	whole := *m.Request.Request
@@ -65,7 +68,12 @@ func (m *miss) keepStoredResults(ctx context.Context, r fetch.Request, a *fetch.
 		answers.Close()
 		return nil, ErrLostResults
 	}
-	return assemble.Response(ctx, answers, m.Batch.fingerprints())
+
+	complete, err := assemble.Response(ctx, answers, m.Batch.fingerprints())
+	if err != nil {
+		return nil, ErrLostResults
+	}
+	return complete, nil
 }
 
 // peekBody returns the start of a response's content, and leaves that unread for the caller. A body that breaks off has
