@@ -95,8 +95,8 @@ func explainDisuse(reason status.Disuse) (why, advice string) {
 		return "it responds slowly", "Check its load and its disk."
 	case status.ReplicaUnpublished:
 		return "the node has no catalogue of a published folder from it",
-			"Run origin publish on the source, and fill the replica with origin pull. A node with catalogue: none uses " +
-				"no replica."
+			"Publish the source's data folder, and let the replica pull it (docs/replicas.md). A node with " +
+				"catalogue: none uses no replica."
 	case status.ReplicaOtherData:
 		return "it has another release, or other data in every species",
 			"Let it pull the publication that the leading origin serves."
