@@ -98,7 +98,7 @@ func NewMemcached(c MemcachedConfig) (*Memcached, error) {
 
 const nameChars = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.:"
 
-// Run performs queued writes until ctx is done. It then flushes the queue for at most a second and closes idle
+// Run performs queued writes until ctx is done. It then flushes the queue for about a second and closes idle
 // connections.
 func (m *Memcached) Run(ctx context.Context) error {
 	for _, s := range m.servers {

@@ -186,7 +186,7 @@ func TestRunEndsBesideAStalledServer(t *testing.T) {
 	t.Parallel()
 
 	d := storetest.Memcached(t)
-	m := memcachedOn(t, store.MemcachedConfig{Servers: []string{d.Socket}, Timeout: time.Hour}, false)
+	m := memcachedOn(t, store.MemcachedConfig{Servers: []string{d.Socket}, Timeout: 40 * time.Millisecond}, false)
 	d.Pause()
 	m.QueueWrites()
 	putAll(t, m, manyKeys("", 100), 100_000) // more than the socket takes

@@ -86,7 +86,6 @@ func (p *pipeline) roundTrip(ctx context.Context, commands []command) (results [
 		return nil, err
 	}
 	conn := p.conn
-	defer context.AfterFunc(ctx, func() { conn.Close() })()
 
 	// A server whose replies are not read stops reading, so both directions run at once.
 	sent := make(chan error, 1)

@@ -125,8 +125,8 @@ func (q *queue) start() {
 	q.running = true
 }
 
-// run passes the operations to apply until ctx is done, and then flushes the queue for at most grace. No key occurs
-// twice in one call of apply.
+// run passes the operations to apply until ctx is done, and then flushes the queue. It starts no batch after grace.
+// No key occurs twice in one call of apply.
 func (q *queue) run(ctx context.Context, grace time.Duration, apply func(context.Context, []*operation)) {
 	flushing, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
@@ -138,7 +138,7 @@ func (q *queue) run(ctx context.Context, grace time.Duration, apply func(context
 	for flushing.Err() == nil {
 		batch, more := q.next()
 		if len(batch) > 0 {
-			apply(flushing, batch)
+			apply(context.WithoutCancel(ctx), batch)
 			q.finish(batch)
 		}
 

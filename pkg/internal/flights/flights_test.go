@@ -73,6 +73,7 @@ func play(callers []caller, adjust func(*flights.Work[string])) string {
 	}
 
 	time.Sleep(3 * never)
+	synctest.Wait()
 	close(overtaken)
 
 	story := ""
