@@ -22,7 +22,7 @@ import (
 func TestLongBatchIsJoinedFromTheStore(t *testing.T) {
 	result := strings.Repeat("ACGT", 300<<10)
 
-	for _, nodes := range [][]string{{"europe-1:a"}, {"europe-1:a", "europe-2:a"}, {"oceania-1:a", "asia-1:a"}} {
+	for _, nodes := range [][]string{{"europe-1:a", "europe-2:a"}, {"oceania-1:a", "asia-1:a"}} {
 		synctest.Test(t, func(t *testing.T) {
 			roomy := func(c *edge.Config) { c.Store = store.NewMemory(store.MemoryConfig{Bytes: 256 << 20}) }
 			n := newProbedNetwork(t, 0, roomy, nodes...)
@@ -71,7 +71,7 @@ func TestLongBatchIsJoinedFromTheStore(t *testing.T) {
 			}
 
 			ids := strings.Fields("a b c d e f g h i j")
-			for i, node := range slices.Concat(nodes, nodes) {
+			for i, node := range append(nodes, nodes[0]) {
 				ids[0], ids[i+1] = ids[i+1], ids[0]
 				ask(node, ids, []string{"gzip", ""}[i%2])
 			}

@@ -125,6 +125,10 @@ func someIDs(from, to int) (ids []string) {
 }
 
 func TestLongBatchUsesTheStore(t *testing.T) {
+	if testing.Short() {
+		t.Skip("long: it joins 100 MB")
+	}
+
 	disk, err := store.OpenDisk(store.DiskConfig{Dir: t.TempDir(), Synchronous: true})
 	if err != nil {
 		t.Fatal(err)
