@@ -83,7 +83,10 @@ func TestEndlessBodiesDisplaceLittle(t *testing.T) {
 				}
 				return sum
 			}
-			before := stored()
+
+			// Reading the records would change their order of use. Any write evicts the least recently used one.
+			must(t, d.Flush(t.Context()))
+			before := int(d.Stats().Bytes / mebibyte)
 
 			for range 3 {
 				if _, err := download(asClient(t, 1), t, d, 101, false); err == nil {
