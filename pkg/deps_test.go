@@ -128,7 +128,7 @@ history: observe region writefile internal/wake
 admin: drain purge redact status textfile github.com/go-chi/chi/v5
 dashboard/...: apispec geo history internal/tried region snippet status textfile
 edge/internal/assemble: edge/internal/leader apispec fetch internal/elements internal/gather internal/httpcache
-	internal/packed rfc9111 store
+	internal/packed store
 edge/internal/leader: apispec cachekey collapse internal/ttlmap fetch status writefile internal/wake
 	internal/packed respond
 edge/internal/miss: edge/internal/assemble edge/internal/leader edge/internal/topology apispec fetch internal/elements

@@ -32,7 +32,6 @@ import (
 	"mirrornet/pkg/internal/budget"
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/httpcache"
-	"mirrornet/pkg/rfc9111"
 )
 
 // ErrWhole means that the caller must forward the batch as a whole.
@@ -194,7 +193,8 @@ func Drop(err error) {
 	}
 }
 
-// Stock returns the lowest stock of the elements.
+// Stock returns the lowest stock of the elements. An expired element is never Renewable, because an edge stores the
+// joined batch, and applies stale-while-revalidate to that.
 func (r *Results) Stock() httpcache.Stock {
 	stock := httpcache.Fresh
 	for _, e := range r.Elements {
@@ -202,8 +202,6 @@ func (r *Results) Stock() httpcache.Stock {
 		case e.From != Missing:
 		case e.Response == nil:
 			return httpcache.Nothing
-		case e.Reuse.Verdict == rfc9111.StaleWhileRevalidate:
-			stock = min(stock, httpcache.Renewable)
 		default:
 			stock = httpcache.Stale
 		}

@@ -28,7 +28,7 @@ func TestBatch(t *testing.T) {
 		"950 of 1000": batchMostlyKnown, "GET": batchSharesWithGET, "whole": batchStaysWhole, "expiry": batchExpires,
 		"old origin": batchOfOldOrigin, "failures": batchFailures, "concurrent": batchCollapses,
 		"neighbours": batchUsesNeighbours, "memcached": batchInMemcached, "upstream": batchOfUpstream,
-		"release": batchDuringRelease, "long": batchTooLong, "purge": batchPurged, "overlap": batchesOverlap,
+		"release": batchDuringRelease, "long": batchOfLongResults, "purge": batchPurged, "overlap": batchesOverlap,
 		"failed overlap": batchAfterFailedOverlap, "unrelated purge": batchAfterUnrelatedPurge,
 		"compression": batchIsCompressed,
 	} {
@@ -92,7 +92,7 @@ func batchStaysWhole(n *batchNetwork, ids []string) {
 	}
 }
 
-func batchTooLong(n *batchNetwork, _ []string) {
+func batchOfLongResults(n *batchNetwork, _ []string) {
 	if testing.Short() {
 		n.t.Skip("long: transfers 40 MB")
 	}
@@ -102,8 +102,8 @@ func batchTooLong(n *batchNetwork, _ []string) {
 	for i := range 10 {
 		list += fmt.Sprintf(`,"X:%d-900000"`, i+1)
 	}
-	n.expect(target, list+"]}", "uri-miss", 10, 11)
-	n.expect(target, `{"regions":["X:1-900000"`+strings.Repeat(`,"X:1-900000"`, 10)+"]}", "uri-miss", 11, 11)
+	n.expect(target, list+"]}", "1 store + 0 peer + 10 origin", 10, 1) // the first list is cut
+	n.expect(target, `{"regions":["X:1-900000"`+strings.Repeat(`,"X:1-900000"`, 10)+"]}", "1 store + 0 peer + 0 origin")
 }
 
 func batchExpires(n *batchNetwork, ids []string) {

@@ -207,8 +207,6 @@ func TestWhichElementsAreAccepted(t *testing.T) {
 		{kind: fetch.Parent, b: "Cache-Control: private", want: incomplete},
 		{kind: fetch.Parent, b: expired, want: incomplete},
 		{kind: fetch.Parent, b: expired, mirror: true, want: `["parent","parent"] {0 1 0 1} transient: true`},
-		{kind: fetch.Parent, b: expired + "|Cache-Control: max-age=60, stale-while-revalidate=9",
-			want: `["parent","parent"] {0 1 0 1} transient: true`},
 		{kind: fetch.Region, b: expired, want: `["region","region"] {0 1 0 1} transient: true`},
 		{kind: fetch.Region, b: expired + "|Cache-Control: max-age=60, must-revalidate", want: incomplete},
 	} {

@@ -14,7 +14,6 @@ import (
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/gather"
 	"mirrornet/pkg/internal/httpcache"
-	"mirrornet/pkg/rfc9111"
 	"mirrornet/pkg/store"
 )
 
@@ -195,8 +194,6 @@ func (s *Source) adopt(ctx context.Context, batch *gather.Results, answer *fetch
 			batch.Put(i, f, r.BatchOnly, gather.FromOrigin)
 		case f.Reuse.TTL > 0:
 			batch.Put(i, f, r.BatchOnly, gather.FromPeer)
-		case f.Reuse.Verdict == rfc9111.StaleWhileRevalidate: // that edge renews it
-			batch.Put(i, f, r.BatchOnly, gather.FromStaleCopy)
 		case s.FromMirror && !f.Purged(): // a slow fetch can outlast the lifetime
 			batch.Put(i, f, r.BatchOnly, gather.FromStaleCopy)
 		case f.Reuse.StaleIfError:
