@@ -39,7 +39,8 @@ func TestLongBatchIsJoinedFromTheStore(t *testing.T) {
 
 				var list elements.Encoder
 				for _, id := range batch.IDs {
-					if list.Cut = !list.HasRoom(len(result)); list.Cut {
+					if !list.HasRoom(len(result)) {
+						list.Cut = true
 						break
 					}
 
