@@ -11,12 +11,18 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"mirrornet/cmd/internal/flaggroup"
 	"mirrornet/cmd/origin/internal/display"
 	"mirrornet/cmd/origin/internal/organisms"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
 )
+
+var downloadGroup = flaggroup.Group{Title: "Download a genome", Flags: "genome gene-set with-variants site"}
+
+const downloadHelp = `--genome downloads such files from Ensembl into DIR/downloads, verifies them and
+loads them. "origin genomes" finds accessions and names.`
 
 // siteFlags are the flags of origin load that select a genome to download.
 type siteFlags struct {

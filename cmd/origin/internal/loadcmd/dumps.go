@@ -1,0 +1,152 @@
+package loadcmd
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"mirrornet/cmd/internal/flaggroup"
+	"mirrornet/cmd/origin/internal/display"
+	"mirrornet/cmd/origin/internal/memlimit"
+	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/genomedb/load/dump"
+	"mirrornet/pkg/genomedb/load/site"
+	"mirrornet/pkg/words"
+)
+
+var dumpsGroup = flaggroup.Group{
+	Title: "Load database dumps",
+	Flags: "from kinds skip-transcript-variation allow-missing-tables",
+}
+
+const dumpsHelp = `--from loads Ensembl's database dumps from a folder or URL, laid out as Ensembl
+publishes them: one folder per database, such as mysql/homo_sapiens_core_115_38,
+with a .sql file and one TABLE.txt[.gz] per table. A CHECKSUMS file is verified.
+Collection databases of bacteria, fungi and protists cannot be loaded; with
+--species, the error gives the command that loads the genome from its GFF3 file.
+
+--kinds core,ontology,homologies loads what BioMart needs: genes, external IDs,
+GO terms, and the orthologues in the release's TSV files of each --species.`
+
+const dumpsExamples = `  origin load --from dumps/ --db data/
+  origin load --from https://ftp.ensembl.org/pub/ --release 115 --species human,mouse --kinds core,variation --db data/
+  origin load --from https://ftp.ensembl.org/pub/release-116/ --species human,mouse \
+    --kinds core,ontology,homologies --db data/
+  origin load --from https://ftp.ensembl.org/pub/release-115/ --species human --db data/ --dry-run
+  origin load --from dumps/ --skip-transcript-variation --db data/ --output json > summary.json`
+
+func addDumpFlags(c *cobra.Command, cfg *load.Config) {
+	c.Flags().StringVar(&cfg.From, "from", "", "folder or http(s) URL of the dumps")
+	c.Flags().StringSliceVar(&cfg.Kinds, "kinds", nil,
+		"load only these kinds: core, variation, funcgen, compara, ontology, stable_ids …; homologies only if named")
+	c.Flags().BoolVar(&cfg.AllowMissing, "allow-missing-tables", false,
+		"leave a table empty if its file is missing, instead of failing")
+	c.Flags().BoolVar(&cfg.SkipTranscriptVariation, "skip-transcript-variation", false,
+		"leave the stored consequences of variants out of a data folder; two endpoints need them, and /vep does not")
+}
+
+func loadDumps(c *cobra.Command, cfg load.Config, disk diskFlags, output string) error {
+	if disk.dryRun {
+		return estimateDumps(c, cfg, output)
+	}
+
+	cfg.CheckDisk = func(estimate load.Disk) error { return disk.check(c.ErrOrStderr(), cfg.DB, estimate) }
+	return RunTables(c, cfg.DB, output, func(p *display.Progress) (load.Report, error) {
+		cfg.Progress, cfg.Site = p.Show, &site.Client{Retrying: p.Retrying}
+		return load.Run(c.Context(), cfg)
+	})
+}
+
+// RunTables runs a load of dumps or a conversion into db, and prints its progress and a summary.
+func RunTables(c *cobra.Command, db, output string, run func(*display.Progress) (load.Report, error)) error {
+	memlimit.TuneTableLoad()
+
+	p := display.NewProgress(c.ErrOrStderr())
+	report, err := run(p)
+	p.End()
+	if err != nil {
+		return explainFailedLoad(db, err)
+	}
+
+	display.Notes(c.ErrOrStderr(), report.Notes)
+	return printReport(c.OutOrStdout(), output, report, time.Since(p.Start))
+}
+
+// explainFailedLoad adds to the error of a load whether it has left work to resume.
+func explainFailedLoad(db string, err error) error {
+	work := db + ".partial"
+	info, statErr := os.Stat(work)
+	resumable := statErr == nil && info.IsDir()
+	if folder.Is(db) {
+		work = filepath.Join(db, ".partial")
+		resumable = len(load.Unfinished(db)) > 0 && !errors.Is(err, folder.ErrBusy)
+	}
+
+	var malformed *dump.Error
+	if resumable && errors.As(err, &malformed) {
+		return fmt.Errorf("%s is unchanged, and %s keeps the finished tables until this file is corrected: %w", db, work,
+			err)
+	}
+	if resumable {
+		return fmt.Errorf("%s is unchanged; run the same command to resume from %s: %w", db, work, err)
+	}
+	return fmt.Errorf("nothing was loaded, %s is unchanged: %w", db, err)
+}
+
+// summary is the JSON form of a load report.
+type summary struct {
+	Databases []loadedDatabase `json:"databases"`
+	Notes     []string         `json:"notes"`
+	Resumed   int              `json:"tables_of_an_earlier_run"`
+	TextBytes int64            `json:"text_bytes"`
+	Seconds   float64          `json:"seconds"`
+}
+
+type loadedDatabase struct {
+	Name          string `json:"name"`
+	Kind          string `json:"kind"`
+	Owner         string `json:"owner"`
+	SchemaVersion int    `json:"schema_version"`
+	Tables        int    `json:"tables"`
+	Rows          int64  `json:"rows"`
+	Ignored       int64  `json:"rows_ignored"`
+}
+
+func printReport(w io.Writer, output string, report load.Report, took time.Duration) error {
+	if output == "json" {
+		s := summary{Databases: []loadedDatabase{}, Notes: append([]string{}, report.Notes...), Resumed: report.Resumed,
+			TextBytes: report.TextBytes, Seconds: took.Seconds()}
+		for _, d := range report.Databases {
+			s.Databases = append(s.Databases, loadedDatabase{d.Name, d.Kind, d.Owner, d.SchemaVersion, d.Tables, d.Rows,
+				d.Ignored})
+		}
+		return json.NewEncoder(w).Encode(s)
+	}
+
+	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(t, "DATABASE\tKIND\tOWNER\tTABLES\tROWS")
+	for _, d := range report.Databases {
+		fmt.Fprintf(t, "%s\t%s\t%s\t%d\t%d\n", d.Name, d.Kind, d.Owner, d.Tables, d.Rows)
+	}
+	err := t.Flush()
+
+	line := fmt.Sprintf("%.1f MB of text in %v", float64(report.TextBytes)/1e6,
+		words.Duration(took.Round(time.Second/10)))
+	if report.TextBytes == 0 { // as in a conversion
+		line = fmt.Sprintf("done in %v", words.Duration(took.Round(time.Second/10)))
+	}
+	if report.Resumed > 0 {
+		line += fmt.Sprintf("; %s reused from an earlier run", words.Count(report.Resumed, "table was", "tables were"))
+	}
+
+	_, err2 := fmt.Fprintln(w, line)
+	return errors.Join(err, err2)
+}
