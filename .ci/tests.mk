@@ -57,7 +57,7 @@ long-soak: long-browser long-networks
 long-world: long-soak
 endif
 
-LONG_TEST = go test -vet=off -timeout 20m
+LONG_TEST = go test $(THRIFTY_TOOLS) -vet=off -timeout 20m
 
 # By default, the race detector makes every process sleep for a second when it exits. It can crash if timers of one
 # synctest bubble fire on two threads at once (go.dev/issue/78156), so packages that use synctest run on one thread.
