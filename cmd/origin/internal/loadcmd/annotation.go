@@ -60,7 +60,7 @@ func (g *genomeFlags) add(all *pflag.FlagSet) {
 func (g *genomeFlags) given() bool { return g.config.Annotation != "" || g.site.genome != "" }
 
 // dumpFlags are the flags of origin load that apply only to dumps.
-var dumpFlags = []string{"from", "kinds", "allow-missing-tables", "skip-transcript-variation"}
+var dumpFlags = []string{"from", "kinds", "allow-missing-tables", "skip-transcript-variation", "skip-tracks"}
 
 // checkNotMixed refuses a mix of the flags for dumps and those for a genome.
 func (g *genomeFlags) checkNotMixed(all *pflag.FlagSet) error {

@@ -16,7 +16,7 @@ import (
 
 // flagGroups orders the help by what the user wants to do, the usual things first.
 var flagGroups = []flaggroup.Group{
-	{Title: "For every load", Flags: "db species release replace dry-run skip-disk-check output"},
+	{Title: "For every load", Flags: "db species release replace dry-run skip-disk-check accept-stale-checksums output"},
 	{Title: "Load your own files",
 		Flags: "annotation fasta assembly variants proteins xrefs genetic-code allow-missing-sequences " +
 			"allow-faulty-transcripts"},
@@ -70,6 +70,8 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 		"the annotation's species, or those to load from dumps, such as human; multi selects the cross-species databases")
 	c.Flags().IntVar(&cfg.Release, "release", 0, "the annotation's Ensembl release, or the one to load from dumps")
 	c.Flags().StringVar(&output, "output", "table", "format of the summary: table or json")
+	c.Flags().Bool("accept-stale-checksums", false,
+		"load a download that differs from the site's checksum, if it is a whole gzip file and two downloads are alike")
 	addDumpFlags(c, &cfg)
 	genome.add(c.Flags())
 	disk.add(c.Flags())
