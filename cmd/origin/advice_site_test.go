@@ -52,6 +52,7 @@ func writeSite(t *testing.T, root string) (variantFiles string) {
 	exportDump(t, file, variation, filepath.Join(root, "own/homo_sapiens/variation"))
 
 	writeHomologies(t, filepath.Join(root, "pub/release-115"))
+	writePlantHomologies(t, filepath.Join(root, plants, ".."))
 	writeGenomeSite(t, filepath.Join(root, "pub/ensemblorganisms"))
 	writeCollection(t, filepath.Join(root, "ensemblgenomes/pub/bacteria/release-62/mysql",
 		"bacteria_0_collection_core_62_115_1"))
@@ -78,6 +79,15 @@ func writeHomologies(t *testing.T, release string) {
 			must(t, os.WriteFile(path, []byte(strings.ReplaceAll(text, " ", "\t")), 0o644))
 		}
 	}
+}
+
+// writePlantHomologies writes the file that the plants' site has for human, an outgroup of its gene trees.
+func writePlantHomologies(t *testing.T, release string) {
+	const text = homologyHeader + "\ng1 t1 homo_sapiens 30 ortholog_one2one Zm1 P5 zea_mays 30\n"
+
+	path := filepath.Join(release, strings.TrimSuffix(load.HomologyPaths("homo_sapiens", 115)[0], ".gz"))
+	must(t, os.MkdirAll(filepath.Dir(path), 0o755))
+	must(t, os.WriteFile(path, []byte(strings.ReplaceAll(text, " ", "\t")), 0o644))
 }
 
 // writeCollection writes a dump with one bacterium. It has the accession of the yeast of writeGenomeSite.

@@ -120,6 +120,10 @@ var adviceCases = []adviceCase{
 		gives:  "ENSMUSG"},
 	{name: "mirror without a mart", covers: "AddMartToMirror", serve: "--upstream $UPSTREAM",
 		get: martQuery("name_1006", "mmusculus_homolog_ensembl_gene"), gives: "\tENSMUSG"},
+	{name: "orthologues of another site", covers: "AddHomologiesApart", says: "would replace", gives: "ENSMUSG",
+		before: loadHuman + "core && " + strings.Replace(loadHuman, "/pub/", "/ensemblgenomes/pub/plants/", 1) +
+			"homologies",
+		get: martQuery("mmusculus_homolog_ensembl_gene")},
 
 	{name: "mirror without tables", covers: "AddToMirror", serve: "--upstream $UPSTREAM",
 		get: "/table/human/genes", gives: "ENSG00000157764"},

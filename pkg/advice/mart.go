@@ -73,6 +73,29 @@ func (d Data) AddHomologies(other string) string {
 	return recommend("Its operator can load Ensembl's homologies"+atSource, d.loadDumps("homologies", species...))
 }
 
+// AddHomologiesApart is like AddHomologies for files that would replace loaded ones of another site. It recommends a
+// second folder. division is the site of the new files, as in [Data].
+func (d Data) AddHomologiesApart(other, division string) string {
+	if d.OnServer || d.Sample || d.Unpublished || d.hasOwnFiles() {
+		return d.AddHomologies(other)
+	}
+
+	db := command{"--db", placeholder("DIR/")}
+
+	genes := d.Download.command()
+	if !d.Annotated {
+		genes = slices.Concat(command{"load"}, d.dumpSource(), command{"--species", d.Species, "--kinds", "core"})
+	}
+
+	d.Division = division
+	homologies := slices.Concat(command{"load"}, d.dumpSource(),
+		command{"--species", d.Species + "," + other, "--kinds", "homologies"})
+
+	return recommend("These files are on another of Ensembl's sites than the loaded ones, and would replace them. "+
+		"Its operator can serve them from a second data folder",
+		slices.Concat(genes, db), slices.Concat(homologies, db), slices.Concat(command{"serve"}, db))
+}
+
 // AddMartToMirror tells how to give a mirror the local data that BioMart needs.
 func AddMartToMirror() string {
 	db := placeholder(dataFolder)

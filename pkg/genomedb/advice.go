@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"mirrornet/pkg/advice"
+	"mirrornet/pkg/genomedb/internal/loadlog"
 )
 
 // Advice describes the data of a species or another owner, for a message that tells how to add to it. If nothing of
@@ -80,7 +81,12 @@ func (d *Database) Advice() advice.Data {
 		data.Assembly = "GRCh37" // only a core database states it
 	}
 
-	if genomesRelease(d.Name) != 0 {
+	site := d.site()
+
+	switch {
+	case slices.Contains(divisions, site):
+		data.Division = site
+	case site != loadlog.MainSite && genomesRelease(d.Name) != 0: // without a record, only the dump itself can tell
 		stated := strings.TrimPrefix(fold(d.MetaFirst("species.division")), "ensembl")
 		known := slices.IndexFunc(divisions, func(name string) bool { return name == stated || name == d.Owner })
 

@@ -1,6 +1,7 @@
 package genomedb
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -17,7 +18,8 @@ const SourceKey = "mirrornet.source"
 type SourceFile struct {
 	Role   string `json:"role"` // annotation, fasta, proteins, xrefs, variants, chain, homologies, or table (of a dump)
 	Name   string `json:"name"`
-	URL    string `json:"url,omitempty"` // if the loader downloaded it
+	URL    string `json:"url,omitempty"`  // if the loader downloaded it
+	Site   string `json:"site,omitempty"` // of a table, if its folders tell: main, or a division such as plants
 	Bytes  int64  `json:"bytes"`
 	SHA256 string `json:"sha256"` // of the bytes before decompression, in hexadecimal
 }
@@ -42,6 +44,33 @@ func (d *Database) Sources() ([]SourceFile, error) {
 		return nil, fmt.Errorf("genomedb: %s: the list of source files is damaged, load it again: %w", d.Name, err)
 	}
 	return files, nil
+}
+
+// siteKey is the key of a manifest's meta values that has the result of [Database.site]. So a partial replica knows it
+// too. No meta table has the key.
+const siteKey = "mirrornet.site"
+
+// site returns the one of Ensembl's sites that a dump came from, as [loadlog.SiteOf] names it, or "".
+func (d *Database) site() string {
+	if d.inFolder != nil {
+		stated := d.inFolder.summary.Meta[siteKey]
+		if len(stated) > 0 {
+			return stated[0]
+		}
+
+		// Opening the file is worth it only for a name that both kinds of site use.
+		if !d.Held() || genomesRelease(d.Name) == 0 {
+			return ""
+		}
+	}
+
+	files, _ := d.Sources() // without them, the site is unknown
+	if len(files) == 0 || files[0].Role != "table" {
+		return ""
+	}
+
+	_, release, _ := ParseName(d.Name)
+	return cmp.Or(files[0].Site, loadlog.SiteOf(files[0].URL, release)) // not every version records Site
 }
 
 // loadRecord is what a file records about the load of one database.

@@ -60,6 +60,11 @@ func (d *Database) summarize(ctx context.Context) (s folder.Database, err error)
 		}
 	}
 
+	site := d.site()
+	if site != "" {
+		s.Meta[siteKey] = []string{site}
+	}
+
 	s.Totals, err = d.readTotals(ctx)
 	if err != nil {
 		return s, err

@@ -106,16 +106,21 @@ func offerDatasets(genome *genomedb.Registry, unknown string) string {
 	offer := "This server has a dataset of genes for each loaded species, and none of variants or regulation: " +
 		strings.Join(names, ", ")
 
+	addSpecies := func(species string) string {
+		data := genome.Advice(species)
+		data.Division = "" // the main mart has the species of the main site
+		return data.AddDumps(species, "core")
+	}
+
 	for species := range knownDivisions {
 		if unknown == abbreviate(species)+mainSuffix {
-			return offer + ". It lacks " + species + ". " + genome.Advice(species).AddDumps(species, "core")
+			return offer + ". It lacks " + species + ". " + addSpecies(species)
 		}
 	}
 
 	if strings.HasSuffix(unknown, mainSuffix) { // its abbreviation does not tell the species
 		const species = "SPECIES"
-		return offer + ". " + species + " below stands for a name like gallus_gallus. " +
-			genome.Advice(species).AddDumps(species, "core")
+		return offer + ". " + species + " below stands for a name like gallus_gallus. " + addSpecies(species)
 	}
 	return offer
 }

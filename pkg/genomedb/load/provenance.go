@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -15,7 +16,7 @@ import (
 	"mirrornet/pkg/genomedb/internal/loadlog"
 )
 
-// describeTableFile computes the checksum of a table's file.
+// describeTableFile computes the checksum of a table's file, and tells where it came from.
 func describeTableFile(ctx context.Context, database string, f file) (*genomedb.SourceFile, error) {
 	opened, err := os.Open(f.path)
 	if err != nil {
@@ -40,6 +41,9 @@ func describeTableFile(ctx context.Context, database string, f file) (*genomedb.
 	if f.from != nil { // the API publishes the URL, so it loses its password and query
 		source.URL = (&url.URL{Scheme: f.from.Scheme, Host: f.from.Host, Path: f.from.Path}).String()
 	}
+
+	_, release, _ := genomedb.ParseName(database)
+	source.Site = loadlog.SiteOf(cmp.Or(source.URL, f.path), release)
 	return source, nil
 }
 

@@ -33,11 +33,11 @@ func TestRelease116(t *testing.T) {
 	site := strings.Replace(server.URL, "//", "//user:secret@", 1) + "/pub/"
 	url := server.URL + "/pub/release-116/mysql/" + folder + "/meta.txt"
 
-	for _, tt := range []struct{ from, species, database, url string }{
-		{site, "yeast", folder, url},
-		{site, listed, folder, url},
-		{filepath.Join(root, "pub"), folder, folder, ""},
-		{filepath.Join(root, listed), "yeast", listed, ""},
+	for _, tt := range []struct{ from, species, database, url, site string }{
+		{site, "yeast", folder, url, "main"},
+		{site, listed, folder, url, "main"},
+		{filepath.Join(root, "pub"), folder, folder, "", "main"},
+		{filepath.Join(root, listed), "yeast", listed, "", ""},
 	} {
 		config := load.Config{From: tt.from, Species: []string{tt.species}, Release: 116,
 			DB: filepath.Join(t.TempDir(), "genome.sqlite")}
@@ -55,7 +55,7 @@ func TestRelease116(t *testing.T) {
 			t.Errorf("%+v: got %s of release %d", tt, species.Name, species.Release)
 		}
 
-		want := genomedb.SourceFile{Role: "table", Name: tt.database + "/meta.txt", URL: tt.url,
+		want := genomedb.SourceFile{Role: "table", Name: tt.database + "/meta.txt", URL: tt.url, Site: tt.site,
 			Bytes: int64(len(rows)), SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(rows)))}
 		got, err := species.Core().Sources()
 		if err != nil || len(got) != 1 || got[0] != want {

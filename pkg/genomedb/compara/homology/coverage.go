@@ -127,8 +127,7 @@ func (f *files) check(r *genomedb.Registry, s *genomedb.Species, own, other stri
 		}
 	}
 
-	data := r.Advice(s.Name)
-	addFiles := data.AddHomologies(other)
+	addFiles := f.adviseFiles(r, s, own, other)
 
 	switch {
 	case len(loaded) == 0:
@@ -141,7 +140,7 @@ func (f *files) check(r *genomedb.Registry, s *genomedb.Species, own, other stri
 			"and strains in collections of their own. %s", subject, addFiles)
 	case want&WithAncestor != 0:
 		return genomedb.Refuse("Ensembl's homology files do not name the last common ancestor, but its compara database "+
-			"does. %s", data.AddDumps("multi", "compara"))
+			"does. %s", r.Advice(s.Name).AddDumps("multi", "compara"))
 	}
 
 	columns := map[string]Details{

@@ -1,0 +1,83 @@
+package homology
+
+import (
+	"encoding/json"
+	"slices"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/homologystore"
+	"mirrornet/pkg/genomedb/internal/loadlog"
+)
+
+// Each of Ensembl's sites compares its own species, and gives its files the same names as the others do. So a species'
+// files from one site replace those from another. In this file, a site is a division, or mainSite.
+const mainSite = ""
+
+// onTwoSites lists the species of the divisions that the main site has too.
+var onTwoSites = []string{"caenorhabditis_elegans", "drosophila_melanogaster", "saccharomyces_cerevisiae"}
+
+// adviseFiles tells how to load the pairs of two species without losing any that are loaded. The files know s as own.
+func (f *files) adviseFiles(r *genomedb.Registry, s *genomedb.Species, own, other string) string {
+	data := r.Advice(s.Name)
+	site := f.siteOfPairs(r, own, other)
+
+	for _, part := range slices.Concat(f.parts[own], f.parts[other]) {
+		from, isKnown := siteOfPart(r, part)
+		if isKnown && from != site {
+			return data.AddHomologiesApart(other, site)
+		}
+	}
+
+	data.Division = site
+	return data.AddHomologies(other)
+}
+
+// siteOfPairs returns the site that compares two species.
+func (f *files) siteOfPairs(r *genomedb.Registry, own, other string) string {
+	for _, part := range slices.Concat(f.parts[own], f.parts[other]) {
+		site, isKnown := siteOfPart(r, part)
+		compares := own == other || part.Rows[partnerOf(part, own, other)] > 0
+		if isKnown && compares {
+			return site
+		}
+	}
+
+	ownSite, _ := siteOfDump(r, own)
+	otherSite, _ := siteOfDump(r, other)
+
+	switch {
+	case ownSite == otherSite:
+		return ownSite
+	case ownSite != mainSite && !slices.Contains(onTwoSites, own):
+		return ownSite
+	case !slices.Contains(onTwoSites, other):
+		return otherSite
+	}
+	return mainSite
+}
+
+// siteOfPart returns the site of a loaded file. One that was not downloaded is taken to go with its species' dump.
+func siteOfPart(r *genomedb.Registry, part homologystore.Part) (site string, isKnown bool) {
+	var source genomedb.SourceFile
+	_ = json.Unmarshal(part.Source, &source) // a damaged record has no URL
+
+	recorded := loadlog.SiteOf(source.URL, part.Release)
+	comparesHuman := slices.Contains(onTwoSites, part.Species) && part.Rows["homo_sapiens"] > 0
+
+	switch {
+	case recorded != "" && recorded != loadlog.MainSite:
+		return recorded, true
+	case recorded == loadlog.MainSite || comparesHuman:
+		return mainSite, true
+	}
+	return siteOfDump(r, part.Species)
+}
+
+// siteOfDump returns the site of a species' core database. Without such a dump, it guesses the main site.
+func siteOfDump(r *genomedb.Registry, species string) (site string, isKnown bool) {
+	s, isLoaded := r.Resolve(species)
+	if !isLoaded || s.Core().FromAnnotation() {
+		return mainSite, false
+	}
+	return s.Core().Advice().Division, true
+}

@@ -1,0 +1,164 @@
+package load_test
+
+import (
+	"cmp"
+	"database/sql"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/compara/homology"
+	"mirrornet/pkg/genomedb/load"
+)
+
+const (
+	mainFolder, mainURL       = "/pub/", "https://ftp.ensembl.org/pub/"
+	metazoaFolder, metazoaURL = "/ensemblgenomes/pub/metazoa/", "https://ftp.ebi.ac.uk/ensemblgenomes/pub/metazoa/"
+
+	fruitFly, mosquito = "drosophila_melanogaster", "aedes_aegypti"
+	fruitFlyDump       = fruitFly + "_core_63_116_11"
+)
+
+// twoSites returns a copy of the main site and that of metazoa. Both have the fly, each with its own homologies.
+func twoSites(t *testing.T) string {
+	files := map[string]string{}
+
+	addDump := func(dir, division string) {
+		files[dir+"/table.sql"] = "CREATE TABLE meta (meta_id int, meta_key varchar(40), meta_value varchar(255));"
+		files[dir+"/meta.txt"] = "1\tschema_version\t116\n2\tspecies.division\t" + division + "\n"
+	}
+	addHomologies := func(release, species, other string) {
+		const header = "gene_stable_id protein_stable_id species identity homology_type homology_gene_stable_id " +
+			"homology_protein_stable_id homology_species homology_identity\n"
+
+		text := header + "G1 P1 " + species + " 50 ortholog_one2one G2 P2 " + other + " 50\n"
+		files[release+load.HomologyPaths(species, 116)[0]] = strings.ReplaceAll(text, " ", "\t")
+	}
+
+	const main, metazoa = mainFolder + "release-116/", metazoaFolder + "release-63/"
+	addDump(main+"mysql/homo_sapiens_core_116_38", "EnsemblVertebrates")
+	addDump(metazoa+"mysql/"+mosquito+"_core_63_116_3", "EnsemblMetazoa")
+	for _, dir := range []string{main + "mysql/", metazoa + "mysql/", "/dumps/"} {
+		addDump(dir+fruitFlyDump, "EnsemblMetazoa")
+	}
+
+	addHomologies(main, fruitFly, "homo_sapiens")
+	addHomologies(metazoa, fruitFly, mosquito)
+	return tree(t, files)
+}
+
+// openLoaded runs some loads into one target, and opens it.
+func openLoaded(t *testing.T, db string, loads ...load.Config) *genomedb.Registry {
+	t.Helper()
+
+	for _, config := range loads {
+		config.DB, config.Release = db, 116
+		if _, err := load.Run(t.Context(), config); err != nil {
+			t.Fatalf("the load from %s: %v", config.From, err)
+		}
+	}
+
+	genome, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: db})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { genome.Close() })
+	return genome
+}
+
+func loadOf(from, species, kinds string) load.Config {
+	return load.Config{From: from, Species: []string{species}, Kinds: strings.Split(kinds, ",")}
+}
+
+func wantAdvisedSite(t *testing.T, data string, genome *genomedb.Registry, site string) {
+	t.Helper()
+
+	got := genome.RefuseWithoutVariants(fruitFly).Message
+	if !strings.Contains(got, " --from "+site+" --release 116 ") {
+		t.Errorf("%s gives %q, want the site %s", data, got, site)
+	}
+}
+
+func TestAdviceNamesTheSiteOfTheDump(t *testing.T) {
+	root := twoSites(t)
+	url, _ := recordingSite(t, root)
+
+	for from, site := range map[string]string{
+		url + mainFolder:     mainURL,
+		root + mainFolder:    mainURL,
+		url + metazoaFolder:  metazoaURL,
+		root + metazoaFolder: metazoaURL,
+		root + "/dumps":      metazoaURL,
+	} {
+		for _, db := range []string{"/data/", "/genome.sqlite"} {
+			wantAdvisedSite(t, db+" from "+from, openLoaded(t, t.TempDir()+db, loadOf(from, fruitFly, "core")), site)
+		}
+	}
+}
+
+// Released versions record only the URLs.
+func TestAdviceNamesTheSiteOfAnEarlierLoad(t *testing.T) {
+	url, _ := recordingSite(t, twoSites(t))
+	file, dir := filepath.Join(t.TempDir(), "genome.sqlite"), t.TempDir()
+	openLoaded(t, file, loadOf(url+mainFolder, fruitFly, "core")).Close()
+
+	db, err := sql.Open("sqlite", file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+
+	if _, err := db.Exec(`UPDATE "mirrornet.loads_1" SET sources = json_remove(sources, '$[0].site')`); err != nil {
+		t.Fatal(err)
+	}
+	wantAdvisedSite(t, "the file", openLoaded(t, file), mainURL)
+
+	mustConvert(t, load.ConvertConfig{From: file, DB: dir})
+	wantAdvisedSite(t, "the converted file", openLoaded(t, dir), mainURL)
+}
+
+func TestAdviceOnHomologiesLosesNone(t *testing.T) {
+	root := twoSites(t)
+	url, _ := recordingSite(t, root)
+
+	for _, c := range []struct {
+		name       string
+		dump       string // the folder from which the fly's is loaded
+		homologies string // the same for its homologies, if they are loaded
+		other      string
+		site, db   string // in the advice; the default folder is data/
+	}{
+		{name: "the site of the dump", dump: mainFolder, other: "homo_sapiens", site: mainURL},
+		{name: "paralogues", dump: metazoaFolder, other: fruitFly, site: metazoaURL},
+		{name: "only the main site has human", dump: metazoaFolder, other: "homo_sapiens", site: mainURL},
+		{name: "only metazoa has the mosquito", dump: mainFolder, other: mosquito, site: metazoaURL},
+		{name: "the site of the loaded files", dump: metazoaFolder, homologies: mainFolder, other: "homo_sapiens",
+			site: mainURL},
+		{name: "human would replace the mosquito", dump: metazoaFolder, homologies: metazoaFolder,
+			other: "homo_sapiens", site: mainURL, db: "DIR/"},
+		{name: "the mosquito would replace human", dump: mainFolder, homologies: mainFolder, other: mosquito,
+			site: metazoaURL, db: "DIR/"},
+	} {
+		for _, source := range []string{url, root} {
+			loads := []load.Config{
+				loadOf(source+c.dump, fruitFly, "core"),
+				loadOf(source+metazoaFolder, mosquito, "core"),
+			}
+			if c.homologies != "" {
+				loads = append(loads, loadOf(source+c.homologies, fruitFly, "homologies"))
+			}
+
+			genome := openLoaded(t, t.TempDir(), loads...)
+			fly, _ := genome.Resolve(fruitFly)
+			_, err := homology.Open(t.Context(), genome, fly, c.other, 0)
+
+			species := strings.TrimSuffix(fruitFly+","+c.other, ","+fruitFly)
+			want := "--from " + c.site + " --release 116 --species " + species + " --kinds homologies --db " +
+				cmp.Or(c.db, "data/")
+			if err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("%s, from %s: got %v, want a command with %s", c.name, source, err, want)
+			}
+		}
+	}
+}
