@@ -124,6 +124,8 @@ var adviceCases = []adviceCase{
 		before: loadHuman + "core && " + strings.Replace(loadHuman, "/pub/", "/ensemblgenomes/pub/plants/", 1) +
 			"homologies",
 		get: martQuery("mmusculus_homolog_ensembl_gene")},
+	{name: "skipped tracks", before: loadHuman + "core --skip-tracks", says: "--skip-tracks", gives: "dust",
+		get: "/overlap/region/human/7:1-300000?feature=repeat"},
 
 	{name: "mirror without tables", covers: "AddToMirror", serve: "--upstream $UPSTREAM",
 		get: "/table/human/genes", gives: "ENSG00000157764"},

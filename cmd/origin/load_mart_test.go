@@ -71,7 +71,7 @@ func TestLoadForMart(t *testing.T) {
 	// The test databases lack the files of some tables.
 	sh := &shell{t, t.TempDir(), os.Environ()}
 	command := "origin load --from " + site.URL + "/pub/ --release 115 --species human,chicken " +
-		"--kinds core,ontology,homologies --db data/ --allow-missing-tables"
+		"--kinds core,ontology,homologies --skip-tracks --db data/ --allow-missing-tables"
 
 	estimate := sh.must(command + " --dry-run && test ! -e data")
 	if !strings.Contains(estimate, "It downloads") {

@@ -102,7 +102,7 @@ func AddMartToMirror() string {
 
 	return recommend("The operator can load genes, GO terms and orthologues",
 		command{"load", "--from", ensemblSite, "--release", placeholder("RELEASE"), "--species", "human,mouse",
-			"--kinds", martKinds, "--db", db},
+			"--kinds", martKinds, "--skip-tracks", "--db", db},
 		command{"serve", "--db", db, "--upstream", placeholder("UPSTREAM")})
 }
 

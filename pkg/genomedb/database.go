@@ -32,6 +32,7 @@ type Database struct {
 	release    int                 // the number under ReleaseKey, or 0
 	position   int                 // in the order of first loads; 0 if unknown
 	dumpFiles  string              // a JSON list of SourceFile; empty if unknown
+	skipped    []string            // the tables that the load left out, although some requests need them
 	vcfs       []linked.Source
 }
 
@@ -57,6 +58,9 @@ func (d *Database) Query(ctx context.Context, query string, args ...any) (*sql.R
 	if !ok {
 		text, err = expand(query, func(name string) (string, error) {
 			t := schema.tables[strings.ToLower(name)]
+			if t == nil && d.skips(name) {
+				return "", d.CheckLoaded(name)
+			}
 			if t == nil {
 				return "", fmt.Errorf("genomedb: database %s has no table %q: %w", d.Name, name, ErrNoTable)
 			}
@@ -121,17 +125,17 @@ func (r *Row) Scan(dest ...any) error {
 	return r.rows.Close()
 }
 
-// HasTable reports whether the database has the table, ignoring case. If the schema cannot be read, it returns true, so
-// that the next query fails and the client does not get an empty result.
+// HasTable reports whether the database has the table, ignoring case. If the schema cannot be read, or the load left
+// the table out, it returns true, so that the next query fails and the client does not get an empty result.
 func (d *Database) HasTable(name string) bool {
 	schema, err := d.readDetails()
-	return err != nil || schema.tables[strings.ToLower(name)] != nil
+	return err != nil || schema.tables[strings.ToLower(name)] != nil || d.skips(name)
 }
 
 // HasColumn is like HasTable for a column.
 func (d *Database) HasColumn(table, column string) bool {
 	schema, err := d.readDetails()
-	if err != nil {
+	if err != nil || d.skips(table) {
 		return true
 	}
 	t := schema.tables[strings.ToLower(table)]

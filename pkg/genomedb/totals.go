@@ -12,8 +12,11 @@ import (
 )
 
 // Totals returns the facts that lists of genomes state about a core or funcgen database. A missing table leaves its
-// fact at zero. In a folder, the manifest has them.
+// fact at zero. In a folder, the manifest has them. If the load left tables out, the error is an [ErrSkipped].
 func (d *Database) Totals(ctx context.Context) (folder.Totals, error) {
+	if len(d.skipped) > 0 { // HasAlignments is unknown
+		return folder.Totals{}, d.CheckLoaded(d.skipped[0])
+	}
 	if d.inFolder != nil {
 		return d.inFolder.summary.Totals, nil
 	}
@@ -47,10 +50,10 @@ func (d *Database) readTotals(ctx context.Context) (t folder.Totals, err error) 
 	return t, err
 }
 
-// eachOptional is like Each, but a missing table has no rows.
+// eachOptional is like Each, but a missing or skipped table has no rows.
 func (d *Database) eachOptional(ctx context.Context, query string, row func(scan func(...any) error) error) error {
 	err := d.Each(ctx, query, nil, row)
-	if errors.Is(err, ErrNoTable) {
+	if errors.Is(err, ErrNoTable) || errors.Is(err, ErrSkipped) {
 		return nil
 	}
 	return err

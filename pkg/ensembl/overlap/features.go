@@ -13,6 +13,10 @@ type repeat struct {
 }
 
 func repeats(ctx context.Context, q *query) (features, error) {
+	if err := q.Core.DB.CheckLoaded("repeat_feature"); err != nil {
+		return nil, err
+	}
+
 	t, err := q.trackOf(ctx, q.Core.DB)
 	if err != nil {
 		return nil, err

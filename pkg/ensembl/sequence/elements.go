@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/genomedb"
 )
 
 func maxElements(l ensembl.Limits) int { return l.PostSequence }
@@ -17,7 +18,7 @@ func perElement(
 		for _, item := range items {
 			pieces, err := one(item)
 			isFailure := err != nil && !errors.As(err, new(*ensembl.Error))
-			if isFailure || errors.As(err, new(batchError)) {
+			if isFailure || errors.As(err, new(batchError)) || errors.Is(err, genomedb.ErrSkipped) {
 				return err
 			}
 			if err != nil || len(pieces) == 0 {

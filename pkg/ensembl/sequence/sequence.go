@@ -279,7 +279,7 @@ func collect(
 		case errors.As(err, &l) && shown == nil: // the first one wins
 			shown = l.refusal
 		case errors.As(err, &l):
-		case !errors.As(err, &refused):
+		case !errors.As(err, &refused), errors.Is(err, genomedb.ErrSkipped):
 			return ensembl.Answer{}, err
 		}
 	}

@@ -48,7 +48,7 @@ func TestFirstVersion(t *testing.T) {
 
 func TestInvalidManifests(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
-		{`"version":1,`, `"version":3,"signature":"",`, "it has version 3, and this program reads version 2: upgrade"},
+		{`"version":1,`, `"version":4,"signature":"",`, "it has version 4, and this program reads version 3: upgrade"},
 		{`"version":1,`, ``, "no valid version"},
 		{`"serial":7`, `"serial":-7`, "serial -7 is negative"},
 		{`"serial":7`, `"serial":7,"serial":8`, "duplicate"},

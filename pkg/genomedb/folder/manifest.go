@@ -42,6 +42,8 @@ type Database struct {
 	SequenceNames []NameRange `json:"sequence_names,omitempty"`
 	// Genomes holds the assemblies of a compara database by genome name. If it is nil, only the file tells them.
 	Genomes map[string][]string `json:"genomes,omitzero"`
+	// Skipped lists the tables that the load left out, although some requests need them.
+	Skipped []string `json:"skipped,omitempty"`
 
 	VCF    string  `json:"vcf,omitempty"`    // base name of the VCF file from which it was loaded
 	Linked *Linked `json:"linked,omitempty"` // set if that file is read in place

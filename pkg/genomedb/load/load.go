@@ -40,6 +40,9 @@ type Config struct {
 	// SkipTranscriptVariation leaves out the stored consequences of variants, which are most of a variation database.
 	// Requests that need them are then refused. DB must be a folder.
 	SkipTranscriptVariation bool
+	// SkipTracks leaves out the repeats, alignments and predicted transcripts, which are large and which BioMart does
+	// not read. Requests that need them are then refused. DB must be a folder.
+	SkipTracks bool
 	// Memory limits the sort buffers, in bytes. The default is 96 MiB. The process uses a few times this amount, plus a
 	// few times the size of a row. Sequences are read in parts.
 	Memory int

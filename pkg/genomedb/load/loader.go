@@ -44,7 +44,7 @@ type loader struct {
 
 	homologySources []homologySource
 
-	skipsEffects bool // see Config.SkipTranscriptVariation
+	omitted omissions
 }
 
 // plannedDump is a source with its schema.
@@ -66,7 +66,7 @@ type plannedTable struct {
 
 func newLoader(c Config) *loader {
 	l := &loader{memory: c.Memory, maxRow: c.MaxRow, site: c.Site, notify: c.Progress, logger: c.Logger,
-		target: c.DB, lenient: c.AllowMissing, compact: folder.Is(c.DB), skipsEffects: c.SkipTranscriptVariation}
+		target: c.DB, lenient: c.AllowMissing, compact: folder.Is(c.DB), omitted: omissionsOf(c)}
 	l.memory = cmp.Or(l.memory, 96<<20)
 	if l.site == nil {
 		l.site = &site.Client{}
@@ -125,6 +125,8 @@ func (l *loader) plan(ctx context.Context, sources []dumpFolder) error {
 		if err := l.missing(p); err != nil {
 			return err
 		}
+		p.tables = append(p.tables, l.marksOfSkipped(s, schema.Tables)...)
+
 		for _, table := range slices.Sorted(maps.Keys(s.tables)) {
 			f := s.tables[table]
 			l.done += max(f.size, 0)

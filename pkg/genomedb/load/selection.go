@@ -25,13 +25,15 @@ type selection struct {
 }
 
 func newSelection(c Config) (selection, error) {
-	s := selection{release: c.Release, target: c.DB}
-	s.omitted = omissions{unread: folder.Is(c.DB), transcriptVariation: c.SkipTranscriptVariation}
+	s := selection{release: c.Release, target: c.DB, omitted: omissionsOf(c)}
 
 	// Earlier versions read single files too, and would take the missing table for an empty one.
 	if c.SkipTranscriptVariation && !folder.Is(c.DB) {
 		return s, fmt.Errorf("only a data folder can leave out transcript_variation, and %s is a single file: end "+
 			"--db with /", c.DB)
+	}
+	if c.SkipTracks && !folder.Is(c.DB) {
+		return s, fmt.Errorf("--skip-tracks needs a data folder, and %s is a single file: end --db with /", c.DB)
 	}
 
 	for _, name := range c.Species {

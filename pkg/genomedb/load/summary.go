@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"mirrornet/pkg/genomedb/internal/loadlog"
 )
 
 // productionNames maps the owner in a folder's name to the production name in its core database's meta table.
@@ -21,7 +23,7 @@ func (l *loader) summarize(s plannedDump, want selection, owners productionNames
 
 	var meta map[string][]string
 	for _, t := range l.partial.state.Tables {
-		if t.Database != d.Name {
+		if t.Database != d.Name || strings.HasPrefix(t.Table, loadlog.SkippedPrefix) {
 			continue
 		}
 

@@ -3,6 +3,10 @@ package load
 import (
 	"slices"
 	"strings"
+
+	"mirrornet/pkg/genomedb/folder"
+	"mirrornet/pkg/genomedb/internal/loadlog"
+	"mirrornet/pkg/genomedb/load/dump"
 )
 
 // unreadTables lists, by kind of database, the tables of Ensembl's schemas that no endpoint reads. A data folder leaves
@@ -57,11 +61,25 @@ func isUnread(kind, table string) bool {
 	return isSubsetMap || strings.HasPrefix(table, martPrefix) || slices.Contains(unreadTables[kind], table)
 }
 
+// trackTables are the tables that [Config.SkipTracks] leaves out.
+var trackTables = []string{"dna_align_feature", "prediction_exon", "prediction_transcript", "protein_align_feature",
+	"repeat_consensus", "repeat_feature"}
+
 // omissions selects the tables that a load leaves out.
-type omissions struct{ unread, transcriptVariation bool }
+type omissions struct{ unread, transcriptVariation, tracks bool }
+
+func omissionsOf(c Config) omissions {
+	return omissions{unread: folder.Is(c.DB), transcriptVariation: c.SkipTranscriptVariation, tracks: c.SkipTracks}
+}
 
 func (o omissions) has(kind, table string) bool {
-	return (o.unread && isUnread(kind, table)) || (o.transcriptVariation && isTranscriptVariation(table))
+	isNeedless := o.unread && isUnread(kind, table)
+	isConsequences := o.transcriptVariation && isTranscriptVariation(table)
+	return isNeedless || isConsequences || o.hasTrack(kind, table)
+}
+
+func (o omissions) hasTrack(kind, table string) bool {
+	return o.tracks && slices.Contains(kindsWithCoreSchema, kind) && slices.Contains(trackTables, strings.ToLower(table))
 }
 
 func isTranscriptVariation(table string) bool {
@@ -70,5 +88,23 @@ func isTranscriptVariation(table string) bool {
 
 // leavesOut reports whether the load omits a table of a kind of database.
 func (l *loader) leavesOut(kind, table string) bool {
-	return omissions{unread: l.compact, transcriptVariation: l.skipsEffects}.has(kind, table)
+	return l.omitted.has(kind, table)
+}
+
+// marksOfSkipped returns an empty table for each track of a schema that the load leaves out. Without that mark, a
+// reader would take the species for one that has no such features.
+func (l *loader) marksOfSkipped(s dumpFolder, schema []dump.Table) (marks []plannedTable) {
+	for _, t := range schema {
+		if !l.omitted.hasTrack(s.entry.Kind, t.Name) {
+			continue
+		}
+
+		mark := plannedTable{Table: &dump.Table{
+			Name:    loadlog.SkippedPrefix + strings.ToLower(t.Name),
+			Columns: []dump.Column{{Name: "unused", Type: "int"}},
+		}}
+		mark.fingerprint = tableHash(s, mark)
+		marks = append(marks, mark)
+	}
+	return marks
 }

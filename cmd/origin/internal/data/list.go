@@ -39,6 +39,7 @@ type listedDatabase struct {
 	File     folder.File    `json:"file"`
 	Linked   *folder.Linked `json:"linked,omitempty"`
 	VCFs     []folder.VCF   `json:"vcfs,omitempty"` // in place of Linked, if there are several
+	Skipped  []string       `json:"skipped_tables,omitempty"`
 }
 
 func listCommand() *cobra.Command {
@@ -89,7 +90,8 @@ func (l *listing) addDatabases(s *folder.Snapshot) {
 
 		l.Bytes += d.File.Size
 		l.Databases = append(l.Databases, listedDatabase{Name: d.Name, Kind: d.Kind, Owner: d.Owner,
-			Release: releaseOf(d), Assembly: d.Assembly, File: d.File, Linked: d.Linked, VCFs: d.VCFs})
+			Release: releaseOf(d), Assembly: d.Assembly, File: d.File, Linked: d.Linked, VCFs: d.VCFs,
+			Skipped: d.Skipped})
 	}
 
 	slices.Sort(l.Lacking)
@@ -122,6 +124,10 @@ func (l *listing) print(w io.Writer) error {
 	}
 
 	for _, d := range l.Databases {
+		if len(d.Skipped) > 0 {
+			fmt.Fprintf(t, "%s was loaded with --skip-tracks\n", d.Name)
+		}
+
 		for _, vcf := range append([]folder.VCF{{Linked: d.Linked}}, d.VCFs...) {
 			if vcf.Linked != nil {
 				fmt.Fprintf(t, "%s reads %s in place (%s)\n", d.Name, vcf.Linked.Absolute,

@@ -24,7 +24,7 @@ import (
 
 var dumpsGroup = flaggroup.Group{
 	Title: "Load database dumps",
-	Flags: "from kinds skip-transcript-variation allow-missing-tables",
+	Flags: "from kinds skip-tracks skip-transcript-variation allow-missing-tables",
 }
 
 const dumpsHelp = `--from loads Ensembl's database dumps from a folder or URL, laid out as Ensembl
@@ -34,13 +34,20 @@ Collection databases of bacteria, fungi and protists cannot be loaded; with
 --species, the error gives the command that loads the genome from its GFF3 file.
 
 --kinds core,ontology,homologies loads what BioMart needs: genes, external IDs,
-GO terms, and the orthologues in the release's TSV files of each --species.`
+GO terms, and the orthologues in the release's TSV files of each --species.
+--skip-tracks then leaves out large tables that BioMart never reads.
 
-const dumpsExamples = `  origin load --from dumps/ --db data/
-  origin load --from https://ftp.ensembl.org/pub/ --release 115 --species human,mouse --kinds core,variation --db data/
+Begin with a small species and the kind core. Without --kinds, all databases of
+a species are loaded. --dry-run prints the size of any load.`
+
+const dumpsExamples = `  origin load --from https://ftp.ensembl.org/pub/ --release 116 --species yeast \
+    --kinds core --db data/
+  origin load --from dumps/ --db data/
+  # For BioMart. The protein homologies are downloads of about 110 MB for each species.
   origin load --from https://ftp.ensembl.org/pub/release-116/ --species human,mouse \
-    --kinds core,ontology,homologies --db data/
-  origin load --from https://ftp.ensembl.org/pub/release-115/ --species human --db data/ --dry-run
+    --kinds core,ontology,homologies --skip-tracks --db data/
+  # Human variation takes an estimated 1 TB of disk, most of it for transcript_variation.
+  origin load --from https://ftp.ensembl.org/pub/release-116/ --species human --kinds variation --db data/ --dry-run
   origin load --from dumps/ --skip-transcript-variation --db data/ --output json > summary.json`
 
 func addDumpFlags(c *cobra.Command, cfg *load.Config) {
@@ -49,6 +56,8 @@ func addDumpFlags(c *cobra.Command, cfg *load.Config) {
 		"load only these kinds: core, variation, funcgen, compara, ontology, stable_ids …; homologies only if named")
 	c.Flags().BoolVar(&cfg.AllowMissing, "allow-missing-tables", false,
 		"leave a table empty if its file is missing, instead of failing")
+	c.Flags().BoolVar(&cfg.SkipTracks, "skip-tracks", false,
+		"leave repeats, alignments and predicted transcripts out of a data folder; BioMart needs none of them")
 	c.Flags().BoolVar(&cfg.SkipTranscriptVariation, "skip-transcript-variation", false,
 		"leave the stored consequences of variants out of a data folder; two endpoints need them, and /vep does not")
 }

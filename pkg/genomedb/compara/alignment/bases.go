@@ -37,13 +37,20 @@ func (q *Query) coreOf(g *compara.Genome) (*genomedb.Database, error) {
 	return core, nil
 }
 
-// checkDatabases reports a missing core database at the first block, while the response can still be an error.
+// checkDatabases reports a missing core database or table at the first block, while the response can still be an error.
 func (q *Query) checkDatabases(first *Block) error {
 	for _, id := range q.Set.genomes {
-		if g := q.DB.Genome(id); g != nil && q.shows(g) {
-			if _, err := q.coreOf(g); err != nil {
-				return err
-			}
+		g := q.DB.Genome(id)
+		if g == nil || !q.shows(g) {
+			continue
+		}
+
+		core, err := q.coreOf(g)
+		if err == nil && q.Mask != "" && g.Name != ancestral {
+			err = core.CheckLoaded("repeat_feature")
+		}
+		if err != nil {
+			return err
 		}
 	}
 	if ancestor := first.Root.Data.Fragments; len(ancestor) > 0 {
