@@ -40,7 +40,9 @@ GO terms, and the orthologues in the release's TSV files of each --species.
 Begin with a small species and the kind core. Without --kinds, all databases of
 a species are loaded. --dry-run prints the size of any load.`
 
-const dumpsExamples = `  origin load --from https://ftp.ensembl.org/pub/ --release 116 --species yeast \
+// addDumpExamples appends to the examples of origin load.
+func addDumpExamples(c *cobra.Command) {
+	c.Example += `  origin load --from https://ftp.ensembl.org/pub/ --release 116 --species yeast \
     --kinds core --db data/
   origin load --from dumps/ --db data/
   # For BioMart. The protein homologies are downloads of about 110 MB for each species.
@@ -49,6 +51,7 @@ const dumpsExamples = `  origin load --from https://ftp.ensembl.org/pub/ --relea
   # Human variation takes an estimated 1 TB of disk, most of it for transcript_variation.
   origin load --from https://ftp.ensembl.org/pub/release-116/ --species human --kinds variation --db data/ --dry-run
   origin load --from dumps/ --skip-transcript-variation --db data/ --output json > summary.json`
+}
 
 func addDumpFlags(c *cobra.Command, cfg *load.Config) {
 	c.Flags().StringVar(&cfg.From, "from", "", "folder or http(s) URL of the dumps")

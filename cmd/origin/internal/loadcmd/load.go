@@ -62,8 +62,10 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 		Example: `  origin load --annotation genes.gff3.gz --fasta genome.fa.gz --species my_species --assembly v1 --db data/
   origin load --genome GCA_000146045.2 --db data/
   origin load --chain hg19=hg19ToHg38.over.chain.gz --species human --db data/
-` + dumpsExamples,
+`,
 	}
+	addDumpExamples(c)
+
 	c.Flags().StringVar(&cfg.DB, "db", "", "data folder, or single genome file, to create or extend (required)")
 	c.Flags().BoolVar(&cfg.Replace, "replace", false, "discard the databases that --db already has")
 	c.Flags().StringSliceVar(&cfg.Species, "species", nil,
