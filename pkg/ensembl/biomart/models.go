@@ -132,7 +132,7 @@ func (s *schema) declareStableIDs() {
 }
 
 func (s *schema) declareGenes() {
-	names := needs(s.summary.Names, "gene names", advice.Data.AddExternalIDs)
+	names := needs(s.summary.Names, "gene names", advice.Data.AddCoreTables)
 	name := s.add("external_gene_name", "Gene name", "Gene's symbol; empty if it has none", allPages, ofGene(0, names),
 		textCell(func(r *row) string { return r.gene.Name }))
 	s.addIDFilter(name, "Gene Name(s)", genetable.ByGeneName, "")
