@@ -95,6 +95,7 @@ schemas:
       role: What it supplied, which is annotation, fasta, proteins, xrefs, variants, or table for a file of a dump.
       name: Name of the file.
       url: Its URL, if the loader downloaded it.
+      site: The Ensembl site that a dump came from, if its folders tell. It is main, or a division such as plants.
       bytes: Its size before decompression.
       sha256: Its SHA-256 checksum before decompression, in hexadecimal.
 
