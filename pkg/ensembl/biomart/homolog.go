@@ -130,7 +130,7 @@ func declareHomologues(ctx context.Context, s *schema) error {
 		s.declarePartner(prefix, partners[prefix])
 	}
 
-	s.explainers = append(s.explainers, s.explainHomolog)
+	s.explainers = append(s.explainers, func(name string) error { return s.explainHomolog(ctx, name) })
 	return nil
 }
 
@@ -189,7 +189,7 @@ func (s *schema) declarePartner(prefix string, other partner) {
 }
 
 // explainHomolog explains a name that asks for the orthologues in a species of which the server knows nothing.
-func (s *schema) explainHomolog(name string) error {
+func (s *schema) explainHomolog(ctx context.Context, name string) error {
 	prefix, _, isHomolog := strings.Cut(strings.TrimPrefix(name, "with_"), "_homolog")
 	isListed := slices.ContainsFunc(s.filters, func(f *filter) bool { return f.name == "with_"+prefix+"_homolog" })
 
@@ -197,8 +197,12 @@ func (s *schema) explainHomolog(name string) error {
 		return nil
 	}
 
+	addFiles, err := homology.AdviseFiles(ctx, s.genome, s.species)
+	if err != nil {
+		return err
+	}
 	return ensembl.BadRequest("This server knows no species %.40s, and has no orthologues in it. They need the homology "+
-		"files of that species too. %s", prefix, s.genome.Advice(s.species.Name).AddHomologies(s.species.Name))
+		"files of that species too. %s", prefix, addFiles)
 }
 
 // homologReader holds the homologues of a page of genes.

@@ -20,6 +20,8 @@ const (
 	fruitFlyDump       = fruitFly + "_core_63_116_11"
 )
 
+var siteURLs = map[string]string{mainFolder: mainURL, metazoaFolder: metazoaURL}
+
 // twoSites returns a copy of the main site and that of metazoa. Both have the fly, each with its own homologies.
 func twoSites(t *testing.T) string {
 	files := map[string]string{}
@@ -45,6 +47,7 @@ func twoSites(t *testing.T) string {
 
 	addHomologies(main, fruitFly, "homo_sapiens")
 	addHomologies(metazoa, fruitFly, mosquito)
+	addHomologies(metazoa, mosquito, fruitFly)
 	return tree(t, files)
 }
 
@@ -118,6 +121,20 @@ func TestAdviceNamesTheSiteOfAnEarlierLoad(t *testing.T) {
 	wantAdvisedSite(t, "the converted file", openLoaded(t, dir), mainURL)
 }
 
+func TestAdviceNamesTheSiteOfAPartner(t *testing.T) {
+	url, _ := recordingSite(t, twoSites(t))
+	genome := openLoaded(t, t.TempDir(), loadOf(url+mainFolder, fruitFly, "core"),
+		loadOf(url+metazoaFolder, fruitFly, "homologies"), loadOf(url+metazoaFolder, mosquito, "homologies"))
+
+	fly, _ := genome.Resolve(fruitFly)
+	_, err := homology.Open(t.Context(), genome, fly, mosquito, homology.WithGene)
+
+	const want = "--from " + metazoaURL + " --release 116 --species " + mosquito + " --kinds core "
+	if err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("the names of the mosquito's genes: got %v, want a command with %s", err, want)
+	}
+}
+
 func TestAdviceOnHomologiesLosesNone(t *testing.T) {
 	root := twoSites(t)
 	url, _ := recordingSite(t, root)
@@ -158,6 +175,12 @@ func TestAdviceOnHomologiesLosesNone(t *testing.T) {
 				cmp.Or(c.db, "data/")
 			if err == nil || !strings.Contains(err.Error(), want) {
 				t.Errorf("%s, from %s: got %v, want a command with %s", c.name, source, err, want)
+			}
+
+			again, err := homology.AdviseFiles(t.Context(), genome, fly)
+			want = siteURLs[cmp.Or(c.homologies, c.dump)]
+			if err != nil || !strings.Contains(again, want) {
+				t.Errorf("%s, from %s: the fly's own files get %q, %v; want %s", c.name, source, again, err, want)
 			}
 		}
 	}

@@ -1,6 +1,7 @@
 package homology
 
 import (
+	"context"
 	"encoding/json"
 	"slices"
 
@@ -16,6 +17,17 @@ const mainSite = ""
 // onTwoSites lists the species of the divisions that the main site has too.
 var onTwoSites = []string{"caenorhabditis_elegans", "drosophila_melanogaster", "saccharomyces_cerevisiae"}
 
+// AdviseFiles tells how to load the homology files of a species, from the site of those that it has.
+func AdviseFiles(ctx context.Context, r *genomedb.Registry, s *genomedb.Species) (string, error) {
+	f, err := loadedFiles(ctx, r)
+	if err != nil {
+		return "", err
+	}
+
+	own := f.nameOf(r, s.Name)
+	return f.adviseFiles(r, s, own, own), nil
+}
+
 // adviseFiles tells how to load the pairs of two species without losing any that are loaded. The files know s as own.
 func (f *files) adviseFiles(r *genomedb.Registry, s *genomedb.Species, own, other string) string {
 	data := r.Advice(s.Name)
@@ -30,6 +42,18 @@ func (f *files) adviseFiles(r *genomedb.Registry, s *genomedb.Species, own, othe
 
 	data.Division = site
 	return data.AddHomologies(other)
+}
+
+// adviseGenes tells how to load a species in which own has orthologues.
+func (f *files) adviseGenes(r *genomedb.Registry, own, other string) string {
+	data := r.Advice(other)
+	data.Division = f.siteOfPairs(r, own, other)
+
+	// The divisions compare their species with these too, but need not have their dumps.
+	if other == "homo_sapiens" || slices.Contains(onTwoSites, other) {
+		data.Division = mainSite
+	}
+	return data.AddDumps(other, "core")
 }
 
 // siteOfPairs returns the site that compares two species.

@@ -50,7 +50,7 @@ func openFiles(ctx context.Context, r *genomedb.Registry, s *genomedb.Species, o
 	otherSpecies, isLoaded := r.Resolve(other)
 	if !isLoaded {
 		return nil, genomedb.Refuse("The names and places of the genes of %s need that species, which is not loaded. %s",
-			other, r.Advice(other).AddDumps(other, "core"))
+			other, f.adviseGenes(r, own, other))
 	}
 
 	reader.otherCore = otherSpecies.Core()
