@@ -73,7 +73,7 @@ func CheckNames(species, assembly string) error {
 
 func speciesName(text string) string {
 	name := separators.ReplaceAllString(strings.ToLower(text), "_")
-	return ProductionName(strings.Trim(name, "_"))
+	return byCommonName(strings.Trim(name, "_"))
 }
 
 func assemblyName(text string) string { return strings.Join(strings.Fields(text), "_") }

@@ -1,6 +1,7 @@
 package organism
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -47,11 +48,27 @@ var popular = []species{
 // name is absent or means another breed.
 var formerNames = map[string]string{"sheep": "ovis_aries_rambouillet"}
 
-// FormerName returns the production name that a common name had in earlier releases, or "".
-func FormerName(common string) string { return formerNames[common] }
+// nicknames select popular species, but never rename a genome. A user's own species of such a name comes first.
+var nicknames = map[string]string{
+	"fly": "drosophila_melanogaster", "fruit_fly": "drosophila_melanogaster", "drosophila": "drosophila_melanogaster",
+	"chimp": "pan_troglodytes", "cattle": "bos_taurus", "c_elegans": "caenorhabditis_elegans",
+	"budding_yeast": "saccharomyces_cerevisiae", "arabidopsis": "arabidopsis_thaliana", "corn": "zea_mays",
+}
 
-// ProductionName resolves the common name of a popular species, such as zebra_finch. It returns other names unchanged.
-func ProductionName(name string) string {
+// FormerName returns the name to prefer to [ProductionName] where the data has it, or "". It is the production name
+// that a common name had in earlier releases, or a nickname itself.
+func FormerName(common string) string {
+	if nicknames[common] != "" {
+		return common
+	}
+	return formerNames[common]
+}
+
+// ProductionName resolves the common name or nickname of a popular species, such as zebra_finch or fly. It returns
+// other names unchanged.
+func ProductionName(name string) string { return cmp.Or(nicknames[name], byCommonName(name)) }
+
+func byCommonName(name string) string {
 	common := strings.ReplaceAll(name, "_", " ")
 	for _, s := range popular {
 		if s.common != "" && s.common == common {
