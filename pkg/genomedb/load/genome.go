@@ -295,7 +295,10 @@ func (g *genomeLoader) compareProteins(ctx context.Context) error {
 			return err
 		}
 		defer file.Close()
-		files, texts = append(files, file), append(texts, strings.NewReader("\n"), file)
+
+		text, noteSkipped := g.proteinText(path, file)
+		defer noteSkipped()
+		files, texts = append(files, file), append(texts, strings.NewReader("\n"), text)
 	}
 
 	var err error

@@ -45,6 +45,8 @@ func (g *genomeLoader) writeVariants(ctx context.Context) (loaded []Loaded, err 
 		Assembly: g.core.Identity.Assembly,
 		Genome:   &variantGenome{set: g.core.Set, dna: g.dna},
 		TempDir:  g.partial.dir,
+		URLs:     g.config.URLs,
+		Note:     g.note,
 		Progress: func(records, fileBytes int64) { g.reportProgress(records, g.done+fileBytes) },
 	})
 	if err != nil {

@@ -146,6 +146,11 @@ func (s *scanner) next(ctx context.Context, line []byte, fileBytes int64) (usabl
 		err = s.readRecord(line)
 		usable = s.on != nil
 	}
+
+	if _, isOdd := errors.AsType[oddRecord](err); isOdd && s.URLs[s.Path] != "" {
+		s.skip(err)
+		return false, nil
+	}
 	if err != nil {
 		return false, fmt.Errorf("%s:%d: %w", s.Path, s.line, err)
 	}
@@ -154,6 +159,17 @@ func (s *scanner) next(ctx context.Context, line []byte, fileBytes int64) (usabl
 		return false, s.checkWhole()
 	}
 	return usable, nil
+}
+
+// oddRecord is a fault of one record, which says nothing about the others.
+type oddRecord struct{ error }
+
+func (s *scanner) skip(fault error) {
+	s.Odd++
+	if s.Odd == 1 {
+		cause, _, _ := strings.Cut(fault.Error(), ": ") // the advice is for the user's own files
+		s.FirstOdd = fmt.Sprintf("line %d: %s", s.line, cause)
+	}
 }
 
 var errNoHeader = errors.New("the header line #CHROM POS ID … is missing: give a VCF file with its header, as " +
@@ -176,7 +192,7 @@ func (s *scanner) readHeader(line string) {
 // parse sets the record, its sequence and its variants.
 func (s *scanner) parse(line []byte) (err error) {
 	if err := s.record.Parse(bytes.TrimRight(line, "\r\n")); err != nil {
-		return err
+		return oddRecord{err}
 	}
 
 	if s.record.Chromosome != s.name {
@@ -196,7 +212,10 @@ func (s *scanner) parse(line []byte) (err error) {
 		s.variants, err = vcfstore.Append(s.variants[:0], &s.record, s.on)
 		vcfstore.NameByRS(s.variants)
 	}
-	return err
+	if err != nil {
+		return oddRecord{err}
+	}
+	return nil
 }
 
 // findSequence returns the genome's sequence for a value of CHROM, or nil. It refuses the accession of a chromosome of
@@ -242,6 +261,10 @@ func (s *scanner) readRecord(line []byte) error {
 		return nil
 	}
 
+	if err := s.compareRef(); err != nil {
+		return err
+	}
+
 	s.HasAF = s.HasAF || s.variants[0].HasAF()
 	for i := range s.variants {
 		v := &s.variants[i]
@@ -257,7 +280,7 @@ func (s *scanner) readRecord(line []byte) error {
 			s.Failed++
 		}
 	}
-	return s.compareRef()
+	return nil
 }
 
 // compareRef compares the record's REF with the genome. An ambiguous base matches any base.
@@ -270,8 +293,8 @@ func (s *scanner) compareRef() error {
 		return nil
 	}
 	if start < 1 || start > s.on.Length-int64(len(ref))+1 {
-		return fmt.Errorf("REF at %s:%d lies outside the genome's %s, which has %d bases: %s",
-			s.name, start, s.on.Name, s.on.Length, otherAssembly)
+		return oddRecord{fmt.Errorf("REF at %s:%d lies outside the genome's %s, which has %d bases: %s",
+			s.name, start, s.on.Name, s.on.Length, otherAssembly)}
 	}
 
 	bases, err := s.Genome.Bases(s.on, start, start+int64(len(ref))-1)

@@ -16,6 +16,7 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/internal/linked"
 	"mirrornet/pkg/genomedb/internal/vcfstore"
+	"mirrornet/pkg/words"
 )
 
 // Genome is the genome that the records must fit.
@@ -35,6 +36,10 @@ type Config struct {
 	Genome   Genome
 	TempDir  string
 	Progress func(records, fileBytes int64) // may be nil
+
+	// URLs has the paths of downloaded files as keys. The user cannot correct those, so their odd records are skipped.
+	URLs map[string]string
+	Note func(format string, args ...any) // gets the count of such records; it is needed only with URLs
 }
 
 // Summary tells what a file holds.
@@ -47,6 +52,8 @@ type Summary struct {
 	OtherNames        []string // the first of those sequences
 	WrongRef          int64    // records whose REF differs from the genome
 	FirstWrongRef     string
+	Odd               int64  // skipped records of a download that are malformed
+	FirstOdd          string // the line and the fault of the first
 	Copied            string // why the file is not read in place, or ""
 	HasAF             bool   // a record has the INFO field AF
 	Project           vcfstore.Project
@@ -121,6 +128,10 @@ func (x *Index) addFile(ctx context.Context, c Config, path string) error {
 		return fmt.Errorf("%s changed while it was read: load it again when it is complete", path)
 	}
 
+	if summary.Odd > 0 {
+		c.Note("%s: skipped %s; the first is %s", path, words.Count(summary.Odd, "odd record"), summary.FirstOdd)
+	}
+
 	x.Files = append(x.Files, File{Summary: summary, Path: path, identity: identity, lastChunk: x.open.ID})
 	return nil
 }
@@ -151,6 +162,9 @@ func (x *Index) scan(ctx context.Context, c Config, path string, inPlace bool) (
 
 // noVariants explains why a file gave no variant.
 func noVariants(f File, genome Genome) error {
+	if f.OtherSequences == 0 && f.Odd > 0 {
+		return fmt.Errorf("%s has no record that can be read: leave out --with-variants; the first is %s", f.Path, f.FirstOdd)
+	}
 	if f.OtherSequences == 0 {
 		return fmt.Errorf("%s has no record with an alternative allele: give another file, or omit --variants", f.Path)
 	}
