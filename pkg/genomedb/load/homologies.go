@@ -48,12 +48,12 @@ type HomologyReport struct {
 	Partners   int    `json:"other_species"`
 }
 
-// HomologyPaths returns the files that hold a species' share of the homologies. The orthologues of two species need
-// the files of both. The paths are relative to a release's folder on the site, which also has the folder mysql. Their
-// names are the same for all species.
+// HomologyPaths returns the files that hold a species' share of the default collection of homologies. The paths are
+// relative to a release's folder on the site, which also has the folder mysql. Strains and most invertebrates are
+// compared only in other collections, so a load lists the species' folder instead.
 //
-// The first file, of proteins, exists for each species that Ensembl has compared. The second, of non-coding genes,
-// exists only on the main site. Release 113 has both without ".gz". Since release 113, CHECKSUMS is beside them.
+// The first file is of proteins. The second, of non-coding genes, exists only on the main site. Release 113 has both
+// without ".gz". Since release 113, CHECKSUMS is beside them.
 func HomologyPaths(species string, release int) []string {
 	const path = "tsv/ensembl-compara/homologies/%s/Compara.%d.%s_default.homologies.tsv.gz"
 
@@ -158,7 +158,8 @@ func (g *genomeLoader) readHomologies(ctx context.Context, store *homologytsv.Wr
 	defer in.Close()
 
 	parts, err := store.Add(homologytsv.Input{Path: f.Path, Species: f.Species, Text: in, Note: g.note,
-		Progress: func() { g.step("reading the homologies") },
+		FromFolder: g.homologySources != nil,
+		Progress:   func() { g.step("reading the homologies") },
 		Source: func() genomedb.SourceFile {
 			source := in.sourceFile()
 			source.URL = f.URL

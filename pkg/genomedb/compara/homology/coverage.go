@@ -90,8 +90,7 @@ func (f *files) check(r *genomedb.Registry, s *genomedb.Species, own, other stri
 
 	for _, part := range loaded {
 		if part.Rows[partnerOf(part, own, other)] > 0 {
-			_, set, _ := strings.Cut(part.Collection, "_")
-			sets, hasPairs[part.Collection] = append(sets, set), true
+			sets, hasPairs[part.Collection] = append(sets, setOf(part.Collection)), true
 		}
 		release = cmp.Or(release, part.Release)
 	}
@@ -119,6 +118,10 @@ func (f *files) check(r *genomedb.Registry, s *genomedb.Species, own, other stri
 		}
 
 		for _, species := range both {
+			if isOutside(f.parts[species], set) {
+				continue
+			}
+
 			for _, collection := range needed {
 				if !hasCollection(shares[species], collection) {
 					missing = append(missing, collection+" of "+species)
@@ -170,6 +173,26 @@ func partnerOf(part homologystore.Part, a, b string) string {
 		return b
 	}
 	return a
+}
+
+// isOutside reports whether the parts of a species show that Ensembl has no file of it for a set of species. Strains
+// and most insects are outside the default set.
+func isOutside(parts []homologystore.Part, set string) bool {
+	hasWholeFolder := false
+
+	for _, part := range parts {
+		if setOf(part.Collection) == set {
+			return false
+		}
+		hasWholeFolder = hasWholeFolder || part.FromFolder
+	}
+	return hasWholeFolder
+}
+
+// setOf returns the set of species in the name of a collection, such as murinae for protein_murinae.
+func setOf(collection string) string {
+	_, set, _ := strings.Cut(collection, "_")
+	return set
 }
 
 func hasCollection(parts []homologystore.Part, collection string) bool {

@@ -1,6 +1,7 @@
 package homology
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"slices"
@@ -23,7 +24,8 @@ type pairs []pair
 type pair struct {
 	gene     string // of the query species; it is a part of line
 	line     string
-	reversed bool // gene is the row's second one
+	reversed bool  // gene is the row's second one
+	rank     uint8 // 0 if the row is of the default set of species, else 1
 }
 
 // pairSize is the size of a pair without its line.
@@ -84,7 +86,8 @@ func (f *files) pairsOf(ctx context.Context, s *genomedb.Species, own, other str
 }
 
 func (f *files) readPairs(ctx context.Context, own, other string) (all pairs, size int64, err error) {
-	const query = `SELECT data FROM {homology_block} WHERE species = ? AND other_species = ?`
+	const query = `SELECT collection, data FROM {homology_block} WHERE species = ? AND other_species = ?`
+	sets := map[string]bool{}
 
 	for _, holder := range slices.Compact([]string{own, other}) {
 		partner := other
@@ -93,9 +96,16 @@ func (f *files) readPairs(ctx context.Context, own, other string) (all pairs, si
 		}
 
 		err := f.db.Each(ctx, query, []any{holder, partner}, func(scan func(...any) error) error {
+			var collection string
 			var block []byte
-			if err := scan(&block); err != nil {
+			if err := scan(&collection, &block); err != nil {
 				return err
+			}
+
+			sets[setOf(collection)] = true
+			rank := uint8(1)
+			if setOf(collection) == homologystore.DefaultSet {
+				rank = 0
 			}
 
 			text, err := homologystore.Unpack(block)
@@ -108,10 +118,10 @@ func (f *files) readPairs(ctx context.Context, own, other string) (all pairs, si
 				}
 
 				if holder == own {
-					all = append(all, pair{row[homologystore.Gene], line, false})
+					all = append(all, pair{row[homologystore.Gene], line, false, rank})
 				}
 				if partner == own {
-					all = append(all, pair{row[homologystore.OtherGene], line, true})
+					all = append(all, pair{row[homologystore.OtherGene], line, true, rank})
 				}
 			}
 			return err
@@ -122,7 +132,33 @@ func (f *files) readPairs(ctx context.Context, own, other string) (all pairs, si
 	}
 
 	slices.SortFunc(all, func(a, b pair) int { return strings.Compare(a.gene, b.gene) })
+	if len(sets) > 1 {
+		all = all.distinct()
+	}
 	return all, size + int64(pairSize*cap(all)), nil
+}
+
+// distinct keeps one row of two genes that several sets of species compare, that of the default set if it has one.
+func (all pairs) distinct() pairs {
+	compareGenes := func(a, b pair) int {
+		if a.gene != b.gene {
+			return strings.Compare(a.gene, b.gene)
+		}
+		return strings.Compare(a.otherGene(), b.otherGene())
+	}
+
+	slices.SortFunc(all, func(a, b pair) int {
+		return cmp.Or(compareGenes(a, b), cmp.Compare(a.rank, b.rank), strings.Compare(a.line, b.line))
+	})
+	return slices.CompactFunc(all, func(a, b pair) bool { return compareGenes(a, b) == 0 })
+}
+
+func (p pair) otherGene() string {
+	row := homologystore.ParseLine(p.line)
+	if p.reversed {
+		return row[homologystore.Gene]
+	}
+	return row[homologystore.OtherGene]
 }
 
 // isWanted leaves out homoeologues, alleles, and paralogues between species.

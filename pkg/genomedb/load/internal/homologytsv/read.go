@@ -53,6 +53,9 @@ type Record struct {
 type File struct {
 	Lacks   []string // optional columns
 	Unended bool     // the last line has no line end, so the file may be cut off
+
+	Skipped  int    // odd rows
+	FirstOdd string // the line and the fault of the first
 }
 
 // layout says where a file has its values.
@@ -64,7 +67,13 @@ type layout struct {
 }
 
 // Read calls add for each row. The record is valid during the call. Errors begin with name and the line.
-func Read(r io.Reader, name string, add func(*Record) error) (file File, err error) {
+func Read(r io.Reader, name string, add func(*Record) error) (File, error) {
+	return read(r, name, false, add)
+}
+
+// read is like Read. If skipsOdd is true, it counts the faulty rows, and fails only if there is no other row or if the
+// file is cut off.
+func read(r io.Reader, name string, skipsOdd bool, add func(*Record) error) (file File, err error) {
 	lines := bufio.NewScanner(r)
 	lines.Buffer(nil, maxLine)
 	lines.Split(func(data []byte, atEOF bool) (int, []byte, error) {
@@ -84,7 +93,7 @@ func Read(r io.Reader, name string, add func(*Record) error) (file File, err err
 	var columns *layout
 	var cells []string
 	var record Record
-	number := 0
+	var number, rows int
 
 	for err == nil && (columns != nil || number <= titleLines) && lines.Scan() {
 		number++
@@ -98,8 +107,14 @@ func Read(r io.Reader, name string, add func(*Record) error) (file File, err err
 		case line[0] != '#':
 			cells = split(cells[:0], line, columns.separator)
 			err = columns.parse(cells, &record)
-			if err == nil {
+
+			switch {
+			case err == nil:
+				rows++
 				err = add(&record)
+			case skipsOdd && !file.Unended && !errors.Is(err, errBestHits):
+				file.skip(number, err)
+				err = nil
 			}
 		}
 	}
@@ -114,8 +129,18 @@ func Read(r io.Reader, name string, add func(*Record) error) (file File, err err
 	case columns == nil:
 		return file, fmt.Errorf("%s:1: there is no header line with gene_stable_id and homology_gene_stable_id: %s", name,
 			wantedFiles)
+	case rows == 0 && file.Skipped > 0:
+		return file, fmt.Errorf("%s: no row can be read; the first is %s", name, file.FirstOdd)
 	}
 	return file, nil
+}
+
+func (f *File) skip(line int, fault error) {
+	f.Skipped++
+	if f.Skipped == 1 {
+		cause, _, _ := strings.Cut(fault.Error(), ": ") // the advice is for the user's own files
+		f.FirstOdd = fmt.Sprintf("line %d: %s", line, cause)
+	}
 }
 
 // split appends the cells of a line, without quotes and spaces. No value of these files has a separator in it.
@@ -249,7 +274,7 @@ func normalize(column int, cell string) (string, error) {
 
 var (
 	releaseInName    = regexp.MustCompile(`(?i)compara[._-]?(\d{2,3})\b`)
-	collectionInName = regexp.MustCompile(`(protein|ncrna)_([a-z0-9_]+)\.homologies`)
+	collectionInName = regexp.MustCompile(`(protein|ncrna)_([a-z0-9_-]+)\.homologies`)
 	transcriptID     = regexp.MustCompile(`^ENS[A-Z]*T\d{11}`)
 )
 

@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/genomedb/internal/homologystore"
 	"mirrornet/pkg/genomedb/load/dump"
 	"mirrornet/pkg/genomedb/load/internal/generate"
+	"mirrornet/pkg/words"
 )
 
 const (
@@ -39,6 +40,9 @@ type Input struct {
 	Path    string
 	Species string // of a file without rows; the default is the name of its folder
 	Text    io.Reader
+	// FromFolder is true if the load takes all files of the species' folder on a site, or in a copy of one. The user
+	// has not written such a file, so its odd rows are skipped.
+	FromFolder bool
 
 	Source   func() genomedb.SourceFile // is called after Text is read
 	Progress func()
@@ -76,7 +80,7 @@ func (w *Writer) Add(in Input) ([]homologystore.Part, error) {
 		in.Progress()
 	}
 
-	file, err := Read(in.Text, in.Path, func(r *Record) error {
+	file, err := read(in.Text, in.Path, in.FromFolder, func(r *Record) error {
 		if collection == "" {
 			collection = Collection(name, r.Row[homologystore.Protein])
 		}
@@ -109,13 +113,17 @@ func (w *Writer) Add(in Input) ([]homologystore.Part, error) {
 	if file.Unended {
 		in.Note("%s ends without a line end: if it is cut off, fetch it and load it again", in.Path)
 	}
+	if file.Skipped > 0 {
+		in.Note("%s of %s: skipped %s; the first is %s", name, in.Species, words.Count(file.Skipped, "odd row"),
+			file.FirstOdd)
+	}
 
 	source, err := json.Marshal(in.Source())
 	if err != nil {
 		return nil, err
 	}
 	model := homologystore.Part{Collection: cmp.Or(collection, Collection(name, "")), Release: Release(name),
-		Lacks: file.Lacks, Source: source}
+		Lacks: file.Lacks, Source: source, FromFolder: in.FromFolder}
 
 	species, err := speciesOf(in, blocks)
 	if err != nil {
@@ -204,6 +212,11 @@ func (w *Writer) Keep(ctx context.Context, earlier *genomedb.Registry, note func
 			note("%s replaces the earlier %s homologies of %s", w.paths[successor], part.Collection, part.Species)
 			continue
 		}
+		if w.outdates(part) {
+			note("dropped the %s homologies of %s of release %d, because the loaded release has no such file",
+				part.Collection, part.Species, part.Release)
+			continue
+		}
 
 		w.parts = append(w.parts, part)
 		stays[[2]string{part.Species, part.Collection}] = true
@@ -222,6 +235,15 @@ func (w *Writer) Keep(ctx context.Context, earlier *genomedb.Registry, note func
 			w.addBlock(p, collection, data)
 		}
 		return w.Blocks.Err()
+	})
+}
+
+// outdates reports whether the species of an earlier part now has its whole folder of another release. Requests that
+// need files of two releases are refused, and no load of that folder would replace the part.
+func (w *Writer) outdates(earlier homologystore.Part) bool {
+	return slices.ContainsFunc(w.parts[:len(w.paths)], func(p homologystore.Part) bool {
+		isOfOtherRelease := earlier.Release != 0 && p.Release != earlier.Release
+		return p.FromFolder && p.Species == earlier.Species && isOfOtherRelease
 	})
 }
 
@@ -249,6 +271,7 @@ func (w *Writer) FillMeta(rows *generate.Rows) error {
 
 // NoteGaps tells what the loaded files lack for the usual queries.
 func (w *Writer) NoteGaps(note func(string, ...any)) {
+	const coding = homologystore.Coding + "_" + homologystore.DefaultSet
 	const nonCoding = homologystore.NonCoding + "_" + homologystore.DefaultSet
 	var species, withoutNonCoding []string
 
@@ -258,7 +281,8 @@ func (w *Writer) NoteGaps(note func(string, ...any)) {
 		}
 
 		species = append(species, part.Species)
-		if part.EnsemblIDs && w.find(part.Species, nonCoding) < 0 {
+		isOutsideDefault := part.FromFolder && w.find(part.Species, coding) < 0
+		if part.EnsemblIDs && !isOutsideDefault && w.find(part.Species, nonCoding) < 0 {
 			withoutNonCoding = append(withoutNonCoding, part.Species)
 		}
 	}
