@@ -275,7 +275,9 @@ func TestBroken(t *testing.T) {
 		"a file is missing": {map[string]string{"CHECKSUMS": sums("gene.txt.gz", "")},
 			"CHECKSUMS names gene.txt.gz, which is missing"},
 		"sums of another form": {map[string]string{"CHECKSUMS": sums("table.sql", tinySchema) +
-			"d41d8cd98f00b204e9800998ecf8427e  gene.txt\n"}, "CHECKSUMS:2: 2 words, expected SUM BLOCKS NAME"},
+			"d41d8cd98f00b204  gene.txt\n"}, "CHECKSUMS:2: 2 words, expected SUM BLOCKS NAME"},
+		"wrong MD5": {map[string]string{"gene.txt": good, "CHECKSUMS": "d41d8cd98f00b204e9800998ecf8427e  gene.txt\n"},
+			"gene.txt:1: the checksum is"},
 		"malformed checksum": {map[string]string{"CHECKSUMS": "99999 1 gene.txt\n"},
 			`CHECKSUMS:1: "99999" is not a BSD checksum`},
 		"a missing table": {nil, "ape/core has no file for gene"},

@@ -48,6 +48,9 @@ func estimate(ctx context.Context, c Config) (Disk, error) {
 	if err := l.plan(ctx, sources); err != nil {
 		return Disk{}, err
 	}
+	if err := l.checkListedSizes(ctx); err != nil {
+		return Disk{}, err
+	}
 	return l.estimate(c), nil
 }
 

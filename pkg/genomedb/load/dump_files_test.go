@@ -67,7 +67,7 @@ func (a answering) client() *site.Client { return &site.Client{HTTP: &http.Clien
 
 func TestDamagedDownloadIsFetchedOnceMore(t *testing.T) {
 	from, _ := folderURL("http://site.invalid/")
-	sumOfA := &site.Sum{Check: 'a', Blocks: 1}
+	sumOfA := site.Checksum{BSD: &site.Sum{Check: 'a', Blocks: 1}}
 
 	for bodies, succeeds := range map[string]bool{"a": true, "xa": true, "xxa": false} {
 		transfers := strings.NewReader(bodies)
@@ -77,7 +77,8 @@ func TestDamagedDownloadIsFetchedOnceMore(t *testing.T) {
 		}).client()
 
 		path := filepath.Join(t.TempDir(), "f")
-		err := newLoader(Config{Site: client}).downloadTo(t.Context(), path, file{from: from, sum: sumOfA})
+		f := file{from: from, path: path, sum: sumOfA}
+		_, err := newLoader(Config{Site: client}).fetch(t.Context(), f, func(string, int64) {})
 
 		if got, _ := os.ReadFile(path); (err == nil) != succeeds || (string(got) == "a") != succeeds {
 			t.Errorf("%s: got %q, %v", bodies, got, err)
@@ -101,7 +102,7 @@ func TestEachVersionOfARemoteFileHasItsOwnStamp(t *testing.T) {
 	} {
 		response := &http.Response{StatusCode: http.StatusOK, ContentLength: c.size, Body: http.NoBody,
 			Header: http.Header{"Etag": {c.tag}, "Last-Modified": {c.modified}}}
-		f := file{from: from, sum: c.sum}
+		f := file{from: from, sum: site.Checksum{BSD: c.sum}}
 
 		err := f.setVersion(t.Context(), answering(func() *http.Response { return response }).client())
 		if err != nil || f.size != c.want || stamps[f.stamp] {

@@ -20,8 +20,8 @@ type dumpReader struct {
 	io.Reader
 	file     file
 	f        *os.File
-	consumed int64 // bytes read before decompression
-	summer   *site.Summer
+	consumed int64       // bytes read before decompression
+	digest   site.Digest // nil if there is nothing to verify
 }
 
 func openFile(f file) (*dumpReader, error) {
@@ -31,9 +31,9 @@ func openFile(f file) (*dumpReader, error) {
 	}
 	r := &dumpReader{file: f, f: opened}
 	raw := io.Reader(&countingReader{opened, &r.consumed})
-	if f.sum != nil && f.from == nil { // downloads are already verified
-		r.summer = new(site.Summer)
-		raw = io.TeeReader(raw, r.summer)
+	if f.hasSum() && f.from == nil { // downloads are already verified
+		r.digest = f.sum.NewDigest()
+		raw = io.TeeReader(raw, r.digest)
 	}
 	if r.Reader, err = decoded(raw); err == nil && r.consumed == 0 && strings.HasSuffix(strings.ToLower(f.name), ".gz") {
 		err = errors.New("the file is empty: fetch it again")
@@ -85,26 +85,40 @@ func decoded(r io.Reader) (io.Reader, error) {
 
 // check verifies the checksum after the file has been read.
 func (r *dumpReader) check() error {
-	if r.summer == nil {
+	if r.digest == nil {
 		return nil
 	}
-	if _, err := io.Copy(r.summer, r.f); err != nil { // bytes that the decompressor did not read
+	return r.file.compareRest(r.digest, r.f) // with the bytes that the decompressor did not read
+}
+
+// verify compares a local file with its checksum, if it has one.
+func (f file) verify() error {
+	if !f.hasSum() {
+		return nil
+	}
+
+	opened, err := os.Open(f.path)
+	if err != nil {
 		return err
 	}
-	if got := r.summer.Sum(); got != *r.file.sum {
-		return wrongSum(r.file, got)
+	defer opened.Close()
+
+	return f.compareRest(f.sum.NewDigest(), opened)
+}
+
+// compareRest completes the digest of a local file. A mismatch with its checksum is a *dump.Error.
+func (f file) compareRest(digest site.Digest, rest io.Reader) error {
+	if _, err := io.Copy(digest, rest); err != nil {
+		return err
 	}
-	return nil
-}
+	if digest.String() == f.sum.String() {
+		return nil
+	}
 
-func wrongSum(f file, got site.Sum) error {
-	return checksumError(f, got.String(), "CHECKSUMS", f.sum.String())
-}
-
-func checksumError(f file, got, list, listed string) error {
 	return &dump.Error{File: f.place(), Line: 1,
-		Err: fmt.Errorf("the checksum is %s, but %s says %s: the file is damaged or from another version, "+
-			"fetch it again", got, list, listed)}
+		Err: fmt.Errorf("the checksum is %s, but %s says %s: the file is damaged or from another version, fetch it "+
+			"again; if the new copy is the same, that list is stale, so remove the file's line from it",
+			digest, f.sum.List, f.sum)}
 }
 
 func (r *dumpReader) Close() error { return r.f.Close() }

@@ -1,15 +1,16 @@
 package load
 
 import (
+	"cmp"
 	"context"
-	"crypto/md5"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"hash/fnv"
-	"io"
 	"os"
 	"path/filepath"
+	"slices"
+	"sync"
+	"time"
 
 	"mirrornet/pkg/genomedb/load/dump"
 	"mirrornet/pkg/genomedb/load/site"
@@ -21,77 +22,134 @@ type fetchJob struct {
 	file     file
 }
 
-// download fetches a file into the work directory and verifies its checksum. The local name includes the version, so a
-// file from an earlier run can be reused.
+// downloadPath returns the place for a file in the work directory. Its name includes the version, so a file from an
+// earlier run can be reused.
+func (l *loader) downloadPath(database string, f file) string {
+	return filepath.Join(l.work, fetchDir, database, f.name+"."+versionName(f.stamp))
+}
+
+// download fetches and verifies a small file, which the progress does not count.
 func (l *loader) download(ctx context.Context, database string, f file) (path string, err error) {
-	dir := filepath.Join(l.work, fetchDir, database)
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return "", err
-	}
-	path = filepath.Join(dir, fmt.Sprintf("%s.%s", f.name, versionName(f.stamp)))
-	return path, l.downloadTo(ctx, path, f)
+	f.path = l.downloadPath(database, f)
+	f, err = l.fetch(ctx, f, func(string, int64) {})
+	l.noteStale(f)
+	return f.path, err
 }
 
-// downloadTo fetches a file unless path has it, and verifies its checksum.
-func (l *loader) downloadTo(ctx context.Context, path string, f file) error {
-	for attempt := 0; ; attempt++ {
-		if _, err := os.Stat(path); err != nil {
-			if _, err := l.site.Fetch(ctx, f.from, path, nil); err != nil {
-				return err
-			}
-		}
-
-		err := f.verify(path)
-		var mismatch *dump.Error
-		if !errors.As(err, &mismatch) {
-			return err
-		}
-
-		if err := os.Remove(path); err != nil {
-			return err
-		}
-		if attempt > 0 { // a second mismatch is not a transfer error
-			return mismatch
-		}
+// fetch downloads a file to f.path unless it is there, and verifies its checksum.
+func (l *loader) fetch(ctx context.Context, f file, report func(doing string, onDisk int64)) (_ file, err error) {
+	if err := os.MkdirAll(filepath.Dir(f.path), 0o755); err != nil {
+		return f, err
 	}
+
+	f.isStale, err = l.site.FetchVerified(ctx, f.from, f.path, f.sum, report)
+	return f, placeMismatch(f, err)
 }
 
-// verify compares the copy at path with the file's checksum, if it has one. A mismatch is a *dump.Error.
-func (f file) verify(path string) error {
+// placeMismatch adds the file's URL to the error of a wrong checksum. A stale list is no fault of the dump.
+func placeMismatch(f file, err error) error {
+	mismatch, isMismatch := errors.AsType[*site.ChecksumError](err)
+
 	switch {
-	case f.md5 != "":
-		digest := md5.New()
-		if err := copyFileTo(digest, path); err != nil {
-			return err
+	case !isMismatch:
+		return err
+	case mismatch.MayBeStale:
+		return fmt.Errorf("%s: %w", f.place(), err)
+	}
+	return &dump.Error{File: f.place(), Line: 1, Err: err}
+}
+
+func (l *loader) noteStale(f file) {
+	if f.isStale {
+		l.note("%s: loaded although the site's %s is stale; two downloads gave the same whole gzip file", f.place(),
+			f.sum.List)
+	}
+}
+
+// mostSizeChecks limits the requests of checkListedSizes. A release has tens of thousands of files.
+const mostSizeChecks = 100
+
+// checkListedSizes compares the largest planned downloads with the sizes in CHECKSUMS, as the load will.
+func (l *loader) checkListedSizes(ctx context.Context) error {
+	var files []file
+	for _, s := range l.planned {
+		for _, t := range s.tables {
+			files = append(files, t.file)
+		}
+	}
+	for _, h := range l.homologySources {
+		files = append(files, h.file)
+	}
+
+	files = slices.DeleteFunc(files, func(f file) bool { return f.from == nil || f.sum.BSD == nil })
+	slices.SortStableFunc(files, func(a, b file) int { return cmp.Compare(b.size, a.size) })
+
+	for _, f := range files[:min(len(files), mostSizeChecks)] {
+		if l.site.AcceptStale && isCompressedName(f.name) {
+			continue
 		}
 
-		got := hex.EncodeToString(digest.Sum(nil))
-		if got != f.md5 {
-			return checksumError(f, got, "MD5SUM", f.md5)
+		version, err := l.site.Head(ctx, f.from)
+		if err != nil {
+			return ctx.Err() // a load needs no HEAD request, so a site may refuse them
 		}
-
-	case f.sum != nil:
-		var summer site.Summer
-		if err := copyFileTo(&summer, path); err != nil {
-			return err
-		}
-
-		if summer.Sum() != *f.sum {
-			return wrongSum(f, summer.Sum())
+		if err := f.sum.CheckSize(f.name, version.Size); err != nil {
+			return placeMismatch(f, err)
 		}
 	}
 	return nil
 }
 
-func copyFileTo(w io.Writer, path string) error {
-	f, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
+// downloadMeter counts the bytes of a load's downloads. It is safe for concurrent use.
+type downloadMeter struct {
+	mu      sync.Mutex
+	earlier int64 // bytes that an earlier run left on disk
+	arrived int64
+	doing   string // the step of the latest download
+}
 
-	_, err = io.Copy(w, f)
-	return err
+// track counts a download to f.path, and returns the function that takes its reports. A file counts once, even if it
+// is fetched twice.
+func (m *downloadMeter) track(f file) func(doing string, onDisk int64) {
+	size := max(f.size, 0)
+	counted := min(bytesBelow(f.path)+bytesBelow(f.path+".part"), size)
+
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.earlier += counted
+	m.doing = f.name + "  fetching"
+
+	return func(doing string, onDisk int64) {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+
+		more := max(min(onDisk, size)-counted, 0)
+		counted += more
+		m.arrived += more
+		m.doing = f.name + "  " + doing
+	}
+}
+
+func (m *downloadMeter) step() string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.doing
+}
+
+// addTo returns a callback that adds the downloads to the progress. Each byte then counts twice, when it arrives and
+// when it is read, because either step can take hours.
+func (m *downloadMeter) addTo(notify func(Progress)) func(Progress) {
+	return func(p Progress) {
+		m.mu.Lock()
+		resumed := p.BytesResumed + m.earlier
+		fetched := resumed + m.arrived
+		m.mu.Unlock()
+
+		p.BytesDone += min(max(fetched, p.BytesDone), p.BytesTotal)
+		p.BytesResumed += min(resumed, p.BytesTotal)
+		p.BytesTotal *= 2
+		notify(p)
+	}
 }
 
 // ahead limits the number of prefetched files.
@@ -99,25 +157,29 @@ const ahead = 3
 
 // fetcher downloads files in order, ahead of the loader.
 type fetcher struct {
-	ready chan fetchResult
+	ready chan fetchResult // is closed after the last result
 	ended chan struct{}
 }
 
 type fetchResult struct {
-	path string
+	file file
 	err  error
 }
 
-// newFetcher starts a fetcher that runs until ctx is done.
-func newFetcher(ctx context.Context, download func(context.Context, string, file) (string, error),
-	files []fetchJob) *fetcher {
+// startFetcher starts a fetcher that runs until ctx is done.
+func (l *loader) startFetcher(ctx context.Context, jobs []fetchJob) *fetcher {
 	f := &fetcher{ready: make(chan fetchResult, ahead-1), ended: make(chan struct{})}
+
 	go func() {
 		defer close(f.ended)
-		for _, w := range files {
-			path, err := download(ctx, w.database, w.file)
+		defer close(f.ready)
+
+		for _, job := range jobs {
+			job.file.path = l.downloadPath(job.database, job.file)
+			fetched, err := l.fetch(ctx, job.file, l.downloads.track(job.file))
+
 			select {
-			case f.ready <- fetchResult{path, err}:
+			case f.ready <- fetchResult{fetched, err}:
 			case <-ctx.Done():
 				return
 			}
@@ -129,24 +191,28 @@ func newFetcher(ctx context.Context, download func(context.Context, string, file
 	return f
 }
 
-// next returns the path of the next file. The caller removes the file after loading it.
-func (f *fetcher) next(ctx context.Context) (string, error) {
-	select {
-	case b := <-f.ready:
-		return b.path, b.err
-	case <-ctx.Done():
-		return "", context.Cause(ctx)
-	case <-f.ended:
+func (f *fetcher) wait() { <-f.ended }
+
+// awaitFile returns the fetcher's next file, and reports the download meanwhile. The caller removes the file after
+// loading it.
+func (l *loader) awaitFile(ctx context.Context) (file, error) {
+	defer func() { l.progress.Doing = "" }()
+	ticks := time.Tick(time.Second / 10)
+
+	for {
+		l.progress.Doing = cmp.Or(l.downloads.step(), "fetching")
+		l.notify(l.progress)
+
 		select {
-		case b := <-f.ready:
-			return b.path, b.err
-		default:
-			return "", errors.New("the download queue is empty")
+		case result, isOpen := <-l.fetcher.ready:
+			if !isOpen {
+				return file{}, cmp.Or(context.Cause(ctx), errors.New("the download queue is empty"))
+			}
+			return result.file, result.err
+		case <-ticks:
 		}
 	}
 }
-
-func (f *fetcher) wait() { <-f.ended }
 
 // versionName hashes a stamp for use in a file name.
 func versionName(stamp string) string {

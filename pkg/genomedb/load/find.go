@@ -17,7 +17,6 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/internal/homologystore"
-	"mirrornet/pkg/genomedb/load/dump"
 	"mirrornet/pkg/genomedb/load/site"
 	"mirrornet/pkg/redact"
 )
@@ -34,6 +33,7 @@ type dumpFolder struct {
 	files        []string        // names of all files in dir
 	complete     bool            // the publisher has no further files: dir is on a site, or has CHECKSUMS
 	multiSpecies bool            // a collection database, which is not loaded
+	oddSums      string          // a note on the skipped lines of CHECKSUMS, or ""
 }
 
 // file is one file of a dump.
@@ -43,9 +43,12 @@ type file struct {
 	from  *url.URL // nil for a local file
 	size  int64    // -1 if unknown
 	stamp string   // differs between versions of the file
-	sum   *site.Sum
-	md5   string // in hexadecimal, or ""
+	sum   site.Checksum
+
+	isStale bool // the download was accepted although it differs from sum
 }
+
+func (f file) hasSum() bool { return f.sum.String() != "" }
 
 // place returns the file's path or URL for messages.
 func (f file) place() string {
@@ -81,8 +84,17 @@ func (l *loader) sources(ctx context.Context, from string, want selection) (dump
 		return nil, errHomologiesOfWhom
 	}
 
+	if isSite(from) {
+		l.notify = l.downloads.addTo(l.notify)
+	}
+
 	if !want.hasOnly(homologystore.Kind) {
 		dumps, err = l.selectDumps(ctx, from, want)
+	}
+	for _, d := range dumps {
+		if d.oddSums != "" {
+			l.note("%s", d.oddSums)
+		}
 	}
 	if err != nil || !wantsHomologies {
 		return dumps, err
@@ -226,7 +238,7 @@ func (w *walker) folder(dir string) error {
 func checkDumps(found []dumpFolder, root string, want selection) ([]dumpFolder, error) {
 	if len(found) == 0 {
 		if want.any() {
-			return nil, fmt.Errorf("no dump in or below %s matches %s", root, want)
+			return nil, fmt.Errorf("no dump in or below %s matches %s%s", root, want, want.afterLastRelease())
 		}
 		return nil, fmt.Errorf("no dump in or below %s: a dump is a folder with table.sql and a TABLE.txt per table", root)
 	}
@@ -371,10 +383,8 @@ func (s *dumpFolder) check(sums file, byName map[string]file, omitted func(table
 		return err
 	}
 
-	known, err := site.ParseChecksums(text)
-	if at, ok := errors.AsType[*site.LineError](err); ok {
-		return &dump.Error{File: sums.place(), Line: at.Line, Err: at.Err}
-	}
+	var known map[string]site.Checksum
+	known, s.oddSums, err = parseSums(sums, text)
 	if err != nil {
 		return err
 	}
@@ -393,12 +403,12 @@ func (s *dumpFolder) check(sums file, byName map[string]file, omitted func(table
 
 		for i := range s.schemas {
 			if strings.EqualFold(name, s.schemas[i].name) {
-				s.schemas[i].sum = &sum
+				s.schemas[i].sum = sum
 			}
 		}
 		for table, f := range s.tables {
 			if strings.EqualFold(f.name, name) {
-				f.sum = &sum
+				f.sum = sum
 				s.tables[table] = f
 			}
 		}

@@ -5,8 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
-	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -16,14 +16,14 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/internal/homologystore"
-	"mirrornet/pkg/genomedb/load/site"
 )
 
 // homologiesFolder has a folder for each species, below that of a release.
 const homologiesFolder = "tsv/ensembl-compara/homologies"
 
-// homologyRelease matches the release in the name of a file of homologies. It is Ensembl's also in Ensembl Genomes.
-var homologyRelease = regexp.MustCompile(`^Compara\.(\d+)\.`)
+// homologyName matches the name of a file of homologies, with its release and its kind of gene trees. The release is
+// Ensembl's also in Ensembl Genomes.
+var homologyName = regexp.MustCompile(`^Compara\.(\d+)\.(protein|ncrna)_[\w-]+\.homologies\.tsv(\.gz)?$`)
 
 // homologySource is a file of homologies on a site, or in a local copy of one.
 type homologySource struct {
@@ -93,6 +93,9 @@ func (l *loader) findRelease(ctx context.Context, from string, want selection) (
 		return top, err
 	}
 	if len(releases) == 0 {
+		if err := want.lacksRelease(top.at, top.Folders); err != nil {
+			return top, err
+		}
 		return top, fmt.Errorf("%s has neither the folder %s nor that of %s: give --from a folder such as "+
 			"https://ftp.ensembl.org/pub/, or give the files to --homologies", from, homologiesFolder,
 			cmp.Or(selection{release: want.release}.String(), "a release"))
@@ -100,68 +103,101 @@ func (l *loader) findRelease(ctx context.Context, from string, want selection) (
 	return listedFolder{at: top.child(releases[0])}, nil
 }
 
-// homologiesOf returns the files in a species' folder, with their sizes and checksums.
+// homologiesOf returns the files that a species' folder lists, with their sizes and checksums. Each collection of
+// species that Ensembl compares has its own files, and many species are not in the collection "default".
 func (l *loader) homologiesOf(ctx context.Context, at, species string, wantedRelease int) ([]homologySource, error) {
 	dir, err := l.list(ctx, at)
 	if err != nil {
 		return nil, err
 	}
 
-	release := wantedRelease
-	for _, name := range dir.Files {
-		m := homologyRelease.FindStringSubmatch(name)
-		if m != nil {
-			release, _ = strconv.Atoi(m[1])
-		}
-	}
-	if wantedRelease != 0 && wantedRelease != release && wantedRelease != release-genomesBehind {
-		return nil, fmt.Errorf("%s has the homologies of release %d, not %d", dir.at, release, wantedRelease)
-	}
-
-	sums, err := readSums(ctx, l, dir, "CHECKSUMS", site.ParseChecksums)
+	release, err := homologyRelease(dir, wantedRelease)
 	if err != nil {
 		return nil, err
 	}
-	md5s, err := readSums(ctx, l, dir, "MD5SUM", site.ParseMD5Sums)
+	sums, err := l.readSums(ctx, dir)
 	if err != nil {
+		return nil, err
+	}
+
+	names := homologyNames(dir.Files, release)
+	if err := checkHomologyNames(dir, names, homologyNames(slices.Collect(maps.Keys(sums)), release)); err != nil {
 		return nil, err
 	}
 
 	var found []homologySource
-	for i, usual := range HomologyPaths(species, release) {
-		compressed := path.Base(usual)
-		name := compressed
-		if !slices.Contains(dir.Files, name) {
-			name = strings.TrimSuffix(compressed, ".gz")
-		}
-
-		// Only the main site has the second file, of non-coding genes.
-		if !slices.Contains(dir.Files, name) {
-			_, hasSum := sums[compressed]
-			if i == 0 || hasSum || md5s[compressed] != "" {
-				return nil, fmt.Errorf("%s lacks %s: use a complete copy of the site, or leave out the kind homologies",
-					dir.at, compressed)
-			}
-			continue
-		}
-
+	for _, name := range names {
 		f, err := l.describeFile(ctx, dir.child(name), name)
 		if err != nil {
 			return nil, err
 		}
 
-		sum, hasSum := sums[name]
-		switch {
-		case md5s[name] != "":
-			f.md5, f.stamp = md5s[name], md5s[name]
-		case hasSum:
-			f.sum, f.stamp = &sum, sum.String()
-		default:
+		f.sum = sums[name]
+		f.stamp = cmp.Or(f.sum.String(), f.stamp)
+		if !f.hasSum() {
 			l.note("%s: not verified, because its folder has no checksum of it", f.place())
 		}
 		found = append(found, homologySource{species, f})
 	}
 	return found, nil
+}
+
+// releaseOfHomologies returns the release in the name of a file of homologies, and 0 for any other name.
+func releaseOfHomologies(name string) (release int) {
+	match := homologyName.FindStringSubmatch(name)
+	if match != nil {
+		release, _ = strconv.Atoi(match[1])
+	}
+	return release
+}
+
+// homologyRelease returns the release whose files to take from a folder: the wanted one, or else the latest.
+func homologyRelease(dir listedFolder, wanted int) (latest int, err error) {
+	for _, name := range dir.Files {
+		release := releaseOfHomologies(name)
+		isWanted := wanted != 0 && (wanted == release || wanted == release-genomesBehind)
+		if isWanted {
+			return release, nil
+		}
+		latest = max(latest, release)
+	}
+
+	if wanted != 0 && latest != 0 {
+		return 0, fmt.Errorf("%s has the homologies of release %d, not %d", dir.at, latest, wanted)
+	}
+	return latest, nil
+}
+
+// homologyNames returns one file for each collection of a release, sorted. It prefers the compressed one.
+func homologyNames(files []string, release int) []string {
+	byCollection := map[string]string{}
+
+	for _, name := range files {
+		if release != 0 && releaseOfHomologies(name) == release {
+			plain := strings.TrimSuffix(name, ".gz")
+			byCollection[plain] = max(byCollection[plain], name)
+		}
+	}
+	return slices.Sorted(maps.Values(byCollection))
+}
+
+// checkHomologyNames returns an error if a folder lacks a file that has a checksum, or has no file of proteins.
+func checkHomologyNames(dir listedFolder, present, summed []string) error {
+	const lacks = "%s lacks %s: use a complete copy of the site, leave out the kind homologies, or download the " +
+		"files that are there and give them to --homologies"
+
+	for _, name := range summed {
+		plain := strings.TrimSuffix(name, ".gz")
+		if !slices.Contains(present, plain) && !slices.Contains(present, plain+".gz") {
+			return fmt.Errorf(lacks, dir.at, name)
+		}
+	}
+
+	isOfProteins := func(name string) bool { return homologyName.FindStringSubmatch(name)[2] == homologystore.Coding }
+	if !slices.ContainsFunc(present, isOfProteins) {
+		return fmt.Errorf(lacks, dir.at, "a file like Compara.116.protein_default.homologies.tsv.gz")
+	}
+	return nil
 }
 
 // loadHomologies writes the planned files, and the earlier homologies that stay, for the commit of the dumps.
@@ -215,18 +251,21 @@ func isHomologies(d folder.Database) bool { return d.Kind == homologystore.Kind 
 // fetchHomologies returns a verified local copy of a file. A download stays until the load is complete.
 func (l *loader) fetchHomologies(ctx context.Context, h homologySource) (HomologyFile, error) {
 	if h.file.from == nil {
-		return HomologyFile{Path: h.file.path, Species: h.species}, h.file.verify(h.file.path)
+		return HomologyFile{Path: h.file.path, Species: h.species}, h.file.verify()
 	}
-	l.announce(homologystore.Name, "fetching the file of "+h.species)
 
 	// The file keeps its name, which tells its release and its collection.
 	dir := filepath.Join(l.work, fetchDir, homologystore.Name, h.species+"."+versionName(h.file.stamp))
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return HomologyFile{}, err
-	}
+	h.file.path = filepath.Join(dir, h.file.name)
 
-	fetched := HomologyFile{Path: filepath.Join(dir, h.file.name), Species: h.species, URL: h.file.place()}
-	return fetched, l.downloadTo(ctx, fetched.Path, h.file)
+	count := l.downloads.track(h.file)
+	fetched, err := l.fetch(ctx, h.file, func(doing string, onDisk int64) {
+		count(doing, onDisk)
+		l.announce(homologystore.Name, h.species+"  "+doing)
+	})
+	l.noteStale(fetched)
+
+	return HomologyFile{Path: fetched.path, Species: h.species, URL: fetched.place()}, err
 }
 
 // Homologies are stored in compressed blocks. These are the stored bytes for each byte of a file.

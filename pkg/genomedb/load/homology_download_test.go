@@ -84,7 +84,7 @@ func newMartSite(t *testing.T) *martSite {
 		"mus_musculus/" + ncRNAOnSite:    homologyText("ENSMUSG3 mus_musculus ENSG3 homo_sapiens"),
 		"mus_musculus/CHECKSUMS":         sums(proteinsOnSite, string(compress(t, mouse))),
 
-		"mus_musculus/Compara.115.protein_murinae.homologies.tsv.gz": "not read",
+		"mus_musculus/Compara.115.protein_default.allhomologies.orthoxml.xml.gz": "not read",
 		proteinsOnSite: "not read: it has all species",
 
 		"pongo_abelii/" + strings.TrimSuffix(proteinsOnSite, ".gz"): homologyText("ENSPPYG2 pongo_abelii ENSG2 homo_sapiens"),
@@ -331,4 +331,82 @@ func TestHomologiesOfADivision(t *testing.T) {
 	_, err := load.Run(t.Context(), load.Config{From: plants + "/release-62", DB: newFolder(t), Release: 114,
 		Species: []string{"zea_mays"}, Kinds: []string{"homologies"}})
 	wantError(t, err, "of release 115, not 114")
+}
+
+// addHomologies publishes files below the folder of the homologies.
+func (s *martSite) addHomologies(t *testing.T, files map[string]string) {
+	if err := os.CopyFS(s.path(""), os.DirFS(tree(t, files))); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestHomologiesOfEveryListedCollection(t *testing.T) {
+	s, db := newMartSite(t), newFolder(t)
+	const murinae = "/Compara.115.protein_murinae.homologies.tsv.gz"
+
+	// Both collections compare human and mouse. The strain is in only one.
+	s.addHomologies(t, map[string]string{
+		"homo_sapiens" + murinae: homologyText("ENSG1 homo_sapiens ENSMUSG1 mus_musculus",
+			"ENSG1 homo_sapiens MGP1 mus_musculus_aj"),
+		"mus_musculus" + murinae:    homologyText("ENSMUSG1 mus_musculus ENSG1 homo_sapiens"),
+		"mus_musculus_aj" + murinae: homologyText("MGP2 mus_musculus_aj ENSG2 homo_sapiens"),
+
+		"mus_musculus_aj" + strings.TrimSuffix(murinae, ".gz"):          "not read: the compressed file is the same",
+		"mus_musculus_aj/Compara.114.protein_murinae.homologies.tsv.gz": "not read: it is of another release",
+	})
+
+	mustLoad(t, s.config(db, "human", "core"))
+	mustLoad(t, s.config(db, "human mouse mus_musculus_aj", "homologies"))
+
+	checkOrthologues(t, db, "mus_musculus_aj", "ENSG1=MGP1 ENSG2=MGP2")
+	checkOrthologues(t, db, "mus_musculus", mouseOrthologues)
+}
+
+func TestParaloguesOutsideTheDefaultCollection(t *testing.T) {
+	s, db := newMartSite(t), newFolder(t)
+	mustLoad(t, s.config(db, "human", "core homologies"))
+
+	// The next release has the species only in another collection.
+	paralogues := strings.ReplaceAll(homologyText("ENSG1 homo_sapiens ENSG2 homo_sapiens"), "ortholog_one2one",
+		"within_species_paralog")
+	next := tree(t, map[string]string{
+		"tsv/ensembl-compara/homologies/homo_sapiens/Compara.116.protein_primates.homologies.tsv.gz": paralogues,
+	})
+
+	report := mustLoad(t, load.Config{From: next, DB: db, Species: []string{"human"}, Kinds: []string{"homologies"}})
+	wantNote(t, report.Notes, "dropped the protein_default homologies of homo_sapiens of release 115")
+	checkOrthologues(t, db, "homo_sapiens", "ENSG1=ENSG2 ENSG2=ENSG1")
+}
+
+func TestOddRowsOfHomologies(t *testing.T) {
+	const name = "pan_troglodytes/" + proteinsOnSite
+	good := homologyText("ENSPTRG1 pan_troglodytes ENSG1 homo_sapiens")
+	header, row, _ := strings.Cut(good, "\n")
+	odd := strings.Replace(row, "90.5", "101", 1) + "half\ta row\n"
+
+	for _, c := range []struct{ name, text, note, problem string }{
+		{"among others", good + odd, `skipped 2 odd rows; the first is line 3: identity is "101"`, ""},
+		{"all", header + "\n" + odd, "", "no row can be read"},
+		{"cut off", good + row[:20], "", "cut off"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s, db := newMartSite(t), newFolder(t)
+			s.addHomologies(t, map[string]string{name: c.text})
+
+			report, err := load.Run(t.Context(), s.config(db, "chimp", "homologies"))
+			if c.problem != "" {
+				wantError(t, err, c.problem)
+				return
+			}
+			if err != nil || report.Databases[0].Rows != 1 {
+				t.Fatalf("got %+v, %v, want one row", report, err)
+			}
+			wantNote(t, report.Notes, c.note)
+
+			// The user can correct a file that is given by name.
+			files := []load.HomologyFile{{Path: s.path(name)}}
+			_, err = load.Homologies(t.Context(), load.HomologiesConfig{DB: db, Files: files})
+			wantError(t, err, ":3: identity")
+		})
+	}
 }

@@ -3,14 +3,17 @@ package load
 import (
 	"context"
 	"fmt"
+	"maps"
 	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/genomedb/load/dump"
 	"mirrornet/pkg/genomedb/load/site"
 	"mirrornet/pkg/redact"
+	"mirrornet/pkg/words"
 )
 
 // listedFolder is a folder on a site, or a local one.
@@ -62,56 +65,87 @@ func listLocal(dir string) (listedFolder, error) {
 	return listed, err
 }
 
+// fileAt returns the file at a URL or path.
+func fileAt(at, name string) (file, error) {
+	if !isSite(at) {
+		return file{name: name, path: at}, nil
+	}
+
+	address, err := parseURL(at)
+	return file{name: name, from: address}, err
+}
+
 // describeFile returns the file at a URL or path, with its size and its stamp.
 func (l *loader) describeFile(ctx context.Context, at, name string) (file, error) {
-	if !isSite(at) {
-		info, err := os.Stat(at)
-		if err != nil {
-			return file{}, err
+	f, err := fileAt(at, name)
+	if err != nil {
+		return f, err
+	}
+
+	if f.from != nil {
+		err = f.setVersion(ctx, l.site)
+		return f, err
+	}
+
+	info, err := os.Stat(at)
+	if err != nil {
+		return f, err
+	}
+	f.size = info.Size()
+	return f, nil
+}
+
+// readSums returns the checksums in a folder's lists. Of a file that is in both, it takes the MD5.
+func (l *loader) readSums(ctx context.Context, dir listedFolder) (map[string]site.Checksum, error) {
+	all := map[string]site.Checksum{}
+
+	for _, name := range []string{"CHECKSUMS", "MD5SUM"} {
+		if !slices.Contains(dir.Files, name) {
+			continue
 		}
-		return file{name: name, path: at, size: info.Size()}, nil
-	}
 
-	address, err := parseURL(at)
-	if err != nil {
-		return file{}, err
-	}
+		list, err := fileAt(dir.child(name), name)
+		if err != nil {
+			return nil, err
+		}
+		text, err := l.readSmallFile(ctx, list)
+		if err != nil {
+			return nil, err
+		}
 
-	f := file{name: name, from: address}
-	err = f.setVersion(ctx, l.site)
-	return f, err
+		sums, skipped, err := parseSums(list, text)
+		if err != nil {
+			return nil, err
+		}
+		if skipped != "" {
+			l.note("%s", skipped)
+		}
+		maps.Copy(all, sums)
+	}
+	return all, nil
 }
 
-// readSums parses a folder's file of checksums, if it has one.
-func readSums[Sum any](ctx context.Context, l *loader, dir listedFolder, name string,
-	parse func([]byte) (map[string]Sum, error)) (map[string]Sum, error) {
-	if !slices.Contains(dir.Files, name) {
-		return nil, nil
-	}
+// parseSums parses a list of checksums. The user cannot correct a site's list, so its odd lines are skipped, and a note
+// counts them.
+func parseSums(list file, text []byte) (sums map[string]site.Checksum, note string, err error) {
+	sums, odd := site.ParseSums(list.name, text)
 
-	text, err := l.readSmallFile(ctx, dir.child(name))
-	if err != nil {
-		return nil, err
+	switch {
+	case len(odd) == 0:
+		return sums, "", nil
+	case list.from == nil || len(sums) == 0:
+		return nil, "", &dump.Error{File: list.place(), Line: odd[0].Line, Err: odd[0].Err}
 	}
-
-	sums, err := parse(text)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", dir.child(name), err)
-	}
-	return sums, nil
+	return sums, fmt.Sprintf("%s: skipped %s, so a file may not be verified; the first is %v", list.place(),
+		words.Count(len(odd), "odd line"), odd[0]), nil
 }
 
-func (l *loader) readSmallFile(ctx context.Context, at string) ([]byte, error) {
-	if !isSite(at) {
-		return os.ReadFile(at)
+func (l *loader) readSmallFile(ctx context.Context, f file) ([]byte, error) {
+	if f.from == nil {
+		return os.ReadFile(f.path)
 	}
 
-	address, err := parseURL(at)
-	if err != nil {
-		return nil, err
-	}
-
-	text, _, err := l.site.Get(ctx, address, maxSums)
+	text, _, err := l.site.Get(ctx, f.from, maxSums)
 	return text, err
 }
 

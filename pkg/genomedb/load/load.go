@@ -58,7 +58,7 @@ type Config struct {
 	Logger *slog.Logger
 }
 
-// Progress is the state of a running load.
+// Progress is the state of a running load. A byte from a site counts twice: when it arrives, and when it is read.
 type Progress struct {
 	Database     string
 	Table        string
@@ -66,7 +66,7 @@ type Progress struct {
 	BytesDone    int64 // file bytes of all tables, before decompression
 	BytesTotal   int64
 	BytesResumed int64  // the part of BytesDone from an earlier run
-	Doing        string // the current step, unless it is reading rows: "indexing", "fetching"
+	Doing        string // the current step, unless it is reading rows: "indexing", "gene.txt.gz  fetching …"
 }
 
 // Report summarizes a finished load.

@@ -43,6 +43,7 @@ type loader struct {
 	notes    []string
 
 	homologySources []homologySource
+	downloads       downloadMeter
 
 	omitted omissions
 }
@@ -268,7 +269,7 @@ func (l *loader) tables(ctx context.Context, planned []plannedDump) (err error) 
 	l.reportProgress(0, l.done)
 	if len(ahead) > 0 {
 		ctx, cancel := context.WithCancel(ctx)
-		l.fetcher = newFetcher(ctx, l.download, ahead)
+		l.fetcher = l.startFetcher(ctx, ahead)
 		defer func() {
 			cancel()
 			l.fetcher.wait()

@@ -1,15 +1,18 @@
 package load
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/url"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"mirrornet/pkg/genomedb/load/site"
 	"mirrornet/pkg/redact"
+	"mirrornet/pkg/words"
 )
 
 // isSite reports whether from is an http or https URL.
@@ -105,6 +108,11 @@ func (e *crawler) folder(at *url.URL, depth int) error {
 		return err
 	}
 
+	// Further down, one division may lack a release that another has.
+	if depth == 0 && len(next) == 0 {
+		return e.want.lacksRelease(at.String(), l.Folders)
+	}
+
 	for _, name := range next {
 		if err := e.folder(final.JoinPath(name, "/"), depth+1); err != nil {
 			return err
@@ -144,25 +152,71 @@ func (e *crawler) follow(at *url.URL, folders []string) (next []string, err erro
 	return append(next, releases...), nil
 }
 
+// lastRelease is the last one that Ensembl published in numbered folders.
+const lastRelease = 116
+
+// releasesAmong returns the folders of releases, the oldest first.
+func releasesAmong(folders []string) []string {
+	all := slices.DeleteFunc(slices.Clone(folders), func(name string) bool { return !releaseFolder.MatchString(name) })
+	slices.SortFunc(all, func(a, b string) int { return cmp.Compare(releaseOfFolder(a), releaseOfFolder(b)) })
+	return all
+}
+
+func releaseOfFolder(name string) int {
+	number, _ := strconv.Atoi(strings.TrimPrefix(name, "release-"))
+	return number
+}
+
+// describeReleases counts some folders of releases, and names the first and the last.
+func describeReleases(all []string) string {
+	span := slices.Compact([]string{all[0], all[len(all)-1]})
+	return fmt.Sprintf("%s (%s)", words.Count(len(all), "release"), strings.Join(span, " … "))
+}
+
 // releaseFolders returns the selected release's folder among those of at, if there is one. The Ensembl Genomes site
-// uses its own release numbers, so a missing number is converted to that numbering.
+// uses its own release numbers, so there a missing number is converted to that numbering.
 func (s selection) releaseFolders(at string, folders []string) ([]string, error) {
-	if s.release != 0 {
-		for _, number := range []int{s.release, s.release - genomesBehind} {
-			name := fmt.Sprintf("release-%d", number)
-			if slices.Contains(folders, name) {
-				return []string{name}, nil
-			}
-		}
-		return nil, nil
+	all := releasesAmong(folders)
+	if s.release == 0 && len(all) > 1 {
+		return nil, fmt.Errorf("%s has %s: select one with --release", at, describeReleases(all))
+	}
+	if s.release == 0 || len(all) == 0 {
+		return all, nil
 	}
 
-	all := slices.DeleteFunc(slices.Clone(folders), func(name string) bool { return !releaseFolder.MatchString(name) })
-	if len(all) > 1 {
-		return nil, fmt.Errorf("%s has %d releases (%s … %s): select one by its number", at, len(all), all[0],
-			all[len(all)-1])
+	numbers := []int{s.release}
+	isGenomesSite := releaseOfFolder(all[len(all)-1]) <= lastRelease-genomesBehind
+	if isGenomesSite {
+		numbers = append(numbers, s.release-genomesBehind)
 	}
-	return all, nil
+
+	for _, number := range numbers {
+		name := fmt.Sprintf("release-%d", number)
+		if slices.Contains(all, name) {
+			return []string{name}, nil
+		}
+	}
+	return nil, nil
+}
+
+// lacksRelease returns the error for a folder that has releases, but not the selected one. It is nil for a folder
+// without releases.
+func (s selection) lacksRelease(at string, folders []string) error {
+	all := releasesAmong(folders)
+	if len(all) == 0 {
+		return nil
+	}
+	return fmt.Errorf("no folder in %s matches release %d: it has %s%s", at, s.release, describeReleases(all),
+		s.afterLastRelease())
+}
+
+// afterLastRelease returns the end of a message if the selected release is later than the last one, and otherwise "".
+func (s selection) afterLastRelease() string {
+	if s.release <= lastRelease {
+		return ""
+	}
+	return fmt.Sprintf("; %d is the last release that Ensembl published as dumps, and --genome loads later gene sets",
+		lastRelease)
 }
 
 func (e *crawler) dump(at *url.URL, l site.Listing) error {
@@ -198,16 +252,16 @@ func (e *crawler) dump(at *url.URL, l site.Listing) error {
 	return nil
 }
 
-// setVersion sets a file's size and stamp from CHECKSUMS, or else from a HEAD request.
+// setVersion sets a file's size and stamp from its checksum, or else from a HEAD request.
 func (f *file) setVersion(ctx context.Context, client *site.Client) error {
-	if f.sum != nil {
-		f.size, f.stamp = f.sum.Blocks*1024, f.sum.String()
+	if f.sum.BSD != nil {
+		f.size, f.stamp = f.sum.BSD.Blocks*1024, f.sum.String()
 		return nil
 	}
 	v, err := client.Head(ctx, f.from)
 	if err != nil {
 		return err
 	}
-	f.size, f.stamp = v.Size, fmt.Sprintf("%s %s %d", v.ETag, v.LastModified, v.Size)
+	f.size, f.stamp = v.Size, cmp.Or(f.sum.MD5, fmt.Sprintf("%s %s %d", v.ETag, v.LastModified, v.Size))
 	return nil
 }

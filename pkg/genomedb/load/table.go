@@ -19,14 +19,10 @@ import (
 func (l *loader) table(ctx context.Context, database string, t plannedTable) (tableState, error) {
 	state := tableState{Database: database, Table: t.Name, Fingerprint: t.fingerprint, Start: l.partial.file.Pages()}
 	if t.has && t.file.from != nil {
-		l.progress.Doing = "fetching"
-		l.notify(l.progress)
-		path, err := l.fetcher.next(ctx)
-		l.progress.Doing = ""
-		if err != nil {
+		var err error
+		if t.file, err = l.awaitFile(ctx); err != nil {
 			return state, err
 		}
-		t.file.path = path
 	}
 
 	if t.has && t.stored == nil {
@@ -62,6 +58,7 @@ func (l *loader) table(ctx context.Context, database string, t plannedTable) (ta
 		l.note("%s: ignored %s a unique key", t.file.place(),
 			words.Count(state.Ignored, "row that repeats", "rows that repeat"))
 	}
+	l.noteStale(t.file)
 	state.Notes = slices.Clone(l.notes[notes:])
 	if t.has && t.file.from != nil {
 		l.partial.spent = append(l.partial.spent, t.file.path)

@@ -5,9 +5,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"os"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
+	"unsafe"
 
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/genomedb/load"
@@ -37,7 +40,29 @@ func (p *Progress) Restart() { p.Start, p.shown = time.Now(), time.Now() }
 
 // Show prints the progress of a load, if a line is due.
 func (p *Progress) Show(now load.Progress) {
-	p.Update(now.Database, func(took time.Duration) string { return progressLine(now, took) })
+	p.Update(now.Database, func(took time.Duration) string { return shorten(progressLine(now, took), columns(p.w)) })
+}
+
+// shorten cuts the middle out of a line that would wrap, because only a terminal's last row can be redrawn. A width of
+// 0 is unlimited.
+func shorten(line string, width int) string {
+	letters, room := []rune(line), width-2 // for the ellipsis and the cursor
+	if room <= 0 || len(letters) < width {
+		return line
+	}
+	return string(letters[:room/2]) + "…" + string(letters[len(letters)-(room-room/2):])
+}
+
+// columns returns the width of a terminal, and 0 for any other writer.
+func columns(w io.Writer) int {
+	f, isFile := w.(*os.File)
+	if !isFile {
+		return 0
+	}
+
+	var size [4]uint16 // rows, columns and pixels; they stay zero if the call fails
+	syscall.Syscall(syscall.SYS_IOCTL, f.Fd(), syscall.TIOCGWINSZ, uintptr(unsafe.Pointer(&size)))
+	return int(size[1])
 }
 
 // Update prints a line about the work on a database, if one is due.

@@ -63,3 +63,13 @@ func TestFormatBytes(t *testing.T) {
 		}
 	}
 }
+
+func TestLongLineFitsTheTerminal(t *testing.T) {
+	const line = "0123456789"
+
+	for width, want := range map[int]string{0: line, 11: line, 10: "0123…6789", 7: "01…789"} {
+		if got := shorten(line, width); got != want {
+			t.Errorf("%d columns: got %q, want %q", width, got, want)
+		}
+	}
+}

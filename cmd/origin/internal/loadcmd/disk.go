@@ -9,7 +9,6 @@ import (
 
 	"mirrornet/cmd/origin/internal/display"
 	"mirrornet/pkg/genomedb/load"
-	"mirrornet/pkg/genomedb/load/site"
 )
 
 // diskFlags are the flags of origin load that concern disk space.
@@ -38,7 +37,7 @@ func (f *diskFlags) check(stderr io.Writer, target string, disk load.Disk) error
 
 // estimateDumps is --dry-run for dumps.
 func estimateDumps(c *cobra.Command, cfg load.Config, output string) error {
-	cfg.Site = &site.Client{Retrying: display.NewProgress(c.ErrOrStderr()).Retrying}
+	cfg.Site = newSiteClient(c, display.NewProgress(c.ErrOrStderr()))
 
 	disk, err := load.Estimate(c.Context(), cfg)
 	if err != nil {

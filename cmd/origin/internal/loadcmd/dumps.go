@@ -18,7 +18,6 @@ import (
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
 	"mirrornet/pkg/genomedb/load/dump"
-	"mirrornet/pkg/genomedb/load/site"
 	"mirrornet/pkg/words"
 )
 
@@ -72,7 +71,7 @@ func loadDumps(c *cobra.Command, cfg load.Config, disk diskFlags, output string)
 
 	cfg.CheckDisk = func(estimate load.Disk) error { return disk.check(c.ErrOrStderr(), cfg.DB, estimate) }
 	return RunTables(c, cfg.DB, output, func(p *display.Progress) (load.Report, error) {
-		cfg.Progress, cfg.Site = p.Show, &site.Client{Retrying: p.Retrying}
+		cfg.Progress, cfg.Site = p.Show, newSiteClient(c, p)
 		return load.Run(c.Context(), cfg)
 	})
 }

@@ -17,9 +17,10 @@ import (
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/genomedb/folder"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/genomedb/load/site"
 )
 
-var downloadGroup = flaggroup.Group{Title: "Download a genome", Flags: "genome gene-set with-variants site"}
+var downloadGroup = flaggroup.Group{Title: "Download a genome", Flags: "genome gene-set with-alt with-variants site"}
 
 const downloadHelp = `--genome downloads such files from Ensembl into DIR/downloads, verifies them and
 loads them. "origin genomes" finds accessions and names.`
@@ -27,13 +28,15 @@ loads them. "origin genomes" finds accessions and names.`
 // siteFlags are the flags of origin load that select a genome to download.
 type siteFlags struct {
 	genome, address, geneSet string
-	withVariants             bool
+	withVariants, withAlt    bool
 }
 
 func (s *siteFlags) add(flags *pflag.FlagSet) {
 	flags.StringVar(&s.genome, "genome", "", "accession or name of a genome to download; origin genomes lists them")
 	flags.StringVar(&s.geneSet, "gene-set", "",
 		"gene set of --genome, as PROVIDER, DATE or PROVIDER/DATE; the default is Ensembl's newest, else the newest")
+	flags.BoolVar(&s.withAlt, "with-alt", false,
+		"also load the genes of --genome that lie on patches and haplotypes; human has such genes")
 	flags.BoolVar(&s.withVariants, "with-variants", false,
 		"also download the known variants of --genome; those of human take over 100 GB")
 	addSiteFlag(flags, &s.address)
@@ -41,13 +44,13 @@ func (s *siteFlags) add(flags *pflag.FlagSet) {
 
 // check refuses flags that would be ignored.
 func (s *siteFlags) check(flags *pflag.FlagSet) error {
-	for _, name := range []string{"site", "gene-set", "with-variants"} {
+	for _, name := range []string{"site", "gene-set", "with-alt", "with-variants"} {
 		if s.genome == "" && flags.Changed(name) {
 			return cli.Usagef("--%s needs --genome ACCESSION|NAME", name)
 		}
 	}
 
-	for _, name := range []string{"annotation", "fasta", "proteins", "xrefs"} {
+	for _, name := range []string{"annotation", "fasta", "proteins"} {
 		if s.genome != "" && flags.Changed(name) {
 			return cli.Usagef("--genome downloads its own files: leave out --%s or --genome", name)
 		}
@@ -56,7 +59,22 @@ func (s *siteFlags) check(flags *pflag.FlagSet) error {
 	if s.withVariants && flags.Changed("variants") {
 		return cli.Usagef("a species has one file of variants: leave out --variants or --with-variants")
 	}
+
+	from, _ := flags.GetString("from")
+	downloads := s.genome != "" || strings.Contains(from, "://")
+	if flags.Changed(staleFlag) && !downloads {
+		return cli.Usagef("--%s compares two downloads, so it needs --genome or --from URL; in a local copy, remove the "+
+			"file's line from the stale list", staleFlag)
+	}
 	return nil
+}
+
+const staleFlag = "accept-stale-checksums"
+
+// newSiteClient returns the client for the downloads of origin load.
+func newSiteClient(c *cobra.Command, p *display.Progress) *site.Client {
+	acceptStale, _ := c.Flags().GetBool(staleFlag)
+	return &site.Client{Retrying: p.Retrying, AcceptStale: acceptStale}
 }
 
 // siteGenome is a genome on a site, with the files to download.
@@ -73,6 +91,7 @@ func (s *siteFlags) find(c *cobra.Command, target string) (*siteGenome, error) {
 		return nil, err
 	}
 	defer p.End()
+	source.Client = newSiteClient(c, p)
 
 	genome, err := source.Find(c.Context(), s.genome)
 	if err != nil {
@@ -83,7 +102,8 @@ func (s *siteFlags) find(c *cobra.Command, target string) (*siteGenome, error) {
 		return nil, err
 	}
 
-	request := organisms.Request{Genome: genome, GeneSet: set, Variants: s.withVariants, Dir: downloadFolder(target)}
+	request := organisms.Request{Genome: genome, GeneSet: set, Variants: s.withVariants, Alt: s.withAlt,
+		Dir: downloadFolder(target)}
 	p.PrintLine("%s, %s (%s), gene set %s; its files are kept in %s",
 		genome.ScientificName, genome.Assembly, genome.Accession, set, request.Dir)
 	return &siteGenome{source, request, p}, nil

@@ -2,17 +2,15 @@ package organisms
 
 import (
 	"context"
-	"crypto/md5"
 	"crypto/rand"
-	"encoding/hex"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
 
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/genomedb/load/site"
 	"mirrornet/pkg/words"
 )
 
@@ -21,6 +19,7 @@ type Request struct {
 	Genome   Genome // as Find returns it
 	GeneSet  GeneSet
 	Variants bool
+	Alt      bool   // also the genes on patches and haplotypes
 	Dir      string // receives the files; a later request reuses or resumes them
 }
 
@@ -36,8 +35,6 @@ const maxPasses = 3
 
 // unverified ends a file's name until its checksum is known to be right.
 const unverified = ".unverified"
-
-var errChecksum = errors.New("wrong checksum")
 
 // Download fetches and verifies a gene set. Ensembl may overwrite a partial release at any time. Download therefore
 // looks at the site again when it has all files, and fetches those that have changed.
@@ -56,7 +53,8 @@ func (s *Site) Download(ctx context.Context, r Request) (Files, error) {
 
 	for range maxPasses {
 		failure := s.fetchAll(ctx, planned)
-		if failure != nil && !errors.Is(failure, errChecksum) {
+		_, isMismatch := errors.AsType[*site.ChecksumError](failure)
+		if failure != nil && !isMismatch {
 			return Files{}, fmt.Errorf("the download is incomplete and stays in %s: %w", r.Dir, failure)
 		}
 
@@ -116,9 +114,7 @@ func localFiles(files []file) Files {
 // summarize returns the paths of a finished download, and notes what it lacks.
 func (s *Site) summarize(files []file) Files {
 	for _, f := range files {
-		if f.md5 == "" {
-			s.Note("the site has no checksum for %s", filepath.Base(f.local))
-		}
+		s.noteOn(f)
 	}
 
 	for _, optional := range []role{proteins, xrefs} {
@@ -129,7 +125,26 @@ func (s *Site) summarize(files []file) Files {
 	return localFiles(files)
 }
 
-// fetchAll downloads the files that are not on disk, and reports the progress over all of them.
+func (s *Site) noteOn(f file) {
+	name := filepath.Base(f.local)
+
+	switch {
+	case f.local == f.ifStale:
+		s.Note("%s is loaded although the site's %s is stale; two downloads gave the same whole gzip file", name, sumsName)
+	case f.sum.String() == "":
+		s.Note("the site has no checksum for %s", name)
+	}
+
+	if f.oddSums > 0 {
+		s.Note("skipped %s in the %s beside %s", words.Count(f.oddSums, "odd line"), sumsName, name)
+	}
+	if f.hasAlt {
+		s.Note("%s lacks the genes on patches and haplotypes; --with-alt loads those too", name)
+	}
+}
+
+// fetchAll downloads the files that are not on disk, and reports the progress over all of them. It updates the
+// files that it accepts against their checksums.
 func (s *Site) fetchAll(ctx context.Context, files []file) error {
 	var progress load.Progress
 	for _, f := range files {
@@ -138,11 +153,13 @@ func (s *Site) fetchAll(ctx context.Context, files []file) error {
 	}
 	progress.BytesDone = progress.BytesResumed
 
-	for _, f := range files {
+	for i, f := range files {
 		others := progress.BytesDone - f.bytesOnDisk()
-		err := s.fetch(ctx, f, func(doing string) {
+
+		var err error
+		files[i], err = s.fetch(ctx, f, func(doing string, onDisk int64) {
 			progress.Database, progress.Doing = filepath.Base(f.local), doing
-			progress.BytesDone = others + f.bytesOnDisk()
+			progress.BytesDone = max(progress.BytesDone, others+min(onDisk, max(f.size, 0)))
 			s.Progress(progress)
 		})
 		if err != nil {
@@ -163,72 +180,61 @@ func (f file) bytesOnDisk() int64 {
 	return 0
 }
 
-func (s *Site) fetch(ctx context.Context, f file, report func(doing string)) error {
-	pending := f.local + unverified
-	if f.verify(ctx, f.local, report) == nil {
-		return nil
+// fetch makes a verified local copy of a file, and returns the file with the place of that copy.
+func (s *Site) fetch(ctx context.Context, f file, report func(doing string, onDisk int64)) (file, error) {
+	if f.isIntact(ctx, report) {
+		return f, nil
 	}
-	if f.verify(ctx, pending, report) == nil {
-		return os.Rename(pending, f.local)
+	if f.local == f.ifStale { // it has no checksum by which to verify a new copy
+		os.Remove(f.local)
+		return f, fmt.Errorf("the earlier download %s was damaged; run the same command to fetch it again", f.local)
 	}
 
 	for _, earlier := range otherVersions(f.local) {
 		s.Note("the site's %s may differ from an earlier download, which stays in %s", filepath.Base(f.local), earlier)
 	}
+
+	pending := f.local + unverified
+	if err := os.MkdirAll(filepath.Dir(pending), 0o755); err != nil {
+		return f, err
+	}
+	defer os.Remove(filepath.Dir(pending)) // unless it holds a file
+
+	isStale, err := s.Client.FetchVerified(ctx, f.url, pending, f.sum, report)
+	if _, isMismatch := errors.AsType[*site.ChecksumError](err); isMismatch {
+		return f, fmt.Errorf("%s: %w", f.url.Redacted(), err)
+	}
+	if err != nil {
+		return f, err
+	}
+
+	if isStale {
+		f = f.asStale()
+	}
 	if err := os.MkdirAll(filepath.Dir(f.local), 0o755); err != nil {
-		return err
+		return f, err
 	}
-
-	doing := "fetching"
-	if f.size >= 0 {
-		doing = fmt.Sprintf("fetching %.1f MB", float64(f.size)/1e6)
-	}
-	received, err := s.Client.Fetch(ctx, f.url, pending, func(int64) { report(doing) })
-	if err != nil {
-		return err
-	}
-
-	f.size = received.Size
-	err = f.verify(ctx, pending, report)
-	if errors.Is(err, errChecksum) {
-		os.Remove(pending)
-		os.Remove(filepath.Dir(pending)) // unless it holds other files
-	}
-	if err != nil {
-		return err
-	}
-	return os.Rename(pending, f.local)
+	return f, os.Rename(pending, f.local)
 }
 
-// verify checks a local copy by its checksum, or by its size if the site has no checksum.
-func (f file) verify(ctx context.Context, path string, report func(doing string)) error {
-	local, err := os.Open(path)
+// isIntact checks the copy of an earlier download by its checksum, or by its size if the site has no checksum.
+func (f file) isIntact(ctx context.Context, report func(doing string, onDisk int64)) bool {
+	local, err := os.Open(f.local)
 	if err != nil {
-		return err
+		return false
 	}
 	defer local.Close()
 
-	if f.md5 == "" {
-		size, err := local.Seek(0, io.SeekEnd)
-		if err == nil && f.size >= 0 && size != f.size {
-			err = fmt.Errorf("%s has %s instead of %d", path, words.Count(size, "byte"), f.size)
-		}
-		return err
+	if f.sum.String() == "" {
+		info, err := local.Stat()
+		return err == nil && (f.size < 0 || info.Size() == f.size)
 	}
 
-	report("verifying")
+	report("verifying", f.size)
 	stop := context.AfterFunc(ctx, func() { local.Close() }) // a VCF can take minutes to read
 	defer stop()
 
-	hash := md5.New()
-	if _, err := io.Copy(hash, local); err != nil {
-		return errors.Join(context.Cause(ctx), err)
-	}
-
-	sum := hex.EncodeToString(hash.Sum(nil))
-	if sum != f.md5 {
-		return fmt.Errorf("%s: %w: its MD5 is %s, but %s says %s; run the same command to download it again",
-			f.url.Redacted(), errChecksum, sum, sumsName, f.md5)
-	}
-	return nil
+	digest := f.sum.NewDigest()
+	_, err = local.WriteTo(digest)
+	return err == nil && digest.String() == f.sum.String()
 }

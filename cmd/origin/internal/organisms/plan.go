@@ -5,7 +5,9 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
+	"maps"
 	"net/url"
+	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -38,34 +40,70 @@ var fileNames = map[role][]string{
 const (
 	sumsName     = "md5sum.txt"
 	maxSumsBytes = 1 << 20
+	maxListing   = 1 << 20
 )
+
+// withAlt returns the name or path of the file that also covers patches and haplotypes, such as
+// genes-including_alt.gtf.gz. The index never lists such files.
+func withAlt(candidate string) string {
+	folder, name := path.Split(candidate)
+	return folder + strings.Replace(name, ".", "-including_alt.", 1)
+}
 
 // file is one version of a file on the site.
 type file struct {
 	role  role
 	url   *url.URL
-	size  int64  // -1 if unknown
-	md5   string // "" if the site publishes none
-	local string // its folder is named after the version, so a new version never replaces a file in use
+	size  int64         // -1 if unknown
+	sum   site.Checksum // the zero value if the site publishes none
+	local string        // its folder is named after the version, so a new version never replaces a file in use
+
+	// ifStale is the place for a file that is accepted against its checksum, which then does not tell its version.
+	ifStale string
+	hasAlt  bool // the site also has the annotation with patches and haplotypes, which was not asked for
+	oddSums int  // skipped lines of its folder's list
+}
+
+// asStale returns the file as it is kept after it was accepted against its checksum.
+func (f file) asStale() file {
+	f.local, f.sum = f.ifStale, site.Checksum{}
+	return f
+}
+
+// sumList is a folder's list of checksums.
+type sumList struct {
+	byName map[string]site.Checksum
+	odd    int
 }
 
 // planner finds out which files the site has at present.
 type planner struct {
 	site        *Site
 	dir         string
-	unversioned string                       // the version of files without a checksum, date or ETag
-	sums        map[string]map[string]string // by folder and file name
+	unversioned string             // the version of files without a checksum, date or ETag
+	sums        map[string]sumList // by folder
 	files       []file
 }
 
 // plan returns the files that a request needs.
 func (s *Site) plan(ctx context.Context, r Request, unversioned string) ([]file, error) {
 	set := r.GeneSet
-	p := planner{site: s, dir: r.Dir, unversioned: unversioned, sums: map[string]map[string]string{}}
+	p := planner{site: s, dir: r.Dir, unversioned: unversioned, sums: map[string]sumList{}}
 
-	genes, err := p.require(ctx, annotation, set.annotations.of(annotation))
+	geneSet, err := p.list(ctx, set.annotations)
 	if err != nil {
 		return nil, err
+	}
+	genes, err := p.addAnnotation(ctx, geneSet, r.Alt)
+	if err != nil {
+		return nil, err
+	}
+
+	preferAlt := func(candidates []string) []string {
+		if !r.Alt {
+			return candidates
+		}
+		return append(altPaths(candidates), candidates...)
 	}
 
 	// Each gene set has a copy of the sequence, and the index lists only one of them.
@@ -78,14 +116,15 @@ func (s *Site) plan(ctx context.Context, r Request, unversioned string) ([]file,
 			copies = append(copies, listed)
 		}
 	}
-	if _, err := p.require(ctx, sequence, copies); err != nil {
+	if _, err := p.require(ctx, sequence, preferAlt(copies)); err != nil {
 		return nil, err
 	}
 
-	for _, optional := range []role{proteins, xrefs} {
-		if _, err := p.add(ctx, optional, set.annotations.of(optional)); err != nil {
-			return nil, err
-		}
+	if _, err := p.add(ctx, proteins, preferAlt(geneSet.of(proteins))); err != nil {
+		return nil, err
+	}
+	if _, err := p.add(ctx, xrefs, geneSet.of(xrefs)); err != nil {
+		return nil, err
 	}
 
 	if r.Variants {
@@ -93,6 +132,65 @@ func (s *Site) plan(ctx context.Context, r Request, unversioned string) ([]file,
 	}
 	return p.files, err
 }
+
+// list returns the files of a gene set: those in the index, and those that their folder shows besides.
+func (p *planner) list(ctx context.Context, indexed paths) (paths, error) {
+	known := append(indexed.of(annotation), slices.Sorted(maps.Values(indexed))...)
+	if len(known) == 0 || !isPlainPath(known[0]) {
+		return indexed, nil
+	}
+	folder, _ := path.Split(known[0])
+
+	// A site need not show its folders. Its list of checksums names the files too.
+	var names []string
+	page, final, err := p.site.Client.Get(ctx, p.site.URL.JoinPath(folder, "/"), maxListing)
+	if err == nil {
+		listing, _ := site.ParseListing(final, page)
+		names = listing.Files
+	}
+	if names == nil {
+		sums, err := p.sumsOf(ctx, folder)
+		if err != nil {
+			return nil, err
+		}
+		names = slices.Collect(maps.Keys(sums.byName))
+	}
+
+	all := maps.Clone(indexed)
+	for _, name := range names {
+		all[name] = cmp.Or(all[name], folder+name)
+	}
+	return all, nil
+}
+
+// addAnnotation plans the file of the genes, and returns its path.
+func (p *planner) addAnnotation(ctx context.Context, geneSet paths, wantsAlt bool) (string, error) {
+	if wantsAlt {
+		found, err := p.add(ctx, annotation, altPaths(geneSet.of(annotation)))
+		if err == nil && found == "" {
+			err = fmt.Errorf("the site has no %s for this gene set; leave out --with-alt", withAlt(fileNames[annotation][0]))
+		}
+		return found, err
+	}
+
+	found, err := p.require(ctx, annotation, geneSet.of(annotation))
+	if err != nil {
+		return "", err
+	}
+
+	isListed := func(name string) bool { return geneSet[withAlt(name)] != "" }
+	p.files[len(p.files)-1].hasAlt = slices.ContainsFunc(fileNames[annotation], isListed)
+	return found, nil
+}
+
+func altPaths(candidates []string) (list []string) {
+	for _, candidate := range candidates {
+		list = append(list, withAlt(candidate))
+	}
+	return list
+}
+
+func isPlainPath(text string) bool { return fs.ValidPath(text) && !strings.Contains(text, "%") }
 
 // of returns the listed paths for a role.
 func (p paths) of(r role) (list []string) {
@@ -125,7 +223,7 @@ func (p *planner) require(ctx context.Context, r role, candidates []string) (str
 // add plans the first candidate that exists, and returns its path or "".
 func (p *planner) add(ctx context.Context, r role, candidates []string) (string, error) {
 	for _, candidate := range candidates {
-		if !fs.ValidPath(candidate) || strings.Contains(candidate, "%") {
+		if !isPlainPath(candidate) {
 			return "", fmt.Errorf("%s: %.200q is not a plain path below the site", p.site.indexURL(), candidate)
 		}
 
@@ -144,31 +242,42 @@ func (p *planner) add(ctx context.Context, r role, candidates []string) (string,
 			return "", err
 		}
 
-		version := cmp.Or(sums[name], versionOf(validator), p.unversioned)
-		local := filepath.Join(p.dir, strings.ReplaceAll(candidate, "/", "_"), version, name)
-		p.files = append(p.files, file{role: r, url: at, size: validator.Size, md5: sums[name], local: local})
+		sum := sums.byName[name]
+		place := func(version string) string {
+			return filepath.Join(p.dir, strings.ReplaceAll(candidate, "/", "_"), strings.ReplaceAll(version, " ", "_"), name)
+		}
+		byHeaders := cmp.Or(versionOf(validator), p.unversioned)
+
+		f := file{role: r, url: at, size: validator.Size, sum: sum, oddSums: sums.odd,
+			local: place(cmp.Or(sum.String(), byHeaders)), ifStale: place(sum.String() + "-stale-" + byHeaders)}
+		if _, err := os.Stat(f.ifStale); err == nil && p.site.Client.AcceptStale {
+			f = f.asStale()
+		}
+
+		p.files = append(p.files, f)
 		return candidate, nil
 	}
 	return "", nil
 }
 
-// sumsOf returns the checksums that a folder publishes, if any.
-func (p *planner) sumsOf(ctx context.Context, folder string) (map[string]string, error) {
-	sums, known := p.sums[folder]
+// sumsOf returns the checksums that a folder publishes, if any. It skips odd lines, unless there are no others.
+func (p *planner) sumsOf(ctx context.Context, folder string) (sumList, error) {
+	list, known := p.sums[folder]
 	if known {
-		return sums, nil
+		return list, nil
 	}
 
 	at := p.site.URL.JoinPath(folder, sumsName)
 	text, _, err := p.site.Client.Get(ctx, at, maxSumsBytes)
 	if err != nil && !site.IsNotFound(err) {
-		return nil, err
+		return list, err
 	}
 
-	sums, err = site.ParseMD5Sums(text)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", at.Redacted(), err)
+	sums, odd := site.ParseSums(sumsName, text)
+	if len(sums) == 0 && len(odd) > 0 {
+		return list, fmt.Errorf("%s: %w", at.Redacted(), odd[0])
 	}
-	p.sums[folder] = sums
-	return sums, nil
+
+	p.sums[folder] = sumList{sums, len(odd)}
+	return p.sums[folder], nil
 }

@@ -32,6 +32,7 @@ type testSite struct {
 	*Site
 	dir, notes string
 	last       load.Progress
+	alt        bool // of the requests
 
 	mu        sync.Mutex
 	files     map[string]string
@@ -120,7 +121,8 @@ func (s *testSite) download(t *testing.T, variants bool) (Files, error) {
 	if err != nil {
 		return Files{}, err
 	}
-	return s.Download(t.Context(), Request{genome, genome.GeneSets[0], variants, s.dir})
+	return s.Download(t.Context(), Request{Genome: genome, GeneSet: genome.GeneSets[0], Variants: variants, Alt: s.alt,
+		Dir: s.dir})
 }
 
 func (s *testSite) mustDownload(t *testing.T, variants bool) Files {
@@ -245,7 +247,7 @@ func TestRefusals(t *testing.T) {
 		{"paths": {"genebuild": {"files": {"annotations": {"genes.gtf.gz": "../x"}}}}}}}}}}}}`
 
 	for _, c := range []struct{ path, text, want string }{
-		{md5Path, strings.Repeat("0", 32) + "  genes.gtf.gz", "genes.gtf.gz: wrong checksum"},
+		{md5Path, strings.Repeat("0", 32) + "  genes.gtf.gz", "genes.gtf.gz: the checksum is"},
 		{md5Path, "\n<html>", "md5sum.txt: line 2"},
 		{dnaPath, "", "genome/softmasked.fa.bgz"},
 		{vcfPath, "", "leave out --with-variants"},

@@ -35,26 +35,11 @@ func ParseChecksums(text []byte) (map[string]Sum, error) {
 		if len(fields) == 0 {
 			continue
 		}
-		if len(fields) != 3 {
-			return nil, &LineError{n, fmt.Errorf("%s, expected SUM BLOCKS NAME as printed by the sum command",
-				words.Count(len(fields), "word"))}
-		}
 
-		check, err := strconv.ParseUint(fields[0], 10, 16)
+		name, sum, err := parseBSDLine(fields)
 		if err != nil {
-			return nil, &LineError{n, fmt.Errorf("%.20q is not a BSD checksum (0 to 65535)", fields[0])}
+			return nil, &LineError{n, err}
 		}
-		blocks, err := strconv.ParseInt(fields[1], 10, 64)
-		if err != nil || blocks < 0 || blocks > 1<<50 {
-			return nil, &LineError{n, fmt.Errorf("%.20q is not a block count", fields[1])}
-		}
-
-		name := strings.TrimPrefix(fields[2], "./")
-		if !plainName(name) {
-			return nil, &LineError{n, fmt.Errorf("%.100q is not a plain file name", name)}
-		}
-
-		sum := Sum{uint16(check), blocks}
 		if other, ok := sums[name]; ok && other != sum {
 			return nil, &LineError{n, fmt.Errorf("%.100s has two different sums", name)}
 		}
@@ -62,6 +47,28 @@ func ParseChecksums(text []byte) (map[string]Sum, error) {
 	}
 
 	return sums, nil
+}
+
+func parseBSDLine(fields []string) (name string, sum Sum, err error) {
+	if len(fields) != 3 {
+		return "", sum, fmt.Errorf("%s, expected SUM BLOCKS NAME as printed by the sum command",
+			words.Count(len(fields), "word"))
+	}
+
+	check, err := strconv.ParseUint(fields[0], 10, 16)
+	if err != nil {
+		return "", sum, fmt.Errorf("%.20q is not a BSD checksum (0 to 65535)", fields[0])
+	}
+	blocks, err := strconv.ParseInt(fields[1], 10, 64)
+	if err != nil || blocks < 0 || blocks > 1<<50 {
+		return "", sum, fmt.Errorf("%.20q is not a block count", fields[1])
+	}
+
+	name = strings.TrimPrefix(fields[2], "./")
+	if !plainName(name) {
+		return "", sum, fmt.Errorf("%.100q is not a plain file name", name)
+	}
+	return name, Sum{uint16(check), blocks}, nil
 }
 
 // LineError is an error at a 1-based line.

@@ -33,6 +33,9 @@ type Client struct {
 	Backoff time.Duration
 	// Retrying, if not nil, is called before each retry.
 	Retrying func(url string, err error, wait time.Duration)
+	// AcceptStale lets [Client.FetchVerified] accept a file that differs from its checksum, if it is a whole gzip file
+	// and two downloads are alike.
+	AcceptStale bool
 }
 
 // Validator holds the response headers that identify a file's version.
@@ -68,6 +71,10 @@ func IsNotFound(err error) bool {
 
 // permanent reports whether a retry cannot help.
 func permanent(err error) bool {
+	if _, isMismatch := errors.AsType[*ChecksumError](err); isMismatch {
+		return true
+	}
+
 	var e *statusError
 	if !errors.As(err, &e) {
 		var u *url.Error
@@ -127,14 +134,23 @@ func (c *Client) Get(ctx context.Context, at *url.URL, limit int64) (body []byte
 // Fetch downloads a file to path. After an error, the partial data stays in path.part, and the next attempt or call
 // resumes if the file is unchanged. progress receives the size of each chunk, including those of failed attempts.
 func (c *Client) Fetch(ctx context.Context, at *url.URL, path string, progress func(n int64)) (Validator, error) {
-	var v Validator
 	if progress == nil {
 		progress = func(int64) {}
 	}
+	return c.fetch(ctx, at, path, func(_, _ int64) error { return nil }, progress)
+}
+
+// beginFunc is called before the body of a response is read. It gets the file's size, or -1, and the bytes that are on
+// disk. Its error ends the attempt.
+type beginFunc func(size, onDisk int64) error
+
+func (c *Client) fetch(ctx context.Context, at *url.URL, path string, begin beginFunc,
+	progress func(n int64)) (Validator, error) {
+	var v Validator
 	err := c.retry(ctx, at.String(), func(ctx context.Context, alive func()) (bool, error) {
 		var n int64
 		var err error
-		v, err = c.transfer(ctx, at, path, func(k int64) {
+		v, err = c.transfer(ctx, at, path, begin, func(k int64) {
 			alive()
 			n += k
 			progress(k)
@@ -144,8 +160,8 @@ func (c *Client) Fetch(ctx context.Context, at *url.URL, path string, progress f
 	return v, err
 }
 
-func (c *Client) transfer(ctx context.Context, at *url.URL, path string, received func(int64)) (v Validator,
-	err error) {
+func (c *Client) transfer(ctx context.Context, at *url.URL, path string, begin beginFunc,
+	received func(int64)) (v Validator, err error) {
 	part, note := path+".part", path+".part.json"
 	f, err := os.OpenFile(part, os.O_RDWR|os.O_CREATE, 0o644)
 	if err != nil {
@@ -193,6 +209,9 @@ func (c *Client) transfer(ctx context.Context, at *url.URL, path string, receive
 		return v, newStatusError(at, res)
 	}
 
+	if err := begin(v.Size, have); err != nil {
+		return v, err
+	}
 	if _, err := f.Seek(have, io.SeekStart); err != nil {
 		return v, fmt.Errorf("%w: %w", errLocal, err)
 	}
