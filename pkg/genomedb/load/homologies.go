@@ -158,8 +158,8 @@ func (g *genomeLoader) readHomologies(ctx context.Context, store *homologytsv.Wr
 	defer in.Close()
 
 	parts, err := store.Add(homologytsv.Input{Path: f.Path, Species: f.Species, Text: in, Note: g.note,
-		FromFolder: g.homologySources != nil,
-		Progress:   func() { g.step("reading the homologies") },
+		SkipsOdd: g.homologySources != nil, WholeFolder: g.hasWholeFolder(f.Species),
+		Progress: func() { g.step("reading the homologies") },
 		Source: func() genomedb.SourceFile {
 			source := in.sourceFile()
 			source.URL = f.URL

@@ -29,6 +29,7 @@ var homologyName = regexp.MustCompile(`^Compara\.(\d+)\.(protein|ncrna)_[\w-]+\.
 type homologySource struct {
 	species string
 	file    file
+	isWhole bool // the publisher has no further files of the species
 }
 
 // findHomologies returns the files of the selected species. dumps are the selected ones.
@@ -121,9 +122,18 @@ func (l *loader) homologiesOf(ctx context.Context, at, species string, wantedRel
 	}
 
 	names := homologyNames(dir.Files, release)
-	if err := checkHomologyNames(dir, names, homologyNames(slices.Collect(maps.Keys(sums)), release)); err != nil {
+	absent := slices.DeleteFunc(homologyNames(slices.Collect(maps.Keys(sums)), release), func(name string) bool {
+		plain := strings.TrimSuffix(name, ".gz")
+		return slices.Contains(names, plain) || slices.Contains(names, plain+".gz")
+	})
+	if err := checkHomologyNames(dir, names, absent); err != nil {
 		return nil, err
 	}
+
+	for _, name := range absent {
+		l.note("%s lacks %s, which has a checksum there; that collection is not loaded", dir.at, name)
+	}
+	isWhole := len(absent) == 0 && (isSite(dir.at) || len(sums) > 0)
 
 	var found []homologySource
 	for _, name := range names {
@@ -137,7 +147,7 @@ func (l *loader) homologiesOf(ctx context.Context, at, species string, wantedRel
 		if !f.hasSum() {
 			l.note("%s: not verified, because its folder has no checksum of it", f.place())
 		}
-		found = append(found, homologySource{species, f})
+		found = append(found, homologySource{species, f, isWhole})
 	}
 	return found, nil
 }
@@ -181,14 +191,14 @@ func homologyNames(files []string, release int) []string {
 	return slices.Sorted(maps.Values(byCollection))
 }
 
-// checkHomologyNames returns an error if a folder lacks a file that has a checksum, or has no file of proteins.
-func checkHomologyNames(dir listedFolder, present, summed []string) error {
+// checkHomologyNames returns an error if a folder has no file of proteins, or if a file of the default collection is
+// absent although it has a checksum.
+func checkHomologyNames(dir listedFolder, present, absent []string) error {
 	const lacks = "%s lacks %s: use a complete copy of the site, leave out the kind homologies, or download the " +
 		"files that are there and give them to --homologies"
 
-	for _, name := range summed {
-		plain := strings.TrimSuffix(name, ".gz")
-		if !slices.Contains(present, plain) && !slices.Contains(present, plain+".gz") {
+	for _, name := range absent {
+		if strings.Contains(name, "_"+homologystore.DefaultSet+".") {
 			return fmt.Errorf(lacks, dir.at, name)
 		}
 	}
@@ -236,6 +246,11 @@ func (l *loader) loadHomologies(ctx context.Context) (_ []Loaded, err error) {
 		loaded[0].Rows += report.Rows
 	}
 	return loaded, nil
+}
+
+// hasWholeFolder reports whether the load takes all published files of a species' homologies.
+func (l *loader) hasWholeFolder(species string) bool {
+	return slices.ContainsFunc(l.homologySources, func(h homologySource) bool { return h.species == species && h.isWhole })
 }
 
 // mayHaveHomologies reports whether the load extends data that can have homologies.

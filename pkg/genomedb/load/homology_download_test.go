@@ -372,10 +372,37 @@ func TestParaloguesOutsideTheDefaultCollection(t *testing.T) {
 	next := tree(t, map[string]string{
 		"tsv/ensembl-compara/homologies/homo_sapiens/Compara.116.protein_primates.homologies.tsv.gz": paralogues,
 	})
+	from, _ := recordingSite(t, next)
 
-	report := mustLoad(t, load.Config{From: next, DB: db, Species: []string{"human"}, Kinds: []string{"homologies"}})
+	report := mustLoad(t, load.Config{From: from, DB: db, Species: []string{"human"}, Kinds: []string{"homologies"}})
 	wantNote(t, report.Notes, "dropped the protein_default homologies of homo_sapiens of release 115")
 	checkOrthologues(t, db, "homo_sapiens", "ENSG1=ENSG2 ENSG2=ENSG1")
+}
+
+// A copy of the site may have only the default collection. It must not pass for a species outside the others.
+func TestCopyWithoutACollection(t *testing.T) {
+	s, db := newMartSite(t), newFolder(t)
+	const murinae = "Compara.115.protein_murinae.homologies.tsv.gz"
+
+	s.addHomologies(t, map[string]string{
+		"homo_sapiens/CHECKSUMS":     sums(murinae, "not copied"),
+		"mus_musculus_aj/" + murinae: homologyText("MGP2 mus_musculus_aj ENSG2 homo_sapiens"),
+	})
+	mustLoad(t, s.config(db, "human", "core"))
+
+	config := s.config(db, "human mus_musculus_aj", "homologies")
+	config.From = filepath.Join(s.root, "pub")
+	wantNote(t, mustLoad(t, config).Notes, "homo_sapiens lacks "+murinae)
+
+	registry, err := genomedb.Open(t.Context(), genomedb.Config{SQLite: db})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer registry.Close()
+
+	human, _ := registry.Resolve("homo_sapiens")
+	_, err = homology.Open(t.Context(), registry, human, "mus_musculus_aj", 0)
+	wantError(t, err, "protein_murinae of homo_sapiens")
 }
 
 func TestOddRowsOfHomologies(t *testing.T) {

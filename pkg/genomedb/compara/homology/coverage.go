@@ -184,7 +184,7 @@ func isOutside(parts []homologystore.Part, set string) bool {
 		if setOf(part.Collection) == set {
 			return false
 		}
-		hasWholeFolder = hasWholeFolder || part.FromFolder
+		hasWholeFolder = hasWholeFolder || part.WholeFolder
 	}
 	return hasWholeFolder
 }

@@ -61,9 +61,9 @@ type Part struct {
 	Lacks []string `json:"lacks,omitempty"`
 	// EnsemblIDs is true if the species' genes have IDs like ENSG00000139618.
 	EnsemblIDs bool `json:"ensembl_ids,omitempty"`
-	// FromFolder is true if all files of the species' folder were loaded with this one. A set of species of which it
+	// WholeFolder is true if all published files of the species were loaded with this one. A set of species of which it
 	// has no part does not include the species.
-	FromFolder bool `json:"from_folder,omitempty"`
+	WholeFolder bool `json:"whole_folder,omitempty"`
 	// Source is the file, as a genomedb.SourceFile.
 	Source json.RawMessage `json:"source"`
 }

@@ -40,9 +40,9 @@ type Input struct {
 	Path    string
 	Species string // of a file without rows; the default is the name of its folder
 	Text    io.Reader
-	// FromFolder is true if the load takes all files of the species' folder on a site, or in a copy of one. The user
-	// has not written such a file, so its odd rows are skipped.
-	FromFolder bool
+
+	SkipsOdd    bool // the file is from a site or a copy of one, so its odd rows are skipped and counted
+	WholeFolder bool // as in [homologystore.Part]
 
 	Source   func() genomedb.SourceFile // is called after Text is read
 	Progress func()
@@ -80,7 +80,7 @@ func (w *Writer) Add(in Input) ([]homologystore.Part, error) {
 		in.Progress()
 	}
 
-	file, err := read(in.Text, in.Path, in.FromFolder, func(r *Record) error {
+	file, err := read(in.Text, in.Path, in.SkipsOdd, func(r *Record) error {
 		if collection == "" {
 			collection = Collection(name, r.Row[homologystore.Protein])
 		}
@@ -123,7 +123,7 @@ func (w *Writer) Add(in Input) ([]homologystore.Part, error) {
 		return nil, err
 	}
 	model := homologystore.Part{Collection: cmp.Or(collection, Collection(name, "")), Release: Release(name),
-		Lacks: file.Lacks, Source: source, FromFolder: in.FromFolder}
+		Lacks: file.Lacks, Source: source, WholeFolder: in.WholeFolder}
 
 	species, err := speciesOf(in, blocks)
 	if err != nil {
@@ -243,7 +243,7 @@ func (w *Writer) Keep(ctx context.Context, earlier *genomedb.Registry, note func
 func (w *Writer) outdates(earlier homologystore.Part) bool {
 	return slices.ContainsFunc(w.parts[:len(w.paths)], func(p homologystore.Part) bool {
 		isOfOtherRelease := earlier.Release != 0 && p.Release != earlier.Release
-		return p.FromFolder && p.Species == earlier.Species && isOfOtherRelease
+		return p.WholeFolder && p.Species == earlier.Species && isOfOtherRelease
 	})
 }
 
@@ -281,7 +281,7 @@ func (w *Writer) NoteGaps(note func(string, ...any)) {
 		}
 
 		species = append(species, part.Species)
-		isOutsideDefault := part.FromFolder && w.find(part.Species, coding) < 0
+		isOutsideDefault := part.WholeFolder && w.find(part.Species, coding) < 0
 		if part.EnsemblIDs && !isOutsideDefault && w.find(part.Species, nonCoding) < 0 {
 			withoutNonCoding = append(withoutNonCoding, part.Species)
 		}
