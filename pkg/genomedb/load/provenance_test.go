@@ -24,10 +24,19 @@ var siteURLs = map[string]string{mainFolder: mainURL, metazoaFolder: metazoaURL}
 
 // twoSites returns a copy of the main site and that of metazoa. Both have the fly, each with its own homologies.
 func twoSites(t *testing.T) string {
+	const schema = `CREATE TABLE meta (meta_id int, meta_key varchar(40), meta_value varchar(255));
+		CREATE TABLE gene (stable_id varchar(40), seq_region_id int, seq_region_start int, seq_region_end int,
+			display_xref_id int, is_current int);
+		CREATE TABLE seq_region (seq_region_id int, name varchar(40));
+		CREATE TABLE xref (xref_id int, display_label varchar(40));`
+
 	files := map[string]string{}
 
 	addDump := func(dir, division string) {
-		files[dir+"/table.sql"] = "CREATE TABLE meta (meta_id int, meta_key varchar(40), meta_value varchar(255));"
+		files[dir+"/table.sql"] = schema
+		files[dir+"/gene.txt"] = "G1\t1\t1\t9\t\\N\t1\n"
+		files[dir+"/seq_region.txt"] = "1\tX\n"
+		files[dir+"/xref.txt"] = "1\tgene1\n"
 		files[dir+"/meta.txt"] = "1\tschema_version\t116\n2\tspecies.division\t" + division + "\n"
 	}
 	addHomologies := func(release, species, other string) {
@@ -112,7 +121,8 @@ func TestAdviceNamesTheSiteOfAnEarlierLoad(t *testing.T) {
 	}
 	defer db.Close()
 
-	if _, err := db.Exec(`UPDATE "mirrornet.loads_1" SET sources = json_remove(sources, '$[0].site')`); err != nil {
+	const forget = `UPDATE "mirrornet.loads_1" SET sources = replace(sources, '"site":"main",', '')`
+	if _, err := db.Exec(forget); err != nil {
 		t.Fatal(err)
 	}
 	wantAdvisedSite(t, "the file", openLoaded(t, file), mainURL)
