@@ -26,6 +26,7 @@ type mirrorState struct {
 	nulls   string        // if not empty, a batch has only nulls, with this Cache-Control
 	whole   bool          // it does not split batches
 	gone    bool          // a GET gets 404
+	partial bool          // its server is down, and it answers from its local data
 }
 
 // fakeMirror responds to probes at once, and to other requests as slowly as its server.
@@ -82,6 +83,10 @@ func (m *fakeMirror) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("Content-Type", apispec.JSON)
 	h.Set("Cache-Control", "max-age=60, stale-if-error=3600")
 	h.Set("Date", time.Now().UTC().Format(http.TimeFormat))
+	if forwards && state.partial {
+		h.Set("Cache-Control", "no-store")
+		h.Set("Ensembl-Missing", "variation")
+	}
 
 	switch {
 	case r.URL.Path == apispec.WellKnown:

@@ -18,6 +18,9 @@ import (
 // SourceField says who has answered at an origin with local data and an upstream server.
 const SourceField = "Ensembl-Source"
 
+// MissingField marks a response of such an origin that lacks what its upstream server could add.
+const MissingField = "Ensembl-Missing"
+
 // length returns about the length of the joined response.
 func (r *Results) length() int {
 	return r.Batch.JoinedLength(func(i int) int { return r.Elements[i].Length })
@@ -67,7 +70,7 @@ func (r *Results) HasAnswer() bool {
 // themselves, which a purge finds in the request.
 func (r *Results) Header() (h http.Header, idTags []string) {
 	var age time.Duration
-	var release, data, source string
+	var release, data, source, missing string
 	var tags []string
 	var unstored bool
 
@@ -79,6 +82,7 @@ func (r *Results) Header() (h http.Header, idTags []string) {
 		age = max(age, e.Reuse.Age)
 		unstored = unstored || strings.Contains(own.Get("Cache-Control"), "no-store")
 		source = shared(source, own.Get(SourceField), "local, upstream")
+		missing = cmp.Or(missing, own.Get(MissingField))
 
 		if e.Length > 0 { // as at the origin, an absence has no release
 			release = shared(release, own.Get(apispec.ReleaseField), r.Release)
@@ -108,7 +112,7 @@ func (r *Results) Header() (h http.Header, idTags []string) {
 	}
 
 	for name, value := range map[string]string{apispec.ReleaseField: release, apispec.DataField: data,
-		SourceField: source, "Cache-Tag": strings.Join(tags, ", ")} {
+		SourceField: source, MissingField: missing, "Cache-Tag": strings.Join(tags, ", ")} {
 		if value != "" {
 			h.Set(name, value)
 		}

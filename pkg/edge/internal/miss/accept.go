@@ -8,6 +8,7 @@ import (
 	"mirrornet/pkg/edge/internal/assemble"
 	"mirrornet/pkg/edge/internal/leader"
 	"mirrornet/pkg/fetch"
+	"mirrornet/pkg/internal/gather"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/rfc9111"
 )
@@ -90,6 +91,12 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 		return false, errFailing
 	}
 
+	// Does it lack what a stale copy has?
+	hasAnswer := (at.stored.StaleIfError() && at.stored.Status() == http.StatusOK) || (originStep && at.otherCopy.exists())
+	if isPartial(resp) && hasAnswer {
+		return false, preferCopy(a, errFailing, staleIfError)
+	}
+
 	// Does it have the right data? The elements of a joined batch have been judged one by one.
 	var data leader.Verdict
 	if assemble.IsJoined(resp) {
@@ -137,6 +144,9 @@ func (m *miss) accept(at attempt, a *fetch.Answer, cached *httpcache.Fetched) (r
 	}
 	return false, m.confirm(at, a, f)
 }
+
+// isPartial reports whether an origin has answered from its local data, because its upstream server could not.
+func isPartial(resp *http.Response) bool { return resp.Header.Get(gather.MissingField) != "" }
 
 // judge is [leader.Keeper.Judge] for this request. It has the catalogue polled if the source may be ahead of it.
 func (m *miss) judge(source fetch.Source, h http.Header, absence bool) leader.Verdict {

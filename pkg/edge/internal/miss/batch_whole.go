@@ -26,6 +26,10 @@ func (m *miss) isListPost() bool {
 // Then it returns the stored elements if they are complete. Otherwise it fails, and the cache may serve a stale copy.
 func (m *miss) keepStoredResults(ctx context.Context, r fetch.Request, a *fetch.Answer) (*fetch.Answer, error) {
 	resp := a.Response
+	if isPartial(resp) {
+		return m.preferStoredElements(ctx, a), nil
+	}
+
 	fromMirror := m.fromMirror || resp.Header.Get(gather.SourceField) == "upstream"
 	mayLack := resp.StatusCode == http.StatusOK || resp.StatusCode == http.StatusNotFound
 	if !m.isListPost() || !fromMirror || !mayLack {
@@ -74,6 +78,24 @@ func (m *miss) keepStoredResults(ctx context.Context, r fetch.Request, a *fetch.
 		return nil, ErrLostResults
 	}
 	return complete, nil
+}
+
+// preferStoredElements returns the stored elements of a batch if there is one for each ID, and otherwise the partial
+// response.
+func (m *miss) preferStoredElements(ctx context.Context, partial *fetch.Answer) *fetch.Answer {
+	stored := m.readElements(ctx, m.Request.Request)
+	if stored == nil || !stored.UseStale() {
+		stored.Close()
+		return partial
+	}
+
+	complete, err := assemble.Response(ctx, stored, m.Batch.fingerprints())
+	if err != nil {
+		return partial
+	}
+
+	partial.Response.Body.Close()
+	return complete
 }
 
 // peekBody returns the start of a response's content, and leaves that unread for the caller. A body that breaks off has
