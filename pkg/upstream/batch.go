@@ -68,9 +68,14 @@ func (q *mirrorCall) answer(r *http.Request) (*http.Response, error) {
 	}
 
 	if mode == elements.Part && q.Method == http.MethodPost && q.Key != "" {
-		return newResponse(r, http.StatusNoContent, http.Header{"Cache-Control": {"no-store"}}, store.Body{}), nil
+		return declined(r), nil
 	}
 	return q.transport.serve(r, q.call)
+}
+
+// declined returns the response that makes an edge ask for the whole batch.
+func declined(r *http.Request) *http.Response {
+	return newResponse(r, http.StatusNoContent, http.Header{"Cache-Control": {"no-store"}}, store.Body{})
 }
 
 // isStoredWhole reports whether a stored response to the whole batch applies. A batch is stored only if its elements

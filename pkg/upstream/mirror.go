@@ -55,6 +55,8 @@ type MirrorConfig struct {
 	Offline bool
 	// Pinned, if not empty, is the only release that the mirror serves. A server with another one counts as down.
 	Pinned string
+	// OwnerCounts means that the owner has another source of answers, and calls [Transport.CountResponse] itself.
+	OwnerCounts bool
 }
 
 // Release returns the release that a mirror serves.
@@ -92,6 +94,7 @@ func (t *Transport) FollowRelease(ctx context.Context) {
 type mirror struct {
 	*follower
 	batches gather.Engine
+	species speciesLists
 }
 
 func newMirror(c Config) *mirror {
@@ -165,10 +168,10 @@ func (m *mirror) serve(r *http.Request, plain *call) (*http.Response, error) {
 		return resp, nil
 	}
 
-	resp, err := q.answer(r)
+	resp, err := q.answerUnderAnyName(r)
 	for errors.Is(err, errOtherRelease) && q.timeLeft() > 0 {
 		q = q.underCurrentRelease()
-		resp, err = q.answer(r)
+		resp, err = q.answerUnderAnyName(r)
 	}
 
 	own := q.ownAnswer(resp, err)
@@ -178,7 +181,9 @@ func (m *mirror) serve(r *http.Request, plain *call) (*http.Response, error) {
 		}
 		resp, err = ownResponse(r, own), nil
 	}
-	t.sender.monitor.CountResponse(err == nil && !httpcache.Unusable(resp.StatusCode))
+	if !m.OwnerCounts {
+		t.CountResponse(err == nil && !httpcache.Unusable(resp.StatusCode))
+	}
 
 	if err != nil {
 		resp, err = failed(r, err)
@@ -212,11 +217,16 @@ func ownResponse(r *http.Request, text string) *http.Response {
 
 // underCurrentRelease returns a copy of q under the current release. A fetch may still use q.
 func (q *mirrorCall) underCurrentRelease() *mirrorCall {
+	return q.mirror.guarded(q.withoutKey(), q.transport.Release())
+}
+
+// withoutKey returns a copy of the call that [mirror.guarded] has not yet seen.
+func (q *call) withoutKey() *call {
 	next := &call{transport: q.transport, request: q.request, endpoint: q.endpoint, callback: q.callback,
 		arrival: q.arrival, canonical: q.canonical, name: q.name, sources: q.sources}
 	next.Request = httpcache.Request{Method: q.Method, ClientHeader: q.ClientHeader, ShareErrors: true,
 		Policy: q.Policy, Body: q.Body, KeyHeaders: q.KeyHeaders}
-	return q.mirror.guarded(next, q.transport.Release())
+	return next
 }
 
 // keyOf returns a mirror's cache key for a response of q's release. m1 is the version of the format.
@@ -324,6 +334,8 @@ func (q *mirrorCall) checkRelease(ctx context.Context, resp *http.Response, text
 	switch {
 	case unconfirmed:
 		return errUnconfirmed
+	case h.Get(gather.MissingField) != "":
+		h.Set("Cache-Control", "no-store") // it is only a part of the answer
 	case foreign, !b.known:
 		h.Set("Cache-Control", "no-store") // no cache can tell under which release to keep it
 	case resp.StatusCode == http.StatusOK && q.transport.now().Before(b.probationUntil) && q.isLongLived():

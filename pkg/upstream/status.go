@@ -19,6 +19,9 @@ func (t *Transport) Status() apispec.UpstreamStatus {
 	return status
 }
 
+// CountResponse adds a client's request to the figures of the current outage. See [MirrorConfig.OwnerCounts].
+func (t *Transport) CountResponse(answered bool) { t.sender.monitor.CountResponse(answered) }
+
 // Timeout returns how long a request may take.
 func (t *Transport) Timeout() time.Duration { return t.sender.timeout }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/internal/gather"
 	"mirrornet/pkg/internal/httpcache"
 	"mirrornet/pkg/internal/urlpath"
 	"mirrornet/pkg/upstream/internal/batches"
@@ -49,6 +50,11 @@ func (q *mirrorCall) checkTrust(ctx context.Context, o outcome, began time.Time)
 	status := o.resp.StatusCode
 	if q.endpoint == nil || status == http.StatusNotModified || httpcache.Unusable(status) {
 		return nil
+	}
+
+	isPartial := o.resp.Header.Get(gather.MissingField) != "" // the server is an origin whose own upstream has failed
+	if isPartial && !q.NoFallback && q.storedAnswer(ctx) != nil {
+		return errWorseThanStored
 	}
 
 	isBatch, certain := q.Method == http.MethodPost, o.verdict == verdict.Answer

@@ -29,6 +29,8 @@ type Config struct {
 	PinnedData string
 	// NoEviction keeps every stored response. Those that do not fit into the folder are not stored.
 	NoEviction bool
+	// OwnerCounts is [upstream.MirrorConfig.OwnerCounts].
+	OwnerCounts bool
 
 	// Upstream needs a Catalogue and a Logger. Open sets its Prefix, Store and Mirror.
 	Upstream upstream.Config
@@ -97,7 +99,7 @@ func Open(ctx context.Context, c Config) (*Mirror, error) {
 	}
 	c.Upstream.Prefix, c.Upstream.Store = base.Path, entries
 	c.Upstream.Mirror = &upstream.MirrorConfig{URL: base, Release: m.release, Changed: m.setRelease, Offline: c.Offline,
-		Pinned: c.Pinned}
+		Pinned: c.Pinned, OwnerCounts: c.OwnerCounts}
 	m.transport = c.NewTransport(c.Upstream)
 	m.handler = upstream.NewHandler(upstream.HandlerConfig{URL: base, Transport: m.transport, Logger: m.logger})
 
@@ -123,6 +125,9 @@ func (m *Mirror) DiskStats() store.DiskStats {
 func (m *Mirror) Handler() origin.Mirror { return m }
 
 func (m *Mirror) ServeHTTP(w http.ResponseWriter, r *http.Request) { m.handler.ServeHTTP(w, r) }
+
+// CountResponse is [upstream.Transport.CountResponse].
+func (m *Mirror) CountResponse(answered bool) { m.transport.CountResponse(answered) }
 
 // ReleasePending reports whether the server has not yet told its release.
 func (m *Mirror) ReleasePending() bool { return m.pending.Load() }

@@ -125,12 +125,14 @@ func (f *fetcher) fetchPage(ctx context.Context, gene feature) error {
 
 	targets := []string{
 		"/lookup/id/" + id + "?" + ofSpecies, // for /search
+		"/lookup/id/" + id + "?expand=1",     // for scripts
 		"/xrefs/id/" + id + "?all_levels=1&" + ofSpecies,
 		"/homology/id/" + species + "/" + id + "?cigar_line=0&sequence=none",
 		"/genetree/member/id/" + species + "/" + id + "?sequence=none",
 	}
 	if gene.Name != "" {
-		targets = append(targets, "/lookup/symbol/"+species+"/"+url.PathEscape(gene.Name))
+		symbol := "/lookup/symbol/" + species + "/" + url.PathEscape(gene.Name)
+		targets = append(targets, symbol, symbol+"?expand=1")
 	}
 	if slices.Contains(databases, "variation") {
 		if err := f.fetchVariants(ctx, gene); err != nil {

@@ -52,10 +52,12 @@ func TestPageOfAShortGene(t *testing.T) {
 		/info/assembly/s/1
 		/info/species?division=
 		/lookup/id/G
+		/lookup/id/G?expand=1
 		/lookup/id/G?expand=1&mane=1&species=s
 		/lookup/id/G?species=s
 		/lookup/symbol/human/N
 		/lookup/symbol/s/N
+		/lookup/symbol/s/N?expand=1
 		/overlap/region/s/1:1-131073?feature=cds&feature=exon&feature=transcript
 		/overlap/region/s/1:1-200000?feature=gene
 		/overlap/region/s/1:1-8193?feature=variation

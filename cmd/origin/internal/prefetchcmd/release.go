@@ -158,6 +158,8 @@ func fetchList(
 	watching.Go(func() { stop(m.Follow(ctx)) })
 	watching.Go(func() { stop(awaitOtherRelease(ctx, m)) })
 
+	m.StoreSpecies(ctx)
+
 	result, err := prefetch.Fetch(ctx, m.Handler(), list, func(counts prefetch.Counts) {
 		report.show(counts)
 

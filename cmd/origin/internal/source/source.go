@@ -162,7 +162,12 @@ func (s *Source) open(ctx context.Context, cfg Flags) (err error) {
 	if err != nil {
 		return err
 	}
-	s.follow = func(ctx context.Context, _ *origin.Handler) error { return m.Follow(ctx) }
+	s.follow = func(ctx context.Context, _ *origin.Handler) error {
+		g, ctx := errgroup.WithContext(ctx)
+		g.Go(func() error { return m.Follow(ctx) })
+		g.Go(func() error { return m.KeepSpecies(ctx) })
+		return g.Wait()
+	}
 	return m.OnRelease(func(r upstream.Release) error { return s.Handler.SetReleases(r.Name, r.Data, r.Others) })
 }
 
