@@ -168,12 +168,12 @@ func upstreamProblems(s *status.Report) []string {
 		return nil
 	}
 
-	served := "Stored answers"
+	served := "Stored answers are still served."
 	if down.LocalData {
-		served = "Local data and stored answers"
+		served = "Local data and stored answers are still served, but local results may lack what that server adds."
 	}
 	return []string{"The mirrored server has been down since " + display.Moment(s.Time, down.Since) + ". " + served +
-		" are still served. Other requests fail."}
+		" Other requests fail."}
 }
 
 // unavailableNearer returns the nearest region that would be chosen if it were serving, or "".

@@ -1,11 +1,11 @@
 // Lists the known variants of a gene or an interval.
-import {pageLink, request} from './api.js';
+import {pageLink} from './api.js';
 import {el} from './base.js';
 import {rankOf} from './consequence-terms.js';
 import {button, enable} from './picture-controls.js';
 import {grouped, number, objects, text, words} from './picture-data.js';
 import {table} from './result-table.js';
-import {hasVariants, notLoaded, notice, placeName, refuseMissing, strings} from './result.js';
+import {hasVariants, notLoaded, notice, placeName, requestLoaded, strings} from './result.js';
 import {lengthOf, locationOf} from './tiles.js';
 
 const partLength = 100_000; // bases in one request; human has some 35,000 known variants in them
@@ -23,7 +23,7 @@ export async function listVariants(p, species, name, interval, index = 0) {
   const call = {endpoint: 'overlap_region', params};
   p.showCalls(call);
 
-  const response = await request(call, {signal: p.signal, onResponse: refuseMissing('variation')});
+  const response = await requestLoaded('variation', call, p.signal);
   const variants = objects(response).sort((a, b) => number(a.start) - number(b.start));
 
   const empty = notice(`No known variant lies in ${placeName(name, part)}.`);

@@ -115,11 +115,20 @@ export const notLoaded = (what, species) =>
 export const omits = (response, database) =>
   (response.headers.get('Ensembl-Missing') ?? '').split(/,\s*/).includes(database);
 
-/** refuseMissing returns a check for a response that must hold the data of a kind of database. */
-export const refuseMissing = (database) => (response) => {
-  if (!omits(response, database)) return;
-  throw new NotLoaded(`The ${database} database is not loaded on this server.`);
-};
+/** requestLoaded is request for the data of a kind of database. It fails if the response omits that and is empty. */
+export async function requestLoaded(database, call, signal) {
+  let omitted = false;
+  const onResponse = (response) => {
+    omitted = omits(response, database);
+  };
+
+  // Variants from a local file are only a part of Ensembl's.
+  const result = await request(call, {signal, onResponse});
+  if (omitted && objects(result).length === 0) {
+    throw new NotLoaded(`The ${database} database is not loaded on this server.`);
+  }
+  return result;
+}
 
 /** search resolves to {results, notes, unambiguous} with the exact matches of a text, or to null without /search. */
 export async function search(species, q, signal) {

@@ -105,11 +105,15 @@ export class Tiles {
 
     const wanted = this.cover(interval).map((place) => this.#tiles.get(locationOf('', place)));
     const arrived = wanted.filter((tile) => tile?.items);
-    const error = wanted.find((tile) => tile?.error)?.error;
     const {items, features} = this.#merge(arrived);
 
+    // If another tile has items, the layer is loaded, and such a tile is only empty.
+    const isEmpty = (tile) => tile?.error?.notLoaded && items.length > 0;
+    const error = wanted.find((tile) => tile?.error && !isEmpty(tile))?.error;
     if (error) return {state: 'failed', error, items, features};
-    return {state: arrived.length === wanted.length ? 'ready' : 'loading', items, features};
+
+    const isReady = wanted.every((tile) => tile?.items || isEmpty(tile));
+    return {state: isReady ? 'ready' : 'loading', items, features};
   }
 
   /** forgetFailures lets the next load fetch the failed tiles again. */

@@ -8,7 +8,7 @@ import {letterWidth} from './picture-track-shapes.js';
 import {browse} from './picture-tracks.js';
 import {Figure} from './picture.js';
 import {Proteins} from './proteins.js';
-import {hasVariants, isSample, refuseMissing} from './result.js';
+import {hasVariants, isSample, requestLoaded} from './result.js';
 import {Tiles, lengthOf, locationOf, overlaps} from './tiles.js';
 
 const settleTime = 200; // milliseconds without a movement before tiles are fetched
@@ -67,7 +67,7 @@ export async function openSequence(species, name) {
 
   const callOf = (layer, place) => layer.call(species.name, locationOf(name, place));
   async function fetchTile(layer, place) {
-    const response = await request(callOf(layer, place), {onResponse: refuseMissing(layer.database)});
+    const response = await requestLoaded(layer.database, callOf(layer, place));
     return layer.itemsOf?.(response, place) ?? response;
   }
 

@@ -103,7 +103,8 @@ async function run(p, call) {
   p.showCalls(call);
   const response = await request(call, {signal: p.signal, onResponse});
   const results = objects(response).filter((result) => text(result.seq_region_name));
-  return {call, results, omitsKnown};
+  const hasKnown = results.some((result) => objects(result.colocated_variants).length > 0);
+  return {call, results, omitsKnown: omitsKnown && !hasKnown};
 }
 
 function lacksIDs() {

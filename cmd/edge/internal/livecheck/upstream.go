@@ -47,7 +47,12 @@ func judgeUpstream(group originGroup, u *status.Upstream) Result {
 		if u.LocalData || group.mirrorState() != apispec.UpstreamDown {
 			r.State = Warning
 		}
-		return r.advise("Stored answers are still served. The mirror keeps trying the server, and its log tells more.")
+
+		served := "Stored answers are still served."
+		if u.LocalData {
+			served = "Local data and stored answers are still served, and a partial answer has the header Ensembl-Missing."
+		}
+		return r.advise("%s The mirror keeps trying the server, and its log tells more.", served)
 
 	case u.State == apispec.UpstreamSlow:
 		r.State = Warning

@@ -31,7 +31,7 @@ func TestMirroredServer(t *testing.T) {
 		{upstream{State: apispec.UpstreamSlow, Reason: "it takes 25 s"}, false, OK, Warning, "it takes 25 s"},
 		{down, false, Warning, Failed, "1234"},
 		{down, true, Warning, Warning, "1234"},
-		{upstream{State: apispec.UpstreamDown, LocalData: true}, false, Warning, Warning, "down"},
+		{upstream{State: apispec.UpstreamDown, LocalData: true}, false, Warning, Warning, "Ensembl-Missing"},
 		{upstream{State: apispec.UpstreamOffline, StoredAnswers: 4321}, false, OK, OK, "4321"},
 		{upstream{State: apispec.UpstreamOffline}, false, OK, Warning, "prefetch"},
 	} {
