@@ -66,7 +66,7 @@ type Endpoint struct {
 	Available func(Call) bool
 	// MaxElements selects the limit of a batch that declares [apispec.Elements]. The default is [Limits.Post].
 	MaxElements func(Limits) int
-	// Reads returns the databases that a request reads. An origin with partial data answers the request only if it has
+	// Reads returns the databases that a request reads. An origin with partial data forwards the request unless it has
 	// them all. Without Reads, the response may depend on any species, and such an origin forwards every request.
 	// A handler that omits an unknown ID from a successful response must report it to [genomedb.Trace.Miss].
 	Reads func(Call) Reads
@@ -133,6 +133,9 @@ type Call struct {
 	ReferenceSets refset.Sets
 	// PerElement means that only [Answer.Elements] will be used. The elements are then distinct and not blank.
 	PerElement bool
+	// Missing lists what the origin's upstream server could add to the response, if it cannot be asked. These are
+	// values of the header Ensembl-Missing. A handler may warn of them.
+	Missing []string
 	// Notify, if set, is told each warning and error of a batch of lines. It may be called concurrently.
 	Notify func(Notice)
 	// Local holds options that no request can give, only a caller in this process. The module defines their type.

@@ -22,9 +22,14 @@ type attempt struct {
 
 	kept      bool // Config.NoForward names the endpoint, or forbidden is set
 	forbidden bool // the client has sent Ensembl-Forward: never
+	// failure, if not 0, is the status with which the upstream server has failed the request. The attempt stands in.
+	failure int
+	// located holds the species of IDs that only the upstream server has.
+	located map[string]string
 
 	call     ensembl.Call
 	gap      coverage.Gap
+	refused  bool // the handler has responded with an error status
 	declined bool // nothing was sent, and the request needs the complete data
 }
 
@@ -36,6 +41,10 @@ type attemptKey struct{}
 // withAttempt returns a context whose request is judged by a.
 func withAttempt(ctx context.Context, a *attempt) context.Context {
 	ctx, a.trace = genomedb.WithTrace(ctx)
+	for id, species := range a.located {
+		a.trace.Find(id, species)
+	}
+
 	return context.WithValue(ctx, attemptKey{}, a)
 }
 
@@ -51,13 +60,14 @@ func (a *attempt) read(call ensembl.Call) {
 	}
 }
 
-// before returns an error if the handler need not run.
-func (a *attempt) before() error {
+// before returns an error if the handler need not run. Otherwise it tells the call what its response will lack.
+func (a *attempt) before(call *ensembl.Call) error {
 	if a == nil {
 		return nil
 	}
 
 	a.gap = a.coverage.Before(a.endpoint, a.call)
+	call.Missing = a.gap.Lacking
 	return a.verdict(nil)
 }
 
@@ -77,6 +87,7 @@ func (a *attempt) after(err error) error {
 	}
 
 	a.gap = a.coverage.After(a.endpoint, a.call, a.trace, failed)
+	a.refused = failed && refusal.Status >= http.StatusBadRequest
 	return a.verdict(err)
 }
 
@@ -87,53 +98,79 @@ func (a *attempt) afterAbsence(absent *genomedb.AbsentError) error {
 		return absent
 	}
 
-	a.gap, a.declined = coverage.Gap{Unusable: absent.Error()}, true
-	return errDeclined
+	a.gap = coverage.Gap{Unusable: absent.Error()}
+	return a.decline()
 }
 
-// afterElements is like after, for the separate results of a batch. They cannot tell a gap, so a kept request with one
-// is handled as a whole.
+// afterElements is like after, for the separate results of a batch. They cannot tell a gap, so a partial response is
+// always that of the whole batch.
 func (a *attempt) afterElements() error {
 	if a == nil {
 		return nil
 	}
 
 	a.gap = a.coverage.After(a.endpoint, a.call, a.trace, false)
-	if a.kept && !a.gap.Whole() {
+	if a.isLast() && !a.gap.Whole() {
 		return errWhole
 	}
 	return a.verdict(nil)
 }
 
+// isLast reports whether the upstream server will not be asked after this attempt.
+func (a *attempt) isLast() bool { return a.kept || a.call.Streams() || a.failure != 0 }
+
+// mayStandIn reports whether the local data might answer a declined request, should the upstream server fail.
+func (a *attempt) mayStandIn() bool {
+	hopeless := a.gap.Unusable != "" || (a.refused && a.gap.Failed)
+	return a.endpoint != nil && !hopeless
+}
+
 // verdict returns err if the local response may be sent despite a.gap. Otherwise it returns errDeclined, or the
 // refusal of a request that cannot be forwarded.
 func (a *attempt) verdict(err error) error {
-	stream := a.call.Streams()
+	if a.gap.Whole() {
+		return err
+	}
+	if !a.isLast() {
+		return a.decline()
+	}
+
+	a.header.Del(MissingField)
+	reason := a.whyMisleading()
+
+	// The upstream server's failure is truer than a local error. But in an outage, strict=1 refuses the partial result.
+	refusesPartial := !a.gap.Failed && isOutage(a.failure)
+	yields := reason != "" || (a.refused && !refusesPartial)
 
 	switch {
-	case a.gap.Whole():
-		return err
-	case !a.kept && !stream:
-		a.declined = true
-		return errDeclined
-	}
-
-	reason := a.whyMisleading(a.gap)
-	if reason == "" && !a.kept && len(a.gap.Lacking) > 0 {
-		reason = lacks(a.gap.Lacking)
-	}
-	if reason != "" {
+	case a.failure != 0 && yields:
+		return a.decline()
+	case reason != "":
 		return a.refusal(reason)
 	}
 
-	if len(a.gap.Lacking) > 0 {
-		a.header.Set(MissingField, strings.Join(a.gap.Lacking, ", "))
+	if missing := a.gap.Missing(); len(missing) > 0 {
+		a.header.Set(MissingField, strings.Join(missing, ", "))
 	}
 	return err
 }
 
-// whyMisleading says why a response with this gap could be wrong, and not only incomplete. Otherwise it returns "".
-func (a *attempt) whyMisleading(gap coverage.Gap) string {
+func (a *attempt) decline() error {
+	a.declined = true
+	return errDeclined
+}
+
+// whyMisleading says why the local response could be wrong, and not only incomplete. Otherwise it returns "".
+func (a *attempt) whyMisleading() string {
+	answered := !a.refused && a.gap.Unusable == "" && !a.gap.FindsNothing(a.call)
+	if answered {
+		return ""
+	}
+	return a.whyDoubtful(a.gap)
+}
+
+// whyDoubtful says why the complete data might have a result where the local data has none. Otherwise it returns "".
+func (a *attempt) whyDoubtful(gap coverage.Gap) string {
 	anySpecies := slices.Contains(gap.Lacking, coverage.OtherSpecies)
 
 	switch {
@@ -141,7 +178,7 @@ func (a *attempt) whyMisleading(gap coverage.Gap) string {
 		return gap.Unusable
 	case slices.Contains(gap.Lacking, a.endpoint.Needs):
 		return lacks([]string{a.endpoint.Needs})
-	case len(gap.Unknown) > 0 && !gap.Certain:
+	case gap.MayLackIDs():
 		return "'" + gap.Unknown[0] + "' has no result in the local data, which is incomplete"
 	case gap.Failed && anySpecies:
 		return "the request may need species that are not loaded"
@@ -167,8 +204,8 @@ func unavailable(message string) *ensembl.Error {
 	return &ensembl.Error{Status: http.StatusServiceUnavailable, Message: message}
 }
 
-// failLinesWithGaps makes each line of a stream fail if it has a gap that the response's header does not tell.
-func (a *attempt) failLinesWithGaps(lines ensembl.Lines) ensembl.Lines {
+// explainFailedLines makes a failed line of a stream blame the local data, if the complete data might answer it.
+func (a *attempt) explainFailedLines(lines ensembl.Lines) ensembl.Lines {
 	if a == nil {
 		return lines
 	}
@@ -193,7 +230,8 @@ func (a *attempt) failLinesWithGaps(lines ensembl.Lines) ensembl.Lines {
 // lineGapError returns the error of a line with this trace, given the handler's.
 func (a *attempt) lineGapError(trace *genomedb.Trace, told []string, err error) error {
 	_, missed, wanted := trace.Recorded()
-	if len(missed) == 0 && len(wanted) == 0 {
+	dataMatters := len(missed) > 0 || len(wanted) > 0
+	if !dataMatters || !errors.As(err, new(*ensembl.Error)) {
 		return err
 	}
 
@@ -202,7 +240,7 @@ func (a *attempt) lineGapError(trace *genomedb.Trace, told []string, err error) 
 		return a.refusal(lacks(gap.Lacking))
 	}
 
-	reason := a.whyMisleading(gap)
+	reason := a.whyDoubtful(gap)
 	if reason != "" {
 		return a.refusal(reason)
 	}

@@ -3,8 +3,6 @@ package origin
 import (
 	"io"
 	"net/http"
-	"slices"
-	"strings"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
@@ -48,19 +46,4 @@ func (h *Handler) serveMartService(w http.ResponseWriter, r *http.Request, s *st
 		return
 	}
 	h.serveMatch(w, translated, s, matchOf(s, translated))
-}
-
-// checkUsable refuses an answer that is never forwarded, if it comes from a species that conflicts with the fallback.
-func (s *state) checkUsable(tags []string) error {
-	if s.coverage == nil {
-		return nil
-	}
-
-	for _, species := range s.genome.Species() {
-		if slices.Contains(tags, "species:"+species.Name) && !s.coverage.Usable(species) {
-			return ensembl.BadRequest("The local data of %s is not used, because it differs from the upstream "+
-				"server's: %s", species.Name, strings.Join(s.coverage.Conflicts(), "; "))
-		}
-	}
-	return nil
 }

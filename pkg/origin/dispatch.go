@@ -126,7 +126,7 @@ func (d *dispatcher) execute(
 		err = d.serveLines(w, r, s, call, &m)
 		return m, err
 	}
-	if err := partial.before(); err != nil {
+	if err := partial.before(&call); err != nil {
 		return m, err
 	}
 
@@ -154,11 +154,6 @@ func (d *dispatcher) execute(
 	}
 	if err := partial.after(nil); err != nil {
 		return m, err
-	}
-	if d.neverForwards(t.id) {
-		if err := s.checkUsable(m.Tags); err != nil {
-			return m, err
-		}
 	}
 	m.Elements = nil // it would keep the data in memory while the body is sent
 
@@ -251,6 +246,7 @@ func (d *dispatcher) fail(w http.ResponseWriter, r *http.Request, s *state, req 
 	}
 
 	w.Header().Set("Cache-Control", req.Endpoint.Freshness.CacheControl(e.Status))
+	keepPartialOutOfCaches(w.Header())
 	if tags := cacheTags(s, req, nil); tags != "" {
 		w.Header().Set("Cache-Tag", tags)
 	}

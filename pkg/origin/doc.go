@@ -7,6 +7,8 @@
 //   - dispatch.go validates it (input.go), calls the module and renders the body (internal/render).
 //   - response.go sends a buffered response, stream.go a long one, and lines.go a batch of lines.
 //
+// With local data beside an upstream server, combined.go asks the two in turn, and attempt.go judges the local answer.
+//
 // release.go replaces the served data. documents.go serves the documentation that internal/describe generates.
 //
 // # Memory
@@ -19,7 +21,7 @@
 //
 // Status 421 must precede the body. So a replica computes a response over 1 MiB twice if it may need a missing
 // database, and refuses a stream before its first line. With an upstream server, 421 remains for streams, for endpoints
-// that are not forwarded, and for requests that may concern a species which that server lacks.
+// that are not forwarded, and for requests that may concern a species which only this server has.
 //
 // # Decisions
 //

@@ -37,8 +37,8 @@ type fallback struct {
 	logged   []string // conflicts
 }
 
-// SetFallbackRelease tells the release of [Config.Fallback], like [Handler.SetReleases]. From then on, the local data
-// of a species with another release is not used.
+// SetFallbackRelease tells the release of [Config.Fallback], like [Handler.SetReleases]. From then on, a species with
+// another release is answered only from the local data.
 func (h *Handler) SetFallbackRelease(release, data string, others []string) {
 	h.updateFallback(func(f *fallback) {
 		if release != f.complete.Release {
@@ -48,8 +48,8 @@ func (h *Handler) SetFallbackRelease(release, data string, others []string) {
 	})
 }
 
-// CheckFallback returns an error if a species of genome has another release or assembly at [Config.Fallback]. If the
-// fallback cannot tell at the moment, CheckFallback returns nil.
+// CheckFallback returns an error if a species of genome has another release or assembly at [Config.Fallback]. Such a
+// species is answered only from the local data. If the fallback cannot tell at the moment, CheckFallback returns nil.
 func (h *Handler) CheckFallback(ctx context.Context, genome *genomedb.Registry) error {
 	complete, err := h.survey(ctx, genome, surveyTimeout)
 	if err != nil {
@@ -57,9 +57,10 @@ func (h *Handler) CheckFallback(ctx context.Context, genome *genomedb.Registry) 
 		return nil
 	}
 
+	h.publishSurvey(complete)
+
 	conflicts := coverage.New(genome, complete).Conflicts()
 	if len(conflicts) == 0 {
-		h.publishSurvey(complete)
 		return nil
 	}
 	if len(conflicts) > 3 {
@@ -186,7 +187,7 @@ func (h *Handler) stateWithFallback(local *state) *state {
 	return s
 }
 
-// logConflicts reports the species that are not used, once for each comparison that differs.
+// logConflicts reports the species that the fallback adds nothing to, once for each comparison that differs.
 func (h *Handler) logConflicts(cov *coverage.Coverage) {
 	conflicts := cov.Conflicts()
 	if !cov.Compared() || slices.Equal(conflicts, h.fallback.logged) {
@@ -195,8 +196,8 @@ func (h *Handler) logConflicts(cov *coverage.Coverage) {
 
 	h.fallback.logged = conflicts
 	for _, conflict := range conflicts {
-		h.cfg.Logger.Error("the local data of a species is not used; load the upstream server's release and assembly",
-			"reason", conflict)
+		h.cfg.Logger.Warn("a species is answered only from the local data; to let the upstream server add to it, "+
+			"load it with that server's --release and --assembly", "reason", conflict)
 	}
 }
 
@@ -209,18 +210,24 @@ func (h *Handler) joinCatalogues(local *state, cov *coverage.Coverage) *apispec.
 	}
 	c.Data = cmp.Or(c.Data, h.fallback.data)
 
+	// The same file answers differently without a fallback. An outage must not change the fingerprints.
+	rules := []string{"fallback"}
+
 	c.SpeciesReleases, c.OtherReleases = map[string]string{}, slices.Clone(cov.Complete.OtherReleases)
 	for _, species := range local.genome.Species() {
 		release := speciesLabel(local.catalogue, local.genome, species).release
-		if cov.Usable(species) && release != c.Release {
+		if release != c.Release {
 			c.SpeciesReleases[species.Name] = release
 			c.OtherReleases = append(c.OtherReleases, release)
+		}
+
+		if cov.Differs(species.Name) && release != genomedb.NoRelease { // without a release, it is always only local
+			rules = append(rules, "only local: "+species.Name)
 		}
 	}
 	c.OtherReleases = lists.SortedSet(c.OtherReleases)
 
-	// The same file answers differently without a fallback. An outage must not change the fingerprints.
-	rules := slices.Concat([]string{"fallback"}, cov.Conflicts(), slices.Sorted(slices.Values(h.cfg.NoForward)))
+	rules = append(rules, slices.Sorted(slices.Values(h.cfg.NoForward))...)
 	c.Fingerprints = apispec.Fingerprints{}
 	for scope, value := range local.catalogue.Fingerprints {
 		c.Fingerprints[scope] = fingerprint.Of(append([]string{value}, rules...)...)

@@ -107,12 +107,15 @@ func testFallback(t *testing.T, genome *genomedb.Registry) {
 		{"/gene/danio_rerio/d1?reads=variation", far},
 		{"/gene/danio_rerio/d1?reads=funcgen", far},
 		{"/gene/yeti/q", "404 local …"},
-		{"/id/m1", far},
+		{"/id/m1", local}, // the server has another assembly
+		{"/gene/mus_musculus/m1?reads=funcgen", local},
+		{"/gene/mus_musculus/q", "404 local …"},
+		{"/any/m1", local},
 		{"/id/h1?species=rat", far},
 		{"/id/h1?species=0", local},
 		{"/id/y1?reads=funcgen", local},
 		{"/own/h1?odd=1", local},
-		{"/own/m1", "400 local …mus_musculus has assembly GRCm39 here and GRCm38 on the upstream server"},
+		{"/own/m1", local},
 
 		{"/id h1,y1", `200 local () [{"id":"h1"},{"id":"y1"}]`},
 		{"/id h1,q", `200 upstream () [{"id":"h1","far":1},{"id":"q","far":1}]`},
@@ -120,18 +123,20 @@ func testFallback(t *testing.T, genome *genomedb.Registry) {
 		{"/id?reads=funcgen y1,h1", `200 local, upstream () [{"id":"y1"},{"id":"h1","far":1}]`},
 		{"/id?callback=f q,y1,h1 Accept=" + apispec.JSONP, "200 local, upstream () f(" + mixed + ");"},
 		{"/id q,y1,h1 Accept=" + apispec.JSONP, "200 local, upstream () " + mixed},
-		{"/id q,y1 Accept=" + apispec.XML, "400 local …Only this server has the species of 'y1'"},
+		{"/id q,y1 Accept=" + apispec.XML, "200 local (ids) …y1"},
 		{"/id q,y1 " + elements.Field + "=" + elements.Part, "204 local () "},
 		{"/id q " + elements.Field + "=" + elements.Whole, `200 upstream () [{"id":"q","far":1}]`},
 
-		{"/id h1,q" + never, "503 local …'q' has no result in the local data, which is incomplete. The request has"},
+		{"/id h1,q" + never, `200 local (ids) [{"id":"h1"}]`},
+		{"/id q" + never, "503 local …'q' has no result in the local data, which is incomplete. The request has"},
 		{"/id?reads=funcgen&b=1 h1" + never, `200 local (funcgen, option:b) [{"id":"h1"}]`},
 		{"/id?reads=funcgen h1" + never + " " + elements.Field + "=" + elements.Part, "204 local () "},
 		{"/id/q" + never, far},
 
 		{"/stream/human h1,q" + lines, `200 local () {"id":"h1"}` + "\n" + `{"input":"q","error":"no gene"}` + "\n"},
-		{"/stream/human hwanting" + lines, local + "the local data lacks funcgen"},
-		{"/stream/human?reads=funcgen h1" + lines + never, "503 local …lacks funcgen. Streams are not forwarded"},
+		{"/stream/human hwanting" + lines, `200 local () {"id":"hwanting"}` + "\n"},
+		{"/stream/human?reads=funcgen h1" + lines, `200 local (funcgen) {"id":"h1"}` + "\n"},
+		{"/stream/human?reads=funcgen q" + lines, "200 local (funcgen) …incomplete. Streams are not forwarded"},
 		{"/stream/rat h1" + lines, "503 local …the species rat is not loaded"},
 	})
 
@@ -176,7 +181,7 @@ func testKeptRequests(t *testing.T, genome *genomedb.Registry) {
 		{"/gene/human/h1?reads=funcgen", "200 local (funcgen) …"},
 		{"/gene/human/h1?reads=plugin", "200 local (option:plugin) …"},
 		{"/gene/human/h1?" + strings.Join(options, "&"), "200 local (" + strings.Join(listed[:16], ", ") + ") …"},
-		{"/gene/mus_musculus/m1", "503 local …GRCm38"},
+		{"/gene/mus_musculus/m1", local},
 		{"/any/hwrong", "503 local …may need species that are not loaded"},
 		{"/any/h1", "200 local (other-species) …"},
 		{"/stream/human?reads=funcgen hwanting Accept=" + apispec.NDJSON, `200 local (funcgen) {"id":"hwanting"}` + "\n"},
@@ -211,13 +216,15 @@ func testConflicts(t *testing.T, genome *genomedb.Registry) {
 }
 
 func testChangesUpstream(t *testing.T, genome *genomedb.Registry) {
+	const partOfYeti = `200 local (ids) [{"id":"y1"}]`
+
 	h, server := inFront(t, genome)
 	for _, step := range []struct{ species, request, want string }{
 		{listing(human, mouse), "/id/m1", local},
-		{listing(human, strings.Replace(mouse, "39", "40", 1)), "/id/m1", far},
+		{listing(human, strings.Replace(mouse, "39", "40", 1)), "/id/m1?reads=cdna", local},
 		{listing(human, mouse), "/id/m1?reads=cdna", far},
 		{listing(human, strings.Replace(mouse, "}", `,"groups":["core"]}`, 1)), "/id/m1?reads=cdna", local},
-		{listing(human, strings.Replace(mouse, "115}", `116,"groups":["core"]}`, 1)), "/id/m1", far},
+		{listing(human, strings.Replace(mouse, "115}", `116}`, 1)), "/id/m1?reads=cdna", local},
 		{listing(strings.Replace(human, "Human", "man", 1), `{"name":"mus_musculus","aliases":["Human"]}`),
 			"/gene/human/h1", far},
 	} {
@@ -231,15 +238,15 @@ func testChangesUpstream(t *testing.T, genome *genomedb.Registry) {
 	server.release = "110"
 	wantAnswers(t, h, [][2]string{{"/id/q", far}})
 	server.release = "116"
-	wantAnswers(t, h, [][2]string{{"/id/q", "503 …changing its release"}, {"/id q,y1", "503 …changing its release"}})
+	wantAnswers(t, h, [][2]string{{"/id/q", "503 …changing its release"}, {"/id q,y1", partOfYeti}})
 
 	server.release, server.bodies["/id"] = "", "404"
 	wantAnswers(t, h, [][2]string{{"/id q,y1", `200 local, upstream () [{"id":"y1"}]`}})
 	server.bodies["/id"] = "429"
-	wantAnswers(t, h, [][2]string{{"/id q,y1", "429 upstream () 429"}})
+	wantAnswers(t, h, [][2]string{{"/id q,y1", partOfYeti}, {"/id q", "429 upstream () 429"}})
 
 	server.bodies["/id"] = "abort"
-	wantAnswers(t, h, [][2]string{{"/id q,y1", "503 upstream () …cut short"}})
+	wantAnswers(t, h, [][2]string{{"/id q,y1", partOfYeti}})
 	server.bodies["/id"] = "<html>"
 	wantAnswers(t, h, [][2]string{{"/id q,y1", "200 upstream () <html>"}})
 
@@ -251,7 +258,7 @@ func testChangesUpstream(t *testing.T, genome *genomedb.Registry) {
 
 	h.SetFallbackRelease("117", "", nil)
 	server.bodies[vertebrates] = "503"
-	wantAnswers(t, h, [][2]string{{"/id/h1", "503 local …has not told its release and species"}})
+	wantAnswers(t, h, [][2]string{{"/id/h1", local}, {"/id/q", "503 local …has not told its release and species"}})
 	if release := h.Catalogue().Release; release != "117" {
 		t.Errorf("the catalogue has release %s", release)
 	}

@@ -1,15 +1,12 @@
 package origin
 
 import (
-	"bytes"
-	"io"
 	"net/http"
 	"strings"
 	"time"
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/urlpath"
 	"mirrornet/pkg/origin/internal/render"
 )
@@ -18,7 +15,7 @@ import (
 const (
 	// SourceField says who has answered: "local", "upstream", or "local, upstream" for a batch.
 	SourceField = "Ensembl-Source"
-	// MissingField lists what a local response omits because its request may not be forwarded.
+	// MissingField lists what a local response omits because the upstream server could not add it.
 	MissingField = "Ensembl-Missing"
 )
 
@@ -36,82 +33,6 @@ func (s *state) upstreamTimeout(least time.Duration) time.Duration {
 		return least
 	}
 	return max(least, time.Duration(s.catalogue.Upstream.TimeoutSeconds)*time.Second)
-}
-
-// serveWithFallback answers a request from the local data if that is complete. Otherwise it forwards the request.
-func (h *Handler) serveWithFallback(w http.ResponseWriter, r *http.Request, s *state, m match) {
-	var read bytes.Buffer // what the attempts have read of the body
-	unread := r.Body
-	rewind := func(rest io.Reader) { r.Body = io.NopCloser(io.MultiReader(bytes.NewReader(read.Bytes()), rest)) }
-
-	if !m.Streams() { // a stream is never forwarded
-		rewind(io.TeeReader(unread, &read))
-	}
-	a := h.tryLocal(w, r, s, m)
-	if !a.declined {
-		return
-	}
-
-	if !s.coverage.Compared() {
-		err := h.compare(r.Context())
-		s = h.use()
-		defer s.leave()
-
-		if err != nil || !s.coverage.Compared() {
-			w.Header().Set("Retry-After", "5")
-			writeError(w, r, s, apispec.JSON, unavailable("The local data cannot answer this request, and the upstream "+
-				"server has not told its release and species (/info/data, /info/species). Try again later."))
-			return
-		}
-
-		rewind(io.TeeReader(unread, &read))
-		a = h.tryLocal(w, r, s, matchOf(s, r))
-		if !a.declined {
-			return
-		}
-	}
-
-	rewind(unread)
-	mode := r.Header.Get(elements.Field)
-	mixed := len(a.gap.OnlyLocal) > 0
-
-	switch {
-	case mixed && mode == elements.Part:
-		setCommonHeaders(w, s)
-		elements.Decline(w)
-	case mixed:
-		h.serveMixedBatch(w, r, s, a)
-	case mode == elements.Whole || mode == elements.Part:
-		h.forwardElements(&forwarded{ResponseWriter: w, request: r, state: s}, r, s)
-	default:
-		h.forward(w, r, s, m, h.cfg.Fallback)
-	}
-}
-
-// tryLocal responds from the local data, unless it returns a declined attempt. A request that waits for the upstream
-// server afterwards does not count against the local limits.
-func (h *Handler) tryLocal(w http.ResponseWriter, r *http.Request, s *state, m match) *attempt {
-	forbidden := forbidsForwarding(r) && !m.Streams() // a stream stays here anyway, and has rules of its own
-	a := &attempt{coverage: s.coverage, header: w.Header(), kept: forbidden || h.keeps(r, m), forbidden: forbidden}
-
-	ordinary := r.Method == http.MethodGet || r.Method == http.MethodHead || r.Method == http.MethodPost
-	if !m.ok && !a.kept && ordinary {
-		a.declined = true
-		return a
-	}
-
-	leave, ok := h.enter(w, r, s, m)
-	if !ok {
-		return a
-	}
-	defer leave()
-
-	if m.ok {
-		a.endpoint = h.dispatcher.endpoints[m.Endpoint.ID]
-		r = r.WithContext(withAttempt(r.Context(), a))
-	}
-	h.dispatcher.serve(w, r, s, m.Request, m.methods, m.ok)
-	return a
 }
 
 // serveMirror serves a request of an origin without local data.

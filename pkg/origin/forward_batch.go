@@ -11,8 +11,8 @@ import (
 
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
-	"mirrornet/pkg/ensembl/batch"
 	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/origin/internal/coverage"
 )
 
 // forwardElements forwards an edge's request for the separate results of a batch, and labels each of them.
@@ -53,37 +53,43 @@ func (h *Handler) forwardElements(w http.ResponseWriter, r *http.Request, s *sta
 	out.Respond(w)
 }
 
-// serveMixedBatch serves a batch that needs the upstream server, and has IDs of a species that only this server has.
-// Each side answers its part.
-func (h *Handler) serveMixedBatch(w http.ResponseWriter, r *http.Request, s *state, a *attempt) {
-	call := a.call
+// canSplit reports whether the results of a request can be joined from those of its parts.
+func canSplit(call ensembl.Call) bool {
 	isJSON := call.Format == apispec.JSON || call.Format == apispec.JSONP
-	if call.Endpoint.Body == nil || !isJSON {
-		writeError(w, r, s, call.ErrorFormat, ensembl.BadRequest("Only this server has the species of '%s', and other "+
-			"IDs of the batch need the upstream server. Request JSON, or send them separately", a.gap.OnlyLocal[0]))
-		return
-	}
+	return call.Endpoint.Body != nil && isJSON
+}
 
-	ids, _, _ := batch.List(call, call.Endpoint.Body.ListOf, call.Limits.Post+call.Limits.PostSequence)
+// serveSplit serves a batch in two parts. The local data answers the IDs that isLocal selects, and the upstream server
+// the others.
+func (c *combined) serveSplit(w http.ResponseWriter, r *http.Request, call ensembl.Call, isLocal func(string) bool) {
+	s, ids := c.state, coverage.Elements(call)
+
 	var local, remote []string
 	for _, id := range ids {
-		if _, onlyLocal := slices.BinarySearch(a.gap.OnlyLocal, id); onlyLocal {
+		if isLocal(id) {
 			local = append(local, id)
 		} else {
 			remote = append(remote, id)
 		}
 	}
 
-	fromModules := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { h.tryLocal(w, r, s, matchOf(s, r)) })
-	parts := []*recording{record(fromModules, partOf(r, call, local)), record(h.cfg.Fallback, partOf(r, call, remote))}
-	if s.ofOtherRelease(parts[1].header) {
+	far := record(c.handler.cfg.Fallback, partOf(r, call, remote))
+	if s.ofOtherRelease(far.header) {
 		writeError(w, r, s, apispec.JSON, errNewRelease)
 		return
 	}
-	s.labelForwarded(parts[1].header)
+	s.labelForwarded(far.header)
+
+	if isOutage(far.status) {
+		far.replay(w)
+		return
+	}
+
+	fromModules := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { c.tryLocal(w, r) })
+	near := record(fromModules, partOf(r, call, local))
 
 	var bodies [][]byte
-	for _, part := range parts {
+	for _, part := range []*recording{near, far} {
 		switch part.status {
 		case http.StatusOK:
 			bodies = append(bodies, part.body.Bytes())
@@ -96,14 +102,21 @@ func (h *Handler) serveMixedBatch(w http.ResponseWriter, r *http.Request, s *sta
 
 	joined, err := joinBatches(bodies, ids)
 	if err != nil || len(bodies) == 0 {
-		parts[1].replay(w)
+		far.replay(w)
 		return
 	}
 	if call.Format == apispec.JSONP && call.Callback != "" {
 		joined = slices.Concat([]byte(call.Callback+"("), joined, []byte(");"))
 	}
 
+	if missing := near.header.Get(MissingField); missing != "" {
+		w.Header().Set(MissingField, missing)
+	}
 	setSuccessHeaders(w, s, call.Request, ensembl.Answer{}, etag(call.Format, joined))
+
+	if !far.hasResults() { // as in any batch, an absence has no release
+		label{near.header.Get(apispec.ReleaseField), near.header.Get(apispec.DataField)}.set(w.Header())
+	}
 	w.Header().Set(SourceField, fromLocal+", "+fromUpstream)
 	w.Header().Set("Cache-Control", "no-store") // the upstream server's part has no tags for a purge
 	writeCoded(w, r, joined)
@@ -119,6 +132,9 @@ func partOf(r *http.Request, call ensembl.Call, ids []string) *http.Request {
 	part.RequestURI = call.Target()
 	part.URL, _ = r.URL.Parse(part.RequestURI) // a target is escaped
 	part.Header = http.Header{"Accept": {apispec.JSON}, "Content-Type": {apispec.JSON}}
+	if directives := r.Header["Cache-Control"]; directives != nil {
+		part.Header["Cache-Control"] = directives
+	}
 	part.Body, part.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
 	return part
 }
@@ -210,6 +226,21 @@ func (a *recording) Write(b []byte) (int, error) {
 		panic(http.ErrAbortHandler)
 	}
 	return a.body.Write(b)
+}
+
+// hasResults reports whether the response to a batch has anything but nulls.
+func (a *recording) hasResults() bool {
+	if a.status != http.StatusOK {
+		return false
+	}
+
+	var list []json.RawMessage
+	if json.Unmarshal(a.body.Bytes(), &list) != nil {
+		var object map[string]json.RawMessage
+		_ = json.Unmarshal(a.body.Bytes(), &object) // any other body has no results
+		list = slices.Collect(maps.Values(object))
+	}
+	return slices.ContainsFunc(list, func(result json.RawMessage) bool { return string(result) != "null" })
 }
 
 func (a *recording) replay(w http.ResponseWriter) {

@@ -60,8 +60,8 @@ func speciesReleases(c *apispec.Catalogue, genome *genomedb.Registry) map[string
 	return releases
 }
 
-// labels returns the distinct labels of the species in a handler's tags. Without such a tag, it returns the label of
-// the request's species, or else the catalogue's.
+// labels returns the distinct labels of the species in a handler's or its endpoint's tags. Without such a tag, it
+// returns the label of the request's species, or else the catalogue's.
 func (s *state) labels(req apispec.Request, tags []string) (found []label) {
 	add := func(name string) {
 		if s.genome == nil {
@@ -76,7 +76,7 @@ func (s *state) labels(req apispec.Request, tags []string) (found []label) {
 		found = lists.AppendNew(found, l)
 	}
 
-	for _, tag := range tags {
+	for _, tag := range slices.Concat(tags, req.Endpoint.Tags) {
 		if name, ok := strings.CutPrefix(tag, "species:"); ok {
 			add(name)
 		}

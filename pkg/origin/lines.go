@@ -94,7 +94,7 @@ func (d *dispatcher) serveLines(
 
 	partial := attemptOf(ctx)
 	partial.read(call)
-	if err := partial.before(); err != nil {
+	if err := partial.before(&call); err != nil {
 		return err
 	}
 
@@ -109,7 +109,7 @@ func (d *dispatcher) serveLines(
 	if err != nil {
 		return err
 	}
-	answers = partial.failLinesWithGaps(answers)
+	answers = partial.explainFailedLines(answers)
 
 	if lines.object != nil {
 		lines = &lineReader{given: answers.Given}

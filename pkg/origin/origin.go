@@ -34,7 +34,9 @@ type Config struct {
 	// Upstream, if set, handles every path except the origin's own routes.
 	Upstream http.Handler
 	// Fallback, if set, is a server with the complete data, of which Genome is a part. It gets each request that Genome
-	// cannot answer completely. Nothing is forwarded before [Handler.SetFallbackRelease].
+	// cannot answer completely. If it fails, the client gets what Genome has. Nothing is forwarded before
+	// [Handler.SetFallbackRelease]. If it has a method CountResponse(answered bool), that is told how each such request
+	// has ended.
 	Fallback http.Handler
 	// NoForward lists endpoints whose requests never go to Upstream or Fallback, by the first segment of their paths.
 	NoForward []string

@@ -52,6 +52,7 @@ func setSuccessHeaders(w http.ResponseWriter, s *state, req apispec.Request, a e
 		head.Set("Cache-Control", req.Endpoint.Freshness.CacheControl(http.StatusBadRequest))
 	}
 	head.Set("ETag", tag)
+	keepPartialOutOfCaches(head)
 	s.label(req, a.Tags).set(head)
 	s.setFingerprint(head, s.scope(req, a.Tags))
 	head.Set("Vary", "Accept, Content-Type")
@@ -62,6 +63,14 @@ func setSuccessHeaders(w http.ResponseWriter, s *state, req apispec.Request, a e
 	if req.Format == apispec.HTML {
 		varyByRoot(head, req.Root)
 		head.Set("Content-Security-Policy", render.PagePolicy)
+	}
+}
+
+// keepPartialOutOfCaches keeps a response that lacks something from being stored, and from validating a stored one.
+func keepPartialOutOfCaches(head http.Header) {
+	if head.Get(MissingField) != "" {
+		head.Set("Cache-Control", "no-store")
+		head.Del("ETag")
 	}
 }
 

@@ -64,7 +64,14 @@ func (h *Handler) forward(w http.ResponseWriter, r *http.Request, s *state, m ma
 		return
 	}
 
-	first := &failureCatcher{client: w, header: http.Header{}, mayBeMistaken: e.Mistaken != ""}
+	first := catchFailure(w, func(status int) bool {
+		// Another endpoint would say this of the request's path or format.
+		refused := status == http.StatusBadRequest || status == http.StatusNotAcceptable ||
+			status == http.StatusUnsupportedMediaType
+
+		failed := status == http.StatusNotFound || status >= http.StatusInternalServerError
+		return failed || (refused && e.Mistaken != "")
+	})
 	upstream.ServeHTTP(first, r)
 
 	switch {
@@ -81,15 +88,17 @@ func (h *Handler) forward(w http.ResponseWriter, r *http.Request, s *state, m ma
 	}
 }
 
-// failureCatcher passes a response on to the client, unless its status is 404 or a server error.
+// failureCatcher passes a response on to the client, unless that is a failure.
 type failureCatcher struct {
 	client  http.ResponseWriter
+	catches func(status int) bool
 	header  http.Header
 	begun   bool
 	failure *recording // nil if the client gets the response
+}
 
-	// mayBeMistaken also holds back what another endpoint would say of the request's path or format.
-	mayBeMistaken bool
+func catchFailure(client http.ResponseWriter, catches func(status int) bool) *failureCatcher {
+	return &failureCatcher{client: client, catches: catches, header: client.Header().Clone()}
 }
 
 // matches reports whether the failure has a status and a text.
@@ -105,14 +114,12 @@ func (c *failureCatcher) WriteHeader(status int) {
 	}
 	c.begun = true
 
-	refused := status == http.StatusBadRequest || status == http.StatusNotAcceptable ||
-		status == http.StatusUnsupportedMediaType
-	failed := status == http.StatusNotFound || status >= http.StatusInternalServerError
-	if failed || (refused && c.mayBeMistaken) {
+	if c.catches(status) {
 		c.failure = &recording{status: status, header: c.header}
 		return
 	}
 
+	clear(c.client.Header())
 	maps.Copy(c.client.Header(), c.header)
 	c.client.WriteHeader(status)
 }

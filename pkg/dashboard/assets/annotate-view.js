@@ -18,6 +18,7 @@ const problemTitles = {
   cds_missing: 'A coding transcript has no CDS',
   refseq_mismatch: 'A RefSeq record differs from the genome',
   cache_incomplete: "The server's data has a gap",
+  data_missing: 'From local data alone',
 };
 
 // Coding variants are few beside the others, so each group of the chart has its own scale.

@@ -88,6 +88,21 @@ func (s *site) expect(t *testing.T, q question, status int, source string) *http
 	return w
 }
 
+// expectPartial checks that a local result without known variants says so, in its header and in its body.
+func (s *site) expectPartial(t *testing.T, q question, status int) {
+	t.Helper()
+	w := s.expect(t, q, status, "local")
+
+	missing, caching := w.Header().Get(origin.MissingField), w.Header().Get("Cache-Control")
+	if !strings.Contains(missing, "variation") || caching != "no-store" {
+		t.Errorf("%s %s is missing %q, with the Cache-Control %q; want variation and no-store", q.method, q.target,
+			missing, caching)
+	}
+	if !strings.Contains(w.Body.String(), "data_missing") {
+		t.Errorf("%s %s gives %.600s, want the warning data_missing", q.method, q.target, w.Body)
+	}
+}
+
 func (s *site) expectStorable(t *testing.T, name string, h http.Header) {
 	t.Helper()
 	c, release := s.Catalogue(), h.Get(apispec.ReleaseField)
@@ -113,9 +128,12 @@ func (c canned) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func testOutageAndRelease(t *testing.T, s *site) {
 	// The upstream server has never answered.
 	s.expect(t, getJSON(geneTarget), 200, "local")
-	for _, target := range []string{"/lookup/id/ENSG0", vepTarget, "/info/species", "/lookup/symbol/yeti/A"} {
+	for _, target := range []string{"/lookup/id/ENSG0", "/lookup/symbol/yeti/A"} {
 		s.expect(t, getJSON(target), 503, "local")
 	}
+	s.expectPartial(t, getJSON(vepTarget), 200)
+	s.expectPartial(t, getJSON(vepTarget+"?strict=1"), 400)
+	s.expectPartial(t, getJSON("/variant_recoder/human/7:g.43810C%3EA"), 200)
 	before := s.Catalogue().Fingerprints[apispec.AllData]
 
 	s.SetFallbackRelease(s.genome.ReleaseName(), "", nil)
@@ -124,7 +142,13 @@ func testOutageAndRelease(t *testing.T, s *site) {
 	s.expect(t, getJSON(vepTarget), 200, "upstream")
 	s.expect(t, getJSON("/overlap/region/human/7:100000-100100?feature=variation"), 200, "upstream")
 	s.expect(t, getJSON(geneTarget+"?Blosum62=1"), 200, "upstream")
-	s.expect(t, postLines("/vep/human/region", "7 43810 . C A . . .\n"), 503, "local")
+	s.expect(t, getJSON(vepTarget+"?strict=1"), 200, "upstream")
+
+	for _, format := range []string{apispec.NDJSON, apispec.VCF, apispec.TSV} {
+		stream := postLines("/vep/human/region", "7 43810 . C A . . .\n")
+		stream.header["Accept"] = format
+		s.expectPartial(t, stream, 200)
+	}
 
 	if s.Catalogue().Fingerprints[apispec.AllData] != before {
 		t.Error("the end of an outage has changed the fingerprint")
@@ -140,26 +164,32 @@ func testOutageAndRelease(t *testing.T, s *site) {
 	<-unused
 
 	s.SetFallbackRelease("999", "", nil)
-	s.expect(t, getJSON(geneTarget), 503, "local") // the response still names the old release
+	s.expect(t, getJSON("/lookup/id/ENSG0"), 503, "local") // the response still names the old release
 
 	s.upstream = canned{"/info/species": `{"species":[{"name":"homo_sapiens","release":999}]}`, geneTarget: "{}"}
-	s.expect(t, getJSON(geneTarget), 200, "upstream")
+	s.expect(t, getJSON(geneTarget), 200, "local")
+	s.expect(t, getJSON(vepTarget+"?strict=1"), 200, "local")
 	if err := s.CheckFallback(t.Context(), s.genome); err == nil || !strings.Contains(err.Error(), "999") {
-		t.Errorf("another release is accepted: %v", err)
+		t.Errorf("another release goes unnoticed: %v", err)
 	}
 }
 
 func testOtherAssembly(t *testing.T, s *site) {
-	s.upstream = canned{"/info/species": `{"species":[{"name":"homo_sapiens","assembly":"NCBI36"}]}`, geneTarget: "{}"}
+	s.upstream = canned{"/info/species": `{"species":[{"name":"homo_sapiens","assembly":"NCBI36"},{"name":"yeti"}]}`}
 	s.SetFallbackRelease(s.genome.ReleaseName(), "", nil)
 
 	if err := s.CheckFallback(t.Context(), s.genome); err == nil || !strings.Contains(err.Error(), "NCBI36") {
-		t.Errorf("another assembly is accepted: %v", err)
+		t.Errorf("another assembly goes unnoticed: %v", err)
 	}
 
-	// If the server was down at the start, no forwarded response may come before the comparison.
-	s.expect(t, getJSON("/info/species"), 200, "upstream")
-	s.expect(t, getJSON(geneTarget), 200, "upstream")
+	s.expect(t, getJSON(vepTarget), 200, "local")
+
+	for _, target := range []string{"/info/species", "/info/species?content-type=text/xml"} {
+		list := s.expect(t, getJSON(target), 200, "upstream").Body.String()
+		if !strings.Contains(list, "GRCh38") || strings.Contains(list, "NCBI36") || !strings.Contains(list, "yeti") {
+			t.Errorf("%s gives %s, want the local assembly of homo_sapiens, and the server's yeti", target, list)
+		}
+	}
 }
 
 func testOwnSpecies(t *testing.T, s *site) {
@@ -233,17 +263,14 @@ func testNoForward(t *testing.T, s *site) {
 
 	incomplete := []question{getJSON(vepTarget), getJSON("/variant_recoder/human/7:g.43810C%3EA"),
 		postJSON("/vep/human/region", `{"variants":["7 43810 . C A . . ."]}`),
-		postLines("/vep/human/region", "7 43810 . C A . . .\n")}
+		postLines("/vep/human/region", "7 43810 . C A . . .\n"),
+		postJSON("/variant_recoder/human", `{"ids":["7:g.43810C>A","rs699"]}`)}
 	for _, q := range incomplete {
-		w := s.expect(t, q, 200, "local")
-		if missing := w.Header().Get(origin.MissingField); !strings.Contains(missing, "variation") {
-			t.Errorf("%s %s lacks known variants and says %q", q.method, q.target, missing)
-		}
+		s.expectPartial(t, q, 200)
 	}
 
 	refused := []question{getJSON("/vep/human/id/rs699"), getJSON("/vep/yeti/region/1:1-1/A"),
-		getJSON("/variant_recoder/human/rs699"), postLines("/vep/human/id", "rs699\n"),
-		postJSON("/variant_recoder/human", `{"ids":["7:g.43810C>A","rs699"]}`)}
+		getJSON("/variant_recoder/human/rs699"), postLines("/vep/human/id", "rs699\n")}
 	for _, q := range refused {
 		s.expect(t, q, 503, "local")
 	}

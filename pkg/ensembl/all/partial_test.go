@@ -145,6 +145,11 @@ func comparePartialOrigins(t *testing.T, file string, questions []question) {
 				continue
 			}
 
+			// Only a request that the upstream server refuses gets a partial response.
+			if got.Header().Get(origin.MissingField) != "" && want[i].Code >= http.StatusBadRequest {
+				continue
+			}
+
 			local++
 			if got.Code != want[i].Code || got.Body.String() != want[i].Body.String() {
 				t.Errorf("without %s: %s %s %.200s\ngot  %d %.300s\nwant %d %.300s", name, q.method, q.target, q.body,

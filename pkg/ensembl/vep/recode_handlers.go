@@ -204,6 +204,7 @@ func (m *module) recoder(ctx context.Context, c ensembl.Call) (*recoder, error) 
 		failed: on("failed") || (!inBody && !c.Query.Has("failed")),
 	}}
 	wanted.warnOfMisspellings(c)
+	wanted.warnOfMissingData(c)
 
 	q, err := m.withSources(ctx, wanted)
 	if err != nil {

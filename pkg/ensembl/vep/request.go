@@ -73,6 +73,7 @@ func (m *module) readRequest(ctx context.Context, c ensembl.Call, s speciesData)
 
 	q := &request{speciesData: s, options: o}
 	m.preparePlugins(c, q)
+	q.warnOfMissingData(c)
 
 	q, err = m.withSources(ctx, *q)
 	if err != nil {

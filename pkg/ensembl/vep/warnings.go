@@ -3,6 +3,7 @@ package vep
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"mirrornet/pkg/ensembl"
 )
@@ -23,6 +24,7 @@ const (
 	cdsMissing        warningCode = "cds_missing"
 	refSeqMismatch    warningCode = "refseq_mismatch"
 	cacheIncomplete   warningCode = "cache_incomplete"
+	dataMissing       warningCode = "data_missing"
 	notAnnotated      warningCode = "not_annotated"
 	inputSkipped      warningCode = "input_skipped"
 )
@@ -65,6 +67,14 @@ func (v *variant) warn(code warningCode, format string, args ...any) {
 // warn adds a warning to every result of the request.
 func (q *request) warn(code warningCode, format string, args ...any) {
 	q.warnings = q.warnings.with(warning{code, fmt.Sprintf(format, args...)})
+}
+
+// warnOfMissingData tells that an upstream server could add to the results.
+func (q *request) warnOfMissingData(c ensembl.Call) {
+	if len(c.Missing) > 0 {
+		q.warn(dataMissing, "This result comes from local data alone, and the upstream server may have more: %s",
+			strings.Join(c.Missing, ", "))
+	}
 }
 
 // warningsOf returns the warnings of an annotated variant. With strict=1, it returns the first as an error.

@@ -289,8 +289,8 @@ func TestMartRequestsAreNeverForwarded(t *testing.T) {
 		}
 
 		h.SetFallbackRelease("999", genome.Data(), nil)
-		if got := n.postForm(n.origin, "", geneNames(humanMart, brafID)); !got.isText(queryError) {
-			t.Errorf("after the server's next release: %v", got)
+		if got := n.postForm(n.origin, "", geneNames(humanMart, brafID)); !got.isText("BRAF\n") {
+			t.Errorf("after the server's next release: %v, want BRAF", got)
 		}
 	})
 }

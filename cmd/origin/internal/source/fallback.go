@@ -2,7 +2,6 @@ package source
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -66,14 +65,10 @@ func (s *Source) openFallback(ctx context.Context, m *mirror.Mirror) error {
 		return err
 	}
 
-	if err := checkMatchesUpstream(ctx, m, h, s.Config.Genome); err != nil {
-		return cli.Configf("%w", err)
-	}
+	compareWithUpstream(ctx, m, h, s.Config.Genome)
 
 	s.genome.Switch = func(ctx context.Context, next *genomedb.Registry) (<-chan struct{}, error) {
-		if err := checkMatchesUpstream(ctx, m, h, next); err != nil {
-			return nil, err
-		}
+		compareWithUpstream(ctx, m, h, next)
 		return h.Switch(ctx, next)
 	}
 
@@ -87,20 +82,15 @@ func (s *Source) openFallback(ctx context.Context, m *mirror.Mirror) error {
 	return nil
 }
 
-// checkMatchesUpstream returns an error if a species has another release or assembly on the upstream server.
-func checkMatchesUpstream(ctx context.Context, m *mirror.Mirror, h *origin.Handler, genome *genomedb.Registry) error {
+// compareWithUpstream tells the handler what the upstream server has of a genome's species. The handler logs those that
+// have another release or assembly there.
+func compareWithUpstream(ctx context.Context, m *mirror.Mirror, h *origin.Handler, genome *genomedb.Registry) {
 	ctx, cancel := context.WithTimeout(ctx, compareTimeout)
 	defer cancel()
 
-	err := h.CheckFallback(ctx, genome)
-	if err != nil { // the server may have moved to this release since the mirror's last check
+	differs := h.CheckFallback(ctx, genome) != nil
+	if differs { // the server may have moved to this release since the mirror's last check
 		m.Check(ctx)
-		err = h.CheckFallback(ctx, genome)
+		_ = h.CheckFallback(ctx, genome)
 	}
-
-	if err != nil {
-		return fmt.Errorf("the local data does not match --upstream: %w. Load the server's release and assembly, "+
-			"name the archive of your release in --upstream, or load your own genome under another --species", err)
-	}
-	return nil
 }

@@ -88,6 +88,7 @@ func (cfg UpstreamFlags) Open(
 	c := mirror.Config{
 		URL: cfg.URL, Dir: cfg.CacheDir, Bytes: int64(cfg.CacheSize), Memory: cfg.memory, Offline: cfg.Offline,
 		Pinned:       cfg.Pinned(),
+		OwnerCounts:  config.Genome != nil,
 		Upstream:     upstream.Config{Catalogue: index, Logger: config.Logger},
 		NewTransport: func(c upstream.Config) *upstream.Transport { return cfg.queue.open(c, config.Metrics, labels) },
 	}

@@ -5,15 +5,18 @@
 //
 // Doubt counts as a gap. An endpoint that declares nothing, an error and an unknown option are all gaps.
 //
-// A species that the complete data lacks has no gaps, because nobody else knows more about it.
+// A species that the complete data lacks has no gaps, because nobody else knows more about it. Neither has a species
+// of another release or assembly, because releases must not mix. Both are "only local".
 package coverage
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
+	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/genomedb"
 )
 
@@ -47,7 +50,7 @@ type Coverage struct {
 
 	genome       *genomedb.Registry
 	conflicts    map[string]string // by production name
-	anyOnlyLocal bool              // the complete data lacks a local species
+	anyOnlyLocal bool
 }
 
 // New returns the coverage of genome.
@@ -55,12 +58,12 @@ func New(genome *genomedb.Registry, complete Complete) *Coverage {
 	c := &Coverage{Complete: complete, genome: genome, conflicts: map[string]string{}}
 
 	for _, s := range genome.Species() {
-		c.anyOnlyLocal = c.anyOnlyLocal || c.onlyLocal(s)
-
 		conflict := c.conflict(s)
 		if conflict != "" {
 			c.conflicts[s.Name] = conflict
 		}
+
+		c.anyOnlyLocal = c.anyOnlyLocal || c.onlyLocal(s)
 	}
 	return c
 }
@@ -82,19 +85,22 @@ func (c *Coverage) Conflicts() (list []string) {
 	return list
 }
 
-// Usable reports whether a local species agrees with the complete data.
-func (c *Coverage) Usable(s *genomedb.Species) bool { return c.conflicts[s.Name] == "" }
+// Differs reports whether the local species of a production name has another release or assembly in the complete data.
+func (c *Coverage) Differs(name string) bool { return c.conflicts[name] != "" }
 
-// onlyLocal reports whether the complete data lacks a species. Until that is known, only a genome without a release
+// onlyLocal reports whether the complete data can add nothing to a species.
+func (c *Coverage) onlyLocal(s *genomedb.Species) bool { return c.absent(s) || c.Differs(s.Name) }
+
+// absent reports whether the complete data lacks a species. Until that is known, only a genome without a release
 // number counts, because it cannot be a part of any release.
-func (c *Coverage) onlyLocal(s *genomedb.Species) bool {
+func (c *Coverage) absent(s *genomedb.Species) bool {
 	_, listed := c.Complete.Species[s.Name]
 	return !listed && (c.Complete.Absent[s.Name] || s.Core().ReleaseName() == genomedb.NoRelease)
 }
 
 // conflict describes how a local species differs from its namesake, or returns "".
 func (c *Coverage) conflict(s *genomedb.Species) string {
-	if c.Complete.Release == "" || c.onlyLocal(s) {
+	if c.Complete.Release == "" || c.absent(s) {
 		return ""
 	}
 
@@ -113,4 +119,39 @@ func (c *Coverage) conflict(s *genomedb.Species) string {
 		return fmt.Sprintf(differs, s.Name, "release", release, c.Complete.Release)
 	}
 	return ""
+}
+
+// InLocalTerms returns a request with the production name in place of an alias that only the complete data knows, if
+// that species is loaded.
+func (c *Coverage) InLocalTerms(req apispec.Request) apispec.Request {
+	if name := c.localName(req.Path["species"]); name != "" {
+		req.Path = maps.Clone(req.Path)
+		req.Path["species"] = name
+	}
+
+	for i, v := range req.Query {
+		if v.Name != "species" {
+			continue
+		}
+		if name := c.localName(v.Value); name != "" {
+			req.Query = slices.Clone(req.Query)
+			req.Query[i].Value = name
+		}
+	}
+	return req
+}
+
+// localName returns the loaded species that has an alias only in the complete data, or "".
+func (c *Coverage) localName(alias string) string {
+	other, listed := c.Complete.Species[strings.ToLower(alias)]
+	if !listed {
+		return ""
+	}
+
+	_, understood := c.genome.Resolve(alias)
+	s, loaded := c.genome.Resolve(other.Name)
+	if understood || !loaded || s.Name != other.Name {
+		return ""
+	}
+	return s.Name
 }

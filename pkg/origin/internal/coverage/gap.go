@@ -3,6 +3,7 @@ package coverage
 import (
 	"cmp"
 	"maps"
+	"math"
 	"net/url"
 	"slices"
 	"strings"
@@ -18,15 +19,16 @@ import (
 type Gap struct {
 	// Unusable, if not empty, says why the local data cannot answer at all.
 	Unusable string
-	// Lacking lists what the response omits: kinds of databases, options as "option:NAME", and [OtherSpecies].
+	// Lacking lists what the response omits: kinds of databases, options as "option:NAME", [OtherSpecies], and "release"
+	// for a file of another release.
 	Lacking []string
-	// Unknown lists the IDs and other names that have no result.
+	// Unknown lists the IDs and other names that have no result, in sorted order.
 	Unknown []string
 	// Failed means that the handler has refused a request that the complete data might answer.
 	Failed bool
 	// Certain means that the request names a species whose databases are all here. An unknown ID then does not exist.
 	Certain bool
-	// OnlyLocal lists the request's IDs in species that the complete data lacks.
+	// OnlyLocal lists the request's IDs in species that are only local.
 	OnlyLocal []string
 }
 
@@ -38,9 +40,64 @@ func (g Gap) Whole() bool {
 	return g.Unusable == "" && len(g.Lacking) == 0 && len(g.Unknown) == 0 && !g.Failed
 }
 
+// MayLackIDs reports whether the complete data may have a name that has no local result.
+func (g Gap) MayLackIDs() bool { return len(g.Unknown) > 0 && !g.Certain }
+
+// Missing lists what a response with this gap omits. That is Lacking, and "ids" if it may lack some.
+func (g Gap) Missing() []string {
+	if g.MayLackIDs() {
+		return append(slices.Clip(g.Lacking), "ids")
+	}
+	return g.Lacking
+}
+
+// FindsNothing reports whether the local data lacks all that a request names: the ID in its path, or each element of
+// its batch. A successful response then says only "not found".
+func (g Gap) FindsNothing(call ensembl.Call) bool {
+	if !g.MayLackIDs() {
+		return false
+	}
+
+	if call.Endpoint.Body == nil {
+		return slices.ContainsFunc(slices.Collect(maps.Values(call.Path)), g.IsUnknown)
+	}
+
+	ids := Elements(call)
+	return len(ids) > 0 && !slices.ContainsFunc(ids, func(id string) bool { return !g.IsUnknown(id) })
+}
+
+// IsUnknown reports whether Unknown has a name.
+func (g Gap) IsUnknown(name string) bool {
+	_, found := slices.BinarySearch(g.Unknown, name)
+	return found
+}
+
+// IsOnlyLocal reports whether OnlyLocal has an ID.
+func (g Gap) IsOnlyLocal(id string) bool {
+	_, found := slices.BinarySearch(g.OnlyLocal, id)
+	return found
+}
+
+// Elements returns the elements of a batch. It returns nil for any other request.
+func Elements(call ensembl.Call) []string {
+	if call.Endpoint.Body == nil {
+		return nil
+	}
+
+	ids, _, _ := batch.List(call, call.Endpoint.Body.ListOf, math.MaxInt) // the handler reports a faulty list
+	return ids
+}
+
+// MayHideDiffering reports whether the unknown IDs of a request may belong to the complete data's version of a species
+// that differs.
+func (c *Coverage) MayHideDiffering(call ensembl.Call, gap Gap) bool {
+	return len(c.conflicts) > 0 && len(gap.Unknown) > 0 && speciesName(call) == ""
+}
+
 // Before returns the gap that is known before the handler runs.
 func (c *Coverage) Before(e *ensembl.Endpoint, call ensembl.Call) Gap {
-	if e.Reads != nil && speciesName(call) == "" { // the IDs will tell the species
+	mayStayLocal := e.Reads != nil || len(c.conflicts) > 0
+	if mayStayLocal && speciesName(call) == "" { // the IDs will tell the species
 		return Gap{}
 	}
 	return c.After(e, call, nil, false)
@@ -53,10 +110,10 @@ func (c *Coverage) After(e *ensembl.Endpoint, call ensembl.Call, trace *genomedb
 	shared := map[string]bool{} // names of the request's species that the complete data has too
 
 	named := speciesName(call)
+	if c.namesOnlyLocal(cmp.Or(named, fixedSpecies(e))) {
+		return Gap{}
+	}
 	if named != "" {
-		if c.namesOnlyLocal(named) {
-			return Gap{}
-		}
 		shared[named] = true
 	}
 
@@ -69,7 +126,7 @@ func (c *Coverage) After(e *ensembl.Endpoint, call ensembl.Call, trace *genomedb
 		}
 	}
 	gap.OnlyLocal = slices.Sorted(maps.Keys(onlyLocal))
-	gap.Unknown = slices.DeleteFunc(missed, func(id string) bool { return onlyLocal[id] })
+	gap.Unknown = slices.DeleteFunc(lists.SortedSet(missed), func(id string) bool { return onlyLocal[id] })
 
 	if len(onlyLocal) > 0 && len(shared) == 0 && len(gap.Unknown) == 0 {
 		return Gap{}
@@ -91,7 +148,7 @@ func (c *Coverage) After(e *ensembl.Endpoint, call ensembl.Call, trace *genomedb
 	}
 
 	c.addShared(&gap, reads)
-	gap.Certain = call.Path["species"] != "" && len(gap.Lacking) == 0
+	gap.Certain = named != "" && len(gap.Lacking) == 0
 
 	gap.Lacking = append(gap.Lacking, unknownOptions(call)...)
 	for _, name := range reads.LackingOptions {
@@ -120,14 +177,35 @@ func speciesName(call ensembl.Call) string {
 	return name
 }
 
-// namesOnlyLocal reports whether a name or alias means a species that the complete data lacks.
-func (c *Coverage) namesOnlyLocal(name string) bool {
-	s, loaded := c.genome.Resolve(name)
-	_, taken := c.Complete.Species[strings.ToLower(name)]
-	return loaded && !taken && c.onlyLocal(s)
+// fixedSpecies returns the species of an endpoint that serves only one, or "".
+func fixedSpecies(e *ensembl.Endpoint) string {
+	for _, tag := range e.Spec.Tags {
+		name, isSpecies := strings.CutPrefix(tag, "species:")
+		if isSpecies && !strings.Contains(name, "{") {
+			return name
+		}
+	}
+	return ""
 }
 
-// MayNeedOnlyLocal reports whether a request may concern a species that the complete data lacks.
+// namesOnlyLocal reports whether a name or alias means a species that is only local.
+func (c *Coverage) namesOnlyLocal(name string) bool {
+	s, loaded := c.resolve(name)
+	return name != "" && loaded && c.onlyLocal(s)
+}
+
+// resolve returns the local species of a name or alias, unless that means another species in the complete data.
+func (c *Coverage) resolve(name string) (s *genomedb.Species, loaded bool) {
+	s, loaded = c.genome.Resolve(name)
+	if !loaded {
+		return nil, false
+	}
+
+	other, listed := c.Complete.Species[strings.ToLower(name)]
+	return s, !listed || other.Name == s.Name
+}
+
+// MayNeedOnlyLocal reports whether a request may concern a species that is only local.
 func (c *Coverage) MayNeedOnlyLocal(call ensembl.Call) bool {
 	named := speciesName(call)
 	if named != "" {
@@ -138,21 +216,15 @@ func (c *Coverage) MayNeedOnlyLocal(call ensembl.Call) bool {
 
 // addSpecies adds what one species lacks.
 func (c *Coverage) addSpecies(gap *Gap, name string, reads ensembl.Reads) {
-	s, loaded := c.genome.Resolve(name)
-	other, listed := c.Complete.Species[strings.ToLower(name)]
-
-	switch {
-	case !loaded, listed && other.Name != s.Name:
+	s, loaded := c.resolve(name)
+	if !loaded {
 		gap.Unusable = "the species " + name + " is not loaded"
-		return
-	case !c.Usable(s):
-		gap.Unusable = c.conflicts[s.Name]
-		return
-	case reads.OtherRelease:
-		gap.Unusable = "a local file of " + s.Name + " has another release than its databases"
 		return
 	}
 
+	if reads.OtherRelease {
+		gap.Lacking = append(gap.Lacking, "release")
+	}
 	if s.Core().FromAnnotation() && !reads.FromFiles {
 		gap.Lacking = append(gap.Lacking, "core")
 	}
@@ -189,11 +261,8 @@ func (c *Coverage) addShared(gap *Gap, reads ensembl.Reads) {
 
 	for _, kind := range reads.Shared {
 		_, loaded := c.genome.Database(kind)
-		switch {
-		case !loaded:
+		if !loaded || !sameRelease {
 			gap.Lacking = append(gap.Lacking, kind)
-		case !sameRelease:
-			gap.Unusable = "the " + kind + " database has another release than the upstream server"
 		}
 	}
 }

@@ -1,0 +1,338 @@
+package origin
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"mirrornet/pkg/apispec"
+	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/internal/elements"
+	"mirrornet/pkg/internal/urlpath"
+	"mirrornet/pkg/origin/internal/coverage"
+)
+
+// outagePoll is how often a request that waits for the upstream server looks whether that server counts as down.
+const outagePoll = time.Second
+
+var errNotCompared = unavailable("The local data cannot answer this request, and the upstream server has not told " +
+	"its release and species (/info/data, /info/species). Try again later.")
+
+// combined is one request to an origin that has local data and a fallback. It gets the first of these:
+//
+//  1. the local answer, if that is complete, or if the request cannot be forwarded
+//  2. the fallback's answer, which may be a stored one
+//  3. the local answer, with [MissingField]
+//  4. the fallback's error
+type combined struct {
+	handler *Handler
+	state   *state
+	streams bool
+
+	unread io.Reader    // the rest of the body
+	read   bytes.Buffer // what the attempts have read of it
+
+	// These are passed on to each attempt.
+	failure int
+	located map[string]string
+}
+
+// responseCounter is a [Config.Fallback] that keeps the figures of its outages.
+type responseCounter interface{ CountResponse(answered bool) }
+
+// serveWithFallback serves a request of an origin that has local data and a fallback.
+func (h *Handler) serveWithFallback(w http.ResponseWriter, r *http.Request, s *state, m match) {
+	c := &combined{handler: h, state: s, streams: m.Streams(), unread: r.Body}
+
+	first := c.tryMatch(w, c.rewound(r), m)
+	if !first.declined {
+		return
+	}
+
+	s.users.Add(1)
+	defer func() { c.state.leave() }() // a comparison replaces it
+
+	out := &recorder{ResponseWriter: w}
+	c.serveDeclined(out, r, first)
+
+	if counter, ok := h.cfg.Fallback.(responseCounter); ok {
+		counter.CountResponse(out.status != 0 && !isOutage(out.status))
+	}
+}
+
+// rewound returns a copy of r whose body starts again, and is kept for the next attempt.
+func (c *combined) rewound(r *http.Request) *http.Request {
+	if c.streams { // a stream has only one attempt
+		return r
+	}
+	return c.withBody(r, io.TeeReader(c.unread, &c.read))
+}
+
+func (c *combined) withBody(r *http.Request, rest io.Reader) *http.Request {
+	r = r.WithContext(r.Context()) // a shallow copy
+	r.Body = io.NopCloser(io.MultiReader(bytes.NewReader(c.read.Bytes()), rest))
+	return r
+}
+
+// tryLocal responds from the local data, unless it returns a declined attempt. A request that waits for the upstream
+// server afterwards does not count against the local limits.
+func (c *combined) tryLocal(w http.ResponseWriter, r *http.Request) *attempt {
+	return c.tryMatch(w, r, matchOf(c.state, r))
+}
+
+func (c *combined) tryMatch(w http.ResponseWriter, r *http.Request, m match) *attempt {
+	h, s := c.handler, c.state
+
+	forbidden := forbidsForwarding(r) && !m.Streams() // a stream stays here anyway
+	a := &attempt{coverage: s.coverage, header: w.Header(), kept: forbidden || h.keeps(r, m), forbidden: forbidden,
+		failure: c.failure, located: c.located}
+
+	ordinary := r.Method == http.MethodGet || r.Method == http.MethodHead || r.Method == http.MethodPost
+	if !m.ok && !a.kept && ordinary {
+		a.declined = true
+		return a
+	}
+
+	leave, ok := h.enter(w, r, s, m)
+	if !ok {
+		return a
+	}
+	defer leave()
+
+	if m.ok {
+		a.endpoint = h.dispatcher.endpoints[m.Endpoint.ID]
+		m.Request = s.coverage.InLocalTerms(m.Request)
+		r = r.WithContext(withAttempt(r.Context(), a))
+	}
+	h.dispatcher.serve(w, r, s, m.Request, m.methods, m.ok)
+	return a
+}
+
+// serveDeclined serves a request that the local data cannot answer completely.
+func (c *combined) serveDeclined(w http.ResponseWriter, r *http.Request, first *attempt) {
+	if !first.mayStandIn() {
+		c.askServer(w, r, first)
+		return
+	}
+
+	ask := func(w http.ResponseWriter, r *http.Request) { c.askServer(w, r, first) }
+	failure := c.handler.unlessFailing(w, r, ask)
+	if failure == nil || c.standIn(w, r, first, failure.status) {
+		return
+	}
+
+	if failure == gaveUp { // only the server can answer, so it is worth the wait
+		ask(w, r)
+		return
+	}
+	failure.replay(w)
+}
+
+// askServer responds with the fallback's answer. What the fallback tells of its species and IDs may show that the
+// local answer is complete after all.
+func (c *combined) askServer(w http.ResponseWriter, r *http.Request, a *attempt) {
+	h := c.handler
+
+	if !c.state.coverage.Compared() {
+		err := h.compare(r.Context())
+		c.state.leave()
+		c.state = h.use()
+
+		if err != nil || !c.state.coverage.Compared() {
+			w.Header().Set("Retry-After", "5")
+			writeError(w, r, c.state, apispec.JSON, errNotCompared)
+			return
+		}
+	}
+
+	if a.coverage != c.state.coverage {
+		a = c.tryLocal(w, c.rewound(r))
+	}
+	if a.declined && c.locateUnknown(r, a) {
+		a = c.tryLocal(w, c.rewound(r))
+	}
+	if !a.declined {
+		return
+	}
+
+	s, mode := c.state, r.Header.Get(elements.Field)
+	m := matchOf(s, r)
+	mixed := len(a.gap.OnlyLocal) > 0
+	r = c.withBody(r, c.unread)
+
+	switch {
+	case mixed && mode == elements.Part:
+		setCommonHeaders(w, s)
+		elements.Decline(w)
+	case mixed && canSplit(a.call):
+		c.serveSplit(w, r, a.call, a.gap.IsOnlyLocal)
+	case mixed:
+		writeError(w, r, s, a.call.ErrorFormat, ensembl.BadRequest("Only this server has the species of '%s', and "+
+			"other IDs of the batch need the upstream server. Request JSON, or send them separately", a.gap.OnlyLocal[0]))
+	case mode == elements.Whole || mode == elements.Part:
+		h.forwardElements(&forwarded{ResponseWriter: w, request: r, state: s}, r, s)
+	case m.ok && m.Endpoint.Path == speciesListPath && len(s.coverage.Conflicts()) > 0:
+		h.serveSpeciesList(w, r, s, m)
+	default:
+		h.forward(w, r, s, m, h.cfg.Fallback)
+	}
+}
+
+// locateUnknown asks the fallback for the species of the IDs that the local data lacks. It reports whether one belongs
+// to a species that is loaded in another release. The fallback must not answer for such an ID.
+func (c *combined) locateUnknown(r *http.Request, a *attempt) bool {
+	cov, ids := c.state.coverage, a.gap.Unknown
+	if !cov.MayHideDiffering(a.call, a.gap) || slices.Contains(c.handler.cfg.NoForward, "lookup") {
+		return false
+	}
+
+	c.located = map[string]string{}
+	for id, found := range c.lookUp(r, ids) {
+		if cov.Differs(found.Species) {
+			c.located[id] = found.Species
+		}
+	}
+	return len(c.located) > 0
+}
+
+type lookupResult struct{ Species string }
+
+// lookUp returns what the fallback knows of some IDs. If the fallback fails, it knows none.
+func (c *combined) lookUp(client *http.Request, ids []string) (found map[string]lookupResult) {
+	method, target, body := http.MethodGet, "/lookup/id/"+url.PathEscape(ids[0]), []byte(nil)
+	if len(ids) > 1 {
+		method, target = http.MethodPost, "/lookup/id"
+		body, _ = json.Marshal(map[string][]string{"ids": ids}) // encoding strings cannot fail
+	}
+
+	r, err := http.NewRequestWithContext(client.Context(), method, target, bytes.NewReader(body))
+	if err != nil || urlpath.HasParentSegment(r.URL.Path) { // the target holds what the client wrote
+		return nil
+	}
+	r.RequestURI, r.RemoteAddr = target, client.RemoteAddr
+	r.Header = http.Header{"Accept": {apispec.JSON}, "Content-Type": {apispec.JSON}}
+
+	response := record(c.handler.cfg.Fallback, r)
+	if response.status != http.StatusOK {
+		return nil
+	}
+
+	if len(ids) > 1 {
+		_ = json.Unmarshal(response.body.Bytes(), &found) // any other body names no species
+		return found
+	}
+
+	var single lookupResult
+	_ = json.Unmarshal(response.body.Bytes(), &single) // likewise
+	return map[string]lookupResult{ids[0]: single}
+}
+
+// standIn responds from the local data after the fallback has failed with a status. It returns false if the local data
+// has no answer either.
+func (c *combined) standIn(w http.ResponseWriter, r *http.Request, first *attempt, status int) bool {
+	if r.Context().Err() != nil { // the client has left
+		return true
+	}
+
+	if r.Header.Get(elements.Field) == elements.Part { // the edge then sends the whole batch
+		setCommonHeaders(w, c.state)
+		elements.Decline(w)
+		return true
+	}
+
+	c.failure = status
+	defer func() { c.failure = 0 }()
+
+	if isOutage(status) && c.joinStored(w, r, first) {
+		return true
+	}
+
+	if c.tryLocal(w, c.rewound(r)).declined {
+		w.Header().Del(MissingField)
+		return false
+	}
+	return true
+}
+
+// joinStored serves a batch in an outage, if the fallback has stored all elements that the local data lacks.
+func (c *combined) joinStored(w http.ResponseWriter, r *http.Request, first *attempt) bool {
+	call, gap := first.call, first.gap
+	if !canSplit(call) || call.Endpoint.Body.Elements == nil || !c.state.coverage.Compared() {
+		return false
+	}
+
+	isLocal := func(id string) bool { return !gap.IsUnknown(id) || c.located[id] != "" }
+	ids := coverage.Elements(call)
+	remote := slices.DeleteFunc(slices.Clone(ids), isLocal)
+	if len(remote) == 0 || len(remote) == len(ids) {
+		return false
+	}
+
+	split := func(w http.ResponseWriter, r *http.Request) { c.serveSplit(w, r, call, isLocal) }
+	return c.handler.unlessFailing(w, r, split) == nil
+}
+
+// gaveUp is the failure of a request that has stopped waiting for a server that is down.
+var gaveUp = &recording{status: http.StatusGatewayTimeout}
+
+// unlessFailing sends the client the response of serve, and returns nil. It returns an error response instead of
+// sending it. While the upstream server counts as down, it does not wait long. A mirror's fetch goes on regardless.
+func (h *Handler) unlessFailing(w http.ResponseWriter, r *http.Request, serve http.HandlerFunc) (failure *recording) {
+	ctx, cancel := context.WithCancel(r.Context())
+	defer cancel()
+
+	// Either the response begins, or the wait ends.
+	var decided atomic.Bool
+	go func() {
+		if h.awaitOutage(ctx) && decided.CompareAndSwap(false, true) {
+			cancel()
+		}
+	}()
+
+	inTime := false
+	out := catchFailure(w, func(status int) bool {
+		inTime = decided.CompareAndSwap(false, true)
+
+		conditionFailed := status == http.StatusPreconditionFailed || status == http.StatusRequestedRangeNotSatisfiable
+		return !inTime || (status >= http.StatusBadRequest && !conditionFailed)
+	})
+	serve(out, r.WithContext(ctx))
+
+	if !inTime {
+		return gaveUp
+	}
+	return out.failure
+}
+
+// awaitOutage returns true once the upstream server counts as down, and false if ctx ends first.
+func (h *Handler) awaitOutage(ctx context.Context) bool {
+	if h.cfg.UpstreamStatus == nil {
+		return false
+	}
+
+	tick := time.NewTicker(outagePoll)
+	defer tick.Stop()
+
+	for {
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+			return false
+		}
+
+		if h.cfg.UpstreamStatus().State == apispec.UpstreamDown {
+			return true
+		}
+	}
+}
+
+// isOutage reports whether a status of the fallback says nothing about the data.
+func isOutage(status int) bool {
+	return status >= http.StatusInternalServerError || status == http.StatusTooManyRequests
+}
