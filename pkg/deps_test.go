@@ -166,7 +166,7 @@ MODULES: HELPERS READERS advice genomedb genomedb/memory ensembl/vep
 ensembl/all: MODULES ensembl genomedb/scores
 genomedb/sample: LOADER READERS FORMATS genomedb cigar effect genome phylo internal/boolean
 
-origin/internal/render: apispec ensembl github.com/go-json-experiment/json
+origin/internal/render: advice apispec ensembl github.com/go-json-experiment/json
 origin/internal/examples: apispec genomedb genomedb/assembly genomedb/variation
 origin/internal/coverage: apispec ensembl ensembl/batch genomedb internal/lists
 origin/internal/describe: apispec ensembl internal/tried origin/internal/render snippet go.yaml.in/yaml/v4

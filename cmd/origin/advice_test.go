@@ -85,10 +85,13 @@ var adviceCases = []adviceCase{
 	{name: "sample", serve: " ", get: "/vep/mouse/region/6:43812-43812:1/A?refseq=1", says: "core,otherfeatures",
 		gives: "6_43812"},
 
-	{name: "GTF and variants", covers: "AddVariants", before: loadGTF + " --release 115",
-		get: "/variation/homo_sapiens/rs1", says: "--release 115", gives: "mappings"},
+	{name: "GTF and variants", covers: "AddVariants", before: loadGTF, get: "/variation/homo_sapiens/rs1",
+		says: "origin load --variants VCF --species homo_sapiens --db data/", gives: "mappings"},
+	{name: "GTF and an rsID", covers: "Sentence", before: loadGTF, get: "/vep/homo_sapiens/id/rs1", gives: "missense"},
+	{name: "GTF and a RefSeq ID", before: loadGTF, get: "/vep/homo_sapiens/hgvs/NM_000001.1:c.4G%3EC",
+		says: "origin load --xrefs TABLE --species homo_sapiens --db data/", gives: "missense"},
 	{name: "downloaded genome and variants", before: "origin load --genome R64-1-1 --site $GENOMES --db data/",
-		get: "/variation/saccharomyces_cerevisiae/rs1", says: "--gene-set community/2018_10", gives: "mappings"},
+		get: "/variation/saccharomyces_cerevisiae/rs1", says: "--variants VCF --species", gives: "mappings"},
 	{name: "GTF and RefSeq", before: loadGTF, get: inCache + "?refseq=1", gives: "most_severe_consequence"},
 	{name: "GTF and ontology", before: loadGTF, get: "/ontology/id/SO:0001583", gives: "missense"},
 
@@ -103,8 +106,7 @@ var adviceCases = []adviceCase{
 	{name: "mart's external IDs", covers: "AddExternalIDs", before: loadGTF,
 		get: martQuery("go_id", "go_linkage_type"), gives: "GO:0005634\tIDA"},
 	{name: "mart's evidence codes", covers: "AddEvidenceCodes", get: martQuery("go_linkage_type"), gives: "IDA",
-		before: "cut -f 1-4 $FILES/xref.tsv >bare.tsv && " + loadGTF + " --xrefs bare.tsv",
-		values: map[string]string{"XREFS": "bare.tsv"}},
+		before: "cut -f 1-4 $FILES/xref.tsv >bare.tsv && " + loadGTF + " --xrefs bare.tsv"},
 	{name: "mart's GO terms", before: loadHuman + "core", get: martQuery("namespace_1003"), gives: "_component"},
 	{name: "GTF and GO terms", before: loadGTF + " --xrefs $FILES/xref.tsv", get: martQuery("name_1006"),
 		gives: "nucleus"},
@@ -205,7 +207,7 @@ var adviceFiles = map[string]string{
 	"known.vcf":   "##fileformat=VCFv4.2\n#CHROM\tPOS\tID\tREF\tALT\tQUAL\tFILTER\tINFO\n7\t14\trs1\tG\tC\t.\t.\t.\n",
 	"scores.yaml": "CADD:\n  file: cadd.tsv.gz\n",
 	"xref.tsv": "gene_stable_id\ttranscript_stable_id\txref_id\tdb_name\tsource\n" +
-		"g1\tt1\tGO:0005634\tGO\tUniProtKB:P1:IDA\n",
+		"g1\tt1\tGO:0005634\tGO\tUniProtKB:P1:IDA\ng1\tt1\tNM_000001\tRefSeq_mRNA\t-\n",
 	"ids.txt": "ENSG00000139618\n",
 	"references.json": `{"referenceSets": [{"id": "GRCh38", "md5": "3812377a7767211e8f30e096f1615583",
 		"sequences": [{"name": "7", "length": 50, "md5": "a718acaa6135fdca8357d5bfe94211dd"}]}]}`,
@@ -306,6 +308,8 @@ func (c adviceCase) provoke(sh *shell, server string) string {
 		sh.t.Errorf("the response reveals a private site or path: %s", body)
 	}
 
+	checkSentence(sh.t, body)
+
 	var message string
 	quoted := regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 	for _, text := range quoted.FindAllString(body, -1) {
@@ -316,7 +320,21 @@ func (c adviceCase) provoke(sh *shell, server string) string {
 	return cmp.Or(message, body)
 }
 
+// checkSentence checks that an error in JSON has its first sentence alone, without the advice.
+func checkSentence(t *testing.T, body string) {
+	var refusal struct{ Error, Message string }
+	if json.Unmarshal([]byte(body), &refusal) != nil || refusal.Error == "" { // BioMart's text, or a warning
+		return
+	}
+
+	isFirst := refusal.Message != "" && strings.HasPrefix(refusal.Error, refusal.Message+" ")
+	if !isFirst || forOperators.MatchString(refusal.Message) {
+		t.Errorf("the error %q has the message %q, want its first sentence, for a visitor", refusal.Error, refusal.Message)
+	}
+}
+
 var (
+	forOperators    = regexp.MustCompile(`\. |operator|origin | --`)
 	recommended     = regexp.MustCompile(`(?m)(?:: |^  )(origin [a-z]+ .*)$`)
 	placeholderWord = regexp.MustCompile(` [A-Z]{3,}(?:/|$| )`)
 	searchesSite    = regexp.MustCompile(` --genome |origin genomes `)

@@ -3,8 +3,12 @@
 //
 // A command is complete. A value that only the reader knows is a placeholder in capitals, which the text explains.
 //
-// Advice for the API goes to anonymous clients, and edges compare it between origins. So it depends only on the data,
-// and never on the paths or sites from which an operator has loaded it. Advice for the command line has the real paths.
+// Advice for the API goes to anonymous clients, and edges compare it between origins. So it names no path or site of an
+// operator. It names the one of Ensembl's public sites that the data came from, directly or through a copy. Advice for
+// the command line has the real paths.
+//
+// A message of the API begins with one sentence that its reader can use alone. [Sentence] finds it, and pages show
+// nothing else.
 //
 // TestAdvice in cmd/origin runs the command of each function.
 package advice

@@ -20,6 +20,9 @@ const (
 // atSource is part of all advice to load, because a replica gives the same responses as its source.
 const atSource = " (for a replica, at its source)"
 
+// cannotAdd begins the advice for data that no command can load.
+const cannotAdd = "This cannot be added"
+
 // Data describes the loaded data to which an operator would add something. The zero value is an empty data folder.
 type Data struct {
 	Sample   bool // the made-up genome
@@ -64,7 +67,7 @@ func (d Data) AddDumps(owner, kind string) string {
 	case d.OnServer:
 		return "Its operator can import the dump into the database server, and restart the origin"
 	case d.Annotated && !isShared && owner == d.Species:
-		return "This cannot be added: it comes from Ensembl's dumps, which do not fit a genome from an annotation file"
+		return cannotAdd + ": it comes from Ensembl's dumps, which do not fit a genome from an annotation file"
 	}
 
 	// The other databases of a species need its core database.
@@ -118,7 +121,13 @@ func (d Data) AddVariants(species string) string {
 		return d.AddDumps(species, "variation")
 	}
 
-	return d.reloadWith("variants", "--variants", placeholder("VCF"))
+	return d.addFile("known variants", "--variants", "VCF")
+}
+
+// addFile recommends to add a file to an annotated genome.
+func (d Data) addFile(what, flag string, file placeholder) string {
+	return recommend("Its operator can add "+what+atSource,
+		command{"load", flag, file, "--species", d.Species, "--db", placeholder(dataFolder)})
 }
 
 // reloadWith recommends to repeat the load of an annotated genome with further flags.

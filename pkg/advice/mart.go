@@ -15,14 +15,14 @@ func (d Data) AddExternalIDs() string {
 		return d.AddCoreTables()
 	}
 
-	return d.reloadWith("a table of these cross-references", "--xrefs", placeholder("TABLE"))
+	return d.addFile("cross-references", "--xrefs", "TABLE")
 }
 
 // AddEvidenceCodes tells how to give evidence codes to the species' GO accessions.
 func (d Data) AddEvidenceCodes() string {
 	switch {
 	case d.hasOwnFiles():
-		return d.reloadWith("a table whose column source has the codes", "--xrefs", placeholder("TABLE"))
+		return d.addFile("a table whose column source has the codes", "--xrefs", "TABLE")
 	case d.Annotated: // Ensembl's table has them, but not every version loads them
 		return d.reloadWith("this version")
 	}

@@ -1,6 +1,7 @@
 package origin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"mirrornet/pkg/advice"
 	"mirrornet/pkg/ensembl"
 	"mirrornet/pkg/genomedb"
 )
@@ -195,8 +197,9 @@ func (w *worker) send(chunk []byte) error {
 
 // lineError is the result of a line that failed.
 type lineError struct {
-	Input string `json:"input"`
-	Error string `json:"error"`
+	Input   string `json:"input"`
+	Error   string `json:"error"`
+	Message string `json:"message,omitempty"` // see [advice.Sentence]
 }
 
 // appendError appends an error that concerns only one line as that line's result. It returns any other error.
@@ -211,6 +214,7 @@ func (w *worker) appendError(chunk []byte, line ensembl.Line, err error) ([]byte
 		result.Error = "This line took too long. Request less data at a time."
 	case errors.As(err, &refused):
 		result.Error = strings.TrimSpace(refused.Message)
+		result.Message = advice.Sentence(result.Error)
 	default:
 		return nil, err
 	}
@@ -218,8 +222,8 @@ func (w *worker) appendError(chunk []byte, line ensembl.Line, err error) ([]byte
 	if w.notify != nil {
 		w.notify(ensembl.Notice{Line: line.Number, Message: result.Error})
 	}
-	if format := w.answers.Format; format != nil {
-		return format.AppendError(chunk, line, result.Error), nil
+	if format := w.answers.Format; format != nil { // a file of results is for its reader alone
+		return format.AppendError(chunk, line, cmp.Or(result.Message, result.Error)), nil
 	}
 	return ensembl.AppendNDJSON(chunk, result)
 }

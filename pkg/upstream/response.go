@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/internal/elements"
 	"mirrornet/pkg/internal/httpcache"
@@ -97,7 +98,12 @@ func failed(r *http.Request, err error) (*http.Response, error) {
 
 // errorResponse builds a JSON error response.
 func errorResponse(r *http.Request, status int, message string, retryAfter int) *http.Response {
-	text, _ := json.Marshal(map[string]string{"error": message})
+	fields := map[string]string{"error": message}
+	if sentence := advice.Sentence(message); sentence != "" {
+		fields["message"] = sentence
+	}
+	text, _ := json.Marshal(fields)
+
 	h := http.Header{"Content-Type": {apispec.JSON}, "Cache-Control": {"no-store"},
 		"Cache-Status": {rfc9111.CacheStatus{Cache: "origin", Fwd: "uri-miss", Detail: "failed"}.String()}}
 	if retryAfter > 0 {

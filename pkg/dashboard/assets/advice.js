@@ -1,10 +1,12 @@
 // Suggests what to do after an error response.
 import {el} from './base.js';
-import {plainly} from './causes.js';
+import {lacksData, plainly} from './causes.js';
 import {validate} from './request.js';
 
 // advise returns hints for an error response to the request r. say shows an error at a field.
 export function advise(data, r, got, message, say) {
+  if (got.status < 500 && lacksData(message)) return []; // the values may well be right
+
   const {endpoint} = data;
   const list = [];
   for (const f of endpoint.fields) {

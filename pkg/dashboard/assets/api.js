@@ -3,7 +3,7 @@
 // A call is {endpoint, params, accept, body, contentType}. endpoint is an ID of the catalogue. params fill the path,
 // and the rest of them form the query. body is a string, or an object to send as JSON. A call without params may give
 // rawQuery instead, which can hold an empty value. A call may have read(response), which replaces the usual parsing.
-import {plainly} from './causes.js';
+import {lacksData, plainly} from './causes.js';
 import {responseLink, target} from './request.js';
 
 const JSON_TYPE = 'application/json';
@@ -173,26 +173,28 @@ export async function firstStored(error, calls, ask = request) {
   throw error;
 }
 
-// messageIn returns the API's message in an error response, or ''.
-async function messageIn(response) {
+// textsIn returns {whole, sentence} of an error response. sentence is '' unless the rest is advice for the operator.
+async function textsIn(response) {
   const text = await response.text().catch(() => '');
+  const asText = (value) => (typeof value === 'string' ? value : '');
 
   try {
-    const {error} = JSON.parse(text);
-    return typeof error === 'string' ? error : '';
+    const {error, message} = JSON.parse(text);
+    return {whole: asText(error), sentence: asText(message)};
   } catch {
     const isPlain = response.headers.get('Content-Type')?.startsWith('text/plain');
-    return isPlain && text.length < 500 ? text.trim() : '';
+    return {whole: isPlain && text.length < 500 ? text.trim() : '', sentence: ''};
   }
 }
 
 async function errorOf(response) {
   const {status} = response;
   const retryAfter = Number(response.headers.get('Retry-After')) || 0;
-  const told = await messageIn(response);
+  const {whole, sentence} = await textsIn(response);
+  const told = sentence || whole;
   const when = retryAfter > 0 ? `in ${Math.ceil(retryAfter)} s` : 'later';
 
-  if (status === 503 && told.includes('--no-forward')) return new ApiError(told, {status, notLoaded: true});
+  if (status === 503 && whole.includes('--no-forward')) return new ApiError(told, {status, notLoaded: true});
 
   if (status >= 502 && response.headers.get('Ensembl-Source') === 'upstream') {
     const cause = offline ? 'it is offline' : `${data.upstream ?? 'its upstream server'} does not answer`;
@@ -209,7 +211,7 @@ async function errorOf(response) {
     message = `The API had an internal error (status ${status}). ${told}`.trim();
   }
 
-  const notLoaded = status < 500 && /^(This server has no|There is no \w+ database|Tables need local data)/.test(told);
+  const notLoaded = status < 500 && (sentence !== '' || lacksData(told));
   return new ApiError(message, {status, notLoaded, retryAfter});
 }
 

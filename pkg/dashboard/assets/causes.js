@@ -2,14 +2,22 @@
 
 const unknownSequence = /^'?(?:Could not fetch slice for chromosome|No slice found for(?: location)?) ([^\s:]+)/;
 const pastTheEnd = /^Cannot request a slice whose start \((\d+)\) is greater than (\d+) for (\S+?)\.?$/;
+const unknownReference = /: Could not get a Transcript object for '(.+)'$/;
 const reversed = /^Cannot (?:request|map) a slice whose start is greater than its end/;
 
 const grouped = (digits) => Number(digits).toLocaleString('en');
+
+/** lacksData reports whether an error of the API is about the server's data, and not about the request. */
+export const lacksData = (message) =>
+  /^(This server has no|There is no \w+ database|Tables need local data|Species \S+ does not have)/.test(message);
 
 /** plainly returns an error of the API in plain words. Any other message stays as it is. */
 export function plainly(message) {
   const [, name] = unknownSequence.exec(message) ?? [];
   if (name) return `This genome has no chromosome or sequence “${name}”. Check the name, and the chosen species.`;
+
+  const [, reference] = unknownReference.exec(message) ?? [];
+  if (reference) return `This server has no transcript, protein or gene “${reference}” in this species.`;
 
   const [, start, length, sequence] = pastTheEnd.exec(message) ?? [];
   if (sequence) {

@@ -145,7 +145,7 @@ export const columns = [
     name: 'Consequence',
     cell: ({v, c, found}) =>
       'error' in v
-        ? [el('span', {class: 'bad'}, text(v.error))]
+        ? [el('span', {class: 'bad'}, text(v.message ?? v.error))]
         : [
             breakable(found.join(', ')),
             c.distance !== undefined && small(text(c.distance), 'bases away'),

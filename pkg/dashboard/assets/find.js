@@ -28,12 +28,15 @@ async function otherSpecies(species) {
   return (await Promise.all(searches)).flat();
 }
 
-function summary({matches: features, suggestions, exactOnly}, species) {
+function summary({matches: features, suggestions, notes, exactOnly}, species) {
   const where = `“${text}” in ${species.display_name}`;
 
   if (features.length === 0) {
-    const advice = exactOnly ? 'This server finds only whole names.' : 'Check the spelling and the species.';
-    const sentences = [`No gene, variant or interval matches ${where}.`, suggestions.length === 0 && advice];
+    const cause = exactOnly
+      ? 'This server finds only whole names.'
+      : 'The name may be missing from this server’s data, be of another species, or be written differently.';
+    const isExplained = suggestions.length + notes.length > 0;
+    const sentences = [`No gene, variant or interval matches ${where}.`, !isExplained && cause];
     return el('p', {class: 'notice', role: 'status'}, sentences.filter(Boolean).join(' '));
   }
 

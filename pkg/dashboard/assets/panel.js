@@ -33,11 +33,16 @@ function notStoredNotice(error) {
   } else if (what) {
     const prefetch = ['origin prefetch --upstream UPSTREAM --cache-dir mirror/', ...flags].join(' ');
     advice = [
-      ' Its operator can add it, where UPSTREAM is the upstream server’s URL and mirror/ is the cache folder: ',
-      el('code', {}, `echo ${shellWord(what)} | ${prefetch}`),
+      el(
+        'details',
+        {},
+        el('summary', {}, 'For its operator'),
+        'Add it, where UPSTREAM is the upstream server’s URL and mirror/ is the cache folder: ',
+        el('code', {}, `echo ${shellWord(what)} | ${prefetch}`),
+      ),
     ];
   }
-  return el('p', {class: 'notice'}, error.message, ...advice);
+  return el('div', {class: 'notice'}, error.message, ...advice);
 }
 
 /**

@@ -129,12 +129,12 @@ const plain = (s) =>
     return name ? (entities[name] ?? all) : code <= 0x10ffff ? String.fromCodePoint(code) : all;
   });
 
-/** message extracts the error message from a response in any format. It returns '' if there is none. */
+/** message extracts an error's text for its reader from a response in any format. It returns '' if there is none. */
 export function message(type, body) {
   if (type === 'application/json') {
     try {
-      const {error} = JSON.parse(body);
-      return typeof error === 'string' ? error : '';
+      const {error, message: first} = JSON.parse(body);
+      return [first, error].find((text) => typeof text === 'string') ?? '';
     } catch {
       // truncated, or not an object
       return '';

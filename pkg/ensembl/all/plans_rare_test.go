@@ -15,6 +15,7 @@ var rareRequests = []string{
 	"/lookup/id/gene:g1",
 	"/lookup/id/GENSCAN1?species=human;object_type=predictiontranscript",
 	"/search/human?q=unknown1",
+	"/search/human?q=ENSG99999999999",
 	"/search/human?q=ENST00000288602",
 	"/search/human?q=ENSP00000288602",
 	"/search/human?q=ENSE00001154485",

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"mirrornet/pkg/ensembl"
+	"mirrornet/pkg/ensembl/internal/unloaded"
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/feature"
 )
@@ -53,7 +54,7 @@ func serveGetSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer, error)
 		return ensembl.Answer{}, err
 	}
 	if found[symbol] == nil {
-		return ensembl.Answer{}, ensembl.BadRequest("No valid lookup found for symbol %s", symbol)
+		return ensembl.Answer{}, unknownSymbol(ctx, c, symbol)
 	}
 	entries, failed, err := describe(ctx, c.Genome, []string{symbol}, found, symbolOptions(c))
 	if err != nil {
@@ -65,6 +66,23 @@ func serveGetSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer, error)
 	e := entries[symbol]
 	e.ID = found[symbol].Gene.StableID
 	return ensembl.Answer{Value: e, Tags: append(feature.Tags(found), "id:"+e.ID)}, nil
+}
+
+// unknownSymbol returns the error for a symbol that no gene of the call's species has.
+func unknownSymbol(ctx context.Context, c ensembl.Call, symbol string) error {
+	r, err := finderOf(c).Reader(ctx, c.Path["species"], "core")
+	if err != nil {
+		return err
+	}
+
+	lack, err := unloaded.Symbol(ctx, r.DB, symbol)
+	switch {
+	case err != nil:
+		return err
+	case lack != nil:
+		return ensembl.BadRequest("%s", lack.Message())
+	}
+	return ensembl.BadRequest("No valid lookup found for symbol %s", symbol)
 }
 
 func servePostSymbol(ctx context.Context, c ensembl.Call) (ensembl.Answer, error) {

@@ -90,7 +90,10 @@ func (s *localSearch) run(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	return s.addDescribed(ctx, described)
+	if err := s.addDescribed(ctx, described); err != nil {
+		return err
+	}
+	return s.noteUnloaded(ctx)
 }
 
 // findWholeName reads a text with which no gene's name begins.

@@ -156,7 +156,7 @@ func speciesForList(ctx context.Context, c ensembl.Call, list string) (speciesDa
 	}
 
 	if _, ok := s.species.Database("variation"); !ok {
-		return s, s.lacksVariation()
+		return s, s.lacksVariation(ctx)
 	}
 	return s, nil
 }

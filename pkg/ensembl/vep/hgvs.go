@@ -44,6 +44,9 @@ func (r *reader) notations(ctx context.Context, names []string) error {
 		switch {
 		case errors.As(err, &why) && why.Contradiction:
 			r.refuse(&variant{input: text}, "%s", why.Sentence)
+		case errors.As(err, new(unloadedName)):
+			genomedb.TraceOf(ctx).Miss(text)
+			r.skipped = append(r.skipped, why.Sentence)
 		case why != nil:
 			genomedb.TraceOf(ctx).Miss(text)
 			r.skipped = append(r.skipped, "Unable to parse HGVS notation '"+text+"': "+why.Sentence)

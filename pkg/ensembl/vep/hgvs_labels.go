@@ -104,10 +104,10 @@ func (r *reader) sequenceOf(ctx context.Context, in hgvs.Input) (*assembly.Seque
 		case on != nil:
 			return on, slices.Delete(names, i, i+1), nil
 		case geneRecord.MatchString(name): // the positions count on it, whatever else is named
-			return nil, nil, invalid("Could not find the sequence '%s'", name)
+			return nil, nil, r.unknownSequence(name)
 		}
 	}
-	return nil, nil, invalid("Could not find the sequence '%s'", in.Reference)
+	return nil, nil, r.unknownSequence(in.Reference)
 }
 
 // checkGenomicLabels compares the labels of a g. or m. name with its place.

@@ -67,13 +67,7 @@ func (r *reader) referenceOf(ctx context.Context, in hgvs.Input) (best hgvsRefer
 	if len(best.transcripts) > 0 {
 		return best, nil
 	}
-
-	name := in.Reference
-	if strings.HasPrefix(name, "ENS") {
-		name, _, _ = strings.Cut(name, ".")
-	}
-	return best, &hgvs.Error{Sentence: "Could not get a Transcript object for '" + name + "'",
-		Contradiction: !strings.HasPrefix(in.Head, in.Reference)} // the gene before it is no substitute
+	return best, r.unknownReference(ctx, in)
 }
 
 // lookUpReference returns the transcripts of one name. If the stated version is missing, it takes another.

@@ -33,13 +33,9 @@ func (s *speciesData) variants(ctx context.Context, names []string) (*variation.
 		for _, name := range names {
 			trace.Miss(name)
 		}
-		return nil, s.lacksVariation()
+		return nil, s.lacksVariation(ctx)
 	}
 	return &variation.Reader{DB: db, Assembly: s.assembly}, nil
-}
-
-func (s *speciesData) lacksVariation() error {
-	return ensembl.BadRequest("Species %s does not have a variation database", s.species.Name)
 }
 
 // lookUpIDs looks up short and structural variants by name, and alleles by ClinGen ID. Without a variation database it

@@ -39,7 +39,7 @@ func (c *Content) Check(ctx context.Context, r *genomedb.Registry) error {
 	if err != nil || found {
 		return err
 	}
-	return genomedb.Refuse("This server has no %s: they need the compara tables %s. %s", c.name,
+	return genomedb.Refuse("This server has no %s. They need the compara tables %s. %s", c.name,
 		strings.Join(c.tables, ", "), r.Advice(first.Owner).AddDumps(first.Owner, "compara"))
 }
 

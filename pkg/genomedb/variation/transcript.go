@@ -118,7 +118,7 @@ func (r *Reader) requireStoredEffects() error {
 	}
 
 	return genomedb.Refuse("The stored consequences (transcript_variation) of species '%s' are not loaded on this "+
-		"server (see --skip-transcript-variation). /vep predicts consequences. %s", r.DB.Owner,
+		"server, but /vep predicts consequences. A load with --skip-transcript-variation leaves them out. %s", r.DB.Owner,
 		r.DB.Advice().AddDumps(r.DB.Owner, "variation"))
 }
 

@@ -79,6 +79,8 @@ func TestOffers(t *testing.T) {
 			}
 		}
 
+		p.explainsUnloadedNames()
+
 		for name, address := range map[string]string{"home": "/", "endpoint": "/?endpoint=assembly_map"} {
 			p.follow(address)
 			p.review("not-loaded-" + name)
@@ -102,6 +104,23 @@ func TestOffers(t *testing.T) {
 		flags := []string{"--upstream", server.URL, "--upstream-per-second", "1000", "--cache-dir", root + "/cache"}
 		c.startMirror(t, 8001, 8084, flags...).open(t).followOffers()
 	})
+}
+
+// explainsUnloadedNames looks for right names on a genome that has none of their kind.
+func (p mirrorPage) explainsUnloadedNames() {
+	const clinVarName = "NM_000487.6:c.1055A%3EG"
+
+	for address, want := range map[string]string{
+		"/?variant=" + clinVarName: "no RefSeq IDs",
+		"/?find=NM_000487.6":       "no RefSeq IDs",
+		"/?gene=P15289":            "no UniProt IDs",
+		"/?find=rs2071421":         "missing from this server",
+	} {
+		p.visit(p.base + address)
+		p.shows("main", want)
+		p.until(address+" has no command, and no advice on spelling",
+			`!/origin load|operator|spelling|Unable to parse/.test(document.querySelector('main').innerText)`)
+	}
 }
 
 // followOffers begins at the home page, and follows all that it and the pages behind it offer.

@@ -100,6 +100,7 @@ func TestMessages(t *testing.T) {
 			`{"error":{"a":1}}`, ""}, {"application/json", `{"err`, ""}, {"application/json", "null", ""},
 		{"text/xml", "<opt>\n  <data error=\"ID 'x' &lt;b&gt; &amp;amp; &#34;y&#x22;\" />\n</opt>\n",
 			`ID 'x' <b> &amp; "y"`}, {"text/x-yaml", "---\nerror: ID 'x' not found\n", "ID 'x' not found"},
+		{"application/json", `{"error":"No DNA. Its operator can load it","message":"No DNA."}`, "No DNA."},
 		{"text/x-yaml", "---\nerror: \"a: b\"\n", "a: b"},
 		{"text/html", "<h1>400 Bad Request</h1><p>ID &#39;x&#39; not found</p>", "ID 'x' not found"},
 		{"text/plain", "You have sent too many requests\n", "You have sent too many requests"},

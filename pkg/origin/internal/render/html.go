@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 )
@@ -46,7 +47,9 @@ var pages = template.Must(template.New("").Parse(Layout + `
 <pre tabindex="0">{{.Body}}</pre>
 </main></html>
 {{end}}
-{{define "error"}}{{template "head" .}}<p>{{.Summary}}</p><nav><a href="{{.Root}}/">All endpoints</a></nav>
+{{define "error"}}{{template "head" .}}<p>{{.Summary}}</p>
+{{- with .Advice}}<details><summary>Details</summary><p>{{.}}</p></details>{{end -}}
+<nav><a href="{{.Root}}/">All endpoints</a></nav>
 </main></html>
 {{end}}`))
 
@@ -54,6 +57,7 @@ type link struct{ URL, Text string }
 
 type page struct {
 	Title, Summary string
+	Advice         string // the rest of an error after its first sentence, if that is for the operator
 	Data           string // Catalogue.Data
 	Root           string // see apispec.Request
 	Links          []link
@@ -69,8 +73,13 @@ func executePage(name string, p page) []byte {
 }
 
 func errorPage(data, root string, status int, message string) []byte {
-	return executePage("error", page{Title: strconv.Itoa(status) + " " + http.StatusText(status), Summary: message,
-		Data: data, Root: root})
+	p := page{Title: strconv.Itoa(status) + " " + http.StatusText(status), Summary: message, Data: data, Root: root}
+
+	if sentence := advice.Sentence(message); sentence != "" {
+		p.Summary = sentence
+		p.Advice = strings.TrimPrefix(message, sentence+" ")
+	}
+	return executePage("error", p)
 }
 
 // responsePage wraps body in a page that links to the other formats. It uses the canonical request, so equivalent

@@ -10,6 +10,7 @@ import (
 	"io"
 	"reflect"
 
+	"mirrornet/pkg/advice"
 	"mirrornet/pkg/apispec"
 	"mirrornet/pkg/ensembl"
 )
@@ -124,6 +125,14 @@ func ContentType(format string) string {
 // ErrorBody is the JSON form of an error.
 type ErrorBody struct {
 	Error string `json:"error"`
+}
+
+// MarshalJSON adds the field message to an error that has advice for the operator. No error of the Perl server has.
+func (e ErrorBody) MarshalJSON() ([]byte, error) {
+	return encodeJSON(struct {
+		Error   string `json:"error"`
+		Message string `json:"message,omitempty"`
+	}{e.Error, advice.Sentence(e.Error)})
 }
 
 // Error returns the body of an error response and its media type. Formats other than HTML, XML and YAML fall back to

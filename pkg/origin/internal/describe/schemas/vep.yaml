@@ -83,7 +83,7 @@ schemas:
     go: vep.result
     aliases: [vep.result]
     description: The predicted consequences of one variant. An input that could not be annotated has only input and its
-      warnings. An NDJSON response has one such object a line, or an object with input and error for a line that failed.
+      warnings. An NDJSON response has one such object a line, or an Error object with input for a line that failed.
     properties:
       <<: *warnings
       input: The variant as it was given.
