@@ -171,7 +171,7 @@ origin/internal/examples: apispec genomedb genomedb/assembly genomedb/variation
 origin/internal/coverage: apispec ensembl ensembl/batch genomedb internal/lists
 origin/internal/describe: apispec ensembl internal/tried origin/internal/render snippet go.yaml.in/yaml/v4
 origin: origin/internal/... admin apispec ensembl genomedb genomedb/annotation/cached genomedb/refset genomedb/vcf
-	internal/idlist internal/lists
+	advice internal/idlist internal/lists
 	internal/budget internal/elements internal/spill internal/turns internal/urlpath ensembl/batch
 	genomedb/fingerprint internal/martquery fetch lane
 	observe ratelimit sockets spool textfile tracing vouch respond store github.com/go-chi/chi/v5 golang.org/x/sync
