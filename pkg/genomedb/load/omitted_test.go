@@ -139,8 +139,15 @@ func TestSingleFileKeepsStoredConsequences(t *testing.T) {
 }
 
 func TestDiskCheckPrecedesDownloads(t *testing.T) {
-	url, requested := recordingSite(t, variationFiles(t))
-	config := load.Config{From: url, DB: t.TempDir() + "/data/"}
+	files := http.FileServer(http.Dir(variationFiles(t)))
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method != http.MethodHead && strings.HasSuffix(r.URL.Path, ".txt") {
+			t.Errorf("the table %s was fetched", r.URL.Path)
+		}
+		files.ServeHTTP(w, r)
+	}))
+	defer server.Close()
+	config := load.Config{From: server.URL, DB: t.TempDir() + "/data/"}
 
 	estimate, err := load.Estimate(t.Context(), config)
 	if err != nil {
@@ -162,10 +169,6 @@ func TestDiskCheckPrecedesDownloads(t *testing.T) {
 	}
 	if _, err := load.Run(t.Context(), config); !errors.Is(err, errFull) {
 		t.Errorf("error %v", err)
-	}
-
-	if slices.ContainsFunc(requested(), func(name string) bool { return strings.HasSuffix(name, ".txt") }) {
-		t.Errorf("a table was fetched: %q", requested())
 	}
 }
 
