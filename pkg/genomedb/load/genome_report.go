@@ -121,9 +121,8 @@ func (g *genomeLoader) mismatchWarnings(r GenomeReport) []string {
 		doubts = append(doubts, "the annotation has no CDS, so no variant will have a coding consequence")
 	}
 	if slices.ContainsFunc(r.Warnings, func(w Warning) bool { return w.Code == geneset.InnerStopsCode }) {
-		doubts = append(doubts, fmt.Sprintf("%d of %s inner stops: the FASTA file is probably of another "+
-			"assembly, or the species needs --genetic-code", len(r.InnerStops),
-			words.Count(r.Proteins, "protein has", "proteins have")))
+		doubts = append(doubts, fmt.Sprintf("%d of %s inner stops: %s", len(r.InnerStops),
+			words.Count(r.Proteins, "protein has", "proteins have"), g.core.Set.CauseOfInnerStops()))
 	}
 	return append(doubts, g.xrefWarnings()...)
 }

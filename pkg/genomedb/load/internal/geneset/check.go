@@ -107,7 +107,29 @@ func (s *Set) Warnings() []gff.Warning {
 
 	of := "of " + words.Count(s.Proteins, "protein")
 	return stopped.Warn(s.warnings, InnerStopsCode, of+" has inner stops", of+" have inner stops",
-		"the FASTA file is probably of another assembly, or the species needs --genetic-code")
+		s.CauseOfInnerStops())
+}
+
+// CauseOfInnerStops tells what to check if many proteins have inner stops.
+func (s *Set) CauseOfInnerStops() string {
+	const usual = "the FASTA file is probably of another assembly, or the species needs --genetic-code"
+
+	var stopped, phased int
+	for _, t := range s.coding {
+		if s.innerStops[t] == 0 {
+			continue
+		}
+
+		stopped++
+		if t.CDS.Phase != 0 {
+			phased++
+		}
+	}
+
+	if 2*phased > stopped {
+		return "most of them begin with the phase 1 or 2, so check column 8 of their CDS rows; otherwise " + usual
+	}
+	return usual
 }
 
 // InnerStopsCode is the code of the warning that many proteins have inner stops.

@@ -114,9 +114,13 @@ func Build(ctx context.Context, c Config) (*Set, error) {
 	s.names = names
 	names.addSynonyms(s.Sequences)
 
+	// The choice of the codes goes by whole proteins, and the code decides which are whole.
+	s.correctPhases(func(*Sequence) *genome.CodonTable { return codeTable(bacterialCode) })
 	if err := s.chooseCodes(c, names); err != nil {
 		return nil, err
 	}
+	s.correctPhases(func(sequence *Sequence) *genome.CodonTable { return sequence.Code })
+
 	for _, sequence := range s.Sequences {
 		if err := s.checkLength(sequence); err != nil {
 			return nil, err
