@@ -158,10 +158,17 @@ func sourceFiles(s *genomedb.Species) ([]genomedb.SourceFile, error) {
 		if err != nil {
 			return nil, err
 		}
+
+		// The core database lists the VCF files of its own load. After later ones, the variation database lists all.
+		if slices.ContainsFunc(files, isVCF) {
+			all = slices.DeleteFunc(all, isVCF)
+		}
 		all = append(all, files...)
 	}
 	return all, nil
 }
+
+func isVCF(f genomedb.SourceFile) bool { return f.Role == "variants" }
 
 // topLevels returns the top-level sequences of the reference assembly. chromosome holds the IDs of the karyotype.
 func topLevels(

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -13,7 +12,6 @@ import (
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/internal/chainschema"
 	"mirrornet/pkg/genomedb/load/internal/chain"
-	"mirrornet/pkg/genomedb/load/internal/organism"
 	"mirrornet/pkg/words"
 )
 
@@ -54,101 +52,35 @@ func Chains(ctx context.Context, c ChainsConfig) (report ChainsReport, err error
 	if c.DB == "" || len(c.Files) == 0 {
 		return report, errors.New("both DB (the loaded data) and Files (the chain files) are needed")
 	}
-	if _, err := os.Stat(c.DB); err != nil {
-		return report, fmt.Errorf("a chain file needs a loaded genome: %w", err)
-	}
 
-	g := &genomeLoader{loader: newLoader(Config{DB: c.DB}), config: GenomeConfig{DB: c.DB, Chains: c.Files}}
-	if err := g.readChains(ctx); err != nil {
-		return report, err
-	}
-
-	if err := g.lockForGenome(ctx); err != nil {
-		return report, err
-	}
-	defer func() { err = errors.Join(err, g.discard()) }()
-
-	species, err := g.addChains(ctx, c.Species)
-	if err != nil {
-		return report, err
-	}
-	return ChainsReport{species.Name, species.Assembly, g.chainReports, append([]string{}, g.notes...)}, nil
+	added, err := Add(ctx, AddConfig{DB: c.DB, Species: c.Species, Chains: c.Files})
+	return ChainsReport{added.Species, added.Assembly, added.Chains, added.Notes}, err
 }
 
-func (g *genomeLoader) addChains(ctx context.Context, name string) (*genomedb.Species, error) {
-	registry, err := genomedb.Open(ctx, genomedb.Config{SQLite: g.config.DB})
-	if err != nil {
-		return nil, err
+// addChains writes the database of the chains for a loaded species, if there are chain files.
+func (a *addition) addChains(ctx context.Context) ([]Loaded, error) {
+	if len(a.chains) == 0 {
+		return nil, nil
 	}
-	defer registry.Close()
 
-	species, err := chooseSpecies(registry, name)
-	if err != nil {
-		return nil, err
-	}
-	core, err := assembly.Of(ctx, species.Core())
+	core, err := assembly.Of(ctx, a.species.Core())
 	if err != nil {
 		return nil, err
 	}
 
-	genome := chain.Genome{Assembly: species.Assembly, Find: func(name string) (chain.Sequence, error) {
+	genome := chain.Genome{Assembly: a.species.Assembly, Find: func(name string) (chain.Sequence, error) {
 		found, err := core.Find(ctx, name, nil)
 		if found == nil || !found.System.Default {
 			return chain.Sequence{}, err
 		}
 		return chain.Sequence{Name: found.Name, Length: found.Length}, nil
 	}}
-	files, err := g.fitChains(ctx, registry, species.Name, genome)
+
+	files, err := a.fitChains(ctx, a.earlier, a.species.Name, genome)
 	if err != nil {
 		return nil, err
 	}
-
-	// An open registry would keep the replaced file of a folder on disk.
-	if err := registry.Close(); err != nil {
-		return nil, err
-	}
-
-	if !g.compact {
-		if err := g.partial.beginWithoutResume(ctx, g.config.DB); err != nil {
-			return nil, err
-		}
-	}
-
-	loaded, err := g.writeChainTables(ctx, species.Name, species.Assembly, files)
-	if err != nil {
-		return nil, err
-	}
-
-	if g.compact {
-		return species, g.commit(ctx)
-	}
-	return species, g.partial.finish(ctx, loaded, g.note)
-}
-
-// chooseSpecies returns the species of a name, or the only one if name is empty.
-func chooseSpecies(registry *genomedb.Registry, name string) (*genomedb.Species, error) {
-	for _, spelling := range []string{name, organism.ProductionName(databaseName(name))} {
-		species, found := registry.Resolve(spelling)
-		if found {
-			return species, nil
-		}
-	}
-
-	all := registry.Species()
-	var names []string
-	for _, s := range all {
-		names = append(names, s.Name)
-	}
-
-	switch {
-	case len(all) == 0:
-		return nil, errors.New("a chain file needs a loaded genome, and there is none")
-	case name != "":
-		return nil, fmt.Errorf("there is no species %q: give --species a loaded one (%s)", name, firstOf(names))
-	case len(all) > 1:
-		return nil, fmt.Errorf("several species are loaded (%s): name one with --species", firstOf(names))
-	}
-	return all[0], nil
+	return a.writeChainTables(ctx, a.species.Name, a.species.Assembly, files)
 }
 
 // firstOf joins the first few names.

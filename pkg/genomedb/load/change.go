@@ -40,6 +40,9 @@ type change struct {
 	staged []stagedFile
 	empty  []byte // an SQLite file without databases; see emptyFile
 	note   func(format string, args ...any)
+
+	discards bool // the change drops all earlier databases
+	onlyAdds bool // each staged database extends the one of its name, so it outdates no other
 }
 
 // stagedFile is the finished file of a database.
@@ -63,7 +66,7 @@ func beginChange(ctx context.Context, dir string, replace bool, note func(string
 		return nil, errors.Join(err, writer.Close())
 	}
 
-	c := &change{dir: dir, writer: writer, next: writer.Manifest(), note: note}
+	c := &change{dir: dir, writer: writer, next: writer.Manifest(), note: note, discards: replace}
 	if replace {
 		c.next.Databases = nil
 	}
@@ -136,7 +139,7 @@ func (c *change) publish(ctx context.Context, progress func(doing string)) error
 		}
 	}
 
-	if err := putDatabases(c.next, added, c.note); err != nil {
+	if err := c.put(ctx, added); err != nil {
 		return err
 	}
 
@@ -149,6 +152,27 @@ func (c *change) publish(ctx context.Context, progress func(doing string)) error
 		return err
 	}
 	return c.writer.Commit(c.next)
+}
+
+// put enters the databases of the staged files in c.next, and notes what that drops or changes.
+func (c *change) put(ctx context.Context, added []folder.Database) error {
+	if c.onlyAdds {
+		for _, d := range added {
+			c.next.Put(d)
+		}
+		return nil
+	}
+
+	r := replacement{target: c.dir, discards: c.discards, note: c.note}
+	for _, d := range c.writer.Manifest().Databases {
+		r.before = append(r.before, entryOf(d))
+	}
+	for i, d := range added {
+		r.added = append(r.added, newDatabase{entryOf(d), c.staged[i].path, len(d.Meta[genomedb.ReleaseKey]) > 0})
+	}
+
+	r.report(ctx)
+	return putDatabases(c.next, added, c.note)
 }
 
 // addFile gives the folder a link to a staged file. The staged name remains, in case the change must be resumed.

@@ -3,6 +3,7 @@ package load
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/folder"
@@ -11,7 +12,7 @@ import (
 
 const (
 	replacesNote         = "%s replaces %s"
-	outdatedVariantsNote = "removed the variants of the earlier genome of %s; to keep them, load it with --variants"
+	outdatedVariantsNote = "removed the variants of the earlier genome of %s, which came from --variants %s"
 )
 
 // mixedError refuses a dump for a species whose core database is from an annotation. The dump's rows refer to the
@@ -48,7 +49,7 @@ func putDatabases(m *folder.Manifest, added []folder.Database, note func(string,
 		case successor >= 0:
 			note(replacesNote, siblings[successor].Name, old.Name)
 		case newCore && old.VCF != "":
-			note(outdatedVariantsNote, old.Owner)
+			note(outdatedVariantsNote, old.Owner, vcfNames(old))
 		default:
 			return false
 		}
@@ -59,6 +60,14 @@ func putDatabases(m *folder.Manifest, added []folder.Database, note func(string,
 		m.Put(d)
 	}
 	return checkUnmixed(m)
+}
+
+func vcfNames(d folder.Database) string {
+	var names []string
+	for _, file := range d.VariantFiles() {
+		names = append(names, file.Name)
+	}
+	return strings.Join(names, ", ")
 }
 
 func checkUnmixed(m *folder.Manifest) error {

@@ -134,7 +134,7 @@ func (l *loader) convert(ctx context.Context, f *singleFile, dir string) ([]Load
 }
 
 func (l *loader) planConversion(ctx context.Context, f *singleFile) error {
-	schema, err := readStoredSchema(ctx, f.db, l.note)
+	schema, err := readStoredSchema(ctx, f.db, "", l.note)
 	if err != nil {
 		return err
 	}
@@ -232,7 +232,7 @@ func (f *singleFile) carriedOver(d *genomedb.Database, rows string) (_ *converte
 		return c, nil
 	}
 
-	sources, err := core.Sources()
+	sources, err := variantSources(core, d)
 	paths := make([]string, len(files))
 	for i, vcf := range files {
 		if vcf.File != nil {

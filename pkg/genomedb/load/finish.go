@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"mirrornet/pkg/genomedb"
@@ -31,11 +32,32 @@ func (p *partial) finish(ctx context.Context, loaded []Loaded, note func(format 
 	if err := p.recordFingerprints(ctx, loaded); err != nil {
 		return err
 	}
+	if !p.onlyAdds {
+		p.noteReplacement(ctx, loaded, note)
+	}
+
 	if err := replace(p.path(fileName), p.target); err != nil {
 		return err
 	}
 	p.state = state{} // nothing is left to keep
 	return os.RemoveAll(p.path(fetchDir))
+}
+
+// noteReplacement notes what the finished file drops or changes of the target.
+func (p *partial) noteReplacement(ctx context.Context, loaded []Loaded, note func(format string, args ...any)) {
+	target, err := openReadOnly(ctx, p.target)
+	if err != nil {
+		return // the target is new
+	}
+	defer target.close()
+
+	r := replacement{target: p.target, discards: p.state.Base == "", note: note}
+	r.before, _ = genomedb.Catalogue(ctx, target.conn) // --replace also overwrites a file without one
+
+	for _, d := range loaded {
+		r.added = append(r.added, newDatabase{d.Entry, p.path(fileName), p.generated[d.Name] != nil})
+	}
+	r.report(ctx)
 }
 
 // compact reports whether the file belongs to a folder.
@@ -82,7 +104,7 @@ func (s *sqlite) register(ctx context.Context, p *partial, loaded []Loaded,
 			err = errors.Join(err, s.exec(context.WithoutCancel(ctx), "ROLLBACK"))
 		}
 	}()
-	if err := s.dropReplaced(ctx, loaded, note); err != nil {
+	if err := s.dropReplaced(ctx, loaded, p.onlyAdds, note); err != nil {
 		return err
 	}
 	for _, d := range loaded {
@@ -90,9 +112,12 @@ func (s *sqlite) register(ctx context.Context, p *partial, loaded []Loaded,
 			return err
 		}
 	}
-	if err := s.dropOutdatedVariants(ctx, loaded, note); err != nil {
-		return err
+	if !p.onlyAdds {
+		if err := s.dropOutdatedVariants(ctx, loaded, note); err != nil {
+			return err
+		}
 	}
+
 	if err := s.exec(ctx, "PRAGMA writable_schema = ON"); err != nil {
 		return err
 	}
@@ -148,8 +173,15 @@ func (s *sqlite) checkUnmixed(ctx context.Context) error {
 	return mixedError(mixed[0])
 }
 
-// dropReplaced drops existing databases that have the name, or the owner and kind, of a loaded one.
-func (s *sqlite) dropReplaced(ctx context.Context, loaded []Loaded, note func(format string, args ...any)) error {
+// dropReplaced drops existing databases that have the name, or the owner and kind, of a loaded one. If keepDNA is true,
+// the loaded one takes over their sequences.
+func (s *sqlite) dropReplaced(ctx context.Context, loaded []Loaded, keepDNA bool,
+	note func(format string, args ...any)) error {
+	var kept []string
+	if keepDNA {
+		kept = []string{"dna"}
+	}
+
 	entries, err := genomedb.Catalogue(ctx, s.conn)
 	if err != nil {
 		return err
@@ -157,7 +189,7 @@ func (s *sqlite) dropReplaced(ctx context.Context, loaded []Loaded, note func(fo
 	for _, e := range entries {
 		for _, d := range loaded {
 			if d.Name == e.Name {
-				err = s.drop(ctx, e.Name)
+				err = s.drop(ctx, e.Name, kept...)
 				break
 			}
 			if d.Conflicts(e) {
@@ -173,15 +205,20 @@ func (s *sqlite) dropReplaced(ctx context.Context, loaded []Loaded, note func(fo
 	return nil
 }
 
-// drop removes a database.
-func (s *sqlite) drop(ctx context.Context, database string) error {
+// drop removes a database, but leaves the kept tables in the file.
+func (s *sqlite) drop(ctx context.Context, database string, kept ...string) error {
 	tables, err := s.texts(ctx, `SELECT name FROM sqlite_schema WHERE type = 'table' AND substr(name, 1, ?) = ?`,
 		len(database)+1, database+".")
 	if err != nil {
 		return err
 	}
 	for _, t := range tables {
-		if err := s.exec(ctx, "DROP TABLE "+genomedb.Physical(database, strings.TrimPrefix(t, database+"."))); err != nil {
+		table := strings.TrimPrefix(t, database+".")
+		if slices.Contains(kept, table) {
+			continue
+		}
+
+		if err := s.exec(ctx, "DROP TABLE "+genomedb.Physical(database, table)); err != nil {
 			return err
 		}
 	}

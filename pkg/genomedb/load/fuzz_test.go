@@ -22,7 +22,7 @@ func FuzzXrefTable(f *testing.F) {
 	f.Add("# note\n\"Gene stable ID\";xref_id;db_name;description\ng;\"1;2\";GO;5' \"end\";;\n")
 
 	read := func(text string) (rows []xreftable.Row, err error) {
-		err = xreftable.Read(strings.NewReader(text), "xref.tsv", func(r xreftable.Row) error {
+		_, err = xreftable.Read(strings.NewReader(text), "xref.tsv", func(r xreftable.Row) error {
 			rows = append(rows, r)
 			return nil
 		})

@@ -74,8 +74,14 @@ func (g *genomeLoader) openEarlier(ctx context.Context) *genomedb.Registry {
 }
 
 // writeDatabase writes a database beside the core database. In a folder, it gets a file of its own.
-func (g *genomeLoader) writeDatabase(ctx context.Context, e genomedb.Entry,
-	tables []generate.Table) (_ []Loaded, err error) {
+func (g *genomeLoader) writeDatabase(ctx context.Context, e genomedb.Entry, tables []generate.Table,
+	vcfs ...linkedVCF) ([]Loaded, error) {
+	return g.buildDatabase(ctx, e, vcfs, func() error { return g.generateAll(ctx, e.Name, tables) })
+}
+
+// buildDatabase is like writeDatabase for tables that write adds to g.partial.
+func (g *genomeLoader) buildDatabase(ctx context.Context, e genomedb.Entry, vcfs []linkedVCF,
+	write func() error) (_ []Loaded, err error) {
 	if g.compact {
 		core := g.partial
 		defer func() {
@@ -88,14 +94,21 @@ func (g *genomeLoader) writeDatabase(ctx context.Context, e genomedb.Entry,
 		}
 	}
 
-	for _, table := range tables {
-		if err := g.generate(ctx, e.Name, table); err != nil {
-			return nil, err
-		}
+	if err := write(); err != nil {
+		return nil, err
 	}
 
 	if g.compact {
-		err = g.seal(ctx, g.partial, e, nil)
+		err = g.seal(ctx, g.partial, e, vcfs)
 	}
 	return []Loaded{{Entry: e}}, err
+}
+
+func (l *loader) generateAll(ctx context.Context, database string, tables []generate.Table) error {
+	for _, table := range tables {
+		if err := l.generate(ctx, database, table); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -15,6 +15,7 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load/internal/chain"
 	"mirrornet/pkg/genomedb/load/internal/coredb"
+	"mirrornet/pkg/genomedb/load/internal/generate"
 	"mirrornet/pkg/genomedb/load/internal/geneset"
 	"mirrornet/pkg/genomedb/load/internal/gff"
 	"mirrornet/pkg/genomedb/load/internal/organism"
@@ -58,7 +59,7 @@ type GenomeConfig struct {
 	// Accession, CommonName and TaxonID are optional. They override what the files say.
 	Accession, CommonName string
 	TaxonID               int
-	// Release is the Ensembl release of the annotation, or 0.
+	// Release is the Ensembl release of the annotation. The default is the one in the name of Ensembl's file, or none.
 	Release int
 
 	// GeneticCode is NCBI's number of the code of sequences for which the files imply none. The default is 1.
@@ -77,6 +78,9 @@ type GenomeConfig struct {
 
 // Genome loads an annotation and its sequences into c.DB as the core database of one species. If it fails or ctx is
 // done, c.DB is unchanged. Processes that have c.DB open keep reading the old data.
+//
+// Of an earlier genome of the species, only the chains and the homologies stay. The report's notes name what else
+// differs. [Add] keeps everything.
 func Genome(ctx context.Context, c GenomeConfig) (report GenomeReport, err error) {
 	if err := c.check(); err != nil {
 		return report, err
@@ -158,6 +162,7 @@ func (g *genomeLoader) run(ctx context.Context) error {
 	if err := g.readAnnotationAndDNA(ctx); err != nil {
 		return err
 	}
+	g.takeReleaseFromNames()
 	if err := g.buildGeneSet(ctx); err != nil {
 		return err
 	}
@@ -323,16 +328,12 @@ func (g *genomeLoader) writeCore(ctx context.Context, database string) error {
 	if err != nil {
 		return err
 	}
+	return g.writeCoreTables(ctx, database, tables, meta)
+}
 
-	err = g.withXrefTables(ctx, func() error {
-		for _, table := range tables {
-			if err := g.generate(ctx, database, table); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-	if err != nil {
+func (g *genomeLoader) writeCoreTables(ctx context.Context, database string, tables []generate.Table,
+	meta generate.Table) error {
+	if err := g.withXrefTables(ctx, func() error { return g.generateAll(ctx, database, tables) }); err != nil {
 		return err
 	}
 

@@ -17,6 +17,7 @@ import (
 
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/load/internal/gff"
+	"mirrornet/pkg/redact"
 )
 
 // allPaths joins a field that names one file, which may be empty, and the field that names more.
@@ -48,6 +49,8 @@ func (g *genomeLoader) measureInputs() error {
 
 		info, err := os.Stat(path)
 		switch {
+		case err != nil && strings.Contains(path, "://"):
+			return fmt.Errorf("%s is a URL: download the file, and give its path", redact.URL(path))
 		case errors.Is(err, os.ErrNotExist):
 			return fmt.Errorf("there is no file %s", path)
 		case err != nil:
@@ -197,17 +200,27 @@ func (in *input) Close() error { return in.raw.file.Close() }
 
 // recordSource reads the rest of a file, and lists it among the genome's sources.
 func (g *genomeLoader) recordSource(in *input) error {
-	path := in.raw.file.Name()
-	if _, err := io.Copy(io.Discard, in); err != nil {
-		return fmt.Errorf("%s: %w", path, err)
+	source, err := g.readToEnd(in)
+	if err != nil {
+		return err
 	}
 
-	source := in.sourceFile()
-	source.URL = g.config.URLs[path]
 	if !slices.Contains(g.core.Sources, source) { // two paths may lead to one file
 		g.core.Sources = append(g.core.Sources, source)
 	}
 	return nil
+}
+
+// readToEnd reads the rest of a file, and describes it.
+func (g *genomeLoader) readToEnd(in *input) (genomedb.SourceFile, error) {
+	path := in.raw.file.Name()
+	if _, err := io.Copy(io.Discard, in); err != nil {
+		return genomedb.SourceFile{}, fmt.Errorf("%s: %w", path, err)
+	}
+
+	source := in.sourceFile()
+	source.URL = g.config.URLs[path]
+	return source, nil
 }
 
 // sourceFile describes a file that has been read to its end.

@@ -10,7 +10,6 @@ import (
 	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/load/internal/coredb"
-	"mirrornet/pkg/genomedb/load/internal/generate"
 	"mirrornet/pkg/genomedb/load/internal/geneset"
 	"mirrornet/pkg/genomedb/load/internal/vcfscan"
 	"mirrornet/pkg/words"
@@ -34,90 +33,108 @@ type VariantReport struct {
 // writeVariants writes the variation database, if there is a VCF file. It precedes the core database, which lists the
 // file among its sources.
 func (g *genomeLoader) writeVariants(ctx context.Context) (loaded []Loaded, err error) {
-	paths := g.config.variantFiles()
-	if len(paths) == 0 {
+	if len(g.config.variantFiles()) == 0 {
 		return nil, nil
 	}
 
 	g.step("reading the variants")
-	index, err := vcfscan.Scan(ctx, vcfscan.Config{
-		Paths:    paths,
-		Assembly: g.core.Identity.Assembly,
-		Genome:   &variantGenome{set: g.core.Set, dna: g.dna},
-		TempDir:  g.partial.dir,
-		URLs:     g.config.URLs,
-		Note:     g.note,
-		Progress: func(records, fileBytes int64) { g.reportProgress(records, g.done+fileBytes) },
-	})
+	genome := &variantGenome{set: g.core.Set, dna: g.dna}
+	index, err := vcfscan.Scan(ctx, g.scanConfig(g.core.Identity.Assembly, genome, g.partial.dir))
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, index.Close()) }()
 
+	sources, err := g.describeVariants(ctx, index)
+	if err != nil {
+		return nil, err
+	}
+	g.core.Sources = append(g.core.Sources, sources...)
+
+	database := vcfscan.Database{Release: genomedb.NoRelease}
+	if g.config.Release != 0 {
+		database.Release = strconv.Itoa(g.config.Release)
+	}
+	return g.writeVariantTables(ctx, g.core.Identity.Name, database, index, sources)
+}
+
+func (g *genomeLoader) scanConfig(assembly string, genome vcfscan.Genome, tempDir string) vcfscan.Config {
+	return vcfscan.Config{
+		Paths:    g.config.variantFiles(),
+		Assembly: assembly,
+		Genome:   genome,
+		TempDir:  tempDir,
+		URLs:     g.config.URLs,
+		Note:     g.note,
+		Progress: func(records, fileBytes int64) { g.reportProgress(records, g.done+fileBytes) },
+	}
+}
+
+// describeVariants adds the scanned files to the report, and returns a description of every file of the index.
+func (g *genomeLoader) describeVariants(ctx context.Context, index *vcfscan.Index) ([]genomedb.SourceFile, error) {
 	for _, path := range index.Repeated {
 		g.note("%s: loaded once, because an earlier file of --variants has the same content", path)
 	}
 
-	var loadedPaths []string
-	g.variants = &VariantReport{Files: len(index.Files)}
+	var sources []genomedb.SourceFile
+	g.variants = &VariantReport{}
+
 	for _, file := range index.Files {
-		if err := g.recordVariantSource(ctx, file.Path); err != nil {
+		if file.Kept != nil {
+			sources = append(sources, *file.Kept)
+			continue
+		}
+
+		source, err := g.describeVCF(ctx, file.Path)
+		if err != nil {
 			return nil, err
 		}
+		sources = append(sources, source)
 		g.reportVariants(file)
-		loadedPaths = append(loadedPaths, file.Path)
 	}
+	return sources, nil
+}
 
-	database := vcfscan.Database{SchemaVersion: coredb.SchemaVersion, Release: genomedb.NoRelease}
+// writeVariantTables writes the variation database of a species. sources describes the files of the index.
+func (g *genomeLoader) writeVariantTables(ctx context.Context, species string, database vcfscan.Database,
+	index *vcfscan.Index, sources []genomedb.SourceFile) ([]Loaded, error) {
+	database.SchemaVersion = coredb.SchemaVersion
 	if !g.compact {
 		database.GenomeFile = g.config.DB
 	}
-	if g.config.Release != 0 {
-		database.Release = strconv.Itoa(g.config.Release)
-	}
+
 	tables, err := index.Tables(database)
 	if err != nil {
 		return nil, err
 	}
 
+	var paths []string
+	for _, file := range index.Files {
+		paths = append(paths, file.Path)
+	}
+
 	g.step("")
-	species := g.core.Identity.Name
 	entry := genomedb.Entry{Name: species + "_variation", Owner: species, Kind: "variation",
 		SchemaVersion: coredb.SchemaVersion}
-	return []Loaded{{Entry: entry}}, g.writeVariantTables(ctx, entry, tables, loadedPaths)
+	return g.writeDatabase(ctx, entry, tables, withChecksums(paths, sources)...)
 }
 
-// writeVariantTables writes the tables of the variation database. In a folder, they get a file of their own.
-func (g *genomeLoader) writeVariantTables(ctx context.Context, e genomedb.Entry, tables []generate.Table,
-	paths []string) (err error) {
-	if g.compact {
-		core := g.partial
-		defer func() {
-			err = errors.Join(err, g.partial.closeFile())
-			g.partial = core
-		}()
-
-		if err := g.startDatabase(ctx, e.Kind); err != nil {
-			return err
-		}
+// variantSources describes the VCF files of a variation database. It lists them itself if variants were added to the
+// genome. Otherwise the core database does.
+func variantSources(core, variation *genomedb.Database) ([]genomedb.SourceFile, error) {
+	sources, err := variation.Sources()
+	if err == nil && len(sources) == 0 {
+		sources, err = core.Sources()
 	}
-
-	for _, table := range tables {
-		if err := g.generate(ctx, e.Name, table); err != nil {
-			return err
-		}
-	}
-
-	if !g.compact {
-		return nil
-	}
-	return g.seal(ctx, g.partial, e, withChecksums(paths, g.core.Sources))
+	return withRole(sources, "variants"), err
 }
 
-// withChecksums pairs the paths of a genome's VCF files with the checksums among its sources, which have their order.
+func withRole(sources []genomedb.SourceFile, role string) []genomedb.SourceFile {
+	return slices.DeleteFunc(slices.Clone(sources), func(s genomedb.SourceFile) bool { return s.Role != role })
+}
+
+// withChecksums pairs the paths of a genome's VCF files with the checksums of their sources, which have their order.
 func withChecksums(paths []string, sources []genomedb.SourceFile) []linkedVCF {
-	sources = slices.DeleteFunc(slices.Clone(sources), func(s genomedb.SourceFile) bool { return s.Role != "variants" })
-
 	files := make([]linkedVCF, len(paths))
 	for i, path := range paths {
 		files[i].path = path
@@ -128,22 +145,23 @@ func withChecksums(paths []string, sources []genomedb.SourceFile) []linkedVCF {
 	return files
 }
 
-func (g *genomeLoader) recordVariantSource(ctx context.Context, path string) error {
+func (g *genomeLoader) describeVCF(ctx context.Context, path string) (genomedb.SourceFile, error) {
 	g.step("the checksum of the variants")
 
 	file, err := g.open(ctx, "variants", path)
 	if err != nil {
-		return err
+		return genomedb.SourceFile{}, err
 	}
 	defer file.Close()
 
 	file.text = file.raw // the scan has checked the compression
-	return g.recordSource(file)
+	return g.readToEnd(file)
 }
 
 // reportVariants adds a file to the report.
 func (g *genomeLoader) reportVariants(file vcfscan.File) {
 	total, s, path := g.variants, file.Summary, file.Path
+	total.Files++
 	total.Short += s.Short
 	total.Structural += s.Structural
 	total.Unnamed += s.Unnamed
@@ -216,7 +234,12 @@ func (s *sqlite) dropOutdatedVariants(ctx context.Context, loaded []Loaded, note
 			continue
 		}
 
-		note(outdatedVariantsNote, e.Owner)
+		files, err := s.texts(ctx, "SELECT name FROM "+genomedb.Physical(e.Name, "vcf_file"))
+		if err != nil {
+			return err
+		}
+
+		note(outdatedVariantsNote, e.Owner, strings.Join(files, ", "))
 		if err := s.drop(ctx, e.Name); err != nil {
 			return err
 		}

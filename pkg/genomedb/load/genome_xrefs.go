@@ -32,7 +32,8 @@ func (g *genomeLoader) withXrefTables(ctx context.Context, write func() error) e
 		defer in.Close()
 
 		inputs = append(inputs, in)
-		g.core.XrefTables = append(g.core.XrefTables, &coredb.XrefTable{File: path, Text: in})
+		isDownload := g.config.URLs[path] != "" // nobody asked for it, and nobody should edit it
+		g.core.XrefTables = append(g.core.XrefTables, &coredb.XrefTable{File: path, Text: in, Optional: isDownload})
 	}
 
 	if err := write(); err != nil {
@@ -60,8 +61,22 @@ func (g *genomeLoader) xrefWarnings() (doubts []string) {
 	const mostNamed = 30
 
 	for _, table := range g.core.XrefTables {
+		if table.Unusable != nil {
+			doubts = append(doubts, fmt.Sprintf("left out the site's table of cross-references, and --xrefs can add "+
+				"another later: %v", table.Unusable))
+			continue
+		}
+
 		if table.Rows == 0 {
 			doubts = append(doubts, table.File+" has a header, but no rows")
+		}
+		if table.Skipped.Odd > 0 {
+			doubts = append(doubts, fmt.Sprintf("skipped %s of cross-references, first %v",
+				words.Count(table.Skipped.Odd, "odd row"), table.Skipped.FirstOdd))
+		}
+		if table.Skipped.Empty > 0 {
+			doubts = append(doubts, fmt.Sprintf("%s: skipped %s whose accession is empty or NA", table.File,
+				words.Count(table.Skipped.Empty, "row")))
 		}
 		if table.UnknownRows > 0 {
 			doubts = append(doubts, fmt.Sprintf("%s: skipped %s whose stable ID is not in the annotation",

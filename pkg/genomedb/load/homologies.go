@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 
 	"mirrornet/pkg/genomedb"
@@ -65,44 +64,17 @@ func Homologies(ctx context.Context, c HomologiesConfig) (report HomologiesRepor
 	if c.DB == "" || len(c.Files) == 0 {
 		return report, errors.New("both DB (the loaded data) and Files (the homology files) are needed")
 	}
-	if _, err := os.Stat(c.DB); err != nil {
-		return report, fmt.Errorf("homologies need a loaded genome: %w", err)
-	}
 
-	g := &genomeLoader{loader: newLoader(Config{DB: c.DB, Progress: c.Progress}),
-		config: GenomeConfig{DB: c.DB, Homologies: c.Files}}
-	if err := g.measureInputs(); err != nil {
-		return report, err
-	}
+	added, err := Add(ctx, AddConfig{DB: c.DB, Homologies: c.Files, Progress: c.Progress})
+	return HomologiesReport{added.Homologies, added.Notes}, err
+}
 
-	if err := g.lockForGenome(ctx); err != nil {
-		return report, err
+// addHomologies writes the database of the homologies for loaded data, if there are such files.
+func (a *addition) addHomologies(ctx context.Context) ([]Loaded, error) {
+	if len(a.config.Homologies) == 0 {
+		return nil, nil
 	}
-	defer func() { err = errors.Join(err, g.discard()) }()
-
-	if !g.compact {
-		if err := g.partial.beginWithoutResume(ctx, c.DB); err != nil {
-			return report, err
-		}
-	}
-
-	earlier, err := genomedb.Open(ctx, genomedb.Config{SQLite: c.DB})
-	if err != nil {
-		return report, err
-	}
-
-	// An open registry would keep the replaced file of a folder on disk.
-	loaded, err := g.writeHomologyTables(ctx, earlier)
-	if err := errors.Join(err, earlier.Close()); err != nil {
-		return report, err
-	}
-
-	if g.compact {
-		err = g.commit(ctx)
-	} else {
-		err = g.partial.finish(ctx, loaded, g.note)
-	}
-	return HomologiesReport{g.homologyReports, append([]string{}, g.notes...)}, err
+	return a.writeHomologyTables(ctx, a.earlier)
 }
 
 // writeHomologies writes the database of the homologies for a genome that is being loaded, if there are such files.

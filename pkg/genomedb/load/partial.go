@@ -38,6 +38,9 @@ type partial struct {
 	spent  []string // loaded downloads, removed after the next save
 	// adopted is true if SQLite's schema already lists all tables.
 	adopted bool
+	// onlyAdds is true if each new database extends the one of its name. It then outdates no other, and has no DNA of
+	// its own.
+	onlyAdds bool
 	// generated hashes the rows of generated databases, by name, while they are written.
 	generated map[string]hash.Hash
 

@@ -24,8 +24,10 @@ type storedTable struct {
 	bytes      int64 // roughly, with its indexes
 }
 
-// readStoredSchema returns the tables of each database, in the order in which they were loaded.
-func readStoredSchema(ctx context.Context, db *sqlite, note func(string, ...any)) (map[string][]*storedTable, error) {
+// readStoredSchema returns the tables of each database, in the order in which they were loaded. It reads only
+// the tables whose names begin with prefix.
+func readStoredSchema(ctx context.Context, db *sqlite, prefix string,
+	note func(string, ...any)) (map[string][]*storedTable, error) {
 	all := map[string][]*storedTable{}
 	byName := map[string]*storedTable{}
 	var lastRoot int64
@@ -61,7 +63,8 @@ func readStoredSchema(ctx context.Context, db *sqlite, note func(string, ...any)
 		}
 		return nil
 	}, `SELECT type, name, tbl_name, rootpage, sql FROM sqlite_schema
-		WHERE sql IS NOT NULL AND instr(tbl_name, '.') > 0 ORDER BY rowid`)
+		WHERE sql IS NOT NULL AND instr(tbl_name, '.') > 0 AND substr(tbl_name, 1, ?) = ? ORDER BY rowid`,
+		len(prefix), prefix)
 	return all, err
 }
 

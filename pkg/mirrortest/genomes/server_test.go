@@ -190,11 +190,13 @@ func (s server) expect(t *testing.T, target string, want int, parts ...string) {
 
 // quickModules returns all modules. In short runs they have no examples, because an origin tries each as it starts.
 func quickModules() []ensembl.Module {
-	modules := all.Modules()
 	if !testing.Short() {
-		return modules
+		return all.Modules()
 	}
+	return withoutExamples(all.Modules())
+}
 
+func withoutExamples(modules []ensembl.Module) []ensembl.Module {
 	for i := range modules {
 		modules[i].Endpoints = slices.Clone(modules[i].Endpoints)
 

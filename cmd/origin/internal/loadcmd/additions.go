@@ -1,6 +1,7 @@
 package loadcmd
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,8 +10,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"mirrornet/cmd/origin/internal/display"
+	"mirrornet/cmd/origin/internal/memlimit"
 	"mirrornet/pkg/cli"
 	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/redact"
 	"mirrornet/pkg/words"
 )
 
@@ -20,44 +23,109 @@ func parseChains(values []string) (files []load.ChainFile, err error) {
 		name, path, _ := strings.Cut(value, "=")
 		if name == "" || path == "" {
 			return nil, cli.Usagef("--chain %q: write the other assembly and the file, such as "+
-				"hg19=hg19ToHg38.over.chain.gz", value)
+				"hg19=hg19ToHg38.over.chain.gz", redact.Text(value))
 		}
 		files = append(files, load.ChainFile{Assembly: name, Path: path})
 	}
 	return files, nil
 }
 
-// chainFlags are the flags of origin load that apply when it only adds chain files.
-var chainFlags = []string{"chain", "db", "species", "output", "skip-disk-check"}
+// adds reports whether the command names files that a loaded species can get.
+func (g *genomeFlags) adds() bool {
+	return g.hasLargeAdditions() || len(g.chains) > 0 || len(g.homologies) > 0
+}
 
-// addChains adds chain files to a loaded species, and prints the report.
-func addChains(c *cobra.Command, shared load.Config, values []string, output string) error {
-	other := flagOutside(c, chainFlags)
-	switch {
-	case other != "":
-		return cli.Usagef("--%s does not apply when --chain adds to a loaded species: load the species first, and "+
-			"then give only --chain, --species and --db", other)
-	case len(shared.Species) > 1:
-		return cli.Usagef("--species %q: a chain file belongs to one species", strings.Join(shared.Species, ","))
+// hasLargeAdditions reports whether the command names files whose disk space is estimated.
+func (g *genomeFlags) hasLargeAdditions() bool {
+	return g.config.Variants != "" || len(g.config.MoreXrefs) > 0
+}
+
+// additionFlags are the flags of origin load that apply when it adds to a loaded species.
+var additionFlags = strings.Fields("variants xrefs chain homologies species db output dry-run skip-disk-check")
+
+// addition returns the configuration for files that a loaded species gets.
+func (g *genomeFlags) addition(c *cobra.Command, shared load.Config, disk diskFlags) (load.AddConfig, error) {
+	config := load.AddConfig{
+		DB:         shared.DB,
+		Species:    strings.Join(shared.Species, ","),
+		Xrefs:      g.config.MoreXrefs,
+		Homologies: homologyFiles(g.homologies),
+	}
+	if g.config.Variants != "" {
+		config.Variants = append([]string{g.config.Variants}, g.config.MoreVariants...)
 	}
 
-	files, err := parseChains(values)
+	other := flagOutside(c, additionFlags)
+	switch {
+	case other != "":
+		return config, cli.Usagef("--%s does not apply when --variants, --xrefs, --chain or --homologies adds to a "+
+			"loaded species: leave it out, or load the genome again with --annotation or --genome", other)
+	case len(shared.Species) > 1:
+		return config, cli.Usagef("--species %q: an added file belongs to one species", config.Species)
+	case disk.dryRun && !g.hasLargeAdditions():
+		return config, cli.Usagef("--dry-run does not apply to --chain and --homologies, whose space is not estimated")
+	}
+
+	var err error
+	config.Chains, err = parseChains(g.chains)
+	return config, err
+}
+
+// errDryRun ends a load after its estimate.
+var errDryRun = errors.New("dry run")
+
+// addToLoaded adds files to a loaded species, and prints the progress and the report.
+func (g *genomeFlags) addToLoaded(c *cobra.Command, shared load.Config, disk diskFlags, output string) error {
+	config, err := g.addition(c, shared, disk)
 	if err != nil {
 		return err
 	}
 
-	config := load.ChainsConfig{DB: shared.DB, Species: strings.Join(shared.Species, ""), Files: files}
-	report, err := load.Chains(c.Context(), config)
-	if err != nil {
+	var estimate load.Disk
+	config.CheckDisk = func(d load.Disk) error {
+		estimate = d
+		if disk.dryRun {
+			return errDryRun
+		}
+		return disk.check(c.ErrOrStderr(), config.DB, d)
+	}
+
+	memlimit.TuneGenomeLoad()
+	p := display.NewProgress(c.ErrOrStderr())
+	config.Progress = p.Show
+
+	report, err := load.Add(c.Context(), config)
+	p.End()
+
+	switch {
+	case errors.Is(err, errDryRun):
+		return printEstimate(c.OutOrStdout(), output, estimate)
+	case err != nil:
 		return fmt.Errorf("nothing was loaded, %s is unchanged: %w", config.DB, err)
 	}
 
-	var text reportText
-	fmt.Fprintf(&text, "Added to %s, assembly %s\n", report.Species, report.Assembly)
-	text.chains(report.Chains)
-
 	display.Notes(c.ErrOrStderr(), report.Notes)
-	return display.Result(c.OutOrStdout(), output, report, text.String())
+	return display.Result(c.OutOrStdout(), output, report, describeAddition(config.DB, report))
+}
+
+func describeAddition(db string, r load.AddReport) string {
+	var text reportText
+	if r.Species == "" {
+		fmt.Fprintf(&text, "Added to %s\n", db)
+	} else {
+		fmt.Fprintf(&text, "Added to %s, assembly %s\n", r.Species, r.Assembly)
+	}
+
+	text.xrefs(r.Xrefs)
+	if r.Variants != nil {
+		text.variants(*r.Variants)
+	}
+	if len(r.KeptVariants) > 0 {
+		text.list(r.KeptVariants, words.Noun(len(r.KeptVariants), "earlier file stays", "earlier files stay"))
+	}
+	text.chains(r.Chains)
+	text.homologies(r.Homologies)
+	return text.String()
 }
 
 func (t *reportText) chains(files []load.ChainReport) {
@@ -75,33 +143,6 @@ func homologyFiles(paths []string) (files []load.HomologyFile) {
 		files = append(files, load.HomologyFile{Path: path})
 	}
 	return files
-}
-
-// homologyFlags are the flags of origin load that apply when it only adds homology files.
-var homologyFlags = []string{"homologies", "db", "output", "skip-disk-check"}
-
-// addHomologyFiles adds homology files to loaded data, and prints the report.
-func addHomologyFiles(c *cobra.Command, db string, paths []string, output string) error {
-	other := flagOutside(c, homologyFlags)
-	if other != "" {
-		return cli.Usagef("--%s does not apply when --homologies adds to loaded data: load the species first, and "+
-			"then give only --homologies and --db; the files name their species", other)
-	}
-
-	p := display.NewProgress(c.ErrOrStderr())
-	report, err := load.Homologies(c.Context(),
-		load.HomologiesConfig{DB: db, Files: homologyFiles(paths), Progress: p.Show})
-	p.End()
-	if err != nil {
-		return fmt.Errorf("nothing was loaded, %s is unchanged: %w", db, err)
-	}
-
-	var text reportText
-	fmt.Fprintf(&text, "Added to %s\n", db)
-	text.homologies(report.Homologies)
-
-	display.Notes(c.ErrOrStderr(), report.Notes)
-	return display.Result(c.OutOrStdout(), output, report, text.String())
 }
 
 // flagOutside returns the name of a given flag that is not among the allowed ones, or "".

@@ -18,11 +18,10 @@ import (
 var flagGroups = []flaggroup.Group{
 	{Title: "For every load", Flags: "db species release replace dry-run skip-disk-check accept-stale-checksums output"},
 	{Title: "Load your own files",
-		Flags: "annotation fasta assembly variants proteins xrefs genetic-code allow-missing-sequences " +
-			"allow-faulty-transcripts"},
+		Flags: "annotation fasta assembly proteins genetic-code allow-missing-sequences allow-faulty-transcripts"},
 	downloadGroup,
 	dumpsGroup,
-	{Title: "Add liftover or homologies", Flags: "chain homologies"},
+	{Title: "Add to a genome, in its load or later", Flags: "variants xrefs chain homologies"},
 }
 
 func Command() *cobra.Command {
@@ -45,12 +44,13 @@ them. The report lists what was inferred or skipped.
 
 ` + dumpsHelp + `
 
---chain adds liftover between another assembly and the loaded one, from a UCSC or
-Ensembl chain file. Give it with --annotation or --genome, or alone for a
-species that is already loaded.
+--variants, --xrefs, --chain and --homologies go with --annotation or --genome.
+Without those, they add to a loaded species and change nothing else. --chain
+takes a UCSC or Ensembl chain file, for liftover. --homologies takes Ensembl's
+TSV files, for BioMart; a pair of species needs the files of both.
 
---homologies adds orthologues and paralogues from Ensembl's TSV files, in the same
-two ways. A pair of species needs the files of both.
+Loading a genome again replaces it. Its chains and homologies stay, and the
+report names all that is dropped or changed.
 
 --db is a data folder if it is a directory or ends in /. Any other name is a
 single genome file, which is larger and is rewritten by each load. The data in
@@ -61,6 +61,7 @@ The load stops at the start if its estimated disk space is not free. After an
 interruption or an error, run the same command: downloads and dumps resume.`,
 		Example: `  origin load --annotation genes.gff3.gz --fasta genome.fa.gz --species my_species --assembly v1 --db data/
   origin load --genome GCA_000146045.2 --db data/
+  origin load --variants clinvar.vcf.gz --species human --db data/
   origin load --chain hg19=hg19ToHg38.over.chain.gz --species human --db data/
 `,
 	}
@@ -69,7 +70,7 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 	c.Flags().StringVar(&cfg.DB, "db", "", "data folder, or single genome file, to create or extend (required)")
 	c.Flags().BoolVar(&cfg.Replace, "replace", false, "discard the databases that --db already has")
 	c.Flags().StringSliceVar(&cfg.Species, "species", nil,
-		"the annotation's species, or those to load from dumps, such as human; multi selects the cross-species databases")
+		"the species to load or to add to, such as human; dumps take several, and multi for the cross-species databases")
 	c.Flags().IntVar(&cfg.Release, "release", 0, "the annotation's Ensembl release, or the one to load from dumps")
 	c.Flags().StringVar(&output, "output", "table", "format of the summary: table or json")
 	c.Flags().Bool("accept-stale-checksums", false,
@@ -80,10 +81,11 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 	flaggroup.Set(c, flagGroups)
 
 	c.RunE = func(c *cobra.Command, _ []string) error {
-		hasInput := cfg.From != "" || genome.given() || len(genome.chains) > 0 || len(genome.homologies) > 0
+		hasInput := cfg.From != "" || genome.given() || genome.adds()
 		if cfg.DB == "" || !hasInput {
 			return cli.Usagef("load requires --from DIR|URL and --db DIR/, " +
-				"or --annotation FILE and --db DIR/, or --genome NAME and --db DIR/")
+				"or --annotation FILE and --db DIR/, or --genome NAME and --db DIR/; " +
+				"--variants, --xrefs, --chain or --homologies and --db DIR/ add to a loaded species")
 		}
 		if err := checkLoad(cfg, output); err != nil {
 			return err
@@ -95,11 +97,8 @@ interruption or an error, run the same command: downloads and dumps resume.`,
 		if genome.given() {
 			return genome.load(c, cfg, disk, output)
 		}
-		if len(genome.homologies) > 0 {
-			return addHomologyFiles(c, cfg.DB, genome.homologies, output)
-		}
-		if len(genome.chains) > 0 {
-			return addChains(c, cfg, genome.chains, output)
+		if genome.adds() {
+			return genome.addToLoaded(c, cfg, disk, output)
 		}
 		return loadDumps(c, cfg, disk, output)
 	}

@@ -25,9 +25,7 @@ func printGenomeReport(w io.Writer, output string, r load.GenomeReport, took tim
 	text.count(r.Transcripts, words.Noun(r.Transcripts, "transcript"))
 	text.count(r.Proteins, words.Noun(r.Proteins, "protein"))
 	text.list(r.InnerStops, words.Noun(len(r.InnerStops), "protein")+" with inner stops")
-	if r.Xrefs > 0 {
-		text.count(r.Xrefs, words.Noun(r.Xrefs, "cross-reference")+" from the table")
-	}
+	text.xrefs(r.Xrefs)
 
 	text.heading("Genes by biotype")
 	commonestFirst := func(a, b string) int { return cmp.Or(r.Biotypes[b]-r.Biotypes[a], cmp.Compare(a, b)) }
@@ -77,6 +75,12 @@ func (t *reportText) list(ids []string, what string) {
 		what += " … (--output json lists all)"
 	}
 	t.count(len(ids), what)
+}
+
+func (t *reportText) xrefs(rows int) {
+	if rows > 0 {
+		t.count(rows, words.Noun(rows, "cross-reference")+" from the table")
+	}
 }
 
 // warnings writes what the reader must see first.

@@ -52,6 +52,7 @@ type Database struct {
 	attributes  numbering
 	analyses    numbering
 	references  references
+	stored      *storedXrefs // nil unless a loaded database is extended
 }
 
 // gene is a gene with the row numbers that refer to it or that it refers to.
@@ -77,6 +78,14 @@ type content struct {
 	fill    func(*generate.Rows) error
 }
 
+// in returns the content as a table of a definition, which loses the keys that it does not need.
+func (c content) in(definition *dump.Table) generate.Table {
+	definition.Keys = slices.DeleteFunc(definition.Keys, func(k dump.Key) bool {
+		return c.fill == nil || slices.Contains(unusedKeys[c.table], k.Name)
+	})
+	return generate.Table{Definition: definition, Columns: strings.Fields(c.columns), Fill: c.fill}
+}
+
 // Tables returns the tables that have rows, and then the empty ones. They must be written in this order, because a
 // table's rows refer to numbers that earlier ones assigned. The meta table comes apart.
 func (d *Database) Tables() (tables []generate.Table, meta generate.Table, err error) {
@@ -95,11 +104,7 @@ func (d *Database) Tables() (tables []generate.Table, meta generate.Table, err e
 	define := func(c content) generate.Table {
 		t := unwritten[c.table]
 		delete(unwritten, c.table)
-
-		t.Keys = slices.DeleteFunc(t.Keys, func(k dump.Key) bool {
-			return c.fill == nil || slices.Contains(unusedKeys[c.table], k.Name)
-		})
-		return generate.Table{Definition: t, Columns: strings.Fields(c.columns), Fill: c.fill}
+		return c.in(t)
 	}
 
 	d.number()
@@ -107,7 +112,7 @@ func (d *Database) Tables() (tables []generate.Table, meta generate.Table, err e
 		tables = append(tables, define(c))
 	}
 
-	meta = define(content{"meta", "species_id meta_key meta_value", d.fillMeta})
+	meta = define(content{"meta", metaColumns, d.fillMeta})
 	for _, t := range schema.Tables {
 		if unwritten[t.Name] != nil {
 			tables = append(tables, define(content{table: t.Name}))

@@ -23,10 +23,15 @@ func (d *Database) listTables() []content {
 		{"analysis_description", "analysis_id display_label", d.analyses.fill(func(name string) []dump.Value {
 			return []dump.Value{number(d.analyses.id(name)), text(name)}
 		})},
-		{"external_db", "db_name db_display_name status type", d.references.databases.fill(func(name string) []dump.Value {
-			return []dump.Value{text(name), text(displayName(name)), text("XREF"), text("MISC")}
-		})},
+		d.databaseList(),
 	}
+}
+
+func (d *Database) databaseList() content {
+	row := func(name string) []dump.Value {
+		return []dump.Value{text(name), text(displayName(name)), text("XREF"), text("MISC")}
+	}
+	return content{"external_db", "db_name db_display_name status type", d.references.databases.fill(row)}
 }
 
 // fill returns a function that adds one row for each name.

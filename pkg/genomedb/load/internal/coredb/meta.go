@@ -51,12 +51,19 @@ func (d *Database) fillMeta(rows *generate.Rows) error {
 		add(omitted.MetaKey, string(encoded))
 	}
 
+	return d.addSources(rows)
+}
+
+// metaColumns are the values of a row of meta.
+const metaColumns = "species_id meta_key meta_value"
+
+func (d *Database) addSources(rows *generate.Rows) error {
 	for _, source := range d.Sources {
 		encoded, err := json.Marshal(source)
 		if err != nil {
 			return err
 		}
-		add(genomedb.SourceKey, string(encoded))
+		rows.Add(number(1), text(genomedb.SourceKey), text(string(encoded)))
 	}
 	return nil
 }

@@ -119,7 +119,7 @@ func TestEvidenceAndIdentitiesOfARow(t *testing.T) {
 
 	var got string
 
-	err := xreftable.Read(strings.NewReader(text), "f", func(row xreftable.Row) error {
+	_, err := xreftable.Read(strings.NewReader(text), "f", func(row xreftable.Row) error {
 		got += fmt.Sprint(row.Accession, " ", row.EnsemblIdentity, row.XrefIdentity, row.Evidence)
 		return nil
 	})

@@ -21,6 +21,9 @@ var ensemblNames = map[string]string{
 // transcriptNames is the database of the names that the annotation gives its transcripts.
 const transcriptNames = "transcript_name"
 
+// geneNames is the database of the symbols that no naming authority is known to have given.
+const geneNames = "gene_name"
+
 // refSeqDatabases maps the prefix of a RefSeq accession to its database in Ensembl's API.
 var refSeqDatabases = map[string]string{
 	"NM": "RefSeq_mRNA", "XM": "RefSeq_mRNA_predicted", "NR": "RefSeq_ncRNA", "XR": "RefSeq_ncRNA_predicted",
@@ -84,5 +87,5 @@ func symbolOf(g *gff.Gene) reference {
 			return entry
 		}
 	}
-	return reference{database: "gene_name", accession: g.ID.Name, label: symbol, description: description}
+	return reference{database: geneNames, accession: g.ID.Name, label: symbol, description: description}
 }

@@ -15,7 +15,11 @@ import (
 type XrefTable struct {
 	File string
 	Text io.Reader
+	// Optional is true if the genome loads without the table. Unusable then tells why it was left out.
+	Optional bool
+	Unusable error
 
+	Skipped xreftable.Skipped
 	// Rows and UnknownRows count the rows that name a feature of the gene set, and the others.
 	Rows, UnknownRows int
 	// UnknownDatabases counts the rows of each database whose name in Ensembl's API is not known.
@@ -45,18 +49,20 @@ func (d *Database) readXrefTables() error {
 
 	features := d.indexFeatures()
 	for _, table := range d.XrefTables {
-		if err := d.readXrefTable(table, features); err != nil {
+		err := d.readXrefTable(table, features)
+		if err != nil && !table.Optional {
 			return err
 		}
+		table.Unusable = err
 	}
 	return nil
 }
 
-func (d *Database) readXrefTable(table *XrefTable, features featureIndex) error {
+func (d *Database) readXrefTable(table *XrefTable, features featureIndex) (err error) {
 	table.UnknownDatabases = map[string]int{}
 	unknownID := ""
 
-	err := xreftable.Read(table.Text, table.File, func(row xreftable.Row) error {
+	table.Skipped, err = xreftable.Read(table.Text, table.File, func(row xreftable.Row) error {
 		database, known := findDatabase(row.Database)
 		kind, id := ownerOf(row, database.kind)
 
@@ -121,7 +127,7 @@ func (d *Database) addTableRow(row xreftable.Row, database string, target object
 		return
 	}
 
-	linked.xref = r.write(entry)
+	linked.xref = r.write(d.stored.complete(entry))
 	r.links = append(r.links, linked)
 
 	namesGene := target.kind == geneKind && slices.Contains(namingAuthorities, database)

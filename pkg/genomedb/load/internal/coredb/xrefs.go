@@ -102,6 +102,19 @@ func (d *Database) fillXrefs(rows *generate.Rows) error {
 		return err
 	}
 
+	if d.stored != nil {
+		d.writeStoredXrefs()
+	} else {
+		d.writeAnnotationXrefs()
+	}
+
+	r.linkUnlabelled()
+	return nil
+}
+
+func (d *Database) writeAnnotationXrefs() {
+	r := &d.references
+
 	for i := range d.genes {
 		d.writeGeneXrefs(&d.genes[i])
 	}
@@ -118,9 +131,6 @@ func (d *Database) fillXrefs(rows *generate.Rows) error {
 			r.linkAll(object{translationKind, t.translation}, withOwnAccession(t.CDS.Xrefs, t.CDS.ID), t.gene.Symbol)
 		}
 	}
-
-	r.linkUnlabelled()
-	return nil
 }
 
 func (d *Database) writeGeneXrefs(g *gene) {

@@ -3,6 +3,7 @@ package geneset
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -132,6 +133,27 @@ func (x nameIndex) addSynonyms(sequences []*Sequence) {
 			x.folded[strings.ToLower(name)] = sequence
 		}
 	}
+}
+
+// OfLoaded returns a Set without genes, which finds the sequences of a loaded genome as [Build] would have found them.
+// Their synonyms stand in for their FASTA headers.
+func OfLoaded(sequences []*Sequence, database string) (*Set, error) {
+	names, err := indexNames(sequences, database)
+	if err != nil {
+		return nil, err
+	}
+	names.addSynonyms(sequences)
+
+	bySynonym := map[string]*Sequence{}
+	for _, sequence := range sequences {
+		for _, name := range sequence.Synonyms {
+			assignName(bySynonym, plainName(name), sequence)
+		}
+	}
+
+	maps.Copy(bySynonym, names.similar)
+	names.similar = bySynonym
+	return &Set{Sequences: sequences, names: names}, nil
 }
 
 // Find returns the sequence for any spelling of its name or for a synonym, or nil.

@@ -1,11 +1,13 @@
 package vcfscan
 
 import (
+	"encoding/json"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/internal/variationschema"
 	"mirrornet/pkg/genomedb/internal/vcfstore"
 	"mirrornet/pkg/genomedb/load/dump"
@@ -18,6 +20,8 @@ type Database struct {
 	GenomeFile    string // empty for a folder, whose manifest says where the VCF file is
 	SchemaVersion int
 	Release       string // the value of the meta key mirrornet.release
+	// Sources describes the files, unless the core database does.
+	Sources []genomedb.SourceFile
 }
 
 // Tables returns all tables of a variation database. Those of Ensembl's schema are empty, except meta and source.
@@ -56,6 +60,14 @@ func (x *Index) metaTable(d Database) generate.Table {
 		if slices.ContainsFunc(x.Files, func(f File) bool { return f.HasAF && f.Project == vcfstore.Cohort }) {
 			rows.Add(generate.Text(vcffreq.CohortKey), generate.Text("1"))
 		}
+
+		for _, source := range d.Sources {
+			encoded, err := json.Marshal(source)
+			if err != nil {
+				return err
+			}
+			rows.Add(generate.Text(genomedb.SourceKey), generate.Text(string(encoded)))
+		}
 		return nil
 	})
 }
@@ -66,6 +78,9 @@ func (x *Index) sourceTable() generate.Table {
 
 		for _, f := range x.Files {
 			var kinds []string
+			if f.dataTypes != "" {
+				kinds = append(kinds, f.dataTypes)
+			}
 			if f.Short > 0 {
 				kinds = append(kinds, "variation")
 			}

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"mirrornet/pkg/genomedb"
 	"mirrornet/pkg/genomedb/assembly"
 	"mirrornet/pkg/genomedb/internal/linked"
 	"mirrornet/pkg/genomedb/internal/vcfstore"
@@ -63,8 +64,10 @@ type Summary struct {
 type File struct {
 	Summary
 	Path      string
+	Kept      *genomedb.SourceFile // set if an earlier load read the file; its Summary then counts nothing
 	identity  linked.Identity
 	lastChunk int64
+	dataTypes string // of a kept file, as in the table source
 }
 
 // Index is the result of a scan.

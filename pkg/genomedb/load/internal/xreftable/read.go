@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,42 +34,89 @@ var (
 		"Ensembl's xref.tsv, entrez.tsv, refseq.tsv and uniprot.tsv")
 	errENA = errors.New("this is Ensembl's ena.tsv, which lists the sequence that each gene lies on and has no " +
 		"column db_name: leave it out")
-	errNoLineEnds = errors.New("the rows have no line ends between them: put each row on its own line")
+	errNoLineEnds = errors.New("the rows have no line ends between them")
+	errReturn     = errors.New("a carriage return stands inside the row")
+	errReturns    = errors.New("the lines end in a carriage return alone: save the file with Unix or Windows line endings")
+	errNoID       = errors.New("the row has no accession (xref_id or xref)")
 )
 
 // synonyms maps the columns of a release's tables to those of xref.tsv.
 var synonyms = map[string]string{"xref": "xref_id", "source_identity": "ensembl_identity"}
 
-// Read calls use for each row. The header tells the order of the columns and their separator.
-func Read(text io.Reader, file string, use func(Row) error) error {
-	lines := bufio.NewScanner(text)
-	lines.Buffer(nil, maxLine)
+// Skipped counts the rows that Read left out.
+type Skipped struct {
+	Empty    int   // rows without an accession, as an export has for a gene without one
+	Odd      int   // rows that cannot be read; Ensembl's files do not escape the tabs and line breaks of a description
+	FirstOdd error // with the file and the line
+}
+
+// Read calls use for each row. The header tells the order of the columns and their separator. A table fails if it has
+// rows, but none that can be used.
+func Read(text io.Reader, file string, use func(Row) error) (skipped Skipped, err error) {
+	lines := bufio.NewReaderSize(text, maxLine)
 
 	var table layout
-	number := 0
-	for lines.Scan() {
-		number++
-		line := strings.ToValidUTF8(lines.Text(), "\uFFFD")
-		if strings.Trim(line, " \t,;\"\r") == "" {
+	var firstEmpty error
+	used := false
+
+	for number := 1; ; number++ {
+		at := func(err error) error { return fmt.Errorf("%s:%d: %w", file, number, err) }
+
+		line, whole, err := nextLine(lines)
+		switch {
+		case errors.Is(err, io.EOF) && table.columns == nil:
+			return skipped, fmt.Errorf("%s:1: %w", file, errHeader)
+		case errors.Is(err, io.EOF) && !used:
+			return skipped, cmp.Or(skipped.FirstOdd, firstEmpty)
+		case errors.Is(err, io.EOF):
+			return skipped, nil
+		case err != nil:
+			return skipped, at(err)
+		}
+
+		isComment := table.columns != nil && strings.HasPrefix(line, "#")
+		if isComment || strings.Trim(line, " \t,;\"\r") == "" {
 			continue
 		}
 
-		if err := table.readLine(line, use); err != nil {
-			return fmt.Errorf("%s:%d: %w", file, number, cmp.Or(lines.Err(), err))
+		if table.columns == nil {
+			if err := table.readHeader(line, whole); err != nil {
+				return skipped, at(err)
+			}
+			continue
+		}
+
+		row, fault := table.readRow(line, whole)
+		switch {
+		case errors.Is(fault, errNoID):
+			skipped.Empty++
+			firstEmpty = cmp.Or(firstEmpty, at(fault))
+		case fault != nil:
+			skipped.Odd++
+			skipped.FirstOdd = cmp.Or(skipped.FirstOdd, at(fault))
+		default:
+			used = true
+			if err := use(row); err != nil {
+				return skipped, at(err)
+			}
 		}
 	}
+}
 
-	err := lines.Err()
-	if errors.Is(err, bufio.ErrTooLong) {
-		err = errNoLineEnds
+// nextLine returns a line without its end. Of a line that is too long it returns the start, and skips the rest.
+func nextLine(lines *bufio.Reader) (line string, whole bool, err error) {
+	start, err := lines.ReadSlice('\n')
+	line = strings.ToValidUTF8(strings.TrimRight(string(start), "\r\n"), "\uFFFD")
+
+	whole = !errors.Is(err, bufio.ErrBufferFull)
+	for errors.Is(err, bufio.ErrBufferFull) {
+		_, err = lines.ReadSlice('\n')
 	}
-	if err != nil {
-		return fmt.Errorf("%s:%d: %w", file, number+1, err)
+
+	if errors.Is(err, io.EOF) && len(start) > 0 {
+		err = nil
 	}
-	if table.columns == nil {
-		return fmt.Errorf("%s:1: %w", file, errHeader)
-	}
-	return nil
+	return line, whole, err
 }
 
 // layout is what the header says.
@@ -76,27 +124,25 @@ type layout struct {
 	separator rune
 	columns   map[string]int // from 1
 	width     int
+
+	sawRow     bool
+	rowNumbers bool // each row begins with a number that the header does not name, as R's write.table has it
 }
 
-func (l *layout) readLine(line string, use func(Row) error) error {
+func (l *layout) readHeader(line string, whole bool) error {
 	switch {
 	case strings.Contains(strings.TrimSpace(line), "\r"):
-		return errors.New("the lines end in a carriage return alone: save the file with Unix or Windows line endings")
-	case l.columns == nil:
-		return l.readHeader(line)
-	case line[0] == '#':
-		return nil
+		return errReturns
+	case !whole:
+		return errNoLineEnds
 	}
 
-	row, err := l.readRow(l.split(line))
-	if err != nil {
-		return err
+	separators := "\t,;"
+	if line[0] != '#' { // a comment may name the columns in a sentence
+		separators += " "
 	}
-	return use(row)
-}
 
-func (l *layout) readHeader(line string) error {
-	for _, separator := range "\t,;" {
+	for _, separator := range separators {
 		l.separator = separator
 		names := l.split(strings.TrimLeft(line, "# "))
 
@@ -140,30 +186,89 @@ func (l *layout) split(line string) []string {
 	return strings.Split(line, string(l.separator))
 }
 
-func (l *layout) readRow(fields []string) (Row, error) {
-	if len(fields) > l.width && strings.TrimSpace(strings.Join(fields[l.width:], "")) != "" {
-		return Row{}, fmt.Errorf("the row has %s, but the header has %d", words.Count(len(fields), "field"), l.width)
+// infoTypes are the values of the column info_type in Ensembl's tables.
+var infoTypes = strings.Fields(`NONE PROJECTION MISC DEPENDENT DIRECT SEQUENCE_MATCH INFERRED_PAIR PROBE UNMAPPED
+	COORDINATE_OVERLAP CHECKSUM`)
+
+// cells returns the values of a row, in the order of the header.
+func (l *layout) cells(line string) ([]string, error) {
+	cells := l.split(line)
+
+	if !l.sawRow {
+		isNumber := cells[0] != "" && strings.Trim(cells[0], "0123456789") == ""
+		hasOneMore := len(cells) == l.width+1 && (cells[l.width] != "" || line[0] == '"')
+		l.rowNumbers = isNumber && hasOneMore
+		l.sawRow = true
+	}
+	if l.rowNumbers {
+		cells = cells[1:]
+	}
+	if len(cells) <= l.width {
+		return cells, nil
 	}
 
-	field := func(name string) string {
-		column := l.columns[name]
-		if column == 0 || column > len(fields) {
-			return ""
-		}
+	// Empty cells may follow a row. But a tab in a description pushes one out too, and moves db_name to info_type.
+	infoType := strings.ToUpper(l.value(cells, "info_type"))
+	isShifted := infoType != "" && !slices.Contains(infoTypes, infoType)
 
-		value := strings.TrimSpace(fields[column-1])
-		if value == "-" || value == `\N` || value == "NULL" {
-			return ""
-		}
-		return value
+	if isShifted || strings.TrimSpace(strings.Join(cells[l.width:], "")) != "" {
+		return nil, fmt.Errorf("the row has %s, but the header has %d", words.Count(len(cells), "field"), l.width)
 	}
+	return cells, nil
+}
+
+// missingValues are what Ensembl, MySQL, R, pandas and spreadsheets write for an empty cell. Their case counts,
+// because na and nan are genes of the fly.
+var missingValues = []string{"-", `\N`, "NULL", "NA", "<NA>", "NaN", "N/A", "#N/A"}
+
+// cell returns the text in a column, or "" if the row lacks it.
+func (l *layout) cell(cells []string, name string) string {
+	column := l.columns[name]
+	if column == 0 || column > len(cells) {
+		return ""
+	}
+	return strings.TrimSpace(cells[column-1])
+}
+
+// value is like cell, but returns "" for a missing value.
+func (l *layout) value(cells []string, name string) string {
+	text := l.cell(cells, name)
+	if slices.Contains(missingValues, text) {
+		return ""
+	}
+	return text
+}
+
+func (l *layout) readRow(line string, whole bool) (Row, error) {
+	switch {
+	case !whole:
+		return Row{}, errNoLineEnds
+	case strings.Contains(strings.TrimSpace(line), "\r"):
+		return Row{}, errReturn
+	}
+
+	cells, err := l.cells(line)
+	if err != nil {
+		return Row{}, err
+	}
+	field := func(name string) string { return l.value(cells, name) }
 
 	row := Row{
 		Gene: field("gene_stable_id"), Transcript: field("transcript_stable_id"), Protein: field("protein_stable_id"),
-		Database: strings.ReplaceAll(field("db_name"), "\u00a0", " "), Accession: field("xref_id"),
+		Database: strings.ReplaceAll(field("db_name"), "\u00a0", " "), Accession: wholeNumber(field("xref_id")),
 		Label: field("xref_label"), Description: field("description"), InfoType: strings.ToUpper(field("info_type")),
 	}
-	if row.Database == "" || row.Accession == "" || row.Gene+row.Transcript+row.Protein == "" {
+	if row.Transcript+row.Protein == "" && l.cell(cells, "gene_stable_id") == "NA" { // influenza has such a gene
+		row.Gene = "NA"
+	}
+
+	hasFeature := row.Gene+row.Transcript+row.Protein != ""
+	hasAllCells := len(cells) >= max(l.columns["xref_id"], l.columns["db_name"])
+
+	switch {
+	case hasFeature && hasAllCells && row.Accession == "":
+		return row, errNoID
+	case !hasFeature || row.Database == "" || row.Accession == "":
 		return row, errors.New("the row needs a stable ID, an accession (xref_id or xref) and a db_name")
 	}
 
@@ -175,6 +280,19 @@ func (l *layout) readRow(fields []string) (Row, error) {
 	row.EnsemblIdentity, first = percentage("ensembl_identity or source_identity", field("ensembl_identity"))
 	row.XrefIdentity, second = percentage("xref_identity", field("xref_identity"))
 	return row, cmp.Or(first, second)
+}
+
+// floatID matches a numeric ID as pandas writes it in a column with missing values, 410.0, and as R does, 1e+05.
+var floatID = regexp.MustCompile(`^(\d{1,15}\.0|\d(\.\d+)?e\+\d\d)$`)
+
+// wholeNumber returns the digits of an accession that was written as a real number. Any other stays as it is.
+func wholeNumber(accession string) string {
+	if !floatID.MatchString(accession) {
+		return accession
+	}
+
+	number, _ := strconv.ParseFloat(accession, 64) // the pattern admits only numbers
+	return strconv.FormatFloat(number, 'f', -1, 64)
 }
 
 // knownCodes are the Gene Ontology's evidence codes. A list may be cut off anywhere, so no other word counts.
@@ -202,7 +320,7 @@ func percentage(column, text string) (int8, error) {
 	value, err := strconv.ParseFloat(text, 64)
 	inRange := value >= 0 && value <= 100
 	if err != nil || !inRange {
-		return 0, fmt.Errorf("%s is %q: write a number from 0 to 100, or nothing", column, text)
+		return 0, fmt.Errorf("%s is %.40q, and not a number from 0 to 100", column, text)
 	}
 	return int8(math.Round(value)), nil
 }

@@ -1,0 +1,250 @@
+package load
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/load/internal/organism"
+	"mirrornet/pkg/internal/lists"
+)
+
+// AddConfig configures [Add]. It needs at least one file.
+type AddConfig struct {
+	// DB is the data folder or single file that has the species.
+	DB string
+	// Species is any of its names. It may be empty if DB has only one, or if all files are of homologies.
+	Species string
+
+	// Variants are VCF files. Each replaces the loaded file with its content or its name, and the others stay. The
+	// species must be from an annotation.
+	Variants []string
+	// Xrefs are tables as in [GenomeConfig]. All loaded cross-references stay. The species must be from an annotation.
+	Xrefs []string
+	// Chains are as in [ChainsConfig].
+	Chains []ChainFile
+	// Homologies are as in [HomologiesConfig].
+	Homologies []HomologyFile
+
+	// CheckDisk, if not nil, gets the estimate before variants or cross-references are read. Its error ends the load.
+	CheckDisk func(Disk) error
+	// Progress, if not nil, is called periodically from the goroutine of Add.
+	Progress func(Progress)
+}
+
+// AddReport tells what [Add] did. It counts only the new files.
+type AddReport struct {
+	Species      string           `json:"species,omitempty"` // empty if only homologies were added, without a species
+	Assembly     string           `json:"assembly,omitempty"`
+	Xrefs        int              `json:"xref_rows,omitempty"`
+	Variants     *VariantReport   `json:"variants,omitempty"`
+	KeptVariants []string         `json:"earlier_variant_files,omitempty"` // the names of the VCF files that stay
+	Chains       []ChainReport    `json:"chains,omitempty"`
+	Homologies   []HomologyReport `json:"homologies,omitempty"`
+	Notes        []string         `json:"notes"`
+}
+
+// Add adds files to a loaded species, and changes nothing else. If it fails or ctx is done, c.DB is unchanged.
+func Add(ctx context.Context, c AddConfig) (report AddReport, err error) {
+	if c.DB == "" || len(c.Variants)+len(c.Xrefs)+len(c.Chains)+len(c.Homologies) == 0 {
+		return report, errors.New("both DB (the loaded data) and a file to add are needed")
+	}
+	if _, err := os.Stat(c.DB); err != nil {
+		return report, fmt.Errorf("%w: %w", errNothingLoaded, err)
+	}
+
+	a := &addition{genomeLoader: &genomeLoader{
+		loader: newLoader(Config{DB: c.DB, Progress: c.Progress}),
+		config: GenomeConfig{DB: c.DB, Species: c.Species, MoreVariants: c.Variants, MoreXrefs: c.Xrefs,
+			Chains: c.Chains, Homologies: c.Homologies},
+	}}
+	if err := a.measureInputs(); err != nil {
+		return report, err
+	}
+	if err := a.readChains(ctx); err != nil {
+		return report, err
+	}
+
+	if err := a.lockForGenome(ctx); err != nil {
+		return report, err
+	}
+	defer func() { err = errors.Join(err, a.discard()) }()
+
+	loaded, err := a.writeAll(ctx, c.CheckDisk)
+	if err != nil {
+		return report, err
+	}
+	if err := a.publish(ctx, loaded); err != nil {
+		return report, err
+	}
+	return a.summary(), nil
+}
+
+var errNothingLoaded = errors.New("there is no loaded genome to add to, so load one with --annotation or --genome")
+
+// addition is the load of a genome whose sequences and genes are those of the target.
+type addition struct {
+	*genomeLoader
+	earlier      *genomedb.Registry
+	species      *genomedb.Species // nil if the files need none
+	keptVariants []string
+}
+
+// writeAll writes a new version of each database that gets a file.
+func (a *addition) writeAll(ctx context.Context, checkDisk func(Disk) error) (all []Loaded, err error) {
+	a.earlier, err = genomedb.Open(ctx, genomedb.Config{SQLite: a.config.DB})
+	if err != nil {
+		return nil, err
+	}
+	// An open registry would keep the replaced files of a folder on disk.
+	defer func() { err = errors.Join(err, a.earlier.Close()) }()
+
+	if err := a.findSpecies(); err != nil {
+		return nil, err
+	}
+	if checkDisk != nil && a.needsAnnotation() {
+		if err := checkDisk(a.estimate()); err != nil {
+			return nil, err
+		}
+	}
+
+	if !a.compact {
+		if err := a.partial.beginWithoutResume(ctx, a.config.DB); err != nil {
+			return nil, err
+		}
+	}
+
+	steps := []func(context.Context) ([]Loaded, error){a.addChains, a.addHomologies, a.addXrefs, a.addVariants}
+	for _, add := range steps {
+		a.progress.Database = ""
+
+		loaded, err := add(ctx)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, loaded...)
+	}
+	return all, nil
+}
+
+func (a *addition) publish(ctx context.Context, loaded []Loaded) error {
+	if a.compact {
+		a.change.onlyAdds = true
+		return a.commit(ctx)
+	}
+
+	a.step("the schema and statistics")
+	a.partial.onlyAdds = true
+	return a.partial.finish(ctx, loaded, a.note)
+}
+
+// needsAnnotation reports whether some files fit only a genome from an annotation.
+func (a *addition) needsAnnotation() bool {
+	return len(a.config.variantFiles()) > 0 || len(a.config.xrefFiles()) > 0
+}
+
+func (a *addition) findSpecies() (err error) {
+	onlyHomologies := !a.needsAnnotation() && len(a.chains) == 0 // their files name the species
+	if onlyHomologies && a.config.Species == "" {
+		return nil
+	}
+
+	a.species, err = chooseSpecies(a.earlier, a.config.Species)
+	if err != nil {
+		return err
+	}
+
+	if a.needsAnnotation() && !a.species.Core().FromAnnotation() {
+		return fmt.Errorf("%s is loaded from Ensembl's dumps, and --variants and --xrefs add only to a genome from an "+
+			"annotation file: load the dump of the kind variation, or load the annotation under another --species",
+			a.species.Name)
+	}
+	return nil
+}
+
+// chooseSpecies returns the species of a name, or the only one if name is empty.
+func chooseSpecies(registry *genomedb.Registry, name string) (*genomedb.Species, error) {
+	for _, spelling := range []string{name, organism.ProductionName(databaseName(name))} {
+		species, found := registry.Resolve(spelling)
+		if found {
+			return species, nil
+		}
+	}
+
+	all := registry.Species()
+	var names []string
+	for _, s := range all {
+		names = append(names, s.Name)
+	}
+
+	switch {
+	case len(all) == 0:
+		return nil, errNothingLoaded
+	case name != "":
+		return nil, fmt.Errorf("there is no species %q: give --species a loaded one (%s)", name, firstOf(names))
+	case len(all) > 1:
+		return nil, fmt.Errorf("several species are loaded (%s): name one with --species", firstOf(names))
+	}
+	return all[0], nil
+}
+
+// fileOf returns the path of the SQLite file that has a loaded database.
+func (a *addition) fileOf(db *genomedb.Database) string {
+	if !a.compact {
+		return a.config.DB
+	}
+
+	for _, d := range a.change.next.Databases {
+		if d.Name == db.Name {
+			return a.change.writer.Path(d.File)
+		}
+	}
+	return ""
+}
+
+// estimate returns the disk space for the variants and the cross-references.
+func (a *addition) estimate() Disk {
+	e := genomeEstimate{compact: a.compact}
+
+	// In a folder, the earlier file of a database stays until its successor is complete.
+	rewrite := func(kind string) {
+		if db, found := a.species.Database(kind); found && a.compact {
+			e.disk.Needed += bytesBelow(a.fileOf(db))
+		}
+	}
+
+	for _, path := range a.config.variantFiles() {
+		e.addVariants(path)
+	}
+	for _, path := range a.config.xrefFiles() {
+		e.addXrefs(path)
+	}
+
+	if len(a.config.variantFiles()) > 0 {
+		rewrite("variation")
+	}
+	if len(a.config.xrefFiles()) > 0 {
+		rewrite("core")
+	}
+
+	e.disk.addTarget(a.config.DB, false, nil)
+	return e.disk
+}
+
+func (a *addition) summary() AddReport {
+	r := AddReport{
+		Xrefs:        a.xrefRows(),
+		Variants:     a.variants,
+		KeptVariants: a.keptVariants,
+		Chains:       a.chainReports,
+		Homologies:   a.homologyReports,
+		Notes:        lists.OrEmpty(slices.Concat(a.xrefWarnings(), a.notes)),
+	}
+	if a.species != nil {
+		r.Species, r.Assembly = a.species.Name, a.species.Assembly
+	}
+	return r
+}

@@ -1,0 +1,221 @@
+package vcfscan
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"mirrornet/pkg/genomedb"
+	"mirrornet/pkg/genomedb/internal/linked"
+	"mirrornet/pkg/genomedb/internal/vcfstore"
+	"mirrornet/pkg/genomedb/load/btree"
+	"mirrornet/pkg/internal/vcffreq"
+)
+
+// Loaded is a variation database that an earlier load made from VCF files.
+type Loaded struct {
+	DB      *genomedb.Database
+	Sources []genomedb.SourceFile // in the order of its files
+	// Replaced is called for each of its files that gives way to a new one with other content.
+	Replaced func(name, path string)
+}
+
+// loadedFile is a file of a [Loaded] database.
+type loadedFile struct {
+	File
+	inPlace    *linked.File // nil if the database holds a copy
+	firstChunk int64
+	successor  string // the path of the new file that replaces it, or ""
+	shift      int64  // from the IDs of its chunks to their new ones
+}
+
+// Extend is like [Scan], but the Index also has the files of earlier, which are not read again. A new file takes the
+// place of the one with its content, or else of the one with its name.
+func Extend(ctx context.Context, c Config, earlier Loaded) (*Index, error) {
+	x := &Index{chunker: newChunker(c.TempDir)}
+
+	if err := x.extend(ctx, c, earlier); err != nil {
+		return nil, errors.Join(err, x.Close())
+	}
+	return x, nil
+}
+
+func (x *Index) extend(ctx context.Context, c Config, earlier Loaded) error {
+	files, err := earlier.readFiles(ctx)
+	if err != nil {
+		return err
+	}
+	further, err := earlier.findSuccessors(ctx, files, c.Paths)
+	if err != nil {
+		return err
+	}
+
+	// A scan counts the bytes of all files before it, and the kept ones are no part of the work.
+	var keptBytes int64
+	if progress := c.Progress; progress != nil {
+		c.Progress = func(records, fileBytes int64) { progress(records, fileBytes-keptBytes) }
+	}
+
+	for _, f := range files {
+		if f.successor != "" {
+			err = x.addFile(ctx, c, f.successor)
+		} else {
+			err = x.keepFile(ctx, earlier.DB, f)
+			keptBytes += f.identity.Bytes
+		}
+		if err != nil {
+			return err
+		}
+	}
+	for _, path := range further {
+		if err := x.addFile(ctx, c, path); err != nil {
+			return err
+		}
+	}
+
+	if !slices.ContainsFunc(x.Files, func(f File) bool { return f.Short+f.Structural > 0 }) {
+		firstNew := slices.IndexFunc(x.Files, func(f File) bool { return f.Kept == nil })
+		return noVariants(x.Files[max(firstNew, 0)], c.Genome)
+	}
+	return x.keepNames(ctx, earlier.DB, files)
+}
+
+func (l Loaded) readFiles(ctx context.Context) (files []*loadedFile, err error) {
+	// Version 0.3.0 wrote one file, without its last chunk and its project.
+	extent := `(SELECT MAX(chunk_id) FROM {vcf_chunk}), ''`
+	if l.DB.HasColumn("vcf_file", "last_chunk") {
+		extent = `f.last_chunk, f.project`
+	}
+	query := `SELECT f.name, f.bytes, f.digest, ` + extent + `,
+		COALESCE((SELECT s.data_types FROM {source} s WHERE s.name = f.name), '') FROM {vcf_file} f ORDER BY f.rowid`
+
+	err = l.DB.Each(ctx, query, nil, func(scan func(...any) error) error {
+		f := &loadedFile{firstChunk: 1}
+		if len(files) > 0 {
+			f.firstChunk = files[len(files)-1].lastChunk + 1
+		}
+
+		files = append(files, f)
+		return scan(&f.Path, &f.identity.Bytes, &f.identity.Digest, &f.lastChunk, &f.Project, &f.dataTypes)
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	links := l.DB.VariantFiles()
+	if len(files) != len(links) || len(files) != len(l.Sources) {
+		return nil, fmt.Errorf("the list of VCF files in %s is damaged: load the genome again", l.DB.Name)
+	}
+
+	for i, f := range files {
+		f.Kept = &l.Sources[i]
+		f.inPlace = links[i].File
+		f.HasAF = l.DB.MetaFirst(vcffreq.CohortKey) != ""
+	}
+	return files, nil
+}
+
+// findSuccessors gives files the paths that replace them, and returns the other paths.
+func (l Loaded) findSuccessors(ctx context.Context, files []*loadedFile, paths []string) (further []string, err error) {
+	replace := func(path string, fits func(*loadedFile) bool) bool {
+		i := slices.IndexFunc(files, func(f *loadedFile) bool { return f.successor == "" && fits(f) })
+		if i >= 0 {
+			files[i].successor = path
+		}
+		return i >= 0
+	}
+
+	var withNewContent []string
+	for _, path := range paths {
+		identity, err := linked.Identify(ctx, path)
+		if err != nil {
+			return nil, err
+		}
+		if !replace(path, func(f *loadedFile) bool { return f.identity == identity }) {
+			withNewContent = append(withNewContent, path)
+		}
+	}
+
+	for _, path := range withNewContent {
+		name := filepath.Base(path)
+		if replace(path, func(f *loadedFile) bool { return f.Path == name }) {
+			l.Replaced(name, path)
+		} else {
+			further = append(further, path)
+		}
+	}
+	return further, nil
+}
+
+// keepFile adds the chunks of a loaded file.
+func (x *Index) keepFile(ctx context.Context, db *genomedb.Database, f *loadedFile) error {
+	if f.inPlace == nil {
+		f.Copied = "an earlier load copied it"
+	} else {
+		if err := f.inPlace.Check(ctx); err != nil {
+			return fmt.Errorf("the loaded variants are read from %s, and %w: put that file back, or give it to "+
+				"--variants too", f.Path, err)
+		}
+		f.Path = f.inPlace.Path()
+	}
+
+	f.shift = x.open.ID + 1 - f.firstChunk
+	x.open.ID = f.lastChunk + f.shift
+	if x.open.ID >= vcfstore.MaxChunk {
+		return errors.New("the VCF files are too large together: remove their genotypes with bcftools view -G")
+	}
+
+	kept := f.File
+	kept.lastChunk = x.open.ID
+	x.Files = append(x.Files, kept)
+
+	const query = `SELECT chunk_id, seq_region_id, first_base, last_base, file_offset, bytes, crc, deflated
+		FROM {vcf_chunk} WHERE chunk_id BETWEEN ? AND ?`
+
+	return db.Each(ctx, query, []any{f.firstChunk, f.lastChunk}, func(scan func(...any) error) error {
+		var c chunkRow
+		var deflated []byte
+		if err := scan(&c.ID, &c.Sequence, &c.First, &c.Last, &c.Offset, &c.Bytes, &c.CRC, &deflated); err != nil {
+			return err
+		}
+		c.ID += f.shift
+
+		var row bytes.Buffer
+		if err := binary.Write(&row, binary.BigEndian, c); err != nil {
+			return err
+		}
+		row.Write(deflated)
+		return x.chunks.Add(btree.AppendRowid(nil, c.ID), row.Bytes())
+	})
+}
+
+// keepNames adds the name keys of the loaded files that stay.
+func (x *Index) keepNames(ctx context.Context, db *genomedb.Database, files []*loadedFile) error {
+	if !slices.ContainsFunc(files, func(f *loadedFile) bool { return f.successor == "" }) {
+		return nil
+	}
+
+	lastChunks := make([]int64, len(files))
+	for i, f := range files {
+		lastChunks[i] = f.lastChunk
+	}
+
+	return db.Each(ctx, `SELECT name_key FROM {vcf_name}`, nil, func(scan func(...any) error) error {
+		var key int64
+		if err := scan(&key); err != nil {
+			return err
+		}
+
+		owner, _ := slices.BinarySearch(lastChunks, key&vcfstore.MaxChunk)
+		if owner == len(files) || files[owner].successor != "" {
+			return nil
+		}
+
+		x.key = btree.AppendRowid(x.key[:0], key+files[owner].shift)
+		return x.names.Add(x.key, nil)
+	})
+}
