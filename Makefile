@@ -14,7 +14,7 @@ export CGO_ENABLED := 0
 # names such as GENOME and SITE are often set there for other programs.
 option = $(if $(filter command,$(origin $2)),-$1 '$(subst ','\'',$($2))')
 
-.PHONY: help go-version build bin/demo run edge package install uninstall clean
+.PHONY: help go-version build bin/demo run edge check-live package install uninstall clean
 
 help:
 	@grep -hE '^([a-z0-9-]+:.*)?## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '/^## / { print "\n" substr($$0, 4); next } { printf "  make %-16s %s\n", $$1, $$2 }'
@@ -44,6 +44,19 @@ run: bin/demo ## a network on this machine (real data: DB=DIR, UPSTREAM=URL, GEN
 edge: bin/demo ## start one region's edge in that network (REGION=asia)
 	@test -n "$(REGION)" || { echo 'name a region: make edge REGION=africa'; exit 2; }
 	@exec bin/demo $(OFFSET_OPTION) edge '$(REGION)'
+
+# Ensembl's addresses apply only if the command line has none, so a check of a stand-in never reaches a real site. That
+# also holds if the name of a variable is misspelt.
+ENSEMBL_SITES = -rest https://rest.ensembl.org -genomes https://ftp.ebi.ac.uk/pub/ensemblorganisms/ \
+	-dumps https://ftp.ensembl.org/pub/ -plants https://ftp.ebi.ac.uk/ensemblgenomes/pub/plants/ \
+	-grch37 https://ftp.ensembl.org/pub/grch37/
+GIVEN_SITES = $(strip $(call option,rest,REST) $(call option,genomes,GENOMES) $(call option,dumps,DUMPS) \
+	$(call option,plants,PLANTS) $(call option,grch37,GRCH37))
+CHECKED_SITES = $(if $(GIVEN_SITES)$(findstring ://,$(MAKEOVERRIDES)),$(GIVEN_SITES),$(ENSEMBL_SITES))
+
+check-live: go-version ## test our assumptions about Ensembl's sites, in at most 100 requests (only other sites: REST=URL GENOMES=URL DUMPS=URL PLANTS=URL GRCH37=URL; RELEASE=N)
+	@go build -ldflags "-X main.version=$(VERSION)" -o bin/checklive ./cmd/origin/internal/checklive
+	@exec bin/checklive $(CHECKED_SITES) $(call option,release,RELEASE)
 
 package: go-version ## a .deb, a tar archive and checksums in dist/ (GOARCH=arm64)
 	@deploy/package/build.sh

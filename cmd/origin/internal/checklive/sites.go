@@ -1,0 +1,139 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"mirrornet/cmd/origin/internal/organisms"
+	"mirrornet/pkg/genomedb/load"
+	"mirrornet/pkg/genomedb/load/site"
+	"mirrornet/pkg/upstream"
+)
+
+// yeastGenome is the one that the manual downloads.
+const yeastGenome = "GCA_000146045.2"
+
+// A knownSite is one of Ensembl's sites, with the manual's uses of it.
+type knownSite struct {
+	name  string // of its flag
+	holds string
+	check func(context.Context, visit)
+}
+
+// sites are checked in this order. Those of dumps come last, because a changed layout makes the loader search many
+// folders, which can use up the requests.
+var sites = []knownSite{
+	{"rest", "the REST server that a mirror asks", func(ctx context.Context, v visit) {
+		upstream.Probe(ctx, v.client.HTTP, v.at, v.report)
+	}},
+
+	{"genomes", "the folder with " + organisms.IndexName, func(ctx context.Context, v visit) {
+		genomes := organisms.Site{URL: v.at, Client: v.client,
+			Progress: func(load.Progress) {}, Note: func(string, ...any) {}}
+		genomes.Probe(ctx, yeastGenome, v.report)
+	}},
+
+	{"dumps", "the folder with the main site's releases", func(ctx context.Context, v visit) {
+		v.load(ctx, "human,mouse", "core,ontology")
+		v.load(ctx, "human,mouse", "homologies")
+		v.load(ctx, "yeast", "core")
+		v.load(ctx, "human", "variation")
+		v.xrefTable(ctx)
+	}},
+
+	{"plants", "the folder with the releases of plants", func(ctx context.Context, v visit) {
+		v.load(ctx, "arabidopsis_thaliana", "core")
+		v.load(ctx, "arabidopsis_thaliana", "homologies")
+	}},
+
+	{"grch37", "the folder with the releases for GRCh37", func(ctx context.Context, v visit) {
+		v.load(ctx, "human", "core")
+	}},
+}
+
+// visit is the check of one site.
+type visit struct {
+	at      *url.URL
+	release int
+	client  *site.Client
+	report  reporter
+}
+
+func (s knownSite) visit(ctx context.Context, at *url.URL, release int, sender http.RoundTripper, report reporter) {
+	ranges := &rangeWatcher{next: sender}
+	client := &site.Client{HTTP: &http.Client{Transport: ranges}, Attempts: 1}
+
+	s.check(ctx, visit{at, release, client, report})
+
+	if ranges.seen {
+		report("an interrupted download can resume", "", ranges.fault)
+	}
+}
+
+// load checks the command origin load --from with these --species and --kinds, into a data folder.
+func (v visit) load(ctx context.Context, species, kinds string) {
+	load.Probe(ctx, load.Config{
+		From:    v.at.String(),
+		DB:      "data/",
+		Release: v.release,
+		Species: strings.Split(species, ","),
+		Kinds:   strings.Split(kinds, ","),
+		Site:    v.client,
+	}, v.report)
+}
+
+// xrefTable checks a table that users download for origin load --xrefs.
+func (v visit) xrefTable(ctx context.Context) {
+	table, err := v.findFile(ctx, fmt.Sprintf("release-%d/tsv/homo_sapiens/", v.release), ".entrez.tsv.gz")
+	v.report("tsv/homo_sapiens has a table of cross-references", "", err)
+
+	if err == nil {
+		load.ProbeFile(ctx, v.client.HTTP, table, "xrefs", site.Checksum{}, v.report)
+	}
+}
+
+func (v visit) findFile(ctx context.Context, folder, suffix string) (*url.URL, error) {
+	page, at, err := v.client.Get(ctx, v.at.JoinPath(folder), maxListing)
+	if err != nil {
+		return nil, err
+	}
+
+	listing, err := site.ParseListing(at, page)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", at, err)
+	}
+
+	i := slices.IndexFunc(listing.Files, func(name string) bool { return strings.HasSuffix(name, suffix) })
+	if i < 0 {
+		return nil, fmt.Errorf("%s lists no file that ends with %s", at, suffix)
+	}
+	return at.JoinPath(listing.Files[i]), nil
+}
+
+// rangeWatcher notes whether a site's responses to ranges would let a download resume.
+type rangeWatcher struct {
+	next  http.RoundTripper
+	seen  bool
+	fault error // the first
+}
+
+func (w *rangeWatcher) RoundTrip(req *http.Request) (*http.Response, error) {
+	resp, err := w.next.RoundTrip(req)
+	if err != nil || req.Header.Get("Range") == "" || resp.StatusCode/100 != 2 || w.fault != nil {
+		return resp, err
+	}
+	w.seen = true
+
+	hasValidator := resp.Header.Get("Last-Modified") != "" || strings.HasPrefix(resp.Header.Get("ETag"), `"`)
+	switch {
+	case resp.StatusCode != http.StatusPartialContent:
+		w.fault = fmt.Errorf("%s: expected status 206 for a range, got %d", req.URL.Redacted(), resp.StatusCode)
+	case !hasValidator:
+		w.fault = fmt.Errorf("%s has neither Last-Modified nor a strong ETag", req.URL.Redacted())
+	}
+	return resp, nil
+}

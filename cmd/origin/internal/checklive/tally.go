@@ -1,0 +1,60 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"unicode"
+
+	"mirrornet/pkg/redact"
+)
+
+// maxLine is the most characters of a line, which may quote a site.
+const maxLine = 700
+
+// loadAdvice ends the error of a failed download. It is of no use here.
+const loadAdvice = " (1 attempt; run the same command again to resume)"
+
+// A reporter takes an assumption with what was seen, or with the error that refutes it.
+type reporter = func(claim, seen string, err error)
+
+// tally prints and counts the assumptions.
+type tally struct {
+	out                   io.Writer
+	held, failed, skipped int
+}
+
+func (t *tally) reporter(siteName string) reporter {
+	return func(claim, seen string, err error) {
+		claim = siteName + ": " + claim
+		reason, isSkipped := errors.AsType[notSent](err)
+
+		switch {
+		case isSkipped:
+			t.skipped++
+			t.print("skip  %s: %s", claim, reason)
+		case err != nil:
+			t.failed++
+			t.print("FAIL  %s: %s", claim, strings.ReplaceAll(err.Error(), loadAdvice, ""))
+		case seen != "":
+			t.held++
+			t.print("ok    %s (%s)", claim, seen)
+		default:
+			t.held++
+			t.print("ok    %s", claim)
+		}
+	}
+}
+
+// print writes one line without passwords. What a site has sent cannot break the line or control the terminal.
+func (t *tally) print(format string, args ...any) {
+	line := strings.Map(func(r rune) rune {
+		if !unicode.IsPrint(r) {
+			return ' '
+		}
+		return r
+	}, redact.Text(fmt.Sprintf(format, args...)))
+
+	fmt.Fprintf(t.out, "%.*s\n", maxLine, line)
+}
