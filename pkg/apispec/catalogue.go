@@ -161,6 +161,8 @@ type Param struct {
 	Lenient     bool     `json:"lenient,omitempty"`    // the handler receives invalid values too
 	Description string   `json:"description,omitempty"`
 	Examples    []string `json:"examples,omitempty"`
+	// FreeText means that a semicolon ends the value only before another name=value, so q=CDKA;1 needs no escape.
+	FreeText bool `json:"free_text,omitempty"`
 }
 
 // Body describes the JSON object that a POST endpoint reads.
@@ -259,6 +261,7 @@ func withoutDocs(params []Param) []Param {
 	params = slices.Clone(params)
 	for i := range params {
 		params[i].Description, params[i].Examples = "", nil
+		params[i].FreeText = false // a key has the value escaped, and edges that ignore it must compute the same keys
 	}
 	return params
 }

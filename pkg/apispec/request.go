@@ -1,6 +1,7 @@
 package apispec
 
 import (
+	"cmp"
 	"maps"
 	"net/http"
 	"slices"
@@ -53,6 +54,30 @@ func ParseQuery(raw string) (vals Values) {
 		vals = append(vals, Value{unescape(name), unescape(value)})
 	}
 	return vals
+}
+
+// escapeFreeText escapes the semicolons that belong to the value of a parameter with [Param.FreeText].
+func (e *Endpoint) escapeFreeText(rawQuery string) string {
+	if !strings.Contains(rawQuery, ";") || !slices.ContainsFunc(e.Params, func(p Param) bool { return p.FreeText }) {
+		return rawQuery
+	}
+
+	var escaped strings.Builder
+	for group := range strings.SplitSeq(rawQuery, "&") {
+		inText := false
+		for piece := range strings.SplitSeq(group, ";") {
+			name, _, hasValue := strings.Cut(piece, "=")
+			if inText && !hasValue && piece != "" {
+				escaped.WriteString("%3B" + piece)
+				continue
+			}
+
+			p, declared := e.Param(name)
+			inText = declared && hasValue && p.FreeText
+			escaped.WriteString("&" + piece)
+		}
+	}
+	return escaped.String()
 }
 
 func unescape(s string) string {
@@ -135,12 +160,17 @@ func namesType(rawQuery string) bool {
 // query is invalid. If only the method is wrong, methods lists the allowed ones.
 //
 // The canonical query is sorted by name, has aliases resolved and has case-insensitive values in lower case. It omits
-// content-type, callback, steering parameters and default values.
+// content-type, callback, steering parameters and default values. For a table, it ends with content-type if the request
+// asks for a format that the table lacks, so that the handler can refuse it.
 func (ix *Index) Resolve(method, escapedPath, rawQuery string, h http.Header) (req Request, methods []string, ok bool) {
-	query := ParseQuery(rawQuery)
 	path, suffixType := CutExtension(escapedPath, rawQuery, h)
 	e, params, methods := ix.Match(method, path)
-	if e == nil || !ValidQuery(query) {
+	if e == nil {
+		return Request{}, methods, false
+	}
+
+	query := ParseQuery(e.escapeFreeText(rawQuery))
+	if !ValidQuery(query) {
 		return Request{}, methods, false
 	}
 
@@ -151,6 +181,13 @@ func (ix *Index) Resolve(method, escapedPath, rawQuery string, h http.Header) (r
 	req.Format, req.Unsupported = choose(e, asked)
 	if req.Format == JSONP {
 		req.Callback = query.Get("callback")
+	}
+
+	if e.IsTable() {
+		refused := e.refusedFormat(cmp.Or(query.Get("content-type"), suffixType), asked, req.Unsupported)
+		if refused != "" {
+			req.Query = append(req.Query, Value{"content-type", refused})
+		}
 	}
 	return req, nil, true
 }

@@ -49,6 +49,13 @@ func searchLocally(ctx context.Context, c ensembl.Call) (*localSearch, error) {
 		return nil, err
 	}
 
+	if q.typed != q.text { // a name may have the characters that were tidied away
+		matches := genes.Search(q.typed, 1)
+		if len(matches) > 0 && matches[0].Exact {
+			q.text = q.typed
+		}
+	}
+
 	species, _ := c.Genome.Resolve(c.Path["species"]) // the finder has checked it
 	s := &localSearch{findings: findings{query: q, species: species.Name},
 		genome: species, core: reader.DB, assembly: reader.Assembly, genes: genes}

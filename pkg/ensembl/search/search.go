@@ -52,7 +52,7 @@ var declaration = apispec.Endpoint{
 		"suggestions.",
 	Params: []apispec.Param{
 		spec.Path("species", "Species name or alias", "homo_sapiens", "human"),
-		{Name: "q", In: apispec.InQuery, Type: apispec.String, Required: true,
+		{Name: "q", In: apispec.InQuery, Type: apispec.String, Required: true, FreeText: true,
 			Description: "Symbol, synonym, stable ID, external ID, variant ID, variant notation, interval, or " +
 				"words of a description, in any case",
 			Examples: []string{"BRAF", "rs699", "chr7:1,000-2,000"}},
@@ -79,6 +79,7 @@ func exampleProbe(target string) string {
 
 // query holds a request's parameters.
 type query struct {
+	typed string // as it was sent
 	text  string
 	limit int
 }
@@ -90,7 +91,8 @@ func readQuery(c ensembl.Call) (query, error) {
 			"at a time", len(typed), maxQuery)
 	}
 
-	q := query{text: strings.Join(strings.Fields(spelling.Plain(typed)), " "), limit: defaultLimit}
+	plain := strings.TrimPrefix(spelling.Plain(typed), "'") // tables put an apostrophe before names such as SEPT2
+	q := query{typed: strings.TrimSpace(typed), text: strings.Join(strings.Fields(plain), " "), limit: defaultLimit}
 	if q.text == "" {
 		return query{}, ensembl.BadRequest("The parameter 'q' is blank. Write a symbol, an ID, a variant or an interval")
 	}
